@@ -1,1 +1,3 @@
-install_data('index.html', install_dir: get_option('datadir') / 'tributary' / 'counter')
+counter_dir = get_option('datadir') / 'tributary' / 'counter'
+install_data('index.html', 'icon.svg', 'styles.css', install_dir: counter_dir)
+install_subdir('src', install_dir: counter_dir)

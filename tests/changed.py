@@ -117,7 +117,8 @@ def integration_tests(programs, change):
                   or (is_chain_changed and re.search(r"Chain\(|Machine\(|deploy/|install", text))
                   or any(os.path.basename(f) in text for f in change)
                   or ("docs/" in text and any(f.endswith(".md") for f in change))
-                  or ("console" in os.path.relpath(path, TESTS) and any(f.startswith("console/") for f in change)))
+                  or ("console" in os.path.relpath(path, TESTS) and any(f.startswith("console/") for f in change))
+                  or ("counter_page" in text and any(f.startswith(("console/", "counter/")) for f in change)))
         found.append((os.path.basename(path)[:-3], bool(is_hit)))
     return found
 

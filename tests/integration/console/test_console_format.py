@@ -8,7 +8,7 @@ import unittest
 import npm
 from harness import TOP
 
-PATTERNS = ("console/**/*.{js,css}", "tests/integration/**/console_probe.js")
+PATTERNS = ("{console,counter}/**/*.{js,css}", "tests/integration/**/*_probe.js")
 
 
 class Format(unittest.TestCase):

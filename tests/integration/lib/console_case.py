@@ -358,7 +358,7 @@ def lacking():
     return None if shutil.which("npm") else "npm is not installed"
 
 
-def open_browser(chain, add_cleanup):
+def open_browser(chain, add_cleanup, make=Browser):
     """Build the console, give the chain its users, and return a browser."""
     if lacking():
         raise unittest.SkipTest(lacking())
@@ -369,7 +369,7 @@ def open_browser(chain, add_cleanup):
     console.open_to_users(chain)
     folder = scratch_dir()
     add_cleanup(shutil.rmtree, folder, ignore_errors=True)
-    browser = Browser(chain, folder)
+    browser = make(chain, folder)
     add_cleanup(browser.driver.quit)
     return browser
 

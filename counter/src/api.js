@@ -1,0 +1,66 @@
+// The client of the host's API. A failed call throws a refusal, `{code, message: {zh, en}, ...}`.
+import { ref, said, t } from './shared.js'
+
+const TIMEOUT_MS = 4000
+
+/* A refusal that the page makes itself. */
+export const mistake = (zh, en, code = 'bad_value') => ({ code, message: { zh, en } })
+
+const UNREACHABLE = mistake(
+  '连不上门店主机。请检查主机的电源和网络。',
+  "The store's host does not answer. Check its power and the network.",
+  'unreachable',
+)
+
+/* True if the last call got no answer. */
+export const isHostDown = ref(false)
+
+/* The last refusal which said that this browser is not paired, or that nobody is signed in. */
+export const lockout = ref(null)
+
+const isLockout = ({ code, param }) => ['unauthorized', 'sign_in_required', 'staff_disabled'].includes(code) && !param
+
+/* Returns the answer. A call with `isPoll` does not keep the employee signed in. No call has an
+ * `Idempotency-Key`, because the host would repeat a refusal under it (CT1). */
+export async function request(method, path, body, { isPoll = false, timeoutMs = TIMEOUT_MS } = {}) {
+  const response = await fetch('/v1' + path, {
+    method,
+    headers: { 'Trib-Console': isPoll ? 'refresh' : '1', ...(body && { 'Content-Type': 'application/json' }) },
+    body: body && JSON.stringify(body),
+    signal: AbortSignal.timeout(timeoutMs),
+  }).catch(() => null)
+  const answer = await response?.json().catch(() => null)
+  isHostDown.value = !(response?.ok ? answer : answer?.error)
+  if (isHostDown.value) throw UNREACHABLE
+  if (response.ok) return answer
+  throw answer.error
+}
+
+/* The same for calls that need a signed-in employee. The page locks itself if there is none. */
+export async function call(...parts) {
+  try {
+    return await request(...parts)
+  } catch (error) {
+    if (isLockout(error)) lockout.value = error
+    throw error
+  }
+}
+
+/* For `catch`: returns a refusal, but lets a fault of the page reach the browser's log. */
+export function refusal(error) {
+  if (error instanceof Error) throw error
+  return error
+}
+
+/* The host's times have the store's offset, so the device's clock and zone play no part. */
+export const clock = time => time.slice(11, 16)
+
+export function errorInWords({ message, tries_left: tries, locked_until: until }) {
+  if (until)
+    return t(
+      `密码输错次数过多，已锁定至 ${clock(until)}。店长可以重设密码。`,
+      `Too many wrong PINs. It is locked until ${clock(until)}. A manager can set a new one.`,
+    )
+  if (tries) return t(`密码错误，还可以试 ${tries} 次。`, `Wrong PIN. Tries left: ${tries}.`)
+  return said(message)
+}

@@ -1,0 +1,59 @@
+// Keeps this store's articles, and finds them by code or name. They are not reactive, because there may be 20,000.
+import { refusal, request } from './api.js'
+import { language, shallowRef, t } from './shared.js'
+
+/* The answer of `GET /v1/catalog` with its indexes, or null. */
+export const catalog = shallowRef(null)
+
+const folded = text => text.normalize('NFKC').toLowerCase()
+
+function indexed(answer) {
+  const bySku = new Map()
+  const byBarcode = new Map()
+  for (const article of answer.articles) {
+    bySku.set(article.sku, article)
+    for (const code of article.barcodes ?? []) byBarcode.set(code, article)
+  }
+  const onSale = answer.articles.filter(article => article.on_sale !== false)
+  const categories = [...new Set(onSale.map(article => article.category).filter(Boolean))]
+  return { ...answer, bySku, byBarcode, onSale, categories }
+}
+
+let version = null
+
+/* Reads the catalog unless it is that of these rules already. After a failure, the old one stays. */
+export async function readCatalog(rulesVersion) {
+  if (rulesVersion === version) return
+  try {
+    const answer = await request('GET', '/catalog', undefined, { isPoll: true, timeoutMs: 30_000 })
+    catalog.value = indexed(answer)
+    version = rulesVersion
+  } catch (error) {
+    refusal(error)
+  }
+}
+
+/* A barcode may equal another article's SKU, and then it wins. */
+export const articleOfCode = code => catalog.value.byBarcode.get(code) ?? catalog.value.bySku.get(code)
+
+/* A draft may name an article that the catalog no longer has. */
+export const articleOfSku = sku => catalog.value.bySku.get(sku) ?? { sku, name: sku, on_sale: false }
+
+export const articleName = article => t(article.name, article.name_en ?? article.name)
+
+/* The articles on sale whose name or SKU contains the text. */
+export function articlesNamed(text) {
+  const { onSale } = catalog.value
+  const wanted = folded(text)
+  catalog.value.names ??= onSale.map(({ name, name_en = '', sku }) => folded(`${name}\n${name_en}\n${sku}`))
+  return onSale.filter((_, i) => catalog.value.names[i].includes(wanted))
+}
+
+/* What to call a rule, tier or category. */
+export function label(id) {
+  const names = Object.hasOwn(catalog.value.labels, id) ? catalog.value.labels[id] : {}
+  return names[language.value] ?? names.zh ?? names.en ?? id
+}
+
+/* The cash that changes hands for an amount. The books keep the exact amount. */
+export const inCash = fen => fen - (fen % catalog.value.cash_unit)

@@ -1,0 +1,296 @@
+// Keeps each order in progress as a draft on the host, and submits it so that it succeeds at most once (CT1 to CT5).
+//
+//   open ──submit──> sending ──201──────────────────> done ──dismiss──> a new order
+//    ^ ^               │ │                             ^
+//    │ └───refused─────┘ └──8 s──> unknown ──look-up───┘
+//    └───────────────reopen───────────┘
+//
+// An open order can also be held or discarded. Whatever the phase, the host's word that the order is done ends it.
+import { call, mistake, refusal } from './api.js'
+import { withApproval } from './parts/approval.js'
+import { warn } from './parts/notice.js'
+import { session } from './session.js'
+import { reactive, shallowReactive, shallowRef } from './shared.js'
+
+const RETRY_FOR_MS = 8000
+const RETRY_AFTER_MS = 400
+const UNSETTLED = ['unreachable', 'order_in_progress', 'internal']
+
+const CHANGED = mistake(
+  '这一单已在其他页面或收银台改动，请核对后继续。',
+  'This order was changed in another tab or at another lane. Check it before you go on.',
+  'draft_changed',
+)
+const GONE = mistake(
+  '这一单已在其他页面或收银台处理。',
+  'This order was dealt with in another tab or at another lane.',
+  'draft_changed',
+)
+const CANCELLED = mistake(
+  '这一单已撤销，不能再收款。',
+  'This order was cancelled, and cannot be paid.',
+  'draft_changed',
+)
+
+/* crypto.randomUUID() exists only on HTTPS and on the machine itself. */
+const randomId = () =>
+  Array.from(crypto.getRandomValues(new Uint8Array(12)), n => n.toString(16).padStart(2, '0')).join('')
+
+/* Marks the drafts that this page has written, so that it recognises its own change after a lost answer. */
+const TAB = randomId()
+
+/* The drafts of all lanes, as last read. */
+export const drafts = shallowRef([])
+
+const slots = []
+
+/* Reads the drafts, and brings each slot's order up to date. */
+export async function readDrafts(options) {
+  const followers = slots.map(slot => slot.follower())
+  drafts.value = (await call('GET', '/drafts', undefined, options)).drafts
+  await Promise.all(followers.map(follow => follow(drafts.value)))
+}
+
+/* When the employee changes, the page forgets its orders and their cards. The drafts stay on the host. */
+export const forgetOrders = () => slots.forEach(slot => slot.forget())
+
+/* Repeats `send` while its outcome is not settled, until the deadline. */
+async function insist(send, deadline = performance.now() + RETRY_FOR_MS) {
+  for (;;) {
+    try {
+      return await send({ timeoutMs: Math.round(Math.min(3000, Math.max(1000, deadline - performance.now()))) })
+    } catch (error) {
+      if (!UNSETTLED.includes(error.code) || performance.now() > deadline) throw error
+    }
+    await new Promise(resolve => setTimeout(resolve, RETRY_AFTER_MS))
+  }
+}
+
+/* A slot has this lane's present order of one kind, as `slot.order`: `{no, phase, data, result}`. A screen changes
+ * `data` and then calls `save()`. `data` goes to the host, so it must hold no card number, PIN, name or phone (CT5).
+ *
+ *   verb, path     the order's verb, and the call that makes it
+ *   blank()        returns the data of a new order
+ *   isBlank(data)  whether that data is not worth a draft */
+export function createSlot({ verb, path, blank, isBlank }) {
+  const fresh = (no = randomId()) =>
+    reactive({ no, rev: 0, sent: false, phase: 'open', data: blank(), result: null, isUnsaved: false })
+  const slot = shallowReactive({ order: fresh() })
+  const isMine = draft => draft.lane === session.value?.lane && !draft.held
+
+  // The slot's calls run one after another, so that each has the `rev` that the one before it got.
+  let last = Promise.resolve()
+  let waiting = 0
+  let begun = 0
+  function inTurn(job) {
+    waiting++
+    begun++
+    const done = last.then(job).finally(() => waiting--)
+    last = done.catch(() => {})
+    return done
+  }
+
+  function leave(order, why) {
+    order.isUnsaved = false
+    if (slot.order !== order) return
+    slot.order = fresh()
+    if (why) warn(why)
+  }
+
+  function finish(order, result) {
+    Object.assign(order, { result, phase: 'done', isUnsaved: false })
+  }
+
+  /* Returns the order as the host has it, or undefined. */
+  async function lookUp(order) {
+    const { orders } = await call('GET', `/orders/${order.no}`).catch(error => {
+      if (error.code !== 'unknown_order') throw error
+      return { orders: [] }
+    })
+    return orders.find(one => one.verb === verb)
+  }
+
+  /* Makes the order agree with the host's draft, which is null if it was deleted. */
+  async function adopt(order, draft) {
+    if (!draft) {
+      const found = order.phase !== 'done' && (await lookUp(order))
+      order.rev = 0
+      if (found?.state === 'done') finish(order, found)
+      else leave(order, order.phase !== 'done' && GONE)
+      return
+    }
+    if (!isMine(draft)) return leave(order, GONE)
+    if (draft.state === 'cancelled') {
+      await call('DELETE', `/drafts/${order.no}?rev=${draft.rev}`)
+      return leave(order, CANCELLED)
+    }
+    const result = draft.state === 'done' && (order.result ?? (await lookUp(order)))
+    const isForeign = draft.rev !== order.rev && (draft.data.tab !== TAB || order.rev === 0)
+    // An attempt that has lost keeps its data, which says what the cashier has collected for it.
+    if (isForeign && !(result && order.phase === 'sending')) {
+      order.data = { ...blank(), ...draft.data.order }
+      order.phase = draft.data.isPending ? 'unknown' : 'open'
+      order.isUnsaved = false
+    }
+    Object.assign(order, { rev: draft.rev, sent: draft.sent })
+    if (result) finish(order, result)
+  }
+
+  /* Throws `draft_changed` if the order is no longer what the cashier saw. */
+  async function put(order, options, held = false) {
+    const data = { tab: TAB, isPending: order.phase !== 'open', order: order.data }
+    order.isUnsaved = false
+    try {
+      const body = { rev: order.rev, verb, sent: order.sent, held, data }
+      const draft = await call('PUT', `/drafts/${order.no}`, body, options)
+      order.rev = draft.rev
+      if (draft.state !== 'open' && !held) await adopt(order, draft)
+    } catch (error) {
+      order.isUnsaved = error.code === 'unreachable'
+      if (error.code !== 'draft_changed') throw error
+      if (error.draft?.data.tab !== TAB) {
+        await adopt(order, error.draft)
+        throw CHANGED
+      }
+      order.rev = error.draft.rev
+      await put(order, options, held)
+    }
+  }
+
+  async function remove(order, isPaid) {
+    try {
+      if (order.rev > 0) await call('DELETE', `/drafts/${order.no}?rev=${order.rev}${isPaid ? '&paid=true' : ''}`)
+    } catch (error) {
+      if (error.code !== 'not_found') throw error
+    }
+  }
+
+  /* Saves the order's data in the background. While the host is down, the next poll tries again. */
+  slot.save = () => {
+    const { order } = slot
+    if (order.rev === 0 && waiting === 0 && isBlank(order.data)) return
+    order.isUnsaved = true
+    inTurn(() => order.isUnsaved && put(order)).catch(error => {
+      if (refusal(error).code !== 'unreachable' && slot.order === order && order.phase !== 'done') warn(error)
+    })
+  }
+
+  /* Submits the open order. It ends as `done` or `unknown`, or else it is open again and this throws the refusal. */
+  slot.submit = async body => {
+    const { order } = slot
+    const send = approval => insist(options => call('POST', path, { ...body, order_no: order.no, approval }, options))
+    order.phase = 'sending'
+    await inTurn(async () => {
+      let isSent = false
+      try {
+        if (order.phase !== 'sending' || slot.order !== order) throw CHANGED
+        order.sent = true
+        await insist(options => put(order, options)) // CT2
+        if (order.phase === 'done') return
+        isSent = true
+        finish(order, await withApproval(send))
+      } catch (error) {
+        if (order.phase === 'done') return
+        if (isSent && [...UNSETTLED, 'order_conflict'].includes(refusal(error).code)) {
+          order.phase = 'unknown'
+          return
+        }
+        if (order.phase === 'sending') slot.reopen(order)
+        throw error
+      }
+    })
+    if (order.phase === 'unknown') readDrafts().catch(refusal)
+  }
+
+  /* Lets the cashier pay an order again whose result is unknown. It keeps its number (CT1). */
+  slot.reopen = (order = slot.order) => {
+    order.phase = 'open'
+    if (slot.order === order) slot.save()
+  }
+
+  /* The cashier has seen the result (CT3). If the host does not learn that, the result comes back. */
+  slot.dismiss = () => {
+    const { order } = slot
+    leave(order)
+    inTurn(() => remove(order, true)).catch(refusal)
+  }
+
+  /* The host cancels the order if it was sent. If it was paid, the order becomes `done` instead (CT4). */
+  slot.discard = () => {
+    const { order } = slot
+    return inTurn(async () => {
+      try {
+        if (order.isUnsaved) await put(order) // a lost answer may have left `rev` behind
+        if (order.phase === 'done') return
+        await remove(order, false)
+        // Another tab may have dismissed the result, and deleted the draft with it.
+        const found = order.sent && (await lookUp(order))
+        if (found?.state === 'done') finish(order, found)
+        else leave(order)
+      } catch (error) {
+        if (!error.draft) throw error
+        await adopt(order, error.draft)
+        if (order.phase !== 'done') throw CHANGED
+      }
+    })
+  }
+
+  slot.hold = () => {
+    const { order } = slot
+    return inTurn(async () => {
+      await put(order, {}, true)
+      leave(order)
+    }).then(() => readDrafts())
+  }
+
+  /* Takes over a held draft, or another lane's. The present order must be blank. */
+  slot.resume = async ({ order_no: no, rev, sent, data }) => {
+    await slot.discard()
+    await inTurn(async () => {
+      const body = { rev, verb, sent, data: { ...data, tab: TAB } }
+      const draft = await call('PUT', `/drafts/${no}`, body).catch(error => {
+        throw error.code === 'draft_changed' ? GONE : error
+      })
+      await show(draft)
+    })
+    await readDrafts()
+  }
+
+  /* The cashier sees the draft only when it is complete, with its result. */
+  async function show(draft) {
+    const order = fresh(draft.order_no)
+    await adopt(order, draft)
+    if (draft.state !== 'cancelled') slot.order = order
+  }
+
+  /* The drafts that the cashier can resume: the held ones, and those of other lanes and tabs. */
+  slot.others = () =>
+    drafts.value.filter(
+      draft => draft.verb === verb && draft.order_no !== slot.order.no && !isBlank({ ...blank(), ...draft.data.order }),
+    )
+
+  /* Returns a function that applies a list of drafts, unless the slot has made a call since the list was asked for. */
+  slot.follower = () => {
+    const before = waiting === 0 ? begun : -1
+    return list => {
+      const { order } = slot
+      if (before !== begun) return
+      if (order.isUnsaved) return slot.save()
+      if (order.rev > 0)
+        return inTurn(() =>
+          adopt(
+            order,
+            list.find(draft => draft.order_no === order.no),
+          ),
+        )
+      const own = list.filter(draft => draft.verb === verb && isMine(draft))
+      const first = own.find(draft => draft.sent) ?? own.at(-1)
+      if (first && order.phase === 'open' && isBlank(order.data)) return inTurn(() => show(first)) // CT3
+    }
+  }
+
+  slot.forget = () => leave(slot.order)
+
+  slots.push(slot)
+  return slot
+}

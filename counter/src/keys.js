@@ -1,0 +1,145 @@
+// Tells a scanner from a typist, and passes scans and keys to the screen or dialog that is on top.
+//
+// A scanner is a keyboard, and its first key looks like anybody's. So keys reach the focused field as always, and when
+// they turn out to be a scan, the field gets its earlier text back. All times are those of the events, which a busy
+// page does not distort.
+import { onMounted, onUnmounted } from './shared.js'
+
+const SCAN_KEYS = 6
+const SCAN_GAP_MS = 35
+const AFTER_SCAN_MS = 150
+const MODIFIERS = ['Shift', 'Control', 'Alt', 'Meta', 'CapsLock']
+
+/* What a key of the US layout writes, without and with Shift. */
+const SIGNS = {
+  Space: '  ',
+  Minus: '-_',
+  Equal: '=+',
+  BracketLeft: '[{',
+  BracketRight: ']}',
+  Backslash: '\\|',
+  Semicolon: ';:',
+  Quote: '\'"',
+  Backquote: '`~',
+  Comma: ',<',
+  Period: '.>',
+  Slash: '/?',
+  NumpadAdd: '++',
+  NumpadMultiply: '**',
+  NumpadSubtract: '--',
+  NumpadDecimal: '..',
+}
+
+/* An input method changes `key`, but not `code`. */
+function characterOf({ code, shiftKey }) {
+  const last = code.at(-1)
+  if (/^Digit\d$/.test(code)) return shiftKey ? ')!@#$%^&*('[last] : last
+  if (/^Numpad\d$/.test(code)) return last
+  if (/^Key[A-Z]$/.test(code)) return shiftKey ? last : last.toLowerCase()
+  return SIGNS[code]?.[Number(shiftKey)]
+}
+
+const layers = []
+
+/* While the calling component is mounted and no later one covers it, it gets the keys and scans.
+ *
+ *   keys()       returns its actions by key, such as `{ Space: pay, F8: hold }`
+ *   scan(text)   handles a scan
+ *   field()      returns the input that gets typed text if no other input has the focus */
+export function useKeys(layer) {
+  onMounted(() => layers.push(layer))
+  onUnmounted(() => layers.splice(layers.indexOf(layer), 1))
+}
+
+const focusedField = () => (document.activeElement instanceof HTMLInputElement ? document.activeElement : null)
+
+/* The keys that have followed each other quickly, and the field as it was before them. */
+let burst = null
+let scannedAt = -Infinity
+let isTextLate = false
+
+function beginBurst() {
+  const field = focusedField()
+  return { text: '', hasCodes: true, field, value: field?.value, from: field?.selectionStart, to: field?.selectionEnd }
+}
+
+/* Android sends no codes. There the text is what the field has gained. */
+function textOf({ text, hasCodes, field, value, from, to }) {
+  if (hasCodes) return text
+  return field ? field.value.slice(from, field.value.length - (value.length - to)).normalize('NFKC') : ''
+}
+
+function undo({ field, value, from, to }) {
+  if (!field?.isConnected) return
+  field.blur() // ends an input method's composition
+  field.value = value
+  field.dispatchEvent(new Event('input'))
+  field.focus()
+  field.setSelectionRange(from, to)
+}
+
+/* Returns true if this Enter belongs to a scanner. */
+function endBurst(event) {
+  const ended = burst && event.timeStamp - burst.at < SCAN_GAP_MS ? burst : null
+  const text = ended ? textOf(ended) : ''
+  burst = null
+  // A barcode may be too short for a scan. The search finds it as typed text, but it must confirm nothing.
+  if (text.length < SCAN_KEYS && (text.length < 3 || ended.field?.type === 'search')) return false
+  scannedAt = event.timeStamp
+  undo(ended)
+  isTextLate = true
+  setTimeout(() => (isTextLate = false), AFTER_SCAN_MS)
+  layers.at(-1)?.scan(text.trim())
+  return true
+}
+
+/* Runs the key's action, unless the focused element needs the key. Returns true if there is one. */
+function act(name, event) {
+  const action = layers.at(-1)?.keys?.()[name]
+  const isWriting = focusedField()?.type === 'search' && focusedField().value !== ''
+  if (!action || event.isComposing) return false
+  if (isWriting && !/^F\d$/.test(name)) return false
+  if (name === 'Enter' && event.target.closest('button, a')) return false
+  event.preventDefault()
+  if (!event.repeat) action()
+  return true
+}
+
+function onKeyDown(event) {
+  const isEnter = event.key === 'Enter' || ['Enter', 'NumpadEnter'].includes(event.code)
+  const isLineFeed = event.ctrlKey && event.code === 'KeyJ' // the browser would open its downloads
+  if (MODIFIERS.includes(event.key)) return
+  if ((isEnter || isLineFeed) && (event.repeat || event.timeStamp - scannedAt < AFTER_SCAN_MS)) {
+    event.preventDefault()
+    return
+  }
+  if (isEnter) {
+    if (endBurst(event)) event.preventDefault()
+    else act('Enter', event)
+    return
+  }
+  if (event.ctrlKey || event.altKey || event.metaKey) return
+
+  const hasCode = !['', 'Unidentified'].includes(event.code)
+  const character = hasCode ? characterOf(event) : /^.$/u.exec(event.key)?.[0].normalize('NFKC')
+  const isText = character !== undefined || (!hasCode && ['Unidentified', 'Process'].includes(event.key))
+  const isInBurst = isText && burst && event.timeStamp - burst.at < SCAN_GAP_MS && !event.repeat
+  isTextLate = false
+  if (!isInBurst) {
+    burst = null
+    if (act(character === ' ' ? 'Space' : (character ?? event.key), event) || !isText) return
+    if (!focusedField() && character !== ' ') layers.at(-1)?.field?.()?.focus()
+    burst = beginBurst()
+  }
+  burst.at = event.timeStamp
+  burst.text += character ?? ''
+  burst.hasCodes &&= character !== undefined
+}
+
+addEventListener('keydown', onKeyDown, true)
+
+// An input method may deliver a scan's text after its Enter.
+addEventListener('beforeinput', event => isTextLate && event.preventDefault(), true)
+
+// A click leaves the focus in the field. Otherwise the next Enter would press the same button again.
+addEventListener('mousedown', event => event.target.closest('button, a') && event.preventDefault(), true)

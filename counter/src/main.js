@@ -1,0 +1,66 @@
+// The counter's root: pairing, sign-in or the screens, and the poll that keeps all of them up to date.
+import { isHostDown, refusal } from './api.js'
+import { catalog, readCatalog } from './catalog.js'
+import { forgetOrders, readDrafts } from './drafts.js'
+import { Dialogs, closeDialogs } from './parts/dialog.js'
+import { Banners, Menu } from './parts/frame.js'
+import { Notice, clearNotice } from './parts/notice.js'
+import { currentScreen, visibleScreens } from './screens/menu.js'
+import { Pair, SignIn } from './screens/sign-in.js'
+import { employee, health, readSession, session } from './session.js'
+import { createApp, html, language, ref, t, watch } from './shared.js'
+
+const POLL_MS = 2000
+
+/* The screens wait for the catalog and the drafts, because the lane's draft or result must come first (CT3). */
+const isReady = ref(false)
+
+async function readWork() {
+  const who = employee.value?.staff
+  if (!who) return
+  try {
+    await Promise.all([readCatalog(health.value.rules_version), readDrafts({ isPoll: true })])
+    isReady.value = catalog.value !== null && who === employee.value?.staff
+  } catch (error) {
+    refusal(error)
+  }
+}
+
+async function poll() {
+  try {
+    const before = employee.value?.staff
+    if (session.value !== null) await readSession()
+    if (employee.value?.staff === before) await readWork()
+  } finally {
+    setTimeout(poll, POLL_MS)
+  }
+}
+
+/* Runs when another employee, or nobody, is signed in. */
+async function begin() {
+  isReady.value = false
+  closeDialogs()
+  clearNotice()
+  forgetOrders()
+  await readWork()
+}
+
+function App() {
+  if (session.value === null) return html`<${Pair} />`
+  if (session.value && !employee.value) return html`<${SignIn} />`
+  if (!isReady.value)
+    return html`<main class="opening" aria-busy="true">
+      ${isHostDown.value ? html`<${Banners} />` : t('正在打开…', 'Opening…')}
+    </main>`
+  return html`<div class="frame">
+    <${Menu} screens=${visibleScreens()} current=${currentScreen()} />
+    <${currentScreen().view} />
+    <${Notice} />
+    <${Dialogs} />
+  </div>`
+}
+
+watch(() => employee.value?.staff, begin)
+watch(language, () => (document.title = t('百川 · 收银', 'Tributary · counter')), { immediate: true })
+createApp(App).mount('#app')
+poll()

@@ -1,0 +1,143 @@
+// Settings: the employee's own PIN, and for managers the staff's PINs and the paired devices.
+import { call, clock, mistake } from '../api.js'
+import { useKeys } from '../keys.js'
+import { Button, Field } from '../parts/controls.js'
+import { PinPad, ask, takePin } from '../parts/dialog.js'
+import { TopBar } from '../parts/frame.js'
+import { warn } from '../parts/notice.js'
+import { employee, may, readSession, session } from '../session.js'
+import { RIGHTS, html, ref, t } from '../shared.js'
+import { newPinLabel, takeNewPin } from './sign-in.js'
+
+const isMe = one => one.staff === employee.value.staff
+
+/* The employee's own PIN needs the old one. The dialog stays open until the host has the new one. */
+async function setPin(one) {
+  const needsOld = form => isMe(one) && !form.oldPin
+  await ask({
+    title: () => t(`设置${one.name}的密码`, `PIN of ${one.name}`),
+    action: () => t('继续', 'Continue'),
+    fields: { pin: '', firstPin: '', oldPin: undefined },
+    body: form => html`<${PinPad} form=${form} label=${needsOld(form) ? t('原密码', 'Old PIN') : newPinLabel(form)} />`,
+    async submit(form) {
+      if (needsOld(form)) {
+        form.oldPin = takePin(form)
+        return undefined
+      }
+      const pin = takeNewPin(form)
+      if (!pin) return undefined
+      const body = { pin, old_pin: form.oldPin }
+      form.oldPin = undefined
+      return call('PUT', `/staff/${one.staff}/pin`, body)
+    },
+  })
+  await readSession()
+}
+
+function StaffRow({ one }) {
+  const rights = one.rights.map(right => RIGHTS[right]()).join(t('、', ', '))
+  const maySet = isMe(one) || !one.rights.includes('manage')
+  const text = one.has_pin ? t('修改密码', 'Change PIN') : t('设置密码', 'Set PIN')
+  return html`<li>
+    <p>
+      <b>${one.name}</b>
+      <small>${t('工号', 'No.')} ${one.staff} · ${rights || t('无权限', 'No rights')}</small>
+    </p>
+    ${maySet && html`<${Button} text=${text} act=${() => setPin(one)} />`}
+    ${!maySet && html`<small>${t('凭店长码设置密码', "PIN by a manager's code")}</small>`}
+  </li>`
+}
+
+async function pairDevice() {
+  const made = await ask({
+    title: () => t('配对新设备', 'Pair a device'),
+    action: () => t('生成配对码', 'Get a code'),
+    fields: { label: '' },
+    body: form =>
+      html`<${Field}
+        form=${form}
+        name="label"
+        kind=""
+        inputmode="text"
+        label=${t('设备名称（可不填）', 'Name of the device (optional)')}
+      />`,
+    submit: form => call('POST', '/lanes/pair', { label: form.label.trim() || undefined }),
+  })
+  if (!made) return
+  const [address, until] = [made.https ?? location.origin, clock(made.expires_at)]
+  await ask({
+    title: () => t(`${made.lane} 号收银台的配对码`, `Code for lane ${made.lane}`),
+    body: () => html`<div class="stack">
+      <p class="code">${made.code}</p>
+      <p>
+        ${t(
+          `请在 ${until} 前用新设备打开 ${address} 并输入此码。`,
+          `Open ${address} on the device, and enter this code before ${until}.`,
+        )}
+      </p>
+    </div>`,
+  })
+}
+
+const revoke = ({ lane }) =>
+  ask({
+    title: () => t(`解除 ${lane} 号收银台的配对？`, `Unpair lane ${lane}?`),
+    action: () => t('解除配对', 'Unpair'),
+    isRisky: true,
+    body: () =>
+      html`<p>
+        ${t('该设备将立即无法收银。未完成的单可在其他收银台取单。', 'The device stops working at once. Another lane can resume its orders.')}
+      </p>`,
+    submit: () => call('DELETE', `/lanes/${lane}`, {}),
+  })
+
+const Devices = {
+  setup() {
+    const lanes = ref([])
+    async function read() {
+      lanes.value = (await call('GET', '/lanes')).lanes.filter(one => one.for === 'counter')
+    }
+    const isThis = one => one.lane === session.value.lane
+    const andRead = act => () => act().then(read).catch(warn)
+    const row = one => html`<li>
+      <p>
+        <b>${t(`${one.lane} 号收银台`, `Lane ${one.lane}`)}</b>
+        <small>${one.label}</small>
+      </p>
+      ${isThis(one) && html`<small>${t('本机', 'This device')}</small>`}
+      ${!isThis(one) && html`<${Button} text=${t('解除配对', 'Unpair')} act=${andRead(() => revoke(one))} />`}
+    </li>`
+
+    read().catch(warn)
+    return () => html`<section class="panel stack">
+      <h2>${t('设备', 'Devices')}</h2>
+      <ul class="rows">${lanes.value.map(row)}</ul>
+      <${Button} text=${t('配对新设备', 'Pair a device')} kind="primary" act=${andRead(pairDevice)} />
+    </section>`
+  },
+}
+
+export const Settings = {
+  setup() {
+    const staff = () => session.value.staff.filter(one => may('manage') || isMe(one))
+    useKeys({ scan: () => warn(mistake('请到“收银”页面扫码。', 'Go to Sell to scan.')) })
+    return () => html`<main class="screen">
+      <${TopBar} start=${html`<h1>${t('设置', 'Settings')}</h1>`} />
+      <div class="settings">
+        <section class="panel stack">
+          <h2>${t('员工密码', "Staff's PINs")}</h2>
+          <p class="hint">
+            ${t(
+              '员工和权限由总部在管理后台维护。密码请由员工本人输入。',
+              'HQ keeps the staff and their rights. Each employee types their own PIN.',
+            )}
+          </p>
+          <ul class="rows">
+            ${staff().map(one => html`<${StaffRow} one=${one} />`)}
+          </ul>
+        </section>
+        ${may('manage') && html`<${Devices} />`}
+      </div>
+    </main>`
+  },
+}

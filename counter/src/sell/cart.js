@@ -1,0 +1,202 @@
+// The right side of Sell: the member, the lines, the discounts and the total.
+import { mistake } from '../api.js'
+import { articleName, articleOfSku, label } from '../catalog.js'
+import { Button, Field, Key, Keypad, once, readYuan, writeYuan } from '../parts/controls.js'
+import { ask } from '../parts/dialog.js'
+import { Icon } from '../parts/icons.js'
+import { Refusal, warn } from '../parts/notice.js'
+import { isOffline } from '../session.js'
+import { count, html, money, nextTick, ref, t, watch } from '../shared.js'
+import { discard, hasContents, holdOrResume } from './held.js'
+import { MAX_PIECES, draft, edit, piecePrice, sale, setMember, setPieces, shelfTotal, slot, valueOf } from './sale.js'
+import { memberName } from './search.js'
+import { shortMoney } from './tiles.js'
+
+const plain = fen => money(fen).replace('¥', '')
+
+export const Figure = ({ name, value, kind }) => html`<div class=${kind}>
+  <dt>${name}</dt>
+  <dd>${value}</dd>
+</div>`
+
+const RemoveMember = () =>
+  html`<button type="button" aria-label=${t('移除会员', 'Remove the member')} onClick=${() => setMember(null)}>×</button>`
+
+function Member({ isEditable }) {
+  const { member } = sale
+  if (!member)
+    return html`<div class="member nobody">
+      <${Icon} of="scan" />
+      <p>${t('请扫会员卡，或输入手机号', "Scan the member's card, or type a phone number")}</p>
+    </div>`
+  const { balance, available_here: here } = slot.order.result ?? member
+  const figures = isOffline()
+    ? [
+        [t('本店现在可用', 'Available here'), money(valueOf(here))],
+        [t('在别处，暂不可用', 'Elsewhere'), money(valueOf(balance) - valueOf(here))],
+      ]
+    : [
+        [t('余额', 'Balance'), money(valueOf(balance))],
+        [t('其中赠送', 'Of which bonus'), money(balance.bonus)],
+      ]
+  const name = memberName(member)
+  return html`<div class="member">
+    <div class="identity">
+      <span class="initial" aria-hidden="true">
+        ${member.member?.name ? [...name][0] : html`<${Icon} of="bank_card" />`}
+      </span>
+      <p>
+        <span><b>${name}</b>${member.tier && html`<span class="tier">${label(member.tier)}</span>`}</span>
+        <small>${member.member?.phone}</small>
+      </p>
+      ${isEditable && html`<${RemoveMember} />`}
+    </div>
+    <dl>
+      ${figures.map(([name, value]) => html`<${Figure} name=${name} value=${value} />`)}
+      <${Figure} name=${t('积分', 'Points')} value=${count(balance.points)} />
+    </dl>
+  </div>`
+}
+
+/* Asks for a line's number of pieces and its price. The host checks the right to another price at the payment. */
+export async function changeLine(at) {
+  const line = draft().lines[at]
+  const article = articleOfSku(line.sku)
+  const changed = await ask({
+    title: () => articleName(article),
+    action: () => t('确定', 'OK'),
+    fields: { pieces: '', price: '', focused: 'pieces' },
+    body: form => html`<div class="pad" onFocusin=${event => (form.focused = event.target.name || form.focused)}>
+      <div class="pair">
+        <${Field} form=${form} name="pieces" label=${t('数量', 'Quantity')} placeholder=${line.pieces} />
+        <${Field}
+          form=${form}
+          name="price"
+          label=${t('单价（元）', 'Price (yuan)')}
+          placeholder=${writeYuan(piecePrice(line))}
+        />
+      </div>
+      <${Keypad} form=${form} name=${form.focused} hasPoint />
+    </div>`,
+    submit(form) {
+      const pieces = form.pieces.normalize('NFKC') || String(line.pieces)
+      if (!/^\d+$/.test(pieces) || Number(pieces) > MAX_PIECES)
+        throw mistake('数量须为 0 到 9999 的整数。', 'The quantity must be a whole number from 0 to 9999.')
+      return { pieces: Number(pieces), price: form.price ? readYuan(form.price) : line.price }
+    },
+  })
+  if (!changed || draft().lines[at] !== line) return
+  edit(() => (line.price = changed.price === article.price ? undefined : changed.price))
+  setPieces(at, changed.pieces)
+}
+
+function Line({ line, at, isEditable }) {
+  const article = articleOfSku(line.sku)
+  const name = articleName(article)
+  const isChanged = line.price !== undefined && article.price !== undefined
+  const words = html`<span class="name">${name}</span>
+    <small>
+      ${isChanged && html`<s>${shortMoney(article.price)}</s>`}
+      ${shortMoney(piecePrice(line))}
+      ${article.on_sale === false && html`<b class="off">${t('已下架', 'Off sale')}</b>`}
+    </small>`
+  const step = (by, sign, text) =>
+    html`<button type="button" aria-label=${`${text} ${name}`} onClick=${() => setPieces(at, line.pieces + by)}>
+      ${sign}
+    </button>`
+  const amount = html`<b class="amount">${plain(piecePrice(line) * line.pieces)}</b>`
+  if (!isEditable)
+    return html`<li>
+      <p class="what">${words}</p>
+      <span class="pieces">× ${line.pieces}</span>
+      ${amount}
+    </li>`
+  return html`<li class=${{ selected: at === sale.selected }}>
+    <button type="button" class="what" onClick=${() => changeLine(at)}>${words}</button>
+    <span class="pieces">
+      ${step(-1, '−', t('减少', 'Fewer:'))}
+      <span>${line.pieces}</span>
+      ${step(1, '+', t('增加', 'More:'))}
+    </span>
+    ${amount}
+  </li>`
+}
+
+/* The promotion that the least money would reach, or else the fewest pieces. */
+function nearestMiss(quote) {
+  const nearest = why => quote.not_applied?.filter(miss => miss.why === why).sort((a, b) => a.lacks - b.lacks)[0]
+  const { rule, why, lacks } = nearest('below_min') ?? nearest('below_qty') ?? {}
+  if (!rule) return null
+  return why === 'below_min'
+    ? t(`再消费 ${money(lacks)} 可享「${label(rule)}」`, `${money(lacks)} more for “${label(rule)}”`)
+    : t(`再买 ${lacks} 件可享「${label(rule)}」`, `${lacks} more for “${label(rule)}”`)
+}
+
+function Sums({ priced, isEditable }) {
+  const miss = isEditable && priced && nearestMiss(priced)
+  const off = (name, fen) => html`<${Figure} kind="discount" name=${name} value=${plain(-fen)} />`
+  const total = html`<${Figure} kind="total" name=${t('应收', 'Total')} value=${money(priced?.payable)} />`
+  return html`<div class="sums">
+    <dl class="figures">
+      <${Figure} name=${t('小计', 'Subtotal')} value=${plain(priced?.list_amount ?? shelfTotal(draft().lines))} />
+      ${priced?.discounts.map(({ rule, amount }) => off(label(rule), amount))}
+      ${priced?.paid_by_points > 0 && off(t('积分抵扣', 'Paid by points'), priced.paid_by_points)}
+      ${!isEditable && priced && total}
+    </dl>
+    ${miss && html`<p class="miss">${miss}</p>`}
+  </div>`
+}
+
+function Actions({ payable, pay }) {
+  const held = slot.others().filter(one => one.held || (one.data.isPending && one.state === 'open')).length
+  return html`<div class="actions">
+    <${Button} text=${t('清空', 'Clear')} disabled=${!hasContents() && !sale.member} act=${() => discard().catch(warn)} />
+    <button type="button" class="button" onClick=${once(() => holdOrResume().catch(warn))}>
+      <span>${hasContents() ? t('挂单', 'Hold') : t('取单', 'Resume')}</span>
+      ${held > 0 ? html`<span class="badge">${held}</span>` : html`<${Key} name="F8" />`}
+    </button>
+    <button type="button" class="button primary charge" disabled=${draft().lines.length === 0} onClick=${once(pay)}>
+      <span>${t('收款', 'Charge')}</span>
+      <${Key} name="Space" />
+      <b>${money(payable)}</b>
+    </button>
+  </div>`
+}
+
+/* A narrow screen shows the lines only when the cashier unfolds them. */
+export const Cart = {
+  props: ['isEditable', 'pay'],
+  setup(props) {
+    const isUnfolded = ref(false)
+    const toggle = () => (isUnfolded.value = !isUnfolded.value)
+    const showSelected = () => document.querySelector('.lines .selected')?.scrollIntoView({ block: 'nearest' })
+    watch(
+      () => sale.selected,
+      () => nextTick(showSelected),
+    )
+
+    return () => {
+      const { isEditable } = props
+      const { result, data } = slot.order
+      const priced = result ?? sale.plan?.quote
+      // An earlier attempt may have succeeded with other lines (CT1).
+      const isOther =
+        result && (result.list_amount !== shelfTotal(data.lines) || result.lines.length !== data.lines.length)
+      const lines = isOther ? [] : data.lines
+      const pieces = lines.reduce((total, line) => total + line.pieces, 0)
+      return html`<section class=${['cart', { unfolded: isUnfolded.value }]} aria-label=${t('本单', 'This order')}>
+        <${Member} isEditable=${isEditable} />
+        <button type="button" class="fold" aria-expanded=${isUnfolded.value} onClick=${toggle}>
+          <span>${t(`共 ${pieces} 件`, `Pieces: ${pieces}`)}</span>
+          <span>${isUnfolded.value ? t('收起', 'Hide lines') : t('查看明细', 'Show lines')}</span>
+        </button>
+        <ul class="lines" tabindex=${isEditable ? null : 0} aria-label=${t('明细', 'Lines')}>
+          ${lines.map((line, at) => html`<${Line} line=${line} at=${at} isEditable=${isEditable} />`)}
+        </ul>
+        <${Sums} priced=${priced} isEditable=${isEditable} />
+        ${isEditable && html`<${Refusal} of=${sale.error} />`}
+        ${isEditable && html`<${Actions} payable=${priced?.payable ?? shelfTotal(lines)} pay=${props.pay} />`}
+      </section>`
+    }
+  },
+}

@@ -1,0 +1,238 @@
+// What Payment does: it chooses tenders, checks what the cashier has entered, and submits the sale.
+import { call, clock, isHostDown, mistake, refusal } from '../api.js'
+import { articleOfCode, inCash } from '../catalog.js'
+import { readDrafts } from '../drafts.js'
+import { readYuan, writeYuan } from '../parts/controls.js'
+import { PinPad, ask, askNumber, takePin } from '../parts/dialog.js'
+import { hostTime } from '../session.js'
+import { html, money, nextTick, reactive, t, watch } from '../shared.js'
+import { cart, draft, edit, maySpend, planned, readMember, replan, sale, slot, spendable } from './sale.js'
+import { PAYMENT_CODE, findMember, isPaymentCode } from './search.js'
+
+const SAME_AMOUNT_MS = 120_000
+const MAX_RECEIVED = 14
+
+/* What the cashier has entered for the chosen tender, and why the last step was refused. */
+export const entry = reactive({ amount: '', reference: '', error: null, isBusy: false })
+
+export const amountField = () => document.querySelector('.payment [name=amount]')
+
+function clearEntry() {
+  Object.assign(entry, { amount: '', reference: '', error: null })
+}
+watch([() => slot.order, () => sale.isPaying], clearEntry)
+watch(
+  () => entry.amount,
+  () => (entry.error = null),
+  { flush: 'sync' },
+)
+
+/* If the card can pay everything, another tender means that it shall not. */
+export function chooseTender(type) {
+  if (entry.isBusy) return
+  if (sale.plan?.due === 0 && sale.plan.stored > 0) edit(data => (data.stored = 0))
+  sale.tender = type
+  clearEntry()
+  nextTick(() => amountField()?.focus())
+}
+
+export async function changeStored() {
+  const most = spendable()
+  const stored = await askNumber({
+    title: () => t('储值卡支付多少？', 'How much shall the card pay?'),
+    label: () => t('金额（元）', 'Amount (yuan)'),
+    placeholder: writeYuan(Math.min(most, sale.plan.quote.payable)),
+    read(text) {
+      if (readYuan(text) > most)
+        throw mistake(`储值卡最多可付 ${money(most)}。`, `The card can pay at most ${money(most)}.`)
+      return readYuan(text)
+    },
+  })
+  if (stored !== undefined) edit(data => (data.stored = stored))
+}
+
+export function togglePoints() {
+  if (!entry.isBusy) edit(data => (data.points = data.points > 0 ? 0 : (sale.plan?.points?.points_used ?? 0)))
+}
+
+export const handBack = at => edit(data => data.received.splice(at, 1))
+
+function readReference(typed) {
+  const text = typed.normalize('NFKC').replace(/\s/g, '')
+  if (isPaymentCode(text)) throw PAYMENT_CODE
+  if (articleOfCode(text) || text === sale.cardNo)
+    throw mistake(
+      '这是商品条码或会员卡号，不是支付单号。',
+      "This is an article's barcode or the card's number, not a payment's reference.",
+    )
+  if (!/^[!-~]{0,64}$/.test(text))
+    throw mistake(
+      '支付单号最多 64 位，只能是字母、数字和符号。',
+      'A reference has at most 64 letters, digits and signs.',
+    )
+  return text
+}
+
+/* At Payment, a scan can be a payment's reference, or the card if that is still missing. */
+export async function takePaymentScan(text) {
+  entry.error = null
+  const isLikeCard = !sale.cardNo && sale.member?.cards.some(masked => masked.slice(-4) === text.slice(-4))
+  if (sale.member && sale.tender && sale.tender !== 'cash' && !isLikeCard) entry.reference = readReference(text)
+  else if (!sale.cardNo && !articleOfCode(text)) await findMember(text)
+  else if (isPaymentCode(text)) throw PAYMENT_CODE
+  else if (text !== sale.cardNo)
+    throw mistake(
+      '扫码不能输入金额，已忽略。要加商品或换会员，请先返回。',
+      'A scan cannot enter an amount, and was ignored. Go back to change articles or the member.',
+    )
+}
+
+/* The change for the cash that is entered; negative if it is too little, null if it is no amount. */
+export function change() {
+  try {
+    return entry.amount ? readYuan(entry.amount) - inCash(sale.plan.due) : 0
+  } catch (error) {
+    refusal(error)
+    return null
+  }
+}
+
+/* The tender that the cashier has entered. An empty amount means all that is due. */
+function readTender(due, isPart) {
+  const type = sale.tender
+  if (!type)
+    throw mistake(`还需支付 ${money(due)}，请选择支付方式。`, `${money(due)} is still due. Choose how it is paid.`)
+  const asked = type === 'cash' ? inCash(due) : due
+  const given = entry.amount ? readYuan(entry.amount) : asked
+  if (given < asked && (given === 0 || draft().received.length >= MAX_RECEIVED || (type === 'cash' && !isPart)))
+    throw mistake(`实收不足，还差 ${money(asked - given)}。`, `Too little: ${money(asked - given)} is missing.`)
+  if (type === 'cash') return { type, amount: given < asked ? given : due, change: Math.max(0, given - asked) }
+  if (given > due) throw mistake(`金额不能超过 ${money(due)}。`, `The amount cannot be more than ${money(due)}.`)
+  return { type, amount: given, payment_ref: readReference(entry.reference) || undefined }
+}
+
+/* Asks if the account has just paid this amount, or if another draft may do so. The host is asked, because the other
+ * sale may have been made at another lane, or before this browser lost its data. */
+async function isMeantAgain(payable) {
+  const { account } = draft()
+  const [{ activities }] = await Promise.all([call('GET', `/accounts/${account}/activities?limit=20`), readDrafts()])
+  const undone = activities.filter(one => one.cancels === 'sale').map(one => one.order_no)
+  const paid = activities.find(
+    ({ kind, amount, at, order_no: no }) =>
+      kind === 'sale' &&
+      amount === payable &&
+      hostTime() - Date.parse(at) < SAME_AMOUNT_MS &&
+      ![slot.order.no, ...undone].includes(no),
+  )
+  const pending = slot
+    .others()
+    .find(
+      ({ state, data }) =>
+        state === 'open' && data.isPending && data.order.account === account && data.order.payable === payable,
+    )
+  if (!paid && !pending) return true
+  const words = () =>
+    paid
+      ? t(
+          `该会员 ${clock(paid.at)} 刚支付过 ${money(payable)}（小票号 ${paid.txn}）。请确认这是新的一单。`,
+          `This member paid ${money(payable)} at ${clock(paid.at)} (receipt ${paid.txn}). Is this another purchase?`,
+        )
+      : t(
+          `该会员在 ${pending.lane} 号收银台有一笔 ${money(payable)} 的收款结果未知。请先通过“取单”处理那一单。`,
+          `This member's payment of ${money(payable)} at lane ${pending.lane} has no result yet. Resume it first.`,
+        )
+  return ask({
+    title: () => t('再次收取相同金额？', 'Charge the same amount again?'),
+    action: () => t('再收一次', 'Charge again'),
+    isRisky: true,
+    body: () => html`<p>${words()}</p>`,
+  })
+}
+
+const askPin = error =>
+  ask({
+    title: () => t('请顾客输入卡密码', "The customer enters the card's PIN"),
+    action: () => t('确定', 'OK'),
+    fields: { pin: '' },
+    error,
+    body: form => html`<${PinPad} form=${form} label=${t('卡密码', "Card's PIN")} />`,
+    submit: form => takePin(form, 4, 12),
+  })
+
+/* Submits the sale, with as many tries at the PIN as the host allows. */
+async function submit({ quote, stored }) {
+  const { order } = slot
+  const others = draft().received.map(({ type, amount, payment_ref }) => ({ type, amount, payment_ref }))
+  const tenders = [...(stored > 0 ? [{ type: 'stored_value', amount: stored }] : []), ...others]
+  if (tenders.length === 0) tenders.push({ type: quote.tenders[0]?.type ?? 'cash', amount: 0 })
+  const body = { ...cart(), tenders, expected_payable: quote.payable }
+  const { data } = order
+  let needsPin = sale.member.has_pin && (stored > 0 || quote.points_used > 0)
+  let wrong
+  for (;;) {
+    const pin = needsPin ? await askPin(wrong) : undefined
+    if ((needsPin && !pin) || slot.order !== order || order.phase !== 'open' || order.data !== data) return
+    data.payable = quote.payable
+    try {
+      return await slot.submit({ ...body, pin })
+    } catch (error) {
+      needsPin = error.code === 'pin_required' || (error.code === 'pin_wrong' && !error.locked_until)
+      if (!needsPin) throw error
+      wrong = error
+    }
+  }
+}
+
+/* After a refusal, Payment offers what the card can really pay, at the present price. */
+function recover(error) {
+  if (error.code === 'insufficient_here') edit(data => (data.stored = error.available_here ?? 0))
+  readMember().then(replan)
+  if (error.code !== 'payable_changed') return error
+  return mistake(
+    `应收金额已变为 ${money(error.payable)}，尚未扣款。请告知顾客后重新确认。`,
+    `The total has changed to ${money(error.payable)}, and nothing was charged. Tell the customer, and confirm again.`,
+  )
+}
+
+async function collect(isPart) {
+  const { order } = slot
+  const seen = sale.plan?.quote.payable
+  await nextTick()
+  await planned()
+  const { plan } = sale
+  const { data } = order
+  const isStale = () => slot.order !== order || order.phase !== 'open' || order.data !== data || !sale.isPaying
+  // The cashier confirms only a price that was on the screen.
+  if (isStale() || !plan || plan.quote.payable !== seen) return
+  if (plan.due < 0)
+    throw mistake('已收金额超过应收，请先退还。', 'More was received than the total. Hand it back first.')
+  const tender = plan.due > 0 ? readTender(plan.due, isPart) : null
+  const isWhole = !tender || tender.amount === plan.due
+  if ((isWhole && !(await isMeantAgain(plan.quote.payable))) || isStale()) return
+  if (tender) edit(({ received }) => received.push(tender))
+  clearEntry()
+  sale.tender = null
+  if (isWhole) await submit(plan).catch(error => Promise.reject(recover(refusal(error))))
+}
+
+/* Takes the entered tender, and submits the sale if nothing is due after it. Too little cash needs `isPart`. */
+export async function confirm(isPart = false) {
+  if (entry.isBusy || isHostDown.value) return
+  Object.assign(entry, { isBusy: true, error: null })
+  try {
+    await collect(isPart)
+  } catch (error) {
+    entry.error = refusal(error)
+  } finally {
+    entry.isBusy = false
+  }
+}
+
+/* Why stored value pays what it does. */
+export function storedValueHint() {
+  const { stored, due } = sale.plan
+  if (!maySpend()) return t('请扫会员卡，才能用余额支付', 'Scan the card to pay with it')
+  if (spendable() === 0) return t('没有可用余额', 'Nothing is available')
+  if (stored === spendable() && due > 0) return t('可用余额全部用完', 'All that is available')
+  return t(`可用 ${money(spendable())}`, `${money(spendable())} available`)
+}

@@ -1,0 +1,190 @@
+// Draws Payment. checkout.js has what it does.
+import { isHostDown } from '../api.js'
+import { inCash } from '../catalog.js'
+import { Button, Field, Key, Keypad, writeYuan } from '../parts/controls.js'
+import { Icon } from '../parts/icons.js'
+import { Refusal } from '../parts/notice.js'
+import { count, html, money, t, tenderName } from '../shared.js'
+import {
+  change,
+  changeStored,
+  chooseTender,
+  confirm,
+  entry,
+  handBack,
+  storedValueHint,
+  togglePoints,
+} from './checkout.js'
+import { draft, edit, sale, slot, spendable } from './sale.js'
+import { shortMoney } from './tiles.js'
+
+const TENDERS = [['cash', 'F1'], ['wechat', 'F2'], ['alipay', 'F3'], ['bank_card', 'F4'], ['other']]
+
+/* Next time stored value is preset again, unless a part has been collected. */
+function back() {
+  if (entry.isBusy) return
+  Object.assign(sale, { isPaying: false, tender: null })
+  if (draft().stored !== null && draft().received.length === 0) edit(data => (data.stored = null))
+}
+
+export const paymentKeys = () => ({
+  ...Object.fromEntries(TENDERS.filter(([, key]) => key).map(([type, key]) => [key, () => chooseTender(type)])),
+  F9: togglePoints,
+  Enter: confirm,
+  Escape: back,
+  Space() {}, // a second Space must not reach the amount
+})
+
+const Share = ({ icon, name, hint, amount, action }) => html`<li class="share">
+  <${Icon} of=${icon} />
+  <p>
+    <b>${name}</b>
+    <small>${hint}</small>
+  </p>
+  <b class="amount">${amount}</b>
+  ${action}
+</li>`
+
+function PointsShare() {
+  const { quote, points } = sale.plan
+  const isUsed = draft().points > 0
+  const { points_used: used = 0, paid_by_points: paid = 0 } = isUsed ? quote : points
+  const text = isUsed ? t('不用', "Don't use") : t('使用', 'Use')
+  return html`<${Share}
+    icon="points"
+    name=${t('积分', 'Points')}
+    hint=${t(`${count(used)} 积分可抵 ${money(paid)}`, `${count(used)} points pay ${money(paid)}`)}
+    amount=${isUsed ? money(-paid) : ''}
+    action=${html`<${Button} text=${text} kind="link" shortcut="F9" act=${togglePoints} />`}
+  />`
+}
+
+const Link = ({ text, act }) => html`<${Button} text=${text} kind="link" disabled=${entry.isBusy} act=${act} />`
+
+function Shares() {
+  const received = ({ type, amount, change }, at) => html`<${Share}
+    icon=${type}
+    name=${tenderName(type)}
+    hint=${change > 0 ? t(`已收，应找零 ${money(change)}`, `Received; change ${money(change)}`) : t('已收', 'Received')}
+    amount=${money(amount)}
+    action=${html`<${Link} text=${t('退还', 'Hand back')} act=${() => handBack(at)} />`}
+  />`
+  return html`<ul class="shares">
+    <${Share}
+      icon="stored_value"
+      name=${tenderName('stored_value')}
+      hint=${storedValueHint()}
+      amount=${money(sale.plan.stored)}
+      action=${spendable() > 0 && html`<${Link} text=${t('修改', 'Edit')} act=${changeStored} />`}
+    />
+    ${(sale.plan.points || draft().points > 0) && html`<${PointsShare} />`}
+    ${draft().received.map(received)}
+  </ul>`
+}
+
+function Tenders() {
+  const { due } = sale.plan
+  const tender = ([
+    type,
+    key,
+  ]) => html`<button type="button" aria-pressed=${due > 0 && sale.tender === type} onClick=${() => chooseTender(type)}>
+    <${Icon} of=${type} />
+    <span>${tenderName(type)}</span>
+    ${key && html`<${Key} name=${key} />`}
+  </button>`
+  return html`<div class="stack">
+    <p class="due">
+      ${due > 0 ? t('还需支付', 'Still due') : t('或改用其他方式支付', 'Or pay another way')}
+      ${due > 0 && html`<b>${money(due)}</b>`}
+    </p>
+    <div class="tenders">${TENDERS.map(tender)}</div>
+  </div>`
+}
+
+export const Change = ({ of }) => html`<p class="change">
+  <span>${t('找零', 'Change')}</span>
+  <b>${money(of)}</b>
+</p>`
+
+function Cash() {
+  const asked = inCash(sale.plan.due)
+  const notes = [...new Set([1, 1000, 5000, 10000].map(note => Math.ceil(asked / note) * note))]
+  const note = fen =>
+    html`<button
+      type="button"
+      aria-pressed=${entry.amount === writeYuan(fen)}
+      onClick=${() => (entry.amount = writeYuan(fen))}
+    >
+      ${shortMoney(fen)}
+    </button>`
+  const rounding =
+    asked < sale.plan.due
+      ? t(`（抹零 ${money(sale.plan.due - asked)}）`, ` (${money(sale.plan.due - asked)} rounded off)`)
+      : ''
+  const back = change()
+  return html`<div class="stack">
+    <${Field}
+      form=${entry}
+      name="amount"
+      label=${t('实收现金', 'Cash received') + rounding}
+      placeholder=${writeYuan(asked)}
+    />
+    <div class="notes">${notes.map(note)}</div>
+    ${back < 0 && html`<${Button} text=${t('先收这些，其余另付', 'Take this as a part')} act=${() => confirm(true)} />`}
+    ${back >= 0 && html`<${Change} of=${back} />`}
+  </div>`
+}
+
+const Terminal = () => html`<div class="stack">
+  <${Field} form=${entry} name="amount" label=${t('金额', 'Amount')} placeholder=${writeYuan(sale.plan.due)} />
+  <${Field}
+    form=${entry}
+    name="reference"
+    kind=""
+    inputmode="text"
+    label=${t('支付单号（可扫码，可不填）', 'Reference (scan it, or leave it empty)')}
+  />
+  <p class="hint">
+    ${t('请先在收款终端或收款码上收款，到账后再确认。', 'Collect on the terminal or QR stand first. Confirm when the money has arrived.')}
+  </p>
+</div>`
+
+function Contents() {
+  if (!sale.member)
+    return html`<p class="empty">
+      ${t('请扫会员卡。也可以返回，输入手机号查找会员。', "Scan the member's card, or go back and type a phone number.")}
+    </p>`
+  if (!sale.plan)
+    return html`<p class="empty" aria-busy=${!sale.error}>${sale.error ? '' : t('正在计价…', 'Pricing…')}</p>`
+  return html`<div class="contents">
+    <${Shares} />
+    ${(sale.plan.due > 0 || sale.plan.stored > 0) && html`<${Tenders} />`}
+    ${
+      sale.plan.due > 0 &&
+      sale.tender &&
+      html`<div class="entry">
+      <${sale.tender === 'cash' ? Cash : Terminal} />
+      <${Keypad} form=${entry} name="amount" hasPoint />
+    </div>`
+    }
+  </div>`
+}
+
+export function Payment() {
+  const isSending = slot.order.phase === 'sending'
+  return html`<section class="panel payment" aria-busy=${entry.isBusy}>
+    <header>
+      <h2>${t('收款', 'Payment')} <b>${sale.plan ? money(sale.plan.quote.payable) : ''}</b></h2>
+      <${Button} text=${t('返回', 'Back')} kind="link" shortcut="Esc" disabled=${entry.isBusy} act=${back} />
+    </header>
+    <${Contents} />
+    <${Refusal} of=${entry.error ?? sale.error} />
+    <${Button}
+      text=${isSending ? t('正在收款…', 'Charging…') : t('完成收款', 'Complete')}
+      kind="primary"
+      shortcut="Enter"
+      disabled=${!sale.plan || isSending || isHostDown.value}
+      act=${confirm}
+    />
+  </section>`
+}

@@ -1,0 +1,104 @@
+// Draws what became of a sale: paid, or unknown.
+import { isHostDown } from '../api.js'
+import { Button } from '../parts/controls.js'
+import { Icon } from '../parts/icons.js'
+import { warn } from '../parts/notice.js'
+import { count, html, money, t, tenderName } from '../shared.js'
+import { Figure } from './cart.js'
+import { discard, handBackInWords, tendersInWords } from './held.js'
+import { Change } from './payment.js'
+import { draft, sale, slot, sum, valueOf } from './sale.js'
+
+/* By tender, how much more the cashier has received than the sale has. It differs if an earlier attempt won (CT1). */
+function differences() {
+  const paid = slot.order.result.tenders.filter(({ type }) => type !== 'stored_value')
+  const { received } = draft()
+  const of = (list, type) => sum(list.filter(one => one.type === type))
+  return [...new Set([...received, ...paid].map(({ type }) => type))]
+    .map(type => ({ type, amount: of(received, type) - of(paid, type) }))
+    .filter(({ amount }) => amount !== 0)
+}
+
+/* The tender that the cashier had chosen, but not yet confirmed, when the result arrived. */
+const unconfirmed = () => (sale.tender && sale.plan?.due > 0 ? [{ type: sale.tender, amount: sale.plan.due }] : [])
+
+export const hasDifferences = () => differences().length > 0 || unconfirmed().length > 0
+
+function Differences() {
+  const maybe = tendersInWords(unconfirmed())
+  const over = differences().filter(({ amount }) => amount > 0)
+  const short = differences()
+    .filter(({ amount }) => amount < 0)
+    .map(({ type, amount }) => ({ type, amount: -amount }))
+  return html`<div class="banner down stack" role="alert">
+    <span>${t('先前的一次提交已经成功，以上为实际入账。', 'An earlier attempt had succeeded, as shown above.')}</span>
+    ${over.length > 0 && html`<b>${handBackInWords(over)}</b>`}
+    ${short.length > 0 && html`<b>${t('请核实已收到：', 'Make sure you have: ')}${tendersInWords(short)}</b>`}
+    ${maybe && html`<b>${t(`如果刚收了${maybe}，请退还。`, `If you have just collected ${maybe}, hand it back.`)}</b>`}
+  </div>`
+}
+
+export function Paid() {
+  const { payable, tenders, balance, points_earned: earned, points_used: used, txn } = slot.order.result
+  const change = draft().received.reduce((total, one) => total + (one.change ?? 0), 0)
+  return html`<section class="panel outcome paid">
+    <span class="mark"><${Icon} of="done" /></span>
+    <h2 role="status">${t('收款成功', 'Paid')}</h2>
+    <p class="figure">${money(payable)}</p>
+    <dl class="figures">
+      ${tenders.map(({ type, amount }) => html`<${Figure} name=${tenderName(type)} value=${money(amount)} />`)}
+      ${used > 0 && html`<${Figure} name=${t('使用积分', 'Points used')} value=${count(used)} />`}
+      <${Figure} name=${t('卡内余额', 'Balance')} value=${money(valueOf(balance))} />
+      <${Figure} name=${t('本次积分', 'Points earned')} value=${'+' + count(earned)} />
+      <${Figure} name=${t('小票号', 'Receipt')} value=${txn} />
+    </dl>
+    ${change > 0 && html`<${Change} of=${change} />`}
+    ${hasDifferences() && html`<${Differences} />`}
+    <${Button} text=${t('下一单', 'Next sale')} kind="primary" shortcut="Space" act=${slot.dismiss} />
+  </section>`
+}
+
+function payAgain() {
+  slot.reopen()
+  sale.isPaying = true
+}
+
+const Advice = () => html`<ol class="advice">
+  <li>${t('检查主机的电源和网线，以及本机的 Wi-Fi。', "Check the host's power and cable, and this device's Wi-Fi.")}</li>
+  <li>
+    ${t(
+      '结果会自动显示。刷新页面，或在其他设备上取单，都不会重复扣款。',
+      'The result appears by itself. Reloading, or resuming the order on another device, cannot charge twice.',
+    )}
+  </li>
+  <li>
+    ${t(
+      '顾客不能等待时，可先收现金并记下。如果随后显示已扣款，请退还现金。',
+      'If the customer cannot wait, take cash and note it. Hand it back if the card turns out to be charged.',
+    )}
+  </li>
+</ol>`
+
+const Choices = () => html`<div class="stack">
+  <p class="advice">
+    ${t(
+      '主机目前没有这一单的收款记录。可以重新收款，这一单最多只会成功一次；也可以清空。',
+      'So far the host has no record of this payment. Pay again, which cannot charge twice, or discard the order.',
+    )}
+  </p>
+  <div class="actions">
+    <${Button} text=${t('清空', 'Discard')} act=${() => discard().catch(warn)} />
+    <${Button} text=${t('重新收款', 'Pay again')} kind="primary" act=${payAgain} />
+  </div>
+</div>`
+
+export const Unknown = () => html`<section class="panel outcome unknown">
+  <span class="mark" aria-hidden="true">?</span>
+  <h2 role="alert">${t('收款结果未知', 'Result unknown')}</h2>
+  <p class="figure">${money(draft().payable)}</p>
+  <p class="refusal">
+    ${t('还不知道是否已扣款，请勿另开一单。', 'The card may have been charged. Do not enter this sale as a new one.')}
+  </p>
+  <${isHostDown.value ? Advice : Choices} />
+  <p class="hint">${t('每 2 秒向主机查询一次', 'Asking the host every 2 seconds')}</p>
+</section>`

@@ -1,0 +1,151 @@
+// Sell: the search field, and below it the tiles, Payment or the result beside the order. It routes keys and scans.
+import { clock, mistake, refusal } from '../api.js'
+import { useKeys } from '../keys.js'
+import { TopBar } from '../parts/frame.js'
+import { Icon } from '../parts/icons.js'
+import { clearNotice, warn } from '../parts/notice.js'
+import { html, money, nextTick, onMounted, reactive, ref, t, watch } from '../shared.js'
+import { Cart, changeLine } from './cart.js'
+import { amountField, entry, takePaymentScan } from './checkout.js'
+import { holdOrResume } from './held.js'
+import { Payment, paymentKeys } from './payment.js'
+import { Paid, Unknown, hasDifferences } from './result.js'
+import { draft, sale, setPieces, slot } from './sale.js'
+import { addArticle, namedBy, takeScan, takeText } from './search.js'
+import { Tiles } from './tiles.js'
+
+/* The tiles follow the search field after this pause, so that a scan does not redraw them for each key. */
+const FILTER_MS = 80
+const LAST_SALE = 'last sale'
+
+const FINISH_FIRST = mistake('请先处理完这一单。', 'Finish this order first.')
+
+/* The time and amount of this lane's last sale. */
+const lastSale = ref(JSON.parse(localStorage.getItem(LAST_SALE)))
+watch(
+  () => slot.order.result,
+  result => {
+    if (!result) return
+    lastSale.value = { at: result.at, payable: result.payable }
+    localStorage.setItem(LAST_SALE, JSON.stringify(lastSale.value))
+  },
+)
+
+function step() {
+  const { phase } = slot.order
+  if (['done', 'unknown'].includes(phase)) return phase
+  return sale.isPaying ? 'payment' : 'cart'
+}
+
+function pay() {
+  if (draft().lines.length === 0) return
+  clearNotice()
+  sale.isPaying = true
+}
+
+async function scan(text) {
+  clearNotice()
+  if (step() === 'done' && !hasDifferences()) slot.dismiss()
+  if (step() === 'cart') await takeScan(text)
+  else if (step() !== 'payment' || entry.isBusy) throw FINISH_FIRST
+  else await takePaymentScan(text).catch(error => (entry.error = refusal(error)))
+}
+
+function cartKeys() {
+  const { lines } = draft()
+  const at = sale.selected < 0 ? lines.length - 1 : sale.selected
+  const onLine = {
+    ArrowUp: () => (sale.selected = Math.max(0, at - 1)),
+    ArrowDown: () => (sale.selected = Math.min(lines.length - 1, at + 1)),
+    '+': () => setPieces(at, lines[at].pieces + 1),
+    '-': () => setPieces(at, lines[at].pieces - 1),
+    '*': () => changeLine(at),
+    Delete: () => setPieces(at, 0),
+  }
+  return { Space: pay, F8: () => holdOrResume().catch(warn), ...(lines[at] && onLine) }
+}
+
+const KEYS = { cart: cartKeys, payment: paymentKeys, done: () => ({ Space: slot.dismiss }), unknown: () => ({}) }
+const VIEWS = { payment: Payment, done: Paid, unknown: Unknown }
+
+const searchHint = () => t('扫码，或输入商品名、手机号、卡号', 'Scan, or type an article, phone or card')
+const searchName = () => t('扫码或搜索', 'Scan or search')
+
+/* The field keeps the focus for the scanner. It opens a touch screen's keyboard only after a tap. */
+const SearchField = ({ search, submit }) => html`<form class="search" role="search" onSubmit=${submit}>
+  <${Icon} of="scan" />
+  <input
+    type="search"
+    autocomplete="off"
+    enterkeyhint="search"
+    inputmode=${search.isTapped ? 'search' : 'none'}
+    aria-label=${searchName()}
+    placeholder=${innerWidth < 600 ? searchName() : searchHint()}
+    disabled=${step() !== 'cart'}
+    value=${search.text}
+    onInput=${event => (search.text = event.target.value)}
+    onPointerdown=${() => (search.isTapped = true)}
+  />
+</form>`
+
+const LastSale = ({ of }) =>
+  of && html`<p class="last">${t('上一单', 'Last')} ${clock(of.at)} <b>${money(of.payable)}</b></p>`
+
+export const Sell = {
+  setup() {
+    const search = reactive({ text: '', filter: '', isTapped: false })
+    const typed = () => search.text.normalize('NFKC').trim()
+    const field = () => (step() === 'payment' ? amountField() : document.querySelector('.search input'))
+    const focus = () => nextTick(() => field()?.focus())
+
+    function clear() {
+      Object.assign(search, { text: '', filter: '', isTapped: false })
+      clearNotice()
+    }
+
+    function add(article) {
+      if (search.text) focus()
+      clear()
+      return addArticle(article)
+    }
+
+    /* If several articles have the name, the cashier chooses among their tiles. */
+    function submit(event) {
+      const text = typed()
+      event.preventDefault()
+      if (!text) return
+      if (namedBy(text).length > 1) {
+        search.filter = text
+        nextTick(() => document.querySelector('.tile').focus())
+        return
+      }
+      clear()
+      takeText(text).catch(warn)
+    }
+
+    let timer
+    watch(typed, () => {
+      clearTimeout(timer)
+      timer = setTimeout(() => (search.filter = typed()), FILTER_MS)
+    })
+    watch(step, () => {
+      document.activeElement.blur() // a disabled field would swallow the keys
+      focus()
+    })
+    onMounted(focus)
+    useKeys({ keys: () => KEYS[step()](), scan: text => scan(text).catch(warn), field })
+
+    const start = () => [
+      html`<${SearchField} search=${search} submit=${submit} />`,
+      html`<${LastSale} of=${lastSale.value} />`,
+    ]
+    return () => html`<main class=${`screen sell at-${step()}`}>
+      <${TopBar} start=${start()} />
+      <h1 class="unseen">${t('收银', 'Sell')}</h1>
+      <div class="work">
+        ${step() === 'cart' ? html`<${Tiles} text=${search.filter} add=${add} />` : html`<${VIEWS[step()]} />`}
+        <${Cart} isEditable=${step() === 'cart'} pay=${pay} />
+      </div>
+    </main>`
+  },
+}

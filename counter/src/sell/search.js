@@ -1,0 +1,120 @@
+// Decides what a scan, or the text in the search field, means: an article or a member.
+import { call, mistake } from '../api.js'
+import { articleName, articleOfCode, articlesNamed } from '../catalog.js'
+import { readYuan } from '../parts/controls.js'
+import { ask, askNumber } from '../parts/dialog.js'
+import { isOffline } from '../session.js'
+import { html, money, t } from '../shared.js'
+import { addLine, sale, setMember, slot, valueOf } from './sale.js'
+
+/* What WeChat Pay and Alipay show on a customer's phone. Whoever has it can take the customer's money. */
+export const isPaymentCode = text => /^(1[0-5]\d{16}|(2[5-9]|30)\d{14,22})$/.test(text)
+
+export const PAYMENT_CODE = mistake(
+  '这是顾客的付款码，不会保存。请在收款终端上扫码收款。',
+  "This is the customer's payment code, which is never stored. Scan it with the payment terminal.",
+)
+
+const BLOCKED = mistake('这张卡已挂失或停用，不能消费。', 'This card is blocked or closed, and cannot pay.')
+
+export const memberName = ({ member, cards }) => member?.name || cards[0] || t('会员', 'Member')
+
+export async function addArticle(article) {
+  if (article.on_sale === false)
+    throw mistake(`“${article.name}”已下架，不能销售。`, `“${article.name_en ?? article.name}” is off sale.`)
+  if (article.price !== undefined) return addLine(article.sku)
+  const price = await askNumber({
+    title: () => articleName(article),
+    label: () => t('金额（元）', 'Amount (yuan)'),
+    read: readYuan,
+  })
+  if (price !== undefined) addLine(article.sku, price)
+}
+
+function notFound(text) {
+  const end = text.slice(-4)
+  if (isPaymentCode(text)) return PAYMENT_CODE
+  if (isOffline())
+    return mistake(
+      `本店没有找到商品或会员（…${end}）。离线时查不到其他门店的会员。`,
+      `No article or member found (…${end}). While offline, other stores' members cannot be found.`,
+    )
+  return mistake(`没有找到商品或会员（…${end}）。`, `No article or member found (…${end}).`)
+}
+
+/* The numbers go in the body, never in an address (CT5). */
+async function search(body) {
+  try {
+    return await call('POST', '/cards/search', body, { timeoutMs: 10_000 })
+  } catch (error) {
+    if (['unknown_card', 'bad_value'].includes(error.code)) return { accounts: [] }
+    throw error
+  }
+}
+
+const onlyOurs = () =>
+  t(
+    '这里只列出本店会员。联网时可用完整手机号查找所有门店。',
+    'These are only members of this store. While online, the whole phone number searches all stores.',
+  )
+
+/* Resolves to an account, to the article, or to undefined. */
+const choose = ({ accounts, more, searched }, article) =>
+  ask({
+    title: () => t('选择会员', 'Choose the member'),
+    body: (_, answer) => html`<div class="choices list">
+      ${article && html`<button type="button" onClick=${() => answer(article)}><b>${articleName(article)}</b></button>`}
+      ${accounts.map(
+        one => html`<button type="button" onClick=${() => answer(one)}>
+          <span><b>${memberName(one)}</b><small>${one.member?.phone}</small></span>
+          <b>${money(valueOf(one.balance))}</b>
+        </button>`,
+      )}
+      ${(more || searched === 'store') && html`<p class="hint">${onlyOurs()}</p>`}
+    </div>`,
+  })
+
+let searches = 0
+let answered = 0
+
+/* Other scans go on meanwhile. So an answer is dropped if a later search has found a member, or if the sale is over. */
+export async function findMember(text, { isTyped = false, article } = {}) {
+  const [order, mine] = [slot.order, ++searches]
+  const digits = text.replace(/[\s-]/g, '')
+  const isLast4 = isTyped && /^\d{4}$/.test(digits)
+  const cardNo = isTyped && /^\d+$/.test(digits) ? digits : text
+  let found = { accounts: [] }
+  if (isLast4) found = await search({ phone_last4: digits })
+  else if (isTyped && /^(\+\d{5,15}|1\d{10}|0\d{9,14})$/.test(digits)) found = await search({ phone: digits })
+  const isCard = found.accounts.length === 0 && !article
+  if (isCard) found = await search({ card_no: cardNo })
+  if (slot.order !== order) return
+  if (found.accounts.length === 0 && !article) throw notFound(text)
+  if (mine < answered) return
+
+  const isClear = isCard || found.accounts.length === 0 || (found.accounts.length === 1 && !isLast4)
+  const chosen = isClear ? (found.accounts[0] ?? article) : await choose(found, article)
+  if (!chosen || slot.order !== order) return
+  if (chosen === article) return addArticle(article)
+  const isBlocked = isCard && chosen.blocked_cards?.some(masked => masked.slice(-4) === cardNo.slice(-4))
+  if (chosen.status !== 'active' || isBlocked) throw BLOCKED
+  answered = mine
+  const known = sale.member?.account === chosen.account ? sale.member : {}
+  setMember({ ...chosen, member: chosen.member ?? known.member }, isCard ? cardNo : null)
+}
+
+export async function takeScan(text) {
+  const article = articleOfCode(text)
+  await (article ? addArticle(article) : findMember(text))
+}
+
+/* Four digits may be an article's code, and also the end of a phone number. */
+export async function takeText(text) {
+  const article = articleOfCode(text)
+  if (/^\d{4}$/.test(text)) return findMember(text, { isTyped: true, article })
+  const named = article ? [article] : namedBy(text)
+  await (named.length === 1 ? addArticle(named[0]) : findMember(text, { isTyped: true }))
+}
+
+/* The articles that Enter may mean. A number means an article only if it is the whole code. */
+export const namedBy = text => (/^[\d\s+-]+$/.test(text) || articleOfCode(text) ? [] : articlesNamed(text))

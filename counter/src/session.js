@@ -1,0 +1,72 @@
+// Keeps the store, its staff, who is signed in at this lane, and the host's health. The host checks each right again.
+import { lockout, mistake, refusal, request } from './api.js'
+import { computed, ref, watch } from './shared.js'
+
+const DISABLED = mistake(
+  '该员工已被停用，请换人登录。',
+  'This employee was disabled. Someone else must sign in.',
+  'staff_disabled',
+)
+
+/* The answer of `GET /v1/session`. It is undefined until the host has answered, and null if the browser is unpaired. */
+export const session = ref(undefined)
+export const health = ref(null)
+export const employee = computed(() => session.value?.employee ?? null)
+
+export const may = right => employee.value?.rights.includes(right) ?? false
+
+export const isOffline = () => Boolean(health.value?.unreachable)
+
+/* The host's time in milliseconds, as of its last answer. */
+export const hostTime = () => Date.parse(health.value.clock.at)
+
+/* Counts sign-ins and sign-outs, so that an answer from before one of them is ignored. */
+let changes = 0
+
+watch(
+  lockout,
+  error => {
+    if (!error) return
+    changes++
+    if (error.code === 'unauthorized') session.value = null
+    else if (session.value) session.value.employee = null
+  },
+  { flush: 'sync' },
+)
+
+export async function readSession() {
+  const before = changes
+  try {
+    const answers = await Promise.all(
+      ['/session', '/health'].map(path => request('GET', path, undefined, { isPoll: true })),
+    )
+    if (before !== changes) return
+    const isGone = employee.value && !answers[0].staff.some(one => one.staff === employee.value.staff)
+    if (isGone) lockout.value = DISABLED
+    health.value = answers[1]
+    if (JSON.stringify(answers[0]) !== JSON.stringify(session.value)) session.value = answers[0]
+  } catch (error) {
+    if (refusal(error).code === 'unauthorized' && before === changes) session.value = null
+  }
+}
+
+/* Makes a call that is answered with the session. */
+async function change(method, body) {
+  const answer = await request(method, '/session', body)
+  changes++
+  lockout.value = null
+  session.value = answer
+}
+
+export const signIn = (staff, pin) => change('POST', { staff, pin })
+
+export const signOut = () => change('DELETE')
+
+/* `pin` goes only with a manager's code, which also signs the manager in. */
+export async function pair(code, pin) {
+  await request('POST', '/pair', { code, pin })
+  changes++
+  lockout.value = null
+  session.value ??= undefined
+  await readSession()
+}

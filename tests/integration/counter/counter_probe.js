@@ -1,0 +1,24 @@
+// Runs before each page of the counter in the tests' Chromium, after console_probe.js. It stands for a bad network.
+//
+// `network.fault = {call, kind, times}` hits the next calls that begin with `call`, such as "POST /v1/sales". A lost
+// `request` never reaches the host, and a lost `answer` does. A `late` request reaches it at `network.deliver()`.
+window.network = (() => {
+  const { fetch } = window
+  const late = []
+
+  window.fetch = async (path, options) => {
+    const { fault } = network
+    if (!fault?.times || !`${options.method} ${path}`.startsWith(fault.call)) return fetch(path, options)
+    fault.times--
+    network.hits++
+    if (fault.kind === 'answer') await fetch(path, options)
+    if (fault.kind === 'late') late.push(() => fetch(path, { ...options, signal: null }))
+    throw new TypeError('Failed to fetch')
+  }
+
+  return {
+    fault: null,
+    hits: 0,
+    deliver: () => Promise.all(late.splice(0).map(async send => (await send()).status)),
+  }
+})()

@@ -1,0 +1,557 @@
+"""The counter's pages in Chromium, against a real chain: a sale is quick, and is charged once whatever goes wrong.
+
+These variables make the run larger:
+
+    TRIB_COUNTER_SCANS=200       scans of each kind
+    TRIB_COUNTER_ORDERS=500      sales with one fault each
+    TRIB_COUNTER_ARTICLES=20000  articles in the catalog; the run then also prints how long the page takes"""
+
+import json
+import os
+import pathlib
+import statistics
+import unittest
+
+import pytest
+
+from console_case import OneDayChain, lacking, open_browser
+from counter_case import MANAGER_PIN, PIN, WRONG, CounterCase, CounterChain
+from counter_page import DESKTOP, HANDHELD, CounterPage, key_event
+from harness import wait_until
+
+SCANS, ORDERS, ARTICLES = (int(os.environ.get(f"TRIB_COUNTER_{name}", least))
+                           for name, least in (("SCANS", 1), ("ORDERS", 0), ("ARTICLES", 80)))
+TEA, CUP, OLD = "6901234567892", "CUP-Blue-7", "6900000000017"
+LONG_NAME = "<script>" + "茶" * 32
+PAYMENT_CODE = "134567890123456789"
+SALES = "POST /v1/sales"
+CATALOG = f"""sku,name,name_en,category,price_yuan,barcodes,on_sale
+TEA,乌龙茶,Oolong tea,tea,20,{TEA},
+CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},
+GIVE,定制礼盒,Hamper,ware,,,
+LONG,{LONG_NAME},,tea,5,,
+OLD,旧款茶壶,Old pot,ware,10,{OLD},no
+""" + "".join(f"A{i},商品{i},Article {i},c{i % 4},{1 + i % 90},77{i:011},\n" for i in range(ARTICLES - 5))
+RULES = {"name": "counter", "account_types": [{"name": "default"}],
+         "counter": {"catalog": "catalog.csv", "cash_unit": 10,
+                     "labels": {"m100": {"zh": "满100减10", "en": "¥10 off ¥100"}, "tea": {"zh": "茶", "en": "Tea"}}},
+         "points": [{"id": "points", "points": 1, "per": 100}],
+         "points_pay": {"points": 1, "value": 10, "max_percent": 50},
+         "promotions": [{"id": "m100", "type": "fixed", "steps": [{"min": 10000, "value": 1000}]}]}
+
+
+class PageChain(CounterChain, OneDayChain):
+    pass
+
+
+@unittest.skipIf(lacking(), lacking())
+@pytest.mark.slow(seconds=90)
+class Page(CounterCase):
+    """Each test begins at Sell with an empty sale. Manager 2 has paired the browser, and is signed in."""
+
+    @classmethod
+    def make_chain(cls):
+        return PageChain(stores=1)
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        folder = pathlib.Path(cls.chain.dir)
+        (folder / "catalog.csv").write_text(CATALOG, "utf-8")
+        (folder / "rules.json").write_text(json.dumps(RULES), "ascii")
+        version = cls.chain.publish_rules(str(folder / "rules.json"))
+        wait_until(lambda: cls.chain.health(cls.host)["rules_version"] == version)
+        cls.chain.staff("add", "0101", "2", "--name", "周敏", "--rights", "all")
+        cls.code = cls.chain.staff("code", "0101", "2")["code"]
+        cls.page = open_browser(cls.chain, cls.addClassCleanup, CounterPage)
+        cls.page.resize(DESKTOP)
+        cls.page.open(cls.host["url"])
+        cls.page.look("pair")
+        cls.page.pair(cls.code, PIN)
+
+    def tearDown(self):
+        self.assertEqual(self.page.faults(), [])
+
+    def setUp(self):
+        if self.page.texts(".lines li, dialog, .gate, .settings, .identity"):  # after a failure
+            self.page.driver.get("about:blank")
+            self.manager.sign_in("1", MANAGER_PIN)
+            for draft in self.drafts():
+                self.manager.ask(f"DELETE drafts/{draft['order_no']}?rev={draft['rev']}&paid=true")
+            self.page.open(self.host["url"])
+            if self.page.texts(".gate"):
+                self.sign_in("周敏")
+
+    def till(self, call, body=None):
+        status, _, answer = self.chain.till("0101", *call.replace(" ", " /v1/").split(), body)
+        self.assertLess(status, 300, answer)
+        return answer
+
+    def member(self, paid=50000, **more):
+        """A new card's number. Its phone number is 138 and the card's last eight digits."""
+        card = self.number("62005550")
+        self.till("POST cards", {"card_no": card, "member": {"name": "陈思雨", "phone": "138" + card[-8:]}, **more})
+        self.till("POST top-ups", {"order_no": card, "card_no": card, "paid": paid, "tender": "cash"})
+        return card
+
+    def sales(self, card):
+        """The tenders of each of the card's sales, the first sale first."""
+        account = self.till("POST cards/search", {"card_no": card})["accounts"][0]["account"]
+        orders = [self.till(f"GET orders/{one['order_no']}")["orders"][0]
+                  for one in self.till(f"GET accounts/{account}/activities")["activities"] if one["kind"] == "sale"]
+        return [[tuple(tender.values()) for tender in order["tenders"]] for order in reversed(orders)]
+
+    def drafts(self):
+        return self.manager.expect(200, "GET drafts")["drafts"]
+
+    def ring_up(self, card, code=TEA):
+        self.page.scan(code)
+        self.page.scan(card)
+        self.page.see("陈思雨", ".member")
+        self.page.settle()
+
+    def to_payment(self, card, code=TEA):
+        self.ring_up(card, code)
+        self.page.press(" ")
+        self.page.wait_for(".shares")
+
+    def next_sale(self):
+        self.page.wait_for(".paid")
+        self.page.press(" ")
+        self.page.wait_for(".tiles")
+        self.page.settle()
+
+    def discard(self, button="Clear"):
+        self.page.click(button)
+        self.page.click("Yes, discard")
+        self.page.wait_for(".at-cart .nobody")
+
+    def sign_in(self, name, pin=PIN):
+        self.page.click(name)
+        self.page.press(pin, "Enter")
+        self.page.wait_for(".frame")
+
+    def test_two_keys_complete_a_sale_and_three_with_a_second_tender(self):
+        page, card = self.page, self.member(5000)
+
+        self.ring_up(card)
+        page.see("¥80.00 more for “¥10 off ¥100”")
+        page.look("sell")
+        page.press(" ", "Enter")
+        self.next_sale()
+        self.ring_up(card, CUP)
+        page.press(" ", "F2", "Enter")
+        self.next_sale()
+
+        self.assertEqual(self.sales(card), [[("stored_value", 2000)], [("stored_value", 3000), ("wechat", 8855)]])
+        self.assertIn("¥118.55", page.text(".last"))
+        self.assertEqual(self.drafts(), [])
+
+    def test_a_sale_by_touch_on_a_handheld(self):
+        page, card = self.page, self.member(3000)
+        page.resize(HANDHELD)
+        page.cdp("Emulation.setTouchEmulationEnabled", enabled=True)
+        self.addCleanup(page.resize, DESKTOP)
+        self.addCleanup(page.cdp, "Emulation.setTouchEmulationEnabled", enabled=False)
+
+        for name in ("Celadon cup", LONG_NAME, "Hamper"):
+            page.tap(name, ".tile .name")
+        page.tap("9")
+        page.tap("OK")
+        page.scan(card)
+        page.see("¥132.55", ".charge")
+        page.look("handheld-sell")
+        page.tap(None, ".fold")
+        page.tap("More: Hamper")
+        page.see("¥141.55", ".charge")
+        page.look("handheld-lines", ["en"])
+        page.tap(None, ".charge")
+        page.tap("Cash")
+        page.tap("¥150")
+        page.look("handheld-payment")
+        page.tap("Complete", times=2)
+        page.see("¥38.50", ".paid .change")
+        page.look("handheld-paid", ["zh"])
+        page.tap("Next sale")
+
+        self.assertEqual(self.sales(card), [[("stored_value", 3000), ("cash", 11155)]])
+
+    def test_points_and_several_tenders_survive_a_wrong_pin(self):
+        page, card = self.page, self.member(9000, pin="4826")
+        self.till("POST sales", {"order_no": "S" + card, "card_no": card, "amount": 6000, "pin": "4826"})
+
+        page.press("celad", "Enter", "138" + card[-8:], "Enter")
+        page.see("陈思雨")
+        page.press(" ")
+        page.see("60 points pay ¥6.00")
+        page.press("F9", "F2")
+        page.see("¥82.55", ".due")
+        page.press("50")
+        for code, words in ((PAYMENT_CODE, "payment code"), (TEA, "not a payment's reference")):
+            page.scan(code)
+            page.see(words, ".refusal")
+        page.scan("4200001234")
+        page.press("Enter")
+        page.see("¥32.55", ".due")
+        page.press("F1", "30", "Enter")
+        page.see("Too little: ¥2.50 is missing.")
+        page.click("¥50")
+        page.look("payment")
+        page.press("Enter")
+        page.see("Card's PIN")
+        page.scan(TEA)
+        page.see("A scan cannot fill this field")
+        page.press("1111", "Enter")
+        page.see("Wrong PIN. Tries left: 4.")
+        page.look("pin", ["zh"])
+        kept = json.dumps([self.drafts(), page.js("return [localStorage, sessionStorage, location.href]")],
+                          ensure_ascii=False)
+        page.press("4826", "Enter")
+        page.see("¥17.50", ".paid .change")
+        page.look("paid")
+        self.next_sale()
+
+        self.assertEqual(self.sales(card)[1], [("stored_value", 3000), ("wechat", 5000, "4200001234"), ("cash", 3255)])
+        self.assertIn("4200001234", kept)
+        for secret in (card[-8:], "陈思雨", PAYMENT_CODE, '"1111"'):
+            self.assertNotIn(secret, kept)
+
+    def test_no_scan_is_misread_or_confirms_a_payment(self):
+        page, card = self.page, self.member(1000)
+        ways = ("ime", "full width", "cr lf", "no codes", "elsewhere")
+
+        for n, way in enumerate(ways * SCANS, 1):
+            if way == "elsewhere":
+                page.js("document.querySelector('.tile').focus()")
+            page.scan(CUP, way)
+            wait_until(lambda: page.texts(".pieces span") == [str(n)], what=f"scan {n}, {way}")
+            self.assertEqual(page.js("return document.querySelector('.search input').value"), "", way)
+        self.to_payment(card)
+        page.press("F1", "999999")
+        for way in ways * SCANS:
+            if way == "elsewhere":
+                page.js("document.querySelector('.payment > .primary').focus()")
+            page.scan(TEA, way)
+            page.see("A scan cannot enter an amount")
+            self.assertEqual(page.js("return document.querySelector('[name=amount]').value"), "999999", way)
+        page.send(1, **key_event("Enter"), autoRepeat=True)
+        page.settle()
+
+        self.assertEqual(self.sales(card), [])
+        page.press("Escape")
+        self.discard()
+
+    def test_unknown_articles_are_named_and_an_order_can_be_held(self):
+        page, card = self.page, self.member()
+
+        page.scan(OLD)
+        page.see("“Old pot” is off sale.")
+        page.scan("6909999999999")
+        page.scan(TEA)
+        page.see("No article or member found (…9999).")
+        page.press("+", card[-4:], "Enter")
+        page.see("Choose the member")
+        page.press("Enter")
+        page.see("陈思雨", ".member")
+        page.press("F8")
+        page.see("1", ".actions .badge")
+        page.press("F8")
+        page.see("Held", "dialog")
+        page.look("held", ["en"])
+        page.press("Enter")
+        page.see("陈思雨", ".member")
+        page.press(" ")
+        page.see("Scan the card to pay with it")
+        page.scan(card)
+        page.see("¥40.00", ".share")
+        page.press("Enter")
+        self.next_sale()
+
+        self.assertEqual(self.sales(card), [[("stored_value", 4000)]])
+
+    def test_the_same_amount_twice_needs_a_second_look(self):
+        page, card = self.page, self.member()
+        self.till("POST sales", {"order_no": "S" + card, "card_no": card, "amount": 2000})
+
+        self.to_payment(card)
+        page.press("Enter")
+        page.see("This member paid ¥20.00")
+        page.press("Enter")
+        self.assertEqual(len(self.sales(card)), 1)
+        page.click("Charge again")
+        self.next_sale()
+
+        self.assertEqual(len(self.sales(card)), 2)
+
+    # Each fault begins at Payment, and ends at the sale's result.
+
+    def repeated_enter(self, _):
+        self.page.press("Enter", "Enter", "Enter")
+
+    def lost_request(self, _):
+        self.page.lose(SALES, "request")
+        self.page.press("Enter")
+
+    def lost_answer(self, _):
+        self.page.lose(SALES, "answer")
+        self.page.press("Enter")
+
+    def lost_answer_of_the_draft(self, _):
+        self.page.lose("PUT /v1/drafts", "answer")
+        self.page.press("Enter")
+
+    def reload_while(self, kind):
+        self.page.lose(SALES, kind, 1000)
+        self.page.press("Enter")
+        wait_until(lambda: self.page.js("return network.hits"))
+        self.page.js("localStorage.removeItem('last sale'); sessionStorage.clear()")
+        self.page.reload()
+
+    def reload_after_the_charge(self, _):
+        self.reload_while("answer")
+
+    def reload_before_the_charge(self, card):
+        self.reload_while("request")
+        self.page.click("Pay again")
+        self.page.scan(card)
+        self.page.see("¥20.00", ".share")
+        self.page.press("Enter")
+
+    def killed_agent(self, _):
+        self.page.lose(SALES, "answer", 1000)
+        self.page.press("Enter")
+        wait_until(lambda: self.page.js("return network.hits") and self.drafts()[0]["state"] == "done")
+        self.chain.kill(self.host)
+        self.chain.start(self.host)
+        self.page.lose("", "request", 0)
+        self.manager.sign_in("1", MANAGER_PIN)
+        self.sign_in("周敏")
+
+    def second_tab(self, card):
+        page, first = self.page, self.page.driver.current_window_handle
+        page.settle()
+        page.lose("GET /v1/drafts", "request", 1000)  # this tab does not learn what the other one does
+        page.driver.switch_to.new_window("tab")
+        page.probe_tab()
+        page.open(self.host["url"])
+        page.scan(card)
+        page.settle()
+        page.press(" ")
+        page.see("¥20.00", ".share")
+        page.press("Enter")
+        self.next_sale()
+        page.driver.close()
+        page.driver.switch_to.window(first)
+        page.lose("", "request", 0)
+        page.press("Enter")
+
+    def test_each_fault_charges_once(self):
+        faults = (self.repeated_enter, self.lost_request, self.lost_answer, self.lost_answer_of_the_draft,
+                  self.reload_after_the_charge, self.reload_before_the_charge, self.second_tab, self.killed_agent)
+
+        for n in range(ORDERS or len(faults)):
+            card, fault = self.member(), faults[n % len(faults)]
+            self.to_payment(card)
+            fault(card)
+            self.next_sale()
+
+            self.assertEqual(self.sales(card), [[("stored_value", 2000)]], fault.__name__)
+        self.assertEqual(self.drafts(), [])
+
+    def test_a_late_request_wins_over_cash_which_is_handed_back(self):
+        page, card = self.page, self.member()
+        self.to_payment(card)
+        page.lose(SALES, "late", 1000)
+        page.press("Enter")
+        page.click("Pay again")
+
+        page.press("F1")
+        page.see("¥20.00", ".due")
+        page.lose(SALES, "request", 1000)
+        page.press("Enter")
+        wait_until(lambda: page.js("return network.hits"))
+        page.driver.execute_async_script("network.deliver().then(() => arguments[0](network.fault = null))")
+
+        page.see("Hand back: Cash ¥20.00")
+        self.assertEqual(self.sales(card), [[("stored_value", 2000)]])
+        self.next_sale()
+
+    def test_a_result_that_arrives_while_cash_is_taken_names_that_cash(self):
+        page, card = self.page, self.member()
+        self.to_payment(card)
+        page.press("F1")
+        page.see("¥20.00", ".due")
+        page.settle()
+
+        self.manager.expect(201, "POST sales", {"order_no": self.drafts()[0]["order_no"], "card_no": card,
+                                                "lines": [{"sku": "TEA", "qty": 1000}]})
+        page.press("Enter")
+
+        page.see("If you have just collected Cash ¥20.00, hand it back.")
+        self.next_sale()
+
+    def test_a_browser_that_has_lost_its_data_finds_the_paid_order(self):
+        page, card = self.page, self.member()
+        self.to_payment(card)
+        page.lose(SALES, "answer", 1000)
+        page.press("Enter")
+        wait_until(lambda: self.sales(card))
+        page.cdp("Network.clearBrowserCookies")
+        page.reload()
+        page.press(self.manager.expect(201, "POST lanes/pair", {})["code"], "Enter")
+        self.sign_in("周敏")
+
+        self.to_payment(card)
+        page.press("Enter")
+        page.see("This member paid ¥20.00")
+        page.press("Escape", "Escape")
+        self.discard()
+        page.press("F8")
+        page.see("Paid · lane")
+        page.press("Enter")
+        self.next_sale()
+
+        self.assertEqual((self.sales(card), self.drafts()), ([[("stored_value", 2000)]], []))
+
+    def test_a_discarded_order_is_never_charged(self):
+        page, card = self.page, self.member()
+        self.to_payment(card)
+        self.reload_while("request")
+        page.see("Result unknown")
+        (draft,) = self.drafts()
+
+        with page.without_server():
+            page.see("Nothing can be recorded.")
+            page.look("unknown")
+        self.discard("Discard")
+
+        self.manager.expect("order_cancelled", "POST sales",
+                            {"order_no": draft["order_no"], "card_no": card, "lines": [{"sku": "TEA", "qty": 1000}]})
+
+    def test_the_store_sells_while_it_is_offline(self):
+        page, card = self.page, self.member()
+        self.chain.cut(self.host, "reset")
+        self.addCleanup(self.chain.wait_healed, self.host)
+        self.addCleanup(self.chain.heal, self.host)
+
+        page.see("No connection to the relay since")
+        self.ring_up(card)
+        page.see("Available here")
+        page.look("offline")
+        page.press(" ", "Enter")
+        self.next_sale()
+
+        self.assertEqual(self.sales(card), [[("stored_value", 2000)]])
+
+    def test_a_new_cashier_gets_a_pin_and_an_approval_and_is_disabled(self):
+        page, card = self.page, self.member()
+        self.chain.staff("add", "0101", "7", "--name", "小林", "--rights", "sell")
+        page.click("Settings")
+        page.click("Set PIN")
+        page.press("135790", "Enter", "135790", "Enter")
+        wait_until(lambda: not page.texts("dialog") and "Set PIN" not in page.text())
+        page.look("settings")
+        page.click("Lock")
+        page.see("Choose your name")
+        page.look("sign-in")
+        self.sign_in("小林", "135790")
+        page.click("Sell")
+
+        self.ring_up(card)
+        page.press("*", "Tab", "15", "Enter")
+        page.see("¥15.00", ".charge")
+        page.press(" ", "Enter")
+        page.see("Change prices", "dialog")
+        page.press(WRONG, "Enter")
+        page.see("Wrong PIN")
+        page.look("approval", ["en"])
+        page.press(MANAGER_PIN, "Enter")
+        self.next_sale()
+        self.chain.staff("disable", "0101", "7")
+
+        page.see("disabled", ".gate .refusal")
+        self.assertEqual(self.sales(card), [[("stored_value", 1500)]])
+        self.sign_in("周敏")
+
+    def test_a_manager_pairs_a_device_and_a_used_code_does_not(self):
+        page = self.page
+        page.click("Settings")
+        page.click("Pair a device")
+        page.click("Get a code")
+        page.wait_for(".code")
+        code = page.text(".code")
+        page.press("Escape")
+        page.click("Sell")
+
+        page.open(self.host["url"].replace("127.0.0.1", "localhost"))  # an address with its own cookies
+        page.press(self.code, "Enter", PIN, "Enter", PIN, "Enter")
+        page.see("used", ".refusal")
+        page.js("document.querySelector('input').select()")
+        page.press(code, "Enter")
+        page.click("王芳")
+        for _ in range(5):
+            page.press(WRONG, "Enter")
+            page.settle()
+
+        page.see("It is locked until")
+        self.manager.expect(201, "POST pair",
+                            {"code": self.chain.staff("code", "0101", "1")["code"], "pin": MANAGER_PIN})
+        page.open(self.host["url"])
+
+    def test_the_201st_draft_is_refused_and_nothing_is_charged(self):
+        page, card = self.page, self.member()
+        for n in range(200):
+            self.manager.expect(201, f"PUT drafts/full-{n}", {"rev": 0, "verb": "refund", "data": {}})
+            self.addCleanup(self.manager.expect, 200, f"DELETE drafts/full-{n}?rev=1")
+        refused = self.manager.expect("too_many_drafts", "PUT drafts/one-more", {"rev": 0, "verb": "sale", "data": {}})
+
+        self.to_payment(card)
+        page.press("Enter")
+
+        page.see(refused["message"]["en"], ".payment .refusal")
+        self.assertEqual(self.sales(card), [])
+        page.press("Escape")
+        self.discard()
+
+    def test_an_old_browser_gets_a_message(self):
+        self.page.cdp("Emulation.setUserAgentOverride", userAgent="Mozilla/5.0 Chrome/108.0.0.0 Safari/537.36")
+        self.addCleanup(self.page.reload)
+        self.addCleanup(self.page.cdp, "Emulation.setUserAgentOverride", userAgent="")
+
+        self.page.driver.refresh()
+
+        self.page.see("This browser is too old")
+
+    @unittest.skipUnless("TRIB_COUNTER_ARTICLES" in os.environ, "it only measures")
+    def test_times(self):
+        page, times = self.page, {"reload": [], "scan to priced line": [], "Enter to result": []}
+        watch = """const [selector, words] = arguments
+            window.took = new Promise(done => {
+                let began
+                addEventListener('keydown', event => event.key === 'Enter' && (began = performance.now()), true)
+                new MutationObserver(() => document.querySelector(selector)?.textContent.includes(words) &&
+                    done(performance.now() - began))
+                    .observe(document.body, { subtree: true, childList: true, characterData: true })
+            })"""
+        page.cdp("Page.addScriptToEvaluateOnNewDocument", source="""new MutationObserver(() =>
+            document.querySelector('.tile') && (window.shown ??= performance.now()))
+            .observe(document, { subtree: true, childList: true })""")
+
+        for n in range(20):
+            if n % 4 == 0:
+                page.reload()
+                times["reload"].append(page.js("return shown"))
+            self.ring_up(self.member())
+            page.js(watch, ".charge", "¥138.55")
+            page.scan(CUP)
+            times["scan to priced line"].append(page.js("return took"))
+            page.press(" ")
+            page.settle()
+            page.js(watch, ".paid", "")
+            page.press("Enter")
+            times["Enter to result"].append(page.js("return took"))
+            self.next_sale()
+
+        for name, ms in times.items():
+            p95 = statistics.quantiles(ms, n=20, method="inclusive")[-1]
+            print(f"{name}: median {statistics.median(ms):.0f} ms, p95 {p95:.0f} ms")
