@@ -579,7 +579,7 @@ BEGIN
 		PERFORM trib.release(holder, heir, of, of_lot, of_unit, p, b);
 		RETURN;
 	END IF;
-	PERFORM trib.raise_lot(of, of_lot, p + b) WHERE of_unit = 1; -- unit 1 value
+	PERFORM trib.raise_lot(of, of_lot, p + b) WHERE of_unit <> 2; -- unit 2 points
 
 	UPDATE trib.holding
 	SET principal = principal + p, bonus = bonus + b

@@ -210,6 +210,21 @@ COMMENT ON VIEW book.new_member_day IS
 COMMENT ON COLUMN book.new_member_day.opened IS 'Accounts that a till has opened. 门店新开的账户数。';
 COMMENT ON COLUMN book.new_member_day.imported IS 'Accounts from the old system. 从旧系统导入的账户数。';
 
+COMMENT ON VIEW book.coupon IS 'Each coupon that was issued, and the sale that used it. 已发放的优惠券及其使用情况。';
+COMMENT ON COLUMN book.coupon.rule IS 'The id of its rule. 所属规则的编号。';
+COMMENT ON COLUMN book.coupon.key IS 'The key under which it was issued. 发券时使用的唯一键。';
+COMMENT ON COLUMN book.coupon.account IS 'The member''s account. 会员的账户。';
+COMMENT ON COLUMN book.coupon.card_no_masked IS 'Its masked card number. 脱敏卡号。';
+COMMENT ON COLUMN book.coupon.lot IS 'The number of the coupon''s lot. 这张券的批次号。';
+COMMENT ON COLUMN book.coupon.issued_on IS 'The day of issue. 发放日期。';
+COMMENT ON COLUMN book.coupon.last_day IS 'Its last day, or null. 有效期最后一天；为空表示长期有效。';
+COMMENT ON COLUMN book.coupon.issued_by IS 'The store at which it was claimed, or HQ. 领券的门店，HQ 为总部发放。';
+COMMENT ON COLUMN book.coupon.operator IS 'The user or cashier who asked for it. 经办的用户或收银员。';
+COMMENT ON COLUMN book.coupon.reason IS 'Why a user gave it. 人工发券的原因。';
+COMMENT ON COLUMN book.coupon.txn IS 'The sale that used it, or null. 使用这张券的交易；为空表示未使用。';
+COMMENT ON COLUMN book.coupon.used_in IS 'The store of that sale. 用券门店。';
+COMMENT ON COLUMN book.coupon.used_on IS 'The business day of that sale. 用券的营业日。';
+
 COMMENT ON VIEW book.package IS 'Each package that was sold, and what is left of it. 已售出的次卡及其剩余。';
 COMMENT ON COLUMN book.package.account IS 'The customer''s account. 顾客的账户。';
 COMMENT ON COLUMN book.package.card_no_masked IS 'Its masked card number. 脱敏卡号。';

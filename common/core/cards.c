@@ -27,6 +27,13 @@ struct card_refusal card_refusal_of(uint32_t outcome)
 					 "the balance is above replace_limit, or in the old system" },
 		[CARD_TOO_OFTEN] = { CODE_SUPPORT_NEEDED, NULL,
 				     "this store has used its quota card_changes or small_changes" },
+		[CARD_COUPON_UNKNOWN] = { CODE_COUPON_UNKNOWN, "code", NULL },
+		[CARD_COUPON_ENDED] = { CODE_COUPON_UNKNOWN, "code", "the offer has ended" },
+		[CARD_COUPON_CLAIMED] = { CODE_COUPON_CLAIMED, "code",
+					  "another member has used the code" },
+		[CARD_COUPON_PER_MEMBER] = { CODE_COUPON_CLAIMED, NULL,
+					     "the member has had as many of these coupons as the rule allows" },
+		[CARD_COUPON_LIMIT] = { .code = CODE_COUPON_LIMIT_REACHED },
 	};
 
 	return refusals[outcome < sizeof(refusals) / sizeof(refusals[0]) ? outcome : CARD_UNDECIDED];

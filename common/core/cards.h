@@ -45,6 +45,11 @@ enum card_outcome { /* the numbers are sent: add new ones at the end */
 	CARD_NEEDS_INTO_PIN,
 	CARD_PIN_NOT_SET,
 	CARD_NEEDS_QUOTA, /* a step within HQ, which is never sent */
+	CARD_COUPON_UNKNOWN,
+	CARD_COUPON_ENDED,
+	CARD_COUPON_CLAIMED,
+	CARD_COUPON_PER_MEMBER,
+	CARD_COUPON_LIMIT,
 };
 
 struct card_refusal {

@@ -49,6 +49,10 @@
 	X(POINTS_SHORT, "points_short", 422)                 \
 	X(USES_SHORT, "uses_short", 422)                     \
 	X(PACKAGE_EXPIRED, "package_expired", 422)           \
+	X(COUPON_UNAVAILABLE, "coupon_unavailable", 422)     \
+	X(COUPON_UNKNOWN, "coupon_unknown", 422)             \
+	X(COUPON_CLAIMED, "coupon_claimed", 422)             \
+	X(COUPON_LIMIT_REACHED, "coupon_limit_reached", 422) \
 	X(OFFLINE_CAP_EXCEEDED, "offline_cap_exceeded", 422) \
 	X(SHOP_LIMIT_REACHED, "shop_limit_reached", 422)     \
 	X(PIN_REQUIRED, "pin_required", 422)                 \

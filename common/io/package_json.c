@@ -67,16 +67,46 @@ static int compare(const void *a, const void *b)
 	return item_is_sooner(y->terms, x->terms) - item_is_sooner(x->terms, y->terms);
 }
 
-json_t *packages_json(const struct account *a, const struct package_reader *by)
+/* List the lots of a unit that have something left, and do not end before `day`. The list is static. */
+static size_t list_lots(const struct account *a, int32_t unit, int32_t day,
+			const struct item_sum **ret)
 {
 	static struct item_sum all[ACCOUNT_MAX_SLICES + ACCOUNT_MAX_ITEM_LOTS + 1];
-	json_t *list = json_array();
 	size_t n = 0;
 
 	for (uint32_t at = 0; items_next(a, &at, &all[n]);)
-		n += all[n].terms->unit == TRIB__V1__UNIT__UNIT_VALUE && all[n].left > 0;
+		n += all[n].terms->unit == unit && all[n].left > 0 &&
+		     all[n].terms->item.last_day >= day;
 	qsort(all, n, sizeof(all[0]), compare);
-	for (size_t i = 0; i < n && i < ITEMS_LISTED; i++)
+	*ret = all;
+	return n < ITEMS_LISTED ? n : ITEMS_LISTED;
+}
+
+json_t *packages_json(const struct account *a, const struct package_reader *by)
+{
+	const struct item_sum *all;
+	size_t n = list_lots(a, TRIB__V1__UNIT__UNIT_VALUE, INT32_MIN, &all);
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < n; i++)
 		(void)json_array_append_new(list, package_json(&all[i], by));
+	return list;
+}
+
+json_t *coupon_json(int64_t lot, const char *rule, int32_t last_day)
+{
+	return json_pack("{s:s, s:o, s:o}", "rule", rule, "lot",
+			 json_sprintf("%lld", (long long)lot), "last_day", day_json(last_day));
+}
+
+json_t *coupons_json(const struct account *a, int32_t today)
+{
+	const struct item_sum *all;
+	size_t n = list_lots(a, TRIB__V1__UNIT__UNIT_USES, today, &all);
+	json_t *list = json_array();
+
+	for (const struct item_sum *x = all; x < all + n; x++)
+		(void)json_array_append_new(list, coupon_json(x->terms->lot, x->terms->item.id,
+							      x->terms->item.last_day));
 	return list;
 }

@@ -1,4 +1,4 @@
-/* Lists an account's packages as JSON, in the same form for a store's and for HQ's answers. */
+/* Lists an account's packages and coupons as JSON, in the same form for a store's and for HQ's answers. */
 #ifndef TRIB_IO_PACKAGE_JSON_H
 #define TRIB_IO_PACKAGE_JSON_H
 
@@ -22,5 +22,11 @@ json_t *packages_json(const struct account *a, const struct package_reader *by);
 /* The txn by which a till refunds the lot, as a new string. `store` is the code of its issuer. Null if
  * that is needed, and is "". */
 json_t *package_txn(int64_t lot, const char *store);
+
+/* A new array of the coupons that can be used on `today`, ordered and bounded as packages are. */
+json_t *coupons_json(const struct account *a, int32_t today);
+
+/* A new object with the coupon's `rule`, `lot` and `last_day`. */
+json_t *coupon_json(int64_t lot, const char *rule, int32_t last_day);
 
 #endif

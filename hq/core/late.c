@@ -212,7 +212,7 @@ int64_t late_excess(const Trib__V1__Entry *e, const Trib__V1__Entry *verdict, si
 	int64_t fen = b->is_receipt_gone && s->principal + s->bonus > 0 ? s->principal + s->bonus :
 									  0;
 
-	if (s->unit != TRIB__V1__UNIT__UNIT_VALUE ||
+	if (s->unit == TRIB__V1__UNIT__UNIT_POINTS ||
 	    s->lot == lot_id(e->node, e->incarnation, e->seq))
 		return 0;
 	if (missing != NULL && b->missing == TRIB__V1__MISSING__MISSING_LOST)

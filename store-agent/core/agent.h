@@ -214,6 +214,7 @@ struct agent_event {
 			enum agent_verdict verdict;
 			bool is_total_known; /* HQ reported the total, and all holders are online */
 			uint32_t card_outcome;
+			const Trib__V1__SliceEffect *coupon; /* that was claimed; or NULL */
 			uint32_t waited_ms; /* how long HQ kept the want */
 			struct pin_verdict pin;
 			const char *holder; /* has the receipt, or most of the account; or NULL */
@@ -297,6 +298,8 @@ struct agent_append {
 	struct agent_pin pin; /* its new state */
 	bool is_reversing; /* cancel: the entry undoes something */
 	bool has_surplus; /* the store now holds more value than the keep rules let stay */
+	const struct price_note *notes; /* as in struct till_facts */
+	const struct rule_book *book;
 };
 
 enum agent_outcome {
@@ -344,6 +347,8 @@ struct agent_answer {
 	uint64_t quote_rules_version;
 	bool is_pin_required; /* QUOTED */
 	bool was_done; /* FOUND: HQ had made this change of a card before */
+	const struct slice
+		*coupon; /* FOUND: the one that was claimed, valid during the step; or NULL */
 	bool keep_key; /* store the answer by its key: a 422, or a replay under a new key */
 };
 

@@ -35,7 +35,8 @@ void agent_name_card(const struct agent_command *c, const struct agent_loaded *l
 		agent_bytes_set(&e->has_card, &e->card, l->card.id, ACCOUNT_ID_BYTES);
 }
 
-static void answer(const struct agent_command *c, uint32_t outcome, struct agent_effects *out)
+static struct agent_answer *answer(const struct agent_command *c, uint32_t outcome,
+				   struct agent_effects *out)
 {
 	struct card_refusal r = card_refusal_of(outcome);
 	struct agent_answer *x = r.code == CODE_OK ? agent_answer_add(out, c, AGENT_OUTCOME_FOUND) :
@@ -44,6 +45,7 @@ static void answer(const struct agent_command *c, uint32_t outcome, struct agent
 	x->param = r.param;
 	x->detail = r.detail;
 	x->was_done = outcome == CARD_DONE_BEFORE;
+	return x;
 }
 
 static void write_block(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
@@ -97,10 +99,14 @@ void agent_change_card(struct agent *a, const struct agent_command *c, struct ag
 		agent_refuse(out, c, code);
 	else if (!agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_CARD_BLOCKED))
 		agent_refuse(out, c, CODE_NO_RULE)->detail = "HQ does not change cards yet";
+	else if (c->card.action == TRIB__V1__CARD_ACTION__CARD_CLAIM_COUPON &&
+		 a->link == AGENT_LINK_OPEN && a->entry_format < ENTRY_FORMAT_ENTITLEMENTS)
+		agent_refuse(out, c, CODE_NO_RULE)->detail = "HQ does not issue coupons yet";
 	else if (c->card.action == TRIB__V1__CARD_ACTION__CARD_BLOCK)
 		block(a, c, l, out);
 	else if (w != NULL && w->pin.found > PIN_RIGHT)
 		(void)agent_refuse_pin(a, c, &w->pin, out);
 	else if (!agent_want_once(a, c, c->card_no != NULL ? l->card.id : c->account, true, out))
-		answer(c, w != NULL ? w->card_outcome : CARD_UNDECIDED, out);
+		answer(c, w != NULL ? w->card_outcome : CARD_UNDECIDED, out)->coupon =
+			w != NULL && w->coupon.lot != 0 ? &w->coupon : NULL;
 }

@@ -123,6 +123,7 @@ struct agent_command {
 			Trib__V1__CardAction action;
 			const char *order_no; /* only HQ keeps it; NULL: a block */
 			const char *last4, *other_card_no; /* as in CardAsk; or NULL */
+			const char *coupon_code; /* of a claim */
 			bool is_shown, has_pin;
 		} card;
 		bool wants_lots; /* LOOK_UP: also ask HQ for the lots of an account that is known here */

@@ -279,7 +279,8 @@ static bool are_kinds_announced(const struct agent *a, const Trib__V1__Entry *e)
 	    e->refund_top_up->of_incarnation == 0 && a->entry_format < ENTRY_FORMAT_ISSUED_LOTS)
 		return false;
 	if (a->entry_format < ENTRY_FORMAT_ENTITLEMENTS &&
-	    e->body_case == TRIB__V1__ENTRY__BODY_SALE && has_budgets(e->sale))
+	    e->body_case == TRIB__V1__ENTRY__BODY_SALE &&
+	    (has_budgets(e->sale) || entry_coupon(e, NULL) != NULL))
 		return false;
 	/* An older HQ would book the refund, but not learn which order it cancels. */
 	if (e->has_cancels && !agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_ORDER_CANCELLED))
@@ -307,7 +308,7 @@ static enum agent_keeps keeps_of(enum agent_verb v)
 
 static enum code append(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 			const struct till_context *t, const Trib__V1__Entry *e,
-			struct agent_effects *out)
+			const struct till_facts *facts, struct agent_effects *out)
 {
 	struct agent_append *x;
 
@@ -324,6 +325,8 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 	x->is_reversing = c->verb == AGENT_VERB_CANCEL &&
 			  e->body_case != TRIB__V1__ENTRY__BODY_ORDER_CANCELLED;
 	append_pin(c, l, x);
+	x->notes = facts->notes;
+	x->book = facts->book;
 	return CODE_OK;
 }
 
@@ -448,7 +451,7 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 		}
 	}
 	if (code == CODE_OK)
-		code = append(a, c, l, &t, e, out);
+		code = append(a, c, l, &t, e, &facts, out);
 	if (code == CODE_INTERNAL && out->n == 0 && has_too_many_lots(c, l))
 		agent_refuse_value(out, c,
 				   c->verb == AGENT_VERB_REFUND ? "of" :
@@ -475,6 +478,7 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 	arena_reset(&a->arena);
 	agent_context(a, c, &t);
 	t.budgets = &l->budgets;
+	t.may_fetch = a->link == AGENT_LINK_OPEN;
 	if (agent_judge_card(c, l) != CODE_OK && agent_want_once(a, c, l->named, false, out))
 		return;
 	if (agent_want_memberships(a, c, l, out))
@@ -483,7 +487,8 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 		code = sale_quote(&t, l->account, &c->sale, &a->arena, &body, &facts);
 	else if (agent_want_more(a, c, l, &t, code, &facts, out))
 		return;
-	if ((code == CODE_USES_SHORT || code == CODE_PACKAGE_EXPIRED) &&
+	if ((code == CODE_USES_SHORT || code == CODE_PACKAGE_EXPIRED ||
+	     code == CODE_COUPON_UNAVAILABLE) &&
 	    agent_want_once(a, c, l->account->id, false, out))
 		return;
 	/* The sale itself will ask HQ for what is elsewhere. */

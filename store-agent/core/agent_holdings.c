@@ -77,7 +77,8 @@ static size_t choose(const struct agent_loaded *l, const struct holdings_need *n
 }
 
 /* Choose what the keep rules don't let stay. Of an account that is idle or leaving, that is all its
- * value, and once that is gone, its points. Packages go only if the account is leaving (EN2). */
+ * value, and once that is gone, its points. Packages and coupons go only if the account is leaving
+ * (EN2). */
 static size_t choose_surplus(const struct agent_command *c, const struct agent_loaded *l,
 			     const struct till_context *t, struct holdings_move *moves)
 {
@@ -95,6 +96,9 @@ static size_t choose_surplus(const struct agent_command *c, const struct agent_l
 	if (need.takes_items)
 		need.amount = HELD_MAX;
 	n = choose(l, &need, moves);
+	need.unit = TRIB__V1__UNIT__UNIT_USES;
+	if (n == 0 && need.takes_items)
+		n = choose(l, &need, moves);
 	if (n > 0 || !is_all)
 		return n;
 	need.unit = TRIB__V1__UNIT__UNIT_POINTS;

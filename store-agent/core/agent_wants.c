@@ -29,12 +29,21 @@ void agent_want_forget(struct agent *a, const struct agent_command *c)
 	a->wants.n--;
 }
 
+/* A sale keeps its coupons while it waits for value, or two sales could take them from each other. */
+static bool is_needed(const struct agent_want *w, int32_t unit)
+{
+	return w->need.amount > 0 &&
+	       (w->need.unit == unit ||
+		(unit == TRIB__V1__UNIT__UNIT_USES && w->command->verb == AGENT_VERB_SALE &&
+		 w->command->sale.n_coupons > 0));
+}
+
 bool agent_is_pinned(const struct agent *a, const uint8_t account[ACCOUNT_ID_BYTES], int32_t unit)
 {
 	for (size_t i = 0; i < AGENT_MAX_WANTS && a->wants.n > 0; i++) {
 		const struct agent_want *w = &a->wants.list[i];
 
-		if (w->state != AGENT_WANT_FREE && w->need.amount > 0 && w->need.unit == unit &&
+		if (w->state != AGENT_WANT_FREE && is_needed(w, unit) &&
 		    memcmp(w->account, account, ACCOUNT_ID_BYTES) == 0)
 			return true;
 	}
@@ -116,7 +125,8 @@ static bool want_of(const struct agent *a, const struct agent_command *c,
 		return facts->is_old_news &&
 		       agent_want_find((struct agent *)(uintptr_t)a, c) == NULL;
 	}
-	if (code == CODE_USES_SHORT || code == CODE_PACKAGE_EXPIRED) { /* the same */
+	if (code == CODE_USES_SHORT || code == CODE_PACKAGE_EXPIRED ||
+	    (code == CODE_COUPON_UNAVAILABLE && facts->need.lot == 0)) { /* the same */
 		memcpy(ret->account, l->account->id, ACCOUNT_ID_BYTES);
 		ret->need = facts->need;
 		return agent_want_find((struct agent *)(uintptr_t)a, c) == NULL;
@@ -128,7 +138,7 @@ static bool want_of(const struct agent *a, const struct agent_command *c,
 		return true;
 	if (code != CODE_OK && code != CODE_INSUFFICIENT_HERE &&
 	    code != CODE_INSUFFICIENT_BALANCE && code != CODE_POINTS_SHORT &&
-	    code != CODE_REFUND_EXCEEDS_SALE)
+	    code != CODE_REFUND_EXCEEDS_SALE && code != CODE_COUPON_UNAVAILABLE)
 		return false;
 	if (was_refused(agent_want_find((struct agent *)(uintptr_t)a, c), &facts->need))
 		return false;
@@ -362,6 +372,8 @@ void agent_on_want_ended(struct agent *a, const struct agent_event *ev, struct a
 	measure(a, w, ev->ended.waited_ms);
 	w->verdict = ev->ended.verdict;
 	w->card_outcome = ev->ended.card_outcome;
+	if (ev->ended.coupon == NULL || slice_from_effect(ev->ended.coupon, &w->coupon) < 0)
+		w->coupon.lot = 0;
 	if (ev->ended.pin.found != PIN_UNCHECKED)
 		w->pin = ev->ended.pin;
 	w->is_total_known = ev->ended.is_total_known;
@@ -370,7 +382,7 @@ void agent_on_want_ended(struct agent *a, const struct agent_event *ev, struct a
 		       strnlen(ev->ended.holder, sizeof(w->holder) - 1));
 	w->holder_amount = ev->ended.holder_amount;
 	w->holder_since_ms = ev->ended.holder_since_ms;
-	/* If one lot of a package is short, the new facts may show another one. */
+	/* If one lot of a package or coupon is short, the new facts may show another one. */
 	if (w->verdict == AGENT_VERDICT_ANSWERED ||
 	    (w->verdict == AGENT_VERDICT_SHORT && w->need.is_part))
 		judge(a, w, AGENT_WANT_MET);

@@ -75,6 +75,7 @@ struct agent_want {
 	bool is_opening; /* it asks whether the chain knows the card that the command would open */
 	bool is_card_ask; /* the command's change of a card is wanted instead */
 	uint32_t card_outcome; /* of that change, as HQ reported it */
+	struct slice coupon; /* that it has claimed; lot 0: none */
 	bool has_pin; /* io sends the order's PIN along */
 	struct pin_verdict pin; /* by this want, or an earlier one of the order */
 	int32_t today;

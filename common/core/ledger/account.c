@@ -72,7 +72,7 @@ void account_balance(const struct account *a, int32_t today, struct balance *ret
 		const struct slice *s = &a->slices[i];
 		struct slice_live live = slice_live(s, today);
 
-		if (s->unit == TRIB__V1__UNIT__UNIT_VALUE && slice_has_item(s))
+		if (slice_has_item(s))
 			continue;
 		if (s->unit == TRIB__V1__UNIT__UNIT_VALUE) {
 			sum.principal += live.principal;

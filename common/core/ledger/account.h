@@ -156,7 +156,7 @@ struct slice_live slice_live(const struct slice *s, int32_t today);
 /* True if a part of the slice has expired. */
 bool slice_has_expired(const struct slice *s, int32_t today);
 
-/* Sums of what is held and spendable on `today` (days since 1970-01-01). Value with an item is not
+/* Sums of what is held and spendable on `today` (days since 1970-01-01). Lots with an item are not
  * included (EN1). */
 void account_balance(const struct account *a, int32_t today, struct balance *ret);
 

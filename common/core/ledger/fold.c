@@ -213,7 +213,8 @@ static int add_effect(struct folding *f, size_t i)
 		return add_value_effect(f, x);
 	if (x->unit == TRIB__V1__UNIT__UNIT_POINTS)
 		return add_points_effect(f, x);
-	return fold_refuse(f, "an effect has a unit that this kind of entry does not move");
+	f->n_coupons++; /* fold_coupons() checks the unit */
+	return 0;
 }
 
 /* Check the header, and add up its effects. This is the same for all kinds that move value. */
@@ -238,7 +239,9 @@ static int check_header(struct folding *f)
 		if (r < 0)
 			return r;
 	}
-	return f->is_mixed ? fold_refuse(f, "an effect gives and takes at once") : 0;
+	if (f->is_mixed)
+		return fold_refuse(f, "an effect gives and takes at once");
+	return f->n_coupons > 0 ? fold_coupons(f) : 0;
 }
 
 /* Check F1. The kinds' checks should ensure it, but a mistake in them must not reach the books. */

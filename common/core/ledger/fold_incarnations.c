@@ -78,6 +78,8 @@ static int fold_missing(struct folding *f, const Trib__V1__SliceEffect *x, int32
 
 	if (x->unit == TRIB__V1__UNIT__UNIT_POINTS)
 		return transfer(f, LEDGER_UNIT_POINTS, given, node, LEDGER_POINTS, 0, x->principal);
+	if (x->unit == TRIB__V1__UNIT__UNIT_USES)
+		return fold_coupons_gained(f, node, x->principal);
 	r = transfer(f, LEDGER_UNIT_MONEY, is_lost ? LEDGER_CHAIN_LOSS : LEDGER_BREAKAGE, party,
 		     LEDGER_PRINCIPAL, issuer, x->principal);
 	if (r == 0 && !is_lost && x->principal > 0) /* the late entry's total has it as expired */

@@ -18,7 +18,7 @@ struct folding {
 	const Trib__V1__Entry *e;
 	struct fold *out;
 	const char *why; /* reason of a refusal */
-	size_t n_value, n_points; /* numbers of effects */
+	size_t n_value, n_points, n_coupons; /* numbers of effects */
 	int64_t value_in, value_out; /* principal + bonus that the effects give, and take; >= 0 */
 	int64_t points_in, points_out;
 	bool is_mixed; /* an effect's principal and bonus have different signs */
@@ -64,5 +64,11 @@ int MUST_CHECK fold_points(struct folding *f, int64_t gain);
 /* The same for points >= 0, with their day total. */
 int MUST_CHECK fold_points_given(struct folding *f, enum total_kind kind, int64_t given);
 int MUST_CHECK fold_points_taken(struct folding *f, enum total_kind kind, int64_t taken);
+
+/* Check and post the header's effects on coupons, for every kind of entry (EN6, EN7). */
+int MUST_CHECK fold_coupons(struct folding *f);
+
+/* Post that members have `gain` coupons more, or fewer if it is below 0, by what `party` did. */
+int MUST_CHECK fold_coupons_gained(struct folding *f, int32_t party, int64_t gain);
 
 #endif

@@ -51,6 +51,18 @@ const Trib__V1__SliceEffect *entry_package(const Trib__V1__Entry *e)
 	return NULL;
 }
 
+const Trib__V1__SliceEffect *entry_coupon(const Trib__V1__Entry *e, const char *rule)
+{
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *f = e->effects[i];
+
+		if (f->unit == TRIB__V1__UNIT__UNIT_USES &&
+		    (rule == NULL || (effect_has_item(f) && strcmp(f->terms->item, rule) == 0)))
+			return f;
+	}
+	return NULL;
+}
+
 int64_t effect_uses(const Trib__V1__SliceEffect *f)
 {
 	int64_t sum;

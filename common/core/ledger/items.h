@@ -2,7 +2,7 @@
  *
  * A package is a lot of value whose terms have an item. Its principal is what was paid, and its bonus is
  * the rest of the list price of all uses. So it is booked, moved, settled and refunded like any other
- * lot. docs/internals/entitlements.md gives the reasons.
+ * lot. A coupon is a lot of one use: see till/coupon.h. docs/internals/entitlements.md gives the reasons.
  *
  * Invariants
  *   EN1  A lot with an item pays only for that item, and is never part of the account's balance. It is
@@ -37,6 +37,9 @@ bool item_is_same(const struct lot_item *x, const struct lot_item *y);
 
 /* The entry's first effect on a package, or NULL. */
 const Trib__V1__SliceEffect *entry_package(const Trib__V1__Entry *e);
+
+/* The entry's first effect on a coupon of this rule, or with NULL of any rule. NULL: it has none. */
+const Trib__V1__SliceEffect *entry_coupon(const Trib__V1__Entry *e, const char *rule);
 
 /* How many whole uses the effect adds; below 0: takes. It must have an item. */
 int64_t effect_uses(const Trib__V1__SliceEffect *f);

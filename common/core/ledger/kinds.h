@@ -53,7 +53,8 @@
 	X(CARD_CHANGED, card_changed)               \
 	X(MOVED, moved)                             \
 	X(ISSUED, issued)                           \
-	X(BOOKED_OUT, booked_out)
+	X(BOOKED_OUT, booked_out)                   \
+	X(COUPON_ISSUED, coupon_issued)
 
 /* What a till's order asks for. Entries (Entry.cancels, OrderCancelled.verb) and journals contain
  * these numbers: never reuse one. */

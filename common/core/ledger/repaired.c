@@ -32,6 +32,9 @@ static int fold_lack(struct folding *f, struct side bearer, const Trib__V1__Slic
 		return transfer(f, (struct side){ LEDGER_ISSUED, bearer.party },
 				(struct side){ LEDGER_POINTS, 0 }, LEDGER_UNIT_POINTS,
 				x->principal);
+	if (x->unit == TRIB__V1__UNIT__UNIT_USES)
+		return transfer(f, (struct side){ LEDGER_ISSUED, bearer.party },
+				(struct side){ LEDGER_USES, 0 }, LEDGER_UNIT_USES, x->principal);
 	issuer = lot_issuer(x->lot);
 	r = transfer(f, bearer, (struct side){ LEDGER_PRINCIPAL, issuer }, LEDGER_UNIT_MONEY,
 		     x->principal);

@@ -10,7 +10,7 @@ static size_t padded(size_t bytes)
 
 /* How much a set of definitions needs of each array, at most. */
 struct need {
-	size_t rules, named, steps, listed, terms, slots, texts;
+	size_t rules, named, steps, listed, terms, slots, texts, issues;
 };
 
 static struct need count(const struct rule_def *defs, size_t n)
@@ -23,6 +23,7 @@ static struct need count(const struct rule_def *defs, size_t n)
 		need.texts += 2 * strlen(d->id) + 3;
 		need.terms++; /* it may be a coupon */
 		need.steps += d->n_steps;
+		need.issues += d->issue != NULL;
 		need.listed += d->n_listed;
 		for (size_t k = 0; k < d->n_listed; k++)
 			need.texts += strlen(d->listed[k].sku) + 2;
@@ -44,6 +45,7 @@ static size_t need_bytes(const struct need *n)
 	return padded(sizeof(struct rule_book)) + padded(n->rules * sizeof(struct rule)) +
 	       padded(n->rules * sizeof(char *)) + padded(n->steps * sizeof(struct rule_step)) +
 	       padded(n->named * sizeof(uint32_t)) + padded(n->rules * sizeof(struct rule_budget)) +
+	       padded(n->issues * sizeof(struct rule_issue)) +
 	       padded((n->named + n->rules) * sizeof(struct hung)) +
 	       padded(n->listed * sizeof(uint64_t)) + padded(n->slots * sizeof(struct slot)) +
 	       padded(n->terms * sizeof(struct term)) + padded(n->texts);
@@ -298,6 +300,11 @@ static void add_rule(struct rule_book *b, const struct rule_def *d, uint32_t num
 		b->budgets[number] = d->budget;
 		b->budget_everys |= (uint8_t)(1u << d->budget.every);
 	}
+	if (d->issue != NULL) {
+		b->issues[b->n_issues] = *d->issue;
+		b->issues[b->n_issues].rule = number;
+		b->issues[b->n_issues++].ends_s = d->ends_s;
+	}
 	b->ids[number] = b->texts + add_text(b, d->id);
 	if (d->kind == RULE_PROMOTION && d->group == GROUP_COUPON)
 		r->coupon = term_add(b, TERM_COUPON, d->id);
@@ -438,6 +445,7 @@ const struct rule_book *rule_book_build(const struct rule_def *defs, size_t n, u
 	b->rules = take(&at, need.rules * sizeof(*b->rules));
 	b->ids = take(&at, need.rules * sizeof(*b->ids));
 	b->budgets = take(&at, need.rules * sizeof(*b->budgets));
+	b->issues = take(&at, need.issues * sizeof(*b->issues));
 	b->steps = take(&at, need.steps * sizeof(*b->steps));
 	b->named = take(&at, need.named * sizeof(*b->named));
 	b->hung = take(&at, (need.named + need.rules) * sizeof(*b->hung));
@@ -498,6 +506,12 @@ const struct rule_budget *rule_book_budget(const struct rule_book *b, uint32_t r
 unsigned int rule_book_budget_everys(const struct rule_book *b)
 {
 	return b->budget_everys;
+}
+
+size_t rule_book_issues(const struct rule_book *b, const struct rule_issue **ret)
+{
+	*ret = b != NULL ? b->issues : NULL;
+	return b != NULL ? b->n_issues : 0;
 }
 
 size_t rule_book_used(const struct rule_book *b)

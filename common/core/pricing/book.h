@@ -72,7 +72,7 @@ struct hung {
 
 struct rule_book {
 	uint64_t version;
-	uint32_t n_rules, n_terms, n_texts;
+	uint32_t n_rules, n_terms, n_texts, n_issues;
 	uint32_t stage_ends[N_STAGES];
 	uint32_t slot_mask;
 	uint32_t any, stored_value, default_type; /* terms */
@@ -82,6 +82,7 @@ struct rule_book {
 	struct rule *rules;
 	const char **ids; /* by number */
 	struct rule_budget *budgets; /* by number; untouched for rules without one */
+	struct rule_issue *issues;
 	struct rule_step *steps;
 	uint32_t *named;
 	struct hung *hung;

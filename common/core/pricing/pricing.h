@@ -122,6 +122,18 @@ static inline bool rule_budget_is_set(const struct rule_budget *b)
 	return b->amount > 0 || b->count > 0;
 }
 
+#define RULE_CODE_MAX 32 /* characters of a public code */
+
+/* How the coupons of a rule are counted. The engine only keeps it: see till/coupon.h. */
+struct rule_issue {
+	int32_t days; /* that a coupon lasts after the day of issue; 0: as long as the rule */
+	enum budget_every every; /* how often `per_member` begins anew */
+	int64_t limit, per_member; /* 0: no limit */
+	char code[RULE_CODE_MAX + 1]; /* as coupon_code_normalize() leaves it; "": none */
+	uint32_t rule; /* only in a book: the rule's number, and its end */
+	int64_t ends_s;
+};
+
 /* One rule as its author wrote it. Zero is a field's default if nothing else is said. */
 struct rule_def {
 	const char *id; /* also the coupon of GROUP_COUPON */
@@ -147,6 +159,7 @@ struct rule_def {
 	int64_t buy, get; /* pieces; buy 0: the rule is for whole lines */
 	int64_t max_times, max_value; /* 0: no limit */
 	struct rule_budget budget; /* only of a promotion */
+	const struct rule_issue *issue; /* only in GROUP_COUPON; NULL: its coupons are not counted */
 
 	/* RULE_RATE: `num` points for `den` fen. RULE_MULTIPLIER: the factor num/den. RULE_POINTS_PAY:
 	 * `num` fen for `den` points, and at most the share `value` of what the lines cost. */
@@ -178,6 +191,8 @@ bool rule_book_asks_first_purchase(const struct rule_book *b);
 const struct rule_budget *rule_book_budget(const struct rule_book *b, uint32_t rule);
 /* The periods of the book's budgets, as a bit for each enum budget_every. 0: it has no budget. */
 unsigned int rule_book_budget_everys(const struct rule_book *b);
+/* List the rules whose coupons are counted, and return their number. b may be NULL. */
+size_t rule_book_issues(const struct rule_book *b, const struct rule_issue **ret);
 /* The part of mem that is in use. */
 size_t rule_book_used(const struct rule_book *b);
 

@@ -6,6 +6,7 @@
 #include "common/core/ledger/fold.h"
 #include "common/core/ledger/lots.h"
 #include "common/core/ledger/membership.h"
+#include "common/core/till/coupon.h"
 #include "common/core/till/refund_lines.h"
 #include "common/core/till/refund_to_card.h"
 
@@ -237,7 +238,8 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 	    pay_out(of->entry->sale, &p, a, e.refund, &others) < 0 ||
 	    put_back(of, &p, others, t->today, &d, e.refund) < 0 ||
 	    (cmd->to_card && refund_to_card(t, &d, e.refund) < 0) ||
-	    draft_undo_points(&d, acc, t->today, of->entry, points) < 0)
+	    draft_undo_points(&d, acc, t->today, of->entry, points) < 0 ||
+	    coupons_put_back(acc, of, e.refund, &d) < 0)
 		return CODE_INTERNAL;
 	for (size_t i = 0; i < e.refund->n_paid_out; i++)
 		draft_name_receiver(t, of, e.refund->paid_out[i]);

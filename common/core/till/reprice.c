@@ -5,6 +5,7 @@
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/till/bonuses.h"
+#include "common/core/till/coupon.h"
 #include "common/core/till/membership_plan.h"
 #include "common/core/till/sale_price.h"
 
@@ -201,6 +202,22 @@ static bool sale_agrees(const struct till_context *t, const Trib__V1__Entry *e, 
 	return false;
 }
 
+static bool coupons_agree(const struct till_context *t, const Trib__V1__Entry *e, char *why)
+{
+	const char *rule = coupons_find_fault(t->book, e);
+	struct text text;
+
+	if (rule == NULL)
+		return true;
+	text = side_of_store(why);
+	put_name(&text, " ", rule);
+	put(&text, entry_coupon(e, rule) != NULL ? " takes a coupon" : " takes no coupon");
+	side_of_rules(&text, e);
+	put(&text, coupon_rule(t->book, rule) != NULL ? " it needs a coupon that is still valid" :
+							" it has no counted coupons");
+	return false;
+}
+
 static void put_membership(struct text *t, const Trib__V1__Membership *m, int64_t price)
 {
 	put_name(t, " the membership ", m->plan);
@@ -373,7 +390,7 @@ bool reprice_agrees(const struct reprice_by *by, const Trib__V1__Entry *e, struc
 	}
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		agrees = (e->sale->membership == NULL || membership_agrees(&t, e, ret_why)) &&
-			 sale_agrees(&t, e, scratch, ret_why);
+			 sale_agrees(&t, e, scratch, ret_why) && coupons_agree(&t, e, ret_why);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
 		agrees = top_up_agrees(&t, e, scratch, ret_why);
 	scratch->used = mark;

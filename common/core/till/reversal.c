@@ -5,12 +5,12 @@
 #include "common/core/ledger/draft.h"
 #include "common/core/ledger/kinds.h"
 
-/* Of a package, we fetch only the whole uses that lack (EN2). */
+/* Of a package or a coupon, we fetch only the whole uses that lack (EN2). */
 static struct till_need need_of(const Trib__V1__SliceEffect *f, int64_t lacking)
 {
 	int64_t step = effect_has_item(f) ? f->terms->per_use : 1;
 
-	return (struct till_need){ .unit = TRIB__V1__UNIT__UNIT_VALUE,
+	return (struct till_need){ .unit = (int32_t)f->unit,
 				   .amount = (lacking + step - 1) / step * step,
 				   .lot = f->lot,
 				   .is_part = effect_has_item(f) };
@@ -25,7 +25,7 @@ static struct till_need missing(const struct account *acc, const Trib__V1__Entry
 		const struct slice *held;
 		int64_t principal = f->principal, bonus = f->bonus;
 
-		if (f->unit != TRIB__V1__UNIT__UNIT_VALUE || f->principal + f->bonus < 0)
+		if (f->unit == TRIB__V1__UNIT__UNIT_POINTS || f->principal + f->bonus < 0)
 			continue;
 		held = account_find(acc, (int32_t)f->unit, f->lot);
 		if (held != NULL) {
@@ -39,7 +39,7 @@ static struct till_need missing(const struct account *acc, const Trib__V1__Entry
 	return (struct till_need){ 0 };
 }
 
-/* Add the entry's value effects with the opposite sign. */
+/* Add the entry's effects on value and coupons with the opposite sign. */
 static int add_opposite(const Trib__V1__Entry *of, struct draft *d)
 {
 	for (size_t i = 0; i < of->n_effects; i++) {
@@ -47,7 +47,7 @@ static int add_opposite(const Trib__V1__Entry *of, struct draft *d)
 		Trib__V1__LotTerms *terms;
 		int r;
 
-		if (f->unit != TRIB__V1__UNIT__UNIT_VALUE)
+		if (f->unit == TRIB__V1__UNIT__UNIT_POINTS)
 			continue;
 		if (f->terms == NULL)
 			return ERR_INVALID;
@@ -59,6 +59,18 @@ static int add_opposite(const Trib__V1__Entry *of, struct draft *d)
 			return r;
 	}
 	return 0;
+}
+
+/* The coupon that the refund put back is used again, or elsewhere (EN7). */
+static enum code lack_coupon(const struct account *acc, const Trib__V1__Entry *of,
+			     struct till_facts *facts)
+{
+	for (size_t i = 0; i < of->n_effects; i++) {
+		if (of->effects[i]->lot == facts->need.lot && effect_has_item(of->effects[i]))
+			facts->coupon.rule = of->effects[i]->terms->item;
+	}
+	(void)items_find(acc, facts->need.unit, facts->need.lot, &facts->coupon.lot);
+	return CODE_COUPON_UNAVAILABLE;
 }
 
 enum code reversal_decide(const struct till_context *t, const struct account *acc,
@@ -90,6 +102,8 @@ enum code reversal_decide(const struct till_context *t, const struct account *ac
 						      .lot = top_up_lot(of, of->refund_top_up),
 						      .takes_less = true
 		};
+	if (ret_facts->need.unit == TRIB__V1__UNIT__UNIT_USES)
+		return lack_coupon(acc, of, ret_facts);
 	if (ret_facts->need.amount > 0)
 		return draft_shortage(t, acc);
 	if (draft_init(&d, a, of->n_effects + acc->n_slices + 1) < 0 || add_opposite(of, &d) < 0 ||

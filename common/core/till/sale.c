@@ -11,6 +11,7 @@
 #include "common/core/ledger/sold.h"
 #include "common/core/money.h"
 #include "common/core/till/catalog.h"
+#include "common/core/till/coupon.h"
 #include "common/core/till/membership_plan.h"
 #include "common/core/till/package.h"
 #include "common/core/till/sale_price.h"
@@ -191,6 +192,7 @@ struct selling {
 	Trib__V1__Sale *body; /* NULL until it has a price, and tenders that pay it */
 	struct payment payment;
 	struct price_note *notes; /* or NULL */
+	struct coupons_taken coupons;
 };
 
 /* Price the sale, and see whether the tenders pay it. What the account holds is not looked at. */
@@ -270,7 +272,7 @@ static int add_points(const struct till_context *t, const struct account *acc,
 
 /* Take what the priced sale costs from the account, and make the entry. */
 static enum code pay(const struct till_context *t, const struct account *acc, bool allow_partial,
-		     const struct selling *s, struct arena *a, Trib__V1__Entry *ret_entry,
+		     struct selling *s, struct arena *a, Trib__V1__Entry *ret_entry,
 		     struct till_facts *facts)
 {
 	struct lot_taken *taken = arena_alloc(a, acc->n_slices * sizeof(*taken));
@@ -281,6 +283,8 @@ static enum code pay(const struct till_context *t, const struct account *acc, bo
 
 	if (acc->status != ACCOUNT_ACTIVE)
 		return CODE_CARD_BLOCKED;
+	if (coupons_choose(t, acc, s->body, &s->coupons, facts) != CODE_OK)
+		return CODE_COUPON_UNAVAILABLE;
 	if (facts->points_wanted > facts->points_held) {
 		facts->need = draft_need_points(facts, false);
 		return CODE_POINTS_SHORT;
@@ -309,8 +313,10 @@ static enum code pay(const struct till_context *t, const struct account *acc, bo
 	e.sale = s->body;
 	if ((sum < wanted && make_partial(e.sale, wanted - sum) < 0) ||
 	    add_taken(taken, n, &d) < 0 || add_points(t, acc, e.sale, &d) < 0 ||
-	    draft_finish(&d, t, acc, &e) < 0)
+	    coupons_take(&s->coupons, &d) < 0 || draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
+	if (facts->need.amount == 0 && s->coupons.sooner.amount > 0)
+		facts->need = s->coupons.sooner;
 	*ret_entry = e;
 	return CODE_OK;
 }
@@ -417,8 +423,16 @@ enum code sale_decide(const struct till_context *t, const struct account *acc,
 		      struct till_facts *ret_facts)
 {
 	struct selling s = { 0 };
+	enum code c;
 
-	return decide(t, acc, cmd, &s, a, ret_entry, ret_facts);
+	for (size_t i = 0; i < cmd->n_coupons && s.notes == NULL; i++) {
+		if (coupon_rule(t->book, cmd->coupons[i]) != NULL)
+			s.notes = arena_alloc(a, rule_book_count(t->book) * sizeof(*s.notes));
+	}
+	c = decide(t, acc, cmd, &s, a, ret_entry, ret_facts);
+	ret_facts->notes = s.notes;
+	ret_facts->book = t->book;
+	return c;
 }
 
 enum code sale_quote(const struct till_context *t, const struct account *acc,

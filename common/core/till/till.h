@@ -65,6 +65,7 @@ struct till_context {
 	uint32_t entry_format; /* the highest that HQ books: see ENTRY_FORMAT */
 	bool has_hq; /* HQ has booked entries of this store, so it may know more of any account */
 	bool is_total_known; /* HQ has just reported the account's total */
+	bool may_fetch; /* only for a quote: the sale could fetch a coupon that is in reach */
 };
 
 struct tender {
@@ -212,7 +213,8 @@ struct till_facts {
 	int64_t points_held; /* here, and not expired */
 	int64_t points_wanted; /* by a redemption, or to be taken back by a refund */
 	const Trib__V1__Sale *priced; /* the sale as the rules price it; in the arena */
-	const struct price_note *notes; /* of a quote: one for each rule of `book`, or NULL */
+	/* Of a quote, or of a sale that names a counted coupon: one for each rule of `book`. Else NULL. */
+	const struct price_note *notes;
 	const struct rule_book *book;
 	int64_t tendered; /* sum of the tenders, if it is not the payable */
 	struct top_up_limits limits; /* that a top-up would exceed */
@@ -225,6 +227,10 @@ struct till_facts {
 	 * there is none. `total` and `available_here` are then of that lot. */
 	struct item_sum package;
 	enum package_refusal package_refusal;
+	struct { /* CODE_COUPON_UNAVAILABLE */
+		const char *rule; /* borrowed from the command or the entry that is undone */
+		struct item_sum lot; /* that is elsewhere; `terms` is NULL if the member has none */
+	} coupon;
 	struct {
 		enum article_refusal why;
 		size_t line; /* of a sale, from 0 */
@@ -267,7 +273,8 @@ bool sale_may_want_less(const struct till_context *t, const struct sale_command 
  * The rules say what is payable (sale_price.h). Points that pay must be held here, else
  * CODE_POINTS_SHORT; CODE_NO_RULE if the set lets no points pay. Only an active account may buy.
  * A quantity that seems to count pieces is CODE_BAD_VALUE (sale_find_qty_in_pieces()). A membership
- * costs its plan's price, and follows acc->memberships; CODE_NO_RULE if it is not on sale. */
+ * costs its plan's price, and follows acc->memberships; CODE_NO_RULE if it is not on sale. Counted
+ * coupons are taken as coupon.h says, else CODE_COUPON_UNAVAILABLE. */
 enum code sale_decide(const struct till_context *t, const struct account *acc,
 		      const struct sale_command *cmd, struct arena *a, Trib__V1__Entry *ret_entry,
 		      struct till_facts *ret_facts);

@@ -187,6 +187,35 @@ static struct text text_of(enum code c)
 			"package, or take another payment.",
 			false
 		};
+	case CODE_COUPON_UNAVAILABLE:
+		return (struct text){
+			REFUSED, "该会员没有这张券，或券已使用、已过期。请去掉这张券，重新结账。",
+			"The member does not have this coupon, or it is used or has expired. Ring up the "
+			"sale without it.",
+			false
+		};
+	case CODE_COUPON_UNKNOWN:
+		return (struct text){
+			REFUSED, "券码不存在，或活动已结束。请核对券码后重新输入。",
+			"There is no such code, or its offer has ended. Check the code, "
+			"and enter it again.",
+			false
+		};
+	case CODE_COUPON_CLAIMED:
+		return (struct text){
+			REFUSED,
+			"该券码已被他人使用，或该会员已经领过这张券。请查询该卡已有的优惠券。",
+			"Somebody else has used this code, or the member has had this coupon already. Look "
+			"up the card's coupons.",
+			false
+		};
+	case CODE_COUPON_LIMIT_REACHED:
+		return (struct text){
+			REFUSED, "这张券已经领完，请告知顾客，按原价结账。",
+			"All coupons of this offer are gone. Tell the customer, and sell "
+			"without it.",
+			false
+		};
 	case CODE_PACKAGE_EXPIRED:
 		return (struct text){
 			REFUSED, "次卡已过有效期。可在店长收银机上继续使用，或办理退款。",

@@ -11,6 +11,7 @@
 #include "common/core/money.h"
 #include "common/core/run.h"
 #include "common/core/sync.h"
+#include "common/core/till/coupon.h"
 #include "common/core/till/rules.h"
 #include "common/io/enroll/enroll.h"
 #include "common/io/link/envelope.h"
@@ -255,8 +256,10 @@ static bool history_is_sound(const Trib__V1__Verdict *v)
 
 static bool card_ask_is_sound(const Trib__V1__CardAsk *c)
 {
-	return c->action >= TRIB__V1__CARD_ACTION__CARD_UNBLOCK &&
-	       c->action <= TRIB__V1__CARD_ACTION__CARD_NEW_PIN &&
+	return (c->action == TRIB__V1__CARD_ACTION__CARD_CLAIM_COUPON ?
+			c->coupon_code != NULL && is_text(c->coupon_code, COUPON_TYPED_MAX) :
+			c->action >= TRIB__V1__CARD_ACTION__CARD_UNBLOCK &&
+				c->action <= TRIB__V1__CARD_ACTION__CARD_NEW_PIN) &&
 	       is_text(c->order_no, ORDER_NO_MAX) && has_len(c->fingerprint, 16) &&
 	       is_optional_text(c->operator_, OPERATOR_MAX) &&
 	       is_optional_text(c->card_no, CARD_NO_MAX) && is_optional_text(c->card_last4, 4) &&

@@ -7,6 +7,7 @@
 
 #include "common/core/ledger/membership.h"
 #include "common/core/money.h"
+#include "common/core/till/coupon.h"
 #include "common/core/till/package.h"
 #include "common/core/till/rules.h"
 #include "common/io/rules/catalog_file.h"
@@ -17,6 +18,7 @@
 #define ARENA_BYTES ((size_t)64 * 1024 * 1024)
 #define MAX_LISTS 256
 #define BUDGET_COUNT_MAX 1000000000
+#define CODE_MIN 4 /* characters of a public code */
 
 static const char *const type_words[] = { "percentage", "fixed", "price", NULL };
 static const char *const group_words[] = { "member", "store", "coupon", NULL };
@@ -173,6 +175,51 @@ static void read_budget(struct file_reader *f, struct body_scope *rule, struct r
 		compile_fail(rule, "budget", "must limit the amount or the count of receipts");
 }
 
+static void read_code(const struct file_reader *f, struct body_scope *s, struct rule_issue *ret)
+{
+	const char *code = body_text(s, "code", BODY_OPTIONAL,
+				     &(struct body_text){ 0, COUPON_TYPED_MAX, BODY_ANY });
+
+	if (code == NULL)
+		return;
+	if (!coupon_code_normalize(code, ret->code) || strlen(ret->code) < CODE_MIN) {
+		compile_fail(s, "code", "must be 4 to 32 letters and digits; hyphens do not count");
+		return;
+	}
+	for (const struct rule_def *d = f->defs; d < f->defs + f->n_defs; d++) {
+		if (d->issue != NULL && strcmp(d->issue->code, ret->code) == 0)
+			compile_fail(s, "code",
+				     "is the code of '%s' already; case and hyphens do not count",
+				     d->id);
+	}
+}
+
+static void read_issue(struct file_reader *f, struct body_scope *rule, struct rule_def *def)
+{
+	struct rule_issue *x;
+	struct body_scope s;
+	int word;
+
+	note_new_key(f, rule, "issue");
+	if (!body_object(rule, "issue", BODY_OPTIONAL, &s) ||
+	    (x = compile_take(&f->r.compile, sizeof(*x))) == NULL)
+		return;
+	if (def->group != GROUP_COUPON)
+		compile_fail(rule, "issue", "needs \"group\": \"coupon\"");
+	*x = (struct rule_issue){ 0 };
+	x->days = (int32_t)body_int(&s, "days", BODY_OPTIONAL, 1, RULE_DAYS_MAX, 0);
+	x->limit = body_int(&s, "limit", BODY_OPTIONAL, 1, BUDGET_COUNT_MAX, 0);
+	read_code(f, &s, x);
+	x->per_member = body_int(&s, "per_member", BODY_OPTIONAL, 1, BUDGET_COUNT_MAX,
+				 body_has(&s, "code"));
+	word = body_word(&s, "every", BODY_OPTIONAL, every_words);
+	x->every = word < 0 ? BUDGET_FOR_EVER : (enum budget_every)(BUDGET_DAY + word);
+	if (word >= 0 && x->per_member == 0)
+		compile_fail(&s, "every", "needs per_member");
+	body_end(&s);
+	def->issue = x;
+}
+
 /* What excludes each other in a promotion. */
 static void check_promotion(struct body_scope *s, const struct rule_def *def)
 {
@@ -218,6 +265,7 @@ static void read_promotions(struct file_reader *f, struct body_scope *list, size
 		def->get = body_int(&s, "get", BODY_OPTIONAL, 1, PRICING_PIECES_MAX, 0);
 		check_promotion(&s, def);
 		read_budget(f, &s, &def->budget);
+		read_issue(f, &s, def);
 		read_asks(&f->r, &s, def);
 		read_covers(&f->r, &s, def);
 		read_bearer(&s, false, def);

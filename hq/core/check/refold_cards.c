@@ -131,7 +131,7 @@ static void issue_lots(struct refold *r, const Trib__V1__Entry *e)
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *s = e->effects[i];
 
-		if (s->unit == TRIB__V1__UNIT__UNIT_VALUE && s->principal + s->bonus > 0)
+		if (s->unit != TRIB__V1__UNIT__UNIT_POINTS && s->principal + s->bonus > 0)
 			issue_lot(r, e, s);
 	}
 }
@@ -173,7 +173,8 @@ void refold_cards(struct refold *r, const Trib__V1__Entry *e, const struct refol
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED && entry_package(e) == NULL)
 		take_issue(r, e, b);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED ||
-		 e->body_case == TRIB__V1__ENTRY__BODY_ADJUSTED)
+		 e->body_case == TRIB__V1__ENTRY__BODY_ADJUSTED ||
+		 e->body_case == TRIB__V1__ENTRY__BODY_COUPON_ISSUED)
 		issue_lots(r, e);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT && entry_package(e) == NULL)
 		add_amounts(e, -1, decided_at(r, e->account.data)->returned);

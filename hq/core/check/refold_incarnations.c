@@ -100,9 +100,9 @@ static void raise_lots(struct refold *r, const Trib__V1__Entry *e)
 {
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *s = e->effects[i];
-		struct refold_lot_key lot = { lot_uncredit(s->lot), TRIB__V1__UNIT__UNIT_VALUE };
+		struct refold_lot_key lot = { lot_uncredit(s->lot), s->unit };
 
-		if (s->unit == TRIB__V1__UNIT__UNIT_VALUE)
+		if (s->unit != TRIB__V1__UNIT__UNIT_POINTS)
 			((struct refold_lot *)growing_at(&r->lots, &lot))->excess +=
 				s->principal + s->bonus;
 	}
@@ -173,7 +173,7 @@ const char *refold_late(struct refold *r, const Trib__V1__Entry **e,
 		return "takes less than HQ says that it lacked";
 	for (size_t i = 0; i < late->n_effects; i++) {
 		struct refold_lot_key lot = { lot_uncredit(late->effects[i]->lot),
-					      TRIB__V1__UNIT__UNIT_VALUE };
+					      late->effects[i]->unit };
 		int64_t excess = late_excess(late, verdict, i);
 
 		if (excess != 0)

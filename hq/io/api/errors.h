@@ -307,6 +307,9 @@ struct http_request;
 	  "导入须经另一人批准，且总额、卡数和单卡余额都不能超过批准的数额。请重新执行 tribctl import run 申请许可。", \
 	  "A second user must permit an import. It must stay within the permitted sums, number of " \
 	  "cards and largest balance. Run tribctl import run again to ask for a permit.") \
+	X(HQ_ERROR_UNKNOWN_COUPON_RULE, 409, "unknown_rule", \
+	  "当前生效的规则中没有这种计数发放的优惠券（issue），可用 tribctl coupon list 查看。", \
+	  "The rules in force have no such coupon with `issue`; tribctl coupon list names them.") \
 	X(HQ_ERROR_UNKNOWN_TIER, 409, "unknown_tier", \
 	  "当前生效的规则中没有这个等级，可用 tribctl tier list 查看全部等级。", \
 	  "The rules in force have no such tier; tribctl tier list names them.") \

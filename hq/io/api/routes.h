@@ -130,6 +130,9 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/imports/{}/back", api_send_back, RIGHT_BOOKS | RIGHT_CARDS | RIGHT_APPROVE, 0) \
 	X("GET", "/v1/tiers", api_list_tiers, RIGHT_CARDS, 0) \
 	X("GET", "/v1/tiers/accounts", api_list_tier_accounts, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("GET", "/v1/coupons", api_list_coupons, 0, 0) \
+	X("POST", "/v1/coupons", api_give_coupons, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_LIST) \
+	X("POST", "/v1/coupons/codes", api_make_coupon_codes, RIGHT_CARDS | RIGHT_PROPOSE, ROUTE_PRIVATE) \
 	X("GET", "/v1/journal/{}", api_list_journal, RIGHT_BOOKS, 0) \
 	X("POST", "/v1/journal/{}/verify", api_verify_journal, RIGHT_BOOKS, ROUTE_READS) \
 	X("POST", "/v1/books/check", api_check_books, RIGHT_BOOKS, ROUTE_WITHOUT_BOOKS | ROUTE_READS) \

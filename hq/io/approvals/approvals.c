@@ -188,6 +188,22 @@ const struct proposal_kind way_back_proposals = {
 	.carry_out = permits_grant,
 };
 
+/* ---- coupons ---- */
+
+const struct proposal_kind coupon_proposals = {
+	.name = "coupons",
+	.rights = RIGHT_CARDS,
+	.actions = (const char *const[]){ "give_coupons", NULL },
+	.carry_out = permits_grant,
+};
+
+const struct proposal_kind coupon_code_proposals = {
+	.name = "coupon_codes",
+	.rights = RIGHT_CARDS,
+	.actions = (const char *const[]){ "make_codes", NULL },
+	.carry_out = permits_grant,
+};
+
 /* ---- enrolment ---- */
 
 const struct proposal_kind host_proposals = {

@@ -28,6 +28,10 @@ extern const struct proposal_kind balance_proposals;
  * `cards`, `blocked`, `unblocked` and `new_phones` in all, and at most `largest` on one card. A missing term is 0. */
 extern const struct proposal_kind import_proposals, way_back_proposals;
 
+/* These grant permits too. The subject is a rule's id. Terms of the first: at most `count` coupons beyond the user's
+ * quota. Of the second: `count` single-use codes, with the serial numbers from `first` on. */
+extern const struct proposal_kind coupon_proposals, coupon_code_proposals;
+
 /* IC12 These grant a permit to admit a host or a relay. The subject is a store's code, or a region's number. Terms of
  * "enroll_store" and "enroll_relay": the request's fields. Of "replace_host": the `incarnation` that ends. Of
  * "accept_host": that too, and the next host's name and `sign_key`. */

@@ -25,7 +25,7 @@ static const struct proposal_kind *const kinds[] = {
 	&release_proposals,   &balance_proposals, &import_proposals,  &way_back_proposals,
 	&link_proposals,      &pin_proposals,     &period_proposals,  &host_proposals,
 	&relay_proposals,     &user_proposals,    &unblock_proposals, &replace_proposals,
-	&staff_proposals,     &package_proposals,
+	&staff_proposals,     &package_proposals, &coupon_proposals,  &coupon_code_proposals,
 };
 
 struct waiter {

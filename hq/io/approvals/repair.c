@@ -82,7 +82,7 @@ static json_t *lacks_json(const Trib__V1__WriteOff *w)
 	for (size_t i = 0; i < w->n_lacks; i++) {
 		if (w->lacks[i]->unit == TRIB__V1__UNIT__UNIT_POINTS)
 			points += w->lacks[i]->principal;
-		else
+		else if (w->lacks[i]->unit == TRIB__V1__UNIT__UNIT_VALUE)
 			principal += w->lacks[i]->principal;
 		bonus += w->lacks[i]->bonus;
 	}

@@ -79,9 +79,11 @@ bool book_fill_late(const struct ingest_group *g, struct pg_params *p)
 	if (e == NULL)
 		return false;
 	for (size_t i = 0;
-	     i < v->n_effects && v->booked_late->missing == TRIB__V1__MISSING__MISSING_LOST; i++)
-		*(v->effects[i]->unit == TRIB__V1__UNIT__UNIT_POINTS ? &points : &value) +=
-			v->effects[i]->principal + v->effects[i]->bonus;
+	     i < v->n_effects && v->booked_late->missing == TRIB__V1__MISSING__MISSING_LOST; i++) {
+		if (v->effects[i]->unit != TRIB__V1__UNIT__UNIT_USES)
+			*(v->effects[i]->unit == TRIB__V1__UNIT__UNIT_POINTS ? &points : &value) +=
+				v->effects[i]->principal + v->effects[i]->bonus;
+	}
 	pg_value_i64(p, e->node);
 	pg_value_i64(p, e->incarnation);
 	pg_value_i64(p, (int64_t)e->seq);

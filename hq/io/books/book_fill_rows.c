@@ -2,6 +2,7 @@
  * through book_sqls. */
 #include <string.h>
 
+#include "common/core/ledger/items.h"
 #include "hq/io/books/book_fill.h"
 
 static void field_text(struct pg_buffer *b, const char *s)
@@ -395,6 +396,54 @@ bool book_fill_memberships(const struct ingest_group *g, struct pg_params *p)
 				    rate != NULL ? rate->num : 0, rate != NULL ? rate->den : 1 },
 			    10);
 	}
+	return true;
+}
+
+/* Append the entry's changes for trib.note_coupon_uses() unless b is NULL, and count them. A write-off
+ * has removed the effects' terms. */
+static size_t put_coupon_uses(const struct ingest_group *g, const Trib__V1__Entry *e,
+			      struct pg_buffer *b)
+{
+	const Trib__V1__Refund *r = entry_refund(e);
+	int64_t row[7] = { e->node,       e->incarnation,  (int64_t)e->seq, 0,
+			   entry_kind(e), g->late == NULL, e->business_day };
+	size_t n = 0;
+
+	if (r == NULL && e->body_case != TRIB__V1__ENTRY__BODY_SALE)
+		return 0;
+	if (r != NULL) {
+		row[0] = r->has_of_node ? r->of_node : e->node;
+		row[1] = r->of_incarnation;
+		row[2] = (int64_t)r->of_seq;
+	}
+	for (size_t i = 0; i < e->n_effects; i++) {
+		if (e->effects[i]->unit != TRIB__V1__UNIT__UNIT_USES)
+			continue;
+		row[3] = e->effects[i]->lot;
+		row[5] &= effect_has_item(e->effects[i]);
+		if (b != NULL)
+			put_numbers(b, row, 7);
+		n++;
+	}
+	if (n > 0 || e->body_case != TRIB__V1__ENTRY__BODY_REVERSAL)
+		return n;
+	if (b != NULL) /* it may have kept a coupon that it had to take */
+		put_numbers(b, row, 7);
+	return 1;
+}
+
+bool book_fill_coupon_uses(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *b;
+	size_t n = 0;
+
+	for (size_t i = 0; i < g->n_of_accounts; i++)
+		n += put_coupon_uses(g, g->of_accounts[i], NULL);
+	if (n == 0)
+		return false;
+	b = pg_array(p, PG_INT8, 7 * n);
+	for (size_t i = 0; i < g->n_of_accounts; i++)
+		(void)put_coupon_uses(g, g->of_accounts[i], b);
 	return true;
 }
 

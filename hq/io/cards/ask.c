@@ -1,16 +1,19 @@
-/* Answers a want by which a manager's lane asks for a change of a card. Called through hq_up.
+/* Answers a want by which a manager's lane asks for a change of a card, or any lane claims a coupon.
+ * Called through hq_up.
  *
- *   wait for the store's earlier entries ──> cards_change() ──> read the account ──> verdict with its facts */
+ *   wait for the store's earlier entries ──┬──> cards_change() ──┬──> read the account ──> verdict with its facts
+ *                                          └──> coupons_issue() ─┘ */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "hq/io/cards/cards_private.h"
+#include "hq/io/cards/coupons.h"
 #include "hq/io/clock.h"
 #include "hq/io/wants/hq_wants_private.h"
 
 #define ASKS_OF_STORE 4
+#define CLAIMS_OF_STORE 16 /* every lane may claim; this bound includes the changes */
 #define LOOK_S 0.02
 
 struct ask {
@@ -19,6 +22,13 @@ struct ask {
 	Trib__V1__Want *want; /* owned */
 	int64_t came_ms;
 	Trib__V1__Verdict verdict;
+	struct {
+		struct coupon_page page;
+		struct coupon_request request;
+		struct coupon_entry parts; /* for the verdict */
+		char rule[RULE_ID_MAX + 1], key[COUPON_KEY_MAX + 1];
+		uint32_t serial; /* 0: the code is a public one */
+	} claim;
 };
 
 static void end(struct ask *x)
@@ -47,11 +57,91 @@ static void on_account(void *ctx, int err, const PGresult *rows, const char *mes
 	end(x);
 }
 
+/* Send the verdict with the facts of the account, which may be NULL. */
+static void end_with_facts(struct ask *x, const uint8_t *account)
+{
+	const struct account_reader reader = { .store = x->stream->node,
+					       .today = account_view_day(x->h, 0) };
+
+	if (account != NULL)
+		account_views_read(x->h, (const uint8_t(*)[ACCOUNT_ID_BYTES])account, &reader, 1,
+				   false, on_account, x);
+	else
+		end(x);
+}
+
+/* ---- claims of coupons ---- */
+
+static bool is_claim(const Trib__V1__Want *w)
+{
+	return w->card_ask->action == TRIB__V1__CARD_ACTION__CARD_CLAIM_COUPON;
+}
+
+static void on_claimed(struct coupon_page *p, int err, const char *message)
+{
+	static const enum card_outcome outcomes[] = {
+		[COUPON_ISSUED] = CARD_DONE,
+		[COUPON_REPLAYED] = CARD_DONE_BEFORE,
+		[COUPON_KEY_REUSED] = CARD_COUPON_CLAIMED,
+		[COUPON_UNKNOWN_ACCOUNT] = CARD_UNKNOWN,
+		[COUPON_BLOCKED] = CARD_IS_BLOCKED,
+		[COUPON_RULE_ENDED] = CARD_COUPON_ENDED,
+		[COUPON_PER_MEMBER_REACHED] = CARD_COUPON_PER_MEMBER,
+		[COUPON_LIMIT_REACHED] = CARD_COUPON_LIMIT,
+	};
+	struct ask *x = (struct ask *)((char *)p - offsetof(struct ask, claim.page));
+	const struct coupon_request *r = p->items;
+
+	(void)message; /* the till asks again */
+	if (err != 0) {
+		end(x);
+		return;
+	}
+	x->verdict.has_card_outcome = 1;
+	x->verdict.card_outcome = r->outcome == COUPON_KEY_REUSED && x->claim.serial == 0 ?
+					  CARD_ORDER_CONFLICT :
+					  outcomes[r->outcome];
+	if (r->outcome > COUPON_REPLAYED) {
+		end(x);
+		return;
+	}
+	x->verdict.coupon = coupon_effect(p->rule, r->lot, r->last_day, 0, &x->claim.parts);
+	end_with_facts(x, r->account);
+}
+
+static void claim(struct ask *x)
+{
+	const Trib__V1__CardAsk *a = x->want->card_ask;
+	const char *rule = coupons_find_code(x->h, a->coupon_code, &x->claim.serial);
+
+	if (rule == NULL || recovery_is_restored(x->h->recovery)) {
+		x->verdict.has_card_outcome = !recovery_is_restored(x->h->recovery);
+		x->verdict.card_outcome = CARD_COUPON_UNKNOWN;
+		end(x);
+		return;
+	}
+	snprintf(x->claim.rule, sizeof(x->claim.rule), "%s", rule);
+	if (x->claim.serial != 0)
+		snprintf(x->claim.key, sizeof(x->claim.key), "code %s %u", rule, x->claim.serial);
+	else
+		snprintf(x->claim.key, sizeof(x->claim.key), "claim %s %s", x->stream->code,
+			 a->order_no);
+	memcpy(x->claim.request.id, x->want->account.data, ACCOUNT_ID_BYTES);
+	x->claim.request.key = x->claim.key;
+	x->claim.page = (struct coupon_page){ .rule = x->claim.rule,
+					      .by = a->operator_,
+					      .claim = x->want,
+					      .n = 1,
+					      .items = &x->claim.request,
+					      .done = on_claimed };
+	coupons_issue(x->h, &x->claim.page);
+}
+
+/* ---- changes of cards ---- */
+
 static void on_changed(void *ctx, const struct card_result *r)
 {
 	struct ask *x = ctx;
-	const struct account_reader reader = { .store = x->stream->node,
-					       .today = account_view_day(x->h, 0) };
 	Trib__V1__Verdict *v = &x->verdict;
 
 	v->has_card_outcome = v->has_pin = v->has_pin_failures = v->has_pin_lock_ms = r->err == 0;
@@ -59,11 +149,7 @@ static void on_changed(void *ctx, const struct card_result *r)
 	v->pin = (Trib__V1__PinCheck)r->pin.found;
 	v->pin_failures = r->pin.failures;
 	v->pin_lock_ms = r->pin.lock_ms;
-	if (r->err == 0 && r->account != NULL)
-		account_views_read(x->h, (const uint8_t(*)[ACCOUNT_ID_BYTES])r->account, &reader, 1,
-				   false, on_account, x);
-	else
-		end(x);
+	end_with_facts(x, r->err == 0 ? r->account : NULL);
 }
 
 /* Copy a text that may be NULL. False: no till could have sent it as a card's number. */
@@ -98,6 +184,8 @@ static bool read_request(const struct ask *x, struct card_request *r)
 	return a->action == TRIB__V1__CARD_ACTION__CARD_UNBLOCK || r->other_card_no[0] != '\0';
 }
 
+/* ---- both ---- */
+
 /* The want may have overtaken the card's opening, a top-up or a block. */
 static void look(int revents, void *ctx)
 {
@@ -111,6 +199,8 @@ static void look(int revents, void *ctx)
 	else if (ingest_stream_at(x->h->ingest, x->stream->index)->booked.seq <
 		 x->want->card_ask->after_seq)
 		ev_once(x->h->loop, -1, 0, LOOK_S, look, x);
+	else if (is_claim(x->want))
+		claim(x);
 	else if (read_request(x, &r))
 		cards_change(x->h, &r);
 	else
@@ -132,7 +222,7 @@ void cards_on_ask(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w)
 	free(bytes);
 	x->verdict.want = w->id;
 	x->verdict.code = TRIB__V1__VERDICT_CODE__VERDICT_ANSWERED;
-	if (++s->n_card_asks > ASKS_OF_STORE || x->want == NULL)
+	if (++s->n_card_asks > (is_claim(w) ? CLAIMS_OF_STORE : ASKS_OF_STORE) || x->want == NULL)
 		end(x);
 	else
 		look(0, x);

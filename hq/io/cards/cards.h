@@ -4,7 +4,8 @@
  *   a user ────────> change.c ──┐
  *   a lane ──> ask.c ──┘        │              ┌──> entries of HQ's journal
  *   trib.card_due ──> due.c ────┼──> jobs.c ───┼──> trib.apply_cards(), by items.c
- *   a page of rows ─> import.c ─┘              └──> a sealed copy in a down log, by notes.c
+ *   a page of rows ─> import.c ─┤              └──> a sealed copy in a down log, by notes.c
+ *   keys or a code ─> coupons.c ┘
  *
  * Each decision is an entry of HQ's journal. Only HQ has that journal, so a database restore could
  * lose the entry. HQ therefore puts an encrypted copy, a "note", into a down log, from where

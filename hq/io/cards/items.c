@@ -97,6 +97,17 @@ static void set_taken_package(json_t *item, const Trib__V1__Entry *e)
 			      s->terms->has_last_day ? json_integer(s->terms->last_day) : NULL));
 }
 
+static void set_coupon(json_t *item, const Trib__V1__Entry *e)
+{
+	const Trib__V1__SliceEffect *s = e->effects[0];
+
+	sqljson_set(item, json_pack("{s:s, s:I, s:s, s:i, s:o}", "what", "coupon", "lot",
+				    (json_int_t)s->lot, "rule", s->terms->item, "issued_on",
+				    e->coupon_issued->day, "expires",
+				    s->terms->has_last_day ? json_integer(s->terms->last_day) :
+							     json_null()));
+}
+
 json_t *cards_item_of(const Trib__V1__Entry *e)
 {
 	const Trib__V1__Decision *d = e->decision;
@@ -117,6 +128,8 @@ json_t *cards_item_of(const Trib__V1__Entry *e)
 		set_taken_package(item, e);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED)
 		set_issued(item, e);
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_COUPON_ISSUED)
+		set_coupon(item, e);
 	else
 		set_leaving(item, e);
 	return item;

@@ -67,7 +67,8 @@ static void differ(struct check_run *c, int64_t lot, const struct lot_item *expe
 static bool issues(const Trib__V1__Entry *e, const Trib__V1__SliceEffect *f)
 {
 	return f->lot == lot_id(e->node, e->incarnation, e->seq) ||
-	       e->body_case == TRIB__V1__ENTRY__BODY_ISSUED;
+	       e->body_case == TRIB__V1__ENTRY__BODY_ISSUED ||
+	       e->body_case == TRIB__V1__ENTRY__BODY_COUPON_ISSUED;
 }
 
 void check_items(struct check_run *c, const Trib__V1__Entry *e)

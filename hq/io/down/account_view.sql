@@ -115,6 +115,8 @@ FROM (
 	SELECT s.*, dense_rank() OVER (PARTITION BY s.unit ORDER BY s.last_day, s.issued_at, s.lot) AS place
 	FROM unnest(CASE WHEN a.merged_into IS NULL THEN kin.accounts ELSE ARRAY[a.account] END) k(account),
 		LATERAL (SELECT * FROM trib.item_slice WHERE account = k.account OFFSET 0) s
+	-- Unit 3 are coupons. They are listed for one more day, because the reader's time zone may be behind.
+	WHERE (s.unit = 3 AND s.last_day < w.today - 1) IS NOT TRUE
 ) r
 WHERE w.has_items AND r.place <= {ITEMS_LISTED}
 

@@ -6,6 +6,8 @@
 
 #include "common/core/till/catalog.h"
 #include "common/io/rules/rule_words.h"
+#include "hq/io/clock.h"
+#include "hq/io/db/sqljson.h"
 #include "hq/io/down/rule_names.sql.h"
 
 #define WARNINGS_MAX 10
@@ -95,6 +97,17 @@ static void add_tiers(json_t *all, const Trib__V1__RuleSet *set)
 	(void)json_array_append_new(all, json_pack("{s:s, s:o}", "key", "tiers", "names", names));
 }
 
+static void add_coupons(json_t *all, const struct rule_file *f)
+{
+	json_t *names = json_array();
+
+	for (size_t i = 0; i < f->n_defs; i++) {
+		if (f->defs[i].issue != NULL)
+			(void)json_array_append_new(names, json_string(f->defs[i].id));
+	}
+	(void)json_array_append_new(all, json_pack("{s:s, s:o}", "key", "coupons", "names", names));
+}
+
 char *rule_names_list(const struct rule_file *f)
 {
 	char position[RULE_POSITION_BYTES], *text = NULL;
@@ -122,56 +135,88 @@ char *rule_names_list(const struct rule_file *f)
 	add_catalog_stores(all, f->catalog);
 	add_skus(all, f);
 	add_tiers(all, f->set);
+	add_coupons(all, f);
 	if ((text = json_dumps(all, JSON_COMPACT)) == NULL)
 		abort();
 	json_decref(all);
 	return text;
 }
 
-void rule_names_query(struct db *db, const char *names, db_callback done, void *ctx)
+void rule_names_query(const struct hqd *h, struct db *db, const char *names, db_callback done,
+		      void *ctx)
 {
-	db_query(db, unknown_names_sql, 1, &names, done, ctx);
+	const struct published_rules *now = rule_sets_due(&h->rule_sets, hq_wall_ms());
+	const struct rule_issue *all = NULL;
+	size_t n = now != NULL ? rule_book_issues(now->compiled.book, &all) : 0;
+	json_t *ids = json_array();
+	char *counted;
+
+	for (size_t i = 0; i < n; i++)
+		sqljson_append(ids, json_string(rule_book_id(now->compiled.book, all[i].rule)));
+	counted = sqljson_finish(ids);
+	db_query(db, unknown_names_sql, 2, (const char *const[]){ names, counted }, done, ctx);
+	free(counted);
+}
+
+bool rule_names_can_be_lost(const struct hqd *h)
+{
+	const struct published_rules *now = rule_sets_due(&h->rule_sets, hq_wall_ms());
+	const Trib__V1__RuleSet *set = rule_sets_in_force(&h->rule_sets, hq_wall_ms());
+	const struct rule_issue *all;
+
+	return set != NULL && (set->n_tiers > 0 || rule_book_issues(now->compiled.book, &all) > 0);
 }
 
 bool rule_names_find_mistake(const PGresult *rows, char *why)
 {
 	const char *key;
+	int row = 0;
 
-	if (PQntuples(rows) == 0 || !pg_bool(rows, 0, UNKNOWN_NAMES_IS_MISTAKE))
+	while (row < PQntuples(rows) && !pg_bool(rows, row, UNKNOWN_NAMES_IS_MISTAKE))
+		row++;
+	if (row == PQntuples(rows))
 		return false;
-	key = pg_text(rows, 0, UNKNOWN_NAMES_KEY);
+	key = pg_text(rows, row, UNKNOWN_NAMES_KEY);
 	if (strcmp(key, "tiers") == 0) {
 		snprintf(
 			why, RULES_ERROR_BYTES,
 			"tiers: '%s' has paid members (%s); keep it until their memberships end, and "
 			"remove only its plans",
-			pg_text(rows, 0, UNKNOWN_NAMES_FIRST),
-			pg_text(rows, 0, UNKNOWN_NAMES_COUNT));
+			pg_text(rows, row, UNKNOWN_NAMES_FIRST),
+			pg_text(rows, row, UNKNOWN_NAMES_COUNT));
 		return true;
 	}
-	if (*pg_text(rows, 0, UNKNOWN_NAMES_RULE) == '\0') {
+	if (*pg_text(rows, row, UNKNOWN_NAMES_RULE) == '\0') {
 		snprintf(
 			why, RULES_ERROR_BYTES,
 			"%s: the chain has no store '%s'; if Excel has dropped a leading 0, format the "
 			"column as text",
-			pg_text(rows, 0, UNKNOWN_NAMES_POSITION),
-			pg_text(rows, 0, UNKNOWN_NAMES_FIRST));
+			pg_text(rows, row, UNKNOWN_NAMES_POSITION),
+			pg_text(rows, row, UNKNOWN_NAMES_FIRST));
 		return true;
 	}
 	snprintf(why, RULES_ERROR_BYTES,
 		 "%s.%s: the chain has no %s '%s'; remove it from the rule, or enrol it first",
-		 pg_text(rows, 0, UNKNOWN_NAMES_POSITION), key,
+		 pg_text(rows, row, UNKNOWN_NAMES_POSITION), key,
 		 strcmp(key, "stores") == 0 ? "store" : "region",
-		 pg_text(rows, 0, UNKNOWN_NAMES_FIRST));
+		 pg_text(rows, row, UNKNOWN_NAMES_FIRST));
 	return true;
 }
 
-static void describe_unsold(const PGresult *rows, int row, char text[FINDING_BYTES])
+static bool voids_coupons(const PGresult *rows, int row)
+{
+	return strcmp(pg_text(rows, row, UNKNOWN_NAMES_KEY), "issue") == 0;
+}
+
+static void describe(const PGresult *rows, int row, char text[FINDING_BYTES])
 {
 	const char *first = pg_text(rows, row, UNKNOWN_NAMES_FIRST);
 	long long n = pg_int(rows, row, UNKNOWN_NAMES_COUNT);
 
-	if (n == 1)
+	if (voids_coupons(rows, row))
+		snprintf(text, FINDING_BYTES,
+			 "removing '%s' voids the coupons that members still have: %lld", first, n);
+	else if (n == 1)
 		snprintf(text, FINDING_BYTES, "the SKU '%s' was never sold; check its spelling",
 			 first);
 	else
@@ -189,7 +234,7 @@ void rule_names_findings(const PGresult *rows, rule_finding_sink *sink, void *da
 		snprintf(finding.position, sizeof(finding.position), "%s.%s",
 			 pg_text(rows, i, UNKNOWN_NAMES_POSITION),
 			 pg_text(rows, i, UNKNOWN_NAMES_KEY));
-		describe_unsold(rows, i, finding.text);
+		describe(rows, i, finding.text);
 		sink(data, &finding);
 	}
 }
@@ -202,12 +247,13 @@ json_t *rule_names_warnings(const PGresult *rows)
 		const char *rule = pg_text(rows, i, UNKNOWN_NAMES_RULE);
 		char en[FINDING_BYTES], zh[RULE_TEXT_BYTES];
 
-		describe_unsold(rows, i, en);
+		describe(rows, i, en);
 		(void)json_array_append_new(
 			warnings,
-			json_pack("{s:s, s:{s:o, s:o}}", "code", "never_sold", "text", "zh",
-				  json_sprintf("规则“%s”：%s", rule, rule_words_zh(en, zh)), "en",
-				  json_sprintf("Rule '%s': %s", rule, en)));
+			json_pack("{s:s, s:{s:o, s:o}}", "code",
+				  voids_coupons(rows, i) ? "voids_coupons" : "never_sold", "text",
+				  "zh", json_sprintf("规则“%s”：%s", rule, rule_words_zh(en, zh)),
+				  "en", json_sprintf("Rule '%s': %s", rule, en)));
 	}
 	return warnings;
 }

@@ -16,15 +16,21 @@
 #define RULE_NAMES_NONE "[]" /* the same for a plain set */
 char *rule_names_list(const struct rule_file *f);
 
-/* Look up the names of rule_names_list(). `done` gets the rows for the functions below. */
-void rule_names_query(struct db *db, const char *names, db_callback done, void *ctx);
+/* Look up the names of rule_names_list(), and count the coupons that the file would void. `done` gets the rows for the
+ * functions below. */
+void rule_names_query(const struct hqd *h, struct db *db, const char *names, db_callback done,
+		      void *ctx);
+
+/* Whether the rules in force have something that even a plain set's names must be compared with. */
+bool rule_names_can_be_lost(const struct hqd *h);
 
 /* Whether a rule names a store or a region that the chain does not have, or the file lacks a tier
  * that members have paid for. If so, `why` (RULES_ERROR_BYTES) gets one line that begins with
  * the position in the file. */
 bool rule_names_find_mistake(const PGresult *rows, char *why);
 
-/* Pass a finding to the sink for each rule with SKUs that were never sold. */
+/* Pass a finding to the sink for each rule with SKUs that were never sold, and for each rule whose removal
+ * voids coupons. */
 void rule_names_findings(const PGresult *rows, rule_finding_sink *sink, void *data);
 
 /* The first of these findings as a new array of the API's warnings. NULL: there is none. */

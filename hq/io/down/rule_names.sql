@@ -1,8 +1,11 @@
--- name: unknown_names(names)
+-- name: unknown_names(names, counted)
 -- columns: is_mistake, position, rule, key, first, count
 -- The keys of rules that name something unknown, with the first such name and their number. Unknown stores and regions
 -- are mistakes, and come first. A store counts from its enrolment code on, and also after it has closed. A tier
 -- that the file lacks is a mistake too while members have paid for it; `count` is their number.
+--
+-- @counted lists the rules in force that count coupons. If the file lacks one, a row with the key `issue` counts its
+-- coupons that could still be used.
 --
 -- An SKU was sold if the reports have a row for it in any month; store -1 is the whole chain. `OFFSET 0` makes the
 -- planner search the index for each SKU and month, instead of reading the rows of all SKUs.
@@ -21,12 +24,22 @@ FROM trib.paid_tiers()
 WHERE tier NOT IN (SELECT name FROM named WHERE key = 'tiers')
 ORDER BY tier)
 UNION ALL
+(SELECT false, 'promotions', c.rule, 'issue', c.rule, count(*)
+FROM jsonb_array_elements_text(@counted::jsonb) gone(rule)
+JOIN trib.coupon c USING (rule)
+WHERE gone.rule NOT IN (SELECT name FROM named WHERE key = 'coupons')
+	AND coalesce(c.last_day >= (SELECT trib.chain_today()), true)
+	AND NOT EXISTS (SELECT FROM trib.coupon_use u WHERE u.lot = c.lot AND NOT u.is_back)
+GROUP BY c.rule
+ORDER BY c.rule)
+UNION ALL
 (SELECT key IN ('stores', 'regions'), named.position, rule, key, (array_agg(name ORDER BY n))[1], count(DISTINCT name)
 FROM named, months
 WHERE CASE key
 	WHEN 'stores' THEN name NOT IN (SELECT code FROM trib.store WHERE store > 0)
 	WHEN 'regions' THEN name NOT IN (SELECT region::text FROM trib.region)
 	WHEN 'tiers' THEN false
+	WHEN 'coupons' THEN false
 	ELSE NOT EXISTS (
 		SELECT
 		FROM trib.report_sum s

@@ -276,17 +276,15 @@ static void check_names(struct publish *p)
 {
 	char *names = rule_names_list(p->file);
 
-	rule_names_query(p->h->db, names, on_names, p);
+	rule_names_query(p->h, p->h->db, names, on_names, p);
 	free(names);
 }
 
-/* A plain set names nothing, but it removes all tiers. */
+/* A plain set names nothing, but it removes all tiers and coupons. */
 static void check_plain(struct publish *p)
 {
-	const Trib__V1__RuleSet *now = rule_sets_in_force(&p->h->rule_sets, hq_wall_ms());
-
-	if (now != NULL && now->n_tiers > 0)
-		rule_names_query(p->h->db, RULE_NAMES_NONE, on_names, p);
+	if (rule_names_can_be_lost(p->h))
+		rule_names_query(p->h, p->h->db, RULE_NAMES_NONE, on_names, p);
 	else
 		submit(p);
 }

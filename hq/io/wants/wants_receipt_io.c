@@ -71,7 +71,8 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 	free(bytes);
 	if (ret->entry.data == NULL)
 		return ERR_FULL;
-	if (e != NULL && entry_package(e) != NULL && !account_items_are_known(to))
+	if (e != NULL && (entry_package(e) != NULL || entry_coupon(e, NULL) != NULL) &&
+	    !account_items_are_known(to))
 		return ERR_VERSION;
 	if (e != NULL && e->node == to->node && e->body_case != TRIB__V1__ENTRY__BODY_SALE)
 		return 0; /* a top-up of its earlier incarnation, as it is */

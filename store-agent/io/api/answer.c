@@ -242,6 +242,18 @@ static void set_refused(struct store *s, json_t *o, const struct agent_command *
 	set_date(o, &date);
 }
 
+static void set_coupon(const struct till_facts *f, json_t *o)
+{
+	const struct item_lot *other = f->coupon.lot.left > 0 ? f->coupon.lot.other : NULL;
+
+	json_object_set_new(o, "coupon", json_string(f->coupon.rule));
+	if (other == NULL)
+		return;
+	json_object_set_new(o, "holder", json_string(other->holder));
+	if (other->holder_since_ms != 0)
+		set_time(o, "silent_since", other->holder_since_ms);
+}
+
 static json_t *facts_json(struct store *s, const struct agent_answer *x, const struct account *a)
 {
 	const struct till_facts *f = &x->facts;
@@ -261,6 +273,9 @@ static json_t *facts_json(struct store *s, const struct agent_answer *x, const s
 	case CODE_USES_SHORT:
 	case CODE_PACKAGE_EXPIRED:
 		answer_set_package(x, o);
+		break;
+	case CODE_COUPON_UNAVAILABLE:
+		set_coupon(f, o);
 		break;
 	case CODE_BAD_VALUE:
 		if (f->priced != NULL && x->param != NULL && strstr(x->param, "tenders") != NULL) {
@@ -356,6 +371,8 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 		answer_explain_credit_limit(&x->facts, json_object_get(error, "error"));
 	answer_explain_package(x, json_object_get(error, "error"));
 	answer_explain_article(x, json_object_get(error, "error"));
+	if (x->code == CODE_COUPON_UNAVAILABLE)
+		answer_explain_coupon(x, json_object_get(error, "error"));
 	if (x->code == CODE_CLOCK_UNTRUSTED)
 		explain_clock(s, json_object_get(error, "error"));
 	dump = error != NULL ? json_dumps(error, JSON_COMPACT) : NULL;

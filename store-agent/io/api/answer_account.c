@@ -202,6 +202,7 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	put_lots(w, a);
 	n_lots = journal_read_lots(s->journal, a->id, lots, ACCOUNT_MAX_SLICES);
 	answer_put_packages(s, a, lots, n_lots, w);
+	answer_put_coupons(a, agent_calendar_day(wall_ms, offset), w);
 	put_expired(lots, n_lots, w);
 	put_memberships(new_card == NULL ? journal_read_memberships(s->journal, a->id) : NULL,
 			agent_entry_day(s->agent, wall_ms, offset), w);
@@ -276,7 +277,7 @@ void answer_add_owner(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], char 
 	*len += w->len;
 }
 
-void card_change_answer(struct store *s, const struct account *a, bool was_done,
+void card_change_answer(struct store *s, const struct account *a, const struct agent_answer *x,
 			struct json_writer *w)
 {
 	writer_clear(w);
@@ -285,7 +286,9 @@ void card_change_answer(struct store *s, const struct account *a, bool was_done,
 		answer_put_account(s, a, w);
 	else
 		writer_raw(w, "null");
-	writer_key_bool(w, "replayed", was_done);
+	if (x->coupon != NULL)
+		answer_put_coupon(x->coupon, w);
+	writer_key_bool(w, "replayed", x->was_done);
 	answer_put_uplink(s, w);
 	writer_raw(w, "}");
 }

@@ -51,6 +51,15 @@ void answer_put_moved(struct json_writer *w, const char *name, int64_t principal
 void answer_put_refund(const struct agent_append *x, struct json_writer *w);
 void answer_put_top_up_refund(const struct agent_append *x, struct json_writer *w);
 
+/* Append "coupons": those of the account that can be used today. */
+void answer_put_coupons(const struct account *a, int32_t today, struct json_writer *w);
+
+/* Append "coupon": the one that was claimed. */
+void answer_put_coupon(const struct slice *lot, struct json_writer *w);
+
+/* Replace the message of CODE_COUPON_UNAVAILABLE, if the usual one would not say what to do. */
+void answer_explain_coupon(const struct agent_answer *x, json_t *error);
+
 /* Append "packages": those of the account that have uses left. */
 void answer_put_packages(struct store *s, const struct account *a, const struct lot_record *records,
 			 size_t n_records, struct json_writer *w);

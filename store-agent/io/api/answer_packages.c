@@ -1,10 +1,23 @@
-/* Writes what the tills' answers say of packages; called by the other answer*.c. */
+/* Writes what the tills' answers say of packages and coupons; called by the other answer*.c. */
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "common/io/package_json.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/turn/store.h"
+
+/* Takes the value. */
+static void put_json(struct json_writer *w, const char *name, json_t *value)
+{
+	char *text = json_dumps(value, JSON_COMPACT);
+
+	if (text == NULL)
+		abort();
+	writer_key(w, name);
+	writer_raw(w, text);
+	free(text);
+	json_decref(value);
+}
 
 void answer_put_packages(struct store *s, const struct account *a, const struct lot_record *records,
 			 size_t n_records, struct json_writer *w)
@@ -14,15 +27,18 @@ void answer_put_packages(struct store *s, const struct account *a, const struct 
 					   .rules = agent_rules_at(s->agent, store_time_ms(s)),
 					   .n_records = n_records,
 					   .records = records };
-	json_t *list = packages_json(a, &by);
-	char *text = json_dumps(list, JSON_COMPACT);
 
-	if (text == NULL)
-		abort();
-	writer_key(w, "packages");
-	writer_raw(w, text);
-	free(text);
-	json_decref(list);
+	put_json(w, "packages", packages_json(a, &by));
+}
+
+void answer_put_coupons(const struct account *a, int32_t today, struct json_writer *w)
+{
+	put_json(w, "coupons", coupons_json(a, today));
+}
+
+void answer_put_coupon(const struct slice *lot, struct json_writer *w)
+{
+	put_json(w, "coupon", coupon_json(lot->lot, lot->item.id, lot->item.last_day));
 }
 
 void answer_put_uses(struct json_writer *w, const struct slice *lot, int64_t uses, int64_t left)
@@ -100,4 +116,19 @@ void answer_explain_package(const struct agent_answer *x, json_t *error)
 				"again when the connection is back, or use them there.");
 		break;
 	}
+}
+
+void answer_explain_coupon(const struct agent_answer *x, json_t *error)
+{
+	if (x->command->verb == AGENT_VERB_CANCEL)
+		set_message(
+			error,
+			"这笔退款退回的优惠券已再次使用，或目前不在本店，因此不能撤销退款。请重新收款。",
+			"The coupon that this refund returned has been used again, or cannot be fetched "
+			"now. So the refund stands: ring up a new sale instead.");
+	else if (x->facts.coupon.lot.left > 0)
+		set_message(
+			error, "这张券在总部或其他门店，目前取不到。请稍后再试，或去掉这张券结账。",
+			"The coupon is at HQ or in another store, and cannot be fetched now. Try again "
+			"later, or ring up the sale without it.");
 }

@@ -1,5 +1,6 @@
 /* Writes the answers to sales and quotes; called by requests.c. */
 #include "common/core/ledger/sold.h"
+#include "common/core/till/coupon.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/answer_internal.h"
 
@@ -51,6 +52,17 @@ static void put_lines(struct json_writer *w, const Trib__V1__Sale *b)
 	writer_raw(w, "]");
 }
 
+static void put_note(struct json_writer *w, const char *rule, const struct price_note *note)
+{
+	writer_comma(w);
+	writer_raw(w, "{");
+	writer_key_string(w, "rule", rule);
+	writer_key_string(w, "why", price_why_word((enum price_why)note->why));
+	if (note->lacks > 0)
+		writer_key_int(w, "lacks", note->lacks);
+	writer_raw(w, "}");
+}
+
 /* Append why rules did nothing, in the order of their file. If they are too many, we list those
  * that came nearest to applying. */
 static void put_not_applied(const struct till_facts *f, struct json_writer *w)
@@ -74,32 +86,42 @@ static void put_not_applied(const struct till_facts *f, struct json_writer *w)
 		if (note->why == WHY_NONE || slots[note->why] == 0)
 			continue;
 		slots[note->why]--;
-		writer_comma(w);
-		writer_raw(w, "{");
-		writer_key_string(w, "rule", rule_book_id(f->book, i));
-		writer_key_string(w, "why", price_why_word((enum price_why)note->why));
-		if (note->lacks > 0)
-			writer_key_int(w, "lacks", note->lacks);
-		writer_raw(w, "}");
+		put_note(w, rule_book_id(f->book, i), note);
 	}
 	writer_raw(w, "]");
 	if (unreported > 0)
 		writer_key_int(w, "not_applied_more", unreported);
 }
 
-/* Of the reasons why rules did nothing, a sale records only the budgets. */
-static void put_exhausted(const Trib__V1__Sale *b, struct json_writer *w)
+/* Why the sale did not take its i-th coupon, if that is a counted one. NULL: there is nothing to add. */
+static const struct price_note *why_kept(const struct agent_append *x, size_t i)
 {
-	if (b->n_exhausted == 0)
+	const struct rule_issue *issue = coupon_rule(x->book, x->entry->sale->coupons[i]);
+	const struct price_note *note = issue != NULL && x->notes != NULL ? &x->notes[issue->rule] :
+									    NULL;
+
+	return note != NULL && note->why != WHY_NONE && note->why != WHY_BUDGET_USED_UP ? note :
+											  NULL;
+}
+
+/* Of the reasons why rules did nothing, a sale tells only the budgets and the coupons that the member
+ * keeps. */
+static void put_left_out(const struct agent_append *x, struct json_writer *w)
+{
+	const Trib__V1__Sale *b = x->entry->sale;
+	size_t n = b->n_exhausted;
+
+	for (size_t i = 0; i < b->n_coupons; i++)
+		n += why_kept(x, i) != NULL;
+	if (n == 0)
 		return;
 	writer_key(w, "not_applied");
 	writer_raw(w, "[");
-	for (size_t i = 0; i < b->n_exhausted && i < NOTES_REPORTED; i++) {
-		writer_comma(w);
-		writer_raw(w, "{");
-		writer_key_string(w, "rule", b->exhausted[i]);
-		writer_key_string(w, "why", price_why_word(WHY_BUDGET_USED_UP));
-		writer_raw(w, "}");
+	for (size_t i = 0; i < b->n_exhausted && i < NOTES_REPORTED; i++)
+		put_note(w, b->exhausted[i], &(struct price_note){ .why = WHY_BUDGET_USED_UP });
+	for (size_t i = 0; i < b->n_coupons; i++) {
+		if (why_kept(x, i) != NULL)
+			put_note(w, b->coupons[i], why_kept(x, i));
 	}
 	writer_raw(w, "]");
 }
@@ -157,7 +179,7 @@ void answer_of_sale(struct store *s, const struct agent_append *x, struct json_w
 	writer_key_bool(w, "approvable", true);
 	answer_put_moved(w, "paid_from", -principal, -bonus, b->points_used);
 	put_remaining(b, w);
-	put_exhausted(b, w);
+	put_left_out(x, w);
 	answer_put_balances(x, w);
 	writer_raw(w, "}");
 }

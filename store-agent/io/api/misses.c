@@ -106,10 +106,11 @@ bool misses_refuse_command(struct store *s, struct http_request *http,
 			   const struct agent_command *c)
 {
 	const char *other = c->verb == AGENT_VERB_CHANGE_CARD ? c->card.other_card_no : NULL;
+	bool is_claim = c->verb == AGENT_VERB_CHANGE_CARD && c->card.coupon_code != NULL;
 
 	if (c->verb == AGENT_VERB_OPEN_CARD || wait_ms_of(s, c->lane) == 0)
 		return false;
-	return (is_unknown(s, c->card_no) || is_unknown(s, other)) &&
+	return (is_claim || is_unknown(s, c->card_no) || is_unknown(s, other)) &&
 	       misses_refuse(s, http, c->lane);
 }
 
@@ -141,6 +142,6 @@ void misses_count_answer(struct store *s, const struct agent_answer *x)
 			     !s->api->requests.loaded->core.has_account;
 
 	if (x->code == CODE_UNKNOWN_CARD || is_unanswered || x->payout == AGENT_PAYOUT_OTHER_CARD ||
-	    is_new_card_refused(x))
+	    x->code == CODE_COUPON_UNKNOWN || is_new_card_refused(x))
 		misses_count(s, c->lane);
 }

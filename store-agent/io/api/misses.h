@@ -1,6 +1,6 @@
 /* Limits how many card numbers and phone digits a lane may try in vain: the quota `misses`.
  *
- * A miss is a card number that nobody knows, or a search by last four digits that finds nobody.
+ * A miss is an unknown card number or coupon code, or a search by last four digits that finds nobody.
  * Only the answer shows whether a request is a miss. So the agent checks the lane's bucket before
  * the request, and takes the token afterwards:
  *
@@ -21,7 +21,8 @@ struct store;
  * administrator, who has no quota. */
 bool misses_refuse(struct store *s, struct http_request *http, uint32_t lane);
 
-/* The same, but only if the command looks for a card that this store does not know. */
+/* The same, but only if the command claims a coupon, or looks for a card that this store does not
+ * know. */
 bool misses_refuse_command(struct store *s, struct http_request *http,
 			   const struct agent_command *c);
 

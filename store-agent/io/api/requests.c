@@ -358,7 +358,7 @@ void requests_answer(struct store *s, const struct agent_answer *x)
 		return;
 	}
 	if (x->outcome == AGENT_OUTCOME_FOUND) {
-		card_change_answer(s, l->has_account ? l->account : NULL, x->was_done, w);
+		card_change_answer(s, l->has_account ? l->account : NULL, x, w);
 		keep_answer(q, w->data, w->len);
 		q->status = 200;
 		return;

@@ -105,8 +105,8 @@ void look_up_order(struct call *call, const char *name);
 void look_up_answer(struct store *s, const struct command_reader *r, const struct account *a,
 		    struct json_writer *w);
 
-/* The same for a card that was changed. */
-void card_change_answer(struct store *s, const struct account *a, bool was_done,
+/* The same for a card that was changed, or has claimed a coupon. */
+void card_change_answer(struct store *s, const struct account *a, const struct agent_answer *x,
 			struct json_writer *w);
 
 /* Read a field, and add it to the fingerprint. Fields that must not be in it, such as a PIN, are
@@ -189,6 +189,7 @@ enum who {
 	X("POST", "/v1/cards/link", WHO_MANAGER, handle_card_link)            \
 	X("POST", "/v1/cards/merge", WHO_MANAGER, handle_card_merge)          \
 	X("POST", "/v1/cards/pin", WHO_MANAGER, handle_card_pin)              \
+	X("POST", "/v1/coupons/claim", WHO_LANE, handle_coupon_claim)         \
 	X("POST", "/v1/points/redemptions", WHO_LANE, handle_redemptions)     \
 	X("POST", "/v1/orders/{}/cancel", WHO_CANCEL, handle_cancel)          \
 	X("POST", "/v1/days/{}/close", WHO_CLOSE, handle_close_day)           \

@@ -66,6 +66,7 @@ void uplink_card_ask(struct store *s, const struct agent_want *w, const char *pi
 	ask.card_last4 = (char *)(uintptr_t)c->card.last4;
 	ask.has_is_card_shown = ask.is_card_shown = c->card.is_shown;
 	ask.other_card_no = (char *)(uintptr_t)c->card.other_card_no;
+	ask.coupon_code = (char *)(uintptr_t)c->card.coupon_code;
 	ask.has_other_pin = other_pin[0] != '\0';
 	ask.other_pin = seal_pin(s, w, ~w->id, other_pin, sealed[0]);
 	m.id = w->id;
@@ -207,6 +208,7 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w)
 		ev.ended.verdict = backfill_take(s, v) ? verdict_of(v->code) : AGENT_VERDICT_BUSY;
 		ev.ended.waited_ms = v->waited_ms;
 		ev.ended.card_outcome = v->card_outcome;
+		ev.ended.coupon = v->coupon;
 		ev.ended.pin = (struct pin_verdict){ (enum pin_found)v->pin, v->pin_failures,
 						     v->pin_lock_ms };
 		if (ev.ended.verdict == AGENT_VERDICT_LIMIT)

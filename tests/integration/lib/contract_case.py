@@ -35,17 +35,21 @@ ELSEWHERE = {
     **{(operation, "no_rule"): ("tests/unit/store/test_agent_till.c",
                                 "what_hq_does_not_book_yet_is_refused")
        for operation in ("openCard", "refund", "redeemPoints", "cancelOrder", "closeDay", "blockCard",
-                         *CARD_CHANGES)},
+                         "claimCoupon", *CARD_CHANGES)},
     **{(operation, "order_in_progress"): ("tests/integration/recovery/test_new_host.py",
                                           "test_it_takes_no_order_before_it_has_the_numbers")
        for operation in ("openCard", "topUp", "refund", "redeemPoints", "cancelOrder", "getOrder", "blockCard",
-                         *CARD_CHANGES)},
+                         "claimCoupon", *CARD_CHANGES)},
     ("sell", "points_short"): ("tests/integration/rules/test_prices.py",
                                "test_points_that_pay_must_be_there_and_need_the_pin"),
     "uses_short": ("tests/integration/entitlements/test_packages.py",
                    "test_k3_an_offline_store_serves_twelve_uses_pro_rata_and_no_more"),
     "package_expired": ("tests/integration/entitlements/test_packages.py",
                         "test_k12_after_the_last_day_all_is_still_owed_and_only_a_manager_serves_it"),
+    **{answer: ("tests/integration/entitlements/test_coupons.py", test) for answer, test in (
+        ("coupon_unavailable", "test_q6_q7_the_last_refund_returns_the_coupon_and_its_cancel_needs_it"),
+        ("coupon_claimed", "test_q2_two_members_claim_one_single_use_code"),
+        ("coupon_limit_reached", "test_q8_a_public_code_gives_exactly_its_limit"))},
     ("topUp", "no_rule"): ("tests/integration/entitlements/test_packages.py", "test_bad_input_changes_nothing"),
     "shop_limit_reached": ("tests/integration/recovery/test_stolen_host.py",
                            "test_a_till_learns_the_limit_and_whom_to_call"),

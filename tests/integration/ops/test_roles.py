@@ -245,6 +245,17 @@ def _(case):
              "unknown_package")]
 
 
+@action("List the counts of coupons", "查看优惠券发放情况")
+def _(_case):
+    return ["GET coupons"]
+
+
+@action("Give coupons, make their codes", "发放优惠券、生成券码")
+def _(case):
+    return [("POST coupons", {"rule": "no", "items": [{"account": case.account, "key": "k"}], **WHY}, "unknown_rule"),
+            ("POST coupons/codes", {"rule": "no", "from": 1, "count": 1}, "unknown_rule")]
+
+
 @action("Block, unblock or replace a card, set a PIN", "挂失、解除挂失、补卡、重置密码")
 def _(case):
     card = case.card()[0]

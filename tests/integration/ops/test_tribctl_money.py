@@ -24,7 +24,7 @@ NOT_MONEY = re.compile("|".join("""
     seq left_out quarantined status stopped_at stores stores_running through unsigned uses voucher voucher_line
     blocked unblocked new_phones open_items Proof.difference
     account_sales active articles cashier_refunds imported line minutes new orders qty repeating top_up_cancelled total
-    PointsChange.* uses_left uses_cancelled Package.available_here
+    PointsChange.* uses_left uses_cancelled Package.available_here CouponRule.* CouponCodes.from Proposal.first
 """.split()))
 
 

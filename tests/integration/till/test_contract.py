@@ -6,10 +6,13 @@ contract fails the test at once; one that is in it but never came fails the test
 """
 
 import datetime
+import json
+import pathlib
 
 from contract_case import CONTRACT, SEEN, STORE, Case, is_elsewhere
-from harness import wait_until
+from harness import TOP, wait_until
 from store_case import Store, replay_of
+from tier_rules import publish
 
 
 def tearDownModule():
@@ -144,6 +147,33 @@ class Calls(Case):
 
     def test_setPin(self):
         self.card_change("setPin", new_pin="2580")
+
+    def test_claimCoupon(self):
+        op = CONTRACT.operations["claimCoupon"]
+        self.two_stores()
+        store, card, other = self.chain.store("0101"), self.order("62226000"), self.order("62226000")
+        self.addCleanup(publish, self.chain, json.loads(pathlib.Path(TOP, "deploy/rules/example.json").read_bytes()))
+        publish(self.chain, {"name": "coupons", "account_types": [{"name": "default"}], "promotions": [
+            {"id": "ten", "group": "coupon", "type": "fixed", "value": 1000, "issue": {"code": "MAY27"}}]})
+        for number in (card, other):
+            self.chain.till("0101", "POST", "/v1/cards", {"card_no": number})
+
+        def expect(error, **body):
+            def attempt():  # on a busy machine HQ may answer too late
+                status, value, headers = self.send("POST", op.path, {**op.example(), "card_no": card, **body},
+                                                   store["token"], url=store["url"])
+                seen = CONTRACT.check(op, status, headers, value)
+                SEEN.add(op, seen)
+                return seen[1] == error
+            wait_until(attempt, what=f"claimCoupon answers {error}, which")
+
+        expect("unknown_card", card_no=self.order("62226000"))
+        expect("coupon_unknown", code="MAY28")
+        expect(None)
+        expect("order_conflict", card_no=other)
+        self.refused(503, "hq_unreachable", op.path, op.example())
+        self.misuse("claimCoupon")
+        self.complete("claimCoupon")
 
     def test_getAccount(self):
         number = self.order("62221000")

@@ -95,7 +95,7 @@ static json_t *with_limit(const struct hqd *h, json_t *account, const PGresult *
 	return account;
 }
 
-/* An answer that waits for the account's packages. */
+/* An answer that waits for the account's packages and coupons. */
 struct shown {
 	struct api_call call;
 	json_t *account; /* owned */
@@ -116,7 +116,7 @@ static void set_payout_stores(const struct shown *x)
 	}
 }
 
-static json_t *packages_of(const struct account_view *v)
+static json_t *items_of(const struct account_view *v)
 {
 	static struct item_facts items;
 	static struct account a;
@@ -131,7 +131,8 @@ static json_t *packages_of(const struct account_view *v)
 
 	account_view_items(v, NULL, NULL, 0, &f, &items);
 	items_learn(&a, &f, "");
-	return packages_json(&a, &by);
+	return json_pack("{s:o, s:o}", "packages", packages_json(&a, &by), "coupons",
+			 coupons_json(&a, v->today));
 }
 
 static void on_packages(void *ctx, int err, const PGresult *rows, const char *message)
@@ -145,7 +146,7 @@ static void on_packages(void *ctx, int err, const PGresult *rows, const char *me
 		api_reply_failed(x->call.req, err, message);
 	} else {
 		if (account_view_at(x->call.h, rows, 0, hq_today(), &at, &view))
-			sqljson_set(x->account, json_pack("{s:o}", "packages", packages_of(&view)));
+			sqljson_set(x->account, items_of(&view));
 		set_payout_stores(x);
 		api_reply(x->call.req, 200, x->account);
 	}
@@ -153,7 +154,7 @@ static void on_packages(void *ctx, int err, const PGresult *rows, const char *me
 	free(x);
 }
 
-/* Answer with the account. Its packages are read as for a store's facts, so both show the same. Takes
+/* Answer with the account. Its packages and coupons are read as for a store's facts, so both show the same. Takes
  * `account`. */
 static void reply(const struct api_call *c, json_t *account, const PGresult *rows)
 {
@@ -163,7 +164,7 @@ static void reply(const struct api_call *c, json_t *account, const PGresult *row
 	uint8_t id[1][ACCOUNT_ID_BYTES];
 	struct shown *x;
 
-	sqljson_set(account, json_pack("{s:[]}", "packages"));
+	sqljson_set(account, json_pack("{s:[], s:[]}", "packages", "coupons"));
 	if (!pg_bool(rows, 0, ACCOUNT_HAS_ITEMS) || pg_uuid(rows, 0, ACCOUNT_ACCOUNT, id[0]) < 0) {
 		api_reply(c->req, 200, account);
 		return;

@@ -396,7 +396,7 @@ static void on_compiled(void *job)
 	struct rule_draft *d = job;
 
 	if (d->file != NULL && d->names != NULL)
-		rule_names_query(api_reader(d->h, d->req), d->names, on_names, d);
+		rule_names_query(d->h, api_reader(d->h, d->req), d->names, on_names, d);
 	else
 		use_checked(d);
 }

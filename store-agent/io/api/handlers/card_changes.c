@@ -1,10 +1,13 @@
-/* POST /v1/cards/block, unblock, replace, link, merge and pin: a manager changes a card; routes.c calls them. */
+/* POST /v1/cards/block, unblock, replace, link, merge and pin: a manager changes a card.
+ * POST /v1/coupons/claim asks HQ in the same way. routes.c calls them. */
 #include <stdio.h>
 
+#include "common/core/till/coupon.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/routes.h"
 
 static const struct body_text card_text = { 1, CARD_NO_MAX, BODY_PRINTABLE };
+static const struct body_text order_no = { 1, ORDER_NO_MAX, BODY_PRINTABLE };
 
 /* Nobody knows the number of a lost card, so its account may stand for it. */
 static void read_lost_card(struct command_reader *r)
@@ -18,7 +21,6 @@ static void read_lost_card(struct command_reader *r)
 static struct command_reader *begin(struct call *call, Trib__V1__CardAction action,
 				    bool may_be_lost)
 {
-	static const struct body_text order_no = { 1, ORDER_NO_MAX, BODY_PRINTABLE };
 	struct command_reader *r = command_begin(call, AGENT_VERB_CHANGE_CARD, NULL);
 	struct agent_command *c = &r->command;
 
@@ -90,5 +92,19 @@ void handle_card_pin(struct call *call)
 
 	r->command.card.is_shown = r->command.card_no != NULL;
 	read_other_pin(r, "new_pin", BODY_REQUIRED);
+	command_finish(r);
+}
+
+void handle_coupon_claim(struct call *call)
+{
+	static const struct body_text code = { 1, COUPON_TYPED_MAX, BODY_ANY };
+	struct command_reader *r = command_begin(call, AGENT_VERB_CHANGE_CARD, NULL);
+	struct agent_command *c = &r->command;
+
+	c->key = NULL; /* as for a change */
+	c->card.action = TRIB__V1__CARD_ACTION__CARD_CLAIM_COUPON;
+	command_card(r);
+	c->card.order_no = command_text(r, &r->body.top, "order_no", BODY_REQUIRED, &order_no);
+	c->card.coupon_code = command_text(r, &r->body.top, "code", BODY_REQUIRED, &code);
 	command_finish(r);
 }
