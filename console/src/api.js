@@ -26,7 +26,7 @@ const unlocked = () =>
   })
 
 /* crypto.randomUUID() exists only on HTTPS and on the machine itself. */
-const newKey = () => Array.from(crypto.getRandomValues(new Uint32Array(4)), n => n.toString(16)).join('-')
+export const newKey = () => Array.from(crypto.getRandomValues(new Uint32Array(4)), n => n.toString(16)).join('-')
 
 /* The idempotency keys of changes that got no answer. If the user sends the same change again, it has the same key,
  * so the server does not apply it twice. */

@@ -16,6 +16,7 @@ const keyWords = () => ({
   when: t('时间条件', 'When'),
   bearer: t('承担比例', 'Cost sharing'),
   budget: t('预算', 'Budget'),
+  issue: t('发券', 'Issuing coupons'),
   starts_at: t('开始', 'Starts on'),
   ends_at: t('结束', 'Ends on'),
   min_qty: t('最少件数', 'Minimum quantity'),

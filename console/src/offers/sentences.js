@@ -181,6 +181,14 @@ function clauses() {
         day: t('每天', 'each day'),
         month: t('每月', 'each month'),
       }),
+      days('issue.days', t('领券后有效', 'An issued coupon lasts'), 30),
+      clause('issue.limit', t('发券上限', 'Coupons in all'), 1000, 'whole'),
+      clause('issue.per_member', t('每人限领', 'Coupons per member'), 1, 'whole'),
+      clause('issue.every', t('限领周期', 'Coupons per member renew'), 'month', {
+        day: t('每天', 'each day'),
+        month: t('每月', 'each month'),
+      }),
+      clause('issue.code', t('公开券码', 'Public code'), '', 'text'),
       clause('on', t('计算基础', 'Applies to'), 'shelf', {
         shelf: t('原价，不与会员价同享', 'shelf prices, in place of member prices'),
       }),

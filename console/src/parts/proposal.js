@@ -196,6 +196,15 @@ const KINDS = {
       importChanges(p) +
       (p.packages ?? []).map(packageBounds).join(''),
   ],
+  coupons: (p, id) => [
+    t(`超出限额发放 ${count(p.count)} 张“${id}”券`, `Give coupons “${id}” beyond the quota: ${count(p.count)}`),
+  ],
+  coupon_codes: (p, id) => [
+    t(
+      `生成 ${count(p.count)} 个“${id}”的一次性券码，序号从 ${p.first} 开始`,
+      `Make single-use codes for “${id}”: ${count(p.count)}, from serial number ${p.first}`,
+    ),
+  ],
   way_back: (p, id) => [
     t(`把${storeName(id)}的卡转回旧系统`, `Send the cards of ${storeName(id)} back to the old system`),
   ],

@@ -4,6 +4,7 @@ import { t } from '../language.js'
 import { get, load, post } from '../api.js'
 import { count, lasting, local, money, signed } from '../format.js'
 import { AccountChanges, NEW_NUMBER, cardOf, newNumber, sendChange, sumOf, waitsIfLarge } from '../members/changes.js'
+import { Coupons } from '../members/coupons.js'
 import { CardState, memberName } from '../members/marks.js'
 import { Memberships } from '../members/memberships.js'
 import { Packages } from '../members/packages.js'
@@ -39,6 +40,7 @@ const KINDS = {
   made_good: ['补偿', 'Compensation'],
   issued: ['从旧系统转入', 'Imported'],
   booked_out: ['转回旧系统', 'Returned to old system'],
+  coupon_issued: ['发放优惠券', 'Coupon issued'],
   block: ['挂失', 'Blocked'],
   unblock: ['解除挂失', 'Unblocked'],
   replace: ['补卡', 'Replaced'],
@@ -293,7 +295,7 @@ export const Card = {
     const state = load(async options => {
       const shown = options.isRefresh && !state.error && state.data
       if (shown && ids(await waiting(options)) === ids(shown.proposals)) return shown
-      const [account, profile, history, proposals] = await withNames(
+      const [account, profile, history, proposals, coupons] = await withNames(
         Promise.all([
           get(path, options),
           get(path + '/member', options).catch(error =>
@@ -301,10 +303,11 @@ export const Card = {
           ),
           activities(options),
           waiting(options),
+          get('/coupons', options),
         ]),
         options,
       )
-      return { ...account, ...history, profile, member: profile.member, proposals }
+      return { ...account, ...history, profile, member: profile.member, proposals, couponRules: coupons.items }
     })
 
     return () =>
@@ -382,6 +385,7 @@ export const Card = {
               <${AccountChanges} data=${data} reload=${state.reload} />
               <${Packages} data=${data} reload=${state.reload} />
               <${Memberships} data=${data} />
+              <${Coupons} data=${data} reload=${state.reload} />
               <div class="columns even">
                 <div class="stack">
                   <${Profile} account=${props.account} of=${data.profile} reload=${state.reload} />

@@ -4,6 +4,7 @@ import { t } from '../language.js'
 import { get, load } from '../api.js'
 import { moment } from '../format.js'
 import { Budgets } from '../offers/budgets.js'
+import { CouponCounts } from '../offers/coupon-counts.js'
 import { saveCatalog } from '../offers/catalog.js'
 import { catalogName } from '../offers/catalog-file.js'
 import { Changes } from '../offers/changes.js'
@@ -106,8 +107,12 @@ const unlessLost = source => source.catch(error => (error.code === 'source_lost'
 const Versions = {
   setup() {
     const all = load(async options => {
-      const [rules, budgets] = await Promise.all([readAll(options), get('/budgets', options)])
-      return { ...rules, budgets: budgets.items }
+      const [rules, budgets, coupons] = await Promise.all([
+        readAll(options),
+        get('/budgets', options),
+        get('/coupons', options),
+      ])
+      return { ...rules, budgets: budgets.items, coupons: coupons.items }
     })
     const sources = sourceReader()
 
@@ -129,7 +134,7 @@ const Versions = {
                 default: () => (draft.value ? t('继续编辑草稿', 'Continue draft') : t('新建版本', 'New version')),
               }}
             <//>`,
-          default({ versions, proposals, budgets }) {
+          default({ versions, proposals, budgets, coupons }) {
             const open = proposals
               .filter(
                 proposal => !proposal.outcome?.version && Number(proposal.subject.id) >= (versions[0]?.version ?? 0),
@@ -213,6 +218,7 @@ const Versions = {
                 />
               </section>
               ${budgets.length > 0 && html`<${Budgets} rows=${budgets} />`}
+              ${coupons.length > 0 && html`<${CouponCounts} rows=${coupons} />`}
             `
           },
         }}

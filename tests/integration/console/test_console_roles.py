@@ -56,6 +56,7 @@ ACTIONS = {
     "adjust_balance": Action(VALUE, "POST accounts/*/adjust"),
     "award_tier": Action(VALUE, "POST accounts/*/tier"),
     "cancel_package": Action(VALUE, "POST accounts/*/packages/*/cancel"),
+    "give_coupon": Action(VALUE, "POST coupons"),
     "years_later_revive": Action(VALUE, "POST accounts/*/revive"),
     "export_members": Action(SEES_CARDS, page="/cards", files={"members": BOTH}),
     "export_card_history": Action(SEES_CARDS, page="/cards?account={regular}", files={"activities": "-119"}),
@@ -168,7 +169,8 @@ FIRST_RULES = {"name": "first", "tiers": [{"name": "gold"}],
                "packages": [{"id": "wash", "uses": 10, "list": 3000, "price": 25000}],
                "account_types": [{"name": "default"}, {"name": "anonymous", "principal_days": 1095}],
                "promotions": [{"id": "one-off", "type": "fixed", "steps": [{"min": 10000, "value": 100}],
-                               "budget": {"amount": 100000}}]}
+                               "budget": {"amount": 100000}},
+                              {"id": "sorry", "group": "coupon", "type": "fixed", "value": 500, "issue": {"days": 9}}]}
 
 
 class Table(unittest.TestCase):
@@ -403,6 +405,11 @@ class Actions(RolesCase):
             self.page.see(text, ".change-form")
         self.submit(cause="merchant")
         self.assertEqual((self.balance(), self.view()["packages"]), (82500, []))
+
+    def give_coupon(self):
+        self.begin(self.open_account(), "Give a coupon")
+        self.submit()
+        self.assertEqual([coupon["rule"] for coupon in self.view()["coupons"]], ["sorry"])
 
     def years_later_revive(self):
         """Its name makes it the last test, because the clocks stay ahead."""
