@@ -64,6 +64,7 @@ CATALOGUE = (
 )
 PRIZE, PRIZE_POINTS = ("Canvas bag", "帆布袋"), 600
 COUPON = ("coupon-8-off", "满50减8券")
+COUNTED_COUPON, COUPON_CODE = ("welcome-5-off", "新客5元券"), "HELLO5"
 LATTES, LATTES_USES, LATTES_PRICE = ("latte-10", "拿铁10杯卡"), 10, 19900
 GOLD_MONTH, GOLD_YEAR = ("gold-month", "金卡月卡"), ("gold-year", "金卡年卡")
 
@@ -109,7 +110,7 @@ def counter_settings():
         (("evening-bread", "晚间面包7折"), "Evening bread: 30% off"), (COUPON, "Coupon: ¥8 off ¥50"),
         (("second-coffee-half", "咖啡第二杯半价"), "Second coffee at half price"),
         (("suzhou-weekend-cakes", "苏州周末蛋糕85折"), "Weekend cakes: 15% off"),
-        (("members-week", "会员周满100减20"), "¥20 off ¥100"))})
+        (("members-week", "会员周满100减20"), "¥20 off ¥100"), (COUNTED_COUPON, "Welcome: ¥5 off"))})
     return {"catalog": "catalog.csv", "cash_unit": 10, "footer": tr("See you again", "欢迎再次光临"),
             "labels": {key: {"zh": zh, "en": en} for key, (en, zh) in labels.items()}}
 
@@ -138,7 +139,9 @@ def first_rules(first_day, days):
             {"id": tr("evening-bread", "晚间面包7折"), "type": "percentage", "value": 30, "categories": [tr(*BREAD)],
              "stacks": True, "when": {"hours": ["19:00", "22:00"]}},
             {"id": tr(*COUPON), "group": "coupon", "type": "fixed", "steps": [{"min": 5000, "value": 800}],
-             "bearer": {"hq": 50}}],
+             "bearer": {"hq": 50}},
+            {"id": tr(*COUNTED_COUPON), "group": "coupon", "type": "fixed", "value": 500, "bearer": {"hq": 100},
+             "issue": {"days": 30, "limit": 500, "per_member": 2, "code": COUPON_CODE}}],
         "points": [{"id": tr("point-per-yuan", "每元1积分"), "points": 1, "per": 100},
                    {"id": tr("double-wednesday", "周三双倍积分"), "multiplier": "2", "when": {"weekdays": [3]}}],
         "points_pay": {"points": 100, "value": 200, "max_percent": 30},

@@ -38,6 +38,7 @@ class Events:
             (ago(6, "11:20"), self.open_second_account),
             (ago(6, "12:40"), self.sell_memberships),
             (ago(6, "12:50"), self.sell_package),
+            (ago(6, "12:55"), self.issue_coupons),
             (ago(6, "15:05"), functools.partial(self.lose_order, "0102", self.regular)),
             (ago(5, "09:40"), self.explain_day),
             (ago(5, "16:45"), self.sell_twice),
@@ -112,6 +113,14 @@ class Events:
                               reason=("Moves away", "会员迁居外地"))
         member["uses"] -= done["uses_cancelled"]
         member["balance"] += done["amount"]
+
+    def issue_coupons(self):
+        """Two members claim the public code, and one uses it in another store. Support gives one more."""
+        for member in (self.regular, self.traveller):
+            self.tills["0101"].claim_coupon(member, company.COUPON_CODE)
+        self.tills["0102"].use_coupon(self.traveller, new_lines(self.trade.prng("coupon")), company.COUNTED_COUPON)
+        self.staff.run(SUPPORT, "coupon", "give", tr(*company.COUNTED_COUPON), "--card-file", "FILE",
+                       file=self.regular["card_no"].encode(), reason=("Waited long for an order", "等候过久，补偿顾客"))
 
     def refund_membership(self):
         self.tills["0102"].refund(self.traveller, self.orders["year"], reason=tr("Moves away", "会员迁居外地"))

@@ -11,7 +11,8 @@ from web import call
 
 CHANNELS = ("wechat", "alipay")
 # The agent may give these answers when a busy HQ is late, so the till tries again.
-PASSING = ("insufficient_here", "unknown_card", "hq_unreachable", "order_in_progress", "rate_limited")
+PASSING = ("insufficient_here", "unknown_card", "hq_unreachable", "order_in_progress", "rate_limited",
+           "coupon_unavailable")
 ATTEMPTS = 4
 
 
@@ -109,6 +110,14 @@ class Till:
         """Returns the receipt, for refund() and cancel()."""
         return self._sell(member, tender, lines=lines, use_points=use_points,
                           coupons=[tr(*COUPON)] if has_coupon else [])
+
+    def claim_coupon(self, member, code):
+        self.post("coupons/claim", order_no=self.number("LQ"), operator=self.cashier, card_no=member["card_no"],
+                  code=code)
+
+    def use_coupon(self, member, lines, rule):
+        """The member pays by their usual tender."""
+        self._sell(member, member["tender"], lines=lines, coupons=[tr(*rule)])
 
     def use_package(self, member, package):
         answer = self.post("sales", order_no=self.number("XS"), operator=self.cashier, card_no=member["card_no"],
