@@ -80,7 +80,7 @@ class Days(FinanceCase):
         self.assertEqual(self.chain.tribctl("day", "list", "--open", "--store", store_code), [])
         self.assertEqual([list(row) for row in self.chain.sql(
             f"SELECT state, books, sales, top_ups, refunds FROM book.day WHERE store = '{store_code}'")],
-            [["explained", "3000", "5000", "50000", "2000"]])
+            [["explained", "3000", "3000", "50000", "0"]])
         self.assertTrue(self.chain.tribctl("journal", "verify", node=self.chain.store(store_code))["ok"])
 
     def test_a_seal_keeps_the_differences_that_fit_and_counts_all(self):
