@@ -92,8 +92,15 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 	if (l->spooled_seq < t->spooled_seq)
 		l->spooled_seq = t->spooled_seq;
 	m->start.is_loss_reported |= t->down_seq > books_of(m, stream)->down_seq;
-	if (!t->is_home)
+	if (!t->is_home) {
+		/* No roster lists a revoked incarnation. So if its store has moved, the new relay never
+		 * reports it, and its last entries would wait for ever instead of being quarantined. */
+		if (m->state == RECOVERY_VERIFIED &&
+		    books_of(m, stream)->state == INCARNATION_REVOKED &&
+		    t->down_seq <= books_of(m, stream)->down_seq)
+			l->is_unreported = false;
 		return;
+	}
 	l->host_seq = t->host_seq;
 	if (t->down_seq > books_of(m, stream)->down_seq)
 		l->is_unreported = true;

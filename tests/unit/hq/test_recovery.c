@@ -155,6 +155,24 @@ static void a_stored_revocation_stops_its_host_but_no_recovery(void **state)
 	assert_int_equal(ingest_stream_at(f->g, 0)->hold.seq, 0);
 }
 
+/* The store has moved, so the relay that has the entries does not serve it any more. */
+static void a_former_relays_report_frees_only_a_revoked_hosts_entries(void **state)
+{
+	const struct recovery_report former = { .is_complete = true, .spooled_seq = 5 };
+	const struct fixture *f = *state;
+
+	start(f, RECOVERY_ASKING, 3);
+	ingest_set_incarnation_state(f->g, 0, INCARNATION_REVOKED);
+	assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
+
+	recovery_on_report(&recovery, 0, &former, now_ms);
+	recovery_on_report(&recovery, 1, &former, now_ms);
+	recovery_hold(&recovery);
+
+	assert_int_equal(ingest_stream_at(f->g, 0)->hold.down_seq, 0);
+	assert_int_equal(ingest_stream_at(f->g, 1)->hold.down_seq, 1);
+}
+
 static void a_liar_cannot_outlast_an_override(void **state)
 {
 	start(*state, RECOVERY_RECOVERING, 1);
@@ -182,6 +200,7 @@ int main(void)
 		T(a_linked_relay_must_finish_its_report),
 		T(a_restart_does_not_end_a_recovery),
 		T(a_stored_revocation_stops_its_host_but_no_recovery),
+		T(a_former_relays_report_frees_only_a_revoked_hosts_entries),
 		T(a_liar_cannot_outlast_an_override),
 	};
 
