@@ -28,6 +28,7 @@ struct faults {
 	bool has_unverified_starts; /* about any member */
 	/* the latter: an operator has overridden the wait for recovery */
 	bool has_backup, has_gone_on;
+	bool has_lost_note; /* HQ was restored before a coupon's note had reached its host */
 	size_t n_incarnations_backed_up, n_restored;
 	size_t n_images;
 	struct host *last_clone; /* or NULL */

@@ -33,7 +33,8 @@ bool fault_may_lose(const struct world *w)
 	for (size_t i = 0; i < w->n_hosts; i++)
 		has_lost_host |= w->hosts[i]->is_given_up;
 	return w->faults.n_restored > 0 &&
-	       (has_lost_host || w->faults.has_gone_on || w->faults.has_unverified_starts);
+	       (has_lost_host || w->faults.has_lost_note || w->faults.has_gone_on ||
+		w->faults.has_unverified_starts);
 }
 
 /* ---- the operator ---- */
@@ -121,6 +122,21 @@ static void restore_books(struct hq *h)
 	disk_commit(&h->disk);
 }
 
+/* A grant of the coupon may have overtaken its note. */
+static bool has_note_under_way(const struct world *w)
+{
+	for (size_t i = 0; i < w->n_hosts; i++) {
+		const struct host_tables *t = w->hq->t->streams[i].t;
+
+		for (uint64_t seq = w->hosts[i]->t->n_down + 1; seq <= t->n_down; seq++) {
+			if (t->down[seq].message->body_case ==
+			    TRIB__V1__DOWN_MESSAGE__BODY_CARD_NOTE)
+				return true;
+		}
+	}
+	return false;
+}
+
 static void restore(struct world *w)
 {
 	bool has_relays = prng_chance(&w->prng, 400), was_closed[WORLD_MAX_STORES];
@@ -131,6 +147,7 @@ static void restore(struct world *w)
 	if (w->faults.n_restored++ == 0)
 		world_after(w, FAULT_AGAIN_MS, look_at_doctor, NULL, 0);
 	hq_die(w);
+	w->faults.has_lost_note |= has_note_under_way(w);
 	oracle_restore(w);
 	for (size_t i = 0; i < WORLD_MAX_STORES; i++)
 		was_closed[i] = w->hq->t->successor_store_of[i] != i;

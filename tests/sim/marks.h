@@ -108,12 +108,31 @@
 	X(USES_AGAIN, "a grant of uses was booked again")                                       \
 	X(USES_RELEASED, "stranded uses were released")                                         \
 	X(USE_REFUNDED, "a use was refunded")                                                   \
-	X(USE_REFUND_UNDONE, "that refund was undone")                                          \
+	X(USE_REFUND_UNDONE, "the refund of a use was undone")                                  \
 	X(USE_PART_REFUSED, "a refund of a part of a use was refused")                          \
 	X(PACKAGE_GATHERED, "all that was left of a package was granted")                       \
 	X(PACKAGE_CANCELLED, "a package was cancelled")                                         \
 	X(USED_PACKAGE_CANCELLED, "a package was cancelled after some uses")                    \
 	X(PACKAGE_CANCEL_UNDONE, "the cancellation of a package was undone")                    \
+	/* coupons */                                                                           \
+	X(COUPON_ISSUED, "a coupon was issued")                                                 \
+	X(COUPON_AGAIN, "a coupon was booked again from its note")                              \
+	X(COUPON_GRANTED, "a coupon was granted")                                               \
+	X(COUPON_GRANT_AGAIN, "a grant of a coupon was booked again")                           \
+	X(COUPON_RECALLED, "a store returned a coupon")                                         \
+	X(COUPON_RELEASED, "a stranded coupon was released")                                    \
+	X(COUPON_USED, "a sale took a coupon")                                                  \
+	X(COUPON_USED_BOTH, "a sale took coupons of two rules")                                 \
+	X(COUPON_USED_OFFLINE, "an offline store took a coupon")                                \
+	X(COUPON_USED_TWICE, "a coupon was taken that the books did not have")                  \
+	X(COUPON_KEPT, "a rule gave no discount, and the member kept the coupon")               \
+	X(COUPON_LACKING, "a sale was refused: the member has no such coupon")                  \
+	X(COUPON_ELSEWHERE, "a sale was refused: the coupon is elsewhere")                      \
+	X(COUPON_STAYS_USED, "a refund of a part left the coupon used")                         \
+	X(COUPON_BACK, "the last refund put a coupon back")                                     \
+	X(COUPON_BACK_AWAY, "another store than the seller put a coupon back")                  \
+	X(COUPON_TAKEN_AGAIN, "a refund was undone, which took its coupon again")               \
+	X(COUPON_UNDO_REFUSED, "a refund could not be undone without its coupon")               \
 	/* wants */                                                                             \
 	X(WANT_MET, "an order was served by a grant")                                           \
 	X(WANT_AGAIN, "a want's grant was not enough, and the order asked again")               \

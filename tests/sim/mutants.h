@@ -50,6 +50,7 @@
 	X(RUN_EACH_START, "run-each-start", "a run is drawn though the last was not welcomed")   \
 	X(PACKAGE_SPENT, "package-spent", "an ordinary sale takes a package lot")                \
 	X(USE_SPLIT, "use-split", "a grant splits a use")                                        \
+	X(COUPON_TWICE, "coupon-twice", "a coupon comes back twice")                             \
 	X(POOL_UNGUARDED, "pool-unguarded", "a grant is written again where its outcome is unknown")
 
 enum mutant {

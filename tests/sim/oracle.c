@@ -94,6 +94,11 @@ int64_t oracle_points(const struct world *w, size_t member)
 
 /* ---- journals ---- */
 
+void oracle_fail(const struct host *b, const Trib__V1__Entry *e, const char *why)
+{
+	world_fail(b->w, "entry %llu of %s %s", (unsigned long long)e->seq, b->line.name, why);
+}
+
 /* The amount refunded from the receipt by entries that were not yet booked when their incarnation
  * was fenced. If `sign` is -1, the amount of refunds that such entries have undone. */
 static int64_t refunded_late(const struct world *w, const struct receipt_key *key, int sign)
@@ -114,6 +119,11 @@ static int64_t refunded_late(const struct world *w, const struct receipt_key *ke
 		}
 	}
 	return sum;
+}
+
+bool oracle_is_refunded_late(const struct world *w, const struct receipt_key *key)
+{
+	return refunded_late(w, key, 1) != 0 || refunded_late(w, key, -1) != 0;
 }
 
 static void see_receipt(struct world *w, const Trib__V1__Entry *e)
@@ -159,13 +169,20 @@ static bool is_wrong_receipt(const struct host *b, const Trib__V1__ReceiptHanded
 	return n->has_seq && (n->seq != x->of_seq || n->incarnation != x->of_incarnation);
 }
 
-static bool is_overspent(const struct truth *t, size_t lot)
+struct sum truth_most(const struct truth *t, size_t lot)
 {
 	struct sum most = t->left[lot];
 
 	sum_add(&most, t->twice[lot].principal, t->twice[lot].bonus);
 	for (size_t i = 0; i < WORLD_MAX_HOSTS; i++)
 		sum_add(&most, t->phantom[lot][i].principal, t->phantom[lot][i].bonus);
+	return most;
+}
+
+static bool is_overspent(const struct truth *t, size_t lot)
+{
+	struct sum most = truth_most(t, lot);
+
 	return most.principal < 0 || most.bonus < 0;
 }
 
@@ -229,6 +246,7 @@ static void see_entry(struct world *w, struct host *b, const Trib__V1__Entry *e)
 	if (e->seq > 1 &&
 	    b->t->entries[e->seq - 1].entry->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED)
 		world_fail(w, "%s writes an entry after its last one", b->line.name); /* I14 */
+	oracle_see_coupons(w, b, e);
 	see_receipt(w, e);
 	oracle_see_items(w, b, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL)
@@ -330,6 +348,7 @@ void oracle_check(struct world *w)
 	if (changes == w->oracle->changes)
 		return;
 	w->oracle->changes = changes;
+	oracle_see_issued(w);
 	oracle_see_settled(w);
 	for (size_t i = 0; i < w->n_hosts; i++)
 		see_journal(w, w->hosts[i]);

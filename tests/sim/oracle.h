@@ -50,6 +50,11 @@
  *       takes exactly these from one lot. After the last day it needs a manager (EN3). Stores and
  *       grants move whole uses; only the refund of the package itself takes all that is there. A
  *       package leaves a node only for a want that names its lot (EN2).
+ *   I25 A sale takes one coupon of a rule exactly if the rule gave a discount, and never after the
+ *       coupon's last day. A member who never had one cannot name the rule (EN6).
+ *   I26 Only the refund that completes a sale puts its coupons back, with their old terms. Undoing
+ *       that refund takes them again (EN7). So they are back at most once; late entries are exempt.
+ *       I1 to I3 hold for coupons as for value, from the time when HQ has issued them.
  *
  * Invariants that hold at rest, when faults and orders have stopped (rest.h)
  *   I10 HQ has booked every entry that a reachable host or relay has. No want or recall is open, no
@@ -60,7 +65,8 @@
  *       it. No account has a closed store as its home.
  *   I23 If a host was restored from a disk image, HQ has booked each entry of the image and each
  *       order of the resulting branch exactly once. For I1, I2 and I15, an entry of the branch
- *       counts only from the time when HQ books it. */
+ *       counts only from the time when HQ books it.
+ *   I27 The books have each coupon that HQ has issued, unless fault_may_lose(). */
 #ifndef TRIB_SIM_ORACLE_H
 #define TRIB_SIM_ORACLE_H
 
@@ -88,7 +94,7 @@ void oracle_on_duplicate(const struct host *b, const struct message *hello, cons
 /* Call this when HQ writes a grant. Checks I24. */
 void oracle_on_grant(struct world *w, const struct wants_asked *asked, const Trib__V1__Grant *g);
 
-/* Check I1 to I6, I8 and I24; fails the chain where one does not hold. */
+/* Check I1 to I6, I8 and I24 to I26; fails the chain where one does not hold. */
 void oracle_check(struct world *w);
 
 /* Record that an operator has confirmed the release of the incarnation's value. */
@@ -105,7 +111,7 @@ void oracle_back_up(struct world *w);
 void oracle_restore(struct world *w);
 void oracle_on_recovered(struct world *w);
 
-/* Check I11, I16 and I23. */
+/* Check I11, I16, I23 and I27. */
 void oracle_check_books(struct world *w);
 
 /* Print who holds what of each lot by HQ's books, if the chain is verbose. */
@@ -115,8 +121,9 @@ void oracle_say(const struct world *w);
 int64_t oracle_total(const struct world *w, size_t member);
 int64_t oracle_points(const struct world *w, size_t member);
 
-/* The most uses that one of the member's lots could serve for the command. 0 also if stores cannot
- * know that yet: an entry is not booked, or the member has more lots than facts list. */
+/* The most uses that one of the member's lots could serve for the command, whose `id` may also be a
+ * coupon's rule. 0 also if stores cannot know that yet: an entry is not booked, or the member has more
+ * lots than facts list. */
 int64_t oracle_uses(const struct world *w, size_t member, const struct package_command *cmd);
 
 #endif

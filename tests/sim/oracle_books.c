@@ -61,6 +61,7 @@ void oracle_check_books(struct world *w)
 	const struct hq_tables *t = w->hq->t;
 
 	oracle_check_branches(w);
+	oracle_check_coupons(w);
 	for (size_t i = 0; i < t->n_streams; i++) {
 		for (uint64_t seq = 1; seq <= t->streams[i].t->n_entries; seq++)
 			add_entry(w, &t->streams[i].t->entries[seq], s);

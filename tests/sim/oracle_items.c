@@ -42,7 +42,7 @@ int64_t oracle_uses(const struct world *w, size_t member, const struct package_c
 		const Trib__V1__LotTerms *item = t->items[i];
 		int64_t left = t->left[i].principal + t->left[i].bonus;
 
-		if (item == NULL || left == 0)
+		if (item == NULL || left == 0 || (truth_is_coupon(t, i) && fault_may_lose(w)))
 			continue;
 		n++;
 		if (strcmp(item->item, cmd->id) == 0 && (cmd->lot == 0 || cmd->lot == t->lots[i]) &&
@@ -65,17 +65,14 @@ void oracle_on_grant(struct world *w, const struct wants_asked *asked, const Tri
 				   (long long)f->lot);
 		if (!is_whole(f, item))
 			world_fail(w, "a grant splits a use of lot %lld", (long long)f->lot);
-		world_mark(w, asked->is_part ? MARK_USES_GRANTED : MARK_PACKAGE_GATHERED);
+		if (f->unit == TRIB__V1__UNIT__UNIT_USES)
+			world_mark(w, MARK_COUPON_GRANTED);
+		else
+			world_mark(w, asked->is_part ? MARK_USES_GRANTED : MARK_PACKAGE_GATHERED);
 	}
 }
 
 /* ---- entries ---- */
-
-static void __attribute__((noreturn)) fail(const struct host *b, const Trib__V1__Entry *e,
-					   const char *why)
-{
-	world_fail(b->w, "entry %llu of %s %s", (unsigned long long)e->seq, b->line.name, why);
-}
 
 /* The sale takes from a package, and f is that effect. */
 static void see_use(const struct host *b, const Trib__V1__Entry *e, const Trib__V1__SliceEffect *f,
@@ -85,13 +82,13 @@ static void see_use(const struct host *b, const Trib__V1__Entry *e, const Trib__
 	const struct package_command *cmd = &w->tills->orders[order_number(e->order_no)]->package;
 
 	if (cmd->id == NULL || strcmp(cmd->id, item->item) != 0)
-		fail(b, e, "takes a package for a sale of something else");
+		oracle_fail(b, e, "takes a package for a sale of something else");
 	if (f->principal + f->bonus != -cmd->uses * item->per_use ||
 	    e->sale->payable != cmd->uses * item->per_use)
-		fail(b, e, "takes other uses than its order names");
+		oracle_fail(b, e, "takes other uses than its order names");
 	if (is_over(item, agent_calendar_day(e->wall_ms, 0))) {
 		if (!cmd->is_manager)
-			fail(b, e, "uses a package after its last day");
+			oracle_fail(b, e, "uses a package after its last day");
 		world_mark(w, MARK_USED_AFTER_LAST_DAY);
 	}
 	world_mark(w, lot_issuer(f->lot) == e->node ? MARK_USED_AT_HOME : MARK_USED_AWAY);
@@ -111,7 +108,7 @@ static void see_package(const struct host *b, const Trib__V1__Entry *e,
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		see_use(b, e, f, item);
 	if (!is_whole(f, item) && entry_refund_top_up(e) == NULL)
-		fail(b, e, "moves a part of a use");
+		oracle_fail(b, e, "moves a part of a use");
 	switch ((int)e->body_case) {
 	case TRIB__V1__ENTRY__BODY_REFUND:
 		world_mark(w, MARK_USE_REFUNDED);
@@ -125,7 +122,7 @@ static void see_package(const struct host *b, const Trib__V1__Entry *e,
 							       MARK_USE_REFUND_UNDONE);
 		break;
 	case TRIB__V1__ENTRY__BODY_EXPIRED:
-		fail(b, e, "lets a package expire");
+		oracle_fail(b, e, "lets a package expire");
 	}
 }
 
@@ -148,11 +145,13 @@ void oracle_see_items(struct world *w, const struct host *b, const Trib__V1__Ent
 			continue;
 		if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED &&
 		    !is_asked_for(b, e->slices_returned, f->lot))
-			fail(b, e, "returns a lot with an item that nobody asked for");
+			oracle_fail(b, e, "returns a lot with an item that nobody asked for");
+		if (f->unit != TRIB__V1__UNIT__UNIT_VALUE)
+			continue;
 		see_package(b, e, f, item);
 		has_package = true;
 	}
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE && !has_package &&
 	    w->tills->orders[order_number(e->order_no)]->package.id != NULL)
-		fail(b, e, "serves uses without a package");
+		oracle_fail(b, e, "serves uses without a package");
 }

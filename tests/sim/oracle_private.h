@@ -29,6 +29,7 @@ struct seen { /* what the oracle has read of one host's journal */
 	uint64_t n_entries;
 	int64_t refunded[HOST_MAX_ENTRIES + 1]; /* of the receipt with that seq */
 	uint32_t undone_by[HOST_MAX_ENTRIES + 1]; /* the incarnation that has reversed that entry */
+	int8_t n_back[HOST_MAX_ENTRIES + 1]; /* how often that sale's coupons are back */
 	bool is_answered[HOST_MAX_DOWN + 1];
 };
 
@@ -42,6 +43,7 @@ struct oracle {
 	uint64_t changes; /* count_changes() at the last check */
 	const struct entry_row *last_booked; /* by then */
 	const struct settled_row *settled;
+	const Trib__V1__Entry *last_coupon;
 	struct oracle_backup *backup; /* or NULL */
 	uint64_t once_booked[WORLD_MAX_HOSTS]; /* before HQ was restored */
 	bool may_release[WORLD_MAX_HOSTS];
@@ -63,11 +65,31 @@ static inline void sum_add(struct sum *to, int64_t principal, int64_t bonus)
 /* The lot's index in *t. Adds the lot if it is not there yet. */
 size_t truth_index(struct world *w, struct truth *t, int64_t lot);
 
+static inline bool truth_is_coupon(const struct truth *t, size_t lot)
+{
+	return t->lots[lot] > 0 && lot_issuer(t->lots[lot]) == 0; /* HQ issues nothing else here */
+}
+
+/* The most that all nodes together may still hold of the lot. */
+struct sum truth_most(const struct truth *t, size_t lot);
+
+/* True if entries that were not booked when their incarnation was fenced have changed the receipt. */
+bool oracle_is_refunded_late(const struct world *w, const struct receipt_key *key);
+
+/* End the chain: the host's entry breaks an invariant. `why` is the predicate of a sentence. */
+void oracle_fail(const struct host *b, const Trib__V1__Entry *e, const char *why)
+	__attribute__((noreturn));
+
 /* oracle_value.c: I1 to I3, I14 and I15 of one member. */
 void oracle_check_value(struct world *w, size_t member);
 
 /* oracle_items.c: I24 of a store's new entry. */
 void oracle_see_items(struct world *w, const struct host *b, const Trib__V1__Entry *e);
+
+/* oracle_coupons.c: count the coupon that HQ has just issued; I25 and I26 of a store's new entry; I27. */
+void oracle_see_issued(struct world *w);
+void oracle_see_coupons(struct world *w, const struct host *b, const Trib__V1__Entry *e);
+void oracle_check_coupons(struct world *w);
 
 /* oracle_clones.c */
 void oracle_check_branches(struct world *w);

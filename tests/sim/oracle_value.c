@@ -179,7 +179,8 @@ static void see_loss(struct world *w, size_t member, const struct entry_row *row
 			continue;
 		sum_add(&t->twice[lot], lack.principal, lack.bonus);
 		if (t->items[lot] != NULL && lack.principal + lack.bonus > 0)
-			world_mark(w, MARK_USED_TWICE);
+			world_mark(w, truth_is_coupon(t, lot) ? MARK_COUPON_USED_TWICE :
+								MARK_USED_TWICE);
 		if (e->body_case != TRIB__V1__ENTRY__BODY_EXPIRED)
 			lost += lack.principal + lack.bonus;
 	}
@@ -241,6 +242,8 @@ void oracle_check_value(struct world *w, size_t member)
 			sum_add(&sum, -t->phantom[i][k].principal, -t->phantom[i][k].bonus);
 		if (row != NULL)
 			sum_add(&sum, row->cells[HQ_POOL].principal, row->cells[HQ_POOL].bonus);
+		else if (truth_is_coupon(t, i))
+			sum.principal++; /* only its note has it */
 		if (sum.principal != t->left[i].principal || sum.bonus != t->left[i].bonus) /* I1 */
 			world_fail(w,
 				   "of lot %lld of member %zu there is %lld + %lld, and should be "

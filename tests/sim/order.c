@@ -108,8 +108,11 @@ void order_command(const struct order *o, struct agent_command *ret)
 	case AGENT_VERB_SALE:
 		c.sale = (struct sale_command){ .amount = is_use(o) ? 0 : o->amount,
 						.package = o->package,
+						.n_coupons = o->n_coupons,
+						.coupons = o->coupons,
+						.prices_amount = o->n_coupons > 0,
 						.allow_partial = o->allow_partial,
-						.n_tenders = o->cash > 0 ? 2 : 0,
+						.n_tenders = o->n_tenders,
 						.tenders = o->tenders };
 		break;
 	case AGENT_VERB_REFUND:
@@ -150,6 +153,10 @@ static void look_around(struct world *w, struct order *o)
 	o->total = oracle_total(w, o->member);
 	o->points = oracle_points(w, o->member);
 	o->uses = is_use(o) ? oracle_uses(w, o->member, &o->package) : 0;
+	o->has_coupons = o->n_coupons > 0;
+	for (size_t i = 0; i < o->n_coupons; i++)
+		o->has_coupons &= oracle_uses(w, o->member,
+					      &(struct package_command){ .id = o->coupons[i] }) > 0;
 	o->is_alone = is_calm(w);
 	for (size_t i = 0; i < t->n; i++) {
 		struct order *other = t->orders[i];
@@ -200,6 +207,8 @@ static bool is_refused_wrongly(const struct order *o, enum code c)
 {
 	bool is_short = c == CODE_INSUFFICIENT_HERE || c == CODE_INSUFFICIENT_BALANCE;
 
+	if (c == CODE_COUPON_UNAVAILABLE)
+		return o->has_coupons;
 	if (is_use(o))
 		return (is_short || c == CODE_USES_SHORT || c == CODE_PACKAGE_EXPIRED) &&
 		       o->package.uses <= o->uses;
@@ -257,7 +266,7 @@ static void mark_sale(struct world *w, const struct order *o, const struct host_
 
 	if (e->sale->n_tenders > 1)
 		world_mark(w, MARK_SOLD_FOR_CASH);
-	if (e->sale->payable < o->amount)
+	if (e->sale->payable < o->amount && e->sale->n_discounts == 0)
 		world_mark(w, MARK_SOLD_PARTLY);
 	for (size_t i = 0; i < e->n_effects; i++) {
 		if (e->effects[i]->unit != TRIB__V1__UNIT__UNIT_VALUE ||
@@ -301,6 +310,10 @@ static void mark_answer(struct world *w, const struct order *o, const struct hos
 		world_mark(w, MARK_IN_PROGRESS);
 	else if (a->code == CODE_INSUFFICIENT_HERE)
 		world_mark(w, is_use(o) ? MARK_USES_ELSEWHERE : MARK_REFUSED_HERE);
+	else if (a->code == CODE_COUPON_UNAVAILABLE && o->verb == AGENT_VERB_CANCEL)
+		world_mark(w, MARK_COUPON_UNDO_REFUSED);
+	else if (a->code == CODE_COUPON_UNAVAILABLE)
+		world_mark(w, a->facts.need.lot != 0 ? MARK_COUPON_ELSEWHERE : MARK_COUPON_LACKING);
 	else if (a->code == CODE_USES_SHORT)
 		world_mark(w, MARK_USES_SHORT);
 	else if (a->code == CODE_PACKAGE_EXPIRED)

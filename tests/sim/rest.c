@@ -224,7 +224,8 @@ static void use_up(struct world *w, size_t member)
 					       .is_manager = true };
 		struct host *b;
 
-		if (!slice_has_item(&row->terms) || row->excess > 0)
+		if (!slice_has_item(&row->terms) || row->terms.unit != TRIB__V1__UNIT__UNIT_VALUE ||
+		    row->excess > 0)
 			continue;
 		cmd.uses = uses_left(w, row);
 		if (cmd.uses == 0 || is_miscounted(w, member) || oracle_uses(w, member, &cmd) == 0)

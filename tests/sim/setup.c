@@ -10,13 +10,14 @@
 #include "tests/sim/store/host.h"
 #include "tests/sim/tills.h"
 
-/* Of each CYCLE seeds, one has an older entry format, and WITH_ITEMS have packages. The others keep
+/* Of each CYCLE seeds, one has an older entry format, and WITH_ITEMS have items. The others keep
  * money busy enough for its rare cases. CYCLE shares no divisor with the cycles of fault_begin(). */
 #define CYCLE 7
 #define WITH_ITEMS 4
 #define N_PACKAGES 2
 
 const uint8_t setup_account_key[ACCOUNT_KEY_BYTES] = "a simulated chain's own account";
+const char *const setup_coupons[WORLD_COUPON_RULES] = { "ten", "extra" };
 
 void setup_store_code(size_t i, char ret[STORE_CODE_MAX])
 {
@@ -106,7 +107,7 @@ static Trib__V1__Package *package(struct world *w, const char *id)
 	return p;
 }
 
-static void add_items(struct world *w, Trib__V1__RuleSet *r)
+static void add_packages(struct world *w, Trib__V1__RuleSet *r)
 {
 	static const char *const ids[N_PACKAGES] = { "massage", "wash" };
 
@@ -120,14 +121,36 @@ static struct rule_def rule_of(const char *id, enum rule_kind kind)
 	return (struct rule_def){ .id = id, .kind = kind, .ends_s = PRICING_ALWAYS };
 }
 
+/* Some sales are too small for its discount, and in some chains a sale may cost nothing with it. */
+static struct rule_def coupon_rule_of(struct world *w, size_t i)
+{
+	struct rule_def def = rule_of(setup_coupons[i], RULE_PROMOTION);
+	struct rule_issue *issue = heap_alloc(&w->heap, sizeof(*issue));
+	struct rule_step *step = heap_alloc(&w->heap, sizeof(*step));
+
+	step->min = w->how.is_scene ? 500 : prng_between(&w->prng, 1, 200);
+	step->value = w->how.is_scene ? 100 : prng_between(&w->prng, 1, 100);
+	issue->days = w->how.is_scene ? 0 : (int32_t)prng_between(&w->prng, 0, 2);
+	def.type = RULE_FIXED;
+	def.group = GROUP_COUPON;
+	def.stacks = i > 0;
+	def.steps = step;
+	def.n_steps = 1;
+	def.issue = issue;
+	return def;
+}
+
 /* Compile the rules, in the order of rule_file_book(). */
 static const struct rule_book *make_book(struct world *w, const Trib__V1__RuleSet *r)
 {
-	struct rule_def defs[2 + N_PACKAGES] = { rule_of(r->points[0]->id, RULE_RATE) };
+	struct rule_def defs[2 + WORLD_COUPON_RULES + N_PACKAGES];
 	size_t n = 1;
 
+	defs[0] = rule_of(r->points[0]->id, RULE_RATE);
 	defs[0].num = r->points[0]->points;
 	defs[0].den = r->points[0]->per;
+	for (size_t i = 0; i < WORLD_COUPON_RULES; i++)
+		defs[n++] = coupon_rule_of(w, i);
 	for (size_t i = 0; i < r->n_top_ups; i++)
 		defs[n++] = rule_of(r->top_ups[i]->id, RULE_TOP_UP);
 	for (size_t i = 0; i < r->n_packages; i++)
@@ -152,7 +175,7 @@ static void make_rules(struct world *w)
 	w->rules = r;
 	if (w->how.seed % CYCLE == 0 || w->how.seed % CYCLE > WITH_ITEMS)
 		return;
-	add_items(w, r);
+	add_packages(w, r);
 	w->book = make_book(w, r);
 }
 

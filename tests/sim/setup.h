@@ -11,6 +11,9 @@
 
 extern const uint8_t setup_account_key[ACCOUNT_KEY_BYTES];
 
+/* The ids of the rules whose coupons are counted, in chains with items. */
+extern const char *const setup_coupons[WORLD_COUPON_RULES];
+
 void setup_chain(struct world *w);
 
 /* The code of store i, and its node number. */

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "tests/sim/setup.h"
+
 /* Case H1: the home store keeps 2000 of what it took, and the rest goes to the pool. */
 static void begin_h1(void)
 {
@@ -373,6 +375,44 @@ static void a_package_stays_with_its_seller_and_another_store_fetches_one_use(vo
 	assert_int_equal(scene_use(STORE_B, 1)->answer.code, CODE_USES_SHORT);
 }
 
+static struct order *coupon_sale_at(size_t store)
+{
+	struct order *o = order_create(&scene, scene.stores[store], AGENT_VERB_SALE, 0, 1000);
+
+	o->n_coupons = 1;
+	o->coupons = setup_coupons;
+	scene_again(o);
+	return o;
+}
+
+static void a_refund_is_not_undone_while_its_coupon_is_used_again(void **state)
+{
+	struct order *first, *second, *cancel;
+	(void)state;
+
+	SCENE_WATCH();
+	scene_begin(2, 5000);
+	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 5000)->answer.code, CODE_OK);
+	hq_give_coupon(scene.hq, 0, 0);
+	scene_settle();
+	first = coupon_sale_at(STORE_A);
+	assert_int_equal(scene_held(scene.stores[STORE_A]), 4100);
+	cancel = order_create(&scene, scene.stores[STORE_A], AGENT_VERB_CANCEL, 0, 0);
+	cancel->of = refund_at(STORE_A, first);
+	cancel->cancel = AGENT_VERB_REFUND;
+	scene_settle();
+	second = coupon_sale_at(STORE_B);
+	assert_int_equal(second->answer.code, CODE_OK);
+	scene_again(cancel);
+	assert_int_equal(cancel->answer.code, CODE_COUPON_UNAVAILABLE);
+	assert_int_equal(refund_at(STORE_B, second)->answer.code, CODE_OK);
+	scene_settle();
+	order_new_key(&scene, cancel);
+	scene_again(cancel);
+	assert_int_equal(cancel->answer.code, CODE_OK);
+	assert_int_equal(coupon_sale_at(STORE_B)->answer.code, CODE_COUPON_UNAVAILABLE);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -394,6 +434,7 @@ int main(void)
 		cmocka_unit_test(a_new_host_cancels_an_old_sale_of_which_nothing_is_left),
 		cmocka_unit_test(a_sale_of_a_damaged_slice_is_written_off_and_so_is_its_refund),
 		cmocka_unit_test(a_package_stays_with_its_seller_and_another_store_fetches_one_use),
+		cmocka_unit_test(a_refund_is_not_undone_while_its_coupon_is_used_again),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,7 +1,9 @@
 #include "tests/sim/tills.h"
 
 #include "tests/sim/fault.h"
+#include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
+#include "tests/sim/setup.h"
 
 #define LONGEST_PAUSE_MS 1500
 
@@ -74,6 +76,7 @@ static struct order *sale(struct world *w)
 		o->amount += total;
 	if (o->amount > 1 && chance(w, 200)) {
 		o->cash = roll(w, 1, o->amount - 1);
+		o->n_tenders = 2;
 		o->tenders[0] = (struct tender){ .type = "cash", .amount = o->cash };
 		o->tenders[1] = (struct tender){ .type = TENDER_STORED_VALUE,
 						 .amount = o->amount - o->cash };
@@ -91,21 +94,24 @@ static struct order *sell_package(struct world *w)
 	return o;
 }
 
-/* A recent order that sells a package, or NULL. It may have been refused. */
-static const struct order *some_package(struct world *w)
+/* One of the last three orders of a kind, or NULL. It may have been refused. */
+static struct order *some_recent(struct world *w, bool (*is_of_kind)(const struct order *))
 {
 	int64_t n_skipped = roll(w, 0, 2);
-	const struct order *found = NULL;
+	struct order *found = NULL;
 
 	for (size_t i = w->tills->n; i > 0 && n_skipped >= 0; i--) {
-		const struct order *o = w->tills->orders[i - 1];
-
-		if (o->verb == AGENT_VERB_TOP_UP && o->package.id != NULL) {
-			found = o;
+		if (is_of_kind(w->tills->orders[i - 1])) {
+			found = w->tills->orders[i - 1];
 			n_skipped--;
 		}
 	}
 	return found;
+}
+
+static bool sells_package(const struct order *o)
+{
+	return o->verb == AGENT_VERB_TOP_UP && o->package.id != NULL;
 }
 
 /* Uses of a package, at the store that sold it or at any other. Some tills name the lot. */
@@ -125,7 +131,7 @@ static struct order *use_package(struct world *w, const struct order *sold)
 
 static struct order *package_order(struct world *w)
 {
-	const struct order *sold = some_package(w);
+	const struct order *sold = some_recent(w, sells_package);
 
 	return sold == NULL || chance(w, 250) ? sell_package(w) : use_package(w, sold);
 }
@@ -165,9 +171,8 @@ static struct host *host_now(struct world *w, const struct order *o)
 	return o->host->is_given_up && chance(w, 700) ? host_of(w, o->host->store) : o->host;
 }
 
-static struct order *cancel(struct world *w)
+static struct order *cancel(struct world *w, struct order *of)
 {
-	struct order *of = some_order(w);
 	struct order *o;
 
 	if (of == NULL || !agent_verb_has_orders(of->verb))
@@ -177,6 +182,50 @@ static struct order *cancel(struct world *w)
 	o->cancel = of->verb;
 	of->is_cancelled = true;
 	return o;
+}
+
+static bool is_coupon_sale(const struct order *o)
+{
+	return o->is_done && o->n_coupons > 0;
+}
+
+static bool is_coupon_refund(const struct order *o)
+{
+	return o->is_done && o->verb == AGENT_VERB_REFUND && o->of->n_coupons > 0;
+}
+
+/* A sale that names one rule or all. It has one tender, since its till does not know the price. A store
+ * that has just put a coupon back can take it even offline. */
+static struct order *coupon_sale(struct world *w, size_t member, size_t rule)
+{
+	const struct order *back = some_recent(w, is_coupon_refund);
+	struct host *b = back != NULL && chance(w, 400) ? host_now(w, back) : some_host(w);
+	struct order *o = order_create(w, b, AGENT_VERB_SALE, member, roll(w, 1, 600));
+
+	o->n_coupons = chance(w, 150) ? WORLD_COUPON_RULES : 1;
+	o->coupons = o->n_coupons == 1 ? &setup_coupons[rule] : setup_coupons;
+	o->allow_partial = chance(w, 250);
+	if (chance(w, 500))
+		o->tenders[o->n_tenders++] =
+			(struct tender){ .type = "cash", .amount = TENDER_REST };
+	return o;
+}
+
+/* NULL also if HQ issues a coupon instead. Most are of one member and rule, so that they meet. */
+static struct order *coupon_order(struct world *w)
+{
+	size_t member = chance(w, 800) ? 0 : w->n_members - 1;
+	size_t rule = chance(w, 200) ? 1 : 0;
+	int64_t what = roll(w, 1, 100);
+
+	if (what > 90)
+		return cancel(w, some_recent(w, is_coupon_refund));
+	if (what > 65)
+		return refund(w, some_recent(w, is_coupon_sale));
+	if (what > 22)
+		return coupon_sale(w, member, rule);
+	hq_give_coupon(w->hq, member, rule);
+	return NULL;
 }
 
 static struct order *at_new_host(struct world *w, const struct order *old)
@@ -243,8 +292,8 @@ static struct order *choose(struct world *w)
 		return refund(w, old);
 	if (w->tills->n < w->n_members || what <= 4)
 		return some_new(w, AGENT_VERB_OPEN_CARD, 0);
-	if (what <= 62 && w->book != NULL && chance(w, 300))
-		return package_order(w);
+	if (what <= 62 && w->book != NULL && chance(w, 400))
+		return chance(w, 550) ? package_order(w) : coupon_order(w);
 	if (what <= 24)
 		return top_up(w);
 	if (what <= 62)
@@ -255,7 +304,7 @@ static struct order *choose(struct world *w)
 		return some_new(w, AGENT_VERB_REDEMPTION, roll(w, 1, 60));
 	if (what <= 80)
 		return some_new(w, AGENT_VERB_LOOK_UP, 0);
-	return what <= 86 ? cancel(w) : again(w);
+	return what <= 86 ? cancel(w, some_order(w)) : again(w);
 }
 
 /* ---- one order after the other ---- */

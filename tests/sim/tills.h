@@ -11,7 +11,7 @@
  *   J4  No answer reports an internal error of the store.
  *   J5  Every store can spend an account's whole balance, if nothing is in the way. That means that
  *       all links work, no fault has occurred since the order was sent, and no other order uses the
- *       account. The same holds for the uses of a package, once all entries are booked.
+ *       account. The same holds for coupons and the uses of a package, once all entries are booked.
  *   J6  Refunded value always fits into its lot, unless a host has counted value that the books did
  *       not have. */
 #ifndef TRIB_SIM_TILLS_H
@@ -30,8 +30,11 @@ struct order {
 	int64_t amount; /* 0: a refund of all that is left */
 	/* `id` is the package that a top-up sells, or whose uses a sale takes; NULL: none */
 	struct package_command package;
+	size_t n_coupons;
+	const char *const *coupons; /* the rules that a sale names */
 	bool allow_partial;
 	int64_t cash; /* part of a sale's amount */
+	size_t n_tenders; /* 0: all is paid with stored value */
 	struct tender tenders[2];
 	const struct order *of; /* the order that this one refunds or cancels */
 	bool to_card; /* a refund puts what was paid in cash onto the card */
@@ -40,6 +43,7 @@ struct order {
 	bool is_alone; /* nothing is in its way (J5) */
 	uint64_t sent_ms;
 	int64_t total, points, uses; /* of the account, when it was sent */
+	bool has_coupons; /* the same: it had one of each rule that the order names */
 	bool is_done; /* a till has received its success */
 	bool is_cancelled; /* a cancel of it was sent */
 	uint64_t seq; /* of its entry */

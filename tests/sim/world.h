@@ -40,6 +40,7 @@
 #define WORLD_REGIONS 2
 #define WORLD_MAX_RELAYS 5 /* relays, with those that were replaced */
 #define WORLD_MAX_ACCOUNTS 3
+#define WORLD_COUPON_RULES 2
 #define WORLD_WHY_BYTES 1024
 #define WORLD_STEPS 400 /* orders of a chain, unless n_steps says otherwise */
 
@@ -100,6 +101,7 @@ struct world {
 	struct oracle *oracle;
 	struct net net;
 	struct faults faults;
+	uint64_t n_coupons; /* numbers that HQ has used: it skips them after a restore */
 	bool is_resting; /* no new orders, no new faults */
 	uint64_t slept_ms; /* when a fault last moved the time on by a day */
 	uint64_t trouble_ms; /* when something last went wrong that may delay an order */

@@ -45,7 +45,9 @@ enum op_kind {
 	OP_GRANT_RECEIPT,
 	OP_RECALL_RECEIPT,
 	OP_FACTS, /* from here on, no want waits for it */
+	OP_COUPON, /* `to` is the rule; the stream keeps the note */
 	OP_MOVE, /* from here on, it is a decision: see hq_decide.c */
+	OP_COUPON_AGAIN,
 	OP_NEW_RELAY,
 	OP_FENCE, /* `to` is 1 for a revocation */
 	OP_PROMISE, /* the next incarnation to the host that asks; with a fence */
@@ -63,7 +65,7 @@ struct hq_op { /* a transaction that is not a group of ingest */
 	struct wants_asked asked;
 	int64_t amount;
 	uint32_t ttl_ms;
-	size_t member; /* for OP_FACTS, OP_RELEASE and OP_REPAIR */
+	size_t member; /* for OP_FACTS, OP_COUPON, OP_RELEASE and OP_REPAIR */
 	size_t to; /* OP_MOVE: the region; OP_NEW_RELAY: the relay; OP_CLOSE: the successor store */
 	size_t n_moves;
 	struct holdings_move *moves; /* they point to copies of the slices */
@@ -206,6 +208,7 @@ struct receipt_row *hq_find_receipt(struct hq *h, const struct receipt_key *key)
 size_t hq_cell_of(const struct hq *h, int32_t holder);
 struct hq_cell hq_all_of(const struct hq *h, const struct lot_row *row); /* of a lot of value */
 struct lot_row *hq_lot_at(struct hq *h, struct hq_account *a, int64_t lot, int32_t unit);
+struct lot_row *hq_add_lot(struct hq *h, struct hq_account *a, const struct slice *terms);
 void hq_change_holdings(struct hq *h, const struct ingest_group *g);
 void hq_drop_transits(struct hq *h, const struct cursor_row *c);
 void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lot, int32_t node)
@@ -214,6 +217,7 @@ void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lo
 /* hq_op.c: write what op asks for. False: it is not possible, and nothing was written. */
 bool hq_write_op(struct hq *h, struct hq_op *op);
 struct down_row *hq_put_bytes(struct hq *h, uint32_t stream, ProtobufCBinaryData bytes);
+void hq_put_own_entry(struct hq *h, Trib__V1__Entry *e); /* this fills in its position and time */
 void hq_put_transit(struct hq *h, uint32_t stream, const struct transit *t);
 void hq_move_receipt(struct hq *h, struct receipt_row *row, uint32_t stream);
 void hq_put_message(struct hq *h, struct hq_op *op, Trib__V1__DownMessage *m);
@@ -225,6 +229,19 @@ const Trib__V1__AccountFacts *hq_holder_facts(struct hq *h, uint32_t stream);
 
 /* The same file: a new fact that names the holder of the cell, and has no amounts yet. */
 Trib__V1__HolderFact *hq_holder_of(struct hq *h, size_t cell);
+
+/* hq_coupons.c: support gives the member a coupon of the i-th rule, unless HQ cannot write it now. */
+void hq_give_coupon(struct hq *h, size_t member, size_t rule);
+
+/* The same file: the transactions of OP_COUPON and OP_COUPON_AGAIN. False: nothing was written. */
+bool hq_write_coupon(struct hq *h, struct hq_op *op);
+bool hq_write_coupon_again(struct hq *h);
+
+/* The same file: a recovered note whose coupon can be booked now, or NULL. */
+struct down_row *hq_next_note(struct hq *h);
+
+/* The same file: record the coupons that the group's sales take and its refunds put back, or refuse. */
+void hq_note_coupon_uses(struct hq *h, const struct ingest_group *g);
 
 /* hq_items.c: what a cell has of a lot, with what is under way to it. */
 struct hq_cell hq_held(const struct hq *h, const struct lot_row *row, size_t cell);
@@ -238,6 +255,10 @@ void hq_list_items(struct hq *h, size_t member, Trib__V1__AccountFacts *f);
 /* The same file: refuse the change if its entries name another item than the lot has. If the lot has
  * one, facts become due to all stores that know the account. */
 void hq_check_item(struct hq *h, const struct lot_row *row, const struct holding_delta *d);
+
+/* The same file: facts become due to the stores that know the account, and to those of `cells`, which
+ * has a bit for each cell. */
+void hq_notify_holders(struct hq *h, size_t member, uint32_t cells);
 
 /* hq_wants.c: step the wants core and run its effects; report to the core how an op ended. */
 void hq_want(struct hq *h, struct wants_event *ev);

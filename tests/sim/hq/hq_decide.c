@@ -15,10 +15,11 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 {
 	const struct host *b = h->t->streams[op->stream].host;
 	struct world *w = h->w;
+	bool is_new = op->kind != OP_RECOVERY && op->kind != OP_COUPON_AGAIN;
 
-	if (op->kind != OP_RECOVERY && !recovery_may_decide(h->recovery))
+	if (is_new && !recovery_may_decide(h->recovery))
 		return false;
-	if (op->kind != OP_RECOVERY && op->kind >= OP_FENCE &&
+	if (is_new && op->kind >= OP_FENCE &&
 	    h->recovery->incarnations[op->stream].late_seq +
 			    h->recovery->incarnations[op->stream].revoked_seq !=
 		    0)
@@ -27,6 +28,10 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 	switch ((int)op->kind) {
 	case OP_RECOVERY:
 		if (!hq_write_recovery(h, op))
+			return false;
+		break;
+	case OP_COUPON_AGAIN:
+		if (!hq_write_coupon_again(h))
 			return false;
 		break;
 	case OP_MOVE:

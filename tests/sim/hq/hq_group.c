@@ -124,6 +124,18 @@ struct receipt_row *hq_receipt_at(struct hq *h, const struct receipt_key *key)
 	return row != NULL ? row : add_receipt(h, key);
 }
 
+static const Trib__V1__Returned *copy_returned(struct heap *heap, const Trib__V1__Returned *from)
+{
+	Trib__V1__Returned *to;
+
+	if (from == NULL)
+		return NULL;
+	to = heap_copy(heap, from, sizeof(*from));
+	to->qty_milli = heap_copy(heap, from->qty_milli, from->n_qty_milli * sizeof(int64_t));
+	to->amounts = heap_copy(heap, from->amounts, from->n_amounts * sizeof(int64_t));
+	return to;
+}
+
 static void change_receipt(struct hq *h, const struct receipt_sum *r)
 {
 	const char *why = NULL;
@@ -145,6 +157,7 @@ static void change_receipt(struct hq *h, const struct receipt_sum *r)
 		hq_refuse(h, why, r->account, r->key.seq, r->by);
 	disk_touch(&h->disk, row, sizeof(*row));
 	row->refunded += r->refunded;
+	row->returned = copy_returned(&h->w->heap, r->returned);
 	if (!r->is_handed_over)
 		return;
 	row->is_at_hq = true;
@@ -190,6 +203,7 @@ static void write_sums(struct hq *h, const struct ingest_group *g)
 	change_debts(h, g);
 	for (size_t i = 0; i < g->receipts.n; i++)
 		change_receipt(h, cells_sorted(&g->receipts, i));
+	hq_note_coupon_uses(h, g);
 	for (size_t i = 0; i < g->n_reversals; i++)
 		undo(h, g->reversals[i]->entry);
 }

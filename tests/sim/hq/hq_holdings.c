@@ -47,28 +47,35 @@ size_t hq_cell_of(const struct hq *h, int32_t holder)
 	return HQ_INCARNATION(stream);
 }
 
-/* Add the lot's row with its terms. Points never expire. */
-static struct lot_row *add_lot(struct hq *h, struct hq_account *a, const struct holding_delta *d)
+struct lot_row *hq_add_lot(struct hq *h, struct hq_account *a, const struct slice *terms)
 {
 	struct lot_row *row = &a->rows[a->n_lots];
 
 	if (a->n_lots == HQ_MAX_LOTS)
 		world_fail(h->w, "an account has room for %d lots: fewer steps", HQ_MAX_LOTS);
-	*row = (struct lot_row){ .terms = { .lot = d->key.lot,
-					    .unit = d->key.unit,
-					    .issuer = d->issuer,
-					    .expires = d->expires,
-					    .principal_expires = d->principal_expires,
-					    .issued_ms = d->issued_ms,
-					    .issued_principal = d->issued_principal,
-					    .issued_bonus = d->issued_bonus } };
-	if (d->key.unit == TRIB__V1__UNIT__UNIT_POINTS)
-		row->terms.expires = row->terms.principal_expires = LOT_NEVER;
-	if (d->is_issue && d->item_terms != NULL)
-		row->terms.item = item_of_terms(d->item_terms);
-	a->lots[a->n_lots] = d->key.lot;
+	*row = (struct lot_row){ .terms = *terms };
+	a->lots[a->n_lots] = terms->lot;
 	DISK_SET(&h->disk, a->n_lots, a->n_lots + 1);
 	return row;
+}
+
+/* Add the lot's row with its terms. Points never expire. */
+static struct lot_row *add_lot(struct hq *h, struct hq_account *a, const struct holding_delta *d)
+{
+	struct slice terms = { .lot = d->key.lot,
+			       .unit = d->key.unit,
+			       .issuer = d->issuer,
+			       .expires = d->expires,
+			       .principal_expires = d->principal_expires,
+			       .issued_ms = d->issued_ms,
+			       .issued_principal = d->issued_principal,
+			       .issued_bonus = d->issued_bonus };
+
+	if (d->key.unit == TRIB__V1__UNIT__UNIT_POINTS)
+		terms.expires = terms.principal_expires = LOT_NEVER;
+	if (d->is_issue && d->item_terms != NULL)
+		terms.item = item_of_terms(d->item_terms);
+	return hq_add_lot(h, a, &terms);
 }
 
 /* Add the row of a credit lot, with the terms of the lot that it belongs to. NULL: there is none. */

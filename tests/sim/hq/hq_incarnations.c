@@ -27,7 +27,9 @@ static bool move_all(struct hq *h, struct hq_account *a, size_t from, size_t to)
 		a->rows[i].released[from].principal += held.principal;
 		a->rows[i].released[from].bonus += held.bonus;
 		if (slice_has_item(&a->rows[i].terms))
-			world_mark(h->w, MARK_USES_RELEASED);
+			world_mark(h->w, a->rows[i].terms.unit == TRIB__V1__UNIT__UNIT_USES ?
+						 MARK_COUPON_RELEASED :
+						 MARK_USES_RELEASED);
 		has_any = true;
 	}
 	return has_any;

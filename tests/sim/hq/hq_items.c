@@ -1,5 +1,5 @@
 /* Keeps and reports the lots with an item, like account_items.c and the statement `lot_terms` of
- * book_sql.sql. Called by hq_facts.c, hq_holdings.c and hq_read.c. */
+ * book_sql.sql. Called by HQ's other files. */
 #include <string.h>
 
 #include "common/core/ledger/items.h"
@@ -76,7 +76,8 @@ static Trib__V1__ItemFact *fact_of(struct hq *h, const struct lot_row *row)
 	f->terms = heap_room(heap, sizeof(*f->terms));
 	slice_put_terms(s, f->terms);
 	item_put(f->terms, heap_copy(heap, s->item.id, strlen(s->item.id) + 1), &s->item);
-	f->issuer_store = h->w->stores[setup_store_of(s->issuer)]->id.store;
+	f->issuer_store = s->issuer == 0 ? hq_holder_of(h, HQ_POOL)->store :
+					   h->w->stores[setup_store_of(s->issuer)]->id.store;
 	f->holders = heap_room(heap, HQ_CELLS * sizeof(Trib__V1__HolderFact *));
 	for (size_t cell = 0; cell <= h->t->n_streams; cell++) {
 		struct hq_cell held = hq_held(h, row, cell);
@@ -98,25 +99,40 @@ static void insert(const struct lot_row **list, size_t *n, const struct lot_row 
 	*n += *n < ITEMS_LISTED;
 }
 
-void hq_list_items(struct hq *h, size_t member, Trib__V1__AccountFacts *f)
+/* A coupon is listed until the day after its last one. */
+static bool is_listed(const struct hq *h, const struct lot_row *row)
 {
-	const struct hq_account *a = &h->t->accounts[member];
+	return slice_has_item(&row->terms) &&
+	       (row->terms.unit == TRIB__V1__UNIT__UNIT_VALUE ||
+		row->terms.item.last_day >= world_today(h->w) - 1) &&
+	       is_held(h, row, HQ_CELLS);
+}
+
+static void list_unit(struct hq *h, const struct hq_account *a, int32_t unit,
+		      Trib__V1__AccountFacts *f)
+{
 	const struct lot_row *list[ITEMS_LISTED + 1];
 	size_t n = 0;
 
 	for (const struct lot_row *row = a->rows; row < a->rows + a->n_lots; row++) {
-		if (slice_has_item(&row->terms) && is_held(h, row, HQ_CELLS))
+		if (row->terms.unit == unit && is_listed(h, row))
 			insert(list, &n, row);
 	}
-	f->items = heap_room(&h->w->heap, n * sizeof(Trib__V1__ItemFact *));
 	for (size_t i = 0; i < n; i++)
 		f->items[f->n_items++] = fact_of(h, list[i]);
 }
 
+void hq_list_items(struct hq *h, size_t member, Trib__V1__AccountFacts *f)
+{
+	f->items = heap_room(&h->w->heap, ACCOUNT_MAX_ITEM_LOTS * sizeof(Trib__V1__ItemFact *));
+	list_unit(h, &h->t->accounts[member], TRIB__V1__UNIT__UNIT_VALUE, f);
+	list_unit(h, &h->t->accounts[member], TRIB__V1__UNIT__UNIT_USES, f);
+}
+
 /* ---- ingest ---- */
 
-/* Like trib.tell_holders(). `cells` has a bit for each further cell whose store gets facts. */
-static void notify_holders(struct hq *h, size_t member, uint32_t cells)
+/* Like trib.tell_holders(). */
+void hq_notify_holders(struct hq *h, size_t member, uint32_t cells)
 {
 	struct hq_account *a = &h->t->accounts[member];
 
@@ -147,5 +163,5 @@ void hq_check_item(struct hq *h, const struct lot_row *row, const struct holding
 	if (d->is_item_disputed || !item_is_same(&named, &row->terms.item))
 		hq_refuse(h, "names another item than its lot has", d->key.account, d->key.lot,
 			  d->key.node);
-	notify_holders(h, world_member(h->w, d->key.account), 1u << hq_cell_of(h, d->key.node));
+	hq_notify_holders(h, world_member(h->w, d->key.account), 1u << hq_cell_of(h, d->key.node));
 }

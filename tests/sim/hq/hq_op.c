@@ -44,29 +44,35 @@ void hq_put_message(struct hq *h, struct hq_op *op, Trib__V1__DownMessage *m)
 
 /* ---- HQ's own journal ---- */
 
-static void put_own_entry(struct hq *h, const struct hq_op *op, Trib__V1__Entry *e)
+void hq_put_own_entry(struct hq *h, Trib__V1__Entry *e)
 {
-	Trib__V1__Granted body = TRIB__V1__GRANTED__INIT;
 	uint8_t bytes[ENTRY_MAX_BYTES];
 	struct position next = { .seq = h->t->journal.seq + 1 };
 	static struct fold fold;
 	const char *why = "";
 	size_t len;
 
-	body.node = h->t->streams[op->stream].host->id.node;
-	body.incarnation = h->t->streams[op->stream].host->id.incarnation;
-	body.down_seq = op->down_seq;
-	body.want = op->asked.id;
 	e->node = 0;
 	e->incarnation = 1;
 	e->seq = next.seq;
 	e->wall_ms = world_wall_ms(h->w);
-	e->body_case = TRIB__V1__ENTRY__BODY_GRANTED;
-	e->granted = &body;
 	if (fold_entry(e, &fold, &why) < 0 || entry_pack(e, bytes, sizeof(bytes), &len) < 0)
 		world_fail(h->w, "HQ's own entry is none: %s", why);
 	chain_next(h->t->journal.head, bytes, len, next.head);
 	DISK_SET(&h->disk, h->t->journal, next);
+}
+
+static void put_granted(struct hq *h, const struct hq_op *op, Trib__V1__Entry e)
+{
+	Trib__V1__Granted body = TRIB__V1__GRANTED__INIT;
+
+	body.node = h->t->streams[op->stream].host->id.node;
+	body.incarnation = h->t->streams[op->stream].host->id.incarnation;
+	body.down_seq = op->down_seq;
+	body.want = op->asked.id;
+	e.body_case = TRIB__V1__ENTRY__BODY_GRANTED;
+	e.granted = &body;
+	hq_put_own_entry(h, &e);
 }
 
 /* ---- grants of value ---- */
@@ -167,7 +173,7 @@ static bool write_grant(struct hq *h, struct hq_op *op)
 	e.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, op->asked.account };
 	e.n_effects = d.n;
 	e.effects = d.effects;
-	put_own_entry(h, op, &e);
+	put_granted(h, op, e);
 	g.want = op->asked.id;
 	g.account = e.account;
 	g.facts = hq_facts(h, member, op->stream);
@@ -279,6 +285,7 @@ static bool write_receipt_grant(struct hq *h, struct hq_op *op)
 	g.entry.data = heap_room(&h->w->heap, g.entry.len);
 	trib__v1__entry__pack(sale, g.entry.data);
 	g.refunded = world_has_mutant(h->w, MUTANT_REFUNDED_FORGOTTEN) ? 0 : row->refunded;
+	g.returned = (Trib__V1__Returned *)(uintptr_t)row->returned;
 	g.facts = hq_facts(h, world_member(h->w, sale->account.data), op->stream);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT;
 	m.receipt_grant = &g;
@@ -289,7 +296,7 @@ static bool write_receipt_grant(struct hq *h, struct hq_op *op)
 
 bool hq_write_op(struct hq *h, struct hq_op *op)
 {
-	if (op->kind > OP_FACTS)
+	if (op->kind >= OP_MOVE)
 		return hq_write_decision(h, op);
 	if (hq_is_fenced(h, op->stream) || !hq_is_log_open(h, op->stream))
 		return false; /* its down log is closed */
@@ -307,6 +314,8 @@ bool hq_write_op(struct hq *h, struct hq_op *op)
 	case OP_FACTS:
 		write_facts(h, op);
 		return true;
+	case OP_COUPON:
+		return hq_write_coupon(h, op);
 	}
 	return false;
 }

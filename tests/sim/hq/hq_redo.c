@@ -45,6 +45,9 @@ static void take_batch(struct hq *h, uint32_t stream, const struct sync_batch *b
 
 		row->is_redo = m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_GRANT ||
 			       m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT;
+		row->is_note_due = m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_CARD_NOTE;
+		if (row->is_note_due)
+			DISK_SET(&h->disk, h->t->n_notes_due, h->t->n_notes_due + 1);
 		if (m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_FENCE_NOTE)
 			take_note(h, m->fence_note);
 		if (m->body_case != TRIB__V1__DOWN_MESSAGE__BODY_ENDED)
@@ -106,7 +109,9 @@ static bool grant_value(struct hq *h, uint32_t stream, const Trib__V1__DownMessa
 		hq_add_slice(h, row, HQ_POOL, (struct hq_cell){ -t.principal, -t.bonus });
 		row->moved += t.principal + t.bonus;
 		if (slice_has_item(&row->terms))
-			world_mark(h->w, MARK_USES_AGAIN);
+			world_mark(h->w, t.unit == TRIB__V1__UNIT__UNIT_USES ?
+						 MARK_COUPON_GRANT_AGAIN :
+						 MARK_USES_AGAIN);
 		if (row->cells[HQ_POOL].principal < 0)
 			world_mark(h->w, MARK_POOL_BELOW);
 		if (hq_is_fenced(h, stream))

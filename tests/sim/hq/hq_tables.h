@@ -5,6 +5,7 @@
  *   one transaction a group     journal rows, cursors, accounts, holdings, receipts, and transit
  *                               that arrived
  *   one for each grant, recall  HQ's own entry, pool, transit, down message
+ *   one for each coupon         HQ's own entry, pool, a note in one down log
  *
  * Here a lot has one row, with a cell for each holder. In the real table, each holder has its own
  * row. The field `has` says which of those rows would exist. */
@@ -62,6 +63,7 @@ struct transit_row {
 struct receipt_row {
 	struct receipt_key key;
 	int64_t amount, refunded;
+	const Trib__V1__Returned *returned; /* or NULL */
 	bool is_at_hq;
 	unsigned n_moves; /* times that it was handed over to HQ */
 	int32_t holder; /* if not at HQ: the incarnation that may refund from it */
@@ -103,6 +105,8 @@ struct hq_tables {
 	struct saved_row saved;
 	const struct settled_row *settled; /* the newest */
 	struct position journal; /* HQ's own */
+	const Trib__V1__Entry *last_coupon; /* the entry that issued it; or NULL */
+	size_t n_notes_due; /* rows with `is_note_due` */
 	uint64_t n_decisions; /* that move value without an entry or a message of a store */
 	const struct entry_row *last_booked; /* of those that were late or repaired */
 	size_t successor_store_of[WORLD_MAX_STORES]; /* itself, unless it is closed */

@@ -92,7 +92,7 @@ static void on_op_done(struct hq *h)
 		sync_out_extend(&h->links[op->stream].down, op->down_seq);
 		hq_send_down(h, op->stream);
 	}
-	if (op->kind > OP_FACTS) {
+	if (op->kind >= OP_MOVE) {
 		hq_follow_decisions(h);
 		hq_load_logs(h);
 		end_recovery(h, op, op->is_written);
@@ -183,9 +183,20 @@ static void on_commit(struct world *w, void *subject, uint64_t n)
 		world_after(w, (uint64_t)prng_between(&w->prng, 0, 15), on_done, h, h->boot_no);
 }
 
-/* Queue facts or a release that the database has as due. One at a time: it is due until it is written. */
+static void queue_first(struct hq *h, const struct hq_op *op)
+{
+	h->ops = heap_copy(&h->w->heap, op, sizeof(*op));
+	h->ops_tail = &h->ops->next;
+}
+
+/* Queue a recovered coupon, facts or a release that the database has as due. One at a time: it is due
+ * until it is written. */
 static void submit_due(struct hq *h)
 {
+	if (hq_next_note(h) != NULL) {
+		queue_first(h, &(struct hq_op){ .kind = OP_COUPON_AGAIN });
+		return;
+	}
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
 		const struct stream_row *row = &h->t->streams[i];
 		bool is_active = row->state == INCARNATION_ACTIVE;
@@ -199,11 +210,9 @@ static void submit_due(struct hq *h)
 			if (is_active ? !h->t->accounts[k].are_facts_due[row->host->store] :
 					!row->is_release_due[k])
 				continue;
-			h->ops = heap_alloc(&h->w->heap, sizeof(*h->ops));
-			*h->ops = (struct hq_op){ .kind = is_active ? OP_FACTS : OP_RELEASE,
-						  .stream = i,
-						  .member = k };
-			h->ops_tail = &h->ops->next;
+			queue_first(h, &(struct hq_op){ .kind = is_active ? OP_FACTS : OP_RELEASE,
+							.stream = i,
+							.member = k });
 			return;
 		}
 	}

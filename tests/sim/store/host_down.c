@@ -107,7 +107,9 @@ static bool take_grant(struct host *b, const Trib__V1__Grant *g)
 
 static void take_receipt(struct host *b, const Trib__V1__ReceiptGrant *g)
 {
-	struct foreign_row row = { .name = g->receipt, .refunded = g->refunded };
+	struct foreign_row row = { .name = g->receipt,
+				   .refunded = g->refunded,
+				   .returned = g->returned };
 	struct host_tables *t = b->t;
 	Trib__V1__Entry *e;
 	size_t i = 0;
@@ -115,6 +117,7 @@ static void take_receipt(struct host *b, const Trib__V1__ReceiptGrant *g)
 	if (strcmp(g->receipt->store, b->id.store) == 0 &&
 	    g->receipt->incarnation == b->id.incarnation) {
 		DISK_SET(&b->disk, t->entries[g->receipt->seq].refunded, g->refunded);
+		DISK_SET(&b->disk, t->entries[g->receipt->seq].returned, g->returned);
 		DISK_SET(&b->disk, t->entries[g->receipt->seq].location, HOST_LOCATION_BACK);
 		world_mark(b->w, MARK_RECEIPT_BACK);
 		return;

@@ -2,6 +2,7 @@
  * receipts, journal_receipt.c. Called by host_turn.c. */
 #include <string.h>
 
+#include "common/core/ledger/sold.h"
 #include "common/core/till/refund_to_card.h"
 #include "tests/sim/store/host.h"
 #include "tests/sim/tills.h"
@@ -53,9 +54,11 @@ static void load_lots(struct host *b, const Trib__V1__Entry *receipt)
 
 /* True if r is the last refund of its receipt. If other stores also refunded from the receipt, our
  * own entries do not show that, but the sum refunded does. */
-static bool is_last_of(const Trib__V1__Refund *r, int64_t payable, int64_t refunded)
+static bool is_last_of(const Trib__V1__Refund *r, int64_t payable, const struct agent_loaded *l)
 {
-	return refunded == payable - r->rest;
+	return l->receipt_refunded == payable - r->rest &&
+	       (r->returned == NULL || l->receipt_returned == NULL ||
+		returned_equal(r->returned, l->receipt_returned));
 }
 
 static bool has_later_refund(const struct host *b, int64_t of_no, uint64_t seq)
@@ -91,6 +94,7 @@ static void load_foreign_row(struct host *b, size_t i)
 						       .incarnation = row->entry->incarnation,
 						       .seq = row->entry->seq };
 	l->receipt_refunded = row->refunded;
+	l->receipt_returned = row->returned;
 	l->is_receipt_away = row->is_away;
 }
 
@@ -150,7 +154,7 @@ static void load_refund_of_foreign(struct host *b, const Trib__V1__Entry *e,
 	l->is_receipt_refund = of->body_case == TRIB__V1__ENTRY__BODY_REFUND;
 	amount = l->is_receipt_refund ? refund_credited(of->refund) : entry_amount(of);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
-		l->is_last_refund = is_last_of(e->refund, amount, l->receipt_refunded);
+		l->is_last_refund = is_last_of(e->refund, amount, l);
 	else
 		l->is_last_refund = !has_later_refund(b, l->receipt_no, seq) &&
 				    l->receipt_refunded == amount - e->refund_top_up->rest;
@@ -195,12 +199,13 @@ static void load_own(struct host *b, const Trib__V1__Entry *e, uint64_t of_seq)
 						       .incarnation = e->incarnation,
 						       .seq = of_seq };
 	l->receipt_refunded = of->refunded;
+	l->receipt_returned = of->returned;
 	l->is_receipt_away = of->location == HOST_LOCATION_AWAY;
 	if (of_seq == e->seq)
 		return;
 	l->is_last_refund = !has_later_refund(b, (int64_t)of_seq, e->seq);
 	if (of->location != HOST_LOCATION_HERE && e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
-		l->is_last_refund &= is_last_of(e->refund, entry_amount(of->entry), of->refunded);
+		l->is_last_refund &= is_last_of(e->refund, entry_amount(of->entry), l);
 	l->is_receipt_refund = of->entry->body_case == TRIB__V1__ENTRY__BODY_REFUND;
 	l->is_receipt_cancelled = is_cancelled(b, of->entry);
 }
@@ -289,6 +294,19 @@ static void load_card(struct host *b, const struct agent_command *c)
 		b->account.slices[0].item = (struct lot_item){ 0 };
 }
 
+/* For the mutant `MUTANT_COUPON_TWICE`: forget a sale's refunds once its coupon has left again. */
+static void forget_refunds(struct host *b)
+{
+	const Trib__V1__SliceEffect *f =
+		b->loaded.receipt != NULL ? entry_coupon(b->loaded.receipt, NULL) : NULL;
+
+	if (f != NULL && b->loaded.receipt_refunded == entry_amount(b->loaded.receipt) &&
+	    account_find(&b->account, (int32_t)f->unit, f->lot) == NULL) {
+		b->loaded.receipt_refunded = 0;
+		b->loaded.receipt_returned = NULL;
+	}
+}
+
 void host_load(struct host *b, const struct agent_command *c)
 {
 	struct agent_loaded *l = &b->loaded;
@@ -316,5 +334,8 @@ void host_load(struct host *b, const struct agent_command *c)
 		l->history_account = host_entry(b, l->by_order.seq)->account.data;
 		l->has_account = load_account(b, l->history_account);
 	}
+	if (world_has_mutant(b->w, MUTANT_COUPON_TWICE) && c->verb == AGENT_VERB_REFUND &&
+	    !c->refund.how.has_amount)
+		forget_refunds(b);
 	(void)host_step(b, &ev);
 }

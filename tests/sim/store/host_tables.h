@@ -30,6 +30,7 @@ struct entry_row {
 	uint8_t head[HEAD_BYTES];
 	const Trib__V1__Entry *entry;
 	int64_t refunded; /* if the entry is a receipt: the sum refunded so far */
+	const Trib__V1__Returned *returned; /* and what has come back of its lines; or NULL */
 	enum host_location location;
 	int64_t refund_of; /* receipt number that the entry refunds; 0: none */
 	bool is_undone; /* a cancel undid that refund */
@@ -42,6 +43,10 @@ struct entry_row {
 	bool is_quarantined, was_quarantined;
 	size_t n_lacks; /* that were written off */
 	Trib__V1__SliceEffect *lacks;
+	struct coupon_use { /* of a sale, as in trib.coupon_use */
+		int64_t lot; /* 0: none */
+		bool is_back;
+	} coupons[WORLD_COUPON_RULES];
 };
 
 struct down_row {
@@ -51,6 +56,7 @@ struct down_row {
 	const Trib__V1__DownMessage *message;
 	bool is_question; /* HQ asks something, and no entry has answered it yet */
 	bool is_redo; /* at HQ: a grant that is back, and not booked again */
+	bool is_note_due; /* the same for the note of a coupon */
 	bool is_refused; /* a grant that the host could not take in */
 };
 
@@ -59,6 +65,7 @@ struct foreign_row {
 	const Trib__V1__ReceiptName *name;
 	const Trib__V1__Entry *entry;
 	int64_t refunded;
+	const Trib__V1__Returned *returned;
 	bool is_away;
 };
 

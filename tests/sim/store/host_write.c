@@ -63,17 +63,24 @@ static void put_order(struct host *b, const struct agent_append *x)
 
 /* ---- receipts ---- */
 
-static void put_refunded(struct host *b, int64_t no, int64_t refunded)
+/* `returned` is taken from the entry's row, because the core's copy lasts only for this step. */
+static void put_refunded(struct host *b, const struct agent_append *x)
 {
-	if (no > 0)
-		DISK_SET(&b->disk, b->t->entries[no].refunded, refunded);
-	else
-		DISK_SET(&b->disk, b->t->foreign[-no - 1].refunded, refunded);
+	struct agent_receipt_change c;
+
+	agent_receipt_change_of(b->t->entries[x->at.seq].entry, &c);
+	if (x->receipt.no > 0) {
+		DISK_SET(&b->disk, b->t->entries[x->receipt.no].refunded, x->receipt_refunded);
+		DISK_SET(&b->disk, b->t->entries[x->receipt.no].returned, c.returned);
+	} else {
+		DISK_SET(&b->disk, b->t->foreign[-x->receipt.no - 1].refunded, x->receipt_refunded);
+		DISK_SET(&b->disk, b->t->foreign[-x->receipt.no - 1].returned, c.returned);
+	}
 }
 
 static void put_receipt(struct host *b, const struct agent_append *x)
 {
-	put_refunded(b, x->receipt.no, x->receipt_refunded);
+	put_refunded(b, x);
 	if (history_incarnation(x->receipt.undone_seq) != 0)
 		return;
 	if (x->receipt.undone_seq != 0)
