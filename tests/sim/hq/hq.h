@@ -252,8 +252,8 @@ bool hq_has_item(const struct hq *h, size_t member, uint32_t stream, const char 
 /* The same file: add the account's lots with an item to its facts. */
 void hq_list_items(struct hq *h, size_t member, Trib__V1__AccountFacts *f);
 
-/* The same file: refuse the change if its entries name another item than the lot has. If the lot has
- * one, facts become due to all stores that know the account. */
+/* The same file: refuse the change if its entries name another item than the lot has, or break G20.
+ * If the lot has an item, facts become due to all stores that know the account. */
 void hq_check_item(struct hq *h, const struct lot_row *row, const struct holding_delta *d);
 
 /* The same file: facts become due to the stores that know the account, and to those of `cells`, which

@@ -1,5 +1,6 @@
 /* Keeps and reports the lots with an item, like account_items.c and the statement `lot_terms` of
  * book_sql.sql. Called by HQ's other files. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "common/core/ledger/items.h"
@@ -150,6 +151,15 @@ void hq_notify_holders(struct hq *h, size_t member, uint32_t cells)
 	}
 }
 
+/* G20 of ingest.h. Both sides are multiplied by what was issued. */
+static bool is_skewed(const struct slice *terms, struct hq_cell held, const struct holding_delta *d)
+{
+	int64_t whole = terms->issued_principal + terms->issued_bonus;
+
+	return d->skew * whole > llabs((d->skew_before + held.bonus) * whole -
+				       (held.principal + held.bonus) * terms->issued_bonus);
+}
+
 void hq_check_item(struct hq *h, const struct lot_row *row, const struct holding_delta *d)
 {
 	struct lot_item named;
@@ -159,6 +169,9 @@ void hq_check_item(struct hq *h, const struct lot_row *row, const struct holding
 			  d->key.node);
 	if (d->item_terms == NULL)
 		return;
+	if (is_skewed(&row->terms, row->cells[hq_cell_of(h, d->key.node)], d))
+		hq_refuse(h, "does not take a package pro rata", d->key.account, d->key.lot,
+			  d->key.node);
 	named = item_of_terms(d->item_terms);
 	if (d->is_item_disputed || !item_is_same(&named, &row->terms.item))
 		hq_refuse(h, "names another item than its lot has", d->key.account, d->key.lot,
