@@ -101,6 +101,11 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 			l->is_unreported = false;
 		return;
 	}
+	/* A relay that has restarted no longer knows the host's entries. HQ must still wait for them, or it
+	 * would book value that they return as a loss. */
+	if (recovery_is_restored(m) && t->host_seq < l->host_seq &&
+	    recovery_unbooked(m, stream) > 0)
+		l->is_unreported = true;
 	l->host_seq = t->host_seq;
 	if (t->down_seq > books_of(m, stream)->down_seq)
 		l->is_unreported = true;

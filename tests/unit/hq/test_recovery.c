@@ -173,6 +173,24 @@ static void a_former_relays_report_frees_only_a_revoked_hosts_entries(void **sta
 	assert_int_equal(ingest_stream_at(f->g, 1)->hold.down_seq, 1);
 }
 
+static void hq_waits_for_entries_that_a_restarted_relay_has_forgotten(void **state)
+{
+	const struct recovery_report online = { .is_home = true,
+						.is_complete = true,
+						.host_seq = 5 };
+	const struct recovery_report restarted = { .is_home = true };
+
+	start(*state, RECOVERY_RECOVERING, 1);
+	for (uint32_t i = 0; i < ingest_n_streams(recovery.ingest); i++)
+		report(i, 0);
+	recovery_on_report(&recovery, 0, &online, now_ms);
+	recovery_on_report(&recovery, 0, &restarted, now_ms);
+	assert_int_equal(after_an_hour(0), RECOVERY_RECOVERING);
+
+	report(0, 0);
+	assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
+}
+
 static void a_liar_cannot_outlast_an_override(void **state)
 {
 	start(*state, RECOVERY_RECOVERING, 1);
@@ -201,6 +219,7 @@ int main(void)
 		T(a_restart_does_not_end_a_recovery),
 		T(a_stored_revocation_stops_its_host_but_no_recovery),
 		T(a_former_relays_report_frees_only_a_revoked_hosts_entries),
+		T(hq_waits_for_entries_that_a_restarted_relay_has_forgotten),
 		T(a_liar_cannot_outlast_an_override),
 	};
 
