@@ -58,7 +58,8 @@
  *
  * Invariants that hold at rest, when faults and orders have stopped (rest.h)
  *   I10 HQ has booked every entry that a reachable host or relay has. No want or recall is open, no
- *       entry is quarantined, and no store holds more than the keep rules allow.
+ *       entry is quarantined, and no store holds more than the keep rules allow. After a restore, a
+ *       lost host's entries may still wait for messages that only this host has.
  *   I11 HQ's points debts and its refunded amounts of receipts equal the sums over the booked
  *       journals.
  *   I16 No value is stranded. Each host collects exactly the points debts that HQ has recorded for

@@ -73,6 +73,13 @@ static bool is_spooled(const struct world *w, uint32_t stream)
 	return false;
 }
 
+/* After a restore, entries may cover down messages that only their lost host still has (MD3). */
+static bool is_awaited(const struct host *b)
+{
+	return is_lost(b) && b->w->hq->t->streams[b->stream].is_end_due &&
+	       b->w->hq->recovery->incarnations[b->stream].is_unreported;
+}
+
 static const char *unrest(const struct world *w, const struct host **ret)
 {
 	const char *why = NULL;
@@ -92,7 +99,7 @@ static const char *unrest(const struct world *w, const struct host **ret)
 	}
 	for (size_t i = 0; i < w->n_hosts && why == NULL; i++) {
 		*ret = w->hosts[i];
-		if (is_spooled(w, w->hosts[i]->stream))
+		if (is_spooled(w, w->hosts[i]->stream) && !is_awaited(w->hosts[i]))
 			return "has entries in a relay's spool that are not booked";
 		for (size_t k = 0; k < w->n_members; k++) {
 			if (hq_first_quarantined(w->hq, w->hosts[i]->stream, k) != NULL)
