@@ -413,6 +413,35 @@ static void a_refund_is_not_undone_while_its_coupon_is_used_again(void **state)
 	assert_int_equal(coupon_sale_at(STORE_B)->answer.code, CODE_COUPON_UNAVAILABLE);
 }
 
+/* The old host's refund comes late, when HQ has given the receipt to another store. */
+static void a_late_refund_does_not_keep_the_receipts_holder_from_returning_the_coupon(void **state)
+{
+	struct order *sale, *part;
+	struct host *old;
+	(void)state;
+
+	SCENE_WATCH();
+	scene_begin(2, 5000);
+	scene.rules->account_types[0]->clawback = TRIB__V1__CLAWBACK__CLAWBACK_DEBT;
+	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 5000)->answer.code, CODE_OK);
+	hq_give_coupon(scene.hq, 0, 0);
+	scene_settle();
+	sale = coupon_sale_at(STORE_A);
+	scene_settle();
+	scene_cut(STORE_A);
+	assert_int_equal(refund_at(STORE_A, sale)->answer.code, CODE_OK);
+	old = scene_replace(STORE_A);
+	part = order_create(&scene, scene.stores[STORE_B], AGENT_VERB_REFUND, 0, 100);
+	part->of = sale;
+	scene_again(part);
+	assert_int_equal(part->answer.code, CODE_OK);
+	scene_find(old);
+	assert_int_equal(refund_at(STORE_B, sale)->answer.code, CODE_OK);
+	scene_settle();
+	assert_int_equal(scene.marks.count[MARK_COUPON_BACK_AWAY], 1);
+	assert_int_equal(scene.marks.count[MARK_QUARANTINED], 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -435,6 +464,8 @@ int main(void)
 		cmocka_unit_test(a_sale_of_a_damaged_slice_is_written_off_and_so_is_its_refund),
 		cmocka_unit_test(a_package_stays_with_its_seller_and_another_store_fetches_one_use),
 		cmocka_unit_test(a_refund_is_not_undone_while_its_coupon_is_used_again),
+		cmocka_unit_test(
+			a_late_refund_does_not_keep_the_receipts_holder_from_returning_the_coupon),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

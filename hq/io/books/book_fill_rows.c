@@ -411,6 +411,10 @@ static size_t put_coupon_uses(const struct ingest_group *g, const Trib__V1__Entr
 
 	if (r == NULL && e->body_case != TRIB__V1__ENTRY__BODY_SALE)
 		return 0;
+	/* A late refund of a receipt that has moved on does not count for it, so the receipt's holder may
+	 * still return the coupon. */
+	if (r != NULL && g->late != NULL && g->verdict->booked_late->is_receipt_gone)
+		return 0;
 	if (r != NULL) {
 		row[0] = r->has_of_node ? r->of_node : e->node;
 		row[1] = r->of_incarnation;

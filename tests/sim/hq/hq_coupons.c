@@ -158,9 +158,12 @@ static void check_receipt(struct hq *h, const Trib__V1__Entry *e)
 	}
 }
 
-/* Late entries are not checked, nor write-offs, which have no terms. */
+/* Late entries are not checked, nor write-offs, which have no terms. A late refund of a receipt that
+ * has moved on is not recorded. */
 void hq_note_coupon_uses(struct hq *h, const struct ingest_group *g)
 {
+	if (g->late != NULL && g->verdict->booked_late->is_receipt_gone)
+		return;
 	for (size_t i = 0; i < g->n_of_accounts; i++) {
 		const Trib__V1__Entry *e = g->of_accounts[i];
 
