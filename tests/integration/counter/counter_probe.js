@@ -2,6 +2,7 @@
 //
 // `network.fault = {call, kind, times}` hits the next calls that begin with `call`, such as "POST /v1/sales". A lost
 // `request` never reaches the host, and a lost `answer` does. A `late` request reaches it at `network.deliver()`.
+// So does a `slow` one, for whose answer the page still waits.
 window.network = (() => {
   const { fetch } = window
   const late = []
@@ -10,8 +11,9 @@ window.network = (() => {
     const { fault } = network
     if (!fault?.times || !`${options.method} ${path}`.startsWith(fault.call)) return fetch(path, options)
     fault.times--
-    network.hits++
     if (fault.kind === 'answer') await fetch(path, options)
+    network.hits++
+    if (fault.kind === 'slow') return new Promise(go => late.push(() => go(fetch(path, { ...options, signal: null }))))
     if (fault.kind === 'late') late.push(() => fetch(path, { ...options, signal: null }))
     throw new TypeError('Failed to fetch')
   }
@@ -19,6 +21,6 @@ window.network = (() => {
   return {
     fault: null,
     hits: 0,
-    deliver: () => Promise.all(late.splice(0).map(async send => (await send()).status)),
+    deliver: () => Promise.all(late.splice(0).map(send => send())),
   }
 })()

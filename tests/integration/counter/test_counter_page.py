@@ -127,6 +127,7 @@ class Page(CounterCase):
         self.page.wait_for(".at-cart .nobody")
 
     def sign_in(self, name, pin=PIN):
+        self.page.wait_for(".gate")
         self.page.click(name)
         self.page.press(pin, "Enter")
         self.page.wait_for(".frame")
@@ -246,8 +247,11 @@ class Page(CounterCase):
 
         page.scan(OLD)
         page.see("“Old pot” is off sale.")
+        page.lose("POST /v1/cards/search", "slow")
         page.scan("6909999999999")
         page.scan(TEA)
+        page.see("Oolong tea", ".lines")
+        page.js("network.deliver()")
         page.see("No article or member found (…9999).")
         page.press("+", card[-4:], "Enter")
         page.see("Choose the member")
@@ -385,7 +389,6 @@ class Page(CounterCase):
 
         self.manager.expect(201, "POST sales", {"order_no": self.drafts()[0]["order_no"], "card_no": card,
                                                 "lines": [{"sku": "TEA", "qty": 1000}]})
-        page.press("Enter")
 
         page.see("If you have just collected Cash ¥20.00, hand it back.")
         self.next_sale()
@@ -456,6 +459,7 @@ class Page(CounterCase):
         page.look("sign-in")
         self.sign_in("小林", "135790")
         page.click("Sell")
+        page.wait_for(".tiles")
 
         self.ring_up(card)
         page.press("*", "Tab", "15", "Enter")
