@@ -60,7 +60,8 @@ let isTextLate = false
 
 function beginBurst() {
   const field = focusedField()
-  return { text: '', hasCodes: true, field, value: field?.value, from: field?.selectionStart, to: field?.selectionEnd }
+  const { value, selectionStart: from, selectionEnd: to } = field ?? {}
+  return { text: '', keys: 0, hasCodes: true, field, value, from, to }
 }
 
 /* Android sends no codes. There the text is what the field has gained. */
@@ -78,18 +79,22 @@ function undo({ field, value, from, to }) {
   field.setSelectionRange(from, to)
 }
 
-/* Returns true if this Enter belongs to a scanner. */
+/* True just after so many quick keys that no typist has made them. A scanner may pause before its Enter. */
+const followsScan = event => burst?.keys >= SCAN_KEYS && event.timeStamp - burst.at < AFTER_SCAN_MS
+
+/* Returns true if this Enter belongs to a scanner, even if no field has got the scan's text. */
 function endBurst(event) {
-  const ended = burst && event.timeStamp - burst.at < SCAN_GAP_MS ? burst : null
+  const isScan = followsScan(event)
+  const ended = isScan || event.timeStamp - burst?.at < SCAN_GAP_MS ? burst : null
   const text = ended ? textOf(ended) : ''
   burst = null
   // A barcode may be too short for a scan. The search finds it as typed text, but it must confirm nothing.
-  if (text.length < SCAN_KEYS && (text.length < 3 || ended.field?.type === 'search')) return false
+  if (!isScan && text.length < SCAN_KEYS && (text.length < 3 || ended.field?.type === 'search')) return false
   scannedAt = event.timeStamp
   undo(ended)
   isTextLate = true
   setTimeout(() => (isTextLate = false), AFTER_SCAN_MS)
-  layers.at(-1)?.scan(text.trim())
+  if (text.trim()) layers.at(-1)?.scan(text.trim())
   return true
 }
 
@@ -125,6 +130,8 @@ function onKeyDown(event) {
   const isText = character !== undefined || (!hasCode && ['Unidentified', 'Process'].includes(event.key))
   const isInBurst = isText && burst && event.timeStamp - burst.at < SCAN_GAP_MS && !event.repeat
   isTextLate = false
+  if (!isText && followsScan(event)) return event.preventDefault() // such as a scanner's Tab before its Enter
+  if (isInBurst && character === ' ' && !focusedField()) event.preventDefault() // it would press the focused button
   if (!isInBurst) {
     burst = null
     if (act(character === ' ' ? 'Space' : (character ?? event.key), event) || !isText) return
@@ -132,6 +139,7 @@ function onKeyDown(event) {
     burst = beginBurst()
   }
   burst.at = event.timeStamp
+  burst.keys++
   burst.text += character ?? ''
   burst.hasCodes &&= character !== undefined
 }

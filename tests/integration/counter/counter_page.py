@@ -75,7 +75,7 @@ class CounterPage(Browser):
             self.send(**key_event(key))
 
     def scan(self, code, way="plain"):
-        """The other ways are those of Chinese input methods, of Android, and of scanners with two line ends."""
+        """The other ways are those of Chinese input methods, of Android, and of scanners with other ends."""
         self.pause()
         for at, character in enumerate(code, 1):
             event = key_event(character)
@@ -89,7 +89,12 @@ class CounterPage(Browser):
                 self.cdp("Input.insertText", text=full_width(character))
             else:
                 self.send(**event)
-        self.send(**key_event("Enter"))
+            if character == " ":  # a button acts when this key is released
+                self.cdp("Input.dispatchKeyEvent", type="keyUp", timestamp=self.now, key=" ", code="Space",
+                         windowsVirtualKeyCode=32)
+        if way == "tab":
+            self.send(**key_event("Tab"))
+        self.send(0.1 if way == "late enter" else SCANNER_S, **key_event("Enter"))
         if way == "cr lf":
             self.send(**key_event("Enter"))
             self.send(key="j", code="KeyJ", modifiers=CONTROL, windowsVirtualKeyCode=74)

@@ -242,6 +242,22 @@ class Page(CounterCase):
         page.press("Escape")
         self.discard()
 
+    def test_no_scan_confirms_a_payment_that_has_no_field(self):
+        page, card = self.page, self.member()
+        self.to_payment(card)
+
+        for way in ("no codes", "tab", "late enter"):
+            page.scan(TEA, way)
+            page.settle()
+            self.assertEqual(self.sales(card), [], way)
+        page.js("document.querySelector('.payment > .primary').focus()")
+        page.scan("LOT 123456")
+        page.settle()
+
+        self.assertEqual(self.sales(card), [])
+        page.press("Escape")
+        self.discard()
+
     def test_unknown_articles_are_named_and_an_order_can_be_held(self):
         page, card = self.page, self.member()
 
