@@ -15,6 +15,7 @@ import { reactive, shallowReactive, shallowRef } from './shared.js'
 const RETRY_FOR_MS = 8000
 const RETRY_AFTER_MS = 400
 const UNSETTLED = ['unreachable', 'order_in_progress', 'internal']
+const UNHEARD = ['unreachable', 'sign_in_required', 'staff_disabled']
 
 const CHANGED = mistake(
   '这一单已在其他页面或收银台改动，请核对后继续。',
@@ -77,6 +78,9 @@ export function createSlot({ verb, path, blank, isBlank }) {
     reactive({ no, rev: 0, sent: false, phase: 'open', data: blank(), result: null, isUnsaved: false })
   const slot = shallowReactive({ order: fresh() })
   const isMine = draft => draft.lane === session.value?.lane && !draft.held
+
+  // The order that was on the screen when the page locked itself. The host may lack its last tender.
+  let forgotten = null
 
   // The slot's calls run one after another, so that each has the `rev` that the one before it got.
   let last = Promise.resolve()
@@ -146,7 +150,7 @@ export function createSlot({ verb, path, blank, isBlank }) {
       order.rev = draft.rev
       if (draft.state !== 'open' && !held) await adopt(order, draft)
     } catch (error) {
-      order.isUnsaved = error.code === 'unreachable'
+      order.isUnsaved = UNHEARD.includes(error.code)
       if (error.code !== 'draft_changed') throw error
       if (error.draft?.data.tab !== TAB) {
         await adopt(order, error.draft)
@@ -224,7 +228,8 @@ export function createSlot({ verb, path, blank, isBlank }) {
         if (order.phase === 'done') return
         await remove(order, false)
         // Another tab may have dismissed the result, and deleted the draft with it.
-        const found = order.sent && (await lookUp(order))
+        const found = order.rev > 0 && (await lookUp(order))
+        order.rev = 0
         if (found?.state === 'done') finish(order, found)
         else leave(order)
       } catch (error) {
@@ -259,8 +264,15 @@ export function createSlot({ verb, path, blank, isBlank }) {
   /* The cashier sees the draft only when it is complete, with its result. */
   async function show(draft) {
     const order = fresh(draft.order_no)
+    if (forgotten?.no === order.no) forgotten = null
     await adopt(order, draft)
     if (draft.state !== 'cancelled') slot.order = order
+  }
+
+  async function restore(order) {
+    await put(order)
+    forgotten = null
+    slot.order = order
   }
 
   /* The drafts that the cashier can resume: the held ones, and those of other lanes and tabs. */
@@ -285,11 +297,16 @@ export function createSlot({ verb, path, blank, isBlank }) {
         )
       const own = list.filter(draft => draft.verb === verb && isMine(draft))
       const first = own.find(draft => draft.sent) ?? own.at(-1)
-      if (first && order.phase === 'open' && isBlank(order.data)) return inTurn(() => show(first)) // CT3
+      if (order.phase !== 'open' || !isBlank(order.data)) return
+      if (forgotten?.isUnsaved) return inTurn(() => restore(forgotten))
+      if (first) return inTurn(() => show(first)) // CT3
     }
   }
 
-  slot.forget = () => leave(slot.order)
+  slot.forget = () => {
+    if (!isBlank(slot.order.data)) forgotten = slot.order
+    slot.order = fresh()
+  }
 
   slots.push(slot)
   return slot

@@ -447,6 +447,47 @@ class Page(CounterCase):
         self.manager.expect("order_cancelled", "POST sales",
                             {"order_no": draft["order_no"], "card_no": card, "lines": [{"sku": "TEA", "qty": 1000}]})
 
+    def test_a_tender_that_the_host_has_missed_outlasts_its_restart(self):
+        page, card = self.page, self.member(500)
+        self.to_payment(card)
+        page.settle()
+        page.lose("PUT /v1/drafts", "request", 1000)
+        page.press("F2", "10", "Enter")
+        page.see("Received", ".shares")
+
+        self.chain.kill(self.host)
+        self.chain.start(self.host)
+        self.manager.sign_in("1", MANAGER_PIN)
+        page.wait_for(".gate")
+        page.lose("", "request", 0)
+        self.sign_in("周敏")
+
+        page.see("Oolong tea", ".lines")
+        page.click("Clear")
+        page.see("Hand back: WeChat Pay ¥10.00")
+        page.click("Yes, discard")
+        page.wait_for(".at-cart .nobody")
+
+    def test_a_discard_shows_that_another_tab_has_charged_the_order(self):
+        page, card = self.page, self.member()
+        self.ring_up(card)
+        page.lose("GET /v1/drafts", "slow", 1000)
+        wait_until(lambda: page.js("return network.hits"))
+        (draft,) = self.drafts()
+        self.manager.expect(201, "POST sales",
+                            {"order_no": draft["order_no"], "card_no": card, "lines": [{"sku": "TEA", "qty": 1000}]})
+        self.manager.expect(200, f"DELETE drafts/{draft['order_no']}?rev={draft['rev']}&paid=true")
+
+        page.click("Clear")
+        page.click("Yes, discard")
+        page.wait_for(".paid")
+        for _ in range(2):  # the result outlasts the polls
+            page.js("network.hits = 0; network.deliver()")
+            wait_until(lambda: page.js("return network.hits"))
+        page.js("network.fault = null; network.deliver()")
+
+        self.next_sale()
+
     def test_the_store_sells_while_it_is_offline(self):
         page, card = self.page, self.member()
         self.chain.cut(self.host, "reset")
