@@ -60,19 +60,30 @@ static void report(struct store *s, uint32_t lane)
 		  (long long)m->limit);
 }
 
-static void answer_refusal(struct store *s, struct http_request *http, uint64_t wait_ms)
+struct message {
+	const char *zh, *en;
+};
+
+static const struct message of_cards = {
+	"本机查不到的卡号或手机尾号过多。请稍后再试，或用完整的手机号查找；本店已有的卡不受影响。",
+	"This till has tried too many unknown card numbers or phone digits. Try again later, or "
+	"search by the whole phone number. Cards that this store knows still work."
+};
+
+static const struct message of_claims = {
+	"本机输错的券码或卡号过多。请稍后再领券，或换一台收银机；会员已有的券不受影响。",
+	"This till has tried too many unknown coupon codes or card numbers. Claim the coupon later, "
+	"or at another till. Coupons that members have still work."
+};
+
+static void answer_refusal(struct store *s, struct http_request *http, uint64_t wait_ms,
+			   const struct message *m)
 {
 	json_t *error = api_error_json(CODE_RATE_LIMITED, NULL, NULL, http_trace_id(http));
-	const char *zh =
-		"本机查不到的卡号或手机尾号过多。请稍后再试，或用完整的手机号查找；本店已有的卡不受影响。";
-	const char *en =
-		"This till has tried too many unknown card numbers or phone digits. Try again "
-		"later, or search by the whole phone number. Cards that this store knows "
-		"still work.";
 	char seconds[24];
 
 	json_object_set_new(json_object_get(error, "error"), "message",
-			    json_pack("{s:s, s:s}", "zh", zh, "en", en));
+			    json_pack("{s:s, s:s}", "zh", m->zh, "en", m->en));
 	snprintf(seconds, sizeof(seconds), "%llu", (unsigned long long)(wait_ms + 999) / 1000);
 	answer_headers(s, http);
 	http_reply_header(http, "Retry-After", seconds);
@@ -86,15 +97,21 @@ static uint64_t wait_ms_of(struct store *s, uint32_t lane)
 	return b != NULL ? rate_wait_ms(b, rate_of(s), clock_monotonic_ms()) : 0;
 }
 
-bool misses_refuse(struct store *s, struct http_request *http, uint32_t lane)
+static bool refuse(struct store *s, struct http_request *http, uint32_t lane,
+		   const struct message *m)
 {
 	uint64_t wait_ms = wait_ms_of(s, lane);
 
 	if (wait_ms == 0)
 		return false;
 	report(s, lane);
-	answer_refusal(s, http, wait_ms);
+	answer_refusal(s, http, wait_ms, m);
 	return true;
+}
+
+bool misses_refuse(struct store *s, struct http_request *http, uint32_t lane)
+{
+	return refuse(s, http, lane, &of_cards);
 }
 
 static bool is_unknown(struct store *s, const char *card_no)
@@ -111,7 +128,7 @@ bool misses_refuse_command(struct store *s, struct http_request *http,
 	if (c->verb == AGENT_VERB_OPEN_CARD || wait_ms_of(s, c->lane) == 0)
 		return false;
 	return (is_claim || is_unknown(s, c->card_no) || is_unknown(s, other)) &&
-	       misses_refuse(s, http, c->lane);
+	       refuse(s, http, c->lane, is_claim ? &of_claims : &of_cards);
 }
 
 void misses_count(struct store *s, uint32_t lane)
