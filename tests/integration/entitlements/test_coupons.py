@@ -3,6 +3,7 @@
 TRIB_COUPON_STORES=12 runs the public code's race at full size: 100 members in each store.
 """
 
+import base64
 import collections
 import concurrent.futures
 import json
@@ -12,16 +13,19 @@ import unittest
 
 import pytest
 
+from approvers import Approvers
 from cards_case import Cards
 from clock_host import HAS_FAKETIME
-from harness import Chain, wait_until
+from harness import Chain, http, wait_until
 from hostile import DAY, HostileCase
 from hq_case import WHY, HqCase
 from incarnations_case import IncarnationsCase
 from test_memberships import DatedChain
 from tier_rules import publish
-from wire import entries
+from wants_case import BUSY, WantsCase
+from wire import downs, entries, envelope, messages
 
+USES = 3
 RACING_STORES = int(os.environ.get("TRIB_COUPON_STORES", "0"))
 RACERS = 100 * RACING_STORES or 12
 RACE_LIMIT = RACERS * 5 // 6
@@ -276,6 +280,18 @@ class Faults(CouponsCase):
         self.refund(self.a, lost)
         self.assertEqual(self.lots(card), [lot])
 
+    def test_a_lane_cannot_guess_codes_without_end(self):
+        self.chain.set_quota("misses", 2, store="9032")
+        host = self.chain.add_store("9032", 1)
+        wait_until(lambda: self.chain.health(host)["down_seq"] > 0)
+        card, (first, second) = self.member(host), self.codes("ten", 1, 2)
+
+        answers = [self.claim(host, card, code) for code in (first, "MAY26", "AAAA-AAAA-AAAA-AAAA", "MAY27", second)]
+
+        self.assertEqual(list(map(code_of, answers)), ["ok"] + ["coupon_unknown"] * 2 + ["rate_limited"] * 2)
+        self.assertIn("coupon codes", answers[-1]["error"]["message"]["en"])
+        self.assertEqual(code_of(self.claim(self.a, card, second)), "ok")
+
     def test_q3_a_coupon_stays_in_the_store_that_fetched_it(self):
         (card, _), (other, _) = self.with_coupon(), self.with_coupon()
         at_once(*(lambda c=c: self.assertIn("insufficient", code_of(
@@ -431,3 +447,170 @@ class LyingHost(HostileCase):
         self.assertEqual(self.chain.sql("SELECT seq FROM trib.quarantine WHERE reason = 'mispriced' ORDER BY seq"),
                          [["2"], ["6"]])
         self.prove()
+
+
+class HostsCase(WantsCase):
+    """The test plays the stores, and so chooses their programs and their entries."""
+
+    @classmethod
+    def prepare(cls):
+        cls.version = publish(cls.chain, {**RULES, "promotions": [rule("ten"), rule("twenty", 2000)]})
+
+    def setUp(self):
+        super().setUp()
+        for store in self.stores:
+            store.header = {"rules_version": self.version}
+        self.report_program(self.a, 2)
+
+    def report_program(self, store, rules_format):
+        health = messages().Health.FromString(store.health().payload)
+        health.rules_format = rules_format
+        self.relay.hq.send(envelope(heartbeat=messages().Heartbeat(
+            clock_ms=health.clock_ms, health=[store.sign_key.sign("trib.health.v1", health)])))
+
+    def give(self, card, name="ten"):
+        """Store a opens the card, and HQ gives it a coupon; returns the lot."""
+        self.a.open(card)
+        self.a.sync()
+        hq, account = self.chain.hq(), base64.b32encode(self.a.account(card)).decode().rstrip("=")
+        answer = http(f"{hq['url']}/v1/coupons", "POST", hq["token"],
+                      {"rule": name, "items": [{"account": account, "key": card}], **WHY})[2]
+        return int(answer["items"][0]["lot"])
+
+    def fetched(self, card, name="ten"):
+        lot = self.give(card, name)
+        self.a.granted(self.a.want(card, 1, unit=USES, lot=lot, is_part=True))
+        self.a.apply()
+        return lot
+
+    @staticmethod
+    def effects(lot, gain):
+        """The store says that the lot is a coupon of `ten`."""
+        m = entries()
+        terms = m.LotTerms(issuer=0, principal=1, item="ten", per_use=1)
+        return [m.SliceEffect(lot=lot, unit=USES, principal=gain, terms=terms)]
+
+    def sell(self, card, lot):
+        m = entries()
+        return self.a.write(card, self.effects(lot, -1), sale=m.Sale(
+            list_amount=6000, payable=5000, is_amount_priced=True, coupons=["ten"],
+            discounts=[m.Discount(rule="ten", amount=1000, lines=[0], line_amounts=[1000])],
+            tenders=[m.Tender(type="cash", amount=5000)]))
+
+    def refund(self, card, sale, lot, amount=5000):
+        """A refund in cash that says that it is the last, and returns the coupon; returns (seq, body)."""
+        return self.a.cash_back(card, sale, amount, effects=self.effects(lot, 1))
+
+    def refused(self):
+        """{seq: why} of the entries in quarantine."""
+        self.a.sync()
+        rows = self.chain.sql(f"SELECT seq, detail FROM trib.quarantine WHERE store = {self.a.node}")
+        return {int(seq): detail for seq, detail in rows}
+
+
+@pytest.mark.slow(seconds=12)
+class OtherHosts(HostsCase):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.approvers = Approvers(cls.chain)
+
+    def tearDown(self):
+        """Whatever was refused can be written off."""
+        self.prove()
+        for _ in self.quarantined(self.a):
+            for exception, in self.chain.sql(
+                    "SELECT id FROM book.exception WHERE state = 'open' AND kind = 'quarantined' ORDER BY id LIMIT 1"):
+                self.approvers.write_off(exception)
+        self.assertEqual(self.quarantined(self.a), [])
+        self.prove()
+
+    def test_a_coupon_comes_back_only_with_its_whole_sale(self):
+        honest, foreign, early, kept = cards = [f"740{n}" for n in range(4)]
+        lots = {card: self.fetched(card) for card in cards}
+        sales = {card: self.sell(card, lots[card]) for card in cards}
+        self.refund(honest, sales[honest], lots[honest])
+        self.sell(honest, lots[honest])
+        plain = self.a.sale(foreign, 5000)
+        whole = self.refund(kept, sales[kept], lots[kept])
+        self.assertEqual(self.refused(), {})
+
+        lies = {self.refund(foreign, plain, lots[foreign])[0]: "that the sale does not have",
+                self.refund(early, sales[early], lots[early], 100)[0]: "not refunded whole",
+                self.a.undo(kept, *whole): "not refunded whole"}
+
+        refused = self.refused()
+        self.assertEqual(set(refused), set(lies), refused)
+        for seq, why in lies.items():
+            self.assertIn(why, refused[seq])
+
+    def test_a_coupon_does_not_come_back_twice(self):
+        """Each half of a refund returns it. In one batch the receipt is refunded whole, and no holding is too large."""
+        lot = self.fetched("7441")
+        sale = self.sell("7441", lot)
+        self.a.sync()
+
+        self.refund("7441", sale, lot, 2500)
+        self.sell("7441", lot)
+        again, _ = self.refund("7441", sale, lot, 2500)
+
+        self.assertIn(again, self.refused())
+        self.assertEqual(self.chain.sql(f"SELECT holder FROM trib.item_slice WHERE lot = {lot} AND principal > 0"), [])
+
+    def test_a_coupon_does_not_pay_for_another_rule(self):
+        lie = self.sell("7411", self.fetched("7411", "twenty"))
+
+        self.assertEqual(self.refused(), {lie: "the lot is not the package or coupon that the entry says"})
+
+    def test_a_store_can_take_only_a_coupon_that_it_holds(self):
+        in_pool, used = self.give("7451"), self.fetched("7452")
+        self.sell("7452", used)
+        self.a.sync()
+
+        lies = {self.sell("7451", in_pool), self.sell("7452", used)}
+
+        self.assertEqual(set(self.refused()), lies)
+
+    def test_an_old_program_gets_neither_a_coupon_nor_the_receipt_that_took_one(self):
+        lot, sale = self.give("7431"), self.sell("7432", self.fetched("7432"))
+        self.a.sync()
+        name = downs().ReceiptName(store="0101", incarnation=1, seq=sale)
+        self.report_program(self.b, 1)
+
+        for asked in ({}, {"lot": lot}, {"unit": USES}, {"unit": USES, "lot": lot, "is_part": True}):
+            self.b.verdict(self.b.want("7431", 1, 500, **asked))
+        want = self.b.want(receipt=name, ttl=2000)
+        recall = self.a.next_message("receipt_recall")
+        self.a.apply()
+        self.a.write("7432", receipt_handed_over=entries().ReceiptHandedOver(
+            of_incarnation=1, of_seq=sale, refunded=0, recall_seq=recall.seq))
+        self.a.sync()
+        self.b.verdict(want)
+
+        self.assertEqual(self.b.verdict(self.b.want(receipt=name, ttl=500)).code, BUSY)
+        self.assertEqual([m for m in self.b.messages if m.HasField("grant") or m.HasField("receipt_grant")], [])
+        self.report_program(self.b, 2)  # it was upgraded
+        self.b.granted(self.b.want("7431", 1, unit=USES, lot=lot, is_part=True))
+        self.b.want(receipt=name)
+        self.b.next_message("receipt_grant")
+
+
+@pytest.mark.slow(seconds=6)
+class WrongBooks(HostsCase):
+    def test_the_books_check_finds_a_coupon_that_was_taken_under_another_rule(self):
+        """Somebody changes the coupon's rule in the database, so that ingest books the sale."""
+        lot = self.fetched("7421", "twenty")
+        self.prove()
+
+        def check_with(item):
+            self.chain.sql(f"UPDATE trib.lot_terms SET item = '{item}' WHERE lot = {lot}")
+            return self.chain.tribctl_status("books", "check")
+
+        self.chain.sql(f"UPDATE trib.lot_terms SET item = 'ten' WHERE lot = {lot}")
+        self.sell("7421", lot)
+        self.assertEqual(self.refused(), {})
+
+        for item in ("twenty", "ten"):
+            status, output = check_with(item)
+            self.assertEqual(status, 5, output)
+            self.assertRegex(output, rf"(?s)holding_terms.*lot {lot}\b")
