@@ -163,7 +163,7 @@ def second_rules(first_day, days):
     rules["promotions"] += [
         {"id": tr("second-coffee-half", "咖啡第二杯半价"), "type": "percentage", "value": 50, "buy": 1, "get": 1,
          "categories": [tr(*COFFEE)], "ends_at": in_days(30), "bearer": {"hq": 30},
-         "budget": {"amount": 30000, "every": "month"}},
+         "budget": {"amount": 100000, "every": "month"}},
         {"id": tr("suzhou-weekend-cakes", "苏州周末蛋糕85折"), "type": "percentage", "value": 15, "regions": [2],
          "categories": [tr(*CAKE)], "when": {"weekdays": [6, 7]}},
         {"id": tr("members-week", "会员周满100减20"), "type": "fixed", "steps": [{"min": 10000, "value": 2000}],
