@@ -98,7 +98,15 @@ async function accountOf(number) {
 function describe(data) {
   const name = [memberName(data.member), cardOf(data)].filter(Boolean).join(' ')
   const [balance, points] = [money(sumOf(data, 'amount')), count(sumOf(data, 'points'))]
-  return t(`${name}（余额 ${balance}，积分 ${points}）`, `${name} (${balance}, ${points} points)`)
+  const more = [
+    [t('，次卡 ', ', packages: '), data.packages],
+    [t('，付费会员 ', ', memberships: '), data.memberships],
+    [t('，优惠券 ', ', coupons: '), data.coupons],
+  ]
+    .filter(([, list]) => list.length > 0)
+    .map(([label, list]) => label + count(list.length))
+    .join('')
+  return t(`${name}（余额 ${balance}，积分 ${points}${more}）`, `${name} (${balance}, ${points} points${more})`)
 }
 
 const confirmMerge = (data, into, reload) =>
