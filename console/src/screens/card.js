@@ -234,7 +234,12 @@ const CardList = ({ data: { account, cards = [], changes = [] }, reload }) => ht
 const booked = (item, ...units) =>
   item.quarantined || !item.change ? null : units.reduce((sum, unit) => sum + item.change[unit], 0)
 
-const activityName = item => (item.cancelled_kind ? cancellationName(item.cancelled_kind) : kindWord(item.kind))
+/* A package is no part of the balance. Without this mark, its orders would look like orders of ¥0.00. */
+function activityName(item) {
+  const kind = item.cancelled_kind ? cancellationName(item.cancelled_kind) : kindWord(item.kind)
+  return item.package ? kind + t('（次卡）', ' (package)') : kind
+}
+
 const hasReceipt = item => !item.quarantined && (item.kind in ORDER_KINDS || item.kind === 'reversal')
 
 const Activities = ({ account, items }) =>
