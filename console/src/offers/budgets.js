@@ -66,8 +66,9 @@ export const Budgets = {
         <h2>${t('活动预算', 'Budgets')}</h2>
         <p class="hint">
           ${t(
-            '按已入账的优惠统计，离线门店的实际用量可能更多。退款不会退回预算。',
-            'These are the booked discounts, so an offline store may have used more. Refunds do not refill a budget.',
+            '按已入账的优惠统计，离线门店的实际用量可能更多。退款不会退回预算。剩余预算不够一次优惠时不再优惠，所以活动可能在达到 100% 之前停止。',
+            'These are the booked discounts, so an offline store may have used more. Refunds do not refill a budget. ' +
+              'A discount is given only whole, so a promotion may stop just below 100%.',
           )}
         </p>
         <${DataTable}

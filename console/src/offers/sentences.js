@@ -94,7 +94,7 @@ function membership(rule) {
     price = field(rule, 'price', 'money', t('售价', 'Price'))
   return t(
     say`${name}：付 ${price}，享 ${tier} 等级 ${months} 个月`,
-    say`${name}: ${price} buys the tier ${tier}, months: ${months}`,
+    say`${name}: ${price} buys the tier ${tier} for ${months} ${rule.months === 1 ? 'month' : 'months'}`,
   )
 }
 
