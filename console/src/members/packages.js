@@ -92,6 +92,8 @@ const cancelColumn = (account, reload) =>
     ],
   )
 
+const lastDayOf = row => row.last_day ?? t('长期有效', 'None')
+
 const columns = () => [
   { title: t('次卡', 'Package'), kind: 'text', value: row => row.name },
   {
@@ -100,7 +102,12 @@ const columns = () => [
     value: row => row.uses_left,
     show: row => `${row.uses_left} / ${row.uses}`,
   },
-  { title: t('有效期至', 'Last day'), kind: 'text', value: row => row.last_day ?? t('长期有效', 'None') },
+  {
+    title: t('有效期至', 'Last day'),
+    kind: 'text',
+    value: lastDayOf,
+    show: row => html`<span class="unbroken">${lastDayOf(row)}</span>`,
+  },
   { title: t('顾客原因可退', 'Refund'), kind: 'money', value: row => row.refund.customer },
   { title: t('商家原因可退', 'Refund, our cause'), kind: 'money', minor: true, value: row => row.refund.merchant },
 ]
