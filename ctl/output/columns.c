@@ -293,6 +293,7 @@ static const struct {
 	{ "discount", "DISCOUNT", "渠道优惠（元）", 0 },
 	{ "fee", "FEE", "手续费（元）", 0 },
 	{ "paid", "TO BE PAID", "应到账（元）", 0 },
+	{ "refunded", "REFUNDED", "已退款（元）", 0 },
 	{ "open", "OPEN", "待处理", 0 },
 	{ "results", "RESULTS", "核对结果", 0 },
 	{ "channel_no", "CHANNEL'S NUMBER", "渠道交易号", 8 },

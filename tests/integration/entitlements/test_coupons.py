@@ -260,6 +260,9 @@ class Faults(CouponsCase):
             self.buy(self.b, stays)
         self.refund(self.a, sale)
         self.assertEqual(self.lots(stays), [used])
+        export = self.hq(f"accounts/{self.account(stays)}/member/export")
+        self.assertEqual([c["used_on"] is None for c in export["coupons"]], [True, False, False])
+        self.assertEqual([x["coupon"] for x in export["activities"] if x["kind"] == "refund"][-1], "ten")
         self.assertEqual(self.buy(self.b, stays)["txn"], self.used_by(used))
 
     def test_a_coupon_that_a_lost_host_used_is_released_and_both_sales_are_booked(self):

@@ -251,6 +251,10 @@ class OneDay(MembershipsCase):
         self.assertEqual(self.agreed(stays, self.a, tier="gold")["paid_until"], {"gold": "2027-05-10"})
         self.refund(self.a, sale, amount=2500)
         self.assertEqual(self.agreed(stays, self.a, tier="gold")["paid_until"], {"gold": "2027-04-09"})
+        export = self.hq(f"accounts/{self.account(stays)}/member/export")
+        self.assertCountEqual([m["refunded"] for m in export["memberships"]], [0, 2500])
+        self.assertCountEqual([x["kind"] for x in export["activities"] if x["membership"] == "gold-month"],
+                              ["sale", "sale", "refund"])
 
     def test_an_account_with_a_refundable_year_is_not_small(self):
         small, large = self.new_card(), self.new_card()

@@ -144,6 +144,9 @@ class Packages(PackagesCase):
         self.chain.wait_booked()
         self.assertEqual(self.of_card(stays), 100)
         self.assertEqual(self.chain.sql(f"SELECT uses_left FROM book.package WHERE lot = {sold['lot']}"), [["0"]])
+        export = self.hq(f"accounts/{self.account(stays)}/member/export")
+        self.assertEqual([(p["package"], p["uses"], p["uses_left"]) for p in export["packages"]], [("massage", 12, 0)])
+        self.assertEqual([x["package"] for x in export["activities"] if x["kind"] == "sale"], ["massage"] * 3)
 
     def test_k2_another_store_fetches_only_the_use_that_it_serves(self):
         def fetched():

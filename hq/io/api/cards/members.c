@@ -6,6 +6,7 @@
 
 #include "common/io/config/config.h"
 #include "hq/io/api/gate.h"
+#include "hq/io/db/sqljson.h"
 #include "hq/io/members/member_news.h"
 #include "hq/io/members/member_opt_outs.h"
 #include "hq/io/members/member_rows.h"
@@ -194,6 +195,7 @@ static void add_export(const struct member_call *c, const PGresult *r, json_t *a
 	json_object_set_new(answer, "balance", json_loads(pg_text(r, 0, EXPORT_BALANCE), 0, NULL));
 	json_object_set_new(answer, "activities",
 			    json_loads(pg_text(r, 0, EXPORT_ACTIVITIES), 0, NULL));
+	sqljson_set(answer, json_loads(pg_text(r, 0, EXPORT_ITEMS), 0, NULL));
 }
 
 static json_t *accounts_json(const char *hex)

@@ -48,9 +48,43 @@ FROM trib.account a
 WHERE a.account = @account;
 
 -- name: export(account)
--- columns: account, changes, is_forgotten, locked_until, merged_with, history, balance, activities
--- All that HQ keeps about a member: the columns of `member`, then each change, the balance and the activities as JSON.
--- After a merge, the last two are those of both accounts together.
+-- columns: account, changes, is_forgotten, locked_until, merged_with, history, balance, activities, items
+-- All that HQ keeps about a member: the columns of `member`, then as JSON each change, the balance, the activities, and
+-- an object with all packages, memberships and coupons. After a merge, the last three are those of both accounts.
+-- An entry has effects (field 15) with a unit (2) and terms (5), which may name an item (9). Unit 1 is value, and 3 is
+-- uses. Quarantined entries may be malformed, so they are not parsed. Each OFFSET 0 keeps a lookup by index.
+WITH lots AS (
+	SELECT ARRAY(SELECT lot FROM trib.lot_terms WHERE account = ANY (trib.kin(@account::uuid))) AS lots
+), periods AS (
+	SELECT m.*
+	FROM unnest(trib.kin(@account::uuid)) k,
+		LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
+), of_plan AS (
+	SELECT store, incarnation, seq, plan
+	FROM periods
+	UNION ALL
+	SELECT r.store, r.incarnation, r.seq, m.plan
+	FROM periods m
+	JOIN trib.membership_refund r ON (r.of_store, r.of_incarnation, r.of_seq) = (m.store, m.incarnation, m.seq)
+), of_item AS (
+	SELECT j.store, j.incarnation, j.seq,
+		min(x.item) FILTER (WHERE x.unit = 1) AS package, min(x.item) FILTER (WHERE x.unit = 3) AS coupon
+	FROM unnest(trib.kin(@account::uuid)) k
+	CROSS JOIN LATERAL (
+		SELECT *
+		FROM trib.account_entry j
+		WHERE j.of = k AND (SELECT cardinality(lots) > 0 FROM lots) AND NOT EXISTS (
+			SELECT FROM trib.quarantine q
+			WHERE (q.store, q.incarnation, q.seq) = (j.store, j.incarnation, j.seq)
+		)
+		OFFSET 0
+	) j
+	CROSS JOIN LATERAL (
+		SELECT trib.int_of(effect, 2), convert_from(trib.field_of(trib.field_of(effect, 5), 9), 'UTF8')
+		FROM trib.fields_of(j.bytes, 15) effect
+	) x(unit, item)
+	GROUP BY 1, 2, 3
+)
 SELECT {MEMBER_COLUMNS},
 	(
 		SELECT coalesce(json_agg(json_build_object(
@@ -70,11 +104,36 @@ SELECT {MEMBER_COLUMNS},
 		WHERE account = (SELECT trib.root(@account))
 	), (
 		SELECT coalesce(json_agg(json_build_object(
-			'at', at, 'store', store,
-			'kind', kind, 'order_no', order_no, 'amount', amount
-		) ORDER BY at), '[]')
-		FROM book.account_history
-		WHERE account = (SELECT trib.root(@account))
+			'at', h.at, 'store', h.store,
+			'kind', h.kind, 'order_no', h.order_no, 'amount', h.amount,
+			'package', i.package, 'membership', p.plan, 'coupon', i.coupon
+		) ORDER BY h.at), '[]')
+		FROM book.account_history h
+		JOIN trib.store s ON s.code = h.store
+		LEFT JOIN of_item i ON (i.store, i.incarnation, i.seq) = (s.store, h.incarnation, h.seq)
+		LEFT JOIN of_plan p ON (p.store, p.incarnation, p.seq) = (s.store, h.incarnation, h.seq)
+		WHERE h.account = (SELECT trib.root(@account))
+	), json_build_object(
+		'packages', (
+			SELECT coalesce(json_agg(json_build_object(
+				'package', p.package, 'issued_on', p.issued_on, 'paid', p.paid,
+				'uses', p.uses_sold, 'uses_left', p.uses_left, 'last_day', p.last_day
+			) ORDER BY p.issued_on, p.lot), '[]')
+			FROM lots, unnest(lots) l, LATERAL (SELECT * FROM book.package WHERE lot = l OFFSET 0) p
+		),
+		'memberships', (
+			SELECT coalesce(json_agg(json_build_object(
+				'membership', plan, 'tier', tier, 'first_day', first_day, 'last_day', last_day,
+				'paid', paid, 'refunded', refunded, 'ended_on', ended_on
+			) ORDER BY first_day, store, incarnation, seq), '[]')
+			FROM periods
+		),
+		'coupons', (
+			SELECT coalesce(json_agg(json_build_object(
+				'rule', c.rule, 'issued_on', c.issued_on, 'last_day', c.last_day, 'used_on', c.used_on
+			) ORDER BY c.lot), '[]')
+			FROM lots, unnest(lots) l, LATERAL (SELECT * FROM book.coupon WHERE lot = l OFFSET 0) c
+		)
 	)
 FROM trib.account a
 WHERE a.account = @account;
