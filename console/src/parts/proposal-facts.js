@@ -26,6 +26,12 @@ const exceptionFacts = ({ about, lacks }) =>
 const outcomeFacts = ({ outcome }) =>
   outcome?.written_off ? [[t('核销金额', 'Written off'), money(outcome.written_off)]] : []
 
+/* What a merge moves besides the balance, for the remaining account before and after. */
+function itemFact(p, kind, name, show) {
+  const [moved, before] = [p[`account_${kind}`] ?? 0, p[`into_${kind}`] ?? 0]
+  return [name, moved + before > 0 && change(before, before + moved, show)]
+}
+
 function accountFacts(p) {
   if (p.account_balance === undefined) return []
   if (p.into_balance !== undefined)
@@ -33,6 +39,9 @@ function accountFacts(p) {
       [t('被并账户', 'Merged account'), joined([holder(p.member, p.account_card), money(p.account_balance)])],
       [t('保留账户', 'Remaining account'), holder(p.into_member, p.into_card)],
       [t('余额', 'Balance'), change(p.into_balance, p.balance_after, money)],
+      itemFact(p, 'packages', t('次卡价值', 'Packages’ value'), money),
+      itemFact(p, 'memberships', t('付费会员可退', 'Memberships’ refund'), money),
+      itemFact(p, 'coupons', t('优惠券张数', 'Coupons'), count),
     ]
   return [
     [t('会员', 'Member'), holder(p.member, p.account_card)],

@@ -334,6 +334,15 @@ class Controls(HqCase):
     def tearDown(self):
         self.assertEqual(self.tribctl("zhao", "books", "check")["differences"], [])
 
+    def test_a_merge_s_preview_shows_the_packages(self):
+        gone, remaining = self.bought("0101")[0], self.card(paid=2000)[1]
+
+        shown = self.expect(202, "an", f"POST accounts/{gone}/merge", {"into": remaining, **WHY})
+
+        self.assertEqual((shown["account_packages"], shown.get("into_packages"), shown["balance_after"]),
+                         (96000, None, shown["account_balance"] + 2000))
+        self.expect(200, "zhao", f"POST proposals/{shown['id']}/reject", WHY)
+
     def test_beyond_the_quota_a_second_user_must_approve(self):
         self.ask_and_approve("zhao", "POST quotas",
                              {"quota": "cancelled_packages", "user": "bai", "limit": 100000, **WHY})

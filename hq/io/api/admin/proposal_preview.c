@@ -134,12 +134,28 @@ static void add_adjustment(const struct hqd *h, json_t *proposal, const json_t *
 		check_balance_max(h, proposal, account, may_have_member(account));
 }
 
+/* Add what the account has besides its balance, as PREFIX_packages and so on. Zeros are left out. */
+static void add_items(json_t *proposal, const char *prefix, const json_t *account)
+{
+	static const char *const kinds[] = { "packages", "memberships", "coupons" };
+	char name[32];
+
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+		json_int_t n = number_of(json_object_get(account, "items"), kinds[i]);
+
+		if (n > 0 && snprintf(name, sizeof(name), "%s_%s", prefix, kinds[i]) > 0)
+			set_number(proposal, name, n);
+	}
+}
+
 static void add_merge(const struct hqd *h, json_t *proposal, const json_t *gone,
 		      const json_t *remaining)
 {
 	bool are_merged = strcmp(text_of(gone, "id"), text_of(remaining, "id")) == 0;
 	json_int_t before = number_of(remaining, "balance");
 
+	add_items(proposal, "account", gone);
+	add_items(proposal, "into", remaining);
 	set_number(proposal, "into_balance", before);
 	set_number(proposal, "balance_after",
 		   before + (are_merged ? 0 : number_of(gone, "balance")));

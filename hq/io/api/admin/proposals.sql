@@ -34,7 +34,18 @@ x.id = CASE WHEN p.kind = 'exception' AND p.subject ~ '^[0-9]{1,18}$' THEN p.sub
 				THEN trib.package_value(trib.kin(a.account))
 			ELSE 0
 		END,
-		'points', held.points
+		'points', held.points,
+		-- A merge also moves what is not in the balance. Unit 3 is uses.
+		'items', CASE p.kind WHEN 'merge' THEN jsonb_build_object(
+			'packages', trib.package_value(trib.kin(a.account)),
+			'memberships', trib.refundable_memberships(a.account)::int8,
+			'coupons', (
+				SELECT count(*)
+				FROM trib.item_slice s
+				WHERE s.account = ANY (trib.kin(a.account)) AND s.unit = 3
+					AND coalesce(s.last_day >= trib.chain_today(), true)
+			)
+		) END
 	) ORDER BY named.n)
 	FROM unnest(CASE
 		WHEN p.kind = 'exception' THEN ARRAY(SELECT x.account FROM trib.exception x WHERE {ITS_EXCEPTION})
