@@ -209,6 +209,7 @@ static void report_error(const struct service *s, const char *path, const json_t
 	const char *sentence = text_of(json_object_get(error, "message"), T("en", "zh"));
 	const char *code = text_of(error, "code"), *param = text_of(error, "param");
 	const char *detail = text_of(error, "detail"), *trace = text_of(error, "trace_id");
+	const char *english = text_of(json_object_get(error, "message"), "en");
 	const char *colon = T(": ", "：");
 	char text[512], words[RULE_TEXT_BYTES];
 
@@ -225,6 +226,8 @@ static void report_error(const struct service *s, const char *path, const json_t
 	}
 	if (param != NULL && strcmp(param, "card_last4") == 0)
 		param = "--last4";
+	if (detail != NULL && english != NULL && strcmp(detail, english) == 0)
+		sentence = T("The rules have a mistake", "规则有误"); /* the detail follows */
 	if ((strcmp(code, "not_found") == 0 || strcmp(code, "unknown_account") == 0) &&
 	    name_missing(path, body, param, text, sizeof(text)))
 		param = NULL;

@@ -55,10 +55,21 @@ static void log_internal(enum code c, const char *trace_id, const char *detail)
 void answer_error(struct store *s, struct http_request *http, enum code c, const char *param,
 		  json_t *facts)
 {
+	const char *detail = json_string_value(json_object_get(facts, "detail"));
+	json_t *message = c == CODE_BAD_VALUE ? answer_package_mistake(param, detail) : NULL,
+	       *error;
+
 	answer_headers(s, http);
 	answer_retry(http, c);
-	log_internal(c, http_trace_id(http), json_string_value(json_object_get(facts, "detail")));
-	api_reply_error(http, c, param, facts);
+	log_internal(c, http_trace_id(http), detail);
+	if (message == NULL) {
+		api_reply_error(http, c, param, facts);
+		return;
+	}
+	error = api_error_json(c, param, facts, http_trace_id(http));
+	json_decref(facts);
+	json_object_set_new(json_object_get(error, "error"), "message", message);
+	api_reply(http, code_status(c), error);
 }
 
 void answer_error_detail(struct store *s, struct http_request *http, enum code c, const char *param,

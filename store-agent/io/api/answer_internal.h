@@ -64,6 +64,9 @@ void answer_explain_coupon(const struct agent_answer *x, json_t *error);
 void answer_put_packages(struct store *s, const struct account *a, const struct lot_record *records,
 			 size_t n_records, struct json_writer *w);
 
+/* A new message for a bad field in the use of a package. NULL for any other field; both arguments may be NULL. */
+json_t *answer_package_mistake(const char *param, const char *detail);
+
 /* Append "package", "lot", "uses", "uses_left" and "last_day". `left` is in fen. */
 void answer_put_uses(struct json_writer *w, const struct slice *lot, int64_t uses, int64_t left);
 

@@ -1,6 +1,7 @@
 /* Writes what the tills' answers say of packages and coupons; called by the other answer*.c. */
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/io/package_json.h"
 #include "store-agent/io/api/answer_internal.h"
@@ -80,6 +81,25 @@ void answer_set_package(const struct agent_answer *x, json_t *error)
 static void set_message(json_t *error, const char *zh, const char *en)
 {
 	json_object_set_new(error, "message", json_pack("{s:s, s:s}", "zh", zh, "en", en));
+}
+
+json_t *answer_package_mistake(const char *param, const char *detail)
+{
+	if (param != NULL && strcmp(param, "uses") == 0)
+		return json_pack(
+			"{s:s, s:s}", "zh",
+			"核销次数 uses 须为不小于 1 的整数，且不能超过次卡的次数。请改正后重试。",
+			"en",
+			"The number of uses must be a whole number from 1 to the uses of the package. "
+			"Correct it, and try again.");
+	if (detail != NULL && strstr(detail, "does not go with package") != NULL)
+		return json_pack(
+			"{s:s, s:s}", "zh",
+			"次卡核销须单独开单，不能同时带商品、金额、支付方式、优惠券或积分。商品请另开一单。",
+			"en",
+			"An order that uses a package has no goods, amount, tenders, coupons or points. "
+			"Sell goods in another order.");
+	return NULL;
 }
 
 void answer_explain_package(const struct agent_answer *x, json_t *error)

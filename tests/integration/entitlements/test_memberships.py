@@ -239,6 +239,7 @@ class OneDay(MembershipsCase):
                 r"memberships\[3\].tier: 'platinum' is not one of", "'gold' has paid members",
                 "'gold' has paid members", "must be at least purchase_days")):
             self.assertRegex(refusal, expected)
+        self.assertIn("位付费会员", self.hq("rules", "bad_value", rules=plain)["error"]["message"]["zh"])
 
     def test_the_memberships_of_merged_accounts_make_one_queue(self):
         stays, gone = self.new_card(), self.new_card()

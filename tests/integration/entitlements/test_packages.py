@@ -13,7 +13,7 @@ from hostile import DAY, NOW_MS, HostileCase
 from incarnations_case import IncarnationsCase
 from restore_case import BackedUpChain
 from test_memberships import DatedChain
-from tier_rules import publish
+from tier_rules import TEA, publish
 from wants_case import ANSWERED, BUSY, SHORT, WantsCase
 from wire import downs, entries, envelope, messages
 
@@ -93,6 +93,8 @@ class Packages(PackagesCase):
         for more in ({"uses": 0}, {"amount": 8000}, {"lines": [{"sku": "tea", "qty": 1000, "amount": 8000}]},
                      {"tenders": [{"type": "cash", "amount": 8000}]}, {"use_points": 1}, {"lot": "-1"}):
             self.use(self.a, card, "bad_value", **more)
+        self.assertIn("核销次数", self.use(self.a, card, "bad_value", uses=0)["error"]["message"]["zh"])
+        self.assertIn("另开一单", self.use(self.a, card, "bad_value", lines=TEA)["error"]["message"]["zh"])
         self.order(self.a, "sales", "missing_field", card_no=card, uses=1)
         self.refund(self.a, sale, "bad_value", amount=4000)
         self.top_up(self.b, card, 79900, package="massage")

@@ -354,11 +354,20 @@ static void on_stored(void *ctx, int err, const PGresult *rows, const char *mess
 	end(d);
 }
 
+void api_reply_rule_mistake(struct http_request *req, const char *param, const char *why)
+{
+	json_t *facts = json_pack("{s:s}", "detail", why);
+	json_t *error = api_error_json(CODE_BAD_VALUE, param, facts, http_trace_id(req));
+
+	json_decref(facts);
+	(void)json_object_set_new(json_object_get(error, "error"), "message", both_languages(why));
+	api_reply(req, code_status(CODE_BAD_VALUE), error);
+}
+
 static void use_checked(struct rule_draft *d)
 {
 	if (d->is_to_store && d->file == NULL) {
-		api_reply_error(d->req, CODE_BAD_VALUE, "file",
-				json_pack("{s:s}", "detail", d->why));
+		api_reply_rule_mistake(d->req, "file", d->why);
 		end(d);
 	} else if (d->is_to_store) {
 		sqltext_array_end(&d->parts);

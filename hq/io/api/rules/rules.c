@@ -303,6 +303,8 @@ static void on_published(void *ctx, const struct rules_result *r)
 		propose(c->req, r);
 	else if (r->err == 0)
 		api_reply(c->req, (int)c->number, published_json(c->h, r));
+	else if (r->param != NULL && strcmp(r->param, "rules") == 0)
+		api_reply_rule_mistake(c->req, r->param, r->message);
 	else if (r->param != NULL)
 		api_reply_error(c->req, CODE_BAD_VALUE, r->param,
 				json_pack("{s:s}", "detail", r->message));
