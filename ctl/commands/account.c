@@ -21,8 +21,15 @@ static int print_found(const struct ctl *ctl, const json_t *answer)
 								     NULL;
 
 	one = one != NULL ? json_copy(one) : json_copy((json_t *)answer);
-	if (ctl->format == FORMAT_TABLE && json_object_get(one, "principal") != NULL)
+	if (ctl->format == FORMAT_TABLE && json_object_get(one, "principal") != NULL) {
 		(void)json_object_del(one, "balance");
+		/* HQ serves no uses. */
+		answer_retitle_all(ctl, json_object_get(one, "packages"), "available_here", NULL);
+	}
+	/* A balance has no packages or coupons (EN1), so its 0 uses would contradict their lists. */
+	answer_retitle(ctl, one, "uses", NULL);
+	answer_retitle(ctl, json_object_get(one, "balance"), "uses", NULL);
+	answer_retitle(ctl, json_object_get(one, "available_here"), "uses", NULL);
 	answer_retitle(ctl, one, "held", NULL); /* the holdings say it lot by lot */
 	answer_retitle_all(ctl, json_object_get(one, "cards"), "card_id", NULL);
 	answer_retitle_all(ctl, json_object_get(one, "changes"), "by", "operator");

@@ -121,7 +121,9 @@ class Packages(PackagesCase):
         self.assertEqual(self.chain.sql(
             f"SELECT package, uses_sold, uses_left, principal, last_day - issued_on >= 364, holder FROM book.package"
             f" WHERE lot = {sold['lot']}"), [["massage", "12", "12", "79900", "t", "0101"]])
-        self.assertIn("799.00", self.chain.tribctl_status("account", "show", account["account"], "-o", "table")[1])
+        table = self.chain.tribctl_status("account", "show", account["account"], "-o", "table")[1]
+        self.assertIn("799.00", table)
+        self.assertNotRegex(table, r"USES +0|USES HERE")
 
     def test_k13_the_terms_outlast_the_rules(self):
         card, _ = self.bought()
