@@ -4,7 +4,7 @@ import { t } from '../language.js'
 import { count } from '../format.js'
 import { FLAGS, NEW_CATALOG, catalogName, columns, isYes, rowOf, tableOf, textOf, withCell } from './catalog-file.js'
 import { Remove, Sentence, field, say } from './fields.js'
-import { isObject } from './sentences.js'
+import { cashUnits, isObject } from './sentences.js'
 import { save } from './source.js'
 
 const PAGE_ROWS = 20
@@ -20,7 +20,7 @@ export function setCatalog({ file, lists }, text) {
 export const saveCatalog = text => save('catalog.csv', text.replace(/^\ufeff?/, '\ufeff'))
 
 function Settings({ counter }) {
-  const units = { 1: t('不抹零', 'No rounding'), 10: t('抹去分', 'Down to ¥0.10'), 100: t('抹去角和分', 'Down to ¥1') }
+  const units = cashUnits()
   const cash = t('现金抹零', 'Cash rounding'),
     footer = t('小票结束语', 'Receipt footer')
   const unit = String(counter.cash_unit ?? 1)

@@ -207,7 +207,7 @@ const Sentences = {
             </ul>
           </div>`
         })}
-        ${restOf(file).map(text => html`<p key=${text} class="clauses"><code>${text}</code></p>`)}
+        ${restOf(file).map(([, text]) => html`<p key=${text} class="clauses"><code>${text}</code></p>`)}
       </div>`
     }
   },

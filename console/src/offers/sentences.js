@@ -426,12 +426,38 @@ export function inWords(section, rule) {
   return [plain(sentence), ...present.map(part => plain(part.sentence)), ...rest].join(' · ')
 }
 
-/* What the file has besides its name and the rules of the sections. */
+export const cashUnits = () => ({
+  1: t('不抹零', 'No rounding'),
+  10: t('抹去分', 'Down to ¥0.10'),
+  100: t('抹去角和分', 'Down to ¥1'),
+})
+
+const asWritten = value => (typeof value === 'string' ? value : JSON.stringify(value))
+
+function labelInWords([code, label]) {
+  const names = isObject(label) ? Object.values(label) : [label]
+  return `${code} → ${names.map(asWritten).join(' / ')}`
+}
+
+function counterSetting([key, value]) {
+  const said = (title, words) => title + t('：', ': ') + words
+  if (key === 'catalog') return said(t('商品目录文件', 'Catalog file'), asWritten(value))
+  if (key === 'cash_unit') return said(t('现金抹零', 'Cash rounding'), cashUnits()[value] ?? asWritten(value))
+  if (key === 'footer') return said(t('小票结束语', 'Receipt footer'), asWritten(value))
+  if (key !== 'labels' || !isObject(value)) return `${key}: ${JSON.stringify(value)}`
+  return said(t('显示名称', 'Display names'), Object.entries(value).map(labelInWords).join(t('；', '; ')))
+}
+
+/* What the file has besides its name and the rules of the sections, as `[label, text]`. */
 export function restOf(file) {
   const known = sections()
   const isShown = key =>
     key === 'name' || known.some(section => section.key === key && [file[key]].flat().every(isObject))
   return Object.keys(file)
     .filter(key => !isShown(key))
-    .map(key => `${key}: ${JSON.stringify(file[key])}`)
+    .map(key =>
+      key === 'counter' && isObject(file.counter)
+        ? [t('收银端', 'Counter'), Object.entries(file.counter).map(counterSetting).join(' · ')]
+        : [key, `${key}: ${JSON.stringify(file[key])}`],
+    )
 }

@@ -44,7 +44,8 @@ class Catalog(ConsoleCase):
         self.page.see('Name a, "b"', ".changes .added")
         self.page.settle()
         self.page.look("offers-catalog")
-        self.assertEqual(self.page.texts(".changes .changed .rule-label"), ["A5", "A9000", "counter"])
+        self.assertEqual(self.page.texts(".changes .changed .rule-label"), ["A5", "A9000", "Counter"])
+        self.page.see("Cash rounding: Down to ¥1", ".changes")
         self.page.click("Submit…")
         self.page.submit()
 
