@@ -1,6 +1,7 @@
 #include "common/io/membership_json.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/core/ids.h"
 #include "common/io/date.h"
@@ -13,14 +14,25 @@ static json_t *day_json(int32_t day)
 	return json_string(text);
 }
 
-static json_t *sold_json(const Trib__V1__MembershipFact *m, int32_t today)
+static const char *name_of(const Trib__V1__RuleSet *rules, const char *plan)
+{
+	for (size_t i = 0; rules != NULL && i < rules->n_memberships; i++) {
+		if (strcmp(rules->memberships[i]->id, plan) == 0)
+			return rules->memberships[i]->name;
+	}
+	return plan;
+}
+
+static json_t *sold_json(const Trib__V1__MembershipFact *m, const Trib__V1__RuleSet *rules,
+			 int32_t today)
 {
 	int64_t refund = membership_refund(m->membership, m->paid, m->refunded, today);
 	char txn[TXN_TEXT_BYTES];
 
 	txn_format(m->store, m->incarnation, m->seq, txn);
-	return json_pack("{s:s, s:s, s:s, s:o, s:o, s:I, s:I}", "membership", m->membership->plan,
-			 "tier", m->membership->tier, "txn", txn, "first_day", day_json(m->begins),
+	return json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:I, s:I}", "membership",
+			 m->membership->plan, "name", name_of(rules, m->membership->plan), "tier",
+			 m->membership->tier, "txn", txn, "first_day", day_json(m->begins),
 			 "last_day", day_json(m->ends), "refund", (json_int_t)refund,
 			 "points_clawed_back", (json_int_t)membership_points_back(m, refund));
 }
@@ -34,7 +46,8 @@ static void add_tier(json_t *paid_until, const Trib__V1__MembershipFacts *f, con
 		abort();
 }
 
-json_t *memberships_json(const Trib__V1__MembershipFacts *f, int32_t today)
+json_t *memberships_json(const Trib__V1__MembershipFacts *f, const Trib__V1__RuleSet *rules,
+			 int32_t today)
 {
 	json_t *list = json_array(), *paid_until = json_object();
 	json_t *all = json_pack("{s:o, s:o}", "memberships", list, "paid_until", paid_until);
@@ -45,7 +58,7 @@ json_t *memberships_json(const Trib__V1__MembershipFacts *f, int32_t today)
 		if (!memberships_is_listed(f, i, today))
 			continue;
 		if (json_array_size(list) < MEMBERSHIPS_LISTED &&
-		    json_array_append_new(list, sold_json(f->sold[i], today)) != 0)
+		    json_array_append_new(list, sold_json(f->sold[i], rules, today)) != 0)
 			abort();
 		add_tier(paid_until, f, f->sold[i]->membership->tier, today);
 	}

@@ -6,8 +6,9 @@
 
 #include "common/core/ledger/membership.h"
 
-/* A new object with `memberships` and `paid_until`, as they are on `today`. f must be queued. Aborts
- * when out of memory. */
-json_t *memberships_json(const Trib__V1__MembershipFacts *f, int32_t today);
+/* A new object with `memberships` and `paid_until`, as they are on `today`. f must be queued. `rules` have
+ * the names of the plans, and may be NULL. Aborts when out of memory. */
+json_t *memberships_json(const Trib__V1__MembershipFacts *f, const Trib__V1__RuleSet *rules,
+			 int32_t today);
 
 #endif

@@ -5,7 +5,7 @@ import { DataTable } from '../parts/data-table.js'
 import { go } from '../route.js'
 
 const columns = () => [
-  { title: t('会员方案', 'Plan'), kind: 'text', value: row => row.membership },
+  { title: t('会员方案', 'Plan'), kind: 'text', value: row => row.name },
   { title: t('等级', 'Tier'), kind: 'text', minor: true, value: row => row.tier },
   { title: t('起始日', 'From'), kind: 'text', value: row => row.first_day },
   { title: t('到期日', 'Until'), kind: 'text', value: row => row.last_day },

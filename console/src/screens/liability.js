@@ -187,7 +187,8 @@ export const Liability = {
                   by="by_package"
                   title=${t('其中次卡', 'Of which packages')}
                   heading=${t('次卡', 'Package')}
-                  name=${row => row.package}
+                  name=${row => row.name}
+                  order=${row => row.package}
                 />`
                 }
               </div>

@@ -143,10 +143,12 @@ static void put_expired(struct lot_record *lots, size_t n, struct json_writer *w
 	writer_raw(w, "]");
 }
 
-static void put_memberships(const Trib__V1__MembershipFacts *f, int32_t today,
+static void put_memberships(struct store *s, const Trib__V1__MembershipFacts *f, int32_t today,
 			    struct json_writer *w)
 {
-	json_t *json = f != NULL ? memberships_json(f, today) : NULL;
+	json_t *json =
+		f != NULL ? memberships_json(f, agent_rules_at(s->agent, store_time_ms(s)), today) :
+			    NULL;
 	char *text = json != NULL ? json_dumps(json, JSON_COMPACT | JSON_EMBED) : NULL;
 
 	if (json != NULL && text == NULL)
@@ -204,7 +206,7 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	answer_put_packages(s, a, lots, n_lots, w);
 	answer_put_coupons(a, agent_calendar_day(wall_ms, offset), w);
 	put_expired(lots, n_lots, w);
-	put_memberships(new_card == NULL ? journal_read_memberships(s->journal, a->id) : NULL,
+	put_memberships(s, new_card == NULL ? journal_read_memberships(s->journal, a->id) : NULL,
 			agent_entry_day(s->agent, wall_ms, offset), w);
 	writer_key_time(w, "as_of", a->facts_as_of_ms != 0 ? a->facts_as_of_ms : wall_ms, offset);
 }

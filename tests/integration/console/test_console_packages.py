@@ -33,6 +33,7 @@ class Packages(ConsoleCase):
 
         self.visit("finance1", "/liability")
         self.page.see("¥732.41", ".by_package")
+        self.page.see("Twelve massages", ".by_package")
         self.page.move("/reports/stored-value")
         self.page.see("Packages’ principal", ".movement")
         self.page.move(f"/transactions?txn={sale['txn']}")

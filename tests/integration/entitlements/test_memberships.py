@@ -222,6 +222,8 @@ class OneDay(MembershipsCase):
                      {"tenders": [{"type": "cash", "amount": 2400}]}):
             self.order(self.a, "sales", "bad_value", card_no=card, membership="gold-month", **more)
         self.assertEqual(self.seen(self.a, card)["memberships"], [])
+        self.order(self.b, "sales", card_no=card, membership="only-b", tenders=[{"type": "cash", "amount": 100}])
+        self.assertEqual(self.agreed(card, self.b, tier="gold")["memberships"][0]["name"], "二店专享")
 
     def test_the_list_of_tiers_has_a_chinese_title_for_purchase_days(self):
         self.assertIn("升级消费天数", self.chain.tribctl_status("tier", "list", "--lang", "zh")[1])

@@ -71,12 +71,12 @@ static json_t *account_json(const PGresult *r)
 		(json_int_t)(pg_int(r, 0, ACCOUNT_N_SLICES) - n));
 }
 
-static json_t *with_cards(json_t *account, const PGresult *r)
+static json_t *with_cards(const struct hqd *h, json_t *account, const PGresult *r)
 {
 	sqljson_set(account, json_loads(pg_text(r, 0, ACCOUNT_CARDS_JSON), 0, NULL));
 	sqljson_set(account,
 		    memberships_json(membership_rows_read(pg_text(r, 0, ACCOUNT_MEMBERSHIPS)),
-				     hq_today()));
+				     rule_sets_in_force(&h->rule_sets, hq_wall_ms()), hq_today()));
 	if (!pg_null(r, 0, ACCOUNT_MERGED_INTO))
 		sqljson_set(account, json_pack("{s:o}", "merged_into",
 					       api_account(r, 0, ACCOUNT_MERGED_INTO)));
@@ -187,7 +187,7 @@ static void on_account(void *ctx, int err, const PGresult *rows, const char *mes
 	else if (PQntuples(rows) == 0)
 		api_reply_error(c->req, CODE_UNKNOWN_ACCOUNT, NULL, NULL);
 	else
-		reply(c, with_limit(c->h, with_cards(account_json(rows), rows), rows), rows);
+		reply(c, with_limit(c->h, with_cards(c->h, account_json(rows), rows), rows), rows);
 	free(c);
 }
 

@@ -1,7 +1,15 @@
--- name: liability(month)
+-- name: liability(month, names)
 -- What the chain owes its customers in a month; without @month, in the current one. The console also shows the custody
--- of the last quarter that is over, for all entities together.
-SELECT trib.liability(coalesce(@month::date, trib.this_month())) || jsonb_build_object(
+-- of the last quarter that is over, for all entities together. @names has the names of packages, by their ids.
+WITH l AS MATERIALIZED (SELECT trib.liability(coalesce(@month::date, trib.this_month())) AS owed)
+SELECT owed || jsonb_build_object(
+	'by_package', (
+		SELECT coalesce(jsonb_agg(
+			p || jsonb_build_object('name', coalesce(@names::jsonb->>(p->>'package'), p->>'package'))
+			ORDER BY n
+		), '[]')
+		FROM jsonb_array_elements(owed->'by_package') WITH ORDINALITY x(p, n)
+	),
 	'as_of', trib.rfc3339(now()),
 	'coverage', trib.coverage(),
 	'unearned', trib.unearned_now(),
@@ -20,7 +28,8 @@ SELECT trib.liability(coalesce(@month::date, trib.this_month())) || jsonb_build_
 			statement_day date
 		) ON true
 	)
-);
+)
+FROM l;
 
 -- name: liability_months(month)
 -- What each entity owes its customers in a month; without @month, in every month.
