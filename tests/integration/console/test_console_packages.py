@@ -28,7 +28,7 @@ class Packages(ConsoleCase):
         self.visit("support1", f"/cards?account={account}")
         self.page.see("11 / 12", ".packages")
         self.assertEqual(self.page.rows(".packages table")[-1],
-                         ["Twelve massages", "11 / 12", "None", "¥719.00", "¥732.42"])
+                         ["Twelve massages", "11 / 12", "None", "¥719.00", "¥732.42", "Cancel package"])
         self.page.look("packages-phone", phone=True)
 
         self.visit("finance1", "/liability")
