@@ -643,10 +643,10 @@ class Actions(RolesCase):
 
     def export_differences(self):
         if self.is_first:
-            self.chain.sql("UPDATE trib.posting SET debit = debit + 1 WHERE debit = 77700")
+            self.chain.sql("UPDATE trib.posting SET credit = credit + 1 WHERE credit = 77700")
             self.ask("approver3", "POST books/check", {"full": True, "wait_s": 0})
             wait_until(lambda: not self.get("books/checks")["running"], what="the end of the check")
-            self.chain.sql("UPDATE trib.posting SET debit = debit - 1 WHERE debit = 77701")
+            self.chain.sql("UPDATE trib.posting SET credit = credit - 1 WHERE credit = 77701")
 
     # Exceptions and approvals
 
