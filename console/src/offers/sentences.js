@@ -77,7 +77,7 @@ function pointsPay(rule) {
 }
 
 function packageOf(rule) {
-  const name = field(rule, 'name', 'text', t('名称', 'Name'), rule.id),
+  const name = field(rule, 'name', 'text', t('次卡名称', 'Name of the package'), rule.id),
     uses = field(rule, 'uses', 'whole', t('次数', 'Uses'))
   const list = field(rule, 'list', 'money', t('单次原价', 'List price of one use')),
     price = field(rule, 'price', 'money', t('售价', 'Price'))
@@ -88,7 +88,7 @@ function packageOf(rule) {
 }
 
 function membership(rule) {
-  const name = field(rule, 'name', 'text', t('名称', 'Name'), rule.id),
+  const name = field(rule, 'name', 'text', t('方案名称', 'Name of the plan'), rule.id),
     tier = field(rule, 'tier', 'text', t('等级', 'Tier'))
   const months = field(rule, 'months', 'whole', t('月数', 'Months')),
     price = field(rule, 'price', 'money', t('售价', 'Price'))
