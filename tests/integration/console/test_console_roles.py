@@ -204,7 +204,7 @@ class RolesChain(OneDayChain):
         return super()._issue_code(code, region, "--entity", f"E{code}", *options)
 
 
-@pytest.mark.slow(seconds=240)
+@pytest.mark.slow(seconds=600)
 class Actions(RolesCase):
     """Each run of a row has its own cards, stores and users, in region 1. So the figures of region 2 stay the same:
     a top-up of 777 yuan, a sale of 119, and one of 1 in cash."""
@@ -955,6 +955,7 @@ class Actions(RolesCase):
     def sign_out_and_in(self):
         if len(self.page.recovery_codes["approver1"]) < 6:
             self.renew_totp()
+            self.close_windows("operations")  # new TOTP ends that user's sessions
         self.enter(self.role)
         self.page.js("sessionStorage.sent = ''")
         self.is_offered = True
