@@ -95,7 +95,7 @@ static void *roll_book(void)
 static enum code sell(struct store *s)
 {
 	const struct tender one = { tenders[roll(3)], TENDER_REST, NULL };
-	struct sale_line lines[MAX_LINES];
+	struct sale_line lines[MAX_LINES] = { 0 };
 	struct sale_command c = { .lines = lines,
 				  .tenders = &one,
 				  .n_tenders = 1,
