@@ -178,7 +178,8 @@ static void on_cancelled(void *ctx, const struct cancel_result *r)
 	const char *why = "the lot has changed meanwhile: propose it again";
 	char account[ACCOUNT_TEXT_BYTES];
 
-	if (r->err != 0 && r->err != ERR_INVALID) {
+	/* A recovery may wait for days, and all later proposals would wait behind this one. */
+	if (r->err != 0 && r->err != ERR_INVALID && !r->is_recovering) {
 		proposals_carried_out(ctx, r->err, NULL, r->message);
 		return;
 	}
@@ -189,7 +190,9 @@ static void on_cancelled(void *ctx, const struct cancel_result *r)
 			t->to != TENDER_KIND_STORED_VALUE ? json_integer(t->amount) : NULL));
 		return;
 	}
-	if (r->verdict == CANCEL_NOTHING_LEFT)
+	if (r->is_recovering)
+		why = "HQ is still recovering from a restore: propose it again later";
+	else if (r->verdict == CANCEL_NOTHING_LEFT)
 		why = "nothing of the top-up is left";
 	else if (r->verdict == CANCEL_STRANDED)
 		why = "some uses are stranded: release them, and propose it again";

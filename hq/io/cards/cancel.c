@@ -147,7 +147,10 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 	out->verdict = CANCEL_UNKNOWN;
 	if (PQntuples(rows) == 0 || pg_uuid(rows, 0, PACKAGE_ACCOUNT, out->account) < 0)
 		return;
-	if (pg_bool(rows, 0, PACKAGE_IS_RECOVERING)) { /* that decision may be this cancellation */
+	/* A decision that is not booked again yet may be this cancellation. An offline region may have its note. */
+	out->is_recovering = pg_bool(rows, 0, PACKAGE_IS_RECOVERING) ||
+			     recovery_is_restored(x->h->recovery);
+	if (out->is_recovering) {
 		b->err = ERR_AGAIN;
 		return;
 	}

@@ -25,6 +25,7 @@ struct cancel_result {
 	int64_t uses; /* that are cancelled */
 	char payout_store[STORE_CODE_MAX]; /* "": there is none */
 	char holder[STORE_CODE_MAX]; /* the store that is offline, or whose host is fenced */
+	bool is_recovering; /* with ERR_AGAIN: decisions from before a restore are still missing */
 };
 
 struct cancel_request {

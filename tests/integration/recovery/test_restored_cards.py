@@ -5,6 +5,7 @@ import pytest
 from cards_case import TODAY, Cards
 from harness import wait_until
 from restore_case import RestoreCase
+from tier_rules import publish
 
 TABLES = ("SELECT card, trib.root(account), state, no FROM trib.card_state WHERE no > 0",
           "SELECT account, merged_into, pin_no, pin_sealed, old_system, is_sent_back, points_owed FROM trib.account",
@@ -12,7 +13,7 @@ TABLES = ("SELECT card, trib.root(account), state, no FROM trib.card_state WHERE
           "SELECT account, sum(principal) FROM trib.holding WHERE principal <> 0 GROUP BY 1")
 
 
-@pytest.mark.slow(seconds=58)
+@pytest.mark.slow(seconds=75)
 class Restored(Cards, RestoreCase):
 
     def manage(self, host, what, **body):
@@ -79,4 +80,32 @@ class Restored(Cards, RestoreCase):
         self.chain.wait_books()
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo"))
         self.assertEqual((self.take(row)[0]["state"], self.balance(account)), ("same", (700, 0, 0)))
+        self.prove("set_back", "audit_log_cut")
+
+    def test_no_package_is_cancelled_while_an_offline_region_may_know_of_it(self):
+        publish(self.chain, {"name": "packages", "account_types": [{"name": "default"}],
+                             "packages": [{"id": "wash", "uses": 10, "list": 3000, "price": 25000}]})
+        gone, stays, other = (self.booked_card(host, 1) for host in (self.c, self.c, self.a))
+        lot = self.order(self.c, "top-ups", card_no=gone, paid=25000, tender="cash", package="wash")["lot"]
+        account = self.account(stays)
+        self.manage(self.c, "merge", card_no=gone, into_card_no=stays)  # which puts the package into the pool
+        wait_until(lambda: [p["holder"] for p in self.at_hq("GET", f"accounts/{account}")["packages"]] == ["HQ"])
+        self.reported(self.c)
+        dump, call = self.night(), f"accounts/{account}/packages/{lot}/cancel"
+        first = self.hq(call, cause="customer", expected_amount=25000)
+        self.hq("cards/block", card_no=other)  # by this, region 1 shows HQ that it was restored
+        self.reported(self.a, self.c)
+        self.chain.kill(self.chain.relay(2))
+        self.chain.restore(dump)
+        self.chain.wait_books("mending")
+        self.chain.tribctl("books", "resume", "--reason", "region 2 is offline")
+        self.chain.wait_books("going_on")
+
+        self.hq(call, "books_in_doubt", cause="customer", expected_amount=25000)
+        self.chain.start(self.chain.relay(2))
+        self.chain.wait_books()
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo"))
+
+        self.assertEqual(self.hq(call, cause="customer", expected_amount=25000), first)
+        self.assertEqual(self.balance(account)[0], 25002)
         self.prove("set_back", "audit_log_cut")

@@ -26,6 +26,10 @@ static void on_cancelled(void *req, const struct cancel_result *r)
 {
 	char account[ACCOUNT_TEXT_BYTES];
 
+	if (r->is_recovering) {
+		api_refuse(req, HQ_ERROR_BOOKS_UNVERIFIED);
+		return;
+	}
 	if (r->err != 0) {
 		api_reply_failed(req, r->err, r->message);
 		return;
