@@ -398,5 +398,11 @@ const char *cell_end_date(const struct cell *c, bool is_1904, char ret[DATE_TEXT
 		    (read_written(p, &day) || cell_word(p, NO_END)))
 			strcpy(end.text, p);
 	}
+	/* cell_date() would take the period's first day. */
+	if (strcmp(end.text, c->text) == 0 && cell_contains(text, "至|起|~| - |日-")) {
+		ret[0] = '\0';
+		return T("the period's end is no date such as 2026-12-31",
+			 "结束日期无效，应形如 2026-12-31");
+	}
 	return cell_date(&end, is_1904, ret);
 }

@@ -170,6 +170,17 @@ class Imported(ImportCase):
             f" WHERE card_no = '{card}' ORDER BY lot")], [day or "none" for day in days.values()])
         self.assertEqual([w["line"] for w in done["warnings"] if "has passed" in w["warning"]], [5])
 
+    def test_a_period_whose_end_cannot_be_read_is_refused(self):
+        card = self.number()
+        self.do("run", self.cards(card))
+
+        for period in ("2026-01-01 至 无期限", "2026-01-01 至 2026/12", "2026-01-01 ～ 待定", "2026年1月1日起一年"):
+            status, said = self.chain.tribctl_status(
+                "import", "plan", *self.packages((card, "K", "wash", 10, 5, "1200.00", period)))
+
+            self.assertEqual(status, 1, period)
+            self.assertIn("the period's end is no date", said)
+
     def test_the_check_finds_a_store_whose_packages_have_all_left_the_export(self):
         (_, files), _ = self.imported(), self.imported(store="0102")
 
