@@ -208,6 +208,8 @@ static int write_files(struct going *g, const char *path, const char *reason, in
 		return close_file(&g->cards, false, r);
 	r = send_back(g, reason, patience_s);
 	r = close_file(&g->cards, true, close_file(&g->packages, g->n_packages > 0, r));
+	if (r != EXIT_OK && g->n_packages > 0) /* or the next run would refuse to overwrite it */
+		(void)unlink(g->packages.path);
 	if (r != EXIT_OK && r != EXIT_PARTLY)
 		say(T("no file was written. Run the same command again",
 		      "未生成文件，请重新执行同一命令"));
