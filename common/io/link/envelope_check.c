@@ -299,14 +299,10 @@ static bool holders_are_sound(Trib__V1__HolderFact *const *list, size_t n)
 	return n <= FACTS_MAX_HOLDERS;
 }
 
-/* What a relay or HQ says of an account. */
-static bool facts_are_sound(const Trib__V1__AccountFacts *f)
+bool entitlement_facts_are_sound(const Trib__V1__AccountFacts *f)
 {
-	if (!has_len(f->account, ACCOUNT_ID_BYTES) || !is_time(f->as_of_ms) ||
-	    f->n_items > ACCOUNT_MAX_ITEM_LOTS || !is_text(f->home_store, STORE_CODE_MAX - 1) ||
-	    !is_optional_text(f->account_type, ACCOUNT_TYPE_MAX - 1) ||
-	    (f->tier != NULL && !text_is_valid(f->tier, ACCOUNT_TYPE_MAX - 1)))
-		return false;
+	const Trib__V1__MembershipFacts *all = f->memberships;
+
 	for (size_t i = 0; i < f->n_items; i++) {
 		const Trib__V1__ItemFact *x = f->items[i];
 
@@ -316,7 +312,30 @@ static bool facts_are_sound(const Trib__V1__AccountFacts *f)
 		    !holders_are_sound(x->holders, x->n_holders))
 			return false;
 	}
-	return holders_are_sound(f->holders, f->n_holders);
+	for (size_t i = 0; all != NULL && i < all->n_sold; i++) {
+		const Trib__V1__MembershipFact *m = all->sold[i];
+
+		if (!is_text(m->store, STORE_CODE_MAX - 1) ||
+		    !text_is_valid(m->membership->plan, RULE_ID_MAX) ||
+		    !is_text(m->membership->tier, ACCOUNT_TYPE_MAX - 1))
+			return false;
+	}
+	for (size_t i = 0; all != NULL && i < all->n_awards; i++) {
+		if (!text_is_valid(all->awards[i]->tier, ACCOUNT_TYPE_MAX - 1))
+			return false;
+	}
+	return f->n_items <= ACCOUNT_MAX_ITEM_LOTS;
+}
+
+/* What a relay or HQ says of an account. */
+static bool facts_are_sound(const Trib__V1__AccountFacts *f)
+{
+	if (!has_len(f->account, ACCOUNT_ID_BYTES) || !is_time(f->as_of_ms) ||
+	    !is_text(f->home_store, STORE_CODE_MAX - 1) ||
+	    !is_optional_text(f->account_type, ACCOUNT_TYPE_MAX - 1) ||
+	    (f->tier != NULL && !text_is_valid(f->tier, ACCOUNT_TYPE_MAX - 1)))
+		return false;
+	return entitlement_facts_are_sound(f) && holders_are_sound(f->holders, f->n_holders);
 }
 
 bool verdict_is_sound(const Trib__V1__Verdict *v)

@@ -24,4 +24,7 @@ bool verdict_is_sound(const Trib__V1__Verdict *v);
 bool enroll_request_is_sound(const Trib__V1__EnrollRequest *r);
 bool enroll_grant_is_sound(const Trib__V1__EnrollGrant *g);
 
+/* The packages, coupons and memberships of an account's facts, which also arrive in down logs. */
+bool entitlement_facts_are_sound(const Trib__V1__AccountFacts *f);
+
 #endif

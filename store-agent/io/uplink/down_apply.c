@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/core/till/rules.h"
+#include "common/io/link/envelope_check.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "down.pb-c.h"
@@ -154,7 +155,7 @@ static bool are_facts_sound(const Trib__V1__AccountFacts *f)
 		if (!is_lot_fact_sound(f->lots[i]))
 			return false;
 	}
-	return true;
+	return entitlement_facts_are_sound(f);
 }
 
 static int apply_facts(struct store *s, uint64_t seq, const Trib__V1__AccountFacts *f)
