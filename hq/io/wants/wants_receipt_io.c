@@ -80,8 +80,7 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 		return ERR_INVALID;
 	if (to->rules.has_format && to->rules.format == 0 && needs_rules(e))
 		return ERR_VERSION;
-	if (to->rules.has_format && to->rules.format < RULES_FORMAT_ENTITLEMENTS &&
-	    e->sale->membership != NULL)
+	if (e->sale->membership != NULL && !account_items_are_known(to))
 		return ERR_VERSION;
 	e->sale->n_coupons = 0;
 	e->sale->n_exhausted = 0;
