@@ -1,4 +1,4 @@
-"""The console's pages show a package apart from the balance, in Chromium."""
+"""The console's pages show a package apart from the balance, and memberships and coupons, in Chromium."""
 
 import pytest
 
@@ -7,7 +7,11 @@ from harness import wait_until
 from tier_rules import publish
 
 RULES = {"name": "packages", "account_types": [{"name": "default"}],
-         "packages": [{"id": "massage", "name": "Twelve massages", "uses": 12, "list": 8000, "price": 79900}]}
+         "packages": [{"id": "massage", "name": "Twelve massages", "uses": 12, "list": 8000, "price": 79900}],
+         "tiers": [{"name": "gold"}],
+         "memberships": [{"id": "year", "name": "Gold for a year", "tier": "gold", "months": 12, "price": 120000}],
+         "promotions": [{"id": "ten", "group": "coupon", "type": "fixed", "value": 1000,
+                         "issue": {"days": 30, "limit": 70}}]}
 
 
 @pytest.mark.slow(seconds=15)
@@ -38,3 +42,36 @@ class Packages(ConsoleCase):
         self.page.see("Packages’ principal", ".movement")
         self.page.move(f"/transactions?txn={sale['txn']}")
         self.page.see("massage, change of uses: -1")
+
+
+@pytest.mark.slow(seconds=15)
+class AllThree(ConsoleCase):
+
+    @classmethod
+    def make_chain(cls):
+        return OneDayChain(stores=1, regions=1)
+
+    def test_the_card_page_liability_and_offers_show_memberships_and_coupons(self):
+        publish(self.chain, RULES)
+        account = self.till("0101", "cards", card_no="62")["account"]
+        self.till("0101", "top-ups", order_no="T", card_no="62", paid=79900, tender="cash", package="massage")
+        period = self.till("0101", "sales", order_no="M", card_no="62", membership="year",
+                           tenders=[{"type": "cash", "amount": 120000}])["membership"]
+        self.chain.wait_booked()
+        given = self.ask("support1", "POST coupons",
+                         {"rule": "ten", "reason": "a test", "items": [{"account": account, "key": "k"}]})[1]
+        refund = f"¥{self.ask('support1', f'GET accounts/{account}')[1]['memberships'][0]['refund'] / 100:,.2f}"
+
+        self.visit("support1", f"/cards?account={account}")
+        self.page.see(f"paid until {period['last_day']}", ".memberships")
+        self.assertEqual(self.page.rows(".memberships table")[-1],
+                         ["Gold for a year", "gold", period["first_day"], period["last_day"], refund])
+        self.assertEqual(self.page.rows(".coupons table")[-1], ["ten", given["items"][0]["last_day"]])
+        self.page.see("12 / 12", ".packages")
+        self.page.look("card-lists-phone", phone=True)
+
+        self.visit("finance1", "/liability")
+        self.page.see(refund, ".unearned")
+        self.visit("author1", "/offers")
+        self.page.see("ten", ".coupons")
+        self.assertEqual(self.page.rows(".coupons table")[-1][-3:], ["1", "0", "70"])

@@ -269,7 +269,8 @@ class Race(CancelCase):
                     {"cause": "merchant", "expected_amount": 6659, **WHY}, None, 60)[::2]
 
     def race(self, tills, cancel, lead_s):
-        """Who has won. The use begins so much earlier than the cancellation, or later if that is negative."""
+        """Who has won. The use begins so much earlier than the cancellation, or later if that is negative.
+        The delay only varies the race: the checks hold for any order."""
         def later(seconds, act, *args):
             time.sleep(max(seconds, 0))
             return act(*args)

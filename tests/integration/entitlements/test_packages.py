@@ -96,7 +96,8 @@ class Packages(PackagesCase):
         self.assertIn("核销次数", self.use(self.a, card, "bad_value", uses=0)["error"]["message"]["zh"])
         self.assertIn("另开一单", self.use(self.a, card, "bad_value", lines=TEA)["error"]["message"]["zh"])
         self.order(self.a, "sales", "missing_field", card_no=card, uses=1)
-        self.refund(self.a, sale, "bad_value", amount=4000)
+        self.assertIn("整次", self.refund(self.a, sale, "bad_value", amount=4000)["error"]["message"]["zh"])
+        self.assertIn("最低价", self.top_up(self.a, card, 1, "bad_value", package="massage")["error"]["message"]["zh"])
         self.top_up(self.b, card, 79900, package="massage")
         refusal = self.use(self.a, card, "uses_short", lot=other["lot"])
 

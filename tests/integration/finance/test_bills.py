@@ -2,13 +2,15 @@
 
 import gzip
 import json
+import pathlib
 import subprocess
 
 import bill_files
 import sheets
 from bill_case import MAP, BillCase
 from finance_case import WHY
-from harness import http, wait_until
+from harness import TOP, http, wait_until
+from tier_rules import publish
 
 
 class Bills(BillCase):
@@ -76,8 +78,13 @@ class Bills(BillCase):
 
     def test_k17_one_payment_for_two_top_ups_is_matched_with_their_sum(self):
         store_code = self.merchant("wechat")
-        for order_no, paid, ref in (("CZ1", 79900, "w1"), ("CZ2", 49900, "w1"), ("CZ3", 700, "w2"), ("CZ4", 700, "w2")):
-            self.top_up(store_code, order_no, paid, "wechat", payment_ref=store_code + ref)
+        rules = json.loads(pathlib.Path(TOP, "deploy/rules/base.json").read_text("utf-8"))
+        publish(self.chain, {**rules, "packages": [{"id": "massage", "uses": 12, "list": 8000, "price": 79900},
+                                                   {"id": "wash", "uses": 10, "list": 6000, "price": 49900}]})
+        for order_no, paid, package in (("CZ1", 79900, "massage"), ("CZ2", 49900, "wash")):
+            self.top_up(store_code, order_no, paid, "wechat", payment_ref=f"{store_code}w1", package=package)
+        for order_no in ("CZ3", "CZ4"):
+            self.top_up(store_code, order_no, 700, "wechat", payment_ref=f"{store_code}w2")
         lines = [self.line("w1", "X1", 129800), self.line("w2", "X2", 700)]
 
         self.match("wechat", bill_files.wechat(self.number, self.today, lines), status=5)
@@ -85,6 +92,7 @@ class Bills(BillCase):
         self.assertEqual(self.results(), ["matched", "matched"])
         self.assertEqual([(no in ("CZ3", "CZ4"), i["result"]) for no, i in self.open().items()],
                          [(True, "booked_not_paid")])
+        self.assertEqual(self.chain.tribctl("books", "check")["differences"], [])
 
     def test_a_payment_that_is_booked_days_later_closes_its_item_by_itself(self):
         store_code = self.merchant("wechat")

@@ -106,6 +106,12 @@ class Sample(unittest.TestCase):
         self.assertNotIn("refused", self.said)
         self.assertEqual(proof["difference"], 0)
 
+    def test_packages_memberships_and_coupons_were_sold_and_used(self):
+        counts = self.chain.sql("SET jit = off; SELECT (SELECT count(*) FROM book.package WHERE uses_left < uses_sold),"
+                                " (SELECT count(*) FROM book.membership), (SELECT count(*) FROM trib.coupon_use)")
+
+        self.assertNotIn("0", counts[0])
+
     def test_named_stores_of_two_entities_have_traded_on_all_days(self):
         stores = self.chain.sql("SELECT count(DISTINCT trib.name_of(s) ->> 'zh'), count(DISTINCT entity)"
                                 " FROM trib.store s WHERE trib.name_of(s) ->> 'zh' LIKE '%店'")
