@@ -161,7 +161,7 @@ bool book_is_stuck(const struct book *b)
 
 const char *book_trouble(const struct book *b)
 {
-	return b->state >= BOOK_IDLE ? NULL : b->detail;
+	return b->is_open ? NULL : b->detail;
 }
 
 int book_create(struct hqd *h, struct book **ret)
@@ -195,7 +195,7 @@ const char *book_refusal(const struct book *b)
 {
 	bool is_long = b->refused_us != 0 && metrics_now_us() - b->refused_us > REFUSAL_US;
 
-	if (b->state > BOOK_IDLE && b->state_us + HANG_US < metrics_now_us())
+	if (b->is_open && b->state != BOOK_IDLE && b->state_us + HANG_US < metrics_now_us())
 		return "a transaction does not end: it waits for a lock, the disk or a standby";
 	return is_long && !book_is_idle(b) ? b->detail : NULL;
 }
@@ -203,6 +203,11 @@ const char *book_refusal(const struct book *b)
 bool book_is_connected(const struct book *b)
 {
 	return b != NULL && b->state >= BOOK_IDLE;
+}
+
+bool book_is_open(const struct book *b)
+{
+	return b != NULL && b->is_open;
 }
 
 void book_destroy(struct book *b)

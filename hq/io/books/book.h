@@ -101,6 +101,10 @@ void book_kick(struct book *b);
 /* True if the state was read on this connection, so that the books can be written. */
 bool book_is_connected(const struct book *b);
 
+/* True also while book_reload() reads the state again: an op then only waits for its turn. This
+ * decides whether a user's call is taken. */
+bool book_is_open(const struct book *b);
+
 /* True if nothing is being written and nothing waits; also while there is no connection. */
 bool book_is_idle(const struct book *b);
 

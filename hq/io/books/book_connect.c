@@ -101,6 +101,7 @@ void book_connection_lost(struct book *b, const char *what)
 	ev_io_stop(b->h->loop, &b->io);
 	PQfinish(b->conn);
 	b->conn = NULL;
+	b->is_open = false;
 	book_clear_loaded(b);
 	book_set_state(b, BOOK_DOWN);
 	book_start_retry(b);
@@ -202,6 +203,7 @@ static void settle_unknown(struct book *b)
 		return;
 	}
 	book_clear_loaded(b);
+	b->is_open = true;
 	book_set_state(b, BOOK_IDLE);
 	log_event(LOG_LEVEL_NOTICE, "books_connected", "streams=%u", h->n_streams);
 	if (op != NULL)

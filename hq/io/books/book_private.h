@@ -99,6 +99,7 @@ struct book {
 	double backoff_s;
 	struct ev_timer resume; /* active while a store has stopped */
 	struct ev_timer hold; /* active while a group lets a grant go first */
+	bool is_open; /* the state was read at least once on this connection */
 	bool is_reload_due;
 	bool was_held; /* the next group has waited long enough */
 	uint64_t refused_us; /* since when the database refuses every group; 0: it takes them */

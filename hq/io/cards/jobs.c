@@ -167,7 +167,7 @@ static void start(void *ctx)
 	jobs.read.statements[1] =
 		(struct book_statement){ .sql = "SELECT FROM trib.card_work() WHERE NOT has_redo",
 					 .want_rows = 1 };
-	if (book_is_connected(jobs.h->book) && !jobs.h->is_stopping)
+	if (book_is_open(jobs.h->book) && !jobs.h->is_stopping)
 		book_submit(jobs.h->book, &jobs.read);
 	else
 		on_written(jobs.first, ERR_IO, "the books are not open");

@@ -4,10 +4,12 @@ revocations while it waits.
 The tests restart or restore the chain's own PostgreSQL. HQ logs `books_waiting` when it has decided to wait, so no test
 has to wait for a time in order to show that HQ does not continue."""
 
+import concurrent.futures
 import contextlib
 import pathlib
 import subprocess
 import time
+import urllib.request
 
 import pytest
 
@@ -335,6 +337,8 @@ class StoredCommands(Cards, RestoreCase):
         chain = self.chain
         stolen = chain.add_store("0103", 1)
         card, own = self.booked_card(self.a, 101000), self.booked_card(stolen, 100)
+        fences = "SELECT seq FROM trib.entry WHERE store = 0 AND trib.kind_name(kind) = 'fenced'"
+        earlier = chain.sql(fences)
 
         with self.refusing("DELETE ON trib.stored_revocation"):
             with self.unverified():
@@ -355,10 +359,31 @@ class StoredCommands(Cards, RestoreCase):
         self.assertEqual([x["state"] for x in chain.tribctl("store", "incarnations", "0103")], ["revoked"])
         self.assertEqual(self.of_card(own), 100)
         self.assertEqual(chain.sql("SELECT * FROM trib.stored_revocation"), [])
-        self.assertEqual(chain.sql("SELECT count(*) FROM trib.entry WHERE store = 0"
-                                   " AND trib.kind_name(kind) = 'fenced'"), [["1"]])
+        self.assertEqual(len(chain.sql(fences)), len(earlier) + 1)
         self.assertIn("code", chain.tribctl("store", "replace", "0103", "--stolen", *REASON))
         self.assert_proven()
+
+    @pytest.mark.slow(seconds=6)
+    def test_a_block_waits_while_hq_reads_its_state_again(self):
+        """A stored revocation makes HQ read its state again, and the lock holds that up."""
+        chain = self.chain
+        stolen, card = chain.add_store("0104", 1), self.booked_card(self.a, 1000)
+        log = pathlib.Path(chain.log("hq"))
+
+        with self.unverified(), concurrent.futures.ThreadPoolExecutor() as pool:
+            with chain.locked("trib.period_cut"):
+                self.hq("stores/0104/revoke", 202, yes=True)
+                seen = log.stat().st_size
+                block = pool.submit(self.hq, "cards/block", 202, card_no=card)
+                wait_until(lambda: b"POST /v1/cards/block" in log.read_bytes()[seen:])
+                with urllib.request.urlopen(chain.hq()["url"] + "/readyz") as answer:
+                    self.assertEqual(answer.read(), b"ok\n")
+                self.assertFalse(block.done())
+            block.result()
+        chain.forget(stolen)
+
+        wait_until(lambda: not chain.sql(STORED))
+        self.assertEqual(self.decisions(card), [["block", "(admin)", "a test"]])
 
     @pytest.mark.slow(seconds=16)
     def test_a_replacement_that_revokes_nothing_is_still_refused(self):

@@ -168,7 +168,7 @@ void api_accept_invitation(struct hqd *h, struct http_request *req, const struct
 		i++;
 	if (users_at(i) == NULL) {
 		user_request_refuse(x, HQ_ERROR_INVITATION_INVALID);
-	} else if (!book_is_connected(h->book)) {
+	} else if (!book_is_open(h->book)) {
 		user_request_refuse(x, HQ_ERROR_DATABASE_UNAVAILABLE);
 	} else {
 		strcpy(x->change.name, users_at(i)->name);

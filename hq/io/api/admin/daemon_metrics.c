@@ -46,7 +46,7 @@ static void ask_exceptions(struct hqd *h)
 {
 	int64_t now = hq_mono_ms();
 
-	if (exceptions.is_asking || !book_is_connected(h->book) ||
+	if (exceptions.is_asking || !book_is_open(h->book) ||
 	    (exceptions.asked_ms != 0 && now - exceptions.asked_ms < EXCEPTIONS_EVERY_MS))
 		return;
 	exceptions.is_asking = true;
@@ -77,7 +77,7 @@ static void measure_books(const struct hqd *h, struct metrics *m)
 	const struct hq_counters *w = &h->counters;
 
 	metrics_gauge(m, "tributary_hq_database_up", "1 while the books can be written.",
-		      book_is_connected(h->book), 0);
+		      book_is_open(h->book), 0);
 	metrics_gauge(m, "tributary_hq_backup_failing",
 		      "1 while the backups lag, are old, or have failed their trial.",
 		      api_is_backup_failing(), 0);
@@ -186,7 +186,7 @@ static void measure_stores(struct hqd *h, struct metrics *m)
 static size_t check(void *ctx, struct monitor_check ret[MONITOR_CHECKS_MAX])
 {
 	const struct hqd *h = ctx;
-	bool has_books = h->is_ready && book_is_connected(h->book);
+	bool has_books = h->is_ready && book_is_open(h->book);
 
 	ret[0] = (struct monitor_check){ "books", has_books ? NULL : "no database" };
 	ret[1] = (struct monitor_check){ "booking",

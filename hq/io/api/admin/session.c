@@ -180,7 +180,7 @@ static void try_code(struct attempt *x)
 {
 	int64_t wait_ms;
 
-	if (!book_is_connected(x->h->book)) {
+	if (!book_is_open(x->h->book)) {
 		api_reply_failed(x->req, ERR_IO, "the books are not connected");
 		attempt_destroy(x);
 		return;
