@@ -1,9 +1,11 @@
 #include "common/core/wire_check.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <string.h>
 
 #define NEAR_FIELDS 4
+#define MAX_FIELDS 128
 
 struct cursor {
 	const uint8_t *p;
@@ -201,10 +203,11 @@ static const ProtobufCFieldDescriptor *field_of(const ProtobufCMessageDescriptor
 int wire_check(const ProtobufCMessageDescriptor *type, const void *data, size_t len)
 {
 	struct cursor c = { data, (const uint8_t *)data + len };
-	uint64_t seen = 0;
+	uint64_t seen[MAX_FIELDS / 64] = { 0 };
 	unsigned last = 0;
 	bool has_oneof = false;
 
+	assert(type->n_fields <= MAX_FIELDS);
 	while (c.p < c.end) {
 		const ProtobufCFieldDescriptor *d;
 		struct field f;
@@ -216,10 +219,10 @@ int wire_check(const ProtobufCMessageDescriptor *type, const void *data, size_t 
 		if (d == NULL)
 			continue;
 		last = (unsigned)(d - type->fields);
-		bit = UINT64_C(1) << last;
-		if (d->label != PROTOBUF_C_LABEL_REPEATED && (seen & bit) != 0)
+		bit = UINT64_C(1) << last % 64;
+		if (d->label != PROTOBUF_C_LABEL_REPEATED && (seen[last / 64] & bit) != 0)
 			return ERR_INVALID;
-		seen |= bit;
+		seen[last / 64] |= bit;
 		if ((d->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0) {
 			if (has_oneof)
 				return ERR_INVALID;

@@ -12,7 +12,7 @@
  * appear twice, and at most one member of the oneof. Known fields must have their wire type
  * (repeated numbers may also be packed) and fit their type; enum values must be known, and strings
  * have no NUL. The same holds for messages inside. Unknown fields are skipped. Missing required
- * fields are found by protobuf-c, not here. The type must not be recursive, and may have at most 64
+ * fields are found by protobuf-c, not here. The type must not be recursive, and may have at most 128
  * fields and one oneof. */
 int MUST_CHECK wire_check(const ProtobufCMessageDescriptor *type, const void *data, size_t len);
 

@@ -11,7 +11,7 @@ endforeach
 
 foreach name : ['account', 'budget', 'catalog', 'day_sum', 'fold', 'fold_undo', 'guesses', 'holdings', 'limits',
     'priced_random', 'pricing', 'quote', 'redemption', 'refund_to_card', 'reversal', 'rules',
-    'till', 'till_random', 'top_up_refund']
+    'till', 'till_random', 'top_up_refund', 'wire_check']
   test(name,
     executable('test_' + name, 'test_@0@.c'.format(name), dependencies: till_fixture),
     suite: 'unit', protocol: 'tap', env: test_env, timeout: 60)
