@@ -32,7 +32,8 @@
 #define ENTRY_FORMAT_ISSUED_LOTS 1u /* RefundTopUp of a lot that HQ issued */
 #define ENTRY_FORMAT_ENTITLEMENTS 2u /* packages, memberships, coupons and budgets */
 #define ENTRY_FORMAT_COUNTER 2u /* Entry.approved_by */
-#define ENTRY_FORMAT 2u /* of this version */
+#define ENTRY_FORMAT_SHIFTS 3u /* shifts, stock, walk-in sales and staff credit */
+#define ENTRY_FORMAT 3u /* of this version */
 
 /* Number of the entry's kind: its body's field number, or 0 if this version does not know it. */
 int entry_kind(const Trib__V1__Entry *e);
