@@ -1,4 +1,4 @@
-// Asks the cashier something in a modal dialog. A dialog takes all keys, and refuses scans.
+// Asks the cashier something in a modal dialog. A dialog takes all keys and scans.
 import { mistake, refusal } from '../api.js'
 import { useKeys } from '../keys.js'
 import { html, onMounted, reactive, ref, shallowReactive, t } from '../shared.js'
@@ -13,6 +13,7 @@ let opened = 0
  *   title, action   the heading, and the main button if there is one
  *   body(form, answer)   returns the contents; `answer(value)` closes the dialog
  *   submit(form)    returns the main button's answer. The dialog stays if that is undefined, or to show a refusal.
+ *   scan(form, text)   does the same for a scan. Without it, the dialog refuses scans.
  *   fields, error   the form's first values, and a refusal to show at first
  *   isRisky         Enter does not press the main button, since it may be a repeated Enter */
 export function ask(question) {
@@ -42,11 +43,11 @@ const Dialog = {
       entry.answer(value)
     }
 
-    async function submit() {
+    async function attempt(action) {
       if (form.isBusy) return
       Object.assign(form, { isBusy: true, error: null })
       try {
-        const value = entry.submit ? await entry.submit(form) : true
+        const value = await action(form)
         if (value !== undefined) answer(value)
       } catch (error) {
         form.error = refusal(error)
@@ -54,6 +55,8 @@ const Dialog = {
         form.isBusy = false
       }
     }
+
+    const submit = () => attempt(entry.submit ?? (() => true))
 
     function step(by) {
       const choices = [...element.value.querySelectorAll('.choices button, input, .actions button')]
@@ -63,7 +66,7 @@ const Dialog = {
     const arrows = { ArrowDown: () => step(1), ArrowUp: () => step(-1) }
     useKeys({
       keys: () => ({ ...arrows, Escape: () => answer(), Enter: entry.action && !entry.isRisky && submit }),
-      scan: () => (form.error = SCAN_REFUSED),
+      scan: text => (entry.scan ? attempt(() => entry.scan(form, text)) : (form.error = SCAN_REFUSED)),
       field,
     })
     onMounted(() => {
