@@ -10,7 +10,7 @@ import { call, mistake, refusal } from './api.js'
 import { withApproval } from './parts/approval.js'
 import { warn } from './parts/notice.js'
 import { session } from './session.js'
-import { reactive, shallowReactive, shallowRef } from './shared.js'
+import { go, reactive, shallowReactive, shallowRef } from './shared.js'
 
 const RETRY_FOR_MS = 8000
 const RETRY_AFTER_MS = 400
@@ -52,6 +52,13 @@ export async function readDrafts(options) {
   await Promise.all(followers.map(follow => follow(drafts.value)))
 }
 
+/* Opens the screen of the lane's draft, if it has one (CT3). An order that was sent comes before the others. */
+export function showOwnDraft() {
+  const restored = slots.filter(slot => slot.screen())
+  const first = restored.find(slot => slot.order.sent) ?? restored[0]
+  if (first) go(first.screen())
+}
+
 /* When the employee changes, the page forgets its orders and their cards. The drafts stay on the host. */
 export const forgetOrders = () => slots.forEach(slot => slot.forget())
 
@@ -71,9 +78,10 @@ async function insist(send, deadline = performance.now() + RETRY_FOR_MS) {
  * `data` and then calls `save()`. `data` goes to the host, so it must hold no card number, PIN, name or phone (CT5).
  *
  *   verb, path     the order's verb, and the call that makes it
+ *   screen(data)   returns the path of the screen that shows the order; by default Sell
  *   blank()        returns the data of a new order
  *   isBlank(data)  whether that data is not worth a draft */
-export function createSlot({ verb, path, blank, isBlank }) {
+export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank }) {
   const fresh = (no = randomId()) =>
     reactive({ no, rev: 0, sent: false, phase: 'open', data: blank(), result: null, isUnsaved: false })
   const slot = shallowReactive({ order: fresh() })
@@ -302,6 +310,9 @@ export function createSlot({ verb, path, blank, isBlank }) {
       if (first) return inTurn(() => show(first)) // CT3
     }
   }
+
+  /* The path of the screen that shows the order, unless it is blank. */
+  slot.screen = () => !isBlank(slot.order.data) && screen(slot.order.data)
 
   slot.forget = () => {
     if (!isBlank(slot.order.data)) forgotten = slot.order

@@ -1,7 +1,7 @@
 // The counter's root: pairing, sign-in or the screens, and the poll that keeps all of them up to date.
 import { isHostDown, refusal } from './api.js'
 import { catalog, readCatalog } from './catalog.js'
-import { forgetOrders, readDrafts } from './drafts.js'
+import { forgetOrders, readDrafts, showOwnDraft } from './drafts.js'
 import { Dialogs, closeDialogs } from './parts/dialog.js'
 import { Banners, Menu } from './parts/frame.js'
 import { Notice, clearNotice } from './parts/notice.js'
@@ -61,6 +61,7 @@ function App() {
 }
 
 watch(() => employee.value?.staff, begin)
+watch(isReady, is => is && showOwnDraft())
 watch(language, () => (document.title = t('百川 · 收银', 'Tributary · counter')), { immediate: true })
 createApp(App).mount('#app')
 poll()

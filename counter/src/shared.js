@@ -2,7 +2,7 @@
 export { computed, createApp, html, onMounted, onUnmounted, reactive, ref, watch } from '../../console/src/libraries.js'
 export { language, said, speak, t } from '../../console/src/language.js'
 export { count, money } from '../../console/src/numbers.js'
-export { route } from '../../console/src/route.js'
+export { go, route } from '../../console/src/route.js'
 export { RIGHTS } from '../../console/src/parts/staff-rights.js'
 export { tenderName } from '../../console/src/parts/tenders.js'
 
