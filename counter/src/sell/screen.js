@@ -2,8 +2,8 @@
 import { clock, mistake, refusal } from '../api.js'
 import { useKeys } from '../keys.js'
 import { TopBar } from '../parts/frame.js'
-import { Icon } from '../parts/icons.js'
 import { clearNotice, warn } from '../parts/notice.js'
+import { SearchField, searchInput } from '../parts/search-field.js'
 import { html, money, nextTick, onMounted, reactive, ref, t, watch } from '../shared.js'
 import { Cart, changeLine } from './cart.js'
 import { amountField, entry, takePaymentScan } from './checkout.js'
@@ -69,24 +69,6 @@ const KEYS = { cart: cartKeys, payment: paymentKeys, done: () => ({ Space: slot.
 const VIEWS = { payment: Payment, done: Paid, unknown: Unknown }
 
 const searchHint = () => t('扫码，或输入商品名、手机号、卡号', 'Scan, or type an article, phone or card')
-const searchName = () => t('扫码或搜索', 'Scan or search')
-
-/* The field keeps the focus for the scanner. It opens a touch screen's keyboard only after a tap. */
-const SearchField = ({ search, submit }) => html`<form class="search" role="search" onSubmit=${submit}>
-  <${Icon} of="scan" />
-  <input
-    type="search"
-    autocomplete="off"
-    enterkeyhint="search"
-    inputmode=${search.isTapped ? 'search' : 'none'}
-    aria-label=${searchName()}
-    placeholder=${innerWidth < 600 ? searchName() : searchHint()}
-    disabled=${step() !== 'cart'}
-    value=${search.text}
-    onInput=${event => (search.text = event.target.value)}
-    onPointerdown=${() => (search.isTapped = true)}
-  />
-</form>`
 
 const LastSale = ({ of }) =>
   of && html`<p class="last">${t('上一单', 'Last')} ${clock(of.at)} <b>${money(of.payable)}</b></p>`
@@ -95,7 +77,7 @@ export const Sell = {
   setup() {
     const search = reactive({ text: '', filter: '', isTapped: false })
     const typed = () => search.text.normalize('NFKC').trim()
-    const field = () => (step() === 'payment' ? amountField() : document.querySelector('.search input'))
+    const field = () => (step() === 'payment' ? amountField() : searchInput())
     const focus = () => nextTick(() => field()?.focus())
 
     function clear() {
@@ -136,7 +118,7 @@ export const Sell = {
     useKeys({ keys: () => KEYS[step()](), scan: text => scan(text).catch(warn), field })
 
     const start = () => [
-      html`<${SearchField} search=${search} submit=${submit} />`,
+      html`<${SearchField} search=${search} submit=${submit} hint=${searchHint()} disabled=${step() !== 'cart'} />`,
       html`<${LastSale} of=${lastSale.value} />`,
     ]
     return () => html`<main class=${`screen sell at-${step()}`}>
