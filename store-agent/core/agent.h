@@ -308,6 +308,7 @@ enum agent_outcome {
 	AGENT_OUTCOME_REPLAY_ORDER,
 	AGENT_OUTCOME_REPLAY_CANCEL, /* the order is cancelled already: repeat that answer */
 	AGENT_OUTCOME_QUOTED,
+	AGENT_OUTCOME_REFUND_QUOTED,
 	AGENT_OUTCOME_FOUND, /* look-up: the account as it was loaded */
 };
 
@@ -346,6 +347,8 @@ struct agent_answer {
 	const Trib__V1__Sale *quote; /* QUOTED; `code` says why not. Valid until the next LOADED */
 	uint64_t quote_rules_version;
 	bool is_pin_required; /* QUOTED */
+	const Trib__V1__Entry *refund; /* REFUND_QUOTED: valid until the next LOADED */
+	int64_t for_other_cause; /* REFUND_QUOTED, of a top-up: its amount for the other cause */
 	bool was_done; /* FOUND: HQ had made this change of a card before */
 	const struct slice
 		*coupon; /* FOUND: the one that was claimed, valid during the step; or NULL */

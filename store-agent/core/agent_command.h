@@ -134,6 +134,7 @@ struct agent_command {
 			uint32_t incarnation; /* if the till named it by txn */
 			uint64_t seq; /* 0: the till named it by order number */
 			const char *order_no; /* or NULL */
+			bool is_quote; /* only say what it would do; the command has no order_no */
 		} refund;
 		struct {
 			int32_t day; /* since 1970-01-01 */

@@ -96,8 +96,7 @@ static enum code check_credited(const struct agent_command *c, const struct acco
 	return CODE_FORBIDDEN;
 }
 
-/* Whether other nodes hold some of that package; for any other lot, some of the balance. */
-static bool has_some_elsewhere(const struct account *acc, int64_t lot)
+bool agent_has_some_elsewhere(const struct account *acc, int64_t lot)
 {
 	struct item_sum x;
 
@@ -129,7 +128,7 @@ static enum code refund_issued_lot(const struct agent_case *x)
 		return code;
 	/* The lot begins in the pool, so an offline store often has none of it. */
 	if (code == CODE_REFUND_EXCEEDS_SALE && x->facts->rest == 0 && !x->t->is_total_known &&
-	    has_some_elsewhere(l->account, x->facts->need.lot))
+	    agent_has_some_elsewhere(l->account, x->facts->need.lot))
 		return CODE_INSUFFICIENT_HERE;
 	/* What is not here counts as spent, but it may just be waiting for its release. */
 	return l->has_stranded && (code == CODE_OK || code == CODE_REFUND_EXCEEDS_SALE) ?
@@ -450,7 +449,10 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 			return;
 		}
 	}
-	if (code == CODE_OK)
+	if (code == CODE_OK && c->verb == AGENT_VERB_REFUND && c->refund.is_quote)
+		code = agent_answer_refund_quote(
+			&(struct agent_case){ a, c, l, &t, e, &facts, out });
+	else if (code == CODE_OK)
 		code = append(a, c, l, &t, e, &facts, out);
 	if (code == CODE_INTERNAL && out->n == 0 && has_too_many_lots(c, l))
 		agent_refuse_value(out, c,

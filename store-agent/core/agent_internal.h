@@ -50,6 +50,16 @@ void agent_context(struct agent *a, const struct agent_command *c, struct till_c
 enum code agent_refund(const struct agent_case *x);
 enum code agent_refund_receipt(const struct agent_case *x, const struct refund_command *how);
 
+/* Whether other nodes hold some of that package; for any other lot, some of the balance. */
+bool agent_has_some_elsewhere(const struct account *acc, int64_t lot);
+
+/* agent_refund_quote.c: after a quote's refund was decided with `code`, leave in x->facts only what the
+ * quote may ask HQ for. Returns as agent_verb_row.decide. */
+enum code agent_limit_refund_quote(const struct agent_case *x, enum code code);
+
+/* Answer a quote with the refund in x->e. Any code but CODE_OK: nothing was answered. */
+enum code agent_answer_refund_quote(const struct agent_case *x);
+
 /* agent_payout.c: whether the lane and the customer's proof allow a payout. Each returns as
  * agent_verb_row.decide, but decides no order.
  *

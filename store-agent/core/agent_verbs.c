@@ -52,6 +52,15 @@ static void sale_want(const struct agent_command *c, const struct till_context *
 	ret->is_pin_open = true;
 }
 
+/* ---- refund ---- */
+
+static enum code refund(const struct agent_case *x)
+{
+	enum code code = agent_refund(x);
+
+	return x->c->refund.is_quote && x->out->n == 0 ? agent_limit_refund_quote(x, code) : code;
+}
+
 /* ---- redemption ---- */
 
 static enum code redemption(const struct agent_case *x)
@@ -95,8 +104,7 @@ static const struct agent_verb_row rows[] = {
 				.needs_account = true, .decide = top_up, .asks_for_account = true },
 	[AGENT_VERB_SALE] = { "sale", AGENT_RANK_SPEND, .has_orders = true, .needs_account = true,
 			      .decide = sale, .asks_for_account = true, .want = sale_want },
-	[AGENT_VERB_REFUND] = { "refund", AGENT_RANK_VALUE, .has_orders = true,
-				.decide = agent_refund },
+	[AGENT_VERB_REFUND] = { "refund", AGENT_RANK_VALUE, .has_orders = true, .decide = refund },
 	[AGENT_VERB_REDEMPTION] = { "redemption", AGENT_RANK_SPEND, .has_orders = true,
 				    .needs_account = true, .decide = redemption,
 				    .asks_for_account = true, .want = redemption_want },

@@ -4,6 +4,8 @@
 
 unsigned tally_operation(const struct agent_command *c)
 {
+	if (c->verb == AGENT_VERB_REFUND && c->refund.is_quote)
+		return 0;
 	return c->verb == AGENT_VERB_SALE && c->is_quote ? 0 : (unsigned)c->verb;
 }
 

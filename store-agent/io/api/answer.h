@@ -44,6 +44,9 @@ void answer_txn(const struct store *s, uint64_t ref, char ret[TXN_TEXT_BYTES]);
 /* Write a quote into w (cleared first). */
 void answer_of_quote(const struct agent_answer *x, struct json_writer *w);
 
+/* The same for the quote of a refund. */
+void answer_of_refund_quote(const struct agent_answer *x, struct json_writer *w);
+
 /* Write a new account's object, as it is stored, into w (cleared first). new_card is its card,
  * which the journal does not have yet. */
 void answer_of_account(struct store *s, const struct account *a, const char *new_card,

@@ -127,6 +127,13 @@ void answer_put_refund(const struct agent_append *x, struct json_writer *w)
 		put_returned(b, w);
 }
 
+void answer_put_cause(const Trib__V1__RefundTopUp *b, struct json_writer *w)
+{
+	writer_key_string(w, "cause",
+			  b->cause == TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT ? "merchant" :
+										   "customer");
+}
+
 void answer_put_top_up_refund(const struct agent_append *x, struct json_writer *w)
 {
 	Trib__V1__RefundTopUp *b = x->entry->refund_top_up;
@@ -134,9 +141,7 @@ void answer_put_top_up_refund(const struct agent_append *x, struct json_writer *
 
 	answer_sum_effects(x->entry, TRIB__V1__UNIT__UNIT_VALUE, &principal, &bonus);
 	writer_key_int(w, "amount", b->amount);
-	writer_key_string(w, "cause",
-			  b->cause == TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT ? "merchant" :
-										   "customer");
+	answer_put_cause(b, w);
 	writer_key_int(w, "used", b->used);
 	answer_put_moved(w, "restored", 0, 0, 0);
 	answer_put_moved(w, "taken", -principal, -bonus, 0);

@@ -51,6 +51,9 @@ void answer_put_moved(struct json_writer *w, const char *name, int64_t principal
 void answer_put_refund(const struct agent_append *x, struct json_writer *w);
 void answer_put_top_up_refund(const struct agent_append *x, struct json_writer *w);
 
+/* Append "cause": why the top-up was paid back. */
+void answer_put_cause(const Trib__V1__RefundTopUp *b, struct json_writer *w);
+
 /* Append "coupons": those of the account that can be used today. */
 void answer_put_coupons(const struct account *a, int32_t today, struct json_writer *w);
 

@@ -1,4 +1,6 @@
 /* Writes the answers to a top-up, a refund, a redemption and a cancel. */
+#include <stdlib.h>
+
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/turn/store.h"
@@ -41,6 +43,41 @@ void answer_of_refund(struct store *s, const struct agent_append *x, struct json
 	else
 		answer_put_top_up_refund(x, w);
 	answer_put_balances(x, w);
+	writer_raw(w, "}");
+}
+
+static void put_causes(const struct agent_answer *x, struct json_writer *w)
+{
+	bool is_by_merchant = x->command->refund.how.is_by_merchant;
+	int64_t amount = x->refund->refund_top_up->amount;
+
+	writer_key(w, "by_cause");
+	writer_raw(w, "{");
+	writer_key_int(w, "customer", is_by_merchant ? x->for_other_cause : amount);
+	writer_key_int(w, "merchant", is_by_merchant ? amount : x->for_other_cause);
+	writer_raw(w, "}");
+}
+
+void answer_of_refund_quote(const struct agent_answer *x, struct json_writer *w)
+{
+	const struct agent_append unwritten = { .command = x->command, .entry = x->refund };
+	const Trib__V1__SliceEffect *package = entry_package(x->refund);
+
+	writer_clear(w);
+	writer_raw(w, "{");
+	if (x->refund->body_case == TRIB__V1__ENTRY__BODY_REFUND) {
+		answer_put_refund(&unwritten, w);
+	} else {
+		answer_put_top_up_refund(&unwritten, w);
+		put_causes(x, w);
+	}
+	if (package != NULL) {
+		writer_key_string(w, "package", package->terms->item);
+		writer_key_int(w, "uses", llabs(effect_uses(package)));
+	}
+	if (package != NULL && x->refund->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
+		writer_key_int(w, "uses_taken",
+			       x->refund->refund_top_up->used / package->terms->per_use);
 	writer_raw(w, "}");
 }
 

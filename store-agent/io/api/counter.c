@@ -156,6 +156,12 @@ bool counter_check_right(struct call *call, unsigned right)
 	return false;
 }
 
+bool counter_check_serving(struct call *call)
+{
+	return (~call->who.lacked_rights & (STAFF_TOP_UP | STAFF_REFUND | STAFF_MANAGE)) != 0 ||
+	       counter_check_right(call, STAFF_SELL);
+}
+
 /* Give the call the rights of its lane's employee. False: there is none, and the call is answered. */
 static bool take_employee(struct call *call)
 {

@@ -62,6 +62,9 @@ void counter_admit(struct call *call, unsigned right, void (*handle)(struct call
 /* Whether an admitted request has the right. A till's request always has. False: it is answered. */
 bool counter_check_right(struct call *call, unsigned right);
 
+/* The same for any of the rights to serve customers. Whoever only counts stock sees no orders. */
+bool counter_check_serving(struct call *call);
+
 /* The facts of the refusal `approval_required`; a new reference. */
 json_t *counter_right_facts(unsigned right);
 

@@ -370,6 +370,12 @@ void requests_answer(struct store *s, const struct agent_answer *x)
 		q->status = 200;
 		return;
 	}
+	if (x->outcome == AGENT_OUTCOME_REFUND_QUOTED) {
+		answer_of_refund_quote(x, w);
+		keep_answer(q, w->data, w->len);
+		q->status = 200;
+		return;
+	}
 	if (x->outcome != AGENT_OUTCOME_REFUSED) {
 		answer_replay(s, x, q);
 		return;

@@ -164,7 +164,7 @@ enum who {
 	WHO_LANE, /* any lane; the right `sell` */
 	WHO_TOP_UP, /* any lane; `top_up` */
 	WHO_REFUND, /* any lane; `refund` */
-	WHO_CANCEL, /* any lane; an employee, whose rights the core judges */
+	WHO_CANCEL, /* any lane; an employee, whose rights the handler or the core judges */
 	WHO_CLOSE, /* any lane; `manage` */
 	WHO_MANAGER, /* a manager's lane; `manage` */
 	WHO_ADMIN,
@@ -180,6 +180,7 @@ enum who {
 	X("POST", "/v1/sales", WHO_LANE, handle_sales)                        \
 	X("POST", "/v1/top-ups", WHO_TOP_UP, handle_top_ups)                  \
 	X("POST", "/v1/refunds", WHO_REFUND, handle_refunds)                  \
+	X("POST", "/v1/refund-quotes", WHO_CANCEL, handle_refund_quotes)      \
 	X("POST", "/v1/quotes", WHO_LANE, handle_quotes)                      \
 	X("POST", "/v1/cards", WHO_LANE, handle_cards)                        \
 	X("POST", "/v1/cards/search", WHO_READER, handle_search)              \
@@ -197,6 +198,8 @@ enum who {
 	X("GET", "/v1/accounts/{}/activities", WHO_READER, handle_activities) \
 	X("GET", "/v1/catalog", WHO_READER, handle_catalog)                   \
 	X("GET", "/v1/orders/{}", WHO_READER, handle_order)                   \
+	X("GET", "/v1/orders", WHO_READER, handle_orders)                     \
+	X("GET", "/v1/receipts/{}", WHO_READER, handle_receipt)               \
 	X("GET", "/v1/health", WHO_PAIRED, handle_health)                     \
 	X("GET", "/v1/doctor", WHO_ADMIN, handle_doctor)                      \
 	X("GET", "/v1/openapi.json", WHO_ANY, handle_openapi)                 \

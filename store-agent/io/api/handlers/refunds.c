@@ -1,7 +1,9 @@
-/* POST /v1/refunds: refunds a sale or top-up; routes.c calls it. */
+/* POST /v1/refunds and /v1/refund-quotes: refund a sale or top-up, or say what that would do;
+ * routes.c calls them. */
 #include <stdlib.h>
 
 #include "common/core/money.h"
+#include "store-agent/io/api/counter.h"
 #include "store-agent/io/api/order_names.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
@@ -64,17 +66,15 @@ static void read_lines(struct command_reader *r, struct refund_command *how)
 	how->lines = r->refund_lines;
 }
 
-void handle_refunds(struct call *call)
+static void read_refund(struct command_reader *r)
 {
 	static const struct body_text reason = { 1, 200, BODY_ANY };
 	static const char *const causes[] = { "customer", "merchant", NULL };
 	static const char *const targets[] = { TENDER_STORED_VALUE, NULL };
-	struct command_reader *r = command_begin(call, AGENT_VERB_REFUND, answer_of_refund);
 	struct refund_command *how = &r->command.refund.how;
 	struct body_scope *top = &r->body.top;
 	int cause;
 
-	command_order_no(r, BODY_REQUIRED);
 	read_of(r);
 	command_proof(r);
 	how->amount = command_int(r, top, "amount", BODY_OPTIONAL, 1, AMOUNT_MAX, 0);
@@ -87,5 +87,33 @@ void handle_refunds(struct call *call)
 	if (cause >= 0)
 		fingerprint_text(&r->print, NULL, "cause", causes[cause], NULL);
 	how->reason = command_text(r, top, "reason", BODY_OPTIONAL, &reason);
+}
+
+void handle_refunds(struct call *call)
+{
+	struct command_reader *r = command_begin(call, AGENT_VERB_REFUND, answer_of_refund);
+
+	command_order_no(r, BODY_REQUIRED);
+	read_refund(r);
+	command_finish(r);
+}
+
+/* The body may be that of the refund itself, but its order number and key count for nothing. */
+void handle_refund_quotes(struct call *call)
+{
+	struct command_reader *r;
+	struct agent_command *c;
+
+	if (!counter_check_serving(call))
+		return;
+	r = command_begin(call, AGENT_VERB_REFUND, NULL);
+	c = &r->command;
+	(void)body_has(&r->body.top, "order_no");
+	(void)body_has(&r->body.top, "day");
+	read_refund(r);
+	c->key = NULL;
+	c->refund.is_quote = true;
+	/* The cashier sees the amount before a manager comes. Only a manager may try a PIN (IC1). */
+	c->is_manager |= c->pin == AGENT_PIN_ABSENT;
 	command_finish(r);
 }
