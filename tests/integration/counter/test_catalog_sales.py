@@ -3,6 +3,7 @@
 import json
 import pathlib
 
+from contract_case import CONTRACT
 from counter_case import MANAGER, CounterCase
 from harness import wait_until
 
@@ -48,6 +49,7 @@ class Sales(CounterCase):
 
         self.assertEqual((quote["payable"], sale["payable"], sale["list_amount"]), (9300, 9300, 9700))
         self.assertEqual([one.get("catalog_amount") for one in quote["lines"]], [4000, 5000, None])
+        self.assertEqual(CONTRACT.request_errors(CONTRACT.find("POST", "/v1/sales"), order), [])
         at_till = [self.chain.till("0101", "POST", "/v1/sales", self.order(order["card_no"], lines=[one]))[0]
                    for one in (line("TEA"), line("OLD", amount=1))]
         self.assertEqual(at_till, [400, 201])
