@@ -122,6 +122,13 @@ static enum code fill_line(const struct till_context *t, struct sale_line *l,
 	return l->catalog_amount <= AMOUNT_MAX ? CODE_OK : CODE_BAD_VALUE;
 }
 
+/* The counter has no scales, so a part of a piece is only another way to lower the amount. */
+static bool changes_price(const struct sale_line *l)
+{
+	return l->qty_milli % SOLD_PIECE != 0 ||
+	       (l->has_catalog_amount && l->amount != l->catalog_amount);
+}
+
 enum code catalog_fill_sale(const struct till_context *t, const struct sale_command *cmd,
 			    struct arena *a, struct sale_command *ret, struct till_facts *facts)
 {
@@ -152,8 +159,7 @@ enum code catalog_fill_sale(const struct till_context *t, const struct sale_comm
 	for (size_t i = 0; i < cmd->n_lines; i++) {
 		struct sale_line *l = &lines[i];
 
-		if (l->has_catalog_amount && l->amount != l->catalog_amount &&
-		    !cmd->may_change_price) {
+		if (changes_price(l) && !cmd->may_change_price) {
 			facts->article.line = i;
 			facts->article.sku = l->sku;
 			return refuse(facts, CODE_APPROVAL_REQUIRED, ARTICLE_PRICE_CHANGED);

@@ -7,7 +7,7 @@
  * Invariants
  *   CT7  On a counter's lane, a line's amount and category and a redemption's points come from the catalog.
  *        Another amount needs the right to change prices. The rules then treat it as the shelf price, and the
- *        line records the catalog's amount too.
+ *        line records the catalog's amount too. A part of a piece needs that right as well.
  */
 #ifndef TRIB_CORE_CATALOG_H
 #define TRIB_CORE_CATALOG_H

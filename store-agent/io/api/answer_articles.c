@@ -1,4 +1,5 @@
 /* Explains why the catalog refuses an order (CT7); answer.c calls it. */
+#include "common/core/ledger/sold.h"
 #include "store-agent/io/api/answer_internal.h"
 
 static const struct {
@@ -29,6 +30,9 @@ void answer_explain_article(const struct agent_answer *x, json_t *error)
 		param = json_string(why == ARTICLE_OTHER_POINTS ? texts[why].param : "item");
 	else if (x->facts.article.sku == NULL)
 		param = json_string(texts[why].param);
+	else if (why == ARTICLE_PRICE_CHANGED &&
+		 x->command->sale.lines[x->facts.article.line].qty_milli % SOLD_PIECE != 0)
+		param = json_sprintf("lines[%zu].qty", x->facts.article.line);
 	else
 		param = json_sprintf("lines[%zu].%s", x->facts.article.line, texts[why].param);
 	json_object_set_new(error, "param", param);
