@@ -15,7 +15,7 @@ import { go, reactive, shallowReactive, shallowRef } from './shared.js'
 const RETRY_FOR_MS = 8000
 const RETRY_AFTER_MS = 400
 const UNSETTLED = ['unreachable', 'order_in_progress', 'internal']
-const UNHEARD = ['unreachable', 'sign_in_required', 'staff_disabled']
+const UNHEARD = ['unreachable', 'sign_in_required', 'staff_disabled', 'approval_required']
 
 const CHANGED = mistake(
   '这一单已在其他页面或收银台改动，请核对后继续。',
@@ -133,7 +133,7 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank 
     }
     if (!isMine(draft)) return leave(order, GONE)
     if (draft.state === 'cancelled') {
-      await call('DELETE', `/drafts/${order.no}?rev=${draft.rev}`)
+      await call('DELETE', `/drafts/${order.no}?rev=${draft.rev}`).catch(refusal) // the employee may lack the right
       return leave(order, CANCELLED)
     }
     const result = draft.state === 'done' && (order.result ?? (await lookUp(order)))
@@ -306,7 +306,7 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank 
       const own = list.filter(draft => draft.verb === verb && isMine(draft))
       const first = own.find(draft => draft.sent) ?? own.at(-1)
       if (order.phase !== 'open' || !isBlank(order.data)) return
-      if (forgotten?.isUnsaved) return inTurn(() => restore(forgotten))
+      if (forgotten?.isUnsaved) return inTurn(() => restore(forgotten)).catch(refusal)
       if (first) return inTurn(() => show(first)) // CT3
     }
   }

@@ -199,6 +199,20 @@ class Counter(CounterCase):
         other.expect(200, f"DELETE {path}?rev=2")
         self.assertIsNone(other.expect("draft_changed", f"PUT {path}", {**draft, "rev": 2})["draft"])
 
+    def test_a_colleague_s_draft_needs_a_right(self):
+        (_, refunder), (_, seller) = self.employee("refund"), self.employee("sell")
+        sale, top_up, refund, own = (f"drafts/{self.number('D')}" for _ in range(4))
+        for device, path, verb in ((self.manager, sale, "sale"), (self.manager, top_up, "top_up"),
+                                   (self.manager, refund, "refund"), (refunder, own, "top_up")):
+            device.expect(201, f"PUT {path}", {"rev": 0, "verb": verb, "data": {}})
+
+        for path, verb, right in ((sale, "sale", "sell"), (top_up, "top_up", "top_up")):
+            for request in ((f"DELETE {path}?rev=1",), (f"PUT {path}", {"rev": 1, "verb": verb, "data": {}})):
+                self.assertEqual(refunder.expect("approval_required", *request)["right"], right)
+
+        for device, path in ((refunder, refund), (refunder, own), (seller, sale), (seller, top_up)):
+            device.expect(200, f"DELETE {path}?rev=1")
+
     def test_a_discard_bars_a_late_order_and_never_reverses_a_paid_one(self):
         card, late, paid = self.card(), self.number("D"), self.number("D")
         for no in late, paid:

@@ -9,10 +9,13 @@
  *   CT2  A change needs the draft's present `rev`. A draft that was marked `sent` stays so.
  *   CT3  A draft whose order has succeeded is deleted only by a request that says it knows that.
  *   CT4  A sent draft whose order has not arrived is deleted in the transaction that bars the order.
- *   CT5  A draft's data has no field for a card number, a PIN or a phone number. */
+ *   CT5  A draft's data has no field for a card number, a PIN or a phone number.
+ *   CT15 Changing or deleting a colleague's draft needs the right `sell`, or that of the draft's verb. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/log.h"
 #include "common/io/time_zone.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/counter.h"
@@ -90,20 +93,45 @@ void handle_drafts(struct call *call)
 	answer_text(s, call->http, 200, w);
 }
 
+/* A draft without its data. */
+struct found_draft {
+	int64_t rev; /* 0: there is none */
+	enum agent_verb verb;
+	bool is_sent;
+	char staff[STAFF_NO_MAX + 1];
+};
+
 static void keep_draft(void *ctx, const struct journal_draft *d)
 {
-	*(struct journal_draft *)ctx =
-		(struct journal_draft){ .rev = d->rev, .verb = d->verb, .is_sent = d->is_sent };
+	struct found_draft *ret = ctx;
+
+	*ret = (struct found_draft){ .rev = d->rev, .verb = d->verb, .is_sent = d->is_sent };
+	snprintf(ret->staff, sizeof(ret->staff), "%s", d->staff);
 }
 
-/* The path's draft, without its texts. Its rev is 0 if there is none. */
-static struct journal_draft find_draft(struct call *call)
+/* The path's draft. */
+static struct found_draft find_draft(struct call *call)
 {
-	struct journal_draft d = { .rev = 0 };
+	struct found_draft d = { .rev = 0 };
 
 	turn_end(call->store);
 	journal_each_draft(call->store->journal, call->match.arg[0], keep_draft, &d);
 	return d;
+}
+
+static unsigned right_of_verb(enum agent_verb verb)
+{
+	if (verb == AGENT_VERB_TOP_UP)
+		return STAFF_TOP_UP;
+	return verb == AGENT_VERB_REFUND ? STAFF_REFUND : STAFF_SELL;
+}
+
+/* CT15. False: the call is answered. */
+static bool check_right(struct call *call, const struct found_draft *d)
+{
+	return d->rev == 0 || strcmp(d->staff, call->who.staff) == 0 ||
+	       (call->who.lacked_rights & STAFF_SELL) == 0 ||
+	       counter_check_right(call, right_of_verb(d->verb));
 }
 
 /* Write the path's draft into the API's text, which stays empty if there is none. */
@@ -165,8 +193,10 @@ static char *read_data(struct body_scope *top)
 static void save(struct call *call, struct journal_draft *d)
 {
 	struct store *s = call->store;
-	const struct journal_draft old = find_draft(call);
+	const struct found_draft old = find_draft(call);
 
+	if (!check_right(call, &old))
+		return;
 	if (d->rev != old.rev) {
 		refuse_with_draft(call, CODE_DRAFT_CHANGED);
 	} else if (old.rev > 0 && d->verb != old.verb) {
@@ -219,14 +249,34 @@ static void bar_order(struct call *call, enum agent_verb verb)
 	command_finish(r);
 }
 
+static void delete_draft(struct call *call, const struct found_draft *d, bool has_order)
+{
+	struct store *s = call->store;
+	const char *order_no = call->match.arg[0];
+
+	/* The draft may be the only record of money that the colleague has collected. */
+	if (!has_order && strcmp(d->staff, call->who.staff) != 0)
+		log_event(LOG_LEVEL_INFO, "draft_discarded",
+			  "lane=%u staff=%s saved_by=%s order_no=%s", (unsigned)call->who.lane,
+			  call->who.staff, d->staff, order_no);
+	if (!has_order && d->is_sent) {
+		bar_order(call, d->verb);
+	} else if (call_commit_write(call, journal_drop_draft(s->journal, order_no))) {
+		answer_of_deleted_draft(order_no, &s->api->text);
+		answer_text(s, call->http, 200, &s->api->text);
+	}
+}
+
 void handle_draft_delete(struct call *call)
 {
 	struct store *s = call->store;
 	const char *order_no = call->match.arg[0], *paid = http_query(call->http, "paid");
 	int64_t rev = call_query_int(call, "rev", 1, REV_MAX, -1);
-	const struct journal_draft d = find_draft(call);
+	const struct found_draft d = find_draft(call);
 	struct order_state state = state_of(s, order_no, d.verb);
 
+	if (!check_right(call, &d))
+		return;
 	if (rev < 0) {
 		call_query_refuse(call, "rev", 1, REV_MAX);
 	} else if (d.rev == 0) {
@@ -236,10 +286,7 @@ void handle_draft_delete(struct call *call)
 	} else if (state.seq != 0 && !state.is_cancelled &&
 		   (paid == NULL || strcmp(paid, "true") != 0)) {
 		refuse_with_draft(call, CODE_DRAFT_PAID);
-	} else if (state.seq == 0 && d.is_sent) {
-		bar_order(call, d.verb);
-	} else if (call_commit_write(call, journal_drop_draft(s->journal, order_no))) {
-		answer_of_deleted_draft(order_no, &s->api->text);
-		answer_text(s, call->http, 200, &s->api->text);
+	} else {
+		delete_draft(call, &d, state.seq != 0);
 	}
 }
