@@ -88,8 +88,10 @@ function endBurst(event) {
   const ended = isScan || event.timeStamp - burst?.at < SCAN_GAP_MS ? burst : null
   const text = ended ? textOf(ended) : ''
   burst = null
+  if (!ended) return false
   // A barcode may be too short for a scan. The search finds it as typed text, but it must confirm nothing.
-  if (!isScan && text.length < SCAN_KEYS && (text.length < 3 || ended.field?.type === 'search')) return false
+  // A screen's keyboard may send a key without text just before its Enter.
+  if (!isScan && ended.field && text.length < (ended.field.type === 'search' ? SCAN_KEYS : 1)) return false
   scannedAt = event.timeStamp
   undo(ended)
   isTextLate = true
@@ -130,7 +132,9 @@ function onKeyDown(event) {
   const isText = character !== undefined || (!hasCode && ['Unidentified', 'Process'].includes(event.key))
   const isInBurst = isText && burst && event.timeStamp - burst.at < SCAN_GAP_MS && !event.repeat
   isTextLate = false
-  if (!isText && followsScan(event)) return event.preventDefault() // such as a scanner's Tab before its Enter
+  const isQuickTab = event.key === 'Tab' && event.timeStamp - burst?.at < SCAN_GAP_MS
+  if (isQuickTab) burst.at = event.timeStamp // a scanner may send it before its Enter
+  if (isQuickTab || (!isText && followsScan(event))) return event.preventDefault()
   if (isInBurst && character === ' ' && !focusedField()) event.preventDefault() // it would press the focused button
   if (!isInBurst) {
     burst = null

@@ -127,6 +127,8 @@ class Page(PageCase):
             page.scan(TEA, way)
             page.see("A scan cannot enter an amount")
             self.assertEqual(page.js("return document.querySelector('[name=amount]').value"), "999999", way)
+        page.js("document.querySelector('[name=amount]').select()")
+        page.scan("99")
         page.send(1, **key_event("Enter"), autoRepeat=True)
         page.settle()
 
@@ -138,10 +140,11 @@ class Page(PageCase):
         page, card = self.page, self.member()
         self.to_payment(card)
 
-        for way in ("no codes", "tab", "late enter"):
-            page.scan(TEA, way)
+        for code, way in ((TEA, "no codes"), (TEA, "tab"), (TEA, "late enter"),
+                          ("7", "plain"), ("42", "plain"), ("7", "no codes"), ("42", "tab")):
+            page.scan(code, way)
             page.settle()
-            self.assertEqual(self.sales(card), [], way)
+            self.assertEqual(self.sales(card), [], (code, way))
         page.js("document.querySelector('.payment > .primary').focus()")
         page.scan("LOT 123456")
         page.settle()
