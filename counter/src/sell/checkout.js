@@ -29,7 +29,7 @@ watch(
 
 /* If the card can pay everything, another tender means that it shall not. */
 export function chooseTender(type) {
-  if (entry.isBusy) return
+  if (entry.isBusy || sale.searches.length > 0) return
   if (sale.plan?.due === 0 && sale.plan.stored > 0) edit(data => (data.stored = 0))
   sale.tender = type
   clearEntry()
@@ -217,7 +217,7 @@ async function collect(isPart) {
 
 /* Takes the entered tender, and submits the sale if nothing is due after it. Too little cash needs `isPart`. */
 export async function confirm(isPart = false) {
-  if (entry.isBusy || isHostDown.value) return
+  if (entry.isBusy || isHostDown.value || sale.searches.length > 0) return
   Object.assign(entry, { isBusy: true, error: null })
   try {
     await collect(isPart)

@@ -150,6 +150,8 @@ const Terminal = () => html`<div class="stack">
 </div>`
 
 function Contents() {
+  if (sale.searches.length > 0)
+    return html`<p class="empty" aria-busy="true">${t('正在查找会员…', 'Looking for the member…')}</p>`
   if (!sale.member)
     return html`<p class="empty">
       ${t('请扫会员卡。也可以返回，输入手机号查找会员。', "Scan the member's card, or go back and type a phone number.")}
@@ -183,7 +185,7 @@ export function Payment() {
       text=${isSending ? t('正在收款…', 'Charging…') : t('完成收款', 'Complete')}
       kind="primary"
       shortcut="Enter"
-      disabled=${!sale.plan || isSending || isHostDown.value}
+      disabled=${!sale.plan || sale.searches.length > 0 || isSending || isHostDown.value}
       act=${confirm}
     />
   </section>`

@@ -26,6 +26,7 @@ export const slot = createSlot({
 const unsaved = () => ({
   member: null,
   cardNo: null,
+  searches: [],
   isPaying: false,
   tender: null,
   selected: -1,
@@ -34,7 +35,7 @@ const unsaved = () => ({
 })
 
 /* What only this page knows of the sale. `cardNo` stays in its memory (CT5). `plan` is the result of `makePlan()`, and
- * `error` the reason why there is none. */
+ * `error` the reason why there is none. `searches` has the numbers of the searches that may still change the member. */
 export const sale = reactive(unsaved())
 
 export const draft = () => slot.order.data

@@ -77,9 +77,24 @@ const choose = ({ accounts, more, searched }, article) =>
 let searches = 0
 let answered = 0
 
-/* Other scans go on meanwhile. So an answer is dropped if a later search has found a member, or if the sale is over. */
-export async function findMember(text, { isTyped = false, article } = {}) {
-  const [order, mine] = [slot.order, ++searches]
+/* Other scans go on meanwhile, but Payment waits: it would charge the member who was shown before. For the same
+ * reason, a search that fails closes a Payment that was opened while it ran. */
+export async function findMember(text, options = {}) {
+  const [mine, wasPaying] = [++searches, sale.isPaying]
+  sale.searches.push(mine)
+  try {
+    await takeMember(text, mine, options)
+  } catch (error) {
+    if (!wasPaying && sale.searches.includes(mine) && mine > answered) sale.isPaying = false
+    throw error
+  } finally {
+    sale.searches = sale.searches.filter(one => one !== mine && one > answered)
+  }
+}
+
+/* An answer is dropped if a later search has found a member, or if the sale is over. */
+async function takeMember(text, mine, { isTyped = false, article }) {
+  const { order } = slot
   const digits = text.replace(/[\s-]/g, '')
   const isLast4 = isTyped && /^\d{4}$/.test(digits)
   const cardNo = isTyped && /^\d+$/.test(digits) ? digits : text

@@ -184,6 +184,22 @@ class Page(PageCase):
 
         self.assertEqual(self.sales(card), [[("stored_value", 4000)]])
 
+    def test_payment_waits_for_the_card_that_was_scanned_last(self):
+        page, first, second = self.page, self.member(), self.member(30000)
+        self.ring_up(first)
+
+        for code, words, where in ((PAYMENT_CODE, "payment code", ".notice"), (second, "¥300.00 available", ".shares")):
+            page.lose("POST /v1/cards/search", "slow")
+            page.scan(code)
+            page.press(" ", "Enter")
+            page.see("Looking for the member")
+            page.js("network.deliver()")
+            page.see(words, where)
+        page.press("Enter")
+        self.next_sale()
+
+        self.assertEqual((self.sales(first), self.sales(second)), ([], [[("stored_value", 2000)]]))
+
     def test_the_same_amount_twice_needs_a_second_look(self):
         page, card = self.page, self.member()
         self.till("POST sales", {"order_no": "S" + card, "card_no": card, "amount": 2000})
