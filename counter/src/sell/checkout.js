@@ -7,10 +7,15 @@ import { PinPad, ask, askNumber, takePin } from '../parts/dialog.js'
 import { hostTime } from '../session.js'
 import { html, money, nextTick, reactive, t, watch } from '../shared.js'
 import { cart, draft, edit, maySpend, planned, readMember, replan, sale, slot, spendable } from './sale.js'
-import { PAYMENT_CODE, findMember, isPaymentCode } from './search.js'
+import { PAYMENT_CODE, findMember, isCardNumber, isPaymentCode } from './search.js'
 
 const SAME_AMOUNT_MS = 120_000
 const MAX_RECEIVED = 14
+
+const NO_REFERENCE = mistake(
+  '这是商品条码或会员卡号，不是支付单号。',
+  "This is an article's barcode or a card's number, not a payment's reference.",
+)
 
 /* What the cashier has entered for the chosen tender, and why the last step was refused. */
 export const entry = reactive({ amount: '', reference: '', error: null, isBusy: false })
@@ -60,11 +65,7 @@ export const handBack = at => edit(data => data.received.splice(at, 1))
 function readReference(typed) {
   const text = typed.normalize('NFKC').replace(/\s/g, '')
   if (isPaymentCode(text)) throw PAYMENT_CODE
-  if (articleOfCode(text) || text === sale.cardNo)
-    throw mistake(
-      '这是商品条码或会员卡号，不是支付单号。',
-      "This is an article's barcode or the card's number, not a payment's reference.",
-    )
+  if (articleOfCode(text) || text === sale.cardNo) throw NO_REFERENCE
   if (!/^[!-~]{0,64}$/.test(text))
     throw mistake(
       '支付单号最多 64 位，只能是字母、数字和符号。',
@@ -73,11 +74,25 @@ function readReference(typed) {
   return text
 }
 
+/* No card's number may get into the draft or the books (CT5). The references of WeChat Pay and Alipay have 28 digits,
+ * and are too frequent to ask the host for each. */
+async function refuseCardNumber(reference) {
+  if (!reference || (/^\d{28}$/.test(reference) && sale.cardNo?.length !== 28)) return
+  if (!(await isCardNumber(reference))) return
+  if (entry.reference === reference) entry.reference = ''
+  throw NO_REFERENCE
+}
+
+function takeReference(text) {
+  entry.reference = readReference(text)
+  return refuseCardNumber(entry.reference)
+}
+
 /* At Payment, a scan can be a payment's reference, or the card if that is still missing. */
 export async function takePaymentScan(text) {
   entry.error = null
   const isLikeCard = !sale.cardNo && sale.member?.cards.some(masked => masked.slice(-4) === text.slice(-4))
-  if (sale.member && sale.tender && sale.tender !== 'cash' && !isLikeCard) entry.reference = readReference(text)
+  if (sale.member && sale.tender && sale.tender !== 'cash' && !isLikeCard) await takeReference(text)
   else if (!sale.cardNo && !articleOfCode(text)) await findMember(text)
   else if (isPaymentCode(text)) throw PAYMENT_CODE
   else if (text !== sale.cardNo)
@@ -207,6 +222,7 @@ async function collect(isPart) {
   if (plan.due < 0)
     throw mistake('已收金额超过应收，请先退还。', 'More was received than the total. Hand it back first.')
   const tender = plan.due > 0 ? readTender(plan.due, isPart) : null
+  await refuseCardNumber(tender?.payment_ref)
   const isWhole = !tender || tender.amount === plan.due
   if ((isWhole && !(await isMeantAgain(plan.quote.payable))) || isStale()) return
   if (tender) edit(({ received }) => received.push(tender))

@@ -52,6 +52,19 @@ async function search(body) {
   }
 }
 
+let lastAsked = {}
+
+/* Whether the host knows a card with this number. For an unknown one it asks HQ, which takes a second and counts as a
+ * miss. So the last answer is kept. */
+export function isCardNumber(text) {
+  if (lastAsked.text !== text) {
+    const answer = search({ card_no: text }).then(({ accounts }) => accounts.length > 0)
+    lastAsked = { text, answer }
+    answer.catch(() => (lastAsked = {}))
+  }
+  return lastAsked.answer
+}
+
 const onlyOurs = () =>
   t(
     '这里只列出本店会员。联网时可用完整手机号查找所有门店。',

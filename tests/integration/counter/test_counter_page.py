@@ -70,7 +70,7 @@ class Page(PageCase):
         self.assertEqual(self.sales(card), [[("stored_value", 3000), ("cash", 11155)]])
 
     def test_points_and_several_tenders_survive_a_wrong_pin(self):
-        page, card = self.page, self.member(9000, pin="4826")
+        page, card, other = self.page, self.member(9000, pin="4826"), self.member()
         self.till("POST sales", {"order_no": "S" + card, "card_no": card, "amount": 6000, "pin": "4826"})
 
         page.press("celad", "Enter", "138" + card[-8:], "Enter")
@@ -80,9 +80,14 @@ class Page(PageCase):
         page.press("F9", "F2")
         page.see("¥82.55", ".due")
         page.press("50")
-        for code, words in ((PAYMENT_CODE, "payment code"), (TEA, "not a payment's reference")):
+        for code, words in ((PAYMENT_CODE, "payment code"), (TEA, "not a payment's reference"),
+                            (other, "a card's number")):
             page.scan(code)
             page.see(words, ".refusal")
+        page.js("document.querySelector('[name=reference]').focus()")
+        page.press(other, "Enter")
+        page.settle()
+        page.see("a card's number", ".refusal")
         page.scan("4200001234")
         page.press("Enter")
         page.see("¥32.55", ".due")
@@ -106,7 +111,7 @@ class Page(PageCase):
 
         self.assertEqual(self.sales(card)[1], [("stored_value", 3000), ("wechat", 5000, "4200001234"), ("cash", 3255)])
         self.assertIn("4200001234", kept)
-        for secret in (card[-8:], "陈思雨", PAYMENT_CODE, '"1111"'):
+        for secret in (card[-8:], other, "陈思雨", PAYMENT_CODE, '"1111"'):
             self.assertNotIn(secret, kept)
 
     def test_no_scan_is_misread_or_confirms_a_payment(self):
