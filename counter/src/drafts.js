@@ -8,9 +8,11 @@
 // An open order can also be held or discarded. Whatever the phase, the host's word that the order is done ends it.
 import { call, mistake, refusal } from './api.js'
 import { withApproval } from './parts/approval.js'
+import { tendersInWords } from './parts/controls.js'
+import { ask } from './parts/dialog.js'
 import { warn } from './parts/notice.js'
 import { session } from './session.js'
-import { go, reactive, shallowReactive, shallowRef } from './shared.js'
+import { go, html, reactive, said, shallowReactive, shallowRef, t } from './shared.js'
 
 const RETRY_FOR_MS = 8000
 const RETRY_AFTER_MS = 400
@@ -34,7 +36,7 @@ const CANCELLED = mistake(
 )
 
 /* crypto.randomUUID() exists only on HTTPS and on the machine itself. */
-const randomId = () =>
+export const randomId = () =>
   Array.from(crypto.getRandomValues(new Uint8Array(12)), n => n.toString(16).padStart(2, '0')).join('')
 
 /* Marks the drafts that this page has written, so that it recognises its own change after a lost answer. */
@@ -74,16 +76,29 @@ async function insist(send, deadline = performance.now() + RETRY_FOR_MS) {
   }
 }
 
+/* Stays until the cashier has read it, because these tenders are recorded nowhere. */
+const showUnrecorded = (why, tenders) =>
+  ask({
+    title: () => t('这笔收款没有记录', 'This money is not recorded'),
+    body: () => html`<div class="stack">
+      <p>${said(why.message)}</p>
+      <p class="banner down">${t('请退还顾客，或重新录入：', 'Hand back, or enter again: ')}${tendersInWords(tenders)}</p>
+    </div>`,
+  })
+
 /* A slot has this lane's present order of one kind, as `slot.order`: `{no, phase, data, result}`. A screen changes
  * `data` and then calls `save()`. `data` goes to the host, so it must hold no card number, PIN, name or phone (CT5).
  *
- *   verb, path     the order's verb, and the call that makes it
- *   screen(data)   returns the path of the screen that shows the order; by default Sell
- *   blank()        returns the data of a new order
- *   isBlank(data)  whether that data is not worth a draft */
-export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank }) {
+ *   verb, path       the order's verb, and the call that makes it
+ *   screen(data)     returns the path of the screen that shows the order; by default Sell
+ *   blank()          returns the data of a new order
+ *   isBlank(data)    whether that data is not worth a draft
+ *   collected(data)  returns the data's list of confirmed tenders, each `{id, type, amount}`, if it has one */
+export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank, collected = () => [] }) {
   const fresh = (no = randomId()) =>
-    reactive({ no, rev: 0, sent: false, phase: 'open', data: blank(), result: null, isUnsaved: false })
+    reactive({ no, rev: 0, sent: false, phase: 'open', data: blank(), result: null, isUnsaved: false, savedIds: [] })
+  const idsOf = data => collected(data).map(({ id }) => id)
+  const unsavedTenders = order => collected(order.data).filter(({ id }) => !order.savedIds.includes(id))
   const slot = shallowReactive({ order: fresh() })
   const isMine = draft => draft.lane === session.value?.lane && !draft.held
 
@@ -106,7 +121,8 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank 
     order.isUnsaved = false
     if (slot.order !== order) return
     slot.order = fresh()
-    if (why) warn(why)
+    if (why && unsavedTenders(order).length > 0) showUnrecorded(why, unsavedTenders(order))
+    else if (why) warn(why)
   }
 
   function finish(order, result) {
@@ -120,6 +136,15 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank 
       return { orders: [] }
     })
     return orders.find(one => one.verb === verb)
+  }
+
+  /* Takes over what another tab has written. It cannot know of a tender that this one has not saved yet. */
+  function replaceData(order, { data }) {
+    const theirs = { ...blank(), ...data.order }
+    const added = unsavedTenders(order).filter(({ id }) => !idsOf(theirs).includes(id))
+    order.savedIds = idsOf(theirs)
+    collected(theirs).push(...added)
+    Object.assign(order, { data: theirs, phase: data.isPending ? 'unknown' : 'open', isUnsaved: added.length > 0 })
   }
 
   /* Makes the order agree with the host's draft, which is null if it was deleted. */
@@ -139,11 +164,7 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank 
     const result = draft.state === 'done' && (order.result ?? (await lookUp(order)))
     const isForeign = draft.rev !== order.rev && (draft.data.tab !== TAB || order.rev === 0)
     // An attempt that has lost keeps its data, which says what the cashier has collected for it.
-    if (isForeign && !(result && order.phase === 'sending')) {
-      order.data = { ...blank(), ...draft.data.order }
-      order.phase = draft.data.isPending ? 'unknown' : 'open'
-      order.isUnsaved = false
-    }
+    if (isForeign && !(result && order.phase === 'sending')) replaceData(order, draft)
     Object.assign(order, { rev: draft.rev, sent: draft.sent })
     if (result) finish(order, result)
   }
@@ -155,7 +176,7 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank 
     try {
       const body = { rev: order.rev, verb, sent: order.sent, held, data }
       const draft = await call('PUT', `/drafts/${order.no}`, body, options)
-      order.rev = draft.rev
+      Object.assign(order, { rev: draft.rev, savedIds: idsOf(draft.data.order) })
       if (draft.state !== 'open' && !held) await adopt(order, draft)
     } catch (error) {
       order.isUnsaved = UNHEARD.includes(error.code)

@@ -1,7 +1,7 @@
 // What Payment does: it chooses tenders, checks what the cashier has entered, and submits the sale.
 import { call, clock, isHostDown, mistake, refusal } from '../api.js'
 import { articleOfCode, inCash } from '../catalog.js'
-import { readDrafts } from '../drafts.js'
+import { randomId, readDrafts } from '../drafts.js'
 import { readYuan, writeYuan } from '../parts/controls.js'
 import { PinPad, ask, askNumber, takePin } from '../parts/dialog.js'
 import { hostTime } from '../session.js'
@@ -225,7 +225,7 @@ async function collect(isPart) {
   await refuseCardNumber(tender?.payment_ref)
   const isWhole = !tender || tender.amount === plan.due
   if ((isWhole && !(await isMeantAgain(plan.quote.payable))) || isStale()) return
-  if (tender) edit(({ received }) => received.push(tender))
+  if (tender) edit(({ received }) => received.push({ ...tender, id: randomId() }))
   clearEntry()
   sale.tender = null
   if (isWhole) await submit(plan).catch(error => Promise.reject(recover(refusal(error))))

@@ -2,14 +2,12 @@
 import { clock } from '../api.js'
 import { articleName, articleOfSku } from '../catalog.js'
 import { readDrafts } from '../drafts.js'
+import { tendersInWords } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
-import { html, money, t, tenderName } from '../shared.js'
+import { html, money, t } from '../shared.js'
 import { draft, shelfTotal, slot } from './sale.js'
 
 export const hasContents = () => draft().lines.length > 0 || draft().received.length > 0
-
-export const tendersInWords = list =>
-  list.map(({ type, amount }) => `${tenderName(type)} ${money(amount)}`).join(t('、', ', '))
 
 export const handBackInWords = list => t('请退还顾客：', 'Hand back: ') + tendersInWords(list)
 

@@ -1,11 +1,11 @@
 // Draws what became of a sale: paid, or unknown.
 import { isHostDown } from '../api.js'
-import { Button } from '../parts/controls.js'
+import { Button, tendersInWords } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { warn } from '../parts/notice.js'
 import { count, html, money, t, tenderName } from '../shared.js'
 import { Figure } from './cart.js'
-import { discard, handBackInWords, tendersInWords } from './held.js'
+import { discard, handBackInWords } from './held.js'
 import { Change } from './payment.js'
 import { draft, sale, slot, sum, valueOf } from './sale.js'
 

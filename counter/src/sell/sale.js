@@ -14,13 +14,14 @@ export const MAX_PIECES = 9999
  *   account    the member's account, which is no secret
  *   stored     the most that stored value shall pay; null: all that it can
  *   points     the most points that shall pay
- *   received   `{type, amount, payment_ref?, change?}` for each other tender that the cashier has collected
+ *   received   `{id, type, amount, payment_ref?, change?}` for each other tender that the cashier has collected
  *   payable    the price of the last attempt */
 export const slot = createSlot({
   verb: 'sale',
   path: '/sales',
   blank: () => ({ lines: [], account: null, stored: null, points: 0, received: [], payable: null }),
   isBlank: data => data.lines.length === 0 && data.received.length === 0,
+  collected: data => data.received,
 })
 
 const unsaved = () => ({

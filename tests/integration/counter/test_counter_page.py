@@ -384,6 +384,36 @@ class Page(PageCase):
         page.click("Yes, discard")
         page.wait_for(".at-cart .nobody")
 
+    def test_another_tab_s_change_loses_no_confirmed_tender(self):
+        page, card = self.page, self.member(500)
+
+        def confirm_after(change, *keys):
+            """The page saves its draft only after another tab has made the change."""
+            wait_until(lambda: page.texts(".due"))
+            page.lose("PUT /v1/drafts", "slow")
+            page.press(*keys, "Enter")
+            wait_until(lambda: page.js("return network.hits"))
+            page.js("""const [{ order_no: no, rev, data }, change] = arguments
+                data.tab = 'another'
+                data.order.lines[0].pieces++
+                return fetch(`/v1/drafts/${no}`, { method: 'PUT', headers: { 'Trib-Console': '1' },
+                    body: JSON.stringify({ rev, verb: 'sale', data, ...change }) }).then(network.deliver)""",
+                    self.drafts()[0], change)
+
+        self.to_payment(card)
+        page.settle()
+        confirm_after({}, "F2", "10")
+        page.see("¥25.00", ".due")
+        wait_until(lambda: self.drafts()[0]["data"]["order"]["received"])
+        page.settle()
+        confirm_after({"held": True}, "F2", "7")
+
+        page.see("Hand back, or enter again: WeChat Pay ¥7.00", "dialog")
+        page.press("Escape")
+        (draft,) = self.drafts()
+        self.assertEqual([one["amount"] for one in draft["data"]["order"]["received"]], [1000])
+        self.manager.expect(200, f"DELETE drafts/{draft['order_no']}?rev={draft['rev']}")
+
     def test_a_discard_shows_that_another_tab_has_charged_the_order(self):
         page, card = self.page, self.member()
         self.ring_up(card)
