@@ -8,7 +8,7 @@ import { Refusal, warn } from '../parts/notice.js'
 import { isOffline } from '../session.js'
 import { count, html, money, nextTick, ref, t, watch } from '../shared.js'
 import { discard, hasContents, holdOrResume } from './held.js'
-import { MAX_PIECES, draft, edit, piecePrice, sale, setMember, setPieces, shelfTotal, slot, valueOf } from './sale.js'
+import { MAX_PIECES, draft, edit, isOtherOrder, piecePrice, sale, setMember, setPieces, shelfTotal, slot, valueOf } from './sale.js'
 import { memberName } from './search.js'
 import { shortMoney } from './tiles.js'
 
@@ -179,10 +179,7 @@ export const Cart = {
       const { isEditable } = props
       const { result, data } = slot.order
       const priced = result ?? sale.plan?.quote
-      // An earlier attempt may have succeeded with other lines (CT1).
-      const isOther =
-        result && (result.list_amount !== shelfTotal(data.lines) || result.lines.length !== data.lines.length)
-      const lines = isOther ? [] : data.lines
+      const lines = isOtherOrder() ? [] : data.lines
       const pieces = lines.reduce((total, line) => total + line.pieces, 0)
       return html`<section class=${['cart', { unfolded: isUnfolded.value }]} aria-label=${t('本单', 'This order')}>
         <${Member} isEditable=${isEditable} />

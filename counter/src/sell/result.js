@@ -7,7 +7,7 @@ import { count, html, money, t, tenderName } from '../shared.js'
 import { Figure } from './cart.js'
 import { discard, handBackInWords } from './held.js'
 import { Change } from './payment.js'
-import { draft, sale, slot, sum, valueOf } from './sale.js'
+import { draft, isOtherOrder, sale, slot, sum, valueOf } from './sale.js'
 
 /* By tender, how much more the cashier has received than the sale has. It differs if an earlier attempt won (CT1). */
 function differences() {
@@ -22,7 +22,13 @@ function differences() {
 /* The tender that the cashier had chosen, but not yet confirmed, when the result arrived. */
 const unconfirmed = () => (sale.tender && sale.plan?.due > 0 ? [{ type: sale.tender, amount: sale.plan.due }] : [])
 
-export const hasDifferences = () => differences().length > 0 || unconfirmed().length > 0
+export const hasDifferences = () => isOtherOrder() || differences().length > 0 || unconfirmed().length > 0
+
+const otherOrder = () =>
+  t(
+    '这一单后来改动过，改动可能没有入账。请按小票号核对：少收的另开一单，多收的办理退款。',
+    'The order was changed after that. Check this receipt: ring up what it lacks, and refund what is too much.',
+  )
 
 function Differences() {
   const maybe = tendersInWords(unconfirmed())
@@ -32,6 +38,7 @@ function Differences() {
     .map(({ type, amount }) => ({ type, amount: -amount }))
   return html`<div class="banner down stack" role="alert">
     <span>${t('先前的一次提交已经成功，以上为实际入账。', 'An earlier attempt had succeeded, as shown above.')}</span>
+    ${isOtherOrder() && html`<b>${otherOrder()}</b>`}
     ${over.length > 0 && html`<b>${handBackInWords(over)}</b>`}
     ${short.length > 0 && html`<b>${t('请核实已收到：', 'Make sure you have: ')}${tendersInWords(short)}</b>`}
     ${maybe && html`<b>${t(`如果刚收了${maybe}，请退还。`, `If you have just collected ${maybe}, hand it back.`)}</b>`}

@@ -15,11 +15,12 @@ export const MAX_PIECES = 9999
  *   stored     the most that stored value shall pay; null: all that it can
  *   points     the most points that shall pay
  *   received   `{id, type, amount, payment_ref?, change?}` for each other tender that the cashier has collected
- *   payable    the price of the last attempt */
+ *   payable    the price of the last attempt
+ *   isAltered  what is sold, or to whom, has changed since an attempt */
 export const slot = createSlot({
   verb: 'sale',
   path: '/sales',
-  blank: () => ({ lines: [], account: null, stored: null, points: 0, received: [], payable: null }),
+  blank: () => ({ lines: [], account: null, stored: null, points: 0, received: [], payable: null, isAltered: false }),
   isBlank: data => data.lines.length === 0 && data.received.length === 0,
   collected: data => data.received,
 })
@@ -49,10 +50,22 @@ export const piecePrice = line => line.price ?? articleOfSku(line.sku).price ?? 
 
 export const shelfTotal = lines => lines.reduce((total, line) => total + line.pieces * piecePrice(line), 0)
 
+const contents = ({ account, lines }) => JSON.stringify([account, lines])
+
+/* Whether the order that has succeeded may be another than the draft's (CT1). A result has a `state` only if it was
+ * looked up. Otherwise it answers the draft's own request. */
+export function isOtherOrder() {
+  const { result, data } = slot.order
+  if (!result?.state) return false
+  return data.isAltered || result.list_amount !== shelfTotal(data.lines) || result.lines?.length !== data.lines.length
+}
+
 /* Changes the draft, unless it is on its way to the host. */
 export function edit(change) {
   if (slot.order.phase !== 'open') return
+  const before = slot.order.sent && contents(draft())
   change(draft())
+  if (before && before !== contents(draft())) draft().isAltered = true
   slot.save()
 }
 

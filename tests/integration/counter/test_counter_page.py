@@ -312,6 +312,22 @@ class Page(PageCase):
         self.assertEqual(self.sales(card), [[("stored_value", 2000)]])
         self.next_sale()
 
+    def test_a_late_request_wins_after_the_lines_have_changed(self):
+        page, card = self.page, self.member()
+        self.to_payment(card)
+        page.lose(SALES, "late", 1000)
+        page.press("Enter")
+        page.click("Pay again")
+
+        page.press("Escape", "-", "A19", "Enter")  # another article at the same price
+        page.see("Article 19", ".lines")
+        page.js("network.fault = null; network.deliver()")
+
+        page.see("The order was changed after that.", ".paid")
+        page.scan(TEA)
+        page.see("Finish this order first.")
+        self.next_sale()
+
     def test_a_result_that_arrives_while_cash_is_taken_names_that_cash(self):
         page, card = self.page, self.member()
         self.to_payment(card)
