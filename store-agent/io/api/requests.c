@@ -335,8 +335,10 @@ static void look_up(struct store *s, const struct agent_answer *x, struct reques
 static const struct agent_answer *ask_for_manager(const struct agent_answer *x,
 						  struct agent_answer *other)
 {
-	if (x->code != CODE_FORBIDDEN || x->facts.is_overfull ||
-	    (x->command->lacked_rights & STAFF_MANAGE) == 0)
+	bool needs_manager = x->code == CODE_PACKAGE_EXPIRED ||
+			     (x->code == CODE_FORBIDDEN && !x->facts.is_overfull);
+
+	if (!needs_manager || (x->command->lacked_rights & STAFF_MANAGE) == 0)
 		return x;
 	*other = (struct agent_answer){ .command = x->command,
 					.outcome = x->outcome,
