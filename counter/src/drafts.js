@@ -39,6 +39,12 @@ const CANCELLED = mistake(
 export const randomId = () =>
   Array.from(crypto.getRandomValues(new Uint8Array(12)), n => n.toString(16).padStart(2, '0')).join('')
 
+/* Two tabs derive the same number, so the order that follows another one succeeds only once, too (CT1). */
+function numberAfter(no) {
+  const [, first, n = 1] = /^(.*?)(?:-(\d{1,4}))?$/.exec(no)
+  return `${first}-${Number(n) + 1}`
+}
+
 /* Marks the drafts that this page has written, so that it recognises its own change after a lost answer. */
 const TAB = randomId()
 
@@ -90,16 +96,36 @@ const showUnrecorded = (why, tenders) =>
  * `data` and then calls `save()`. `data` goes to the host, so it must hold no card number, PIN, name or phone (CT5).
  *
  *   verb, path       the order's verb, and the call that makes it
+ *   callOf(data)     returns `{verb, path}` instead, if they depend on the data. `verb` then only names the slot.
  *   screen(data)     returns the path of the screen that shows the order; by default Sell
  *   blank()          returns the data of a new order
  *   isBlank(data)    whether that data is not worth a draft
  *   collected(data)  returns the data's list of confirmed tenders, each `{id, type, amount}`, if it has one */
-export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank, collected = () => [] }) {
+export function createSlot({
+  verb,
+  path,
+  callOf = () => ({ verb, path }),
+  screen = () => '/sell',
+  blank,
+  isBlank,
+  collected = () => [],
+}) {
   const fresh = (no = randomId()) =>
-    reactive({ no, rev: 0, sent: false, phase: 'open', data: blank(), result: null, isUnsaved: false, savedIds: [] })
+    reactive({
+      no,
+      verb,
+      rev: 0,
+      sent: false,
+      phase: 'open',
+      data: blank(),
+      result: null,
+      isUnsaved: false,
+      savedIds: [],
+    })
   const idsOf = data => collected(data).map(({ id }) => id)
   const unsavedTenders = order => collected(order.data).filter(({ id }) => !order.savedIds.includes(id))
   const slot = shallowReactive({ order: fresh() })
+  const isOfSlot = draft => (draft.data.slot ?? draft.verb) === verb
   const isMine = draft => draft.lane === session.value?.lane && !draft.held
 
   // The order that was on the screen when the page locked itself. The host may lack its last tender.
@@ -135,7 +161,7 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank,
       if (error.code !== 'unknown_order') throw error
       return { orders: [] }
     })
-    return orders.find(one => one.verb === verb)
+    return orders.find(one => one.verb === order.verb)
   }
 
   /* Takes over what another tab has written. It cannot know of a tender that this one has not saved yet. */
@@ -157,6 +183,7 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank,
       return
     }
     if (!isMine(draft)) return leave(order, GONE)
+    order.verb = draft.verb
     if (draft.state === 'cancelled') {
       await call('DELETE', `/drafts/${order.no}?rev=${draft.rev}`).catch(refusal) // the employee may lack the right
       return leave(order, CANCELLED)
@@ -171,21 +198,25 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank,
 
   /* Throws `draft_changed` if the order is no longer what the cashier saw. */
   async function put(order, options, held = false) {
-    const data = { tab: TAB, isPending: order.phase !== 'open', order: order.data }
+    const data = { tab: TAB, slot: verb, isPending: order.phase !== 'open', order: order.data }
+    const wanted = callOf(order.data).verb
     order.isUnsaved = false
     try {
-      const body = { rev: order.rev, verb, sent: order.sent, held, data }
+      if (order.rev > 0 && order.verb !== wanted && !(await renumber(order))) return
+      order.verb = wanted
+      const body = { rev: order.rev, verb: wanted, sent: order.sent, held, data }
       const draft = await call('PUT', `/drafts/${order.no}`, body, options)
       Object.assign(order, { rev: draft.rev, savedIds: idsOf(draft.data.order) })
       if (draft.state !== 'open' && !held) await adopt(order, draft)
     } catch (error) {
       order.isUnsaved = UNHEARD.includes(error.code)
+      if (error.code === 'draft_paid') return adopt(order, error.draft)
       if (error.code !== 'draft_changed') throw error
       if (error.draft?.data.tab !== TAB) {
         await adopt(order, error.draft)
         throw CHANGED
       }
-      order.rev = error.draft.rev
+      Object.assign(order, { rev: error.draft.rev, verb: error.draft.verb })
       await put(order, options, held)
     }
   }
@@ -196,6 +227,23 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank,
     } catch (error) {
       if (error.code !== 'not_found') throw error
     }
+  }
+
+  /* Deletes the draft, which bars its order. Returns false if that has succeeded, and is now the result. */
+  async function abandon(order) {
+    await remove(order, false)
+    // Another tab may have dismissed the result, and deleted the draft with it.
+    const found = order.rev > 0 && (await lookUp(order))
+    order.rev = 0
+    if (found?.state === 'done') finish(order, found)
+    return order.phase !== 'done'
+  }
+
+  /* A draft keeps its verb (CT1). So data that needs another verb moves to a new draft. */
+  async function renumber(order) {
+    if (!(await abandon(order))) return false
+    Object.assign(order, { no: numberAfter(order.no), sent: order.phase !== 'open' })
+    return true
   }
 
   /* Saves the order's data in the background. While the host is down, the next poll tries again. */
@@ -211,6 +259,7 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank,
   /* Submits the open order. It ends as `done` or `unknown`, or else it is open again and this throws the refusal. */
   slot.submit = async body => {
     const { order } = slot
+    const { path } = callOf(order.data)
     const send = approval => insist(options => call('POST', path, { ...body, order_no: order.no, approval }, options))
     order.phase = 'sending'
     await inTurn(async () => {
@@ -248,6 +297,24 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank,
     inTurn(() => remove(order, true)).catch(refusal)
   }
 
+  /* Dismisses the result, and goes on with an order that has this data. Its draft is saved first, so that a crash loses
+   * nothing. Resolves to false if another tab or lane has begun that order. */
+  slot.goOn = data => {
+    const { order } = slot
+    const next = Object.assign(fresh(numberAfter(order.no)), { data })
+    return inTurn(async () => {
+      if (slot.order !== order) return false
+      const isOurs = await put(next).then(
+        () => true,
+        error => (error === CHANGED ? false : Promise.reject(error)),
+      )
+      await remove(order, true)
+      if (slot.order !== order) return false
+      slot.order = isOurs ? next : fresh()
+      return isOurs
+    })
+  }
+
   /* The host cancels the order if it was sent. If it was paid, the order becomes `done` instead (CT4). */
   slot.discard = () => {
     const { order } = slot
@@ -255,12 +322,7 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank,
       try {
         if (order.isUnsaved) await put(order) // a lost answer may have left `rev` behind
         if (order.phase === 'done') return
-        await remove(order, false)
-        // Another tab may have dismissed the result, and deleted the draft with it.
-        const found = order.rev > 0 && (await lookUp(order))
-        order.rev = 0
-        if (found?.state === 'done') finish(order, found)
-        else leave(order)
+        if (await abandon(order)) leave(order)
       } catch (error) {
         if (!error.draft) throw error
         await adopt(order, error.draft)
@@ -278,7 +340,7 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank,
   }
 
   /* Takes over a held draft, or another lane's. The present order must be blank. */
-  slot.resume = async ({ order_no: no, rev, sent, data }) => {
+  slot.resume = async ({ order_no: no, rev, verb, sent, data }) => {
     await slot.discard()
     await inTurn(async () => {
       const body = { rev, verb, sent, data: { ...data, tab: TAB } }
@@ -307,7 +369,7 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank,
   /* The drafts that the cashier can resume: the held ones, and those of other lanes and tabs. */
   slot.others = () =>
     drafts.value.filter(
-      draft => draft.verb === verb && draft.order_no !== slot.order.no && !isBlank({ ...blank(), ...draft.data.order }),
+      draft => isOfSlot(draft) && draft.order_no !== slot.order.no && !isBlank({ ...blank(), ...draft.data.order }),
     )
 
   /* Returns a function that applies a list of drafts, unless the slot has made a call since the list was asked for. */
@@ -324,7 +386,7 @@ export function createSlot({ verb, path, screen = () => '/sell', blank, isBlank,
             list.find(draft => draft.order_no === order.no),
           ),
         )
-      const own = list.filter(draft => draft.verb === verb && isMine(draft))
+      const own = list.filter(draft => isOfSlot(draft) && isMine(draft))
       const first = own.find(draft => draft.sent) ?? own.at(-1)
       if (order.phase !== 'open' || !isBlank(order.data)) return
       if (forgotten?.isUnsaved) return inTurn(() => restore(forgotten)).catch(refusal)

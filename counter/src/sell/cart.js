@@ -7,8 +7,25 @@ import { Icon } from '../parts/icons.js'
 import { Refusal, warn } from '../parts/notice.js'
 import { isOffline } from '../session.js'
 import { count, html, money, nextTick, ref, t, watch } from '../shared.js'
+import { Entitlements, attempt, changeExtra, stepExtra } from './entitlements.js'
+import { extraOf, extrasTotal, kindInWords, usesInWords } from './extras.js'
 import { discard, hasContents, holdOrResume } from './held.js'
-import { MAX_PIECES, draft, edit, isOtherOrder, piecePrice, sale, setMember, setPieces, shelfTotal, slot, valueOf } from './sale.js'
+import {
+  MAX_PIECES,
+  draft,
+  edit,
+  hasItems,
+  isOtherOrder,
+  outcome,
+  payingExtra,
+  piecePrice,
+  sale,
+  setMember,
+  setPieces,
+  shelfTotal,
+  slot,
+  valueOf,
+} from './sale.js'
 import { memberName } from './search.js'
 import { shortMoney } from './tiles.js'
 
@@ -122,6 +139,45 @@ function Line({ line, at, isEditable }) {
   </li>`
 }
 
+/* Extras follow the lines, also in the numbering of `sale.selected`. */
+function Extra({ extra, at, isEditable }) {
+  const { kind, name, uses = 1, price } = extra
+  const words = html`<span class="name">${name}</span><small>${kindInWords(kind)}</small>`
+  const step = (by, sign, text) =>
+    html`<button type="button" aria-label=${`${text} ${name}`} onClick=${() => attempt(() => stepExtra(extra, by))}>
+      ${sign}
+    </button>`
+  const amount = html`<b class="amount">${kind === 'use' ? usesInWords(uses) : plain(price)}</b>`
+  if (!isEditable)
+    return html`<li class=${{ selected: extra === payingExtra() }}>
+      <p class="what">${words}</p>
+      ${amount}
+    </li>`
+  const change = () => changeExtra(extra).catch(warn)
+  return html`<li class=${{ selected: at === sale.selected }}>
+    ${kind === 'package' && html`<button type="button" class="what" onClick=${change}>${words}</button>`}
+    ${kind !== 'package' && html`<p class="what">${words}</p>`}
+    <span class="pieces">
+      ${step(-1, '−', t('减少', 'Fewer:'))}
+      ${kind === 'use' && [html`<span>${uses}</span>`, step(1, '+', t('增加', 'More:'))]}
+    </span>
+    ${amount}
+  </li>`
+}
+
+const Earlier = ({ of }) => html`<li class="earlier">
+  <p class="what">${of.name ?? t('商品', 'Articles')}<small>${t('已完成', 'Done')} · ${of.txn}</small></p>
+  <b class="amount">${extraOf(of)?.kind === 'use' ? usesInWords(of.uses) : plain(of.payable)}</b>
+</li>`
+
+/* Why a chosen coupon will give nothing. */
+function couponWarning({ discounts, why }) {
+  const idle = draft().coupons.find(rule => !discounts.some(one => one.rule === rule))
+  if (why === 'coupon_unavailable' && isOffline())
+    return t('离线时取不到这张优惠券，请取消选用。', 'The coupon cannot be fetched while offline. Take it out.')
+  return idle && t(`「${label(idle)}」本单用不上，不会扣券`, `“${label(idle)}” does not apply, so the member keeps it`)
+}
+
 /* The promotion that the least money would reach, or else the fewest pieces. */
 function nearestMiss(quote) {
   const nearest = why => quote.not_applied?.filter(miss => miss.why === why).sort((a, b) => a.lacks - b.lacks)[0]
@@ -132,18 +188,20 @@ function nearestMiss(quote) {
     : t(`再买 ${lacks} 件可享「${label(rule)}」`, `${lacks} more for “${label(rule)}”`)
 }
 
+/* Before Payment these are the sums of all that the customer takes, and then those of one order. */
 function Sums({ priced, isEditable }) {
-  const miss = isEditable && priced && nearestMiss(priced)
+  const hints = isEditable && priced ? [couponWarning(priced), nearestMiss(priced)].filter(Boolean) : []
+  const subtotal = (priced?.list_amount ?? shelfTotal(draft().lines)) + (isEditable ? extrasTotal(draft().extras) : 0)
   const off = (name, fen) => html`<${Figure} kind="discount" name=${name} value=${plain(-fen)} />`
   const total = html`<${Figure} kind="total" name=${t('应收', 'Total')} value=${money(priced?.payable)} />`
   return html`<div class="sums">
     <dl class="figures">
-      <${Figure} name=${t('小计', 'Subtotal')} value=${plain(priced?.list_amount ?? shelfTotal(draft().lines))} />
+      <${Figure} name=${t('小计', 'Subtotal')} value=${plain(subtotal)} />
       ${priced?.discounts.map(({ rule, amount }) => off(label(rule), amount))}
       ${priced?.paid_by_points > 0 && off(t('积分抵扣', 'Paid by points'), priced.paid_by_points)}
       ${!isEditable && priced && total}
     </dl>
-    ${miss && html`<p class="miss">${miss}</p>`}
+    ${hints.map(hint => html`<p class="miss">${hint}</p>`)}
   </div>`
 }
 
@@ -155,7 +213,7 @@ function Actions({ payable, pay }) {
       <span>${hasContents() ? t('挂单', 'Hold') : t('取单', 'Resume')}</span>
       ${held > 0 ? html`<span class="badge">${held}</span>` : html`<${Key} name="F8" />`}
     </button>
-    <button type="button" class="button primary charge" disabled=${draft().lines.length === 0} onClick=${once(pay)}>
+    <button type="button" class="button primary charge" disabled=${!hasItems()} onClick=${once(pay)}>
       <span>${t('收款', 'Charge')}</span>
       <${Key} name="Space" />
       <b>${money(payable)}</b>
@@ -178,21 +236,26 @@ export const Cart = {
     return () => {
       const { isEditable } = props
       const { result, data } = slot.order
-      const priced = result ?? sale.plan?.quote
-      const lines = isOtherOrder() ? [] : data.lines
-      const pieces = lines.reduce((total, line) => total + line.pieces, 0)
+      const priced = result ? outcome() : sale.plan?.quote
+      const isUse = result ? extraOf(result)?.kind === 'use' : payingExtra()?.kind === 'use'
+      const { lines, extras } = isOtherOrder() ? { lines: [], extras: [] } : data
+      const payable = (priced?.payable ?? shelfTotal(lines)) + extrasTotal(extras)
+      const pieces = lines.reduce((total, line) => total + line.pieces, extras.length)
       return html`<section class=${['cart', { unfolded: isUnfolded.value }]} aria-label=${t('本单', 'This order')}>
         <${Member} isEditable=${isEditable} />
+        ${isEditable && sale.member && html`<${Entitlements} />`}
         <button type="button" class="fold" aria-expanded=${isUnfolded.value} onClick=${toggle}>
           <span>${t(`共 ${pieces} 件`, `Pieces: ${pieces}`)}</span>
           <span>${isUnfolded.value ? t('收起', 'Hide lines') : t('查看明细', 'Show lines')}</span>
         </button>
         <ul class="lines" tabindex=${isEditable ? null : 0} aria-label=${t('明细', 'Lines')}>
           ${lines.map((line, at) => html`<${Line} line=${line} at=${at} isEditable=${isEditable} />`)}
+          ${data.earlier.map(one => html`<${Earlier} of=${one} />`)}
+          ${extras.map((one, i) => html`<${Extra} extra=${one} at=${lines.length + i} isEditable=${isEditable} />`)}
         </ul>
-        <${Sums} priced=${priced} isEditable=${isEditable} />
+        ${!isUse && html`<${Sums} priced=${priced} isEditable=${isEditable} />`}
         ${isEditable && html`<${Refusal} of=${sale.error} />`}
-        ${isEditable && html`<${Actions} payable=${priced?.payable ?? shelfTotal(lines)} pay=${props.pay} />`}
+        ${isEditable && html`<${Actions} payable=${payable} pay=${props.pay} />`}
       </section>`
     }
   },

@@ -6,12 +6,32 @@ import { readYuan, writeYuan } from '../parts/controls.js'
 import { PinPad, ask, askNumber, takePin } from '../parts/dialog.js'
 import { hostTime } from '../session.js'
 import { html, money, nextTick, reactive, t, watch } from '../shared.js'
-import { cart, draft, edit, maySpend, planned, readMember, replan, sale, slot, spendable } from './sale.js'
+import { callOf, usesInWords } from './extras.js'
+import {
+  cart,
+  draft,
+  edit,
+  isPaying,
+  maySpend,
+  payingExtra,
+  planned,
+  readMember,
+  remainder,
+  replan,
+  sale,
+  slot,
+  spendable,
+} from './sale.js'
 import { PAYMENT_CODE, findMember, isCardNumber, isPaymentCode } from './search.js'
 
 const SAME_AMOUNT_MS = 120_000
 const MAX_RECEIVED = 14
 
+const ONE_TENDER = mistake(
+  '次卡只能用一种方式付清。请先退还已收的钱。',
+  'A package is paid with one tender. Hand back what you have received first.',
+)
+const NO_CARD = mistake('请扫会员卡，才能扣次。', 'Scan the card to use its package.')
 const NO_REFERENCE = mistake(
   '这是商品条码或会员卡号，不是支付单号。',
   "This is an article's barcode or a card's number, not a payment's reference.",
@@ -102,10 +122,13 @@ export async function takePaymentScan(text) {
     )
 }
 
+/* The cash that pays what is due. A package is a top-up, whose cash is never rounded (CT9). */
+export const dueInCash = () => (isPaying('package') ? sale.plan.due : inCash(sale.plan.due))
+
 /* The change for the cash that is entered; negative if it is too little, null if it is no amount. */
 export function change() {
   try {
-    return entry.amount ? readYuan(entry.amount) - inCash(sale.plan.due) : 0
+    return entry.amount ? readYuan(entry.amount) - dueInCash() : 0
   } catch (error) {
     refusal(error)
     return null
@@ -117,9 +140,10 @@ function readTender(due, isPart) {
   const type = sale.tender
   if (!type)
     throw mistake(`还需支付 ${money(due)}，请选择支付方式。`, `${money(due)} is still due. Choose how it is paid.`)
-  const asked = type === 'cash' ? inCash(due) : due
+  const asked = type === 'cash' ? dueInCash() : due
   const given = entry.amount ? readYuan(entry.amount) : asked
-  if (given < asked && (given === 0 || draft().received.length >= MAX_RECEIVED || (type === 'cash' && !isPart)))
+  const mayBePart = given > 0 && draft().received.length < MAX_RECEIVED && (type !== 'cash' || isPart)
+  if (given < asked && (!mayBePart || isPaying('package')))
     throw mistake(`实收不足，还差 ${money(asked - given)}。`, `Too little: ${money(asked - given)} is missing.`)
   if (type === 'cash') return { type, amount: given < asked ? given : due, change: Math.max(0, given - asked) }
   if (given > due) throw mistake(`金额不能超过 ${money(due)}。`, `The amount cannot be more than ${money(due)}.`)
@@ -131,14 +155,17 @@ function readTender(due, isPart) {
 async function isMeantAgain(payable) {
   const { account } = draft()
   const [{ activities }] = await Promise.all([call('GET', `/accounts/${account}/activities?limit=20`), readDrafts()])
-  const undone = activities.filter(one => one.cancels === 'sale').map(one => one.order_no)
+  const known = [...activities.filter(one => one.cancels), ...draft().earlier].map(one => one.order_no)
+  const isUse = isPaying('use')
   const paid = activities.find(
-    ({ kind, amount, at, order_no: no }) =>
-      kind === 'sale' &&
-      amount === payable &&
+    ({ kind, amount, package: id, at, order_no: no }) =>
+      kind === callOf(payingExtra()).verb &&
+      id === cart().package &&
+      (isUse || amount === payable) &&
       hostTime() - Date.parse(at) < SAME_AMOUNT_MS &&
-      ![slot.order.no, ...undone].includes(no),
+      ![slot.order.no, ...known].includes(no),
   )
+  const what = isUse ? usesInWords(Math.abs(paid?.uses ?? payingExtra().uses)) : money(payable)
   const pending = slot
     .others()
     .find(
@@ -149,12 +176,12 @@ async function isMeantAgain(payable) {
   const words = () =>
     paid
       ? t(
-          `该会员 ${clock(paid.at)} 刚支付过 ${money(payable)}（小票号 ${paid.txn}）。请确认这是新的一单。`,
-          `This member paid ${money(payable)} at ${clock(paid.at)} (receipt ${paid.txn}). Is this another purchase?`,
+          `该会员 ${clock(paid.at)} 刚支付过 ${what}（小票号 ${paid.txn}）。请确认这是新的一单。`,
+          `This member paid ${what} at ${clock(paid.at)} (receipt ${paid.txn}). Is this another purchase?`,
         )
       : t(
-          `该会员在 ${pending.lane} 号收银台有一笔 ${money(payable)} 的收款结果未知。请先通过“取单”处理那一单。`,
-          `This member's payment of ${money(payable)} at lane ${pending.lane} has no result yet. Resume it first.`,
+          `该会员在 ${pending.lane} 号收银台有一笔 ${what} 的收款结果未知。请先通过“取单”处理那一单。`,
+          `This member's payment of ${what} at lane ${pending.lane} has no result yet. Resume it first.`,
         )
   return ask({
     title: () => t('再次收取相同金额？', 'Charge the same amount again?'),
@@ -174,23 +201,33 @@ const askPin = error =>
     submit: form => takePin(form, 4, 12),
   })
 
-/* Submits the sale, with as many tries at the PIN as the host allows. */
-async function submit({ quote, stored }) {
-  const { order } = slot
+/* The fields that say how the order is paid. */
+function payment({ quote, stored }) {
   const others = draft().received.map(({ type, amount, payment_ref }) => ({ type, amount, payment_ref }))
+  if (isPaying('use')) return {}
+  if (isPaying('package')) return { tender: others[0].type, payment_ref: others[0].payment_ref }
   const tenders = [...(stored > 0 ? [{ type: 'stored_value', amount: stored }] : []), ...others]
   if (tenders.length === 0) tenders.push({ type: quote.tenders[0]?.type ?? 'cash', amount: 0 })
-  const body = { ...cart(), tenders, expected_payable: quote.payable }
+  return { tenders, expected_payable: quote.payable }
+}
+
+/* Submits the order, with as many tries at the PIN as the host allows. */
+async function submit({ quote, stored }) {
+  const { order } = slot
+  const body = { ...cart(), ...payment({ quote, stored }) }
   const { data } = order
-  let needsPin = sale.member.has_pin && (stored > 0 || quote.points_used > 0)
+  let needsPin = sale.member.has_pin && (stored > 0 || quote.points_used > 0 || isPaying('use'))
   let wrong
   for (;;) {
-    const pin = needsPin ? await askPin(wrong) : undefined
+    const pin = needsPin ? (sale.pin ?? (await askPin(wrong))) : undefined
     if ((needsPin && !pin) || slot.order !== order || order.phase !== 'open' || order.data !== data) return
     data.payable = quote.payable
     try {
-      return await slot.submit({ ...body, pin })
+      await slot.submit({ ...body, pin })
+      if (pin && slot.order === order && order.phase === 'done' && remainder()) sale.pin = pin
+      return
     } catch (error) {
+      sale.pin = null
       needsPin = error.code === 'pin_required' || (error.code === 'pin_wrong' && !error.locked_until)
       if (!needsPin) throw error
       wrong = error
@@ -221,6 +258,8 @@ async function collect(isPart) {
   if (isStale() || !plan || plan.quote.payable !== seen) return
   if (plan.due < 0)
     throw mistake('已收金额超过应收，请先退还。', 'More was received than the total. Hand it back first.')
+  if (isPaying('package') && plan.due > 0 && data.received.length > 0) throw ONE_TENDER
+  if (isPaying('use') && !maySpend()) throw NO_CARD
   const tender = plan.due > 0 ? readTender(plan.due, isPart) : null
   await refuseCardNumber(tender?.payment_ref)
   const isWhole = !tender || tender.amount === plan.due

@@ -5,9 +5,10 @@ import { readDrafts } from '../drafts.js'
 import { tendersInWords } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { html, money, t } from '../shared.js'
-import { draft, shelfTotal, slot } from './sale.js'
+import { extrasTotal } from './extras.js'
+import { draft, hasItems, shelfTotal, slot } from './sale.js'
 
-export const hasContents = () => draft().lines.length > 0 || draft().received.length > 0
+export const hasContents = () => hasItems() || draft().received.length > 0 || draft().earlier.length > 0
 
 export const handBackInWords = list => t('请退还顾客：', 'Hand back: ') + tendersInWords(list)
 
@@ -18,14 +19,14 @@ function stateInWords({ state, held, lane, data }) {
 }
 
 function HeldOrder({ of, choose }) {
-  const { lines } = of.data.order
-  const names = lines.slice(0, 3).map(line => articleName(articleOfSku(line.sku)))
+  const { lines, extras = [] } = of.data.order
+  const names = [...extras.map(extra => extra.name), ...lines.map(line => articleName(articleOfSku(line.sku)))]
   return html`<button type="button" onClick=${() => choose(of)}>
     <span>
-      <b>${names.join(t('、', ', '))}${lines.length > 3 ? '…' : ''}</b>
+      <b>${names.slice(0, 3).join(t('、', ', '))}${names.length > 3 ? '…' : ''}</b>
       <small>${clock(of.saved_at)} · ${stateInWords(of)}</small>
     </span>
-    <b>${money(shelfTotal(lines))}</b>
+    <b>${money(shelfTotal(lines) + extrasTotal(extras))}</b>
   </button>`
 }
 
@@ -46,13 +47,14 @@ export async function holdOrResume() {
 
 export async function discard() {
   const { order } = slot
-  const { received } = order.data
+  const { received, earlier } = order.data
   const question = {
     title: () => t('清空这一单？', 'Discard this order?'),
     action: () => t('确认清空', 'Yes, discard'),
     isRisky: true,
     body: () => html`<div class="stack">
       <p>${t('清空后，这一单不会再扣款。', 'After that, this order can never be charged.')}</p>
+      ${earlier.length > 0 && html`<p>${t('已收款的项目不受影响。', 'What is paid already stays paid.')}</p>`}
       ${received.length > 0 && html`<p class="banner limited">${handBackInWords(received)}</p>`}
     </div>`,
   }

@@ -1,6 +1,5 @@
 // Draws Payment. checkout.js has what it does.
 import { isHostDown } from '../api.js'
-import { inCash } from '../catalog.js'
 import { Button, Field, Key, Keypad, writeYuan } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { Refusal } from '../parts/notice.js'
@@ -10,12 +9,14 @@ import {
   changeStored,
   chooseTender,
   confirm,
+  dueInCash,
   entry,
   handBack,
   storedValueHint,
   togglePoints,
 } from './checkout.js'
-import { draft, edit, sale, slot, spendable } from './sale.js'
+import { kindInWords, usesInWords } from './extras.js'
+import { draft, edit, isPaying, maySpend, payingExtra, sale, slot, spendable } from './sale.js'
 import { shortMoney } from './tiles.js'
 
 const TENDERS = [['cash', 'F1'], ['wechat', 'F2'], ['alipay', 'F3'], ['bank_card', 'F4'], ['other']]
@@ -61,6 +62,22 @@ function PointsShare() {
 
 const Link = ({ text, act }) => html`<${Button} text=${text} kind="link" disabled=${entry.isBusy} act=${act} />`
 
+const CardShare = () => html`<${Share}
+  icon="stored_value"
+  name=${tenderName('stored_value')}
+  hint=${storedValueHint()}
+  amount=${money(sale.plan.stored)}
+  action=${spendable() > 0 && html`<${Link} text=${t('修改', 'Edit')} act=${changeStored} />`}
+/>`
+
+function UseShare() {
+  const { name, uses, most } = payingExtra()
+  const hint = maySpend()
+    ? t(`扣次后剩 ${most - uses} 次`, `${most - uses} left after this`)
+    : t('请扫会员卡，才能扣次', 'Scan the card to use it')
+  return html`<${Share} icon="stored_value" name=${name} hint=${hint} amount=${usesInWords(uses)} />`
+}
+
 function Shares() {
   const received = ({ type, amount, change }, at) => html`<${Share}
     icon=${type}
@@ -70,13 +87,7 @@ function Shares() {
     action=${html`<${Link} text=${t('退还', 'Hand back')} act=${() => handBack(at)} />`}
   />`
   return html`<ul class="shares">
-    <${Share}
-      icon="stored_value"
-      name=${tenderName('stored_value')}
-      hint=${storedValueHint()}
-      amount=${money(sale.plan.stored)}
-      action=${spendable() > 0 && html`<${Link} text=${t('修改', 'Edit')} act=${changeStored} />`}
-    />
+    ${!isPaying('package') && html`<${isPaying('use') ? UseShare : CardShare} />`}
     ${(sale.plan.points || draft().points > 0) && html`<${PointsShare} />`}
     ${draft().received.map(received)}
   </ul>`
@@ -107,7 +118,7 @@ export const Change = ({ of }) => html`<p class="change">
 </p>`
 
 function Cash() {
-  const asked = inCash(sale.plan.due)
+  const asked = dueInCash()
   const notes = [...new Set([1, 1000, 5000, 10000].map(note => Math.ceil(asked / note) * note))]
   const note = fen =>
     html`<button
@@ -122,6 +133,7 @@ function Cash() {
       ? t(`（抹零 ${money(sale.plan.due - asked)}）`, ` (${money(sale.plan.due - asked)} rounded off)`)
       : ''
   const back = change()
+  const part = html`<${Button} text=${t('先收这些，其余另付', 'Take this as a part')} act=${() => confirm(true)} />`
   return html`<div class="stack">
     <${Field}
       form=${entry}
@@ -130,7 +142,7 @@ function Cash() {
       placeholder=${writeYuan(asked)}
     />
     <div class="notes">${notes.map(note)}</div>
-    ${back < 0 && html`<${Button} text=${t('先收这些，其余另付', 'Take this as a part')} act=${() => confirm(true)} />`}
+    ${back < 0 && !isPaying('package') && part}
     ${back >= 0 && html`<${Change} of=${back} />`}
   </div>`
 }
@@ -172,17 +184,34 @@ function Contents() {
   </div>`
 }
 
+/* Says which of the customer's orders this is. */
+function Turn() {
+  const { earlier, extras, lines } = draft()
+  const [n, all] = [earlier.length + 1, earlier.length + extras.length + Math.min(lines.length, 1)]
+  const extra = payingExtra()
+  const period = sale.plan?.quote.membership
+  const words = [
+    all > 1 && t(`第 ${n} 笔，共 ${all} 笔`, `Order ${n} of ${all}`),
+    extra ? kindInWords(extra.kind) : t('商品', 'Articles'),
+    extra?.name,
+    period && `${period.first_day} – ${period.last_day}`,
+  ]
+  return (extra || all > 1) && html`<p class="turn">${words.filter(Boolean).join(' · ')}</p>`
+}
+
 export function Payment() {
   const isSending = slot.order.phase === 'sending'
+  const due = isPaying('use') ? usesInWords(payingExtra().uses) : sale.plan && money(sale.plan.quote.payable)
   return html`<section class="panel payment" aria-busy=${entry.isBusy}>
     <header>
-      <h2>${t('收款', 'Payment')} <b>${sale.plan ? money(sale.plan.quote.payable) : ''}</b></h2>
+      <h2>${isPaying('use') ? t('扣次', 'Payment') : t('收款', 'Payment')} <b>${due}</b></h2>
       <${Button} text=${t('返回', 'Back')} kind="link" shortcut="Esc" disabled=${entry.isBusy} act=${back} />
     </header>
+    <${Turn} />
     <${Contents} />
     <${Refusal} of=${entry.error ?? sale.error} />
     <${Button}
-      text=${isSending ? t('正在收款…', 'Charging…') : t('完成收款', 'Complete')}
+      text=${isSending ? t('正在收款…', 'Charging…') : t(isPaying('use') ? '确认扣次' : '完成收款', 'Complete')}
       kind="primary"
       shortcut="Enter"
       disabled=${!sale.plan || sale.searches.length > 0 || isSending || isHostDown.value}

@@ -5,13 +5,14 @@ import { Icon } from '../parts/icons.js'
 import { warn } from '../parts/notice.js'
 import { count, html, money, t, tenderName } from '../shared.js'
 import { Figure } from './cart.js'
+import { extraOf, usesInWords } from './extras.js'
 import { discard, handBackInWords } from './held.js'
 import { Change } from './payment.js'
-import { draft, isOtherOrder, sale, slot, sum, valueOf } from './sale.js'
+import { draft, goOn, isOtherOrder, outcome, remainder, sale, slot, sum, valueOf } from './sale.js'
 
 /* By tender, how much more the cashier has received than the sale has. It differs if an earlier attempt won (CT1). */
 function differences() {
-  const paid = slot.order.result.tenders.filter(({ type }) => type !== 'stored_value')
+  const paid = outcome().tenders.filter(({ type }) => type !== 'stored_value')
   const { received } = draft()
   const of = (list, type) => sum(list.filter(one => one.type === type))
   return [...new Set([...received, ...paid].map(({ type }) => type))]
@@ -45,14 +46,29 @@ function Differences() {
   </div>`
 }
 
+/* The `[name, value]` of what the member has got or used with an extra. */
+function extraFigures({ name, membership, package: id, uses_left: left, last_day: last }) {
+  if (membership) return [[name, `${membership.first_day} – ${membership.last_day}`]]
+  if (!id) return []
+  const rows = [[name, t(`剩 ${left} 次`, `${left} left`)]]
+  return last ? [...rows, [t('有效期至', 'Last day'), last]] : rows
+}
+
 export function Paid() {
-  const { payable, tenders, balance, points_earned: earned, points_used: used, txn } = slot.order.result
+  const answer = outcome()
+  const { payable, balance, points_earned: earned, points_used: used, txn } = answer
+  const isUse = extraOf(answer)?.kind === 'use'
+  const tenders = isUse ? [] : answer.tenders
+  const rest = remainder()
+  const what = rest && (rest.extras[0]?.name ?? t('商品', 'articles'))
+  const next = rest ? t(`继续：${what}`, `Go on: ${what}`) : t('下一单', 'Next sale')
   const change = draft().received.reduce((total, one) => total + (one.change ?? 0), 0)
   return html`<section class="panel outcome paid">
     <span class="mark"><${Icon} of="done" /></span>
-    <h2 role="status">${t('收款成功', 'Paid')}</h2>
-    <p class="figure">${money(payable)}</p>
+    <h2 role="status">${isUse ? t('扣次成功', 'Used') : t('收款成功', 'Paid')}</h2>
+    <p class="figure">${isUse ? usesInWords(answer.uses) : money(payable)}</p>
     <dl class="figures">
+      ${extraFigures(answer).map(([name, value]) => html`<${Figure} name=${name} value=${value} />`)}
       ${tenders.map(({ type, amount }) => html`<${Figure} name=${tenderName(type)} value=${money(amount)} />`)}
       ${used > 0 && html`<${Figure} name=${t('使用积分', 'Points used')} value=${count(used)} />`}
       <${Figure} name=${t('卡内余额', 'Balance')} value=${money(valueOf(balance))} />
@@ -61,7 +77,7 @@ export function Paid() {
     </dl>
     ${change > 0 && html`<${Change} of=${change} />`}
     ${hasDifferences() && html`<${Differences} />`}
-    <${Button} text=${t('下一单', 'Next sale')} kind="primary" shortcut="Space" act=${slot.dismiss} />
+    <${Button} text=${next} kind="primary" shortcut="Space" act=${() => goOn().catch(warn)} />
   </section>`
 }
 
@@ -102,7 +118,7 @@ const Choices = () => html`<div class="stack">
 export const Unknown = () => html`<section class="panel outcome unknown">
   <span class="mark" aria-hidden="true">?</span>
   <h2 role="alert">${t('收款结果未知', 'Result unknown')}</h2>
-  <p class="figure">${money(draft().payable)}</p>
+  <p class="figure">${draft().extras[0]?.uses ? usesInWords(draft().extras[0].uses) : money(draft().payable)}</p>
   <p class="refusal">
     ${t('还不知道是否已扣款，请勿另开一单。', 'The card may have been charged. Do not enter this sale as a new one.')}
   </p>

@@ -2,32 +2,56 @@
 import { call, isHostDown, mistake, refusal } from '../api.js'
 import { articleOfSku, catalog } from '../catalog.js'
 import { createSlot } from '../drafts.js'
+import { warn } from '../parts/notice.js'
 import { employee, isOffline } from '../session.js'
 import { reactive, watch } from '../shared.js'
+import { asSale, callOf, extraOf, fieldsOf, isAnswerTo } from './extras.js'
 
 const MAX_LINES = 500
 export const MAX_PIECES = 9999
 
-/* A sale's draft has:
+const OTHER_MEMBER = mistake(
+  '这位会员还有项目没有收款。请先收款或清空，再换会员。',
+  "Some of this member's orders are paid. Charge or clear the rest before you change the member.",
+)
+
+/* A sale's draft has all that the customer takes. Its own order is that of the first extra, or else of the lines.
  *
  *   lines      `{sku, pieces, price?}`; `price` is for one piece, if the cashier has entered it
+ *   extras     memberships, packages and uses, in the order in which they are paid (extras.js)
+ *   coupons    the rules of the coupons that are chosen for the lines
+ *   earlier    the customer's orders that are paid already, each as `outcome()` has returned it
  *   account    the member's account, which is no secret
  *   stored     the most that stored value shall pay; null: all that it can
  *   points     the most points that shall pay
  *   received   `{id, type, amount, payment_ref?, change?}` for each other tender that the cashier has collected
  *   payable    the price of the last attempt
  *   isAltered  what is sold, or to whom, has changed since an attempt */
+const blank = () => ({
+  lines: [],
+  extras: [],
+  coupons: [],
+  earlier: [],
+  account: null,
+  stored: null,
+  points: 0,
+  received: [],
+  payable: null,
+  isAltered: false,
+})
+
 export const slot = createSlot({
   verb: 'sale',
-  path: '/sales',
-  blank: () => ({ lines: [], account: null, stored: null, points: 0, received: [], payable: null, isAltered: false }),
-  isBlank: data => data.lines.length === 0 && data.received.length === 0,
+  callOf: data => callOf(data.extras[0]),
+  blank,
+  isBlank: data => [data.lines, data.extras, data.earlier, data.received].every(list => list.length === 0),
   collected: data => data.received,
 })
 
 const unsaved = () => ({
   member: null,
   cardNo: null,
+  pin: null,
   searches: [],
   isPaying: false,
   tender: null,
@@ -36,11 +60,19 @@ const unsaved = () => ({
   error: null,
 })
 
-/* What only this page knows of the sale. `cardNo` stays in its memory (CT5). `plan` is the result of `makePlan()`, and
- * `error` the reason why there is none. `searches` has the numbers of the searches that may still change the member. */
+/* What only this page knows of the sale. `cardNo` stays in its memory (CT5), and so does `pin` from one order of a
+ * customer to the next. `plan` is the result of `makePlan()`, and `error` the reason why there is none. `searches` has
+ * the numbers of the searches that may still change the member. */
 export const sale = reactive(unsaved())
 
 export const draft = () => slot.order.data
+
+export const hasItems = () => draft().lines.length > 0 || draft().extras.length > 0
+
+/* The extra that Payment is about, if any. Before Payment, the page prices the lines. */
+export const payingExtra = () => (sale.isPaying ? draft().extras[0] : undefined)
+
+export const isPaying = kind => payingExtra()?.kind === kind
 
 export const sum = list => list.reduce((total, { amount }) => total + amount, 0)
 
@@ -50,14 +82,46 @@ export const piecePrice = line => line.price ?? articleOfSku(line.sku).price ?? 
 
 export const shelfTotal = lines => lines.reduce((total, line) => total + line.pieces * piecePrice(line), 0)
 
-const contents = ({ account, lines }) => JSON.stringify([account, lines])
+/* What the draft's order sells. A package's tender counts too, because its answer does not show it. */
+function contents({ account, lines, coupons, extras: [extra], received }) {
+  const tenders = extra?.kind === 'package' && received.map(({ type }) => type)
+  return JSON.stringify([account, extra ?? [lines, coupons], tenders])
+}
 
 /* Whether the order that has succeeded may be another than the draft's (CT1). A result has a `state` only if it was
  * looked up. Otherwise it answers the draft's own request. */
 export function isOtherOrder() {
   const { result, data } = slot.order
   if (!result?.state) return false
-  return data.isAltered || result.list_amount !== shelfTotal(data.lines) || result.lines?.length !== data.lines.length
+  if (data.isAltered) return true
+  if (data.extras.length > 0) return !isAnswerTo(result, data.extras[0])
+  return result.list_amount !== shelfTotal(data.lines) || result.lines?.length !== data.lines.length
+}
+
+/* The answer of the order that has succeeded, with the amounts of a sale, and the `name` of its extra. */
+export function outcome() {
+  const { result, data } = slot.order
+  const name = data.extras.find(extra => isAnswerTo(result, extra))?.name ?? extraOf(result)?.id
+  return { ...asSale(result, data.received), name }
+}
+
+/* The data of the customer's next order, or null if the one that has succeeded was the last. */
+export function remainder() {
+  const { result, data } = slot.order
+  const served = data.extras.find(extra => isAnswerTo(result, extra))
+  const extras = data.extras.filter(extra => extra !== served)
+  const { lines, coupons } = extraOf(result) ? data : blank()
+  if (extras.length === 0 && lines.length === 0) return null
+  return { ...blank(), account: data.account, lines, coupons, extras, earlier: [...data.earlier, outcome()] }
+}
+
+/* Dismisses the result, and opens the Payment of the customer's next order if there is one. */
+export async function goOn() {
+  const [rest, { member, cardNo, pin }] = [remainder(), sale]
+  if (!rest) return slot.dismiss()
+  if (!(await slot.goOn(rest))) return
+  Object.assign(sale, { member, cardNo, pin, isPaying: true })
+  await readMember()
 }
 
 /* Changes the draft, unless it is on its way to the host. */
@@ -87,10 +151,11 @@ export function setPieces(at, pieces) {
 
 /* `member` is an account, or null. `cardNo` is given if the customer has shown the card. */
 export function setMember(member, cardNo = null) {
+  const account = member?.account ?? null
+  if (account !== draft().account && draft().earlier.length > 0) return warn(OTHER_MEMBER)
   edit(data => {
-    const account = member?.account ?? null
-    if (account !== data.account) Object.assign(data, { account, stored: null, points: 0 })
-    Object.assign(sale, { member, cardNo, tender: null })
+    if (account !== data.account) Object.assign(data, { account, stored: null, points: 0, extras: [], coupons: [] })
+    Object.assign(sale, { member, cardNo, tender: null, isPaying: sale.isPaying && hasItems() })
   })
 }
 
@@ -112,20 +177,25 @@ export function spendable() {
   return isOffline() ? valueOf(here) : Math.max(valueOf(here), valueOf(balance) - silent)
 }
 
-/* What a quote and the sale have in common. */
-export const cart = () => ({
-  ...(sale.cardNo ? { card_no: sale.cardNo } : { account: draft().account }),
+const goods = () => ({
   lines: draft().lines.map(({ sku, pieces, price }) => ({
     sku,
     qty: pieces * 1000,
     amount: price === undefined ? undefined : price * pieces,
   })),
+  coupons: draft().coupons.length > 0 ? draft().coupons : undefined,
   use_points: (maySpend() && draft().points) || undefined,
+})
+
+/* What a quote and the order have in common. */
+export const cart = () => ({
+  ...(sale.cardNo ? { card_no: sale.cardNo } : { account: draft().account }),
+  ...(payingExtra() ? fieldsOf(payingExtra()) : goods()),
 })
 
 /* All that the price and its shares depend on. */
 function question() {
-  if (!employee.value || !sale.member || draft().lines.length === 0) return null
+  if (!employee.value || !sale.member || (draft().lines.length === 0 && !payingExtra())) return null
   const { stored, received } = draft()
   const { points } = isOffline() ? sale.member.available_here : sale.member.balance
   return {
@@ -133,9 +203,17 @@ function question() {
     limit: Math.min(spendable(), stored ?? Infinity),
     received,
     tender: sale.tender ?? 'cash',
-    offered: sale.isPaying && maySpend() ? points : 0,
+    offered: sale.isPaying && !payingExtra() && maySpend() ? points : 0,
   }
 }
+
+/* No rule changes what a package or its use costs, and stored value pays for neither. */
+const planOfPackage = (payable, taken) => ({
+  quote: { list_amount: payable, payable, discounts: [] },
+  stored: 0,
+  due: payable - taken,
+  points: null,
+})
 
 /* Returns the host's `quote`, the share of `stored` value, what is still `due`, and what `points` could pay.
  *
@@ -149,6 +227,7 @@ async function makePlan({ cart, limit, received, tender, offered }) {
       ...more,
     })
   const taken = sum(received)
+  if (cart.package) return planOfPackage(cart.paid ?? 0, taken)
   let types = received.map(({ type }) => type)
   let quote = limit > 0 ? await price(['stored_value', ...types]) : null
   const stored = quote ? Math.max(0, Math.min(limit, quote.payable - taken)) : 0
@@ -189,6 +268,18 @@ watch(
   () => slot.order,
   () => Object.assign(sale, unsaved()),
   { flush: 'sync' },
+)
+
+// The price of the lines is not that of an extra.
+watch(
+  () => JSON.stringify(payingExtra() && fieldsOf(payingExtra())),
+  () => (sale.plan = null),
+)
+
+// The PIN serves only the orders that the customer saw when entering it.
+watch(
+  () => sale.isPaying,
+  is => is || (sale.pin = null),
 )
 
 // A draft that comes from the host names its account, but not its card.

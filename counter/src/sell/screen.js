@@ -7,10 +7,12 @@ import { SearchField, searchInput } from '../parts/search-field.js'
 import { html, money, nextTick, onMounted, reactive, ref, t, watch } from '../shared.js'
 import { Cart, changeLine } from './cart.js'
 import { amountField, entry, takePaymentScan } from './checkout.js'
+import { attempt, changeExtra, chooseEntitlement, removeExtra, stepExtra } from './entitlements.js'
+import { moneyOf } from './extras.js'
 import { holdOrResume } from './held.js'
 import { Payment, paymentKeys } from './payment.js'
 import { Paid, Unknown, hasDifferences } from './result.js'
-import { draft, sale, setPieces, slot } from './sale.js'
+import { draft, goOn, hasItems, outcome, remainder, sale, setPieces, slot } from './sale.js'
 import { addArticle, namedBy, takeScan, takeText } from './search.js'
 import { Tiles } from './tiles.js'
 
@@ -26,7 +28,8 @@ watch(
   () => slot.order.result,
   result => {
     if (!result) return
-    lastSale.value = { at: result.at, payable: result.payable }
+    const payable = [...draft().earlier, outcome()].reduce((total, one) => total + moneyOf(one), 0)
+    lastSale.value = { at: result.at, payable }
     localStorage.setItem(LAST_SALE, JSON.stringify(lastSale.value))
   },
 )
@@ -38,34 +41,57 @@ function step() {
 }
 
 function pay() {
-  if (draft().lines.length === 0) return
+  if (!hasItems()) return
   clearNotice()
   sale.isPaying = true
 }
 
 async function scan(text) {
   clearNotice()
-  if (step() === 'done' && !hasDifferences()) slot.dismiss()
+  if (step() === 'done' && !hasDifferences() && !remainder()) slot.dismiss()
   if (step() === 'cart') await takeScan(text)
   else if (step() !== 'payment' || entry.isBusy) throw FINISH_FIRST
   else await takePaymentScan(text).catch(error => (entry.error = refusal(error)))
 }
 
 function cartKeys() {
-  const { lines } = draft()
-  const at = sale.selected < 0 ? lines.length - 1 : sale.selected
-  const onLine = {
+  const { lines, extras } = draft()
+  const last = lines.length + extras.length - 1
+  const at = sale.selected < 0 ? last : sale.selected
+  const extra = extras[at - lines.length]
+  const arrows = {
     ArrowUp: () => (sale.selected = Math.max(0, at - 1)),
-    ArrowDown: () => (sale.selected = Math.min(lines.length - 1, at + 1)),
+    ArrowDown: () => (sale.selected = Math.min(last, at + 1)),
+  }
+  const onExtra = {
+    ...arrows,
+    '+': () => attempt(() => stepExtra(extra, 1)),
+    '-': () => attempt(() => stepExtra(extra, -1)),
+    '*': () => attempt(() => changeExtra(extra)),
+    Delete: () => attempt(() => removeExtra(extra)),
+  }
+  const onLine = {
+    ...arrows,
     '+': () => setPieces(at, lines[at].pieces + 1),
     '-': () => setPieces(at, lines[at].pieces - 1),
     '*': () => changeLine(at),
     Delete: () => setPieces(at, 0),
   }
-  return { Space: pay, F8: () => holdOrResume().catch(warn), ...(lines[at] && onLine) }
+  return {
+    Space: pay,
+    F8: () => holdOrResume().catch(warn),
+    F9: () => attempt(chooseEntitlement),
+    ...(lines[at] && onLine),
+    ...(extra && onExtra),
+  }
 }
 
-const KEYS = { cart: cartKeys, payment: paymentKeys, done: () => ({ Space: slot.dismiss }), unknown: () => ({}) }
+const KEYS = {
+  cart: cartKeys,
+  payment: paymentKeys,
+  done: () => ({ Space: () => goOn().catch(warn) }),
+  unknown: () => ({}),
+}
 const VIEWS = { payment: Payment, done: Paid, unknown: Unknown }
 
 const searchHint = () => t('扫码，或输入商品名、手机号、卡号', 'Scan, or type an article, phone or card')

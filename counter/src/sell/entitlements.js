@@ -1,0 +1,230 @@
+// The member's packages, memberships and coupons: lists them, and puts a use, a coupon or a new one into the order.
+import { call, mistake } from '../api.js'
+import { catalog, label } from '../catalog.js'
+import { randomId } from '../drafts.js'
+import { Button, Field, once, readYuan, writeYuan } from '../parts/controls.js'
+import { ask, askNumber } from '../parts/dialog.js'
+import { warn } from '../parts/notice.js'
+import { health, isOffline } from '../session.js'
+import { html, money, t } from '../shared.js'
+import { inTurn, usesInWords } from './extras.js'
+import { draft, edit, readMember, sale, setPieces, slot } from './sale.js'
+import { PAYMENT_CODE, isPaymentCode } from './search.js'
+import { shortMoney } from './tiles.js'
+
+const MAX_EXTRAS = 20
+const MAX_COUPONS = 32
+
+const NO_MEMBER = mistake('请先扫会员卡，或输入手机号。', "Scan the member's card, or type a phone number, first.")
+const HAS_RECEIVED = mistake(
+  '这一单已经收了钱。请先完成收款，或在收款页点“退还”。',
+  'Money was received for this order. Complete the payment first, or hand the money back there.',
+)
+
+/* Collected money belongs to the first order, so no other may take that place. */
+function editExtras(change) {
+  if (draft().received.length > 0) throw HAS_RECEIVED
+  edit(data => (data.extras = inTurn(change(data.extras))))
+}
+
+function addExtra(extra) {
+  if (draft().extras.length >= MAX_EXTRAS)
+    throw mistake(
+      '一次最多办理 20 项，请先收款。',
+      'An order has at most 20 packages and memberships. Charge these first.',
+    )
+  editExtras(extras => [...extras, extra])
+  sale.selected = draft().lines.length + draft().extras.indexOf(extra)
+}
+
+export function removeExtra(extra) {
+  editExtras(extras => extras.filter(one => one !== extra))
+  sale.selected = -1
+}
+
+/* Changes the number of uses. One less than one of any extra removes it. */
+export function stepExtra(extra, by) {
+  const uses = (extra.uses ?? 1) + by
+  if (uses < 1) return removeExtra(extra)
+  if (extra.kind !== 'use') return
+  if (uses > extra.most)
+    throw mistake(`这张次卡只剩 ${extra.most} 次。`, `This package has only ${usesInWords(extra.most)} left.`)
+  edit(() => (extra.uses = uses))
+}
+
+const offerOf = id => catalog.value.packages.find(offer => offer.id === id)
+
+const useOf = (id, lot) => draft().extras.find(one => one.kind === 'use' && one.id === id && one.lot === lot)
+
+/* The use replaces one piece of the article that the package pays for. Otherwise the member would pay twice. */
+function addUse(use) {
+  const known = useOf(use.id, use.lot)
+  if (known) stepExtra(known, 1)
+  else addExtra({ kind: 'use', ...use, uses: 1 })
+  const at = draft().lines.findIndex(line => line.sku === offerOf(use.id)?.sku)
+  if (at >= 0) setPieces(at, draft().lines[at].pieces - 1)
+}
+
+/* The host checks the right to a lower price at the payment. */
+export async function changeExtra(extra) {
+  const offer = extra.kind === 'package' && offerOf(extra.id)
+  if (!offer) return
+  const range = `${money(offer.min_price)} – ${money(offer.price)}`
+  if (offer.min_price === offer.price) throw mistake('这种次卡不能改价。', "This package's price cannot be changed.")
+  const price = await askNumber({
+    title: () => extra.name,
+    label: () => t(`售价（${range}）`, `Price (${range})`),
+    placeholder: writeYuan(extra.price),
+    read(text) {
+      if (readYuan(text) < offer.min_price || readYuan(text) > offer.price)
+        throw mistake(`售价须在 ${range} 之间。`, `The price must be within ${range}.`)
+      return readYuan(text)
+    },
+  })
+  if (price !== undefined) edit(() => (extra.price = price))
+}
+
+function setCoupon(rule, isChosen) {
+  const others = draft().coupons.filter(one => one !== rule)
+  edit(data => (data.coupons = isChosen ? [...others, rule].slice(-MAX_COUPONS) : others))
+}
+
+/* A repeated claim has the same number, so it gives no second coupon. */
+async function claimCoupon() {
+  const [{ order }, { account }, numbers] = [slot, draft(), new Map()]
+  function claim(typed) {
+    const code = typed.normalize('NFKC').trim()
+    if (isPaymentCode(code)) throw PAYMENT_CODE
+    if (!code) throw mistake('请输入券码，或扫码。', "Type or scan the coupon's code.")
+    if (!numbers.has(code)) numbers.set(code, randomId())
+    return call('POST', '/coupons/claim', { order_no: numbers.get(code), account, code }, { timeoutMs: 10_000 })
+  }
+  const claimed = await ask({
+    title: () => t('领取优惠券', 'Claim a coupon'),
+    action: () => t('领取', 'Claim'),
+    fields: { code: '' },
+    body: form =>
+      html`<${Field} form=${form} name="code" inputmode="text" label=${t('券码（可扫码）', 'Code (type or scan it)')} />`,
+    submit: form => claim(form.code),
+    scan: (_, text) => claim(text),
+  })
+  if (claimed && slot.order === order && draft().account === account) setCoupon(claimed.coupon.rule, true)
+  await readMember()
+}
+
+const isOver = day => Boolean(day) && day < health.value.business_day
+
+const until = day => (day ? t(`${day} 到期`, `until ${day}`) : '')
+
+const joined = (...parts) => parts.filter(Boolean).join(' · ')
+
+// Each of the following lists has `{name, hint, amount?, isChosen?, act?}`.
+
+function packages() {
+  const owned = (sale.member.packages ?? []).map(one => {
+    const { package: id, name, lot, uses_left: left, available_here: here, last_day: last } = one
+    const expired = t('已过期，须店长授权', 'expired: a manager must approve')
+    const local = isOffline() && here < left && t(`本店可用 ${here} 次`, `${here} available here`)
+    return {
+      name,
+      hint: joined(t(`剩 ${left} 次`, `${left} left`), local, isOver(last) ? expired : until(last)),
+      isChosen: Boolean(useOf(id, lot)),
+      act: () => addUse({ id, name, lot, most: left }),
+    }
+  })
+  const bought = catalog.value.packages
+    .filter(({ id }) => draft().extras.some(one => one.kind === 'package' && one.id === id))
+    .map(({ id, name, uses }) => ({
+      name,
+      hint: t('本单购买，可立即扣次', 'new: use it now'),
+      isChosen: Boolean(useOf(id, undefined)),
+      act: () => addUse({ id, name, most: uses }),
+    }))
+  return [...owned, ...bought]
+}
+
+/* A chosen coupon stays in the list if it was used elsewhere meanwhile, so that the cashier can take it out. */
+function coupons() {
+  const owned = sale.member.coupons ?? []
+  return [...new Set([...owned.map(({ rule }) => rule), ...draft().coupons])].map(rule => {
+    const all = owned.filter(one => one.rule === rule)
+    const isChosen = draft().coupons.includes(rule)
+    return {
+      name: label(rule),
+      hint: joined(t(`优惠券 ${all.length} 张`, `coupon × ${all.length}`), until(all[0]?.last_day)),
+      isChosen,
+      act: () => setCoupon(rule, !isChosen),
+    }
+  })
+}
+
+const memberships = () =>
+  (sale.member.memberships ?? [])
+    .filter(one => !isOver(one.last_day))
+    .map(one => ({ name: one.name ?? one.membership, hint: until(one.last_day) }))
+
+const offers = () => [
+  ...catalog.value.packages.map(({ id, name, uses, price, valid_days: days }) => ({
+    name,
+    hint: joined(usesInWords(uses), days && t(`${days} 天内有效`, `valid for ${days} days`)),
+    amount: shortMoney(price),
+    act: () => addExtra({ kind: 'package', id, name, price }),
+  })),
+  ...catalog.value.memberships.map(({ id, name, tier, months, price }) => ({
+    name,
+    hint: joined(label(tier), t(`${months} 个月`, months === 1 ? '1 month' : `${months} months`)),
+    amount: shortMoney(price),
+    act: () => addExtra({ kind: 'membership', id, name, price }),
+  })),
+]
+
+/* Runs an action of the cashier, and shows its refusal. */
+export async function attempt(act) {
+  try {
+    await act()
+  } catch (error) {
+    warn(error)
+  }
+}
+
+function Choice({ of, choose }) {
+  const words = html`<span><b>${of.name}</b><small>${of.hint}</small></span>`
+  if (!of.act) return html`<p>${words}</p>`
+  return html`<button type="button" aria-pressed=${of.isChosen} onClick=${once(() => choose(of.act))}>
+    ${words}
+    ${of.amount && html`<b>${of.amount}</b>`}
+  </button>`
+}
+
+export async function chooseEntitlement() {
+  if (!sale.member) throw NO_MEMBER
+  const [{ order }, { account }] = [slot, draft()]
+  const isSame = () => slot.order === order && sale.member?.account === account
+  const claim = {
+    name: t('领取优惠券', 'Claim a coupon'),
+    hint: t('输入或扫描券码', 'with its code'),
+    act: claimCoupon,
+  }
+  const groups = () => [
+    [t('次卡扣次', 'Use a package'), packages()],
+    [t('优惠券', 'Coupons'), [...coupons(), claim]],
+    [t('购买次卡或付费会员', 'Sell a package or membership'), offers()],
+  ]
+  const group = ([title, list], answer) =>
+    list.length > 0 && [html`<h3>${title}</h3>`, ...list.map(one => html`<${Choice} of=${one} choose=${answer} />`)]
+  const act = await ask({
+    title: () => t('次卡、付费会员和优惠券', 'Packages, memberships and coupons'),
+    body: (_, answer) => html`<div class="choices list">${isSame() && groups().map(one => group(one, answer))}</div>`,
+  })
+  if (act && isSame()) await act()
+}
+
+/* The part of the member panel that lists them. */
+export function Entitlements() {
+  const list = [...packages(), ...coupons(), ...memberships()]
+  const text = list.length > 0 ? t('更多', 'More') : t('次卡 · 付费会员 · 优惠券', 'Packages · memberships · coupons')
+  return html`<div class=${['entitlements choices', { unused: list.length + offers().length === 0 }]}>
+    ${list.map(one => html`<${Choice} of=${one} choose=${attempt} />`)}
+    <${Button} text=${text} kind="link" shortcut="F9" act=${() => attempt(chooseEntitlement)} />
+  </div>`
+}
