@@ -73,6 +73,8 @@ take element-plus dist/locale/zh-cn.min.mjs zh-cn.js
 take htm dist/htm.module.js js
 take write-excel-file bundle/write-excel-file.min.js js
 take uqr dist/index.mjs js
+take jsbarcode dist/barcodes/JsBarcode.code128.min.js js
+take jsbarcode MIT-LICENSE.txt license.txt
 take echarts dist/echarts.common.min.js js
 take echarts NOTICE notice.txt
 take echarts licenses/LICENSE-d3 d3-license.txt

@@ -36,3 +36,6 @@ export const loadCharts = () => import('/vendor/echarts-6.1.0.js').then(() => wi
 
 /* The same for QR codes, when the user sets up TOTP. */
 export const loadQrCode = () => import('/vendor/uqr-0.1.3.js')
+
+/* The same for barcodes, when the counter first prints. */
+export const loadBarcode = () => import('/vendor/jsbarcode-3.12.3.js').then(() => window.JsBarcode)
