@@ -1,5 +1,6 @@
 // What the counter takes from the console. The host serves these modules under the same paths as in the source tree.
 export { computed, createApp, html, onMounted, onUnmounted, reactive, ref, watch } from '../../console/src/libraries.js'
+export { loadBarcode } from '../../console/src/libraries.js'
 export { language, said, speak, t } from '../../console/src/language.js'
 export { count, money } from '../../console/src/numbers.js'
 export { go, route } from '../../console/src/route.js'

@@ -1,10 +1,11 @@
-// Settings: the employee's own PIN, and for managers the staff's PINs and the paired devices.
+// Settings: the employee's own PIN, how this device prints, and for managers the staff's PINs and the paired devices.
 import { call, clock, mistake } from '../api.js'
 import { useKeys } from '../keys.js'
 import { Button, Field } from '../parts/controls.js'
 import { PinPad, ask, takePin } from '../parts/dialog.js'
 import { TopBar } from '../parts/frame.js'
 import { warn } from '../parts/notice.js'
+import { PrintSettings } from '../print/settings.js'
 import { employee, may, readSession, session } from '../session.js'
 import { RIGHTS, html, ref, t } from '../shared.js'
 import { newPinLabel, takeNewPin } from './sign-in.js'
@@ -136,6 +137,7 @@ export const Settings = {
             ${staff().map(one => html`<${StaffRow} one=${one} />`)}
           </ul>
         </section>
+        <${PrintSettings} />
         ${may('manage') && html`<${Devices} />`}
       </div>
     </main>`

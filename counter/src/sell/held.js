@@ -4,6 +4,7 @@ import { articleName, articleOfSku } from '../catalog.js'
 import { readDrafts } from '../drafts.js'
 import { tendersInWords } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
+import { printOrder } from '../print/print.js'
 import { html, money, t } from '../shared.js'
 import { extrasTotal } from './extras.js'
 import { draft, hasItems, shelfTotal, slot } from './sale.js'
@@ -58,5 +59,7 @@ export async function discard() {
       ${received.length > 0 && html`<p class="banner limited">${handBackInWords(received)}</p>`}
     </div>`,
   }
-  if ((!hasContents() || (await ask(question))) && slot.order === order && order.phase !== 'done') await slot.discard()
+  if ((hasContents() && !(await ask(question))) || slot.order !== order || order.phase === 'done') return
+  await slot.discard()
+  if (earlier.length > 0 && slot.order !== order) printOrder(earlier)
 }

@@ -3,11 +3,13 @@ import { isHostDown } from '../api.js'
 import { Button, tendersInWords } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { warn } from '../parts/notice.js'
+import { Reprint } from '../print/print.js'
 import { count, html, money, t, tenderName } from '../shared.js'
 import { Figure } from './cart.js'
 import { extraOf, usesInWords } from './extras.js'
 import { discard, handBackInWords } from './held.js'
 import { Change } from './payment.js'
+import { printSale } from './receipt.js'
 import { draft, goOn, isOtherOrder, outcome, remainder, sale, slot, sum, valueOf } from './sale.js'
 
 /* By tender, how much more the cashier has received than the sale has. It differs if an earlier attempt won (CT1). */
@@ -77,7 +79,10 @@ export function Paid() {
     </dl>
     ${change > 0 && html`<${Change} of=${change} />`}
     ${hasDifferences() && html`<${Differences} />`}
-    <${Button} text=${next} kind="primary" shortcut="Space" act=${() => goOn().catch(warn)} />
+    <div class="actions">
+      ${!rest && html`<${Reprint} print=${printSale} />`}
+      <${Button} text=${next} kind="primary" shortcut="Space" act=${() => goOn().catch(warn)} />
+    </div>
   </section>`
 }
 

@@ -11,6 +11,7 @@ import { attempt, changeExtra, chooseEntitlement, removeExtra, stepExtra } from 
 import { moneyOf } from './extras.js'
 import { holdOrResume } from './held.js'
 import { Payment, paymentKeys } from './payment.js'
+import { printSale } from './receipt.js'
 import { Paid, Unknown, hasDifferences } from './result.js'
 import { draft, goOn, hasItems, outcome, remainder, sale, setPieces, slot } from './sale.js'
 import { addArticle, namedBy, takeScan, takeText } from './search.js'
@@ -89,7 +90,7 @@ function cartKeys() {
 const KEYS = {
   cart: cartKeys,
   payment: paymentKeys,
-  done: () => ({ Space: () => goOn().catch(warn) }),
+  done: () => ({ Space: () => goOn().catch(warn), F10: () => remainder() || printSale({ isReprint: true }) }),
   unknown: () => ({}),
 }
 const VIEWS = { payment: Payment, done: Paid, unknown: Unknown }

@@ -1,0 +1,116 @@
+// Prints receipts and slips as this device is set to: by its browser, by the host's printer, or not at all.
+// Printing follows the order, so nothing here throws or has to be awaited. A failure only shows a notice.
+import { call, mistake } from '../api.js'
+import { Button } from '../parts/controls.js'
+import { warn } from '../parts/notice.js'
+import { html, reactive, t, watch } from '../shared.js'
+import { drawSheets } from './paper.js'
+import { receiptRows, slipRows } from './receipt.js'
+
+const SETTING = 'printing'
+const PRINTED = 'printed'
+const PRINTED_KEPT = 50
+const DOTS_A_MM = 8
+const HOST_TIMEOUT_MS = 65_000 // the host gives up after a minute
+const DRAWER_FOR_MAX = 16
+
+const NOT_SET = mistake(
+  '本机未设置打印方式，请到“设置”中选择。',
+  'This device is not set to print. Choose how under Settings.',
+)
+const NOT_DRAWN = mistake('小票未能打印，请刷新页面后补打。', 'Nothing was printed. Reload the page, and print again.')
+
+/* `by` is 'none', 'browser' or 'host', and `width` is in dots. */
+export const printing = reactive({ by: 'none', width: 384, ...JSON.parse(localStorage.getItem(SETTING)) })
+watch(printing, () => localStorage.setItem(SETTING, JSON.stringify(printing)))
+
+export const canPrint = () => printing.by !== 'none'
+
+const pageStyle = new CSSStyleSheet()
+document.adoptedStyleSheets = [...document.adoptedStyleSheets, pageStyle]
+
+/* Otherwise the browser's own command would print a copy without the mark. */
+function removePaper() {
+  document.querySelector('.paper')?.remove()
+  pageStyle.replaceSync('')
+}
+addEventListener('afterprint', removePaper)
+
+/* A page that is wider than long would be printed sideways. */
+function printByBrowser(sheets) {
+  const canvases = sheets.map(({ canvas }) => canvas)
+  const width = canvases[0].width / DOTS_A_MM
+  const height = Math.ceil(Math.max(width, ...canvases.map(canvas => canvas.height / DOTS_A_MM))) + 1
+  const paper = Object.assign(document.createElement('div'), { className: 'paper' })
+  removePaper()
+  paper.append(...canvases)
+  paper.style.width = `${width}mm`
+  document.body.append(paper)
+  pageStyle.replaceSync(`@page { size: ${width}mm ${height}mm; margin: 0 }`)
+  window.print()
+}
+
+export const callPrinter = body => call('POST', '/print', body, { timeoutMs: HOST_TIMEOUT_MS })
+
+/* The host opens the drawer only for this lane's new entries that have moved cash, and once (PT4). */
+async function printByHost(sheets, txns) {
+  for (const { canvas, bits } of sheets) {
+    const image = btoa(Array.from(bits, byte => String.fromCharCode(byte)).join(''))
+    await callPrinter({ width: canvas.width, image, drawer_for: txns.slice(-DRAWER_FOR_MAX) })
+  }
+}
+
+/* One receipt follows the other, so that a slow printer cannot take all of the browser's connections. */
+let last = Promise.resolve()
+
+function print(makeRows, txns) {
+  const { by, width } = printing
+  function fail(error) {
+    warn(error instanceof Error ? NOT_DRAWN : error)
+    if (error instanceof Error) reportError(error)
+  }
+  async function send(rows) {
+    await new Promise(resolve => setTimeout(resolve, 30)) // the result is on the screen first
+    const sheets = await drawSheets(rows, width)
+    await (by === 'browser' ? printByBrowser(sheets) : printByHost(sheets, txns.filter(Boolean)))
+  }
+  try {
+    if (!canPrint()) throw NOT_SET
+    const rows = makeRows()
+    last = last.then(() => send(rows)).catch(fail)
+  } catch (error) {
+    fail(error)
+  }
+}
+
+/* A result comes back after a reload (CT3), but its receipt must not come a second time without the mark. */
+function isFirstTime(txns) {
+  const printed = JSON.parse(localStorage.getItem(PRINTED)) ?? []
+  localStorage.setItem(PRINTED, JSON.stringify([...new Set([...printed, ...txns])].slice(-PRINTED_KEPT)))
+  return txns.some(txn => txn && !printed.includes(txn))
+}
+
+/* Prints the host's answer about any order, or a list of one customer's answers, as one receipt. Call it whenever a
+ * result appears: without `isReprint`, a device prints an order once. The caller adds what an answer lacks:
+ * `operator`, each line's `sku`, `qty` and `staff`, a top-up's `tenders`, and a refund's `of_txn`.
+ *
+ *   member     the account, whose masked phone number or card is printed
+ *   received   `{type, amount, change?}` of each tender that the cashier has collected */
+export function printOrder(answer, options = {}) {
+  const orders = [answer].flat()
+  const txns = orders.map(({ txn }) => txn)
+  if (options.isReprint || (canPrint() && isFirstTime(txns))) print(() => receiptRows(orders, options), txns)
+}
+
+/* Prints `{title, rows, txn?}`. The rows are those of paper.js, and `txn` is the entry that the slip is about. */
+export const printSlip = (slip, options = {}) => print(() => slipRows(slip, options), [slip.txn])
+
+/* For an order with cash whose receipt comes later. */
+export function openDrawerFor(txn) {
+  if (printing.by === 'host') callPrinter({ drawer_for: [txn] }).catch(warn)
+}
+
+/* The button of a result. `print(options)` calls one of the functions above. */
+export const Reprint = ({ print }) =>
+  canPrint() &&
+  html`<${Button} text=${t('重打小票', 'Print again')} shortcut="F10" act=${() => print({ isReprint: true })} />`

@@ -1,0 +1,160 @@
+// Says what a receipt or a slip shows, as rows for paper.js. The figures are those of the host's answers.
+import { clock } from '../api.js'
+import { articleName, articleOfSku, catalog, inCash, label } from '../catalog.js'
+import { employee, health, session } from '../session.js'
+import { count, money, said, t, tenderName } from '../shared.js'
+
+const plain = fen => money(fen).replace('¥', '')
+const valueOf = ({ principal, bonus }) => principal + bonus
+const sum = (list, key = 'amount') => list.reduce((total, one) => total + (one[key] ?? 0), 0)
+const dayAndTime = time => `${time.slice(0, 10)} ${clock(time)}`
+const staffName = staff => session.value.staff.find(one => one.staff === staff)?.name ?? staff
+const offerName = (offers, id) => offers?.find(offer => offer.id === id)?.name ?? label(id)
+const heading = text => ({ centred: text, style: 'large' })
+
+/* Lists of rows may have `false` or `undefined` for a row that does not apply. */
+const present = rows => rows.filter(row => row === null || row)
+
+function lineRow({ sku, line, qty, staff, amount }, at) {
+  const name = sku ? articleName(articleOfSku(sku)) : t(`第 ${line ?? at + 1} 项`, `Line ${line ?? at + 1}`)
+  const words = [name, qty && `×${qty / 1000}`, staff && `(${staffName(staff)})`]
+  return [words.filter(Boolean).join(' '), plain(amount)]
+}
+
+function packageRows({ package: id, uses, uses_left: left, last_day: lastDay }) {
+  if (!id) return []
+  return [
+    [offerName(catalog.value.packages, id), t(`${uses} 次`, `Uses: ${uses}`)],
+    [t('剩余次数', 'Uses left'), count(left), 'indented'],
+    Boolean(lastDay) && [t('有效期至', 'Valid until'), lastDay, 'indented'],
+  ]
+}
+
+function tenderRows(tenders = []) {
+  return tenders.flatMap(({ type, tender = type, amount }) => [
+    [tenderName(tender), plain(amount)],
+    tender === 'cash' &&
+      inCash(amount) !== amount && [t('抹零', 'Rounding'), plain(inCash(amount) - amount), 'indented'],
+  ])
+}
+
+function saleRows(sale) {
+  const { lines = [], discounts, membership, paid_by_points: byPoints, payable } = sale
+  if (sale.package) return [heading(t('次卡核销', 'Package used')), ...packageRows(sale)]
+  const listed = line => ({ ...line, amount: line.amount ?? line.net + sum(line.discounts) })
+  return [
+    ...lines.map(listed).map(lineRow),
+    !membership && lines.length === 0 && [t('消费', 'Purchase'), plain(sale.list_amount)],
+    membership && [offerName(catalog.value.memberships, membership.membership), plain(sale.list_amount)],
+    membership && [`${membership.first_day} ~ ${membership.last_day}`, '', 'indented'],
+    ...discounts.map(({ rule, amount }) => [label(rule), plain(-amount)]),
+    byPoints > 0 && [t(`${count(sale.points_used)} 积分抵扣`, `${count(sale.points_used)} points`), plain(-byPoints)],
+    null,
+    [t('合计', 'Total'), money(payable), 'large'],
+    ...tenderRows(sale.tenders),
+  ]
+}
+
+/* The counter rounds no cash of a top-up. */
+function topUpRows(topUp) {
+  const { principal, bonus, tier } = topUp.gives
+  return [
+    heading(topUp.package ? t('购买次卡', 'Package') : t('充值', 'Top-up')),
+    ...packageRows(topUp),
+    !topUp.package && [t('充值金额', 'Paid in'), plain(principal)],
+    !topUp.package && bonus > 0 && [t('赠送金额', 'Bonus'), plain(bonus)],
+    topUp.staff && [t('业绩', 'Sold by'), staffName(topUp.staff)],
+    tier && [t('会员等级', 'Tier'), label(tier)],
+    null,
+    [t('合计', 'Total'), money(principal), 'large'],
+    ...(topUp.tenders ?? []).map(({ type, amount }) => [tenderName(type), plain(amount)]),
+  ]
+}
+
+/* A cancel's answer is that of a refund, or says what came back and what the cashier must collect. */
+function refundRows(refund) {
+  const { state, amount, lines = [], restored, taken, paid_out: paidOut = [], collect = [] } = refund
+  return [
+    heading(state === 'cancelled' ? t('撤销', 'Cancellation') : t('退款', 'Refund')),
+    refund.of_txn && [t('原小票', 'Of receipt'), refund.of_txn],
+    ...lines.map(lineRow),
+    ...packageRows(refund),
+    null,
+    amount !== undefined && [t('合计', 'Total'), money(amount), 'large'],
+    restored && valueOf(restored) !== 0 && [t('卡内变动', 'Onto the card'), plain(valueOf(restored))],
+    taken && [t('卡内扣回', 'From the card'), plain(valueOf(taken))],
+    refund.gift_lapsed > 0 && [t('赠送金已失效', 'Expired bonus'), plain(refund.gift_lapsed)],
+    ...(taken ? paidOut.map(({ tender, amount }) => [tenderName(tender), plain(amount)]) : tenderRows(paidOut)),
+    ...collect.map(({ tender, amount }) => [t('收回：', 'Collected: ') + tenderName(tender), plain(amount)]),
+  ]
+}
+
+const redemptionRows = ({ item, points }) => [
+  heading(t('积分兑换', 'Redemption')),
+  [articleName(articleOfSku(item)), t(`${count(points)} 积分`, `${count(points)} points`)],
+]
+
+function orderRows(order) {
+  if (order.gives) return topUpRows(order)
+  if (order.discounts) return saleRows(order)
+  return order.item ? redemptionRows(order) : refundRows(order)
+}
+
+function changeRow(received, round) {
+  const cash = received.filter(({ type }) => type === 'cash')
+  const change = sum(cash, 'change')
+  const given = cash.reduce((total, one) => total + round(one.amount), change)
+  return change > 0 && [t('实收 / 找零', 'Given / change'), `${plain(given)} / ${plain(change)}`, 'indented']
+}
+
+const pointsOf = order =>
+  (order.points_earned ?? order.gives?.points ?? 0) + (order.restored?.points ?? 0) - (order.points_clawed_back ?? 0)
+
+/* The phone number and the cards are masked by the host. A receipt has no name, since it may be left behind. */
+function memberRows(orders, member) {
+  const balance = orders.filter(order => order.balance).at(-1)?.balance
+  const who = member?.member?.phone ?? member?.cards?.[0]
+  const gained = orders.reduce((total, order) => total + pointsOf(order), 0)
+  if (!balance) return []
+  return [
+    null,
+    who && [t('会员', 'Member'), who],
+    [t('卡内余额', 'Balance'), plain(valueOf(balance))],
+    [t('积分', 'Points'), (gained ? `${gained > 0 ? '+' : ''}${count(gained)} / ` : '') + count(balance.points)],
+  ]
+}
+
+function headRows(at, staff, isReprint) {
+  const now = `${dayAndTime(health.value.clock.at)}  ${employee.value.name}`
+  const by = staff ? `  ${t('收银', 'Cashier')} ${staffName(staff)}` : ''
+  return [
+    heading(said(session.value.name)),
+    { centred: dayAndTime(at) + by },
+    ...(isReprint ? [heading(t('＊ 补打 ＊', '* REPRINT *')), { centred: now }] : []),
+    null,
+  ]
+}
+
+export function receiptRows(orders, { isReprint, member, received = [] }) {
+  const [{ at, operator = !isReprint && employee.value.staff }] = orders
+  const isVoid = order => order.state === 'cancelled' && order.reversed === undefined
+  const code = ({ txn }) => (txn ? [{ barcode: txn }, { centred: txn }] : [])
+  const isOne = orders.length === 1
+  return present([
+    ...headRows(at, operator, isReprint),
+    ...orders.flatMap((order, i) => [
+      i > 0 && null,
+      isVoid(order) && heading(t('＊ 已撤销 ＊', '* CANCELLED *')),
+      ...orderRows(order),
+      order === orders.at(-1) && changeRow(received, order.gives ? fen => fen : inCash),
+      ...(isOne ? [] : code(order)),
+    ]),
+    ...memberRows(orders, member),
+    ...(isOne ? code(orders[0]) : []),
+    Boolean(session.value.phone) && { centred: `${t('电话', 'Phone')} ${session.value.phone}` },
+    ...(catalog.value.footer?.split('\n') ?? []).map(centred => ({ centred })),
+  ])
+}
+
+export const slipRows = ({ title, rows }, { isReprint }) =>
+  present([...headRows(health.value.clock.at, employee.value.staff, isReprint), heading(title), ...rows])
