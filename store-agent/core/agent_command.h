@@ -92,6 +92,9 @@ struct agent_command {
 	bool is_manager; /* the lane is a manager's, or its employee or approver has STAFF_MANAGE */
 	unsigned lacked_rights; /* enum staff_right: what neither of these has; 0 on a till's lane */
 	const char *approved_by; /* or NULL */
+	/* The first field that credits somebody who is not on the store's staff; or NULL. It refuses only a
+	 * new order, so a retry still gets its answer after that employee was disabled. */
+	const char *unlisted_staff;
 	const char *operator_name; /* or NULL */
 	const char *order_no; /* the order's name (order_name.h); NULL: OPEN_CARD, CLOSE_DAY */
 	bool is_of_other_day; /* the till counts it for a day on which no new order can be made */

@@ -162,7 +162,9 @@ void agent_on_loaded(struct agent *a, const struct agent_command *c, struct agen
 		agent_settle(a, c, l, out);
 		return; /* nobody waits for an answer */
 	}
-	if (is_quote)
+	if (is_quote && c->unlisted_staff != NULL)
+		agent_refuse_value(out, c, c->unlisted_staff, NULL);
+	else if (is_quote)
 		agent_quote(a, c, l, out);
 	else if (awaits_history(a, c, l, out))
 		;
@@ -174,6 +176,8 @@ void agent_on_loaded(struct agent *a, const struct agent_command *c, struct agen
 		;
 	else if (is_in_progress(a, c))
 		agent_refuse(out, c, CODE_ORDER_IN_PROGRESS);
+	else if (c->unlisted_staff != NULL)
+		agent_refuse_value(out, c, c->unlisted_staff, NULL);
 	else
 		agent_decide(a, c, l, out);
 	assert(out->n > 0 && a->n_pending < AGENT_MAX_PENDING);

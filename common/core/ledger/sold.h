@@ -43,6 +43,12 @@ static inline int64_t sold_net(const Trib__V1__SaleLine *l)
 	return l->has_net ? l->net : l->amount;
 }
 
+/* The employee who is credited with the i-th of the sale's sold_count() lines; or NULL. No fold checks that text. */
+static inline const char *sold_staff(const Trib__V1__Sale *b, size_t i)
+{
+	return i < b->n_lines && b->lines[i]->staff != NULL ? b->lines[i]->staff : b->staff;
+}
+
 /* What HQ bears of `amount` fen of a sale's discount. */
 static inline int64_t sold_by_hq(const Trib__V1__Discount *d, int64_t amount)
 {

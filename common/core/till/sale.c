@@ -96,7 +96,8 @@ int64_t sale_value_wanted(const struct sale_command *cmd)
 		       0;
 }
 
-static int add_lines(const struct sale_command *cmd, struct arena *a, Trib__V1__Sale *body)
+static int add_lines(const struct till_context *t, const struct sale_command *cmd, struct arena *a,
+		     Trib__V1__Sale *body)
 {
 	body->lines = arena_alloc(a, cmd->n_lines * sizeof(Trib__V1__SaleLine *));
 	if (body->lines == NULL)
@@ -119,6 +120,8 @@ static int add_lines(const struct sale_command *cmd, struct arena *a, Trib__V1__
 		l->has_min_price = from->min_price != 0;
 		l->has_catalog_amount = from->has_catalog_amount;
 		l->catalog_amount = from->catalog_amount;
+		if (t->entry_format >= ENTRY_FORMAT_SHIFTS)
+			l->staff = (char *)(uintptr_t)from->staff;
 		body->lines[body->n_lines++] = l;
 	}
 	return 0;
@@ -160,7 +163,7 @@ static Trib__V1__Sale *make_body(const struct till_context *t, const struct acco
 	body->n_coupons = cmd->n_coupons;
 	body->coupons = (char **)(uintptr_t)cmd->coupons;
 	body->staff = (char *)(uintptr_t)cmd->staff;
-	return add_lines(cmd, a, body) < 0 || copy_tenders(cmd, a, body) < 0 ? NULL : body;
+	return add_lines(t, cmd, a, body) < 0 || copy_tenders(cmd, a, body) < 0 ? NULL : body;
 }
 
 static int add_taken(const struct lot_taken *taken, size_t n, struct draft *d)

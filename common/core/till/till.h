@@ -82,6 +82,7 @@ struct sale_line {
 	int64_t min_price; /* of one piece */
 	bool has_catalog_amount; /* catalog_fill_sale() sets these two */
 	int64_t catalog_amount;
+	const char *staff; /* who is credited with it; NULL: the sale's */
 };
 
 struct top_up_command {
@@ -90,6 +91,7 @@ struct top_up_command {
 	const char *payment_ref; /* or NULL */
 	bool without_gift; /* the rules give nothing */
 	const char *package; /* that is sold; or NULL */
+	const char *staff; /* who is credited with it; or NULL */
 	const char *reason; /* or NULL */
 };
 
@@ -116,7 +118,7 @@ struct sale_command {
 	bool allow_partial;
 	bool has_expected_payable;
 	int64_t expected_payable;
-	const char *staff; /* who sold; or NULL */
+	const char *staff; /* who is credited with it; or NULL */
 	/* The id of a plan, or NULL. With it the command has no amount, lines or points. No coupon
 	 * applies, and the sale is never partial. */
 	const char *membership;

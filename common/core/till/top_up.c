@@ -119,6 +119,8 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 	    issue_lot(t, &g, cmd->paid, &d) < 0 || draft_gain_points(&d, acc, g.points) < 0 ||
 	    draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
+	if (t->entry_format >= ENTRY_FORMAT_SHIFTS)
+		e.top_up->staff = (char *)(uintptr_t)cmd->staff;
 	*ret_entry = e;
 	return CODE_OK;
 }

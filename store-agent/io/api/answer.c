@@ -358,6 +358,17 @@ static void explain_clock(const struct store *s, json_t *error)
 				    json_pack("{s:s, s:s}", "zh", text.zh, "en", text.en));
 }
 
+static void explain_staff(json_t *error)
+{
+	json_object_set_new(
+		error, "message",
+		json_pack(
+			"{s:s, s:s}", "zh",
+			"业绩所属的员工不在本店名单中，或已停用。请改选其他员工。", "en",
+			"The employee to be credited is not on this store's staff, or is disabled. "
+			"Choose another one."));
+}
+
 void answer_of_refusal(struct store *s, const struct agent_answer *x, const struct account *account,
 		       const char *trace_id, struct json_writer *w)
 {
@@ -386,6 +397,8 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 		answer_explain_coupon(x, json_object_get(error, "error"));
 	if (x->code == CODE_CLOCK_UNTRUSTED)
 		explain_clock(s, json_object_get(error, "error"));
+	if (x->param != NULL && x->param == x->command->unlisted_staff)
+		explain_staff(json_object_get(error, "error"));
 	dump = error != NULL ? json_dumps(error, JSON_COMPACT) : NULL;
 	if (dump == NULL)
 		abort();

@@ -195,6 +195,20 @@ bool command_bool(struct command_reader *r, struct body_scope *s, const char *na
 	return v;
 }
 
+const char *command_staff(struct command_reader *r, struct body_scope *s, struct fingerprint *print)
+{
+	static const struct body_text bounds = { 1, OPERATOR_MAX, BODY_ANY };
+	const char *staff = body_text(s, "staff", BODY_OPTIONAL, &bounds);
+
+	fingerprint_text(print, NULL, "staff", staff, NULL);
+	if (staff == NULL || !r->call.who.is_counter || r->command.unlisted_staff != NULL ||
+	    counter_employee(r->call.store, staff) != NULL)
+		return staff;
+	snprintf(r->unlisted_staff, sizeof(r->unlisted_staff), "lines[%zu].staff", s->index);
+	r->command.unlisted_staff = s->parent != NULL ? r->unlisted_staff : "staff";
+	return staff;
+}
+
 static void read_card(struct command_reader *r, enum body_need need)
 {
 	static const struct body_text bounds = { 1, CARD_NO_MAX, BODY_PRINTABLE };

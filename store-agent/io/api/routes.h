@@ -70,6 +70,7 @@ struct command_reader {
 	struct refund_line *refund_lines; /* owned */
 	const char *coupons[SALE_MAX_COUPONS];
 	struct tender tenders[SALE_MAX_TENDERS];
+	char unlisted_staff[48]; /* see the command's */
 	char of_store[STORE_CODE_MAX], of_name[ORDER_NAME_BYTES];
 	const char *number; /* of the order, as the till sent it; NULL: there is none */
 	bool is_day_assumed; /* its till starts numbers anew each day, and did not say of which */
@@ -116,6 +117,11 @@ const char *command_text(struct command_reader *r, struct body_scope *s, const c
 int64_t command_int(struct command_reader *r, struct body_scope *s, const char *name,
 		    enum body_need need, int64_t min, int64_t max, int64_t fallback);
 bool command_bool(struct command_reader *r, struct body_scope *s, const char *name);
+
+/* Read "staff" of the request or of one of its lines, and add it to `print`. On a counter's lane it must be the
+ * number of one of the store's employees; a till may send any text. */
+const char *command_staff(struct command_reader *r, struct body_scope *s,
+			  struct fingerprint *print);
 
 /* Read "card_no", or "account" instead. */
 void command_card(struct command_reader *r);

@@ -27,6 +27,7 @@ static void read_line(struct command_reader *r, struct body_scope *s, struct fin
 	ret->amount = body_int(s, "amount", r->call.who.is_counter ? BODY_OPTIONAL : BODY_REQUIRED,
 			       0, AMOUNT_MAX, ARTICLE_NO_AMOUNT);
 	ret->min_price = body_int(s, "min_price", BODY_OPTIONAL, 0, AMOUNT_MAX, 0);
+	ret->staff = command_staff(r, s, print);
 	fingerprint_int(print, NULL, "min_price", ret->min_price, 0);
 	fingerprint_text(print, NULL, "sku", ret->sku, NULL);
 	fingerprint_text(print, NULL, "category", ret->category, NULL);
@@ -190,7 +191,6 @@ static void read_package(struct command_reader *r, struct sale_command *c)
 /* Read the fields that sales and quotes share. */
 static void read_sale(struct command_reader *r)
 {
-	static const struct body_text staff = { 1, OPERATOR_MAX, BODY_ANY };
 	struct sale_command *c = &r->command.sale;
 	struct body_scope *top = &r->body.top;
 	int64_t amount;
@@ -224,7 +224,7 @@ static void read_sale(struct command_reader *r)
 	c->expected_payable =
 		command_int(r, top, "expected_payable", BODY_OPTIONAL, 0, AMOUNT_MAX, -1);
 	c->has_expected_payable = c->expected_payable >= 0;
-	c->staff = command_text(r, top, "staff", BODY_OPTIONAL, &staff);
+	c->staff = command_staff(r, top, &r->print);
 	command_pin(r);
 }
 

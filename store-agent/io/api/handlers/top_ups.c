@@ -24,6 +24,7 @@ void handle_top_ups(struct call *call)
 	t->payment_ref = command_text(r, top, "payment_ref", BODY_OPTIONAL, &payment_ref);
 	t->without_gift = !body_bool(top, "gift", BODY_OPTIONAL, true);
 	fingerprint_int(&r->print, NULL, "gift", !t->without_gift, true);
+	t->staff = command_staff(r, top, &r->print);
 	t->package = command_text(r, top, "package", BODY_OPTIONAL, &package);
 	if (t->package != NULL && t->without_gift)
 		body_fail(top, "gift", CODE_BAD_VALUE, "has no effect on a package: remove it");
