@@ -211,20 +211,27 @@ CREATE OR REPLACE VIEW book.discount AS
 	WHERE b.amount <> 0 AND trib.sees_store(e.node);
 SELECT trib.publish_view('discount', 'tributary_report');
 
--- One row for each receipt line that was sold or returned. A refund takes the article from its sale, which may
--- be an entry of a merged account. OFFSET 0 makes the planner look up that sale once for each line.
+-- One row for each receipt line that was sold or returned. A refund takes the article and the employee from its sale,
+-- which may be an entry of another store or of a merged account. OFFSET 0 makes the planner look up that sale once for
+-- each entry.
 CREATE OR REPLACE VIEW book.receipt_line AS
 	SELECT e.store, e.incarnation, e.seq, e.at, e.business_day, e.kind, e.account, e.order_no,
 		(l.x ->> 0)::integer AS line, sold.x ->> 3 AS sku, sold.x ->> 4 AS category, (l.x ->> 1)::bigint AS qty,
 		(l.x ->> 5)::bigint AS list_amount, (l.x ->> 6)::bigint AS selling, (l.x ->> 7)::bigint AS discount,
 		(l.x ->> 2)::bigint AS net, (l.x ->> 8)::bigint AS catalog_amount,
-		e.prices ->> 'approved_by' AS approved_by
+		e.prices ->> 'approved_by' AS approved_by,
+		coalesce(sold.x ->> 9, sale.prices ->> 'staff') AS staff,
+		CASE
+			WHEN e.prices ? 'of' THEN (
+				SELECT code FROM trib.store WHERE store = (e.prices -> 'of' ->> 0)::integer
+			)
+			ELSE e.store
+		END AS sold_in
 	FROM trib.priced_entry e
-	CROSS JOIN LATERAL jsonb_array_elements(e.prices -> 'lines') AS l(x)
 	CROSS JOIN LATERAL (
 		SELECT CASE
 			WHEN e.prices ? 'of' THEN (
-				SELECT trib.read_prices(s.prices) -> 'lines' -> ((l.x ->> 0)::integer - 1)
+				SELECT trib.read_prices(s.prices)
 				FROM trib.journal j, LATERAL (
 					SELECT j.prices[((e.prices -> 'of' ->> 2)::bigint - j.first_seq + 1)::integer]
 				) s(prices)
@@ -235,9 +242,11 @@ CREATE OR REPLACE VIEW book.receipt_line AS
 				ORDER BY j.first_seq DESC
 				LIMIT 1
 			)
-			ELSE l.x
-		END AS x
+			ELSE e.prices
+		END AS prices
 		OFFSET 0
-	) sold
+	) sale
+	CROSS JOIN LATERAL jsonb_array_elements(e.prices -> 'lines') AS l(x)
+	CROSS JOIN LATERAL (SELECT sale.prices -> 'lines' -> ((l.x ->> 0)::integer - 1) AS x OFFSET 0) sold
 	WHERE trib.sees_store(e.node);
 SELECT trib.publish_view('receipt_line', 'tributary_report');

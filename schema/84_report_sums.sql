@@ -99,7 +99,7 @@ CREATE OR REPLACE FUNCTION trib.bounded(sum bigint) RETURNS bigint LANGUAGE sql 
 	RETURN greatest(least(sum, 4000000000000000000), -4000000000000000000);
 
 -- Adds the rows without an account to trib.report_sum: to their store and day, and to the month and the chain (B171).
--- No report needs a cashier's or a budget's sum over the chain, or a month of the topics of loss prevention.
+-- No report needs a cashier's or a budget's sum over the chain, or a month of the topics that are listed one by one.
 CREATE OR REPLACE FUNCTION trib.add_sums(added trib.report_row[]) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	INSERT INTO trib.report_sum AS s (topic, period, store, day, item, n1, n2, n3, n4, n5)
@@ -108,8 +108,8 @@ BEGIN
 	FROM unnest(added) x,
 		LATERAL (VALUES ('day', x.store), ('month', x.store), ('day', -1), ('month', -1)) p(period, store)
 	WHERE x.account IS NULL AND x.topic <> 'number'
-		AND (p.store >= 0 OR x.topic NOT IN ('cashier', 'undone', 'top_up_cancel', 'budget'))
-		AND (p.period = 'day' OR x.topic NOT IN ('undone', 'top_up_cancel'))
+		AND (p.store >= 0 OR x.topic NOT IN ('cashier', 'undone', 'top_up_cancel', 'price_change', 'budget'))
+		AND (p.period = 'day' OR x.topic NOT IN ('undone', 'top_up_cancel', 'price_change'))
 	GROUP BY 1, 2, 3, 4, 5
 	ON CONFLICT (topic, period, store, day, item) DO UPDATE
 	SET n1 = trib.bounded(s.n1 + excluded.n1), n2 = trib.bounded(s.n2 + excluded.n2),

@@ -4,8 +4,8 @@
 --                                                    for the preceding range
 --
 -- A function trib.NAME_report() returns a row for each group. A group has a `key`, as trib.report_key() returns it, and
--- an `item`, which is '' unless the report is by tender, cashier, category, SKU or rule. Groups are listed by their
--- keys, and items by falling `rank`.
+-- an `item`, which is '' unless the report is by tender, cashier, staff, category, SKU or rule. Groups are listed by
+-- their keys, and items by falling `rank`.
 --
 -- The planner inlines these functions, and the request is a constant then. So it drops the branches that the request
 -- does not need. Those that are PARALLEL SAFE must not read trib.store, whose row policy is not.
@@ -40,7 +40,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 	SELECT CASE
 		WHEN r.grouped_by IN ('day', 'week', 'month')
 			THEN trib.period_start(r.grouped_by, day) - date '1970-01-01'
-		WHEN r.grouped_by IN ('store', 'cashier') THEN store
+		WHEN r.grouped_by IN ('store', 'cashier', 'staff') THEN store
 		WHEN r.grouped_by = 'region' THEN r.regions[width_bucket(store, r.stores)]
 		ELSE 0
 	END
@@ -66,7 +66,7 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 				('day', greatest(m.months, m.rest), to_day)
 		) p(period, first_day, last_day),
 		unnest(CASE
-			WHEN r.is_chain AND r.grouped_by NOT IN ('store', 'region', 'cashier') THEN '{-1}'
+			WHEN r.is_chain AND r.grouped_by NOT IN ('store', 'region', 'cashier', 'staff') THEN '{-1}'
 			ELSE r.stores
 		END) o(store),
 		-- OFFSET 0 keeps this one range of the index for each store and part.
@@ -117,6 +117,18 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 			'orders', orders, 'amount', amount, 'bonus', bonus, 'refunds', refunds, 'net', amount - refunds
 		)
 	FROM trib.report_groups(r, 'top_up', r.grouped_by = 'tender') g(key, item, orders, amount, bonus, refunds)
+$$;
+
+CREATE OR REPLACE FUNCTION trib.staff_report(r trib.report_request)
+RETURNS TABLE (key integer, item text, rank numeric, figures jsonb)
+LANGUAGE sql STABLE PARALLEL SAFE AS $$
+	SELECT key, item, sales + uses,
+		jsonb_build_object(
+			'sales', sales, 'uses', uses, 'memberships', memberships, 'top_ups', top_ups,
+			'packages', packages
+		)
+	FROM trib.report_groups(r, 'staff', r.grouped_by = 'staff')
+		g(key, item, sales, uses, memberships, top_ups, packages)
 $$;
 
 -- Returns a topic's balance at the end of each group: what its stores had before the range, and all changes up to the
@@ -488,6 +500,73 @@ LANGUAGE sql STABLE AS $$
 	GROUP BY key
 $$;
 
+-- Returns the name of a store's employee, or null if the store has no such number.
+CREATE OR REPLACE FUNCTION trib.staff_name(node integer, number text) RETURNS text LANGUAGE sql STABLE
+	RETURN (SELECT name FROM trib.staff WHERE store = node AND staff = number);
+
+-- Returns the request's lines and packages that were sold for another amount than their usual one. The `line` of a
+-- package is 0. OFFSET 0 makes the planner look up one store's rows by index.
+CREATE OR REPLACE FUNCTION trib.price_changes(r trib.report_request)
+RETURNS TABLE (
+	store integer, day date, incarnation integer, seq bigint, line integer, catalog_amount bigint, amount bigint
+)
+LANGUAGE sql STABLE AS $$
+	SELECT s.store, s.day, s.n1::integer, s.n2, s.n3::integer, s.n4, s.n5
+	FROM unnest(r.stores) o(store),
+		LATERAL (
+			SELECT *
+			FROM trib.report_sum s
+			WHERE s.topic = 'price_change' AND s.period = 'day' AND s.store = o.store
+				AND s.day BETWEEN r.from_day AND r.to_day
+			OFFSET 0
+		) s
+$$;
+
+-- Returns the newest of these, as a JSON array. An entry has the approver in its field 28, and a top-up (35) has the
+-- package in its field 16.
+CREATE OR REPLACE FUNCTION trib.price_change_list(r trib.report_request, most integer)
+RETURNS jsonb
+LANGUAGE sql STABLE AS $$
+	SELECT coalesce(jsonb_agg(jsonb_build_object(
+		'business_day', c.day, 'at', trib.rfc3339(e.at), 'store', s.code,
+		'txn', concat_ws('-', s.code, c.incarnation, c.seq), 'order_no', split_part(e.order_no, ' ', 1),
+		'sku', coalesce(x.line ->> 3, convert_from(x.package, 'UTF8')),
+		'qty', coalesce((x.line ->> 1)::bigint, 1000),
+		'catalog_amount', c.catalog_amount, 'amount', c.amount, 'difference', c.amount - c.catalog_amount,
+		'cashier', e.operator, 'cashier_name', trib.staff_name(c.store, e.operator),
+		'approved_by', x.approver, 'approver_name', trib.staff_name(c.store, x.approver)
+	) ORDER BY c.day DESC, c.store, c.incarnation DESC, c.seq DESC, c.line), '[]')
+	FROM (
+		SELECT * FROM trib.price_changes(r)
+		ORDER BY day DESC, store, incarnation DESC, seq DESC, line
+		LIMIT most
+	) c
+	JOIN trib.store s ON s.store = c.store
+	CROSS JOIN LATERAL trib.entry_at(c.store, c.incarnation, c.seq) e
+	CROSS JOIN LATERAL (
+		SELECT trib.read_prices(e.prices) -> 'lines' -> (c.line - 1),
+			CASE c.line WHEN 0 THEN trib.field_of(trib.field_of(e.bytes, 35), 16) END,
+			convert_from(trib.field_of(e.bytes, 28), 'UTF8')
+		OFFSET 0
+	) x(line, package, approver)
+$$;
+
+CREATE OR REPLACE FUNCTION trib.price_changes_report(r trib.report_request)
+RETURNS TABLE (key integer, item text, rank numeric, figures jsonb)
+LANGUAGE sql STABLE AS $$
+	SELECT key, '', 0,
+		jsonb_build_object(
+			'count', sum(n), 'catalog_amount', sum(catalog_amount), 'amount', sum(amount),
+			'difference', sum(amount - catalog_amount)
+		)
+	FROM (
+		SELECT trib.report_key(r, store, day), 1, catalog_amount, amount FROM trib.price_changes(r)
+		UNION ALL
+		SELECT key, 0, 0, 0 FROM unnest(r.keys) key
+	) c(key, n, catalog_amount, amount)
+	GROUP BY key
+$$;
+
 -- Returns the rows of trib.NAME_report(), for the request's range or the preceding one. The key of a day in the
 -- preceding range is that of the day with which it is compared.
 CREATE OR REPLACE FUNCTION trib.report_rows(name text, r trib.report_request, grouped_by text, is_previous boolean)
@@ -519,7 +598,7 @@ LANGUAGE sql STABLE AS $$
 			'from', greatest(date '1970-01-01' + key, r.from_day),
 			'to', least(trib.period_end(r.grouped_by, date '1970-01-01' + key), r.to_day)
 		)
-		WHEN r.grouped_by IN ('store', 'cashier') THEN (
+		WHEN r.grouped_by IN ('store', 'cashier', 'staff') THEN (
 			SELECT jsonb_build_object('store', code, 'name', trib.name_of(s))
 			FROM trib.store s WHERE store = key
 		)
@@ -529,6 +608,8 @@ LANGUAGE sql STABLE AS $$
 		ELSE '{}'
 	END || CASE
 		WHEN name = 'promotions' THEN jsonb_build_object('rule', item)
+		WHEN r.grouped_by = 'staff'
+			THEN jsonb_build_object('staff', item, 'staff_name', trib.staff_name(key, item))
 		WHEN r.grouped_by IN ('tender', 'cashier', 'category', 'sku')
 			THEN jsonb_build_object(r.grouped_by, nullif(item, ''))
 		ELSE '{}'
@@ -569,10 +650,11 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 			WHERE g.n <= most
 		),
 		'unsummed_count', (
-			-- Any store's entries can change what this store's cards hold, and HQ's entries merge accounts.
+			-- Any store's entries can change what this store's cards hold, or refund what its staff have
+			-- sold. HQ's entries merge accounts.
 			SELECT coalesce(sum(to_seq - from_seq + 1), 0)
 			FROM trib.report_backlog
-			WHERE store = ANY (r.stores) OR $1 IN ('stored-value', 'members')
+			WHERE store = ANY (r.stores) OR $1 IN ('stored-value', 'members', 'staff')
 		),
 		'quarantined_count', (
 			SELECT count(*) FROM trib.quarantine WHERE NOT is_void AND store = ANY (r.stores)
@@ -582,6 +664,7 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 	) || CASE $1
 		WHEN 'loss-prevention'
 			THEN trib.loss_list(r.from_day, r.to_day, r.stores, most, sees_accounts) - 'hit_count'
+		WHEN 'price-changes' THEN jsonb_build_object('price_changes', trib.price_change_list(r, most))
 		ELSE '{}'
 	END
 $$;
@@ -628,6 +711,15 @@ CREATE OR REPLACE VIEW book.top_up_day AS
 	FROM trib.seen_sum
 	WHERE topic = 'top_up';
 SELECT trib.publish_view('top_up_day', 'tributary_report');
+
+CREATE OR REPLACE VIEW book.staff_day AS
+	SELECT s.code AS store, x.day AS business_day, x.item AS staff, e.name,
+		x.n1 AS sales, x.n2 AS uses, x.n3 AS memberships, x.n4 AS top_ups, x.n5 AS packages
+	FROM trib.report_sum x
+	JOIN trib.store s ON s.store = x.store
+	LEFT JOIN trib.staff e ON e.store = x.store AND e.staff = x.item
+	WHERE x.topic = 'staff' AND x.period = 'day' AND trib.sees_store(x.store);
+SELECT trib.publish_view('staff_day', 'tributary_report');
 
 CREATE OR REPLACE VIEW book.new_member_day AS
 	SELECT store, business_day, n1 AS opened, n2 AS imported

@@ -293,6 +293,10 @@ COMMENT ON COLUMN book.receipt_line.selling IS 'The line at the member''s price,
 COMMENT ON COLUMN book.receipt_line.discount IS 'What promotions took off, in fen. 促销优惠（分）。';
 COMMENT ON COLUMN book.receipt_line.approved_by IS
 	'The employee who approved the order at a counter. 在收银端授权的员工工号。';
+COMMENT ON COLUMN book.receipt_line.staff IS
+	'The employee of the store sold_in who is credited with it. 业绩所属员工的工号，该员工属于 sold_in 门店。';
+COMMENT ON COLUMN book.receipt_line.sold_in IS
+	'The store that sold it. A refund may be in another one. 售出门店，退款可能发生在其他门店。';
 COMMENT ON COLUMN book.receipt_line.net IS
 	'What money paid, in fen; points paid the rest. 实付金额（分），其余由积分抵扣。';
 COMMENT ON COLUMN book.receipt_line.catalog_amount IS
@@ -410,6 +414,18 @@ COMMENT ON COLUMN book.stored_value_day.principal IS 'The change of principal, i
 COMMENT ON COLUMN book.stored_value_day.bonus IS 'The change of bonus, in fen. 赠送金增减（分）。';
 COMMENT ON COLUMN book.stored_value_day.points IS
 	'The change of points, in the store where it happened. 积分增减，计入发生门店。';
+
+COMMENT ON VIEW book.staff_day IS
+	'What each employee is credited with, by store and day, less refunds and cancellations in any store. '
+	'各门店员工每个营业日的业绩，已扣除在任何门店发生的退款和撤销。';
+COMMENT ON COLUMN book.staff_day.staff IS 'The employee''s number in this store. 员工在本店的工号。';
+COMMENT ON COLUMN book.staff_day.name IS
+	'Their present name; null if the store has no such number. 员工现在的姓名，本店没有该工号时为空。';
+COMMENT ON COLUMN book.staff_day.sales IS 'Goods and services, after discounts, in fen. 商品和服务的实付金额（分）。';
+COMMENT ON COLUMN book.staff_day.uses IS 'Uses of packages, at their list price, in fen. 扣次，按单次原价计（分）。';
+COMMENT ON COLUMN book.staff_day.memberships IS 'Memberships that were sold, in fen. 售出的付费会员（分）。';
+COMMENT ON COLUMN book.staff_day.top_ups IS 'Top-ups without their bonus, in fen. 充值，不含赠送金（分）。';
+COMMENT ON COLUMN book.staff_day.packages IS 'Packages that were sold, in fen. 售出的次卡（分）。';
 
 COMMENT ON VIEW book.top_up_day IS
 	'The top-ups of each store''s business day, by tender. 各门店每个营业日按支付方式汇总的充值。';

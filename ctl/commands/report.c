@@ -1,5 +1,5 @@
-/* `tribctl report`: sales, stored value, members, promotions and loss prevention over a range of
- * business days, and the legal entities' results by month. */
+/* `tribctl report`: sales, stored value, members, promotions, loss prevention, staff and price
+ * changes over a range of business days, and the legal entities' results by month. */
 #include <stdio.h>
 #include <string.h>
 
@@ -14,6 +14,8 @@ struct report {
 	const char *prefix; /* of its figures' fields in columns.c */
 	const char *compared; /* the figure whose previous value a row shows; or NULL */
 	const char *totals; /* the columns that a spreadsheet adds up */
+	const char *
+		list; /* the answer's list of single cases, which is shown unless --by is given; or NULL */
 	bool is_monthly; /* it takes months, and has no limit */
 	const char *parts[3]; /* if a group has objects of figures: those that get a row each */
 };
@@ -21,10 +23,11 @@ struct report {
 /* The fields that name a group. All others are figures. */
 static bool is_label(const char *field)
 {
-	static const char *const labels[] = { "from",   "to",       "region", "region_name",
-					      "store",  "name",     "tender", "cashier",
-					      "sku",    "category", "rule",   "range",
-					      "period", "entity",   "state" };
+	static const char *const labels[] = { "from",      "to",       "region", "region_name",
+					      "store",     "name",     "tender", "cashier",
+					      "sku",       "category", "rule",   "range",
+					      "period",    "entity",   "state",  "staff",
+					      "staff_name" };
 
 	for (size_t i = 0; i < sizeof(labels) / sizeof(labels[0]); i++) {
 		if (strcmp(labels[i], field) == 0)
@@ -115,25 +118,27 @@ static json_t *summary_of(const struct ctl *ctl, const struct report *r, const j
 static json_t *arrange(const struct ctl *ctl, const struct report *r, json_t *answer,
 		       bool is_grouped)
 {
-	json_t *total = json_object_get(answer, "total"), *hits = json_object_get(answer, "hits");
+	json_t *total = json_object_get(answer, "total"),
+	       *cases = r->list != NULL ? json_object_get(answer, r->list) : NULL;
 	json_t *rows = json_array(), *row;
 	size_t i;
 
-	json_array_foreach(hits, i, row) name_in_language(row);
-	answer_retitle_all(ctl, hits, "kind", "hit");
-	answer_retitle_all(ctl, hits, "sales", "cashier_sales");
-	if (hits != NULL && !is_grouped) {
+	json_array_foreach(cases, i, row) name_in_language(row);
+	answer_retitle_all(ctl, cases, "kind", "hit");
+	answer_retitle_all(ctl, cases, "sales", "cashier_sales");
+	answer_retitle_all(ctl, cases, "difference", "price_difference");
+	if (cases != NULL && !is_grouped) {
 		json_decref(rows);
 		rows = NULL;
 	}
 	for (i = 0; rows != NULL && i < json_array_size(json_object_get(answer, "groups")); i++)
 		add_rows(ctl, r, json_array_get(json_object_get(answer, "groups"), i), rows);
 	if (ctl->format == FORMAT_CSV)
-		return rows != NULL ? rows : json_incref(hits);
+		return rows != NULL ? rows : json_incref(cases);
 	return json_pack("{s:O*, s:o, s:o*, s:O*, s:O*, s:O*}", "as_of",
 			 json_object_get(answer, "as_of"), "summary", summary_of(ctl, r, answer),
 			 "groups", rows, "by_tier", json_object_get(total, "by_tier"), "by_spend",
-			 json_object_get(total, "by_spend"), "hits", hits);
+			 json_object_get(total, "by_spend"), cases != NULL ? r->list : "", cases);
 }
 
 static void warn_of_gaps(const json_t *answer)
@@ -272,7 +277,34 @@ static int report_result(struct ctl *ctl, const struct args *args)
 
 static int report_loss_prevention(struct ctl *ctl, const struct args *args)
 {
-	static const struct report r = { .path = "loss-prevention", .prefix = "loss" };
+	static const struct report r = { .path = "loss-prevention",
+					 .prefix = "loss",
+					 .list = "hits" };
+
+	return show(ctl, args, &r);
+}
+
+static int report_staff(struct ctl *ctl, const struct args *args)
+{
+	static const struct report r = {
+		.path = "staff",
+		.prefix = "credit",
+		.totals = "groups:credit.sales groups:credit.uses groups:credit.memberships "
+			  "groups:credit.top_ups groups:credit.packages"
+	};
+
+	return show(ctl, args, &r);
+}
+
+static int report_price_changes(struct ctl *ctl, const struct args *args)
+{
+	static const struct report r = {
+		.path = "price-changes",
+		.prefix = "changed",
+		.list = "price_changes",
+		.totals =
+			"price_changes:catalog_amount price_changes:amount price_changes:price_difference"
+	};
 
 	return show(ctl, args, &r);
 }
@@ -318,6 +350,16 @@ const struct command report_commands[] = {
 	  .options = OPTIONS(BY_EN, BY_ZH),
 	  .en = "Show the orders and the cost of each discount and bonus",
 	  .zh = "促销报表：各项优惠和赠送的订单与成本" },
+	{ .verb = { "staff", report_staff },
+	  .options = OPTIONS(BY_EN, BY_ZH),
+	  .en = "Sum what each employee is credited with, less refunds",
+	  .zh = "员工业绩：每名员工的消费、扣次、充值等业绩，已扣除退款",
+	  .more_en = "With --by, each row has the sums of all employees.",
+	  .more_zh = "指定 --by 后，每行是所有员工的合计。" },
+	{ .verb = { "price-changes", report_price_changes },
+	  .options = OPTIONS(BY_EN, BY_ZH),
+	  .en = "List what was sold at a changed price, and who approved that",
+	  .zh = "改价记录：改价售出的商品和次卡，以及授权人" },
 	{ .verb = { "result", report_result },
 	  .options = { { "from", "DAY", false, "the first month; by default, 12 months are shown",
 			 "起始月份，默认统计 12 个月" },

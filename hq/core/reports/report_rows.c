@@ -8,6 +8,7 @@
 #include "common/core/ledger/lot_records.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/pricing/share.h"
+#include "common/core/till/package.h"
 #include "hq/core/reports/transaction.h"
 
 /* The key has a topic's address, so each name must be one object. */
@@ -15,7 +16,8 @@ static const char sales[] = "sales", cashier[] = "cashier", tender[] = "tender",
 		  category[] = "category", sku[] = "sku", top_up[] = "top_up", value[] = "value",
 		  promotion[] = "promotion", undone[] = "undone", top_up_cancel[] = "top_up_cancel",
 		  visit[] = "visit", opening[] = "opening", merge[] = "merge", number[] = "number",
-		  budget[] = "budget", packages[] = "packages";
+		  budget[] = "budget", packages[] = "packages", staff[] = "staff",
+		  price_change[] = "price_change";
 
 #define POINTS_PAY "points_pay" /* the rule under which payments with points count */
 
@@ -184,6 +186,46 @@ static void add_bonuses(struct adding *a, const Trib__V1__Entry *of, int64_t ord
 	}
 }
 
+/* ---- staff ---- */
+
+enum staff_sum {
+	STAFF_SALES,
+	STAFF_USES,
+	STAFF_MEMBERSHIPS,
+	STAFF_TOP_UPS,
+	STAFF_PACKAGES
+};
+
+static enum staff_sum staff_sum_of(const Trib__V1__Entry *of)
+{
+	if (of->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
+		return of->top_up->package != NULL ? STAFF_PACKAGES : STAFF_TOP_UPS;
+	if (of->sale->membership != NULL)
+		return STAFF_MEMBERSHIPS;
+	return entry_package(of) != NULL ? STAFF_USES : STAFF_SALES;
+}
+
+/* Add fen to the employee whom the i-th line of the sale `of` credits, or the top-up `of` (RR5). */
+static void add_credit(struct adding *a, const Trib__V1__Entry *of, size_t i, int64_t amount)
+{
+	const char *who = of->body_case == TRIB__V1__ENTRY__BODY_TOP_UP ? of->top_up->staff :
+									  sold_staff(of->sale, i);
+
+	if (who != NULL && amount != 0)
+		row_of(a, staff, of->node, who)->numbers[staff_sum_of(of)] += amount;
+}
+
+/* `line` counts from 1. It is 0 for a package. */
+static void add_price_change(struct adding *a, int64_t line, int64_t catalog_amount, int64_t amount)
+{
+	char item[REPORT_ITEM_MAX + 1] = "";
+
+	put_digits(put_digits(put_digits(item, 4, a->e->incarnation), 20, a->e->seq), 3,
+		   (uint64_t)line);
+	add(a, price_change, item,
+	    NUMBERS(a->e->incarnation, (int64_t)a->e->seq, line, catalog_amount, amount));
+}
+
 /* ---- sales ---- */
 
 /* `l` is NULL for an amount without a line. */
@@ -245,6 +287,9 @@ static void add_sale(struct adding *a)
 		add_line(a, l,
 			 NUMBERS(1, sold.lines[i].net + its_off, its_off, 0,
 				 quantity(l, pieces_of(a->e, b->payable, sold.lines[i].qty))));
+		add_credit(a, a->e, i, sold.lines[i].net);
+		if (l != NULL && l->has_catalog_amount && l->amount != l->catalog_amount)
+			add_price_change(a, (int64_t)i + 1, l->catalog_amount, l->amount);
 	}
 	add_sale_uses(a, b, 1, b->payable);
 	for (size_t i = 0; i < b->n_discounts; i++) {
@@ -269,17 +314,19 @@ static const int64_t *taken_back(const struct adding *a, int64_t amount, int64_t
 /* A refund names only the sum of its discounts. Each line gets the part of its own that lies on the
  * returned pieces, and the last line gets what rounding has left. */
 static void add_returned_lines(struct adding *a, const Trib__V1__Refund *b,
-			       const Trib__V1__Sale *sale, int64_t off)
+			       const Trib__V1__Entry *of, int64_t off)
 {
+	const Trib__V1__Sale *sale = of != NULL ? of->sale : NULL;
 	int64_t n[REPORT_NUMBERS];
 	Trib__V1__SaleLine whole;
 
 	if (sale == NULL || b->returned == NULL || b->returned->n_amounts != sale->n_lines) {
-		const Trib__V1__Entry *of = receipt_of(a->x, TRIB__V1__ENTRY__BODY_SALE);
 		const Trib__V1__SaleLine *l = whole_line(of, &whole);
 		int64_t pieces = pieces_of(of, b->amount, b->rest == 0 ? SOLD_PIECE : 0);
 
 		add_line(a, l, taken_back(a, b->amount, off, quantity(l, pieces), n));
+		if (of != NULL)
+			add_credit(a, of, sale->n_lines, -a->sign * b->amount);
 		return;
 	}
 	for (size_t i = 0; i < sale->n_lines; i++) {
@@ -293,6 +340,7 @@ static void add_returned_lines(struct adding *a, const Trib__V1__Refund *b,
 		off -= its_off;
 		if (a->is_cancel || back.amount != 0 || pieces != 0)
 			add_line(a, l, taken_back(a, back.amount, its_off, quantity(l, pieces), n));
+		add_credit(a, of, i, -a->sign * back.amount);
 	}
 }
 
@@ -333,7 +381,7 @@ static void add_refund(struct adding *a, const Trib__V1__Refund *b)
 	add(a, cashier, cashier_of(a), n);
 	add(a, visit, NULL, NUMBERS(n[0], -a->sign * b->amount));
 	add_returned_tenders(a, sale);
-	add_returned_lines(a, b, sale, off);
+	add_returned_lines(a, b, of, off);
 }
 
 /* ---- top-ups ---- */
@@ -341,10 +389,15 @@ static void add_refund(struct adding *a, const Trib__V1__Refund *b)
 static void add_top_up(struct adding *a)
 {
 	const Trib__V1__TopUp *b = a->e->top_up;
+	const Trib__V1__Package *package =
+		b->package != NULL ? package_find(a->x->rules, b->package) : NULL;
 	int64_t bonus = lot_terms(a->e)->bonus;
 
 	add(a, top_up, b->tender, NUMBERS(1, b->paid, bonus));
 	add_bonuses(a, a->e, 1, 1, bonus);
+	add_credit(a, a->e, 0, b->paid);
+	if (package != NULL && b->paid != package->price)
+		add_price_change(a, 0, package->price, b->paid);
 }
 
 static void add_top_up_refund(struct adding *a, const Trib__V1__RefundTopUp *b)
@@ -359,6 +412,8 @@ static void add_top_up_refund(struct adding *a, const Trib__V1__RefundTopUp *b)
 	if (of == NULL)
 		return;
 	add_bonuses(a, of, a->is_cancel ? -1 : 0, -a->sign, b->bonus);
+	if (!top_up_is_credited(e, b))
+		add_credit(a, of, 0, -a->sign * b->amount);
 	if (!a->is_cancel)
 		return;
 	txn_format("0", e->incarnation, e->seq, position);
@@ -525,7 +580,10 @@ uint64_t report_rules_version(const struct report_entry *x)
 					    x->e :
 					    receipt_of(x, TRIB__V1__ENTRY__BODY_TOP_UP);
 
-	return of != NULL && of->top_up->n_gives > 1 ? of->rules_version : 0;
+	return of != NULL && (of->top_up->n_gives > 1 ||
+			      (of == x->e && of->top_up->package != NULL)) ?
+		       of->rules_version :
+		       0;
 }
 
 void report_rows_init(struct growing *rows, const struct grower *grower)

@@ -15,6 +15,8 @@
  *   budget         see below receipts and fen that count against a budget; never taken back
  *   undone         operator  the count and the amount of refunds and cancellations
  *   top_up_cancel  entry     incarnation, seq, amount, and the seconds since the top-up
+ *   staff          employee  sales, uses, memberships, top-ups, packages; each in fen, less what went back
+ *   price_change   position  incarnation, seq, line or 0 for a package, catalog amount, amount
  *   number         number    none: a transaction has this order number or payment reference
  *
  * The item of `budget` is the incarnation in 4 digits, the rules' version in 20, and the rule. Its day
@@ -33,7 +35,9 @@
  *   RR3 The rows of each of the topics cashier, tender, category and sku add up to the same net
  *       amount as the topic `sales`. What has no name counts under the item "".
  *   RR4 The topic `value` has each posting to principal, bonus and points, so its sum is the
- *       liability. */
+ *       liability.
+ *   RR5 In the topic `staff`, a refund or a cancellation counts on its own day, but for the store and
+ *       the employee of its receipt's line. What credits nobody has no row. */
 #ifndef TRIB_HQ_REPORT_ROWS_H
 #define TRIB_HQ_REPORT_ROWS_H
 
@@ -84,7 +88,8 @@ struct report_entry {
 void report_refs(const Trib__V1__Entry *e, struct report_ref ret[REPORT_RELATIONS]);
 
 /* The version of the rules that report_rows_add() needs for x, whose `related` must be set; 0: none.
- * A top-up's lot names the bearers only for its whole bonus, to which several rules may add. */
+ * A top-up's lot names the bearers only for its whole bonus, to which several rules may add.
+ * A package's entry does not have its usual price. */
 uint64_t report_rules_version(const struct report_entry *x);
 
 /* Set up a table of struct report_row. growing_finish() ends it. */

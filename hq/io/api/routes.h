@@ -49,6 +49,8 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/reports/top-ups", api_show_report, RIGHT_STORES, ROUTE_REPORT) \
 	X("GET", "/v1/reports/members", api_show_report, RIGHT_STORES, ROUTE_REPORT) \
 	X("GET", "/v1/reports/loss-prevention", api_show_report, RIGHT_STORES, ROUTE_REPORT) \
+	X("GET", "/v1/reports/staff", api_show_report, RIGHT_STORES, ROUTE_REPORT) \
+	X("GET", "/v1/reports/price-changes", api_show_report, RIGHT_STORES, ROUTE_REPORT) \
 	X("GET", "/v1/reports/promotions", api_show_promotions, 0, ROUTE_REPORT) \
 	X("GET", "/v1/reports/result", api_show_result, RIGHT_BOOKS, ROUTE_COSTLY) \
 	X("GET", "/v1/vat-rates", api_list_vat_rates, RIGHT_BOOKS, 0) \

@@ -412,9 +412,9 @@ void journal_compare(const struct journal_reader *r, const struct journal_row *w
 	compare("business_day", PG_DATE, &field, &day, differs, ctx);
 	for (size_t i = 0; i < N_COLUMNS; i++) {
 		field.len = 0;
-		if (columns[i].put == put_prices && r->values[1 + i].data == NULL &&
-		    want->entry != NULL && journal_prices_may_lack(want->entry))
-			pg_field_null(&field);
+		if (columns[i].put == put_prices)
+			journal_prices_expect(&field, want->entry, r->values[1 + i].data,
+					      r->values[1 + i].len);
 		else
 			columns[i].put(&field, want);
 		compare(columns[i].name, columns[i].type, &field, &r->values[1 + i], differs, ctx);

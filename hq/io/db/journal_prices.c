@@ -7,6 +7,7 @@
 #include "common/core/ledger/sold.h"
 
 #define NAME_MAX_BYTES 256
+#define STAFF_KEY ",\"staff\""
 
 /* Ingest writes this for each receipt, and a tree of jansson would cost more than all else it does. */
 
@@ -114,6 +115,10 @@ static void put_sale(struct pg_buffer *b, const Trib__V1__Sale *s)
 		put_number(b, ',', off[i], false);
 		if (l->has_catalog_amount)
 			put_number(b, ',', l->catalog_amount, false);
+		else if (l->staff != NULL)
+			put(b, ",null");
+		if (l->staff != NULL)
+			put_name(b, ',', l->staff);
 		put(b, "]");
 	}
 	put(b, "]}");
@@ -143,7 +148,18 @@ static void put_refund(struct pg_buffer *b, const Trib__V1__Entry *e, const Trib
 	put(b, "]}");
 }
 
-void journal_prices_put(struct pg_buffer *b, const Trib__V1__Entry *e)
+/* Add a member to the finished object, unless the name is NULL. */
+static void put_member(struct pg_buffer *b, const char *key, const char *name)
+{
+	if (name == NULL)
+		return;
+	b->len--; /* the closing brace */
+	put(b, key);
+	put_name(b, ':', name);
+	put(b, "}");
+}
+
+static void put_prices(struct pg_buffer *b, const Trib__V1__Entry *e, bool with_staff)
 {
 	const Trib__V1__Refund *r = e != NULL ? entry_refund(e) : NULL;
 	size_t from = b->len;
@@ -158,21 +174,34 @@ void journal_prices_put(struct pg_buffer *b, const Trib__V1__Entry *e)
 		put_refund(b, e, r);
 	else
 		return;
-	if (e->approved_by != NULL) {
-		b->len--; /* the closing brace */
-		put(b, ",\"approved_by\"");
-		put_name(b, ':', e->approved_by);
-		put(b, "}");
-	}
+	put_member(b, ",\"approved_by\"", e->approved_by);
+	if (with_staff && r == NULL)
+		put_member(b, STAFF_KEY, e->sale->staff);
 	len = htobe32((uint32_t)(b->len - from - sizeof(len)));
 	memcpy(b->data + from, &len, sizeof(len));
 }
 
-bool journal_prices_may_lack(const Trib__V1__Entry *e)
+void journal_prices_put(struct pg_buffer *b, const Trib__V1__Entry *e)
+{
+	put_prices(b, e, true);
+}
+
+static bool may_lack_prices(const Trib__V1__Entry *e)
 {
 	const Trib__V1__Refund *r = entry_refund(e);
 
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		return e->sale->n_discounts == 0 && e->sale->points_used == 0;
 	return r == NULL || (r->n_discounts == 0 && r->points_returned == 0);
+}
+
+void journal_prices_expect(struct pg_buffer *b, const Trib__V1__Entry *e, const void *found,
+			   size_t len)
+{
+	if (found == NULL && e != NULL && may_lack_prices(e))
+		pg_field_null(b);
+	else
+		put_prices(b, e,
+			   found == NULL ||
+				   memmem(found, len, STAFF_KEY, strlen(STAFF_KEY)) != NULL);
 }

@@ -7,6 +7,7 @@
  *    "discounts": [[rule, amount, what HQ bears], ...],
  *    "lines": [[line, qty, net, sku, category, list amount, selling, discount], ...]}
  *
+ * A sale's line may continue with its catalog amount and its staff, and the sale may have "staff".
  * A refund's numbers are negative. Its lines end after the net, and "of" names its sale as [node,
  * incarnation, seq]. An entry that was approved at a counter also has "approved_by". */
 #ifndef TRIB_HQ_JOURNAL_PRICES_H
@@ -19,8 +20,10 @@
  * one that is quarantined. */
 void journal_prices_put(struct pg_buffer *b, const Trib__V1__Entry *e);
 
-/* True if an older program, which lacked this column, may have booked the entry: nothing was
- * deducted from its price. */
-bool journal_prices_may_lack(const Trib__V1__Entry *e);
+/* The same for a comparison with the value that the journal has, which is NULL if it is null. It leaves out
+ * what `found` lacks and an older program did not write: the sale's "staff", or the whole value if nothing was
+ * deducted from the price. */
+void journal_prices_expect(struct pg_buffer *b, const Trib__V1__Entry *e, const void *found,
+			   size_t len);
 
 #endif

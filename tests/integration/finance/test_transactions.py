@@ -109,7 +109,7 @@ class Transactions(unittest.TestCase):
                 items = self.pages(f"transactions?{query}")
 
                 self.assertEqual(names(items), expected)
-                self.assertEqual([row[12] for row in rows], [item["txn"] for item in items])
+                self.assertEqual([row[13] for row in rows], [item["txn"] for item in items])
 
     def test_a_number_is_found_before_and_after_it_is_indexed(self):
         self.ask("reports/sales")

@@ -57,7 +57,8 @@ def _(_case):
 
 @action("Read the reports", "查看报表")
 def _(_case):
-    return [f"GET reports/{name}" for name in ("sales", "stored-value", "top-ups", "members", "loss-prevention")]
+    return [f"GET reports/{name}" for name in ("sales", "stored-value", "top-ups", "members", "loss-prevention",
+                                               "staff", "price-changes")]
 
 
 @action("Read the report on promotions", "查看促销报表")

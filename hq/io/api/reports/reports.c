@@ -1,5 +1,5 @@
-/* Admin API: the reports on sales, stored value, members, promotions and loss prevention. Called by
- * gate.c. */
+/* Admin API: the reports on sales, stored value, members, promotions, loss prevention, staff and
+ * price changes. Called by gate.c. */
 #include <stdio.h>
 #include <string.h>
 
@@ -22,6 +22,8 @@ static const struct report {
 	{ "members", GROUPINGS },
 	{ "promotions", "rule, " GROUPINGS },
 	{ "loss-prevention", GROUPINGS },
+	{ "staff", "staff, " GROUPINGS },
+	{ "price-changes", GROUPINGS },
 };
 
 /* Each route of api_show_report() ends in one of the names. */

@@ -25,6 +25,7 @@ enum {
 	TOP_UPS,
 	TENDERS,
 	PAYMENT_REFS,
+	APPROVER,
 	TXN,
 	CARD,
 	N_COLUMNS
@@ -44,6 +45,7 @@ static const struct export_column columns[N_COLUMNS] = {
 	[TOP_UPS] = { "Top-ups", "充值", XLSX_MONEY, true },
 	[TENDERS] = { "Tenders", "支付方式", XLSX_TEXT, false },
 	[PAYMENT_REFS] = { "Payment reference", "支付流水号", XLSX_TEXT, false },
+	[APPROVER] = { "Approved by", "授权人", XLSX_TEXT, false },
 	[TXN] = { "Transaction", "交易号", XLSX_TEXT, false },
 	[CARD] = { "Card", "卡号", XLSX_TEXT, false },
 };
@@ -121,6 +123,7 @@ static bool fill(struct export_row *ret, const PGresult *rows, int row, void *re
 	if (x.t.discount != 0)
 		export_put_money(ret, DISCOUNTS, x.t.discount);
 	put_tenders(ret, &x.t);
+	export_put(ret, APPROVER, x.t.e->approved_by);
 	export_put(ret, TXN, x.txn);
 	if (x.card != NULL)
 		export_put(ret, CARD, x.card);

@@ -81,6 +81,8 @@ json_t *transaction_json(const struct transaction_row *x)
 			 e->operator_, "lane", e->has_lane ? json_integer(e->lane) : json_null(),
 			 "amount", (json_int_t)x->t.amount, "discount_amount",
 			 (json_int_t)x->t.discount, "tenders", tenders);
+	if (e->approved_by != NULL)
+		sqljson_set(item, json_pack("{s:s}", "approved_by", e->approved_by));
 	api_entry_set_package(item, e);
 	if (item != NULL && x->card != NULL) {
 		account_format(e->account.data, account);
@@ -92,11 +94,18 @@ json_t *transaction_json(const struct transaction_row *x)
 
 /* ---- the receipt ---- */
 
+/* A host may have written any bytes for an employee. */
+static const char *shown(const char *staff)
+{
+	return staff != NULL && text_is_valid(staff, OPERATOR_MAX) ? staff : NULL;
+}
+
 static json_t *line_json(const Trib__V1__Sale *sale, size_t i, int64_t qty_milli, int64_t net)
 {
-	return json_pack("{s:I, s:s, s:s?, s:I, s:I}", "line", (json_int_t)i + 1, "sku",
+	return json_pack("{s:I, s:s, s:s?, s:I, s:I, s:s*}", "line", (json_int_t)i + 1, "sku",
 			 sale->lines[i]->sku, "category", sale->lines[i]->category, "qty",
-			 (json_int_t)qty_milli, "net", (json_int_t)net);
+			 (json_int_t)qty_milli, "net", (json_int_t)net, "staff",
+			 shown(sold_staff(sale, i)));
 }
 
 static void add_discount(json_t *receipt, const char *rule, int64_t amount)
@@ -125,12 +134,16 @@ static void add_sale(json_t *receipt, const Trib__V1__Sale *b)
 		json_t *line = line_json(b, i, b->lines[i]->qty_milli, sold_net(b->lines[i]));
 
 		sqljson_set(line, json_pack("{s:I}", "shelf", (json_int_t)b->lines[i]->amount));
+		if (b->lines[i]->has_catalog_amount)
+			sqljson_set(line, json_pack("{s:I}", "catalog_amount",
+						    (json_int_t)b->lines[i]->catalog_amount));
 		sqljson_append(json_object_get(receipt, "lines"), line);
 	}
 	for (size_t i = 0; i < b->n_discounts; i++)
 		add_discount(receipt, b->discounts[i]->rule, b->discounts[i]->amount);
 	add_discount(receipt, "points_pay", b->paid_by_points);
 	add_membership(receipt, b->membership);
+	sqljson_set(receipt, json_pack("{s:s*}", "staff", shown(b->staff)));
 }
 
 /* Only the sale, which may be NULL, has the names of the articles that come back. */
@@ -165,6 +178,7 @@ static void add_top_up(json_t *receipt, const Trib__V1__TopUp *b)
 						 (json_int_t)g->bonus, "points",
 						 (json_int_t)g->points));
 	}
+	sqljson_set(receipt, json_pack("{s:s*}", "staff", shown(b->staff)));
 }
 
 /* A reason is free text, which may name the member. */

@@ -1,0 +1,2 @@
+-- schema: 9878bab53db059d4eda3393f05ae9c6bb1b82c3d3cf56cfde166f3e9a5407ca1
+-- Staff credit and price changes are new topics of trib.report_sum.
