@@ -17,12 +17,14 @@
 -- Invariants
 --   B102 A merchant has one bill for a day. Once the bill is complete, its lines never change. It can only be
 --        withdrawn as a whole, while its month is open.
---   B103 A payment is matched with at most one line, and a line with at most one payment. Top-ups of one account with
+--   B103 A payment is matched with at most one line, and a line with at most one payment. Top-ups of one store with
 --        the same `payment_ref` also count as one payment of their sum.
 --   B104 A bill is matched again when the books, the tills' lists or its merchant's settings have changed.
 --   B105 The bills of one file become complete together, in one transaction.
 --   B106 A `payment_ref` pairs a payment with a line up to 100 days before or after it, whichever of them HQ gets
 --        first. A better pair takes the payment from another bill.
+--   B107 A payment without a `payment_ref` is paired with a remaining line of its store and amount within ten minutes,
+--        the nearest pairs first. The result does not depend on the order in which HQ gets bills and entries.
 --
 -- A bill's `basis` is null or empty if the bill must be matched again. Empty means that a payment may be waiting for
 -- one of its lines, so the upload of any file matches that bill at once.
@@ -110,7 +112,8 @@ LANGUAGE sql STABLE ROWS 2 SET enable_nestloop = on AS $$
 	LIMIT 1000
 $$;
 
--- Empties the basis of the bills in which these payments, which are new or free again, may find a line (B106).
+-- Empties the basis of the bills in which these payments, which are new or free again, may find a line: by its
+-- number (B106), or by its time (B107).
 CREATE OR REPLACE FUNCTION trib.offer_payments(payments trib.payment[]) RETURNS void LANGUAGE sql AS $$
 	UPDATE trib.bill
 	SET basis = ''
@@ -119,6 +122,18 @@ CREATE OR REPLACE FUNCTION trib.offer_payments(payments trib.payment[]) RETURNS 
 		FROM (SELECT DISTINCT payment_ref, day FROM unnest(payments) WHERE payment_ref IS NOT NULL) p,
 			trib.lines_numbered(p.payment_ref, p.day) l
 		WHERE l.rank IS DISTINCT FROM 0
+		UNION ALL
+		SELECT b.id
+		FROM (
+			SELECT tender, day, min(at) AS first_at, max(at) AS last_at
+			FROM unnest(payments)
+			WHERE payment_ref IS NULL OR joint_amount IS NOT NULL
+			GROUP BY tender, day
+		) p
+		JOIN trib.merchant m ON p.tender = ANY (m.tenders)
+		JOIN trib.bill b ON b.merchant = m.id AND b.day BETWEEN p.day - 1 AND p.day + 2
+		WHERE b.is_whole AND trib.bill_end(b.day, b.day_ends)
+			BETWEEN p.first_at - interval '11 minutes' AND p.last_at + interval '24 hours 11 minutes'
 	)
 $$;
 
@@ -129,8 +144,9 @@ CREATE OR REPLACE FUNCTION trib.join_payments(node integer, of_day date) RETURNS
 	FROM (
 		SELECT array_agg(id ORDER BY id) AS ids, sum(amount) AS amount
 		FROM trib.payment
-		WHERE business_day BETWEEN of_day - 1 AND of_day + 1 AND store = node AND account IS NOT NULL
-		GROUP BY account, tender, payment_ref
+		WHERE business_day BETWEEN of_day - 1 AND of_day + 1 AND store = node
+			AND verb = 2 AND amount > 0 AND payment_ref IS NOT NULL -- 2 top_up
+		GROUP BY tender, payment_ref
 		HAVING count(*) > 1
 	) j, unnest(j.ids) k(id)
 	WHERE p.id = k.id
@@ -164,12 +180,10 @@ BEGIN
 		WITH inserted AS (
 			INSERT INTO trib.payment AS n (
 				store, incarnation, seq, business_day, day, at, tender, amount, verb, name, order_no,
-				payment_ref, received_by, account
+				payment_ref, received_by
 			)
 			SELECT s.store, e.incarnation, e.seq, of_day, trib.bill_day(e.at), e.at, t.tender, t.amount,
-				e.verb, e.name, split_part(e.name, ' ', 1), t.payment_ref, t.received_by,
-				-- 35 top_up; field 14 is the account
-				CASE WHEN e.kind = 35 AND t.payment_ref IS NOT NULL THEN trib.field_of(e.bytes, 14) END
+				e.verb, e.name, split_part(e.name, ' ', 1), t.payment_ref, t.received_by
 			FROM (
 				SELECT * FROM trib.order_entries(s.store, of_day) e
 				WHERE encode(e.bytes, 'escape')
@@ -186,7 +200,7 @@ BEGIN
 			RETURNING n AS payment
 		)
 		SELECT array_agg(payment) INTO added FROM inserted;
-		PERFORM trib.join_payments(s.store, of_day) FROM unnest(added) WHERE account IS NOT NULL LIMIT 1;
+		PERFORM trib.join_payments(s.store, of_day) FROM unnest(added) WHERE verb = 2 LIMIT 1; -- 2 top_up
 		PERFORM trib.offer_payments(added);
 		INSERT INTO trib.payments_read
 		VALUES (of_day, s.store, s.count)
@@ -246,8 +260,8 @@ RETURNS boolean
 LANGUAGE sql IMMUTABLE
 	RETURN strpos(name, ' ') = 0 OR line_at - at BETWEEN interval '-6 hours' AND interval '6 hours';
 
--- Returns each pair that a bill's line could form with a payment, the best first. The rank is 0 for equal amounts and 2
--- for others, plus 1 if the pair is far.
+-- Returns each pair that a bill's line could form with a payment by a number, the best first. The rank is 0 for equal
+-- amounts and 2 for others, plus 1 if the pair is far.
 --
 -- A bill's day ends at midnight and a store's perhaps at 02:00, so the days before and after are near. An order number
 -- is unique only within its store; if a line names no store, the amount must agree. A far pair needs a `payment_ref`.
@@ -297,6 +311,7 @@ LANGUAGE sql STABLE AS $$
 	WHERE p.tender = ANY (m.tenders)
 		AND s.entity = coalesce(m.entity, s.entity)
 		AND (x.amount < 0) = (p.amount < 0)
+		AND NOT (a.differs AND p.joint_with IS NOT NULL)
 		AND (
 			x.is_ref
 			OR x.is_order
@@ -307,12 +322,63 @@ LANGUAGE sql STABLE AS $$
 		abs(extract(epoch FROM x.at - p.at)), x.line, p.id
 $$;
 
--- Pairs a bill's lines with payments. It first undoes the worse pairs that other bills have with these payments. Then
--- it inserts all pairs, the best first, and the unique indexes drop those whose line or payment is taken (B103). A bill
--- that has lost a pair will be matched again (B106).
-CREATE OR REPLACE FUNCTION trib.pair_lines(b trib.bill, m trib.merchant) RETURNS void LANGUAGE plpgsql AS $$
+-- Returns each pair that a bill's lines without a result could form with a payment by its time, the best first (B107).
+--
+-- The rank is above that of any pair by a number. It rises by 2 with each second between the two, and by 1 if the line
+-- is the later one. An order that was cancelled on its business day ranks after all others: the cashier has usually
+-- entered it again, and the line belongs to the new order.
+--
+-- Top-ups that were paid together take part with their sum, because their `payment_ref` may only name their list. A
+-- line that names no store of ours takes part only if its merchant has one store.
+CREATE OR REPLACE FUNCTION trib.pairs_by_time(b trib.bill, m trib.merchant)
+RETURNS SETOF trib.bill_result
+LANGUAGE sql STABLE AS $$
+	WITH covered AS MATERIALIZED (
+		SELECT store FROM trib.store WHERE store > 0 AND entity = coalesce(m.entity, entity)
+	),
+	near AS (
+		SELECT p.*,
+			sum(p.amount) OVER (PARTITION BY p.store, p.business_day, p.verb, p.name, p.tender) = 0
+				AS is_cancelled,
+			bool_or(
+				EXISTS (SELECT FROM trib.bill_result r WHERE r.payment = p.id AND r.rank < 4 OFFSET 0)
+			) OVER (PARTITION BY coalesce(p.joint_with, p.id)) AS is_paired
+		FROM trib.payment p
+		WHERE p.business_day BETWEEN b.day - 1 AND b.day + 1
+			AND p.tender = ANY (m.tenders)
+			AND (p.payment_ref IS NULL OR p.joint_amount IS NOT NULL OR p.joint_with IS NOT NULL)
+	),
+	p AS MATERIALIZED (
+		SELECT id, store, incarnation, seq, is_cancelled, date_trunc('second', at) AS at,
+			coalesce(joint_amount, amount) AS amount, coalesce(received_by, store) AS receiver,
+			unnest(ARRAY[store, received_by]) AS named
+		FROM near
+		WHERE NOT is_paired AND joint_with IS NULL AND coalesce(received_by, store) IN (TABLE covered)
+	),
+	l AS MATERIALIZED (
+		SELECT l.line, l.at, l.amount,
+			coalesce(s.store, (SELECT min(store) FROM covered HAVING count(*) = 1)) AS named
+		FROM trib.bill_line l
+		LEFT JOIN trib.store s ON s.code = l.shop
+		WHERE l.bill = b.id AND EXISTS (SELECT FROM p)
+			AND NOT EXISTS (SELECT FROM trib.bill_result r WHERE r.bill = b.id AND r.line = l.line)
+	)
+	SELECT b.id, l.line, CASE WHEN l.amount < 0 THEN 'refund' ELSE 'matched' END, p.receiver, p.id, NULL,
+		(
+			4 + 2 * abs(extract(epoch FROM l.at - p.at)) + (l.at > p.at)::integer
+				+ 2000 * p.is_cancelled::integer
+		)::smallint AS rank
+	FROM l
+	JOIN p ON p.named = l.named AND p.amount = l.amount
+	WHERE abs(extract(epoch FROM l.at - p.at)) <= 600
+	ORDER BY rank, l.line, p.store, p.incarnation, p.seq
+$$;
+
+-- Makes as many of a bill's possible pairs as it can. It first undoes the worse pairs that other bills have with these
+-- payments. Then it inserts all pairs, the best first, and the unique indexes drop those whose line or payment is taken
+-- (B103). A bill that has lost a pair will be matched again (B106).
+CREATE OR REPLACE FUNCTION trib.pair_lines(pairs trib.bill_result[]) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
-	pairs trib.bill_result[] := ARRAY(SELECT trib.possible_pairs(b, m));
 	worse trib.bill_result[];
 BEGIN
 	WITH undone AS (
@@ -420,8 +486,9 @@ DECLARE
 BEGIN
 	DELETE FROM trib.bill_result WHERE bill = b.id;
 	DELETE FROM trib.bill_sum WHERE bill = b.id;
-	PERFORM trib.pair_lines(b, m);
+	PERFORM trib.pair_lines(ARRAY(SELECT trib.possible_pairs(b, m)));
 	PERFORM trib.find_unbooked_lines(b, m);
+	PERFORM trib.pair_lines(ARRAY(SELECT trib.pairs_by_time(b, m)));
 	PERFORM trib.offer_payments(ARRAY(
 		SELECT (SELECT p FROM trib.payment p WHERE p.id = x.id)
 		FROM (SELECT unnest(paired) EXCEPT SELECT payment FROM trib.bill_result WHERE bill = b.id) x(id)
@@ -592,7 +659,8 @@ $$;
 -- Returns everything that needs an explanation, by the day of its bill, with the explanation if there is one. `item`
 -- is its name for users: BILL-LINE for a line, P and an id for a payment, and M, a merchant and a day for a missing
 -- bill. A payment that was given back under its own order number, as by a cancel, need not be in a bill at all.
--- Neither need the books have a payment that the channel gave back in full.
+-- Neither need the books have a payment that the channel gave back in full. Top-ups that were paid together are one
+-- item, which has the id of the last of them.
 CREATE OR REPLACE FUNCTION trib.bill_findings(from_day date, to_day date)
 RETURNS TABLE (
 	item text, day date, channel text, merchant text, result text, because text, store integer, code text,
@@ -609,14 +677,15 @@ LANGUAGE sql STABLE AS $$
 				FROM trib.payment j
 				JOIN trib.bill_result r ON r.payment = j.id
 				JOIN trib.bill_line l USING (bill, line)
-				WHERE j.id = p.joint_with AND l.amount = j.joint_amount
+				WHERE j.id = p.joint_with AND (l.amount = j.joint_amount OR r.result = 'other_amount')
 			))
 	)
 	SELECT f.item, f.day, f.channel, f.merchant, f.result, f.because, f.store, s.code, f.at, f.order_no,
 		f.channel_no, f.billed, f.booked, f.like_line, x.text, x.given_by
 	FROM (
 		SELECT b.id || '-' || r.line, b.day, m.channel, m.merchant, r.result, r.because, r.store, l.at,
-			coalesce(p.order_no, l.merchant_no), l.channel_no, l.amount, p.amount, NULL
+			coalesce(p.order_no, l.merchant_no), l.channel_no, l.amount,
+			coalesce(p.joint_amount, p.amount), NULL
 		FROM trib.bill b
 		JOIN trib.merchant m ON m.id = b.merchant
 		JOIN trib.bill_result r ON r.bill = b.id
@@ -628,10 +697,16 @@ LANGUAGE sql STABLE AS $$
 			AND (r.result = 'other_amount' OR NOT trib.is_given_back(b, l.whole))
 		UNION ALL
 		SELECT 'P' || p.id, m.day, m.channel, m.merchant, 'booked_not_paid', NULL, s.store, p.at, p.order_no,
-			p.payment_ref, NULL, p.amount, p.like_line
+			p.payment_ref, NULL, p.total::bigint, p.like_line
 		FROM (
-			SELECT *, sum(amount) OVER (PARTITION BY store, verb, name, tender, payment_ref) AS net
-			FROM unpaid
+			SELECT DISTINCT ON (coalesce(joint_with, id)) *,
+				sum(amount) OVER (PARTITION BY coalesce(joint_with, id)) AS total
+			FROM (
+				SELECT *, sum(amount) OVER (PARTITION BY store, verb, name, tender, payment_ref) AS net
+				FROM unpaid
+			) u
+			WHERE net <> 0
+			ORDER BY coalesce(joint_with, id), id DESC
 		) p
 		JOIN trib.store s ON s.store = coalesce(p.received_by, p.store)
 		CROSS JOIN LATERAL (
@@ -644,7 +719,7 @@ LANGUAGE sql STABLE AS $$
 			ORDER BY m.id, b.day
 			LIMIT 1
 		) m
-		WHERE m.day BETWEEN from_day AND to_day AND p.net <> 0
+		WHERE m.day BETWEEN from_day AND to_day
 		UNION ALL
 		SELECT 'M' || m.id || to_char(d.day, '-YYYYMMDD'),
 			d.day, m.channel, m.merchant, 'no_bill', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL
@@ -760,7 +835,8 @@ CREATE OR REPLACE VIEW book.bill_line AS
 	SELECT m.channel, m.merchant, b.day, b.id || '-' || l.line AS item, l.at, l.merchant_no, l.channel_no, l.amount,
 		l.discount, l.fee,
 		coalesce(r.result, 'without_card') AS result,
-		s.code || '-' || p.incarnation || '-' || p.seq AS txn
+		s.code || '-' || p.incarnation || '-' || p.seq AS txn,
+		CASE WHEN r.rank >= 4 THEN 'time' WHEN p.id IS NOT NULL THEN 'number' END AS matched_by
 	FROM trib.bill b
 	JOIN trib.merchant m ON m.id = b.merchant
 	JOIN trib.bill_line l ON l.bill = b.id

@@ -71,6 +71,8 @@ COMMENT ON COLUMN book.bill_line.discount IS 'Of that, the channel''s discount, 
 COMMENT ON COLUMN book.bill_line.fee IS 'The channel''s fee, in fen. 手续费（分）。';
 COMMENT ON COLUMN book.bill_line.result IS 'As in channel_day. 核对结果，同 channel_day。';
 COMMENT ON COLUMN book.bill_line.txn IS 'The entry that it was matched with. 与之对应的流水号。';
+COMMENT ON COLUMN book.bill_line.matched_by IS
+	'number, or time if only store, amount and time agree. 配对依据：number 为单号，time 为门店、金额和时间。';
 
 COMMENT ON VIEW book.budget IS
 	'What each store has used of each promotion''s budget, by period. 各门店每个周期的活动预算及其用量。';

@@ -206,7 +206,7 @@ class Store:
         self.expect("order", self.code, str(self.day + datetime.timedelta(ahead)), order_no, finding)
 
 
-# ---- the faults. No ordinary amount has a fen at its end ----
+# ---- the faults. No ordinary amount has a fen at its end, and no sale without a card is above 201.00 ----
 
 def lost_callback(store, channel):
     order_no = store.number("S")
@@ -225,8 +225,8 @@ def double_payment(store, channel):
 
 
 def wrong_tender(store, channel):
-    order_no, ref, _ = store.book_paid("alipay" if channel == "wechat" else "wechat", 2500)
-    store.bill(channel, ref, order_no, 2500)
+    order_no, ref, _ = store.book_paid("alipay" if channel == "wechat" else "wechat", 22500)
+    store.bill(channel, ref, order_no, 22500)
     store.expect("bill", order_no, "paid_not_booked")
     store.expect("bill", order_no, "booked_not_paid")
 
@@ -266,7 +266,7 @@ def other_amount_paid(store, channel):
 
 
 def never_paid(store, channel):
-    store.expect("bill", store.book_paid(channel, 8800)[0], "booked_not_paid")
+    store.expect("bill", store.book_paid(channel, 28800)[0], "booked_not_paid")
 
 
 def stored_value_rung_as_cash(store, _channel):
