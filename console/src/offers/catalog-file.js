@@ -48,6 +48,11 @@ export function rowOf({ lines, headings }, index) {
   return key => cells[headings.indexOf(key)] ?? ''
 }
 
+export function categoriesOf(table) {
+  const all = table.lines.map((_, index) => rowOf(table, index)('category').trim())
+  return [...new Set(all.slice(1).filter(Boolean))]
+}
+
 /* Returns the new text. A column that the file lacks is added at its end. */
 export function withCell(table, index, key, value) {
   const lines = [...table.lines],

@@ -2,9 +2,21 @@
 import { ElButton, computed, html, ref } from '../libraries.js'
 import { t } from '../language.js'
 import { count } from '../format.js'
-import { FLAGS, NEW_CATALOG, catalogName, columns, isYes, rowOf, tableOf, textOf, withCell } from './catalog-file.js'
-import { Remove, Sentence, field, say } from './fields.js'
-import { cashUnits, isObject } from './sentences.js'
+import {
+  FLAGS,
+  NEW_CATALOG,
+  catalogName,
+  categoriesOf,
+  columns,
+  isYes,
+  rowOf,
+  tableOf,
+  textOf,
+  withCell,
+} from './catalog-file.js'
+import { Labels, Settings } from './counter-settings.js'
+import { Remove } from './fields.js'
+import { isObject } from './sentences.js'
 import { save } from './source.js'
 
 const PAGE_ROWS = 20
@@ -18,27 +30,6 @@ export function setCatalog({ file, lists }, text) {
 
 /* Excel reads a file as UTF-8 only if it begins with a byte order mark. */
 export const saveCatalog = text => save('catalog.csv', text.replace(/^\ufeff?/, '\ufeff'))
-
-function Settings({ counter }) {
-  const units = cashUnits()
-  const cash = t('现金抹零', 'Cash rounding'),
-    footer = t('小票结束语', 'Receipt footer')
-  const unit = String(counter.cash_unit ?? 1)
-  function onChange({ target }) {
-    counter.cash_unit = Number(target.value)
-  }
-  return html`<p class="clauses">
-    <label class="clause">
-      ${cash}${' '}
-      <select class="field" aria-label=${cash} onChange=${onChange}>
-        ${Object.entries(units).map(
-          ([fen, words]) => html`<option key=${fen} value=${fen} selected=${fen === unit}>${words}</option>`,
-        )}
-      </select>
-    </label>
-    <span class="clause"><${Sentence} of=${say`${footer} ${field(counter, 'footer', 'text', footer)}`} /></span>
-  </p>`
-}
 
 function Row({ table, index, set, remove }) {
   const cell = rowOf(table, index),
@@ -99,6 +90,7 @@ export const Catalog = {
       return props.draft.lists[name] ?? props.draft.source.lists[name] ?? NEW_CATALOG
     })
     const table = computed(() => tableOf(text.value))
+    const categories = computed(() => categoriesOf(table.value))
     const found = computed(() => {
       const { lines } = table.value,
         words = search.value.trim().toLowerCase(),
@@ -137,7 +129,7 @@ export const Catalog = {
     }
 
     return () => {
-      const { counter } = props.draft.file,
+      const { file } = props.draft,
         n = found.value.length
       const last = Math.max(Math.ceil(n / PAGE_ROWS) - 1, 0),
         at = Math.min(page.value, last)
@@ -147,7 +139,7 @@ export const Catalog = {
       }
       const searchLabel = t('按名称、编码、条码或行号查找', 'Find a name, code or line')
       return html`<div class="catalog">
-        ${isObject(counter) && html`<${Settings} counter=${counter} />`}
+        <${Settings} file=${file} />
         <p class="clauses">
           <input
             type="search"
@@ -174,6 +166,7 @@ export const Catalog = {
               'row of its SKU. You can also edit the catalog in Excel, and import it.',
           )}
         </p>
+        <${Labels} file=${file} categories=${categories.value} />
       </div>`
     }
   },
