@@ -16,6 +16,7 @@ export const GROUPINGS = {
   store: () => t('门店', 'Store'),
   tender: () => t('支付方式', 'Tender'),
   cashier: () => t('收银员', 'Cashier'),
+  staff: () => t('员工', 'Employee'),
   category: () => t('品类', 'Category'),
   sku: () => t('商品', 'SKU'),
   rule: () => t('规则', 'Rule'),

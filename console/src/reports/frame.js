@@ -42,7 +42,8 @@ function barName(by, row) {
 export function groupColumns(by) {
   const own = { title: GROUPINGS[by](), kind: 'text', value: row => groupName(by, row) }
   const store = storeColumn(row => row.store)
-  return { store: [store], cashier: [own, store] }[by] ?? [own]
+  const staff = [column(t('姓名', 'Name'), 'text', 'staff_name'), { ...own, title: t('工号', 'Staff no.') }, store]
+  return { store: [store], cashier: [own, store], staff }[by] ?? [own]
 }
 
 /* A column for a field of the groups. `more` is as in DataTable. */

@@ -11,6 +11,7 @@ import { Page } from '../parts/page.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 import { BillItems } from '../finance/bill-items.js'
+import { PriceChanges } from '../finance/price-changes.js'
 import { Day } from './day.js'
 
 const STATES = ['matched', 'explained', 'not_compared', 'differs', 'incomplete', 'late', 'open']
@@ -212,6 +213,15 @@ const Range = {
               </section>
               <${OpenDays} cells=${open} />
               ${!showsBillsFirst && bills}
+              ${
+                dates.length > 0 &&
+                html`<${PriceChanges}
+                  key=${dates.at(-1)}
+                  from=${dates[0]}
+                  to=${dates.at(-1)}
+                  stores=${stores.map(one => one.store)}
+                />`
+              }
               <${ElDrawer}
                 modelValue=${isChosen}
                 size="min(560px, 100%)"

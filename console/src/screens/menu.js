@@ -12,6 +12,7 @@ import { LossPrevention } from '../reports/loss-prevention.js'
 import { Members as MembersReport } from '../reports/members.js'
 import { Result } from '../reports/result.js'
 import { Promotions, Sales, TopUps } from '../reports/sales.js'
+import { StaffCredit } from '../reports/staff.js'
 import { StoredValue } from '../reports/stored-value.js'
 import { isAdmin, may, user } from '../session.js'
 import { Transactions } from '../transactions/list.js'
@@ -56,6 +57,7 @@ const MENU = [
         title: () => t('促销', 'Promotions'),
         screen: Promotions,
       },
+      { path: '/reports/staff', rights: ['shops'], title: () => t('员工业绩', 'Staff credit'), screen: StaffCredit },
       { path: '/reports/result', rights: ['books'], title: () => t('损益', 'Result'), screen: Result },
       {
         path: '/reports/loss-prevention',

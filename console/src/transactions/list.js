@@ -21,7 +21,7 @@ const PATH = '/transactions'
 
 const mayList = () => may('shops') || Boolean(route.query.number || route.query.account)
 
-const columns = () =>
+const columns = items =>
   [
     { title: t('时间', 'Time'), kind: 'text', value: item => local(item.at) },
     { title: t('类型', 'Type'), kind: 'text', value: kindName },
@@ -29,6 +29,7 @@ const columns = () =>
     column(t('订单号', 'Order no.'), 'text', 'order_no', { minor: true }),
     may('cards') && column(t('会员卡', 'Card'), 'text', 'card_no_masked', { minor: true }),
     column(t('收银员', 'Cashier'), 'text', 'cashier', { minor: true }),
+    items.some(item => item.approved_by) && column(t('授权人', 'Approved by'), 'text', 'approved_by', { minor: true }),
     {
       title: t('支付方式', 'Tender'),
       kind: 'text',
@@ -81,7 +82,7 @@ const List = ({ list }) => html`<section class="card transactions">
   <${DataTable}
     id=${item => item.txn}
     rows=${list.items}
-    columns=${columns()}
+    columns=${columns(list.items)}
     isPartial=${Boolean(list.next)}
     open=${item => change({ txn: item.txn })}
     empty=${nothing()}

@@ -29,6 +29,8 @@ const facts = r => [
     t('收银员', 'Cashier'),
     [r.cashier, r.lane && t(`${r.lane} 号收银台`, `lane ${r.lane}`)].filter(Boolean).join(' · '),
   ],
+  [t('授权人', 'Approved by'), r.approved_by],
+  [t('业绩员工', 'Credited to'), r.staff],
   [
     t('会员', 'Member'),
     r.account && html`<a class="inline" href=${'#/cards?account=' + r.account}>${r.card_no_masked}</a>`,
@@ -42,10 +44,14 @@ const facts = r => [
   [t('原因', 'Reason'), r.reason],
 ]
 
+const isRepriced = line => (line.catalog_amount ?? line.shelf) !== line.shelf
+
 const lineColumns = lines =>
   [
     column(t('商品', 'SKU'), 'text', 'sku'),
     { title: t('数量', 'Quantity'), kind: 'count', value: line => line.qty / 1000 },
+    lines.some(line => line.staff) && column(t('员工', 'Staff'), 'text', 'staff'),
+    lines.some(isRepriced) && column(t('目录金额', 'Catalog price'), 'money', 'catalog_amount'),
     lines[0].shelf != null && column(t('原价', 'Shelf price'), 'money', 'shelf'),
     column(t('实付', 'Net'), 'money', 'net'),
   ].filter(Boolean)

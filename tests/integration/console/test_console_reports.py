@@ -6,7 +6,7 @@ import pytest
 from console_case import DESKTOP, ConsoleCase, OneDayChain, yuan
 from harness import wait_until
 
-PAGES = ("sales", "stored-value", "top-ups", "members", "promotions", "result", "loss-prevention")
+PAGES = ("sales", "stored-value", "top-ups", "members", "promotions", "staff", "result", "loss-prevention")
 CASHIER = "<b>wang</b>"
 
 

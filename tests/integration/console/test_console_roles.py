@@ -68,6 +68,7 @@ ACTIONS = {
     "export_stores": by_store(f"{SEES_STORES} at_relay", "/stores", "stores"),
     "export_sales": by_store(SEES_STORES, "/reports/sales?by=store", "sales"),
     "export_top_ups": by_store(SEES_STORES, "/reports/top-ups?by=store", "top-ups"),
+    "export_staff_credit": by_store(SEES_STORES, "/reports/staff", "staff-credit-"),
     "export_promotions": Action(f"rule_author {SEES_STORES}", page="/reports/promotions",
                                 files={"promotions": "one-off,2,"}, own={"promotions": "one-off,1,"}),
     "export_loss_prevention": by_store(SEES_STORES, "/reports/loss-prevention?by=store", "loss-prevention",
@@ -95,6 +96,7 @@ ACTIONS = {
     "compare_day": Action(BOOKS, "POST till-lists, POST days/*/*/comparison"),
     "explain_day": Action(BOOKS, "POST days/*/*/explanation"),
     "export_open_days": by_store(SEES_STORES, "/days", "open-days", host=".open-days"),
+    "export_price_changes": by_store(SEES_STORES, "/days", "price-changes-", host=".price-changes"),
     "export_day": Action(SEES_STORES, page="/days?store=0201&day={day}", files={"orders-": "S,119"}, host=".el-drawer"),
     "add_merchant": Action(BOOKS, "POST merchants"),
     "edit_merchant": Action(BOOKS, "POST merchants"),
@@ -229,7 +231,7 @@ class Actions(RolesCase):
         for store in ("0201", "0101"):
             opened = cls.till(store, "cards", card_no=f"6{store}")
             cls.till(store, "top-ups", order_no="T", card_no=f"6{store}", paid=77700, tender="cash")
-            cls.till(store, "sales", order_no="S", card_no=f"6{store}",
+            cls.till(store, "sales", order_no="S", card_no=f"6{store}", staff="7",
                      lines=[{"sku": "tea", "qty": 1000, "amount": 12000}])
             cls.till(store, "sales", order_no="C", card_no=f"6{store}", amount=100,
                      tenders=[{"type": "cash", "amount": 100}])
@@ -772,6 +774,12 @@ class Actions(RolesCase):
 
     def close_store(self):
         self.assertEqual(self.change_store("Close store", home="0101", code=self.start_store())["state"], "closed")
+
+    def export_price_changes(self):
+        """A real change would alter the figures of region 2, so each store's sale S gets only its row in the sums."""
+        self.chain.sql("INSERT INTO trib.report_sum (topic, period, store, day, item, n1, n2, n3, n4, n5)"
+                       " SELECT 'price_change', 'day', store, business_day, 'S', incarnation, seq, 1, 15000, 12000"
+                       " FROM trib.entry WHERE order_no = 'S' ON CONFLICT DO NOTHING")
 
     def keep_staff(self):
         def change(button, **values):
