@@ -27,6 +27,8 @@ function editExtras(change) {
   edit(data => (data.extras = inTurn(change(data.extras))))
 }
 
+const select = extra => (sale.selected = draft().lines.length + draft().extras.indexOf(extra))
+
 function addExtra(extra) {
   if (draft().extras.length >= MAX_EXTRAS)
     throw mistake(
@@ -34,7 +36,7 @@ function addExtra(extra) {
       'An order has at most 20 packages and memberships. Charge these first.',
     )
   editExtras(extras => [...extras, extra])
-  sale.selected = draft().lines.length + draft().extras.indexOf(extra)
+  select(extra)
 }
 
 export function removeExtra(extra) {
@@ -63,6 +65,7 @@ function addUse(use) {
   else addExtra({ kind: 'use', ...use, uses: 1 })
   const at = draft().lines.findIndex(line => line.sku === offerOf(use.id)?.sku)
   if (at >= 0) setPieces(at, draft().lines[at].pieces - 1)
+  select(useOf(use.id, use.lot))
 }
 
 /* The host checks the right to a lower price at the payment. */
@@ -151,12 +154,18 @@ function coupons() {
     const isChosen = draft().coupons.includes(rule)
     return {
       name: label(rule),
-      hint: joined(t(`优惠券 ${all.length} 张`, `coupon × ${all.length}`), until(all[0]?.last_day)),
+      hint: joined(all.length !== 1 && `× ${all.length}`, until(all[0]?.last_day)) || t('优惠券', 'coupon'),
       isChosen,
       act: () => setCoupon(rule, !isChosen),
     }
   })
 }
+
+const claiming = () => ({
+  name: t('领取优惠券', 'Claim a coupon'),
+  hint: t('输入或扫描券码', 'with its code'),
+  act: claimCoupon,
+})
 
 const memberships = () =>
   (sale.member.memberships ?? [])
@@ -200,14 +209,9 @@ export async function chooseEntitlement() {
   if (!sale.member) throw NO_MEMBER
   const [{ order }, { account }] = [slot, draft()]
   const isSame = () => slot.order === order && sale.member?.account === account
-  const claim = {
-    name: t('领取优惠券', 'Claim a coupon'),
-    hint: t('输入或扫描券码', 'with its code'),
-    act: claimCoupon,
-  }
   const groups = () => [
     [t('次卡扣次', 'Use a package'), packages()],
-    [t('优惠券', 'Coupons'), [...coupons(), claim]],
+    [t('优惠券', 'Coupons'), [...coupons(), claiming()]],
     [t('购买次卡或付费会员', 'Sell a package or membership'), offers()],
   ]
   const group = ([title, list], answer) =>
