@@ -182,7 +182,10 @@ export function createSlot({
       else leave(order, order.phase !== 'done' && GONE)
       return
     }
-    if (!isMine(draft)) return leave(order, GONE)
+    if (!isMine(draft)) {
+      order.savedIds.push(...idsOf({ ...blank(), ...draft.data.order })) // a save's answer may have been lost
+      return leave(order, GONE)
+    }
     order.verb = draft.verb
     if (draft.state === 'cancelled') {
       await call('DELETE', `/drafts/${order.no}?rev=${draft.rev}`).catch(refusal) // the employee may lack the right
