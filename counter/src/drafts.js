@@ -71,7 +71,7 @@ export function showOwnDraft() {
 export const forgetOrders = () => slots.forEach(slot => slot.forget())
 
 /* Repeats `send` while its outcome is not settled, until the deadline. */
-async function insist(send, deadline = performance.now() + RETRY_FOR_MS) {
+export async function insist(send, deadline = performance.now() + RETRY_FOR_MS) {
   for (;;) {
     try {
       return await send({ timeoutMs: Math.round(Math.min(3000, Math.max(1000, deadline - performance.now()))) })
@@ -259,8 +259,9 @@ export function createSlot({
     })
   }
 
-  /* Submits the open order. It ends as `done` or `unknown`, or else it is open again and this throws the refusal. */
-  slot.submit = async body => {
+  /* Submits the open order. It ends as `done` or `unknown`, or else it is open again and this throws the refusal.
+   * `about` is as for withApproval(). */
+  slot.submit = async (body, about) => {
     const { order } = slot
     const { path } = callOf(order.data)
     const send = approval => insist(options => call('POST', path, { ...body, order_no: order.no, approval }, options))
@@ -273,7 +274,7 @@ export function createSlot({
         await insist(options => put(order, options)) // CT2
         if (order.phase === 'done') return
         isSent = true
-        finish(order, await withApproval(send))
+        finish(order, await withApproval(send, about))
       } catch (error) {
         if (order.phase === 'done') return
         if (isSent && [...UNSETTLED, 'order_conflict'].includes(refusal(error).code)) {

@@ -19,7 +19,7 @@ export function StaffChoices({ form, staff }) {
   </div>`
 }
 
-function askApproval(right, error, chosen) {
+function askApproval(right, about, error, chosen) {
   const staff = session.value.staff.filter(one => one.has_pin && one.rights.includes(right))
   if (staff.length === 0)
     throw mistake(
@@ -32,6 +32,7 @@ function askApproval(right, error, chosen) {
     fields: { staff: chosen ?? staff[0].staff, pin: '' },
     error,
     body: form => html`<div class="stack">
+      ${about && html`<p class="banner limited"><b>${about()}</b></p>`}
       <p>
         ${t(
           `此操作需要“${RIGHTS[right]()}”权限，授权仅限本次。`,
@@ -45,8 +46,9 @@ function askApproval(right, error, chosen) {
   })
 }
 
-/* Calls `send(approval)`, at first without one. Throws the host's refusal if nobody approves. */
-export async function withApproval(send) {
+/* Calls `send(approval)`, at first without one. Throws the host's refusal if nobody approves. `about()` says
+ * what is approved, so that a cashier cannot ask for one thing and send another. */
+export async function withApproval(send, about) {
   let approval
   let right
   for (;;) {
@@ -56,7 +58,7 @@ export async function withApproval(send) {
       const isAboutApprover = approval && error.param === 'approval'
       if (error.code !== 'approval_required' && !isAboutApprover) throw error
       right = error.right ?? right
-      approval = await askApproval(right, approval && error, isAboutApprover ? approval.staff : undefined)
+      approval = await askApproval(right, about, approval && error, isAboutApprover ? approval.staff : undefined)
       if (!approval) throw error
     }
   }

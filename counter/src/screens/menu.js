@@ -1,14 +1,19 @@
-// The counter's screens, in the order of the menu. A screen with a `right` is only for employees who have it.
+// The counter's screens, in the order of the menu. A screen with a `right` is only for employees who have it,
+// or one of them.
+import { Orders } from '../orders/screen.js'
 import { Sell } from '../sell/screen.js'
 import { may } from '../session.js'
 import { route, t } from '../shared.js'
 import { Settings } from './settings.js'
 
+const SERVING = ['sell', 'top_up', 'refund', 'manage']
+
 const SCREENS = [
   { path: '/sell', icon: 'sell', title: () => t('收银', 'Sell'), right: 'sell', view: Sell },
+  { path: '/orders', icon: 'orders', title: () => t('订单', 'Orders'), right: SERVING, view: Orders },
   { path: '/settings', icon: 'settings', title: () => t('设置', 'Settings'), view: Settings },
 ]
 
-export const visibleScreens = () => SCREENS.filter(screen => !screen.right || may(screen.right))
+export const visibleScreens = () => SCREENS.filter(screen => !screen.right || [screen.right].flat().some(may))
 
 export const currentScreen = () => visibleScreens().find(screen => screen.path === route.path) ?? visibleScreens()[0]

@@ -1,6 +1,6 @@
 // What Payment does: it chooses tenders, checks what the cashier has entered, and submits the sale.
 import { call, clock, isHostDown, mistake, refusal } from '../api.js'
-import { articleOfCode, inCash } from '../catalog.js'
+import { articleName, articleOfCode, articleOfSku, inCash } from '../catalog.js'
 import { randomId, readDrafts } from '../drafts.js'
 import { readYuan, writeYuan } from '../parts/controls.js'
 import { PinPad, ask, askNumber, takePin } from '../parts/dialog.js'
@@ -191,7 +191,7 @@ async function isMeantAgain(payable) {
   })
 }
 
-const askPin = error =>
+export const askPin = error =>
   ask({
     title: () => t('请顾客输入卡密码', "The customer enters the card's PIN"),
     action: () => t('确定', 'OK'),
@@ -211,6 +211,15 @@ function payment({ quote, stored }) {
   return { tenders, expected_payable: quote.payable }
 }
 
+/* What an approver must know: each changed price of a piece, and the total. */
+function changesInWords(quote) {
+  const changes = (payingExtra() ? [] : draft().lines)
+    .map(({ sku, price }) => ({ article: articleOfSku(sku), price }))
+    .filter(({ article, price }) => price !== undefined && article.price !== undefined)
+    .map(({ article, price }) => `${articleName(article)} ${money(article.price)} → ${money(price)}`)
+  return [...changes, t(`应收 ${money(quote.payable)}`, `Total ${money(quote.payable)}`)].join(' · ')
+}
+
 /* Submits the order, with as many tries at the PIN as the host allows. */
 async function submit({ quote, stored }) {
   const { order } = slot
@@ -223,7 +232,7 @@ async function submit({ quote, stored }) {
     if ((needsPin && !pin) || slot.order !== order || order.phase !== 'open' || order.data !== data) return
     data.payable = quote.payable
     try {
-      await slot.submit({ ...body, pin })
+      await slot.submit({ ...body, pin }, () => changesInWords(quote))
       if (pin && slot.order === order && order.phase === 'done' && remainder()) sale.pin = pin
       return
     } catch (error) {

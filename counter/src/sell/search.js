@@ -1,10 +1,11 @@
-// Decides what a scan, or the text in the search field, means: an article or a member.
+// Decides what a scan, or the text in the search field, means: an article, a receipt or a member.
 import { call, mistake } from '../api.js'
 import { articleName, articleOfCode, articlesNamed } from '../catalog.js'
 import { readYuan } from '../parts/controls.js'
 import { ask, askNumber } from '../parts/dialog.js'
+import { isTxn } from '../parts/search-field.js'
 import { isOffline } from '../session.js'
-import { html, money, t } from '../shared.js'
+import { go, html, money, t } from '../shared.js'
 import { addLine, sale, setMember, slot, valueOf } from './sale.js'
 
 /* What WeChat Pay and Alipay show on a customer's phone. Whoever has it can take the customer's money. */
@@ -133,6 +134,7 @@ async function takeMember(text, mine, { isTyped = false, article }) {
 
 export async function takeScan(text) {
   const article = articleOfCode(text)
+  if (!article && isTxn(text)) return go('/orders', { txn: text })
   await (article ? addArticle(article) : findMember(text))
 }
 
@@ -140,6 +142,7 @@ export async function takeScan(text) {
 export async function takeText(text) {
   const article = articleOfCode(text)
   if (/^\d{4}$/.test(text)) return findMember(text, { isTyped: true, article })
+  if (!article && isTxn(text)) return go('/orders', { txn: text })
   const named = article ? [article] : namedBy(text)
   await (named.length === 1 ? addArticle(named[0]) : findMember(text, { isTyped: true }))
 }

@@ -12,7 +12,8 @@ from harness import wait_until
 DESKTOP, HANDHELD = (1366, 768), (360, 720)
 CLICKABLE = "button, button > span, a"  # a button's own text may end with its key
 TYPIST_S, SCANNER_S = 0.2, 0.004
-NAMED = {"Enter": 13, "Escape": 27, "Tab": 9, "ArrowDown": 40, "F1": 112, "F2": 113, "F8": 119, "F9": 120}
+NAMED = {"Enter": 13, "Escape": 27, "Tab": 9, "ArrowLeft": 37, "ArrowUp": 38, "ArrowRight": 39, "ArrowDown": 40,
+         "Delete": 46, **{f"F{n}": 111 + n for n in range(1, 11)}}
 SIGNS = {" ": "Space", ".": "Period", "-": "Minus", "+": "NumpadAdd", "*": "NumpadMultiply"}
 CONTROL, SHIFT = 2, 8
 

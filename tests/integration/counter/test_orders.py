@@ -11,7 +11,7 @@ import time
 
 import pytest
 
-from counter_case import MANAGER, MANAGER_PIN, PIN, WRONG, CounterCase, CounterChain, Device
+from counter_case import MANAGER, MANAGER_PIN, PIN, WHY, WRONG, CounterCase, CounterChain, Device
 from console_case import OneDayChain
 from harness import wait_until
 
@@ -201,6 +201,19 @@ class Elsewhere(OrdersCase):
 
         self.assertEqual(quote["by_cause"], {"customer": 300000, "merchant": 300000})
         self.assertEqual(self.order("refunds", **of, amount=300000, card_no=card)["amount"], 300000)
+
+    def test_value_that_hq_has_issued_is_quoted_with_the_pin(self):
+        card = self.number("62000")
+        account = self.manager.expect(201, "POST cards", {"card_no": card, "pin": PIN})["account"]
+        self.chain.wait_booked()
+        self.chain.tribctl("account", "adjust", account, "--principal", "30.00", *WHY)
+        lot = wait_until(lambda: [one["txn"] for one in self.manager.expect(200, f"GET accounts/{account}/activities")
+                                  ["activities"] if one["kind"] == "issued"])[0]
+        of = {"of": {"txn": lot}}
+
+        self.assertEqual(self.cashier.expect(200, f"GET receipts/{lot}")["amount"], 3000)
+        self.manager.expect("pin_required", QUOTE, of)
+        self.assertEqual(self.manager.expect(200, QUOTE, {**of, "card_no": card, "pin": PIN})["amount"], 3000)
 
 
 @pytest.mark.slow(seconds=8)

@@ -1,0 +1,175 @@
+// What the cashier does with the open receipt: refund it, cancel its order, reprint it, or exchange its goods.
+import { call, isHostDown, mistake, refusal } from '../api.js'
+import { insist, readDrafts } from '../drafts.js'
+import { withApproval } from '../parts/approval.js'
+import { readYuan, writeYuan } from '../parts/controls.js'
+import { ask, askNumber } from '../parts/dialog.js'
+import { warn } from '../parts/notice.js'
+import { askPin } from '../sell/checkout.js'
+import { hasItems, setMember } from '../sell/sale.js'
+import { health } from '../session.js'
+import { go, html, money, t } from '../shared.js'
+import { Payout, isCashRounded, undoing } from './payout.js'
+import { askProof } from './proof.js'
+import {
+  choose,
+  hasChoice,
+  inProgress,
+  isOwn,
+  isTopUp,
+  opened,
+  outcome,
+  refresh,
+  request,
+  requote,
+  slot,
+  unsettled,
+} from './refund.js'
+import { customerName, kindName } from './words.js'
+
+const CHANGED = mistake(
+  '这张小票刚有变动，本次未作处理。请核对后重新确认。',
+  'This receipt has just changed, and nothing was done. Check it, and confirm again.',
+)
+const AMOUNT_CHANGED = mistake(
+  '可退金额已变化，尚未退款。请告知顾客后重新确认。',
+  'The amount has changed, and nothing was refunded. Tell the customer, and confirm again.',
+)
+const CANCELLED_BEFORE = mistake(
+  '这一单此前已经撤销，请勿再次退钱或收钱。',
+  'This order was cancelled before. Do not hand over or collect the money again.',
+)
+const CANCEL_UNKNOWN = mistake(
+  '还不知道是否已撤销，先不要退钱。主机恢复后，请重新打开这张小票查看。',
+  'The cancel has no result yet, so hand over nothing. Open this receipt again when the host answers.',
+)
+
+/* Runs one action at a time, and shows its refusal beside the receipt. */
+async function act(action) {
+  if (opened.isBusy || isHostDown.value) return
+  Object.assign(opened, { isBusy: true, error: null })
+  try {
+    await action()
+  } catch (error) {
+    opened.error = refusal(error)
+  } finally {
+    opened.isBusy = false
+  }
+}
+
+export async function enterAmount() {
+  const { txn, amount: paid, refunded } = opened.receipt
+  const rest = paid - refunded
+  const amount = await askNumber({
+    title: () => t('按金额退款', 'Refund an amount'),
+    label: () => t('金额（元）', 'Amount (yuan)'),
+    placeholder: writeYuan(rest),
+    read(text) {
+      if (readYuan(text) < 1 || readYuan(text) > rest)
+        throw mistake(`请输入 ¥0.01 到 ${money(rest)} 之间的金额。`, `Enter an amount from ¥0.01 to ${money(rest)}.`)
+      return readYuan(text)
+    },
+  })
+  if (amount && txn === opened.txn) choose({ amount })
+}
+
+/* Throws if another lane has refunded or cancelled the receipt since it was shown, or may be doing so. */
+async function checkUnchanged() {
+  const { txn, refunded, state } = opened.receipt
+  const [now] = await Promise.all([call('GET', `/receipts/${txn}`), readDrafts()])
+  const isSame = now.refunded === refunded && now.state === state && inProgress(txn).length === 0
+  if (isSame || slot.order.phase !== 'open') return
+  await refresh()
+  requote()
+  throw CHANGED
+}
+
+/* What an approver must know, since the dialog may hide the receipt. */
+function subject(verb, amount) {
+  const { receipt } = opened
+  return () => `${verb()} ${money(amount)} · ${kindName(receipt)} ${receipt.txn} · ${customerName(receipt)}`
+}
+
+/* The amount of a top-up's refund goes with it, so that the host refuses to pay any other. */
+async function submit({ amount }) {
+  const { order } = slot
+  const { data } = order
+  const needsProof = isTopUp(opened.receipt)
+  const body = { ...request(), cause: data.cause, ...(needsProof && amount > 0 && { amount }) }
+  const about = subject(() => t('退款', 'Refund'), amount)
+  let proof = needsProof ? await askProof(opened.member ?? {}) : {}
+  if (proof) await checkUnchanged()
+  while (proof && slot.order === order && order.phase === 'open' && order.data === data) {
+    data.quoted = amount
+    try {
+      return await slot.submit({ ...body, ...proof }, about)
+    } catch (error) {
+      if (needsProof && (error.param === 'amount' || error.code === 'refund_exceeds_sale')) {
+        requote()
+        throw AMOUNT_CHANGED
+      }
+      if (error.code !== 'pin_required' && (error.code !== 'pin_wrong' || error.locked_until)) throw error
+      const pin = await askPin(error)
+      proof = pin && { ...proof, pin }
+    }
+  }
+}
+
+/* The cashier confirms only a quote that is on the screen. */
+export const refund = () => opened.quote && !unsettled(opened.txn) && act(() => submit(outcome()))
+
+/* A cancel corrects a mistake of the day. Later, a sale or top-up is refunded; nothing else undoes the other orders. */
+export function canCancel({ txn, verb, state, refunded, business_day: day, order_no: no }) {
+  if (!no || !isOwn(txn) || verb === 'cancel' || state !== 'done' || refunded > 0) return false
+  return ['refund', 'redemption'].includes(verb) || day === health.value.business_day
+}
+
+const askCancel = receipt =>
+  ask({
+    title: () => t(`撤销 ${receipt.txn}？`, `Cancel ${receipt.txn}?`),
+    action: () => t('确认撤销', 'Yes, cancel it'),
+    isRisky: true,
+    body: () => html`<div class="stack">
+      <p>${t('整单作废，撤销后不能恢复。', 'The whole order is undone. That cannot be taken back.')}</p>
+      <${Payout} of=${undoing(receipt)} isRounded=${isCashRounded(receipt)} />
+    </div>`,
+  })
+
+/* A cancel needs no draft: it has its order's number, so the host does it only once. */
+async function sendCancel({ order_no: no, order_lane: lane, order_day: day, verb, amount }) {
+  let mayBeOurs = false
+  const post = (approval, options) =>
+    call('POST', `/orders/${encodeURIComponent(no)}/cancel`, { verb, lane, day, approval }, options).catch(error => {
+      mayBeOurs ||= error.code === 'unreachable'
+      throw error
+    })
+  const about = subject(() => t('撤销', 'Cancel'), amount)
+  const send = approval => insist(options => post(approval, options))
+  const answer = await withApproval(send, about).catch(error => {
+    throw error.code === 'unreachable' ? CANCEL_UNKNOWN : error
+  })
+  await refresh()
+  if (answer.replayed && !mayBeOurs) throw CANCELLED_BEFORE
+  if (answer.reversed) opened.cancelled = answer
+}
+
+export async function cancel() {
+  const { receipt } = opened
+  if (!canCancel(receipt) || hasChoice() || !(await askCancel(receipt)) || receipt.txn !== opened.txn) return
+  await act(() => checkUnchanged().then(() => sendCancel(receipt)))
+}
+
+/* The cashier has seen the result (CT3). */
+export function dismiss() {
+  if (opened.cancelled) opened.cancelled = null
+  else slot.dismiss()
+}
+
+/* Goes on to the sale of the new goods, for the same member. A sale that is in progress stays as it is. */
+export function exchange() {
+  const { member } = opened
+  dismiss()
+  if (hasItems()) warn(mistake('请先处理收银页上的这一单。', 'Finish or hold this sale first.'))
+  else setMember(member?.status === 'active' ? member : null)
+  go('/sell')
+}

@@ -1,0 +1,60 @@
+// Shows where the money of a refund or a cancel goes. The host has computed the amounts.
+import { inCash } from '../catalog.js'
+import { Figure } from '../sell/cart.js'
+import { valueOf } from '../sell/sale.js'
+import { count, html, money, t, tenderName } from '../shared.js'
+
+/* Only the cash of sales and of their refunds is rounded (CT9). The refund of a top-up has a `cause`. */
+export const isCashRounded = ({ verb, cause }) => verb !== 'top_up' && !cause
+
+/* What a cancel of the whole order will do, in the shape of a cancel's answer. */
+export function undoing({ verb, tenders, points, package: sold, uses }) {
+  const others = tenders.filter(one => one.type !== 'stored_value').map(one => ({ ...one, tender: one.type }))
+  const stored = tenders.find(one => one.type === 'stored_value')?.amount ?? 0
+  const restored = { principal: verb === 'refund' ? -stored : stored, bonus: 0, points: points ?? 0 }
+  return { [verb === 'refund' ? 'collect' : 'paid_out']: others, restored, package: sold, uses }
+}
+
+/* Each row is `[name, value, class?]`, or false if it does not apply. */
+export const figuresOf = rows =>
+  rows.filter(Boolean).map(([name, value, kind]) => html`<${Figure} name=${name} value=${value} kind=${kind} />`)
+
+function tenderFigure({ tender, amount, payment_ref: reference }, isOut, isRounded) {
+  const name = tenderName(tender)
+  if (tender !== 'cash') {
+    const how = isOut ? t('请在收款终端上退款', 'Refund it on the terminal') : t('请重新收款', 'Collect it again')
+    return [[name, html`<small>${how} ${reference}</small>`], money(amount), 'handed']
+  }
+  const cash = isRounded ? inCash(amount) : amount
+  const words = isOut ? t('退还现金', 'Hand out in cash') : t('收回现金', 'Collect in cash')
+  return [words + (cash < amount ? t('（已抹零）', ' (rounded)') : ''), money(cash), 'handed']
+}
+
+function cardFigures({ restored, taken, package: sold, uses, gift_lapsed: expired }) {
+  const value = valueOf(restored)
+  const bonus = [t('赠送金作废', 'Bonus that ends'), money(taken?.bonus)]
+  if (sold && taken) return [[t('剩余次数作废', 'Uses that end'), count(uses)]]
+  if (sold && value > 0) return [[t('退回次卡的次数', 'Uses back on the package'), count(uses)]]
+  return [
+    value > 0 && [t('退回卡内', 'Back onto the card'), money(value)],
+    value < 0 && [t('从卡内扣回', 'Taken from the card'), money(-value)],
+    taken && [t('从卡内扣回', 'Taken from the card'), money(valueOf(taken))],
+    taken?.bonus > 0 && bonus,
+    expired > 0 && [t('已过期的赠送金，不退', 'Expired bonus, not returned'), money(expired)],
+  ]
+}
+
+/* `of` is the quote or the answer of a refund, or the answer of a cancel. */
+export function Payout({ of, isRounded }) {
+  const { paid_out: out = [], collect = [], restored, points_clawed_back: points } = of
+  const figures = [
+    ...out.map(one => tenderFigure(one, true, isRounded)),
+    ...collect.filter(one => one.amount > 0).map(one => tenderFigure(one, false, isRounded)),
+    ...cardFigures(of),
+    restored.points > 0 && [t('退回积分', 'Points given back'), count(restored.points)],
+    points > 0 && [t('扣回积分', 'Points taken back'), count(points)],
+  ]
+  return html`<dl class="figures payout">
+    ${figuresOf(figures)}
+  </dl>`
+}

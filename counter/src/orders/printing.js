@@ -1,0 +1,44 @@
+// Prints a refund or a cancel when its result appears, and prints any receipt again.
+import { call } from '../api.js'
+import { warn } from '../parts/notice.js'
+import { printOrder } from '../print/print.js'
+import { watch } from '../shared.js'
+import { undoing } from './payout.js'
+import { opened, slot } from './refund.js'
+
+/* An answer numbers its lines, but only the sale's receipt has their SKUs. */
+const withSkus = (answer, sale) => answer.lines?.map(line => ({ ...line, sku: sale?.lines?.[line.line - 1]?.sku }))
+
+const result = () => opened.cancelled ?? slot.order.result
+
+export function printResult(options) {
+  const { txn, receipt, member } = opened
+  printOrder({ ...result(), lines: withSkus(result(), receipt), of_txn: txn }, { member, ...options })
+}
+
+watch(
+  () => opened.receipt && result(),
+  answer => answer && printResult(),
+)
+
+/* The order's first answer, with the balance of that time. No look-up gives the answer to a cancel. */
+async function answerOf(receipt) {
+  const { txn, at, amount, verb, cancels, order_no: no, order_lane: lane, order_day: day, tenders } = receipt
+  if (cancels) return { ...undoing({ verb: cancels, tenders }), txn, at, amount, state: 'cancelled', reversed: true }
+  const { orders } = await call('GET', `/orders/${encodeURIComponent(no)}${day ? `?lane=${lane}&day=${day}` : ''}`)
+  const answer = orders.find(one => one.verb === verb)
+  if (verb === 'top_up') return { ...answer, tenders }
+  if (verb === 'sale') return { ...answer, lines: receipt.lines }
+  const sale = answer.lines && (await call('GET', `/receipts/${receipt.of}`).catch(() => null))
+  return { ...answer, lines: withSkus(answer, sale) }
+}
+
+export async function reprint() {
+  const { receipt, member } = opened
+  try {
+    const answer = await answerOf(receipt)
+    printOrder({ ...answer, operator: receipt.operator, of_txn: receipt.of }, { isReprint: true, member })
+  } catch (error) {
+    warn(error)
+  }
+}

@@ -1,0 +1,243 @@
+// Draws the open receipt, with what can be refunded of it.
+import { clock, isHostDown } from '../api.js'
+import { articleName, articleOfSku } from '../catalog.js'
+import { Button, Key, once } from '../parts/controls.js'
+import { Refusal, warn } from '../parts/notice.js'
+import { health } from '../session.js'
+import { count, html, money, t } from '../shared.js'
+import { canCancel, cancel, enterAmount, refund } from './actions.js'
+import { Payout, figuresOf } from './payout.js'
+import { reprint } from './printing.js'
+import {
+  PIECE,
+  canRefund,
+  choose,
+  chosenQty,
+  draft,
+  edit,
+  hasChoice,
+  isOwn,
+  isTopUp,
+  open,
+  opened,
+  outcome,
+  returnable,
+  slot,
+  step,
+  unsettled,
+} from './refund.js'
+import { amountInWords, customerName, kindName, kindOf, staffName, subjectName, tenderWord } from './words.js'
+
+const CAUSES = { customer: ['顾客原因', "Customer's wish"], merchant: ['商家原因', "Store's fault"] }
+
+export const close = () => open(null).catch(warn)
+
+/* The package or membership that the receipt has sold, as the account has it now. */
+function held() {
+  const { packages = [], memberships = [] } = opened.member ?? {}
+  return [...packages, ...memberships].find(one => one.txn === opened.txn)
+}
+
+/* The receipt of an imported package does not say that it is one. */
+const kind = () => (held()?.package ? 'package' : kindOf(opened.receipt))
+
+const isLeft = receipt =>
+  canRefund(receipt) &&
+  (isTopUp(receipt) || receipt.refunded < receipt.amount || returnable(receipt).some(one => one.returned_qty < one.qty))
+
+const isPrintable = ({ txn, order_no: no }) => Boolean(no) && isOwn(txn)
+const mayRefund = () => isLeft(opened.receipt) && !unsettled(opened.txn)
+const takesAmount = () => mayRefund() && ['sale', 'membership'].includes(kind())
+const hasCause = () => hasChoice() && !['sale', 'use'].includes(kind())
+const mayGoToCard = () =>
+  !isTopUp(opened.receipt) && opened.receipt.account && (draft().toCard || opened.quote?.paid_out.length > 0)
+
+const chooseAll = () => choose({ isAll: !draft().isAll })
+const toggleCard = () => edit({ toCard: !draft().toCard })
+const toggleCause = () => edit({ cause: draft().cause === 'customer' ? 'merchant' : 'customer' })
+
+export function receiptKeys() {
+  const last = returnable(opened.receipt).length - 1
+  const move = by => () => (opened.line = Math.max(0, Math.min(last, opened.line + by)))
+  const onLines = {
+    ArrowLeft: move(-1),
+    ArrowRight: move(1),
+    '+': () => step(opened.line, 1),
+    '-': () => step(opened.line, -1),
+  }
+  return {
+    ...(hasChoice() && { ArrowUp: move(-1), ArrowDown: move(1), Enter: refund }),
+    ...(mayRefund() && { '*': chooseAll, ...(last >= 0 && onLines) }),
+    F10: isPrintable(opened.receipt) && reprint,
+    F2: takesAmount() && enterAmount,
+    F3: hasCause() && toggleCause,
+    F4: mayGoToCard() && toggleCard,
+    Delete: cancel,
+  }
+}
+
+function Head({ receipt }) {
+  const { at, business_day: day, operator, approved_by: approver } = receipt
+  const facts = [
+    at && (day === health.value.business_day ? clock(at) : `${at.slice(0, 10)} ${clock(at)}`),
+    customerName(receipt),
+    operator && t(`收银 ${staffName(operator)}`, `Cashier ${staffName(operator)}`),
+    approver && t(`授权 ${staffName(approver)}`, `Approved by ${staffName(approver)}`),
+  ]
+  return html`<header>
+    <div>
+      <h2>${receipt.txn}</h2>
+      <small>${facts.filter(Boolean).join(' · ')}</small>
+    </div>
+    ${isPrintable(receipt) && html`<${Button} text=${t('补打', 'Reprint')} shortcut="F10" act=${reprint} />`}
+    <button type="button" class="close" aria-label=${t('关闭小票', 'Close the receipt')} onClick=${close}>×</button>
+  </header>`
+}
+
+function Line({ line, at }) {
+  const name = line.sku ? articleName(articleOfSku(line.sku)) : subjectName(opened.receipt)
+  const [back, left] = [line.returned_qty / PIECE, (line.qty - line.returned_qty) / PIECE]
+  const chosen = chosenQty(line) / PIECE
+  const isChanged = line.catalog_amount !== undefined && line.catalog_amount !== line.amount
+  const facts = [
+    line.sku && t(`实付 ${money(line.net)}`, `Paid ${money(line.net)}`),
+    isChanged && t(`已改价，原价 ${money(line.catalog_amount)}`, `price changed from ${money(line.catalog_amount)}`),
+    back > 0 && t(`已退 ${back}`, `${back} returned`),
+  ]
+  const button = (by, sign, text) =>
+    html`<button type="button" aria-label=${`${text} ${name}`} onClick=${() => step(at, by)}>${sign}</button>`
+  const steps = html`<span class="pieces">
+    ${button(-1, '−', t('少退', 'Return fewer:'))}
+    <span>${chosen} / ${left}</span>
+    ${button(1, '+', t('多退', 'Return more:'))}
+  </span>`
+  return html`<li class=${{ selected: mayRefund() && at === opened.line, chosen: chosen > 0 }}>
+    <p class="what">
+      <span class="name">${name}</span>
+      <small>${facts.filter(Boolean).join(' · ')}</small>
+    </p>
+    ${mayRefund() && left > 0 ? steps : html`<span class="pieces">× ${line.qty / PIECE}</span>`}
+  </li>`
+}
+
+const link = txn => html`<${Button} text=${txn} kind="link" act=${() => open(txn).catch(warn)} />`
+
+function Facts({ receipt }) {
+  const { name = subjectName(receipt), uses, uses_left: left, first_day: first, last_day: last } = held() ?? {}
+  const taken = opened.quote?.uses_taken ?? uses - left
+  const figures = [
+    [name ?? kindName(receipt), amountInWords(receipt), 'handed'],
+    ...receipt.tenders.map(({ type, amount }) => [tenderWord(receipt, type), money(amount)]),
+    taken >= 0 && [t('已用次数', 'Uses taken'), `${count(taken)} / ${count(uses ?? receipt.uses)}`],
+    first && [t('有效期', 'Period'), `${first} – ${last}`],
+    receipt.refunded > 0 && [t('已退款', 'Refunded so far'), money(receipt.refunded), 'off'],
+    receipt.of && [t('原小票', 'Original receipt'), link(receipt.of)],
+    receipt.cancel_txn && [t('已撤销', 'Cancelled by'), link(receipt.cancel_txn)],
+  ]
+  return html`<dl class="figures">${figuresOf(figures)}</dl>`
+}
+
+function allInWords() {
+  if (kind() === 'package') return t('退次卡', 'Cancel the package')
+  if (kind() === 'membership') return t('退付费会员', 'Cancel the membership')
+  if (kind() === 'use') return t('全部退回', 'Undo all uses')
+  return isTopUp(opened.receipt) ? t('退还卡内余款', 'Pay back what is left') : t('全部退', 'All of it')
+}
+
+const Toggle = ({ text, shortcut, isOn, act }) => html`<button type="button" aria-pressed=${isOn} onClick=${once(act)}>
+  <span>${text}</span>
+  ${shortcut && html`<${Key} name=${shortcut} />`}
+</button>`
+
+function Choices() {
+  const { isAll, amount, toCard, cause } = draft()
+  const byCause = opened.quote?.by_cause
+  const causeButton = ([id, words]) =>
+    html`<${Toggle}
+      text=${[t(...words), byCause && html`<b>${money(byCause[id])}</b>`]}
+      shortcut=${id !== cause && 'F3'}
+      isOn=${id === cause}
+      act=${() => edit({ cause: id })}
+    />`
+  const byAmount = { text: t('按金额', 'An amount'), isOn: amount !== null, act: enterAmount }
+  const ontoCard = { text: t('退到卡上', 'Onto the card'), isOn: toCard, act: toggleCard }
+  return html`<div class="stack">
+    <div class="choices">
+      <${Toggle} text=${allInWords()} shortcut="*" isOn=${isAll} act=${chooseAll} />
+      ${takesAmount() && html`<${Toggle} shortcut="F2" ...${byAmount} />`}
+      ${mayGoToCard() && html`<${Toggle} shortcut="F4" ...${ontoCard} />`}
+    </div>
+    ${hasCause() && html`<div class="choices causes">${Object.entries(CAUSES).map(causeButton)}</div>`}
+  </div>`
+}
+
+/* What else the customer must know before a package or a membership ends. */
+function consequence() {
+  if (kind() === 'package') return t('已用次数所得的积分保留。', 'The points of the uses taken stay with the member.')
+  if (kind() !== 'membership') return ''
+  return t(
+    '会员权益今天结束，其余积分保留。未另输金额时，只退尚未开始的天数，与原因无关。',
+    'The membership ends today, and other points stay. Unless you enter an amount, the days that have not begun ' +
+      'are refunded, whatever the cause.',
+  )
+}
+
+function Unsettled({ of }) {
+  const words = t(
+    `${of.lane} 号收银台正在处理这张小票的退款，请勿重复退款。`,
+    `Lane ${of.lane} has a refund of this receipt in progress. Do not refund it again.`,
+  )
+  return html`<div class="banner limited stack" role="status">
+    <span>${words}</span>
+    <${Button} text=${t('在本机继续', 'Resume it here')} act=${() => slot.resume(of).catch(warn)} />
+  </div>`
+}
+
+function Foot({ receipt }) {
+  const quote = hasChoice() && outcome()
+  const other = unsettled(receipt.txn)
+  const isStopped = !quote || opened.isBusy || isHostDown.value
+  const confirm = html`<button type="button" class="button danger charge" disabled=${isStopped} onClick=${once(refund)}>
+    <span>${kind() === 'use' ? t('退回次数', 'Undo') : t('退款', 'Refund')}</span>
+    <${Key} name="Enter" />
+    ${quote && kind() !== 'use' && html`<b>${money(quote.amount)}</b>`}
+  </button>`
+  const undo = { text: t('撤销这一单', 'Cancel this order'), shortcut: 'Delete', disabled: opened.isBusy, act: cancel }
+  return html`<footer class="stack" aria-busy=${hasChoice() && !opened.quote && !opened.error}>
+    ${other && html`<${Unsettled} of=${other} />`}
+    ${mayRefund() && html`<${Choices} />`}
+    ${quote && html`<${Payout} of=${quote} isRounded=${!isTopUp(receipt)} />`}
+    ${quote && consequence() && html`<p class="hint">${consequence()}</p>`}
+    <${Refusal} of=${opened.error} />
+    ${hasChoice() && !other && confirm}
+    ${!hasChoice() && !other && canCancel(receipt) && html`<${Button} ...${undo} />`}
+  </footer>`
+}
+
+function Missing() {
+  if (!opened.txn)
+    return html`<p class="empty">${t('选择一单，或扫小票、会员卡。', "Choose an order, or scan a receipt or a member's card.")}</p>`
+  return html`<div class="empty stack" aria-busy=${!opened.error}>
+    <h2>${opened.txn}</h2>
+    <${Refusal} of=${opened.error} />
+    <${Button} text=${t('返回', 'Back')} shortcut="Esc" act=${close} />
+  </div>`
+}
+
+export function Receipt() {
+  const { receipt } = opened
+  const label = t('小票', 'Receipt')
+  if (!receipt) return html`<section class="cart receipt" aria-label=${label}><${Missing} /></section>`
+  const lines = returnable(receipt)
+  return html`<section class="cart receipt" aria-label=${label}>
+    <${Head} receipt=${receipt} />
+    <div class="details" tabindex="0" role="group" aria-label=${t('明细', 'Details')}>
+      <${Facts} receipt=${receipt} />
+      ${lines.length > 0 && mayRefund() && html`<p class="hint">${t('退哪些？', 'What comes back?')}</p>`}
+      <ul class="lines">
+        ${lines.map((line, at) => html`<${Line} line=${line} at=${at} />`)}
+      </ul>
+    </div>
+    <${Foot} receipt=${receipt} />
+  </section>`
+}

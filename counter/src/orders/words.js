@@ -1,0 +1,58 @@
+// What to call an order, its customer and its tenders. An order is a row of the day's list, or a receipt.
+import { articleName, articleOfSku, catalog } from '../catalog.js'
+import { session } from '../session.js'
+import { count, money, t, tenderName } from '../shared.js'
+
+const KINDS = {
+  sale: ['消费', 'Sale'],
+  use: ['扣次', 'Use'],
+  membership: ['付费会员', 'Membership'],
+  top_up: ['充值', 'Top-up'],
+  package: ['次卡', 'Package'],
+  refund: ['退款', 'Refund'],
+  redemption: ['积分兑换', 'Redemption'],
+  cancel: ['撤销', 'Cancel'],
+}
+
+/* A key of KINDS. */
+export function kindOf(order) {
+  if (order.verb === 'sale' && order.package) return 'use'
+  if (order.verb === 'top_up' && order.package) return 'package'
+  return order.membership ? 'membership' : order.verb
+}
+
+export const kindName = order => t(...KINDS[kindOf(order)])
+
+/* Whether the customer gets the amount. Undoing a refund brings money in again. */
+export const isMoneyOut = ({ verb, cancels }) => verb === 'refund' || (verb === 'cancel' && cancels !== 'refund')
+
+export function amountInWords(order) {
+  if (order.points) return t(`${count(order.points)} 积分`, `${count(order.points)} points`)
+  return money(isMoneyOut(order) ? -order.amount : order.amount)
+}
+
+export const customerName = ({ walk_in, name, card }) =>
+  walk_in ? t('散客', 'Walk-in') : (name ?? card ?? t('会员', 'Member'))
+
+/* A till's operator, or an employee who has left, is not in the list. */
+export const staffName = staff => session.value.staff.find(one => one.staff === staff)?.name ?? staff
+
+/* Uses of a package are stored value only in the books. */
+export const tenderWord = (order, type) =>
+  order.package && type === 'stored_value' ? t('次卡', 'Package') : tenderName(type)
+
+export const paidBy = order => [...new Set(order.tenders.map(({ type }) => tenderWord(order, type)))].join(' + ')
+
+/* The name of the order's package, membership or redeemed article; undefined if it has none. */
+export function subjectName({ package: sold, membership, item }) {
+  const { packages, memberships } = catalog.value
+  if (sold) return packages.find(one => one.id === sold)?.name ?? sold
+  if (membership) return memberships.find(one => one.id === membership)?.name ?? membership
+  return item && articleName(articleOfSku(item))
+}
+
+export function stateInWords({ state, refunded, amount, verb }) {
+  if (state === 'cancelled') return t('已撤销', 'Cancelled')
+  if (refunded === 0) return ''
+  return verb === 'sale' && refunded < amount ? t('部分退款', 'Partly refunded') : t('已退款', 'Refunded')
+}

@@ -1,0 +1,243 @@
+"""The counter's screen Orders in Chromium: by keyboard, by touch on a handheld, and with lost answers."""
+
+import pytest
+
+from counter_case import MANAGER, MANAGER_PIN, PIN, WRONG
+from counter_page import DESKTOP, HANDHELD
+from counter_page_case import LONG_NAME, RULES, TEA, PageCase, PageChain
+from harness import wait_until
+
+REFUNDS = "POST /v1/refunds"
+# Sets how the device prints, and keeps the texts of each receipt in `papers`.
+PRINTER = """const pen = CanvasRenderingContext2D.prototype, drawn = []
+pen.realFillText ??= pen.fillText
+pen.fillText = function (text, ...at) { drawn.push(text); this.realFillText(text, ...at) }
+window.papers = []
+window.print = () => papers.push(drawn.splice(0).join(' '))
+return import('/src/print/print.js').then(({ printing }) => (printing.by = arguments[0]))"""
+
+
+@pytest.mark.slow(seconds=40)
+class OrdersPage(PageCase):
+    rules = {**RULES, "tiers": [{"name": "gold"}],
+             "packages": [{"id": "cuts", "name": "十次剪发", "uses": 10, "list": 5000, "price": 40000}],
+             "memberships": [{"id": "year", "name": "金卡年卡", "tier": "gold", "months": 12, "price": 36500}]}
+
+    @classmethod
+    def make_chain(cls):
+        return PageChain(stores=2)
+
+    def setUp(self):
+        super().setUp()
+        self.page.resize(DESKTOP)
+        self.page.js("location.hash = '/sell'")
+        self.page.wait_for(".sell")
+
+    def order(self, call, **body):
+        return self.manager.expect(201, f"POST {call}", {"order_no": self.number("N"), **body})["txn"]
+
+    def sale(self, card):
+        """Of 158.55: 30.00 from the card, and the rest in cash."""
+        return self.order("sales", card_no=card, lines=[{"sku": "TEA", "qty": 2000}, {"sku": "CUP", "qty": 1000}],
+                          tenders=[{"type": "stored_value", "amount": 3000}, {"type": "cash", "amount": 12855}])
+
+    def receipt(self, txn):
+        return self.manager.expect(200, f"GET receipts/{txn}")
+
+    def open(self, txn):
+        self.page.scan(txn)
+        self.page.see(txn, ".receipt header")
+        self.page.settle()
+
+    def confirm(self, quoted):
+        self.page.see(quoted, ".receipt .charge")
+        self.page.press("Enter")
+
+    def dismiss(self, words):
+        self.page.see(words, ".outcome.paid")
+        self.page.press(" ")
+        self.page.wait_for(".day")
+        self.page.settle()
+
+    def test_a_cashier_changes_a_price_and_refunds_by_keyboard_with_approval(self):
+        page, card, locked = self.page, self.member(), self.member(pin=PIN)
+        txn, top_up = self.sale(card), self.order("top-ups", card_no=locked, paid=10005, tender="cash")
+        self.chain.staff("add", "0101", "8", "--name", "小林", "--rights", "sell")
+        self.manager.expect(200, "PUT staff/8/pin", {"pin": PIN})
+        page.click("Lock")
+        self.sign_in("小林")
+
+        self.ring_up(card)
+        page.press("*", "Tab", "15", "Enter")
+        page.see("¥15.00", ".charge")
+        page.press(" ", "Enter")
+        page.see("Oolong tea ¥20.00 → ¥15.00", "dialog")
+        page.press(MANAGER_PIN, "Enter")
+        self.next_sale()
+        self.open(txn)
+        page.press("ArrowUp")
+        page.see(top_up, ".receipt h2")
+        page.press("ArrowUp")
+        page.see("price changed from ¥20.00", ".receipt")
+        page.see("Cashier 小林 · Approved by 王芳", ".receipt header")
+        self.assertEqual(page.texts(".day header .pieces"), [])
+
+        self.open(txn)
+        page.scan(TEA)
+        page.press("ArrowRight", "+", "ArrowLeft", "-")
+        page.see("¥120.90", ".payout")
+        page.look("orders-refund")
+        self.confirm("¥120.92")
+        page.see(f"Refund ¥120.92 · Sale {txn}", "dialog")
+        page.press(MANAGER_PIN, "Enter")
+        page.see("¥120.90", ".outcome .payout")
+        page.reload()
+        page.see("¥120.90", ".outcome .payout")
+        page.look("orders-refunded", ["zh"])
+        page.settle()
+        page.press("F2")
+        page.see("陈思雨", ".sell .member")
+        self.assertEqual([line["returned_qty"] for line in self.receipt(txn)["lines"]], [0, 1000])
+
+        self.open(top_up)
+        page.press("*")
+        self.confirm("¥100.05")
+        page.see("shows the card", "dialog")
+        page.scan(locked)
+        for pin in (WRONG, PIN):
+            page.see("card's PIN", "dialog")
+            page.press(pin, "Enter")
+            page.see("A manager approves", "dialog")
+            kept = page.js("return location.href + JSON.stringify(localStorage)")
+            self.assertNotIn(locked, str(self.drafts()) + kept)
+            page.press(MANAGER_PIN, "Enter")
+        page.see("¥100.05", ".outcome .handed")  # not rounded
+        self.dismiss("Refunded")
+        self.assertEqual(self.manager.expect(200, "GET orders?verb=refund")["orders"][0]["approved_by"], MANAGER)
+        page.click("Lock")
+        self.sign_in("周敏")
+
+    def test_packages_memberships_and_cancels_by_touch(self):
+        page, card = self.page, self.number("62005550")
+        self.till("POST cards", {"card_no": card, "member": {"name": LONG_NAME[:24], "phone": "138" + card[-8:]}})
+        package = self.order("top-ups", card_no=card, package="cuts", paid=40000, tender="wechat")
+        use = self.order("sales", card_no=card, package="cuts", uses=3)
+        year = self.order("sales", card_no=card, membership="year", tenders=[{"type": "cash", "amount": 36500}])
+        page.resize(HANDHELD)
+        page.tap("Orders")
+        page.wait_for(".day tbody")
+        page.look("orders-handheld")
+
+        page.tap("Use")
+        page.tap("Return more: 十次剪发")
+        page.see("Uses back on the package\n1", ".payout")
+        page.tap("Undo")
+        page.see("Uses left\n8", ".outcome")
+        page.tap("Done")
+        page.see("1 returned", ".receipt")
+
+        page.scan(card)
+        page.tap("十次剪发", "dialog b")
+        page.tap("Cancel the package")
+        page.see("¥300.00", ".causes")
+        page.tap("¥320.00", ".causes b")
+        page.see("WeChat Pay\nRefund it on the terminal\n¥320.00", ".payout")
+        page.see("Uses taken\n2 / 10", ".receipt")
+        page.see("points of the uses taken stay")
+        page.look("orders-package")
+        page.tap("Refund", ".charge span")
+        page.see("shows the card", "dialog")
+        page.scan(card)
+        page.see("¥320.00", ".outcome")
+        page.look("orders-package-refunded", ["en"])
+        page.tap("Done")
+
+        self.open(year)
+        page.tap("Cancel the membership")
+        page.see("¥364.0", ".charge")
+        page.tap("Refund", ".charge span", times=2)
+        page.tap("Done")
+        page.tap("Close the receipt")
+        page.tap("Refunds")
+        page.settle()
+        page.tap("Refund", "tbody tr:first-child button")
+        page.tap("Cancel this order")
+        page.see("Collect in cash", "dialog")
+        page.lose("POST /v1/orders", "answer")
+        page.tap("Yes, cancel it")
+        page.see("Collect in cash", ".outcome")
+        page.tap("Done")
+        self.assertEqual([self.receipt(txn)["refunded"] for txn in (use, package, year)], [5000, 32000, 0])
+
+    def test_no_fault_refunds_twice(self):
+        page, card = self.page, self.member()
+        txn = self.sale(card)
+        self.open(txn)
+
+        page.press("F2", "200", "Enter")
+        page.see("from ¥0.01 to ¥158.55", "dialog")
+        page.press("Escape", "F2", "10", "Enter")
+        page.lose(REFUNDS, "answer")
+        self.confirm("¥10.00")
+        self.dismiss("¥10.00")
+
+        page.press("F2", "20", "Enter")
+        page.see("¥20.00", ".charge")
+        self.order("refunds", of={"txn": txn}, amount=2000)  # at another lane
+        page.press("Enter")
+        page.see("has just changed", ".receipt .refusal")
+        page.lose(REFUNDS, "late", 1000)
+        self.confirm("¥20.00")
+        page.see("Result unknown")
+        page.look("orders-unknown", ["en"])
+        page.click("Discard")
+        page.wait_for(".day")
+        page.js("network.fault = null; return network.deliver()")
+        self.assertEqual((self.receipt(txn)["refunded"], self.drafts()), (3000, []))
+
+        no = self.number("R")
+        self.manager.expect(201, f"PUT drafts/{no}", {"rev": 0, "verb": "refund", "sent": True, "data": {
+            "isPending": True, "order": {"txn": txn, "amount": 500, "quoted": 500}}})
+        self.manager.expect(201, "POST refunds", {"order_no": no, "of": {"txn": txn}, "amount": 500})
+        page.click("Resume it here")
+        self.dismiss("¥5.00")
+        page.see("Refunded so far\n¥35.00", ".receipt")
+
+    def test_another_store_s_receipt_is_refunded_by_amount(self):
+        page, card = self.page, self.number("62005550")
+        self.chain.till("0102", "POST", "/v1/cards", {"card_no": card})
+        txn = self.chain.till("0102", "POST", "/v1/sales", {"order_no": card, "card_no": card, "amount": 900,
+                                                            "tenders": [{"type": "cash", "amount": 900}]})[2]["txn"]
+        self.chain.wait_booked()
+
+        page.scan("0101-1-99999")
+        page.wait_for(".receipt .refusal:not(:empty)")
+        self.open(txn)
+        page.press("F2", "4", "Enter")
+        page.see("Hand out in cash", ".payout")
+        page.press("F4")
+        page.see("Back onto the card\n¥4.00", ".payout")
+        self.confirm("¥4.00")
+
+        self.dismiss("Balance\n¥4.00")
+        self.assertEqual(self.receipt(txn)["refunded"], 400)
+
+    def test_a_refund_is_printed_and_a_reprint_is_marked(self):
+        page, card = self.page, self.member()
+        txn, top_up = self.sale(card), self.order("top-ups", card_no=card, paid=700, tender="alipay")
+        cancel = self.manager.expect(200, f"POST orders/{self.receipt(top_up)['order_no']}/cancel", {"verb": "top_up"})
+        page.js(PRINTER, "browser")
+        self.addCleanup(page.js, PRINTER, "none")
+
+        self.open(txn)
+        page.press("+")
+        self.confirm("¥18.81")
+        first = wait_until(lambda: page.js("return papers.pop()"))
+        self.dismiss("Refunded")
+
+        self.assertEqual([words in first for words in ("Oolong tea", txn, "REPRINT")], [True, True, False])
+        refund = self.manager.expect(200, "GET orders")["orders"][0]["txn"]
+        for one, words in {txn: "Celadon", refund: "Oolong", top_up: "CANCELLED", cancel["txn"]: top_up}.items():
+            self.open(one)
+            page.press("F10")
+            self.assertRegex(wait_until(lambda: page.js("return papers.pop()")), f"REPRINT.*{words}.*{one}")
