@@ -119,7 +119,8 @@ static int start_http(const struct config *c, const struct hqd_http *at)
 					       .large_body_max_bytes = 24
 								       << 20, /* 16 MiB in Base64 */
 					       .large_bodies_max = 4,
-					       .has_pages = true };
+					       .has_pages = true,
+					       .has_hsts = true };
 	static struct endpoint metrics;
 	char err[TLS_LISTENER_ERROR_BYTES];
 

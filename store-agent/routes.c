@@ -102,6 +102,21 @@ static bool find_caller(struct store *s, const struct http_request *req, struct 
 	return true;
 }
 
+/* Answer a request for the certificate of the host's CA, and return true. By this type, Android and iOS offer to
+ * install it. */
+static bool serve_ca(struct store *s, struct http_request *req)
+{
+	const char *pem = listeners_for_counter(&s->api->listeners)->ca.certificate;
+
+	if (pem == NULL || strcmp(http_path(req), "/ca.crt") != 0 ||
+	    strcmp(http_method(req), "GET") != 0)
+		return false;
+	http_reply_header(req, "Content-Type", "application/x-x509-ca-cert");
+	http_reply_header(req, "Cache-Control", "no-cache");
+	http_reply(req, 200, pem, strlen(pem));
+	return true;
+}
+
 /* Answer a browser's request for one of the counter's files, and return true. The answers to a till's
  * requests get no further headers. Neither does the catalog, which a browser may store: `no-store`
  * would make it fetch all articles each time. */
@@ -110,7 +125,7 @@ static bool serve_file(struct store *s, struct http_request *req)
 	const struct counter *c = &s->api->counter;
 
 	return c->is_on && http_bearer(req) == NULL && strcmp(http_path(req), "/v1/catalog") != 0 &&
-	       console_serve_counter(c->console_dir, req);
+	       (serve_ca(s, req) || console_serve_counter(c->console_dir, req));
 }
 
 /* Only a day's close may have a large body, because it lists orders. It needs a valid token, so

@@ -245,8 +245,9 @@ static int serve_http(struct relayd *d)
 	snprintf(subject, sizeof(subject), "trib-relay-%d", d->id.region);
 	if (d->settings->tls.is_set)
 		err = tls_listener_open(&d->tls, d->loop, &tls,
-					(struct http_server_options){ .has_pages = true }, &handler,
-					why);
+					(struct http_server_options){ .has_pages = true,
+								      .has_hsts = true },
+					&handler, why);
 	if (err == 0)
 		err = http_server_create(d->loop, &options, &handler, &d->http, why);
 	if (err != 0)

@@ -20,6 +20,7 @@
 enum {
 	LISTENER_HTTP,
 	LISTENER_LAN,
+	LISTENER_COUNTER,
 	LISTENER_SOCKET,
 };
 
@@ -29,7 +30,9 @@ _Static_assert(LISTENER_SOCKET + 1 == LISTENERS_MAX, "a place for each");
  * if the limit stays too low: then a new connection replaces an idle one instead of failing. */
 static unsigned raise_file_limit(const struct listeners_options *o)
 {
-	rlim_t n = 1 + (rlim_t)o->lan.is_set + (rlim_t)(o->socket_path != NULL), each;
+	rlim_t n = 1 + (rlim_t)o->lan.is_set + (rlim_t)o->counter.is_set +
+		   (rlim_t)(o->socket_path != NULL),
+	       each;
 	rlim_t want = n * ((rlim_t)o->connections_max + CLOSING_FILES) + OTHER_FILES;
 	struct rlimit l;
 
@@ -59,30 +62,34 @@ static int open_one(struct http_server **ret, struct ev_loop *loop, const char *
 	return r;
 }
 
-/* The result borrows `subject`. */
-static struct tls_listener_options lan_options(const struct listeners_options *o,
+/* `at` is o->lan or o->counter. The result borrows `subject`. */
+static struct tls_listener_options tls_options(const struct listeners_options *o,
+					       const struct config_tls *at,
 					       const struct listeners_site *site,
 					       char subject[SUBJECT_BYTES])
 {
 	snprintf(subject, SUBJECT_BYTES, "store-%s", site->store);
-	return (struct tls_listener_options){ .key = "lan_listen",
-					      .at = &o->lan,
-					      .data_dir = site->data_dir,
-					      .subject = subject,
-					      .wall_ms = site->wall_ms,
-					      .is_fingerprint_known = site->has_lanes };
+	return (struct tls_listener_options){
+		.key = at == &o->lan ? "lan_listen" : "counter_listen",
+		.at = at,
+		.data_dir = site->data_dir,
+		.subject = subject,
+		.wall_ms = site->wall_ms,
+		.is_fingerprint_known = site->has_lanes,
+		.has_ca = o->has_pages && (at == &o->counter || !o->counter.is_set),
+		.other_names = o->allowed_hosts,
+	};
 }
 
-static int open_lan(struct listeners *l, struct ev_loop *loop, const struct listeners_options *o,
+static int open_tls(struct tls_listener *ret, struct ev_loop *loop,
+		    const struct listeners_options *o, const struct config_tls *at,
 		    const struct listeners_site *site, const struct http_server_options *common,
 		    const struct http_handler *handler, char *err)
 {
 	char subject[SUBJECT_BYTES];
-	const struct tls_listener_options tls = lan_options(o, site, subject);
-	int r = tls_listener_open(&l->lan, loop, &tls, *common, handler, err);
+	const struct tls_listener_options tls = tls_options(o, at, site, subject);
 
-	l->list[LISTENER_LAN] = l->lan.server;
-	return r;
+	return at->is_set ? tls_listener_open(ret, loop, &tls, *common, handler, err) : 0;
 }
 
 /* Write endpoints.json, unless it says the same already. A failure is only logged, since serving
@@ -120,6 +127,8 @@ static void write_endpoints(const struct listeners *l, const struct listeners_op
 		writer_key_string(&w, "https", l->lan.url);
 		writer_key_string(&w, "fingerprint", l->lan.certificate.fingerprint);
 	}
+	if (o->counter.is_set)
+		writer_key_string(&w, "counter", l->counter.url);
 	writer_raw(&w, "}\n");
 	report_endpoints(data_dir, w.data, w.len);
 	writer_finish(&w);
@@ -135,11 +144,13 @@ int listeners_open(struct listeners *l, struct ev_loop *loop, const struct liste
 					      .allowed_origins = o->allowed_origins,
 					      .has_pages = o->has_pages };
 	struct http_server_options http = common, socket = common;
-	int r = 0;
+	int r = open_tls(&l->lan, loop, o, &o->lan, site, &common, handler, err);
 
+	if (r == 0)
+		r = open_tls(&l->counter, loop, o, &o->counter, site, &common, handler, err);
 	l->options = o;
-	if (o->lan.is_set)
-		r = open_lan(l, loop, o, site, &common, handler, err);
+	l->list[LISTENER_LAN] = l->lan.server;
+	l->list[LISTENER_COUNTER] = l->counter.server;
 	http.host = o->http.host;
 	http.port = o->http.port;
 	if (r == 0)
@@ -152,23 +163,35 @@ int listeners_open(struct listeners *l, struct ev_loop *loop, const struct liste
 	return r;
 }
 
-void listeners_renew(struct listeners *l, const struct listeners_site *site)
+static bool renew(struct tls_listener *l, const struct listeners_options *o,
+		  const struct config_tls *at, const struct listeners_site *site)
 {
 	char subject[SUBJECT_BYTES];
-	struct tls_listener_options tls;
+	struct tls_listener_options tls = tls_options(o, at, site, subject);
 
-	if (l->lan.server == NULL)
-		return;
-	tls = lan_options(l->options, site, subject);
 	tls.is_fingerprint_known = true; /* it may just have been shown with a pairing code */
-	if (tls_listener_renew(&l->lan, &tls))
-		write_endpoints(l, l->options, site->data_dir);
+	return l->server != NULL && tls_listener_renew(l, &tls);
+}
+
+void listeners_renew(struct listeners *l, const struct listeners_site *site)
+{
+	const struct listeners_options *o = l->options;
+
+	if (renew(&l->lan, o, &o->lan, site))
+		write_endpoints(l, o, site->data_dir);
+	(void)renew(&l->counter, o, &o->counter, site);
+}
+
+const struct tls_listener *listeners_for_counter(const struct listeners *l)
+{
+	return l->counter.server != NULL ? &l->counter : &l->lan;
 }
 
 void listeners_close(struct listeners *l)
 {
 	tls_listener_close(&l->lan);
-	l->list[LISTENER_LAN] = NULL;
+	tls_listener_close(&l->counter);
+	l->list[LISTENER_LAN] = l->list[LISTENER_COUNTER] = NULL;
 	for (size_t i = 0; i < LISTENERS_MAX; i++) {
 		http_server_destroy(l->list[i]);
 		l->list[i] = NULL;

@@ -6,6 +6,9 @@
  *   {"http":"http://127.0.0.1:7311","socket":"/run/tributary/store.sock",
  *    "https":"https://192.168.1.5:7312","fingerprint":"0a:1b:..."}
  *
+ * With the counter, TLS shows a certificate of the host's CA. Tills that know the earlier certificate would refuse
+ * that one, so the counter can have a listener of its own. endpoints.json then has its URL as "counter".
+ *
  * Invariants
  *   LN1 Plain HTTP listens only on loopback. Otherwise tokens and card numbers would cross the
  *       network unencrypted. */
@@ -18,7 +21,7 @@
 #include "common/core/err.h"
 #include "common/io/http/tls_listener.h"
 
-#define LISTENERS_MAX 3
+#define LISTENERS_MAX 4
 #define LISTENERS_ERROR_BYTES TLS_LISTENER_ERROR_BYTES
 #define LISTENERS_NAMES_MAX 32
 #define CONNECTIONS_MIN 16
@@ -27,7 +30,7 @@
 struct listeners_options {
 	struct endpoint http;
 	const char *socket_path; /* NULL: none */
-	struct config_tls lan;
+	struct config_tls lan, counter;
 	unsigned connections_max; /* of each listener */
 	unsigned request_timeout_ms, idle_timeout_ms;
 	const char *allowed_hosts[LISTENERS_NAMES_MAX + 1]; /* NULL-ended */
@@ -44,8 +47,8 @@ struct listeners_site { /* borrowed for the call */
 
 struct listeners {
 	const struct listeners_options *options; /* borrowed */
-	struct http_server *list[LISTENERS_MAX]; /* http, lan, socket; NULL: not open */
-	struct tls_listener lan; /* owns its server in the list */
+	struct http_server *list[LISTENERS_MAX]; /* http, lan, counter, socket; NULL: not open */
+	struct tls_listener lan, counter; /* each owns its server in the list */
 };
 
 /* Bind all listeners and write endpoints.json. l must be zeroed; call listeners_close after a
@@ -63,6 +66,9 @@ void listeners_renew(struct listeners *l, const struct listeners_site *site);
 /* http_server_drain and http_server_pending for all listeners. */
 void listeners_drain(struct listeners *l);
 unsigned listeners_pending(const struct listeners *l);
+
+/* The listener for the counter's browsers on the store's network. It may not be open. */
+const struct tls_listener *listeners_for_counter(const struct listeners *l);
 
 /* Port of plain HTTP. */
 uint16_t listeners_port(const struct listeners *l);

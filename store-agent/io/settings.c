@@ -104,6 +104,11 @@ static const struct config_key keys[] = {
 	  .fallback = "no",
 	  .help = "serve the counter, the web app for cashiers, at http_listen and lan_listen" },
 	{ .section = SECTION,
+	  .key = "counter_listen",
+	  .type = CONFIG_ENDPOINT,
+	  .help = "a second port for the counter, such as *:7313, so that lan_listen keeps the "
+		  "certificate that its tills know" },
+	{ .section = SECTION,
 	  .key = "counter_idle_s",
 	  .type = CONFIG_INT,
 	  .fallback = "900",
@@ -195,7 +200,14 @@ static int read_listeners(struct settings *s, char *err)
 	if (r == 0)
 		r = config_tls_listen(s->config, SECTION, "lan_listen", "lan_advertise",
 				      &s->listen.lan, err);
-	return r;
+	if (r < 0 || !s->listen.has_pages || !config_has(s->config, SECTION, "counter_listen"))
+		return r;
+	if (!s->listen.lan.is_set)
+		return config_refuse(
+			s->config, SECTION, "counter_listen", err,
+			"is a second port: without tills on the network, use lan_listen");
+	return config_tls_listen(s->config, SECTION, "counter_listen", "lan_advertise",
+				 &s->listen.counter, err);
 }
 
 static unsigned read_unsigned(const struct settings *s, const char *key)
@@ -243,6 +255,8 @@ int settings_check(const struct settings *s, char *err)
 	if (r != 0)
 		return r;
 	r = config_check_listen(s->config, SECTION, "lan_listen", err);
+	if (r == 0 && s->listen.counter.is_set)
+		r = config_check_listen(s->config, SECTION, "counter_listen", err);
 	return r < 0 && tls_listener_may_lack_address(s->data_dir) ? 1 : r;
 }
 

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "common/io/config/daemon_paths.h"
-#include "common/io/http/tls_cert.h"
+#include "common/io/http/tls_ca.h"
 #include "common/io/keys.h"
 #include "common/io/sqlite/damage.h"
 
@@ -55,7 +55,8 @@ const struct daemon_facts daemon_store = {
 		     { CHAIN_KEYS_FILE, false },
 		     { ADMIN_TOKEN_FILE, true },
 		     { MEMBER_KEY_FILE, true },
-		     { TLS_KEY_FILE, true } },
+		     { TLS_KEY_FILE, true },
+		     { TLS_CA_KEY_FILE, true } },
 };
 
 void daemon_check_damage(json_t *findings, const struct daemon_facts *k, const char *dir)

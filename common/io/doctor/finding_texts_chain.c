@@ -213,6 +213,22 @@ const struct finding_text finding_texts_chain[] = {
 	  "执行 tribctl lane pair --lane 1，获取配对码及使用方法。" },
 	{ "lan_ok", "{url}; the certificate is good until {expires_at}",
 	  "{url}，证书有效期至 {expires_at}", NULL, NULL, NULL, NULL },
+	{ "lan_ca_ok", "devices install {url}/ca.crt; its SHA-256 is {fingerprint}",
+	  "设备须安装 {url}/ca.crt，其 SHA-256 指纹为 {fingerprint}", NULL, NULL, NULL, NULL },
+	{ "lan_ca_not_private", "{url}: tablets cannot trust the certificate",
+	  "{url}：平板无法信任该证书",
+	  "The host's CA may certify only private addresses, and names that end in .local.",
+	  "主机的根证书只能为内网地址和以 .local 结尾的名称签发证书。",
+	  "Set lan_advertise to such an address or name, and restart. Or put your own certificate "
+	  "into the data folder, as tls.crt and tls.key.",
+	  "把 lan_advertise 改为这样的地址或名称后重启；或将自有证书放入数据目录，命名为 tls.crt 和 tls.key。" },
+	{ "lan_ca_failed", "{url}: the host's CA cannot issue a certificate: {detail}",
+	  "{url}：主机的根证书无法签发证书：{detail}",
+	  "The disk is full, the clock is wrong, or a file is damaged. Tablets may refuse the host.",
+	  "磁盘已满、时间有误或文件损坏。平板可能拒绝连接。",
+	  "Fix the cause, and restart. If ca.key is lost, remove ca.key and ca.crt from {dir}, "
+	  "restart, and install the new ca.crt on each device.",
+	  "排除原因后重启。如果 ca.key 已丢失，请从 {dir} 删除 ca.key 和 ca.crt 并重启，再在每台设备上安装新的 ca.crt。" },
 	{ "lan_address_missing",
 	  "this host does not have the address {address}: no till can call {url}",
 	  "本机没有地址 {address}，收银台无法访问 {url}",
@@ -231,8 +247,8 @@ const struct finding_text finding_texts_chain[] = {
 	  "从 {dir} 删除 tls.key 和 tls.crt 并重启，再把新指纹告知每台收银台（tribctl lane pair 会显示）。" },
 	{ "lan_expires", "{url}: the certificate ends on {expires_at}",
 	  "{url}：证书将于 {expires_at} 到期",
-	  "It is nearly ten years old, and no successor could be made: check the disk and the clock.",
-	  "证书已近十年，但未能自动换发，请检查磁盘和时钟。",
+	  "No successor could be made: check the disk and the clock.",
+	  "未能自动换发证书，请检查磁盘和时钟。",
 	  "systemctl restart trib-store makes its successor with the same key. Tills that pin the key go "
 	  "on; those that know the fingerprint need the new one: tribctl lane pair shows it.",
 	  "执行 systemctl restart trib-store，会用同一密钥签发新证书。固定公钥的收银台不受影响；按指纹识别的"

@@ -115,9 +115,7 @@ static void add_headers(struct http_request *req, struct MHD_Response *response,
 		(void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE,
 					      "application/json");
 	http_add_origin(req, response);
-	/* HSTS applies to all ports of a host name, and a store's host may serve its tills' own
-	 * pages without TLS. So only a server with pages sends it. */
-	if (http_is_encrypted(req) && req->server->options.has_pages)
+	if (http_is_encrypted(req) && req->server->options.has_hsts)
 		(void)MHD_add_response_header(response, "Strict-Transport-Security", HSTS);
 	if (req->server->draining)
 		(void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONNECTION, "close");

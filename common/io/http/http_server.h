@@ -70,6 +70,7 @@ struct http_server_options { /* zero is the default of each */
 	bool is_any_host_allowed; /* only where callers without a token can do nothing */
 	const char *const *allowed_origins; /* NULL-ended, "https://pos.example"; none by default */
 	bool has_pages; /* it serves pages itself, so their origin is allowed */
+	bool has_hsts; /* its answers over TLS tell browsers to use only TLS with this host */
 };
 
 struct http_handler {

@@ -11,15 +11,14 @@
 
 #include "common/io/fault.h"
 #include "common/io/file.h"
+#include "common/io/http/tls_internal.h"
 #include "common/io/keys.h"
 
 #define PEM_MAX_BYTES 16384
 #define CHAIN_MAX 8
 #define SERIAL_BYTES 16
-#define DAY_S ((int64_t)24 * 3600)
-#define YEARS_S (3652 * DAY_S)
-#define NOT_BEFORE_S ((int64_t)1767225600) /* 2026: a clock that says less is wrong */
-#define RENEW_MS (365 * DAY_S * 1000)
+#define YEARS_S (3652 * TLS_DAY_S)
+#define RENEW_MS (365 * TLS_DAY_S * 1000)
 
 _Static_assert(TLS_CERT_ERROR_BYTES == KEYS_WHY_BYTES, "errors of key files fit");
 
@@ -70,53 +69,57 @@ static int generate_key(char **ret_pem, char *err)
 	return *ret_pem != NULL ? 0 : out_of_memory(err);
 }
 
-static int add_name(gnutls_x509_crt_t crt, const char *name)
+gnutls_x509_subject_alt_name_t tls_name_bytes(const char *name, uint8_t address[16],
+					      gnutls_datum_t *ret)
 {
-	uint8_t address[16];
-
+	*ret = (gnutls_datum_t){ address, 4 };
 	if (inet_pton(AF_INET, name, address) == 1)
-		return gnutls_x509_crt_set_subject_alt_name(crt, GNUTLS_SAN_IPADDRESS, address, 4,
-							    GNUTLS_FSAN_APPEND);
+		return GNUTLS_SAN_IPADDRESS;
+	ret->size = 16;
 	if (inet_pton(AF_INET6, name, address) == 1)
-		return gnutls_x509_crt_set_subject_alt_name(crt, GNUTLS_SAN_IPADDRESS, address, 16,
-							    GNUTLS_FSAN_APPEND);
-	return gnutls_x509_crt_set_subject_alt_name(crt, GNUTLS_SAN_DNSNAME, name,
-						    (unsigned)strlen(name), GNUTLS_FSAN_APPEND);
+		return GNUTLS_SAN_IPADDRESS;
+	*ret = (gnutls_datum_t){ (void *)(uintptr_t)name, (unsigned)strlen(name) };
+	return GNUTLS_SAN_DNSNAME;
 }
 
-static int fill_in(gnutls_x509_crt_t crt, gnutls_x509_privkey_t key, const char *const *names,
-		   int64_t wall_ms)
+int tls_set_names(gnutls_x509_crt_t crt, const char *const *names)
 {
-	int64_t now = wall_ms / 1000;
+	int r = gnutls_x509_crt_set_basic_constraints(crt, 0, -1);
+
+	for (; r == 0 && *names != NULL; names++) {
+		uint8_t address[16];
+		gnutls_datum_t bytes;
+		gnutls_x509_subject_alt_name_t type = tls_name_bytes(*names, address, &bytes);
+
+		r = gnutls_x509_crt_set_subject_alt_name(crt, type, bytes.data, bytes.size,
+							 GNUTLS_FSAN_APPEND);
+	}
+	return r == 0 ? gnutls_x509_crt_set_key_usage(crt, GNUTLS_KEY_DIGITAL_SIGNATURE) : r;
+}
+
+int tls_fill_in(gnutls_x509_crt_t crt, gnutls_x509_privkey_t key, const char *common_name,
+		int64_t begins_s, int64_t expires_s)
+{
 	uint8_t serial[SERIAL_BYTES];
 	int r = gnutls_x509_crt_set_version(crt, 3);
 
 	randombytes_buf(serial, sizeof(serial));
-	serial[0] &= 0x7f; /* positive */
+	serial[0] = (serial[0] & 0x7f) | 0x40; /* positive, without a leading zero */
 	if (r == 0)
 		r = gnutls_x509_crt_set_serial(crt, serial, sizeof(serial));
 	if (r == 0)
-		r = gnutls_x509_crt_set_activation_time(crt, (time_t)NOT_BEFORE_S);
+		r = gnutls_x509_crt_set_activation_time(crt, (time_t)begins_s);
 	if (r == 0)
-		r = gnutls_x509_crt_set_expiration_time(
-			crt, (time_t)((now > NOT_BEFORE_S ? now : NOT_BEFORE_S) + YEARS_S));
+		r = gnutls_x509_crt_set_expiration_time(crt, (time_t)expires_s);
 	if (r == 0)
-		r = gnutls_x509_crt_set_dn_by_oid(crt, GNUTLS_OID_X520_COMMON_NAME, 0, names[0],
-						  (unsigned)strlen(names[0]));
-	for (const char *const *name = names; r == 0 && *name != NULL; name++)
-		r = add_name(crt, *name);
-	if (r == 0)
-		r = gnutls_x509_crt_set_basic_constraints(crt, 0, -1);
-	if (r == 0)
-		r = gnutls_x509_crt_set_key_usage(crt, GNUTLS_KEY_DIGITAL_SIGNATURE);
+		r = gnutls_x509_crt_set_dn_by_oid(crt, GNUTLS_OID_X520_COMMON_NAME, 0, common_name,
+						  (unsigned)strlen(common_name));
 	if (r == 0)
 		r = gnutls_x509_crt_set_key_purpose_oid(crt, GNUTLS_KP_TLS_WWW_SERVER, 0);
-	if (r == 0)
-		r = gnutls_x509_crt_set_key(crt, key);
-	return r == 0 ? gnutls_x509_crt_sign2(crt, crt, key, GNUTLS_DIG_SHA256, 0) : r;
+	return r == 0 ? gnutls_x509_crt_set_key(crt, key) : r;
 }
 
-static int import_key(const char *pem, gnutls_x509_privkey_t *ret)
+int tls_import_key(const char *pem, gnutls_x509_privkey_t *ret)
 {
 	const gnutls_datum_t text = { (void *)(uintptr_t)pem, (unsigned)strlen(pem) };
 	int r = gnutls_x509_privkey_init(ret);
@@ -124,26 +127,52 @@ static int import_key(const char *pem, gnutls_x509_privkey_t *ret)
 	return r == 0 ? gnutls_x509_privkey_import2(*ret, &text, GNUTLS_X509_FMT_PEM, NULL, 0) : r;
 }
 
-static int make_certificate(const char *key_pem, const char *const *names, int64_t wall_ms,
-			    char **ret_pem, char *err)
+int tls_write_certificate(const char *dir, const char *file, gnutls_x509_crt_t crt, int made,
+			  char **ret_pem, char *err)
 {
+	gnutls_datum_t pem = { NULL, 0 };
+	int r = made == 0 ? gnutls_x509_crt_export2(crt, GNUTLS_X509_FMT_PEM, &pem) : made;
+	char *text;
+
+	if (r != 0) {
+		snprintf(err, TLS_CERT_ERROR_BYTES, "cannot make a certificate for %s: %s", file,
+			 gnutls_strerror(r));
+		return ERR_INVALID;
+	}
+	text = take_text(&pem);
+	if (text == NULL)
+		return out_of_memory(err);
+	r = file_write(dir, file, text, strlen(text), 0644);
+	if (r == 0) {
+		*ret_pem = text;
+		return 0;
+	}
+	snprintf(err, TLS_CERT_ERROR_BYTES, "cannot write %.300s/%s: %s", dir, file,
+		 strerror(errno));
+	free(text);
+	return r;
+}
+
+static int create_certificate(const char *dir, const char *const *names, int64_t wall_ms,
+			      struct tls_cert *c, char *err)
+{
+	int64_t now = wall_ms / 1000 > TLS_NOT_BEFORE_S ? wall_ms / 1000 : TLS_NOT_BEFORE_S;
 	gnutls_x509_privkey_t key = NULL;
 	gnutls_x509_crt_t crt = NULL;
-	gnutls_datum_t pem = { NULL, 0 };
-	int r = import_key(key_pem, &key);
+	int r = tls_import_key(c->key, &key);
 
 	if (r == 0)
 		r = gnutls_x509_crt_init(&crt);
 	if (r == 0)
-		r = fill_in(crt, key, names, wall_ms);
+		r = tls_fill_in(crt, key, names[0], TLS_NOT_BEFORE_S, now + YEARS_S);
 	if (r == 0)
-		r = gnutls_x509_crt_export2(crt, GNUTLS_X509_FMT_PEM, &pem);
+		r = tls_set_names(crt, names);
+	if (r == 0)
+		r = gnutls_x509_crt_sign2(crt, crt, key, GNUTLS_DIG_SHA256, 0);
+	r = tls_write_certificate(dir, TLS_CERT_FILE, crt, r, &c->certificate, err);
 	gnutls_x509_crt_deinit(crt);
 	gnutls_x509_privkey_deinit(key);
-	if (r != 0)
-		return gnutls_failed(err, "cannot make a certificate of " TLS_KEY_FILE, r);
-	*ret_pem = take_text(&pem);
-	return *ret_pem != NULL ? 0 : out_of_memory(err);
+	return r;
 }
 
 /* ---- reading ---- */
@@ -186,7 +215,7 @@ static bool is_ours(gnutls_x509_crt_t crt, const char *subject)
 	       gnutls_x509_crt_get_dn(crt, dn, &size) == 0 && strcmp(dn, own) == 0;
 }
 
-static int import_first(const char *pem, gnutls_x509_crt_t *ret)
+int tls_import_first(const char *pem, gnutls_x509_crt_t *ret)
 {
 	const gnutls_datum_t text = { (void *)(uintptr_t)pem, (unsigned)strlen(pem) };
 	gnutls_x509_crt_t list[CHAIN_MAX];
@@ -219,20 +248,29 @@ static int check_pair(const struct tls_cert *c)
 	return r < 0 ? r : 0;
 }
 
+int tls_describe(struct tls_cert *c)
+{
+	gnutls_x509_crt_t crt = NULL;
+	int r = tls_import_first(c->certificate, &crt);
+
+	if (r == 0)
+		r = describe(crt, c);
+	gnutls_x509_crt_deinit(crt);
+	return r == 0 ? check_pair(c) : r;
+}
+
 static int judge(struct tls_cert *c, const char *dir, const char *subject, char *err)
 {
-	gnutls_x509_crt_t crt;
-	int r = import_first(c->certificate, &crt);
+	gnutls_x509_crt_t crt = NULL;
+	int r = tls_describe(c);
 
+	if (r == 0)
+		r = tls_import_first(c->certificate, &crt);
 	if (r == 0) {
-		r = describe(crt, c);
 		c->is_ours = is_ours(crt, subject);
 		gnutls_x509_crt_deinit(crt);
-	}
-	if (r == 0)
-		r = check_pair(c);
-	if (r == 0)
 		return 0;
+	}
 	snprintf(err, TLS_CERT_ERROR_BYTES,
 		 "%.200s: %s and %s cannot be used: %s. Restore them; or remove both to get new "
 		 "ones, then give every till the new fingerprint",
@@ -253,20 +291,20 @@ static int read_key(const char *path, struct tls_cert *c, char *err)
 }
 
 /* The certificate is public, so we accept any file mode. */
-static int read_certificate(const char *dir, struct tls_cert *c, char *err)
+int tls_read_certificate(const char *dir, const char *file, char **ret_pem, char *err)
 {
 	char text[PEM_MAX_BYTES + 1];
 	size_t len;
-	int r = file_read(dir, TLS_CERT_FILE, text, PEM_MAX_BYTES, &len);
+	int r = file_read(dir, file, text, PEM_MAX_BYTES, &len);
 
 	if (r < 0) {
-		snprintf(err, TLS_CERT_ERROR_BYTES, "%.300s/%s: %s", dir, TLS_CERT_FILE,
+		snprintf(err, TLS_CERT_ERROR_BYTES, "%.300s/%s: %s", dir, file,
 			 r == ERR_FULL ? "too long for a certificate" : strerror(errno));
 		return r;
 	}
 	text[len] = '\0';
-	c->certificate = strdup(text);
-	return c->certificate != NULL ? 0 : out_of_memory(err);
+	*ret_pem = strdup(text);
+	return *ret_pem != NULL ? 0 : out_of_memory(err);
 }
 
 static int create_key(const char *path, struct tls_cert *c, char *err)
@@ -274,20 +312,6 @@ static int create_key(const char *path, struct tls_cert *c, char *err)
 	int r = generate_key(&c->key, err);
 
 	return r == 0 ? key_file_write(path, c->key, strlen(c->key), err) : r;
-}
-
-static int create_certificate(const char *dir, const char *const *names, int64_t wall_ms,
-			      struct tls_cert *c, char *err)
-{
-	int r = make_certificate(c->key, names, wall_ms, &c->certificate, err);
-
-	if (r < 0)
-		return r;
-	r = file_write(dir, TLS_CERT_FILE, c->certificate, strlen(c->certificate), 0644);
-	if (r < 0)
-		snprintf(err, TLS_CERT_ERROR_BYTES, "cannot write %.300s/%s: %s", dir,
-			 TLS_CERT_FILE, strerror(errno));
-	return r;
 }
 
 /* There is a certificate without its key (C2). */
@@ -300,25 +324,32 @@ static int key_is_gone(const char *dir, char *err)
 	return ERR_NOT_FOUND;
 }
 
+int tls_read_pair(const char *dir, const char *key_file, const char *cert_file, struct tls_cert *c,
+		  char *err)
+{
+	int r = tls_read_certificate(dir, cert_file, &c->certificate, err);
+	char path[4200];
+
+	if (r < 0 && r != ERR_NOT_FOUND)
+		return r;
+	snprintf(path, sizeof(path), "%s/%s", dir, key_file);
+	r = read_key(path, c, err);
+	if (r == ERR_NOT_FOUND && c->certificate == NULL) {
+		r = create_key(path, c, err);
+		FAULT_POINT("tls.after_key");
+	}
+	return r;
+}
+
 /* Read both files, or make those that we may make (C1, C2). */
 static int read_or_create(const char *dir, const char *const *names, int64_t wall_ms,
 			  struct tls_cert *c, char *err)
 {
-	int r = read_certificate(dir, c, err);
-	bool is_new = r == ERR_NOT_FOUND;
-	char path[4200];
+	int r = tls_read_pair(dir, TLS_KEY_FILE, TLS_CERT_FILE, c, err);
 
-	if (r < 0 && !is_new)
-		return r;
-	snprintf(path, sizeof(path), "%s/%s", dir, TLS_KEY_FILE);
-	r = read_key(path, c, err);
-	if (r == ERR_NOT_FOUND && !is_new)
+	if (r == ERR_NOT_FOUND)
 		return key_is_gone(dir, err);
-	if (r == ERR_NOT_FOUND) {
-		r = create_key(path, c, err);
-		FAULT_POINT("tls.after_key");
-	}
-	if (r < 0 || !is_new)
+	if (r < 0 || c->certificate != NULL)
 		return r;
 	return create_certificate(dir, names, wall_ms, c, err);
 }
@@ -373,7 +404,8 @@ bool tls_cert_renew(const char *dir, const struct tls_cert_options *o, struct tl
 	char err[TLS_CERT_ERROR_BYTES];
 
 	c->is_renewed = false;
-	if (needs_successor(c, o) && read_certificate(dir, &kept, err) == 0 &&
+	if (needs_successor(c, o) &&
+	    tls_read_certificate(dir, TLS_CERT_FILE, &kept.certificate, err) == 0 &&
 	    strcmp(kept.certificate, c->certificate) == 0)
 		renew(dir, o, c);
 	tls_cert_finish(&kept);
@@ -385,7 +417,7 @@ bool tls_cert_has_name(const struct tls_cert *c, const char *name)
 	gnutls_x509_crt_t crt;
 	bool has;
 
-	if (import_first(c->certificate, &crt) != 0)
+	if (tls_import_first(c->certificate, &crt) != 0)
 		return false;
 	has = gnutls_x509_crt_check_hostname2(crt, name, 0) != 0;
 	gnutls_x509_crt_deinit(crt);

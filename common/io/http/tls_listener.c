@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/io/http/tls_ca.h"
 #include "common/io/log.h"
 
 #define NAMES 4
@@ -87,6 +88,27 @@ static void note_certificate(struct tls_listener *l, const struct tls_listener_o
 			(long long)((l->certificate.expires_ms - o->wall_ms) / (24 * 3600 * 1000)));
 }
 
+/* Let the CA certify the key. True: the listener's certificate is now another. */
+static bool certify(struct tls_listener *l, const struct tls_listener_options *o)
+{
+	const char *names[TLS_CA_NAMES_MAX + 2] = { NULL };
+	const struct tls_cert_options options = cert_options(o, names);
+	struct log_value v;
+	size_t n = 0;
+	int r;
+
+	while (names[n] != NULL)
+		n++;
+	for (const char *const *name = o->other_names; *name != NULL && n <= TLS_CA_NAMES_MAX;
+	     name++)
+		names[n++] = *name;
+	r = tls_ca_certify(o->data_dir, &options, &l->ca, &l->certificate, l->ca_failure);
+	if (r < 0 && l->ca_state != TLS_CA_FAILED)
+		log_event(LOG_LEVEL_ERROR, "tls_ca_failed", "why=%s", log_quote(&v, l->ca_failure));
+	l->ca_state = r < 0 ? TLS_CA_FAILED : TLS_CA_OK;
+	return r > 0;
+}
+
 static int open_certificate(struct tls_listener *l, const struct tls_listener_options *o, char *err)
 {
 	const char *names[NAMES] = { NULL };
@@ -96,6 +118,11 @@ static int open_certificate(struct tls_listener *l, const struct tls_listener_op
 
 	if (r < 0)
 		return refuse(o, why, r, err);
+	if (o->has_ca && l->certificate.is_ours) {
+		l->ca_state = TLS_CA_NOT_PRIVATE;
+		if (tls_ca_permits(reached_at(o)))
+			(void)certify(l, o);
+	}
 	note_certificate(l, o);
 	return 0;
 }
@@ -104,8 +131,9 @@ bool tls_listener_renew(struct tls_listener *l, const struct tls_listener_option
 {
 	const char *names[NAMES] = { NULL };
 	const struct tls_cert_options options = cert_options(o, names);
+	bool is_certified = l->ca_state == TLS_CA_OK || l->ca_state == TLS_CA_FAILED;
 
-	if (!tls_cert_renew(o->data_dir, &options, &l->certificate))
+	if (is_certified ? !certify(l, o) : !tls_cert_renew(o->data_dir, &options, &l->certificate))
 		return false;
 	note_certificate(l, o);
 	if (http_server_set_certificate(l->server, l->certificate.key, l->certificate.certificate) <
@@ -146,6 +174,7 @@ void tls_listener_close(struct tls_listener *l)
 {
 	http_server_destroy(l->server);
 	tls_cert_finish(&l->certificate);
+	tls_cert_finish(&l->ca);
 	*l = (struct tls_listener){ .server = NULL };
 }
 

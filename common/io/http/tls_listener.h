@@ -1,7 +1,8 @@
 /* Opens a daemon's HTTPS listener, for clients on other machines.
  *
  * The listener uses the daemon's own certificate (tls_cert.h). The first start creates the
- * certificate, and later starts reuse it.
+ * certificate, and later starts reuse it. With `has_ca`, the listener shows the certificate of the
+ * daemon's CA instead (tls_ca.h), unless an administrator has installed one. If that fails, it still opens.
  */
 #ifndef TRIB_IO_TLS_LISTENER_H
 #define TRIB_IO_TLS_LISTENER_H
@@ -14,9 +15,19 @@
 #define TLS_LISTENER_URL_BYTES 300
 #define TLS_LISTENER_JSON_BYTES 400
 
+enum tls_ca_state {
+	TLS_CA_UNUSED,
+	TLS_CA_NOT_PRIVATE, /* the CA may not certify the name by which others reach us */
+	TLS_CA_FAILED, /* each renewal tries again */
+	TLS_CA_OK,
+};
+
 struct tls_listener { /* zeroed: not open */
 	struct http_server *server;
 	struct tls_cert certificate;
+	enum tls_ca_state ca_state;
+	struct tls_cert ca; /* zeroed until the CA has issued `certificate` */
+	char ca_failure[TLS_CERT_ERROR_BYTES]; /* why it is TLS_CA_FAILED */
 	bool lacks_name; /* the certificate lacks the name by which others reach us */
 	char url[TLS_LISTENER_URL_BYTES]; /* or "" */
 	const char *address; /* borrowed; NULL: on all, or not open */
@@ -29,6 +40,8 @@ struct tls_listener_options { /* all borrowed for the listener's lifetime */
 	const char *subject; /* the certificate's, such as "store-0101" */
 	int64_t wall_ms; /* 0: not known */
 	bool is_fingerprint_known; /* as in tls_cert.h */
+	bool has_ca;
+	const char *const *other_names; /* with has_ca: NULL-ended, for the CA to certify too */
 };
 
 /* Listen. `http` has neither address nor TLS. Call tls_listener_close() after a failure, too; err
@@ -39,7 +52,7 @@ int MUST_CHECK tls_listener_open(struct tls_listener *l, struct ev_loop *loop,
 				 const struct http_handler *handler, char *err);
 void tls_listener_close(struct tls_listener *l);
 
-/* Renew the certificate if that is due (C4), and use the new one. True: the fingerprint has
+/* Renew the certificate if that is due (C4, C7), and use the new one. True: the fingerprint has
  * changed. */
 bool tls_listener_renew(struct tls_listener *l, const struct tls_listener_options *options);
 

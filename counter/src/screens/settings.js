@@ -49,6 +49,12 @@ function StaffRow({ one }) {
   </li>`
 }
 
+const certificateHint = address =>
+  t(
+    `如果新设备提示连接不安全，请先在该设备上安装证书 ${address}/ca.crt。`,
+    `If the device warns of the connection, first install the certificate ${address}/ca.crt on it.`,
+  )
+
 async function pairDevice() {
   const made = await ask({
     title: () => t('配对新设备', 'Pair a device'),
@@ -76,6 +82,7 @@ async function pairDevice() {
           `Open ${address} on the device, and enter this code before ${until}.`,
         )}
       </p>
+      ${made.https && html`<p class="hint">${certificateHint(made.https)}</p>`}
     </div>`,
   })
 }

@@ -232,10 +232,28 @@ static void check_lanes(const struct store *s, json_t *f)
 		   (int)l->n - called);
 }
 
-/* The listener on the store's network. */
-static void check_lan(const struct store *s, json_t *f)
+static void check_ca(const struct store *s, const struct tls_listener *l, json_t *f)
 {
-	const struct tls_listener *l = &s->api->listeners.lan;
+	switch (l->ca_state) {
+	case TLS_CA_UNUSED:
+		break;
+	case TLS_CA_NOT_PRIVATE:
+		doctor_add(f, DOCTOR_WARNING, "lan", "lan_ca_not_private", "{s:s}", "url", l->url);
+		break;
+	case TLS_CA_FAILED:
+		doctor_add(f, DOCTOR_PROBLEM, "lan", "lan_ca_failed", "{s:s, s:s, s:s}", "url",
+			   l->url, "detail", l->ca_failure, "dir", s->data_dir);
+		break;
+	case TLS_CA_OK:
+		doctor_add(f, DOCTOR_OK, "lan", "lan_ca_ok", "{s:s, s:s}", "url", l->url,
+			   "fingerprint", l->ca.fingerprint);
+		break;
+	}
+}
+
+/* A listener on the store's network. */
+static void check_lan(const struct store *s, const struct tls_listener *l, json_t *f)
+{
 	int64_t now = store_time_ms(s), left_ms = l->certificate.expires_ms - now;
 	enum doctor_state state = DOCTOR_WARNING;
 	const char *code = "lan_ok";
@@ -262,6 +280,7 @@ static void check_lan(const struct store *s, json_t *f)
 		   api_time(l->certificate.begins_ms), "expires_at",
 		   api_time(l->certificate.expires_ms), "dir", s->data_dir, "address",
 		   l->address != NULL ? l->address : "*");
+	check_ca(s, l, f);
 }
 
 static void check_rules(const struct store *s, json_t *f)
@@ -296,7 +315,8 @@ static void check(struct examination *e)
 	check_journal(s, f);
 	check_rules(s, f);
 	check_lanes(s, f);
-	check_lan(s, f);
+	check_lan(s, &s->api->listeners.lan, f);
+	check_lan(s, &s->api->listeners.counter, f);
 	answer_headers(s, e->http);
 	examination_end(e, "store", s->identity.agent.store);
 }

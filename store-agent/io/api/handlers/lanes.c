@@ -143,7 +143,9 @@ void handle_lanes_pair(struct call *call)
 	writer_key_int(w, "lane", lane.number);
 	put_terms(w, &lane);
 	writer_key_time(w, "expires_at", now + PAIRING_TTL_MS, time_zone_offset_min(now));
-	put_network(&s->api->listeners.lan, w);
+	put_network(lane.is_counter ? listeners_for_counter(&s->api->listeners) :
+				      &s->api->listeners.lan,
+		    w);
 	writer_raw(w, "}");
 	answer_text(s, call->http, 201, w);
 }
