@@ -269,6 +269,7 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 	day_close_init(s);
 	unanswered_init(s);
 	holdings_run_init(&s->holdings);
+	printer_init(&d->api.printer, loop, &settings->printer);
 	r = next_dir_enter(s->data_dir, err);
 	if (r == 0)
 		r = identity_load(s->data_dir, &s->identity, err);
@@ -325,6 +326,7 @@ void daemon_close(struct daemon *d)
 	unanswered_finish(s);
 	pin_worker_destroy(d->api.pins);
 	counter_finish(&d->api.counter);
+	printer_finish(&d->api.printer);
 	ev_prepare_stop(s->loop, &d->prepare);
 	ev_timer_stop(s->loop, &d->tick);
 	disk_stop(s);

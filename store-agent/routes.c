@@ -128,8 +128,8 @@ static bool serve_file(struct store *s, struct http_request *req)
 	       (serve_ca(s, req) || console_serve_counter(c->console_dir, req));
 }
 
-/* Only a day's close may have a large body, because it lists orders. It needs a valid token, so
- * that unauthenticated clients cannot use more memory. */
+/* Only a day's close, which lists orders, and a receipt's image may have a large body. They need a
+ * valid token, so that unauthenticated clients cannot use more memory. */
 bool routes_may_be_large(void *ctx, const struct http_request *req)
 {
 	struct store *s = ctx;
@@ -137,7 +137,8 @@ bool routes_may_be_large(void *ctx, const struct http_request *req)
 	const struct route *r = find_route(http_method(req), http_path(req), &match);
 	struct caller who;
 
-	return r != NULL && r->handle == handle_close_day && find_caller(s, req, &who);
+	return r != NULL && (r->handle == handle_close_day || r->handle == handle_print) &&
+	       find_caller(s, req, &who);
 }
 
 void routes_on_request(void *ctx, struct http_request *req)

@@ -42,6 +42,7 @@
 	X(PIN_NOT_SET, "pin_not_set", 422)                   \
 	X(INSUFFICIENT_BALANCE, "insufficient_balance", 422) \
 	X(INSUFFICIENT_HERE, "insufficient_here", 422)       \
+	X(NO_PRINTER, "no_printer", 422)                     \
 	X(NO_RULE, "no_rule", 422)                           \
 	X(PAYABLE_CHANGED, "payable_changed", 422)           \
 	X(LIMIT_EXCEEDED, "limit_exceeded", 422)             \
@@ -65,6 +66,7 @@
 	X(CLOCK_UNTRUSTED, "clock_untrusted", 503)           \
 	X(DISK_LOW, "disk_low", 503)                         \
 	X(HQ_UNREACHABLE, "hq_unreachable", 503)             \
+	X(PRINTER_UNAVAILABLE, "printer_unavailable", 503)   \
 	X(JOURNAL_ROLLED_BACK, "journal_rolled_back", 503)   \
 	X(STORE_FENCED, "store_fenced", 503)                 \
 	X(NOT_ENROLLED, "not_enrolled", 503)

@@ -116,6 +116,11 @@ static const struct config_key keys[] = {
 	  .max = 86400,
 	  .help = "after so many seconds without an action, the counter signs its employee out" },
 	{ .section = SECTION,
+	  .key = "printer",
+	  .type = CONFIG_STRING,
+	  .help = "the counter's ESC/POS receipt printer: ADDRESS:9100, or a device file such as "
+		  "/dev/usb/lp0" },
+	{ .section = SECTION,
 	  .key = "console_dir",
 	  .type = CONFIG_PATH,
 	  .fallback = TRIB_CONSOLE_DIR,
@@ -210,6 +215,19 @@ static int read_listeners(struct settings *s, char *err)
 				 &s->listen.counter, err);
 }
 
+static int read_printer(struct settings *s, char *err)
+{
+	const char *text = config_string(s->config, SECTION, "printer");
+
+	if (text == NULL || printer_parse_address(text, &s->printer) == 0)
+		return 0;
+	return config_refuse(
+		s->config, SECTION, "printer", err,
+		"must be a numeric address and a port, such as 192.168.1.20:9100, or a "
+		"device file, such as /dev/usb/lp0, not '%s'",
+		text);
+}
+
 static unsigned read_unsigned(const struct settings *s, const char *key)
 {
 	return (unsigned)config_int(s->config, SECTION, key);
@@ -237,6 +255,8 @@ int settings_read(const char *path, struct settings *ret, char *err)
 	r = read_listeners(&s, err);
 	if (r == 0)
 		r = read_lists(&s, err);
+	if (r == 0)
+		r = read_printer(&s, err);
 	if (r == 0)
 		*ret = s;
 	else

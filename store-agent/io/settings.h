@@ -4,6 +4,7 @@
 
 #include "common/io/config/config.h"
 #include "store-agent/io/listeners.h"
+#include "store-agent/io/printer.h"
 
 struct settings {
 	struct config *config; /* owned; what the pointers below borrow from */
@@ -14,6 +15,7 @@ struct settings {
 	uint32_t online_wait_ms; /* 0: tills never wait for HQ */
 	const char *console_dir;
 	unsigned counter_idle_s;
+	struct printer_address printer;
 	struct listeners_options listen;
 	char *hosts, *origins; /* owned; the lists in `listen` point into them */
 };

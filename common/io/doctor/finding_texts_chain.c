@@ -278,6 +278,25 @@ const struct finding_text finding_texts_chain[] = {
 	  "只删除 {dir} 中的 tls.crt 并重启，密钥不变。按指纹识别的收银台须改用新指纹（tribctl lane pair "
 	  "会显示）。" },
 
+	/* the counter's printer */
+	{ "printer_ok", "{printer} can be reached", "{printer} 可以连接", NULL, NULL, NULL, NULL },
+	{ "printer_off", "{printer} does not answer: {detail}", "{printer} 没有响应：{detail}",
+	  "It is off, has no paper, or has another address. The store keeps selling.",
+	  "打印机未开机、缺纸或地址已变。门店可照常营业。",
+	  "Check its power and cable. Compare printer in store.conf with the address on its self-test page.",
+	  "检查电源和连线，并核对 store.conf 中的 printer 与打印机自检页上的地址。" },
+	{ "printer_hidden", "{printer} cannot be opened: {detail}", "无法打开 {printer}：{detail}",
+	  "The printer is off or unplugged, or the service may not use devices.",
+	  "打印机未开机、未连接，或服务无权使用设备。",
+	  "Check its power and cable. Run systemctl edit trib-store, add PrivateDevices=no and "
+	  "SupplementaryGroups=lp under [Service], and restart.",
+	  "检查电源和连线。执行 systemctl edit trib-store，在 [Service] 下加入 PrivateDevices=no 和 "
+	  "SupplementaryGroups=lp，然后重启。" },
+	{ "printer_unused", "nothing prints on {printer}", "{printer} 不会被使用",
+	  "Only the counter prints, and it is off.", "只有收银端会打印，而收银端未启用。",
+	  "Set counter = yes in store.conf, or remove printer.",
+	  "在 store.conf 中设置 counter = yes，或删除 printer。" },
+
 	/* stores and regions, from above */
 	{ "stores_ok", "{online} of {stores} are connected", "{stores} 家中有 {online} 家在线",
 	  NULL, NULL, NULL, NULL },

@@ -47,6 +47,7 @@ static const struct {
 	{ "rules", "rules", "规则" },
 	{ "lanes", "tills", "收银台" },
 	{ "lan", "network", "店内网络" },
+	{ "printer", "printer", "打印机" },
 	{ "stores", "stores", "门店" },
 	{ "regions", "regions", "区域" },
 	{ "versions", "versions", "版本" },

@@ -157,6 +157,19 @@ static struct text text_of(enum code c)
 		return (struct text){ UNAVAILABLE, "总部没有应答，请用同一单号重试。",
 				      "HQ has not answered. Try again with the same order number.",
 				      true };
+	case CODE_NO_PRINTER:
+		return (struct text){
+			REFUSED, "主机没有设置打印机。请改用本机打印机，或联系运维人员。",
+			"The host has no printer. Use this device's printer, or call support.",
+			false
+		};
+	case CODE_PRINTER_UNAVAILABLE:
+		return (struct text){
+			UNAVAILABLE, "打印机没有响应，订单不受影响。请检查电源、纸卷和连线后重打。",
+			"The printer does not answer. No order is affected. "
+			"Check its power, paper and cable, and print again.",
+			true
+		};
 	case CODE_INSUFFICIENT_BALANCE:
 		return (struct text){ REFUSED, "余额不足。", "The balance is too small.", false };
 	case CODE_INSUFFICIENT_HERE:

@@ -15,6 +15,7 @@
 #include "store-agent/io/json_writer.h"
 #include "store-agent/io/listeners.h"
 #include "store-agent/io/members/members.h"
+#include "store-agent/io/printer.h"
 #include "common/io/pin.h"
 
 struct api {
@@ -27,6 +28,7 @@ struct api {
 	struct unanswered unanswered;
 	struct verify verify;
 	struct pin_worker *pins; /* owned */
+	struct printer printer;
 	struct monitor monitor;
 	struct json_writer text; /* scratch: the answer under construction */
 	struct json_writer today; /* scratch: members that are added when it is sent */

@@ -2,6 +2,7 @@
  * common/io/doctor/finding_texts_chain.c explain its findings; routes.c calls it. */
 #include "common/io/doctor/doctor.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -283,6 +284,26 @@ static void check_lan(const struct store *s, const struct tls_listener *l, json_
 	check_ca(s, l, f);
 }
 
+/* How the printer's last job ended. */
+static void check_printer(const struct store *s, json_t *f)
+{
+	const struct printer *p = &s->api->printer;
+	const char *code = "printer_off";
+
+	if (p->at.name[0] == '\0')
+		return;
+	if (!s->api->counter.is_on)
+		code = "printer_unused";
+	else if (p->error == 0)
+		code = "printer_ok";
+	else if (p->at.socket_len == 0 &&
+		 (p->error == ENOENT || p->error == EACCES || p->error == EPERM))
+		code = "printer_hidden";
+	doctor_add(f, s->api->counter.is_on && p->error == 0 ? DOCTOR_OK : DOCTOR_WARNING,
+		   "printer", code, "{s:s, s:s}", "printer", p->at.name, "detail",
+		   p->error != 0 ? strerror(p->error) : "");
+}
+
 static void check_rules(const struct store *s, json_t *f)
 {
 	const Trib__V1__RuleSet *rules = agent_rules_at(s->agent, store_time_ms(s));
@@ -317,13 +338,27 @@ static void check(struct examination *e)
 	check_lanes(s, f);
 	check_lan(s, &s->api->listeners.lan, f);
 	check_lan(s, &s->api->listeners.counter, f);
+	check_printer(s, f);
 	answer_headers(s, e->http);
 	examination_end(e, "store", s->identity.agent.store);
 }
 
+static void on_printer_tried(const struct printer_client *client, int error)
+{
+	struct store *s = client->store;
+
+	(void)error;
+	examination_begin(s->loop, s->data_dir, client->http, check, s);
+}
+
+/* A printer that is idle is tried first. A busy one could keep the doctor waiting. */
 void handle_doctor(struct call *call)
 {
-	struct store *s = call->store;
+	struct printer *p = &call->store->api->printer;
+	const struct printer_client client = { .done = on_printer_tried,
+					       .store = call->store,
+					       .http = call->http };
 
-	examination_begin(s->loop, s->data_dir, call->http, check, s);
+	if (p->at.name[0] == '\0' || p->n_jobs > 0 || printer_submit(p, NULL, &client) < 0)
+		on_printer_tried(&client, 0);
 }

@@ -1,0 +1,174 @@
+/* POST /v1/print: sends a counter's receipt to the host's printer, and opens the cash drawer; routes.c calls it.
+ *
+ * Invariants
+ *   PT4  The drawer opens once for a new entry of the caller's lane that has moved cash. Otherwise it opens
+ *        only with the right `manage`, and the log names who opened it. */
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/log.h"
+#include "store-agent/io/api/api.h"
+#include "store-agent/io/api/counter.h"
+#include "store-agent/io/turn/store.h"
+
+#define ROWS_MAX 16000 /* two metres */
+#define IMAGE_TEXT_MAX (ROWS_MAX * (ESCPOS_WIDE_DOTS / 8) / 3 * 4)
+#define DRAWER_FOR_MAX 16
+#define DRAWER_MS (2 * 60 * 1000)
+
+static bool has_cash(Trib__V1__Tender *const *tenders, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		if (tenders[i]->amount > 0 && strcmp(tenders[i]->type, "cash") == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool moves_cash(const Trib__V1__Entry *e)
+{
+	switch ((int)e->body_case) {
+	case TRIB__V1__ENTRY__BODY_SALE:
+		return has_cash(e->sale->tenders, e->sale->n_tenders);
+	case TRIB__V1__ENTRY__BODY_TOP_UP:
+		return strcmp(e->top_up->tender, "cash") == 0;
+	case TRIB__V1__ENTRY__BODY_REFUND:
+		return has_cash(e->refund->paid_out, e->refund->n_paid_out);
+	case TRIB__V1__ENTRY__BODY_REFUND_TOP_UP:
+		return has_cash(&e->refund_top_up->paid_out, 1);
+	default:
+		return false;
+	}
+}
+
+struct drawer {
+	const struct call *call;
+	uint64_t seq; /* of the newest entry for which it opens; 0: it stays shut */
+};
+
+static bool judge_entry(void *ctx, const struct position *at, const uint8_t *bytes, size_t len)
+{
+	struct drawer *d = ctx;
+	Trib__V1__Entry *e = trib__v1__entry__unpack(NULL, len, bytes);
+
+	if (e != NULL && e->lane == d->call->who.lane && moves_cash(e) &&
+	    llabs(store_time_ms(d->call->store) - e->wall_ms) < DRAWER_MS && at->seq > d->seq)
+		d->seq = at->seq;
+	trib__v1__entry__free_unpacked(e, NULL);
+	return false;
+}
+
+/* PT4. Read "drawer_for", and return the seq for which the drawer opens, or 0. A reprint may name any `txn`. */
+static uint64_t read_drawer_for(const struct call *call, struct body_scope *top)
+{
+	static const struct body_text bounds = { 1, TXN_TEXT_BYTES - 1, BODY_PRINTABLE };
+	struct store *s = call->store;
+	const struct lane *lane = lanes_get(&s->api->lanes, call->who.lane);
+	struct drawer d = { .call = call };
+	struct body_scope list;
+	size_t n = body_array(top, "drawer_for", BODY_OPTIONAL, 0, DRAWER_FOR_MAX, &list);
+
+	for (size_t i = 0; i < n; i++) {
+		const char *txn = body_item_text(&list, i, &bounds);
+		char store[STORE_CODE_MAX];
+		uint32_t incarnation;
+		uint64_t seq;
+
+		if (txn == NULL || txn_parse(txn, store, &incarnation, &seq) < 0)
+			body_fail_item(&list, i, CODE_BAD_VALUE,
+				       "must be a txn, such as 0101-1-16");
+		else if (strcmp(store, s->agent->id.store) == 0 &&
+			 incarnation == s->agent->id.incarnation && seq > lane->drawer_seq &&
+			 seq <= s->agent->durable.seq)
+			journal_each_entry(s->journal, seq, seq, judge_entry, &d);
+	}
+	return d.seq;
+}
+
+/* Read "image" and "width" into *ret. Returns the image, for free(); NULL: there is none. */
+static uint8_t *read_image(struct body_scope *top, enum body_need need, struct escpos_receipt *ret)
+{
+	static const struct body_text bounds = { 1, IMAGE_TEXT_MAX, BODY_PRINTABLE };
+	const char *text = body_text(top, "image", need, &bounds);
+	int64_t width = body_int(top, "width", text != NULL ? BODY_REQUIRED : BODY_OPTIONAL, 0,
+				 INT32_MAX, ESCPOS_NARROW_DOTS);
+	size_t len = text != NULL ? strlen(text) : 0;
+	uint8_t *image;
+
+	if (width != ESCPOS_NARROW_DOTS && width != ESCPOS_WIDE_DOTS) {
+		body_fail(top, "width", CODE_BAD_VALUE, "must be 384 or 576");
+		return NULL;
+	}
+	if (text == NULL)
+		return NULL;
+	ret->image = image = malloc(len);
+	ret->row_bytes = (size_t)width / 8;
+	if (image == NULL)
+		abort();
+	if (sodium_base642bin(image, len, text, len, NULL, &len, NULL,
+			      sodium_base64_VARIANT_ORIGINAL) != 0 ||
+	    len % ret->row_bytes != 0 || len / ret->row_bytes > ROWS_MAX)
+		body_fail(top, "image", CODE_BAD_VALUE,
+			  "must be 1 to 16000 rows of width / 8 bytes, in Base64");
+	else
+		ret->rows = len / ret->row_bytes;
+	return image;
+}
+
+/* Only a job that the printer has taken uses up the entry, so a reprint opens the drawer after a failure. */
+static void on_printed(const struct printer_client *client, int error)
+{
+	struct store *s = client->store;
+	struct lane *lane = lanes_get(&s->api->lanes, client->lane);
+
+	if (error != 0) {
+		answer_error(s, client->http, CODE_PRINTER_UNAVAILABLE, NULL, NULL);
+		return;
+	}
+	if (lane != NULL && client->drawer_seq > lane->drawer_seq)
+		lane->drawer_seq = client->drawer_seq;
+	writer_clear(&s->api->text);
+	writer_raw(&s->api->text, "{\"sent\":true}");
+	answer_text(s, client->http, 200, &s->api->text);
+}
+
+static void submit(struct call *call, struct escpos_receipt *receipt, bool is_drawer_asked,
+		   uint64_t drawer_seq)
+{
+	struct store *s = call->store;
+	const struct printer_client client = { on_printed, s, call->http, call->who.lane,
+					       drawer_seq };
+
+	receipt->opens_drawer = is_drawer_asked || drawer_seq > 0;
+	if (s->api->printer.at.name[0] == '\0')
+		answer_error(s, call->http, CODE_NO_PRINTER, NULL, NULL);
+	else if (printer_submit(&s->api->printer, receipt, &client) < 0)
+		answer_error(s, call->http, CODE_RATE_LIMITED, NULL, NULL);
+	else if (is_drawer_asked)
+		log_event(LOG_LEVEL_NOTICE, "drawer_opened", "lane=%u staff=%s approver=%s",
+			  (unsigned)call->who.lane, call->who.staff,
+			  call->who.approver[0] != '\0' ? call->who.approver : "-");
+}
+
+void handle_print(struct call *call)
+{
+	struct escpos_receipt receipt = { .rows = 0 };
+	bool is_drawer_asked;
+	uint64_t drawer_seq;
+	struct json_body b;
+	uint8_t *image;
+
+	call_open_body(call, &b);
+	is_drawer_asked = body_bool(&b.top, "drawer", BODY_OPTIONAL, false);
+	drawer_seq = read_drawer_for(call, &b.top);
+	image = read_image(&b.top,
+			   is_drawer_asked || body_has(&b.top, "drawer_for") ? BODY_OPTIONAL :
+									       BODY_REQUIRED,
+			   &receipt);
+	if (!call_body_failed(call, &b) &&
+	    (!is_drawer_asked || counter_check_right(call, STAFF_MANAGE)))
+		submit(call, &receipt, is_drawer_asked, drawer_seq);
+	free(image);
+	body_finish(&b);
+}
