@@ -61,18 +61,19 @@ CLICKABLE = "button, a, label, [role=option]"
 PROBE = pathlib.Path(__file__).with_name("console_probe.js")
 
 
-def start_chromium(folder):
-    """Returns its driver. The profile and the downloads are in the folder."""
+def start_chromium(folder, flags=FLAGS, home=None):
+    """Returns its driver. The profile and the downloads are in the folder. It trusts the certificates in `home`."""
     options = webdriver.ChromeOptions()
     options.binary_location = shutil.which("chromium")
-    for flag in (*FLAGS, f"--user-data-dir={folder}/profile"):
+    for flag in (*flags, f"--user-data-dir={folder}/profile"):
         options.add_argument(flag)
     options.add_experimental_option("prefs", {"download.default_directory": f"{folder}/downloads",
                                               "download_bubble.partial_view_enabled": False,
                                               "credentials_enable_service": False,
                                               "profile.default_content_setting_values.automatic_downloads": 1})
     options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
-    return webdriver.Chrome(service=Service(shutil.which("chromedriver")), options=options)
+    environment = {**os.environ, **({"HOME": home} if home else {})}
+    return webdriver.Chrome(service=Service(shutil.which("chromedriver"), env=environment), options=options)
 
 
 class Browser:
