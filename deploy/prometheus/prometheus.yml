@@ -24,7 +24,8 @@ scrape_configs:
       credentials_file: /etc/prometheus/tributary-relay-1.token
 
   # A store's own metrics, if its host is reachable: how long its tills' calls took. lan_listen
-  # serves them, always with TLS; ca_file is a copy of the host's DATA/tls.crt.
+  # serves them, always with TLS; ca_file is a copy of the host's DATA/tls.crt, or of
+  # DATA/ca.crt if the host serves the counter there.
   # - job_name: tributary-store
   #   scheme: https
   #   static_configs:
