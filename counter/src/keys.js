@@ -26,6 +26,7 @@ const SIGNS = {
   Slash: '/?',
   NumpadAdd: '++',
   NumpadMultiply: '**',
+  NumpadDivide: '//',
   NumpadSubtract: '--',
   NumpadDecimal: '..',
 }

@@ -5,6 +5,7 @@ import { Button, Field, Key, Keypad, once, readYuan, writeYuan } from '../parts/
 import { ask } from '../parts/dialog.js'
 import { Icon } from '../parts/icons.js'
 import { Refusal, warn } from '../parts/notice.js'
+import { StaffChip, askStaff, hasColleagues } from '../parts/staff.js'
 import { isOffline } from '../session.js'
 import { count, html, money, nextTick, ref, t, watch } from '../shared.js'
 import { Entitlements, attempt, changeExtra, stepExtra } from './entitlements.js'
@@ -107,6 +108,25 @@ export async function changeLine(at) {
   setPieces(at, changed.pieces)
 }
 
+/* Asks who is credited with a line or an extra, or with all of them. */
+export async function changeStaff(item) {
+  const { order } = slot
+  const choice = await askStaff({ what: item.name ?? articleName(articleOfSku(item.sku)), chosen: item.staff })
+  if (!choice || slot.order !== order) return
+  edit(data => {
+    for (const one of choice.isForAll ? [data, ...data.lines, ...data.extras] : [item]) one.staff = choice.staff
+  })
+}
+
+/* The words of a line or an extra, with its employee. */
+function Credited({ item, name, isEditable, words }) {
+  const choose = isEditable && (item.staff || hasColleagues()) && (() => changeStaff(item))
+  return html`<div class=${['described', { 'has-credit': choose || item.staff }]}>
+    ${words}
+    <${StaffChip} staff=${item.staff} what=${name} choose=${choose} />
+  </div>`
+}
+
 function Line({ line, at, isEditable }) {
   const article = articleOfSku(line.sku)
   const name = articleName(article)
@@ -124,12 +144,13 @@ function Line({ line, at, isEditable }) {
   const amount = html`<b class="amount">${plain(piecePrice(line) * line.pieces)}</b>`
   if (!isEditable)
     return html`<li>
-      <p class="what">${words}</p>
+      <${Credited} item=${line} words=${html`<p class="what">${words}</p>`} />
       <span class="pieces">× ${line.pieces}</span>
       ${amount}
     </li>`
+  const what = html`<button type="button" class="what" onClick=${() => changeLine(at)}>${words}</button>`
   return html`<li class=${{ selected: at === sale.selected }}>
-    <button type="button" class="what" onClick=${() => changeLine(at)}>${words}</button>
+    <${Credited} item=${line} name=${name} words=${what} isEditable />
     <span class="pieces">
       ${step(-1, '−', t('减少', 'Fewer:'))}
       <span>${line.pieces}</span>
@@ -150,13 +171,16 @@ function Extra({ extra, at, isEditable }) {
   const amount = html`<b class="amount">${kind === 'use' ? usesInWords(uses) : plain(price)}</b>`
   if (!isEditable)
     return html`<li class=${{ selected: extra === payingExtra() }}>
-      <p class="what">${words}</p>
+      <${Credited} item=${extra} words=${html`<p class="what">${words}</p>`} />
       ${amount}
     </li>`
   const change = () => changeExtra(extra).catch(warn)
+  const what =
+    kind === 'package'
+      ? html`<button type="button" class="what" onClick=${change}>${words}</button>`
+      : html`<p class="what">${words}</p>`
   return html`<li class=${{ selected: at === sale.selected }}>
-    ${kind === 'package' && html`<button type="button" class="what" onClick=${change}>${words}</button>`}
-    ${kind !== 'package' && html`<p class="what">${words}</p>`}
+    <${Credited} item=${extra} name=${name} words=${what} isEditable />
     <span class="pieces">
       ${step(-1, '−', t('减少', 'Fewer:'))}
       ${kind === 'use' && [html`<span>${uses}</span>`, step(1, '+', t('增加', 'More:'))]}

@@ -35,6 +35,7 @@ function addExtra(extra) {
       '一次最多办理 20 项，请先收款。',
       'An order has at most 20 packages and memberships. Charge these first.',
     )
+  extra.staff ??= draft().staff
   editExtras(extras => [...extras, extra])
   select(extra)
 }

@@ -3,6 +3,8 @@
 //   {kind: 'membership', id, name, price}
 //   {kind: 'package', id, name, price}
 //   {kind: 'use', id, name, uses, most, lot?}   without `lot`, it is a use of a package that is being bought
+//
+// Each may also have `staff`, the employee who is credited with it.
 import { t } from '../shared.js'
 
 /* They are paid in this order, and the goods last. So a new membership's prices hold at once, and a new package can be
@@ -27,9 +29,9 @@ export const callOf = extra =>
   extra?.kind === 'package' ? { verb: 'top_up', path: '/top-ups' } : { verb: 'sale', path: '/sales' }
 
 /* The fields of that call which name the extra. */
-export function fieldsOf({ kind, id, price, uses, lot }) {
-  if (kind === 'membership') return { membership: id }
-  return kind === 'package' ? { package: id, paid: price } : { package: id, uses, lot }
+export function fieldsOf({ kind, id, price, uses, lot, staff }) {
+  if (kind === 'membership') return { membership: id, staff }
+  return kind === 'package' ? { package: id, paid: price, staff } : { package: id, uses, lot, staff }
 }
 
 /* The `kind` and `id` of the extra that an order's answer is about, or null if it is about goods. */

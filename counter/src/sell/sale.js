@@ -17,11 +17,12 @@ const OTHER_MEMBER = mistake(
 
 /* A sale's draft has all that the customer takes. Its own order is that of the first extra, or else of the lines.
  *
- *   lines      `{sku, pieces, price?}`; `price` is for one piece, if the cashier has entered it
+ *   lines      `{sku, pieces, price?, staff?}`; `price` is for one piece, if the cashier has entered it
  *   extras     memberships, packages and uses, in the order in which they are paid (extras.js)
  *   coupons    the rules of the coupons that are chosen for the lines
  *   earlier    the customer's orders that are paid already, each as `outcome()` has returned it
  *   account    the member's account, which is no secret
+ *   staff      the employee whom new lines and extras credit, if one was chosen for the whole order
  *   stored     the most that stored value shall pay; null: all that it can
  *   points     the most points that shall pay
  *   received   `{id, type, amount, payment_ref?, change?}` for each other tender that the cashier has collected
@@ -134,11 +135,12 @@ export function edit(change) {
 }
 
 export function addLine(sku, price) {
-  const at = draft().lines.findIndex(line => line.sku === sku && line.price === price)
+  const { staff } = draft()
+  const at = draft().lines.findIndex(line => line.sku === sku && line.price === price && line.staff === staff)
   if (at >= 0) return setPieces(at, draft().lines[at].pieces + 1)
   if (draft().lines.length >= MAX_LINES)
     throw mistake('一单最多 500 行，请先收款。', 'A sale has at most 500 lines. Charge these first.')
-  edit(({ lines }) => (sale.selected = lines.push({ sku, pieces: 1, price }) - 1))
+  edit(({ lines }) => (sale.selected = lines.push({ sku, pieces: 1, price, staff }) - 1))
 }
 
 export function setPieces(at, pieces) {
@@ -178,8 +180,9 @@ export function spendable() {
 }
 
 const goods = () => ({
-  lines: draft().lines.map(({ sku, pieces, price }) => ({
+  lines: draft().lines.map(({ sku, pieces, price, staff }) => ({
     sku,
+    staff,
     qty: pieces * 1000,
     amount: price === undefined ? undefined : price * pieces,
   })),

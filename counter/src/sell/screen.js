@@ -5,7 +5,7 @@ import { TopBar } from '../parts/frame.js'
 import { clearNotice, warn } from '../parts/notice.js'
 import { SearchField, searchInput } from '../parts/search-field.js'
 import { html, money, nextTick, onMounted, reactive, ref, t, watch } from '../shared.js'
-import { Cart, changeLine } from './cart.js'
+import { Cart, changeLine, changeStaff } from './cart.js'
 import { amountField, entry, takePaymentScan } from './checkout.js'
 import { attempt, changeExtra, chooseEntitlement, removeExtra, stepExtra } from './entitlements.js'
 import { moneyOf } from './extras.js'
@@ -69,6 +69,7 @@ function cartKeys() {
     '+': () => attempt(() => stepExtra(extra, 1)),
     '-': () => attempt(() => stepExtra(extra, -1)),
     '*': () => attempt(() => changeExtra(extra)),
+    '/': () => changeStaff(extra),
     Delete: () => attempt(() => removeExtra(extra)),
   }
   const onLine = {
@@ -76,6 +77,7 @@ function cartKeys() {
     '+': () => setPieces(at, lines[at].pieces + 1),
     '-': () => setPieces(at, lines[at].pieces - 1),
     '*': () => changeLine(at),
+    '/': () => changeStaff(lines[at]),
     Delete: () => setPieces(at, 0),
   }
   return {

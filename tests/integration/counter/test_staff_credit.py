@@ -74,8 +74,9 @@ class Credit(CounterCase):
                          [{"0101": [10000, 0, 0, 0, 0]}, {"0101": [9000, 0, 0, 0, 0]}, {}])
         self.assertEqual(self.chain.sql(f"SELECT staff FROM book.receipt_line WHERE order_no = '{order['order_no']}'"
                                         " ORDER BY line"), [[first], [second]])
-        self.assertEqual([one["staff"] for one in self.chain.tribctl("transaction", "show", txn)["lines"]],
-                         [first, second])
+        for receipt in (self.chain.tribctl("transaction", "show", txn),
+                        self.manager.expect(200, f"GET receipts/{txn}")):
+            self.assertEqual([one["staff"] for one in receipt["lines"]], [first, second])
 
     def test_a_counter_names_only_its_staff_but_a_retry_is_replayed(self):
         card, staff = self.card(), self.stylist()

@@ -326,6 +326,8 @@ static void put_lines(const struct receipt *of, struct json_writer *w)
 		writer_key_int(w, "line", (int64_t)i + 1);
 		if (l->sku[0] != '\0')
 			writer_key_string(w, "sku", l->sku);
+		if (sold_staff(b, i) != NULL)
+			writer_key_string(w, "staff", sold_staff(b, i));
 		writer_key_int(w, "qty", l->qty_milli);
 		writer_key_int(w, "amount", l->amount);
 		if (l->has_catalog_amount)
