@@ -117,6 +117,7 @@ class Credit(CounterCase):
         self.assertEqual(after("refunds", refunds[1]), [{"0101": 9500}, {"0101": 9500}])
         self.assertEqual(after(f"orders/{refunds[1]['order_no']}/cancel", {"verb": "refund"}, 200),
                          [{"0101": 10000}, {"0101": 10000}])
+        self.assertNotIn("staff", str(self.chain.till("0201", "GET", f"/v1/receipts/{txn}")[2]["lines"]))
         self.assertEqual(self.chain.sql("SELECT store, sold_in, staff, net FROM book.receipt_line"
                                         f" WHERE order_no = '{refunds[0]['order_no']}'"),
                          [["0201", "0101", first, "-10000"]])
