@@ -93,6 +93,6 @@ export function Labels({ file, categories }) {
         </table>
       </div>`
     }
-    <p class="clauses"><${Add} title=${t('添加显示名称', 'Add a display name')} choices=${choices} /></p>
+    <p class="clauses"><${Add} title=${t('添加名称', 'Add a label')} choices=${choices} /></p>
   </div>`
 }

@@ -77,7 +77,7 @@ class Credit(ConsoleCase):
 
         page.type("Receipt footer", "See you")
         for name in ("hair", "gold"):
-            page.choose("Add a display name", name)
+            page.choose("Add a label", name)
             page.type(f"English label, {name}", "Salon")
         page.settle()
         page.look("offers-labels")
