@@ -45,11 +45,14 @@ class Till:
         self.now = now.astimezone(ZONE)
         self.cashier = tr(*self.store.cashiers[(self.now.toordinal() + (self.now.hour >= 14)) % 3])
 
+    def call(self, path, body):
+        agent = self.chain.store(self.store.code)
+        return call(f"{agent['url']}/v1/{path}", "POST", agent["token"], body, timeout=60)
+
     def post(self, path, **body):
         """Call the agent; returns its answer."""
-        agent = self.chain.store(self.store.code)
         for attempt in range(1, ATTEMPTS + 1):
-            status, _, answer = call(f"{agent['url']}/v1/{path}", "POST", agent["token"], body, timeout=60)
+            status, _, answer = self.call(path, body)
             if status < 300:
                 return answer
             if answer["error"]["code"] not in PASSING or attempt == ATTEMPTS:
@@ -142,7 +145,8 @@ class Till:
         member["points"] += answer["points_earned"] - answer.get("points_used", 0)
         self._note_order("sale", answer, answer["payable"], stored_value)
         self.note_payment(tender, order_no, answer["payable"])
-        return {"stored_value": stored_value, **{name: answer[name] for name in ("txn", "order_no", "business_day")}}
+        return {"stored_value": stored_value, **{name: answer[name] for name in ("txn", "order_no", "business_day",
+                                                                                 "payable")}}
 
     def _sell_for(self, tender, order_no, cart):
         """Ask for the price first, because a tender must name its amount."""
