@@ -5,6 +5,8 @@ import datetime
 import functools
 
 import sample_company as company
+from counter import MANAGER
+from sample_counter import Counter
 from sample_staff import APPROVER, FINANCE, SUPPORT, wait_for
 from sample_trade import at, new_lines
 from text import tr
@@ -52,6 +54,7 @@ class Events:
             (ago(2, "12:25"), self.lose_payment),
             (ago(2, "11:05"), self.refund_membership),
             (ago(2, "11:40"), self.cancel_package),
+            (ago(2, "19:40"), self.change_prices),
             (ago(1, "13:35"), functools.partial(self.lose_order, "0201", self.overcharged)),
             (ago(1, "18:20"), self.use_blocked_card),
         ]
@@ -134,6 +137,20 @@ class Events:
     def explain_day(self):
         self.staff.run(FINANCE, "day", "explain", "0102", self.orders["lost in 0102"]["business_day"], reason=(
             "The till restarted after the card had paid. The customer has the goods.", "扣款后收银机重启，顾客已取走商品。"))
+
+    def change_prices(self):
+        """Binjiang's manager sells a dented tin for less, and then approves a cashier's price for the last cake."""
+        counter, cashier = Counter(self.tills["0102"], self.staff), "3"
+        tin, cake = ({"sku": tr(*company.CATALOGUE[n].sku), "qty": 1000, "amount": amount}
+                     for n, amount in ((-1, 5000), (12, 15000)))
+        counter.sign_in()
+        counter.sell(self.traveller, [tin], "wechat")
+        counter.call(f"staff/{cashier}/pin", {"pin": counter.pin}, "PUT")
+        counter.post("session", staff=cashier, pin=counter.pin)
+        counter.sell(self.regular, [{**cake, "staff": cashier}], "alipay",
+                     approval={"staff": MANAGER, "pin": counter.pin})
+        counter.sign_in()
+        counter.unpair()
 
     def sell_twice(self):
         self._sell("0101", self.traveller, "twice")

@@ -38,12 +38,13 @@ class Till:
         """`records` is where the till keeps its days and its bills' lines, as JSON can hold them."""
         self.chain, self.store = chain, STORE_OF[code]
         self.days, self.lines = records["days"], records["lines"]
-        self.now = self.cashier = None
+        self.now = self.cashier = self.staff = None
 
     def set_time(self, now):
-        """Note the time of the next orders. It decides who is on shift."""
+        """Note the time of the next orders. It decides who is on shift, and is credited with them."""
         self.now = now.astimezone(ZONE)
-        self.cashier = tr(*self.store.cashiers[(self.now.toordinal() + (self.now.hour >= 14)) % 3])
+        on_shift = (self.now.toordinal() + (self.now.hour >= 14)) % 3
+        self.cashier, self.staff = tr(*self.store.cashiers[on_shift]), str(on_shift + 1)
 
     def call(self, path, body):
         agent = self.chain.store(self.store.code)
@@ -100,7 +101,7 @@ class Till:
         """`what` has more fields of the request. Returns the order's number."""
         order_no = self.number("CZ")
         answer = self.post("top-ups", order_no=order_no, card_no=member["card_no"], paid=paid, tender=tender,
-                           operator=self.cashier, **self.payment_ref(tender, order_no), **what)
+                           operator=self.cashier, staff=self.staff, **self.payment_ref(tender, order_no), **what)
         if "package" in answer:
             member["uses"] = member.get("uses", 0) + answer["uses"]
         else:
@@ -109,10 +110,10 @@ class Till:
         self.note_payment(tender, order_no, paid)
         return order_no
 
-    def sell(self, member, lines, tender="stored_value", use_points=0, has_coupon=False):
-        """Returns the receipt, for refund() and cancel()."""
+    def sell(self, member, lines, tender="stored_value", use_points=0, has_coupon=False, **what):
+        """`what` has more fields of the request. Returns the receipt, for refund() and cancel()."""
         return self._sell(member, tender, lines=lines, use_points=use_points,
-                          coupons=[tr(*COUPON)] if has_coupon else [])
+                          coupons=[tr(*COUPON)] if has_coupon else [], **what)
 
     def claim_coupon(self, member, code):
         self.post("coupons/claim", order_no=self.number("LQ"), operator=self.cashier, card_no=member["card_no"],
@@ -124,7 +125,7 @@ class Till:
 
     def use_package(self, member, package):
         answer = self.post("sales", order_no=self.number("XS"), operator=self.cashier, card_no=member["card_no"],
-                           package=tr(*package), uses=1)
+                           package=tr(*package), uses=1, staff=self.staff)
         member["uses"] -= 1
         member["points"] += answer["points_earned"]
         self._note_order("sale", answer, answer["payable"], answer["payable"])
@@ -135,7 +136,7 @@ class Till:
 
     def _sell(self, member, tender, **what):
         order_no = self.number("XS")
-        cart = {"card_no": member["card_no"], **what}
+        cart = {"card_no": member["card_no"], "staff": self.staff, **what}
         if tender == "stored_value":
             answer = self.post("sales", order_no=order_no, operator=self.cashier, **cart)
         else:

@@ -112,6 +112,14 @@ class Sample(unittest.TestCase):
 
         self.assertNotIn("0", counts[0])
 
+    def test_named_employees_are_credited_and_two_prices_were_changed(self):
+        wait_until(lambda: self.chain.tribctl("report", "staff")["unsummed_count"] == 0, what="the reports' sums")
+
+        changes = self.chain.tribctl("report", "price-changes")["price_changes"]
+
+        self.assertEqual([(row["cashier"], row["approved_by"]) for row in changes], [("3", "1"), ("1", None)])
+        self.assertEqual(self.column("SELECT DISTINCT name IS NOT NULL FROM book.staff_day"), ["t"])
+
     def test_named_stores_of_two_entities_have_traded_on_all_days(self):
         stores = self.chain.sql("SELECT count(DISTINCT trib.name_of(s) ->> 'zh'), count(DISTINCT entity)"
                                 " FROM trib.store s WHERE trib.name_of(s) ->> 'zh' LIKE '%店'")
