@@ -10,7 +10,7 @@ import { column } from '../reports/frame.js'
 import { go } from '../route.js'
 
 const FIRST_ROWS = 10
-const LISTED_MAX = 10_000
+const LISTED_MAX = 1000 // HQ reads the entry of each
 
 const employee = (title, number, name) => ({
   title,
