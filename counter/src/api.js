@@ -20,12 +20,20 @@ export const lockout = ref(null)
 
 const isLockout = ({ code, param }) => ['unauthorized', 'sign_in_required', 'staff_disabled'].includes(code) && !param
 
-/* Returns the answer. A call with `isPoll` does not keep the employee signed in. No call has an
- * `Idempotency-Key`, because the host would repeat a refusal under it (CT1). */
-export async function request(method, path, body, { isPoll = false, timeoutMs = TIMEOUT_MS } = {}) {
+/* crypto.randomUUID() exists only on HTTPS and on the machine itself. */
+export const randomId = () =>
+  Array.from(crypto.getRandomValues(new Uint8Array(12)), n => n.toString(16).padStart(2, '0')).join('')
+
+/* Returns the answer. A call with `isPoll` does not keep the employee signed in. `key` is its `Idempotency-Key`. An
+ * order has none, because the host would repeat a refusal under it (CT1). */
+export async function request(method, path, body, { isPoll = false, timeoutMs = TIMEOUT_MS, key } = {}) {
   const response = await fetch('/v1' + path, {
     method,
-    headers: { 'Trib-Console': isPoll ? 'refresh' : '1', ...(body && { 'Content-Type': 'application/json' }) },
+    headers: {
+      'Trib-Console': isPoll ? 'refresh' : '1',
+      ...(body && { 'Content-Type': 'application/json' }),
+      ...(key && { 'Idempotency-Key': key }),
+    },
     body: body && JSON.stringify(body),
     signal: AbortSignal.timeout(timeoutMs),
   }).catch(() => null)

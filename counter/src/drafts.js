@@ -6,7 +6,7 @@
 //    └───────────────reopen───────────┘
 //
 // An open order can also be held or discarded. Whatever the phase, the host's word that the order is done ends it.
-import { call, mistake, refusal } from './api.js'
+import { call, mistake, randomId, refusal } from './api.js'
 import { withApproval } from './parts/approval.js'
 import { tendersInWords } from './parts/controls.js'
 import { ask } from './parts/dialog.js'
@@ -34,10 +34,6 @@ const CANCELLED = mistake(
   'This order was cancelled, and cannot be paid.',
   'draft_changed',
 )
-
-/* crypto.randomUUID() exists only on HTTPS and on the machine itself. */
-export const randomId = () =>
-  Array.from(crypto.getRandomValues(new Uint8Array(12)), n => n.toString(16).padStart(2, '0')).join('')
 
 /* Two tabs derive the same number, so the order that follows another one succeeds only once, too (CT1). */
 function numberAfter(no) {

@@ -1,7 +1,7 @@
 // What Payment does: it chooses tenders, checks what the cashier has entered, and submits the sale.
-import { call, clock, isHostDown, mistake, refusal } from '../api.js'
+import { call, clock, isHostDown, mistake, randomId, refusal } from '../api.js'
 import { articleName, articleOfCode, articleOfSku, inCash } from '../catalog.js'
-import { randomId, readDrafts } from '../drafts.js'
+import { readDrafts } from '../drafts.js'
 import { readYuan, writeYuan } from '../parts/controls.js'
 import { PinPad, ask, askNumber, takePin } from '../parts/dialog.js'
 import { hostTime } from '../session.js'

@@ -1,7 +1,6 @@
 // The member's packages, memberships and coupons: lists them, and puts a use, a coupon or a new one into the order.
-import { call, mistake } from '../api.js'
+import { call, mistake, randomId } from '../api.js'
 import { catalog, label } from '../catalog.js'
-import { randomId } from '../drafts.js'
 import { Button, Field, once, readYuan, writeYuan } from '../parts/controls.js'
 import { ask, askNumber } from '../parts/dialog.js'
 import { warn } from '../parts/notice.js'
