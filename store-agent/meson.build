@@ -17,6 +17,7 @@ agent_core_sources = files(
   'core/agent_payout.c',
   'core/agent_pin.c',
   'core/agent_refund_quote.c',
+  'core/agent_shift.c',
   'core/agent_till.c',
   'core/agent_verbs.c',
   'core/agent_wants.c',
@@ -32,7 +33,7 @@ agent_core = declare_dependency(link_with: agent_core_lib, dependencies: common_
 # Each line of the schema as a C string literal, without its comments.
 store_schema = []
 foreach name : ['schema', 'schema_2', 'schema_3', 'schema_4', 'schema_5', 'schema_6', 'schema_7',
-    'schema_8', 'schema_9', 'schema_10', 'schema_11', 'schema_12', 'schema_13']
+    'schema_8', 'schema_9', 'schema_10', 'schema_11', 'schema_12', 'schema_13', 'schema_14']
   store_schema += custom_target('store_' + name, input: 'io/journal' / name + '.sql',
     output: name + '.sql.h', capture: true,
     command: ['sed', '-e', '/^--/d', '-e', 's/.*/"& "/', '@INPUT@'])
@@ -66,6 +67,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/counter_pins.c',
     'io/api/day_close.c',
     'io/api/day_run.c',
+    'io/api/day_totals.c',
     'io/api/doctor.c',
     'io/api/fingerprint.c',
     'io/api/guessers.c',
@@ -90,6 +92,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/handlers/sales.c',
     'io/api/handlers/search.c',
     'io/api/handlers/session.c',
+    'io/api/handlers/shifts.c',
     'io/api/handlers/top_ups.c',
     'io/api/lanes.c',
     'io/api/look_up.c',
@@ -97,6 +100,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/order_names.c',
     'io/api/quotes.c',
     'io/api/requests.c',
+    'io/api/shift_answer.c',
     'io/api/unanswered.c',
     'io/api/verify.c',
     'io/clock.c',

@@ -74,6 +74,7 @@ static const struct {
 	[WHO_PAIRED] = { BY_ADMIN | BY_TILL | BY_COUNTER, 0 },
 	[WHO_COUNTER] = { BY_COUNTER, 0 },
 	[WHO_EMPLOYEE] = { BY_EMPLOYEE, 0 },
+	[WHO_TOTALS] = { BY_EMPLOYEE, STAFF_MANAGE },
 };
 
 static bool may_call(const struct route *r, bool has_token, const struct caller *who)

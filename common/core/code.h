@@ -60,6 +60,9 @@
 	X(PIN_WRONG, "pin_wrong", 422)                       \
 	X(PIN_LOCKED, "pin_locked", 422)                     \
 	X(PIN_UNAVAILABLE, "pin_unavailable", 422)           \
+	X(SHIFT_REQUIRED, "shift_required", 422)             \
+	X(SHIFT_OPEN, "shift_open", 422)                     \
+	X(SHIFT_CLOSED, "shift_closed", 422)                 \
 	X(DAY_CLOSED, "day_closed", 422)                     \
 	X(RATE_LIMITED, "rate_limited", 429)                 \
 	X(INTERNAL, "internal", 500)                         \

@@ -30,6 +30,7 @@ common_core_sources = files(
   'ledger/membership.c',
   'ledger/redemption.c',
   'ledger/repaired.c',
+  'ledger/shift.c',
   'ledger/sold.c',
   'ledger/tier_status.c',
   'money.c',

@@ -293,6 +293,7 @@ struct agent_append {
 	bool is_new_day; /* the entry before it belongs to another business day */
 	struct balance here; /* what the store holds of the account after the entry */
 	struct agent_receipt_change receipt;
+	const struct shift *shift; /* with the entry folded in; NULL: the entry is in none */
 	int64_t receipt_refunded; /* the receipt's new sum of refunds */
 	bool sets_pin;
 	struct agent_pin pin; /* its new state */
@@ -553,6 +554,9 @@ int64_t agent_time_ms(const struct agent *a, int64_t wall_ms, uint64_t now_ms);
 int64_t agent_since_ms(const struct agent *a, const struct agent_moment *m, int64_t wall_ms,
 		       uint64_t now_ms);
 
+/* The latest business day that has begun at that time, even if it is sealed. */
+int32_t agent_begun_day(const struct agent *a, int64_t wall_ms, int32_t utc_offset_min);
+
 /* The business day that an entry would have at that time (E7). */
 int32_t agent_entry_day(const struct agent *a, int64_t wall_ms, int32_t utc_offset_min);
 
@@ -565,6 +569,9 @@ const struct rule_book *agent_book_at(const struct agent *a, int64_t wall_ms);
 
 /* The catalog of that set, or NULL. */
 const struct catalog *agent_catalog_at(const struct agent *a, int64_t wall_ms);
+
+/* Whether HQ books shifts. Until it does, cash needs none. */
+bool agent_has_shifts(const struct agent *a);
 
 /* Whether link, clock and HQ allow any expiry to be written now. */
 bool agent_can_expire(const struct agent *a);

@@ -146,6 +146,10 @@ struct agent_append *agent_append_entry(struct agent *a, const struct agent_comm
 		}
 		account_balance(l->account, t->today, &x->here);
 	}
+	if (e->in_shift != NULL) {
+		shift_fold(&l->shift, e);
+		x->shift = &l->shift;
+	}
 	agent_receipt_change_of(e, &x->receipt);
 	if (x->receipt.no != 0)
 		x->receipt.no = l->receipt_no;

@@ -12,6 +12,7 @@
 
 #include "common/core/ledger/account.h"
 #include "common/core/chain.h"
+#include "common/core/ledger/shift.h"
 #include "common/core/staff.h"
 #include "common/core/till/till.h"
 #include "store-agent/core/day_list.h"
@@ -31,6 +32,7 @@ enum agent_verb { /* the numbers are stored: never reuse one */
 	AGENT_VERB_CLOSE_DAY = 7,
 	AGENT_VERB_LOOK_UP = 8, /* read an account, or the orders of a number; changes nothing */
 	AGENT_VERB_CHANGE_CARD = 12, /* block a card, or ask HQ for another change */
+	AGENT_VERB_SHIFT = 13,
 	/* the store's own commands: no till waits for them */
 	AGENT_VERB_RETURN = 9, /* give HQ the value that the keep rules don't let stay here */
 	AGENT_VERB_ANSWER_HQ = 10, /* answer a recall, or return a grant that did not fit */
@@ -76,6 +78,14 @@ struct agent_witness {
 	uint8_t prefix[AGENT_WITNESS_PREFIX_BYTES];
 };
 
+struct shift_command {
+	Trib__V1__ShiftAction action;
+	uint32_t lane; /* whose drawer it is */
+	uint64_t seq; /* of the shift that the request means; 0: whichever is open */
+	int64_t amount;
+	const char *reason; /* or NULL */
+};
+
 /* Says that a request must have "day". */
 #define AGENT_DAY_MISSING                                                                    \
 	"there is no such order today, but one of the business day before has this number: " \
@@ -89,6 +99,7 @@ struct agent_command {
 	int64_t wall_ms;
 	int32_t utc_offset_min;
 	uint32_t lane;
+	bool is_counter; /* the lane is a counter's */
 	bool is_manager; /* the lane is a manager's, or its employee or approver has STAFF_MANAGE */
 	unsigned lacked_rights; /* enum staff_right: what neither of these has; 0 on a till's lane */
 	const char *approved_by; /* or NULL */
@@ -122,6 +133,7 @@ struct agent_command {
 			bool is_quote; /* only return a quote; order_no may be NULL */
 		};
 		struct redemption_command redemption;
+		struct shift_command shift;
 		struct {
 			Trib__V1__CardAction action;
 			const char *order_no; /* only HQ keeps it; NULL: a block */
@@ -233,6 +245,7 @@ struct agent_loaded {
 	size_t n_lots; /* what became of the receipt's lots */
 	const struct lot_record *lots;
 	struct budget_uses budgets; /* SALE, if the rules have budgets */
+	struct shift shift; /* at a counter: the lane's last one. The core folds the entry into it */
 	struct agent_day day; /* CLOSE_DAY: its entries so far */
 	struct history_span lacks; /* entries of earlier incarnations that must be here first (P2) */
 	/* of the order, if an earlier incarnation has made it; else NULL */

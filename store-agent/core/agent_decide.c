@@ -306,11 +306,14 @@ static enum agent_keeps keeps_of(enum agent_verb v)
 }
 
 static enum code append(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
-			const struct till_context *t, const Trib__V1__Entry *e,
+			const struct till_context *t, Trib__V1__Entry *e,
 			const struct till_facts *facts, struct agent_effects *out)
 {
+	enum code code = c->is_counter ? agent_count_cash(a, &l->shift, e) : CODE_OK;
 	struct agent_append *x;
 
+	if (code != CODE_OK)
+		return code;
 	if (!are_kinds_announced(a, e)) {
 		agent_refuse(out, c, CODE_NO_RULE)->detail =
 			"HQ does not book entries of this kind yet";

@@ -155,8 +155,12 @@ enum code agent_cancel(const struct agent_case *x);
 enum code agent_close(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
 		      Trib__V1__Entry *e, struct till_facts *facts, struct agent_effects *out);
 
-/* The latest business day that has begun at that time. */
-int32_t agent_begun_day(const struct agent *a, int64_t wall_ms, int32_t utc_offset_min);
+/* agent_shift.c: the entry of a shift; returns as agent_verb_row.decide. */
+enum code agent_shift(const struct agent_case *x);
+
+/* If the entry of a counter's order has cash, name the lane's shift `s` in it. CODE_SHIFT_REQUIRED: that
+ * is not open. */
+enum code agent_count_cash(struct agent *a, const struct shift *s, Trib__V1__Entry *e);
 
 /* agent_pin.c: judge an order's PIN. CODE_OK: the order may be decided. Else *out may already have the
  * refusal, or CHECK_PIN. */

@@ -112,6 +112,7 @@ static const struct agent_verb_row rows[] = {
 	[AGENT_VERB_CLOSE_DAY] = { "close_day", AGENT_RANK_END, .decide = close_day },
 	[AGENT_VERB_LOOK_UP] = { "look_up", AGENT_RANK_END, .asks_for_account = true },
 	[AGENT_VERB_CHANGE_CARD] = { "change_card", AGENT_RANK_END, .asks_for_account = true },
+	[AGENT_VERB_SHIFT] = { "shift", AGENT_RANK_END, .decide = agent_shift },
 	[AGENT_VERB_RETURN] = { "return", AGENT_RANK_VALUE },
 	[AGENT_VERB_ANSWER_HQ] = { "answer_hq", AGENT_RANK_END },
 	[AGENT_VERB_EXPIRE] = { "expire", AGENT_RANK_SPEND }, /* never by an untrusted clock */

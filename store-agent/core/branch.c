@@ -102,6 +102,8 @@ void branch_rewrite(const struct branch *b, Trib__V1__Entry *e, Trib__V1__LateOf
 	e->down_seq = 0; /* the fence has stranded what it covered */
 	e->has_down_head = 0;
 	move_entry(b, e, &e->incarnation, &e->seq);
+	if (e->in_shift != NULL)
+		move_entry(b, e, &e->in_shift->incarnation, &e->in_shift->seq);
 	for (size_t i = 0; i < e->n_effects; i++)
 		move_lot(b, e, &e->effects[i]->lot);
 	switch ((int)e->body_case) {

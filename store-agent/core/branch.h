@@ -51,8 +51,8 @@ struct branch {
 	const uint64_t *seqs; /* of the entries that are kept, rising; the i-th becomes entry i + 1 */
 };
 
-/* Rewrite the kept entry *e: change its number, and those of the branch's lots and receipts that it
- * names. It then points to *late_of. */
+/* Rewrite the kept entry *e: change its number, and those of the branch's lots, receipts and shifts
+ * that it names. It then points to *late_of. */
 void branch_rewrite(const struct branch *b, Trib__V1__Entry *e, Trib__V1__LateOf *late_of);
 
 #endif

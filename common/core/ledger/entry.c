@@ -6,6 +6,7 @@
 #include "common/core/chain.h"
 #include "common/core/ids.h"
 #include "common/core/ledger/account.h"
+#include "common/core/ledger/shift.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/money.h"
 #include "common/core/wire_check.h"
@@ -295,6 +296,8 @@ static const char *entry_fault(const Trib__V1__Entry *e)
 		return "is written again for a life that is no earlier one";
 	if (!effects_are_sound(e))
 		return "the slice effects are invalid";
+	if (e->in_shift != NULL && shift_ref_fault(e) != NULL)
+		return shift_ref_fault(e);
 	k = kind_of(e);
 	return k != NULL && k->fault != NULL ? k->fault(e) : NULL;
 }

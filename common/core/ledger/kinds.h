@@ -31,6 +31,7 @@
 	X(RECALL_REFUSED, recall_refused)           \
 	X(ORDER_CANCELLED, order_cancelled)         \
 	X(DAY_SEALED, day_sealed)                   \
+	X(SHIFT, shift)                             \
 	X(PIN_EVENT, pin_event)                     \
 	X(REVERSAL, reversal)                       \
 	X(LIFE_ENDED, life_ended)                   \

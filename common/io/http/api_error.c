@@ -259,6 +259,22 @@ static struct text text_of(enum code c)
 		return (struct text){ REFUSED, "此卡的密码须由总部验证，目前无法验证。",
 				      "HQ must check this card's PIN, and cannot do so now.",
 				      false };
+	case CODE_SHIFT_REQUIRED:
+		return (struct text){ REFUSED, "本收银台尚未开班，不能收付现金。请先开班。",
+				      "Cash needs an open shift at this lane. Open one first.",
+				      false };
+	case CODE_SHIFT_OPEN:
+		return (struct text){
+			REFUSED, "本收银台已经开班。请继续使用，或先交班。",
+			"This lane has an open shift already. Go on with it, or close it first.",
+			false
+		};
+	case CODE_SHIFT_CLOSED:
+		return (struct text){
+			REFUSED, "这个班次已经交班，以第一次清点为准。如需收现金，请开始下一班。",
+			"This shift is closed already, and its first count stands. Open the next one to take cash.",
+			false
+		};
 	case CODE_DAY_CLOSED:
 		return (struct text){ REFUSED, "该营业日已日结。",
 				      "This business day is closed already.", false };

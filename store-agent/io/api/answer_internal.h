@@ -35,6 +35,9 @@ void answer_put_order(struct json_writer *w, const char *name);
  * "order_day". Append nothing if name is NULL. */
 void answer_put_entry_order(struct json_writer *w, const char *name);
 
+/* day_close.c: append the seal's "totals". */
+void answer_put_totals(struct json_writer *w, const Trib__V1__DaySealed *b);
+
 /* Append "txn" and the order. */
 void answer_put_txn(struct store *s, const struct agent_append *x, struct json_writer *w);
 

@@ -133,6 +133,7 @@ struct command_reader *command_begin(struct call *call, enum agent_verb verb, an
 	c->wall_ms = store_time_ms(call->store);
 	c->utc_offset_min = time_zone_offset_min(c->wall_ms);
 	c->lane = call->who.lane;
+	c->is_counter = call->who.is_counter;
 	c->is_manager = call->who.is_manager;
 	c->lacked_rights = call->who.lacked_rights;
 	c->approved_by = call->who.approver[0] != '\0' ? r->call.who.approver : NULL;
@@ -140,6 +141,13 @@ struct command_reader *command_begin(struct call *call, enum agent_verb verb, an
 	if (verb != AGENT_VERB_OPEN_CARD || call->who.is_counter)
 		c->operator_name = call_operator(&r->call, &r->body.top);
 	return r;
+}
+
+void command_require_key(struct command_reader *r)
+{
+	if (r->command.key == NULL)
+		body_fail(&r->body.top, "Idempotency-Key", CODE_MISSING_FIELD,
+			  "this call needs the header, with a new value for each new request");
 }
 
 void command_order_no(struct command_reader *r, enum body_need need)
@@ -161,6 +169,7 @@ void command_destroy(struct command_reader *r)
 	body_finish(&r->body);
 	free(r->lines);
 	free(r->history_day);
+	free(r->totals);
 	free(r->listed);
 	free(r->refund_lines);
 	sodium_memzero(r->pin, sizeof(r->pin));

@@ -9,7 +9,9 @@
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/day_run.h"
+#include "store-agent/io/api/day_totals.h"
 #include "store-agent/io/api/routes.h"
+#include "store-agent/io/journal/journal_history.h"
 #include "store-agent/io/turn/store.h"
 
 #define STEP_ENTRIES 500
@@ -30,6 +32,14 @@ static void drop_first(struct day_close *x)
 	x->run = NULL;
 }
 
+static void answer_totals(struct store *s, const struct command_reader *r, struct day_sum *sum)
+{
+	if (sum != NULL && day_totals_answer(s, r->totals, sum, &s->api->text) == 0)
+		answer_text(s, r->call.http, 200, &s->api->text);
+	else
+		answer_error(s, r->call.http, CODE_INTERNAL, NULL, NULL);
+}
+
 static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 {
 	struct store *s = w->data;
@@ -46,11 +56,16 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 		day_run_include(x->run, x->queue[0]->history_day);
 		if (c->close.listed.items != NULL)
 			day_run_keep_orders(x->run);
+		if (x->queue[0]->totals != NULL)
+			day_run_visit(x->run, day_totals_add, x->queue[0]->totals);
 	}
 	if (day_run_step(x->run, STEP_ENTRIES)) {
 		x->is_asked_again = false;
 		c->close.sum = day_run_sum(x->run);
-		turn_judge(s, c);
+		if (x->queue[0]->totals != NULL)
+			answer_totals(s, x->queue[0], c->close.sum->sum);
+		else
+			turn_judge(s, c);
 		if (!x->is_asked_again)
 			drop_first(x);
 	}
@@ -64,17 +79,13 @@ void day_close_init(struct store *s)
 	s->api->day_close.timer.data = s;
 }
 
-void day_close_sum_day(struct store *s, const struct agent_command *c)
+/* `history` is copied; it may be NULL. */
+static void enqueue(struct store *s, struct command_reader *r, const struct history_day *history)
 {
 	struct day_close *x = &s->api->day_close;
-	struct command_reader *r = command_reader_of(c);
-	const struct history_day *history = s->api->requests.loaded->history_day;
 
-	if (x->n > 0 && x->queue[0] == r) {
-		x->is_asked_again = true;
-		return;
-	}
-	assert(x->n < AGENT_MAX_CLOSES); /* the core asks for no more */
+	/* The core asks for no more closes. */
+	assert(x->n < AGENT_MAX_CLOSES + DAY_CLOSE_MAX_READS);
 	if (history != NULL) {
 		r->history_day = malloc(sizeof(*history));
 		if (r->history_day == NULL)
@@ -86,6 +97,33 @@ void day_close_sum_day(struct store *s, const struct agent_command *c)
 	start_next(s);
 }
 
+void day_close_sum_day(struct store *s, const struct agent_command *c)
+{
+	struct day_close *x = &s->api->day_close;
+	struct command_reader *r = command_reader_of(c);
+
+	if (x->n > 0 && x->queue[0] == r)
+		x->is_asked_again = true;
+	else
+		enqueue(s, r, s->api->requests.loaded->history_day);
+}
+
+void day_close_read_day(struct store *s, struct command_reader *r)
+{
+	int32_t day = r->command.close.day;
+	const struct history_day *history;
+	bool is_complete;
+
+	if (s->api->day_close.n >= DAY_CLOSE_MAX_READS) {
+		answer_error(s, r->call.http, CODE_RATE_LIMITED, NULL, NULL);
+		command_destroy(r);
+		return;
+	}
+	history = journal_history_day(s->journal, day, &is_complete);
+	r->totals = day_totals_create(s, day, is_complete && !s->agent->is_history_awaited);
+	enqueue(s, r, history);
+}
+
 void day_close_finish(struct store *s)
 {
 	struct day_close *x = &s->api->day_close;
@@ -95,7 +133,7 @@ void day_close_finish(struct store *s)
 		drop_first(x);
 }
 
-static void put_totals(struct json_writer *w, const Trib__V1__DaySealed *b)
+void answer_put_totals(struct json_writer *w, const Trib__V1__DaySealed *b)
 {
 	writer_key(w, "totals");
 	writer_raw(w, "[");
@@ -184,7 +222,7 @@ void day_close_answer(struct store *s, const struct agent_append *x, struct json
 	writer_key_string(w, "state", b->is_mismatch ? "mismatch" : "sealed");
 	writer_key_day(w, "business_day", b->day);
 	writer_key_string(w, "txn", txn);
-	put_totals(w, b);
+	answer_put_totals(w, b);
 	if (b->is_mismatch)
 		put_difference(w, b, s->api->day_close.run);
 	writer_raw(w, "}");

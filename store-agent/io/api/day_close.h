@@ -6,7 +6,9 @@
  *   SUM_DAY ──> queue ──> step ... step ──> COMMAND again, in the turn in which the sum caught up
  *
  * A request in the queue is carried out even if its client no longer waits. A daemon that is
- * stopping finishes the request first. */
+ * stopping finishes the request first.
+ *
+ * Requests that only read a day's totals (day_totals.h) wait in the same queue. */
 #ifndef TRIB_STORE_DAY_CLOSE_H
 #define TRIB_STORE_DAY_CLOSE_H
 
@@ -15,6 +17,8 @@
 
 #include "store-agent/core/agent.h"
 
+#define DAY_CLOSE_MAX_READS 8
+
 struct command_reader;
 struct day_run;
 struct store;
@@ -22,7 +26,7 @@ struct json_writer;
 
 struct day_close {
 	size_t n;
-	struct command_reader *queue[AGENT_MAX_CLOSES]; /* owned */
+	struct command_reader *queue[AGENT_MAX_CLOSES + DAY_CLOSE_MAX_READS]; /* owned */
 	struct day_run *run; /* owned: the first one's sum; NULL: not begun */
 	bool is_asked_again; /* entries came since: the core wants them summed too */
 	ev_timer timer;
@@ -32,6 +36,9 @@ void day_close_init(struct store *s);
 
 /* Effect of the core: sum the day of c. Takes the command_reader that c belongs to. */
 void day_close_sum_day(struct store *s, const struct agent_command *c);
+
+/* Answer r with the totals of r->command.close.day, later. Takes r. */
+void day_close_read_day(struct store *s, struct command_reader *r);
 
 /* Write the answer to the seal under way, as it is stored, into w (cleared first). */
 void day_close_answer(struct store *s, const struct agent_append *x, struct json_writer *w);

@@ -22,6 +22,8 @@ struct day_run {
 	size_t n_rows;
 	bool has_more_rows;
 	size_t orders_cap; /* of result.orders, which we own; 0: none are kept */
+	void (*visit)(void *ctx, const Trib__V1__Entry *e); /* or NULL */
+	void *visit_ctx;
 	struct arena arena; /* over memory */
 	void *memory; /* owned */
 	struct day_sum sum;
@@ -69,6 +71,12 @@ void day_run_keep_orders(struct day_run *r)
 	make_room(r, DAY_RUN_MAX_ROWS);
 }
 
+void day_run_visit(struct day_run *r, void (*visit)(void *ctx, const Trib__V1__Entry *e), void *ctx)
+{
+	r->visit = visit;
+	r->visit_ctx = ctx;
+}
+
 static void keep_order(struct day_run *r, const Trib__V1__Entry *e)
 {
 	struct day_orders *all = &r->result.orders;
@@ -100,6 +108,8 @@ static void put_row(struct day_run *r, const Trib__V1__Entry *e, int64_t stored_
 	struct json_writer *w = &r->rows;
 	char txn[TXN_TEXT_BYTES];
 
+	if (r->visit != NULL)
+		r->visit(r->visit_ctx, e);
 	keep_order(r, e);
 	if (verb[0] == '\0')
 		return;

@@ -33,6 +33,10 @@ void day_run_include(struct day_run *r, const struct history_day *history);
 /* Before the first step: the result is to have all orders, so that they can be compared with a list. */
 void day_run_keep_orders(struct day_run *r);
 
+/* Before the first step: also call `visit` for each entry that is summed. It is borrowed for the call. */
+void day_run_visit(struct day_run *r, void (*visit)(void *ctx, const Trib__V1__Entry *e),
+		   void *ctx);
+
 /* Sum about n more entries. True: the day's entries are all summed, or summing failed. Call this
  * outside of a transaction, so that no summed entry can be rolled back. */
 bool day_run_step(struct day_run *r, size_t n);

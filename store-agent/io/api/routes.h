@@ -15,6 +15,7 @@
 #include "common/io/pin.h"
 #include "common/io/pin_seal.h"
 
+struct day_totals;
 struct store;
 struct json_writer;
 
@@ -65,6 +66,7 @@ struct command_reader {
 	size_t page_limit;
 	json_t *member; /* of a new card; owned, or NULL */
 	struct history_day *history_day; /* of a day that is being closed; owned, or NULL */
+	struct day_totals *totals; /* if that day is only read; owned, or NULL */
 	struct day_order *listed; /* the till's orders of that day; owned, or NULL */
 	struct sale_line *lines; /* owned */
 	struct refund_line *refund_lines; /* owned */
@@ -80,6 +82,9 @@ struct command_reader {
 /* Start to read a request: its headers, and the operator if the verb has one. `answer` writes the
  * answer to the entry that the verb makes; NULL: it makes none. */
 struct command_reader *command_begin(struct call *call, enum agent_verb verb, answer_writer answer);
+
+/* Refuse a request without an Idempotency-Key: nothing else tells a repeat of it from a new one. */
+void command_require_key(struct command_reader *r);
 
 /* Read "order_no", and "day" if the till's order numbers start anew each day. */
 void command_order_no(struct command_reader *r, enum body_need need);
@@ -179,6 +184,7 @@ enum who {
 	WHO_PAIRED, /* lane or administrator; nothing */
 	WHO_COUNTER, /* only a counter's lane; nothing */
 	WHO_EMPLOYEE, /* only a counter's lane; an employee */
+	WHO_TOTALS, /* only a counter's lane; `manage` */
 };
 
 /* Every call of the API: method, path, who may call it, and its handler. */
@@ -217,6 +223,8 @@ enum who {
 	X("POST", "/v1/session", WHO_COUNTER, handle_sign_in)                 \
 	X("DELETE", "/v1/session", WHO_COUNTER, handle_sign_out)              \
 	X("PUT", "/v1/staff/{}/pin", WHO_EMPLOYEE, handle_staff_pin)          \
+	X("POST", "/v1/shifts", WHO_EMPLOYEE, handle_shifts)                  \
+	X("GET", "/v1/days/{}", WHO_TOTALS, handle_day)                       \
 	X("GET", "/v1/drafts", WHO_EMPLOYEE, handle_drafts)                   \
 	X("PUT", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_save)            \
 	X("DELETE", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_delete)       \

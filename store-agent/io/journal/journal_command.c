@@ -5,6 +5,7 @@
 #include "common/core/ledger/fold.h"
 #include "common/io/fault.h"
 #include "common/io/log.h"
+#include "store-agent/io/journal/journal_counter.h"
 #include "store-agent/io/journal/journal_internal.h"
 
 const char *journal_text_keep(struct journal *j, sqlite3_stmt *st, int column, size_t *ret_len)
@@ -304,6 +305,9 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 		journal_follow_merges(j);
 		load_payout(j, c);
 	}
+	if (c->is_counter)
+		journal_last_shift(j, c->verb == AGENT_VERB_SHIFT ? c->shift.lane : c->lane,
+				   &l->core.shift);
 	if (c->witness.present && journal_head_at(j, c->witness.seq, j->witness_head))
 		l->core.witness_head = j->witness_head;
 	return l;
@@ -529,6 +533,8 @@ static int put_marks(struct journal *j, const struct agent_append *x)
 	}
 	if (r == 0 && x->receipt.no != 0)
 		r = journal_put_receipt(j, x);
+	if (r == 0 && x->shift != NULL)
+		r = journal_put_shift(j, x);
 	if (r == 0 && x->entry->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		r = journal_count_budgets(j, x->entry);
 	if (r == 0)

@@ -95,3 +95,87 @@ int journal_drop_draft(struct journal *j, const char *order_no)
 	journal_bind_text(st, 1, order_no);
 	return journal_write(j, st);
 }
+
+/* Read JOURNAL_SHIFT_COLUMNS. */
+static struct shift shift_read(sqlite3_stmt *st)
+{
+	return (struct shift){
+		.seq = (uint64_t)sqlite3_column_int64(st, 0),
+		.lane = (uint32_t)sqlite3_column_int64(st, 1),
+		.is_open = sqlite3_column_int(st, 2) != 0,
+		.cash_unit = sqlite3_column_int64(st, 3),
+		.opening_float = sqlite3_column_int64(st, 4),
+		.cash_in = sqlite3_column_int64(st, 5),
+		.cash_out = sqlite3_column_int64(st, 6),
+		.cash.exact[PAYMENT_SALE] = sqlite3_column_int64(st, 7),
+		.cash.exact[PAYMENT_TOP_UP] = sqlite3_column_int64(st, 8),
+		.cash.exact[PAYMENT_REFUND] = sqlite3_column_int64(st, 9),
+		.cash.rounding = sqlite3_column_int64(st, 10),
+	};
+}
+
+void journal_last_shift(struct journal *j, uint32_t lane, struct shift *ret)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_SHIFT_LAST);
+
+	journal_bind_int(st, 1, lane);
+	*ret = journal_row(j, st) ? shift_read(st) : (struct shift){ .seq = 0 };
+	journal_reset(st);
+}
+
+void journal_each_open_shift(struct journal *j, void (*each)(void *ctx, const struct shift *s),
+			     void *ctx)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_SHIFT_OPEN);
+
+	while (journal_row(j, st)) {
+		const struct shift s = shift_read(st);
+
+		each(ctx, &s);
+	}
+}
+
+void journal_each_shift_entry(struct journal *j, uint64_t shift_seq,
+			      void (*each)(void *ctx, const Trib__V1__Entry *e), void *ctx)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_SHIFT_ENTRIES);
+
+	journal_bind_int(st, 1, (int64_t)shift_seq);
+	while (journal_row(j, st)) {
+		Trib__V1__Entry *e = trib__v1__entry__unpack(
+			NULL, (size_t)sqlite3_column_bytes(st, 0), sqlite3_column_blob(st, 0));
+		const char *why;
+
+		if (e == NULL || e->body_case != TRIB__V1__ENTRY__BODY_SHIFT ||
+		    entry_check(e, &why) < 0) /* we wrote it, so it is damaged */
+			journal_die(j, "shift_read");
+		each(ctx, e);
+		trib__v1__entry__free_unpacked(e, NULL);
+	}
+}
+
+int journal_put_shift(struct journal *j, const struct agent_append *x)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_SHIFT_PUT);
+	const struct shift *s = x->shift;
+	int r;
+
+	journal_bind_int(st, 1, (int64_t)s->seq);
+	journal_bind_int(st, 2, s->lane);
+	journal_bind_int(st, 3, s->is_open);
+	journal_bind_int(st, 4, s->cash_unit);
+	journal_bind_int(st, 5, s->opening_float);
+	journal_bind_int(st, 6, s->cash_in);
+	journal_bind_int(st, 7, s->cash_out);
+	journal_bind_int(st, 8, s->cash.exact[PAYMENT_SALE]);
+	journal_bind_int(st, 9, s->cash.exact[PAYMENT_TOP_UP]);
+	journal_bind_int(st, 10, s->cash.exact[PAYMENT_REFUND]);
+	journal_bind_int(st, 11, s->cash.rounding);
+	r = journal_write(j, st);
+	if (r < 0 || x->entry->body_case != TRIB__V1__ENTRY__BODY_SHIFT)
+		return r;
+	st = journal_statement(j, JOURNAL_SHIFT_ENTRY_PUT);
+	journal_bind_int(st, 1, (int64_t)s->seq);
+	journal_bind_int(st, 2, (int64_t)x->at.seq);
+	return journal_write(j, st);
+}

@@ -1,4 +1,5 @@
-/* Keeps what only the counter needs, and what never leaves the host: the staff's PINs, and drafts.
+/* Keeps what only the counter needs: the staff's PINs and the drafts, which never leave the host, and
+ * the sums of its shifts.
  *
  * Writes fail with ERR_FULL if the disk is full. The caller commits. */
 #ifndef TRIB_STORE_JOURNAL_COUNTER_H
@@ -40,5 +41,19 @@ void journal_each_draft(struct journal *j, const char *order_no,
 int64_t journal_count_drafts(struct journal *j);
 int MUST_CHECK journal_put_draft(struct journal *j, const struct journal_draft *d);
 int MUST_CHECK journal_drop_draft(struct journal *j, const char *order_no);
+
+/* Read the lane's last shift, which may be closed; all zero if it has had none. */
+void journal_last_shift(struct journal *j, uint32_t lane, struct shift *ret);
+
+/* Call `each` for the open shifts, in the order of their lanes. */
+void journal_each_open_shift(struct journal *j, void (*each)(void *ctx, const struct shift *s),
+			     void *ctx);
+
+/* Call `each` for the shift's entries of the kind `shift`, oldest first. Each is borrowed for the call. */
+void journal_each_shift_entry(struct journal *j, uint64_t shift_seq,
+			      void (*each)(void *ctx, const Trib__V1__Entry *e), void *ctx);
+
+/* Write x->shift, which x->entry has changed. */
+int MUST_CHECK journal_put_shift(struct journal *j, const struct agent_append *x);
 
 #endif

@@ -35,6 +35,10 @@ struct history_span journal_history_late(struct journal *j);
 /* The entry, until the next load. NULL: it is not here, or HQ could not read it either. */
 const Trib__V1__Entry *journal_history_entry(struct journal *j, uint64_t ref);
 
+/* Where the day's entries of earlier incarnations lie, until the next load. *ret_is_here: the host has all
+ * of them. */
+const struct history_day *journal_history_day(struct journal *j, int32_t day, bool *ret_is_here);
+
 /* The last business day before this one of which an earlier incarnation has entries; INT32_MIN:
  * none. */
 int32_t journal_history_day_before(struct journal *j, int32_t day);

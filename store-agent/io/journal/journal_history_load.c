@@ -155,6 +155,14 @@ static void load_day(struct journal *j, int32_t day)
 	journal_reset(st);
 }
 
+const struct history_day *journal_history_day(struct journal *j, int32_t day, bool *ret_is_here)
+{
+	j->loaded.core.lacks = (struct history_span){ 0 };
+	load_day(j, day);
+	*ret_is_here = j->loaded.core.lacks.last == 0;
+	return &j->history_day;
+}
+
 /* The record of an earlier incarnation's seal has no verb, so no request counts as its repeat. */
 static void load_close(struct journal *j, const struct agent_command *c)
 {

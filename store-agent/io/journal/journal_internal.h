@@ -29,6 +29,9 @@
 	"(WITH RECURSIVE kin(id) AS (VALUES (?1) UNION SELECT account FROM kin JOIN account_cards " \
 	"ON merged_into = id) SELECT id FROM kin)"
 
+#define JOURNAL_SHIFT_COLUMNS \
+	"seq, lane, is_open, cash_unit, opening_float, cash_in, cash_out, sales, top_ups, refunds, rounding"
+
 #define JOURNAL_FOREIGN                                         \
 	"SELECT no, store, entry, refunded, is_away, returned " \
 	"FROM foreign_receipt WHERE "
@@ -310,6 +313,14 @@
 	X(PAIRING_GET, "SELECT lane, label, is_manager, numbers, expires_ms, prices, is_counter "  \
 		       "FROM pairing WHERE code_hash = ?1")                                        \
 	X(PAIRING_DROP, "DELETE FROM pairing WHERE code_hash = ?1")                                \
+	X(SHIFT_LAST, "SELECT " JOURNAL_SHIFT_COLUMNS " FROM shift WHERE lane = ?1 "               \
+		      "ORDER BY seq DESC LIMIT 1")                                                 \
+	X(SHIFT_OPEN, "SELECT " JOURNAL_SHIFT_COLUMNS " FROM shift WHERE is_open ORDER BY lane")   \
+	X(SHIFT_PUT, "REPLACE INTO shift (" JOURNAL_SHIFT_COLUMNS ") "                             \
+		     "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)")                      \
+	X(SHIFT_ENTRY_PUT, "INSERT INTO shift_entry (shift, seq) VALUES (?1, ?2)")                 \
+	X(SHIFT_ENTRIES, "SELECT e.bytes FROM shift_entry s JOIN entry e ON e.seq = s.seq "        \
+			 "WHERE s.shift = ?1 ORDER BY s.seq")                                      \
 	X(STAFF_PIN_GET, "SELECT pin_no, verifier, failures, locked_until_ms, used_code "          \
 			 "FROM staff_pin WHERE staff = ?1")                                        \
 	X(STAFF_PIN_PUT, "INSERT OR REPLACE INTO staff_pin (staff, pin_no, verifier, failures, "   \

@@ -9,7 +9,7 @@
 #include "store-agent/io/journal/journal_internal.h"
 
 #define APPLICATION_ID 0x54524942 /* "TRIB" */
-#define SCHEMA_VERSION 13
+#define SCHEMA_VERSION 14
 
 static const char schema_sql[] =
 #include "schema.sql.h"
@@ -50,6 +50,9 @@ static const char schema_12_sql[] =
 	;
 static const char schema_13_sql[] =
 #include "schema_13.sql.h"
+	;
+static const char schema_14_sql[] =
+#include "schema_14.sql.h"
 	;
 
 static int exec(struct journal *j, const char *sql, char *err)
@@ -201,6 +204,8 @@ static int upgrade(struct journal *j, int64_t version, char *err)
 		r = exec(j, schema_12_sql, err);
 	if (r == 0 && version < 13)
 		r = exec(j, schema_13_sql, err);
+	if (r == 0 && version < 14)
+		r = exec(j, schema_14_sql, err);
 	FAULT_POINT("store.mid_upgrade");
 	if (r == 0)
 		r = exec(j, sql, err);

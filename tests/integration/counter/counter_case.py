@@ -1,5 +1,6 @@
 """A chain whose stores serve the counter, and a client that calls them as a browser does."""
 
+import secrets
 import unittest
 
 from contract_case import CONTRACT
@@ -52,9 +53,17 @@ class Device:
     def sign_in(self, staff, pin=PIN):
         return self.expect(201, "POST session", {"staff": staff, "pin": pin})
 
+    def shift(self, expected, action, amount, key=None, **more):
+        return self.expect(expected, "POST shifts", {"action": action, "amount": amount, **more},
+                           Idempotency_Key=key or secrets.token_hex(8))
+
+    def open_shift(self, amount=0, **more):
+        """Cash needs it."""
+        return self.shift(201, "open", amount, **more)
+
 
 class CounterCase(Numbered, unittest.TestCase):
-    """Store 0101, whose manager has all rights and is signed in at `self.manager`."""
+    """Store 0101, whose manager has all rights and is signed in at `self.manager`. That lane has an open shift."""
 
     approval = {"approval": {"staff": MANAGER, "pin": MANAGER_PIN}}
 
@@ -70,6 +79,7 @@ class CounterCase(Numbered, unittest.TestCase):
         cls.manager = Device(cls.host)
         cls.manager.expect(201, "POST pair",
                            {"code": cls.chain.staff("code", "0101", MANAGER)["code"], "pin": MANAGER_PIN})
+        cls.manager.open_shift()
 
     def number(self, prefix=""):
         return f"{prefix}{next(self.numbers) + 100}"
@@ -81,11 +91,12 @@ class CounterCase(Numbered, unittest.TestCase):
         return device
 
     def employee(self, *rights):
-        """(number, device) of a new employee, who has PIN and is signed in. Not for the right `manage`."""
+        """(number, device) of a new employee, who has PIN and is signed in at an open shift. Not for `manage`."""
         staff, device = self.number(), self.device()
         self.chain.staff("add", "0101", staff, "--name", "李娜", "--rights", ",".join(rights) or "none")
         self.manager.expect(200, f"PUT staff/{staff}/pin", {"pin": PIN})
         device.sign_in(staff)
+        device.open_shift(**({} if "sell" in rights else self.approval))
         return staff, device
 
     def card(self, paid=50000):

@@ -58,6 +58,7 @@ ELSEWHERE = {
     "in_old_system": ("tests/integration/cards/test_takeover.py", "test_money_is_in_one_system_at_a_time"),
     "pin_not_set": ("tests/integration/cards/test_takeover.py", "test_a_card_that_had_a_password_needs_a_new_pin"),
     "support_needed": ("tests/integration/cards/test_cards.py", "test_a_store_changes_only_so_many_cards_a_day"),
+    "shift_required": ("tests/integration/counter/test_shifts.py", "test_only_cash_at_a_counter_needs_a_shift"),
     "code_used": ("tests/integration/counter/test_counter_staff.py", "test_a_code_pairs_one_browser_once"),
     "code_expired": ("tests/integration/counter/test_counter_staff.py", "test_a_code_expires"),
     "card_blocked": ("tests/unit/common/test_till.c",

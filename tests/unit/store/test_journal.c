@@ -442,7 +442,7 @@ static void a_journal_of_version_1_becomes_what_it_would_be(void **state)
 	sql(s, to_version_1);
 	assert_int_equal(query(s, "SELECT count(*) FROM sqlite_schema WHERE name = 'refund'"), 0);
 	fixture_restart(s);
-	assert_int_equal(query(s, "PRAGMA user_version"), 13);
+	assert_int_equal(query(s, "PRAGMA user_version"), 14);
 	after = contents(s);
 	assert_string_equal(before, after);
 	free(before);

@@ -1,4 +1,4 @@
-/* POST /v1/days/{}/close: closes a business day; routes.c calls it. */
+/* /v1/days/{}: shows a business day's totals, and closes the day; routes.c calls it. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -100,15 +100,32 @@ static void read_pos(struct command_reader *r)
 	body_end(&pos);
 }
 
-void handle_close_day(struct call *call)
+static void read_day(struct command_reader *r)
 {
-	struct command_reader *r = command_begin(call, AGENT_VERB_CLOSE_DAY, day_close_answer);
 	const char *day = r->call.match.arg[0];
 
 	fingerprint_text(&r->print, NULL, "day", day, NULL);
 	if (date_parse(day, &r->command.close.day) < 0)
 		body_fail(&r->body.top, "day", CODE_BAD_VALUE,
 			  "must be a date from 1970-01-01 on, such as 2027-01-31");
+}
+
+void handle_day(struct call *call)
+{
+	struct command_reader *r = command_begin(call, AGENT_VERB_CLOSE_DAY, NULL);
+
+	read_day(r);
+	if (call_body_failed(call, &r->body))
+		command_destroy(r);
+	else
+		day_close_read_day(call->store, r);
+}
+
+void handle_close_day(struct call *call)
+{
+	struct command_reader *r = command_begin(call, AGENT_VERB_CLOSE_DAY, day_close_answer);
+
+	read_day(r);
 	read_pos(r);
 	/* It does not change what is sealed, so it is not in the fingerprint. */
 	r->command.close.is_early = body_bool(&r->body.top, "early", BODY_OPTIONAL, false);

@@ -1,8 +1,8 @@
 /* POST /v1/print: sends a counter's receipt to the host's printer, and opens the cash drawer; routes.c calls it.
  *
  * Invariants
- *   PT4  The drawer opens once for a new entry of the caller's lane that has moved cash. Otherwise it opens
- *        only with the right `manage`, and the log names who opened it. */
+ *   PT4  The drawer opens once for a new entry of the caller's lane that has moved cash, or is of its
+ *        shift. Otherwise it opens only with the right `manage`, and the log names who opened it. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,29 +17,11 @@
 #define DRAWER_FOR_MAX 16
 #define DRAWER_MS (2 * 60 * 1000)
 
-static bool has_cash(Trib__V1__Tender *const *tenders, size_t n)
-{
-	for (size_t i = 0; i < n; i++) {
-		if (tenders[i]->amount > 0 && strcmp(tenders[i]->type, "cash") == 0)
-			return true;
-	}
-	return false;
-}
-
 static bool moves_cash(const Trib__V1__Entry *e)
 {
-	switch ((int)e->body_case) {
-	case TRIB__V1__ENTRY__BODY_SALE:
-		return has_cash(e->sale->tenders, e->sale->n_tenders);
-	case TRIB__V1__ENTRY__BODY_TOP_UP:
-		return strcmp(e->top_up->tender, "cash") == 0;
-	case TRIB__V1__ENTRY__BODY_REFUND:
-		return has_cash(e->refund->paid_out, e->refund->n_paid_out);
-	case TRIB__V1__ENTRY__BODY_REFUND_TOP_UP:
-		return has_cash(&e->refund_top_up->paid_out, 1);
-	default:
-		return false;
-	}
+	struct shift_cash unused = { 0 };
+
+	return e->body_case == TRIB__V1__ENTRY__BODY_SHIFT || shift_add_cash(&unused, e, 1);
 }
 
 struct drawer {

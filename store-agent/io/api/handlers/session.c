@@ -5,8 +5,10 @@
 
 #include "common/io/http/api_error.h"
 #include "common/io/log.h"
+#include "common/io/time_zone.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/counter.h"
+#include "store-agent/io/api/shift_answer.h"
 #include "store-agent/io/turn/store.h"
 
 static json_t *employee_json(struct store *s, const Trib__V1__Employee *e)
@@ -27,29 +29,55 @@ static json_t *names_json(const struct store *s, const Trib__V1__StoreStaff *lis
 	return json_pack("{s:s, s:s}", "zh", list->name != NULL ? list->name : en, "en", en);
 }
 
+/* A new object with the members about shifts and the day. `lane` is 0 if nobody is signed in. */
+static json_t *shift_json(struct store *s, uint32_t lane)
+{
+	int64_t now = store_time_ms(s);
+	int32_t offset = time_zone_offset_min(now), today = agent_begun_day(s->agent, now, offset);
+	struct json_writer *w = &s->api->text;
+	struct shift last;
+
+	journal_last_shift(s->journal, lane, &last);
+	writer_clear(w);
+	writer_raw(w, "{");
+	writer_key_bool(w, "cash_needs_shift", agent_has_shifts(s->agent));
+	if (!last.is_open)
+		writer_key_string(w, "shift", NULL);
+	if (last.seq != 0) {
+		writer_key(w, last.is_open ? "shift" : "last_shift");
+		answer_put_shift(s, &last, w);
+	}
+	if (agent_entry_day(s->agent, now, offset) != today)
+		writer_key_day(w, "closed_day", today);
+	writer_raw(w, "}");
+	return json_loadb(w->data, w->len, 0, NULL);
+}
+
 static void answer_session(struct call *call, int status)
 {
 	struct store *s = call->store;
 	const Trib__V1__StoreStaff *list = counter_staff(s);
 	enum code why;
 	const Trib__V1__Employee *e = counter_signed_in(call, &why);
-	json_t *staff = json_array();
+	json_t *staff = json_array(), *session;
 
 	for (size_t i = 0; i < list->n_employees; i++) {
 		if (!list->employees[i]->is_disabled)
 			(void)json_array_append_new(staff, employee_json(s, list->employees[i]));
 	}
-	answer_headers(s, call->http);
-	api_reply(call->http, status,
-		  json_pack("{s:s, s:o, s:s?, s:i, s:i, s:o, s:o}", "store", s->agent->id.store,
+	session = json_pack("{s:s, s:o, s:s?, s:i, s:i, s:o, s:o}", "store", s->agent->id.store,
 			    "name", names_json(s, list), "phone", list->phone, "lane",
 			    (int)call->who.lane, "idle_s", (int)(s->api->counter.idle_ms / 1000),
 			    "employee", e != NULL ? employee_json(s, e) : json_null(), "staff",
-			    staff));
+			    staff);
+	(void)json_object_update_new(session, shift_json(s, e != NULL ? call->who.lane : 0));
+	answer_headers(s, call->http);
+	api_reply(call->http, status, session);
 }
 
 void handle_session(struct call *call)
 {
+	turn_end(call->store); /* a count must be on disk before its result is shown */
 	answer_session(call, 200);
 }
 

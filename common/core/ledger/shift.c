@@ -1,0 +1,117 @@
+#include "common/core/ledger/shift.h"
+
+#include "common/core/ids.h"
+#include "common/core/ledger/entry.h"
+
+bool entry_payment(const Trib__V1__Entry *e, size_t i, struct payment *ret)
+{
+	const Trib__V1__Refund *refund = entry_refund(e);
+	const Trib__V1__RefundTopUp *top_up_refund = entry_refund_top_up(e);
+	int64_t sign = e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL ? -1 : 1;
+	const Trib__V1__Tender *t;
+
+	if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP && i == 0) {
+		*ret = (struct payment){ PAYMENT_TOP_UP, tender_parse(e->top_up->tender),
+					 e->top_up->paid, false };
+		return true;
+	}
+	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE && i < e->sale->n_tenders) {
+		t = e->sale->tenders[i];
+		*ret = (struct payment){ PAYMENT_SALE, tender_parse(t->type), t->amount, true };
+		return true;
+	}
+	if (refund != NULL && i < refund->n_paid_out)
+		t = refund->paid_out[i];
+	else if (top_up_refund != NULL && i == 0)
+		t = top_up_refund->paid_out;
+	else
+		return false;
+	*ret = (struct payment){ PAYMENT_REFUND, tender_parse(t->type), sign * t->amount,
+				 refund != NULL };
+	return true;
+}
+
+bool shift_add_cash(struct shift_cash *to, const Trib__V1__Entry *e, int64_t cash_unit)
+{
+	bool has_cash = false;
+	struct payment p;
+
+	for (size_t i = 0; entry_payment(e, i, &p); i++) {
+		int64_t odd = p.is_rounded ? p.amount % cash_unit :
+					     0; /* it has the amount's sign */
+
+		if (p.tender != TENDER_CASH || p.amount == 0)
+			continue;
+		has_cash = true;
+		to->exact[p.kind] += p.amount;
+		to->rounding += p.kind == PAYMENT_REFUND ? odd : -odd;
+	}
+	return has_cash;
+}
+
+void shift_fold(struct shift *s, const Trib__V1__Entry *e)
+{
+	if (e->body_case != TRIB__V1__ENTRY__BODY_SHIFT) {
+		(void)shift_add_cash(&s->cash, e, e->in_shift->cash_unit);
+		return;
+	}
+	switch ((int)e->shift->action) {
+	case TRIB__V1__SHIFT_ACTION__SHIFT_OPEN:
+		*s = (struct shift){ .seq = e->seq,
+				     .lane = e->shift->lane,
+				     .is_open = true,
+				     .cash_unit = e->in_shift->cash_unit,
+				     .opening_float = e->shift->amount };
+		break;
+	case TRIB__V1__SHIFT_ACTION__SHIFT_CASH_IN:
+		s->cash_in += e->shift->amount;
+		break;
+	case TRIB__V1__SHIFT_ACTION__SHIFT_CASH_OUT:
+		s->cash_out += e->shift->amount;
+		break;
+	case TRIB__V1__SHIFT_ACTION__SHIFT_CLOSE:
+		s->is_open = false;
+		break;
+	}
+}
+
+int64_t shift_expected(const struct shift *s)
+{
+	const int64_t *exact = s->cash.exact;
+
+	return s->opening_float + s->cash_in - s->cash_out + exact[PAYMENT_SALE] +
+	       exact[PAYMENT_TOP_UP] - exact[PAYMENT_REFUND] + s->cash.rounding;
+}
+
+const char *shift_ref_fault(const Trib__V1__Entry *e)
+{
+	const Trib__V1__ShiftRef *r = e->in_shift;
+	/* A shift lasts no longer than its host, so only a rewritten entry names an earlier one. */
+	bool is_own = r->incarnation == e->incarnation && r->seq <= e->seq;
+	bool is_inherited = e->late_of != NULL && r->incarnation == e->late_of->incarnation;
+
+	if (!(is_own || is_inherited) || r->seq < 1 || r->seq > LOT_SEQ_MAX)
+		return "names a shift that its host has not opened";
+	if (r->cash_unit != 1 && r->cash_unit != 10 && r->cash_unit != 100)
+		return "the shift's cash unit is not 1, 10 or 100";
+	return NULL;
+}
+
+/* ---- the entry's kind (kinds.h) ---- */
+
+static const char *fault(const Trib__V1__Entry *e)
+{
+	const Trib__V1__Shift *b = e->shift;
+	const Trib__V1__ShiftRef *r = e->in_shift;
+
+	if (r == NULL || b->action == TRIB__V1__SHIFT_ACTION__SHIFT_NONE ||
+	    (b->action == TRIB__V1__SHIFT_ACTION__SHIFT_OPEN) !=
+		    (r->incarnation == e->incarnation && r->seq == e->seq))
+		return "names no shift or no action, or opens another entry's shift";
+	if (b->amount < 0 || b->amount > SHIFT_AMOUNT_MAX || b->lane > INT32_MAX ||
+	    (b->reason != NULL && !text_is_valid(b->reason, REASON_MAX)))
+		return "a shift's amount, lane or reason is out of bounds";
+	return e->has_account ? "a shift must name no account" : NULL;
+}
+
+const struct entry_kind kind_shift = { .zh = "班次", .is_from_store = true, .fault = fault };

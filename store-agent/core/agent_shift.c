@@ -1,0 +1,90 @@
+/* Decides the entries of a lane's shift, and counts an order's cash in that shift (CT9); called by
+ * agent_verbs.c and agent_decide.c.
+ *
+ *   action               needs                                   right
+ *   open                 that the lane has no open shift         sell
+ *   cash in, close       an open shift                           sell; at another lane, manage
+ *   cash out             an open shift                           manage
+ *
+ * No refusal depends on the cash in the drawer. Otherwise a cashier could find out the expected
+ * amount before the count. */
+#include "common/core/till/catalog.h"
+#include "store-agent/core/agent_internal.h"
+
+bool agent_has_shifts(const struct agent *a)
+{
+	return a->entry_format >= ENTRY_FORMAT_SHIFTS &&
+	       agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_SHIFT);
+}
+
+static enum code name_shift(struct agent *a, uint64_t seq, int64_t cash_unit, Trib__V1__Entry *e)
+{
+	Trib__V1__ShiftRef *r = arena_alloc(&a->arena, sizeof(*r));
+
+	if (r == NULL)
+		return CODE_INTERNAL;
+	trib__v1__shift_ref__init(r);
+	r->incarnation = a->id.incarnation;
+	r->seq = seq;
+	r->cash_unit = (uint32_t)cash_unit;
+	e->in_shift = r;
+	return CODE_OK;
+}
+
+enum code agent_count_cash(struct agent *a, const struct shift *s, Trib__V1__Entry *e)
+{
+	struct shift_cash unused = { 0 };
+
+	if (!agent_has_shifts(a) || !shift_add_cash(&unused, e, 1))
+		return CODE_OK;
+	return s->is_open ? name_shift(a, s->seq, s->cash_unit, e) : CODE_SHIFT_REQUIRED;
+}
+
+static enum code judge_state(const struct shift_command *cmd, const struct shift *s)
+{
+	if (cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_OPEN)
+		return s->is_open ? CODE_SHIFT_OPEN : CODE_OK;
+	if (s->is_open && (cmd->seq == 0 || cmd->seq == s->seq))
+		return CODE_OK;
+	return cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_CLOSE || cmd->seq != 0 ?
+		       CODE_SHIFT_CLOSED :
+		       CODE_SHIFT_REQUIRED;
+}
+
+enum code agent_shift(const struct agent_case *x)
+{
+	const struct shift_command *cmd = &x->c->shift;
+	const struct shift *s = &x->l->shift;
+	bool is_managed = cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_CASH_OUT ||
+			  cmd->lane != x->c->lane;
+	enum code code = agent_judge_right(x, is_managed ? STAFF_MANAGE : STAFF_SELL);
+	Trib__V1__Shift *b;
+
+	if (code == CODE_OK && !agent_has_shifts(x->a)) {
+		x->facts->detail = "HQ does not book shifts yet, so cash needs none";
+		return CODE_NO_RULE;
+	}
+	if (code == CODE_OK)
+		code = judge_state(cmd, s);
+	if (code != CODE_OK)
+		return code;
+	b = arena_alloc(&x->a->arena, sizeof(*b));
+	if (b == NULL)
+		return CODE_INTERNAL;
+	trib__v1__shift__init(b);
+	b->action = cmd->action;
+	b->lane = cmd->lane;
+	b->amount = cmd->amount;
+	b->reason = (char *)(uintptr_t)cmd->reason;
+	if (cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_CLOSE) {
+		b->has_expected = b->has_rounding = 1;
+		b->expected = shift_expected(s);
+		b->rounding = s->cash.rounding;
+	}
+	x->e->body_case = TRIB__V1__ENTRY__BODY_SHIFT;
+	x->e->shift = b;
+	if (s->is_open)
+		return name_shift(x->a, s->seq, s->cash_unit, x->e);
+	return name_shift(x->a, x->e->seq, x->t->catalog != NULL ? x->t->catalog->cash_unit : 1,
+			  x->e);
+}

@@ -1,0 +1,260 @@
+#include "store-agent/io/api/day_totals.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/core/ledger/day_sum.h"
+#include "common/core/ledger/sold.h"
+#include "store-agent/io/api/answer_internal.h"
+#include "store-agent/io/api/shift_answer.h"
+#include "store-agent/io/journal/journal_counter.h"
+#include "store-agent/io/journal/journal_history.h"
+#include "store-agent/io/journal/journal_orders.h"
+#include "store-agent/io/turn/store.h"
+
+#define ARENA_BYTES (1024u * 1024)
+#define LOOK_BACK_DAYS 31 /* for a day that is not closed */
+#define STAFF_LISTED_MAX 512 /* only a till can name more than a store has */
+
+static const char *const kind_names[N_PAYMENT_KINDS] = { "sales", "top_ups", "refunds" };
+
+struct staff_sums {
+	char staff[OPERATOR_MAX + 1];
+	int64_t sales, top_ups;
+};
+
+struct day_totals {
+	struct journal *journal; /* borrowed */
+	int32_t day;
+	bool is_complete;
+	int64_t counts[N_PAYMENT_KINDS];
+	int64_t amounts[TENDER_OTHER + 1][N_PAYMENT_KINDS];
+	size_t n_staff;
+	struct staff_sums staff[STAFF_LISTED_MAX]; /* in the order in which they appeared */
+};
+
+struct day_totals *day_totals_create(struct store *s, int32_t day, bool is_complete)
+{
+	struct day_totals *t = calloc(1, sizeof(*t));
+
+	if (t == NULL)
+		abort();
+	t->journal = s->journal;
+	t->day = day;
+	t->is_complete = is_complete;
+	return t;
+}
+
+/* `staff` may be NULL. */
+static void credit(struct day_totals *t, const char *staff, int64_t sales, int64_t top_ups)
+{
+	size_t i = 0;
+
+	if (staff == NULL || !text_is_valid(staff, OPERATOR_MAX))
+		return;
+	while (i < t->n_staff && strcmp(t->staff[i].staff, staff) != 0)
+		i++;
+	if (i == STAFF_LISTED_MAX)
+		return;
+	if (i == t->n_staff)
+		memcpy(t->staff[t->n_staff++].staff, staff, strlen(staff));
+	t->staff[i].sales += sales;
+	t->staff[i].top_ups += top_ups;
+}
+
+static void credit_sale(struct day_totals *t, const Trib__V1__Sale *b)
+{
+	struct sold sold;
+
+	sold_init(&sold, b);
+	for (size_t i = 0; i < sold.n; i++)
+		credit(t, sold_staff(b, i), sold.lines[i].net, 0);
+}
+
+/* A refund names no employee, so we read its receipt. `sign` is -1 for a refund that is undone. */
+static void credit_refund(struct day_totals *t, const Trib__V1__Refund *b, int64_t sign)
+{
+	const Trib__V1__Entry *of = journal_own_entry(t->journal, b->of_incarnation, b->of_seq);
+
+	if (of == NULL || of->body_case != TRIB__V1__ENTRY__BODY_SALE)
+		return;
+	if (b->returned == NULL || b->returned->n_amounts != of->sale->n_lines) {
+		credit(t, of->sale->staff, -sign * b->amount, 0);
+		return;
+	}
+	for (size_t i = 0; i < of->sale->n_lines; i++)
+		credit(t, sold_staff(of->sale, i), -sign * returned_by(b, i).amount, 0);
+}
+
+/* As in book.staff_day, another store's receipt counts for that store's staff. */
+static void credit_entry(struct day_totals *t, const Trib__V1__Entry *e, int64_t sign)
+{
+	const Trib__V1__Refund *refund = entry_refund(e);
+	const Trib__V1__RefundTopUp *back = entry_refund_top_up(e);
+	const Trib__V1__Entry *of;
+
+	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE) {
+		credit_sale(t, e->sale);
+	} else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP) {
+		credit(t, e->top_up->staff, 0, e->top_up->paid);
+	} else if (refund != NULL && (!refund->has_of_node || refund->of_node == e->node)) {
+		credit_refund(t, refund, sign);
+	} else if (back != NULL && back->of_incarnation != 0) {
+		of = journal_own_entry(t->journal, back->of_incarnation, back->of_seq);
+		if (of != NULL && of->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
+			credit(t, of->top_up->staff, 0, -sign * back->amount);
+	}
+}
+
+void day_totals_add(void *totals, const Trib__V1__Entry *e)
+{
+	struct day_totals *t = totals;
+	int64_t sign = e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL ? -1 : 1;
+	int64_t to_card = entry_refund(e) != NULL ? sign * entry_refund(e)->amount : 0;
+	struct payment p;
+
+	for (size_t i = 0; entry_payment(e, i, &p); i++) {
+		t->amounts[p.tender][p.kind] += p.amount;
+		to_card -= p.amount;
+	}
+	if (entry_refund(e) != NULL)
+		t->amounts[TENDER_KIND_STORED_VALUE][PAYMENT_REFUND] += to_card;
+	t->counts[PAYMENT_SALE] += e->body_case == TRIB__V1__ENTRY__BODY_SALE;
+	t->counts[PAYMENT_TOP_UP] += e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP;
+	if (entry_refund(e) != NULL || entry_refund_top_up(e) != NULL)
+		t->counts[PAYMENT_REFUND] += sign;
+	credit_entry(t, e, sign);
+}
+
+static int64_t net_of(const int64_t amounts[N_PAYMENT_KINDS])
+{
+	return amounts[PAYMENT_SALE] + amounts[PAYMENT_TOP_UP] - amounts[PAYMENT_REFUND];
+}
+
+static void put_sums(const struct day_totals *t, struct json_writer *w)
+{
+	int64_t received = 0;
+
+	for (size_t kind = 0; kind < N_PAYMENT_KINDS; kind++) {
+		int64_t amount = 0;
+
+		for (size_t tender = 0; tender <= TENDER_OTHER; tender++)
+			amount += t->amounts[tender][kind];
+		writer_key(w, kind_names[kind]);
+		writer_raw(w, "{");
+		writer_key_int(w, "count", t->counts[kind]);
+		writer_key_int(w, "amount", amount);
+		writer_raw(w, "}");
+	}
+	for (size_t tender = TENDER_CASH; tender <= TENDER_OTHER; tender++)
+		received += net_of(t->amounts[tender]);
+	writer_key_int(w, "received", received);
+}
+
+static void put_tenders(const struct day_totals *t, struct json_writer *w)
+{
+	writer_key(w, "tenders");
+	writer_raw(w, "[");
+	for (size_t tender = TENDER_KIND_STORED_VALUE; tender <= TENDER_OTHER; tender++) {
+		const int64_t *x = t->amounts[tender];
+
+		if (x[PAYMENT_SALE] == 0 && x[PAYMENT_TOP_UP] == 0 && x[PAYMENT_REFUND] == 0)
+			continue;
+		writer_comma(w);
+		writer_raw(w, "{");
+		writer_key_string(w, "tender", tender_name((enum tender_kind)tender));
+		for (size_t kind = 0; kind < N_PAYMENT_KINDS; kind++)
+			writer_key_int(w, kind_names[kind], x[kind]);
+		writer_key_int(w, "net", net_of(x));
+		writer_raw(w, "}");
+	}
+	writer_raw(w, "]");
+}
+
+static void put_staff(const struct day_totals *t, struct json_writer *w)
+{
+	writer_key(w, "staff");
+	writer_raw(w, "[");
+	for (size_t i = 0; i < t->n_staff; i++) {
+		writer_comma(w);
+		writer_raw(w, "{");
+		writer_key_string(w, "staff", t->staff[i].staff);
+		writer_key_int(w, "sales", t->staff[i].sales);
+		writer_key_int(w, "top_ups", t->staff[i].top_ups);
+		writer_raw(w, "}");
+	}
+	writer_raw(w, "]");
+}
+
+/* Append the totals that a seal would have now. */
+static int put_seal_totals(struct day_sum *sum, struct json_writer *w)
+{
+	Trib__V1__DaySealed seal = TRIB__V1__DAY_SEALED__INIT;
+	void *memory = malloc(ARENA_BYTES);
+	struct arena arena;
+	int r;
+
+	if (memory == NULL)
+		abort();
+	arena_init(&arena, memory, ARENA_BYTES);
+	r = day_sum_fill(sum, &arena, &seal);
+	if (r == 0)
+		answer_put_totals(w, &seal);
+	free(memory);
+	return r;
+}
+
+static bool is_closed(const struct store *s, int32_t day)
+{
+	return agent_days_open(&s->agent->durable_days, day) != day;
+}
+
+/* Append the last day before this one that has entries but no seal, if there is such a day. */
+static void put_unclosed_day(struct store *s, int32_t day, struct json_writer *w)
+{
+	const int32_t first = day - LOOK_BACK_DAYS;
+
+	do {
+		int32_t own = journal_day_before(s->journal, day);
+		int32_t earlier = journal_history_day_before(s->journal, day);
+
+		day = own > earlier ? own : earlier;
+	} while (day >= first && is_closed(s, day));
+	if (day >= first)
+		writer_key_day(w, "unclosed_day", day);
+}
+
+struct shift_list {
+	struct store *store;
+	struct json_writer *w;
+};
+
+static void put_open_shift(void *ctx, const struct shift *shift)
+{
+	struct shift_list *list = ctx;
+
+	writer_comma(list->w);
+	answer_put_shift(list->store, shift, list->w);
+}
+
+int day_totals_answer(struct store *s, const struct day_totals *t, struct day_sum *sum,
+		      struct json_writer *w)
+{
+	int r;
+
+	writer_clear(w);
+	writer_raw(w, "{");
+	writer_key_day(w, "business_day", t->day);
+	writer_key_string(w, "state", is_closed(s, t->day) ? "closed" : "open");
+	writer_key_bool(w, "complete", t->is_complete);
+	put_sums(t, w);
+	put_tenders(t, w);
+	put_staff(t, w);
+	r = put_seal_totals(sum, w);
+	put_unclosed_day(s, t->day, w);
+	writer_key(w, "open_shifts");
+	writer_raw(w, "[");
+	journal_each_open_shift(s->journal, put_open_shift, &(struct shift_list){ s, w });
+	writer_raw(w, "]}");
+	return r;
+}

@@ -1,0 +1,55 @@
+/* POST /v1/shifts: opens and closes a lane's shift, and moves cash into or out of its drawer; routes.c
+ * calls it. */
+#include <string.h>
+
+#include "store-agent/io/api/routes.h"
+#include "store-agent/io/api/shift_answer.h"
+#include "store-agent/io/turn/store.h"
+
+/* Read "shift". One of another host gets a seq that no shift has. */
+static uint64_t read_shift(struct command_reader *r)
+{
+	static const struct body_text bounds = { 1, TXN_TEXT_BYTES - 1, BODY_PRINTABLE };
+	const struct agent_identity *id = &r->call.store->identity.agent;
+	const char *txn = command_text(r, &r->body.top, "shift", BODY_OPTIONAL, &bounds);
+	char store[STORE_CODE_MAX];
+	uint32_t incarnation;
+	uint64_t seq;
+
+	if (txn == NULL)
+		return 0;
+	if (txn_parse(txn, store, &incarnation, &seq) < 0) {
+		body_fail(&r->body.top, "shift", CODE_BAD_VALUE,
+			  "must be the shift's number, such as 0101-1-57");
+		return 0;
+	}
+	return strcmp(store, id->store) == 0 && incarnation == id->incarnation ? seq : UINT64_MAX;
+}
+
+void handle_shifts(struct call *call)
+{
+	static const struct body_text reason = { 1, REASON_MAX, BODY_ANY };
+	struct command_reader *r = command_begin(call, AGENT_VERB_SHIFT, answer_of_shift);
+	struct shift_command *cmd = &r->command.shift;
+	struct body_scope *top = &r->body.top;
+	bool is_movement;
+
+	command_require_key(r);
+	cmd->action = (Trib__V1__ShiftAction)(1 + body_word(top, "action", BODY_REQUIRED,
+							    shift_action_words));
+	fingerprint_int(&r->print, NULL, "action", cmd->action, 0);
+	is_movement = cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_CASH_IN ||
+		      cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_CASH_OUT;
+	cmd->amount =
+		command_int(r, top, "amount", BODY_REQUIRED, is_movement, SHIFT_AMOUNT_MAX, 0);
+	cmd->reason = command_text(r, top, "reason", is_movement ? BODY_REQUIRED : BODY_OPTIONAL,
+				   &reason);
+	cmd->lane = (uint32_t)body_int(top, "lane", BODY_OPTIONAL, 1, LANE_MAX, call->who.lane);
+	fingerprint_int(&r->print, NULL, "lane", cmd->lane, 0);
+	if (cmd->lane != call->who.lane && cmd->action != TRIB__V1__SHIFT_ACTION__SHIFT_CLOSE)
+		body_fail(top, "lane", CODE_BAD_VALUE, "another lane's shift can only be closed");
+	cmd->seq = read_shift(r);
+	if (cmd->seq != 0 && cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_OPEN)
+		body_fail(top, "shift", CODE_BAD_VALUE, "a new shift has no number yet");
+	command_finish(r);
+}

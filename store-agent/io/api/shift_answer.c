@@ -1,0 +1,100 @@
+#include "store-agent/io/api/shift_answer.h"
+
+#include "store-agent/io/journal/journal_counter.h"
+#include "store-agent/io/turn/store.h"
+
+#define MOVEMENTS_MAX 100 /* that an answer lists; the sums have all */
+
+const char *const shift_action_words[] = { "open", "cash_in", "cash_out", "close", NULL };
+
+struct writing {
+	const struct shift *shift;
+	struct json_writer *w;
+	struct json_writer movements;
+	size_t n_movements;
+};
+
+static void put_movement(const Trib__V1__Entry *e, struct json_writer *w)
+{
+	writer_comma(w);
+	writer_raw(w, "{");
+	writer_key_string(w, "action", shift_action_words[e->shift->action - 1]);
+	writer_key_int(w, "amount", e->shift->amount);
+	writer_key_string(w, "reason", e->shift->reason);
+	writer_key_time(w, "at", e->wall_ms, e->utc_offset_min);
+	writer_key_string(w, "staff", e->operator_);
+	if (e->approved_by != NULL)
+		writer_key_string(w, "approved_by", e->approved_by);
+	writer_raw(w, "}");
+}
+
+/* CT20 */
+static void put_close(const struct shift *shift, const Trib__V1__Entry *e, struct json_writer *w)
+{
+	writer_key_time(w, "closed_at", e->wall_ms, e->utc_offset_min);
+	writer_key_string(w, "closed_by", e->operator_);
+	writer_key_int(w, "sales", shift->cash.exact[PAYMENT_SALE]);
+	writer_key_int(w, "top_ups", shift->cash.exact[PAYMENT_TOP_UP]);
+	writer_key_int(w, "refunds", shift->cash.exact[PAYMENT_REFUND]);
+	writer_key_int(w, "rounding", e->shift->rounding);
+	writer_key_int(w, "expected", e->shift->expected);
+	writer_key_int(w, "counted", e->shift->amount);
+	writer_key_int(w, "difference", e->shift->amount - e->shift->expected);
+}
+
+static void put_entry(void *ctx, const Trib__V1__Entry *e)
+{
+	struct writing *x = ctx;
+
+	if (e->shift->action == TRIB__V1__SHIFT_ACTION__SHIFT_OPEN) {
+		writer_key_time(x->w, "opened_at", e->wall_ms, e->utc_offset_min);
+		writer_key_string(x->w, "opened_by", e->operator_);
+	} else if (e->shift->action == TRIB__V1__SHIFT_ACTION__SHIFT_CLOSE) {
+		put_close(x->shift, e, x->w);
+	} else if (x->n_movements++ < MOVEMENTS_MAX) {
+		put_movement(e, &x->movements);
+	}
+}
+
+/* Append the shift's members. `newest` is an entry that the journal lacks yet, or NULL. */
+static void put_members(struct store *s, const struct shift *shift, const Trib__V1__Entry *newest,
+			struct json_writer *w)
+{
+	struct writing x = { .shift = shift, .w = w };
+	char txn[TXN_TEXT_BYTES];
+
+	answer_txn(s, shift->seq, txn);
+	writer_key_string(w, "shift", txn);
+	writer_key_int(w, "lane", shift->lane);
+	writer_key_string(w, "state", shift->is_open ? "open" : "closed");
+	writer_key_int(w, "cash_unit", shift->cash_unit);
+	writer_key_int(w, "float", shift->opening_float);
+	writer_key_int(w, "cash_in", shift->cash_in);
+	writer_key_int(w, "cash_out", shift->cash_out);
+	writer_raw(&x.movements, "[");
+	journal_each_shift_entry(s->journal, shift->seq, put_entry, &x);
+	if (newest != NULL)
+		put_entry(&x, newest);
+	writer_raw(&x.movements, "]");
+	writer_key(w, "movements");
+	writer_raw(w, x.movements.data);
+	writer_finish(&x.movements);
+}
+
+void answer_put_shift(struct store *s, const struct shift *shift, struct json_writer *w)
+{
+	writer_raw(w, "{");
+	put_members(s, shift, NULL, w);
+	writer_raw(w, "}");
+}
+
+void answer_of_shift(struct store *s, const struct agent_append *x, struct json_writer *w)
+{
+	char txn[TXN_TEXT_BYTES];
+
+	answer_txn(s, x->at.seq, txn);
+	writer_raw(w, "{");
+	writer_key_string(w, "txn", txn);
+	put_members(s, x->shift, x->entry, w);
+	writer_raw(w, "}");
+}

@@ -1,0 +1,20 @@
+/* Writes a shift as JSON.
+ *
+ * Invariants
+ *   CT20 No answer about an open shift has its orders' cash or its expected amount, so that the
+ *        cashier counts the drawer without knowing what should be in it. */
+#ifndef TRIB_STORE_SHIFT_ANSWER_H
+#define TRIB_STORE_SHIFT_ANSWER_H
+
+#include "store-agent/io/api/answer.h"
+
+/* The API's word for each Trib__V1__ShiftAction from 1 on, and NULL. */
+extern const char *const shift_action_words[];
+
+/* Append the shift as an object, as the journal has it. */
+void answer_put_shift(struct store *s, const struct shift *shift, struct json_writer *w);
+
+/* The answer_writer of an entry of the kind `shift`. */
+void answer_of_shift(struct store *s, const struct agent_append *x, struct json_writer *w);
+
+#endif
