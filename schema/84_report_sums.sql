@@ -6,6 +6,8 @@
 --                                                                                        trib.account_opening
 --                                                                                        trib.order_key
 --                                                                                        trib.saved_charge
+--                                                                                        trib.shift_entry
+--                                                                                        trib.shift_cash
 --
 -- trib-hq plans these statements once, with nested loops only. So none of them joins two large CTEs.
 --
@@ -107,7 +109,7 @@ BEGIN
 		sum(x.n1), sum(x.n2), sum(x.n3), sum(x.n4), sum(x.n5)
 	FROM unnest(added) x,
 		LATERAL (VALUES ('day', x.store), ('month', x.store), ('day', -1), ('month', -1)) p(period, store)
-	WHERE x.account IS NULL AND x.topic <> 'number'
+	WHERE x.account IS NULL AND x.topic NOT IN ('number', 'shift', 'shift_cash')
 		AND (p.store >= 0 OR x.topic NOT IN ('cashier', 'undone', 'top_up_cancel', 'price_change', 'budget'))
 		AND (p.period = 'day' OR x.topic NOT IN ('undone', 'top_up_cancel', 'price_change'))
 	GROUP BY 1, 2, 3, 4, 5
@@ -344,6 +346,7 @@ BEGIN
 			unnest(trib.kin(root)) account
 	);
 	PERFORM trib.add_visits(of_accounts);
+	PERFORM trib.add_shifts(added);
 	PERFORM trib.add_sums(added || trib.add_openings(of_accounts));
 
 	INSERT INTO trib.order_key (key, day, store)

@@ -388,6 +388,48 @@ COMMENT ON COLUMN book.settlement.bonus IS
 	'Bonuses and discounts that the debtor bears, in fen. 应付方承担的赠送金和优惠（分）。';
 COMMENT ON COLUMN book.settlement.net IS 'Principal and bonus together, less refunds, in fen. 本金与赠送金合计（分）。';
 
+COMMENT ON VIEW book.shift IS
+	'Each shift of a counter, named by the entry that opened it. 收银端的班次，以开班流水标识。';
+COMMENT ON COLUMN book.shift.lane IS 'The lane whose drawer it is. 钱箱所属的收银台。';
+COMMENT ON COLUMN book.shift.business_day IS 'The business day on which it was opened. 开班时的营业日。';
+COMMENT ON COLUMN book.shift.state IS
+	'open, closed, or abandoned by a replaced host. open 未交班，closed 已交班，abandoned 因更换主机而中断。';
+COMMENT ON COLUMN book.shift.opened_at IS 'When it was opened. 开班时间。';
+COMMENT ON COLUMN book.shift.opened_by IS 'The staff number of who opened it. 开班人的工号。';
+COMMENT ON COLUMN book.shift.closed_at IS 'When it was closed, or null. 交班时间，未交班时为空。';
+COMMENT ON COLUMN book.shift.closed_by IS 'The staff number of who closed it. 交班人的工号。';
+COMMENT ON COLUMN book.shift.cash_unit IS 'The fen to which the cash of sales is rounded down. 抹零单位（分）。';
+COMMENT ON COLUMN book.shift.opening_float IS 'The cash at its opening, in fen. 备用金（分）。';
+COMMENT ON COLUMN book.shift.cash_in IS 'Cash that was put in, in fen. 存入的现金（分）。';
+COMMENT ON COLUMN book.shift.cash_out IS 'Cash that was taken out, in fen. 取出的现金（分）。';
+COMMENT ON COLUMN book.shift.sales IS 'The cash tenders of sales, in fen. 现金消费（分）。';
+COMMENT ON COLUMN book.shift.top_ups IS 'Top-ups in cash, in fen. 现金充值（分）。';
+COMMENT ON COLUMN book.shift.refunds IS
+	'Cash paid out by refunds and cancels, less reversals, in fen. 退款和撤销退出的现金（分），已扣除冲正。';
+COMMENT ON COLUMN book.shift.rounding IS
+	'What rounding has added to the drawer, in fen; usually below 0. 抹零对钱箱的影响（分），通常为负。';
+COMMENT ON COLUMN book.shift.expected IS
+	'The cash that the booked entries leave in the drawer, in fen. 按已入账流水计算的应有现金（分）。';
+COMMENT ON COLUMN book.shift.counted IS 'The cash that was counted, in fen, or null. 实点现金（分），未交班时为空。';
+COMMENT ON COLUMN book.shift.difference IS
+	'counted less expected, in fen; below 0 if cash is missing. 实点减应有（分），负数为短款。';
+COMMENT ON COLUMN book.shift.host_expected IS
+	'What the host expected at the close, in fen. 交班时主机显示的应有现金（分）。';
+COMMENT ON COLUMN book.shift.reason IS 'The note of the close, if it has one. 交班备注。';
+
+COMMENT ON VIEW book.cash_movement IS
+	'Cash that was put into a drawer or taken out of it. 钱箱的现金存取记录。';
+COMMENT ON COLUMN book.cash_movement.shift_incarnation IS
+	'The incarnation of its shift in book.shift. 所属班次的代次。';
+COMMENT ON COLUMN book.cash_movement.shift_seq IS 'The seq of that shift. 所属班次的序号。';
+COMMENT ON COLUMN book.cash_movement.lane IS 'The lane whose drawer it is. 钱箱所属的收银台。';
+COMMENT ON COLUMN book.cash_movement.action IS 'cash_in or cash_out. cash_in 存入，cash_out 取出。';
+COMMENT ON COLUMN book.cash_movement.amount IS 'The cash, in fen. 金额（分）。';
+COMMENT ON COLUMN book.cash_movement.reason IS 'Why it was moved. 原因。';
+COMMENT ON COLUMN book.cash_movement.operator IS 'The staff number of who moved it. 经办人的工号。';
+COMMENT ON COLUMN book.cash_movement.approved_by IS
+	'The staff number of who approved it, or null. 授权人的工号，可为空。';
+
 COMMENT ON VIEW book.store_day IS 'The totals of a store''s business day. 门店各营业日的汇总。';
 COMMENT ON COLUMN book.store_day.kind IS 'What is counted. 业务类型。';
 COMMENT ON COLUMN book.store_day.tender IS 'How it was paid; empty for bonus and points. 支付方式，赠送金和积分为空。';

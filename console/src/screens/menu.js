@@ -5,6 +5,7 @@ import { Bills } from '../finance/bills.js'
 import { BooksCheck } from '../finance/books-check.js'
 import { Custody } from '../finance/custody.js'
 import { Merchants } from '../finance/merchants.js'
+import { Shifts } from '../finance/shifts.js'
 import { Vouchers } from '../finance/vouchers.js'
 import { t } from '../language.js'
 import { mayReadLog } from '../parts/log-words.js'
@@ -90,6 +91,7 @@ const MENU = [
     title: () => t('财务', 'Finance'),
     pages: [
       { path: '/days', rights: ['shops'], title: () => t('日结', 'Day close'), screen: Days },
+      { path: '/shifts', rights: ['shops'], title: () => t('交班', 'Shifts'), screen: Shifts },
       { path: '/bills', rights: ['books'], title: () => t('渠道对账', 'Bills'), screen: Bills },
       { path: '/merchants', rights: ['books'], title: () => t('商户号', 'Merchants'), screen: Merchants },
       { path: '/liability', rights: ['books'], title: () => t('储值余额', 'Liability'), screen: Liability },

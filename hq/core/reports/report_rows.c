@@ -6,6 +6,7 @@
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/items.h"
 #include "common/core/ledger/lot_records.h"
+#include "common/core/ledger/shift.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/pricing/share.h"
 #include "common/core/till/package.h"
@@ -18,6 +19,7 @@ static const char sales[] = "sales", cashier[] = "cashier", tender[] = "tender",
 		  visit[] = "visit", opening[] = "opening", merge[] = "merge", number[] = "number",
 		  budget[] = "budget", packages[] = "packages", staff[] = "staff",
 		  price_change[] = "price_change";
+static const char shift[] = "shift", shift_cash[] = "shift_cash";
 
 #define POINTS_PAY "points_pay" /* the rule under which payments with points count */
 
@@ -506,6 +508,27 @@ static void add_packages(struct adding *a)
 	row->numbers[1] += change.bonus;
 }
 
+/* ---- shifts ---- */
+
+static void add_shift(struct adding *a)
+{
+	const Trib__V1__Entry *e = a->e;
+	struct shift_cash cash = { 0 };
+	char position[TXN_TEXT_BYTES];
+	struct report_row *row;
+
+	if (e->body_case == TRIB__V1__ENTRY__BODY_SHIFT) {
+		txn_format("0", e->incarnation, e->seq, position);
+		add(a, shift, position, NUMBERS(e->incarnation, (int64_t)e->seq));
+	} else if (shift_add_cash(&cash, e, e->in_shift->cash_unit)) {
+		txn_format("0", e->in_shift->incarnation, e->in_shift->seq, position);
+		row = row_of(a, shift_cash, a->store, position);
+		for (size_t i = 0; i < N_PAYMENT_KINDS; i++)
+			row->numbers[i] += cash.exact[i];
+		row->numbers[N_PAYMENT_KINDS] += cash.rounding;
+	}
+}
+
 /* ---- entries ---- */
 
 /* HQ writes some entries for a store. */
@@ -609,6 +632,8 @@ void report_rows_add(struct growing *rows, const struct report_entry *x)
 	add_value(&a);
 	add_packages(&a);
 	add_numbers(&a);
+	if (e->in_shift != NULL)
+		add_shift(&a);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		add_sale(&a);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)

@@ -17,6 +17,8 @@
  *   top_up_cancel  entry     incarnation, seq, amount, and the seconds since the top-up
  *   staff          employee  sales, uses, memberships, top-ups, packages; each in fen, less what went back
  *   price_change   position  incarnation, seq, line or 0 for a package, catalog amount, amount
+ *   shift          entry     incarnation and seq: it is an entry of the kind `shift`
+ *   shift_cash     opening   the cash of sales, of top-ups and of refunds, and the rounding (CT9)
  *   number         number    none: a transaction has this order number or payment reference
  *
  * The item of `budget` is the incarnation in 4 digits, the rules' version in 20, and the rule. Its day

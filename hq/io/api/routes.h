@@ -87,6 +87,8 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/days/{}/{}/explanation", api_explain_day, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
 	X("POST", "/v1/days/{}/{}/comparison", api_compare_day, RIGHT_BOOKS | RIGHT_PROPOSE, ROUTE_LIST) \
 	X("POST", "/v1/till-lists", api_read_till_list, RIGHT_BOOKS | RIGHT_PROPOSE, ROUTE_READS | ROUTE_UPLOAD) \
+	X("GET", "/v1/shifts", api_list_shifts, RIGHT_STORES, ROUTE_REGIONAL | ROUTE_SUMMED) \
+	X("GET", "/v1/cash-movements", api_list_cash_movements, RIGHT_STORES, ROUTE_REGIONAL | ROUTE_SUMMED) \
 	X("GET", "/v1/merchants", api_list_merchants, RIGHT_BOOKS, 0) \
 	X("POST", "/v1/merchants", api_set_merchant, RIGHT_BOOKS | RIGHT_PROPOSE, 0) \
 	X("GET", "/v1/bills", api_list_bills, RIGHT_BOOKS, 0) \

@@ -98,6 +98,7 @@ ACTIONS = {
     "export_open_days": by_store(SEES_STORES, "/days", "open-days", host=".open-days"),
     "export_price_changes": by_store(SEES_STORES, "/days", "price-changes-", host=".price-changes"),
     "export_day": Action(SEES_STORES, page="/days?store=0201&day={day}", files={"orders-": "S,119"}, host=".el-drawer"),
+    "export_shifts": by_store(SEES_STORES, "/shifts", "shifts", "cash-movements"),
     "add_merchant": Action(BOOKS, "POST merchants"),
     "edit_merchant": Action(BOOKS, "POST merchants"),
     "export_merchants": Action(SEES_BOOKS, page="/merchants", files={"merchants": "1900"}),
@@ -561,6 +562,14 @@ class Actions(RolesCase):
 
     export_merchants = write_bill
     export_bills = export_bill_items = match_bill
+
+    def export_shifts(self):
+        """This chain has no counter, so the rows are put where the reports' worker would put them."""
+        self.chain.sql("""INSERT INTO trib.shift_entry (store, incarnation, seq, shift_incarnation, shift_seq, action,
+                lane, cash_unit, business_day, at, amount)
+            SELECT store, 1, seq, 1, 1, action, 101, 1, trib.chain_today(), now(), 500
+            FROM trib.store, (VALUES (1, 'open'), (2, 'cash_in')) e(seq, action) WHERE code IN ('0101', '0201')
+            ON CONFLICT DO NOTHING""")
 
     def add_merchant(self):
         merchant = f"1900{next(self.numbers):06}"

@@ -150,7 +150,7 @@ def _(_case):
 
 @action("Look at the stores' days", "查看门店日结")
 def _(case):
-    return ["GET days", f"GET days/0101/{today(case)}"]
+    return ["GET days", f"GET days/0101/{today(case)}", "GET shifts", "GET cash-movements"]
 
 
 @action("Compare and explain a day", "核对营业日、说明差异")

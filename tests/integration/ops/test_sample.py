@@ -120,6 +120,10 @@ class Sample(unittest.TestCase):
         self.assertEqual([(row["cashier"], row["approved_by"]) for row in changes], [("3", "1"), ("1", None)])
         self.assertEqual(self.column("SELECT DISTINCT name IS NOT NULL FROM book.staff_day"), ["t"])
 
+    def test_one_of_three_shifts_is_short(self):
+        wait_until(lambda: [shift["difference"] for shift in self.chain.tribctl("shift", "list")] == [-250, 0, 0],
+                   what="the shifts are summed, which")
+
     def test_named_stores_of_two_entities_have_traded_on_all_days(self):
         stores = self.chain.sql("SELECT count(DISTINCT trib.name_of(s) ->> 'zh'), count(DISTINCT entity)"
                                 " FROM trib.store s WHERE trib.name_of(s) ->> 'zh' LIKE '%店'")

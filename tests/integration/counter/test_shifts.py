@@ -1,0 +1,275 @@
+"""Shifts and a day's totals, through HTTP as the counter sends it: the host and HQ arrive at the same cash (CT9)."""
+
+import json
+import pathlib
+import shutil
+
+import pytest
+
+from console_case import OneDayChain
+from counter_case import MANAGER, MANAGER_PIN, CounterCase, CounterChain, Device
+from harness import wait_until
+from restore_case import BackedUpChain
+
+RULES = {"name": "shifts", "account_types": [{"name": "default"}]}
+PARTS = ("cash_in", "cash_out", "sales", "top_ups", "refunds", "rounding", "expected", "counted", "difference")
+
+
+class ShiftsChain(CounterChain, OneDayChain, BackedUpChain):
+    pass
+
+
+class ShiftsCase(CounterCase):
+    """New shifts round cash to 10 fen."""
+
+    @classmethod
+    def make_chain(cls):
+        return ShiftsChain(stores=1)
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.set_cash_unit(10)
+
+    @classmethod
+    def set_cash_unit(cls, fen):
+        path = pathlib.Path(cls.chain.dir, "rules.json")
+        path.write_text(json.dumps({**RULES, "counter": {"cash_unit": fen}}), "ascii")
+        version = cls.chain.publish_rules(str(path))
+        wait_until(lambda: cls.chain.health(cls.host)["rules_version"] == version)
+
+    def lane(self):
+        """A new lane without a shift, at which the manager is signed in."""
+        device = self.device()
+        device.sign_in(MANAGER, MANAGER_PIN)
+        return device
+
+    def sale(self, card, *tenders, **more):
+        """The body of a sale. Each tender is (type, amount)."""
+        return {"order_no": self.number("S"), "card_no": card, "amount": sum(amount for _, amount in tenders),
+                "tenders": [{"type": kind, "amount": amount} for kind, amount in tenders], **more}
+
+    def refund(self, sale, **more):
+        return {"order_no": self.number("R"), "of": {"txn": sale["txn"]}, **more}
+
+    def booked(self, shift):
+        """The shift as HQ lists it, when it has summed all that is booked."""
+        self.chain.wait_booked()
+        wait_until(lambda: self.chain.tribctl("shift", "list") and
+                   self.chain.sql("SELECT count(*) FROM trib.report_backlog") == [["0"]])
+        return next(one for one in self.chain.tribctl("shift", "list") if one["shift"] == shift["shift"])
+
+
+class Shifts(ShiftsCase):
+    def test_expected_cash_follows_each_kind_of_order(self):
+        card, lane = self.card(), self.lane()
+        lane.open_shift(50000)
+        mixed = lane.expect(201, "POST sales", self.sale(card, ("stored_value", 1000), ("cash", 2357), ("wechat", 500)))
+        two = lane.expect(201, "POST sales", self.sale(card, ("cash", 1009), ("cash", 2008)))
+        kept, cancelled = (lane.expect(201, "POST sales", self.sale(card, ("cash", fen))) for fen in (10151, 4444))
+        top_ups = [lane.expect(201, "POST top-ups", {"order_no": self.number("T"), "card_no": card, "paid": paid,
+                                                     "tender": "cash"}) for paid in (20005, 7003, 3001)]
+        lane.expect(201, "POST refunds", self.refund(kept, amount=151))
+        undone = lane.expect(201, "POST refunds", self.refund(mixed))
+        lane.expect(200, f"POST orders/{undone['order_no']}/cancel", {"verb": "refund"})
+        lane.expect(200, f"POST orders/{cancelled['order_no']}/cancel", {"verb": "sale"})
+        lane.expect(201, "POST refunds", self.refund(top_ups[1], card_no=card))
+        lane.expect(200, f"POST orders/{top_ups[2]['order_no']}/cancel", {"verb": "top_up"})
+        lane.expect(201, "POST refunds", self.refund(two, to="stored_value"))
+        lane.shift(201, "cash_in", 300, reason="零钱")
+        lane.shift(201, "cash_out", 4500, reason="<script>送水")
+        self.manager.expect(201, "POST sales", self.sale(card, ("cash", 999)))
+
+        closed = lane.shift(201, "close", 80000)
+
+        # 500.00 + 3.00 - 45.00 + (23.50 + 10.00 + 20.00 + 101.50 - 1.50) + 200.05
+        figures = [300, 4500, 19969, 30009, 14599, -24, 81155, 80000, -1155]
+        at_hq = self.booked(closed)
+        self.assertEqual([closed[name] for name in PARTS], figures)
+        self.assertEqual([at_hq[name] for name in (*PARTS, "host_expected", "opened_by_name")], [*figures, 81155, "王芳"])
+        self.assertEqual(self.chain.sql("SELECT action, amount, reason FROM book.cash_movement"
+                                        f" WHERE lane = {closed['lane']} ORDER BY seq"),
+                         [["cash_in", "300", "零钱"], ["cash_out", "4500", "<script>送水"]])
+        self.assertEqual([one["reason"] for one in self.chain.tribctl("shift", "cash")[:2]], ["<script>送水", "零钱"])
+        self.assertEqual(self.chain.tribctl("books", "check")["difference"], 0)
+
+    def test_only_cash_at_a_counter_needs_a_shift(self):
+        card, lane = self.card(), self.lane()
+        lane.open_shift()
+        paid = self.sale(card, ("cash", 500))
+        sale = lane.expect(201, "POST sales", paid)
+        lane.shift(201, "close", 500)
+        late, before = self.sale(card, ("cash", 700)), self.stored()
+
+        for request in (("POST sales", late), ("POST refunds", self.refund(sale)),
+                        (f"POST orders/{sale['order_no']}/cancel", {"verb": "sale"}),
+                        ("POST top-ups", {"order_no": self.number("T"), "card_no": card, "paid": 1, "tender": "cash"}),
+                        ("POST refunds", {"order_no": self.number("R"), "card_no": card,
+                                          "of": {"store": "0101", "order_no": card}})):
+            lane.expect("shift_required", *request)
+        lane.shift("shift_required", "cash_in", 1, reason="coins")
+
+        self.assertEqual(self.stored(), before)
+        self.assertEqual(lane.expect(201, "POST sales", paid)["txn"], sale["txn"])
+        lane.expect(200, "POST quotes", late)
+        lane.expect(200, "POST refund-quotes", {"of": {"txn": sale["txn"]}})
+        lane.expect(201, "POST sales", self.sale(card, ("stored_value", 100), ("alipay", 100)))
+        lane.expect(201, "PUT drafts/D1", {"rev": 0, "verb": "sale", "sent": True, "data": {}})
+        lane.expect(200, "DELETE drafts/D1?rev=1")
+        self.assertEqual(self.chain.till("0101", "POST", "/v1/sales", self.sale(card, ("cash", 1)))[0], 201)
+        lane.open_shift()
+        lane.expect(201, "POST sales", late)
+
+    def test_a_shift_opens_and_closes_once(self):
+        lane = self.lane()
+        lane.shift("shift_closed", "close", 0)
+        first = lane.shift(201, "open", 100, key="opening")
+        lane.shift("shift_open", "open", 200)
+        lane.shift(201, "close", 90, key="count")
+        second, before = lane.open_shift(), self.stored()
+
+        lane.shift("shift_closed", "close", 100, shift=first["shift"])
+        lane.shift("key_reused", "close", 100, key="count")
+        self.manager.shift("key_reused", "open", 100, key="opening")
+        lane.expect("missing_field", "POST shifts", {"action": "close", "amount": 0})
+        lane.shift("missing_field", "cash_out", 1)
+        lane.shift("bad_value", "close", 6901234567892)
+        lane.shift("bad_value", "cash_in", 0, reason="nothing")
+        again = lane.shift(201, "close", 90, key="count")
+
+        self.assertEqual((again["shift"], again["difference"], again["replayed"]), (first["shift"], -10, True))
+        self.assertEqual(lane.expect(200, "GET session")["shift"]["shift"], second["shift"])
+        self.assertEqual(self.stored(), before)
+
+    def test_a_cashier_counts_blind_and_needs_a_manager_to_take_cash_out(self):
+        card, (staff, lane) = self.card(), self.employee("sell")
+        lane.expect(201, "POST sales", self.sale(card, ("cash", 73190)))
+        session = lane.expect(200, "GET session")
+        day = lane.expect(200, "GET health")["business_day"]
+
+        self.assertEqual(lane.shift("approval_required", "cash_out", 5, reason="tea")["right"], "manage")
+        self.assertEqual(lane.shift("approval_required", "close", 0, lane=101)["right"], "manage")
+        self.assertEqual(lane.expect("approval_required", f"GET days/{day}")["right"], "manage")
+        more_than_there_is = lane.shift(201, "cash_out", 90000, reason="bank", **self.approval)
+        self.chain.staff("set", "0101", staff, "--rights", "top_up")
+        self.assertEqual(lane.shift("approval_required", "close", 0)["right"], "sell")
+        closed = lane.shift(201, "close", 0, **self.approval)
+
+        for answer in session["shift"], more_than_there_is:
+            self.assertFalse({"sales", "expected", "rounding"} & set(answer))
+        self.assertEqual((closed["expected"], closed["movements"][0]["approved_by"]), (-16810, MANAGER))
+        self.assertEqual(self.booked(closed)["host_expected"], -16810)
+        self.assertEqual(lane.expect(200, "GET session")["last_shift"]["expected"], -16810)
+        self.assertNotIn("last_shift", lane.expect(200, "DELETE session"))
+        self.assertEqual([self.chain.till("0101", *call)[0]
+                          for call in (("POST", "/v1/shifts", {}), ("GET", f"/v1/days/{day}"))], [401, 401])
+
+    def test_a_manager_closes_the_shift_of_a_revoked_lane(self):
+        lane = self.lane()
+        opened = lane.open_shift(1000)
+        self.manager.expect(200, f"DELETE lanes/{opened['lane']}")
+        listed = self.manager.expect(200, f"GET days/{opened['business_day']}")["open_shifts"]
+
+        self.manager.shift("bad_value", "cash_out", 1, lane=opened["lane"], reason="not mine")
+        closed = self.manager.shift(201, "close", 1000, lane=opened["lane"])
+
+        self.assertIn(opened["shift"], [one["shift"] for one in listed])
+        self.assertEqual((closed["shift"], closed["difference"]), (opened["shift"], 0))
+        self.assertEqual(self.manager.expect(200, "GET session")["shift"]["lane"], 101)
+
+
+@pytest.mark.slow(seconds=30)
+class Failures(ShiftsCase):
+    """Each test has a chain of its own."""
+
+    @classmethod
+    def setUpClass(cls):
+        pass
+
+    def setUp(self):
+        super().setUpClass()
+        self.addCleanup(self.doClassCleanups)
+
+    def new_lane(self):
+        """The manager's lane at the store's present host."""
+        self.assertTrue(self.chain.wait_settings("0101"))
+        lane = Device(self.chain.store("0101"))
+        lane.expect(201, "POST pair", {"code": self.chain.staff("code", "0101", MANAGER)["code"], "pin": MANAGER_PIN})
+        return lane
+
+    def test_a_shift_keeps_its_unit_over_a_day_close_a_crash_and_a_restore(self):
+        card, lane = self.card(), self.lane()
+        day = lane.open_shift(100)["business_day"]
+        sale = lane.expect(201, "POST sales", self.sale(card, ("cash", 1259), ("stored_value", 41), staff=MANAGER))
+        lane.expect(201, "POST refunds", self.refund(sale, amount=300, to="stored_value"))
+        self.set_cash_unit(100)
+        dump, totals = self.chain.dump(), lane.expect(200, f"GET days/{day}")
+
+        seal = lane.expect(201, f"POST days/{day}/close", {"early": True})
+        self.chain.kill(self.host)
+        self.chain.start(self.host)
+        session = lane.sign_in(MANAGER, MANAGER_PIN)
+        lane.expect(201, "POST sales", self.sale(card, ("cash", 1259)))
+        closed = lane.shift(201, "close", 2600)
+        self.chain.wait_booked()
+        self.chain.restore(dump)
+        self.chain.wait_books()
+        self.chain.wait_in_books()
+
+        self.assertEqual([tuple(one.values()) for one in totals["tenders"]],
+                         [("stored_value", 41, 0, 300, -259), ("cash", 1259, 50000, 0, 51259)])
+        self.assertEqual((totals["sales"], totals["refunds"], totals["received"], totals["totals"]),
+                         ({"count": 1, "amount": 1300}, {"count": 1, "amount": 300}, 51259, seal["totals"]))
+        self.assertEqual(totals["staff"], [{"staff": MANAGER, "sales": 1000, "top_ups": 0}])
+        self.assertEqual((session["closed_day"], lane.expect(200, f"GET days/{day}")["state"]), (day, "closed"))
+        self.assertGreater(closed["business_day"], day)
+        self.assertEqual([(x["expected"], x["difference"]) for x in (closed, self.booked(closed))], [(2600, 0)] * 2)
+        self.assertEqual(lane.open_shift()["cash_unit"], 100)
+        self.assertEqual(self.chain.tribctl("books", "check")["difference"], 0)
+
+    def test_hq_sums_the_shift_of_a_replaced_host_with_its_late_entries(self):
+        card, lane = self.card(), self.lane()
+        opened = lane.open_shift(100)
+        lane.expect(201, "POST sales", self.sale(card, ("cash", 1259)))
+        self.chain.wait_booked()
+        self.chain.cut(self.host, "reset")
+        lane.expect(201, "POST sales", self.sale(card, ("cash", 505)))
+
+        old = self.chain.replace("0101")
+        new = self.new_lane()
+        abandoned = wait_until(lambda: [one for one in self.chain.tribctl("shift", "list") if one["sales"] == 1259])[0]
+        totals = wait_until(lambda: (day := new.expect(200, f"GET days/{opened['business_day']}"))["complete"] and day)
+        self.chain.heal(old)
+
+        self.assertEqual([abandoned[name] for name in ("state", "expected", "counted")], ["abandoned", 1350, None])
+        self.assertEqual((totals["sales"]["amount"], totals["open_shifts"]), (1259, []))
+        new.shift("shift_closed", "close", 0, shift=opened["shift"])
+        wait_until(lambda: 1850 in [one["expected"] for one in self.chain.tribctl("shift", "list")],
+                   what="the late sale counts, which")
+
+    def test_hq_sums_both_branches_of_a_restored_host(self):
+        card, lane, image = self.card(), self.lane(), self.host["data"] + ".image"
+        self.chain.restart_with(self.chain.hq(), "twin_quiet_s = 1")
+        opened = lane.open_shift(100)
+        self.chain.kill(self.host)
+        shutil.copytree(self.host["data"], image)
+        self.chain.start(self.host)
+        lane.sign_in(MANAGER, MANAGER_PIN)
+        lane.expect(201, "POST sales", self.sale(card, ("cash", 2000)))
+        self.chain.wait_booked()
+        self.chain.kill(self.host)
+        shutil.rmtree(self.host["data"])
+        shutil.copytree(image, self.host["data"])
+        self.chain.cut(self.host, "reset")
+        self.chain.start(self.host)
+        lane.sign_in(MANAGER, MANAGER_PIN)
+
+        lane.expect(201, "POST sales", self.sale(card, ("cash", 30)))
+        lane.shift(201, "close", 2130)
+        lane.open_shift(7)
+        lane.expect(201, "POST sales", self.sale(card, ("cash", 40)))
+        self.chain.heal(self.host)
+
+        wait_until(lambda: self.chain.tribctl("shift", "list")[0]["expected"] == 47, what="the branch is booked, which")
+        first = next(one for one in self.chain.tribctl("shift", "list") if one["shift"] == opened["shift"])
+        self.assertEqual([first[name] for name in ("expected", "host_expected", "difference")], [2130, 130, 0])
