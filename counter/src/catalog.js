@@ -1,5 +1,6 @@
 // Keeps this store's articles, and finds them by code or name. They are not reactive, because there may be 20,000.
 import { refusal, request } from './api.js'
+import { session } from './session.js'
 import { language, shallowRef, t } from './shared.js'
 
 /* The answer of `GET /v1/catalog` with its indexes, or null. */
@@ -55,5 +56,5 @@ export function label(id) {
   return names[language.value] ?? names.zh ?? names.en ?? id
 }
 
-/* The cash that changes hands for an amount. The books keep the exact amount. */
-export const inCash = fen => fen - (fen % catalog.value.cash_unit)
+/* The cash that changes hands for an amount. The books keep the exact amount. A shift keeps its unit. */
+export const inCash = fen => fen - (fen % (session.value.shift ?? catalog.value).cash_unit)

@@ -13,6 +13,7 @@ import { ask } from './parts/dialog.js'
 import { warn } from './parts/notice.js'
 import { session } from './session.js'
 import { go, html, reactive, said, shallowReactive, shallowRef, t } from './shared.js'
+import { withShift } from './shift/actions.js'
 
 const RETRY_FOR_MS = 8000
 const RETRY_AFTER_MS = 400
@@ -62,6 +63,9 @@ export function showOwnDraft() {
   const first = restored.find(slot => slot.order.sent) ?? restored[0]
   if (first) go(first.screen())
 }
+
+/* The drafts of all lanes that have something in them. */
+export const unfinishedDrafts = () => drafts.value.filter(draft => !slots.some(slot => slot.isEmpty(draft)))
 
 /* When the employee changes, the page forgets its orders and their cards. The drafts stay on the host. */
 export const forgetOrders = () => slots.forEach(slot => slot.forget())
@@ -270,7 +274,7 @@ export function createSlot({
         await insist(options => put(order, options)) // CT2
         if (order.phase === 'done') return
         isSent = true
-        finish(order, await withApproval(send, about))
+        finish(order, await withApproval(approval => withShift(() => send(approval)), about))
       } catch (error) {
         if (order.phase === 'done') return
         if (isSent && [...UNSETTLED, 'order_conflict'].includes(refusal(error).code)) {
@@ -368,9 +372,9 @@ export function createSlot({
 
   /* The drafts that the cashier can resume: the held ones, and those of other lanes and tabs. */
   slot.others = () =>
-    drafts.value.filter(
-      draft => isOfSlot(draft) && draft.order_no !== slot.order.no && !isBlank({ ...blank(), ...draft.data.order }),
-    )
+    drafts.value.filter(draft => isOfSlot(draft) && draft.order_no !== slot.order.no && !slot.isEmpty(draft))
+
+  slot.isEmpty = draft => isOfSlot(draft) && isBlank({ ...blank(), ...draft.data.order })
 
   /* Returns a function that applies a list of drafts, unless the slot has made a call since the list was asked for. */
   slot.follower = () => {

@@ -20,7 +20,7 @@ export const isOffline = () => Boolean(health.value?.unreachable)
 /* The host's time in milliseconds, as of its last answer. */
 export const hostTime = () => Date.parse(health.value.clock.at)
 
-/* Counts sign-ins and sign-outs, so that an answer from before one of them is ignored. */
+/* Counts this page's changes of the session, so that an answer from before one of them is ignored. */
 let changes = 0
 
 watch(
@@ -48,6 +48,13 @@ export async function readSession() {
   } catch (error) {
     if (refusal(error).code === 'unauthorized' && before === changes) session.value = null
   }
+}
+
+/* Takes over the host's answer about a shift, if that is this lane's. */
+export function noteShift(shift) {
+  if (shift.lane !== session.value?.lane) return
+  changes++
+  Object.assign(session.value, shift.state === 'open' ? { shift } : { shift: null, last_shift: shift })
 }
 
 /* Makes a call that is answered with the session. */

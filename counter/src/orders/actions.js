@@ -9,6 +9,7 @@ import { askPin } from '../sell/checkout.js'
 import { hasItems, setMember } from '../sell/sale.js'
 import { health } from '../session.js'
 import { go, html, money, t } from '../shared.js'
+import { withShift } from '../shift/actions.js'
 import { Payout, isCashRounded, undoing } from './payout.js'
 import { askProof } from './proof.js'
 import {
@@ -144,7 +145,7 @@ async function sendCancel({ order_no: no, order_lane: lane, order_day: day, verb
       throw error
     })
   const about = subject(() => t('撤销', 'Cancel'), amount)
-  const send = approval => insist(options => post(approval, options))
+  const send = approval => withShift(() => insist(options => post(approval, options)))
   const answer = await withApproval(send, about).catch(error => {
     throw error.code === 'unreachable' ? CANCEL_UNKNOWN : error
   })

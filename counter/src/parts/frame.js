@@ -73,6 +73,13 @@ function OfflineBanner() {
   return html`<${Banner} kind="limited" head=${head} rest=${rest} />`
 }
 
+function ClosedBanner() {
+  const [closed, next] = [session.value.closed_day, health.value.business_day]
+  const head = t(`${closed} 已日结。`, `${closed} is closed.`)
+  const rest = t(`此后的消费计入 ${next}。`, `Sales now belong to ${next}.`)
+  return html`<${Banner} kind="limited" head=${head} rest=${rest} />`
+}
+
 export function Banners() {
   if (isHostDown.value) {
     const head = t('连不上门店主机，暂时无法记账。', "The store's host does not answer. Nothing can be recorded.")
@@ -84,6 +91,7 @@ export function Banners() {
   return html`<div class="banners" role="status">
     ${mode !== 'normal' && html`<${Banner} kind="limited" head=${t(...reason)} rest=${said(time.message)} />`}
     ${isOffline() && html`<${OfflineBanner} />`}
+    ${session.value?.closed_day && html`<${ClosedBanner} />`}
   </div>`
 }
 

@@ -4,6 +4,7 @@ import { html } from '../shared.js'
 const PATHS = {
   sell: 'M2 3.5h2.5l2 9h8.5l2-6.5H5M7.5 16h.1M14.5 16h.1',
   orders: 'M5 2.5h10v15l-2.5-1.5-2.5 1.5L7.5 16 5 17.5zM8 7h4M8 10.5h4',
+  shift: 'M3 10h14v6.5H3zM6 10V4h6v6M8 6.5h2M8.5 13.2h3',
   settings: 'M3 6h8M15 6h2M3 14h2M9 14h8M11 6a2 2 0 1 0 4 0 2 2 0 1 0-4 0M5 14a2 2 0 1 0 4 0 2 2 0 1 0-4 0',
   lock: 'M4.5 9h11v8h-11zM7 9V6.5a3 3 0 0 1 6 0V9',
   scan: 'M3 6V3.5h3M14 3.5h3V6M17 14v2.5h-3M6 16.5H3V14M7 7v6M10 7v6M13 7v6',

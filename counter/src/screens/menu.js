@@ -4,6 +4,7 @@ import { Orders } from '../orders/screen.js'
 import { Sell } from '../sell/screen.js'
 import { may } from '../session.js'
 import { route, t } from '../shared.js'
+import { Shift } from '../shift/screen.js'
 import { Settings } from './settings.js'
 
 const SERVING = ['sell', 'top_up', 'refund', 'manage']
@@ -11,6 +12,7 @@ const SERVING = ['sell', 'top_up', 'refund', 'manage']
 const SCREENS = [
   { path: '/sell', icon: 'sell', title: () => t('收银', 'Sell'), right: 'sell', view: Sell },
   { path: '/orders', icon: 'orders', title: () => t('订单', 'Orders'), right: SERVING, view: Orders },
+  { path: '/shift', icon: 'shift', title: () => t('交班', 'Shift'), right: SERVING, view: Shift },
   { path: '/settings', icon: 'settings', title: () => t('设置', 'Settings'), view: Settings },
 ]
 

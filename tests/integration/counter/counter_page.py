@@ -120,12 +120,21 @@ class CounterPage(Browser):
         wait_until(lambda: self.js("return taps"), what="the tap's click")
 
     def pair(self, code, pin):
-        """With a manager's code."""
+        """With a manager's code. The lane then has an open shift."""
         self.press(code, "Enter")
         for label in ("New PIN (6 digits)", "New PIN again"):
             self.see(label)
             self.press(pin, "Enter")
         self.wait_for(".frame")
+        self.open_shift()
+
+    def open_shift(self):
+        """Without the screen, and with an empty drawer. Nothing happens if the lane has an open shift."""
+        self.driver.execute_async_script("""const done = arguments[0]
+            Promise.all([import('/src/api.js'), import('/src/session.js')]).then(([api, { session, noteShift }]) =>
+              session.value.shift ??
+                api.call('POST', '/shifts', { action: 'open', amount: 0 }, { key: api.randomId() }).then(noteShift))
+              .then(() => done())""")
 
     def lose(self, call, kind, times=1):
         self.js("network.hits = 0; network.fault = arguments[0]", {"call": call, "kind": kind, "times": times})

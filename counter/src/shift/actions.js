@@ -1,0 +1,112 @@
+// Opens and closes shifts, and moves cash. Each of these is a dialog that stays open until the host has answered.
+import { call, mistake, randomId } from '../api.js'
+import { withApproval } from '../parts/approval.js'
+import { Field, Keypad, readYuan } from '../parts/controls.js'
+import { ask } from '../parts/dialog.js'
+import { canPrint, openDrawerFor } from '../print/print.js'
+import { noteShift, readSession } from '../session.js'
+import { html, t } from '../shared.js'
+import { printShift } from './slip.js'
+
+const REASON_MAX = 60
+
+const RECORDED = mistake(
+  '上一次提交已经记录，不能再改。请返回核对。',
+  'The earlier attempt was recorded, and cannot be changed. Go back and check it.',
+)
+
+/* The form keeps its key while the outcome is unknown, so a second try records nothing twice. */
+async function send(form, body) {
+  form.key ??= randomId()
+  try {
+    const shift = await withApproval(approval => call('POST', '/shifts', { ...body, approval }, { key: form.key }))
+    noteShift(shift)
+    if (shift.state === 'open') openDrawerFor(shift.txn)
+    else if (canPrint()) printShift(shift)
+    return shift
+  } catch (error) {
+    if (error.code === 'key_reused') throw RECORDED
+    if (error.type === 'refused') {
+      form.key = null // the host would repeat this refusal
+      await readSession()
+    }
+    throw error
+  }
+}
+
+const Amount = ({ form, label, hint }) => html`<div class="pad">
+  <p class="hint">${hint}</p>
+  <${Field} form=${form} name="amount" label=${label} />
+  <${Keypad} form=${form} name="amount" hasPoint />
+</div>`
+
+/* Resolves to undefined if the cashier goes back. With `isForOrder`, an order with cash is waiting. */
+export function openShift(isForOrder = false) {
+  const hint = () =>
+    isForOrder
+      ? t(
+          '收付现金前须先开班。请输入钱箱中原有的现金，不含本单。开班后本单自动继续。',
+          "Cash needs an open shift. Enter what was in the drawer before this order's cash. The order then goes on.",
+        )
+      : t('请清点钱箱中现有的现金；没有则输入 0。', 'Count the cash that is in the drawer now. Enter 0 if it is empty.')
+  return ask({
+    title: () => t('开班', 'Open a shift'),
+    action: () => t('开班', 'Open'),
+    fields: { amount: '' },
+    body: form => html`<${Amount} form=${form} label=${t('备用金（元）', 'Float (yuan)')} hint=${hint()} />`,
+    submit: form =>
+      send(form, { action: 'open', amount: readYuan(form.amount) }).catch(error => {
+        if (isForOrder && error.code === 'shift_open') return true
+        throw error
+      }),
+  })
+}
+
+/* Calls `sendOrder()`. If its cash needs a shift, lets the cashier open one, and calls it again. */
+export async function withShift(sendOrder) {
+  for (;;) {
+    try {
+      return await sendOrder()
+    } catch (error) {
+      if (error.code !== 'shift_required' || !(await openShift(true))) throw error
+    }
+  }
+}
+
+function readMovement(form) {
+  const [amount, reason] = [readYuan(form.amount), form.reason.trim()]
+  if (amount === 0) throw mistake('金额须大于 0。', 'The amount must be more than 0.')
+  if (reason === '' || reason.length > REASON_MAX)
+    throw mistake(`请填写原因，最多 ${REASON_MAX} 个字。`, `Give a reason of at most ${REASON_MAX} characters.`)
+  return { amount, reason }
+}
+
+/* `action` is `cash_in` or `cash_out`. */
+export const moveCash = ({ shift }, action) =>
+  ask({
+    title: () => (action === 'cash_in' ? t('存入现金', 'Put cash in') : t('取出现金', 'Take cash out')),
+    action: () => t('确定', 'OK'),
+    fields: { amount: '', reason: '' },
+    body: form => html`<div class="pad">
+      <${Field} form=${form} name="amount" label=${t('金额（元）', 'Amount (yuan)')} />
+      <${Keypad} form=${form} name="amount" hasPoint />
+      <${Field} form=${form} name="reason" kind="" inputmode="text" label=${t('原因', 'Reason')} />
+    </div>`,
+    submit: form => send(form, { action, shift, ...readMovement(form) }),
+  })
+
+/* Resolves to the closed shift, which may be another lane's. */
+export function closeShift({ shift, lane }) {
+  const hint = () =>
+    t(
+      '请清点钱箱中的全部现金，含备用金。提交后才显示应有金额，且不能修改。',
+      'Count all cash in the drawer, with the float. You see the expected amount afterwards, and the count is final.',
+    )
+  return ask({
+    title: () => t(`交班 · ${lane} 号收银台`, `Close the shift of lane ${lane}`),
+    action: () => t('确认交班', 'Close the shift'),
+    fields: { amount: '' },
+    body: form => html`<${Amount} form=${form} label=${t('实点现金（元）', 'Counted (yuan)')} hint=${hint()} />`,
+    submit: form => send(form, { action: 'close', shift, lane, amount: readYuan(form.amount) }),
+  })
+}

@@ -1,0 +1,78 @@
+// Shift: this lane's drawer, and for managers the day beside it.
+import { mistake } from '../api.js'
+import { useKeys } from '../keys.js'
+import { Button } from '../parts/controls.js'
+import { TopBar } from '../parts/frame.js'
+import { warn } from '../parts/notice.js'
+import { canPrint } from '../print/print.js'
+import { may, session } from '../session.js'
+import { html, t } from '../shared.js'
+import { closeShift, moveCash, openShift } from './actions.js'
+import { Day } from './day.js'
+import { Slip, printShift, slipTitle, whoAndWhen } from './slip.js'
+
+function keys() {
+  const { shift, last_shift: last, cash_needs_shift: hasShifts } = session.value
+  if (!shift)
+    return {
+      Space: hasShifts && (() => openShift()),
+      F10: last && canPrint() && (() => printShift(last, { isReprint: true })),
+    }
+  return { F1: () => moveCash(shift, 'cash_in'), F2: () => moveCash(shift, 'cash_out'), Space: () => closeShift(shift) }
+}
+
+function Actions() {
+  const { shift, last_shift: last } = session.value
+  const { F1, F2, Space } = keys()
+  if (!shift) {
+    const text = last ? t('开始下一班', 'Open the next shift') : t('开班', 'Open a shift')
+    return Space && html`<${Button} text=${text} kind=${last ? '' : 'primary'} shortcut="Space" act=${Space} />`
+  }
+  return html`<div class="stack">
+    <div class="pair">
+      <${Button} text=${t('存入现金', 'Cash in')} shortcut="F1" act=${F1} />
+      <${Button} text=${t('取出现金', 'Cash out')} shortcut="F2" act=${F2} />
+    </div>
+    <${Button} text=${t('点钱交班', 'Count and close')} kind="primary" shortcut="Space" act=${Space} />
+  </div>`
+}
+
+const NoShift = () => html`<p class="empty">
+  ${
+    session.value.cash_needs_shift
+      ? t('本收银台尚未开班。收付现金前须先开班。', 'This lane has no shift yet. Cash needs an open one.')
+      : t(
+          '总部升级后才能使用交班，目前可直接收现金。',
+          'Shifts begin when HQ is upgraded. Until then, cash needs none.',
+        )
+  }
+</p>`
+
+function Drawer() {
+  const shift = session.value.shift ?? session.value.last_shift
+  const { F10 } = keys()
+  return html`<section class="panel stack drawer">
+    <header>
+      <div>
+        <h2>${shift ? slipTitle(shift) : t('班次', 'Shift')}</h2>
+        ${shift && html`<small>${whoAndWhen(shift)}</small>`}
+      </div>
+      ${F10 && html`<${Button} text=${t('打印', 'Print')} shortcut="F10" act=${F10} />`}
+    </header>
+    ${shift ? html`<${Slip} shift=${shift} />` : html`<${NoShift} />`}
+    <${Actions} />
+  </section>`
+}
+
+export const Shift = {
+  setup() {
+    useKeys({ keys, scan: () => warn(mistake('请到“收银”页面扫码。', 'Go to Sell to scan.')) })
+    return () => html`<main class="screen">
+      <${TopBar} start=${html`<h1>${t('交班', 'Shift')}</h1>`} />
+      <div class="shift">
+        ${may('manage') && html`<${Day} />`}
+        <${Drawer} />
+      </div>
+    </main>`
+  },
+}

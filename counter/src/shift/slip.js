@@ -1,0 +1,96 @@
+// A shift's slip, on the screen and on paper. The host sends the expected amount only after the count (CT20).
+import { clock } from '../api.js'
+import { printSlip } from '../print/print.js'
+import { health, session } from '../session.js'
+import { html, money, t } from '../shared.js'
+
+export const staffName = staff => session.value.staff.find(one => one.staff === staff)?.name ?? staff
+
+const isToday = time => time.slice(0, 10) === health.value.clock.at.slice(0, 10)
+const moment = time => (isToday(time) ? clock(time) : `${time.slice(5, 10)} ${clock(time)}`)
+
+export const slipTitle = ({ state, lane }) =>
+  state === 'open'
+    ? t(`当前班次 · ${lane} 号收银台`, `Open shift · Lane ${lane}`)
+    : t(`交班单 · ${lane} 号收银台`, `Shift slip · Lane ${lane}`)
+
+export function whoAndWhen({ opened_by: opener, closed_by: closer, opened_at: from, closed_at: to }, write = moment) {
+  const names = [...new Set([opener, closer ?? opener])].map(staffName).join(' → ')
+  const times = to ? `${write(from)} – ${write(to)}` : t(`${write(from)} 开班`, `since ${write(from)}`)
+  return `${names} · ${times}`
+}
+
+function movementRows({ movements, cash_in: cashIn, cash_out: cashOut }) {
+  const rows = movements.map(({ action, amount, reason }) =>
+    action === 'cash_in'
+      ? [t(`存入：${reason}`, `In: ${reason}`), amount]
+      : [t(`取出：${reason}`, `Out: ${reason}`), -amount],
+  )
+  const unlisted = rows.reduce((rest, [, amount]) => rest - amount, cashIn - cashOut)
+  return unlisted === 0 ? rows : [...rows, [t('其余存取', 'Other cash in and out'), unlisted]]
+}
+
+const orderRows = shift => [
+  [t('现金消费', 'Cash sales'), shift.sales],
+  [t('现金充值', 'Cash top-ups'), shift.top_ups],
+  [t('现金退款', 'Cash refunds'), -shift.refunds],
+  [t('抹零', 'Rounding'), shift.rounding],
+]
+
+/* Each row is [name, fen]. These add up to the expected amount. */
+const partRows = shift => [
+  [t('备用金', 'Float'), shift.float],
+  ...(shift.state === 'closed' ? orderRows(shift) : []),
+  ...movementRows(shift),
+]
+
+const countRows = shift => [
+  [t('应有现金', 'Expected'), shift.expected],
+  [t('实点现金', 'Counted'), shift.counted],
+]
+
+function differenceName({ difference }) {
+  if (difference === 0) return t('账实相符', 'No difference')
+  return difference < 0 ? t('短款', 'Short') : t('长款', 'Over')
+}
+
+/* Prints a closed shift's slip. */
+export function printShift(shift, options) {
+  const inYuan = rows => rows.map(([name, fen]) => [name, money(fen)])
+  const rows = [
+    [whoAndWhen(shift, time => `${time.slice(0, 10)} ${clock(time)}`)],
+    null,
+    ...inYuan(partRows(shift)),
+    null,
+    ...inYuan([...countRows(shift), [differenceName(shift), shift.difference]]),
+  ]
+  printSlip({ title: slipTitle(shift), rows, txn: shift.txn }, options)
+}
+
+const Rows = ({ rows, kind = '' }) => html`<dl class=${`figures ${kind}`}>
+  ${rows.map(
+    ([name, fen]) => html`<div>
+      <dt>${name}</dt>
+      <dd>${money(fen)}</dd>
+    </div>`,
+  )}
+</dl>`
+
+const Count = ({ shift }) => html`<div class="stack">
+  <${Rows} rows=${countRows(shift)} kind="counted" />
+  <p class=${shift.difference === 0 ? 'change' : 'change limited'} role="status">
+    <span>${differenceName(shift)}</span>
+    <b>${money(shift.difference)}</b>
+  </p>
+</div>`
+
+export const Slip = ({ shift }) => html`<div class="slip stack">
+  <${Rows} rows=${partRows(shift)} />
+  ${shift.state === 'closed' && html`<${Count} shift=${shift} />`}
+  <p class="hint">
+    ${t(
+      '先点钱，后显示应有金额。差额照实记录，总部可见。',
+      'The expected amount appears after the count. A difference is recorded as it is, and HQ sees it.',
+    )}
+  </p>
+</div>`
