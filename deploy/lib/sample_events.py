@@ -24,6 +24,7 @@ class Events:
         self.tills = trade.tills
         self.today = trade.first_day + datetime.timedelta(days)
         self.orders = {}  # that a later event needs
+        self.counter, self.drawer = None, 0  # of West Lake, and the cash in it
         # These members have cards of the old system, so they exist from the first day on.
         (self.regular, self.cashiers_friend, self.loser, self.doubled, self.overcharged, self.traveller,
          self.undecided) = trade.members[:7]
@@ -46,6 +47,8 @@ class Events:
             (ago(5, "16:45"), self.sell_twice),
             (ago(4, "10:15"), self.cancel_yesterdays_sale),
             (ago(4, "17:30"), self.merge),
+            *((ago(n, "08:05"), self.open_shift) for n in (3, 2, 1)),
+            *((ago(n, "13:58"), functools.partial(self.close_shift, 250 if n == 1 else 0)) for n in (3, 2, 1)),
             (ago(3, "12:10"), self.refund_in_another_region),
             (ago(3, "15:00"), self.top_up_in_cash),
             (ago(3, "15:50"), self.cancel_top_up),
@@ -177,6 +180,23 @@ class Events:
         till = self.tills["0203"]
         receipt = till.sell(self.cashiers_friend, new_lines(self.trade.prng("cash", n)), "cash")
         till.refund(self.cashiers_friend, receipt, to="stored_value", reason=tr("Returned", "顾客退货"))
+
+    def open_shift(self):
+        """West Lake's counter begins the day with a float, and takes cash from the regular customer."""
+        self.counter = self.counter or Counter(self.tills["0101"], self.staff)
+        self.counter.sign_in()
+        shift = self.counter.post("shifts", action="open", amount=50000)
+        article = self.trade.prng("shift", self.counter.now.date()).choice(company.CATALOGUE[:4])
+        sale = self.counter.sell(self.regular, [{"sku": tr(*article.sku), "qty": 3000}], "cash")
+        self.drawer = shift["float"] + sale["payable"] - sale["payable"] % shift["cash_unit"]
+
+    def close_shift(self, missing):
+        """The manager pays a delivery from the drawer, and counts it. The shift that is short is the last one."""
+        self.counter.sign_in()
+        self.counter.post("shifts", action="cash_out", amount=4500, reason=tr("Drinking water", "送水"))
+        self.counter.post("shifts", action="close", amount=self.drawer - 4500 - missing)
+        if missing:
+            self.counter.unpair()
 
     def lose_payment(self):
         """WeChat Pay takes the money for a top-up, but the till never learns of it. The bill has an open item."""
