@@ -148,7 +148,8 @@ $$;
 -- Recovers a store's settings and its move to another region. Only those of the newest incarnation change the store.
 CREATE OR REPLACE FUNCTION trib.take_settings(b trib.back) RETURNS void LANGUAGE sql AS $$
 	UPDATE trib.store
-	SET entity = b.entity, time_zone = b.time_zone, cutoff_min = b.cutoff_min, region = coalesce(b.region, region)
+	SET entity = b.entity, time_zone = b.time_zone, cutoff_min = b.cutoff_min, region = coalesce(b.region, region),
+		allows_top_ups = b.allows_top_ups
 	WHERE store = b.store AND b.life = (SELECT max(incarnation) FROM trib.incarnation WHERE store = b.store);
 
 	UPDATE trib.incarnation

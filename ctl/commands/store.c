@@ -34,7 +34,7 @@ static void tidy_listed(const struct ctl *ctl, json_t *store)
 		"node",         "incarnation",   "stored_seq",      "relayed_seq", "down_seq",
 		"down_applied", "software",      "time_zone",       "cutoff_min",  "mode",
 		"mode_since",   "disk_free_mib", "clock_offset_ms", "commit_ms",   "health_at",
-		"phone"
+		"phone",        "allows_top_ups"
 	};
 	json_t *name = json_object_get(json_object_get(store, "name"), T("en", "zh"));
 
@@ -138,23 +138,32 @@ static json_t *with_contact(const struct args *args, json_t *body)
 
 static int store_set(struct ctl *ctl, const struct args *args)
 {
+	const char *top_ups = args_value(args, "top-ups");
 	char path[PATH_BYTES];
-	json_t *cutoff;
-	int r = read_cutoff(args, &cutoff);
+	json_t *cutoff, *body;
+	int r;
 
+	if (top_ups != NULL && strcmp(top_ups, "yes") != 0 && strcmp(top_ups, "no") != 0)
+		return say_usage(args->name,
+				 T("--top-ups must be yes or no, not '%s'",
+				   "--top-ups 必须是 yes 或 no，而不是“%s”"),
+				 top_ups);
+	r = read_cutoff(args, &cutoff);
 	if (r != EXIT_OK)
 		return r;
-	if (cutoff == NULL && !args_has(args, "time-zone") && !args_has(args, "entity") &&
-	    !args_has(args, "name") && !args_has(args, "name-en") && !args_has(args, "phone"))
-		return say_usage(args->name,
-				 T("say what to change: --name, --phone, --cutoff or --time-zone",
-				   "请指定要修改的内容：--name、--phone、--cutoff 或 --time-zone"));
+	if (cutoff == NULL && top_ups == NULL && !args_has(args, "time-zone") &&
+	    !args_has(args, "entity") && !args_has(args, "name") && !args_has(args, "name-en") &&
+	    !args_has(args, "phone"))
+		return say_usage(
+			args->name,
+			T("say what to change: --name, --phone, --cutoff, --time-zone or --top-ups",
+			  "请指定要修改的内容：--name、--phone、--cutoff、--time-zone 或 --top-ups"));
+	body = json_pack("{s:o*, s:o*, s:s*, s:s*, s:s}", "cutoff_min", cutoff, "allows_top_ups",
+			 top_ups != NULL ? json_boolean(strcmp(top_ups, "yes") == 0) : NULL,
+			 "entity", args_value(args, "entity"), "time_zone",
+			 args_value(args, "time-zone"), "reason", args_value(args, "reason"));
 	return answer_print(ctl, TARGET_HQ, "POST", store_path(args, "/settings", path),
-			    with_contact(args,
-					 json_pack("{s:o*, s:s*, s:s*, s:s}", "cutoff_min", cutoff,
-						   "entity", args_value(args, "entity"),
-						   "time_zone", args_value(args, "time-zone"),
-						   "reason", args_value(args, "reason"))));
+			    with_contact(args, body));
 }
 
 static int store_enroll(struct ctl *ctl, const struct args *args)
@@ -507,12 +516,14 @@ const struct command store_commands[] = {
 		       NAME,
 		       NAME_EN,
 		       PHONE,
+		       { "top-ups", "yes|no", false, "whether it takes top-ups and sells packages",
+			 "是否允许充值和销售次卡" },
 		       { "entity", "NAME", false,
 			 "is refused, and says what to do with a store that is sold",
 			 "不能修改；会说明门店转让时应如何处理" },
 		       REASON },
-	  .en = "Change a store's name or phone, or when its business day begins",
-	  .zh = "修改店名、电话或营业日的切换时间",
+	  .en = "Change a store's name, phone, business day or top-ups",
+	  .zh = "修改店名、电话、营业日的切换时间或是否允许充值",
 	  .more_en =
 		  "The store follows as soon as it is connected. Entries that it has made stay on\n"
 		  "their day. Its legal entity cannot be changed: the books are that entity's.",

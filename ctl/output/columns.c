@@ -356,6 +356,7 @@ static const struct {
 	{ "applied_at", "APPLIED", "执行时间", 0 },
 	{ "time_zone", "TIME ZONE", "时区", 8 },
 	{ "cutoff_min", "CUTOFF (MIN)", "日切（分钟）", 8 },
+	{ "allows_top_ups", "TAKES TOP-UPS", "允许充值", 8 },
 	{ "file", "FILE", "文件", 0 },
 	{ "packages_file", "FILE OF PACKAGES", "次卡文件", 0 },
 	{ "tribctl", "TRIBCTL", "tribctl", 0 },

@@ -152,6 +152,7 @@ int agent_step(struct agent *a, const struct agent_event *ev, struct agent_effec
 		a->cutoff_min = ev->settings.cutoff_min;
 		a->kinds = ev->settings.kinds;
 		a->entry_format = ev->settings.entry_format;
+		a->forbids_top_ups = ev->settings.forbids_top_ups;
 		a->region = ev->settings.region > 0 ? ev->settings.region : a->id.region;
 		a->is_fenced = ev->settings.is_fenced;
 		break;

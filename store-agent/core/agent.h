@@ -178,6 +178,7 @@ struct agent_event {
 			int32_t region; /* 0: not known */
 			uint64_t kinds; /* one bit per kind of entry that HQ books; 0: not known */
 			uint32_t entry_format; /* the highest that HQ books */
+			bool forbids_top_ups;
 			bool is_fenced; /* the down log ends with Ended */
 		} settings;
 		struct {
@@ -456,6 +457,7 @@ struct agent {
 	int32_t cutoff_min;
 	uint64_t kinds; /* as in the event SETTINGS */
 	uint32_t entry_format; /* the same */
+	bool forbids_top_ups; /* the same */
 	char held_store[STORE_CODE_MAX]; /* of the answer under way */
 
 	enum agent_link link;

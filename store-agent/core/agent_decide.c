@@ -232,6 +232,7 @@ void agent_context(struct agent *a, const struct agent_command *c, struct till_c
 		.book = agent_book_at(a, wall_ms),
 		.catalog = agent_catalog_at(a, wall_ms),
 		.entry_format = a->entry_format,
+		.forbids_top_ups = a->forbids_top_ups,
 		.has_hq = a->booked_seq > 0,
 		.is_total_known = is_total_known(a, c),
 	};

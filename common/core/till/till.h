@@ -63,6 +63,7 @@ struct till_context {
 	const struct catalog *catalog; /* of the same set; NULL: it has none, or this is HQ */
 	const struct budget_uses *budgets; /* NULL: no budget is checked, as when HQ prices again */
 	uint32_t entry_format; /* the highest that HQ books: see ENTRY_FORMAT */
+	bool forbids_top_ups; /* the store's settings do */
 	bool has_hq; /* HQ has booked entries of this store, so it may know more of any account */
 	bool is_total_known; /* HQ has just reported the account's total */
 	bool may_fetch; /* only for a quote: the sale could fetch a coupon that is in reach */
@@ -222,6 +223,7 @@ struct till_facts {
 	struct top_up_limits limits; /* that a top-up would exceed */
 	int64_t principal; /* then: paid money of the whole account, as last known */
 	bool is_old_news; /* then: HQ may know that the top-up is within the limits */
+	bool are_top_ups_forbidden; /* CODE_NO_RULE */
 	bool is_overfull; /* CODE_FORBIDDEN: by draft_overfills() */
 	bool is_qty_in_pieces; /* CODE_BAD_VALUE: by draft_refuse_qty() */
 	enum membership_refusal membership;
@@ -259,7 +261,8 @@ struct till_facts {
  * Top-up: every rule for the account's type gives, and the entry records what. The lot expires when
  * the last of the rules that gave says so; if none gave, never. Refused are top-ups of a closed
  * account, and those above its limits (CODE_LIMIT_EXCEEDED, top_up_limits.h). A package gets only its
- * own bonus; CODE_NO_RULE if it is not on sale, CODE_BAD_VALUE if `paid` is not within its prices. */
+ * own bonus; CODE_NO_RULE if it is not on sale, CODE_BAD_VALUE if `paid` is not within its prices.
+ * CODE_NO_RULE for any top-up or package if t->forbids_top_ups. */
 enum code top_up_decide(const struct till_context *t, const struct account *acc,
 			const struct top_up_command *cmd, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts);

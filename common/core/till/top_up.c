@@ -105,6 +105,9 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 	if (cmd->paid < 1 || cmd->paid > AMOUNT_MAX || tender == TENDER_NONE ||
 	    tender == TENDER_KIND_STORED_VALUE)
 		return CODE_BAD_VALUE;
+	ret_facts->are_top_ups_forbidden = t->forbids_top_ups;
+	if (t->forbids_top_ups)
+		return CODE_NO_RULE;
 	if (acc->status == ACCOUNT_CLOSED)
 		return CODE_CARD_BLOCKED;
 	c = cmd->package != NULL ? check_package(t, cmd, ret_facts) : CODE_OK;

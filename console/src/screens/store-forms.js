@@ -50,6 +50,7 @@ function settingsOf(store) {
     phone: store?.phone ?? '',
     time_zone: store?.time_zone ?? user.value.time_zone,
     cutoff_min: String(store?.cutoff_min ?? 0),
+    allows_top_ups: String(store?.allows_top_ups ?? true),
   }
 }
 
@@ -77,10 +78,19 @@ function settingFields(store) {
 /* Only what the user has changed is sent, so the form cannot undo a colleague's change of another field. */
 function changedSettings(values, store) {
   const changed = Object.entries(settingsOf(store)).filter(([name, present]) => values[name] !== present)
-  return Object.fromEntries(
-    changed.map(([name]) => [name, name === 'cutoff_min' ? Number(values[name]) : values[name]]),
-  )
+  const read = name => (['cutoff_min', 'allows_top_ups'].includes(name) ? JSON.parse(values[name]) : values[name])
+  return Object.fromEntries(changed.map(([name]) => [name, read(name)]))
 }
+
+const topUpsField = store => ({
+  name: 'allows_top_ups',
+  label: () => t('充值和销售次卡', 'Top-ups and packages'),
+  value: settingsOf(store).allows_top_ups,
+  options: [
+    ['true', () => t('允许', 'Allowed')],
+    ['false', () => t('禁止', 'Forbidden')],
+  ],
+})
 
 const regionField = (chain, except) => ({
   name: 'region',
@@ -201,7 +211,7 @@ export const STORE_ACTIONS = [
         '门店联网后立即生效。已有流水的营业日不变。',
         'The store follows as soon as it is online. Its past transactions keep their business days.',
       ),
-    fields: settingFields,
+    fields: store => [...settingFields(store), topUpsField(store)],
     body(values, store) {
       const changed = changedSettings(values, store)
       if (Object.keys(changed).length === 0) throw mistake('您没有修改任何内容。', 'You have not changed anything.')

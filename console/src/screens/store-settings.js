@@ -94,6 +94,8 @@ const Details = ({ store, chain }) => html`<div class="details">
     <dd>${store.time_zone}</dd>
     <dt>${t('营业日开始时间', 'Business day begins at')}</dt>
     <dd>${timeOfDay(store.cutoff_min)}</dd>
+    <dt>${t('充值和销售次卡', 'Top-ups and packages')}</dt>
+    <dd>${store.allows_top_ups ? t('允许', 'Allowed') : t('禁止', 'Forbidden')}</dd>
   </dl>
   <div class="buttons store-actions">
     ${STORE_ACTIONS.filter(action => may('approve') && action.isPossible(store)).map(

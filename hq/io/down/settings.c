@@ -29,7 +29,8 @@ static void run(void *ctx);
 static struct worker worker = { .run = run };
 
 void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *entity,
-		   const char *time_zone, int32_t cutoff_min, int64_t misses_limit)
+		   const char *time_zone, int32_t cutoff_min, int64_t misses_limit,
+		   bool allows_top_ups)
 {
 	static uint32_t kinds[ENTRY_KINDS_MAX];
 
@@ -42,6 +43,7 @@ void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *ent
 	m->exponent = 2;
 	m->has_misses_limit = 1;
 	m->misses_limit = misses_limit;
+	m->has_forbids_top_ups = m->forbids_top_ups = !allows_top_ups;
 	m->kinds = kinds;
 	m->n_kinds = kinds_from_stores(kinds);
 	m->has_entry_format = 1;
@@ -154,7 +156,8 @@ static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *
 	int ret;
 
 	settings_init(&body, s->code, pg_text(r, row, DUE_ENTITY), pg_text(r, row, DUE_TIME_ZONE),
-		      (int32_t)pg_int(r, row, DUE_CUTOFF_MIN), pg_int(r, row, DUE_MISSES_LIMIT));
+		      (int32_t)pg_int(r, row, DUE_CUTOFF_MIN), pg_int(r, row, DUE_MISSES_LIMIT),
+		      pg_bool(r, row, DUE_ALLOWS_TOP_UPS));
 	settings_set_region(announcement.h, &body, s->region);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS;
 	m.store_settings = &body;
@@ -176,10 +179,10 @@ static int fill(void *ctx, struct down_op *op)
 {
 	struct announcement *a = ctx;
 	struct sqltext stores = { 0 }, incarnations = { 0 }, zones = { 0 }, cutoffs = { 0 };
-	struct sqltext misses = { 0 }, staff = { 0 };
+	struct sqltext misses = { 0 }, staff = { 0 }, top_ups = { 0 };
 	struct book_statement record = {
 		.sql = record_sql,
-		.n_params = 7,
+		.n_params = 8,
 	};
 	int ret = 0;
 
@@ -198,6 +201,7 @@ static int fill(void *ctx, struct down_op *op)
 		sqltext_item_int(&cutoffs, pg_int(a->rows, i, DUE_CUTOFF_MIN));
 		sqltext_item_int(&misses, pg_int(a->rows, i, DUE_MISSES_LIMIT));
 		sqltext_item_int(&staff, pg_int(a->rows, i, DUE_STAFF_HASH));
+		sqltext_item_int(&top_ups, pg_bool(a->rows, i, DUE_ALLOWS_TOP_UPS));
 		a->reported[a->n_reported++] = s;
 	}
 	sqltext_array_end(&stores);
@@ -206,6 +210,7 @@ static int fill(void *ctx, struct down_op *op)
 	sqltext_array_end(&cutoffs);
 	sqltext_array_end(&misses);
 	sqltext_array_end(&staff);
+	sqltext_array_end(&top_ups);
 	record.values[0] = stores.data;
 	record.values[1] = incarnations.data;
 	record.values[2] = settings_kinds();
@@ -213,6 +218,7 @@ static int fill(void *ctx, struct down_op *op)
 	record.values[4] = cutoffs.data;
 	record.values[5] = misses.data;
 	record.values[6] = staff.data;
+	record.values[7] = top_ups.data;
 	record.want_rows = (int)a->n_reported;
 	down_op_statement(op, &record);
 	sqltext_finish(&stores);
@@ -221,6 +227,7 @@ static int fill(void *ctx, struct down_op *op)
 	sqltext_finish(&cutoffs);
 	sqltext_finish(&misses);
 	sqltext_finish(&staff);
+	sqltext_finish(&top_ups);
 	return ret;
 }
 

@@ -22,7 +22,8 @@
 /* A StoreSettings with this HQ's kinds. Borrows the strings. `misses_limit` is the store's quota
  * `misses`, or -1 for no limit. */
 void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *entity,
-		   const char *time_zone, int32_t cutoff_min, int64_t misses_limit);
+		   const char *time_zone, int32_t cutoff_min, int64_t misses_limit,
+		   bool allows_top_ups);
 
 /* Add the store's region, and its endpoints, which are valid until the next call. */
 void settings_set_region(struct hqd *h, Trib__V1__StoreSettings *m, int32_t region);

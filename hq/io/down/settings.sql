@@ -23,26 +23,26 @@ ON CONFLICT (store) DO UPDATE
 SET zh = coalesce(@zh, n.zh), en = nullif(coalesce(@en, n.en), '')
 
 -- name: due(kinds)
--- columns: store, incarnation, entity, time_zone, cutoff_min, misses_limit, staff, staff_hash
+-- columns: store, incarnation, entity, time_zone, cutoff_min, misses_limit, staff, staff_hash, allows_top_ups
 -- The active stores to which HQ has not announced these entry kinds. A limit of -1 means none.
 SELECT i.store, i.incarnation, s.entity, s.time_zone, s.cutoff_min, coalesce(trib.store_quota('misses', i.store), -1),
-	x.staff, hashtextextended(coalesce(x.staff, ''), 0) AS staff_hash
+	x.staff, hashtextextended(coalesce(x.staff, ''), 0) AS staff_hash, s.allows_top_ups
 FROM trib.incarnation i
 JOIN trib.store s USING (store)
 CROSS JOIN trib.staff_of_host(i.store, i.incarnation) AS x(staff)
 WHERE i.state = 'active' AND i.store <> 0 AND i.announced_kinds IS DISTINCT FROM @kinds::int[]
 ORDER BY 1, 2
 
--- name: record(stores, incarnations, kinds, time_zones, cutoffs, misses_limits, staff_hashes)
+-- name: record(stores, incarnations, kinds, time_zones, cutoffs, misses_limits, staff_hashes, allows_top_ups)
 -- Records the announcements. Skips a store that has these kinds already, or whose settings have changed since HQ read
 -- them.
 UPDATE trib.incarnation i
 SET announced_kinds = @kinds::int[], announced_misses = nullif(d.misses_limit, -1)
 FROM unnest(
 	@stores::int[], @incarnations::int[], @time_zones::bytea[], @cutoffs::int[], @misses_limits::bigint[],
-	@staff_hashes::bigint[]
-) AS d(store, incarnation, time_zone, cutoff_min, misses_limit, staff_hash)
-JOIN trib.store s USING (store, cutoff_min)
+	@staff_hashes::bigint[], @allows_top_ups::bool[]
+) AS d(store, incarnation, time_zone, cutoff_min, misses_limit, staff_hash, allows_top_ups)
+JOIN trib.store s USING (store, cutoff_min, allows_top_ups)
 WHERE i.store = d.store AND i.incarnation = d.incarnation AND s.time_zone = convert_from(d.time_zone, 'UTF8')
 	AND i.announced_kinds IS DISTINCT FROM @kinds::int[]
 	AND hashtextextended(coalesce(trib.staff_of_host(i.store, i.incarnation), ''), 0) = d.staff_hash

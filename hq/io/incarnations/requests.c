@@ -178,6 +178,7 @@ static bool read_subject(struct request *q, const PGresult *rows)
 		.time_zone = arena_strdup(&q->arena, pg_text(rows, 0, LOOK_TIME_ZONE)),
 		.cutoff_min = (int32_t)pg_int(rows, 0, LOOK_CUTOFF_MIN),
 		.misses_limit = pg_int(rows, 0, LOOK_MISSES_LIMIT),
+		.allows_top_ups = pg_bool(rows, 0, LOOK_ALLOWS_TOP_UPS),
 		.is_successor = true,
 		.branch_of = q->m->has_branch ? q->s->incarnation : 0
 	};

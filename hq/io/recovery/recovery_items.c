@@ -122,9 +122,10 @@ static json_t *staff_of(const Trib__V1__StoreStaff *list)
 
 static json_t *settings_of(const Trib__V1__StoreSettings *s, const Trib__V1__StoreStaff *staff)
 {
-	return json_pack("{s:o*, s:s, s:s, s:i, s:o}", "staff",
+	return json_pack("{s:o*, s:s, s:s, s:i, s:b, s:o}", "staff",
 			 staff != NULL ? staff_of(staff) : NULL, "entity", s->entity, "time_zone",
-			 s->time_zone, "cutoff_min", s->cutoff_min, "region",
+			 s->time_zone, "cutoff_min", s->cutoff_min, "allows_top_ups",
+			 !s->forbids_top_ups, "region",
 			 s->has_region ? json_integer(s->region) : json_null());
 }
 

@@ -141,6 +141,7 @@ static void judge(struct request *q, const PGresult *rows)
 	s->node = (int32_t)pg_int(rows, 0, LOOK_UP_STORE);
 	s->cutoff_min = (int32_t)pg_int(rows, 0, LOOK_UP_CUTOFF_MIN);
 	s->misses_limit = pg_int(rows, 0, LOOK_UP_MISSES_LIMIT);
+	s->allows_top_ups = pg_bool(rows, 0, LOOK_UP_ALLOWS_TOP_UPS);
 	strncpy(s->store, pg_text(rows, 0, LOOK_UP_CODE), sizeof(s->store) - 1);
 	s->entity = strdup(pg_text(rows, 0, LOOK_UP_ENTITY));
 	s->time_zone = strdup(pg_text(rows, 0, LOOK_UP_TIME_ZONE));

@@ -98,7 +98,8 @@ static int first_messages(struct enroll_op *e)
 	Trib__V1__StoreSettings settings;
 	int r;
 
-	settings_init(&settings, s->store, s->entity, s->time_zone, s->cutoff_min, s->misses_limit);
+	settings_init(&settings, s->store, s->entity, s->time_zone, s->cutoff_min, s->misses_limit,
+		      s->allows_top_ups);
 	settings_set_region(e->h, &settings, s->region);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS;
 	m.store_settings = &settings;

@@ -75,6 +75,7 @@ struct enroll_subject {
 	char *entity, *time_zone;
 	int32_t cutoff_min;
 	int64_t misses_limit; /* -1: none */
+	bool allows_top_ups;
 	bool is_successor; /* it has no code, but the store's promise; the sealed grant is empty */
 	uint32_t branch_of; /* as in Certificate; 0: none */
 };

@@ -76,6 +76,15 @@ void answer_explain_credit_limit(const struct till_facts *f, json_t *error)
 	json_object_set_new(error, "message", json_pack("{s:s, s:s}", "zh", zh, "en", en));
 }
 
+void answer_explain_no_top_ups(json_t *error)
+{
+	json_object_set_new(error, "message",
+			    json_pack("{s:s, s:s}", "zh",
+				      "本店不办理充值，也不销售次卡。请顾客到其他门店办理。", "en",
+				      "This store takes no top-ups, and sells no packages. "
+				      "Ask the customer to go to another store."));
+}
+
 void answer_explain_overfull(json_t *error)
 {
 	const char *zh =

@@ -107,6 +107,7 @@ void store_load_settings(struct store *s)
 	s->holdings.has_questions |= ev.settings.is_fenced; /* the last entry waits for this */
 	ev.settings.cutoff_min = m != NULL ? m->cutoff_min : 0;
 	ev.settings.entry_format = m != NULL ? m->entry_format : 0;
+	ev.settings.forbids_top_ups = m != NULL && m->forbids_top_ups;
 	for (size_t i = 0; m != NULL && i < m->n_kinds; i++)
 		ev.settings.kinds |= m->kinds[i] < 64 ? UINT64_C(1) << m->kinds[i] : 0;
 	(void)store_step(s, &ev);

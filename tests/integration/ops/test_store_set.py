@@ -97,7 +97,8 @@ class StoreSet(unittest.TestCase):
         self.assertNotEqual(self.chain.tribctl_status("region", "set", "9", "--name", "x", "--reason", "r")[0], 0)
 
     def test_what_cannot_be_set_is_refused(self):
-        for args, said in ((["0101"], "--cutoff or --time-zone"),
+        for args, said in ((["0101"], "--time-zone or --top-ups"),
+                           (["0101", "--top-ups", "off"], "yes or no"),
                            (["0101", "--cutoff", "25:00"], "04:30"),
                            (["0101", "--phone", "ask Li"], "021-6321 0000"),
                            (["0101", "--entity", "other"], "legal entity never changes"),

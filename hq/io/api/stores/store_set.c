@@ -24,6 +24,7 @@ struct change {
 	struct json_body body; /* owns the texts */
 	const char *time_zone, *reason; /* a time zone of NULL is not changed */
 	struct sqltext cutoff; /* empty: not changed */
+	const char *allows_top_ups; /* "true" or "false"; NULL: not changed */
 	struct store_contact contact;
 };
 
@@ -63,9 +64,12 @@ static void log_change(const struct change *c)
 {
 	struct log_value store, zone, reason;
 
-	log_event(LOG_LEVEL_NOTICE, "store_set", "store=%s time_zone=%s cutoff_min=%s reason=%s",
+	log_event(LOG_LEVEL_NOTICE, "store_set",
+		  "store=%s time_zone=%s cutoff_min=%s allows_top_ups=%s reason=%s",
 		  log_quote(&store, c->match.arg[0]), log_quote(&zone, c->time_zone),
-		  c->cutoff.data != NULL ? c->cutoff.data : "-", log_quote(&reason, c->reason));
+		  c->cutoff.data != NULL ? c->cutoff.data : "-",
+		  c->allows_top_ups != NULL ? c->allows_top_ups : "-",
+		  log_quote(&reason, c->reason));
 }
 
 static void on_done(struct book_op *op, int err, const char *message)
@@ -102,9 +106,9 @@ static void submit(struct change *c)
 			  .n_params = 1,
 			  .values = { c->time_zone },
 			  .want_rows = -1 },
-			{ .sql = set_day_end_sql,
-			  .n_params = 3,
-			  .values = { code, c->time_zone, c->cutoff.data },
+			{ .sql = set_settings_sql,
+			  .n_params = 4,
+			  .values = { code, c->time_zone, c->cutoff.data, c->allows_top_ups },
 			  .want_rows = 1 },
 			{ .sql = "UPDATE trib.incarnation SET announced_kinds = NULL WHERE state ="
 				 " 'active' AND store = (SELECT store FROM trib.store WHERE code = $1)",
@@ -136,6 +140,9 @@ void api_set_store(struct hqd *h, struct http_request *req, const struct http_ma
 	cutoff = body_int(top, "cutoff_min", BODY_OPTIONAL, 0, 1439, -1);
 	if (cutoff >= 0)
 		sqltext_addf(&c->cutoff, "%d", (int)cutoff);
+	if (body_has(top, "allows_top_ups"))
+		c->allows_top_ups = body_bool(top, "allows_top_ups", BODY_OPTIONAL, true) ? "true" :
+											    "false";
 	c->contact = api_body_contact(&c->body);
 	c->reason = api_body_reason(&c->body);
 	if (body_has(top, "entity")) {
@@ -144,9 +151,11 @@ void api_set_store(struct hqd *h, struct http_request *req, const struct http_ma
 		return;
 	}
 	if (body_result(&c->body) == CODE_OK && c->time_zone == NULL && cutoff < 0 &&
-	    c->contact.name == NULL && c->contact.name_en == NULL && c->contact.phone == NULL)
-		body_fail(top, "cutoff_min", CODE_MISSING_FIELD,
-			  "say what to change: name, phone, cutoff_min or time_zone");
+	    c->allows_top_ups == NULL && c->contact.name == NULL && c->contact.name_en == NULL &&
+	    c->contact.phone == NULL)
+		body_fail(
+			top, "cutoff_min", CODE_MISSING_FIELD,
+			"say what to change: name, phone, cutoff_min, time_zone or allows_top_ups");
 	if (api_check_body(req, &c->body))
 		submit(c);
 	else

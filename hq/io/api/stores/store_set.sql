@@ -4,10 +4,11 @@
 -- Fails if the time zone is unknown.
 {SETTINGS_CHECK_ZONE};
 
--- name: set_day_end(store, time_zone, cutoff_min)
--- Changes when a store's business day ends. A setting that is null stays as it is.
+-- name: set_settings(store, time_zone, cutoff_min, allows_top_ups)
+-- Changes when a store's business day ends, and whether it takes top-ups. A setting that is null stays as it is.
 UPDATE trib.store
-SET time_zone = coalesce(@time_zone, time_zone), cutoff_min = coalesce(@cutoff_min::int, cutoff_min)
+SET time_zone = coalesce(@time_zone, time_zone), cutoff_min = coalesce(@cutoff_min::int, cutoff_min),
+	allows_top_ups = coalesce(@allows_top_ups::bool, allows_top_ups)
 WHERE code = @store AND store > 0;
 
 -- name: set_contact(store, zh, en, phone)

@@ -53,7 +53,7 @@ static json_t *store_json(const struct hq_stream *s, const PGresult *r, int row)
 	if (strcmp(state, "enrolled") == 0)
 		state = streams_is_online(s, seen) ? "online" : "silent";
 	o = json_pack("{s:s, s:o, s:o, s:s, s:s, s:o, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:o,"
-		      " s:s, s:I, s:o}",
+		      " s:s, s:I, s:b, s:o}",
 		      "store", pg_text(r, row, STORES_CODE), "node", api_int(r, row, STORES_STORE),
 		      "region", api_int(r, row, STORES_REGION), "entity",
 		      pg_text(r, row, STORES_ENTITY), "state", state, "incarnation",
@@ -62,7 +62,8 @@ static json_t *store_json(const struct hq_stream *s, const PGresult *r, int row)
 		      (json_int_t)(stored - booked), "down_seq", (json_int_t)down, "down_applied",
 		      (json_int_t)applied, "rules_version", (json_int_t)rules, "software", software,
 		      "last_seen", api_time(seen), "time_zone", pg_text(r, row, STORES_TIME_ZONE),
-		      "cutoff_min", (json_int_t)pg_int(r, row, STORES_CUTOFF_MIN), "phone",
+		      "cutoff_min", (json_int_t)pg_int(r, row, STORES_CUTOFF_MIN), "allows_top_ups",
+		      (int)pg_bool(r, row, STORES_ALLOWS_TOP_UPS), "phone",
 		      api_text(r, row, STORES_PHONE));
 	if (o != NULL &&
 	    (store_health_put(s != NULL ? &s->health : &unheard, o) < 0 ||

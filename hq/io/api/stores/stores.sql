@@ -3,11 +3,11 @@
 s.store, s.code, s.region, s.entity, s.state,
 i.incarnation, i.stored_seq, i.relayed_seq, i.booked_seq, i.down_seq, i.down_applied, i.rules_version, i.software,
 CASE WHEN i.last_seen <= now() THEN (extract(epoch FROM now() - i.last_seen) * 1000)::bigint END,
-s.time_zone, s.cutoff_min, s.phone
+s.time_zone, s.cutoff_min, s.allows_top_ups, s.phone
 
 -- name: stores(store)
 -- columns: store, code, region, entity, state, incarnation, stored_seq, relayed_seq, booked_seq, down_seq,
---   down_applied, rules_version, software, seen, time_zone, cutoff_min, phone, more
+--   down_applied, rules_version, software, seen, time_zone, cutoff_min, allows_top_ups, phone, more
 -- One store; without @store, all. `seen` is the number of milliseconds since it was last seen. `more` is JSON with
 -- further fields.
 SELECT {STORE_COLUMNS},

@@ -65,8 +65,9 @@ static void answer_session(struct call *call, int status)
 		if (!list->employees[i]->is_disabled)
 			(void)json_array_append_new(staff, employee_json(s, list->employees[i]));
 	}
-	session = json_pack("{s:s, s:o, s:s?, s:i, s:i, s:o, s:o}", "store", s->agent->id.store,
-			    "name", names_json(s, list), "phone", list->phone, "lane",
+	session = json_pack("{s:s, s:o, s:s?, s:b, s:i, s:i, s:o, s:o}", "store",
+			    s->agent->id.store, "name", names_json(s, list), "phone", list->phone,
+			    "allows_top_ups", !s->agent->forbids_top_ups, "lane",
 			    (int)call->who.lane, "idle_s", (int)(s->api->counter.idle_ms / 1000),
 			    "employee", e != NULL ? employee_json(s, e) : json_null(), "staff",
 			    staff);
