@@ -286,6 +286,7 @@ static void add_rule(struct rule_book *b, const struct rule_def *d, uint32_t num
 		.repeat = d->repeat,
 		.has_hours = d->has_hours,
 		.has_budget = rule_budget_is_set(&d->budget),
+		.walk_ins = d->walk_ins && !rule_needs_member(d),
 		.covers_all = d->type != RULE_LIST && d->names[NAMES_SKU].n == 0 &&
 			      d->names[NAMES_CATEGORIES].n == 0 &&
 			      d->names[NAMES_CATEGORIES_EXCEPT].n == 0,

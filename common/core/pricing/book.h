@@ -47,7 +47,7 @@ struct rule {
 	uint8_t type, min_on, weekdays, hq_percent;
 	uint8_t hangs_on; /* enum rule_names, TERM_COUPON or TERM_ANY */
 	int8_t birthday, first_purchase;
-	bool stacks, on_shelf, repeat, has_hours, covers_all, has_budget;
+	bool stacks, on_shelf, repeat, has_hours, covers_all, has_budget, walk_ins;
 	int16_t from_min, to_min;
 };
 

@@ -174,7 +174,7 @@ enum price_why match_rule(struct run *run, const struct rule *rule)
 	if (!is_met(run, rule, NAMES_STORES, run->store) ||
 	    !is_met(run, rule, NAMES_REGIONS, run->region))
 		return WHY_LOCATION;
-	if (!is_met(run, rule, NAMES_TIERS, run->tier) ||
+	if ((run->r->is_walk_in && !rule->walk_ins) || !is_met(run, rule, NAMES_TIERS, run->tier) ||
 	    !is_met(run, rule, NAMES_ACCOUNT_TYPES, run->account_type) ||
 	    !is_as_asked(rule->birthday, run->r->birthday) ||
 	    !is_as_asked(rule->first_purchase, run->r->first_purchase))

@@ -50,7 +50,8 @@ static void find_terms(struct run *run)
 	for (size_t i = 0; i < r->n_tenders; i++)
 		run->tenders[i] = term_find(b, NAMES_TENDERS, r->tenders[i]);
 	if (r->n_tenders == 0)
-		run->tenders[run->n_tenders++] = b->stored_value;
+		run->tenders[run->n_tenders++] =
+			r->is_walk_in ? term_find(b, NAMES_TENDERS, "cash") : b->stored_value;
 	find_line_terms(run);
 }
 

@@ -142,6 +142,7 @@ struct rule_def {
 	enum rule_group group;
 	enum rule_base min_on;
 	bool stacks, on_shelf, repeat;
+	bool walk_ins; /* a price or promotion also applies to a customer without an account */
 
 	struct rule_list names[N_NAMES];
 	int64_t starts_s, ends_s; /* [starts, ends); ends: PRICING_ALWAYS if it never ends */
@@ -166,6 +167,13 @@ struct rule_def {
 	int64_t num, den;
 	uint8_t hq_percent; /* what HQ bears of a discount; the rest is the store's */
 };
+
+/* True if the rule asks for something that only a member can have. `walk_ins` then has no effect. */
+static inline bool rule_needs_member(const struct rule_def *d)
+{
+	return d->names[NAMES_TIERS].n > 0 || d->names[NAMES_ACCOUNT_TYPES].n > 0 ||
+	       d->birthday > 0 || d->first_purchase > 0 || d->group == GROUP_COUPON;
+}
 
 struct rule_book; /* one compiled rule set; never changes */
 
@@ -212,10 +220,11 @@ struct cart {
 	const char *store, *region, *tier;
 	const char *account_type; /* NULL: "default" */
 	bool birthday, first_purchase;
+	bool is_walk_in; /* only rules with `walk_ins` apply */
 	bool is_priced; /* by the till itself: no price or promotion applies */
 	const char *const *coupons;
 	size_t n_coupons;
-	const char *const *tenders; /* none: all is paid with stored value */
+	const char *const *tenders; /* none: all is paid with stored value, or by a walk-in in cash */
 	size_t n_tenders;
 	int64_t use_points; /* that the till asks for */
 	const char *const *exhausted; /* ids of rules to leave out, if they have a budget */

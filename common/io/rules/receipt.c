@@ -78,6 +78,7 @@ static void read_customer(struct body_scope *top, struct receipt_file *f)
 	r->account_type = body_text(top, "account_type", BODY_OPTIONAL, &word_text);
 	r->birthday = body_bool(top, "birthday", BODY_OPTIONAL, false);
 	r->first_purchase = body_bool(top, "first_purchase", BODY_OPTIONAL, false);
+	r->is_walk_in = body_bool(top, "walk_in", BODY_OPTIONAL, false);
 	r->store = body_text(top, "store", BODY_OPTIONAL, &word_text);
 	if (json_is_integer(region)) {
 		snprintf(f->region, sizeof(f->region), "%lld",

@@ -62,6 +62,26 @@ static struct rule_def *next_def(struct file_reader *f, struct body_scope *s, en
 	return def;
 }
 
+static void need_format(struct file_reader *f, uint32_t format)
+{
+	if (f->owned->file.format < format)
+		f->owned->file.format = format;
+}
+
+/* An older program refuses a key that it does not know, even if its value is null or empty. */
+static void note_new_key(struct file_reader *f, const struct body_scope *s, const char *name)
+{
+	if (json_object_get(s->value, name) != NULL)
+		need_format(f, RULES_FORMAT_ENTITLEMENTS);
+}
+
+static void read_walk_ins(struct file_reader *f, struct body_scope *s, struct rule_def *def)
+{
+	if (json_object_get(s->value, "walk_ins") != NULL)
+		need_format(f, RULES_FORMAT_WALK_INS);
+	def->walk_ins = body_bool(s, "walk_ins", BODY_OPTIONAL, false);
+}
+
 static void read_price_list(struct file_reader *f, struct body_scope *s, const char *name,
 			    struct rule_def *def)
 {
@@ -125,6 +145,7 @@ static void read_prices(struct file_reader *f, struct body_scope *list, size_t n
 		if (def == NULL)
 			return;
 		read_price_type(f, &s, def);
+		read_walk_ins(f, &s, def);
 		read_asks(&f->r, &s, def);
 		read_covers(&f->r, &s, def);
 		read_bearer(&s, false, def);
@@ -149,13 +170,6 @@ static void read_steps(struct file_reader *f, struct body_scope *s, struct rule_
 	}
 	def->steps = steps;
 	def->n_steps = n;
-}
-
-/* An older program refuses a key that it does not know, even if its value is null or empty. */
-static void note_new_key(struct file_reader *f, const struct body_scope *s, const char *name)
-{
-	if (json_object_get(s->value, name) != NULL)
-		f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
 }
 
 static void read_budget(struct file_reader *f, struct body_scope *rule, struct rule_budget *ret)
@@ -266,6 +280,7 @@ static void read_promotions(struct file_reader *f, struct body_scope *list, size
 		check_promotion(&s, def);
 		read_budget(f, &s, &def->budget);
 		read_issue(f, &s, def);
+		read_walk_ins(f, &s, def);
 		read_asks(&f->r, &s, def);
 		read_covers(&f->r, &s, def);
 		read_bearer(&s, false, def);
@@ -333,7 +348,7 @@ static Trib__V1__TierBound *read_tier_bound(struct file_reader *f, struct body_s
 		compile_fail(tier, name, "must have one of spent, top_up and purchase_days");
 	if (b->is_purchase_days) {
 		b->amount = body_int(&s, "purchase_days", BODY_REQUIRED, 1, RULE_DAYS_MAX, 1);
-		f->owned->file.format = RULES_FORMAT_ENTITLEMENTS;
+		need_format(f, RULES_FORMAT_ENTITLEMENTS);
 	} else {
 		b->amount = body_int(&s, b->is_top_up ? "top_up" : "spent", BODY_REQUIRED, 1,
 				     AMOUNT_MAX, 1);

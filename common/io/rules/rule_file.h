@@ -23,7 +23,8 @@
  * sets count as 0. */
 #define RULES_FORMAT_PRICES 1u
 #define RULES_FORMAT_ENTITLEMENTS 2u /* packages, memberships, coupons, budgets and counter */
-#define RULES_FORMAT 2u /* the highest that this program understands */
+#define RULES_FORMAT_WALK_INS 3u /* walk_ins; a program of this format also knows walk-in sales */
+#define RULES_FORMAT 3u /* the highest that this program understands */
 
 /* Fetches a price list or the catalog by its name in the file. Returns its text from malloc(), which
  * the reader frees, and the length; or NULL and why in err (RULES_ERROR_BYTES). */

@@ -105,7 +105,7 @@ static bool includes(const struct search *s, const struct rule_def *a, const str
 		(b->has_hours && a->from_min == b->from_min && a->to_min == b->to_min)) &&
 	       (a->birthday == 0 || a->birthday == b->birthday) &&
 	       (a->first_purchase == 0 || a->first_purchase == b->first_purchase) &&
-	       a->type != RULE_LIST && names_include(s, a, b);
+	       (a->walk_ins || !b->walk_ins) && a->type != RULE_LIST && names_include(s, a, b);
 }
 
 /* Whether the rule's weekdays come between its start and its end. */
@@ -139,6 +139,9 @@ static void check_lines(const struct search *s, const struct rule_def *def)
 		report(s, def, "list", true, "has no articles");
 	if (def->names[NAMES_TIERS].n > 0 && s->file->n_tiers == 0)
 		report(s, def, "tiers", false, "names tiers, but the set defines none");
+	if (def->walk_ins && rule_needs_member(def))
+		report(s, def, "walk_ins", false,
+		       "has no effect: only a member can meet the rule's conditions");
 }
 
 /* Whether a value takes nothing off, whatever is bought. */

@@ -141,6 +141,8 @@ static const struct {
 	{ "is less than one discount of *", "不够一次优惠的金额 $1" },
 	{ "fall: who buys for * gets less than who buys for *",
 	  "优惠倒挂：买满 $1 反而比买满 $2 减得少" },
+	{ "has no effect: only a member can meet the rule's conditions",
+	  "不起作用：该规则的条件只有会员才能满足" },
 	{ "has no effect without buy or repeat", "没有 buy 或 repeat 时不起作用" },
 	{ "has no effect without steps or min_qty", "没有 steps 或 min_qty 时不起作用" },
 	{ "has no effect: buy and get want as many pieces",

@@ -160,11 +160,13 @@ function clauses() {
   )
   const days = (path, title, first = 365) =>
     clause(path, title, first, 'whole', value => t(say`${title} ${value} 天`, say`${title} ${value} days`))
+  const walkIns = clause('walk_ins', t('散客也可享受', 'Also for walk-in customers'), true, yesNo)
   return {
-    prices: [...covers, ...asks, bearer],
+    prices: [...covers, ...asks, walkIns, bearer],
     promotions: [
       ...covers,
       ...asks,
+      walkIns,
       bearer,
       clause('group', t('分组', 'Group'), 'member', {
         member: t('会员', 'member'),

@@ -213,6 +213,7 @@ export const ReceiptTrial = {
         <details>
           <summary>${t('顾客、时间和门店', 'Customer, time and store')}</summary>
           <p class="clauses">
+            ${labelled(receipt, 'walk_in', yesNo, t('散客', 'Walk-in customer'), false)}
             ${labelled(receipt, 'tier', anyOf(namesIn(props.file, 'tiers')))}
             ${labelled(receipt, 'account_type', cardTypes)}
             ${labelled(receipt, 'coupons', 'names')}
