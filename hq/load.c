@@ -40,8 +40,8 @@ const char *const load_sqls[HQ_LOAD_SQLS] = {
 	regions_sql,
 	streams_sql,
 	rule_rows_sql,
-	"SELECT store, account, incarnation, count(*) FROM trib.unbooked WHERE account IS NOT NULL"
-	" GROUP BY 1, 2, 3",
+	"SELECT store, coalesce(account, walk_in), incarnation, count(*) FROM trib.unbooked"
+	" WHERE coalesce(account, walk_in) IS NOT NULL GROUP BY 1, 2, 3",
 	"SELECT store, incarnation, seq, account, lot, unit, principal, bonus FROM trib.transit"
 	" ORDER BY store, incarnation, seq",
 	user_store_sql,

@@ -1,7 +1,14 @@
--- schema: c75836d4374640b97376ba4fbf8992637f3c9935e8e12e1fa094e2fb7bb3a49a
+-- schema: 2996f10de9fa235150de47bc7fa1f3e6092a8ea34d654a1c2afca1f7fb277373
 -- `tribctl store set --top-ups no` forbids top-ups in a store.
 -- PostgreSQL 17 refuses to add a column with a default to a table whose row type a function's body uses.
 ALTER TABLE trib.store ADD allows_top_ups boolean;
 UPDATE trib.store SET allows_top_ups = true;
 ALTER TABLE trib.store ALTER allows_top_ups SET DEFAULT true, ALTER allows_top_ups SET NOT NULL;
 ALTER TYPE trib.back ADD ATTRIBUTE allows_top_ups boolean;
+
+-- The grant of a walk-in sale's receipt has no account.
+ALTER TABLE trib.redo ALTER account DROP NOT NULL;
+
+-- For a quarantined walk-in sale or its refund: the key that stands for that sale, in place of an account (G4).
+ALTER TABLE trib.quarantine ADD walk_in uuid;
+ALTER TABLE trib.exception ADD walk_in uuid;

@@ -2,10 +2,11 @@
 --
 -- Invariants
 --   B32  An entry leaves the quarantine once, and before all later entries of its incarnation and account.
+--        A walk-in sale and its refunds have the key `walk_in` in place of an account.
 
 -- The entries in quarantine that wait for an operator, each with its exception.
 CREATE OR REPLACE VIEW trib.unbooked AS
-	SELECT q.store, q.incarnation, q.seq, q.account, q.reason, e.id AS exception, e.opened_at
+	SELECT q.store, q.incarnation, q.seq, q.account, q.reason, e.id AS exception, e.opened_at, q.walk_in
 	FROM trib.quarantine q
 	LEFT JOIN trib.exception e
 		ON e.kind = 'quarantined'
@@ -22,7 +23,7 @@ CREATE OR REPLACE FUNCTION trib.first_unbooked(e trib.exception) RETURNS SETOF t
 	WHERE e.kind = 'quarantined'
 		AND u.store = e.store
 		AND u.incarnation = (e.evidence->>'incarnation')::integer
-		AND (u.account = e.account OR u.seq = (e.evidence->>'seq')::bigint)
+		AND (u.account = e.account OR u.walk_in = e.walk_in OR u.seq = (e.evidence->>'seq')::bigint)
 	ORDER BY u.seq
 	LIMIT 1
 $$;

@@ -31,9 +31,10 @@ BEGIN
 END
 $$;
 
--- Returns whether two accounts are the same, or have been merged together.
+-- Returns whether two accounts are the same, or have been merged together. A walk-in sale and its refunds have no
+-- account, so two nulls are the same too.
 CREATE OR REPLACE FUNCTION trib.are_kin(one uuid, other uuid) RETURNS boolean LANGUAGE sql STABLE
-	RETURN one = other OR trib.root(one) = trib.root(other);
+	RETURN one IS NOT DISTINCT FROM other OR trib.root(one) = trib.root(other);
 
 -- Returns the account that a card pays from now, given the card's hash.
 CREATE OR REPLACE FUNCTION trib.account_of(hash uuid) RETURNS uuid LANGUAGE plpgsql STABLE AS $$

@@ -224,7 +224,7 @@ $$;
 -- store's active host can know the order's entry, `incarnation` and `seq` are null.
 --
 -- An entry that put value onto a card (a top-up or a refund) can be refunded only by the store that took it, which
--- names it by its entry.
+-- names it by its entry. A walk-in sale, which has no account, can be refunded only by the store that sold.
 CREATE OR REPLACE FUNCTION trib.find_receipt(node integer, asker integer, life integer, entry bigint, ordered text)
 RETURNS TABLE (incarnation integer, seq bigint, holder integer)
 LANGUAGE plpgsql STABLE AS $$
@@ -278,7 +278,8 @@ BEGIN
 		RETURN QUERY
 		SELECT life, entry, 0
 		FROM trib.entry_at(node, life, entry) e
-		WHERE (e.kind = 36 OR e.kind IN (35, 37) AND asker = node) -- 36 sale, 35 top_up, 37 refund
+		-- 35 top_up, 36 sale, 37 refund
+		WHERE (e.kind = 36 AND e.account IS NOT NULL OR e.kind IN (35, 36, 37) AND asker = node)
 			AND NOT EXISTS (
 				SELECT FROM trib.quarantine q
 				WHERE (q.store, q.incarnation, q.seq) = (node, life, entry)
@@ -414,9 +415,18 @@ BEGIN
 		INSERT INTO trib.exception (kind, store, account, evidence)
 		SELECT 'double_order', node, e.account,
 			txn || jsonb_build_object('other', trib.txn_name(node, o.incarnation, o.seq))
-		FROM trib.account_entry o
-		WHERE o.of = e.account
-			AND o.store = node
+		FROM (
+			SELECT store, incarnation, seq, kind, order_no, cancels
+			FROM trib.account_entry
+			WHERE of = e.account
+			UNION ALL
+			-- No index finds a walk-in order. A till repeats an order later, so older days are not read.
+			SELECT j.store, j.incarnation, j.first_seq + p - 1, j.kind[p], j.order_no[p], j.cancels[p]
+			FROM trib.journal j, unnest(array_positions(j.order_no, e.order_no)) p
+			WHERE e.account IS NULL
+				AND j.store = node AND j.incarnation <> life AND j.business_day >= e.business_day - 1
+		) o
+		WHERE o.store = node
 			AND o.incarnation <> life
 			AND o.kind = e.kind
 			AND o.order_no = e.order_no

@@ -22,7 +22,7 @@ LANGUAGE sql STABLE AS $$
 			AND j.first_seq BETWEEN $3 - 511 AND $4 AND j.last_seq >= $3
 			AND j.first_seq + x.n - 1 BETWEEN $3 AND $4
 			-- 36 sale, 37 refund, 38 refund_top_up, 51 reversal, 120 card_changed
-			AND x.kind IN (36, 37, 38, 51, 120)
+			AND x.kind IN (36, 37, 38, 51, 120) AND x.account IS NOT NULL
 	)
 	SELECT $1, $2, e.seq, trib.posting_day($1, $2, e.seq, e.business_day), e.account, e.kind = 51,
 		NULL::integer, NULL::integer[], NULL::bigint[]

@@ -61,6 +61,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/api/answer_payouts.c',
     'io/api/answer_sale.c',
     'io/api/answer_verbs.c',
+    'io/api/answer_walk_ins.c',
     'io/api/clock_text.c',
     'io/api/command_reader.c',
     'io/api/counter.c',

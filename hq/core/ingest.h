@@ -20,7 +20,8 @@
  *   G3  The entries of one store are booked in the order of their seq, each exactly once.
  *   G4  A quarantined entry is stored in the journal, but counts in no sum. Later entries of the
  *       same incarnation and account may depend on it. So they are quarantined too, until all of
- *       them are repaired (ingest_repair.h).
+ *       them are repaired (ingest_repair.h). A walk-in sale and its refunds count as an account of
+ *       their own: see ingest_walk_in_key().
  *   G5  For each quarantined entry, the same group adds an entry to HQ's own journal. So the
  *       books check can learn from the journals alone which entries do not count.
  *   G6  The sums of a group are sorted by key, so that all transactions lock rows in the same
@@ -226,6 +227,7 @@ struct receipt_sum { /* what was refunded of one sale or top-up, less what was u
 	int64_t refunded;
 	int64_t min_refunded, max_refunded; /* while entries were added */
 	uint8_t account[ACCOUNT_ID_BYTES]; /* that the receipt must belong to */
+	bool is_walk_in; /* it must have no account; `account` is zero */
 	int16_t kind; /* that the receipt's entry must have */
 	int32_t by; /* the holder that refunds; the receipt must be there */
 	bool is_handed_over; /* by that node, after all refunds */
@@ -337,8 +339,8 @@ struct quarantine_row {
 	int32_t store;
 	uint32_t incarnation;
 	uint64_t seq;
-	bool has_account;
-	uint8_t account[ACCOUNT_ID_BYTES];
+	bool has_account, is_walk_in;
+	uint8_t account[ACCOUNT_ID_BYTES]; /* or the key of the walk-in sale */
 	const char *reason;
 	const char *detail;
 };
@@ -521,6 +523,10 @@ void ingest_set_late(struct ingest *g, const struct late_facts *facts);
 
 /* Forget what is in quarantine: the caller reads it from the books again. */
 void ingest_forget_blocks(struct ingest *g);
+
+/* The key that stands in place of an account for an entry that entry_is_walk_in(). A sale and its refunds
+ * have the same key, and no other entry of that store has it. */
+void ingest_walk_in_key(const Trib__V1__Entry *e, uint8_t ret[ACCOUNT_ID_BYTES]);
 
 /* Record that n entries of an incarnation and an account are in quarantine. Pairs beyond
  * INGEST_MAX_BLOCKED are ignored: their later entries are then judged one by one, and the books

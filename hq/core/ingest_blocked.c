@@ -13,6 +13,16 @@ struct blocked_key ingest_blocked_key(int32_t store, uint32_t incarnation,
 	return key;
 }
 
+void ingest_walk_in_key(const Trib__V1__Entry *e, uint8_t ret[ACCOUNT_ID_BYTES])
+{
+	const Trib__V1__Refund *r = entry_refund(e);
+	uint64_t sale[2] = { r != NULL ? r->of_incarnation : e->incarnation,
+			     r != NULL ? r->of_seq : e->seq };
+
+	for (size_t i = 0; i < ACCOUNT_ID_BYTES; i++)
+		ret[i] = (uint8_t)(sale[i / 8] >> (56 - i % 8 * 8));
+}
+
 void ingest_add_blocked(struct cells *to, const struct blocked_key *key, uint64_t n)
 {
 	struct blocked *b = cells_at(to, key);

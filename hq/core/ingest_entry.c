@@ -159,8 +159,11 @@ static bool is_contested(const struct ingest_group *out, const Trib__V1__Entry *
 	if (!receipt_change_of(e, &c))
 		return false;
 	r = cells_find(&out->receipts, &c.key);
-	return r != NULL && (r->by != receipt_changer(e, &c) ||
-			     memcmp(r->account, e->account.data, ACCOUNT_ID_BYTES) != 0);
+	if (r == NULL)
+		return false;
+	if (r->by != receipt_changer(e, &c) || r->is_walk_in != !e->has_account)
+		return true;
+	return e->has_account && memcmp(r->account, e->account.data, ACCOUNT_ID_BYTES) != 0;
 }
 
 static void note_way(int64_t sum, int64_t *min, int64_t *max)
@@ -360,7 +363,9 @@ static void add_refund(struct ingest_group *out, const Trib__V1__Entry *e)
 		return;
 	sum = cells_at(&out->receipts, &c.key);
 	assert(sum != NULL);
-	memcpy(sum->account, e->account.data, ACCOUNT_ID_BYTES);
+	sum->is_walk_in = !e->has_account;
+	if (e->has_account)
+		memcpy(sum->account, e->account.data, ACCOUNT_ID_BYTES);
 	sum->kind = c.kind;
 	sum->by = receipt_changer(e, &c);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER) {
@@ -425,22 +430,36 @@ static bool has_room(const struct ingest_group *out, const Trib__V1__Entry *e, c
 	       out->totals.n + f->n_totals <= out->totals.cap;
 }
 
+/* Find the key under which the row's entry blocks later ones (G4). False: it has none. */
+static bool find_blocked_key(const struct journal_row *row, struct blocked_key *ret)
+{
+	const Trib__V1__Entry *e = row->entry;
+	uint8_t sale[ACCOUNT_ID_BYTES];
+
+	if (e == NULL || (!e->has_account && !entry_is_walk_in(e)))
+		return false;
+	if (!e->has_account)
+		ingest_walk_in_key(e, sale);
+	*ret = ingest_blocked_key(row->store, row->incarnation,
+				  e->has_account ? e->account.data : sale);
+	return true;
+}
+
 static void quarantine(struct ingest *g, const struct journal_row *row, const char *reason,
 		       const char *detail)
 {
 	struct quarantine_row *q = &g->now->group.quarantined[g->now->group.n_quarantined++];
+	struct blocked_key key;
 
 	*q = (struct quarantine_row){ .store = row->store,
 				      .incarnation = row->incarnation,
 				      .seq = row->seq,
 				      .reason = reason,
 				      .detail = detail };
-	if (row->entry != NULL && row->entry->has_account) {
-		struct blocked_key key =
-			ingest_blocked_key(row->store, row->incarnation, row->entry->account.data);
-
-		q->has_account = true;
-		memcpy(q->account, row->entry->account.data, ACCOUNT_ID_BYTES);
+	if (find_blocked_key(row, &key)) {
+		q->has_account = row->entry->has_account;
+		q->is_walk_in = !q->has_account;
+		memcpy(q->account, key.account, ACCOUNT_ID_BYTES);
 		ingest_add_blocked(&g->now->blocked, &key, 1);
 	}
 }
@@ -450,9 +469,8 @@ static bool is_blocked(const struct ingest *g, const struct journal_row *row)
 	const struct ingest_room *before = ingest_before(g);
 	struct blocked_key key;
 
-	if (!row->entry->has_account)
+	if (!find_blocked_key(row, &key))
 		return false;
-	key = ingest_blocked_key(row->store, row->incarnation, row->entry->account.data);
 	return ingest_is_blocked(g, row->store, row->incarnation, key.account) ||
 	       cells_find(&g->now->blocked, &key) != NULL ||
 	       (before != NULL && cells_find(&before->blocked, &key) != NULL);

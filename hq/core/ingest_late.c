@@ -84,8 +84,8 @@ void ingest_add_verdict(struct ingest *g, int64_t wall_ms)
 	const char *why;
 	int r;
 
-	if (out->late == NULL || !out->late->has_account)
-		return; /* it posts nothing, and so lacks nothing */
+	if (out->late == NULL || !late_needs_verdict(out->late))
+		return;
 	ingest_add_own(g, out->verdict, wall_ms);
 	r = fold_entry(out->verdict, &g->fold, &why);
 	assert(r == 0); /* its amounts are at most those of an entry that was folded */

@@ -91,6 +91,11 @@ const char *late_fault(const Trib__V1__Entry *e, const struct late_facts *f)
 
 /* ---- the verdict ---- */
 
+bool late_needs_verdict(const Trib__V1__Entry *e)
+{
+	return e->has_account || entry_is_walk_in(e);
+}
+
 Trib__V1__Entry *late_pass(const Trib__V1__Entry *e, int32_t open_day, struct arena *a)
 {
 	Trib__V1__Entry *v = arena_alloc(a, sizeof(*v));

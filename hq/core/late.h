@@ -64,6 +64,10 @@ const char *late_fault(const Trib__V1__Entry *e, const struct late_facts *facts)
 /* The points that had paid for a sale, and that e gives back; below 0: it undoes that. */
 int64_t late_points_back(const Trib__V1__Entry *e);
 
+/* True if HQ writes the verdict on this late entry into its journal. Other entries post nothing, and so lack
+ * nothing. */
+bool late_needs_verdict(const Trib__V1__Entry *e);
+
 /* The verdict on an entry that lacks nothing, since that was written off. Else as late_judge(). */
 Trib__V1__Entry *late_pass(const Trib__V1__Entry *e, int32_t open_day, struct arena *a);
 

@@ -104,7 +104,7 @@ enum code agent_cancel(const struct agent_case *x)
 		return code;
 	if (l->is_receipt_left || (l->history_account != NULL && !l->has_account))
 		return CODE_INSUFFICIENT_HERE;
-	if (l->receipt == NULL || !l->has_account)
+	if (l->receipt == NULL || !agent_has_customer(l))
 		return CODE_INTERNAL;
 	if (undone != NULL && undone->undo != NULL)
 		return reverse(x);

@@ -110,7 +110,8 @@ struct agent_command {
 	const char *order_no; /* the order's name (order_name.h); NULL: OPEN_CARD, CLOSE_DAY */
 	bool is_of_other_day; /* the till counts it for a day on which no new order can be made */
 	bool is_day_missing; /* CANCEL: the number may mean an order of the day before */
-	const char *card_no; /* NULL: CANCEL, CLOSE_DAY, or if account is set; REFUND may lack both */
+	/* NULL: CANCEL, CLOSE_DAY, a walk-in sale, or if account is set; REFUND may lack both */
+	const char *card_no;
 	const uint8_t *account; /* in place of a card, and in RETURN and EXPIRE; else NULL */
 	enum agent_pin_word pin; /* SALE, REDEMPTION, REFUND */
 	const char *key; /* Idempotency-Key, or NULL */
@@ -214,6 +215,9 @@ struct agent_loaded {
 	 * day's seal. */
 	struct agent_record by_order;
 	bool has_account; /* the account of the card or receipt is known here */
+	/* The command is a walk-in sale, or its receipt is of one. The core sets this, and makes `account` a
+	 * stand-in. */
+	bool is_walk_in;
 	bool has_card; /* the card number is known here */
 	/* If the command names no card, only `state` is set: the best of the account's cards. */
 	struct agent_card card;
@@ -254,6 +258,12 @@ struct agent_loaded {
 	bool has_stranded;
 	const uint8_t *witness_head; /* our own head at witness.seq; NULL: there is none */
 };
+
+/* Whether `account` is filled: it is a member's, or the stand-in of a walk-in sale. */
+static inline bool agent_has_customer(const struct agent_loaded *l)
+{
+	return l->has_account || l->is_walk_in;
+}
 
 /* "sale" and so on; static. */
 const char *agent_verb_name(enum agent_verb v);

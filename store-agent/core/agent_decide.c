@@ -64,7 +64,7 @@ enum code agent_refund_receipt(const struct agent_case *x, const struct refund_c
 	};
 	enum code code;
 
-	if (l->receipt == NULL || !l->has_account)
+	if (l->receipt == NULL || !agent_has_customer(l))
 		return CODE_UNKNOWN_ORDER;
 	if (l->is_receipt_away)
 		return CODE_INSUFFICIENT_HERE;
@@ -190,7 +190,7 @@ static enum code verb_decide(const struct agent_case *x)
 		(void)agent_want_once(x->a, x->c, x->l->named, false, x->out);
 		return code;
 	}
-	if (v->needs_account && !x->l->has_account)
+	if (v->needs_account && !agent_has_customer(x->l))
 		return CODE_UNKNOWN_CARD;
 	return v->decide != NULL ? v->decide(x) : CODE_INTERNAL;
 }
@@ -395,8 +395,8 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 			"the receipt is from this store's earlier host: it can be refunded once "
 			"HQ has handed it over";
 	else if (x->held_store != NULL && !is_elsewhere)
-		x->detail = "the receipt is at another store: a sale can be refunded here once "
-			    "both stores are online, a top-up only there";
+		x->detail = "the receipt is at another store: a member's sale can be refunded here "
+			    "once both stores are online, a top-up or a walk-in sale only there";
 }
 
 /* Whether the order lacks what HQ has kept back. It must not succeed with less either: a refund of a
@@ -489,7 +489,7 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 		return;
 	if (agent_want_memberships(a, c, l, out))
 		return;
-	if (l->has_account)
+	if (agent_has_customer(l))
 		code = sale_quote(&t, l->account, &c->sale, &a->arena, &body, &facts);
 	else if (agent_want_more(a, c, l, &t, code, &facts, out))
 		return;

@@ -272,13 +272,13 @@ static void answer_receipt_recall(struct agent *a, const struct agent_command *c
 	const Trib__V1__Entry *of = l->receipt;
 	Trib__V1__RecallRefusal why = TRIB__V1__RECALL_REFUSAL__RECALL_REFUSAL_NONE;
 
-	if (of == NULL || !l->has_account || l->is_receipt_cancelled ||
+	if (of == NULL || !agent_has_customer(l) || l->is_receipt_cancelled ||
 	    !is_asked_for(of, r->receipt))
 		why = TRIB__V1__RECALL_REFUSAL__RECALL_UNKNOWN;
 	else if (l->is_receipt_away)
 		why = TRIB__V1__RECALL_REFUSAL__RECALL_HANDED_OVER;
-	else if (of->body_case != TRIB__V1__ENTRY__BODY_SALE)
-		why = TRIB__V1__RECALL_REFUSAL__RECALL_NOTHING_FREE; /* top-ups stay here */
+	else if (of->body_case != TRIB__V1__ENTRY__BODY_SALE || l->is_walk_in)
+		why = TRIB__V1__RECALL_REFUSAL__RECALL_NOTHING_FREE; /* these receipts stay here */
 	else if (is_too_late(a, t, &end))
 		why = TRIB__V1__RECALL_REFUSAL__RECALL_TOO_LATE;
 	if (why != TRIB__V1__RECALL_REFUSAL__RECALL_REFUSAL_NONE) {

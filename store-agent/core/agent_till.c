@@ -153,11 +153,22 @@ static bool awaits_history(struct agent *a, const struct agent_command *c,
 	return true;
 }
 
+static void note_walk_in(const struct agent_command *c, struct agent_loaded *l)
+{
+	if (c->verb == AGENT_VERB_SALE)
+		l->is_walk_in = c->sale.is_walk_in;
+	else
+		l->is_walk_in = l->receipt != NULL && entry_is_walk_in(l->receipt);
+	if (l->is_walk_in)
+		account_init_none(l->account);
+}
+
 void agent_on_loaded(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 		     struct agent_effects *out)
 {
 	bool is_quote = c->verb == AGENT_VERB_SALE && c->is_quote;
 
+	note_walk_in(c, l);
 	if (agent_verb_is_own(c->verb)) {
 		agent_settle(a, c, l, out);
 		return; /* nobody waits for an answer */

@@ -64,6 +64,12 @@ void account_init(struct account *a, const uint8_t id[ACCOUNT_ID_BYTES], const c
 	a->status = ACCOUNT_ACTIVE;
 }
 
+void account_init_none(struct account *a)
+{
+	account_init(a, (const uint8_t[ACCOUNT_ID_BYTES]){ 0 }, "");
+	a->is_none = true;
+}
+
 void account_balance(const struct account *a, int32_t today, struct balance *ret)
 {
 	struct balance sum = { 0 };

@@ -108,6 +108,7 @@ struct account_cards {
 
 struct account {
 	uint8_t id[ACCOUNT_ID_BYTES];
+	bool is_none; /* see account_init_none() */
 	char type[ACCOUNT_TYPE_MAX];
 	char tier[ACCOUNT_TYPE_MAX]; /* "" is none */
 	int32_t status; /* enum account_status */
@@ -133,6 +134,9 @@ struct account {
 /* Make *a an active account that holds nothing. A type that is too long for ACCOUNT_TYPE_MAX is
  * replaced by "default". */
 void account_init(struct account *a, const uint8_t id[ACCOUNT_ID_BYTES], const char *type);
+
+/* Make *a the stand-in for a walk-in customer's account. It holds nothing, and entries do not name it. */
+void account_init_none(struct account *a);
 
 /* True if a store must return all that it holds of the account to HQ. */
 static inline bool account_is_leaving(const struct account *a)

@@ -38,6 +38,8 @@ struct till_need draft_need_points(const struct till_facts *facts, bool takes_le
 
 bool draft_is_entry_of(const Trib__V1__Entry *e, const struct account *acc)
 {
+	if (acc->is_none)
+		return entry_is_walk_in(e);
 	return e->has_account && e->account.len == ACCOUNT_ID_BYTES &&
 	       memcmp(e->account.data, acc->id, ACCOUNT_ID_BYTES) == 0;
 }
@@ -241,11 +243,13 @@ int draft_finish(const struct draft *d, const struct till_context *t, const stru
 {
 	Trib__V1__Entry *e = ret_entry;
 
-	e->account.data = arena_memdup(d->arena, acc->id, ACCOUNT_ID_BYTES);
-	if (e->account.data == NULL)
-		return ERR_FULL;
-	e->account.len = ACCOUNT_ID_BYTES;
-	e->has_account = 1;
+	if (!acc->is_none) {
+		e->account.data = arena_memdup(d->arena, acc->id, ACCOUNT_ID_BYTES);
+		if (e->account.data == NULL)
+			return ERR_FULL;
+		e->account.len = ACCOUNT_ID_BYTES;
+		e->has_account = 1;
+	}
 	e->effects = d->effects;
 	e->n_effects = d->n;
 	e->points_owed = d->points_owed;

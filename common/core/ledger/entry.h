@@ -71,6 +71,16 @@ const Trib__V1__Refund *entry_refund(const Trib__V1__Entry *e);
 /* The same for the refund of a top-up. */
 const Trib__V1__RefundTopUp *entry_refund_top_up(const Trib__V1__Entry *e);
 
+/* True if the entry is a walk-in sale, or a refund of one, or the reversal of such a refund. These have no
+ * account, and so no effects. */
+static inline bool entry_is_walk_in(const Trib__V1__Entry *e)
+{
+	if (e->has_account)
+		return false;
+	return e->body_case == TRIB__V1__ENTRY__BODY_SALE ? e->sale->is_walk_in != 0 :
+							    entry_refund(e) != NULL;
+}
+
 /* Pack into buf[0..cap). ERR_FULL if the entry does not fit or is longer than ENTRY_MAX_BYTES. */
 int MUST_CHECK entry_pack(const Trib__V1__Entry *e, uint8_t *buf, size_t cap, size_t *ret_len);
 

@@ -217,6 +217,16 @@ static int add_effect(struct folding *f, size_t i)
 	return 0;
 }
 
+/* Besides walk-in sales and their refunds, HQ's entries about these have no account: the verdict on a late one,
+ * and the grant of a receipt. */
+static bool may_lack_account(const Trib__V1__Entry *e)
+{
+	if (e->has_account || e->n_effects > 0 || e->points_owed != 0)
+		return false;
+	return entry_is_walk_in(e) || e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_LATE ||
+	       (e->body_case == TRIB__V1__ENTRY__BODY_GRANTED && e->granted->has_receipt_seq);
+}
+
 /* Check the header, and add up its effects. This is the same for all kinds that move value. */
 static int check_header(struct folding *f)
 {
@@ -227,7 +237,7 @@ static int check_header(struct folding *f)
 	if (e->node < (is_hq ? 0 : 1) || e->node > NODE_MAX || e->incarnation > INCARNATION_MAX ||
 	    e->seq < 1 || e->seq > LOT_SEQ_MAX)
 		return fold_refuse(f, "node, incarnation or seq is out of bounds");
-	if (!e->has_account || e->account.len != ACCOUNT_ID_BYTES)
+	if ((!e->has_account || e->account.len != ACCOUNT_ID_BYTES) && !may_lack_account(e))
 		return fold_refuse(f, "the entry names no account");
 	if (e->n_effects > ENTRY_MAX_EFFECTS)
 		return fold_refuse(f, "too many effects");

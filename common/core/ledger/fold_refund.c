@@ -26,6 +26,12 @@ static int check_receipt(struct folding *f, const Trib__V1__Refund *b)
 		return fold_refuse(f, "the receipt is later than its refund");
 	if (!money_is_amount(b->points_clawed_back, 0))
 		return fold_refuse(f, "the points clawed back are out of bounds");
+	if (!e->has_account &&
+	    (!is_own || b->n_back > 0 || b->n_credited > 0 || b->points_clawed_back != 0 ||
+	     b->points_returned != 0 || b->ends_membership))
+		return fold_refuse(
+			f,
+			"a refund without an account only pays out, for its own store's sale"); /* CT8 */
 	return 0;
 }
 

@@ -201,12 +201,29 @@ static bool is_only_uses(const struct folding *f, const Trib__V1__Sale *b)
 	       f->value_out == b->list_amount;
 }
 
+/* CT8 */
+static bool has_nothing_of_member(const Trib__V1__Entry *e)
+{
+	const Trib__V1__Sale *b = e->sale;
+
+	for (size_t i = 0; i < b->n_tenders; i++) {
+		if (tender_parse(b->tenders[i]->type) == TENDER_KIND_STORED_VALUE)
+			return false;
+	}
+	return !e->has_account && !e->has_card && !e->is_pin_right && b->tier == NULL &&
+	       b->account_type == NULL && !b->is_birthday && !b->is_first_purchase &&
+	       b->n_coupons == 0 && b->membership == NULL && b->points_used == 0 &&
+	       b->points_earned == 0 && b->payable == sold_due(b);
+}
+
 static int fold(struct folding *f)
 {
 	const Trib__V1__Sale *b = f->e->sale;
 	int64_t stored = 0;
 	int r = check_amounts(f, b);
 
+	if (r == 0 && b->is_walk_in && !has_nothing_of_member(f->e))
+		return fold_refuse(f, "a walk-in sale has something that needs an account");
 	if (r == 0 && b->membership != NULL && membership_fault(f->e) != NULL)
 		return fold_refuse(f, membership_fault(f->e));
 	if (r == 0)

@@ -212,6 +212,10 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 	*ret_facts = facts;
 	if (!is_receipt_of(of, acc))
 		return CODE_INTERNAL;
+	if (acc->is_none && cmd->to_card) {
+		ret_facts->walk_in = WALK_IN_TO_CARD;
+		return CODE_BAD_VALUE;
+	}
 	facts = draft_facts(acc, t->today);
 	facts.payable = of->entry->sale->payable;
 	facts.rest = facts.payable - of->refunded;

@@ -39,13 +39,16 @@ static bool are_lines_valid(const struct sale_command *cmd)
 	return cmd->n_lines == 0 || sum == cmd->amount;
 }
 
-/* The command's tenders. Without any, stored value pays all. */
+/* The command's tenders. Without any, one pays all. */
 static const struct tender *tenders_of(const struct sale_command *cmd, size_t *ret_n)
 {
 	static const struct tender all = { .type = TENDER_STORED_VALUE, .amount = TENDER_REST };
+	static const struct tender cash = { .type = "cash", .amount = TENDER_REST };
 
 	*ret_n = cmd->n_tenders > 0 ? cmd->n_tenders : 1;
-	return cmd->n_tenders > 0 ? cmd->tenders : &all;
+	if (cmd->n_tenders > 0)
+		return cmd->tenders;
+	return cmd->is_walk_in ? &cash : &all;
 }
 
 /* Check the tenders, and add them up into *ret. */
@@ -148,12 +151,13 @@ static Trib__V1__Sale *make_body(const struct till_context *t, const struct acco
 				 const struct sale_command *cmd, struct arena *a)
 {
 	Trib__V1__Sale *body = arena_alloc(a, sizeof(*body));
-	struct draft_customer c;
+	struct draft_customer c = { 0 };
 
-	if (body == NULL || draft_customer(t, acc, a, &c) < 0)
+	if (body == NULL || (!cmd->is_walk_in && draft_customer(t, acc, a, &c) < 0))
 		return NULL;
 	trib__v1__sale__init(body);
 	body->list_amount = cmd->amount;
+	body->has_is_walk_in = body->is_walk_in = cmd->is_walk_in;
 	body->account_type = c.account_type;
 	body->tier = c.tier;
 	body->has_is_birthday = body->is_birthday = c.is_birthday;
@@ -400,6 +404,24 @@ static enum code use_package(const struct till_context *t, const struct account 
 	return pay_uses(t, acc, &taken, s->body, a, ret_entry);
 }
 
+static enum walk_in_refusal judge_walk_in(const struct till_context *t,
+					  const struct sale_command *cmd)
+{
+	for (size_t i = 0; i < cmd->n_tenders; i++) {
+		if (tender_parse(cmd->tenders[i].type) == TENDER_KIND_STORED_VALUE)
+			return WALK_IN_STORED_VALUE;
+	}
+	if (cmd->use_points > 0)
+		return WALK_IN_POINTS;
+	if (cmd->n_coupons > 0)
+		return WALK_IN_COUPONS;
+	if (cmd->package.id != NULL)
+		return WALK_IN_PACKAGE;
+	if (cmd->membership != NULL)
+		return WALK_IN_MEMBERSHIP;
+	return t->entry_format < ENTRY_FORMAT_SHIFTS ? WALK_IN_NOT_BOOKED : WALK_IN_NOT_REFUSED;
+}
+
 static enum code decide(const struct till_context *t, const struct account *acc,
 			const struct sale_command *cmd, struct selling *s, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts)
@@ -408,6 +430,10 @@ static enum code decide(const struct till_context *t, const struct account *acc,
 	enum code c;
 
 	*ret_facts = draft_facts(acc, t->today);
+	if (cmd->is_walk_in)
+		ret_facts->walk_in = judge_walk_in(t, cmd);
+	if (ret_facts->walk_in != WALK_IN_NOT_REFUSED)
+		return ret_facts->walk_in == WALK_IN_NOT_BOOKED ? CODE_NO_RULE : CODE_BAD_VALUE;
 	if (cmd->package.id != NULL)
 		return use_package(t, acc, *cmd, s, a, ret_entry, ret_facts);
 	if (cmd->is_by_catalog && cmd->membership == NULL) {

@@ -46,6 +46,7 @@ static void sheet_init(struct sheet *s, const struct till_context *t, const Trib
 	c->lines = s->lines;
 	c->n_lines = sold_count(b);
 	c->is_priced = b->n_lines == 0 && !b->is_amount_priced;
+	c->is_walk_in = b->is_walk_in;
 	c->tier = b->tier;
 	c->account_type = b->account_type;
 	c->birthday = b->is_birthday;
@@ -209,7 +210,7 @@ int sale_price(const struct till_context *t, int64_t use_points, struct price_no
 	if (t->book != NULL)
 		return price_by_book(t, use_points, notes, a, b);
 	b->payable = b->list_amount;
-	rate = rules_points(t->rules);
+	rate = rules_points(b->is_walk_in ? NULL : t->rules);
 	r = points_earned(&rate, b->payable, &earned);
 	return r < 0 ? r : put_points(&rate, earned, a, b);
 }

@@ -16,6 +16,8 @@
  *   T4  The refunds of a receipt add up to at most the receipt's amount (design invariant 12).
  *   T5  Several partial refunds of a receipt give exactly the same result as one refund of their
  *       sum.
+ *   CT8 A walk-in sale has no account, and uses no stored value, points or coupons. Only rules with
+ *       `walk_ins` apply to it, and only the store that sold refunds it.
  */
 #ifndef TRIB_CORE_TILL_H
 #define TRIB_CORE_TILL_H
@@ -109,7 +111,7 @@ struct sale_command {
 	struct package_command package;
 	size_t n_lines;
 	const struct sale_line *lines;
-	size_t n_tenders; /* 0: all stored value */
+	size_t n_tenders; /* 0: all stored value, or all cash in a walk-in sale */
 	const struct tender *tenders;
 	size_t n_coupons;
 	const char *const *coupons;
@@ -117,6 +119,7 @@ struct sale_command {
 	bool prices_amount; /* rules price an amount without lines, too */
 	int64_t use_points; /* at most */
 	bool allow_partial;
+	bool is_walk_in; /* the account must be that of account_init_none() */
 	bool has_expected_payable;
 	int64_t expected_payable;
 	const char *staff; /* who is credited with it; or NULL */
@@ -206,6 +209,18 @@ enum article_refusal {
 	ARTICLE_OTHER_POINTS,
 };
 
+/* Why a walk-in sale, or its refund, is refused (CT8). */
+enum walk_in_refusal {
+	WALK_IN_NOT_REFUSED,
+	WALK_IN_NOT_BOOKED, /* CODE_NO_RULE: HQ is too old. All others are CODE_BAD_VALUE */
+	WALK_IN_STORED_VALUE,
+	WALK_IN_POINTS,
+	WALK_IN_COUPONS,
+	WALK_IN_PACKAGE,
+	WALK_IN_MEMBERSHIP,
+	WALK_IN_TO_CARD,
+};
+
 /* Facts that go with a refusal; 0 where they do not apply. */
 struct till_facts {
 	struct till_need need; /* also with CODE_OK, if more value here would change the entry */
@@ -227,6 +242,7 @@ struct till_facts {
 	bool is_overfull; /* CODE_FORBIDDEN: by draft_overfills() */
 	bool is_qty_in_pieces; /* CODE_BAD_VALUE: by draft_refuse_qty() */
 	enum membership_refusal membership;
+	enum walk_in_refusal walk_in;
 	/* The lot of a package that a sale takes, or that came nearest to serving it; `terms` is NULL if
 	 * there is none. `total` and `available_here` are then of that lot. */
 	struct item_sum package;
@@ -279,7 +295,8 @@ bool sale_may_want_less(const struct till_context *t, const struct sale_command 
  * CODE_POINTS_SHORT; CODE_NO_RULE if the set lets no points pay. Only an active account may buy.
  * A quantity that seems to count pieces is CODE_BAD_VALUE (sale_find_qty_in_pieces()). A membership
  * costs its plan's price, and follows acc->memberships; CODE_NO_RULE if it is not on sale. Counted
- * coupons are taken as coupon.h says, else CODE_COUPON_UNAVAILABLE. */
+ * coupons are taken as coupon.h says, else CODE_COUPON_UNAVAILABLE. A walk-in sale may get an
+ * enum walk_in_refusal. */
 enum code sale_decide(const struct till_context *t, const struct account *acc,
 		      const struct sale_command *cmd, struct arena *a, Trib__V1__Entry *ret_entry,
 		      struct till_facts *ret_facts);

@@ -162,7 +162,7 @@ const char *refold_late(struct refold *r, const Trib__V1__Entry **e,
 
 	*ret = NULL;
 	if (v == NULL && (incarnation->state == INCARNATION_ACTIVE ||
-			  late->seq <= incarnation->fenced_seq || !late->has_account))
+			  late->seq <= incarnation->fenced_seq || !late_needs_verdict(late)))
 		return NULL;
 	if (v == NULL)
 		return "is late, but HQ has no entry for it";

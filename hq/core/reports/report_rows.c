@@ -18,7 +18,7 @@ static const char sales[] = "sales", cashier[] = "cashier", tender[] = "tender",
 		  promotion[] = "promotion", undone[] = "undone", top_up_cancel[] = "top_up_cancel",
 		  visit[] = "visit", opening[] = "opening", merge[] = "merge", number[] = "number",
 		  budget[] = "budget", packages[] = "packages", staff[] = "staff",
-		  price_change[] = "price_change";
+		  price_change[] = "price_change", walk_ins[] = "walk_ins";
 static const char shift[] = "shift", shift_cash[] = "shift_cash";
 
 #define POINTS_PAY "points_pay" /* the rule under which payments with points count */
@@ -55,9 +55,14 @@ static struct report_row *row_of(struct adding *a, const char *topic, int32_t st
 /* The first number counts orders. An entry counts once in a row, however many lines it has there. */
 static void add(struct adding *a, const char *topic, const char *item, const int64_t *numbers)
 {
-	struct report_row *row = row_of(a, topic, a->store, item);
 	const struct report_ref own = { a->e->node, a->e->incarnation, a->e->seq };
+	struct report_row *row;
 
+	if (topic == visit && !a->e->has_account)
+		return; /* RR6 */
+	if (topic == sales && !a->e->has_account)
+		add(a, walk_ins, item, numbers);
+	row = row_of(a, topic, a->store, item);
 	if (numbers[0] != 0 && memcmp(&row->counted, &own, sizeof(own)) != 0) {
 		row->numbers[0] += numbers[0];
 		row->counted = own;

@@ -5,7 +5,8 @@
  *
  *   topic          item      numbers
  *   sales          -         orders, gross, discounts, refunds
- *   cashier        operator  the same, and the amount of the sales before cancellations
+ *   walk_ins       -         the part of these that belongs to walk-in sales
+ *   cashier        operator  as `sales`, and the amount of the sales before cancellations
  *   tender         tender    orders, amount, 0, refunds
  *   category, sku  its name  as `sales`, and the quantity less returns
  *   top_up         tender    orders, amount, bonus, refunds
@@ -39,7 +40,8 @@
  *   RR4 The topic `value` has each posting to principal, bonus and points, so its sum is the
  *       liability.
  *   RR5 In the topic `staff`, a refund or a cancellation counts on its own day, but for the store and
- *       the employee of its receipt's line. What credits nobody has no row. */
+ *       the employee of its receipt's line. What credits nobody has no row.
+ *   RR6 A walk-in sale counts like any other, but in no topic that has an account. */
 #ifndef TRIB_HQ_REPORT_ROWS_H
 #define TRIB_HQ_REPORT_ROWS_H
 

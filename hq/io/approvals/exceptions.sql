@@ -3,7 +3,7 @@
 -- fragment: REPAIR_COLUMNS
 -- The first unbooked entry `u` behind the exception `e` of REPAIR_FROM, as repair_lacks() reads it. If the entry is the
 -- exception's own, the last column is what its incarnation holds of the account.
-u.exception, u.store, u.incarnation, u.seq, u.account, u.reason, j.bytes,
+u.exception, u.store, u.incarnation, u.seq, u.account, coalesce(u.account, u.walk_in), u.reason, j.bytes,
 CASE WHEN u.exception = e.id THEN trib.held_of(u.store, u.incarnation, u.account) END
 
 -- fragment: REPAIR_FROM

@@ -253,7 +253,7 @@ static int fill(void *ctx, struct down_op *op)
 		return ERR_STATE;
 	own_entries_init(&own, x->p->h);
 	r = add_own_entry(x, &own);
-	if (r == 0 && x->entry.group->late != NULL && x->entry.group->late->has_account)
+	if (r == 0 && x->entry.group->late != NULL && late_needs_verdict(x->entry.group->late))
 		r = own_entries_post(&own, x->entry.group->verdict, &x->entry.detail);
 	if (r == 0 && x->entry.group->n_redated > 0)
 		add_redated(x->entry.group, &own);
@@ -276,7 +276,7 @@ static void on_booked(struct repair *x)
 	struct hq_stream *s = h->streams[x->entry.stream];
 	uint8_t account[ACCOUNT_ID_BYTES];
 
-	if (pg_uuid(x->row, 0, NEXT_ACCOUNT, account) == 0)
+	if (pg_uuid(x->row, 0, NEXT_BLOCKED, account) == 0)
 		ingest_unblock(h->ingest, s->node, s->incarnation, account);
 	tier_review_booked(x->entry.group);
 	relays_repaired(s);

@@ -1,7 +1,7 @@
 -- include: hq/io/approvals/exceptions.sql
 
 -- name: next(exception, through)
--- columns: exception, store, incarnation, seq, account, reason, bytes, held
+-- columns: exception, store, incarnation, seq, account, blocked, reason, bytes, held
 -- The next quarantined entry that a proposal about @exception books. @through is its term of that name, or 0.
 SELECT {REPAIR_COLUMNS}
 {REPAIR_FROM}

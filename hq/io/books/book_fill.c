@@ -416,7 +416,12 @@ bool book_fill_receipts(const struct ingest_group *g, struct pg_params *p)
 	pg_field_i16(b, r->kind);
 	b = pg_array(p, PG_UUID, n);
 	EACH_RECEIPT(r)
-	pg_field(b, r->account, ACCOUNT_ID_BYTES);
+	{
+		if (r->is_walk_in)
+			pg_field_null(b);
+		else
+			pg_field(b, r->account, ACCOUNT_ID_BYTES);
+	}
 	b = pg_array(p, PG_INT8, n);
 	EACH_RECEIPT(r)
 	pg_field_i64(b, r->refunded);
@@ -486,7 +491,10 @@ bool book_fill_undone(const struct ingest_group *g, struct pg_params *p)
 		pg_field_i32(stores, x->store);
 		pg_field_i32(incarnations, (int32_t)r->of_incarnation);
 		pg_field_i64(seqs, (int64_t)r->of_seq);
-		pg_field(accounts, x->entry->account.data, ACCOUNT_ID_BYTES);
+		if (x->entry->has_account)
+			pg_field(accounts, x->entry->account.data, ACCOUNT_ID_BYTES);
+		else
+			pg_field_null(accounts);
 		pg_field_i32(kinds, kind_number(kind_undone(r)));
 		pg_field_i32(whats, (int32_t)r->what_case);
 		pg_field(bytes, x->bytes, x->len);

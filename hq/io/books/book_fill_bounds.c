@@ -154,7 +154,7 @@ bool book_fill_redated(const struct ingest_group *g, struct pg_params *p)
 
 bool book_fill_runs(const struct ingest_group *g, struct pg_params *p)
 {
-	bool is_by_verdict = g->n_redated == 0 && g->late != NULL && g->late->has_account;
+	bool is_by_verdict = g->n_redated == 0 && g->late != NULL && late_needs_verdict(g->late);
 	struct pg_buffer *columns[6];
 
 	begin_numbers(p, columns, 6, g->n_redated + is_by_verdict);

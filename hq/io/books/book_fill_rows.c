@@ -330,6 +330,18 @@ bool book_fill_seals(const struct ingest_group *g, struct pg_params *p)
 	return true;
 }
 
+/* The accounts of the quarantined entries, or the keys of their walk-in sales. */
+static void put_blocked(const struct ingest_group *g, bool of_walk_ins, struct pg_buffer *b)
+{
+	for (const struct quarantine_row *q = g->quarantined; q < g->quarantined + g->n_quarantined;
+	     q++) {
+		if (of_walk_ins ? q->is_walk_in : q->has_account)
+			pg_field(b, q->account, ACCOUNT_ID_BYTES);
+		else
+			pg_field_null(b);
+	}
+}
+
 bool book_fill_quarantine(const struct ingest_group *g, struct pg_params *p)
 {
 	struct pg_buffer *b;
@@ -344,13 +356,8 @@ bool book_fill_quarantine(const struct ingest_group *g, struct pg_params *p)
 	b = pg_array(p, PG_INT8, n);
 	for (size_t i = 0; i < n; i++)
 		pg_field_i64(b, (int64_t)g->quarantined[i].seq);
-	b = pg_array(p, PG_UUID, n);
-	for (size_t i = 0; i < n; i++) {
-		if (g->quarantined[i].has_account)
-			pg_field(b, g->quarantined[i].account, ACCOUNT_ID_BYTES);
-		else
-			pg_field_null(b);
-	}
+	put_blocked(g, false, pg_array(p, PG_UUID, n));
+	put_blocked(g, true, pg_array(p, PG_UUID, n));
 	b = pg_array(p, PG_TEXT, n);
 	for (size_t i = 0; i < n; i++)
 		field_text(b, g->quarantined[i].reason);

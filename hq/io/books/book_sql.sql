@@ -639,17 +639,17 @@ FROM unnest(@stores::int4[], @business_days::date[], @kinds::int2[], @tenders::i
 ON CONFLICT (store, business_day, kind, tender, unit)
 DO UPDATE SET count = t.count + excluded.count, amount = t.amount + excluded.amount
 
--- name: quarantine(stores, incarnations, seqs, accounts, reasons, details)
+-- name: quarantine(stores, incarnations, seqs, accounts, walk_ins, reasons, details)
 -- Puts entries into quarantine, and opens an exception for each.
 WITH q AS (
-	INSERT INTO trib.quarantine
+	INSERT INTO trib.quarantine (store, incarnation, seq, account, walk_in, reason, detail)
 	SELECT *
-	FROM unnest(@stores::int4[], @incarnations::int4[], @seqs::int8[], @accounts::uuid[], @reasons::text[],
-		@details::text[])
+	FROM unnest(@stores::int4[], @incarnations::int4[], @seqs::int8[], @accounts::uuid[], @walk_ins::uuid[],
+		@reasons::text[], @details::text[])
 	RETURNING *
 )
-INSERT INTO trib.exception (kind, store, account, evidence)
-SELECT 'quarantined', store, account,
+INSERT INTO trib.exception (kind, store, account, walk_in, evidence)
+SELECT 'quarantined', store, account, walk_in,
 	jsonb_build_object('incarnation', incarnation, 'seq', seq, 'reason', reason, 'detail', detail)
 FROM q
 

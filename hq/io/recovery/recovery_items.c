@@ -181,7 +181,8 @@ static void add_receipt(json_t *items, const Trib__V1__DownMessage *m)
 
 	add(items, "grant", m->node, m->incarnation,
 	    json_pack("{s:I, s:I, s:o, s:s, s:i, s:I, s:I}", "seq", (json_int_t)m->seq, "at_ms",
-		      (json_int_t)m->wall_ms, "account", uuid(g->facts->account), "code",
+		      (json_int_t)m->wall_ms, "account",
+		      g->facts != NULL ? uuid(g->facts->account) : json_null(), "code",
 		      g->receipt->store, "of_life", (int)g->receipt->incarnation, "of_seq",
 		      (json_int_t)g->receipt->seq, "refunded", (json_int_t)g->refunded));
 	add_facts(items, m, g->facts);

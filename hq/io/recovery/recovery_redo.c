@@ -36,8 +36,10 @@ static struct wants_write grant_at(int row)
 	x.kind = is_value ? WANTS_DO_GRANT : WANTS_DO_GRANT_RECEIPT;
 	x.message = m;
 	x.stream = streams_find(recovery_job.h, m->node, m->incarnation);
-	memcpy(x.account, is_value ? m->grant->account.data : m->receipt_grant->facts->account.data,
-	       ACCOUNT_ID_BYTES);
+	if (is_value)
+		memcpy(x.account, m->grant->account.data, ACCOUNT_ID_BYTES);
+	else if (m->receipt_grant->facts != NULL)
+		memcpy(x.account, m->receipt_grant->facts->account.data, ACCOUNT_ID_BYTES);
 	return x;
 }
 

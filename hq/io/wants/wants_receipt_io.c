@@ -4,6 +4,7 @@
 
 #include "common/core/ledger/entry.h"
 #include "common/io/log.h"
+#include "common/io/rules/rule_file.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/sqltext.h"
 #include "hq/io/down/down.h"
@@ -11,7 +12,9 @@
 #include "hq/io/wants/hq_wants_private.h"
 #include "hq/io/wants/wants_receipt_io.sql.h"
 
-/* GRANT_RECEIPT ──> its sale and what came back of it ──> its account ──> one ReceiptGrant */
+/* GRANT_RECEIPT ──> its sale and what came back of it ──> its account ──> one ReceiptGrant
+ *
+ * A walk-in sale has no account. trib.find_receipt() lets only the next host of its own store get here. */
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
 
@@ -82,6 +85,10 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 		return ERR_VERSION;
 	if (e->sale->membership != NULL && !account_items_are_known(to))
 		return ERR_VERSION;
+	if (e->sale->is_walk_in &&
+	    (e->node != to->node ||
+	     (to->rules.has_format && to->rules.format < RULES_FORMAT_WALK_INS)))
+		return ERR_VERSION;
 	e->sale->n_coupons = 0;
 	e->sale->n_exhausted = 0;
 	e->sale->staff = NULL; /* in another store, the number is somebody else's */
@@ -111,6 +118,7 @@ static int read_returned(const PGresult *row, struct arena *a, Trib__V1__Receipt
 	return ret->returned != NULL ? 0 : ERR_INVALID;
 }
 
+/* `view` is NULL for a walk-in sale. */
 static int give(struct giving *x, const struct account_view *view)
 {
 	static struct account_facts facts;
@@ -135,10 +143,13 @@ static int give(struct giving *x, const struct account_view *view)
 	if (r == 0 &&
 	    (x->to->node != w.receipt_node || x->to->incarnation != x->receipt.incarnation))
 		r = trim_sale(x->row, x->to, &a, &g);
-	if (r == 0) {
+	if (r == 0 && view != NULL) {
 		account_view_facts(view, x->to, NULL, 0, &facts);
 		tier_review_on_facts_sent(x->to, &facts.m);
 		memcpy(w.account, x->account, ACCOUNT_ID_BYTES);
+		g.facts = &facts.m;
+	}
+	if (r == 0) {
 		name.store = x->receipt.store;
 		name.has_incarnation = name.has_seq = 1;
 		name.incarnation = x->receipt.incarnation;
@@ -148,7 +159,6 @@ static int give(struct giving *x, const struct account_view *view)
 		g.want = x->id;
 		g.receipt = &name;
 		g.refunded = pg_int(x->row, 0, RECEIPT_REFUNDED);
-		g.facts = &facts.m;
 		m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT;
 		m.receipt_grant = &g;
 		hq_wants_write(&w, &m);
@@ -200,14 +210,17 @@ static void on_receipt(void *ctx, int err, const PGresult *rows, const char *mes
 
 	if (err < 0)
 		log_event(LOG_LEVEL_WARNING, "receipt_unread", "why=%s", log_quote(&v, message));
-	if (err < 0 || PQntuples(rows) == 0 || pg_uuid(rows, 0, RECEIPT_ACCOUNT, x->account) < 0) {
+	if (err < 0 || PQntuples(rows) == 0) {
 		end(x, true);
 		return;
 	}
 	x->row = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
 	if (x->row == NULL)
 		abort();
-	read_account(x);
+	if (pg_uuid(rows, 0, RECEIPT_ACCOUNT, x->account) == 0)
+		read_account(x);
+	else
+		end(x, give(x, NULL) < 0);
 }
 
 void hq_wants_grant_receipt(const struct wants_effect *e)

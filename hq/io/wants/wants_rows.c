@@ -89,6 +89,7 @@ static void add_receipt(struct wants_rows *t, const struct wants_write *x)
 	Trib__V1__Granted body;
 
 	init_entry(x, &e, &body);
+	e.has_account = g->facts != NULL; /* a walk-in sale has none */
 	body.want = g->want;
 	body.has_receipt_node = body.has_receipt_incarnation = body.has_receipt_seq = 1;
 	body.receipt_node = x->receipt_node;

@@ -395,6 +395,7 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 		answer_explain_credit_limit(&x->facts, json_object_get(error, "error"));
 	answer_explain_package(x, json_object_get(error, "error"));
 	answer_explain_article(x, json_object_get(error, "error"));
+	answer_explain_walk_in(x, json_object_get(error, "error"));
 	if (x->code == CODE_COUPON_UNAVAILABLE)
 		answer_explain_coupon(x, json_object_get(error, "error"));
 	if (x->code == CODE_CLOCK_UNTRUSTED)

@@ -7,8 +7,15 @@
 
 void answer_put_balances(const struct agent_append *x, struct json_writer *w)
 {
-	struct balance total = answer_total_balance(x->account, &x->here);
+	struct balance total = { 0 };
 
+	if (entry_is_walk_in(x->entry)) { /* existing tills rely on both balances */
+		writer_key_bool(w, "walk_in", true);
+		answer_put_balance(w, "balance", &total);
+		answer_put_balance(w, "available_here", &total);
+		return;
+	}
+	total = answer_total_balance(x->account, &x->here);
 	answer_put_balance(w, "balance", &total);
 	answer_put_balance(w, "available_here", &x->here);
 	writer_key_int(w, "points_owed", x->account->points_owed);

@@ -24,7 +24,8 @@ void answer_put_balance(struct json_writer *w, const char *name, const struct ba
 struct entry_date;
 void answer_put_date(struct json_writer *w, const struct entry_date *date);
 
-/* Append "balance", "available_here" and "points_owed", as they are after the entry, and its package. */
+/* Append "balance", "available_here" and "points_owed", as they are after the entry, and its package.
+ * For a walk-in sale, append "walk_in" and empty balances. */
 void answer_put_balances(const struct agent_append *x, struct json_writer *w);
 
 /* Append an order's number as "order_no" and, if the number starts anew each day, the "lane" and
@@ -87,6 +88,9 @@ void answer_explain_package(const struct agent_answer *x, json_t *error);
 
 /* If the catalog refuses the order, name the field in the error, and say in its message what to do. */
 void answer_explain_article(const struct agent_answer *x, json_t *error);
+
+/* The same for a walk-in sale or its refund (CT8). */
+void answer_explain_walk_in(const struct agent_answer *x, json_t *error);
 
 /* For a top-up that is above its limits: put the figures into the refusal's error object, and say
  * them in its message, in yuan. */

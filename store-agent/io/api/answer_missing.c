@@ -17,11 +17,11 @@ static void explain_receipt(const struct agent_answer *x, json_t *error)
 	char zh[256], en[256];
 
 	if (x->is_held_for_good) {
-		snprintf(zh, sizeof(zh), "请到门店 %s 退款：充值只能由收款的门店退。",
+		snprintf(zh, sizeof(zh), "请到门店 %s 退款：充值和散客消费只能由收款的门店退。",
 			 x->held_store);
 		snprintf(en, sizeof(en),
 			 "Refund this in store %s: only the store that took the money can refund "
-			 "a top-up.",
+			 "a top-up or a walk-in sale.",
 			 x->held_store);
 	} else {
 		snprintf(zh, sizeof(zh), "小票在门店 %s，目前联系不上，请等网络恢复后再试。",

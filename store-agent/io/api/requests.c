@@ -383,7 +383,8 @@ void requests_answer(struct store *s, const struct agent_answer *x)
 		return;
 	}
 	x = ask_for_manager(x, &approval);
-	answer_of_refusal(s, x, l->has_account ? l->account : NULL, http_trace_id(q->http), w);
+	answer_of_refusal(s, x, agent_has_customer(l) ? l->account : NULL, http_trace_id(q->http),
+			  w);
 	keep_answer(q, w->data, w->len);
 	q->status = code_status(x->code);
 	q->code = x->code;

@@ -178,7 +178,7 @@ static void load_foreign(struct journal *j, const char *store, uint32_t incarnat
 		journal_bind_text(st, 2, order_no);
 	}
 	l->receipt = foreign_read(j, st);
-	if (l->receipt == NULL)
+	if (l->receipt == NULL || !l->receipt->has_account)
 		return;
 	l->has_account = journal_account_read(j, l->receipt->account.data);
 	journal_load_lots(j, l->receipt);
@@ -252,7 +252,7 @@ static void load_history(struct journal *j, uint32_t incarnation, uint64_t seq)
 	load_foreign(j, j->store, incarnation, seq, NULL);
 	if (j->loaded.core.receipt == NULL)
 		(void)load_named(j, j->node, incarnation, seq);
-	else
+	else if (j->loaded.core.receipt->has_account)
 		load_stranded(j, j->loaded.core.receipt);
 	j->loaded.core.is_receipt_cancelled = is_order_cancelled(j, j->loaded.core.receipt);
 }
@@ -304,9 +304,11 @@ static void load_refund_of(struct journal *j, const Trib__V1__Entry *e, int32_t 
 		load_refund_of_foreign(j, e, node, incarnation, seq);
 }
 
-/* Money that came onto a card is refunded only by the store that took it. */
+/* Money that came onto a card, and a walk-in sale, are refunded only by the store that took the money. */
 static bool can_be_refunded(const Trib__V1__Entry *e, bool is_own)
 {
+	if (!e->has_account)
+		return is_own && e->body_case == TRIB__V1__ENTRY__BODY_SALE;
 	return e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
 	       (is_own && (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP ||
 			   e->body_case == TRIB__V1__ENTRY__BODY_REFUND));
@@ -527,7 +529,7 @@ int journal_take_receipt(struct journal *j, const Trib__V1__ReceiptGrant *g)
 	if (strcmp(n->store, j->store) == 0 && n->incarnation >= j->incarnation)
 		return take_own(j, g);
 	e = journal_entry_unpack(j, g->entry.data, g->entry.len);
-	if (e == NULL || !can_be_refunded(e, e->node == j->node) || !e->has_account)
+	if (e == NULL || !can_be_refunded(e, e->node == j->node))
 		return ERR_INVALID;
 	st = journal_statement(j, JOURNAL_FOREIGN_PUT);
 	journal_bind_text(st, 1, n->store);

@@ -435,9 +435,9 @@ class Holdings(unittest.TestCase):
         self.assert_refused(refused, "insufficient_here")
         self.assertEqual(refused.error["held_elsewhere"], [{"store": HOME}])
         self.assertEqual(refused.error["message"], {
-            "zh": f"请到门店 {HOME} 退款：充值只能由收款的门店退。",
+            "zh": f"请到门店 {HOME} 退款：充值和散客消费只能由收款的门店退。",
             "en": f"Refund this in store {HOME}: only the store that took the money can refund a "
-                  "top-up."})
+                  "top-up or a walk-in sale."})
         self.assertEqual(card.refund(top_up)["amount"], 5000)
 
     def test_a_refund_made_elsewhere_is_cancelled_there(self):

@@ -43,8 +43,8 @@ ORDER BY e.id DESC
 LIMIT @limit::int4;
 
 -- name: show_exception(id)
--- columns: entry_exception, entry_store, entry_incarnation, entry_seq, entry_account, entry_reason, entry_bytes, held,
---   account, item, id, mac, contents
+-- columns: entry_exception, entry_store, entry_incarnation, entry_seq, entry_account, blocked, entry_reason,
+--   entry_bytes, held, account, item, id, mac, contents
 -- One exception, with its evidence, the actions that a user may propose, and its proposals. The row is repeated for
 -- each open proposal, whose SIGNED columns come last. The caller must verify them (IC14).
 SELECT {REPAIR_COLUMNS}, e.account, {EXCEPTION} || jsonb_strip_nulls(jsonb_build_object(

@@ -188,6 +188,18 @@ static void read_package(struct command_reader *r, struct sale_command *c)
 	}
 }
 
+static void read_customer(struct command_reader *r, struct sale_command *c)
+{
+	struct body_scope *top = &r->body.top;
+
+	c->is_walk_in = command_bool(r, top, "walk_in");
+	if (!c->is_walk_in)
+		command_card(r);
+	else if (body_has(top, "card_no") + body_has(top, "account") > 0)
+		body_fail(top, "walk_in", CODE_BAD_VALUE,
+			  "stands in place of card_no and account: send only one of them");
+}
+
 /* Read the fields that sales and quotes share. */
 static void read_sale(struct command_reader *r)
 {
@@ -195,7 +207,7 @@ static void read_sale(struct command_reader *r)
 	struct body_scope *top = &r->body.top;
 	int64_t amount;
 
-	command_card(r);
+	read_customer(r, c);
 	c->is_by_catalog = r->call.who.is_counter;
 	/* An approval lasts for one request, so a quote, which changes nothing, needs none. */
 	c->may_change_price = r->command.is_quote ||
@@ -228,12 +240,22 @@ static void read_sale(struct command_reader *r)
 	command_pin(r);
 }
 
+/* If a walk-in sale asks for something that needs a member, the core's message says more. */
+static bool lacks_tenders(const struct sale_command *c)
+{
+	return c->is_walk_in && c->n_tenders == 0 && c->package.id == NULL &&
+	       c->membership == NULL && c->use_points == 0 && c->n_coupons == 0;
+}
+
 void handle_sales(struct call *call)
 {
 	struct command_reader *r = command_begin(call, AGENT_VERB_SALE, answer_of_sale);
 
 	command_order_no(r, BODY_REQUIRED);
 	read_sale(r);
+	if (lacks_tenders(&r->command.sale))
+		body_fail(&r->body.top, "tenders", CODE_MISSING_FIELD,
+			  "a walk-in sale must say how it was paid");
 	r->command.pin = r->pin[0] != '\0' ? AGENT_PIN_GIVEN : AGENT_PIN_ABSENT;
 	command_finish(r);
 }
