@@ -74,6 +74,7 @@ void fault_damage(struct world *w, struct host *b, size_t member);
 
 /* The same file: from now on the books may refuse entries of the member. */
 void fault_unverify(struct world *w, size_t member);
+bool fault_is_unverified(const struct world *w, size_t member);
 
 /* Give the region a new relay. */
 void fault_replace_relay(struct world *w, size_t region);

@@ -14,7 +14,7 @@ static void look_at_exceptions(struct world *w, void *subject, uint64_t n)
 	world_after(w, (uint64_t)prng_between(&w->prng, FAULT_AGAIN_MS, most_ms),
 		    look_at_exceptions, subject, n);
 	for (uint32_t i = 0; i < w->hq->t->n_streams; i++) {
-		for (size_t k = 0; k < w->n_members; k++)
+		for (size_t k = 0; k <= WORLD_WALK_INS; k++)
 			hq_repair(w->hq, i, k);
 	}
 }
@@ -23,8 +23,16 @@ void fault_unverify(struct world *w, size_t member)
 {
 	if (!w->faults.has_unverified_starts)
 		world_after(w, FAULT_AGAIN_MS, look_at_exceptions, NULL, 0);
-	w->faults.has_unverified_starts = w->members[member].is_unverified = true;
+	w->faults.has_unverified_starts = true;
+	if (member != WORLD_WALK_INS)
+		w->members[member].is_unverified = true;
 	world_trouble(w);
+}
+
+bool fault_is_unverified(const struct world *w, size_t member)
+{
+	return member == WORLD_WALK_INS ? w->faults.has_unverified_starts :
+					  w->members[member].is_unverified;
 }
 
 void fault_misjudge(struct world *w, struct host *b, uint64_t least_ms)

@@ -74,6 +74,12 @@
 	X(IN_PROGRESS, "an order came while it was in progress")                                \
 	X(SOLD_ELSEWHERE, "a store sold what came from another one")                            \
 	X(SOLD_FOR_CASH, "a sale was paid in part by other tenders")                            \
+	X(WALK_IN_OFFLINE, "a walk-in sale was made offline")                                   \
+	X(WALK_IN_UNBOOKABLE, "a walk-in sale was refused since HQ is older")                   \
+	X(WALK_IN_REFUNDED, "a walk-in sale was refunded")                                      \
+	X(WALK_IN_HISTORY, "a new host refunded a walk-in sale of an old one")                  \
+	X(WALK_IN_LATE, "a late entry was a walk-in sale or its refund")                        \
+	X(WALK_IN_QUARANTINED, "a walk-in sale or its refund was quarantined")                  \
 	X(LOOKED_UP, "a store learned of an account from HQ")                                   \
 	X(EXPIRED, "value expired while it was held")                                           \
 	X(SOLD_PARTLY, "a sale took what there was")                                            \

@@ -224,7 +224,7 @@ static void see_reversal(struct world *w, const Trib__V1__Entry *e)
 	uint32_t *by = &of->undone_by[e->reversal->of_seq];
 
 	if (*by != 0 && *by != e->incarnation)
-		fault_unverify(w, world_member(w, e->account.data));
+		fault_unverify(w, world_customer(w, e));
 	*by = e->incarnation;
 }
 

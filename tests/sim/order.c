@@ -93,7 +93,7 @@ void order_command(const struct order *o, struct agent_command *ret)
 
 	c.is_manager = true;
 	c.key = o->key;
-	c.card_no = o->host->w->members[o->member].card_no;
+	c.card_no = o->is_walk_in ? NULL : o->host->w->members[o->member].card_no;
 	fingerprint(o, c.fingerprint);
 	switch ((int)o->verb) { /* a verb that the tills of this simulator never send needs no case */
 	case AGENT_VERB_OPEN_CARD:
@@ -107,6 +107,7 @@ void order_command(const struct order *o, struct agent_command *ret)
 		break;
 	case AGENT_VERB_SALE:
 		c.sale = (struct sale_command){ .amount = is_use(o) ? 0 : o->amount,
+						.is_walk_in = o->is_walk_in,
 						.package = o->package,
 						.n_coupons = o->n_coupons,
 						.coupons = o->coupons,
@@ -207,6 +208,10 @@ static bool is_refused_wrongly(const struct order *o, enum code c)
 {
 	bool is_short = c == CODE_INSUFFICIENT_HERE || c == CODE_INSUFFICIENT_BALANCE;
 
+	if (o->is_walk_in && o->verb == AGENT_VERB_SALE)
+		return is_short || c == CODE_UNKNOWN_CARD;
+	if (o->is_walk_in && o->host->store != o->of->host->store)
+		return false;
 	if (c == CODE_COUPON_UNAVAILABLE)
 		return o->has_coupons;
 	if (is_use(o))
@@ -237,6 +242,12 @@ static bool is_part_of_use(const struct world *w, const struct order *o)
 	       o->amount % package_find(w->rules, o->of->package.id)->list != 0;
 }
 
+static bool is_walk_in_allowed(const struct world *w, const struct order *o)
+{
+	return w->entry_format >= ENTRY_FORMAT_SHIFTS &&
+	       (o->of == NULL || o->of->host->store == o->host->store);
+}
+
 static void check_answer(struct world *w, const struct order *o, const struct host_answer *a)
 {
 	bool is_over = a->code == CODE_ORDER_CANCELLED && o->is_cancelled;
@@ -256,6 +267,8 @@ static void check_answer(struct world *w, const struct order *o, const struct ho
 		fail(w, o, "is answered before it is on the disk", a->code); /* J3 */
 	if (is_certain(w, o) && !a->is_replay && is_refused_wrongly(o, a->code))
 		fail(w, o, "is refused, and nothing is in its way", a->code); /* J5 */
+	if (a->code == CODE_OK && o->is_walk_in && !is_walk_in_allowed(w, o))
+		fail(w, o, "is a walk-in order that must be refused", a->code); /* J7 */
 	if (a->facts.is_overfull && !may_be_overfull(w, o))
 		fail(w, o, "does not fit into its lot", a->code); /* J6 */
 }
@@ -264,6 +277,8 @@ static void mark_sale(struct world *w, const struct order *o, const struct host_
 {
 	const Trib__V1__Entry *e = o->host->t->entries[a->seq].entry;
 
+	if (e->sale->is_walk_in && o->host->line.is_cut)
+		world_mark(w, MARK_WALK_IN_OFFLINE);
 	if (e->sale->n_tenders > 1)
 		world_mark(w, MARK_SOLD_FOR_CASH);
 	if (e->sale->payable < o->amount && e->sale->n_discounts == 0)
@@ -282,6 +297,8 @@ static void mark_refund(struct world *w, const struct order *o)
 {
 	struct order *of = w->tills->orders[o->of->number];
 
+	if (of->is_walk_in)
+		world_mark(w, of->host == o->host ? MARK_WALK_IN_REFUNDED : MARK_WALK_IN_HISTORY);
 	if (of->verb == AGENT_VERB_TOP_UP)
 		world_mark(w, MARK_TOP_UP_REFUNDED);
 	if (of->verb == AGENT_VERB_REFUND)
@@ -314,6 +331,8 @@ static void mark_answer(struct world *w, const struct order *o, const struct hos
 		world_mark(w, MARK_COUPON_UNDO_REFUSED);
 	else if (a->code == CODE_COUPON_UNAVAILABLE)
 		world_mark(w, a->facts.need.lot != 0 ? MARK_COUPON_ELSEWHERE : MARK_COUPON_LACKING);
+	else if (a->facts.walk_in == WALK_IN_NOT_BOOKED)
+		world_mark(w, MARK_WALK_IN_UNBOOKABLE);
 	else if (a->code == CODE_USES_SHORT)
 		world_mark(w, MARK_USES_SHORT);
 	else if (a->code == CODE_PACKAGE_EXPIRED)

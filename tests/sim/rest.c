@@ -101,7 +101,7 @@ static const char *unrest(const struct world *w, const struct host **ret)
 		*ret = w->hosts[i];
 		if (is_spooled(w, w->hosts[i]->stream) && !is_awaited(w->hosts[i]))
 			return "has entries in a relay's spool that are not booked";
-		for (size_t k = 0; k < w->n_members; k++) {
+		for (size_t k = 0; k <= WORLD_WALK_INS; k++) {
 			if (hq_first_quarantined(w->hq, w->hosts[i]->stream, k) != NULL)
 				return "has entries in quarantine";
 		}
@@ -254,7 +254,7 @@ static void refund_one(struct world *w)
 		struct order *o;
 
 		if (!of->is_done || of->verb != AGENT_VERB_SALE || is_lost(of->host) ||
-		    of->is_cancelled || of->refunded_at != 0)
+		    of->is_walk_in || of->is_cancelled || of->refunded_at != 0)
 			continue;
 		o = order_create(w, open_store(w, of->host->store + 1), AGENT_VERB_REFUND,
 				 of->member, 0);

@@ -84,6 +84,15 @@ static struct order *sale(struct world *w)
 	return o;
 }
 
+static struct order *walk_in(struct world *w)
+{
+	struct order *o = some_new(w, AGENT_VERB_SALE, roll(w, 1, 3000));
+
+	o->is_walk_in = true;
+	o->tenders[o->n_tenders++] = (struct tender){ .type = "cash", .amount = TENDER_REST };
+	return o;
+}
+
 static struct order *sell_package(struct world *w)
 {
 	const Trib__V1__Package *p =
@@ -154,12 +163,14 @@ static struct order *refund(struct world *w, const struct order *of)
 	if (of == NULL || !of->is_done ||
 	    (!is_sale && of->verb != AGENT_VERB_TOP_UP && !of->to_card))
 		return NULL;
-	b = !is_sale || chance(w, 300) ? host_of(w, of->host->store) : some_host(w);
+	b = !is_sale || chance(w, of->is_walk_in ? 800 : 300) ? host_of(w, of->host->store) :
+								some_host(w);
 	if (of->host->is_given_up && chance(w, 400))
 		b = of->host;
 	o = order_create(w, b, AGENT_VERB_REFUND, of->member,
 			 !is_sale || chance(w, 400) ? 0 : part_of(w, of));
 	o->of = of;
+	o->is_walk_in = of->is_walk_in;
 	o->to_card = is_sale && of->cash > 0 && chance(w, 500);
 	o->is_by_number = chance(w, 500) || of->to_card; /* no order number names a refund */
 	return o;
@@ -267,6 +278,7 @@ static struct order *undo_on_branch(struct world *w, struct host *b)
 	of = w->tills->orders[order_number(e->order_no)];
 	o = order_create(w, b, AGENT_VERB_REFUND, of->member, 0);
 	o->of = of;
+	o->is_walk_in = of->is_walk_in;
 	if ((of->verb != AGENT_VERB_SALE && of->verb != AGENT_VERB_TOP_UP) || chance(w, 500)) {
 		o->verb = AGENT_VERB_CANCEL;
 		o->cancel = of->verb;
@@ -292,6 +304,8 @@ static struct order *choose(struct world *w)
 		return refund(w, old);
 	if (w->tills->n < w->n_members || what <= 4)
 		return some_new(w, AGENT_VERB_OPEN_CARD, 0);
+	if (what > 56 && what <= 62)
+		return walk_in(w);
 	if (what <= 62 && w->book != NULL && chance(w, 400))
 		return chance(w, 550) ? package_order(w) : coupon_order(w);
 	if (what <= 24)
@@ -325,7 +339,7 @@ static void next_order(struct world *w, void *subject, uint64_t n)
 		return;
 	world_say(w, "%s.%u is asked for %s %s of %lld on %s%s%s%s%s", o->host->id.store,
 		  o->host->id.incarnation, agent_verb_name(o->verb), o->order_no,
-		  (long long)o->amount, w->members[o->member].card_no,
+		  (long long)o->amount, o->is_walk_in ? "no card" : w->members[o->member].card_no,
 		  o->package.id != NULL ? " for " : "", o->package.id != NULL ? o->package.id : "",
 		  o->of != NULL ? " of " : "", o->of != NULL ? o->of->order_no : "");
 	if (order_send(o))

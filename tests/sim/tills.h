@@ -13,7 +13,8 @@
  *       all links work, no fault has occurred since the order was sent, and no other order uses the
  *       account. The same holds for coupons and the uses of a package, once all entries are booked.
  *   J6  Refunded value always fits into its lot, unless a host has counted value that the books did
- *       not have. */
+ *       not have.
+ *   J7  A walk-in sale succeeds only if HQ can book it, and its refund only in the store that sold. */
 #ifndef TRIB_SIM_TILLS_H
 #define TRIB_SIM_TILLS_H
 
@@ -33,6 +34,7 @@ struct order {
 	size_t n_coupons;
 	const char *const *coupons; /* the rules that a sale names */
 	bool allow_partial;
+	bool is_walk_in; /* a sale without the member, or its refund */
 	int64_t cash; /* part of a sale's amount */
 	size_t n_tenders; /* 0: all is paid with stored value */
 	struct tender tenders[2];

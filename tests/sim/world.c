@@ -47,6 +47,11 @@ size_t world_member(struct world *w, const uint8_t id[ACCOUNT_ID_BYTES])
 	world_fail(w, "an account that nobody has");
 }
 
+size_t world_customer(struct world *w, const Trib__V1__Entry *e)
+{
+	return e->has_account ? world_member(w, e->account.data) : WORLD_WALK_INS;
+}
+
 void world_say(const struct world *w, const char *format, ...)
 {
 	va_list args;

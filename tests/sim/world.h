@@ -40,6 +40,7 @@
 #define WORLD_REGIONS 2
 #define WORLD_MAX_RELAYS 5 /* relays, with those that were replaced */
 #define WORLD_MAX_ACCOUNTS 3
+#define WORLD_WALK_INS WORLD_MAX_ACCOUNTS /* in place of a member */
 #define WORLD_COUPON_RULES 2
 #define WORLD_WHY_BYTES 1024
 #define WORLD_STEPS 400 /* orders of a chain, unless n_steps says otherwise */
@@ -166,5 +167,8 @@ struct arena *world_arena(struct world *w);
 
 /* The index of the member whose account it is. Fails the chain if nobody has it. */
 size_t world_member(struct world *w, const uint8_t id[ACCOUNT_ID_BYTES]);
+
+/* The entry's member; WORLD_WALK_INS if it has no account. */
+size_t world_customer(struct world *w, const Trib__V1__Entry *e);
 
 #endif

@@ -66,6 +66,7 @@ struct hq_op { /* a transaction that is not a group of ingest */
 	int64_t amount;
 	uint32_t ttl_ms;
 	size_t member; /* for OP_FACTS, OP_COUPON, OP_RELEASE and OP_REPAIR */
+	uint8_t blocked[ACCOUNT_ID_BYTES]; /* OP_REPAIR: what the repaired entry has blocked */
 	size_t to; /* OP_MOVE: the region; OP_NEW_RELAY: the relay; OP_CLOSE: the successor store */
 	size_t n_moves;
 	struct holdings_move *moves; /* they point to copies of the slices */
@@ -157,7 +158,7 @@ struct entry_row *hq_first_quarantined(const struct hq *h, uint32_t stream, size
 /* The same file: book what is in quarantine of an incarnation and a member, one transaction for
  * each entry. */
 void hq_repair(struct hq *h, uint32_t stream, size_t member);
-bool hq_write_repair(struct hq *h, const struct hq_op *op);
+bool hq_write_repair(struct hq *h, struct hq_op *op);
 void hq_on_repaired(struct hq *h, const struct hq_op *op);
 
 /* hq_link.c */

@@ -138,12 +138,13 @@ static const Trib__V1__Returned *copy_returned(struct heap *heap, const Trib__V1
 
 static void change_receipt(struct hq *h, const struct receipt_sum *r)
 {
+	const uint8_t *account = r->is_walk_in ? NULL : r->account;
 	const char *why = NULL;
 	struct receipt_row *row;
 
 	if ((uint64_t)r->key.seq >
 	    h->t->streams[hq_stream_of(h, r->key.store, r->key.incarnation)].t->n_entries)
-		hq_refuse(h, "refunds what nobody sold", r->account, r->key.seq, r->by);
+		hq_refuse(h, "refunds what nobody sold", account, r->key.seq, r->by);
 	row = hq_receipt_at(h, &r->key);
 
 	if (row->is_at_hq || row->holder != r->by)
@@ -154,7 +155,7 @@ static void change_receipt(struct hq *h, const struct receipt_sum *r)
 	else if (r->is_handed_over && r->handed != row->refunded + r->refunded)
 		why = "hands a receipt over with another sum refunded";
 	if (why != NULL)
-		hq_refuse(h, why, r->account, r->key.seq, r->by);
+		hq_refuse(h, why, account, r->key.seq, r->by);
 	disk_touch(&h->disk, row, sizeof(*row));
 	row->refunded += r->refunded;
 	row->returned = copy_returned(&h->w->heap, r->returned);

@@ -8,11 +8,13 @@
 
 void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lot, int32_t node)
 {
+	size_t member = account != NULL ? world_member(h->w, account) : WORLD_WALK_INS;
+
 	h->refusal = why;
-	if (h->w->members[world_member(h->w, account)].is_unverified || h->w->faults.n_restored > 0)
+	if (fault_is_unverified(h->w, member) || h->w->faults.n_restored > 0)
 		longjmp(h->refused, 1);
 	world_fail(h->w, "the books refuse an entry: %s (member %zu, lot %lld, node %d)", why,
-		   world_member(h->w, account), (long long)lot, node);
+		   member, (long long)lot, node);
 }
 
 struct lot_row *hq_find_lot(struct hq_account *a, int64_t lot)

@@ -33,6 +33,8 @@ void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret
 	struct hq_account *a;
 
 	*ret = (struct late_facts){ .open_day = e->business_day };
+	if (receipt_change_of(e, &c))
+		read_receipt(h, &c.key, cell, ret);
 	if (!e->has_account)
 		return;
 	a = &h->t->accounts[world_member(h->w, e->account.data)];
@@ -50,8 +52,6 @@ void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret
 				.issued = { row->terms.issued_principal, row->terms.issued_bonus }
 			};
 	}
-	if (receipt_change_of(e, &c))
-		read_receipt(h, &c.key, cell, ret);
 }
 
 const struct ingest_group *hq_build(struct hq *h)
@@ -124,13 +124,16 @@ void hq_write_late(struct hq *h, const struct ingest_group *g)
 		DISK_SET(&h->disk, of->state, INCARNATION_ENDED);
 		hq_note_release(h, stream);
 	}
-	if (!e->has_account)
+	if (!late_needs_verdict(e))
 		return;
+	if (!e->has_account)
+		world_mark(h->w, MARK_WALK_IN_LATE);
 	for (size_t i = 0; i < e->n_effects; i++)
 		hq_raise_lot(h, &h->t->accounts[world_member(h->w, e->account.data)],
 			     e->effects[i]->lot, late_excess(e, g->verdict, i));
 	disk_touch(&h->disk, row, sizeof(*row));
-	note_missing(h, g->verdict, row);
+	if (e->has_account)
+		note_missing(h, g->verdict, row);
 	row->points_forgiven = g->verdict->points_owed;
 	row->is_off_receipt = g->verdict->booked_late->is_receipt_gone;
 	if (row->is_off_receipt && receipt_change_of(e, &c)) {

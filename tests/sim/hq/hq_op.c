@@ -272,6 +272,8 @@ static bool write_receipt_grant(struct hq *h, struct hq_op *op)
 	hq_locate(h, &op->asked.receipt, &location);
 	if (sale == NULL || location.location != WANTS_AT_HQ)
 		return false;
+	if (!sale->has_account && sale->node != h->t->streams[op->stream].host->id.node)
+		return false; /* only its own store refunds a walk-in sale */
 	row = hq_receipt_at(h, &(struct receipt_key){ (int64_t)sale->seq, sale->node,
 						      sale->incarnation });
 	name.store = h->t->streams[stream].host->id.store;
@@ -286,7 +288,8 @@ static bool write_receipt_grant(struct hq *h, struct hq_op *op)
 	trib__v1__entry__pack(sale, g.entry.data);
 	g.refunded = world_has_mutant(h->w, MUTANT_REFUNDED_FORGOTTEN) ? 0 : row->refunded;
 	g.returned = (Trib__V1__Returned *)(uintptr_t)row->returned;
-	g.facts = hq_facts(h, world_member(h->w, sale->account.data), op->stream);
+	if (sale->has_account)
+		g.facts = hq_facts(h, world_member(h->w, sale->account.data), op->stream);
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT;
 	m.receipt_grant = &g;
 	hq_put_message(h, op, &m);

@@ -234,7 +234,7 @@ static bool awaits_return(const struct hq *h, size_t member)
 		     q != NULL && q <= &t->entries[t->n_entries]; q++) {
 			if (q->is_quarantined &&
 			    q->entry->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED &&
-			    world_member(h->w, q->entry->account.data) == member)
+			    world_customer(h->w, q->entry) == member)
 				return true;
 		}
 	}

@@ -11,19 +11,29 @@ void hq_quarantine(struct hq *h, const struct quarantine_row *q)
 {
 	struct stream_row *of = &h->t->streams[hq_stream_of(h, q->store, q->incarnation)];
 	struct entry_row *row = &of->t->entries[q->seq]; /* it is new */
-	size_t member;
+	bool has_key = q->has_account || q->is_walk_in;
+	size_t member = q->has_account ? world_member(h->w, q->account) : WORLD_WALK_INS;
 
-	if (!q->has_account && (of->state == INCARNATION_REVOKED || of->revoked_due != 0))
+	if (!has_key && (of->state == INCARNATION_REVOKED || of->revoked_due != 0))
 		return; /* it moves nothing */
-	if (!q->has_account || !h->w->members[world_member(h->w, q->account)].is_unverified)
+	if (!has_key || !fault_is_unverified(h->w, member))
 		world_fail(h->w, "entry %llu of %s is quarantined: %s, %s",
 			   (unsigned long long)q->seq, of->host->line.name, q->reason, q->detail);
-	member = world_member(h->w, q->account);
+	if (q->is_walk_in)
+		world_mark(h->w, MARK_WALK_IN_QUARANTINED);
 	world_say(h->w, "entry %llu of %s is quarantined: %s", (unsigned long long)q->seq,
 		  of->host->line.name, q->detail);
 	world_mark(h->w, of->n_quarantined[member] > 0 ? MARK_BLOCKED : MARK_QUARANTINED);
 	row->is_quarantined = row->was_quarantined = true;
 	DISK_SET(&h->disk, of->n_quarantined[member], of->n_quarantined[member] + 1);
+}
+
+static void find_blocked(const Trib__V1__Entry *e, uint8_t ret[ACCOUNT_ID_BYTES])
+{
+	if (e->has_account)
+		memcpy(ret, e->account.data, ACCOUNT_ID_BYTES);
+	else
+		ingest_walk_in_key(e, ret);
 }
 
 void hq_load_blocks(struct hq *h)
@@ -34,10 +44,14 @@ void hq_load_blocks(struct hq *h)
 	for (size_t i = 0; i < h->t->n_streams; i++) {
 		const struct stream_row *of = &h->t->streams[i];
 
-		for (size_t k = 0; k < h->w->n_members; k++) {
-			if (of->n_quarantined[k] > 0)
-				ingest_block(h->ingest, of->host->id.node, of->host->id.incarnation,
-					     h->w->members[k].id, of->n_quarantined[k]);
+		for (uint64_t seq = 1; seq <= of->t->n_entries; seq++) {
+			uint8_t key[ACCOUNT_ID_BYTES];
+
+			if (!of->t->entries[seq].is_quarantined)
+				continue;
+			find_blocked(of->t->entries[seq].entry, key);
+			ingest_block(h->ingest, of->host->id.node, of->host->id.incarnation, key,
+				     1);
 		}
 	}
 }
@@ -55,7 +69,7 @@ struct entry_row *hq_first_quarantined(const struct hq *h, uint32_t stream, size
 
 	if (h->t->streams[stream].n_quarantined[member] == 0)
 		return NULL;
-	while (!row->is_quarantined || world_member(h->w, row->entry->account.data) != member)
+	while (!row->is_quarantined || world_customer(h->w, row->entry) != member)
 		row++;
 	return row;
 }
@@ -143,7 +157,8 @@ static bool book(struct hq *h, const struct hq_op *op, struct entry_row *row)
 	if (x.lacking_rules != 0)
 		return false; /* HQ lacks the rules still */
 	x.write_off = &write_off;
-	read_books(h, op, &x.books);
+	if (e->has_account)
+		read_books(h, op, &x.books);
 	if (!try_repair(h, &x)) {
 		x.books.is_receipt_refused = true;
 		if (!try_repair(h, &x))
@@ -154,13 +169,13 @@ static bool book(struct hq *h, const struct hq_op *op, struct entry_row *row)
 	return true;
 }
 
-bool hq_write_repair(struct hq *h, const struct hq_op *op)
+bool hq_write_repair(struct hq *h, struct hq_op *op)
 {
 	struct entry_row *row = hq_first_quarantined(h, op->stream, op->member);
-	struct hq_account *a = &h->t->accounts[op->member];
+	struct hq_account *a = op->member != WORLD_WALK_INS ? &h->t->accounts[op->member] : NULL;
 	struct stream_row *of = &h->t->streams[op->stream];
 
-	if (row != NULL && !a->is_known && fault_may_lose(h->w) && h->w->is_resting) {
+	if (row != NULL && a != NULL && !a->is_known && fault_may_lose(h->w) && h->w->is_resting) {
 		/* Its opening is lost, so the card is opened again. */
 		DISK_SET(&h->disk, a->is_known, true);
 		DISK_SET(&h->disk, a->home, h->t->successor_store_of[of->host->store]);
@@ -170,10 +185,12 @@ bool hq_write_repair(struct hq *h, const struct hq_op *op)
 		return false;
 	world_say(h->w, "entry %llu of %s is repaired", (unsigned long long)row->entry->seq,
 		  of->host->line.name);
+	find_blocked(row->entry, op->blocked);
 	DISK_SET(&h->disk, row->is_quarantined, false);
 	DISK_SET(&h->disk, of->n_quarantined[op->member], of->n_quarantined[op->member] - 1);
 	DISK_SET(&h->disk, h->t->last_booked, row);
-	if (of->state == INCARNATION_ENDED && !world_has_mutant(h->w, MUTANT_REPAIR_STRANDS))
+	if (a != NULL && of->state == INCARNATION_ENDED &&
+	    !world_has_mutant(h->w, MUTANT_REPAIR_STRANDS))
 		DISK_SET(&h->disk, of->is_release_due[op->member], true);
 	return true;
 }
@@ -190,6 +207,6 @@ void hq_on_repaired(struct hq *h, const struct hq_op *op)
 {
 	const struct agent_identity *id = &h->t->streams[op->stream].host->id;
 
-	ingest_unblock(h->ingest, id->node, id->incarnation, h->w->members[op->member].id);
+	ingest_unblock(h->ingest, id->node, id->incarnation, op->blocked);
 	hq_repair(h, op->stream, op->member);
 }

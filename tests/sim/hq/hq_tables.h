@@ -81,7 +81,7 @@ struct stream_row { /* of one host: its journal as booked, its down log */
 	bool is_end_due;
 	bool is_promised; /* its host gets the next incarnation */
 	bool is_release_due[WORLD_MAX_ACCOUNTS];
-	uint64_t n_quarantined[WORLD_MAX_ACCOUNTS];
+	uint64_t n_quarantined[WORLD_WALK_INS + 1]; /* by member */
 	uint64_t n_releases[WORLD_MAX_ACCOUNTS];
 	uint64_t stranded_seq; /* the first grant under way when it was fenced; 0: none */
 	struct host_tables *t; /* only its entries and down messages are used */

@@ -167,7 +167,8 @@ static void apply(struct host *b, struct down_row *row, struct granted *g)
 		ask(b, row);
 		break;
 	case TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT:
-		host_learn(b, m->receipt_grant->facts);
+		if (m->receipt_grant->facts != NULL)
+			host_learn(b, m->receipt_grant->facts);
 		take_receipt(b, m->receipt_grant);
 		note_want(b, g, m->receipt_grant->want);
 		break;

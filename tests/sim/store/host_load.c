@@ -9,8 +9,11 @@
 
 static bool load_account(struct host *b, const uint8_t *id)
 {
-	const struct account_row *row = &b->t->accounts[world_member(b->w, id)];
+	const struct account_row *row;
 
+	if (id == NULL) /* a walk-in sale */
+		return false;
+	row = &b->t->accounts[world_member(b->w, id)];
 	if (row->is_known)
 		account_copy(&b->account, &row->account);
 	return row->is_known;
@@ -166,6 +169,8 @@ static bool has_stranded(const struct host *b, const Trib__V1__Entry *receipt)
 	const Trib__V1__SliceEffect *f = entry_package(receipt);
 	struct item_sum x;
 
+	if (!receipt->has_account)
+		return false;
 	if (f == NULL)
 		return b->t->accounts[world_member(b->w, receipt->account.data)].has_stranded;
 	return b->loaded.has_account && items_find(&b->account, (int32_t)f->unit, f->lot, &x) &&
@@ -325,9 +330,9 @@ void host_load(struct host *b, const struct agent_command *c)
 		load_question(b, c->own.down);
 	else if (c->account != NULL)
 		l->has_account = load_account(b, c->account);
-	else if (c->verb != AGENT_VERB_CANCEL)
+	else if (c->card_no != NULL)
 		load_card(b, c);
-	else if (l->by_order.is_found && l->by_order.status == 201)
+	else if (c->verb == AGENT_VERB_CANCEL && l->by_order.is_found && l->by_order.status == 201)
 		load_receipt(b, l->by_order.seq);
 	if (history_incarnation(l->by_order.seq) != 0 &&
 	    host_entry(b, l->by_order.seq)->has_account) {
