@@ -1,4 +1,4 @@
--- schema: 2996f10de9fa235150de47bc7fa1f3e6092a8ea34d654a1c2afca1f7fb277373
+-- schema: 2ac5a047f4dc00f49ac43d1de77f62d3fb47ffd55bdaf46e0187e7a07a0af557
 -- `tribctl store set --top-ups no` forbids top-ups in a store.
 -- PostgreSQL 17 refuses to add a column with a default to a table whose row type a function's body uses.
 ALTER TABLE trib.store ADD allows_top_ups boolean;

@@ -5,8 +5,8 @@
 --   the journal ──read_payments()──> trib.payment ─┘                  └─> paid_not_booked, booked_not_paid,
 --                                                                         other_amount: open until explained
 --
--- A bill has all payments of a store, but the books have only the receipts with a card. So a line that the books lack
--- is a sale without a card, unless something shows that it had one.
+-- A bill has all payments of a store, but the books have only what the tills have sent. So a line that the books lack
+-- is a sale without a card that no till has sent, unless something shows that it had one.
 --
 -- A channel takes a refund from the merchant account that received the payment. If another store made the refund, its
 -- row of trib.payment names the receiving store in `received_by`, and results and findings are that store's.

@@ -36,14 +36,16 @@ LANGUAGE sql STABLE AS $$
 	WHERE store > 0 AND i.booked_seq > coalesce(c.seq, 0)
 $$;
 
--- Returns the 5-minute slots of a range of booked entries, from the business day `first_day` on.
+-- Returns the 5-minute slots of a range of booked entries, from the business day `first_day` on. A walk-in sale counts
+-- twice: as a sale, and as the kind -36.
 CREATE OR REPLACE FUNCTION trib.slots_of(
 	store integer, incarnation integer, from_seq bigint, to_seq bigint, first_day date
 )
 RETURNS SETOF trib.slot_total
 LANGUAGE sql STABLE AS $$
-	SELECT 5, e.business_day, $1, x.slot, x.kind, sum(x.count), sum(x.amount)
-	FROM trib.entry e, trib.slot_of(e.kind, e.at, e.amount, e.cancels) x
+	SELECT 5, e.business_day, $1, x.slot, k.kind, sum(x.count), sum(x.amount)
+	FROM trib.entry e, trib.slot_of(e.kind, e.at, e.amount, e.cancels) x,
+		LATERAL (SELECT x.kind UNION ALL SELECT -x.kind WHERE x.kind = 36 AND e.account IS NULL) k(kind)
 	WHERE e.store = $1
 		AND e.incarnation = $2
 		AND e.first_seq BETWEEN $3 - 511 AND $4
@@ -337,7 +339,7 @@ CREATE OR REPLACE FUNCTION trib.today(who text, rights text[]) RETURNS jsonb LAN
 				WHERE t.kind = k.kind AND is_past
 			)
 		)
-		FROM (VALUES (35, 'top_ups'), (36, 'sales'), (37, 'refunds')) k(kind, name)
+		FROM (VALUES (35, 'top_ups'), (36, 'sales'), (-36, 'walk_in_sales'), (37, 'refunds')) k(kind, name)
 	) || jsonb_build_object(
 		'business_day', now.day,
 		'coverage', trib.coverage(),

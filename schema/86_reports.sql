@@ -93,6 +93,7 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 	GROUP BY 1, 2
 $$;
 
+-- Once the chain has walk-in sales, two more figures show their part of each group that is not an item.
 CREATE OR REPLACE FUNCTION trib.sales_report(r trib.report_request)
 RETURNS TABLE (key integer, item text, rank numeric, figures jsonb)
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
@@ -102,11 +103,18 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 			'net', gross - discounts - refunds,
 			'average_order', CASE WHEN orders > 0 THEN round((gross - discounts) / orders) END
 		) || CASE WHEN r.grouped_by IN ('category', 'sku') THEN jsonb_build_object('qty', qty) ELSE '{}' END
+		|| coalesce(walk_ins, '{}')
 	FROM trib.report_groups(
 		r,
 		CASE WHEN r.grouped_by IN ('tender', 'cashier', 'category', 'sku') THEN r.grouped_by ELSE 'sales' END,
 		r.grouped_by IN ('tender', 'cashier', 'category', 'sku')
 	) g(key, item, orders, gross, discounts, refunds, qty)
+	LEFT JOIN (
+		SELECT key, jsonb_build_object('walk_in_orders', n1, 'walk_in_net', n2 - n3 - n4) AS walk_ins
+		FROM trib.report_groups(r, 'walk_ins', false)
+		WHERE r.grouped_by NOT IN ('tender', 'cashier', 'category', 'sku')
+			AND EXISTS (SELECT FROM trib.report_sum WHERE topic = 'walk_ins')
+	) w USING (key)
 $$;
 
 CREATE OR REPLACE FUNCTION trib.top_ups_report(r trib.report_request)
@@ -687,9 +695,12 @@ CREATE OR REPLACE VIEW trib.seen_sum AS
 	WHERE x.period = 'day' AND trib.sees_store(x.store);
 
 CREATE OR REPLACE VIEW book.sales_day AS
-	SELECT store, business_day, n1 AS orders, n2 AS gross, n3 AS discounts, n4 AS refunds, n2 - n3 - n4 AS net
-	FROM trib.seen_sum
-	WHERE topic = 'sales';
+	SELECT store, business_day, s.n1 AS orders, s.n2 AS gross, s.n3 AS discounts, s.n4 AS refunds,
+		s.n2 - s.n3 - s.n4 AS net,
+		coalesce(w.n1, 0) AS walk_in_orders, coalesce(w.n2 - w.n3 - w.n4, 0) AS walk_in_net
+	FROM trib.seen_sum s
+	LEFT JOIN (SELECT * FROM trib.seen_sum WHERE topic = 'walk_ins') w USING (store, business_day)
+	WHERE s.topic = 'sales';
 SELECT trib.publish_view('sales_day', 'tributary_report');
 
 CREATE OR REPLACE VIEW book.sales_split AS

@@ -144,7 +144,7 @@ COMMENT ON COLUMN book.day.tills IS
 	'The same by the tills, or null if they gave none. 收银系统的储值消费净额（分）；空：未提供。';
 COMMENT ON COLUMN book.day.difference IS 'Books less tills, in fen. 账面减收银系统的差额（分）。';
 COMMENT ON COLUMN book.day.sales IS
-	'Sales with a card, by all tenders, less cancellations, in fen. 扣除撤销后的会员消费金额，含各种支付方式（分）。';
+	'All sales, by all tenders, less cancellations, in fen. 扣除撤销后的消费金额，含各种支付方式（分）。';
 COMMENT ON COLUMN book.day.top_ups IS 'Paid for top-ups, less cancellations, in fen. 扣除撤销后的充值实收（分）。';
 COMMENT ON COLUMN book.day.refunds IS 'Refunds of sales and top-ups, in fen. 消费退款和充值退款（分）。';
 COMMENT ON COLUMN book.day.closed_by IS
@@ -316,6 +316,8 @@ COMMENT ON COLUMN book.sales_day.gross IS 'The list amount, less cancellations, 
 COMMENT ON COLUMN book.sales_day.discounts IS 'Discounts and what points paid, in fen. 优惠和积分抵现（分）。';
 COMMENT ON COLUMN book.sales_day.refunds IS 'Refunds on this day in this store, in fen. 当天在本店的退款（分）。';
 COMMENT ON COLUMN book.sales_day.net IS 'What was paid, less refunds, in fen. 扣除退款后的实收金额（分）。';
+COMMENT ON COLUMN book.sales_day.walk_in_orders IS 'The part of orders without a member. 其中散客消费的订单数。';
+COMMENT ON COLUMN book.sales_day.walk_in_net IS 'The part of net without a member, in fen. 其中散客消费的净销售额（分）。';
 
 COMMENT ON VIEW book.sales_split IS
 	'The same by tender, cashier, category and SKU. Filter by split_by. '

@@ -201,7 +201,8 @@ static int report_sales(struct ctl *ctl, const struct args *args)
 		.prefix = "sales",
 		.compared = "net",
 		.totals =
-			"groups:sales.gross groups:sales.discounts groups:sales.refunds groups:sales.net"
+			"groups:sales.gross groups:sales.discounts groups:sales.refunds groups:sales.net "
+			"groups:sales.walk_in_net"
 	};
 
 	return show(ctl, args, &r);

@@ -147,12 +147,13 @@ const struct command transaction_commands[] = {
 	  .zh = "交易明细：从新到旧列出消费、充值、退款和撤销",
 	  .more_en =
 		  "Without days, the list has the last 30; with --number or --account, all days.\n"
-		  "The kinds are sale, refund, top_up, refund_top_up, points_redeemed and\n"
-		  "cancellation. With -o xlsx, HQ writes the whole result, whatever --limit says.",
+		  "The kinds are sale, refund, top_up, refund_top_up, points_redeemed,\n"
+		  "cancellation and walk_in.\n"
+		  "With -o xlsx, HQ writes the whole result, whatever --limit says.",
 	  .more_zh = "不指定日期时列出最近 30 天；\n"
 		     "给出 --number 或 --account 时不限日期。\n"
 		     "类型有 sale、refund、top_up、refund_top_up、\n"
-		     "points_redeemed 和 cancellation。\n"
+		     "points_redeemed、cancellation 和 walk_in。\n"
 		     "使用 -o xlsx 时由总部导出全部结果，不受 --limit 限制。" },
 	{ .verb = { "show", transaction_show },
 	  .positions = { { "TXN", true } },

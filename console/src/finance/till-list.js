@@ -19,8 +19,8 @@ export const TillList = {
       const { orders } = await post('/till-lists', { file: await encodeUpload(file) })
       if (orders.length > ORDERS_MAX)
         throw mistake(
-          '清单超过 20,000 笔订单。请只导出本店当天的会员订单。',
-          'The list has more than 20,000 orders. Export only this store’s orders with a card, for this day.',
+          '清单超过 20,000 笔订单。请只导出本店当天已上传的订单。',
+          'The list has more than 20,000 orders. Export only the orders that this store has sent, for this day.',
         )
       props.done(await post(props.path + '/comparison', { orders }))
       notify(t(`已核对 ${count(orders.length)} 笔订单。`, `Orders compared: ${count(orders.length)}.`))

@@ -175,8 +175,8 @@ export const Result = reportScreen({
       <h2>${t('按月份和法人主体', 'By month and legal entity')}</h2>
       <p class="hint">
         ${t(
-          '只含用卡的订单，不含销项税额，也未扣除商品成本。手续费来自已上传的渠道账单。',
-          'Only orders with a card, without output VAT, and before the cost of goods. Fees come from uploaded bills.',
+          '只含已入账的订单，不含销项税额，也未扣除商品成本。手续费来自已上传的渠道账单。',
+          'Only booked orders, without output VAT, and before the cost of goods. Fees come from uploaded bills.',
         )}
       </p>
       <${NetChart} report=${report} />

@@ -11,6 +11,7 @@ const summed = report => ({
 
 const before = (title, field) => ({ title, kind: 'money', minor: true, value: row => row.previous?.[field] })
 const isCompared = report => report.groups.some(row => row.previous)
+const hasWalkIns = report => report.groups.some(row => row.walk_in_orders || row.walk_in_net)
 
 function salesColumns(report) {
   const sum = summed(report)
@@ -27,6 +28,7 @@ function salesColumns(report) {
     column(t('优惠', 'Discounts'), 'money', 'discounts', { total: sum.total, minor: true }),
     column(t('退款', 'Refunds'), 'money', 'refunds', { total: sum.total, minor: true }),
     column(t('净销售额', 'Net sales'), 'money', 'net', sum),
+    hasWalkIns(report) && column(t('其中散客', 'Of that, walk-in'), 'money', 'walk_in_net', { ...sum, minor: true }),
     column(t('客单价', 'Average order'), 'money', 'average_order', { minor: true }),
     isCompared(report) && before(t('上期净销售额', 'Net before'), 'net'),
   ].filter(Boolean)

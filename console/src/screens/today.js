@@ -66,6 +66,9 @@ const Tasks = ({ tasks, now }) => html`<section class="card tasks">
 
 const orders = n => t(`${count(n)} 笔`, n === 1 ? '1 order' : `${count(n)} orders`)
 
+const ofWhichWalkIns = ({ amount, count: n }) =>
+  n > 0 ? t(`（其中散客 ${count(n)} 笔，${money(amount)}）`, ` (${count(n)} walk-in, ${money(amount)})`) : ''
+
 function versusLastWeek(comparison, field) {
   const { amount, last_week: before } = comparison[field]
   if (!before) return ''
@@ -92,7 +95,7 @@ function RelayMetrics({ of: { sales, top_ups: topUps, refunds, coverage } }) {
     value=${isWhole ? money(amount) : atLeast(amount)}
   />`
   return html`<dl class="card metrics">
-    ${metric(t('会员消费', 'Member sales'), sales)}
+    ${metric(t('消费', 'Sales'), sales)}
     ${metric(t('充值', 'Top-ups'), topUps)}
     ${metric(t('退款', 'Refunds'), refunds)}
     <${Metric}
@@ -139,6 +142,7 @@ export const Today = {
           default: ({
             as_of: now,
             sales,
+            walk_in_sales: walkIns,
             top_ups: topUps,
             refunds,
             owed,
@@ -155,10 +159,10 @@ export const Today = {
               : html`
                   <dl class="card metrics">
                     <${Sum}
-                      title=${t('会员消费', 'Member sales')}
+                      title=${walkIns.count > 0 ? t('消费', 'Sales') : t('会员消费', 'Member sales')}
                       of=${sales}
                       coverage=${coverage}
-                      compared=${versusLastWeek(comparison, 'sales')}
+                      compared=${ofWhichWalkIns(walkIns) + versusLastWeek(comparison, 'sales')}
                     />
                     <${Sum}
                       title=${t('充值', 'Top-ups')}

@@ -18,6 +18,7 @@ const kindOptions = () => [
   ...Object.entries(KINDS).map(([kind, words]) => [kind, t(...words)]),
   ['cancellation', t('撤销', 'Cancellation')],
   ['sale,refund', t('消费及退款', 'Sales and their refunds')],
+  ['walk_in', t('散客消费及退款', 'Walk-in sales and their refunds')],
   ['top_up,refund_top_up', t('充值及退款', 'Top-ups and their refunds')],
 ]
 

@@ -15,7 +15,8 @@ const named = kind => (KINDS[kind] ? t(...KINDS[kind]) : kind)
 export const cancellationName = kind => named(kind) + t('撤销', ' cancelled')
 export const kindName = item =>
   (item.is_cancellation ? cancellationName(item.kind) : named(item.kind)) +
-  (item.package ? t('（次卡）', ' (package)') : '')
+  (item.package ? t('（次卡）', ' (package)') : '') +
+  (item.walk_in ? t('（散客）', ' (walk-in)') : '')
 
 /* `filters` has the names of the API's parameters. */
 export const TransactionsLink = ({ filters }) =>

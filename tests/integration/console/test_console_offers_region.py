@@ -362,7 +362,7 @@ class Pages(ConsoleCase):
             return words in self.page.text()
         wait_until(lambda: shows("waiting to upload: 1."))
         self.assertEqual(self.page.texts("nav a"), ["Today", "Stores"])
-        self.assertEqual(self.page.metrics(), {"Member sales": yuan(before + 4321 + self.sold_today("0202")),
+        self.assertEqual(self.page.metrics(), {"Sales": yuan(before + 4321 + self.sold_today("0202")),
                                                "Top-ups": "¥1,400.00", "Refunds": "¥0.00",
                                                "Liability": "Unknown"})
         self.assertEqual(self.page.rows()[0], ["0201Wulinmen", "●Online", yuan(before + 4321), "¥600.00", "¥0.00"])

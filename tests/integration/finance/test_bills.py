@@ -60,6 +60,17 @@ class Bills(BillCase):
         self.assertIn("already", self.match("wechat", text.encode("gbk")))
         self.assertEqual((self.tables(), self.open()), (before, {}))
 
+    def test_a_walk_in_sale_and_its_refund_are_matched_and_in_the_vouchers(self):
+        store_code = self.merchant("wechat")
+        self.post(store_code, "sales", order_no="S1", walk_in=True, amount=3000,
+                  tenders=[{"type": "wechat", "amount": 3000, "payment_ref": f"{store_code}w1"}])
+        self.post(store_code, "refunds", order_no="R1", of={"store": store_code, "order_no": "S1"}, amount=500)
+        lines = [self.line("w1", "S1", 3000), self.line("w1", "S1", -500, refund_no="R1")]
+        self.match("wechat", bill_files.wechat(self.number, self.today, lines))
+        self.assertEqual(self.results(), ["matched", "refund"])
+        self.assertRegex(self.chain.tribctl_status("voucher", "list", self.today[:7], store_code)[1],
+                         r"tender_clearing .* wechat +30\.00")
+
     def test_alipay_s_bill_is_matched_again_when_an_offline_store_is_back(self):
         store_code = self.merchant("alipay")
         self.chain.wait_booked()

@@ -114,6 +114,8 @@ static bool fill(struct export_row *ret, const PGresult *rows, int row, void *re
 	put_word(ret, KIND, &kinds[x.t.kind]);
 	if (x.t.is_cancellation)
 		export_put(ret, KIND, export_word(ret, " cancelled", "撤销"));
+	if (entry_is_walk_in(x.t.e))
+		export_put(ret, KIND, export_word(ret, " (walk-in)", "（散客）"));
 	export_put(ret, ORDER_NO, x.order_no);
 	export_put(ret, CASHIER, x.t.e->operator_);
 	if (x.t.kind == TRIB__V1__ENTRY__BODY_SALE || x.t.kind == TRIB__V1__ENTRY__BODY_REFUND)

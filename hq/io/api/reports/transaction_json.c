@@ -59,6 +59,7 @@ bool transaction_row_read(struct transaction_reader *r, const PGresult *rows, in
 	ret->store = e->node == 0 ? "HQ" : pg_text(rows, row, LISTED_CODE);
 	ret->card = r->sees_accounts && e->has_account ? pg_text(rows, row, LISTED_CARD_NO_MASKED) :
 							 NULL;
+	ret->may_see_reason = r->sees_accounts;
 	return true;
 }
 
@@ -84,6 +85,8 @@ json_t *transaction_json(const struct transaction_row *x)
 	if (e->approved_by != NULL)
 		sqljson_set(item, json_pack("{s:s}", "approved_by", e->approved_by));
 	api_entry_set_package(item, e);
+	if (entry_is_walk_in(e))
+		sqljson_set(item, json_pack("{s:b}", "walk_in", 1));
 	if (item != NULL && x->card != NULL) {
 		account_format(e->account.data, account);
 		sqljson_set(item,
@@ -186,7 +189,7 @@ static const char *reason_of(const struct transaction_row *x)
 {
 	const Trib__V1__Entry *e = x->t.e;
 
-	if (x->card == NULL)
+	if (!x->may_see_reason)
 		return NULL;
 	if (e->node == 0 && e->decision != NULL)
 		return e->decision->reason;

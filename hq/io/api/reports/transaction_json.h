@@ -13,6 +13,7 @@ struct transaction_row {
 	char txn[TXN_TEXT_BYTES], order_no[ORDER_NO_MAX + 1];
 	const char *store; /* its code */
 	const char *card; /* masked; NULL: the caller may not see accounts */
+	bool may_see_reason;
 };
 
 struct transaction_reader {

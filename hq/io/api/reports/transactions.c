@@ -16,7 +16,8 @@
 #define PAGE_DEFAULT 100
 #define NUMBER_MAX_BYTES 127 /* so that its length is one byte in an entry */
 #define CURSOR_PARTS 5
-#define KINDS_TEXT "sale, refund, top_up, refund_top_up, points_redeemed, cancellation"
+#define KINDS_TEXT "sale, refund, top_up, refund_top_up, points_redeemed, cancellation, walk_in"
+#define KIND_WALK_IN 1 /* no order has this kind */
 
 struct search {
 	struct http_request *req;
@@ -52,6 +53,8 @@ static int kind_named(const char *name, size_t len)
 		    strncmp(entry_kind_name(kind), name, len) == 0)
 			return kind;
 	}
+	if (len == strlen("walk_in") && strncmp(name, "walk_in", len) == 0)
+		return KIND_WALK_IN;
 	return len == strlen("cancellation") && strncmp(name, "cancellation", len) == 0 ? 0 : -1;
 }
 

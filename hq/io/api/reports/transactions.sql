@@ -14,7 +14,8 @@ FROM trib.read_report_request(@from::date, @to::date, 'day', @store, @region::in
 
 -- name: listed(from, to, stores, accounts, number, kinds, cashier, tender, least, most, cursor, limit, lang)
 -- columns: store, incarnation, seq, bytes, code, card_no_masked, store_name, next
--- The transactions that pass the filters, newest first. A null filters nothing. The kind 0 stands for cancellations.
+-- The transactions that pass the filters, newest first. A null filters nothing. The kind 0 stands for cancellations,
+-- and 1 for walk-in sales and their refunds.
 -- The filter by tender only looks for its name, so the caller must check each row. A position is the business day since
 -- 1970, the time in milliseconds, store, incarnation and seq.
 --
@@ -53,6 +54,7 @@ FROM (
 				@kinds::int4[] IS NULL
 				OR trib.order_kind(e.kind, e.cancels, e.bytes) = ANY (@kinds)
 				OR 0 = ANY (@kinds) AND (e.cancels IS NOT NULL OR e.kind = 51)
+				OR 1 = ANY (@kinds) AND e.account IS NULL
 			)
 			AND (
 				@tender::text IS NULL
@@ -113,6 +115,24 @@ entries AS (
 		OFFSET 0 -- keeps the subquery apart, so that it is run for one account at a time
 	) e
 	WHERE trib.origin_of(ARRAY[e.store, e.incarnation, e.seq], e.kind, e.bytes) = own.origin
+	UNION ALL
+	-- No index finds the refunds of a walk-in sale. Its store's later days are read, but only if it has any.
+	SELECT j.store, j.incarnation, j.first_seq + e.n - 1, e.bytes, e.at, e.account, false
+	FROM own
+	JOIN trib.receipt r ON (r.store, r.incarnation, r.seq) = (own.origin[1], own.origin[2], own.origin[3]),
+		trib.entry_at(r.store, r.incarnation, r.seq) sale,
+		trib.journal j,
+		unnest(j.kind, j.at, j.account, j.bytes) WITH ORDINALITY e(kind, at, account, bytes, n)
+	WHERE own.account IS NULL
+		AND j.store = own.store AND j.business_day >= sale.business_day - 1 AND j.kind && '{37, 51}'
+		AND CASE WHEN e.kind IN (37, 51) AND e.account IS NULL THEN
+			trib.origin_of(ARRAY[j.store, j.incarnation, j.first_seq + e.n - 1], e.kind, e.bytes)
+				= own.origin
+		END
+		AND NOT EXISTS (
+			SELECT FROM trib.quarantine q
+			WHERE (q.store, q.incarnation, q.seq) = (j.store, j.incarnation, j.first_seq + e.n - 1)
+		)
 )
 SELECT e.store, e.incarnation, e.seq, e.bytes,
 	(SELECT s.code FROM trib.store s WHERE s.store = e.store AND (s.store > 0 OR trib.sees_chain())),
