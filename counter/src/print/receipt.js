@@ -112,7 +112,7 @@ const pointsOf = order =>
 
 /* The phone number and the cards are masked by the host. A receipt has no name, since it may be left behind. */
 function memberRows(orders, member) {
-  const balance = orders.filter(order => order.balance).at(-1)?.balance
+  const balance = orders.filter(order => order.balance && !order.walk_in).at(-1)?.balance
   const who = member?.member?.phone ?? member?.cards?.[0]
   const gained = orders.reduce((total, order) => total + pointsOf(order), 0)
   if (!balance) return []

@@ -45,7 +45,7 @@ function Member({ isEditable }) {
   if (!member)
     return html`<div class="member nobody">
       <${Icon} of="scan" />
-      <p>${t('请扫会员卡，或输入手机号', "Scan the member's card, or type a phone number")}</p>
+      <p>${t('散客。会员请扫卡，或输入手机号', 'Walk-in. For a member, scan the card or type a phone number')}</p>
     </div>`
   const { balance, available_here: here } = slot.order.result ?? member
   const figures = isOffline()

@@ -12,6 +12,7 @@ import {
   draft,
   edit,
   isPaying,
+  isWalkIn,
   maySpend,
   payingExtra,
   planned,
@@ -112,7 +113,7 @@ function takeReference(text) {
 export async function takePaymentScan(text) {
   entry.error = null
   const isLikeCard = !sale.cardNo && sale.member?.cards.some(masked => masked.slice(-4) === text.slice(-4))
-  if (sale.member && sale.tender && sale.tender !== 'cash' && !isLikeCard) await takeReference(text)
+  if ((sale.member || isWalkIn()) && sale.tender && sale.tender !== 'cash' && !isLikeCard) await takeReference(text)
   else if (!sale.cardNo && !articleOfCode(text)) await findMember(text)
   else if (isPaymentCode(text)) throw PAYMENT_CODE
   else if (text !== sale.cardNo)
@@ -153,6 +154,7 @@ function readTender(due, isPart) {
 /* Asks if the account has just paid this amount, or if another draft may do so. The host is asked, because the other
  * sale may have been made at another lane, or before this browser lost its data. */
 async function isMeantAgain(payable) {
+  if (isWalkIn()) return true
   const { account } = draft()
   const [{ activities }] = await Promise.all([call('GET', `/accounts/${account}/activities?limit=20`), readDrafts()])
   const known = [...activities.filter(one => one.cancels), ...draft().earlier].map(one => one.order_no)
@@ -225,7 +227,7 @@ async function submit({ quote, stored }) {
   const { order } = slot
   const body = { ...cart(), ...payment({ quote, stored }) }
   const { data } = order
-  let needsPin = sale.member.has_pin && (stored > 0 || quote.points_used > 0 || isPaying('use'))
+  let needsPin = sale.member?.has_pin && (stored > 0 || quote.points_used > 0 || isPaying('use'))
   let wrong
   for (;;) {
     const pin = needsPin ? (sale.pin ?? (await askPin(wrong))) : undefined

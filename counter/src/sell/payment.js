@@ -16,7 +16,7 @@ import {
   togglePoints,
 } from './checkout.js'
 import { kindInWords, usesInWords } from './extras.js'
-import { draft, edit, isPaying, maySpend, payingExtra, sale, slot, spendable } from './sale.js'
+import { draft, edit, isPaying, isWalkIn, maySpend, payingExtra, sale, slot, spendable } from './sale.js'
 import { shortMoney } from './tiles.js'
 
 const TENDERS = [['cash', 'F1'], ['wechat', 'F2'], ['alipay', 'F3'], ['bank_card', 'F4'], ['other']]
@@ -87,7 +87,7 @@ function Shares() {
     action=${html`<${Link} text=${t('退还', 'Hand back')} act=${() => handBack(at)} />`}
   />`
   return html`<ul class="shares">
-    ${!isPaying('package') && html`<${isPaying('use') ? UseShare : CardShare} />`}
+    ${!isPaying('package') && !isWalkIn() && html`<${isPaying('use') ? UseShare : CardShare} />`}
     ${(sale.plan.points || draft().points > 0) && html`<${PointsShare} />`}
     ${draft().received.map(received)}
   </ul>`
@@ -164,7 +164,7 @@ const Terminal = () => html`<div class="stack">
 function Contents() {
   if (sale.searches.length > 0)
     return html`<p class="empty" aria-busy="true">${t('正在查找会员…', 'Looking for the member…')}</p>`
-  if (!sale.member)
+  if (!sale.member && !isWalkIn())
     return html`<p class="empty">
       ${t('请扫会员卡。也可以返回，输入手机号查找会员。', "Scan the member's card, or go back and type a phone number.")}
     </p>`
@@ -208,6 +208,7 @@ export function Payment() {
       <${Button} text=${t('返回', 'Back')} kind="link" shortcut="Esc" disabled=${entry.isBusy} act=${back} />
     </header>
     <${Turn} />
+    ${isWalkIn() && html`<p class="turn">${t('散客消费', 'Walk-in sale')}</p>`}
     <${Contents} />
     <${Refusal} of=${entry.error ?? sale.error} />
     <${Button}

@@ -10,7 +10,7 @@ import { extraOf, usesInWords } from './extras.js'
 import { discard, handBackInWords } from './held.js'
 import { Change } from './payment.js'
 import { printSale } from './receipt.js'
-import { draft, goOn, isOtherOrder, outcome, remainder, sale, slot, sum, valueOf } from './sale.js'
+import { draft, goOn, isOtherOrder, isWalkIn, outcome, remainder, sale, slot, sum, valueOf } from './sale.js'
 
 /* By tender, how much more the cashier has received than the sale has. It differs if an earlier attempt won (CT1). */
 function differences() {
@@ -73,8 +73,8 @@ export function Paid() {
       ${extraFigures(answer).map(([name, value]) => html`<${Figure} name=${name} value=${value} />`)}
       ${tenders.map(({ type, amount }) => html`<${Figure} name=${tenderName(type)} value=${money(amount)} />`)}
       ${used > 0 && html`<${Figure} name=${t('使用积分', 'Points used')} value=${count(used)} />`}
-      <${Figure} name=${t('卡内余额', 'Balance')} value=${money(valueOf(balance))} />
-      <${Figure} name=${t('本次积分', 'Points earned')} value=${'+' + count(earned)} />
+      ${!answer.walk_in && html`<${Figure} name=${t('卡内余额', 'Balance')} value=${money(valueOf(balance))} />`}
+      ${!answer.walk_in && html`<${Figure} name=${t('本次积分', 'Points earned')} value=${'+' + count(earned)} />`}
       <${Figure} name=${t('小票号', 'Receipt')} value=${txn} />
     </dl>
     ${change > 0 && html`<${Change} of=${change} />`}
@@ -120,12 +120,17 @@ const Choices = () => html`<div class="stack">
   </div>
 </div>`
 
+const doNotRepeat = () =>
+  isWalkIn()
+    ? t('还不知道是否已入账，请勿另开一单。', 'This sale may have been recorded. Do not enter it as a new one.')
+    : t('还不知道是否已扣款，请勿另开一单。', 'The card may have been charged. Do not enter this sale as a new one.')
+
 export const Unknown = () => html`<section class="panel outcome unknown">
   <span class="mark" aria-hidden="true">?</span>
   <h2 role="alert">${t('收款结果未知', 'Result unknown')}</h2>
   <p class="figure">${draft().extras[0]?.uses ? usesInWords(draft().extras[0].uses) : money(draft().payable)}</p>
   <p class="refusal">
-    ${t('还不知道是否已扣款，请勿另开一单。', 'The card may have been charged. Do not enter this sale as a new one.')}
+    ${doNotRepeat()}
   </p>
   <${isHostDown.value ? Advice : Choices} />
   <p class="hint">${t('每 2 秒向主机查询一次', 'Asking the host every 2 seconds')}</p>

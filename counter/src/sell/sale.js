@@ -68,6 +68,9 @@ export const sale = reactive(unsaved())
 
 export const draft = () => slot.order.data
 
+/* A sale without a member is a walk-in sale (CT8). */
+export const isWalkIn = () => !draft().account
+
 export const hasItems = () => draft().lines.length > 0 || draft().extras.length > 0
 
 /* The extra that Payment is about, if any. Before Payment, the page prices the lines. */
@@ -169,13 +172,13 @@ export async function readMember() {
 }
 
 /* Without the card, only the PIN shows that the customer owns the account. */
-export const maySpend = () => Boolean(sale.cardNo) || sale.member.has_pin
+export const maySpend = () => Boolean(sale.cardNo || sale.member?.has_pin)
 
 /* The stored value that the host can get hold of now. */
 export function spendable() {
+  if (!maySpend()) return 0
   const { balance, available_here: here, held_elsewhere: elsewhere } = sale.member
   const silent = sum(elsewhere.filter(holder => holder.silent_since && holder.amount))
-  if (!maySpend()) return 0
   return isOffline() ? valueOf(here) : Math.max(valueOf(here), valueOf(balance) - silent)
 }
 
@@ -190,17 +193,22 @@ const goods = () => ({
   use_points: (maySpend() && draft().points) || undefined,
 })
 
+function customer() {
+  if (isWalkIn()) return { walk_in: true }
+  return sale.cardNo ? { card_no: sale.cardNo } : { account: draft().account }
+}
+
 /* What a quote and the order have in common. */
 export const cart = () => ({
-  ...(sale.cardNo ? { card_no: sale.cardNo } : { account: draft().account }),
+  ...customer(),
   ...(payingExtra() ? fieldsOf(payingExtra()) : goods()),
 })
 
 /* All that the price and its shares depend on. */
 function question() {
-  if (!employee.value || !sale.member || (draft().lines.length === 0 && !payingExtra())) return null
+  if (!employee.value || !(sale.member || isWalkIn()) || (draft().lines.length === 0 && !payingExtra())) return null
   const { stored, received } = draft()
-  const { points } = isOffline() ? sale.member.available_here : sale.member.balance
+  const points = (isOffline() ? sale.member?.available_here : sale.member?.balance)?.points
   return {
     cart: cart(),
     limit: Math.min(spendable(), stored ?? Infinity),

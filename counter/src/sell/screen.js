@@ -13,7 +13,7 @@ import { holdOrResume } from './held.js'
 import { Payment, paymentKeys } from './payment.js'
 import { printSale } from './receipt.js'
 import { Paid, Unknown, hasDifferences } from './result.js'
-import { draft, goOn, hasItems, outcome, remainder, sale, setPieces, slot } from './sale.js'
+import { draft, goOn, hasItems, isWalkIn, outcome, remainder, sale, setPieces, slot } from './sale.js'
 import { addArticle, namedBy, takeScan, takeText } from './search.js'
 import { Tiles } from './tiles.js'
 
@@ -45,6 +45,7 @@ function pay() {
   if (!hasItems()) return
   clearNotice()
   sale.isPaying = true
+  if (isWalkIn() && draft().received.length === 0) sale.tender = 'cash'
 }
 
 async function scan(text) {
