@@ -137,7 +137,7 @@ def first_rules(first_day, days):
             {"id": tr("launch-60-less-10", "上线满60减10"), "type": "fixed", "steps": [{"min": 6000, "value": 1000}],
              "bearer": {"hq": 100}, **opening},
             {"id": tr("evening-bread", "晚间面包7折"), "type": "percentage", "value": 30, "categories": [tr(*BREAD)],
-             "stacks": True, "when": {"hours": ["19:00", "22:00"]}},
+             "stacks": True, "walk_ins": True, "when": {"hours": ["19:00", "22:00"]}},
             {"id": tr(*COUPON), "group": "coupon", "type": "fixed", "steps": [{"min": 5000, "value": 800}],
              "bearer": {"hq": 50}},
             {"id": tr(*COUNTED_COUPON), "group": "coupon", "type": "fixed", "value": 500, "bearer": {"hq": 100},

@@ -115,6 +115,12 @@ class Till:
         return self._sell(member, tender, lines=lines, use_points=use_points,
                           coupons=[tr(*COUPON)] if has_coupon else [], **what)
 
+    def sell_to_walk_in(self, lines, tender):
+        order_no = self.number("XS")
+        answer = self._sell_for(tender, order_no, {"walk_in": True, "lines": lines, "staff": self.staff})
+        self._note_order("sale", answer, answer["payable"])
+        self.note_payment(tender, order_no, answer["payable"])
+
     def claim_coupon(self, member, code):
         self.post("coupons/claim", order_no=self.number("LQ"), operator=self.cashier, card_no=member["card_no"],
                   code=code)

@@ -115,6 +115,8 @@ class Trade:
             till.use_package(member, company.LATTES)
         elif "uses" not in member and prng.random() < 0.03:
             till.top_up(member, company.LATTES_PRICE, member["tender"], package=tr(*company.LATTES))
+        if prng.random() < 0.1:  # the next customer has no card
+            till.sell_to_walk_in(new_lines(prng), prng.choice(("wechat", "wechat", "alipay", "cash")))
 
     @staticmethod
     def _sell(till, member, prng):
