@@ -1,7 +1,7 @@
 // Keeps this store's articles, and finds them by code or name. They are not reactive, because there may be 20,000.
 import { refusal, request } from './api.js'
-import { session } from './session.js'
-import { language, shallowRef, t } from './shared.js'
+import { health as hostHealth, session } from './session.js'
+import { language, shallowRef, t, watch } from './shared.js'
 
 /* The answer of `GET /v1/catalog` with its indexes, or null. */
 export const catalog = shallowRef(null)
@@ -33,6 +33,12 @@ export async function readCatalog(rulesVersion) {
     refusal(error)
   }
 }
+
+// A package or a plan goes on sale at its `starts_at`, under the same rules. So the catalog is read again each hour.
+watch(
+  () => hostHealth.value?.clock.at.slice(0, 13),
+  () => (version = null),
+)
 
 /* A barcode may equal another article's SKU, and then it wins. */
 export const articleOfCode = code => catalog.value.byBarcode.get(code) ?? catalog.value.bySku.get(code)
