@@ -4,7 +4,7 @@ import { catalog, label } from '../catalog.js'
 import { Button, Field, once, readYuan, writeYuan } from '../parts/controls.js'
 import { ask, askNumber } from '../parts/dialog.js'
 import { warn } from '../parts/notice.js'
-import { health, isOffline } from '../session.js'
+import { health, isOffline, session } from '../session.js'
 import { html, money, t } from '../shared.js'
 import { inTurn, usesInWords } from './extras.js'
 import { draft, edit, readMember, sale, setPieces, slot } from './sale.js'
@@ -172,8 +172,11 @@ const memberships = () =>
     .filter(one => !isOver(one.last_day))
     .map(one => ({ name: one.name ?? one.membership, hint: until(one.last_day) }))
 
+/* A package is a top-up, so a store without top-ups sells none. */
+const packagesOnSale = () => (session.value.allows_top_ups === false ? [] : catalog.value.packages)
+
 const offers = () => [
-  ...catalog.value.packages.map(({ id, name, uses, price, valid_days: days }) => ({
+  ...packagesOnSale().map(({ id, name, uses, price, valid_days: days }) => ({
     name,
     hint: joined(usesInWords(uses), days && t(`${days} 天内有效`, `valid for ${days} days`)),
     amount: shortMoney(price),

@@ -116,7 +116,8 @@ export function remainder() {
   const extras = data.extras.filter(extra => extra !== served)
   const { lines, coupons } = extraOf(result) ? data : blank()
   if (extras.length === 0 && lines.length === 0) return null
-  return { ...blank(), account: data.account, lines, coupons, extras, earlier: [...data.earlier, outcome()] }
+  const { account, staff, earlier } = data
+  return { ...blank(), account, staff, lines, coupons, extras, earlier: [...earlier, outcome()] }
 }
 
 /* Dismisses the result, and opens the Payment of the customer's next order if there is one. */

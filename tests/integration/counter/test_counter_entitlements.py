@@ -26,7 +26,7 @@ OFFERS = {**RULES, "tiers": [{"name": "gold"}],
                           "issue": {"days": 30, "code": "SPRING27"}}]}
 
 
-@pytest.mark.slow(seconds=35)
+@pytest.mark.slow(seconds=40)
 class Visit(PageCase):
     rules = OFFERS
 
@@ -152,6 +152,30 @@ class Visit(PageCase):
         self.assertEqual(self.orders(card)[1:],
                          [("top_up", "long", 900), ("sale", "teas", 4000), ("sale", None, 12855)])
         self.assertEqual(self.drafts(), [])
+
+    def test_offline_a_package_is_used_and_a_coupon_at_hq_is_named(self):
+        page, card = self.page, self.member()
+        self.till("POST top-ups", {"order_no": "P" + card, "card_no": card, "package": "teas", "paid": 15005,
+                                   "tender": "cash"})
+        self.chain.wait_booked()
+        self.till("POST coupons/claim", {"order_no": "C" + card, "card_no": card, "code": "SPRING27"})
+        self.chain.cut(self.host, "reset")
+        self.addCleanup(self.chain.wait_healed, self.host)
+        self.addCleanup(self.chain.heal, self.host)
+        page.see("No connection to the relay since")
+
+        self.ring_up(card, CUP)
+        self.choose("¥5 off")
+        page.see("The coupon cannot be fetched while offline.")
+        page.see("¥123.55", ".charge")
+        page.press("-")
+        self.choose("Ten teas")
+        page.press("+", " ")
+        page.see("8 left after this")
+        page.press("Enter")
+        self.next_sale()
+
+        self.assertEqual(self.orders(card)[1:], [("sale", "teas", 4000)])
 
     def test_a_package_that_is_added_after_an_attempt_bars_it_or_follows_it(self):
         page = self.page

@@ -22,7 +22,7 @@ SCANS, ORDERS = int(os.environ.get("TRIB_COUNTER_SCANS", 1)), int(os.environ.get
 SALES = "POST /v1/sales"
 
 
-@pytest.mark.slow(seconds=90)
+@pytest.mark.slow(seconds=105)
 class Page(PageCase):
     def test_two_keys_complete_a_sale_and_three_with_a_second_tender(self):
         page, card = self.page, self.member(5000)
