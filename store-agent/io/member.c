@@ -29,6 +29,7 @@ enum subkey { /* stored data depends on these numbers: never reuse one */
 	SUBKEY_PHONE = 2,
 	SUBKEY_LAST4 = 3,
 	SUBKEY_ID = 5,
+	SUBKEY_CARD = 6,
 };
 
 static void derive(struct member_keys *k, const uint8_t master[MEMBER_KEY_BYTES])
@@ -37,6 +38,7 @@ static void derive(struct member_keys *k, const uint8_t master[MEMBER_KEY_BYTES]
 	crypto_kdf_derive_from_key(k->seal, MEMBER_KEY_BYTES, SUBKEY_SEAL, KDF_CONTEXT, master);
 	crypto_kdf_derive_from_key(k->phone, MEMBER_KEY_BYTES, SUBKEY_PHONE, KDF_CONTEXT, master);
 	crypto_kdf_derive_from_key(k->last4, MEMBER_KEY_BYTES, SUBKEY_LAST4, KDF_CONTEXT, master);
+	crypto_kdf_derive_from_key(k->card, MEMBER_KEY_BYTES, SUBKEY_CARD, KDF_CONTEXT, master);
 	crypto_kdf_derive_from_key(k->id, MEMBER_KEY_ID_BYTES, SUBKEY_ID, KDF_CONTEXT, master);
 	k->state = MEMBER_KEY_READY;
 }
@@ -211,4 +213,18 @@ void member_last4_index(const struct member_keys *k, const char *phone,
 
 	assert(k->state == MEMBER_KEY_READY && len >= MEMBER_LAST4);
 	keyed(k->last4, phone + len - MEMBER_LAST4, MEMBER_LAST4, ret);
+}
+
+uint64_t member_card_digits(const struct member_keys *k, const char *key)
+{
+	uint8_t hash[MEMBER_INDEX_BYTES];
+	uint64_t digits;
+
+	assert(k->state == MEMBER_KEY_READY);
+	if (key != NULL)
+		keyed(k->card, key, strlen(key), hash);
+	else
+		randombytes_buf(hash, sizeof(hash));
+	memcpy(&digits, hash, sizeof(digits));
+	return digits;
 }

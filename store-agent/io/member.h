@@ -8,6 +8,7 @@
  *                            2 index of the phone number      ┐
  *                            3 index of its last four digits  ┘ keyed BLAKE2b
  *                            5 the key's own id, in front of what it sealed
+ *                            6 numbers of members without a card
  *
  *   state:  NONE ──first need──> READY          LOST: the file is damaged, or missing although some
  *                                               member is sealed. Then no member is sealed, opened
@@ -54,7 +55,7 @@ struct member_keys {
 	enum member_state state;
 	uint8_t id[MEMBER_KEY_ID_BYTES];
 	uint8_t seal[MEMBER_KEY_BYTES], phone[MEMBER_KEY_BYTES];
-	uint8_t last4[MEMBER_KEY_BYTES];
+	uint8_t last4[MEMBER_KEY_BYTES], card[MEMBER_KEY_BYTES];
 };
 
 /* Read dir/member.key. sealed is any sealed member of this store, or NULL if there is none. The
@@ -87,5 +88,9 @@ void member_phone_index(const struct member_keys *k, const char *phone,
 			uint8_t ret[MEMBER_INDEX_BYTES]);
 void member_last4_index(const struct member_keys *k, const char *phone,
 			uint8_t ret[MEMBER_INDEX_BYTES]);
+
+/* The secret part of the number of a member without a card. It is the same for the same
+ * Idempotency-Key, so that a retry means the same account; if `key` is NULL, it is random. */
+uint64_t member_card_digits(const struct member_keys *k, const char *key);
 
 #endif

@@ -1,4 +1,6 @@
 /* POST /v1/cards: opens a card, with its member and PIN; routes.c calls it. */
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "store-agent/io/api/api.h"
@@ -20,6 +22,30 @@ static void read_member(struct command_reader *r)
 			  "must have a name, a phone or a birthday");
 }
 
+/* A member without a card gets a number that nobody is ever shown. It begins with the store's node, so
+ * offline stores never make the same one. Its end stays visible when it is masked. */
+static void make_card_no(struct command_reader *r)
+{
+	const struct store *s = r->call.store;
+
+	snprintf(r->card_no, sizeof(r->card_no), "%d-%016" PRIx64 "-NONE", (int)s->agent->id.node,
+		 member_card_digits(&s->members->keys, r->command.key));
+	r->command.card_no = r->card_no;
+}
+
+/* Without a card, the member is found by the phone number, and pays with the PIN. */
+static void check_without_card(struct command_reader *r)
+{
+	struct body_scope *top = &r->body.top;
+
+	if (member_text(r->member, "phone")[0] == '\0')
+		body_fail(top, "member.phone", CODE_MISSING_FIELD,
+			  "a member without card_no needs a phone number and a PIN");
+	else if (r->pin[0] == '\0')
+		body_fail(top, "pin", CODE_MISSING_FIELD,
+			  "a member without card_no needs a phone number and a PIN");
+}
+
 /* The fingerprint goes into the entry, and from any hash there a forgotten phone number could be found
  * again. So it says only whether this is another member than the card has, which no true repeat is. */
 static void print_member(struct command_reader *r)
@@ -32,6 +58,8 @@ static void print_member(struct command_reader *r)
 			  "the key that encrypts members' data cannot be read or created");
 		return;
 	}
+	if (r->command.card_no == NULL)
+		make_card_no(r);
 	account_id(s->agent->id.account_key, r->command.card_no, strlen(r->command.card_no), id);
 	fingerprint_text(&r->print, NULL, "member",
 			 members_has_other(s, id, r->member) ? "another" : "its own", NULL);
@@ -49,12 +77,15 @@ void handle_cards(struct call *call)
 	static const struct body_text type = { 1, ACCOUNT_TYPE_MAX - 1, BODY_NAME };
 	struct command_reader *r = command_begin(call, AGENT_VERB_OPEN_CARD, answer);
 	struct body_scope *top = &r->body.top;
+	enum body_need need = body_has(top, "member") ? BODY_OPTIONAL : BODY_REQUIRED;
 
-	r->command.card_no = command_text(r, top, "card_no", BODY_REQUIRED, &card_no);
+	r->command.card_no = command_text(r, top, "card_no", need, &card_no);
 	r->command.open.account_type = body_text(top, "account_type", BODY_OPTIONAL, &type);
 	fingerprint_text(&r->print, NULL, "account_type", r->command.open.account_type, "default");
 	read_member(r);
 	command_pin(r);
+	if (r->command.card_no == NULL && r->member != NULL)
+		check_without_card(r);
 	if (r->member != NULL && body_result(&r->body) == CODE_OK)
 		print_member(r);
 	command_finish(r);
