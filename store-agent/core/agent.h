@@ -348,6 +348,9 @@ struct agent_answer {
 	int64_t pin_locked_until_ms; /* PIN_LOCKED, and PIN_WRONG that locked it; else 0 */
 	const Trib__V1__Sale *quote; /* QUOTED; `code` says why not. Valid until the next LOADED */
 	uint64_t quote_rules_version;
+	/* QUOTED, of a top-up: the entry that it would make, and top_up_steps(). Valid as `quote`. */
+	const Trib__V1__Entry *quoted, *steps;
+	size_t n_steps;
 	bool is_pin_required; /* QUOTED */
 	const Trib__V1__Entry *refund; /* REFUND_QUOTED: valid until the next LOADED */
 	int64_t for_other_cause; /* REFUND_QUOTED, of a top-up: its amount for the other cause */

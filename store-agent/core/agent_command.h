@@ -110,6 +110,7 @@ struct agent_command {
 	const char *order_no; /* the order's name (order_name.h); NULL: OPEN_CARD, CLOSE_DAY */
 	bool is_of_other_day; /* the till counts it for a day on which no new order can be made */
 	bool is_day_missing; /* CANCEL: the number may mean an order of the day before */
+	bool is_quote; /* only return what the order would do; order_no and key are NULL */
 	/* NULL: CANCEL, CLOSE_DAY, a walk-in sale, or if account is set; REFUND may lack both */
 	const char *card_no;
 	const uint8_t *account; /* in place of a card, and in RETURN and EXPIRE; else NULL */
@@ -129,10 +130,7 @@ struct agent_command {
 			size_t pin_sealed_len;
 		} open;
 		struct top_up_command top_up;
-		struct {
-			struct sale_command sale;
-			bool is_quote; /* only return a quote; order_no may be NULL */
-		};
+		struct sale_command sale;
 		struct redemption_command redemption;
 		struct shift_command shift;
 		struct {
@@ -150,7 +148,6 @@ struct agent_command {
 			uint32_t incarnation; /* if the till named it by txn */
 			uint64_t seq; /* 0: the till named it by order number */
 			const char *order_no; /* or NULL */
-			bool is_quote; /* only say what it would do; the command has no order_no */
 		} refund;
 		struct {
 			int32_t day; /* since 1970-01-01 */

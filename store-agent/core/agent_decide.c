@@ -333,6 +333,23 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 	return CODE_OK;
 }
 
+/* Answer with the top-up's entry, instead of appending it. */
+static enum code quote_top_up(struct agent *a, const struct agent_command *c,
+			      const struct agent_loaded *l, const struct till_context *t,
+			      const Trib__V1__Entry *e, struct agent_effects *out)
+{
+	Trib__V1__Entry *steps = arena_alloc(&a->arena, TOP_UP_MAX_STEPS * sizeof(*steps));
+	struct agent_answer *x;
+
+	if (steps == NULL)
+		return CODE_INTERNAL;
+	x = agent_answer_add(out, c, AGENT_OUTCOME_QUOTED);
+	x->quoted = e;
+	x->steps = steps;
+	x->n_steps = top_up_steps(t, l->account, &c->top_up, e, &a->arena, steps);
+	return CODE_OK;
+}
+
 static bool is_too_long(const Trib__V1__Entry *e)
 {
 	return e->body_case == TRIB__V1__ENTRY__BODY_SALE &&
@@ -453,9 +470,11 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 			return;
 		}
 	}
-	if (code == CODE_OK && c->verb == AGENT_VERB_REFUND && c->refund.is_quote)
+	if (code == CODE_OK && c->is_quote && c->verb == AGENT_VERB_REFUND)
 		code = agent_answer_refund_quote(
 			&(struct agent_case){ a, c, l, &t, e, &facts, out });
+	else if (code == CODE_OK && c->is_quote)
+		code = quote_top_up(a, c, l, &t, e, out);
 	else if (code == CODE_OK)
 		code = append(a, c, l, &t, e, &facts, out);
 	if (code == CODE_INTERNAL && out->n == 0 && has_too_many_lots(c, l))

@@ -69,7 +69,7 @@ enum code agent_judge_top_up_refund(const struct agent_case *x)
 
 	if (!x->c->is_manager)
 		return refuse_lane(x->c, AGENT_PAYOUT_TOP_UP, x->out);
-	if (x->c->refund.is_quote && x->c->pin == AGENT_PIN_ABSENT)
+	if (x->c->is_quote && x->c->pin == AGENT_PIN_ABSENT)
 		return CODE_OK;
 	code = judge_card(x);
 	if (code != CODE_OK)

@@ -58,7 +58,7 @@ static enum code refund(const struct agent_case *x)
 {
 	enum code code = agent_refund(x);
 
-	return x->c->refund.is_quote && x->out->n == 0 ? agent_limit_refund_quote(x, code) : code;
+	return x->c->is_quote && x->out->n == 0 ? agent_limit_refund_quote(x, code) : code;
 }
 
 /* ---- redemption ---- */

@@ -4,9 +4,7 @@
 
 unsigned tally_operation(const struct agent_command *c)
 {
-	if (c->verb == AGENT_VERB_REFUND && c->refund.is_quote)
-		return 0;
-	return c->verb == AGENT_VERB_SALE && c->is_quote ? 0 : (unsigned)c->verb;
+	return c->is_quote ? 0 : (unsigned)c->verb;
 }
 
 void tally_answer(struct tally *t, unsigned operation, enum code code, bool is_replay,

@@ -142,3 +142,31 @@ int bonuses_collect(const struct till_context *t, struct arena *a, Trib__V1__Top
 	*ret = sum;
 	return sum.points <= AMOUNT_MAX ? 0 : ERR_FULL;
 }
+
+static int64_t nearer(int64_t above, int64_t best, int64_t amount)
+{
+	return amount > above && (best == 0 || amount < best) ? amount : best;
+}
+
+int64_t bonuses_next_step(const struct till_context *t, const Trib__V1__TopUp *body)
+{
+	int64_t next = 0;
+
+	if (t->rules == NULL || body->without_gift || body->package != NULL)
+		return 0;
+	for (size_t i = 0; i < t->rules->n_top_ups; i++) {
+		const Trib__V1__TopUpRule *rule = t->rules->top_ups[i];
+		size_t n = is_met(t, i, body) ? rule->n_steps : 0;
+
+		for (size_t k = 0; k < n; k++)
+			next = nearer(body->paid, next, rule->steps[k]->paid);
+	}
+	for (size_t i = 0; i < t->rules->n_tiers; i++) {
+		const Trib__V1__Tier *tier = t->rules->tiers[i];
+
+		if (tier->reach != NULL &&
+		    tier_of_top_up(t->rules, body->tier, tier->reach->amount) == tier->name)
+			next = nearer(body->paid, next, tier->reach->amount);
+	}
+	return next;
+}

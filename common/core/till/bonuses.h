@@ -23,4 +23,8 @@ struct bonuses {
 int MUST_CHECK bonuses_collect(const struct till_context *t, struct arena *a, Trib__V1__TopUp *body,
 			       struct bonuses *ret);
 
+/* The least amount above body->paid at which a rule that applies to this top-up has a step, or which
+ * gives a tier. 0: there is none. */
+int64_t bonuses_next_step(const struct till_context *t, const Trib__V1__TopUp *body);
+
 #endif

@@ -283,6 +283,15 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 			const struct top_up_command *cmd, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts);
 
+#define TOP_UP_MAX_STEPS 12
+
+/* Decide the top-ups that are worth offering in place of `decided`, which top_up_decide() has made of
+ * cmd: one for each step of the rules that apply, and for each tier that a top-up gives. They rise by
+ * amount, and end below the account's limits. Returns how many there are. */
+size_t top_up_steps(const struct till_context *t, const struct account *acc,
+		    const struct top_up_command *cmd, const Trib__V1__Entry *decided,
+		    struct arena *a, Trib__V1__Entry ret[TOP_UP_MAX_STEPS]);
+
 /* The stored value that the sale would take at its shelf prices; 0 if the command is invalid, or uses a
  * package. */
 int64_t sale_value_wanted(const struct sale_command *cmd);

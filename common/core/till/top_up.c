@@ -127,3 +127,21 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 	*ret_entry = e;
 	return CODE_OK;
 }
+
+size_t top_up_steps(const struct till_context *t, const struct account *acc,
+		    const struct top_up_command *cmd, const Trib__V1__Entry *decided,
+		    struct arena *a, Trib__V1__Entry ret[TOP_UP_MAX_STEPS])
+{
+	Trib__V1__TopUp body = *decided->top_up;
+	struct top_up_command step = *cmd;
+	struct till_facts unseen;
+	size_t n = 0;
+
+	for (body.paid = 0; n < TOP_UP_MAX_STEPS; n++) {
+		body.paid = step.paid = bonuses_next_step(t, &body);
+		ret[n] = *decided;
+		if (step.paid == 0 || top_up_decide(t, acc, &step, a, &ret[n], &unseen) != CODE_OK)
+			break;
+	}
+	return n;
+}

@@ -43,6 +43,8 @@ void answer_txn(const struct store *s, uint64_t ref, char ret[TXN_TEXT_BYTES]);
 
 /* Write a quote into w (cleared first). */
 void answer_of_quote(const struct agent_answer *x, struct json_writer *w);
+void answer_of_top_up_quote(const struct agent_answer *x, const struct account *a,
+			    struct json_writer *w);
 
 /* The same for the quote of a refund. */
 void answer_of_refund_quote(const struct agent_answer *x, struct json_writer *w);

@@ -1,14 +1,15 @@
-/* Writes the answers to a top-up, a refund, a redemption and a cancel. */
+/* Writes the answers to a top-up and its quote, a refund, a redemption and a cancel. */
 #include <stdlib.h>
 
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/answer_internal.h"
+#include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
 
-void answer_of_top_up(struct store *s, const struct agent_append *x, struct json_writer *w)
+static void put_gives(const Trib__V1__Entry *e, struct json_writer *w)
 {
-	const Trib__V1__TopUp *b = x->entry->top_up;
-	const Trib__V1__SliceEffect *package = entry_package(x->entry);
+	const Trib__V1__TopUp *b = e->top_up;
+	const Trib__V1__SliceEffect *package = entry_package(e);
 	int64_t bonus = 0, points = 0, uses = package != NULL ? effect_uses(package) : 0;
 	const char *tier = NULL;
 
@@ -19,8 +20,6 @@ void answer_of_top_up(struct store *s, const struct agent_append *x, struct json
 		if (b->gives[i]->tier != NULL)
 			tier = b->gives[i]->tier;
 	}
-	writer_raw(w, "{");
-	answer_put_txn(s, x, w);
 	writer_key(w, "gives");
 	writer_raw(w, "{");
 	writer_key_int(w, "principal", b->paid);
@@ -30,8 +29,61 @@ void answer_of_top_up(struct store *s, const struct agent_append *x, struct json
 	if (tier != NULL)
 		writer_key_string(w, "tier", tier);
 	writer_raw(w, "}");
+}
+
+void answer_of_top_up(struct store *s, const struct agent_append *x, struct json_writer *w)
+{
+	writer_raw(w, "{");
+	answer_put_txn(s, x, w);
+	put_gives(x->entry, w);
 	answer_put_balances(x, w);
 	writer_raw(w, "}");
+}
+
+/* Append what a top-up would do. Its first effect is its lot. A package is no part of the balance. */
+static void put_outcome(const Trib__V1__Entry *e, struct balance balance, struct json_writer *w)
+{
+	const Trib__V1__LotTerms *terms = e->effects[0]->terms;
+	int64_t points, unused;
+
+	writer_key_int(w, "paid", e->top_up->paid);
+	put_gives(e, w);
+	writer_key_day(w, "bonus_expires",
+		       terms->bonus > 0 && terms->has_expires ? terms->expires : LOT_NEVER);
+	if (entry_package(e) != NULL)
+		return;
+	answer_sum_effects(e, TRIB__V1__UNIT__UNIT_POINTS, &points, &unused);
+	balance.principal += terms->principal;
+	balance.bonus += terms->bonus;
+	balance.points += points;
+	answer_put_balance(w, "balance_after", &balance);
+}
+
+void answer_of_top_up_quote(const struct agent_answer *x, const struct account *a,
+			    struct json_writer *w)
+{
+	const Trib__V1__Entry *e = x->quoted;
+	char id[ACCOUNT_TEXT_BYTES];
+	struct balance here, total;
+
+	account_balance(a, agent_calendar_day(e->wall_ms, e->utc_offset_min), &here);
+	total = answer_total_balance(a, &here);
+	account_format(a->id, id);
+	writer_clear(w);
+	writer_raw(w, "{");
+	writer_key_string(w, "account", id);
+	answer_put_balance(w, "balance", &total);
+	if (body_has(&command_reader_of(x->command)->body.top, "paid"))
+		put_outcome(e, total, w);
+	writer_key(w, "steps");
+	writer_raw(w, "[");
+	for (size_t i = 0; i < x->n_steps; i++) {
+		writer_comma(w);
+		writer_raw(w, "{");
+		put_outcome(&x->steps[i], total, w);
+		writer_raw(w, "}");
+	}
+	writer_raw(w, "]}");
 }
 
 void answer_of_refund(struct store *s, const struct agent_append *x, struct json_writer *w)

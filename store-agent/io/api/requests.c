@@ -366,8 +366,12 @@ void requests_answer(struct store *s, const struct agent_answer *x)
 		return;
 	}
 	if (x->outcome == AGENT_OUTCOME_QUOTED) {
-		quotes_keep(&s->api->quotes, l->account, x->quote);
-		answer_of_quote(x, w);
+		if (x->command->verb == AGENT_VERB_TOP_UP) {
+			answer_of_top_up_quote(x, l->account, w);
+		} else {
+			quotes_keep(&s->api->quotes, l->account, x->quote);
+			answer_of_quote(x, w);
+		}
 		keep_answer(q, w->data, w->len);
 		q->status = 200;
 		return;

@@ -191,6 +191,7 @@ enum who {
 #define ROUTES(X)                                                             \
 	X("POST", "/v1/sales", WHO_LANE, handle_sales)                        \
 	X("POST", "/v1/top-ups", WHO_TOP_UP, handle_top_ups)                  \
+	X("POST", "/v1/top-up-quotes", WHO_READER, handle_top_up_quotes)      \
 	X("POST", "/v1/refunds", WHO_REFUND, handle_refunds)                  \
 	X("POST", "/v1/refund-quotes", WHO_CANCEL, handle_refund_quotes)      \
 	X("POST", "/v1/quotes", WHO_LANE, handle_quotes)                      \

@@ -39,7 +39,7 @@ ELSEWHERE = {
     **{(operation, "order_in_progress"): ("tests/integration/recovery/test_new_host.py",
                                           "test_it_takes_no_order_before_it_has_the_numbers")
        for operation in ("openCard", "topUp", "refund", "redeemPoints", "cancelOrder", "getOrder", "blockCard",
-                         "claimCoupon", *CARD_CHANGES)},
+                         "quoteTopUp", "claimCoupon", *CARD_CHANGES)},
     ("sell", "points_short"): ("tests/integration/rules/test_prices.py",
                                "test_points_that_pay_must_be_there_and_need_the_pin"),
     "uses_short": ("tests/integration/entitlements/test_packages.py",

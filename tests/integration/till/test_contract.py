@@ -68,6 +68,7 @@ class Calls(Case):
                          ({"name": "王小明", "phone": "138****5678"}, True))
         many = [{"card_no": self.order("6222999"), "pin": "482913"} for _ in range(100)]
         self.at_once("/v1/cards", many, {(201, None), (429, "rate_limited")})
+        self.refused(400, "missing_field", "/v1/cards", {"member": {"phone": "13800135679"}})
         self.misuse("openCard")
         self.complete("openCard")
 
@@ -228,6 +229,17 @@ class Calls(Case):
         self.refusals_stay("/v1/top-ups", barcode, "limit_exceeded")
         self.misuse("topUp")
         self.complete("topUp")
+
+    def test_quoteTopUp(self):
+        number = self.card(10000)
+        quote = self.expect(200, None, "POST", "/v1/top-up-quotes", {"card_no": number, "paid": 700})
+        self.assertEqual((quote["balance"]["principal"], quote["balance_after"]["principal"]), (10000, 10700))
+        self.refused(404, "unknown_card", "/v1/top-up-quotes", {"card_no": "no-such-card"})
+        self.refused(422, "limit_exceeded", "/v1/top-up-quotes", {"card_no": number, "paid": 690123456789})
+        self.refused(422, "no_rule", "/v1/top-up-quotes", {"card_no": number, "paid": 700, "package": "none"})
+        self.refused(400, "missing_field", "/v1/top-up-quotes", {"paid": 700})
+        self.misuse("quoteTopUp")
+        self.complete("quoteTopUp")
 
     def test_sell(self):
         number = self.card(50000)

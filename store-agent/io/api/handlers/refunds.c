@@ -112,7 +112,7 @@ void handle_refund_quotes(struct call *call)
 	(void)body_has(&r->body.top, "day");
 	read_refund(r);
 	c->key = NULL;
-	c->refund.is_quote = true;
+	c->is_quote = true;
 	/* The cashier sees the amount before a manager comes. Only a manager may try a PIN (IC1). */
 	c->is_manager |= c->pin == AGENT_PIN_ABSENT;
 	command_finish(r);

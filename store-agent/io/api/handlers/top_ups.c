@@ -1,24 +1,24 @@
-/* POST /v1/top-ups: puts money onto a card; routes.c calls it. */
+/* POST /v1/top-ups puts money onto a card, and POST /v1/top-up-quotes says what that would give;
+ * routes.c calls them. */
 #include "common/core/money.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
 
-void handle_top_ups(struct call *call)
+static void read_top_up(struct command_reader *r, enum body_need need)
 {
 	static const struct body_text payment_ref = { 1, 64, BODY_PRINTABLE };
 	static const struct body_text reason = { 1, REASON_MAX, BODY_ANY };
 	static const struct body_text package = { 1, RULE_ID_MAX, BODY_ANY };
 	static const char *const tenders[] = { "cash",     "bank_card", "alipay", "wechat",
 					       "unionpay", "other",     NULL };
-	struct command_reader *r = command_begin(call, AGENT_VERB_TOP_UP, answer_of_top_up);
 	struct top_up_command *t = &r->command.top_up;
 	struct body_scope *top = &r->body.top;
 	int tender;
 
-	command_order_no(r, BODY_REQUIRED);
+	command_order_no(r, need);
 	command_card(r);
-	t->paid = command_int(r, top, "paid", BODY_REQUIRED, 1, AMOUNT_MAX, 0);
-	tender = body_word(top, "tender", BODY_REQUIRED, tenders);
+	t->paid = command_int(r, top, "paid", need, 1, AMOUNT_MAX, 0);
+	tender = body_word(top, "tender", need, tenders);
 	t->tender = tender >= 0 ? tenders[tender] : NULL;
 	fingerprint_text(&r->print, NULL, "tender", t->tender, NULL);
 	t->payment_ref = command_text(r, top, "payment_ref", BODY_OPTIONAL, &payment_ref);
@@ -30,5 +30,30 @@ void handle_top_ups(struct call *call)
 		body_fail(top, "gift", CODE_BAD_VALUE, "has no effect on a package: remove it");
 	t->reason = command_text(r, top, "reason", t->without_gift ? BODY_REQUIRED : BODY_OPTIONAL,
 				 &reason);
+}
+
+void handle_top_ups(struct call *call)
+{
+	struct command_reader *r = command_begin(call, AGENT_VERB_TOP_UP, answer_of_top_up);
+
+	read_top_up(r, BODY_REQUIRED);
+	command_finish(r);
+}
+
+/* A quote without an amount is judged as the least top-up, so it gets the refusals of every amount. */
+void handle_top_up_quotes(struct call *call)
+{
+	struct command_reader *r = command_begin(call, AGENT_VERB_TOP_UP, NULL);
+	struct agent_command *c = &r->command;
+
+	read_top_up(r, BODY_OPTIONAL);
+	if (c->top_up.paid == 0)
+		c->top_up.paid = 1;
+	if (c->top_up.tender == NULL)
+		c->top_up.tender = "other";
+	c->is_quote = true;
+	c->order_no = c->key = NULL;
+	c->lacked_rights = 0; /* an approval lasts for one request, so a quote needs none */
+	r->is_day_assumed = false;
 	command_finish(r);
 }
