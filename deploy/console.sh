@@ -72,6 +72,7 @@ take element-plus dist/index.css css
 take element-plus dist/locale/zh-cn.min.mjs zh-cn.js
 take htm dist/htm.module.js js
 take write-excel-file bundle/write-excel-file.min.js js
+take fflate esm/browser.js js # it comes with write-excel-file
 take uqr dist/index.mjs js
 take jsbarcode dist/barcodes/JsBarcode.code128.min.js js
 take jsbarcode MIT-LICENSE.txt license.txt

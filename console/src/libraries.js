@@ -31,6 +31,9 @@ export const html = htm.bind((type, props, ...children) =>
 /* The spreadsheet library is loaded when the user first saves a spreadsheet. */
 export const loadSheetWriter = () => import('/vendor/write-excel-file-4.1.1.js').then(() => window.writeXlsxFile)
 
+/* The same for unpacking an XLSX file, when a manager chooses one at the counter. */
+export const loadUnzip = () => import('/vendor/fflate-0.8.4.js')
+
 /* The same for charts, when a page first shows one. */
 export const loadCharts = () => import('/vendor/echarts-6.1.0.js').then(() => window.echarts)
 

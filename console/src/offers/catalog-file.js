@@ -1,5 +1,6 @@
 // Reads and changes the text of a catalog. A change rewrites only its own line, so the rest of the owner's file stays
 // as it is, and stores get little. The server judges the cells.
+import { cellsOf } from '../csv.js'
 import { t } from '../language.js'
 
 export const NEW_CATALOG = 'sku,name,category,price_yuan\n'
@@ -25,10 +26,6 @@ export const isYes = (key, cell) => (cell.trim() === '' ? FLAGS[key] : /^(yes|y|
 /* The name of a rule file's catalog, or undefined. */
 export const catalogName = file => (typeof file?.counter?.catalog === 'string' ? file.counter.catalog : undefined)
 
-const cellsOf = line =>
-  [...(',' + line).matchAll(/,(?:[ \t]*"((?:[^"]|"")*)"[^,]*|([^,]*))/g)].map(
-    ([, quoted, plain]) => plain ?? quoted.replaceAll('""', '"'),
-  )
 const lineOf = cells => cells.map(cell => (/[",]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)).join(',')
 const headingsOf = line => cellsOf(line.replace(/^\ufeff/, '')).map(cell => cell.trim().toLowerCase())
 

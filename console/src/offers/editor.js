@@ -11,6 +11,7 @@ import {
   ref,
   toRaw,
 } from '../libraries.js'
+import { decode } from '../csv.js'
 import { t } from '../language.js'
 import { post } from '../api.js'
 import { openForm } from '../parts/form.js'
@@ -211,15 +212,6 @@ const Sentences = {
       </div>`
     }
   },
-}
-
-/* Excel in China saves CSV as GB18030. */
-function decode(bytes) {
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
-  } catch {
-    return new TextDecoder('gb18030').decode(bytes)
-  }
 }
 
 /* A rule file comes first, because it says what its catalog is called. */
