@@ -259,6 +259,12 @@ export function createSlot({
     })
   }
 
+  /* Resolves when the host has the order's data, or throws a refusal. */
+  slot.saveNow = () => {
+    const { order } = slot
+    return inTurn(() => insist(options => put(order, options)))
+  }
+
   /* Submits the open order. It ends as `done` or `unknown`, or else it is open again and this throws the refusal.
    * `about` is as for withApproval(). */
   slot.submit = async (body, about) => {

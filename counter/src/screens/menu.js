@@ -1,5 +1,6 @@
 // The counter's screens, in the order of the menu. A screen with a `right` is only for employees who have it,
 // or one of them.
+import { Members } from '../members/screen.js'
 import { Orders } from '../orders/screen.js'
 import { Sell } from '../sell/screen.js'
 import { may } from '../session.js'
@@ -11,6 +12,7 @@ const SERVING = ['sell', 'top_up', 'refund', 'manage']
 
 const SCREENS = [
   { path: '/sell', icon: 'sell', title: () => t('收银', 'Sell'), right: 'sell', view: Sell },
+  { path: '/members', icon: 'members', title: () => t('会员', 'Members'), right: SERVING, view: Members },
   { path: '/orders', icon: 'orders', title: () => t('订单', 'Orders'), right: SERVING, view: Orders },
   { path: '/shift', icon: 'shift', title: () => t('交班', 'Shift'), right: SERVING, view: Shift },
   { path: '/settings', icon: 'settings', title: () => t('设置', 'Settings'), view: Settings },

@@ -1,6 +1,7 @@
 // The right side of Sell: the member, the lines, the discounts and the total.
 import { mistake } from '../api.js'
 import { articleName, articleOfSku, label } from '../catalog.js'
+import { NewMemberButton, TopUpButton } from '../members/in-sale.js'
 import { Button, Field, Key, Keypad, once, readYuan, writeYuan } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { Icon } from '../parts/icons.js'
@@ -37,8 +38,8 @@ export const Figure = ({ name, value, kind }) => html`<div class=${kind}>
   <dd>${value}</dd>
 </div>`
 
-const RemoveMember = () =>
-  html`<button type="button" aria-label=${t('移除会员', 'Remove the member')} onClick=${() => setMember(null)}>×</button>`
+const RemoveMember = ({ remove }) =>
+  html`<button type="button" aria-label=${t('移除会员', 'Remove the member')} onClick=${() => remove()}>×</button>`
 
 function Member({ isEditable }) {
   const { member } = sale
@@ -46,8 +47,15 @@ function Member({ isEditable }) {
     return html`<div class="member nobody">
       <${Icon} of="scan" />
       <p>${t('散客。会员请扫卡，或输入手机号', 'Walk-in. For a member, scan the card or type a phone number')}</p>
+      ${isEditable && html`<${NewMemberButton} />`}
     </div>`
-  const { balance, available_here: here } = slot.order.result ?? member
+  const editing = isEditable && { action: html`<${TopUpButton} />`, remove: () => setMember(null) }
+  return html`<${MemberCard} member=${member} balances=${slot.order.result} ...${editing} />`
+}
+
+/* `balances` is an order's answer, if that is newer than the account. */
+export function MemberCard({ member, balances, action, remove }) {
+  const { balance, available_here: here } = balances ?? member
   const figures = isOffline()
     ? [
         [t('本店现在可用', 'Available here'), money(valueOf(here))],
@@ -67,7 +75,8 @@ function Member({ isEditable }) {
         <span><b>${name}</b>${member.tier && html`<span class="tier">${label(member.tier)}</span>`}</span>
         <small>${member.member?.phone}</small>
       </p>
-      ${isEditable && html`<${RemoveMember} />`}
+      ${action}
+      ${remove && html`<${RemoveMember} remove=${remove} />`}
     </div>
     <dl>
       ${figures.map(([name, value]) => html`<${Figure} name=${name} value=${value} />`)}

@@ -83,7 +83,7 @@ export function togglePoints() {
 
 export const handBack = at => edit(data => data.received.splice(at, 1))
 
-function readReference(typed) {
+export function readReference(typed) {
   const text = typed.normalize('NFKC').replace(/\s/g, '')
   if (isPaymentCode(text)) throw PAYMENT_CODE
   if (articleOfCode(text) || text === sale.cardNo) throw NO_REFERENCE
@@ -97,7 +97,7 @@ function readReference(typed) {
 
 /* No card's number may get into the draft or the books (CT5). The references of WeChat Pay and Alipay have 28 digits,
  * and are too frequent to ask the host for each. */
-async function refuseCardNumber(reference) {
+export async function refuseCardNumber(reference) {
   if (!reference || (/^\d{28}$/.test(reference) && sale.cardNo?.length !== 28)) return
   if (!(await isCardNumber(reference))) return
   if (entry.reference === reference) entry.reference = ''
@@ -151,23 +151,19 @@ function readTender(due, isPart) {
   return { type, amount: given, payment_ref: readReference(entry.reference) || undefined }
 }
 
-/* Asks if the account has just paid this amount, or if another draft may do so. The host is asked, because the other
- * sale may have been made at another lane, or before this browser lost its data. */
-async function isMeantAgain(payable) {
-  if (isWalkIn()) return true
-  const { account } = draft()
+/* Asks if the account has just paid for an order like the slot's, or if another draft may do so. The host is asked,
+ * because the other order may have been made at another lane, or before this browser lost its data.
+ *
+ *   isSame(activity)   whether it is such an order
+ *   inWords(activity)  names what was paid; the activity may be undefined */
+export async function isRepeatMeant(slot, payable, isSame, inWords = () => money(payable)) {
+  const { account, earlier = [] } = slot.order.data
   const [{ activities }] = await Promise.all([call('GET', `/accounts/${account}/activities?limit=20`), readDrafts()])
-  const known = [...activities.filter(one => one.cancels), ...draft().earlier].map(one => one.order_no)
-  const isUse = isPaying('use')
+  const known = [slot.order.no, ...[...activities.filter(one => one.cancels), ...earlier].map(one => one.order_no)]
   const paid = activities.find(
-    ({ kind, amount, package: id, at, order_no: no }) =>
-      kind === callOf(payingExtra()).verb &&
-      id === cart().package &&
-      (isUse || amount === payable) &&
-      hostTime() - Date.parse(at) < SAME_AMOUNT_MS &&
-      ![slot.order.no, ...known].includes(no),
+    one => isSame(one) && hostTime() - Date.parse(one.at) < SAME_AMOUNT_MS && !known.includes(one.order_no),
   )
-  const what = isUse ? usesInWords(Math.abs(paid?.uses ?? payingExtra().uses)) : money(payable)
+  const what = inWords(paid)
   const pending = slot
     .others()
     .find(
@@ -191,6 +187,15 @@ async function isMeantAgain(payable) {
     isRisky: true,
     body: () => html`<p>${words()}</p>`,
   })
+}
+
+function isMeantAgain(payable) {
+  if (isWalkIn()) return true
+  const isUse = isPaying('use')
+  const isSame = ({ kind, amount, package: id }) =>
+    kind === callOf(payingExtra()).verb && id === cart().package && (isUse || amount === payable)
+  const inUses = paid => usesInWords(Math.abs(paid?.uses ?? payingExtra().uses))
+  return isRepeatMeant(slot, payable, isSame, isUse ? inUses : undefined)
 }
 
 export const askPin = error =>

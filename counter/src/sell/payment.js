@@ -19,7 +19,7 @@ import { kindInWords, usesInWords } from './extras.js'
 import { draft, edit, isPaying, isWalkIn, maySpend, payingExtra, sale, slot, spendable } from './sale.js'
 import { shortMoney } from './tiles.js'
 
-const TENDERS = [['cash', 'F1'], ['wechat', 'F2'], ['alipay', 'F3'], ['bank_card', 'F4'], ['other']]
+export const TENDERS = [['cash', 'F1'], ['wechat', 'F2'], ['alipay', 'F3'], ['bank_card', 'F4'], ['other']]
 
 /* Next time stored value is preset again, unless a part has been collected. */
 function back() {

@@ -1,6 +1,7 @@
 // Sell: the search field, and below it the tiles, Payment or the result beside the order. It routes keys and scans.
 import { clock, mistake, refusal } from '../api.js'
 import { useKeys } from '../keys.js'
+import { addMemberToSale, topUpInSale } from '../members/in-sale.js'
 import { TopBar } from '../parts/frame.js'
 import { clearNotice, warn } from '../parts/notice.js'
 import { SearchField, searchInput } from '../parts/search-field.js'
@@ -83,6 +84,8 @@ function cartKeys() {
   }
   return {
     Space: pay,
+    F6: topUpInSale,
+    F7: addMemberToSale,
     F8: () => holdOrResume().catch(warn),
     F9: () => attempt(chooseEntitlement),
     ...(lines[at] && onLine),
@@ -92,7 +95,7 @@ function cartKeys() {
 
 const KEYS = {
   cart: cartKeys,
-  payment: paymentKeys,
+  payment: () => ({ ...paymentKeys(), F6: () => entry.isBusy || topUpInSale() }),
   done: () => ({ Space: () => goOn().catch(warn), F10: () => remainder() || printSale({ isReprint: true }) }),
   unknown: () => ({}),
 }

@@ -11,6 +11,8 @@ import { addLine, sale, setMember, slot, valueOf } from './sale.js'
 /* What WeChat Pay and Alipay show on a customer's phone. Whoever has it can take the customer's money. */
 export const isPaymentCode = text => /^(1[0-5]\d{16}|(2[5-9]|30)\d{14,22})$/.test(text)
 
+export const isPhone = text => /^(\+\d{5,15}|1\d{10}|0\d{9,14})$/.test(text)
+
 export const PAYMENT_CODE = mistake(
   '这是顾客的付款码，不会保存。请在收款终端上扫码收款。',
   "This is the customer's payment code, which is never stored. Scan it with the payment terminal.",
@@ -44,7 +46,7 @@ function notFound(text) {
 }
 
 /* The numbers go in the body, never in an address (CT5). */
-async function search(body) {
+export async function search(body) {
   try {
     return await call('POST', '/cards/search', body, { timeoutMs: 10_000 })
   } catch (error) {
@@ -72,18 +74,18 @@ const onlyOurs = () =>
     'These are only members of this store. While online, the whole phone number searches all stores.',
   )
 
+export const MemberChoice = ({ of, choose }) => html`<button type="button" onClick=${() => choose(of)}>
+  <span><b>${memberName(of)}</b><small>${of.member?.phone}</small></span>
+  <b>${money(valueOf(of.balance))}</b>
+</button>`
+
 /* Resolves to an account, to the article, or to undefined. */
 const choose = ({ accounts, more, searched }, article) =>
   ask({
     title: () => t('选择会员', 'Choose the member'),
     body: (_, answer) => html`<div class="choices list">
       ${article && html`<button type="button" onClick=${() => answer(article)}><b>${articleName(article)}</b></button>`}
-      ${accounts.map(
-        one => html`<button type="button" onClick=${() => answer(one)}>
-          <span><b>${memberName(one)}</b><small>${one.member?.phone}</small></span>
-          <b>${money(valueOf(one.balance))}</b>
-        </button>`,
-      )}
+      ${accounts.map(one => html`<${MemberChoice} of=${one} choose=${answer} />`)}
       ${(more || searched === 'store') && html`<p class="hint">${onlyOurs()}</p>`}
     </div>`,
   })
@@ -106,30 +108,40 @@ export async function findMember(text, options = {}) {
   }
 }
 
-/* An answer is dropped if a later search has found a member, or if the sale is over. */
-async function takeMember(text, mine, { isTyped = false, article }) {
-  const { order } = slot
+/* Resolves to `{member, cardNo}`, to `{article}`, or to undefined if the cashier goes back or the answer is no longer
+ * wanted. `cardNo` is null unless the text is the card's number. */
+export async function lookUpMember(text, { isTyped = false, article, isWanted = () => true } = {}) {
   const digits = text.replace(/[\s-]/g, '')
   const isLast4 = isTyped && /^\d{4}$/.test(digits)
   const cardNo = isTyped && /^\d+$/.test(digits) ? digits : text
   let found = { accounts: [] }
   if (isLast4) found = await search({ phone_last4: digits })
-  else if (isTyped && /^(\+\d{5,15}|1\d{10}|0\d{9,14})$/.test(digits)) found = await search({ phone: digits })
+  else if (isTyped && isPhone(digits)) found = await search({ phone: digits })
   const isCard = found.accounts.length === 0 && !article
   if (isCard) found = await search({ card_no: cardNo })
-  if (slot.order !== order) return
   if (found.accounts.length === 0 && !article) throw notFound(text)
-  if (mine < answered) return
+  if (!isWanted()) return undefined
 
   const isClear = isCard || found.accounts.length === 0 || (found.accounts.length === 1 && !isLast4)
   const chosen = isClear ? (found.accounts[0] ?? article) : await choose(found, article)
-  if (!chosen || slot.order !== order) return
-  if (chosen === article) return addArticle(article)
-  const isBlocked = isCard && chosen.blocked_cards?.some(masked => masked.slice(-4) === cardNo.slice(-4))
-  if (chosen.status !== 'active' || isBlocked) throw BLOCKED
+  return chosen && (chosen === article ? { article } : { member: chosen, cardNo: isCard ? cardNo : null })
+}
+
+/* An answer is dropped if a later search has found a member, or if the sale is over. */
+async function takeMember(text, mine, options) {
+  const { order } = slot
+  const isWanted = () => slot.order === order && mine >= answered
+  const found = await lookUpMember(text, { ...options, isWanted }).catch(error => {
+    if (slot.order === order) throw error
+  })
+  if (!found || slot.order !== order) return
+  if (found.article) return addArticle(found.article)
+  const { member, cardNo } = found
+  const isBlocked = cardNo && member.blocked_cards?.some(masked => masked.slice(-4) === cardNo.slice(-4))
+  if (member.status !== 'active' || isBlocked) throw BLOCKED
   answered = mine
-  const known = sale.member?.account === chosen.account ? sale.member : {}
-  setMember({ ...chosen, member: chosen.member ?? known.member }, isCard ? cardNo : null)
+  const known = sale.member?.account === member.account ? sale.member : {}
+  setMember({ ...member, member: member.member ?? known.member }, cardNo)
 }
 
 export async function takeScan(text) {

@@ -1,0 +1,143 @@
+// Adds a member, with or without a card. One dialog asks for the phone number, then name and card, then the PIN.
+import { call, mistake } from '../api.js'
+import { insist } from '../drafts.js'
+import { withApproval } from '../parts/approval.js'
+import { Field, Keypad } from '../parts/controls.js'
+import { PinPad, ask } from '../parts/dialog.js'
+import { MemberChoice, isPhone, search } from '../sell/search.js'
+import { hostTime } from '../session.js'
+import { html, t } from '../shared.js'
+import {
+  CARD_IN_USE,
+  TextField,
+  againLabel,
+  createIds,
+  goToStep,
+  readCardNo,
+  scanCard,
+  takeNewCardPin,
+} from './forms.js'
+
+const NAME_BYTES = 64
+
+function readPhone(form) {
+  const phone = form.phone.normalize('NFKC').replace(/[\s-]/g, '')
+  if (phone && !isPhone(phone))
+    throw mistake(
+      '手机号应为 11 位数字；境外号码请以 + 和国家代码开头。',
+      'A mobile number has 11 digits. Begin a foreign one with + and its country code.',
+    )
+  return phone || undefined
+}
+
+function readName(form) {
+  if (new TextEncoder().encode(form.name.trim()).length > NAME_BYTES)
+    throw mistake('姓名最多 21 个汉字或 64 个字母。', 'A name has at most 64 letters, or 21 Chinese characters.')
+  return form.name.trim() || undefined
+}
+
+function readBirthday(form) {
+  const text = form.birthday.normalize('NFKC').trim()
+  if (!text) return undefined
+  const [, ...parts] = /^(\d{4})(\d\d)(\d\d)$/.exec(text) ?? /^(\d{4})\D(\d\d?)\D(\d\d?)\D?$/.exec(text) ?? []
+  const day = parts.map(part => part.padStart(2, '0')).join('-')
+  if (!day || day < '1900' || new Date(day).toJSON()?.slice(0, 10) !== day || Date.parse(day) > hostTime())
+    throw mistake('生日请写成 19900228 或 1990-02-28。', 'Write the birthday as 19900228 or 1990-02-28.')
+  return day
+}
+
+function bodyOf(form) {
+  const member = { name: readName(form), phone: readPhone(form), birthday: readBirthday(form) }
+  const cardNo = readCardNo(form.card) || undefined
+  if (!cardNo && !member.phone)
+    throw mistake('没有手机号的会员必须有卡，请扫卡。', 'A member without a phone number needs a card. Scan one.')
+  return { card_no: cardNo, member: Object.values(member).some(Boolean) ? member : undefined }
+}
+
+/* Resolves to one of the accounts, to 'new', or to undefined. */
+const offer = accounts =>
+  ask({
+    title: () => t('这个手机号已是会员', 'This phone number has a member'),
+    body: (_, answer) => html`<div class="choices list">
+      ${accounts.map(one => html`<${MemberChoice} of=${one} choose=${answer} />`)}
+      <button type="button" onClick=${() => answer('new')}>
+        ${t('另开一个账户', 'Add another member with this number')}
+      </button>
+    </div>`,
+  })
+
+async function takePhone(form) {
+  const phone = readPhone(form)
+  const found = phone ? await search({ phone }) : { accounts: [] }
+  const chosen = found.accounts.length > 0 ? await offer(found.accounts) : 'new'
+  if (chosen !== 'new') return chosen && { member: chosen, cardNo: null }
+  form.isUnchecked = found.searched === 'store'
+  return goToStep(form, 'details')
+}
+
+function takeDetails(form) {
+  bodyOf(form)
+  goToStep(form, 'pin')
+}
+
+async function open(form, idOf) {
+  const needsPin = !form.card.trim() || form.pin !== '' || form.firstPin !== ''
+  const pin = needsPin ? takeNewCardPin(form) : undefined
+  if (needsPin && !pin) return undefined
+  const body = { ...bodyOf(form), pin }
+  const send = approval =>
+    insist(options => call('POST', '/cards', { ...body, approval }, { ...options, key: idOf(body) }))
+  try {
+    return { member: await withApproval(send), cardNo: body.card_no ?? null }
+  } catch (error) {
+    if (error.code !== 'card_exists' && error.param !== 'card_no') throw error
+    form.card = ''
+    goToStep(form, 'details')
+    throw error.code === 'card_exists' ? CARD_IN_USE : error
+  }
+}
+
+const Phone = ({ form }) => html`<div class="pad">
+  <${Field} form=${form} name="phone" label=${t('手机号（不记名卡可不填）', 'Phone number (none for an anonymous card)')} />
+  <${Keypad} form=${form} name="phone" />
+  ${form.card && html`<p class="hint">${t('已扫入新卡', 'Card scanned:')} …${form.card.slice(-4)}</p>`}
+</div>`
+
+const unchecked = () =>
+  t(
+    '暂时查不到其他门店的会员，请先问顾客是否已办过卡。',
+    "Other stores' members cannot be searched now. Ask whether the customer is a member already.",
+  )
+
+const Details = ({ form }) => html`<div class="stack">
+  ${form.isUnchecked && html`<p class="banner limited">${unchecked()}</p>`}
+  <${TextField} form=${form} name="name" label=${t('姓名', 'Name')} />
+  <${TextField} form=${form} name="birthday" label=${t('生日（可不填）', 'Birthday (optional)')} placeholder="19900228" />
+  <${TextField} form=${form} name="card" label=${t('卡号（可扫卡）', 'Card number (scan it)')} />
+  <p class="hint">${t('不发卡则留空，顾客凭手机号和密码消费。', 'Without a card, the member pays by phone number and PIN.')}</p>
+</div>`
+
+function Pin({ form }) {
+  const first = form.card.trim()
+    ? t('请顾客设置密码（4–12 位，可不设）', 'The customer chooses a PIN (4–12 digits, optional)')
+    : t('请顾客设置密码（4–12 位）', 'The customer chooses a PIN (4–12 digits)')
+  return html`<${PinPad} form=${form} label=${form.firstPin ? againLabel() : first} />`
+}
+
+const STEPS = { phone: [Phone, takePhone], details: [Details, takeDetails], pin: [Pin, open] }
+
+/* Resolves to `{member, cardNo}` of the new member, or of the one who has that phone number; or to undefined. */
+export function addMember() {
+  const idOf = createIds()
+  return ask({
+    title: () => t('新会员', 'New member'),
+    action: () => t('继续', 'Continue'),
+    fields: { step: 'phone', phone: '', name: '', birthday: '', card: '', pin: '', firstPin: '', isUnchecked: false },
+    body: form => html`<${STEPS[form.step][0]} form=${form} />`,
+    submit: form => STEPS[form.step][1](form, idOf),
+    scan(form, text) {
+      scanCard(form, text)
+      if (form.step === 'pin') goToStep(form, 'details') // so that the cashier sees it
+    },
+  })
+}

@@ -1,0 +1,200 @@
+// The top-up in progress: what the cashier chooses, what the host says it gives, and its draft.
+//
+// Once the cashier has confirmed the money, the top-up cannot be changed, but only sent again or discarded. So all
+// attempts under one order number are the same, and it does not matter which of them succeeds.
+import { call, isHostDown, mistake, randomId, refusal } from '../api.js'
+import { createSlot } from '../drafts.js'
+import { readYuan, writeYuan } from '../parts/controls.js'
+import { warn } from '../parts/notice.js'
+import { isRepeatMeant, readReference, refuseCardNumber } from '../sell/checkout.js'
+import { readMember } from '../sell/sale.js'
+import { session } from '../session.js'
+import { go, nextTick, reactive, watch } from '../shared.js'
+import { showMember } from './member.js'
+
+const NO_TOP_UPS = mistake(
+  '本店不办理充值，请顾客到其他门店充值。',
+  'This store sells no top-ups. The customer can top up in another store.',
+)
+const FINISH_FIRST = mistake('请先处理完这笔充值。', 'Finish this top-up first.')
+
+/* A top-up's draft has:
+ *
+ *   account    the member's account
+ *   isInSale   whether it has interrupted a sale, to which the page then returns
+ *   received   `{id, type, amount, payment_ref?}`, once the cashier has confirmed the money
+ *   payable    that amount
+ *   staff      the employee who is credited with it */
+export const slot = createSlot({
+  verb: 'top_up',
+  path: '/top-ups',
+  screen: () => '/members',
+  blank: () => ({ account: null, isInSale: false, received: [], payable: null, staff: null }),
+  isBlank: data => !data.account,
+  collected: data => data.received,
+})
+
+const unsaved = () => ({
+  amount: '',
+  tender: null,
+  reference: '',
+  staff: null,
+  hasKeypad: false,
+  steps: null,
+  quote: null,
+  error: null,
+  isBusy: false,
+})
+
+/* What the cashier has entered, and the host's `steps` and `quote` for that. */
+export const entry = reactive(unsaved())
+
+export const allowsTopUps = () => session.value.allows_top_ups !== false
+
+export const isConfirmed = () => slot.order.data.received.length > 0
+
+export const amountField = () => document.querySelector('.top-up [name=amount]')
+
+/* The entered amount, or undefined. */
+export function amount() {
+  try {
+    return readYuan(entry.amount) || undefined
+  } catch (error) {
+    return void refusal(error)
+  }
+}
+
+/* What the entered amount gives, if the host has said so. */
+export const outcome = () => amount() && [entry.quote, ...(entry.steps ?? [])].find(one => one?.paid === amount())
+
+/* Opens a top-up for the member. One that was not yet confirmed gives way. */
+export async function beginTopUp(member, cardNo, isInSale = false) {
+  if (!allowsTopUps()) throw NO_TOP_UPS
+  if (isConfirmed()) {
+    go('/members')
+    throw FINISH_FIRST
+  }
+  showMember(member, cardNo)
+  Object.assign(entry, unsaved())
+  Object.assign(slot.order.data, { account: member.account, isInSale })
+  slot.save()
+  requote()
+  go('/members')
+}
+
+/* Goes back to the sale that the top-up has interrupted. */
+export function returnToSale({ isInSale }) {
+  readMember()
+  if (isInSale) go('/sell')
+}
+
+export async function leave() {
+  const { data } = slot.order
+  if (entry.isBusy) return
+  await slot.discard()
+  if (slot.order.phase !== 'done') returnToSale(data)
+}
+
+export function dismiss() {
+  const { data } = slot.order
+  slot.dismiss()
+  returnToSale(data)
+}
+
+let quoting = Promise.resolve()
+let quotes = 0
+
+/* An amount that is refused leaves the steps as they are. */
+function requote() {
+  const [{ account }, mine] = [slot.order.data, ++quotes]
+  if (!account || isConfirmed()) return
+  quoting = call('POST', '/top-up-quotes', { account, paid: amount(), tender: entry.tender ?? undefined }).then(
+    quote => mine === quotes && Object.assign(entry, { quote, steps: quote.steps, error: null }),
+    error => mine === quotes && Object.assign(entry, { quote: null, steps: entry.steps ?? [], error: refusal(error) }),
+  )
+}
+
+watch(
+  () => slot.order,
+  () => Object.assign(entry, unsaved()),
+  { flush: 'sync' },
+)
+watch([() => slot.order, () => slot.order.data.account, amount, () => entry.tender], requote)
+watch(isHostDown, isDown => !isDown && !entry.quote && requote())
+
+/* The focus returns to the amount, so that Enter confirms instead of pressing the same button again, and a digit
+ * begins another amount. */
+export function choose(choice) {
+  if (entry.isBusy) return
+  Object.assign(entry, choice)
+  if (entry.quote) entry.error = null
+  nextTick(() => {
+    amountField()?.focus()
+    amountField()?.select()
+  })
+}
+
+export const chooseStep = step => choose({ amount: writeYuan(step.paid), hasKeypad: false })
+
+/* Chooses the next step above the amount, or below it. */
+export function moveStep(by) {
+  const steps = by > 0 ? entry.steps : [...(entry.steps ?? [])].reverse()
+  const next = steps?.find(({ paid }) => !amount() || (paid - amount()) * by > 0)
+  if (next) chooseStep(next)
+}
+
+export async function takeScan(text) {
+  if (isConfirmed() || entry.isBusy) throw FINISH_FIRST
+  const reference = readReference(text)
+  if (!entry.tender || entry.tender === 'cash')
+    throw mistake('扫码不能输入金额，已忽略。', 'A scan cannot enter an amount, and was ignored.')
+  await refuseCardNumber(reference)
+  entry.reference = reference
+}
+
+/* Returns the money that the cashier confirms, or undefined if they have to look again. */
+async function readReceived() {
+  const { order } = slot
+  const entered = () => JSON.stringify([amount(), entry.tender, outcome()?.gives])
+  const seen = entered()
+  if (!entry.amount) throw mistake('请选择或输入充值金额。', 'Choose or enter an amount.')
+  if (readYuan(entry.amount) === 0) throw mistake('充值金额须大于 0。', 'The amount must be more than 0.')
+  if (!entry.tender) throw mistake('请选择收款方式。', 'Choose how the customer pays.')
+  const reference = entry.tender === 'cash' ? '' : readReference(entry.reference)
+  await refuseCardNumber(reference)
+  await nextTick()
+  requote() // the rules may have changed while the customer was deciding
+  await quoting
+  // The cashier confirms only a bonus that was on the screen.
+  if (!entry.quote || entered() !== seen) return undefined
+  const isSame = one => one.kind === 'top_up' && !one.package && one.amount === amount()
+  if (!(await isRepeatMeant(slot, amount(), isSame))) return undefined
+  if (slot.order !== order || isConfirmed() || entered() !== seen) return undefined
+  return { id: randomId(), type: entry.tender, amount: amount(), payment_ref: reference || undefined }
+}
+
+async function submit() {
+  if (!isConfirmed()) {
+    const received = await readReceived()
+    if (!received) return
+    Object.assign(slot.order.data, { received: [received], payable: received.amount, staff: entry.staff })
+  }
+  const { account, received, staff } = slot.order.data
+  const [{ type, amount: paid, payment_ref }] = received
+  await slot.submit({ account, paid, tender: type, payment_ref, staff: staff ?? undefined })
+}
+
+/* Submits the top-up, for the first time or again. */
+export async function confirm() {
+  const { order } = slot
+  if (entry.isBusy || isHostDown.value || order.phase === 'done') return
+  Object.assign(entry, { isBusy: true, error: null })
+  try {
+    await submit()
+  } catch (error) {
+    if (slot.order === order) entry.error = refusal(error)
+    else warn(error)
+  } finally {
+    entry.isBusy = false
+  }
+}

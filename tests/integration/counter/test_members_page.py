@@ -1,0 +1,256 @@
+"""The Members screen in Chromium, against a real chain: all that a member needs, and a company's list that is paid once."""
+
+import json
+import pathlib
+
+import openpyxl
+import pytest
+
+from counter_case import MANAGER_PIN, PIN
+from counter_page import DESKTOP, HANDHELD
+from counter_page_case import CUP, LONG_NAME, PAYMENT_CODE, RULES, TEA, PageCase
+from harness import wait_until
+
+TOP_UPS, CARD_PIN = "POST /v1/top-ups", "4826"
+
+
+@pytest.mark.slow(seconds=45)
+class MembersPage(PageCase):
+    catalog = f"""sku,name,name_en,category,price_yuan,barcodes,points
+TEA,乌龙茶,Oolong tea,tea,20,{TEA},30
+CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
+"""
+    rules = {**RULES, "counter": {"catalog": "catalog.csv", "labels": {"gold": {"zh": "金卡", "en": "Gold"}}},
+             "tiers": [{"name": "gold", "reach": {"top_up": 300000}}],
+             "top_ups": [{"id": "ladder", "expires_days": 365,
+                          "steps": [{"paid": 30000, "bonus": 3000, "points": 70}, {"paid": 50000, "bonus": 8000},
+                                    {"paid": 100000, "bonus": 20000}]}]}
+
+    def setUp(self):
+        self.page.resize(DESKTOP)
+        if self.page.texts(".members.busy, dialog, .lines li"):  # after a failure
+            super().setUp()
+        self.page.click("Sell", "a")
+        self.page.wait_for(".sell")
+
+    def account(self, **by):
+        return self.till("POST cards/search", by)["accounts"][0]
+
+    def top_ups(self, **by):
+        activities = self.till(f"GET accounts/{self.account(**by)['account']}/activities")["activities"]
+        return [one["amount"] for one in reversed(activities) if one["kind"] == "top_up"]
+
+    def to_members(self):
+        self.page.click("Members", "a")
+        self.page.wait_for(".members")
+
+    def enter(self, *steps):
+        """Each step is the words to wait for in the dialog, and what to type before Enter."""
+        for words, text in steps:
+            self.page.see(words, "dialog")
+            wait_until(lambda: self.page.js("return probe.calls === 0"))
+            self.page.press(*[text] * bool(text), "Enter")
+
+    def choose_list(self, name, content):
+        path = pathlib.Path(self.chain.dir, name)
+        if isinstance(content, bytes):
+            path.write_bytes(content)
+        else:
+            book = openpyxl.Workbook()
+            for row in content:
+                book.active.append(row)
+            book.save(path)
+        self.page.wait_for(".company [type=file]:enabled")
+        self.page.driver.find_element("css selector", "[type=file]").send_keys(str(path))
+
+    def test_a_new_member_without_a_card_tops_up_in_the_middle_of_a_sale_by_keyboard(self):
+        page, phone = self.page, self.number("13900000")
+
+        page.scan(CUP)
+        page.press("F7")
+        self.enter(("Phone number", phone))
+        page.see("Birthday")
+        page.look("new-member", ["zh"])
+        self.enter(("Birthday", "Mia"), ("chooses a PIN", CARD_PIN))
+        page.lose("POST /v1/cards", "answer")
+        self.enter(("again", CARD_PIN))
+        page.see("Mia", ".sell .member")
+        page.press("F6")
+        page.see("+ ¥200", ".steps")
+        page.press("ArrowRight", "F2")
+        page.scan(PAYMENT_CODE)
+        page.see("payment code", ".notice")
+        page.scan("4200001234202612270123456789")
+        page.see("¥330.00", ".sum")
+        page.settle()
+        page.look("top-up")
+        page.lose(TOP_UPS, "answer")
+        page.press("Enter", "Enter")
+        page.see("Topped up")
+        page.reload()
+        page.see("Topped up")
+        page.press(" ")
+        page.see("¥330.00", ".sell .member")
+        page.settle()
+        page.press(" ")
+        page.wait_for(".shares")
+        page.press("Enter")
+        self.enter(("PIN", CARD_PIN))
+        self.next_sale()
+        page.press("F7")
+        self.enter(("Phone number", phone))
+        page.see("This phone number has a member")
+        page.press("Enter")
+        page.see("¥211.45", ".sell .member")
+        page.click("Remove the member")
+        page.press(phone, "Enter")
+        page.see("Mia", ".sell .member")
+        page.look("sell-with-top-up", ["en"])
+        page.click("Clear")
+
+        self.assertEqual(len(self.till("POST cards/search", {"phone": phone})["accounts"]), 1)
+        self.assertEqual(self.top_ups(phone=phone), [30000])
+
+    def test_a_top_up_and_a_redemption_by_touch_count_once(self):
+        page, card = self.page, self.member(1000, member={"name": LONG_NAME[:26], "phone": self.number("13600000")})
+        page.resize(HANDHELD)
+
+        page.tap("Members", "a")
+        page.wait_for(".members")
+        page.scan(card)
+        page.tap("Top up")
+        page.tap(None, ".steps input")
+        for digit in "6000":
+            page.tap(digit, ".keypad button")
+        page.see("At most 5,000.00", ".refusal")
+        page.tap("¥300", ".steps b")
+        page.tap("Alipay")
+        page.tap("王芳", ".chips button")
+        page.settle()
+        page.look("handheld-top-up")
+        page.lose(TOP_UPS, "slow")
+        page.tap("¥300.00 received: top up", times=2)
+        page.see("Sending")
+        self.assertNotIn(card, json.dumps(self.drafts()))
+        page.reload()
+        page.see("Result unknown")
+        page.look("handheld-top-up-unknown", ["zh"])
+        page.tap("Try again")
+        page.tap("Done")
+        page.tap("Top up")
+        page.tap("¥300", ".steps b")
+        page.tap("Alipay")
+        page.settle()
+        page.tap("¥300.00 received: top up")
+        page.see("the same amount again?")
+        page.tap("Back")
+        page.settle()
+        page.tap("Back")
+        page.tap("Redeem points")
+        page.tap("Oolong tea")
+        page.tap("Redeem")
+        page.see("Scan their card", ".refusal")
+        page.scan(card)
+        page.settle()
+        page.tap("Redeem")
+        page.see("Redeemed: Oolong tea")
+        page.tap("Done")
+        page.see("Points -30", ".history")
+        page.look("handheld-member")
+
+        self.assertEqual(self.top_ups(card_no=card), [1000, 30000])
+        self.assertEqual(self.account(card_no=card)["balance"]["points"], 40)
+
+    def test_a_lost_card_is_blocked_found_and_replaced_with_a_managers_approval(self):
+        page, card, new = self.page, self.member(pin=CARD_PIN), self.number("62007770")
+        staff = self.number()
+        self.chain.staff("add", "0101", staff, "--name", "小林", "--rights", "sell")
+        self.manager.expect(200, f"PUT staff/{staff}/pin", {"pin": PIN})
+
+        self.to_members()
+        page.press("138" + card[-8:], "Enter")
+        page.click("Block card")
+        page.click("Yes, block it")
+        page.see("Blocked", ".cards")
+        page.look("member")
+        page.click("Unblock")
+        page.scan(card)
+        self.enter(("was found", ""), ("enters the PIN", CARD_PIN))
+        page.see("The card pays again.")
+        page.click("New PIN")
+        self.enter(("present PIN", CARD_PIN), ("new PIN", "9153"), ("again", "9153"))
+        page.see("The new PIN is set.")
+        page.click("Lock")
+        self.sign_in("小林")
+        page.scan(card)
+        page.click("Replace card")
+        page.scan(new)
+        self.enter(("The new card", ""), ("present PIN", "9153"), ("Approver's PIN", MANAGER_PIN))
+        page.see("The new card is ready.")
+        page.click("Lock")
+        self.sign_in("周敏")
+
+        sale = {"order_no": new, "amount": 100, "pin": "9153"}
+        self.assertEqual(self.chain.till("0101", "POST", "/v1/sales", {**sale, "card_no": card})[0], 422)
+        self.till("POST sales", {**sale, "card_no": new})
+
+    def test_a_companys_list_names_its_bad_lines_and_pays_each_card_once(self):
+        page, cards = self.page, [self.member(100) for _ in range(3)]
+        rows = [["某公司名单"], ["姓名", "卡号", "金额（元）"], ["张三", cards[0], 300], [], ["李四", int(cards[1]), 12.1],
+                ["王五", cards[2], "1,000"]]
+        self.to_members()
+        page.click("Top up a company's cards")
+
+        self.choose_list("bad.csv", f'姓名,卡号,金额（元）\r\n"张,\n三",{cards[0]},300\r\n李四,6.9E+12,5\r\n王五,{cards[1]},1.234'
+                         f'\r\n赵六,{cards[0]},5\r\n钱七,{cards[2]},9000\r\n合计,,9311\r\n'.encode("gb18030"))
+        page.see("Line 6")
+        for found, words in zip(page.texts(".problems li"), (
+                "Line 3: Excel has turned the card number into 6.9E+12", "Line 4: The amount", "Line 5: Line 2 has",
+                "Line 6: At most 5,000.00", "Line 7: There is no card number"), strict=True):
+            self.assertIn(words, found)
+        page.look("list-problems", ["zh"])
+        self.choose_list("long.xlsx", [["card_no", "amount_yuan"], [6222000123456789012, 5]])
+        page.see("Line 2: Excel has turned the card number into 6.22200E+18")
+        self.choose_list("good.xlsx", rows)
+        page.see("¥1,312.10 received")
+        page.settle()
+        page.press("TR-77")
+        page.look("list")
+        page.js("""const { fetch } = window
+            let left = 2
+            window.fetch = async (path, options) => {
+              const answer = await fetch(path, options)
+              return path === '/v1/top-ups' && --left === 0 ? new Promise(() => (window.isCut = true)) : answer
+            }""")
+        page.press("Enter")
+        page.see("1 / 3")
+        wait_until(lambda: page.js("return window.isCut"))
+        draft, = self.drafts()
+        self.assertFalse([card for card in cards if card in json.dumps(draft)])
+        page.driver.get("about:blank")
+        self.manager.expect(200, f"PUT drafts/{draft['order_no']}",  # now another device has it
+                            {name: draft[name] for name in ("rev", "verb", "data")})
+        page.open(self.host["url"])
+        self.to_members()
+        page.click("Top up a company's cards")
+        page.see("This list is not finished")
+        page.press("Enter")
+        page.see("The list is topped up")
+        page.look("list-done", ["zh"])
+        page.press(" ")
+        for reference, words in (("TR-78", "Top up this list again?"), ("tr-77", "This reference was used before")):
+            page.click("Top up a company's cards")
+            self.choose_list("again.xlsx", rows)
+            page.see("¥1,312.10 received")
+            page.settle()
+            page.press(reference, "Enter")
+            page.see(words)
+            if reference == "TR-78":
+                page.press("Escape")
+                page.settle()
+                page.press("Escape")
+        page.click("Go on")
+        page.see("The list is topped up")
+        page.press(" ")
+
+        self.assertEqual([self.top_ups(card_no=card) for card in cards], [[100, 30000], [100, 1210], [100, 100000]])
