@@ -39,6 +39,7 @@ const Dialog = {
 
     function answer(value) {
       element.value?.close()
+      focused?.blur() // Chromium may have returned the focus without the caret, and the field would take no text
       focused?.focus()
       entry.answer(value)
     }
