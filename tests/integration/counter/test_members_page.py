@@ -1,4 +1,4 @@
-"""The Members screen in Chromium, against a real chain: all that a member needs, and a company's list that is paid once."""
+"""The Members screen in Chromium, against a real chain: each task works, and a company's list is paid once."""
 
 import json
 import pathlib
