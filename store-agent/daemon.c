@@ -322,6 +322,7 @@ void daemon_close(struct daemon *d)
 	}
 	member_sync_stop(s);
 	verify_finish(s);
+	ev_timer_stop(s->loop, &d->api.stock.timer);
 	day_close_finish(s);
 	unanswered_finish(s);
 	pin_worker_destroy(d->api.pins);

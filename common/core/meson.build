@@ -32,6 +32,7 @@ common_core_sources = files(
   'ledger/repaired.c',
   'ledger/shift.c',
   'ledger/sold.c',
+  'ledger/stock.c',
   'ledger/tier_status.c',
   'money.c',
   'pricing/book.c',

@@ -10,6 +10,7 @@
  *       top-up                  a refund of all of it; refused if a part was spent
  *       refund, redemption      a reversal; refused if a later refund of the same receipt stands,
  *                               or if goods came back since their top-up was refunded
+ *       stock                   always refused
  *   nothing is left of it  ─> entry "order cancelled", which names the order's entry
  *   it is a refund of a    ─> the same. Without the refund, the other cancel would have given back
  *     cancelled order           as much, so there is nothing to reverse. But what a refund put onto
@@ -99,6 +100,10 @@ enum code agent_cancel(const struct agent_case *x)
 	x->e->cancels = (uint32_t)x->c->cancel;
 	if (!l->by_order.is_found)
 		return end_order(x->a, x->c, l, x->e);
+	if (x->c->cancel == AGENT_VERB_STOCK) {
+		x->facts->article.why = ARTICLE_STOCK_FINAL;
+		return CODE_ORDER_CONFLICT;
+	}
 	code = agent_judge_cancelling_lane(x);
 	if (code != CODE_OK)
 		return code;

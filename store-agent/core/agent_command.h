@@ -33,6 +33,7 @@ enum agent_verb { /* the numbers are stored: never reuse one */
 	AGENT_VERB_LOOK_UP = 8, /* read an account, or the orders of a number; changes nothing */
 	AGENT_VERB_CHANGE_CARD = 12, /* block a card, or ask HQ for another change */
 	AGENT_VERB_SHIFT = 13,
+	AGENT_VERB_STOCK = 14,
 	/* the store's own commands: no till waits for them */
 	AGENT_VERB_RETURN = 9, /* give HQ the value that the keep rules don't let stay here */
 	AGENT_VERB_ANSWER_HQ = 10, /* answer a recall, or return a grant that did not fit */
@@ -133,6 +134,7 @@ struct agent_command {
 		struct sale_command sale;
 		struct redemption_command redemption;
 		struct shift_command shift;
+		Trib__V1__Stock *stock; /* the entry's body */
 		struct {
 			Trib__V1__CardAction action;
 			const char *order_no; /* only HQ keeps it; NULL: a block */

@@ -5,6 +5,7 @@
 #include "common/core/ledger/holdings.h"
 #include "common/core/ledger/items.h"
 #include "common/core/ledger/sold.h"
+#include "common/core/till/catalog.h"
 #include "common/core/till/issued_lot.h"
 #include "common/core/till/refund_to_card.h"
 #include "common/core/till/top_up_limits.h"
@@ -282,6 +283,8 @@ static bool are_kinds_announced(const struct agent *a, const Trib__V1__Entry *e)
 	    e->body_case == TRIB__V1__ENTRY__BODY_SALE &&
 	    (has_budgets(e->sale) || entry_coupon(e, NULL) != NULL))
 		return false;
+	if (e->has_cancels && e->cancels == ORDER_STOCK && a->entry_format < ENTRY_FORMAT_SHIFTS)
+		return false;
 	/* An older HQ would book the refund, but not learn which order it cancels. */
 	if (e->has_cancels && !agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_ORDER_CANCELLED))
 		return false;
@@ -320,6 +323,7 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 			"HQ does not book entries of this kind yet";
 		return CODE_NO_RULE;
 	}
+	catalog_mark_stocked(t, e);
 	x = agent_append_entry(a, c, l, t, e, keeps_of(c->verb), out);
 	if (x == NULL)
 		return CODE_INTERNAL;

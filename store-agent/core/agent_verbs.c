@@ -98,6 +98,13 @@ static enum code close_day(const struct agent_case *x)
 	return agent_close(x->a, x->c, x->l, x->e, x->facts, x->out);
 }
 
+static enum code stock(const struct agent_case *x)
+{
+	x->e->body_case = TRIB__V1__ENTRY__BODY_STOCK;
+	x->e->stock = x->c->stock;
+	return catalog_check_stock(x->t, x->c->stock, x->facts);
+}
+
 static const struct agent_verb_row rows[] = {
 	[AGENT_VERB_OPEN_CARD] = { "open_card", AGENT_RANK_VALUE, .decide = open_card },
 	[AGENT_VERB_TOP_UP] = { "top_up", AGENT_RANK_VALUE, .has_orders = true,
@@ -108,6 +115,7 @@ static const struct agent_verb_row rows[] = {
 	[AGENT_VERB_REDEMPTION] = { "redemption", AGENT_RANK_SPEND, .has_orders = true,
 				    .needs_account = true, .decide = redemption,
 				    .asks_for_account = true, .want = redemption_want },
+	[AGENT_VERB_STOCK] = { "stock", AGENT_RANK_SPEND, .has_orders = true, .decide = stock },
 	[AGENT_VERB_CANCEL] = { "cancel", AGENT_RANK_END, .decide = agent_cancel },
 	[AGENT_VERB_CLOSE_DAY] = { "close_day", AGENT_RANK_END, .decide = close_day },
 	[AGENT_VERB_LOOK_UP] = { "look_up", AGENT_RANK_END, .asks_for_account = true },

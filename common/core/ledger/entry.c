@@ -45,6 +45,11 @@ int entry_order_verb(const Trib__V1__Entry *e)
 	return k != NULL && !e->has_cancels ? (int)k->verb : ORDER_NONE;
 }
 
+int entry_record_verb(const Trib__V1__Entry *e)
+{
+	return e->has_cancels ? (int)e->cancels : (int)kind_record_verb(kind_of(e));
+}
+
 int64_t entry_amount(const Trib__V1__Entry *e)
 {
 	const struct entry_kind *k = kind_of(e);

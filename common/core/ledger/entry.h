@@ -55,6 +55,9 @@ int32_t entry_slice_holder(const Trib__V1__Entry *e, const Trib__V1__SliceEffect
  * that cancels an order is never the success of one. */
 int entry_order_verb(const Trib__V1__Entry *e);
 
+/* The verb under which the entry uses up or cancels its order number: see kind_record_verb(). */
+int entry_record_verb(const Trib__V1__Entry *e);
+
 /* The entry's main amount in fen: what was paid, payable or refunded, or the refund that was
  * undone. 0 if it moves no money. */
 int64_t entry_amount(const Trib__V1__Entry *e);

@@ -64,11 +64,17 @@ enum order_verb kind_ends(const Trib__V1__Entry *e)
 	return k != NULL ? k->verb : ORDER_NONE;
 }
 
+enum order_verb kind_record_verb(const struct entry_kind *k)
+{
+	if (k == &kind_stock)
+		return ORDER_STOCK;
+	return k != NULL ? k->verb : ORDER_NONE;
+}
+
 bool order_verb_is_known(uint32_t verb)
 {
 	for (size_t i = 0; i < N_NUMBERS; i++) {
-		if (kinds[i].kind != NULL && kinds[i].kind->verb != ORDER_NONE &&
-		    kinds[i].kind->verb == verb)
+		if (verb != ORDER_NONE && kind_record_verb(kinds[i].kind) == verb)
 			return true;
 	}
 	return false;

@@ -32,6 +32,7 @@
 	X(ORDER_CANCELLED, order_cancelled)         \
 	X(DAY_SEALED, day_sealed)                   \
 	X(SHIFT, shift)                             \
+	X(STOCK, stock)                             \
 	X(PIN_EVENT, pin_event)                     \
 	X(REVERSAL, reversal)                       \
 	X(LIFE_ENDED, life_ended)                   \
@@ -65,6 +66,7 @@ enum order_verb {
 	ORDER_SALE = 3,
 	ORDER_REFUND = 4,
 	ORDER_REDEMPTION = 5,
+	ORDER_STOCK = 14, /* it moves no money: see kind_record_verb() */
 };
 
 /* What a day total counts. The numbers are stored: never reuse one. */
@@ -149,6 +151,11 @@ const struct entry_kind *kind_undone(const Trib__V1__Reversal *r);
 /* The verb of the orders that e can end, if its header says that it cancels one; ORDER_NONE: e can
  * end no order. */
 enum order_verb kind_ends(const Trib__V1__Entry *e);
+
+/* The verb under which an entry of that kind uses up its order number; k may be NULL. This is the
+ * kind's `verb`, except for stock. A stock entry succeeds at most once, as any order does. But it is
+ * no transaction, and counts in no day's orders, so its kind has no `verb`. */
+enum order_verb kind_record_verb(const struct entry_kind *k);
 
 /* True if there are orders of that verb. */
 bool order_verb_is_known(uint32_t verb);

@@ -4,6 +4,7 @@
 
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/sold.h"
+#include "common/core/ledger/stock.h"
 #include "common/core/money.h"
 #include "common/core/pricing/share.h"
 
@@ -84,7 +85,7 @@ static enum code refuse(struct till_facts *facts, enum code code, enum article_r
 	return code;
 }
 
-static enum code find_on_sale(const struct till_context *t, const char *sku,
+static enum code find_on_sale(const struct till_context *t, const char *sku, bool is_off_sale_here,
 			      const struct article **ret, struct till_facts *facts)
 {
 	const struct article *article = catalog_find(t->catalog, t->store, sku);
@@ -94,6 +95,8 @@ static enum code find_on_sale(const struct till_context *t, const char *sku,
 		return refuse(facts, CODE_NO_RULE, ARTICLE_UNKNOWN);
 	if (!article->is_on_sale)
 		return refuse(facts, CODE_NO_RULE, ARTICLE_OFF_SALE);
+	if (is_off_sale_here)
+		return refuse(facts, CODE_NO_RULE, ARTICLE_OFF_SALE_HERE);
 	*ret = article;
 	return CODE_OK;
 }
@@ -106,7 +109,7 @@ static enum code fill_line(const struct till_context *t, struct sale_line *l,
 
 	if (l->sku == NULL || !money_is_amount(l->qty_milli, 1) || l->amount > AMOUNT_MAX)
 		return CODE_BAD_VALUE;
-	c = find_on_sale(t, l->sku, &article, facts);
+	c = find_on_sale(t, l->sku, l->is_off_sale_here, &article, facts);
 	if (c != CODE_OK)
 		return c;
 	l->category = article->category;
@@ -182,7 +185,7 @@ enum code catalog_find_points(const struct till_context *t, const struct redempt
 		*ret = cmd->points;
 		return CODE_OK;
 	}
-	c = find_on_sale(t, cmd->item, &article, facts);
+	c = find_on_sale(t, cmd->item, cmd->is_off_sale_here, &article, facts);
 	if (c != CODE_OK)
 		return c;
 	if (article->points == 0)
@@ -190,5 +193,52 @@ enum code catalog_find_points(const struct till_context *t, const struct redempt
 	if (cmd->points != 0 && cmd->points != article->points)
 		return refuse(facts, CODE_BAD_VALUE, ARTICLE_OTHER_POINTS);
 	*ret = article->points;
+	return CODE_OK;
+}
+
+static bool is_stocked(const struct till_context *t, const char *sku)
+{
+	const struct article *article = catalog_find(t->catalog, t->store, sku);
+
+	return article != NULL && article->is_stocked;
+}
+
+void catalog_mark_stocked(const struct till_context *t, Trib__V1__Entry *e)
+{
+	if (t->catalog == NULL || !t->catalog->has_stocked || t->entry_format < ENTRY_FORMAT_SHIFTS)
+		return;
+	if (e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED) {
+		Trib__V1__PointsRedeemed *b = e->points_redeemed;
+
+		b->has_is_stocked = b->is_stocked = is_stocked(t, b->item);
+	}
+	for (size_t i = 0; e->body_case == TRIB__V1__ENTRY__BODY_SALE && i < e->sale->n_lines;
+	     i++) {
+		Trib__V1__SaleLine *l = e->sale->lines[i];
+
+		l->has_is_stocked = l->is_stocked = is_stocked(t, l->sku);
+	}
+}
+
+enum code catalog_check_stock(const struct till_context *t, const Trib__V1__Stock *stock,
+			      struct till_facts *facts)
+{
+	enum stock_cause cause = (enum stock_cause)stock->action;
+
+	if (t->entry_format < ENTRY_FORMAT_SHIFTS)
+		return refuse(facts, CODE_NO_RULE, ARTICLE_STOCK_NOT_BOOKED);
+	for (size_t i = 0; i < stock->n_lines; i++) {
+		const struct article *article =
+			catalog_find(t->catalog, t->store, stock->lines[i]->sku);
+
+		facts->article.line = i;
+		facts->article.sku = stock->lines[i]->sku;
+		if (article == NULL)
+			return refuse(facts, CODE_NO_RULE, ARTICLE_UNKNOWN);
+		if (stock_has_qty(cause) && !article->is_stocked)
+			return refuse(facts, CODE_NO_RULE, ARTICLE_NOT_STOCKED);
+		if (cause == STOCK_ON_SALE && !article->is_on_sale)
+			return refuse(facts, CODE_NO_RULE, ARTICLE_OFF_SALE_AT_HQ);
+	}
 	return CODE_OK;
 }

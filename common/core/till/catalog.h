@@ -30,6 +30,7 @@ struct catalog {
 	size_t n; /* 0: there is no file, and so the one article "item", which has no price */
 	const struct article *rows; /* in the file's order */
 	const struct article *const *by_sku; /* by strcmp(); an SKU's general row comes first */
+	bool has_stocked; /* some row is */
 	int64_t cash_unit; /* in fen: 1, 10 or 100 */
 	const char *footer; /* or NULL */
 	const char *labels; /* a JSON object */
@@ -55,5 +56,14 @@ enum code catalog_fill_sale(const struct till_context *t, const struct sale_comm
  * Without articles, the command says both. Refusals are as above. */
 enum code catalog_find_points(const struct till_context *t, const struct redemption_command *cmd,
 			      int64_t *ret, struct till_facts *facts);
+
+/* CT10 Mark the lines of a decided sale, or the item of a redemption, that t->catalog calls stocked. This
+ * is for tills too. Any other entry stays as it is, and so does each while HQ does not book stock. */
+void catalog_mark_stocked(const struct till_context *t, Trib__V1__Entry *e);
+
+/* Whether the store may record this. Any of its articles can be taken off sale, but only a stocked one has
+ * a quantity. The refusal is CODE_NO_RULE, and sets facts->article. */
+enum code catalog_check_stock(const struct till_context *t, const Trib__V1__Stock *stock,
+			      struct till_facts *facts);
 
 #endif

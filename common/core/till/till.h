@@ -83,6 +83,7 @@ struct sale_line {
 	int64_t qty_milli;
 	int64_t amount;
 	int64_t min_price; /* of one piece */
+	bool is_off_sale_here; /* the store has taken it off sale; only for catalog_fill_sale() */
 	bool has_catalog_amount; /* catalog_fill_sale() sets these two */
 	int64_t catalog_amount;
 	const char *staff; /* who is credited with it; NULL: the sale's */
@@ -132,6 +133,7 @@ struct redemption_command {
 	int64_t points;
 	const char *item;
 	bool is_by_catalog; /* see catalog_find_points() */
+	bool is_off_sale_here; /* as in a sale's line */
 };
 
 /* The receipt to refund: the entry of the sale or top-up, and what was refunded of it so far. */
@@ -198,15 +200,20 @@ enum package_refusal {
 	PACKAGE_PART, /* a refund of a part of a use */
 };
 
-/* Why the catalog does not allow a sale or a redemption. */
+/* Why the catalog does not allow a sale, a redemption or a record of stock. */
 enum article_refusal {
 	ARTICLE_NOT_REFUSED,
 	ARTICLE_UNKNOWN,
 	ARTICLE_OFF_SALE,
+	ARTICLE_OFF_SALE_HERE,
 	ARTICLE_NO_PRICE,
 	ARTICLE_PRICE_CHANGED,
 	ARTICLE_NO_POINTS,
 	ARTICLE_OTHER_POINTS,
+	ARTICLE_NOT_STOCKED,
+	ARTICLE_OFF_SALE_AT_HQ, /* so the store cannot put it on sale */
+	ARTICLE_STOCK_NOT_BOOKED, /* HQ is too old */
+	ARTICLE_STOCK_FINAL, /* a record of stock cannot be cancelled */
 };
 
 /* Why a walk-in sale, or its refund, is refused (CT8). */

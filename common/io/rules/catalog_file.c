@@ -298,6 +298,7 @@ static void read_row(struct reader *r)
 	a->cost = read_yuan(r, COLUMN_COST);
 	a->points = read_points(r);
 	a->is_stocked = read_yes(r, COLUMN_STOCKED, false);
+	r->o->catalog.has_stocked |= a->is_stocked;
 	a->is_on_sale = read_yes(r, COLUMN_ON_SALE, true);
 	a->stores = read_codes(r, COLUMN_STORES, note_sku);
 	if (a->stores == NULL)

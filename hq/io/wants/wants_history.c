@@ -168,8 +168,7 @@ static void name_entry(const PGresult *rows, int row, uint8_t ret[HISTORY_NAME_B
 {
 	const struct entry_kind *k = kind_find((int)pg_int(rows, row, INDEX_KIND));
 	int verb = !pg_null(rows, row, INDEX_CANCELS) ? (int)pg_int(rows, row, INDEX_CANCELS) :
-		   k != NULL                          ? (int)k->verb :
-							ORDER_NONE;
+							(int)kind_record_verb(k);
 	const char *order = pg_text(rows, row, INDEX_ORDER_NO);
 	uint8_t account[ACCOUNT_ID_BYTES];
 

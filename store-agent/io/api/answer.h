@@ -26,6 +26,7 @@ void answer_of_sale(struct store *s, const struct agent_append *x, struct json_w
 void answer_of_top_up(struct store *s, const struct agent_append *x, struct json_writer *w);
 void answer_of_refund(struct store *s, const struct agent_append *x, struct json_writer *w);
 void answer_of_redemption(struct store *s, const struct agent_append *x, struct json_writer *w);
+void answer_of_stock(struct store *s, const struct agent_append *x, struct json_writer *w);
 void answer_of_cancel(struct store *s, const struct agent_append *x, struct json_writer *w);
 
 /* Write the answer to an earlier incarnation's order or cancel into w (cleared first). Its balances

@@ -11,7 +11,7 @@
 static const answer_writer writers[AGENT_VERBS] = {
 	[AGENT_VERB_TOP_UP] = answer_of_top_up, [AGENT_VERB_SALE] = answer_of_sale,
 	[AGENT_VERB_REFUND] = answer_of_refund, [AGENT_VERB_REDEMPTION] = answer_of_redemption,
-	[AGENT_VERB_CANCEL] = answer_of_cancel,
+	[AGENT_VERB_CANCEL] = answer_of_cancel, [AGENT_VERB_STOCK] = answer_of_stock,
 };
 
 void answer_txn(const struct store *s, uint64_t ref, char ret[TXN_TEXT_BYTES])
@@ -50,7 +50,7 @@ void answer_of_history(struct store *s, uint64_t ref, struct json_writer *w)
 	char txn[TXN_TEXT_BYTES];
 
 	if (e != NULL) {
-		c.verb = e->has_cancels ? AGENT_VERB_CANCEL : (enum agent_verb)entry_order_verb(e);
+		c.verb = e->has_cancels ? AGENT_VERB_CANCEL : (enum agent_verb)entry_record_verb(e);
 		c.cancel = (enum agent_verb)e->cancels;
 		c.order_no = e->order_no;
 		x.is_reversing = e->body_case != TRIB__V1__ENTRY__BODY_ORDER_CANCELLED;

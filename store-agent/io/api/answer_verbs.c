@@ -1,6 +1,7 @@
-/* Writes the answers to a top-up and its quote, a refund, a redemption and a cancel. */
+/* Writes the answers to a top-up and its quote, a refund, a redemption, a record of stock and a cancel. */
 #include <stdlib.h>
 
+#include "common/core/ledger/stock.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/routes.h"
@@ -142,6 +143,29 @@ void answer_of_redemption(struct store *s, const struct agent_append *x, struct 
 	writer_key_int(w, "points", b->points);
 	writer_key_string(w, "item", b->item);
 	answer_put_balances(x, w);
+	writer_raw(w, "}");
+}
+
+void answer_of_stock(struct store *s, const struct agent_append *x, struct json_writer *w)
+{
+	const Trib__V1__Stock *b = x->entry->stock;
+
+	writer_raw(w, "{");
+	answer_put_txn(s, x, w);
+	writer_key_string(w, "action", stock_cause_name((enum stock_cause)b->action));
+	writer_key(w, "lines");
+	writer_raw(w, "[");
+	for (size_t i = 0; i < b->n_lines; i++) {
+		writer_comma(w);
+		writer_raw(w, "{");
+		writer_key_string(w, "sku", b->lines[i]->sku);
+		if (b->lines[i]->has_qty_milli)
+			writer_key_int(w, "qty", b->lines[i]->qty_milli);
+		writer_raw(w, "}");
+	}
+	writer_raw(w, "]");
+	if (b->reason != NULL)
+		writer_key_string(w, "reason", b->reason);
 	writer_raw(w, "}");
 }
 

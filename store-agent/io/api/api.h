@@ -18,6 +18,15 @@
 #include "store-agent/io/printer.h"
 #include "common/io/pin.h"
 
+#define STOCK_MAX_WAITING 32
+
+/* The requests for stock levels, while handlers/stock.c sums the journal in steps between turns. */
+struct stock_readers { /* zero is empty */
+	ev_timer timer; /* runs while any wait */
+	size_t n;
+	struct http_request *waiting[STOCK_MAX_WAITING]; /* borrowed */
+};
+
 struct api {
 	struct listeners listeners;
 	struct lanes lanes;
@@ -27,6 +36,7 @@ struct api {
 	struct day_close day_close;
 	struct unanswered unanswered;
 	struct verify verify;
+	struct stock_readers stock;
 	struct pin_worker *pins; /* owned */
 	struct printer printer;
 	struct monitor monitor;

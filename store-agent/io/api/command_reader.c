@@ -172,6 +172,7 @@ void command_destroy(struct command_reader *r)
 	free(r->totals);
 	free(r->listed);
 	free(r->refund_lines);
+	free(r->stock);
 	sodium_memzero(r->pin, sizeof(r->pin));
 	sodium_memzero(r->other_pin, sizeof(r->other_pin));
 	json_decref(r->member);

@@ -70,6 +70,7 @@ struct command_reader {
 	struct day_order *listed; /* the till's orders of that day; owned, or NULL */
 	struct sale_line *lines; /* owned */
 	struct refund_line *refund_lines; /* owned */
+	struct stock_request *stock; /* owned */
 	const char *coupons[SALE_MAX_COUPONS];
 	struct tender tenders[SALE_MAX_TENDERS];
 	char unlisted_staff[48]; /* see the command's */
@@ -175,6 +176,7 @@ enum who {
 	WHO_LANE, /* any lane; the right `sell` */
 	WHO_TOP_UP, /* any lane; `top_up` */
 	WHO_REFUND, /* any lane; `refund` */
+	WHO_STOCK, /* any lane; `stock` */
 	WHO_CANCEL, /* any lane; an employee, whose rights the handler or the core judges */
 	WHO_CLOSE, /* any lane; `manage` */
 	WHO_MANAGER, /* a manager's lane; `manage` */
@@ -209,6 +211,8 @@ enum who {
 	X("POST", "/v1/days/{}/close", WHO_CLOSE, handle_close_day)           \
 	X("GET", "/v1/accounts/{}", WHO_READER, handle_account)               \
 	X("GET", "/v1/accounts/{}/activities", WHO_READER, handle_activities) \
+	X("GET", "/v1/stock", WHO_STOCK, handle_stock_levels)                 \
+	X("POST", "/v1/stock", WHO_STOCK, handle_stock)                       \
 	X("GET", "/v1/catalog", WHO_READER, handle_catalog)                   \
 	X("GET", "/v1/orders/{}", WHO_READER, handle_order)                   \
 	X("GET", "/v1/orders", WHO_READER, handle_orders)                     \

@@ -296,7 +296,8 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 		l->core.has_account = journal_account_read(j, c->account);
 	else if (c->verb != AGENT_VERB_CANCEL && (c->card_no != NULL || c->account != NULL))
 		journal_load_named(j, c);
-	else if (l->core.by_order.is_found && l->core.by_order.status == 201)
+	else if (l->core.by_order.is_found && l->core.by_order.status == 201 &&
+		 l->core.by_order.verb != AGENT_VERB_STOCK)
 		journal_load_receipt(j, l->core.by_order.seq);
 	journal_load_history(j, c);
 	if (c->verb == AGENT_VERB_SALE && c->sale.membership != NULL && l->core.has_account)
@@ -537,6 +538,8 @@ static int put_marks(struct journal *j, const struct agent_append *x)
 		r = journal_put_shift(j, x);
 	if (r == 0 && x->entry->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		r = journal_count_budgets(j, x->entry);
+	if (r == 0)
+		r = journal_put_off_sale(j, x->entry);
 	if (r == 0)
 		r = journal_put_lots(j, x->entry);
 	if (r == 0)

@@ -130,6 +130,10 @@ int journal_history_put_entries(struct journal *j, const struct position *fence,
 		journal_bind_int(st, 4,
 				 now.seq != was.seq); /* only a proven one replaces another */
 		r = journal_write(j, st);
+		if (r == 0)
+			r = journal_put_earlier_off_sale(
+				j, history_ref(page->incarnation, page->first_seq + i),
+				page->items[i], now.seq != was.seq);
 	}
 	if (r < 0 || now.seq == was.seq)
 		return r;

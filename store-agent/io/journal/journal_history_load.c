@@ -47,7 +47,7 @@ static bool add_entry(void *ctx, const struct position *at, const uint8_t *bytes
 		.is_found = true, .verb = f->verb, .seq = at->seq, .status = 409
 	};
 
-	if (is_named && entry_order_verb(e) == (int)f->verb) {
+	if (is_named && !e->has_cancels && entry_record_verb(e) == (int)f->verb) {
 		*r = found;
 		r->status = 201;
 		if (e->fingerprint.len == AGENT_FINGERPRINT_BYTES)

@@ -264,6 +264,14 @@
 	X(BUDGET_EARLIER, "INSERT INTO budget_use VALUES (?1, ?2, ?3, 0, 0, ?4, ?5) "              \
 			  "ON CONFLICT DO UPDATE SET earlier_amount = max(earlier_amount, ?4), "   \
 			  "earlier_count = max(earlier_count, ?5)")                                \
+	X(STOCK_ADD, "INSERT INTO stock_level VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE "      \
+		     "SET qty = iif(?4 IS NULL, qty + ?3, ?3), "                                   \
+		     "counted_ms = coalesce(?4, counted_ms)")                                      \
+	X(STOCK_GET, "SELECT incarnation, qty, counted_ms FROM stock_level WHERE sku = ?1 "        \
+		     "ORDER BY incarnation DESC")                                                  \
+	X(OFF_SALE_PUT, "INSERT INTO off_sale VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE "          \
+			"SET ref = ?2, is_off_sale = ?3 WHERE ref < ?2")                           \
+	X(OFF_SALE_GET, "SELECT 1 FROM off_sale WHERE sku = ?1 AND is_off_sale")                   \
 	X(HISTORY_INCARNATIONS, "SELECT life, indexed_seq, fence_seq, fence_head FROM past_life")  \
 	X(HISTORY_INDEXED, "INSERT INTO past_life (life, indexed_seq) VALUES (?1, ?2) "            \
 			   "ON CONFLICT (life) DO UPDATE SET indexed_seq = max(indexed_seq, ?2)")  \
@@ -511,6 +519,15 @@ int MUST_CHECK journal_put_membership_facts(struct journal *j, const Trib__V1__A
 
 /* Note the entry if it sells or refunds a membership, or undoes such a refund. */
 int MUST_CHECK journal_put_membership_entry(struct journal *j, const Trib__V1__Entry *e);
+
+/* ---- journal_stock.c ---- */
+
+/* Note the articles that an entry of this incarnation takes off sale or puts on sale, if any. */
+int MUST_CHECK journal_put_off_sale(struct journal *j, const Trib__V1__Entry *e);
+
+/* The same for the entry of an earlier incarnation at ref. is_proven: the certificate vouches for it. */
+int MUST_CHECK journal_put_earlier_off_sale(struct journal *j, uint64_t ref,
+					    ProtobufCBinaryData bytes, bool is_proven);
 
 /* ---- journal_pin.c ---- */
 

@@ -185,7 +185,7 @@ static void add_receipt(struct journal_verify *v, const Trib__V1__Entry *e)
 
 static void add_order(struct journal_verify *v, const Trib__V1__Entry *e)
 {
-	int verb = e->has_cancels ? (int)e->cancels : entry_order_verb(e);
+	int verb = entry_record_verb(e);
 	sqlite3_stmt *st = v->adding[e->has_cancels ? ADD_CANCEL : ADD_ORDER];
 
 	if (e->order_no == NULL || verb == 0)

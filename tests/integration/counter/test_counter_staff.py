@@ -100,6 +100,8 @@ class Counter(CounterCase):
             "top_up": [("POST top-ups", {**order, "paid": 100, "tender": "cash"})],
             "refund": [("POST refunds", {**order, "of": {"store": "0101", "order_no": f"S{card}"}}),
                        (f"POST orders/S{card}/cancel", {"verb": "sale"})],
+            "stock": [("GET stock", None),
+                      ("POST stock", {"order_no": card, "action": "off_sale", "lines": [{"sku": "item"}]})],
             "manage": [*((f"POST cards/{verb}", order)
                          for verb in ("block", "unblock", "replace", "link", "merge", "pin")),
                        ("POST days/2020-01-01/close", {}), ("POST lanes/pair", {}), ("GET lanes", None),

@@ -138,7 +138,7 @@ class Upgrade(unittest.TestCase):
             self.assertEqual(second, first)  # since this version enrolled it
             kinds = {entries().Entry.DESCRIPTOR.fields_by_name[name].number for name in (
                 "account_opened", "card_blocked", "top_up", "sale", "refund", "refund_top_up",
-                "points_redeemed", "expired", "slices_returned", "receipt_handed_over", "recall_refused",
+                "points_redeemed", "expired", "slices_returned", "receipt_handed_over", "recall_refused", "stock",
                 "order_cancelled", "day_sealed", "pin_event", "reversal", "life_ended", "debt_returned",
                 "shift")}
             self.assertEqual(set(second.kinds), kinds)

@@ -9,6 +9,7 @@
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/routes.h"
+#include "store-agent/io/journal/journal_stock.h"
 #include "store-agent/io/turn/store.h"
 
 #define TAG_HASH_BYTES 16
@@ -80,7 +81,7 @@ static void put_barcodes(const char *at, struct json_writer *w)
 }
 
 /* What an article costs the chain is left out: every cashier can read the answer. */
-static void put_article(const struct article *a, struct json_writer *w)
+static void put_article(const struct article *a, bool is_off_sale_here, struct json_writer *w)
 {
 	writer_comma(w);
 	writer_raw(w, "{");
@@ -98,13 +99,16 @@ static void put_article(const struct article *a, struct json_writer *w)
 		writer_key_int(w, "points", a->points);
 	if (a->is_stocked)
 		writer_key_bool(w, "stocked", true);
-	if (!a->is_on_sale)
+	if (!a->is_on_sale || is_off_sale_here)
 		writer_key_bool(w, "on_sale", false);
+	if (a->is_on_sale && is_off_sale_here)
+		writer_key_bool(w, "off_sale_here", true);
 	writer_raw(w, "}");
 }
 
-static void put_counter(const struct till_context *t, struct json_writer *w)
+static void put_counter(struct store *s, const struct till_context *t, struct json_writer *w)
 {
+	bool may_be_off_sale = journal_off_sale_rev(s->journal) != 0;
 	const struct catalog *c = t->catalog;
 	const struct article *a;
 	size_t position = 0;
@@ -117,14 +121,16 @@ static void put_counter(const struct till_context *t, struct json_writer *w)
 	writer_key(w, "articles");
 	writer_raw(w, "[");
 	while ((a = catalog_next(c, t->store, &position)) != NULL)
-		put_article(a, w);
+		put_article(a, may_be_off_sale && journal_is_off_sale(s->journal, a->sku), w);
 	writer_raw(w, "]");
 }
 
 /* The ETag covers the answer so far and all that put_counter() depends on. So the usual request, which gets
  * 304, reads no article. */
-static void make_tag(const struct till_context *t, const struct json_writer *w, char ret[TAG_BYTES])
+static void make_tag(struct store *s, const struct till_context *t, const struct json_writer *w,
+		     char ret[TAG_BYTES])
 {
+	const int64_t off_sale[] = { s->agent->id.incarnation, journal_off_sale_rev(s->journal) };
 	crypto_generichash_state state;
 	uint8_t hash[TAG_HASH_BYTES];
 
@@ -133,6 +139,8 @@ static void make_tag(const struct till_context *t, const struct json_writer *w, 
 	crypto_generichash_update(&state, (const uint8_t *)t->store, strlen(t->store) + 1);
 	if (t->catalog != NULL)
 		crypto_generichash_update(&state, t->catalog->hash, sizeof(t->catalog->hash));
+	if (off_sale[1] != 0)
+		crypto_generichash_update(&state, (const uint8_t *)off_sale, sizeof(off_sale));
 	crypto_generichash_final(&state, hash, sizeof(hash));
 	sodium_bin2hex(ret + 1, TAG_BYTES - 1, hash, sizeof(hash));
 	ret[0] = ret[TAG_BYTES - 2] = '"';
@@ -154,10 +162,11 @@ void handle_catalog(struct call *call)
 					.book = agent_book_at(s->agent, now),
 					.catalog = agent_catalog_at(s->agent, now) };
 
+	turn_end(s); /* what is off sale must be on disk, or its ETag could come again */
 	writer_raw(&w, "{");
 	put_packages(&t, &w);
 	put_memberships(&t, &w);
-	make_tag(&t, &w, tag);
+	make_tag(s, &t, &w, tag);
 	answer_headers(s, call->http);
 	http_reply_header(call->http, "ETag", tag);
 	http_reply_header(call->http, "Cache-Control", "private, no-cache");
@@ -165,7 +174,7 @@ void handle_catalog(struct call *call)
 		http_reply_take(call->http, 304, w.data, 0);
 		return;
 	}
-	put_counter(&t, &w);
+	put_counter(s, &t, &w);
 	writer_raw(&w, "}");
 	http_reply_take(call->http, 200, w.data, w.len);
 }

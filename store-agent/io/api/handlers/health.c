@@ -5,6 +5,7 @@
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/clock.h"
+#include "store-agent/io/journal/journal_stock.h"
 #include "store-agent/io/turn/store.h"
 #include "store-agent/io/uplink/uplink.h"
 
@@ -79,9 +80,10 @@ void handle_health(struct call *call)
 	const struct agent *a = s->agent;
 	const Trib__V1__RuleSet *rules = agent_rules_at(a, store_time_ms(s));
 	struct json_writer *w = &s->api->text;
-	int64_t offset_ms, now = store_time_ms(s);
+	int64_t offset_ms, off_sale_rev, now = store_time_ms(s);
 
 	turn_end(s); /* so that "stored" is up to date */
+	off_sale_rev = journal_off_sale_rev(s->journal);
 	writer_clear(w);
 	writer_raw(w, "{");
 	writer_key_string(w, "store", a->id.store);
@@ -107,6 +109,8 @@ void handle_health(struct call *call)
 	else
 		writer_raw(w, "null");
 	writer_key_int(w, "rules_version", rules != NULL ? (int64_t)rules->version : 0);
+	if (off_sale_rev != 0)
+		writer_key_int(w, "off_sale_rev", off_sale_rev);
 	writer_key_int(w, "down_seq", (int64_t)a->down.durable.seq);
 	writer_key_string(w, "version", TRIB_VERSION);
 	writer_raw(w, "}");

@@ -1,6 +1,7 @@
 /* POST /v1/points/redemptions: takes points for an item; routes.c calls it. */
 #include "common/core/money.h"
 #include "store-agent/io/api/routes.h"
+#include "store-agent/io/journal/journal_stock.h"
 #include "store-agent/io/turn/store.h"
 
 void handle_redemptions(struct call *call)
@@ -16,6 +17,9 @@ void handle_redemptions(struct call *call)
 		command_int(r, top, "points", call->who.is_counter ? BODY_OPTIONAL : BODY_REQUIRED,
 			    1, AMOUNT_MAX, 0);
 	r->command.redemption.item = command_text(r, top, "item", BODY_REQUIRED, &item);
+	r->command.redemption.is_off_sale_here =
+		call->who.is_counter &&
+		journal_is_off_sale(call->store->journal, r->command.redemption.item);
 	command_pin(r);
 	r->command.pin = r->pin[0] != '\0' ? AGENT_PIN_GIVEN : AGENT_PIN_ABSENT;
 	command_finish(r);

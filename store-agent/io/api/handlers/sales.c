@@ -8,6 +8,7 @@
 #include "common/core/till/package.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/routes.h"
+#include "store-agent/io/journal/journal_stock.h"
 #include "store-agent/io/turn/store.h"
 
 #define QTY_MAX INT64_C(1000000000) /* thousandths: a million pieces */
@@ -28,6 +29,8 @@ static void read_line(struct command_reader *r, struct body_scope *s, struct fin
 			       0, AMOUNT_MAX, ARTICLE_NO_AMOUNT);
 	ret->min_price = body_int(s, "min_price", BODY_OPTIONAL, 0, AMOUNT_MAX, 0);
 	ret->staff = command_staff(r, s, print);
+	ret->is_off_sale_here = r->call.who.is_counter &&
+				journal_is_off_sale(r->call.store->journal, ret->sku);
 	fingerprint_int(print, NULL, "min_price", ret->min_price, 0);
 	fingerprint_text(print, NULL, "sku", ret->sku, NULL);
 	fingerprint_text(print, NULL, "category", ret->category, NULL);
