@@ -20,7 +20,10 @@ $$;
 
 -- Returns the name of a till's verb, or null for an unknown number.
 CREATE OR REPLACE FUNCTION trib.verb_name(verb smallint) RETURNS text LANGUAGE sql IMMUTABLE AS $$
-	SELECT CASE verb WHEN 2 THEN 'top_up' WHEN 3 THEN 'sale' WHEN 4 THEN 'refund' WHEN 5 THEN 'redemption' END
+	SELECT CASE verb
+		WHEN 2 THEN 'top_up' WHEN 3 THEN 'sale' WHEN 4 THEN 'refund' WHEN 5 THEN 'redemption'
+		WHEN 14 THEN 'stock'
+	END
 $$;
 
 -- Returns the name of a tender, or '' for none.

@@ -8,6 +8,7 @@
 --                                                                                        trib.saved_charge
 --                                                                                        trib.shift_entry
 --                                                                                        trib.shift_cash
+--                                                                                        trib.stock_movement
 --
 -- trib-hq plans these statements once, with nested loops only. So none of them joins two large CTEs.
 --
@@ -109,7 +110,7 @@ BEGIN
 		sum(x.n1), sum(x.n2), sum(x.n3), sum(x.n4), sum(x.n5)
 	FROM unnest(added) x,
 		LATERAL (VALUES ('day', x.store), ('month', x.store), ('day', -1), ('month', -1)) p(period, store)
-	WHERE x.account IS NULL AND x.topic NOT IN ('number', 'shift', 'shift_cash')
+	WHERE x.account IS NULL AND x.topic NOT IN ('number', 'shift', 'shift_cash', 'stock', 'stock_note')
 		AND (p.store >= 0 OR x.topic NOT IN ('cashier', 'undone', 'top_up_cancel', 'price_change', 'budget'))
 		AND (p.period = 'day' OR x.topic NOT IN ('undone', 'top_up_cancel', 'price_change'))
 	GROUP BY 1, 2, 3, 4, 5
@@ -345,6 +346,7 @@ BEGIN
 		FROM (SELECT DISTINCT trib.root(account) FROM unnest(added) WHERE topic = 'merge') m(root),
 			unnest(trib.kin(root)) account
 	);
+	PERFORM trib.add_stock(added);
 	PERFORM trib.add_visits(of_accounts);
 	PERFORM trib.add_shifts(added);
 	PERFORM trib.add_sums(added || trib.add_openings(of_accounts));

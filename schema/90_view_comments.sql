@@ -432,6 +432,44 @@ COMMENT ON COLUMN book.cash_movement.operator IS 'The staff number of who moved 
 COMMENT ON COLUMN book.cash_movement.approved_by IS
 	'The staff number of who approved it, or null. 授权人的工号，可为空。';
 
+COMMENT ON VIEW book.stock IS
+	'Each store''s stocked articles that have moved, and those that it has taken off sale. '
+	'各门店有过变动的库存商品，以及门店自行下架的商品。';
+COMMENT ON COLUMN book.stock.sku IS 'The article. 商品编码。';
+COMMENT ON COLUMN book.stock.name IS 'Its name in the catalog. 商品名称。';
+COMMENT ON COLUMN book.stock.name_en IS 'Its English name, or null. 英文名称，可为空。';
+COMMENT ON COLUMN book.stock.category IS 'Its category. 商品类别。';
+COMMENT ON COLUMN book.stock.level IS
+	'The quantity in thousandths; null if it is not stocked. 库存数量，以千分之一为单位；不管理库存的商品为空。';
+COMMENT ON COLUMN book.stock.cost IS
+	'The cost of one piece in the catalog, in fen; or null. 商品目录中的单件成本（分），可为空。';
+COMMENT ON COLUMN book.stock.value IS 'The level at that cost, in fen. 库存金额（分），按该成本计算。';
+COMMENT ON COLUMN book.stock.counted_at IS 'When it was last counted, or null. 最近一次盘点的时间，可为空。';
+COMMENT ON COLUMN book.stock.is_off_sale IS 'Whether the store has taken it off sale. 门店是否已将其下架。';
+COMMENT ON COLUMN book.stock.needs_count IS
+	'Whether entries since its last count may be lost with a host, or are in quarantine. '
+	'上次盘点之后是否可能有流水随主机丢失，或仍被隔离。';
+
+COMMENT ON VIEW book.stock_movement IS
+	'What each entry does to the stock of each article. 每条流水对各商品库存的变动。';
+COMMENT ON COLUMN book.stock_movement.sku IS 'The article. 商品编码。';
+COMMENT ON COLUMN book.stock_movement.name IS 'Its name in the catalog. 商品名称。';
+COMMENT ON COLUMN book.stock_movement.name_en IS 'Its English name, or null. 英文名称，可为空。';
+COMMENT ON COLUMN book.stock_movement.action IS
+	'delivery, count, write_off, off_sale, on_sale, sale, redemption or return. '
+	'依次为入库、盘点、报损、下架、上架、销售、积分兑换、退货。';
+COMMENT ON COLUMN book.stock_movement.change IS
+	'What it adds to the level, in thousandths; of a count, the difference. '
+	'库存增减，以千分之一为单位；盘点时为盈亏数量。';
+COMMENT ON COLUMN book.stock_movement.counted IS
+	'What a count has found, in thousandths; else null. 实盘数量，以千分之一为单位；非盘点时为空。';
+COMMENT ON COLUMN book.stock_movement.value IS
+	'The change at the catalog''s present cost, in fen. 变动金额（分），按商品目录的当前成本计算。';
+COMMENT ON COLUMN book.stock_movement.operator IS
+	'Who recorded it; null for sales, redemptions and returns. 操作员；销售、积分兑换和退货为空。';
+COMMENT ON COLUMN book.stock_movement.approved_by IS 'The employee who approved it, or null. 授权员工的工号，可为空。';
+COMMENT ON COLUMN book.stock_movement.reason IS 'The reason or note, or null. 原因或备注，可为空。';
+
 COMMENT ON VIEW book.store_day IS 'The totals of a store''s business day. 门店各营业日的汇总。';
 COMMENT ON COLUMN book.store_day.kind IS 'What is counted. 业务类型。';
 COMMENT ON COLUMN book.store_day.tender IS 'How it was paid; empty for bonus and points. 支付方式，赠送金和积分为空。';

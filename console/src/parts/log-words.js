@@ -28,6 +28,8 @@ const CALLS = {
   'GET transactions': ['查看交易明细', 'View transactions'],
   'GET transactions/export': ['导出交易明细', 'Export transactions'],
   'GET transactions/*': ['查看小票', 'View a receipt'],
+  'GET stock/export': ['导出库存', 'Export the stock'],
+  'GET stock/movements/export': ['导出库存变动', 'Export stock movements'],
   'POST accounts/search': ['查找账户', 'Search'],
   'POST accounts/*/adjust': ['调整余额', 'Adjust the balance'],
   'POST accounts/*/member': ['修改会员资料', 'Edit the member'],

@@ -8,6 +8,7 @@
 #include "common/core/ledger/lot_records.h"
 #include "common/core/ledger/shift.h"
 #include "common/core/ledger/sold.h"
+#include "common/core/ledger/stock.h"
 #include "common/core/pricing/share.h"
 #include "common/core/till/package.h"
 #include "hq/core/reports/transaction.h"
@@ -20,6 +21,7 @@ static const char sales[] = "sales", cashier[] = "cashier", tender[] = "tender",
 		  budget[] = "budget", packages[] = "packages", staff[] = "staff",
 		  price_change[] = "price_change", walk_ins[] = "walk_ins";
 static const char shift[] = "shift", shift_cash[] = "shift_cash";
+static const char stock[] = "stock", stock_note[] = "stock_note";
 
 #define POINTS_PAY "points_pay" /* the rule under which payments with points count */
 
@@ -534,6 +536,48 @@ static void add_shift(struct adding *a)
 	}
 }
 
+/* ---- stock ---- */
+
+/* The row whose item is the entry's position, then `label`, then a text of at most REASON_MAX bytes. */
+static struct report_row *stock_row(struct adding *a, const char *topic, const char *label,
+				    const char *text)
+{
+	char item[REPORT_ITEM_MAX + 1];
+	char *at = put_digits(put_digits(item, 4, a->e->incarnation), 20, a->e->seq);
+	struct report_row *row;
+
+	memcpy(at, label, strlen(label) + 1);
+	memcpy(at + strlen(label), text, strlen(text) + 1);
+	row = row_of(a, topic, a->store, item);
+	row->numbers[0] = (int64_t)((uint64_t)a->e->incarnation << 32 | a->e->seq);
+	return row;
+}
+
+static void add_stock_note(struct adding *a, const char *label, const char *text)
+{
+	if (text != NULL)
+		(void)stock_row(a, stock_note, label, text);
+}
+
+static void add_stock(struct adding *a)
+{
+	struct stock_movement m;
+	size_t position = 0;
+
+	while (stock_next_movement(a->e, a->x->related[REPORT_RECEIPT], &position, &m)) {
+		struct report_row *row = stock_row(a, stock, "", m.sku);
+
+		row->numbers[1] = a->e->wall_ms;
+		row->numbers[2] = m.cause;
+		row->numbers[3] += m.qty_milli;
+	}
+	if (a->e->body_case != TRIB__V1__ENTRY__BODY_STOCK)
+		return;
+	add_stock_note(a, "o", a->e->operator_);
+	add_stock_note(a, "a", a->e->approved_by);
+	add_stock_note(a, "r", a->e->stock->reason);
+}
+
 /* ---- entries ---- */
 
 /* HQ writes some entries for a store. */
@@ -639,6 +683,7 @@ void report_rows_add(struct growing *rows, const struct report_entry *x)
 	add_numbers(&a);
 	if (e->in_shift != NULL)
 		add_shift(&a);
+	add_stock(&a);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		add_sale(&a);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)

@@ -21,9 +21,14 @@
  *   shift          entry     incarnation and seq: it is an entry of the kind `shift`
  *   shift_cash     opening   the cash of sales, of top-ups and of refunds, and the rounding (CT9)
  *   number         number    none: a transaction has this order number or payment reference
+ *   stock          see below incarnation * 2^32 + seq, milliseconds, enum stock_cause, quantity
+ *   stock_note     see below the first of these
  *
  * The item of `budget` is the incarnation in 4 digits, the rules' version in 20, and the rule. Its day
  * is always the entry's business day, by which the store has counted.
+ *
+ * The items of `stock` and `stock_note` begin with the incarnation in 4 digits and the seq in 20. The SKU
+ * follows, or a letter and a text: o for the operator, a for the approver, r for the reason.
  *
  * These topics also have an account:
  *

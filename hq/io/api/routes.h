@@ -23,6 +23,7 @@ enum route_flag {
 
 #define ROUTE_TOTP_SETUP (ROUTE_UNVERIFIED | ROUTE_REGIONAL | ROUTE_PRIVATE | ROUTE_BEFORE_TOTP)
 #define ROUTE_REPORT (ROUTE_REGIONAL | ROUTE_COSTLY | ROUTE_SUMMED)
+#define ROUTE_EXPORT (ROUTE_REGIONAL | ROUTE_LOGGED | ROUTE_SUMMED)
 
 /* Answers the request once, now or later. `m` has the parts of the path that stand for the pattern's `{}`. */
 typedef void api_handler(struct hqd *h, struct http_request *req, const struct http_match *m);
@@ -58,6 +59,10 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/transactions", api_list_transactions, 0, ROUTE_REGIONAL | ROUTE_LOGGED) \
 	X("GET", "/v1/transactions/export", api_export_transactions, 0, ROUTE_REGIONAL | ROUTE_LOGGED) \
 	X("GET", "/v1/transactions/{}", api_show_transaction, 0, ROUTE_REGIONAL | ROUTE_LOGGED) \
+	X("GET", "/v1/stock", api_list_stock, RIGHT_STORES, ROUTE_REPORT) \
+	X("GET", "/v1/stock/export", api_export_stock, RIGHT_STORES, ROUTE_EXPORT) \
+	X("GET", "/v1/stock/movements", api_list_movements, RIGHT_STORES, ROUTE_REPORT) \
+	X("GET", "/v1/stock/movements/export", api_export_movements, RIGHT_STORES, ROUTE_EXPORT) \
 	X("GET", "/v1/stores", api_list_stores, RIGHT_STORES, ROUTE_REGIONAL) \
 	X("GET", "/v1/store-names", api_list_store_names, 0, ROUTE_REGIONAL) \
 	X("GET", "/v1/stores/{}", api_show_store, RIGHT_STORES, ROUTE_REGIONAL) \

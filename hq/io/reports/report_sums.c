@@ -1,11 +1,13 @@
 #include "hq/io/reports/report_sums.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "common/io/log.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/rule_rows.h"
+#include "hq/io/reports/report_articles.h"
 #include "hq/io/reports/report_step.h"
 #include "hq/io/reports/report_sums.sql.h"
 
@@ -29,7 +31,7 @@ static struct {
 	struct report_step step;
 	bool is_behind; /* the last step has failed, or has left entries */
 	int64_t backlog_ms, step_ms; /* by hq_mono_ms(): the last large group, and the last step */
-	/* A number that grows with each booking: when the present step began, and when the last one
+	/* A number that grows with each booking, and with new rules: when the present step began, and when the last one
 	 * began that has left no entries. */
 	uint64_t n_groups, step_mark, summed_mark;
 	struct waiter {
@@ -44,9 +46,14 @@ static struct {
 static void run(void *ctx);
 static struct worker worker = { .run = run };
 
+static uint64_t due_rules(void)
+{
+	return rule_sets_due_version(&sums.h->rule_sets, hq_wall_ms());
+}
+
 static uint64_t mark(void)
 {
-	return sums.n_groups + ingest_hq_journal(sums.h->ingest)->seq;
+	return sums.n_groups + ingest_hq_journal(sums.h->ingest)->seq + due_rules();
 }
 
 static bool has_backlog(void)
@@ -180,15 +187,43 @@ static void on_entries(void *ctx, int err, const PGresult *rows, const char *mes
 	query(related_entries_sql, sums.step.refs, REPORT_REF_PARAMS, on_related);
 }
 
+static void on_articles(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)ctx;
+	(void)rows;
+	if (check(err, message))
+		db_query(sums.db, next_entries_sql, 0, NULL, on_entries, NULL);
+}
+
+/* A step begins by giving trib.article the catalog in force, unless it has that one. */
+static void on_changed_rules(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	char *articles;
+
+	if (err != 0 || PQntuples(rows) == 0) {
+		on_articles(ctx, err, rows, message);
+		return;
+	}
+	articles = report_articles_json(rows);
+	db_query(sums.db, replace_articles_sql, 2,
+		 (const char *const[]){ pg_text(rows, 0, CHANGED_RULES_VERSION), articles },
+		 on_articles, NULL);
+	free(articles);
+}
+
 static void run(void *ctx)
 {
+	char version[24];
+
 	(void)ctx;
 	if (has_backlog() && hq_mono_ms() - sums.step_ms < BACKLOG_STEP_MS) {
 		worker_done(&worker, BACKLOG_ENDS_MS / 1000.);
 		return;
 	}
 	sums.step_mark = mark();
-	db_query(sums.db, next_entries_sql, 0, NULL, on_entries, NULL);
+	snprintf(version, sizeof(version), "%llu", (unsigned long long)due_rules());
+	db_query(sums.db, changed_rules_sql, 1, (const char *const[]){ version }, on_changed_rules,
+		 NULL);
 }
 
 int report_sums_create(struct hqd *h)

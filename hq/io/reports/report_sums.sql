@@ -1,3 +1,13 @@
+-- name: changed_rules(version)
+-- columns: version, source
+-- The source of these rules, which is null for a plain set. There is no row if trib.article has their catalog already.
+SELECT r.version, trib.rule_source(r.parts)
+FROM trib.rule_set r
+WHERE r.version = @version::bigint AND r.version <> (SELECT a.version FROM trib.article_version a)
+
+-- name: replace_articles(version, articles)
+SELECT trib.replace_articles(@version::bigint, @articles::jsonb)
+
 -- name: next_entries
 -- columns: store, incarnation, seq, bytes, day, undoes, after, state, has_more
 -- The entries that the sums lack, as many as fit one step: see trib.report_entries().

@@ -76,6 +76,11 @@ def _(_case):
     return [("POST vat-rates", {"entity": "HQ", "period": "2999-01", "vat_percent": 0, **WHY})]
 
 
+@action("List and export the stock and its movements", "查看和导出库存及其变动")
+def _(_case):
+    return ["GET stock", "GET stock/export", "GET stock/movements", "GET stock/movements/export"]
+
+
 @action("List and export transactions", "查看和导出交易明细")
 def _(_case):
     return ["GET transactions", "GET transactions/export"]

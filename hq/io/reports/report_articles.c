@@ -1,0 +1,58 @@
+#include "hq/io/reports/report_articles.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+
+#include "common/core/till/catalog.h"
+#include "common/io/log.h"
+#include "common/io/rules/rule_source.h"
+#include "hq/io/db/sqltext.h"
+#include "hq/io/reports/report_sums.sql.h"
+
+/* NULL: the rules have no source, or it is damaged. */
+static struct rule_file *read_file(const PGresult *rules)
+{
+	char why[RULES_ERROR_BYTES];
+	struct rule_file *file = NULL;
+	struct log_value v;
+	uint8_t *source;
+	size_t len;
+
+	if (pg_null(rules, 0, CHANGED_RULES_SOURCE) ||
+	    pg_bytes_dup(rules, 0, CHANGED_RULES_SOURCE, &source, &len) < 0)
+		return NULL;
+	if (rule_source_read(source, len, &file, why) < 0)
+		log_event(LOG_LEVEL_WARNING, "articles_unread", "version=%s why=%s",
+			  pg_text(rules, 0, CHANGED_RULES_VERSION), log_quote(&v, why));
+	free(source);
+	return file;
+}
+
+static void add_article(json_t *all, const struct article *a)
+{
+	(void)json_array_append_new(
+		all, json_pack("{s:s, s:s*, s:s, s:s*, s:s*, s:o*, s:b}", "sku", a->sku, "stores",
+			       a->stores, "name", a->name, "name_en", a->name_en, "category",
+			       a->category, "cost",
+			       a->cost != ARTICLE_NO_AMOUNT ? json_integer(a->cost) : NULL,
+			       "is_stocked", a->is_stocked));
+}
+
+char *report_articles_json(const PGresult *rules)
+{
+	struct rule_file *file = read_file(rules);
+	const struct catalog *c = file != NULL ? file->catalog : NULL;
+	json_t *all = json_array();
+	char *text;
+
+	if (c == NULL || c->n == 0)
+		add_article(all, catalog_next(NULL, "", &(size_t){ 0 }));
+	for (size_t i = 0; c != NULL && i < c->n; i++)
+		add_article(all, &c->rows[i]);
+	text = json_dumps(all, JSON_COMPACT);
+	if (text == NULL)
+		abort();
+	json_decref(all);
+	rule_file_destroy(file);
+	return text;
+}

@@ -1,0 +1,183 @@
+-- Keeps each store's stock (CT10). docs/internals/counter.md has the design.
+--
+--   trib.add_to_reports() ──> trib.add_stock() ──> trib.stock_movement ──> trib.stock_level ──> book.stock
+--   the rules in force ─────> trib.article ─────────────────────────────────────────────────────┘
+--
+-- Invariants
+--   B190 A level is the sum of its movements' changes. A count's change makes the sum up to that count equal to what
+--        was counted, in whatever order HQ has booked or repaired the entries.
+
+-- Computes the change of each count again that is not before one of these movements, and corrects the levels (B190).
+-- Each OFFSET 0 makes the planner look up one article by index, once.
+CREATE OR REPLACE FUNCTION trib.settle_counts(added trib.stock_movement[]) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	WITH counts AS MATERIALIZED (
+		SELECT c.store, c.sku, c.position, c.change AS was,
+			c.counted - coalesce(p.counted, 0) - (
+				SELECT coalesce(sum(m.change), 0)
+				FROM trib.stock_movement m
+				WHERE (m.store, m.sku) = (c.store, c.sku)
+					AND m.position > coalesce(p.position, 0) AND m.position < c.position
+			) AS change
+		FROM (SELECT store, sku, min(a.position) AS first FROM unnest(added) a GROUP BY store, sku) a
+		CROSS JOIN LATERAL (
+			SELECT *
+			FROM trib.stock_movement c
+			WHERE (c.store, c.sku) = (a.store, a.sku) AND c.action = 'count' AND c.position >= a.first
+			OFFSET 0
+		) c
+		LEFT JOIN LATERAL (
+			SELECT p.position, p.counted
+			FROM trib.stock_movement p
+			WHERE (p.store, p.sku) = (c.store, c.sku) AND p.action = 'count' AND p.position < c.position
+			ORDER BY p.position DESC
+			LIMIT 1
+		) p ON true
+	),
+	corrected AS (
+		UPDATE trib.stock_movement m
+		SET change = c.change
+		FROM counts c
+		WHERE (m.store, m.sku, m.position) = (c.store, c.sku, c.position) AND c.change <> c.was
+	)
+	UPDATE trib.stock_level l
+	SET level = l.level + c.more
+	FROM (SELECT store, sku, sum(change - was) AS more FROM counts GROUP BY store, sku) c
+	WHERE (l.store, l.sku) = (c.store, c.sku) AND c.more <> 0;
+END
+$$;
+
+-- Saves the rows of the topics `stock` and `stock_note`: see report_rows.h. Their items begin with 24 digits.
+CREATE OR REPLACE FUNCTION trib.add_stock(added trib.report_row[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	-- The actions are in the order of enum stock_cause, where 2 is a count.
+	moved trib.stock_movement[] := ARRAY(
+		SELECT (
+			store, day, n1, to_timestamp(n2 / 1000.0),
+			CASE n3 WHEN 2 THEN 0 ELSE n4 END, CASE n3 WHEN 2 THEN n4 END, substr(item, 25),
+			('{delivery,count,write_off,off_sale,on_sale,sale,redemption,return}'::text[])[n3]
+		)::trib.stock_movement
+		FROM unnest(added)
+		WHERE topic = 'stock'
+	);
+BEGIN
+	IF cardinality(moved) = 0 THEN
+		RETURN;
+	END IF;
+
+	INSERT INTO trib.stock_note (store, position, operator, approved_by, reason)
+	SELECT store, n1,
+		max(substr(item, 26)) FILTER (WHERE substr(item, 25, 1) = 'o'),
+		max(substr(item, 26)) FILTER (WHERE substr(item, 25, 1) = 'a'),
+		max(substr(item, 26)) FILTER (WHERE substr(item, 25, 1) = 'r')
+	FROM unnest(added)
+	WHERE topic = 'stock_note'
+	GROUP BY store, n1
+	ON CONFLICT DO NOTHING;
+
+	-- If the reports are summed again, the movements are there already.
+	WITH new AS (
+		INSERT INTO trib.stock_movement (store, business_day, position, at, change, counted, sku, action)
+		SELECT * FROM unnest(moved)
+		ON CONFLICT DO NOTHING
+		RETURNING *
+	)
+	INSERT INTO trib.stock_level AS l (
+		store, sku, level, count_position, counted_at, off_sale_position, is_off_sale
+	)
+	SELECT m.store, m.sku, sum(m.change),
+		coalesce(max(m.position) FILTER (WHERE m.action = 'count'), 0),
+		(array_agg(m.at ORDER BY m.position DESC) FILTER (WHERE m.action = 'count'))[1],
+		coalesce(max(m.position) FILTER (WHERE m.action IN ('off_sale', 'on_sale')), 0),
+		coalesce(max(m.position) FILTER (WHERE m.action = 'off_sale'), 0)
+			> coalesce(max(m.position) FILTER (WHERE m.action = 'on_sale'), 0)
+	FROM new m
+	GROUP BY m.store, m.sku
+	ON CONFLICT (store, sku) DO UPDATE
+	SET level = l.level + excluded.level,
+		count_position = greatest(l.count_position, excluded.count_position),
+		counted_at = CASE
+			WHEN excluded.count_position > l.count_position THEN excluded.counted_at
+			ELSE l.counted_at
+		END,
+		off_sale_position = greatest(l.off_sale_position, excluded.off_sale_position),
+		is_off_sale = CASE
+			WHEN excluded.off_sale_position > l.off_sale_position THEN excluded.is_off_sale
+			ELSE l.is_off_sale
+		END;
+
+	PERFORM trib.settle_counts(moved);
+END
+$$;
+
+-- Makes these the articles of the rules in force, which have that version. Locks trib.article_version.
+CREATE OR REPLACE FUNCTION trib.replace_articles(of_version bigint, articles jsonb)
+RETURNS void
+LANGUAGE plpgsql AS $$
+BEGIN
+	UPDATE trib.article_version SET version = of_version;
+	DELETE FROM trib.article;
+
+	INSERT INTO trib.article (sku, store, name, name_en, category, cost, is_stocked)
+	SELECT a.sku, s.store, a.name, a.name_en, a.category, a.cost, a.is_stocked
+	FROM jsonb_to_recordset(articles) a(
+		sku text, stores text, name text, name_en text, category text, cost bigint, is_stocked boolean
+	),
+		unnest(coalesce(string_to_array(a.stores, ' '), '{""}')) s(store)
+	ON CONFLICT DO NOTHING;
+END
+$$;
+
+-- For each store that may have entries which its levels lack, the position after the last of them. These are entries
+-- in quarantine, and those of a replaced host whose last entry HQ has not received.
+CREATE OR REPLACE VIEW trib.stock_gap AS
+	SELECT store, max(g.position) AS position
+	FROM (
+		SELECT store, (incarnation + 1)::bigint << 32
+		FROM trib.incarnation
+		WHERE state IN ('ending', 'revoked')
+		UNION ALL
+		SELECT store, (incarnation::bigint << 32) + seq FROM trib.quarantine
+	) g(store, position)
+	GROUP BY store;
+
+-- The rows of book.stock, with the store's number as `node`. A store's own row of an article replaces the general one.
+CREATE OR REPLACE VIEW trib.stock AS
+	SELECT s.code AS store, l.sku, a.name, a.name_en, a.category,
+		CASE WHEN a.is_stocked THEN l.level END AS level,
+		a.cost,
+		CASE WHEN a.is_stocked THEN round(l.level::numeric * a.cost / 1000) END AS value,
+		l.counted_at, l.is_off_sale,
+		(a.is_stocked AND l.count_position < g.position) IS TRUE AS needs_count,
+		l.store AS node
+	FROM trib.stock_level l
+	JOIN trib.store s ON s.store = l.store
+	LEFT JOIN trib.article own ON own.sku = l.sku AND own.store = s.code
+	JOIN trib.article a ON a.sku = l.sku AND a.store = coalesce(own.store, '')
+	LEFT JOIN trib.stock_gap g ON g.store = l.store
+	WHERE a.is_stocked OR l.is_off_sale;
+
+CREATE OR REPLACE VIEW book.stock AS
+	SELECT store, sku, name, name_en, category, level, cost, value, counted_at, is_off_sale, needs_count
+	FROM trib.stock
+	WHERE trib.sees_store(node);
+SELECT trib.publish_view('stock', 'tributary_report');
+
+-- The rows of book.stock_movement, with `node` as above. An article that has left the catalog has no name.
+CREATE OR REPLACE VIEW trib.named_movement AS
+	SELECT s.code AS store, (m.position >> 32)::integer AS incarnation, m.position & 4294967295 AS seq, m.at,
+		m.business_day, m.sku, a.name, a.name_en, m.action, m.change, m.counted,
+		round(m.change::numeric * a.cost / 1000) AS value,
+		n.operator, n.approved_by, n.reason, m.store AS node
+	FROM trib.stock_movement m
+	JOIN trib.store s ON s.store = m.store
+	LEFT JOIN trib.article own ON own.sku = m.sku AND own.store = s.code
+	LEFT JOIN trib.article a ON a.sku = m.sku AND a.store = coalesce(own.store, '')
+	LEFT JOIN trib.stock_note n ON n.store = m.store AND n.position = m.position;
+
+CREATE OR REPLACE VIEW book.stock_movement AS
+	SELECT store, incarnation, seq, at, business_day, sku, name, name_en, action, change, counted, value, operator,
+		approved_by, reason
+	FROM trib.named_movement
+	WHERE trib.sees_store(node);
+SELECT trib.publish_view('stock_movement', 'tributary_report');
