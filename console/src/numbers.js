@@ -7,3 +7,8 @@ export const MINUS = '\u2212' // as wide as a digit
 export const money = fen => (fen == null ? '—' : (fen < 0 ? MINUS : '') + '¥' + yuan.format(Math.abs(fen) / 100))
 
 export const count = n => (n == null ? '—' : whole.format(n))
+
+/* A quantity in thousandths, as pieces. */
+export const pieces = qty => (qty == null ? '—' : (qty < 0 ? MINUS : '') + Math.abs(qty) / 1000)
+
+export const signedPieces = qty => (qty > 0 ? '+' : '') + pieces(qty)

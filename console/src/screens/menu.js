@@ -14,6 +14,7 @@ import { Members as MembersReport } from '../reports/members.js'
 import { Result } from '../reports/result.js'
 import { Promotions, Sales, TopUps } from '../reports/sales.js'
 import { StaffCredit } from '../reports/staff.js'
+import { Stock, StockMovements } from '../reports/stock.js'
 import { StoredValue } from '../reports/stored-value.js'
 import { isAdmin, may, user } from '../session.js'
 import { Transactions } from '../transactions/list.js'
@@ -84,7 +85,16 @@ const MENU = [
   {
     icon: 'stores',
     title: () => t('门店', 'Stores'),
-    pages: [{ path: '/stores', rights: ['shops'], screen: Stores, isAtRelay: true }],
+    pages: [
+      { path: '/stores', rights: ['shops'], title: () => t('门店', 'Stores'), screen: Stores, isAtRelay: true },
+      { path: '/stock', rights: ['shops'], title: () => t('库存', 'Stock'), screen: Stock },
+      {
+        path: '/stock/movements',
+        rights: ['shops'],
+        title: () => t('库存变动', 'Stock movements'),
+        screen: StockMovements,
+      },
+    ],
   },
   {
     icon: 'finance',

@@ -66,6 +66,8 @@ ACTIONS = {
 
     "export_today": by_store(f"{SEES_STORES} at_relay", "/today", "today"),
     "export_stores": by_store(f"{SEES_STORES} at_relay", "/stores", "stores"),
+    "export_stock": by_store(SEES_STORES, "/stock", "stock"),
+    "export_stock_movements": by_store(SEES_STORES, "/stock/movements", "stock-movements"),
     "export_sales": by_store(SEES_STORES, "/reports/sales?by=store", "sales"),
     "export_top_ups": by_store(SEES_STORES, "/reports/top-ups?by=store", "top-ups"),
     "export_staff_credit": by_store(SEES_STORES, "/reports/staff", "staff-credit-"),
@@ -236,6 +238,7 @@ class Actions(RolesCase):
                      lines=[{"sku": "tea", "qty": 1000, "amount": 12000}])
             cls.till(store, "sales", order_no="C", card_no=f"6{store}", amount=100,
                      tenders=[{"type": "cash", "amount": 100}])
+            cls.till(store, "stock", order_no="K", action="off_sale", lines=[{"sku": "item"}])
         cls.regular, cls.day = opened["account"], opened["business_day"]
         cls.month, cls.quarter = cls.day[:7], f"{cls.day[:4]}-Q{(int(cls.day[5:7]) + 2) // 3}"
         cls.dormant = []
