@@ -6,7 +6,7 @@ import { language, shallowRef, t, watch } from './shared.js'
 /* The answer of `GET /v1/catalog` with its indexes, or null. */
 export const catalog = shallowRef(null)
 
-const folded = text => text.normalize('NFKC').toLowerCase()
+export const folded = text => text.normalize('NFKC').toLowerCase()
 
 function indexed(answer) {
   const bySku = new Map()
@@ -22,13 +22,14 @@ function indexed(answer) {
 
 let version = null
 
-/* Reads the catalog unless it is that of these rules already. After a failure, the old one stays. */
-export async function readCatalog(rulesVersion) {
-  if (rulesVersion === version) return
+/* Reads the catalog unless the host's health says that it is unchanged. After a failure, the old one stays. */
+export async function readCatalog(health) {
+  const present = `${health.rules_version} ${health.off_sale_rev}`
+  if (present === version) return
   try {
     const answer = await request('GET', '/catalog', undefined, { isPoll: true, timeoutMs: 30_000 })
     catalog.value = indexed(answer)
-    version = rulesVersion
+    version = present
   } catch (error) {
     refusal(error)
   }

@@ -19,7 +19,7 @@ async function readWork() {
   const who = employee.value?.staff
   if (!who) return
   try {
-    await Promise.all([readCatalog(health.value.rules_version), readDrafts({ isPoll: true })])
+    await Promise.all([readCatalog(health.value), readDrafts({ isPoll: true })])
     isReady.value = catalog.value !== null && who === employee.value?.staff
   } catch (error) {
     refusal(error)

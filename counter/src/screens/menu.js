@@ -6,6 +6,7 @@ import { Sell } from '../sell/screen.js'
 import { may } from '../session.js'
 import { route, t } from '../shared.js'
 import { Shift } from '../shift/screen.js'
+import { Stock } from '../stock/screen.js'
 import { Settings } from './settings.js'
 
 const SERVING = ['sell', 'top_up', 'refund', 'manage']
@@ -14,6 +15,7 @@ const SCREENS = [
   { path: '/sell', icon: 'sell', title: () => t('收银', 'Sell'), right: 'sell', view: Sell },
   { path: '/members', icon: 'members', title: () => t('会员', 'Members'), right: SERVING, view: Members },
   { path: '/orders', icon: 'orders', title: () => t('订单', 'Orders'), right: SERVING, view: Orders },
+  { path: '/stock', icon: 'stock', title: () => t('库存', 'Stock'), right: 'stock', view: Stock },
   { path: '/shift', icon: 'shift', title: () => t('交班', 'Shift'), right: SERVING, view: Shift },
   { path: '/settings', icon: 'settings', title: () => t('设置', 'Settings'), view: Settings },
 ]

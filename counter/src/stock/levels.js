@@ -1,0 +1,93 @@
+// Keeps the store's levels, finds articles for the Stock screen, and takes an article off sale or puts it on sale.
+import { call } from '../api.js'
+import { articleName, catalog, folded, readCatalog } from '../catalog.js'
+import { randomId } from '../drafts.js'
+import { ask } from '../parts/dialog.js'
+import { health, readSession } from '../session.js'
+import { computed, html, pieces, shallowRef, t } from '../shared.js'
+
+/* `{complete, bySku, needsCount}`, or null before the host's first answer. It is not reactive inside. */
+export const levels = shallowRef(null)
+
+/* In thousandths. It is null or undefined while the level is unknown. */
+export const levelOf = sku => levels.value?.bySku.get(sku)?.level
+
+/* Changes whenever a level may have changed. */
+const hostState = () => `${health.value.seq.stored} ${health.value.rules_version} ${health.value.history}`
+
+let stateRead = null
+let reads = 0
+
+/* The host may first have to sum the sales since the last call. */
+export async function readLevels() {
+  const [state, mine] = [hostState(), ++reads]
+  const { complete, items } = await call('GET', '/stock', undefined, { isPoll: true, timeoutMs: 120_000 })
+  if (mine !== reads) return
+  stateRead = state
+  levels.value = {
+    complete,
+    bySku: new Map(items.map(item => [item.sku, item])),
+    needsCount: items.filter(item => item.needs_count).length,
+  }
+}
+
+export const areLevelsStale = () => stateRead !== hostState()
+
+/* All articles, the stocked ones first, each with the text in which a search looks. */
+const searchable = computed(() => {
+  const { articles } = catalog.value
+  return [...articles.filter(one => one.stocked), ...articles.filter(one => !one.stocked)].map(article => ({
+    article,
+    text: folded([article.name, article.name_en ?? '', article.sku, ...(article.barcodes ?? [])].join('\n')),
+  }))
+})
+
+/* The articles whose name, SKU or barcode contains the text. */
+export function articlesWith(text, isOnlyStocked) {
+  const wanted = folded(text)
+  return searchable.value
+    .filter(one => (one.article.stocked || !isOnlyStocked) && one.text.includes(wanted))
+    .map(one => one.article)
+}
+
+/* Why the article is not on sale, if it is not. */
+export function saleState(article) {
+  if (article.off_sale_here) return t('本店已下架', 'Off sale here')
+  return article.on_sale === false ? t('总部已下架', 'Off sale by HQ') : null
+}
+
+function levelInWords({ sku, stocked }) {
+  if (!stocked) return t('这件商品不管理库存。', 'No stock is kept of this article.')
+  const counted = levels.value?.bySku.get(sku)?.counted_at?.slice(0, 10)
+  const count = counted ? t(`上次盘点 ${counted}`, `last counted on ${counted}`) : t('未盘点过', 'never counted')
+  return t(`库存 ${pieces(levelOf(sku))}，${count}。`, `Level ${pieces(levelOf(sku))}, ${count}.`)
+}
+
+function saleInWords(article) {
+  if (article.off_sale_here) return t('本店已将它下架。', 'This store has taken it off sale.')
+  return article.on_sale === false
+    ? t('总部已将它下架，门店不能上架。', 'HQ has taken it off sale, so the store cannot put it on sale.')
+    : t('下架后，本店的收银端不能再销售它。', "Once it is off sale, this store's counters cannot sell it.")
+}
+
+/* Shows an article. Each try has the same number, so a retry after a lost answer records nothing twice. */
+export function showArticle(article) {
+  const isOff = article.off_sale_here
+  const body = { order_no: randomId(), action: isOff ? 'on_sale' : 'off_sale', lines: [{ sku: article.sku }] }
+  const action = () => (isOff ? t('上架', 'Put on sale') : t('下架', 'Take off sale'))
+  return ask({
+    title: () => articleName(article),
+    action: (isOff || article.on_sale !== false) && action,
+    isRisky: true, // the Enter that has chosen the article may come twice
+    body: () => html`<div class="stack">
+      <p>${levelInWords(article)}</p>
+      <p class="hint">${saleInWords(article)}</p>
+    </div>`,
+    async submit() {
+      await call('POST', '/stock', body)
+      await readSession()
+      await readCatalog(health.value)
+      return true
+    },
+  })
+}

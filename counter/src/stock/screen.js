@@ -1,0 +1,236 @@
+// Stock: the articles with their levels, and beside them the lines that are being entered. It routes keys and scans.
+import { mistake, refusal } from '../api.js'
+import { articleName, articleOfCode, articleOfSku } from '../catalog.js'
+import { useKeys } from '../keys.js'
+import { Key } from '../parts/controls.js'
+import { TopBar } from '../parts/frame.js'
+import { clearNotice, warn } from '../parts/notice.js'
+import { SearchField, searchInput } from '../parts/search-field.js'
+import {
+  STOCK_ACTIONS,
+  computed,
+  count,
+  html,
+  nextTick,
+  onMounted,
+  onUnmounted,
+  pieces,
+  reactive,
+  ref,
+  t,
+  watch,
+} from '../shared.js'
+import { areLevelsStale, articlesWith, levelOf, levels, readLevels, saleState, showArticle } from './levels.js'
+import { Lines, Recorded, Unknown, dismiss, warning } from './lines.js'
+import { PIECE, askQty, checkStocked, draft, holdOrResume, lineOf, record, selection, setQty, slot } from './record.js'
+
+const PAGE = 60
+const FILTER_MS = 80 // so that a scan does not filter the list for each key
+const REFRESH_MS = 10_000
+const ACTIONS = { F1: null, F2: 'delivery', F3: 'count', F4: 'write_off' }
+
+const FINISH_FIRST = mistake('请先提交、挂起或清空这张单。', 'Record, hold or clear these lines first.')
+
+const notFound = text => mistake(`没有找到商品（…${text.slice(-4)}）。`, `No article found (…${text.slice(-4)}).`)
+
+const isOpen = () => slot.order.phase === 'open'
+
+function setAction(action) {
+  if (action === draft().action) return
+  if (draft().lines.length > 0) throw FINISH_FIRST
+  draft().action = action
+}
+
+function choose(article) {
+  if (!isOpen()) throw FINISH_FIRST
+  if (!draft().action) return showArticle(article)
+  checkStocked(article)
+  return askQty(article)
+}
+
+/* Each scan is one more piece. */
+async function scan(text) {
+  const article = articleOfCode(text)
+  clearNotice()
+  if (slot.order.phase === 'done') await dismiss()
+  if (!isOpen()) throw FINISH_FIRST
+  if (!article) throw notFound(text)
+  if (!draft().action) return showArticle(article)
+  checkStocked(article)
+  setQty(article.sku, (lineOf(article.sku)?.qty ?? 0) + PIECE)
+}
+
+function lineKeys() {
+  const { lines } = draft()
+  const line = lineOf(selection.sku) ?? lines.at(-1)
+  const select = by => (selection.sku = (lines[lines.indexOf(line) + by] ?? line).sku)
+  return (
+    line && {
+      ArrowUp: () => select(-1),
+      ArrowDown: () => select(1),
+      '+': warning(() => setQty(line.sku, line.qty + PIECE)),
+      '-': () => setQty(line.sku, line.qty - PIECE),
+      '*': warning(() => askQty(articleOfSku(line.sku))),
+      Delete: () => setQty(line.sku, null),
+      Space: warning(record),
+    }
+  )
+}
+
+function keys() {
+  if (slot.order.phase === 'done') return { Space: dismiss }
+  if (!isOpen()) return {}
+  const actions = Object.entries(ACTIONS).map(([key, action]) => [key, warning(() => setAction(action))])
+  return { ...Object.fromEntries(actions), F8: warning(holdOrResume), ...lineKeys() }
+}
+
+const Actions = () => html`<div class="chips">
+  ${Object.entries(ACTIONS).map(
+    ([key, action]) => html`<button
+      type="button"
+      aria-pressed=${draft().action === action}
+      onClick=${warning(() => setAction(action))}
+    >
+      <span>${action ? STOCK_ACTIONS[action]() : t('查库存', 'Levels')}</span>
+      <${Key} name=${key} />
+    </button>`,
+  )}
+</div>`
+
+/* CT10: a level that may be wrong says so. */
+function doubt() {
+  const { complete = true, needsCount = 0 } = levels.value ?? {}
+  if (!complete)
+    return t(
+      '新主机正在从总部取回以前的流水，库存和下架状态暂不完整。可以照常录入。',
+      'This new host is still fetching earlier entries, so levels and what is off sale are incomplete. You can record.',
+    )
+  return (
+    needsCount > 0 &&
+    t(
+      `旧主机可能有未上传的流水，${count(needsCount)} 种商品的库存可能不准，请盘点。`,
+      `An earlier host may have entries that were never uploaded. Articles that need a count: ${count(needsCount)}.`,
+    )
+  )
+}
+
+function Row({ article, pick }) {
+  const level = levelOf(article.sku)
+  const needsCount = levels.value?.bySku.get(article.sku)?.needs_count
+  const remark = saleState(article) ?? (needsCount && t('需要盘点', 'Needs a count'))
+  return html`<li>
+    <button type="button" onClick=${() => pick(article)}>
+      <span class="what">${articleName(article)}<small>${article.barcodes?.[0] ?? article.sku}</small></span>
+      ${remark && html`<small class="off">${remark}</small>`}
+      ${article.stocked && html`<b class=${{ off: level < 0 }}>${pieces(level)}</b>`}
+    </button>
+  </li>`
+}
+
+const List = {
+  props: ['text', 'pick'],
+  setup(props) {
+    const shown = ref(PAGE)
+    const articles = computed(() => articlesWith(props.text, Boolean(draft().action)))
+    watch([() => props.text, () => draft().action], () => (shown.value = PAGE))
+
+    const none = () =>
+      props.text
+        ? t('没有这样的商品。', 'No article has this name or code.')
+        : t('没有管理库存的商品，请联系总部。', 'The catalog has no stocked article. Ask HQ.')
+    const more = () => html`<li>
+      <button type="button" class="more" onClick=${() => (shown.value += PAGE)}>${t('显示更多', 'Show more')}</button>
+    </li>`
+    const row = article => html`<${Row} key=${article.sku} article=${article} pick=${props.pick} />`
+    return () => html`<section class="articles" aria-label=${t('商品', 'Articles')}>
+      <${Actions} />
+      ${doubt() && html`<p class="banner limited" role="status">${doubt()}</p>`}
+      <ul class="levels" key=${props.text} aria-busy=${!levels.value}>
+        ${articles.value.slice(0, shown.value).map(row)}
+        ${articles.value.length > shown.value && more()}
+        ${articles.value.length === 0 && html`<li class="empty">${none()}</li>`}
+      </ul>
+    </section>`
+  },
+}
+
+/* Reads the levels now and after each record, and from time to time while other lanes sell. */
+function useLevels() {
+  let isReading = false
+  async function refresh() {
+    if (isReading || !areLevelsStale()) return
+    isReading = true
+    await readLevels()
+      .catch(refusal)
+      .finally(() => (isReading = false))
+  }
+  const timer = setInterval(refresh, REFRESH_MS)
+  onMounted(() => readLevels().catch(warn))
+  onUnmounted(() => {
+    clearInterval(timer)
+    levels.value = null
+  })
+  watch(
+    () => slot.order.result,
+    result => result && readLevels().catch(warn),
+  )
+}
+
+export const Stock = {
+  setup() {
+    const search = reactive({ text: '', filter: '', isTapped: false })
+    const typed = () => search.text.normalize('NFKC').trim()
+    const focus = () => nextTick(() => searchInput()?.focus())
+    const outcome = () => ({ done: Recorded, unknown: Unknown })[slot.order.phase]
+
+    const pick = warning(article => {
+      Object.assign(search, { text: '', filter: '', isTapped: false })
+      clearNotice()
+      searchInput().focus()
+      return choose(article)
+    })
+
+    /* If several articles fit, the cashier chooses in the list. */
+    function submit(event) {
+      const text = typed()
+      event.preventDefault()
+      if (!text) return
+      const found = articleOfCode(text) ? [articleOfCode(text)] : articlesWith(text, Boolean(draft().action))
+      search.filter = text
+      if (found.length === 1) pick(found[0])
+      else nextTick(() => document.querySelector('.levels button')?.focus())
+    }
+
+    let timer
+    watch(typed, () => {
+      clearTimeout(timer)
+      timer = setTimeout(() => (search.filter = typed()), FILTER_MS)
+    })
+    watch(outcome, () => {
+      document.activeElement.blur() // a disabled field would swallow the keys
+      focus()
+    })
+    watch(
+      () => selection.sku,
+      () => nextTick(() => document.querySelector('.lines .selected')?.scrollIntoView({ block: 'nearest' })),
+    )
+    onMounted(focus)
+    useLevels()
+    useKeys({ keys, scan: warning(scan), field: searchInput })
+
+    const hint = () => t('扫码，或输入商品名、编码', 'Scan, or type a name or a code')
+    const field = () =>
+      html`<${SearchField} search=${search} submit=${submit} hint=${hint()} disabled=${Boolean(outcome())} />`
+    return () => {
+      const hasLines = Boolean(draft().action) && !outcome()
+      return html`<main class="screen stock">
+        <${TopBar} start=${field()} />
+        <h1 class="unseen">${t('库存', 'Stock')}</h1>
+        <div class=${['work', { alone: !hasLines }]}>
+          ${outcome() ? html`<${outcome()} />` : html`<${List} text=${search.filter} pick=${pick} />`}
+          ${hasLines && html`<${Lines} />`}
+        </div>
+      </main>`
+    }
+  },
+}

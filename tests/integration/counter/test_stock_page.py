@@ -1,0 +1,97 @@
+"""The Stock screen in Chromium, by scanner, keys and touch.
+
+TRIB_COUNTER_ARTICLES=20000 runs it with a full catalog."""
+
+import pytest
+
+from counter_page import DESKTOP, HANDHELD
+from counter_page_case import CATALOG, CUP, LONG_NAME, TEA, PageCase
+
+HEAD, *ROWS = CATALOG.splitlines()
+
+
+@pytest.mark.slow(seconds=25)
+class StockPage(PageCase):
+    catalog = "\n".join((HEAD + ",stocked", *(row + ("," if row.startswith("GIVE") else ",yes") for row in ROWS), ""))
+
+    def setUp(self):
+        self.page.resize(DESKTOP)
+        self.page.click("Stock")
+        self.page.wait_for(".levels")
+        self.page.settle()
+
+    def level(self, sku):
+        return next(item["level"] for item in self.till("GET stock")["items"] if item["sku"] == sku) / 1000
+
+    def test_a_delivery_and_a_count_by_scanner_and_keys(self):
+        page = self.page
+        page.press("F2")
+        page.scan("4006381333931")
+        page.see("No article found", ".notice")
+        for _ in range(3):
+            page.scan(TEA)
+        page.press("celadon", "Enter")
+        page.wait_for("dialog")
+        page.scan(CUP)
+        page.see("A scan cannot fill", "dialog")
+        page.press("12", "Enter", "+")
+        page.see("pieces: 16", ".cart")
+        page.settle()
+        page.look("stock-delivery")
+
+        page.js("location.hash = '/sell'")
+        page.reload()
+        page.see("pieces: 16", ".stock .cart")
+        page.lose("POST /v1/stock", "answer")
+        page.press(" ")
+        page.wait_for("dialog")
+        page.press("Enter")
+        page.see("Delivery recorded", ".paid")
+        page.look("stock-recorded")
+        self.assertEqual((self.level("TEA"), self.level("CUP")), (3, 13))
+
+        page.press(" ")
+        page.wait_for(".levels")
+        page.settle()
+        page.press("F3")
+        page.scan(TEA)
+        page.see("difference −2", ".cart")
+        self.till("POST sales", {"order_no": "S", "card_no": self.member(),
+                                 "lines": [{"sku": "TEA", "qty": 1000, "amount": 100}]})
+        page.press(" ")
+        page.see("Oolong tea −1", "dialog")
+        page.look("stock-moved")
+        page.press("Tab", "Tab", "Enter")
+        page.see("Count recorded", ".paid")
+        page.press(" ", "F1")
+        page.settle()
+        self.assertEqual((self.level("TEA"), self.level("CUP"), self.drafts()), (1, 13, []))
+
+    def test_a_write_off_and_off_sale_by_touch_on_a_handheld(self):
+        page = self.page
+        page.resize(HANDHELD)
+        page.tap("Write-off")
+        page.tap(None, ".levels li:nth-child(3) button")
+        for key in ("2", "OK", "Record", "Yes, record"):
+            page.tap(key)
+            if key == "OK":
+                page.see(LONG_NAME, ".cart")
+                page.look("stock-handheld")
+        page.see("Choose or type a reason", "dialog")
+        page.tap("Damaged")
+        page.look("stock-reason")
+        page.tap("Yes, record")
+        page.tap("Continue")
+        self.assertEqual(self.level("LONG"), -2)
+
+        for action, state, tiles in (("Take off sale", "Off sale here", 0), ("Put on sale", "Celadon cup", 1)):
+            page.tap("Stock")
+            page.tap("Levels")
+            page.tap(None, ".levels li:nth-child(2) button")
+            page.tap(action)
+            page.see(state, ".levels")
+            page.settle()
+            page.look(f"stock-levels-{tiles}")
+            page.tap("Sell")
+            page.wait_for(".tiles")
+            self.assertEqual(page.texts(".tile .name").count("Celadon cup"), tiles)
