@@ -42,6 +42,7 @@ STORE_OF = {store.code: store for store in STORES}
 
 COFFEE, TEA, BREAD = ("Coffee", "咖啡"), ("Tea", "茶饮"), ("Bread", "面包")
 CAKE, MEALS, RETAIL = ("Cakes", "蛋糕"), ("Light meals", "轻食"), ("Retail", "零售")
+COFFEE_BEANS, COOKIE_TIN, TRAVEL_MUG = ("Coffee beans", "咖啡豆"), ("Cookie tin", "曲奇礼盒"), ("Travel mug", "随行杯")
 Article = collections.namedtuple("Article", "sku category price popularity")
 CATALOGUE = (
     Article(("Americano", "美式咖啡"), COFFEE, 1800, 12),
@@ -59,8 +60,8 @@ CATALOGUE = (
     Article(("Birthday cake", "生日蛋糕"), CAKE, 19800, 1),
     Article(("Chicken sandwich", "鸡肉三明治"), MEALS, 2300, 7),
     Article(("Quinoa salad", "藜麦沙拉"), MEALS, 3200, 3),
-    Article(("Coffee beans", "咖啡豆"), RETAIL, 8800, 1),
-    Article(("Cookie tin", "曲奇礼盒"), RETAIL, 6800, 1),
+    Article(COFFEE_BEANS, RETAIL, 8800, 1),
+    Article(COOKIE_TIN, RETAIL, 6800, 1),
 )
 PRIZE, PRIZE_POINTS = ("Canvas bag", "帆布袋"), 600
 COUPON = ("coupon-8-off", "满50减8券")
@@ -99,7 +100,12 @@ def catalog_file():
     return "\n".join(("sku,name,name_en,category,price_yuan,barcodes,stocked,points,cost_yuan,stores", *rows,
                       row(PRIZE, RETAIL, 2900, barcode(len(rows) + 1), PRIZE_POINTS),
                       row(("Cake to order", "定制蛋糕"), CAKE, None),
-                      row(("Travel mug", "随行杯"), RETAIL, 5900, barcode(len(rows) + 2), stores="0103"), ""))
+                      row(TRAVEL_MUG, RETAIL, 5900, barcode(len(rows) + 2), stores="0103"), ""))
+
+
+def stocked_skus(code):
+    """The articles of which a store keeps stock."""
+    return [tr(*name) for name in (COFFEE_BEANS, COOKIE_TIN, PRIZE, *[TRAVEL_MUG] * (code == "0103"))]
 
 
 def counter_settings():

@@ -37,7 +37,9 @@ class Events:
         days = [self.trade.first_day + datetime.timedelta(n) for n in range(CLOSING_DAY, self.days)]
         return [
             *((at(day, "10:30"), functools.partial(self.close_month, day)) for day in days if day.day == CLOSING_DAY),
+            (at(self.trade.first_day, "07:40"), self.deliver_stock),
             (ago(self.days // 3, "09:10"), self.publish_offers),
+            (ago(6, "07:40"), self.deliver_stock),
             (ago(6, "11:20"), self.open_second_account),
             (ago(6, "12:40"), self.sell_memberships),
             (ago(6, "12:50"), self.sell_package),
@@ -46,6 +48,8 @@ class Events:
             (ago(5, "09:40"), self.explain_day),
             (ago(5, "16:45"), self.sell_twice),
             (ago(4, "10:15"), self.cancel_yesterdays_sale),
+            (ago(4, "16:20"), self.write_off_stock),
+            (ago(3, "20:10"), self.count_stock),
             (ago(4, "17:30"), self.merge),
             *((ago(n, "08:05"), self.open_shift) for n in (3, 2, 1)),
             *((ago(n, "13:58"), functools.partial(self.close_shift, 250 if n == 1 else 0)) for n in (3, 2, 1)),
@@ -127,6 +131,24 @@ class Events:
         self.tills["0102"].use_coupon(self.traveller, new_lines(self.trade.prng("coupon")), company.COUNTED_COUPON)
         self.staff.run(SUPPORT, "coupon", "give", tr(*company.COUNTED_COUPON), "--card-file", "FILE",
                        file=self.regular["card_no"].encode(), reason=("Waited long for an order", "等候过久，补偿顾客"))
+
+    def deliver_stock(self):
+        for code, till in self.tills.items():
+            till.record_stock("delivery", dict.fromkeys(company.stocked_skus(code), 24 + self.days))
+
+    def write_off_stock(self):
+        """Tins get damaged in one store, and another runs out of cheesecake."""
+        self.tills["0102"].record_stock("write_off", {tr(*company.COOKIE_TIN): 2},
+                                        tr("Dented in transit", "运输中压坏"))
+        self.tills["0202"].record_stock("off_sale", {tr("Cheesecake", "芝士蛋糕"): None})
+
+    def count_stock(self):
+        """Each store counts. Three bags of coffee beans are missing in one."""
+        for code, till in self.tills.items():
+            counted = till.stock_levels()
+            if code == "0202":
+                counted[tr(*company.COFFEE_BEANS)] -= 3
+            till.record_stock("count", {sku: max(0, pieces) for sku, pieces in counted.items()})
 
     def refund_membership(self):
         self.tills["0102"].refund(self.traveller, self.orders["year"], reason=tr("Moves away", "会员迁居外地"))

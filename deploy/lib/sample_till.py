@@ -93,6 +93,18 @@ class Till:
         day["orders"] = [order for order in day["orders"] if order["order_no"] != answer["order_no"]]
         day["stored_value"] -= stored_value
 
+    def stock_levels(self):
+        """{SKU: pieces} of the stocked articles."""
+        agent = self.chain.store(self.store.code)
+        items = call(f"{agent['url']}/v1/stock", "GET", agent["token"], timeout=60)[2]["items"]
+        return {item["sku"]: item["level"] // 1000 for item in items if "level" in item}
+
+    def record_stock(self, action, pieces, reason=None):
+        """`pieces` is {SKU: pieces, or None if the action has no quantity}."""
+        lines = [{"sku": sku, **({} if n is None else {"qty": 1000 * n})} for sku, n in pieces.items()]
+        self.post("stock", order_no=self.number("KC"), action=action, lines=lines, reason=reason,
+                  operator=self.cashier)
+
     def open_card(self, member):
         record = {name: member[name] for name in ("name", "phone", "birthday")}
         member["account"] = self.post("cards", card_no=member["card_no"], member=record)["account"]

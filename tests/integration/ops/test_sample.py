@@ -124,6 +124,12 @@ class Sample(unittest.TestCase):
         wait_until(lambda: [shift["difference"] for shift in self.chain.tribctl("shift", "list")] == [-250, 0, 0],
                    what="the shifts are summed, which")
 
+    def test_stock_was_delivered_counted_and_written_off(self):
+        actions = {row["action"] for row in self.chain.tribctl("stock", "movements")}
+
+        self.assertEqual(actions, {"delivery", "count", "write_off", "off_sale"})
+        self.assertEqual(self.column("SELECT count(DISTINCT store) FROM book.stock WHERE value > 0"), ["6"])
+
     def test_named_stores_of_two_entities_have_traded_on_all_days(self):
         stores = self.chain.sql("SELECT count(DISTINCT trib.name_of(s) ->> 'zh'), count(DISTINCT entity)"
                                 " FROM trib.store s WHERE trib.name_of(s) ->> 'zh' LIKE '%店'")
