@@ -1,5 +1,5 @@
 // A business day's orders, newest first. It has no totals: those are the manager's, under Shift.
-import { call, clock, refusal } from '../api.js'
+import { call, clock, isHostDown, refusal } from '../api.js'
 import { Button } from '../parts/controls.js'
 import { Refusal, warn } from '../parts/notice.js'
 import { health, may } from '../session.js'
@@ -48,6 +48,7 @@ export function useList() {
   const update = () => length() <= PAGE_MAX && read({ limit: length(), isPoll: true })
   watch([day, () => list.verb], anew, { immediate: true })
   watch([() => health.value.seq.stored, () => `${opened.receipt?.state} ${opened.receipt?.refunded}`], update)
+  watch(isHostDown, isDown => !isDown && list.error && update())
   onUnmounted(() => Object.assign(list, { day: null, verb: '' }))
 }
 

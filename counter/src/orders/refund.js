@@ -1,5 +1,5 @@
 // The receipt that is open, what the cashier has chosen to refund of it, and the host's quote for that.
-import { call, mistake, refusal } from '../api.js'
+import { call, isHostDown, mistake, refusal } from '../api.js'
 import { createSlot } from '../drafts.js'
 import { withApproval } from '../parts/approval.js'
 import { employee, session } from '../session.js'
@@ -190,6 +190,12 @@ export function requote() {
 // A result keeps the quote that led to it, and needs no new one.
 watch([question, () => isAtResult()], ([asked, isOver], [before, wasOver]) => {
   if (!isOver && (asked !== before || wasOver) && opened.receipt) requote()
+})
+
+watch(isHostDown, isDown => {
+  if (isDown || opened.error?.code !== 'unreachable') return
+  if (opened.receipt) requote()
+  else show(opened.txn)
 })
 
 // A draft that comes from the host opens its receipt (CT3).

@@ -1,5 +1,5 @@
 // Draws what became of a refund or a cancel: done, or unknown.
-import { isHostDown } from '../api.js'
+import { clock, isHostDown } from '../api.js'
 import { Button } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { warn } from '../parts/notice.js'
@@ -39,7 +39,7 @@ function Done() {
     <dl class="figures">
       ${isUses && html`<${Figure} name=${t('剩余次数', 'Uses left')} value=${count(left)} />`}
       ${!isWalkIn && html`<${Figure} name=${t('卡内余额', 'Balance')} value=${money(valueOf(balance))} />`}
-      <${Figure} name=${t('小票号', 'Receipt')} value=${txn} />
+      <${Figure} name=${t('小票号', 'Receipt')} value=${`${txn} · ${clock(answer.at)}`} />
     </dl>
     ${isOther && html`<p class="banner down" role="alert">${other}</p>`}
     <div class="actions">

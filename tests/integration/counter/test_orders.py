@@ -21,7 +21,7 @@ RULES = {"name": "orders", "account_types": [{"name": "default"}], "counter": {"
          "points": [{"id": "points", "points": 1, "per": 100}],
          "packages": [{"id": "cuts", "name": "十次剪发", "uses": 10, "list": 5000, "price": 40000}],
          "promotions": [{"id": "tea", "type": "percentage", "value": 10, "categories": ["tea"]}]}
-LINES = [{"sku": "TEA", "qty": 3000}, {"sku": "CUP", "qty": 1000}]
+LINES = [{"sku": "TEA", "qty": 3000, "staff": MANAGER}, {"sku": "CUP", "qty": 1000}]
 QUOTE = "POST refund-quotes"
 
 
@@ -147,7 +147,26 @@ class Orders(OrdersCase):
         lines = self.cashier.expect(200, f"GET receipts/{txn}")["lines"]
         self.assertEqual([(one["sku"], one["qty"], one["net"], one["returned_qty"], one["returned_amount"])
                           for one in lines], [("TEA", 3000, 5400, 2000, 3600), ("CUP", 1000, 5000, 0, 0)])
+        self.assertEqual([one.get("staff") for one in lines], [MANAGER, None])
         self.assertEqual(self.cashier.expect(200, f"GET receipts/{refund['txn']}")["of"], txn)
+
+    def test_a_walk_in_sale_is_listed_and_quoted_without_an_account(self):
+        txn = self.order("sales", walk_in=True, lines=LINES[1:], tenders=[{"type": "cash", "amount": 5000}])["txn"]
+
+        quote = self.cashier.expect(200, QUOTE, {"of": {"txn": txn}, "amount": 900})
+        self.order("refunds", of={"txn": txn}, amount=900)
+
+        self.assertEqual(quote["paid_out"], [{"tender": "cash", "amount": 900}])
+        rows = self.cashier.expect(200, "GET orders?limit=2")["orders"]
+        self.assertEqual([(row["verb"], row["walk_in"]) for row in rows], [("refund", True), ("sale", True)])
+        receipt = self.cashier.expect(200, f"GET receipts/{txn}")
+        self.assertEqual((receipt["refunded"], "account" in receipt), (900, False))
+
+    def test_a_quote_needs_no_shift(self):
+        txn, device = self.sale(self.card())["txn"], self.device()
+        device.sign_in(MANAGER, MANAGER_PIN)
+
+        self.assertEqual(device.expect(200, QUOTE, {"of": {"txn": txn}})["amount"], 10400)
 
     def test_a_package_s_quote_has_both_causes_and_lets_no_cashier_try_a_pin(self):
         card = self.number("62000")

@@ -222,6 +222,30 @@ class OrdersPage(PageCase):
         self.dismiss("Balance\n¥4.00")
         self.assertEqual(self.receipt(txn)["refunded"], 400)
 
+    def test_offline_a_walk_in_sale_is_refunded_and_a_large_top_up_warns(self):
+        page, card = self.page, self.member(300000)
+        top_up = self.till(f"GET orders/{card}")["orders"][0]["txn"]
+        wait_until(lambda: self.till("POST cards/search", {"card_no": card})
+                   ["accounts"][0]["available_here"]["principal"] < 300000)
+        txn = self.order("sales", walk_in=True, lines=[{"sku": "TEA", "qty": 1000}],
+                         tenders=[{"type": "cash", "amount": 2000}])
+
+        with self.chain.offline(self.host):
+            page.see("Offline", ".connection")
+            self.open(top_up)
+            page.press("*")
+            page.see("counts as spent", ".receipt")
+            self.open(txn)
+            page.see("Walk-in", ".receipt header")
+            page.press("*")
+            self.confirm("¥20.00")
+            page.see("Hand out in cash", ".outcome")
+            self.assertNotIn("Balance", page.text(".outcome"))
+            self.dismiss("Refunded")
+
+        page.see("Online", ".connection")
+        self.assertEqual((self.receipt(txn)["refunded"], self.drafts()), (2000, []))
+
     def test_a_refund_is_printed_and_a_reprint_is_marked(self):
         page, card = self.page, self.member()
         txn, top_up = self.sale(card), self.order("top-ups", card_no=card, paid=700, tender="alipay")
