@@ -1,7 +1,6 @@
 // Keeps the store's levels, finds articles for the Stock screen, and takes an article off sale or puts it on sale.
-import { call } from '../api.js'
+import { call, randomId } from '../api.js'
 import { articleName, catalog, folded, readCatalog } from '../catalog.js'
-import { randomId } from '../drafts.js'
 import { ask } from '../parts/dialog.js'
 import { health, readSession } from '../session.js'
 import { computed, html, pieces, shallowRef, t } from '../shared.js'
