@@ -2,13 +2,16 @@
 
 #include <errno.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 #include "common/io/config/config_check.h"
 #include "common/io/config/config_http.h"
 #include "common/io/config/daemon_paths.h"
+#include "common/io/http/tls_ca.h"
 #include "store-agent/io/rate.h"
 
 #define SECTION "store"
@@ -102,7 +105,8 @@ static const struct config_key keys[] = {
 	  .key = "counter",
 	  .type = CONFIG_BOOL,
 	  .fallback = "no",
-	  .help = "serve the counter, the web app for cashiers, at http_listen and lan_listen" },
+	  .help = "serve the counter, the web app for cashiers, at http_listen and lan_listen; "
+		  "if tills use lan_listen, set counter_listen too" },
 	{ .section = SECTION,
 	  .key = "counter_listen",
 	  .type = CONFIG_ENDPOINT,
@@ -264,6 +268,21 @@ int settings_read(const char *path, struct settings *ret, char *err)
 	return r;
 }
 
+static bool has_file(const struct settings *s, const char *name)
+{
+	char path[4200];
+
+	snprintf(path, sizeof(path), "%s/%s", s->data_dir, name);
+	return access(path, F_OK) == 0;
+}
+
+/* Whether the next start may give lan_listen the CA's certificate in place of one that tills know. */
+static bool replaces_certificate(const struct settings *s)
+{
+	return s->listen.has_pages && s->listen.lan.is_set && !s->listen.counter.is_set &&
+	       has_file(s, TLS_CERT_FILE) && !has_file(s, TLS_ISSUED_FILE);
+}
+
 int settings_check(const struct settings *s, char *err)
 {
 	int r = config_check_data_dir(s->config, SECTION, "data_dir", err);
@@ -277,6 +296,13 @@ int settings_check(const struct settings *s, char *err)
 	r = config_check_listen(s->config, SECTION, "lan_listen", err);
 	if (r == 0 && s->listen.counter.is_set)
 		r = config_check_listen(s->config, SECTION, "counter_listen", err);
+	if (r == 0 && replaces_certificate(s)) {
+		(void)config_refuse(s->config, SECTION, "counter", err,
+				    "gives lan_listen another certificate, which tills with "
+				    "tls_fingerprint or a copy of tls.crt refuse: add "
+				    "counter_listen = *:7313");
+		return 1;
+	}
 	return r < 0 && tls_listener_may_lack_address(s->data_dir) ? 1 : r;
 }
 

@@ -215,6 +215,16 @@ const struct finding_text finding_texts_chain[] = {
 	  "{url}，证书有效期至 {expires_at}", NULL, NULL, NULL, NULL },
 	{ "lan_ca_ok", "devices install {url}/ca.crt; its SHA-256 is {fingerprint}",
 	  "设备须安装 {url}/ca.crt，其 SHA-256 指纹为 {fingerprint}", NULL, NULL, NULL, NULL },
+	{ "lan_ca_tills",
+	  "{url} shows the counter's certificate; tills without a call since the start: {tills}",
+	  "{url} 使用收银端的证书；启动后尚未访问过的收银台：{tills} 台",
+	  "They may be off. But a till that knows the earlier tls_fingerprint, or has a copy of "
+	  "tls.crt, refuses this certificate.",
+	  "可能只是没有开机；但核对原 tls_fingerprint 或 tls.crt 副本的收银台会拒绝该证书。",
+	  "Try each till. If one cannot connect, give it tls_pin. Or add counter_listen = *:7313 to "
+	  "store.conf and restart: tills get tls.crt again, and the counter's devices use that port.",
+	  "请逐台试用。连不上的可改用 tls_pin；也可在 store.conf 中加入 counter_listen = *:7313 后重启，"
+	  "收银台恢复使用 tls.crt，收银端的设备改用该端口。" },
 	{ "lan_ca_not_private", "{url}: tablets cannot trust the certificate",
 	  "{url}：平板无法信任该证书",
 	  "The host's CA may certify only private addresses, and names that end in .local.",

@@ -284,6 +284,20 @@ static void check_lan(const struct store *s, const struct tls_listener *l, json_
 	check_ca(s, l, f);
 }
 
+/* The host cannot know how a till checks the certificate. It only sees that the till has not got through. */
+static void check_tills_with_ca(const struct store *s, json_t *f)
+{
+	const struct tls_listener *lan = &s->api->listeners.lan;
+	const struct lanes *l = &s->api->lanes;
+	int silent = 0;
+
+	for (size_t i = 0; i < l->n; i++)
+		silent += !l->list[i].is_counter && !l->list[i].has_called;
+	if (lan->ca.certificate != NULL && silent > 0)
+		doctor_add(f, DOCTOR_WARNING, "lan", "lan_ca_tills", "{s:s, s:i}", "url", lan->url,
+			   "tills", silent);
+}
+
 /* How the printer's last job ended. */
 static void check_printer(const struct store *s, json_t *f)
 {
@@ -338,6 +352,7 @@ static void check(struct examination *e)
 	check_lanes(s, f);
 	check_lan(s, &s->api->listeners.lan, f);
 	check_lan(s, &s->api->listeners.counter, f);
+	check_tills_with_ca(s, f);
 	check_printer(s, f);
 	answer_headers(s, e->http);
 	examination_end(e, "store", s->identity.agent.store);

@@ -19,11 +19,16 @@ from clock_host import HAS_FAKETIME, ClockHost
 from doctor_case import Examining
 from harness import BUILD, TOP, wait_until
 from listeners import address_of, tls_context
-from store_case import Store
+from store_case import STORE, Store
 
 LAN = "lan_listen = 127.0.0.1:0\n"
 COUNTER = f"counter = yes\nconsole_dir = {BUILD}/console\n"
+SECOND_PORT = "counter_listen = 127.0.0.1:0\n"
 DAY_S = 24 * 3600
+PAIR = """return import('/src/api.js').then(async ({ call }) => {
+    await call('POST', '/pair', { code: arguments[0] })
+    return (await call('GET', '/session')).lane
+})"""
 
 
 def get(url, path, context=None):
@@ -51,10 +56,13 @@ class HostCase(Examining):
         self.addCleanup(self.store.close)
         self.data = pathlib.Path(self.store.data)
 
-    def restart(self, settings):
-        self.assertEqual(self.store.stop(), 0)
+    def configure(self, settings):
         pathlib.Path(self.store.config).write_text(
             f"[store]\ndata_dir = {self.data}\nhttp_listen = 127.0.0.1:0\n{settings}", "ascii")
+
+    def restart(self, settings):
+        self.assertEqual(self.store.stop(), 0)
+        self.configure(settings)
         self.store.start()
 
     def get(self, path="/ca.crt", context=None, listener="https"):
@@ -88,12 +96,46 @@ class Authority(HostCase):
         self.start(LAN)
         copy, fingerprint = (self.data / "tls.crt").read_text("ascii"), self.pairing()["tls_fingerprint"]
 
-        self.restart(LAN + COUNTER + "counter_listen = 127.0.0.1:0\n")
+        self.restart(LAN + COUNTER + SECOND_PORT)
         ca = self.get(context=ssl.create_default_context(cadata=copy)).text
 
         self.assertEqual(self.pairing()["tls_fingerprint"], fingerprint)
         self.assertEqual(self.pairing(**{"for": "counter"})["https"], self.store.endpoints["counter"])
         self.assertEqual(self.get(context=trusting(ca), listener="counter").status, 200)
+
+    def test_the_owner_is_warned_before_and_after_tills_get_another_certificate(self):
+        def warning(settings):
+            self.configure(settings)
+            return subprocess.run([STORE, "config", "check", "--config", self.store.config], capture_output=True,
+                                  text=True, check=True).stderr
+
+        self.start(LAN)
+        self.assertEqual((warning(LAN), warning(LAN + COUNTER + SECOND_PORT)), ("", ""))
+        self.assertRegex(warning(LAN + COUNTER), r"warning: .*tls_fingerprint.*add counter_listen = \*:7313\n")
+
+        self.restart(LAN + COUNTER)
+        self.assertIn("lan_ca_tills", self.examine_store(self.store))
+        self.store.till("GET", "/v1/health")
+        self.assertEqual((self.findings(), warning(LAN + COUNTER)), (["lan_ok", "lan_ca_ok"], ""))
+
+        self.restart(LAN + COUNTER + SECOND_PORT)
+        self.assertEqual(self.findings(), ["lan_ok", "lan_ok", "lan_ca_ok"])
+
+    def test_a_crash_after_the_ca_s_key_or_a_replaced_ca_needs_only_a_start(self):
+        self.start(LAN)
+        self.store.stop()
+        self.configure(LAN + COUNTER)
+        with self.assertRaises(AssertionError):
+            self.store.start(fault="tls.after_key:1")
+        self.assertEqual([path.name for path in self.data.glob("ca.*")], ["ca.key"])
+
+        self.store.start()
+        first = self.get(context=trusting(self.get().text))
+        for path in list(self.data.glob("ca.*")):
+            path.unlink()
+        self.restart(LAN + COUNTER)
+
+        self.assertNotEqual(self.get(context=trusting(self.get().text)).text, first.text)
 
     def test_only_another_address_makes_a_restart_issue_a_certificate(self):
         self.start(LAN + COUNTER)
@@ -124,6 +166,7 @@ class Authority(HostCase):
         self.start(LAN + COUNTER, ClockHost)
         pin, first = self.pairing()["tls_pin"], self.get()
 
+        self.store.till("GET", "/v1/health")
         self.store.set_clock("+790d")
         wait_until(lambda: self.get().der != first.der, 30, "another certificate")
 
@@ -165,9 +208,9 @@ class Trust(HostCase):
         return driver
 
     def test_chromium_trusts_the_ca_for_the_counter_and_for_no_public_name(self):
-        self.start(LAN + COUNTER + "lan_advertise = 192.168.1.5\n")
+        self.start(LAN + COUNTER + SECOND_PORT + "lan_advertise = 192.168.1.5\n")
         self.run_here(f"{TOP}/deploy/console.sh", BUILD)
-        url = self.store.endpoints["https"]
+        url = self.store.endpoints["counter"]
         self.store.endpoints["https"] = url.replace("192.168.1.5", "127.0.0.1")
         driver = self.start_chromium()
 
@@ -177,6 +220,7 @@ class Trust(HostCase):
 
         driver.get(url)
         wait_until(lambda: driver.find_elements("css selector", ".gate"), what="the pairing page")
+        self.assertEqual(driver.execute_script(PAIR, self.pairing(**{"for": "counter"})["code"]), 2)
         self.assertIn("Greetings", text_at(self.serve_as("other.local", "DNS")))
         for name, kind in (("bank.example.com", "DNS"), ("203.0.113.7", "IP")):
             self.assertRegex(text_at(self.serve_as(name, kind)), "ERR_CERT_(INVALID|NAME_CONSTRAINT_VIOLATION)")
