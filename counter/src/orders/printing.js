@@ -3,7 +3,7 @@ import { call } from '../api.js'
 import { warn } from '../parts/notice.js'
 import { printOrder } from '../print/print.js'
 import { watch } from '../shared.js'
-import { undoing } from './payout.js'
+import { isCashRounded, undoing } from './payout.js'
 import { opened, slot } from './refund.js'
 
 /* An answer numbers its lines, but only the sale's receipt has their SKUs. */
@@ -13,7 +13,8 @@ const result = () => opened.cancelled ?? slot.order.result
 
 export function printResult(options) {
   const { txn, receipt, member } = opened
-  printOrder({ ...result(), lines: withSkus(result(), receipt), of_txn: txn }, { member, ...options })
+  const unit = isCashRounded(opened.cancelled ? receipt : result()) ? undefined : 1
+  printOrder({ ...result(), lines: withSkus(result(), receipt), of_txn: txn, cash_unit: unit }, { member, ...options })
 }
 
 watch(
@@ -23,8 +24,8 @@ watch(
 
 /* The order's first answer, with the balance of that time. No look-up gives the answer to a cancel. */
 async function answerOf(receipt) {
-  const { txn, at, amount, verb, cancels, order_no: no, order_lane: lane, order_day: day, tenders } = receipt
-  if (cancels) return { ...undoing({ verb: cancels, tenders }), txn, at, amount, state: 'cancelled', reversed: true }
+  const { txn, at, amount, verb, cancels, cause, order_no: no, order_lane: lane, order_day: day, tenders } = receipt
+  if (cancels) return { ...undoing({ ...receipt, verb: cancels }), txn, at, amount, cause, reversed: true }
   const { orders } = await call('GET', `/orders/${encodeURIComponent(no)}${day ? `?lane=${lane}&day=${day}` : ''}`)
   const answer = orders.find(one => one.verb === verb)
   if (verb === 'top_up') return { ...answer, tenders }
@@ -36,8 +37,8 @@ async function answerOf(receipt) {
 export async function reprint() {
   const { receipt, member } = opened
   try {
-    const answer = await answerOf(receipt)
-    printOrder({ ...answer, operator: receipt.operator, of_txn: receipt.of }, { isReprint: true, member })
+    const { operator, of, cash_unit: unit = 1 } = receipt
+    printOrder({ ...(await answerOf(receipt)), operator, of_txn: of, cash_unit: unit }, { isReprint: true, member })
   } catch (error) {
     warn(error)
   }

@@ -25,17 +25,19 @@ function packageRows({ package: id, uses, uses_left: left, last_day: lastDay }) 
   if (!id) return []
   return [
     [offerName(catalog.value.packages, id), t(`${uses} 次`, `Uses: ${uses}`)],
-    [t('剩余次数', 'Uses left'), count(left), 'indented'],
+    left !== undefined && [t('剩余次数', 'Uses left'), count(left), 'indented'],
     Boolean(lastDay) && [t('有效期至', 'Valid until'), lastDay, 'indented'],
   ]
 }
 
-function tenderRows(tenders = []) {
-  return tenders.flatMap(({ type, tender = type, amount }) => [
-    [tenderName(tender), plain(amount)],
-    tender === 'cash' &&
-      inCash(amount) !== amount && [t('抹零', 'Rounding'), plain(inCash(amount) - amount), 'indented'],
-  ])
+function tenderRows(tenders = [], unit, prefix = '') {
+  return tenders.flatMap(({ type, tender = type, amount }) => {
+    const rounding = tender === 'cash' ? inCash(amount, unit) - amount : 0
+    return [
+      [prefix + tenderName(tender), plain(amount)],
+      rounding !== 0 && [t('抹零', 'Rounding'), plain(rounding), 'indented'],
+    ]
+  })
 }
 
 function saleRows(sale) {
@@ -51,7 +53,7 @@ function saleRows(sale) {
     byPoints > 0 && [t(`${count(sale.points_used)} 积分抵扣`, `${count(sale.points_used)} points`), plain(-byPoints)],
     null,
     [t('合计', 'Total'), money(payable), 'large'],
-    ...tenderRows(sale.tenders),
+    ...tenderRows(sale.tenders, sale.cash_unit),
   ]
 }
 
@@ -67,25 +69,30 @@ function topUpRows(topUp) {
     tier && [t('会员等级', 'Tier'), label(tier)],
     null,
     [t('合计', 'Total'), money(principal), 'large'],
-    ...(topUp.tenders ?? []).map(({ type, amount }) => [tenderName(type), plain(amount)]),
+    ...tenderRows(topUp.tenders, 1),
   ]
 }
 
 /* A cancel's answer is that of a refund, or says what came back and what the cashier must collect. */
 function refundRows(refund) {
-  const { state, amount, lines = [], restored, taken, paid_out: paidOut = [], collect = [] } = refund
-  return [
-    heading(state === 'cancelled' ? t('撤销', 'Cancellation') : t('退款', 'Refund')),
+  const { reversed, amount, lines = [], restored, taken, paid_out: paidOut = [], collect = [] } = refund
+  const head = [
+    heading(reversed ? t('撤销', 'Cancellation') : t('退款', 'Refund')),
     refund.of_txn && [t('原小票', 'Of receipt'), refund.of_txn],
     ...lines.map(lineRow),
     ...packageRows(refund),
+  ]
+  // An undone use changes only the package, although the books give it a value.
+  if (refund.package && !refund.cause && paidOut.length + collect.length === 0) return head
+  return [
+    ...head,
     null,
     amount !== undefined && [t('合计', 'Total'), money(amount), 'large'],
     restored && valueOf(restored) !== 0 && [t('卡内变动', 'Onto the card'), plain(valueOf(restored))],
     taken && [t('卡内扣回', 'From the card'), plain(valueOf(taken))],
     refund.gift_lapsed > 0 && [t('赠送金已失效', 'Expired bonus'), plain(refund.gift_lapsed)],
-    ...(taken ? paidOut.map(({ tender, amount }) => [tenderName(tender), plain(amount)]) : tenderRows(paidOut)),
-    ...collect.map(({ tender, amount }) => [t('收回：', 'Collected: ') + tenderName(tender), plain(amount)]),
+    ...tenderRows(paidOut, refund.cash_unit),
+    ...tenderRows(collect, refund.cash_unit, t('收回：', 'Collected: ')),
   ]
 }
 
@@ -100,10 +107,10 @@ function orderRows(order) {
   return order.item ? redemptionRows(order) : refundRows(order)
 }
 
-function changeRow(received, round) {
+function changeRow(received, unit) {
   const cash = received.filter(({ type }) => type === 'cash')
   const change = sum(cash, 'change')
-  const given = cash.reduce((total, one) => total + round(one.amount), change)
+  const given = cash.reduce((total, one) => total + inCash(one.amount, unit), change)
   return change > 0 && [t('实收 / 找零', 'Given / change'), `${plain(given)} / ${plain(change)}`, 'indented']
 }
 
@@ -146,7 +153,7 @@ export function receiptRows(orders, { isReprint, member, received = [] }) {
       i > 0 && null,
       isVoid(order) && heading(t('＊ 已撤销 ＊', '* CANCELLED *')),
       ...orderRows(order),
-      order === orders.at(-1) && changeRow(received, order.gives ? fen => fen : inCash),
+      order === orders.at(-1) && changeRow(received, order.gives ? 1 : order.cash_unit),
       ...(isOne ? [] : code(order)),
     ]),
     ...memberRows(orders, member),

@@ -25,9 +25,11 @@ pen.fillText = function (text, ...at) { drawn.push(text); this.realFillText(text
 
 
 @unittest.skipUnless(shutil.which("zbarimg") and shutil.which("pdftoppm"), "zbar-tools or poppler-utils is missing")
-@pytest.mark.slow(seconds=25)
+@pytest.mark.slow(seconds=40)
 class Receipts(PageCase):
     rules = {**RULES, "counter": {**RULES["counter"], "footer": "退换请出示小票，欢迎再次光临"},
+             "tiers": [{"name": "gold"}],
+             "memberships": [{"id": "year", "name": "金卡年卡", "tier": "gold", "months": 12, "price": 36505}],
              "packages": [{"id": "teas", "name": "Ten teas", "uses": 10, "list": 2000, "price": 15005}]}
 
     @classmethod
@@ -55,14 +57,14 @@ class Receipts(PageCase):
         self.assertEqual((len(job.rows[0]) * 8, job.is_cut), (width, True))
         return job, barcodes_in(path)
 
-    def in_pdf(self, name, width):
+    def in_pdf(self, name, width, pages=1):
         """Returns the barcodes of the page that the browser is about to print, at a receipt printer's resolution."""
         wait_until(lambda: self.page.js("return prints && prints--"), what="the call of window.print()")
         pdf, picture = pathlib.Path(self.chain.dir, "receipt.pdf"), self.page.pictures / f"receipt-{name}"
         pdf.write_bytes(base64.b64decode(self.page.cdp("Page.printToPDF", preferCSSPageSize=True)["data"]))
         facts = subprocess.run(["pdfinfo", pdf], capture_output=True, text=True, check=True).stdout
         subprocess.run(["pdftoppm", "-r", "203.2", "-png", "-singlefile", pdf, picture], check=True)
-        self.assertRegex(facts, r"Pages: +1\n")
+        self.assertRegex(facts, rf"Pages: +{pages}\n")
         self.assertAlmostEqual(float(re.search(r"Page size: +([\d.]+)", facts)[1]) / 72 * 203.2, width, delta=3)
         return barcodes_in(f"{picture}.png")
 
@@ -77,6 +79,73 @@ class Receipts(PageCase):
 
     def print_orders(self, *orders):
         self.page.js("import('/src/print/print.js').then(m => m.printOrder(arguments[0]))", orders)
+
+    def order(self, device, call, **body):
+        return device.expect(201, f"POST {call}", {"order_no": self.number("N"), **body})
+
+    def reprint(self, order, name):
+        """From the screen Orders. Returns the receipt's texts."""
+        self.page.scan(order["txn"])
+        self.page.see(order["txn"], ".receipt header")
+        self.page.settle()
+        self.drawn()
+        self.page.press("F10")
+        self.assertEqual(self.on_paper(name, 384)[1], [order["txn"]])
+        return self.drawn()
+
+    def cancel(self, order, name):
+        """Returns the texts of the order's reprint, of the cancel's receipt, and of that receipt's reprint."""
+        before = self.reprint(order, f"{name}-before")
+        self.page.press("Delete")
+        self.page.click("Yes, cancel it")
+        job, [txn] = self.on_paper(f"{name}-cancel", 384)
+        first = self.drawn()
+        self.assertEqual(job.pulses, "Cash|" in first)
+        self.page.click("Done")
+        return before, first, self.reprint({"txn": txn}, f"{name}-cancel-again")
+
+    def test_a_reprint_or_a_cancel_states_only_money_that_has_changed_hands(self):
+        card, (_, rounding) = self.member(), self.employee("sell", "refund", "top_up")
+        cup = {"lines": [{"sku": "CUP", "qty": 1000}], "card_no": card, "tenders": [{"type": "cash", "amount": 11855}]}
+        of_till = self.till("POST sales", {**cup, "order_no": "S" + card,
+                                           "lines": [{"sku": "CUP", "qty": 1000, "amount": 12855}]})
+        exact = self.order(self.manager, "sales", **cup)  # its shift is older than the rules
+        year = self.order(rounding, "sales", card_no=card, membership="year",
+                          tenders=[{"type": "cash", "amount": 36505}])
+        walk_in = self.order(rounding, "sales", walk_in=True, lines=cup["lines"],
+                             tenders=[{"type": "cash", "amount": 12855}])
+        refund = self.order(rounding, "refunds", of={"txn": walk_in["txn"]}, amount=1005)
+        top_up = self.order(rounding, "top-ups", card_no=card, paid=705, tender="cash")
+        self.order(rounding, "top-ups", card_no=card, package="teas", paid=15005, tender="wechat")
+        use = self.order(rounding, "sales", card_no=card, package="teas", uses=3)
+        self.choose("The host's printer", "58 mm", "Orders")
+        self.addCleanup(self.page.click, "Sell")
+
+        for name, order in (("till", of_till), ("exact", exact)):
+            self.assertIn("Cash|118.55|Member", self.reprint(order, name))
+        self.assertRegex(self.reprint(year, "membership"), r"金卡年卡\|365\.05.*Cash\|365\.05\|Rounding\|−0\.05")
+        self.assertIn("Cash|128.55|Rounding|−0.05|0101", self.reprint(walk_in, "walk-in"))
+        for text in self.cancel(refund, "refund"):
+            self.assertIn("Cash|10.05|Rounding|−0.05|0101", text)
+        self.assertIn("* CANCELLED *|Refund|", self.reprint(refund, "void"))
+        for text in self.cancel(top_up, "top-up"):
+            self.assertRegex(text, r"Cash\|7\.05\|(?!Rounding)")
+        for text in self.cancel(use, "use"):
+            self.assertIn("Ten teas|Uses: 3", text)
+            self.assertNotRegex(text, "Total|Onto the card|NaN")
+
+    def test_a_receipt_of_more_than_two_metres_continues_on_a_second_sheet(self):
+        slip = """import('/src/print/print.js').then(m => m.printSlip({ title: 'Long',
+            rows: [...Array.from({ length: 520 }, (_, row) => ['Row', row]), { barcode: '0101-1-1' }] }))"""
+
+        self.choose("The host's printer", "80 mm")
+        self.page.js(slip)
+        self.assertGreater(len(self.printer.next_job().rows), 15900)
+        self.assertEqual(self.on_paper("second-sheet", 576)[1], ["0101-1-1"])
+
+        self.choose("This device's printer", "58 mm", "Sell")
+        self.page.js(slip)
+        self.in_pdf("long", 384, pages=2)
 
     def test_a_sale_prints_once_and_its_reprints_are_marked(self):
         self.choose("The host's printer", "58 mm")
