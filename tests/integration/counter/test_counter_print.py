@@ -71,6 +71,15 @@ class Printing(PrintCase):
 
         self.assertEqual(pulses, [0, 0, 1, 0])
 
+    def test_the_drawer_opens_once_for_each_entry_of_a_shift(self):
+        (_, device), pulses = self.employee("sell"), []
+
+        for action, more in (("cash_in", {"reason": "coins"}), ("close", {}), ("open", {})):
+            body = {"drawer_for": [device.shift(201, action, 500, **more)["txn"]]}
+            pulses += [self.printed(body, caller).pulses for caller in (self.manager, device, device)]
+
+        self.assertEqual(pulses, [0, 1, 0] * 3)
+
     def test_without_an_order_the_drawer_needs_a_manager(self):
         staff, device = self.employee("sell", "top_up", "refund", "change_price", "stock")
 
