@@ -199,6 +199,13 @@ function Turn() {
   return (extra || all > 1) && html`<p class="turn">${words.filter(Boolean).join(' · ')}</p>`
 }
 
+const NoMember = () => html`<p class="banner limited" role="alert">
+  ${t(
+    '刚才的扫码或搜索没有关联上会员。顾客是会员请重新扫卡，否则请选择支付方式。',
+    'A scan or search has failed, so this sale has no member. Scan the card again, or choose how the customer pays.',
+  )}
+</p>`
+
 export function Payment() {
   const isSending = slot.order.phase === 'sending'
   const due = isPaying('use') ? usesInWords(payingExtra().uses) : sale.plan && money(sale.plan.quote.payable)
@@ -209,6 +216,7 @@ export function Payment() {
     </header>
     <${Turn} />
     ${isWalkIn() && html`<p class="turn">${t('散客消费', 'Walk-in sale')}</p>`}
+    ${isWalkIn() && sale.hasFailedSearch && !sale.tender && html`<${NoMember} />`}
     <${Contents} />
     <${Refusal} of=${entry.error ?? sale.error} />
     <${Button}

@@ -54,6 +54,7 @@ const unsaved = () => ({
   cardNo: null,
   pin: null,
   searches: [],
+  hasFailedSearch: false,
   isPaying: false,
   tender: null,
   selected: -1,
@@ -63,7 +64,8 @@ const unsaved = () => ({
 
 /* What only this page knows of the sale. `cardNo` stays in its memory (CT5), and so does `pin` from one order of a
  * customer to the next. `plan` is the result of `makePlan()`, and `error` the reason why there is none. `searches` has
- * the numbers of the searches that may still change the member. */
+ * the numbers of the searches that may still change the member. `hasFailedSearch` says that one has failed since the
+ * member was last set. */
 export const sale = reactive(unsaved())
 
 export const draft = () => slot.order.data
@@ -161,7 +163,7 @@ export function setMember(member, cardNo = null) {
   if (account !== draft().account && draft().earlier.length > 0) return warn(OTHER_MEMBER)
   edit(data => {
     if (account !== data.account) Object.assign(data, { account, stored: null, points: 0, extras: [], coupons: [] })
-    Object.assign(sale, { member, cardNo, tender: null, isPaying: sale.isPaying && hasItems() })
+    Object.assign(sale, { member, cardNo, hasFailedSearch: false, tender: null, isPaying: sale.isPaying && hasItems() })
   })
 }
 

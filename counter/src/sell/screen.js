@@ -46,7 +46,7 @@ function pay() {
   if (!hasItems()) return
   clearNotice()
   sale.isPaying = true
-  if (isWalkIn() && draft().received.length === 0) sale.tender = 'cash'
+  if (isWalkIn() && !sale.hasFailedSearch && draft().received.length === 0) sale.tender = 'cash'
 }
 
 async function scan(text) {

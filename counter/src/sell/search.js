@@ -6,7 +6,7 @@ import { ask, askNumber } from '../parts/dialog.js'
 import { isTxn } from '../parts/search-field.js'
 import { isOffline } from '../session.js'
 import { go, html, money, t } from '../shared.js'
-import { addLine, sale, setMember, slot, valueOf } from './sale.js'
+import { addLine, isWalkIn, sale, setMember, slot, valueOf } from './sale.js'
 
 /* What WeChat Pay and Alipay show on a customer's phone. Whoever has it can take the customer's money. */
 export const isPaymentCode = text => /^(1[0-5]\d{16}|(2[5-9]|30)\d{14,22})$/.test(text)
@@ -94,14 +94,19 @@ let searches = 0
 let answered = 0
 
 /* Other scans go on meanwhile, but Payment waits: it would charge the member who was shown before. For the same
- * reason, a search that fails closes a Payment that was opened while it ran. */
+ * reason, a search that fails closes a Payment that was opened while it ran. It also takes back the tender of a
+ * walk-in sale, because the customer may be a member who expects to pay by card. */
 export async function findMember(text, options = {}) {
   const [mine, wasPaying] = [++searches, sale.isPaying]
   sale.searches.push(mine)
   try {
     await takeMember(text, mine, options)
   } catch (error) {
-    if (!wasPaying && sale.searches.includes(mine) && mine > answered) sale.isPaying = false
+    if (sale.searches.includes(mine) && mine > answered) {
+      sale.hasFailedSearch = true
+      if (!wasPaying) sale.isPaying = false
+      if (isWalkIn()) sale.tender = null
+    }
     throw error
   } finally {
     sale.searches = sale.searches.filter(one => one !== mine && one > answered)

@@ -6,7 +6,7 @@ from counter_page import DESKTOP, HANDHELD
 from counter_page_case import CUP, TEA, PageCase
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.slow(seconds=20)
 class WalkIn(PageCase):
     def pay(self, code):
         self.page.scan(code)
@@ -28,6 +28,34 @@ class WalkIn(PageCase):
             self.next_sale()
 
         self.assertEqual(self.last_sale(), (True, [("cash", 2000)]))
+
+    def test_after_a_failed_scan_enter_books_no_cash(self):
+        page, card = self.page, self.member()
+        before = self.stored()
+        for is_at_payment in (False, True):
+            page.scan(TEA)
+            page.settle()
+            if is_at_payment:
+                page.press(" ")
+            page.scan("620055509999")
+            page.see("No article or member found")
+            page.settle()
+
+            page.press(" ", "Enter")
+
+            page.see("Choose how it is paid", ".payment")
+            page.see("this sale has no member", ".payment")
+            self.assertEqual(self.stored(), before)
+            if is_at_payment:
+                page.scan(card)
+                page.see("available", ".shares")
+            else:
+                page.look("walk-in-failed-scan")
+                page.press("F1")
+            page.press("Enter")
+            self.next_sale()
+            before = self.stored()
+        self.assertEqual(self.sales(card), [[("stored_value", 2000)]])
 
     def test_a_scan_at_payment_is_a_reference_or_makes_it_a_member_s_sale(self):
         page, card, reference = self.page, self.member(), "42" * 14
