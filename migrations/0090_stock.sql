@@ -1,4 +1,4 @@
--- schema: 9316090122ce8f752e04d6046f40ce923d25b94aa152ca9e7418e7581aa5c0dc
+-- schema: d2d9588473fab51aee25fe9af417a7499c237b7d4c34783c5757ad51727da885
 -- Stock: see schema/89_stock.sql. A `position` is an entry's incarnation * 2^32 + its seq. Quantities are thousandths.
 INSERT INTO trib.kind VALUES (49, 'stock');
 

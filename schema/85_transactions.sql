@@ -5,7 +5,8 @@
 --
 -- Invariants
 --   B180 trib.order_key has the order number and the payment references of each transaction that is not in
---        trib.report_backlog.
+--        trib.report_backlog. The refund of a walk-in sale, and its reversal, also have the sale's position as
+--        0-INCARNATION-SEQ.
 
 -- Returns the key of an order number or a payment reference. PostgreSQL's own hash functions may differ between
 -- machines, so a restored dump could not use them.

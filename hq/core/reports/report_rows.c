@@ -615,8 +615,11 @@ static void add_number(struct adding *a, const char *text, const char *ends)
 	(void)growing_at(a->rows, &key);
 }
 
+/* No account leads from a walk-in sale to its refunds. So these count the sale's position as a number. */
 static void add_numbers(struct adding *a)
 {
+	const Trib__V1__Refund *refund = entry_refund(a->e);
+	char position[TXN_TEXT_BYTES];
 	struct transaction_tender paid;
 	struct transaction t;
 
@@ -625,6 +628,10 @@ static void add_numbers(struct adding *a)
 	add_number(a, a->e->order_no, " "); /* lane and day may follow */
 	for (size_t i = 0; transaction_tender(&t, i, &paid); i++)
 		add_number(a, paid.payment_ref, "");
+	if (refund != NULL && !a->e->has_account) {
+		txn_format("0", refund->of_incarnation, refund->of_seq, position);
+		add_number(a, position, "");
+	}
 }
 
 void report_refs(const Trib__V1__Entry *e, struct report_ref ret[REPORT_RELATIONS])

@@ -116,15 +116,20 @@ entries AS (
 	) e
 	WHERE trib.origin_of(ARRAY[e.store, e.incarnation, e.seq], e.kind, e.bytes) = own.origin
 	UNION ALL
-	-- No index finds the refunds of a walk-in sale. Its store's later days are read, but only if it has any.
+	-- The refunds of a walk-in sale have no account, but a key that names the sale (B180).
 	SELECT j.store, j.incarnation, j.first_seq + e.n - 1, e.bytes, e.at, e.account, false
-	FROM own
-	JOIN trib.receipt r ON (r.store, r.incarnation, r.seq) = (own.origin[1], own.origin[2], own.origin[3]),
-		trib.entry_at(r.store, r.incarnation, r.seq) sale,
-		trib.journal j,
+	FROM own,
+		trib.transaction_days(
+			NULL, NULL, ARRAY[own.store], concat_ws('-', 0, own.origin[2], own.origin[3]), NULL
+		) d,
+		LATERAL (
+			SELECT *
+			FROM trib.journal j
+			WHERE j.business_day = d.day AND j.store = own.store AND j.kind && '{37, 51}'
+			OFFSET 0 -- keeps the subquery apart, so that it is run for one day at a time
+		) j,
 		unnest(j.kind, j.at, j.account, j.bytes) WITH ORDINALITY e(kind, at, account, bytes, n)
 	WHERE own.account IS NULL
-		AND j.store = own.store AND j.business_day >= sale.business_day - 1 AND j.kind && '{37, 51}'
 		AND CASE WHEN e.kind IN (37, 51) AND e.account IS NULL THEN
 			trib.origin_of(ARRAY[j.store, j.incarnation, j.first_seq + e.n - 1], e.kind, e.bytes)
 				= own.origin
