@@ -176,6 +176,21 @@ class Receipts(PageCase):
                 self.assertEqual(codes, [txn], (paper, printer))
         self.next_sale()
 
+    def test_a_walk_in_s_receipt_has_no_balance(self):
+        self.choose("The host's printer", "58 mm", "Sell")
+        self.page.wait_for(".tiles")
+        self.page.scan(CUP)
+        self.page.settle()
+        self.page.press(" ", "200", "Enter")
+        self.page.wait_for(".paid")
+
+        job, codes = self.on_paper("walk-in", 384)
+        self.assertEqual((codes, job.pulses), (re.findall(r"0101-1-\d+", self.page.text(".paid")), 1))
+        text = self.drawn()
+        self.assertIn("Total|¥128.55|Cash|128.55|Rounding|−0.05|Given / change|200.00 / 71.50", text)
+        self.assertNotRegex(text, "Balance|Points|Member")
+        self.next_sale()
+
     def test_a_printer_that_is_off_fails_no_sale(self):
         self.page.resize(HANDHELD)
         self.addCleanup(self.page.resize, DESKTOP)

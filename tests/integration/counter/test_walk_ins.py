@@ -7,7 +7,8 @@ import pytest
 
 from approvers import Approvers
 from cards_case import Cards
-from counter_case import WHY, CounterCase
+from console_case import OneDayChain
+from counter_case import MANAGER, MANAGER_PIN, WHY, CounterCase, CounterChain
 from harness import wait_until
 from incarnations_case import IncarnationsCase
 from restore_case import RestoreCase
@@ -34,9 +35,17 @@ class Selling(Cards):
         self.assertEqual(status, 0, output)
 
 
+class DayChain(CounterChain, OneDayChain):
+    pass
+
+
 class AtTheCounter(CounterCase):
     cart = {"walk_in": True, "lines": [{"sku": "X", "qty": 2000}]}
     cash = [{"type": "cash", "amount": 1900}]
+
+    @classmethod
+    def make_chain(cls):
+        return DayChain(stores=1)
 
     @classmethod
     def setUpClass(cls):
@@ -47,6 +56,10 @@ class AtTheCounter(CounterCase):
     def sell(self, expected=201, **more):
         return self.manager.expect(expected, "POST sales",
                                    {"order_no": self.number("S"), **self.cart, "tenders": self.cash, **more})
+
+    def wait_summed(self):
+        self.chain.wait_booked()
+        wait_until(lambda: self.chain.tribctl("shift", "list") and not self.chain.sql("TABLE book.report_backlog"))
 
     def test_only_rules_for_walk_ins_apply(self):
         quote, sale = self.manager.expect(200, "POST quotes", self.cart), self.sell()
@@ -78,6 +91,44 @@ class AtTheCounter(CounterCase):
         error = self.manager.expect("bad_value", "POST refunds", {
             "order_no": self.number("R"), "of": {"txn": self.sell()["txn"]}, "to": "stored_value"})
         self.assertIn("walk-in sale", error["message"]["en"])
+
+    def test_cash_needs_a_shift_and_counts_in_it(self):
+        lane = self.device()
+        lane.sign_in(MANAGER, MANAGER_PIN)
+
+        def sell(expected=201):
+            return lane.expect(expected, "POST sales",
+                               {"order_no": self.number("S"), **self.cart, "tenders": self.cash})
+
+        sell("shift_required")
+        shift = lane.open_shift(500)["shift"]
+        refunded, cancelled = sell(), sell()
+        lane.expect(201, "POST refunds", {"order_no": self.number("R"), "of": {"txn": refunded["txn"]}, "amount": 300})
+        lane.expect(200, f"POST orders/{cancelled['order_no']}/cancel", {"verb": "sale"})
+        closed = lane.shift(201, "close", 2100)
+
+        self.assertEqual([closed[name] for name in ("sales", "refunds", "expected")], [3800, 2200, 2100])
+        self.wait_summed()
+        self.assertEqual([one["expected"] for one in self.chain.tribctl("shift", "list") if one["shift"] == shift],
+                         [2100])
+
+    def test_a_cashier_who_takes_sales_back_needs_approval_and_is_a_hit(self):
+        staff, lane = self.employee("sell")
+        sales = [lane.expect(201, "POST sales", {"order_no": self.number("S"), **self.cart, "tenders": self.cash})
+                 for _ in range(6)]
+        undoings = [(201, "POST refunds", {"order_no": self.number("R"), "of": {"txn": sale["txn"]}})
+                    for sale in sales[:3]]
+        undoings += [(200, f"POST orders/{sale['order_no']}/cancel", {"verb": "sale"}) for sale in sales[3:5]]
+        self.chain.tribctl("quota", "set", "loss_refunds", "5", "--store", "0101", *WHY)
+        self.chain.tribctl("quota", "set", "loss_refund_percent", "20", "--store", "0101", *WHY)
+
+        for status, call, body in undoings:
+            lane.expect("approval_required", call, body)
+            lane.expect(status, call, {**body, **self.approval})
+
+        self.wait_summed()
+        self.assertEqual(self.chain.sql("SELECT hit, count, amount, sales FROM book.loss_hit"
+                                        f" WHERE operator = '{staff}'"), [["cashier_refunds", "5", "9500", "11400"]])
 
     def test_a_store_can_forbid_top_ups(self):
         card = self.card()
@@ -133,6 +184,10 @@ class InTheBooks(Selling, IncarnationsCase):
                          [(amount, True) for amount in (-4000, 500, -500, -300, 4000, 2000, 1000)])
         self.assertEqual([x["amount"] for x in self.at_hq("GET", f"transactions/{refunded['txn']}")["related"]],
                          [-300, -500, 500])
+        position = "0" + refunded["txn"].removeprefix(self.code)
+        self.assertEqual(self.chain.sql("SELECT day FROM trib.order_key JOIN trib.store USING (store)"
+                                        f" WHERE key = trib.key_of('{position}') AND code = '{self.code}'"),
+                         [[refunded["business_day"]]])
         for command in (("report", "sales"), ("transaction", "list")):
             self.assertEqual(self.chain.tribctl_status(*command)[0], 0)
         self.prove()
