@@ -190,6 +190,14 @@ class Stores(unittest.TestCase):
         self.assertEqual((answer["articles"], answer["cash_unit"], answer["labels"]),
                          ([{"sku": "item", "name": "商品", "name_en": "Item"}], 1, {}))
 
+    def test_the_account_types_begin_with_default(self):
+        path = pathlib.Path(self.chain.dir, "types.json")
+        path.write_text(json.dumps({**BASE, "account_types": [{"name": "student"}, {"name": "default"}]}), "ascii")
+
+        self.publish_file(str(path))
+
+        self.assertEqual(self.ask("0101")[2]["account_types"], ["default", "student"])
+
     def test_the_etag_changes_only_with_the_answer(self):
         self.publish(CATALOG)
         tag = self.ask("0101")[1]

@@ -62,6 +62,23 @@ static void put_memberships(const struct till_context *t, struct json_writer *w)
 	writer_raw(w, "]");
 }
 
+/* `default` comes first, and exists also without rules. */
+static void put_account_types(const struct till_context *t, struct json_writer *w)
+{
+	writer_key(w, "account_types");
+	writer_raw(w, "[");
+	writer_string(w, "default");
+	for (size_t i = 0; t->rules != NULL && i < t->rules->n_account_types; i++) {
+		const char *name = t->rules->account_types[i]->name;
+
+		if (strcmp(name, "default") == 0)
+			continue;
+		writer_comma(w);
+		writer_string(w, name);
+	}
+	writer_raw(w, "]");
+}
+
 static void put_barcodes(const char *at, struct json_writer *w)
 {
 	char code[72];
@@ -166,6 +183,7 @@ void handle_catalog(struct call *call)
 	writer_raw(&w, "{");
 	put_packages(&t, &w);
 	put_memberships(&t, &w);
+	put_account_types(&t, &w);
 	make_tag(s, &t, &w, tag);
 	answer_headers(s, call->http);
 	http_reply_header(call->http, "ETag", tag);
