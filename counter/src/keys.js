@@ -77,7 +77,7 @@ function undo({ field, value, from, to }) {
   field.value = value
   field.dispatchEvent(new Event('input'))
   field.focus()
-  field.setSelectionRange(from, to)
+  if (from !== null) field.setSelectionRange(from, to) // a checkbox or a file's input has no caret
 }
 
 /* True just after so many quick keys that no typist has made them. A scanner may pause before its Enter. */
