@@ -2,11 +2,14 @@
 import { mistake } from '../api.js'
 import { cellsOf, decode, loadUnzip } from '../shared.js'
 
-const MAX_BYTES = 8 << 20
+/* A list of 1000 cards needs a fraction of each. The limits keep a crafted file from freezing the lane. */
+const MAX_BYTES = 1 << 20
+const MAX_UNPACKED_BYTES = 8 << 20
+const MAX_COLUMNS = 100
 
 const UNREADABLE = mistake(
-  '无法读取这个文件。请另存为 XLSX 或 CSV，不要加密，且小于 8 MB。',
-  'This file cannot be read. Save it as XLSX or CSV, without a password and below 8 MB.',
+  '无法读取这个文件。请把名单单独另存为 XLSX 或 CSV，不要加密，且小于 1 MB。',
+  'This file cannot be read. Save only the list as XLSX or CSV, without a password and below 1 MB.',
 )
 
 /* A line ends only outside quotes, so that the rows are numbered as Excel shows them. */
@@ -42,7 +45,7 @@ function cellsOfRow(row, strings) {
   for (const cell of all(row, 'c')) {
     const [letters] = /^[A-Z]{0,3}/.exec(cell.getAttribute('r') ?? '')
     const column = [...letters].reduce((n, letter) => n * 26 + letter.charCodeAt(0) - 64, 0) || cells.length + 1
-    cells[column - 1] = cellText(cell, strings)
+    if (column <= MAX_COLUMNS) cells[column - 1] = cellText(cell, strings)
   }
   return Array.from(cells, cell => cell ?? '')
 }
@@ -50,8 +53,12 @@ function cellsOfRow(row, strings) {
 async function readXlsx(bytes) {
   const { unzipSync } = await loadUnzip()
   function xml(path) {
-    const found = unzipSync(bytes, { filter: file => file.name === path && file.originalSize <= MAX_BYTES })[path]
-    return found && new DOMParser().parseFromString(decode(found), 'application/xml')
+    let seen = 0 // an archive can list one part thousands of times
+    const filter = file => file.name === path && ++seen === 1 && file.originalSize <= MAX_UNPACKED_BYTES
+    const found = unzipSync(bytes, { filter })[path]
+    const part = found && new DOMParser().parseFromString(decode(found), 'application/xml')
+    if (part?.querySelector('parsererror, row row, c c, si si, t t')) throw UNREADABLE
+    return part
   }
   const first = all(xml('xl/workbook.xml'), 'sheet').find(sheet => !/hidden/i.test(sheet.getAttribute('state')))
   const id = [...first.attributes].find(({ localName }) => localName === 'id').value
@@ -60,7 +67,7 @@ async function readXlsx(bytes) {
     .getAttribute('Target')
   const sheet = xml(target.startsWith('/') ? target.slice(1) : `xl/${target}`)
   const strings = all(xml('xl/sharedStrings.xml'), 'si').map(textOf)
-  if (!sheet || all(sheet, 'parsererror').length > 0) throw UNREADABLE
+  if (!sheet) throw UNREADABLE
   return all(sheet, 'row').map((row, i) => ({
     line: Number(row.getAttribute('r') ?? i + 1),
     cells: cellsOfRow(row, strings),
