@@ -58,11 +58,12 @@ function Label({ id, label, change }) {
   </tr>`
 }
 
-/* The ids of the file's rules and the names of its tiers. The counter shows no card types. */
+/* The ids of the file's rules and the names of its tiers and card types. The counter has a name for `default`. */
 const idsOf = file =>
   sections()
-    .filter(section => section.id && section.key !== 'account_types')
+    .filter(section => section.id)
     .flatMap(section => rulesOf(file, section).map(rule => idOf(section, rule)))
+    .filter(id => id !== 'default')
 
 export function Labels({ file, categories }) {
   const labels = objectOf(objectOf(file.counter).labels)
@@ -78,8 +79,8 @@ export function Labels({ file, categories }) {
     <h3>${t('显示名称', 'Display names')}</h3>
     <p class="hint">
       ${t(
-        '规则、等级和类别在收银端及小票上的名称。未填写的显示编号。',
-        'What the counter and its receipts call rules, tiers and categories. Without a label, they show the id.',
+        '规则、等级、卡种和类别在收银端及小票上的名称。未填写的显示编号。',
+        'What the counter and its receipts call rules, tiers, card types and categories. The default is the id.',
       )}
     </p>
     ${

@@ -7,6 +7,7 @@ import { isOffline } from '../session.js'
 import { html, t } from '../shared.js'
 import {
   CARD_IN_USE,
+  Check,
   TextField,
   againLabel,
   createIds,
@@ -140,16 +141,12 @@ export function unblock() {
   })
 }
 
+const handedIn = () => t('旧卡已交回', 'The old card was handed in')
+
 const NewCard = ({ form }) => html`<div class="stack">
   ${shown.member.cards.length > 1 && html`<${CardChoices} form=${form} cards=${shown.member.cards} />`}
   <${TextField} form=${form} name="card" label=${t('新卡卡号（可扫卡）', 'The new card (scan it)')} />
-  ${
-    isShown(form.old) &&
-    html`<label class="check">
-      <input type="checkbox" checked=${form.isHandedIn} onChange=${event => (form.isHandedIn = event.target.checked)} />
-      ${t('旧卡已交回', 'The old card was handed in')}
-    </label>`
-  }
+  ${isShown(form.old) && html`<${Check} form=${form} name="isHandedIn" text=${handedIn()} />`}
   <p class="hint">${t('余额、积分和密码都不变，旧卡作废。', 'Balance, points and PIN stay. An old card never pays again.')}</p>
 </div>`
 

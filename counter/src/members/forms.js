@@ -1,6 +1,6 @@
 // What the forms of Members share: card numbers, cards' PINs, tenders and references.
 import { mistake, randomId } from '../api.js'
-import { articleOfCode } from '../catalog.js'
+import { articleOfCode, label } from '../catalog.js'
 import { Field, Key } from '../parts/controls.js'
 import { takePin } from '../parts/dialog.js'
 import { Icon } from '../parts/icons.js'
@@ -40,6 +40,13 @@ export function scanCard(form, text) {
 }
 
 export const TextField = props => html`<${Field} kind="" inputmode="text" ...${props} />`
+
+export const Check = ({ form, name, text }) => html`<label class="check">
+  <input type="checkbox" checked=${form[name]} onChange=${event => (form[name] = event.target.checked)} />
+  ${text}
+</label>`
+
+export const typeName = type => (label(type) === 'default' ? t('默认卡种', 'Default') : label(type))
 
 /* Takes a dialog to its next step, whose first field gets the focus. */
 export function goToStep(form, step) {

@@ -1,5 +1,6 @@
 // Adds a member, with or without a card. One dialog asks for the phone number, then name and card, then the PIN.
 import { call, mistake } from '../api.js'
+import { catalog } from '../catalog.js'
 import { insist } from '../drafts.js'
 import { withApproval } from '../parts/approval.js'
 import { Field, Keypad } from '../parts/controls.js'
@@ -9,6 +10,7 @@ import { hostTime } from '../session.js'
 import { html, t } from '../shared.js'
 import {
   CARD_IN_USE,
+  Check,
   TextField,
   againLabel,
   createIds,
@@ -16,9 +18,17 @@ import {
   readCardNo,
   scanCard,
   takeNewCardPin,
+  typeName,
 } from './forms.js'
 
 const NAME_BYTES = 64
+
+/* HQ keeps these words, in the language in which the customer has seen them. */
+const consentText = () =>
+  t(
+    '顾客同意通过此手机号接收本连锁的优惠信息，可随时撤回。',
+    "The customer agrees to get this chain's offers at this phone number, and can withdraw at any time.",
+  )
 
 function readPhone(form) {
   const phone = form.phone.normalize('NFKC').replace(/[\s-]/g, '')
@@ -51,7 +61,8 @@ function bodyOf(form) {
   const cardNo = readCardNo(form.card) || undefined
   if (!cardNo && !member.phone)
     throw mistake('没有手机号的会员必须有卡，请扫卡。', 'A member without a phone number needs a card. Scan one.')
-  return { card_no: cardNo, member: Object.values(member).some(Boolean) ? member : undefined }
+  if (form.hasConsent) member.consent = { text: consentText() }
+  return { card_no: cardNo, account_type: form.type, member: Object.values(member).some(Boolean) ? member : undefined }
 }
 
 /* Resolves to one of the accounts, to 'new', or to undefined. */
@@ -71,7 +82,7 @@ async function takePhone(form) {
   const found = phone ? await search({ phone }) : { accounts: [] }
   const chosen = found.accounts.length > 0 ? await offer(found.accounts) : 'new'
   if (chosen !== 'new') return chosen && { member: chosen, cardNo: null }
-  form.isUnchecked = found.searched === 'store'
+  Object.assign(form, { phone: phone ?? '', isUnchecked: found.searched === 'store' }) // typing may have gone on
   return goToStep(form, 'details')
 }
 
@@ -80,10 +91,13 @@ function takeDetails(form) {
   goToStep(form, 'pin')
 }
 
+/* A mistake or a refusal empties the field. The next Enter must not open the card without the customer's PIN. */
+const needsPin = form => !form.card.trim() || form.isPinWanted
+
 async function open(form, idOf) {
-  const needsPin = !form.card.trim() || form.pin !== '' || form.firstPin !== ''
-  const pin = needsPin ? takeNewCardPin(form) : undefined
-  if (needsPin && !pin) return undefined
+  form.isPinWanted ||= form.pin !== ''
+  const pin = needsPin(form) ? takeNewCardPin(form) : undefined
+  if (needsPin(form) && !pin) return undefined
   const body = { ...bodyOf(form), pin }
   const send = approval =>
     insist(options => call('POST', '/cards', { ...body, approval }, { ...options, key: idOf(body) }))
@@ -109,18 +123,31 @@ const unchecked = () =>
     "Other stores' members cannot be searched now. Ask whether the customer is a member already.",
   )
 
+/* The focus then leaves the button, so that Enter goes on. */
+function Types({ form }) {
+  const choose = type => goToStep(Object.assign(form, { type }), 'details')
+  const choice = type => html`<button type="button" aria-pressed=${form.type === type} onClick=${() => choose(type)}>
+    ${typeName(type)}
+  </button>`
+  return html`<div class="choices" role="group" aria-label=${t('卡种', 'Card type')}>
+    ${catalog.value.account_types.map(choice)}
+  </div>`
+}
+
 const Details = ({ form }) => html`<div class="stack">
   ${form.isUnchecked && html`<p class="banner limited">${unchecked()}</p>`}
   <${TextField} form=${form} name="name" label=${t('姓名', 'Name')} />
   <${TextField} form=${form} name="birthday" label=${t('生日（可不填）', 'Birthday (optional)')} placeholder="19900228" />
   <${TextField} form=${form} name="card" label=${t('卡号（可扫卡）', 'Card number (scan it)')} />
   <p class="hint">${t('不发卡则留空，顾客凭手机号和密码消费。', 'Without a card, the member pays by phone number and PIN.')}</p>
+  ${catalog.value.account_types.length > 1 && html`<${Types} form=${form} />`}
+  ${form.phone !== '' && html`<${Check} form=${form} name="hasConsent" text=${consentText()} />`}
 </div>`
 
 function Pin({ form }) {
-  const first = form.card.trim()
-    ? t('请顾客设置密码（4–12 位，可不设）', 'The customer chooses a PIN (4–12 digits, optional)')
-    : t('请顾客设置密码（4–12 位）', 'The customer chooses a PIN (4–12 digits)')
+  const first = needsPin(form)
+    ? t('请顾客设置密码（4–12 位）', 'The customer chooses a PIN (4–12 digits)')
+    : t('请顾客设置密码（4–12 位，可不设）', 'The customer chooses a PIN (4–12 digits, optional)')
   return html`<${PinPad} form=${form} label=${form.firstPin ? againLabel() : first} />`
 }
 
@@ -132,7 +159,7 @@ export function addMember() {
   return ask({
     title: () => t('新会员', 'New member'),
     action: () => t('继续', 'Continue'),
-    fields: { step: 'phone', phone: '', name: '', birthday: '', card: '', pin: '', firstPin: '', isUnchecked: false },
+    fields: { step: 'phone', phone: '', name: '', birthday: '', card: '', type: 'default', pin: '', firstPin: '' },
     body: form => html`<${STEPS[form.step][0]} form=${form} />`,
     submit: form => STEPS[form.step][1](form, idOf),
     scan(form, text) {

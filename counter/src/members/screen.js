@@ -11,6 +11,7 @@ import { hasItems, readMember, sale, setMember, slot as saleSlot } from '../sell
 import { may } from '../session.js'
 import { go, html, nextTick, onMounted, onUnmounted, reactive, ref, t, watch } from '../shared.js'
 import { block, canBlock, cardName, replace, replaceTitle, setPin, unblock } from './card-changes.js'
+import { typeName } from './forms.js'
 import { History } from './history.js'
 import { listPanel } from './list-panel.js'
 import { mayPayLists, openList } from './list.js'
@@ -125,7 +126,7 @@ const Overview = () => html`<section class="panel stack overview">
 </section>`
 
 function Cards() {
-  const { cards, blocked_cards: blocked = [], has_pin: hasPin, status } = shown.member
+  const { cards, blocked_cards: blocked = [], has_pin: hasPin, status, account_type: type } = shown.member
   const button = (text, ...change) => html`<${Button} text=${text} act=${changeCard(...change)} />`
   const card = masked => html`<li>
     ${cardName(masked)}
@@ -136,6 +137,7 @@ function Cards() {
     ${status === 'closed' && html`<p class="banner down">${t('账户已注销。', 'This account is closed.')}</p>`}
     <ul>
       ${cards.map(card)}
+      ${type !== 'default' && html`<li>${typeName(type)}</li>`}
       <li>${hasPin ? t('已设密码', 'Has a PIN') : t('未设密码', 'No PIN')}</li>
     </ul>
     <div class="tasks">
