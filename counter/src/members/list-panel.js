@@ -3,7 +3,7 @@ import { errorInWords, isHostDown, mistake } from '../api.js'
 import { Button } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { Refusal, warn } from '../parts/notice.js'
-import { printSlip } from '../print/print.js'
+import { canPrint, printSlip } from '../print/print.js'
 import { Figure } from '../sell/cart.js'
 import { count, html, money, t, tenderName, watch } from '../shared.js'
 import { TenderChoices, TextField, tenderKeys } from './forms.js'
@@ -109,16 +109,19 @@ function figures() {
   ].filter(Boolean)
 }
 
-const print = options =>
-  printSlip(
-    { title: title(), rows: [...figures(), null, [t('合计', 'Total'), money(total(list.results, 'paid'))]] },
-    options,
-  )
-
 const isPaid = () => list.isSettled && differences().length === 0
-watch(isPaid, is => is && list.results.some(({ isEarlier }) => !isEarlier) && print())
 
 const unpaid = () => money(sumOf(slot.order.data.rows) - total(list.results, 'paid'))
+
+const newResults = () => list.results.filter(({ txn, isEarlier }) => txn && !isEarlier)
+
+/* The host opens the drawer for the last top-up, if it was paid in cash. */
+function print(options) {
+  const sum = [t('合计', 'Total'), money(total(list.results, 'paid'))]
+  const rows = [...figures(), null, sum, !isPaid() && [t('未充值，应退还', 'Not topped up, to hand back'), unpaid()]]
+  printSlip({ title: title(), rows, txn: newResults().at(-1)?.txn }, options)
+}
+watch(isPaid, is => is && canPrint() && newResults().length > 0 && print())
 
 async function end() {
   const { order } = slot
@@ -132,7 +135,9 @@ async function end() {
     isRisky: true,
     body: () => html`<p class="banner limited">${words}</p>`,
   })
-  if (isAgreed && slot.order === order) slot.dismiss()
+  if (!isAgreed || slot.order !== order) return
+  if (canPrint()) print()
+  slot.dismiss()
 }
 
 const later = () => slot.hold().catch(warn)

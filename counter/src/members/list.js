@@ -49,7 +49,7 @@ const unsaved = () => ({
  *
  *   rows, checked   the file's rows, and those that were quoted, with `account` and `bonus`
  *   problems        `{line, error}`
- *   results         for the draft's first rows, each `{paid, bonus, isEarlier}` or `{error}`
+ *   results         for the draft's first rows, each `{paid, bonus, txn, isEarlier}` or `{error}`
  *   isSettled       the host has answered each row that was sent, so the list may end */
 export const list = shallowReactive(unsaved())
 
@@ -152,33 +152,81 @@ export function chooseTender(tender) {
 
 const orderNo = (reference, account) => `L-${reference.toUpperCase()}-${account.slice(0, 20)}`
 
+/* Returns the top-up with this number, which may be cancelled, or undefined. */
 async function lookUp(no) {
   const { orders } = await patiently('GET', `/orders/${no}`).catch(error => {
     if (error.code !== 'unknown_order') throw error
     return { orders: [] }
   })
-  return orders.find(({ verb, state }) => verb === 'top_up' && state === 'done')
+  return orders.find(({ verb }) => verb === 'top_up')
+}
+
+const resultOf = ({ gives, txn }, isEarlier) => ({ paid: gives.principal, bonus: gives.bonus, txn, isEarlier })
+
+/* The result of an earlier run for this order number, or undefined. */
+async function earlierResult(no) {
+  const found = await lookUp(no)
+  return found?.state === 'done' ? resultOf(found, true) : undefined
+}
+
+const usedReference = (zh, en) =>
+  mistake(`${zh}如果是另一笔付款，请填写它自己的单号。`, `${en} If this is another payment, enter its own reference.`)
+
+const wasCancelled = ({ line }) =>
+  usedReference(
+    `第 ${line} 行凭这个单号的充值已撤销，不能再充。请删去这一行，单独为这张卡充值。`,
+    `The top-up of line ${line} with this reference was cancelled. Delete the line, and top up that card by itself.`,
+  )
+
+const gotOther = ({ line }, paid, day) =>
+  usedReference(
+    `第 ${line} 行的卡已于 ${day} 凭这个单号充值 ${money(paid)}。请删去这一行，差额单独办理。`,
+    `This reference put ${money(paid)} onto the card of line ${line} on ${day}. ` +
+      'Delete the line, and settle the difference by itself.',
+  )
+
+const paidAll = day =>
+  usedReference(
+    `名单中的卡已于 ${day} 凭这个单号全部充值，本次没有充值。`,
+    `This reference topped up all of these cards on ${day}, so nothing was paid now.`,
+  )
+
+/* The rows that this reference has topped up, each with its `day`. Throws if one of them cannot end as the file says,
+ * or if no other row is left. */
+async function rowsPaidBy(reference, rows) {
+  const earlier = []
+  for (const row of rows) {
+    const found = await lookUp(orderNo(reference, row.account))
+    if (!found) continue
+    if (found.state !== 'done') throw wasCancelled(row)
+    const day = found.at.slice(0, 10)
+    if (found.gives.principal !== row.paid) throw gotOther(row, found.gives.principal, day)
+    earlier.push({ ...row, day })
+  }
+  if (earlier.length === rows.length) throw paidAll(earlier[0].day)
+  return earlier
 }
 
 const askRisky = (title, words) =>
   ask({ title, action: () => t('继续充值', 'Go on'), isRisky: true, body: () => html`<p>${words()}</p>` })
 
 /* Asks if this payment, or lately another one, has already topped up cards of the list. */
-async function isMeant(reference) {
-  const earlier = []
-  for (const row of list.checked) if (await lookUp(orderNo(reference, row.account))) earlier.push(row)
-  const [n, rest] = [count(earlier.length), money(total(list.checked, 'paid') - total(earlier, 'paid'))]
+async function isMeant(reference, rows, isWanted) {
+  const earlier = await rowsPaidBy(reference, rows)
+  const [n, rest] = [count(earlier.length), money(total(rows, 'paid') - total(earlier, 'paid'))]
+  if (!isWanted()) return false
   if (earlier.length > 0)
     return askRisky(
       () => t('这个支付单号已经用过', 'This reference was used before'),
       () =>
         t(
-          `其中 ${n} 张卡已凭这个单号充值，不会再充，本次只充 ${rest}。如果是另一笔付款，请返回并填写它的单号。`,
-          `Cards that this payment has topped up: ${n}. They get nothing now, so ${rest} is left. ` +
+          `其中 ${n} 张卡已于 ${earlier[0].day} 凭这个单号充值，不会再充，本次只充 ${rest}。` +
+            '如果是另一笔付款，请返回并填写它的单号。',
+          `Cards that it topped up on ${earlier[0].day}: ${n}. They get nothing now, so ${rest} is left. ` +
             'If this is another payment, go back and enter its own reference.',
         ),
     )
-  const [{ account, paid, line }] = list.checked
+  const [{ account, paid, line }] = rows
   const { activities } = await patiently('GET', `/accounts/${account}/activities`)
   const same = activities.find(
     ({ kind, amount, at, order_no: no }) =>
@@ -200,11 +248,11 @@ async function payRow([, account, paid], { tender, reference }) {
   const no = orderNo(reference, account)
   const body = { order_no: no, account, paid, tender, payment_ref: reference }
   try {
-    const { gives, replayed } = await withShift(() => patiently('POST', '/top-ups', body))
-    return { paid, bonus: gives.bonus, isEarlier: replayed }
+    const answer = await withShift(() => patiently('POST', '/top-ups', body))
+    return resultOf(answer, answer.replayed)
   } catch (error) {
-    const found = error.code === 'order_conflict' && (await lookUp(no))
-    if (found) return { paid: found.gives.principal, bonus: found.gives.bonus, isEarlier: true }
+    const earlier = error.code === 'order_conflict' && (await earlierResult(no))
+    if (earlier) return earlier
     if (!OF_THE_CARD.includes(error.code)) throw error
     return { error }
   }
@@ -218,10 +266,7 @@ async function pay(isWanted) {
   for (const row of data.rows) {
     let result = refused ? null : await payRow(row, data).catch(error => void (refused = refusal(error)))
     if (refused && UNSETTLED.includes(refused.code)) throw refused
-    if (refused) {
-      const found = await lookUp(orderNo(data.reference, row[1]))
-      result = found ? { paid: found.gives.principal, bonus: found.gives.bonus, isEarlier: true } : { error: refused }
-    }
+    if (refused) result = (await earlierResult(orderNo(data.reference, row[1]))) ?? { error: refused }
     if (!isWanted()) return
     list.results = [...list.results, result]
   }
@@ -241,10 +286,11 @@ export async function readListReference(text) {
 
 /* Nothing is paid before the host has the draft (CT2). */
 async function start(isWanted) {
+  const { checked } = list
   const reference = await readListReference(list.reference)
-  if (!(await isMeant(reference))) return
+  if (!(await isMeant(reference, checked, isWanted))) return
   if ((await resumeOther()) || !isWanted()) return
-  const rows = list.checked.map(({ line, account, paid }) => [line, account, paid])
+  const rows = checked.map(({ line, account, paid }) => [line, account, paid])
   Object.assign(slot.order.data, { rows, tender: list.tender, reference })
   await resume(isWanted)
 }

@@ -2,29 +2,39 @@
 
 import json
 import pathlib
+import zipfile
 
 import openpyxl
 import pytest
 
-from counter_case import MANAGER_PIN, PIN
+from counter_case import MANAGER_PIN, PIN, WHY
 from counter_page import DESKTOP, HANDHELD
-from counter_page_case import CUP, LONG_NAME, PAYMENT_CODE, RULES, TEA, PageCase
-from harness import wait_until
+from counter_page_case import CUP, LONG_NAME, PAYMENT_CODE, RULES, TEA, PageCase, PageChain
+from harness import http, wait_until
+from receipt_printer import Printer
 
 TOP_UPS, CARD_PIN = "POST /v1/top-ups", "4826"
+LABELS = {"gold": {"zh": "金卡", "en": "Gold"}, "student": {"zh": "学生卡", "en": "Student"}}
 
 
-@pytest.mark.slow(seconds=45)
+@pytest.mark.slow(seconds=90)
 class MembersPage(PageCase):
     catalog = f"""sku,name,name_en,category,price_yuan,barcodes,points
 TEA,乌龙茶,Oolong tea,tea,20,{TEA},30
 CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
 """
-    rules = {**RULES, "counter": {"catalog": "catalog.csv", "labels": {"gold": {"zh": "金卡", "en": "Gold"}}},
+    rules = {**RULES, "counter": {"catalog": "catalog.csv", "labels": LABELS},
+             "account_types": [{"name": "default"}, {"name": "student"}],
              "tiers": [{"name": "gold", "reach": {"top_up": 300000}}],
              "top_ups": [{"id": "ladder", "expires_days": 365,
                           "steps": [{"paid": 30000, "bonus": 3000, "points": 70}, {"paid": 50000, "bonus": 8000},
                                     {"paid": 100000, "bonus": 20000}]}]}
+
+    @classmethod
+    def make_chain(cls):
+        cls.printer = Printer()
+        cls.addClassCleanup(cls.printer.close)
+        return PageChain(stores=1, printer=cls.printer.address)
 
     def setUp(self):
         self.page.resize(DESKTOP)
@@ -62,6 +72,134 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
             book.save(path)
         self.page.wait_for(".company [type=file]:enabled")
         self.page.driver.find_element("css selector", "[type=file]").send_keys(str(path))
+
+    def begin_list(self, amounts, reference, *keys):
+        self.page.click("Top up a company's cards")
+        self.choose_list("list.csv", "".join(f"{card},{yuan}\n" for card, yuan in [
+            ("card_no", "amount_yuan"), *amounts.items()]).encode())
+        self.page.see(" received: top up")
+        self.page.settle()
+        self.page.press(reference, *keys)
+        self.page.settle()
+
+    def print_by(self, way):
+        self.page.driver.execute_async_script(
+            "import('/src/print/print.js').then(m => arguments[1](m.printing.by = arguments[0]))", way)
+
+    def test_a_new_member_with_a_card_gets_type_consent_and_pin_and_tops_up_offline(self):
+        page, phone, card = self.page, self.number("13500000"), self.number("62008880")
+        self.print_by("host")
+        self.addCleanup(self.print_by, "none")
+        self.to_members()
+
+        with self.chain.offline(self.host):
+            page.see("Offline")
+            page.press("F7")
+            self.enter(("Phone number", phone))
+            page.see("cannot be searched now")
+            page.click("Student")
+            page.click(None, ".check")
+            page.scan(card)
+            page.resize(HANDHELD)
+            page.look("handheld-new-member")
+            self.enter(("Birthday", ""), ("optional", CARD_PIN), ("again", "1111"), ("PINs differ", ""),
+                       ("A PIN has", CARD_PIN), ("again", CARD_PIN))
+            page.see("Student\nHas a PIN", ".cards")
+            page.press("F6")
+            page.see("+ ¥200", ".steps")
+            page.press("ArrowRight", "F1")
+            page.settle()
+            page.press("Enter")
+            page.see("Topped up")
+            self.assertEqual(self.printer.next_job().pulses, 1)
+            page.press(" ")
+
+        hq, account = self.chain.hq(), self.account(card_no=card)["account"]
+        member = wait_until(lambda: http(f"{hq['url']}/v1/accounts/{account}/member", "GET", hq["token"])[2]
+                            .get("member"), what="the member at HQ")
+        self.assertIn("agrees to get this chain's offers", member["consent"]["text"])
+        self.assertEqual(self.top_ups(card_no=card), [30000])
+
+    def test_a_member_without_a_card_gets_a_new_pin_and_a_card_in_a_store_without_top_ups(self):
+        page, phone, card = self.page, self.number("13400000"), self.number("62009990")
+        self.till("POST cards", {"member": {"name": "Mia", "phone": phone}, "pin": CARD_PIN})
+        self.chain.wait_booked()
+        self.chain.tribctl("store", "set", "0101", "--top-ups", "no", *WHY)
+        self.addCleanup(wait_until, lambda: page.js("return document.body.innerText").count("sells no top-ups") == 0)
+        self.addCleanup(self.chain.tribctl, "store", "set", "0101", "--top-ups", "yes", *WHY)
+
+        self.to_members()
+        page.see("sells no top-ups")
+        self.assertNotIn("Top up", page.text())
+        page.press(phone, "Enter")
+        page.see("No card", ".cards")
+        page.press("F6")
+        page.see("can top up in another store", ".notice")
+        page.click("New PIN")
+        self.enter(("present PIN", CARD_PIN), ("new PIN", "9153"), ("again", "9153"))
+        page.see("The new PIN is set.")
+        page.click("Give a card")
+        page.scan(card)
+        self.enter(("The new card", ""), ("present PIN", "9153"))
+        page.see("The new card is ready.")
+
+        self.assertEqual(self.account(card_no=card)["account"], self.account(phone=phone)["account"])
+
+    def test_a_cash_list_opens_a_shift_and_names_the_money_of_a_row_that_is_refused(self):
+        page, (first, full, last) = self.page, [self.member(100) for _ in range(3)]
+        page.driver.execute_async_script("""import('/src/api.js').then(api => api.call('POST', '/shifts',
+            { action: 'close', amount: 0 }, { key: api.randomId() })).then(arguments[0])""")
+        self.addCleanup(page.open_shift)
+        self.print_by("host")
+        self.addCleanup(self.print_by, "none")
+        self.to_members()
+
+        self.begin_list({first: 10, full: 4000, last: 30}, "C-1", "F1")
+        self.till("POST top-ups", {"order_no": "F" + full, "card_no": full, "paid": 200000, "tender": "cash"})
+        page.press("Enter")
+        page.see("Cash needs an open shift")
+        page.press("Escape")
+        page.see("¥4,040.00 was not topped up")
+        page.click("Go on")
+        page.see("Cash needs an open shift")
+        page.press("0", "Enter")
+        page.see("¥4,000.00 was not topped up")
+        self.assertEqual(self.printer.next_job().pulses, 1)  # for the float
+        page.click("End")
+        page.click("Yes, end it")
+        self.assertEqual(self.printer.next_job().pulses, 1)
+        self.manager.expect(200, f"POST orders/L-C-1-{self.account(card_no=last)['account'][:20]}/cancel",
+                            {"verb": "top_up"})
+        for amounts, words in (({first: 5, full: 7}, "put ¥10.00 onto the card of line 2 on 20"),
+                               ({first: 10, last: 30}, "line 3 with this reference was cancelled")):
+            self.begin_list(amounts, "C-1", "Enter")
+            page.see(words, ".refusal")
+            page.press("Escape")
+        self.begin_list({first: 10, full: 7}, "C-1")
+        page.press("Enter")
+        page.see("so ¥7.00 is left", "dialog")
+        page.click("Go on")
+        page.see("The list is topped up")
+        self.assertEqual(self.printer.next_job().pulses, 0)
+        page.press(" ")
+
+        self.assertEqual([self.top_ups(card_no=card) for card in (first, full)], [[100, 1000], [100, 200000, 700]])
+
+    def test_a_crafted_workbook_does_not_freeze_the_page(self):
+        path = pathlib.Path(self.chain.dir, "wide.zip")
+        with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as book:
+            book.writestr("xl/workbook.xml", '<workbook><sheet id="a"/></workbook>')
+            book.writestr("xl/_rels/workbook.xml.rels", '<r><Relationship Id="a" Target="a.xml"/></r>')
+            book.writestr("xl/a.xml", "<sheet>" + '<row><c r="ZZZ1"><v>1</v></c></row>' * 50000 + "</sheet>")
+        self.to_members()
+        self.page.click("Top up a company's cards")
+
+        self.choose_list("wide.xlsx", path.read_bytes())
+        self.page.see("needs a row of headings", ".refusal")
+        self.choose_list("large.csv", b"\n" * (2 << 20))
+        self.page.see("below 1 MB", ".refusal")
+
+        self.page.click("Back")
 
     def test_a_new_member_without_a_card_tops_up_in_the_middle_of_a_sale_by_keyboard(self):
         page, phone = self.page, self.number("13900000")
@@ -236,9 +374,10 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
         page.see("This list is not finished")
         page.press("Enter")
         page.see("The list is topped up")
+        self.assertEqual(page.text(".notice"), "")  # this device does not print
         page.look("list-done", ["zh"])
         page.press(" ")
-        for reference, words in (("TR-78", "Top up this list again?"), ("tr-77", "This reference was used before")):
+        for reference, words in (("TR-78", "Top up this list again?"), ("tr-77", "so nothing was paid now")):
             page.click("Top up a company's cards")
             self.choose_list("again.xlsx", rows)
             page.see("¥1,312.10 received")
@@ -247,10 +386,7 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
             page.see(words)
             if reference == "TR-78":
                 page.press("Escape")
-                page.settle()
-                page.press("Escape")
-        page.click("Go on")
-        page.see("The list is topped up")
-        page.press(" ")
+            page.settle()
+            page.press("Escape")
 
         self.assertEqual([self.top_ups(card_no=card) for card in cards], [[100, 30000], [100, 1210], [100, 100000]])
