@@ -137,19 +137,36 @@ CREATE OR REPLACE FUNCTION trib.offer_payments(payments trib.payment[]) RETURNS 
 	)
 $$;
 
--- Notes which top-ups of a store's day and the days around it were paid together (B103).
-CREATE OR REPLACE FUNCTION trib.join_payments(node integer, of_day date) RETURNS void LANGUAGE sql AS $$
+-- Notes which top-ups were paid together with one of these new payments (B103).
+--
+-- A list may be continued on the next business day, but some tills use their references again each day. So a day's
+-- top-ups join those of the day before, unless the reference was already used on the day before that.
+CREATE OR REPLACE FUNCTION trib.join_payments(payments trib.payment[]) RETURNS void LANGUAGE sql AS $$
+	WITH top_up AS (
+		SELECT p.*,
+			min(p.business_day) OVER (
+				PARTITION BY p.store, p.tender, p.payment_ref
+				ORDER BY p.business_day RANGE interval '2 days' PRECEDING
+			) AS earliest
+		FROM (SELECT DISTINCT store, payment_ref FROM unnest(payments) WHERE verb = 2) k, -- 2 top_up
+			LATERAL (
+				SELECT * FROM trib.payment p
+				WHERE coalesce(p.payment_ref, p.order_no) = k.payment_ref
+				OFFSET 0
+			) p
+		WHERE p.store = k.store AND p.verb = 2 AND p.amount > 0 AND p.payment_ref IS NOT NULL
+	),
+	joint AS (
+		SELECT id,
+			CASE WHEN id = min(id) OVER w AND count(*) OVER w > 1 THEN sum(amount) OVER w END AS amount,
+			nullif(min(id) OVER w, id) AS first_id
+		FROM top_up
+		WINDOW w AS (PARTITION BY store, tender, payment_ref, business_day - (earliest = business_day - 1)::int)
+	)
 	UPDATE trib.payment p
-	SET joint_amount = CASE WHEN p.id = j.ids[1] THEN j.amount END, joint_with = nullif(j.ids[1], p.id)
-	FROM (
-		SELECT array_agg(id ORDER BY id) AS ids, sum(amount) AS amount
-		FROM trib.payment
-		WHERE business_day BETWEEN of_day - 1 AND of_day + 1 AND store = node
-			AND verb = 2 AND amount > 0 AND payment_ref IS NOT NULL -- 2 top_up
-		GROUP BY tender, payment_ref
-		HAVING count(*) > 1
-	) j, unnest(j.ids) k(id)
-	WHERE p.id = k.id
+	SET joint_amount = j.amount, joint_with = j.first_id
+	FROM joint j
+	WHERE p.id = j.id AND (p.joint_amount, p.joint_with) IS DISTINCT FROM (j.amount, j.first_id)
 $$;
 
 -- Fills trib.payment for some business days, for each store and day whose count of payments has changed. Tenders above
@@ -200,7 +217,7 @@ BEGIN
 			RETURNING n AS payment
 		)
 		SELECT array_agg(payment) INTO added FROM inserted;
-		PERFORM trib.join_payments(s.store, of_day) FROM unnest(added) WHERE verb = 2 LIMIT 1; -- 2 top_up
+		PERFORM trib.join_payments(added);
 		PERFORM trib.offer_payments(added);
 		INSERT INTO trib.payments_read
 		VALUES (of_day, s.store, s.count)

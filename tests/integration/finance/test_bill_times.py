@@ -11,6 +11,7 @@ from bill_case import BillCase
 from finance_case import CHINA, WHY
 
 
+@pytest.mark.slow(seconds=30)
 class Times(BillCase):
     def time_of(self, order_no):
         self.chain.wait_booked()
@@ -70,7 +71,6 @@ class Times(BillCase):
                                         "G": ("booked_not_paid", 600), "T": ("booked_not_paid", 900),
                                         "CZ7": ("paid_not_booked", None)})
 
-    @pytest.mark.slow(seconds=4)
     def test_the_pairs_do_not_depend_on_which_bill_comes_first_or_is_withdrawn(self):
         self.merchant("wechat")
         midnight = self.midnight()
@@ -89,7 +89,6 @@ class Times(BillCase):
             self.assertEqual(self.pairs(), alone[first])
             self.chain.tribctl("channel", "withdraw", str(kept), *WHY)
 
-    @pytest.mark.slow(seconds=4)
     def test_a_late_entry_takes_the_line_that_has_its_number(self):
         self.merchant("wechat")
         self.pay("A", 100, "wechat")
@@ -102,7 +101,6 @@ class Times(BillCase):
 
         self.assertEqual((before, self.pairs(), self.results()), ({"near": "A"}, {"far": "A"}, ["matched"] * 2))
 
-    @pytest.mark.slow(seconds=4)
     def test_top_ups_of_several_cards_with_one_reference_are_one_payment(self):
         code, noon = self.merchant("wechat"), self.midnight() + datetime.timedelta(hours=12)
         orders = {f"{name}{n}": (name, n, paid)
@@ -118,3 +116,14 @@ class Times(BillCase):
 
         self.assertEqual((self.results()[1:], self.pairs()), (["matched", "other_amount", "matched"], {"x": "own0"}))
         self.assertEqual(self.items(), {"short0": ("other_amount", 600), "unpaid2": ("booked_not_paid", 900)})
+
+    def test_a_list_that_is_continued_on_the_next_day_stays_one_payment(self):
+        code, noon = self.merchant("wechat"), self.midnight() + datetime.timedelta(hours=36)
+        for order_no in "ABCD":
+            self.top_up(code, order_no, 100, "wechat", payment_ref=code + "list")
+        self.move(noon, A=0, B=0, C=86400, D=86400)
+        self.top_up(code, "today", 100, "wechat", payment_ref=code + "list")
+
+        self.give(self.at(noon, 0, "list", 400), self.at(noon, 86400, "other", 1))
+
+        self.assertEqual((self.results(), self.items()), (["without_card", "matched", "without_card"], {}))
