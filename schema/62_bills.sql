@@ -677,7 +677,8 @@ $$;
 -- is its name for users: BILL-LINE for a line, P and an id for a payment, and M, a merchant and a day for a missing
 -- bill. A payment that was given back under its own order number, as by a cancel, need not be in a bill at all.
 -- Neither need the books have a payment that the channel gave back in full. Top-ups that were paid together are one
--- item, which has the id of the last of them.
+-- item, which has the id of the last of them. If their line has another amount, its item stands for them, except for
+-- those that came after its explanation.
 CREATE OR REPLACE FUNCTION trib.bill_findings(from_day date, to_day date)
 RETURNS TABLE (
 	item text, day date, channel text, merchant text, result text, because text, store integer, code text,
@@ -694,7 +695,14 @@ LANGUAGE sql STABLE AS $$
 				FROM trib.payment j
 				JOIN trib.bill_result r ON r.payment = j.id
 				JOIN trib.bill_line l USING (bill, line)
-				WHERE j.id = p.joint_with AND (l.amount = j.joint_amount OR r.result = 'other_amount')
+				WHERE j.id = p.joint_with AND (
+					l.amount = j.joint_amount
+					OR r.result = 'other_amount' AND NOT EXISTS (
+						SELECT FROM trib.bill_explanation x
+						WHERE x.item = r.bill || '-' || r.line AND x.result = r.result
+							AND x.last_payment < p.id
+					)
+				)
 			))
 	)
 	SELECT f.item, f.day, f.channel, f.merchant, f.result, f.because, f.store, s.code, f.at, f.order_no,

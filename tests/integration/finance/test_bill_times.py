@@ -23,13 +23,14 @@ class Times(BillCase):
         instant += datetime.timedelta(seconds=seconds)
         return self.line(name, name, amount, **more)._replace(time=f"{instant:%T}", day=str(instant.date()))
 
-    def move(self, instant, **orders):
+    def move(self, instant, with_business_day=True, **orders):
         """Let each order's payments be so many seconds after the instant. No till can sell at a chosen time."""
         self.give(self.at(instant, -5 * 86400, "old", 1))  # HQ reads the payments when it gets a bill
         for order_no, seconds in orders.items():
             at = f"timestamptz '{instant + datetime.timedelta(seconds=seconds)}'"
+            business_day = f"trib.bill_day({at})" if with_business_day else "business_day"
             self.chain.sql(f"UPDATE trib.payment SET at = {at}, day = trib.bill_day({at}),"
-                           f" business_day = trib.bill_day({at}) FROM trib.store s"
+                           f" business_day = {business_day} FROM trib.store s"
                            f" WHERE s.code = '{self.code}' AND s.store = payment.store AND order_no = '{order_no}'")
 
     def give(self, *lines):
@@ -127,3 +128,17 @@ class Times(BillCase):
         self.give(self.at(noon, 0, "list", 400), self.at(noon, 86400, "other", 1))
 
         self.assertEqual((self.results(), self.items()), (["without_card", "matched", "without_card"], {}))
+
+    def test_an_explanation_does_not_cover_a_later_top_up_with_the_same_reference(self):
+        code, noon = self.merchant("wechat"), self.midnight() + datetime.timedelta(hours=12)
+        for order_no in "AB":
+            self.top_up(code, order_no, 100, "wechat", payment_ref=code + "list")
+        self.move(noon, False, A=0, B=0)
+        self.give(self.at(noon, 0, "list", 199))
+        self.chain.tribctl("channel", "explain", self.open()["A"]["item"], *WHY)
+        explained = self.items()
+
+        self.top_up(code, "invented", 5000, "wechat", payment_ref=code + "list")
+        self.move(noon, False, invented=0)
+
+        self.assertEqual((explained, self.items()), ({}, {"invented": ("booked_not_paid", 5000)}))

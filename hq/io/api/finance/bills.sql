@@ -191,8 +191,8 @@ WITH f AS (
 	FROM trib.day_of_item(@item) d, trib.bill_findings(d, d + 1) f
 	WHERE d IS NOT NULL AND f.item = @item
 ), x AS (
-	INSERT INTO trib.bill_explanation (item, result, text, given_by)
-	SELECT item, result, @reason, @user
+	INSERT INTO trib.bill_explanation (item, result, text, given_by, last_payment)
+	SELECT item, result, @reason, @user, (SELECT max(id) FROM trib.payment)
 	FROM f
 )
 SELECT json_build_object({ITEM_FIELDS}, 'reason', @reason::text, 'by', @user::text),
