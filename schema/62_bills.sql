@@ -364,13 +364,14 @@ LANGUAGE sql STABLE AS $$
 		WHERE p.business_day BETWEEN b.day - 1 AND b.day + 1
 			AND p.tender = ANY (m.tenders)
 			AND (p.payment_ref IS NULL OR p.joint_amount IS NOT NULL OR p.joint_with IS NOT NULL)
+			AND coalesce(p.received_by, p.store) IN (TABLE covered)
 	),
 	p AS MATERIALIZED (
 		SELECT id, store, incarnation, seq, is_cancelled, date_trunc('second', at) AS at,
 			coalesce(joint_amount, amount) AS amount, coalesce(received_by, store) AS receiver,
 			unnest(ARRAY[store, received_by]) AS named
 		FROM near
-		WHERE NOT is_paired AND joint_with IS NULL AND coalesce(received_by, store) IN (TABLE covered)
+		WHERE NOT is_paired AND joint_with IS NULL
 	),
 	l AS MATERIALIZED (
 		SELECT l.line, l.at, l.amount,
@@ -490,6 +491,40 @@ CREATE OR REPLACE FUNCTION trib.find_unbooked_lines(b trib.bill, m trib.merchant
 	ORDER BY line, rank, store
 $$;
 
+-- Marks the unpaired refunds of lines that were paired by their time, and so belong to the books (B107). Such a refund
+-- has the channel's number of its payment, and may be in a later bill. That bill is matched again if this bill's pairs
+-- may change its result. The setting undoes that of trib.match_bill().
+CREATE OR REPLACE FUNCTION trib.find_unbooked_refunds(b trib.bill)
+RETURNS void
+LANGUAGE sql SET enable_nestloop = on AS $$
+	INSERT INTO trib.bill_result (bill, line, result, store, because)
+	SELECT b.id, l.line, 'paid_not_booked', (SELECT store FROM trib.store WHERE code = paid.shop),
+		'refund_not_booked'
+	FROM trib.bill_line l, trib.lines_numbered(l.channel_no, b.day) paid
+	WHERE l.bill = b.id AND l.amount < 0 AND paid.merchant = b.merchant AND paid.amount > 0 AND paid.rank >= 4
+	ON CONFLICT DO NOTHING;
+
+	WITH later AS MATERIALIZED (
+		SELECT id FROM trib.bill WHERE merchant = b.merchant AND day > b.day AND basis IS DISTINCT FROM ''
+	),
+	changed AS MATERIALIZED (
+		SELECT refund.bill
+		FROM trib.bill_result r,
+			LATERAL (SELECT * FROM trib.bill_line l WHERE l.bill = r.bill AND l.line = r.line OFFSET 0) l,
+			trib.lines_numbered(l.channel_no, b.day) refund
+		WHERE EXISTS (TABLE later) AND r.bill = b.id AND r.rank >= 4 AND r.result = 'matched'
+			AND refund.amount < 0 AND refund.rank IS NULL
+		UNION
+		SELECT r.bill
+		FROM trib.bill_result r,
+			LATERAL (SELECT * FROM trib.bill_line l WHERE l.bill = r.bill AND l.line = r.line OFFSET 0) l,
+			trib.lines_numbered(l.channel_no, b.day) paid
+		WHERE r.bill IN (TABLE later) AND r.result = 'paid_not_booked' AND r.because = 'refund_not_booked'
+			AND paid.bill = b.id AND paid.amount > 0 AND paid.rank IS NULL
+	)
+	UPDATE trib.bill SET basis = '' WHERE id IN (TABLE later INTERSECT TABLE changed);
+$$;
+
 -- Matches a bill from scratch, and stores its results and sums. For a payment without a line, it also records a line
 -- with the same amount within 300 seconds, as a hint. The settings force hash joins: the planner has no statistics of
 -- a new bill, and would assume one line.
@@ -506,6 +541,7 @@ BEGIN
 	PERFORM trib.pair_lines(ARRAY(SELECT trib.possible_pairs(b, m)));
 	PERFORM trib.find_unbooked_lines(b, m);
 	PERFORM trib.pair_lines(ARRAY(SELECT trib.pairs_by_time(b, m)));
+	PERFORM trib.find_unbooked_refunds(b);
 	PERFORM trib.offer_payments(ARRAY(
 		SELECT (SELECT p FROM trib.payment p WHERE p.id = x.id)
 		FROM (SELECT unnest(paired) EXCEPT SELECT payment FROM trib.bill_result WHERE bill = b.id) x(id)

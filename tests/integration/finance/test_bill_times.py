@@ -142,3 +142,19 @@ class Times(BillCase):
         self.move(noon, False, invented=0)
 
         self.assertEqual((explained, self.items()), ({}, {"invented": ("booked_not_paid", 5000)}))
+
+    def test_a_refund_only_on_the_terminal_is_open_while_its_payment_is_paired(self):
+        code, noon = self.merchant("wechat"), self.midnight() + datetime.timedelta(hours=12)
+        self.top_up(code, "A", 100, "wechat")
+        self.top_up(code, "B", 200, "wechat")
+        self.move(noon, A=0, B=43200 - 300)
+        self.give(self.at(noon, 2 * 86400, "b", -200, refund_no="rb"),
+                  self.at(noon, 2 * 86400, "stranger", -300, refund_no="rs"))
+
+        self.give(self.at(noon, 0, "a", 100), self.at(noon, 3600, "a", -100, refund_no="ra"),
+                  self.at(noon, 43200 - 800, "b", 200), self.at(noon, 0, "stranger", 300))
+        found = {no: item["because"] for no, item in self.open().items() if no}
+        self.give(self.at(noon, 43200, "nearer", 200))
+
+        self.assertEqual(found, {"a": "refund_not_booked", "b": "refund_not_booked"})
+        self.assertEqual((self.pairs(), list(self.items())), ({"a": "A", "nearer": "B"}, ["a"]))
