@@ -22,6 +22,7 @@ def line(sku, pieces=1, **more):
     return {"sku": sku, "qty": 1000 * pieces, **more}
 
 
+@pytest.mark.slow(seconds=30)
 class Credit(CounterCase):
 
     @classmethod
@@ -100,7 +101,6 @@ class Credit(CounterCase):
         self.manager.expect("order_conflict", "POST top-ups", {**top_up, "staff": "1"})
         self.assertEqual(self.stored(), before)
 
-    @pytest.mark.slow(seconds=5)
     def test_a_refund_in_another_store_and_its_reversal_change_the_seller_s_sums(self):
         card, first, second = self.card(), self.stylist(), self.stylist()
         order = self.order(card, lines=[line("CUT", 2, staff=first), line("CUT", staff=second)])
@@ -122,7 +122,21 @@ class Credit(CounterCase):
                                         f" WHERE order_no = '{refunds[0]['order_no']}'"),
                          [["0201", "0101", first, "-10000"]])
 
-    @pytest.mark.slow(seconds=5)
+    def test_a_walk_in_sale_credits_its_employees_until_it_is_refunded(self):
+        first, second, order_no = self.stylist(), self.stylist(), self.number("W")
+        txn = self.manager.expect(201, "POST sales", {
+            "order_no": order_no, "walk_in": True, "tenders": [{"type": "wechat", "amount": 25000}],
+            "lines": [line("CUT", 2, staff=first), line("OIL", staff=second)]})["txn"]
+
+        self.manager.expect(201, "POST refunds", {"order_no": "R" + order_no, "of": {"txn": txn},
+                                                  "lines": [{"line": 1, "qty": 1000}]})
+
+        self.assertEqual([self.sums(staff) for staff in (first, second)],
+                         [{"0101": [10000, 0, 0, 0, 0]}, {"0101": [5000, 0, 0, 0, 0]}])
+        self.assertEqual(self.chain.sql("SELECT sold_in, staff, net FROM book.receipt_line"
+                                        f" WHERE order_no LIKE '%{order_no}' ORDER BY seq, line"),
+                         [["0101", first, "20000"], ["0101", second, "5000"], ["0101", first, "-10000"]])
+
     def test_each_kind_of_order_has_its_sum_until_it_is_cancelled(self):
         card, staff = self.card(), self.stylist()
         orders = [(verb, self.order(card, staff=staff, **what)) for verb, what in (
@@ -137,7 +151,6 @@ class Credit(CounterCase):
 
         self.assertEqual((sold, self.sums(staff)), ({"0101": [300, 6000, 9900, 700, 25000]}, {"0101": [0] * 5}))
 
-    @pytest.mark.slow(seconds=5)
     def test_a_till_credits_any_text_and_the_books_check_accepts_an_older_hq_s_lines(self):
         card = self.card()
         order = self.order(card, staff='小"王', lines=[line("X", amount=100), line("Y", amount=20, staff="D17")])
@@ -153,7 +166,6 @@ class Credit(CounterCase):
 
         self.assertEqual(checks, [False, True])
 
-    @pytest.mark.slow(seconds=6)
     def test_price_changes_are_listed_with_their_approvers_for_the_own_region(self):
         card, (cashier, device) = self.card(), self.employee("sell")
         order = self.order(card, lines=[line("CUT"), line("OIL", 2, amount=7000)], **self.approval)
@@ -180,7 +192,6 @@ class Credit(CounterCase):
             answer = http(f"{self.chain.hq()['url']}/v1/reports/{name}", "GET", token)[2]
             self.assertEqual([row["store"] for row in answer[rows]], ["0201"])
 
-    @pytest.mark.slow(seconds=3)
     def test_tribctl_exports_the_sums_with_names(self):
         card, staff = self.card(), self.stylist()
         self.manager.expect(201, "POST sales", self.order(card, staff=staff, lines=[line("OIL")]))

@@ -158,3 +158,17 @@ class Times(BillCase):
 
         self.assertEqual(found, {"a": "refund_not_booked", "b": "refund_not_booked"})
         self.assertEqual((self.pairs(), list(self.items())), ({"a": "A", "nearer": "B"}, ["a"]))
+
+    def test_walk_in_sales_and_their_refunds_are_matched_by_number_or_time(self):
+        code, noon = self.merchant("wechat"), self.midnight() + datetime.timedelta(hours=12)
+        for order_no, amount, more in (("A", 100, {}), ("B", 200, {"payment_ref": code + "b"}), ("C", 300, {})):
+            self.post(code, "sales", order_no=order_no, walk_in=True, amount=amount,
+                      tenders=[{"type": "wechat", "amount": amount, **more}])
+        self.post(code, "refunds", order_no="R", of={"store": code, "order_no": "A"}, amount=30)
+        self.move(noon, A=0, B=0, C=0, R=3000)
+
+        self.give(self.at(noon, -20, "a", 100), self.at(noon, 4000, "b", 200),
+                  self.at(noon, 3030, "a", -30, refund_no="r")._replace(merchant_no="r"))
+
+        self.assertEqual((self.results()[1:], self.pairs(), self.items()),
+                         (["matched", "matched", "refund"], {"a": "A", "r": "R"}, {"C": ("booked_not_paid", 300)}))
