@@ -58,12 +58,13 @@ const offerOf = id => catalog.value.packages.find(offer => offer.id === id)
 
 const useOf = (id, lot) => draft().extras.find(one => one.kind === 'use' && one.id === id && one.lot === lot)
 
-/* The use replaces one piece of the article that the package pays for. Otherwise the member would pay twice. */
+/* The use replaces one piece of the article that the package pays for. Otherwise the member would pay twice. A new use
+ * credits that piece's employee. */
 function addUse(use) {
   const known = useOf(use.id, use.lot)
-  if (known) stepExtra(known, 1)
-  else addExtra({ kind: 'use', ...use, uses: 1 })
   const at = draft().lines.findIndex(line => line.sku === offerOf(use.id)?.sku)
+  if (known) stepExtra(known, 1)
+  else addExtra({ kind: 'use', ...use, uses: 1, staff: draft().lines[at]?.staff })
   if (at >= 0) setPieces(at, draft().lines[at].pieces - 1)
   select(useOf(use.id, use.lot))
 }

@@ -10,12 +10,14 @@ from harness import wait_until
 
 @pytest.mark.slow(seconds=30)
 class CreditPage(PageCase):
-    rules = {**RULES, "packages": [{"id": "wash", "name": "Ten washes", "uses": 10, "list": 3000, "price": 25000}]}
+    rules = {**RULES, "packages": [{"id": "wash", "name": "Ten washes", "uses": 10, "list": 3000, "price": 25000},
+                                   {"id": "tea", "name": "Ten teas", "uses": 10, "list": 2000, "price": 15000,
+                                    "sku": "TEA"}]}
 
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        for staff, name in (("3", "阿杰"), ("4", LONG_NAME), ("5", "小雨")):
+        for staff, name in (("3", "阿杰"), ("4", LONG_NAME), ("5", "小雨"), ("6", "阿敏")):
             cls.chain.staff("add", "0101", staff, "--name", name, "--rights", "none")
 
     def assert_sums(self, staff, *sums):
@@ -29,6 +31,20 @@ class CreditPage(PageCase):
         while page.js("return document.activeElement.textContent.trim()") != name:
             page.press("ArrowDown")
         page.press("Enter")
+
+    def test_a_use_keeps_the_employee_of_the_line_that_it_replaces(self):
+        page, card = self.page, self.member()
+        self.till("POST top-ups", {"order_no": "P" + card, "card_no": card, "paid": 15000, "tender": "cash",
+                                   "package": "tea"})
+        self.ring_up(card)
+        page.press("/")
+        self.choose("阿敏")
+
+        page.click("Ten teas", ".entitlements b")
+        page.see("Use of a package", ".lines")
+
+        self.assertEqual(page.texts(".lines .credit"), ["阿敏"])
+        self.discard()
 
     def test_lines_credit_two_employees_by_keyboard_until_one_is_disabled(self):
         page, card = self.page, self.member()
