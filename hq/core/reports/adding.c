@@ -1,0 +1,64 @@
+#include "hq/core/reports/adding.h"
+
+#include <string.h>
+
+#include "common/core/ledger/entry.h"
+
+const char topic_sales[] = "sales", topic_cashier[] = "cashier", topic_tender[] = "tender",
+	   topic_category[] = "category", topic_sku[] = "sku", topic_top_up[] = "top_up",
+	   topic_value[] = "value", topic_promotion[] = "promotion", topic_undone[] = "undone",
+	   topic_top_up_cancel[] = "top_up_cancel", topic_visit[] = "visit",
+	   topic_opening[] = "opening", topic_merge[] = "merge", topic_number[] = "number",
+	   topic_budget[] = "budget", topic_packages[] = "packages", topic_staff[] = "staff",
+	   topic_price_change[] = "price_change", topic_walk_ins[] = "walk_ins",
+	   topic_shift[] = "shift", topic_shift_cash[] = "shift_cash", topic_stock[] = "stock",
+	   topic_stock_note[] = "stock_note";
+
+_Static_assert(offsetof(struct report_key, item) + REPORT_ITEM_MAX + 1 == sizeof(struct report_key),
+	       "keys are compared as bytes, so they must have no padding");
+
+struct report_row *adding_row(struct adding *a, const char *topic, int32_t store, const char *item)
+{
+	struct report_key key = { .topic = topic, .store = store, .day = a->x->day };
+
+	if (item != NULL && text_is_valid(item, REPORT_ITEM_MAX))
+		memcpy(key.item, item, strlen(item));
+	if (topic == topic_budget)
+		key.day = a->e->business_day;
+	key.has_account = topic == topic_visit || topic == topic_opening || topic == topic_merge;
+	if (key.has_account)
+		memcpy(key.account, a->e->account.data, ACCOUNT_ID_BYTES);
+	return growing_at(a->rows, &key);
+}
+
+void adding_add(struct adding *a, const char *topic, const char *item, const int64_t *numbers)
+{
+	const struct report_ref own = { a->e->node, a->e->incarnation, a->e->seq };
+	struct report_row *row;
+
+	if (topic == topic_visit && !a->e->has_account)
+		return; /* RR6 */
+	if (topic == topic_sales && !a->e->has_account)
+		adding_add(a, topic_walk_ins, item, numbers);
+	row = adding_row(a, topic, a->store, item);
+	if (numbers[0] != 0 && memcmp(&row->counted, &own, sizeof(own)) != 0) {
+		row->numbers[0] += numbers[0];
+		row->counted = own;
+	}
+	for (size_t i = 1; i < REPORT_NUMBERS; i++)
+		row->numbers[i] += numbers[i];
+}
+
+const Trib__V1__Entry *adding_receipt(const struct report_entry *x, Trib__V1__Entry__BodyCase kind)
+{
+	const Trib__V1__Entry *of = x->related[REPORT_RECEIPT];
+
+	return of != NULL && of->body_case == kind ? of : NULL;
+}
+
+char *adding_digits(char *at, size_t width, uint64_t x)
+{
+	for (size_t i = width; i > 0; i--, x /= 10)
+		at[i - 1] = (char)('0' + x % 10);
+	return at + width;
+}
