@@ -53,9 +53,10 @@ static struct store *sell(void **state)
 						 { "stored_value", 12000, NULL },
 						 { "wechat", 3000, "W1" },
 						 { "cash", 1000, NULL } };
-	static const struct sale_line lines[] = { { "tea", NULL, 1000, 7000, 0, false, 0, NULL },
-						  { "cake", NULL, 2000, 10000, 0, false, 0,
-						    NULL } };
+	static const struct sale_line lines[] = {
+		{ .sku = "tea", .qty_milli = 1000, .amount = 7000 },
+		{ .sku = "cake", .qty_milli = 2000, .amount = 10000 }
+	};
 	const struct sale_command cmd = {
 		.amount = 17000, .n_lines = 2, .lines = lines, .n_tenders = 4, .tenders = tenders
 	};

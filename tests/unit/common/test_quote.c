@@ -22,7 +22,9 @@ static enum code quote(struct store *s, const struct sale_command *cmd, Trib__V1
 static void a_quote_is_the_sale_that_would_be(void **state)
 {
 	struct store *s = *state;
-	const struct sale_line line = { "tea", "drinks", 1000, 12345, 0, false, 0, NULL };
+	const struct sale_line line = {
+		.sku = "tea", .category = "drinks", .qty_milli = 1000, .amount = 12345
+	};
 	const struct tender tenders[] = { { "wechat", 345, NULL },
 					  { "stored_value", 12000, NULL } };
 	struct sale_command cmd = {

@@ -140,8 +140,10 @@ static void tenders_must_add_up(void **state)
 static void lines_must_add_up(void **state)
 {
 	struct store *s = with_value(state, 5000);
-	struct sale_line lines[] = { { "tea", "drinks", 1000, 700, 0, false, 0, NULL },
-				     { "bag", NULL, 2000, 0, 0, false, 0, NULL } };
+	struct sale_line lines[] = {
+		{ .sku = "tea", .category = "drinks", .qty_milli = 1000, .amount = 700 },
+		{ .sku = "bag", .qty_milli = 2000, .amount = 0 }
+	};
 	struct sale_command cmd = { .amount = 701, .n_lines = 2, .lines = lines };
 
 	assert_int_equal(store_sell_command(s, &cmd), CODE_BAD_VALUE);
@@ -342,7 +344,9 @@ static void a_refund_names_the_store_that_sold(void **state)
 static void a_full_arena_changes_nothing(void **state)
 {
 	struct store *s = with_value(state, 1000);
-	struct sale_line line = { "tea", "drinks", 1000, 100, 0, false, 0, NULL };
+	struct sale_line line = {
+		.sku = "tea", .category = "drinks", .qty_milli = 1000, .amount = 100
+	};
 	struct sale_command cmd = { .amount = 100, .n_lines = 1, .lines = &line };
 	struct refund_command refund = { .has_amount = false };
 	struct top_up_command top_up = { .paid = 100, .tender = "cash", .payment_ref = "R" };
