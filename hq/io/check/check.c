@@ -261,6 +261,7 @@ static void compare_all(struct check_run *c)
 	check_load_accounts(c);
 	check_memberships_load(c);
 	check_budgets_load(c);
+	check_shifts_load(c);
 	check_imports_load(c);
 	check_items_load(c);
 	check_bookings_open(c);
@@ -270,6 +271,7 @@ static void compare_all(struct check_run *c)
 		check_journal(c, &c->stores[i]);
 		check_store_tables(c, &c->stores[i]);
 		check_budgets_of_store(c, &c->stores[i]);
+		check_shifts_of_store(c, &c->stores[i]);
 		check_down(c, &c->stores[i]);
 		check_daily_end_store(c);
 		if (c->full_proof_reason != NULL)
@@ -375,6 +377,7 @@ static void finish(struct check_run *c)
 	check_repairs_finish(c);
 	check_memberships_finish(c);
 	check_budgets_finish(c);
+	check_shifts_finish(c);
 	check_imports_finish(c);
 	if (c->has_items)
 		growing_finish(&c->items);

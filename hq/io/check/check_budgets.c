@@ -55,8 +55,9 @@ void check_budgets_load(struct check_run *c)
 	pgcursor_close(&rows);
 }
 
-static bool is_summed(struct check_budgets *b, const Trib__V1__Entry *e)
+bool check_is_summed(struct check_run *c, const Trib__V1__Entry *e)
 {
+	struct check_budgets *b = &c->budgets;
 	struct refold_position key = { e->node, e->incarnation, 0 };
 	const struct unsummed *rest = growing_find(&b->unsummed, &key);
 
@@ -88,7 +89,7 @@ void check_budgets(struct check_run *c, const Trib__V1__Entry *e)
 		const Trib__V1__Discount *d = e->sale->discounts[i];
 
 		if (!d->is_budgeted || !text_is_valid(d->rule, RULE_ID_MAX) ||
-		    !is_summed(&c->budgets, e))
+		    !check_is_summed(c, e))
 			continue;
 		add_use(&c->budgets, e, d, BUDGET_DAY);
 		add_use(&c->budgets, e, d, BUDGET_MONTH);

@@ -156,6 +156,7 @@ static void fold(struct check_run *c, const struct check_incarnation *i, const s
 	if (w == NULL || !w->has_refunded) /* or else the refund counts for no receipt */
 		check_memberships(c, e);
 	check_budgets(c, e);
+	check_shifts(c, e);
 	if (w == NULL) {
 		check_price(c, i, e);
 		check_items(c, e);

@@ -141,6 +141,8 @@ struct check_run {
 	struct check_imports imports;
 	struct growing memberships; /* the rows of TABLE_MEMBERSHIP */
 	bool has_memberships; /* false: they were not read, and are not checked */
+	struct growing shifts; /* the rows of the shifts' tables, of the store at hand */
+	bool has_shifts; /* false: they are not checked */
 	struct growing items; /* the rows of trib.lot_terms */
 	bool has_items; /* false: they were not read, and are not checked */
 	struct rule_sets rule_sets; /* those that entries have named so far */
@@ -264,6 +266,16 @@ void check_budgets(struct check_run *c, const Trib__V1__Entry *e);
 void check_budgets_of_store(struct check_run *c, const struct check_store *s);
 void check_budgets_end(struct check_run *c);
 void check_budgets_finish(struct check_run *c);
+
+/* Whether the reports' sums have this booked entry. Only for a full proof, after check_budgets_load(). */
+bool check_is_summed(struct check_run *c, const Trib__V1__Entry *e);
+
+/* check_shifts.c: collect the booked entries of shifts, and compare them with trib.shift_entry and
+ * trib.shift_cash after each store's journal. */
+void check_shifts_load(struct check_run *c);
+void check_shifts(struct check_run *c, const Trib__V1__Entry *e);
+void check_shifts_of_store(struct check_run *c, const struct check_store *s);
+void check_shifts_finish(struct check_run *c);
 
 /* check_down.c: check one store's down logs. */
 void check_down(struct check_run *c, const struct check_store *s);

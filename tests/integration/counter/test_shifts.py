@@ -11,7 +11,9 @@ from counter_case import MANAGER, MANAGER_PIN, CounterCase, CounterChain, Device
 from harness import wait_until
 from restore_case import BackedUpChain
 
-RULES = {"name": "shifts", "account_types": [{"name": "default"}]}
+RULES = {"name": "shifts", "account_types": [{"name": "default"}], "tiers": [{"name": "gold"}],
+         "packages": [{"id": "ten", "name": "Ten", "uses": 10, "list": 1000, "price": 9007}],
+         "memberships": [{"id": "year", "name": "Year", "tier": "gold", "months": 12, "price": 3653}]}
 PARTS = ("cash_in", "cash_out", "sales", "top_ups", "refunds", "rounding", "expected", "counted", "difference")
 
 
@@ -92,6 +94,58 @@ class Shifts(ShiftsCase):
                          [["cash_in", "300", "零钱"], ["cash_out", "4500", "<script>送水"]])
         self.assertEqual([one["reason"] for one in self.chain.tribctl("shift", "cash")[:2]], ["<script>送水", "零钱"])
         self.assertEqual(self.chain.tribctl("books", "check")["difference"], 0)
+
+    @pytest.mark.slow(seconds=3)
+    def test_walk_ins_and_memberships_are_rounded_but_packages_are_not(self):
+        card, (staff, lane) = self.card(), self.employee("sell", "top_up", "refund")
+        walk_in = {"walk_in": True, "amount": 1259, "tenders": [{"type": "cash", "amount": 1259}]}
+
+        def order(call, **body):
+            return lane.expect(201, f"POST {call}", {"order_no": self.number("N"), "staff": staff, **body})
+
+        kept, cancelled = order("sales", **walk_in), order("sales", **walk_in)
+        lane.expect(201, "POST refunds", self.refund(kept, amount=205))
+        lane.expect(200, f"POST orders/{cancelled['order_no']}/cancel", {"verb": "sale"})
+        package = order("top-ups", card_no=card, package="ten", paid=9007, tender="cash")
+        order("sales", card_no=card, package="ten", uses=1)
+        back = lane.expect(201, "POST refunds", self.refund(package, card_no=card, **self.approval))
+        order("sales", card_no=card, membership="year", tenders=[{"type": "cash", "amount": 3653}])
+
+        closed = lane.shift(201, "close", 0)
+
+        # (12.50 - 2.00) + (90.07 - 80.07) + 36.50
+        self.assertEqual(back["paid_out"], [{"tender": "cash", "amount": 8007}])
+        for shift in closed, self.booked(closed):
+            self.assertEqual([shift[name] for name in PARTS[2:7]], [6171, 9007, 9471, -7, 5700])
+        credited, = [one for one in self.manager.expect(200, f"GET days/{closed['business_day']}")["staff"]
+                     if one["staff"] == staff]
+        self.assertEqual([[str(credited["sales"]), str(credited["top_ups"])]], self.chain.sql(
+            f"SELECT sales + uses + memberships, top_ups + packages FROM book.staff_day WHERE staff = '{staff}'"))
+        lane.expect("shift_required", "POST sales", {"order_no": self.number("S"), **walk_in})
+
+    @pytest.mark.slow(seconds=5)
+    def test_a_full_books_check_finds_an_edited_shift(self):
+        lane = self.lane()
+        lane.open_shift()
+        lane.expect(201, "POST sales", self.sale(self.card(), ("cash", 1259)))
+        lane.shift(201, "cash_out", 100, reason="送水")
+        self.booked(lane.shift(201, "close", 0))
+
+        for table, change, check in (("shift_entry", "amount = amount {} 1", "shift"),
+                                     ("shift_entry", "store = store {} 5000", "shift"),
+                                     ("shift_cash", "sales = sales {} 1", "shift_cash"),
+                                     ("shift_cash", "seq = seq {} 5000", "shift_cash")):
+            self.chain.sql(f"UPDATE trib.{table} SET {change.format('+')}")
+            status, output = self.chain.tribctl_status("-o", "json", "books", "check", "--full")
+            self.chain.sql(f"UPDATE trib.{table} SET {change.format('-')}")
+
+            self.assertNotEqual(status, 0, change)
+            self.assertRegex(output, f'"check": ?"{check}"')
+        with self.chain.locked("trib.account_sum"):  # so the next entries are booked, but not summed
+            lane.open_shift()
+            lane.expect(201, "POST sales", self.sale(self.card(), ("cash", 1259)))
+            self.chain.wait_booked()
+            self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
 
     def test_only_cash_at_a_counter_needs_a_shift(self):
         card, lane = self.card(), self.lane()
@@ -251,12 +305,13 @@ class Failures(ShiftsCase):
         card, lane, image = self.card(), self.lane(), self.host["data"] + ".image"
         self.chain.restart_with(self.chain.hq(), "twin_quiet_s = 1")
         opened = lane.open_shift(100)
-        self.chain.kill(self.host)
-        shutil.copytree(self.host["data"], image)
-        self.chain.start(self.host)
-        lane.sign_in(MANAGER, MANAGER_PIN)
+        self.chain.wait_booked()
+        with self.chain.frozen(self.host):
+            shutil.copytree(self.host["data"], image)
         lane.expect(201, "POST sales", self.sale(card, ("cash", 2000)))
         self.chain.wait_booked()
+        # A host that HQ does not know would wait for an operator.
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.claim"))
         self.chain.kill(self.host)
         shutil.rmtree(self.host["data"])
         shutil.copytree(image, self.host["data"])
@@ -273,3 +328,4 @@ class Failures(ShiftsCase):
         wait_until(lambda: self.chain.tribctl("shift", "list")[0]["expected"] == 47, what="the branch is booked, which")
         first = next(one for one in self.chain.tribctl("shift", "list") if one["shift"] == opened["shift"])
         self.assertEqual([first[name] for name in ("expected", "host_expected", "difference")], [2130, 130, 0])
+        self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
