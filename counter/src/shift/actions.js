@@ -5,7 +5,7 @@ import { Field, Keypad, readYuan } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { canPrint, openDrawerFor } from '../print/print.js'
 import { noteShift, readSession } from '../session.js'
-import { html, t } from '../shared.js'
+import { html, money, t } from '../shared.js'
 import { printShift } from './slip.js'
 
 const REASON_MAX = 60
@@ -15,11 +15,20 @@ const RECORDED = mistake(
   'The earlier attempt was recorded, and cannot be changed. Go back and check it.',
 )
 
+const ACTION_NAMES = {
+  open: ['开班', 'Open a shift'],
+  cash_in: ['存入现金', 'Put cash in'],
+  cash_out: ['取出现金', 'Take cash out'],
+  close: ['交班', 'Close the shift'],
+}
+
 /* The form keeps its key while the outcome is unknown, so a second try records nothing twice. */
 async function send(form, body) {
+  const post = approval => call('POST', '/shifts', { ...body, approval }, { key: form.key })
+  const about = () => [t(...ACTION_NAMES[body.action]), money(body.amount), body.reason].filter(Boolean).join(' · ')
   form.key ??= randomId()
   try {
-    const shift = await withApproval(approval => call('POST', '/shifts', { ...body, approval }, { key: form.key }))
+    const shift = await withApproval(post, about)
     noteShift(shift)
     if (shift.state === 'open') openDrawerFor(shift.txn)
     else if (canPrint()) printShift(shift)
@@ -50,7 +59,7 @@ export function openShift(isForOrder = false) {
         )
       : t('请清点钱箱中现有的现金；没有则输入 0。', 'Count the cash that is in the drawer now. Enter 0 if it is empty.')
   return ask({
-    title: () => t('开班', 'Open a shift'),
+    title: () => t(...ACTION_NAMES.open),
     action: () => t('开班', 'Open'),
     fields: { amount: '' },
     body: form => html`<${Amount} form=${form} label=${t('备用金（元）', 'Float (yuan)')} hint=${hint()} />`,
@@ -84,7 +93,7 @@ function readMovement(form) {
 /* `action` is `cash_in` or `cash_out`. */
 export const moveCash = ({ shift }, action) =>
   ask({
-    title: () => (action === 'cash_in' ? t('存入现金', 'Put cash in') : t('取出现金', 'Take cash out')),
+    title: () => t(...ACTION_NAMES[action]),
     action: () => t('确定', 'OK'),
     fields: { amount: '', reason: '' },
     body: form => html`<div class="pad">

@@ -1,8 +1,11 @@
 """Shifts and the day's close in Chromium, by keyboard and by touch, and what the console then shows of them."""
 
+import pathlib
+
 import pytest
 
 from console_case import open_browser
+from counter_case import MANAGER_PIN, PIN
 from counter_page import DESKTOP, HANDHELD
 from counter_page_case import CUP, TEA, PageCase
 from harness import wait_until
@@ -89,3 +92,71 @@ class ShiftPage(PageCase):
         self.assertEqual([(day["state"], day["till"]) for day in self.chain.tribctl("day", "list")][0],
                          ("matched", "nothing"))
         console.look("shifts", phone=True)
+
+
+@pytest.mark.slow(seconds=15)
+class WithOtherScreens(PageCase):
+    def close_shift(self):
+        """Returns the cash that was expected."""
+        lane = self.page.js("return import('/src/session.js').then(({ session }) => session.value.lane)")
+        return self.manager.shift(201, "close", 0, lane=lane)["expected"]
+
+    def setUp(self):
+        super().setUp()
+        self.page.js("location.hash = '/sell'")
+        self.page.reload()  # so the page knows whether its lane has a shift
+        self.page.wait_for(".sell")
+        self.page.open_shift()
+
+    def open_shift(self):
+        self.page.see("Cash needs an open shift", "dialog")
+        self.page.press("500", "Enter")
+
+    def test_a_cancel_asks_for_a_shift_and_an_approver_sees_what_is_taken_out(self):
+        page = self.page
+        txn = self.manager.expect(201, "POST sales", {
+            "order_no": self.number("S"), "walk_in": True, "lines": [{"sku": "CUP", "qty": 1000}],
+            "tenders": [{"type": "cash", "amount": 12855}]})["txn"]
+        self.chain.staff("add", "0101", "8", "--name", "小林", "--rights", "sell,refund")
+        self.manager.expect(200, "PUT staff/8/pin", {"pin": PIN})
+        self.close_shift()
+
+        page.scan(txn)
+        page.see(txn, ".receipt header")
+        page.click("Cancel this order")
+        page.click("Yes, cancel it")
+        self.open_shift()
+        page.see("¥128.50", ".outcome")
+        page.click("Done")
+        page.click("Lock")
+        self.sign_in("小林")
+        page.click("Shift")
+        page.press("F2", "45", "ArrowDown", "water", "Enter")
+        page.see("Take cash out · ¥45.00 · water", "dialog")
+        page.press(MANAGER_PIN, "Enter")
+        page.see("Out: water", ".drawer")
+
+        self.assertEqual(self.close_shift(), 50000 - 12850 - 4500)
+        page.click("Lock")
+        self.sign_in("周敏")
+
+    def test_a_companys_list_in_cash_asks_for_a_shift_once(self):
+        page, path = self.page, pathlib.Path(self.chain.dir, "list.csv")
+        path.write_text(f"card_no,amount_yuan\n{self.member()},12.15\n{self.member()},30.01\n", "ascii")
+        self.close_shift()
+        page.click("Members", "a")
+        page.click("Top up a company's cards")
+        page.wait_for(".company [type=file]:enabled")
+        page.driver.find_element("css selector", "[type=file]").send_keys(str(path))
+        page.see("¥42.16 received")
+        page.settle()
+        page.press("F1")
+        page.wait_for(".company[aria-busy=false]")
+        page.settle()
+
+        page.press("R-1", "Enter")
+        self.open_shift()
+        page.see("The list is topped up")
+        page.press(" ")
+
+        self.assertEqual(self.close_shift(), 50000 + 4216)
