@@ -2,6 +2,7 @@
 
 Each test has articles of its own. Levels are in pieces."""
 
+import datetime
 import json
 import pathlib
 
@@ -11,7 +12,7 @@ import sheets
 from counter_case import MANAGER, CounterCase, CounterChain
 from harness import http, wait_until
 
-SKUS = "ALL DRAFT KEY LIST OFF SEAL BAD OLD NEW LATE".split()
+SKUS = "ALL DAILY DRAFT KEY LIST OFF SEAL BAD OLD NEW LATE".split()
 CATALOG = "sku,name,name_en,category,price_yuan,stocked,cost_yuan,points,on_sale,stores\n" + "".join(
     f"{sku},商品{sku},Article {sku},ware,10,yes,4,5,,\n" for sku in SKUS) + """LIST,特供,Special,ware,10,yes,6,,,0101
 CUT,剪发,,hair,10,,,,,
@@ -130,6 +131,26 @@ class Stock(StockCase):
 
         self.assertEqual(answers, ["missing_field", False, True, "key_reused"])
         self.assertEqual(self.item("KEY"), {"sku": "KEY", "level": 2000})
+
+    def test_a_till_s_daily_numbers_count_for_their_lane_and_day(self):
+        def pair(lane):
+            code = self.chain.tribctl("lane", "pair", "--lane", lane, "--numbers", "daily", node=self.host)["code"]
+            token = http(f"{self.host['url']}/v1/pair", "POST", body={"code": code})[2]["token"]
+            return lambda path, body=None: http(f"{self.host['url']}/v1/{path}", "POST" if body else "GET", token, body)
+
+        first, second = pair("7"), pair("8")
+        day = self.chain.health(self.host)["business_day"]
+        body = {"order_no": "1", "day": day, "action": "delivery", "lines": lines(DAILY=1)}
+        next_day = str(datetime.date.fromisoformat(day) + datetime.timedelta(1))
+
+        answers = [first("stock", body), first("stock", body), second("stock", body),
+                   first("stock", {**body, "day": next_day})]
+        first("orders/2/cancel", {"verb": "stock", "day": day})
+
+        self.assertEqual([answer.get("replayed") for _, _, answer in answers], [False, True, False, False])
+        self.assertEqual(first(f"orders/1?day={day}")[0], 200)
+        self.assertEqual(first("stock", {**body, "order_no": "2"})[2]["error"]["code"], "order_cancelled")
+        self.assert_level("DAILY", 3)
 
     def test_a_draft_is_recorded_once_or_barred_and_never_cancelled(self):
         kept, dropped = ({"order_no": self.number("D"), "action": "delivery", "lines": lines(DRAFT=4)} for _ in "12")

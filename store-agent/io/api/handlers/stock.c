@@ -137,10 +137,9 @@ static char *borrow(const char *text)
  * hosts, but not their keys. */
 static void read_number(struct command_reader *r)
 {
-	static const struct body_text bounds = { 1, ORDER_NO_MAX, BODY_PRINTABLE };
 	struct agent_command *c = &r->command;
 
-	c->order_no = command_text(r, &r->body.top, "order_no", BODY_OPTIONAL, &bounds);
+	command_order_no(r, BODY_OPTIONAL);
 	if (c->order_no != NULL)
 		return;
 	if (c->key == NULL) {
