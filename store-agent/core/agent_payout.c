@@ -7,7 +7,7 @@
  *   refund of a sale that pays money out,
  *       if another store sold it                 IC2   a manager's lane
  *       if its store credit was cancelled        IC1   a manager's lane
- *   cancel of a top-up                           IC3   its own lane for ten minutes, or a manager's
+ *   cancel of a top-up                           IC3   its own till for ten minutes, or a manager's lane
  *   cancel that takes stored value               IC3   an account with a card that is not blocked
  *   cancel of an order that succeeded          CT6   on a counter's lane, also the right `refund`
  *
@@ -122,7 +122,10 @@ enum code agent_judge_cancelling_lane(const struct agent_case *x)
 
 	if (code != CODE_OK)
 		return code;
-	if (x->c->cancel != AGENT_VERB_TOP_UP || x->c->is_manager || is_own_and_recent(x))
+	if (x->c->cancel != AGENT_VERB_TOP_UP || x->c->is_manager)
+		return CODE_OK;
+	/* A till resolves a lost answer by a cancel. A counter has its draft for that (CT4). */
+	if (!x->c->is_counter && is_own_and_recent(x))
 		return CODE_OK;
 	return refuse_lane(x->c, AGENT_PAYOUT_CANCEL, x->out);
 }

@@ -122,6 +122,16 @@ class Orders(OrdersCase):
         self.assertEqual(self.cashier.expect("approval_required", before)["right"], "manage")
         self.assertEqual(self.manager.expect(200, before)["orders"], [])
 
+    def test_a_cashier_cannot_cancel_the_top_up_that_they_have_just_made(self):
+        card, (_, cashier) = self.card(), self.employee("top_up", "refund")
+        cashier.expect(201, "POST top-ups", {"order_no": f"T{card}", "card_no": card, "paid": 900, "tender": "cash"})
+        cancel = f"POST orders/T{card}/cancel"
+
+        error = cashier.expect("approval_required", cancel, {"verb": "top_up"})
+
+        self.assertEqual(error["right"], "manage")
+        self.assertTrue(cashier.expect(200, cancel, {"verb": "top_up", **self.approval})["reversed"])
+
     def test_bad_input_is_named(self):
         for call, code, param in (("orders?day=today", "bad_value", "day"), ("orders?verb=x", "bad_value", "verb"),
                                   ("orders?cursor=7", "bad_value", "cursor"), ("orders?limit=0", "bad_value", "limit"),
