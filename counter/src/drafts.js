@@ -266,8 +266,8 @@ export function createSlot({
   }
 
   /* Submits the open order. It ends as `done` or `unknown`, or else it is open again and this throws the refusal.
-   * `about` is as for withApproval(). */
-  slot.submit = async (body, about) => {
+   * `about` and `needs` are as for withApproval(). */
+  slot.submit = async (body, about, needs) => {
     const { order } = slot
     const { path } = callOf(order.data)
     const send = approval => insist(options => call('POST', path, { ...body, order_no: order.no, approval }, options))
@@ -280,7 +280,7 @@ export function createSlot({
         await insist(options => put(order, options)) // CT2
         if (order.phase === 'done') return
         isSent = true
-        finish(order, await withApproval(approval => withShift(() => send(approval)), about))
+        finish(order, await withApproval(approval => withShift(() => send(approval)), about, needs))
       } catch (error) {
         if (order.phase === 'done') return
         if (isSent && [...UNSETTLED, 'order_conflict'].includes(refusal(error).code)) {

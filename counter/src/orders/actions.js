@@ -103,7 +103,7 @@ async function submit({ amount }) {
   while (proof && slot.order === order && order.phase === 'open' && order.data === data) {
     data.quoted = amount
     try {
-      return await slot.submit({ ...body, ...proof }, about)
+      return await slot.submit({ ...body, ...proof }, about, needsProof ? ['manage'] : [])
     } catch (error) {
       if (needsProof && (error.param === 'amount' || error.code === 'refund_exceeds_sale')) {
         requote()
@@ -146,7 +146,7 @@ async function sendCancel({ order_no: no, order_lane: lane, order_day: day, verb
     })
   const about = subject(() => t('撤销', 'Cancel'), amount)
   const send = approval => withShift(() => insist(options => post(approval, options)))
-  const answer = await withApproval(send, about).catch(error => {
+  const answer = await withApproval(send, about, verb === 'top_up' ? ['manage'] : []).catch(error => {
     throw error.code === 'unreachable' ? CANCEL_UNKNOWN : error
   })
   await refresh()

@@ -1,6 +1,6 @@
 // Lets a colleague approve one request for which the employee lacks a right (CT6).
 import { mistake } from '../api.js'
-import { session } from '../session.js'
+import { may, session } from '../session.js'
 import { RIGHTS, html, t } from '../shared.js'
 import { PinPad, ask, takePin } from './dialog.js'
 
@@ -19,8 +19,10 @@ export function StaffChoices({ form, staff }) {
   </div>`
 }
 
-function askApproval(right, about, error, chosen) {
-  const staff = session.value.staff.filter(one => one.has_pin && one.rights.includes(right))
+/* A request has one approver, who must have all the rights that the employee lacks. */
+function askApproval(rights, about, error, chosen) {
+  const staff = session.value.staff.filter(one => one.has_pin && rights.every(right => one.rights.includes(right)))
+  const names = () => rights.map(right => `“${RIGHTS[right]()}”`).join(t('和', ' and '))
   if (staff.length === 0)
     throw mistake(
       '本店没有可以授权此操作的员工，请联系总部。',
@@ -29,14 +31,14 @@ function askApproval(right, about, error, chosen) {
   return ask({
     title: () => t('请店长授权', 'A manager approves'),
     action: () => t('授权', 'Approve'),
-    fields: { staff: chosen ?? staff[0].staff, pin: '' },
+    fields: { staff: (staff.find(one => one.staff === chosen) ?? staff[0]).staff, pin: '' },
     error,
     body: form => html`<div class="stack">
       ${about && html`<p class="banner limited"><b>${about()}</b></p>`}
       <p>
         ${t(
-          `此操作需要“${RIGHTS[right]()}”权限，授权仅限本次。`,
-          `This needs the right “${RIGHTS[right]()}”. The approval counts only this once.`,
+          `此操作需要${names()}权限，授权仅限本次。`,
+          `This needs the ${rights.length > 1 ? 'rights' : 'right'} ${names()}. The approval counts only this once.`,
         )}
       </p>
       <${StaffChoices} form=${form} staff=${staff} />
@@ -47,18 +49,19 @@ function askApproval(right, about, error, chosen) {
 }
 
 /* Calls `send(approval)`, at first without one. Throws the host's refusal if nobody approves. `about()` says
- * what is approved, so that a cashier cannot ask for one thing and send another. */
-export async function withApproval(send, about) {
+ * what is approved, so that a cashier cannot ask for one thing and send another. The host names one missing right at a
+ * time, so `needs` lists those that the caller already knows of. */
+export async function withApproval(send, about, needs = []) {
+  const rights = new Set(needs.filter(right => !may(right)))
   let approval
-  let right
   for (;;) {
     try {
       return await send(approval)
     } catch (error) {
       const isAboutApprover = approval && error.param === 'approval'
       if (error.code !== 'approval_required' && !isAboutApprover) throw error
-      right = error.right ?? right
-      approval = await askApproval(right, about, approval && error, isAboutApprover ? approval.staff : undefined)
+      if (error.right) rights.add(error.right)
+      approval = await askApproval([...rights], about, approval && error, isAboutApprover && approval.staff)
       if (!approval) throw error
     }
   }

@@ -63,7 +63,9 @@ class OrdersPage(PageCase):
         page, card, locked = self.page, self.member(), self.member(pin=PIN)
         txn, top_up = self.sale(card), self.order("top-ups", card_no=locked, paid=10005, tender="cash")
         self.chain.staff("add", "0101", "8", "--name", "小林", "--rights", "sell")
-        self.manager.expect(200, "PUT staff/8/pin", {"pin": PIN})
+        self.chain.staff("add", "0101", "9", "--name", "小赵", "--rights", "refund")
+        for staff in "89":
+            self.manager.expect(200, f"PUT staff/{staff}/pin", {"pin": PIN})
         page.click("Lock")
         self.sign_in("小林")
 
@@ -89,6 +91,7 @@ class OrdersPage(PageCase):
         page.look("orders-refund")
         self.confirm("¥120.92")
         page.see(f"Refund ¥120.92 · Sale {txn}", "dialog")
+        self.assertIn("小赵", page.text("dialog"))
         page.press(MANAGER_PIN, "Enter")
         page.see("¥120.90", ".outcome .payout")
         page.reload()
@@ -108,6 +111,7 @@ class OrdersPage(PageCase):
             page.see("card's PIN", "dialog")
             page.press(pin, "Enter")
             page.see("A manager approves", "dialog")
+            self.assertNotIn("小赵", page.text("dialog"))  # a manager would have to approve after them
             kept = page.js("return location.href + JSON.stringify(localStorage)")
             self.assertNotIn(locked, str(self.drafts()) + kept)
             page.press(MANAGER_PIN, "Enter")
