@@ -7,13 +7,14 @@ import { ask, askNumber } from '../parts/dialog.js'
 import { warn } from '../parts/notice.js'
 import { askPin } from '../sell/checkout.js'
 import { hasItems, setMember } from '../sell/sale.js'
-import { health } from '../session.js'
-import { go, html, money, t } from '../shared.js'
+import { health, session } from '../session.js'
+import { go, html, money, t, watch } from '../shared.js'
 import { withShift } from '../shift/actions.js'
 import { Payout, isCashRounded, undoing } from './payout.js'
 import { askProof } from './proof.js'
 import {
   choose,
+  draft,
   hasChoice,
   inProgress,
   isOwn,
@@ -41,8 +42,8 @@ const CANCELLED_BEFORE = mistake(
   'This order was cancelled before. Do not hand over or collect the money again.',
 )
 const CANCEL_UNKNOWN = mistake(
-  '还不知道是否已撤销，先不要退钱。主机恢复后，请重新打开这张小票查看。',
-  'The cancel has no result yet, so hand over nothing. Open this receipt again when the host answers.',
+  '还不知道是否已撤销，先不要退钱。主机恢复后，如已撤销会自动显示结果；没有显示的，请再撤销一次。',
+  'The cancel has no result yet, so hand over nothing. If none appears when the host answers, cancel again.',
 )
 
 /* Runs one action at a time, and shows its refusal beside the receipt. */
@@ -136,22 +137,45 @@ const askCancel = receipt =>
     </div>`,
   })
 
-/* A cancel needs no draft: it has its order's number, so the host does it only once. */
-async function sendCancel({ order_no: no, order_lane: lane, order_day: day, verb, amount }) {
-  let mayBeOurs = false
-  const post = (approval, options) =>
-    call('POST', `/orders/${encodeURIComponent(no)}/cancel`, { verb, lane, day, approval }, options).catch(error => {
-      mayBeOurs ||= error.code === 'unreachable'
-      throw error
-    })
-  const about = subject(() => t('撤销', 'Cancel'), amount)
-  const send = approval => withShift(() => insist(options => post(approval, options)))
-  const answer = await withApproval(send, about, verb === 'top_up' ? ['manage'] : []).catch(error => {
+const postCancel = ({ order_no: no, order_lane: lane, order_day: day, verb }, approval, options) =>
+  call('POST', `/orders/${encodeURIComponent(no)}/cancel`, { verb, lane, day, approval }, options)
+
+/* Shows the result of the draft's cancel, if the order is cancelled by now. Any lane gets the first answer again, but
+ * only the lane that has cancelled the order hands out the money. */
+async function lookUpCancel() {
+  const { order } = slot
+  const read = txn => call('GET', `/receipts/${txn}`, undefined, { isPoll: true })
+  const receipt = await read(order.data.txn)
+  if (receipt.state !== 'cancelled') return
+  const isOurs = receipt.cancel_txn && (await read(receipt.cancel_txn)).lane === session.value.lane
+  const cancelled = isOurs ? await postCancel(receipt) : null
+  if (slot.order !== order || opened.txn !== receipt.txn || opened.cancelled) return
+  if (!isOurs) slot.dismiss()
+  Object.assign(opened, { receipt, cancelled, error: isOurs ? null : CANCELLED_BEFORE })
+}
+
+const awaitsCancel = () =>
+  draft().isCancel && opened.receipt?.txn === draft().txn && !opened.cancelled && !opened.isBusy && !isHostDown.value
+
+// The page was reloaded, or the answer was lost. A request that arrives late adds an entry.
+watch([awaitsCancel, () => health.value?.seq.stored], ([awaits]) => awaits && lookUpCancel().catch(refusal))
+
+/* A cancel has its order's number, so the host does it only once. The draft only brings its result back (CT3). */
+async function sendCancel(receipt) {
+  const { order } = slot
+  const about = subject(() => t('撤销', 'Cancel'), receipt.amount)
+  const send = approval => withShift(() => insist(options => postCancel(receipt, approval, options)))
+  Object.assign(order.data, { txn: receipt.txn, isCancel: true })
+  await slot.saveNow()
+  if (slot.order !== order || order.phase !== 'open') return
+  const answer = await withApproval(send, about, receipt.verb === 'top_up' ? ['manage'] : []).catch(error => {
     throw error.code === 'unreachable' ? CANCEL_UNKNOWN : error
   })
   await refresh()
-  if (answer.replayed && !mayBeOurs) throw CANCELLED_BEFORE
-  if (answer.reversed) opened.cancelled = answer
+  if (answer.replayed && slot.order !== order) throw CANCELLED_BEFORE
+  if (answer.replayed) await lookUpCancel()
+  else if (answer.reversed) opened.cancelled = answer
+  else slot.dismiss()
 }
 
 export async function cancel() {
@@ -162,8 +186,8 @@ export async function cancel() {
 
 /* The cashier has seen the result (CT3). */
 export function dismiss() {
-  if (opened.cancelled) opened.cancelled = null
-  else slot.dismiss()
+  opened.cancelled = null
+  slot.dismiss()
 }
 
 /* Goes on to the sale of the new goods, for the same member. A sale that is in progress stays as it is. */

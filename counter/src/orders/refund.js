@@ -12,13 +12,14 @@ const FETCH_MS = 10_000 // the host may have to ask HQ
 
 export const FINISH_FIRST = mistake('请先处理完这笔退款。', 'Finish this refund first.')
 
-const noChoice = () => ({ lines: [], amount: null, isAll: false })
+const noChoice = () => ({ lines: [], amount: null, isAll: false, isCancel: false })
 
 /* A refund's draft has the receipt's `txn`, its `cause`, `toCard`, and one of these choices:
  *
- *   lines    `{line, qty}` for the goods that come back
- *   amount   money without goods, or uses of a package
- *   isAll    what the host pays if nothing is named: the rest of a sale, of a top-up, or of a membership's days
+ *   lines      `{line, qty}` for the goods that come back
+ *   amount     money without goods, or uses of a package
+ *   isAll      what the host pays if nothing is named: the rest of a sale, of a top-up, or of a membership's days
+ *   isCancel   no refund: the lane may have cancelled the receipt's order, and nobody has dismissed that result
  *
  * `quoted` is the amount of the last attempt. */
 export const slot = createSlot({
@@ -26,7 +27,7 @@ export const slot = createSlot({
   path: '/refunds',
   screen: () => '/orders',
   blank: () => ({ txn: null, ...noChoice(), cause: 'customer', toCard: false, quoted: null }),
-  isBlank: data => data.lines.length === 0 && data.amount === null && !data.isAll,
+  isBlank: data => data.lines.length === 0 && data.amount === null && !data.isAll && !data.isCancel,
 })
 
 export const draft = () => slot.order.data
@@ -207,7 +208,10 @@ watch(
 // A result that has ended, here or in another tab, has changed the receipt.
 watch(
   () => slot.order,
-  (_, before) => before.phase === 'done' && opened.txn && refresh(),
+  (_, before) => {
+    opened.cancelled = null
+    if (before.phase === 'done' && opened.txn) refresh()
+  },
 )
 
 watch(

@@ -207,6 +207,28 @@ class OrdersPage(PageCase):
         self.dismiss("¥5.00")
         page.see("Refunded so far\n¥35.00", ".receipt")
 
+    def test_a_cancel_s_cash_is_handed_out_once(self):
+        page, card = self.page, self.member()
+        ours, theirs = self.sale(card), self.sale(card)
+
+        def cancel(txn, fault, times):
+            self.open(txn)
+            page.lose("POST /v1/orders", fault, times)
+            page.press("Delete")
+            page.click("Yes, cancel it")
+            wait_until(lambda: page.js("return network.hits"))
+
+        cancel(ours, "answer", 1000)
+        page.reload()
+        self.dismiss("Hand out in cash (rounded)\n¥128.50")
+        self.assertEqual(self.drafts(), [])
+
+        cancel(theirs, "request", 1000)
+        self.manager.expect(200, f"POST orders/{self.receipt(theirs)['order_no']}/cancel", {"verb": "sale"})
+        page.js("network.fault = null")
+        page.see("Do not hand over", ".receipt .refusal")
+        wait_until(lambda: self.drafts() == [])
+
     def test_another_store_s_receipt_is_refunded_by_amount(self):
         page, card = self.page, self.number("62005550")
         self.chain.till("0102", "POST", "/v1/cards", {"card_no": card})
