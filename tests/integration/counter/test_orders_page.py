@@ -1,7 +1,10 @@
 """The counter's screen Orders in Chromium: by keyboard, by touch on a handheld, and with lost answers."""
 
+import os
+
 import pytest
 
+import old_system
 from counter_case import MANAGER, MANAGER_PIN, PIN, WRONG
 from counter_page import DESKTOP, HANDHELD
 from counter_page_case import LONG_NAME, RULES, TEA, PageCase, PageChain
@@ -17,7 +20,7 @@ window.print = () => papers.push(drawn.splice(0).join(' '))
 return import('/src/print/print.js').then(({ printing }) => (printing.by = arguments[0]))"""
 
 
-@pytest.mark.slow(seconds=40)
+@pytest.mark.slow(seconds=50)
 class OrdersPage(PageCase):
     rules = {**RULES, "tiers": [{"name": "gold"}],
              "packages": [{"id": "cuts", "name": "十次剪发", "uses": 10, "list": 5000, "price": 40000}],
@@ -172,6 +175,31 @@ class OrdersPage(PageCase):
         page.see("Collect in cash", ".outcome")
         page.tap("Done")
         self.assertEqual([self.receipt(txn)["refunded"] for txn in (use, package, year)], [5000, 32000, 0])
+
+    def test_an_imported_package_is_cancelled(self):
+        page, card = self.page, self.number("62005550")
+        cards, packages = (old_system.write_csv(os.path.join(self.chain.dir, name), rows) for name, rows in {
+            "cards.csv": [("卡号", "门店", "余额"), (card, "0101", 1)],
+            "packages.csv": [old_system.PACKAGE_HEADINGS, (card, "K1", "cuts", 10, 5, 400, "")]}.items())
+        old_system.run(self.chain, "run", cards, "--packages", packages, *old_system.REASON)
+        wait_until(lambda: self.manager.ask("POST sales", {"order_no": card, "card_no": card, "package": "cuts",
+                                                           "uses": 1})[0] == 201)
+
+        page.click("Orders")
+        page.wait_for(".day")
+        page.scan(card)
+        page.click("十次剪发", "dialog b")
+        page.click("Cancel the package")
+        page.see("¥160.00", ".causes")
+        page.see("Uses that end\n4", ".payout")
+        page.look("orders-imported", ["en"])
+        self.assertNotIn("counts as spent", page.text(".receipt"))
+        self.confirm("¥150.00")
+        page.see("shows the card", "dialog")
+        page.scan(card)
+
+        self.dismiss("Hand out in cash\n¥150.00")
+        self.assertEqual(self.till("POST cards/search", {"card_no": card})["accounts"][0]["packages"], [])
 
     def test_no_fault_refunds_twice(self):
         page, card = self.page, self.member()
