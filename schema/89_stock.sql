@@ -7,43 +7,106 @@
 --   B190 A level is the sum of its movements' changes. A count's change makes the sum up to that count equal to what
 --        was counted, in whatever order HQ has booked or repaired the entries.
 
--- Computes the change of each count again that is not before one of these movements, and corrects the levels (B190).
--- Each OFFSET 0 makes the planner look up one article by index, once.
-CREATE OR REPLACE FUNCTION trib.settle_counts(added trib.stock_movement[]) RETURNS void LANGUAGE plpgsql AS $$
+-- Returns the article's first saved count after this position, if it has one.
+CREATE OR REPLACE FUNCTION trib.count_after(store integer, sku text, after bigint)
+RETURNS SETOF trib.stock_movement
+LANGUAGE sql STABLE AS $$
+	SELECT *
+	FROM trib.stock_movement c
+	WHERE (c.store, c.sku) = ($1, $2) AND c.action = 'count' AND c.position > $3
+	ORDER BY c.position
+	LIMIT 1
+$$;
+
+-- Returns these new counts with their changes (B190). All other movements must be saved already.
+--
+-- The level before a count follows backwards from the next saved count, or else from the present level. So this reads
+-- only movements after a count, and each of them once. `since` is their sum up to the next count, new or saved.
+-- OFFSET 0 makes the planner compute it once.
+CREATE OR REPLACE FUNCTION trib.with_changes(counts trib.stock_movement[])
+RETURNS trib.stock_movement[]
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
-	WITH counts AS MATERIALIZED (
-		SELECT c.store, c.sku, c.position, c.change AS was,
-			c.counted - coalesce(p.counted, 0) - (
-				SELECT coalesce(sum(m.change), 0)
-				FROM trib.stock_movement m
-				WHERE (m.store, m.sku) = (c.store, c.sku)
-					AND m.position > coalesce(p.position, 0) AND m.position < c.position
-			) AS change
-		FROM (SELECT store, sku, min(a.position) AS first FROM unnest(added) a GROUP BY store, sku) a
-		CROSS JOIN LATERAL (
-			SELECT *
-			FROM trib.stock_movement c
-			WHERE (c.store, c.sku) = (a.store, a.sku) AND c.action = 'count' AND c.position >= a.first
+	RETURN ARRAY(
+		WITH placed AS (
+			SELECT c.*, n.position AS next_count,
+				least(n.position, lead(c.position) OVER w, 9223372036854775807) AS until,
+				coalesce(
+					n.counted - n.change,
+					(SELECT level FROM trib.stock_level WHERE store = c.store AND sku = c.sku),
+					0
+				) AS last_level
+			FROM unnest(counts) c
+			LEFT JOIN LATERAL trib.count_after(c.store, c.sku, c.position) n ON true
+			WINDOW w AS (PARTITION BY c.store, c.sku ORDER BY c.position)
+		)
+		SELECT (
+			store, business_day, c.position, at,
+			counted - coalesce(
+				lag(counted + since) OVER (w ORDER BY c.position), last_level - sum(since) OVER w
+			),
+			counted, sku, action
+		)::trib.stock_movement
+		FROM placed c, LATERAL (
+			SELECT coalesce(sum(m.change), 0) AS since
+			FROM trib.stock_movement m
+			WHERE (m.store, m.sku) = (c.store, c.sku) AND m.position > c.position AND m.position < c.until
 			OFFSET 0
-		) c
-		LEFT JOIN LATERAL (
-			SELECT p.position, p.counted
-			FROM trib.stock_movement p
-			WHERE (p.store, p.sku) = (c.store, c.sku) AND p.action = 'count' AND p.position < c.position
-			ORDER BY p.position DESC
-			LIMIT 1
-		) p ON true
+		) s
+		WINDOW w AS (PARTITION BY store, sku, next_count)
+	);
+END
+$$;
+
+-- Saves those of the movements that are new. Each adds its change to its article's level. But if a later count was
+-- saved before this call, the level stays, and that count's change shrinks instead (B190).
+CREATE OR REPLACE FUNCTION trib.add_movements(moved trib.stock_movement[]) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	WITH new AS (
+		INSERT INTO trib.stock_movement (store, business_day, position, at, change, counted, sku, action)
+		SELECT * FROM unnest(moved)
+		ON CONFLICT DO NOTHING
+		RETURNING *
+	),
+	placed AS (
+		SELECT m.*, n.position AS next_count
+		FROM new m
+		LEFT JOIN LATERAL trib.count_after(m.store, m.sku, m.position) n ON true
 	),
 	corrected AS (
-		UPDATE trib.stock_movement m
-		SET change = c.change
-		FROM counts c
-		WHERE (m.store, m.sku, m.position) = (c.store, c.sku, c.position) AND c.change <> c.was
+		UPDATE trib.stock_movement c
+		SET change = c.change - m.change
+		FROM (
+			SELECT store, sku, next_count, sum(change) AS change
+			FROM placed
+			WHERE next_count IS NOT NULL
+			GROUP BY store, sku, next_count
+		) m
+		WHERE (c.store, c.sku, c.position) = (m.store, m.sku, m.next_count)
 	)
-	UPDATE trib.stock_level l
-	SET level = l.level + c.more
-	FROM (SELECT store, sku, sum(change - was) AS more FROM counts GROUP BY store, sku) c
-	WHERE (l.store, l.sku) = (c.store, c.sku) AND c.more <> 0;
+	INSERT INTO trib.stock_level AS l (
+		store, sku, level, count_position, counted_at, off_sale_position, is_off_sale
+	)
+	SELECT m.store, m.sku, coalesce(sum(m.change) FILTER (WHERE m.next_count IS NULL), 0),
+		coalesce(max(m.position) FILTER (WHERE m.action = 'count'), 0),
+		(array_agg(m.at ORDER BY m.position DESC) FILTER (WHERE m.action = 'count'))[1],
+		coalesce(max(m.position) FILTER (WHERE m.action IN ('off_sale', 'on_sale')), 0),
+		coalesce(max(m.position) FILTER (WHERE m.action = 'off_sale'), 0)
+			> coalesce(max(m.position) FILTER (WHERE m.action = 'on_sale'), 0)
+	FROM placed m
+	GROUP BY m.store, m.sku
+	ON CONFLICT (store, sku) DO UPDATE
+	SET level = l.level + excluded.level,
+		count_position = greatest(l.count_position, excluded.count_position),
+		counted_at = CASE
+			WHEN excluded.count_position > l.count_position THEN excluded.counted_at
+			ELSE l.counted_at
+		END,
+		off_sale_position = greatest(l.off_sale_position, excluded.off_sale_position),
+		is_off_sale = CASE
+			WHEN excluded.off_sale_position > l.off_sale_position THEN excluded.is_off_sale
+			ELSE l.is_off_sale
+		END;
 END
 $$;
 
@@ -75,38 +138,8 @@ BEGIN
 	GROUP BY store, n1
 	ON CONFLICT DO NOTHING;
 
-	-- If the reports are summed again, the movements are there already.
-	WITH new AS (
-		INSERT INTO trib.stock_movement (store, business_day, position, at, change, counted, sku, action)
-		SELECT * FROM unnest(moved)
-		ON CONFLICT DO NOTHING
-		RETURNING *
-	)
-	INSERT INTO trib.stock_level AS l (
-		store, sku, level, count_position, counted_at, off_sale_position, is_off_sale
-	)
-	SELECT m.store, m.sku, sum(m.change),
-		coalesce(max(m.position) FILTER (WHERE m.action = 'count'), 0),
-		(array_agg(m.at ORDER BY m.position DESC) FILTER (WHERE m.action = 'count'))[1],
-		coalesce(max(m.position) FILTER (WHERE m.action IN ('off_sale', 'on_sale')), 0),
-		coalesce(max(m.position) FILTER (WHERE m.action = 'off_sale'), 0)
-			> coalesce(max(m.position) FILTER (WHERE m.action = 'on_sale'), 0)
-	FROM new m
-	GROUP BY m.store, m.sku
-	ON CONFLICT (store, sku) DO UPDATE
-	SET level = l.level + excluded.level,
-		count_position = greatest(l.count_position, excluded.count_position),
-		counted_at = CASE
-			WHEN excluded.count_position > l.count_position THEN excluded.counted_at
-			ELSE l.counted_at
-		END,
-		off_sale_position = greatest(l.off_sale_position, excluded.off_sale_position),
-		is_off_sale = CASE
-			WHEN excluded.off_sale_position > l.off_sale_position THEN excluded.is_off_sale
-			ELSE l.is_off_sale
-		END;
-
-	PERFORM trib.settle_counts(moved);
+	PERFORM trib.add_movements(ARRAY(SELECT m FROM unnest(moved) m WHERE m.action <> 'count'));
+	PERFORM trib.add_movements(trib.with_changes(ARRAY(SELECT m FROM unnest(moved) m WHERE m.action = 'count')));
 END
 $$;
 

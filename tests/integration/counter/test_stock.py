@@ -5,6 +5,7 @@ Each test has articles of its own. Levels are in pieces."""
 import datetime
 import json
 import pathlib
+import random
 
 import pytest
 
@@ -120,6 +121,40 @@ class Stock(StockCase):
                           ("redemption", -1000), ("redemption", 1000), ("return", 2000), ("return", -2000),
                           ("return", 1000), ("return", 2000)])
         self.assertTrue(self.chain.tribctl("journal", "verify", node=self.host)["ok"])
+
+    def sum_steps(self, steps, query):
+        """Give HQ's sums these steps of (sku, position, enum stock_cause, quantity) for a store that does not exist,
+        and return the query's rows. No host can deliver its entries in a chosen order. Nothing is committed."""
+        script = pathlib.Path(self.chain.dir, "steps.sql")
+        script.write_text("BEGIN; SET enable_seqscan = off; SET jit = off;" + "".join(
+            "DO $$ BEGIN PERFORM trib.add_stock(ARRAY[" + ", ".join(
+                f"('stock', 999, current_date, '{sku:0>25}', NULL, NULL, {position}, 0, {cause}, {qty}, 0)"
+                for sku, position, cause, qty in step) + "]::trib.report_row[]); END $$;" for step in steps) + query)
+        return self.chain.sql(f"\\i {script}")
+
+    def test_counts_have_the_same_differences_in_any_order_of_summing(self):
+        dice, levels, moved, changes = random.Random(1), dict.fromkeys("ABC", 0), [], []
+        for position in range(1, 200):
+            sku, is_count, qty = dice.choice("ABC"), dice.random() < 0.3, dice.randrange(100)
+            moved.append((sku, position, 2 if is_count else 1, qty))
+            changes.append(qty - levels[sku] if is_count else qty)
+            levels[sku] += changes[-1]
+        dice.shuffle(moved)
+
+        rows = self.sum_steps([moved[at:at + 30] for at in range(0, len(moved), 25)],  # some come twice
+                              "SELECT change FROM trib.stock_movement WHERE store = 999 ORDER BY position;"
+                              "SELECT level FROM trib.stock_level WHERE store = 999 ORDER BY sku")
+
+        self.assertEqual([int(value) for value, in rows], [*changes, *levels.values()])
+
+    def test_a_count_and_a_late_sale_do_not_read_an_article_s_history(self):
+        history = [("A", position, 6, -1) for position in range(2, 1000)]
+
+        (fetched,), = self.sum_steps([history, [("A", 1000, 2, 5)], [("A", 1, 6, -1)]],
+                                     "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables"
+                                     " WHERE relname = 'stock_movement'")
+
+        self.assertLess(int(fetched), 20)
 
     def test_a_record_needs_a_key_and_is_made_once(self):
         def post(key, **pieces):
