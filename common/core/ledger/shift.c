@@ -2,6 +2,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
+#include "common/core/ledger/folding.h"
 
 bool entry_payment(const Trib__V1__Entry *e, size_t i, struct payment *ret)
 {
@@ -114,4 +115,18 @@ static const char *fault(const Trib__V1__Entry *e)
 	return e->has_account ? "a shift must name no account" : NULL;
 }
 
-const struct entry_kind kind_shift = { .zh = "班次", .is_from_store = true, .fault = fault };
+/* It posts nothing. But HQ decodes it in SQL, field by field, so padding could stop the reports' worker. */
+static int fold(struct folding *f)
+{
+	const Trib__V1__Entry *e = f->e;
+
+	if (e->base.n_unknown_fields > 0 || e->shift->base.n_unknown_fields > 0 ||
+	    (e->in_shift != NULL && e->in_shift->base.n_unknown_fields > 0))
+		return fold_refuse(f, "a shift's entry has unknown fields");
+	return 0;
+}
+
+const struct entry_kind kind_shift = { .zh = "班次",
+				       .is_from_store = true,
+				       .fault = fault,
+				       .fold = fold };

@@ -426,6 +426,26 @@ static void an_unknown_kind_may_not_move_anything(void **state)
 	assert_int_equal(s->fold.n_totals, 0);
 }
 
+static void a_padded_shift_is_refused(void **state)
+{
+	struct store *s = *state;
+	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
+	Trib__V1__Shift shift = TRIB__V1__SHIFT__INIT;
+	Trib__V1__ShiftRef ref = TRIB__V1__SHIFT_REF__INIT;
+	ProtobufCMessage *parts[] = { &e.base, &shift.base, &ref.base };
+	const char *why;
+
+	e.body_case = TRIB__V1__ENTRY__BODY_SHIFT;
+	e.shift = &shift;
+	e.in_shift = &ref;
+	assert_int_equal(fold_entry(&e, &s->fold, &why), 0);
+	for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
+		parts[i]->n_unknown_fields = 1;
+		assert_int_equal(fold_entry(&e, &s->fold, &why), ERR_INVALID);
+		parts[i]->n_unknown_fields = 0;
+	}
+}
+
 static void names_are_those_of_the_reporting_views(void **state)
 {
 	(void)state;
@@ -464,6 +484,7 @@ int main(void)
 		TEST(an_entry_that_lies_moves_what_it_books_or_is_refused),
 		TEST(a_kind_that_moves_nothing_has_no_effects),
 		TEST(an_unknown_kind_may_not_move_anything),
+		TEST(a_padded_shift_is_refused),
 		TEST(names_are_those_of_the_reporting_views),
 	};
 
