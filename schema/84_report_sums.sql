@@ -1,14 +1,7 @@
 -- Keeps the sums behind the reports. docs/internals/reports.md has the design.
 --
---   trib.report_entries() ──> trib-hq folds them into rows ──> trib.add_to_reports() ──> trib.report_sum
---                                                                                        trib.account_sum
---                                                                                        trib.account_busy_day
---                                                                                        trib.account_opening
---                                                                                        trib.order_key
---                                                                                        trib.saved_charge
---                                                                                        trib.shift_entry
---                                                                                        trib.shift_cash
---                                                                                        trib.stock_movement
+--   trib.report_entries() ──> trib-hq folds them into rows ──> trib.add_to_reports() ──> trib.report_sum, and the other
+--                                                                                        tables of trib.clear_reports()
 --
 -- trib-hq plans these statements once, with nested loops only. So none of them joins two large CTEs.
 --
@@ -356,5 +349,24 @@ BEGIN
 	FROM unnest(added)
 	WHERE topic = 'number'
 	ON CONFLICT DO NOTHING;
+END
+$$;
+
+-- Empties each table that the worker fills from the entries, so that it sums the whole history again. Locks these
+-- tables exclusively.
+CREATE OR REPLACE FUNCTION trib.clear_reports() RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	TRUNCATE trib.report_cursor, trib.report_skipped, trib.report_sum,
+		trib.account_sum, trib.account_busy_day, trib.account_opening, trib.order_key, trib.saved_charge,
+		trib.shift_entry, trib.shift_cash, trib.stock_movement, trib.stock_note, trib.stock_level;
+END
+$$;
+
+-- A migration cannot call that function, so it asks for the call by a cursor of store -1.
+DO $$
+BEGIN
+	IF EXISTS (SELECT FROM trib.report_cursor WHERE store = -1) THEN
+		PERFORM trib.clear_reports();
+	END IF;
 END
 $$;

@@ -290,6 +290,28 @@ class Hosts(StockCase):
         self.chain.wait_booked()
         self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
 
+    def test_a_migration_can_have_the_history_summed_again(self):
+        def sums():
+            self.at_hq("KEY")
+            return [sorted(self.chain.sql(f"SELECT * FROM book.{view}"))
+                    for view in ("stock", "stock_movement", "shift", "sales_day")]
+
+        card = self.card()
+        self.manager.expect(201, "POST sales", {"order_no": card, "card_no": card, "lines": lines(KEY=2),
+                                                "tenders": [{"type": "cash", "amount": 2000}]})
+        self.record("count", KEY=5)
+        before = sums()
+        self.chain.kill(self.chain.hq())
+
+        try:
+            self.chain.sql("INSERT INTO trib.report_cursor VALUES (-1, 0, 0)")
+            self.chain.sql(f"\\i {pathlib.Path(__file__).parents[3] / 'schema/84_report_sums.sql'}")
+            left = self.chain.sql("SELECT store FROM trib.report_cursor UNION SELECT store FROM trib.stock_level")
+        finally:
+            self.chain.start(self.chain.hq())
+
+        self.assertEqual((left, sums()), ([], before))
+
     def test_another_store_s_refund_moves_nothing(self):
         sale = self.sell(self.member(), ALL=5)
         self.chain.wait_booked()

@@ -312,7 +312,7 @@ class Figures(ReportCase):
             return [sorted(self.chain.sql(f"SELECT * FROM trib.{table}")) for table in tables]
         before = sums()
         self.chain.kill(self.chain.hq())
-        self.chain.sql("TRUNCATE trib.report_cursor, " + ", ".join(f"trib.{table.split()[0]}" for table in tables))
+        self.chain.sql("SELECT trib.clear_reports()")
 
         lacking = self.chain.sql("SELECT trib.report('members', r, 1, false)->'unsummed_count' ="
                                  " (SELECT to_jsonb(sum(booked_seq)) FROM trib.incarnation)"
