@@ -347,6 +347,8 @@ $$;
 --
 -- Top-ups that were paid together take part with their sum, because their `payment_ref` may only name their list. A
 -- line that names no store of ours takes part only if its merchant has one store.
+--
+-- `slot` counts periods of ten minutes. Without it, the join would compare all of a store's payments of one amount.
 CREATE OR REPLACE FUNCTION trib.pairs_by_time(b trib.bill, m trib.merchant)
 RETURNS SETOF trib.bill_result
 LANGUAGE sql STABLE AS $$
@@ -369,12 +371,13 @@ LANGUAGE sql STABLE AS $$
 	p AS MATERIALIZED (
 		SELECT id, store, incarnation, seq, is_cancelled, date_trunc('second', at) AS at,
 			coalesce(joint_amount, amount) AS amount, coalesce(received_by, store) AS receiver,
-			unnest(ARRAY[store, received_by]) AS named
+			unnest(ARRAY[store, received_by]) AS named, floor(extract(epoch FROM at) / 600)::bigint AS slot
 		FROM near
 		WHERE NOT is_paired AND joint_with IS NULL
 	),
 	l AS MATERIALIZED (
 		SELECT l.line, l.at, l.amount,
+			floor(extract(epoch FROM l.at) / 600)::bigint + unnest(ARRAY[-1, 0, 1]) AS slot,
 			coalesce(s.store, (SELECT min(store) FROM covered HAVING count(*) = 1)) AS named
 		FROM trib.bill_line l
 		LEFT JOIN trib.store s ON s.code = l.shop
@@ -387,7 +390,7 @@ LANGUAGE sql STABLE AS $$
 				+ 2000 * p.is_cancelled::integer
 		)::smallint AS rank
 	FROM l
-	JOIN p ON p.named = l.named AND p.amount = l.amount
+	JOIN p ON p.named = l.named AND p.amount = l.amount AND p.slot = l.slot
 	WHERE abs(extract(epoch FROM l.at - p.at)) <= 600
 	ORDER BY rank, l.line, p.store, p.incarnation, p.seq
 $$;
