@@ -213,14 +213,17 @@ SELECT trib.publish_view('discount', 'tributary_report');
 
 -- One row for each receipt line that was sold or returned. A refund takes the article and the employee from its sale,
 -- which may be an entry of another store or of a merged account. OFFSET 0 makes the planner look up that sale once for
--- each entry.
+-- each entry. A login sees the employee only if it sees the selling store.
 CREATE OR REPLACE VIEW book.receipt_line AS
 	SELECT e.store, e.incarnation, e.seq, e.at, e.business_day, e.kind, e.account, e.order_no,
 		(l.x ->> 0)::integer AS line, sold.x ->> 3 AS sku, sold.x ->> 4 AS category, (l.x ->> 1)::bigint AS qty,
 		(l.x ->> 5)::bigint AS list_amount, (l.x ->> 6)::bigint AS selling, (l.x ->> 7)::bigint AS discount,
 		(l.x ->> 2)::bigint AS net, (l.x ->> 8)::bigint AS catalog_amount,
 		e.prices ->> 'approved_by' AS approved_by,
-		coalesce(sold.x ->> 9, sale.prices ->> 'staff') AS staff,
+		CASE
+			WHEN NOT e.prices ? 'of' OR trib.sees_store((e.prices -> 'of' ->> 0)::integer)
+				THEN coalesce(sold.x ->> 9, sale.prices ->> 'staff')
+		END AS staff,
 		CASE
 			WHEN e.prices ? 'of' THEN (
 				SELECT code FROM trib.store WHERE store = (e.prices -> 'of' ->> 0)::integer

@@ -296,7 +296,8 @@ COMMENT ON COLUMN book.receipt_line.discount IS 'What promotions took off, in fe
 COMMENT ON COLUMN book.receipt_line.approved_by IS
 	'The employee who approved the order at a counter. 在收银端授权的员工工号。';
 COMMENT ON COLUMN book.receipt_line.staff IS
-	'The employee of the store sold_in who is credited with it. 业绩所属员工的工号，该员工属于 sold_in 门店。';
+	'The employee of the store sold_in who is credited with it; null if the login may not see that store. '
+	'业绩所属员工的工号，该员工属于 sold_in 门店；无权查看该门店时为空。';
 COMMENT ON COLUMN book.receipt_line.sold_in IS
 	'The store that sold it. A refund may be in another one. 售出门店，退款可能发生在其他门店。';
 COMMENT ON COLUMN book.receipt_line.net IS

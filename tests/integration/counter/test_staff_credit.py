@@ -121,6 +121,13 @@ class Credit(CounterCase):
         self.assertEqual(self.chain.sql("SELECT store, sold_in, staff, net FROM book.receipt_line"
                                         f" WHERE order_no = '{refunds[0]['order_no']}'"),
                          [["0201", "0101", first, "-10000"]])
+        for regions, seen in (("2", ""), ("1, 2", first)):
+            self.assertEqual(self.chain.sql(
+                "BEGIN; CREATE ROLE refunder IN ROLE tributary_report;"
+                f" INSERT INTO trib.region_role SELECT 'refunder', unnest(ARRAY[{regions}]);"
+                " SET SESSION AUTHORIZATION refunder;"
+                f" SELECT sold_in, staff FROM book.receipt_line WHERE order_no = '{refunds[0]['order_no']}'"),
+                [["0101", seen]])
 
     def test_a_walk_in_sale_credits_its_employees_until_it_is_refunded(self):
         first, second, order_no = self.stylist(), self.stylist(), self.number("W")
