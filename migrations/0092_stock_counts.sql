@@ -1,3 +1,3 @@
--- schema: 011adf1cd2cde415ef8ca08543e5732d004b85490d6e86530812c49625c36abd
+-- schema: bd53f666cf1728f96d7a9e2fe053480b433750fd2009967583d2ba2f3720ec43
 -- A count's change is now computed from the level, when its movement is added.
 DROP FUNCTION IF EXISTS trib.settle_counts(trib.stock_movement[]);

@@ -353,6 +353,38 @@ BEGIN
 END
 $$;
 
+-- Returns the journal's rows in which another of the store's incarnations may repeat a walk-in order of that day
+-- (B180). A till repeats an order later, so older days are left out. A number that restarts each day, which has a space
+-- before its lane and day, is accepted only within a day of that day. Each OFFSET 0 makes the planner use the index
+-- that fits its subquery.
+CREATE OR REPLACE FUNCTION trib.rows_with_order(node integer, life integer, number text, of_day date)
+RETURNS TABLE (
+	store integer, incarnation integer, first_seq bigint, kind smallint[], order_no text[], cancels smallint[]
+)
+LANGUAGE plpgsql STABLE ROWS 1 AS $$
+DECLARE
+	last_day date := CASE WHEN strpos(number, ' ') > 0 THEN of_day + 2 ELSE 'infinity' END;
+	wanted integer := trib.key_of(split_part(number, ' ', 1));
+BEGIN
+	RETURN QUERY
+	SELECT j.store, j.incarnation, j.first_seq, j.kind, j.order_no, j.cancels
+	FROM trib.order_key k, LATERAL (
+		SELECT * FROM trib.journal j WHERE j.business_day = k.day AND j.store = k.store OFFSET 0
+	) j
+	WHERE k.key = wanted AND k.day BETWEEN of_day - 1 AND last_day AND k.store = node AND j.incarnation <> life
+	UNION ALL
+	SELECT j.store, j.incarnation, j.first_seq, j.kind, j.order_no, j.cancels
+	FROM trib.report_backlog b, LATERAL (
+		SELECT *
+		FROM trib.journal j
+		WHERE j.store = b.store AND j.incarnation = b.incarnation
+			AND j.first_seq BETWEEN b.from_seq - 511 AND b.to_seq AND j.last_seq >= b.from_seq
+		OFFSET 0
+	) j
+	WHERE b.store = node AND b.incarnation <> life AND j.business_day BETWEEN of_day - 1 AND last_day;
+END
+$$;
+
 -- Records that a late entry is being booked against what `holder` holds, and opens the exceptions that follow from it.
 -- The chain loses `value` and `points` by the entry, or gets them back if they are negative. `refunded` is what the
 -- entry refunded of a receipt that is elsewhere, and `collected` is points debt that had been passed on. `ordered` is
@@ -420,11 +452,10 @@ BEGIN
 			FROM trib.account_entry
 			WHERE of = e.account
 			UNION ALL
-			-- No index finds a walk-in order. A till repeats an order later, so older days are not read.
 			SELECT j.store, j.incarnation, j.first_seq + p - 1, j.kind[p], j.order_no[p], j.cancels[p]
-			FROM trib.journal j, unnest(array_positions(j.order_no, e.order_no)) p
+			FROM trib.rows_with_order(node, life, e.order_no, e.business_day) j,
+				unnest(array_positions(j.order_no, e.order_no)) p
 			WHERE e.account IS NULL
-				AND j.store = node AND j.incarnation <> life AND j.business_day >= e.business_day - 1
 		) o
 		WHERE o.store = node
 			AND o.incarnation <> life

@@ -229,6 +229,12 @@ class InTheBooks(Selling, IncarnationsCase):
 
         self.prove("double_order", "refunded_twice", loss=200)
         self.check_books()
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.report_backlog"))
+        for change in ("", "DELETE FROM trib.report_cursor; DELETE FROM trib.order_key;"):  # summed, and not yet
+            self.assertEqual(self.chain.sql(
+                f"BEGIN; {change} SELECT DISTINCT j.incarnation FROM trib.store s,"
+                f" trib.rows_with_order(s.store, 1, '{late['order_no']}', '{late['business_day']}') j"
+                f" WHERE s.code = '{self.code}'"), [["2"]])
 
     def test_a_sale_in_quarantine_blocks_only_its_own_refunds(self):
         self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT planted CHECK (kind <> 3) NOT VALID")
