@@ -56,7 +56,7 @@ class Members(CounterCase):
     def test_a_member_without_a_card_needs_a_phone_number_and_a_pin(self):
         before = self.stored()
 
-        for body, param in (({"pin": CARD_PIN}, "card_no"),
+        for body, param in (({"pin": CARD_PIN}, "card_no"), ({"member": None}, "card_no"),
                             ({"member": {"name": "李静"}, "pin": CARD_PIN}, "member.phone"),
                             ({"member": {"phone": "13700000001"}}, "pin")):
             self.assertEqual(self.manager.expect("missing_field", "POST cards", body)["param"], param)

@@ -38,7 +38,10 @@ static void check_without_card(struct command_reader *r)
 {
 	struct body_scope *top = &r->body.top;
 
-	if (member_text(r->member, "phone")[0] == '\0')
+	if (r->member == NULL)
+		body_fail(top, "card_no", CODE_MISSING_FIELD,
+			  "is needed, unless there is a member");
+	else if (member_text(r->member, "phone")[0] == '\0')
 		body_fail(top, "member.phone", CODE_MISSING_FIELD,
 			  "a member without card_no needs a phone number and a PIN");
 	else if (r->pin[0] == '\0')
@@ -84,7 +87,7 @@ void handle_cards(struct call *call)
 	fingerprint_text(&r->print, NULL, "account_type", r->command.open.account_type, "default");
 	read_member(r);
 	command_pin(r);
-	if (r->command.card_no == NULL && r->member != NULL)
+	if (r->command.card_no == NULL)
 		check_without_card(r);
 	if (r->member != NULL && body_result(&r->body) == CODE_OK)
 		print_member(r);
