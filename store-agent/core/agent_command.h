@@ -102,7 +102,9 @@ struct agent_command {
 	uint32_t lane;
 	bool is_counter; /* the lane is a counter's */
 	bool is_manager; /* the lane is a manager's, or its employee or approver has STAFF_MANAGE */
-	unsigned lacked_rights; /* enum staff_right: what neither of these has; 0 on a till's lane */
+	/* enum staff_right: what neither of these has. 0 on a till's lane, except that a refund's quote
+	 * has STAFF_MANAGE here if the lane is no manager's. */
+	unsigned lacked_rights;
 	const char *approved_by; /* or NULL */
 	/* The first field that credits somebody who is not on the store's staff; or NULL. It refuses only a
 	 * new order, so a retry still gets its answer after that employee was disabled. */

@@ -2,8 +2,8 @@
  *
  * A quote writes no entry, but it may have to fetch what the refund would fetch: another store's
  * receipt, or the part of a top-up that is elsewhere. That counts against the store's quotas, and takes
- * these things from other stores. So a quote fetches only what changes its answer, and on a counter's
- * lane only with the right that the refund needs. */
+ * these things from other stores. So a quote fetches only what changes its answer, and only with the
+ * right or the lane that the refund needs. */
 #include "common/core/ids.h"
 #include "store-agent/core/agent_internal.h"
 
@@ -30,6 +30,10 @@ enum code agent_limit_refund_quote(const struct agent_case *x, enum code code)
 		x->facts->need.amount = 0; /* HQ is still asked once what became of a lot */
 	if (right == 0 || x->a->link != AGENT_LINK_OPEN)
 		return code;
+	if (!x->c->is_counter && (x->c->lacked_rights & right) != 0) {
+		agent_refuse(x->out, x->c, CODE_FORBIDDEN)->payout = AGENT_PAYOUT_TOP_UP;
+		return CODE_FORBIDDEN;
+	}
 	if (agent_judge_right(x, (enum staff_right)right) != CODE_OK)
 		return CODE_APPROVAL_REQUIRED;
 	/* Without the PIN, HQ grants a store only the lots that it has issued itself (W8). */

@@ -13,7 +13,7 @@ import pytest
 
 from counter_case import MANAGER, MANAGER_PIN, PIN, WHY, WRONG, CounterCase, CounterChain, Device
 from console_case import OneDayChain
-from harness import wait_until
+from harness import http, wait_until
 
 DAY = int(os.environ.get("TRIB_COUNTER_DAY", 7))
 CATALOG = "sku,name,category,price_yuan,points\nTEA,乌龙茶,tea,20,30\nCUP,茶杯,cups,50,\n"
@@ -226,6 +226,10 @@ class Elsewhere(OrdersCase):
         self.chain.wait_booked()
 
         self.assertEqual(self.cashier.expect("approval_required", QUOTE, of)["right"], "manage")
+        url = self.host["url"]
+        code = http(url + "/v1/lanes/pair", "POST", self.host["admin_token"], {"lane": 90})[2]["code"]
+        till = http(url + "/v1/pair", "POST", None, {"code": code})[2]["token"]
+        self.assertEqual(http(url + "/v1/refund-quotes", "POST", till, of)[2]["error"]["code"], "forbidden")
         quote = self.cashier.expect(200, QUOTE, {**of, **self.approval})
 
         self.assertEqual(quote["by_cause"], {"customer": 300000, "merchant": 300000})

@@ -114,6 +114,8 @@ void handle_refund_quotes(struct call *call)
 	c->key = NULL;
 	c->is_quote = true;
 	/* The cashier sees the amount before a manager comes. Only a manager may try a PIN (IC1). */
+	if (!c->is_manager)
+		c->lacked_rights |= STAFF_MANAGE;
 	c->is_manager |= c->pin == AGENT_PIN_ABSENT;
 	command_finish(r);
 }
