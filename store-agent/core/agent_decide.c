@@ -88,6 +88,12 @@ static enum code check_credited(const struct agent_command *c, const struct acco
 	const Trib__V1__AccountType *type = rules_account_type(t->rules, acc->type);
 	struct top_up_limits max = limits_of(type, acc->member != ACCOUNT_WITHOUT_MEMBER);
 
+	/* Otherwise a sale in cash and its refund onto the card would be a top-up. */
+	facts->are_top_ups_forbidden = t->forbids_top_ups && refund_credited(b) > 0;
+	if (facts->are_top_ups_forbidden) {
+		facts->param = "to";
+		return CODE_FORBIDDEN;
+	}
 	if (c->is_manager || refund_credited(b) <= max.top_up_max)
 		return CODE_OK;
 	facts->payable = refund_credited(b);

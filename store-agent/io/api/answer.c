@@ -382,7 +382,8 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 	if (x->code == CODE_LIMIT_EXCEEDED)
 		answer_explain_limits(&x->facts, json_object_get(error, "error"));
 	else if (x->facts.are_top_ups_forbidden)
-		answer_explain_no_top_ups(json_object_get(error, "error"));
+		answer_explain_no_top_ups(x->command->verb == AGENT_VERB_REFUND,
+					  json_object_get(error, "error"));
 	else if (x->facts.is_overfull)
 		answer_explain_overfull(json_object_get(error, "error"));
 	else if (x->facts.membership != MEMBERSHIP_NOT_REFUSED)

@@ -103,8 +103,8 @@ void answer_explain_credit_limit(const struct till_facts *f, json_t *error);
 /* The same for money that comes back to a top-up of which this store holds all. */
 void answer_explain_overfull(json_t *error);
 
-/* The same for a top-up in a store that takes none. */
-void answer_explain_no_top_ups(json_t *error);
+/* The same for a top-up, or a refund onto the card, in a store that takes no top-ups. */
+void answer_explain_no_top_ups(bool is_refund, json_t *error);
 
 /* The same for the sale or the refund of a membership. */
 void answer_explain_membership(enum membership_refusal why, json_t *error);

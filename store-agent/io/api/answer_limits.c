@@ -76,13 +76,18 @@ void answer_explain_credit_limit(const struct till_facts *f, json_t *error)
 	json_object_set_new(error, "message", json_pack("{s:s, s:s}", "zh", zh, "en", en));
 }
 
-void answer_explain_no_top_ups(json_t *error)
+void answer_explain_no_top_ups(bool is_refund, json_t *error)
 {
-	json_object_set_new(error, "message",
-			    json_pack("{s:s, s:s}", "zh",
-				      "本店不办理充值，也不销售次卡。请顾客到其他门店办理。", "en",
-				      "This store takes no top-ups, and sells no packages. "
-				      "Ask the customer to go to another store."));
+	const char *zh = "本店不办理充值，也不销售次卡。请顾客到其他门店办理。";
+	const char *en = "This store takes no top-ups, and sells no packages. "
+			 "Ask the customer to go to another store.";
+
+	if (is_refund) {
+		zh = "本店不办理充值，其他方式支付的款项不能退到卡上。请按原支付方式退款。";
+		en = "This store takes no top-ups, so it cannot put other tenders onto a card. "
+		     "Refund the sale by its own tenders.";
+	}
+	json_object_set_new(error, "message", json_pack("{s:s, s:s}", "zh", zh, "en", en));
 }
 
 void answer_explain_overfull(json_t *error)

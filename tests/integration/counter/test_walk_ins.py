@@ -144,7 +144,12 @@ class AtTheCounter(CounterCase):
             error = self.manager.expect("no_rule", "POST top-ups", {"order_no": self.number(), **top_up, **more})
             self.assertIn("takes no top-ups", error["message"]["en"])
         self.assertEqual(self.chain.till("0101", "POST", "/v1/top-ups", {"order_no": "T", **top_up})[0], 422)
-        self.manager.expect(201, "POST sales", {"order_no": self.number(), "card_no": card, "amount": 100})
+        sale = self.manager.expect(201, "POST sales", {"order_no": self.number(), "card_no": card, "amount": 100,
+                                                       "tenders": [{"type": "other", "amount": 100}]})
+        refund = {"order_no": self.number(), "of": {"txn": sale["txn"]}}
+        error = self.manager.expect("forbidden", "POST refunds", {**refund, "to": "stored_value"})
+        self.assertIn("takes no top-ups", error["message"]["en"])
+        self.manager.expect(201, "POST refunds", refund)
         allow("yes")
         self.manager.expect(201, "POST top-ups", {"order_no": self.number(), **top_up})
 
