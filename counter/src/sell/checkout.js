@@ -146,6 +146,11 @@ function readTender(due, isPart) {
   const mayBePart = given > 0 && draft().received.length < MAX_RECEIVED && (type !== 'cash' || isPart)
   if (given < asked && (!mayBePart || isPaying('package')))
     throw mistake(`实收不足，还差 ${money(asked - given)}。`, `Too little: ${money(asked - given)} is missing.`)
+  if (type === 'cash' && given < asked && draft().received.some(tender => tender.type === 'cash'))
+    throw mistake(
+      '每单只能先收一次部分现金。请收齐余款，或改用其他支付方式。',
+      'An order takes only one part in cash. Collect the rest, or choose another tender.',
+    )
   if (type === 'cash') return { type, amount: given < asked ? given : due, change: Math.max(0, given - asked) }
   if (given > due) throw mistake(`金额不能超过 ${money(due)}。`, `The amount cannot be more than ${money(due)}.`)
   return { type, amount: given, payment_ref: readReference(entry.reference) || undefined }

@@ -128,6 +128,8 @@ class RandomOperations(unittest.TestCase):
         tenders = [[self.random.choice(OTHER_TENDERS), end - begin] for begin, end in zip([0, *cuts], [*cuts, amount])]
         if card and tenders[0][1] < 10000 and self.random.random() < 0.6:
             tenders[0][0] = "stored_value"
+        if len(cash_of(tenders)) == 3:  # a counter takes two
+            tenders[1][0] = "other"
         self.random.shuffle(tenders)
         return tenders
 

@@ -68,6 +68,7 @@ class Shifts(ShiftsCase):
         lane.open_shift(50000)
         mixed = lane.expect(201, "POST sales", self.sale(card, ("stored_value", 1000), ("cash", 2357), ("wechat", 500)))
         two = lane.expect(201, "POST sales", self.sale(card, ("cash", 1009), ("cash", 2008)))
+        lane.expect("bad_value", "POST sales", self.sale(card, *[("cash", 9)] * 3))
         kept, cancelled = (lane.expect(201, "POST sales", self.sale(card, ("cash", fen))) for fen in (10151, 4444))
         top_ups = [lane.expect(201, "POST top-ups", {"order_no": self.number("T"), "card_no": card, "paid": paid,
                                                      "tender": "cash"}) for paid in (20005, 7003, 3001)]

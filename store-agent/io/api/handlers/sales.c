@@ -115,6 +115,7 @@ static void read_tenders(struct command_reader *r, struct sale_command *c)
 	struct fingerprint print;
 	enum body_need needs_amount = r->command.is_quote ? BODY_OPTIONAL : BODY_REQUIRED;
 	bool has_stored_value = false;
+	size_t n_cash = 0;
 	size_t n =
 		body_array(&r->body.top, "tenders", BODY_OPTIONAL, 1, SALE_MAX_TENDERS, &tenders);
 
@@ -131,6 +132,11 @@ static void read_tenders(struct command_reader *r, struct sale_command *c)
 			body_fail(&tender, "type", CODE_BAD_VALUE,
 				  "stored_value may appear only once");
 		has_stored_value |= r->tenders[i].type == tender_words[0];
+		/* Each is rounded down by itself (CT9), so many small ones would empty the drawer. */
+		n_cash += r->tenders[i].type != NULL && strcmp(r->tenders[i].type, "cash") == 0;
+		if (n_cash > 2 && r->command.is_counter)
+			body_fail(&tender, "type", CODE_BAD_VALUE,
+				  "cash may appear only twice at a counter");
 		body_end(&tender);
 	}
 	fingerprint_array_final(&prints, &r->print, "tenders");
