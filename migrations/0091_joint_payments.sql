@@ -1,4 +1,4 @@
--- schema: 635d23edce0b6e0e584e022207a9240f4639644fc641ca931c0b0437cb97abfb
+-- schema: 95011cf565697ebe53986d9d474ba5e2b5e5b97754f92b7b6c00b67a31254443
 -- Top-ups that were paid together are now found by their reference.
 DROP FUNCTION IF EXISTS trib.join_payments(integer, date);
 

@@ -1,3 +1,3 @@
--- schema: bd53f666cf1728f96d7a9e2fe053480b433750fd2009967583d2ba2f3720ec43
+-- schema: d89642bd76dbd8d2a0ac3605848af0e1a63b899d8fb2536873bd22ecc410137f
 -- A count's change is now computed from the level, when its movement is added.
 DROP FUNCTION IF EXISTS trib.settle_counts(trib.stock_movement[]);

@@ -305,7 +305,7 @@ COMMENT ON COLUMN book.receipt_line.net IS
 COMMENT ON COLUMN book.receipt_line.catalog_amount IS
 	'The line at the catalog''s price, in fen, if the counter sold it. '
 	'It differs from list_amount after a price change. '
-	'收银页面售出时按商品目录计的金额（分）；与 list_amount 不同即为改价。';
+	'收银端售出时按商品目录计的金额（分）；与 list_amount 不同即为改价。';
 
 COMMENT ON VIEW book.report_backlog IS
 	'Each store with booked entries that the sums of the reports still lack. 尚有已入账流水未计入报表的门店。';
@@ -429,7 +429,7 @@ COMMENT ON COLUMN book.cash_movement.lane IS 'The lane whose drawer it is. 钱�
 COMMENT ON COLUMN book.cash_movement.action IS 'cash_in or cash_out. cash_in 存入，cash_out 取出。';
 COMMENT ON COLUMN book.cash_movement.amount IS 'The cash, in fen. 金额（分）。';
 COMMENT ON COLUMN book.cash_movement.reason IS 'Why it was moved. 原因。';
-COMMENT ON COLUMN book.cash_movement.operator IS 'The staff number of who moved it. 经办人的工号。';
+COMMENT ON COLUMN book.cash_movement.operator IS 'The staff number of who moved it. 操作员的工号。';
 COMMENT ON COLUMN book.cash_movement.approved_by IS
 	'The staff number of who approved it, or null. 授权人的工号，可为空。';
 

@@ -268,7 +268,7 @@ static const struct {
 	{ "fact", "amount", "金额" },
 	{ "fact", "paid", "实付" },
 	{ "fact", "tender", "支付方式" },
-	{ "fact", "payment_ref", "支付单号" },
+	{ "fact", "payment_ref", "支付流水号" },
 	{ "fact", "principal", "本金" },
 	{ "fact", "bonus", "赠送金" },
 	{ "stock.action", "delivery", "入库" },

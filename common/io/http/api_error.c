@@ -130,13 +130,13 @@ static struct text text_of(enum code c)
 				      false };
 	case CODE_DRAFT_PAID:
 		return (struct text){
-			CONFLICT, "这张单已经成交，不能作废。请查看结果。",
+			CONFLICT, "这张单已经成交，不能放弃。请查看结果。",
 			"This order has succeeded, so it cannot be discarded. Look at its result.",
 			false
 		};
 	case CODE_TOO_MANY_DRAFTS:
 		return (struct text){
-			CONFLICT, "本店未完成的单已达 200 张。请先结清或作废一些挂单。",
+			CONFLICT, "本店未完成的单已达 200 张。请先结清或放弃一些挂单。",
 			"The store has 200 drafts. Finish or discard some held orders first.", false
 		};
 	case CODE_TOO_LARGE:
@@ -165,7 +165,7 @@ static struct text text_of(enum code c)
 		};
 	case CODE_PRINTER_UNAVAILABLE:
 		return (struct text){
-			UNAVAILABLE, "打印机没有响应，订单不受影响。请检查电源、纸卷和连线后重打。",
+			UNAVAILABLE, "打印机没有响应，订单不受影响。请检查电源、纸卷和连线后补打。",
 			"The printer does not answer. No order is affected. "
 			"Check its power, paper and cable, and print again.",
 			true

@@ -253,7 +253,7 @@ const EVIDENCE = {
   amount: ['金额', 'Amount', fen],
   paid: ['实付', 'Paid', fen],
   tender: ['支付方式', 'Tender', tenderName],
-  payment_ref: ['支付单号', 'Payment no.'],
+  payment_ref: ['支付流水号', 'Payment no.'],
   principal: ['本金', 'Principal', fen],
   bonus: ['赠送金', 'Bonus', fen],
   value: ['储值金额', 'Value', fen],

@@ -63,7 +63,7 @@ const Checked = () => html`<div class="stack">
   </div>
   <p class="due">${t('收款方式', 'Paid by')}</p>
   <${TenderChoices} chosen=${list.tender} choose=${chooseTender} />
-  <${TextField} form=${list} name="reference" label=${t('支付单号（必填）', "The payment's reference (required)")} />
+  <${TextField} form=${list} name="reference" label=${t('支付流水号（必填）', "The payment's reference (required)")} />
 </div>`
 
 function Form() {

@@ -217,7 +217,7 @@ async function isMeant(reference, rows, isWanted) {
   if (!isWanted()) return false
   if (earlier.length > 0)
     return askRisky(
-      () => t('这个支付单号已经用过', 'This reference was used before'),
+      () => t('这个支付流水号已经用过', 'This reference was used before'),
       () =>
         t(
           `其中 ${n} 张卡已于 ${earlier[0].day} 凭这个单号充值，不会再充，本次只充 ${rest}。` +

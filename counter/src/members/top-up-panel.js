@@ -93,7 +93,7 @@ function Sum() {
 function Form() {
   const paid = money(amount())
   const text = amount() ? t(`已收到 ${paid}，确认充值`, `${paid} received: top up`) : t('确认充值', 'Top up')
-  const reference = t('支付单号（可扫码，可不填）', 'Reference (scan it, or leave it empty)')
+  const reference = t('支付流水号（可扫码，可不填）', 'Reference (scan it, or leave it empty)')
   const hasReference = entry.tender && entry.tender !== 'cash'
   return html`<section class="panel payment top-up" aria-busy=${entry.isBusy || !entry.steps}>
     <header>

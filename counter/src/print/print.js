@@ -114,4 +114,4 @@ export function openDrawerFor(txn) {
 /* The button of a result. `print(options)` calls one of the functions above. */
 export const Reprint = ({ print }) =>
   canPrint() &&
-  html`<${Button} text=${t('重打小票', 'Print again')} shortcut="F10" act=${() => print({ isReprint: true })} />`
+  html`<${Button} text=${t('补打小票', 'Print again')} shortcut="F10" act=${() => print({ isReprint: true })} />`

@@ -34,7 +34,7 @@ const ONE_TENDER = mistake(
 )
 const NO_CARD = mistake('请扫会员卡，才能扣次。', 'Scan the card to use its package.')
 const NO_REFERENCE = mistake(
-  '这是商品条码或会员卡号，不是支付单号。',
+  '这是商品条码或会员卡号，不是支付流水号。',
   "This is an article's barcode or a card's number, not a payment's reference.",
 )
 
@@ -89,7 +89,7 @@ export function readReference(typed) {
   if (articleOfCode(text) || text === sale.cardNo) throw NO_REFERENCE
   if (!/^[!-~]{0,64}$/.test(text))
     throw mistake(
-      '支付单号最多 64 位，只能是字母、数字和符号。',
+      '支付流水号最多 64 位，只能是字母、数字和符号。',
       'A reference has at most 64 letters, digits and signs.',
     )
   return text

@@ -154,7 +154,7 @@ const Terminal = () => html`<div class="stack">
     name="reference"
     kind=""
     inputmode="text"
-    label=${t('支付单号（可扫码，可不填）', 'Reference (scan it, or leave it empty)')}
+    label=${t('支付流水号（可扫码，可不填）', 'Reference (scan it, or leave it empty)')}
   />
   <p class="hint">
     ${t('请先在收款终端或收款码上收款，到账后再确认。', 'Collect on the terminal or QR stand first. Confirm when the money has arrived.')}
