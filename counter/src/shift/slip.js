@@ -1,4 +1,4 @@
-// A shift's slip, on the screen and on paper. The host sends the expected amount only after the count (CT20).
+// A shift's slip, on the screen and on paper. The host sends the expected amount only after the count (CT16).
 import { clock } from '../api.js'
 import { printSlip } from '../print/print.js'
 import { health, session } from '../session.js'

@@ -28,7 +28,7 @@ static void put_movement(const Trib__V1__Entry *e, struct json_writer *w)
 	writer_raw(w, "}");
 }
 
-/* CT20 */
+/* CT16 */
 static void put_close(const struct shift *shift, const Trib__V1__Entry *e, struct json_writer *w)
 {
 	writer_key_time(w, "closed_at", e->wall_ms, e->utc_offset_min);

@@ -1,7 +1,7 @@
 /* Writes a shift as JSON.
  *
  * Invariants
- *   CT20 No answer about an open shift has its orders' cash or its expected amount, so that the
+ *   CT16 No answer about an open shift has its orders' cash or its expected amount, so that the
  *        cashier counts the drawer without knowing what should be in it. */
 #ifndef TRIB_STORE_SHIFT_ANSWER_H
 #define TRIB_STORE_SHIFT_ANSWER_H
