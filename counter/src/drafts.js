@@ -230,6 +230,7 @@ export function createSlot({
     } catch (error) {
       if (error.code !== 'not_found') throw error
     }
+    drafts.value = drafts.value.filter(draft => draft.order_no !== order.no) // or `others()` would offer it
   }
 
   /* Deletes the draft, which bars its order. Returns false if that has succeeded, and is now the result. */
