@@ -64,10 +64,14 @@ class CounterPage(Browser):
     def pause(self, seconds=TYPIST_S):
         self.now = max(self.now + seconds, time.time())
 
-    def send(self, after=SCANNER_S, **event):
+    def key_down(self, after=SCANNER_S, **event):
+        """The command for a key that comes so long after the last one."""
         self.now += after
-        self.cdp("Input.dispatchKeyEvent", type="keyDown" if event.get("text") else "rawKeyDown", timestamp=self.now,
-                 **event)
+        return "Input.dispatchKeyEvent", {"type": "keyDown" if event.get("text") else "rawKeyDown",
+                                          "timestamp": self.now, **event}
+
+    def send(self, after=SCANNER_S, **event):
+        self.driver.execute_cdp_cmd(*self.key_down(after, **event))
 
     def press(self, *keys):
         """As a typist does. Each argument is a key's name, or a text."""
@@ -76,29 +80,33 @@ class CounterPage(Browser):
             self.send(**key_event(key))
 
     def scan(self, code, way="plain"):
+        for command in self.scan_commands(code, way):
+            self.driver.execute_cdp_cmd(*command)
+
+    def scan_commands(self, code, way):
         """The other ways are those of Chinese input methods, of Android, and of scanners with other ends."""
         self.pause()
         for at, character in enumerate(code, 1):
             event = key_event(character)
             if way == "ime":
-                self.send(**{**event, "key": "Process", "text": "", "windowsVirtualKeyCode": 229})
-                self.cdp("Input.imeSetComposition", text="拼" * at, selectionStart=at, selectionEnd=at)
+                yield self.key_down(**{**event, "key": "Process", "text": "", "windowsVirtualKeyCode": 229})
+                yield "Input.imeSetComposition", {"text": "拼" * at, "selectionStart": at, "selectionEnd": at}
             elif way == "full width":
-                self.send(**{**event, "key": full_width(character), "text": full_width(character)})
+                yield self.key_down(**{**event, "key": full_width(character), "text": full_width(character)})
             elif way == "no codes":
-                self.send(key="Unidentified", windowsVirtualKeyCode=229)
-                self.cdp("Input.insertText", text=full_width(character))
+                yield self.key_down(key="Unidentified", windowsVirtualKeyCode=229)
+                yield "Input.insertText", {"text": full_width(character)}
             else:
-                self.send(**event)
+                yield self.key_down(**event)
             if character == " ":  # a button acts when this key is released
-                self.cdp("Input.dispatchKeyEvent", type="keyUp", timestamp=self.now, key=" ", code="Space",
-                         windowsVirtualKeyCode=32)
+                yield "Input.dispatchKeyEvent", {"type": "keyUp", "timestamp": self.now, "key": " ", "code": "Space",
+                                                 "windowsVirtualKeyCode": 32}
         if way == "tab":
-            self.send(**key_event("Tab"))
-        self.send(0.1 if way == "late enter" else SCANNER_S, **key_event("Enter"))
+            yield self.key_down(**key_event("Tab"))
+        yield self.key_down(0.1 if way == "late enter" else SCANNER_S, **key_event("Enter"))
         if way == "cr lf":
-            self.send(**key_event("Enter"))
-            self.send(key="j", code="KeyJ", modifiers=CONTROL, windowsVirtualKeyCode=74)
+            yield self.key_down(**key_event("Enter"))
+            yield self.key_down(key="j", code="KeyJ", modifiers=CONTROL, windowsVirtualKeyCode=74)
 
     def click(self, text, selector=CLICKABLE, row=None):
         super().click(text, selector, row)

@@ -1,7 +1,6 @@
 """A chain with a catalog, and Chromium as a lane of its store: the base of the tests of the counter's pages."""
 
 import json
-import os
 import pathlib
 import unittest
 
@@ -10,7 +9,6 @@ from counter_case import MANAGER_PIN, PIN, CounterCase, CounterChain
 from counter_page import DESKTOP, CounterPage
 from harness import wait_until
 
-ARTICLES = int(os.environ.get("TRIB_COUNTER_ARTICLES", 80))
 TEA, CUP, OLD = "6901234567892", "CUP-Blue-7", "6900000000017"
 LONG_NAME = "<script>" + "茶" * 32
 PAYMENT_CODE = "134567890123456789"
@@ -20,7 +18,7 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},
 GIVE,定制礼盒,Hamper,ware,,,
 LONG,{LONG_NAME},,tea,5,,
 OLD,旧款茶壶,Old pot,ware,10,{OLD},no
-""" + "".join(f"A{i},商品{i},Article {i},c{i % 4},{1 + i % 90},77{i:011},\n" for i in range(ARTICLES - 5))
+""" + "".join(f"A{i},商品{i},Article {i},c{i % 4},{1 + i % 90},77{i:011},\n" for i in range(75))
 RULES = {"name": "counter", "account_types": [{"name": "default"}],
          "counter": {"catalog": "catalog.csv", "cash_unit": 10,
                      "labels": {"m100": {"zh": "满100减10", "en": "¥10 off ¥100"}, "tea": {"zh": "茶", "en": "Tea"}}},
@@ -38,6 +36,7 @@ class PageCase(CounterCase):
     """Each test begins at Sell with an empty sale. Manager 2 has paired the browser, and is signed in."""
 
     catalog, rules = CATALOG, RULES
+    page_class = CounterPage
 
     @classmethod
     def make_chain(cls):
@@ -53,7 +52,7 @@ class PageCase(CounterCase):
         wait_until(lambda: cls.chain.health(cls.host)["rules_version"] == version)
         cls.chain.staff("add", "0101", "2", "--name", "周敏", "--rights", "all")
         cls.code = cls.chain.staff("code", "0101", "2")["code"]
-        cls.page = open_browser(cls.chain, cls.addClassCleanup, CounterPage)
+        cls.page = open_browser(cls.chain, cls.addClassCleanup, cls.page_class)
         cls.page.resize(DESKTOP)
         cls.page.open(cls.host["url"])
         cls.page.look("pair")

@@ -2,17 +2,21 @@
 //
 // `network.fault = {call, kind, times}` hits the next calls that begin with `call`, such as "POST /v1/sales". A lost
 // `request` never reaches the host, and a lost `answer` does. A `late` request reaches it at `network.deliver()`.
-// So does a `slow` one, for whose answer the page still waits.
+// So does a `slow` one, for whose answer the page still waits. With `network.renumbers`, each attempt at an order
+// gets a new order number.
 window.network = (() => {
   const { fetch } = window
   const late = []
+  let attempts = 0
 
   window.fetch = async (path, options) => {
-    const { fault } = network
+    const { fault, renumbers } = network
+    if (renumbers) options.body &&= options.body.replace(/"order_no":"/, `$&${++attempts}-`)
     if (!fault?.times || !`${options.method} ${path}`.startsWith(fault.call)) return fetch(path, options)
     fault.times--
     if (fault.kind === 'answer') await fetch(path, options)
     network.hits++
+    network.body = options.body
     if (fault.kind === 'slow') return new Promise(go => late.push(() => go(fetch(path, { ...options, signal: null }))))
     if (fault.kind === 'late') late.push(() => fetch(path, { ...options, signal: null }))
     throw new TypeError('Failed to fetch')
@@ -20,7 +24,9 @@ window.network = (() => {
 
   return {
     fault: null,
+    renumbers: false,
     hits: 0,
+    body: null, // of the last call that was hit
     deliver: () => Promise.all(late.splice(0).map(send => send())),
   }
 })()

@@ -1,28 +1,25 @@
 """The counter's pages in Chromium, against a real chain: a sale is quick, and is charged once whatever goes wrong.
 
-These variables make the run larger:
+With TRIB_COUNTER_SCANS=200, a test makes that many scans of each kind, at Sell and again at Payment.
+test_counter_faults.py has the loop over all faults."""
 
-    TRIB_COUNTER_SCANS=200       scans of each kind
-    TRIB_COUNTER_ORDERS=500      sales with one fault each
-    TRIB_COUNTER_ARTICLES=20000  articles in the catalog; the run then also prints how long the page takes"""
-
+import collections
 import json
 import os
-import statistics
-import unittest
 
 import pytest
 
 from counter_case import MANAGER_PIN, PIN, WRONG
 from counter_page import DESKTOP, HANDHELD, key_event
 from counter_page_case import CUP, LONG_NAME, OLD, PAYMENT_CODE, TEA, PageCase
+from devtools import DevTools
 from harness import wait_until
 
-SCANS, ORDERS = int(os.environ.get("TRIB_COUNTER_SCANS", 1)), int(os.environ.get("TRIB_COUNTER_ORDERS", 0))
+SCANS = int(os.environ.get("TRIB_COUNTER_SCANS", 1))
 SALES = "POST /v1/sales"
 
 
-@pytest.mark.slow(seconds=105)
+@pytest.mark.slow(seconds=90)
 class Page(PageCase):
     def test_two_keys_complete_a_sale_and_three_with_a_second_tender(self):
         page, card = self.page, self.member(5000)
@@ -114,23 +111,37 @@ class Page(PageCase):
         for secret in (card[-8:], other, "陈思雨", PAYMENT_CODE, '"1111"'):
             self.assertNotIn(secret, kept)
 
+    @pytest.mark.timeout(600 + 30 * SCANS)
     def test_no_scan_is_misread_or_confirms_a_payment(self):
-        page, card = self.page, self.member(1000)
+        page, card, scanned = self.page, self.member(1000), collections.Counter()
         ways = ("ime", "full width", "cr lf", "no codes", "elsewhere")
+        articles = [(CUP, "Celadon cup"), (TEA, "Oolong tea"),
+                    *((f"77{i:011}", f"Article {i}") for i in (1, 11, 38, 59))]
+        scanner = DevTools(page.driver)
+        self.addCleanup(scanner.close)
 
-        for n, way in enumerate(ways * SCANS, 1):
-            if way == "elsewhere":
-                page.js("document.querySelector('.tile').focus()")
-            page.scan(CUP, way)
-            wait_until(lambda: page.texts(".pieces span") == [str(n)], what=f"scan {n}, {way}")
-            self.assertEqual(page.js("return document.querySelector('.search input').value"), "", way)
+        def scans(where, *others):
+            """Makes each scan, and yields its way and its article. `others` can have the focus instead of the field."""
+            for n, way in enumerate(ways * SCANS):
+                code, name = articles[n % len(articles)]
+                if way == "elsewhere":
+                    page.js("document.activeElement.blur(); document.querySelector(arguments[0]).focus()",
+                            others[n // len(ways) % len(others)])
+                scanner.run(page.scan_commands(code, way))
+                yield way, name
+                if (n + 1) % (50 * len(ways)) == 0:
+                    print(f"{where}: {(n + 1) // len(ways)} scans each: {', '.join(ways)}", flush=True)
+
+        for way, name in scans("Sell", ".tile", ".charge", "nav a", "body"):
+            scanned[name] += 1
+            lines, typed = page.js("""const texts = selector => [...document.querySelectorAll(selector)]
+                return [texts('.lines .name, .lines .pieces span').map(one => one.textContent),
+                        document.querySelector('.search input').value]""")
+            self.assertEqual((lines, typed), ([str(one) for line in scanned.items() for one in line], ""), way)
         self.to_payment(card)
         page.press("F1", "999999")
-        for way in ways * SCANS:
-            if way == "elsewhere":
-                page.js("document.querySelector('.payment > .primary').focus()")
-            page.scan(TEA, way)
-            page.see("A scan cannot enter an amount")
+        for way, _ in scans("Payment", ".payment > .primary", ".notes button", "nav a", "body"):
+            page.see("A scan cannot enter an amount", ".payment .refusal")
             self.assertEqual(page.js("return document.querySelector('[name=amount]').value"), "999999", way)
         page.js("document.querySelector('[name=amount]').select()")
         page.scan("99")
@@ -219,80 +230,12 @@ class Page(PageCase):
 
         self.assertEqual(len(self.sales(card)), 2)
 
-    # Each fault begins at Payment, and ends at the sale's result.
-
-    def repeated_enter(self, _):
-        self.page.press("Enter", "Enter", "Enter")
-
-    def lost_request(self, _):
-        self.page.lose(SALES, "request")
-        self.page.press("Enter")
-
-    def lost_answer(self, _):
-        self.page.lose(SALES, "answer")
-        self.page.press("Enter")
-
-    def lost_answer_of_the_draft(self, _):
-        self.page.lose("PUT /v1/drafts", "answer")
-        self.page.press("Enter")
-
     def reload_while(self, kind):
         self.page.lose(SALES, kind, 1000)
         self.page.press("Enter")
         wait_until(lambda: self.page.js("return network.hits"))
         self.page.js("localStorage.removeItem('last sale'); sessionStorage.clear()")
         self.page.reload()
-
-    def reload_after_the_charge(self, _):
-        self.reload_while("answer")
-
-    def reload_before_the_charge(self, card):
-        self.reload_while("request")
-        self.page.click("Pay again")
-        self.page.scan(card)
-        self.page.see("¥20.00", ".share")
-        self.page.press("Enter")
-
-    def killed_agent(self, _):
-        self.page.lose(SALES, "answer", 1000)
-        self.page.press("Enter")
-        wait_until(lambda: self.page.js("return network.hits") and self.drafts()[0]["state"] == "done")
-        self.chain.kill(self.host)
-        self.chain.start(self.host)
-        self.page.lose("", "request", 0)
-        self.manager.sign_in("1", MANAGER_PIN)
-        self.sign_in("周敏")
-
-    def second_tab(self, card):
-        page, first = self.page, self.page.driver.current_window_handle
-        page.settle()
-        page.lose("GET /v1/drafts", "request", 1000)  # this tab does not learn what the other one does
-        page.driver.switch_to.new_window("tab")
-        page.probe_tab()
-        page.open(self.host["url"])
-        page.scan(card)
-        page.settle()
-        page.press(" ")
-        page.see("¥20.00", ".share")
-        page.press("Enter")
-        self.next_sale()
-        page.driver.close()
-        page.driver.switch_to.window(first)
-        page.lose("", "request", 0)
-        page.press("Enter")
-
-    def test_each_fault_charges_once(self):
-        faults = (self.repeated_enter, self.lost_request, self.lost_answer, self.lost_answer_of_the_draft,
-                  self.reload_after_the_charge, self.reload_before_the_charge, self.second_tab, self.killed_agent)
-
-        for n in range(ORDERS or len(faults)):
-            card, fault = self.member(), faults[n % len(faults)]
-            self.to_payment(card)
-            fault(card)
-            self.next_sale()
-
-            self.assertEqual(self.sales(card), [[("stored_value", 2000)]], fault.__name__)
-        self.assertEqual(self.drafts(), [])
 
     def test_a_late_request_wins_over_cash_which_is_handed_back(self):
         page, card = self.page, self.member()
@@ -544,37 +487,3 @@ class Page(PageCase):
         self.page.driver.refresh()
 
         self.page.see("This browser is too old")
-
-    @unittest.skipUnless("TRIB_COUNTER_ARTICLES" in os.environ, "it only measures")
-    def test_times(self):
-        page, times = self.page, {"reload": [], "scan to priced line": [], "Enter to result": []}
-        watch = """const [selector, words] = arguments
-            window.took = new Promise(done => {
-                let began
-                addEventListener('keydown', event => event.key === 'Enter' && (began = performance.now()), true)
-                new MutationObserver(() => document.querySelector(selector)?.textContent.includes(words) &&
-                    done(performance.now() - began))
-                    .observe(document.body, { subtree: true, childList: true, characterData: true })
-            })"""
-        page.cdp("Page.addScriptToEvaluateOnNewDocument", source="""new MutationObserver(() =>
-            document.querySelector('.tile') && (window.shown ??= performance.now()))
-            .observe(document, { subtree: true, childList: true })""")
-
-        for n in range(20):
-            if n % 4 == 0:
-                page.reload()
-                times["reload"].append(page.js("return shown"))
-            self.ring_up(self.member())
-            page.js(watch, ".charge", "¥138.55")
-            page.scan(CUP)
-            times["scan to priced line"].append(page.js("return took"))
-            page.press(" ")
-            page.settle()
-            page.js(watch, ".paid", "")
-            page.press("Enter")
-            times["Enter to result"].append(page.js("return took"))
-            self.next_sale()
-
-        for name, ms in times.items():
-            p95 = statistics.quantiles(ms, n=20, method="inclusive")[-1]
-            print(f"{name}: median {statistics.median(ms):.0f} ms, p95 {p95:.0f} ms")

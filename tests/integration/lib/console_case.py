@@ -371,7 +371,7 @@ def open_browser(chain, add_cleanup, make=Browser):
     folder = scratch_dir()
     add_cleanup(shutil.rmtree, folder, ignore_errors=True)
     browser = make(chain, folder)
-    add_cleanup(browser.driver.quit)
+    add_cleanup(lambda: browser.driver.quit())  # a test may have started another one
     return browser
 
 
