@@ -67,10 +67,7 @@ export const Orders = {
     useKeys({ keys, scan: text => take(text, false).catch(warn), field: searchInput })
     watch(() => isTxn(route.query.txn ?? '') && route.query.txn, follow, { immediate: true })
     watch(isAtResult, focus)
-    watch(
-      () => opened.line,
-      () => nextTick(showLine),
-    )
+    watch([() => opened.line, () => opened.quote], () => nextTick(showLine)) // a quote leaves the lines less room
     onMounted(focus)
 
     const hint = () => t('扫小票或会员卡，或输入小票号、手机号', 'Scan, or type a receipt, phone or card')

@@ -70,7 +70,7 @@ function OfflineBanner() {
     `${waiting} 条流水待上传，恢复后自动补传。只能查到本店会员，不在本店的余额暂不可用。`,
     `Entries waiting: ${waiting}. Searches and balances cover only this store.`,
   )
-  return html`<${Banner} kind="limited" head=${head} rest=${rest} />`
+  return html`<${Banner} kind="limited offline" head=${head} rest=${rest} />`
 }
 
 function ClosedBanner() {

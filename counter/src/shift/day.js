@@ -184,7 +184,7 @@ export const Day = {
     watch(health, () => (error.value || totals.value?.complete === false) && read())
     return () => {
       const shown = totals.value?.business_day === day() ? totals.value : null
-      return html`<section class="panel stack day" aria-busy=${!shown && !error.value}>
+      return html`<section class="panel stack day-close" aria-busy=${!shown && !error.value}>
         <${Header} day=${day()} state=${shown?.state} show=${show} close=${close} />
         <${Refusal} of=${error.value} />
         ${

@@ -74,8 +74,8 @@ class ShiftPage(PageCase):
         page.see("Held or unfinished orders: 1.", "dialog")
         page.tap("Yes, close it")
         page.see("Sales now belong to", ".banners")
-        page.see("Closed", ".day header")
-        page.js("document.querySelector('.day').scrollIntoView()")
+        page.see("Closed", ".day-close header")
+        page.js("document.querySelector('.day-close').scrollIntoView()")
         page.look("handheld-day")
 
     def test_a_shift_is_counted_and_the_day_closed(self):
