@@ -1,10 +1,12 @@
 """A chain whose stores serve the counter, and a client that calls them as a browser does."""
 
+import json
+import pathlib
 import secrets
 import unittest
 
 from contract_case import CONTRACT
-from harness import Chain, Numbered, http
+from harness import Chain, Numbered, http, wait_until
 
 WHY = ("--reason", "a test")
 MANAGER, MANAGER_PIN, PIN, WRONG = "1", "804615", "271930", "000000"
@@ -22,6 +24,14 @@ class CounterChain(Chain):
         answer = self.tribctl("staff", verb, store, *args, *WHY)
         assert self.wait_settings(store)
         return answer
+
+    def publish_catalog(self, catalog, rules):
+        """Publish rules that name catalog.csv, and wait until store 0101 has them."""
+        folder = pathlib.Path(self.dir)
+        (folder / "catalog.csv").write_text(catalog, "utf-8")
+        (folder / "rules.json").write_text(json.dumps(rules), "ascii")
+        version = self.publish_rules(str(folder / "rules.json"))
+        wait_until(lambda: self.health(self.store("0101"))["rules_version"] == version)
 
 
 class Device:

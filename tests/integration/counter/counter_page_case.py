@@ -1,13 +1,10 @@
 """A chain with a catalog, and Chromium as a lane of its store: the base of the tests of the counter's pages."""
 
-import json
-import pathlib
 import unittest
 
 from console_case import OneDayChain, lacking, open_browser
 from counter_case import MANAGER_PIN, PIN, CounterCase, CounterChain
 from counter_page import DESKTOP, CounterPage
-from harness import wait_until
 
 TEA, CUP, OLD = "6901234567892", "CUP-Blue-7", "6900000000017"
 LONG_NAME = "<script>" + "茶" * 32
@@ -45,11 +42,7 @@ class PageCase(CounterCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        folder = pathlib.Path(cls.chain.dir)
-        (folder / "catalog.csv").write_text(cls.catalog, "utf-8")
-        (folder / "rules.json").write_text(json.dumps(cls.rules), "ascii")
-        version = cls.chain.publish_rules(str(folder / "rules.json"))
-        wait_until(lambda: cls.chain.health(cls.host)["rules_version"] == version)
+        cls.chain.publish_catalog(cls.catalog, cls.rules)
         cls.chain.staff("add", "0101", "2", "--name", "周敏", "--rights", "all")
         cls.code = cls.chain.staff("code", "0101", "2")["code"]
         cls.page = open_browser(cls.chain, cls.addClassCleanup, cls.page_class)

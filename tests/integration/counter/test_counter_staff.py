@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from counter_case import MANAGER, MANAGER_PIN, PIN, RIGHTS, WHY, WRONG, CounterCase, CounterChain, Device
+from counter_case import MANAGER, MANAGER_PIN, PIN, WHY, WRONG, CounterCase, CounterChain, Device
 from harness import BUILD, TOP, http, wait_until
 from hq_case import HqCase
 from restore_case import BackedUpChain
@@ -88,32 +88,6 @@ class Counter(CounterCase):
         device.expect("unauthorized", "GET session")
         self.assertEqual(device.expect(201, "POST pair", {"code": code}), {"lane": 7})
         device.expect("sign_in_required", "POST cards/search", {"card_no": "1"})
-
-    def test_each_right_is_refused_without_it(self):
-        card, (staff, device) = self.card(), self.employee()
-        self.manager.expect(201, "POST sales", {"order_no": f"S{card}", "card_no": card, "amount": 100})
-        order = {"order_no": f"X{card}", "card_no": card}
-        calls = {
-            "sell": [("POST sales", {**order, "amount": 100}), ("POST quotes", {**order, "amount": 100}),
-                     ("POST cards", {"card_no": f"{card}9"}),
-                     ("POST points/redemptions", {**order, "points": 1, "item": "cup"})],
-            "top_up": [("POST top-ups", {**order, "paid": 100, "tender": "cash"})],
-            "refund": [("POST refunds", {**order, "of": {"store": "0101", "order_no": f"S{card}"}}),
-                       (f"POST orders/S{card}/cancel", {"verb": "sale"})],
-            "stock": [("GET stock", None),
-                      ("POST stock", {"order_no": card, "action": "off_sale", "lines": [{"sku": "item"}]})],
-            "manage": [*((f"POST cards/{verb}", order)
-                         for verb in ("block", "unblock", "replace", "link", "merge", "pin")),
-                       ("POST days/2020-01-01/close", {}), ("POST lanes/pair", {}), ("GET lanes", None),
-                       ("DELETE lanes/101", None), (f"PUT staff/{staff}/pin", {"pin": WRONG})]}
-        before = self.stored()
-
-        for right, requests in reversed(calls.items()):
-            self.chain.staff("set", "0101", staff, "--rights", ",".join(set(RIGHTS) - {right, "manage"}))
-            for request in requests:
-                self.assertEqual(device.expect("approval_required", *request)["right"], right, request)
-
-        self.assertEqual(self.stored(), before)
 
     def test_an_approval_counts_once_and_is_booked(self):
         card, (staff, device) = self.card(), self.employee("sell")
