@@ -57,8 +57,13 @@ class CounterPage(Browser):
     def wait_for(self, selector):
         self._until_done(lambda: self.js("return !!document.querySelector(arguments[0])", selector), selector)
 
+    def wait_for_answer(self, script, *args):
+        return self._until_done(lambda: self.js(script, *args), str(args))
+
     def settle(self):
-        self._until_done(lambda: self.js("return probe.calls === 0 && !document.querySelector('[aria-busy=true]')"),
+        """Behind a dialog, the screen may be busy until the cashier has answered."""
+        self._until_done(lambda: self.js("const top = document.querySelector('dialog[open]') ?? document;"
+                                         " return probe.calls === 0 && !top.querySelector('[aria-busy=true]')"),
                          "a page that has its answers")
 
     def pause(self, seconds=TYPIST_S):
