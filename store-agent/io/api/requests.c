@@ -335,10 +335,12 @@ static void look_up(struct store *s, const struct agent_answer *x, struct reques
 static const struct agent_answer *ask_for_manager(const struct agent_answer *x,
 						  struct agent_answer *other)
 {
+	bool binds_managers = x->facts.is_overfull || x->facts.are_top_ups_forbidden;
 	bool needs_manager = x->code == CODE_PACKAGE_EXPIRED ||
-			     (x->code == CODE_FORBIDDEN && !x->facts.is_overfull);
+			     (x->code == CODE_FORBIDDEN && !binds_managers);
 
-	if (!needs_manager || (x->command->lacked_rights & STAFF_MANAGE) == 0)
+	if (!needs_manager || !x->command->is_counter ||
+	    (x->command->lacked_rights & STAFF_MANAGE) == 0)
 		return x;
 	*other = (struct agent_answer){ .command = x->command,
 					.outcome = x->outcome,

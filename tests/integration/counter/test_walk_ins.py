@@ -147,8 +147,9 @@ class AtTheCounter(CounterCase):
         sale = self.manager.expect(201, "POST sales", {"order_no": self.number(), "card_no": card, "amount": 100,
                                                        "tenders": [{"type": "other", "amount": 100}]})
         refund = {"order_no": self.number(), "of": {"txn": sale["txn"]}}
-        error = self.manager.expect("forbidden", "POST refunds", {**refund, "to": "stored_value"})
-        self.assertIn("takes no top-ups", error["message"]["en"])
+        for lane in (self.manager, self.employee("sell", "refund")[1]):
+            error = lane.expect("forbidden", "POST refunds", {**refund, "to": "stored_value"})
+            self.assertIn("takes no top-ups", error["message"]["en"])
         self.manager.expect(201, "POST refunds", refund)
         allow("yes")
         self.manager.expect(201, "POST top-ups", {"order_no": self.number(), **top_up})
