@@ -14,23 +14,24 @@ lack. Such runs do not time ingest, which would add stores."""
 import contextlib
 import datetime
 import io
+import math
 import os
 import select
 import socket
-import subprocess
+import statistics
 import threading
 import time
 import urllib.parse
 import zipfile
 
 from bench import BenchError, Result, median, say, wait_until
-from cluster import pick_psql
 from hq_alone import HqAlone
 from web import call
 
 PAGES = 50
 FIRST = 1001
 EXPORT_ROWS = 500_000
+REPORT_INDEXES = ("trib.journal_day", "trib.account_opened_at_account_idx")
 CALLS = ("today", "stores?with=today&limit=1000", "liability")
 REPORTS = {"sales": ("day", "month", "store", "cashier", "sku"), "stored-value": ("day", "store"),
            "top-ups": ("tender",), "members": ("day", "week", "month", "region", "store"), "promotions": ("rule",),
@@ -103,14 +104,16 @@ class Pages:
         if not wait_until(lambda: not self.hq.sql("SELECT 1 FROM trib.report_backlog LIMIT 1"), 3600, every=0.5):
             raise BenchError("HQ does not sum the new entries")
 
-    @contextlib.contextmanager
-    def without_report_sums(self):
-        """Meanwhile the reports' worker waits for a lock."""
-        with subprocess.Popen([pick_psql(), "-XAtq", "-d", self.hq.postgres], stdin=subprocess.PIPE,
-                              stdout=subprocess.PIPE, text=True) as session:
-            print("BEGIN; LOCK trib.report_cursor; SELECT 1;", file=session.stdin, flush=True)
-            session.stdout.readline()
-            yield
+    def switch_reports(self, is_on):
+        """Switch the reports' worker and the back office's indexes on or off, while HQ is stopped. The indexes then
+        lack the entries that are booked meanwhile, until a REINDEX.
+
+        Building the indexes anew would warm the cache for one side only. And a lock against the worker would keep
+        PostgreSQL from reusing dead rows, which slows ingest down."""
+        names = ("report_entries", "no_report_entries")
+        self.hq.sql(f"ALTER FUNCTION trib.{names[is_on]} RENAME TO {names[not is_on]}",
+                    *(f"UPDATE pg_index SET indisready = {is_on}, indisvalid = {is_on}"
+                      f" WHERE indexrelid = '{index}'::regclass" for index in REPORT_INDEXES))
 
     @contextlib.contextmanager
     def exporting(self):
@@ -247,7 +250,6 @@ def time_ingest(pages, stores, entries):
     rates = []
     took = []
     for name, meanwhile in (("none", contextlib.nullcontext),
-                            ("none, and no sums for reports", pages.without_report_sums),
                             ("none, but an export", pages.exporting),
                             (f"{PAGES}, each asks once in a minute", lambda: pages.open(60, took)),
                             (f"{PAGES} ask without a pause", lambda: pages.open(0.001, took))):
@@ -261,8 +263,33 @@ def time_ingest(pages, stores, entries):
             pages.check_today()  # while some entries are not summed yet
         pages.await_sums()
         pages.hq.stop()
-    result.target("with the sums for reports, beside without", rates[0] / rates[1], "", 0.95, 0.95, at_least=True)
-    result.target("during an export, beside none", rates[2] / rates[0], "", 0.95, 0.95, at_least=True)
+    result.target("during an export, beside none", rates[1] / rates[0], "", 0.95, 0.95, at_least=True)
+    return result
+
+
+def time_cost_of_reports(pages, rounds, stores, entries):
+    """Ingest with and without the back office, in alternating order. Single rounds vary by more than the goal's
+    margin, so the result has the geometric mean of their ratios, with its 95 % interval."""
+    def rate(is_on):
+        if is_on:
+            return pages.book(stores, entries)
+        pages.switch_reports(False)
+        try:
+            return pages.book(stores, entries)
+        finally:
+            pages.switch_reports(True)
+
+    rate(True)  # warms the cache
+    rates = [{is_on: rate(is_on) for is_on in (n % 2 == 0, n % 2 == 1)} for n in range(rounds)]
+    pages.hq.sql(*(f"REINDEX INDEX {index}" for index in REPORT_INDEXES))
+
+    logs = [math.log(pair[True] / pair[False]) for pair in rates]
+    mean, margin = statistics.mean(logs), 2 * statistics.stdev(logs) / math.sqrt(rounds)
+    result = Result("console", f"{rounds} rounds of {stores * entries:,} entries, with and without the back office",
+                    ("entries/s with", "without", "ratio", "at least", "at most"))
+    result.row(*(median([pair[is_on] for pair in rates]) for is_on in (True, False)),
+               *(math.exp(mean + side * margin) for side in (0, -1, 1)))
+    result.target("with the back office, beside without", math.exp(mean), "", 0.95, 0.95, at_least=True)
     return result
 
 
@@ -283,3 +310,4 @@ def run(programs, directory, quick):
             hq.sql("CHECKPOINT")  # so that the next start has nothing to replay
         else:
             yield time_ingest(pages, *more)
+            yield time_cost_of_reports(pages, 2 if quick else 30, min(more[0], 3), more[1])

@@ -287,4 +287,4 @@ class Sums(unittest.TestCase):
     def test_today_and_last_week_are_the_journal_s_sums(self):
         """This is the small form of `tests/bench/run console`, which fails if they are not."""
         with bench.scratch() as directory:
-            self.assertEqual(len(list(bench_console.run(BUILD, directory, True))), 2)
+            self.assertEqual(len(list(bench_console.run(BUILD, directory, True))), 3)
