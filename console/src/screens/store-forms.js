@@ -77,7 +77,7 @@ function settingFields(store) {
 
 /* Only what the user has changed is sent, so the form cannot undo a colleague's change of another field. */
 function changedSettings(values, store) {
-  const changed = Object.entries(settingsOf(store)).filter(([name, present]) => values[name] !== present)
+  const changed = Object.entries(settingsOf(store)).filter(([name, present]) => (values[name] ?? present) !== present)
   const read = name => (['cutoff_min', 'allows_top_ups'].includes(name) ? JSON.parse(values[name]) : values[name])
   return Object.fromEntries(changed.map(([name]) => [name, read(name)]))
 }
