@@ -5,6 +5,7 @@ import itertools
 import os
 import signal
 import sys
+import textwrap
 import unittest
 
 import pytest
@@ -13,6 +14,7 @@ from xdist.scheduler import LoadScopeScheduling
 import ports
 
 CLEANUP_SECONDS = 120  # after a test's time limit; then its process prints all stacks and exits
+EARLY_LINES = 30  # of a failure, which are printed at once
 INTERRUPTED = "the run was interrupted"
 
 # pytest 8 imports readline, which exports these. A program under test would then ignore the size of its own terminal.
@@ -135,6 +137,9 @@ class Lines:
         reason = f": {reasons[0]}" if outcome == "skipped" else ""
         seconds = sum(getattr(r, "duration", 0) for r in reports)
         print(f"{outcome:7} {name} ({seconds:.1f} s){reason}", flush=True)
+        for report in reports:  # the full report comes only after the last test
+            if report.failed:
+                print(textwrap.indent("\n".join(report.longreprtext.splitlines()[:EARLY_LINES]), "    "), flush=True)
 
     @pytest.hookimpl(hookwrapper=True)
     def pytest_report_teststatus(self):
