@@ -1,5 +1,5 @@
 // Opens and closes shifts, and moves cash. Each of these is a dialog that stays open until the host has answered.
-import { call, mistake, randomId } from '../api.js'
+import { call, clock, mistake, randomId } from '../api.js'
 import { withApproval } from '../parts/approval.js'
 import { Field, Keypad, readYuan } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
@@ -90,8 +90,33 @@ function readMovement(form) {
   return { amount, reason }
 }
 
+/* Resolves to true unless the shift has such a movement already, and the cashier wants no second one. */
+function isMeantAgain({ movements }, action, amount) {
+  const same = movements.filter(one => one.action === action && one.amount === amount).at(-1)
+  if (!same) return true
+  const about = () => [clock(same.at), t(...ACTION_NAMES[action]), money(amount), same.reason].join(' · ')
+  return ask({
+    title: () => t('再记一笔相同的金额？', 'Record the same amount again?'),
+    action: () => t('再记一笔', 'Yes, record it again'),
+    isRisky: true,
+    body: () => html`<div class="stack">
+      <p>${t('本班次已经记录了这一笔：', 'This shift has recorded this already:')}</p>
+      <p class="banner limited"><b>${about()}</b></p>
+    </div>`,
+  })
+}
+
+/* The key follows from the shift as the dialog found it. So after a lost answer, either this shift has the first
+ * attempt and the cashier is asked, or the second attempt has the same key. */
+async function sendMovement(form, shift, action) {
+  const movement = readMovement(form)
+  if (!form.key && !(await isMeantAgain(shift, action, movement.amount))) return undefined
+  form.key = `${shift.shift}-${action}-${shift[action]}`
+  return send(form, { action, shift: shift.shift, ...movement })
+}
+
 /* `action` is `cash_in` or `cash_out`. */
-export const moveCash = ({ shift }, action) =>
+export const moveCash = (shift, action) =>
   ask({
     title: () => t(...ACTION_NAMES[action]),
     action: () => t('确定', 'OK'),
@@ -101,7 +126,7 @@ export const moveCash = ({ shift }, action) =>
       <${Keypad} form=${form} name="amount" hasPoint />
       <${Field} form=${form} name="reason" kind="" inputmode="text" label=${t('原因', 'Reason')} />
     </div>`,
-    submit: form => send(form, { action, shift, ...readMovement(form) }),
+    submit: form => sendMovement(form, shift, action),
   })
 
 /* Resolves to the closed shift, which may be another lane's. */

@@ -140,6 +140,40 @@ class WithOtherScreens(PageCase):
         page.click("Lock")
         self.sign_in("周敏")
 
+    def test_a_cash_movement_that_is_entered_again_after_a_lost_answer_counts_once(self):
+        page = self.page
+        self.close_shift()
+        page.reload()
+        page.click("Shift")
+        page.open_shift()
+
+        def enter(amount):
+            page.press("F1", amount, "ArrowDown", "tin", "Enter")
+
+        def enter_without_answer(amount, kind):
+            page.lose("POST /v1/shifts", kind)
+            enter(amount)
+            page.see("does not answer", "dialog")
+            page.press("Escape")
+
+        enter_without_answer("7", "late")
+        enter("7")
+        page.see("In: tin", ".drawer")
+        page.js("return network.deliver().then(() => true)")
+        enter_without_answer("30", "answer")
+        page.reload()
+        page.see("¥30.00", ".drawer")
+        enter("30")
+        page.see("Put cash in · ¥30.00 · tin", "dialog")
+        page.look("shift-repeat")
+        page.press("Enter", "Escape", "Escape")
+        enter("7")
+        page.see("Put cash in · ¥7.00 · tin", "dialog")
+        page.press("Tab", "Tab", "Enter")
+        wait_until(lambda: not page.texts("dialog"))
+
+        self.assertEqual(self.close_shift(), 700 + 3000 + 700)
+
     def test_a_companys_list_in_cash_asks_for_a_shift_once(self):
         page, path = self.page, pathlib.Path(self.chain.dir, "list.csv")
         path.write_text(f"card_no,amount_yuan\n{self.member()},12.15\n{self.member()},30.01\n", "ascii")
