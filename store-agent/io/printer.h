@@ -29,7 +29,7 @@ struct printer_client {
 	void (*done)(const struct printer_client *client, int error);
 	void *store, *http;
 	uint32_t lane;
-	uint64_t drawer_seq;
+	uint64_t drawer_seq, drawer_count;
 };
 
 struct printer { /* zeroed: there is none */

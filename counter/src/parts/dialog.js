@@ -14,6 +14,7 @@ let opened = 0
  *   body(form, answer)   returns the contents; `answer(value)` closes the dialog
  *   submit(form)    returns the main button's answer. The dialog stays if that is undefined, or to show a refusal.
  *   scan(form, text)   does the same for a scan. Without it, the dialog refuses scans.
+ *   keys(form)      returns more actions by key
  *   fields, error   the form's first values, and a refusal to show at first
  *   isRisky         Enter does not press the main button, since it may be a repeated Enter */
 export function ask(question) {
@@ -66,7 +67,12 @@ const Dialog = {
 
     const arrows = { ArrowDown: () => step(1), ArrowUp: () => step(-1) }
     useKeys({
-      keys: () => ({ ...arrows, Escape: () => answer(), Enter: entry.action && !entry.isRisky && submit }),
+      keys: () => ({
+        ...entry.keys?.(form),
+        ...arrows,
+        Escape: () => answer(),
+        Enter: entry.action && !entry.isRisky && submit,
+      }),
       scan: text => (entry.scan ? attempt(() => entry.scan(form, text)) : (form.error = SCAN_REFUSED)),
       field,
     })

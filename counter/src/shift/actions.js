@@ -1,10 +1,10 @@
 // Opens and closes shifts, and moves cash. Each of these is a dialog that stays open until the host has answered.
-import { call, clock, mistake, randomId } from '../api.js'
+import { call, clock, mistake, randomId, refusal } from '../api.js'
 import { withApproval } from '../parts/approval.js'
-import { Field, Keypad, readYuan } from '../parts/controls.js'
+import { Button, Field, Keypad, readYuan } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
-import { canPrint, openDrawerFor } from '../print/print.js'
-import { noteShift, readSession } from '../session.js'
+import { callPrinter, canPrint, openDrawerFor, printing } from '../print/print.js'
+import { noteShift, readSession, session } from '../session.js'
 import { html, money, t } from '../shared.js'
 import { printShift } from './slip.js'
 
@@ -43,8 +43,21 @@ async function send(form, body) {
   }
 }
 
-const Amount = ({ form, label, hint }) => html`<div class="pad">
+/* The host opens the drawer once for each count, and after that only for a manager (PT4). */
+async function openToCount(form) {
+  const about = () => t('开钱箱', 'Open the drawer')
+  form.error = null
+  await withApproval(approval => callPrinter({ drawer_to_count: true, approval }), about).catch(error => {
+    form.error = refusal(error)
+  })
+}
+
+/* The keys of a dialog in which this lane's drawer is counted. */
+const countKeys = form => ({ F3: printing.by === 'host' && (() => openToCount(form)) })
+
+const Amount = ({ form, label, hint, keys = countKeys }) => html`<div class="pad">
   <p class="hint">${hint}</p>
+  ${keys(form).F3 && html`<${Button} text=${t('开钱箱', 'Open the drawer')} shortcut="F3" act=${keys(form).F3} />`}
   <${Field} form=${form} name="amount" label=${label} />
   <${Keypad} form=${form} name="amount" hasPoint />
 </div>`
@@ -62,6 +75,7 @@ export function openShift(isForOrder = false) {
     title: () => t(...ACTION_NAMES.open),
     action: () => t('开班', 'Open'),
     fields: { amount: '' },
+    keys: countKeys,
     body: form => html`<${Amount} form=${form} label=${t('备用金（元）', 'Float (yuan)')} hint=${hint()} />`,
     submit: form =>
       send(form, { action: 'open', amount: readYuan(form.amount) }).catch(error => {
@@ -131,6 +145,8 @@ export const moveCash = (shift, action) =>
 
 /* Resolves to the closed shift, which may be another lane's. */
 export function closeShift({ shift, lane }) {
+  const keys = lane === session.value.lane ? countKeys : () => ({})
+  const label = () => t('实点现金（元）', 'Counted (yuan)')
   const hint = () =>
     t(
       '请清点钱箱中的全部现金，含备用金。提交后才显示应有金额，且不能修改。',
@@ -140,7 +156,8 @@ export function closeShift({ shift, lane }) {
     title: () => t(`交班 · ${lane} 号收银台`, `Close the shift of lane ${lane}`),
     action: () => t('确认交班', 'Close the shift'),
     fields: { amount: '' },
-    body: form => html`<${Amount} form=${form} label=${t('实点现金（元）', 'Counted (yuan)')} hint=${hint()} />`,
+    keys,
+    body: form => html`<${Amount} form=${form} label=${label()} hint=${hint()} keys=${keys} />`,
     submit: form => send(form, { action: 'close', shift, lane, amount: readYuan(form.amount) }),
   })
 }

@@ -41,6 +41,7 @@ struct lane {
 		is_counter; /* as in struct journal_lane */
 	struct lane_session session;
 	uint64_t drawer_seq; /* of the last entry for which the cash drawer has opened (PT4) */
+	uint64_t drawer_count; /* the last count for which it has opened */
 	uint8_t token_hash[JOURNAL_HASH_BYTES];
 	struct rate_bucket bucket; /* of requests */
 	struct rate_bucket misses; /* see misses.h */

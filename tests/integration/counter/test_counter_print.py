@@ -1,4 +1,4 @@
-"""POST /v1/print sends an image as ESC/POS, opens the drawer only for cash or a manager, and never hinders a sale.
+"""POST /v1/print sends an image as ESC/POS, opens the drawer for cash, a count or a manager, and hinders no sale.
 
 The printer is a TCP server, a file or a terminal, and the tests read what it gets."""
 
@@ -89,6 +89,19 @@ class Printing(PrintCase):
         self.assertEqual((refused["right"], job.pulses, job.rows, job.is_cut), ("manage", 1, [], False))
         self.assertRegex(pathlib.Path(self.chain.log(self.host["name"])).read_text("utf-8"),
                          f"drawer_opened.* staff={staff} approver={MANAGER}")
+
+    def test_the_drawer_opens_once_before_each_count(self):
+        (staff, device), (_, other), body = self.employee("sell"), self.employee("refund"), {"drawer_to_count": True}
+
+        for action in ("close", "open", "close"):
+            self.assertEqual(self.printed(body, device).pulses, 1)
+            self.assertEqual(device.expect("approval_required", "POST print", body)["right"], "manage")
+            self.assertEqual(self.printed({**body, **self.approval}, device).pulses, 1)
+            device.shift(201, action, 0)
+
+        other.expect("approval_required", "POST print", body)
+        log = pathlib.Path(self.chain.log(self.host["name"])).read_text("utf-8")
+        self.assertEqual(log.count(f" staff={staff} approver=- for=count"), 3)
 
     def test_only_an_employee_prints(self):
         self.device().expect("sign_in_required", "POST print", ROW)

@@ -199,6 +199,13 @@ class Receipts(PageCase):
         self.page.click("Open the drawer")
         self.assertEqual(self.printer.next_job().pulses, 1)
         self.page.look("handheld-printing")
+        self.page.click("Shift")
+        self.page.click("Count and close")
+        for open_drawer in (lambda: self.page.press("F3"), lambda: self.page.click("Open the drawer")):
+            open_drawer()
+            self.assertEqual(self.printer.next_job().pulses, 1)
+        self.page.look("handheld-count")
+        self.page.press("Escape")
         self.printer.switch_off()
         self.addCleanup(self.printer.switch_on)
 

@@ -2,7 +2,9 @@
  *
  * Invariants
  *   PT4  The drawer opens once for a new entry of the caller's lane that has moved cash, or is of its
- *        shift. Otherwise it opens only with the right `manage`, and the log names who opened it. */
+ *        shift. With `sell`, it also opens once before each of the lane's counts: that of the float, and
+ *        that of the close. Otherwise it opens only with the right `manage`. The log names who opened it
+ *        without an entry. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +12,7 @@
 #include "common/io/log.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/counter.h"
+#include "store-agent/io/journal/journal_counter.h"
 #include "store-agent/io/turn/store.h"
 
 #define ROWS_MAX 16000 /* two metres */
@@ -68,6 +71,21 @@ static uint64_t read_drawer_for(const struct call *call, struct body_scope *top)
 	return d.seq;
 }
 
+/* PT4. Return a number for the lane's next count, which grows with each opening and close of a shift. 0: the
+ * caller does not count, or the drawer has opened for this count already. */
+static uint64_t next_count(const struct call *call)
+{
+	struct store *s = call->store;
+	struct shift last;
+	uint64_t count;
+
+	if (!agent_has_shifts(s->agent) || (call->who.lacked_rights & STAFF_SELL) != 0)
+		return 0;
+	journal_last_shift(s->journal, call->who.lane, &last);
+	count = 2 * last.seq + !last.is_open;
+	return count > lanes_get(&s->api->lanes, call->who.lane)->drawer_count ? count : 0;
+}
+
 /* Read "image" and "width" into *ret. Returns the image, for free(); NULL: there is none. */
 static uint8_t *read_image(struct body_scope *top, enum body_need need, struct escpos_receipt *ret)
 {
@@ -110,17 +128,19 @@ static void on_printed(const struct printer_client *client, int error)
 	}
 	if (lane != NULL && client->drawer_seq > lane->drawer_seq)
 		lane->drawer_seq = client->drawer_seq;
+	if (lane != NULL && client->drawer_count > lane->drawer_count)
+		lane->drawer_count = client->drawer_count;
 	writer_clear(&s->api->text);
 	writer_raw(&s->api->text, "{\"sent\":true}");
 	answer_text(s, client->http, 200, &s->api->text);
 }
 
 static void submit(struct call *call, struct escpos_receipt *receipt, bool is_drawer_asked,
-		   uint64_t drawer_seq)
+		   uint64_t drawer_seq, uint64_t drawer_count)
 {
 	struct store *s = call->store;
-	const struct printer_client client = { on_printed, s, call->http, call->who.lane,
-					       drawer_seq };
+	const struct printer_client client = { on_printed,     s,          call->http,
+					       call->who.lane, drawer_seq, drawer_count };
 
 	receipt->opens_drawer = is_drawer_asked || drawer_seq > 0;
 	if (s->api->printer.at.name[0] == '\0')
@@ -128,29 +148,32 @@ static void submit(struct call *call, struct escpos_receipt *receipt, bool is_dr
 	else if (printer_submit(&s->api->printer, receipt, &client) < 0)
 		answer_error(s, call->http, CODE_RATE_LIMITED, NULL, NULL);
 	else if (is_drawer_asked)
-		log_event(LOG_LEVEL_NOTICE, "drawer_opened", "lane=%u staff=%s approver=%s",
+		log_event(LOG_LEVEL_NOTICE, "drawer_opened", "lane=%u staff=%s approver=%s for=%s",
 			  (unsigned)call->who.lane, call->who.staff,
-			  call->who.approver[0] != '\0' ? call->who.approver : "-");
+			  call->who.approver[0] != '\0' ? call->who.approver : "-",
+			  drawer_count > 0 ? "count" : "-");
 }
 
 void handle_print(struct call *call)
 {
 	struct escpos_receipt receipt = { .rows = 0 };
-	bool is_drawer_asked;
-	uint64_t drawer_seq;
+	bool is_drawer_asked, is_counting;
+	uint64_t drawer_seq, drawer_count;
 	struct json_body b;
 	uint8_t *image;
 
 	call_open_body(call, &b);
-	is_drawer_asked = body_bool(&b.top, "drawer", BODY_OPTIONAL, false);
+	is_counting = body_bool(&b.top, "drawer_to_count", BODY_OPTIONAL, false);
+	is_drawer_asked = body_bool(&b.top, "drawer", BODY_OPTIONAL, false) || is_counting;
+	drawer_count = is_counting ? next_count(call) : 0;
 	drawer_seq = read_drawer_for(call, &b.top);
 	image = read_image(&b.top,
 			   is_drawer_asked || body_has(&b.top, "drawer_for") ? BODY_OPTIONAL :
 									       BODY_REQUIRED,
 			   &receipt);
 	if (!call_body_failed(call, &b) &&
-	    (!is_drawer_asked || counter_check_right(call, STAFF_MANAGE)))
-		submit(call, &receipt, is_drawer_asked, drawer_seq);
+	    (!is_drawer_asked || drawer_count > 0 || counter_check_right(call, STAFF_MANAGE)))
+		submit(call, &receipt, is_drawer_asked, drawer_seq, drawer_count);
 	free(image);
 	body_finish(&b);
 }
