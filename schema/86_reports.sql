@@ -516,10 +516,11 @@ CREATE OR REPLACE FUNCTION trib.staff_name(node integer, number text) RETURNS te
 -- package is 0. OFFSET 0 makes the planner look up one store's rows by index.
 CREATE OR REPLACE FUNCTION trib.price_changes(r trib.report_request)
 RETURNS TABLE (
-	store integer, day date, incarnation integer, seq bigint, line integer, catalog_amount bigint, amount bigint
+	store integer, day date, incarnation integer, seq bigint, line integer, catalog_amount bigint, amount bigint,
+	item text
 )
 LANGUAGE sql STABLE AS $$
-	SELECT s.store, s.day, s.n1::integer, s.n2, s.n3::integer, s.n4, s.n5
+	SELECT s.store, s.day, s.n1::integer, s.n2, s.n3::integer, s.n4, s.n5, s.item
 	FROM unnest(r.stores) o(store),
 		LATERAL (
 			SELECT *
@@ -530,15 +531,15 @@ LANGUAGE sql STABLE AS $$
 		) s
 $$;
 
--- Returns the newest of these, as a JSON array. An entry has the approver in its field 28, and a top-up (35) has the
--- package in its field 16.
+-- Returns the newest of these, as a JSON array. The package and the approver come from the row's item (see
+-- report_rows.h), and not from the entry's bytes, which a store can pad until decoding them times out.
 CREATE OR REPLACE FUNCTION trib.price_change_list(r trib.report_request, most integer)
 RETURNS jsonb
 LANGUAGE sql STABLE AS $$
 	SELECT coalesce(jsonb_agg(jsonb_build_object(
 		'business_day', c.day, 'at', trib.rfc3339(e.at), 'store', s.code,
 		'txn', concat_ws('-', s.code, c.incarnation, c.seq), 'order_no', split_part(e.order_no, ' ', 1),
-		'sku', coalesce(x.line ->> 3, convert_from(x.package, 'UTF8')),
+		'sku', coalesce(x.line ->> 3, x.package),
 		'qty', coalesce((x.line ->> 1)::bigint, 1000),
 		'catalog_amount', c.catalog_amount, 'amount', c.amount, 'difference', c.amount - c.catalog_amount,
 		'cashier', e.operator, 'cashier_name', trib.staff_name(c.store, e.operator),
@@ -553,8 +554,9 @@ LANGUAGE sql STABLE AS $$
 	CROSS JOIN LATERAL trib.entry_at(c.store, c.incarnation, c.seq) e
 	CROSS JOIN LATERAL (
 		SELECT trib.read_prices(e.prices) -> 'lines' -> (c.line - 1),
-			CASE c.line WHEN 0 THEN trib.field_of(trib.field_of(e.bytes, 35), 16) END,
-			convert_from(trib.field_of(e.bytes, 28), 'UTF8')
+			nullif(convert_from(substr(texts, 1, package_bytes), 'UTF8'), ''),
+			nullif(convert_from(substr(texts, package_bytes + 1), 'UTF8'), '')
+		FROM convert_to(substr(c.item, 31), 'UTF8') texts, CAST(substr(c.item, 28, 3) AS integer) package_bytes
 		OFFSET 0
 	) x(line, package, approver)
 $$;

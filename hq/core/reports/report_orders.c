@@ -137,13 +137,17 @@ static void add_credit(struct adding *a, const Trib__V1__Entry *of, size_t i, in
 		adding_row(a, topic_staff, of->node, who)->numbers[staff_sum_of(of)] += amount;
 }
 
-/* `line` counts from 1. It is 0 for a package. */
-static void add_price_change(struct adding *a, int64_t line, int64_t catalog_amount, int64_t amount)
+/* `line` counts from 1, and `package` is "" then. For a package of the rules, `line` is 0. */
+static void add_price_change(struct adding *a, int64_t line, const char *package,
+			     int64_t catalog_amount, int64_t amount)
 {
-	char item[REPORT_ITEM_MAX + 1] = "";
+	const char *approver = a->e->approved_by != NULL ? a->e->approved_by : "";
+	char item[REPORT_ITEM_MAX + 1];
+	char *at = adding_digits(adding_digits(item, 4, a->e->incarnation), 20, a->e->seq);
 
-	adding_digits(adding_digits(adding_digits(item, 4, a->e->incarnation), 20, a->e->seq), 3,
-		      (uint64_t)line);
+	at = adding_digits(adding_digits(at, 3, (uint64_t)line), 3, strlen(package));
+	memcpy(at, package, strlen(package) + 1);
+	memcpy(at + strlen(package), approver, strlen(approver) + 1);
 	adding_add(a, topic_price_change, item,
 		   NUMBERS(a->e->incarnation, (int64_t)a->e->seq, line, catalog_amount, amount));
 }
@@ -213,7 +217,7 @@ static void add_sale(struct adding *a)
 		add_credit(a, a->e, i, sold.lines[i].net);
 		if (l != NULL && l->has_catalog_amount &&
 		    (l->amount != l->catalog_amount || l->qty_milli % SOLD_PIECE != 0))
-			add_price_change(a, (int64_t)i + 1, l->catalog_amount, l->amount);
+			add_price_change(a, (int64_t)i + 1, "", l->catalog_amount, l->amount);
 	}
 	add_sale_uses(a, b, 1, b->payable);
 	for (size_t i = 0; i < b->n_discounts; i++) {
@@ -321,7 +325,7 @@ static void add_top_up(struct adding *a)
 	add_bonuses(a, a->e, 1, 1, bonus);
 	add_credit(a, a->e, 0, b->paid);
 	if (package != NULL && b->paid != package->price)
-		add_price_change(a, 0, package->price, b->paid);
+		add_price_change(a, 0, package->id, package->price, b->paid);
 }
 
 static void add_top_up_refund(struct adding *a, const Trib__V1__RefundTopUp *b)

@@ -17,7 +17,7 @@
  *   undone         operator  the count and the amount of refunds and cancellations
  *   top_up_cancel  entry     incarnation, seq, amount, and the seconds since the top-up
  *   staff          employee  sales, uses, memberships, top-ups, packages; each in fen, less what went back
- *   price_change   position  incarnation, seq, line or 0 for a package, catalog amount, amount
+ *   price_change   see below incarnation, seq, line or 0 for a package, catalog amount, amount
  *   shift          entry     incarnation and seq: it is an entry of the kind `shift`
  *   shift_cash     opening   the cash of sales, of top-ups and of refunds, and the rounding (CT9)
  *   number         number    none: a transaction has this order number or payment reference
@@ -26,6 +26,9 @@
  *
  * The item of `budget` is the incarnation in 4 digits, the rules' version in 20, and the rule. Its day
  * is always the entry's business day, by which the store has counted.
+ *
+ * The item of `price_change` is the incarnation in 4 digits, the seq in 20, the line in 3, and the length of
+ * the package's id in 3. That id follows, and then the approver.
  *
  * The items of `stock` and `stock_note` begin with the incarnation in 4 digits and the seq in 20. The SKU
  * follows, or a letter and a text: o for the operator, a for the approver, r for the reason.

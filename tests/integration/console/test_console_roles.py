@@ -790,8 +790,8 @@ class Actions(RolesCase):
     def export_price_changes(self):
         """A real change would alter the figures of region 2, so each store's sale S gets only its row in the sums."""
         self.chain.sql("INSERT INTO trib.report_sum (topic, period, store, day, item, n1, n2, n3, n4, n5)"
-                       " SELECT 'price_change', 'day', store, business_day, 'S', incarnation, seq, 1, 15000, 12000"
-                       " FROM trib.entry WHERE order_no = 'S' ON CONFLICT DO NOTHING")
+                       " SELECT 'price_change', 'day', store, business_day, repeat('0', 30), incarnation, seq,"
+                       " 1, 15000, 12000 FROM trib.entry WHERE order_no = 'S' ON CONFLICT DO NOTHING")
 
     def keep_staff(self):
         def change(button, **values):

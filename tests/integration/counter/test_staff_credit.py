@@ -183,7 +183,12 @@ class Credit(CounterCase):
         self.till("0201", "cards", {"card_no": far})
         self.till("0201", "top-ups", self.order(far, package="洗发", paid=20000, tender="cash", staff="5"))
 
-        report = self.report("price-changes")
+        self.report("price-changes")
+        self.chain.sql("ALTER FUNCTION trib.field_of RENAME TO unused")  # a padded entry would make it too slow
+        try:
+            report = self.report("price-changes")
+        finally:
+            self.chain.sql("ALTER FUNCTION trib.unused RENAME TO field_of")
 
         self.assertEqual([[row[name] for name in ("store", "sku", "qty", "catalog_amount", "amount", "cashier",
                                                   "approver_name")] for row in report["price_changes"]],
