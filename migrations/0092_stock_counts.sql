@@ -1,3 +1,3 @@
--- schema: dcafea06974482db3bd3dd2c87bf0aebebcb683fbc2087add4179ca53da17252
+-- schema: bf9997c27963ece9c884e70d0750f2df60c954ae2b2248b1f92f47a662eea1d0
 -- A count's change is now computed from the level, when its movement is added.
 DROP FUNCTION IF EXISTS trib.settle_counts(trib.stock_movement[]);

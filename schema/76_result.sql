@@ -62,9 +62,31 @@ BEGIN
 END
 $$;
 
+-- Returns whether the entries of the account and its kin have more than 500 kB. It stops reading there.
+CREATE OR REPLACE FUNCTION trib.has_long_history(of_account uuid)
+RETURNS boolean
+LANGUAGE plpgsql STABLE SET plan_cache_mode = force_generic_plan SET jit = off AS $$
+BEGIN
+	RETURN EXISTS (
+		SELECT
+		FROM (
+			SELECT sum(length(e.bytes)) OVER (ROWS UNBOUNDED PRECEDING) AS so_far
+			FROM unnest(trib.kin(of_account)) k(account)
+			JOIN trib.account_entry e ON e.of = k.account
+		) s
+		WHERE so_far > 500000
+	);
+END
+$$;
+
 -- Brings trib.saved_charge up to the entries that trib.pass_entries() has passed in this transaction. Each share costs
--- an account's history, so a step computes only the newest 100 charges that lack theirs.
+-- an account's history, so a step computes only the newest 100 charges that lack theirs, and begins none after two
+-- seconds. A store can make a history long, or pad its entries, and a step that times out stops all reports. So a
+-- charge with a long history gets the debtor -1 and no shares, and its readers compute them.
 CREATE OR REPLACE FUNCTION trib.save_charges(positions jsonb) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	due trib.saved_charge;
+	until timestamptz := clock_timestamp() + interval '2 s';
 BEGIN
 	INSERT INTO trib.saved_charge (store, incarnation, seq, posting_day, account, is_reversal)
 	SELECT DISTINCT c.store, c.incarnation, c.seq, c.posting_day, c.account, c.is_reversal
@@ -77,10 +99,23 @@ BEGIN
 	ON CONFLICT (store, incarnation, seq) DO UPDATE
 	SET debtor = NULL, creditors = NULL, fen = NULL;
 
-	UPDATE trib.saved_charge c
-	SET (debtor, creditors, fen) = (SELECT * FROM trib.shares_of(c))
-	FROM (SELECT * FROM trib.saved_charge WHERE creditors IS NULL ORDER BY posting_day DESC LIMIT 100) due
-	WHERE (c.store, c.incarnation, c.seq) = (due.store, due.incarnation, due.seq);
+	FOR due IN
+		SELECT *
+		FROM trib.saved_charge
+		WHERE creditors IS NULL AND debtor IS DISTINCT FROM -1
+		ORDER BY posting_day DESC
+		LIMIT 100
+	LOOP
+		IF trib.has_long_history(due.account) THEN
+			due.debtor := -1;
+		ELSE
+			SELECT * INTO due.debtor, due.creditors, due.fen FROM trib.shares_of(due);
+		END IF;
+		UPDATE trib.saved_charge c
+		SET debtor = due.debtor, creditors = due.creditors, fen = due.fen
+		WHERE (c.store, c.incarnation, c.seq) = (due.store, due.incarnation, due.seq);
+		EXIT WHEN clock_timestamp() > until;
+	END LOOP;
 END
 $$;
 

@@ -186,6 +186,25 @@ class Settlement(MonthsCase):
             self.assertEqual((cost(), self.chain.sql("SELECT 1 FROM trib.saved_charge WHERE creditors IS NULL")),
                              (true_cost, []))
 
+    def test_the_worker_leaves_the_charge_of_a_padded_account_to_its_readers(self):
+        card, top_up = self.bonus_card(self.a, "seller")
+        for _ in range(8):
+            self.sell(self.a, card, 100)
+        self.sell(self.b, card, 20000)
+        self.wait_for(self.b)
+        self.refund(self.a, top_up, card_no=card)
+        self.wait_summed()
+        padding = r"'\xfa0780f403'::bytea || repeat('x', 64000)::bytea"  # the unknown field 127
+
+        saved, *charges = self.chain.sql(
+            f"BEGIN; UPDATE trib.journal SET bytes = ARRAY(SELECT b || {padding} FROM unnest(bytes) b)"
+            f" WHERE account @> ARRAY(SELECT account FROM trib.card WHERE card_no = '{card}');"
+            "UPDATE trib.saved_charge SET creditors = NULL; DO $$ BEGIN PERFORM trib.save_charges('[]'); END $$;"
+            "SELECT debtor, creditors FROM trib.saved_charge JOIN trib.card USING (account)"
+            f" WHERE card_no = '{card}'; {CHARGES.format('saved')}; ROLLBACK")
+
+        self.assertEqual((saved, charges), (["-1", ""], self.chain.sql(CHARGES.format("gift"))))
+
     def test_who_refunds_a_channel_s_payment_owes_it_to_the_store_that_received_it(self):
         card = self.card(self.a, 100)
         sale = self.sell(self.a, card, 900, tenders=[{"type": "alipay", "amount": 900}])
