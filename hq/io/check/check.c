@@ -268,10 +268,12 @@ static void compare_all(struct check_run *c)
 	check_holdings_open(c);
 	for (size_t i = 0; i < c->n_stores; i++) { /* HQ's own journal, store 0, is the first */
 		check_daily_begin_store(c, c->stores[i].store);
+		check_stock_begin_store(c, &c->stores[i]);
 		check_journal(c, &c->stores[i]);
 		check_store_tables(c, &c->stores[i]);
 		check_budgets_of_store(c, &c->stores[i]);
 		check_shifts_of_store(c, &c->stores[i]);
+		check_stock_of_store(c, &c->stores[i]);
 		check_down(c, &c->stores[i]);
 		check_daily_end_store(c);
 		if (c->full_proof_reason != NULL)

@@ -279,6 +279,7 @@ static void check_entry(struct journal *j, const struct journal_value *bytes)
 	check_memberships(c, e);
 	check_budgets(c, e);
 	check_shifts(c, e);
+	check_stock(c, e);
 	check_imports(c, e);
 	check_items(c, e);
 }

@@ -157,6 +157,7 @@ static void fold(struct check_run *c, const struct check_incarnation *i, const s
 		check_memberships(c, e);
 	check_budgets(c, e);
 	check_shifts(c, e);
+	check_stock(c, e);
 	if (w == NULL) {
 		check_price(c, i, e);
 		check_items(c, e);

@@ -70,6 +70,12 @@ struct check_budgets {
 	struct growing uses; /* of the store at hand */
 };
 
+struct check_stock {
+	bool is_checked; /* false: the table below does not exist */
+	struct growing articles; /* of the store at hand */
+	uint8_t hash_key[16];
+};
+
 struct check_imports {
 	bool is_checked; /* false: the tables below do not exist */
 	struct growing taken, back; /* the rows of TABLE_IMPORTS */
@@ -138,6 +144,7 @@ struct check_run {
 	struct refold refold;
 	struct check_repairs repairs;
 	struct check_budgets budgets;
+	struct check_stock stock;
 	struct check_imports imports;
 	struct growing memberships; /* the rows of TABLE_MEMBERSHIP */
 	bool has_memberships; /* false: they were not read, and are not checked */
@@ -276,6 +283,12 @@ void check_shifts_load(struct check_run *c);
 void check_shifts(struct check_run *c, const Trib__V1__Entry *e);
 void check_shifts_of_store(struct check_run *c, const struct check_store *s);
 void check_shifts_finish(struct check_run *c);
+
+/* check_stock.c: read a store's movements before its journal, compare each booked entry with them, and report
+ * the differences after the journal. */
+void check_stock_begin_store(struct check_run *c, const struct check_store *s);
+void check_stock(struct check_run *c, const Trib__V1__Entry *e);
+void check_stock_of_store(struct check_run *c, const struct check_store *s);
 
 /* check_down.c: check one store's down logs. */
 void check_down(struct check_run *c, const struct check_store *s);

@@ -121,6 +121,7 @@ class Stock(StockCase):
                           ("redemption", -1000), ("redemption", 1000), ("return", 2000), ("return", -2000),
                           ("return", 1000), ("return", 2000)])
         self.assertTrue(self.chain.tribctl("journal", "verify", node=self.host)["ok"])
+        self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
 
     def sum_steps(self, steps, query):
         """Give HQ's sums these steps of (sku, position, enum stock_cause, quantity) for a store that does not exist,
@@ -290,6 +291,29 @@ class Hosts(StockCase):
         self.chain.wait_booked()
         self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
 
+    def test_a_full_books_check_finds_edited_stock(self):
+        self.record("delivery", BAD=10)
+        self.cancel(self.give_back(self.sell(self.member(), BAD=3), 1), "refund")
+        self.record("write_off", BAD=1)
+        self.record("count", BAD=0)
+        self.at_hq("BAD")
+
+        for table, change, rows, check in (
+                ("level", "level = level {} 1", "sku = 'BAD'", "level"),
+                ("movement", "change = change {} 1", "sku = 'BAD' AND action = 'count'", "level"),
+                ("movement", "business_day = business_day {} 1", "sku = 'BAD' AND action = 'count'", "movement"),
+                ("movement", "change = change {} 1", "sku = 'BAD' AND action = 'write_off'", "movement"),
+                ("note", "store = store {} 5000", "true", "note")):
+            self.chain.sql(f"UPDATE trib.stock_{table} SET {change.format('+')} WHERE {rows}")
+            output = self.chain.tribctl_status("-o", "json", "books", "check", "--full")[1]
+            self.chain.sql(f"UPDATE trib.stock_{table} SET {change.format('-')} WHERE {rows}")
+
+            self.assertRegex(output, f'"check": ?"stock_{check}"')
+        with self.chain.locked("trib.account_sum"):  # so the next entries are booked, but not summed
+            self.sell(self.member(), BAD=1)
+            self.chain.wait_booked()
+            self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
+
     def test_a_migration_can_have_the_history_summed_again(self):
         def sums():
             self.at_hq("KEY")
@@ -351,3 +375,4 @@ class Hosts(StockCase):
         for sku, pieces in (("OLD", 8), ("NEW", 6), ("LATE", 8)):
             self.assert_level(sku, pieces)
         self.assertEqual(self.at_hq("NEW", verb="movements")[0]["change"], 0)
+        self.assertEqual(self.chain.tribctl("books", "check", "--full")["difference"], 0)
