@@ -58,6 +58,7 @@ class WalkInsAtHq(ConsoleCase):
         page.look("store-ignores-top-ups")
         for command in (("set", "0101", "--top-ups", "no", "--reason", "again"), ("show", "0101"), ("list",)):
             self.assertIn(WARNING, chain.tribctl_status("store", *command)[1])
+        self.assertIn(WARNING, chain.tribctl_status("doctor")[1])
         for node in nodes[1:]:
             chain.start(node)
         wait_until(lambda: WARNING not in chain.tribctl_status("store", "show", "0101")[1])
