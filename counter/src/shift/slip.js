@@ -84,13 +84,14 @@ const Count = ({ shift }) => html`<div class="stack">
   </p>
 </div>`
 
+const CountHint = () => html`<p class="hint">
+  ${t(
+    '先点钱，后显示应有金额。差额照实记录，总部可见。',
+    'The expected amount appears after the count. A difference is recorded as it is, and HQ sees it.',
+  )}
+</p>`
+
 export const Slip = ({ shift }) => html`<div class="slip stack">
   <${Rows} rows=${partRows(shift)} />
-  ${shift.state === 'closed' && html`<${Count} shift=${shift} />`}
-  <p class="hint">
-    ${t(
-      '先点钱，后显示应有金额。差额照实记录，总部可见。',
-      'The expected amount appears after the count. A difference is recorded as it is, and HQ sees it.',
-    )}
-  </p>
+  ${shift.state === 'closed' ? html`<${Count} shift=${shift} />` : html`<${CountHint} />`}
 </div>`
