@@ -304,8 +304,8 @@ class DayCase(unittest.TestCase):
             key = row["kind"], row["tender"], row["unit"]
             count, amount = sealed.get(key, (0, 0))
             sealed[key] = count + row["count"], amount + row["amount"]
-        booked = self.chain.sql("SELECT kind, coalesce(tender, 'none'), unit, count, amount FROM book.store_day"
-                                f" WHERE business_day = '{seal['business_day']}'")
+        booked = self.chain.sql("SELECT kind, coalesce(nullif(tender, ''), 'none'), unit, count, amount"
+                                f" FROM book.store_day WHERE business_day = '{seal['business_day']}'")
         self.assertEqual((seal["state"], sealed), ("sealed", TOTALS))
         self.assertEqual({tuple(row[:3]): tuple(map(int, row[3:])) for row in booked}, TOTALS)
 
