@@ -294,6 +294,7 @@ class Page(PageCase):
         page.reload()
         page.press(self.manager.expect(201, "POST lanes/pair", {})["code"], "Enter")
         self.sign_in("周敏")
+        page.open_shift()  # the browser is another lane now
 
         self.to_payment(card)
         page.press("Enter")

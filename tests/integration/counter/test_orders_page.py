@@ -135,7 +135,7 @@ class OrdersPage(PageCase):
         page.wait_for(".day tbody")
         page.look("orders-handheld")
 
-        page.tap("Use")
+        page.tap("Use", "tbody tr:nth-child(2) button")
         page.tap("Return more: 十次剪发")
         page.see("Uses back on the package\n1", ".payout")
         page.tap("Undo")
