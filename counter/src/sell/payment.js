@@ -112,6 +112,8 @@ function Tenders() {
   </div>`
 }
 
+export const roundingInWords = fen => (fen > 0 ? t(`（抹零 ${money(fen)}）`, ` (${money(fen)} rounded off)`) : '')
+
 export const Change = ({ of }) => html`<p class="change">
   <span>${t('找零', 'Change')}</span>
   <b>${money(of)}</b>
@@ -128,10 +130,7 @@ function Cash() {
     >
       ${shortMoney(fen)}
     </button>`
-  const rounding =
-    asked < sale.plan.due
-      ? t(`（抹零 ${money(sale.plan.due - asked)}）`, ` (${money(sale.plan.due - asked)} rounded off)`)
-      : ''
+  const rounding = roundingInWords(sale.plan.due - asked)
   const back = change()
   const part = html`<${Button} text=${t('先收这些，其余另付', 'Take this as a part')} act=${() => confirm(true)} />`
   return html`<div class="stack">

@@ -1,5 +1,6 @@
 // Draws what became of a sale: paid, or unknown.
 import { isHostDown } from '../api.js'
+import { inCash } from '../catalog.js'
 import { Button, tendersInWords } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { warn } from '../parts/notice.js'
@@ -8,7 +9,7 @@ import { count, html, money, t, tenderName } from '../shared.js'
 import { Figure } from './cart.js'
 import { extraOf, usesInWords } from './extras.js'
 import { discard, handBackInWords } from './held.js'
-import { Change } from './payment.js'
+import { Change, roundingInWords } from './payment.js'
 import { printSale } from './receipt.js'
 import { draft, goOn, isOtherOrder, isWalkIn, outcome, remainder, sale, slot, sum, valueOf } from './sale.js'
 
@@ -61,6 +62,8 @@ export function Paid() {
   const { payable, balance, points_earned: earned, points_used: used, txn } = answer
   const isUse = extraOf(answer)?.kind === 'use'
   const tenders = isUse ? [] : answer.tenders
+  const roundedOff = ({ type, amount }) => (type === 'cash' && !answer.gives ? amount - inCash(amount) : 0)
+  const nameOf = tender => tenderName(tender.type) + roundingInWords(roundedOff(tender))
   const rest = remainder()
   const what = rest && (rest.extras[0]?.name ?? t('商品', 'articles'))
   const next = rest ? t(`继续：${what}`, `Go on: ${what}`) : t('下一单', 'Next sale')
@@ -71,7 +74,7 @@ export function Paid() {
     <p class="figure">${isUse ? usesInWords(answer.uses) : money(payable)}</p>
     <dl class="figures">
       ${extraFigures(answer).map(([name, value]) => html`<${Figure} name=${name} value=${value} />`)}
-      ${tenders.map(({ type, amount }) => html`<${Figure} name=${tenderName(type)} value=${money(amount)} />`)}
+      ${tenders.map(tender => html`<${Figure} name=${nameOf(tender)} value=${money(tender.amount)} />`)}
       ${used > 0 && html`<${Figure} name=${t('使用积分', 'Points used')} value=${count(used)} />`}
       ${!answer.walk_in && html`<${Figure} name=${t('卡内余额', 'Balance')} value=${money(valueOf(balance))} />`}
       ${!answer.walk_in && html`<${Figure} name=${t('本次积分', 'Points earned')} value=${'+' + count(earned)} />`}

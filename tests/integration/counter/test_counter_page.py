@@ -61,6 +61,7 @@ class Page(PageCase):
         page.look("handheld-payment")
         page.tap("Complete", times=2)
         page.see("¥38.50", ".paid .change")
+        page.see("Cash (¥0.05 rounded off)", ".paid .figures")
         page.look("handheld-paid", ["zh"])
         page.tap("Next sale")
 
