@@ -6,6 +6,8 @@ test_counter_faults.py has the loop over all faults."""
 import collections
 import json
 import os
+import shutil
+import unittest
 
 import pytest
 
@@ -409,6 +411,28 @@ class Page(PageCase):
         self.next_sale()
 
         self.assertEqual(self.sales(card), [[("stored_value", 2000)]])
+        page.see(f"Entries waiting: {self.stored() - self.chain.health(self.host)['seq']['booked']}.", ".banners")
+
+    def test_the_page_says_that_hq_is_unreachable(self):
+        relay = self.chain.relay(1)
+        self.chain.cut(relay, "reset")
+        self.addCleanup(self.chain.wait_healed, relay)
+        self.addCleanup(self.chain.heal, relay)
+
+        self.page.see("No connection to HQ since", ".banners")
+
+    @unittest.skipIf(shutil.disk_usage("/tmp").free >= 1 << 40, "no reserve is as large as this disk")
+    def test_the_page_says_why_the_host_is_degraded(self):
+        def restart(reserve_mib):
+            self.chain.restart_with(self.host, f"disk_reserve_mib = {reserve_mib}")
+            self.manager.sign_in("1", MANAGER_PIN)
+            self.sign_in("周敏")
+        self.addCleanup(restart, 1)
+
+        restart(1 << 20)
+
+        self.page.see("Degraded", ".connection")
+        self.page.see("The host's disk is nearly full", ".banners")
 
     def test_a_new_cashier_gets_a_pin_and_an_approval_and_is_disabled(self):
         page, card = self.page, self.member()
