@@ -121,12 +121,19 @@ function isMeantAgain({ movements }, action, amount) {
 }
 
 /* The key follows from the shift as the dialog found it. So after a lost answer, either this shift has the first
- * attempt and the cashier is asked, or the second attempt has the same key. */
+ * attempt and the cashier is asked, or the second attempt has the same key. Any lane can guess that key and use it
+ * up. The shift's sum has not changed then, and the next key is tried. */
 async function sendMovement(form, shift, action) {
   const movement = readMovement(form)
   if (!form.key && !(await isMeantAgain(shift, action, movement.amount))) return undefined
-  form.key = `${shift.shift}-${action}-${shift[action]}`
-  return send(form, { action, shift: shift.shift, ...movement })
+  for (let n = 0; ; n++) {
+    form.key = `${shift.shift}-${action}-${shift[action]}-${n}`
+    try {
+      return await send(form, { action, shift: shift.shift, ...movement })
+    } catch (error) {
+      if (error !== RECORDED || (await call('GET', '/session')).shift?.[action] !== shift[action]) throw error
+    }
+  }
 }
 
 /* `action` is `cash_in` or `cash_out`. */

@@ -156,6 +156,9 @@ class WithOtherScreens(PageCase):
             page.see("does not answer", "dialog")
             page.press("Escape")
 
+        shift = page.js("return import('/src/session.js').then(({ session }) => session.value.shift.shift)")
+        self.manager.expect("shift_open", "POST shifts", {"action": "open", "amount": 0},
+                            Idempotency_Key=f"{shift}-cash_in-0-0")  # a colleague uses up the page's first key
         enter_without_answer("7", "late")
         enter("7")
         page.see("In: tin", ".drawer")
