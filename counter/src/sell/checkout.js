@@ -146,7 +146,13 @@ function readTender(due, isPart) {
   const mayBePart = given > 0 && draft().received.length < MAX_RECEIVED && (type !== 'cash' || isPart)
   if (given < asked && (!mayBePart || isPaying('package')))
     throw mistake(`实收不足，还差 ${money(asked - given)}。`, `Too little: ${money(asked - given)} is missing.`)
-  if (type === 'cash' && given < asked && draft().received.some(tender => tender.type === 'cash'))
+  const cashParts = type === 'cash' ? draft().received.filter(tender => tender.type === 'cash').length : 0
+  if (cashParts > 1)
+    throw mistake(
+      '每单最多分两次收现金。请先退还一笔，再合并收取。',
+      'An order takes at most two amounts in cash. Hand one back, and collect it with the rest.',
+    )
+  if (cashParts > 0 && given < asked)
     throw mistake(
       '每单只能先收一次部分现金。请收齐余款，或改用其他支付方式。',
       'An order takes only one part in cash. Collect the rest, or choose another tender.',

@@ -69,6 +69,23 @@ class Page(PageCase):
 
         self.assertEqual(self.sales(card), [[("stored_value", 3000), ("cash", 11155)]])
 
+    def test_a_third_amount_in_cash_is_refused_before_it_is_collected(self):
+        page, card = self.page, self.member(1000)
+        self.to_payment(card)
+        page.press("F1", "4")
+        page.click("Take this as a part")
+        page.see("¥6.00", ".due")
+        self.till("POST sales", {"order_no": "S" + card, "card_no": card, "amount": 1000})
+        page.press("F1", "Enter")
+        page.see("¥10.00", ".due")
+
+        page.press("F1", "Enter")
+
+        page.see("at most two amounts in cash", ".refusal")
+        page.press("F2", "Enter")
+        self.next_sale()
+        self.assertEqual(self.sales(card)[1], [("cash", 400), ("cash", 600), ("wechat", 1000)])
+
     def test_points_and_several_tenders_survive_a_wrong_pin(self):
         page, card, other = self.page, self.member(9000, pin="4826"), self.member()
         self.till("POST sales", {"order_no": "S" + card, "card_no": card, "amount": 6000, "pin": "4826"})
