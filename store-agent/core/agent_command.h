@@ -144,7 +144,10 @@ struct agent_command {
 			const char *coupon_code; /* of a claim */
 			bool is_shown, has_pin;
 		} card;
-		bool wants_lots; /* LOOK_UP: also ask HQ for the lots of an account that is known here */
+		struct { /* LOOK_UP of an account that is known here */
+			bool wants_lots; /* ask HQ for its lots */
+			bool wants_totals; /* ask HQ what other holders have of it now */
+		};
 		enum agent_verb cancel; /* CANCEL: what kind of order order_no is */
 		struct {
 			struct refund_command how;

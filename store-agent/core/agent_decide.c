@@ -566,6 +566,8 @@ void agent_look_up(struct agent *a, const struct agent_command *c, struct agent_
 	agent_context(a, c, &t);
 	if (l->has_account && c->wants_lots && agent_want_lots(a, c, l->account->id, out))
 		return;
+	if (l->has_account && c->wants_totals && agent_want_once(a, c, l->account->id, false, out))
+		return;
 	if (l->has_account || c->order_no != NULL)
 		agent_answer_add(out, c, AGENT_OUTCOME_FOUND);
 	else if (!agent_want_more(a, c, l, &t, code, &facts, out))

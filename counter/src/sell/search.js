@@ -129,7 +129,10 @@ export async function lookUpMember(text, { isTyped = false, article, isWanted = 
 
   const isClear = isCard || found.accounts.length === 0 || (found.accounts.length === 1 && !isLast4)
   const chosen = isClear ? (found.accounts[0] ?? article) : await choose(found, article)
-  return chosen && (chosen === article ? { article } : { member: chosen, cardNo: isCard ? cardNo : null })
+  if (!chosen || chosen === article) return chosen && { article }
+  // Only this search does not ask HQ, so it may lack what other stores have added to the balance.
+  const member = isLast4 && !isCard ? await call('GET', `/accounts/${chosen.account}`) : chosen
+  return { member, cardNo: isCard ? cardNo : null }
 }
 
 /* An answer is dropped if a later search has found a member, or if the sale is over. */

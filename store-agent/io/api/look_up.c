@@ -45,15 +45,12 @@ void look_up_order(struct call *call, const char *name)
 	finish(r);
 }
 
-bool look_up_start(struct call *call, const uint8_t *account, const char *card_no)
+static void start(struct call *call, const uint8_t *account, const char *card_no, bool is_known)
 {
-	struct command_reader *r;
-	struct agent_command *c;
+	struct command_reader *r = begin(call);
+	struct agent_command *c = &r->command;
 
-	if (call->store->agent->link != AGENT_LINK_OPEN)
-		return false;
-	r = begin(call);
-	c = &r->command;
+	c->wants_totals = is_known;
 	if (card_no != NULL) {
 		snprintf(r->card_no, sizeof(r->card_no), "%s", card_no);
 		c->card_no = r->card_no;
@@ -63,6 +60,21 @@ bool look_up_start(struct call *call, const uint8_t *account, const char *card_n
 		c->account = r->account;
 	}
 	finish(r);
+}
+
+bool look_up_start(struct call *call, const uint8_t *account, const char *card_no)
+{
+	if (call->store->agent->link != AGENT_LINK_OPEN)
+		return false;
+	start(call, account, card_no, false);
+	return true;
+}
+
+bool look_up_totals(struct call *call, const uint8_t *account, const char *card_no)
+{
+	if (!call->who.is_counter || !agent_is_online(call->store->agent, clock_monotonic_ms()))
+		return false;
+	start(call, account, card_no, true);
 	return true;
 }
 

@@ -38,6 +38,23 @@ class Members(CounterCase):
         self.manager.expect(201, "POST cards", {"card_no": card, "member": {"name": "李静"}, **more})
         return card
 
+    def test_a_look_up_has_what_another_store_has_added(self):
+        card = self.card(1000)
+        account = self.manager.expect(200, "POST cards/search", {"card_no": card})["accounts"][0]["account"]
+
+        def top_up_elsewhere():
+            self.chain.wait_booked()
+            body = {"order_no": self.number("N"), "card_no": card, "paid": 200, "tender": "cash"}
+            self.assertEqual(self.chain.till("0102", "POST", "/v1/top-ups", body)[0], 201)
+            self.chain.wait_booked()
+
+        top_up_elsewhere()
+        by_card, = self.manager.expect(200, "POST cards/search", {"card_no": card})["accounts"]
+        top_up_elsewhere()
+        by_account = self.manager.expect(200, f"GET accounts/{account}")
+
+        self.assertEqual([found["balance"]["principal"] for found in (by_card, by_account)], [1200, 1400])
+
     def test_a_member_without_a_card_pays_by_phone_number_and_pin(self):
         body = self.without_card()
 

@@ -22,6 +22,8 @@ void handle_account(struct call *call)
 			answer_error(s, call->http, CODE_UNKNOWN_ACCOUNT, NULL, NULL);
 		return;
 	}
+	if (look_up_totals(call, id, NULL))
+		return;
 	writer_clear(w);
 	answer_put_account(s, a, w);
 	answer_text(s, call->http, 200, w);

@@ -148,6 +148,8 @@ static void search(struct call *call, struct member_search *x, const char *opera
 		return;
 	if (f.n == 0 && f.is_by_card && look_up_start(call, NULL, x->card_no))
 		return;
+	if (f.n > 0 && f.is_by_card && look_up_totals(call, NULL, x->card_no))
+		return;
 	if (f.n == 0)
 		misses_count(call->store, call->who.lane);
 	answer_found(call->store, call->http, &f);
