@@ -18,6 +18,11 @@ const KINDS = {
   expired: ['过期', 'Expired'],
 }
 
+const PACKAGE_KINDS = { top_up: ['购买次卡', 'Package'], sale: ['扣次', 'Use'] }
+
+const kindName = ({ kind, cancels, package: id }) =>
+  t(...(cancels ? KINDS.reversal : (id && PACKAGE_KINDS[kind]) || KINDS[kind]))
+
 const signed = (n, format) => (n > 0 ? '+' : '') + format(n)
 
 function changesInWords({ package: name, uses, principal, bonus, points }) {
@@ -32,9 +37,9 @@ function changesInWords({ package: name, uses, principal, bonus, points }) {
 }
 
 function Row({ of }) {
-  const { kind, cancels, at, txn, amount, order_no: no } = of
+  const { kind, at, txn, amount, order_no: no } = of
   const words = html`<span>
-      <b>${t(...KINDS[cancels ? 'reversal' : kind])}</b>
+      <b>${kindName(of)}</b>
       <small>${at.slice(0, 10)} ${clock(at)}</small>
     </span>
     <span class="amount">

@@ -32,7 +32,7 @@ function movementRows({ movements, cash_in: cashIn, cash_out: cashOut }) {
 
 const orderRows = shift => [
   [t('现金消费', 'Cash sales'), shift.sales],
-  [t('现金充值', 'Cash top-ups'), shift.top_ups],
+  [t('现金充值和售次卡', 'Cash top-ups, packages'), shift.top_ups],
   [t('现金退款', 'Cash refunds'), -shift.refunds],
   [t('抹零', 'Rounding'), shift.rounding],
 ]
