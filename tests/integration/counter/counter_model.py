@@ -65,6 +65,7 @@ class Model:
         self.levels = collections.defaultdict(int)  # by (store, SKU)
         self.off_sale = set()
         self.credit = collections.defaultdict(int)  # by (store, staff)
+        self.given_back = []  # each refund, and again when it is cancelled
 
     def _move_cash(self, shift, tenders, sign, receipt):
         if shift:
@@ -106,8 +107,14 @@ class Model:
         assert refund.receipt.refunds.pop() is refund, "only a receipt's last refund can be cancelled"
         self._give_back(shift, refund, -1)
 
+    def has_value_come_back(self, since):
+        """Whether a later refund, or its cancel, was of a sale that this refund's card had paid."""
+        return any(one.card == since.card and dict(one.tenders).get("stored_value")
+                   for one in self.given_back[self.given_back.index(since):])
+
     def _give_back(self, shift, refund, sign):
         receipt = refund.receipt
+        self.given_back.append(refund)
         for left, (_, amount) in zip(receipt.tenders, refund.tenders):
             left[1] -= sign * amount
         if not refund.is_onto_card:

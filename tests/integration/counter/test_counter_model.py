@@ -276,7 +276,10 @@ class RandomOperations(unittest.TestCase):
         request = lane, f"POST orders/{order.answer['order_no']}/cancel", {"verb": verb}
         if verb == "refund":
             tenders = [] if order.is_onto_card else order.tenders
-            answer = self.send(*request, "shift_required" if lane.lacks_shift(tenders) else None, LACKS)
+            # A top-up's refund is final once the card's value has come back, since that may be of this top-up.
+            is_final = order.receipt.verb == "top_up" and self.model.has_value_come_back(order)
+            answer = self.send(*request, "shift_required" if lane.lacks_shift(tenders) else None,
+                               (*LACKS, *["order_conflict"] * is_final))
             if answer:
                 self.assertEqual(answer.get("collect", []), paid_out(tenders), answer)
                 self.model.cancel_refund(lane.shift, order)
