@@ -25,6 +25,13 @@ class Restored(Cards, RestoreCase):
         self.settle()
         return [sorted(self.chain.sql(query)) for query in TABLES]
 
+    def resume_without_region_2(self):
+        """HQ first books the decisions that it has recovered. Until then it asks users to try again."""
+        self.chain.wait_books("mending")
+        self.chain.tribctl("books", "resume", "--reason", "region 2 is offline")
+        self.chain.wait_books("going_on")
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo_ready"))
+
     def test_no_decision_is_lost_and_none_is_made_twice(self):
         lost, found, stays = (self.booked_card(self.a, 1000) for _ in range(3))
         dump = self.night()
@@ -72,9 +79,7 @@ class Restored(Cards, RestoreCase):
         self.reported(self.a, self.c)
         self.chain.kill(self.chain.relay(2))
         self.chain.restore(dump)
-        self.chain.wait_books("mending")
-        self.chain.tribctl("books", "resume", "--reason", "region 2 is offline")
-        self.chain.wait_books("going_on")
+        self.resume_without_region_2()
         self.hq("imports", "books_in_doubt", rows=[row])
         self.chain.start(self.chain.relay(2))
         self.chain.wait_books()
@@ -97,9 +102,7 @@ class Restored(Cards, RestoreCase):
         self.reported(self.a, self.c)
         self.chain.kill(self.chain.relay(2))
         self.chain.restore(dump)
-        self.chain.wait_books("mending")
-        self.chain.tribctl("books", "resume", "--reason", "region 2 is offline")
-        self.chain.wait_books("going_on")
+        self.resume_without_region_2()
 
         self.hq(call, "books_in_doubt", cause="customer", expected_amount=25000)
         self.chain.start(self.chain.relay(2))
