@@ -1,7 +1,9 @@
 // The client of the host's API. A failed call throws a refusal, `{code, message: {zh, en}, ...}`.
 import { ref, said, t } from './shared.js'
 
-const TIMEOUT_MS = 4000
+/* For these calls, the host may wait for HQ as long as its `online_wait_ms`, which is at most 10 s. */
+const ASKS_HQ = /^\/(accounts|cards|coupons|refund-quotes)\b/
+const timeoutOf = path => (ASKS_HQ.test(path) ? 14_000 : 4000)
 
 /* A refusal that the page makes itself. */
 export const mistake = (zh, en, code = 'bad_value') => ({ code, message: { zh, en } })
@@ -26,7 +28,7 @@ export const randomId = () =>
 
 /* Returns the answer. A call with `isPoll` does not keep the employee signed in. `key` is its `Idempotency-Key`. An
  * order has none, because the host would repeat a refusal under it (CT1). */
-export async function request(method, path, body, { isPoll = false, timeoutMs = TIMEOUT_MS, key } = {}) {
+export async function request(method, path, body, { isPoll = false, timeoutMs = timeoutOf(path), key } = {}) {
   const response = await fetch('/v1' + path, {
     method,
     headers: {

@@ -19,7 +19,6 @@ import {
 } from './forms.js'
 import { activeCards, isGenerated, lastDigits, readAccount, shown } from './member.js'
 
-const TIMEOUT_MS = 10_000
 const HQ_TRIES = 3
 
 const REFUSALS = {
@@ -33,7 +32,7 @@ const REFUSALS = {
 /* HQ may only have been slow. It recognises a repeat by the order number. */
 async function post(action, body, tries = HQ_TRIES) {
   try {
-    return await call('POST', `/cards/${action}`, body, { timeoutMs: TIMEOUT_MS })
+    return await call('POST', `/cards/${action}`, body)
   } catch (error) {
     if (error.code === 'hq_unreachable' && tries > 1 && !isOffline()) return post(action, body, tries - 1)
     throw REFUSALS[error.code] ?? error

@@ -11,7 +11,7 @@ const VERBS = { sale: 'sale', top_up: 'top_up', issued: 'top_up', refund: 'refun
 async function accountsOf(text, isTyped) {
   const digits = text.replace(/[\s-]/g, '')
   const search = body =>
-    call('POST', '/cards/search', body, { timeoutMs: 10_000 }).then(
+    call('POST', '/cards/search', body).then(
       found => found.accounts,
       error => (['unknown_card', 'bad_value'].includes(error.code) ? [] : Promise.reject(error)),
     )
@@ -61,7 +61,7 @@ export async function chooseReceipt(text, isTyped) {
   const found = accounts.length === 1 ? accounts[0] : await pick(() => t('选择会员', 'Choose the member'), members)
   if (!found) return undefined
   // With the activities, the host learns of the packages that other stores have sold.
-  const { activities } = await call('GET', `/accounts/${found.account}/activities`, undefined, { timeoutMs: 10_000 })
+  const { activities } = await call('GET', `/accounts/${found.account}/activities`)
   const member = await call('GET', `/accounts/${found.account}`)
   return pick(
     () => t(`${memberName(found)}的订单`, `Orders of ${memberName(found)}`),

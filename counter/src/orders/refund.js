@@ -8,7 +8,6 @@ import { askProof } from './proof.js'
 import { kindOf } from './words.js'
 
 export const PIECE = 1000
-const FETCH_MS = 10_000 // the host may have to ask HQ
 
 export const FINISH_FIRST = mistake('请先处理完这笔退款。', 'Finish this refund first.')
 
@@ -103,7 +102,7 @@ async function askQuote(body) {
   const about = () => t(`从别处调取 ${body.of.txn}，以计算退款。`, `Fetch ${body.of.txn} to calculate its refund.`)
   const send = proof =>
     withApproval(
-      approval => call('POST', '/refund-quotes', { ...body, ...proof, approval }, { timeoutMs: FETCH_MS }),
+      approval => call('POST', '/refund-quotes', { ...body, ...proof, approval }),
       about,
     )
   try {

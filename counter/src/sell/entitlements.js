@@ -101,7 +101,7 @@ async function claimCoupon() {
     if (isPaymentCode(code)) throw PAYMENT_CODE
     if (!code) throw mistake('请输入券码，或扫码。', "Type or scan the coupon's code.")
     if (!numbers.has(code)) numbers.set(code, randomId())
-    return call('POST', '/coupons/claim', { order_no: numbers.get(code), account, code }, { timeoutMs: 10_000 })
+    return call('POST', '/coupons/claim', { order_no: numbers.get(code), account, code })
   }
   const claimed = await ask({
     title: () => t('领取优惠券', 'Claim a coupon'),

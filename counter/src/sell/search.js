@@ -48,7 +48,7 @@ function notFound(text) {
 /* The numbers go in the body, never in an address (CT5). */
 export async function search(body) {
   try {
-    return await call('POST', '/cards/search', body, { timeoutMs: 10_000 })
+    return await call('POST', '/cards/search', body)
   } catch (error) {
     if (['unknown_card', 'bad_value'].includes(error.code)) return { accounts: [] }
     throw error

@@ -34,7 +34,7 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
     def make_chain(cls):
         cls.printer = Printer()
         cls.addClassCleanup(cls.printer.close)
-        return PageChain(stores=1, printer=cls.printer.address)
+        return PageChain(stores=1, printer=cls.printer.address, online_wait_ms=5000)
 
     def setUp(self):
         self.page.resize(DESKTOP)
@@ -144,6 +144,18 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
         page.see("The new card is ready.")
 
         self.assertEqual(self.account(card_no=card)["account"], self.account(phone=phone)["account"])
+
+    def test_a_member_is_shown_after_the_host_has_waited_for_a_silent_hq(self):
+        page, card = self.page, self.member()
+        self.chain.wait_booked()
+        self.to_members()
+        page.press(card[-4:], "Enter")
+        page.see("陈思雨", "dialog")
+
+        with self.chain.frozen(self.chain.hq()):
+            page.click(None, "dialog .choices button")
+            page.see(card[-4:], ".cards")
+            page.see("¥500.00", ".members")
 
     def test_a_cash_list_opens_a_shift_and_names_the_money_of_a_row_that_is_refused(self):
         page, (first, full, last) = self.page, [self.member(100) for _ in range(3)]
