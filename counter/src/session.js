@@ -15,6 +15,9 @@ export const employee = computed(() => session.value?.employee ?? null)
 
 export const may = right => employee.value?.rights.includes(right) ?? false
 
+/* A till's operator, or an employee who was disabled, has only a number. */
+export const staffName = staff => session.value.staff.find(one => one.staff === staff)?.name ?? staff
+
 export const isOffline = () => Boolean(health.value?.unreachable)
 
 /* The host's time in milliseconds, as of its last answer. */

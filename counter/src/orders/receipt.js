@@ -4,7 +4,7 @@ import { articleName, articleOfSku } from '../catalog.js'
 import { Button, Key, once } from '../parts/controls.js'
 import { Refusal, warn } from '../parts/notice.js'
 import { valueOf } from '../sell/sale.js'
-import { health, isOffline } from '../session.js'
+import { health, isOffline, staffName } from '../session.js'
 import { count, html, money, t } from '../shared.js'
 import { canCancel, cancel, enterAmount, refund } from './actions.js'
 import { Payout, figuresOf } from './payout.js'
@@ -27,7 +27,7 @@ import {
   step,
   unsettled,
 } from './refund.js'
-import { amountInWords, customerName, kindName, kindOf, staffName, subjectName, tenderWord } from './words.js'
+import { amountInWords, customerName, kindName, kindOf, subjectName, tenderWord } from './words.js'
 
 const CAUSES = { customer: ['顾客原因', "Customer's wish"], merchant: ['商家原因', "Store's fault"] }
 

@@ -1,6 +1,5 @@
 // What to call an order, its customer and its tenders. An order is a row of the day's list, or a receipt.
 import { articleName, articleOfSku, catalog } from '../catalog.js'
-import { session } from '../session.js'
 import { count, money, t, tenderName } from '../shared.js'
 
 const KINDS = {
@@ -33,9 +32,6 @@ export function amountInWords(order) {
 
 export const customerName = ({ walk_in, name, card }) =>
   walk_in ? t('散客', 'Walk-in') : (name ?? card ?? t('会员', 'Member'))
-
-/* A till's operator, or an employee who has left, is not in the list. */
-export const staffName = staff => session.value.staff.find(one => one.staff === staff)?.name ?? staff
 
 /* Uses of a package are stored value only in the books. */
 export const tenderWord = (order, type) =>

@@ -1,13 +1,10 @@
 // Chooses the employee who is credited with a line or an order.
-import { session } from '../session.js'
+import { session, staffName } from '../session.js'
 import { html, t } from '../shared.js'
 import { ask } from './dialog.js'
 
 /* A store with one employee has nobody to choose from. */
 export const hasColleagues = () => session.value.staff.length > 1
-
-/* An employee who was disabled meanwhile has only a number. */
-const nameOf = staff => session.value.staff.find(one => one.staff === staff)?.name ?? staff
 
 /* Resolves to `{staff, isForAll}`, or to undefined if the cashier goes back. `staff` is undefined for nobody. */
 export function askStaff({ what, chosen }) {
@@ -38,8 +35,8 @@ export function askStaff({ what, chosen }) {
 
 /* Shows who is credited with `what`. With `choose` it is a button. */
 export function StaffChip({ staff, what, choose }) {
-  if (!choose) return staff && html`<span class="credit named">${nameOf(staff)}</span>`
-  const text = staff ? nameOf(staff) : t('+ 员工', '+ Staff')
+  if (!choose) return staff && html`<span class="credit named">${staffName(staff)}</span>`
+  const text = staff ? staffName(staff) : t('+ 员工', '+ Staff')
   const kind = ['credit', { named: staff }]
   return html`<button type="button" class=${kind} aria-label=${`${text}: ${what}`} onClick=${choose}>${text}</button>`
 }

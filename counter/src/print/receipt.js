@@ -1,14 +1,13 @@
 // Says what a receipt or a slip shows, as rows for paper.js. The figures are those of the host's answers.
 import { clock } from '../api.js'
 import { articleName, articleOfSku, catalog, inCash, label } from '../catalog.js'
-import { employee, health, session } from '../session.js'
+import { employee, health, session, staffName } from '../session.js'
 import { count, money, said, t, tenderName } from '../shared.js'
 
 const plain = fen => money(fen).replace('¥', '')
 const valueOf = ({ principal, bonus }) => principal + bonus
 const sum = (list, key = 'amount') => list.reduce((total, one) => total + (one[key] ?? 0), 0)
 const dayAndTime = time => `${time.slice(0, 10)} ${clock(time)}`
-const staffName = staff => session.value.staff.find(one => one.staff === staff)?.name ?? staff
 const offerName = (offers, id) => offers?.find(offer => offer.id === id)?.name ?? label(id)
 const heading = text => ({ centred: text, style: 'large' })
 

@@ -4,10 +4,10 @@ import { readDrafts, unfinishedDrafts } from '../drafts.js'
 import { Button } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { Refusal, warn } from '../parts/notice.js'
-import { health, readSession, session } from '../session.js'
+import { health, readSession, session, staffName } from '../session.js'
 import { count, html, money, ref, shallowRef, t, tenderName, watch } from '../shared.js'
 import { closeShift } from './actions.js'
-import { Slip, slipTitle, staffName, whoAndWhen } from './slip.js'
+import { Slip, slipTitle, whoAndWhen } from './slip.js'
 
 const DAY_MS = 86_400_000
 const SUM_MS = 30_000

@@ -1,10 +1,8 @@
 // A shift's slip, on the screen and on paper. The host sends the expected amount only after the count (CT16).
 import { clock } from '../api.js'
 import { printSlip } from '../print/print.js'
-import { health, session } from '../session.js'
+import { health, staffName } from '../session.js'
 import { html, money, t } from '../shared.js'
-
-export const staffName = staff => session.value.staff.find(one => one.staff === staff)?.name ?? staff
 
 const isToday = time => time.slice(0, 10) === health.value.clock.at.slice(0, 10)
 const moment = time => (isToday(time) ? clock(time) : `${time.slice(5, 10)} ${clock(time)}`)
