@@ -1,23 +1,18 @@
 // Finds a receipt by its member, for a customer who has none in hand. That is how packages and memberships are found.
 import { call, clock, mistake } from '../api.js'
 import { ask } from '../parts/dialog.js'
-import { PAYMENT_CODE, isPaymentCode, memberName } from '../sell/search.js'
+import { PAYMENT_CODE, isPaymentCode, isPhone, memberName, search } from '../sell/search.js'
 import { html, money, t } from '../shared.js'
 import { kindName } from './words.js'
 
 const VERBS = { sale: 'sale', top_up: 'top_up', issued: 'top_up', refund: 'refund', points_redeemed: 'redemption' }
 
-/* The numbers go in the body, never in an address (CT5). */
 async function accountsOf(text, isTyped) {
   const digits = text.replace(/[\s-]/g, '')
-  const search = body =>
-    call('POST', '/cards/search', body).then(
-      found => found.accounts,
-      error => (['unknown_card', 'bad_value'].includes(error.code) ? [] : Promise.reject(error)),
-    )
-  if (isTyped && /^\d{4}$/.test(digits)) return search({ phone_last4: digits })
-  const byPhone = isTyped && /^(\+\d{5,15}|1\d{10}|0\d{9,14})$/.test(digits) ? await search({ phone: digits }) : []
-  return byPhone.length > 0 ? byPhone : search({ card_no: isTyped && /^\d+$/.test(digits) ? digits : text })
+  const find = async body => (await search(body)).accounts
+  if (isTyped && /^\d{4}$/.test(digits)) return find({ phone_last4: digits })
+  const byPhone = isTyped && isPhone(digits) ? await find({ phone: digits }) : []
+  return byPhone.length > 0 ? byPhone : find({ card_no: isTyped && /^\d+$/.test(digits) ? digits : text })
 }
 
 /* Each choice is `[answer, title, detail, figure]`. */
