@@ -18,6 +18,17 @@ export function warn(error) {
   timer = setTimeout(clearNotice, SHOWN_MS)
 }
 
+/* Wraps an action of the cashier, so that its refusal is shown. */
+export const warning =
+  act =>
+  async (...parts) => {
+    try {
+      await act(...parts)
+    } catch (error) {
+      warn(error)
+    }
+  }
+
 export const Notice = () =>
   html`<div class="notice" role="alert">${shown.value && html`<p>${errorInWords(shown.value)}</p>`}</div>`
 

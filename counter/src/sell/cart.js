@@ -5,11 +5,11 @@ import { NewMemberButton, TopUpButton } from '../members/in-sale.js'
 import { Button, Field, Key, Keypad, once, readYuan, writeYuan } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { Icon } from '../parts/icons.js'
-import { Refusal, warn } from '../parts/notice.js'
+import { Refusal, warn, warning } from '../parts/notice.js'
 import { StaffChip, askStaff, hasColleagues } from '../parts/staff.js'
 import { isOffline } from '../session.js'
 import { count, html, money, nextTick, ref, t, watch } from '../shared.js'
-import { Entitlements, attempt, changeExtra, stepExtra } from './entitlements.js'
+import { Entitlements, changeExtra, stepExtra } from './entitlements.js'
 import { extraOf, extrasTotal, kindInWords, usesInWords } from './extras.js'
 import { discard, hasContents, holdOrResume } from './held.js'
 import {
@@ -174,7 +174,7 @@ function Extra({ extra, at, isEditable }) {
   const { kind, name, uses = 1, price } = extra
   const words = html`<span class="name">${name}</span><small>${kindInWords(kind)}</small>`
   const step = (by, sign, text) =>
-    html`<button type="button" aria-label=${`${text} ${name}`} onClick=${() => attempt(() => stepExtra(extra, by))}>
+    html`<button type="button" aria-label=${`${text} ${name}`} onClick=${warning(() => stepExtra(extra, by))}>
       ${sign}
     </button>`
   const amount = html`<b class="amount">${kind === 'use' ? usesInWords(uses) : plain(price)}</b>`

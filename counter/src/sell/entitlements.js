@@ -3,7 +3,7 @@ import { call, mistake, randomId } from '../api.js'
 import { catalog, label } from '../catalog.js'
 import { Button, Field, once, readYuan, writeYuan } from '../parts/controls.js'
 import { ask, askNumber } from '../parts/dialog.js'
-import { warn } from '../parts/notice.js'
+import { warning } from '../parts/notice.js'
 import { health, isOffline, session } from '../session.js'
 import { html, money, t } from '../shared.js'
 import { inTurn, usesInWords } from './extras.js'
@@ -191,15 +191,6 @@ const offers = () => [
   })),
 ]
 
-/* Runs an action of the cashier, and shows its refusal. */
-export async function attempt(act) {
-  try {
-    await act()
-  } catch (error) {
-    warn(error)
-  }
-}
-
 function Choice({ of, choose }) {
   const words = html`<span><b>${of.name}</b><small>${of.hint}</small></span>`
   if (!of.act) return html`<p>${words}</p>`
@@ -232,7 +223,7 @@ export function Entitlements() {
   const list = [...packages(), ...coupons(), ...memberships()]
   const text = list.length > 0 ? t('更多', 'More') : t('次卡 · 付费会员 · 优惠券', 'Packages · memberships · coupons')
   return html`<div class=${['entitlements choices', { unused: list.length + offers().length === 0 }]}>
-    ${list.map(one => html`<${Choice} of=${one} choose=${attempt} />`)}
-    <${Button} text=${text} kind="link" shortcut="F9" act=${() => attempt(chooseEntitlement)} />
+    ${list.map(one => html`<${Choice} of=${one} choose=${act => warning(act)()} />`)}
+    <${Button} text=${text} kind="link" shortcut="F9" act=${warning(chooseEntitlement)} />
   </div>`
 }

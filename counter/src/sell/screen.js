@@ -3,12 +3,12 @@ import { clock, mistake, refusal } from '../api.js'
 import { useKeys } from '../keys.js'
 import { addMemberToSale, topUpInSale } from '../members/in-sale.js'
 import { TopBar } from '../parts/frame.js'
-import { clearNotice, warn } from '../parts/notice.js'
+import { clearNotice, warn, warning } from '../parts/notice.js'
 import { SearchField, searchInput } from '../parts/search-field.js'
 import { html, money, nextTick, onMounted, reactive, ref, t, watch } from '../shared.js'
 import { Cart, changeLine, changeStaff } from './cart.js'
 import { amountField, entry, takePaymentScan } from './checkout.js'
-import { attempt, changeExtra, chooseEntitlement, removeExtra, stepExtra } from './entitlements.js'
+import { changeExtra, chooseEntitlement, removeExtra, stepExtra } from './entitlements.js'
 import { moneyOf } from './extras.js'
 import { holdOrResume } from './held.js'
 import { Payment, paymentKeys } from './payment.js'
@@ -68,11 +68,11 @@ function cartKeys() {
   }
   const onExtra = {
     ...arrows,
-    '+': () => attempt(() => stepExtra(extra, 1)),
-    '-': () => attempt(() => stepExtra(extra, -1)),
-    '*': () => attempt(() => changeExtra(extra)),
+    '+': warning(() => stepExtra(extra, 1)),
+    '-': warning(() => stepExtra(extra, -1)),
+    '*': warning(() => changeExtra(extra)),
     '/': () => changeStaff(extra),
-    Delete: () => attempt(() => removeExtra(extra)),
+    Delete: warning(() => removeExtra(extra)),
   }
   const onLine = {
     ...arrows,
@@ -87,7 +87,7 @@ function cartKeys() {
     F6: topUpInSale,
     F7: addMemberToSale,
     F8: () => holdOrResume().catch(warn),
-    F9: () => attempt(chooseEntitlement),
+    F9: warning(chooseEntitlement),
     ...(lines[at] && onLine),
     ...(extra && onExtra),
   }

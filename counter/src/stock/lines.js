@@ -3,7 +3,7 @@ import { isHostDown } from '../api.js'
 import { articleName, articleOfSku } from '../catalog.js'
 import { Button } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
-import { warn } from '../parts/notice.js'
+import { warning } from '../parts/notice.js'
 import { STOCK_ACTIONS, html, pieces, signedPieces, t } from '../shared.js'
 import { levelOf } from './levels.js'
 import {
@@ -19,17 +19,6 @@ import {
   slot,
   summary,
 } from './record.js'
-
-/* Wraps an action of the cashier, so that its refusal is shown. */
-export const warning =
-  act =>
-  async (...parts) => {
-    try {
-      await act(...parts)
-    } catch (error) {
-      warn(error)
-    }
-  }
 
 function effectInWords({ sku, qty }) {
   const level = levelOf(sku)

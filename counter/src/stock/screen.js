@@ -4,7 +4,7 @@ import { articleName, articleOfCode, articleOfSku } from '../catalog.js'
 import { useKeys } from '../keys.js'
 import { Key } from '../parts/controls.js'
 import { TopBar } from '../parts/frame.js'
-import { clearNotice, warn } from '../parts/notice.js'
+import { clearNotice, warn, warning } from '../parts/notice.js'
 import { SearchField, searchInput } from '../parts/search-field.js'
 import {
   STOCK_ACTIONS,
@@ -21,7 +21,7 @@ import {
   watch,
 } from '../shared.js'
 import { areLevelsStale, articlesWith, levelOf, levels, readLevels, saleState, showArticle } from './levels.js'
-import { Lines, Recorded, Unknown, dismiss, warning } from './lines.js'
+import { Lines, Recorded, Unknown, dismiss } from './lines.js'
 import { PIECE, askQty, checkStocked, draft, holdOrResume, lineOf, record, selection, setQty, slot } from './record.js'
 
 const PAGE = 60
