@@ -145,7 +145,7 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
 
         self.assertEqual(self.account(card_no=card)["account"], self.account(phone=phone)["account"])
 
-    def test_a_member_is_shown_after_the_host_has_waited_for_a_silent_hq(self):
+    def test_a_member_is_shown_after_the_host_has_waited_for_an_hq_that_does_not_answer(self):
         page, card = self.page, self.member()
         self.chain.wait_booked()
         self.to_members()
