@@ -39,6 +39,10 @@ root_inc = include_directories('.')
 console_dir = get_option('datadir') / 'tributary' / 'console'
 console_args = '-DTRIB_CONSOLE_DIR="@0@"'.format(get_option('prefix') / console_dir)
 
+# Turns DIR/NAME.sql into the header "DIR/NAME.sql.h". sql_header.py describes the format.
+sql_header = generator(find_program('common/sql_header.py'), output: '@PLAINNAME@.h',
+  depfile: '@PLAINNAME@.d', arguments: ['@INPUT@', '@OUTPUT@', '@DEPFILE@'])
+
 subdir('proto')
 subdir('common/core')
 foreach folder : ['common/io', 'store-agent', 'relay', 'hq', 'ctl', 'console', 'counter', 'deploy',

@@ -11,7 +11,7 @@
 #include "common/io/time_zone.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/rule_rows.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/hqd.h"

@@ -45,14 +45,10 @@ hq_core_lib = static_library('hqcore',
   dependencies: common_core)
 hq_core = declare_dependency(link_with: hq_core_lib, dependencies: common_core)
 
-# Turns DIR/NAME.sql into the header "hq/DIR/NAME.sql.h". sql_header.py describes the format.
-sql_header = generator(find_program('sql_header.py'), output: '@PLAINNAME@.h',
-  depfile: '@PLAINNAME@.d', arguments: ['@INPUT@', '@OUTPUT@', '@DEPFILE@'])
-
 # A group's statements, for those that write it in other ways, too.
 hq_book_statements = files('io/books/book_fill.c', 'io/books/book_fill_late.c', 'io/books/book_sql.c',
   'io/books/book_fill_bounds.c', 'io/books/book_fill_rows.c', 'io/db/journal.c',
-  'io/db/journal_prices.c', 'io/db/pg_array.c', 'io/db/pgcursor.c', 'io/db/sqltext.c')
+  'io/db/journal_prices.c', 'io/db/pg_array.c', 'io/db/pgcursor.c')
 hq_totp = files('io/users/totp.c')
 hq_sources = hq_book_statements + hq_totp + files(
   'io/action_chain.c',
@@ -173,8 +169,6 @@ hq_sources = hq_book_statements + hq_totp + files(
   'io/clock.c',
   'io/counters.c',
   'io/db/backup.c',
-  'io/db/connect.c',
-  'io/db/db.c',
   'io/db/db_clock.c',
   'io/db/exception.c',
   'io/db/rule_rows.c',
@@ -331,7 +325,6 @@ hq_sql = sql_header.process(
   'io/check/check_tables.sql',
   'io/check/trace.sql',
   'io/db/backup.sql',
-  'io/db/db.sql',
   'io/db/exception.sql',
   'io/db/fragments.sql',
   'io/db/journal.sql',
@@ -374,6 +367,7 @@ hq_sql = sql_header.process(
   'io/wants/wants_receipt_io.sql',
   'io/wants/wants_rows.sql',
   'load.sql',
+  '../common/io/pg/db.sql',
 
   preserve_path_from: meson.project_source_root())
 
@@ -386,4 +380,4 @@ schema_known = custom_target('schema_known', output: 'schema_known.h', depfile: 
 cracklib = cc.find_library('crack', has_headers: 'crack.h')
 
 trib_hq = executable('trib-hq', hq_sources, hq_sql, schema_known,
-  dependencies: [hq_core, common_formats, libpq, cracklib], c_args: console_args, install: true)
+  dependencies: [hq_core, common_formats, common_pg, cracklib], c_args: console_args, install: true)

@@ -98,3 +98,4 @@ common_io_lib = static_library('tribio', common_io_sources, dependencies: common
 common_io = declare_dependency(link_with: common_io_lib, dependencies: common_io_deps)
 
 subdir('formats')
+subdir('pg')

@@ -25,7 +25,7 @@
 #include "hq/core/recovery.h"
 #include "hq/io/books/book.h"
 #include "hq/io/counters.h"
-#include "hq/io/db/db.h"
+#include "common/io/pg/db.h"
 #include "hq/io/rule_sets.h"
 
 #define HQ_MAX_REGIONS 256

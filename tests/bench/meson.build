@@ -6,7 +6,7 @@ executable('bench-last-row', 'programs/last_row.c', dependencies: sqlite)
 executable('bench-journals', 'programs/journals.c', dependencies: [hq_core, common_io])
 executable('bench-feed', 'programs/feed.c', 'programs/journals_file.c', dependencies: common_io)
 executable('bench-single', 'programs/single.c', 'programs/journals_file.c', hq_book_statements, hq_sql,
-  dependencies: [hq_core, common_io, libpq])
+  dependencies: [hq_core, common_pg])
 executable('bench-rules', 'programs/rules.c', dependencies: common_io)
 executable('bench-copy', 'programs/copy.c', dependencies: libpq)
 # The program that it is loaded into has SQLite.

@@ -11,7 +11,7 @@
 #include "common/io/http/http_server.h"
 #include "common/io/http/json_body.h"
 #include "hq/io/api/errors.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/hqd.h"
 
 /* The HTTP server's handler; ctx is the struct hqd. */

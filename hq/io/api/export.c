@@ -14,8 +14,8 @@
 #include "common/io/config/config.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
-#include "hq/io/db/connect.h"
-#include "hq/io/db/db.sql.h"
+#include "common/io/pg/connect.h"
+#include "common/io/pg/db.sql.h"
 
 #define EXPORTS_MAX 2
 #define ROWS_MAX 3000000 /* HQ_ERROR_EXPORT_TOO_LARGE names this limit, and the next */

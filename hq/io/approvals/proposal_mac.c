@@ -7,7 +7,7 @@
 #include "common/io/log.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/db/exception.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/approvals/proposal_mac.sql.h"
 
 #define PURPOSE "trib.proposal.v1"

@@ -5,7 +5,7 @@
 
 #include "common/io/fault.h"
 #include "common/io/log.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/approvals/exceptions.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/approvals/approvals.h"

@@ -20,7 +20,7 @@
 #include <stdbool.h>
 
 #include "hq/core/ingest.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 
 struct hqd;
 struct book;

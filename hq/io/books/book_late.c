@@ -4,7 +4,7 @@
 
 #include "common/io/log.h"
 #include "hq/io/books/book_private.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/books/book_late.sql.h"
 
 static void state_facts(const Trib__V1__Entry *e, struct sqltext v[BOOK_LATE_PARAMS],

@@ -4,7 +4,7 @@
 
 #include "hq/io/books/book.h"
 #include "hq/io/books/book_sql.h"
-#include "hq/io/db/connect.h"
+#include "common/io/pg/connect.h"
 #include "hq/io/hqd.h"
 
 enum book_state {

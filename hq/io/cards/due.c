@@ -7,7 +7,7 @@
 #include "common/core/ledger/items.h"
 #include "common/io/log.h"
 #include "hq/io/cards/cards_private.h"
-#include "hq/io/db/db.h"
+#include "common/io/pg/db.h"
 #include "hq/io/streams.h"
 
 #define GATHER_S 0.05

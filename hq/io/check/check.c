@@ -17,7 +17,7 @@
 #include "hq/io/check/trace.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/check/check.sql.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */

@@ -4,7 +4,7 @@
 
 #include "down.pb-c.h"
 #include "hq/io/check/check_run.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/check/check_down.sql.h"
 
 static void check_message(struct check_run *c, const struct check_incarnation *i, uint64_t seq,

@@ -14,7 +14,7 @@
 #include "hq/io/action_chain.h"
 #include "hq/io/check/proof_file.h"
 #include "hq/io/db/pgcursor.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/rule_sets.h"
 #include "wire.pb-c.h"
 

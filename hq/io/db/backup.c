@@ -7,7 +7,7 @@
 #include "common/io/log.h"
 #include "hq/core/receiver.h"
 #include "hq/io/clock.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/hqd.h"
 #include "hq/io/db/backup.sql.h"
 

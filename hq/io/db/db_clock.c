@@ -1,8 +1,8 @@
 #include "hq/io/db/db_clock.h"
 
 #include "hq/io/clock.h"
-#include "hq/io/db/db.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/db.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/hqd.h"
 
 #define ASK_S 5.

@@ -10,7 +10,7 @@
 #include "common/core/ledger/entry.h"
 #include "common/io/utf8.h"
 #include "hq/io/db/journal_prices.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 
 #define ROW_BYTES (1u << 20) /* of entries, but for the first */
 #define LOOSE_MAX (JOURNAL_ROW_MAX / 2) /* smaller rows are joined when their day is over */

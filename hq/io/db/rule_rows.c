@@ -4,7 +4,7 @@
 
 #include "common/io/log.h"
 #include "hq/io/clock.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 
 /* For free(). SQL's NULL, and a row that is not there, are empty. */
 static ProtobufCBinaryData bytes_of(const PGresult *rows, int row, int col)

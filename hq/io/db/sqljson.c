@@ -3,7 +3,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 
 static void *need(void *p)
 {

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "hq/io/clock.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/membership_rows.h"

@@ -7,7 +7,7 @@
 
 #include "common/core/ledger/entry.h"
 #include "hq/io/clock.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/tier_review.h"
 #include "hq/io/streams.h"

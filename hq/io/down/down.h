@@ -6,7 +6,7 @@
 #ifndef TRIB_HQ_DOWN_H
 #define TRIB_HQ_DOWN_H
 
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/hqd.h"
 
 /* ---- rows ---- */

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/down.h"
 #include "hq/io/streams.h"

@@ -8,7 +8,7 @@
 #include <jansson.h>
 
 #include "common/core/ledger/entry.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/hqd.h"
 
 /* The most bytes of a signed rule set: it must fit into one down message, with a header. */

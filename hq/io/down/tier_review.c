@@ -8,7 +8,7 @@
 
 #include "common/io/log.h"
 #include "hq/io/clock.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/down/tier_review_run.h"
 #include "hq/io/streams.h"
 

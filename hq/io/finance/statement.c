@@ -10,7 +10,7 @@
 #include "common/io/date.h"
 #include "common/io/http/api_error.h"
 #include "hq/core/debts.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
 

@@ -13,7 +13,7 @@
 #include "hq/core/succession.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/journal.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/streams.h"

@@ -6,7 +6,7 @@
 #define TRIB_HQ_MEMBER_VAULT_H
 
 #include "common/io/member/member_record.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/hqd.h"
 
 #define MEMBER_HASH_TEXT_BYTES 35

@@ -4,7 +4,7 @@
 
 #include "common/io/config/config.h"
 #include "common/io/log.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/quotas/quota_watch.sql.h"
 

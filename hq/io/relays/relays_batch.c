@@ -8,7 +8,7 @@
 #include "common/io/sign.h"
 #include "hq/io/db/exception.h"
 #include "hq/io/db/journal.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/streams.h"
 #include "hq/io/db/journal.sql.h"

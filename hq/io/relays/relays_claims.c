@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "hq/io/clock.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/relays/relays_claims.sql.h"
 

@@ -17,7 +17,7 @@
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "common/io/time_zone.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/relays/roster.h"
 #include "hq/io/streams.h"

@@ -2,7 +2,7 @@
  *
  * A store lists these lanes in each Health until it restarts, so no report is lost while the store
  * or HQ is offline. HQ queries the database only when the list has changed. */
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/relays/relays_misses.sql.h"
 

@@ -6,7 +6,7 @@
 #include "common/core/till/catalog.h"
 #include "common/io/log.h"
 #include "common/io/rules/rule_source.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/reports/report_sums.sql.h"
 
 /* NULL: the rules have no source, or it is damaged. */

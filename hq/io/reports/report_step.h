@@ -4,7 +4,7 @@
 #define TRIB_HQ_REPORT_STEP_H
 
 #include "hq/core/reports/report_rows.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/rule_sets.h"
 
 #define REPORT_REF_PARAMS 3

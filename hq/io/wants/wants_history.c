@@ -9,7 +9,7 @@
 #include "common/io/link/envelope.h"
 #include "common/io/log.h"
 #include "hq/io/db/journal.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/streams.h"
 #include "hq/io/wants/hq_wants_private.h"
 #include "hq/io/wants/wants_history.sql.h"

@@ -6,7 +6,7 @@
 #include <sodium.h>
 
 #include "common/io/log.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
 #include "hq/io/wants/hq_wants_private.h"

@@ -6,7 +6,7 @@
 #include "common/io/log.h"
 #include "common/io/rules/rule_file.h"
 #include "hq/io/clock.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/tier_review.h"
 #include "hq/io/wants/hq_wants_private.h"

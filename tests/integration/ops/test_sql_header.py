@@ -1,4 +1,4 @@
-"""Shows how hq/sql_header.py turns a .sql file into a C header, and how it reports each mistake in such a file."""
+"""Shows how common/sql_header.py turns a .sql file into a C header, and how it reports each mistake in such a file."""
 import pathlib
 import subprocess
 import sys
@@ -7,7 +7,7 @@ import unittest
 
 from harness import TOP
 
-sys.path.insert(0, f"{TOP}/hq")
+sys.path.insert(0, f"{TOP}/common")
 import sql_header  # noqa: E402
 
 
@@ -24,7 +24,7 @@ class Case(unittest.TestCase):
 
     def run_program(self, source):
         self.path.write_text(source, "utf-8")
-        return subprocess.run([f"{TOP}/hq/sql_header.py", self.path, f"{self.path}.h", f"{self.path}.d"],
+        return subprocess.run([f"{TOP}/common/sql_header.py", self.path, f"{self.path}.h", f"{self.path}.d"],
                               capture_output=True, text=True)
 
 

@@ -12,7 +12,7 @@ import unittest
 
 from harness import TOP, Chain
 
-sys.path.insert(0, f"{TOP}/hq")
+sys.path.insert(0, f"{TOP}/common")
 import sql_header  # noqa: E402
 
 PGRES_COMMAND_OK = 1
@@ -91,8 +91,13 @@ def fault_of(database, statement):
     return None
 
 
+def sources_in(top, pattern):
+    """The files of the programs that use PostgreSQL."""
+    return sorted(path for folder in ("common/io/pg", "hq", "crm") for path in pathlib.Path(top, folder).rglob(pattern))
+
+
 def sql_files(top):
-    return {path: sql_header.SqlFile(str(path)) for path in sorted(pathlib.Path(top).glob("hq/**/*.sql"))}
+    return {path: sql_header.SqlFile(str(path)) for path in sources_in(top, "*.sql")}
 
 
 def unused_in(top):
@@ -106,10 +111,10 @@ def unused_in(top):
 
     @functools.cache
     def headers(path):
-        own = {top / name for name in re.findall(r'#include "(hq/.*)"', code(path))}
+        own = {top / name for name in re.findall(r'#include "((?:common/io/pg|hq|crm)/.*)"', code(path))}
         return own.union(*(headers(header) for header in own if header.exists()))
 
-    sources = [*top.glob("hq/**/*.c"), *top.glob("tests/bench/**/*.c")]
+    sources = [*sources_in(top, "*.c"), *top.glob("tests/bench/**/*.c")]
     unused = []
     for path, sql in files.items():
         callers = " ".join(code(source) for source in sources if path.with_suffix(".sql.h") in headers(source))

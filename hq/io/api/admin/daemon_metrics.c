@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "hq/io/clock.h"
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 #include "hq/io/hqd.h"
 #include "hq/io/api/api.h"
 #include "hq/io/streams.h"

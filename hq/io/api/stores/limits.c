@@ -7,7 +7,7 @@
 #include "common/core/money.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/api/stores/quotas.h"
-#include "hq/io/db/db.h"
+#include "common/io/pg/db.h"
 #include "hq/io/api/stores/limits.sql.h"
 
 static json_t *limit_json(struct hqd *h, const PGresult *r, int row)

@@ -1,4 +1,4 @@
-#include "hq/io/db/sqltext.h"
+#include "common/io/pg/sqltext.h"
 
 #include <sodium.h>
 #include <stdarg.h>

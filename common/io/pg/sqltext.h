@@ -1,7 +1,7 @@
 /* Builds text-format parameters for libpq piece by piece, and reads values from text-format
  * results. Every function aborts when out of memory. */
-#ifndef TRIB_HQ_SQLTEXT_H
-#define TRIB_HQ_SQLTEXT_H
+#ifndef TRIB_IO_SQLTEXT_H
+#define TRIB_IO_SQLTEXT_H
 
 #include <libpq-fe.h>
 #include <stdbool.h>

@@ -1,4 +1,4 @@
-#include "hq/io/db/connect.h"
+#include "common/io/pg/connect.h"
 
 #include <stdbool.h>
 #include <stdlib.h>

@@ -7,8 +7,8 @@
  * PostgreSQL crashes within a second. The reason is that a commit keeps its locks until it is done:
  * a status report that waited for a slow disk or a failed standby would delay the grants that need
  * the same rows. */
-#ifndef TRIB_HQ_DB_H
-#define TRIB_HQ_DB_H
+#ifndef TRIB_IO_DB_H
+#define TRIB_IO_DB_H
 
 #include <ev.h>
 #include <libpq-fe.h>

@@ -2,8 +2,8 @@
  *
  * While libpq connects, it looks up host names and may contact LDAP or Kerberos. These steps block
  * the caller, so they must not run in the event loop. */
-#ifndef TRIB_HQ_CONNECT_H
-#define TRIB_HQ_CONNECT_H
+#ifndef TRIB_IO_CONNECT_H
+#define TRIB_IO_CONNECT_H
 
 #include <ev.h>
 #include <libpq-fe.h>

@@ -1,4 +1,4 @@
-#include "hq/io/db/db.h"
+#include "common/io/pg/db.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -7,9 +7,9 @@
 
 #include "common/io/background.h"
 #include "common/io/log.h"
-#include "hq/io/clock.h"
-#include "hq/io/db/connect.h"
-#include "hq/io/db/db.sql.h"
+#include "common/io/metrics.h"
+#include "common/io/pg/connect.h"
+#include "common/io/pg/db.sql.h"
 
 #define PATIENCE_MS 5000 /* how long a query waits for a connection */
 #define BACKOFF_MIN_S 0.1
@@ -28,7 +28,7 @@ struct query {
 	struct query *next;
 	db_callback cb;
 	void *ctx;
-	int64_t due_ms; /* by hq_mono_ms(): it fails then if there is no connection */
+	int64_t due_ms; /* by mono_ms(): it fails then if there is no connection */
 	int n_params;
 	const char **values; /* point into this allocation */
 	char *sql;
@@ -72,6 +72,11 @@ struct db {
 
 static void pump(struct db *d);
 
+static int64_t mono_ms(void)
+{
+	return (int64_t)(metrics_now_us() / 1000);
+}
+
 static void query_fail(struct query *q, int err, const char *message)
 {
 	q->cb(q->ctx, err, NULL, message);
@@ -110,7 +115,7 @@ static void arm_patience(struct db *d)
 	ev_timer_stop(d->loop, &d->patience);
 	if (d->head == NULL || d->state == DB_READY || d->state == DB_BUSY)
 		return;
-	left_ms = d->head->due_ms - hq_mono_ms();
+	left_ms = d->head->due_ms - mono_ms();
 	ev_timer_set(&d->patience, left_ms > 0 ? (double)left_ms / 1000 : 0, 0);
 	ev_timer_start(d->loop, &d->patience);
 }
@@ -344,7 +349,7 @@ static void on_patience(struct ev_loop *loop, ev_timer *w, int revents)
 
 	(void)loop;
 	(void)revents;
-	for (; d->head != NULL && d->state != DB_BUSY && d->head->due_ms <= hq_mono_ms();
+	for (; d->head != NULL && d->state != DB_BUSY && d->head->due_ms <= mono_ms();
 	     is_late = true)
 		query_fail(queue_take(d), ERR_IO, "no connection to the database");
 	if (d->state == DB_CONNECTING && is_late)
@@ -462,7 +467,7 @@ void db_query(struct db *d, const char *sql, int n_params, const char *const *va
 	q->ctx = ctx;
 	q->user = d->next_user;
 	d->next_user = (struct db_user){ 0 };
-	q->due_ms = hq_mono_ms() + PATIENCE_MS;
+	q->due_ms = mono_ms() + PATIENCE_MS;
 	if (d->n_queued >= QUEUE_MAX) {
 		*d->rejected_tail = q;
 		d->rejected_tail = &q->next;
