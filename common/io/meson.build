@@ -32,6 +32,7 @@ common_io_sources = files(
   'fault.c',
   'file.c',
   'http/api_error.c',
+  'http/api_request.c',
   'http/http_connection.c',
   'http/http_exchange.c',
   'http/http_handshake.c',

@@ -16,6 +16,7 @@
 #define BACKOFF_MAX_S 5.0
 #define QUEUE_MAX 4096
 #define PLANS_MAX 16
+#define HQ_NAME "trib-hq reads"
 /* Where a plan has no index to use, or a table has no statistics yet, PostgreSQL reckons with a huge cost,
  * which would start JIT compilation: so jit is off. */
 #define SESSION "-c statement_timeout=60s -c synchronous_commit=off -c jit=off"
@@ -48,6 +49,7 @@ enum db_state {
 struct db {
 	struct ev_loop *loop;
 	char *conninfo;
+	const char *name, *session; /* static */
 	struct background *connecting; /* DB_CONNECTING; else NULL */
 	PGconn *conn; /* DB_READY, DB_BUSY; else NULL */
 	enum db_state state;
@@ -179,8 +181,7 @@ static void on_connected(void *ctx, PGconn *conn)
 static void start_connect(struct db *d)
 {
 	d->state = DB_CONNECTING;
-	d->connecting = connect_start(d->loop, d->conninfo, "trib-hq reads",
-				      d->is_planned ? PLANNED_SESSION : SESSION, on_connected, d);
+	d->connecting = connect_start(d->loop, d->conninfo, d->name, d->session, on_connected, d);
 	if (d->connecting == NULL)
 		disconnect(d, "no thread to connect in");
 }
@@ -358,7 +359,8 @@ static void on_patience(struct ev_loop *loop, ev_timer *w, int revents)
 	arm_patience(d);
 }
 
-static int create(struct ev_loop *loop, const char *conninfo, bool is_planned, struct db **ret)
+int db_create_with(struct ev_loop *loop, const char *conninfo, const char *name,
+		   const char *session, struct db **ret)
 {
 	struct db *d = calloc(1, sizeof(*d));
 
@@ -370,7 +372,8 @@ static int create(struct ev_loop *loop, const char *conninfo, bool is_planned, s
 		return ERR_FULL;
 	}
 	d->loop = loop;
-	d->is_planned = is_planned;
+	d->name = name;
+	d->session = session;
 	d->tail = &d->head;
 	d->rejected_tail = &d->rejected;
 	d->backoff = BACKOFF_MIN_S;
@@ -385,12 +388,16 @@ static int create(struct ev_loop *loop, const char *conninfo, bool is_planned, s
 
 int db_create(struct ev_loop *loop, const char *conninfo, struct db **ret)
 {
-	return create(loop, conninfo, false, ret);
+	return db_create_with(loop, conninfo, HQ_NAME, SESSION, ret);
 }
 
 int db_create_planned(struct ev_loop *loop, const char *conninfo, struct db **ret)
 {
-	return create(loop, conninfo, true, ret);
+	int r = db_create_with(loop, conninfo, HQ_NAME, PLANNED_SESSION, ret);
+
+	if (r == 0)
+		(*ret)->is_planned = true;
+	return r;
 }
 
 struct db *db_for_user(struct db *d, const struct db_user *user)

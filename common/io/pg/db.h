@@ -1,12 +1,12 @@
-/* An asynchronous PostgreSQL connection for everything outside the writer's transactions, mostly
- * reads.
+/* An asynchronous PostgreSQL connection, on which each query is one transaction. HQ uses it for
+ * everything outside the writer's transactions, mostly reads.
  *
  * Queries wait in a queue, and callbacks get their results, so the event loop never blocks.
  *
- * Commits on this connection do not wait for the disk. So write here only what may be lost if
- * PostgreSQL crashes within a second. The reason is that a commit keeps its locks until it is done:
- * a status report that waited for a slow disk or a failed standby would delay the grants that need
- * the same rows. */
+ * Commits on a connection of db_create() do not wait for the disk. So write there only what may be
+ * lost if PostgreSQL crashes within a second. The reason is that a commit keeps its locks until it
+ * is done: a status report that waited for a slow disk or a failed standby would delay the grants
+ * that need the same rows. */
 #ifndef TRIB_IO_DB_H
 #define TRIB_IO_DB_H
 
@@ -30,6 +30,11 @@ int MUST_CHECK db_create(struct ev_loop *loop, const char *conninfo, struct db *
  * planned once for a connection, since that takes longer than running it; the plan uses indexes,
  * however small the tables were at that time. */
 int MUST_CHECK db_create_planned(struct ev_loop *loop, const char *conninfo, struct db **ret);
+
+/* As db_create(), with the connection's name in pg_stat_activity, and the session's settings as in
+ * libpq's `options`. Both texts must be static. */
+int MUST_CHECK db_create_with(struct ev_loop *loop, const char *conninfo, const char *name,
+			      const char *session, struct db **ret);
 
 /* The user for whom a query reads. Its pointers are borrowed until the query's callback. */
 struct db_user {

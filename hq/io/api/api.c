@@ -20,16 +20,6 @@ struct api_call *api_call_create(struct hqd *h, struct http_request *req)
 	return c;
 }
 
-bool api_check_id(struct http_request *req, const char *text)
-{
-	size_t n = strspn(text, "0123456789");
-
-	if (n > 0 && n <= 18 && text[n] == '\0')
-		return true;
-	api_reply_error(req, CODE_BAD_VALUE, "id", NULL);
-	return false;
-}
-
 void api_reply_failed(struct http_request *req, int err, const char *message)
 {
 	struct log_value v;
@@ -44,21 +34,6 @@ void api_reply_failed(struct http_request *req, int err, const char *message)
 		api_reply_error(req, CODE_INTERNAL, NULL, NULL);
 }
 
-void api_open_body(struct http_request *req, struct json_body *ret)
-{
-	size_t len;
-	const char *text = http_body(req, &len);
-
-	body_init(ret, text, len);
-}
-
-bool api_check_body(struct http_request *req, struct json_body *b)
-{
-	if (body_result(b) != CODE_OK)
-		api_reply_error(req, b->code, b->param, body_facts(b));
-	return b->code == CODE_OK;
-}
-
 bool api_check_row(struct http_request *req, int err, const PGresult *rows, const char *message)
 {
 	if (err != 0)
@@ -71,19 +46,6 @@ bool api_check_row(struct http_request *req, int err, const PGresult *rows, cons
 const char *api_body_reason(struct json_body *b)
 {
 	return body_text(&b->top, "reason", BODY_REQUIRED, &(struct body_text){ 1, 200, BODY_ANY });
-}
-
-int64_t api_query_number(struct http_request *req, const char *name, int64_t min, int64_t max,
-			 int64_t fallback)
-{
-	const char *text = http_query(req, name);
-	char *end;
-	long long n;
-
-	if (text == NULL)
-		return fallback;
-	n = strtoll(text, &end, 10);
-	return text[0] < '0' || text[0] > '9' || *end != '\0' || n < min || n > max ? -1 : n;
 }
 
 json_t *api_text(const PGresult *r, int row, int col)

@@ -8,8 +8,7 @@
 #include <jansson.h>
 
 #include "common/io/http/api_error.h"
-#include "common/io/http/http_server.h"
-#include "common/io/http/json_body.h"
+#include "common/io/http/api_request.h"
 #include "hq/io/api/errors.h"
 #include "common/io/pg/sqltext.h"
 #include "hq/io/hqd.h"
@@ -32,9 +31,6 @@ struct api_call {
 };
 
 struct api_call *api_call_create(struct hqd *h, struct http_request *req);
-
-/* True if an argument from the path is a valid row id. Otherwise the request has been answered. */
-bool api_check_id(struct http_request *req, const char *text);
 
 /* Log the failure of a db_query() or of a book op, and answer the request: 503 for ERR_IO and
  * ERR_AGAIN, otherwise 500. */
@@ -59,21 +55,11 @@ struct db *api_reader(struct hqd *h, const struct http_request *req);
 /* The same for a query that finishes quickly. */
 struct db *api_quick_reader(struct hqd *h, const struct http_request *req);
 
-/* Begin to read the request's JSON; body_finish() ends that. */
-void api_open_body(struct http_request *req, struct json_body *ret);
-
-/* Check that the body was valid, or that a query has found a row. False: the request has been
- * answered with an error. */
-bool api_check_body(struct http_request *req, struct json_body *b);
+/* Check that a query has found a row. False: the request has been answered with an error. */
 bool api_check_row(struct http_request *req, int err, const PGresult *rows, const char *message);
 
 /* Read the JSON body's `reason`, which is required where money or identity moves. */
 const char *api_body_reason(struct json_body *b);
-
-/* Read a query argument as a number in [min, max]. Returns `fallback` if it is absent, and -1 if it
- * is invalid. */
-int64_t api_query_number(struct http_request *req, const char *name, int64_t min, int64_t max,
-			 int64_t fallback);
 
 /* Column as JSON: null, text, integer. */
 json_t *api_text(const PGresult *r, int row, int col);
