@@ -98,5 +98,6 @@ common_io_deps = [common_core, sodium, protobuf_c, zmq, ev, sqlite, microhttpd, 
 common_io_lib = static_library('tribio', common_io_sources, dependencies: common_io_deps)
 common_io = declare_dependency(link_with: common_io_lib, dependencies: common_io_deps)
 
+subdir('client')
 subdir('formats')
 subdir('pg')

@@ -1,0 +1,13 @@
+/* Decides whether an IP address is on the public internet. */
+#ifndef TRIB_IO_PUBLIC_ADDRESS_H
+#define TRIB_IO_PUBLIC_ADDRESS_H
+
+#include <stdbool.h>
+#include <sys/socket.h>
+
+/* False for loopback, private, shared, link-local, multicast and reserved addresses, and for IPv6 addresses that embed
+ * an IPv4 address. Source: IANA's special-purpose address registries (RFC 6890). Cloud providers' metadata services
+ * are among these: 169.254.169.254 and 100.100.100.200. */
+bool address_is_public(const struct sockaddr *address);
+
+#endif
