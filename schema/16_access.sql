@@ -31,7 +31,7 @@ CREATE OR REPLACE FUNCTION trib.is_named(region text) RETURNS boolean LANGUAGE s
 	RETURN coalesce(string_to_array(current_setting('trib.regions', true), ',') && ARRAY['all', region], false);
 
 -- Returns whether the session may see the whole chain (B12). A login may if it has no row in trib.region_role, and
--- either may read the journal or is in the role tributary_finance.
+-- either may read the journal, or is in the role tributary_finance or tributary_crm.
 CREATE OR REPLACE FUNCTION trib.sees_chain()
 RETURNS boolean
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
@@ -41,6 +41,7 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min
 			AND (
 				has_table_privilege(session_user, 'trib.journal', 'SELECT')
 				OR pg_has_role(session_user, to_regrole('tributary_finance'), 'MEMBER') IS TRUE
+				OR pg_has_role(session_user, to_regrole('tributary_crm'), 'MEMBER') IS TRUE
 			)
 	END
 $$;

@@ -14,6 +14,7 @@
 
 #define WAIT_MS 200
 #define ADMIT_USERS CALL_IF_THERE("trib.admit_people()")
+#define ADMIT_CRM CALL_IF_THERE("trib.admit_crm()")
 #define LOCK_NOT_AVAILABLE "55P03" /* SQLSTATE */
 #define DEADLOCK_DETECTED "40P01"
 #define DEADLOCK_RETRIES 3
@@ -229,7 +230,8 @@ static int apply(PGconn *pg, const struct migrations *all, const struct migratio
 	if (r == EXIT_OK)
 		r = record(pg, m);
 	if (r == EXIT_OK)
-		r = run_sql(pg, ADMIT_USERS ";" CALL_IF_THERE("trib.keep_grants()"), m->file);
+		r = run_sql(pg, ADMIT_USERS ";" ADMIT_CRM ";" CALL_IF_THERE("trib.keep_grants()"),
+			    m->file);
 	if (r == EXIT_OK)
 		return run_sql(pg, "COMMIT", m->file);
 	if (PQtransactionStatus(pg) != PQTRANS_IDLE)
@@ -304,7 +306,8 @@ static int migrate(struct ctl *ctl, PGconn *pg, const struct migrations *m)
 	if (r == EXIT_OK)
 		r = compare_applied(pg, m, &n_applied);
 	if (r == EXIT_OK) /* roles are no part of a dump that was restored */
-		r = run_sql(pg, ADMIT_USERS ";" CALL_IF_THERE("trib.give_back_grants()"),
+		r = run_sql(pg,
+			    ADMIT_USERS ";" CALL_IF_THERE("trib.give_back_grants()") ";" ADMIT_CRM,
 			    T("the reports' roles", "报表角色"));
 	if (r != EXIT_OK) {
 		json_decref(rows);

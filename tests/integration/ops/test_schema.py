@@ -21,9 +21,9 @@ GENERATED = {"trib.entry", "trib.account_entry", "trib.entries_of", "trib.entry_
              "trib.kind_name", "trib.total_kind_name", "trib.ledger_account_name"}
 OBJECTS = """
     SELECT nspname || '.' || proname FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace
-    WHERE nspname IN ('trib', 'book', 'trib_report')
+    WHERE nspname IN ('trib', 'book', 'trib_report', 'crm')
     UNION ALL
-    SELECT schemaname || '.' || viewname FROM pg_views WHERE schemaname IN ('trib', 'book', 'trib_report')"""
+    SELECT schemaname || '.' || viewname FROM pg_views WHERE schemaname IN ('trib', 'book', 'trib_report', 'crm')"""
 NEW_VIEW = """
 CREATE OR REPLACE VIEW book.trial AS SELECT code FROM trib.store WHERE trib.sees_store(store);
 SELECT trib.publish_view('trial', 'tributary_report');

@@ -1,0 +1,58 @@
+-- trib-crm's rights in the database, and the choice of its active instance. docs/internals/crm.md has the design.
+--
+-- Invariants
+--   CR1  The role tributary_crm reads the views of `book` except book.card, and the tables of `crm`. It writes only
+--        rows of `crm`. It owns nothing, so it cannot define a function or trigger that a stronger login would run.
+
+-- Lets the role tributary_crm read and write all tables of `crm`. `tribctl db migrate` calls this at its start and
+-- after each migration. Does nothing if the role is missing.
+CREATE OR REPLACE FUNCTION trib.admit_crm() RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog AS $$
+DECLARE
+	t regclass;
+BEGIN
+	IF to_regrole('tributary_crm') IS NULL THEN
+		RETURN;
+	END IF;
+	FOR t IN
+		SELECT oid
+		FROM pg_class
+		WHERE relnamespace = 'crm'::regnamespace
+			AND relkind IN ('r', 'p', 'v')
+			AND NOT has_table_privilege('tributary_crm', oid, 'SELECT')
+	LOOP
+		GRANT USAGE ON SCHEMA crm TO tributary_crm;
+		EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE, TRUNCATE ON %s TO tributary_crm', t);
+	END LOOP;
+END
+$$;
+
+-- Returns how many migrations the database has.
+CREATE OR REPLACE FUNCTION crm.migrations() RETURNS bigint LANGUAGE sql STABLE SECURITY DEFINER
+SET search_path = pg_catalog AS 'SELECT count(*) FROM trib.schema_migration';
+
+-- Makes this connection that of the active trib-crm, unless another one still is. Returns whether it now is.
+--
+-- An advisory lock would be shorter, but any login may take one, so a report's login could stop trib-crm. PostgreSQL
+-- hides `backend_start` of other logins' connections; then the process and its name must do.
+CREATE OR REPLACE FUNCTION crm.take_turn() RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE
+	active crm.instance;
+	began timestamptz := (SELECT backend_start FROM pg_stat_get_activity(pg_backend_pid()));
+BEGIN
+	IF EXISTS (SELECT FROM crm.instance WHERE pid = pg_backend_pid() AND backend_start = began) THEN
+		RETURN true;
+	END IF;
+	SELECT * INTO active FROM crm.instance FOR UPDATE;
+	PERFORM pg_stat_clear_snapshot();
+	IF EXISTS (
+		SELECT
+		FROM pg_stat_activity a
+		WHERE a.pid = active.pid AND a.application_name = current_setting('application_name')
+			AND (a.backend_start = active.backend_start) IS NOT FALSE
+	) THEN
+		RETURN false;
+	END IF;
+	UPDATE crm.instance SET pid = pg_backend_pid(), backend_start = began;
+	RETURN true;
+END
+$$;
