@@ -100,11 +100,7 @@ export function outcome() {
 
 async function askQuote(body) {
   const about = () => t(`从别处调取 ${body.of.txn}，以计算退款。`, `Fetch ${body.of.txn} to calculate its refund.`)
-  const send = proof =>
-    withApproval(
-      approval => call('POST', '/refund-quotes', { ...body, ...proof, approval }),
-      about,
-    )
+  const send = proof => withApproval(approval => call('POST', '/refund-quotes', { ...body, ...proof, approval }), about)
   try {
     return await send()
   } catch (error) {
