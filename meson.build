@@ -45,7 +45,7 @@ sql_header = generator(find_program('common/sql_header.py'), output: '@PLAINNAME
 
 subdir('proto')
 subdir('common/core')
-foreach folder : ['common/io', 'store-agent', 'relay', 'hq', 'ctl', 'console', 'counter', 'deploy',
-  'examples', 'tests']
+foreach folder : ['common/io', 'store-agent', 'relay', 'hq', 'crm', 'ctl', 'console', 'counter',
+  'deploy', 'examples', 'tests']
   subdir(folder)
 endforeach

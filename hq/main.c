@@ -1,6 +1,5 @@
 /* trib-hq's main(): reads arguments and configuration, then runs the daemon or a check. */
 #include <jansson.h>
-#include <libpq-fe.h>
 #include <signal.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -20,7 +19,7 @@
 #include "common/io/http/http_proxies.h"
 #include "common/io/http/tls_listener.h"
 #include "common/io/log.h"
-#include "common/io/service.h"
+#include "common/io/pg/connect.h"
 #include "common/io/time_zone.h"
 #include "hq/io/check/check.h"
 #include "hq/io/finance/conversion.h"
@@ -54,6 +53,8 @@ static const struct config_key keys[] = {
 	  "the address that relays connect to; default: the address of listen" },
 	{ "hq", "advertise_enroll", CONFIG_ENDPOINT, NULL, false, 0, 0,
 	  "the address that tribctl region enroll shows; default: the address of enroll_listen" },
+	{ "hq", "crm", CONFIG_ENDPOINT, CRM_HTTP_LISTEN, false, 0, 0,
+	  "where trib-crm listens on this machine, if the chain uses it: its http_listen" },
 	{ "hq", "backup_wait_s", CONFIG_INT, "10", false, 0, 3600,
 	  "seconds that commits wait for trib-backup's receiver, before HQ goes on without it; "
 	  "0: you keep backups otherwise" },
@@ -153,6 +154,8 @@ static int read_config(const char *path, struct config **ret, struct hqd_http *r
 					err);
 	if (r == 0)
 		r = config_tls_listen(c, "hq", "tls_listen", "tls_advertise", &ret_http->tls, err);
+	if (r == 0)
+		r = config_plain_listen(c, "hq", "crm", NULL, &ret_http->crm, err);
 	if (r == 0 && !http_proxies_are_valid(config_string(c, "hq", "trusted_proxies")))
 		r = config_refuse(c, "hq", "trusted_proxies", err, HTTP_PROXIES_WRONG);
 	if (r == 0)
@@ -172,17 +175,8 @@ static int check_config(const struct config *c, char *err)
 {
 	static const char *const listens[] = { "listen", "enroll_listen", "http_listen",
 					       "metrics_listen" };
-	char *why = NULL;
-	PQconninfoOption *parts = PQconninfoParse(config_string(c, "hq", "postgres"), &why);
-	int r = 0;
+	int r = connect_check_config(c, "hq", "postgres", err);
 
-	if (parts == NULL)
-		r = config_refuse(c, "hq", "postgres", err,
-				  "is not a valid connection string: %.*s",
-				  (int)strcspn(why != NULL ? why : "", "\n"),
-				  why != NULL ? why : "");
-	PQconninfoFree(parts);
-	PQfreemem(why);
 	if (r == 0)
 		r = config_check_data_dir(c, "hq", "data_dir", err);
 	for (size_t i = 0; r == 0 && i < sizeof(listens) / sizeof(listens[0]); i++)
@@ -194,21 +188,6 @@ static int check_config(const struct config *c, char *err)
 }
 
 /* ---- start ---- */
-
-/* Take the database's password from the service manager, if it has one. The child process that
- * checks the books inherits it. If the password cannot be read, we only log that: the database may
- * not need one. */
-static void take_password(void)
-{
-	char password[1024];
-	int r = service_credential("postgres-password", password, sizeof(password));
-
-	if (r == 0 && setenv("PGPASSWORD", password, 1) != 0)
-		r = ERR_FULL;
-	sodium_memzero(password, sizeof(password));
-	if (r != 0 && r != ERR_NOT_FOUND)
-		log_event(LOG_LEVEL_ERROR, "credential_unreadable", "name=postgres-password");
-}
 
 /* Raise the limit of open files: each connection takes a descriptor, also that of an
  * unauthenticated client at the enrolment socket. */
@@ -260,11 +239,11 @@ int main(int argc, char **argv)
 		status = user_recovery_main(config_string(c, "hq", "data_dir"),
 					    daemon_args_name(&a));
 	} else if (daemon_args_are(&a, "books-check", NULL)) {
-		take_password();
+		connect_take_password();
 		status = check_main(config_string(c, "hq", "postgres"),
 				    config_string(c, "hq", "data_dir"));
 	} else {
-		take_password();
+		connect_take_password();
 		status = hqd_run(c, &http, a.config);
 	}
 	config_destroy(c);

@@ -61,6 +61,7 @@ hq_sources = hq_book_statements + hq_totp + files(
   'io/api/admin/doctor.c',
   'io/api/admin/doctor_backup.c',
   'io/api/admin/doctor_books.c',
+  'io/api/admin/doctor_crm.c',
   'io/api/admin/exceptions.c',
   'io/api/admin/permits.c',
   'io/api/admin/proposal_preview.c',
@@ -83,6 +84,8 @@ hq_sources = hq_book_statements + hq_totp + files(
   'io/api/cards/members.c',
   'io/api/cards/packages.c',
   'io/api/cards/tiers.c',
+  'io/api/crm/enrolment.c',
+  'io/api/crm_client.c',
   'io/api/entry_change.c',
   'io/api/errors.c',
   'io/api/export.c',
@@ -380,4 +383,4 @@ schema_known = custom_target('schema_known', output: 'schema_known.h', depfile: 
 cracklib = cc.find_library('crack', has_headers: 'crack.h')
 
 trib_hq = executable('trib-hq', hq_sources, hq_sql, schema_known,
-  dependencies: [hq_core, common_formats, common_pg, cracklib], c_args: console_args, install: true)
+  dependencies: [hq_core, common_client, common_formats, common_pg, cracklib], c_args: console_args, install: true)

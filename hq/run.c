@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "common/io/background.h"
+#include "common/io/client/http_client.h"
 #include "common/io/config/daemon_paths.h"
 #include "common/io/encode.h"
 #include "common/io/file.h"
@@ -136,6 +137,7 @@ static int start_http(const struct config *c, const struct hqd_http *at)
 		return ERR_IO;
 	}
 	hq.http_listen = at->plain.host;
+	http_format_url(hq.crm_url, sizeof(hq.crm_url), "http", at->crm.host, at->crm.port);
 	if (config_has(c, "hq", "metrics_listen")) {
 		config_endpoint(c, "hq", "metrics_listen", &metrics);
 		monitor_listen(&hq.monitor, hq.loop, &metrics);
@@ -382,6 +384,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	hq_wants_create(&hq);
 	daemon_metrics_init(&hq);
 	if (link_context_create(hq.loop, 0, &hq.links) < 0 || start_http(c, http) < 0 ||
+	    http_client_create(hq.loop, &hq.client) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.db) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.decisions) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.finance) < 0 ||
@@ -418,6 +421,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	for (size_t i = 0; i < HQ_READERS; i++)
 		db_destroy(hq.user_readers[i]);
 	relays_destroy(&hq);
+	http_client_destroy(hq.client);
 	db_destroy(hq.actions); /* after all that may answer a request */
 	http_server_destroy(hq.http);
 	tls_listener_close(&hq.tls);

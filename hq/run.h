@@ -4,9 +4,10 @@
 
 #include "common/io/config/config_http.h"
 
-struct hqd_http { /* where tribctl connects */
-	struct endpoint plain; /* on this machine */
-	struct config_tls tls;
+struct hqd_http {
+	struct endpoint plain; /* where tribctl on this machine connects */
+	struct config_tls tls; /* and on other machines */
+	struct endpoint crm; /* where trib-crm listens */
 };
 
 /* Run the daemon until SIGTERM or SIGINT, and return the exit status of the process. Borrows http and

@@ -20,8 +20,8 @@ import sys
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 TESTS = os.path.join(TOP, "tests/integration")
 PROGRAMS = {"trib-store": "store-agent/trib-store", "trib-relay": "relay/trib-relay",
-            "trib-hq": "hq/trib-hq", "tribctl": "ctl/tribctl", "trib-replay": "deploy/trib-replay",
-            "trib-proxy": "deploy/trib-proxy"}
+            "trib-hq": "hq/trib-hq", "trib-crm": "crm/trib-crm", "tribctl": "ctl/tribctl",
+            "trib-replay": "deploy/trib-replay", "trib-proxy": "deploy/trib-proxy"}
 MODULES = ("deploy/lib", "tests/chaos", "tests/bench")  # what tests import besides their own
 EVERYTHING = ("meson.build", "meson_options.txt", "tests/run", "deploy/packages",
               "tests/integration/conftest.py", "tests/integration/pytest.ini")

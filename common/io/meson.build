@@ -21,6 +21,7 @@ common_io_sources = files(
   'doctor/examination.c',
   'doctor/finding_text.c',
   'doctor/finding_texts_chain.c',
+  'doctor/finding_texts_crm.c',
   'doctor/finding_texts_machine.c',
   'doctor/finding_words.c',
   'doctor/monitor.c',

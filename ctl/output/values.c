@@ -233,6 +233,7 @@ static const struct {
 	{ "action", "enroll_store", "门店入网" },
 	{ "action", "replace_host", "更换主机" },
 	{ "action", "accept_host", "认可主机" },
+	{ "action", "enroll_crm", "客户关系服务入网" },
 	{ "action", "enroll_relay", "中继入网" },
 	{ "action", "replace_relay", "更换中继" },
 	{ "subject.kind", "staff", "门店员工" },

@@ -1,7 +1,7 @@
 # bash-completion looks for a file with the command's name, so we link all names to one file.
 bash_dir = get_option('datadir') / 'bash-completion/completions'
 install_data('tributary.bash', rename: 'tribctl', install_dir: bash_dir)
-foreach name : ['trib-hq', 'trib-relay', 'trib-store']
+foreach name : ['trib-hq', 'trib-crm', 'trib-relay', 'trib-store']
   install_symlink(name, pointing_to: 'tribctl', install_dir: bash_dir)
 endforeach
 

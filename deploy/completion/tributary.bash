@@ -63,4 +63,4 @@ _trib()
 		COMPREPLY=($(compgen -W "$values" -- "$cur"))
 	fi
 }
-complete -F _trib tribctl trib-store trib-relay trib-hq
+complete -F _trib tribctl trib-store trib-relay trib-hq trib-crm

@@ -67,6 +67,9 @@ def make_parser():
                     help=tr("default 1", "默认 1"))
     up.add_argument("--rules", metavar="FILE",
                     help=tr("rules to publish; without: the base rules", "要发布的规则，缺省为基础规则"))
+    up.add_argument("--crm", action="store_true",
+                    help=tr("also run trib-crm, the service for members' messages and for other systems",
+                            "同时运行客户关系服务 trib-crm，用于会员消息和对接其他系统"))
     up.add_argument("--sample", action="store_true",
                     help=tr("a chain to look at: 6 named stores with members and weeks of trade, which keep selling. "
                             "It takes about two minutes to make",
@@ -94,6 +97,7 @@ def make_parser():
         which.add_argument("--store", type=store_code, metavar="S")
         if name in ("kill", "start"):
             which.add_argument("--hq", action="store_true")
+            which.add_argument("--crm", action="store_true")
         if name == "cut":
             sub.add_argument("--mode", choices=("blackhole", "reset"), default="blackhole")
     add = verb("add", "Enrol one more store, with a host and a till.", "增加一家门店，连同主机和一台收银机。")
@@ -224,7 +228,9 @@ def pick_node(chain, args):
     """The node that the arguments name."""
     if args.store:
         return chain.store(args.store)
-    return chain.relay(args.region) if args.region else chain.hq()
+    if args.region:
+        return chain.relay(args.region)
+    return chain.crm() if args.crm else chain.hq()
 
 
 def with_sample(chain, args):
@@ -263,6 +269,8 @@ def run(args):
                                 f"每个区域最多 {MAX_STORES_PER_REGION} 家门店"))
         chain = with_sample(chain, args)
         chain.up(args.stores, args.regions, args.rules)
+        if args.crm and "crm" not in chain.state:
+            chain.add_crm()
         if "sample" in chain.state:
             sample.start_tills(chain)
             if not os.environ.get("TRIB_BUILD"):  # a sample is of little use without the console

@@ -5,7 +5,7 @@ Everything is in one folder:
     chain.json   what runs where, for scripts; written when all is up
     sample.json, old-system.csv    of a sample chain: what its tills remember; the cards that it imported
     pg/          PostgreSQL
-    hq/ relay-1/ store-0101/    each daemon's configuration and data
+    hq/ crm/ relay-1/ store-0101/    each daemon's configuration and data
     run/         a record of each process, the proxies' sockets
     log/         each process's output
 """
@@ -31,7 +31,7 @@ from web import call, wait_until
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 MARK = ".trib-chain"
 MADE_FILES = ("chain.json", "sample.json", "old-system.csv")
-DAEMONS = ("trib-hq", "trib-relay", "trib-store", "trib-proxy")
+DAEMONS = ("trib-hq", "trib-crm", "trib-relay", "trib-store", "trib-proxy")
 REASON = ("--reason", "deploy/chain")
 START_SECONDS = 60
 ENROLL_SECONDS = 60
@@ -92,6 +92,12 @@ class Chain:
         """HQ's part of chain.json."""
         return self._known()["hq"]
 
+    def crm(self):
+        """trib-crm's part of chain.json."""
+        if "crm" not in self._known():
+            raise ChainError(tr("the chain has no trib-crm", "该环境没有 trib-crm"))
+        return self.state["crm"]
+
     def relay(self, region):
         """The relay of a region."""
         for relay in self._known()["relays"]:
@@ -111,9 +117,9 @@ class Chain:
         return self._known()["stores"]
 
     def nodes(self):
-        """HQ, the relays and the stores."""
+        """HQ, the relays, the stores, and trib-crm if the chain has it."""
         state = self._known()
-        return [state["hq"], *state["relays"], *state["stores"]]
+        return [state["hq"], *state["relays"], *state["stores"], *([state["crm"]] if "crm" in state else [])]
 
     def is_running(self):
         """Whether any process of this chain runs."""
@@ -289,11 +295,13 @@ class Chain:
             self._start_node(store)
 
         self._side_by_side(start, self.state["stores"])
+        if "crm" in self.state:
+            self._start_node(self.state["crm"])
 
     def _stop_all(self):
         """End stores first, so that each node can reach the one above it until it has ended."""
         names = [os.path.basename(p.record)[:-5] for p in self._processes()]
-        for prefix in ("tills", "store-", "relay-", "hq", "link-"):
+        for prefix in ("tills", "crm", "store-", "relay-", "hq", "link-"):
             group = [self.process(n) for n in names if n.startswith(prefix)]
             for late in process.stop(group):
                 say(f"chain: had to kill {late.record}", f"chain：强制结束 {late.record}")
@@ -330,7 +338,7 @@ class Chain:
 
     def program(self, name):
         """Path of one of our programs."""
-        room = {"trib-hq": "hq", "trib-relay": "relay", "trib-store": "store-agent",
+        room = {"trib-hq": "hq", "trib-crm": "crm", "trib-relay": "relay", "trib-store": "store-agent",
                 "tribctl": "ctl", "trib-proxy": "deploy", "trib-replay": "deploy"}[name]
         return os.path.join(self.programs, room, name)
 
@@ -392,6 +400,18 @@ class Chain:
                                                        START_SECONDS) or running.pid is None):
             what = tr("has not read its books", "未能读取账目")
             raise ChainError(f"{node['name']} {what} ({log}):\n{tail(log)}")
+        if node["section"] == "crm" and not wait_until(lambda: self.is_ready(node) or running.pid is None,
+                                                       START_SECONDS):
+            what = tr("did not become active", "未能开始工作")
+            raise ChainError(f"{node['name']} {what} ({log}):\n{tail(log)}")
+
+    @staticmethod
+    def is_ready(node):
+        """Whether the daemon answers /readyz with 200."""
+        try:
+            return call(f"{node['url']}/readyz", timeout=5)[0] == 200
+        except OSError:
+            return False
 
     @staticmethod
     def _hq_is_ready(hq):
@@ -431,7 +451,7 @@ class Chain:
                           "console_dir": os.path.join(self.programs, "console"),
                           "listen": f"tcp://{self._listen()}",
                           "enroll_listen": f"tcp://{self._listen()}",
-                          "http_listen": self._listen()}
+                          "http_listen": self._listen(), "crm": self._listen()}
         self._start_node(hq)
         hq["token"] = self._admin_token(hq)
         self.state["hq"] = hq
@@ -628,6 +648,28 @@ class Chain:
         self._save()
         self._wait_online([store])
         return store
+
+    def add_crm(self, code=None, **settings):
+        """Set trib-crm up as its guide does, with a database login of its own; returns it when it is active. On a chain
+        with dual approval, pass the code that `tribctl crm enroll` has printed."""
+        hq = self.hq()
+        if "crm" not in hq["settings"]:
+            raise ChainError(tr(f"the chain in {self.dir} is too old for trib-crm; remove the folder for a new one",
+                                f"{self.dir} 中的环境版本过旧，不支持 trib-crm；请删除该目录后重建"))
+        say("chain: starting trib-crm", "chain：启动客户关系服务")
+        self.sql("DROP ROLE IF EXISTS crm_login; CREATE ROLE crm_login LOGIN IN ROLE tributary_crm")
+        shutil.rmtree(os.path.join(self.dir, "crm"), ignore_errors=True)  # of an attempt that failed
+        crm = self._new_node("crm", "trib-crm", "crm")
+        crm["postgres"] = hq["postgres"].replace("user=tributary", "user=crm_login")
+        crm["settings"] = {"postgres": crm["postgres"], "hq": hq["settings"]["http_listen"],
+                           "http_listen": hq["settings"]["crm"], **settings}
+        self._write_config(crm)
+        os.makedirs(crm["data"], mode=0o700)
+        run_program([*self.command(crm), "enroll", "--code", code or self.tribctl("crm", "enroll", *REASON)["code"]])
+        self._start_node(crm)
+        self.state["crm"] = crm
+        self._save()
+        return crm
 
     def new_host(self, old, enrol):
         """Replace a store's host with a new one, using the code that `tribctl store replace`

@@ -4,7 +4,7 @@ python = import('python').find_installation()
 page = [python, files('page.py'), '@INPUT@', meson.project_version()]
 mandir = get_option('prefix') / get_option('mandir')
 
-foreach name, program : {'hq': trib_hq, 'relay': trib_relay, 'store': trib_store}
+foreach name, program : {'hq': trib_hq, 'crm': trib_crm, 'relay': trib_relay, 'store': trib_store}
   custom_target('man_' + name, input: 'trib-@0@.8.in'.format(name),
     output: 'trib-@0@.8'.format(name), capture: true, command: page + [program],
     depend_files: files('daemon.in'), install: true, install_dir: mandir / 'man8')

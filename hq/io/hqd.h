@@ -185,6 +185,7 @@ struct hq_region {
 };
 
 struct down_fresh;
+struct http_client;
 struct route;
 
 /* Gets the code of a refusal, or else a Signed IncarnationAnswer. */
@@ -313,6 +314,8 @@ struct hqd {
 	struct link_server *relay_server, *enroll_server;
 	struct http_server *http; /* for this machine */
 	struct tls_listener tls; /* for other machines, if the configuration wants it */
+	struct http_client *client; /* for calls to trib-crm */
+	char crm_url[96];
 	struct hq_counters counters;
 	struct monitor monitor;
 	struct worker_group workers; /* of the background jobs; each run() gets this struct hqd */

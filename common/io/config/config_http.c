@@ -30,8 +30,9 @@ int config_plain_listen(const struct config *c, const char *section, const char 
 		return 0;
 	return config_refuse(c, section, key, err,
 			     "must be a loopback address (127.0.0.1 or ::1), not %s: it is not "
-			     "encrypted; other machines connect to %s",
-			     ret->host, tls_key);
+			     "encrypted%s%s",
+			     ret->host, tls_key != NULL ? "; other machines connect to " : "",
+			     tls_key != NULL ? tls_key : "");
 }
 
 static bool is_every_address(const char *host)

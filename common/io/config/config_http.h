@@ -19,7 +19,7 @@ struct config_tls {
 bool config_is_host(const char *s);
 
 /* Read where plain HTTP listens. ERR_INVALID if that is not a loopback address; err as for
- * config_read(). tls_key names the setting for other machines. */
+ * config_read(). tls_key names the setting for other machines; NULL: there is none. */
 int MUST_CHECK config_plain_listen(const struct config *c, const char *section, const char *key,
 				   const char *tls_key, struct endpoint *ret, char *err);
 

@@ -8,6 +8,8 @@
 /* Defaults, which the configuration can change. */
 #define HQ_DATA_DIR "/var/lib/trib-hq"
 #define HQ_HTTP_LISTEN "127.0.0.1:7403"
+#define CRM_DATA_DIR "/var/lib/trib-crm"
+#define CRM_HTTP_LISTEN "127.0.0.1:7406"
 #define RELAY_DATA_DIR "/var/lib/trib-relay"
 #define RELAY_HTTP_LISTEN "127.0.0.1:5613"
 #define STORE_DATA_DIR "/var/lib/trib-store"
@@ -19,8 +21,9 @@
 #define ENDPOINTS_FILE "endpoints.json"
 #define CERTIFICATE_FILE "certificate.bin" /* a store's or relay's; enrolment writes it last */
 #define ACCOUNT_KEY_FILE "account.key" /* HQ's */
-#define LOCK_FILE "lock" /* HQ's */
+#define LOCK_FILE "lock" /* HQ's and trib-crm's */
 #define USERS_FILE "users" /* HQ's: it has verifiers of passwords */
+#define HQ_TOKEN_FILE "hq.token" /* trib-crm's: its token at HQ, and the key of HQ's calls to it */
 #define SPOOL_FILE "spool.db" /* a relay's */
 #define DIRECTORY_FILE "directory" /* of a relay: it has verifiers of passwords */
 #define CHAIN_KEYS_FILE "chain.keys" /* a store's, like the next two */

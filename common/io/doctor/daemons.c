@@ -25,6 +25,12 @@ const struct daemon_facts daemon_hq = {
 		     { TLS_KEY_FILE, true } },
 };
 
+const struct daemon_facts daemon_crm = {
+	.section = "crm",
+	.program = "trib-crm",
+	.secrets = { { HQ_TOKEN_FILE, false } },
+};
+
 const struct daemon_facts daemon_relay = {
 	.section = "relay",
 	.program = "trib-relay",

@@ -20,7 +20,7 @@ struct daemon_facts {
 	struct doctor_secret secrets[7]; /* ended by one without a name */
 };
 
-extern const struct daemon_facts daemon_hq, daemon_relay, daemon_store;
+extern const struct daemon_facts daemon_hq, daemon_crm, daemon_relay, daemon_store;
 
 /* Report if SQLite found the daemon's file in this folder damaged, now or before a restart. */
 void daemon_check_damage(json_t *findings, const struct daemon_facts *k, const char *dir);

@@ -15,5 +15,6 @@ struct finding_text {
 
 extern const struct finding_text finding_texts_machine[]; /* one daemon and its machine */
 extern const struct finding_text finding_texts_chain[]; /* nodes, links and what they know */
+extern const struct finding_text finding_texts_crm[]; /* trib-crm */
 
 #endif

@@ -164,6 +164,28 @@ const char *http_query_unknown(const struct http_request *req, const char *const
 	return u.unknown;
 }
 
+struct visit {
+	http_query_visitor *visit;
+	void *ctx;
+};
+
+static enum MHD_Result visit_argument(void *cls, enum MHD_ValueKind kind, const char *key,
+				      const char *value)
+{
+	const struct visit *v = cls;
+
+	(void)kind;
+	v->visit(v->ctx, key, value);
+	return MHD_YES;
+}
+
+void http_query_each(const struct http_request *req, http_query_visitor *visit, void *ctx)
+{
+	struct visit v = { visit, ctx };
+
+	(void)MHD_get_connection_values(req->mhd, MHD_GET_ARGUMENT_KIND, visit_argument, &v);
+}
+
 static int hex_value(char c)
 {
 	if (c >= '0' && c <= '9')

@@ -156,6 +156,10 @@ const char *http_trace_id(struct http_request *req);
 /* The first query argument that is in none of the NULL-ended names, or NULL. */
 const char *http_query_unknown(const struct http_request *req, const char *const *names);
 
+/* Call visit() for each query argument, in order. Both texts are decoded; value is NULL if there is no '='. */
+typedef void http_query_visitor(void *ctx, const char *name, const char *value);
+void http_query_each(const struct http_request *req, http_query_visitor *visit, void *ctx);
+
 #define HTTP_MATCH_MAX 4
 #define HTTP_SEGMENT_BYTES 128
 

@@ -1,11 +1,14 @@
 #include "common/io/pg/connect.h"
 
+#include <sodium.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
 #include "common/io/background.h"
+#include "common/io/log.h"
+#include "common/io/service.h"
 
 #define SEND_BUFFER_BYTES (4 << 20) /* the statements or the rows of a large group */
 
@@ -124,4 +127,31 @@ struct background *connect_start(struct ev_loop *loop, const char *conninfo, con
 	a->cb = cb;
 	a->ctx = ctx;
 	return background_start(loop, &how, a);
+}
+
+int connect_check_config(const struct config *c, const char *section, const char *key, char *err)
+{
+	char *why = NULL;
+	PQconninfoOption *parts = PQconninfoParse(config_string(c, section, key), &why);
+	int r = 0;
+
+	if (parts == NULL)
+		r = config_refuse(c, section, key, err, "is not a valid connection string: %.*s",
+				  (int)strcspn(why != NULL ? why : "", "\n"),
+				  why != NULL ? why : "");
+	PQconninfoFree(parts);
+	PQfreemem(why);
+	return r;
+}
+
+void connect_take_password(void)
+{
+	char password[1024];
+	int r = service_credential("postgres-password", password, sizeof(password));
+
+	if (r == 0 && setenv("PGPASSWORD", password, 1) != 0)
+		r = ERR_FULL;
+	sodium_memzero(password, sizeof(password));
+	if (r != 0 && r != ERR_NOT_FOUND)
+		log_event(LOG_LEVEL_ERROR, "credential_unreadable", "name=postgres-password");
 }

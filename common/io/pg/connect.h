@@ -8,6 +8,8 @@
 #include <ev.h>
 #include <libpq-fe.h>
 
+#include "common/io/config/config.h"
+
 struct background;
 
 /* Gets the connection, and owns it. PQstatus() returns whether it is open; if so, it is
@@ -21,5 +23,13 @@ typedef void (*connected)(void *ctx, PGconn *conn);
  * Returns NULL if no thread can be started now. */
 struct background *connect_start(struct ev_loop *loop, const char *conninfo, const char *name,
 				 const char *options, connected cb, void *ctx);
+
+/* Check that a key of the configuration is a connection string, as the functions of config_check.h do. */
+int MUST_CHECK connect_check_config(const struct config *c, const char *section, const char *key,
+				    char *err);
+
+/* Take the database's password from the service manager, if it has one. Child processes inherit it. If the password
+ * cannot be read, this only logs that: the database may not need one. */
+void connect_take_password(void);
 
 #endif

@@ -42,7 +42,7 @@ function showInvitation({ name, invitation, invitation_ends: ends }) {
 }
 
 function showCode({ store, region, command, expires_at: ends }) {
-  const whose = () => (store ? storeName(store) : regionName(region))
+  const whose = () => (store && storeName(store)) || (region && regionName(region)) || 'trib-crm'
   showResult({
     title: () => t(`${whose()}的入网码`, `Enrolment code for ${whose()}`),
     content: () => html`<p class="note warning">
@@ -115,6 +115,7 @@ const CALLS = {
   ],
   'host replace_host': (p, code) => [`/stores/${code}/replace`, { yes: true }],
   'host accept_host': (p, code) => [`/stores/${code}/accept`, { ['box']: p.host }],
+  'host enroll_crm': () => ['/crm/enroll', {}],
   'relay enroll_relay': (p, region) => [`/regions/${region}/enroll`, pick(p, 'name')],
   'relay replace_relay': (p, region) => [`/regions/${region}/replace`, {}],
   'staff staff_code': p => [`/stores/${p.store}/staff/${p.staff}/code`, {}],

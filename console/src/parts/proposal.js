@@ -102,6 +102,7 @@ function aside(parts) {
 }
 
 const HOST_ACTIONS = {
+  enroll_crm: () => [t('为客户关系服务 trib-crm 生成入网码', 'Issue an enrolment code for trib-crm')],
   enroll_store: (p, id) => [
     t(`为新门店 ${id} 生成入网码`, `Issue an enrolment code for new store ${id}`) +
       aside([p.name, regionName(p.region), entityName(p.entity), p.time_zone]),

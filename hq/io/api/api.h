@@ -119,6 +119,9 @@ struct examination;
 /* Check the database; done runs once, from the loop, with all findings added. */
 void api_examine_books(struct examination *e, void (*done)(struct examination *e));
 
+/* The same for trib-crm, if it is enrolled. done may run before this returns. */
+void api_examine_crm(struct examination *e, void (*done)(struct examination *e));
+
 /* doctor_backup.c: add the doctor's finding about the backups; return whether that finding is a
  * problem. */
 void api_examine_backup(json_t *findings);

@@ -372,6 +372,17 @@ struct http_request;
 	  "该月仍有未了事项（见 tribctl period show），月结须经双人审批，但目前没有可以审批的人。", \
 	  "This month is incomplete: see tribctl period show. Closing it anyway needs dual " \
 	  "approval, and there is nobody who may approve for you.") \
+	/* trib-crm */ \
+	X(HQ_ERROR_CRM_NOT_ENROLLED, 409, "crm_not_enrolled", \
+	  "客户关系服务 trib-crm 尚未启用。请先执行 tribctl crm enroll。", \
+	  "trib-crm is not set up. Begin with tribctl crm enroll.") \
+	X(HQ_ERROR_CRM_UNAVAILABLE, 503, "crm_unavailable", \
+	  "客户关系服务 trib-crm 暂时不可用，请稍后重试。tribctl doctor 会说明原因。", \
+	  "trib-crm is not available; try again in a moment. tribctl doctor says why.") \
+	X(HQ_ERROR_CRM_CODE_INVALID, 401, "invalid_code", \
+	  "入网码有误、已用过或已过期，或者不是在总部主机上使用。请用 tribctl crm enroll 重新生成。", \
+	  "The code is wrong, used or expired, or was not sent from HQ's machine. tribctl crm enroll " \
+	  "makes a new one.") \
 	/* Recovery */ \
 	X(HQ_ERROR_NOTHING_AWAITED, 409, "nothing_awaited", \
 	  "总部运行正常，没有在等待。", \

@@ -195,7 +195,7 @@ bool api_check_rights(struct http_request *req, unsigned rights)
 
 	if ((rights & ~c->rights) == 0)
 		return true;
-	if (c->kind == CALLER_ADMIN)
+	if (c->kind == CALLER_ADMIN && !(rights & RIGHT_CRM))
 		api_refuse(req, HQ_ERROR_ADMIN_ONLY_MANAGES_USERS);
 	else if (rights & RIGHT_USERS)
 		api_refuse(req, HQ_ERROR_NEEDS_ADMIN);
@@ -218,6 +218,10 @@ static bool check_route(struct http_request *req, const struct route *r)
 
 	if ((r->flags & ROUTE_OPEN) || ((r->flags & ROUTE_ADMIN) && c->kind == CALLER_ADMIN))
 		return true;
+	if ((c->rights & RIGHT_CRM) && !(r->rights & RIGHT_CRM)) {
+		api_refuse(req, HQ_ERROR_ROLE_LACKS_RIGHT);
+		return false;
+	}
 	if (!(r->flags & ROUTE_BEFORE_TOTP) && waits_for_totp(c)) {
 		api_refuse(req, HQ_ERROR_NEEDS_TOTP);
 		return false;

@@ -190,6 +190,11 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/proposals/{}", api_show_proposal, 0, 0) \
 	X("POST", "/v1/proposals/{}/approve", api_approve, RIGHT_APPROVE, ROUTE_UNVERIFIED) \
 	X("POST", "/v1/proposals/{}/reject", api_reject, RIGHT_PROPOSE, ROUTE_ADMIN | ROUTE_UNVERIFIED) \
+	X("POST", "/v1/crm/enroll", api_enroll_crm, RIGHT_STORES | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/crm/token", api_give_crm_token, 0, ROUTE_OPEN | ROUTE_READS) \
+	X("POST", "/v1/crm/revoke", api_revoke_crm, RIGHT_STORES | RIGHT_APPROVE, ROUTE_UNVERIFIED) \
+	X("GET", "/v1/crm/chain", api_show_chain, RIGHT_CRM, 0) \
+	X("GET", "/v1/crm/status", api_forward_to_crm, RIGHT_STORES, 0) \
 	X("GET", "/v1/budgets", api_list_budgets, RIGHT_RULES, ROUTE_SUMMED) \
 	X("GET", "/v1/receipts", api_list_receipt_runs, RIGHT_RULES, 0) \
 	X("GET", "/v1/receipts/{}", api_list_receipts, RIGHT_RULES, 0) \

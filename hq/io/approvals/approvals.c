@@ -209,7 +209,8 @@ const struct proposal_kind coupon_code_proposals = {
 const struct proposal_kind host_proposals = {
 	.name = "host",
 	.rights = RIGHT_STORES,
-	.actions = (const char *const[]){ "enroll_store", "replace_host", "accept_host", NULL },
+	.actions = (const char *const[]){ "enroll_store", "replace_host", "accept_host",
+					  "enroll_crm", NULL },
 	.carry_out = permits_grant,
 };
 

@@ -13,6 +13,7 @@ static const struct role roles[] = {
 };
 
 const struct role role_admin = { "admin", "管理员", "Administrator", RIGHTS_ALL, false };
+const struct role role_crm = { "crm", "客户关系服务", "trib-crm", RIGHT_CRM, false };
 const struct role role_unknown = { "unknown", "未知", "Unknown", 0, false };
 
 const struct role *role_find(const char *name)
@@ -26,9 +27,9 @@ const struct role *role_find(const char *name)
 
 json_t *rights_json(unsigned rights)
 {
-	static const char *const names[] = { "books",   "shops", "exceptions",
-					     "cards",   "rules", "propose",
-					     "approve", "users", "change_cards" };
+	static const char *const names[] = { "books",        "shops",   "exceptions", "cards",
+					     "rules",        "propose", "approve",    "users",
+					     "change_cards", "crm" };
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {

@@ -20,6 +20,8 @@ enum right { /* the numbers are stored */
 	RIGHT_APPROVE = 1 << 6,
 	RIGHT_USERS = 1 << 7,
 	RIGHT_CHANGE_CARDS = 1 << 8,
+	RIGHT_CRM =
+		1 << 9, /* only trib-crm has it, and may make no call that does not name it (CR1) */
 };
 
 #define RIGHTS_TO_READ (RIGHT_BOOKS | RIGHT_STORES | RIGHT_EXCEPTIONS | RIGHT_CARDS | RIGHT_RULES)
@@ -35,6 +37,9 @@ struct role {
 /* Neither of these can be given to a user. `role_admin` describes the administrator's token, whose rights the gate
  * may narrow. `role_unknown` stands for a role that only a newer version knows. */
 extern const struct role role_admin, role_unknown;
+
+/* The role of trib-crm. No user can be given it, so role_find() does not find it. */
+extern const struct role role_crm;
 
 /* NULL: there is no such role. */
 const struct role *role_find(const char *name);

@@ -146,7 +146,10 @@ bool user_row_read(const struct node_keys *keys, const json_t *row, struct user 
 		read_column(c, json_object_get(row, c->name), ret);
 	read_regions(json_object_get(row, "regions"), ret);
 	ret->is_disabled = json_is_true(json_object_get(row, "is_disabled"));
-	ret->role = role_find(ret->role_name) != NULL ? role_find(ret->role_name) : &role_unknown;
+	ret->role = strcmp(ret->role_name, role_crm.name) == 0 ? &role_crm :
+								 role_find(ret->role_name);
+	if (ret->role == NULL)
+		ret->role = &role_unknown;
 
 	as_read = user_row_create(NULL, ret);
 	compute_mac(keys, as_read, right);

@@ -23,6 +23,9 @@
 #define USER_INVITATION_MS (72 * 3600 * 1000)
 #define USER_RECOVERY_CODES 10
 
+/* trib-crm is saved as a user, under a name that no user can have. Its enrolment code is that record's invitation. */
+#define USER_CRM "(crm)"
+
 struct user_token {
 	uint8_t hash[USER_HASH_BYTES];
 	int64_t ends_ms; /* by hq_wall_ms() */

@@ -52,6 +52,14 @@ class HqCase(Numbered, unittest.TestCase):
         cls.chain.restart_with(cls.chain.hq(), "two_people = yes")
 
     @classmethod
+    def add_crm(cls, **settings):
+        """Start trib-crm, with a code of the user `boss`. Its token is then that of "crm"."""
+        crm = cls.chain.add_crm(cls.permitted("boss", "POST crm/enroll", WHY)["code"], **settings)
+        with open(os.path.join(crm["data"], "hq.token"), encoding="ascii") as f:
+            cls.tokens["crm"] = f.read(64)
+        return crm
+
+    @classmethod
     def hire(cls, name, role):
         """Add a user with a token. With dual approval, the user gets PASSWORD on the way."""
         regions = {"regions": [1]} if role == "regional_manager" else {}

@@ -261,7 +261,7 @@ class Commands(unittest.TestCase):
             return pages.Reader(lambda: [("deploy/build.sh", f"deploy/build.sh {BUILD}"),
                                          ("-C build", f"-C {BUILD}"), ("allow 192.0.2.7", "allow 127.0.0.1")],
                                 {"HOME": "/root"}, there.command())
-        rooms = [os.path.join(BUILD, room) for room in ("ctl", "hq", "relay", "store-agent")]
+        rooms = [os.path.join(BUILD, room) for room in ("ctl", "hq", "crm", "relay", "store-agent")]
         return pages.Reader(lambda: positions_of(os.path.join(home, "chain")),
                             {"HOME": home, "TRIB_BUILD": BUILD,
                              "PATH": ":".join([*rooms, os.environ["PATH"]])})

@@ -9,8 +9,8 @@ import unittest
 
 from harness import BUILD, TOP, scratch_dir
 
-UNITS = ["trib-hq.service", "trib-relay.service", "trib-store.service"]
-DAEMONS = {"hq": "hq/trib-hq", "relay": "relay/trib-relay", "store": "store-agent/trib-store"}
+UNITS = ["trib-crm.service", "trib-hq.service", "trib-relay.service", "trib-store.service"]
+DAEMONS = {"crm": "crm/trib-crm", "hq": "hq/trib-hq", "relay": "relay/trib-relay", "store": "store-agent/trib-store"}
 PATH = ":".join([os.path.join(BUILD, room) for room in ("ctl", "hq", "relay", "store-agent")] +
                 ["/usr/bin", "/bin"])
 root = None  # where it was installed
@@ -99,7 +99,7 @@ class Pages(unittest.TestCase):
     @unittest.skipUnless(shutil.which("mandoc"), "mandoc is not installed")
     def test_pages_are_clean(self):
         pages = find("man*/*.[18]")
-        self.assertEqual(len(pages), 5)
+        self.assertEqual(len(pages), 6)
         self.assertEqual(run("mandoc", "-Tlint", *pages), (0, ""))
 
 

@@ -19,6 +19,8 @@ WORDS = {"done": "可以", "proposes": "申请", "–": "–"}
 CONFIRMED = {"yes": True, **WHY}
 ACTIONS = []
 OWN_CALLS = {"acceptInvitation", "signIn", "beginTotp", "confirmTotp", "renewToken"}  # of every role
+# Only trib-crm makes these calls. test_crm_daemon.py shows that no user can.
+CRM_CALLS = {"giveCrmToken", *(op.name for op in HQ.operations.values() if op.spec["x-rights"] == ["crm"])}
 MONTHS = itertools.count(2000)  # each proposal needs a month of its own
 
 
@@ -317,6 +319,11 @@ def _(_case):
     return ["GET proposals?state=all"]
 
 
+@action("See the state of `trib-crm`", "查看 `trib-crm` 的状态")
+def _(_case):
+    return ["GET crm/status"]
+
+
 @action("Approve or reject", "批准或驳回")
 def _(case):
     return [(f"POST proposals/{case.expect(201, 'boss', 'POST proposals', closing(case))['id']}/{verb}", WHY)
@@ -339,6 +346,12 @@ def _(_case):
     return [("POST users/leaver/disable", WHY)]
 
 
+# This row comes last, because trib-crm answers no call after it.
+@action("Revoke or enrol `trib-crm`", "`trib-crm` 的吊销与入网")
+def _(_case):
+    return [("POST crm/revoke", WHY), ("POST crm/enroll", WHY)]
+
+
 def markdown(head, rows):
     return "".join(f"| {' | '.join(row)} |\n" for row in (["", *head], ["---"] * (len(head) + 1), *rows))
 
@@ -348,6 +361,7 @@ class Roles(HqCase):
     called = set()
 
     def prepare(self):
+        self.add_crm()
         self.card_no, self.account, _ = self.card()
         self.closed = self.store("boss")
         self.old_txn = self.card(self.closed)[2]
@@ -387,7 +401,7 @@ class Roles(HqCase):
             self.assertEqual(self.attempt(first, call), "done")
         self.assertEqual(self.attempt(second, "POST users/own/password", {"password": PASSWORD}), "done")
         self.assertEqual(self.attempt("boss", "DELETE sessions"), "done")
-        self.assertEqual(self.called | OWN_CALLS, set(HQ.operations))
+        self.assertEqual(self.called | OWN_CALLS | CRM_CALLS, set(HQ.operations))
         for page, table in (("admin.md", markdown(ROLES, [[en, *words] for en, _, words in rows])),
                             ("admin.zh-CN.md", markdown(ROLES.values(),
                                                         [[zh, *map(WORDS.get, words)] for _, zh, words in rows]))):

@@ -166,7 +166,7 @@ void api_accept_invitation(struct hqd *h, struct http_request *req, const struct
 		return;
 	while (users_at(i) != NULL && !users_is_invited(users_at(i), x->code))
 		i++;
-	if (users_at(i) == NULL) {
+	if (users_at(i) == NULL || users_at(i)->role == &role_crm) {
 		user_request_refuse(x, HQ_ERROR_INVITATION_INVALID);
 	} else if (!book_is_open(h->book)) {
 		user_request_refuse(x, HQ_ERROR_DATABASE_UNAVAILABLE);

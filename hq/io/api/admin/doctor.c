@@ -321,6 +321,11 @@ static void finish(struct examination *e)
 	examination_end(e, "hq", "");
 }
 
+static void check_crm(struct examination *e)
+{
+	api_examine_crm(e, finish);
+}
+
 /* ---- this machine ---- */
 
 static void check(struct examination *e)
@@ -335,7 +340,7 @@ static void check(struct examination *e)
 	doctor_add(e->findings, DOCTOR_OK, "keys", "hq_keys_copy", "{s:s}", "dir", dir);
 	if (!weak_passwords_has_dictionary())
 		doctor_add(e->findings, DOCTOR_PROBLEM, "passwords", "dictionary_missing", NULL);
-	api_examine_books(e, finish);
+	api_examine_books(e, check_crm);
 }
 
 void api_examine(struct hqd *h, struct http_request *req, const struct http_match *m)

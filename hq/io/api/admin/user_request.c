@@ -48,7 +48,7 @@ struct user_request *user_request_for(struct http_request *req, const char *name
 {
 	const struct user *u = users_named(name);
 
-	if (u != NULL)
+	if (u != NULL && u->role != &role_crm)
 		return user_request_create(req, u->name);
 	api_reply_error(req, CODE_NOT_FOUND, "user", NULL);
 	return NULL;
@@ -81,7 +81,8 @@ static void on_changed(void *ctx, int err, const char *message)
 	struct user_request *x = ctx;
 
 	if (err == 0) {
-		json_t *answer = api_user_json(users_named(x->change.name));
+		const struct user *u = users_named(x->change.name);
+		json_t *answer = u->role == &role_crm ? json_object() : api_user_json(u);
 
 		(void)json_object_update(answer, x->secrets);
 		if (x->is_unlogged)

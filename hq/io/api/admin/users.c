@@ -16,8 +16,10 @@ void api_list_users(struct hqd *h, struct http_request *req, const struct http_m
 
 	(void)h;
 	(void)m;
-	for (size_t i = 0; users_at(i) != NULL; i++)
-		api_items_add(&items, api_user_json(users_at(i)));
+	for (size_t i = 0; users_at(i) != NULL; i++) {
+		if (users_at(i)->role != &role_crm)
+			api_items_add(&items, api_user_json(users_at(i)));
+	}
 	api_reply_items(req, items);
 }
 

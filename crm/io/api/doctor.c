@@ -1,0 +1,54 @@
+/* trib-crm examines itself: the findings that HQ's doctor adds to its own, readiness, and metrics. */
+#include "common/io/doctor/daemons.h"
+#include "crm/io/api/routes.h"
+#include "crm/io/instance.h"
+
+static void check_instance(json_t *f, const struct instance *i)
+{
+	static const char *const codes[] = {
+		[INSTANCE_NO_HQ] = "crm_no_hq",
+		[INSTANCE_NO_DATABASE] = "crm_no_database",
+		[INSTANCE_OLD_SCHEMA] = "crm_old_schema",
+		[INSTANCE_STANDBY] = "crm_standby",
+		[INSTANCE_ACTIVE] = "crm_ok",
+	};
+
+	doctor_add(f, i->state == INSTANCE_ACTIVE ? DOCTOR_OK : DOCTOR_PROBLEM, "crm",
+		   codes[i->state], "{s:s, s:o?}", "version", TRIB_VERSION, "detail",
+		   json_string(i->detail));
+	if (i->can_read_cards)
+		doctor_add(f, DOCTOR_WARNING, "crm", "crm_strong_login", NULL);
+}
+
+void api_examine(struct crmd *d, struct http_request *req, const struct http_match *m)
+{
+	json_t *f = json_array();
+
+	(void)m;
+	check_instance(f, instance_get());
+	(void)doctor_check_secrets(f, d->data_dir, daemon_crm.secrets);
+	api_reply(req, 200, json_pack("{s:o}", "findings", f));
+}
+
+static size_t check(void *ctx, struct monitor_check ret[MONITOR_CHECKS_MAX])
+{
+	(void)ctx;
+	ret[0] = (struct monitor_check){ "active", instance_trouble() };
+	return 1;
+}
+
+static void measure(void *ctx, struct metrics *m)
+{
+	const struct crmd *d = ctx;
+
+	metrics_gauge(m, "tributary_crm_active", "1 while this trib-crm is the one that works.",
+		      instance_trouble() == NULL, 0);
+	http_server_measure(&d->http, 1, m);
+}
+
+void api_monitor_init(struct crmd *d)
+{
+	monitor_init(&d->monitor, d->data_dir,
+		     &(struct monitor_handler){
+			     .program = "trib-crm", .check = check, .measure = measure, .ctx = d });
+}

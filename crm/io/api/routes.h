@@ -1,0 +1,27 @@
+/* Lists the calls of trib-crm's API. Only HQ can make them. Each call of a user also has a line in hq/io/api/routes.h,
+ * with the rights that it needs, and is described in api/hq.json. */
+#ifndef TRIB_CRM_ROUTES_H
+#define TRIB_CRM_ROUTES_H
+
+#include "crm/io/api/api.h"
+
+/* Answers the request once, now or later. `m` has the parts of the path that stand for the pattern's `{}`. */
+typedef void api_handler(struct crmd *d, struct http_request *req, const struct http_match *m);
+
+struct route {
+	const char *method, *pattern;
+	api_handler *handler;
+};
+
+/* The first line that matches a request counts. This list declares the handlers, and crm/run.c builds their table. */
+/* clang-format off */
+#define ROUTES(X) \
+	X("GET", "/v1/doctor", api_examine) \
+	X("GET", "/v1/crm/status", api_show_status)
+/* clang-format on */
+
+#define X(method, pattern, handler) api_handler handler;
+ROUTES(X)
+#undef X
+
+#endif

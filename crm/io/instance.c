@@ -1,0 +1,138 @@
+#include "crm/io/instance.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/log.h"
+#include "common/io/time_zone.h"
+#include "crm/io/hq_client.h"
+#include "schema_known.h"
+#include "crm/io/instance.sql.h"
+
+#define POLL_S 1.
+#define RETRY_S 0.25
+/* The server ends the session of a machine that has vanished, so that a standby can take over. */
+#define SESSION \
+	"-c statement_timeout=10s -c tcp_keepalives_idle=10 -c tcp_keepalives_interval=5 -c tcp_keepalives_count=3"
+
+static void run(void *ctx);
+
+static struct worker worker = { .run = run };
+static struct instance instance;
+static struct db *db;
+static void (*on_first_active)(struct crmd *d); /* NULL once it has run */
+
+const struct instance *instance_get(void)
+{
+	return &instance;
+}
+
+const char *instance_trouble(void)
+{
+	static const char *const troubles[] = {
+		[INSTANCE_NO_HQ] = "waits for HQ",
+		[INSTANCE_NO_DATABASE] = "waits for PostgreSQL",
+		[INSTANCE_OLD_SCHEMA] = "waits for tribctl db migrate",
+		[INSTANCE_STANDBY] = "waits for the active trib-crm to stop",
+		[INSTANCE_ACTIVE] = NULL,
+	};
+
+	return troubles[instance.state];
+}
+
+static void move(enum instance_state state, const char *detail)
+{
+	int len = (int)strcspn(detail, "\n");
+	char before[sizeof(instance.detail)];
+	bool is_same = state == instance.state;
+	struct log_value v, w;
+
+	strcpy(before, instance.detail);
+	instance.state = state;
+	snprintf(instance.detail, sizeof(instance.detail), "%.*s", len, detail);
+	if (is_same && strcmp(before, instance.detail) == 0)
+		return;
+	if (state == INSTANCE_ACTIVE)
+		log_event(LOG_LEVEL_NOTICE, "active", NULL);
+	else
+		log_event(LOG_LEVEL_WARNING, "waiting", "why=%s detail=%s",
+			  log_quote(&v, instance_trouble()), log_quote(&w, instance.detail));
+}
+
+static void on_chain(void *ctx, const struct http_result *r)
+{
+	struct crmd *d = ctx;
+	json_t *answer = json_loadb(r->body, r->len, 0, NULL);
+	char why[sizeof(instance.detail)];
+	const char *name, *zone;
+
+	if (r->status != 200 ||
+	    json_unpack(answer, "{s:s, s:s}", "chain", &name, "time_zone", &zone) != 0) {
+		move(INSTANCE_NO_HQ, hq_client_why(r, why, sizeof(why)));
+	} else if (time_zone_set(zone) < 0 || setenv("PGTZ", zone, 1) != 0) {
+		move(INSTANCE_NO_HQ, "This machine does not know HQ's time zone");
+	} else {
+		snprintf(d->chain_name, sizeof(d->chain_name), "%s", name);
+		instance.state = INSTANCE_NO_DATABASE;
+	}
+	json_decref(answer);
+	worker_done(&worker, instance.state == INSTANCE_NO_HQ ? RETRY_S : 0.);
+}
+
+static void on_turn(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	void (*on_ready)(struct crmd *d) = on_first_active;
+	struct crmd *d = ctx;
+
+	worker_done(&worker, POLL_S);
+	if (d->workers.is_stopped)
+		return;
+	if (err != 0) {
+		move(INSTANCE_NO_DATABASE,
+		     err == ERR_IO && *db_last_error(db) != '\0' ? db_last_error(db) : message);
+		return;
+	}
+	instance.can_read_cards = pg_bool(rows, 0, TAKE_TURN_CAN_READ_CARDS);
+	if (pg_null(rows, 0, TAKE_TURN_IS_ACTIVE))
+		move(INSTANCE_OLD_SCHEMA, "");
+	else
+		move(pg_bool(rows, 0, TAKE_TURN_IS_ACTIVE) ? INSTANCE_ACTIVE : INSTANCE_STANDBY,
+		     "");
+	if (instance.state == INSTANCE_ACTIVE && on_ready != NULL) {
+		on_first_active = NULL;
+		on_ready(d);
+	} else if (instance.state == INSTANCE_STANDBY && on_ready == NULL) {
+		log_event(LOG_LEVEL_ERROR, "taken_over", NULL);
+		d->has_failed = true;
+		ev_break(d->loop, EVBREAK_ALL);
+	}
+}
+
+static void run(void *ctx)
+{
+	char migrations[12];
+
+	snprintf(migrations, sizeof(migrations), "%d", HQ_SCHEMA_KNOWN);
+	if (instance.state == INSTANCE_NO_HQ)
+		hq_client_call(ctx, "GET", "/v1/crm/chain", NULL, on_chain, ctx);
+	else
+		db_query(db, take_turn_sql, 1, (const char *const[]){ migrations }, on_turn, ctx);
+}
+
+int instance_start(struct crmd *d, void (*on_ready)(struct crmd *d))
+{
+	int r = db_create_with(d->loop, config_string(d->config, "crm", "postgres"),
+			       "trib-crm instance", SESSION, &db);
+
+	if (r < 0)
+		return r;
+	on_first_active = on_ready;
+	worker_wake(&worker, &d->workers, 0.);
+	return 0;
+}
+
+void instance_stop(void)
+{
+	db_destroy(db);
+	db = NULL;
+}

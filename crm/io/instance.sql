@@ -1,0 +1,5 @@
+-- name: take_turn(migrations)
+-- columns: is_active, can_read_cards
+-- `is_active` is null if the database has fewer migrations than this program knows.
+SELECT CASE WHEN crm.migrations() >= @migrations::int THEN crm.take_turn() END,
+	has_table_privilege('book.card', 'SELECT')

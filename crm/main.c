@@ -1,0 +1,108 @@
+/* trib-crm's main(): reads arguments and configuration, then runs the daemon or enrols it. */
+#include <signal.h>
+
+#include "common/io/config/config_check.h"
+#include "common/io/config/config_http.h"
+#include "common/io/config/daemon_args.h"
+#include "common/io/config/daemon_paths.h"
+#include "common/io/config/data_dir.h"
+#include "common/io/pg/connect.h"
+#include "crm/run.h"
+
+static const struct config_key keys[] = {
+	{ "crm", "data_dir", CONFIG_PATH, CRM_DATA_DIR, false, 0, 0,
+	  "folder of trib-crm's token and keys; mode 0700, keep a backup" },
+	{ "crm", "postgres", CONFIG_STRING, "dbname=tributary", false, 0, 0,
+	  "libpq connection string of the books, with a login in the role tributary_crm" },
+	{ "crm", "hq", CONFIG_ENDPOINT, HQ_HTTP_LISTEN, false, 0, 0,
+	  "where HQ listens on this machine: its http_listen" },
+	{ "crm", "http_listen", CONFIG_ENDPOINT, CRM_HTTP_LISTEN, false, 0, 0,
+	  "where HQ forwards users' calls; loopback only, and the same as crm in hq.conf" },
+	{ "crm", "metrics_listen", CONFIG_ENDPOINT, NULL, false, 0, 0,
+	  "where Prometheus on another machine reads metrics, with the token in metrics.token; e.g. *:7407" },
+};
+#define N_KEYS (sizeof(keys) / sizeof(keys[0]))
+
+static const char usage[] =
+	"usage: trib-crm --config FILE\n"
+	"       trib-crm enroll --config FILE --code CODE\n"
+	"       trib-crm config check --config FILE\n"
+	"       trib-crm config sample\n"
+	"       trib-crm --help | --version\n"
+	"\n"
+	"Runs beside trib-hq, and connects the chain with its members and with other systems. It\n"
+	"follows the books, and cannot change them except through HQ.\n"
+	"\n"
+	"  --config FILE   configuration; 'config sample' prints one with every key explained\n"
+	"  enroll          get a token from HQ, with the code that 'tribctl crm enroll' has printed\n"
+	"\n"
+	"Exit status: 0 success, 1 failed, 2 wrong usage or configuration.\n";
+
+static void print_sample(FILE *f)
+{
+	config_print_help(keys, N_KEYS, f);
+}
+
+static const struct daemon_cli cli = { "trib-crm", usage, NULL, "enroll", print_sample, { NULL } };
+
+static int read_config(const char *path, struct config **ret)
+{
+	char err[CONFIG_ERROR_BYTES];
+	struct config *c = NULL;
+	struct endpoint at;
+	int r = config_read(path, keys, N_KEYS, &c, err);
+
+	if (r == 0)
+		r = config_plain_listen(c, "crm", "http_listen", NULL, &at, err);
+	if (r == 0)
+		r = config_plain_listen(c, "crm", "hq", NULL, &at, err);
+	if (r == 0) {
+		*ret = c;
+		return 0;
+	}
+	fprintf(stderr, "trib-crm: %s\n", err);
+	config_destroy(c);
+	return r;
+}
+
+/* Check what read_config() does not: the connection string, the data folder and the addresses. */
+static int check_config(const struct config *c, char *err)
+{
+	int r = connect_check_config(c, "crm", "postgres", err);
+
+	if (r == 0)
+		r = config_check_data_dir(c, "crm", "data_dir", err);
+	if (r == 0)
+		r = config_check_listen(c, "crm", "http_listen", err);
+	return r == 0 ? config_check_listen(c, "crm", "metrics_listen", err) : r;
+}
+
+int main(int argc, char **argv)
+{
+	struct daemon_args a = { 0 };
+	char why[CONFIG_ERROR_BYTES];
+	struct config *c;
+	int status = daemon_begin(argc, argv, &cli, &a);
+
+	if (status >= 0)
+		return status;
+	if (daemon_args_are(&a, "enroll", NULL) != (a.code != NULL))
+		return daemon_args_refuse(&cli, a.code == NULL ? "--code CODE is missing" :
+								 "--code belongs to enroll");
+	signal(SIGPIPE, SIG_IGN);
+	if (read_config(a.config, &c) != 0)
+		return 2;
+	if (daemon_args_are(&a, "config", "check")) {
+		status = daemon_args_checked(&cli, check_config(c, why), why);
+	} else if (data_dir_enter(config_string(c, "crm", "data_dir"), cli.program, why) < 0) {
+		fprintf(stderr, "trib-crm: %s\n", why);
+		status = 1;
+	} else if (a.code != NULL) {
+		status = crmd_enroll(c, a.code);
+	} else {
+		connect_take_password();
+		status = crmd_run(c);
+	}
+	config_destroy(c);
+	return status;
+}
