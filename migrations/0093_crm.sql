@@ -32,7 +32,8 @@ CREATE TABLE crm.outbox (
 	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
 	key text NOT NULL UNIQUE, -- names the occasion, so that it is queued once
 	class text NOT NULL CHECK (class IN ('marketing', 'service', 'required', 'code', 'webhook')),
-	state text NOT NULL DEFAULT 'queued' CHECK (state IN ('queued', 'sending', 'sent', 'failed', 'unknown', 'skipped')),
+	state text NOT NULL DEFAULT 'queued'
+		CHECK (state IN ('queued', 'sending', 'sent', 'failed', 'unknown', 'skipped')),
 	reason text, -- why it waits, has failed or was skipped
 	attempts integer NOT NULL DEFAULT 0,
 	created_at timestamptz NOT NULL DEFAULT now(),
