@@ -27,7 +27,7 @@ static bool set_text(json_t *body, const char *field, const char *text)
 static bool set_line(json_t *body, const char *field, const char *path)
 {
 	size_t len;
-	char *text = path != NULL ? input_read(path, 256, &len) : NULL;
+	char *text = path != NULL ? input_read(path, 512, &len) : NULL;
 	bool is_set;
 
 	if (text == NULL)
@@ -161,6 +161,9 @@ static int member_edit(struct ctl *ctl, const struct args *args)
 	const char *clear = args_value(args, "clear");
 	bool is_read = set_text(body, "name", args_value(args, "name")) &&
 		       set_line(body, "phone", args_value(args, "phone-file")) &&
+		       set_line(body, "email", args_value(args, "email-file")) &&
+		       set_line(body, "wechat", args_value(args, "wechat-file")) &&
+		       set_line(body, "address", args_value(args, "address-file")) &&
 		       set_text(body, "birthday", args_value(args, "birthday")) &&
 		       set_text(consent, "text", args_value(args, "consent")) &&
 		       set_text(consent, "given_on", args_value(args, "consent-on")) &&
@@ -239,6 +242,12 @@ const struct command member_commands[] = {
 	  .positions = { { "ACCOUNT", true } },
 	  .options = { { "name", "TEXT", false, "the name", "姓名" },
 		       PHONE_FILE,
+		       { "email-file", "FILE", false, "read the mail address from FILE",
+			 "从文件读取电子邮箱" },
+		       { "wechat-file", "FILE", false, "read the WeChat openid from FILE",
+			 "从文件读取微信 openid" },
+		       { "address-file", "FILE", false, "read the postal address from FILE",
+			 "从文件读取通讯地址" },
 		       { "birthday", "DAY", false, "as 1990-02-28", "生日，如 1990-02-28" },
 		       { "consent", "TEXT", false,
 			 "the words by which the member agrees to messages",
@@ -247,8 +256,9 @@ const struct command member_commands[] = {
 			 "同意日期，默认今天" },
 		       { "consent-until", "DAY", false, "its last day; default: none",
 			 "同意的截止日期，默认长期有效" },
-		       { "clear", "FIELD", false, "take away name, phone, birthday or consent",
-			 "清除一项：name、phone、birthday 或 consent" },
+		       { "clear", "FIELD", false,
+			 "take away a field, such as phone, email or consent",
+			 "清除一项，如 phone、email 或 consent" },
 		       REASON },
 	  .en = "Change a member's record; what is not named stays",
 	  .zh = "修改会员资料，未指明的项目保持不变" },

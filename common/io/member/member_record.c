@@ -7,6 +7,8 @@
 
 #include "common/core/ids.h"
 
+#define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+
 /* ---- forms ---- */
 
 static bool is_digits(const char *s, size_t len)
@@ -34,6 +36,16 @@ bool member_birthday_is_valid(const char *text)
 		return false;
 	is_leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
 	return day <= days[month - 1] + (month == 2 && is_leap);
+}
+
+bool member_email_is_valid(const char *text)
+{
+	size_t local = strspn(text, ALPHANUMERIC "._+-'=");
+	const char *domain = text + local + 1;
+
+	return local > 0 && text[local] == '@' &&
+	       domain[strspn(domain, ALPHANUMERIC ".-")] == '\0' && domain[0] != '.' &&
+	       strchr(domain, '.') != NULL && text[strlen(text) - 1] != '.';
 }
 
 void member_phone_mask(const char *phone, char *ret)
@@ -140,6 +152,30 @@ json_t *member_read(struct body_scope *s)
 	birthday = read_day(s, "birthday");
 	return made(json_pack("{s:s*, s:s*, s:s*, s:o*}", "name", name, "phone", or_null(phone),
 			      "birthday", birthday, "consent", read_consent(s)));
+}
+
+const char *member_read_email(struct body_scope *s)
+{
+	static const struct body_text bounds = { 1, MEMBER_EMAIL_MAX, BODY_PRINTABLE };
+	const char *email = body_text(s, "email", BODY_OPTIONAL, &bounds);
+
+	if (email != NULL && !member_email_is_valid(email))
+		body_fail(s, "email", CODE_BAD_VALUE,
+			  "must be a mail address, such as wang@example.com");
+	return email;
+}
+
+void member_read_contacts(struct body_scope *s, json_t *record)
+{
+	static const struct body_text openid = { 1, MEMBER_WECHAT_MAX, BODY_NAME };
+	static const struct body_text postal = { 1, MEMBER_ADDRESS_MAX, BODY_ANY };
+	const char *email = member_read_email(s);
+	const char *wechat = body_text(s, "wechat", BODY_OPTIONAL, &openid);
+	const char *address = body_text(s, "address", BODY_OPTIONAL, &postal);
+
+	if (json_object_update_new(record, json_pack("{s:s*, s:s*, s:s*}", "email", email, "wechat",
+						     wechat, "address", address)) < 0)
+		abort();
 }
 
 /* Check that the request has exactly one of the three fields. */

@@ -4,6 +4,8 @@
  *
  *   {"name": "王小明", "phone": "13800135678", "birthday": "1990-02-28",
  *    "consent": {"text": "what the member agreed to", "given_on": "2026-12-01", "until": "2027-11-30"}}
+ *
+ * Only HQ's record may also have the contacts "email", "wechat" (an openid) and "address".
  */
 #ifndef TRIB_IO_MEMBER_RECORD_H
 #define TRIB_IO_MEMBER_RECORD_H
@@ -18,6 +20,9 @@
 #define MEMBER_BIRTHDAY_BYTES 10 /* yyyy-mm-dd */
 #define MEMBER_LAST4 4
 #define MEMBER_CONSENT_MAX 900 /* bytes of UTF-8 */
+#define MEMBER_EMAIL_MAX 254
+#define MEMBER_WECHAT_MAX 64
+#define MEMBER_ADDRESS_MAX 300 /* bytes of UTF-8 */
 #define MEMBER_RECORD_MAX 6144 /* bytes of its JSON text, also if each character needs an escape */
 #define MEMBER_SEARCH_MAX 20 /* accounts that a search shows */
 #define MEMBER_PAGE 32 /* records in a message */
@@ -25,6 +30,15 @@
 /* Read the record's fields from s into a new object, each in its canonical form. A consent without
  * a date gets today's date. Errors are recorded in the body. Aborts when out of memory. */
 json_t *member_read(struct body_scope *s);
+
+/* Read "email", "wechat" and "address" from s into the record. */
+void member_read_contacts(struct body_scope *s, json_t *record);
+
+/* Read only "email"; NULL if it is absent. */
+const char *member_read_email(struct body_scope *s);
+
+/* Whether text is a mail address that needs no quoting in SMTP or in a header. */
+bool member_email_is_valid(const char *text);
 
 /* Read only "phone" into MEMBER_PHONE_MAX + 1 bytes; "" if it is absent or wrong. */
 void member_read_phone(struct body_scope *s, char *ret);

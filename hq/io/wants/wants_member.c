@@ -85,7 +85,11 @@ static bool describe(const struct question *q, size_t i, const struct account_vi
 	    (record = member_vault_read(hq_wants.h, id,
 					pg_text(q->rows, (int)i, RECORDS_CHANGES))) == NULL)
 		return false;
-	json_object_del(record, "consent"); /* a store sends no messages */
+	/* A store sends no messages. */
+	json_object_del(record, "consent");
+	json_object_del(record, "email");
+	json_object_del(record, "wechat");
+	json_object_del(record, "address");
 	if (json_object_size(record) == 0) {
 		json_decref(record);
 		return false;

@@ -13,7 +13,8 @@
 #include "hq/io/streams.h"
 #include "hq/io/api/cards/members.sql.h"
 
-static const char *const fields[] = { "name", "phone", "birthday", "consent" };
+static const char *const fields[] = { "name",  "phone",  "birthday", "consent",
+				      "email", "wechat", "address" };
 #define N_FIELDS (sizeof(fields) / sizeof(fields[0]))
 
 /* The first two columns of each query here are an account and changes of its member. */
@@ -212,17 +213,30 @@ static json_t *accounts_json(const char *hex)
 	return list;
 }
 
-/* Only an export has the whole phone number. */
+/* Mask the phone number, and show only the first character of a mail address's name or of an openid. */
+static void mask_contacts(json_t *record)
+{
+	const char *email = member_text(record, "email"), *wechat = member_text(record, "wechat");
+	char phone[MEMBER_PHONE_MAX + 1];
+
+	member_phone_mask(member_text(record, "phone"), phone);
+	if ((phone[0] != '\0' && json_object_set_new(record, "phone", json_string(phone)) < 0) ||
+	    (email[0] != '\0' &&
+	     json_object_set_new(record, "email",
+				 json_sprintf("%c***%s", email[0], strchr(email, '@'))) < 0) ||
+	    (wechat[0] != '\0' &&
+	     json_object_set_new(record, "wechat", json_sprintf("%c***", wechat[0])) < 0))
+		abort();
+}
+
+/* Only an export has the whole contacts. */
 static json_t *member_json(const struct member_call *c, const PGresult *r)
 {
 	json_t *record = pg_null(r, 0, MEMBER_CHANGES) ? NULL : record_at(c->h, r, 0), *answer;
 	bool is_export = PQnfields(r) > EXPORT_HISTORY;
-	char masked[MEMBER_PHONE_MAX + 1];
 
-	member_phone_mask(member_text(record, "phone"), masked);
-	if (!is_export && masked[0] != '\0' &&
-	    json_object_set_new(record, "phone", json_string(masked)) < 0)
-		abort();
+	if (!is_export)
+		mask_contacts(record);
 	answer = json_pack("{s:o, s:o?, s:b, s:o}", "account", api_account(r, 0, MEMBER_ACCOUNT),
 			   "member", record, "forgotten",
 			   record == NULL && pg_bool(r, 0, MEMBER_IS_FORGOTTEN), "locked_until",
@@ -335,7 +349,8 @@ static void read_cleared(struct body_scope *top, json_t *record)
 		if (!is_field || json_object_get(record, name) != NULL)
 			body_fail_item(
 				&list, i, CODE_BAD_VALUE,
-				"must be name, phone, birthday or consent, and not be set as well");
+				"must be name, phone, birthday, consent, email, wechat or address, "
+				"and not be set as well");
 		else if (json_object_set_new(record, name, json_null()) < 0)
 			abort();
 	}
@@ -355,10 +370,12 @@ void api_edit_member(struct hqd *h, struct http_request *req, const struct http_
 	api_open_body(req, &b);
 	(void)api_body_reason(&b);
 	record = member_read(&b.top);
+	member_read_contacts(&b.top, record);
 	read_cleared(&b.top, record);
 	if (json_object_size(record) == 0)
 		body_fail(&b.top, "name", CODE_MISSING_FIELD,
-			  "one of name, phone, birthday, consent and clear is required");
+			  "one of name, phone, birthday, consent, email, wechat, address and clear "
+			  "is required");
 	if (api_check_body(req, &b) && (c = call_for(h, req, m)) != NULL) {
 		if (json_is_null(json_object_get(record, "consent")))
 			c->opt_out = MEMBER_OPT_OUT_CONSENT;
