@@ -1,0 +1,114 @@
+#include "crm/io/providers/provider.h"
+
+#include <sodium.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789_"
+
+void provider_request_finish(struct provider_request *r)
+{
+	free(r->url);
+	free(r->body);
+	for (char **header = r->headers; *header != NULL; header++)
+		free(*header);
+}
+
+const char *text_next_parameter(const char *text, char ret_name[PARAMETER_NAME_BYTES])
+{
+	while ((text = strchr(text, '{')) != NULL) {
+		size_t len = strspn(++text, NAME_CHARACTERS);
+
+		if (len > 0 && len < PARAMETER_NAME_BYTES && text[len] == '}') {
+			memcpy(ret_name, text, len);
+			ret_name[len] = '\0';
+			return text + len + 1;
+		}
+	}
+	return NULL;
+}
+
+char *text_fill(const char *text, const json_t *values)
+{
+	char name[PARAMETER_NAME_BYTES], *filled;
+	size_t len;
+	FILE *f = open_memstream(&filled, &len);
+
+	if (f == NULL)
+		abort();
+	for (const char *rest; (rest = text_next_parameter(text, name)) != NULL; text = rest) {
+		fwrite(text, 1, (size_t)(rest - text) - strlen(name) - strlen("{}"), f);
+		fputs(provider_text(values, name), f);
+	}
+	fputs(text, f);
+	if (fclose(f) != 0)
+		abort();
+	return filled;
+}
+
+struct provider_response provider_classify(const char *code, const struct provider_code *table)
+{
+	struct provider_response r = { OUTCOME_UNKNOWN, "bad_response" };
+	size_t len = strspn(code, NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ.-");
+
+	if (len == 0)
+		return r;
+	while (table->prefix != NULL && strncmp(code, table->prefix, strlen(table->prefix)) != 0)
+		table++;
+	r.outcome = table->outcome;
+	snprintf(r.code, sizeof(r.code), "%.*s", (int)len, code);
+	return r;
+}
+
+const char *provider_text(const json_t *object, const char *field)
+{
+	const char *text = json_string_value(json_object_get(object, field));
+
+	return text != NULL ? text : "";
+}
+
+char *provider_format(const char *format, ...)
+{
+	va_list args;
+	char *text;
+
+	va_start(args, format);
+	if (vasprintf(&text, format, args) < 0)
+		abort();
+	va_end(args);
+	return text;
+}
+
+char *provider_dump(json_t *value)
+{
+	char *text = json_dumps(value, JSON_COMPACT);
+
+	if (text == NULL)
+		abort();
+	json_decref(value);
+	return text;
+}
+
+const char *provider_host(const struct provider *p)
+{
+	return strrchr(p->url, '/') + 1;
+}
+
+void provider_sha256(const char *text, char ret[SHA256_HEX_BYTES])
+{
+	uint8_t hash[crypto_hash_sha256_BYTES];
+
+	crypto_hash_sha256(hash, (const uint8_t *)text, strlen(text));
+	sodium_bin2hex(ret, SHA256_HEX_BYTES, hash, sizeof(hash));
+}
+
+void provider_hmac(const void *key, size_t key_bytes, const char *text, uint8_t ret[32])
+{
+	crypto_auth_hmacsha256_state state;
+
+	crypto_auth_hmacsha256_init(&state, key, key_bytes);
+	crypto_auth_hmacsha256_update(&state, (const uint8_t *)text, strlen(text));
+	crypto_auth_hmacsha256_final(&state, ret);
+}
