@@ -7,6 +7,7 @@
 #include "common/io/config/daemon_paths.h"
 #include "common/io/config/data_dir.h"
 #include "common/io/pg/connect.h"
+#include "crm/io/messages/channels.h"
 #include "crm/run.h"
 
 static const struct config_key keys[] = {
@@ -20,6 +21,39 @@ static const struct config_key keys[] = {
 	  "where HQ forwards users' calls; loopback only, and the same as crm in hq.conf" },
 	{ "crm", "metrics_listen", CONFIG_ENDPOINT, NULL, false, 0, 0,
 	  "where Prometheus on another machine reads metrics, with the token in metrics.token; e.g. *:7407" },
+	{ "crm", "public_listen", CONFIG_ENDPOINT, NULL, false, 0, 0,
+	  "where a proxy with TLS forwards SMS replies and unsubscribes; e.g. 127.0.0.1:7408" },
+	{ "crm", "public_url", CONFIG_STRING, NULL, false, 0, 0,
+	  "that proxy's address in the internet; e.g. https://m.example.com" },
+	{ "crm", "sms_provider", CONFIG_STRING, NULL, false, 0, 0,
+	  "aliyun or tencent; the key is in sms.key of the data folder" },
+	{ "crm", "sms_sign_name", CONFIG_STRING, NULL, false, 0, 0,
+	  "the sender's name that the SMS provider has approved" },
+	{ "crm", "sms_app_id", CONFIG_STRING, NULL, false, 0, 0, "Tencent Cloud's SmsSdkAppId" },
+	{ "crm", "sms_region", CONFIG_STRING, "ap-guangzhou", false, 0, 0,
+	  "Tencent Cloud's region" },
+	{ "crm", "sms_url", CONFIG_STRING, NULL, false, 0, 0,
+	  "another address than the SMS provider's usual one" },
+	{ "crm", "mail_url", CONFIG_STRING, NULL, false, 0, 0,
+	  "smtps://HOST, or smtp://HOST:587 with STARTTLS; the password is in mail.key" },
+	{ "crm", "mail_from", CONFIG_STRING, NULL, false, 0, 0, "the sender's mail address" },
+	{ "crm", "mail_ca_file", CONFIG_PATH, NULL, false, 0, 0,
+	  "the CA of the mail server's certificate, if the system does not trust it" },
+	{ "crm", "wechat_url", CONFIG_STRING, NULL, false, 0, 0,
+	  "https://api.weixin.qq.com to send WeChat messages; the secret is in wechat.key" },
+	{ "crm", "provider_timeout_ms", CONFIG_INT, "10000", false, 100, 600000,
+	  "how long a provider may take to respond" },
+	{ "crm", "message_poll_ms", CONFIG_INT, "1000", false, 10, 60000,
+	  "how often the outbox is searched for messages" },
+	{ "crm", "marketing_from_hour", CONFIG_INT, "9", false, 0, 23,
+	  "marketing is sent from this hour of the chain's time zone" },
+	{ "crm", "marketing_until_hour", CONFIG_INT, "20", false, 1, 24, "and before this hour" },
+	{ "crm", "service_from_hour", CONFIG_INT, "8", false, 0, 23,
+	  "service and required messages are sent from this hour" },
+	{ "crm", "service_until_hour", CONFIG_INT, "21", false, 1, 24, "and before this hour" },
+	{ "crm", "marketing_per_day", CONFIG_INT, "1", false, 1, 100,
+	  "the most marketing messages to one number on a day" },
+	{ "crm", "marketing_per_month", CONFIG_INT, "4", false, 1, 1000, "and in 30 days" },
 };
 #define N_KEYS (sizeof(keys) / sizeof(keys[0]))
 
@@ -56,6 +90,8 @@ static int read_config(const char *path, struct config **ret)
 		r = config_plain_listen(c, "crm", "http_listen", NULL, &at, err);
 	if (r == 0)
 		r = config_plain_listen(c, "crm", "hq", NULL, &at, err);
+	if (r == 0)
+		r = channels_check(c, err);
 	if (r == 0) {
 		*ret = c;
 		return 0;
@@ -74,6 +110,8 @@ static int check_config(const struct config *c, char *err)
 		r = config_check_data_dir(c, "crm", "data_dir", err);
 	if (r == 0)
 		r = config_check_listen(c, "crm", "http_listen", err);
+	if (r == 0)
+		r = config_check_listen(c, "crm", "public_listen", err);
 	return r == 0 ? config_check_listen(c, "crm", "metrics_listen", err) : r;
 }
 

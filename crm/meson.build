@@ -1,17 +1,36 @@
-crm_sources = files(
+crm_providers = files(
+  'io/providers/aliyun.c',
+  'io/providers/mail.c',
+  'io/providers/provider.c',
+  'io/providers/tencent.c',
+  'io/providers/wechat.c',
+)
+
+crm_sources = crm_providers + files(
   'io/api/api.c',
   'io/api/doctor.c',
+  'io/api/messages.c',
   'io/api/status.c',
   'io/clock.c',
   'io/hq_client.c',
   'io/instance.c',
+  'io/messages/channels.c',
+  'io/messages/contact_key.c',
+  'io/messages/public_listener.c',
+  'io/messages/recipient.c',
+  'io/messages/send_records.c',
+  'io/messages/sender.c',
+  'io/messages/smtp.c',
+  'io/messages/template.c',
   'main.c',
   'run.c',
 )
 
 crm_sql = sql_header.process(
+  'io/api/messages.sql',
   'io/api/status.sql',
   'io/instance.sql',
+  'io/messages/sender.sql',
   preserve_path_from: meson.project_source_root())
 
 trib_crm = executable('trib-crm', crm_sources, crm_sql, schema_known,

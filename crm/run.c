@@ -16,8 +16,13 @@
 #include "crm/io/api/routes.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/instance.h"
+#include "crm/io/messages/channels.h"
+#include "crm/io/messages/public_listener.h"
+#include "crm/io/messages/send_records.h"
+#include "crm/io/messages/sender.h"
 
 #define PATH_BYTES 4200
+#define STOP_WAIT_US 15000000
 #define SESSION "-c statement_timeout=60s -c jit=off"
 #define BATCH_SESSION "-c statement_timeout=1h -c jit=off"
 
@@ -27,11 +32,12 @@ static const struct route routes[] = { ROUTES(X){ 0 } };
 
 static struct crmd crm = { .routes = routes };
 static struct service service;
+static struct http_server *public_listener;
 
 /* Start the workers. */
 static void on_ready(struct crmd *d)
 {
-	(void)d;
+	sender_wake(d);
 }
 
 /* ---- start ---- */
@@ -81,6 +87,23 @@ static int read_credentials(void)
 				"not enrolled; tribctl crm enroll prints the command to run" :
 				why);
 	return r;
+}
+
+static int start_messages(void)
+{
+	char err[HTTP_ERROR_BYTES];
+
+	channels_start(&crm);
+	contact_key_load(crm.data_dir);
+	if (send_records_open(&crm) < 0) {
+		fprintf(stderr, "trib-crm: cannot open the opt-outs in %s: %s\n", crm.data_dir,
+			strerror(errno));
+		return ERR_IO;
+	}
+	if (public_listener_create(&crm, &public_listener, err) == 0)
+		return 0;
+	fprintf(stderr, "trib-crm: public_listen: %s\n", err);
+	return ERR_IO;
 }
 
 static int start_http(const struct config *c)
@@ -135,13 +158,23 @@ static void on_signal(struct ev_loop *loop, struct ev_signal *w, int revents)
 	ev_break(loop, EVBREAK_ALL);
 }
 
+/* A message whose outcome is not committed would be `unknown` after the restart. */
+static void wait_for_messages(void)
+{
+	uint64_t until_us = metrics_now_us() + STOP_WAIT_US;
+
+	while (!sender_is_idle() && metrics_now_us() < until_us)
+		ev_run(crm.loop, EVRUN_ONCE); /* the instance's timer ends this each second */
+}
+
 int crmd_run(const struct config *c)
 {
 	static const struct service_daemon daemon = { prove, describe, NULL };
 	static struct ev_signal term, interrupt;
 	const char *postgres = config_string(c, "crm", "postgres");
 
-	if (begin(c) < 0 || lock_data_dir() < 0 || read_credentials() < 0 || start_http(c) < 0 ||
+	if (begin(c) < 0 || lock_data_dir() < 0 || read_credentials() < 0 || start_messages() < 0 ||
+	    start_http(c) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm", SESSION, &crm.db) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm batch", BATCH_SESSION, &crm.batch) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm reads", SESSION, &crm.reader) < 0 ||
@@ -156,12 +189,14 @@ int crmd_run(const struct config *c)
 	ev_run(crm.loop, 0);
 	service_stop(&service);
 	worker_group_stop(&crm.workers);
+	wait_for_messages();
 	/* The callbacks of calls still write to the database, and those of queries still answer requests. */
 	http_client_destroy(crm.client);
 	db_destroy(crm.reader);
 	db_destroy(crm.batch);
 	db_destroy(crm.db);
 	instance_stop();
+	http_server_destroy(public_listener);
 	http_server_destroy(crm.http);
 	monitor_finish(&crm.monitor);
 	log_event(LOG_LEVEL_NOTICE, "stopped", NULL);

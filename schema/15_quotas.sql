@@ -260,6 +260,22 @@ BEGIN
 END
 $$;
 
+-- Counts contacts as trib.quota_take() does. Marketing may not use the last quarter of the quota, so that a large
+-- campaign cannot hold back receipts and required notices (CR1).
+CREATE OR REPLACE FUNCTION trib.take_contacts(who text, wanted bigint, is_marketing boolean)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
+DECLARE
+	reserve bigint := coalesce((trib.quota_limit('contacts', 'user', who) + 3) / 4, 0);
+BEGIN
+	IF is_marketing AND NOT trib.quota_fits('contacts', 'user', who, wanted + reserve) THEN
+		PERFORM trib.quota_alert('contacts', 'user', who, trib.quota_taken('contacts', 'user', who) + wanted);
+		RETURN false;
+	END IF;
+	RETURN trib.quota_take('contacts', 'user', who, wanted);
+END
+$$;
+
 -- Returns how much of a quota the subject has used in the quota's present period, for `tribctl quota list`. Returns
 -- null if HQ does not know it. A quota that has a counter of its own needs a branch here. `node` is the store's number.
 CREATE OR REPLACE FUNCTION trib.quota_used(of_quota text, of_scope text, of_subject text, node integer)

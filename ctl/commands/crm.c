@@ -1,6 +1,10 @@
-/* `tribctl crm`: sets trib-crm up, and shows its state. */
+/* `tribctl crm`: sets trib-crm up, shows its state, and manages messages. */
+#include <stdlib.h>
+#include <string.h>
+
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
+#include "ctl/input.h"
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
 
@@ -25,6 +29,112 @@ static int crm_status(struct ctl *ctl, const struct args *args)
 	return answer_print(ctl, TARGET_HQ, "GET", "/v1/crm/status", NULL);
 }
 
+/* ---- messages ---- */
+
+#define TEMPLATE_MAX_BYTES 60000
+
+static int crm_channels(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "GET", "/v1/crm/channels", NULL, &answer);
+
+	(void)args;
+	r = answer_finish(ctl, r, json_incref(answer));
+	if (ctl->format != FORMAT_JSON && answer_text(answer, "replies_url")[0] != '\0')
+		say(T("SMS replies arrive at %s", "上行短信的接收地址：%s"),
+		    answer_text(answer, "replies_url"));
+	json_decref(answer);
+	return r;
+}
+
+static int crm_templates(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES];
+
+	if (args->positions[0] == NULL)
+		return answer_print(ctl, TARGET_HQ, "GET", "/v1/crm/templates", NULL);
+	ctl->format = FORMAT_JSON;
+	return answer_print(ctl, TARGET_HQ, "GET",
+			    client_path("/v1/crm/templates", args->positions[0], "", path), NULL);
+}
+
+static int crm_add_template(struct ctl *ctl, const struct args *args)
+{
+	json_t *template, *answer = NULL;
+	json_error_t error;
+	size_t len;
+	char *text = input_read(args->positions[0], TEMPLATE_MAX_BYTES, &len);
+	int r;
+
+	if (text == NULL)
+		return EXIT_FAILED;
+	template = json_loadb(text, len, JSON_REJECT_DUPLICATES, &error);
+	free(text);
+	if (template == NULL) {
+		say(T("%s:%d: this is no valid JSON: %s", "%s:%d：不是有效的 JSON：%s"),
+		    args->positions[0], error.line, error.text);
+		return EXIT_FAILED;
+	}
+	r = client_ask(ctl, TARGET_HQ, "POST", "/v1/crm/templates", template, &answer);
+	template = json_pack("{s:s, s:s}", "id", answer_text(answer, "id"), "class",
+			     answer_text(answer, "class"));
+	json_decref(answer);
+	return answer_finish(ctl, r, template);
+}
+
+static int crm_send_test(struct ctl *ctl, const struct args *args)
+{
+	const char *channel = args_value(args, "channel"), *text = args_value(args, "parameters");
+	json_t *body = json_pack("{s:s, s:s, s:s, s:o}", "template", args->positions[0], "account",
+				 args->positions[1], "channel", channel != NULL ? channel : "sms",
+				 "parameters", json_loads(text != NULL ? text : "{}", 0, NULL));
+
+	if (body == NULL)
+		return say_usage(args->name,
+				 T("--parameters is JSON, such as '{\"bonus\": \"20\"}'",
+				   "--parameters 须为 JSON，如 '{\"bonus\": \"20\"}'"));
+	return answer_print(ctl, TARGET_HQ, "POST", "/v1/crm/test-messages", body);
+}
+
+static int crm_messages(struct ctl *ctl, const struct args *args)
+{
+	static const char *const filters[] = { "account", "campaign", "state", "limit" };
+	char path[PATH_BYTES] = "/v1/crm/messages";
+	json_t *answer = NULL;
+	int r;
+
+	for (size_t i = 0; i < sizeof(filters) / sizeof(filters[0]); i++)
+		options_add_filter(path, filters[i], args_value(args, filters[i]));
+	options_add_filter(path, "cursor", args_value(args, "after"));
+	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
+	r = answer_finish(ctl, r, json_incref(answer));
+	if (answer_text(answer, "next")[0] != '\0')
+		say(T("there are more; go on with --after %s", "还有更多，请用 --after %s 继续"),
+		    answer_text(answer, "next"));
+	json_decref(answer);
+	return r;
+}
+
+static int crm_opt_out(struct ctl *ctl, const struct args *args)
+{
+	bool is_phone = args_has(args, "phone-file");
+	json_t *body;
+	size_t len;
+	char *text;
+
+	if (is_phone == args_has(args, "email-file"))
+		return say_usage(args->name, T("give one of --phone-file and --email-file",
+					       "请在 --phone-file 和 --email-file 中选用一个"));
+	text = input_read(args_value(args, is_phone ? "phone-file" : "email-file"), 512, &len);
+	if (text == NULL)
+		return EXIT_FAILED;
+	body = json_pack("{s:o?, s:b}", is_phone ? "phone" : "email",
+			 json_stringn(text, strcspn(text, "\r\n")), "service",
+			 args_has(args, "service"));
+	free(text);
+	return answer_print(ctl, TARGET_HQ, "POST", "/v1/crm/opt-outs", body);
+}
+
 const struct command crm_commands[] = {
 	{ .verb = { "enroll", crm_enroll },
 	  .options = { REASON },
@@ -42,5 +152,44 @@ const struct command crm_commands[] = {
 	{ .verb = { "status", crm_status },
 	  .en = "Show how much work waits in trib-crm",
 	  .zh = "查看 trib-crm 的待处理任务" },
+	{ .verb = { "channels", crm_channels },
+	  .en = "Show the channels for messages, and the address for SMS replies",
+	  .zh = "查看消息渠道的状态和上行短信的接收地址" },
+	{ .verb = { "templates", crm_templates },
+	  .positions = { { "TEMPLATE", false } },
+	  .en = "List the templates of messages, or print one as JSON",
+	  .zh = "列出消息模板，或以 JSON 显示其中一个" },
+	{ .verb = { "add-template", crm_add_template },
+	  .positions = { { "FILE", true } },
+	  .en = "Add the template in a JSON file; it cannot be changed later",
+	  .zh = "从 JSON 文件添加消息模板，添加后不能修改" },
+	{ .verb = { "send-test", crm_send_test },
+	  .positions = { { "TEMPLATE", true }, { "ACCOUNT", true } },
+	  .options = { { "channel", "CHANNEL", false, "sms (default), mail or wechat",
+			 "sms（默认）、mail 或 wechat" },
+		       { "parameters", "JSON", false, "the values of the template's parameters",
+			 "模板参数的取值" } },
+	  .en = "Send a test message to a member, at once",
+	  .zh = "立即给一位会员发送测试消息" },
+	{ .verb = { "messages", crm_messages },
+	  .options = { { "account", "ACCOUNT", false, "only to this account", "只列出发给该账户的" },
+		       { "campaign", "ID", false, "only of this campaign", "只列出该营销活动的" },
+		       { "state", "STATE", false,
+			 "queued, sending, sent, failed, unknown or skipped",
+			 "queued、sending、sent、failed、unknown 或 skipped" },
+		       { "limit", "N", false, "how many; default: 100, at most 1000",
+			 "列出多少条，默认 100，最多 1000" },
+		       { "after", "CURSOR", false, "go on where an earlier list ended",
+			 "从上一次列表结束的位置继续" } },
+	  .en = "List the newest messages, with their states and reasons",
+	  .zh = "列出最新的消息及其状态和原因" },
+	{ .verb = { "opt-out", crm_opt_out },
+	  .options = { { "phone-file", "FILE", false, "read the phone number from FILE; - is stdin",
+			 "从文件读取手机号，- 为标准输入" },
+		       { "email-file", "FILE", false, "read the mail address from FILE",
+			 "从文件读取电子邮箱" },
+		       { "service", NULL, false, "stop service messages too", "同时关闭服务消息" } },
+	  .en = "Record that a member wants no marketing; no user can undo it",
+	  .zh = "登记会员退订营销消息，用户不能撤销" },
 	{ 0 },
 };

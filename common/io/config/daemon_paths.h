@@ -23,6 +23,7 @@
 #define ACCOUNT_KEY_FILE "account.key" /* HQ's */
 #define LOCK_FILE "lock" /* HQ's and trib-crm's */
 #define USERS_FILE "users" /* HQ's: it has verifiers of passwords */
+#define CONTACT_KEY_FILE "contacts.key" /* trib-crm's: the key of its contacts' hashes */
 #define HQ_TOKEN_FILE "hq.token" /* trib-crm's: its token at HQ, and the key of HQ's calls to it */
 #define SPOOL_FILE "spool.db" /* a relay's */
 #define DIRECTORY_FILE "directory" /* of a relay: it has verifiers of passwords */

@@ -28,7 +28,11 @@ const struct daemon_facts daemon_hq = {
 const struct daemon_facts daemon_crm = {
 	.section = "crm",
 	.program = "trib-crm",
-	.secrets = { { HQ_TOKEN_FILE, false } },
+	.secrets = { { HQ_TOKEN_FILE, false },
+		     { CONTACT_KEY_FILE, true },
+		     { "sms.key", true },
+		     { "mail.key", true },
+		     { "wechat.key", true } },
 };
 
 const struct daemon_facts daemon_relay = {

@@ -44,5 +44,19 @@ const struct finding_text finding_texts_crm[] = {
 	  "该服务面向互联网，其账号只应属于 tributary_crm 角色。",
 	  "Create such a login, as the guide to trib-crm shows, and name it in crm.conf.",
 	  "请按客户关系服务指南创建专用账号，并写入 crm.conf。" },
+	{ "crm_channel_paused", "the channel {channel} is paused: {reason}",
+	  "消息渠道 {channel} 已暂停：{reason}",
+	  "Its provider cannot be reached or refuses the whole account, or the key's file is unusable.",
+	  "连不上服务商、服务商拒绝了整个账号，或密钥文件不可用。",
+	  "Look the code up at the provider, and check the balance and {dir}/{channel}.key (two lines, mode 0600). "
+	  "The channel resumes when a message gets through.",
+	  "请向服务商查询该错误码，并检查账户余额和 {dir}/{channel}.key（两行，权限 0600）。有一条消息发送成功后，渠道自动恢复。" },
+	{ "crm_messages_held", "messages to members are held back: {reason}",
+	  "会员消息暂缓发送：{reason}",
+	  "trib-crm cannot use HQ, the database or its disk, a clock shows a wrong year, "
+	  "or the contacts quota is used up.",
+	  "trib-crm 无法使用总部、数据库或磁盘，时钟年份不对，或 contacts 限额已用完。",
+	  "Solve the other problems first. Then look at tribctl quota list, and at journalctl -u trib-crm -n 30.",
+	  "先处理其他故障，再查看 tribctl quota list 和 journalctl -u trib-crm -n 30。" },
 	{ 0 },
 };

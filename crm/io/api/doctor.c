@@ -1,7 +1,11 @@
 /* trib-crm examines itself: the findings that HQ's doctor adds to its own, readiness, and metrics. */
+#include <string.h>
+
 #include "common/io/doctor/daemons.h"
 #include "crm/io/api/routes.h"
 #include "crm/io/instance.h"
+#include "crm/io/messages/channels.h"
+#include "crm/io/messages/sender.h"
 
 static void check_instance(json_t *f, const struct instance *i)
 {
@@ -20,12 +24,31 @@ static void check_instance(json_t *f, const struct instance *i)
 		doctor_add(f, DOCTOR_WARNING, "crm", "crm_strong_login", NULL);
 }
 
+static void check_messages(json_t *f, const struct crmd *d)
+{
+	json_t *channels = channels_list(), *channel;
+	size_t i;
+
+	if (sender_obstacle() != NULL)
+		doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_messages_held", "{s:s}", "reason",
+			   sender_obstacle());
+	json_array_foreach(channels, i, channel)
+	{
+		if (strcmp(provider_text(channel, "state"), "paused") == 0)
+			doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_channel_paused",
+				   "{s:s, s:s, s:s}", "channel", provider_text(channel, "channel"),
+				   "reason", provider_text(channel, "reason"), "dir", d->data_dir);
+	}
+	json_decref(channels);
+}
+
 void api_examine(struct crmd *d, struct http_request *req, const struct http_match *m)
 {
 	json_t *f = json_array();
 
 	(void)m;
 	check_instance(f, instance_get());
+	check_messages(f, d);
 	(void)doctor_check_secrets(f, d->data_dir, daemon_crm.secrets);
 	api_reply(req, 200, json_pack("{s:o}", "findings", f));
 }
@@ -43,6 +66,10 @@ static void measure(void *ctx, struct metrics *m)
 
 	metrics_gauge(m, "tributary_crm_active", "1 while this trib-crm is the one that works.",
 		      instance_trouble() == NULL, 0);
+	metrics_gauge(m, "tributary_crm_messages_held",
+		      "1 while HQ, the database, the clock or a quota holds messages back.",
+		      sender_obstacle() != NULL, 0);
+	channels_measure(m);
 	http_server_measure(&d->http, 1, m);
 }
 

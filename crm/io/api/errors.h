@@ -8,7 +8,31 @@
 #define CRM_ERRORS(X) \
 	X("crm_unavailable", 503, \
 	  "客户关系服务 trib-crm 暂时不可用，请稍后重试。tribctl doctor 会说明原因。", \
-	  "trib-crm is not available; try again in a moment. tribctl doctor says why.")
+	  "trib-crm is not available; try again in a moment. tribctl doctor says why.") \
+	X("template_exists", 409, \
+	  "该编号已有另一个模板。模板不能修改，请换一个编号。", \
+	  "Another template has this id. A template cannot be changed; choose a new id.") \
+	X("no_such_template", 404, \
+	  "没有这个模板。tribctl crm templates 可列出全部模板。", \
+	  "There is no such template. tribctl crm templates lists them.") \
+	X("template_lacks_channel", 400, \
+	  "该模板没有这个渠道的内容。", \
+	  "The template has no part for this channel.") \
+	X("missing_parameter", 400, \
+	  "除 name 外，模板的每个参数都须提供取值。", \
+	  "Give a value for each parameter of the template, except name.") \
+	X("long_parameter", 400, \
+	  "参数超过了模板允许的字数。", \
+	  "A parameter has more characters than the template allows.") \
+	X("link_parameter", 400, \
+	  "参数不能是链接。", \
+	  "A parameter cannot be a link.") \
+	X("bad_parameter", 400, \
+	  "参数不能含有换行等控制字符。", \
+	  "A parameter cannot have a line break or another control character.") \
+	X("too_many_tests", 409, \
+	  "每个用户 24 小时内最多发送 20 条测试消息。", \
+	  "A user may send 20 test messages in 24 hours.")
 /* clang-format on */
 
 #endif

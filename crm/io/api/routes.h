@@ -17,6 +17,13 @@ struct route {
 /* clang-format off */
 #define ROUTES(X) \
 	X("GET", "/v1/doctor", api_examine) \
+	X("GET", "/v1/crm/channels", api_list_channels) \
+	X("GET", "/v1/crm/templates", api_list_templates) \
+	X("POST", "/v1/crm/templates", api_add_template) \
+	X("GET", "/v1/crm/templates/{}", api_show_template) \
+	X("GET", "/v1/crm/messages", api_list_messages) \
+	X("POST", "/v1/crm/test-messages", api_send_test) \
+	X("POST", "/v1/crm/opt-outs", api_record_opt_out) \
 	X("GET", "/v1/crm/status", api_show_status)
 /* clang-format on */
 

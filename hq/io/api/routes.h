@@ -194,6 +194,15 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/crm/token", api_give_crm_token, 0, ROUTE_OPEN | ROUTE_READS) \
 	X("POST", "/v1/crm/revoke", api_revoke_crm, RIGHT_STORES | RIGHT_APPROVE, ROUTE_UNVERIFIED) \
 	X("GET", "/v1/crm/chain", api_show_chain, RIGHT_CRM, 0) \
+	X("POST", "/v1/contacts", api_read_contacts, RIGHT_CRM, ROUTE_READS | ROUTE_PRIVATE) \
+	X("GET", "/v1/contacts/key", api_show_contact_key, RIGHT_CRM, ROUTE_PRIVATE) \
+	X("GET", "/v1/crm/channels", api_forward_to_crm, RIGHT_RULES, 0) \
+	X("GET", "/v1/crm/templates", api_forward_to_crm, RIGHT_RULES, 0) \
+	X("POST", "/v1/crm/templates", api_forward_to_crm, RIGHT_RULES | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/crm/templates/{}", api_forward_to_crm, RIGHT_RULES, 0) \
+	X("GET", "/v1/crm/messages", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("POST", "/v1/crm/test-messages", api_forward_to_crm, RIGHT_RULES | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/crm/opt-outs", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE | ROUTE_UNVERIFIED) \
 	X("GET", "/v1/crm/status", api_forward_to_crm, RIGHT_STORES, 0) \
 	X("GET", "/v1/budgets", api_list_budgets, RIGHT_RULES, ROUTE_SUMMED) \
 	X("GET", "/v1/receipts", api_list_receipt_runs, RIGHT_RULES, 0) \

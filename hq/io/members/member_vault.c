@@ -14,7 +14,8 @@
 
 enum subkey { /* stored data depends on these numbers */
 	SUBKEY_SEAL = 1,
-	SUBKEY_HASH = 2
+	SUBKEY_HASH = 2,
+	SUBKEY_CRM = 3
 };
 
 /* A signing key begins with its random seed. */
@@ -33,6 +34,15 @@ void member_vault_hash(const struct hqd *h, const char *text, char ret[MEMBER_HA
 	sodium_memzero(key, sizeof(key));
 	memcpy(ret, "\\x", 2);
 	sodium_bin2hex(ret + 2, MEMBER_HASH_TEXT_BYTES - 2, hash, sizeof(hash));
+}
+
+void member_vault_crm_key(const struct hqd *h, char ret[MEMBER_KEY_TEXT_BYTES])
+{
+	uint8_t key[KEY_BYTES];
+
+	derive(&h->keys, SUBKEY_CRM, key);
+	sodium_bin2hex(ret, MEMBER_KEY_TEXT_BYTES, key, sizeof(key));
+	sodium_memzero(key, sizeof(key));
 }
 
 void member_vault_seal(const struct hqd *h, const uint8_t *account, const json_t *change,

@@ -10,9 +10,13 @@
 #include "hq/io/hqd.h"
 
 #define MEMBER_HASH_TEXT_BYTES 35
+#define MEMBER_KEY_TEXT_BYTES 65
 
 /* The keyed hash of a phone number, of its last digits, or of a birthday's "mm-dd", as a bytea's text. */
 void member_vault_hash(const struct hqd *h, const char *text, char ret[MEMBER_HASH_TEXT_BYTES]);
+
+/* The key with which trib-crm hashes contacts, in hex. It opens no record, and finds none. */
+void member_vault_crm_key(const struct hqd *h, char ret[MEMBER_KEY_TEXT_BYTES]);
 
 /* Append a change, sealed for this account alone, as a bytea's text. A field that is null is cleared. */
 void member_vault_seal(const struct hqd *h, const uint8_t *account, const json_t *change,

@@ -319,6 +319,28 @@ def _(_case):
     return ["GET proposals?state=all"]
 
 
+@action("Add a template, send a test message", "添加消息模板、发送测试消息")
+def _(case):
+    template = {"id": "roles", "class": "service", "sms": {"template": "SMS_1", "text": "a"}}
+    return [("POST crm/templates", template),
+            ("POST crm/test-messages", {"template": "roles", "account": case.account, "channel": "sms"})]
+
+
+@action("See the channels and templates of messages", "查看消息渠道和模板")
+def _(_case):
+    return ["GET crm/channels", "GET crm/templates", "GET crm/templates/roles"]
+
+
+@action("List messages to members", "查看会员消息记录")
+def _(_case):
+    return ["GET crm/messages"]
+
+
+@action("Record an opt-out", "登记退订")
+def _(_case):
+    return [("POST crm/opt-outs", {"phone": "13800135678"})]
+
+
 @action("See the state of `trib-crm`", "查看 `trib-crm` 的状态")
 def _(_case):
     return ["GET crm/status"]

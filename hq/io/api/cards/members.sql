@@ -50,7 +50,7 @@ WHERE a.account = @account;
 -- name: export(account)
 -- columns: account, changes, is_forgotten, locked_until, merged_with, history, balance, activities, items
 -- All that HQ keeps about a member: the columns of `member`, then as JSON each change, the balance, the activities, and
--- an object with all packages, memberships and coupons. After a merge, the last three are those of both accounts.
+-- an object with all packages, memberships, coupons and messages. After a merge, the last three are of both accounts.
 -- An entry has effects (field 15) with a unit (2) and terms (5), which may name an item (9). Unit 1 is value, and 3 is
 -- uses. Quarantined entries may be malformed, so they are not parsed. Each OFFSET 0 keeps a lookup by index.
 WITH lots AS (
@@ -133,6 +133,14 @@ SELECT {MEMBER_COLUMNS},
 				'rule', c.rule, 'issued_on', c.issued_on, 'last_day', c.last_day, 'used_on', c.used_on
 			) ORDER BY c.lot), '[]')
 			FROM lots, unnest(lots) l, LATERAL (SELECT * FROM book.coupon WHERE lot = l OFFSET 0) c
+		),
+		'messages', (
+			SELECT coalesce(json_agg(json_build_object(
+				'created_at', trib.rfc3339(created_at), 'class', class, 'campaign', campaign,
+				'template', template, 'parameters', parameters, 'channel', channel,
+				'state', state, 'reason', reason
+			) ORDER BY id), '[]')
+			FROM trib.messages_of(@account)
 		)
 	)
 FROM trib.account a

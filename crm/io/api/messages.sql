@@ -1,0 +1,47 @@
+-- name: list_templates()
+SELECT json_build_object('items', coalesce(json_agg(json_build_object(
+	'id', id, 'class', class,
+	'channels', ARRAY(SELECT c FROM unnest('{sms, mail, wechat}'::text[]) c WHERE definition ? c),
+	'created_by', created_by, 'created_at', crm.rfc3339(created_at)
+) ORDER BY id COLLATE "C"), '[]'))
+FROM crm.template;
+
+-- name: add_template(definition, who)
+-- Adding the same template again is no error. The update changes nothing; it makes the statement return the old row.
+INSERT INTO crm.template AS t (id, class, definition, created_by)
+SELECT d->>'id', d->>'class', d, @who
+FROM CAST(@definition AS jsonb) d
+ON CONFLICT (id) DO UPDATE SET id = t.id
+RETURNING definition, CASE WHEN definition <> @definition::jsonb THEN 'template_exists' END;
+
+-- name: list_messages(account, campaign, state, before, most, now, policy)
+-- A page of messages, the newest first. A null filter matches all. A message that waits for its hours is not updated
+-- for that, so its reason is computed here.
+WITH page AS (
+	SELECT *, row_number() OVER (ORDER BY id DESC) > @most::integer AS is_beyond
+	FROM crm.outbox
+	WHERE account IS NOT NULL AND id < @before
+		AND (@account::uuid IS NULL OR account = @account)
+		AND (@campaign::text IS NULL OR campaign = @campaign)
+		AND (@state::text IS NULL OR state = @state)
+	ORDER BY id DESC
+	LIMIT @most::integer + 1
+)
+SELECT json_build_object(
+	'items', coalesce(json_agg(json_build_object(
+		'id', id, 'created_at', crm.rfc3339(created_at), 'account', crm.format_account(account),
+		'class', class, 'campaign', campaign, 'template', template, 'channel', channel, 'state', state,
+		'reason', CASE
+			WHEN state = 'queued' AND due_at <= @now AND NOT at_any_hour
+				AND NOT crm.is_in_hours(class, @now, @policy) THEN 'hours'
+			ELSE reason
+		END,
+		'ended_at', crm.rfc3339(ended_at)
+	) ORDER BY id DESC) FILTER (WHERE NOT is_beyond), '[]'),
+	'next', CASE WHEN bool_or(is_beyond) THEN (min(id) FILTER (WHERE NOT is_beyond))::text END
+)
+FROM page;
+
+-- name: queue_test(who, account, template, channel, given, now)
+SELECT json_build_object('id', message_id, 'state', 'queued'), error
+FROM crm.queue_test(@who, @account, @template, @channel, @given, @now);

@@ -1,0 +1,35 @@
+/* The channels sms, mail and wechat: their providers, their keys, and their pauses (CR15).
+ *
+ *   open ──an account-wide error──> paused ──1 s, then 2, 4, ... 60──> one message may try
+ *     ^                               ^──────────── the same again ────────┤
+ *     └──────────────────────────────── any other response ────────────────┘
+ *
+ * A channel reads its key again before each such try, so a new key needs no restart. */
+#ifndef TRIB_CRM_CHANNELS_H
+#define TRIB_CRM_CHANNELS_H
+
+#include "common/io/metrics.h"
+#include "crm/io/crmd.h"
+#include "crm/io/providers/provider.h"
+
+/* Check the channels' keys in the configuration. ERR_INVALID, with a line in err (CONFIG_ERROR_BYTES). */
+int MUST_CHECK channels_check(const struct config *c, char *err);
+
+void channels_start(struct crmd *d);
+
+bool channels_is_configured(const char *name);
+
+/* Return a new object that says how many more messages each channel may begin. For a channel whose pause
+ * has ended, this also reads its key and fetches its token. */
+json_t *channels_capacity(void);
+
+/* Begin an attempt. Borrows m for the call. `done` runs once, possibly before this returns. */
+void channels_send(const char *name, const struct message *m,
+		   void (*done)(int64_t id, const char *outcome, const char *code), int64_t id);
+
+/* A new array with each channel's `channel`, `state` and `reason`. */
+json_t *channels_list(void);
+
+void channels_measure(struct metrics *m);
+
+#endif

@@ -1,0 +1,149 @@
+#include "crm/io/messages/public_listener.h"
+
+#include <ctype.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/config/config.h"
+#include "common/io/member/member_record.h"
+#include "crm/io/messages/send_records.h"
+#include "crm/io/providers/provider.h"
+
+static void reply_page(struct http_request *req, int status, const char *content)
+{
+	char *page =
+		provider_format("<!doctype html><meta name=viewport content=\"width=device-width\">"
+				"<title>退订 Unsubscribe</title>%s\n",
+				content);
+
+	http_reply_header(req, "Content-Type", "text/html; charset=utf-8");
+	http_reply_header(req, "Content-Security-Policy",
+			  "default-src 'none'; frame-ancestors 'none'");
+	http_reply_take(req, status, page, strlen(page));
+}
+
+static void reply_unknown(struct http_request *req)
+{
+	reply_page(req, 404, "<p>链接无效。This link is not valid.");
+}
+
+static void reply_later(struct http_request *req)
+{
+	reply_page(req, 503, "<p>请稍后再试。Please try again later.");
+}
+
+static void unsubscribe(struct http_request *req, const char *token, bool is_post)
+{
+	struct contact_hash hashes[2];
+	bool is_marketing;
+	int r = 0;
+
+	if (contact_key_read_token(token, hashes, &is_marketing) < 0) {
+		reply_unknown(req);
+		return;
+	}
+	if (!is_post) {
+		reply_page(req, 200,
+			   "<form method=post><p>不再接收此类消息？Stop messages of this kind?"
+			   "<p><button>退订 Unsubscribe</button></form>");
+		return;
+	}
+	for (size_t i = 0; i < 2 && r == 0; i++)
+		r = send_records_note_opt_out(hashes[i], is_marketing ? "marketing" : "service",
+					      "link");
+	if (r < 0)
+		reply_later(req);
+	else
+		reply_page(req, 200, "<p>已退订。You are unsubscribed.");
+}
+
+/* The text asks for R. Members also send what other senders have taught them. */
+static bool is_opt_out(const char *text)
+{
+	static const char *const words[] = { "R", "T", "TD", "N", "STOP", "Ｒ", "ｒ" };
+
+	text += strspn(text, " \t\r\n");
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+		size_t len = strlen(words[i]);
+
+		if (strncasecmp(text, words[i], len) == 0 && !isalnum((unsigned char)text[len]))
+			return true;
+	}
+	return strstr(text, "退订") != NULL || strstr(text, "拒收") != NULL;
+}
+
+static int take_reply(const json_t *reply, const char *number_field, const char *text_field)
+{
+	char phone[MEMBER_PHONE_MAX + 1];
+
+	if (!is_opt_out(provider_text(reply, text_field)) ||
+	    member_phone_parse(provider_text(reply, number_field), phone) < 0)
+		return 0;
+	return send_records_note_opt_out(contact_hash(phone), "marketing", "reply");
+}
+
+/* Aliyun posts an array of replies, and Tencent Cloud a single one. Each reads its fields of our answer. */
+static void take_replies(struct http_request *req)
+{
+	static const char answer[] = "{\"code\":0,\"msg\":\"OK\",\"result\":0,\"errmsg\":\"OK\"}";
+	size_t len;
+	const char *text = http_body(req, &len);
+	json_t *body = json_loadb(text, len, JSON_ALLOW_NUL, NULL);
+	int r = take_reply(body, "mobile", "text");
+
+	for (size_t i = 0; i < json_array_size(body) && r == 0; i++)
+		r = take_reply(json_array_get(body, i), "phone_number", "content");
+	if (body == NULL)
+		reply_page(req, 400, "<p>The body must be JSON.");
+	else if (r < 0)
+		reply_later(req);
+	else
+		http_reply(req, 200, answer, strlen(answer));
+	json_decref(body);
+}
+
+static bool is_reply_secret(const char *text)
+{
+	struct contact_hash secret = contact_key_reply_secret();
+
+	return strlen(text) == strlen(secret.hex) &&
+	       sodium_memcmp(text, secret.hex, strlen(secret.hex)) == 0;
+}
+
+static void on_request(void *ctx, struct http_request *req)
+{
+	bool is_post = strcmp(http_method(req), "POST") == 0;
+	struct http_match m;
+
+	(void)ctx;
+	if (!contact_key_is_known())
+		reply_later(req);
+	else if (http_path_match(http_path(req), "/unsubscribe/{}", &m))
+		unsubscribe(req, m.arg[0], is_post);
+	else if (is_post && http_path_match(http_path(req), "/replies/{}", &m) &&
+		 is_reply_secret(m.arg[0]))
+		take_replies(req);
+	else
+		reply_unknown(req);
+}
+
+int public_listener_create(struct crmd *d, struct http_server **ret, char *err)
+{
+	/* The server borrows these. */
+	static const char *origins[2];
+	static struct endpoint at;
+
+	*ret = NULL;
+	if (!config_has(d->config, "crm", "public_listen"))
+		return 0;
+	config_endpoint(d->config, "crm", "public_listen", &at);
+	origins[0] = config_string(d->config, "crm", "public_url");
+	return http_server_create(d->loop,
+				  &(struct http_server_options){ .host = at.host,
+								 .port = at.port,
+								 .connections_max = 128,
+								 .is_any_host_allowed = true,
+								 .allowed_origins = origins },
+				  &(struct http_handler){ .on_request = on_request }, ret, err);
+}

@@ -1,0 +1,15 @@
+/* The listener that the internet may reach, through a proxy with TLS. A caller can only opt out (CR7).
+ *
+ *   POST /replies/SECRET       an SMS provider reports what members have replied
+ *   POST /unsubscribe/TOKEN    a mail's link, also with one click (RFC 8058)
+ *   GET  /unsubscribe/TOKEN    a page with a button. It changes nothing, because scanners follow links. */
+#ifndef TRIB_CRM_PUBLIC_LISTENER_H
+#define TRIB_CRM_PUBLIC_LISTENER_H
+
+#include "common/io/http/http_server.h"
+#include "crm/io/crmd.h"
+
+/* Listen at `public_listen`. *ret is NULL if that is not set. Errors as of http_server_create(). */
+int MUST_CHECK public_listener_create(struct crmd *d, struct http_server **ret, char *err);
+
+#endif

@@ -1,0 +1,86 @@
+#include "crm/io/messages/recipient.h"
+
+#include <string.h>
+
+#include "crm/io/messages/channels.h"
+#include "crm/io/messages/contact_key.h"
+
+static const struct {
+	const char *channel, *field;
+} addresses[] = { { "sms", "phone" }, { "mail", "email" }, { "wechat", "wechat" } };
+#define N_ADDRESSES (sizeof(addresses) / sizeof(addresses[0]))
+
+void recipient_use_previous(json_t *contact)
+{
+	for (size_t i = 0; i < N_ADDRESSES; i++)
+		json_object_del(contact, addresses[i].field);
+	json_object_set(contact, "phone", json_object_get(contact, "previous_phone"));
+}
+
+/* In the canonical form, every other number begins with 0 or +, or has another length. */
+static bool is_mainland_mobile(const char *phone)
+{
+	return strlen(phone) == 11 && phone[0] == '1' && phone[1] >= '3';
+}
+
+const char *recipient_address(const json_t *contact, const char *channel)
+{
+	for (size_t i = 0; i < N_ADDRESSES; i++) {
+		const char *address = provider_text(contact, addresses[i].field);
+
+		if (strcmp(channel, addresses[i].channel) == 0 && address[0] != '\0' &&
+		    (strcmp(channel, "sms") != 0 || is_mainland_mobile(address)))
+			return address;
+	}
+	return NULL;
+}
+
+json_t *recipient_describe(const json_t *contact, int64_t message_id)
+{
+	json_t *hashes = json_array(), *reachable = json_array();
+	const char *lack = provider_text(contact, "phone")[0] == '+' ? "foreign_number" :
+								       "no_contact";
+
+	for (size_t i = 0; i < N_ADDRESSES; i++) {
+		const char *channel = addresses[i].channel,
+			   *address = provider_text(contact, addresses[i].field);
+
+		if (address[0] != '\0')
+			json_array_append_new(hashes,
+					      json_sprintf("\\x%s", contact_hash(address).hex));
+		if (recipient_address(contact, channel) != NULL && channels_is_configured(channel))
+			json_array_append_new(reachable, json_string(channel));
+	}
+	return json_pack("{s:I, s:o, s:b, s:o, s:s}", "id", (json_int_t)message_id, "hashes",
+			 hashes, "has_consent",
+			 json_is_true(json_object_get(contact, "has_consent")), "reachable",
+			 reachable, "lack", lack);
+}
+
+json_t *recipient_name(const json_t *contact, int64_t max)
+{
+	const char *name = provider_text(contact, "name");
+	size_t len = 0;
+
+	/* Anybody can choose a name at a till, so it must not bring a link into the chain's message. */
+	if (name[0] == '\0' || strpbrk(name, ".:/") != NULL)
+		name = "会员";
+	for (int64_t n = 0; n < max && name[len] != '\0'; n++) {
+		do
+			len++;
+		while ((name[len] & 0xc0) == 0x80); /* the rest of a character in UTF-8 */
+	}
+	return json_stringn(name, len);
+}
+
+char *recipient_unsubscribe_url(const json_t *contact, const char *public_url, bool is_marketing)
+{
+	const char *phone = provider_text(contact, "phone"),
+		   *email = provider_text(contact, "email");
+	const struct contact_hash hashes[] = { contact_hash(phone[0] != '\0' ? phone : email),
+					       contact_hash(email) };
+	char token[UNSUBSCRIBE_TOKEN_BYTES];
+
+	contact_key_write_token(hashes, is_marketing, token);
+	return provider_format("%s/unsubscribe/%s", public_url, token);
+}

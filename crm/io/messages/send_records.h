@@ -1,0 +1,28 @@
+/* Keeps in the data folder what a restore of the database must not lose (CR5).
+ *
+ *   last-send   the time of the last send, in microseconds. It is on the disk before a request leaves.
+ *   opt-outs    a line of 64 bytes for each opt-out: "HASH CLASS SOURCE SECONDS". It only grows.
+ *
+ * crm.sender has the same time, and the length of the opt-outs that crm.opt_out has. No message is
+ * claimed while the database is behind either file. */
+#ifndef TRIB_CRM_SEND_RECORDS_H
+#define TRIB_CRM_SEND_RECORDS_H
+
+#include "crm/io/crmd.h"
+#include "crm/io/messages/contact_key.h"
+
+/* Open both files, and create those that are missing. ERR_IO, with errno. */
+int MUST_CHECK send_records_open(struct crmd *d);
+
+int64_t send_records_last_send_us(void);
+int64_t send_records_opt_out_bytes(void);
+
+/* Both wait for the disk. ERR_IO, which is logged. */
+int MUST_CHECK send_records_note_send(int64_t at_us);
+int MUST_CHECK send_records_note_opt_out(struct contact_hash contact, const char *class,
+					 const char *source);
+
+/* Copy all opt-outs to the database. `done` runs once, from the loop. */
+void send_records_copy_opt_outs(void (*done)(int err));
+
+#endif

@@ -1,0 +1,81 @@
+#include "crm/io/messages/smtp.h"
+
+#include <curl/curl.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/client/http_client.h"
+#include "common/io/config/config.h"
+
+struct mail {
+	char *text; /* owned */
+	FILE *unsent; /* reads text */
+	struct curl_slist *recipients;
+	struct mail_dialogue dialogue;
+	void (*done)(void *ctx, struct provider_response r);
+	void *ctx;
+};
+
+/* libcurl's result does not say which command was refused, so we follow the dialogue. */
+static int on_traffic(CURL *easy, curl_infotype type, char *data, size_t len, void *ctx)
+{
+	struct mail_dialogue *d = &((struct mail *)ctx)->dialogue;
+
+	(void)easy;
+	if (d->refusal != 0 || len < 4)
+		return 0;
+	if (type == CURLINFO_HEADER_OUT && memcmp(data, "RCPT", 4) == 0)
+		d->stage = MAIL_RECIPIENT;
+	if (type == CURLINFO_HEADER_IN && memcmp(data, "354", 3) == 0)
+		d->stage = MAIL_CONTENT;
+	else if (type == CURLINFO_HEADER_IN && data[0] == '2' && d->stage == MAIL_CONTENT)
+		d->is_complete = true;
+	else if (type == CURLINFO_HEADER_IN && (data[0] == '4' || data[0] == '5'))
+		d->refusal = atoi((char[]){ data[0], data[1], data[2], '\0' });
+	return 0;
+}
+
+static void on_performed(void *ctx, const struct http_result *result)
+{
+	struct mail *mail = ctx;
+
+	(void)result;
+	mail->done(mail->ctx, mail_classify(&mail->dialogue));
+	curl_slist_free_all(mail->recipients);
+	fclose(mail->unsent);
+	free(mail->text);
+	free(mail);
+}
+
+void smtp_send(struct crmd *d, const struct provider *p, const struct message *m, long timeout_ms,
+	       void (*done)(void *ctx, struct provider_response r), void *ctx)
+{
+	const char *ca_file = config_string(d->config, "crm", "mail_ca_file");
+	struct mail *mail = malloc(sizeof(*mail));
+	CURL *easy = curl_easy_init();
+
+	if (mail == NULL || easy == NULL)
+		abort();
+	*mail = (struct mail){ .text = mail_build(p, m),
+			       .recipients = curl_slist_append(NULL, m->to),
+			       .done = done,
+			       .ctx = ctx };
+	mail->unsent = fmemopen(mail->text, strlen(mail->text), "r");
+	if (mail->unsent == NULL || mail->recipients == NULL)
+		abort();
+	curl_easy_setopt(easy, CURLOPT_URL, p->url);
+	curl_easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL);
+	if (ca_file != NULL)
+		curl_easy_setopt(easy, CURLOPT_CAINFO, ca_file);
+	curl_easy_setopt(easy, CURLOPT_USERNAME, p->key_id);
+	curl_easy_setopt(easy, CURLOPT_PASSWORD, p->secret);
+	curl_easy_setopt(easy, CURLOPT_MAIL_FROM, p->from);
+	curl_easy_setopt(easy, CURLOPT_MAIL_RCPT, mail->recipients);
+	curl_easy_setopt(easy, CURLOPT_UPLOAD, 1L);
+	curl_easy_setopt(easy, CURLOPT_READDATA, mail->unsent);
+	curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, timeout_ms);
+	curl_easy_setopt(easy, CURLOPT_DEBUGFUNCTION, on_traffic);
+	curl_easy_setopt(easy, CURLOPT_DEBUGDATA, mail);
+	curl_easy_setopt(easy, CURLOPT_VERBOSE, 1L);
+	http_client_perform(d->client, easy, on_performed, mail);
+}

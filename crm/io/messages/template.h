@@ -1,0 +1,17 @@
+/* Validates a message's template:
+ *
+ *   {"id": "we-miss-you", "class": "marketing", "parameters": {"name": 6, "bonus": 6},
+ *    "sms": {"template": "SMS_1234", "text": "{name}，送您{bonus}元。拒收请回复R"},
+ *    "mail": {"subject": "...", "text": "..."},
+ *    "wechat": {"template": "...", "data": {"thing1": "{name}"}, "subscription": false}}
+ *
+ * `parameters` gives the most characters of each value. A provider has approved `template` beforehand. */
+#ifndef TRIB_CRM_TEMPLATE_H
+#define TRIB_CRM_TEMPLATE_H
+
+#include "common/io/http/json_body.h"
+
+/* Read all fields of a template. Errors are recorded in the body. */
+void template_read(struct body_scope *s);
+
+#endif

@@ -1,0 +1,363 @@
+-- Messages to members: which are due, which may be sent, and what each outcome leads to. trib-crm's sender calls these
+-- functions, and passes its own time as `at`. Its sessions have the chain's time zone.
+-- docs/internals/crm/messages.md has the design.
+--
+--   queued ──claim──> sending ──> sent | failed | unknown
+--     │ ^────────────────┘ a definite refusal, or a required message without a response
+--     └──> skipped
+--
+-- `policy` has the hours and caps: {"marketing": [9, 20], "service": [8, 21], "per_day": 1, "per_30_days": 4}.
+-- `capacity` says how many more messages each channel may begin: {"sms": 100, "mail": 8, "wechat": 0}.
+
+-- Returns whether a class may be sent at this time.
+CREATE OR REPLACE FUNCTION crm.is_in_hours(class text, at timestamptz, policy jsonb)
+RETURNS boolean
+LANGUAGE sql STABLE
+	RETURN class = 'code' OR (
+		extract(hour FROM at) >= (coalesce(policy->class, policy->'service')->0)::integer
+		AND extract(hour FROM at) < (coalesce(policy->class, policy->'service')->1)::integer
+	);
+
+-- Returns whether the daemon's clock and the database's disagree about the year, give or take two months.
+CREATE OR REPLACE FUNCTION crm.is_year_wrong(at timestamptz) RETURNS boolean LANGUAGE sql STABLE
+	RETURN at NOT BETWEEN now() - interval '10 months' AND now() + interval '10 months';
+
+-- Returns why values do not fit a template's parameters, or null. The sender supplies a missing `name`.
+CREATE OR REPLACE FUNCTION crm.parameter_obstacle(definition jsonb, given jsonb)
+RETURNS text
+LANGUAGE sql IMMUTABLE AS $$
+	SELECT min(CASE
+		WHEN given->>key IS NULL THEN CASE WHEN key <> 'name' THEN 'missing_parameter' END
+		WHEN given->>key ~ '[\u0001-\u001f\u007f-\u009f]' THEN 'bad_parameter'
+		WHEN given->>key ~* '://|[a-z0-9]\.[a-z]{2}' THEN 'link_parameter'
+		WHEN char_length(given->>key) > value::integer THEN 'long_parameter'
+	END)
+	FROM jsonb_each(definition->'parameters')
+$$;
+
+-- Copies a part of the file opt-outs, if it begins the file or follows what was copied before. Returns how many bytes
+-- of the file the database has now. crm/io/messages/send_records.h has the format. Locks crm.sender.
+CREATE OR REPLACE FUNCTION crm.copy_opt_outs(from_bytes bigint, lines text) RETURNS bigint LANGUAGE sql AS $$
+	INSERT INTO crm.opt_out (recipient, class, source, at)
+	SELECT decode(field[1], 'hex'), field[2], field[3], to_timestamp(field[4]::bigint)
+	FROM regexp_matches(lines, '^([0-9a-f]{32}) (marketing|service) +(reply|link|user) +(\d{1,11}) *$', 'gn') field
+	ON CONFLICT DO NOTHING;
+
+	UPDATE crm.sender
+	SET opt_out_bytes = from_bytes + octet_length(lines)
+	WHERE from_bytes IN (0, opt_out_bytes);
+
+	SELECT opt_out_bytes FROM crm.sender;
+$$;
+
+-- Handles a restore that has lost the sends up to `lost_until` (CR5). It skips the optional messages that may have been
+-- sent, and those that a campaign has queued again since the restore.
+CREATE OR REPLACE FUNCTION crm.note_restore(lost_until timestamptz, at timestamptz) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	UPDATE crm.sender SET restored_until = lost_until;
+
+	UPDATE crm.outbox
+	SET state = 'skipped', reason = 'restored', ended_at = at
+	WHERE state = 'queued' AND class IN ('marketing', 'service')
+		AND (due_at <= lost_until OR (campaign IS NOT NULL AND created_at > lost_until));
+END
+$$;
+
+-- Records what became of attempts: [{"id", "outcome", "code"}], with the outcomes of crm/io/providers/provider.h.
+-- Only a definite refusal leads to a retry or to the next channel (CR14). A required message is also repeated after an
+-- unknown outcome, until its fifth attempt. Retries wait 1, 2, 4, ... minutes, and at most about an hour.
+CREATE OR REPLACE FUNCTION crm.finish_messages(results jsonb, at timestamptz) RETURNS void LANGUAGE sql AS $$
+	WITH judged AS (
+		SELECT o.id, r.outcome, r.code, next_channel,
+			CASE
+				WHEN r.outcome = 'accepted' THEN 'sent'
+				WHEN r.outcome = 'refused' AND next_channel IS NULL THEN 'failed'
+				WHEN r.outcome = 'unknown' AND (o.class <> 'required' OR o.attempts >= 5) THEN 'unknown'
+				ELSE 'queued'
+			END AS state
+		FROM jsonb_to_recordset(results) r(id bigint, outcome text, code text)
+		JOIN crm.outbox o ON o.id = r.id
+		CROSS JOIN LATERAL (
+			SELECT o.channels[array_position(o.channels, o.channel) + 1]
+			WHERE r.outcome = 'refused'
+			UNION ALL
+			SELECT NULL WHERE r.outcome <> 'refused'
+		) n(next_channel)
+	)
+	UPDATE crm.outbox o
+	SET state = j.state,
+		reason = CASE WHEN j.state <> 'sent' THEN j.code END,
+		channel = coalesce(j.next_channel, o.channel),
+		attempts = o.attempts - (j.outcome = 'blocked')::integer,
+		due_at = CASE
+			WHEN j.state <> 'queued' THEN o.due_at
+			WHEN j.outcome IN ('refused', 'blocked') THEN at
+			ELSE at + interval '1 minute' * 2 ^ least(o.attempts - 1, 6)
+		END,
+		ended_at = CASE WHEN j.state <> 'queued' THEN at END
+	FROM judged j
+	WHERE o.id = j.id AND o.state = 'sending'
+$$;
+
+-- Begins a run of the sender: notices a restore, and ends messages that are overdue. `is_idle` says that the daemon has
+-- no attempt open, so a message in the state `sending` is left from a crash. Returns whether there was a restore.
+CREATE OR REPLACE FUNCTION crm.prepare_sending(at timestamptz, noted_send_us bigint, is_idle boolean)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
+DECLARE
+	was_restored boolean;
+BEGIN
+	UPDATE crm.sender SET last_send_us = noted_send_us WHERE last_send_us < noted_send_us;
+	was_restored := FOUND;
+	IF was_restored THEN
+		PERFORM crm.note_restore(least(to_timestamp(noted_send_us / 1e6), at), at);
+	END IF;
+
+	PERFORM crm.finish_messages(
+		jsonb_agg(jsonb_build_object('id', id, 'outcome', 'unknown', 'code', 'interrupted')), at
+	)
+	FROM crm.outbox
+	WHERE is_idle AND state = 'sending' AND account IS NOT NULL
+	HAVING count(*) > 0;
+
+	-- Both clocks must agree, so that one wrong clock does not empty the queue.
+	UPDATE crm.outbox
+	SET state = 'skipped', reason = 'expired', ended_at = at
+	WHERE id = ANY (ARRAY(
+		SELECT id
+		FROM crm.outbox
+		WHERE state = 'queued' AND account IS NOT NULL AND deadline <= least(at, now())
+		ORDER BY deadline
+		LIMIT 2000
+	));
+
+	RETURN was_restored;
+END
+$$;
+
+-- Returns the next messages to send, all of the most urgent class that has any. It changes nothing.
+CREATE OR REPLACE FUNCTION crm.due_messages(at timestamptz, policy jsonb, capacity jsonb, classes text[])
+RETURNS TABLE (id bigint, account uuid, class text, to_previous boolean)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	its_class text;
+BEGIN
+	FOREACH its_class IN ARRAY classes LOOP
+		RETURN QUERY
+		SELECT m.id, m.account, m.class, m.to_previous
+		FROM jsonb_each(capacity) c
+		CROSS JOIN LATERAL (
+			SELECT due.*
+			FROM (VALUES (true), (false)) h(at_any_hour)
+			CROSS JOIN LATERAL (
+				SELECT o.id, o.account, o.class, o.to_previous
+				FROM crm.outbox o
+				WHERE o.state = 'queued' AND o.account IS NOT NULL
+					AND coalesce(o.channel, o.channels[1]) = c.key
+					AND o.class = its_class AND o.at_any_hour = h.at_any_hour
+					AND o.due_at <= at AND o.deadline > at
+				ORDER BY o.due_at
+				LIMIT c.value::integer
+			) due
+			WHERE h.at_any_hour OR crm.is_in_hours(its_class, at, policy)
+			LIMIT c.value::integer
+		) m
+		WHERE NOT crm.is_year_wrong(at);
+		EXIT WHEN FOUND;
+	END LOOP;
+END
+$$;
+
+-- Returns why a message must never be sent, or null (CR15). `hashes` are those of all of the member's contacts.
+--
+-- A copy is the same message for another account with the same number. Receipts and required messages are about one
+-- account, so they are never copies.
+CREATE OR REPLACE FUNCTION crm.message_obstacle(m crm.outbox, t crm.template, hashes bytea[], has_consent boolean)
+RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN CASE
+		WHEN t.id IS NULL THEN 'no_template'
+		WHEN (m.class = 'marketing') <> (t.class = 'marketing') THEN 'wrong_class'
+		WHEN m.class = 'marketing' AND NOT has_consent THEN 'no_consent'
+		WHEN EXISTS (SELECT FROM crm.opt_out WHERE recipient = ANY (hashes) AND class = m.class)
+			THEN 'opted_out'
+		WHEN m.class IN ('marketing', 'service') AND m.tested_by IS NULL
+			AND m.due_at <= (SELECT restored_until FROM crm.sender) THEN 'restored'
+		WHEN m.class IN ('marketing', 'service') AND NOT m.at_any_hour AND EXISTS (
+			SELECT FROM crm.outbox o
+			WHERE o.recipient = hashes[1] AND o.sent_at > m.created_at - interval '3 days'
+				AND o.state IN ('sending', 'sent', 'unknown') AND o.tested_by IS NULL
+				AND o.account <> m.account AND o.template = m.template
+				AND o.campaign IS NOT DISTINCT FROM m.campaign
+				AND (m.class = 'marketing' OR o.parameters IS NOT DISTINCT FROM m.parameters)
+		) THEN 'duplicate'
+		ELSE crm.parameter_obstacle(t.definition, m.parameters)
+	END;
+END
+$$;
+
+-- Returns the time from which the caps allow marketing to a recipient again, or null if they allow it now.
+CREATE OR REPLACE FUNCTION crm.capped_until(hash bytea, at timestamptz, policy jsonb)
+RETURNS timestamptz
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	newest_first timestamptz[] := ARRAY(
+		SELECT sent_at
+		FROM crm.outbox
+		WHERE recipient = hash AND sent_at > at - interval '30 days'
+			AND class = 'marketing' AND state IN ('sending', 'sent', 'unknown') AND tested_by IS NULL
+		ORDER BY sent_at DESC
+	);
+	today timestamptz := date_trunc('day', at);
+BEGIN
+	RETURN greatest(
+		CASE WHEN newest_first[(policy->>'per_day')::integer] >= today THEN today + interval '1 day' END,
+		newest_first[(policy->>'per_30_days')::integer] + interval '30 days'
+	);
+END
+$$;
+
+-- Decides about due messages, whose contacts the daemon has just read from HQ. It skips or postpones each message, or
+-- sets it to `sending` and returns it. The daemon sends only after this has committed (CR14).
+--
+-- `contacts` has for each message `id`, `hashes`, `has_consent`, the channels in `reachable`, and in `lack` the reason
+-- for the case that none of them fits. The function does nothing unless the database has all that the data folder has
+-- (CR5). It takes one message after the other, because each counts against the caps of the next. Locks crm.sender.
+CREATE OR REPLACE FUNCTION crm.claim_messages(
+	at timestamptz, policy jsonb, capacity jsonb, contacts jsonb, noted_send_us bigint, noted_bytes bigint
+)
+RETURNS TABLE (
+	message_id bigint, its_channel text, reference text, form jsonb, given jsonb, name_max integer, send_us bigint
+)
+LANGUAGE plpgsql AS $$
+DECLARE
+	c record;
+	m crm.outbox;
+	t crm.template;
+	obstacle text;
+	until timestamptz;
+	has_claimed boolean := false;
+BEGIN
+	SELECT greatest(last_send_us + 1, extract(epoch FROM at) * 1e6)
+	INTO send_us
+	FROM crm.sender
+	WHERE last_send_us >= noted_send_us AND opt_out_bytes = noted_bytes
+	FOR UPDATE;
+	IF NOT FOUND OR crm.is_year_wrong(at) THEN
+		RETURN;
+	END IF;
+
+	FOR c IN
+		SELECT *
+		FROM jsonb_to_recordset(contacts) x(
+			id bigint, hashes bytea[], has_consent boolean, reachable text[], lack text
+		)
+		ORDER BY x.id
+	LOOP
+		SELECT * INTO m FROM crm.outbox WHERE id = c.id FOR UPDATE;
+		CONTINUE WHEN m.state IS DISTINCT FROM 'queued' OR m.deadline <= at;
+		CONTINUE WHEN NOT (m.at_any_hour OR crm.is_in_hours(m.class, at, policy));
+
+		IF t.id IS DISTINCT FROM m.template THEN
+			SELECT * INTO t FROM crm.template WHERE id = m.template;
+		END IF;
+		SELECT x INTO its_channel
+		FROM unnest(m.channels[coalesce(array_position(m.channels, m.channel), 1):]) WITH ORDINALITY u(x, no)
+		WHERE x = ANY (c.reachable) AND t.definition ? x
+		ORDER BY no
+		LIMIT 1;
+		obstacle := crm.message_obstacle(m, t, c.hashes, c.has_consent);
+		until := CASE WHEN m.class = 'marketing' AND m.tested_by IS NULL
+			THEN crm.capped_until(c.hashes[1], at, policy)
+		END;
+
+		IF obstacle IS NULL AND its_channel IS NULL AND m.attempts > 0 THEN
+			-- The reason stays that of the provider which has refused the message.
+			UPDATE crm.outbox SET state = 'failed', ended_at = at WHERE id = m.id;
+		ELSIF obstacle IS NOT NULL OR its_channel IS NULL OR until >= m.deadline THEN
+			UPDATE crm.outbox
+			SET state = 'skipped', ended_at = at,
+				reason = coalesce(obstacle, CASE WHEN its_channel IS NULL THEN c.lack ELSE 'capped' END)
+			WHERE id = m.id;
+		ELSIF until IS NOT NULL THEN
+			UPDATE crm.outbox SET reason = 'capped', due_at = until WHERE id = m.id;
+		ELSIF (capacity->its_channel)::integer <= 0 THEN
+			UPDATE crm.outbox SET channel = its_channel WHERE id = m.id;
+		ELSE
+			UPDATE crm.outbox
+			SET state = 'sending', reason = NULL, attempts = attempts + 1, channel = its_channel,
+				recipient = c.hashes[1], sent_at = at
+			WHERE id = m.id;
+			capacity := capacity || jsonb_build_object(its_channel, (capacity->its_channel)::integer - 1);
+			has_claimed := true;
+
+			message_id := m.id;
+			reference := md5(m.key);
+			form := t.definition->its_channel;
+			name_max := t.definition->'parameters'->>'name';
+			SELECT coalesce(jsonb_object_agg(key, value), '{}')
+			INTO given
+			FROM jsonb_each_text(m.parameters);
+			RETURN NEXT;
+		END IF;
+	END LOOP;
+
+	UPDATE crm.sender SET last_send_us = send_us WHERE has_claimed;
+END
+$$;
+
+-- Returns an account as the API writes it. The body is bound when it is defined, so the caller needs no right on
+-- the schema `trib`.
+CREATE OR REPLACE FUNCTION crm.format_account(account uuid) RETURNS text LANGUAGE sql IMMUTABLE
+	RETURN trib.format_account(account);
+
+-- Returns a time as the API writes it.
+CREATE OR REPLACE FUNCTION crm.rfc3339(at timestamptz) RETURNS text LANGUAGE sql STABLE
+	RETURN trib.rfc3339(at);
+
+-- Returns the messages of an account and of those merged with it, for a member's export. HQ reads for its users with a
+-- role that has no right on `crm`; only that role and the owner can reach a function of `trib`.
+CREATE OR REPLACE FUNCTION trib.messages_of(of uuid)
+RETURNS TABLE (
+	id bigint, created_at timestamptz, class text, campaign text, template text, parameters jsonb, channel text,
+	state text, reason text
+)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog AS $$
+	SELECT id, created_at, class, campaign, template, parameters, channel, state, reason
+	FROM crm.outbox
+	WHERE account = ANY (trib.kin(of))
+$$;
+
+-- Queues a user's test message, and returns its id, or else the name of an error. It is not subject to hours and caps,
+-- so a user may send only 20 in 24 hours. Locks crm.sender.
+CREATE OR REPLACE FUNCTION crm.queue_test(
+	who text, of_account uuid, of_template text, its_channel text, given jsonb, at timestamptz,
+	OUT message_id bigint, OUT error text
+)
+LANGUAGE plpgsql AS $$
+DECLARE
+	t crm.template;
+BEGIN
+	PERFORM FROM crm.sender FOR UPDATE;
+	SELECT * INTO t FROM crm.template WHERE id = of_template;
+	error := CASE
+		WHEN t.id IS NULL THEN 'no_such_template'
+		WHEN NOT t.definition ? its_channel THEN 'template_lacks_channel'
+		WHEN (
+			SELECT count(*) FROM crm.outbox WHERE tested_by = who AND created_at > at - interval '1 day'
+		) >= 20 THEN 'too_many_tests'
+		ELSE crm.parameter_obstacle(t.definition, given)
+	END;
+
+	INSERT INTO crm.outbox (
+		key, class, created_at, due_at, deadline, account, template, parameters, channels,
+		at_any_hour, tested_by
+	)
+	SELECT 'test:' || gen_random_uuid(), t.class, at, at, at + interval '10 minutes', of_account, t.id,
+		(SELECT jsonb_object_agg(key, value) FROM jsonb_each(given) WHERE t.definition->'parameters' ? key),
+		ARRAY[its_channel], true, who
+	WHERE error IS NULL
+	RETURNING id INTO message_id;
+END
+$$;
