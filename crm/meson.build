@@ -1,3 +1,6 @@
+crm_core_lib = static_library('tribcrmcore', 'core/fit.c',
+  dependencies: [common_core, dependency('nlopt'), cc.find_library('m')])
+
 crm_providers = files(
   'io/providers/aliyun.c',
   'io/providers/mail.c',
@@ -10,6 +13,8 @@ crm_sources = crm_providers + files(
   'io/api/api.c',
   'io/api/doctor.c',
   'io/api/messages.c',
+  'io/api/segments.c',
+  'io/api/statistics.c',
   'io/api/status.c',
   'io/clock.c',
   'io/hq_client.c',
@@ -22,16 +27,20 @@ crm_sources = crm_providers + files(
   'io/messages/sender.c',
   'io/messages/smtp.c',
   'io/messages/template.c',
+  'io/statistics/follower.c',
   'main.c',
   'run.c',
 )
 
 crm_sql = sql_header.process(
   'io/api/messages.sql',
+  'io/api/segments.sql',
+  'io/api/statistics.sql',
   'io/api/status.sql',
   'io/instance.sql',
   'io/messages/sender.sql',
+  'io/statistics/follower.sql',
   preserve_path_from: meson.project_source_root())
 
 trib_crm = executable('trib-crm', crm_sources, crm_sql, schema_known,
-  dependencies: [common_client, common_pg], install: true)
+  dependencies: [common_client, common_pg], link_with: crm_core_lib, install: true)

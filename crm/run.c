@@ -20,6 +20,7 @@
 #include "crm/io/messages/public_listener.h"
 #include "crm/io/messages/send_records.h"
 #include "crm/io/messages/sender.h"
+#include "crm/io/statistics/follower.h"
 
 #define PATH_BYTES 4200
 #define STOP_WAIT_US 15000000
@@ -38,6 +39,7 @@ static struct http_server *public_listener;
 static void on_ready(struct crmd *d)
 {
 	sender_wake(d);
+	follower_wake(d);
 }
 
 /* ---- start ---- */
@@ -178,7 +180,7 @@ int crmd_run(const struct config *c)
 	    db_create_with(crm.loop, postgres, "trib-crm", SESSION, &crm.db) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm batch", BATCH_SESSION, &crm.batch) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm reads", SESSION, &crm.reader) < 0 ||
-	    instance_start(&crm, on_ready) < 0)
+	    follower_create(&crm) < 0 || instance_start(&crm, on_ready) < 0)
 		return 1;
 	ev_signal_init(&term, on_signal, SIGTERM);
 	ev_signal_start(crm.loop, &term);
@@ -192,6 +194,7 @@ int crmd_run(const struct config *c)
 	wait_for_messages();
 	/* The callbacks of calls still write to the database, and those of queries still answer requests. */
 	http_client_destroy(crm.client);
+	follower_destroy();
 	db_destroy(crm.reader);
 	db_destroy(crm.batch);
 	db_destroy(crm.db);

@@ -135,6 +135,20 @@ static int crm_opt_out(struct ctl *ctl, const struct args *args)
 	return answer_print(ctl, TARGET_HQ, "POST", "/v1/crm/opt-outs", body);
 }
 
+/* ---- statistics ---- */
+
+static int crm_statistics(struct ctl *ctl, const struct args *args)
+{
+	(void)args;
+	return answer_print(ctl, TARGET_HQ, "GET", "/v1/crm/statistics", NULL);
+}
+
+static int crm_rebuild(struct ctl *ctl, const struct args *args)
+{
+	(void)args;
+	return answer_print(ctl, TARGET_HQ, "POST", "/v1/crm/rebuild", json_object());
+}
+
 const struct command crm_commands[] = {
 	{ .verb = { "enroll", crm_enroll },
 	  .options = { REASON },
@@ -191,5 +205,14 @@ const struct command crm_commands[] = {
 		       { "service", NULL, false, "stop service messages too", "同时关闭服务消息" } },
 	  .en = "Record that a member wants no marketing; no user can undo it",
 	  .zh = "登记会员退订营销消息，用户不能撤销" },
+	{ .verb = { "statistics", crm_statistics },
+	  .en = "Show how far trib-crm has read the books, and its model",
+	  .zh = "查看 trib-crm 读取账目的进度和流失模型" },
+	{ .verb = { "rebuild", crm_rebuild },
+	  .en = "Compute all members' visits, risks and stages again",
+	  .zh = "重新计算全部会员的到店记录、流失风险和阶段",
+	  .more_en =
+		  "It returns at once; crm statistics shows the progress. Tags and segments stay.",
+	  .more_zh = "命令立即返回，进度见 crm statistics。标签和分群不受影响。" },
 	{ 0 },
 };

@@ -6,6 +6,7 @@
 #include "crm/io/instance.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/messages/sender.h"
+#include "crm/io/statistics/follower.h"
 
 static void check_instance(json_t *f, const struct instance *i)
 {
@@ -49,6 +50,9 @@ void api_examine(struct crmd *d, struct http_request *req, const struct http_mat
 	(void)m;
 	check_instance(f, instance_get());
 	check_messages(f, d);
+	if (instance_trouble() == NULL && follower_trouble() != NULL)
+		doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_not_following", "{s:o?}", "detail",
+			   json_string(follower_trouble()));
 	(void)doctor_check_secrets(f, d->data_dir, daemon_crm.secrets);
 	api_reply(req, 200, json_pack("{s:o}", "findings", f));
 }
@@ -70,6 +74,7 @@ static void measure(void *ctx, struct metrics *m)
 		      "1 while HQ, the database, the clock or a quota holds messages back.",
 		      sender_obstacle() != NULL, 0);
 	channels_measure(m);
+	follower_measure(m);
 	http_server_measure(&d->http, 1, m);
 }
 

@@ -6,6 +6,12 @@
  * to do. */
 /* clang-format off */
 #define CRM_ERRORS(X) \
+	X("too_many_segments", 409, \
+	  "最多只能保存 50 个分群，请先删除一个。", \
+	  "At most 50 segments can be saved; remove one first.") \
+	X("too_many_tags", 409, \
+	  "每位会员最多 20 个标签，请先移除一个。", \
+	  "A member can have at most 20 tags; remove one first.") \
 	X("crm_unavailable", 503, \
 	  "客户关系服务 trib-crm 暂时不可用，请稍后重试。tribctl doctor 会说明原因。", \
 	  "trib-crm is not available; try again in a moment. tribctl doctor says why.") \

@@ -24,6 +24,16 @@ struct route {
 	X("GET", "/v1/crm/messages", api_list_messages) \
 	X("POST", "/v1/crm/test-messages", api_send_test) \
 	X("POST", "/v1/crm/opt-outs", api_record_opt_out) \
+	X("GET", "/v1/crm/statistics", api_show_statistics) \
+	X("POST", "/v1/crm/rebuild", api_rebuild) \
+	X("GET", "/v1/crm/stages", api_list_stages) \
+	X("GET", "/v1/crm/predictions", api_list_predictions) \
+	X("POST", "/v1/crm/segment-counts", api_count_segment) \
+	X("GET", "/v1/crm/segments", api_list_segments) \
+	X("POST", "/v1/crm/segments", api_save_segment) \
+	X("POST", "/v1/crm/segments/{}/remove", api_remove_segment) \
+	X("GET", "/v1/crm/accounts/{}", api_show_figures) \
+	X("POST", "/v1/crm/accounts/{}/tags", api_change_tags) \
 	X("GET", "/v1/crm/status", api_show_status)
 /* clang-format on */
 

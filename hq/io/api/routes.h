@@ -204,6 +204,16 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/crm/test-messages", api_forward_to_crm, RIGHT_RULES | RIGHT_PROPOSE, 0) \
 	X("POST", "/v1/crm/opt-outs", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE | ROUTE_UNVERIFIED) \
 	X("GET", "/v1/crm/status", api_forward_to_crm, RIGHT_STORES, 0) \
+	X("GET", "/v1/crm/statistics", api_forward_to_crm, RIGHT_STORES, 0) \
+	X("POST", "/v1/crm/rebuild", api_forward_to_crm, RIGHT_STORES | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/crm/stages", api_forward_to_crm, RIGHT_STORES, ROUTE_REGIONAL) \
+	X("GET", "/v1/crm/predictions", api_forward_to_crm, RIGHT_RULES, 0) \
+	X("POST", "/v1/crm/segment-counts", api_forward_to_crm, RIGHT_RULES, ROUTE_READS) \
+	X("GET", "/v1/crm/segments", api_forward_to_crm, RIGHT_RULES, 0) \
+	X("POST", "/v1/crm/segments", api_forward_to_crm, RIGHT_RULES | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/crm/segments/{}/remove", api_forward_to_crm, RIGHT_RULES | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/crm/accounts/{}", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("POST", "/v1/crm/accounts/{}/tags", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
 	X("GET", "/v1/budgets", api_list_budgets, RIGHT_RULES, ROUTE_SUMMED) \
 	X("GET", "/v1/receipts", api_list_receipt_runs, RIGHT_RULES, 0) \
 	X("GET", "/v1/receipts/{}", api_list_receipts, RIGHT_RULES, 0) \

@@ -10,7 +10,7 @@ import re
 import pytest
 
 import bill_files
-from harness import TOP
+from harness import TOP, wait_until
 from hq_case import HQ, PASSWORD, WHY, HqCase
 
 ROLES = {"finance": "财务", "operations": "运营", "rule_author": "规则编辑", "support": "客服",
@@ -61,6 +61,46 @@ def _(_case):
 def _(_case):
     return [f"GET reports/{name}" for name in ("sales", "stored-value", "top-ups", "members", "loss-prevention",
                                                "staff", "price-changes")]
+
+
+@action("Count the members by stage", "按阶段统计会员")
+def _(_case):
+    return ["GET crm/stages"]
+
+
+@action("See how far `trib-crm` has read the books", "查看 `trib-crm` 读取账目的进度")
+def _(_case):
+    return ["GET crm/statistics"]
+
+
+@action("Rebuild the members' statistics", "重建会员统计")
+def _(_case):
+    return [("POST crm/rebuild", {})]
+
+
+@action("Count and list segments, see predictions", "统计和查看分群、查看流失预测")
+def _(_case):
+    return [("POST crm/segment-counts", {"conditions": {}}), "GET crm/segments", "GET crm/predictions"]
+
+
+@action("Save or remove a segment", "保存或删除分群")
+def _(_case):
+    return [("POST crm/segments", {"id": "all", "conditions": {}}), ("POST crm/segments/all/remove", {})]
+
+
+def followed_account(case):
+    wait_until(lambda: case.chain.sql(f"SELECT 1 FROM crm.member WHERE account = trib.parse_account('{case.account}')"))
+    return case.account
+
+
+@action("See a member's stage, risk and tags", "查看会员的阶段、流失风险和标签")
+def _(case):
+    return [f"GET crm/accounts/{followed_account(case)}"]
+
+
+@action("Change a member's tags", "修改会员标签")
+def _(case):
+    return [(f"POST crm/accounts/{followed_account(case)}/tags", {"add": ["a"]})]
 
 
 @action("Read the report on promotions", "查看促销报表")

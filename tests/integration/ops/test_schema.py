@@ -229,7 +229,8 @@ class Migrated(unittest.TestCase):
         self.assertIn("this tribctl is older than these migrations", error[0])
 
     def test_every_function_and_view_is_in_schema_or_generated(self):
-        guards = {name.replace("book.", "trib_report.") for name in defined() if name.startswith("book.")}
+        views = re.findall(r"^CREATE OR REPLACE VIEW book\.(\w+)", schema_bytes(CHECKOUT).decode(), re.M)
+        guards = {f"trib_report.{name}" for name in views}
 
         objects = self.sql("new", OBJECTS)
 

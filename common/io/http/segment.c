@@ -1,0 +1,141 @@
+#include "common/io/http/segment.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "common/core/ids.h"
+
+#define LIST_MAX 200
+#define TAGS_MAX 20
+#define TAG_DIGITS_MAX 6
+#define COUNT_MAX 100000 /* of visits or days */
+#define FIGURE_MAX INT64_C(1000000000000000) /* of fen or points */
+#define REGION_MAX 1000000
+
+static bool is_stage(const char *text)
+{
+	static const char *const stages[] = {
+		"lost", "at_risk", "loyal", "returning", "new", "none"
+	};
+
+	for (size_t i = 0; i < sizeof(stages) / sizeof(stages[0]); i++) {
+		if (strcmp(text, stages[i]) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool is_tag(const char *text)
+{
+	size_t n_digits = 0;
+
+	for (const unsigned char *c = (const unsigned char *)text; *c != '\0'; c++) {
+		if (*c < 0x80 && !isalnum(*c) && *c != '_' && *c != '-')
+			return false;
+		n_digits += isdigit(*c) != 0;
+	}
+	return text[0] != '\0' && n_digits <= TAG_DIGITS_MAX;
+}
+
+static bool is_store(const char *text)
+{
+	return store_code_is_valid(text);
+}
+
+/* "" stands for no tier. */
+static bool is_tier(const char *text)
+{
+	return strpbrk(text, "'\";\\") == NULL;
+}
+
+static void read_texts(struct body_scope *s, const char *name, size_t most,
+		       bool (*is_valid)(const char *text), const char *expected)
+{
+	struct body_scope list;
+	size_t n = body_array(s, name, BODY_OPTIONAL, 1, most, &list);
+
+	for (size_t i = 0; i < n; i++) {
+		const char *text = body_item_text(&list, i, &(struct body_text){ 0, 48, BODY_ANY });
+
+		if (text != NULL && !is_valid(text))
+			body_fail_item(&list, i, CODE_BAD_VALUE, expected);
+	}
+}
+
+static void read_regions(struct body_scope *s)
+{
+	struct body_scope list;
+	size_t n = body_array(s, "region", BODY_OPTIONAL, 1, LIST_MAX, &list);
+
+	for (size_t i = 0; i < n; i++) {
+		json_int_t region = json_integer_value(json_array_get(list.value, i));
+
+		if (region < 1 || region > REGION_MAX)
+			body_fail_item(&list, i, CODE_BAD_VALUE, "must be the number of a region");
+	}
+}
+
+/* End a range whose bounds are read. */
+static void end_range(struct body_scope *range)
+{
+	json_t *min = json_object_get(range->value, "min"),
+	       *max = json_object_get(range->value, "max");
+
+	body_end(range);
+	if (!json_is_number(min) && !json_is_number(max))
+		body_fail(range, NULL, CODE_BAD_VALUE, "must have min or max");
+	else if (json_is_number(min) && json_is_number(max) &&
+		 json_number_value(min) > json_number_value(max))
+		body_fail(range, "max", CODE_BAD_VALUE, "must not be below min");
+}
+
+static void read_range(struct body_scope *s, const char *name, int64_t lowest, int64_t highest)
+{
+	struct body_scope range;
+
+	if (!body_object(s, name, BODY_OPTIONAL, &range))
+		return;
+	body_int(&range, "min", BODY_OPTIONAL, lowest, highest, 0);
+	body_int(&range, "max", BODY_OPTIONAL, lowest, highest, 0);
+	end_range(&range);
+}
+
+static void read_probability(struct body_scope *range, const char *name)
+{
+	json_t *p = body_raw(range, name, BODY_OPTIONAL);
+
+	if (p != NULL &&
+	    (!json_is_number(p) || json_number_value(p) < 0 || json_number_value(p) > 1))
+		body_fail(range, name, CODE_BAD_VALUE, "must be a number from 0 to 1");
+}
+
+void segment_read_tags(struct body_scope *s, const char *name)
+{
+	read_texts(s, name, TAGS_MAX, is_tag,
+		   "must be a tag: letters, '_', '-' and at most six digits");
+}
+
+void segment_read(struct body_scope *s)
+{
+	struct body_scope risk;
+
+	read_texts(s, "stage", LIST_MAX, is_stage,
+		   "must be lost, at_risk, loyal, returning, new or none");
+	read_texts(s, "tier", LIST_MAX, is_tier, "must be the name of a tier");
+	read_texts(s, "store", LIST_MAX, is_store, "must be the code of a store");
+	read_regions(s);
+	segment_read_tags(s, "tags");
+	body_bool(s, "big", BODY_OPTIONAL, false);
+	body_bool(s, "dormant", BODY_OPTIONAL, false);
+	read_range(s, "visits", 0, COUNT_MAX);
+	read_range(s, "days_since_visit", 0, COUNT_MAX);
+	read_range(s, "spend", -FIGURE_MAX, FIGURE_MAX);
+	read_range(s, "balance", 0, FIGURE_MAX);
+	read_range(s, "points", 0, FIGURE_MAX);
+	if (body_object(s, "risk", BODY_OPTIONAL, &risk)) {
+		read_probability(&risk, "min");
+		read_probability(&risk, "max");
+		end_range(&risk);
+	}
+	body_end(s);
+}

@@ -1,0 +1,28 @@
+-- name: count_segment(conditions, now)
+SELECT json_build_object(
+	'member_count', crm.count_segment(@conditions::jsonb, book.day_of(@now::timestamptz)),
+	'is_loading', is_loading
+)
+FROM crm.follower;
+
+-- name: list_segments(now)
+SELECT json_build_object(
+	'is_loading', (SELECT is_loading FROM crm.follower),
+	'items', coalesce(json_agg(crm.segment_json(s, book.day_of(@now::timestamptz)) ORDER BY s.id), '[]')
+)
+FROM crm.segment s;
+
+-- name: save_segment(id, name, conditions, who, now)
+-- The list counts each segment, so there are at most 50.
+WITH saved AS (
+	INSERT INTO crm.segment AS s (id, name, conditions, saved_by)
+	SELECT @id::text, @name::text, @conditions::jsonb, @who::text
+	WHERE (SELECT count(*) FROM crm.segment WHERE id <> @id::text) < 50
+	ON CONFLICT (id) DO UPDATE
+	SET name = excluded.name, conditions = excluded.conditions, saved_by = excluded.saved_by, saved_at = now()
+	RETURNING crm.segment_json(s, book.day_of(@now::timestamptz)) AS answer
+)
+SELECT (SELECT answer FROM saved), CASE WHEN NOT EXISTS (SELECT FROM saved) THEN 'too_many_segments' END;
+
+-- name: remove_segment(id)
+DELETE FROM crm.segment WHERE id = @id::text RETURNING json_build_object('id', id);

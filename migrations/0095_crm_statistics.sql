@@ -1,0 +1,146 @@
+-- schema: 7e5e34cb082b6f8d89bea8b9407ffb5a4482423c5661ab07c2a82fd568fd0929
+-- What trib-crm derives from the books: events, visits, members' figures, the model of risk, and saved segments.
+-- docs/internals/crm/statistics.md has the design.
+
+-- Consecutive entries of one journal.
+CREATE TYPE crm.range AS (node integer, incarnation integer, from_seq bigint, to_seq bigint);
+
+-- An entry, as book.entries() returns it.
+CREATE TYPE crm.entry AS (
+	node integer,
+	incarnation integer,
+	seq bigint,
+	is_quarantined boolean,
+	kind text,
+	account uuid,                  -- the remaining account
+	-- What the entry adds to a row of crm.visit; nulls if it adds nothing.
+	day date,
+	store text,
+	orders integer,
+	spend bigint,
+	-- Its event; nulls if it has none, or if nobody has asked for it.
+	event_id text,
+	at timestamptz,
+	data jsonb
+);
+
+CREATE TYPE crm.new_event AS (id text, type text, at timestamptz, account uuid, data jsonb);
+
+-- One row: what the follower is doing. schema/79_crm_follower.sql has the states.
+CREATE TABLE crm.follower (
+	one boolean PRIMARY KEY DEFAULT true CHECK (one),
+	state text NOT NULL
+		CHECK (state IN ('new', 'clearing', 'loading', 'counting', 'fitting', 'staging', 'following')),
+	is_loading boolean NOT NULL,   -- in the first load or a rebuild, crm.member may be incomplete or out of date
+	after uuid,                    -- the last account that `counting` or `staging` has done
+	day date,                      -- of the latest run of `staging`
+	big_from bigint                -- the least spend of the top tenth on that day, or null
+);
+INSERT INTO crm.follower (state, is_loading) VALUES ('new', true);
+
+-- How far each reader has read each journal (CR2).
+CREATE TABLE crm.cursor (
+	reader text NOT NULL CHECK (reader IN ('events', 'visits')),
+	node integer NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	PRIMARY KEY (reader, node, incarnation)
+) WITH (fillfactor = 50);
+
+-- The entries that were in quarantine when a reader passed them.
+CREATE TABLE crm.skipped (
+	reader text NOT NULL,
+	node integer NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	PRIMARY KEY (reader, node, incarnation, seq)
+);
+
+-- The feed (CR4).
+CREATE TABLE crm.event (
+	no bigint PRIMARY KEY,
+	id text NOT NULL UNIQUE,
+	type text NOT NULL,
+	at timestamptz NOT NULL,
+	account uuid,
+	data jsonb NOT NULL
+);
+
+-- One row: the highest number that an event may have.
+CREATE TABLE crm.event_head (
+	one boolean PRIMARY KEY DEFAULT true CHECK (one),
+	no bigint NOT NULL
+);
+INSERT INTO crm.event_head (no) VALUES (0);
+
+-- The latest erasure of each member that the follower has carried out.
+CREATE TABLE crm.erasure (
+	account uuid PRIMARY KEY,
+	at timestamptz NOT NULL
+);
+
+-- What a remaining account has bought in a store on a business day. The day is a visit if `orders` is above 0.
+CREATE TABLE crm.visit (
+	account uuid NOT NULL,
+	day date NOT NULL,
+	orders integer NOT NULL,       -- sales that are not cancelled; 0 in the store ONLINE
+	spend bigint NOT NULL,         -- sales less refunds
+	store text COLLATE "C" NOT NULL,
+	PRIMARY KEY (account, day, store)
+);
+
+-- One row for each remaining account. Each night rewrites most rows, so the table has no further index.
+CREATE TABLE crm.member (
+	account uuid PRIMARY KEY,
+	spend bigint NOT NULL DEFAULT 0, -- in the last 365 days
+	balance bigint NOT NULL DEFAULT 0,
+	points bigint NOT NULL DEFAULT 0,
+	risk double precision,         -- null without a visit or a model
+	visits integer NOT NULL DEFAULT 0,
+	first_visit date,
+	last_visit date,
+	opened_on date NOT NULL,
+	spend_until date,              -- the last day on which all of `spend` counts
+	stage_changes integer NOT NULL DEFAULT 0, -- how many have been emitted; it makes their ids differ
+	has_package boolean NOT NULL DEFAULT false,
+	is_big boolean NOT NULL DEFAULT false,
+	is_dormant boolean NOT NULL DEFAULT false,
+	stage text NOT NULL DEFAULT 'none',
+	last_store text,               -- of the last visit
+	home_store text NOT NULL,
+	tier text NOT NULL DEFAULT '',
+	tags text[] NOT NULL DEFAULT '{}' -- set by users, so a rebuild keeps them
+) WITH (fillfactor = 85);
+
+-- At most one row: the parameters of MBG/NBD, for times in weeks.
+CREATE TABLE crm.model (
+	one boolean PRIMARY KEY DEFAULT true CHECK (one),
+	fitted_on date NOT NULL,
+	members integer NOT NULL,
+	r double precision NOT NULL,
+	alpha double precision NOT NULL,
+	a double precision NOT NULL,
+	b double precision NOT NULL,
+	log_likelihood double precision NOT NULL
+);
+
+-- Each month's risks by decile. The accounts are kept only until the outcome is known.
+CREATE TABLE crm.prediction (
+	day date NOT NULL,
+	decile integer NOT NULL,       -- 1 has the lowest risks
+	members integer NOT NULL,
+	risk double precision NOT NULL, -- the mean
+	absent integer,                -- how many had no visit in the 90 days after `day`
+	accounts uuid[],
+	PRIMARY KEY (day, decile),
+	CHECK ((absent IS NULL) = (accounts IS NOT NULL))
+);
+
+-- Saved segments. Only the conditions are stored (CR8).
+CREATE TABLE crm.segment (
+	id text PRIMARY KEY,
+	name text NOT NULL,
+	conditions jsonb NOT NULL,
+	saved_by text NOT NULL,
+	saved_at timestamptz NOT NULL DEFAULT now()
+);

@@ -1,0 +1,268 @@
+-- Members' figures, risks and stages, and the segments that select by them. docs/internals/crm/statistics.md has the
+-- design.
+--
+-- Invariants
+--   CR3  A member's row depends only on the books, the day, the model and crm.follower.big_from. So neither the order
+--        in which entries arrive nor a rebuild changes it. Only `tags` and `stage_changes` are not derived.
+--   CR8  A segment is evaluated when it is used. Who is in it is never stored.
+
+-- Returns the probability of no visit in the next 90 days by MBG/NBD, to four decimals. `x` counts the visits after the
+-- first. `last` and `today` are the days from the first visit to the last one and to today. The exponents are clamped,
+-- because PostgreSQL raises an error on overflow and on underflow.
+CREATE OR REPLACE FUNCTION crm.risk(r float8, alpha float8, a float8, b float8, x integer, last integer, today integer)
+RETURNS float8
+LANGUAGE sql IMMUTABLE PARALLEL SAFE
+	RETURN CASE WHEN r IS NOT NULL AND last IS NOT NULL THEN round(10000 * (
+		1 - (1 - exp(greatest((r + x) * ln((7 * alpha + today) / (7 * alpha + today + 90)), -50)))
+			/ (1 + a / (b + x) * exp(least((r + x) * ln((7 * alpha + today) / (7 * alpha + last)), 100)))
+	)) / 10000 END;
+
+-- Returns the stage of a member whose last visit was `days` ago. `risk` is null if there is no model.
+CREATE OR REPLACE FUNCTION crm.stage(visits integer, days integer, risk float8)
+RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE
+	RETURN CASE
+		WHEN days >= 365 OR days >= 90 AND risk >= 0.9 THEN 'lost'
+		WHEN visits >= 3 AND (risk >= 0.5 OR days >= 90) THEN 'at_risk'
+		WHEN visits >= 6 AND (risk IS NULL OR risk < 1 / 3.0::float8) THEN 'loyal'
+		WHEN visits >= 2 THEN 'returning'
+		WHEN visits = 1 THEN 'new'
+		ELSE 'none'
+	END;
+
+-- Moves the visits and tags of merged accounts to these remaining accounts, and deletes their rows of crm.member. The
+-- remaining account's row gets its figures from crm.count_members().
+CREATE OR REPLACE FUNCTION crm.merge_members(remaining uuid[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	m record;
+BEGIN
+	FOR m IN SELECT * FROM book.merges(remaining) LOOP
+		WITH moved AS (DELETE FROM crm.visit WHERE account = m.account RETURNING *)
+		INSERT INTO crm.visit AS v (account, day, store, orders, spend)
+		SELECT m.merged_into, day, store, orders, spend
+		FROM moved
+		ON CONFLICT (account, day, store) DO UPDATE
+		SET orders = v.orders + excluded.orders, spend = v.spend + excluded.spend;
+
+		WITH moved AS (DELETE FROM crm.member WHERE account = m.account RETURNING *)
+		INSERT INTO crm.member AS stays (account, opened_on, home_store, tags)
+		SELECT m.merged_into, opened_on, home_store, tags
+		FROM moved
+		ON CONFLICT (account) DO UPDATE
+		SET tags = ARRAY(SELECT DISTINCT unnest(stays.tags || excluded.tags) ORDER BY 1);
+	END LOOP;
+END
+$$;
+
+-- Writes the figures of these distinct accounts, from the books and crm.visit. It skips an account that was merged
+-- meanwhile, because the entry of that merge follows. Among several stores of the last day, the lowest code counts.
+CREATE OR REPLACE FUNCTION crm.count_members(accounts uuid[], today date) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO crm.member AS m (
+		account, home_store, tier, opened_on, balance, points, has_package,
+		visits, first_visit, last_visit, last_store, spend, spend_until
+	)
+	SELECT f.*, v.*
+	FROM book.member_figures(accounts) f
+	CROSS JOIN LATERAL (
+		SELECT count(*) FILTER (WHERE store IS NOT NULL),
+			min(day) FILTER (WHERE store IS NOT NULL),
+			max(day) FILTER (WHERE store IS NOT NULL),
+			(array_agg(store) FILTER (WHERE store IS NOT NULL))[1],
+			coalesce(sum(spend) FILTER (WHERE day > today - 365), 0),
+			min(day) FILTER (WHERE day > today - 365 AND spend <> 0) + 364
+		FROM (
+			SELECT day, min(store) FILTER (WHERE orders > 0) AS store, sum(spend) AS spend
+			FROM crm.visit
+			WHERE account = f.account
+			GROUP BY day
+			ORDER BY day DESC
+		) days
+	) v
+	ON CONFLICT (account) DO UPDATE
+	SET home_store = excluded.home_store, tier = excluded.tier, opened_on = excluded.opened_on,
+		balance = excluded.balance, points = excluded.points, has_package = excluded.has_package,
+		visits = excluded.visits, first_visit = excluded.first_visit, last_visit = excluded.last_visit,
+		last_store = excluded.last_store, spend = excluded.spend, spend_until = excluded.spend_until;
+END
+$$;
+
+-- Writes the risk, the stage and the flags of these members, where they have changed. Returns an event for each new
+-- stage, except in the first load or a rebuild. A store's business day may be ahead of `today`.
+CREATE OR REPLACE FUNCTION crm.stage_members(accounts uuid[], today date)
+RETURNS crm.new_event[]
+LANGUAGE plpgsql AS $$
+DECLARE
+	f crm.follower := (SELECT x FROM crm.follower x);
+	model crm.model := (SELECT x FROM crm.model x);
+	events crm.new_event[];
+BEGIN
+	WITH risks AS MATERIALIZED (
+		SELECT m.account, m.stage AS was, m.visits, today - m.last_visit AS days,
+			crm.risk(
+				model.r, model.alpha, model.a, model.b, m.visits - 1, m.last_visit - m.first_visit,
+				greatest(today, m.last_visit) - m.first_visit
+			) AS risk,
+			coalesce(m.spend >= f.big_from, false) AS is_big,
+			(m.balance > 0 OR m.has_package)
+				AND today - coalesce(m.last_visit, m.opened_on) >= 180 AS is_dormant
+		FROM crm.member m
+		WHERE m.account = ANY (accounts)
+	),
+	changed AS (
+		UPDATE crm.member m
+		SET risk = x.risk, stage = x.stage, is_big = x.is_big, is_dormant = x.is_dormant,
+			stage_changes = m.stage_changes + (x.stage <> x.was AND NOT f.is_loading)::integer
+		FROM (SELECT *, crm.stage(visits, days, risk) AS stage FROM risks) x
+		WHERE m.account = x.account
+			AND (m.risk, m.stage, m.is_big, m.is_dormant)
+				IS DISTINCT FROM (x.risk, x.stage, x.is_big, x.is_dormant)
+		RETURNING m.account, m.stage, x.was, m.risk, m.stage_changes
+	)
+	SELECT array_agg((
+		crm.event_id(concat_ws(' ', 'stage', account, stage_changes, was, stage, today - date '1970-01-01')),
+		'member.stage_changed', now(), account, jsonb_build_object('stage', stage, 'was', was, 'risk', risk)
+	)::crm.new_event)
+	INTO events
+	FROM changed
+	WHERE stage <> was AND NOT f.is_loading;
+
+	RETURN events;
+END
+$$;
+
+-- Returns whether the books have enough for a model: 500 buyers, and 180 days since the first visit.
+CREATE OR REPLACE FUNCTION crm.has_history(today date) RETURNS boolean LANGUAGE sql STABLE AS $$
+	SELECT count(*) >= 500 AND min(first_visit) <= today - 180 FROM crm.member WHERE visits > 0
+$$;
+
+-- Saves the present risks by decile, unless this month has its predictions. Later ones come from a wrong clock.
+CREATE OR REPLACE FUNCTION crm.save_predictions(today date)
+RETURNS void
+LANGUAGE plpgsql SET work_mem = '128MB' AS $$
+BEGIN
+	DELETE FROM crm.prediction WHERE day > today AND absent IS NULL;
+	IF EXISTS (SELECT FROM crm.prediction WHERE date_trunc('month', day) = date_trunc('month', today)) THEN
+		RETURN;
+	END IF;
+
+	INSERT INTO crm.prediction (day, decile, members, risk, accounts)
+	SELECT today, decile, count(*), avg(risk), array_agg(account)
+	FROM (
+		SELECT account, risk, ntile(10) OVER (ORDER BY risk, account) AS decile
+		FROM crm.member
+		WHERE risk IS NOT NULL
+	) m
+	GROUP BY decile;
+END
+$$;
+
+-- Counts what has happened to one decile whose 90 days are over. It waits 7 more days for offline stores. Returns
+-- whether there was such a decile. OFFSET 0 makes the planner look up each account by index.
+CREATE OR REPLACE FUNCTION crm.check_prediction(today date) RETURNS boolean LANGUAGE plpgsql AS $$
+BEGIN
+	UPDATE crm.prediction p
+	SET accounts = NULL, absent = (
+		SELECT count(*)
+		FROM (
+			SELECT CASE
+				WHEN EXISTS (SELECT FROM crm.member m WHERE m.account = a OFFSET 0) THEN a
+				ELSE book.remaining_account(a)
+			END AS account
+			FROM unnest(p.accounts) a
+			OFFSET 0
+		) m
+		WHERE NOT EXISTS (
+			SELECT FROM crm.visit v
+			WHERE v.account = m.account AND v.day BETWEEN p.day + 1 AND p.day + 90 AND v.orders > 0
+			OFFSET 0
+		)
+	)
+	WHERE (day, decile) = (
+		SELECT day, decile FROM crm.prediction WHERE absent IS NULL AND day < today - 97 ORDER BY 1, 2 LIMIT 1
+	);
+	RETURN FOUND;
+END
+$$;
+
+-- Returns the items of a JSON array as texts, or null if it is no array.
+CREATE OR REPLACE FUNCTION crm.texts_of(list jsonb) RETURNS text[] LANGUAGE sql IMMUTABLE PARALLEL SAFE
+	RETURN CASE WHEN jsonb_typeof(list) = 'array' THEN ARRAY(SELECT jsonb_array_elements_text(list)) END;
+
+-- Returns whether a value is between two bounds, each of which may be null. A null value meets no bound.
+CREATE OR REPLACE FUNCTION crm.is_within(value anyelement, low anyelement, high anyelement)
+RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+	SELECT (low IS NULL OR value >= low) AND (high IS NULL OR value <= high)
+$$;
+
+-- Returns the codes of the stores in these regions.
+CREATE OR REPLACE FUNCTION crm.stores_of(regions text[]) RETURNS text[] LANGUAGE sql STABLE STRICT AS $$
+	SELECT ARRAY(SELECT store FROM book.store_status WHERE region::text = ANY (regions))
+$$;
+
+-- Returns the members of a segment that segment_read() has accepted (CR8). A member's store is that of the last visit,
+-- or else the home store. The planner inlines the call unless an argument has a subquery, so a condition on the account
+-- uses the index. OFFSET 0 makes it read the JSON once, and not for each member.
+CREATE OR REPLACE FUNCTION crm.segment_members(segment jsonb, today date)
+RETURNS SETOF crm.member
+LANGUAGE sql STABLE AS $$
+	SELECT m.*
+	FROM (
+		SELECT crm.texts_of(segment->'stage') AS stages, crm.texts_of(segment->'tier') AS tiers,
+			crm.texts_of(segment->'tags') AS tags, crm.texts_of(segment->'store') AS stores,
+			crm.stores_of(crm.texts_of(segment->'region')) AS region_stores,
+			(segment->>'big')::boolean AS is_big, (segment->>'dormant')::boolean AS is_dormant,
+			(segment#>>'{risk,min}')::float8 AS min_risk, (segment#>>'{risk,max}')::float8 AS max_risk,
+			(segment#>>'{visits,min}')::integer AS min_visits,
+			(segment#>>'{visits,max}')::integer AS max_visits,
+			today - (segment#>>'{days_since_visit,max}')::integer AS first_day,
+			today - (segment#>>'{days_since_visit,min}')::integer AS last_day,
+			(segment#>>'{spend,min}')::bigint AS min_spend, (segment#>>'{spend,max}')::bigint AS max_spend,
+			(segment#>>'{balance,min}')::bigint AS min_balance,
+			(segment#>>'{balance,max}')::bigint AS max_balance,
+			(segment#>>'{points,min}')::bigint AS min_points,
+			(segment#>>'{points,max}')::bigint AS max_points
+		OFFSET 0
+	) s
+	JOIN crm.member m
+		ON (s.stages IS NULL OR m.stage = ANY (s.stages))
+			AND (s.is_big IS NULL OR m.is_big = s.is_big)
+			AND (s.is_dormant IS NULL OR m.is_dormant = s.is_dormant)
+			AND crm.is_within(m.risk, s.min_risk, s.max_risk)
+			AND crm.is_within(m.visits, s.min_visits, s.max_visits)
+			AND crm.is_within(m.last_visit, s.first_day, s.last_day)
+			AND crm.is_within(m.spend, s.min_spend, s.max_spend)
+			AND crm.is_within(m.balance, s.min_balance, s.max_balance)
+			AND crm.is_within(m.points, s.min_points, s.max_points)
+			AND (s.tiers IS NULL OR m.tier = ANY (s.tiers))
+			AND (s.tags IS NULL OR m.tags && s.tags)
+			AND (s.stores IS NULL OR coalesce(m.last_store, m.home_store) = ANY (s.stores))
+			AND (s.region_stores IS NULL OR coalesce(m.last_store, m.home_store) = ANY (s.region_stores))
+$$;
+
+-- Returns only their accounts.
+CREATE OR REPLACE FUNCTION crm.segment_accounts(segment jsonb, today date) RETURNS SETOF uuid LANGUAGE sql STABLE AS $$
+	SELECT account FROM crm.segment_members(segment, today)
+$$;
+
+-- Returns how many members a segment has.
+CREATE OR REPLACE FUNCTION crm.count_segment(segment jsonb, today date) RETURNS bigint LANGUAGE sql STABLE AS $$
+	SELECT count(*) FROM crm.segment_members(segment, today)
+$$;
+
+-- Returns a saved segment as the API shows it.
+CREATE OR REPLACE FUNCTION crm.segment_json(s crm.segment, today date) RETURNS json LANGUAGE sql STABLE
+	RETURN json_build_object(
+		'id', s.id, 'name', s.name, 'conditions', s.conditions,
+		'member_count', crm.count_segment(s.conditions, today),
+		'saved_by', s.saved_by, 'saved_at', trib.rfc3339(s.saved_at)
+	);
+
+-- Returns a member's figures as the API shows them.
+CREATE OR REPLACE FUNCTION crm.member_json(m crm.member) RETURNS json LANGUAGE sql STABLE
+	RETURN json_build_object(
+		'account', trib.format_account(m.account), 'stage', m.stage, 'risk', m.risk,
+		'is_big', m.is_big, 'is_dormant', m.is_dormant, 'tags', m.tags, 'visit_count', m.visits,
+		'first_visit', m.first_visit, 'last_visit', m.last_visit, 'last_store', m.last_store, 'spend', m.spend
+	);

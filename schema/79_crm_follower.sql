@@ -1,0 +1,292 @@
+-- The follower, which reads the journals into events, visits and members' figures. trib-crm calls crm.follow() again
+-- and again; each call is one transaction of bounded size. docs/internals/crm/statistics.md has the design.
+--
+--   new ──> loading ──> counting ──> fitting ──> staging ──> following
+--              ^                        ^                        │
+--           clearing                    └─────── a new day ──────┘
+--              ^
+--       crm.rebuild(), in any state but `new`
+--
+--   clearing   deletes the visits                  fitting    waits for trib-crm's crm.save_model(), if a fit is due
+--   loading    reads the journals into visits      staging    writes each member's risk, stage and flags
+--   counting   writes each member's figures        following  has nothing to do but new entries
+--
+-- New entries become events in each state. From `counting` on, they also change their members at once.
+--
+-- Invariants
+--   CR2  A reader has taken each entry up to its cursor exactly once, except those in crm.skipped. The cursor commits
+--        with all that is derived from these entries, and the follower keeps nothing in memory. So a restore of the
+--        database takes the books and the follower back together.
+--   CR3  The first load and a rebuild emit no events: the reader `events` begins at the journals' heads, and a rebuild
+--        leaves its cursor alone.
+
+-- Returns at most `most` new entries and `most` repaired ones, and moves the reader's cursor past them. Short backlogs
+-- come first, so that one long journal delays no other store. `has_more` says that the call has left entries.
+CREATE OR REPLACE FUNCTION crm.take_entries(of_reader text, most integer, OUT entries crm.entry[], OUT has_more boolean)
+LANGUAGE plpgsql AS $$
+DECLARE
+	ranges crm.range[];
+	repaired crm.range[];
+BEGIN
+	SELECT array_agg((node, incarnation, after + 1, after + least(n, most - before))::crm.range)
+			FILTER (WHERE before < most),
+		coalesce(sum(n) > most, false)
+	INTO ranges, has_more
+	FROM (
+		SELECT *, (sum(n) OVER (ORDER BY n, node, incarnation) - n)::bigint AS before
+		FROM (
+			SELECT h.node, h.incarnation, coalesce(c.seq, 0) AS after, h.seq - coalesce(c.seq, 0) AS n
+			FROM book.journal_heads() h
+			LEFT JOIN crm.cursor c
+				ON c.reader = of_reader AND c.node = h.node AND c.incarnation = h.incarnation
+			WHERE h.seq > coalesce(c.seq, 0)
+		) backlog
+	) ordered;
+
+	WITH gone AS (
+		DELETE FROM crm.skipped
+		WHERE reader = of_reader AND (node, incarnation, seq) IN (
+			SELECT node, incarnation, seq FROM crm.skipped WHERE reader = of_reader
+			EXCEPT
+			SELECT * FROM book.quarantined_entries()
+			ORDER BY 1, 2, 3
+			LIMIT most
+		)
+		RETURNING node, incarnation, seq
+	)
+	SELECT array_agg((node, incarnation, seq, seq)::crm.range), has_more OR count(*) = most
+	INTO repaired, has_more
+	FROM gone;
+
+	IF ranges IS NULL AND repaired IS NULL THEN
+		RETURN;
+	END IF;
+	entries := ARRAY(SELECT e FROM book.entries(repaired || ranges, of_reader = 'events') e);
+
+	INSERT INTO crm.cursor (reader, node, incarnation, seq)
+	SELECT of_reader, node, incarnation, to_seq
+	FROM unnest(ranges)
+	ON CONFLICT (reader, node, incarnation) DO UPDATE
+	SET seq = excluded.seq;
+
+	INSERT INTO crm.skipped (reader, node, incarnation, seq)
+	SELECT of_reader, node, incarnation, seq
+	FROM unnest(entries)
+	WHERE is_quarantined;
+END
+$$;
+
+-- Adds entries to the visits, and carries out their merges. A merge is an entry card_changed. The order by key keeps
+-- the first load's writes to the index close together.
+CREATE OR REPLACE FUNCTION crm.add_visits(entries crm.entry[]) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO crm.visit AS v (account, day, store, orders, spend)
+	SELECT account, day, store, sum(orders), sum(spend)
+	FROM unnest(entries)
+	WHERE day IS NOT NULL
+	GROUP BY account, day, store
+	ORDER BY account, day, store
+	ON CONFLICT (account, day, store) DO UPDATE
+	SET orders = v.orders + excluded.orders, spend = v.spend + excluded.spend;
+
+	PERFORM crm.merge_members(ARRAY(SELECT DISTINCT account FROM unnest(entries) WHERE kind = 'card_changed'));
+END
+$$;
+
+-- Begins `staging`, and finds the top tenth once a day. The caller has locked crm.follower.
+CREATE OR REPLACE FUNCTION crm.begin_staging(today date) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	UPDATE crm.follower
+	SET state = 'staging', after = NULL, day = today, big_from = CASE
+		WHEN day = today THEN big_from
+		ELSE (SELECT percentile_disc(0.1) WITHIN GROUP (ORDER BY spend DESC) FROM crm.member WHERE spend > 0)
+	END;
+END
+$$;
+
+-- Goes to `fitting` if a fit is due, and otherwise on to `staging`. The caller has locked crm.follower.
+CREATE OR REPLACE FUNCTION crm.begin_day(today date) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	IF EXISTS (SELECT FROM crm.model WHERE fitted_on BETWEEN today - 6 AND today) THEN
+		PERFORM crm.begin_staging(today);
+	ELSIF crm.has_history(today) THEN
+		UPDATE crm.follower SET state = 'fitting';
+	ELSE
+		DELETE FROM crm.model;
+		PERFORM crm.begin_staging(today);
+	END IF;
+END
+$$;
+
+-- Ends `fitting` with a new model, or with the old one if `fitted.r` is null. Does nothing in another state, as after a
+-- restore. Locks crm.follower.
+CREATE OR REPLACE FUNCTION crm.save_model(fitted crm.model) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	LOCK TABLE crm.follower IN SHARE ROW EXCLUSIVE MODE;
+	IF (SELECT state FROM crm.follower) <> 'fitting' THEN
+		RETURN;
+	END IF;
+	IF fitted.r IS NOT NULL THEN
+		DELETE FROM crm.model;
+		INSERT INTO crm.model SELECT fitted.*;
+	END IF;
+	PERFORM crm.begin_staging(fitted.fitted_on);
+END
+$$;
+
+-- Does a step of `counting`. A member that the books do not have loses its row.
+CREATE OR REPLACE FUNCTION crm.count_next(after uuid, today date) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	accounts uuid[] := ARRAY(SELECT book.next_accounts(after, 5000));
+	last uuid := accounts[5000];
+BEGIN
+	PERFORM crm.count_members(accounts, today);
+
+	-- An account that was merged a moment ago keeps its row and tags until the entry of the merge is taken.
+	DELETE FROM crm.member m
+	WHERE m.account BETWEEN coalesce(count_next.after, '00000000-0000-0000-0000-000000000000')
+			AND coalesce(last, 'ffffffff-ffff-ffff-ffff-ffffffffffff')
+		AND CASE
+			WHEN m.account IN (SELECT unnest(accounts)) OR m.account = count_next.after THEN false
+			ELSE NOT EXISTS (SELECT FROM book.member_figures(ARRAY[book.remaining_account(m.account)]))
+		END;
+
+	UPDATE crm.follower SET after = last;
+	IF last IS NULL THEN
+		PERFORM crm.begin_day(today);
+	END IF;
+END
+$$;
+
+-- Does a step of `staging`, and returns its events. Only members with a sale that is now a year old are counted again.
+CREATE OR REPLACE FUNCTION crm.stage_next(after uuid, today date) RETURNS crm.new_event[] LANGUAGE plpgsql AS $$
+DECLARE
+	accounts uuid[];
+	aged uuid[];
+	events crm.new_event[];
+BEGIN
+	SELECT array_agg(account ORDER BY account), array_agg(account) FILTER (WHERE spend_until < today)
+	INTO accounts, aged
+	FROM (
+		SELECT account, spend_until
+		FROM crm.member
+		WHERE account >= coalesce(after, '00000000-0000-0000-0000-000000000000')
+			AND account IS DISTINCT FROM after
+		ORDER BY account
+		LIMIT 5000
+	) m;
+
+	PERFORM crm.count_members(aged, today);
+	events := crm.stage_members(accounts, today);
+
+	UPDATE crm.follower SET after = accounts[5000];
+	IF accounts[5000] IS NULL THEN
+		PERFORM crm.save_predictions(today);
+		UPDATE crm.follower SET state = 'following', is_loading = false;
+	END IF;
+	RETURN events;
+END
+$$;
+
+-- Does one step at the time `now`. Returns the state after it, whether more is to be done at once, and how many events
+-- it has emitted. `with_chores` also carries out erasures, and deletes old events. Locks crm.follower against other
+-- writers, because the last statement of a killed trib-crm may still be running. A step that finds nothing writes
+-- nothing.
+--
+-- The planner knows nothing about the arrays and little about the growing tables, so the settings keep it to indexes.
+CREATE OR REPLACE FUNCTION crm.follow(
+	now timestamptz, with_chores boolean, OUT state text, OUT has_more boolean, OUT n_events integer
+)
+LANGUAGE plpgsql SET jit = off SET work_mem = '64MB' SET enable_seqscan = off AS $$
+DECLARE
+	today date := book.day_of(now);
+	f crm.follower;
+	taken record;
+	accounts uuid[];
+	events crm.new_event[];
+BEGIN
+	LOCK TABLE crm.follower IN SHARE ROW EXCLUSIVE MODE;
+	SELECT * INTO f FROM crm.follower;
+
+	IF f.state = 'new' THEN
+		-- One statement, so that the heads and the quarantine are of the same moment.
+		WITH heads AS (INSERT INTO crm.cursor SELECT 'events', * FROM book.journal_heads())
+		INSERT INTO crm.skipped SELECT 'events', * FROM book.quarantined_entries();
+		PERFORM crm.follow_erasures();
+		UPDATE crm.follower SET state = 'loading';
+	END IF;
+
+	-- The visits are taken after the events, so an event's member is normally up to date when the event appears.
+	taken := crm.take_entries('events', 2000);
+	has_more := taken.has_more;
+	events := ARRAY(
+		SELECT (event_id, 'entry.' || kind, at, account, data)::crm.new_event
+		FROM unnest(taken.entries)
+		WHERE event_id IS NOT NULL
+		ORDER BY node, incarnation, seq
+	);
+
+	IF f.state = 'clearing' THEN
+		DELETE FROM crm.visit WHERE ctid = ANY (ARRAY(SELECT ctid FROM crm.visit LIMIT 200000));
+		IF NOT FOUND THEN
+			UPDATE crm.follower SET state = 'loading';
+		END IF;
+	ELSIF f.state IN ('new', 'loading') THEN
+		taken := crm.take_entries('visits', 25000);
+		PERFORM crm.add_visits(taken.entries);
+		UPDATE crm.follower SET state = 'counting', after = NULL WHERE NOT taken.has_more;
+	ELSE
+		taken := crm.take_entries('visits', 2000);
+		has_more := has_more OR taken.has_more;
+		IF taken.entries IS NOT NULL THEN
+			accounts := ARRAY(SELECT DISTINCT account FROM unnest(taken.entries) WHERE NOT is_quarantined);
+			PERFORM crm.add_visits(taken.entries);
+			PERFORM crm.count_members(accounts, today);
+			events := events || crm.stage_members(accounts, today);
+		END IF;
+	END IF;
+
+	IF f.state = 'counting' THEN
+		PERFORM crm.count_next(f.after, today);
+	ELSIF f.state = 'staging' THEN
+		events := events || crm.stage_next(f.after, today);
+	ELSIF f.state = 'following' AND today < f.day THEN
+		-- The clock was ahead, so sales may have left the spend too early.
+		UPDATE crm.follower SET state = 'counting';
+	ELSIF f.state = 'following' AND today > f.day THEN
+		PERFORM crm.begin_day(today);
+	ELSIF f.state = 'following' THEN
+		has_more := crm.check_prediction(today) OR has_more;
+	END IF;
+
+	IF with_chores THEN
+		events := events || crm.follow_erasures();
+		DELETE FROM crm.event
+		WHERE no = ANY (ARRAY(
+			SELECT no FROM crm.event WHERE no < crm.oldest_event_no() ORDER BY no LIMIT 10000
+		));
+	END IF;
+
+	PERFORM crm.emit_events(events);
+	n_events := cardinality(events);
+	state := (SELECT x.state FROM crm.follower x);
+	has_more := has_more OR state NOT IN ('following', 'fitting');
+END
+$$;
+
+-- Makes the follower derive all visits and figures again. The members keep their rows meanwhile. Locks crm.follower.
+CREATE OR REPLACE FUNCTION crm.rebuild() RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	LOCK TABLE crm.follower IN SHARE ROW EXCLUSIVE MODE;
+	UPDATE crm.follower SET state = 'clearing', is_loading = true WHERE state <> 'new';
+	DELETE FROM crm.cursor WHERE reader = 'visits';
+	DELETE FROM crm.skipped WHERE reader = 'visits';
+END
+$$;
+
+-- Returns how many booked entries the visits still lack.
+CREATE OR REPLACE FUNCTION crm.backlog() RETURNS bigint LANGUAGE sql STABLE AS $$
+	SELECT coalesce(sum(h.seq - coalesce(c.seq, 0)), 0)::bigint
+	FROM book.journal_heads() h
+	LEFT JOIN crm.cursor c ON c.reader = 'visits' AND c.node = h.node AND c.incarnation = h.incarnation
+$$;

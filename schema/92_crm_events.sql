@@ -1,0 +1,73 @@
+-- The events of the feed, and forgetting a member.
+--
+-- Invariants
+--   CR4  An event's `id` depends only on its cause, so it survives a restore. Its `no` is at least the time in
+--        microseconds, and events commit in the order of `no`. So a reader's cursor misses nothing, and survives a
+--        restore too.
+
+-- Returns the id of an event whose cause this text names.
+CREATE OR REPLACE FUNCTION crm.event_id(cause text) RETURNS text LANGUAGE sql STABLE
+	RETURN encode(substr(sha256(convert_to(cause, 'UTF8')), 1, 16), 'hex');
+
+-- Appends events in the array's order, except those whose id the feed has. Locks crm.event_head until the transaction
+-- ends, so call it last. The numbers come from PostgreSQL's clock.
+CREATE OR REPLACE FUNCTION crm.emit_events(events crm.new_event[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	n integer := coalesce(cardinality(events), 0);
+	previous bigint;
+BEGIN
+	IF n = 0 THEN
+		RETURN;
+	END IF;
+
+	UPDATE crm.event_head
+	SET no = greatest(no, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - 1) + n
+	RETURNING no - n INTO previous;
+
+	INSERT INTO crm.event (no, id, type, at, account, data)
+	SELECT previous + e.ordinality, e.id, e.type, e.at, e.account, e.data
+	FROM unnest(events) WITH ORDINALITY e
+	ON CONFLICT (id) DO NOTHING;
+END
+$$;
+
+-- Returns the `no` below which events are deleted: that of 30 days ago.
+CREATE OR REPLACE FUNCTION crm.oldest_event_no() RETURNS bigint LANGUAGE sql STABLE
+	RETURN (extract(epoch FROM now() - interval '720 hours') * 1000000)::bigint;
+
+-- Deletes what `crm` has about these members beyond the books' own figures (CR6).
+CREATE OR REPLACE FUNCTION crm.forget(accounts uuid[]) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	UPDATE crm.member SET tags = '{}' WHERE account = ANY (accounts) AND tags <> '{}';
+	DELETE FROM crm.outbox WHERE account = ANY (accounts);
+END
+$$;
+
+-- Carries out the erasures that are new in the books, for each account and all its kin. Returns their events.
+CREATE OR REPLACE FUNCTION crm.follow_erasures() RETURNS crm.new_event[] LANGUAGE plpgsql AS $$
+DECLARE
+	remaining uuid[];
+	events crm.new_event[];
+BEGIN
+	WITH noted AS (
+		INSERT INTO crm.erasure (account, at)
+		SELECT b.account, b.at
+		FROM book.erasures() b
+		WHERE NOT EXISTS (SELECT FROM crm.erasure e WHERE e.account = b.account AND e.at = b.at)
+		ON CONFLICT (account) DO UPDATE
+		SET at = excluded.at
+		RETURNING account, at
+	)
+	SELECT array_agg(book.remaining_account(account)), array_agg((
+		crm.event_id(concat_ws(' ', 'forgotten', account, extract(epoch FROM at))),
+		'member.forgotten', coalesce(nullif(at, 'epoch'), now()), account, '{}'
+	)::crm.new_event)
+	INTO remaining, events
+	FROM noted;
+
+	IF remaining IS NOT NULL THEN
+		PERFORM crm.forget(remaining || ARRAY(SELECT account FROM book.merges(remaining)));
+	END IF;
+	RETURN events;
+END
+$$;
