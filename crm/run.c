@@ -14,6 +14,8 @@
 #include "common/io/log.h"
 #include "common/io/service.h"
 #include "crm/io/api/routes.h"
+#include "crm/io/events/revoked.h"
+#include "crm/io/events/webhooks.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/instance.h"
 #include "crm/io/messages/channels.h"
@@ -40,6 +42,7 @@ static void on_ready(struct crmd *d)
 {
 	sender_wake(d);
 	follower_wake(d);
+	webhooks_wake(d);
 }
 
 /* ---- start ---- */
@@ -176,7 +179,7 @@ int crmd_run(const struct config *c)
 	const char *postgres = config_string(c, "crm", "postgres");
 
 	if (begin(c) < 0 || lock_data_dir() < 0 || read_credentials() < 0 || start_messages() < 0 ||
-	    start_http(c) < 0 ||
+	    revoked_load(&crm) < 0 || webhooks_load_key(&crm) < 0 || start_http(c) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm", SESSION, &crm.db) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm batch", BATCH_SESSION, &crm.batch) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm reads", SESSION, &crm.reader) < 0 ||

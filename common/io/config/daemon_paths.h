@@ -25,6 +25,7 @@
 #define USERS_FILE "users" /* HQ's: it has verifiers of passwords */
 #define CONTACT_KEY_FILE "contacts.key" /* trib-crm's: the key of its contacts' hashes */
 #define HQ_TOKEN_FILE "hq.token" /* trib-crm's: its token at HQ, and the key of HQ's calls to it */
+#define WEBHOOK_KEY_FILE "webhook.key" /* trib-crm's: the secrets of webhooks are derived from it */
 #define SPOOL_FILE "spool.db" /* a relay's */
 #define DIRECTORY_FILE "directory" /* of a relay: it has verifiers of passwords */
 #define CHAIN_KEYS_FILE "chain.keys" /* a store's, like the next two */

@@ -107,6 +107,23 @@ static bool is_from_hq(const struct crmd *d, const struct http_request *req)
 	       len == sizeof(key) && sodium_memcmp(key, d->credentials.key, sizeof(key)) == 0;
 }
 
+/* PostgreSQL would raise an error for an argument that is not UTF-8. */
+static bool is_match(const struct route *r, const struct http_request *req, struct http_match *ret)
+{
+	bool matches;
+
+	memset(ret, 0, sizeof(*ret));
+	matches = strcmp(r->method, http_method(req)) == 0 &&
+		  http_path_match(http_path(req), r->pattern, ret);
+	for (size_t i = 0; matches && i < HTTP_MATCH_MAX; i++) {
+		json_t *text = json_string(ret->arg[i]);
+
+		matches = text != NULL;
+		json_decref(text);
+	}
+	return matches;
+}
+
 void api_on_request(void *ctx, struct http_request *req)
 {
 	struct crmd *d = ctx;
@@ -115,8 +132,7 @@ void api_on_request(void *ctx, struct http_request *req)
 
 	if (monitor_on_request(&d->monitor, req))
 		return;
-	while (r->method != NULL && (strcmp(r->method, http_method(req)) != 0 ||
-				     !http_path_match(http_path(req), r->pattern, &m)))
+	while (r->method != NULL && !is_match(r, req, &m))
 		r++;
 	http_set_known(req, is_from_hq(d, req));
 	if (!is_from_hq(d, req))

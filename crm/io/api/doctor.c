@@ -3,6 +3,7 @@
 
 #include "common/io/doctor/daemons.h"
 #include "crm/io/api/routes.h"
+#include "crm/io/events/webhooks.h"
 #include "crm/io/instance.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/messages/sender.h"
@@ -43,6 +44,16 @@ static void check_messages(json_t *f, const struct crmd *d)
 	json_decref(channels);
 }
 
+static void check_webhooks(json_t *f)
+{
+	if (*webhooks_failing() != '\0')
+		doctor_add(f, DOCTOR_WARNING, "crm", "crm_webhooks_failing", "{s:s}", "names",
+			   webhooks_failing());
+	if (*webhooks_disabled() != '\0')
+		doctor_add(f, DOCTOR_WARNING, "crm", "crm_webhooks_disabled", "{s:s}", "names",
+			   webhooks_disabled());
+}
+
 void api_examine(struct crmd *d, struct http_request *req, const struct http_match *m)
 {
 	json_t *f = json_array();
@@ -53,6 +64,7 @@ void api_examine(struct crmd *d, struct http_request *req, const struct http_mat
 	if (instance_trouble() == NULL && follower_trouble() != NULL)
 		doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_not_following", "{s:o?}", "detail",
 			   json_string(follower_trouble()));
+	check_webhooks(f);
 	(void)doctor_check_secrets(f, d->data_dir, daemon_crm.secrets);
 	api_reply(req, 200, json_pack("{s:o}", "findings", f));
 }
@@ -75,6 +87,7 @@ static void measure(void *ctx, struct metrics *m)
 		      sender_obstacle() != NULL, 0);
 	channels_measure(m);
 	follower_measure(m);
+	webhooks_measure(m);
 	http_server_measure(&d->http, 1, m);
 }
 

@@ -12,6 +12,22 @@
 	X("too_many_tags", 409, \
 	  "每位会员最多 20 个标签，请先移除一个。", \
 	  "A member can have at most 20 tags; remove one first.") \
+	X("reader_unknown", 401, \
+	  "此调用需要事件订阅方的令牌，可用 tribctl reader add 生成。", \
+	  "This call needs the token of a reader of the feed. tribctl reader add makes one.") \
+	X("cursor_expired", 410, \
+	  "事件只保留 30 天，该游标之后的事件可能已被删除。请先通过报表核对，再不带 after 重新读取。", \
+	  "Events are kept for 30 days, so some after this cursor may be gone. Reconcile by the reports, " \
+	  "and read again without after.") \
+	X("name_taken", 409, \
+	  "该名称已被使用，请换一个名称，或先删除原有的。", \
+	  "This name is in use. Choose another one, or remove the old one first.") \
+	X("too_many_webhooks", 409, \
+	  "最多只能有 20 个 Webhook 地址，请先删除一个。", \
+	  "A chain may have 20 webhook endpoints. Remove one first.") \
+	X("replay_out_of_range", 409, \
+	  "只能从最近 30 天内的某个时间起重发。", \
+	  "A replay must begin within the last 30 days.") \
 	X("crm_unavailable", 503, \
 	  "客户关系服务 trib-crm 暂时不可用，请稍后重试。tribctl doctor 会说明原因。", \
 	  "trib-crm is not available; try again in a moment. tribctl doctor says why.") \

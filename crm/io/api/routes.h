@@ -34,6 +34,16 @@ struct route {
 	X("POST", "/v1/crm/segments/{}/remove", api_remove_segment) \
 	X("GET", "/v1/crm/accounts/{}", api_show_figures) \
 	X("POST", "/v1/crm/accounts/{}/tags", api_change_tags) \
+	X("GET", "/v1/events", api_read_events) \
+	X("GET", "/v1/crm/readers", api_list_readers) \
+	X("POST", "/v1/crm/readers", api_add_reader) \
+	X("POST", "/v1/crm/readers/{}/remove", api_remove_reader) \
+	X("GET", "/v1/crm/webhooks", api_list_webhooks) \
+	X("POST", "/v1/crm/webhooks", api_add_webhook) \
+	X("POST", "/v1/crm/webhooks/{}/remove", api_remove_webhook) \
+	X("POST", "/v1/crm/webhooks/{}/rotate", api_rotate_secret) \
+	X("POST", "/v1/crm/webhooks/{}/replay", api_replay_webhook) \
+	X("GET", "/v1/crm/webhooks/{}/deliveries", api_list_deliveries) \
 	X("GET", "/v1/crm/status", api_show_status)
 /* clang-format on */
 

@@ -190,6 +190,16 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/proposals/{}", api_show_proposal, 0, 0) \
 	X("POST", "/v1/proposals/{}/approve", api_approve, RIGHT_APPROVE, ROUTE_UNVERIFIED) \
 	X("POST", "/v1/proposals/{}/reject", api_reject, RIGHT_PROPOSE, ROUTE_ADMIN | ROUTE_UNVERIFIED) \
+	X("GET", "/v1/events", api_forward_to_crm, 0, ROUTE_OPEN) \
+	X("GET", "/v1/crm/readers", api_forward_to_crm, RIGHT_BOOKS, 0) \
+	X("POST", "/v1/crm/readers", api_forward_to_crm, RIGHT_BOOKS | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/crm/readers/{}/remove", api_forward_to_crm, RIGHT_BOOKS | RIGHT_APPROVE, ROUTE_UNVERIFIED) \
+	X("GET", "/v1/crm/webhooks", api_forward_to_crm, RIGHT_BOOKS, 0) \
+	X("POST", "/v1/crm/webhooks", api_forward_to_crm, RIGHT_BOOKS | RIGHT_APPROVE, 0) \
+	X("POST", "/v1/crm/webhooks/{}/remove", api_forward_to_crm, RIGHT_BOOKS | RIGHT_APPROVE, ROUTE_UNVERIFIED) \
+	X("POST", "/v1/crm/webhooks/{}/rotate", api_forward_to_crm, RIGHT_BOOKS | RIGHT_APPROVE, ROUTE_UNVERIFIED) \
+	X("POST", "/v1/crm/webhooks/{}/replay", api_forward_to_crm, RIGHT_BOOKS | RIGHT_APPROVE, 0) \
+	X("GET", "/v1/crm/webhooks/{}/deliveries", api_forward_to_crm, RIGHT_BOOKS, 0) \
 	X("POST", "/v1/crm/enroll", api_enroll_crm, RIGHT_STORES | RIGHT_APPROVE, 0) \
 	X("POST", "/v1/crm/token", api_give_crm_token, 0, ROUTE_OPEN | ROUTE_READS) \
 	X("POST", "/v1/crm/revoke", api_revoke_crm, RIGHT_STORES | RIGHT_APPROVE, ROUTE_UNVERIFIED) \

@@ -142,7 +142,7 @@ class Daemon(HqCase):
             if op.spec["x-rights"] == ["crm"]:
                 self.expect("forbidden", "boss", call)
                 self.expect("forbidden", "admin", call)
-            elif op.spec.get("security", ["token"]) == ["token"]:
+            elif "security" not in op.spec:
                 self.expect("forbidden", "crm", call)
         self.expect("wrong_password", None, "POST session", {"user": "(crm)", "password": self.tokens["crm"]})
 

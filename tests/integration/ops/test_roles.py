@@ -17,10 +17,12 @@ ROLES = {"finance": "财务", "operations": "运营", "rule_author": "规则编�
          "regional_manager": "区域经理", "auditor": "审计", "admin": "管理员令牌"}
 WORDS = {"done": "可以", "proposes": "申请", "–": "–"}
 CONFIRMED = {"yes": True, **WHY}
+WEBHOOK = {"url": "https://127.0.0.1/", "types": ["member.forgotten"]}
 ACTIONS = []
 OWN_CALLS = {"acceptInvitation", "signIn", "beginTotp", "confirmTotp", "renewToken"}  # of every role
-# Only trib-crm makes these calls. test_crm_daemon.py shows that no user can.
-CRM_CALLS = {"giveCrmToken", *(op.name for op in HQ.operations.values() if op.spec["x-rights"] == ["crm"])}
+# Only trib-crm and the feed's readers make these calls. The tests in crm/ show that no user can.
+CRM_CALLS = {"giveCrmToken", "readEvents",
+             *(op.name for op in HQ.operations.values() if op.spec["x-rights"] == ["crm"])}
 MONTHS = itertools.count(2000)  # each proposal needs a month of its own
 
 
@@ -386,6 +388,21 @@ def _(_case):
     return ["GET crm/status"]
 
 
+@action("List webhooks and the feed's readers", "查看 Webhook 和事件订阅方")
+def _(case):
+    name = f"listed-{next(case.numbers)}"
+    case.expect(200, "boss", "POST crm/webhooks", {"name": name, **WEBHOOK})
+    return ["GET crm/readers", "GET crm/webhooks", f"GET crm/webhooks/{name}/deliveries"]
+
+
+@action("Add, change or remove them", "添加、修改或删除 Webhook 和事件订阅方")
+def _(case):
+    return [("POST crm/readers", {"name": "erp"}), "POST crm/readers/erp/remove",
+            ("POST crm/webhooks", {"name": "erp", **WEBHOOK}), "POST crm/webhooks/erp/rotate",
+            ("POST crm/webhooks/erp/replay", {"from": "2001-01-01"}, "replay_out_of_range"),
+            "POST crm/webhooks/erp/remove"]
+
+
 @action("Approve or reject", "批准或驳回")
 def _(case):
     return [(f"POST proposals/{case.expect(201, 'boss', 'POST proposals', closing(case))['id']}/{verb}", WHY)
@@ -486,5 +503,5 @@ class Roles(HqCase):
 
     def test_an_unauthenticated_client_gets_only_what_is_open(self):
         for op in HQ.operations.values():
-            if op.spec.get("security") != []:
+            if "security" not in op.spec:
                 self.expect("unauthorized", "guess", f"{op.method} {re.sub(r'{[^/]+}', '1', op.path[4:])}")
