@@ -1,4 +1,4 @@
--- schema: 7e5e34cb082b6f8d89bea8b9407ffb5a4482423c5661ab07c2a82fd568fd0929
+-- schema: 0baacb00c356d6035a4f10eafb9e2f6d8cabd30aa8b8bd559caecd7b81f3d306
 -- What trib-crm derives from the books: events, visits, members' figures, the model of risk, and saved segments.
 -- docs/internals/crm/statistics.md has the design.
 

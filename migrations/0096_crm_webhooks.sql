@@ -1,4 +1,4 @@
--- schema: b58d6eb567311c9f99f678e71c15ae06499f092ea985e26528d76e80f52c03c1
+-- schema: 29ac19a09a35ea79f4aff286b1735c6f7bc1c84679d8840a81f7ef33a7b4661a
 -- Readers of the event feed, and webhook endpoints. docs/internals/crm/events.md has the design.
 
 CREATE TABLE crm.reader (

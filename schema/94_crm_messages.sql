@@ -8,6 +8,9 @@
 --
 -- `policy` has the hours and caps: {"marketing": [9, 20], "service": [8, 21], "per_day": 1, "per_30_days": 4}.
 -- `capacity` says how many more messages each channel may begin: {"sms": 100, "mail": 8, "wechat": 0}.
+--
+-- A campaign fills the outbox faster than PostgreSQL renews its statistics, so enable_seqscan is off where a plan for a
+-- small table would read all rows. What runs for each message is in PL/pgSQL, which keeps its plans.
 
 -- Returns whether a class may be sent at this time.
 CREATE OR REPLACE FUNCTION crm.is_in_hours(class text, at timestamptz, policy jsonb)
@@ -25,14 +28,18 @@ CREATE OR REPLACE FUNCTION crm.is_year_wrong(at timestamptz) RETURNS boolean LAN
 -- Returns why values do not fit a template's parameters, or null. The sender supplies a missing `name`.
 CREATE OR REPLACE FUNCTION crm.parameter_obstacle(definition jsonb, given jsonb)
 RETURNS text
-LANGUAGE sql IMMUTABLE AS $$
-	SELECT min(CASE
-		WHEN given->>key IS NULL THEN CASE WHEN key <> 'name' THEN 'missing_parameter' END
-		WHEN given->>key ~ '[\u0001-\u001f\u007f-\u009f]' THEN 'bad_parameter'
-		WHEN given->>key ~* '://|[a-z0-9]\.[a-z]{2}' THEN 'link_parameter'
-		WHEN char_length(given->>key) > value::integer THEN 'long_parameter'
-	END)
-	FROM jsonb_each(definition->'parameters')
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+	RETURN (
+		SELECT min(CASE
+			WHEN given->>key IS NULL THEN CASE WHEN key <> 'name' THEN 'missing_parameter' END
+			WHEN given->>key ~ '[\u0001-\u001f\u007f-\u009f]' THEN 'bad_parameter'
+			WHEN given->>key ~* '://|[a-z0-9]\.[a-z]{2}' THEN 'link_parameter'
+			WHEN char_length(given->>key) > value::integer THEN 'long_parameter'
+		END)
+		FROM jsonb_each(definition->'parameters')
+	);
+END
 $$;
 
 -- Copies a part of the file opt-outs, if it begins the file or follows what was copied before. Returns how many bytes
@@ -65,8 +72,11 @@ $$;
 
 -- Records what became of attempts: [{"id", "outcome", "code"}], with the outcomes of crm/io/providers/provider.h.
 -- Only a definite refusal leads to a retry or to the next channel (CR14). A required message is also repeated after an
--- unknown outcome, until its fifth attempt. Retries wait 1, 2, 4, ... minutes, and at most about an hour.
-CREATE OR REPLACE FUNCTION crm.finish_messages(results jsonb, at timestamptz) RETURNS void LANGUAGE sql AS $$
+-- unknown outcome, until its fifth attempt. Retries wait 1, 2, 4, ... minutes, and at most about an hour. The settings
+-- make each join a lookup by id.
+CREATE OR REPLACE FUNCTION crm.finish_messages(results jsonb, at timestamptz)
+RETURNS void
+LANGUAGE sql SET enable_seqscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
 	WITH judged AS (
 		SELECT o.id, r.outcome, r.code, next_channel,
 			CASE
@@ -78,10 +88,9 @@ CREATE OR REPLACE FUNCTION crm.finish_messages(results jsonb, at timestamptz) RE
 		FROM jsonb_to_recordset(results) r(id bigint, outcome text, code text)
 		JOIN crm.outbox o ON o.id = r.id
 		CROSS JOIN LATERAL (
-			SELECT o.channels[array_position(o.channels, o.channel) + 1]
-			WHERE r.outcome = 'refused'
-			UNION ALL
-			SELECT NULL WHERE r.outcome <> 'refused'
+			SELECT CASE r.outcome
+				WHEN 'refused' THEN o.channels[array_position(o.channels, o.channel) + 1]
+			END
 		) n(next_channel)
 	)
 	UPDATE crm.outbox o
@@ -103,7 +112,7 @@ $$;
 -- no attempt open, so a message in the state `sending` is left from a crash. Returns whether there was a restore.
 CREATE OR REPLACE FUNCTION crm.prepare_sending(at timestamptz, noted_send_us bigint, is_idle boolean)
 RETURNS boolean
-LANGUAGE plpgsql AS $$
+LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
 	was_restored boolean;
 BEGIN
@@ -138,7 +147,7 @@ $$;
 -- Returns the next messages to send, all of the most urgent class that has any. It changes nothing.
 CREATE OR REPLACE FUNCTION crm.due_messages(at timestamptz, policy jsonb, capacity jsonb, classes text[])
 RETURNS TABLE (id bigint, account uuid, class text, to_previous boolean)
-LANGUAGE plpgsql STABLE AS $$
+LANGUAGE plpgsql STABLE SET enable_seqscan = off AS $$
 DECLARE
 	its_class text;
 BEGIN
@@ -188,7 +197,7 @@ BEGIN
 			SELECT FROM crm.outbox o
 			WHERE o.recipient = hashes[1] AND o.sent_at > m.created_at - interval '3 days'
 				AND o.state IN ('sending', 'sent', 'unknown') AND o.tested_by IS NULL
-				AND o.account <> m.account AND o.template = m.template
+				AND o.account IS DISTINCT FROM m.account AND o.template = m.template
 				AND o.campaign IS NOT DISTINCT FROM m.campaign
 				AND (m.class = 'marketing' OR o.parameters IS NOT DISTINCT FROM m.parameters)
 		) THEN 'duplicate'
@@ -230,7 +239,7 @@ CREATE OR REPLACE FUNCTION crm.claim_messages(
 RETURNS TABLE (
 	message_id bigint, its_channel text, reference text, form jsonb, given jsonb, name_max integer, send_us bigint
 )
-LANGUAGE plpgsql AS $$
+LANGUAGE plpgsql SET enable_seqscan = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
 	c record;
 	m crm.outbox;
