@@ -11,12 +11,15 @@ import pathlib
 import secrets
 import signal
 import subprocess
+import tempfile
 import time
 import urllib.request
 
+import pytest
+
 from harness import http, wait_until
 from message_case import CONSENT, NOTE, NOTICE, OFFER, PUBLIC_URL, MessageCase
-from message_providers import SIGN_NAME
+from message_providers import SIGN_NAME, Providers
 
 SENT, OPTED_OUT = ("sent", None), ("skipped", "opted_out")
 AUDIENCE = int(os.environ.get("TRIB_MESSAGES", 1200))
@@ -342,6 +345,17 @@ class Sending(MessageCase):
                              ("email", "a>@b.cn"), ("email", "a@b"), ("email", "a"), ("wechat", "a b")):
             self.assertEqual(self.call("POST", path, {field: value, "reason": "x"})[1]["error"]["param"], field)
 
+    def test_forgetting_a_member_deletes_the_messages_and_keeps_the_opt_out(self):
+        member = self.member()
+        campaign = self.queue([member])
+        self.wait_states(campaign, SENT)
+        self.reply({"mobile": member["phone"], "text": "TD"})
+
+        self.chain.tribctl("member", "forget", member["account"], "--reason", "asked")
+
+        self.wait_states(campaign)
+        self.assertEqual(self.send([self.member(phone=member["phone"])]), [OPTED_OUT])
+
     def test_marketing_cannot_use_the_last_quarter_of_the_quota_and_gets_no_contact_without_consent(self):
         member = self.member(consent=None)
         used = int(self.chain.sql("SELECT coalesce(sum(amount), 0) FROM trib.quota_use WHERE quota = 'contacts'")[0][0])
@@ -380,8 +394,9 @@ class Sending(MessageCase):
                 self.assertEqual([path for path, text in texts.items() if form in text], [], secret)
 
 
+@pytest.mark.slow(seconds=20)
 class Crashes(MessageCase):
-    """With Tencent Cloud."""
+    """Crashes, restores and broken surroundings, with Tencent Cloud."""
 
     sms_provider = "tencent"
 
@@ -409,6 +424,57 @@ class Crashes(MessageCase):
         self.assertEqual(self.count(member), 0)
         self.providers.write_keys(crm["data"])
         self.wait_states(campaign, SENT)
+
+    def test_a_mail_server_with_an_untrusted_certificate_gets_nothing(self):
+        member, trusted = self.member(email="tls@example.com"), self.providers.tls
+        self.providers.tls = Providers(self.enterContext(tempfile.TemporaryDirectory())).tls
+
+        campaign = self.queue([member], channels=["mail"])
+
+        self.wait_states(campaign, ("queued", "unreachable"))
+        self.assertEqual(self.providers.received(member["email"]), [])
+        self.providers.tls = trusted
+        self.wait_states(campaign, SENT)
+
+    def test_a_provider_that_loses_20_responses_in_a_row_is_paused(self):
+        members = self.members([{}] * 20)
+        self.providers.faults.update({member["phone"]: "lose" for member in members})
+
+        states = self.send(members)
+
+        self.assertEqual((set(states), self.channel("sms")), ({("unknown", "no_response")}, ("paused", "no_response")))
+        self.assertEqual(self.send([self.member()]), [SENT])
+
+    def test_opt_outs_hold_after_the_data_folder_has_lost_its_key_and_a_line_is_damaged(self):
+        first, second = self.members([{}, {}])
+        crm = self.chain.crm()
+        self.chain.kill(crm)
+        with open(f"{crm['data']}/opt-outs", "ab") as f:
+            f.write(b"\0\xff" * 40)  # a whole line, and a torn one
+        self.chain.start(crm)
+        self.reply({"mobile": first["phone"], "text": "R"})
+
+        self.chain.kill(crm)
+        os.unlink(f"{crm['data']}/contacts.key")
+        self.chain.sql("TRUNCATE crm.opt_out")
+        self.chain.start(crm)
+
+        self.assertEqual(self.send([first, second]), [OPTED_OUT, SENT])
+
+    def test_a_configuration_that_would_expose_a_key_or_lacks_a_part_is_refused(self):
+        path = pathlib.Path(self.chain.dir, "bad.conf")
+        for lines, complaint in (("wechat_url = http://api.weixin.qq.com", "must be https://HOST"),
+                                 ("sms_provider = aliyun", "needs 'sms_sign_name'"),
+                                 ("sms_provider = tencent\nsms_sign_name = a", "needs 'sms_app_id'"),
+                                 ("mail_url = smtps://a.cn\nmail_from = a@a.cn", "needs 'public_url'"),
+                                 ("marketing_from_hour = 21", "must be after")):
+            path.write_text(f"[crm]\n{lines}\n", "ascii")
+
+            done = subprocess.run([self.chain.program("trib-crm"), "config", "check", "--config", path],
+                                  capture_output=True, text=True, check=False)
+
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(complaint, done.stderr)
 
     def test_marketing_that_has_used_up_its_quota_holds_back_no_other_class(self):
         member, crm = self.member(), self.chain.crm()
