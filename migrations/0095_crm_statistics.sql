@@ -136,6 +136,18 @@ CREATE TABLE crm.prediction (
 	CHECK ((absent IS NULL) = (accounts IS NOT NULL))
 );
 
+-- A segment's conditions, as crm.conditions_of() reads them. A null is no condition.
+CREATE TYPE crm.conditions AS (
+	stages text[], tiers text[], tags text[], stores text[], region_stores text[],
+	is_big boolean, is_dormant boolean,
+	min_risk double precision, max_risk double precision,
+	min_visits integer, max_visits integer,
+	first_day date, last_day date, -- of the last visit
+	min_spend bigint, max_spend bigint,
+	min_balance bigint, max_balance bigint,
+	min_points bigint, max_points bigint
+);
+
 -- Saved segments. Only the conditions are stored (CR8).
 CREATE TABLE crm.segment (
 	id text PRIMARY KEY,

@@ -1,4 +1,4 @@
--- schema: 29ac19a09a35ea79f4aff286b1735c6f7bc1c84679d8840a81f7ef33a7b4661a
+-- schema: f9a05ff681f56c2aff78986e70ca0c6157d9389b53f48acfa81e3e336f31b448
 -- Readers of the event feed, and webhook endpoints. docs/internals/crm/events.md has the design.
 
 CREATE TABLE crm.reader (

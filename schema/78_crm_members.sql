@@ -196,49 +196,51 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 	SELECT (low IS NULL OR value >= low) AND (high IS NULL OR value <= high)
 $$;
 
--- Returns the codes of the stores in these regions.
-CREATE OR REPLACE FUNCTION crm.stores_of(regions text[]) RETURNS text[] LANGUAGE sql STABLE STRICT AS $$
-	SELECT ARRAY(SELECT store FROM book.store_status WHERE region::text = ANY (regions))
+-- Returns the conditions of a segment that segment_read() has accepted.
+CREATE OR REPLACE FUNCTION crm.conditions_of(segment jsonb, today date)
+RETURNS crm.conditions
+LANGUAGE sql STABLE AS $$
+	SELECT crm.texts_of(segment->'stage'), crm.texts_of(segment->'tier'), crm.texts_of(segment->'tags'),
+		crm.texts_of(segment->'store'),
+		CASE WHEN crm.texts_of(segment->'region') IS NOT NULL THEN ARRAY(
+			SELECT store FROM book.store_status WHERE region::text = ANY (crm.texts_of(segment->'region'))
+		) END,
+		(segment->>'big')::boolean, (segment->>'dormant')::boolean,
+		(segment#>>'{risk,min}')::float8, (segment#>>'{risk,max}')::float8,
+		(segment#>>'{visits,min}')::integer, (segment#>>'{visits,max}')::integer,
+		today - (segment#>>'{days_since_visit,max}')::integer,
+		today - (segment#>>'{days_since_visit,min}')::integer,
+		(segment#>>'{spend,min}')::bigint, (segment#>>'{spend,max}')::bigint,
+		(segment#>>'{balance,min}')::bigint, (segment#>>'{balance,max}')::bigint,
+		(segment#>>'{points,min}')::bigint, (segment#>>'{points,max}')::bigint
 $$;
 
--- Returns the members of a segment that segment_read() has accepted (CR8). A member's store is that of the last visit,
--- or else the home store. The planner inlines the call unless an argument has a subquery, so a condition on the account
--- uses the index. OFFSET 0 makes it read the JSON once, and not for each member.
+-- Returns the members who meet all conditions (CR8). A member's store is that of the last visit, or else the home
+-- store. The planner inlines the call.
+CREATE OR REPLACE FUNCTION crm.members_meeting(s crm.conditions) RETURNS SETOF crm.member LANGUAGE sql STABLE AS $$
+	SELECT m.*
+	FROM crm.member m
+	WHERE (s.stages IS NULL OR m.stage = ANY (s.stages))
+		AND (s.is_big IS NULL OR m.is_big = s.is_big)
+		AND (s.is_dormant IS NULL OR m.is_dormant = s.is_dormant)
+		AND crm.is_within(m.risk, s.min_risk, s.max_risk)
+		AND crm.is_within(m.visits, s.min_visits, s.max_visits)
+		AND crm.is_within(m.last_visit, s.first_day, s.last_day)
+		AND crm.is_within(m.spend, s.min_spend, s.max_spend)
+		AND crm.is_within(m.balance, s.min_balance, s.max_balance)
+		AND crm.is_within(m.points, s.min_points, s.max_points)
+		AND (s.tiers IS NULL OR m.tier = ANY (s.tiers))
+		AND (s.tags IS NULL OR m.tags && s.tags)
+		AND (s.stores IS NULL OR coalesce(m.last_store, m.home_store) = ANY (s.stores))
+		AND (s.region_stores IS NULL OR coalesce(m.last_store, m.home_store) = ANY (s.region_stores))
+$$;
+
+-- Returns the members of a segment. The planner inlines the call unless an argument has a subquery, so a condition on
+-- the account uses the index. With ROW(), it takes the conditions apart once, and not for each member.
 CREATE OR REPLACE FUNCTION crm.segment_members(segment jsonb, today date)
 RETURNS SETOF crm.member
 LANGUAGE sql STABLE AS $$
-	SELECT m.*
-	FROM (
-		SELECT crm.texts_of(segment->'stage') AS stages, crm.texts_of(segment->'tier') AS tiers,
-			crm.texts_of(segment->'tags') AS tags, crm.texts_of(segment->'store') AS stores,
-			crm.stores_of(crm.texts_of(segment->'region')) AS region_stores,
-			(segment->>'big')::boolean AS is_big, (segment->>'dormant')::boolean AS is_dormant,
-			(segment#>>'{risk,min}')::float8 AS min_risk, (segment#>>'{risk,max}')::float8 AS max_risk,
-			(segment#>>'{visits,min}')::integer AS min_visits,
-			(segment#>>'{visits,max}')::integer AS max_visits,
-			today - (segment#>>'{days_since_visit,max}')::integer AS first_day,
-			today - (segment#>>'{days_since_visit,min}')::integer AS last_day,
-			(segment#>>'{spend,min}')::bigint AS min_spend, (segment#>>'{spend,max}')::bigint AS max_spend,
-			(segment#>>'{balance,min}')::bigint AS min_balance,
-			(segment#>>'{balance,max}')::bigint AS max_balance,
-			(segment#>>'{points,min}')::bigint AS min_points,
-			(segment#>>'{points,max}')::bigint AS max_points
-		OFFSET 0
-	) s
-	JOIN crm.member m
-		ON (s.stages IS NULL OR m.stage = ANY (s.stages))
-			AND (s.is_big IS NULL OR m.is_big = s.is_big)
-			AND (s.is_dormant IS NULL OR m.is_dormant = s.is_dormant)
-			AND crm.is_within(m.risk, s.min_risk, s.max_risk)
-			AND crm.is_within(m.visits, s.min_visits, s.max_visits)
-			AND crm.is_within(m.last_visit, s.first_day, s.last_day)
-			AND crm.is_within(m.spend, s.min_spend, s.max_spend)
-			AND crm.is_within(m.balance, s.min_balance, s.max_balance)
-			AND crm.is_within(m.points, s.min_points, s.max_points)
-			AND (s.tiers IS NULL OR m.tier = ANY (s.tiers))
-			AND (s.tags IS NULL OR m.tags && s.tags)
-			AND (s.stores IS NULL OR coalesce(m.last_store, m.home_store) = ANY (s.stores))
-			AND (s.region_stores IS NULL OR coalesce(m.last_store, m.home_store) = ANY (s.region_stores))
+	SELECT m.* FROM crm.conditions_of(segment, today) c, crm.members_meeting(ROW(c.*)::crm.conditions) m
 $$;
 
 -- Returns only their accounts.
@@ -246,9 +248,16 @@ CREATE OR REPLACE FUNCTION crm.segment_accounts(segment jsonb, today date) RETUR
 	SELECT account FROM crm.segment_members(segment, today)
 $$;
 
--- Returns how many members a segment has.
-CREATE OR REPLACE FUNCTION crm.count_segment(segment jsonb, today date) RETURNS bigint LANGUAGE sql STABLE AS $$
-	SELECT count(*) FROM crm.segment_members(segment, today)
+-- Returns how many members a segment has. In a custom plan, the planner drops the conditions that the segment does not
+-- have, and hashes long lists. It uses one process, so that ingest keeps the other cores.
+CREATE OR REPLACE FUNCTION crm.count_segment(segment jsonb, today date)
+RETURNS bigint
+LANGUAGE plpgsql STABLE SET plan_cache_mode = force_custom_plan SET max_parallel_workers_per_gather = 0 AS $$
+DECLARE
+	conditions crm.conditions := crm.conditions_of(segment, today);
+BEGIN
+	RETURN (SELECT count(*) FROM crm.members_meeting(conditions));
+END
 $$;
 
 -- Returns a saved segment as the API shows it.

@@ -5,7 +5,6 @@
 #include "common/core/ids.h"
 #include "common/io/http/segment.h"
 #include "crm/io/api/routes.h"
-#include "crm/io/clock.h"
 #include "crm/io/api/statistics.sql.h"
 
 #define ACCOUNT_HEX_BYTES 33
@@ -29,11 +28,8 @@ void api_rebuild(struct crmd *d, struct http_request *req, const struct http_mat
 
 void api_list_stages(struct crmd *d, struct http_request *req, const struct http_match *m)
 {
-	char now[CRM_TIME_BYTES];
-
 	(void)m;
-	api_answer(d, req, list_stages_sql, 2,
-		   (const char *const[]){ api_regions(req), crm_now(now) });
+	api_answer(d, req, list_stages_sql, 1, (const char *const[]){ api_regions(req) });
 }
 
 void api_list_predictions(struct crmd *d, struct http_request *req, const struct http_match *m)

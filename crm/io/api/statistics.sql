@@ -15,14 +15,14 @@ FROM crm.follower f;
 -- name: rebuild()
 SELECT json_build_object('is_loading', true) FROM crm.rebuild();
 
--- name: list_stages(regions, now)
+-- name: list_stages(regions)
 -- Counts the members whose store is in the user's regions.
 WITH counts AS (
 	SELECT stage, count(*) AS members, count(*) FILTER (WHERE is_big) AS big,
 		count(*) FILTER (WHERE is_dormant) AS dormant
-	FROM crm.segment_members(
-		jsonb_build_object('region', string_to_array(nullif(@regions::text, 'all'), ',')),
-		book.day_of(@now::timestamptz)
+	FROM crm.member
+	WHERE @regions::text = 'all' OR coalesce(last_store, home_store) IN (
+		SELECT store FROM book.store_status WHERE region::text = ANY (string_to_array(@regions::text, ','))
 	)
 	GROUP BY stage
 )
