@@ -1,4 +1,4 @@
--- schema: f9a05ff681f56c2aff78986e70ca0c6157d9389b53f48acfa81e3e336f31b448
+-- schema: 95177e26eec0512f02b0266dc54c836d1fb8d6754f347dc19085d16d2ca970f7
 -- Readers of the event feed, and webhook endpoints. docs/internals/crm/events.md has the design.
 
 CREATE TABLE crm.reader (

@@ -196,11 +196,14 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 	SELECT (low IS NULL OR value >= low) AND (high IS NULL OR value <= high)
 $$;
 
--- Returns the conditions of a segment that segment_read() has accepted.
+-- Returns the conditions of a segment that segment_read() has accepted. It is planned once for a connection,
+-- because planning takes longer than checking one member.
 CREATE OR REPLACE FUNCTION crm.conditions_of(segment jsonb, today date)
 RETURNS crm.conditions
-LANGUAGE sql STABLE AS $$
-	SELECT crm.texts_of(segment->'stage'), crm.texts_of(segment->'tier'), crm.texts_of(segment->'tags'),
+LANGUAGE plpgsql STABLE SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+	RETURN ROW(
+		crm.texts_of(segment->'stage'), crm.texts_of(segment->'tier'), crm.texts_of(segment->'tags'),
 		crm.texts_of(segment->'store'),
 		CASE WHEN crm.texts_of(segment->'region') IS NOT NULL THEN ARRAY(
 			SELECT store FROM book.store_status WHERE region::text = ANY (crm.texts_of(segment->'region'))
@@ -213,6 +216,8 @@ LANGUAGE sql STABLE AS $$
 		(segment#>>'{spend,min}')::bigint, (segment#>>'{spend,max}')::bigint,
 		(segment#>>'{balance,min}')::bigint, (segment#>>'{balance,max}')::bigint,
 		(segment#>>'{points,min}')::bigint, (segment#>>'{points,max}')::bigint
+	);
+END
 $$;
 
 -- Returns the members who meet all conditions (CR8). A member's store is that of the last visit, or else the home
@@ -267,6 +272,16 @@ CREATE OR REPLACE FUNCTION crm.segment_json(s crm.segment, today date) RETURNS j
 		'member_count', crm.count_segment(s.conditions, today),
 		'saved_by', s.saved_by, 'saved_at', trib.rfc3339(s.saved_at)
 	);
+
+-- Returns a member's stage, risk and tags for the member's export (CR6), or null. HQ reads for its users with a role
+-- that has no right on `crm`; only that role and the owner can reach a function of `trib`.
+CREATE OR REPLACE FUNCTION trib.profile_of(of uuid)
+RETURNS json
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog AS $$
+	SELECT json_build_object('stage', stage, 'risk', risk, 'tags', tags)
+	FROM crm.member
+	WHERE account = trib.root(of)
+$$;
 
 -- Returns a member's figures as the API shows them.
 CREATE OR REPLACE FUNCTION crm.member_json(m crm.member) RETURNS json LANGUAGE sql STABLE

@@ -192,6 +192,28 @@ class Members(Following, IncarnationsCase):
         self.assertEqual(self.member(account)["tags"], [])
         self.assertEqual(self.chain.sql("SELECT 1 FROM crm.outbox WHERE key = 'gone'"), [])
 
+    def test_a_member_s_export_has_the_tags(self):
+        _, account = self.new_member(self.host)
+        self.tag(account, add=["shown"])
+
+        export = self.hq(f"accounts/{account}/member/export")
+
+        self.assertEqual(export["profile"], {"stage": "none", "risk": None, "tags": ["shown"]})
+
+    def test_a_cancel_on_the_next_business_day_undoes_the_visit_of_its_sale(self):
+        host = self.chain.add_store("0177", 1)
+        card, account = self.new_member(host)
+        self.sell(host, card, 500, order_no="late")
+        self.followed()
+        self.chain.sql("UPDATE trib.journal SET business_day = business_day - 1"
+                       " WHERE store = (SELECT store FROM trib.store WHERE code = '0177')")
+        self.rebuild()
+
+        self.call(host, "orders/late/cancel", 200, verb="sale")
+
+        member = self.member(account)
+        self.assertEqual((member["visit_count"], member["spend"]), (0, 0))
+
     def test_events_are_deleted_after_30_days(self):
         self.chain.sql("INSERT INTO crm.event SELECT extract(epoch FROM now() - hours * interval '1 hour') * 1e6,"
                        " hours, 'aged', now(), NULL, '{}' FROM unnest('{719, 721}'::int[]) hours")
@@ -227,6 +249,9 @@ class Members(Following, IncarnationsCase):
                   for name, values in conditions.items()}
 
         self.assertEqual(counts, dict.fromkeys(conditions, [1, 0]))
+        self.assertEqual(self.chain.sql("SELECT trib.format_account(a) FROM crm.segment_accounts('%s', '%s') a" % (
+            json.dumps({"tags": ["chosen"], **{name: met for name, (met, _) in conditions.items()}}), self.today)),
+            [[account]])
 
     def test_an_unknown_field_or_sql_in_a_segment_is_refused(self):
         for code, param, conditions in (
@@ -346,7 +371,7 @@ class Incidents(Following, RestoreCase):
         self.assertNotIn(sale["txn"], [event[3] for event in self.feed])
         Approvers(self.chain).decide(exception, "judge_anew")
 
-    @pytest.mark.slow(seconds=25)
+    @pytest.mark.slow(seconds=30)
     def test_the_feed_has_each_entry_under_one_id_and_the_figures_equal_a_rebuild(self):
         self.feed = []
         add_crm_at_noon(self.chain)

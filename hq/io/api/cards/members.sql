@@ -134,6 +134,7 @@ SELECT {MEMBER_COLUMNS},
 			) ORDER BY c.lot), '[]')
 			FROM lots, unnest(lots) l, LATERAL (SELECT * FROM book.coupon WHERE lot = l OFFSET 0) c
 		),
+		'profile', trib.profile_of(@account),
 		'messages', (
 			SELECT coalesce(json_agg(json_build_object(
 				'created_at', trib.rfc3339(created_at), 'class', class, 'campaign', campaign,
