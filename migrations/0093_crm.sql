@@ -18,7 +18,8 @@ $$;
 CREATE TABLE crm.instance (
 	is_only boolean PRIMARY KEY DEFAULT true CHECK (is_only),
 	pid integer,
-	backend_start timestamptz
+	backend_start timestamptz,
+	trusted_at timestamptz -- the last time of PostgreSQL's clock that was plausible; see crm.has_clock_jumped()
 );
 INSERT INTO crm.instance DEFAULT VALUES;
 

@@ -1,4 +1,4 @@
--- schema: 95177e26eec0512f02b0266dc54c836d1fb8d6754f347dc19085d16d2ca970f7
+-- schema: 2b27d4ace8fc7a6bd1d9fff9c74af048229f2ff8ec0187383ee053c1b77c98f0
 -- Readers of the event feed, and webhook endpoints. docs/internals/crm/events.md has the design.
 
 CREATE TABLE crm.reader (

@@ -207,6 +207,10 @@ DECLARE
 BEGIN
 	LOCK TABLE crm.follower IN SHARE ROW EXCLUSIVE MODE;
 	SELECT * INTO f FROM crm.follower;
+	IF crm.has_clock_jumped() THEN
+		SELECT f.state, false, 0 INTO state, has_more, n_events;
+		RETURN;
+	END IF;
 
 	IF f.state = 'new' THEN
 		-- One statement, so that the heads and the quarantine are of the same moment.

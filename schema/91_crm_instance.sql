@@ -30,6 +30,27 @@ $$;
 CREATE OR REPLACE FUNCTION crm.migrations() RETURNS bigint LANGUAGE sql STABLE SECURITY DEFINER
 SET search_path = pg_catalog AS 'SELECT count(*) FROM trib.schema_migration';
 
+-- Returns whether PostgreSQL's clock is more than 8 days from the last time that was plausible. The daemon usually has
+-- the same clock, so comparing these two would show nothing. Meanwhile no worker changes anything, because a wrong year
+-- would end all deadlines, and delete all events.
+CREATE OR REPLACE FUNCTION crm.has_clock_jumped() RETURNS boolean LANGUAGE sql STABLE
+	RETURN EXISTS (
+		SELECT FROM crm.instance
+		WHERE now() NOT BETWEEN trusted_at - interval '8 days' AND trusted_at + interval '8 days'
+	);
+
+-- Notes the present time as plausible, about once an hour, and returns whether the clock has jumped. After a jump, or
+-- after trib-crm was down for long, the time is plausible only if it is `agreed`: that of HQ's clock, while most relays
+-- agree with it. `agreed` may be null.
+CREATE OR REPLACE FUNCTION crm.watch_clock(agreed timestamptz) RETURNS boolean LANGUAGE sql AS $$
+	UPDATE crm.instance
+	SET trusted_at = now()
+	WHERE (abs(extract(epoch FROM now() - trusted_at)) < 3600) IS NOT TRUE
+		AND (NOT crm.has_clock_jumped() OR abs(extract(epoch FROM now() - agreed)) < 3600);
+
+	SELECT crm.has_clock_jumped();
+$$;
+
 -- Makes this connection that of the active trib-crm, unless another one still is. Returns whether it now is.
 --
 -- An advisory lock would be shorter, but any login may take one, so a report's login could stop trib-crm. PostgreSQL

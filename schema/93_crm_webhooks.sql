@@ -23,32 +23,34 @@ CREATE OR REPLACE FUNCTION crm.event_json(e crm.event) RETURNS json LANGUAGE sql
 --
 -- If the page is not full, `next` is at least the number of a day ago: no later event can have a lower one. Otherwise
 -- the cursor of a reader would expire while a chain has no events.
-CREATE OR REPLACE FUNCTION crm.read_events(token text, revoked uuid[], after bigint, most integer)
-RETURNS TABLE (page json, error text)
-LANGUAGE sql STABLE AS $$
-	WITH listed AS (
-		SELECT e.no, crm.event_json(e) AS item
-		FROM crm.event e
-		WHERE e.no > coalesce(after, 0)
-		ORDER BY e.no
-		LIMIT most
-	)
+CREATE OR REPLACE FUNCTION crm.read_events(
+	token text, revoked uuid[], after bigint, most integer, OUT page json, OUT error text
+)
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	error := CASE
+		WHEN NOT EXISTS (
+			SELECT FROM crm.reader WHERE token_hash = sha256(convert_to(token, 'UTF8'))
+				AND id <> ALL (revoked)
+		) THEN 'reader_unknown'
+		WHEN crm.has_clock_jumped() THEN 'crm_unavailable'
+		WHEN after < crm.oldest_event_no() THEN 'cursor_expired'
+	END;
+	IF error IS NOT NULL THEN
+		RETURN;
+	END IF;
+
 	SELECT json_build_object(
-			'items', coalesce(json_agg(item ORDER BY no), '[]'),
-			'has_more', count(*) = most,
-			'next', CASE
-				WHEN count(*) = most THEN max(no)
-				ELSE greatest(max(no), after, (extract(epoch FROM now())::bigint - 86400) * 1000000)
-			END
-		),
-		CASE
-			WHEN NOT EXISTS (
-				SELECT FROM crm.reader
-				WHERE token_hash = sha256(convert_to(token, 'UTF8')) AND id <> ALL (revoked)
-			) THEN 'reader_unknown'
-			WHEN after < crm.oldest_event_no() THEN 'cursor_expired'
+		'items', coalesce(json_agg(crm.event_json(e) ORDER BY e.no), '[]'),
+		'has_more', count(*) = most,
+		'next', CASE
+			WHEN count(*) = most THEN max(e.no)
+			ELSE greatest(max(e.no), after, (extract(epoch FROM now())::bigint - 86400) * 1000000)
 		END
-	FROM listed
+	)
+	INTO page
+	FROM unnest(ARRAY(SELECT x FROM crm.event x WHERE x.no > coalesce(after, 0) ORDER BY x.no LIMIT most)) e;
+END
 $$;
 
 -- Returns a reader as the API shows it.
@@ -161,6 +163,9 @@ LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
 	w crm.webhook;
 BEGIN
+	IF crm.has_clock_jumped() THEN
+		RETURN;
+	END IF;
 	PERFORM crm.end_attempts(ended) WHERE ended <> '{}';
 	PERFORM crm.queue_deliveries();
 
@@ -199,6 +204,9 @@ DECLARE
 BEGIN
 	DELETE FROM crm.reader WHERE id = ANY (revoked);
 	DELETE FROM crm.webhook WHERE id = ANY (revoked);
+	IF crm.has_clock_jumped() THEN
+		RETURN;
+	END IF;
 
 	FOR w IN SELECT id FROM crm.webhook ORDER BY name LOOP
 		UPDATE crm.outbox

@@ -21,9 +21,10 @@ LANGUAGE sql STABLE
 		AND extract(hour FROM at) < (coalesce(policy->class, policy->'service')->1)::integer
 	);
 
--- Returns whether the daemon's clock and the database's disagree about the year, give or take two months.
+-- Returns whether the daemon's clock and the database's disagree about the year, give or take two months, or
+-- have jumped together.
 CREATE OR REPLACE FUNCTION crm.is_year_wrong(at timestamptz) RETURNS boolean LANGUAGE sql STABLE
-	RETURN at NOT BETWEEN now() - interval '10 months' AND now() + interval '10 months';
+	RETURN at NOT BETWEEN now() - interval '10 months' AND now() + interval '10 months' OR crm.has_clock_jumped();
 
 -- Returns why values do not fit a template's parameters, or null. The sender supplies a missing `name`.
 CREATE OR REPLACE FUNCTION crm.parameter_obstacle(definition jsonb, given jsonb)
@@ -136,6 +137,7 @@ BEGIN
 		SELECT id
 		FROM crm.outbox
 		WHERE state = 'queued' AND account IS NOT NULL AND deadline <= least(at, now())
+			AND NOT (SELECT crm.has_clock_jumped())
 		ORDER BY deadline
 		LIMIT 2000
 	));

@@ -59,6 +59,55 @@ static void move(enum instance_state state, const char *detail)
 			  log_quote(&v, instance_trouble()), log_quote(&w, instance.detail));
 }
 
+static void on_turn(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	void (*on_ready)(struct crmd *d) = on_first_active;
+	struct crmd *d = ctx;
+
+	worker_done(&worker, POLL_S);
+	if (d->workers.is_stopped)
+		return;
+	if (err != 0) {
+		move(INSTANCE_NO_DATABASE,
+		     err == ERR_IO && *db_last_error(db) != '\0' ? db_last_error(db) : message);
+		return;
+	}
+	if (pg_bool(rows, 0, TAKE_TURN_HAS_CLOCK_JUMPED) && !instance.has_clock_jumped)
+		log_event(LOG_LEVEL_WARNING, "clock_jumped", NULL);
+	instance.has_clock_jumped = pg_bool(rows, 0, TAKE_TURN_HAS_CLOCK_JUMPED);
+	instance.can_read_cards = pg_bool(rows, 0, TAKE_TURN_CAN_READ_CARDS);
+	if (pg_null(rows, 0, TAKE_TURN_IS_ACTIVE))
+		move(INSTANCE_OLD_SCHEMA, "");
+	else
+		move(pg_bool(rows, 0, TAKE_TURN_IS_ACTIVE) ? INSTANCE_ACTIVE : INSTANCE_STANDBY,
+		     "");
+	if (instance.state == INSTANCE_ACTIVE && on_ready != NULL) {
+		on_first_active = NULL;
+		on_ready(d);
+	} else if (instance.state == INSTANCE_STANDBY && on_ready == NULL) {
+		log_event(LOG_LEVEL_ERROR, "taken_over", NULL);
+		d->has_failed = true;
+		ev_break(d->loop, EVBREAK_ALL);
+	}
+}
+
+/* `agreed` is HQ's time if most relays agree with it, or NULL. */
+static void take_turn(struct crmd *d, const char *agreed)
+{
+	char migrations[12];
+
+	snprintf(migrations, sizeof(migrations), "%d", HQ_SCHEMA_KNOWN);
+	db_query(db, take_turn_sql, 2, (const char *const[]){ migrations, agreed }, on_turn, d);
+}
+
+static void on_agreed_time(void *ctx, const struct http_result *r)
+{
+	json_t *answer = json_loadb(r->body, r->len, 0, NULL);
+
+	take_turn(ctx, json_string_value(json_object_get(answer, "agreed_time")));
+	json_decref(answer);
+}
+
 static void on_chain(void *ctx, const struct http_result *r)
 {
 	struct crmd *d = ctx;
@@ -79,44 +128,14 @@ static void on_chain(void *ctx, const struct http_result *r)
 	worker_done(&worker, instance.state == INSTANCE_NO_HQ ? RETRY_S : 0.);
 }
 
-static void on_turn(void *ctx, int err, const PGresult *rows, const char *message)
-{
-	void (*on_ready)(struct crmd *d) = on_first_active;
-	struct crmd *d = ctx;
-
-	worker_done(&worker, POLL_S);
-	if (d->workers.is_stopped)
-		return;
-	if (err != 0) {
-		move(INSTANCE_NO_DATABASE,
-		     err == ERR_IO && *db_last_error(db) != '\0' ? db_last_error(db) : message);
-		return;
-	}
-	instance.can_read_cards = pg_bool(rows, 0, TAKE_TURN_CAN_READ_CARDS);
-	if (pg_null(rows, 0, TAKE_TURN_IS_ACTIVE))
-		move(INSTANCE_OLD_SCHEMA, "");
-	else
-		move(pg_bool(rows, 0, TAKE_TURN_IS_ACTIVE) ? INSTANCE_ACTIVE : INSTANCE_STANDBY,
-		     "");
-	if (instance.state == INSTANCE_ACTIVE && on_ready != NULL) {
-		on_first_active = NULL;
-		on_ready(d);
-	} else if (instance.state == INSTANCE_STANDBY && on_ready == NULL) {
-		log_event(LOG_LEVEL_ERROR, "taken_over", NULL);
-		d->has_failed = true;
-		ev_break(d->loop, EVBREAK_ALL);
-	}
-}
-
 static void run(void *ctx)
 {
-	char migrations[12];
-
-	snprintf(migrations, sizeof(migrations), "%d", HQ_SCHEMA_KNOWN);
 	if (instance.state == INSTANCE_NO_HQ)
 		hq_client_call(ctx, "GET", "/v1/crm/chain", NULL, on_chain, ctx);
+	else if (instance.has_clock_jumped)
+		hq_client_call(ctx, "GET", "/v1/crm/chain", NULL, on_agreed_time, ctx);
 	else
-		db_query(db, take_turn_sql, 1, (const char *const[]){ migrations }, on_turn, ctx);
+		take_turn(ctx, NULL);
 }
 
 int instance_start(struct crmd *d, void (*on_ready)(struct crmd *d))

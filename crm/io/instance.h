@@ -21,6 +21,7 @@ enum instance_state {
 struct instance {
 	enum instance_state state;
 	char detail[256]; /* why HQ or the database cannot be used */
+	bool has_clock_jumped; /* as crm.has_clock_jumped() says; the workers then do nothing */
 	bool can_read_cards; /* the database login has more rights than CR1 allows */
 };
 

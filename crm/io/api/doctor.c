@@ -22,6 +22,8 @@ static void check_instance(json_t *f, const struct instance *i)
 	doctor_add(f, i->state == INSTANCE_ACTIVE ? DOCTOR_OK : DOCTOR_PROBLEM, "crm",
 		   codes[i->state], "{s:s, s:o?}", "version", TRIB_VERSION, "detail",
 		   json_string(i->detail));
+	if (i->has_clock_jumped)
+		doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_clock_jumped", NULL);
 	if (i->can_read_cards)
 		doctor_add(f, DOCTOR_WARNING, "crm", "crm_strong_login", NULL);
 }

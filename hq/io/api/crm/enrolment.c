@@ -8,6 +8,8 @@
 #include "hq/io/api/admin/user_request.h"
 #include "hq/io/api/crm_client.h"
 #include "hq/io/approvals/approvals.h"
+#include "hq/io/clock.h"
+#include "hq/io/streams.h"
 
 #define NEVER_MS INT64_C(253402300799000) /* the end of the year 9999 */
 
@@ -101,5 +103,7 @@ void api_show_chain(struct hqd *h, struct http_request *req, const struct http_m
 {
 	(void)m;
 	api_reply(req, 200,
-		  json_pack("{s:s, s:s}", "chain", h->chain_name, "time_zone", time_zone_name()));
+		  json_pack("{s:s, s:s, s:o}", "chain", h->chain_name, "time_zone",
+			    time_zone_name(), "agreed_time",
+			    api_time(streams_is_clock_agreed(h) ? hq_wall_ms() : 0)));
 }
