@@ -183,6 +183,7 @@ int crmd_run(const struct config *c)
 	    db_create_with(crm.loop, postgres, "trib-crm", SESSION, &crm.db) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm batch", BATCH_SESSION, &crm.batch) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm reads", SESSION, &crm.reader) < 0 ||
+	    db_create_with(crm.loop, postgres, "trib-crm feed", SESSION, &crm.feed) < 0 ||
 	    follower_create(&crm) < 0 || instance_start(&crm, on_ready) < 0)
 		return 1;
 	ev_signal_init(&term, on_signal, SIGTERM);
@@ -198,6 +199,7 @@ int crmd_run(const struct config *c)
 	/* The callbacks of calls still write to the database, and those of queries still answer requests. */
 	http_client_destroy(crm.client);
 	follower_destroy();
+	db_destroy(crm.feed);
 	db_destroy(crm.reader);
 	db_destroy(crm.batch);
 	db_destroy(crm.db);

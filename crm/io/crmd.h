@@ -32,6 +32,7 @@ struct crmd {
 	struct db *db; /* for workers' quick statements */
 	struct db *batch; /* for jobs that may take long */
 	struct db *reader; /* for users' calls */
+	struct db *feed; /* for the feed, which anybody can call */
 
 	struct http_client *client;
 	struct http_server *http;

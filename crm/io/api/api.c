@@ -69,7 +69,7 @@ bool api_check_written(struct http_request *req, int err, const PGresult *rows, 
 	return false;
 }
 
-static void on_written(void *req, int err, const PGresult *rows, const char *message)
+void api_reply_written(void *req, int err, const PGresult *rows, const char *message)
 {
 	if (api_check_written(req, err, rows, message))
 		http_reply(req, 200, pg_text(rows, 0, 0), (size_t)PQgetlength(rows, 0, 0));
@@ -78,7 +78,7 @@ static void on_written(void *req, int err, const PGresult *rows, const char *mes
 void api_answer(struct crmd *d, struct http_request *req, const char *sql, int n_params,
 		const char *const *values)
 {
-	db_query(d->reader, sql, n_params, values, on_written, req);
+	db_query(d->reader, sql, n_params, values, api_reply_written, req);
 }
 
 static const char *header_or_empty(const struct http_request *req, const char *name)

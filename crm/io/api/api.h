@@ -27,7 +27,10 @@ void api_reply_failed(struct http_request *req, int err, const char *message);
 bool api_check_written(struct http_request *req, int err, const PGresult *rows,
 		       const char *message);
 
-/* Run such a statement, and answer with its result. */
+/* Answer with the result of such a statement, as the callback of its query. */
+void api_reply_written(void *req, int err, const PGresult *rows, const char *message);
+
+/* Run such a statement on the users' connection, and answer with its result. */
 void api_answer(struct crmd *d, struct http_request *req, const char *sql, int n_params,
 		const char *const *values);
 

@@ -122,10 +122,10 @@ void api_read_events(struct crmd *d, struct http_request *req, const struct http
 		api_reply_error(req, CODE_UNKNOWN_FIELD, unknown, NULL);
 	else if (read_number(req, "after", 0, INT64_MAX, 0, after) &&
 		 read_number(req, "limit", 1, PAGE_MAX, PAGE_MAX, limit))
-		api_answer(d, req, read_events_sql, 4,
-			   (const char *const[]){ http_header(req, CRM_READER_HEADER),
-						  revoked_ids(),
-						  strcmp(after, "0") != 0 ? after : NULL, limit });
+		db_query(d->feed, read_events_sql, 4,
+			 (const char *const[]){ http_header(req, CRM_READER_HEADER), revoked_ids(),
+						strcmp(after, "0") != 0 ? after : NULL, limit },
+			 api_reply_written, req);
 }
 
 void api_list_readers(struct crmd *d, struct http_request *req, const struct http_match *m)
