@@ -1,4 +1,4 @@
--- schema: 2b27d4ace8fc7a6bd1d9fff9c74af048229f2ff8ec0187383ee053c1b77c98f0
+-- schema: b34b6f32676bbbdaa2696932751a0b67a191b9c76ff5c47c099c6dfc673f6902
 -- Readers of the event feed, and webhook endpoints. docs/internals/crm/events.md has the design.
 
 CREATE TABLE crm.reader (

@@ -180,6 +180,7 @@ END
 $$;
 
 -- Returns why a message must never be sent, or null (CR15). `hashes` are those of all of the member's contacts.
+-- Nobody has approved a test message, so it needs consent whatever its class.
 --
 -- A copy is the same message for another account with the same number. Receipts and required messages are about one
 -- account, so they are never copies.
@@ -190,9 +191,11 @@ BEGIN
 	RETURN CASE
 		WHEN t.id IS NULL THEN 'no_template'
 		WHEN (m.class = 'marketing') <> (t.class = 'marketing') THEN 'wrong_class'
-		WHEN m.class = 'marketing' AND NOT has_consent THEN 'no_consent'
-		WHEN EXISTS (SELECT FROM crm.opt_out WHERE recipient = ANY (hashes) AND class = m.class)
-			THEN 'opted_out'
+		WHEN (m.class = 'marketing' OR m.tested_by IS NOT NULL) AND NOT has_consent THEN 'no_consent'
+		WHEN EXISTS (
+			SELECT FROM crm.opt_out
+			WHERE recipient = ANY (hashes) AND (class = m.class OR m.tested_by IS NOT NULL)
+		) THEN 'opted_out'
 		WHEN m.class IN ('marketing', 'service') AND m.tested_by IS NULL
 			AND m.due_at <= (SELECT restored_until FROM crm.sender) THEN 'restored'
 		WHEN m.class IN ('marketing', 'service') AND NOT m.at_any_hour AND EXISTS (
@@ -328,14 +331,19 @@ CREATE OR REPLACE FUNCTION crm.rfc3339(at timestamptz) RETURNS text LANGUAGE sql
 	RETURN trib.rfc3339(at);
 
 -- Returns the messages of an account and of those merged with it, for a member's export. HQ reads for its users with a
--- role that has no right on `crm`; only that role and the owner can reach a function of `trib`.
+-- role that has no right on `crm`; only that role and the owner can reach a function of `trib`. Each
+-- parameter becomes a text, because HQ cannot parse every number that trib-crm could store.
 CREATE OR REPLACE FUNCTION trib.messages_of(of uuid)
 RETURNS TABLE (
 	id bigint, created_at timestamptz, class text, campaign text, template text, parameters jsonb, channel text,
 	state text, reason text
 )
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog AS $$
-	SELECT id, created_at, class, campaign, template, parameters, channel, state, reason
+	SELECT id, created_at, class, campaign, template,
+		CASE WHEN jsonb_typeof(parameters) = 'object' THEN (
+			SELECT jsonb_object_agg(key, value) FROM jsonb_each_text(parameters)
+		) END,
+		channel, state, reason
 	FROM crm.outbox
 	WHERE account = ANY (trib.kin(of))
 $$;

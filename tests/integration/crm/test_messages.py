@@ -308,6 +308,19 @@ class Sending(MessageCase):
         self.assertEqual(self.chain.tribctl("crm", "templates", "offer")["sms"], OFFER["sms"])
         self.assertEqual([t["id"] for t in self.chain.tribctl("crm", "templates")], ["note", "notice", "offer"])
 
+    def test_a_test_message_of_any_class_needs_consent(self):
+        member = self.member(consent=None)
+
+        self.assertEqual(self.send([member], NOTICE, tested_by="mallory"), [("skipped", "no_consent")])
+
+    def test_a_huge_number_among_the_parameters_does_not_break_a_members_export(self):
+        member = self.member()
+        self.send([member], NOTICE, parameters={"x": 10**30})
+
+        status, answer = self.call("POST", f"/v1/accounts/{member['account']}/member/export", {"reason": "a test"})
+
+        self.assertEqual((status, answer["messages"][0]["parameters"]), (200, {"x": str(10**30)}))
+
     def test_a_user_sends_20_test_messages_a_day_at_any_hour(self):
         member = self.member()
         body = {"template": "offer", "account": member["account"], "channel": "sms", "parameters": {"bonus": "5"}}
