@@ -94,6 +94,9 @@ struct provider_response mail_classify(const struct mail_dialogue *d)
 		return (struct provider_response){ OUTCOME_ACCEPTED, "" };
 	if (d->refusal == 0 && d->stage == MAIL_CONTENT)
 		return (struct provider_response){ OUTCOME_UNKNOWN, "no_response" };
+	/* It may be this address that makes the server stall or hang up, so it must not pause the channel (CR15). */
+	if (d->stage == MAIL_RECIPIENT && (d->refusal == 0 || d->refusal == 421))
+		return (struct provider_response){ OUTCOME_DEFERRED, "no_response" };
 	if (d->refusal == 0)
 		return (struct provider_response){ OUTCOME_BLOCKED, "unreachable" };
 	/* 421 says that the server shuts down, and 530 that it wants us to sign in. */

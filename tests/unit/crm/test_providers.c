@@ -161,7 +161,9 @@ static void an_smtp_refusal_is_classified_by_its_stage(void **state)
 	} cases[] = {
 		{ { MAIL_GREETING, 0, false }, OUTCOME_BLOCKED },
 		{ { MAIL_GREETING, 535, false }, OUTCOME_BLOCKED },
-		{ { MAIL_RECIPIENT, 421, false }, OUTCOME_BLOCKED },
+		{ { MAIL_GREETING, 421, false }, OUTCOME_BLOCKED },
+		{ { MAIL_RECIPIENT, 0, false }, OUTCOME_DEFERRED },
+		{ { MAIL_RECIPIENT, 421, false }, OUTCOME_DEFERRED },
 		{ { MAIL_RECIPIENT, 450, false }, OUTCOME_DEFERRED },
 		{ { MAIL_RECIPIENT, 550, false }, OUTCOME_REFUSED },
 		{ { MAIL_CONTENT, 554, false }, OUTCOME_REFUSED },
