@@ -5,6 +5,7 @@
 
 #include "common/core/ids.h"
 #include "common/io/member/member_record.h"
+#include "common/io/http/crm_headers.h"
 #include "crm/io/api/routes.h"
 #include "crm/io/clock.h"
 #include "crm/io/messages/channels.h"
@@ -39,7 +40,9 @@ void api_list_channels(struct crmd *d, struct http_request *req, const struct ht
 	json_t *url = NULL;
 
 	(void)m;
-	if (origin != NULL && contact_key_is_known())
+	/* Whoever knows this address can opt any number out. */
+	if (origin != NULL && contact_key_is_known() &&
+	    http_header(req, CRM_APPROVER_HEADER) != NULL)
 		url = json_sprintf("%s/replies/%s", origin, contact_key_reply_secret().hex);
 	api_reply(req, 200, json_pack("{s:o, s:o?}", "items", channels_list(), "replies_url", url));
 }

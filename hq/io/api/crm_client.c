@@ -35,8 +35,8 @@ void crm_key(const struct hqd *h, const struct user *u, char ret[CRM_KEY_TEXT_BY
 	sodium_bin2hex(ret, CRM_KEY_TEXT_BYTES, mac, sizeof(mac));
 }
 
-/* call.url is the path. `who` and `regions` are whole headers; regions may be NULL. */
-static void send_call(struct hqd *h, struct http_call call, const char *who, const char *regions,
+/* call.url is the path. `who` has up to three whole headers; those after a NULL do not count. */
+static void send_call(struct hqd *h, struct http_call call, const char *const who[3],
 		      http_done *done, void *ctx)
 {
 	char key[CRM_KEY_TEXT_BYTES], authorization[HEADER_BYTES];
@@ -46,8 +46,9 @@ static void send_call(struct hqd *h, struct http_call call, const char *who, con
 	snprintf(authorization, sizeof(authorization), "Authorization: Bearer %s", key);
 	sqltext_addf(&url, "%s%s", h->crm_url, call.url);
 	call.url = url.data;
-	call.headers = (const char *const[]){ authorization, "Content-Type: application/json", who,
-					      regions, NULL };
+	call.headers = (const char *const[]){ authorization, "Content-Type: application/json",
+					      who[0],        who[1],
+					      who[2],        NULL };
 	call.max_bytes = ANSWER_MAX_BYTES;
 	call.is_local = true;
 	call.is_once = call.body != NULL;
@@ -64,7 +65,8 @@ void crm_call(struct hqd *h, const char *method, const char *path, const char *b
 				      .body = body,
 				      .body_len = body != NULL ? strlen(body) : 0,
 				      .timeout_ms = OWN_TIMEOUT_MS },
-		  CRM_USER_HEADER ": (hq)", CRM_REGIONS_HEADER ": all", done, ctx);
+		  (const char *const[3]){ CRM_USER_HEADER ": (hq)", CRM_REGIONS_HEADER ": all" },
+		  done, ctx);
 }
 
 /* ---- forwarding ---- */
@@ -167,7 +169,11 @@ void api_forward_to_crm(struct hqd *h, struct http_request *req, const struct ht
 					  http_bearer(req) :
 					  "none");
 	}
-	send_call(h, call, who.data, is_open(req) ? NULL : regions, on_forwarded, req);
+	send_call(h, call,
+		  (const char *const[3]){ who.data, is_open(req) ? NULL : regions,
+					  c->rights & RIGHT_APPROVE ? CRM_APPROVER_HEADER ": yes" :
+								      NULL },
+		  on_forwarded, req);
 	sqltext_finish(&path);
 	sqltext_wipe(&who);
 }

@@ -321,6 +321,11 @@ class Sending(MessageCase):
 
         self.assertEqual((status, answer["messages"][0]["parameters"]), (200, {"x": str(10**30)}))
 
+    def test_only_an_approver_sees_the_address_for_replies(self):
+        token = self.chain.tribctl("user", "add", "reader", "--role", "auditor")["token"]
+
+        self.assertIsNone(self.call("GET", "/v1/crm/channels", token=token)[1]["replies_url"])
+
     def test_a_user_sends_20_test_messages_a_day_at_any_hour(self):
         member = self.member()
         body = {"template": "offer", "account": member["account"], "channel": "sms", "parameters": {"bonus": "5"}}
