@@ -425,10 +425,15 @@ def _(_case):
     return [("POST users/leaver/disable", WHY)]
 
 
-# This row comes last, because trib-crm answers no call after it.
-@action("Revoke or enrol `trib-crm`", "`trib-crm` 的吊销与入网")
+@action("Enrol `trib-crm`", "`trib-crm` 入网")
 def _(_case):
-    return [("POST crm/revoke", WHY), ("POST crm/enroll", WHY)]
+    return [("POST crm/enroll", WHY)]
+
+
+# This row comes last, because trib-crm answers no call after it.
+@action("Revoke its token", "吊销 `trib-crm` 的令牌")
+def _(_case):
+    return [("POST crm/revoke", WHY)]
 
 
 def markdown(head, rows):
