@@ -42,19 +42,27 @@ def webhook_delay(programs, seconds):
     return result
 
 
+def crm_command(hq):
+    """Configure a trib-crm for the running HQ; returns what starts it."""
+    config = os.path.join(hq.dir, "crm.conf")
+    with open(config, "w", encoding="ascii") as f:
+        f.write(f"[crm]\ndata_dir = crm\npostgres = {hq.postgres}\nhttp_listen = 127.0.0.1:{free_port()}\n"
+                f"hq = {hq.endpoints()['http'].removeprefix('http://')}\n")
+    return [hq.program("crm/trib-crm"), "--config", config]
+
+
+def enroll(hq):
+    hq.start()
+    with open(os.path.join(hq.data, "admin.token"), encoding="ascii") as f:
+        answer = call(hq.endpoints()["http"] + "/v1/crm/enroll", "POST", f.read().strip(), {"reason": "a benchmark"})[2]
+    run_quietly(*crm_command(hq), "enroll", "--code", answer["code"])
+    hq.stop()
+
+
 @contextlib.contextmanager
 def crm_beside(hq):
-    """Enrol a trib-crm at the running HQ, and run it during the `with`."""
-    config, url = os.path.join(hq.dir, "crm.conf"), hq.endpoints()["http"]
-    with open(config, "w", encoding="ascii") as f:
-        f.write(f"[crm]\ndata_dir = crm\npostgres = {hq.postgres}\nhq = {url.removeprefix('http://')}\n"
-                f"http_listen = 127.0.0.1:{free_port()}\n")
-    with open(os.path.join(hq.data, "admin.token"), encoding="ascii") as f:
-        token = f.read().strip()
-    code = wait_until(lambda: call(url + "/v1/crm/enroll", "POST", token, {"reason": "a benchmark"})[2].get("code"), 60)
-    argv = [hq.program("crm/trib-crm"), "--config", config]
-    run_quietly(*argv, "enroll", "--code", code)
-    with subprocess.Popen(argv, stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as crm:
+    """Run trib-crm during the `with`."""
+    with subprocess.Popen(crm_command(hq), stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as crm:
         try:
             if not wait_until(lambda: hq.sql(IS_FOLLOWING), 60):
                 raise BenchError("trib-crm does not follow the books")
@@ -66,6 +74,7 @@ def crm_beside(hq):
 def ingest_cost(programs, directory, stores, entries, rounds):
     rates = {"alone": [], "beside trib-crm": []}
     with HqAlone(programs, directory) as hq:
+        enroll(hq)
         journals = hq.write_journals(stores, entries, 100)
         hq.sql("CREATE DATABASE fresh TEMPLATE tributary", database="postgres")
         for i in range(rounds):
