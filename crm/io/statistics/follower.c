@@ -11,6 +11,8 @@
 
 #define POLL_S 0.25
 #define RETRY_S 2.
+#define BURST_RATE 3000. /* entries a second; see pause_s() */
+#define BURST_PAUSE_MAX_S 10.
 #define CHORES_STEPS 8 /* every so many steps have the chores */
 #define SESSION "-c statement_timeout=10min -c jit=off"
 
@@ -31,6 +33,8 @@ static struct {
 	char fit_time[CRM_TIME_BYTES];
 	char state[16], trouble[LOG_VALUE_BYTES];
 	uint64_t n_steps, n_events;
+	uint64_t began_us, ended_us; /* when the present step began, and the one before it ended */
+	int64_t n_booked; /* at the end of that step */
 } follower; /* a process has one */
 
 static void run(void *ctx);
@@ -115,6 +119,23 @@ static void on_histories(void *ctx, int err, const PGresult *rows, const char *m
 
 /* ---- steps ---- */
 
+/* How long to wait after a step. While HQ books a backlog, the follower works for only a thirtieth of the time, so that
+ * ingest keeps the machine. */
+static double pause_s(int64_t n_booked, bool has_more)
+{
+	uint64_t now_us = metrics_now_us();
+	double rate = 1e6 * (double)(n_booked - follower.n_booked) /
+		      (double)(now_us - follower.ended_us + 1);
+	double step_s = (double)(now_us - follower.began_us) / 1e6;
+	bool is_burst = follower.ended_us != 0 && rate > BURST_RATE;
+
+	follower.n_booked = n_booked;
+	follower.ended_us = now_us;
+	if (!has_more)
+		return POLL_S;
+	return is_burst ? fmin(30 * step_s, BURST_PAUSE_MAX_S) : 0.;
+}
+
 static void on_followed(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	const char *state = err == 0 ? pg_text(rows, 0, FOLLOW_STATE) : NULL;
@@ -135,7 +156,8 @@ static void on_followed(void *ctx, int err, const PGresult *rows, const char *me
 		db_query(follower.db, list_histories_sql, 1,
 			 (const char *const[]){ crm_now(follower.fit_time) }, on_histories, NULL);
 	}
-	worker_done(&worker, pg_bool(rows, 0, FOLLOW_HAS_MORE) ? 0. : POLL_S);
+	worker_done(&worker,
+		    pause_s(pg_int(rows, 0, FOLLOW_N_BOOKED), pg_bool(rows, 0, FOLLOW_HAS_MORE)));
 }
 
 static void run(void *ctx)
@@ -144,6 +166,7 @@ static void run(void *ctx)
 	char now[CRM_TIME_BYTES];
 
 	(void)ctx;
+	follower.began_us = metrics_now_us();
 	db_query(follower.db, follow_sql, 2, (const char *const[]){ crm_now(now), with_chores },
 		 on_followed, NULL);
 }

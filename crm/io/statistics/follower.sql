@@ -1,6 +1,8 @@
 -- name: follow(now, with_chores)
--- columns: state, has_more, n_events
-SELECT state, has_more, n_events FROM crm.follow(@now::timestamptz, @with_chores::boolean);
+-- columns: state, has_more, n_events, n_booked
+-- `n_booked` counts all entries of the books.
+SELECT state, has_more, n_events, (SELECT sum(seq) FROM book.journal_heads())
+FROM crm.follow(@now::timestamptz, @with_chores::boolean)
 
 -- name: list_histories(now)
 -- columns: repeats, last_days, today_days, members
