@@ -16,11 +16,11 @@ import pytest
 from approvers import Approvers
 from cards_case import Cards
 from clock_host import HAS_FAKETIME
+from dated_chain import DatedChain
 from harness import Chain, http, wait_until
 from hostile import DAY, HostileCase
 from hq_case import WHY, HqCase
 from incarnations_case import IncarnationsCase
-from test_memberships import DatedChain
 from tier_rules import publish
 from wants_case import BUSY, WantsCase
 from wire import downs, entries, envelope, messages

@@ -12,10 +12,10 @@ import pytest
 import xlsxwriter
 
 import old_system
+from dated_chain import DatedChain
 from harness import wait_until
 from hq_case import WHY, HqCase
 from old_system import PACKAGE_HEADINGS, REASON, read_csv, write_csv
-from test_memberships import DatedChain
 from test_packages import MASSAGE, RULES, PackagesCase, parts
 from tier_rules import publish
 

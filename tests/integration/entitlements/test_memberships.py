@@ -3,19 +3,17 @@
 import datetime
 import functools
 import json
-import time
 import unittest
 
 import pytest
 
 from approvers import Approvers
 from cards_case import Cards
-from clock_chain import ClockChain
-from clock_host import CHINA, HAS_FAKETIME
+from clock_host import HAS_FAKETIME
+from dated_chain import DatedChain
 from harness import http, wait_until
 from hostile import DAY, HostileCase
 from incarnations_case import REASON, IncarnationsCase
-from restore_case import BackedUpChain
 from tier_rules import TEA, publish
 from wire import entries
 
@@ -34,31 +32,6 @@ RULES = {
         {"id": "only-b", "name": "二店专享", "tier": "gold", "months": 1, "price": 100, "stores": ["0102"]},
         {"id": "over", "tier": "gold", "months": 1, "price": 100, "ends_at": "2020-01-01"}],
 }
-
-
-class DatedChain(ClockChain, BackedUpChain):
-    """The daemons share one clock. PostgreSQL's shows the same, once it has started."""
-
-    def __init__(self, day):
-        super().__init__(stores=2, regions=1, online_wait_ms=8000)
-        self.day = day
-
-    def _clock(self, name):
-        return super()._clock(name if name == "postgres" else "chain")
-
-    def _start_postgres(self):
-        conninfo = super()._start_postgres()
-        self.set_time(self.day)
-        return conninfo
-
-    def add_store(self, code, region):
-        return BackedUpChain.add_store(self, code, region)
-
-    def set_time(self, day, clock="12:00"):
-        then = datetime.datetime.fromisoformat(f"{day}T{clock}").replace(tzinfo=CHINA)
-        offset = int(then.timestamp() - time.time())
-        for name in ("chain", "postgres"):
-            self.set_clock(name, offset)
 
 
 def period(sale):

@@ -14,10 +14,10 @@ import pytest
 
 from approvers import Approvers
 from clock_host import HAS_FAKETIME
+from dated_chain import DatedChain
 from harness import BUILD, http, wait_until
 from hq_case import WHY, HqCase
 from incarnations_case import REASON
-from test_memberships import DatedChain
 from test_packages import RULES, PackagesCase
 
 RACES = int(os.environ.get("TRIB_TEST_RACES", "4"))

@@ -8,11 +8,11 @@ import pytest
 
 from cards_case import Cards
 from clock_host import HAS_FAKETIME
+from dated_chain import DatedChain
 from harness import Chain, http, wait_until
 from hostile import DAY, NOW_MS, HostileCase
 from incarnations_case import IncarnationsCase
 from restore_case import BackedUpChain
-from test_memberships import DatedChain
 from tier_rules import TEA, publish
 from wants_case import ANSWERED, BUSY, SHORT, WantsCase
 from wire import downs, entries, envelope, messages
