@@ -11,12 +11,14 @@ crm_providers = files(
 
 crm_sources = crm_providers + files(
   'io/api/api.c',
+  'io/api/campaigns.c',
   'io/api/doctor.c',
   'io/api/messages.c',
   'io/api/segments.c',
   'io/api/statistics.c',
   'io/api/integrations.c',
   'io/api/status.c',
+  'io/campaigns/campaigner.c',
   'io/clock.c',
   'io/events/revoked.c',
   'io/events/webhooks.c',
@@ -36,11 +38,13 @@ crm_sources = crm_providers + files(
 )
 
 crm_sql = sql_header.process(
+  'io/api/campaigns.sql',
   'io/api/messages.sql',
   'io/api/segments.sql',
   'io/api/statistics.sql',
   'io/api/integrations.sql',
   'io/api/status.sql',
+  'io/campaigns/campaigner.sql',
   'io/events/webhooks.sql',
   'io/instance.sql',
   'io/messages/sender.sql',

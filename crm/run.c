@@ -16,6 +16,7 @@
 #include "crm/io/api/routes.h"
 #include "crm/io/events/revoked.h"
 #include "crm/io/events/webhooks.h"
+#include "crm/io/campaigns/campaigner.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/instance.h"
 #include "crm/io/messages/channels.h"
@@ -41,6 +42,7 @@ static struct http_server *public_listener;
 static void on_ready(struct crmd *d)
 {
 	sender_wake(d);
+	campaigner_start(d);
 	follower_wake(d);
 	webhooks_wake(d);
 }

@@ -15,6 +15,7 @@ install_data('grafana/tributary.json', install_dir: examples / 'grafana')
 install_data('bills/acquirer.json', install_dir: examples / 'bills')
 install_data('vouchers/kingdee-jdy.json', 'vouchers/yonyou-u8.json',
   install_dir: examples / 'vouchers')
+install_subdir('crm', install_dir: examples)
 
 subdir('completion')
 subdir('systemd')

@@ -1003,14 +1003,16 @@ DECLARE
 	items trib.card_item[] := ARRAY(SELECT x FROM jsonb_populate_recordset(NULL::trib.card_item, written) x);
 	issued trib.card_item[] := ARRAY(SELECT x FROM unnest(items) x WHERE what = 'issued');
 	coupons trib.card_item[] := ARRAY(SELECT x FROM unnest(items) x WHERE what = 'coupon');
+	rewards trib.card_item[] := ARRAY(SELECT x FROM unnest(items) x WHERE campaign IS NOT NULL);
 	i trib.card_item;
 BEGIN
 	DELETE FROM trib.card_redo WHERE no = ANY (ARRAY(SELECT x.no FROM unnest(items) x WHERE is_again));
 	PERFORM trib.issue(issued) WHERE cardinality(issued) > 0;
 	PERFORM trib.issue_packages(written) WHERE EXISTS (SELECT FROM unnest(items) WHERE what = 'taken_package');
 	PERFORM trib.issue_coupons(coupons) WHERE cardinality(coupons) > 0;
+	PERFORM trib.give_rewards(rewards) WHERE cardinality(rewards) > 0;
 
-	FOR i IN SELECT * FROM unnest(items) WHERE what NOT IN ('issued', 'taken_package', 'coupon') LOOP
+	FOR i IN SELECT * FROM unnest(items) WHERE what NOT IN ('issued', 'taken_package', 'coupon', 'reward') LOOP
 		CASE i.what
 		WHEN 'done' THEN
 			DELETE FROM trib.card_due WHERE id = i.no;

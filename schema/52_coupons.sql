@@ -56,9 +56,34 @@ BEGIN
 END
 $$;
 
+-- Queues a notification of the stores that know the items' accounts. For an account without a row of trib.card_state
+-- (B81), one statement does what trib.tell_holders() would.
+CREATE OR REPLACE FUNCTION trib.tell_receivers(items trib.card_item[])
+RETURNS void
+LANGUAGE plpgsql SET enable_seqscan = off SET jit = off AS $$
+BEGIN
+	INSERT INTO trib.facts_due AS f
+	SELECT DISTINCT s.store, i.account
+	FROM unnest(items) i, LATERAL (
+		SELECT home_store FROM trib.account WHERE account = i.account
+		UNION ALL
+		SELECT trib.store_of(node) FROM trib.holding WHERE account = i.account
+		UNION ALL
+		SELECT store FROM trib.transit WHERE account = i.account
+		OFFSET 0
+	) s(store)
+	WHERE s.store <> 0
+	ON CONFLICT (store, account) DO UPDATE
+	SET turn = f.turn + 1;
+
+	PERFORM trib.tell_holders(i.account)
+	FROM unnest(items) i
+	WHERE EXISTS (SELECT FROM trib.card_state WHERE card = i.account OFFSET 0);
+END
+$$;
+
 -- Books issued coupons into the pool; an item's `expires` is the coupon's last day. The stores that know the accounts
--- are notified, because their tills list a member's coupons. For an account without a row of trib.card_state (B81),
--- one statement does what trib.tell_holders() would.
+-- are notified, because their tills list a member's coupons.
 CREATE OR REPLACE FUNCTION trib.issue_coupons(items trib.card_item[])
 RETURNS void
 LANGUAGE plpgsql SET enable_seqscan = off SET jit = off AS $$
@@ -85,23 +110,7 @@ BEGIN
 	ON CONFLICT (rule) DO UPDATE
 	SET issued = n.issued + excluded.issued;
 
-	INSERT INTO trib.facts_due AS f
-	SELECT DISTINCT s.store, i.account
-	FROM unnest(items) i, LATERAL (
-		SELECT home_store FROM trib.account WHERE account = i.account
-		UNION ALL
-		SELECT trib.store_of(node) FROM trib.holding WHERE account = i.account
-		UNION ALL
-		SELECT store FROM trib.transit WHERE account = i.account
-		OFFSET 0
-	) s(store)
-	WHERE s.store <> 0
-	ON CONFLICT (store, account) DO UPDATE
-	SET turn = f.turn + 1;
-
-	PERFORM trib.tell_holders(i.account)
-	FROM unnest(items) i
-	WHERE EXISTS (SELECT FROM trib.card_state WHERE card = i.account OFFSET 0);
+	PERFORM trib.tell_receivers(items);
 END
 $$;
 

@@ -139,7 +139,7 @@ CREATE OR REPLACE FUNCTION trib.liability_movement(since date) RETURNS jsonb LAN
 		JOIN (
 			VALUES ('top_ups', 'top_up'), ('spent', 'sale'), ('refunds', 'refund'),
 				('top_up_refunds', 'refund_top_up'), ('expired', 'expired'), ('imports', 'issued'),
-				('adjustments', 'adjusted')
+				('adjustments', 'adjusted'), ('rewards', 'rewarded')
 		) k(item, step) USING (item)
 		WHERE s.topic = 'value' AND s.period = 'month' AND s.store = -1 AND s.day >= since
 		GROUP BY k.step
@@ -173,6 +173,7 @@ CREATE OR REPLACE FUNCTION trib.liability_movement(since date) RETURNS jsonb LAN
 			(4, 'refund', '退款回卡', 'Refunds to cards'),
 			(5, 'refund_top_up', '充值退款', 'Top-ups refunded'),
 			(6, 'expired', '到期作废', 'Expired'),
+			(7, 'rewarded', '活动奖励', 'Campaign rewards'),
 			(8, 'issued', '旧系统转入', 'From the old system'),
 			(9, 'adjusted', '人工调整及恢复余额', 'Adjusted or revived'),
 			(10, 'other', '跨期补记及其他', 'Late entries and other'),

@@ -37,6 +37,8 @@ DECLARE
 	m record;
 BEGIN
 	FOR m IN SELECT * FROM book.merges(remaining) LOOP
+		PERFORM crm.merge_enrolments(m.account, m.merged_into);
+
 		WITH moved AS (DELETE FROM crm.visit WHERE account = m.account RETURNING *)
 		INSERT INTO crm.visit AS v (account, day, store, orders, spend)
 		SELECT m.merged_into, day, store, orders, spend

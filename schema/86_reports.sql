@@ -181,7 +181,7 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 			jsonb_build_object(
 				'opening', sum(CASE step WHEN 'closing' THEN u.n ELSE -u.n END),
 				'top_ups', 0, 'spent', 0, 'refunds', 0, 'top_up_refunds', 0, 'expired', 0,
-				'adjustments', 0, 'imports', 0
+				'adjustments', 0, 'imports', 0, 'rewards', 0
 			)
 			|| CASE u.unit WHEN 'points' THEN '{"earned": 0, "debt": 0}'::jsonb ELSE '{}' END
 			|| jsonb_object_agg(

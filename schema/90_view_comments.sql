@@ -227,6 +227,17 @@ COMMENT ON COLUMN book.coupon.txn IS 'The sale that used it, or null. 使用这�
 COMMENT ON COLUMN book.coupon.used_in IS 'The store of that sale. 用券门店。';
 COMMENT ON COLUMN book.coupon.used_on IS 'The business day of that sale. 用券的营业日。';
 
+COMMENT ON VIEW book.reward IS 'Each reward that a campaign has given. 营销活动已发放的奖励。';
+COMMENT ON COLUMN book.reward.campaign IS 'The id of its campaign. 所属活动的编号。';
+COMMENT ON COLUMN book.reward.account IS 'The member''s account. 会员的账户。';
+COMMENT ON COLUMN book.reward.card_no_masked IS 'Its masked card number. 脱敏卡号。';
+COMMENT ON COLUMN book.reward.given_on IS 'The day on which HQ gave it. 发放日期。';
+COMMENT ON COLUMN book.reward.last_day IS 'Its last day, or null. 有效期最后一天；为空表示长期有效。';
+COMMENT ON COLUMN book.reward.bonus IS 'The bonus, in fen. 赠送金（分）。';
+COMMENT ON COLUMN book.reward.points IS 'The points. 积分。';
+COMMENT ON COLUMN book.reward.coupon IS 'The id of the coupon''s rule, or null. 优惠券的规则编号，可为空。';
+COMMENT ON COLUMN book.reward.users IS 'Who proposed and approved the campaign. 活动的申请人和审批人。';
+
 COMMENT ON VIEW book.package IS 'Each package that was sold, and what is left of it. 已售出的次卡及其剩余。';
 COMMENT ON COLUMN book.package.account IS 'The customer''s account. 顾客的账户。';
 COMMENT ON COLUMN book.package.card_no_masked IS 'Its masked card number. 脱敏卡号。';

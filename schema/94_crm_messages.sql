@@ -63,6 +63,7 @@ $$;
 CREATE OR REPLACE FUNCTION crm.note_restore(lost_until timestamptz, at timestamptz) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	UPDATE crm.sender SET restored_until = lost_until;
+	PERFORM crm.stop_campaigns(at);
 
 	UPDATE crm.outbox
 	SET state = 'skipped', reason = 'restored', ended_at = at
@@ -281,7 +282,7 @@ BEGIN
 		WHERE x = ANY (c.reachable) AND t.definition ? x
 		ORDER BY no
 		LIMIT 1;
-		obstacle := crm.message_obstacle(m, t, c.hashes, c.has_consent);
+		obstacle := coalesce(crm.message_obstacle(m, t, c.hashes, c.has_consent), crm.campaign_obstacle(m, at));
 		until := CASE WHEN m.class = 'marketing' AND m.tested_by IS NULL
 			THEN crm.capped_until(c.hashes[1], at, policy)
 		END;

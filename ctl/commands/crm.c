@@ -6,6 +6,7 @@
 #include "ctl/commands/options.h"
 #include "ctl/input.h"
 #include "ctl/output/answer.h"
+#include "ctl/output/campaign.h"
 #include "ctl/text.h"
 
 static int crm_enroll(struct ctl *ctl, const struct args *args)
@@ -149,6 +150,137 @@ static int crm_rebuild(struct ctl *ctl, const struct args *args)
 	return answer_print(ctl, TARGET_HQ, "POST", "/v1/crm/rebuild", json_object());
 }
 
+/* ---- campaigns ---- */
+
+#define CAMPAIGN_MAX_BYTES 65536
+
+/* A list has one line for each campaign. JSON has all its terms. */
+static json_t *row_of(const json_t *item)
+{
+	const json_t *terms = json_object_get(item, "campaign");
+
+	return json_pack("{s:O*, s:O*, s:O*, s:O*, s:O*, s:O*, s:O*}", "campaign",
+			 json_object_get(terms, "id"), "trigger", json_object_get(terms, "trigger"),
+			 "campaign_state", json_object_get(item, "state"), "reward_count",
+			 json_object_get(item, "reward_count"), "campaign.limit",
+			 json_object_get(terms, "limit"), "proposal",
+			 json_object_get(item, "proposal"), "paused_by",
+			 json_object_get(item, "paused_by"));
+}
+
+static int crm_campaigns(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL, *items;
+	int r = client_ask(ctl, TARGET_HQ, "GET", "/v1/campaigns", NULL, &answer);
+
+	(void)args;
+	items = json_object_get(answer, "items");
+	for (size_t i = 0; ctl->format != FORMAT_JSON && i < json_array_size(items); i++)
+		(void)json_array_set_new(items, i, row_of(json_array_get(items, i)));
+	return answer_finish(ctl, r, answer);
+}
+
+static int crm_campaign(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES];
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "GET",
+			   client_path("/v1/crm/campaigns", args->positions[0], "", path), NULL,
+			   &answer);
+
+	campaign_tidy(ctl, answer);
+	answer_retitle(ctl, answer, "id", "campaign");
+	answer_retitle(ctl, answer, "state", "campaign_state");
+	answer_retitle_all(ctl, json_object_get(answer, "refusals"), "count", "member_count");
+	answer_retitle_all(ctl, json_object_get(answer, "messages"), "count", "member_count");
+	return answer_finish(ctl, r, answer);
+}
+
+/* Takes the body's other fields. */
+static int post_file(struct ctl *ctl, const char *path, json_t *body, json_t **ret_answer)
+{
+	size_t len;
+	char *text = input_read(path, CAMPAIGN_MAX_BYTES, &len);
+	json_error_t error;
+	json_t *terms = text != NULL ? json_loadb(text, len, JSON_REJECT_DUPLICATES, &error) : NULL;
+
+	if (text != NULL && terms == NULL)
+		(void)say_failed(T("%s, line %d: it is no JSON: %s",
+				   "%s 第 %d 行不是有效的 JSON：%s"),
+				 path, error.line, error.text);
+	free(text);
+	if (json_object_set_new(body, "campaign", terms) == 0)
+		return client_ask(ctl, TARGET_HQ, "POST", "/v1/campaigns", body, ret_answer);
+	json_decref(body);
+	return EXIT_FAILED;
+}
+
+static int crm_preview(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = post_file(ctl, args->positions[0], json_pack("{s:b}", "dry_run", true), &answer);
+
+	campaign_tidy(ctl, answer);
+	return answer_finish(ctl, r, answer);
+}
+
+static int crm_propose(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = post_file(ctl, args->positions[0],
+			  json_pack("{s:s}", "reason", args_value(args, "reason")), &answer);
+
+	return answer_finish_proposal(ctl, r, answer);
+}
+
+static int crm_pause(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES];
+	json_t *answer = NULL, *shown;
+	int r = client_ask(ctl, TARGET_HQ, "POST",
+			   client_path("/v1/campaigns", args->positions[0], "/pause", path),
+			   json_pack("{s:s*}", "reason", args_value(args, "reason")), &answer);
+
+	shown = ctl->format != FORMAT_JSON ? row_of(answer) : json_incref(answer);
+	json_decref(answer);
+	return answer_finish(ctl, r, shown);
+}
+
+static int crm_resume(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES];
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "POST",
+			   client_path("/v1/campaigns", args->positions[0], "/resume", path),
+			   json_pack("{s:s}", "reason", args_value(args, "reason")), &answer);
+
+	return answer_finish_proposal(ctl, r, answer);
+}
+
+static int crm_follow_ups(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES] = "/v1/crm/follow-ups?limit=200";
+	json_t *items = json_array();
+	int r;
+
+	options_add_filter(path, "store", args_value(args, "store"));
+	r = answer_gather(ctl, path, items);
+	answer_retitle_all(ctl, items, "closed_by", NULL);
+	return answer_finish(ctl, r, items);
+}
+
+static int crm_close_follow_up(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES];
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "POST",
+			   client_path("/v1/crm/follow-ups", args->positions[0], "/close", path),
+			   json_object(), &answer);
+
+	answer_retitle(ctl, answer, "closed_by", "follow_up.closed_by");
+	return answer_finish(ctl, r, answer);
+}
+
 const struct command crm_commands[] = {
 	{ .verb = { "enroll", crm_enroll },
 	  .options = { REASON },
@@ -214,5 +346,41 @@ const struct command crm_commands[] = {
 	  .more_en =
 		  "It returns at once; crm statistics shows the progress. Tags and segments stay.",
 	  .more_zh = "命令立即返回，进度见 crm statistics。标签和分群不受影响。" },
+	{ .verb = { "campaigns", crm_campaigns },
+	  .en = "List the approved campaigns",
+	  .zh = "列出已批准的营销活动",
+	  .more_en = "With -o json, the list has each campaign's terms.",
+	  .more_zh = "加 -o json 可查看各活动的完整条款。" },
+	{ .verb = { "campaign", crm_campaign },
+	  .positions = { { "CAMPAIGN", true } },
+	  .en = "Show a campaign's progress and its effect",
+	  .zh = "查看营销活动的进度和效果" },
+	{ .verb = { "preview", crm_preview },
+	  .positions = { { "FILE", true } },
+	  .en = "Check the campaign in a JSON file; show its audience and cost",
+	  .zh = "检查 JSON 文件中的营销活动，显示目标人群和奖励上限" },
+	{ .verb = { "propose", crm_propose },
+	  .positions = { { "FILE", true } },
+	  .options = { REASON },
+	  .en = "Propose the campaign in a JSON file, or a change of it",
+	  .zh = "申请运行或修改 JSON 文件中的营销活动" },
+	{ .verb = { "pause", crm_pause },
+	  .positions = { { "CAMPAIGN", true } },
+	  .options = { ANY_REASON },
+	  .en = "Pause a campaign at once",
+	  .zh = "立即暂停营销活动" },
+	{ .verb = { "resume", crm_resume },
+	  .positions = { { "CAMPAIGN", true } },
+	  .options = { REASON },
+	  .en = "Propose to run a paused campaign again",
+	  .zh = "申请恢复已暂停的营销活动" },
+	{ .verb = { "follow-ups", crm_follow_ups },
+	  .options = { { "store", "CODE", false, "only of this store", "只列出该门店的" } },
+	  .en = "List the members whom their stores should call",
+	  .zh = "列出待门店回访的会员" },
+	{ .verb = { "close-follow-up", crm_close_follow_up },
+	  .positions = { { "ID", true } },
+	  .en = "Record that a follow-up is done",
+	  .zh = "登记回访已完成" },
 	{ 0 },
 };

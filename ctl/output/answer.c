@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "ctl/client.h"
+#include "ctl/output/campaign.h"
 #include "ctl/output/output.h"
 #include "ctl/rule_text.h"
 #include "ctl/text.h"
@@ -140,6 +141,7 @@ void answer_tidy_proposal(const struct ctl *ctl, json_t *p)
 	answer_say_warnings(ctl, p);
 	if (ctl->format != FORMAT_JSON)
 		tidy_open_items(p);
+	campaign_tidy(ctl, p);
 	answer_retitle(ctl, p, "id", "proposal");
 	answer_retitle(ctl, p, "state", "decision");
 	answer_retitle(ctl, p, "from", "address");

@@ -1,4 +1,4 @@
-/* The kinds of entries about cards, merged accounts and the old system; called by fold_entry(). */
+/* The kinds of entries about cards, merged accounts, the old system and rewards; called by fold_entry(). */
 #include "common/core/ids.h"
 #include "common/core/ledger/folding.h"
 #include "common/core/money.h"
@@ -71,6 +71,8 @@ const struct entry_kind kind_moved = {
 
 static enum ledger_account bearer_of(const Trib__V1__Entry *e, enum ledger_unit unit)
 {
+	if (e->body_case == TRIB__V1__ENTRY__BODY_REWARDED) /* it has no principal */
+		return LEDGER_ISSUED;
 	if (e->body_case != TRIB__V1__ENTRY__BODY_ADJUSTED ||
 	    e->adjusted->ledger_account == LEDGER_OPENING_BALANCE)
 		return LEDGER_OPENING_BALANCE;
@@ -198,4 +200,31 @@ const struct entry_kind kind_adjusted = {
 	.fold = fold_adjusted,
 	.total = { TOTAL_ADJUSTED_UP, "adjusted_up" },
 	.other_total = { TOTAL_ADJUSTED_DOWN, "adjusted_down" },
+};
+
+/* ---- rewards: like any bonus, a reward becomes a cost when it is spent ---- */
+
+static const char *rewarded_fault(const Trib__V1__Entry *e)
+{
+	return e->decision != NULL && e->decision->reward == NULL ? "names no campaign" :
+								    decision_fault(e);
+}
+
+static int fold_rewarded(struct folding *f)
+{
+	const Trib__V1__SliceEffect *x = f->e->n_effects == 1 ? f->e->effects[0] : NULL;
+
+	if (x == NULL || (x->unit != TRIB__V1__UNIT__UNIT_POINTS &&
+			  (x->principal != 0 || !money_is_amount(x->bonus, 1) || x->terms == NULL ||
+			   x->terms->hq_bears != 100 * x->bonus)))
+		return fold_refuse(f, "must give points, or a bonus that HQ bears");
+	return post_new_lots(f, 0);
+}
+
+const struct entry_kind kind_rewarded = {
+	.zh = "活动奖励",
+	.moves_value = true,
+	.fault = rewarded_fault,
+	.fold = fold_rewarded,
+	.total = { TOTAL_REWARDED, "rewarded" },
 };

@@ -56,7 +56,8 @@
 	X(MOVED, moved)                             \
 	X(ISSUED, issued)                           \
 	X(BOOKED_OUT, booked_out)                   \
-	X(COUPON_ISSUED, coupon_issued)
+	X(COUPON_ISSUED, coupon_issued)             \
+	X(REWARDED, rewarded)
 
 /* What a till's order asks for. Entries (Entry.cancels, OrderCancelled.verb) and journals contain
  * these numbers: never reuse one. */
@@ -90,6 +91,7 @@ enum total_kind {
 		20, /* what other tenders did not get back; the rest is TOTAL_REFUND */
 	TOTAL_REVERSAL_REFUND_TO_CARD = 21,
 	TOTAL_TOP_UP_WITHOUT_GIFT = 22,
+	TOTAL_REWARDED = 23,
 };
 
 /* The entry's body of that name. If e is a reversal, this is the undone body that it contains. */

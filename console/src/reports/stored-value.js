@@ -28,6 +28,7 @@ const STEPS = {
   expired: () => t('－ 过期', '− Expired'),
   adjustments: () => t('± 调整', '± Adjustments'),
   imports: () => t('± 旧系统导入', '± Imports'),
+  rewards: () => t('＋ 活动奖励', '+ Campaign rewards'),
   debt: () => t('± 欠积分', '± Points debt'),
   closing: () => t('期末余额', 'Closing'),
 }

@@ -40,6 +40,7 @@ const KINDS = {
   made_good: ['补偿', 'Compensation'],
   issued: ['从旧系统转入', 'Imported'],
   booked_out: ['转回旧系统', 'Returned to old system'],
+  rewarded: ['活动奖励', 'Campaign reward'],
   coupon_issued: ['发放优惠券', 'Coupon issued'],
   block: ['挂失', 'Blocked'],
   unblock: ['解除挂失', 'Unblocked'],

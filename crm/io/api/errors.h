@@ -52,6 +52,13 @@
 	X("bad_parameter", 400, \
 	  "参数不能含有换行等控制字符。", \
 	  "A parameter cannot have a line break or another control character.") \
+	X("campaign_needs_marketing", 400, \
+	  "该活动须使用 marketing 类模板。只有不带奖励和回访的到期提醒、交易通知可以使用 service 类模板。", \
+	  "This campaign needs a marketing template. Only expiry, sale and top_up without a reward or follow-up may " \
+	  "use a service template.") \
+	X("campaign_lacks_parameter", 400, \
+	  "模板中有该活动无法提供的参数，请对照营销活动指南中的参数说明。", \
+	  "The template has a parameter that this campaign cannot supply. The guide to campaigns lists them.") \
 	X("too_many_tests", 409, \
 	  "每个用户 24 小时内最多发送 20 条测试消息。", \
 	  "A user may send 20 test messages in 24 hours.")

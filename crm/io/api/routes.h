@@ -17,6 +17,10 @@ struct route {
 /* clang-format off */
 #define ROUTES(X) \
 	X("GET", "/v1/doctor", api_examine) \
+	X("POST", "/v1/crm/campaign-preview", api_preview_campaign) \
+	X("GET", "/v1/crm/campaigns/{}", api_show_campaign) \
+	X("GET", "/v1/crm/follow-ups", api_list_follow_ups) \
+	X("POST", "/v1/crm/follow-ups/{}/close", api_close_follow_up) \
 	X("GET", "/v1/crm/channels", api_list_channels) \
 	X("GET", "/v1/crm/templates", api_list_templates) \
 	X("POST", "/v1/crm/templates", api_add_template) \

@@ -174,6 +174,7 @@ void refold_cards(struct refold *r, const Trib__V1__Entry *e, const struct refol
 		take_issue(r, e, b);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED ||
 		 e->body_case == TRIB__V1__ENTRY__BODY_ADJUSTED ||
+		 e->body_case == TRIB__V1__ENTRY__BODY_REWARDED ||
 		 e->body_case == TRIB__V1__ENTRY__BODY_COUPON_ISSUED)
 		issue_lots(r, e);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT && entry_package(e) == NULL)

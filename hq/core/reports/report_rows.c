@@ -32,6 +32,8 @@ static const char *step_of(const struct adding *a)
 	case TRIB__V1__ENTRY__BODY_ISSUED:
 	case TRIB__V1__ENTRY__BODY_BOOKED_OUT:
 		return "imports";
+	case TRIB__V1__ENTRY__BODY_REWARDED:
+		return "rewards";
 	default:
 		return "adjustments";
 	}

@@ -310,6 +310,15 @@ struct http_request;
 	X(HQ_ERROR_UNKNOWN_COUPON_RULE, 409, "unknown_rule", \
 	  "当前生效的规则中没有这种计数发放的优惠券（issue），可用 tribctl coupon list 查看。", \
 	  "The rules in force have no such coupon with `issue`; tribctl coupon list names them.") \
+	X(HQ_ERROR_CAMPAIGN_NOT_RUNNING, 409, "campaign_not_running", \
+	  "该营销活动已暂停、已结束或刚被修改，可用 tribctl crm campaigns 查看状态。", \
+	  "The campaign is paused, has ended, or was just changed; tribctl crm campaigns shows its state.") \
+	X(HQ_ERROR_CAMPAIGN_WITHOUT_REWARD, 409, "campaign_without_reward", \
+	  "该营销活动获批的内容中没有奖励。", \
+	  "The campaign was approved without a reward.") \
+	X(HQ_ERROR_CLOCK_NOT_AGREED, 409, "clock_not_agreed", \
+	  "多数中继尚未确认总部的时钟，暂不发放奖励。请运行 tribctl doctor 查看原因。", \
+	  "HQ gives no rewards until most relays agree with its clock. Run tribctl doctor.") \
 	X(HQ_ERROR_UNKNOWN_TIER, 409, "unknown_tier", \
 	  "当前生效的规则中没有这个等级，可用 tribctl tier list 查看全部等级。", \
 	  "The rules in force have no such tier; tribctl tier list names them.") \

@@ -224,6 +224,17 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/crm/segments/{}/remove", api_forward_to_crm, RIGHT_RULES | RIGHT_PROPOSE, 0) \
 	X("GET", "/v1/crm/accounts/{}", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
 	X("POST", "/v1/crm/accounts/{}/tags", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
+	X("GET", "/v1/campaigns", api_list_campaigns, RIGHT_RULES, 0) \
+	X("POST", "/v1/campaigns", api_propose_campaign, RIGHT_RULES | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/campaigns/{}/pause", api_pause_campaign, RIGHT_RULES | RIGHT_PROPOSE, ROUTE_UNVERIFIED) \
+	X("POST", "/v1/campaigns/{}/resume", api_resume_campaign, RIGHT_RULES | RIGHT_PROPOSE, 0) \
+	X("POST", "/v1/campaigns/{}/rewards", api_give_rewards, RIGHT_CRM, 0) \
+	X("GET", "/v1/crm/approved-campaigns", api_list_approved_campaigns, RIGHT_CRM, 0) \
+	X("GET", "/v1/crm/birthdays", api_list_birthdays, RIGHT_CRM, 0) \
+	X("POST", "/v1/crm/restored", api_pause_all_campaigns, RIGHT_CRM, ROUTE_UNVERIFIED) \
+	X("GET", "/v1/crm/campaigns/{}", api_forward_to_crm, RIGHT_RULES, 0) \
+	X("GET", "/v1/crm/follow-ups", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("POST", "/v1/crm/follow-ups/{}/close", api_forward_to_crm, RIGHT_CHANGE_CARDS, 0) \
 	X("GET", "/v1/budgets", api_list_budgets, RIGHT_RULES, ROUTE_SUMMED) \
 	X("GET", "/v1/receipts", api_list_receipt_runs, RIGHT_RULES, 0) \
 	X("GET", "/v1/receipts/{}", api_list_receipts, RIGHT_RULES, 0) \

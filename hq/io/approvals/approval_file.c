@@ -26,17 +26,21 @@ int approval_file_load(const char *data_dir)
 	if (access(path, F_OK) != 0 && errno == ENOENT) {
 		contents.approved = json_object();
 		contents.permits = json_object();
+		contents.campaigns = json_object();
 		return 0;
 	}
 	all = json_load_file(path, 0, NULL);
-	r = json_unpack(all, "{s:b, s:I, s:O, s:O}", "are_rows_signed", &are_rows_signed,
+	r = json_unpack(all, "{s:b, s:I, s:O, s:O, s?O}", "are_rows_signed", &are_rows_signed,
 			"last_proposal", &contents.last_proposal, "approved", &contents.approved,
-			"permits", &contents.permits);
+			"permits", &contents.permits, "campaigns", &contents.campaigns);
 	json_decref(all);
-	if (r != 0 || !json_is_object(contents.approved) || !json_is_object(contents.permits)) {
+	if (contents.campaigns == NULL) /* an earlier version has written the file */
+		contents.campaigns = json_object();
+	if (r != 0 || !json_is_object(contents.approved) || !json_is_object(contents.permits) ||
+	    !json_is_object(contents.campaigns)) {
 		fprintf(stderr,
 			"trib-hq: cannot read %s. Check its owner and mode. If it is damaged, remove it: "
-			"unused permits must then be approved again\n",
+			"unused permits and campaigns must then be approved again\n",
 			path);
 		return ERR_INVALID;
 	}
@@ -51,9 +55,10 @@ struct approval_file *approval_file(void)
 
 bool approval_file_save(void)
 {
-	json_t *all = json_pack("{s:b, s:I, s:O, s:O}", "are_rows_signed", contents.are_rows_signed,
-				"last_proposal", contents.last_proposal, "approved",
-				contents.approved, "permits", contents.permits);
+	json_t *all = json_pack("{s:b, s:I, s:O, s:O, s:O}", "are_rows_signed",
+				contents.are_rows_signed, "last_proposal", contents.last_proposal,
+				"approved", contents.approved, "permits", contents.permits,
+				"campaigns", contents.campaigns);
 	char *text = json_dumps(all, JSON_INDENT(1));
 	bool is_saved;
 

@@ -2,7 +2,7 @@
  *
  * A MAC shows that HQ once wrote a row, but not that the row is still current: the owner can put an older copy back.
  * So whatever may happen only once is recorded here: that an approved proposal is still to be carried out, and what is
- * left of a permit. */
+ * left of a permit. So is the version of each campaign that was approved last. */
 #ifndef TRIB_HQ_APPROVAL_FILE_H
 #define TRIB_HQ_APPROVAL_FILE_H
 
@@ -19,6 +19,7 @@ struct approval_file {
 	 * object with `proposal`, its id. Once it is carried out, it also has its `outcome`. */
 	json_t *approved;
 	json_t *permits; /* see permits.c */
+	json_t *campaigns; /* see campaigns.h */
 };
 
 /* Read the file, if it exists. ERR_INVALID, with a message on stderr. Borrows data_dir for ever. */

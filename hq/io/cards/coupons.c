@@ -33,6 +33,7 @@ enum { /* the columns of trib.coupon_cases() */
 	N_ISSUED,
 	QUOTA_LEFT
 };
+_Static_assert(QUOTA_LEFT + 1 == COUPON_COLUMNS, "rewards.c reads the columns after these");
 
 static int32_t day_of(const struct coupon_page *p)
 {
@@ -76,7 +77,8 @@ static void judge(struct coupon_page *p, const PGresult *rows, int i, int64_t n_
 	x->last_day = pg_null(rows, i, LAST_DAY) ? LOT_NEVER : (int32_t)pg_int(rows, i, LAST_DAY);
 }
 
-static void add_entry(const struct coupon_page *p, struct coupon_request *x, struct card_batch *b)
+static void add_entry(const struct coupon_page *p, struct coupon_request *x,
+		      Trib__V1__Reward *reward, struct card_batch *b)
 {
 	struct coupon_entry parts;
 	Trib__V1__Decision d;
@@ -86,6 +88,7 @@ static void add_entry(const struct coupon_page *p, struct coupon_request *x, str
 	d.request = (char *)(uintptr_t)x->key;
 	d.by = (char *)(uintptr_t)p->by;
 	d.reason = (char *)(uintptr_t)p->reason;
+	d.reward = reward;
 	if (p->claim != NULL) {
 		d.has_store = e.has_lane = 1;
 		d.store = b->store = p->claim->node;
@@ -133,12 +136,20 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 			x->outcome == COUPON_REPLAYED ? find_same_key(p, i) : NULL;
 
 		if (x->outcome == COUPON_ISSUED) {
-			add_entry(p, x, b);
+			add_entry(p, x, NULL, b);
 		} else if (same != NULL) {
 			x->lot = same->lot;
 			x->last_day = same->last_day;
 		}
 	}
+}
+
+void coupons_issue_reward(struct coupon_page *p, const PGresult *rows, int i, int64_t n_new,
+			  Trib__V1__Reward *reward, struct card_batch *b)
+{
+	judge(p, rows, i, n_new);
+	if (p->items[i].outcome == COUPON_ISSUED)
+		add_entry(p, &p->items[i], reward, b);
 }
 
 static void on_done(void *ctx, int err, const char *message)
@@ -148,7 +159,7 @@ static void on_done(void *ctx, int err, const char *message)
 	p->done(p, err, message);
 }
 
-void coupons_issue(struct hqd *h, struct coupon_page *p)
+json_t *coupons_prepare(const struct hqd *h, struct coupon_page *p)
 {
 	const struct rule_issue *issue = coupon_rule(coupons_book(h), p->rule);
 	int64_t now_ms = hq_wall_ms();
@@ -167,8 +178,13 @@ void coupons_issue(struct hqd *h, struct coupon_page *p)
 	if (p->issue.per_member > 0)
 		sqljson_set(page, json_pack("{s:i}", "since",
 					    budget_first_day(p->issue.every, day_of(p))));
+	return page;
+}
+
+void coupons_issue(struct hqd *h, struct coupon_page *p)
+{
 	p->job = (struct card_job){ .sql = "SELECT * FROM trib.coupon_cases($1::jsonb)",
-				    .param = page,
+				    .param = coupons_prepare(h, p),
 				    .is_bulk = p->claim == NULL,
 				    .decide = decide,
 				    .done = on_done,

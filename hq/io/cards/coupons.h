@@ -60,6 +60,16 @@ const struct rule_book *coupons_book(const struct hqd *h);
  * recovery_is_restored(), the caller must wait, because a region may know of a key that the books lack. */
 void coupons_issue(struct hqd *h, struct coupon_page *p);
 
+/* For a job that judges more than coupons do (rewards.c). coupons_prepare() returns the parameter of
+ * trib.coupon_cases(), as a new object. The job's rows begin with that function's COUPON_COLUMNS columns. */
+#define COUPON_COLUMNS 8
+json_t *coupons_prepare(const struct hqd *h, struct coupon_page *p);
+
+/* Judge the page's i-th item, and issue its coupon as this reward if it may have one. n_new counts the coupons that
+ * the page has issued. The page must have no key twice, and no item may be COUPON_ISSUED before it is judged. */
+void coupons_issue_reward(struct coupon_page *p, const PGresult *rows, int i, int64_t n_new,
+			  Trib__V1__Reward *reward, struct card_batch *b);
+
 /* Write the rule's single-use code with this serial number, from 1 to COUPON_SERIAL_MAX. */
 void coupons_make_code(const struct hqd *h, const char *rule, uint32_t serial,
 		       char ret[COUPON_CODE_BYTES]);

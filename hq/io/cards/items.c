@@ -108,6 +108,17 @@ static void set_coupon(json_t *item, const Trib__V1__Entry *e)
 							     json_null()));
 }
 
+static void set_rewarded(json_t *item, const Trib__V1__Entry *e)
+{
+	const Trib__V1__SliceEffect *s = e->effects[0];
+	int32_t last_day;
+
+	sqljson_set(item, json_pack("{s:s, s:I}", "what", "reward", "lot", (json_int_t)s->lot));
+	sqljson_set(item, lot_of(s));
+	if (points_lot_expires(s->lot, &last_day) == 0 && last_day != LOT_NEVER)
+		sqljson_set(item, json_pack("{s:i}", "expires", last_day));
+}
+
 json_t *cards_item_of(const Trib__V1__Entry *e)
 {
 	const Trib__V1__Decision *d = e->decision;
@@ -120,6 +131,10 @@ json_t *cards_item_of(const Trib__V1__Entry *e)
 		sqljson_set(item,
 			    json_pack("{s:i, s:o}", "asker", d->store, "fingerprint",
 				      sqljson_bytea(e->fingerprint.data, e->fingerprint.len)));
+	if (d->reward != NULL)
+		sqljson_set(item,
+			    json_pack("{s:s, s:i, s:s*}", "campaign", d->reward->campaign,
+				      "issued_on", d->reward->day, "call_key", d->reward->key));
 	if (e->has_lane)
 		sqljson_set(item, json_pack("{s:I}", "lane", (json_int_t)e->lane));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED)
@@ -130,6 +145,8 @@ json_t *cards_item_of(const Trib__V1__Entry *e)
 		set_issued(item, e);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_COUPON_ISSUED)
 		set_coupon(item, e);
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_REWARDED)
+		set_rewarded(item, e);
 	else
 		set_leaving(item, e);
 	return item;

@@ -16,6 +16,7 @@ from programs import pick_psql
 from statistics_case import move_to, start_on, wait_followed
 
 LAST_DAY = "1997-09-30"
+SPLITS = int(os.environ.get("TRIB_CAMPAIGN_SPLITS", "0"))
 needs_data = unittest.skipUnless(os.path.exists(f"{DATA}/cdnow.txt.gz"), "shared/data is not beside the checkout")
 
 
@@ -91,6 +92,32 @@ class Risk(unittest.TestCase):
                                          ("returning", 3891, 1226)):
             self.assertAlmostEqual(stages[stage], members, delta=members * 0.005, msg=stage)
             self.assertAlmostEqual(int(back[stage]), returned, delta=returned * 0.005, msg=stage)
+
+    @needs_data
+    @unittest.skipUnless(SPLITS, "TRIB_CAMPAIGN_SPLITS is not set")
+    def test_without_an_offer_each_interval_excludes_zero_in_3_to_7_percent_of_the_splits(self):
+        self.load(purchases("cdnow", 1))
+        with gzip.open(f"{DATA}/cdnow.txt.gz", "rt") as f:
+            paid = [f"('{row[0]}', '{row[1]}', {round(float(row[3]) * 100)})" for row in map(str.split, f)
+                    if row and row[0].isdigit() and "19971001" <= row[1] <= "19971031"]
+        for first in range(0, len(paid), 1000):
+            self.chain.sql(f"""
+                UPDATE crm.visit v SET spend = v.spend + p.fen
+                FROM (SELECT c, d, sum(fen) AS fen FROM (VALUES {",".join(paid[first:first + 1000])}) x(c, d, fen)
+                      GROUP BY c, d) p
+                WHERE v.account = md5(p.c)::uuid AND v.day = p.d::date""")
+
+        verdicts = [self.chain.sql(f"""
+            TRUNCATE crm.enrolment;
+            INSERT INTO crm.enrolment (campaign, account, occurrence, day, hash, state)
+            SELECT 's{n}', account, '', '{LAST_DAY}', h, CASE WHEN crm.is_control(h, 10) THEN 'control' ELSE 'done' END
+            FROM crm.member, crm.enrolment_hash('s{n}', account) h WHERE stage = 'at_risk';
+            SELECT e#>>'{{return_percent,verdict}}', e#>>'{{spend,verdict}}'
+            FROM crm.campaign_effect('s{n}', date '{LAST_DAY}' + 31) e""")[0] for n in range(SPLITS)]
+
+        percents = [100 - 100 * column.count("no_effect_shown") / SPLITS for column in zip(*verdicts)]
+        print(f"the intervals of return rate and spend exclude 0 in {percents} % of {SPLITS} splits")
+        self.assertTrue(all(3 <= percent <= 7 for percent in percents), percents)
 
     def test_cm3_risks_of_single_members(self):
         histories = ((0, 0, 270), (2, 60, 100), (25, 175, 182), (25, 175, 235), (1100, 1100, 2400))

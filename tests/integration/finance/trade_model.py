@@ -5,7 +5,7 @@ import datetime
 import types
 
 BANDS = (10000, 50000, 100000, 500000)
-STEPS = ("top_ups", "spent", "refunds", "top_up_refunds", "expired", "adjustments", "imports")
+STEPS = ("top_ups", "spent", "refunds", "top_up_refunds", "expired", "adjustments", "imports", "rewards")
 LEAVES = ("spent", "top_up_refunds", "expired")
 
 

@@ -368,6 +368,33 @@ def _(case):
             ("POST crm/test-messages", {"template": "roles", "account": case.account, "channel": "sms"})]
 
 
+@action("Propose, change or resume a campaign", "申请运行、修改或恢复营销活动")
+def _(_case):
+    campaign = {"id": "roles", "trigger": "once", "segment": {"tags": ["nobody"]}, "follow_up": True}
+    return [("POST campaigns", {"campaign": campaign, **WHY}), ("POST campaigns/roles/resume", WHY)]
+
+
+@action("Pause a campaign", "暂停营销活动")
+def _(_case):
+    return [("POST campaigns/roles/pause", WHY)]
+
+
+@action("See the campaigns and their effects", "查看营销活动及其效果")
+def _(case):
+    wait_until(lambda: case.chain.sql("SELECT 1 FROM crm.campaign"))
+    return ["GET campaigns", "GET crm/campaigns/roles"]
+
+
+@action("List the follow-ups", "查看回访任务")
+def _(_case):
+    return ["GET crm/follow-ups"]
+
+
+@action("Close a follow-up", "完成回访任务")
+def _(_case):
+    return [("POST crm/follow-ups/1/close", {}, "not_found")]
+
+
 @action("See the channels and templates of messages", "查看消息渠道和模板")
 def _(_case):
     return ["GET crm/channels", "GET crm/templates", "GET crm/templates/roles"]

@@ -1,0 +1,73 @@
+-- name: preview(terms, at)
+-- What the approver sees of a campaign whose terms HQ has checked, or the error that forbids it.
+SELECT CASE WHEN obstacle IS NULL THEN crm.preview_campaign(@terms::jsonb, book.day_of(@at::timestamptz)) END, obstacle
+FROM crm.template_obstacle(@terms::jsonb) obstacle
+
+-- name: show_campaign(id, at)
+-- The answer to `GET /v1/crm/campaigns/{id}`.
+SELECT jsonb_build_object(
+	'id', c.id,
+	'state', CASE WHEN c.has_ended THEN 'ended' WHEN c.is_paused THEN 'paused' ELSE 'running' END,
+	'reason', CASE
+		WHEN c.has_ended OR c.is_paused THEN NULL
+		WHEN NOT crm.has_approved_text(c) THEN 'template_changed'
+		WHEN crm.room_of(c) <= 0 AND e.due = 0 THEN 'limit_reached'
+		ELSE coalesce((SELECT obstacle FROM crm.campaigner), c.obstacle)
+	END,
+	'searched_on', c.searched_on,
+	'candidate_count', e.candidates, 'waiting_count', e.waiting, 'unreachable_count', e.unreachable,
+	'control_count', e.control, 'treated_count', e.due + e.done, 'due_count', e.due, 'reward_count', c.rewards,
+	'refusals', (
+		SELECT coalesce(jsonb_agg(r ORDER BY reason), '[]')
+		FROM (
+			SELECT reason, count(*)
+			FROM crm.enrolment
+			WHERE campaign = c.id AND reason IS NOT NULL
+			GROUP BY reason
+		) r
+	),
+	'messages', (
+		SELECT coalesce(jsonb_agg(m ORDER BY state, reason), '[]')
+		FROM (SELECT state, reason, count(*) FROM crm.outbox WHERE campaign = c.id GROUP BY state, reason) m
+	),
+	'effect', crm.campaign_effect(c.id, book.day_of(@at::timestamptz))
+)
+FROM crm.campaign c
+CROSS JOIN LATERAL (
+	SELECT count(*) FILTER (WHERE state = 'candidate') AS candidates,
+		count(*) FILTER (WHERE state = 'waiting') AS waiting,
+		count(*) FILTER (WHERE state = 'unreachable') AS unreachable,
+		count(*) FILTER (WHERE state = 'control') AS control, count(*) FILTER (WHERE state = 'due') AS due,
+		count(*) FILTER (WHERE state = 'done') AS done
+	FROM crm.enrolment
+	WHERE campaign = c.id
+) e
+WHERE c.id = @id
+
+-- fragment: FOLLOW_UP
+-- The row `f` of crm.follow_up as JSON.
+jsonb_build_object(
+	'id', f.id, 'account', crm.format_account(f.account), 'store', f.store, 'campaign', f.campaign,
+	'opened_on', f.opened_on, 'closed_by', f.closed_by
+)
+
+-- name: list_follow_ups(store, cursor, limit)
+-- The next open follow-ups after the id @cursor. @store may be null.
+SELECT jsonb_build_object(
+	'items', coalesce(jsonb_agg({FOLLOW_UP} ORDER BY f.id), '[]'),
+	'next', CASE WHEN count(*) = @limit::int4 THEN max(f.id)::text END
+)
+FROM (
+	SELECT *
+	FROM crm.follow_up f
+	WHERE closed_at IS NULL AND id > @cursor::int8 AND store = coalesce(@store, store)
+	ORDER BY id
+	LIMIT @limit::int4
+) f
+
+-- name: close_follow_up(id, who)
+-- A repeated call changes nothing.
+UPDATE crm.follow_up f
+SET closed_at = coalesce(closed_at, now()), closed_by = coalesce(closed_by, @who)
+WHERE id = @id::int8
+RETURNING {FOLLOW_UP}

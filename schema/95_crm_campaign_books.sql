@@ -1,0 +1,90 @@
+-- What campaigns and notices read of the books. Each function of `book` is SECURITY DEFINER,
+-- returns no row unless the login sees the whole chain (B12), and returns nothing of a member's record (CR1).
+
+-- Returns those of these remaining accounts that have a member's record, themselves or by a merge.
+CREATE OR REPLACE FUNCTION book.members_among(accounts uuid[])
+RETURNS SETOF uuid
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog SET client_min_messages = error SET plan_cache_mode = force_custom_plan AS $$
+BEGIN
+	RETURN QUERY
+	SELECT c.account
+	FROM unnest(accounts) wanted(account)
+	JOIN trib.member_change c ON c.account = wanted.account
+	WHERE (SELECT trib.sees_chain())
+	UNION
+	SELECT a.merged_into
+	FROM unnest(accounts) wanted(account)
+	JOIN trib.account a ON a.merged_into = wanted.account
+	JOIN trib.member_change c ON c.account = a.account
+	WHERE (SELECT trib.sees_chain());
+END
+$$;
+
+-- Each slice with something left that has a last day, and what it is. Unit 1 is value, 2 points and 3 uses. A lot of
+-- points is its last month, as -yyyymm; -999912 never expires.
+CREATE OR REPLACE VIEW trib.ending_slice AS
+	SELECT h.account,
+		CASE WHEN h.unit = 2 THEN 'points' WHEN h.unit = 3 THEN 'coupon' WHEN t.lot IS NULL THEN 'bonus'
+			ELSE 'package'
+		END AS thing,
+		CASE
+			WHEN h.unit = 2
+				THEN (make_date(-h.lot::integer / 100, -h.lot::integer % 100, 1)
+					+ interval '1 month')::date - 1
+			WHEN t.lot IS NOT NULL THEN t.last_day
+			WHEN h.bonus > 0 THEN h.expires
+		END AS last_day
+	FROM trib.holding h
+	LEFT JOIN trib.lot_terms t ON t.lot = h.lot
+	WHERE h.principal + h.bonus > 0 AND h.lot <> -999912;
+
+-- Returns each remaining account and day in a range on which one of these things ends. It reads all holdings.
+CREATE OR REPLACE FUNCTION book.endings(things text[], from_day date, to_day date)
+RETURNS TABLE (account uuid, last_day date)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+	SELECT DISTINCT coalesce(a.merged_into, a.account), s.last_day
+	FROM trib.ending_slice s
+	JOIN trib.account a ON a.account = s.account
+	WHERE s.thing = ANY (things) AND s.last_day BETWEEN from_day AND to_day AND (SELECT trib.sees_chain())
+$$;
+
+-- Returns whether a member still has one of these things that ends on that day.
+CREATE OR REPLACE FUNCTION book.has_ending(of uuid, things text[], on_day date)
+RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog SET client_min_messages = error SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+BEGIN
+	RETURN trib.sees_chain() AND EXISTS (
+		SELECT FROM trib.ending_slice s
+		WHERE s.account = ANY (kin) AND s.thing = ANY (things) AND s.last_day = on_day
+	);
+END
+$$;
+
+-- Returns each store that is in service: whether it has been offline for a day, and where its journal ends.
+CREATE OR REPLACE FUNCTION book.store_journals()
+RETURNS TABLE (store text, is_late boolean, node integer, incarnation integer, stored_seq bigint)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+	SELECT s.code, coalesce(i.last_seen < now() - interval '1 day', i.store IS NULL), s.store, i.incarnation,
+		greatest(i.stored_seq, i.booked_seq)
+	FROM trib.store s
+	LEFT JOIN trib.incarnation i ON i.store = s.store AND i.state = 'active'
+	WHERE s.store <> 0 AND s.state NOT IN ('new', 'closed') AND (SELECT trib.sees_chain())
+$$;
+
+-- Returns the changes of phone numbers since a time, which is at most 30 days ago.
+CREATE OR REPLACE FUNCTION book.phone_changes(since timestamptz)
+RETURNS TABLE (account uuid, at timestamptz)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+	SELECT account, at FROM trib.phone_change WHERE at > since AND (SELECT trib.sees_chain())
+$$;
+
+-- Returns a store's name for members: the Chinese one, if it has two.
+CREATE OR REPLACE FUNCTION book.store_name(code text)
+RETURNS text
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+	SELECT trib.name_of(s)->>'zh' FROM trib.store s WHERE s.code = $1 AND trib.sees_chain()
+$$;

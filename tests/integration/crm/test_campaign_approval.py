@@ -1,0 +1,255 @@
+"""Shows that a campaign runs only as two users have approved it, what the approver sees, and how members are split and
+compared. HQ has dual approval. Large audiences are written straight into the database, so no books check runs here."""
+
+import json
+import os
+import unittest
+
+import pytest
+
+from campaign_case import EXAMPLES, example, start_crm, templates
+from harness import wait_until
+from hq_case import WHY, HqCase
+
+NOBODY = {"tags": ["nobody"]}
+
+
+class Approval(HqCase):
+    staff = {"boss": "operations", "author": "rule_author"}
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        start_crm(cls, cls.add_crm)
+        for template in templates():
+            cls.permitted("author", "POST crm/templates", template)
+
+    def terms(self, **changes):
+        return example("winback", **{"id": f"c{next(self.numbers)}", "segment": NOBODY, **changes})
+
+    def propose(self, terms):
+        return self.expect(202, "author", "POST campaigns", {"campaign": terms, **WHY})
+
+    def approve(self, proposal):
+        return self.expect(200, "boss", f"POST proposals/{proposal['id']}/approve", {})["outcome"]
+
+    def running(self, **changes):
+        terms = self.terms(**changes)
+        self.approve(self.propose(terms))
+        wait_until(lambda: self.ask("author", f"GET crm/campaigns/{terms['id']}")[0] == 200)
+        return terms
+
+    def give(self, terms, account, expected=200):
+        """Ask for a reward as trib-crm. Returns its item, or None after an error."""
+        wait_until(lambda: self.expect(200, "crm", "GET crm/approved-campaigns")["is_clock_agreed"])
+        answer = self.expect(expected, "crm", f"POST campaigns/{terms['id']}/rewards", {"accounts": [account]})
+        return answer.get("items", [None])[0]
+
+    def progress(self, terms):
+        return self.expect(200, "author", f"GET crm/campaigns/{terms['id']}")
+
+    def add_members(self, first, last, tag):
+        """Members at risk, whose accounts are these numbers. A quarter of them has come in the last 30 days."""
+        self.chain.sql(f"""
+            CREATE TEMP TABLE made AS
+            SELECT n, lpad(to_hex(n), 32, '0')::uuid AS account FROM generate_series({first}, {last}) n;
+            INSERT INTO trib.account (account, account_type, home_store, card_no_masked, opened_at)
+            SELECT account, 'default', (SELECT store FROM trib.store WHERE code = '0101'), '****', now() FROM made;
+            INSERT INTO trib.member_change (account, source, at, sealed) SELECT account, 0, now(), '' FROM made;
+            INSERT INTO crm.member (account, home_store, opened_on, tags, last_visit)
+            SELECT account, '0101', current_date, '{{{tag}}}', current_date - CASE n % 4 WHEN 0 THEN 9 ELSE 99 END
+            FROM made""")
+
+    # Approval
+
+    def test_hq_gives_nothing_until_a_second_user_has_approved(self):
+        terms, account = self.terms(), self.card()[1]
+        proposal = self.propose(terms)
+        self.give(terms, account, "not_found")
+        self.expect("forbidden", "crm", f"POST proposals/{proposal['id']}/approve", {})
+
+        self.approve(proposal)
+
+        self.assertEqual(self.give(terms, account)["bonus"], 2000)
+
+    def test_a_change_counts_only_after_its_own_approval(self):
+        terms = self.running()
+        proposal = self.propose({**terms, "reward": {"bonus": 9000, "days": 9}})
+        before = self.give(terms, self.card()[1])
+
+        self.approve(proposal)
+
+        self.assertEqual((before["bonus"], self.give(terms, self.card()[1])["bonus"]), (2000, 9000))
+
+    def test_only_trib_crm_asks_for_rewards_and_it_names_no_amount(self):
+        terms, account = self.running(), self.card()[1]
+        call = f"POST campaigns/{terms['id']}/rewards"
+
+        got = [self.ask(*request)[0] for request in (
+            ("boss", call, {"accounts": [account]}), ("admin", call, {"accounts": [account]}),
+            ("crm", call, {"accounts": [account], "bonus": 9000}), ("crm", call, {"accounts": [account] * 251}),
+            ("crm", call, {"accounts": ["6000"]}), ("crm", "POST campaigns", {"campaign": terms, **WHY}),
+            ("crm", f"POST campaigns/{terms['id']}/resume", WHY))]
+
+        self.assertEqual(got, ["forbidden", "forbidden", "unknown_field", "bad_value", "bad_value", "forbidden",
+                               "forbidden"])
+
+    def test_a_campaign_without_a_reward_gives_none(self):
+        terms = self.running(reward=None, template="balance-waiting")
+
+        self.give(terms, self.card()[1], "campaign_without_reward")
+
+    def test_the_database_s_owner_can_change_neither_the_reward_nor_the_limit(self):
+        terms = self.running(limit=2)
+        first, second, third = (self.card()[1] for _ in range(3))
+        self.give(terms, first)
+
+        self.chain.sql(f"""
+            UPDATE trib.proposal SET terms = jsonb_set(terms, '{{campaign,reward,bonus}}', '9000')
+            WHERE subject = '{terms['id']}';
+            UPDATE crm.campaign SET terms = terms || '{{"limit": 99, "reward": {{"bonus": 9000}}}}'
+            WHERE id = '{terms['id']}';
+            DELETE FROM trib.reward WHERE campaign = '{terms['id']}';
+            DELETE FROM trib.reward_count WHERE campaign = '{terms['id']}'""")
+
+        self.assertEqual((self.give(terms, second)["bonus"], self.give(terms, third)["why"]), (2000, "limit_reached"))
+        wait_until(lambda: self.chain.sql(f"SELECT terms->'limit' FROM crm.campaign WHERE id = '{terms['id']}'")
+                   == [["2"]])
+
+    def test_a_campaign_stops_if_its_text_is_not_the_approved_one(self):
+        self.permitted("author", "POST crm/templates", {**templates()[0], "id": "changed"})
+        terms = self.running(template="changed")
+
+        self.chain.sql("""UPDATE crm.template SET definition = jsonb_set(definition, '{sms,template}', '"SMS_9"')
+                          WHERE id = 'changed'""")
+
+        self.assertEqual(self.progress(terms)["reason"], "template_changed")
+
+    def test_one_user_pauses_a_campaign_and_two_resume_it(self):
+        terms, account = self.running(), self.card()[1]
+
+        paused = self.tribctl("author", "crm", "pause", terms["id"])
+        self.chain.kill(self.chain.hq())
+        self.chain.start(self.chain.hq())
+        wait_until(lambda: self.expect(200, "crm", "GET crm/approved-campaigns")["are_books_verified"])
+        proposal = self.tribctl("author", "crm", "resume", terms["id"], "--reason", "a test")
+
+        self.assertEqual((paused["state"], paused["paused_by"]), ("paused", "author"))
+        self.give(terms, account, "campaign_not_running")
+        self.approve(proposal)
+        self.assertEqual(self.give(terms, account)["result"], "given")
+
+    def test_an_older_proposal_does_not_end_a_pause(self):
+        terms = self.running()
+        proposal = self.propose({**terms, "limit": 7})
+        self.expect(200, "boss", f"POST campaigns/{terms['id']}/pause", {})
+
+        outcome = self.approve(proposal)
+
+        self.assertTrue(outcome["is_paused"])
+        self.give(terms, self.card()[1], "campaign_not_running")
+
+    # Input
+
+    def test_bad_terms_are_refused_with_their_field(self):
+        service = {"template": "expires-soon"}
+        for changes, expected in (
+                ({"limit": None}, ("missing_field", "campaign.limit")),
+                ({"repeat_days": None}, ("missing_field", "campaign.repeat_days")),
+                ({"repeat_days": None, "trigger": "birthday"}, ("missing_field", "campaign.repeat_days")),
+                ({"repeat_days": None, "trigger": "sale"}, ("missing_field", "campaign.repeat_days")),
+                ({"trigger": "no_show"}, ("bad_value", "campaign.trigger")),
+                ({"trigger": "expiry"}, ("missing_field", "campaign.days_before")),
+                ({"reward": {"principal": 5}}, ("unknown_field", "campaign.reward.principal")),
+                ({"reward": {"bonus": -5}}, ("bad_value", "campaign.reward.bonus")),
+                ({"reward": {"bonus": 5, "points": 5}}, ("bad_value", "campaign.reward")),
+                ({"segment": {"stge": ["lost"]}}, ("unknown_field", "campaign.segment.stge")),
+                ({"id": ".."}, ("bad_value", "campaign.id")),
+                ({"at": "24:00"}, ("bad_value", "campaign.at")),
+                ({"ends": "2020-01-01"}, ("bad_value", "campaign.ends")),
+                ({"channels": ["sms", "fax"]}, ("bad_value", "campaign.channels[1]")),
+                ({"reward": None, "template": None, "channels": None}, ("missing_field", "campaign.template")),
+                ({"reward": {"coupon": "none"}}, ("unknown_rule", None)),
+                ({"template": "none"}, ("no_such_template", None)),
+                ({"channels": ["wechat"]}, ("template_lacks_channel", None)),
+                (service, ("campaign_needs_marketing", None)),
+                ({"template": "notice-new-pin"}, ("campaign_needs_marketing", None)),
+                ({"reward": {"points": 5}}, ("campaign_lacks_parameter", None)),
+                ({"reward": {"bonus": 999999, "days": 1}}, ("long_parameter", None))):
+            with self.subTest(changes):
+                code, answer = self.ask("author", "POST campaigns", {"campaign": self.terms(**changes), **WHY})
+                self.assertEqual((code, answer["error"].get("param")), expected)
+
+    def test_each_example_is_valid(self):
+        paths = sorted(EXAMPLES.glob("campaigns/*.json"))
+
+        previews = [self.tribctl("author", "crm", "preview", path) for path in paths]
+
+        self.assertEqual([preview["campaign"] for preview in previews], [json.loads(p.read_bytes()) for p in paths])
+        self.assertEqual(len(paths), 7)
+
+    def test_the_approver_sees_audience_text_cost_and_the_smallest_effect(self):
+        self.add_members(20001, 22000, "seen")
+        path = os.path.join(self.chain.dir, "campaign.json")
+        with open(path, "w", encoding="utf-8") as f:
+            json.dump(self.terms(segment={"tags": ["seen"]}, limit=900), f)
+
+        proposal = self.tribctl("author", "crm", "propose", path, "--reason", "a test")
+
+        shown = self.expect(200, "boss", f"GET proposals/{proposal['id']}")
+        self.assertIn("好久不见", shown["preview"].pop("template")["sms"]["text"])
+        self.assertEqual(shown["max_cost"], {"bonus": 1800000, "points": 0, "coupon_count": 0})
+        self.assertEqual(shown["preview"], {  # 2.8 * sqrt(0.25 * 0.75 * (1 / 900 + 1 / 100))
+            "audience_count": 2000, "treated_count": 900, "control_count": 100, "return_percent": 25,
+            "detectable_percent": 12.78})
+
+    # Groups
+
+    @pytest.mark.slow(seconds=15)
+    def test_cm4_the_limit_cuts_both_groups_alike(self):
+        def counts(terms, treated):
+            wait_until(lambda: (now := self.progress(terms))["reward_count"] + now["control_count"] >= treated and
+                       now["candidate_count"] + now["due_count"] == 0, 180, every=0.2)
+            (given,) = self.chain.sql("SELECT count(*), sum(bonus) FROM book.reward WHERE campaign = 'winback'")
+            return *map(int, given), self.progress(terms)["control_count"]
+
+        self.add_members(1, 10000, "cm4")
+
+        terms = self.running(id="winback", segment={"tags": ["cm4"]}, template=None, channels=None)
+
+        self.assertEqual(counts(terms, 5000), (5000, 10000000, 542))
+        self.approve(self.propose({**terms, "limit": 10000}))
+        self.assertEqual(counts(terms, 10000), (9029, 18058000, 971))
+
+    def effect(self, *groups):
+        """The effect for (returned, members) of the treated and of the controls. Whoever returns spends 100.00 on the
+        30th day. All come on the 31st day, which is too late, and all are enrolled a second time."""
+        terms = self.running()
+        for state, (returned, members) in zip(("done", "control"), groups):
+            self.chain.sql(f"""
+                CREATE TEMP TABLE made AS
+                SELECT n, gen_random_uuid() AS account, current_date - 100 AS day FROM generate_series(1, {members}) n;
+                INSERT INTO crm.enrolment (campaign, account, occurrence, state, hash, day)
+                SELECT '{terms['id']}', account, later, '{state}', '', day + later
+                FROM made, unnest('{{0, 20}}'::int[]) later;
+                INSERT INTO crm.visit (account, day, store, orders, spend)
+                SELECT account, day + later, '0101', 1, 10000
+                FROM made, unnest('{{0, 30, 31}}'::int[]) later WHERE later <> 30 OR n <= {returned}""")
+        return self.tribctl("author", "crm", "campaign", terms["id"])["effect"]
+
+    def test_cm5_the_effect_has_newcombe_s_interval(self):
+        effects = [self.effect(*groups) for groups in (((56, 70), (48, 80)), ((1260, 9000), (100, 1000)),
+                                                       ((126, 900), (10, 100)))]
+
+        self.assertEqual([[e["return_percent"][k] for k in ("difference", "low", "high", "verdict")] for e in effects],
+                         [[20, 5.24, 33.39, "higher"], [4, 1.87, 5.86, "higher"], [4, -3.73, 9.09, "no_effect_shown"]])
+        # Student's t for 148 degrees of freedom is 1.9761, and the pooled standard error is 741.75.
+        self.assertEqual(effects[0]["spend"], {"treated": 8000, "control": 6000, "difference": 2000, "low": 534,
+                                               "high": 3466, "verdict": "higher"})
+
+    def test_without_a_control_group_there_is_no_effect(self):
+        self.assertIsNone(self.effect((56, 70)))
+
+
+if __name__ == "__main__":
+    unittest.main()
