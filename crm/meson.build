@@ -13,6 +13,7 @@ crm_sources = crm_providers + files(
   'io/api/api.c',
   'io/api/campaigns.c',
   'io/api/doctor.c',
+  'io/api/follow_ups.c',
   'io/api/messages.c',
   'io/api/segments.c',
   'io/api/statistics.c',
@@ -32,6 +33,7 @@ crm_sources = crm_providers + files(
   'io/messages/sender.c',
   'io/messages/smtp.c',
   'io/messages/template.c',
+  'io/note_key.c',
   'io/statistics/follower.c',
   'main.c',
   'run.c',
@@ -39,6 +41,7 @@ crm_sources = crm_providers + files(
 
 crm_sql = sql_header.process(
   'io/api/campaigns.sql',
+  'io/api/follow_ups.sql',
   'io/api/messages.sql',
   'io/api/segments.sql',
   'io/api/statistics.sql',

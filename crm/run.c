@@ -14,15 +14,16 @@
 #include "common/io/log.h"
 #include "common/io/service.h"
 #include "crm/io/api/routes.h"
+#include "crm/io/campaigns/campaigner.h"
 #include "crm/io/events/revoked.h"
 #include "crm/io/events/webhooks.h"
-#include "crm/io/campaigns/campaigner.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/instance.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/messages/public_listener.h"
 #include "crm/io/messages/send_records.h"
 #include "crm/io/messages/sender.h"
+#include "crm/io/note_key.h"
 #include "crm/io/statistics/follower.h"
 
 #define PATH_BYTES 4200
@@ -180,8 +181,9 @@ int crmd_run(const struct config *c)
 	static struct ev_signal term, interrupt;
 	const char *postgres = config_string(c, "crm", "postgres");
 
-	if (begin(c) < 0 || lock_data_dir() < 0 || read_credentials() < 0 || start_messages() < 0 ||
-	    revoked_load(&crm) < 0 || webhooks_load_key(&crm) < 0 || start_http(c) < 0 ||
+	if (begin(c) < 0 || lock_data_dir() < 0 || read_credentials() < 0 ||
+	    note_key_load(crm.data_dir) < 0 || start_messages() < 0 || revoked_load(&crm) < 0 ||
+	    webhooks_load_key(&crm) < 0 || start_http(c) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm", SESSION, &crm.db) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm batch", BATCH_SESSION, &crm.batch) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm reads", SESSION, &crm.reader) < 0 ||

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "ctl/client.h"
+#include "ctl/commands/account_calls.h"
 #include "ctl/commands/options.h"
 #include "ctl/input.h"
 #include "ctl/output/answer.h"
@@ -114,6 +115,50 @@ static int crm_messages(struct ctl *ctl, const struct args *args)
 		    answer_text(answer, "next"));
 	json_decref(answer);
 	return r;
+}
+
+static int crm_notes(struct ctl *ctl, const struct args *args)
+{
+	char account[ACCOUNT_TEXT_BYTES], path[PATH_BYTES];
+	json_t *answer = NULL;
+	int r = find_account(ctl, args, account);
+
+	if (r != EXIT_OK)
+		return r;
+	r = client_ask(ctl, TARGET_HQ, "GET",
+		       client_path("/v1/crm/accounts", account, "/notes", path), NULL, &answer);
+	answer_retitle_all(ctl, json_object_get(answer, "items"), "closed_by",
+			   "follow_up.closed_by");
+	return answer_finish(ctl, r, answer);
+}
+
+/* The text comes from a file, because other users of the machine could see an argument. */
+static int crm_add_note(struct ctl *ctl, const struct args *args)
+{
+	char account[ACCOUNT_TEXT_BYTES], path[PATH_BYTES], *text;
+	json_t *body, *answer = NULL;
+	size_t len;
+	int r;
+
+	if (!options_check_day(args, "--due", args_value(args, "due")))
+		return EXIT_USAGE;
+	r = find_account(ctl, args, account);
+	if (r != EXIT_OK)
+		return r;
+	text = input_read(args_value(args, "text-file"), 1 << 16, &len);
+	if (text == NULL)
+		return EXIT_FAILED;
+	while (len > 0 && strchr(" \t\r\n", text[len - 1]) != NULL)
+		len--;
+	for (char *c = text; (c = strpbrk(c, "\t\r\n")) != NULL;)
+		*c = ' ';
+	body = json_pack("{s:o?, s:s*}", "text", json_stringn(text, len), "due_on",
+			 args_value(args, "due"));
+	free(text);
+	r = client_ask(ctl, TARGET_HQ, "POST",
+		       client_path("/v1/crm/accounts", account, "/notes", path), body, &answer);
+	answer_retitle(ctl, answer, "closed_by", NULL);
+	return answer_finish(ctl, r, answer);
 }
 
 static int crm_opt_out(struct ctl *ctl, const struct args *args)
@@ -378,6 +423,20 @@ const struct command crm_commands[] = {
 	  .options = { { "store", "CODE", false, "only of this store", "只列出该门店的" } },
 	  .en = "List the members whom their stores should call",
 	  .zh = "列出待门店回访的会员" },
+	{ .verb = { "notes", crm_notes },
+	  .positions = { { "ACCOUNT", false } },
+	  .options = { CARD_FILE },
+	  .en = "List a member's notes and follow-ups",
+	  .zh = "列出某位会员的回访记录" },
+	{ .verb = { "add-note", crm_add_note },
+	  .positions = { { "ACCOUNT", false } },
+	  .options = { CARD_FILE,
+		       { "text-file", "FILE", true, "read the note from FILE; - is stdin",
+			 "从文件读取内容，- 为标准输入" },
+		       { "due", "DAY", false, "make it an open follow-up for this day",
+			 "下次回访日期；填写后列入待回访" } },
+	  .en = "Write a note about a member",
+	  .zh = "为某位会员添加回访记录" },
 	{ .verb = { "close-follow-up", crm_close_follow_up },
 	  .positions = { { "ID", true } },
 	  .en = "Record that a follow-up is done",

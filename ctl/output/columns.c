@@ -666,6 +666,8 @@ static const struct {
 	{ "refusals", "REFUSED REWARDS", "未发放的奖励", 0 },
 	{ "messages", "MESSAGES", "消息", 0 },
 	{ "follow_up.closed_by", "CLOSED BY", "完成人", 0 },
+	{ "written_by", "WRITTEN BY", "记录人", 5 },
+	{ "due_on", "DUE", "回访日期", 0 },
 	{ "reason", "REASON", "原因", 4 },
 	{ "token", "TOKEN", "令牌", 0 },
 	{ "secret", "SECRET", "签名密钥", 0 },

@@ -24,6 +24,7 @@
 #define LOCK_FILE "lock" /* HQ's and trib-crm's */
 #define USERS_FILE "users" /* HQ's: it has verifiers of passwords */
 #define CONTACT_KEY_FILE "contacts.key" /* trib-crm's: the key of its contacts' hashes */
+#define NOTE_KEY_FILE "note.key" /* trib-crm's: it encrypts users' notes */
 #define HQ_TOKEN_FILE "hq.token" /* trib-crm's: its token at HQ, and the key of HQ's calls to it */
 #define WEBHOOK_KEY_FILE "webhook.key" /* trib-crm's: the secrets of webhooks are derived from it */
 #define SPOOL_FILE "spool.db" /* a relay's */

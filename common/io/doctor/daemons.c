@@ -29,6 +29,7 @@ const struct daemon_facts daemon_crm = {
 	.section = "crm",
 	.program = "trib-crm",
 	.secrets = { { HQ_TOKEN_FILE, false },
+		     { NOTE_KEY_FILE, false },
 		     { WEBHOOK_KEY_FILE, false },
 		     { CONTACT_KEY_FILE, true },
 		     { "sms.key", true },

@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "common/core/ids.h"
 #include "common/io/http/crm_headers.h"
 #include "common/io/log.h"
 #include "crm/io/api/errors.h"
@@ -40,6 +41,18 @@ void api_refuse(struct http_request *req, const char *code)
 		api_reply(req, e->status,
 			  api_own_error(req, type_of(e->status), e->code, e->zh, e->en,
 					e->status == 503));
+}
+
+bool api_check_account(struct http_request *req, const char *text, char ret[ACCOUNT_HEX_BYTES])
+{
+	uint8_t id[ACCOUNT_ID_BYTES];
+
+	if (account_parse(text, id) < 0) {
+		api_reply_error(req, CODE_NOT_FOUND, "id", NULL);
+		return false;
+	}
+	sodium_bin2hex(ret, ACCOUNT_HEX_BYTES, id, sizeof(id));
+	return true;
 }
 
 void api_reply_failed(struct http_request *req, int err, const char *message)

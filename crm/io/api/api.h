@@ -19,6 +19,11 @@ const char *api_regions(const struct http_request *req);
 /* Answer with the error of this code in errors.h. An unknown code is logged, and answered as an internal error. */
 void api_refuse(struct http_request *req, const char *code);
 
+#define ACCOUNT_HEX_BYTES 33
+
+/* Write the account of a path as PostgreSQL reads a uuid. False: the request has been answered. */
+bool api_check_account(struct http_request *req, const char *text, char ret[ACCOUNT_HEX_BYTES]);
+
 /* Log the failure of a db_query(), and answer the request: 503 for ERR_IO, otherwise 500. */
 void api_reply_failed(struct http_request *req, int err, const char *message);
 

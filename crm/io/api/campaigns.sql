@@ -43,31 +43,3 @@ CROSS JOIN LATERAL (
 	WHERE campaign = c.id
 ) e
 WHERE c.id = @id
-
--- fragment: FOLLOW_UP
--- The row `f` of crm.follow_up as JSON.
-jsonb_build_object(
-	'id', f.id, 'account', crm.format_account(f.account), 'store', f.store, 'campaign', f.campaign,
-	'opened_on', f.opened_on, 'closed_by', f.closed_by
-)
-
--- name: list_follow_ups(store, cursor, limit)
--- The next open follow-ups after the id @cursor. @store may be null.
-SELECT jsonb_build_object(
-	'items', coalesce(jsonb_agg({FOLLOW_UP} ORDER BY f.id), '[]'),
-	'next', CASE WHEN count(*) = @limit::int4 THEN max(f.id)::text END
-)
-FROM (
-	SELECT *
-	FROM crm.follow_up f
-	WHERE closed_at IS NULL AND id > @cursor::int8 AND store = coalesce(@store, store)
-	ORDER BY id
-	LIMIT @limit::int4
-) f
-
--- name: close_follow_up(id, who)
--- A repeated call changes nothing.
-UPDATE crm.follow_up f
-SET closed_at = coalesce(closed_at, now()), closed_by = coalesce(closed_by, @who)
-WHERE id = @id::int8
-RETURNING {FOLLOW_UP}

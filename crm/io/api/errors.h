@@ -9,6 +9,9 @@
 	X("too_many_segments", 409, \
 	  "最多只能保存 50 个分群，请先删除一个。", \
 	  "At most 50 segments can be saved; remove one first.") \
+	X("too_many_notes", 409, \
+	  "每位会员最多 1000 条回访记录。", \
+	  "A member can have at most 1,000 notes.") \
 	X("too_many_tags", 409, \
 	  "每位会员最多 20 个标签，请先移除一个。", \
 	  "A member can have at most 20 tags; remove one first.") \

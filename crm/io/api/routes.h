@@ -21,6 +21,8 @@ struct route {
 	X("GET", "/v1/crm/campaigns/{}", api_show_campaign) \
 	X("GET", "/v1/crm/follow-ups", api_list_follow_ups) \
 	X("POST", "/v1/crm/follow-ups/{}/close", api_close_follow_up) \
+	X("GET", "/v1/crm/accounts/{}/notes", api_list_notes) \
+	X("POST", "/v1/crm/accounts/{}/notes", api_add_note) \
 	X("GET", "/v1/crm/channels", api_list_channels) \
 	X("GET", "/v1/crm/templates", api_list_templates) \
 	X("POST", "/v1/crm/templates", api_add_template) \

@@ -1,13 +1,9 @@
 /* Users' calls about the follower, the stages, the predictions, and one member's figures and tags. */
-#include <sodium.h>
 #include <stdlib.h>
 
-#include "common/core/ids.h"
 #include "common/io/http/segment.h"
 #include "crm/io/api/routes.h"
 #include "crm/io/api/statistics.sql.h"
-
-#define ACCOUNT_HEX_BYTES 33
 
 void api_show_statistics(struct crmd *d, struct http_request *req, const struct http_match *m)
 {
@@ -38,25 +34,11 @@ void api_list_predictions(struct crmd *d, struct http_request *req, const struct
 	api_answer(d, req, list_predictions_sql, 0, NULL);
 }
 
-/* Write the path's account as PostgreSQL reads a uuid. False: the request has been answered. */
-static bool read_account(struct http_request *req, const struct http_match *m,
-			 char ret[ACCOUNT_HEX_BYTES])
-{
-	uint8_t id[16];
-
-	if (account_parse(m->arg[0], id) < 0) {
-		api_reply_error(req, CODE_NOT_FOUND, "id", NULL);
-		return false;
-	}
-	sodium_bin2hex(ret, ACCOUNT_HEX_BYTES, id, sizeof(id));
-	return true;
-}
-
 void api_show_figures(struct crmd *d, struct http_request *req, const struct http_match *m)
 {
 	char account[ACCOUNT_HEX_BYTES];
 
-	if (read_account(req, m, account))
+	if (api_check_account(req, m->arg[0], account))
 		api_answer(d, req, show_figures_sql, 1, (const char *const[]){ account });
 }
 
@@ -70,7 +52,7 @@ void api_change_tags(struct crmd *d, struct http_request *req, const struct http
 	segment_read_tags(&b.top, "remove");
 	if (!body_has(&b.top, "add") && !body_has(&b.top, "remove"))
 		body_fail(&b.top, "add", CODE_MISSING_FIELD, "add or remove is required");
-	if (api_check_body(req, &b) && read_account(req, m, account)) {
+	if (api_check_body(req, &b) && api_check_account(req, m->arg[0], account)) {
 		char *change = json_dumps(b.root, JSON_COMPACT);
 
 		api_answer(d, req, change_tags_sql, 2, (const char *const[]){ account, change });

@@ -95,6 +95,17 @@ static int segment_remove(struct ctl *ctl, const struct args *args)
 			    json_object());
 }
 
+static int segment_export(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES] = "/v1/crm/segments/export";
+
+	if (ctl->format != FORMAT_XLSX)
+		return say_usage(args->name, T("add -o xlsx, and redirect the output to a file",
+					       "请加上 -o xlsx，并把输出重定向到文件"));
+	options_add_filter(path, "conditions", args->positions[0]);
+	return client_download(ctl, TARGET_HQ, path);
+}
+
 static int segment_member(struct ctl *ctl, const struct args *args)
 {
 	char account[ACCOUNT_TEXT_BYTES], path[PATH_BYTES];
@@ -139,6 +150,12 @@ const struct command segment_commands[] = {
 	  .positions = { { "CONDITIONS", true } },
 	  .en = "Count the members who meet some conditions",
 	  .zh = "统计符合条件的会员人数",
+	  .more_en = CONDITIONS_EN,
+	  .more_zh = CONDITIONS_ZH },
+	{ .verb = { "export", segment_export },
+	  .positions = { { "CONDITIONS", true } },
+	  .en = "With -o xlsx, export the members who meet some conditions",
+	  .zh = "配合 -o xlsx 导出符合条件的会员，不含联系方式",
 	  .more_en = CONDITIONS_EN,
 	  .more_zh = CONDITIONS_ZH },
 	{ .verb = { "save", segment_save },

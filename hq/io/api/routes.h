@@ -220,6 +220,7 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/crm/predictions", api_forward_to_crm, RIGHT_RULES, 0) \
 	X("POST", "/v1/crm/segment-counts", api_forward_to_crm, RIGHT_RULES, ROUTE_READS) \
 	X("GET", "/v1/crm/segments", api_forward_to_crm, RIGHT_RULES, 0) \
+	X("GET", "/v1/crm/segments/export", api_export_segment, RIGHT_CARDS | RIGHT_RULES, ROUTE_LOGGED) \
 	X("POST", "/v1/crm/segments", api_forward_to_crm, RIGHT_RULES | RIGHT_PROPOSE, 0) \
 	X("POST", "/v1/crm/segments/{}/remove", api_forward_to_crm, RIGHT_RULES | RIGHT_PROPOSE, 0) \
 	X("GET", "/v1/crm/accounts/{}", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
@@ -234,7 +235,9 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/crm/restored", api_pause_all_campaigns, RIGHT_CRM, ROUTE_UNVERIFIED) \
 	X("GET", "/v1/crm/campaigns/{}", api_forward_to_crm, RIGHT_RULES, 0) \
 	X("GET", "/v1/crm/follow-ups", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
-	X("POST", "/v1/crm/follow-ups/{}/close", api_forward_to_crm, RIGHT_CHANGE_CARDS, 0) \
+	X("POST", "/v1/crm/follow-ups/{}/close", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
+	X("GET", "/v1/crm/accounts/{}/notes", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("POST", "/v1/crm/accounts/{}/notes", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
 	X("GET", "/v1/budgets", api_list_budgets, RIGHT_RULES, ROUTE_SUMMED) \
 	X("GET", "/v1/receipts", api_list_receipt_runs, RIGHT_RULES, 0) \
 	X("GET", "/v1/receipts/{}", api_list_receipts, RIGHT_RULES, 0) \

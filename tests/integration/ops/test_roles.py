@@ -85,6 +85,11 @@ def _(_case):
     return [("POST crm/segment-counts", {"conditions": {}}), "GET crm/segments", "GET crm/predictions"]
 
 
+@action("Export a segment", "导出分群")
+def _(_case):
+    return ["GET crm/segments/export?conditions=%7B%7D"]
+
+
 @action("Save or remove a segment", "保存或删除分群")
 def _(_case):
     return [("POST crm/segments", {"id": "all", "conditions": {}}), ("POST crm/segments/all/remove", {})]
@@ -386,13 +391,14 @@ def _(case):
 
 
 @action("List the follow-ups", "查看回访任务")
-def _(_case):
-    return ["GET crm/follow-ups"]
+def _(case):
+    return ["GET crm/follow-ups", f"GET crm/accounts/{case.account}/notes"]
 
 
-@action("Close a follow-up", "完成回访任务")
-def _(_case):
-    return [("POST crm/follow-ups/1/close", {}, "not_found")]
+@action("Write a note, close a follow-up", "添加回访记录、完成回访任务")
+def _(case):
+    return [(f"POST crm/accounts/{followed_account(case)}/notes", {"text": "called"}),
+            ("POST crm/follow-ups/999999/close", {}, "not_found")]
 
 
 @action("See the channels and templates of messages", "查看消息渠道和模板")

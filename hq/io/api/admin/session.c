@@ -10,6 +10,7 @@
 #include "common/core/guesses.h"
 #include "common/io/log.h"
 #include "common/io/time_zone.h"
+#include "hq/io/api/crm_client.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
 #include "common/io/console/passwords.h"
@@ -39,7 +40,7 @@ static json_t *session_json(const struct hqd *h, const struct user *u, bool is_s
 	json_t *regions = users_regions_json(u);
 
 	return json_pack(
-		"{s:s, s:{s:s, s:s}, s:O?, s:o, s:o, s:b, s:b, s:b, s:s, s:s, s:b, s:b, s:i, s:o}",
+		"{s:s, s:{s:s, s:s}, s:O?, s:o, s:o, s:b, s:b, s:b, s:s, s:s, s:b, s:b, s:i, s:o, s:b}",
 		"name", u->name, "role", "zh", u->role->zh, "en", u->role->en, "region",
 		json_array_get(regions, 0), "regions", regions, "rights",
 		rights_json(is_admin ? api_admin_rights(h) : u->role->rights), "has_approver",
@@ -48,7 +49,8 @@ static json_t *session_json(const struct hqd *h, const struct user *u, bool is_s
 		is_admin && api_has_dual_approval(h) && users_has_approver_for(u->name), "chain",
 		h->chain_name, "time_zone", time_zone_name(), "has_totp", users_has_totp(u),
 		"needs_totp", is_signed_in && api_needs_totp(h, u), "recovery_codes_left",
-		second_factor_count_recovery_codes(u), "token_ends", api_time(u->token.ends_ms));
+		second_factor_count_recovery_codes(u), "token_ends", api_time(u->token.ends_ms),
+		"has_crm", crm_is_enrolled());
 }
 
 static uint64_t password_pair(const struct http_request *req, const char *name)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/config/config.h"
+#include "hq/io/api/crm_client.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/io/members/member_news.h"
@@ -51,6 +52,7 @@ struct member_call {
 	struct member_rows changes;
 	enum member_opt_out opt_out; /* what the change is */
 	PGresult *recorded; /* owned: the result of member_opt_outs_statement() */
+	json_t *exported; /* owned: an export that waits for its follow-ups */
 };
 
 static struct member_call *call_create(struct hqd *h, struct http_request *req)
@@ -66,6 +68,7 @@ static struct member_call *call_create(struct hqd *h, struct http_request *req)
 static void call_destroy(struct member_call *c)
 {
 	member_rows_finish(&c->changes);
+	json_decref(c->exported);
 	free(c);
 }
 
@@ -276,10 +279,44 @@ void api_show_member(struct hqd *h, struct http_request *req, const struct http_
 		count(c, "member_lookups", show);
 }
 
+/* The export fails if trib-crm does not answer, because the member could not see that the notes are missing. */
+static void on_follow_ups(void *ctx, const struct http_result *r)
+{
+	json_t *answer = r->status == 200 ? json_loadb(r->body, r->len, 0, NULL) : NULL;
+	struct member_call *c = ctx;
+
+	if (json_object_set(c->exported, "follow_ups", json_object_get(answer, "items")) == 0)
+		api_reply(c->req, 200, json_incref(c->exported));
+	else
+		api_refuse(c->req, HQ_ERROR_CRM_UNAVAILABLE);
+	json_decref(answer);
+	call_destroy(c);
+}
+
+static void on_exported(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	char account[ACCOUNT_TEXT_BYTES], path[64 + ACCOUNT_TEXT_BYTES];
+	struct member_call *c = ctx;
+
+	if (err != 0 || PQntuples(rows) == 0 || !crm_is_enrolled()) {
+		on_member(c, err, rows, message);
+		return;
+	}
+	c->exported = member_json(c, rows);
+	if (!json_is_null(json_object_get(c->exported, "follow_ups"))) {
+		api_reply(c->req, 200, json_incref(c->exported));
+		call_destroy(c);
+		return;
+	}
+	account_format(c->id, account);
+	snprintf(path, sizeof(path), "/v1/crm/accounts/%s/notes", account);
+	crm_call(c->h, "GET", path, NULL, on_follow_ups, c);
+}
+
 static void export(struct member_call *c)
 {
 	db_query(api_reader(c->h, c->req), export_sql, 1, (const char *const[]){ c->account },
-		 on_member, c);
+		 on_exported, c);
 }
 
 void api_export_member(struct hqd *h, struct http_request *req, const struct http_match *m)

@@ -142,7 +142,9 @@ SELECT {MEMBER_COLUMNS},
 				'state', state, 'reason', reason
 			) ORDER BY id), '[]')
 			FROM trib.messages_of(@account)
-		)
+		),
+		-- Null means that there are some, which only trib-crm can decrypt.
+		'follow_ups', CASE WHEN NOT trib.has_follow_ups(@account) THEN '[]'::json END
 	)
 FROM trib.account a
 WHERE a.account = @account;

@@ -1,0 +1,58 @@
+-- fragment: FOLLOW_UP
+-- The row `f` of crm.follow_up as JSON. Its note is still encrypted.
+jsonb_build_object(
+	'id', f.id, 'account', crm.format_account(f.account), 'store', f.store, 'campaign', f.campaign,
+	'opened_on', f.opened_on, 'closed_by', f.closed_by, 'written_by', f.written_by,
+	'due_on', CASE WHEN f.note IS NULL THEN f.opened_on ELSE f.due_on END, 'note', encode(f.note, 'hex')
+)
+
+-- name: list_follow_ups(store, cursor, limit)
+-- The next open follow-ups after the id @cursor. @store may be null.
+SELECT jsonb_build_object(
+	'items', coalesce(jsonb_agg({FOLLOW_UP} ORDER BY f.id), '[]'),
+	'next', CASE WHEN count(*) = @limit::int4 THEN max(f.id)::text END
+)
+FROM (
+	SELECT *
+	FROM crm.follow_up f
+	WHERE closed_at IS NULL AND id > @cursor::int8 AND store = coalesce(@store, store)
+	ORDER BY id
+	LIMIT @limit::int4
+) f
+
+-- name: close_follow_up(id, who)
+-- A repeated call changes nothing.
+UPDATE crm.follow_up f
+SET closed_at = coalesce(closed_at, now()), closed_by = coalesce(closed_by, @who)
+WHERE id = @id::int8
+RETURNING {FOLLOW_UP}
+
+-- fragment: KIN
+-- The account @account, and those merged with it. The follower moves their follow-ups only a moment after a merge.
+(SELECT remaining || ARRAY(SELECT account FROM book.merges(ARRAY[remaining]))
+FROM book.remaining_account(@account::uuid) remaining)::uuid[]
+
+-- name: list_notes(account)
+-- All follow-ups of a member: the open ones first, and then the newest.
+SELECT jsonb_build_object('items', coalesce(jsonb_agg({FOLLOW_UP} ORDER BY f.closed_at IS NOT NULL, f.id DESC), '[]'))
+FROM crm.follow_up f
+WHERE f.account = ANY ({KIN})
+
+-- name: add_note(account, note, due_on, who, now)
+-- No row: the follower does not know the account. A member's notes are listed at once, so there are at most 1,000.
+WITH member AS (
+	SELECT account, coalesce(last_store, home_store) AS store
+	FROM crm.member
+	WHERE account = (SELECT book.remaining_account(@account::uuid))
+),
+added AS (
+	INSERT INTO crm.follow_up AS f (account, store, opened_on, note, written_by, due_on, closed_at)
+	SELECT m.account, m.store, book.day_of(@now::timestamptz), decode(@note, 'hex'), @who, @due_on::date,
+		CASE WHEN @due_on::date IS NULL THEN now() END
+	FROM member m
+	WHERE (SELECT count(*) FROM crm.follow_up WHERE account = m.account AND note IS NOT NULL) < 1000
+	RETURNING {FOLLOW_UP} AS answer
+)
+SELECT a.answer, CASE WHEN a.answer IS NULL THEN 'too_many_notes' END
+FROM member
+LEFT JOIN added a ON true

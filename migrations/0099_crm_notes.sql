@@ -1,0 +1,9 @@
+-- schema: 46542e6beb82ea9a67a46467a801ce24473a4d261724b6eb9235dd36b0a886b9
+-- Users' notes about members. A note is a follow-up that a user has written; one without a due date is never open.
+
+ALTER TABLE crm.follow_up
+	ALTER COLUMN campaign DROP NOT NULL,
+	ADD COLUMN note bytea,         -- encrypted by trib-crm (CR6)
+	ADD COLUMN written_by text,
+	ADD COLUMN due_on date,        -- of a note; a campaign's follow-up is due on `opened_on`
+	ADD CHECK ((campaign IS NULL) <> (note IS NULL));

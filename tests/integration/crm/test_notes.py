@@ -1,0 +1,131 @@
+"""Shows that users' notes about members are encrypted, exported and erased with the member, and that a segment's file
+has its members and no contacts. The tests share one chain with trib-crm, and each has its own members."""
+
+import os
+import pathlib
+import unittest
+import urllib.parse
+import urllib.request
+
+import sheets
+from harness import Numbered, http, wait_until
+from hq_case import WHY
+from restore_case import BackedUpChain
+from statistics_case import wait_followed
+
+TEXT = "对花生过敏 asks for Mr Quixote"
+
+
+class Notes(Numbered, unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.chain = cls.enterClassContext(BackedUpChain(stores=1))
+        cls.chain.add_crm()
+
+    def call(self, path, body=None, status=200):
+        got, _, answer = http(f"{self.chain.hq()['url']}/v1/{path}", "GET" if body is None else "POST",
+                              self.chain.hq()["token"], body)
+        self.assertEqual(got, status, answer)
+        return answer
+
+    def member(self, paid=5000):
+        n = next(self.numbers)
+        member = {"name": "张三丰", "phone": f"1390000{n:04}"}
+        account = self.chain.till("0101", "POST", "/v1/cards", {"card_no": f"66{n:04}", "member": member})[2]["account"]
+        self.chain.till("0101", "POST", "/v1/top-ups",
+                        {"order_no": f"T{n}", "card_no": f"66{n:04}", "paid": paid, "tender": "cash"})
+        self.chain.wait_booked()
+        wait_followed(self.chain)
+        return account
+
+    def write(self, account, text=TEXT, **more):
+        return self.call(f"crm/accounts/{account}/notes", {"text": text, **more})
+
+    def notes(self, account):
+        return [item["note"] for item in self.call(f"crm/accounts/{account}/notes")["items"]]
+
+    def open_ones(self, account):
+        return [(item["note"], item["due_on"], item["store"]) for item in self.chain.tribctl("crm", "follow-ups")
+                if item["account"] == account]
+
+    def test_only_a_note_with_a_due_date_is_open_until_it_is_closed(self):
+        account, file = self.member(), pathlib.Path(self.chain.dir, "note")
+        file.write_text("call\nagain\n")
+
+        task = self.chain.tribctl("crm", "add-note", account, "--text-file", str(file), "--due", "2031-01-31")
+        self.write(account)
+        before = self.open_ones(account), self.notes(account)
+        self.chain.tribctl("crm", "close-follow-up", str(task["id"]))
+
+        self.assertEqual(before, ([("call again", "2031-01-31", "0101")], ["call again", TEXT]))
+        self.assertEqual(self.open_ones(account), [])
+        self.assertEqual([item["note"] for item in self.chain.tribctl("crm", "notes", account)],
+                         [TEXT, "call again"])
+
+    def test_neither_a_dump_nor_a_log_nor_a_data_folder_has_the_text(self):
+        task = self.write(self.member(), due_on="2031-01-31")
+        self.call(f"crm/follow-ups/{task['id']}/close", {})
+
+        dump = self.chain.dump().encode()
+        files = [*pathlib.Path(self.chain.dir).rglob("*.log"), *pathlib.Path(self.chain.hq()["data"]).iterdir(),
+                 *pathlib.Path(self.chain.crm()["data"]).iterdir()]
+        kept = dump + b"".join(path.read_bytes() for path in files if path.is_file())
+
+        self.assertIn(b"COPY crm.follow_up", dump)
+        self.assertEqual([form for form in (b"Quixote", b"Quixote".hex().encode()) if form in kept], [])
+
+    def test_a_note_outlives_a_restart_and_a_damaged_one_hides_no_other(self):
+        account = self.member()
+        damaged, _ = self.write(account, "first"), self.write(account)
+        self.chain.sql(f"UPDATE crm.follow_up SET note = note || 'x'::bytea WHERE id = {damaged['id']}")
+
+        self.chain.kill(self.chain.crm())
+        refusal = self.call(f"accounts/{account}/member/export", WHY, 503)
+        self.start_crm()
+
+        self.assertEqual(refusal["error"]["code"], "crm_unavailable")
+        self.assertEqual(self.notes(account), [TEXT, None])
+        self.assertEqual(os.stat(os.path.join(self.chain.crm()["data"], "note.key")).st_mode & 0o777, 0o600)
+
+    def start_crm(self):
+        self.chain.start(self.chain.crm())
+        wait_until(lambda: http(f"{self.chain.hq()['url']}/v1/crm/status", "GET", self.chain.hq()["token"])[0] == 200)
+
+    def test_the_export_has_the_notes_of_a_merged_account_and_forgetting_deletes_them(self):
+        gone, stays = self.member(), self.member()
+        empty = self.call(f"accounts/{stays}/member/export", WHY)
+        self.write(gone)
+        self.call(f"accounts/{gone}/merge", {"into": stays, **WHY})
+
+        exported = self.call(f"accounts/{stays}/member/export", WHY)
+        self.call(f"accounts/{stays}/member/forget", WHY)
+
+        self.assertEqual(empty["follow_ups"], [])
+        self.assertEqual([item["note"] for item in exported["follow_ups"]], [TEXT])
+        wait_until(lambda: self.notes(stays) == [])
+
+    def test_bad_input_is_refused(self):
+        account = self.member()
+        self.write(account, "字" * 500)
+
+        errors = [self.call(f"crm/accounts/{account}/notes", body, 400)["error"]["param"] for body in (
+            {}, {"text": ""}, {"text": "字" * 500 + "a"}, {"text": "a", "due_on": "2031-02-30"}, {"text": "a", "x": 1})]
+
+        self.assertEqual(errors, ["text", "text", "text", "due_on", "x"])
+        self.call(f"crm/accounts/{'a' * 26}/notes", {"text": "a"}, 404)
+        self.assertEqual(self.notes(account), ["字" * 500])
+
+    def test_a_segment_s_file_has_its_members_and_no_contacts(self):
+        rich, _ = self.member(paid=123456), self.member()
+        self.call(f"crm/accounts/{rich}/tags", {"add": ["茶"]})
+        query = urllib.parse.urlencode({"conditions": '{"balance": {"min": 100000}}'})
+
+        with urllib.request.urlopen(urllib.request.Request(
+                f"{self.chain.hq()['url']}/v1/crm/segments/export?{query}",
+                headers={"Authorization": f"Bearer {self.chain.hq()['token']}"})) as answer:
+            head, row, _total = sheets.values(answer.read())["Segment"]
+
+        self.assertEqual({title: cell for title, cell in zip(head, row) if cell}, {
+            "Account": rich, "Stage": "No visit", "Store": "0101", "Tags": "茶", "Balance (yuan)": 1234.56})
+        for wrong in ("", "conditions=", "conditions=%7B", "conditions=%7B%22phone%22:1%7D", "conditions=%7B%7D&x=1"):
+            self.call(f"crm/segments/export?{wrong}", status=400)
