@@ -6,13 +6,15 @@ import { local } from '../format.js'
 import { mistake, openForm } from '../parts/form.js'
 import { notify } from '../parts/notify.js'
 import { download } from '../parts/save.js'
-import { may } from '../session.js'
+import { may, user } from '../session.js'
 import { unlessDone } from './changes.js'
 
 /* The server names the field of a wrong value, but not what is wrong with it in both languages. */
 const MISTAKES = {
   name: ['姓名太长，最多 21 个汉字。', 'The name is too long: it may have 64 letters, or 21 Chinese characters.'],
   phone: ['手机号格式不正确，请输入完整的号码。', 'This is no phone number. Enter the whole number.'],
+  email: ['邮箱格式不正确，请输入完整的地址。', 'This is no mail address. Enter the whole address.'],
+  address: ['地址太长，请缩短。', 'The address is too long.'],
   birthday: ['生日须为 1900 年以后的日期。', 'The birthday must be a day from 1900 on.'],
   'consent.until': ['截止日期不能早于同意日期。', 'The consent cannot end before it was given.'],
 }
@@ -25,7 +27,7 @@ function editOf(before, now) {
   const isChanged = name => now[name] !== before[name].replace(/\s+/g, ' ').trim()
   const body = {}
   const clear = []
-  for (const name of ['name', 'phone', 'birthday'].filter(isChanged)) {
+  for (const name of ['name', 'phone', 'birthday', 'email', 'address'].filter(name => name in now && isChanged(name))) {
     if (now[name]) body[name] = now[name]
     else clear.push(name)
   }
@@ -39,11 +41,16 @@ function editOf(before, now) {
   return body
 }
 
+/* Only trib-crm uses these contacts. */
+const hasContacts = member => Boolean(user.value.has_crm || member?.email || member?.address)
+
 function edit(account, member, reload) {
   const before = {
     name: member?.name ?? '',
     phone: member?.phone ?? '',
     birthday: member?.birthday ?? '',
+    email: member?.email ?? '',
+    address: member?.address ?? '',
     consent: member?.consent?.text ?? '',
     given_on: member?.consent?.given_on ?? '',
     until: member?.consent?.until ?? '',
@@ -60,6 +67,8 @@ function edit(account, member, reload) {
       field('name', '姓名', 'Name', { isVerbatim: true }),
       field('phone', '手机号', 'Phone'),
       field('birthday', '生日', 'Birthday', { type: 'date' }),
+      field('email', '邮箱', 'Mail', { isShown: () => hasContacts(member) }),
+      field('address', '地址', 'Address', { isVerbatim: true, isShown: () => hasContacts(member) }),
       field('consent', '同意接收的消息', 'Consent to messages', { isVerbatim: true }),
       field('given_on', '同意日期（默认今天）', 'Given on (default: today)', { type: 'date' }),
       field('until', '同意截止日期（可不填）', 'Last day (optional)', { type: 'date' }),
@@ -121,6 +130,13 @@ const Record = ({ member }) => html`<dl class="facts wide">
   <dd>${member.phone ?? '—'}</dd>
   <dt>${t('生日', 'Birthday')}</dt>
   <dd>${member.birthday ?? '—'}</dd>
+  ${
+    hasContacts(member) &&
+    html`<dt>${t('邮箱', 'Mail')}</dt>
+      <dd>${member.email ?? '—'}</dd>
+      <dt>${t('地址', 'Address')}</dt>
+      <dd>${member.address ?? '—'}</dd>`
+  }
   <dt>${t('接收消息', 'Consent')}</dt>
   <dd>${consentInWords(member.consent)}</dd>
 </dl>`

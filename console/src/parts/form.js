@@ -30,20 +30,25 @@ function initialValue(field) {
  *   isRequired        it must not be empty
  *   isMultiple        its options are checkboxes, and its value is a list
  *   isVerbatim        it is a name, whose full-width characters must stay
+ *   hasLines          it is a longer text, which is sent as it was typed
+ *   maxLength         in characters, instead of 200
  *   isShown(values)   it depends on other fields; submit() does not get it while it is hidden
  *
  * details() gives markup to show below the effect. With `isReasonOptional`, the user may leave the reason empty.
  * submit(values) gets the fields and `reason`; what it throws as an error of the API is shown. A form that `isStep`
- * changes nothing and asks for no reason; its submit() opens the next form. */
-export function openForm({ title, effect, details, isReasonOptional, isStep, fields = [], reason = '', submit }) {
+ * changes nothing and asks for no reason; its submit() opens the next form. One that `hasNoReason` is for a call that
+ * takes none. */
+export function openForm(form) {
+  const { title, effect, details, isReasonOptional, isStep, hasNoReason, fields = [], reason = '', submit } = form
   const values = Object.fromEntries(fields.map(field => [field.name, initialValue(field)]))
   current.value = reactive({
     title,
     effect,
     details,
     isReasonOptional,
-    fields: isStep ? fields : [...fields, REASON],
+    fields: isStep || hasNoReason ? fields : [...fields, REASON],
     isStep,
+    hasNoReason,
     submit,
     values: { ...values, reason },
     error: null,
@@ -69,8 +74,9 @@ const REASON = { name: 'reason', type: 'textarea', isVerbatim: true, label: () =
 
 const shownFields = form => form.fields.filter(field => field.isShown?.(form.values) ?? true)
 
-function cleanValue({ options, isVerbatim }, value) {
+function cleanValue({ options, isVerbatim, hasLines }, value) {
   if (options) return value
+  if (hasLines) return value.trim()
   return (isVerbatim ? value : plain(value)).replace(/\s+/g, ' ').trim()
 }
 
@@ -114,7 +120,10 @@ function Choices({ form, field: { name, label, options } }) {
   </fieldset>`
 }
 
-const Field = ({ form, field: { name, label, options, type, hint, suggestions } }) => html`<div class="form-field">
+const Field = ({
+  form,
+  field: { name, label, options, type, hint, suggestions, maxLength },
+}) => html`<div class="form-field">
   <label for=${'field-' + name}>${label()}</label>
   ${
     options
@@ -132,7 +141,7 @@ const Field = ({ form, field: { name, label, options, type, hint, suggestions } 
       : html`<${ElInput}
           id=${'field-' + name}
           type=${type ?? 'text'}
-          maxlength=${REASON_MAX}
+          maxlength=${maxLength ?? REASON_MAX}
           autocomplete=${type === 'password' ? 'new-password' : 'off'}
           list=${suggestions && 'suggestions-' + name}
           modelValue=${form.values[name]}
@@ -147,6 +156,12 @@ const Field = ({ form, field: { name, label, options, type, hint, suggestions } 
   }
   ${hint && html`<small>${hint(form.values)}</small>`}
 </div>`
+
+/* The fields that are shown. A page can use this with a reactive `{fields, values}` of its own. */
+export const FieldList = ({ form }) =>
+  shownFields(form).map(
+    field => html`<${field.isMultiple ? Choices : Field} key=${field.name} form=${form} field=${field} />`,
+  )
 
 const Result = ({ content, close }) => html`<div class="change-result">
   ${content()}
@@ -164,11 +179,10 @@ const Fields = ({ form, close }) => html`<form
 >
   <p>${form.effect()}</p>
   ${form.details?.()}
-  ${shownFields(form).map(
-    field => html`<${field.isMultiple ? Choices : Field} key=${field.name} form=${form} field=${field} />`,
-  )}
+  <${FieldList} form=${form} />
   ${
     !form.isStep &&
+    !form.hasNoReason &&
     html`<p class="hint">
       ${form.isReasonOptional && t('选填。', 'Optional. ')}
       ${t('原因会永久保存，请勿填写手机号或卡号。', 'The reason is kept permanently. Do not include phone or card numbers.')}

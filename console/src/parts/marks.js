@@ -26,6 +26,17 @@ const STATES = {
   problem: ['danger', '■', '故障', 'Problem'],
   proposed: ['warning', '◐', '待审批', 'Pending approval'],
   in_force: ['good', '●', '生效中', 'Active'],
+  running: ['good', '●', '进行中', 'Running'],
+  paused: ['warning', '▲', '已暂停', 'Paused'],
+  ended: ['quiet', '■', '已结束', 'Ended'],
+  queued: ['quiet', '…', '待发送', 'Queued'],
+  sending: ['quiet', '◔', '发送中', 'Sending'],
+  sent: ['good', '✓', '已发送', 'Sent'],
+  failed: ['danger', '■', '发送失败', 'Failed'],
+  unknown: ['warning', '?', '结果未知', 'Unknown'],
+  skipped: ['quiet', '–', '未发送', 'Skipped'],
+  failing: ['warning', '▲', '推送失败', 'Failing'],
+  off: ['quiet', '○', '未配置', 'Not set up'],
   resolved: ['quiet', '✓', '已处理', 'Resolved'],
 }
 

@@ -93,7 +93,11 @@ export const Page = {
           data &&
           html`<p class="note danger" role="alert">
             <b>${said(error.message)}</b>${' '}
-            ${t(`以下数据截至 ${clock(data.as_of)}。`, `Showing data as of ${clock(data.as_of)}.`)}
+            ${
+              data.as_of
+                ? t(`以下数据截至 ${clock(data.as_of)}。`, `Showing data as of ${clock(data.as_of)}.`)
+                : t('以下数据可能不是最新的。', 'The data below may be out of date.')
+            }
           </p>`
         }
         ${error && !data && html`<${Failure} error=${error} retry=${reload} />`}

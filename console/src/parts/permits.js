@@ -18,7 +18,7 @@ const copy = text =>
       notifyWarning(t('无法复制，请选中文字后手动复制。', 'Could not copy. Select the text, and copy it yourself.')),
   )
 
-const Secret = ({ text }) => html`<code class="secret">${text}</code>
+export const Secret = ({ text }) => html`<code class="secret">${text}</code>
   <${ElButton} onClick=${() => copy(text)}>${t('复制', 'Copy')}<//>`
 
 function showInvitation({ name, invitation, invitation_ends: ends }) {

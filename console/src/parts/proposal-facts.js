@@ -2,6 +2,7 @@
 // a month's open items, and HQ's warnings.
 import { html } from '../libraries.js'
 import { said, t } from '../language.js'
+import { campaignFacts } from '../crm/campaign-words.js'
 import { count, moment, money } from '../format.js'
 import { title } from '../screens/exception-words.js'
 import { storeName } from './names.js'
@@ -69,7 +70,7 @@ function profileFacts({ member_changes: changes }) {
 }
 
 export function ProposalFacts({ of: p }) {
-  const facts = [exceptionFacts, outcomeFacts, accountFacts, monthFacts, profileFacts]
+  const facts = [exceptionFacts, outcomeFacts, accountFacts, monthFacts, profileFacts, campaignFacts]
     .flatMap(factsOf => factsOf(p))
     .filter(([, value]) => value)
   const warnings = p.state === 'waiting' ? (p.warnings ?? []) : []

@@ -140,30 +140,6 @@ function packageCancellation(p) {
   )
 }
 
-function campaignCost({ bonus, points, coupon_count }) {
-  if (bonus) return t(`赠送金 ${money(bonus)}`, `${money(bonus)} of bonus`)
-  if (points) return t(`${count(points)} 积分`, `${count(points)} points`)
-  return coupon_count ? t(`${count(coupon_count)} 张券`, `${count(coupon_count)} coupons`) : t('无', 'none')
-}
-
-/* The terms stand as they were written, so that the approver sees each of them. */
-function campaignRun({ campaign, preview, max_cost }, id) {
-  const [audience, cost, effect] = [count(preview.audience_count), campaignCost(max_cost), preview.detectable_percent]
-  const { sms, mail, wechat } = preview.template ?? {}
-  const texts = [sms?.text, mail?.subject, mail?.text, ...Object.values(wechat?.data ?? {})].filter(Boolean)
-  return [
-    t(
-      `运行营销活动“${id}”：目标人群 ${audience} 人，奖励上限：${cost}。`,
-      `Run campaign “${id}”. Audience: ${audience}. Maximum cost: ${cost}.`,
-    ),
-    effect && t(`可检出的最小效果：${effect} 个百分点。`, `Smallest detectable effect: ${effect} percentage points.`),
-    ...texts.map(text => `“${text}”`),
-    t('条款（金额以分计）：', 'Terms, with amounts in fen: ') + JSON.stringify(campaign, null, 1),
-  ]
-    .filter(Boolean)
-    .join(' ')
-}
-
 /* [what is proposed, the address at which its subject can be seen] */
 const KINDS = {
   exception: (p, id) => [
@@ -230,7 +206,7 @@ const KINDS = {
       `Make single-use codes for “${id}”: ${count(p.count)}, from serial number ${p.first}`,
     ),
   ],
-  campaign: (p, id) => [campaignRun(p, id)],
+  campaign: (p, id) => [t(`运行营销活动“${id}”`, `Run campaign “${id}”`)],
   way_back: (p, id) => [
     t(`把${storeName(id)}的卡转回旧系统`, `Send the cards of ${storeName(id)} back to the old system`),
   ],

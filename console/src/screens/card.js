@@ -2,6 +2,7 @@
 import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load, post } from '../api.js'
+import { MemberRelations } from '../crm/member.js'
 import { count, lasting, local, money, signed } from '../format.js'
 import { AccountChanges, NEW_NUMBER, cardOf, newNumber, sendChange, sumOf, waitsIfLarge } from '../members/changes.js'
 import { Coupons } from '../members/coupons.js'
@@ -18,7 +19,7 @@ import { storeName, storeOf, withNames } from '../parts/names.js'
 import { More, Page } from '../parts/page.js'
 import { BEARERS, Proposal, notifyProposed, waitingFor, whenDone } from '../parts/proposal.js'
 import { go } from '../route.js'
-import { may } from '../session.js'
+import { may, user } from '../session.js'
 import { KINDS as ORDER_KINDS, TransactionsLink, cancellationName } from '../transactions/words.js'
 import { CardLog } from './card-log.js'
 
@@ -399,6 +400,7 @@ export const Card = {
                 </div>
                 <${CardList} data=${data} reload=${state.reload} />
               </div>
+              ${user.value.has_crm && html`<${MemberRelations} account=${data.merged_into ?? props.account} />`}
               <section class="card">
                 <h2>${t('交易明细', 'Transactions')}</h2>
                 <${Activities} account=${props.account} items=${data.items} />

@@ -1,6 +1,12 @@
 // The menu. An item has one or more pages, which appear as tabs. A page is `{path, screen, rights, title?}`, and a user
 // sees it with any one of its `rights`. A page with another condition has `isShown()` instead of `rights`. A relay
 // serves only the pages that are marked `isAtRelay`.
+import { Campaigns } from '../crm/campaigns.js'
+import { FollowUps } from '../crm/follow-ups.js'
+import { Integrations } from '../crm/integrations.js'
+import { Messages } from '../crm/messages.js'
+import { needingCrm } from '../crm/parts.js'
+import { Segments } from '../crm/segments.js'
 import { Bills } from '../finance/bills.js'
 import { BooksCheck } from '../finance/books-check.js'
 import { Custody } from '../finance/custody.js'
@@ -37,6 +43,14 @@ const transactions = isShown => ({
   icon: 'transactions',
   title: () => t('交易明细', 'Transactions'),
   pages: [{ path: '/transactions', isShown, screen: Transactions }],
+})
+
+/* Without trib-crm, only the users who plan offers see the page, which then says what it needs. */
+const crmPage = (path, rights, title, screen) => ({
+  path,
+  title,
+  isShown: () => rights.some(may) && (user.value.has_crm || may('rules')),
+  screen: needingCrm(title, screen),
 })
 
 const MENU = [
@@ -81,6 +95,17 @@ const MENU = [
     icon: 'offers',
     title: () => t('优惠规则', 'Offers'),
     pages: [{ path: '/offers', rights: ['rules'], screen: Offers }],
+  },
+  {
+    icon: 'crm',
+    title: () => t('客户关系', 'CRM'),
+    pages: [
+      crmPage('/segments', ['rules', 'shops'], () => t('会员分群', 'Segments'), Segments),
+      crmPage('/campaigns', ['rules'], () => t('营销活动', 'Campaigns'), Campaigns),
+      crmPage('/messages', ['rules', 'cards'], () => t('消息', 'Messages'), Messages),
+      crmPage('/follow-ups', ['cards'], () => t('回访', 'Follow-ups'), FollowUps),
+      crmPage('/integrations', ['books'], () => t('系统对接', 'Integrations'), Integrations),
+    ],
   },
   {
     icon: 'stores',

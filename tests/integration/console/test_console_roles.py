@@ -21,6 +21,7 @@ from console_case import Keys, OneDayChain
 from harness import TOP, http, wait_until
 from hq_case import WHY, totp_code
 from roles_case import SOURCE, USERS, Action, RolesCase, calls_of, is_among
+from test_console_crm import ACTIONS as CRM_ACTIONS
 from tier_rules import publish
 
 APPROVES = "operations"
@@ -169,7 +170,9 @@ ACTIONS = {
     "sign_out_and_in": Action(" ".join(USERS), "DELETE session, DELETE sessions, POST session"),
 }
 # No page sends these, although the last word of their path is in the console's source.
-NOT_SENT = ["POST accounts/search", "POST imports", "POST imports/*/back", "POST stores/*/limit"]
+NOT_SENT = ["POST accounts/search", "POST imports", "POST imports/*/back", "POST stores/*/limit",
+            "POST books/resume", "POST crm/token", "POST crm/revoke",
+            "POST crm/enroll"]  # only tribctl proposes this; Approvals can finish it, as it does for a store
 FIRST_RULES = {"name": "first", "tiers": [{"name": "gold"}],
                "packages": [{"id": "wash", "uses": 10, "list": 3000, "price": 25000}],
                "account_types": [{"name": "default"}, {"name": "anonymous", "principal_days": 1095}],
@@ -186,13 +189,14 @@ class Table(unittest.TestCase):
         named = [f"{method} {path}" for method, path in routes
                  if re.search(rf"[/'`]{re.findall('[a-z-]+', path)[-1]}[/'`?]", SOURCE)]
 
-        self.assertEqual([call for call in named if not is_among(call, calls_of(*ACTIONS.values()) + NOT_SENT)], [])
+        listed = calls_of(*ACTIONS.values(), *CRM_ACTIONS.values()) + NOT_SENT
+        self.assertEqual([call for call in named if not is_among(call, listed)], [])
 
     def test_each_file_that_a_page_can_save_has_a_row(self):
         """It finds the first text after each `file=`, `download(` and `save(`, and the names of the reports' tables."""
         places = re.findall(r"(?:\bfile=|\b(?:download|save)\(|report=\S+ name=)"
                             r"(?:\${[^'`}\n]*)?[\"'`]([a-z][\w.-]+)", SOURCE)
-        saved = [name for action in ACTIONS.values() for name in action.files]
+        saved = [name for action in [*ACTIONS.values(), *CRM_ACTIONS.values()] for name in action.files]
 
         self.assertGreater(len(places), 40)
         self.assertEqual([place for place in places if not any(name.startswith(place) for name in saved)], [])

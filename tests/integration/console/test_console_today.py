@@ -81,6 +81,16 @@ class Today(ConsoleCase):
         self.page.see("Stores and regions", "h1")
         self.assertEqual(self.page.texts("#menu-rest.open"), [])
 
+    def test_without_trib_crm_its_pages_say_so_and_a_card_s_page_has_none_of_its_parts(self):
+        account = self.chain.sql("SELECT trib.format_account(account) FROM trib.account LIMIT 1")[0][0]
+        self.visit("approver1", f"/cards?account={account}")
+        self.page.see("Profile")
+
+        self.assertEqual(self.page.texts(".crm, .failure"), [])
+        for address in ("/segments", "/campaigns", "/messages", "/follow-ups", "/integrations"):
+            self.page.move(address)
+            self.page.see("This chain has not set it up", "main")
+
     def test_the_first_language_is_the_browser_s(self):
         self.visit("finance1", "/today")
         self.addCleanup(self.page.speak, "en")

@@ -39,10 +39,10 @@ FLAGS = ("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", 
          "--ignore-certificate-errors", *(("--no-sandbox",) if os.geteuid() == 0 else ()))
 DESKTOP, PHONE = (1366, 800), (390, 800)
 FINANCE = ["Today", "Reports", "Transactions", "Members", "Stores", "Finance", "Exceptions", "Approvals", "Settings"]
-EVERYTHING = ["Today", "Reports", "Transactions", "Members", "Offers", "Stores", "Finance", "Exceptions", "Approvals",
-              "Settings"]
+EVERYTHING = ["Today", "Reports", "Transactions", "Members", "Offers", "CRM", "Stores", "Finance", "Exceptions",
+              "Approvals", "Settings"]
 MENUS = {"finance": FINANCE, "approver": EVERYTHING, "auditor": EVERYTHING,
-         "author": ["Reports", "Offers", "Approvals"], "support": ["Members", "Transactions", "Approvals"],
+         "author": ["Reports", "Offers", "CRM", "Approvals"], "support": ["Members", "Transactions", "Approvals"],
          "region": ["Today", "Reports", "Transactions", "Stores", "Finance", "Settings"]}
 AXE = """const done = arguments[0]
 axe.run({ resultTypes: ['violations'] }).then(all => done(all.violations.filter(v =>

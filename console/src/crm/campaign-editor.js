@@ -1,0 +1,254 @@
+// The editor of a campaign. It starts from a shipped example or from an approved campaign, and ends in a proposal.
+import { ElButton, html, reactive } from '../libraries.js'
+import { t } from '../language.js'
+import { get, load, post } from '../api.js'
+import { ActionError, Choice, useAction } from '../finance/inputs.js'
+import { readAmount } from '../parts/amounts.js'
+import { FieldList, mistake, openForm, plain } from '../parts/form.js'
+import { withNames } from '../parts/names.js'
+import { notifyError } from '../parts/notify.js'
+import { Page } from '../parts/page.js'
+import { notifyProposed, whenDone } from '../parts/proposal.js'
+import { ProposalFacts } from '../parts/proposal-facts.js'
+import { go } from '../route.js'
+import { benefitName, triggerName } from './campaign-words.js'
+import { Conditions, conditionFields, draftOf, readDraft, useCount } from './conditions.js'
+import { namingField, readExample, section } from './parts.js'
+import { addTemplate } from './templates.js'
+import { channelName, vocabulary } from './words.js'
+
+export const exampleName = vocabulary({
+  winback: ['流失召回', 'Win-back'],
+  dormant: ['沉睡唤醒', 'Dormant members'],
+  birthday: ['生日祝福', 'Birthday'],
+  anniversary: ['入会周年', 'Anniversary'],
+  expiry: ['到期提醒', 'Expiry reminder'],
+  'sale-receipts': ['消费通知', 'Receipt of a sale'],
+  'top-up-receipts': ['充值通知', 'Receipt of a top-up'],
+})
+
+const REWARDS = ['bonus', 'points', 'coupon']
+const NONE = ['', () => t('无', 'None')]
+
+const field = (name, label, more) => ({ name, param: 'campaign.' + name, label, ...more })
+const named = names => [...new Set(names.filter(Boolean))].map(name => [name, () => name])
+const isExpiry = values => values.trigger === 'expiry'
+const hasHour = values => !['sale', 'top_up'].includes(values.trigger)
+const hasDays = values => ['bonus', 'points'].includes(values.reward)
+const rewardField = (name, label, more) =>
+  field(name, label, { param: 'campaign.reward.' + name, isShown: values => values.reward === name, ...more })
+
+const WHEN = [
+  field('id', () => t('编号', 'ID'), {
+    hint: () =>
+      t(
+        '英文字母、数字、- 或 _。编号相同即修改原活动。',
+        'Letters, digits, - or _. An existing ID changes that campaign.',
+      ),
+  }),
+  field('trigger', () => t('触发条件', 'Trigger'), { options: triggerName.options }),
+  field('days_before', () => t('提前天数', 'Days ahead'), { isShown: isExpiry }),
+  field('expiring', () => t('到期的权益', 'What expires'), {
+    options: benefitName.options,
+    isMultiple: true,
+    isShown: isExpiry,
+  }),
+  field('at', () => t('每天开始时间（选填）', 'Time of day (optional)'), { type: 'time', isShown: hasHour }),
+  field('ends', () => t('截止日期（选填）', 'Last day (optional)'), { type: 'date' }),
+  field('repeat_days', () => t('同一会员的间隔天数', 'Days until a member repeats'), {
+    hint: () => t('有奖励且不止运行一次时必填。', 'A reward needs this, unless the trigger is Once.'),
+  }),
+  field('limit', () => t('人数上限', 'Limit of members'), {
+    hint: () => t('累计最多触达的人数。有奖励时必填。', 'The most members who are ever treated. A reward needs this.'),
+  }),
+  field('control_percent', () => t('对照组（%）', 'Control group (%)'), {
+    hint: () => t('最多 50。这些会员不被触达，用于衡量效果。', 'Up to 50. They get nothing, which shows the effect.'),
+  }),
+]
+
+const whatFields = ({ terms, templates, coupons }) => [
+  field('reward', () => t('奖励', 'Reward'), {
+    param: 'campaign.reward.kind',
+    options: [NONE, ...benefitName.options.filter(([name]) => REWARDS.includes(name))],
+  }),
+  rewardField('bonus', () => t('赠送金（元）', 'Bonus (yuan)')),
+  rewardField('points', () => t('积分', 'Points')),
+  rewardField('coupon', () => t('优惠券', 'Coupon'), { options: [NONE, ...named([terms.reward?.coupon, ...coupons])] }),
+  rewardField('days', () => t('有效天数（选填）', 'Days of validity (optional)'), { isShown: hasDays }),
+  field('template', () => t('消息模板', 'Template of the message'), {
+    options: [NONE, ...named([terms.template, ...templates])],
+    hint: () => t('消息、奖励和回访至少要有一项。', 'A campaign needs a message, a reward or a follow-up.'),
+  }),
+  field('channels', () => t('渠道（按勾选顺序尝试）', 'Channels, in the order ticked'), {
+    options: channelName.options,
+    isMultiple: true,
+    isShown: values => values.template !== '',
+  }),
+  field('follow_up', () => t('回访', 'Follow-up'), {
+    options: [NONE, ['yes', () => t('为最近到店的门店生成', 'opened for the store of the last visit')]],
+  }),
+]
+
+function valuesOf({ reward = {}, ...terms }) {
+  const all = { ...terms, ...reward, bonus: reward.bonus && reward.bonus / 100 }
+  const texts = 'id trigger days_before at ends repeat_days limit control_percent bonus points coupon days template'
+  return {
+    ...Object.fromEntries(texts.split(' ').map(name => [name, String(all[name] ?? '')])),
+    expiring: [...(terms.expiring ?? [])],
+    channels: [...(terms.channels ?? [])],
+    reward: REWARDS.find(name => reward[name]) ?? '',
+    follow_up: terms.follow_up ? 'yes' : '',
+  }
+}
+
+/* A field that is empty or hidden is left out. */
+function termsOf(values, segment) {
+  const text = name => plain(values[name]).trim() || undefined
+  const number = (name, unit) => text(name) && readAmount(text(name), unit)
+  const rewards = {
+    bonus: () => ({ bonus: number('bonus', 'fen'), days: number('days') }),
+    points: () => ({ points: number('points'), days: number('days') }),
+    coupon: () => ({ coupon: values.coupon }),
+  }
+  if (values.reward && !text(values.reward))
+    throw mistake(`请填写“${benefitName(values.reward)}”。`, `Please fill in “${benefitName(values.reward)}”.`)
+  return {
+    id: text('id'),
+    trigger: values.trigger,
+    segment,
+    ...(isExpiry(values) && { days_before: number('days_before'), expiring: values.expiring }),
+    ...(hasHour(values) && { at: text('at') }),
+    ...(values.template && { template: values.template, channels: values.channels }),
+    ends: text('ends'),
+    repeat_days: number('repeat_days'),
+    limit: number('limit'),
+    control_percent: number('control_percent'),
+    reward: rewards[values.reward]?.(),
+    follow_up: values.follow_up ? true : undefined,
+  }
+}
+
+/* Shows what the approver will see, and then makes the proposal with the same call. */
+export async function preview(path, body, done) {
+  const facts = await post(path, { ...body, dry_run: true })
+  openForm({
+    title: () => t(`运行营销活动“${facts.campaign.id}”`, `Run campaign “${facts.campaign.id}”`),
+    effect: () => whenDone(),
+    details: () => html`<${ProposalFacts} of=${facts} />`,
+    async submit({ reason }) {
+      notifyProposed(await post(path, { ...body, reason }))
+      setTimeout(done)
+    },
+  })
+}
+
+function Audience({ draft, counted, segments }) {
+  function copy(id) {
+    if (!id) return
+    Object.keys(draft).forEach(name => delete draft[name])
+    Object.assign(draft, draftOf(segments.find(segment => segment.id === id).conditions))
+  }
+  return section(
+    t('目标人群', 'Audience'),
+    [],
+    [
+      segments.length > 0 &&
+        html`<div class="entries">
+          <${Choice}
+            label=${t('复制已保存分群的条件', 'Copy the conditions of a saved segment')}
+            options=${[['', t('请选择', 'Choose')], ...segments.map(({ id, name }) => [id, name])]}
+            choose=${copy}
+          />
+        </div>`,
+      html`<${Conditions} draft=${draft} counted=${counted} />`,
+    ],
+  )
+}
+
+const MissingTemplate = ({ id, reload }) => html`<p class="note warning">
+  ${t(`模板“${id}”尚未添加。`, `The template “${id}” has not been added yet. `)}
+  <button type="button" class="link" onClick=${() => addTemplate(id, reload).catch(notifyError)}>
+    ${t('按示例添加', 'Add it from the example')}
+  </button>
+</p>`
+
+const Form = {
+  props: ['data', 'reload'],
+  setup(props) {
+    const values = reactive(valuesOf(props.data.terms))
+    const draft = draftOf(props.data.terms.segment)
+    const counted = useCount(draft)
+    const action = useAction()
+    const grid = fields => html`<div class="field-grid"><${FieldList} form=${{ fields, values }} /></div>`
+
+    function submit() {
+      const fields = [...WHEN, ...whatFields(props.data), ...conditionFields('campaign.segment')]
+      const campaign = termsOf(values, readDraft(draft))
+      return preview('/campaigns', { campaign }, () => go('/campaigns')).catch(error =>
+        Promise.reject(namingField(error, fields)),
+      )
+    }
+
+    return () => [
+      section(t('基本设置', 'When and how many'), [], grid(WHEN)),
+      html`<${Audience} draft=${draft} counted=${counted} segments=${props.data.segments} />`,
+      section(
+        t('奖励和消息', 'Reward and message'),
+        [],
+        [
+          grid(whatFields(props.data)),
+          values.template !== '' &&
+            !props.data.templates.includes(values.template) &&
+            html`<${MissingTemplate} id=${values.template} reload=${props.reload} />`,
+        ],
+      ),
+      html`<${ActionError} of=${action} />`,
+      html`<div class="buttons">
+        <${ElButton} onClick=${() => go('/campaigns')}>${t('取消', 'Cancel')}<//>
+        <${ElButton} type="primary" aria-disabled=${action.isBusy} onClick=${() => action.run(submit)}>
+          ${t('预览并提交', 'Preview')}
+        <//>
+      </div>`,
+    ]
+  },
+}
+
+/* Returns the item of `GET /v1/campaigns` with this id. */
+export function findCampaign({ items }, id) {
+  const found = items.find(item => item.campaign.id === id)
+  if (!found) throw mistake('没有这个营销活动。', 'There is no such campaign.')
+  return found
+}
+
+/* It gets the `id` of a campaign, or the name of an `example`. */
+export const CampaignEditor = {
+  props: ['id', 'example'],
+  setup({ id, example }) {
+    const title = () => (id ? t('修改营销活动', 'Edit the campaign') : t('新建营销活动', 'New campaign'))
+    const readTerms = async options =>
+      id
+        ? findCampaign(await get('/campaigns', options), id).campaign
+        : readExample('campaigns/' + encodeURIComponent(example))
+    const state = load(
+      async options => {
+        const lists = ['/crm/templates', '/coupons', '/crm/segments'].map(path => get(path, options))
+        const [terms, templates, coupons, segments] = await withNames(
+          Promise.all([readTerms(options), ...lists]),
+          options,
+        )
+        return {
+          terms,
+          templates: templates.items.map(item => item.id),
+          coupons: coupons.items.filter(item => item.in_force).map(item => item.rule),
+          segments: segments.items,
+        }
+      },
+      { isCostly: true },
+    )
+
+    return () =>
+      html`<${Page} title=${title()} of=${state}>
+        ${{ default: data => html`<${Form} data=${data} reload=${state.reload} />` }}
+      <//>`
+  },
+}

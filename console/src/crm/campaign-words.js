@@ -1,0 +1,89 @@
+// A campaign in words: its terms, and what its approver sees (CR9).
+import { html } from '../libraries.js'
+import { t } from '../language.js'
+import { count, money } from '../format.js'
+import { conditionsInWords } from './conditions.js'
+import { freeText } from './parts.js'
+import { channelName, listInWords, templateTexts, vocabulary } from './words.js'
+
+export const triggerName = vocabulary({
+  once: ['仅一次', 'Once'],
+  daily: ['每天', 'Daily'],
+  birthday: ['会员生日', 'Birthday'],
+  anniversary: ['入会周年', 'Anniversary'],
+  expiry: ['权益即将到期', 'Before an expiry'],
+  sale: ['消费后', 'After a sale'],
+  top_up: ['充值后', 'After a top-up'],
+})
+
+export const benefitName = vocabulary({
+  bonus: ['赠送金', 'Bonus'],
+  points: ['积分', 'Points'],
+  coupon: ['优惠券', 'Coupon'],
+  package: ['次卡', 'Package'],
+})
+
+const joined = parts => parts.filter(Boolean).join(t('，', ', '))
+
+function valueInWords({ bonus, points, coupon, coupon_count: coupons }) {
+  if (bonus) return t(`赠送金 ${money(bonus)}`, `${money(bonus)} of bonus`)
+  if (points) return t(`${count(points)} 积分`, `${count(points)} points`)
+  if (coupon) return t(`优惠券“${coupon}”`, `coupon “${coupon}”`)
+  return coupons ? t(`${count(coupons)} 张券`, `${count(coupons)} coupons`) : t('无', 'None')
+}
+
+export const rewardInWords = (reward = {}) =>
+  joined([valueInWords(reward), reward.days && t(`${reward.days} 天内有效`, `valid for ${reward.days} days`)])
+
+const triggerInWords = ({ trigger, days_before: days, expiring, at }) =>
+  joined([
+    triggerName(trigger),
+    days && t(`提前 ${days} 天`, `${days} days ahead`),
+    expiring && listInWords(expiring.map(benefitName)),
+    at && t(`${at} 起`, `from ${at}`),
+  ])
+
+function repeatInWords({ repeat_days: days, trigger }) {
+  if (days) return t(`每 ${days} 天最多一次`, `at most once in ${days} days`)
+  return ['once', 'daily'].includes(trigger) ? t('仅一次', 'only once') : t('每次触发时', 'at each occurrence')
+}
+
+/* Each of the terms, as [name, value]. `template` is the definition of the campaign's template, if it has one. */
+export const termFacts = (terms, template) => [
+  [t('触发条件', 'Trigger'), triggerInWords(terms)],
+  [t('筛选条件', 'Conditions'), conditionsInWords(terms.segment)],
+  [t('每位会员参加', 'A member takes part'), repeatInWords(terms)],
+  [t('奖励', 'Reward'), rewardInWords(terms.reward)],
+  [t('人数上限', 'Limit of members'), terms.limit ? count(terms.limit) : t('不限', 'No limit')],
+  [t('对照组', 'Control group'), terms.control_percent ? terms.control_percent + '%' : t('无', 'None')],
+  [t('回访', 'Follow-up'), terms.follow_up && t('为最近到店的门店生成', 'opened for the store of the last visit')],
+  [t('截止日期', 'Last day'), terms.ends ?? t('长期', 'None')],
+  [t('消息', 'Message'), terms.template && `${terms.template} · ${terms.channels.map(channelName).join(' → ')}`],
+  ...templateTexts(template ?? {}, terms.channels).map(([name, text]) => [name, freeText(text)]),
+]
+
+function detectable({ detectable_percent: points, return_percent: share }) {
+  if (points == null) return t('没有对照组，无法衡量效果', 'None: without a control group, no effect can be shown')
+  return t(
+    `回店率变化 ${points} 个百分点（不做活动预计为 ${share}%）`,
+    `${points} percentage points of the return rate (${share}% expected without the campaign)`,
+  )
+}
+
+function audience({ audience_count: all, treated_count: treated, control_count: control }) {
+  return t(
+    `${count(all)} 人（活动组 ${count(treated)}，对照组 ${count(control)}），再按触发条件和会员意愿筛选`,
+    `${count(all)} (${count(treated)} treated, ${count(control)} controls), before trigger and consents select`,
+  )
+}
+
+/* For a proposal or a preview; empty for a proposal of another kind. */
+export const campaignFacts = ({ campaign, preview, max_cost: cost }) =>
+  cost
+    ? [
+        [t('目标人群', 'Audience'), audience(preview)],
+        [t('最高奖励成本', 'Maximum cost'), html`<b>${valueInWords(cost)}</b>`],
+        [t('可检出的最小效果', 'Smallest detectable effect'), detectable(preview)],
+        ...termFacts(campaign, preview.template),
+      ]
+    : []

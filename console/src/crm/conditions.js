@@ -1,0 +1,207 @@
+// A segment's conditions: their words, and their editor with its live count. The editor keeps a draft, which has the
+// texts that the user has typed.
+import { html, onUnmounted, reactive, watch } from '../libraries.js'
+import { said, t } from '../language.js'
+import { post } from '../api.js'
+import { count, money } from '../format.js'
+import { ListPicker } from '../offers/pickers.js'
+import { readAmount } from '../parts/amounts.js'
+import { mistake, plain } from '../parts/form.js'
+import { allRegions, allStores, regionName, storeName } from '../parts/names.js'
+import { namingField, splitList } from './parts.js'
+import { listInWords, stageName } from './words.js'
+
+const TYPING_MS = 300
+const NO_TIER = '-'
+
+/* A kind of condition has an `empty` draft, toDraft(value), read(draft), inWords(value), and Input({of, name, label}),
+ * which edits of[name]. read() returns null while the draft says nothing. */
+
+const listed = items => (items.length > 0 ? items : null)
+
+const picked = (known, nameOf) => ({
+  empty: [],
+  toDraft: list => [...list],
+  read: list => listed([...list]),
+  inWords: list => listInWords(list.map(value => nameOf(value))),
+  Input: ({ of, name, label }) =>
+    html`<${ListPicker} field=${{ of, key: name, label }} known=${known()} nameOf=${nameOf} />`,
+})
+
+const textInput = (of, name, attributes) => html`<span class="field">
+  <input value=${of[name]} onInput=${({ target }) => (of[name] = target.value)} ...${attributes} />
+</span>`
+
+const typed = placeholder => ({
+  empty: [],
+  toDraft: list => list.map(item => item || NO_TIER).join(', '),
+  read: text => listed(splitList(text).map(item => (item === NO_TIER ? '' : item))),
+  inWords: list => listInWords(list.map(item => item || t('无等级', 'No tier'))),
+  Input: ({ of, name, label }) => textInput(of, name, { 'aria-label': label, placeholder: placeholder(), size: 26 }),
+})
+
+const yesOrNo = is => (is ? t('是', 'Yes') : t('否', 'No'))
+
+const FLAG = {
+  empty: true,
+  toDraft: is => is,
+  read: is => is,
+  inWords: yesOrNo,
+  Input: ({ of, name, label }) => html`<select
+    class="field"
+    aria-label=${label}
+    onChange=${({ target }) => (of[name] = target.value === 'true')}
+  >
+    ${[true, false].map(is => html`<option value=${String(is)} selected=${is === of[name]}>${yesOrNo(is)}</option>`)}
+  </select>`,
+}
+
+const mapBounds = (bounds, convert) =>
+  ['min', 'max'].filter(end => (bounds[end] ?? '') !== '').map(end => [end, convert(bounds[end])])
+
+const range = ({ unit = () => '', show, toText, fromText }) => ({
+  empty: {},
+  toDraft: bounds => ({ min: '', max: '', ...Object.fromEntries(mapBounds(bounds, toText)) }),
+  read(draft) {
+    const bounds = mapBounds(draft, text => fromText(plain(text).trim()))
+    return listed(bounds) && Object.fromEntries(bounds)
+  },
+  inWords({ min, max }) {
+    if (max == null) return `≥ ${show(min)}`
+    return min == null ? `≤ ${show(max)}` : `${show(min)} – ${show(max)}`
+  },
+  Input({ of, name, label }) {
+    const input = (end, words) =>
+      textInput(of[name], end, { 'aria-label': `${label} ${words}`, placeholder: words, inputmode: 'decimal' })
+    return [input('min', t('最少', 'min')), '–', input('max', t('最多', 'max')), unit()]
+  },
+})
+
+const COUNT = range({ show: count, toText: String, fromText: text => readAmount(text, 'count') })
+const MONEY = range({
+  unit: () => t('元', 'yuan'),
+  show: money,
+  toText: fen => String(fen / 100),
+  fromText: text => readAmount(text, 'fen'),
+})
+const inPercent = share => String(Number((100 * share).toFixed(2)))
+const SHARE = range({
+  unit: () => '%',
+  show: share => inPercent(share) + '%',
+  toText: inPercent,
+  fromText: text => readAmount(text, 'fen') / 10000,
+})
+
+const CONDITIONS = {
+  stage: ['阶段', 'Stage', picked(() => stageName.options.map(([stage]) => stage), stageName)],
+  big: ['大客户', 'Big spender', FLAG],
+  dormant: ['沉睡', 'Dormant', FLAG],
+  risk: ['流失风险', 'Risk', SHARE],
+  visits: ['到店次数', 'Visits', COUNT],
+  days_since_visit: ['未到店天数', 'Days since last visit', COUNT],
+  spend: ['近一年消费', 'Spend in 365 days', MONEY],
+  balance: ['余额', 'Balance', MONEY],
+  points: ['积分', 'Points', COUNT],
+  tier: ['等级', 'Tier', typed(() => t('用逗号分隔，- 为无等级', 'with commas; - is no tier'))],
+  store: ['门店', 'Store', picked(allStores, storeName)],
+  region: ['区域', 'Region', picked(allRegions, regionName)],
+  tags: ['任一标签', 'Any of the tags', typed(() => t('用逗号分隔', 'with commas'))],
+}
+
+const labelOf = name => t(...CONDITIONS[name])
+const kindOf = name => CONDITIONS[name][2]
+const given = conditions => Object.entries(conditions).filter(([, value]) => value !== null)
+
+export const conditionsInWords = (conditions = {}) =>
+  given(conditions)
+    .map(([name, value]) => labelOf(name) + t('：', ': ') + kindOf(name).inWords(value))
+    .join(t('；', '; ')) || t('全部会员', 'All members')
+
+export const draftOf = (conditions = {}) =>
+  reactive(Object.fromEntries(given(conditions).map(([name, value]) => [name, kindOf(name).toDraft(value)])))
+
+/* Throws if a condition is unfinished. Leaving it out would silently select more members. */
+export const readDraft = draft =>
+  Object.fromEntries(
+    Object.keys(draft).map(name => {
+      const value = kindOf(name).read(draft[name])
+      if (value === null) throw mistake(`请填写“${labelOf(name)}”。`, `Please fill in “${labelOf(name)}”.`)
+      return [name, value]
+    }),
+  )
+
+/* For namingField(), if a request has the conditions at this path. */
+export const conditionFields = path =>
+  Object.keys(CONDITIONS).map(name => ({ param: `${path}.${name}`, label: () => labelOf(name) }))
+
+/* Counts the draft's members whenever the user stops typing. Returns `{conditions, count, error}`; `conditions` are
+ * null until the present draft is counted. */
+export function useCount(draft) {
+  const counted = reactive({ conditions: null, count: 0, error: null })
+  let newest = 0
+  let timer = null
+
+  async function ask(mine) {
+    try {
+      const conditions = readDraft(draft)
+      const answer = await post('/crm/segment-counts', { conditions })
+      if (mine === newest) Object.assign(counted, { conditions, count: answer.member_count })
+    } catch (error) {
+      if (error instanceof Error) throw error // a mistake of ours, not an answer
+      if (mine === newest) counted.error = namingField(error, conditionFields('conditions'))
+    }
+  }
+
+  watch(draft, () => {
+    Object.assign(counted, { conditions: null, error: null })
+    clearTimeout(timer)
+    timer = setTimeout(ask, TYPING_MS, ++newest)
+  })
+  onUnmounted(() => clearTimeout(timer))
+  ask(newest)
+  return counted
+}
+
+function Count({ of: counted }) {
+  if (counted.error) return html`<p class="note warning" role="status">${said(counted.error.message)}</p>`
+  return html`<p class="note" role="status" aria-busy=${counted.conditions ? null : 'true'}>
+    ${
+      counted.conditions
+        ? [t('符合全部条件的会员：', 'Members who meet all conditions: '), html`<b>${count(counted.count)}</b>`]
+        : t('正在统计…', 'Counting…')
+    }
+  </p>`
+}
+
+const Condition = ({ draft, name }) => html`<div class="clauses">
+  <span>${labelOf(name)}</span>
+  ${kindOf(name).Input({ of: draft, name, label: labelOf(name) })}
+  <button
+    type="button"
+    class="link remove"
+    aria-label=${t(`删除条件：${labelOf(name)}`, `Remove the condition ${labelOf(name)}`)}
+    onClick=${() => delete draft[name]}
+  >
+    ×
+  </button>
+</div>`
+
+/* `counted` is what useCount() returned for the draft. */
+export function Conditions({ draft, counted }) {
+  const unused = Object.keys(CONDITIONS).filter(name => !(name in draft))
+  function add({ target }) {
+    const kind = kindOf(target.value)
+    draft[target.value] = kind.toDraft(kind.empty)
+    target.value = ''
+  }
+  return [
+    html`<div class="conditions">
+      ${Object.keys(draft).map(name => html`<${Condition} key=${name} draft=${draft} name=${name} />`)}
+      <select class="add" aria-label=${t('添加条件', 'Add a condition')} onChange=${add}>
+        <option value="">+ ${t('添加条件', 'Add a condition')}</option>
+        ${unused.map(name => html`<option key=${name} value=${name}>${labelOf(name)}</option>`)}
+      </select>
+    </div>`,
+    html`<${Count} of=${counted} />`,
+  ]
+}

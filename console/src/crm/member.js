@@ -1,0 +1,95 @@
+// What trib-crm adds to an account's page: stage, risk and tags, follow-ups, and messages.
+import { html } from '../libraries.js'
+import { t } from '../language.js'
+import { get, load } from '../api.js'
+import { count, money, percent } from '../format.js'
+import { storeName } from '../parts/names.js'
+import { Part } from '../parts/part.js'
+import { may } from '../session.js'
+import { MemberNotes } from './follow-ups.js'
+import { MessageList } from './messages.js'
+import { change, openCrmForm, section, splitList } from './parts.js'
+import { stageName } from './words.js'
+
+/* Only the differences are sent, so a colleague's new tag stays. */
+const editTags = ({ account, tags }, reload) =>
+  openCrmForm({
+    title: () => t('修改标签', 'Edit tags'),
+    effect: () =>
+      t(
+        '标签可用作分群的条件。标签不加密，请勿填写个人信息。',
+        'Segments can select by tags. Tags are not encrypted, so write nothing personal.',
+      ),
+    fields: [
+      {
+        name: 'tags',
+        param: 'add',
+        label: () => t('标签', 'Tags'),
+        hint: () =>
+          t(
+            '用逗号分隔。标签可含汉字、字母、-、_ 和最多 6 个数字。',
+            'With commas. A tag has letters, -, _ and at most six digits.',
+          ),
+        value: tags.join(', '),
+        maxLength: 1000,
+        isVerbatim: true,
+      },
+    ],
+    async submit(values) {
+      const wanted = splitList(values.tags)
+      const lists = {
+        add: wanted.filter(tag => !tags.includes(tag)),
+        remove: tags.filter(tag => !wanted.includes(tag)),
+      }
+      const changes = Object.entries(lists).filter(([, list]) => list.length > 0)
+      if (changes.length > 0) await change(`/crm/accounts/${account}/tags`, Object.fromEntries(changes), reload)
+    },
+  })
+
+function Facts(member) {
+  if (!member.stage)
+    return html`<p class="nothing">${t('该会员尚未统计，请稍后再看。', 'Not counted yet. Look again soon.')}</p>`
+  const flags = [member.is_big && t('大客户', 'Big spender'), member.is_dormant && t('沉睡', 'Dormant')]
+  const risk = percent(member.risk)
+  const facts = [
+    [t('阶段', 'Stage'), [stageName(member.stage), ...flags].filter(Boolean).join(' · ')],
+    [
+      t('流失风险', 'Risk'),
+      member.risk !== null && t(`${risk}（90 天内不到店的概率）`, `${risk} of no visit in 90 days`),
+    ],
+    [t('到店次数', 'Visits'), count(member.visit_count)],
+    [t('最近到店', 'Last visit'), member.last_visit && `${member.last_visit} · ${storeName(member.last_store)}`],
+    [t('近一年消费', 'Spend (1 year)'), money(member.spend)],
+    [t('标签', 'Tags'), member.tags.length > 0 && member.tags.map(tag => html`<span class="tag">${tag}</span>`)],
+  ]
+  return html`<dl class="facts wide">
+    ${facts.map(([name, value]) => html`<dt>${name}</dt><dd>${value || '—'}</dd>`)}
+  </dl>`
+}
+
+const Figures = {
+  props: ['account'],
+  setup({ account }) {
+    const unlessNew = error => (error.code === 'not_found' ? {} : Promise.reject(error))
+    const state = load(options => get('/crm/accounts/' + account, options).catch(unlessNew), { isCostly: true })
+
+    return () =>
+      section(
+        t('会员画像', 'Stage and tags'),
+        [
+          may('change_cards') &&
+            state.data?.tags && [t('修改标签', 'Edit tags'), () => editTags(state.data, state.reload)],
+        ],
+        html`<${Part} of=${state}>${{ default: Facts }}<//>`,
+      )
+  },
+}
+
+/* Each part loads by itself, so the page works while trib-crm is down. */
+export const MemberRelations = ({ account }) => html`<div class="crm relations" key=${account}>
+  <div class="columns even">
+    <${Figures} account=${account} />
+    <${MemberNotes} account=${account} />
+  </div>
+  ${section(t('消息', 'Messages'), [], html`<${MessageList} filters=${{ account }} />`)}
+</div>`

@@ -1,0 +1,215 @@
+"""Each role does its actions on the pages of trib-crm in Chromium, and no other role is offered them. The rows are
+those of test_console_roles.py for a chain with trib-crm, which sends to the test providers."""
+
+import json
+import pathlib
+
+import pytest
+
+from console_case import OneDayChain
+from harness import TOP, http, wait_until
+from message_providers import Providers
+from ports import free_port
+from roles_case import Action, RolesCase
+
+CARDS = "support operations"
+RULES = "rule_author operations"
+ACTIONS = {
+    "keep_integrations": Action("operations", "POST crm/webhooks, POST crm/webhooks/*/rotate, "
+                                "POST crm/webhooks/*/replay, POST crm/webhooks/*/remove, POST crm/readers, "
+                                "POST crm/readers/*/remove"),
+    "keep_notes_and_tags": Action(CARDS, "POST crm/accounts/*/notes, POST crm/follow-ups/*/close, "
+                                         "POST crm/accounts/*/tags, POST accounts/*/member"),
+    "keep_segments": Action(RULES, "POST crm/segment-counts, POST crm/segments, POST crm/segments/*/remove"),
+    "export_segment": Action("operations auditor", page="/segments?stage=none", files={"segment": ",0101,"}),
+    "add_and_test_template": Action(RULES, "POST crm/templates, POST crm/test-messages"),
+    "record_opt_out": Action(CARDS, "POST crm/opt-outs"),
+    "run_campaign": Action(RULES, "POST campaigns, POST campaigns/*/pause, POST campaigns/*/resume"),
+}
+CONSENT = {"text": "Offers", "given_on": "2020-01-01"}
+
+
+def example(name):
+    return json.loads(pathlib.Path(TOP, f"deploy/crm/{name}.json").read_bytes())
+
+
+@pytest.mark.slow(seconds=70)
+class CrmActions(RolesCase):
+    actions = ACTIONS
+
+    @classmethod
+    def make_chain(cls):
+        return OneDayChain(stores=2, regions=2)
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.providers = Providers(cls.chain.dir)
+        cls.providers.start()
+        cls.addClassCleanup(cls.providers.stop)
+        crm = cls.chain.add_crm(**cls.providers.settings(), public_listen=f"127.0.0.1:{free_port()}",
+                                public_url="https://m.example.com", message_poll_ms=50)
+        cls.providers.write_keys(crm["data"])
+        cls.tokens = {"approver2": cls.chain.tribctl("user", "add", "approver2")["token"]}
+        cls.chain.tribctl("user", "add", "auditor1", "--role", "auditor")
+        cls.tokens["admin"] = cls.chain.hq()["token"]
+        http(f"{cls.chain.hq()['url']}/v1/users/auditor1/password", "POST", cls.tokens["admin"],
+             {"password": cls.password})
+        cls.till("0101", "cards", card_no="6000")
+        cls.require_approval()
+        wait_until(lambda: cls.chain.sql("SELECT 1 FROM crm.member"))
+
+    def call(self, call, body=None):
+        status, answer = self.ask("approver2", call, body)
+        self.assertLess(status, 300, answer)
+        return answer
+
+    def member(self):
+        """Returns the account and the phone number of a new member."""
+        phone = f"1390000{next(self.numbers):04}"
+        opened = self.till("0101", "cards", card_no=f"6{phone[-4:]}", member={"phone": phone, "consent": CONSENT})
+        wait_until(lambda: self.ask("approver2", f"GET crm/accounts/{opened['account']}")[0] == 200 and
+                   self.call(f"GET accounts/{opened['account']}/member")["member"])
+        return opened["account"], phone
+
+    def send(self, button="Submit", **values):
+        """Fill and send a form that asks for no reason."""
+        self.fill(**values)
+        self.expect_sound_page()
+        self.click(button)
+
+    def save(self, **values):
+        self.send(**values)
+        wait_until(lambda: not self.page.texts(".change-form") or self.page.texts(".change-form [role=alert]"))
+        self.assertEqual(self.page.texts(".change-form"), [])
+
+    def take_secret(self):
+        """Close the dialog with a secret, which must then be gone from the page."""
+        secret, = wait_until(lambda: self.page.texts(".secret"))
+        self.click("Done")
+        wait_until(lambda: secret not in self.page.driver.page_source)
+        return secret
+
+    def keep_integrations(self):
+        self.begin("/integrations?webhook=erp", "Add a webhook")
+        self.send(name="erp", url="ftp://erp.example")
+        self.page.see(self.words("Address")[0], ".change-form [role=alert]")
+        self.save(url="https://127.0.0.1/", types="member.forgotten")
+        first = self.take_secret()
+        self.page.see(self.words("Nothing has been sent yet.")[0])
+        self.click("Rotate")
+        self.save(hours=0)
+        self.assertNotEqual(self.take_secret(), first)
+        self.click("Replay")
+        self.save()
+        self.assertEqual([(row["types"], row["old_secret_ends"]) for row in self.call("GET crm/webhooks")["items"]],
+                         [(["member.forgotten"], None)])
+        self.click("Remove")
+        self.save()
+
+        self.click("Add a reader")
+        self.save(name="warehouse")
+        self.tokens["reader"] = self.take_secret()
+        self.assertEqual(self.ask("reader", "GET events")[0], 200)
+        self.click("Remove", row="warehouse")
+        self.save()
+
+        self.assertEqual([self.call(f"GET crm/{kind}")["items"] for kind in ("webhooks", "readers")], [[], []])
+
+    def keep_notes_and_tags(self):
+        account, _ = self.member()
+
+        self.begin(f"/cards?account={account}", "Add a note")
+        self.save(text="<b>想换大杯</b>", due_on="2020-01-31")
+        self.click("Edit tags")
+        self.save(tags="茶友，vip")
+        self.click("Edit", ".profile button")
+        self.submit(email="li@example.com", address="人民路 1 号")
+        self.page.see("l***@example.com", ".profile")
+        self.assertEqual(self.page.texts(".tag"), self.call(f"GET crm/accounts/{account}")["tags"])
+        self.assertCountEqual(self.page.texts(".tag"), ["茶友", "vip"])
+        self.page.move("/follow-ups")
+        self.page.see(self.words("overdue")[0], "tbody")
+        self.click("Close", row="<b>想换大杯</b>")
+        self.save()
+
+        self.assertEqual([(row["due_on"], row["closed_by"])
+                          for row in self.call(f"GET crm/accounts/{account}/notes")["items"]],
+                         [("2020-01-31", self.user)])
+
+    def keep_segments(self):
+        account, phone = self.member()
+        self.call(f"POST crm/accounts/{account}/tags", {"add": [f"t{phone[-4:]}"]})
+
+        self.offer("/segments?stage=none", "Save the segment")
+        for label in ("Any of the tags", "Balance"):
+            self.page.choose(self.words("Add a condition"), self.words(label)[0])
+        self.type("Any of the tags", f"t{phone[-4:]}")
+        self.page.see(self.words("Balance")[0], ".note.warning[role=status]")
+        self.page.type(None, "12.5")
+        wait_until(lambda: self.page.texts("[role=status] b") == ["1"])
+        self.click("Save the segment")
+        self.save(name="茶友", id="tea")
+        saved, = self.call("GET crm/segments")["items"]
+        self.click("Remove", row="茶友")
+        self.save()
+
+        self.assertEqual(saved["conditions"], {"stage": ["none"], "tags": [f"t{phone[-4:]}"], "balance": {"max": 1250}})
+        self.assertEqual(self.call("GET crm/segments")["items"], [])
+
+    def add_and_test_template(self):
+        (account, phone), name = self.member(), f"a-{next(self.numbers)}"
+        shipped = example("templates/we-miss-you")
+
+        self.begin("/messages", "Add a template")
+        self.send("Next")
+        self.save(id=name, sms_template=shipped["sms"]["template"])
+        self.click("Test", row=name)
+        self.save(account=account, **{"value-bonus": "20", "value-month_day": "6月30日"})
+
+        self.assertEqual(self.call(f"GET crm/templates/{name}"), {**shipped, "id": name})
+        wait_until(lambda: self.providers.received(phone))
+
+    def record_opt_out(self):
+        account, phone = self.member()
+        self.call("POST crm/templates", {"id": "offer", "class": "marketing",
+                                         "sms": {"template": "SMS_1", "text": "拒收请回复R"}})
+
+        self.begin("/messages", "Record an opt-out")
+        self.save(phone=phone)
+        self.call("POST crm/test-messages", {"template": "offer", "account": account, "channel": "sms"})
+        wait_until(lambda: self.call(f"GET crm/messages?account={account}")["items"][0]["state"] == "skipped")
+        self.page.move(f"/cards?account={account}")
+
+        self.page.see(self.words("Opted out")[0], ".relations")
+
+    def run_campaign(self):
+        def approve():
+            proposal, = self.call("GET proposals?state=waiting")["items"]
+            self.call(f"POST proposals/{proposal['id']}/approve", {})
+            wait_until(lambda: kept().get("state") == "running")
+            self.page.move(f"/campaigns?id={name}")
+
+        def kept():
+            return next((item for item in self.call("GET campaigns")["items"] if item["campaign"]["id"] == name), {})
+
+        name = f"winback-{next(self.numbers)}"
+        self.call("POST crm/templates", example("templates/we-miss-you"))
+
+        self.begin("/campaigns", "New campaign")
+        self.send("Next")
+        self.send("Preview", id=name, bonus="12.5")
+        self.page.see("¥62,500.00", ".change-form")
+        self.submit()
+        for words in ("¥62,500.00", "¥200.00", "拒收请回复R", self.words("Smallest detectable effect")[0]):
+            self.page.see(words, "[data-proposal]")
+        approve()
+        self.click("Pause")
+        self.submit()
+        paused = kept()
+        self.click("Resume")
+        self.submit()
+        approve()
+
+        terms = {**example("campaigns/winback"), "id": name, "reward": {"bonus": 1250, "days": 30}}
+        self.assertEqual((paused["state"], paused["campaign"]), ("paused", terms))
