@@ -11,6 +11,7 @@ import sys
 
 import console
 import counter
+import inbox
 import sample
 from cluster import MAX_REGIONS, MAX_STORES_PER_REGION, Chain, build
 from text import ChainError, say, tr, width_of
@@ -68,14 +69,17 @@ def make_parser():
     up.add_argument("--rules", metavar="FILE",
                     help=tr("rules to publish; without: the base rules", "要发布的规则，缺省为基础规则"))
     up.add_argument("--crm", action="store_true",
-                    help=tr("also run trib-crm, the service for members' messages and for other systems",
-                            "同时运行客户关系服务 trib-crm，用于会员消息和对接其他系统"))
+                    help=tr("also run trib-crm, the service for members' messages and for other systems. "
+                            "Messages go to a test inbox",
+                            "同时运行客户关系服务 trib-crm，用于会员消息和对接其他系统；消息发往测试收件箱"))
     up.add_argument("--sample", action="store_true",
-                    help=tr("a chain to look at: 6 named stores with members and weeks of trade, which keep selling. "
-                            "It takes about two minutes to make",
-                            "示例连锁：6 家门店，带会员和数周的营业数据，并持续营业；生成约需两分钟"))
+                    help=tr("a chain to look at: 6 named stores with members and months of trade, which keep selling. "
+                            "It includes --crm, and takes about three minutes to make",
+                            "示例连锁：6 家门店，带会员和数月的营业数据，并持续营业；已包含 --crm，生成约需三分钟"))
     for option, least, most, english, chinese in (
             ("days", 7, 90, f"days of trade, default {sample.DAYS}", f"营业天数，默认 {sample.DAYS}"),
+            ("weeks", 0, 30, f"weeks before those days, each with one day of trade; default {sample.WEEKS}",
+             f"此前再营业多少周（每周一天），默认 {sample.WEEKS}"),
             ("members", 20, 20000, f"default {sample.MEMBERS}", f"会员数，默认 {sample.MEMBERS}"),
             ("seed", 0, 999999, f"the same seed gives the same members and visits; default {sample.SEED}",
              f"种子相同则会员和到店记录相同，默认 {sample.SEED}")):
@@ -235,11 +239,11 @@ def pick_node(chain, args):
 
 def with_sample(chain, args):
     """The chain that `up` starts: a new sample chain if the arguments ask for one, and otherwise `chain`."""
-    shape = {name: getattr(args, name) for name in ("days", "members", "seed") if getattr(args, name) is not None}
+    shape = {name: value for name in ("days", "weeks", "members", "seed") if (value := getattr(args, name)) is not None}
     if not args.sample:
         if shape:
-            raise ChainError(tr("--days, --members and --seed need --sample",
-                                "--days、--members 和 --seed 须与 --sample 同用"))
+            raise ChainError(tr("--days, --weeks, --members and --seed need --sample",
+                                "--days、--weeks、--members 和 --seed 须与 --sample 同用"))
         return chain
     if (args.stores, args.regions, args.rules) != (None, None, None):
         raise ChainError(tr("the sample has its own stores and rules; leave out --stores, --regions and --rules",
@@ -270,7 +274,7 @@ def run(args):
         chain = with_sample(chain, args)
         chain.up(args.stores, args.regions, args.rules)
         if args.crm and "crm" not in chain.state:
-            chain.add_crm()
+            inbox.add_crm(chain)
         if "sample" in chain.state:
             sample.start_tills(chain)
             if not os.environ.get("TRIB_BUILD"):  # a sample is of little use without the console
@@ -282,6 +286,8 @@ def run(args):
             say(*words)
         if counter.open_to_manager(chain):
             say(*counter.words(chain.state["counter"]))
+        if "providers" in chain.state:
+            say(*inbox.words(chain))
         if "sample" in chain.state:
             say(*sample.words(chain))
     elif args.verb == "down":

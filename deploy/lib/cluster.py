@@ -6,6 +6,7 @@ Everything is in one folder:
     sample.json, old-system.csv    of a sample chain: what its tills remember; the cards that it imported
     pg/          PostgreSQL
     hq/ crm/ relay-1/ store-0101/    each daemon's configuration and data
+    providers/   the test providers to which a trial's trib-crm sends, and their inbox
     run/         a record of each process, the proxies' sockets
     log/         each process's output
 """
@@ -18,6 +19,7 @@ import os
 import shutil
 import signal
 import subprocess
+import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import process
@@ -295,13 +297,15 @@ class Chain:
             self._start_node(store)
 
         self._side_by_side(start, self.state["stores"])
+        if "providers" in self.state:
+            self.start_providers()
         if "crm" in self.state:
             self._start_node(self.state["crm"])
 
     def _stop_all(self):
         """End stores first, so that each node can reach the one above it until it has ended."""
         names = [os.path.basename(p.record)[:-5] for p in self._processes()]
-        for prefix in ("tills", "crm", "store-", "relay-", "hq", "link-"):
+        for prefix in ("tills", "crm", "providers", "store-", "relay-", "hq", "link-"):
             group = [self.process(n) for n in names if n.startswith(prefix)]
             for late in process.stop(group):
                 say(f"chain: had to kill {late.record}", f"chain：强制结束 {late.record}")
@@ -670,6 +674,16 @@ class Chain:
         self.state["crm"] = crm
         self._save()
         return crm
+
+    def start_providers(self):
+        """Start the process of inbox.py unless it runs; returns when it answers."""
+        running, log = self.process("providers"), self.log("providers")
+        if running.pid is None:
+            running.spawn([sys.executable, os.path.join(TOP, "deploy/lib/inbox.py"), self.dir], log)
+        if not wait_until(lambda: running.pid is None or self.is_ready(self.state["providers"]), START_SECONDS) or \
+                running.pid is None:
+            what = tr("did not become ready", "未能就绪")
+            raise ChainError(f"providers {what} ({log}):\n{tail(log)}")
 
     def new_host(self, old, enrol):
         """Replace a store's host with a new one, using the code that `tribctl store replace`

@@ -201,15 +201,17 @@ class _Smtp(socketserver.BaseRequestHandler):
 class Providers:
     """All providers. They keep their certificate in `directory`, and run from start() to stop()."""
 
-    def __init__(self, directory):
+    def __init__(self, directory, identity=None):
+        """With the `identity` of earlier providers in this directory, these have their ports, keys and certificate."""
         self.inbox = []  # a dictionary for each accepted message, with `channel` and `to`
         self.faults = {}
-        self.secret, self.token = secrets.token_hex(16), secrets.token_hex(16)
-        self.http_port, self.smtp_port = free_port(), free_port()
+        self.identity = identity or [secrets.token_hex(16), secrets.token_hex(16), free_port(), free_port()]
+        self.secret, self.token, self.http_port, self.smtp_port = self.identity
         self.url = f"http://127.0.0.1:{self.http_port}"
         self.certificate, key = (os.path.join(directory, f"providers.{end}") for end in ("crt", "key"))
-        run_program(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-days", "3650", "-subj", "/CN=test",
-                     "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", self.certificate])
+        if identity is None:
+            run_program(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-days", "3650", "-keyout", key,
+                         "-subj", "/CN=test", "-addext", "subjectAltName=IP:127.0.0.1", "-out", self.certificate])
         self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.tls.load_cert_chain(self.certificate, key)
         self._servers, self._released = [], threading.Event()
@@ -259,6 +261,7 @@ class Providers:
         rows = ([m["channel"], m["to"], m.get("template") or m["headers"]["Subject"],
                  m.get("text") or json.dumps(m["values"], ensure_ascii=False)] for m in self.inbox[:-501:-1])
         table = "".join("<tr>" + "".join(f"<td>{html.escape(cell)}" for cell in row) for row in rows)
-        return ("<!doctype html><title>收件箱 Inbox</title><style>td, th { padding: .3em 1em; text-align: left;"
-                f" white-space: pre-wrap }}</style><h1>收件箱 Inbox ({len(self.inbox)})</h1><table><tr><th>渠道 Channel"
+        return ("<!doctype html><meta http-equiv=refresh content=5><title>收件箱 Inbox</title>"
+                "<style>td, th { padding: .3em 1em; text-align: left; vertical-align: top; white-space: pre-wrap }"
+                f"</style><h1>收件箱 Inbox ({len(self.inbox)})</h1><table><tr><th>渠道 Channel"
                 f"<th>收件人 To<th>模板 Template<th>内容 Content{table}</table>")

@@ -1,4 +1,4 @@
-"""deploy/chain up --sample: a chain with some weeks of trade behind it. docs/internals/sample.md has the design."""
+"""deploy/chain up --sample: a chain with some months of trade behind it. docs/internals/sample.md has the design."""
 
 import contextlib
 import datetime
@@ -8,10 +8,10 @@ import sys
 import time
 
 import console
+import process
 import sample_company as company
 import sample_trade
 from fake_time import FakeTimeChain
-from process import write_json
 from sample_company import REGIONS, STORE_OF, STORES
 from sample_events import Events
 from sample_staff import APPROVER, Staff, wait_for
@@ -19,7 +19,7 @@ from sample_till import Refused
 from sample_trade import Trade, Visit, at
 from text import say, tr
 
-DAYS, MEMBERS, SEED = 60, 1500, 1
+DAYS, WEEKS, MEMBERS, SEED = 60, 26, 1500, 1
 STATE_FILE = "sample.json"
 # The history ends so long before the true time. Otherwise the relays would agree with HQ's clock, and a store whose
 # clock is still hours behind would sell by its relay's time.
@@ -32,20 +32,43 @@ class SampleChain(FakeTimeChain):
 
     has_counter = True
 
-    def __init__(self, directory, days=DAYS, members=MEMBERS, seed=SEED):
+    def __init__(self, directory, days=DAYS, weeks=WEEKS, members=MEMBERS, seed=SEED):
         super().__init__(directory)
-        self.days, self.members, self.seed = days, members, seed
-        self.is_in_history = False
+        self.days, self.weeks, self.members, self.seed = days, weeks, members, seed
+        self.is_in_history = self.do_clocks_agree = False
         self.first_day = self.time = self.trade = None
         self.refusals = []
 
     def has_fake_clock(self, name):
         """Relays keep the true time. They then report their clock as disputed, so each store follows its own clock at
         once. A relay that agreed with HQ would hold its stores at the old time until the next heartbeat."""
-        return self.is_in_history and not name.startswith("relay-")
+        return self.is_in_history and (self.do_clocks_agree or not name.startswith("relay-"))
 
     def _clock(self, name):
-        return super()._clock("postgres" if name == "hq" else name)
+        return super()._clock(name if name.startswith("store-") else "postgres")
+
+    def today(self):
+        """HQ's day."""
+        return (self.time if self.is_in_history else sample_trade.now()).date()
+
+    @contextlib.contextmanager
+    def agreed_clocks(self):
+        """Give the relays HQ's clock for a while, which campaigns need. No clock may be set meanwhile. trib-crm ends
+        afterwards, and catches up when the history is over."""
+        self._restart_regions(True)
+        yield
+        process.stop([self.process("crm")])
+        self._wait_booked()
+        self._restart_regions(False)
+
+    def _restart_regions(self, do_clocks_agree):
+        """The stores restart too, because they would continue the last time on which their relay and HQ agreed."""
+        for nodes in (self.stores(), self.state["relays"]):
+            process.stop([self.process(node["name"]) for node in nodes])
+        self.do_clocks_agree = do_clocks_agree
+        for nodes in (self.state["relays"], self.stores()):
+            self._side_by_side(self._start_node, nodes)
+        self._wait_online_quietly()
 
     def _set(self, name, instant):
         self.set_clock(name, round(instant.timestamp() - time.time()))
@@ -65,7 +88,7 @@ class SampleChain(FakeTimeChain):
     def _start_postgres(self):
         conninfo = super()._start_postgres()
         if self.is_in_history:
-            self.set_time(at(self.first_day, "00:00:01"))
+            self.set_time(at(self.trade.opening_day, "00:00:01"))
         return conninfo
 
     def _chain_name(self):
@@ -81,7 +104,7 @@ class SampleChain(FakeTimeChain):
 
     def _create(self, stores, regions, rules):
         self.first_day = sample_trade.now().date() - datetime.timedelta(self.days)
-        self.trade = Trade(self, sample_trade.new_state(self.seed, self.first_day, self.days, self.members))
+        self.trade = Trade(self, sample_trade.new_state(self.seed, self.first_day, self.days, self.members, self.weeks))
         staff = Staff(self, self.trade)
         events = Events(self, self.trade, staff, self.days)
         self.is_in_history = True
@@ -97,9 +120,9 @@ class SampleChain(FakeTimeChain):
         events.leave_for_today()
         self._begin_today()
         self._wait_booked()
-        write_json(os.path.join(self.dir, STATE_FILE), self.trade.state)
+        process.write_json(os.path.join(self.dir, STATE_FILE), self.trade.state)
         self.state["sample"] = {"user": APPROVER, "card_no": events.regular["card_no"], "language": tr("en", "zh"),
-                                "days": self.days, "members": self.members, "seed": self.seed}
+                                "days": self.days, "weeks": self.weeks, "members": self.members, "seed": self.seed}
 
     def _stop_all(self):
         super()._stop_all()
@@ -109,8 +132,9 @@ class SampleChain(FakeTimeChain):
         wait_for(self.is_booked, "HQ has not booked all entries", "总部仍有流水未入账")
 
     def _make_history(self, staff, events):
-        say(f"chain: making {self.days} days of trade with {self.members:,} members",
-            f"chain：生成 {self.members:,} 名会员 {self.days} 天的营业数据")
+        n_days = self.days + 7 * self.weeks
+        say(f"chain: making {n_days} days of history with {self.members:,} members",
+            f"chain：生成 {self.members:,} 名会员 {n_days} 天的历史数据")
         self.lift_quotas()
         console.open_to_users(self)
         staff.sign_in()
@@ -118,12 +142,14 @@ class SampleChain(FakeTimeChain):
         staff.add_employees()
         staff.publish(company.first_rules(self.first_day, self.days), ("The first offers", "首批优惠规则"))
         staff.import_cards()
-        agenda, day = events.agenda(), self.first_day
+        events.marketing.record_consents()
+        agenda, day = events.agenda(), self.trade.opening_day
         while at(day) < sample_trade.now() - MARGIN:
             self._play_day(day, agenda)
             day += datetime.timedelta(1)
-            if (done := (day - self.first_day).days) % 10 == 0:
-                say(f"chain: {done} of {self.days} days", f"chain：已完成 {done}/{self.days} 天")
+            done = (day - self.trade.opening_day).days
+            if done <= n_days and done % (10 if day > self.first_day else 30) == 0:
+                say(f"chain: {done} of {n_days} days", f"chain：已完成 {done}/{n_days} 天")
         staff.match_bills(self.time.date())
         self.sql("ANALYZE")  # the first pages would be slow until autovacuum has done it
 
@@ -132,7 +158,7 @@ class SampleChain(FakeTimeChain):
         end = min(at(day + datetime.timedelta(1)), sample_trade.now() - MARGIN)
         steps = [(visit.at, visit) for visit in self.trade.visits_of(day)] + agenda
         steps = sorted((step for step in steps if at(day) <= step[0] < end), key=lambda step: step[0])
-        if day > self.first_day:
+        if day > self.trade.opening_day:
             self.set_time(at(day, "00:00:10"))
         self._side_by_side(lambda till: till.close_days(), self.trade.tills.values())
         for is_visit, some in itertools.groupby(steps, lambda step: isinstance(step[1], Visit)):

@@ -68,6 +68,7 @@ COUPON = ("coupon-8-off", "满50减8券")
 COUNTED_COUPON, COUPON_CODE = ("welcome-5-off", "新客5元券"), "HELLO5"
 LATTES, LATTES_USES, LATTES_PRICE = ("latte-10", "拿铁10杯卡"), 10, 19900
 GOLD_MONTH, GOLD_YEAR = ("gold-month", "金卡月卡"), ("gold-year", "金卡年卡")
+WINBACK_BONUS = 2000
 
 SURNAMES = tuple(zip("Wang Li Zhang Liu Chen Yang Huang Zhao Wu Zhou Xu Sun Ma Zhu Hu Guo Lin He Gao Shen".split(),
                      "王李张刘陈杨黄赵吴周徐孙马朱胡郭林何高沈"))
@@ -80,6 +81,11 @@ def new_name(prng):
     given = "".join(tr(*name) for name in prng.sample(GIVEN_NAMES, prng.choice((1, 2, 2))))
     surname = prng.choice(SURNAMES)
     return tr(f"{surname[0]} {given.capitalize()}", surname[1] + given)
+
+
+def consent_of(member):
+    """The member's consent to marketing as the API takes it, or None."""
+    return {"text": tr("Offers by SMS and mail", "同意通过短信和邮件接收优惠信息")} if member["consents"] else None
 
 
 def barcode(n):
@@ -122,7 +128,7 @@ def counter_settings():
 
 
 def first_rules(first_day, days):
-    """The rule set with which the chain starts. Its opening offers end after a quarter of the days."""
+    """The rule set with which the chain starts. Its opening offers begin on `first_day`, for a quarter of the days."""
     opening = {"starts_at": str(first_day), "ends_at": str(first_day + datetime.timedelta(days // 4))}
     silver, gold = tr("Silver", "银卡"), tr("Gold", "金卡")
     return {

@@ -7,6 +7,7 @@ import functools
 import sample_company as company
 from counter import MANAGER
 from sample_counter import Counter
+from sample_marketing import WINBACK_DAYS_AGO, Marketing
 from sample_staff import APPROVER, FINANCE, SUPPORT, wait_for
 from sample_trade import at, new_lines
 from text import tr
@@ -21,7 +22,7 @@ class Events:
 
     def __init__(self, chain, trade, staff, days):
         self.chain, self.trade, self.staff, self.days = chain, trade, staff, days
-        self.tills = trade.tills
+        self.tills, self.marketing = trade.tills, Marketing(chain, trade, staff)
         self.today = trade.first_day + datetime.timedelta(days)
         self.orders = {}  # that a later event needs
         self.counter, self.drawer = None, 0  # of West Lake, and the cash in it
@@ -34,10 +35,12 @@ class Events:
         def ago(days, clock):
             return at(self.today - datetime.timedelta(days), clock)
 
-        days = [self.trade.first_day + datetime.timedelta(n) for n in range(CLOSING_DAY, self.days)]
+        opening = self.trade.opening_day
+        days = [opening + datetime.timedelta(n) for n in range(CLOSING_DAY, (self.today - opening).days)]
         return [
             *((at(day, "10:30"), functools.partial(self.close_month, day)) for day in days if day.day == CLOSING_DAY),
             (at(self.trade.first_day, "07:40"), self.deliver_stock),
+            *([(ago(WINBACK_DAYS_AGO, "09:01"), self.marketing.win_back)] if self.days > WINBACK_DAYS_AGO else []),
             (ago(self.days // 3, "09:10"), self.publish_offers),
             (ago(6, "07:40"), self.deliver_stock),
             (ago(6, "11:20"), self.open_second_account),
@@ -74,6 +77,7 @@ class Events:
         return self.tills[code].sell(member, lines)
 
     def close_month(self, day):
+        self.staff.sign_in()  # before the tokens expire
         self.staff.match_bills(day)
         self.staff.close_month(f"{day - datetime.timedelta(CLOSING_DAY):%Y-%m}")
 
@@ -243,7 +247,8 @@ class Events:
         self.chain.wait_healed(store)
 
     def leave_for_today(self):
-        """What users have done just now, on the true clock: a proposal, a raised quota, deposits and a books check."""
+        """What users have done just now, on the true clock: campaigns, a proposal, a quota, deposits, a books check."""
+        self.marketing.leave_for_today(self.regular)
         amount = self.orders["lost in 0201"]["stored_value"]
         self.staff.run(FINANCE, "account", "adjust", "--card-file", "FILE", "--principal", f"{amount}fen",
                        file=self.overcharged["card_no"].encode(), reason=(

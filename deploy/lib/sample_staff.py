@@ -56,14 +56,14 @@ class Staff:
 
     def set_up(self):
         """Register the merchant numbers, and each legal entity's VAT and the custody that the law requires of it."""
-        day = self.trade.first_day - datetime.timedelta(92)
+        day = self.trade.opening_day - datetime.timedelta(92)
         for entity in ENTITIES:
             for channel in CHANNELS:
                 self.run(FINANCE, "channel", "set", channel, getattr(entity, channel), "--entity", tr(*entity.name),
                          "--top-ups", "CZ*", reason=("Our merchant number", "登记商户号"))
             self.run(FINANCE, "custody", "set", quarter_of(day), tr(*entity.name), "--percent", "20",
                      reason=("As filed with the commerce bureau", "按商务局备案比例"))
-            self.run(FINANCE, "vat", "set", f"{self.trade.first_day:%Y-%m}", tr(*entity.name), "13",
+            self.run(FINANCE, "vat", "set", f"{self.trade.opening_day:%Y-%m}", tr(*entity.name), "13",
                      reason=("The rate for goods", "销售货物适用税率"))
 
     def note_deposits(self, today):
@@ -94,7 +94,7 @@ class Staff:
                 bonus = member["balance"] // 10
                 rows.writerow((*(member[name] for name in ("card_no", "home", "name", "phone", "birthday")),
                                bill_files.yuan(member["balance"] - bonus), bill_files.yuan(bonus), member["points"],
-                               self.trade.first_day - datetime.timedelta(1 + int(20 / member["frequency"]))))
+                               self.trade.opening_day - datetime.timedelta(1 + int(20 / member["frequency"]))))
         packages = os.path.join(self.chain.dir, "old-system-packages.csv")
         with open(packages, "w", encoding="utf-8", newline="") as f:
             rows = csv.writer(f)

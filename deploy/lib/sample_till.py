@@ -5,7 +5,7 @@ import datetime
 import time
 
 from bill_files import Line
-from sample_company import COUPON, STORE_OF, ZONE
+from sample_company import COUPON, STORE_OF, ZONE, consent_of
 from text import ChainError, tr
 from web import call
 
@@ -107,6 +107,8 @@ class Till:
 
     def open_card(self, member):
         record = {name: member[name] for name in ("name", "phone", "birthday")}
+        if consent := consent_of(member):
+            record["consent"] = consent
         member["account"] = self.post("cards", card_no=member["card_no"], member=record)["account"]
 
     def top_up(self, member, paid, tender, **what):
@@ -126,6 +128,14 @@ class Till:
         """`what` has more fields of the request. Returns the receipt, for refund() and cancel()."""
         return self._sell(member, tender, lines=lines, use_points=use_points,
                           coupons=[tr(*COUPON)] if has_coupon else [], **what)
+
+    def sell_for_cash(self, member, lines):
+        """Sell without asking for the price first, which saves a call. No offer may apply."""
+        amount = sum(line["amount"] for line in lines)
+        answer = self.post("sales", order_no=self.number("XS"), operator=self.cashier, card_no=member["card_no"],
+                           staff=self.staff, lines=lines, tenders=[{"type": "cash", "amount": amount}])
+        member["points"] += answer["points_earned"]
+        self._note_order("sale", answer, amount)
 
     def sell_to_walk_in(self, lines, tender):
         order_no = self.number("XS")

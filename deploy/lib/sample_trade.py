@@ -13,7 +13,10 @@ from sample_till import Till
 from text import tr
 
 IMPORTED_SHARE = 0.6  # of the members; the others join during the history
-VISITS_A_DAY = 0.06  # for each member. Most of the time that `up` takes grows with this number.
+VISITS_A_DAY = 0.05  # for each member. Most of the time that `up` takes grows with this number.
+EARLIER_VISITS, EARLIER_VISITS_MIN = 0.07, 25  # on the day of an earlier week: for each member, and at least
+EARLIER_HOURS = 19  # such a day ends before the evening's offer
+LEAVING_SHARE = 0.4  # of the members stop coming during the history
 HOME_SHARE = 0.9  # of the visits; the others are in another store
 TOP_UPS, TOP_UP_WEIGHTS = (10000, 20000, 30000, 50000, 100000), (30, 36, 20, 11, 3)
 TENDERS, TENDER_WEIGHTS = ("wechat", "alipay", "cash", "bank_card"), (58, 28, 9, 5)
@@ -40,22 +43,29 @@ def new_member(prng, number, joins):
             "joins": joins, "frequency": min(prng.lognormvariate(0, 0.9), 6), "prepays": prepays,
             "tender": prng.choices(TENDERS, TENDER_WEIGHTS)[0],
             "balance": prng.randrange(20, 300) * 100 if joins < 0 and prepays else 0,
-            "points": prng.randrange(500) if joins < 0 else 0, "receipt": None}
+            "points": prng.randrange(500) if joins < 0 else 0, "receipt": None, "consents": prng.random() < 0.7,
+            "email": f"member{number}@example.com" if prng.random() < 0.25 and joins < 0 else None}
 
 
-def new_state(seed, first_day, days, n_members):
+def new_state(seed, first_day, days, n_members, weeks=0):
     """All that the trade remembers, as JSON can hold it. The first member is a regular customer with a long history."""
     prng = random.Random(f"{seed}/members")
     n_imported = int(n_members * IMPORTED_SHARE)
     members = [new_member(prng, i + 1, -1 if i < n_imported else prng.randrange(days)) for i in range(n_members)]
-    members[0].update(frequency=14, prepays=True, home=STORES[0].code, balance=18600)
-    return {"seed": seed, "first_day": str(first_day), "members": members, "unbilled_day": str(first_day),
+    members[0].update(frequency=14, prepays=True, home=STORES[0].code, balance=18600, consents=True)
+    for member in members[1:]:
+        if prng.random() < LEAVING_SHARE:  # `leaves` is the number of the last day on which they may come
+            first = -7 * weeks if member["joins"] < 0 else member["joins"]
+            member["leaves"] = first + int((days - first) * prng.random() ** 2)
+            member["frequency"] = min(member["frequency"] * 3, 6)  # so that the model can tell that they have left
+    return {"seed": seed, "first_day": str(first_day), "weeks": weeks, "members": members,
+            "unbilled_day": str(first_day),
             "tills": {store.code: {"days": {}, "lines": []} for store in STORES}}
 
 
-def new_lines(prng):
+def new_lines(prng, offered=CATALOGUE):
     """What a customer buys."""
-    articles = prng.choices(CATALOGUE, [a.popularity for a in CATALOGUE], k=prng.choice((1, 1, 2, 2, 2, 3, 3, 4)))
+    articles = prng.choices(offered, [a.popularity for a in offered], k=prng.choice((1, 1, 2, 2, 2, 3, 3, 4)))
     pieces = {article: 1 if article.price > 3000 else prng.choice((1, 1, 1, 2)) for article in articles}
     return [{"sku": tr(*article.sku), "category": tr(*article.category), "qty": 1000 * n, "amount": article.price * n}
             for article, n in pieces.items()]
@@ -69,10 +79,17 @@ def choose_store(prng, member):
     return prng.choice([store for store in STORES if store.region == home.region or chance > 0.96])
 
 
+def choose_time(prng, day, hours):
+    """The margins keep a slow visit within its hour, and so within its day and its offers."""
+    hour = prng.choices(range(len(hours)), hours)[0]
+    return at(day) + datetime.timedelta(hours=hour, seconds=prng.randrange(30, 3540))
+
+
 class Trade:
     def __init__(self, chain, state):
         self.state, self.members = state, state["members"]
         self.first_day = datetime.date.fromisoformat(state["first_day"])
+        self.opening_day = self.first_day - datetime.timedelta(weeks=state.get("weeks", 0))
         self.tills = {code: Till(chain, code, records) for code, records in state["tills"].items()}
 
     def prng(self, *purpose):
@@ -82,17 +99,33 @@ class Trade:
         """A day's visits. No member comes twice, so no visit depends on one in another store."""
         number = (day - self.first_day).days
         prng = self.prng("day", number)
+        if number < 0:
+            return self._earlier_visits(day, number, prng) if number % 7 == 0 else []
         known = [i for i, member in enumerate(self.members) if member["joins"] < number]
         busy = company.WEEK[day.weekday()] * prng.uniform(0.93, 1.07) * (0.7 + 0.3 * len(known) / len(self.members))
-        coming = prng.choices(known, [self.members[i]["frequency"] for i in known],
-                              k=round(len(self.members) * VISITS_A_DAY * busy))
+        coming = self._choose(prng, known, number, round(len(self.members) * VISITS_A_DAY * busy))
+        coming |= {i for i, member in enumerate(self.members) if number in (member["joins"], member.get("returns"))}
         visits = []
-        for i in sorted({*coming, *(i for i, member in enumerate(self.members) if member["joins"] == number)}):
+        for i in sorted(coming):
             member = self.members[i]
             store = STORE_OF[member["home"]] if member["joins"] == number else choose_store(prng, member)
-            # The margins keep a slow visit within its hour, and so within its day and its offers.
-            seconds = 3600 * prng.choices(range(24), store.hours)[0] + prng.randrange(30, 3540)
-            visits.append(Visit(at(day) + datetime.timedelta(seconds=seconds), store.code, member, f"{number}/{i}"))
+            visits.append(Visit(choose_time(prng, day, store.hours), store.code, member, f"{number}/{i}"))
+        return visits
+
+    def _choose(self, prng, known, number, n_visits):
+        """Those of the known members who come on the day with this number, by their places in the list."""
+        staying = [i for i in known if self.members[i].get("leaves", number) >= number]
+        return set(prng.choices(staying, [self.members[i]["frequency"] for i in staying], k=n_visits))
+
+    def _earlier_visits(self, day, number, prng):
+        """In the earlier weeks, the imported members come to their home store."""
+        imported = [i for i, member in enumerate(self.members) if member["joins"] < 0]
+        visits = []
+        for i in sorted(self._choose(prng, imported, number,
+                                     max(round(len(self.members) * EARLIER_VISITS), EARLIER_VISITS_MIN))):
+            store = STORE_OF[self.members[i]["home"]]
+            visits.append(Visit(choose_time(prng, day, store.hours[:EARLIER_HOURS]), store.code, self.members[i],
+                                f"{number}/{i}"))
         return visits
 
     def serve(self, visit):
@@ -101,6 +134,11 @@ class Trade:
         if member.get("has_left"):
             return
         till.set_time(visit.at)
+        if visit.at.date() < self.first_day:  # no stock has been delivered yet
+            till.sell_for_cash(member, new_lines(prng, [a for a in CATALOGUE if a.category != company.RETAIL]))
+            return
+        if member.get("returns") == (visit.at.date() - self.first_day).days:
+            self._spend_reward(till, member, prng)
         if member["joins"] >= 0 and "account" not in member:
             till.open_card(member)
         receipt, member["receipt"] = member["receipt"], None
@@ -119,6 +157,15 @@ class Trade:
             till.sell_to_walk_in(new_lines(prng), prng.choice(("wechat", "wechat", "alipay", "cash")))
 
     @staticmethod
+    def _spend_reward(till, member, prng):
+        """A member whom the campaign has won back pays one article with its bonus. The till does not count the rest of
+        the bonus, because that will expire."""
+        balance = member["balance"]
+        lines = new_lines(prng, [a for a in CATALOGUE if a.price <= company.WINBACK_BONUS])
+        till.sell(member, [{**lines[0], "qty": 1000, "amount": lines[0]["amount"] * 1000 // lines[0]["qty"]}])
+        member["balance"] = balance
+
+    @staticmethod
     def _sell(till, member, prng):
         lines = new_lines(prng)
         amount = sum(line["amount"] for line in lines)
@@ -135,7 +182,7 @@ class Trade:
     def serve_somebody(self, code, prng):
         """Serve one of the store's members now, or a member of another store."""
         is_home = prng.random() < HOME_SHARE
-        members = [m for m in self.members if not m.get("has_left")]
+        members = [m for m in self.members if not m.get("has_left") and "leaves" not in m]
         members = [m for m in members if (m["home"] == code) == is_home] or members
         member = prng.choices(members, [m["frequency"] for m in members])[0]
         self.serve(Visit(now(), code, member, prng.random()))

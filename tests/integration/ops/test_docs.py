@@ -26,7 +26,7 @@ from machine import Machine
 STAND_INS = {
     "deploy/demo": ("deploy/demo --seconds 8", "the same story, but faster"),
     "tests/run": ("tests/run --list", "this test is a part of it"),
-    "deploy/chain up --sample": ("deploy/chain up --sample --dir /tmp/chain --days 7 --members 20",
+    "deploy/chain up --sample": ("deploy/chain up --sample --dir /tmp/chain --days 7 --weeks 0 --members 20",
                                  "a small one, in the test's folder"),
     "deploy/chain down": ("deploy/chain down --dir /tmp/chain", "the same folder"),
 }

@@ -2,23 +2,26 @@
 
 One small sample is made by the command line. The tests look at it with tribctl and the views of `book`."""
 
+import collections
 import datetime
 import os
 import re
 import shutil
 import subprocess
 import unittest
+import urllib.request
 
 import pytest
 
 from clock_host import HAS_FAKETIME
 from harness import BUILD, TOP, cluster, http, processes_of, scratch_dir, wait_until
 
+import sample
 import sample_live
 import sample_staff
 import sample_trade
 
-DAYS, MEMBERS = 37, 60  # with so many days, a month is closed on any date
+DAYS, WEEKS, MEMBERS = 37, 2, 60  # with so many days, a month is closed on any date
 
 
 def run_chain(*args):
@@ -56,8 +59,8 @@ class Visits(unittest.TestCase):
     @staticmethod
     def visits(seed):
         first_day = datetime.date(2028, 2, 24)
-        trade = sample_trade.Trade(None, sample_trade.new_state(seed, first_day, 14, 600))
-        return [trade.visits_of(first_day + datetime.timedelta(n)) for n in range(14)]
+        trade = sample_trade.Trade(None, sample_trade.new_state(seed, first_day, 14, 600, weeks=2))
+        return [trade.visits_of(first_day + datetime.timedelta(n)) for n in range(-14, 14)]
 
     def test_the_seed_decides_members_and_visits(self):
         self.assertEqual(self.visits(4), self.visits(4))
@@ -66,6 +69,19 @@ class Visits(unittest.TestCase):
     def test_no_member_comes_twice_in_a_day(self):
         for visits in self.visits(4):
             self.assertEqual(len({visit.member["card_no"] for visit in visits}), len(visits))
+
+    def test_the_default_sample_has_the_buyers_and_days_for_a_model_and_regulars_who_have_left(self):
+        first_day, days = datetime.date(2028, 2, 24), collections.defaultdict(list)
+        trade = sample_trade.Trade(None, sample_trade.new_state(sample.SEED, first_day, sample.DAYS, sample.MEMBERS,
+                                                                sample.WEEKS))
+
+        for n in range(-7 * sample.WEEKS, sample.DAYS):
+            for visit in trade.visits_of(first_day + datetime.timedelta(n)):
+                days[visit.member["card_no"]].append(sample.DAYS - n)
+
+        self.assertGreaterEqual(len(days), 500)
+        self.assertGreaterEqual(max(ago[0] for ago in days.values()), 180)
+        self.assertGreaterEqual(sum(len(ago) >= 4 and ago[-1] >= 90 for ago in days.values()), 20)
 
     def test_few_customers_come_to_a_sample_that_starts_at_night(self):
         def count_first_hour(clock):
@@ -86,7 +102,8 @@ class Sample(unittest.TestCase):
         cls.dir = scratch_dir()
         cls.addClassCleanup(shutil.rmtree, cls.dir)
         cls.addClassCleanup(run_chain, "down", "--dir", cls.dir)
-        status, cls.said = run_chain("up", "--dir", cls.dir, "--sample", "--days", str(DAYS), "--members", str(MEMBERS))
+        status, cls.said = run_chain("up", "--dir", cls.dir, "--sample", "--days", str(DAYS),
+                                     "--weeks", str(WEEKS), "--members", str(MEMBERS))
         assert status == 0, cls.said
         hq = cluster.Chain(cls.dir).hq()
         cls.first_checks = http(f"{hq['url']}/v1/books/checks", "GET", hq["token"])[2]  # before a test runs its own
@@ -99,6 +116,28 @@ class Sample(unittest.TestCase):
 
     def count_sales(self):
         return int(self.column("SELECT count(*) FROM book.journal_entry WHERE kind = 'sale'")[0])
+
+    def read_inbox(self):
+        with urllib.request.urlopen(self.chain.state["providers"]["url"]) as page:
+            return page.read().decode()
+
+    def test_the_win_back_campaign_has_ended_and_its_messages_are_in_the_inbox(self):
+        winback = self.chain.tribctl("crm", "campaign", "winback")
+        treated = winback["treated_count"]
+
+        self.assertEqual((winback["state"], winback["reward_count"]), ("ended", treated))
+        self.assertEqual(winback["messages"], [{"state": "sent", "reason": None, "count": treated}])
+        self.assertEqual(self.read_inbox().count("we miss you! ¥20 is on your card"), treated)
+        self.assertIn(f"inbox: {self.chain.state['providers']['url']}/", self.said)
+        # The accounts' random ids decide the groups, and so few members may leave one of them too small.
+        self.assertEqual(winback["effect"] is not None, min(treated, winback["control_count"]) >= 2)
+
+    def test_members_have_stages_and_one_has_a_tag(self):
+        stages = set(self.column("SELECT stage FROM crm.member"))
+
+        self.assertLessEqual({"new", "returning", "loyal"}, stages)
+        self.assertEqual(self.column("SELECT unnest(tags) FROM crm.member"), ["coffee-lover"])
+        self.assertEqual([segment["id"] for segment in self.chain.tribctl("segment", "list")], ["worth-a-call"])
 
     def test_no_till_was_refused_and_the_books_are_proved(self):
         proof = self.chain.tribctl("books", "check", "--full")
@@ -136,17 +175,17 @@ class Sample(unittest.TestCase):
         days = self.column("SELECT DISTINCT business_day FROM book.journal_entry WHERE kind = 'sale'")
 
         self.assertEqual(stores, [["6", "2"]])
-        self.assertGreaterEqual(len(days), DAYS + 1)
+        self.assertGreaterEqual(len(days), WEEKS + DAYS + 1)
 
     def test_the_printed_card_has_money_and_the_printed_user_may_approve(self):
-        sample = self.chain.state["sample"]
+        printed = self.chain.state["sample"]
 
         balance = self.column("SELECT b.principal + b.bonus FROM book.account_balance b JOIN book.card c"
-                              f" ON c.account = b.account WHERE c.card_no = '{sample['card_no']}'")
+                              f" ON c.account = b.account WHERE c.card_no = '{printed['card_no']}'")
 
-        self.assertIn(f"{sample['user']} sees every page. Look up the card {sample['card_no']}", self.said)
+        self.assertIn(f"{printed['user']} sees every page. Look up the card {printed['card_no']}", self.said)
         self.assertGreater(int(balance[0]), 0)
-        self.assertIn({"name": sample["user"], "role": "operations"},
+        self.assertIn({"name": printed["user"], "role": "operations"},
                       [{"name": u["name"], "role": u["role"]} for u in self.chain.state["console"]["users"]])
 
     def test_one_of_each_thing_is_open_and_all_else_agrees(self):
@@ -183,7 +222,9 @@ class Sample(unittest.TestCase):
         self.assertEqual(processes_of(self.dir), [])
 
         status, said = run_chain("up", "--dir", self.dir, "--sample")
-        before = self.count_sales()
+        before, receipts = self.count_sales(), self.read_inbox().count("You have paid")
 
         self.assertEqual(status, 0, said)
         wait_until(lambda: self.count_sales() > before, bound=120, what="a new sale")
+        wait_until(lambda: self.read_inbox().count("You have paid") > receipts, bound=120, what="a new receipt")
+        self.assertIn("we miss you", self.read_inbox())

@@ -1,0 +1,84 @@
+"""The test providers as a process of a trial chain: inbox.py DIR. Its trib-crm sends to them, so no message leaves the
+machine. Their ports, their key and their inbox are in the chain's folder, and outlive `down`."""
+
+import contextlib
+import json
+import os
+import re
+import sys
+import threading
+import time
+
+from cluster import Chain
+from message_providers import Providers
+from ports import free_port
+from process import read_json, write_json
+from text import ChainError
+
+NAME = "providers"  # of the process, and of its folder
+PARAMETER = re.compile(r"\{(\w+)\}")
+
+
+class KeptProviders(Providers):
+    """Providers that keep their inbox in a file, and show an SMS as its recipient would see it."""
+
+    def __init__(self, chain):
+        folder = os.path.join(chain.dir, NAME)
+        super().__init__(folder, read_json(os.path.join(folder, "identity.json")))
+        self.chain, self.path, self.writing = chain, os.path.join(folder, "inbox.jsonl"), threading.Lock()
+        with contextlib.suppress(FileNotFoundError), open(self.path, encoding="ascii") as f:
+            self.inbox = [json.loads(line) for line in f if line.endswith("\n")]
+
+    def take(self, channel, to, **message):
+        with self.writing, open(self.path, "a", encoding="ascii") as f:
+            print(json.dumps({"channel": channel, "to": to, **message}), file=f)
+            return super().take(channel, to, **message)
+
+    def page(self):
+        """A real provider has the texts that it has approved. We take them from trib-crm's templates instead."""
+        texts = []
+        with contextlib.suppress(ChainError):
+            texts = Chain(self.chain.dir).sql("SELECT DISTINCT definition#>>'{sms,template}', definition#>>'{sms,text}'"
+                                              " FROM crm.template WHERE definition ? 'sms'")
+        for message in self.inbox:
+            if message["channel"] != "sms" or "text" in message:
+                continue
+            values = message["values"]
+            fitting = [text for code, text in texts
+                       if code == message["template"] and set(PARAMETER.findall(text)) == set(values)]
+            if len(fitting) == 1:  # the examples all have the same code
+                message["text"] = PARAMETER.sub(lambda name: values[name[1]], fitting[0])
+        return super().page()
+
+
+def add_crm(chain):
+    """Start the providers, and a trib-crm that sends to them."""
+    folder = os.path.join(chain.dir, NAME)
+    os.makedirs(folder, mode=0o700, exist_ok=True)
+    if chain.process(NAME).pid is None:  # else an attempt that failed has left it
+        write_json(os.path.join(folder, "identity.json"), Providers(folder).identity)
+    providers, public = KeptProviders(chain), f"127.0.0.1:{free_port()}"
+    chain.state[NAME] = {"url": providers.url}
+    chain.start_providers()
+    crm = chain.add_crm(**providers.settings(), public_listen=public, public_url=f"http://{public}")
+    providers.write_keys(crm["data"])
+
+
+def words(chain):
+    """Where the inbox is, in English and in Chinese."""
+    url = chain.state[NAME]["url"] + "/"
+    return (f"inbox: {url}  Messages to members arrive here, and none leaves this machine",
+            f"收件箱：{url}  发给会员的消息都在这里，不会发到本机以外")
+
+
+def main(directory):
+    chain = Chain(directory)
+    KeptProviders(chain).start()
+    while True:
+        time.sleep(1)
+        if chain.process(NAME).pid != os.getpid():  # the folder was removed, so `down` could not find this process
+            return
+
+
+if __name__ == "__main__":
+    main(sys.argv[1])
