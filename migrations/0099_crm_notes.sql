@@ -1,4 +1,4 @@
--- schema: 46542e6beb82ea9a67a46467a801ce24473a4d261724b6eb9235dd36b0a886b9
+-- schema: 1ae871259ffa28860a705ee867fde85b38f17167c0fd6cbdc0d6aaa2178a036e
 -- Users' notes about members. A note is a follow-up that a user has written; one without a due date is never open.
 
 ALTER TABLE crm.follow_up

@@ -514,7 +514,14 @@ BEGIN
 		step := 'more';
 	END IF;
 
+	-- Enrolling and sending share the quota of contacts. If enrolling ran ahead, it would use up the quota every
+	-- day, and the messages would expire.
 	ids := crm.next_enrolments(c.id, 'candidate', 500);
+	IF cardinality(ids) > 0 AND NOT crm.is_receipt(c)
+		AND EXISTS (SELECT FROM crm.outbox WHERE campaign = c.id AND state = 'queued' OFFSET 19999)
+	THEN
+		ids := '{}';
+	END IF;
 	IF cardinality(ids) > 0 THEN
 		step := 'more';
 		ids := crm.check_candidates(c, ids, at);

@@ -60,7 +60,7 @@ export const reasonName = vocabulary({
   clock: ['各机器的时钟不一致，请查看诊断', 'The machines’ clocks disagree; see Diagnostics'],
   books_unverified: ['总部正在核实账目', 'HQ is verifying its books'],
   statistics_behind: ['会员统计正在更新', 'The members’ statistics are catching up'],
-  quota_used_up: ['今天读取联系方式的限额已用完', 'Today’s quota of contacts is used up'],
+  quota_exceeded: ['今天读取联系方式的限额已用完', 'Today’s quota of contacts is used up'],
 })
 
 /* What a template says on each of these channels, as [channel's name, text]. */

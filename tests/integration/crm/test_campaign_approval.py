@@ -125,6 +125,26 @@ class Approval(HqCase):
 
         self.assertEqual(self.progress(terms)["reason"], "template_changed")
 
+    def test_enrolling_waits_while_20000_messages_of_the_campaign_are_queued(self):
+        terms = self.running(segment={"tags": ["many"]}, at="00:00")
+        self.expect(200, "boss", f"POST campaigns/{terms['id']}/pause", {})  # the test makes the daemon's steps
+        wait_until(lambda: self.progress(terms)["state"] == "paused")
+        self.add_members(900_001, 900_002, "many")
+        self.chain.sql(f"""
+            UPDATE crm.campaign SET searched_on = NULL WHERE id = '{terms['id']}';
+            INSERT INTO crm.outbox (key, class, created_at, due_at, deadline, account, template, channels, campaign)
+            SELECT 'many:' || n, 'marketing', now(), now() + '1 day', now() + '1 day', gen_random_uuid(), 'winback',
+                   '{{sms}}', '{terms['id']}'
+            FROM generate_series(1, 20000) n""")
+
+        def steps():
+            return self.chain.sql(f"""SELECT s.step FROM crm.campaign c, crm.step_campaign(c, now()) s
+                                      WHERE c.id = '{terms['id']}'""")
+
+        self.assertEqual(steps(), [])
+        self.chain.sql("DELETE FROM crm.outbox WHERE key = 'many:1'")
+        self.assertEqual([row[0] for row in steps()], ["contacts", "contacts"])
+
     def test_one_user_pauses_a_campaign_and_two_resume_it(self):
         terms, account = self.running(), self.card()[1]
 
