@@ -1,4 +1,4 @@
--- schema: 1ae871259ffa28860a705ee867fde85b38f17167c0fd6cbdc0d6aaa2178a036e
+-- schema: e4a0e4b17e9ebf7eb8b01c151acefd81359f2970959fe71b92cfb566d05d9fce
 -- Users' notes about members. A note is a follow-up that a user has written; one without a due date is never open.
 
 ALTER TABLE crm.follow_up

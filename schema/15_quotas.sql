@@ -260,15 +260,16 @@ BEGIN
 END
 $$;
 
--- Counts contacts as trib.quota_take() does. Marketing may not use the last quarter of the quota, so that a large
--- campaign cannot hold back receipts and required notices (CR1).
-CREATE OR REPLACE FUNCTION trib.take_contacts(who text, wanted bigint, is_marketing boolean)
+-- Counts contacts as trib.quota_take() does. Marketing may not use the last quarter of the quota, and service
+-- messages not its last tenth, so that a large campaign cannot hold back receipts or required notices (CR1).
+CREATE OR REPLACE FUNCTION trib.take_contacts(who text, wanted bigint, purpose text)
 RETURNS boolean
 LANGUAGE plpgsql AS $$
 DECLARE
-	reserve bigint := coalesce((trib.quota_limit('contacts', 'user', who) + 3) / 4, 0);
+	share numeric := CASE purpose WHEN 'marketing' THEN 0.25 WHEN 'service' THEN 0.1 END;
+	reserve bigint := ceil(trib.quota_limit('contacts', 'user', who) * share);
 BEGIN
-	IF is_marketing AND NOT trib.quota_fits('contacts', 'user', who, wanted + reserve) THEN
+	IF reserve IS NOT NULL AND NOT trib.quota_fits('contacts', 'user', who, wanted + reserve) THEN
 		PERFORM trib.quota_alert('contacts', 'user', who, trib.quota_taken('contacts', 'user', who) + wanted);
 		RETURN false;
 	END IF;

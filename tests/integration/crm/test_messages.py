@@ -374,10 +374,10 @@ class Sending(MessageCase):
         self.wait_states(campaign)
         self.assertEqual(self.send([self.member(phone=member["phone"])]), [OPTED_OUT])
 
-    def test_marketing_cannot_use_the_last_quarter_of_the_quota_and_gets_no_contact_without_consent(self):
+    def test_each_class_leaves_some_of_the_quota_to_the_next_and_marketing_gets_no_contact_without_consent(self):
         member = self.member(consent=None)
         used = int(self.chain.sql("SELECT coalesce(sum(amount), 0) FROM trib.quota_use WHERE quota = 'contacts'")[0][0])
-        self.chain.set_quota("contacts", 4 * (used + 1))
+        self.chain.set_quota("contacts", 4 * (used + 101))
         self.addCleanup(self.chain.set_quota, "contacts", "default")
 
         def read(purpose, n):
@@ -386,10 +386,14 @@ class Sending(MessageCase):
 
         self.assertEqual(read("marketing", 501)[0], 400)
         self.assertEqual(read("marketing", 1)[1]["items"], [{"account": member["account"], "has_consent": False}])
-        self.chain.set_quota("contacts", used + 2)
+        self.assertEqual(read("service", 100)[0], 200)
+        self.chain.set_quota("contacts", (used + 101) * 5 // 4)  # a fifth is left
         self.assertEqual(read("marketing", 1)[1]["error"]["code"], "quota_exceeded")
         self.assertEqual(read("service", 1)[1]["items"][0]["phone"], member["phone"])
+        self.chain.set_quota("contacts", used + 103)
         self.assertEqual(read("service", 1)[1]["error"]["code"], "quota_exceeded")
+        self.assertEqual(read("required", 1)[1]["items"][0]["phone"], member["phone"])
+        self.assertEqual(read("required", 1)[1]["error"]["code"], "quota_exceeded")
         self.assertEqual(self.call("POST", "/v1/contacts", {"purpose": "service", "accounts": []})[0], 403)
 
     def test_a_dump_the_logs_and_the_data_folder_contain_no_contact(self):

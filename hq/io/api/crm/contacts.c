@@ -136,8 +136,7 @@ void api_read_contacts(struct hqd *h, struct http_request *req, const struct htt
 
 		c->number = purpose;
 		db_query(h->actions, read_sql, 3,
-			 (const char *const[]){ api_who(req), accounts.data,
-						purpose == PURPOSE_MARKETING ? "t" : "f" },
+			 (const char *const[]){ api_who(req), accounts.data, purposes[purpose] },
 			 on_read, c);
 	}
 	sqltext_finish(&accounts);

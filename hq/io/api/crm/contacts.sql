@@ -1,4 +1,4 @@
--- name: read(who, accounts, is_marketing)
+-- name: read(who, accounts, purpose)
 -- columns: account, sealed_for, changes, today
 -- Counts the accounts against the quota `contacts`, and returns their members in the same order. There is no row if
 -- they do not fit. An account without a record has that of an account that was merged with it, unless it is forgotten.
@@ -17,5 +17,5 @@ CROSS JOIN LATERAL (
 		)
 	END
 ) r(account)
-WHERE (SELECT trib.take_contacts(@who, cardinality(@accounts::uuid[]), @is_marketing))
+WHERE (SELECT trib.take_contacts(@who, cardinality(@accounts::uuid[]), @purpose))
 ORDER BY a.no;
