@@ -9,7 +9,7 @@
 #include "common/io/log.h"
 #include "hq/io/api/gate.h"
 
-#define OWN_TIMEOUT_MS 5000
+#define OWN_TIMEOUT_MS 5000 /* of HQ's own calls without a body, which only look something up */
 #define FORWARD_TIMEOUT_MS 70000 /* longer than trib-crm's statements may take */
 #define ANSWER_MAX_BYTES (64 << 20)
 #define HEADER_BYTES (USER_REGIONS_BYTES + 32)
@@ -64,7 +64,8 @@ void crm_call(struct hqd *h, const char *method, const char *path, const char *b
 				      .url = path,
 				      .body = body,
 				      .body_len = body != NULL ? strlen(body) : 0,
-				      .timeout_ms = OWN_TIMEOUT_MS },
+				      .timeout_ms = body != NULL ? FORWARD_TIMEOUT_MS :
+								   OWN_TIMEOUT_MS },
 		  (const char *const[3]){ CRM_USER_HEADER ": (hq)", CRM_REGIONS_HEADER ": all" },
 		  done, ctx);
 }

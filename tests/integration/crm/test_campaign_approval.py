@@ -159,6 +159,17 @@ class Approval(HqCase):
         self.approve(proposal)
         self.assertEqual(self.give(terms, account)["result"], "given")
 
+    def test_hq_refuses_a_preview_that_it_could_not_read_again(self):
+        self.chain.sql("ALTER FUNCTION crm.preview_campaign RENAME TO true_preview")
+        self.addCleanup(self.chain.sql, "DROP FUNCTION crm.preview_campaign; "
+                                        "ALTER FUNCTION crm.true_preview RENAME TO preview_campaign")
+        for lie in ("1" + "0" * 30 + ".5", "[" * 100 + "]" * 100, '"' + "x" * 70_000 + '"'):
+            with self.subTest(lie[:5]):
+                self.chain.sql(f"""CREATE OR REPLACE FUNCTION crm.preview_campaign(jsonb, date) RETURNS jsonb
+                                   RETURN '{{"template": {lie}}}'::jsonb;
+                                   GRANT EXECUTE ON FUNCTION crm.preview_campaign TO tributary_crm""")
+                self.expect("crm_unavailable", "author", "POST campaigns", {"campaign": self.terms(), **WHY})
+
     def test_an_older_proposal_does_not_end_a_pause(self):
         terms = self.running()
         proposal = self.propose({**terms, "limit": 7})

@@ -13,6 +13,9 @@
 #include "hq/io/clock.h"
 #include "hq/io/streams.h"
 
+#define PREVIEW_MAX_BYTES 65536
+#define PREVIEW_MAX_DEPTH 8
+
 static const char *text_of(const json_t *object, const char *name)
 {
 	return json_string_value(json_object_get(object, name));
@@ -164,12 +167,38 @@ static void propose(struct proposing *x, json_t *preview)
 	api_propose_instead(x->req, &campaign_proposals, id, terms, x->reason);
 }
 
+/* Whether HQ can store a part of a preview with the proposal and read it again. trib-crm may lie (CR1). PostgreSQL
+ * would write a large real number as an integer that HQ cannot parse. */
+static bool is_storable(json_t *value, unsigned depth_left)
+{
+	const char *name;
+	json_t *part;
+	size_t i;
+
+	if (depth_left == 0 || json_real_value(value) < 0 || json_real_value(value) > 1e6)
+		return false;
+	json_object_foreach(value, name, part)
+	{
+		if (!is_storable(part, depth_left - 1))
+			return false;
+	}
+	json_array_foreach(value, i, part)
+	{
+		if (!is_storable(part, depth_left - 1))
+			return false;
+	}
+	return true;
+}
+
 static void on_preview(void *ctx, const struct http_result *r)
 {
-	json_t *answer = r->outcome == HTTP_ANSWERED ? json_loadb(r->body, r->len, 0, NULL) : NULL;
+	json_t *answer = r->outcome == HTTP_ANSWERED && r->len <= PREVIEW_MAX_BYTES ?
+				 json_loadb(r->body, r->len, 0, NULL) :
+				 NULL;
 	struct proposing *x = ctx;
 
-	if (!json_is_object(answer) || api_caller(x->req)->h->is_stopping)
+	if (!json_is_object(answer) || !is_storable(answer, PREVIEW_MAX_DEPTH) ||
+	    api_caller(x->req)->h->is_stopping)
 		api_refuse(x->req, HQ_ERROR_CRM_UNAVAILABLE);
 	else if (r->status == 200)
 		propose(x, answer);
