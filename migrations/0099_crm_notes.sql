@@ -1,4 +1,4 @@
--- schema: e4a0e4b17e9ebf7eb8b01c151acefd81359f2970959fe71b92cfb566d05d9fce
+-- schema: 1b6bd6c831d7aaff399bf4f22a9f5637c86b3fd1355d7a0d2413328012153345
 -- Users' notes about members. A note is a follow-up that a user has written; one without a due date is never open.
 
 ALTER TABLE crm.follow_up

@@ -404,6 +404,13 @@ BEGIN
 	) x(id, why, key, given_on, last_day, bonus, points)
 	WHERE e.id = x.id AND e.id = ANY (ids) AND e.state = 'due';
 
+	-- `treated` has these members twice: in HQ's count of rewards, and as new enrolments.
+	UPDATE crm.campaign
+	SET treated = treated - (
+		SELECT count(*) FROM crm.enrolment WHERE id = ANY (ids) AND state = 'due' AND reason = 'rewarded_before'
+	)
+	WHERE id = of_campaign;
+
 	PERFORM crm.finish_enrolments(c, ids, at);
 END
 $$;

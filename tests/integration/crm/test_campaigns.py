@@ -509,6 +509,7 @@ class Campaigns(Cards, IncarnationsCase):
         self.assertEqual([(len(self.rewards(m)), len(self.sms(m))) for m in members], [(4, 1), (1, 1), (1, 1)])
         self.assertEqual((progress["refusals"], progress["unreachable_count"]),
                          ([{"reason": "rewarded_before", "count": 2}], 1))
+        self.assertEqual(self.chain.sql(f"SELECT treated FROM crm.campaign WHERE id = '{campaign}'"), [["3"]])
         self.wait_balance(members[0].account, 0, 200, 5)
 
     def crash(self, name, point):
