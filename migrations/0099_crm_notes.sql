@@ -1,4 +1,4 @@
--- schema: 1b6bd6c831d7aaff399bf4f22a9f5637c86b3fd1355d7a0d2413328012153345
+-- schema: 13e8cea41414855d91fdb4aa8387be5f3e126a3aac8b9e3658642ec295820f9f
 -- Users' notes about members. A note is a follow-up that a user has written; one without a due date is never open.
 
 ALTER TABLE crm.follow_up

@@ -287,7 +287,10 @@ BEGIN
 			THEN crm.capped_until(c.hashes[1], at, policy)
 		END;
 
-		IF obstacle IS NULL AND its_channel IS NULL AND m.attempts > 0 THEN
+		IF obstacle = 'campaign_paused' THEN
+			-- It was being sent when the pause began. crm.copy_campaigns() makes it due again.
+			UPDATE crm.outbox SET reason = obstacle, due_at = deadline WHERE id = m.id;
+		ELSIF obstacle IS NULL AND its_channel IS NULL AND m.attempts > 0 THEN
 			-- The reason stays that of the provider which has refused the message.
 			UPDATE crm.outbox SET state = 'failed', ended_at = at WHERE id = m.id;
 		ELSIF obstacle IS NOT NULL OR its_channel IS NULL OR until >= m.deadline THEN
