@@ -1,4 +1,4 @@
--- schema: 13e8cea41414855d91fdb4aa8387be5f3e126a3aac8b9e3658642ec295820f9f
+-- schema: 1105f11df23e8f629e6a98f8e0fb4843726e992b96ee4845a5fb8cef386e88fc
 -- Users' notes about members. A note is a follow-up that a user has written; one without a due date is never open.
 
 ALTER TABLE crm.follow_up

@@ -250,7 +250,7 @@ BEGIN
 		SELECT e.id,
 			row_number() OVER (
 				PARTITION BY e.account, CASE WHEN repeat_days IS NULL THEN e.occurrence END
-				ORDER BY e.id
+				ORDER BY e.deadline, e.id
 			) AS n
 		FROM crm.enrolment e
 		WHERE e.id = ANY (ids) AND e.state = 'candidate' AND coalesce(e.deadline > at, true)
@@ -453,6 +453,13 @@ BEGIN
 		SET proposal = x.proposal, terms = x.terms, template = x.template, is_paused = x.is_paused,
 			has_ended = x.has_ended, started_at = x.started_at, rewards = x.rewards,
 			searched_on = CASE WHEN c.terms = x.terms THEN c.searched_on END;
+
+		-- Entries from before the start never count, so the search need not page through them.
+		UPDATE crm.campaign
+		SET events_after = greatest(events_after, (
+			SELECT coalesce(min(e.no) FILTER (WHERE e.at >= x.started_at) - 1, max(e.no)) FROM crm.event e
+		))
+		WHERE id = x.id AND crm.is_on_entries(x.terms) AND was.started_at IS DISTINCT FROM x.started_at;
 
 		DELETE FROM crm.enrolment
 		WHERE campaign = x.id AND state IN ('candidate', 'waiting') AND was.terms <> x.terms

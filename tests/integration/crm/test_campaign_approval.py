@@ -118,12 +118,17 @@ class Approval(HqCase):
 
     def test_a_campaign_stops_if_its_text_is_not_the_approved_one(self):
         self.permitted("author", "POST crm/templates", {**templates()[0], "id": "changed"})
-        terms = self.running(template="changed")
+        terms = self.running(template="changed", at="00:00")
+        wait_until(lambda: self.progress(terms)["searched_on"])
 
         self.chain.sql("""UPDATE crm.template SET definition = jsonb_set(definition, '{sms,template}', '"SMS_9"')
                           WHERE id = 'changed'""")
+        self.chain.sql(f"UPDATE crm.campaign SET searched_on = NULL, served_at = DEFAULT WHERE id = '{terms['id']}'")
 
-        self.assertEqual(self.progress(terms)["reason"], "template_changed")
+        later = self.running(at="00:00")
+        wait_until(lambda: self.progress(later)["searched_on"])
+        progress = self.progress(terms)
+        self.assertEqual((progress["reason"], progress["searched_on"]), ("template_changed", None))
 
     def test_enrolling_waits_while_20000_messages_of_the_campaign_are_queued(self):
         terms = self.running(segment={"tags": ["many"]}, at="00:00")
