@@ -91,6 +91,6 @@ install_subdir('../migrations', install_dir: get_option('datadir') / 'tributary'
 install_subdir('../schema', install_dir: get_option('datadir') / 'tributary')
 # A file that an earlier version installed, and that this one lacks, would change the hash of schema/.
 meson.add_install_script('sh', '-c',
-  'for f in "$DESTDIR$1"/*.sql; do [ -e "$2/${f##*/}" ] || rm -f "$f"; done', 'sh',
+  'cd "$DESTDIR$1" && for f in *.sql crm/*.sql; do [ -e "$2/$f" ] || rm -f "$f"; done', 'sh',
   get_option('prefix') / get_option('datadir') / 'tributary' / 'schema',
   meson.current_source_dir() / '../schema')

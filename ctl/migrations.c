@@ -103,14 +103,17 @@ static int take_files(const char *dir, struct dirent **names, size_t n, struct m
 	return EXIT_OK;
 }
 
-/* Load the files of schema/, whose names are sorted. No two files may have the same number, so that
- * their order does not depend on the locale. */
-static int take_schema_files(const char *dir, struct dirent **names, size_t n,
+/* Append the files of one folder of schema/, whose names are sorted. `dir` is its path. No two files may have the same
+ * number, so that their order does not depend on the locale. */
+static int take_schema_files(const char *dir, const char *folder, struct dirent **names, size_t n,
 			     struct migrations *ret)
 {
-	ret->schema = calloc(n, sizeof(*ret->schema));
-	if (ret->schema == NULL)
+	struct schema_file *all = reallocarray(ret->schema, ret->n_schema + n, sizeof(*all));
+
+	if (all == NULL)
 		return EXIT_FAILED;
+	memset(all + ret->n_schema, 0, n * sizeof(*all));
+	ret->schema = all;
 	for (size_t i = 0; i < n; i++) {
 		struct schema_file *f = &ret->schema[ret->n_schema++];
 		const char *name = names[i]->d_name;
@@ -122,7 +125,7 @@ static int take_schema_files(const char *dir, struct dirent **names, size_t n,
 				T("%s/%s is not named NN_area.sql with a number of its own",
 				  "%s/%s 的文件名不是 NN_领域.sql，或编号重复"),
 				dir, name);
-		snprintf(file, sizeof(file), "schema/%s", name);
+		snprintf(file, sizeof(file), "%s/%s", folder, name);
 		f->file = strdup(file);
 		if (f->file == NULL || read_text(dir, name, &f->text) != EXIT_OK)
 			return EXIT_FAILED;
@@ -157,10 +160,9 @@ static int check_schema_hash(const struct migrations *m, const struct migration 
 /* Load schema/ from beside the migrations' folder, if a migration names a version of it. */
 static int load_schema(const char *migrations_dir, struct migrations *m)
 {
+	static const char *const folders[] = { "schema", "schema/crm" };
 	struct migration *newest = NULL;
-	struct dirent **names = NULL;
-	char dir[PATH_BYTES / 2];
-	int n, r = EXIT_FAILED;
+	int r = EXIT_OK;
 
 	for (size_t i = 0; i < m->n; i++)
 		if (strncmp(m->list[i].text, SCHEMA_LINE, strlen(SCHEMA_LINE)) == 0)
@@ -168,14 +170,21 @@ static int load_schema(const char *migrations_dir, struct migrations *m)
 	if (newest == NULL)
 		return EXIT_OK;
 	newest->applies_schema = true;
-	snprintf(dir, sizeof(dir), "%s/../schema", migrations_dir);
-	n = scandir(dir, &names, is_sql, alphasort);
-	if (n <= 0)
-		say(T("%s needs the files in %s: %s", "%s 需要 %s 中的文件：%s"), newest->file, dir,
-		    strerror(n < 0 ? errno : ENOENT));
-	else
-		r = take_schema_files(dir, names, (size_t)n, m);
-	free_names(names, n);
+	for (size_t i = 0; r == EXIT_OK && i < sizeof(folders) / sizeof(folders[0]); i++) {
+		struct dirent **names = NULL;
+		char dir[PATH_BYTES / 2];
+		int n;
+
+		snprintf(dir, sizeof(dir), "%s/../%s", migrations_dir, folders[i]);
+		n = scandir(dir, &names, is_sql, alphasort);
+		if (n > 0)
+			r = take_schema_files(dir, folders[i], names, (size_t)n, m);
+		else if (i ==
+			 0) /* an earlier version has no subfolder; the hash shows if one is missing */
+			r = say_failed(T("%s needs the files in %s: %s", "%s 需要 %s 中的文件：%s"),
+				       newest->file, dir, strerror(n < 0 ? errno : ENOENT));
+		free_names(names, n);
+	}
 	return r == EXIT_OK ? check_schema_hash(m, newest) : r;
 }
 

@@ -3,7 +3,7 @@
  *
  * A migration runs once. schema/ has the current definition of each function and view, and is edited
  * in place. Each change of schema/ comes with a migration whose first line is `-- schema: HASH`, where
- * HASH is what `cat schema/[0-9]*.sql | b2sum -l 256` prints. The newest such migration applies
+ * HASH is what `cat schema/[0-9]*.sql schema/crm/[0-9]*.sql | b2sum -l 256` prints. The newest such migration applies
  * schema/. Older ones apply only their own text, because their version of schema/ no longer exists. */
 #ifndef TRIB_CTL_MIGRATIONS_H
 #define TRIB_CTL_MIGRATIONS_H

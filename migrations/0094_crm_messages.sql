@@ -1,5 +1,5 @@
 -- schema: f7b331527855d5d3c0cefa9f8bc04f34ab94dcf5513887a46c4e5cfc52ea4ba5
--- Messages to members: templates, opt-outs, and the outbox's columns. schema/94_crm_messages.sql has the functions.
+-- Messages to members: templates, opt-outs, and the outbox's columns. schema/crm/45_messages.sql has the functions.
 
 -- A template never changes, because an approved campaign names it. `definition` is the JSON that the API has accepted.
 CREATE TABLE crm.template (

@@ -26,7 +26,7 @@ CREATE TYPE crm.entry AS (
 
 CREATE TYPE crm.new_event AS (id text, type text, at timestamptz, account uuid, data jsonb);
 
--- One row: what the follower is doing. schema/79_crm_follower.sql has the states.
+-- One row: what the follower is doing. schema/crm/25_follower.sql has the states.
 CREATE TABLE crm.follower (
 	one boolean PRIMARY KEY DEFAULT true CHECK (one),
 	state text NOT NULL

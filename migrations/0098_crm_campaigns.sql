@@ -1,5 +1,5 @@
 -- schema: 88402c7ff81204dbf576243f4cd37d8a87cb817024dd5328467d0a1ac351bab7
--- What trib-crm keeps for campaigns and notices. schema/96_crm_campaigns.sql has the functions.
+-- What trib-crm keeps for campaigns and notices. schema/crm/55_campaigns.sql has the functions.
 
 -- Each change of a member's phone number in the last 30 days, without the numbers. It commits with the change.
 CREATE TABLE trib.phone_change (

@@ -1,4 +1,4 @@
--- schema: 1105f11df23e8f629e6a98f8e0fb4843726e992b96ee4845a5fb8cef386e88fc
+-- schema: 0135837c8c8d55d8e712768d945dae71becb890c8b1e473332965a4d7d1227e1
 -- Users' notes about members. A note is a follow-up that a user has written; one without a due date is never open.
 
 ALTER TABLE crm.follow_up

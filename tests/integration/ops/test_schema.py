@@ -35,7 +35,8 @@ def migrations(top):
 
 
 def schema_bytes(top):
-    return b"".join(path.read_bytes() for path in sorted((top / "schema").glob("*.sql")))
+    return b"".join(path.read_bytes() for folder in ("schema", "schema/crm")
+                    for path in sorted((top / folder).glob("*.sql")))
 
 
 def schema_line(top):

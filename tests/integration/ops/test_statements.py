@@ -174,7 +174,7 @@ class Used(unittest.TestCase):
         """The compiler cannot see a name in SQL. If an error is renamed and the SQL is not, nothing uses the error."""
         top = pathlib.Path(TOP)
         errors = re.findall(r"X\(HQ_ERROR_(\w+),", (top / "hq/io/api/errors.h").read_text())
-        code = "".join(path.read_text() for pattern in ("hq/**/*.c", "hq/**/*.sql", "schema/*.sql")
+        code = "".join(path.read_text() for pattern in ("hq/**/*.c", "hq/**/*.sql", "schema/**/*.sql")
                        for path in top.glob(pattern))
 
         self.assertGreater(len(errors), 60)
