@@ -56,9 +56,7 @@ static int load_secret(const char *name, uint8_t *ret, size_t len)
 	int r;
 
 	snprintf(path, sizeof(path), "%s/%s", hq.data_dir, name);
-	r = secret_file_read(path, ret, len, why);
-	if (r == ERR_NOT_FOUND)
-		r = secret_file_create(path, ret, len, why);
+	r = secret_file_load_or_create(path, ret, len, why);
 	if (r < 0)
 		fprintf(stderr, "trib-hq: %s\n", why);
 	return r;

@@ -378,3 +378,10 @@ int secret_file_read(const char *path, void *ret_secret, size_t len, char *why)
 	sodium_memzero(secret, sizeof(secret));
 	return r;
 }
+
+int secret_file_load_or_create(const char *path, void *ret_secret, size_t len, char *why)
+{
+	int r = secret_file_read(path, ret_secret, len, why);
+
+	return r == ERR_NOT_FOUND ? secret_file_create(path, ret_secret, len, why) : r;
+}

@@ -62,4 +62,8 @@ int MUST_CHECK secret_file_create(const char *path, void *ret_secret, size_t len
 /* Read a secret of exactly len bytes. ERR_NOT_FOUND, ERR_DENIED, ERR_INVALID, ERR_IO. */
 int MUST_CHECK secret_file_read(const char *path, void *ret_secret, size_t len, char *why);
 
+/* Read the secret, or create it if the file does not exist. The errors are those of both functions. */
+int MUST_CHECK secret_file_load_or_create(const char *path, void *ret_secret, size_t len,
+					  char *why);
+
 #endif

@@ -18,9 +18,7 @@ int note_key_load(const char *data_dir)
 	int r;
 
 	snprintf(path, sizeof(path), "%s/" NOTE_KEY_FILE, data_dir);
-	r = secret_file_read(path, key, sizeof(key), why);
-	if (r == ERR_NOT_FOUND)
-		r = secret_file_create(path, key, sizeof(key), why);
+	r = secret_file_load_or_create(path, key, sizeof(key), why);
 	if (r < 0)
 		fprintf(stderr, "trib-crm: %s\n", why);
 	return r;

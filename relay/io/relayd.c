@@ -127,9 +127,7 @@ static int load_identity(struct relayd *d)
 	if (d->settings->hq[0] != '\0')
 		memcpy(d->id.hq_endpoint, d->settings->hq, sizeof(d->id.hq_endpoint));
 	snprintf(path, sizeof(path), "%s/" ADMIN_TOKEN_FILE, d->settings->data_dir);
-	err = secret_file_read(path, token, sizeof(token), why);
-	if (err == ERR_NOT_FOUND)
-		err = secret_file_create(path, token, sizeof(token), why);
+	err = secret_file_load_or_create(path, token, sizeof(token), why);
 	if (err != 0)
 		goto fail;
 	sodium_bin2hex(d->admin_token, sizeof(d->admin_token), token, sizeof(token));

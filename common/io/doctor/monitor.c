@@ -21,9 +21,7 @@ void monitor_init(struct monitor *m, const char *dir, const struct monitor_handl
 
 	*m = (struct monitor){ .handler = *handler };
 	snprintf(path, sizeof(path), "%s/" MONITOR_TOKEN_FILE, dir);
-	r = secret_file_read(path, token, sizeof(token), why);
-	if (r == ERR_NOT_FOUND)
-		r = secret_file_create(path, token, sizeof(token), why);
+	r = secret_file_load_or_create(path, token, sizeof(token), why);
 	if (r == 0)
 		sodium_bin2hex(m->token, sizeof(m->token), token, sizeof(token));
 	else

@@ -47,9 +47,7 @@ int webhooks_load_key(const struct crmd *d)
 	int r;
 
 	snprintf(path, sizeof(path), "%s/" WEBHOOK_KEY_FILE, d->data_dir);
-	r = secret_file_read(path, key, sizeof(key), why);
-	if (r == ERR_NOT_FOUND)
-		r = secret_file_create(path, key, sizeof(key), why);
+	r = secret_file_load_or_create(path, key, sizeof(key), why);
 	if (r < 0)
 		fprintf(stderr, "trib-crm: %s\n", why);
 	return r;
