@@ -3,6 +3,7 @@ compared. HQ has dual approval. Large audiences are written straight into the da
 
 import json
 import os
+import time
 import unittest
 
 import pytest
@@ -12,6 +13,7 @@ from harness import wait_until
 from hq_case import WHY, HqCase
 
 NOBODY = {"tags": ["nobody"]}
+REWARDS = int(os.environ.get("TRIB_CAMPAIGN_REWARDS", "600"))
 
 
 class Approval(HqCase):
@@ -256,6 +258,18 @@ class Approval(HqCase):
         self.assertEqual(counts(terms, 5000), (5000, 10000000, 542))
         self.approve(self.propose({**terms, "limit": 10000}))
         self.assertEqual(counts(terms, 10000), (9029, 18058000, 971))
+
+    def test_each_member_of_a_large_audience_gets_one_reward(self):
+        self.add_members(1_000_001, 1_000_000 + REWARDS, "large")
+        began = time.monotonic()
+
+        terms = self.running(segment={"tags": ["large"]}, template=None, channels=None, control_percent=0,
+                             limit=REWARDS)
+
+        wait_until(lambda: self.progress(terms)["reward_count"] == REWARDS, 120 + REWARDS / 100, every=0.5)
+        print(f"{REWARDS} members enrolled and rewarded: {time.monotonic() - began:.1f} s")
+        self.assertEqual(self.chain.sql("SELECT count(*), count(DISTINCT account) FROM book.reward"
+                                        f" WHERE campaign = '{terms['id']}'"), [[str(REWARDS)] * 2])
 
     def effect(self, *groups):
         """The effect for (returned, members) of the treated and of the controls. Whoever returns spends 100.00 on the
