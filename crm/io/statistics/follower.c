@@ -138,7 +138,7 @@ static double pause_s(int64_t n_booked, bool has_more)
 
 static void on_followed(void *ctx, int err, const PGresult *rows, const char *message)
 {
-	const char *state = err == 0 ? pg_text(rows, 0, FOLLOW_STATE) : NULL;
+	char state[sizeof(follower.state)];
 
 	(void)ctx;
 	if (err != 0) {
@@ -146,11 +146,12 @@ static void on_followed(void *ctx, int err, const PGresult *rows, const char *me
 		worker_fail(&worker, RETRY_S);
 		return;
 	}
+	snprintf(state, sizeof(state), "%s", pg_text(rows, 0, FOLLOW_STATE));
 	follower.trouble[0] = '\0';
 	follower.n_events += (uint64_t)pg_int(rows, 0, FOLLOW_N_EVENTS);
 	if (strcmp(state, follower.state) != 0)
 		log_event(LOG_LEVEL_INFO, "follower", "state=%s", state);
-	snprintf(follower.state, sizeof(follower.state), "%s", state);
+	strcpy(follower.state, state);
 	if (strcmp(state, "fitting") == 0 && !follower.is_fitting) {
 		follower.is_fitting = true;
 		db_query(follower.db, list_histories_sql, 1,
