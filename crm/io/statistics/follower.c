@@ -16,10 +16,11 @@
 #define CHORES_STEPS 8 /* every so many steps have the chores */
 #define SESSION "-c statement_timeout=10min -c jit=off"
 
-/* One fit. Its thread owns it until on_fitted() or drop_fit(). */
+/* One fit. Its thread owns it until on_fitted() or free(). */
 struct fit {
 	char now[CRM_TIME_BYTES];
 	int members, result;
+	int ms; /* that the thread has computed */
 	struct fit_model model;
 	size_t n;
 	struct fit_history histories[];
@@ -67,8 +68,10 @@ static void on_model_saved(void *ctx, int err, const PGresult *rows, const char 
 static void compute_fit(void *job)
 {
 	struct fit *f = job;
+	uint64_t began_us = metrics_now_us();
 
 	f->result = fit_model(f->histories, f->n, &f->model);
+	f->ms = (int)((metrics_now_us() - began_us) / 1000);
 }
 
 static void on_fitted(void *job)
@@ -85,7 +88,7 @@ static void on_fitted(void *job)
 		values[i + 1] = texts[i];
 	}
 	log_event(f->result == 0 ? LOG_LEVEL_NOTICE : LOG_LEVEL_ERROR,
-		  f->result == 0 ? "fitted" : "fit_failed", "members=%d", f->members);
+		  f->result == 0 ? "fitted" : "fit_failed", "members=%d ms=%d", f->members, f->ms);
 	db_query(follower.db, save_model_sql, 7, values, on_model_saved, NULL);
 	free(f);
 }

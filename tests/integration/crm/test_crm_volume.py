@@ -50,6 +50,7 @@ class Volume(unittest.TestCase):
         loaded_events = chain.sql("SELECT count(*) FROM crm.event")
         self.timed("a night", lambda: move_to(chain, "2026-03-02", BOUND_S))
         self.timed("a segment", lambda: chain.tribctl("segment", "count", '{"stage": ["new"], "big": false}'))
+        print("the fit:", re.search(r"fitted .*ms=(\d+)", pathlib.Path(chain.log(crm["name"])).read_text())[1], "ms")
         print("most resident memory:", re.search(r"VmHWM:\s*(.*)", memory)[1])
 
         self.assertEqual(loaded_events, [["0"]])
