@@ -174,9 +174,15 @@ static int crm_opt_out(struct ctl *ctl, const struct args *args)
 	text = input_read(args_value(args, is_phone ? "phone-file" : "email-file"), 512, &len);
 	if (text == NULL)
 		return EXIT_FAILED;
-	body = json_pack("{s:o?, s:b}", is_phone ? "phone" : "email",
-			 json_stringn(text, strcspn(text, "\r\n")), "service",
-			 args_has(args, "service"));
+	len = strcspn(text, "\r\n");
+	if (text[len + strspn(text + len, " \r\n")] != '\0') {
+		free(text);
+		return say_usage(args->name,
+				 T("the file has several lines; record one opt-out at a time",
+				   "文件中有多行内容，每次只能登记一条退订"));
+	}
+	body = json_pack("{s:o?, s:b}", is_phone ? "phone" : "email", json_stringn(text, len),
+			 "service", args_has(args, "service"));
 	free(text);
 	return answer_print(ctl, TARGET_HQ, "POST", "/v1/crm/opt-outs", body);
 }

@@ -281,6 +281,12 @@ class Sending(MessageCase):
         self.wait_states(campaign, SENT)
         self.assertEqual(self.states("next-year"), [("queued", None)])
 
+    def test_a_list_of_opt_outs_is_refused_instead_of_recording_its_first(self):
+        with self.assertRaises(subprocess.CalledProcessError) as refused:
+            self.tribctl("crm", "opt-out", "--phone-file", "-", text="13900001116\n13900001117\n")
+
+        self.assertIn("several lines", refused.exception.stderr)
+
     def test_a_bad_template_is_refused(self):
         for template, param, detail in (
                 (changed(OFFER, parameters={"name": 3}), "sms.text", "`parameters` lacks"),
