@@ -41,6 +41,9 @@ static void check_text(struct body_scope *s, const char *field, const char *text
 		if (end == NULL || end != rest + strlen(name) + strlen("{}"))
 			body_fail(s, field, CODE_BAD_VALUE,
 				  "has a '{' that begins no parameter, such as {name}");
+		else if (rest > text && rest[-1] == '$')
+			body_fail(s, field, CODE_BAD_VALUE,
+				  "has ${name}; write {name}, also for Aliyun");
 		else if (json_object_get(parameters, name) == NULL)
 			body_fail(s, field, CODE_BAD_VALUE,
 				  "uses a parameter that `parameters` lacks");

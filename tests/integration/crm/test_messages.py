@@ -296,6 +296,7 @@ class Sending(MessageCase):
                 (changed(NOTE, sms=sms("见t.cn/a?b={bonus}")), "sms.text", "link"),
                 (changed(NOTICE, parameters={"url": 30}, sms=sms("见 {url}")), "sms.text", "link"),
                 (changed(NOTE, sms=sms("{Bonus} {bonus}")), "sms.text", "begins no parameter"),
+                (changed(NOTE, sms=sms("${bonus}")), "sms.text", "write {name}"),
                 (changed(OFFER, sms=sms("送您{bonus}元")), "sms.text", "拒收请回复R"),
                 (changed(OFFER, wechat=NOTE["wechat"]), "wechat", "forbids marketing"),
                 (changed(OFFER, mail={"subject": "a\r\nBcc: b@example.com", "text": "c"}), "mail.subject", ""),
