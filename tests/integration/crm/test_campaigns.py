@@ -457,6 +457,14 @@ class Campaigns(Cards, IncarnationsCase):
                                              for what in ("phone-changed", "new-pin", "card-replaced")])
         self.assertEqual((len(self.sms(old)), len(self.sms(new)), notices(quiet)), (3, 3, [["notice-new-pin", "f"]]))
 
+    def test_a_campaign_ends_after_its_last_day_and_cannot_be_resumed(self):
+        campaign = self.start(ends=str(self.today))
+
+        self.go_on(1)
+
+        self.wait_progress(campaign, lambda now: now["state"] == "ended")
+        self.hq(f"campaigns/{campaign}/resume", "campaign_not_running")
+
     # Faults
 
     def test_a_clock_a_year_ahead_gives_nothing(self):

@@ -262,8 +262,14 @@ void api_propose_campaign(struct hqd *h, struct http_request *req, const struct 
 
 void api_resume_campaign(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct proposing *x = begin(req);
+	const json_t *kept = campaigns_find(m->arg[0]);
+	struct proposing *x;
 
-	x->campaign = json_incref(json_object_get(campaigns_find(m->arg[0]), "campaign"));
+	if (kept != NULL && campaigns_state(kept) == CAMPAIGN_ENDED) {
+		api_refuse(req, HQ_ERROR_CAMPAIGN_NOT_RUNNING);
+		return;
+	}
+	x = begin(req);
+	x->campaign = json_incref(json_object_get(kept, "campaign"));
 	preview(h, x);
 }
