@@ -142,10 +142,11 @@ class CrmActions(RolesCase):
         self.call(f"POST crm/accounts/{account}/tags", {"add": [f"t{phone[-4:]}"]})
 
         self.offer("/segments?stage=none", "Save the segment")
-        for label in ("Any of the tags", "Balance"):
-            self.page.choose(self.words("Add a condition"), self.words(label)[0])
+        balance = "余额" if self.language == "zh" else "Balance"  # other pages translate it differently
+        for label in (self.words("Any of the tags")[0], balance):
+            self.page.choose(self.words("Add a condition"), label)
         self.type("Any of the tags", f"t{phone[-4:]}")
-        self.page.see(self.words("Balance")[0], ".note.warning[role=status]")
+        self.page.see(balance, ".note.warning[role=status]")
         self.page.type(None, "12.5")
         wait_until(lambda: self.page.texts("[role=status] b") == ["1"])
         self.click("Save the segment")
