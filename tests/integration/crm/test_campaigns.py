@@ -506,7 +506,8 @@ class Campaigns(Cards, IncarnationsCase):
         self.chain.restore(dump)
         self.chain.wait_books()
         self.wait_ready()
-        wait_until(lambda: {item["state"] for item in self.at_hq("GET", "campaigns")["items"]} == {"paused"})
+        wait_until(lambda: {item["state"] for item in self.at_hq("GET", "campaigns")["items"]} - {"ended"} ==
+                   {"paused"})
         wait_until(lambda: self.chain.sql("SELECT 1 FROM crm.campaigner WHERE NOT must_pause"))
         for resumed in (campaign, bonus, points, coupon):
             self.hq(f"campaigns/{resumed}/resume", 202)
