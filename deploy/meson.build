@@ -2,6 +2,9 @@ executable('trib-proxy',
   'proxy/main.c', 'proxy/control.c', 'proxy/flow.c', 'proxy/link.c', 'proxy/proxy.c',
   dependencies: ev, include_directories: root_inc)
 
+shared_module('postgres-clock', 'postgres_clock.c', name_prefix: '',
+  override_options: ['b_sanitize=none'])
+
 zlib = dependency('zlib')
 executable('trib-replay',
   'replay/main.c', 'replay/http.c', 'replay/queue.c', 'replay/report.c', 'replay/rows.c',

@@ -1,8 +1,10 @@
-"""A chain whose clocks can be moved while it runs, by libfaketime. Monotonic clocks stay as they are."""
+"""A chain whose clocks can be moved while it runs, by libfaketime and, for PostgreSQL, by deploy/postgres_clock.c.
+Monotonic clocks stay as they are."""
 
 import contextlib
 import glob
 import os
+import shutil
 import subprocess
 
 from cluster import Chain
@@ -69,9 +71,13 @@ class FakeTimeChain(Chain):
         data, moved = os.path.join(folder, "data"), os.path.join(folder, "postgres")
         with open(os.path.join(data, "postmaster.opts"), encoding="utf-8") as f:
             program = f.read().split()[0]
+        library = shutil.copy(os.path.join(self.programs, "deploy/postgres-clock.so"), folder)
+        if not os.path.exists(self._clock("postgres")):
+            self.set_clock("postgres", 0)
         with open(moved, "w", encoding="utf-8") as f:
-            f.write(f"#!/bin/sh\nexec {' '.join(self._moved('postgres'))} {program} \"$@\"\n")
-        os.chmod(moved, 0o755)
+            f.write(f'#!/bin/sh\nLD_PRELOAD={library} TRIB_CLOCK_FILE={self._clock("postgres")} exec {program} "$@"\n')
+        for path in (moved, library):
+            os.chmod(path, 0o755)
         owner = os.stat(data)
         user = {"user": owner.st_uid, "group": owner.st_gid, "extra_groups": []} \
             if os.geteuid() == 0 else {}
@@ -79,8 +85,6 @@ class FakeTimeChain(Chain):
                         "-l", os.path.join(folder, "log"), "-w", "-s", "restart"], check=True,
                        cwd="/", stdin=subprocess.DEVNULL, timeout=120, start_new_session=True,
                        env={"PATH": "/usr/bin:/bin", "LC_ALL": "C.UTF-8", "TZ": "UTC"}, **user)
-        with open(os.path.join(data, "postmaster.pid"), encoding="utf-8") as f:
-            self.pids.append(int(f.readline()))
         return conninfo
 
     def remove_shared_memory(self):

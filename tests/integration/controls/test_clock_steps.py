@@ -1,13 +1,16 @@
 """Clocks are set by several days, and HQ quarantines no entry of an honest store for its date (G16).
 
-libfaketime moves the clock of each daemon, and that of PostgreSQL."""
+The tests move the clock of each daemon, and that of PostgreSQL."""
 
 import os
+import signal
+import subprocess
 import unittest
 
 from clock_chain import ClockChain
 from clock_host import HAS_FAKETIME
 from harness import TOP, wait_until
+from programs import pick_psql
 from wants_case import Region, Store, now_ms
 from wire import envelope, messages
 
@@ -45,6 +48,21 @@ class ClockSteps(unittest.TestCase):
 
     def quarantined(self):
         return self.chain.sql("SELECT store, seq, reason FROM trib.quarantine")
+
+    def test_postgresql_s_timeouts_follow_its_moved_clock(self):
+        """The sample chain depends on this. PostgreSQL checks all timeouts when any of its timers sends SIGALRM."""
+        self.set_clocks(-100, "postgres")
+        psql = self.enterContext(subprocess.Popen([pick_psql(), "-XAtq", "-d", self.chain.hq()["postgres"]], text=True,
+                                                  stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        print("SET idle_in_transaction_session_timeout = '1h'; BEGIN; SELECT pg_backend_pid();", file=psql.stdin,
+              flush=True)
+        pid = int(psql.stdout.readline())
+        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM pg_stat_activity WHERE pid = {pid} AND wait_event > ''"))
+
+        os.kill(pid, signal.SIGALRM)
+
+        days, _ = psql.communicate(f"SELECT round(extract(epoch FROM now()) / {DAY} - {now_ms() / 1000 / DAY});")
+        self.assertEqual(days, "-100\n")
 
     def test_a_store_that_lacks_the_new_time_answers_a_recall(self):
         """The test plays the relay and stores with an older program, so it decides when each gets the new time."""

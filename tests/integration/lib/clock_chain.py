@@ -1,4 +1,4 @@
-"""A chain on whose machines a test moves the clocks, by libfaketime: PostgreSQL's, HQ's,
+"""A chain on whose machines a test moves the clocks: PostgreSQL's, HQ's,
 each relay's and each store's. tests/clocks plays tables with it."""
 
 import itertools
