@@ -16,6 +16,10 @@ const UNKNOWN = {
       'Reload the page to check, and submit again only if it did not.',
   },
 }
+const BAD_PATH = {
+  code: 'bad_path',
+  message: { zh: '编号无效，请求未发送。', en: 'The ID is invalid, so nothing was sent.' },
+}
 
 /* True while the server does not accept the session. The page keeps its state and asks for the password. */
 export const isLocked = ref(false)
@@ -32,9 +36,14 @@ export const newKey = () => Array.from(crypto.getRandomValues(new Uint32Array(4)
  * so the server does not apply it twice. */
 const unanswered = new Map()
 
+/* Paths contain ids from trib-crm, which may lie (CR1). A browser or a proxy would resolve an id such as
+ * `../../proposals/12/approve#` to another call. Browsers also drop tabs and line breaks. */
+const isMisleading = path => /[#\\\t\n\r]|^[^?]*(\/|%2f)(\.|%2e){1,2}(\/|%2f|\?|$)/i.test(path)
+
 /* Returns the JSON of a successful answer, or with `isFile` its blob. The server accepts the cookie only together with
  * the header `Trib-Console`. */
 async function call(method, path, body, { isRefresh = false, isFile = false } = {}) {
+  if (isMisleading(path)) throw BAD_PATH
   const text = body && JSON.stringify(body)
   const headers = { 'Trib-Console': isRefresh ? 'refresh' : 'click' }
   if (text) {
@@ -64,7 +73,7 @@ export const remove = path => call('DELETE', path)
 export async function getPages(path, n, options) {
   const list = await get(path, options)
   for (let read = 1; read < n && list.next; read++) {
-    const page = await get(`${path}&cursor=${list.next}`, options)
+    const page = await get(`${path}&cursor=${encodeURIComponent(list.next)}`, options)
     Object.assign(list, { items: list.items.concat(page.items), next: page.next })
   }
   return list

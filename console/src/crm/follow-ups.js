@@ -50,7 +50,7 @@ const close = (row, reload) =>
   openCrmForm({
     title: () => t('完成回访', 'Close the follow-up'),
     effect: () => subject(row),
-    submit: () => change(`/crm/follow-ups/${row.id}/close`, {}, reload),
+    submit: () => change(`/crm/follow-ups/${encodeURIComponent(row.id)}/close`, {}, reload),
   })
 
 const isOpen = row => row.due_on !== null && row.closed_by === null

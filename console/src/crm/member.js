@@ -42,7 +42,8 @@ const editTags = ({ account, tags }, reload) =>
         remove: tags.filter(tag => !wanted.includes(tag)),
       }
       const changes = Object.entries(lists).filter(([, list]) => list.length > 0)
-      if (changes.length > 0) await change(`/crm/accounts/${account}/tags`, Object.fromEntries(changes), reload)
+      const path = `/crm/accounts/${encodeURIComponent(account)}/tags`
+      if (changes.length > 0) await change(path, Object.fromEntries(changes), reload)
     },
   })
 

@@ -59,7 +59,7 @@ const remove = ({ id, name }, reload) =>
   openCrmForm({
     title: () => t(`删除分群“${name}”`, `Remove the segment “${name}”`),
     effect: () => t('会员和营销活动不受影响。', 'No member and no campaign changes.'),
-    submit: () => change(`/crm/segments/${id}/remove`, {}, reload),
+    submit: () => change(`/crm/segments/${encodeURIComponent(id)}/remove`, {}, reload),
   })
 
 const Editor = {

@@ -182,7 +182,7 @@ function sendTest(template, onSent) {
   })
 }
 
-const withTemplate = ({ id }, use) => get('/crm/templates/' + id).then(use, notifyError)
+const withTemplate = ({ id }, use) => get('/crm/templates/' + encodeURIComponent(id)).then(use, notifyError)
 
 const columns = onSent => [
   column(t('编号', 'ID'), 'text', row => row.id),

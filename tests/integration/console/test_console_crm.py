@@ -10,7 +10,7 @@ from console_case import OneDayChain
 from harness import TOP, http, wait_until
 from message_providers import Providers
 from ports import free_port
-from roles_case import Action, RolesCase
+from roles_case import VIEWS, Action, RolesCase
 
 CARDS = "support operations"
 RULES = "rule_author operations"
@@ -89,6 +89,23 @@ class CrmActions(RolesCase):
         self.click("Done")
         wait_until(lambda: secret not in self.page.driver.page_source)
         return secret
+
+    def run_script(self, script, *args):
+        """Returns the result of a function's body, which has `api` and `args`. It may replace `fetch`."""
+        self.language, self.size = VIEWS[0]
+        self.enter("operations")
+        self.page.settle()
+        return self.page.js(f"""const [real, args] = [fetch, arguments]
+            return import('/src/api.js').then(async api => {{ {script} }})
+                .finally(() => (window.fetch = real))""", *args)
+
+    def test_no_id_leads_to_another_call(self):
+        wrong = ["../../proposals/12/approve", "a#", "a\\b", "..", ".", "%2E%2e", "..%2Fa", ".\t.", "..?"]
+
+        codes = self.run_script("""return Promise.all(args[0].map(id =>
+            api.post(`/crm/segments/${id}/remove`, {}).catch(error => error.code)))""", [*wrong, "a..b"])
+
+        self.assertEqual(codes, ["bad_path"] * len(wrong) + ["not_found"])
 
     def keep_integrations(self):
         self.begin("/integrations?webhook=erp", "Add a webhook")
