@@ -1,6 +1,6 @@
 // The client of the server's API, which is JSON under `/v1/`. A failed call throws
 // `{code, message: {zh, en}, trace_id?}`.
-import { onUnmounted, reactive, ref, watch } from './libraries.js'
+import { onUnmounted, reactive, readJson, ref, watch } from './libraries.js'
 
 export const REFRESH_MS = 60_000
 const UNREACHABLE = {
@@ -51,7 +51,7 @@ async function call(method, path, body, { isRefresh = false, isFile = false } = 
     Object.assign(headers, { 'Content-Type': 'application/json', 'Idempotency-Key': unanswered.get(path + text) })
   }
   const response = await fetch('/v1' + path, { method, headers, body: text }).catch(() => null)
-  const answer = await (isFile && response?.ok ? response.blob() : response?.json())?.catch(() => null)
+  const answer = response && (await (isFile && response.ok ? response.blob() : readJson(response)).catch(() => null))
   const isUnknown = answer?.error?.code === 'outcome_unknown'
   // If the answer is not settled, this attempt or an earlier one may have been applied, so the key must be kept.
   const isSettled = answer && !isUnknown && response.status !== 401 && response.status < 500

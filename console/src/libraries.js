@@ -28,6 +28,15 @@ export const html = htm.bind((type, props, ...children) =>
   children.length === 1 && children[0] === false ? h(type, props) : h(type, props, ...children),
 )
 
+const unlessOfVue = (key, value) => (key.startsWith('__v_') ? undefined : value)
+
+/* Returns an answer's JSON without Vue's own keys. Vue renders any object with `__v_isVNode` as markup, and answers
+ * have objects that trib-crm or another counter has written. A reviver is slow, so it runs only if it may be needed. */
+export async function readJson(response) {
+  const text = await response.text()
+  return JSON.parse(text, /__v_|\\u/.test(text) ? unlessOfVue : undefined)
+}
+
 /* The spreadsheet library is loaded when the user first saves a spreadsheet. */
 export const loadSheetWriter = () => import('/vendor/write-excel-file-4.1.1.js').then(() => window.writeXlsxFile)
 

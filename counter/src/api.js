@@ -1,5 +1,5 @@
 // The client of the host's API. A failed call throws a refusal, `{code, message: {zh, en}, ...}`.
-import { ref, said, t } from './shared.js'
+import { readJson, ref, said, t } from './shared.js'
 
 /* For these calls, the host may wait for HQ as long as its `online_wait_ms`, which is at most 10 s. */
 const ASKS_HQ = /^\/(accounts|cards|coupons|refund-quotes)\b/
@@ -39,7 +39,7 @@ export async function request(method, path, body, { isPoll = false, timeoutMs = 
     body: body && JSON.stringify(body),
     signal: AbortSignal.timeout(timeoutMs),
   }).catch(() => null)
-  const answer = await response?.json().catch(() => null)
+  const answer = response && (await readJson(response).catch(() => null))
   isHostDown.value = !(response?.ok ? answer : answer?.error)
   if (isHostDown.value) throw UNREACHABLE
   if (response.ok) return answer

@@ -1,6 +1,6 @@
 // What the counter takes from the console. The host serves these modules under the same paths as in the source tree.
 export { computed, createApp, html, onMounted, onUnmounted, reactive, ref, watch } from '../../console/src/libraries.js'
-export { loadBarcode, loadUnzip } from '../../console/src/libraries.js'
+export { loadBarcode, loadUnzip, readJson } from '../../console/src/libraries.js'
 export { cellsOf, decode } from '../../console/src/csv.js'
 export { language, said, speak, t } from '../../console/src/language.js'
 export { count, money, pieces, signedPieces } from '../../console/src/numbers.js'

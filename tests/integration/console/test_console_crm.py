@@ -107,6 +107,12 @@ class CrmActions(RolesCase):
 
         self.assertEqual(codes, ["bad_path"] * len(wrong) + ["not_found"])
 
+    def test_no_answer_becomes_markup(self):
+        answers = [self.run_script("window.fetch = async () => new Response(args[0]); return api.get('/crm/segments')",
+                                   '[{"%s": true, "type": "a"}]' % key) for key in ("__v_isVNode", r"_\u005fv_isVNode")]
+
+        self.assertEqual(answers, [[{"type": "a"}]] * 2)
+
     def keep_integrations(self):
         self.begin("/integrations?webhook=erp", "Add a webhook")
         self.send(name="erp", url="ftp://erp.example")

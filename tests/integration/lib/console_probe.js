@@ -22,7 +22,11 @@ window.probe = (() => {
       const body = await response.blob()
       const text = await body.text()
       await late()
-      return Object.assign(response, { json: async () => JSON.parse(text), blob: async () => body })
+      return Object.assign(response, {
+        json: async () => JSON.parse(text),
+        text: async () => text,
+        blob: async () => body,
+      })
     } finally {
       setTimeout(() => probe.calls--)
     }
