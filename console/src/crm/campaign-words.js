@@ -77,13 +77,22 @@ function audience({ audience_count: all, treated_count: treated, control_count: 
   )
 }
 
+/* The preview comes from trib-crm. Whatever it has, the approver must see the cost and the terms, which HQ keeps. */
+function orUnreadable(inWords, preview) {
+  try {
+    return inWords(preview)
+  } catch {
+    return t('无法读取', 'Unreadable')
+  }
+}
+
 /* For a proposal or a preview; empty for a proposal of another kind. */
 export const campaignFacts = ({ campaign, preview, max_cost: cost }) =>
   cost
     ? [
-        [t('目标人群', 'Audience'), audience(preview)],
+        [t('目标人群', 'Audience'), orUnreadable(audience, preview)],
         [t('最高奖励成本', 'Maximum cost'), html`<b>${valueInWords(cost)}</b>`],
-        [t('可检出的最小效果', 'Smallest detectable effect'), detectable(preview)],
+        [t('可检出的最小效果', 'Smallest detectable effect'), orUnreadable(detectable, preview)],
         ...termFacts(campaign, preview.template),
       ]
     : []

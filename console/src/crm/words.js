@@ -63,12 +63,14 @@ export const reasonName = vocabulary({
   quota_exceeded: ['今天读取联系方式的限额已用完', 'Today’s quota of contacts is used up'],
 })
 
-/* What a template says on each of these channels, as [channel's name, text]. */
+const lines = (...parts) => parts.filter(part => typeof part === 'string').join('\n')
+
+/* What a template says on each of these channels, as [channel's name, text]. trib-crm may send any shape (CR1). */
 export function templateTexts({ sms, mail, wechat }, channels = ['sms', 'mail', 'wechat']) {
   const texts = {
-    sms: sms?.text,
-    mail: mail && `${mail.subject}\n${mail.text}`,
-    wechat: wechat && Object.values(wechat.data).join('\n'),
+    sms: lines(sms?.text),
+    mail: lines(mail?.subject, mail?.text),
+    wechat: lines(...Object.values(wechat?.data ?? {})),
   }
   return channels.filter(channel => texts[channel]).map(channel => [channelName(channel), texts[channel]])
 }

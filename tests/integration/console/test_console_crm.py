@@ -113,6 +113,17 @@ class CrmActions(RolesCase):
 
         self.assertEqual(answers, [[{"type": "a"}]] * 2)
 
+    def test_a_malformed_preview_hides_no_fact_of_a_proposal(self):
+        preview = {"audience_count": {"toString": 1, "valueOf": 1}, "template": {"wechat": {}, "sms": {"text": [{}]}}}
+
+        text = self.run_script("""const { ProposalFacts } = await import('/src/parts/proposal-facts.js')
+            const host = document.createElement('div')
+            Vue.render(Vue.h(ProposalFacts, { of: args[0] }), host)
+            return host.textContent""", {"campaign": example("campaigns/winback"), "max_cost": {"bonus": 777},
+                                         "preview": preview})
+
+        self.assertRegex(text, "Unreadable.*¥7.77")
+
     def keep_integrations(self):
         self.begin("/integrations?webhook=erp", "Add a webhook")
         self.send(name="erp", url="ftp://erp.example")
