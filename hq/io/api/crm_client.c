@@ -11,7 +11,9 @@
 
 #define OWN_TIMEOUT_MS 5000 /* of HQ's own calls without a body, which only look something up */
 #define FORWARD_TIMEOUT_MS 70000 /* longer than trib-crm's statements may take */
-#define ANSWER_MAX_BYTES (64 << 20)
+#define FORWARD_MAX_BYTES (64 << 20)
+#define OWN_MAX_BYTES \
+	(4 << 20) /* HQ parses these answers on its loop; a member's 1,000 notes fit */
 #define HEADER_BYTES (USER_REGIONS_BYTES + 32)
 
 /* Calls of users, and those that need no token, have a limit each. So the second kind cannot hold up the first. */
@@ -49,7 +51,6 @@ static void send_call(struct hqd *h, struct http_call call, const char *const wh
 	call.headers = (const char *const[]){ authorization, "Content-Type: application/json",
 					      who[0],        who[1],
 					      who[2],        NULL };
-	call.max_bytes = ANSWER_MAX_BYTES;
 	call.is_local = true;
 	call.is_once = call.body != NULL;
 	http_client_call(h->client, &call, done, ctx);
@@ -64,6 +65,7 @@ void crm_call(struct hqd *h, const char *method, const char *path, const char *b
 				      .url = path,
 				      .body = body,
 				      .body_len = body != NULL ? strlen(body) : 0,
+				      .max_bytes = OWN_MAX_BYTES,
 				      .timeout_ms = body != NULL ? FORWARD_TIMEOUT_MS :
 								   OWN_TIMEOUT_MS },
 		  (const char *const[3]){ CRM_USER_HEADER ": (hq)", CRM_REGIONS_HEADER ": all" },
@@ -145,7 +147,9 @@ static void on_forwarded(void *req, const struct http_result *r)
 void api_forward_to_crm(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	const struct caller *c = api_caller(req);
-	struct http_call call = { .method = http_method(req), .timeout_ms = FORWARD_TIMEOUT_MS };
+	struct http_call call = { .method = http_method(req),
+				  .timeout_ms = FORWARD_TIMEOUT_MS,
+				  .max_bytes = FORWARD_MAX_BYTES };
 	struct sqltext path = { 0 }, who = { 0 };
 	char regions[HEADER_BYTES];
 

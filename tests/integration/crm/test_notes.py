@@ -104,6 +104,21 @@ class Notes(Numbered, unittest.TestCase):
         self.assertEqual([item["note"] for item in exported["follow_ups"]], [TEXT])
         wait_until(lambda: self.notes(stays) == [])
 
+    def test_an_export_takes_the_1000_longest_notes_but_not_twice_as_much(self):
+        account = self.member()
+        note = self.write(account, '"' * 1500)
+        copy = ("INSERT INTO crm.follow_up (account, store, opened_on, note, closed_at)"
+                " SELECT account, store, opened_on, note, closed_at"
+                f" FROM crm.follow_up, generate_series(1, 999) WHERE id = {note['id']}")
+        self.addCleanup(self.chain.sql, f"DELETE FROM crm.follow_up WHERE id >= {note['id']}")
+
+        self.chain.sql(copy)
+        exported = self.call(f"accounts/{account}/member/export", WHY)
+        self.chain.sql(copy)
+
+        self.assertEqual(len(exported["follow_ups"]), 1000)
+        self.call(f"accounts/{account}/member/export", WHY, 503)
+
     def test_bad_input_is_refused(self):
         account = self.member()
         self.write(account, "字" * 500)
