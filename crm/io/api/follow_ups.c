@@ -60,8 +60,8 @@ void api_list_follow_ups(struct crmd *d, struct http_request *req, const struct 
 void api_close_follow_up(struct crmd *d, struct http_request *req, const struct http_match *m)
 {
 	if (api_check_id(req, m->arg[0]))
-		db_query(d->reader, close_follow_up_sql, 2,
-			 (const char *const[]){ m->arg[0], api_who(req) }, on_follow_ups, req);
+		api_answer(d, req, close_follow_up_sql, 2,
+			   (const char *const[]){ m->arg[0], api_who(req) });
 }
 
 void api_list_notes(struct crmd *d, struct http_request *req, const struct http_match *m)

@@ -21,11 +21,11 @@ FROM (
 ) f
 
 -- name: close_follow_up(id, who)
--- A repeated call changes nothing.
-UPDATE crm.follow_up f
+-- A repeated call changes nothing. It returns no note, because HQ's log of this call does not name the account.
+UPDATE crm.follow_up
 SET closed_at = coalesce(closed_at, now()), closed_by = coalesce(closed_by, @who)
 WHERE id = @id::int8
-RETURNING {FOLLOW_UP}
+RETURNING json_build_object('id', id, 'closed_by', closed_by)
 
 -- fragment: KIN
 -- The account @account, and those merged with it. The follower moves their follow-ups only a moment after a merge.

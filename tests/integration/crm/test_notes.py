@@ -55,8 +55,9 @@ class Notes(Numbered, unittest.TestCase):
         task = self.chain.tribctl("crm", "add-note", account, "--text-file", str(file), "--due", "2031-01-31")
         self.write(account)
         before = self.open_ones(account), self.notes(account)
-        self.chain.tribctl("crm", "close-follow-up", str(task["id"]))
+        closed = self.chain.tribctl("crm", "close-follow-up", str(task["id"]))
 
+        self.assertEqual(set(closed), {"id", "closed_by"})
         self.assertEqual(before, ([("call again", "2031-01-31", "0101")], ["call again", TEXT]))
         self.assertEqual(self.open_ones(account), [])
         self.assertEqual([item["note"] for item in self.chain.tribctl("crm", "notes", account)],
