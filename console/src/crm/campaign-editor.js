@@ -40,11 +40,7 @@ const rewardField = (name, label, more) =>
 
 const WHEN = [
   field('id', () => t('编号', 'ID'), {
-    hint: () =>
-      t(
-        '英文字母、数字、- 或 _。编号相同即修改原活动。',
-        'Letters, digits, - or _. An existing ID changes that campaign.',
-      ),
+    hint: () => t('英文字母、数字、- 或 _。', 'Letters, digits, - or _.'),
   }),
   field('trigger', () => t('触发条件', 'Trigger'), { options: triggerName.options }),
   field('days_before', () => t('提前天数', 'Days ahead'), { isShown: isExpiry }),
@@ -172,8 +168,14 @@ const MissingTemplate = ({ id, reload }) => html`<p class="note warning">
   </button>
 </p>`
 
+/* A proposal with an existing id would replace that campaign. */
+async function checkUnused(id) {
+  if ((await get('/campaigns')).items.some(item => item.campaign.id === id))
+    throw mistake(`已有编号为“${id}”的营销活动，请换一个编号。`, `The campaign “${id}” exists. Choose another ID.`)
+}
+
 const Form = {
-  props: ['data', 'reload'],
+  props: ['id', 'data', 'reload'],
   setup(props) {
     const values = reactive(valuesOf(props.data.terms))
     const draft = draftOf(props.data.terms.segment)
@@ -181,9 +183,10 @@ const Form = {
     const action = useAction()
     const grid = fields => html`<div class="field-grid"><${FieldList} form=${{ fields, values }} /></div>`
 
-    function submit() {
+    async function submit() {
       const fields = [...WHEN, ...whatFields(props.data), ...conditionFields('campaign.segment')]
       const campaign = termsOf(values, readDraft(draft))
+      if (campaign.id !== props.id) await checkUnused(campaign.id)
       return preview('/campaigns', { campaign }, () => go('/campaigns')).catch(error =>
         Promise.reject(namingField(error, fields)),
       )
@@ -248,7 +251,7 @@ export const CampaignEditor = {
 
     return () =>
       html`<${Page} title=${title()} of=${state}>
-        ${{ default: data => html`<${Form} data=${data} reload=${state.reload} />` }}
+        ${{ default: data => html`<${Form} id=${id} data=${data} reload=${state.reload} />` }}
       <//>`
   },
 }

@@ -245,6 +245,9 @@ class CrmActions(RolesCase):
         self.click("Resume")
         self.submit()
         approve()
+        self.page.move("/campaigns?example=winback")
+        self.send("Preview", id=name)
+        self.page.see(name, ".note.danger")
 
         terms = {**example("campaigns/winback"), "id": name, "reward": {"bonus": 1250, "days": 30}}
         self.assertEqual((paused["state"], paused["campaign"]), ("paused", terms))
