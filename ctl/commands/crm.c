@@ -315,6 +315,7 @@ static int crm_follow_ups(struct ctl *ctl, const struct args *args)
 	int r;
 
 	options_add_filter(path, "store", args_value(args, "store"));
+	options_add_filter(path, "only", args_has(args, "notes") ? "notes" : NULL);
 	r = answer_gather(ctl, path, items);
 	answer_retitle_all(ctl, items, "closed_by", NULL);
 	return answer_finish(ctl, r, items);
@@ -426,7 +427,9 @@ const struct command crm_commands[] = {
 	  .en = "Propose to run a paused campaign again",
 	  .zh = "申请恢复已暂停的营销活动" },
 	{ .verb = { "follow-ups", crm_follow_ups },
-	  .options = { { "store", "CODE", false, "only of this store", "只列出该门店的" } },
+	  .options = { { "store", "CODE", false, "only of this store", "只列出该门店的" },
+		       { "notes", NULL, false, "only notes, and none that campaigns have opened",
+			 "只列出回访记录，不含营销活动生成的任务" } },
 	  .en = "List the members whom their stores should call",
 	  .zh = "列出待门店回访的会员" },
 	{ .verb = { "notes", crm_notes },

@@ -7,10 +7,10 @@ import { storeName, userName } from '../parts/names.js'
 import { Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
 import { actionsColumn } from '../parts/row-actions.js'
-import { StoreChoice } from '../reports/filters.js'
+import { Choice, StoreChoice } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
-import { MINOR, accountColumn, change, column, loadList, openCrmForm, section, today } from './parts.js'
+import { MINOR, accountColumn, change, column, loadList, openCrmForm, section, today, withoutEmpty } from './parts.js'
 
 const notesPath = account => `/crm/accounts/${account}/notes`
 
@@ -105,15 +105,28 @@ export const MemberNotes = {
 }
 
 const OpenList = {
-  props: ['store'],
-  setup({ store }) {
-    const { state, more } = loadList('/crm/follow-ups?limit=100' + (store ? '&store=' + encodeURIComponent(store) : ''))
-    const choose = code => go('/follow-ups', code ? { store: code } : {})
+  props: ['store', 'only'],
+  setup({ store, only }) {
+    const query = new URLSearchParams(withoutEmpty({ store, only, limit: 100 }))
+    const { state, more } = loadList('/crm/follow-ups?' + query)
+    const choose = changed => go('/follow-ups', withoutEmpty({ store, only, ...changed }))
+    const filters = () => html`<div class="entries">
+      <${StoreChoice} value=${store} choose=${code => choose({ store: code })} />
+      <${Choice}
+        label=${t('显示', 'Show')}
+        options=${[
+          ['', t('全部回访', 'All follow-ups')],
+          ['notes', t('仅回访记录', 'Only notes')],
+        ]}
+        value=${only}
+        choose=${one => choose({ only: one })}
+      />
+    </div>`
 
     return () =>
       html`<${Page} title=${t('待回访', 'Open follow-ups')} of=${state}>
         ${{
-          actions: () => html`<${StoreChoice} value=${store} choose=${choose} />`,
+          filters,
           default: ({ items, next }) => html`<section class="card crm">
             <${DataTable}
               id=${row => row.id}
@@ -136,4 +149,7 @@ const OpenList = {
   },
 }
 
-export const FollowUps = () => html`<${OpenList} key=${route.query.store ?? ''} store=${route.query.store} />`
+export function FollowUps() {
+  const { store, only } = route.query
+  return html`<${OpenList} key=${[store, only].join()} store=${store} only=${only} />`
+}

@@ -9,7 +9,18 @@ import { Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
-import { MINOR, NO_DATA, accountColumn, change, column, loadList, openCrmForm, section, timeColumn } from './parts.js'
+import {
+  MINOR,
+  NO_DATA,
+  accountColumn,
+  change,
+  column,
+  loadList,
+  openCrmForm,
+  section,
+  timeColumn,
+  withoutEmpty,
+} from './parts.js'
 import { Templates } from './templates.js'
 import { channelName, className, reasonName } from './words.js'
 
@@ -93,8 +104,6 @@ export const MessageList = {
     return () => html`<${Part} of=${state}>${{ default: table }}<//>`
   },
 }
-
-const withoutEmpty = filters => Object.fromEntries(Object.entries(filters).filter(([, value]) => value))
 
 function Sent({ version }) {
   const { campaign, state = '' } = route.query

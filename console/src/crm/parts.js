@@ -88,6 +88,8 @@ export const accountColumn = () =>
     show: row => html`<a href=${'#/cards?account=' + row.account}>${row.account.slice(0, 8)}</a>`,
   })
 
+export const withoutEmpty = filters => Object.fromEntries(Object.entries(filters).filter(([, value]) => value))
+
 export const freeText = text => html`<span class="free-text">${text}</span>`
 
 export const today = () => local(new Date().toISOString()).slice(0, 10)

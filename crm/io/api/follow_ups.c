@@ -1,5 +1,6 @@
 /* The calls about follow-ups: the tasks that campaigns open, and the notes that users write. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/core/ledger/entry.h"
 #include "common/io/date.h"
@@ -37,8 +38,9 @@ static void on_follow_ups(void *req, int err, const PGresult *rows, const char *
 
 void api_list_follow_ups(struct crmd *d, struct http_request *req, const struct http_match *m)
 {
-	static const char *const names[] = { "store", "cursor", "limit", NULL };
+	static const char *const names[] = { "store", "only", "cursor", "limit", NULL };
 	const char *store = http_query(req, "store"), *unknown = http_query_unknown(req, names);
+	const char *only = http_query(req, "only");
 	int64_t after = api_query_number(req, "cursor", 0, INT64_MAX, 0);
 	int64_t most = api_query_number(req, "limit", 1, 1000, 100);
 	char cursor[24], limit[24];
@@ -52,9 +54,11 @@ void api_list_follow_ups(struct crmd *d, struct http_request *req, const struct 
 		api_reply_error(req, CODE_BAD_VALUE, after < 0 ? "cursor" : "limit", NULL);
 	else if (store != NULL && !text_is_valid(store, STORE_MAX_BYTES))
 		api_reply_error(req, CODE_BAD_VALUE, "store", NULL);
+	else if (only != NULL && strcmp(only, "notes") != 0)
+		api_reply_error(req, CODE_BAD_VALUE, "only", NULL);
 	else
-		db_query(d->reader, list_follow_ups_sql, 3,
-			 (const char *const[]){ store, cursor, limit }, on_follow_ups, req);
+		db_query(d->reader, list_follow_ups_sql, 4,
+			 (const char *const[]){ store, only, cursor, limit }, on_follow_ups, req);
 }
 
 void api_close_follow_up(struct crmd *d, struct http_request *req, const struct http_match *m)

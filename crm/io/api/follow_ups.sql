@@ -6,8 +6,8 @@ jsonb_build_object(
 	'due_on', CASE WHEN f.note IS NULL THEN f.opened_on ELSE f.due_on END, 'note', encode(f.note, 'hex')
 )
 
--- name: list_follow_ups(store, cursor, limit)
--- The next open follow-ups after the id @cursor. @store may be null.
+-- name: list_follow_ups(store, only, cursor, limit)
+-- The next open follow-ups after the id @cursor. @store may be null. Unless @only is null, they are only notes.
 SELECT jsonb_build_object(
 	'items', coalesce(jsonb_agg({FOLLOW_UP} ORDER BY f.id), '[]'),
 	'next', CASE WHEN count(*) = @limit::int4 THEN max(f.id)::text END
@@ -16,6 +16,7 @@ FROM (
 	SELECT *
 	FROM crm.follow_up f
 	WHERE closed_at IS NULL AND id > @cursor::int8 AND store = coalesce(@store, store)
+		AND (@only::text IS NULL OR campaign IS NULL)
 	ORDER BY id
 	LIMIT @limit::int4
 ) f

@@ -163,6 +163,8 @@ class CrmActions(RolesCase):
         self.assertEqual(self.page.texts(".tag"), self.call(f"GET crm/accounts/{account}")["tags"])
         self.assertCountEqual(self.page.texts(".tag"), ["茶友", "vip"])
         self.page.move("/follow-ups")
+        self.page.choose(None, self.words("Only notes")[0])
+        wait_until(lambda: self.page.js("return location.hash") == "#/follow-ups?only=notes")
         self.page.see(self.words("overdue")[0], "tbody")
         self.click("Close", row="<b>想换大杯</b>")
         self.save()

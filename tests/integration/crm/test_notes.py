@@ -44,9 +44,9 @@ class Notes(Numbered, unittest.TestCase):
     def notes(self, account):
         return [item["note"] for item in self.call(f"crm/accounts/{account}/notes")["items"]]
 
-    def open_ones(self, account):
-        return [(item["note"], item["due_on"], item["store"]) for item in self.chain.tribctl("crm", "follow-ups")
-                if item["account"] == account]
+    def open_ones(self, account, *options):
+        return [(item["note"], item["due_on"], item["store"])
+                for item in self.chain.tribctl("crm", "follow-ups", *options) if item["account"] == account]
 
     def test_only_a_note_with_a_due_date_is_open_until_it_is_closed(self):
         account, file = self.member(), pathlib.Path(self.chain.dir, "note")
@@ -62,6 +62,17 @@ class Notes(Numbered, unittest.TestCase):
         self.assertEqual(self.open_ones(account), [])
         self.assertEqual([item["note"] for item in self.chain.tribctl("crm", "notes", account)],
                          [TEXT, "call again"])
+
+    def test_the_list_can_leave_out_the_follow_ups_of_campaigns(self):
+        account = self.member()
+        self.chain.sql("INSERT INTO crm.follow_up (account, store, opened_on, campaign)"
+                       f" VALUES (trib.parse_account('{account}'), '0101', '2020-01-01', 'winback')")
+        self.write(account, due_on="2031-01-31")
+
+        lists = [[note for note, _, _ in self.open_ones(account, *options)] for options in ([], ["--notes"])]
+
+        self.assertEqual(lists, [[None, TEXT], [TEXT]])
+        self.call("crm/follow-ups?only=x", status=400)
 
     def test_neither_a_dump_nor_a_log_nor_a_data_folder_has_the_text(self):
         task = self.write(self.member(), due_on="2031-01-31")
