@@ -255,6 +255,15 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min
 	WHERE (SELECT trib.sees_chain())
 $$;
 
+-- Returns whether a member of this account or its kin was forgotten, and the remaining account has no record now.
+CREATE OR REPLACE FUNCTION book.is_forgotten(of uuid)
+RETURNS boolean
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+	SELECT EXISTS (SELECT FROM trib.member_forgotten WHERE account = ANY (trib.kin(of)))
+		AND NOT EXISTS (SELECT FROM trib.member_change WHERE account = trib.root(of))
+	WHERE trib.sees_chain()
+$$;
+
 -- Returns the day of a time in the chain's time zone.
 CREATE OR REPLACE FUNCTION book.day_of(at timestamptz)
 RETURNS date

@@ -12,6 +12,9 @@
 	X("too_many_notes", 409, \
 	  "每位会员最多 1000 条回访记录。", \
 	  "A member can have at most 1,000 notes.") \
+	X("member_forgotten", 409, \
+	  "该会员的资料已删除，不能再添加回访记录。", \
+	  "This member was forgotten, so no note can be written about them.") \
 	X("too_many_tags", 409, \
 	  "每位会员最多 20 个标签，请先移除一个。", \
 	  "A member can have at most 20 tags; remove one first.") \

@@ -42,7 +42,7 @@ WHERE f.account = ANY ({KIN})
 -- name: add_note(account, note, due_on, who, now)
 -- No row: the follower does not know the account. A member's notes are listed at once, so there are at most 1,000.
 WITH member AS (
-	SELECT account, coalesce(last_store, home_store) AS store
+	SELECT account, coalesce(last_store, home_store) AS store, book.is_forgotten(account) AS is_forgotten
 	FROM crm.member
 	WHERE account = (SELECT book.remaining_account(@account::uuid))
 ),
@@ -51,9 +51,10 @@ added AS (
 	SELECT m.account, m.store, book.day_of(@now::timestamptz), decode(@note, 'hex'), @who, @due_on::date,
 		CASE WHEN @due_on::date IS NULL THEN now() END
 	FROM member m
-	WHERE (SELECT count(*) FROM crm.follow_up WHERE account = m.account AND note IS NOT NULL) < 1000
+	WHERE NOT m.is_forgotten
+		AND (SELECT count(*) FROM crm.follow_up WHERE account = m.account AND note IS NOT NULL) < 1000
 	RETURNING {FOLLOW_UP} AS answer
 )
-SELECT a.answer, CASE WHEN a.answer IS NULL THEN 'too_many_notes' END
+SELECT a.answer, CASE WHEN is_forgotten THEN 'member_forgotten' WHEN a.answer IS NULL THEN 'too_many_notes' END
 FROM member
 LEFT JOIN added a ON true

@@ -116,6 +116,16 @@ class Notes(Numbered, unittest.TestCase):
         self.assertEqual([item["note"] for item in exported["follow_ups"]], [TEXT])
         wait_until(lambda: self.notes(stays) == [])
 
+    def test_a_forgotten_member_gets_no_note_until_the_account_has_a_member_again(self):
+        account = self.member()
+        self.call(f"accounts/{account}/member/forget", WHY)
+
+        refusal = self.call(f"crm/accounts/{account}/notes", {"text": TEXT}, 409)
+
+        self.assertEqual((refusal["error"]["code"], self.notes(account)), ("member_forgotten", []))
+        self.call(f"accounts/{account}/member", {"name": "李四", **WHY})
+        self.write(account)
+
     def test_an_export_takes_the_1000_longest_notes_but_not_twice_as_much(self):
         account = self.member()
         note = self.write(account, '"' * 1500)

@@ -95,9 +95,10 @@ def _(_case):
     return [("POST crm/segments", {"id": "all", "conditions": {}}), ("POST crm/segments/all/remove", {})]
 
 
-def followed_account(case):
-    wait_until(lambda: case.chain.sql(f"SELECT 1 FROM crm.member WHERE account = trib.parse_account('{case.account}')"))
-    return case.account
+def followed_account(case, account=None):
+    account = account or case.account
+    wait_until(lambda: case.chain.sql(f"SELECT 1 FROM crm.member WHERE account = trib.parse_account('{account}')"))
+    return account
 
 
 @action("See a member's stage, risk and tags", "查看会员的阶段、流失风险和标签")
@@ -397,7 +398,8 @@ def _(case):
 
 @action("Write a note, close a follow-up", "添加回访记录、完成回访任务")
 def _(case):
-    return [(f"POST crm/accounts/{followed_account(case)}/notes", {"text": "called"}),
+    account = followed_account(case, case.card()[1])  # the member of case.account is forgotten by now
+    return [(f"POST crm/accounts/{account}/notes", {"text": "called"}),
             ("POST crm/follow-ups/999999/close", {}, "not_found")]
 
 

@@ -1,0 +1,2 @@
+-- schema: 71dd361a4ac79b7126f305500e504035a362a1159be35c7ba05696f02d9eebec
+-- Only functions change: trib-crm checks segments, notes and test messages more strictly.
