@@ -46,9 +46,11 @@ async function call(method, path, body, { isRefresh = false, isFile = false } = 
   if (isMisleading(path)) throw BAD_PATH
   const text = body && JSON.stringify(body)
   const headers = { 'Trib-Console': isRefresh ? 'refresh' : 'click' }
-  if (text) {
+  if (text) headers['Content-Type'] = 'application/json'
+  // A dry run changes nothing. With a key, the server would answer each retry of a failed one with `outcome_unknown`.
+  if (text && !body.dry_run) {
     if (!unanswered.has(path + text)) unanswered.set(path + text, newKey())
-    Object.assign(headers, { 'Content-Type': 'application/json', 'Idempotency-Key': unanswered.get(path + text) })
+    headers['Idempotency-Key'] = unanswered.get(path + text)
   }
   const response = await fetch('/v1' + path, { method, headers, body: text }).catch(() => null)
   const answer = response && (await (isFile && response.ok ? response.blob() : readJson(response)).catch(() => null))

@@ -124,6 +124,13 @@ class CrmActions(RolesCase):
 
         self.assertRegex(text, "Unreadable.*¥7.77")
 
+    def test_a_dry_run_has_no_idempotency_key(self):
+        has_key = self.run_script("""
+            window.fetch = async (_, { headers }) => Response.json(['Idempotency-Key' in headers])
+            return Promise.all([api.post('/campaigns', { dry_run: true }), api.post('/campaigns', {})])""")
+
+        self.assertEqual(has_key, [[False], [True]])
+
     def keep_integrations(self):
         self.begin("/integrations?webhook=erp", "Add a webhook")
         self.send(name="erp", url="ftp://erp.example")
