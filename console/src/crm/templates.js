@@ -74,10 +74,7 @@ function fieldsOf({ id, class: kind, parameters, sms, mail, wechat }) {
     }),
     part('mail_subject', () => t('邮件主题', 'Subject of the mail'), mail?.subject),
     part('mail_text', () => t('邮件正文', 'Text of the mail'), mail?.text, lines),
-    part('wechat_template', () => t('微信模板 ID', 'WeChat’s template ID'), '', {
-      param: 'wechat',
-      hint: () => t('微信不允许发送营销消息。', 'WeChat forbids marketing.'),
-    }),
+    part('wechat_template', () => t('微信模板 ID', 'WeChat’s template ID'), ''),
     part('wechat_data', () => t('微信模板的字段', 'Fields of WeChat’s template'), pairsInText(wechat?.data, '\n'), {
       ...lines,
       hint: () => t('每行一个，如 thing1={name}', 'One a line, such as thing1={name}'),
@@ -85,6 +82,8 @@ function fieldsOf({ id, class: kind, parameters, sms, mail, wechat }) {
     part('wechat_kind', () => t('微信消息类型', 'Kind of WeChat message'), wechat?.subscription && 'subscription', {
       options: vocabulary({ plain: ['模板消息', 'Template message'], subscription: ['订阅通知', 'Subscription'] })
         .options,
+      param: 'wechat', // it matches each error below `wechat`, so this field comes after WeChat's others
+      hint: () => t('微信不允许发送营销消息。', 'WeChat forbids marketing.'),
     }),
     {
       name: 'parameters',

@@ -131,6 +131,16 @@ class CrmActions(RolesCase):
 
         self.assertEqual(has_key, [[False], [True]])
 
+    def test_a_mistake_in_wechat_s_fields_names_them(self):
+        self.run_script("""const { addTemplate } = await import('/src/crm/templates.js')
+            await addTemplate('notice-new-pin')""")
+        self.addCleanup(self.click, "Cancel")
+        self.click("WeChat")
+
+        self.send(sms_template="SMS_1", wechat_template="T1", wechat_data="thing1=")
+
+        self.page.see("Fields of WeChat’s template", ".change-form [role=alert]")
+
     def keep_integrations(self):
         self.begin("/integrations?webhook=erp", "Add a webhook")
         self.send(name="erp", url="ftp://erp.example")
