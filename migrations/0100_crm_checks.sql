@@ -1,2 +1,2 @@
--- schema: 71dd361a4ac79b7126f305500e504035a362a1159be35c7ba05696f02d9eebec
+-- schema: 8df249299f846bb113390a01db8c83d0cb200cb6fa3953a4a4d215b1f6acf0e1
 -- Only functions change: trib-crm checks segments, notes and test messages more strictly.

@@ -187,6 +187,13 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min
 	SELECT trib.root(account) WHERE trib.sees_chain()
 $$;
 
+-- Returns `account` and all accounts that were merged together with it.
+CREATE OR REPLACE FUNCTION book.kin(account uuid)
+RETURNS uuid[]
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+	SELECT trib.kin(account) WHERE trib.sees_chain()
+$$;
+
 -- Returns the next `most` remaining accounts in their order: from the first one if `after` is null.
 CREATE OR REPLACE FUNCTION book.next_accounts(after uuid, most integer)
 RETURNS SETOF uuid

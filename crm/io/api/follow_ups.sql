@@ -28,16 +28,12 @@ SET closed_at = coalesce(closed_at, now()), closed_by = coalesce(closed_by, @who
 WHERE id = @id::int8
 RETURNING json_build_object('id', id, 'closed_by', closed_by)
 
--- fragment: KIN
--- The account @account, and those merged with it. The follower moves their follow-ups only a moment after a merge.
-(SELECT remaining || ARRAY(SELECT account FROM book.merges(ARRAY[remaining]))
-FROM book.remaining_account(@account::uuid) remaining)::uuid[]
-
 -- name: list_notes(account)
--- All follow-ups of a member: the open ones first, and then the newest.
+-- All follow-ups of a member: the open ones first, and then the newest. The follower moves those of a merged
+-- account only a moment after the merge.
 SELECT jsonb_build_object('items', coalesce(jsonb_agg({FOLLOW_UP} ORDER BY f.closed_at IS NOT NULL, f.id DESC), '[]'))
 FROM crm.follow_up f
-WHERE f.account = ANY ({KIN})
+WHERE f.account = ANY ((SELECT book.kin(@account::uuid))::uuid[])
 
 -- name: add_note(account, note, due_on, who, now)
 -- No row: the follower does not know the account. A member's notes are listed at once, so there are at most 1,000.

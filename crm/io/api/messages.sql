@@ -16,12 +16,12 @@ RETURNING definition, CASE WHEN definition <> @definition::jsonb THEN 'template_
 
 -- name: list_messages(account, campaign, state, before, most, now, policy)
 -- A page of messages, the newest first. A null filter matches all. A message that waits for its hours is not updated
--- for that, so its reason is computed here.
+-- for that, so its reason is computed here. A merge moves no message, so @account stands for its kin too.
 WITH page AS (
 	SELECT *, row_number() OVER (ORDER BY id DESC) > @most::integer AS is_beyond
 	FROM crm.outbox
 	WHERE account IS NOT NULL AND id < @before
-		AND (@account::uuid IS NULL OR account = @account)
+		AND (@account::uuid IS NULL OR account = ANY ((SELECT book.kin(@account))::uuid[]))
 		AND (@campaign::text IS NULL OR campaign = @campaign)
 		AND (@state::text IS NULL OR state = @state)
 	ORDER BY id DESC

@@ -116,6 +116,15 @@ class Notes(Numbered, unittest.TestCase):
         self.assertEqual([item["note"] for item in exported["follow_ups"]], [TEXT])
         wait_until(lambda: self.notes(stays) == [])
 
+    def test_a_member_s_messages_include_those_of_a_merged_account(self):
+        gone, stays = self.member(), self.member()
+        self.chain.sql("INSERT INTO crm.outbox (key, class, state, deadline, account)"
+                       f" VALUES ('merged', 'service', 'sent', now(), trib.parse_account('{gone}'))")
+
+        self.call(f"accounts/{gone}/merge", {"into": stays, **WHY})
+
+        self.assertEqual([item["account"] for item in self.call(f"crm/messages?account={stays}")["items"]], [gone])
+
     def test_a_forgotten_member_gets_no_note_until_the_account_has_a_member_again(self):
         account = self.member()
         self.call(f"accounts/{account}/member/forget", WHY)
