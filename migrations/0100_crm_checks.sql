@@ -1,2 +1,2 @@
--- schema: 8df249299f846bb113390a01db8c83d0cb200cb6fa3953a4a4d215b1f6acf0e1
+-- schema: 47f01b3a75a13e6d72ee5124c97436bcac5d500514513e7bcc515ae0c352b527
 -- Only functions change: trib-crm checks segments, notes and test messages more strictly.

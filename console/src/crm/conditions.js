@@ -134,10 +134,10 @@ export const readDraft = draft =>
 export const conditionFields = path =>
   Object.keys(CONDITIONS).map(name => ({ param: `${path}.${name}`, label: () => labelOf(name) }))
 
-/* Counts the draft's members whenever the user stops typing. Returns `{conditions, count, error}`; `conditions` are
- * null until the present draft is counted. */
+/* Counts the draft's members whenever the user stops typing. Returns `{conditions, count, isLoading, error}`;
+ * `conditions` are null until the present draft is counted. */
 export function useCount(draft) {
-  const counted = reactive({ conditions: null, count: 0, error: null })
+  const counted = reactive({ conditions: null, count: 0, isLoading: false, error: null })
   let newest = 0
   let timer = null
 
@@ -145,7 +145,8 @@ export function useCount(draft) {
     try {
       const conditions = readDraft(draft)
       const answer = await post('/crm/segment-counts', { conditions })
-      if (mine === newest) Object.assign(counted, { conditions, count: answer.member_count })
+      if (mine === newest)
+        Object.assign(counted, { conditions, count: answer.member_count, isLoading: answer.is_loading })
     } catch (error) {
       if (error instanceof Error) throw error // a mistake of ours, not an answer
       if (mine === newest) counted.error = namingField(error, conditionFields('conditions'))
@@ -170,6 +171,7 @@ function Count({ of: counted }) {
         ? [t('符合全部条件的会员：', 'Members who meet all conditions: '), html`<b>${count(counted.count)}</b>`]
         : t('正在统计…', 'Counting…')
     }
+    ${counted.isLoading && t('（仍在读取账目，人数可能不完整）', ' (may be too low: the books are still being read)')}
   </p>`
 }
 

@@ -388,6 +388,9 @@ struct http_request;
 	X(HQ_ERROR_CRM_UNAVAILABLE, 503, "crm_unavailable", \
 	  "客户关系服务 trib-crm 暂时不可用，请稍后重试。tribctl doctor 会说明原因。", \
 	  "trib-crm is not available; try again in a moment. tribctl doctor says why.") \
+	X(HQ_ERROR_CRM_LOADING, 409, "crm_loading", \
+	  "客户关系服务仍在读取账目，导出的名单会不完整。请稍后重试。", \
+	  "trib-crm is still reading the books, so the file would be incomplete. Try again later.") \
 	X(HQ_ERROR_CRM_CODE_INVALID, 401, "invalid_code", \
 	  "入网码有误、已用过或已过期，或者不是在总部主机上使用。请用 tribctl crm enroll 重新生成。", \
 	  "The code is wrong, used or expired, or was not sent from HQ's machine. tribctl crm enroll " \

@@ -57,7 +57,7 @@ class CrmActions(RolesCase):
              {"password": cls.password})
         cls.till("0101", "cards", card_no="6000")
         cls.require_approval()
-        wait_until(lambda: cls.chain.sql("SELECT 1 FROM crm.member"))
+        wait_until(lambda: cls.chain.sql("SELECT 1 FROM crm.member, crm.follower WHERE NOT is_loading"))
 
     def call(self, call, body=None):
         status, answer = self.ask("approver2", call, body)
@@ -90,11 +90,14 @@ class CrmActions(RolesCase):
         wait_until(lambda: secret not in self.page.driver.page_source)
         return secret
 
-    def run_script(self, script, *args):
-        """Returns the result of a function's body, which has `api` and `args`. It may replace `fetch`."""
+    def enter_in_english(self):
         self.language, self.size = VIEWS[0]
         self.enter("operations")
         self.page.settle()
+
+    def run_script(self, script, *args):
+        """Returns the result of a function's body, which has `api` and `args`. It may replace `fetch`."""
+        self.enter_in_english()
         return self.page.js(f"""const [real, args] = [fetch, arguments]
             return import('/src/api.js').then(async api => {{ {script} }})
                 .finally(() => (window.fetch = real))""", *args)
@@ -140,6 +143,15 @@ class CrmActions(RolesCase):
         self.send(sms_template="SMS_1", wechat_template="T1", wechat_data="thing1=")
 
         self.page.see("Fields of WeChat’s template", ".change-form [role=alert]")
+
+    def test_a_count_says_that_the_books_are_still_being_read(self):
+        self.chain.sql("UPDATE crm.follower SET is_loading = true")
+        self.addCleanup(self.chain.sql, "UPDATE crm.follower SET is_loading = false")
+        self.enter_in_english()
+
+        self.page.move("/campaigns?example=winback")
+
+        self.page.see("still being read", "[role=status]")
 
     def keep_integrations(self):
         self.begin("/integrations?webhook=erp", "Add a webhook")

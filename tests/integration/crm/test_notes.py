@@ -175,3 +175,12 @@ class Notes(Numbered, unittest.TestCase):
             "Account": rich, "Stage": "No visit", "Store": "0101", "Tags": "茶", "Balance (yuan)": 1234.56})
         for wrong in ("", "conditions=", "conditions=%7B", "conditions=%7B%22phone%22:1%7D", "conditions=%7B%7D&x=1"):
             self.call(f"crm/segments/export?{wrong}", status=400)
+
+    def test_no_segment_is_exported_during_a_load(self):
+        wait_followed(self.chain)
+        self.chain.sql("UPDATE crm.follower SET is_loading = true")
+        self.addCleanup(self.chain.sql, "UPDATE crm.follower SET is_loading = false")
+
+        refusal = self.call("crm/segments/export?conditions=%7B%7D", status=409)
+
+        self.assertEqual(refusal["error"]["code"], "crm_loading")

@@ -86,7 +86,8 @@ def _(_case):
 
 
 @action("Export a segment", "导出分群")
-def _(_case):
+def _(case):
+    wait_until(lambda: case.chain.sql("SELECT 1 FROM crm.follower WHERE NOT is_loading"))
     return ["GET crm/segments/export?conditions=%7B%7D"]
 
 

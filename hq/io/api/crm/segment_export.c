@@ -80,6 +80,22 @@ static const struct export_kind segment_export = {
 	.fill = fill,
 };
 
+/* Nobody could see from a file that members are missing, so there is none while trib-crm loads. */
+static void on_load_checked(void *req, int err, const PGresult *rows, const char *message)
+{
+	const char *conditions = http_query(req, "conditions");
+	struct hqd *h = api_caller(req)->h;
+
+	if (!api_check_row(req, err, rows, message))
+		return;
+	if (h->is_stopping)
+		api_refuse(req, HQ_ERROR_DATABASE_UNAVAILABLE);
+	else if (pg_bool(rows, 0, 0))
+		api_refuse(req, HQ_ERROR_CRM_LOADING);
+	else
+		api_export(h, req, &segment_export, 1, &conditions, NULL);
+}
+
 void api_export_segment(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	const char *conditions = http_query(req, "conditions"),
@@ -98,6 +114,7 @@ void api_export_segment(struct hqd *h, struct http_request *req, const struct ht
 	else if (!crm_is_enrolled())
 		api_refuse(req, HQ_ERROR_CRM_NOT_ENROLLED);
 	else if (api_check_body(req, &b))
-		api_export(h, req, &segment_export, 1, &conditions, NULL);
+		db_query(api_quick_reader(h, req), "SELECT trib.is_crm_loading()", 0, NULL,
+			 on_load_checked, req);
 	body_finish(&b);
 }
