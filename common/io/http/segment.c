@@ -34,7 +34,8 @@ static bool is_tag(const char *text)
 			return false;
 		n_digits += isdigit(*c) != 0;
 	}
-	return text[0] != '\0' && n_digits <= TAG_DIGITS_MAX;
+	return text[0] != '\0' && n_digits <= TAG_DIGITS_MAX && strstr(text, "，") == NULL &&
+	       strstr(text, "、") == NULL;
 }
 
 static bool is_store(const char *text)

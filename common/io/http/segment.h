@@ -14,8 +14,9 @@
 void segment_read(struct body_scope *s);
 
 /* Read the optional array `name` of s, which has 1 to 20 tags. A tag has 1 to 48 bytes: letters,
- * digits, '_', '-' and characters outside ASCII. Tags are stored as plain text, so one with seven
- * digits is refused: it may be a phone or card number. */
+ * digits, '_', '-' and characters outside ASCII, except the two Chinese commas, at which the console
+ * splits a list. Tags are stored as plain text, so one with seven digits is refused: it may be a
+ * phone or card number. */
 void segment_read_tags(struct body_scope *s, const char *name);
 
 #endif

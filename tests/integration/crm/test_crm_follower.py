@@ -225,7 +225,7 @@ class Members(Following, IncarnationsCase):
 
         self.tag(account, add=[f"t{n}" for n in range(20)])
         self.tag(account, "too_many_tags", add=["more"])
-        for wrong in ("138-0013-8000", "two words", ""):
+        for wrong in ("138-0013-8000", "two words", "茶，酒", "茶、酒", ""):
             self.tag(account, "bad_value", add=[wrong])
         self.tag("a" * 26, "not_found", add=["x"])
         removed = self.chain.tribctl("segment", "tag", account, "--remove", "t0")
