@@ -1,2 +1,2 @@
--- schema: 47f01b3a75a13e6d72ee5124c97436bcac5d500514513e7bcc515ae0c352b527
+-- schema: 3c1314b673a8a9ec6332e683a8f7f627f5fa7a51dba36fc5a73f7bf92cb1b064
 -- Only functions change: trib-crm checks segments, notes and test messages more strictly.

@@ -35,18 +35,19 @@ CREATE OR REPLACE FUNCTION trib.rule_source(top bytea) RETURNS bytea LANGUAGE sq
 	SELECT trib.join_parts(trib.join_parts(top))
 $$;
 
--- Returns the rows of trib.rule_budget for the rule set with this top. Its source begins with the rule file, which ends
--- at the first NUL.
+-- Returns the rule file of the rule set with this top. The source begins with that file, which ends at the first NUL.
+CREATE OR REPLACE FUNCTION trib.rule_file(top bytea) RETURNS jsonb LANGUAGE sql STABLE STRICT AS $$
+	WITH source AS MATERIALIZED (SELECT trib.rule_source(top) || '\x00'::bytea AS bytes)
+	SELECT convert_from(substr(bytes, 1, position('\x00'::bytea IN bytes) - 1), 'UTF8')::jsonb FROM source
+$$;
+
+-- Returns the rows of trib.rule_budget for the rule set with this top.
 CREATE OR REPLACE FUNCTION trib.budgets_of(version bigint, top bytea)
 RETURNS SETOF trib.rule_budget
 LANGUAGE sql STABLE STRICT AS $$
-	WITH source AS MATERIALIZED (SELECT trib.rule_source(top) || '\x00'::bytea AS bytes),
-	file AS (
-		SELECT convert_from(substr(bytes, 1, position('\x00'::bytea IN bytes) - 1), 'UTF8') AS text FROM source
-	)
 	SELECT version, p ->> 'id', (p #>> '{budget,amount}')::bigint, (p #>> '{budget,count}')::bigint,
 		p #>> '{budget,every}', nullif(p -> 'stores', 'null'), nullif(p -> 'regions', 'null')
-	FROM file, jsonb_path_query(file.text::jsonb, '$.promotions[*]') p
+	FROM jsonb_path_query(trib.rule_file(top), '$.promotions[*]') p
 	WHERE jsonb_typeof(p -> 'budget') = 'object'
 $$;
 

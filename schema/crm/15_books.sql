@@ -271,6 +271,16 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min
 	WHERE trib.sees_chain()
 $$;
 
+-- Returns the names of the tiers in the newest rule set.
+CREATE OR REPLACE FUNCTION book.tier_names()
+RETURNS SETOF text
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+	SELECT tier->>'name'
+	FROM (SELECT parts, source FROM trib.rule_set ORDER BY version DESC LIMIT 1) newest,
+		jsonb_path_query(coalesce(trib.rule_file(parts), nullif(source, '')::jsonb), '$.tiers[*]') tier
+	WHERE (SELECT trib.sees_chain())
+$$;
+
 -- Returns the day of a time in the chain's time zone.
 CREATE OR REPLACE FUNCTION book.day_of(at timestamptz)
 RETURNS date

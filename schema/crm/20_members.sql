@@ -267,6 +267,25 @@ BEGIN
 END
 $$;
 
+-- Returns an error with the name of a tier or store in a segment that the chain does not have, or null. Members may
+-- still have a tier that the rules have dropped, and HQ may be their home.
+CREATE OR REPLACE FUNCTION crm.segment_obstacle(segment jsonb) RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT coalesce(
+		(
+			SELECT 'no_such_tier ' || min(name)
+			FROM unnest(crm.texts_of(segment->'tier')) name
+			WHERE CASE WHEN name <> '' AND name NOT IN (SELECT book.tier_names()) THEN
+				name NOT IN (SELECT DISTINCT tier FROM crm.member)
+			END
+		),
+		(
+			SELECT 'no_such_store ' || min(code)
+			FROM unnest(crm.texts_of(segment->'store')) code
+			WHERE code <> 'HQ' AND code NOT IN (SELECT store FROM book.store_status)
+		)
+	)
+$$;
+
 -- Returns a saved segment as the API shows it.
 CREATE OR REPLACE FUNCTION crm.segment_json(s crm.segment, today date) RETURNS json LANGUAGE sql STABLE
 	RETURN json_build_object(

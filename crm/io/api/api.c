@@ -29,18 +29,26 @@ static const char *type_of(int status)
 	return status == 503 ? "unavailable_error" : "conflict_error";
 }
 
-void api_refuse(struct http_request *req, const char *code)
+void api_refuse(struct http_request *req, const char *error)
 {
+	size_t len = strcspn(error, " ");
+	const char *subject = error[len] == ' ' ? error + len + 1 : NULL;
 	const struct error_row *e = errors;
+	json_t *zh, *en;
 
-	while (e->code != NULL && strcmp(e->code, code) != 0)
+	while (e->code != NULL && (strlen(e->code) != len || strncmp(e->code, error, len) != 0))
 		e++;
-	if (e->code == NULL)
-		api_reply_failed(req, ERR_INVALID, code);
-	else
-		api_reply(req, e->status,
-			  api_own_error(req, type_of(e->status), e->code, e->zh, e->en,
-					e->status == 503));
+	if (e->code == NULL) {
+		api_reply_failed(req, ERR_INVALID, error);
+		return;
+	}
+	zh = subject != NULL ? json_sprintf("%s：%s", subject, e->zh) : json_string(e->zh);
+	en = subject != NULL ? json_sprintf("%s: %s", subject, e->en) : json_string(e->en);
+	api_reply(req, e->status,
+		  api_own_error(req, type_of(e->status), e->code, json_string_value(zh),
+				json_string_value(en), e->status == 503));
+	json_decref(zh);
+	json_decref(en);
 }
 
 bool api_check_account(struct http_request *req, const char *text, char ret[ACCOUNT_HEX_BYTES])

@@ -16,8 +16,9 @@ void api_on_request(void *ctx, struct http_request *req);
 const char *api_who(const struct http_request *req);
 const char *api_regions(const struct http_request *req);
 
-/* Answer with the error of this code in errors.h. An unknown code is logged, and answered as an internal error. */
-void api_refuse(struct http_request *req, const char *code);
+/* Answer with an error of errors.h. `error` is its code. A blank and a name may follow, as in "no_such_tier gold"; the
+ * texts then begin with that name. An unknown code is logged, and answered as an internal error. */
+void api_refuse(struct http_request *req, const char *error);
 
 #define ACCOUNT_HEX_BYTES 33
 
@@ -28,7 +29,7 @@ bool api_check_account(struct http_request *req, const char *text, char ret[ACCO
 void api_reply_failed(struct http_request *req, int err, const char *message);
 
 /* Check the result of a statement that writes a whole answer. Its first column is the answer as JSON. A second column,
- * if it is not null, is the code of an error instead. No row means 404. False: the request has been answered. */
+ * if it is not null, is an error for api_refuse(). No row means 404. False: the request has been answered. */
 bool api_check_written(struct http_request *req, int err, const PGresult *rows,
 		       const char *message);
 

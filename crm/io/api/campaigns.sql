@@ -1,7 +1,13 @@
 -- name: preview(terms, at)
--- What the approver sees of a campaign whose terms HQ has checked, or the error that forbids it.
+-- What the approver sees of a campaign whose terms HQ has checked, or the error that forbids it. A segment that was
+-- approved before is not checked again, so its campaign can be resumed after the rules have dropped a tier.
 SELECT CASE WHEN obstacle IS NULL THEN crm.preview_campaign(@terms::jsonb, book.day_of(@at::timestamptz)) END, obstacle
-FROM crm.template_obstacle(@terms::jsonb) obstacle
+FROM coalesce(crm.template_obstacle(@terms::jsonb), (
+	SELECT crm.segment_obstacle(@terms::jsonb->'segment')
+	WHERE NOT EXISTS (
+		SELECT FROM crm.campaign WHERE id = @terms::jsonb->>'id' AND terms->'segment' = @terms::jsonb->'segment'
+	)
+)) obstacle
 
 -- name: show_campaign(id, at)
 -- The answer to `GET /v1/crm/campaigns/{id}`.

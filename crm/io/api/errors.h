@@ -9,6 +9,12 @@
 	X("too_many_segments", 409, \
 	  "最多只能保存 50 个分群，请先删除一个。", \
 	  "At most 50 segments can be saved; remove one first.") \
+	X("no_such_tier", 400, \
+	  "最新的规则中没有这个等级，也没有会员属于该等级。", \
+	  "The newest rule set has no such tier, and no member has it.") \
+	X("no_such_store", 400, \
+	  "没有这个门店。tribctl store list 可列出门店编号。", \
+	  "There is no such store. tribctl store list shows the stores' codes.") \
 	X("too_many_notes", 409, \
 	  "每位会员最多 1000 条回访记录。", \
 	  "A member can have at most 1,000 notes.") \

@@ -2,7 +2,7 @@
 SELECT json_build_object(
 	'member_count', crm.count_segment(@conditions::jsonb, book.day_of(@now::timestamptz)),
 	'is_loading', is_loading
-)
+), crm.segment_obstacle(@conditions::jsonb)
 FROM crm.follower;
 
 -- name: list_segments(now)
@@ -14,15 +14,22 @@ FROM crm.segment s;
 
 -- name: save_segment(id, name, conditions, who, now)
 -- The list counts each segment, so there are at most 50.
-WITH saved AS (
+WITH checked AS (
+	SELECT CASE
+		WHEN (SELECT count(*) FROM crm.segment WHERE id <> @id::text) >= 50 THEN 'too_many_segments'
+		ELSE crm.segment_obstacle(@conditions::jsonb)
+	END AS obstacle
+),
+saved AS (
 	INSERT INTO crm.segment AS s (id, name, conditions, saved_by)
 	SELECT @id::text, @name::text, @conditions::jsonb, @who::text
-	WHERE (SELECT count(*) FROM crm.segment WHERE id <> @id::text) < 50
+	FROM checked
+	WHERE obstacle IS NULL
 	ON CONFLICT (id) DO UPDATE
 	SET name = excluded.name, conditions = excluded.conditions, saved_by = excluded.saved_by, saved_at = now()
 	RETURNING crm.segment_json(s, book.day_of(@now::timestamptz)) AS answer
 )
-SELECT (SELECT answer FROM saved), CASE WHEN NOT EXISTS (SELECT FROM saved) THEN 'too_many_segments' END;
+SELECT (SELECT answer FROM saved), obstacle FROM checked;
 
 -- name: remove_segment(id)
 DELETE FROM crm.segment WHERE id = @id::text RETURNING json_build_object('id', id);

@@ -208,6 +208,8 @@ class Approval(HqCase):
                 ({"channels": ["sms", "fax"]}, ("bad_value", "campaign.channels[1]")),
                 ({"reward": None, "template": None, "channels": None}, ("missing_field", "campaign.template")),
                 ({"reward": {"coupon": "none"}}, ("unknown_rule", None)),
+                ({"segment": {"tier": ["gld"]}}, ("no_such_tier", None)),
+                ({"segment": {"store": ["0109"]}}, ("no_such_store", None)),
                 ({"template": "none"}, ("no_such_template", None)),
                 ({"channels": ["wechat"]}, ("template_lacks_channel", None)),
                 (service, ("campaign_needs_marketing", None)),

@@ -28,6 +28,7 @@ from statistics_case import wait_followed
 from tier_rules import publish
 
 RULES = {"name": "campaigns", "account_types": [{"name": "default", "idle_days": 2000, "offline_keep": 100000}],
+         "tiers": [{"name": "gold"}],
          "promotions": [{"id": name, "group": "coupon", "type": "fixed", "value": 1000, "issue": {"days": 30, **more}}
                         for name, more in (("ten", {}), ("scarce", {"limit": 1}))]}
 FAULTS = (("crm", "crm.campaign_before_enrolment:1"), ("crm", "crm.campaign_after_commit:1"),
@@ -422,6 +423,11 @@ class Campaigns(Cards, IncarnationsCase):
 
         self.assertEqual(self.messages(self.settled(campaign)), {("sent", None): 1, ("skipped", "left_segment"): 1})
         self.assertEqual((during, len(self.sms(stays))), ([], 1))
+
+    def test_a_segment_may_name_a_tier_of_the_rules_that_nobody_has_yet(self):
+        counted = self.at_hq("POST", "crm/segment-counts", {"conditions": {"tier": ["gold"]}})
+
+        self.assertEqual(counted["member_count"], 0)
 
     def test_forgetting_a_member_deletes_enrolments_and_follow_ups(self):
         (member,) = self.members()

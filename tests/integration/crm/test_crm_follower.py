@@ -236,6 +236,9 @@ class Members(Following, IncarnationsCase):
         card, account = self.new_member(self.host)
         self.sell(self.other, card, 700)
         self.tag(account, add=["chosen"])
+        self.chain.sql("INSERT INTO crm.member (account, home_store, opened_on, tier)"  # the rules have no tiers
+                       " VALUES (gen_random_uuid(), '0101', current_date, 'gold')")
+        self.addCleanup(self.chain.sql, "DELETE FROM crm.member WHERE tier = 'gold'")
         is_big = self.member(account)["is_big"]
         points = self.balance(account)[2]
         conditions = {
@@ -268,6 +271,16 @@ class Members(Following, IncarnationsCase):
             with self.subTest(conditions):
                 self.assertEqual(self.count(code, **conditions)["error"]["param"], f"conditions.{param}")
                 self.at_hq("POST", "crm/segments", {"id": "wrong", "conditions": conditions}, code)
+
+    def test_an_unknown_tier_or_store_is_refused_by_its_name(self):
+        for field, known, unknown in (("tier", "", "gld 1"), ("store", "0101", "0109")):
+            conditions, code = {field: [known, unknown]}, f"no_such_{field}"
+
+            errors = [self.count(code, **conditions)["error"],
+                      self.at_hq("POST", "crm/segments", {"id": "wrong", "conditions": conditions}, code)["error"]]
+
+            self.assertEqual([error["message"]["en"].split(":")[0] for error in errors], [unknown] * 2)
+        self.assertEqual(self.chain.sql("SELECT 1 FROM crm.segment WHERE id = 'wrong'"), [])
 
     def test_a_saved_segment_is_counted_when_it_is_listed(self):
         card, account = self.new_member(self.host)
