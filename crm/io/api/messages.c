@@ -9,6 +9,7 @@
 #include "crm/io/api/routes.h"
 #include "crm/io/clock.h"
 #include "crm/io/messages/channels.h"
+#include "crm/io/messages/recipient.h"
 #include "crm/io/messages/send_records.h"
 #include "crm/io/messages/sender.h"
 #include "crm/io/messages/template.h"
@@ -174,6 +175,10 @@ void api_record_opt_out(struct crmd *d, struct http_request *req, const struct h
 	(void)d, (void)m;
 	api_open_body(req, &b);
 	member_read_phone(&b.top, phone);
+	if (phone[0] != '\0' && !recipient_is_whole_phone(phone))
+		body_fail(
+			&b.top, "phone", CODE_BAD_VALUE,
+			"must be a mobile number of 11 digits, or have its area code or country code");
 	email = member_read_email(&b.top);
 	with_service = body_bool(&b.top, "service", BODY_OPTIONAL, false);
 	if ((phone[0] != '\0') == (email != NULL))

@@ -23,6 +23,20 @@ static bool is_mainland_mobile(const char *phone)
 	return strlen(phone) == 11 && phone[0] == '1' && phone[1] >= '3';
 }
 
+bool recipient_is_whole_phone(const char *phone)
+{
+	size_t n = strlen(phone);
+
+	if (phone[0] ==
+	    '+') /* E.164 has at most 15 digits; +86 stays only before what is no Chinese number */
+		return n >= 8 && n <= 16 && phone[1] != '0' && strncmp(phone, "+86", 3) != 0;
+	if (strncmp(phone, "010", 3) == 0 || strncmp(phone, "02", 2) == 0)
+		return n == 11;
+	if (phone[0] == '0') /* the other area codes have 4 digits, and 7 or 8 follow */
+		return phone[1] >= '3' && (n == 11 || n == 12);
+	return is_mainland_mobile(phone);
+}
+
 const char *recipient_address(const json_t *contact, const char *channel)
 {
 	for (size_t i = 0; i < N_ADDRESSES; i++) {

@@ -240,6 +240,14 @@ class Sending(MessageCase):
                          [[OPTED_OUT], [OPTED_OUT], [SENT]])
         self.assertEqual(self.call("POST", "/v1/crm/opt-outs", {})[1]["error"]["code"], "missing_field")
 
+    def test_an_opt_out_needs_a_whole_number(self):
+        wrong = ("1380013567", "138001356789", "+86 1380013567", "+86 13800", "12800135678", "88886666", "010 8888 666")
+        whole = ("021 5555 0100", "0571 555 0100", "+852 5555 0100")
+
+        statuses = [self.call("POST", "/v1/crm/opt-outs", {"phone": phone})[0] for phone in wrong + whole]
+
+        self.assertEqual(statuses, [400] * len(wrong) + [200] * len(whole))
+
     def test_a_required_message_reaches_the_previous_number(self):
         member, unchanged = self.member(wechat="o-4"), self.member()
         self.edit(member, phone="13700000001")
