@@ -1,2 +1,2 @@
--- schema: 3c1314b673a8a9ec6332e683a8f7f627f5fa7a51dba36fc5a73f7bf92cb1b064
+-- schema: 1ee38bd6d2317d55dfe6fc3f99e19077300e632c8f2e0496814c34229356c54d
 -- Only functions change: trib-crm checks segments, notes and test messages more strictly.

@@ -26,7 +26,8 @@ LANGUAGE sql STABLE
 CREATE OR REPLACE FUNCTION crm.is_year_wrong(at timestamptz) RETURNS boolean LANGUAGE sql STABLE
 	RETURN at NOT BETWEEN now() - interval '10 months' AND now() + interval '10 months' OR crm.has_clock_jumped();
 
--- Returns why values do not fit a template's parameters, or null. The sender supplies a missing `name`.
+-- Returns why values do not fit a template's parameters, as a code, a blank and the parameter's name; or null. The
+-- sender supplies a missing `name`.
 CREATE OR REPLACE FUNCTION crm.parameter_obstacle(definition jsonb, given jsonb)
 RETURNS text
 LANGUAGE plpgsql IMMUTABLE AS $$
@@ -37,7 +38,7 @@ BEGIN
 			WHEN given->>key ~ '[\u0001-\u001f\u007f-\u009f]' THEN 'bad_parameter'
 			WHEN given->>key ~* '://|[a-z0-9]\.[a-z]{2}' THEN 'link_parameter'
 			WHEN char_length(given->>key) > value::integer THEN 'long_parameter'
-		END)
+		END || ' ' || key)
 		FROM jsonb_each(definition->'parameters')
 	);
 END
@@ -207,7 +208,7 @@ BEGIN
 				AND o.campaign IS NOT DISTINCT FROM m.campaign
 				AND (m.class = 'marketing' OR o.parameters IS NOT DISTINCT FROM m.parameters)
 		) THEN 'duplicate'
-		ELSE crm.parameter_obstacle(t.definition, m.parameters)
+		ELSE split_part(crm.parameter_obstacle(t.definition, m.parameters), ' ', 1)
 	END;
 END
 $$;
@@ -367,6 +368,8 @@ BEGIN
 	error := CASE
 		WHEN t.id IS NULL THEN 'no_such_template'
 		WHEN NOT t.definition ? its_channel THEN 'template_lacks_channel'
+		WHEN NOT EXISTS (SELECT FROM book.member_figures(ARRAY[book.remaining_account(of_account)]))
+			THEN 'no_such_account'
 		WHEN (
 			SELECT count(*) FROM crm.outbox WHERE tested_by = who AND created_at > at - interval '1 day'
 		) >= 20 THEN 'too_many_tests'

@@ -96,8 +96,9 @@ CREATE OR REPLACE FUNCTION crm.template_obstacle(terms jsonb) RETURNS text LANGU
 			t.class = 'service' AND terms->>'trigger' IN ('expiry', 'sale', 'top_up')
 				AND NOT terms ? 'reward' AND (terms->>'follow_up')::boolean IS NOT TRUE
 		) THEN 'campaign_needs_marketing'
-		WHEN EXISTS (
-			SELECT FROM jsonb_object_keys(t.definition->'parameters') name
+		ELSE coalesce((
+			SELECT 'campaign_lacks_parameter ' || min(name)
+			FROM jsonb_object_keys(t.definition->'parameters') name
 			WHERE CASE
 				WHEN name IN ('bonus', 'points') THEN terms->'reward' ? name
 				WHEN name IN ('last_day', 'month_day')
@@ -106,11 +107,10 @@ CREATE OR REPLACE FUNCTION crm.template_obstacle(terms jsonb) RETURNS text LANGU
 				WHEN name = 'years' THEN terms->>'trigger' = 'anniversary'
 				ELSE name = 'name'
 			END IS NOT TRUE
-		) THEN 'campaign_lacks_parameter'
-		ELSE nullif(crm.parameter_obstacle(t.definition, jsonb_build_object(
+		), crm.parameter_obstacle(t.definition, jsonb_build_object(
 			'name', '', 'bonus', coalesce(crm.yuan((terms#>>'{reward,bonus}')::bigint), ''),
 			'points', coalesce(terms#>>'{reward,points}', ''), 'amount', '', 'store', '', 'years', ''
-		) || crm.day_parameters('2030-12-31')), 'missing_parameter')
+		) || crm.day_parameters('2030-12-31')))
 	END
 	FROM (SELECT) one
 	LEFT JOIN crm.template t ON t.id = terms->>'template'

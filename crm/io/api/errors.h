@@ -49,15 +49,18 @@
 	X("no_such_template", 404, \
 	  "没有这个模板。tribctl crm templates 可列出全部模板。", \
 	  "There is no such template. tribctl crm templates lists them.") \
+	X("no_such_account", 404, \
+	  "没有找到这个账户。", \
+	  "There is no such account.") \
 	X("template_lacks_channel", 400, \
 	  "该模板没有这个渠道的内容。", \
 	  "The template has no part for this channel.") \
 	X("missing_parameter", 400, \
-	  "除 name 外，模板的每个参数都须提供取值。", \
-	  "Give a value for each parameter of the template, except name.") \
+	  "模板的这个参数须提供取值。", \
+	  "Give a value for this parameter of the template.") \
 	X("long_parameter", 400, \
-	  "参数超过了模板允许的字数。", \
-	  "A parameter has more characters than the template allows.") \
+	  "该参数超过了模板允许的字数。", \
+	  "This parameter has more characters than the template allows.") \
 	X("link_parameter", 400, \
 	  "参数不能是链接。", \
 	  "A parameter cannot be a link.") \
@@ -69,8 +72,8 @@
 	  "This campaign needs a marketing template. Only expiry, sale and top_up without a reward or follow-up may " \
 	  "use a service template.") \
 	X("campaign_lacks_parameter", 400, \
-	  "模板中有该活动无法提供的参数，请对照营销活动指南中的参数说明。", \
-	  "The template has a parameter that this campaign cannot supply. The guide to campaigns lists them.") \
+	  "该活动无法提供模板的这个参数，请对照营销活动指南中的参数说明。", \
+	  "The campaign cannot supply this parameter of the template. See the guide to campaigns.") \
 	X("too_many_tests", 409, \
 	  "每个用户 24 小时内最多发送 20 条测试消息。", \
 	  "A user may send 20 test messages in 24 hours.")

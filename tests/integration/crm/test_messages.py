@@ -345,9 +345,14 @@ class Sending(MessageCase):
         member = self.member()
         body = {"template": "offer", "account": member["account"], "channel": "sms", "parameters": {"bonus": "5"}}
         self.set_time(23)
-        for change, code in (({"template": "none"}, "no_such_template"), ({"parameters": {}}, "missing_parameter"),
-                             ({"channel": "wechat"}, "template_lacks_channel")):
-            self.assertEqual(self.call("POST", "/v1/crm/test-messages", {**body, **change})[1]["error"]["code"], code)
+        for change, expected in (({"template": "none"}, "404 no_such_template"),
+                                 ({"account": "a" * 26}, "404 no_such_account"),
+                                 ({"channel": "wechat"}, "400 template_lacks_channel"),
+                                 ({"parameters": {}}, "400 missing_parameter bonus: "),
+                                 ({"parameters": {"bonus": 1, "name": "long"}}, "400 long_parameter name: "),
+                                 ({"parameters": {"bonus": "t.cn"}}, "400 link_parameter bonus: ")):
+            status, answer = self.call("POST", "/v1/crm/test-messages", {**body, **change})
+            self.assertIn(expected, f"{status} {answer['error']['code']} {answer['error']['message']['en']}")
 
         self.chain.tribctl("crm", "send-test", "offer", member["account"], "--parameters", '{"bonus": 5}')
         statuses = [self.call("POST", "/v1/crm/test-messages", body)[0] for _ in range(20)]
