@@ -1,8 +1,11 @@
 #include "common/io/client/public_address.h"
 
+#include <arpa/inet.h>
 #include <netinet/in.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 /* The first 32 bits of a network's address, and the length of its prefix. A length of 0 ends a list. */
 struct network {
@@ -49,4 +52,22 @@ bool address_is_public(const struct sockaddr *address)
 		return !is_in(special_ipv4, &v4->sin_addr);
 	return address->sa_family == AF_INET6 && is_in(global_ipv6, &v6->sin6_addr) &&
 	       !is_in(special_ipv6, &v6->sin6_addr);
+}
+
+bool host_is_private(const char *host)
+{
+	struct sockaddr_in v4 = { .sin_family = AF_INET };
+	struct sockaddr_in6 v6 = { .sin6_family = AF_INET6 };
+	char text[INET6_ADDRSTRLEN];
+	const char *label = host;
+
+	if (inet_aton(host, &v4.sin_addr) != 0)
+		return !address_is_public((const void *)&v4);
+	if (sscanf(host, "[%45[^]]", text) == 1 && inet_pton(AF_INET6, text, &v6.sin6_addr) == 1)
+		return !address_is_public((const void *)&v6);
+	for (const char *c = host; *c != '\0'; c++) {
+		if (c[0] == '.' && c[1] != '\0')
+			label = c + 1;
+	}
+	return strcasecmp(label, "localhost") == 0 || strcasecmp(label, "localhost.") == 0;
 }

@@ -10,4 +10,8 @@
  * are among these: 169.254.169.254 and 100.100.100.200. */
 bool address_is_public(const struct sockaddr *address);
 
+/* Whether the host of a URL is `localhost`, a name below it, or an address that is not public. An IPv6 address has its
+ * brackets. This resolves no name, so it does not replace the check of each connection. */
+bool host_is_private(const char *host);
+
 #endif

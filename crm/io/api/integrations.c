@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/core/ledger/kinds.h"
+#include "common/io/client/public_address.h"
 #include "common/io/http/crm_headers.h"
 #include "common/io/rules/rule_file.h"
 #include "crm/io/api/routes.h"
@@ -174,23 +175,30 @@ static bool has_part(CURLU *url, CURLUPart part, const char *value)
 	return has;
 }
 
-/* The address is checked at each delivery (HC3). */
+/* What a name resolves to is checked at each delivery (HC3). */
 static const char *read_url(const struct crmd *d, struct body_scope *s)
 {
 	const char *text =
 		body_text(s, "url", BODY_REQUIRED, &(struct body_text){ 1, 500, BODY_PRINTABLE });
-	bool may_be_plain = config_bool(d->config, "crm", "private_webhooks");
+	bool may_be_private = config_bool(d->config, "crm", "private_webhooks");
 	CURLU *url = curl_url();
+	char *host = NULL;
 
 	if (text != NULL && (curl_url_set(url, CURLUPART_URL, text, 0) != CURLUE_OK ||
 			     !(has_part(url, CURLUPART_SCHEME, "https") ||
-			       (may_be_plain && has_part(url, CURLUPART_SCHEME, "http")))))
+			       (may_be_private && has_part(url, CURLUPART_SCHEME, "http")))))
 		body_fail(s, "url", CODE_BAD_VALUE,
 			  "must be an address that begins with https://; "
 			  "http:// needs private_webhooks = yes in crm.conf");
 	else if (text != NULL && has_part(url, CURLUPART_USER, NULL))
 		body_fail(s, "url", CODE_BAD_VALUE,
 			  "must not have a user or a password; verify the signature instead");
+	else if (!may_be_private && curl_url_get(url, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
+		 host_is_private(host))
+		body_fail(s, "url", CODE_BAD_VALUE,
+			  "must be on the public internet; "
+			  "a private address needs private_webhooks = yes in crm.conf");
+	curl_free(host);
 	curl_url_cleanup(url);
 	return text;
 }

@@ -157,7 +157,7 @@ class CrmActions(RolesCase):
         self.begin("/integrations?webhook=erp", "Add a webhook")
         self.send(name="erp", url="ftp://erp.example")
         self.page.see(self.words("Address")[0], ".change-form [role=alert]")
-        self.save(url="https://127.0.0.1/", types="member.forgotten")
+        self.save(url="https://erp.example/", types="member.forgotten")
         first = self.take_secret()
         self.page.see(self.words("Nothing has been sent yet.")[0])
         self.click("Rotate")

@@ -229,7 +229,11 @@ class Integrations(HqCase):
 
         wait_until(lambda: self.shown(by_name)["last_error"] == "The address is not public")
         self.assertEqual(receiver.requests, [])
-        self.expect("bad_value", "boss", "POST crm/webhooks", {"name": "a", "url": receiver.url, "types": ["*"]})
+        for url in ("http://example.com", "https://127.0.0.1:8443", "https://10.1/", "https://0x7f000001",
+                    "https://[::1]/", "https://[::ffff:10.0.0.1]", "https://LocalHost./", "https://erp.localhost"):
+            self.expect("bad_value", "boss", "POST crm/webhooks", {"name": "a", "url": url, "types": ["*"]})
+        for url in ("https://localhost.example.com", "https://8.8.8.8", "https://[2400:3200::1]"):
+            self.endpoint(types="member.forgotten", url=url)  # no test of this class makes such an event
 
     def test_bad_input_is_refused(self):
         name = self.endpoint()[0]

@@ -17,7 +17,7 @@ ROLES = {"finance": "财务", "operations": "运营", "rule_author": "规则编�
          "regional_manager": "区域经理", "auditor": "审计", "admin": "管理员令牌"}
 WORDS = {"done": "可以", "proposes": "申请", "–": "–"}
 CONFIRMED = {"yes": True, **WHY}
-WEBHOOK = {"url": "https://127.0.0.1/", "types": ["member.forgotten"]}
+WEBHOOK = {"url": "https://erp.example/", "types": ["entry.granted"]}  # which is never an event
 ACTIONS = []
 OWN_CALLS = {"acceptInvitation", "signIn", "beginTotp", "confirmTotp", "renewToken"}  # of every role
 # Only trib-crm and the feed's readers make these calls. The tests in crm/ show that no user can.
