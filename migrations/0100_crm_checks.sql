@@ -1,2 +1,2 @@
--- schema: 1ee38bd6d2317d55dfe6fc3f99e19077300e632c8f2e0496814c34229356c54d
+-- schema: df7dbae4c9612c3ee3acbeef337e2c81e417b75e579086aeb35f79e7e0f9c6e7
 -- Only functions change: trib-crm checks segments, notes and test messages more strictly.

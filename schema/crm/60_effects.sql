@@ -117,7 +117,8 @@ CREATE OR REPLACE FUNCTION crm.template_obstacle(terms jsonb) RETURNS text LANGU
 $$;
 
 -- Returns what the approver sees of a campaign. The audience is today's segment, before the trigger and the members'
--- consents select from it.
+-- consents select from it. The two groups are those of its members whom the campaign may still enrol (CR11). An
+-- effect is not detectable if the return rate would have to rise above 100 %.
 --
 -- p is the share that would buy in 30 days without the campaign. It follows from each member's risk, since the
 -- model's chance of a visit in d days is proportional to 1 - q(d), with q as in crm.risk(). Without a model, it is the
@@ -127,7 +128,11 @@ SET work_mem = '64MB' AS $$
 DECLARE
 	segment jsonb := coalesce(terms->'segment', '{}');
 	control float8 := coalesce((terms->>'control_percent')::integer, 0) / 100.0;
+	its_id text := terms->>'id';
+	used bigint := coalesce((SELECT greatest(treated, rewards) FROM crm.campaign WHERE id = its_id), 0);
 	audience bigint;
+	free bigint;
+	effect float8;
 	p float8;
 	n1 bigint;
 	n0 bigint;
@@ -142,21 +147,29 @@ BEGIN
 		LEFT JOIN crm.model model ON true
 		CROSS JOIN LATERAL (SELECT model.r + m.visits - 1,
 			7 * model.alpha + greatest(today - m.first_visit, 0)) x(n, t)
+	),
+	members AS (
+		SELECT chosen.*
+		FROM chosen
+		JOIN book.members_among(ARRAY(SELECT account FROM chosen)) k(account) ON k.account = chosen.account
+	),
+	enrollable AS (
+		SELECT account FROM members
+		EXCEPT
+		SELECT account
+		FROM crm.enrolment e
+		WHERE campaign = its_id AND crm.is_recent(e, crm.repeat_days(terms), today)
 	)
-	SELECT count(*), avg(chance)
-	INTO audience, p
-	FROM chosen
-	JOIN book.members_among(ARRAY(SELECT account FROM chosen)) known(account) ON known.account = chosen.account;
+	SELECT count(*), (SELECT count(*) FROM enrollable), avg(chance) INTO audience, free, p FROM members;
 
 	p := CASE WHEN p > 0 AND p < 1 THEN p ELSE 0.5 END;
-	n1 := least(round(audience * (1 - control)), (terms->>'limit')::bigint);
-	n0 := least(round(n1 * control / (1 - control)), audience - n1);
+	n1 := greatest(least(round(free * (1 - control)), (terms->>'limit')::bigint - used), 0);
+	n0 := least(round(n1 * control / (1 - control)), free - n1);
+	effect := CASE WHEN n0 > 0 AND n1 > 0 THEN 2.8 * sqrt(p * (1 - p) * (1.0 / n1 + 1.0 / n0)) END;
 	RETURN jsonb_build_object(
 		'audience_count', audience, 'treated_count', n1, 'control_count', n0,
 		'return_percent', round(100 * p::numeric, 2),
-		'detectable_percent', CASE WHEN n0 > 0 AND n1 > 0 THEN
-			round((280 * sqrt(p * (1 - p) * (1.0 / n1 + 1.0 / n0)))::numeric, 2)
-		END,
+		'detectable_percent', CASE WHEN p + effect <= 1 THEN round(100 * effect::numeric, 2) END,
 		'template', (SELECT definition FROM crm.template WHERE id = terms->>'template')
 	);
 END

@@ -63,7 +63,7 @@ export const termFacts = (terms, template) => [
 ]
 
 function detectable({ detectable_percent: points, return_percent: share }) {
-  if (points == null) return t('没有对照组，无法衡量效果', 'None: without a control group, no effect can be shown')
+  if (points == null) return t('无法检出：没有对照组，或人数太少', 'None: no control group, or too few members')
   return t(
     `回店率变化 ${points} 个百分点（不做活动预计为 ${share}%）`,
     `${points} percentage points of the return rate (${share}% expected without the campaign)`,

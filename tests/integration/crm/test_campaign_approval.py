@@ -243,6 +243,23 @@ class Approval(HqCase):
             "audience_count": 2000, "treated_count": 900, "control_count": 100, "return_percent": 25,
             "detectable_percent": 12.78})
 
+    def test_a_preview_counts_only_who_may_still_be_enrolled_and_no_impossible_effect(self):
+        def preview(**changes):
+            shown = self.expect(200, "author", "POST campaigns", {"campaign": {**terms, **changes}, "dry_run": True})
+            return [shown["preview"][name] for name in ("audience_count", "treated_count", "detectable_percent")]
+
+        terms = {**self.running(), "segment": {"tags": ["again"]}}
+        self.add_members(30001, 30100, "again")
+
+        self.chain.sql(f"""
+            UPDATE crm.campaign SET treated = 90 WHERE id = '{terms['id']}';
+            INSERT INTO crm.enrolment (campaign, account, occurrence, state, hash, day)
+            SELECT '{terms['id']}', account, '', 'done', '', current_date - 50
+            FROM crm.member WHERE tags = '{{again}}' LIMIT 90""")
+
+        self.assertEqual([preview(), preview(limit=93), preview(repeat_days=30)],
+                         [[100, 9, None], [100, 3, None], [100, 90, 40.41]])
+
     # Groups
 
     @pytest.mark.slow(seconds=15)
