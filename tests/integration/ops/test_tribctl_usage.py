@@ -350,6 +350,17 @@ class Output(Tribctl):
         self.assertEqual(re.findall("[A-Za-z_]+", chinese), [])
         self.assertRegex(english, "chain_loss +HQ +region 12 +default +blocked_card_used")
 
+    def test_a_campaign_has_its_ranges_in_yuan_and_its_mail_in_one_line(self):
+        self.answers["GET", "/v1/proposals/7"] = (200, {
+            "campaign": {"id": "c", "segment": {"spend": {"min": 20000}, "balance": {"min": 5, "max": 100},
+                                                "risk": {"max": 0.5}}},
+            "preview": {"detectable_percent": None, "template": {"mail": {"text": "Hello!\nCome back."}}}})
+
+        out, _ = self.ask("proposal", "show", "7")
+
+        self.assertEqual([line.split("  ")[-1].strip() for line in out.splitlines()],
+                         ["c", "<= 0.5", ">= 200.00", "0.05 to 1.00", "no effect can be detected", "Hello! Come back."])
+
     def on_screen(self, columns, *args):
         main, side = pty.openpty()
         self.addCleanup(os.close, main)
