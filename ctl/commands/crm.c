@@ -35,12 +35,21 @@ static int crm_status(struct ctl *ctl, const struct args *args)
 
 #define TEMPLATE_MAX_BYTES 60000
 
+/* Other commands have these fields too, for a payment's channel and for a user's own words. */
+static void retitle_codes(const struct ctl *ctl, json_t *rows)
+{
+	answer_retitle_all(ctl, rows, "channel", "crm.channel");
+	answer_retitle_all(ctl, rows, "reason", "crm.reason");
+}
+
 static int crm_channels(struct ctl *ctl, const struct args *args)
 {
 	json_t *answer = NULL;
 	int r = client_ask(ctl, TARGET_HQ, "GET", "/v1/crm/channels", NULL, &answer);
 
 	(void)args;
+	retitle_codes(ctl, json_object_get(answer, "items"));
+	answer_retitle_all(ctl, json_object_get(answer, "items"), "state", "channel_state");
 	r = answer_finish(ctl, r, json_incref(answer));
 	if (ctl->format != FORMAT_JSON && answer_text(answer, "replies_url")[0] != '\0')
 		say(T("SMS replies arrive at %s", "上行短信的接收地址：%s"),
@@ -109,6 +118,7 @@ static int crm_messages(struct ctl *ctl, const struct args *args)
 		options_add_filter(path, filters[i], args_value(args, filters[i]));
 	options_add_filter(path, "cursor", args_value(args, "after"));
 	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
+	retitle_codes(ctl, json_object_get(answer, "items"));
 	r = answer_finish(ctl, r, json_incref(answer));
 	if (answer_text(answer, "next")[0] != '\0')
 		say(T("there are more; go on with --after %s", "还有更多，请用 --after %s 继续"),
@@ -242,6 +252,9 @@ static int crm_campaign(struct ctl *ctl, const struct args *args)
 	campaign_tidy(ctl, answer);
 	answer_retitle(ctl, answer, "id", "campaign");
 	answer_retitle(ctl, answer, "state", "campaign_state");
+	answer_retitle(ctl, answer, "reason", "crm.reason");
+	retitle_codes(ctl, json_object_get(answer, "refusals"));
+	retitle_codes(ctl, json_object_get(answer, "messages"));
 	answer_retitle_all(ctl, json_object_get(answer, "refusals"), "count", "member_count");
 	answer_retitle_all(ctl, json_object_get(answer, "messages"), "count", "member_count");
 	return answer_finish(ctl, r, answer);

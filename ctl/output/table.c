@@ -15,6 +15,18 @@
 #define BOLD "\033[1m"
 #define PLAIN "\033[0m"
 
+/* Whether a field is a short list of codes, which have words. */
+static bool has_codes(const char *field)
+{
+	static const char *const fields[] = { "rights", "channels", "campaign.channels",
+					      "campaign.expiring", "segment.stage" };
+
+	for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++)
+		if (strcmp(fields[i], field) == 0)
+			return true;
+	return false;
+}
+
 /* Names, such as an employee's rights, with commas between them; a new string, or NULL. */
 static char *names_text(const char *field, const json_t *names)
 {
@@ -45,7 +57,7 @@ static char *cell_text(const json_t *object, const char *field, const json_t *v,
 		return strdup(json_string_value(v));
 	if (for_humans && json_is_boolean(v) && text_lang() == LANG_ZH)
 		return strdup(json_is_true(v) ? "是" : "否");
-	if (for_humans && json_is_array(v) && strcmp(field, "rights") == 0)
+	if (for_humans && json_is_array(v) && has_codes(field))
 		return names_text(field, v);
 	if (json_is_null(v))
 		return strdup("");

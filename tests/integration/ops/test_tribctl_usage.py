@@ -350,6 +350,20 @@ class Output(Tribctl):
         self.assertEqual(re.findall("[A-Za-z_]+", chinese), [])
         self.assertRegex(english, "chain_loss +HQ +region 12 +default +blocked_card_used")
 
+    def test_chinese_tables_have_words_for_the_codes_of_trib_crm(self):
+        with open(os.path.join(TOP, "console/src/crm/words.js"), encoding="utf-8") as f:
+            reasons = re.findall(r"^  (\w+): \[", f.read().split("const reasonName")[1], re.M)
+        row = {"id": 1, "channel": "wechat", "class": "service", "state": "skipped", "created_at": "-", "ended_at": "-"}
+        for noun, verb, rows in (("crm", "messages", [{**row, "reason": reason} for reason in reasons]),
+                                 ("crm", "channels", [{"channel": "sms", "state": "off"}]),
+                                 ("crm", "templates", [{"channels": ["mail", "wechat"], "created_by": "(admin)"}]),
+                                 ("segment", "stages", [{"stage": "at_risk"}, {"stage": "new"}])):
+            self.answers["GET", f"/v1/crm/{verb}"] = (200, {"items": rows})
+
+            out, _ = self.ask(noun, verb, "--lang", "zh")
+
+            self.assertEqual(re.findall("[A-Za-z_]+|微信支付", out), [])
+
     def test_a_campaign_has_its_ranges_in_yuan_and_its_mail_in_one_line(self):
         self.answers["GET", "/v1/proposals/7"] = (200, {
             "campaign": {"id": "c", "segment": {"spend": {"min": 20000}, "balance": {"min": 5, "max": 100},
