@@ -34,7 +34,7 @@ const write = (account, reload) =>
       {
         name: 'due_on',
         label: () => t('下次回访日期（选填）', 'Due date (optional)'),
-        hint: () => t('填写后，该记录会列入待回访。', 'With a date, the note is an open follow-up.'),
+        hint: () => t('不能早于今天。填写后会列入待回访。', 'Today or later. It makes the note an open follow-up.'),
         type: 'date',
       },
     ],

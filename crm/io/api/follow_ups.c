@@ -4,6 +4,7 @@
 
 #include "common/core/ledger/entry.h"
 #include "common/io/date.h"
+#include "common/io/time_zone.h"
 #include "crm/io/api/routes.h"
 #include "crm/io/clock.h"
 #include "crm/io/note_key.h"
@@ -89,8 +90,8 @@ void api_add_note(struct crmd *d, struct http_request *req, const struct http_ma
 			 &(struct body_text){ 1, NOTE_MAX_BYTES, BODY_ANY });
 	due_on =
 		body_text(&b.top, "due_on", BODY_OPTIONAL, &(struct body_text){ 10, 10, BODY_ANY });
-	if (due_on != NULL && date_parse(due_on, &day) < 0)
-		body_fail(&b.top, "due_on", CODE_BAD_VALUE, "must be a date such as 2027-01-31");
+	if (due_on != NULL && (date_parse(due_on, &day) < 0 || day < time_zone_day(crm_wall_ms())))
+		body_fail(&b.top, "due_on", CODE_BAD_VALUE, "must be a date, today or later");
 	if (api_check_body(req, &b) && api_check_account(req, m->arg[0], account)) {
 		note_encrypt(text, hex);
 		db_query(d->reader, add_note_sql, 5,

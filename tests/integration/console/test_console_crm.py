@@ -183,7 +183,8 @@ class CrmActions(RolesCase):
         account, _ = self.member()
 
         self.begin(f"/cards?account={account}", "Add a note")
-        self.save(text="<b>想换大杯</b>", due_on="2020-01-31")
+        self.save(text="<b>想换大杯</b>", due_on="2099-01-31")
+        self.chain.sql("UPDATE crm.follow_up SET due_on = '2020-01-31' WHERE due_on = '2099-01-31'")
         self.click("Edit tags")
         self.save(tags="茶友，vip")
         self.click("Edit", ".profile button")

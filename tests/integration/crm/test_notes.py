@@ -52,13 +52,13 @@ class Notes(Numbered, unittest.TestCase):
         account, file = self.member(), pathlib.Path(self.chain.dir, "note")
         file.write_text("call\nagain\n")
 
-        task = self.chain.tribctl("crm", "add-note", account, "--text-file", str(file), "--due", "2031-01-31")
+        task = self.chain.tribctl("crm", "add-note", account, "--text-file", str(file), "--due", "2099-01-31")
         self.write(account)
         before = self.open_ones(account), self.notes(account)
         closed = self.chain.tribctl("crm", "close-follow-up", str(task["id"]))
 
         self.assertEqual(set(closed), {"id", "closed_by"})
-        self.assertEqual(before, ([("call again", "2031-01-31", "0101")], ["call again", TEXT]))
+        self.assertEqual(before, ([("call again", "2099-01-31", "0101")], ["call again", TEXT]))
         self.assertEqual(self.open_ones(account), [])
         self.assertEqual([item["note"] for item in self.chain.tribctl("crm", "notes", account)],
                          [TEXT, "call again"])
@@ -67,7 +67,7 @@ class Notes(Numbered, unittest.TestCase):
         account = self.member()
         self.chain.sql("INSERT INTO crm.follow_up (account, store, opened_on, campaign)"
                        f" VALUES (trib.parse_account('{account}'), '0101', '2020-01-01', 'winback')")
-        self.write(account, due_on="2031-01-31")
+        self.write(account, due_on="2099-01-31")
 
         lists = [[note for note, _, _ in self.open_ones(account, *options)] for options in ([], ["--notes"])]
 
@@ -75,7 +75,7 @@ class Notes(Numbered, unittest.TestCase):
         self.call("crm/follow-ups?only=x", status=400)
 
     def test_neither_a_dump_nor_a_log_nor_a_data_folder_has_the_text(self):
-        task = self.write(self.member(), due_on="2031-01-31")
+        task = self.write(self.member(), due_on="2099-01-31")
         self.call(f"crm/follow-ups/{task['id']}/close", {})
 
         dump = self.chain.dump().encode()
@@ -155,9 +155,10 @@ class Notes(Numbered, unittest.TestCase):
         self.write(account, "字" * 500)
 
         errors = [self.call(f"crm/accounts/{account}/notes", body, 400)["error"]["param"] for body in (
-            {}, {"text": ""}, {"text": "字" * 500 + "a"}, {"text": "a", "due_on": "2031-02-30"}, {"text": "a", "x": 1})]
+            {}, {"text": ""}, {"text": "字" * 500 + "a"}, {"text": "a", "due_on": "2099-02-30"}, {"text": "a", "x": 1},
+            {"text": "a", "due_on": "2020-01-31"})]
 
-        self.assertEqual(errors, ["text", "text", "text", "due_on", "x"])
+        self.assertEqual(errors, ["text", "text", "text", "due_on", "x", "due_on"])
         self.call(f"crm/accounts/{'a' * 26}/notes", {"text": "a"}, 404)
         self.assertEqual(self.notes(account), ["字" * 500])
 
