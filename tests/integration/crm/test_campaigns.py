@@ -416,7 +416,10 @@ class Campaigns(Cards, IncarnationsCase):
         self.hq(f"campaigns/{campaign}/pause")
         self.wait_progress(campaign, lambda now: self.messages(now) == {("queued", "campaign_paused"): 2})
         self.set_tag([leaves], "")
+        self.chain.sql("UPDATE crm.outbox SET due_at = created_at, reason = 'unreachable'"  # as after an attempt
+                       f" WHERE campaign = '{campaign}' AND account = '{as_uuid(stays.account)}'")
         self.go_on(0)
+        self.wait_progress(campaign, lambda now: self.messages(now) == {("queued", "campaign_paused"): 2})
         self.settled(self.start("dormant", segment={"tags": ["nobody"]}))
         during = self.sms(stays)
         self.hq(f"campaigns/{campaign}/resume", 202)
