@@ -25,6 +25,7 @@ ACTIONS = {
     "add_and_test_template": Action(RULES, "POST crm/templates, POST crm/test-messages"),
     "record_opt_out": Action(CARDS, "POST crm/opt-outs"),
     "run_campaign": Action(RULES, "POST campaigns, POST campaigns/*/pause, POST campaigns/*/resume"),
+    "finish_enrolment": Action("operations", "POST crm/enroll"),
 }
 CONSENT = {"text": "Offers", "given_on": "2020-01-01"}
 
@@ -152,6 +153,16 @@ class CrmActions(RolesCase):
         self.page.move("/campaigns?example=winback")
 
         self.page.see("still being read", "[role=status]")
+
+    def finish_enrolment(self):
+        """No page proposes this. The running trib-crm keeps its token, because nobody uses the code."""
+        proposal = self.ask(self.user, "POST crm/enroll", {"reason": "a new machine"})[1]
+        self.call(f"POST proposals/{proposal['id']}/approve", {})
+
+        self.begin("/approvals?state=decided", "Finish")
+        self.click("Submit")
+
+        self.assertIn("trib-crm enroll", self.take_secret())
 
     def keep_integrations(self):
         self.begin("/integrations?webhook=erp", "Add a webhook")
