@@ -19,6 +19,8 @@ static const struct config_key keys[] = {
 	  "where HQ listens on this machine: its http_listen" },
 	{ "crm", "http_listen", CONFIG_ENDPOINT, CRM_HTTP_LISTEN, false, 0, 0,
 	  "where HQ forwards users' calls; loopback only, and the same as crm in hq.conf" },
+	{ "crm", "online", CONFIG_ENDPOINT, NULL, false, 0, 0,
+	  "the http_listen of the store ONLINE, on this machine; the lane's token is in online.token" },
 	{ "crm", "webhook_timeout_ms", CONFIG_INT, "15000", false, 100, 600000,
 	  "how long a webhook endpoint may take to answer" },
 	{ "crm", "private_webhooks", CONFIG_BOOL, "no", false, 0, 0,
@@ -94,6 +96,8 @@ static int read_config(const char *path, struct config **ret)
 		r = config_plain_listen(c, "crm", "http_listen", NULL, &at, err);
 	if (r == 0)
 		r = config_plain_listen(c, "crm", "hq", NULL, &at, err);
+	if (r == 0 && config_has(c, "crm", "online"))
+		r = config_plain_listen(c, "crm", "online", NULL, &at, err);
 	if (r == 0)
 		r = channels_check(c, err);
 	if (r == 0) {

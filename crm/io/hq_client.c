@@ -40,7 +40,7 @@ const char *hq_client_why(const struct http_result *r, char *ret, size_t cap)
 	const char *message;
 
 	if (json_unpack(answer, "{s:{s:{s:s}}}", "error", "message", "en", &message) != 0)
-		message = r->outcome == HTTP_ANSWERED ? "The answer is not HQ's" : r->error;
+		message = r->outcome == HTTP_ANSWERED ? "Another program has answered" : r->error;
 	snprintf(ret, cap, "%s", message);
 	json_decref(answer);
 	return ret;

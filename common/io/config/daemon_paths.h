@@ -26,6 +26,7 @@
 #define CONTACT_KEY_FILE "contacts.key" /* trib-crm's: the key of its contacts' hashes */
 #define NOTE_KEY_FILE "note.key" /* trib-crm's: it encrypts users' notes */
 #define HQ_TOKEN_FILE "hq.token" /* trib-crm's: its token at HQ, and the key of HQ's calls to it */
+#define ONLINE_TOKEN_FILE "online.token" /* trib-crm's: the token of its lane at the store ONLINE */
 #define WEBHOOK_KEY_FILE "webhook.key" /* trib-crm's: the secrets of webhooks are derived from it */
 #define SPOOL_FILE "spool.db" /* a relay's */
 #define DIRECTORY_FILE "directory" /* of a relay: it has verifiers of passwords */

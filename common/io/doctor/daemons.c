@@ -32,6 +32,7 @@ const struct daemon_facts daemon_crm = {
 		     { NOTE_KEY_FILE, false },
 		     { WEBHOOK_KEY_FILE, false },
 		     { CONTACT_KEY_FILE, true },
+		     { ONLINE_TOKEN_FILE, true },
 		     { "sms.key", true },
 		     { "mail.key", true },
 		     { "wechat.key", true } },
