@@ -55,6 +55,7 @@ enum caller_kind {
 	BY_TILL = 1 << 1,
 	BY_COUNTER = 1 << 2, /* with or without an employee */
 	BY_EMPLOYEE = 1 << 3,
+	BY_ONLINE = 1 << 4,
 };
 
 /* For each `enum who`, the callers that may make the call, and the right that an employee needs. */
@@ -63,16 +64,17 @@ static const struct {
 } admitted[] = {
 	[WHO_ANY] = { BY_ADMIN | BY_TILL | BY_COUNTER, 0 },
 	[WHO_LANE] = { BY_TILL | BY_EMPLOYEE, STAFF_SELL },
+	[WHO_OPENER] = { BY_TILL | BY_EMPLOYEE | BY_ONLINE, STAFF_SELL },
 	[WHO_TOP_UP] = { BY_TILL | BY_EMPLOYEE, STAFF_TOP_UP },
 	[WHO_REFUND] = { BY_TILL | BY_EMPLOYEE, STAFF_REFUND },
 	[WHO_STOCK] = { BY_TILL | BY_EMPLOYEE, STAFF_STOCK },
 	[WHO_CANCEL] = { BY_TILL | BY_EMPLOYEE, 0 },
-	[WHO_CLOSE] = { BY_TILL | BY_EMPLOYEE, STAFF_MANAGE },
+	[WHO_CLOSE] = { BY_TILL | BY_EMPLOYEE | BY_ONLINE, STAFF_MANAGE },
 	[WHO_MANAGER] = { BY_TILL | BY_EMPLOYEE, STAFF_MANAGE },
 	[WHO_ADMIN] = { BY_ADMIN, 0 },
 	[WHO_PAIRER] = { BY_ADMIN | BY_EMPLOYEE, STAFF_MANAGE },
 	[WHO_READER] = { BY_ADMIN | BY_TILL | BY_EMPLOYEE, 0 },
-	[WHO_PAIRED] = { BY_ADMIN | BY_TILL | BY_COUNTER, 0 },
+	[WHO_PAIRED] = { BY_ADMIN | BY_TILL | BY_COUNTER | BY_ONLINE, 0 },
 	[WHO_COUNTER] = { BY_COUNTER, 0 },
 	[WHO_EMPLOYEE] = { BY_EMPLOYEE, 0 },
 	[WHO_TOTALS] = { BY_EMPLOYEE, STAFF_MANAGE },
@@ -86,6 +88,8 @@ static bool may_call(const struct route *r, bool has_token, const struct caller 
 		return r->who == WHO_ANY;
 	if (who->is_counter)
 		return (callers & (BY_COUNTER | BY_EMPLOYEE)) != 0;
+	if (who->is_for_online)
+		return (callers & BY_ONLINE) != 0;
 	return (callers & (who->is_admin ? BY_ADMIN : BY_TILL)) != 0;
 }
 

@@ -105,6 +105,8 @@ static const struct {
 	{ "coupon.every", "month", "每月" },
 	{ "coupon.result", "issued", "已发放" },
 	{ "coupon.result", "replayed", "此前已发放" },
+	{ "for", "counter", "收银端" },
+	{ "for", "online", "线上商城" },
 	{ "till", "list", "订单清单" },
 	{ "till", "totals", "合计" },
 	{ "till", "nothing", "未提供" },

@@ -58,6 +58,7 @@ static void add_lane(void *ctx, const struct journal_lane *kept,
 	lane->has_daily_numbers = kept->has_daily_numbers;
 	lane->has_chain_prices = kept->has_chain_prices;
 	lane->is_counter = kept->is_counter;
+	lane->is_for_online = kept->is_for_online;
 	if (memcmp(lane->token_hash, token_hash, JOURNAL_HASH_BYTES) != 0) /* another browser */
 		lane->session.staff[0] = '\0';
 	memcpy(lane->token_hash, token_hash, JOURNAL_HASH_BYTES);
@@ -130,6 +131,7 @@ bool lanes_find(const struct lanes *l, const char *token, struct caller *ret)
 				.has_daily_numbers = l->list[i].has_daily_numbers,
 				.has_chain_prices = l->list[i].has_chain_prices,
 				.is_counter = l->list[i].is_counter,
+				.is_for_online = l->list[i].is_for_online,
 			};
 			found = true;
 		}

@@ -4,7 +4,8 @@
  * is in a file. After each change of a token, the agent reads the lanes from the journal again. So
  * the change applies to the next request on any listener.
  *
- * A counter's lane sends its token in a cookie, and only there: see counter.h. */
+ * A counter's lane sends its token in a cookie, and only there: see counter.h. A lane for `online` is trib-crm's, and
+ * may make only the calls that routes.c admits it to (CR1). */
 #ifndef TRIB_STORE_LANES_H
 #define TRIB_STORE_LANES_H
 
@@ -37,8 +38,8 @@ struct lane_session {
 
 struct lane {
 	uint32_t number;
-	bool is_manager, has_daily_numbers, has_chain_prices,
-		is_counter; /* as in struct journal_lane */
+	bool is_manager, has_daily_numbers, has_chain_prices, is_counter,
+		is_for_online; /* as in struct journal_lane */
 	struct lane_session session;
 	uint64_t drawer_seq; /* of the last entry for which the cash drawer has opened (PT4) */
 	uint64_t drawer_count; /* the last count for which it has opened */
@@ -63,8 +64,8 @@ struct caller {
 	bool is_admin;
 	uint32_t lane; /* where not the administrator */
 	size_t index; /* of the lane in the table */
-	bool is_manager, has_daily_numbers, has_chain_prices,
-		is_counter; /* as in struct journal_lane */
+	bool is_manager, has_daily_numbers, has_chain_prices, is_counter,
+		is_for_online; /* as in struct journal_lane */
 	char session_key[LANE_KEY_DIGITS + 1]; /* as a counter's cookie has it */
 	/* counter_admit() sets the rest, and is_manager, for a counter's lane. */
 	char staff[STAFF_NO_MAX + 1], approver[STAFF_NO_MAX + 1]; /* "": there is none */

@@ -76,6 +76,11 @@ static const struct message of_claims = {
 	"or at another till. Coupons that members have still work."
 };
 
+static const struct message of_openings = {
+	"线上注册的会员过多，请稍后再试。",
+	"Too many members have registered online. Try again later."
+};
+
 static void answer_refusal(struct store *s, struct http_request *http, uint64_t wait_ms,
 			   const struct message *m)
 {
@@ -125,7 +130,10 @@ bool misses_refuse_command(struct store *s, struct http_request *http,
 	const char *other = c->verb == AGENT_VERB_CHANGE_CARD ? c->card.other_card_no : NULL;
 	bool is_claim = c->verb == AGENT_VERB_CHANGE_CARD && c->card.coupon_code != NULL;
 
-	if (c->verb == AGENT_VERB_OPEN_CARD || wait_ms_of(s, c->lane) == 0)
+	if (c->verb == AGENT_VERB_OPEN_CARD)
+		return command_reader_of(c)->call.who.is_for_online &&
+		       refuse(s, http, c->lane, &of_openings);
+	if (wait_ms_of(s, c->lane) == 0)
 		return false;
 	return (is_claim || is_unknown(s, c->card_no) || is_unknown(s, other)) &&
 	       refuse(s, http, c->lane, is_claim ? &of_claims : &of_cards);

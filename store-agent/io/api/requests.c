@@ -261,6 +261,8 @@ void requests_append(struct store *s, const struct agent_append *x)
 	keep_answer(q, w->data, w->len);
 	if (x->is_new_account)
 		keep_account(q, x->account->id);
+	if (x->is_new_account && command_reader_of(x->command)->call.who.is_for_online)
+		misses_count(s, x->command->lane);
 	q->status = x->keeps == AGENT_KEEPS_CANCEL ? 200 : 201;
 	q->seq = x->at.seq;
 	keep_date(q, x->command, &date);

@@ -174,20 +174,22 @@ int64_t call_query_int(struct call *call, const char *name, int64_t min, int64_t
 		       int64_t fallback);
 void call_query_refuse(struct call *call, const char *name, int64_t min, int64_t max);
 
-/* Who may make a call. What a counter's lane needs is after the semicolon. */
+/* Who may make a call. What a counter's lane needs is after the semicolon. "Lane" includes a lane for `online` only
+ * where the comment says so. */
 enum who {
 	WHO_ANY,
 	WHO_LANE, /* any lane; the right `sell` */
+	WHO_OPENER, /* any lane, also for `online`; `sell` */
 	WHO_TOP_UP, /* any lane; `top_up` */
 	WHO_REFUND, /* any lane; `refund` */
 	WHO_STOCK, /* any lane; `stock` */
 	WHO_CANCEL, /* any lane; an employee, whose rights the handler or the core judges */
-	WHO_CLOSE, /* any lane; `manage` */
+	WHO_CLOSE, /* any lane, also for `online`; `manage` */
 	WHO_MANAGER, /* a manager's lane; `manage` */
 	WHO_ADMIN,
 	WHO_PAIRER, /* the administrator; `manage` */
 	WHO_READER, /* lane or administrator; an employee */
-	WHO_PAIRED, /* lane or administrator; nothing */
+	WHO_PAIRED, /* lane, also for `online`, or administrator; nothing */
 	WHO_COUNTER, /* only a counter's lane; nothing */
 	WHO_EMPLOYEE, /* only a counter's lane; an employee */
 	WHO_TOTALS, /* only a counter's lane; `manage` */
@@ -201,7 +203,7 @@ enum who {
 	X("POST", "/v1/refunds", WHO_REFUND, handle_refunds)                  \
 	X("POST", "/v1/refund-quotes", WHO_CANCEL, handle_refund_quotes)      \
 	X("POST", "/v1/quotes", WHO_LANE, handle_quotes)                      \
-	X("POST", "/v1/cards", WHO_LANE, handle_cards)                        \
+	X("POST", "/v1/cards", WHO_OPENER, handle_cards)                      \
 	X("POST", "/v1/cards/search", WHO_READER, handle_search)              \
 	X("POST", "/v1/cards/block", WHO_MANAGER, handle_card_block)          \
 	X("POST", "/v1/cards/unblock", WHO_MANAGER, handle_card_unblock)      \

@@ -377,6 +377,7 @@ struct journal_lane {
 	bool has_chain_prices; /* rules price its sales even if they have no lines */
 	bool has_daily_numbers; /* its order numbers start anew each business day */
 	bool is_counter; /* a browser, whose rights are those of its employee */
+	bool is_for_online; /* trib-crm at the store ONLINE; never with is_counter or is_manager */
 };
 
 void journal_each_lane(struct journal *j,

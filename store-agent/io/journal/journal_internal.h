@@ -540,4 +540,12 @@ bool journal_is_pin_erased(const void *message, size_t len);
 /* Give SQL the function without_pin(down message). Returns SQLite's code. */
 int journal_add_pin_function(sqlite3 *db);
 
+/* The column is_counter of `lane` and `pairing`. An older program takes a lane for `online` for a counter's, and so
+ * refuses its token. */
+enum journal_lane_use {
+	JOURNAL_FOR_TILL,
+	JOURNAL_FOR_COUNTER,
+	JOURNAL_FOR_ONLINE,
+};
+
 #endif

@@ -140,11 +140,14 @@ int64_t journal_get_int(struct journal *j, const char *name, int64_t fallback)
 
 void journal_lane_read(sqlite3_stmt *st, struct journal_lane *ret)
 {
+	int use = sqlite3_column_int(st, 6);
+
 	*ret = (struct journal_lane){ .number = (uint32_t)sqlite3_column_int64(st, 0),
 				      .is_manager = sqlite3_column_int(st, 2) != 0,
 				      .has_daily_numbers = sqlite3_column_int(st, 3) != 0,
 				      .has_chain_prices = sqlite3_column_int(st, 5) != 0,
-				      .is_counter = sqlite3_column_int(st, 6) != 0 };
+				      .is_counter = use == JOURNAL_FOR_COUNTER,
+				      .is_for_online = use == JOURNAL_FOR_ONLINE };
 	snprintf(ret->label, sizeof(ret->label), "%s", (const char *)sqlite3_column_text(st, 1));
 }
 

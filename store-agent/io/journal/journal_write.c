@@ -42,7 +42,10 @@ static void bind_lane(sqlite3_stmt *st, const struct journal_lane *lane)
 	journal_bind_int(st, 3, lane->is_manager);
 	journal_bind_int(st, 4, lane->has_daily_numbers);
 	journal_bind_int(st, 7, lane->has_chain_prices);
-	journal_bind_int(st, 8, lane->is_counter);
+	journal_bind_int(st, 8,
+			 lane->is_for_online ? JOURNAL_FOR_ONLINE :
+			 lane->is_counter    ? JOURNAL_FOR_COUNTER :
+					       JOURNAL_FOR_TILL);
 }
 
 int journal_put_lane(struct journal *j, const struct journal_lane *lane,

@@ -49,6 +49,20 @@ static void check_without_card(struct command_reader *r)
 			  "a member without card_no needs a phone number and a PIN");
 }
 
+/* CR1. With a number of its choice, trib-crm would know that number, and could open an existing account a second time.
+ * Another account type may have better prices. */
+static void check_online(struct command_reader *r)
+{
+	struct body_scope *top = &r->body.top;
+
+	if (r->command.card_no != NULL)
+		body_fail(top, "card_no", CODE_BAD_VALUE, "a lane for online may not choose it");
+	else if (r->command.open.account_type != NULL)
+		body_fail(top, "account_type", CODE_BAD_VALUE,
+			  "a lane for online may not choose it");
+	command_require_key(r);
+}
+
 /* The fingerprint goes into the entry, and from any hash there a forgotten phone number could be found
  * again. So it says only whether this is another member than the card has, which no true repeat is. */
 static void print_member(struct command_reader *r)
@@ -85,6 +99,8 @@ void handle_cards(struct call *call)
 	r->command.card_no = command_text(r, top, "card_no", need, &card_no);
 	r->command.open.account_type = body_text(top, "account_type", BODY_OPTIONAL, &type);
 	fingerprint_text(&r->print, NULL, "account_type", r->command.open.account_type, "default");
+	if (call->who.is_for_online)
+		check_online(r);
 	read_member(r);
 	command_pin(r);
 	if (r->command.card_no == NULL)

@@ -91,6 +91,10 @@ static void read_pos(struct command_reader *r)
 
 	if (!body_object(&r->body.top, "pos", BODY_OPTIONAL, &pos))
 		return;
+	/* CR1: the answer to figures that differ would list the orders of other lanes. */
+	if (r->call.who.is_for_online)
+		body_fail(&r->body.top, "pos", CODE_BAD_VALUE,
+			  "a lane for online reports no figures");
 	c->close.stored_value = command_int(r, &pos, "stored_value", BODY_OPTIONAL, -FIGURE_MAX,
 					    FIGURE_MAX, INT64_MIN);
 	c->close.has_stored_value = c->close.stored_value != INT64_MIN;

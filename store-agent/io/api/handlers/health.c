@@ -87,6 +87,8 @@ void handle_health(struct call *call)
 	writer_clear(w);
 	writer_raw(w, "{");
 	writer_key_string(w, "store", a->id.store);
+	if (call->who.is_for_online)
+		writer_key_string(w, "for", "online");
 	answer_put_uplink(s, w);
 	writer_key_string(w, "hq", hq_state(s));
 	put_unreachable(s, w);

@@ -12,6 +12,7 @@
 #include "store-agent/io/turn/store.h"
 
 #define REASON_MAX 200
+#define ONLINE_STORE "ONLINE"
 
 /* Roll back a write that failed, and answer with its error. */
 static void answer_failed(struct call *call, int r)
@@ -43,7 +44,12 @@ static const char *const number_words[] = { "unique", "daily", NULL };
 static const char *const price_words[] = { "till", "chain", NULL };
 
 /* What a lane is for. */
-static const char *const use_words[] = { "till", "counter", NULL };
+enum use {
+	USE_TILL,
+	USE_COUNTER,
+	USE_ONLINE,
+};
+static const char *const use_words[] = { "till", "counter", "online", NULL };
 
 static void keep_lane(void *ctx, const struct journal_lane *lane,
 		      const uint8_t token_hash[JOURNAL_HASH_BYTES])
@@ -55,13 +61,14 @@ static void keep_lane(void *ctx, const struct journal_lane *lane,
 		*ret = *lane;
 }
 
-/* Read "for", and refuse terms that a counter's lane cannot have. */
+/* Read "for", and refuse terms that such a lane cannot have. */
 static void read_use(struct call *call, struct body_scope *top, struct journal_lane *lane)
 {
 	const struct lane *old = lanes_get(&call->store->api->lanes, lane->number);
 	int use = body_word(top, "for", BODY_OPTIONAL, use_words);
 
-	lane->is_counter = use >= 0 ? use == 1 : lane->is_counter || call->who.is_counter;
+	lane->is_counter = use >= 0 ? use == USE_COUNTER : lane->is_counter || call->who.is_counter;
+	lane->is_for_online = use >= 0 ? use == USE_ONLINE : lane->is_for_online;
 	if (call->who.is_counter && (!lane->is_counter || (old != NULL && !old->is_counter)))
 		body_fail(top, "for", CODE_BAD_VALUE, "only the administrator pairs a till's lane");
 	else if (lane->is_counter && !call->store->api->counter.is_on)
@@ -71,6 +78,13 @@ static void read_use(struct call *call, struct body_scope *top, struct journal_l
 		body_fail(
 			top, "for", CODE_BAD_VALUE,
 			"a counter's lane is no manager's and has unique numbers: take another lane");
+	else if (lane->is_for_online && strcmp(call->store->agent->id.store, ONLINE_STORE) != 0)
+		body_fail(top, "for", CODE_BAD_VALUE,
+			  "only the store " ONLINE_STORE " has a lane for online");
+	else if (lane->is_for_online && (lane->is_manager || lane->has_daily_numbers))
+		body_fail(
+			top, "for", CODE_BAD_VALUE,
+			"a lane for online is no manager's and has unique numbers: take another lane");
 }
 
 /* Read which lane is to be paired, and what it may do. A lane that is paired already keeps what the
@@ -112,8 +126,8 @@ static void put_terms(struct json_writer *w, const struct journal_lane *lane)
 	writer_key_string(w, "numbers", number_words[lane->has_daily_numbers]);
 	writer_key_bool(w, "manager", lane->is_manager);
 	writer_key_string(w, "prices", price_words[lane->has_chain_prices]);
-	if (lane->is_counter)
-		writer_key_string(w, "for", use_words[1]);
+	if (lane->is_counter || lane->is_for_online)
+		writer_key_string(w, "for", use_words[lane->is_counter ? USE_COUNTER : USE_ONLINE]);
 }
 
 void handle_lanes_pair(struct call *call)
