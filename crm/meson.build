@@ -34,6 +34,7 @@ crm_sources = crm_providers + files(
   'io/messages/smtp.c',
   'io/messages/template.c',
   'io/note_key.c',
+  'io/online/day_closer.c',
   'io/online/till_client.c',
   'io/statistics/follower.c',
   'main.c',

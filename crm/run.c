@@ -24,6 +24,7 @@
 #include "crm/io/messages/send_records.h"
 #include "crm/io/messages/sender.h"
 #include "crm/io/note_key.h"
+#include "crm/io/online/day_closer.h"
 #include "crm/io/statistics/follower.h"
 
 #define PATH_BYTES 4200
@@ -44,6 +45,7 @@ static void on_ready(struct crmd *d)
 {
 	sender_wake(d);
 	campaigner_start(d);
+	day_closer_start(d);
 	follower_wake(d);
 	webhooks_wake(d);
 }

@@ -35,6 +35,23 @@ const struct finding_text finding_texts_crm[] = {
 	  "PostgreSQL 拒绝了它的语句，因此不再产生新事件，会员阶段也不再更新。",
 	  "Check PostgreSQL's disk and log, and run tribctl db migrate. trib-crm then catches up by itself.",
 	  "请检查 PostgreSQL 的磁盘和日志，并执行 tribctl db migrate。之后 trib-crm 会自行追上。" },
+	{ "crm_online_ok", "trib-crm can use the store ONLINE",
+	  "trib-crm 可正常使用线上商城（ONLINE）", NULL, NULL, NULL, NULL },
+	{ "crm_online_failing", "trib-crm cannot use the store ONLINE: {detail}",
+	  "trib-crm 无法使用线上商城（ONLINE）：{detail}",
+	  "Its agent is down or refuses calls, or online in crm.conf is not its http_listen. "
+	  "Nobody can register online, and its days are not closed.",
+	  "其门店程序未运行或拒绝请求，或 crm.conf 中的 online 与它的 http_listen 不一致。会员无法在线注册，该门店也无法日结。",
+	  "systemctl start trib-store; journalctl -u trib-store. Then compare the two settings.",
+	  "执行 systemctl start trib-store，并查看 journalctl -u trib-store，再核对这两项设置。" },
+	{ "crm_online_token", "trib-crm has no token of a lane for online",
+	  "trib-crm 没有有效的线上收银台令牌",
+	  "The token's file is missing or open to others, the lane was revoked or paired without --for online, "
+	  "or ONLINE has a new host.",
+	  "令牌文件不存在或权限过宽，收银台已被吊销或配对时未加 --for online，或 ONLINE 更换了主机。",
+	  "At the store ONLINE: tribctl lane pair --lane 2 --for online. "
+	  "Write the lane's token to {dir}/online.token, with mode 0600.",
+	  "对门店 ONLINE 执行 tribctl lane pair --lane 2 --for online，并把得到的令牌写入 {dir}/online.token（权限 0600）。" },
 	{ "crm_old_schema", "the database is older than trib-crm", "数据库表结构比 trib-crm 旧",
 	  "trib-crm was upgraded, and the database was not.", "trib-crm 已升级，但数据库尚未升级。",
 	  "tribctl db migrate", "执行 tribctl db migrate。" },

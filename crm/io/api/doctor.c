@@ -7,6 +7,7 @@
 #include "crm/io/instance.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/messages/sender.h"
+#include "crm/io/online/day_closer.h"
 #include "crm/io/statistics/follower.h"
 
 static void check_instance(json_t *f, const struct instance *i)
@@ -56,6 +57,21 @@ static void check_webhooks(json_t *f)
 			   webhooks_disabled());
 }
 
+static void check_online(json_t *f, const struct crmd *d)
+{
+	static const char *const codes[] = {
+		[ONLINE_OK] = "crm_online_ok",
+		[ONLINE_FAILING] = "crm_online_failing",
+		[ONLINE_WRONG_TOKEN] = "crm_online_token",
+	};
+	const struct online_status *s = day_closer_status();
+
+	if (s->state != ONLINE_UNKNOWN)
+		doctor_add(f, s->state == ONLINE_OK ? DOCTOR_OK : DOCTOR_PROBLEM, "crm",
+			   codes[s->state], "{s:o?, s:s}", "detail", json_string(s->detail), "dir",
+			   d->data_dir);
+}
+
 void api_examine(struct crmd *d, struct http_request *req, const struct http_match *m)
 {
 	json_t *f = json_array();
@@ -67,6 +83,7 @@ void api_examine(struct crmd *d, struct http_request *req, const struct http_mat
 		doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_not_following", "{s:o?}", "detail",
 			   json_string(follower_trouble()));
 	check_webhooks(f);
+	check_online(f, d);
 	(void)doctor_check_secrets(f, d->data_dir, daemon_crm.secrets);
 	api_reply(req, 200, json_pack("{s:o}", "findings", f));
 }
