@@ -70,8 +70,8 @@ def make_parser():
                     help=tr("rules to publish; without: the base rules", "要发布的规则，缺省为基础规则"))
     up.add_argument("--crm", action="store_true",
                     help=tr("also run trib-crm, the service for members' messages and for other systems. "
-                            "Messages go to a test inbox",
-                            "同时运行客户关系服务 trib-crm，用于会员消息和对接其他系统；消息发往测试收件箱"))
+                            "Messages go to a test inbox. It adds the store ONLINE",
+                            "同时运行客户关系服务 trib-crm，用于会员消息和对接其他系统；消息发往测试收件箱，并添加门店 ONLINE"))
     up.add_argument("--sample", action="store_true",
                     help=tr("a chain to look at: 6 named stores with members and months of trade, which keep selling. "
                             "It includes --crm, and takes about three minutes to make",

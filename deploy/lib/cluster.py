@@ -34,6 +34,7 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))
 MARK = ".trib-chain"
 MADE_FILES = ("chain.json", "sample.json", "old-system.csv")
 DAEMONS = ("trib-hq", "trib-crm", "trib-relay", "trib-store", "trib-proxy")
+ONLINE_STORE = "ONLINE"
 REASON = ("--reason", "deploy/chain")
 START_SECONDS = 60
 ENROLL_SECONDS = 60
@@ -232,7 +233,8 @@ class Chain:
             raise ChainError(f"{self.dir}: {error.strerror}") from None
 
     def _check_same(self, stores, regions, rules):
-        if rules is not None or stores not in (None, len(self.state["stores"])) or \
+        n_stores = sum(store["store"] != ONLINE_STORE for store in self.state["stores"])
+        if rules is not None or stores not in (None, n_stores) or \
                 regions not in (None, len(self.state["relays"])):
             raise ChainError(tr(
                 f"{self.dir} holds a chain of another size; remove the folder to make a new one",
@@ -494,13 +496,13 @@ class Chain:
         # Here one lane does the work of all of the store's tills, so its rate is not limited.
         store["settings"] = {"http_listen": self._listen(), "lane_rate": 0,
                              **self.store_settings}
-        if self.has_counter:
+        if self.has_counter and code != ONLINE_STORE:
             store["settings"].update(counter="yes", console_dir=os.path.join(self.programs, "console"))
         self._start_link(store, relay)
         self._enroll(store, enrol, "relay", relay)
         self._start_node(store)
         store["admin_token"] = self._admin_token(store)
-        store["token"] = self._pair_lane(store)
+        store["token"] = self._pair_lane(store, "--lane", "1", "--manager")
         return store
 
     def _enroll(self, node, code, above_name, above):
@@ -523,8 +525,8 @@ class Chain:
         if not wait_until(attempt, ENROLL_SECONDS, every=0.2):
             raise failure[0]
 
-    def _pair_lane(self, store):
-        code = self.tribctl("lane", "pair", "--lane", "1", "--manager", node=store)["code"]
+    def _pair_lane(self, store, *options):
+        code = self.tribctl("lane", "pair", *options, node=store)["code"]
         status, _, answer = call(f"{store['url']}/v1/pair", "POST", body={"code": code})
         if status not in (200, 201):
             raise ChainError(f"{store['name']}: pair: {status} {answer}")
@@ -653,6 +655,39 @@ class Chain:
         self._wait_online([store])
         return store
 
+    def add_online(self):
+        """Add the store ONLINE to region 1 unless it is there, and pair trib-crm's lane. Returns the store, with that
+        lane's "online_token". If the chain has a trib-crm, it restarts with the lane; otherwise add_crm() gives it the
+        lane."""
+        store = self._online_store()
+        if store is None:
+            enrol = self._issue_code(ONLINE_STORE, 1, "--name", "线上商城", "--name-en", "Online")
+            store = self._create_host(f"store-{ONLINE_STORE}", ONLINE_STORE, 1, enrol)
+            self.state["stores"].append(store)
+        store["online_token"] = self._pair_lane(store, "--lane", "2", "--for", "online")
+        self._save()
+        self._wait_online_quietly([store])
+        if "crm" in self.state:
+            process.stop([self.process("crm")])
+            self._give_online_lane(self.crm(), store)
+            self._start_node(self.crm())
+            self._save()
+        return store
+
+    def _online_store(self):
+        return next((store for store in self.stores() if store["store"] == ONLINE_STORE), None)
+
+    @staticmethod
+    def _give_online_lane(crm, store):
+        path = os.path.join(crm["data"], "online.token")
+        with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="ascii") as f:
+            print(store["online_token"], file=f)
+        crm["settings"]["online"] = store["settings"]["http_listen"]
+        with open(crm["config"], encoding="utf-8") as f:
+            lines = [line for line in f if line.partition("=")[0].strip() != "online"]
+        with open(crm["config"], "w", encoding="utf-8") as f:
+            f.writelines([*lines, f"online = {crm['settings']['online']}\n"])
+
     def add_crm(self, code=None, **settings):
         """Set trib-crm up as its guide does, with a database login of its own; returns it when it is active. On a chain
         with dual approval, pass the code that `tribctl crm enroll` has printed."""
@@ -670,6 +705,8 @@ class Chain:
         self._write_config(crm)
         os.makedirs(crm["data"], mode=0o700)
         run_program([*self.command(crm), "enroll", "--code", code or self.tribctl("crm", "enroll", *REASON)["code"]])
+        if "online_token" in (self._online_store() or {}):
+            self._give_online_lane(crm, self._online_store())
         self._start_node(crm)
         self.state["crm"] = crm
         self._save()

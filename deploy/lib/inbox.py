@@ -51,8 +51,10 @@ class KeptProviders(Providers):
         return super().page()
 
 
-def add_crm(chain):
-    """Start the providers, and a trib-crm that sends to them."""
+def add_crm(chain, with_online=True):
+    """Add the store ONLINE, and start the providers and a trib-crm that sends to them."""
+    if with_online:
+        chain.add_online()
     folder = os.path.join(chain.dir, NAME)
     os.makedirs(folder, mode=0o700, exist_ok=True)
     if chain.process(NAME).pid is None:  # else an attempt that failed has left it

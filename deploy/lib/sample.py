@@ -11,6 +11,7 @@ import console
 import process
 import sample_company as company
 import sample_trade
+from cluster import ONLINE_STORE
 from fake_time import FakeTimeChain
 from sample_company import REGIONS, STORE_OF, STORES
 from sample_events import Events
@@ -98,6 +99,8 @@ class SampleChain(FakeTimeChain):
         return super()._issue_region_code(region, "--name", tr(*REGIONS[region]), *options)
 
     def _issue_code(self, code, region, *options):
+        if code == ONLINE_STORE:
+            return super()._issue_code(code, region, "--entity", tr(*company.OWN.name), *options)
         store = STORE_OF[code]
         return super()._issue_code(code, region, "--entity", tr(*store.entity.name), "--name", store.name[1],
                                    "--name-en", store.name[0], "--phone", store.phone, *options)
@@ -123,6 +126,7 @@ class SampleChain(FakeTimeChain):
         process.write_json(os.path.join(self.dir, STATE_FILE), self.trade.state)
         self.state["sample"] = {"user": APPROVER, "card_no": events.regular["card_no"], "language": tr("en", "zh"),
                                 "days": self.days, "weeks": self.weeks, "members": self.members, "seed": self.seed}
+        self.add_online()
 
     def _stop_all(self):
         super()._stop_all()

@@ -69,7 +69,7 @@ class Marketing:
     def _set_up(self):
         """Start trib-crm and add the templates, unless that was done."""
         if "crm" not in self.chain.state:
-            inbox.add_crm(self.chain)
+            inbox.add_crm(self.chain, with_online=False)  # that store comes after the history
             for number, name in enumerate(TEMPLATES, 100001):
                 self.staff.run(AUTHOR, "crm", "add-template", "FILE",
                                file=json.dumps(template(name, f"SMS_{number}")).encode())
