@@ -76,19 +76,16 @@ static const struct message of_claims = {
 	"or at another till. Coupons that members have still work."
 };
 
-static const struct message of_openings = {
-	"线上注册的会员过多，请稍后再试。",
-	"Too many members have registered online. Try again later."
-};
-
+/* Without m, the error has its usual message. */
 static void answer_refusal(struct store *s, struct http_request *http, uint64_t wait_ms,
 			   const struct message *m)
 {
 	json_t *error = api_error_json(CODE_RATE_LIMITED, NULL, NULL, http_trace_id(http));
 	char seconds[24];
 
-	json_object_set_new(json_object_get(error, "error"), "message",
-			    json_pack("{s:s, s:s}", "zh", m->zh, "en", m->en));
+	if (m != NULL)
+		json_object_set_new(json_object_get(error, "error"), "message",
+				    json_pack("{s:s, s:s}", "zh", m->zh, "en", m->en));
 	snprintf(seconds, sizeof(seconds), "%llu", (unsigned long long)(wait_ms + 999) / 1000);
 	answer_headers(s, http);
 	http_reply_header(http, "Retry-After", seconds);
@@ -132,7 +129,7 @@ bool misses_refuse_command(struct store *s, struct http_request *http,
 
 	if (c->verb == AGENT_VERB_OPEN_CARD)
 		return command_reader_of(c)->call.who.is_for_online &&
-		       refuse(s, http, c->lane, &of_openings);
+		       refuse(s, http, c->lane, NULL);
 	if (wait_ms_of(s, c->lane) == 0)
 		return false;
 	return (is_claim || is_unknown(s, c->card_no) || is_unknown(s, other)) &&
