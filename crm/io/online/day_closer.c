@@ -8,7 +8,7 @@
 #include "crm/io/instance.h"
 #include "crm/io/online/till_client.h"
 
-#define POLL_S 2.
+#define POLL_S 1.
 #define DAYS_BACK 3
 
 static void run(void *ctx);

@@ -1,6 +1,6 @@
 /* Watches the store ONLINE, and closes its business days, since it has no staff.
  *
- * The worker asks for the agent's health every two seconds, and closes the three days before the agent's present one.
+ * The worker asks for the agent's health each second, and closes the three days before the agent's present one.
  * HQ then closes all older days itself (B100). The agent replays a repeated close, so the worker stores nothing. */
 #ifndef TRIB_CRM_DAY_CLOSER_H
 #define TRIB_CRM_DAY_CLOSER_H
