@@ -47,9 +47,21 @@ $$;
 -- Copies a part of the file opt-outs, if it begins the file or follows what was copied before. Returns how many bytes
 -- of the file the database has now. crm/io/messages/send_records.h has the format. Locks crm.sender.
 CREATE OR REPLACE FUNCTION crm.copy_opt_outs(from_bytes bigint, lines text) RETURNS bigint LANGUAGE sql AS $$
+	WITH latest AS (
+		SELECT DISTINCT ON (field[1], field[2])
+			decode(field[1], 'hex') AS recipient, field[2] AS class, field[3] AS source,
+			to_timestamp(field[4]::bigint) AS at
+		FROM regexp_matches(
+			lines, '^([0-9a-f]{32}) (marketing|service|account) +(reply|link|user|page|lift) +(\d{1,11}) *$', 'gn'
+		) WITH ORDINALITY line(field, no)
+		ORDER BY field[1], field[2], no DESC
+	), lifted AS (
+		DELETE FROM crm.opt_out o
+		USING latest l
+		WHERE (o.recipient, o.class, l.source) = (l.recipient, l.class, 'lift')
+	)
 	INSERT INTO crm.opt_out (recipient, class, source, at)
-	SELECT decode(field[1], 'hex'), field[2], field[3], to_timestamp(field[4]::bigint)
-	FROM regexp_matches(lines, '^([0-9a-f]{32}) (marketing|service) +(reply|link|user) +(\d{1,11}) *$', 'gn') field
+	SELECT recipient, class, source, at FROM latest WHERE source <> 'lift'
 	ON CONFLICT DO NOTHING;
 
 	UPDATE crm.sender
@@ -238,7 +250,8 @@ $$;
 -- sets it to `sending` and returns it. The daemon sends only after this has committed (CR14).
 --
 -- `contacts` has for each message `id`, `hashes`, `has_consent`, the channels in `reachable`, and in `lack` the reason
--- for the case that none of them fits. The function does nothing unless the database has all that the data folder has
+-- for the case that none of them fits. `pair` is the recipient of the opt-out by which the number's owner says that the
+-- account is not theirs. The function does nothing unless the database has all that the data folder has
 -- (CR5). It takes one message after the other, because each counts against the caps of the next. Locks crm.sender.
 CREATE OR REPLACE FUNCTION crm.claim_messages(
 	at timestamptz, policy jsonb, capacity jsonb, contacts jsonb, noted_send_us bigint, noted_bytes bigint
@@ -267,7 +280,7 @@ BEGIN
 	FOR c IN
 		SELECT *
 		FROM jsonb_to_recordset(contacts) x(
-			id bigint, hashes bytea[], has_consent boolean, reachable text[], lack text
+			id bigint, hashes bytea[], has_consent boolean, reachable text[], lack text, pair bytea
 		)
 		ORDER BY x.id
 	LOOP
@@ -275,6 +288,10 @@ BEGIN
 		CONTINUE WHEN m.state IS DISTINCT FROM 'queued' OR m.deadline <= at;
 		CONTINUE WHEN NOT (m.at_any_hour OR crm.is_in_hours(m.class, at, policy));
 
+		IF EXISTS (SELECT FROM crm.opt_out WHERE recipient = c.pair AND class = 'account') THEN
+			c.reachable := array_remove(c.reachable, 'sms');
+			c.lack := 'opted_out';
+		END IF;
 		IF t.id IS DISTINCT FROM m.template THEN
 			SELECT * INTO t FROM crm.template WHERE id = m.template;
 		END IF;

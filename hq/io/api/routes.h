@@ -206,6 +206,11 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/crm/chain", api_show_chain, RIGHT_CRM, 0) \
 	X("POST", "/v1/contacts", api_read_contacts, RIGHT_CRM, ROUTE_READS | ROUTE_PRIVATE) \
 	X("GET", "/v1/contacts/key", api_show_contact_key, RIGHT_CRM, ROUTE_PRIVATE) \
+	X("POST", "/v1/crm/member-searches", api_search_for_page, RIGHT_CRM, ROUTE_READS | ROUTE_PRIVATE) \
+	X("GET", "/v1/crm/members/{}", api_show_member, RIGHT_CRM, 0) \
+	X("POST", "/v1/crm/members/{}", api_edit_member, RIGHT_CRM, ROUTE_PRIVATE) \
+	X("POST", "/v1/crm/members/{}/export", api_export_member, RIGHT_CRM, ROUTE_PRIVATE) \
+	X("GET", "/v1/crm/members/{}/activities", api_list_activities, RIGHT_CRM, 0) \
 	X("GET", "/v1/crm/channels", api_forward_to_crm, RIGHT_RULES, 0) \
 	X("GET", "/v1/crm/templates", api_forward_to_crm, RIGHT_RULES, 0) \
 	X("POST", "/v1/crm/templates", api_forward_to_crm, RIGHT_RULES | RIGHT_PROPOSE, 0) \

@@ -34,6 +34,9 @@ void hq_wants_look_again(void);
  * written again. */
 void hq_wants_wrap_pins(void);
 
+/* The thread that compares PINs, borrowed until hq_wants_destroy(). */
+struct pin_worker *hq_wants_pin_worker(void);
+
 /* See hq_up.is_grant_likely. */
 bool hq_wants_are_about(void);
 

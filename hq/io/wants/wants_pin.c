@@ -104,6 +104,11 @@ void hq_wants_try_pin(const struct pin_question *q,
 	free(sealed);
 }
 
+struct pin_worker *hq_wants_pin_worker(void)
+{
+	return hq_wants.pins;
+}
+
 static void notify_core(void *want, const struct pin_verdict *v)
 {
 	struct wants_event ev = { .kind = v != NULL ? WANTS_PIN_CHECKED : WANTS_FAILED,

@@ -49,6 +49,7 @@ struct member_call {
 	const char *quota; /* static */
 	void (*go_on)(struct member_call *c); /* takes c */
 	struct book_op op;
+	json_t *edited; /* owned: the fields that an edit sets */
 	struct member_rows changes;
 	enum member_opt_out opt_out; /* what the change is */
 	PGresult *recorded; /* owned: the result of member_opt_outs_statement() */
@@ -68,8 +69,15 @@ static struct member_call *call_create(struct hqd *h, struct http_request *req)
 static void call_destroy(struct member_call *c)
 {
 	member_rows_finish(&c->changes);
+	json_decref(c->edited);
 	json_decref(c->exported);
 	free(c);
+}
+
+/* Whether trib-crm makes the call, for the member's page. */
+static bool is_for_page(const struct http_request *req)
+{
+	return api_caller(req)->route->rights == RIGHT_CRM;
 }
 
 static void on_counted(void *ctx, int err, const PGresult *rows, const char *message)
@@ -87,13 +95,32 @@ static void on_counted(void *ctx, int err, const PGresult *rows, const char *mes
 	call_destroy(c);
 }
 
+static void on_counted_for_page(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct member_call *c = ctx;
+
+	if (err == 0 &&
+	    (PQntuples(rows) == 0 || pg_uuid(rows, 0, COUNT_FOR_PAGE_RECORD_ACCOUNT, c->id) < 0)) {
+		api_reply_error(c->req, CODE_UNKNOWN_ACCOUNT, NULL, NULL);
+		call_destroy(c);
+		return;
+	}
+	c->quota = "page_members";
+	sodium_bin2hex(c->account, sizeof(c->account), c->id, sizeof(c->id));
+	on_counted(c, err, rows, message);
+}
+
 /* Count the call against a quota of its user, and call go_on() if it fits. Otherwise refuse it. An
  * account counts once a day. The administrator is no user, and has no quota. Takes c. */
 static void count(struct member_call *c, const char *quota, void (*go_on)(struct member_call *c))
 {
 	c->quota = quota;
 	c->go_on = go_on;
-	if (api_caller(c->req)->kind != CALLER_USER)
+	if (is_for_page(c->req))
+		db_query(c->h->actions, count_for_page_sql, 2,
+			 (const char *const[]){ api_who(c->req), c->account }, on_counted_for_page,
+			 c);
+	else if (api_caller(c->req)->kind != CALLER_USER)
 		go_on(c);
 	else
 		db_query(c->h->actions, "SELECT trib.quota_take($1, 'user', $2, 1, nullif($3, ''))",
@@ -232,13 +259,13 @@ static void mask_contacts(json_t *record)
 		abort();
 }
 
-/* Only an export has the whole contacts. */
+/* Only an export and the member's own page have the whole contacts. */
 static json_t *member_json(const struct member_call *c, const PGresult *r)
 {
 	json_t *record = pg_null(r, 0, MEMBER_CHANGES) ? NULL : record_at(c->h, r, 0), *answer;
 	bool is_export = PQnfields(r) > EXPORT_HISTORY;
 
-	if (!is_export)
+	if (!is_export && !is_for_page(c->req))
 		mask_contacts(record);
 	answer = json_pack("{s:o, s:o?, s:b, s:o}", "account", api_account(r, 0, MEMBER_ACCOUNT),
 			   "member", record, "forgotten",
@@ -395,6 +422,7 @@ static void read_cleared(struct body_scope *top, json_t *record)
 
 static void edit(struct member_call *c)
 {
+	member_rows_add(&c->changes, c->h, c->id, c->edited, 0);
 	change(c, member_rows_statement(&c->changes, MEMBER_EDITED));
 }
 
@@ -409,6 +437,8 @@ void api_edit_member(struct hqd *h, struct http_request *req, const struct http_
 	record = member_read(&b.top);
 	member_read_contacts(&b.top, record);
 	read_cleared(&b.top, record);
+	if (is_for_page(req) && json_object_get(record, "phone") != NULL)
+		body_fail(&b.top, "phone", CODE_BAD_VALUE, "cannot be changed by trib-crm");
 	if (json_object_size(record) == 0)
 		body_fail(&b.top, "name", CODE_MISSING_FIELD,
 			  "one of name, phone, birthday, consent, email, wechat, address and clear "
@@ -416,7 +446,7 @@ void api_edit_member(struct hqd *h, struct http_request *req, const struct http_
 	if (api_check_body(req, &b) && (c = call_for(h, req, m)) != NULL) {
 		if (json_is_null(json_object_get(record, "consent")))
 			c->opt_out = MEMBER_OPT_OUT_CONSENT;
-		member_rows_add(&c->changes, h, c->id, record, 0);
+		c->edited = json_incref(record);
 		/* The phone number decides who finds the account. Any other change is a look too,
 		 * because its answer has the record. */
 		count(c,

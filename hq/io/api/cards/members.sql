@@ -28,6 +28,14 @@ WHERE a.account IN (SELECT account FROM trib.card WHERE card_no = @card_no)
 ORDER BY a.opened_at DESC
 LIMIT 200;
 
+-- name: count_for_page(who, account)
+-- columns: fits, record_account
+-- Counts an account against the quota `page_members`, and returns the account that has its member's record. There is no
+-- row without a record, so trib-crm cannot give a forgotten account a member again (B92).
+SELECT trib.quota_take('page_members', 'user', @who, 1, @account::uuid::text), record_account
+FROM trib.record_account(@account::uuid) record_account
+WHERE record_account IS NOT NULL;
+
 -- fragment: MEMBER_COLUMNS
 -- The member of the account `a`. The last column has the accounts that were merged with it, as one text of hex digits.
 a.account,
@@ -135,6 +143,7 @@ SELECT {MEMBER_COLUMNS},
 			FROM lots, unnest(lots) l, LATERAL (SELECT * FROM book.coupon WHERE lot = l OFFSET 0) c
 		),
 		'profile', trib.profile_of(@account),
+		'sign_ins', trib.sign_ins_of(@account),
 		'messages', (
 			SELECT coalesce(json_agg(json_build_object(
 				'created_at', trib.rfc3339(created_at), 'class', class, 'campaign', campaign,

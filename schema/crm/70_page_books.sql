@@ -1,0 +1,217 @@
+-- What the member's page needs of the books: functions of `trib` for HQ, and functions of `book` for trib-crm. Each of
+-- the latter is SECURITY DEFINER, and returns nothing unless the login sees the whole chain (B12).
+-- docs/internals/crm/page.md has the design.
+
+-- Returns the account whose record is that of the member of `of`, or null. An account without a record has that of an
+-- account that was merged with it, unless it is forgotten.
+CREATE OR REPLACE FUNCTION trib.record_account(of uuid) RETURNS uuid LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN CASE
+		WHEN EXISTS (SELECT FROM trib.member_change WHERE account = of) THEN of
+		WHEN NOT EXISTS (SELECT FROM trib.member_forgotten WHERE account = of) THEN (
+			SELECT account FROM trib.member_change WHERE account = ANY (trib.kin(of)) ORDER BY at DESC LIMIT 1
+		)
+	END;
+END
+$$;
+
+-- Returns the newest 20 remaining accounts whose member has a phone number, and counts them against the quota
+-- `page_members`. A row with a `refusal` names the quota that is used up.
+--
+-- With `last4` or `has_pin`, the call is a guess at each of these accounts, and counts against `page_guesses` before
+-- anything is compared. An account takes 10 wrong guesses a day, whatever trib-crm does (CR1). They do not lock the
+-- PIN at the tills, because a number's new owner could otherwise keep the member from paying. `pin_sealed` is the
+-- verifier that HQ may compare.
+CREATE OR REPLACE FUNCTION trib.search_for_page(who text, phone_hash bytea, last4 text, has_pin boolean)
+RETURNS TABLE (account uuid, is_proved boolean, pin_sealed bytea, refusal text)
+LANGUAGE plpgsql AS $$
+DECLARE
+	a trib.account;
+	guesses bigint;
+BEGIN
+	FOR a IN
+		SELECT r.*
+		FROM trib.member_change c
+		JOIN trib.account r ON r.account = trib.root(c.account)
+		WHERE c.phone = phone_hash AND trib.record_account(r.account) = c.account
+		ORDER BY r.opened_at DESC, r.account
+		LIMIT 20
+	LOOP
+		SELECT a.account, false, NULL INTO account, is_proved, pin_sealed;
+		IF NOT trib.quota_take('page_members', 'user', who, 1, a.account::text) THEN
+			refusal := 'page_members';
+		ELSIF last4 IS NOT NULL OR has_pin THEN
+			guesses := trib.quota_taken('page_guesses', 'user', who, a.account::text);
+			IF guesses >= 10 THEN
+				NULL;
+			ELSIF NOT trib.quota_take('page_guesses', 'user', who, guesses + 1, a.account::text) THEN
+				refusal := 'page_guesses';
+			ELSIF has_pin THEN
+				SELECT a.pin_sealed
+				INTO pin_sealed
+				WHERE NOT EXISTS (
+					SELECT FROM trib.pin_count p
+					WHERE p.account = a.account AND trib.pin_lock_ms(p.failures, p.failed_at) > 0
+				);
+			ELSE
+				is_proved := EXISTS ( -- state 2 is `replaced`
+					SELECT FROM trib.cards_of(a.account) c WHERE c.state <> 2 AND right(c.masked, 4) = last4
+				);
+			END IF;
+		END IF;
+		RETURN NEXT;
+	END LOOP;
+END
+$$;
+
+-- Returns whether a session that began at `since` may go on: the member's number has not changed, and the member was
+-- not forgotten (CR17).
+CREATE OR REPLACE FUNCTION book.is_same_member(of uuid, since timestamptz)
+RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+BEGIN
+	RETURN trib.sees_chain()
+		AND NOT EXISTS (SELECT FROM trib.phone_change WHERE account = ANY (kin) AND at >= since)
+		AND NOT EXISTS (SELECT FROM trib.member_forgotten WHERE account = ANY (kin) AND at >= since);
+END
+$$;
+
+-- Returns the names in the newest rule set, as rows of crm.rule_name. Returns nothing if that has the version `known`.
+CREATE OR REPLACE FUNCTION book.rule_names(known text)
+RETURNS SETOF crm.rule_name
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+DECLARE
+	newest bigint := (SELECT max(version) FROM trib.rule_set);
+	bytes bytea;
+	file jsonb;
+BEGIN
+	IF newest IS NULL OR newest::text = known OR NOT trib.sees_chain() THEN
+		RETURN;
+	END IF;
+	-- The source begins with the rule file, which ends at the first NUL. Only a set in parts has names.
+	SELECT trib.rule_source(parts) || '\x00'::bytea INTO bytes FROM trib.rule_set WHERE version = newest;
+	file := convert_from(substr(bytes, 1, position('\x00'::bytea IN bytes) - 1), 'UTF8');
+
+	RETURN QUERY
+	SELECT 'version', '', to_jsonb(newest::text)
+	UNION ALL
+	SELECT list, item->>'id', jsonb_build_object('zh', item->'name', 'en', item->'name')
+	FROM unnest('{packages, memberships}'::text[]) list, jsonb_path_query(file->list, '$[*] ? (exists(@.name))') item
+	UNION ALL
+	SELECT 'labels', key, value
+	FROM jsonb_each(nullif(file#>'{counter,labels}', 'null'));
+END
+$$;
+
+-- Returns what a member owns on a day, as JSON; null if the books do not know the account. It includes what is in
+-- transit, and leaves out what has expired, also if the books do not show that yet. Unit 1 is value, 2 points and 3
+-- uses. A lot of points is its last month, as -yyyymm; -999912 never expires.
+CREATE OR REPLACE FUNCTION book.member_page(of uuid, today date)
+RETURNS jsonb
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error
+SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+BEGIN
+	RETURN (
+		WITH placed AS (
+			SELECT trib.store_of(node) AS store, lot, unit, principal, bonus, expires
+			FROM trib.holding
+			WHERE account = ANY (kin)
+			UNION ALL
+			SELECT t.store, t.lot, t.unit, t.principal, t.bonus, p.expires
+			FROM trib.transit t
+			JOIN trib.holding p ON (p.node, p.account, p.lot, p.unit) = (0, t.account, t.lot, t.unit)
+			WHERE t.account = ANY (kin)
+		), dated AS (
+			SELECT p.*, t.item, t.per_use,
+				CASE
+					WHEN t.lot IS NOT NULL THEN t.last_day
+					WHEN p.unit = 1 THEN p.expires
+					WHEN p.lot <> -999912 THEN (
+						make_date(-p.lot::integer / 100, -p.lot::integer % 100, 1) + interval '1 month'
+					)::date - 1
+				END AS last_day
+			FROM placed p
+			LEFT JOIN LATERAL (SELECT * FROM trib.lot_terms WHERE lot = p.lot OFFSET 0) t ON true
+			WHERE p.principal + p.bonus > 0
+		), slice AS (
+			-- Principal never expires.
+			SELECT store, lot, unit, item, last_day,
+				CASE WHEN unit = 1 AND item IS NULL THEN principal ELSE 0 END AS principal,
+				CASE WHEN unit = 1 AND item IS NULL AND is_valid THEN bonus ELSE 0 END AS bonus,
+				CASE WHEN unit = 2 AND is_valid THEN principal ELSE 0 END AS points,
+				CASE WHEN item IS NOT NULL AND is_valid THEN (principal + bonus) / per_use ELSE 0 END AS uses
+			FROM dated, coalesce(last_day >= today, true) is_valid
+		)
+		SELECT jsonb_build_object(
+			'is_blocked', trib.status_of(a.account) = 'blocked',
+			'cards', ARRAY(SELECT right(masked, 4) FROM trib.cards_of(a.account) WHERE state = 0 ORDER BY since),
+			'tier', nullif(a.tier, ''),
+			'tier_until', (SELECT tier_until FROM trib.standing WHERE account = a.account),
+			'balance', (SELECT coalesce(sum(principal + bonus), 0) FROM slice),
+			'principal', (SELECT coalesce(sum(principal), 0) FROM slice),
+			'bonus', (SELECT coalesce(sum(bonus), 0) FROM slice),
+			'points', (SELECT coalesce(sum(points), 0) FROM slice),
+			'points_owed', a.points_owed,
+			'endings', ARRAY(
+				SELECT jsonb_build_object('last_day', last_day, 'amount', sum(bonus), 'points', sum(points))
+				FROM slice
+				WHERE last_day IS NOT NULL AND bonus + points > 0
+				GROUP BY last_day, unit
+				ORDER BY last_day, unit
+				LIMIT 24
+			),
+			'items', ARRAY(
+				SELECT jsonb_build_object(
+					'kind', CASE unit WHEN 1 THEN 'packages' ELSE 'labels' END,
+					'id', item, 'uses', sum(uses), 'last_day', last_day
+				)
+				FROM slice
+				WHERE uses > 0
+				GROUP BY unit, item, last_day
+				ORDER BY unit, last_day, item
+				LIMIT 100
+			) || ARRAY(
+				SELECT jsonb_build_object(
+					'kind', 'memberships', 'id', m.plan, 'first_day', m.first_day, 'last_day', m.last_day
+				)
+				FROM unnest(kin) k, LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
+				WHERE m.last_day >= today AND m.ended_on IS NULL
+				ORDER BY m.first_day
+				LIMIT 24
+			),
+			'offline', ARRAY(
+				SELECT jsonb_build_object(
+					'name', trib.name_of(s), 'amount', h.amount, 'points', h.points, 'uses', h.uses
+				)
+				FROM (
+					SELECT store, sum(principal + bonus) AS amount, sum(points) AS points, sum(uses) AS uses
+					FROM slice
+					WHERE store <> 0
+					GROUP BY store
+				) h
+				JOIN trib.store s USING (store)
+				WHERE h.amount + h.points + h.uses > 0 AND NOT EXISTS (
+					SELECT FROM trib.incarnation i
+					WHERE i.store = s.store AND i.state = 'active'
+						AND i.last_seen > now() - interval '30 seconds'
+				)
+				ORDER BY s.code
+				LIMIT 20
+			)
+		)
+		FROM trib.account a
+		WHERE a.account = kin[1] AND trib.sees_chain()
+	);
+END
+$$;
+
+-- Returns a store's names as {"zh", "en"}, or null.
+CREATE OR REPLACE FUNCTION book.store_names(of text)
+RETURNS jsonb
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+	SELECT trib.name_of(s)::jsonb FROM trib.store s WHERE s.code = of AND s.store <> 0 AND (SELECT trib.sees_chain())
+$$;

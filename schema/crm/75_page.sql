@@ -1,0 +1,219 @@
+-- Codes, sessions and requests of the member's page. trib-crm passes its own time as `at`, and a keyed hash for each
+-- number, address, code and cookie. docs/internals/crm/page.md has the design.
+--
+--   ──the right code──> a session of the number ──the PIN or digits, or an earlier sign-in──> of an account
+--
+-- Invariants
+--   CR16  A code has 6 digits, lasts 5 minutes, allows 5 tries and works once. A recipient gets 1 a minute, 5 an hour
+--         and 10 a day, and an IP address 30 an hour. No response depends on whether a number has an account.
+--   CR17  A code alone gives no access to an account, unless its number has signed in to that account within 90 days.
+--         Five wrong PINs or digits lock a number for a day. A session ends when the member's number changes.
+
+-- Notes a new code, unless a limit forbids it. Returns null, or the limit: `minute`, `recipient` or `address`. One
+-- connection makes all these calls, so they need no lock.
+CREATE OR REPLACE FUNCTION crm.add_code(to_whom bytea, from_address bytea, its_secret bytea, at timestamptz)
+RETURNS text
+LANGUAGE plpgsql SET enable_seqscan = off AS $$
+#variable_conflict use_variable
+DECLARE
+	newest_first timestamptz[] := ARRAY(
+		SELECT c.at FROM crm.code c WHERE c.recipient = to_whom AND c.at <= at ORDER BY c.at DESC LIMIT 10
+	);
+BEGIN
+	IF (
+		SELECT count(*) FROM crm.code c WHERE c.address = from_address AND c.at BETWEEN at - interval '1 hour' AND at
+	) >= 30 THEN
+		RETURN 'address';
+	ELSIF newest_first[1] > at - interval '1 minute' THEN
+		RETURN 'minute';
+	ELSIF newest_first[5] > at - interval '1 hour' OR newest_first[10] > at - interval '1 day' THEN
+		RETURN 'recipient';
+	END IF;
+
+	INSERT INTO crm.code (at, tries_left, recipient, address, secret) VALUES (at, 5, to_whom, from_address, its_secret);
+	RETURN NULL;
+END
+$$;
+
+-- Counts an SMS with a code, and returns whether it may be sent. Numbers without an account get a fifth of the day's
+-- `most`, so a flood of random numbers leaves the rest to members.
+CREATE OR REPLACE FUNCTION crm.count_code(is_member boolean, most integer, at timestamptz)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO crm.code_day (day) VALUES (at::date) ON CONFLICT DO NOTHING;
+
+	UPDATE crm.code_day
+	SET sent = sent + 1, to_others = to_others + (NOT is_member)::integer
+	WHERE day = at::date AND sent < most AND (is_member OR to_others < most / 5);
+	RETURN FOUND;
+END
+$$;
+
+-- Uses one try of a recipient's newest code. Returns `right`, `wrong`, or `ended` if there is no code to try.
+CREATE OR REPLACE FUNCTION crm.try_code(of_whom bytea, guess bytea, at timestamptz)
+RETURNS text
+LANGUAGE plpgsql SET enable_seqscan = off AS $$
+#variable_conflict use_variable
+DECLARE
+	outcome text;
+BEGIN
+	UPDATE crm.code c
+	SET tries_left = CASE WHEN c.secret = guess THEN 0 ELSE c.tries_left - 1 END
+	WHERE c.id = (SELECT n.id FROM crm.code n WHERE n.recipient = of_whom AND n.at <= at ORDER BY n.at DESC LIMIT 1)
+		AND c.tries_left > 0 AND c.at > at - interval '5 minutes'
+	RETURNING CASE WHEN c.secret = guess THEN 'right' ELSE 'wrong' END
+	INTO outcome;
+	RETURN coalesce(outcome, 'ended');
+END
+$$;
+
+-- Returns a cookie's session, if it is valid: its remaining account or null, and whether it may send one more form
+-- today. Counts that form if `is_post`.
+CREATE OR REPLACE FUNCTION crm.use_session(cookie bytea, is_post boolean, at timestamptz)
+RETURNS TABLE (account uuid, may_post boolean)
+LANGUAGE plpgsql SET enable_seqscan = off AS $$
+DECLARE
+	s crm.session;
+BEGIN
+	SELECT * INTO s FROM crm.session x WHERE x.token = cookie AND x.ends_at > at;
+	IF NOT FOUND OR (s.account IS NOT NULL AND NOT book.is_same_member(s.account, s.opened_at)) THEN
+		RETURN;
+	END IF;
+
+	may_post := s.posts_on IS DISTINCT FROM at::date OR s.posts < 50;
+	IF is_post AND may_post THEN
+		UPDATE crm.session
+		SET posts = CASE WHEN posts_on = at::date THEN posts + 1 ELSE 1 END, posts_on = at::date
+		WHERE token = cookie;
+	END IF;
+	account := book.remaining_account(s.account);
+	RETURN NEXT;
+END
+$$;
+
+-- Gives a session an account, for 30 days from its code. `attempt` is the row of crm.begin_proof(), or null.
+CREATE OR REPLACE FUNCTION crm.sign_in(cookie bytea, to_account uuid, attempt bigint, at timestamptz)
+RETURNS void
+LANGUAGE plpgsql AS $$
+#variable_conflict use_variable
+DECLARE
+	number bytea;
+BEGIN
+	UPDATE crm.session s
+	SET account = to_account, ends_at = CASE WHEN s.account IS NULL THEN at + interval '30 days' ELSE s.ends_at END
+	WHERE s.token = cookie
+	RETURNING s.recipient
+	INTO number;
+
+	DELETE FROM crm.sign_in i WHERE i.id = attempt OR (i.recipient = number AND i.account = to_account);
+	INSERT INTO crm.sign_in (at, account, recipient) SELECT at, to_account, number WHERE number IS NOT NULL;
+END
+$$;
+
+-- Returns the accounts that HQ has found for a number, each with what the number has done about it. `found` is
+-- [{"account", "pair"}]; `pair` is the recipient of the opt-out "not my account".
+CREATE OR REPLACE FUNCTION crm.accounts_of(number bytea, found jsonb, at timestamptz)
+RETURNS TABLE (account uuid, pair bytea, signed_in_at timestamptz, is_disowned boolean)
+LANGUAGE sql STABLE AS $$
+	SELECT f.account, f.pair,
+		(
+			SELECT max(i.at)
+			FROM crm.sign_in i
+			WHERE i.recipient = number AND book.remaining_account(i.account) = f.account
+				AND i.at BETWEEN accounts_of.at - interval '90 days' AND accounts_of.at
+		),
+		EXISTS (SELECT FROM crm.opt_out o WHERE o.recipient = f.pair AND o.class = 'account')
+	FROM jsonb_to_recordset(found) f(account uuid, pair bytea)
+$$;
+
+-- Notes an attempt at a PIN or at digits as failed, before HQ compares them, so parallel attempts count too. Returns
+-- its row, or null if the number is locked.
+CREATE OR REPLACE FUNCTION crm.begin_proof(number bytea, at timestamptz) RETURNS bigint LANGUAGE sql AS $$
+	INSERT INTO crm.sign_in (at, recipient)
+	SELECT begin_proof.at, number
+	WHERE (
+		SELECT count(*)
+		FROM crm.sign_in i
+		WHERE i.recipient = number AND i.account IS NULL
+			AND i.at BETWEEN begin_proof.at - interval '1 day' AND begin_proof.at
+	) < 5
+	RETURNING id
+$$;
+
+-- Opens a follow-up for a member's request, unless the same one is open. `sealed` is its encrypted note.
+CREATE OR REPLACE FUNCTION crm.open_request(of_account uuid, what text, sealed bytea, at timestamptz)
+RETURNS void
+LANGUAGE sql AS $$
+	INSERT INTO crm.follow_up (account, store, opened_on, due_on, note, written_by, request)
+	SELECT m.account, m.home_store, at::date, at::date, sealed, '(member)', what
+	FROM book.member_figures(ARRAY[of_account]) m
+	WHERE NOT EXISTS (SELECT FROM crm.follow_up WHERE account = of_account AND request = what AND closed_at IS NULL)
+$$;
+
+-- Returns whether a member may enter this birthday. A birthday gives discounts, so it may change once a year. The same
+-- one may be entered again, because HQ may not have got it.
+CREATE OR REPLACE FUNCTION crm.change_birthday(of_account uuid, hash bytea, at timestamptz)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO crm.birthday_change AS b (account, at, birthday)
+	VALUES (of_account, change_birthday.at, hash)
+	ON CONFLICT (account) DO UPDATE
+	SET at = excluded.at, birthday = excluded.birthday
+	WHERE b.birthday = hash OR b.at < excluded.at - interval '1 year';
+	RETURN FOUND;
+END
+$$;
+
+-- Returns book.member_page(), with `names`: {"KIND ID": {"zh", "en"}} for its tier and its items.
+CREATE OR REPLACE FUNCTION crm.member_page(of_account uuid, at timestamptz) RETURNS jsonb LANGUAGE plpgsql AS $$
+DECLARE
+	page jsonb := book.member_page(of_account, at::date);
+BEGIN
+	INSERT INTO crm.rule_name (kind, id, name)
+	SELECT kind, id, name
+	FROM book.rule_names((SELECT name#>>'{}' FROM crm.rule_name WHERE kind = 'version'))
+	ON CONFLICT (kind, id) DO UPDATE
+	SET name = excluded.name;
+
+	RETURN page || jsonb_build_object('names', (
+		SELECT jsonb_object_agg(kind || ' ' || id, name)
+		FROM (
+			SELECT 'labels', page->>'tier'
+			UNION
+			SELECT item->>'kind', item->>'id' FROM jsonb_array_elements(page->'items') item
+		) used(kind, id)
+		JOIN crm.rule_name USING (kind, id)
+	));
+END
+$$;
+
+-- Deletes up to 10,000 rows of each table that have expired. Returns whether more may be left.
+CREATE OR REPLACE FUNCTION crm.prune_page() RETURNS boolean LANGUAGE sql AS $$
+	WITH codes AS (
+		DELETE FROM crm.code
+		WHERE id = ANY (ARRAY(SELECT id FROM crm.code WHERE at < now() - interval '2 days' LIMIT 10000))
+			AND NOT crm.has_clock_jumped()
+		RETURNING 1
+	), sessions AS (
+		DELETE FROM crm.session
+		WHERE token = ANY (ARRAY(SELECT token FROM crm.session WHERE ends_at < now() LIMIT 10000))
+			AND NOT crm.has_clock_jumped()
+		RETURNING 1
+	), sign_ins AS (
+		DELETE FROM crm.sign_in
+		WHERE id = ANY (ARRAY(SELECT id FROM crm.sign_in WHERE at < now() - interval '90 days' LIMIT 10000))
+			AND NOT crm.has_clock_jumped()
+		RETURNING 1
+	)
+	SELECT 10000 IN ((SELECT count(*) FROM codes), (SELECT count(*) FROM sessions), (SELECT count(*) FROM sign_ins))
+$$;
+
+-- Returns the times of a member's sign-ins, for their export. HQ reads for its users with a role that has no right on
+-- `crm`.
+CREATE OR REPLACE FUNCTION trib.sign_ins_of(of uuid)
+RETURNS text[]
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog AS $$
+	SELECT ARRAY(SELECT trib.rfc3339(at) FROM crm.sign_in WHERE account = ANY (trib.kin(of)) ORDER BY at)
+$$;
