@@ -8,6 +8,7 @@
 #include "common/io/config/data_dir.h"
 #include "common/io/pg/connect.h"
 #include "crm/io/messages/channels.h"
+#include "crm/io/page/page.h"
 #include "crm/run.h"
 
 static const struct config_key keys[] = {
@@ -28,9 +29,22 @@ static const struct config_key keys[] = {
 	{ "crm", "metrics_listen", CONFIG_ENDPOINT, NULL, false, 0, 0,
 	  "where Prometheus on another machine reads metrics, with the token in metrics.token; e.g. *:7407" },
 	{ "crm", "public_listen", CONFIG_ENDPOINT, NULL, false, 0, 0,
-	  "where a proxy with TLS forwards SMS replies and unsubscribes; e.g. 127.0.0.1:7408" },
+	  "serves the member's page, SMS replies and unsubscribes; e.g. 127.0.0.1:7408 behind a proxy" },
 	{ "crm", "public_url", CONFIG_STRING, NULL, false, 0, 0,
-	  "that proxy's address in the internet; e.g. https://m.example.com" },
+	  "its address in the internet; e.g. https://m.example.com" },
+	{ "crm", "public_certificate", CONFIG_PATH, NULL, false, 0, 0,
+	  "PEM certificate chain, if public_listen itself speaks TLS; restart after a renewal" },
+	{ "crm", "public_key", CONFIG_PATH, NULL, false, 0, 0, "that certificate's private key" },
+	{ "crm", "trusted_proxies", CONFIG_STRING, NULL, false, 0, 0,
+	  "addresses of the proxies whose X-Forwarded-For counts; e.g. 127.0.0.1" },
+	{ "crm", "sign_in_template", CONFIG_STRING, NULL, false, 0, 0,
+	  "the SMS provider's template with the parameter 'code'; switches the member's page on" },
+	{ "crm", "codes_per_day", CONFIG_INT, "20000", false, 5, 10000000,
+	  "the most SMS with sign-in codes on a day; non-members get a fifth" },
+	{ "crm", "privacy_url", CONFIG_STRING, NULL, false, 0, 0,
+	  "the chain's privacy policy, to which each page links" },
+	{ "crm", "page_footer", CONFIG_STRING, NULL, false, 0, 0,
+	  "a line below each page, such as the ICP number" },
 	{ "crm", "sms_provider", CONFIG_STRING, NULL, false, 0, 0,
 	  "aliyun or tencent; the key is in sms.key of the data folder" },
 	{ "crm", "sms_sign_name", CONFIG_STRING, NULL, false, 0, 0,
@@ -100,6 +114,8 @@ static int read_config(const char *path, struct config **ret)
 		r = config_plain_listen(c, "crm", "online", NULL, &at, err);
 	if (r == 0)
 		r = channels_check(c, err);
+	if (r == 0)
+		r = page_check(c, err);
 	if (r == 0) {
 		*ret = c;
 		return 0;

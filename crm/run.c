@@ -25,6 +25,7 @@
 #include "crm/io/messages/sender.h"
 #include "crm/io/note_key.h"
 #include "crm/io/online/day_closer.h"
+#include "crm/io/page/page.h"
 #include "crm/io/statistics/follower.h"
 
 #define PATH_BYTES 4200
@@ -47,6 +48,7 @@ static void on_ready(struct crmd *d)
 	campaigner_start(d);
 	day_closer_start(d);
 	follower_wake(d);
+	page_start(d);
 	webhooks_wake(d);
 }
 
@@ -110,7 +112,7 @@ static int start_messages(void)
 			strerror(errno));
 		return ERR_IO;
 	}
-	if (public_listener_create(&crm, &public_listener, err) == 0)
+	if (public_listener_create(&crm, page_serve, &public_listener, err) == 0)
 		return 0;
 	fprintf(stderr, "trib-crm: public_listen: %s\n", err);
 	return ERR_IO;
@@ -190,6 +192,8 @@ int crmd_run(const struct config *c)
 	    db_create_with(crm.loop, postgres, "trib-crm batch", BATCH_SESSION, &crm.batch) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm reads", SESSION, &crm.reader) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm feed", SESSION, &crm.feed) < 0 ||
+	    db_create_with(crm.loop, postgres, "trib-crm page", SESSION, &crm.page) < 0 ||
+	    db_create_with(crm.loop, postgres, "trib-crm codes", SESSION, &crm.codes) < 0 ||
 	    follower_create(&crm) < 0 || instance_start(&crm, on_ready) < 0)
 		return 1;
 	ev_signal_init(&term, on_signal, SIGTERM);
@@ -205,6 +209,8 @@ int crmd_run(const struct config *c)
 	/* The callbacks of calls still write to the database, and those of queries still answer requests. */
 	http_client_destroy(crm.client);
 	follower_destroy();
+	db_destroy(crm.codes);
+	db_destroy(crm.page);
 	db_destroy(crm.feed);
 	db_destroy(crm.reader);
 	db_destroy(crm.batch);

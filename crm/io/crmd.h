@@ -33,6 +33,9 @@ struct crmd {
 	struct db *batch; /* for jobs that may take long */
 	struct db *reader; /* for users' calls */
 	struct db *feed; /* for the feed, which anybody can call */
+	struct db *page; /* for the member's page */
+	struct db *
+		codes; /* for its sign-in codes, so that a flood of requests for codes delays no page */
 
 	struct http_client *client;
 	struct http_server *http;

@@ -16,6 +16,7 @@ from process import read_json, write_json
 from text import ChainError
 
 NAME = "providers"  # of the process, and of its folder
+SIGN_IN_TEMPLATE = "SMS_SIGN_IN"
 PARAMETER = re.compile(r"\{(\w+)\}")
 
 
@@ -62,15 +63,17 @@ def add_crm(chain, with_online=True):
     providers, public = KeptProviders(chain), f"127.0.0.1:{free_port()}"
     chain.state[NAME] = {"url": providers.url}
     chain.start_providers()
-    crm = chain.add_crm(**providers.settings(), public_listen=public, public_url=f"http://{public}")
+    crm = chain.add_crm(**providers.settings(), public_listen=public, public_url=f"http://{public}",
+                        sign_in_template=SIGN_IN_TEMPLATE)
     providers.write_keys(crm["data"])
 
 
 def words(chain):
-    """Where the inbox is, in English and in Chinese."""
-    url = chain.state[NAME]["url"] + "/"
-    return (f"inbox: {url}  Messages to members arrive here, and none leaves this machine",
-            f"收件箱：{url}  发给会员的消息都在这里，不会发到本机以外")
+    """Where the member's page and the inbox are, in English and in Chinese."""
+    page, url = chain.crm()["settings"]["public_url"] + "/", chain.state[NAME]["url"] + "/"
+    return (f"member's page: {page}  Its sign-in codes arrive in the inbox\n"
+            f"inbox: {url}  Messages to members arrive here, and none leaves this machine",
+            f"会员中心：{page}  登录验证码请在收件箱中查看\n收件箱：{url}  发给会员的消息都在这里，不会发到本机以外")
 
 
 def main(directory):

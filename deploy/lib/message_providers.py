@@ -85,8 +85,25 @@ class _Http(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(body)
 
+    def redirect(self, location):
+        self.send_response(302)
+        self.send_header("Location", location)
+        self.send_header("Content-Length", "0")
+        self.end_headers()
+
     def do_GET(self):
-        self.respond(self.server.providers.page().encode(), "text/html; charset=utf-8")
+        providers, url = self.server.providers, urllib.parse.urlsplit(self.path)
+        query = dict(urllib.parse.parse_qsl(url.query))
+        if url.path == "/connect/oauth2/authorize":  # each visit is another WeChat user's
+            code = secrets.token_hex(8)
+            providers.openids[code] = f"o-{code}"
+            self.redirect(f"{query['redirect_uri']}?code={code}&state={query['state']}")
+        elif url.path == "/sns/oauth2/access_token":
+            is_ours = (query["appid"], query["secret"]) == (KEY_ID, providers.secret)
+            openid = providers.openids.pop(query["code"], None) if is_ours else None
+            self.respond(json.dumps({"openid": openid} if openid else {"errcode": 40029}).encode())
+        else:
+            self.respond(providers.page().encode(), "text/html; charset=utf-8")
 
     def do_POST(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
@@ -205,6 +222,7 @@ class Providers:
         """With the `identity` of earlier providers in this directory, these have their ports, keys and certificate."""
         self.inbox = []  # a dictionary for each accepted message, with `channel` and `to`
         self.faults = {}
+        self.openids = {}  # by the OAuth codes that were not used yet
         self.identity = identity or [secrets.token_hex(16), secrets.token_hex(16), free_port(), free_port()]
         self.secret, self.token, self.http_port, self.smtp_port = self.identity
         self.url = f"http://127.0.0.1:{self.http_port}"

@@ -8,6 +8,7 @@
 #include "crm/io/messages/channels.h"
 #include "crm/io/messages/sender.h"
 #include "crm/io/online/day_closer.h"
+#include "crm/io/page/codes.h"
 #include "crm/io/statistics/follower.h"
 
 static void check_instance(json_t *f, const struct instance *i)
@@ -105,6 +106,7 @@ static void measure(void *ctx, struct metrics *m)
 		      "1 while HQ, the database, the clock or a quota holds messages back.",
 		      sender_obstacle() != NULL, 0);
 	channels_measure(m);
+	codes_measure(m);
 	follower_measure(m);
 	webhooks_measure(m);
 	http_server_measure(&d->http, 1, m);

@@ -287,6 +287,15 @@ json_t *channels_capacity(void)
 	return capacity;
 }
 
+const struct provider *channels_provider(const char *name)
+{
+	struct channel *ch = find(name);
+
+	if (ch->provider.url == NULL || (capacity_of(ch) <= 0 && ch->pause_us > 0))
+		return NULL;
+	return &ch->provider;
+}
+
 /* ---- attempts ---- */
 
 static void on_outcome(void *ctx, struct provider_response r)

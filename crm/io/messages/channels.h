@@ -23,6 +23,10 @@ bool channels_is_configured(const char *name);
  * has ended, this also reads its key and fetches its token. */
 json_t *channels_capacity(void);
 
+/* The account with a channel's provider, including its key. NULL: the channel is off or paused, so nothing may begin.
+ * A channel that is only busy returns its account, because sign-in codes must not wait for a campaign. */
+const struct provider *channels_provider(const char *name);
+
 /* Begin an attempt. Borrows m for the call. `done` runs once, possibly before this returns. */
 void channels_send(const char *name, const struct message *m,
 		   void (*done)(int64_t id, const char *outcome, const char *code), int64_t id);

@@ -37,12 +37,11 @@ bool contact_key_is_known(void)
 	return is_known;
 }
 
-/* `purpose` keeps a hash for one use from being valid for another. */
 static struct contact_hash keyed_hash(const char *purpose, const char *text, int len)
 {
 	struct contact_hash h;
 	uint8_t hash[HEX / 2];
-	char input[320];
+	char input[352];
 
 	assert(is_known);
 	snprintf(input, sizeof(input), "%s:%.*s", purpose, len, text);
@@ -54,9 +53,22 @@ static struct contact_hash keyed_hash(const char *purpose, const char *text, int
 	return h;
 }
 
+struct contact_hash contact_key_hash(const char *purpose, const char *text)
+{
+	return keyed_hash(purpose, text, (int)strlen(text));
+}
+
 struct contact_hash contact_hash(const char *contact)
 {
-	return keyed_hash("contact", contact, (int)strlen(contact));
+	return contact_key_hash("contact", contact);
+}
+
+struct contact_hash contact_pair_hash(const char *phone, const char *account)
+{
+	char pair[96];
+
+	snprintf(pair, sizeof(pair), "%s %s", phone, account);
+	return contact_key_hash("pair", pair);
 }
 
 struct contact_hash contact_key_reply_secret(void)

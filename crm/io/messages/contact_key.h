@@ -27,6 +27,13 @@ bool contact_key_is_known(void);
 /* Hash a phone number in its canonical form, a mail address or an openid. Case does not count. */
 struct contact_hash contact_hash(const char *contact);
 
+/* The recipient of the opt-out by which a number's owner says that an account, as the API writes it, is not theirs. */
+struct contact_hash contact_pair_hash(const char *phone, const char *account);
+
+/* Hash another text of at most 300 bytes. `purpose` keeps a hash for one use from being valid for another. Case does
+ * not count. */
+struct contact_hash contact_key_hash(const char *purpose, const char *text);
+
 /* The secret part of the path at which SMS replies arrive. */
 struct contact_hash contact_key_reply_secret(void);
 

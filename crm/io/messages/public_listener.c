@@ -1,6 +1,7 @@
 #include "crm/io/messages/public_listener.h"
 
 #include <ctype.h>
+#include <errno.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +10,10 @@
 #include "common/io/member/member_record.h"
 #include "crm/io/messages/send_records.h"
 #include "crm/io/providers/provider.h"
+
+#define PEM_BYTES 32768
+
+static public_handler *serve_others;
 
 static void reply_page(struct http_request *req, int status, const char *content)
 {
@@ -116,7 +121,6 @@ static void on_request(void *ctx, struct http_request *req)
 	bool is_post = strcmp(http_method(req), "POST") == 0;
 	struct http_match m;
 
-	(void)ctx;
 	if (!contact_key_is_known())
 		reply_later(req);
 	else if (http_path_match(http_path(req), "/unsubscribe/{}", &m))
@@ -124,26 +128,51 @@ static void on_request(void *ctx, struct http_request *req)
 	else if (is_post && http_path_match(http_path(req), "/replies/{}", &m) &&
 		 is_reply_secret(m.arg[0]))
 		take_replies(req);
-	else
+	else if (!serve_others(ctx, req))
 		reply_unknown(req);
 }
 
-int public_listener_create(struct crmd *d, struct http_server **ret, char *err)
+static int read_pem(const struct crmd *d, const char *key, char ret[PEM_BYTES], char *err)
+{
+	const char *path = config_string(d->config, "crm", key);
+	FILE *f = fopen(path, "re");
+
+	if (f == NULL) {
+		snprintf(err, HTTP_ERROR_BYTES, "cannot read %s %.200s: %s", key, path,
+			 strerror(errno));
+		return ERR_IO;
+	}
+	ret[fread(ret, 1, PEM_BYTES - 1, f)] = '\0';
+	fclose(f);
+	return 0;
+}
+
+int public_listener_create(struct crmd *d, public_handler *serve, struct http_server **ret,
+			   char *err)
 {
 	/* The server borrows these. */
 	static const char *origins[2];
 	static struct endpoint at;
+	static char key[PEM_BYTES], certificate[PEM_BYTES];
+	bool has_tls = config_has(d->config, "crm", "public_certificate");
 
 	*ret = NULL;
 	if (!config_has(d->config, "crm", "public_listen"))
 		return 0;
+	if (has_tls && (read_pem(d, "public_key", key, err) < 0 ||
+			read_pem(d, "public_certificate", certificate, err) < 0))
+		return ERR_IO;
+	serve_others = serve;
 	config_endpoint(d->config, "crm", "public_listen", &at);
 	origins[0] = config_string(d->config, "crm", "public_url");
-	return http_server_create(d->loop,
-				  &(struct http_server_options){ .host = at.host,
-								 .port = at.port,
-								 .connections_max = 128,
-								 .is_any_host_allowed = true,
-								 .allowed_origins = origins },
-				  &(struct http_handler){ .on_request = on_request }, ret, err);
+	return http_server_create(
+		d->loop,
+		&(struct http_server_options){ .host = at.host,
+					       .port = at.port,
+					       .tls_key = has_tls ? key : NULL,
+					       .tls_certificate = has_tls ? certificate : NULL,
+					       .connections_max = 1100,
+					       .is_any_host_allowed = true,
+					       .allowed_origins = origins },
+		&(struct http_handler){ .on_request = on_request, .ctx = d }, ret, err);
 }

@@ -1,4 +1,5 @@
-/* The listener that the internet may reach, through a proxy with TLS. A caller can only opt out (CR7).
+/* The listener that the internet may reach, by TLS or through a proxy. Besides the member's page, it has these paths,
+ * by which a caller can only opt out (CR7):
  *
  *   POST /replies/SECRET       an SMS provider reports what members have replied
  *   POST /unsubscribe/TOKEN    a mail's link, also with one click (RFC 8058)
@@ -9,7 +10,12 @@
 #include "common/io/http/http_server.h"
 #include "crm/io/crmd.h"
 
-/* Listen at `public_listen`. *ret is NULL if that is not set. Errors as of http_server_create(). */
-int MUST_CHECK public_listener_create(struct crmd *d, struct http_server **ret, char *err);
+/* Answer a request, now or later, and return true; or return false for an unknown path. */
+typedef bool public_handler(struct crmd *d, struct http_request *req);
+
+/* Listen at `public_listen`, and offer all other paths to `serve`. *ret is NULL if that key is not set. Errors as of
+ * http_server_create(). */
+int MUST_CHECK public_listener_create(struct crmd *d, public_handler *serve,
+				      struct http_server **ret, char *err);
 
 #endif

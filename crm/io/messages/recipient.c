@@ -18,7 +18,7 @@ void recipient_use_previous(json_t *contact)
 }
 
 /* In the canonical form, every other number begins with 0 or +, or has another length. */
-static bool is_mainland_mobile(const char *phone)
+bool recipient_is_mainland_mobile(const char *phone)
 {
 	return strlen(phone) == 11 && phone[0] == '1' && phone[1] >= '3';
 }
@@ -34,7 +34,7 @@ bool recipient_is_whole_phone(const char *phone)
 		return n == 11;
 	if (phone[0] == '0') /* the other area codes have 4 digits, and 7 or 8 follow */
 		return phone[1] >= '3' && (n == 11 || n == 12);
-	return is_mainland_mobile(phone);
+	return recipient_is_mainland_mobile(phone);
 }
 
 const char *recipient_address(const json_t *contact, const char *channel)
@@ -43,7 +43,7 @@ const char *recipient_address(const json_t *contact, const char *channel)
 		const char *address = provider_text(contact, addresses[i].field);
 
 		if (strcmp(channel, addresses[i].channel) == 0 && address[0] != '\0' &&
-		    (strcmp(channel, "sms") != 0 || is_mainland_mobile(address)))
+		    (strcmp(channel, "sms") != 0 || recipient_is_mainland_mobile(address)))
 			return address;
 	}
 	return NULL;
@@ -65,10 +65,13 @@ json_t *recipient_describe(const json_t *contact, int64_t message_id)
 		if (recipient_address(contact, channel) != NULL && channels_is_configured(channel))
 			json_array_append_new(reachable, json_string(channel));
 	}
-	return json_pack("{s:I, s:o, s:b, s:o, s:s}", "id", (json_int_t)message_id, "hashes",
+	return json_pack("{s:I, s:o, s:b, s:o, s:s, s:s+}", "id", (json_int_t)message_id, "hashes",
 			 hashes, "has_consent",
 			 json_is_true(json_object_get(contact, "has_consent")), "reachable",
-			 reachable, "lack", lack);
+			 reachable, "lack", lack, "pair", "\\x",
+			 contact_pair_hash(provider_text(contact, "phone"),
+					   provider_text(contact, "account"))
+				 .hex);
 }
 
 json_t *recipient_name(const json_t *contact, int64_t max)

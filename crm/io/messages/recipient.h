@@ -12,6 +12,9 @@ void recipient_use_previous(json_t *contact);
 /* Whether a number from member_phone_parse() can be a mobile number, a landline with its area code, or foreign. */
 bool recipient_is_whole_phone(const char *phone);
 
+/* Whether SMS can reach a number, which has its canonical form. */
+bool recipient_is_mainland_mobile(const char *phone);
+
 /* The member's address in a channel, borrowed; NULL if the channel cannot reach the member. */
 const char *recipient_address(const json_t *contact, const char *channel);
 

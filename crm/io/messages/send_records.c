@@ -97,20 +97,25 @@ static void on_line_copied(void *ctx, int err, const PGresult *rows, const char 
 
 int send_records_note_opt_out(struct contact_hash contact, const char *class, const char *source)
 {
+	bool is_lift = strcmp(source, "lift") == 0;
 	char line[LINE_BYTES + 1];
 	int r;
 
 	snprintf(line, sizeof(line), "%s %-9.9s %-5.5s %-14u\n", contact.hex, class, source,
 		 (unsigned)time(NULL));
 	for (size_t i = 0; i < RECENT_MAX; i++) {
-		if (memcmp(records.recent[i], line, strlen(contact.hex) + strlen(" marketing")) ==
+		if (memcmp(records.recent[i], line, strlen(contact.hex) + strlen(" marketing")) !=
 		    0)
+			continue;
+		if (!is_lift)
 			return 0;
+		records.recent[i][0] = '\0';
 	}
 	r = write_durably(records.opt_outs_fd, "opt-outs", line, records.opt_out_bytes);
 	if (r < 0)
 		return r;
-	memcpy(records.recent[records.n_noted++ % RECENT_MAX], line, LINE_BYTES);
+	if (!is_lift)
+		memcpy(records.recent[records.n_noted++ % RECENT_MAX], line, LINE_BYTES);
 	if (instance_trouble() == NULL)
 		copy(records.opt_out_bytes, line, on_line_copied);
 	records.opt_out_bytes += LINE_BYTES;

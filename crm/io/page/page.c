@@ -1,0 +1,180 @@
+#include "crm/io/page/page.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/http/http_proxies.h"
+#include "crm/io/instance.h"
+#include "crm/io/messages/contact_key.h"
+#include "crm/io/page/html.h"
+#include "crm/io/page/routes.h"
+
+#define PRUNE_S 3600.
+
+#define X(method, path, handler, access) { method, path, handler, access },
+static const struct page_route routes[] = { PAGE_ROUTES(X){ 0 } };
+#undef X
+
+static bool is_on(const struct config *c)
+{
+	return config_has(c, "crm", "sign_in_template");
+}
+
+int page_check(const struct config *c, char *err)
+{
+	const char *url = config_string(c, "crm", "public_url"),
+		   *privacy = config_string(c, "crm", "privacy_url");
+
+	if (!http_proxies_are_valid(config_string(c, "crm", "trusted_proxies")))
+		return config_refuse(c, "crm", "trusted_proxies", err, HTTP_PROXIES_WRONG);
+	if (privacy != NULL && strncmp(privacy, "https://", 8) != 0)
+		return config_refuse(c, "crm", "privacy_url", err, "must begin with https://");
+	if (config_has(c, "crm", "public_certificate") != config_has(c, "crm", "public_key"))
+		return config_refuse(c, "crm", "public_key", err,
+				     "and 'public_certificate' need each other");
+	if (!is_on(c))
+		return 0;
+	if (url == NULL || !config_has(c, "crm", "sms_provider"))
+		return config_refuse(c, "crm", "sign_in_template", err,
+				     "needs 'public_url' and 'sms_provider'");
+	/* Behind an unnamed proxy, all members would share the limit of one IP address. */
+	if (strncmp(url, "https:", 6) == 0 && !config_has(c, "crm", "public_certificate") &&
+	    !config_has(c, "crm", "trusted_proxies"))
+		return config_refuse(
+			c, "crm", "sign_in_template", err,
+			"needs 'public_certificate', or 'trusted_proxies' for a proxy with TLS");
+	return 0;
+}
+
+static void read_language(struct page_request *r)
+{
+	const char *chosen = http_query(r->req, "lang"), *language = chosen;
+
+	if (language == NULL)
+		language = http_cookie(r->req, "lang");
+	if (language == NULL)
+		language = http_header(r->req, "Accept-Language");
+	r->is_english = language != NULL && strncmp(language, "en", 2) == 0;
+	if (chosen != NULL)
+		http_reply_header(r->req, "Set-Cookie",
+				  tr(r, "lang=zh; Path=/; Max-Age=31536000; SameSite=Lax",
+				     "lang=en; Path=/; Max-Age=31536000; SameSite=Lax"));
+}
+
+static bool is_post(const struct page_request *r)
+{
+	return strcmp(r->route->method, "POST") == 0;
+}
+
+static bool has_csrf_token(const struct page_request *r)
+{
+	struct contact_hash given = { 0 }, token = contact_key_hash("csrf", r->cookie);
+
+	return page_field(r, "csrf", given.hex, sizeof(given.hex)) &&
+	       sodium_memcmp(given.hex, token.hex, sizeof(token.hex)) == 0;
+}
+
+static void admit(struct page_request *r)
+{
+	http_set_known(r->req, r->access != ACCESS_NONE);
+	if (r->access < r->route->access)
+		page_redirect(r, "/");
+	else
+		r->route->handler(r);
+}
+
+static void on_session(struct page_request *r, const PGresult *rows)
+{
+	uint8_t id[ACCOUNT_ID_BYTES];
+
+	if (PQntuples(rows) > 0)
+		r->access = ACCESS_NUMBER;
+	if (PQntuples(rows) > 0 && !pg_null(rows, 0, 0) && pg_uuid(rows, 0, 0, id) == 0) {
+		r->access = ACCESS_ACCOUNT;
+		account_format(id, r->account);
+		sodium_bin2hex(r->account_hex, sizeof(r->account_hex), id, sizeof(id));
+	}
+	if (PQntuples(rows) > 0 && is_post(r) && !pg_bool(rows, 0, 1))
+		page_refuse(r, 429, "今天的操作次数过多，请明天再试。",
+			    "You have sent too many forms today. Please try again tomorrow.");
+	else
+		admit(r);
+}
+
+static void begin(struct page_request *r)
+{
+	bool has_cookie;
+
+	crm_now(r->now);
+	read_language(r);
+	has_cookie = page_read_cookie(r);
+	if (is_post(r) && (!has_cookie || !has_csrf_token(r)))
+		page_refuse(
+			r, 403, "页面已过期，请返回首页重试。浏览器须允许 Cookie。",
+			"This page has expired. Please begin again. Your browser must accept cookies.");
+	else if (instance_trouble() != NULL || instance_get()->has_clock_jumped)
+		page_fail(r,
+			  instance_trouble() != NULL ? instance_trouble() : "the clock has jumped");
+	else if (r->phone[0] == '\0' || (is_post(r) && r->route->access == ACCESS_NONE))
+		admit(r);
+	else
+		page_query(r, "SELECT account, may_post FROM crm.use_session($1, $2, $3)", 3,
+			   (const char *const[]){ page_session_hash(r).text, is_post(r) ? "t" : "f",
+						  r->now },
+			   on_session);
+}
+
+static void send_style(struct http_request *req)
+{
+	http_reply_header(req, "Content-Type", "text/css");
+	http_reply_header(req, "Cache-Control", "max-age=3600");
+	http_reply(req, 200, html_style, strlen(html_style));
+}
+
+bool page_serve(struct crmd *d, struct http_request *req)
+{
+	const struct page_route *route = routes;
+	struct page_request *r;
+
+	if (!is_on(d->config))
+		return false;
+	if (strcmp(http_path(req), "/style.css") == 0) {
+		send_style(req);
+		return true;
+	}
+	while (route->method != NULL && (strcmp(route->method, http_method(req)) != 0 ||
+					 strcmp(route->path, http_path(req)) != 0))
+		route++;
+	if (route->method == NULL)
+		return false;
+	r = malloc(sizeof(*r));
+	if (r == NULL)
+		abort();
+	*r = (struct page_request){ .d = d, .req = req, .route = route };
+	begin(r);
+	return true;
+}
+
+/* ---- expired rows ---- */
+
+static void prune(void *ctx);
+static struct worker pruner = { .run = prune };
+
+static void on_pruned(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)ctx, (void)message;
+	worker_done(&pruner, err == 0 && pg_bool(rows, 0, 0) ? 0. : PRUNE_S);
+}
+
+static void prune(void *ctx)
+{
+	const struct crmd *d = ctx;
+
+	db_query(d->batch, "SELECT crm.prune_page()", 0, NULL, on_pruned, NULL);
+}
+
+void page_start(struct crmd *d)
+{
+	worker_wake(&pruner, &d->workers, 0.);
+}

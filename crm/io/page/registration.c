@@ -1,0 +1,116 @@
+/* Somebody whose number has no account becomes a member. The store ONLINE opens the account, without a card. */
+#include <sodium.h>
+#include <string.h>
+
+#include "common/io/fault.h"
+#include "common/io/pin.h"
+#include "crm/io/hq_client.h"
+#include "crm/io/messages/contact_key.h"
+#include "crm/io/online/till_client.h"
+#include "crm/io/page/html.h"
+#include "crm/io/page/profile.h"
+#include "crm/io/page/routes.h"
+#include "crm/io/providers/provider.h"
+#include "crm/io/page/sign_in.sql.h"
+
+#define PIN_FIELD \
+	"type=password required inputmode=numeric pattern=[0-9]{4,12} maxlength=12 autocomplete=new-password"
+
+static bool may_register(const struct page_request *r)
+{
+	return r->access == ACCESS_NUMBER && till_client_is_configured(r->d);
+}
+
+void page_show_registration(struct page_request *r)
+{
+	if (!may_register(r)) {
+		page_redirect(r, "/");
+		return;
+	}
+	html(r, "<section>");
+	html_begin_form(r, "/register");
+	profile_add_fields(r, r->kept);
+	html_field(r, "pin",
+		   tr(r, "设置支付密码（4 至 12 位数字）", "Choose a PIN of 4 to 12 digits"), "",
+		   PIN_FIELD);
+	html_field(r, "pin_again", tr(r, "再次输入支付密码", "The PIN again"), "", PIN_FIELD);
+	html(r, "<p><small>%s</small></p>",
+	     tr(r,
+		"我们保存您的姓名、手机号和生日，用于管理会员账户。在门店报手机号并输入支付密码即可使用。",
+		"We keep your name, number and birthday to run your account. In a store, give your number and this PIN."));
+	html_consent_box(r, false);
+	html_end_form(r, tr(r, "注册", "Become a member"));
+	html(r, "</section>");
+	page_reply(r, tr(r, "注册会员", "Registration"));
+}
+
+/* An earlier owner of the number may have opted out. The member's own consent ends that (CR7). */
+static void on_signed_in(struct page_request *r, const PGresult *rows)
+{
+	(void)rows;
+	if (!page_has(r, "consent", "yes") || page_note_opt_out(r, r->phone, "marketing", true))
+		page_redirect_after_opt_outs(r, "/");
+}
+
+static void on_opened(void *ctx, const struct http_result *result)
+{
+	json_t *answer = json_loadb(result->body, result->len, 0, NULL);
+	const char *code = provider_text(json_object_get(answer, "error"), "code");
+	char hex[2 * ACCOUNT_ID_BYTES + 1], why[256];
+	uint8_t id[ACCOUNT_ID_BYTES];
+	struct page_request *r = ctx;
+
+	if (account_parse(provider_text(answer, "account"), id) == 0) {
+		FAULT_POINT("crm.page_after_opening");
+		page_sign_in(r, sodium_bin2hex(hex, sizeof(hex), id, sizeof(id)), on_signed_in);
+	} else if (strcmp(code, "key_reused") == 0) {
+		page_refuse(
+			r, 409, "此手机号今天已经注册过，请稍后重新登录。",
+			"This number has already been registered today. Please sign in again in a moment.");
+	} else {
+		page_fail(r, hq_client_why(result, why, sizeof(why)));
+	}
+	json_decref(answer);
+}
+
+/* HQ learns of a new account only a moment later. So the key is the same for all of a number's attempts on a day, in
+ * any browser, and a second attempt gets the account of the first. */
+static void open_account(struct page_request *r)
+{
+	char pin[PIN_MAX + 1], attempt[64];
+	json_t *member = json_copy(r->kept);
+
+	(void)page_field(r, "pin", pin, sizeof(pin)); /* page_register() has checked it */
+	(void)json_object_set_new(member, "phone", json_string(r->phone));
+	if (page_has(r, "consent", "yes"))
+		(void)json_object_set_new(member, "consent", html_consent(r));
+	snprintf(attempt, sizeof(attempt), "%s %.10s", r->phone, r->now);
+	till_client_call(r->d, "POST", "/v1/cards", contact_key_hash("registration", attempt).hex,
+			 json_pack("{s:o, s:s}", "member", member, "pin", pin), on_opened, r);
+	sodium_memzero(pin, sizeof(pin));
+}
+
+static void on_accounts(struct page_request *r, const PGresult *rows)
+{
+	if (pg_null(rows, 0, ACCOUNTS_KNOWN) && pg_null(rows, 0, ACCOUNTS_UNPROVED))
+		open_account(r);
+	else
+		page_redirect(r, "/");
+}
+
+void page_register(struct page_request *r)
+{
+	char pin[PIN_MAX + 1];
+
+	if (!page_field(r, "pin", pin, sizeof(pin)) || !page_is_digits(pin, PIN_MIN, PIN_MAX))
+		page_set_error(r, 400, "支付密码须为 4 至 12 位数字。",
+			       "The PIN must have 4 to 12 digits.");
+	else if (!page_has(r, "pin_again", pin))
+		page_set_error(r, 400, "两次输入的支付密码不一致。", "The two PINs differ.");
+	sodium_memzero(pin, sizeof(pin));
+	r->kept = profile_read_fields(r);
+	if (r->error != NULL || !may_register(r))
+		page_show_registration(r);
+	else
+		page_find_accounts(r, on_accounts);
+}

@@ -1,0 +1,245 @@
+#include "crm/io/page/request.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/log.h"
+#include "crm/io/hq_client.h"
+#include "crm/io/messages/send_records.h"
+#include "crm/io/note_key.h"
+#include "crm/io/page/form.h"
+#include "crm/io/page/html.h"
+
+#define COOKIE_PREFIX "page "
+#define FAILURE_LOG_US UINT64_C(10000000)
+
+struct page_hash page_hash(const char *purpose, const char *text)
+{
+	struct page_hash h;
+
+	snprintf(h.text, sizeof(h.text), "\\x%s", contact_key_hash(purpose, text).hex);
+	return h;
+}
+
+struct page_hash page_number_hash(const struct page_request *r)
+{
+	return page_hash("contact", r->phone);
+}
+
+struct page_hash page_session_hash(const struct page_request *r)
+{
+	return page_hash("session", r->cookie);
+}
+
+const char *tr(const struct page_request *r, const char *zh, const char *en)
+{
+	return r->is_english ? en : zh;
+}
+
+void page_set_error(struct page_request *r, int status, const char *zh, const char *en)
+{
+	r->status = status;
+	r->error = tr(r, zh, en);
+}
+
+bool page_field(const struct page_request *r, const char *name, char *ret, size_t cap)
+{
+	size_t len;
+
+	return form_read(http_body(r->req, &len), name, ret, cap) == 0;
+}
+
+bool page_has(const struct page_request *r, const char *name, const char *value)
+{
+	char given[32];
+
+	return page_field(r, name, given, sizeof(given)) && strcmp(given, value) == 0;
+}
+
+bool page_is_digits(const char *text, size_t least, size_t most)
+{
+	size_t len = strlen(text);
+
+	return len >= least && len <= most && strspn(text, "0123456789") == len;
+}
+
+/* ---- the cookie ---- */
+
+bool page_is_encrypted(const struct crmd *d)
+{
+	return strncmp(config_string(d->config, "crm", "public_url"), "https:", 6) == 0;
+}
+
+/* With the prefix __Host-, browsers accept the cookie only over TLS, and from no other host of the domain. */
+static const char *cookie_name(const struct page_request *r)
+{
+	return page_is_encrypted(r->d) ? "__Host-member" : "member";
+}
+
+void page_set_cookie(struct page_request *r, const char *phone)
+{
+	char plain[sizeof(COOKIE_PREFIX) + MEMBER_PHONE_MAX], hex[NOTE_HEX_BYTES], header[256];
+
+	snprintf(plain, sizeof(plain), COOKIE_PREFIX "%s", phone);
+	note_encrypt(plain, hex);
+	snprintf(r->cookie, sizeof(r->cookie), "%.*s", PAGE_COOKIE_BYTES - 1, hex);
+	snprintf(header, sizeof(header), "%s=%s; Path=/; Max-Age=2592000; HttpOnly; SameSite=Lax%s",
+		 cookie_name(r), r->cookie, page_is_encrypted(r->d) ? "; Secure" : "");
+	http_reply_header(r->req, "Set-Cookie", header);
+}
+
+bool page_read_cookie(struct page_request *r)
+{
+	const char *cookie = http_cookie(r->req, cookie_name(r));
+	json_t *plain =
+		cookie != NULL && strlen(cookie) < sizeof(r->cookie) ? note_decrypt(cookie) : NULL;
+	const char *text = json_string_value(plain);
+	bool is_valid = text != NULL && strncmp(text, COOKIE_PREFIX, strlen(COOKIE_PREFIX)) == 0;
+
+	if (is_valid) {
+		strcpy(r->cookie, cookie);
+		snprintf(r->phone, sizeof(r->phone), "%s", text + strlen(COOKIE_PREFIX));
+	} else if (strcmp(http_method(r->req), "POST") != 0) {
+		/* Another site's form arrives without the cookie, and must not end the member's session. */
+		page_set_cookie(r, "");
+	}
+	json_decref(plain);
+	return is_valid;
+}
+
+/* ---- ends ---- */
+
+void page_send(struct page_request *r, int status, const char *type, const char *body)
+{
+	http_reply_header(r->req, "Content-Type", type);
+	http_reply_header(r->req, "Cache-Control", "no-store");
+	http_reply_header(r->req, "X-Content-Type-Options", "nosniff");
+	http_reply_header(r->req, "Referrer-Policy", "same-origin");
+	http_reply_header(
+		r->req, "Content-Security-Policy",
+		"default-src 'none'; style-src 'self'; img-src data:; form-action 'self'; "
+		"base-uri 'none'; frame-ancestors 'none'");
+	if (page_is_encrypted(r->d))
+		http_reply_header(r->req, "Strict-Transport-Security", "max-age=31536000");
+	http_reply(r->req, status, body, strlen(body));
+	sqltext_finish(&r->html);
+	json_decref(r->kept);
+	sodium_memzero(r, sizeof(*r));
+	free(r);
+}
+
+void page_reply(struct page_request *r, const char *title)
+{
+	html_add_frame(r, title);
+	page_send(r, r->error != NULL ? r->status : 200, "text/html; charset=utf-8", r->html.data);
+}
+
+void page_refuse(struct page_request *r, int status, const char *zh, const char *en)
+{
+	page_set_error(r, status, zh, en);
+	html(r, "<p><a href=/>%s</a>", tr(r, "返回首页", "Back to the first page"));
+	page_reply(r, tr(r, "未能完成", "That did not work"));
+}
+
+/* Anybody can cause this line, so it is written at most every ten seconds. */
+void page_fail(struct page_request *r, const char *why)
+{
+	static uint64_t next_us;
+	struct log_value v;
+
+	if (metrics_now_us() >= next_us) {
+		next_us = metrics_now_us() + FAILURE_LOG_US;
+		log_event(LOG_LEVEL_WARNING, "page_failed", "path=%s why=%s", http_path(r->req),
+			  log_quote(&v, why));
+	}
+	page_refuse(
+		r, 503, "服务暂时不可用，请稍后再试。您仍可在门店正常使用会员卡。",
+		"This service is not available now. Please try again later. Your card still works in the stores.");
+}
+
+void page_redirect(struct page_request *r, const char *path)
+{
+	http_reply_header(r->req, "Location", path);
+	page_send(r, 303, "text/plain", "");
+}
+
+static void redirect_to_text(struct page_request *r, const PGresult *rows)
+{
+	(void)rows;
+	page_redirect(r, r->text);
+}
+
+/* send_records.c copies each line on this connection, which runs its statements in order. */
+void page_redirect_after_opt_outs(struct page_request *r, const char *path)
+{
+	snprintf(r->text, sizeof(r->text), "%s", path);
+	page_query_on(r->d->db, r, "SELECT", 0, NULL, redirect_to_text);
+}
+
+/* ---- steps ---- */
+
+static void on_rows(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct page_request *r = ctx;
+
+	if (err != 0)
+		page_fail(r, message);
+	else
+		r->on_rows(r, rows);
+}
+
+void page_query_on(struct db *db, struct page_request *r, const char *sql, int n_params,
+		   const char *const *values, page_rows_handler *next)
+{
+	r->on_rows = next;
+	db_query(db, sql, n_params, values, on_rows, r);
+}
+
+void page_query(struct page_request *r, const char *sql, int n_params, const char *const *values,
+		page_rows_handler *next)
+{
+	page_query_on(r->d->page, r, sql, n_params, values, next);
+}
+
+static void on_answer(void *ctx, const struct http_result *result)
+{
+	json_t *answer = result->status == 200 ? json_loadb(result->body, result->len, 0, NULL) :
+						 NULL;
+	struct page_request *r = ctx;
+	char why[256];
+
+	if (answer == NULL || r->d->workers.is_stopped)
+		page_fail(r, hq_client_why(result, why, sizeof(why)));
+	else
+		r->on_answer(r, answer);
+	json_decref(answer);
+}
+
+void page_call_hq(struct page_request *r, const char *method, const char *path, json_t *body,
+		  page_answer_handler *next)
+{
+	r->on_answer = next;
+	hq_client_call(r->d, method, path, body, on_answer, r);
+}
+
+void page_call_member(struct page_request *r, const char *method, const char *rest, json_t *body,
+		      page_answer_handler *next)
+{
+	char path[256];
+
+	snprintf(path, sizeof(path), "/v1/crm/members/%s%s", r->account, rest);
+	if (body != NULL)
+		(void)json_object_set_new(body, "reason", json_string("会员自助 By the member"));
+	page_call_hq(r, method, path, body, next);
+}
+
+bool page_note_opt_out(struct page_request *r, const char *contact, const char *class,
+		       bool is_lifted)
+{
+	if (send_records_note_opt_out(contact_hash(contact), class, is_lifted ? "lift" : "page") ==
+	    0)
+		return true;
+	page_fail(r, "the opt-out cannot be written");
+	return false;
+}

@@ -1,0 +1,133 @@
+/* A request for the member's page, and the steps that its handlers share.
+ *
+ * A handler takes its request. It ends it exactly once, with page_reply() or page_redirect(), or passes it to a step
+ * that calls another handler later. If a step fails, the member is asked to try again, and no handler is called. */
+#ifndef TRIB_CRM_PAGE_REQUEST_H
+#define TRIB_CRM_PAGE_REQUEST_H
+
+#include <jansson.h>
+
+#include "common/core/ids.h"
+#include "common/io/member/member_record.h"
+#include "crm/io/clock.h"
+#include "crm/io/crmd.h"
+
+#define PAGE_COOKIE_BYTES 160
+#define PAGE_CODE_BYTES 7
+
+enum page_access {
+	ACCESS_NONE,
+	ACCESS_NUMBER, /* the browser has entered the right code for `phone` */
+	ACCESS_ACCOUNT, /* and is signed in to `account` */
+};
+
+struct page_request;
+
+typedef void page_handler(struct page_request *r);
+/* The result or answer is borrowed for the call. */
+typedef void page_rows_handler(struct page_request *r, const PGresult *rows);
+typedef void page_answer_handler(struct page_request *r, json_t *answer);
+
+struct page_request {
+	struct crmd *d;
+	struct http_request *req;
+	const struct page_route *route;
+	char now[CRM_TIME_BYTES];
+	bool is_english;
+
+	char cookie[PAGE_COOKIE_BYTES]; /* has the number, encrypted, so the database needs only its hash (CR6) */
+	char phone[MEMBER_PHONE_MAX + 1]; /* or ""; anybody's, unless `access` says otherwise */
+	enum page_access access;
+	char account[ACCOUNT_TEXT_BYTES], account_hex[2 * ACCOUNT_ID_BYTES + 1];
+
+	struct sqltext html; /* what is below the heading */
+	const char *error; /* static: what the member has to correct; or NULL */
+	int status; /* of the response, if there is an error */
+
+	/* The handlers' own. */
+	json_t *kept; /* owned, or NULL */
+	char text[32];
+
+	/* The step that is under way. */
+	page_rows_handler *on_rows;
+	page_answer_handler *on_answer;
+};
+
+/* A keyed hash as the text of a bytea. */
+struct page_hash {
+	char text[35];
+};
+struct page_hash page_hash(const char *purpose, const char *text);
+
+/* The hashes by which the database knows the request's number and session. */
+struct page_hash page_number_hash(const struct page_request *r);
+struct page_hash page_session_hash(const struct page_request *r);
+
+/* The text in the member's language. */
+const char *tr(const struct page_request *r, const char *zh, const char *en)
+	__attribute__((format_arg(2), format_arg(3)));
+
+/* Let the page to come begin with this error. Both texts must be static. */
+void page_set_error(struct page_request *r, int status, const char *zh, const char *en);
+
+/* A form's field, as form_read() writes it. False: its value is not valid, and ret is "". */
+bool page_field(const struct page_request *r, const char *name, char *ret, size_t cap);
+
+/* Whether the form has this field with this value. */
+bool page_has(const struct page_request *r, const char *name, const char *value);
+
+/* Whether a text is so many decimal digits. */
+bool page_is_digits(const char *text, size_t least, size_t most);
+
+/* Whether members reach the page by TLS. */
+bool page_is_encrypted(const struct crmd *d);
+
+/* Read the browser's cookie into `cookie` and `phone`. If it has no valid one, give it a new one, and return false. */
+bool page_read_cookie(struct page_request *r);
+
+/* Give the browser a new cookie for this number, or for "". No session has it yet. */
+void page_set_cookie(struct page_request *r, const char *phone);
+
+/* ---- steps ---- */
+
+/* Run a statement on the page's connection. */
+void page_query(struct page_request *r, const char *sql, int n_params, const char *const *values,
+		page_rows_handler *next);
+
+/* The same on another connection. */
+void page_query_on(struct db *db, struct page_request *r, const char *sql, int n_params,
+		   const char *const *values, page_rows_handler *next);
+
+/* Call HQ, and go on if it answers 200. Takes body, which may be NULL. */
+void page_call_hq(struct page_request *r, const char *method, const char *path, json_t *body,
+		  page_answer_handler *next);
+
+/* The same for the path /v1/crm/members/ACCOUNT, followed by `rest`. */
+void page_call_member(struct page_request *r, const char *method, const char *rest, json_t *body,
+		      page_answer_handler *next);
+
+/* Write a line of send_records.h for a contact. False: the request has ended. */
+bool page_note_opt_out(struct page_request *r, const char *contact, const char *class,
+		       bool is_lifted);
+
+/* ---- ends ---- */
+
+/* Respond with `html` under this heading. */
+void page_reply(struct page_request *r, const char *title);
+
+/* Respond with an error, and a link to the first page. Both texts must be static. */
+void page_refuse(struct page_request *r, int status, const char *zh, const char *en);
+
+/* Log why HQ, the database or a provider cannot be used, and ask the member to try again later. */
+void page_fail(struct page_request *r, const char *why);
+
+/* Send the browser to a path. */
+void page_redirect(struct page_request *r, const char *path);
+
+/* The same, once the database has the opt-outs that were noted, so that the next page shows them. `path` is static. */
+void page_redirect_after_opt_outs(struct page_request *r, const char *path);
+
+/* Respond with another body than a page. Copies it. */
+void page_send(struct page_request *r, int status, const char *type, const char *body);
+
+#endif

@@ -1,0 +1,58 @@
+/* Lists the paths of the member's page, with the handler of each and the access that it needs. */
+#ifndef TRIB_CRM_PAGE_ROUTES_H
+#define TRIB_CRM_PAGE_ROUTES_H
+
+#include "crm/io/page/request.h"
+
+struct page_route {
+	const char *method, *path;
+	page_handler *handler;
+	enum page_access access; /* a browser with less is sent to the first page */
+};
+
+/* No path names an account or anything of it, so a member cannot ask for another member's. */
+/* clang-format off */
+#define PAGE_ROUTES(X) \
+	X("GET", "/", page_show_first, ACCESS_NONE) \
+	X("POST", "/sign-in", page_send_code, ACCESS_NONE) \
+	X("GET", "/code", page_show_code, ACCESS_NONE) \
+	X("POST", "/code", page_check_code, ACCESS_NONE) \
+	X("GET", "/proof", page_show_proof, ACCESS_NUMBER) \
+	X("POST", "/proof", page_check_proof, ACCESS_NUMBER) \
+	X("GET", "/not-mine", page_show_not_mine, ACCESS_NUMBER) \
+	X("POST", "/not-mine", page_disown, ACCESS_NUMBER) \
+	X("POST", "/sign-out", page_sign_out, ACCESS_NONE) \
+	X("GET", "/messages", page_show_messages, ACCESS_NUMBER) \
+	X("POST", "/messages", page_switch_messages, ACCESS_NUMBER) \
+	X("GET", "/history", page_show_history, ACCESS_ACCOUNT) \
+	X("GET", "/register", page_show_registration, ACCESS_NUMBER) \
+	X("POST", "/register", page_register, ACCESS_NUMBER) \
+	X("GET", "/profile", page_show_profile, ACCESS_ACCOUNT) \
+	X("POST", "/profile", page_edit_profile, ACCESS_ACCOUNT) \
+	X("POST", "/mail", page_send_mail_code, ACCESS_ACCOUNT) \
+	X("POST", "/mail-code", page_confirm_mail, ACCESS_ACCOUNT) \
+	X("GET", "/wechat", page_link_wechat, ACCESS_ACCOUNT) \
+	X("POST", "/remove", page_remove_contact, ACCESS_ACCOUNT) \
+	X("GET", "/privacy", page_show_privacy, ACCESS_ACCOUNT) \
+	X("POST", "/download", page_download, ACCESS_ACCOUNT) \
+	X("POST", "/forget", page_ask_to_forget, ACCESS_ACCOUNT)
+/* clang-format on */
+
+#define X(method, path, handler, access) page_handler handler;
+PAGE_ROUTES(X)
+#undef X
+
+/* The first page for a browser with ACCESS_ACCOUNT. */
+page_handler page_show_account;
+
+/* Ask HQ for the accounts of the request's number. `next` gets the row of the statement `accounts` in sign_in.sql. */
+void page_find_accounts(struct page_request *r, page_rows_handler *next);
+
+/* Sign the session in to an account, given in hex. */
+void page_sign_in(struct page_request *r, const char *account, page_rows_handler *next);
+
+/* Open a follow-up for each of these accounts, a uuid[]. `request` is a value of crm.follow_up.request. */
+void page_open_requests(struct page_request *r, const char *accounts, const char *request,
+			const char *note, page_rows_handler *next);
+
+#endif

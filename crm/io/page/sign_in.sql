@@ -1,0 +1,25 @@
+-- name: open_session(cookie, number, at)
+-- A session that does not get an account ends after an hour.
+INSERT INTO crm.session (token, recipient, ends_at) VALUES (@cookie, @number, @at::timestamptz + interval '1 hour')
+
+-- name: accounts(number, found, at)
+-- columns: known, unproved, pairs
+-- Sorts the accounts that HQ has found for a number. `known` is the one to which the number has last signed in, or
+-- null; it may also be one that the number has opened, and that the books do not have yet. `unproved` are those that
+-- it has neither signed in to nor disowned, as a uuid[] or null. `pairs` has their pairs in hex, without separators.
+SELECT coalesce(
+		(array_agg(account ORDER BY signed_in_at DESC) FILTER (WHERE signed_in_at IS NOT NULL))[1],
+		(
+			SELECT i.account
+			FROM crm.sign_in i
+			WHERE i.recipient = @number AND i.account IS NOT NULL
+				AND NOT EXISTS (SELECT FROM book.member_figures(ARRAY[book.remaining_account(i.account)]))
+			LIMIT 1
+		)
+	),
+	array_agg(account) FILTER (WHERE signed_in_at IS NULL AND NOT is_disowned),
+	string_agg(encode(pair, 'hex'), '') FILTER (WHERE signed_in_at IS NULL AND NOT is_disowned)
+FROM crm.accounts_of(@number, @found, @at)
+
+-- name: open_requests(accounts, request, note, at)
+SELECT crm.open_request(account, @request, decode(@note, 'hex'), @at) FROM unnest(@accounts::uuid[]) account
