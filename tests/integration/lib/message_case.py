@@ -56,13 +56,19 @@ class MessageCase(Numbered, Examining):
         cls.addClassCleanup(cls.providers.stop)
         public = f"127.0.0.1:{free_port()}"
         cls.public = f"http://{public}"
-        cls.chain.add_crm(**cls.providers.settings(cls.sms_provider), public_listen=public, public_url=PUBLIC_URL,
-                          message_poll_ms=50, provider_timeout_ms=120000)
+        cls.chain.add_crm(**{**cls.providers.settings(cls.sms_provider), "public_listen": public,
+                             "public_url": PUBLIC_URL, "message_poll_ms": 50, "provider_timeout_ms": 120000,
+                             **cls.prepare_crm()})
         cls.providers.write_keys(cls.chain.crm()["data"])
         cls.days = itertools.count(1)
         for template in (OFFER, NOTE, NOTICE):
             assert cls.call("POST", "/v1/crm/templates", template)[0] == 200
         wait_until(lambda: cls.call("GET", "/v1/crm/channels")[1]["replies_url"], what="the daemon has its key, which")
+
+    @classmethod
+    def prepare_crm(cls):
+        """Runs before trib-crm is added. Returns further keys of its configuration."""
+        return {}
 
     def setUp(self):
         self.next_day()

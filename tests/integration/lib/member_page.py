@@ -1,0 +1,135 @@
+"""What the tests of the member's page share: a browser without scripts, and a chain with the page and ONLINE."""
+
+import collections
+import html
+import http.client
+import http.cookies
+import itertools
+import re
+import urllib.parse
+
+from harness import wait_until
+from message_case import CONSENT, MessageCase
+
+PIN = "482913"
+PAGE_BYTES_MAX = 50000
+ADDRESSES = itertools.count(1)
+
+
+class Page(collections.namedtuple("Page", "status path headers html")):
+    @property
+    def text(self):
+        """What a member reads, with single blanks."""
+        return " ".join(html.unescape(re.sub("<[^>]*>", " ", self.html)).split())
+
+    @property
+    def error(self):
+        found = re.search("<p role=alert>(.*?)</p>", self.html)
+        return found and html.unescape(found[1])
+
+    def values(self, name):
+        """Of all fields with this name."""
+        return [html.unescape(value) for value in re.findall(f'name="?{name}"? value="([^"]*)"', self.html)]
+
+    def link(self, text):
+        return html.unescape(re.search(f'<a href="?([^">]*)"?>{re.escape(text)}', self.html)[1])
+
+
+class Visitor:
+    """Keeps cookies and the last CSRF token, and follows redirects within the page. It reads English, and comes
+    through a proxy from an address of its own."""
+
+    def __init__(self, url, **headers):
+        n = next(ADDRESSES)
+        self.url, self.cookies, self.csrf = url, {}, None
+        self.headers = {"Accept-Language": "en", "X-Forwarded-For": f"10.{n >> 16}.{n >> 8 & 255}.{n & 255}", **headers}
+
+    def connect(self):
+        return http.client.HTTPConnection(urllib.parse.urlsplit(self.url).netloc, timeout=120)
+
+    def request(self, method, path, body=None, follow=True):
+        connection = self.connect()
+        try:
+            connection.request(method, path, body, {
+                "Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items()),
+                **({} if body is None else {"Content-Type": "application/x-www-form-urlencoded"}), **self.headers})
+            response = connection.getresponse()
+            page = Page(response.status, path, response.headers, response.read().decode())
+        finally:
+            connection.close()
+        for line in page.headers.get_all("Set-Cookie", []):
+            self.cookies.update({name: morsel.value for name, morsel in http.cookies.SimpleCookie(line).items()})
+        self.csrf = next(iter(page.values("csrf")), self.csrf)
+        if "html" in page.headers.get("Content-Type", ""):
+            assert len(page.html.encode()) <= PAGE_BYTES_MAX, path
+        if follow and page.status == 303 and page.headers["Location"].startswith("/"):
+            return self.get(page.headers["Location"])
+        return page
+
+    def get(self, path):
+        return self.request("GET", path)
+
+    def post(self, path, /, follow=True, **fields):
+        if self.csrf is None:
+            self.get("/")
+        return self.request("POST", path, urllib.parse.urlencode({"csrf": self.csrf, **fields}), follow)
+
+
+class PageCase(MessageCase):
+    """A member is a dictionary with `account`, `phone` and `card_no`."""
+
+    @classmethod
+    def prepare_crm(cls):
+        cls.online = cls.chain.add_online()
+        return {"public_url": cls.public, "sign_in_template": "SMS_CODE", "trusted_proxies": "127.0.0.1"}
+
+    def new_phone(self):
+        return f"138{next(self.numbers):08d}"
+
+    def till(self, path, body, store="0101"):
+        """Post a new order at a store; returns the answer."""
+        status, _, answer = self.chain.till(store, "POST", path, {"order_no": f"P{next(self.numbers)}", **body})
+        self.assertLess(status, 300, answer)
+        return answer
+
+    def card(self, paid=0, **record):
+        """Open a card at store 0101 with PIN, and top it up by so many fen. Returns its member."""
+        record = {"name": "王小明", "phone": self.new_phone(), "consent": {"text": CONSENT["text"]}, **record}
+        card_no = f"6222{next(self.numbers):08d}"
+        status, _, answer = self.chain.till("0101", "POST", "/v1/cards",
+                                            {"card_no": card_no, "pin": PIN, "member": record})
+        self.assertEqual(status, 201, answer)
+        if paid:
+            self.till("/v1/top-ups", {"card_no": card_no, "paid": paid, "tender": "cash"})
+        self.chain.wait_booked()
+        wait_until(lambda: "name" in (self.call("GET", f"/v1/crm/members/{answer['account']}",
+                                                token=self.crm_token())[1].get("member") or {}))
+        return {**record, "account": answer["account"], "card_no": card_no}
+
+    def requests(self, member):
+        """What the member has asked support for."""
+        return [kind for kind, in self.chain.sql(
+            f"SELECT request FROM crm.follow_up WHERE account = trib.parse_account('{member['account']}')")]
+
+    def codes(self, phone):
+        return [sms["values"]["code"] for sms in self.providers.received(phone) if sms["template"] == "SMS_CODE"]
+
+    def ask_code(self, visitor, phone):
+        """Returns the new code."""
+        before = len(self.codes(phone))
+        page = visitor.post("/sign-in", phone=phone)
+        self.assertEqual((page.status, page.path), (200, "/code"), page.text)
+        wait_until(lambda: len(self.codes(phone)) > before)
+        return self.codes(phone)[-1]
+
+    def prove_number(self, phone):
+        """Returns a new visitor who has entered the right code for this number."""
+        visitor = Visitor(self.public)
+        visitor.post("/code", code=self.ask_code(visitor, phone))
+        return visitor
+
+    def sign_in(self, member):
+        """Returns a new visitor who is signed in to the member's account."""
+        visitor = self.prove_number(member["phone"])
+        self.assertIn("My account", visitor.post("/proof", card_last4=member["card_no"][-4:]).text)
+        return visitor

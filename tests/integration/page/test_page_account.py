@@ -1,0 +1,222 @@
+"""What a member sees and changes on the member's page: account, history, registration, profile and privacy."""
+
+import concurrent.futures
+import json
+import re
+import urllib.request
+
+from harness import wait_until
+from member_page import PIN, PageCase
+from message_case import NOTE, OFFER
+from tier_rules import publish
+
+RULES = {
+    "name": "page", "tiers": [{"name": "gold"}],
+    "account_types": [{"name": "default"}], "points": [{"id": "points", "points": 1, "per": 100}],
+    "top_ups": [{"id": "tenth", "steps": [{"paid": 10000, "bonus": 1000}], "expires_days": 90}],
+    "packages": [{"id": "wash", "name": "洗车10次", "uses": 10, "list": 3000, "price": 25000, "valid_days": 365}],
+    "memberships": [{"id": "gold-year", "name": "金卡年卡", "tier": "gold", "months": 12, "price": 36500}],
+    "promotions": [{"id": "ten", "group": "coupon", "type": "fixed", "steps": [{"min": 5000, "value": 1000}],
+                    "issue": {"days": 60}}]}
+
+
+class Account(PageCase):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        publish(cls.chain, RULES)
+
+    def record(self, member):
+        return self.call("GET", f"/v1/crm/members/{member['account']}", token=self.crm_token())[1]["member"]
+
+    def register(self, **fields):
+        """Returns (visitor, member) of a new number."""
+        phone = self.new_phone()
+        visitor = self.prove_number(phone)
+        visitor.post("/register", **{"name": "李静", "pin": PIN, "pin_again": PIN, **fields})
+        wait_until(lambda: self.accounts(phone))
+        return visitor, {"phone": phone, "account": self.accounts(phone)[0]}
+
+    def accounts(self, phone):
+        answer = self.call("POST", "/v1/crm/member-searches", {"phone": phone}, self.crm_token())[1]
+        return [item["account"] for item in answer["items"]]
+
+    def test_the_account_shows_all_that_the_member_owns(self):
+        member = self.card(10000)
+        card = {"card_no": member["card_no"]}
+        self.till("/v1/top-ups", {**card, "package": "wash", "paid": 25000, "tender": "cash"})
+        self.till("/v1/sales", {**card, "package": "wash", "uses": 1, "pin": PIN})
+        self.till("/v1/sales", {**card, "membership": "gold-year", "tenders": [{"tender": "cash", "amount": 36500}]})
+        self.call("POST", "/v1/coupons", {"rule": "ten", "reason": "a test",
+                                          "items": [{"account": member["account"], "key": member["phone"]}]})
+        self.chain.wait_booked()
+
+        text, day = self.sign_in(member).get("/").text, r"\d{4}-\d\d-\d\d"
+
+        for expected in ("Balance ¥110.00 Paid in ¥100.00 Bonus ¥10.00 Points", "Tier gold",
+                         f"that expire Valid until {day} ¥10.00", f"Coupons ten Valid until {day} × 1",
+                         f"Packages 洗车10次 Valid until {day} 9 left", f"Memberships 金卡年卡 {day} to {day}"):
+            self.assertRegex(text, expected)
+
+    def test_the_account_names_an_offline_store_that_holds_value(self):
+        member = self.card(5000)
+        visitor, store = self.sign_in(member), self.chain.store("0101")
+        online = visitor.get("/").text
+        self.chain.kill(store)
+        self.addCleanup(self.chain.wait_booked)
+        self.addCleanup(self.chain.start, store)
+
+        def read():
+            self.chain.sql("UPDATE trib.incarnation SET last_seen = last_seen - interval '1 minute'")
+            return visitor.get("/").text
+
+        self.assertNotIn("offline", online)
+        wait_until(lambda: re.search("A store is offline .* ¥50.00", read()))
+
+    def test_the_history_has_pages_local_times_and_running_balances(self):
+        member = self.card(5000)
+        for _ in range(30):
+            self.till("/v1/sales", {"card_no": member["card_no"], "amount": 100, "pin": PIN})
+        self.chain.wait_booked()
+        visitor = self.sign_in(member)
+
+        first = visitor.get("/history")
+        second = visitor.get(first.link("Earlier"))
+
+        opened = self.chain.sql("SELECT to_char(opened_at AT TIME ZONE 'Asia/Shanghai', 'YYYY-MM-DD HH24:MI')"
+                                f" FROM trib.account WHERE account = trib.parse_account('{member['account']}')")[0][0]
+        self.assertEqual(re.findall(r"Balance ¥(\d+)", first.text + second.text), [str(n) for n in range(20, 51)])
+        self.assertIn(f"Account opened {opened}", second.text)
+        self.assertEqual(visitor.get("/history?cursor=%27%26limit=1").text, first.text)
+
+    def test_a_registration_that_is_sent_many_times_opens_one_account(self):
+        phone = self.new_phone()
+        visitor = self.prove_number(phone)
+
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            pages = list(pool.map(lambda _: visitor.post("/register", name="李静", pin=PIN, pin_again=PIN), range(4)))
+        wait_until(lambda: self.accounts(phone))
+        self.chain.wait_booked()
+
+        self.assertEqual([page.status for page in pages], [200] * 4)
+        (account,) = self.accounts(phone)
+        self.till("/v1/top-ups", {"account": account, "paid": 5000, "tender": "cash"})
+        self.till("/v1/sales", {"account": account, "amount": 1200, "pin": PIN})
+        wait_until(lambda: "Balance ¥38.00" in visitor.get("/").text)
+
+    def test_consent_is_an_unticked_box_and_is_stored_with_its_text(self):
+        form = self.prove_number(self.new_phone()).get("/register")
+
+        without, given = self.register()[1], self.register(consent="yes")[1]
+
+        self.assertRegex(form.html, "<input type=checkbox name=consent value=yes >")
+        self.assertNotIn("consent", self.record(without))
+        self.assertIn(self.record(given)["consent"]["text"], form.text)
+
+    def test_a_mistake_in_the_registration_keeps_the_name_and_opens_nothing(self):
+        phone = self.new_phone()
+        visitor = self.prove_number(phone)
+
+        for wrong in ({"pin": "12"}, {"pin_again": "1234"}, {"birthday": "1990-02-30"}, {"birthday": "2999-01-01"}):
+            page = visitor.post("/register", **{"name": "李静", "pin": PIN, "pin_again": PIN, **wrong})
+
+            self.assertEqual((page.status, page.values("name")), (400, ["李静"]), wrong)
+        for name in ("", "字" * 22, "a\r\nb"):
+            self.assertEqual(visitor.post("/register", name=name, pin=PIN, pin_again=PIN).status, 400)
+        self.assertEqual(self.accounts(phone), [])
+
+    def test_while_online_is_down_a_registration_says_so(self):
+        visitor = self.prove_number(self.new_phone())
+        self.chain.kill(self.online)
+        self.addCleanup(self.chain.wait_booked)
+        self.addCleanup(self.chain.start, self.online)
+
+        page = visitor.post("/register", name="李静", pin=PIN, pin_again=PIN)
+
+        self.assertEqual((page.status, "not available now" in page.error), (503, True))
+
+    def test_a_member_edits_the_name_and_once_a_year_the_birthday(self):
+        member, name = self.card(), "\"><script>alert(1)</script>"
+        visitor = self.sign_in(member)
+
+        saved = visitor.post("/profile", name=name, birthday="1990-02-28")
+        visitor.post("/profile", name=name, birthday="")
+        refused = visitor.post("/profile", name=name, birthday="1990-03-01")
+        visitor.post("/profile", name=name, birthday="1990-02-28", phone="13900000000")
+
+        self.assertEqual((saved.values("name"), "<script>" in saved.html, refused.status), ([name], False, 400))
+        self.assertEqual([self.record(member)[field] for field in ("name", "birthday")], [name, "1990-02-28"])
+        self.assertEqual(self.accounts(member["phone"]), [member["account"]])
+
+    def test_a_mail_address_counts_after_its_code_and_only_for_the_account_that_asked(self):
+        member = self.card()
+        visitor, other, address = self.sign_in(member), self.sign_in(self.card()), f"{member['phone']}@example.com"
+
+        visitor.post("/mail", email=address)
+        wait_until(lambda: self.providers.received(address))
+        code = re.search(r"\d{6}", self.providers.received(address)[0]["text"])[0]
+        before, stolen = self.record(member), other.post("/mail-code", email=address, code=code)
+        visitor.post("/mail-code", email=address, code=code)
+
+        self.assertEqual((before.get("email"), stolen.status), (None, 400))
+        self.assertEqual(self.record(member)["email"], address)
+        self.assertNotIn(address, visitor.post("/remove", contact="email").text)
+        self.assertEqual(visitor.post("/mail", email="a@b.cn\r\nBcc: c@d.cn").status, 400)
+
+    def test_wechat_is_linked_only_in_the_session_that_began_it(self):
+        member = self.card()
+        visitor, victim = self.sign_in(member), self.sign_in(self.card())
+
+        class Stopping(urllib.request.HTTPRedirectHandler):
+            def http_error_302(self, _request, response, *_rest):
+                return response
+        with urllib.request.build_opener(Stopping).open(visitor.get("/profile").link("Link WeChat")) as response:
+            back = response.headers["Location"].removeprefix(self.public)
+        statuses = [victim.get(back).status, visitor.get(back).status, visitor.get(back).status]
+
+        self.assertEqual(statuses, [400, 200, 400])
+        self.assertEqual(self.send([member], NOTE, channels=["wechat"]), [("sent", None)])
+
+    def test_a_code_switches_messages_off_and_only_a_full_sign_in_on_again(self):
+        member = self.card()
+        visitor = self.prove_number(member["phone"])
+
+        visitor.post("/messages", off="marketing")
+        visitor.post("/messages", on="marketing", consent="yes")
+        visitor.post("/proof", pin=PIN)
+        unticked = visitor.post("/messages", on="marketing")
+        off = self.send([member], OFFER)
+        visitor.post("/messages", on="marketing", consent="yes")
+        self.chain.kill(self.chain.crm())
+        self.chain.start(self.chain.crm())
+
+        self.assertEqual((unticked.status, off), (400, [("skipped", "opted_out")]))
+        self.assertEqual(self.send([member], OFFER), [("sent", None)])
+
+    def test_a_member_downloads_their_data_and_asks_to_be_forgotten(self):
+        member = self.card(5000)
+        visitor = self.sign_in(member)
+
+        file = visitor.post("/download")
+        unticked = visitor.post("/forget")
+        pages = [visitor.post("/forget", sure="yes") for _ in range(2)]
+
+        data = json.loads(file.html)
+        self.assertEqual((data["member"]["phone"], len(data["sign_ins"])), (member["phone"], 1))
+        self.assertNotIn(member["card_no"], file.html)
+        self.assertEqual((unticked.status, self.requests(member)), (400, ["erasure"]))
+        self.assertIn("We have your request", pages[1].text)
+
+    def test_cr1_the_daemon_changes_no_number_and_guesses_ten_times_at_an_account(self):
+        member, token = self.card(), self.crm_token()
+
+        def proves(pin):
+            answer = self.call("POST", "/v1/crm/member-searches", {"phone": member["phone"], "pin": pin}, token)[1]
+            return answer["items"][0]["is_proved"]
+        changes = [self.call("POST", f"/v1/crm/members/{member['account']}", {**change, "reason": "x"}, token)[0]
+                   for change in ({"phone": self.new_phone()}, {"clear": ["phone"]})]
+        guesses = [proves(pin) for pin in [PIN] + ["0000"] * 9 + [PIN, "0000", PIN]]
+
+        self.assertEqual(changes, [400, 400])
+        self.assertEqual(guesses, [True] + [False] * 9 + [True, False, False])
+        self.assertEqual(self.call("GET", f"/v1/crm/members/{member['account']}")[0], 403)

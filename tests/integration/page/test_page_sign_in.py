@@ -1,0 +1,271 @@
+"""Signing in to the member's page (CR16, CR17): codes, their limits, the second proof, sessions and forms.
+
+The tests send the page's forms as a browser does, and read the codes from the test provider's inbox."""
+
+import concurrent.futures
+import datetime
+import http.client
+import os
+import random
+import re
+import ssl
+import time
+import urllib.parse
+
+from harness import wait_until
+from member_page import PIN, PageCase, Visitor
+from message_case import NOTE
+
+# With 100000, the cap is the default of 20,000 codes a day.
+FLOOD = int(os.environ.get("TRIB_PAGE_CODE_REQUESTS", "500"))
+
+
+def other_than(code):
+    return f"{(int(code) + 1) % 1000000:06d}"
+
+
+class SignIn(PageCase):
+    @classmethod
+    def prepare_crm(cls):
+        return {**super().prepare_crm(), "codes_per_day": FLOOD // 5}
+
+    def later(self, **delta):
+        self.now += datetime.timedelta(**delta)
+        self.chain.set_clock("crm", int(self.now.timestamp() - time.time()) + 1)
+
+    def test_a_code_and_the_card_s_digits_show_the_account(self):
+        member = self.card(12345)
+        visitor = self.prove_number(member["phone"])
+
+        page = visitor.post("/proof", card_last4=member["card_no"][-4:])
+
+        self.assertIn("Balance ¥123.45", page.text)
+        self.assertNotIn(member["card_no"], page.html)
+
+    def test_cm17_a_number_s_new_owner_sees_no_name_balance_or_history(self):
+        member = self.card(12345)
+
+        visitor = self.prove_number(member["phone"])
+
+        routes = self.routes()
+        self.assertIn(("GET", "/history"), routes)
+        for method, path in routes:
+            if path not in ("/sign-in", "/sign-out", "/not-mine"):
+                page = visitor.get(path) if method == "GET" else visitor.post(path)
+                self.assertNotRegex(page.html, f"王|123\\.45|Top-up|{member['card_no'][-4:]}<|{member['account']}", path)
+        self.assertIn("Confirm that it is you", visitor.get("/").text)
+
+    @staticmethod
+    def routes():
+        with open(os.path.join(os.path.dirname(__file__), "../../../crm/io/page/routes.h"), encoding="utf-8") as f:
+            return re.findall(r'X\("(GET|POST)", "([^"]+)", \w+, ACCESS_(?:NUMBER|ACCOUNT)', f.read())
+
+    def test_the_pin_or_the_digits_choose_among_a_number_s_accounts(self):
+        first = self.card(1100)
+        second = self.card(2200, phone=first["phone"])
+        self.chain.wait_booked()
+        visitor = self.prove_number(first["phone"])
+
+        pages = [visitor.post("/proof", card_last4=member["card_no"][-4:]) for member in (first, second, first)]
+        by_pin = visitor.post("/proof", pin=PIN)
+
+        self.assertEqual([re.search("Balance (¥\\S+)", page.text)[1] for page in (*pages, by_pin)],
+                         ["¥11.00", "¥22.00", "¥11.00", "¥22.00"])
+
+    def test_a_number_that_has_signed_in_needs_only_the_code_for_90_days(self):
+        member = self.card()
+        self.sign_in(member)
+        self.later(minutes=2)
+
+        soon = self.prove_number(member["phone"]).get("/")
+        self.chain.sql("UPDATE crm.sign_in SET at = at - interval '91 days'")
+        self.later(minutes=2)
+        late = self.prove_number(member["phone"]).get("/")
+
+        self.assertIn("My account", soon.text)
+        self.assertIn("Confirm that it is you", late.text)
+
+    def test_five_wrong_proofs_lock_the_number_for_a_day_but_not_the_pin_at_the_tills(self):
+        member = self.card(5000)
+        visitor = self.prove_number(member["phone"])
+
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            statuses = sorted(pool.map(lambda _: visitor.post("/proof", pin="000000").status, range(8)))
+        locked = visitor.post("/proof", pin=PIN)
+        self.till("/v1/sales", {"card_no": member["card_no"], "amount": 100, "pin": PIN})
+        self.next_day(13)
+
+        self.assertEqual((statuses, locked.status), ([400] * 5 + [429] * 3, 429))
+        self.sign_in(member)
+
+    def test_a_code_works_once_for_five_tries_and_five_minutes(self):
+        phones = [self.new_phone() for _ in range(3)]
+        used, tried, old = visitors = [Visitor(self.public) for _ in phones]
+        codes = [self.ask_code(visitor, phone) for visitor, phone in zip(visitors, phones)]
+        thief = Visitor(self.public)
+        thief.cookies, thief.csrf = dict(used.cookies), used.csrf
+
+        first, again = used.post("/code", code=codes[0]), thief.post("/code", code=codes[0])
+        errors = [tried.post("/code", code=code).error for code in [other_than(codes[1])] * 5 + [codes[1]]]
+        self.later(minutes=6)
+
+        ended = "The code is no longer valid. Ask for a new one."
+        self.assertEqual((first.error, again.error), (None, ended))
+        self.assertEqual(errors, ["This is not the right code."] * 5 + [ended])
+        self.assertEqual(old.post("/code", code=codes[2]).error, ended)
+        self.assertIn("Sign in", thief.get("/").text)  # the cookie from before the code is no session
+
+    def test_a_number_gets_one_code_a_minute_five_an_hour_and_ten_a_day(self):
+        phone, statuses = self.card()["phone"], []
+
+        for minutes in [0, 0] + [2] * 5 + [70] + [2] * 4 + [70]:
+            self.later(minutes=minutes)
+            statuses.append(Visitor(self.public).post("/sign-in", phone=phone).status)
+
+        self.assertEqual(statuses, [200, 429] + [200] * 4 + [429] + [200] * 5 + [429])
+        wait_until(lambda: len(self.codes(phone)) == 10)
+
+    def test_an_address_gets_30_codes_an_hour_and_only_the_proxy_can_name_it(self):
+        class Direct(Visitor):
+            def connect(self):
+                self.headers["X-Forwarded-For"] = f"11.0.0.{random.randrange(256)}"
+                return http.client.HTTPConnection(urllib.parse.urlsplit(self.url).netloc, timeout=60,
+                                                  source_address=("127.0.0.9", 0))
+
+        for visitor in Visitor(self.public), Direct(self.public):
+            statuses = [visitor.post("/sign-in", phone=self.new_phone()).status for _ in range(31)]
+
+            self.assertEqual(statuses, [200] * 30 + [429])
+
+    def test_only_mainland_mobile_numbers_get_a_code(self):
+        for phone in ("", "+14155550100", "02088886666", "1380000", "<script>", "1" * 300):
+            page = Visitor(self.public).post("/sign-in", phone=phone)
+
+            self.assertEqual((page.status, "<script>" in page.html), (400, False), phone)
+
+    def test_a_flood_of_requests_leaves_members_their_codes_and_the_responses_look_alike(self):
+        member, before = self.card(), len(self.providers.inbox)
+        counted = self.count_codes()
+        prng = random.Random(1)
+        visitors = [Visitor(self.public) for _ in range(max(FLOOD // 100, 20))]
+        each = FLOOD // len(visitors)
+        phones = [f"15{n:09d}" for n in prng.sample(range(10 ** 9), FLOOD)]
+
+        def ask(n):
+            return [visitors[n].post("/sign-in", phone=phone).status for phone in phones[n * each:(n + 1) * each]]
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            statuses = [status for some in pool.map(ask, range(len(visitors))) for status in some]
+        wait_until(lambda: self.count_codes() == counted + statuses.count(200), 600)
+        sent = len(self.providers.inbox) - before
+        answers = [self.answers(phone) for phone in (member["phone"], self.new_phone())]
+        self.later(minutes=2)
+
+        print(f"{FLOOD} requests from {len(visitors)} addresses: {statuses.count(200)} accepted, {sent} SMS")
+        self.assertEqual((statuses.count(200), sent), (len(visitors) * min(each, 30), FLOOD // 25))
+        self.assertEqual(answers[0], answers[1])
+        self.sign_in(member)
+
+    def count_codes(self):
+        """How many accepted requests have got their SMS, or will get none. Waits for those of earlier tests."""
+        def counts():
+            ended = sum(map(int, re.findall(r"^tributary_crm_codes_total\S+ (\d+)$", self.metrics(), re.M)))
+            return ended, int(self.chain.sql("SELECT count(*) FROM crm.code")[0][0])
+        wait_until(lambda: len(set(counts())) == 1, 600)
+        return counts()[0]
+
+    def answers(self, phone):
+        """The responses to a request for a code and to a wrong code, without what differs for each visitor."""
+        visitor = Visitor(self.public)
+        pages = visitor.post("/sign-in", follow=False, phone=phone), visitor.get("/code"), visitor.post("/code", code="")
+        return [(page.status, page.headers.keys(), re.sub(r"[0-9a-f]{32}|\d+\*+\d+", "", page.html)) for page in pages]
+
+    def test_a_form_needs_the_token_of_its_own_cookie_and_the_page_s_origin(self):
+        member = self.card()
+        visitor, other = self.sign_in(member), Visitor(self.public)
+        cookie = other.get("/").headers["Set-Cookie"]
+
+        statuses = [visitor.post("/profile", name="x", csrf=token).status for token in ("", other.csrf)]
+        visitor.headers["Origin"] = "https://evil.example"
+        statuses.append(visitor.post("/profile", name="x").status)
+        del visitor.headers["Origin"]
+
+        self.assertEqual(statuses, [403] * 3)
+        self.assertIn("王小明", visitor.get("/profile").html)
+        self.assertRegex(cookie, "HttpOnly; SameSite=Lax")
+
+    def test_a_session_ends_at_sign_out_with_another_number_with_erasure_and_after_30_days(self):
+        members = [self.card() for _ in range(4)]
+        visitors = [self.sign_in(member) for member in members]
+        cookies = dict(visitors[0].cookies)
+
+        visitors[0].post("/sign-out")
+        visitors[0].cookies = cookies
+        self.edit(members[1], phone=self.new_phone())
+        self.call("POST", f"/v1/accounts/{members[2]['account']}/member/forget", {"reason": "a test"})
+        before = ["My account" in visitor.get("/").text for visitor in visitors]
+        self.chain.sql("UPDATE crm.session SET ends_at = ends_at - interval '30 days'")
+
+        self.assertEqual(before, [False, False, False, True])
+        self.assertNotIn("My account", visitors[3].get("/").text)
+
+    def test_not_my_account_stops_its_messages_and_allows_a_registration(self):
+        member = self.card(5000)
+        visitor = self.prove_number(member["phone"])
+        refused = visitor.post("/register", name="李静", pin=PIN, pin_again=PIN)
+
+        page = visitor.post("/not-mine")
+        visitor.post("/not-mine")
+        visitor.post("/register", name="李静", pin=PIN, pin_again=PIN)
+
+        self.assertIn("Confirm that it is you", refused.text)
+        self.assertIn("has no account", page.text)
+        self.assertEqual(self.send([member], NOTE), [("skipped", "opted_out")])
+        self.assertEqual(self.requests(member), ["not_my_account"])
+        wait_until(lambda: "Balance ¥0.00" in visitor.get("/").text)
+
+    def test_while_hq_is_down_the_page_says_so_and_a_member_can_still_opt_out(self):
+        visitor = self.sign_in(self.card())
+        self.chain.kill(self.chain.hq())
+        self.addCleanup(self.wait_active)
+        self.addCleanup(self.chain.start, self.chain.hq())
+
+        refused = Visitor(self.public).post("/sign-in", phone=self.new_phone())
+        page = visitor.post("/messages", off="marketing")
+
+        self.assertEqual(refused.status, 503)
+        self.assertIn("not available now", refused.error)
+        self.assertIn("Offers They are switched off", page.text)
+
+    def wait_active(self):
+        self.chain.wait_booked()
+        wait_until(lambda: "tributary_crm_active 1" in self.metrics())
+
+    def test_neither_a_dump_nor_the_logs_have_a_number_or_a_code(self):
+        member = self.card()
+        self.sign_in(member).get("/profile")
+
+        with open(self.chain.log("crm"), encoding="utf-8") as log:
+            text = self.chain.dump() + log.read()
+
+        self.assertNotIn(member["phone"], text)
+        self.assertNotRegex(text, f"code.{{0,4}}{self.codes(member['phone'])[0]}")
+
+
+class Encrypted(PageCase):
+    @classmethod
+    def prepare_crm(cls):
+        return {"public_url": cls.public.replace("http:", "https:"), "sign_in_template": "SMS_CODE",
+                "public_certificate": cls.providers.certificate,
+                "public_key": cls.providers.certificate.replace(".crt", ".key")}
+
+    def test_the_page_speaks_tls_and_without_online_offers_no_registration(self):
+        context = ssl.create_default_context(cafile=self.providers.certificate)
+        visitor = Visitor(self.public)
+        visitor.connect = lambda: http.client.HTTPSConnection(self.public.removeprefix("http://"), context=context)
+
+        first = visitor.get("/")
+        page = visitor.post("/code", code=self.ask_code(visitor, self.new_phone()))
+
+        self.assertRegex(first.headers["Set-Cookie"], "^__Host-member=.*; Secure$")
+        self.assertIn("Strict-Transport-Security", first.headers)
+        self.assertIn("You can become a member in any of our stores", page.text)
