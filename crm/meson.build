@@ -19,6 +19,7 @@ crm_sources = crm_providers + files(
   'io/api/statistics.c',
   'io/api/integrations.c',
   'io/api/status.c',
+  'io/api/tickets.c',
   'io/campaigns/campaigner.c',
   'io/clock.c',
   'io/events/revoked.c',
@@ -47,6 +48,8 @@ crm_sources = crm_providers + files(
   'io/page/registration.c',
   'io/page/request.c',
   'io/page/sign_in.c',
+  'io/page/survey.c',
+  'io/page/tickets.c',
   'io/statistics/follower.c',
   'main.c',
   'run.c',
@@ -60,6 +63,7 @@ crm_sql = sql_header.process(
   'io/api/statistics.sql',
   'io/api/integrations.sql',
   'io/api/status.sql',
+  'io/api/tickets.sql',
   'io/campaigns/campaigner.sql',
   'io/events/webhooks.sql',
   'io/instance.sql',
@@ -68,6 +72,8 @@ crm_sql = sql_header.process(
   'io/page/messages.sql',
   'io/page/privacy.sql',
   'io/page/sign_in.sql',
+  'io/page/survey.sql',
+  'io/page/tickets.sql',
   'io/statistics/follower.sql',
   preserve_path_from: meson.project_source_root())
 

@@ -61,7 +61,7 @@ CREATE TABLE crm.birthday_change (
 
 -- What the rules call packages, memberships, tiers and coupons. A name outlives its rule.
 CREATE TABLE crm.rule_name (
-	kind text NOT NULL,            -- `packages`, `memberships`, or `labels`; `version` marks that a version was read
+	kind text NOT NULL,            -- `packages`, `memberships`, `labels`; `version` has the version that was read
 	id text NOT NULL,
 	name jsonb NOT NULL,           -- {"zh", "en"}
 	PRIMARY KEY (kind, id)
@@ -73,6 +73,3 @@ ALTER TABLE crm.opt_out
 	DROP CONSTRAINT opt_out_source_check,
 	ADD CHECK (class IN ('marketing', 'service', 'account')),
 	ADD CHECK (source IN ('reply', 'link', 'user', 'page'));
-
--- What a member has asked support for on the page.
-ALTER TABLE crm.follow_up ADD COLUMN request text CHECK (request IN ('not_my_account', 'erasure'));

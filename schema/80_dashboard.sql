@@ -235,6 +235,14 @@ CREATE OR REPLACE FUNCTION trib.shops_today() RETURNS TABLE (store integer, more
 	) d USING (store)
 $$;
 
+-- Returns since when each ticket has waited for a reply, if that is more than 48 hours. HQ reads for its users with a
+-- role that has no right on `crm`.
+CREATE OR REPLACE FUNCTION trib.late_tickets()
+RETURNS SETOF timestamptz
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog AS $$
+	SELECT waits_since FROM crm.ticket WHERE state = 'open' AND waits_since < now() - interval '48 hours'
+$$;
+
 -- Returns what needs the attention of the user `who`, who has these rights, as a JSON array. The console has the text
 -- for each kind. A relay that is offline is one task, which counts its stores; they get no task of their own.
 CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LANGUAGE sql STABLE AS $$
@@ -292,6 +300,10 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 			'/days?show=bills', NULL
 		FROM trib.open_bill_days() day
 		WHERE rights @> '{books, propose}'
+		UNION ALL
+		SELECT 3, 'ticket_late', count(*), min(since), 'warning', '/tickets?state=open', NULL
+		FROM trib.late_tickets() since
+		WHERE rights @> '{cards}'
 		UNION ALL
 		SELECT 4, 'proposal', count(*), min(proposed_at), 'info', '/approvals', NULL
 		FROM trib.proposal

@@ -47,3 +47,17 @@ json_t *note_decrypt(const char *hex)
 		return json_null();
 	return json_stringn((const char *)text, len - OVERHEAD_BYTES);
 }
+
+void note_decrypt_all(json_t *objects, const char *field)
+{
+	json_t *object;
+	size_t i;
+
+	json_array_foreach(objects, i, object)
+	{
+		const char *hex = json_string_value(json_object_get(object, field));
+
+		if (hex != NULL)
+			(void)json_object_set_new(object, field, note_decrypt(hex));
+	}
+}

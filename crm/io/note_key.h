@@ -22,4 +22,7 @@ void note_encrypt(const char *text, char ret[NOTE_HEX_BYTES]);
 /* Returns the text as a new reference, or JSON's null if this key has not encrypted it. */
 json_t *note_decrypt(const char *hex);
 
+/* Replace a field by its decrypted text in each object of an array. A field that is no string stays. */
+void note_decrypt_all(json_t *objects, const char *field);
+
 #endif

@@ -42,6 +42,8 @@ BEGIN
 	DELETE FROM crm.enrolment WHERE account = ANY (accounts);
 	DELETE FROM crm.follow_up WHERE account = ANY (accounts);
 	DELETE FROM crm.outbox WHERE account = ANY (accounts);
+	DELETE FROM crm.ticket WHERE account = ANY (accounts);
+	DELETE FROM crm.survey WHERE account = ANY (accounts);
 	DELETE FROM crm.session WHERE account = ANY (accounts);
 	DELETE FROM crm.sign_in WHERE account = ANY (accounts);
 	DELETE FROM crm.birthday_change WHERE account = ANY (accounts);

@@ -52,7 +52,9 @@ CREATE OR REPLACE FUNCTION crm.copy_opt_outs(from_bytes bigint, lines text) RETU
 			decode(field[1], 'hex') AS recipient, field[2] AS class, field[3] AS source,
 			to_timestamp(field[4]::bigint) AS at
 		FROM regexp_matches(
-			lines, '^([0-9a-f]{32}) (marketing|service|account) +(reply|link|user|page|lift) +(\d{1,11}) *$', 'gn'
+			lines,
+			'^([0-9a-f]{32}) (marketing|service|account) +(reply|link|user|page|lift) +(\d{1,11}) *$',
+			'gn'
 		) WITH ORDINALITY line(field, no)
 		ORDER BY field[1], field[2], no DESC
 	), lifted AS (

@@ -276,7 +276,7 @@ BEGIN
 END
 $$;
 
--- Ends due enrolments: queues their messages and opens their follow-ups, unless the reward was refused.
+-- Ends due enrolments: queues their messages and opens their follow-ups and surveys, unless the reward was refused.
 CREATE OR REPLACE FUNCTION crm.finish_enrolments(c crm.campaign, ids bigint[], at timestamptz)
 RETURNS void
 LANGUAGE plpgsql SET enable_seqscan = off SET jit = off AS $$
@@ -306,6 +306,13 @@ BEGIN
 	CROSS JOIN LATERAL (SELECT * FROM crm.member WHERE account = e.account OFFSET 0) m -- a lookup by index
 	WHERE e.id = ANY (ids) AND e.state = 'due' AND e.reason IS NULL AND (c.terms->>'follow_up')::boolean
 	ORDER BY e.id;
+
+	INSERT INTO crm.survey (sale, account, sold_at, store, campaign)
+	SELECT e.occurrence, e.account, v.at, e.parameters->>'store', c.id
+	FROM crm.enrolment e
+	CROSS JOIN LATERAL (SELECT * FROM crm.event WHERE id = e.occurrence OFFSET 0) v -- a lookup by index
+	WHERE e.id = ANY (ids) AND e.state = 'due' AND e.reason IS NULL AND (c.terms->>'survey')::boolean
+	ON CONFLICT (sale) DO NOTHING;
 
 	UPDATE crm.enrolment SET state = 'done', parameters = NULL, key = NULL WHERE id = ANY (ids) AND state = 'due';
 END

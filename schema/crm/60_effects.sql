@@ -95,6 +95,7 @@ CREATE OR REPLACE FUNCTION crm.template_obstacle(terms jsonb) RETURNS text LANGU
 		WHEN t.class <> 'marketing' AND NOT (
 			t.class = 'service' AND terms->>'trigger' IN ('expiry', 'sale', 'top_up')
 				AND NOT terms ? 'reward' AND (terms->>'follow_up')::boolean IS NOT TRUE
+				AND (terms->>'survey')::boolean IS NOT TRUE
 		) THEN 'campaign_needs_marketing'
 		ELSE coalesce((
 			SELECT 'campaign_lacks_parameter ' || min(name)

@@ -9,7 +9,11 @@ BEGIN
 	RETURN CASE
 		WHEN EXISTS (SELECT FROM trib.member_change WHERE account = of) THEN of
 		WHEN NOT EXISTS (SELECT FROM trib.member_forgotten WHERE account = of) THEN (
-			SELECT account FROM trib.member_change WHERE account = ANY (trib.kin(of)) ORDER BY at DESC LIMIT 1
+			SELECT account
+			FROM trib.member_change
+			WHERE account = ANY (trib.kin(of))
+			ORDER BY at DESC
+			LIMIT 1
 		)
 	END;
 END
@@ -55,7 +59,9 @@ BEGIN
 				);
 			ELSE
 				is_proved := EXISTS ( -- state 2 is `replaced`
-					SELECT FROM trib.cards_of(a.account) c WHERE c.state <> 2 AND right(c.masked, 4) = last4
+					SELECT
+					FROM trib.cards_of(a.account) c
+					WHERE c.state <> 2 AND right(c.masked, 4) = last4
 				);
 			END IF;
 		END IF;
@@ -98,7 +104,8 @@ BEGIN
 	SELECT 'version', '', to_jsonb(newest::text)
 	UNION ALL
 	SELECT list, item->>'id', jsonb_build_object('zh', item->'name', 'en', item->'name')
-	FROM unnest('{packages, memberships}'::text[]) list, jsonb_path_query(file->list, '$[*] ? (exists(@.name))') item
+	FROM unnest('{packages, memberships}'::text[]) list,
+		jsonb_path_query(file->list, '$[*] ? (exists(@.name))') item
 	UNION ALL
 	SELECT 'labels', key, value
 	FROM jsonb_each(nullif(file#>'{counter,labels}', 'null'));
@@ -131,7 +138,8 @@ BEGIN
 					WHEN t.lot IS NOT NULL THEN t.last_day
 					WHEN p.unit = 1 THEN p.expires
 					WHEN p.lot <> -999912 THEN (
-						make_date(-p.lot::integer / 100, -p.lot::integer % 100, 1) + interval '1 month'
+						make_date(-p.lot::integer / 100, -p.lot::integer % 100, 1)
+							+ interval '1 month'
 					)::date - 1
 				END AS last_day
 			FROM placed p
@@ -143,12 +151,15 @@ BEGIN
 				CASE WHEN unit = 1 AND item IS NULL THEN principal ELSE 0 END AS principal,
 				CASE WHEN unit = 1 AND item IS NULL AND is_valid THEN bonus ELSE 0 END AS bonus,
 				CASE WHEN unit = 2 AND is_valid THEN principal ELSE 0 END AS points,
-				CASE WHEN item IS NOT NULL AND is_valid THEN (principal + bonus) / per_use ELSE 0 END AS uses
+				CASE WHEN item IS NOT NULL AND is_valid
+					THEN (principal + bonus) / per_use ELSE 0 END AS uses
 			FROM dated, coalesce(last_day >= today, true) is_valid
 		)
 		SELECT jsonb_build_object(
 			'is_blocked', trib.status_of(a.account) = 'blocked',
-			'cards', ARRAY(SELECT right(masked, 4) FROM trib.cards_of(a.account) WHERE state = 0 ORDER BY since),
+			'cards', ARRAY(
+				SELECT right(masked, 4) FROM trib.cards_of(a.account) WHERE state = 0 ORDER BY since
+			),
 			'tier', nullif(a.tier, ''),
 			'tier_until', (SELECT tier_until FROM trib.standing WHERE account = a.account),
 			'balance', (SELECT coalesce(sum(principal + bonus), 0) FROM slice),
@@ -157,7 +168,9 @@ BEGIN
 			'points', (SELECT coalesce(sum(points), 0) FROM slice),
 			'points_owed', a.points_owed,
 			'endings', ARRAY(
-				SELECT jsonb_build_object('last_day', last_day, 'amount', sum(bonus), 'points', sum(points))
+				SELECT jsonb_build_object(
+					'last_day', last_day, 'amount', sum(bonus), 'points', sum(points)
+				)
 				FROM slice
 				WHERE last_day IS NOT NULL AND bonus + points > 0
 				GROUP BY last_day, unit
@@ -176,9 +189,11 @@ BEGIN
 				LIMIT 100
 			) || ARRAY(
 				SELECT jsonb_build_object(
-					'kind', 'memberships', 'id', m.plan, 'first_day', m.first_day, 'last_day', m.last_day
+					'kind', 'memberships', 'id', m.plan, 'first_day', m.first_day,
+					'last_day', m.last_day
 				)
-				FROM unnest(kin) k, LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
+				FROM unnest(kin) k
+				CROSS JOIN LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
 				WHERE m.last_day >= today AND m.ended_on IS NULL
 				ORDER BY m.first_day
 				LIMIT 24
@@ -188,7 +203,8 @@ BEGIN
 					'name', trib.name_of(s), 'amount', h.amount, 'points', h.points, 'uses', h.uses
 				)
 				FROM (
-					SELECT store, sum(principal + bonus) AS amount, sum(points) AS points, sum(uses) AS uses
+					SELECT store, sum(principal + bonus) AS amount, sum(points) AS points,
+						sum(uses) AS uses
 					FROM slice
 					WHERE store <> 0
 					GROUP BY store
@@ -213,5 +229,16 @@ $$;
 CREATE OR REPLACE FUNCTION book.store_names(of text)
 RETURNS jsonb
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
-	SELECT trib.name_of(s)::jsonb FROM trib.store s WHERE s.code = of AND s.store <> 0 AND (SELECT trib.sees_chain())
+	SELECT trib.name_of(s)::jsonb
+	FROM trib.store s
+	WHERE s.code = of AND s.store <> 0 AND (SELECT trib.sees_chain())
+$$;
+
+-- Returns the stores that have enrolled, each with its names as {"zh", "en"}.
+CREATE OR REPLACE FUNCTION book.enrolled_stores()
+RETURNS TABLE (code text, names jsonb)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+	SELECT s.code, trib.name_of(s)::jsonb
+	FROM trib.store s
+	WHERE s.store <> 0 AND s.state <> 'new' AND (SELECT trib.sees_chain())
 $$;

@@ -1,4 +1,4 @@
--- Codes, sessions and requests of the member's page. trib-crm passes its own time as `at`, and a keyed hash for each
+-- Codes and sessions of the member's page. trib-crm passes its own time as `at`, and a keyed hash for each
 -- number, address, code and cookie. docs/internals/crm/page.md has the design.
 --
 --   ──the right code──> a session of the number ──the PIN or digits, or an earlier sign-in──> of an account
@@ -21,7 +21,9 @@ DECLARE
 	);
 BEGIN
 	IF (
-		SELECT count(*) FROM crm.code c WHERE c.address = from_address AND c.at BETWEEN at - interval '1 hour' AND at
+		SELECT count(*)
+		FROM crm.code c
+		WHERE c.address = from_address AND c.at BETWEEN at - interval '1 hour' AND at
 	) >= 30 THEN
 		RETURN 'address';
 	ELSIF newest_first[1] > at - interval '1 minute' THEN
@@ -30,7 +32,8 @@ BEGIN
 		RETURN 'recipient';
 	END IF;
 
-	INSERT INTO crm.code (at, tries_left, recipient, address, secret) VALUES (at, 5, to_whom, from_address, its_secret);
+	INSERT INTO crm.code (at, tries_left, recipient, address, secret)
+	VALUES (at, 5, to_whom, from_address, its_secret);
 	RETURN NULL;
 END
 $$;
@@ -141,16 +144,6 @@ CREATE OR REPLACE FUNCTION crm.begin_proof(number bytea, at timestamptz) RETURNS
 	RETURNING id
 $$;
 
--- Opens a follow-up for a member's request, unless the same one is open. `sealed` is its encrypted note.
-CREATE OR REPLACE FUNCTION crm.open_request(of_account uuid, what text, sealed bytea, at timestamptz)
-RETURNS void
-LANGUAGE sql AS $$
-	INSERT INTO crm.follow_up (account, store, opened_on, due_on, note, written_by, request)
-	SELECT m.account, m.home_store, at::date, at::date, sealed, '(member)', what
-	FROM book.member_figures(ARRAY[of_account]) m
-	WHERE NOT EXISTS (SELECT FROM crm.follow_up WHERE account = of_account AND request = what AND closed_at IS NULL)
-$$;
-
 -- Returns whether a member may enter this birthday. A birthday gives discounts, so it may change once a year. The same
 -- one may be entered again, because HQ may not have got it.
 CREATE OR REPLACE FUNCTION crm.change_birthday(of_account uuid, hash bytea, at timestamptz)
@@ -166,7 +159,8 @@ BEGIN
 END
 $$;
 
--- Returns book.member_page(), with `names`: {"KIND ID": {"zh", "en"}} for its tier and its items.
+-- Returns book.member_page(), with `names`: {"KIND ID": {"zh", "en"}} for its tier and its items, and with `has_survey`
+-- and `has_reply`.
 CREATE OR REPLACE FUNCTION crm.member_page(of_account uuid, at timestamptz) RETURNS jsonb LANGUAGE plpgsql AS $$
 DECLARE
 	page jsonb := book.member_page(of_account, at::date);
@@ -177,7 +171,7 @@ BEGIN
 	ON CONFLICT (kind, id) DO UPDATE
 	SET name = excluded.name;
 
-	RETURN page || jsonb_build_object('names', (
+	RETURN page || crm.waiting_for_member(of_account, at) || jsonb_build_object('names', (
 		SELECT jsonb_object_agg(kind || ' ' || id, name)
 		FROM (
 			SELECT 'labels', page->>'tier'
@@ -206,8 +200,20 @@ CREATE OR REPLACE FUNCTION crm.prune_page() RETURNS boolean LANGUAGE sql AS $$
 		WHERE id = ANY (ARRAY(SELECT id FROM crm.sign_in WHERE at < now() - interval '90 days' LIMIT 10000))
 			AND NOT crm.has_clock_jumped()
 		RETURNING 1
+	), surveys AS (
+		DELETE FROM crm.survey
+		WHERE sale = ANY (ARRAY(
+			SELECT sale
+			FROM crm.survey
+			WHERE sold_at < now() - interval '30 days' AND score IS NULL
+			LIMIT 10000
+		)) AND NOT crm.has_clock_jumped()
+		RETURNING 1
 	)
-	SELECT 10000 IN ((SELECT count(*) FROM codes), (SELECT count(*) FROM sessions), (SELECT count(*) FROM sign_ins))
+	SELECT 10000 IN (
+		(SELECT count(*) FROM codes), (SELECT count(*) FROM sessions), (SELECT count(*) FROM sign_ins),
+		(SELECT count(*) FROM surveys)
+	)
 $$;
 
 -- Returns the times of a member's sign-ins, for their export. HQ reads for its users with a role that has no right on

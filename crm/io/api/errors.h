@@ -21,6 +21,12 @@
 	X("member_forgotten", 409, \
 	  "该会员的资料已删除，不能再添加回访记录。", \
 	  "This member was forgotten, so no note can be written about them.") \
+	X("ticket_closed", 409, \
+	  "该工单已关闭，不能再回复。", \
+	  "This ticket is closed, so it takes no reply.") \
+	X("ticket_full", 409, \
+	  "每个工单最多回复 12 次。请电话联系会员，然后关闭工单。", \
+	  "A ticket takes 12 replies. Call the member, and then close the ticket.") \
 	X("too_many_tags", 409, \
 	  "每位会员最多 20 个标签，请先移除一个。", \
 	  "A member can have at most 20 tags; remove one first.") \
@@ -68,9 +74,9 @@
 	  "参数不能含有换行等控制字符。", \
 	  "A parameter cannot have a line break or another control character.") \
 	X("campaign_needs_marketing", 400, \
-	  "该活动须使用 marketing 类模板。只有不带奖励和回访的到期提醒、交易通知可以使用 service 类模板。", \
-	  "This campaign needs a marketing template. Only expiry, sale and top_up without a reward or follow-up may " \
-	  "use a service template.") \
+	  "该活动须使用 marketing 类模板。只有不带奖励、回访和满意度调查的到期提醒、交易通知可以使用 service 类模板。", \
+	  "This campaign needs a marketing template. Only expiry, sale and top_up without a reward, follow-up or " \
+	  "survey may use a service template.") \
 	X("campaign_lacks_parameter", 400, \
 	  "该活动无法提供模板的这个参数，请对照营销活动指南中的参数说明。", \
 	  "The campaign cannot supply this parameter of the template. See the guide to campaigns.") \

@@ -20,9 +20,13 @@
 static const struct body_text name_text = { 1, 40, BODY_NAME };
 
 #define X(NUMBER, name) "entry." #name,
-static const char *const event_types[] = {
-	KINDS(X) "member.stage_changed", "member.forgotten", "entry.*", "member.*", "*", NULL
-};
+static const char *const event_types[] = { KINDS(X) "member.stage_changed",
+					   "member.forgotten",
+					   "feedback.received",
+					   "entry.*",
+					   "member.*",
+					   "*",
+					   NULL };
 #undef X
 
 /* A request that waits for the database. */

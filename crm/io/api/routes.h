@@ -19,6 +19,12 @@ struct route {
 	X("GET", "/v1/doctor", api_examine) \
 	X("POST", "/v1/crm/campaign-preview", api_preview_campaign) \
 	X("GET", "/v1/crm/campaigns/{}", api_show_campaign) \
+	X("GET", "/v1/crm/tickets", api_list_tickets) \
+	X("GET", "/v1/crm/tickets/{}", api_show_ticket) \
+	X("POST", "/v1/crm/tickets/{}/replies", api_reply_to_ticket) \
+	X("POST", "/v1/crm/tickets/{}/take", api_take_ticket) \
+	X("POST", "/v1/crm/tickets/{}/close", api_close_ticket) \
+	X("GET", "/v1/crm/survey-scores", api_list_survey_scores) \
 	X("GET", "/v1/crm/follow-ups", api_list_follow_ups) \
 	X("POST", "/v1/crm/follow-ups/{}/close", api_close_follow_up) \
 	X("GET", "/v1/crm/accounts/{}/notes", api_list_notes) \

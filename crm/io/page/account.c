@@ -157,6 +157,12 @@ static void add_figures(struct page_request *r, json_t *page)
 		html(r, "<p role=alert>%s</p>",
 		     tr(r, "会员卡已挂失，暂时不能消费。请到门店解挂或补卡。",
 			"Your card is blocked, so you cannot pay with it. A store can unblock or replace it."));
+	if (json_is_true(json_object_get(page, "has_survey")))
+		html(r, "<p role=status><a href=/survey>%s</a></p>",
+		     tr(r, "请评价您最近的一次消费", "Rate your last visit"));
+	if (json_is_true(json_object_get(page, "has_reply")))
+		html(r, "<p role=status><a href=/tickets>%s</a></p>",
+		     tr(r, "客服已回复您的反馈", "Our support has replied"));
 	add_balance(r, page);
 	add_offline_stores(r, json_object_get(page, "offline"));
 	add_endings(r, json_object_get(page, "endings"));
@@ -180,6 +186,7 @@ static void on_account(struct page_request *r, const PGresult *rows)
 	html(r, "<nav><a href=/history>%s</a><a href=/profile>%s</a><a href=/messages>%s</a>",
 	     tr(r, "账户明细", "History"), tr(r, "个人资料", "Profile"),
 	     tr(r, "消息设置", "Messages"));
+	html(r, "<a href=/tickets>%s</a>", tr(r, "意见与投诉", "Feedback and complaints"));
 	html(r, "<a href=/privacy>%s</a><a href=/proof>%s</a></nav>",
 	     tr(r, "个人信息管理", "Your data"),
 	     tr(r, "切换到此手机号的其他账户", "Another account of this number"));

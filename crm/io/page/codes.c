@@ -152,7 +152,8 @@ bool code_send_mail(const struct page_request *r, const char *address)
 			"{s:s, s:s}", "subject",
 			tr(r, "{chain}邮箱验证码", "Your code for {chain}"), "text",
 			tr(r, "您的验证码是 {code}，5 分钟内有效。如非本人操作，请忽略此邮件。",
-			   "Your code is {code}. It is valid for 5 minutes. If you have not asked for it, ignore this mail.")),
+			   "Your code is {code}. It is valid for 5 minutes. If you have not asked for it, "
+			   "ignore this mail.")),
 		json_pack("{s:s, s:s}", "chain", r->d->chain_name, "code", r->text));
 }
 
@@ -180,7 +181,7 @@ static void on_counted(void *ctx, int err, const PGresult *rows, const char *mes
 	end_delivery(x);
 }
 
-/* If HQ has refused the search, the number counts as a stranger's, so a member can still opt out. */
+/* If HQ has refused the search, the number counts as a non-member's, so a member can still opt out. */
 static void on_searched(void *ctx, const struct http_result *result)
 {
 	json_t *answer = json_loadb(result->body, result->len, 0, NULL);

@@ -32,6 +32,10 @@ static int decode(const char *value, char *ret, size_t cap)
 				return ERR_INVALID;
 			value += 2;
 		}
+		if (c == '\r')
+			continue;
+		if (c == '\n' || c == '\t')
+			c = ' ';
 		if (c == '\0' || len + 1 == cap)
 			return ERR_INVALID;
 		if (c != ' ' || len > 0)

@@ -25,9 +25,11 @@ const char html_style[] =
 	"p{margin:0 0 .75rem}p:last-child{margin:0}small{display:block;color:#566170}"
 	"strong{display:block;font-size:2rem;line-height:1.2}"
 	"label{display:block;margin:0 0 .75rem}"
-	"input,button{font:inherit;width:100%;min-height:2.75rem;padding:.5rem .75rem;border-radius:.4rem}"
-	"input{border:1px solid #7b8694;margin-top:.25rem;background:#fff}"
-	"label.box{display:flex;gap:.6rem}label.box input{flex:none;width:1.5rem;min-height:1.5rem;margin:0}"
+	"input,button,select,textarea{font:inherit;width:100%;min-height:2.75rem;"
+	"padding:.5rem .75rem;border-radius:.4rem}"
+	"fieldset{border:0;margin:0;padding:0}legend{padding:0 0 .5rem}"
+	"input,select,textarea{border:1px solid #7b8694;margin-top:.25rem;background:#fff}"
+	"label.choice{display:flex;gap:.6rem}label.choice input{flex:none;width:1.5rem;min-height:1.5rem;margin:0}"
 	"button{border:1px solid #0b5cad;background:#0b5cad;color:#fff}"
 	"button.minor{background:#fff;color:#0b5cad}form+form{margin-top:.75rem}"
 	"footer{text-align:center;font-size:.85rem;color:#566170;margin-top:1.5rem}";
@@ -127,6 +129,12 @@ void html_field(struct page_request *r, const char *name, const char *label, con
 	sqltext_addf(&r->html, "%s></label>", attributes);
 }
 
+void html_text_area(struct page_request *r, const char *label, const char *value, bool is_required)
+{
+	html(r, "<label>%s<textarea name=text rows=5 maxlength=500 %s>%s</textarea></label>", label,
+	     is_required ? "required" : "", value);
+}
+
 json_t *html_consent(const struct page_request *r)
 {
 	return json_pack(
@@ -137,11 +145,11 @@ json_t *html_consent(const struct page_request *r)
 			r->d->chain_name));
 }
 
-void html_consent_box(struct page_request *r, bool is_required)
+void html_consent_checkbox(struct page_request *r, bool is_required)
 {
 	json_t *consent = html_consent(r);
 
-	html(r, "<label class=box><input type=checkbox name=consent value=yes %s>%s</label>",
+	html(r, "<label class=choice><input type=checkbox name=consent value=yes %s>%s</label>",
 	     is_required ? "required" : "", provider_text(consent, "text"));
 	json_decref(consent);
 }

@@ -25,8 +25,11 @@ void html_button(struct page_request *r, const char *path, const char *name, con
 void html_field(struct page_request *r, const char *name, const char *label, const char *value,
 		const char *attributes);
 
+/* The field `text`, for up to 500 characters. */
+void html_text_area(struct page_request *r, const char *label, const char *value, bool is_required);
+
 /* The unticked checkbox `consent`, with the text of html_consent(). */
-void html_consent_box(struct page_request *r, bool is_required);
+void html_consent_checkbox(struct page_request *r, bool is_required);
 
 /* A consent to marketing in the member's language, as a new object for a member's record. */
 json_t *html_consent(const struct page_request *r);

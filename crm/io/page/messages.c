@@ -25,7 +25,7 @@ static void add_class(struct page_request *r, const char *class, bool is_on)
 		html_begin_form(r, "/messages");
 		html(r, "<input type=hidden name=on value=\"%s\">", class);
 		if (is_marketing)
-			html_consent_box(r, true);
+			html_consent_checkbox(r, true);
 		html_end_form(r, is_marketing ?
 					 tr(r, "接收优惠信息", "Send me offers") :
 					 tr(r, "接收通知和提醒", "Send me receipts and reminders"));
@@ -114,7 +114,7 @@ void page_switch_messages(struct page_request *r)
 				 lift);
 	} else {
 		page_set_error(r, 400, "如需接收优惠信息，请先勾选同意。",
-			       "To get offers, tick the box first.");
+			       "To get offers, tick the checkbox first.");
 		page_show_messages(r);
 	}
 }

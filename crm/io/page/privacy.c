@@ -17,11 +17,11 @@ static void add_erasure(struct page_request *r, bool is_asked)
 	html(r, "<p>%s</p>",
 	     tr(r,
 		"客服会删除您的姓名、手机号和其他个人信息，此后您不能再登录本页。余额仍留在卡上；没有实体卡的会员，请先用完余额或到门店退款。交易记录依法保留。",
-		"Our support deletes your name, number and other personal data. You then cannot sign in here. Your balance "
-		"stays on your card; if you have no card, spend it or have it refunded first. The law requires us to keep "
-		"the transactions."));
+		"Our support deletes your name, number and other personal data. You then cannot sign in here. "
+		"Your balance stays on your card; if you have no card, spend it or have it refunded first. "
+		"The law requires us to keep the transactions."));
 	html_begin_form(r, "/forget");
-	html(r, "<label class=box><input type=checkbox name=sure value=yes required>%s</label>",
+	html(r, "<label class=choice><input type=checkbox name=sure value=yes required>%s</label>",
 	     tr(r, "我已了解，删除后无法恢复。", "I understand that this cannot be undone."));
 	html_end_form(r, tr(r, "申请删除", "Ask to delete my data"));
 	html(r, "</section>");
@@ -74,14 +74,10 @@ void page_ask_to_forget(struct page_request *r)
 
 	if (!page_has(r, "sure", "yes")) {
 		page_set_error(r, 400, "如需删除，请先勾选确认。",
-			       "To have your data deleted, tick the box first.");
+			       "To have your data deleted, tick the checkbox first.");
 		page_show_privacy(r);
 		return;
 	}
 	snprintf(accounts, sizeof(accounts), "{%s}", r->account_hex);
-	page_open_requests(
-		r, accounts, "erasure",
-		"会员申请删除个人信息。请先核对余额，再删除会员资料。"
-		"The member asks us to delete their data. Check the balance, and then forget the member.",
-		on_asked);
+	page_open_requests(r, accounts, "erasure", on_asked);
 }

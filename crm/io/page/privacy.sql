@@ -1,2 +1,2 @@
 -- name: has_asked(account)
-SELECT EXISTS (SELECT FROM crm.follow_up WHERE account = @account AND request = 'erasure' AND closed_at IS NULL)
+SELECT EXISTS (SELECT FROM crm.tickets_of(@account) WHERE kind = 'erasure' AND state <> 'closed')

@@ -37,8 +37,9 @@ void page_show_registration(struct page_request *r)
 	html(r, "<p><small>%s</small></p>",
 	     tr(r,
 		"我们保存您的姓名、手机号和生日，用于管理会员账户。在门店报手机号并输入支付密码即可使用。",
-		"We keep your name, number and birthday to run your account. In a store, give your number and this PIN."));
-	html_consent_box(r, false);
+		"We keep your name, number and birthday to run your account. In a store, give your number and "
+		"this PIN."));
+	html_consent_checkbox(r, false);
 	html_end_form(r, tr(r, "注册", "Become a member"));
 	html(r, "</section>");
 	page_reply(r, tr(r, "注册会员", "Registration"));

@@ -7,7 +7,6 @@
 #include "common/io/log.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/send_records.h"
-#include "crm/io/note_key.h"
 #include "crm/io/page/form.h"
 #include "crm/io/page/html.h"
 
@@ -55,6 +54,19 @@ bool page_has(const struct page_request *r, const char *name, const char *value)
 	char given[32];
 
 	return page_field(r, name, given, sizeof(given)) && strcmp(given, value) == 0;
+}
+
+bool page_read_text(struct page_request *r, bool is_required, struct page_text *ret)
+{
+	if (!page_field(r, "text", ret->plain, sizeof(ret->plain)) ||
+	    (is_required && ret->plain[0] == '\0')) {
+		page_set_error(r, 400, "请填写内容，最多 500 字。",
+			       "Write a text of at most 500 characters.");
+		return false;
+	}
+	note_encrypt(ret->plain, ret->sealed);
+	ret->digest = page_hash("text", ret->plain);
+	return true;
 }
 
 bool page_is_digits(const char *text, size_t least, size_t most)
@@ -140,6 +152,12 @@ void page_refuse(struct page_request *r, int status, const char *zh, const char 
 	page_set_error(r, status, zh, en);
 	html(r, "<p><a href=/>%s</a>", tr(r, "返回首页", "Back to the first page"));
 	page_reply(r, tr(r, "未能完成", "That did not work"));
+}
+
+void page_refuse_unknown(struct page_request *r)
+{
+	page_refuse(r, 404, "没有找到这条记录，或已过期。",
+		    "We cannot find this, or its time is over.");
 }
 
 /* Anybody can cause this line, so it is written at most every ten seconds. */

@@ -11,6 +11,7 @@
 #include "common/io/member/member_record.h"
 #include "crm/io/clock.h"
 #include "crm/io/crmd.h"
+#include "crm/io/note_key.h"
 
 #define PAGE_COOKIE_BYTES 160
 #define PAGE_CODE_BYTES 7
@@ -76,6 +77,16 @@ bool page_field(const struct page_request *r, const char *name, char *ret, size_
 /* Whether the form has this field with this value. */
 bool page_has(const struct page_request *r, const char *name, const char *value);
 
+/* The form's field `text`, as the database takes it. */
+struct page_text {
+	char plain[NOTE_MAX_BYTES + 1];
+	char sealed[NOTE_HEX_BYTES];
+	struct page_hash digest;
+};
+
+/* False: the text is not valid, or is empty and required, and the request has its error. */
+bool page_read_text(struct page_request *r, bool is_required, struct page_text *ret);
+
 /* Whether a text is so many decimal digits. */
 bool page_is_digits(const char *text, size_t least, size_t most);
 
@@ -117,6 +128,9 @@ void page_reply(struct page_request *r, const char *title);
 
 /* Respond with an error, and a link to the first page. Both texts must be static. */
 void page_refuse(struct page_request *r, int status, const char *zh, const char *en);
+
+/* Respond that the member has no such thing. */
+void page_refuse_unknown(struct page_request *r);
 
 /* Log why HQ, the database or a provider cannot be used, and ask the member to try again later. */
 void page_fail(struct page_request *r, const char *why);

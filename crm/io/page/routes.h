@@ -10,7 +10,7 @@ struct page_route {
 	enum page_access access; /* a browser with less is sent to the first page */
 };
 
-/* No path names an account or anything of it, so a member cannot ask for another member's. */
+/* No path or form names an account. A handler looks for any other id only among those of the session's account. */
 /* clang-format off */
 #define PAGE_ROUTES(X) \
 	X("GET", "/", page_show_first, ACCESS_NONE) \
@@ -33,6 +33,12 @@ struct page_route {
 	X("POST", "/mail-code", page_confirm_mail, ACCESS_ACCOUNT) \
 	X("GET", "/wechat", page_link_wechat, ACCESS_ACCOUNT) \
 	X("POST", "/remove", page_remove_contact, ACCESS_ACCOUNT) \
+	X("GET", "/tickets", page_show_tickets, ACCESS_ACCOUNT) \
+	X("POST", "/tickets", page_open_ticket, ACCESS_ACCOUNT) \
+	X("GET", "/ticket", page_show_ticket, ACCESS_ACCOUNT) \
+	X("POST", "/ticket", page_add_to_ticket, ACCESS_ACCOUNT) \
+	X("GET", "/survey", page_show_survey, ACCESS_ACCOUNT) \
+	X("POST", "/survey", page_answer_survey, ACCESS_ACCOUNT) \
 	X("GET", "/privacy", page_show_privacy, ACCESS_ACCOUNT) \
 	X("POST", "/download", page_download, ACCESS_ACCOUNT) \
 	X("POST", "/forget", page_ask_to_forget, ACCESS_ACCOUNT)
@@ -51,8 +57,8 @@ void page_find_accounts(struct page_request *r, page_rows_handler *next);
 /* Sign the session in to an account, given in hex. */
 void page_sign_in(struct page_request *r, const char *account, page_rows_handler *next);
 
-/* Open a follow-up for each of these accounts, a uuid[]. `request` is a value of crm.follow_up.request. */
-void page_open_requests(struct page_request *r, const char *accounts, const char *request,
-			const char *note, page_rows_handler *next);
+/* Open a ticket without a text for each of these accounts, a uuid[]. */
+void page_open_requests(struct page_request *r, const char *accounts, const char *kind,
+			page_rows_handler *next);
 
 #endif

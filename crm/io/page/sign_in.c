@@ -11,7 +11,6 @@
 #include "crm/io/messages/channels.h"
 #include "crm/io/messages/recipient.h"
 #include "crm/io/messages/send_records.h"
-#include "crm/io/note_key.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/codes.h"
 #include "crm/io/page/html.h"
@@ -241,7 +240,8 @@ void page_show_proof(struct page_request *r)
 	html(r, "<section><p>%s</p>",
 	     tr(r,
 		"为保护账户安全，请任选一种方式确认身份。如果此手机号有多个账户，将登录与之相符的那一个。",
-		"To protect your account, enter one of these. If this number has several accounts, your entry chooses one."));
+		"To protect your account, enter one of these. If this number has several accounts, your entry "
+		"chooses one."));
 	html_begin_form(r, "/proof");
 	html_field(r, "card_last4", tr(r, "会员卡号后四位", "The last four digits of your card"),
 		   "", "inputmode=numeric pattern=[0-9]{4} maxlength=4 autocomplete=off");
@@ -356,17 +356,7 @@ void page_show_not_mine(struct page_request *r)
 	page_reply(r, tr(r, "这不是我的账户", "Not my account"));
 }
 
-void page_open_requests(struct page_request *r, const char *accounts, const char *request,
-			const char *note, page_rows_handler *next)
-{
-	char hex[NOTE_HEX_BYTES];
-
-	note_encrypt(note, hex);
-	page_query(r, open_requests_sql, 4, (const char *const[]){ accounts, request, hex, r->now },
-		   next);
-}
-
-/* The follow-ups come first, so that the member can repeat the request after a crash between the two. */
+/* The tickets come first, so that the member can repeat the request after a crash between the two. */
 static void on_reported(struct page_request *r, const PGresult *rows)
 {
 	struct contact_hash pair;
@@ -388,11 +378,7 @@ static void on_accounts_to_disown(struct page_request *r, const PGresult *rows)
 	r->kept = json_string(pg_text(rows, 0, ACCOUNTS_PAIRS));
 	page_open_requests(
 		r, pg_null(rows, 0, ACCOUNTS_UNPROVED) ? NULL : pg_text(rows, 0, ACCOUNTS_UNPROVED),
-		"not_my_account",
-		"此手机号的现任机主表示这不是其账户，请联系会员并更正手机号。"
-		"The owner of this phone number says that the account is not theirs. Reach the member, and "
-		"correct the number.",
-		on_reported);
+		"not_my_account", on_reported);
 }
 
 void page_disown(struct page_request *r)

@@ -13,13 +13,12 @@ SELECT coalesce(
 			SELECT i.account
 			FROM crm.sign_in i
 			WHERE i.recipient = @number AND i.account IS NOT NULL
-				AND NOT EXISTS (SELECT FROM book.member_figures(ARRAY[book.remaining_account(i.account)]))
+				AND NOT EXISTS (
+					SELECT FROM book.member_figures(ARRAY[book.remaining_account(i.account)])
+				)
 			LIMIT 1
 		)
 	),
 	array_agg(account) FILTER (WHERE signed_in_at IS NULL AND NOT is_disowned),
 	string_agg(encode(pair, 'hex'), '') FILTER (WHERE signed_in_at IS NULL AND NOT is_disowned)
 FROM crm.accounts_of(@number, @found, @at)
-
--- name: open_requests(accounts, request, note, at)
-SELECT crm.open_request(account, @request, decode(@note, 'hex'), @at) FROM unnest(@accounts::uuid[]) account

@@ -239,6 +239,12 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/crm/birthdays", api_list_birthdays, RIGHT_CRM, 0) \
 	X("POST", "/v1/crm/restored", api_pause_all_campaigns, RIGHT_CRM, ROUTE_UNVERIFIED) \
 	X("GET", "/v1/crm/campaigns/{}", api_forward_to_crm, RIGHT_RULES, 0) \
+	X("GET", "/v1/crm/tickets", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("GET", "/v1/crm/tickets/{}", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("POST", "/v1/crm/tickets/{}/replies", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
+	X("POST", "/v1/crm/tickets/{}/take", api_forward_to_crm, RIGHT_CHANGE_CARDS, 0) \
+	X("POST", "/v1/crm/tickets/{}/close", api_forward_to_crm, RIGHT_CHANGE_CARDS, 0) \
+	X("GET", "/v1/crm/survey-scores", api_forward_to_crm, RIGHT_STORES, ROUTE_REGIONAL) \
 	X("GET", "/v1/crm/follow-ups", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
 	X("POST", "/v1/crm/follow-ups/{}/close", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
 	X("GET", "/v1/crm/accounts/{}/notes", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \

@@ -108,8 +108,10 @@ class PageCase(MessageCase):
 
     def requests(self, member):
         """What the member has asked support for."""
-        return [kind for kind, in self.chain.sql(
-            f"SELECT request FROM crm.follow_up WHERE account = trib.parse_account('{member['account']}')")]
+        return [ticket["kind"] for ticket in self.tickets(member)]
+
+    def tickets(self, member):
+        return self.call("GET", f"/v1/crm/tickets?account={member['account']}")[1]["items"]
 
     def codes(self, phone):
         return [sms["values"]["code"] for sms in self.providers.received(phone) if sms["template"] == "SMS_CODE"]

@@ -404,6 +404,26 @@ def _(case):
             ("POST crm/follow-ups/999999/close", {}, "not_found")]
 
 
+def a_ticket(case):
+    return case.chain.sql("SELECT crm.open_ticket(gen_random_uuid(), 'erasure', NULL, NULL, NULL, now())")[0][0]
+
+
+@action("Read tickets", "查看工单")
+def _(case):
+    return ["GET crm/tickets", f"GET crm/tickets/{a_ticket(case)}"]
+
+
+@action("Reply to, take or close a ticket", "回复、认领或关闭工单")
+def _(case):
+    path = f"POST crm/tickets/{a_ticket(case)}"
+    return [(f"{path}/replies", {"text": "sorry"}), (f"{path}/take", {}), (f"{path}/close", {})]
+
+
+@action("See the stores' scores in surveys", "查看各门店的满意率")
+def _(_case):
+    return ["GET crm/survey-scores"]
+
+
 @action("See the channels and templates of messages", "查看消息渠道和模板")
 def _(_case):
     return ["GET crm/channels", "GET crm/templates", "GET crm/templates/roles"]

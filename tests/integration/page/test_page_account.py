@@ -46,7 +46,7 @@ class Account(PageCase):
         card = {"card_no": member["card_no"]}
         self.till("/v1/top-ups", {**card, "package": "wash", "paid": 25000, "tender": "cash"})
         self.till("/v1/sales", {**card, "package": "wash", "uses": 1, "pin": PIN})
-        self.till("/v1/sales", {**card, "membership": "gold-year", "tenders": [{"tender": "cash", "amount": 36500}]})
+        self.till("/v1/sales", {**card, "membership": "gold-year", "tenders": [{"type": "cash", "amount": 36500}]})
         self.call("POST", "/v1/coupons", {"rule": "ten", "reason": "a test",
                                           "items": [{"account": member["account"], "key": member["phone"]}]})
         self.chain.wait_booked()
@@ -104,7 +104,7 @@ class Account(PageCase):
         self.till("/v1/sales", {"account": account, "amount": 1200, "pin": PIN})
         wait_until(lambda: "Balance ¥38.00" in visitor.get("/").text)
 
-    def test_consent_is_an_unticked_box_and_is_stored_with_its_text(self):
+    def test_consent_is_an_unticked_checkbox_and_is_stored_with_its_text(self):
         form = self.prove_number(self.new_phone()).get("/register")
 
         without, given = self.register()[1], self.register(consent="yes")[1]
@@ -121,7 +121,7 @@ class Account(PageCase):
             page = visitor.post("/register", **{"name": "李静", "pin": PIN, "pin_again": PIN, **wrong})
 
             self.assertEqual((page.status, page.values("name")), (400, ["李静"]), wrong)
-        for name in ("", "字" * 22, "a\r\nb"):
+        for name in ("", "字" * 22, "a\x1bb"):
             self.assertEqual(visitor.post("/register", name=name, pin=PIN, pin_again=PIN).status, 400)
         self.assertEqual(self.accounts(phone), [])
 

@@ -176,7 +176,8 @@ class SignIn(PageCase):
     def answers(self, phone):
         """The responses to a request for a code and to a wrong code, without what differs for each visitor."""
         visitor = Visitor(self.public)
-        pages = visitor.post("/sign-in", follow=False, phone=phone), visitor.get("/code"), visitor.post("/code", code="")
+        pages = [visitor.post("/sign-in", follow=False, phone=phone), visitor.get("/code"),
+                 visitor.post("/code", code="")]
         return [(page.status, page.headers.keys(), re.sub(r"[0-9a-f]{32}|\d+\*+\d+", "", page.html)) for page in pages]
 
     def test_a_form_needs_the_token_of_its_own_cookie_and_the_page_s_origin(self):

@@ -53,7 +53,8 @@ struct member_call {
 	struct member_rows changes;
 	enum member_opt_out opt_out; /* what the change is */
 	PGresult *recorded; /* owned: the result of member_opt_outs_statement() */
-	json_t *exported; /* owned: an export that waits for its follow-ups */
+	json_t *exported; /* owned: an export that waits for trib-crm */
+	const char *awaited; /* static: its field that trib-crm is asked for */
 };
 
 static struct member_call *call_create(struct hqd *h, struct http_request *req)
@@ -306,23 +307,47 @@ void api_show_member(struct hqd *h, struct http_request *req, const struct http_
 		count(c, "member_lookups", show);
 }
 
-/* The export fails if trib-crm does not answer, because the member could not see that the notes are missing. */
-static void on_follow_ups(void *ctx, const struct http_result *r)
+static void complete_export(struct member_call *c);
+
+/* The export fails if trib-crm does not answer, because the member could not see that something is missing. */
+static void on_texts(void *ctx, const struct http_result *r)
 {
 	json_t *answer = r->status == 200 ? json_loadb(r->body, r->len, 0, NULL) : NULL;
+	json_t *items = json_object_get(answer, "items");
 	struct member_call *c = ctx;
 
-	if (json_object_set(c->exported, "follow_ups", json_object_get(answer, "items")) == 0)
-		api_reply(c->req, 200, json_incref(c->exported));
-	else
+	if (json_is_array(items) && json_string_value(json_object_get(answer, "next")) == NULL &&
+	    json_object_set(c->exported, c->awaited, items) == 0) {
+		complete_export(c);
+	} else {
 		api_refuse(c->req, HQ_ERROR_CRM_UNAVAILABLE);
+		call_destroy(c);
+	}
 	json_decref(answer);
-	call_destroy(c);
+}
+
+/* A list is null if it has texts that only trib-crm can decrypt. */
+static void complete_export(struct member_call *c)
+{
+	char account[ACCOUNT_TEXT_BYTES], path[64 + ACCOUNT_TEXT_BYTES];
+
+	account_format(c->id, account);
+	if (json_is_null(json_object_get(c->exported, "follow_ups"))) {
+		c->awaited = "follow_ups";
+		snprintf(path, sizeof(path), "/v1/crm/accounts/%s/notes", account);
+	} else if (json_is_null(json_object_get(c->exported, "tickets"))) {
+		c->awaited = "tickets";
+		snprintf(path, sizeof(path), "/v1/crm/tickets?limit=1000&account=%s", account);
+	} else {
+		api_reply(c->req, 200, json_incref(c->exported));
+		call_destroy(c);
+		return;
+	}
+	crm_call(c->h, "GET", path, NULL, on_texts, c);
 }
 
 static void on_exported(void *ctx, int err, const PGresult *rows, const char *message)
 {
-	char account[ACCOUNT_TEXT_BYTES], path[64 + ACCOUNT_TEXT_BYTES];
 	struct member_call *c = ctx;
 
 	if (err != 0 || PQntuples(rows) == 0 || !crm_is_enrolled()) {
@@ -330,14 +355,7 @@ static void on_exported(void *ctx, int err, const PGresult *rows, const char *me
 		return;
 	}
 	c->exported = member_json(c, rows);
-	if (!json_is_null(json_object_get(c->exported, "follow_ups"))) {
-		api_reply(c->req, 200, json_incref(c->exported));
-		call_destroy(c);
-		return;
-	}
-	account_format(c->id, account);
-	snprintf(path, sizeof(path), "/v1/crm/accounts/%s/notes", account);
-	crm_call(c->h, "GET", path, NULL, on_follow_ups, c);
+	complete_export(c);
 }
 
 static void export(struct member_call *c)

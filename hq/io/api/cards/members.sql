@@ -153,6 +153,8 @@ SELECT {MEMBER_COLUMNS},
 			FROM trib.messages_of(@account)
 		),
 		-- Null means that there are some, which only trib-crm can decrypt.
+		'survey_answers', trib.survey_answers_of(@account),
+		'tickets', CASE WHEN NOT trib.has_tickets(@account) THEN '[]'::json END,
 		'follow_ups', CASE WHEN NOT trib.has_follow_ups(@account) THEN '[]'::json END
 	)
 FROM trib.account a

@@ -144,6 +144,9 @@ void campaign_read(struct body_scope *s)
 	(void)body_int(s, "control_percent", BODY_OPTIONAL, 0, 50, 0);
 	if (trigger == EXPIRY)
 		read_expiry(s);
+	if (body_bool(s, "survey", BODY_OPTIONAL, false) && (trigger != SALE || !has_message))
+		body_fail(s, "survey", CODE_BAD_VALUE,
+			  "a survey needs the trigger sale, and a template");
 	read_times(s, (enum trigger)trigger);
 	if (has_reward && !has_limit)
 		body_fail(s, "limit", CODE_MISSING_FIELD,
