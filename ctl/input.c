@@ -155,3 +155,20 @@ struct rule_file *input_rule_source(const char *path, struct rule_bytes *source)
 	free(text);
 	return file;
 }
+
+json_t *input_read_line(const char *path)
+{
+	size_t len;
+	char *text = input_read(path, 1 << 16, &len);
+	json_t *line;
+
+	if (text == NULL)
+		return NULL;
+	while (len > 0 && strchr(" \t\r\n", text[len - 1]) != NULL)
+		len--;
+	for (char *c = text; (c = strpbrk(c, "\t\r\n")) != NULL;)
+		*c = ' ';
+	line = json_stringn(text, len);
+	free(text);
+	return line != NULL ? line : json_null();
+}

@@ -3,11 +3,16 @@
 #ifndef TRIB_CTL_INPUT_H
 #define TRIB_CTL_INPUT_H
 
+#include <jansson.h>
+
 #include "common/io/rules/rule_source.h"
 
 /* The text of a file as a new string; "-" is stdin. If it is longer than max, the first max + 1 bytes
  * of it. NULL after an error message. */
 char *input_read(const char *path, size_t max, size_t *ret_len);
+
+/* The same as one line, in a new JSON string: line breaks and tabs become blanks. JSON's null if it is no UTF-8. */
+json_t *input_read_line(const char *path);
 
 /* Read a rule file, and its price lists from the same folder. *ret_text is its text, for free().
  * NULL after an error message. */

@@ -145,9 +145,8 @@ static int crm_notes(struct ctl *ctl, const struct args *args)
 /* The text comes from a file, because other users of the machine could see an argument. */
 static int crm_add_note(struct ctl *ctl, const struct args *args)
 {
-	char account[ACCOUNT_TEXT_BYTES], path[PATH_BYTES], *text;
-	json_t *body, *answer = NULL;
-	size_t len;
+	char account[ACCOUNT_TEXT_BYTES], path[PATH_BYTES];
+	json_t *text, *body, *answer = NULL;
 	int r;
 
 	if (!options_check_day(args, "--due", args_value(args, "due")))
@@ -155,16 +154,10 @@ static int crm_add_note(struct ctl *ctl, const struct args *args)
 	r = find_account(ctl, args, account);
 	if (r != EXIT_OK)
 		return r;
-	text = input_read(args_value(args, "text-file"), 1 << 16, &len);
+	text = input_read_line(args_value(args, "text-file"));
 	if (text == NULL)
 		return EXIT_FAILED;
-	while (len > 0 && strchr(" \t\r\n", text[len - 1]) != NULL)
-		len--;
-	for (char *c = text; (c = strpbrk(c, "\t\r\n")) != NULL;)
-		*c = ' ';
-	body = json_pack("{s:o?, s:s*}", "text", json_stringn(text, len), "due_on",
-			 args_value(args, "due"));
-	free(text);
+	body = json_pack("{s:o, s:s*}", "text", text, "due_on", args_value(args, "due"));
 	r = client_ask(ctl, TARGET_HQ, "POST",
 		       client_path("/v1/crm/accounts", account, "/notes", path), body, &answer);
 	answer_retitle(ctl, answer, "closed_by", NULL);
