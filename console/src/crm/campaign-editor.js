@@ -23,6 +23,7 @@ export const exampleName = vocabulary({
   birthday: ['生日祝福', 'Birthday'],
   anniversary: ['入会周年', 'Anniversary'],
   expiry: ['到期提醒', 'Expiry reminder'],
+  survey: ['满意度调查', 'Survey'],
   'sale-receipts': ['消费通知', 'Receipt of a sale'],
   'top-up-receipts': ['充值通知', 'Receipt of a top-up'],
 })
@@ -80,6 +81,10 @@ const whatFields = ({ terms, templates, coupons }) => [
     isMultiple: true,
     isShown: values => values.template !== '',
   }),
+  field('survey', () => t('满意度调查', 'Survey'), {
+    options: [NONE, ['yes', () => t('请会员在 7 天内评价这笔消费', 'the member can rate the sale for 7 days')]],
+    isShown: values => values.trigger === 'sale',
+  }),
   field('follow_up', () => t('回访', 'Follow-up'), {
     options: [NONE, ['yes', () => t('为最近到店的门店生成', 'opened for the store of the last visit')]],
   }),
@@ -94,6 +99,7 @@ function valuesOf({ reward = {}, ...terms }) {
     channels: [...(terms.channels ?? [])],
     reward: REWARDS.find(name => reward[name]) ?? '',
     follow_up: terms.follow_up ? 'yes' : '',
+    survey: terms.survey ? 'yes' : '',
   }
 }
 
@@ -121,6 +127,7 @@ function termsOf(values, segment) {
     control_percent: number('control_percent'),
     reward: rewards[values.reward]?.(),
     follow_up: values.follow_up ? true : undefined,
+    survey: values.survey && values.trigger === 'sale' ? true : undefined,
   }
 }
 

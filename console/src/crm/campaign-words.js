@@ -57,6 +57,10 @@ export const termFacts = (terms, template) => [
   [t('人数上限', 'Limit of members'), terms.limit ? count(terms.limit) : t('不限', 'No limit')],
   [t('对照组', 'Control group'), terms.control_percent ? terms.control_percent + '%' : t('无', 'None')],
   [t('回访', 'Follow-up'), terms.follow_up && t('为最近到店的门店生成', 'opened for the store of the last visit')],
+  [
+    t('满意度调查', 'Survey'),
+    terms.survey && t('请会员在 7 天内评价这笔消费', 'the member can rate the sale for 7 days'),
+  ],
   [t('截止日期', 'Last day'), terms.ends ?? t('长期', 'None')],
   [t('消息', 'Message'), terms.template && `${terms.template} · ${terms.channels.map(channelName).join(' → ')}`],
   ...templateTexts(template ?? {}, terms.channels).map(([name, text]) => [name, freeText(text)]),

@@ -21,6 +21,8 @@ const exampleName = vocabulary({
   'expires-soon': ['到期提醒', 'Expiry reminder'],
   'sale-receipt': ['消费通知', 'Receipt of a sale'],
   'top-up-receipt': ['充值通知', 'Receipt of a top-up'],
+  'rate-your-visit': ['满意度调查', 'Survey'],
+  'ticket-answered': ['工单回复通知', 'Notice of a reply to a ticket'],
   'notice-card-replaced': ['补卡通知', 'Notice of a replaced card'],
   'notice-new-pin': ['密码变更通知', 'Notice of a new PIN'],
   'notice-phone-changed': ['手机号变更通知', 'Notice of a changed phone number'],

@@ -32,6 +32,8 @@ const QUOTAS = {
   coupons: ['无须审批可发放的优惠券张数', 'Coupons given without approval', 'count'],
   member_records: ['导出、删除或改手机号的会员数', 'Members exported, erased or given another phone', 'count'],
   member_lookups: ['按手机号查询和查看会员资料的次数', 'Phone searches and member profile views', 'count'],
+  page_members: ['会员中心读取的会员数', 'Members read for the member’s page', 'count'],
+  page_guesses: ['会员中心输错密码或卡号的次数', 'Wrong PINs and digits on the member’s page', 'count'],
   contacts: ['发送消息时读取的联系方式数', 'Contacts read for messages', 'count'],
   failed_sign_ins: ['登录失败次数', 'Failed sign-ins', 'count'],
 }

@@ -7,6 +7,7 @@ import { Integrations } from '../crm/integrations.js'
 import { Messages } from '../crm/messages.js'
 import { needingCrm } from '../crm/parts.js'
 import { Segments } from '../crm/segments.js'
+import { Tickets } from '../crm/tickets.js'
 import { Bills } from '../finance/bills.js'
 import { BooksCheck } from '../finance/books-check.js'
 import { Custody } from '../finance/custody.js'
@@ -103,6 +104,7 @@ const MENU = [
       crmPage('/segments', ['rules', 'shops'], () => t('会员分群', 'Segments'), Segments),
       crmPage('/campaigns', ['rules'], () => t('营销活动', 'Campaigns'), Campaigns),
       crmPage('/messages', ['rules', 'cards'], () => t('消息', 'Messages'), Messages),
+      crmPage('/tickets', ['cards', 'shops'], () => t('会员反馈', 'Feedback'), Tickets),
       crmPage('/follow-ups', ['cards'], () => t('回访', 'Follow-ups'), FollowUps),
       crmPage('/integrations', ['books'], () => t('系统对接', 'Integrations'), Integrations),
     ],

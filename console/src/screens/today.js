@@ -41,6 +41,10 @@ const TASKS = {
     t(`${n} 笔渠道账单差异待处理`, `Open bill items: ${n}`),
     t('支付渠道的账单与账面不符，或缺少账单', 'A payment channel’s bill differs from the books, or is missing'),
   ],
+  ticket_late: n => [
+    t(`${n} 个工单超过 48 小时未回复`, `Tickets without a reply for 48 hours: ${n}`),
+    t('会员正在等待回复', 'Members are waiting'),
+  ],
   proposal: n => [
     t(`${n} 项申请待您审批`, `Awaiting your approval: ${n}`),
     t('批准后才会生效', 'They take effect only after approval'),

@@ -26,6 +26,7 @@ ACTIONS = {
     "record_opt_out": Action(CARDS, "POST crm/opt-outs"),
     "run_campaign": Action(RULES, "POST campaigns, POST campaigns/*/pause, POST campaigns/*/resume"),
     "finish_enrolment": Action("operations", "POST crm/enroll"),
+    "answer_ticket": Action(CARDS, "POST crm/tickets/*/take, POST crm/tickets/*/replies, POST crm/tickets/*/close"),
 }
 CONSENT = {"text": "Offers", "given_on": "2020-01-01"}
 
@@ -213,6 +214,28 @@ class CrmActions(RolesCase):
         self.assertEqual([(row["due_on"], row["closed_by"])
                           for row in self.call(f"GET crm/accounts/{account}/notes")["items"]],
                          [("2020-01-31", self.user)])
+
+    def answer_ticket(self):
+        account, _ = self.member()
+        (ticket,), = self.chain.sql(f"SELECT crm.open_ticket(trib.parse_account('{account}'), 'erasure', '0101', NULL,"
+                                    " NULL, now() - interval '3 days')")
+        self.chain.sql("INSERT INTO crm.survey SELECT concat(account, n), account, now(), now(), n, '0201', 'survey'"
+                       f" FROM trib.parse_account('{account}') account, generate_series(2, 5) n")
+
+        self.begin("/tickets", "Take")
+        self.page.see(self.words("over 48 hours")[0], "tbody")
+        self.save()
+        self.click("Reply")
+        self.save(text="<b>已删除</b>")
+        self.page.see("<b>已删除</b>", "tbody")
+        if self.role == "operations":
+            self.page.see("50", "tbody")
+        self.page.move(f"/cards?account={account}")
+        self.click("Close", row="<b>已删除</b>")
+        self.save()
+
+        kept = self.call(f"GET crm/tickets/{ticket}")
+        self.assertEqual((kept["state"], kept["owner"], len(kept["messages"])), ("closed", self.user, 1))
 
     def keep_segments(self):
         account, phone = self.member()
