@@ -11,6 +11,7 @@ crm_providers = files(
 
 crm_sources = crm_providers + files(
   'io/api/api.c',
+  'io/api/appointments.c',
   'io/api/campaigns.c',
   'io/api/doctor.c',
   'io/api/follow_ups.c',
@@ -38,6 +39,8 @@ crm_sources = crm_providers + files(
   'io/online/day_closer.c',
   'io/online/till_client.c',
   'io/page/account.c',
+  'io/page/appointments.c',
+  'io/page/booking.c',
   'io/page/codes.c',
   'io/page/form.c',
   'io/page/html.c',
@@ -56,6 +59,7 @@ crm_sources = crm_providers + files(
 )
 
 crm_sql = sql_header.process(
+  'io/api/appointments.sql',
   'io/api/campaigns.sql',
   'io/api/follow_ups.sql',
   'io/api/messages.sql',
@@ -69,6 +73,7 @@ crm_sql = sql_header.process(
   'io/instance.sql',
   'io/messages/sender.sql',
   'io/page/account.sql',
+  'io/page/appointments.sql',
   'io/page/messages.sql',
   'io/page/privacy.sql',
   'io/page/sign_in.sql',

@@ -217,7 +217,8 @@ BEGIN
 		today - (segment#>>'{days_since_visit,min}')::integer,
 		(segment#>>'{spend,min}')::bigint, (segment#>>'{spend,max}')::bigint,
 		(segment#>>'{balance,min}')::bigint, (segment#>>'{balance,max}')::bigint,
-		(segment#>>'{points,min}')::bigint, (segment#>>'{points,max}')::bigint
+		(segment#>>'{points,min}')::bigint, (segment#>>'{points,max}')::bigint,
+		(segment#>>'{no_shows,min}')::integer, (segment#>>'{no_shows,max}')::integer, (today - 179)::timestamptz
 	);
 END
 $$;
@@ -240,6 +241,11 @@ CREATE OR REPLACE FUNCTION crm.members_meeting(s crm.conditions) RETURNS SETOF c
 		AND (s.tags IS NULL OR m.tags && s.tags)
 		AND (s.stores IS NULL OR coalesce(m.last_store, m.home_store) = ANY (s.stores))
 		AND (s.region_stores IS NULL OR coalesce(m.last_store, m.home_store) = ANY (s.region_stores))
+		AND (s.min_no_shows IS NULL AND s.max_no_shows IS NULL OR (
+			SELECT count(*) >= coalesce(s.min_no_shows, 0) AND (count(*) > s.max_no_shows) IS NOT TRUE
+			FROM crm.appointment a
+			WHERE a.account = m.account AND a.state = 'no_show' AND a.starts_at >= s.no_shows_from
+		))
 $$;
 
 -- Returns the members of a segment. The planner inlines the call unless an argument has a subquery, so a condition on
@@ -309,5 +315,11 @@ CREATE OR REPLACE FUNCTION crm.member_json(m crm.member) RETURNS json LANGUAGE s
 	RETURN json_build_object(
 		'account', trib.format_account(m.account), 'stage', m.stage, 'risk', m.risk,
 		'is_big', m.is_big, 'is_dormant', m.is_dormant, 'tags', m.tags, 'visit_count', m.visits,
-		'first_visit', m.first_visit, 'last_visit', m.last_visit, 'last_store', m.last_store, 'spend', m.spend
+		'first_visit', m.first_visit, 'last_visit', m.last_visit, 'last_store', m.last_store, 'spend', m.spend,
+		'no_show_count', (
+			SELECT count(*)
+			FROM crm.appointment
+			WHERE account = m.account AND state = 'no_show' AND starts_at >= current_date - 179
+		),
+		'has_no_show_flag', EXISTS (SELECT FROM crm.appointment WHERE account = m.account AND flag = 'set')
 	);

@@ -39,6 +39,7 @@ CREATE OR REPLACE FUNCTION crm.oldest_event_no() RETURNS bigint LANGUAGE sql STA
 CREATE OR REPLACE FUNCTION crm.forget(accounts uuid[]) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	UPDATE crm.member SET tags = '{}' WHERE account = ANY (accounts) AND tags <> '{}';
+	DELETE FROM crm.appointment WHERE account = ANY (accounts);
 	DELETE FROM crm.enrolment WHERE account = ANY (accounts);
 	DELETE FROM crm.follow_up WHERE account = ANY (accounts);
 	DELETE FROM crm.outbox WHERE account = ANY (accounts);

@@ -38,9 +38,9 @@ CREATE OR REPLACE FUNCTION crm.day_parameters(day date) RETURNS jsonb LANGUAGE s
 		jsonb_build_object('last_day', to_char(day, 'YYYY-MM-DD'), 'month_day', to_char(day, 'FMMM月FMDD日'))
 	);
 
--- Returns whether entries trigger the campaign.
+-- Returns whether entries, or other events, trigger the campaign.
 CREATE OR REPLACE FUNCTION crm.is_on_entries(terms jsonb) RETURNS boolean LANGUAGE sql IMMUTABLE
-	RETURN terms->>'trigger' IN ('sale', 'top_up');
+	RETURN terms->>'trigger' IN ('sale', 'top_up', 'no_show');
 
 -- Returns whether the campaign's messages are receipts.
 CREATE OR REPLACE FUNCTION crm.is_receipt(c crm.campaign) RETURNS boolean LANGUAGE sql IMMUTABLE
@@ -133,8 +133,8 @@ END
 $$;
 
 -- Searches the next events for candidates. An entry counts for 3 days, or as a receipt for 2 hours, so a store that was
--- offline sends no old receipts. Entries from before the campaign's start, or from a pause, never count. Returns
--- whether more events wait.
+-- offline sends no old receipts. Entries from before the campaign's start, or from a pause, never count. An
+-- appointment is one occurrence, however often it is marked. Returns whether more events wait.
 CREATE OR REPLACE FUNCTION crm.search_events(c crm.campaign, at timestamptz) RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
 	lifetime interval := CASE WHEN crm.is_receipt(c) THEN '2 hours' ELSE '3 days' END;
@@ -143,11 +143,15 @@ DECLARE
 	n bigint;
 BEGIN
 	SELECT max(e.no), count(*), array_agg((
-		e.account, e.id, least(e.at, search_events.at) + lifetime,
+		e.account, CASE e.type WHEN 'appointment.changed' THEN e.data->>'id' ELSE e.id END,
+		least(e.at, search_events.at) + lifetime,
 		jsonb_build_object('amount', crm.yuan((e.data->>'amount')::bigint), 'store', e.data->>'store')
 	)::crm.occurrence) FILTER (
-		WHERE e.type = 'entry.' || (c.terms->>'trigger') AND e.at >= c.started_at
-			AND e.at + lifetime > search_events.at
+		WHERE CASE c.terms->>'trigger'
+				WHEN 'no_show' THEN e.type = 'appointment.changed' AND e.data->>'state' = 'no_show'
+				ELSE e.type = 'entry.' || (c.terms->>'trigger')
+			END
+			AND e.at >= c.started_at AND e.at + lifetime > search_events.at
 	)
 	INTO last, n, offered
 	FROM (SELECT * FROM crm.event WHERE no > c.events_after ORDER BY no LIMIT 5000) e;
@@ -658,6 +662,12 @@ BEGIN
 	) THEN
 		RETURN 'used_up';
 	END IF;
+	IF c.terms->>'trigger' = 'no_show' AND NOT EXISTS (
+		SELECT FROM crm.appointment
+		WHERE id = substring(message.key FROM ':(\d{1,18})$')::bigint AND state = 'no_show'
+	) THEN
+		RETURN 'appointment_changed';
+	END IF;
 
 	segment := coalesce(c.terms->'segment', '{}')
 		- CASE WHEN c.terms ? 'reward' THEN '{balance, points}' ELSE '{}' END::text[];
@@ -672,8 +682,9 @@ BEGIN
 END
 $$;
 
--- Moves the enrolments and follow-ups of an account that was merged.
+-- Moves the enrolments, appointments and follow-ups of an account that was merged.
 CREATE OR REPLACE FUNCTION crm.merge_enrolments(gone uuid, stays uuid) RETURNS void LANGUAGE sql AS $$
 	UPDATE crm.enrolment SET account = stays WHERE account = gone;
+	UPDATE crm.appointment SET account = stays WHERE account = gone;
 	UPDATE crm.follow_up SET account = stays WHERE account = gone
 $$;

@@ -104,7 +104,8 @@ CREATE OR REPLACE FUNCTION crm.template_obstacle(terms jsonb) RETURNS text LANGU
 				WHEN name IN ('bonus', 'points') THEN terms->'reward' ? name
 				WHEN name IN ('last_day', 'month_day')
 					THEN terms->>'trigger' = 'expiry' OR terms->'reward' ?| '{days, coupon}'
-				WHEN name IN ('amount', 'store') THEN crm.is_on_entries(terms)
+				WHEN name = 'amount' THEN terms->>'trigger' IN ('sale', 'top_up')
+				WHEN name = 'store' THEN crm.is_on_entries(terms)
 				WHEN name = 'years' THEN terms->>'trigger' = 'anniversary'
 				ELSE name = 'name'
 			END IS NOT TRUE

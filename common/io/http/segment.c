@@ -130,6 +130,7 @@ void segment_read(struct body_scope *s)
 	body_bool(s, "dormant", BODY_OPTIONAL, false);
 	read_range(s, "visits", 0, COUNT_MAX);
 	read_range(s, "days_since_visit", 0, COUNT_MAX);
+	read_range(s, "no_shows", 0, COUNT_MAX);
 	read_range(s, "spend", -FIGURE_MAX, FIGURE_MAX);
 	read_range(s, "balance", 0, FIGURE_MAX);
 	read_range(s, "points", 0, FIGURE_MAX);

@@ -2,10 +2,13 @@
 #ifndef TRIB_CRM_ERRORS_H
 #define TRIB_CRM_ERRORS_H
 
+#include "crm/io/appointment_errors.h"
+
 /* Each error has the code by which C and SQL name it, an HTTP status, and a Chinese and an English text that say what
  * to do. */
 /* clang-format off */
 #define CRM_ERRORS(X) \
+	APPOINTMENT_ERRORS(X) \
 	X("too_many_segments", 409, \
 	  "最多只能保存 50 个分群，请先删除一个。", \
 	  "At most 50 segments can be saved; remove one first.") \

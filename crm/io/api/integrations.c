@@ -23,8 +23,10 @@ static const struct body_text name_text = { 1, 40, BODY_NAME };
 static const char *const event_types[] = { KINDS(X) "member.stage_changed",
 					   "member.forgotten",
 					   "feedback.received",
+					   "appointment.changed",
 					   "entry.*",
 					   "member.*",
+					   "appointment.*",
 					   "*",
 					   NULL };
 #undef X

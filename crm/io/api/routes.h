@@ -29,6 +29,12 @@ struct route {
 	X("POST", "/v1/crm/follow-ups/{}/close", api_close_follow_up) \
 	X("GET", "/v1/crm/accounts/{}/notes", api_list_notes) \
 	X("POST", "/v1/crm/accounts/{}/notes", api_add_note) \
+	X("GET", "/v1/crm/calendars/{}", api_show_calendar) \
+	X("POST", "/v1/crm/calendars/{}", api_save_calendar) \
+	X("GET", "/v1/crm/appointments", api_list_appointments) \
+	X("POST", "/v1/crm/accounts/{}/bookings", api_book_appointment) \
+	X("POST", "/v1/crm/appointments/{}/mark", api_mark_appointment) \
+	X("POST", "/v1/crm/accounts/{}/lift-flag", api_lift_flag) \
 	X("GET", "/v1/crm/channels", api_list_channels) \
 	X("GET", "/v1/crm/templates", api_list_templates) \
 	X("POST", "/v1/crm/templates", api_add_template) \

@@ -187,6 +187,7 @@ static void on_account(struct page_request *r, const PGresult *rows)
 	     tr(r, "账户明细", "History"), tr(r, "个人资料", "Profile"),
 	     tr(r, "消息设置", "Messages"));
 	html(r, "<a href=/tickets>%s</a>", tr(r, "意见与投诉", "Feedback and complaints"));
+	html(r, "<a href=/appointments>%s</a>", tr(r, "我的预约", "Appointments"));
 	html(r, "<a href=/privacy>%s</a><a href=/proof>%s</a></nav>",
 	     tr(r, "个人信息管理", "Your data"),
 	     tr(r, "切换到此手机号的其他账户", "Another account of this number"));

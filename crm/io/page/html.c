@@ -32,6 +32,8 @@ const char html_style[] =
 	"label.choice{display:flex;gap:.6rem}label.choice input{flex:none;width:1.5rem;min-height:1.5rem;margin:0}"
 	"button{border:1px solid #0b5cad;background:#0b5cad;color:#fff}"
 	"button.minor{background:#fff;color:#0b5cad}form+form{margin-top:.75rem}"
+	".buttons{display:grid;grid-template-columns:repeat(auto-fit,minmax(4.2rem,1fr));gap:.5rem}"
+	".buttons form{margin:0}"
 	"footer{text-align:center;font-size:.85rem;color:#566170;margin-top:1.5rem}";
 
 static void add_escaped(struct sqltext *t, const char *text)

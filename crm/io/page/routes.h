@@ -25,6 +25,10 @@ struct page_route {
 	X("GET", "/messages", page_show_messages, ACCESS_NUMBER) \
 	X("POST", "/messages", page_switch_messages, ACCESS_NUMBER) \
 	X("GET", "/history", page_show_history, ACCESS_ACCOUNT) \
+	X("GET", "/appointments", page_show_appointments, ACCESS_ACCOUNT) \
+	X("POST", "/appointments/cancel", page_cancel_appointment, ACCESS_ACCOUNT) \
+	X("GET", "/book", page_show_offer, ACCESS_ACCOUNT) \
+	X("POST", "/book", page_book, ACCESS_ACCOUNT) \
 	X("GET", "/register", page_show_registration, ACCESS_NUMBER) \
 	X("POST", "/register", page_register, ACCESS_NUMBER) \
 	X("GET", "/profile", page_show_profile, ACCESS_ACCOUNT) \

@@ -245,6 +245,12 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/crm/tickets/{}/take", api_forward_to_crm, RIGHT_CHANGE_CARDS, 0) \
 	X("POST", "/v1/crm/tickets/{}/close", api_forward_to_crm, RIGHT_CHANGE_CARDS, 0) \
 	X("GET", "/v1/crm/survey-scores", api_forward_to_crm, RIGHT_STORES, ROUTE_REGIONAL) \
+	X("GET", "/v1/crm/calendars/{}", api_forward_to_crm, RIGHT_RULES, 0) \
+	X("POST", "/v1/crm/calendars/{}", api_forward_to_crm, RIGHT_RULES | RIGHT_PROPOSE, 0) \
+	X("GET", "/v1/crm/appointments", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("POST", "/v1/crm/accounts/{}/bookings", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
+	X("POST", "/v1/crm/appointments/{}/mark", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
+	X("POST", "/v1/crm/accounts/{}/lift-flag", api_forward_to_crm, RIGHT_CHANGE_CARDS, 0) \
 	X("GET", "/v1/crm/follow-ups", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
 	X("POST", "/v1/crm/follow-ups/{}/close", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
 	X("GET", "/v1/crm/accounts/{}/notes", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \

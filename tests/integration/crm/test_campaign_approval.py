@@ -119,7 +119,8 @@ class Approval(HqCase):
                    == [["2"]])
 
     def test_a_campaign_stops_if_its_text_is_not_the_approved_one(self):
-        self.permitted("author", "POST crm/templates", {**templates()[0], "id": "changed"})
+        offer = next(template for template in templates() if template["id"] == "balance-waiting")
+        self.permitted("author", "POST crm/templates", {**offer, "id": "changed"})
         terms = self.running(template="changed", at="00:00")
         wait_until(lambda: self.progress(terms)["searched_on"])
 
@@ -196,7 +197,7 @@ class Approval(HqCase):
                 ({"repeat_days": None}, ("missing_field", "campaign.repeat_days")),
                 ({"repeat_days": None, "trigger": "birthday"}, ("missing_field", "campaign.repeat_days")),
                 ({"repeat_days": None, "trigger": "sale"}, ("missing_field", "campaign.repeat_days")),
-                ({"trigger": "no_show"}, ("bad_value", "campaign.trigger")),
+                ({"trigger": "no_visit"}, ("bad_value", "campaign.trigger")),
                 ({"trigger": "expiry"}, ("missing_field", "campaign.days_before")),
                 ({"reward": {"principal": 5}}, ("unknown_field", "campaign.reward.principal")),
                 ({"reward": {"bonus": -5}}, ("bad_value", "campaign.reward.bonus")),

@@ -392,6 +392,30 @@ def _(case):
     return ["GET campaigns", "GET crm/campaigns/roles"]
 
 
+@action("Read a store's calendar", "查看门店的预约设置")
+def _(_case):
+    return ["GET crm/calendars/0101"]
+
+
+@action("Change a store's calendar", "修改门店的预约设置")
+def _(_case):
+    return [("POST crm/calendars/0101", {"services": [], "resources": [], "hours": {}})]
+
+
+@action("List appointments", "查看预约")
+def _(_case):
+    return ["GET crm/appointments?store=0101"]
+
+
+@action("Book or mark an appointment, lift a no-show flag", "代客预约、登记预约状态、解除爽约标记")
+def _(case):
+    account = followed_account(case, case.card()[1])
+    wish = {"store": "0101", "service": "none", "day": "2030-01-01", "time": "10:00"}
+    return [(f"POST crm/accounts/{account}/bookings", wish, "no_such_service"),
+            ("POST crm/appointments/999999/mark", {"state": "arrived"}, "not_found"),
+            (f"POST crm/accounts/{account}/lift-flag", {})]
+
+
 @action("List the follow-ups", "查看回访任务")
 def _(case):
     return ["GET crm/follow-ups", f"GET crm/accounts/{case.account}/notes"]

@@ -142,6 +142,7 @@ SELECT {MEMBER_COLUMNS},
 			) ORDER BY c.lot), '[]')
 			FROM lots, unnest(lots) l, LATERAL (SELECT * FROM book.coupon WHERE lot = l OFFSET 0) c
 		),
+		'appointments', trib.appointments_of(@account),
 		'profile', trib.profile_of(@account),
 		'sign_ins', trib.sign_ins_of(@account),
 		'messages', (

@@ -21,10 +21,11 @@ enum trigger {
 	ANNIVERSARY,
 	EXPIRY,
 	SALE,
-	TOP_UP
+	TOP_UP,
+	NO_SHOW
 };
-static const char *const triggers[] = { "once",   "daily", "birthday", "anniversary",
-					"expiry", "sale",  "top_up",   NULL };
+static const char *const triggers[] = { "once", "daily",  "birthday", "anniversary", "expiry",
+					"sale", "top_up", "no_show",  NULL };
 
 static void remove_nulls(json_t *object)
 {
@@ -117,7 +118,7 @@ static void read_times(struct body_scope *s, enum trigger trigger)
 	    (strspn(at, "0123456789") != 2 || at[2] != ':' || strspn(at + 3, "0123456789") != 2 ||
 	     strcmp(at, "24") > 0 || at[3] > '5'))
 		body_fail(s, "at", CODE_BAD_VALUE, "must be a time of day, such as 10:00");
-	if (at != NULL && (trigger == SALE || trigger == TOP_UP))
+	if (at != NULL && (trigger == SALE || trigger == TOP_UP || trigger == NO_SHOW))
 		body_fail(s, "at", CODE_BAD_VALUE, "this trigger acts at once");
 	if (ends != NULL && (date_parse(ends, &last_day) < 0 || last_day < hq_today()))
 		body_fail(s, "ends", CODE_BAD_VALUE, "must be a date, today or later");
