@@ -34,7 +34,7 @@ const NONE = ['', () => t('无', 'None')]
 const field = (name, label, more) => ({ name, param: 'campaign.' + name, label, ...more })
 const named = names => [...new Set(names.filter(Boolean))].map(name => [name, () => name])
 const isExpiry = values => values.trigger === 'expiry'
-const hasHour = values => !['sale', 'top_up'].includes(values.trigger)
+const hasHour = values => !['sale', 'top_up', 'no_show'].includes(values.trigger)
 const hasDays = values => ['bonus', 'points'].includes(values.reward)
 const rewardField = (name, label, more) =>
   field(name, label, { param: 'campaign.reward.' + name, isShown: values => values.reward === name, ...more })

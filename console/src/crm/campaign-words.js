@@ -14,6 +14,7 @@ export const triggerName = vocabulary({
   expiry: ['权益即将到期', 'Before an expiry'],
   sale: ['消费后', 'After a sale'],
   top_up: ['充值后', 'After a top-up'],
+  no_show: ['爽约后', 'After a no-show'],
 })
 
 export const benefitName = vocabulary({

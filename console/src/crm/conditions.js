@@ -99,6 +99,7 @@ const CONDITIONS = {
   risk: ['流失风险', 'Risk', SHARE],
   visits: ['到店次数', 'Visits', COUNT],
   days_since_visit: ['未到店天数', 'Days since last visit', COUNT],
+  no_shows: ['180 天内爽约次数', 'No-shows in 180 days', COUNT],
   spend: ['近一年消费', 'Spend in 365 days', MONEY],
   balance: ['余额', 'Balance', MONEY],
   points: ['积分', 'Points', COUNT],

@@ -48,10 +48,22 @@ const editTags = ({ account, tags }, reload) =>
     },
   })
 
+const liftFlag = ({ account }, reload) =>
+  openCrmForm({
+    title: () => t('解除爽约标记', 'Lift the no-show flag'),
+    effect: () =>
+      t(
+        '会员可以重新在线预约，相应的回访任务随之完成。',
+        'The member can book online again, and the flag’s follow-up is closed.',
+      ),
+    submit: () => change(`/crm/accounts/${encodeURIComponent(account)}/lift-flag`, {}, reload),
+  })
+
 function Facts(member) {
   if (!member.stage)
     return html`<p class="nothing">${t('该会员尚未统计，请稍后再看。', 'Not counted yet. Look again soon.')}</p>`
   const flags = [member.is_big && t('大客户', 'Big spender'), member.is_dormant && t('沉睡', 'Dormant')]
+  const stopped = member.has_no_show_flag && t('已暂停在线预约', 'online booking is stopped')
   const risk = percent(member.risk)
   const facts = [
     [t('阶段', 'Stage'), [stageName(member.stage), ...flags].filter(Boolean).join(' · ')],
@@ -62,6 +74,7 @@ function Facts(member) {
     [t('到店次数', 'Visits'), count(member.visit_count)],
     [t('最近到店', 'Last visit'), member.last_visit && `${member.last_visit} · ${storeName(member.last_store)}`],
     [t('近一年消费', 'Spend (1 year)'), money(member.spend)],
+    [t('180 天内爽约', 'No-shows (180 days)'), [count(member.no_show_count), stopped].filter(Boolean).join(' · ')],
     [t('标签', 'Tags'), member.tags.length > 0 && member.tags.map(tag => html`<span class="tag">${tag}</span>`)],
   ]
   return html`<dl class="facts wide">
@@ -81,6 +94,11 @@ const Figures = {
         [
           may('change_cards') &&
             state.data?.tags && [t('修改标签', 'Edit tags'), () => editTags(state.data, state.reload)],
+          may('change_cards') &&
+            state.data?.has_no_show_flag && [
+              t('解除爽约标记', 'Lift the flag'),
+              () => liftFlag(state.data, state.reload),
+            ],
         ],
         html`<${Part} of=${state}>${{ default: Facts }}<//>`,
       )

@@ -23,6 +23,7 @@ const exampleName = vocabulary({
   'top-up-receipt': ['充值通知', 'Receipt of a top-up'],
   'rate-your-visit': ['满意度调查', 'Survey'],
   'ticket-answered': ['工单回复通知', 'Notice of a reply to a ticket'],
+  'appointment-reminder': ['预约提醒', 'Reminder of an appointment'],
   'notice-card-replaced': ['补卡通知', 'Notice of a replaced card'],
   'notice-new-pin': ['密码变更通知', 'Notice of a new PIN'],
   'notice-phone-changed': ['手机号变更通知', 'Notice of a changed phone number'],

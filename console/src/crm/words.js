@@ -47,6 +47,7 @@ export const reasonName = vocabulary({
   long_parameter: ['参数过长', 'A parameter is too long'],
   link_parameter: ['参数是链接', 'A parameter is a link'],
   bad_parameter: ['参数无效', 'A parameter is invalid'],
+  appointment_changed: ['预约已变更', 'The appointment has changed'],
   left_segment: ['会员已不在目标人群中', 'The member has left the segment'],
   used_up: ['即将到期的权益已用完', 'What was to expire is used up'],
   campaign_changed: ['活动已修改', 'The campaign was changed'],

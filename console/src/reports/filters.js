@@ -70,7 +70,7 @@ export const StoreChoice = ({ value, choose }) => html`<${Choice}
 />`
 
 /* A browser reports each digit of a year that is being typed, so a day before 1970 is not complete yet. */
-const Day = ({ label, value, choose }) => html`<input
+export const Day = ({ label, value, choose }) => html`<input
   type="date"
   class="choose"
   aria-label=${label}

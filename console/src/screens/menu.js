@@ -1,6 +1,7 @@
 // The menu. An item has one or more pages, which appear as tabs. A page is `{path, screen, rights, title?}`, and a user
 // sees it with any one of its `rights`. A page with another condition has `isShown()` instead of `rights`. A relay
 // serves only the pages that are marked `isAtRelay`.
+import { Appointments } from '../crm/appointments.js'
 import { Campaigns } from '../crm/campaigns.js'
 import { FollowUps } from '../crm/follow-ups.js'
 import { Integrations } from '../crm/integrations.js'
@@ -106,6 +107,7 @@ const MENU = [
       crmPage('/messages', ['rules', 'cards'], () => t('消息', 'Messages'), Messages),
       crmPage('/tickets', ['cards', 'shops'], () => t('会员反馈', 'Feedback'), Tickets),
       crmPage('/follow-ups', ['cards'], () => t('回访', 'Follow-ups'), FollowUps),
+      crmPage('/appointments', ['cards', 'rules'], () => t('预约', 'Appointments'), Appointments),
       crmPage('/integrations', ['books'], () => t('系统对接', 'Integrations'), Integrations),
     ],
   },

@@ -20,6 +20,8 @@ ACTIONS = {
                                 "POST crm/readers/*/remove"),
     "keep_notes_and_tags": Action(CARDS, "POST crm/accounts/*/notes, POST crm/follow-ups/*/close, "
                                          "POST crm/accounts/*/tags, POST accounts/*/member"),
+    "keep_calendar": Action(RULES, "POST crm/calendars/*"),
+    "mark_and_lift": Action(CARDS, "POST crm/appointments/*/mark, POST crm/accounts/*/lift-flag"),
     "keep_segments": Action(RULES, "POST crm/segment-counts, POST crm/segments, POST crm/segments/*/remove"),
     "export_segment": Action("operations auditor", page="/segments?stage=none", files={"segment": ",0101,"}),
     "add_and_test_template": Action(RULES, "POST crm/templates, POST crm/test-messages"),
@@ -164,6 +166,41 @@ class CrmActions(RolesCase):
         self.click("Submit")
 
         self.assertIn("trib-crm enroll", self.take_secret())
+
+    def keep_calendar(self):
+        self.call("POST crm/calendars/0101", {"services": [], "resources": [], "hours": {}})
+
+        self.begin("/appointments?store=0101", "Edit hours")
+        self.send(resources="Li, Wang", mon="9-18")
+        self.page.see(self.words("Monday")[0], ".change-form [role=alert]")
+        self.save(mon="09:00-12:00, 13:00-18:00", closed="2030-01-01", tier_days_ahead="")
+        self.click("Add a service")
+        self.save(name="Cut", minutes=45)
+
+        calendar = self.call("GET crm/calendars/0101")["calendar"]
+        self.assertEqual((calendar["services"], calendar["resources"], calendar["hours"]["mon"], calendar["closed"]),
+                         ([{"name": "Cut", "minutes": 45}], ["Li", "Wang"], ["09:00-12:00", "13:00-18:00"],
+                          ["2030-01-01"]))
+
+    def mark_and_lift(self):
+        account, _ = self.member()
+        self.chain.sql("DELETE FROM crm.appointment")
+        self.call("POST crm/calendars/0101", {"services": [], "resources": ["Li"], "hours": {}})
+        day = self.chain.sql(
+            "INSERT INTO crm.appointment (account, starts_at, ends_at, resource, store, service, state, changed_by)"
+            f" SELECT trib.parse_account('{account}'), at, at + '1 hour', (SELECT min(id) FROM crm.resource), '0101',"
+            " 'Cut', CASE n WHEN 2 THEN 'booked' ELSE 'no_show' END, ''"
+            " FROM generate_series(2, 4) n, LATERAL (SELECT now() - make_interval(days => n)) t(at)"
+            " ORDER BY n RETURNING trib.chain_day(starts_at)")[0][0]
+
+        self.begin(f"/appointments?store=0101&day={day}", "Mark")
+        self.save(state="no_show")
+        self.assertTrue(self.call(f"GET crm/accounts/{account}")["has_no_show_flag"])
+        self.page.move(f"/cards?account={account}")
+        self.click("Lift the flag")
+        self.save()
+
+        self.assertFalse(self.call(f"GET crm/accounts/{account}")["has_no_show_flag"])
 
     def keep_integrations(self):
         self.begin("/integrations?webhook=erp", "Add a webhook")

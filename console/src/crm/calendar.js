@@ -1,0 +1,147 @@
+// A store's calendar: its resources, hours and services, and the dialogs that change them. Each saves all of it.
+import { html } from '../libraries.js'
+import { t } from '../language.js'
+import { readAmount } from '../parts/amounts.js'
+import { DataTable } from '../parts/data-table.js'
+import { actionsColumn } from '../parts/row-actions.js'
+import { may } from '../session.js'
+import { MINOR, column, openCrmForm, section, splitList } from './parts.js'
+import { listInWords } from './words.js'
+
+const DAYS_AHEAD = 30
+const WEEKDAYS = Object.entries({
+  mon: ['周一', 'Monday'],
+  tue: ['周二', 'Tuesday'],
+  wed: ['周三', 'Wednesday'],
+  thu: ['周四', 'Thursday'],
+  fri: ['周五', 'Friday'],
+  sat: ['周六', 'Saturday'],
+  sun: ['周日', 'Sunday'],
+})
+
+const listField = (name, label, list = [], more = {}) => ({
+  name,
+  label,
+  value: list.join(', '),
+  maxLength: 5000,
+  ...more,
+})
+
+const tierDays = calendar => Object.entries(calendar.tier_days_ahead ?? {}).map(pair => pair.join('='))
+
+function readTierDays(text) {
+  const pairs = splitList(text).map(item => item.split('='))
+  return Object.fromEntries(pairs.map(([tier, days = '']) => [tier.trim(), readAmount(days.trim(), 'count')]))
+}
+
+const editHours = (calendar, save) =>
+  openCrmForm({
+    title: () => t('员工、房间和营业时间', 'Resources and hours'),
+    effect: () =>
+      t(
+        '多项用逗号分隔。已有的预约不会被取消，冲突的预约将在保存后列出。',
+        'Separate items by commas. No appointment is cancelled; those that no longer fit are listed afterwards.',
+      ),
+    fields: [
+      listField('resources', () => t('员工或房间', 'Employees or rooms'), calendar.resources, { isVerbatim: true }),
+      ...WEEKDAYS.map(([day, names]) =>
+        listField(day, () => t(...names), calendar.hours[day], {
+          param: `hours.${day}`,
+          hint: () =>
+            t('如 09:00-12:00, 13:00-18:00；留空为休息。', 'Such as 09:00-12:00, 13:00-18:00. Empty: closed.'),
+        }),
+      ),
+      listField('closed', () => t('休息日期', 'Closed dates'), calendar.closed, {
+        hint: () => t('如 2027-02-06。', 'Such as 2027-02-06.'),
+      }),
+      { name: 'days_ahead', label: () => t('可提前天数', 'Days ahead'), value: `${calendar.days_ahead ?? DAYS_AHEAD}` },
+      listField('tier_days_ahead', () => t('各等级可提前天数', 'Days ahead for tiers'), tierDays(calendar), {
+        hint: () => t('如 gold=60。', 'Such as gold=60.'),
+      }),
+    ],
+    submit: async values =>
+      save({
+        services: calendar.services,
+        resources: splitList(values.resources),
+        hours: Object.fromEntries(WEEKDAYS.map(([day]) => [day, splitList(values[day])])),
+        closed: splitList(values.closed),
+        days_ahead: readAmount(values.days_ahead, 'count'),
+        tier_days_ahead: readTierDays(values.tier_days_ahead),
+      }),
+  })
+
+function editService(calendar, save, old) {
+  const at = old ? calendar.services.indexOf(old) : calendar.services.length
+  const field = (name, label, more) => ({ name, label, param: `services.${at}].${name}`, value: old?.[name], ...more })
+  openCrmForm({
+    title: () => t('预约项目', 'Service'),
+    effect: () => t('会员可以立即预约。已有的预约不变。', 'Members can book it at once. No appointment changes.'),
+    fields: [
+      field('name', () => t('名称', 'Name'), { isRequired: true, isVerbatim: true, maxLength: 20 }),
+      field('name_en', () => t('英文名称（选填）', 'English name (optional)'), { maxLength: 60 }),
+      field('minutes', () => t('时长（分钟）', 'Minutes'), { value: `${old?.minutes ?? 60}`, isRequired: true }),
+      field('resources', () => t('仅限以下员工或房间（不选为不限）', 'Only these (none: any)'), {
+        options: calendar.resources.map(name => [name, () => name]),
+        isMultiple: true,
+      }),
+    ],
+    async submit({ name, name_en: english, minutes, resources }) {
+      const services = [...calendar.services]
+      services[at] = {
+        name,
+        name_en: english || undefined,
+        minutes: readAmount(minutes, 'count'),
+        resources: resources.length > 0 ? resources : undefined,
+      }
+      await save({ ...calendar, services })
+    },
+  })
+}
+
+const removeService = (calendar, save, old) =>
+  openCrmForm({
+    title: () => t(`删除项目“${old.name}”`, `Remove the service “${old.name}”`),
+    effect: () => t('已有的预约不会被取消。', 'Its appointments stay booked.'),
+    submit: () => save({ ...calendar, services: calendar.services.filter(service => service !== old) }),
+  })
+
+function Hours({ calendar }) {
+  const facts = [
+    [t('员工或房间', 'Employees or rooms'), calendar.resources],
+    ...WEEKDAYS.map(([day, names]) => [t(...names), calendar.hours[day]]),
+    [t('休息日期', 'Closed dates'), calendar.closed],
+    [t('可提前天数', 'Days ahead'), [`${calendar.days_ahead ?? DAYS_AHEAD}`, ...tierDays(calendar)]],
+  ]
+  return html`<dl class="facts wide">
+    ${facts.map(([name, list]) => html`<dt>${name}</dt><dd>${listInWords(list ?? []) || '—'}</dd>`)}
+  </dl>`
+}
+
+export function Calendar({ calendar, save }) {
+  const actions = row => [
+    [t('修改', 'Edit'), () => editService(calendar, save, row)],
+    [t('删除', 'Remove'), () => removeService(calendar, save, row)],
+  ]
+  const services = html`<${DataTable}
+    id=${row => row.name}
+    rows=${calendar.services}
+    columns=${[
+      column(t('项目', 'Service'), 'text', row => t(row.name, row.name_en ?? row.name)),
+      column(t('分钟', 'Minutes'), 'count', row => row.minutes),
+      column(
+        t('员工或房间', 'Employees or rooms'),
+        'text',
+        row => listInWords(row.resources ?? calendar.resources),
+        MINOR,
+      ),
+      ...(may('propose') ? [actionsColumn(row => row.name, actions)] : []),
+    ]}
+    empty=${t('还没有项目，会员不能预约这家门店。', 'No services yet, so members cannot book this store.')}
+  />`
+  const editing = may('propose') && [t('修改时间', 'Edit hours'), () => editHours(calendar, save)]
+  const adding = may('propose') && [t('添加项目', 'Add a service'), () => editService(calendar, save)]
+  return html`<div class="columns even">
+    ${section(t('员工、房间和营业时间', 'Resources and hours'), [editing], html`<${Hours} calendar=${calendar} />`)}
+    ${section(t('预约项目', 'Services'), [adding], services)}
+  </div>`
+}
