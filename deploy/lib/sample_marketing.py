@@ -1,4 +1,4 @@
-"""The sample chain's customer relations: consents, templates, campaigns, a segment and a tag."""
+"""The sample chain's customer relations: consents, templates, campaigns, a segment, a tag and appointments."""
 
 import datetime
 import json
@@ -22,6 +22,7 @@ TEMPLATES = {
     "happy-birthday": ("Happy birthday", "Happy birthday, {name}! ¥{bonus} is on your card until {last_day}."),
     "sale-receipt": ("Your receipt", "You have paid ¥{amount} at {store}. If that was not you, please call the store."),
     "top-up-receipt": ("Your top-up", "You have topped up ¥{amount} at {store}."),
+    "appointment-reminder": ("Your appointment", "We expect you tomorrow at {time} at {store}."),
     "notice-card-replaced": ("Your new card", "Your card was replaced. If that was not you, please call us."),
     "notice-new-pin": ("Your new PIN", "Your card has a new PIN. If that was not you, please call us."),
     "notice-phone-changed": ("Your new number", "Your phone number was changed. If that was not you, please call us."),
@@ -111,6 +112,23 @@ class Marketing:
             if member["card_no"] in rewarded and prng.random() < WON_SHARE:
                 member["returns"] = (today - self.trade.first_day).days + int(prng.triangular(1, 25, 1))
 
+    def _take_appointments(self, regular):
+        """The first store offers two services. The regular customer and five others have booked the next days."""
+        store, accounts = company.STORES[0], self._accounts()
+        barista, room = tr(*store.cashiers[1]), tr("Tasting room", "品鉴室")
+        services = [{"name": tr("Pour-over class", "手冲咖啡课"), "minutes": 60, "resources": [barista]},
+                    {"name": tr("Coffee tasting", "咖啡品鉴"), "minutes": 90, "resources": [room]}]
+        hours = dict.fromkeys("mon tue wed thu fri sat sun".split(), ["10:00-12:00", "14:00-18:00"])
+        self.staff.run(APPROVER, "appointment", "save-calendar", store.code, "FILE",
+                       file=json.dumps({"services": services, "resources": [barista, room], "hours": hours}).encode())
+        others = self.chain.sql("SELECT trib.format_account(account)"
+                                " FROM crm.member, book.members_among(ARRAY[account])"
+                                f" WHERE last_store = '{store.code}' ORDER BY visits DESC, account LIMIT 6")
+        for n, account in enumerate(list(dict.fromkeys([accounts[regular["card_no"]], *(a for a, in others)]))[:6]):
+            self.staff.run(SUPPORT, "appointment", "book", account, "--store", store.code,
+                           "--service", services[n % 2]["name"], "--time", ("10:00", "15:00")[n % 2],
+                           "--day", str(self.chain.today() + datetime.timedelta(1 + n // 2)))
+
     def leave_for_today(self, regular):
         """On the true clock: the campaigns that keep running, a saved segment, and a tag for the regular customer."""
         self._set_up()
@@ -119,6 +137,7 @@ class Marketing:
                        tr("Good customers at risk", "有流失风险的优质会员"))
         self.staff.run(SUPPORT, "segment", "tag", self._accounts()[regular["card_no"]], "--add",
                        tr("coffee-lover", "咖啡爱好者"))
+        self._take_appointments(regular)
         for name in ("sale-receipts", "top-up-receipts"):
             self._start({**example("campaigns", name), "channels": ["mail", "sms"]}, ("Send receipts", "发送交易通知"))
         self._start(example("campaigns", "birthday"), ("A bonus on each birthday", "生日礼金"))

@@ -138,6 +138,7 @@ class Sample(unittest.TestCase):
         self.assertLessEqual({"new", "returning", "loyal"}, stages)
         self.assertEqual(self.column("SELECT unnest(tags) FROM crm.member"), ["coffee-lover"])
         self.assertEqual([segment["id"] for segment in self.chain.tribctl("segment", "list")], ["worth-a-call"])
+        self.assertEqual(self.column("SELECT store FROM crm.appointment WHERE state = 'booked'"), ["0101"] * 6)
 
     def test_no_till_was_refused_and_the_books_are_proved(self):
         proof = self.chain.tribctl("books", "check", "--full")
