@@ -10,6 +10,7 @@
 #include "store-agent/io/members/members.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/clock.h"
+#include "store-agent/io/journal/journal_orders.h"
 #include "store-agent/io/turn/next_dir.h"
 
 #define MAINTAIN_MS (10 * 60 * 1000)
@@ -184,12 +185,28 @@ static void watch(struct daemon *d)
 	ev_signal_start(loop, &d->sigint);
 }
 
+/* CR1: a restart must not renew ONLINE's daily limit. */
+static void count_top_ups(struct store *s, int32_t day)
+{
+	struct agent_day range;
+
+	journal_day(s->journal, day, &range);
+	for (uint64_t seq = range.first_seq; seq <= range.last.seq; seq++) {
+		const Trib__V1__Entry *e =
+			journal_own_entry(s->journal, s->agent->id.incarnation, seq);
+
+		if (e != NULL && e->business_day == day)
+			agent_online_count(s->agent, e);
+	}
+}
+
 static int open_agent(struct store *s, const struct settings *settings, char *err)
 {
 	struct agent_resume resume = { .wall_ms = clock_wall_ms(),
 				       .now_ms = clock_monotonic_ms(),
 				       .disk_reserve_bytes = settings->disk_reserve_bytes,
-				       .online_wait_ms = settings->online_wait_ms };
+				       .online_wait_ms = settings->online_wait_ms,
+				       .online_top_ups_max = settings->online_top_ups_max };
 	struct entry_date last;
 	uint8_t booked_head[HEAD_BYTES], proof_head[HEAD_BYTES];
 
@@ -212,6 +229,8 @@ static int open_agent(struct store *s, const struct settings *settings, char *er
 	resume.proof = uplink_kept(s, ACKS_PROOF, proof_head);
 	resume.relayed_seq = (uint64_t)journal_get_int(s->journal, "relayed", 0);
 	agent_init(s->agent, &s->identity.agent, &resume);
+	if (agent_is_online_store(s->agent) && last.business_day != INT32_MIN)
+		count_top_ups(s, last.business_day);
 	if (s->agent->is_rolled_back)
 		log_event(LOG_LEVEL_CRITICAL, "journal_rolled_back",
 			  "own_seq=%llu booked=%llu proof=%llu",

@@ -13,6 +13,7 @@ agent_core_sources = files(
   'core/agent_gate.c',
   'core/agent_holdings.c',
   'core/agent_link.c',
+  'core/agent_online.c',
   'core/agent_open.c',
   'core/agent_payout.c',
   'core/agent_pin.c',

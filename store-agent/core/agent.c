@@ -60,6 +60,7 @@ void agent_init(struct agent *a, const struct agent_identity *id, const struct a
 	a->uplink_since = a->mode_since = agent_moment_now(a, r->wall_ms);
 	a->heartbeat_ms = AGENT_NEVER;
 	a->wants.wait_ms = r->online_wait_ms;
+	a->online.max = r->online_top_ups_max;
 	a->wants.last_id = r->entropy;
 	a->stall_booked_seq = a->booked_seq;
 	a->stall_since_ms = AGENT_NEVER;

@@ -407,6 +407,8 @@ struct agent_effects {
 	struct agent_effect list[AGENT_MAX_EFFECTS];
 };
 
+#define AGENT_ONLINE_STORE "ONLINE" /* the code of the store whose till is trib-crm */
+
 struct agent_identity {
 	int32_t node;
 	uint32_t incarnation;
@@ -430,6 +432,7 @@ struct agent_resume {
 	int32_t cutoff_min;
 	uint64_t disk_reserve_bytes; /* 0: the disk is not watched */
 	uint32_t online_wait_ms; /* how long a till waits for HQ at most; 0: never ask HQ */
+	int64_t online_top_ups_max; /* fen: beyond this a day, lanes for `online` cannot top up */
 	uint64_t entropy; /* any number that no earlier start had; wants are numbered from it on */
 	uint64_t now_ms; /* monotonic */
 	int64_t wall_ms;
@@ -440,6 +443,11 @@ struct agent {
 	uint64_t now_ms; /* of the event under way */
 	struct agent_clock clock;
 	struct agent_disk disk;
+
+	struct { /* what the store ONLINE has topped up on a day (CR1) */
+		int32_t day;
+		int64_t paid, max;
+	} online;
 
 	uint64_t start_seq; /* where the journal ended when the agent started */
 	struct position durable, head;
@@ -495,6 +503,12 @@ struct agent {
 
 /* Start from the state in r. The agent points into itself, so it must not be moved. */
 void agent_init(struct agent *a, const struct agent_identity *id, const struct agent_resume *r);
+
+/* Whether this is the store ONLINE, which keeps nothing of any account. */
+bool agent_is_online_store(const struct agent *a);
+
+/* Count an entry against ONLINE's daily limit. After agent_init(), pass it the entries of the last business day. */
+void agent_online_count(struct agent *a, const Trib__V1__Entry *e);
 
 /* Handle one event. ret->list gets the effects to run, in order. Pointers in the effects are valid
  * until the next step, or as their own comment says.

@@ -65,7 +65,8 @@ enum code agent_refund_receipt(const struct agent_case *x, const struct refund_c
 	};
 	enum code code;
 
-	if (l->receipt == NULL || !agent_has_customer(l))
+	if (l->receipt == NULL || !agent_has_customer(l) ||
+	    (x->c->is_for_online && !agent_online_owns_receipt(x)))
 		return CODE_UNKNOWN_ORDER;
 	if (l->is_receipt_away)
 		return CODE_INSUFFICIENT_HERE;
@@ -337,6 +338,7 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 		agent_days_seal(&a->days, c->close.day);
 	x->is_reversing = c->verb == AGENT_VERB_CANCEL &&
 			  e->body_case != TRIB__V1__ENTRY__BODY_ORDER_CANCELLED;
+	agent_online_count(a, e);
 	append_pin(c, l, x);
 	x->notes = facts->notes;
 	x->book = facts->book;
@@ -479,6 +481,8 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 			agent_refuse(out, c, CODE_SHOP_LIMIT_REACHED);
 			return;
 		}
+		if (out->n == 0 && agent_online_lacks_value(a, c, &facts))
+			code = CODE_INSUFFICIENT_HERE;
 	}
 	if (code == CODE_OK && c->is_quote && c->verb == AGENT_VERB_REFUND)
 		code = agent_answer_refund_quote(

@@ -34,11 +34,16 @@ static int64_t keep_of(const struct account *acc, const Trib__V1__RuleSet *rules
 	return acc->home_store[0] == '\0' ? type->offline_keep : type->offline_keep_away;
 }
 
+static bool keeps_nothing(const struct agent *a, const struct account *acc)
+{
+	return account_is_leaving(acc) || (agent_is_online_store(a) && acc->n_slices > 0);
+}
+
 bool agent_has_surplus(const struct agent *a, const struct account *acc,
 		       const Trib__V1__RuleSet *rules, int32_t today)
 {
 	return agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_SLICES_RETURNED) &&
-	       (account_is_leaving(acc) || value_of(acc, today) > keep_of(acc, rules));
+	       (keeps_nothing(a, acc) || value_of(acc, today) > keep_of(acc, rules));
 }
 
 static void append_own(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
@@ -78,11 +83,12 @@ static size_t choose(const struct agent_loaded *l, const struct holdings_need *n
 
 /* Choose what the keep rules don't let stay. Of an account that is idle or leaving, that is all its
  * value, and once that is gone, its points. Packages and coupons go only if the account is leaving
- * (EN2). */
-static size_t choose_surplus(const struct agent_command *c, const struct agent_loaded *l,
-			     const struct till_context *t, struct holdings_move *moves)
+ * (EN2), or if this store is ONLINE. */
+static size_t choose_surplus(const struct agent *a, const struct agent_command *c,
+			     const struct agent_loaded *l, const struct till_context *t,
+			     struct holdings_move *moves)
 {
-	bool is_all = c->own.is_idle || account_is_leaving(l->account);
+	bool is_all = c->own.is_idle || keeps_nothing(a, l->account);
 	struct holdings_need need = {
 		.unit = TRIB__V1__UNIT__UNIT_VALUE,
 		.amount = value_of(l->account, t->today) -
@@ -92,7 +98,7 @@ static size_t choose_surplus(const struct agent_command *c, const struct agent_l
 	};
 	size_t n;
 
-	need.takes_items = account_is_leaving(l->account);
+	need.takes_items = keeps_nothing(a, l->account);
 	if (need.takes_items)
 		need.amount = HELD_MAX;
 	n = choose(l, &need, moves);
@@ -139,12 +145,14 @@ static void give_back(struct agent *a, const struct agent_command *c, struct age
 	if (c->own.after_seq > a->booked_seq || !l->has_account ||
 	    !agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_SLICES_RETURNED) ||
 	    agent_is_pinned(a, l->account->id, TRIB__V1__UNIT__UNIT_VALUE) ||
+	    (agent_is_online_store(a) &&
+	     agent_is_pinned(a, l->account->id, TRIB__V1__UNIT__UNIT_POINTS)) ||
 	    (c->own.is_idle && !may_empty(a, l))) {
 		agent_effect_add(out, l->has_account ? AGENT_DO_POSTPONE : AGENT_DO_SETTLE)->load =
 			c;
 		return;
 	}
-	n = choose_surplus(c, l, t, moves);
+	n = choose_surplus(a, c, l, t, moves);
 	if (n == 0 && l->account->cards.is_merged && l->account->points_owed > 0)
 		return_debt(a, c, l, t, e, out);
 	else if (n == 0)

@@ -147,6 +147,16 @@ enum code agent_judge_card(const struct agent_command *c, const struct agent_loa
 void agent_name_card(const struct agent_command *c, const struct agent_loaded *l,
 		     Trib__V1__Entry *e);
 
+/* agent_online.c: decide a top-up of a lane for `online`; returns as agent_verb_row.decide. */
+enum code agent_online_top_up(const struct agent_case *x);
+
+/* Whether the loaded receipt is a top-up of the command's lane. */
+bool agent_online_owns_receipt(const struct agent_case *x);
+
+/* Whether such a lane's refund would count as spent what may only be out of reach. */
+bool agent_online_lacks_value(struct agent *a, const struct agent_command *c,
+			      const struct till_facts *facts);
+
 /* agent_cancel.c: the entry that cancels an order; returns as agent_verb_row.decide. */
 enum code agent_cancel(const struct agent_case *x);
 

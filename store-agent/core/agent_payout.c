@@ -11,6 +11,8 @@
  *   cancel that takes stored value               IC3   an account with a card that is not blocked
  *   cancel of an order that succeeded          CT6   on a counter's lane, also the right `refund`
  *
+ * A lane for `online` needs nothing for its own top-ups, since the money returns to the payer.
+ *
  * A refusal writes no entry, except for a wrong PIN. So the order can be sent again, and an order
  * whose cancel was refused stands. */
 #include "store-agent/core/agent_internal.h"
@@ -67,6 +69,8 @@ enum code agent_judge_top_up_refund(const struct agent_case *x)
 {
 	enum code code;
 
+	if (x->c->is_for_online) /* agent_refund_receipt() has checked that the top-up is its own */
+		return CODE_OK;
 	if (!x->c->is_manager)
 		return refuse_lane(x->c, AGENT_PAYOUT_TOP_UP, x->out);
 	if (x->c->is_quote && x->c->pin == AGENT_PIN_ABSENT)
@@ -125,7 +129,8 @@ enum code agent_judge_cancelling_lane(const struct agent_case *x)
 	if (x->c->cancel != AGENT_VERB_TOP_UP || x->c->is_manager)
 		return CODE_OK;
 	/* A till resolves a lost answer by a cancel. A counter has its draft for that (CT4). */
-	if (!x->c->is_counter && is_own_and_recent(x))
+	if (x->c->is_for_online ? agent_online_owns_receipt(x) :
+				  !x->c->is_counter && is_own_and_recent(x))
 		return CODE_OK;
 	return refuse_lane(x->c, AGENT_PAYOUT_CANCEL, x->out);
 }

@@ -9,8 +9,11 @@
 static enum code top_up(const struct agent_case *x)
 {
 	const struct top_up_command *cmd = &x->c->top_up;
-	enum code code = top_up_decide(x->t, x->l->account, cmd, &x->a->arena, x->e, x->facts);
+	enum code code;
 
+	if (x->c->is_for_online)
+		return agent_online_top_up(x);
+	code = top_up_decide(x->t, x->l->account, cmd, &x->a->arena, x->e, x->facts);
 	/* CT6 This comes last, so that nobody approves a price that is then refused. */
 	if (code == CODE_OK && cmd->package != NULL &&
 	    cmd->paid < package_find(x->t->rules, cmd->package)->price)

@@ -13,6 +13,7 @@ struct settings {
 	unsigned lane_rate; /* requests a second; 0: no limit */
 	uint64_t disk_reserve_bytes;
 	uint32_t online_wait_ms; /* 0: tills never wait for HQ */
+	int64_t online_top_ups_max; /* fen */
 	const char *console_dir;
 	unsigned counter_idle_s;
 	struct printer_address printer;

@@ -134,6 +134,7 @@ struct command_reader *command_begin(struct call *call, enum agent_verb verb, an
 	c->utc_offset_min = time_zone_offset_min(c->wall_ms);
 	c->lane = call->who.lane;
 	c->is_counter = call->who.is_counter;
+	c->is_for_online = call->who.is_for_online;
 	c->is_manager = call->who.is_manager;
 	c->lacked_rights = call->who.lacked_rights;
 	c->approved_by = call->who.approver[0] != '\0' ? r->call.who.approver : NULL;
@@ -231,6 +232,8 @@ static void read_card(struct command_reader *r, enum body_need need)
 		fingerprint_text(&r->print, NULL, "account", account, NULL);
 		fingerprint_text(&r->print, NULL, "card_no", r->command.card_no, NULL);
 	}
+	if (r->command.is_for_online && r->command.card_no != NULL) /* CR1: it could try numbers */
+		body_fail(top, "card_no", CODE_BAD_VALUE, "a lane for online names the account");
 	if (account == NULL)
 		return;
 	r->command.account = r->account;

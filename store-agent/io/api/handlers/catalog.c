@@ -164,6 +164,7 @@ static void make_tag(struct store *s, const struct till_context *t, const struct
 	ret[TAG_BYTES - 1] = '\0';
 }
 
+/* A lane for `online` sells no goods, so it gets the answer of a store without a catalog. */
 void handle_catalog(struct call *call)
 {
 	struct store *s = call->store;
@@ -177,7 +178,9 @@ void handle_catalog(struct call *call)
 					.region = s->agent->region,
 					.rules = agent_rules_at(s->agent, now),
 					.book = agent_book_at(s->agent, now),
-					.catalog = agent_catalog_at(s->agent, now) };
+					.catalog = call->who.is_for_online ?
+							   NULL :
+							   agent_catalog_at(s->agent, now) };
 
 	turn_end(s); /* what is off sale must be on disk, or its ETag could come again */
 	writer_raw(&w, "{");

@@ -12,7 +12,6 @@
 #include "store-agent/io/turn/store.h"
 
 #define REASON_MAX 200
-#define ONLINE_STORE "ONLINE"
 
 /* Roll back a write that failed, and answer with its error. */
 static void answer_failed(struct call *call, int r)
@@ -78,9 +77,10 @@ static void read_use(struct call *call, struct body_scope *top, struct journal_l
 		body_fail(
 			top, "for", CODE_BAD_VALUE,
 			"a counter's lane is no manager's and has unique numbers: take another lane");
-	else if (lane->is_for_online && strcmp(call->store->agent->id.store, ONLINE_STORE) != 0)
+	else if (lane->is_for_online &&
+		 strcmp(call->store->agent->id.store, AGENT_ONLINE_STORE) != 0)
 		body_fail(top, "for", CODE_BAD_VALUE,
-			  "only the store " ONLINE_STORE " has a lane for online");
+			  "only the store " AGENT_ONLINE_STORE " has a lane for online");
 	else if (lane->is_for_online && (lane->is_manager || lane->has_daily_numbers))
 		body_fail(
 			top, "for", CODE_BAD_VALUE,

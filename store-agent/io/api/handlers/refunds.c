@@ -1,6 +1,7 @@
 /* POST /v1/refunds and /v1/refund-quotes: refund a sale or top-up, or say what that would do;
  * routes.c calls them. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/core/money.h"
 #include "store-agent/io/api/counter.h"
@@ -89,12 +90,27 @@ static void read_refund(struct command_reader *r)
 	how->reason = command_text(r, top, "reason", BODY_OPTIONAL, &reason);
 }
 
+/* CR1: the lane must not make the agent fetch another store's receipt, or refund an imported lot. */
+static void check_online(struct command_reader *r)
+{
+	const struct agent_command *c = &r->command;
+
+	if (c->refund.order_no == NULL || c->refund.store == NULL ||
+	    strcmp(c->refund.store, AGENT_ONLINE_STORE) != 0)
+		body_fail(&r->body.top, "of", CODE_BAD_VALUE,
+			  "a lane for online names its own top-up, by store and order_no");
+	else if (c->pin != AGENT_PIN_ABSENT)
+		body_fail(&r->body.top, "pin", CODE_BAD_VALUE, "a lane for online sends none");
+}
+
 void handle_refunds(struct call *call)
 {
 	struct command_reader *r = command_begin(call, AGENT_VERB_REFUND, answer_of_refund);
 
 	command_order_no(r, BODY_REQUIRED);
 	read_refund(r);
+	if (call->who.is_for_online)
+		check_online(r);
 	command_finish(r);
 }
 

@@ -1,5 +1,7 @@
 /* POST /v1/top-ups puts money onto a card, and POST /v1/top-up-quotes says what that would give;
  * routes.c calls them. */
+#include <string.h>
+
 #include "common/core/money.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
@@ -32,11 +34,27 @@ static void read_top_up(struct command_reader *r, enum body_need need)
 				 &reason);
 }
 
+/* CR1: a gateway's bill must be able to show that a top-up was invented. */
+static void check_online(struct command_reader *r)
+{
+	const struct top_up_command *t = &r->command.top_up;
+
+	if (t->tender != NULL && strcmp(t->tender, "wechat") != 0 &&
+	    strcmp(t->tender, "alipay") != 0)
+		body_fail(&r->body.top, "tender", CODE_BAD_VALUE,
+			  "a lane for online takes only wechat and alipay");
+	else if (t->payment_ref == NULL)
+		body_fail(&r->body.top, "payment_ref", CODE_MISSING_FIELD,
+			  "a lane for online must send it");
+}
+
 void handle_top_ups(struct call *call)
 {
 	struct command_reader *r = command_begin(call, AGENT_VERB_TOP_UP, answer_of_top_up);
 
 	read_top_up(r, BODY_REQUIRED);
+	if (call->who.is_for_online)
+		check_online(r);
 	command_finish(r);
 }
 
