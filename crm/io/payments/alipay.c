@@ -1,0 +1,247 @@
+/* Alipay's open platform with RSA2 signatures; see gateway.h. */
+#include <curl/curl.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "crm/io/payments/gateway.h"
+
+#define FIELDS_MAX 64
+#define FRESH_S (26 * 3600) /* Alipay repeats a callback for 25 hours */
+
+static int compare(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Return "a=1&b=2", sorted by name. The caller frees it. */
+static char *join(json_t *fields, bool is_encoded)
+{
+	const char *names[FIELDS_MAX], *name;
+	char *text = provider_format("%s", "");
+	json_t *value;
+	size_t n = 0;
+
+	json_object_foreach(fields, name, value)
+	{
+		names[n++] = name;
+	}
+	qsort(names, n, sizeof(names[0]), compare);
+	for (size_t i = 0; i < n; i++) {
+		const char *plain = provider_text(fields, names[i]);
+		char *encoded = curl_easy_escape(NULL, plain, 0), *before = text;
+
+		if (encoded == NULL)
+			abort();
+		text = provider_format("%s%s%s=%s", before, i > 0 ? "&" : "", names[i],
+				       is_encoded ? encoded : plain);
+		curl_free(encoded);
+		free(before);
+	}
+	return text;
+}
+
+char *alipay_sign(const struct gateway *g, json_t *fields, int64_t now_s)
+{
+	char now[32], *text, *signature;
+
+	(void)json_object_update_new(fields, json_pack("{s:s, s:s, s:s, s:s, s:s}", "app_id",
+						       g->app_id, "charset", "utf-8", "sign_type",
+						       "RSA2", "version", "1.0", "timestamp",
+						       gateway_format_time(now_s, false, now)));
+	text = join(fields, false);
+	signature = signature_create(g->own_key, text);
+	(void)json_object_set_new(fields, "sign", json_string(signature));
+	free(signature);
+	free(text);
+	text = join(fields, true);
+	json_decref(fields);
+	return text;
+}
+
+/* The signature covers the bytes of the content, so we parse exactly these bytes. */
+json_t *alipay_open_response(const struct gateway *g, const struct gateway_message *m,
+			     bool *ret_is_signed)
+{
+	const char *name = strstr(m->body, "_response\""),
+		   *start = name != NULL ? strchr(name, '{') : NULL;
+	json_error_t end;
+	json_t *whole = json_loadb(m->body, m->len, 0, NULL);
+	json_t *content = start != NULL ? json_loads(start, JSON_DISABLE_EOF_CHECK, &end) : NULL;
+
+	*ret_is_signed = content != NULL &&
+			 signature_is_valid(g->their_key, start, (size_t)end.position,
+					    provider_text(whole, "sign"));
+	json_decref(whole);
+	return content;
+}
+
+/* Decode "name=value" in place, and add it. False: it is no new field of UTF-8. */
+static bool add_field(json_t *fields, char *name)
+{
+	char *equals = strchr(name, '='), *value;
+	bool is_added;
+	int len;
+
+	if (equals == NULL || json_object_size(fields) == FIELDS_MAX)
+		return false;
+	*equals = '\0';
+	for (char *plus = equals + 1; (plus = strchr(plus, '+')) != NULL;)
+		*plus = ' ';
+	value = curl_easy_unescape(NULL, equals + 1, 0, &len);
+	is_added = value != NULL && strlen(value) == (size_t)len &&
+		   json_object_get(fields, name) == NULL &&
+		   json_object_set_new(fields, name, json_string(value)) == 0;
+	curl_free(value);
+	return is_added;
+}
+
+json_t *alipay_open_callback(const struct gateway *g, const struct gateway_message *m)
+{
+	char *copy = provider_format("%s", m->body), *rest = copy, *signature, *text;
+	json_t *fields = json_object();
+	bool is_valid = strlen(copy) == m->len;
+
+	while (is_valid && rest != NULL)
+		is_valid = add_field(fields, strsep(&rest, "&"));
+	signature = provider_format("%s", provider_text(fields, "sign"));
+	(void)json_object_del(fields, "sign");
+	(void)json_object_del(fields, "sign_type");
+	text = join(fields, false);
+	is_valid = is_valid && signature_is_valid(g->their_key, text, strlen(text), signature);
+	free(text);
+	free(signature);
+	free(copy);
+	if (is_valid)
+		return fields;
+	json_decref(fields);
+	return NULL;
+}
+
+static json_t *yuan(int64_t fen)
+{
+	return json_sprintf("%lld.%02lld", (long long)(fen / 100), (long long)(fen % 100));
+}
+
+/* Alipay wants the attachment encoded once more. The store's name goes into the bill. */
+static json_t *describe(const struct gateway_order *o)
+{
+	char ends[32], *attachment = curl_easy_escape(NULL, o->attachment, 0);
+	json_t *content = json_pack("{s:o, s:s, s:s, s:s, s:s, s:s, s:s}", "total_amount",
+				    yuan(o->amount), "subject", o->subject, "product_code",
+				    "QUICK_WAP_WAY", "time_expire",
+				    gateway_format_time(o->ends_s, false, ends), "passback_params",
+				    attachment, "store_id", "ONLINE", "quit_url", o->return_url);
+
+	curl_free(attachment);
+	return content;
+}
+
+static struct provider_request build(const struct gateway *g, enum gateway_call call,
+				     const struct gateway_order *o, const struct gateway_stamp *s)
+{
+	static const char *const methods[] = { [GATEWAY_CREATE] = "wap.pay",
+					       [GATEWAY_QUERY] = "query",
+					       [GATEWAY_CLOSE] = "close",
+					       [GATEWAY_REFUND] = "refund" };
+	json_t *content = call == GATEWAY_CREATE ? describe(o) : json_object();
+	struct provider_request r = { 0 };
+	char *text, *fields;
+
+	(void)json_object_set_new(content, "out_trade_no", json_string(o->number));
+	if (call == GATEWAY_REFUND)
+		(void)json_object_update_new(
+			content, json_pack("{s:o, s:s}", "refund_amount", yuan(o->refund_amount),
+					   "out_request_no", o->refund_number));
+	text = provider_dump(content);
+	fields = alipay_sign(g,
+			     json_pack("{s:s+, s:s, s:s*, s:s*}", "method", "alipay.trade.",
+				       methods[call], "biz_content", text, "notify_url",
+				       o->notify_url, "return_url", o->return_url),
+			     s->now_s);
+	r.url = provider_format("%s/gateway.do?%s", g->url,
+				call == GATEWAY_CREATE ? fields : "charset=utf-8");
+	r.body = fields;
+	r.headers[0] =
+		provider_format("Content-Type: application/x-www-form-urlencoded;charset=utf-8");
+	free(text);
+	return r;
+}
+
+static bool is_paid(const json_t *trade)
+{
+	return gateway_has(trade, "trade_status", "TRADE_SUCCESS") ||
+	       gateway_has(trade, "trade_status", "TRADE_FINISHED");
+}
+
+/* A response names no merchant. Alipay finds the order by the application that has signed the request. */
+static struct gateway_result read_success(enum gateway_call call, const struct gateway_order *o,
+					  const json_t *trade)
+{
+	if (!gateway_has(trade, "out_trade_no", o->number))
+		return gateway_result(GATEWAY_FAILED, "other_order");
+	if (call == GATEWAY_REFUND &&
+	    gateway_read_yuan(provider_text(trade, "refund_fee")) < o->refund_amount)
+		return gateway_result(GATEWAY_FAILED, "other_amount");
+	if (call != GATEWAY_QUERY)
+		return gateway_result(GATEWAY_DONE, "10000");
+	if (!is_paid(trade))
+		return gateway_result(gateway_has(trade, "trade_status", "TRADE_CLOSED") ?
+					      GATEWAY_REFUSED :
+					      GATEWAY_OPEN,
+				      provider_text(trade, "trade_status"));
+	if (gateway_read_yuan(provider_text(trade, "total_amount")) != o->amount)
+		return gateway_result(GATEWAY_FAILED, "other_amount");
+	return gateway_result(GATEWAY_DONE, provider_text(trade, "trade_no"));
+}
+
+/* An order exists only once the payer has opened it. Its `time_expire` keeps them from doing that later. */
+static struct gateway_result read_response(const struct gateway *g, enum gateway_call call,
+					   const struct gateway_order *o,
+					   const struct gateway_message *m)
+{
+	bool is_signed;
+	json_t *content = alipay_open_response(g, m, &is_signed);
+	bool is_missing = gateway_has(content, "sub_code", "ACQ.TRADE_NOT_EXIST");
+	struct gateway_result r =
+		gateway_result(GATEWAY_FAILED, provider_text(content, "sub_code"));
+
+	if (gateway_has(content, "code", "10000"))
+		r = is_signed ? read_success(call, o, content) :
+				gateway_result(GATEWAY_FAILED, "bad_signature");
+	else if (is_missing && call == GATEWAY_QUERY)
+		r.outcome = GATEWAY_OPEN;
+	else if (is_missing && call == GATEWAY_CLOSE)
+		r.outcome = GATEWAY_DONE;
+	json_decref(content);
+	return r;
+}
+
+static const char *read_callback(const struct gateway *g, const struct gateway_message *m,
+				 struct gateway_notice *ret)
+{
+	json_t *fields = alipay_open_callback(g, m);
+	char oldest[32],
+		*attachment =
+			curl_easy_unescape(NULL, provider_text(fields, "passback_params"), 0, NULL);
+	const char *why;
+
+	if (attachment == NULL)
+		abort();
+	if (fields == NULL)
+		why = "bad_signature";
+	else if (strcmp(provider_text(fields, "notify_time"),
+			gateway_format_time(m->now_s - FRESH_S, false, oldest)) < 0)
+		why = "stale";
+	else if (!gateway_has(fields, "app_id", g->app_id) ||
+		 !gateway_has(fields, "seller_id", g->merchant))
+		why = "other_merchant";
+	else
+		why = gateway_fill_notice(provider_text(fields, "out_trade_no"), attachment,
+					  gateway_read_yuan(provider_text(fields, "total_amount")),
+					  is_paid(fields), ret);
+	curl_free(attachment);
+	json_decref(fields);
+	return why;
+}
+
+const struct gateway_protocol alipay_protocol = { build, read_response, read_callback };
