@@ -9,6 +9,7 @@
 #include "common/io/pg/connect.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/page/page.h"
+#include "crm/io/payments/gateway_client.h"
 #include "crm/run.h"
 
 static const struct config_key keys[] = {
@@ -61,6 +62,22 @@ static const struct config_key keys[] = {
 	  "the CA of the mail server's certificate, if the system does not trust it" },
 	{ "crm", "wechat_url", CONFIG_STRING, NULL, false, 0, 0,
 	  "https://api.weixin.qq.com to send WeChat messages; the secret is in wechat.key" },
+	{ "crm", "wechat_pay_merchant", CONFIG_STRING, NULL, false, 0, 0,
+	  "WeChat Pay's merchant number; the keys are in wechat_pay.key, wechat_pay.pub and wechat_pay_v3.key" },
+	{ "crm", "wechat_pay_app_id", CONFIG_STRING, NULL, false, 0, 0,
+	  "the AppID of the official account that is bound to it" },
+	{ "crm", "wechat_pay_serial", CONFIG_STRING, NULL, false, 0, 0,
+	  "the serial number of the merchant's API certificate" },
+	{ "crm", "wechat_pay_key_id", CONFIG_STRING, NULL, false, 0, 0,
+	  "the id of WeChat Pay's public key: PUB_KEY_ID_..." },
+	{ "crm", "wechat_pay_url", CONFIG_STRING, "https://api.mch.weixin.qq.com", false, 0, 0,
+	  "WeChat Pay's address" },
+	{ "crm", "alipay_merchant", CONFIG_STRING, NULL, false, 0, 0,
+	  "Alipay's seller id, 2088...; the keys are in alipay.key and alipay.pub" },
+	{ "crm", "alipay_app_id", CONFIG_STRING, NULL, false, 0, 0,
+	  "the APPID of the application at Alipay" },
+	{ "crm", "alipay_url", CONFIG_STRING, "https://openapi.alipay.com", false, 0, 0,
+	  "Alipay's address" },
 	{ "crm", "provider_timeout_ms", CONFIG_INT, "10000", false, 100, 600000,
 	  "how long a provider may take to respond" },
 	{ "crm", "message_poll_ms", CONFIG_INT, "1000", false, 10, 60000,
@@ -116,6 +133,8 @@ static int read_config(const char *path, struct config **ret)
 		r = channels_check(c, err);
 	if (r == 0)
 		r = page_check(c, err);
+	if (r == 0)
+		r = gateway_client_check(c, err);
 	if (r == 0) {
 		*ret = c;
 		return 0;

@@ -9,13 +9,21 @@ crm_providers = files(
   'io/providers/wechat.c',
 )
 
-crm_sources = crm_providers + files(
+crm_gateways = files(
+  'io/payments/alipay.c',
+  'io/payments/gateway.c',
+  'io/payments/signature.c',
+  'io/payments/wechat_pay.c',
+)
+
+crm_sources = crm_providers + crm_gateways + files(
   'io/api/api.c',
   'io/api/appointments.c',
   'io/api/campaigns.c',
   'io/api/doctor.c',
   'io/api/follow_ups.c',
   'io/api/messages.c',
+  'io/api/payments.c',
   'io/api/segments.c',
   'io/api/statistics.c',
   'io/api/integrations.c',
@@ -53,6 +61,10 @@ crm_sources = crm_providers + files(
   'io/page/sign_in.c',
   'io/page/survey.c',
   'io/page/tickets.c',
+  'io/page/top_up.c',
+  'io/payments/callbacks.c',
+  'io/payments/gateway_client.c',
+  'io/payments/payment_worker.c',
   'io/statistics/follower.c',
   'main.c',
   'run.c',
@@ -63,6 +75,7 @@ crm_sql = sql_header.process(
   'io/api/campaigns.sql',
   'io/api/follow_ups.sql',
   'io/api/messages.sql',
+  'io/api/payments.sql',
   'io/api/segments.sql',
   'io/api/statistics.sql',
   'io/api/integrations.sql',
@@ -79,6 +92,8 @@ crm_sql = sql_header.process(
   'io/page/sign_in.sql',
   'io/page/survey.sql',
   'io/page/tickets.sql',
+  'io/page/top_up.sql',
+  'io/payments/payment_worker.sql',
   'io/statistics/follower.sql',
   preserve_path_from: meson.project_source_root())
 

@@ -26,6 +26,8 @@
 #include "crm/io/note_key.h"
 #include "crm/io/online/day_closer.h"
 #include "crm/io/page/page.h"
+#include "crm/io/payments/callbacks.h"
+#include "crm/io/payments/payment_worker.h"
 #include "crm/io/statistics/follower.h"
 
 #define PATH_BYTES 4200
@@ -49,6 +51,7 @@ static void on_ready(struct crmd *d)
 	day_closer_start(d);
 	follower_wake(d);
 	page_start(d);
+	payment_worker_wake(d);
 	webhooks_wake(d);
 }
 
@@ -101,6 +104,11 @@ static int read_credentials(void)
 	return r;
 }
 
+static bool serve_public(struct crmd *d, struct http_request *req)
+{
+	return callbacks_serve(d, req) || page_serve(d, req);
+}
+
 static int start_messages(void)
 {
 	char err[HTTP_ERROR_BYTES];
@@ -112,7 +120,7 @@ static int start_messages(void)
 			strerror(errno));
 		return ERR_IO;
 	}
-	if (public_listener_create(&crm, page_serve, &public_listener, err) == 0)
+	if (public_listener_create(&crm, serve_public, &public_listener, err) == 0)
 		return 0;
 	fprintf(stderr, "trib-crm: public_listen: %s\n", err);
 	return ERR_IO;

@@ -91,6 +91,7 @@ hq_sources = hq_book_statements + hq_totp + files(
   'io/api/crm/contacts.c',
   'io/api/crm/enrolment.c',
   'io/api/crm/member_search.c',
+  'io/api/crm/online_refunds.c',
   'io/api/crm/rewards.c',
   'io/api/crm/segment_export.c',
   'io/api/crm_client.c',

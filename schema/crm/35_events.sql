@@ -45,6 +45,7 @@ BEGIN
 	DELETE FROM crm.outbox WHERE account = ANY (accounts);
 	DELETE FROM crm.ticket WHERE account = ANY (accounts);
 	DELETE FROM crm.survey WHERE account = ANY (accounts);
+	DELETE FROM crm.payment WHERE account = ANY (accounts) AND step IS NULL; -- money under way must still arrive
 	DELETE FROM crm.session WHERE account = ANY (accounts);
 	DELETE FROM crm.sign_in WHERE account = ANY (accounts);
 	DELETE FROM crm.birthday_change WHERE account = ANY (accounts);

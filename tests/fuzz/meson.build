@@ -44,6 +44,8 @@ foreach name, parts : {
   'rules': [[], common_io, [], []],
   'export': [[], ctl_readers, [], []],
   'bill': [[], common_formats, [], []],
+  'callback': [[crm_gateways, crm_providers], common_client, [],
+    ['-Wl,--wrap=signature_is_valid', '-Wl,--wrap=signature_decrypt']],
   'config': [[], store_io, [relay_settings], []],
   'api': [['fuzz_store.c', 'scratch.c'], store_io, [store_enrolment], wrap_store],
   'link': [['fuzz_store.c', 'scratch.c', 'messages.c'], store_io, [store_enrolment],

@@ -35,7 +35,10 @@ const struct daemon_facts daemon_crm = {
 		     { ONLINE_TOKEN_FILE, true },
 		     { "sms.key", true },
 		     { "mail.key", true },
-		     { "wechat.key", true } },
+		     { "wechat.key", true },
+		     { "wechat_pay.key", true },
+		     { "wechat_pay_v3.key", true },
+		     { "alipay.key", true } },
 };
 
 const struct daemon_facts daemon_relay = {

@@ -107,6 +107,8 @@ const CALLS = {
   'POST crm/accounts/*/bookings': ['为会员预约', 'Book an appointment'],
   'POST crm/appointments/*/mark': ['登记预约状态', 'Mark an appointment'],
   'POST crm/accounts/*/lift-flag': ['解除爽约标记', 'Lift a no-show flag'],
+  'GET crm/payments': ['查看在线支付', 'List online payments'],
+  'POST crm/accounts/*/payments/*/refund': ['退回在线支付', 'Refund an online payment'],
   'GET crm/follow-ups': ['查看回访任务', 'List follow-ups'],
   'POST crm/follow-ups/*/close': ['完成回访任务', 'Close a follow-up'],
   'POST crm/rebuild': ['重建会员统计', 'Rebuild the members’ statistics'],

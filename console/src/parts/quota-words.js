@@ -30,6 +30,7 @@ const QUOTAS = {
   cancelled_packages: ['退掉的次卡（按单次原价）', 'Packages cancelled, at list prices', 'fen'],
   awards: ['人工授予等级的账户数', 'Accounts given a tier by hand', 'count'],
   coupons: ['无须审批可发放的优惠券张数', 'Coupons given without approval', 'count'],
+  online_refunds: ['退回的在线支付笔数', 'Online payments refunded', 'count'],
   member_records: ['导出、删除或改手机号的会员数', 'Members exported, erased or given another phone', 'count'],
   member_lookups: ['按手机号查询和查看会员资料的次数', 'Phone searches and member profile views', 'count'],
   page_members: ['会员中心读取的会员数', 'Members read for the member’s page', 'count'],

@@ -9,6 +9,9 @@
 #include "crm/io/messages/sender.h"
 #include "crm/io/online/day_closer.h"
 #include "crm/io/page/codes.h"
+#include "crm/io/payments/callbacks.h"
+#include "crm/io/payments/gateway_client.h"
+#include "crm/io/payments/payment_worker.h"
 #include "crm/io/statistics/follower.h"
 
 static void check_instance(json_t *f, const struct instance *i)
@@ -73,6 +76,21 @@ static void check_online(json_t *f, const struct crmd *d)
 			   d->data_dir);
 }
 
+static void check_payments(json_t *f, const struct crmd *d)
+{
+	const char *trouble = gateway_client_trouble(d);
+	int64_t amount, n = payment_worker_overdue(&amount);
+
+	if (trouble != NULL)
+		doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_gateway_keys", "{s:o?}", "detail",
+			   json_string(trouble));
+	if (n > 0)
+		doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_payments_overdue", "{s:I, s:o}", "count",
+			   (json_int_t)n, "yuan",
+			   json_sprintf("%lld.%02lld", (long long)(amount / 100),
+					(long long)(amount % 100)));
+}
+
 void api_examine(struct crmd *d, struct http_request *req, const struct http_match *m)
 {
 	json_t *f = json_array();
@@ -85,6 +103,7 @@ void api_examine(struct crmd *d, struct http_request *req, const struct http_mat
 			   json_string(follower_trouble()));
 	check_webhooks(f);
 	check_online(f, d);
+	check_payments(f, d);
 	(void)doctor_check_secrets(f, d->data_dir, daemon_crm.secrets);
 	api_reply(req, 200, json_pack("{s:o}", "findings", f));
 }
@@ -109,6 +128,8 @@ static void measure(void *ctx, struct metrics *m)
 	codes_measure(m);
 	follower_measure(m);
 	webhooks_measure(m);
+	payment_worker_measure(m);
+	callbacks_measure(m);
 	http_server_measure(&d->http, 1, m);
 }
 

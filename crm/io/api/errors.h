@@ -30,6 +30,10 @@
 	X("ticket_full", 409, \
 	  "每个工单最多回复 12 次。请电话联系会员，然后关闭工单。", \
 	  "A ticket takes 12 replies. Call the member, and then close the ticket.") \
+	X("payment_not_credited", 409, \
+	  "这笔支付尚未到账，不能退款。已付款但无法入账的支付会自动退回。", \
+	  "This payment was not credited, so it cannot be refunded. Money that cannot be credited is refunded " \
+	  "automatically.") \
 	X("too_many_tags", 409, \
 	  "每位会员最多 20 个标签，请先移除一个。", \
 	  "A member can have at most 20 tags; remove one first.") \

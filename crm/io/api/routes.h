@@ -35,6 +35,8 @@ struct route {
 	X("POST", "/v1/crm/accounts/{}/bookings", api_book_appointment) \
 	X("POST", "/v1/crm/appointments/{}/mark", api_mark_appointment) \
 	X("POST", "/v1/crm/accounts/{}/lift-flag", api_lift_flag) \
+	X("GET", "/v1/crm/payments", api_list_payments) \
+	X("POST", "/v1/crm/accounts/{}/payments/{}/refund", api_refund_payment) \
 	X("GET", "/v1/crm/channels", api_list_channels) \
 	X("GET", "/v1/crm/templates", api_list_templates) \
 	X("POST", "/v1/crm/templates", api_add_template) \

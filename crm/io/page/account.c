@@ -4,6 +4,7 @@
 
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
+#include "crm/io/payments/gateway_client.h"
 #include "crm/io/providers/provider.h"
 #include "crm/io/page/account.sql.h"
 
@@ -183,7 +184,10 @@ static void on_account(struct page_request *r, const PGresult *rows)
 			"Your account is open, and will show here in a moment."),
 		     tr(r, "刷新", "Reload"));
 	json_decref(page);
-	html(r, "<nav><a href=/history>%s</a><a href=/profile>%s</a><a href=/messages>%s</a>",
+	html(r, "<nav>");
+	if (gateway_client_is_on(r->d))
+		html(r, "<a href=/top-up>%s</a>", tr(r, "在线充值", "Top up"));
+	html(r, "<a href=/history>%s</a><a href=/profile>%s</a><a href=/messages>%s</a>",
 	     tr(r, "账户明细", "History"), tr(r, "个人资料", "Profile"),
 	     tr(r, "消息设置", "Messages"));
 	html(r, "<a href=/tickets>%s</a>", tr(r, "意见与投诉", "Feedback and complaints"));

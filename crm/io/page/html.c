@@ -31,6 +31,8 @@ const char html_style[] =
 	"input,select,textarea{border:1px solid #7b8694;margin-top:.25rem;background:#fff}"
 	"label.choice{display:flex;gap:.6rem}label.choice input{flex:none;width:1.5rem;min-height:1.5rem;margin:0}"
 	"button{border:1px solid #0b5cad;background:#0b5cad;color:#fff}"
+	"a.button{display:block;padding:.6rem;border-radius:.4rem;background:#0b5cad;color:#fff;text-align:center;"
+	"text-decoration:none}"
 	"button.minor{background:#fff;color:#0b5cad}form+form{margin-top:.75rem}"
 	".buttons{display:grid;grid-template-columns:repeat(auto-fit,minmax(4.2rem,1fr));gap:.5rem}"
 	".buttons form{margin:0}"

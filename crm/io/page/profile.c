@@ -56,20 +56,32 @@ static void add_mail(struct page_request *r, const char *address)
 	html(r, "</section>");
 }
 
-/* WeChat returns the browser to /wechat, with a code for the openid. `state` ties that code to this session. */
-static void add_wechat_link(struct page_request *r, const struct provider *wechat)
+/* `state` ties WeChat's code to this session. */
+char *profile_wechat_url(const struct page_request *r, const char *page)
 {
-	char *back = curl_easy_escape(NULL, config_string(r->d->config, "crm", "public_url"), 0);
+	const struct provider *wechat = channels_provider("wechat");
+	char *back, *url;
 
+	if (wechat == NULL)
+		return NULL;
+	back = curl_easy_escape(NULL, config_string(r->d->config, "crm", "public_url"), 0);
 	if (back == NULL)
 		abort();
-	html(r,
-	     "<p><a href=\"%s/connect/oauth2/authorize?appid=%s&amp;redirect_uri=%s%s&amp;response_type=code"
-	     "&amp;scope=snsapi_base&amp;state=%s#wechat_redirect\">%s</a></p>",
-	     strcmp(wechat->url, WECHAT_API) == 0 ? "https://open.weixin.qq.com" : wechat->url,
-	     wechat->key_id, back, "%2Fwechat", contact_key_hash("wechat", r->cookie).hex,
-	     tr(r, "绑定微信", "Link WeChat"));
+	url = provider_format(
+		"%s/connect/oauth2/authorize?appid=%s&redirect_uri=%s%%2F%s&response_type=code"
+		"&scope=snsapi_base&state=%s#wechat_redirect",
+		strcmp(wechat->url, WECHAT_API) == 0 ? "https://open.weixin.qq.com" : wechat->url,
+		wechat->key_id, back, page, contact_key_hash("wechat", r->cookie).hex);
 	curl_free(back);
+	return url;
+}
+
+static void add_wechat_link(struct page_request *r)
+{
+	char *url = profile_wechat_url(r, "wechat");
+
+	html(r, "<p><a href=\"%s\">%s</a></p>", url, tr(r, "绑定微信", "Link WeChat"));
+	free(url);
 }
 
 static void add_wechat(struct page_request *r, bool is_linked)
@@ -87,7 +99,7 @@ static void add_wechat(struct page_request *r, bool is_linked)
 	if (is_linked)
 		html_button(r, "/remove", "contact", "wechat", tr(r, "解除绑定", "Unlink WeChat"));
 	else
-		add_wechat_link(r, wechat);
+		add_wechat_link(r);
 	html(r, "</section>");
 }
 
@@ -245,13 +257,6 @@ void page_confirm_mail(struct page_request *r)
 
 /* ---- WeChat ---- */
 
-static void refuse_wechat(struct page_request *r)
-{
-	page_set_error(r, 400, "未能绑定微信，请在微信中打开本页后重试。",
-		       "WeChat was not linked. Open this page inside WeChat, and try again.");
-	page_show_profile(r);
-}
-
 static void on_openid(void *ctx, const struct http_result *result)
 {
 	json_t *answer = json_loadb(result->body, result->len, 0, NULL);
@@ -259,10 +264,8 @@ static void on_openid(void *ctx, const struct http_result *result)
 
 	if (result->outcome != HTTP_ANSWERED || r->d->workers.is_stopped)
 		page_fail(r, "WeChat has not answered");
-	else if (provider_text(answer, "openid")[0] == '\0')
-		refuse_wechat(r);
 	else
-		save(r, json_pack("{s:s}", "wechat", provider_text(answer, "openid")));
+		r->on_answer(r, answer);
 	json_decref(answer);
 }
 
@@ -275,16 +278,17 @@ static bool is_wechat_return(const struct page_request *r, const char *code, con
 	       sodium_memcmp(state, own.hex, strlen(own.hex)) == 0;
 }
 
-void page_link_wechat(struct page_request *r)
+void profile_read_openid(struct page_request *r, page_answer_handler *next)
 {
 	const struct provider *wechat = channels_provider("wechat");
 	const char *code = http_query(r->req, "code");
 	char *escaped, *url;
 
 	if (wechat == NULL || !is_wechat_return(r, code, http_query(r->req, "state"))) {
-		refuse_wechat(r);
+		next(r, NULL);
 		return;
 	}
+	r->on_answer = next;
 	escaped = curl_easy_escape(NULL, code, 0);
 	if (escaped == NULL)
 		abort();
@@ -295,4 +299,20 @@ void page_link_wechat(struct page_request *r)
 			 on_openid, r);
 	free(url);
 	curl_free(escaped);
+}
+
+static void link_wechat(struct page_request *r, json_t *answer)
+{
+	if (provider_text(answer, "openid")[0] != '\0') {
+		save(r, json_pack("{s:s}", "wechat", provider_text(answer, "openid")));
+		return;
+	}
+	page_set_error(r, 400, "未能绑定微信，请在微信中打开本页后重试。",
+		       "WeChat was not linked. Open this page inside WeChat, and try again.");
+	page_show_profile(r);
+}
+
+void page_link_wechat(struct page_request *r)
+{
+	profile_read_openid(r, link_wechat);
 }

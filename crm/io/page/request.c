@@ -10,6 +10,9 @@
 #include "crm/io/page/form.h"
 #include "crm/io/page/html.h"
 
+#define POLICY                                                                      \
+	"default-src 'none'; style-src 'self'; img-src data:; form-action 'self'; " \
+	"base-uri 'none'; frame-ancestors 'none'"
 #define COOKIE_PREFIX "page "
 #define FAILURE_LOG_US UINT64_C(10000000)
 
@@ -128,10 +131,8 @@ void page_send(struct page_request *r, int status, const char *type, const char 
 	http_reply_header(r->req, "Cache-Control", "no-store");
 	http_reply_header(r->req, "X-Content-Type-Options", "nosniff");
 	http_reply_header(r->req, "Referrer-Policy", "same-origin");
-	http_reply_header(
-		r->req, "Content-Security-Policy",
-		"default-src 'none'; style-src 'self'; img-src data:; form-action 'self'; "
-		"base-uri 'none'; frame-ancestors 'none'");
+	http_reply_header(r->req, "Content-Security-Policy",
+			  r->has_script ? POLICY "; script-src 'self'" : POLICY);
 	if (page_is_encrypted(r->d))
 		http_reply_header(r->req, "Strict-Transport-Security", "max-age=31536000");
 	http_reply(r->req, status, body, strlen(body));

@@ -44,6 +44,7 @@ struct page_request {
 	struct sqltext html; /* what is below the heading */
 	const char *error; /* static: what the member has to correct; or NULL */
 	int status; /* of the response, if there is an error */
+	bool has_script; /* the page loads a script of ours */
 
 	/* The handlers' own. */
 	json_t *kept; /* owned, or NULL */

@@ -29,6 +29,11 @@ struct page_route {
 	X("POST", "/appointments/cancel", page_cancel_appointment, ACCESS_ACCOUNT) \
 	X("GET", "/book", page_show_offer, ACCESS_ACCOUNT) \
 	X("POST", "/book", page_book, ACCESS_ACCOUNT) \
+	X("GET", "/top-up", page_show_offers, ACCESS_ACCOUNT) \
+	X("POST", "/top-up", page_quote_top_up, ACCESS_ACCOUNT) \
+	X("POST", "/pay", page_pay, ACCESS_ACCOUNT) \
+	X("GET", "/pay.js", page_send_script, ACCESS_ACCOUNT) \
+	X("GET", "/payment", page_show_payments, ACCESS_ACCOUNT) \
 	X("GET", "/register", page_show_registration, ACCESS_NUMBER) \
 	X("POST", "/register", page_register, ACCESS_NUMBER) \
 	X("GET", "/profile", page_show_profile, ACCESS_ACCOUNT) \

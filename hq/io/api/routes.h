@@ -251,6 +251,8 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/crm/accounts/{}/bookings", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
 	X("POST", "/v1/crm/appointments/{}/mark", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
 	X("POST", "/v1/crm/accounts/{}/lift-flag", api_forward_to_crm, RIGHT_CHANGE_CARDS, 0) \
+	X("GET", "/v1/crm/payments", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("POST", "/v1/crm/accounts/{}/payments/{}/refund", api_refund_online_payment, RIGHT_CHANGE_CARDS, 0) \
 	X("GET", "/v1/crm/follow-ups", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
 	X("POST", "/v1/crm/follow-ups/{}/close", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_PRIVATE) \
 	X("GET", "/v1/crm/accounts/{}/notes", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \

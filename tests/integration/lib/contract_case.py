@@ -40,6 +40,9 @@ ELSEWHERE = {
                                           "test_it_takes_no_order_before_it_has_the_numbers")
        for operation in ("openCard", "topUp", "refund", "redeemPoints", "cancelOrder", "getOrder", "blockCard",
                          "quoteTopUp", "claimCoupon", *CARD_CHANGES)},
+    **{(operation, "hq_unreachable"): ("tests/integration/page/test_payments.py",
+                                       "test_no_payment_starts_while_online_or_hq_is_down")
+       for operation in ("topUp", "quoteTopUp")},
     ("sell", "points_short"): ("tests/integration/rules/test_prices.py",
                                "test_points_that_pay_must_be_there_and_need_the_pin"),
     "uses_short": ("tests/integration/entitlements/test_packages.py",

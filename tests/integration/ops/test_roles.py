@@ -448,6 +448,17 @@ def _(_case):
     return ["GET crm/survey-scores"]
 
 
+@action("List online payments", "查看在线支付")
+def _(_case):
+    return ["GET crm/payments"]
+
+
+@action("Refund an online payment", "退回在线支付")
+def _(case):
+    return [(f"POST crm/accounts/{case.account}/payments/OL0/refund", {"cause": "customer", "reason": "a test"},
+             "not_found")]
+
+
 @action("See the channels and templates of messages", "查看消息渠道和模板")
 def _(_case):
     return ["GET crm/channels", "GET crm/templates", "GET crm/templates/roles"]

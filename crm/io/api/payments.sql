@@ -1,0 +1,44 @@
+-- fragment: PAYMENT
+-- The row `p` of crm.payment as JSON. The statement must have the parameter @now.
+json_build_object(
+	'number', p.number, 'at', to_char(p.created_at, 'YYYY-MM-DD"T"HH24:MI:SS.MSTZH:TZM'),
+	'account', crm.format_account(p.account), 'gateway', p.gateway, 'amount', p.amount, 'package', p.package,
+	'state', p.state, 'paid_out', p.paid_out, 'reason', p.reason, 'is_overdue', crm.is_overdue(p, @now::timestamptz),
+	'transaction', p.transaction, 'refunded_by', p.refunded_by
+)
+
+-- name: list_payments(account, number, only, cursor, limit, now)
+-- The newest payments before the one with the number @cursor. The first four parameters may be null. @number is ours
+-- or the gateway's. Unless @only is null, they are only those that wait.
+SELECT json_build_object(
+	'items', coalesce(json_agg({PAYMENT} ORDER BY p.created_at DESC, p.number DESC), '[]'),
+	'next', CASE WHEN count(*) = @limit::int4 THEN (array_agg(p.number ORDER BY p.created_at, p.number))[1] END
+)
+FROM crm.payment p
+WHERE p.number = ANY (ARRAY(
+	SELECT number
+	FROM crm.payment
+	WHERE (@account::uuid IS NULL OR account = ANY ((SELECT book.kin(@account::uuid))::uuid[]))
+		AND (@number::text IS NULL OR number = @number OR transaction = @number)
+		AND (@only::text IS NULL OR due_at IS NOT NULL AND waits_since IS NOT NULL)
+		AND (
+			@cursor::text IS NULL
+			OR (created_at, number) < (SELECT created_at, number FROM crm.payment WHERE number = @cursor)
+		)
+	ORDER BY created_at DESC, number DESC
+	LIMIT @limit::int4
+))
+
+-- name: begin_refund(account, number, cause, who, now)
+-- No row: the account has no such payment. A repeated call changes nothing.
+WITH begun AS (
+	UPDATE crm.payment p
+	SET state = 'refunding', step = 'refund', due_at = @now::timestamptz, waits_since = @now::timestamptz,
+		refunded_by = @who, cause = @cause, reason = NULL
+	WHERE number = @number AND account = ANY ((SELECT book.kin(@account::uuid))::uuid[]) AND state = 'credited'
+	RETURNING {PAYMENT} AS answer
+)
+SELECT coalesce((SELECT answer FROM begun), {PAYMENT}),
+	CASE WHEN p.state IN ('created', 'paid', 'closed') THEN 'payment_not_credited' END
+FROM crm.payment p
+WHERE number = @number AND account = ANY ((SELECT book.kin(@account::uuid))::uuid[])

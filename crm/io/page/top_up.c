@@ -1,0 +1,465 @@
+/* Online top-ups and packages: the offers, a quote, the payment's start, and its result.
+ *
+ *   GET /top-up ──> POST /top-up ──> POST /pay ──> the gateway ──> GET /payment
+ *
+ * Each of the first three asks ONLINE for a quote, so no payment starts that ONLINE would refuse now. `kept` has the
+ * order: `paid`, `package`, `tender`, and later its `order_no`. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/core/till/rules.h"
+#include "common/io/fault.h"
+#include "common/io/http/http_proxies.h"
+#include "crm/io/hq_client.h"
+#include "crm/io/online/till_client.h"
+#include "crm/io/page/html.h"
+#include "crm/io/page/profile.h"
+#include "crm/io/page/routes.h"
+#include "crm/io/payments/callbacks.h"
+#include "crm/io/payments/gateway_client.h"
+#include "crm/io/payments/payment_worker.h"
+#include "crm/io/page/top_up.sql.h"
+
+#define OPENID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-"
+#define PACKAGES_MAX 50
+#define CALLS_PER_S \
+	50 /* half of a lane's usual rate, so that pages cannot keep the worker from crediting */
+
+static bool is_in_wechat(const struct page_request *r)
+{
+	const char *agent = http_header(r->req, "User-Agent");
+
+	return agent != NULL && strstr(agent, "MicroMessenger") != NULL;
+}
+
+static bool is_openid(const char *text)
+{
+	return text != NULL && text[0] != '\0' && strlen(text) <= 128 &&
+	       text[strspn(text, OPENID_CHARACTERS)] == '\0';
+}
+
+/* A gateway that this browser can use. WeChat opens neither Alipay nor its own H5 payment. */
+static const struct gateway *find_gateway(const struct page_request *r, const char *name)
+{
+	if (is_in_wechat(r) &&
+	    (strcmp(name, "wechat") != 0 || !is_openid(http_cookie(r->req, "payer"))))
+		return NULL;
+	return gateway_client_find(r->d, name);
+}
+
+static void refuse_browser(struct page_request *r)
+{
+	if (is_in_wechat(r))
+		page_refuse(
+			r, 400, "暂时无法在微信内支付，请点击右上角，选择在浏览器中打开。",
+			"You cannot pay inside WeChat now. Please open this page in a browser.");
+	else
+		page_refuse(r, 404, "暂不支持在线充值，请到门店办理。",
+			    "You cannot top up online now. Please visit a store.");
+}
+
+/* ---- ONLINE ---- */
+
+static void refuse_order(struct page_request *r, const json_t *error)
+{
+	if (gateway_has(error, "code", "limit_exceeded"))
+		page_refuse(
+			r, 400, "超出了单笔充值限额或卡内余额上限，请减少金额。本次未扣款。",
+			"This exceeds the limit of one top-up, or of your balance. Choose less. You have paid nothing.");
+	else if (gateway_has(error, "code", "card_blocked"))
+		page_refuse(
+			r, 400, "会员卡已挂失，不能充值。请到门店解挂或补卡。",
+			"Your card is blocked, so you cannot top up. A store can unblock or replace it.");
+	else
+		page_refuse(
+			r, 400, "暂时无法在线办理，或商品价格已调整。本次未扣款。",
+			"This is not on sale online now, or its price has changed. You have paid nothing.");
+}
+
+static void on_store_answer(void *ctx, const struct http_result *result)
+{
+	json_t *answer = json_loadb(result->body, result->len, 0, NULL);
+	struct page_request *r = ctx;
+	char why[256];
+
+	if (result->status == 200 && !r->d->workers.is_stopped)
+		r->on_answer(r, answer);
+	else if (result->status == 400 || result->status == 422)
+		refuse_order(r, json_object_get(answer, "error"));
+	else
+		page_fail(r, hq_client_why(result, why, sizeof(why)));
+	json_decref(answer);
+}
+
+/* Takes body. */
+static void call_store(struct page_request *r, const char *path, json_t *body,
+		       page_answer_handler *next)
+{
+	static uint64_t second, n_calls;
+
+	n_calls = second == metrics_now_us() / 1000000 ? n_calls + 1 : 1;
+	second = metrics_now_us() / 1000000;
+	r->on_answer = next;
+	if (n_calls <= CALLS_PER_S) {
+		till_client_call(r->d, body != NULL ? "POST" : "GET", path, NULL, body,
+				 on_store_answer, r);
+		return;
+	}
+	json_decref(body);
+	page_fail(r, "too many quotes");
+}
+
+/* Rules may depend on the tender. Until the member chooses a gateway, the first one counts. Takes order. */
+static void quote(struct page_request *r, json_t *order, const char *gateway,
+		  page_answer_handler *next)
+{
+	r->kept = order;
+	if (gateway == NULL)
+		gateway = find_gateway(r, "wechat") != NULL ? "wechat" : "alipay";
+	if (find_gateway(r, gateway) == NULL) {
+		refuse_browser(r);
+		return;
+	}
+	(void)json_object_update_new(order, json_pack("{s:s, s:s}", "account", r->account, "tender",
+						      gateway));
+	call_store(r, "/v1/top-up-quotes", json_incref(order), next);
+}
+
+/* Quote the order of a form. */
+static void quote_form(struct page_request *r, const char *gateway, page_answer_handler *next)
+{
+	char amount[16], package[RULE_ID_MAX + 1];
+	int64_t paid = page_field(r, "amount", amount, sizeof(amount)) ? gateway_read_yuan(amount) :
+									 -1;
+
+	if (paid > 0 && page_field(r, "package", package, sizeof(package))) {
+		quote(r,
+		      json_pack("{s:I, s:s*}", "paid", (json_int_t)paid, "package",
+				package[0] != '\0' ? package : NULL),
+		      gateway, next);
+		return;
+	}
+	page_set_error(r, 400, "请输入大于 0 的金额，最多两位小数。",
+		       "Enter an amount above 0, with at most two decimals.");
+	page_show_offers(r);
+}
+
+/* ---- offers and quotes ---- */
+
+/* Begin a form with the order whose amount is this field. */
+static void begin_order(struct page_request *r, const char *path, const json_t *offer,
+			const char *field, const char *package)
+{
+	html_begin_form(r, path);
+	html(r,
+	     "<input type=hidden name=amount value=%s><input type=hidden name=package value=\"%s\">",
+	     html_yuan(offer, field).text + strlen("¥"), package);
+}
+
+static void add_gifts(struct page_request *r, const json_t *offer)
+{
+	const json_t *gives = json_object_get(offer, "gives");
+
+	if (json_integer_value(json_object_get(gives, "bonus")) > 0)
+		html(r, tr(r, "，赠送 %s", ", with a bonus of %s"), html_yuan(gives, "bonus").text);
+	if (json_integer_value(json_object_get(gives, "points")) > 0)
+		html(r, tr(r, "，赠送 %s 积分", ", with %s points"),
+		     html_count(gives, "points").text);
+}
+
+static void on_catalog(struct page_request *r, json_t *catalog)
+{
+	json_t *packages = json_object_get(catalog, "packages");
+
+	if (json_array_size(packages) > 0)
+		html(r, "<section><h2>%s</h2>", tr(r, "购买次卡", "Buy a package"));
+	for (size_t i = 0; i < json_array_size(packages) && i < PACKAGES_MAX; i++) {
+		const json_t *p = json_array_get(packages, i);
+
+		begin_order(r, "/top-up", p, "price", provider_text(p, "id"));
+		html(r,
+		     tr(r, "<button class=minor>%s：%s 次，%s",
+			"<button class=minor>%s: %s uses for %s"),
+		     provider_text(p, "name"), html_count(p, "uses").text,
+		     html_yuan(p, "price").text);
+		if (json_object_get(p, "valid_days") != NULL)
+			html(r, tr(r, "，%s 天内有效", ", valid for %s days"),
+			     html_count(p, "valid_days").text);
+		html(r, "</button></form>");
+	}
+	if (json_array_size(packages) > 0)
+		html(r, "</section>");
+	html(r, "<nav><a href=/payment>%s</a><a href=/>%s</a></nav>",
+	     tr(r, "支付记录", "My payments"), tr(r, "我的账户", "My account"));
+	page_reply(r, tr(r, "在线充值", "Top up"));
+}
+
+static void on_steps(struct page_request *r, json_t *answer)
+{
+	json_t *step;
+	size_t i;
+
+	html(r, "<section>");
+	html_begin_form(r, "/top-up");
+	html_field(r, "amount", tr(r, "充值金额（元）", "Amount in yuan"), "",
+		   "inputmode=decimal required maxlength=12");
+	html_end_form(r, tr(r, "下一步", "Continue"));
+	json_array_foreach(json_object_get(answer, "steps"), i, step)
+	{
+		begin_order(r, "/top-up", step, "paid", "");
+		html(r, "<button class=minor>%s", html_yuan(step, "paid").text);
+		add_gifts(r, step);
+		html(r, "</button></form>");
+	}
+	html(r, "</section>");
+	call_store(r, "/v1/catalog", NULL, on_catalog);
+}
+
+/* The cookie only says who pays, so it needs no protection. */
+static void on_payer(struct page_request *r, json_t *answer)
+{
+	char header[256];
+
+	if (!is_openid(provider_text(answer, "openid"))) {
+		refuse_browser(r);
+		return;
+	}
+	snprintf(header, sizeof(header), "payer=%s; Path=/; HttpOnly; SameSite=Lax",
+		 provider_text(answer, "openid"));
+	http_reply_header(r->req, "Set-Cookie", header);
+	page_redirect(r, "/top-up");
+}
+
+void page_show_offers(struct page_request *r)
+{
+	char *url;
+
+	if (!is_in_wechat(r) || is_openid(http_cookie(r->req, "payer")) ||
+	    gateway_client_find(r->d, "wechat") == NULL) {
+		quote(r, json_object(), NULL, on_steps);
+	} else if (http_has_query(r->req, "state")) {
+		profile_read_openid(r, on_payer);
+	} else if ((url = profile_wechat_url(r, "top-up")) != NULL) {
+		page_redirect(r, url);
+		free(url);
+	} else {
+		refuse_browser(r);
+	}
+}
+
+static void on_quote(struct page_request *r, json_t *answer)
+{
+	const char *package = provider_text(r->kept, "package"),
+		   *last_day = provider_text(answer, "bonus_expires");
+
+	html(r, "<section><strong>%s</strong><p>", html_yuan(answer, "paid").text);
+	if (package[0] != '\0') {
+		html(r, tr(r, "购买次卡 %s 次", "A package of %s uses"),
+		     html_count(json_object_get(answer, "gives"), "uses").text);
+	} else {
+		html(r, "%s", tr(r, "充值到会员卡", "A top-up of your card"));
+		add_gifts(r, answer);
+	}
+	if (package[0] == '\0' && last_day[0] != '\0')
+		html(r, tr(r, "<p>赠送金有效期至 %s", "<p>The bonus is valid until %s"), last_day);
+	html(r, "<p><small>%s</small></p>",
+	     tr(r, "赠送以到账时的规则为准。如无法到账，款项将原路退回。",
+		"The rules at the time of crediting decide the bonus. If we cannot credit your payment, we refund it."));
+	for (int is_alipay = 0; is_alipay < 2; is_alipay++) {
+		const struct gateway *g = find_gateway(r, is_alipay ? "alipay" : "wechat");
+
+		if (g == NULL)
+			continue;
+		begin_order(r, "/pay", answer, "paid", package);
+		html(r, "<input type=hidden name=gateway value=\"%s\">", g->name);
+		html_end_form(r, is_alipay ? tr(r, "支付宝", "Alipay") :
+					     tr(r, "微信支付", "WeChat Pay"));
+	}
+	html(r, "</section><nav><a href=/top-up>%s</a></nav>", tr(r, "返回", "Back"));
+	page_reply(r, tr(r, "确认支付", "Confirm and pay"));
+}
+
+void page_quote_top_up(struct page_request *r)
+{
+	quote_form(r, NULL, on_quote);
+}
+
+/* ---- the payment ---- */
+
+/* The page's policy lets no form lead to another site, so the member follows a link. WeChat Pay checks its referrer. */
+static void show_start(struct page_request *r, const char *url, const char *arguments)
+{
+	const char *go = tr(r, "去支付", "Pay now"), *number = provider_text(r->kept, "order_no");
+
+	html(r, "<section><strong>%s</strong><p>%s</p>", html_yuan(r->kept, "paid").text,
+	     tr(r, "请在 15 分钟内完成支付。", "Please pay within 15 minutes."));
+	if (url != NULL)
+		html(r, "<a class=button referrerpolicy=origin href=\"%s\">%s</a>", url, go);
+	else
+		html(r,
+		     "<button id=pay data-arguments=\"%s\">%s</button><script src=/pay.js defer></script>",
+		     arguments, go);
+	html(r, "</section><nav><a id=result href=\"/payment?number=%s\">%s</a></nav>", number,
+	     tr(r, "我已完成支付", "I have paid"));
+	r->has_script = url == NULL;
+	page_reply(r, tr(r, "支付", "Pay"));
+}
+
+void page_send_script(struct page_request *r)
+{
+	page_send(
+		r, 200, "text/javascript",
+		"const button = document.getElementById('pay')\n"
+		"const showResult = answer => answer.err_msg.endsWith(':ok') && document.getElementById('result').click()\n"
+		"button.onclick = () =>\n"
+		"  WeixinJSBridge.invoke('getBrandWCPayRequest', JSON.parse(button.dataset.arguments), showResult)\n");
+}
+
+/* The caller frees it. */
+static char *result_url(const struct page_request *r)
+{
+	return provider_format("%s/payment?number=%s",
+			       config_string(r->d->config, "crm", "public_url"),
+			       provider_text(r->kept, "order_no"));
+}
+
+static void on_wechat_order(void *ctx, const struct http_result *answer)
+{
+	struct page_request *r = ctx;
+	const struct gateway *g = find_gateway(r, "wechat");
+	struct gateway_result result = gateway_client_read(g, GATEWAY_CREATE, NULL, answer);
+	struct gateway_stamp stamp = gateway_client_stamp();
+	char *back = result_url(r), *escaped = curl_easy_escape(NULL, back, 0), *text = NULL;
+
+	if (result.outcome != GATEWAY_DONE || escaped == NULL)
+		page_fail(r, result.text);
+	else if (is_in_wechat(r))
+		show_start(r, NULL, text = wechat_pay_sign_jsapi(g, result.text, &stamp));
+	else
+		show_start(r, text = provider_format("%s&redirect_url=%s", result.text, escaped),
+			   NULL);
+	free(text);
+	curl_free(escaped);
+	free(back);
+}
+
+static void create_order(struct page_request *r, const struct gateway *g)
+{
+	char address[HTTP_ADDRESS_BYTES], attachment[129], *back = result_url(r);
+	char *notify = provider_format("%s" CALLBACK_PATH "%s",
+				       config_string(r->d->config, "crm", "public_url"), g->name);
+	struct gateway_stamp stamp = gateway_client_stamp();
+	struct gateway_order order = {
+		.number = provider_text(r->kept, "order_no"),
+		.amount = json_integer_value(json_object_get(r->kept, "paid")),
+		.subject = json_object_get(r->kept, "package") != NULL ? "购买次卡" : "会员卡充值",
+		.attachment = attachment,
+		.notify_url = notify,
+		.return_url = back,
+		.openid = is_in_wechat(r) ? http_cookie(r->req, "payer") : NULL,
+		.ends_s = stamp.now_s + PAYMENT_OPEN_S,
+	};
+
+	snprintf(attachment, sizeof(attachment), "%s%s", r->account_hex,
+		 provider_text(r->kept, "package"));
+	http_client_address(r->req, config_string(r->d->config, "crm", "trusted_proxies"), address);
+	address[strcspn(address, "]")] = '\0';
+	order.address = address + (address[0] == '[');
+	if (g->protocol == &wechat_pay_protocol) {
+		gateway_client_call(r->d, g, GATEWAY_CREATE, &order, on_wechat_order, r);
+	} else {
+		struct provider_request request =
+			g->protocol->build(g, GATEWAY_CREATE, &order, &stamp);
+
+		show_start(r, request.url, NULL);
+		provider_request_finish(&request);
+	}
+	free(notify);
+	free(back);
+}
+
+static void on_created(struct page_request *r, const PGresult *rows)
+{
+	FAULT_POINT("crm.payment_after_create");
+	if (pg_bool(rows, 0, 0))
+		create_order(r, find_gateway(r, provider_text(r->kept, "tender")));
+	else
+		page_refuse(r, 429, "未完成的支付过多，请 15 分钟后再试。",
+			    "You have too many unfinished payments. Try again in 15 minutes.");
+}
+
+static void on_last_quote(struct page_request *r, json_t *answer)
+{
+	char number[PAYMENT_NUMBER_BYTES];
+
+	snprintf(number, sizeof(number), "OL%.24s", gateway_client_stamp().nonce);
+	(void)json_object_set_new(r->kept, "order_no", json_string(number));
+	page_query(r, "SELECT crm.create_payment($1, $2, $3, $4, nullif($5, ''), $6)", 6,
+		   (const char *const[]){ number, provider_text(r->kept, "tender"), r->account_hex,
+					  html_count(answer, "paid").text,
+					  provider_text(r->kept, "package"), r->now },
+		   on_created);
+}
+
+void page_pay(struct page_request *r)
+{
+	quote_form(r, page_has(r, "gateway", "alipay") ? "alipay" : "wechat", on_last_quote);
+}
+
+/* ---- results ---- */
+
+static const char *state_word(const struct page_request *r, const json_t *payment)
+{
+	static const struct {
+		const char *state, *zh, *en;
+	} words[] = {
+		{ "created", "等待支付结果", "Waiting for the payment" },
+		{ "paid", "已支付，正在入账", "Paid, and being credited" },
+		{ "credited", "已到账", "Credited" },
+		{ "refunding", "正在原路退款", "Being refunded" },
+		{ "refunded", "已原路退款", "Refunded" },
+	};
+
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+		if (gateway_has(payment, "state", words[i].state))
+			return tr(r, words[i].zh, words[i].en);
+	}
+	return tr(r, "未支付，已关闭", "Not paid, and closed");
+}
+
+static void on_payments(struct page_request *r, const PGresult *rows)
+{
+	if (PQntuples(rows) == 0 && http_query(r->req, "number") != NULL) {
+		page_refuse(r, 404, "没有找到这笔支付。", "There is no such payment.");
+		return;
+	}
+	html(r, PQntuples(rows) > 0 ? "<section><ul>" :
+				      tr(r, "<section><ul><li>暂无支付记录。",
+					 "<section><ul><li>No payments yet."));
+	for (int i = 0; i < PQntuples(rows); i++) {
+		json_t *p = json_loads(pg_text(rows, i, 0), 0, NULL);
+
+		html(r, "<li><span>%s<small>%s</small><small>%s</small></span><span>%s",
+		     state_word(r, p), provider_text(p, "at"), provider_text(p, "number"),
+		     html_yuan(p, "amount").text);
+		if (json_is_integer(json_object_get(p, "paid_out")))
+			html(r, tr(r, "<small>退回 %s</small>", "<small>%s back</small>"),
+			     html_yuan(p, "paid_out").text);
+		html(r, "</span>");
+		json_decref(p);
+	}
+	html(r, "</ul></section><nav><a href=/payment>%s</a><a href=/>%s</a></nav>",
+	     tr(r, "刷新", "Reload"), tr(r, "我的账户", "My account"));
+	page_reply(r, tr(r, "支付记录", "My payments"));
+}
+
+void page_show_payments(struct page_request *r)
+{
+	const char *number = http_query(r->req, "number");
+
+	page_query(r, list_own_payments_sql, 2,
+		   (const char *const[]){ r->account_hex,
+					  number == NULL || payment_is_number(number) ? number :
+											"" },
+		   on_payments);
+}

@@ -1,0 +1,121 @@
+#include "crm/io/payments/callbacks.h"
+
+#include <string.h>
+
+#include "common/core/ids.h"
+#include "common/core/ledger/entry.h"
+#include "common/core/till/rules.h"
+#include "common/io/fault.h"
+#include "common/io/log.h"
+#include "crm/io/clock.h"
+#include "crm/io/payments/gateway_client.h"
+#include "crm/io/payments/payment_worker.h"
+
+#define REJECTION_LOG_US UINT64_C(10000000)
+#define ACCOUNT_DIGITS (2 * ACCOUNT_ID_BYTES)
+
+static uint64_t n_accepted, n_rejected;
+
+/* Alipay repeats a callback until the body is `success`, and WeChat Pay until the status is 200. */
+static void reply(struct http_request *req, int status, const char *word)
+{
+	http_reply_header(req, "Content-Type", "text/plain");
+	http_reply(req, status, word, strlen(word));
+}
+
+static void accept_callback(struct http_request *req)
+{
+	n_accepted++;
+	reply(req, 200, "success");
+}
+
+/* Anybody can cause this line, so it is written at most every ten seconds. */
+static void reject(struct http_request *req, const char *why)
+{
+	static uint64_t next_us;
+
+	n_rejected++;
+	if (metrics_now_us() >= next_us) {
+		next_us = metrics_now_us() + REJECTION_LOG_US;
+		log_event(LOG_LEVEL_WARNING, "callback_rejected", "path=%s why=%s", http_path(req),
+			  why);
+	}
+	reply(req, 400, why);
+}
+
+static void on_noted(void *req, int err, const PGresult *rows, const char *message)
+{
+	(void)message;
+	FAULT_POINT("crm.payment_after_callback");
+	payment_worker_wake(http_data(req));
+	if (err != 0)
+		reply(req, 503, "unavailable");
+	else if (!pg_bool(rows, 0, 0))
+		reject(req, "other_amount");
+	else
+		accept_callback(req);
+}
+
+/* The attachment is the account in hex, followed by the package's id if there is one. */
+static void note(struct crmd *d, struct http_request *req, const struct gateway *g,
+		 const struct gateway_notice *n)
+{
+	char now[CRM_TIME_BYTES], amount[24], account[ACCOUNT_DIGITS + 1];
+	const char *package = n->attachment + ACCOUNT_DIGITS;
+
+	if (!payment_is_number(n->number) ||
+	    strspn(n->attachment, "0123456789abcdef") < ACCOUNT_DIGITS ||
+	    (package[0] != '\0' && !text_is_valid(package, RULE_ID_MAX))) {
+		reject(req, "other_order");
+		return;
+	}
+	snprintf(account, sizeof(account), "%.*s", ACCOUNT_DIGITS, n->attachment);
+	snprintf(amount, sizeof(amount), "%lld", (long long)n->amount);
+	http_set_known(req, true);
+	http_set_data(req, d);
+	db_query(d->db, "SELECT crm.note_callback($1, $2, $3, $4, nullif($5, ''), $6)", 6,
+		 (const char *const[]){ n->number, g->name, account, amount, package,
+					crm_now(now) },
+		 on_noted, req);
+}
+
+static const char *header_of(const struct http_request *req, const char *name)
+{
+	return http_header(req, name) != NULL ? http_header(req, name) : "";
+}
+
+bool callbacks_serve(struct crmd *d, struct http_request *req)
+{
+	struct gateway_message m = { .now_s = crm_wall_ms() / 1000 };
+	const struct gateway *g = NULL;
+	struct gateway_notice notice;
+	struct http_match match;
+	const char *why;
+
+	if (strcmp(http_method(req), "POST") == 0 &&
+	    http_path_match(http_path(req), CALLBACK_PATH "{}", &match))
+		g = gateway_client_find(d, match.arg[0]);
+	if (g == NULL)
+		return false;
+	m.body = http_body(req, &m.len);
+	m.timestamp = header_of(req, "Wechatpay-Timestamp");
+	m.nonce = header_of(req, "Wechatpay-Nonce");
+	m.signature = header_of(req, "Wechatpay-Signature");
+	why = g->protocol->read_callback(g, &m, &notice);
+	if (why != NULL)
+		reject(req, why);
+	else if (notice.is_paid)
+		note(d, req, g, &notice);
+	else
+		accept_callback(req);
+	return true;
+}
+
+void callbacks_measure(struct metrics *m)
+{
+	metrics_counter(m, "tributary_crm_callbacks_accepted_total",
+			"Callbacks of the payment gateways that were accepted.", n_accepted);
+	metrics_counter(m, "tributary_crm_callbacks_rejected_total",
+			"Callbacks that were forged, stale, or for another merchant or amount.",
+			n_rejected);
+}

@@ -1,0 +1,189 @@
+#include "crm/io/payments/gateway_client.h"
+
+#include <sodium.h>
+#include <string.h>
+
+#include "common/io/keys.h"
+#include "crm/io/clock.h"
+#include "crm/io/online/till_client.h"
+
+#define PEM_BYTES 8192
+
+static struct account {
+	const char *prefix; /* of its configuration's keys and of its files */
+	struct gateway gateway;
+	bool has_keys;
+} accounts[] = {
+	{ .prefix = "wechat_pay",
+	  .gateway = { .name = "wechat", .protocol = &wechat_pay_protocol } },
+	{ .prefix = "alipay", .gateway = { .name = "alipay", .protocol = &alipay_protocol } },
+};
+#define N_ACCOUNTS (sizeof(accounts) / sizeof(accounts[0]))
+
+static char why[KEYS_WHY_BYTES];
+
+static const char *setting(const struct config *c, const struct account *a, const char *name)
+{
+	char key[64];
+
+	snprintf(key, sizeof(key), "%s_%s", a->prefix, name);
+	return config_string(c, "crm", key);
+}
+
+static bool is_wechat(const struct account *a)
+{
+	return a->gateway.protocol == &wechat_pay_protocol;
+}
+
+int gateway_client_check(const struct config *c, char *err)
+{
+	for (const struct account *a = accounts; a < accounts + N_ACCOUNTS; a++) {
+		const char *key = is_wechat(a) ? "wechat_pay_merchant" : "alipay_merchant",
+			   *url = setting(c, a, "url");
+
+		if (!config_has(c, "crm", key))
+			continue;
+		if (!config_has(c, "crm", "public_url") || setting(c, a, "app_id") == NULL)
+			return config_refuse(c, "crm", key, err,
+					     "needs 'public_url' and '%s_app_id'", a->prefix);
+		if (is_wechat(a) &&
+		    (setting(c, a, "serial") == NULL || setting(c, a, "key_id") == NULL))
+			return config_refuse(c, "crm", key, err,
+					     "needs 'wechat_pay_serial' and 'wechat_pay_key_id'");
+		if (strncmp(url, "https://", 8) != 0 && strncmp(url, "http://127.0.0.1:", 17) != 0)
+			return config_refuse(c, "crm", key, err,
+					     "needs a '%s_url' that begins with https://",
+					     a->prefix);
+	}
+	return 0;
+}
+
+bool gateway_client_is_on(const struct crmd *d)
+{
+	return till_client_is_configured(d) &&
+	       (config_has(d->config, "crm", "wechat_pay_merchant") ||
+		config_has(d->config, "crm", "alipay_merchant"));
+}
+
+/* Read a file. `why` then has the text for the case that its content is not `what`. */
+static bool read_file(const struct crmd *d, const struct account *a, const char *ending,
+		      const char *what, char ret[PEM_BYTES])
+{
+	char path[4200];
+
+	snprintf(path, sizeof(path), "%s/%s%s", d->data_dir, a->prefix, ending);
+	if (key_file_read(path, ret, PEM_BYTES, why) < 0)
+		return false;
+	snprintf(why, sizeof(why), "%.200s must hold %s", path, what);
+	return true;
+}
+
+static bool read_keys(const struct crmd *d, struct account *a, char text[PEM_BYTES])
+{
+	struct gateway *g = &a->gateway;
+
+	if (g->own_key == NULL &&
+	    read_file(d, a, ".key", "a private RSA key of 2048 bits in PEM", text))
+		g->own_key = signature_read_private_key(text);
+	if (g->own_key == NULL)
+		return false;
+	if (g->their_key == NULL &&
+	    read_file(d, a, ".pub", "the gateway's public key in PEM", text))
+		g->their_key = signature_read_public_key(text);
+	if (g->their_key == NULL || !is_wechat(a))
+		return g->their_key != NULL;
+	if (!read_file(d, a, "_v3.key", "the 32 characters of the APIv3 key", text) ||
+	    strcspn(text, " \r\n") != SIGNATURE_AES_KEY_BYTES)
+		return false;
+	memcpy(g->api_key, text, SIGNATURE_AES_KEY_BYTES);
+	g->serial = setting(d->config, a, "serial");
+	g->key_id = setting(d->config, a, "key_id");
+	return true;
+}
+
+static bool open_account(const struct crmd *d, struct account *a)
+{
+	char text[PEM_BYTES];
+
+	if (a->has_keys)
+		return true;
+	a->gateway.url = setting(d->config, a, "url");
+	a->gateway.merchant = setting(d->config, a, "merchant");
+	a->gateway.app_id = setting(d->config, a, "app_id");
+	a->has_keys = a->gateway.merchant != NULL && read_keys(d, a, text);
+	sodium_memzero(text, sizeof(text));
+	return a->has_keys;
+}
+
+const struct gateway *gateway_client_find(const struct crmd *d, const char *name)
+{
+	for (struct account *a = accounts; a < accounts + N_ACCOUNTS; a++) {
+		if (strcmp(a->gateway.name, name) == 0 && till_client_is_configured(d) &&
+		    open_account(d, a))
+			return &a->gateway;
+	}
+	return NULL;
+}
+
+const char *gateway_client_trouble(const struct crmd *d)
+{
+	for (struct account *a = accounts; a < accounts + N_ACCOUNTS; a++) {
+		if (!open_account(d, a) && a->gateway.merchant != NULL)
+			return why;
+	}
+	return NULL;
+}
+
+struct gateway_stamp gateway_client_stamp(void)
+{
+	struct gateway_stamp s = { .now_s = crm_wall_ms() / 1000 };
+	uint8_t nonce[16];
+
+	randombytes_buf(nonce, sizeof(nonce));
+	sodium_bin2hex(s.nonce, sizeof(s.nonce), nonce, sizeof(nonce));
+	return s;
+}
+
+void gateway_client_call(struct crmd *d, const struct gateway *g, enum gateway_call call,
+			 const struct gateway_order *o, http_done *done, void *ctx)
+{
+	struct gateway_stamp stamp = gateway_client_stamp();
+	struct provider_request r = g->protocol->build(g, call, o, &stamp);
+
+	http_client_call(d->client,
+			 &(struct http_call){ .method = r.body != NULL ? "POST" : "GET",
+					      .url = r.url,
+					      .headers = (const char *const *)r.headers,
+					      .body = r.body,
+					      .body_len = r.body != NULL ? strlen(r.body) : 0,
+					      .is_local = strncmp(g->url, "http:", 5) == 0 },
+			 done, ctx);
+	provider_request_finish(&r);
+}
+
+static const char *header_of(const struct http_result *r, const char *name, char *ret, size_t cap)
+{
+	struct curl_header *h;
+
+	snprintf(ret, cap, "%s",
+		 curl_easy_header(r->easy, name, 0, CURLH_HEADER, -1, &h) == CURLHE_OK ? h->value :
+											 "");
+	return ret;
+}
+
+struct gateway_result gateway_client_read(const struct gateway *g, enum gateway_call call,
+					  const struct gateway_order *o,
+					  const struct http_result *r)
+{
+	struct gateway_message m = {
+		.status = r->status, .body = r->body, .len = r->len, .now_s = crm_wall_ms() / 1000
+	};
+	char timestamp[24], nonce[128], signature[1024];
+
+	if (r->outcome != HTTP_ANSWERED)
+		return gateway_result(GATEWAY_FAILED, "gateway_unreachable");
+	m.timestamp = header_of(r, "Wechatpay-Timestamp", timestamp, sizeof(timestamp));
+	m.nonce = header_of(r, "Wechatpay-Nonce", nonce, sizeof(nonce));
+	m.signature = header_of(r, "Wechatpay-Signature", signature, sizeof(signature));
+	return g->protocol->read(g, call, o, &m);
+}

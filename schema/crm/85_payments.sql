@@ -1,0 +1,143 @@
+-- Online payments: their states, and the step that each state waits for. docs/internals/crm/payments.md has the design.
+--
+--   closed <──close── created ──query──> paid ──credit──> credited
+--      └──a callback────^                  │ ONLINE refuses   │ support
+--                                          └──> refunding <───┘
+--                                                   └──cancel or refund at ONLINE, then pay_out──> refunded
+--
+-- Invariants
+--   CR18 A payment is committed before its order exists at the gateway. Only a query of the gateway makes it `paid`.
+--   CR19 A payment is credited once or refunded once. The gateway pays out only after ONLINE has ended the order or
+--        taken its value back.
+
+-- Creates a payment. Returns false if the account has ten unpaid ones.
+CREATE OR REPLACE FUNCTION crm.create_payment(
+	its_number text, its_gateway text, its_account uuid, its_amount bigint, its_package text, at timestamptz
+)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO crm.payment (number, gateway, account, amount, package, created_at, due_at)
+	SELECT its_number, its_gateway, its_account, its_amount, its_package, at, at + interval '10 seconds'
+	WHERE (SELECT count(*) FROM crm.payment WHERE account = its_account AND state = 'created') < 10;
+	RETURN FOUND;
+END
+$$;
+
+-- Makes the query of a payment due, after a verified callback. It reopens a closed payment, and creates one that a
+-- restore has lost. Returns false, and changes nothing, if the payment has another gateway or amount.
+CREATE OR REPLACE FUNCTION crm.note_callback(
+	its_number text, its_gateway text, its_account uuid, its_amount bigint, its_package text, at timestamptz
+)
+RETURNS boolean
+LANGUAGE sql AS $$
+	INSERT INTO crm.payment AS p (number, gateway, account, amount, package, created_at, due_at, waits_since)
+	VALUES (its_number, its_gateway, its_account, its_amount, its_package, at, at, at)
+	ON CONFLICT (number) DO UPDATE
+	SET state = 'created', step = 'query', due_at = at, callbacks = p.callbacks + 1,
+		waits_since = coalesce(p.waits_since, at)
+	WHERE p.state IN ('created', 'closed') AND (p.gateway, p.amount) = (its_gateway, its_amount);
+
+	SELECT (gateway, amount) = (its_gateway, its_amount) FROM crm.payment WHERE number = its_number;
+$$;
+
+-- Records the outcome of a step: `done`, `open`, `refused` or `failed`, as in gateway.h. `seen` is the row with which
+-- the step began, and `value` is a number or an error's code. Returns the new state, or null if it has not changed.
+-- Locks the payment.
+CREATE OR REPLACE FUNCTION crm.end_payment_step(seen jsonb, outcome text, value text, at timestamptz)
+RETURNS text
+LANGUAGE plpgsql AS $$
+DECLARE
+	p crm.payment;
+	was text := seen->>'state';
+	retry_at timestamptz;
+BEGIN
+	SELECT * INTO p FROM crm.payment WHERE number = seen->>'number' AND step = seen->>'step' FOR UPDATE;
+	-- A callback that came during a query may be newer than the query's answer. So the query stays due.
+	IF NOT FOUND OR (p.callbacks <> (seen->>'callbacks')::integer AND (p.step, outcome) <> ('query', 'done')) THEN
+		RETURN NULL;
+	END IF;
+	retry_at := at + least(2 ^ least(p.failures, 6), 60) * interval '1 second';
+	p.due_at := at;
+
+	CASE (CASE WHEN outcome = 'failed' THEN outcome ELSE p.step || ' ' || outcome END)
+	WHEN 'failed' THEN
+		-- The gateway refuses to close an order that was paid meanwhile, so a query comes first again.
+		SELECT replace(p.step, 'close', 'query'), retry_at, value INTO p.step, p.due_at, p.reason;
+	WHEN 'query open' THEN
+		SELECT CASE WHEN min(t) IS NULL THEN 'close' ELSE 'query' END, coalesce(min(t), at), NULL
+		INTO p.step, p.due_at, p.reason
+		FROM unnest('{10, 60, 300, 900}'::integer[]) s, LATERAL (SELECT p.created_at + s * interval '1 second') x(t)
+		WHERE t > at;
+	WHEN 'query refused', 'close done' THEN
+		SELECT 'closed', NULL, NULL INTO p.state, p.step, p.reason;
+	WHEN 'query done' THEN
+		SELECT 'paid', 'credit', value, NULL INTO p.state, p.step, p.transaction, p.reason;
+	WHEN 'credit done' THEN
+		SELECT 'credited', NULL, value, NULL INTO p.state, p.step, p.txn, p.reason;
+	WHEN 'credit refused' THEN
+		SELECT 'refunding', 'cancel', value INTO p.state, p.step, p.reason;
+	WHEN 'cancel done' THEN
+		SELECT 'pay_out', p.amount INTO p.step, p.paid_out;
+	WHEN 'cancel refused' THEN
+		-- An earlier request has arrived late, and the top-up stands. Its repeat gets that answer.
+		SELECT 'paid', 'credit', retry_at INTO p.state, p.step, p.due_at;
+	WHEN 'refund done' THEN
+		SELECT value::bigint, NULL INTO p.paid_out, p.reason;
+		p.state := CASE WHEN p.paid_out = 0 THEN 'refunded' ELSE 'refunding' END;
+		p.step := CASE WHEN p.paid_out > 0 THEN 'pay_out' END;
+	WHEN 'refund refused' THEN
+		IF value = 'order_conflict' THEN
+			-- A restore has lost a refund with the other cause. The card has lost its value, so that refund must be paid.
+			SELECT CASE p.cause WHEN 'customer' THEN 'merchant' ELSE 'customer' END, retry_at, value
+			INTO p.cause, p.due_at, p.reason;
+		ELSE
+			SELECT 'credited', NULL, value, NULL, NULL INTO p.state, p.step, p.reason, p.refunded_by, p.cause;
+		END IF;
+	WHEN 'pay_out open' THEN
+		SELECT at + least(2 ^ least(p.failures, 12), 3600) * interval '1 second', value INTO p.due_at, p.reason;
+	WHEN 'pay_out done' THEN
+		SELECT 'refunded', NULL, nullif(p.reason, 'PROCESSING') INTO p.state, p.step, p.reason;
+	END CASE;
+
+	UPDATE crm.payment
+	SET state = p.state, step = p.step, reason = p.reason, transaction = p.transaction, txn = p.txn,
+		refunded_by = p.refunded_by, cause = p.cause, paid_out = p.paid_out,
+		due_at = CASE WHEN p.step IS NOT NULL THEN p.due_at END,
+		failures = CASE
+			WHEN outcome = 'failed' OR p.reason IN ('PROCESSING', 'order_conflict') THEN failures + 1
+			WHEN p.step = 'close' THEN failures
+			ELSE 0
+		END,
+		waits_since = CASE WHEN p.step IS NOT NULL AND (p.state, outcome) <> ('created', 'open')
+			THEN coalesce(waits_since, at)
+		END
+	WHERE number = p.number;
+
+	IF p.state = 'refunded' AND p.paid_out > 0 THEN
+		INSERT INTO crm.outbox (key, class, created_at, due_at, deadline, account, template, parameters, channels)
+		SELECT 'notice:' || p.refund_number, 'required', at, at, at + interval '3 days', p.account, 'notice-refunded',
+			jsonb_build_object('amount', round(p.paid_out / 100.0, 2)::text), '{sms, wechat, mail}'
+		WHERE EXISTS (SELECT FROM book.members_among(ARRAY[book.remaining_account(p.account)]))
+		ON CONFLICT (key) DO NOTHING;
+	END IF;
+	RETURN CASE WHEN p.state <> was AND outcome = 'done' THEN p.state END;
+END
+$$;
+
+-- Returns whether a payment has waited for too long. WeChat Pay may need days for a refund that it has accepted.
+CREATE OR REPLACE FUNCTION crm.is_overdue(p crm.payment, at timestamptz) RETURNS boolean LANGUAGE sql STABLE AS $$
+	SELECT coalesce(p.waits_since < at - CASE p.reason WHEN 'PROCESSING' THEN interval '3 days' ELSE '10 minutes' END, false)
+$$;
+
+-- Returns a member's payments, for their export. HQ reads for its users with a role that has no right on `crm`.
+CREATE OR REPLACE FUNCTION trib.online_payments_of(of uuid)
+RETURNS json
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog AS $$
+	SELECT coalesce(json_agg(json_build_object(
+		'number', number, 'at', trib.rfc3339(created_at), 'gateway', gateway, 'amount', amount, 'package', package,
+		'state', state, 'transaction', transaction, 'paid_out', paid_out
+	) ORDER BY created_at), '[]')
+	FROM crm.payment
+	WHERE account = ANY (trib.kin(of))
+$$;
