@@ -339,6 +339,55 @@ static int crm_close_follow_up(struct ctl *ctl, const struct args *args)
 	return answer_finish(ctl, r, answer);
 }
 
+static int crm_payments(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES] = "/v1/crm/payments?limit=100", account[ACCOUNT_TEXT_BYTES];
+	bool has_account = args->positions[0] != NULL || args_has(args, "card-file");
+	int r = has_account ? find_account(ctl, args, account) : EXIT_OK;
+	json_t *answer = NULL;
+
+	if (r != EXIT_OK)
+		return r;
+	options_add_filter(path, "account", has_account ? account : NULL);
+	options_add_filter(path, "number", args_value(args, "number"));
+	options_add_filter(path, "only", args_has(args, "waiting") ? "waiting" : NULL);
+	options_add_filter(path, "cursor", args_value(args, "after"));
+	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
+	r = answer_finish(ctl, r, json_incref(json_object_get(answer, "items")));
+	if (answer_text(answer, "next")[0] != '\0')
+		say(T("there are more; go on with --after %s", "还有更多，请用 --after %s 继续"),
+		    answer_text(answer, "next"));
+	json_decref(answer);
+	return r;
+}
+
+/* The refund's path names the account, so that the audit log does too. */
+static int crm_refund(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES] = "/v1/crm/payments?limit=1", payments[PATH_BYTES];
+	json_t *answer = NULL, *payment;
+	int r;
+
+	options_add_filter(path, "number", args->positions[0]);
+	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
+	payment = json_array_get(json_object_get(answer, "items"), 0);
+	if (r == EXIT_OK && payment == NULL) {
+		say(T("there is no such payment; tribctl crm payments lists them",
+		      "没有这笔支付，可用 tribctl crm payments 查看"));
+		r = EXIT_FAILED;
+	} else if (r == EXIT_OK) {
+		client_path("/v1/crm/accounts", answer_text(payment, "account"), "/payments",
+			    payments);
+		r = answer_print(ctl, TARGET_HQ, "POST",
+				 client_path(payments, answer_text(payment, "number"), "/refund",
+					     path),
+				 json_pack("{s:s, s:s}", "cause", args_value(args, "cause"),
+					   "reason", args_value(args, "reason")));
+	}
+	json_decref(answer);
+	return r;
+}
+
 const struct command crm_commands[] = {
 	{ .verb = { "enroll", crm_enroll },
 	  .options = { REASON },
@@ -432,6 +481,26 @@ const struct command crm_commands[] = {
 	  .options = { REASON },
 	  .en = "Propose to run a paused campaign again",
 	  .zh = "申请恢复已暂停的营销活动" },
+	{ .verb = { "payments", crm_payments },
+	  .positions = { { "ACCOUNT", false } },
+	  .options = { CARD_FILE,
+		       { "number", "NUMBER", false, "only this one: our number, or the gateway's",
+			 "只列出这一笔：商户单号或网关的交易单号" },
+		       { "waiting", NULL, false,
+			 "only those that are neither credited nor refunded yet",
+			 "只列出尚未入账也尚未退款的" },
+		       { "after", "NUMBER", false, "go on after this payment",
+			 "从这笔支付之后继续" } },
+	  .en = "List the newest online payments",
+	  .zh = "列出最近的在线支付" },
+	{ .verb = { "refund", crm_refund },
+	  .positions = { { "NUMBER", true } },
+	  .options = { { "cause", "CAUSE", true,
+			 "customer or merchant; it decides what the used part costs",
+			 "customer（顾客原因）或 merchant（商家原因），决定已消费部分如何折算" },
+		       REASON },
+	  .en = "Refund what is left of an online payment, to its payer",
+	  .zh = "把一笔在线支付的剩余部分原路退回" },
 	{ .verb = { "follow-ups", crm_follow_ups },
 	  .options = { { "store", "CODE", false, "only of this store", "只列出该门店的" },
 		       { "notes", NULL, false, "only notes, and none that campaigns have opened",
