@@ -11,6 +11,7 @@ import time
 
 from cluster import Chain
 from message_providers import Providers
+from payment_gateways import Gateways
 from ports import free_port
 from process import read_json, write_json
 from text import ChainError
@@ -52,32 +53,55 @@ class KeptProviders(Providers):
         return super().page()
 
 
+class KeptGateways(Gateways):
+    """Gateways that keep their orders in a file."""
+
+    def __init__(self, chain):
+        super().__init__(read_json(os.path.join(chain.dir, NAME, "gateways.json")))
+        self.path = os.path.join(chain.dir, NAME, "orders.jsonl")
+        with contextlib.suppress(FileNotFoundError), open(self.path, encoding="ascii") as f:
+            self.orders = {order["number"]: order for order in (json.loads(line) for line in f if line.endswith("\n"))}
+
+    def save(self, order):
+        with open(self.path, "a", encoding="ascii") as f:
+            print(json.dumps(order), file=f)
+        super().save(order)
+
+
 def add_crm(chain, with_online=True):
-    """Add the store ONLINE, and start the providers and a trib-crm that sends to them."""
+    """Add the store ONLINE, and start the providers, the gateways and a trib-crm that uses them."""
     if with_online:
         chain.add_online()
     folder = os.path.join(chain.dir, NAME)
     os.makedirs(folder, mode=0o700, exist_ok=True)
     if chain.process(NAME).pid is None:  # else an attempt that failed has left it
         write_json(os.path.join(folder, "identity.json"), Providers(folder).identity)
-    providers, public = KeptProviders(chain), f"127.0.0.1:{free_port()}"
-    chain.state[NAME] = {"url": providers.url}
+        write_json(os.path.join(folder, "gateways.json"), Gateways().identity)
+    providers, gateways, public = KeptProviders(chain), KeptGateways(chain), f"127.0.0.1:{free_port()}"
+    chain.state[NAME] = {"url": providers.url, "gateways": gateways.url}
     chain.start_providers()
     crm = chain.add_crm(**providers.settings(), public_listen=public, public_url=f"http://{public}",
-                        sign_in_template=SIGN_IN_TEMPLATE)
+                        sign_in_template=SIGN_IN_TEMPLATE, **gateways.settings())
     providers.write_keys(crm["data"])
+    gateways.write_keys(crm["data"])
 
 
 def words(chain):
     """Where the member's page and the inbox are, in English and in Chinese."""
     page, url = chain.crm()["settings"]["public_url"] + "/", chain.state[NAME]["url"] + "/"
-    return (f"member's page: {page}  Its sign-in codes arrive in the inbox\n"
+    gateways = chain.state[NAME].get("gateways")
+    paying = (f"test gateways: {gateways}/  Online top-ups are paid here, without real money\n",
+              f"测试支付网关：{gateways}/  在线充值在这里支付，不会真实扣款\n") if gateways else ("", "")
+    return (f"member's page: {page}  Its sign-in codes arrive in the inbox\n{paying[0]}"
             f"inbox: {url}  Messages to members arrive here, and none leaves this machine",
-            f"会员中心：{page}  登录验证码请在收件箱中查看\n收件箱：{url}  发给会员的消息都在这里，不会发到本机以外")
+            f"会员中心：{page}  登录验证码请在收件箱中查看\n{paying[1]}"
+            f"收件箱：{url}  发给会员的消息都在这里，不会发到本机以外")
 
 
 def main(directory):
     chain = Chain(directory)
+    if os.path.exists(os.path.join(directory, NAME, "gateways.json")):  # an older chain has none
+        KeptGateways(chain).start()
     KeptProviders(chain).start()
     while True:
         time.sleep(1)

@@ -47,7 +47,7 @@ def _hmac(key, text):
     return hmac.digest(key, text.encode(), "sha256")
 
 
-class _Server(socketserver.ThreadingTCPServer):
+class Server(socketserver.ThreadingTCPServer):
     allow_reuse_address = daemon_threads = True
     request_queue_size = 512
 
@@ -235,7 +235,7 @@ class Providers:
         self._servers, self._released = [], threading.Event()
 
     def start(self):
-        self._servers = [_Server(self, self.http_port, _Http), _Server(self, self.smtp_port, _Smtp)]
+        self._servers = [Server(self, self.http_port, _Http), Server(self, self.smtp_port, _Smtp)]
 
     def stop(self):
         """Refuse connections, and close the open ones."""

@@ -25,6 +25,7 @@ TEMPLATES = {
     "appointment-reminder": ("Your appointment", "We expect you tomorrow at {time} at {store}."),
     "notice-card-replaced": ("Your new card", "Your card was replaced. If that was not you, please call us."),
     "notice-new-pin": ("Your new PIN", "Your card has a new PIN. If that was not you, please call us."),
+    "notice-refunded": ("Your refund", "We have refunded ¥{amount} of your online payment."),
     "notice-phone-changed": ("Your new number", "Your phone number was changed. If that was not you, please call us."),
 }
 

@@ -38,7 +38,7 @@ DATA = os.path.join(os.path.dirname(TOP), "shared/data")
 # these quotas, unless it has `default_quotas`. The others stay in force.
 LIFTED_QUOTAS = ("fetched_own", "fetched_points", "issued", "paid_out", "points_earned", "points_debt", "subsidies",
                  "small_changes", "revived", "awards", "member_records", "member_lookups", "failed_sign_ins", "misses",
-                 "cancelled_packages", "coupons")
+                 "cancelled_packages", "online_refunds", "coupons")
 
 
 def program(name):

@@ -1,0 +1,340 @@
+"""Test gateways of WeChat Pay v3 and Alipay on loopback, for the tests and the sample chain. No real money moves.
+
+They verify each signature, and sign their responses and callbacks. A browser pays at /pay/NUMBER, and `url` lists the
+orders. /bills/wechat/DAY and /bills/alipay/DAY are the bills. `faults` makes them misbehave for an order:
+
+    amount    a query reports one fen less          forge    responses are signed with a wrong key
+    merchant  WeChat Pay names another merchant     process  WeChat Pay accepts a refund, but does not finish it
+    refuse    a refund fails for lack of money
+"""
+
+import base64
+import contextlib
+import datetime
+import html
+import http.client
+import http.server
+import json
+import os
+import re
+import secrets
+import threading
+import time
+import urllib.parse
+
+from cryptography.exceptions import InvalidSignature
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import padding, rsa
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM
+
+import bill_files
+from message_providers import KEY_ID, Server
+from ports import free_port
+
+MERCHANTS = {"wechat": "1900000109", "alipay": "2088000000000109"}
+ALIPAY_APP, SERIAL, PUBLIC_KEY_ID = "2021000000000001", "5157F09EFDC096DE", "PUB_KEY_ID_0119000001"
+CHINA = datetime.timezone(datetime.timedelta(hours=8))
+RSA2 = (padding.PKCS1v15(), hashes.SHA256())
+ALIPAY_STATES = {"NOTPAY": "WAIT_BUYER_PAY", "SUCCESS": "TRADE_SUCCESS", "CLOSED": "TRADE_CLOSED"}
+
+
+def _private_pem(key):
+    return key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8,
+                             serialization.NoEncryption()).decode()
+
+
+def _sign(key, text):
+    return base64.b64encode(key.sign(text.encode(), *RSA2)).decode()
+
+
+def _joined(fields, *left_out):
+    return "&".join(f"{name}={value}" for name, value in sorted(fields.items()) if name not in left_out)
+
+
+def _fen(yuan):
+    return int(re.fullmatch(r"\d+\.\d\d", yuan)[0].replace(".", ""))
+
+
+class _Http(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    wbufsize = -1
+
+    def log_message(self, *_args):
+        pass
+
+    def do_POST(self):
+        gateways, body = self.server.providers, self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
+        status, headers, content = gateways.serve(self.command, self.path, self.headers, body)
+        self.send_response(status)
+        for name, value in {"Content-Type": "text/html; charset=utf-8", **headers}.items():
+            self.send_header(name, value)
+        content = content.encode() if isinstance(content, str) else content
+        self.send_header("Content-Length", str(len(content)))
+        self.end_headers()
+        self.wfile.write(content)
+
+    do_GET = do_POST
+
+
+class Gateways:
+    """Both gateways. They run from start() to stop()."""
+
+    def __init__(self, identity=None):
+        """With the `identity` of earlier gateways, these have their port and keys."""
+        self.identity = identity or [free_port(), secrets.token_hex(16),
+                                     *(_private_pem(rsa.generate_private_key(65537, 2048)) for _ in range(2))]
+        self.port, self.api_key, *pems = self.identity
+        self.key, self.merchant_key = (serialization.load_pem_private_key(pem.encode(), None) for pem in pems)
+        self.url = f"http://127.0.0.1:{self.port}"
+        self.orders, self.faults = {}, {}  # by the merchant's number
+        self.ahead_s = 0  # of the true time
+        self._server, self._lock = None, threading.RLock()
+
+    def start(self):
+        self._server = Server(self, self.port, _Http)
+
+    def stop(self):
+        self._server.close()
+
+    def settings(self):
+        """The keys of trib-crm's configuration that name these gateways."""
+        return {"wechat_pay_url": self.url, "wechat_pay_merchant": MERCHANTS["wechat"], "wechat_pay_app_id": KEY_ID,
+                "wechat_pay_serial": SERIAL, "wechat_pay_key_id": PUBLIC_KEY_ID,
+                "alipay_url": self.url, "alipay_merchant": MERCHANTS["alipay"], "alipay_app_id": ALIPAY_APP}
+
+    def write_keys(self, data_dir):
+        own = _private_pem(self.merchant_key)
+        public = self.key.public_key().public_bytes(serialization.Encoding.PEM,
+                                                    serialization.PublicFormat.SubjectPublicKeyInfo).decode()
+        for name, text in {"wechat_pay_v3.key": self.api_key, "wechat_pay.pub": public, "wechat_pay.key": own,
+                           "alipay.pub": public, "alipay.key": own}.items():
+            with open(os.open(os.path.join(data_dir, name), os.O_WRONLY | os.O_CREAT, 0o600), "wb") as f:
+                f.write(text.encode())
+
+    def now(self):
+        return datetime.datetime.fromtimestamp(time.time() + self.ahead_s, CHINA)
+
+    def is_signed(self, text, signature):
+        """Whether the merchant has signed this text."""
+        with contextlib.suppress(InvalidSignature, ValueError):
+            self.merchant_key.public_key().verify(base64.b64decode(signature), text.encode(), *RSA2)
+            return True
+        return False
+
+    # Orders
+
+    def save(self, order):
+        self.orders[order["number"]] = order
+
+    def _create(self, gateway, number, **terms):
+        if number not in self.orders:
+            self.save({"gateway": gateway, "number": number, "state": "NOTPAY", "calls": [], "refunds": {}, **terms})
+
+    def pay(self, number, coupon=0):
+        """The payer pays, so many fen of it by a coupon. Returns False if it is too late. This sends no callback."""
+        with self._lock:
+            order = self.orders[number]
+            if order["state"] == "NOTPAY" and self.now() < datetime.datetime.fromisoformat(order["ends"]):
+                self.save({**order, "state": "SUCCESS", "coupon": coupon, "paid_at": time.time(),
+                           "transaction": f"42{secrets.randbelow(10 ** 26):026d}"})
+            return self.orders[number]["state"] == "SUCCESS"
+
+    def _close(self, order):
+        if order["state"] != "SUCCESS":
+            self.save({**order, "state": "CLOSED"})
+        return order["state"] != "SUCCESS"
+
+    def _refund(self, order, number, amount):
+        """Returns whether that refund exists now."""
+        if number not in order["refunds"] and order["state"] == "SUCCESS" and \
+                self.faults.get(order["number"]) != "refuse" and 0 < amount <= order["amount"] - self.refunded(order):
+            order["refunds"][number] = (amount, time.time())
+            self.save(order)
+        return order["refunds"].get(number, [None])[0] == amount
+
+    @staticmethod
+    def refunded(order):
+        return sum(amount for amount, _ in order["refunds"].values())
+
+    def _reported(self, order):
+        fault = self.faults.get(order["number"])
+        return {**order, "amount": order["amount"] - (fault == "amount"),
+                **({"merchant": "1900000110"} if fault == "merchant" else {})}
+
+    def _key_for(self, number):
+        return self.merchant_key if self.faults.get(number) == "forge" else self.key
+
+    # WeChat Pay
+
+    @staticmethod
+    def _wechat_headers(body, key, at):
+        timestamp, nonce = str(int(at.timestamp())), secrets.token_hex(16)
+        return {"Content-Type": "application/json", "Wechatpay-Timestamp": timestamp, "Wechatpay-Nonce": nonce,
+                "Wechatpay-Serial": PUBLIC_KEY_ID,
+                "Wechatpay-Signature": _sign(key, f"{timestamp}\n{nonce}\n{body}\n")}
+
+    @staticmethod
+    def _transaction(order):
+        return {"mchid": order.get("merchant", MERCHANTS["wechat"]), "appid": KEY_ID, "out_trade_no": order["number"],
+                "trade_state": "REFUND" if order["refunds"] else order["state"], "attach": order["attachment"],
+                "transaction_id": order.get("transaction"),
+                "amount": {"total": order["amount"], "payer_total": order["amount"] - order.get("coupon", 0)}}
+
+    def _wechat_call(self, path, number, sent):
+        order = self.orders.get(number)
+        if path.endswith(("/h5", "/jsapi")):
+            is_h5 = path.endswith("/h5")
+            if (sent["mchid"], sent["appid"]) != (MERCHANTS["wechat"], KEY_ID) or \
+                    not (sent["scene_info"].get("h5_info") if is_h5 else sent.get("payer")):
+                return 400, {"code": "PARAM_ERROR"}
+            self._create("wechat", number, amount=sent["amount"]["total"], attachment=sent["attach"],
+                         notify_url=sent["notify_url"], ends=sent["time_expire"], payer=sent.get("payer"),
+                         store=sent["scene_info"]["device_id"])
+            return 200, {"h5_url": f"{self.url}/pay/{number}?package=1"} if is_h5 else {"prepay_id": f"wx{number}"}
+        if order is None:
+            return 404, {"code": "ORDER_NOT_EXIST"}
+        order["calls"].append(re.search("close|refund|$", path)[0] or "query")
+        if path.endswith("/close"):
+            return (204, None) if self._close(order) else (400, {"code": "ORDERPAID"})
+        if path != "/v3/refund/domestic/refunds":
+            return 200, self._transaction(self._reported(order))
+        if sent["amount"]["total"] != order["amount"] or \
+                not self._refund(order, sent["out_refund_no"], sent["amount"]["refund"]):
+            return 403, {"code": "NOT_ENOUGH"}
+        return 200, {"out_refund_no": sent["out_refund_no"],
+                     "status": "PROCESSING" if self.faults.get(number) == "process" else "SUCCESS"}
+
+    def _wechat(self, method, target, headers, body):
+        given = dict(re.findall(r'(\w+)="([^"]*)"', headers.get("Authorization", "")))
+        if (given.get("mchid"), given.get("serial_no")) != (MERCHANTS["wechat"], SERIAL) or not self.is_signed(
+                f"{method}\n{target}\n{given['timestamp']}\n{given['nonce_str']}\n{body}\n", given["signature"]):
+            return 401, {}, '{"code": "SIGN_ERROR"}'
+        path, sent = target.partition("?")[0], json.loads(body or "{}")
+        number = sent.get("out_trade_no") or path.split("/")[5]
+        with self._lock:
+            status, answer = self._wechat_call(path, number, sent)
+        text = json.dumps(answer) if answer else ""
+        return status, self._wechat_headers(text, self._key_for(number), self.now()), text
+
+    # Alipay
+
+    def _trade(self, order):
+        is_all_back = self.refunded(order) == order["amount"]
+        return {"out_trade_no": order["number"], "trade_no": order.get("transaction", "0"),
+                "trade_status": ALIPAY_STATES["CLOSED" if is_all_back else order["state"]],
+                "total_amount": bill_files.yuan(order["amount"]), "subject": order["subject"],
+                "buyer_pay_amount": bill_files.yuan(order["amount"] - order.get("coupon", 0))}
+
+    def _alipay_call(self, call, sent):
+        order = self.orders.get(sent["out_trade_no"])
+        if order is None:
+            return {"code": "40004", "sub_code": "ACQ.TRADE_NOT_EXIST"}
+        order["calls"].append(call)
+        if call == "close" and not self._close(order):
+            return {"code": "40004", "sub_code": "ACQ.TRADE_STATUS_ERROR"}
+        if call == "refund" and not self._refund(order, sent["out_request_no"], _fen(sent["refund_amount"])):
+            return {"code": "40004", "sub_code": "ACQ.SELLER_BALANCE_NOT_ENOUGH"}
+        return {"code": "10000", **self._trade(self._reported(order)),
+                **({"refund_fee": bill_files.yuan(self.refunded(order))} if call == "refund" else {})}
+
+    def _alipay(self, fields):
+        if fields.get("app_id") != ALIPAY_APP or not self.is_signed(_joined(fields, "sign"), fields["sign"]):
+            return 200, {}, '{"error_response": {"code": "40002", "sub_code": "isv.invalid-signature"}}'
+        call, sent = fields["method"].removeprefix("alipay.trade."), json.loads(fields["biz_content"])
+        number = sent["out_trade_no"]
+        with self._lock:
+            if call == "wap.pay":
+                self._create("alipay", number, amount=_fen(sent["total_amount"]), attachment=sent["passback_params"],
+                             notify_url=fields["notify_url"], ends=sent["time_expire"] + "+08:00",
+                             store=sent["store_id"], subject=sent["subject"])
+                return self._cashier(number, fields["return_url"])
+            text = json.dumps(self._alipay_call(call, sent), ensure_ascii=False)
+        return 200, {}, f'{{"alipay_trade_{call}_response":{text},"sign":"{_sign(self._key_for(number), text)}"}}'
+
+    # Callbacks
+
+    def callback(self, number, age_s=0, is_forged=False, **changes):
+        """Returns (headers, body) of an order's callback. `changes` replace fields of the order, or its `merchant`."""
+        order, at = {**self.orders[number], **changes}, self.now() - datetime.timedelta(seconds=age_s)
+        key = self.merchant_key if is_forged else self.key
+        if order["gateway"] == "alipay":
+            fields = {**self._trade(order), "app_id": ALIPAY_APP, "notify_time": at.strftime("%F %T"),
+                      "seller_id": order.get("merchant", MERCHANTS["alipay"]), "passback_params": order["attachment"]}
+            return ({"Content-Type": "application/x-www-form-urlencoded; charset=utf-8"},
+                    urllib.parse.urlencode({**fields, "sign_type": "RSA2", "sign": _sign(key, _joined(fields))}))
+        nonce = secrets.token_hex(6)
+        sealed = AESGCM(self.api_key.encode()).encrypt(nonce.encode(), json.dumps(self._transaction(order)).encode(),
+                                                       b"transaction")
+        body = json.dumps({"event_type": "TRANSACTION.SUCCESS", "summary": "支付成功", "resource": {
+            "algorithm": "AEAD_AES_256_GCM", "nonce": nonce, "associated_data": "transaction",
+            "ciphertext": base64.b64encode(sealed).decode()}}, ensure_ascii=False)
+        return self._wechat_headers(body, key, at), body
+
+    def call_back(self, number, **options):
+        """Send a callback once. To lose, repeat or delay it, call this never, again or later. Returns the response's
+        body, or None if there was none."""
+        url = urllib.parse.urlsplit(self.orders[number]["notify_url"])
+        headers, body = self.callback(number, **options)
+        with contextlib.closing(http.client.HTTPConnection(url.netloc, timeout=60)) as connection, \
+                contextlib.suppress(OSError, http.client.HTTPException):
+            connection.request("POST", url.path, body.encode(), headers)
+            return connection.getresponse().read().decode()
+        return None
+
+    # Pages and bills
+
+    def _lines(self, gateway):
+        """Yields (day, line). The times are the true ones, which the books have too."""
+        for order in list(self.orders.values()):
+            if order["gateway"] != gateway or order["state"] != "SUCCESS":
+                continue
+            moves = [("", order["amount"], order["paid_at"]),
+                     *((number, -amount, at) for number, (amount, at) in order["refunds"].items())]
+            for refund_no, amount, at in moves:
+                day, clock = datetime.datetime.fromtimestamp(at, CHINA).strftime("%F %T").split()
+                yield day, bill_files.Line(clock, order["store"], order["transaction"], order["number"], amount,
+                                           0 if refund_no else order["coupon"], 0, refund_no)
+
+    def bill_days(self, gateway):
+        return sorted({day for day, _ in self._lines(gateway)})
+
+    def bill(self, gateway, day):
+        """The file that the merchant downloads."""
+        text = getattr(bill_files, gateway)(MERCHANTS[gateway], day, [x for of, x in self._lines(gateway) if of == day])
+        return bill_files.alipay_zip(text) if gateway == "alipay" else text.encode()
+
+    @staticmethod
+    def _page(content):
+        return 200, {}, ("<!doctype html><meta name=viewport content='width=device-width'><title>测试支付 Test gateway"
+                         f"</title><h1>测试支付 Test gateway</h1><p>不会产生真实扣款。No real money moves.{content}")
+
+    def _cashier(self, number, back):
+        order = self.orders[number]
+        return self._page(f"<p>{order['gateway']} ¥{bill_files.yuan(order['amount'])}<form method=post "
+                          f"action=/pay/{number}><input type=hidden name=redirect_url value='{html.escape(back)}'>"
+                          "<button>支付 Pay</button></form>")
+
+    def _overview(self):
+        bills = "".join(f"<li><a download href=/bills/{gateway}/{day}>对账单 Bill: {gateway} {merchant} {day}</a>"
+                        for gateway, merchant in MERCHANTS.items() for day in self.bill_days(gateway))
+        orders = "".join(f"<li>{o['number']} {o['gateway']} ¥{bill_files.yuan(o['amount'])} {o['state']}, 已退 refunded "
+                         f"¥{bill_files.yuan(self.refunded(o))}" for o in list(self.orders.values())[:-201:-1])
+        return self._page(f"<ul>{bills}</ul><ul>{orders}</ul>")
+
+    def serve(self, method, target, headers, body):
+        """Returns (status, headers, body)."""
+        if target.startswith("/v3/"):
+            return self._wechat(method, target, headers, body)
+        path, _, query = target.partition("?")
+        fields, (_, kind, *rest) = dict(urllib.parse.parse_qsl(f"{query}&{body}")), path.split("/")
+        if kind == "gateway.do":
+            return self._alipay(fields)
+        if kind == "bills" and len(rest) == 2 and rest[0] in MERCHANTS:
+            return 200, {"Content-Type": "application/octet-stream"}, self.bill(*rest)
+        if kind != "pay" or len(rest) != 1 or rest[0] not in self.orders:
+            return self._overview()
+        if method == "GET":
+            return self._cashier(rest[0], fields.get("redirect_url", "/"))
+        if self.pay(rest[0]):
+            self.call_back(rest[0])
+        return 303, {"Location": fields["redirect_url"]}, ""
