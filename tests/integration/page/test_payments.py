@@ -1,0 +1,413 @@
+"""Online top-ups and packages: from the member's page through the test gateways and ONLINE into the books, and back
+(CR18, CR19). The tests move trib-crm's clock instead of waiting for its timers."""
+
+import concurrent.futures
+import contextlib
+import html
+import http.client
+import json
+import pathlib
+import re
+import subprocess
+import tempfile
+import unittest
+
+import pytest
+
+import console_case
+from harness import TOP, http as call_http, wait_until
+from member_page import PIN
+from payment_case import GATEWAYS, WHY, PaymentCase
+
+
+@pytest.mark.slow(seconds=45)
+class Payments(PaymentCase):
+    def visit(self, paid=0):
+        member = self.card(paid)
+        return member, self.sign_in(member)
+
+    def spend(self, member, amount):
+        return self.till("/v1/sales", {"card_no": member["card_no"], "amount": amount, "pin": PIN})
+
+    def lane(self, path, token="online_token", **body):
+        """Call ONLINE as an intruder in trib-crm could. Returns the status, or an error's code and field."""
+        status, _, answer = call_http(self.online["url"] + path, "POST", self.online[token], body, None, 60)
+        return status if status < 300 else (answer["error"]["code"], answer["error"].get("param"))
+
+    def test_a_top_up_shows_its_bonus_first_and_pays_in_a_store_while_online_is_down(self):
+        member, visitor = self.visit()
+        offers = visitor.get(visitor.get("/").link("Top up"))
+        quote = visitor.post("/top-up", amount="500.5")
+
+        numbers = [self.credited(visitor, "500.5", gateway) for gateway in GATEWAYS]
+        wait_until(lambda: self.chain.sql(
+            "SELECT sum(principal + bonus) FROM trib.holding WHERE node = 0 AND unit = 1"
+            f" AND account = trib.parse_account('{member['account']}')") == [["110100"]], what="the pool has it, which")
+        with self.chain.frozen(self.online):
+            sale = self.spend(member, 110100)
+
+        self.assertIn("¥500.00, with a bonus of ¥50.00", offers.text)
+        self.assertIn("¥500.50 A top-up of your card, with a bonus of ¥50.00", quote.text)
+        self.assertEqual((quote.values("gateway"), sale["balance"]["principal"]), (list(GATEWAYS), 0))
+        self.assertIn("Credited", visitor.get(f"/payment?number={numbers[0]}").text)
+        self.assertEqual([self.payment(number)["transaction"] for number in numbers],
+                         [self.gateways.orders[number]["transaction"] for number in numbers])
+
+    def test_a_package_is_sold_only_at_its_price_and_can_be_refunded(self):
+        member, visitor = self.visit()
+        self.assertIn("洗车卡: 10 uses for ¥1200.00, valid for 365 days", visitor.get("/top-up").text)
+        self.assertEqual(visitor.post("/pay", amount="1100", package="wash", gateway="alipay").status, 400)
+
+        number = self.credited(visitor, "1200", "alipay", package="wash")
+        self.till("/v1/sales", {"card_no": member["card_no"], "package": "wash", "uses": 1, "pin": PIN})
+        self.chain.wait_booked()
+        self.refund(member, number)
+
+        self.wait_payment(number, state="refunded", paid_out=105000)
+        self.assertEqual(self.refunded(number), 105000)
+
+    def test_inside_wechat_the_page_gets_the_openid_and_signs_the_jsapi_call(self):
+        _, visitor = self.visit()
+        visitor.headers["User-Agent"] = "Mozilla/5.0 MicroMessenger/8.0"
+        authorize = http.client.HTTPConnection(self.providers.url.removeprefix("http://"))
+        self.addCleanup(authorize.close)
+        authorize.request("GET", visitor.get("/top-up").headers["Location"].partition("#")[0])
+        visitor.get(authorize.getresponse().headers["Location"].removeprefix(self.public))
+
+        quote = visitor.post("/top-up", amount="10")
+        page = visitor.post("/pay", amount="10", gateway="wechat")
+
+        given = json.loads(html.unescape(re.search('data-arguments="([^"]*)"', page.html)[1]))
+        signed = "".join(given[name] + "\n" for name in ("appId", "timeStamp", "nonceStr", "package"))
+        self.assertTrue(self.gateways.is_signed(signed, given["paySign"]))
+        self.assertRegex(self.gateways.orders[self.number_of(page)]["payer"]["openid"], "^o-")
+        self.assertEqual(quote.values("gateway"), ["wechat"])
+        self.assertEqual(["script-src" in p.headers["Content-Security-Policy"] for p in (quote, page)], [False, True])
+
+    def test_cm15_of_two_payments_at_the_limit_one_is_credited_and_one_refunded(self):
+        member, visitor = self.visit(450000)
+        numbers = [self.start(visitor, "400", gateway) for gateway in GATEWAYS]
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(self.pay, numbers))
+
+        wait_until(lambda: sorted(self.payment(number)["state"] for number in numbers) == ["credited", "refunded"])
+        self.assertEqual((self.principal(member), sorted(map(self.refunded, numbers))), (490000, [0, 40000]))
+        self.assertIn("exceeds the limit", visitor.post("/pay", amount="400", gateway="wechat").error)
+        self.assertEqual(wait_until(lambda: [sms["values"] for sms in self.providers.received(member["phone"])[1:]]),
+                         [{"amount": "400.00"}])
+
+    def test_cm16_a_payment_with_a_coupon_is_credited_whole_after_three_callbacks_or_none(self):
+        member, visitor = self.visit()
+        repeated, lost = ([self.start(visitor, "100", gateway) for gateway in GATEWAYS] for _ in range(2))
+        for number in repeated + lost:
+            self.gateways.pay(number, coupon=500)
+
+        answers = {self.gateways.call_back(number) for number in repeated * 3}
+        self.pass_time(300)
+
+        for number in repeated + lost:
+            self.wait_payment(number, state="credited")
+        self.assertEqual((answers, self.principal(member)), ({"success"}, 40000))
+
+    def test_an_unpaid_order_is_queried_four_times_and_then_closed(self):
+        _, visitor = self.visit()
+        numbers = [self.start(visitor, "1", gateway) for gateway in GATEWAYS]
+        unopened = self.number_of(visitor.post("/pay", amount="1", gateway="alipay"))
+
+        def due_after():
+            return {int(float(row[0] or 0)) for row in self.chain.sql(
+                "SELECT extract(epoch FROM due_at - created_at), 1 FROM crm.payment"
+                f" WHERE number IN {(*numbers, unopened)}")}
+
+        for seconds, due in ((10, 60), (50, 300), (240, 900), (600, 0)):
+            self.pass_time(seconds)
+            wait_until(lambda: due_after() == {due}, what=f"the next query is due after {due} s, which")
+
+        self.assertEqual([self.gateways.orders[number]["calls"] for number in numbers], [["query"] * 4 + ["close"]] * 2)
+        self.assertEqual({self.payment(number)["state"] for number in (*numbers, unopened)}, {"closed"})
+
+    def test_a_callback_recreates_a_payment_that_a_restore_has_lost_and_credits_it_once(self):
+        member, visitor = self.visit()
+        numbers = [self.credited(visitor, "30"), self.start(visitor, "1200", "alipay", package="wash")]
+        self.chain.sql(f"DELETE FROM crm.payment WHERE number IN {tuple(numbers)}")
+
+        self.pay(*numbers)
+
+        self.wait_payment(numbers[0], state="credited", account=member["account"])
+        self.wait_payment(numbers[1], state="credited", package="wash")
+        self.assertEqual(self.principal(member), 3000)
+
+    def test_bad_callbacks_are_rejected_and_a_true_one_for_an_unpaid_order_credits_nothing(self):
+        member, visitor = self.visit()
+        for gateway, age_s in (("wechat", 400), ("alipay", 27 * 3600)):
+            number = self.start(visitor, "20", gateway)
+            answers = [self.gateways.call_back(number, state="SUCCESS", **wrong) for wrong in (
+                {"is_forged": True}, {"age_s": age_s}, {"merchant": "1900000110"}, {"amount": 200000},
+                {"attachment": "x"}, {})]
+            wait_until(lambda: self.chain.sql(
+                f"SELECT callbacks, waits_since FROM crm.payment WHERE number = '{number}'") == [["1", ""]])
+
+            self.assertEqual(answers, ["bad_signature", "stale", "other_merchant", "other_amount", "other_order",
+                                       "success"])
+            self.assertEqual(self.payment(number)["state"], "created")
+            connection = visitor.connect()
+            self.addCleanup(connection.close)
+            connection.request("POST", f"/callbacks/{gateway}", headers={"Content-Length": str(10 << 20)})
+            self.assertEqual(connection.getresponse().status, 413)
+        self.assertEqual(self.principal(member), 0)
+        self.assertRegex(self.metrics(), r"tributary_crm_callbacks_rejected_total\S* [1-9]")
+
+    def test_a_query_that_is_forged_or_names_another_amount_credits_nothing_and_the_doctor_reports_it(self):
+        member, visitor = self.visit()
+        reasons = {}
+        for gateway, fault, reason in (("wechat", "forge", "bad_signature"), ("alipay", "forge", "bad_signature"),
+                                       ("wechat", "amount", "other_amount"), ("alipay", "amount", "other_amount"),
+                                       ("wechat", "merchant", "other_merchant")):
+            number = self.start(visitor, "20", gateway)
+            self.gateways.faults[number], reasons[number] = fault, reason
+        self.addCleanup(self.gateways.faults.clear)
+
+        self.pay(*reasons)
+        for number, reason in reasons.items():
+            self.wait_payment(number, state="created", reason=reason, is_overdue=False)
+        self.pass_time(601)
+
+        wait_until(lambda: re.search(r"tributary_crm_payments_overdue\S* 5\n", self.metrics()))
+        self.assertIn("100.00", self.findings()["crm_payments_overdue"]["found"])
+        self.assertCountEqual([row["number"] for row in self.chain.tribctl("crm", "payments", "--waiting")], reasons)
+        self.gateways.faults.clear()
+        self.pass_time(60)
+        wait_until(lambda: self.principal(member) == 10000)
+
+    def test_support_refunds_what_is_left_once_and_retries_at_the_gateway(self):
+        member, visitor = self.visit()
+        number = self.credited(visitor, "500")
+        self.spend(member, 20000)
+        self.chain.wait_booked()
+        self.gateways.faults[number] = "refuse"
+
+        self.chain.tribctl("crm", "refund", number, "--cause", "customer", *WHY)
+        self.wait_payment(number, state="refunding", paid_out=30000, reason="NOT_ENOUGH")
+        self.gateways.faults[number] = "process"
+        self.pass_time(60)
+        self.wait_payment(number, state="refunding", reason="PROCESSING")
+        del self.gateways.faults[number]
+        self.pass_time(3600)
+        self.wait_payment(number, state="refunded", reason=None)
+        again = self.refund(member, number, "merchant")
+
+        self.assertEqual((again[1]["state"], self.refunded(number), self.principal(member)), ("refunded", 30000, 0))
+        self.assertEqual(list(self.gateways.orders[number]["refunds"]), ["RF" + number[2:]])
+        self.assertIn("¥300.00 back", visitor.get("/payment").text)
+
+    def test_a_refund_waits_while_an_offline_store_holds_a_part(self):
+        member, visitor = self.visit()
+        number = self.credited(visitor, "100")
+        sale = self.spend(member, 4000)
+        self.till("/v1/refunds", {"of": {"txn": sale["txn"]}})
+        self.chain.wait_booked()
+
+        with self.chain.offline(self.chain.store("0101")):
+            self.refund(member, number)
+            self.wait_payment(number, state="refunding", reason="insufficient_here")
+        self.pass_time(60)
+
+        self.wait_payment(number, state="refunded", paid_out=10000)
+
+    def test_a_refund_that_a_restore_has_lost_is_paid_once_whatever_cause_support_names_then(self):
+        member, visitor = self.visit()
+        number = self.credited(visitor, "60")
+        self.gateways.faults[number] = "refuse"
+        self.refund(member, number)
+        self.wait_payment(number, reason="NOT_ENOUGH")
+        self.chain.sql("UPDATE crm.payment SET state = 'credited', step = NULL, due_at = NULL, paid_out = NULL"
+                       f" WHERE number = '{number}'")
+        del self.gateways.faults[number]
+
+        self.refund(member, number, "merchant")
+
+        self.wait_payment(number, state="refunded")
+        self.assertEqual((self.refunded(number), self.principal(member)), (6000, 0))
+
+    def test_a_top_up_that_arrived_despite_a_refusal_is_paid_back_only_if_none_of_it_is_spent(self):
+        member, visitor = self.visit()
+        spent = self.credited(visitor, "50")
+        self.spend(member, 1000)
+        whole = self.credited(visitor, "70")
+        self.chain.wait_booked()
+
+        self.chain.sql("UPDATE crm.payment SET state = 'refunding', step = 'cancel', due_at = created_at"
+                       f" WHERE number IN {spent, whole}")
+
+        self.wait_payment(whole, state="refunded")
+        self.wait_payment(spent, state="credited")
+        self.assertEqual((self.refunded(spent), self.refunded(whole), self.principal(member)), (0, 7000, 4000))
+
+    def test_another_store_cannot_pay_out_an_online_top_up(self):
+        member, visitor = self.visit()
+        number = self.credited(visitor, "80")
+        self.chain.wait_booked()
+
+        status, _, answer = self.chain.till("0101", "POST", "/v1/refunds", {
+            "order_no": f"R{number}", "of": {"store": "ONLINE", "order_no": number}, "card_no": member["card_no"],
+            "pin": PIN})
+
+        self.assertEqual((status, answer["error"]["code"], self.principal(member)), (422, "insufficient_here", 8000))
+
+    def test_a_card_that_is_blocked_or_merged_during_the_payment_loses_no_money(self):
+        (blocked, first), (merged, second), heir = self.visit(), self.visit(), self.card()
+        refunded, credited, earlier = self.start(first, "11"), self.start(second, "12"), self.credited(second, "13")
+        self.chain.tribctl("card", "block", blocked["account"], *WHY)
+        self.chain.tribctl("card", "merge", merged["account"], "--into", heir["account"], *WHY)
+        self.chain.wait_booked()
+
+        self.pay(refunded, credited)
+
+        self.wait_payment(refunded, state="refunded", paid_out=1100, reason="card_blocked")
+        self.wait_payment(credited, state="credited")
+        wait_until(lambda: self.principal(heir) == 2500)
+        self.refund(heir, earlier)
+        self.wait_payment(earlier, state="refunded", paid_out=1300)
+
+    def test_a_refund_needs_a_credited_payment_of_that_account_and_counts_against_a_quota(self):
+        (member, visitor), other = self.visit(), self.card()
+        unpaid, spent = self.start(visitor, "5"), self.credited(visitor, "5")
+        self.spend(member, 500)
+        self.chain.wait_booked()
+
+        codes = [self.refund(*call)[1]["error"]["code"]
+                 for call in ((member, unpaid), (other, spent), (member, spent, "whim"))]
+        self.refund(member, spent)
+        self.wait_payment(spent, state="credited", reason="refund_exceeds_sale")
+        self.chain.set_quota("online_refunds", 1)
+        self.addCleanup(self.chain.set_quota, "online_refunds", "none")
+
+        self.assertEqual(codes, ["payment_not_credited", "not_found", "bad_value"])
+        self.assertEqual(self.refund(member, self.credited(visitor, "5"))[1]["error"]["code"], "quota_exceeded")
+
+    def test_bad_amounts_a_blocked_card_and_another_members_payment_are_refused(self):
+        (member, visitor), (_, other) = self.visit(), self.visit()
+        number = self.start(other, "1")
+
+        for amount in ("0", "-5", "0.001", "1e3", "", "9" * 12):
+            with self.subTest(amount=amount):
+                self.assertIn("above 0", visitor.post("/pay", amount=amount, gateway="wechat").error)
+        self.assertEqual(visitor.get(f"/payment?number={number}").status, 404)
+        self.chain.tribctl("card", "block", member["account"], *WHY)
+        self.assertIn("blocked", visitor.post("/pay", amount="1", gateway="wechat").error)
+        self.assertIn("No payments yet", visitor.get("/payment").text)
+
+    def test_no_payment_starts_while_online_or_hq_is_down(self):
+        member, visitor = self.visit()
+        earlier = self.start(visitor, "7")
+
+        for node in (self.online, self.chain.hq()):
+            self.chain.kill(node)
+            try:
+                self.assertIn("not available", visitor.post("/pay", amount="1", gateway="alipay").error)
+                self.pay(earlier)
+            finally:
+                self.chain.start(node)
+                self.wait_online()
+        self.pass_time(60)
+
+        wait_until(lambda: self.principal(member) == 700)
+        self.assertEqual(len(self.chain.tribctl("crm", "payments", member["account"])), 1)
+
+    def test_the_export_has_the_payments_and_forgetting_deletes_them(self):
+        member, visitor = self.visit()
+        number = self.credited(visitor, "9")
+
+        data = json.loads(visitor.post("/download").html)
+        self.chain.tribctl("member", "forget", member["account"], *WHY)
+
+        self.assertEqual([(p["number"], p["amount"]) for p in data["online_payments"]], [(number, 900)])
+        wait_until(lambda: not self.payment(number))
+
+    def test_the_lane_cannot_try_cards_take_cash_or_undo_another_lanes_top_up(self):
+        member = self.card()
+        order = {"order_no": "X1", "account": member["account"], "paid": 100, "tender": "wechat", "payment_ref": "1"}
+        self.assertEqual(self.lane("/v1/top-ups", "token", **order), 201)
+
+        self.assertEqual([
+            self.lane("/v1/top-up-quotes", card_no=member["card_no"]),
+            self.lane("/v1/top-ups", **{**order, "tender": "cash"}),
+            self.lane("/v1/refunds", order_no="X2", of={"store": "0101", "order_no": "X1"}),
+            self.lane("/v1/refunds", order_no="X2", of={"store": "ONLINE", "order_no": "X1"})[0],
+            self.lane("/v1/orders/X1/cancel", verb="sale"),
+            self.lane("/v1/orders/X1/cancel", verb="top_up")[0],
+        ], [("bad_value", "card_no"), ("bad_value", "tender"), ("bad_value", "of"), "unknown_order",
+            ("bad_value", "verb"), "forbidden"])
+
+    def test_the_lane_tops_up_no_more_than_its_daily_limit_also_after_a_restart(self):
+        def set_limit(yuan):
+            self.chain.restart_with(self.online, f"online_top_ups_yuan = {yuan}")
+            self.wait_online()
+
+        def top_up(number):
+            return self.lane("/v1/top-ups", order_no=number, account=self.card()["account"], paid=400000,
+                             tender="alipay", payment_ref=number)
+
+        self.addCleanup(set_limit, 100000)
+        # A new business day has a new limit. It can begin during one of two attempts, but not during both.
+        for attempt in "AB":
+            set_limit(100000)
+            self.assertEqual(top_up(f"L1{attempt}"), 201)
+            set_limit(7999)
+            if (answer := top_up(f"L2{attempt}")) != 201:
+                break
+
+        self.assertEqual(answer, ("no_rule", None))
+
+    def test_the_doctor_names_a_key_that_cannot_be_used(self):
+        pathlib.Path(self.chain.crm()["data"], "alipay.pub").write_text("MIIB", "ascii")
+        self.addCleanup(self.gateways.write_keys, self.chain.crm()["data"])
+
+        self.chain.kill(self.chain.crm())
+        self.chain.start(self.chain.crm())
+
+        self.assertIn("alipay.pub must hold", self.findings()["crm_gateway_keys"]["found"])
+
+    def open_browser(self, visitor):
+        """Returns a Chromium of 360 px with the visitor's session."""
+        if subprocess.run([f"{TOP}/deploy/console.sh", self.chain.programs], capture_output=True, check=False).returncode:
+            self.skipTest("the console, which brings axe-core, cannot be built")
+        driver = console_case.start_chromium(self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
+        self.addCleanup(driver.quit)
+        driver.set_script_timeout(120)
+        driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride",
+                               {"width": 360, "height": 740, "deviceScaleFactor": 1, "mobile": False})
+        driver.get(self.public)
+        driver.add_cookie({"name": "member", "value": visitor.cookies["member"]})
+        return driver
+
+    def press(self, driver, text):
+        """Wait for a link or button with this text, check our page for accessibility and width, and click."""
+        def find():
+            with contextlib.suppress(console_case.WebDriverException):  # the page is changing
+                return driver.execute_script(
+                    "return document.readyState === 'complete' && [...document.querySelectorAll('a, button')]"
+                    ".find(e => e.innerText.startsWith(arguments[0]))", text)
+            return None
+
+        element = wait_until(find, what=f"{text} is shown, which")
+        if driver.current_url.startswith(self.public):
+            driver.execute_script(pathlib.Path(self.chain.programs, "console/.axe.js").read_text("utf-8"))
+            self.assertEqual(driver.execute_async_script(
+                "axe.run().then(all => arguments[0](all.violations.map(v => v.id + v.nodes[0].html)))"), [])
+            self.assertLessEqual(driver.execute_script("return document.documentElement.scrollWidth"), 360)
+        element.click()
+
+    @unittest.skipIf(console_case.lacking(), console_case.lacking())
+    def test_a_member_pays_in_chromium_in_both_languages(self):
+        member, visitor = self.visit()
+        driver = self.open_browser(visitor)
+
+        for language, steps in (("zh", ("在线充值", "¥500.00", "微信支付", "去支付", "支付 Pay", "我的账户")),
+                                ("en", ("Top up", "¥500.00", "Alipay", "Pay now", "支付 Pay", "My account"))):
+            driver.get(f"{self.public}/?lang={language}")
+            for text in steps:
+                self.press(driver, text)
+
+        wait_until(lambda: self.principal(member) == 100000)
