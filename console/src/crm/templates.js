@@ -26,6 +26,7 @@ const exampleName = vocabulary({
   'appointment-reminder': ['预约提醒', 'Reminder of an appointment'],
   'notice-card-replaced': ['补卡通知', 'Notice of a replaced card'],
   'notice-new-pin': ['密码变更通知', 'Notice of a new PIN'],
+  'notice-refunded': ['退款通知', 'Notice of a refund'],
   'notice-phone-changed': ['手机号变更通知', 'Notice of a changed phone number'],
 })
 

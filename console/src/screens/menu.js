@@ -4,6 +4,7 @@
 import { Appointments } from '../crm/appointments.js'
 import { Campaigns } from '../crm/campaigns.js'
 import { FollowUps } from '../crm/follow-ups.js'
+import { Payments } from '../crm/payments.js'
 import { Integrations } from '../crm/integrations.js'
 import { Messages } from '../crm/messages.js'
 import { needingCrm } from '../crm/parts.js'
@@ -108,6 +109,7 @@ const MENU = [
       crmPage('/tickets', ['cards', 'shops'], () => t('会员反馈', 'Feedback'), Tickets),
       crmPage('/follow-ups', ['cards'], () => t('回访', 'Follow-ups'), FollowUps),
       crmPage('/appointments', ['cards', 'rules'], () => t('预约', 'Appointments'), Appointments),
+      crmPage('/payments', ['cards'], () => t('在线支付', 'Online payments'), Payments),
       crmPage('/integrations', ['books'], () => t('系统对接', 'Integrations'), Integrations),
     ],
   },

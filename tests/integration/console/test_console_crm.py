@@ -22,6 +22,7 @@ ACTIONS = {
                                          "POST crm/accounts/*/tags, POST accounts/*/member"),
     "keep_calendar": Action(RULES, "POST crm/calendars/*"),
     "mark_and_lift": Action(CARDS, "POST crm/appointments/*/mark, POST crm/accounts/*/lift-flag"),
+    "refund_payment": Action(CARDS, "POST crm/accounts/*/payments/*/refund"),
     "keep_segments": Action(RULES, "POST crm/segment-counts, POST crm/segments, POST crm/segments/*/remove"),
     "export_segment": Action("operations auditor", page="/segments?stage=none", files={"segment": ",0101,"}),
     "add_and_test_template": Action(RULES, "POST crm/templates, POST crm/test-messages"),
@@ -227,6 +228,21 @@ class CrmActions(RolesCase):
         self.save()
 
         self.assertEqual([self.call(f"GET crm/{kind}")["items"] for kind in ("webhooks", "readers")], [[], []])
+
+    def refund_payment(self):
+        """This chain has no ONLINE, so the refund only begins. test_payments.py shows the rest."""
+        account, _ = self.member()
+        number = f"OL{next(self.numbers):024}"
+        self.chain.sql("INSERT INTO crm.payment (number, account, gateway, amount, created_at, state, step) VALUES"
+                       f" ('{number}', trib.parse_account('{account}'), 'wechat', 12345, now(), 'credited', NULL)")
+
+        self.begin(f"/cards?account={account}", "Refund")
+        self.submit()
+        self.page.move("/payments?only=waiting")
+        self.page.see(self.words("Being refunded")[0], "tbody")
+
+        self.assertEqual([row["refunded_by"] for row in self.call(f"GET crm/payments?number={number}")["items"]],
+                         [self.user])
 
     def keep_notes_and_tags(self):
         account, _ = self.member()

@@ -1,0 +1,127 @@
+// Online payments 在线支付: their screen, the list of one member's, and the dialog that refunds one.
+import { html } from '../libraries.js'
+import { t } from '../language.js'
+import { money } from '../format.js'
+import { DataTable } from '../parts/data-table.js'
+import { openForm } from '../parts/form.js'
+import { State } from '../parts/marks.js'
+import { Page } from '../parts/page.js'
+import { Part } from '../parts/part.js'
+import { actionsColumn } from '../parts/row-actions.js'
+import { Choice } from '../reports/filters.js'
+import { go, route } from '../route.js'
+import { may } from '../session.js'
+import { MINOR, NO_DATA, accountColumn, change, column, loadList, timeColumn, withoutEmpty } from './parts.js'
+
+/* The mark of each state, and its words. */
+const STATES = {
+  created: ['open', '待支付', 'Unpaid'],
+  paid: ['open', '正在入账', 'Being credited'],
+  credited: ['ok', '已到账', 'Credited'],
+  refunding: ['open', '退款中', 'Being refunded'],
+  refunded: ['ok', '已退款', 'Refunded'],
+  closed: ['not_compared', '已关闭', 'Closed'],
+}
+
+/* Other reasons are shown as their codes. */
+const REASONS = {
+  limit_exceeded: ['超出充值限额', 'A limit was exceeded'],
+  card_blocked: ['卡已挂失', 'The card was blocked'],
+  refund_exceeds_sale: ['已无可退金额', 'Nothing is left to refund'],
+  insufficient_here: ['等待持有余额的门店联网', 'Waits for a store that holds a part'],
+  PROCESSING: ['微信支付处理中', 'WeChat Pay is processing it'],
+}
+
+const stateName = ({ state }) => t(...STATES[state].slice(1))
+
+const Status = ({ of: row }) => html`<span>
+  <${State} of=${row.is_overdue ? 'problem' : STATES[row.state][0]} as=${stateName(row)} />
+  ${row.paid_out !== null && html`<small>${t('退回', 'Paid out')} ${money(row.paid_out)}</small>`}
+  ${row.reason && html`<small>${REASONS[row.reason] ? t(...REASONS[row.reason]) : row.reason}</small>`}
+</span>`
+
+const refund = (row, reload) =>
+  openForm({
+    title: () => t('退回在线支付', 'Refund the online payment'),
+    effect: () =>
+      t(
+        `这笔 ${money(row.amount)} 的剩余部分将从卡内扣除并原路退回，赠送金一并收回。此操作不能撤销。`,
+        `What is left of these ${money(row.amount)} leaves the card with its bonus, and returns to the payer. ` +
+          'This cannot be undone.',
+      ),
+    fields: [
+      {
+        name: 'cause',
+        label: () => t('退款原因', 'Cause'),
+        value: 'customer',
+        options: [
+          ['customer', () => t('顾客原因：已消费部分按原价扣除', 'Customer: what was used is deducted in full')],
+          ['merchant', () => t('商家原因：按实付比例退还', 'Merchant: the unused part is refunded pro rata')],
+        ],
+      },
+    ],
+    submit: values =>
+      change(
+        `/crm/accounts/${encodeURIComponent(row.account)}/payments/${encodeURIComponent(row.number)}/refund`,
+        values,
+        reload,
+      ),
+  })
+
+function columns(hasAccount, reload) {
+  const actions = row => [row.state === 'credited' && [t('退款', 'Refund'), () => refund(row, reload)]]
+  return [
+    timeColumn(t('时间', 'Time'), row => row.at),
+    hasAccount && accountColumn(),
+    column(t('商户单号', 'Number'), 'text', row => row.number, MINOR),
+    column(
+      t('支付方式', 'Gateway'),
+      'text',
+      row => (row.gateway === 'wechat' ? t('微信支付', 'WeChat Pay') : t('支付宝', 'Alipay')),
+      MINOR,
+    ),
+    column(t('次卡', 'Package'), 'text', row => row.package ?? '—', MINOR),
+    column(t('金额', 'Amount'), 'money', row => row.amount),
+    column(t('状态', 'State'), 'text', stateName, { show: row => html`<${Status} of=${row} />` }),
+    may('change_cards') && actionsColumn(row => row.number, actions),
+  ].filter(Boolean)
+}
+
+export const PaymentList = {
+  props: ['filters'],
+  setup({ filters }) {
+    const { state, more } = loadList('/crm/payments?' + new URLSearchParams(withoutEmpty({ ...filters, limit: 50 })))
+    const table = ({ items, next }) => html`
+      <${DataTable}
+        id=${row => row.number}
+        rows=${items}
+        isPartial=${Boolean(next)}
+        columns=${columns(!filters.account, state.reload)}
+        empty=${t('暂无在线支付。', 'No online payments.')}
+      />
+      ${more()}
+    `
+
+    return () => html`<${Part} of=${state}>${{ default: table }}<//>`
+  },
+}
+
+export function Payments() {
+  const { only } = route.query
+  const filters = () => html`<div class="entries">
+    <${Choice}
+      label=${t('显示', 'Show')}
+      options=${[
+        ['', t('全部支付', 'All payments')],
+        ['waiting', t('尚未入账或退款', 'Not yet credited or refunded')],
+      ]}
+      value=${only}
+      choose=${one => go('/payments', withoutEmpty({ only: one }))}
+    />
+  </div>`
+  const list = () => html`<section class="card crm">
+    <${PaymentList} key=${only} filters=${{ only }} />
+  </section>`
+
+  return html`<${Page} title=${t('在线支付', 'Online payments')} of=${NO_DATA}>${{ filters, default: list }}<//>`
+}
