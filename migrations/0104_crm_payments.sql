@@ -1,4 +1,4 @@
--- schema: 1b442c3d5472c3c1aecf07848a67f2da061314e83a9061948a1c9957ae57d2b7
+-- schema: 7fada9eb8a7fb816aec0787f8e0ef8da801754c52cdf2c37f4aef59b6cbea5be
 -- Online payments. schema/crm/85_payments.sql has their states and functions.
 
 INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, position)

@@ -67,7 +67,8 @@ BEGIN
 	WHEN 'query open' THEN
 		SELECT CASE WHEN min(t) IS NULL THEN 'close' ELSE 'query' END, coalesce(min(t), at), NULL
 		INTO p.step, p.due_at, p.reason
-		FROM unnest('{10, 60, 300, 900}'::integer[]) s, LATERAL (SELECT p.created_at + s * interval '1 second') x(t)
+		FROM unnest('{10, 60, 300, 900}'::integer[]) s
+		CROSS JOIN LATERAL (SELECT p.created_at + s * interval '1 second') x(t)
 		WHERE t > at;
 	WHEN 'query refused', 'close done' THEN
 		SELECT 'closed', NULL, NULL INTO p.state, p.step, p.reason;
@@ -88,11 +89,13 @@ BEGIN
 		p.step := CASE WHEN p.paid_out > 0 THEN 'pay_out' END;
 	WHEN 'refund refused' THEN
 		IF value = 'order_conflict' THEN
-			-- A restore has lost a refund with the other cause. The card has lost its value, so that refund must be paid.
+			-- A restore has lost a refund with the other cause.
+			-- Its value has left the card, so it must be paid out.
 			SELECT CASE p.cause WHEN 'customer' THEN 'merchant' ELSE 'customer' END, retry_at, value
 			INTO p.cause, p.due_at, p.reason;
 		ELSE
-			SELECT 'credited', NULL, value, NULL, NULL INTO p.state, p.step, p.reason, p.refunded_by, p.cause;
+			SELECT 'credited', NULL, value, NULL, NULL
+			INTO p.state, p.step, p.reason, p.refunded_by, p.cause;
 		END IF;
 	WHEN 'pay_out open' THEN
 		SELECT at + least(2 ^ least(p.failures, 12), 3600) * interval '1 second', value INTO p.due_at, p.reason;
@@ -115,9 +118,12 @@ BEGIN
 	WHERE number = p.number;
 
 	IF p.state = 'refunded' AND p.paid_out > 0 THEN
-		INSERT INTO crm.outbox (key, class, created_at, due_at, deadline, account, template, parameters, channels)
-		SELECT 'notice:' || p.refund_number, 'required', at, at, at + interval '3 days', p.account, 'notice-refunded',
-			jsonb_build_object('amount', round(p.paid_out / 100.0, 2)::text), '{sms, wechat, mail}'
+		INSERT INTO crm.outbox (
+			key, class, created_at, due_at, deadline, account, template, parameters, channels
+		)
+		SELECT 'notice:' || p.refund_number, 'required', at, at, at + interval '3 days', p.account,
+			'notice-refunded', jsonb_build_object('amount', round(p.paid_out / 100.0, 2)::text),
+			'{sms, wechat, mail}'
 		WHERE EXISTS (SELECT FROM book.members_among(ARRAY[book.remaining_account(p.account)]))
 		ON CONFLICT (key) DO NOTHING;
 	END IF;
@@ -127,7 +133,9 @@ $$;
 
 -- Returns whether a payment has waited for too long. WeChat Pay may need days for a refund that it has accepted.
 CREATE OR REPLACE FUNCTION crm.is_overdue(p crm.payment, at timestamptz) RETURNS boolean LANGUAGE sql STABLE AS $$
-	SELECT coalesce(p.waits_since < at - CASE p.reason WHEN 'PROCESSING' THEN interval '3 days' ELSE '10 minutes' END, false)
+	SELECT coalesce(
+		p.waits_since < at - CASE p.reason WHEN 'PROCESSING' THEN interval '3 days' ELSE '10 minutes' END, false
+	)
 $$;
 
 -- Returns a member's payments, for their export. HQ reads for its users with a role that has no right on `crm`.
@@ -135,8 +143,8 @@ CREATE OR REPLACE FUNCTION trib.online_payments_of(of uuid)
 RETURNS json
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog AS $$
 	SELECT coalesce(json_agg(json_build_object(
-		'number', number, 'at', trib.rfc3339(created_at), 'gateway', gateway, 'amount', amount, 'package', package,
-		'state', state, 'transaction', transaction, 'paid_out', paid_out
+		'number', number, 'at', trib.rfc3339(created_at), 'gateway', gateway, 'amount', amount,
+		'package', package, 'state', state, 'transaction', transaction, 'paid_out', paid_out
 	) ORDER BY created_at), '[]')
 	FROM crm.payment
 	WHERE account = ANY (trib.kin(of))

@@ -91,7 +91,7 @@ const struct finding_text finding_texts_crm[] = {
 	  "有 {count} 笔在线支付（共 {yuan} 元）超过 10 分钟仍未入账或退款",
 	  "ONLINE or a gateway does not answer, the gateway reports another amount, or it refuses a refund.",
 	  "线上商城或支付网关没有应答、网关返回的金额不符，或网关拒绝退款。",
-	  "tribctl crm payments --waiting shows each reason. trib-crm retries by itself, so do not pay these back by hand.",
+	  "tribctl crm payments --waiting shows each reason. trib-crm retries, so do not pay these back by hand.",
 	  "用 tribctl crm payments --waiting 查看原因。trib-crm 会自动重试，请勿另行手工退款。" },
 	{ "crm_strong_login", "trib-crm's database login can read card numbers",
 	  "trib-crm 的数据库账号可以读取卡号",

@@ -65,7 +65,7 @@ static void refuse_order(struct page_request *r, const json_t *error)
 	if (gateway_has(error, "code", "limit_exceeded"))
 		page_refuse(
 			r, 400, "超出了单笔充值限额或卡内余额上限，请减少金额。本次未扣款。",
-			"This exceeds the limit of one top-up, or of your balance. Choose less. You have paid nothing.");
+			"This exceeds the limit of one top-up or of your balance. Choose less. You have paid nothing.");
 	else if (gateway_has(error, "code", "card_blocked"))
 		page_refuse(
 			r, 400, "会员卡已挂失，不能充值。请到门店解挂或补卡。",
@@ -156,7 +156,7 @@ static void begin_order(struct page_request *r, const char *path, const json_t *
 	     html_yuan(offer, field).text + strlen("¥"), package);
 }
 
-static void add_gifts(struct page_request *r, const json_t *offer)
+static void add_bonus(struct page_request *r, const json_t *offer)
 {
 	const json_t *gives = json_object_get(offer, "gives");
 
@@ -208,7 +208,7 @@ static void on_steps(struct page_request *r, json_t *answer)
 	{
 		begin_order(r, "/top-up", step, "paid", "");
 		html(r, "<button class=minor>%s", html_yuan(step, "paid").text);
-		add_gifts(r, step);
+		add_bonus(r, step);
 		html(r, "</button></form>");
 	}
 	html(r, "</section>");
@@ -258,13 +258,13 @@ static void on_quote(struct page_request *r, json_t *answer)
 		     html_count(json_object_get(answer, "gives"), "uses").text);
 	} else {
 		html(r, "%s", tr(r, "充值到会员卡", "A top-up of your card"));
-		add_gifts(r, answer);
+		add_bonus(r, answer);
 	}
 	if (package[0] == '\0' && last_day[0] != '\0')
 		html(r, tr(r, "<p>赠送金有效期至 %s", "<p>The bonus is valid until %s"), last_day);
 	html(r, "<p><small>%s</small></p>",
 	     tr(r, "赠送以到账时的规则为准。如无法到账，款项将原路退回。",
-		"The rules at the time of crediting decide the bonus. If we cannot credit your payment, we refund it."));
+		"The rules at the time of crediting decide the bonus. We refund a payment that we cannot credit."));
 	for (int is_alipay = 0; is_alipay < 2; is_alipay++) {
 		const struct gateway *g = find_gateway(r, is_alipay ? "alipay" : "wechat");
 
@@ -310,7 +310,8 @@ void page_send_script(struct page_request *r)
 	page_send(
 		r, 200, "text/javascript",
 		"const button = document.getElementById('pay')\n"
-		"const showResult = answer => answer.err_msg.endsWith(':ok') && document.getElementById('result').click()\n"
+		"const showResult = answer => answer.err_msg.endsWith(':ok') &&\n"
+		"  document.getElementById('result').click()\n"
 		"button.onclick = () =>\n"
 		"  WeixinJSBridge.invoke('getBrandWCPayRequest', JSON.parse(button.dataset.arguments), showResult)\n");
 }

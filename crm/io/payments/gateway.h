@@ -69,7 +69,8 @@ enum gateway_outcome {
 
 struct gateway_result {
 	enum gateway_outcome outcome;
-	/* A query that is done: the gateway's transaction number. A creation: WeChat's prepay_id or h5_url. Otherwise a code. */
+	/* A query that is done: the gateway's transaction number. A creation: WeChat's prepay_id or h5_url.
+	 * Otherwise a code. */
 	char text[GATEWAY_TEXT_BYTES];
 };
 

@@ -11,8 +11,8 @@ int MUST_CHECK gateway_client_check(const struct config *c, char *err);
 /* Whether ONLINE and a gateway are configured. */
 bool gateway_client_is_on(const struct crmd *d);
 
-/* Return the gateway "wechat" or "alipay"; NULL if it or ONLINE is not configured, or its keys cannot be read. Keys that were
- * read stay until the process ends. */
+/* Return the gateway "wechat" or "alipay"; NULL if it or ONLINE is not configured, or its keys cannot be read.
+ * Keys that were read stay until the process ends. */
 const struct gateway *gateway_client_find(const struct crmd *d, const char *name);
 
 /* Why the keys of a configured gateway cannot be read, in English; or NULL. Valid until the next call here. */

@@ -256,18 +256,18 @@ class Payments(PaymentCase):
         self.assertEqual((status, answer["error"]["code"], self.principal(member)), (422, "insufficient_here", 8000))
 
     def test_a_card_that_is_blocked_or_merged_during_the_payment_loses_no_money(self):
-        (blocked, first), (merged, second), heir = self.visit(), self.visit(), self.card()
+        (blocked, first), (merged, second), kept = self.visit(), self.visit(), self.card()
         refunded, credited, earlier = self.start(first, "11"), self.start(second, "12"), self.credited(second, "13")
         self.chain.tribctl("card", "block", blocked["account"], *WHY)
-        self.chain.tribctl("card", "merge", merged["account"], "--into", heir["account"], *WHY)
+        self.chain.tribctl("card", "merge", merged["account"], "--into", kept["account"], *WHY)
         self.chain.wait_booked()
 
         self.pay(refunded, credited)
 
         self.wait_payment(refunded, state="refunded", paid_out=1100, reason="card_blocked")
         self.wait_payment(credited, state="credited")
-        wait_until(lambda: self.principal(heir) == 2500)
-        self.refund(heir, earlier)
+        wait_until(lambda: self.principal(kept) == 2500)
+        self.refund(kept, earlier)
         self.wait_payment(earlier, state="refunded", paid_out=1300)
 
     def test_a_refund_needs_a_credited_payment_of_that_account_and_counts_against_a_quota(self):
@@ -371,7 +371,7 @@ class Payments(PaymentCase):
 
     def open_browser(self, visitor):
         """Returns a Chromium of 360 px with the visitor's session."""
-        if subprocess.run([f"{TOP}/deploy/console.sh", self.chain.programs], capture_output=True, check=False).returncode:
+        if subprocess.call([f"{TOP}/deploy/console.sh", self.chain.programs]) != 0:
             self.skipTest("the console, which brings axe-core, cannot be built")
         driver = console_case.start_chromium(self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
         self.addCleanup(driver.quit)
