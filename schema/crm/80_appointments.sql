@@ -159,7 +159,8 @@ END
 $$;
 
 -- Ends a change: replaces the appointment's reminder, and emits its event. The reminder is due at 10:00 of the day
--- before, so an appointment for today gets none.
+-- before, so an appointment for today gets none. A member gets at most 5 on a day, because each move could
+-- otherwise cost the chain an SMS.
 CREATE OR REPLACE FUNCTION crm.announce_appointment(a crm.appointment, was text, at timestamptz)
 RETURNS jsonb
 LANGUAGE plpgsql AS $$
@@ -177,7 +178,12 @@ BEGIN
 		crm.day_parameters(day) - 'last_day'
 			|| jsonb_build_object('time', crm.clock(a.starts_at), 'store', book.store_name(a.store)),
 		'{sms, wechat, mail}'
-	WHERE a.state = 'booked' AND day > at::date;
+	WHERE a.state = 'booked' AND day > at::date AND (
+		SELECT count(*) < 5
+		FROM crm.outbox o
+		WHERE o.account = a.account AND o.template = 'appointment-reminder' AND o.state <> 'skipped'
+			AND o.deadline::date = day
+	);
 
 	PERFORM crm.emit_events(ARRAY[(
 		crm.event_id(concat_ws(' ', its_key, extract(epoch FROM at))), 'appointment.changed', at, a.account,

@@ -47,6 +47,9 @@
 	X("name_taken", 409, \
 	  "该名称已被使用，请换一个名称，或先删除原有的。", \
 	  "This name is in use. Choose another one, or remove the old one first.") \
+	X("page_not_served", 409, \
+	  "trib-crm 尚未启用会员页面，前台页面也无法使用。请先设置 sign_in_template。", \
+	  "trib-crm does not serve the member's page, and so no reception page. Set sign_in_template first.") \
 	X("too_many_webhooks", 409, \
 	  "最多只能有 20 个 Webhook 地址，请先删除一个。", \
 	  "A chain may have 20 webhook endpoints. Remove one first.") \

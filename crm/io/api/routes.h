@@ -37,6 +37,9 @@ struct route {
 	X("POST", "/v1/crm/accounts/{}/lift-flag", api_lift_flag) \
 	X("GET", "/v1/crm/payments", api_list_payments) \
 	X("POST", "/v1/crm/accounts/{}/payments/{}/refund", api_refund_payment) \
+	X("GET", "/v1/crm/receptions", api_list_receptions) \
+	X("POST", "/v1/crm/receptions/{}", api_add_reception) \
+	X("POST", "/v1/crm/receptions/{}/{}/revoke", api_revoke_reception) \
 	X("GET", "/v1/crm/channels", api_list_channels) \
 	X("GET", "/v1/crm/templates", api_list_templates) \
 	X("POST", "/v1/crm/templates", api_add_template) \

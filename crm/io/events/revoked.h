@@ -1,4 +1,4 @@
-/* Remembers the readers of the feed and the webhook endpoints that users have removed.
+/* Remembers the readers of the feed, the webhook endpoints and the reception devices that users have removed.
  *
  * A restore of the database may bring their rows back. So their ids are also kept in the data folder, and each
  * statement that would serve one of them gets this list. */

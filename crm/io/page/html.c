@@ -35,7 +35,11 @@ const char html_style[] =
 	"text-decoration:none}"
 	"button.minor{background:#fff;color:#0b5cad}form+form{margin-top:.75rem}"
 	".buttons{display:grid;grid-template-columns:repeat(auto-fit,minmax(4.2rem,1fr));gap:.5rem}"
-	".buttons form{margin:0}"
+	".buttons form,.buttons select{margin:0}.buttons button{padding:.5rem 0}"
+	".tabs{display:flex;justify-content:space-between}.tabs a+a{border:0}"
+	"table{width:100%;border-collapse:collapse;margin:0 0 .75rem;background:#fff;overflow-wrap:normal}"
+	"td,th{border:1px solid #7b8694;padding:.3rem;text-align:left}td:nth-child(2){overflow-wrap:anywhere}"
+	"@media print{body{max-width:none;background:none}header,nav,footer,.screen{display:none}}"
 	"footer{text-align:center;font-size:.85rem;color:#566170;margin-top:1.5rem}";
 
 static void add_escaped(struct sqltext *t, const char *text)
@@ -83,6 +87,7 @@ static void add_footer(struct page_request *r)
 void html_add_frame(struct page_request *r, const char *title)
 {
 	const char *other = tr(r, "en", "zh");
+	const char *home = strncmp(http_path(r->req), "/reception", 10) == 0 ? "/reception" : "/";
 	bool is_get = strcmp(http_method(r->req), "GET") == 0;
 	struct sqltext content = r->html;
 
@@ -93,9 +98,9 @@ void html_add_frame(struct page_request *r, const char *title)
 	     "<title>%s · %s</title><link rel=stylesheet href=/style.css><link rel=icon href=data:,>",
 	     tr(r, "zh-CN", "en"), title, r->d->chain_name);
 	html(r,
-	     "<header><a href=/>%s</a><a href=\"%s?lang=%s\" lang=%s>%s</a></header><main><h1>%s</h1>",
-	     r->d->chain_name, is_get ? http_path(r->req) : "/", other, other,
-	     tr(r, "English", "中文"), title);
+	     "<header><a href=%s>%s</a><a href=\"%s?lang=%s\" lang=%s>%s</a></header><main><h1>%s</h1>",
+	     home, r->d->chain_name, is_get && home[1] == '\0' ? http_path(r->req) : home, other,
+	     other, tr(r, "English", "中文"), title);
 	if (r->error != NULL)
 		html(r, "<p role=alert>%s</p>", r->error);
 	else if (http_has_query(r->req, "saved"))

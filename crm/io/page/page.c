@@ -116,6 +116,8 @@ static void begin(struct page_request *r)
 	else if (instance_trouble() != NULL || instance_get()->has_clock_jumped)
 		page_fail(r,
 			  instance_trouble() != NULL ? instance_trouble() : "the clock has jumped");
+	else if (r->route->access == ACCESS_RECEPTION)
+		page_admit_reception(r);
 	else if (r->phone[0] == '\0' || (is_post(r) && r->route->access == ACCESS_NONE))
 		admit(r);
 	else

@@ -20,6 +20,7 @@ enum page_access {
 	ACCESS_NONE,
 	ACCESS_NUMBER, /* the browser has entered the right code for `phone` */
 	ACCESS_ACCOUNT, /* and is signed in to `account` */
+	ACCESS_RECEPTION, /* only of a route: it is for a store's paired device, and no session counts */
 };
 
 struct page_request;

@@ -10,7 +10,8 @@ struct page_route {
 	enum page_access access; /* a browser with less is sent to the first page */
 };
 
-/* No path or form names an account. A handler looks for any other id only among those of the session's account. */
+/* No member's path or form names an account. A handler looks for any other id only among those of the session's account.
+ * The reception page looks only among those of the device's store (CR22). */
 /* clang-format off */
 #define PAGE_ROUTES(X) \
 	X("GET", "/", page_show_first, ACCESS_NONE) \
@@ -34,6 +35,19 @@ struct page_route {
 	X("POST", "/pay", page_pay, ACCESS_ACCOUNT) \
 	X("GET", "/pay.js", page_send_script, ACCESS_ACCOUNT) \
 	X("GET", "/payment", page_show_payments, ACCESS_ACCOUNT) \
+	X("POST", "/reception/pair", page_pair_reception, ACCESS_NONE) \
+	X("GET", "/reception", reception_show_day, ACCESS_RECEPTION) \
+	X("GET", "/reception/print", reception_print_day, ACCESS_RECEPTION) \
+	X("POST", "/reception/mark", reception_mark, ACCESS_RECEPTION) \
+	X("GET", "/reception/book", reception_show_offer, ACCESS_RECEPTION) \
+	X("POST", "/reception/book", reception_book, ACCESS_RECEPTION) \
+	X("GET", "/reception/follow-ups", reception_show_follow_ups, ACCESS_RECEPTION) \
+	X("POST", "/reception/close", reception_close_follow_up, ACCESS_RECEPTION) \
+	X("GET", "/reception/tickets", reception_show_tickets, ACCESS_RECEPTION) \
+	X("GET", "/reception/member", reception_show_member, ACCESS_RECEPTION) \
+	X("POST", "/reception/reveal", reception_reveal, ACCESS_RECEPTION) \
+	X("POST", "/reception/note", reception_add_note, ACCESS_RECEPTION) \
+	X("POST", "/reception/lift", reception_lift_flag, ACCESS_RECEPTION) \
 	X("GET", "/register", page_show_registration, ACCESS_NUMBER) \
 	X("POST", "/register", page_register, ACCESS_NUMBER) \
 	X("GET", "/profile", page_show_profile, ACCESS_ACCOUNT) \
@@ -56,6 +70,9 @@ struct page_route {
 #define X(method, path, handler, access) page_handler handler;
 PAGE_ROUTES(X)
 #undef X
+
+/* Call the route's handler if the browser is a paired device. Otherwise ask for a pairing code. */
+page_handler page_admit_reception;
 
 /* The first page for a browser with ACCESS_ACCOUNT. */
 page_handler page_show_account;

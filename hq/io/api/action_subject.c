@@ -11,12 +11,12 @@
 static const struct {
 	const char *prefix, *kind;
 } paths[] = {
-	{ "/v1/accounts/{}", "account" },    { "/v1/stores/{}", "store" },
-	{ "/v1/days/{}", "store" },          { "/v1/imports/{}", "store" },
-	{ "/v1/journal/{}", "store" },       { "/v1/receipts/{}", "store" },
-	{ "/v1/proposals/{}", "proposal" },  { "/v1/exceptions/{}", "exception" },
-	{ "/v1/crm/calendars/{}", "store" }, { "/v1/crm/accounts/{}", "account" },
-	{ "/v1/crm/members/{}", "account" },
+	{ "/v1/accounts/{}", "account" },     { "/v1/stores/{}", "store" },
+	{ "/v1/days/{}", "store" },           { "/v1/imports/{}", "store" },
+	{ "/v1/journal/{}", "store" },        { "/v1/receipts/{}", "store" },
+	{ "/v1/proposals/{}", "proposal" },   { "/v1/exceptions/{}", "exception" },
+	{ "/v1/crm/calendars/{}", "store" },  { "/v1/crm/receptions/{}", "store" },
+	{ "/v1/crm/accounts/{}", "account" }, { "/v1/crm/members/{}", "account" },
 };
 
 /* A text that is NULL, too long or no UTF-8 names nothing, and is left out. */

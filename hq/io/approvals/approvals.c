@@ -210,7 +210,7 @@ const struct proposal_kind host_proposals = {
 	.name = "host",
 	.rights = RIGHT_STORES,
 	.actions = (const char *const[]){ "enroll_store", "replace_host", "accept_host",
-					  "enroll_crm", NULL },
+					  "enroll_crm", "pair_reception", NULL },
 	.carry_out = permits_grant,
 };
 

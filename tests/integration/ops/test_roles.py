@@ -416,6 +416,21 @@ def _(case):
             (f"POST crm/accounts/{account}/lift-flag", {})]
 
 
+@action("List the receptions' devices", "查看前台设备")
+def _(_case):
+    return ["GET crm/receptions"]
+
+
+@action("Pair a reception's device", "配对前台设备")
+def _(_case):
+    return [("POST crm/receptions/0101", {"name": "desk", **WHY})]
+
+
+@action("Revoke a reception's device", "吊销前台设备")
+def _(_case):
+    return [("POST crm/receptions/0101/lost/revoke", {}, "not_found")]
+
+
 @action("List the follow-ups", "查看回访任务")
 def _(case):
     return ["GET crm/follow-ups", f"GET crm/accounts/{case.account}/notes"]

@@ -172,6 +172,16 @@ class Appointments(AppointmentCase):
         self.assertEqual((reminder["month_day"], reminder["time"]), (f"{day.month}月{day.day}日", "15:00"))
         self.assertEqual((early, reminders(other)), ([], []))
 
+    def test_a_member_gets_at_most_5_reminders_for_one_day(self):
+        (member,) = self.customers()
+
+        for hour in (9, 10, 11, 13, 14, 15):
+            self.book(member, f"{hour:02}:00", 20)
+        self.book(member, ahead=21)
+
+        self.assertEqual(self.chain.sql(f"SELECT count(*) FROM crm.outbox WHERE account = '{as_uuid(member['account'])}'"
+                                        " GROUP BY due_at ORDER BY due_at"), [["5"], ["1"]])
+
     def test_a_no_show_is_marked_only_after_the_start_and_a_cancellation_is_final(self):
         (member,) = self.customers()
         today, tomorrow, cancelled = self.book(member, "13:00", 0), self.book(member), self.book(member, "14:00")

@@ -1,4 +1,5 @@
-/* Gives trib-crm the contacts to which it is about to send (CR1, CR6), and the key for its hashes. */
+/* Gives trib-crm the contacts to which it is about to send (CR1, CR6), what its reception pages show of
+ * members (CR22), and the key for its hashes. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -140,6 +141,104 @@ void api_read_contacts(struct hqd *h, struct http_request *req, const struct htt
 			 on_read, c);
 	}
 	sqltext_finish(&accounts);
+	body_finish(&b);
+}
+
+/* ---- the reception page ---- */
+
+/* The member of a row of `read_names` or `reveal`, as a new reference or NULL. */
+static json_t *record_of(const struct api_call *c, const PGresult *rows, int row)
+{
+	uint8_t id[ACCOUNT_ID_BYTES] = { 0 };
+
+	(void)!pg_uuid(rows, row, READ_SEALED_FOR, id); /* null only if there are no changes */
+	return member_vault_read(c->h, id, pg_text(rows, row, READ_CHANGES));
+}
+
+static void on_names(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	if (err != 0) {
+		api_reply_failed(c->req, err, message);
+	} else {
+		json_t *items = json_array();
+
+		for (int i = 0; i < PQntuples(rows); i++) {
+			json_t *record = record_of(c, rows, i), *masked = member_masked(record);
+
+			(void)json_object_del(masked, "phone"); /* no quota counts this call */
+			api_items_add(&items, masked);
+			json_decref(record);
+		}
+		api_reply_items(c->req, items);
+	}
+	free(c);
+}
+
+void api_read_masked_names(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	struct sqltext accounts = { 0 };
+	struct json_body b;
+
+	(void)m;
+	if (!streams_may_decide(h)) {
+		api_put_off(h, req);
+		return;
+	}
+	api_open_body(req, &b);
+	read_accounts(&b.top, &accounts);
+	if (api_check_body(req, &b))
+		db_query(h->actions, read_names_sql, 1, (const char *const[]){ accounts.data },
+			 on_names, api_call_create(h, req));
+	sqltext_finish(&accounts);
+	body_finish(&b);
+}
+
+static void on_revealed(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct api_call *c = ctx;
+
+	if (err != 0) {
+		api_reply_failed(c->req, err, message);
+	} else if (PQntuples(rows) == 0) {
+		api_reply_error(c->req, CODE_NOT_FOUND, "store", NULL);
+	} else if (!pg_null(rows, 0, REVEAL_REFUSAL)) {
+		api_refuse_with(c->req, HQ_ERROR_QUOTA_USED_UP, pg_text(rows, 0, REVEAL_REFUSAL));
+	} else {
+		json_t *record = record_of(c, rows, 0);
+
+		api_reply(c->req, 200,
+			  json_pack("{s:O?}", "phone", json_object_get(record, "phone")));
+		json_decref(record);
+	}
+	free(c);
+}
+
+/* The gate logs this call with its account, its store and its reason, which names the device. */
+void api_reveal_phone(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	char account[2 * ACCOUNT_ID_BYTES + 1];
+	uint8_t id[ACCOUNT_ID_BYTES];
+	struct json_body b;
+	const char *store;
+
+	if (!streams_may_decide(h)) {
+		api_put_off(h, req);
+		return;
+	}
+	api_open_body(req, &b);
+	store = body_text(&b.top, "store", BODY_REQUIRED,
+			  &(struct body_text){ 1, STORE_CODE_MAX - 1, BODY_PRINTABLE });
+	(void)api_body_reason(&b);
+	if (account_parse(m->arg[0], id) < 0)
+		body_fail(&b.top, "account", CODE_BAD_VALUE, "must be an account");
+	if (api_check_body(req, &b))
+		db_query(h->actions, reveal_sql, 3,
+			 (const char *const[]){
+				 api_who(req),
+				 sodium_bin2hex(account, sizeof(account), id, sizeof(id)), store },
+			 on_revealed, api_call_create(h, req));
 	body_finish(&b);
 }
 

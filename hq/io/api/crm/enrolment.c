@@ -1,4 +1,4 @@
-/* Admin API: trib-crm gets its token, and loses it.
+/* Admin API: trib-crm gets its token, and loses it; and a device gets the code for a store's reception page.
  *
  * A user makes an enrolment code, with approval (IC12). `trib-crm enroll` exchanges the code for the token, so no user
  * sees the token. Until then, an earlier token stays valid. */
@@ -7,6 +7,7 @@
 #include "common/io/time_zone.h"
 #include "hq/io/api/admin/user_request.h"
 #include "hq/io/api/crm_client.h"
+#include "hq/io/api/routes.h"
 #include "hq/io/approvals/approvals.h"
 #include "hq/io/clock.h"
 #include "hq/io/streams.h"
@@ -97,6 +98,30 @@ void api_revoke_crm(struct hqd *h, struct http_request *req, const struct http_m
 	(void)m;
 	if (user_request_check(x))
 		user_request_submit(x, revoke_token);
+}
+
+void api_permit_reception(struct hqd *h, struct http_request *req, const struct http_match *m)
+{
+	char subject[STORE_CODE_MAX + 41];
+	const char *name, *reason;
+	struct json_body b;
+
+	api_open_body(req, &b);
+	name = body_text(&b.top, "name", BODY_REQUIRED, &(struct body_text){ 1, 40, BODY_NAME });
+	reason = api_body_reason(&b);
+	if (name != NULL &&
+	    name[0] == '.') /* "." and ".." cannot stand in the path that revokes the device */
+		body_fail(&b.top, "name", CODE_BAD_VALUE, "must not begin with a dot");
+	if (!store_code_is_valid(m->arg[0]))
+		body_fail(&b.top, "store", CODE_BAD_VALUE, "must be the code of a store");
+	if (api_check_body(req, &b)) {
+		snprintf(subject, sizeof(subject), "%.*s.%s", STORE_CODE_MAX - 1, m->arg[0], name);
+		if (api_use_permit(req, &host_proposals, "pair_reception", subject,
+				   json_pack("{s:s, s:s}", "store", m->arg[0], "name", name),
+				   reason))
+			api_forward_to_crm(h, req, m);
+	}
+	body_finish(&b);
 }
 
 void api_show_chain(struct hqd *h, struct http_request *req, const struct http_match *m)

@@ -1,0 +1,151 @@
+-- A store's reception page. docs/internals/crm/reception.md has the design. `revoked` has the ids of the devices that
+-- users have revoked, because a restore may bring their rows back.
+--
+-- Invariants
+--   CR22  A device reaches only its store's appointments, follow-ups and tickets, and the members of those. It gets a
+--         name only masked, and a phone number only through HQ, which logs and counts it.
+
+-- Returns a device as the API shows it.
+CREATE OR REPLACE FUNCTION crm.reception_json(r crm.reception) RETURNS jsonb LANGUAGE sql STABLE
+	RETURN jsonb_build_object(
+		'store', r.store, 'name', r.name, 'added_by', r.added_by, 'used_on', r.used_on,
+		'state', CASE WHEN r.token IS NULL THEN 'unpaired' ELSE 'paired' END
+	);
+
+-- Adds a device with a code that lasts an hour. It replaces one of the same name that is not paired.
+CREATE OR REPLACE FUNCTION crm.add_reception(
+	of_store text, its_name text, hash bytea, revoked uuid[], who text, at timestamptz, OUT answer jsonb, OUT error text
+)
+LANGUAGE plpgsql AS $$
+BEGIN
+	IF NOT crm.has_premises(of_store) THEN
+		error := 'no_such_store';
+		RETURN;
+	END IF;
+	DELETE FROM crm.reception WHERE store = of_store AND name = its_name AND (token IS NULL OR id = ANY (revoked));
+
+	INSERT INTO crm.reception AS r (store, name, added_by, code, code_ends_at)
+	VALUES (of_store, its_name, who, hash, at + interval '1 hour')
+	ON CONFLICT DO NOTHING
+	RETURNING crm.reception_json(r) || jsonb_build_object('expires_at', crm.rfc3339(r.code_ends_at)) INTO answer;
+	error := CASE WHEN NOT FOUND THEN 'name_taken' END;
+END
+$$;
+
+-- Returns a cookie's device, and whether it may send one more form today. Counts that form if `is_post`. Each search
+-- by number counts against a quota of the whole chain, which one device must not use up.
+CREATE OR REPLACE FUNCTION crm.use_reception(cookie bytea, revoked uuid[], is_post boolean, at timestamptz)
+RETURNS TABLE (device jsonb, may_post boolean)
+LANGUAGE sql AS $$
+	UPDATE crm.reception
+	SET posts = CASE WHEN used_on = at::date THEN posts ELSE 0 END + is_post::integer, used_on = at::date
+	WHERE token = cookie AND (is_post OR used_on IS DISTINCT FROM at::date);
+
+	SELECT jsonb_build_object(
+		'store', store, 'who', concat('(', store, ' ', name, ')'), 'name', book.store_names(store)
+	), NOT is_post OR posts <= 1000
+	FROM crm.reception
+	WHERE token = cookie AND id <> ALL (revoked) AND crm.has_premises(store)
+$$;
+
+-- Returns a store's open follow-ups.
+CREATE OR REPLACE FUNCTION crm.store_follow_ups(code text) RETURNS SETOF crm.follow_up LANGUAGE sql STABLE AS $$
+	SELECT * FROM crm.follow_up WHERE store = code AND closed_at IS NULL
+$$;
+
+-- Returns a store's tickets that are not closed, without members' requests about their data.
+CREATE OR REPLACE FUNCTION crm.store_tickets(code text) RETURNS SETOF crm.ticket LANGUAGE sql STABLE AS $$
+	SELECT * FROM crm.ticket WHERE store = code AND state <> 'closed' AND kind NOT IN ('not_my_account', 'erasure')
+$$;
+
+-- Returns the remaining account of the member whom a form names, if the store has to do with them: by an open
+-- follow-up or ticket, or by an appointment that is at most 180 days old. Otherwise returns null (CR22).
+CREATE OR REPLACE FUNCTION crm.store_member(code text, given text, at timestamptz)
+RETURNS uuid
+LANGUAGE sql STABLE AS $$
+	SELECT book.remaining_account(member)
+	FROM CAST(substring(given FROM '^[0-9a-f]{32}$') AS uuid) member, book.kin(member) kin
+	WHERE EXISTS (SELECT FROM crm.appointment WHERE account = ANY (kin) AND store = code AND starts_at >= at::date - 179)
+		OR EXISTS (SELECT FROM crm.store_follow_ups(code) WHERE account = ANY (kin))
+		OR EXISTS (SELECT FROM crm.store_tickets(code) WHERE account = ANY (kin))
+$$;
+
+-- Returns what the reception page shows of a member, except the name. `member` is how its forms name them.
+CREATE OR REPLACE FUNCTION crm.member_view(of uuid) RETURNS jsonb LANGUAGE sql STABLE AS $$
+	SELECT jsonb_build_object(
+		'account', crm.format_account(of), 'member', encode(uuid_send(of), 'hex'), 'stage', m.stage,
+		'tags', left(array_to_string(m.tags, ' · '), 80), -- for the page's 50 KB
+		'has_flag', EXISTS (SELECT FROM crm.appointment WHERE account = of AND flag = 'set')
+	)
+	FROM (SELECT) one
+	LEFT JOIN crm.member m ON m.account = of
+$$;
+
+-- Returns a follow-up as the reception page shows it. Its text is still encrypted.
+CREATE OR REPLACE FUNCTION crm.follow_up_view(f crm.follow_up) RETURNS jsonb LANGUAGE sql STABLE
+	RETURN jsonb_build_object(
+		'id', f.id::text, 'day', coalesce(f.due_on, f.opened_on), 'campaign', f.campaign, 'by', f.written_by,
+		'text', encode(f.note, 'hex')
+	);
+
+-- Returns the `items` of one of a store's lists, from `skip` on, each with its member; and in `next` the `skip` of the
+-- next page. The list `day` has the appointments of `day`. The lists of texts have 15 to a page, to stay within 50 KB.
+CREATE OR REPLACE FUNCTION crm.reception_list(code text, list text, day date, skip bigint, at timestamptz)
+RETURNS jsonb
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	most integer := CASE list WHEN 'print' THEN 200 WHEN 'day' THEN 40 ELSE 15 END;
+	items jsonb[];
+BEGIN
+	day := coalesce(day, at::date);
+	skip := coalesce(skip, 0);
+	CASE list
+	WHEN 'day', 'print' THEN
+		items := ARRAY(
+			SELECT crm.appointment_view(a, at) || crm.member_view(a.account)
+			FROM crm.appointment a
+			WHERE a.store = code AND a.starts_at >= day AND a.starts_at < day + 1
+				AND (list = 'day' OR a.state <> 'cancelled')
+			ORDER BY a.starts_at, a.id
+			OFFSET skip
+			LIMIT most + 1
+		);
+	WHEN 'follow-ups' THEN
+		items := ARRAY(
+			SELECT crm.follow_up_view(f) || crm.member_view(f.account)
+			FROM (
+				SELECT *
+				FROM crm.store_follow_ups(code)
+				ORDER BY coalesce(due_on, opened_on), id
+				OFFSET skip
+				LIMIT most + 1
+			) f
+		);
+	WHEN 'tickets' THEN
+		items := ARRAY(
+			SELECT crm.member_view(book.remaining_account(t.account)) || jsonb_build_object(
+				'day', t.opened_at::date, 'state', t.state,
+				'text', (
+					SELECT encode(text, 'hex')
+					FROM crm.ticket_message
+					WHERE ticket = t.id AND author IS NULL
+					ORDER BY id
+					LIMIT 1
+				)
+			)
+			FROM crm.store_tickets(code) t
+			ORDER BY t.id DESC
+			OFFSET skip
+			LIMIT most + 1
+		);
+	END CASE;
+	RETURN jsonb_build_object(
+		'items', items[:most], 'next', CASE WHEN cardinality(items) > most THEN (skip + most)::text END, 'day', day,
+		'conflict_days', (
+			SELECT left(string_agg(DISTINCT a.starts_at::date::text, ', '), 118) -- ten days
+			FROM crm.calendar c, crm.conflicts(c, at) a
+			WHERE c.store = code AND list = 'day'
+		)
+	);
+END
+$$;
