@@ -1,4 +1,4 @@
-// The Appointments screen 预约: a store's day, its calendar, and the appointments that no longer fit the calendar.
+// The Appointments screen 预约: a store's day, its calendar with its conflicts, and its reception's devices.
 import { html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load } from '../api.js'
@@ -12,6 +12,7 @@ import { go, route } from '../route.js'
 import { may } from '../session.js'
 import { Calendar } from './calendar.js'
 import { MINOR, accountColumn, change, column, loadList, openCrmForm, section, timeColumn, today } from './parts.js'
+import { Receptions } from './receptions.js'
 import { vocabulary } from './words.js'
 
 const stateName = vocabulary({
@@ -102,6 +103,7 @@ export const Appointments = {
       const parts = () => html`
         ${store && may('cards') && html`<${DayList} key=${store + day} store=${store} day=${day} />`}
         ${store && may('rules') && html`<${Setup} key=${store} store=${store} />`}
+        ${store && may('shops') && html`<${Receptions} key=${'devices ' + store} store=${store} />`}
       `
       return html`<${Page} title=${t('预约', 'Appointments')} of=${state}>${{ filters, default: parts }}<//>`
     }

@@ -80,6 +80,25 @@ function showStaffCode({ name, code, expires_at: ends }) {
   })
 }
 
+function showPairingCode({ name, code, url, expires_at: ends }) {
+  showResult({
+    title: () => t(`${name} 的配对码`, `Pairing code for ${name}`),
+    content: () => html`<p class="note warning">
+        ${t(
+          '配对码只显示这一次。拿到它的人就能查看该门店会员的手机号，请只交给门店。',
+          'The code is shown only now. Whoever has it can see phone numbers of members, so give it only to the store.',
+        )}
+      </p>
+      <${Secret} text=${code} />
+      <p>
+        ${t(
+          `请在 ${moment(ends)} 之前用该设备打开 ${url} 并输入。配对码只能使用一次。`,
+          `Open ${url} on the device, and enter the code before ${moment(ends)}. It works once.`,
+        )}
+      </p>`,
+  })
+}
+
 /* For the dialog of a change that needs a permit. */
 export const whenPermitted = (needsPermit = user.value.rules_need_approval) =>
   needsPermit
@@ -95,6 +114,7 @@ export async function submitChange(path, body, reload) {
   if (answer.invitation) showInvitation(answer)
   else if (answer.command) showCode(answer)
   else if (answer.staff && answer.code) showStaffCode(answer)
+  else if (answer.state === 'unpaired') showPairingCode(answer)
   else if (answer.state === 'stored') notifyWarning(said(answer.message))
   else if (answer.subject) notify(t('申请已提交，等待审批。', 'Submitted for approval.'))
   else notify(t('已保存。', 'Saved.'))
@@ -116,6 +136,7 @@ const CALLS = {
   'host replace_host': (p, code) => [`/stores/${code}/replace`, { yes: true }],
   'host accept_host': (p, code) => [`/stores/${code}/accept`, { ['box']: p.host }],
   'host enroll_crm': () => ['/crm/enroll', {}],
+  'host pair_reception': p => [`/crm/receptions/${p.store}`, pick(p, 'name')],
   'relay enroll_relay': (p, region) => [`/regions/${region}/enroll`, pick(p, 'name')],
   'relay replace_relay': (p, region) => [`/regions/${region}/replace`, {}],
   'staff staff_code': p => [`/stores/${p.store}/staff/${p.staff}/code`, {}],

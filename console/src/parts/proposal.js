@@ -103,6 +103,13 @@ function aside(parts) {
 
 const HOST_ACTIONS = {
   enroll_crm: () => [t('为客户关系服务 trib-crm 生成入网码', 'Issue an enrolment code for trib-crm')],
+  pair_reception: p => [
+    t(
+      `允许设备 ${p.name} 使用${storeName(p.store)}的前台页面`,
+      `Let the device ${p.name} use the reception page of ${storeName(p.store)}`,
+    ),
+    '/appointments?store=' + p.store,
+  ],
   enroll_store: (p, id) => [
     t(`为新门店 ${id} 生成入网码`, `Issue an enrolment code for new store ${id}`) +
       aside([p.name, regionName(p.region), entityName(p.entity), p.time_zone]),

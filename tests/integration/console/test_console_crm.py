@@ -23,6 +23,7 @@ ACTIONS = {
     "keep_calendar": Action(RULES, "POST crm/calendars/*"),
     "mark_and_lift": Action(CARDS, "POST crm/appointments/*/mark, POST crm/accounts/*/lift-flag"),
     "refund_payment": Action(CARDS, "POST crm/accounts/*/payments/*/refund"),
+    "pair_reception": Action("operations", "POST crm/receptions/*, POST crm/receptions/*/*/revoke"),
     "keep_segments": Action(RULES, "POST crm/segment-counts, POST crm/segments, POST crm/segments/*/remove"),
     "export_segment": Action("operations auditor", page="/segments?stage=none", files={"segment": ",0101,"}),
     "add_and_test_template": Action(RULES, "POST crm/templates, POST crm/test-messages"),
@@ -53,7 +54,8 @@ class CrmActions(RolesCase):
         cls.providers.start()
         cls.addClassCleanup(cls.providers.stop)
         crm = cls.chain.add_crm(**cls.providers.settings(), public_listen=f"127.0.0.1:{free_port()}",
-                                public_url="https://m.example.com", message_poll_ms=50)
+                                public_url="https://m.example.com", message_poll_ms=50, sign_in_template="SMS_CODE",
+                                trusted_proxies="127.0.0.1")
         cls.providers.write_keys(crm["data"])
         cls.tokens = {"approver2": cls.chain.tribctl("user", "add", "approver2")["token"]}
         cls.chain.tribctl("user", "add", "auditor1", "--role", "auditor")
@@ -202,6 +204,23 @@ class CrmActions(RolesCase):
         self.save()
 
         self.assertFalse(self.call(f"GET crm/accounts/{account}")["has_no_show_flag"])
+
+    def pair_reception(self):
+        self.begin("/appointments?store=0101", "Pair a device")
+        self.submit(name="desk")
+        self.assertEqual(self.call("GET crm/receptions")["items"], [])
+        proposal, = (p for p in self.call("GET proposals?state=waiting")["items"] if p["action"] == "pair_reception")
+        self.call(f"POST proposals/{proposal['id']}/approve", {})
+
+        self.page.move("/approvals?state=decided")
+        self.click("Finish")
+        self.click("Submit")
+        self.assertRegex(self.take_secret(), r"^\w{4}-\w{4}-\w{4}$")
+        self.page.move("/appointments?store=0101")
+        self.click("Revoke")
+        self.save()
+
+        self.assertEqual(self.call("GET crm/receptions")["items"], [])
 
     def keep_integrations(self):
         self.begin("/integrations?webhook=erp", "Add a webhook")
