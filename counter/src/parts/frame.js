@@ -4,6 +4,7 @@ import { employee, health, isOffline, session, signOut } from '../session.js'
 import { count, html, language, said, speak, t } from '../shared.js'
 import { Icon } from './icons.js'
 import { warn } from './notice.js'
+import { ReceptionLink } from './reception.js'
 
 const WHYS = {
   disk_low: [
@@ -40,6 +41,7 @@ export const Menu = ({ screens, current }) => html`<nav aria-label=${t('主菜�
       ${screen.title()}
     </a>`,
   )}
+  <${ReceptionLink} />
   <${LanguageButton} />
   <button type="button" onClick=${() => signOut().catch(warn)}>
     <${Icon} of="lock" />

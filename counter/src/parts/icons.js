@@ -8,6 +8,7 @@ const PATHS = {
   members: 'M7 6.5a3 3 0 1 0 6 0 3 3 0 1 0-6 0M4 17a6 5 0 0 1 12 0',
   settings: 'M3 6h8M15 6h2M3 14h2M9 14h8M11 6a2 2 0 1 0 4 0 2 2 0 1 0-4 0M5 14a2 2 0 1 0 4 0 2 2 0 1 0-4 0',
   stock: 'M10 2.5 17 6v8l-7 3.5L3 14V6zM3 6l7 3.5L17 6M10 9.5v8',
+  reception: 'M3 5h14v12H3zM3 8.5h14M7 3v3M13 3v3',
   lock: 'M4.5 9h11v8h-11zM7 9V6.5a3 3 0 0 1 6 0V9',
   scan: 'M3 6V3.5h3M14 3.5h3V6M17 14v2.5h-3M6 16.5H3V14M7 7v6M10 7v6M13 7v6',
   warning: 'M10 3 18 17H2zM10 8v4M10 14.4v.1',

@@ -5,6 +5,7 @@ import { Button, Field } from '../parts/controls.js'
 import { PinPad, ask, takePin } from '../parts/dialog.js'
 import { TopBar } from '../parts/frame.js'
 import { warn } from '../parts/notice.js'
+import { ReceptionSettings } from '../parts/reception.js'
 import { PrintSettings } from '../print/settings.js'
 import { employee, may, readSession, session } from '../session.js'
 import { RIGHTS, html, ref, t } from '../shared.js'
@@ -146,6 +147,7 @@ export const Settings = {
         </section>
         <${PrintSettings} />
         ${may('manage') && html`<${Devices} />`}
+        ${may('manage') && html`<${ReceptionSettings} />`}
       </div>
     </main>`
   },
