@@ -42,6 +42,7 @@ foreach name, parts : {
   'entry': [[], common_io, [], []],
   'ingest': [['messages.c'], [hq_core, common_io], [], []],
   'rules': [[], common_io, [], []],
+  'form': [files('../../crm/io/page/form.c'), common_io, [], []],
   'export': [[], ctl_readers, [], []],
   'bill': [[], common_formats, [], []],
   'callback': [[crm_gateways, crm_providers], common_client, [],
