@@ -113,5 +113,13 @@ const struct finding_text finding_texts_crm[] = {
 	  "trib-crm 无法使用总部、数据库或磁盘，时钟年份不对，或 contacts 限额已用完。",
 	  "Solve the other problems first. Then look at tribctl quota list, and at journalctl -u trib-crm -n 30.",
 	  "先处理其他故障，再查看 tribctl quota list 和 journalctl -u trib-crm -n 30。" },
+	{ "crm_codes_capped", "sign-in codes were not sent, because the day's limit is reached",
+	  "登录验证码已达当天上限，部分验证码未发送",
+	  "Many people register today, or somebody asks for codes for random numbers. "
+	  "Non-members get a fifth of the limit.",
+	  "今天注册的人很多，或有人用随机号码刷验证码。非会员号码最多占上限的五分之一。",
+	  "If members are registering, raise codes_per_day in crm.conf and restart trib-crm. "
+	  "Otherwise block the senders at your proxy.",
+	  "如属正常注册，请调高 crm.conf 中的 codes_per_day 并重启 trib-crm；否则请在反向代理上拦截请求来源。" },
 	{ 0 },
 };

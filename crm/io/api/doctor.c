@@ -49,6 +49,8 @@ static void check_messages(json_t *f, const struct crmd *d)
 				   "reason", provider_text(channel, "reason"), "dir", d->data_dir);
 	}
 	json_decref(channels);
+	if (codes_are_capped())
+		doctor_add(f, DOCTOR_WARNING, "crm", "crm_codes_capped", NULL);
 }
 
 static void check_webhooks(json_t *f)

@@ -11,6 +11,8 @@
 #include "crm/io/messages/channels.h"
 #include "crm/io/page/html.h"
 
+#define CAPPED_MS INT64_C(3600000)
+
 enum fate {
 	FATE_SENT,
 	FATE_CAPPED_MEMBER,
@@ -20,6 +22,7 @@ enum fate {
 };
 
 static int64_t n_fates[N_FATES];
+static int64_t capped_ms; /* when the day's limit last held an SMS back */
 
 /* An SMS on its way. */
 struct delivery {
@@ -168,6 +171,8 @@ static void on_counted(void *ctx, int err, const PGresult *rows, const char *mes
 	struct delivery *x = ctx;
 
 	(void)message;
+	if (err == 0 && !pg_bool(rows, 0, 0))
+		capped_ms = crm_wall_ms();
 	if (err != 0)
 		n_fates[FATE_FAILED]++;
 	else if (!pg_bool(rows, 0, 0))
@@ -207,6 +212,11 @@ void code_send_sms(struct crmd *d, const char *phone, const char *code)
 	snprintf(x->code, sizeof(x->code), "%s", code);
 	hq_client_call(d, "POST", "/v1/crm/member-searches", json_pack("{s:s}", "phone", phone),
 		       on_searched, x);
+}
+
+bool codes_are_capped(void)
+{
+	return capped_ms > crm_wall_ms() - CAPPED_MS;
 }
 
 void codes_measure(struct metrics *m)

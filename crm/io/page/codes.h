@@ -31,4 +31,7 @@ void code_add_field(struct page_request *r);
 
 void codes_measure(struct metrics *m);
 
+/* Whether `codes_per_day` has held an SMS back in the last hour. */
+bool codes_are_capped(void);
+
 #endif

@@ -163,6 +163,7 @@ class SignIn(PageCase):
         print(f"{FLOOD} requests from {len(visitors)} addresses: {statuses.count(200)} accepted, {sent} SMS")
         self.assertEqual((statuses.count(200), sent), (len(visitors) * min(each, 30), FLOOD // 25))
         self.assertEqual(answers[0], answers[1])
+        self.assertIn("crm_codes_capped", str(self.call("GET", "/v1/doctor")[1]))
         self.sign_in(member)
 
     def count_codes(self):
