@@ -50,6 +50,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/page/account.c',
   'io/page/appointments.c',
   'io/page/booking.c',
+  'io/page/cancellation.c',
   'io/page/codes.c',
   'io/page/form.c',
   'io/page/html.c',

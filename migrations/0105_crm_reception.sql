@@ -1,4 +1,4 @@
--- schema: 2cfbc71ec685f7f13a1d4ee431465707f04f7cc83761c93625e5396eead504f1
+-- schema: 8a0257aca47267f3e56bb3f79d68dbd568c586fd6f1b5aac8beb8c234333eac1
 -- The stores' reception pages. schema/crm/82_reception.sql has the functions.
 
 INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, position)

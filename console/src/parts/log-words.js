@@ -88,6 +88,7 @@ const CALLS = {
   'POST crm/member-searches': ['会员中心按手机号查找账户', 'Find a number’s accounts for the member’s page'],
   'POST crm/members/*': ['会员自助修改资料', 'A member edits their profile'],
   'POST crm/members/*/export': ['会员自助下载个人信息', 'A member downloads their data'],
+  'POST crm/members/*/packages/*/cancel': ['会员自助退次卡', 'A member cancels a package'],
   'POST contacts': ['为发送消息读取联系方式', 'Read contacts for messages'],
   'POST crm/enroll': ['为客户关系服务生成入网码', 'Issue an enrolment code for trib-crm'],
   'POST crm/token': ['客户关系服务入网', 'Enrol trib-crm'],

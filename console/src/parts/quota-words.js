@@ -36,6 +36,7 @@ const QUOTAS = {
   page_members: ['会员中心读取的会员数', 'Members read for the member’s page', 'count'],
   page_guesses: ['会员中心输错密码或卡号的次数', 'Wrong PINs and digits on the member’s page', 'count'],
   revealed_phones: ['门店前台查看的手机号数', 'Phone numbers revealed at the reception', 'count'],
+  page_packages: ['会员中心自助退掉的次卡金额', 'Packages cancelled on the member’s page', 'fen'],
   contacts: ['发送消息时读取的联系方式数', 'Contacts read for messages', 'count'],
   failed_sign_ins: ['登录失败次数', 'Failed sign-ins', 'count'],
 }

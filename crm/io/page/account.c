@@ -25,11 +25,6 @@ static const char *rule_name(const struct page_request *r, const json_t *page, c
 	return html_name(r, json_object_get(json_object_get(page, "names"), key), id);
 }
 
-static void add_row(struct page_request *r, const char *term, const char *value)
-{
-	html(r, "<div><dt>%s<dd>%s</div>", term, value);
-}
-
 static void add_balance(struct page_request *r, json_t *page)
 {
 	const char *tier = provider_text(page, "tier"), *until = provider_text(page, "tier_until");
@@ -38,20 +33,20 @@ static void add_balance(struct page_request *r, json_t *page)
 
 	html(r, "<section><h2>%s</h2><strong>%s</strong><dl>", tr(r, "余额", "Balance"),
 	     html_yuan(page, "balance").text);
-	add_row(r, tr(r, "本金", "Paid in"), html_yuan(page, "principal").text);
-	add_row(r, tr(r, "赠送金", "Bonus"), html_yuan(page, "bonus").text);
-	add_row(r, tr(r, "积分", "Points"), html_count(page, "points").text);
+	html_row(r, tr(r, "本金", "Paid in"), html_yuan(page, "principal").text);
+	html_row(r, tr(r, "赠送金", "Bonus"), html_yuan(page, "bonus").text);
+	html_row(r, tr(r, "积分", "Points"), html_count(page, "points").text);
 	if (has(page, "points_owed"))
-		add_row(r, tr(r, "待扣回的积分", "Points owed"),
-			html_count(page, "points_owed").text);
+		html_row(r, tr(r, "待扣回的积分", "Points owed"),
+			 html_count(page, "points_owed").text);
 	if (tier[0] != '\0')
-		add_row(r, tr(r, "等级", "Tier"), rule_name(r, page, "labels", tier));
+		html_row(r, tr(r, "等级", "Tier"), rule_name(r, page, "labels", tier));
 	if (tier[0] != '\0' && until[0] != '\0')
-		add_row(r, tr(r, "等级有效期至", "Tier valid until"), until);
+		html_row(r, tr(r, "等级有效期至", "Tier valid until"), until);
 	json_array_foreach(json_object_get(page, "cards"), i, card)
 	{
 		if (page_is_digits(json_string_value(card), 4, 4))
-			add_row(r, tr(r, "卡号尾号", "Card ending in"), json_string_value(card));
+			html_row(r, tr(r, "卡号尾号", "Card ending in"), json_string_value(card));
 	}
 	html(r, "</dl></section>");
 }
@@ -190,6 +185,8 @@ static void on_account(struct page_request *r, const PGresult *rows)
 	html(r, "<a href=/history>%s</a><a href=/profile>%s</a><a href=/messages>%s</a>",
 	     tr(r, "账户明细", "History"), tr(r, "个人资料", "Profile"),
 	     tr(r, "消息设置", "Messages"));
+	html(r, "<a href=/cancellations>%s</a>",
+	     tr(r, "退次卡、退付费会员", "Cancel a package or membership"));
 	html(r, "<a href=/tickets>%s</a>", tr(r, "意见与投诉", "Feedback and complaints"));
 	html(r, "<a href=/appointments>%s</a>", tr(r, "我的预约", "Appointments"));
 	html(r, "<a href=/privacy>%s</a><a href=/proof>%s</a></nav>",

@@ -131,6 +131,11 @@ void html_button(struct page_request *r, const char *path, const char *name, con
 	html(r, "<button class=minor>%s</button></form>", button);
 }
 
+void html_row(struct page_request *r, const char *term, const char *value)
+{
+	html(r, "<div><dt>%s<dd>%s</div>", term, value);
+}
+
 void html_field(struct page_request *r, const char *name, const char *label, const char *value,
 		const char *attributes)
 {

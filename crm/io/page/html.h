@@ -21,6 +21,9 @@ void html_end_form(struct page_request *r, const char *button);
 void html_button(struct page_request *r, const char *path, const char *name, const char *value,
 		 const char *button);
 
+/* A term and its value, inside a <dl>. */
+void html_row(struct page_request *r, const char *term, const char *value);
+
 /* A field with its label. `attributes` is markup. */
 void html_field(struct page_request *r, const char *name, const char *label, const char *value,
 		const char *attributes);

@@ -56,6 +56,9 @@ struct page_route {
 	X("POST", "/mail-code", page_confirm_mail, ACCESS_ACCOUNT) \
 	X("GET", "/wechat", page_link_wechat, ACCESS_ACCOUNT) \
 	X("POST", "/remove", page_remove_contact, ACCESS_ACCOUNT) \
+	X("GET", "/cancellations", page_list_cancellations, ACCESS_ACCOUNT) \
+	X("GET", "/cancel", page_show_cancellation, ACCESS_ACCOUNT) \
+	X("POST", "/cancel", page_cancel, ACCESS_ACCOUNT) \
 	X("GET", "/tickets", page_show_tickets, ACCESS_ACCOUNT) \
 	X("POST", "/tickets", page_open_ticket, ACCESS_ACCOUNT) \
 	X("GET", "/ticket", page_show_ticket, ACCESS_ACCOUNT) \

@@ -173,6 +173,11 @@ struct db *api_quick_reader(struct hqd *h, const struct http_request *req)
 
 /* ---- what the caller may do ---- */
 
+bool api_is_for_crm(const struct http_request *req)
+{
+	return api_caller(req)->route->rights == RIGHT_CRM;
+}
+
 bool api_needs_approval(const struct http_request *req)
 {
 	const struct caller *c = api_caller(req);

@@ -65,6 +65,9 @@ bool api_needs_totp(const struct hqd *h, const struct user *u);
 /* Whether the caller has all these rights. False: the request has been answered. */
 bool api_check_rights(struct http_request *req, unsigned rights);
 
+/* Whether the route is one that only trib-crm may call. */
+bool api_is_for_crm(const struct http_request *req);
+
 /* Whether the caller needs a second user's approval, and so can only propose a change that is under
  * dual approval. */
 bool api_needs_approval(const struct http_request *req);

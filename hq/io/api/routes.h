@@ -211,6 +211,8 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/crm/members/{}", api_edit_member, RIGHT_CRM, ROUTE_PRIVATE) \
 	X("POST", "/v1/crm/members/{}/export", api_export_member, RIGHT_CRM, ROUTE_PRIVATE) \
 	X("GET", "/v1/crm/members/{}/activities", api_list_activities, RIGHT_CRM, 0) \
+	X("GET", "/v1/crm/members/{}/entitlements", api_show_account, RIGHT_CRM, 0) \
+	X("POST", "/v1/crm/members/{}/packages/{}/cancel", api_cancel_package, RIGHT_CRM, 0) \
 	X("GET", "/v1/crm/channels", api_forward_to_crm, RIGHT_RULES, 0) \
 	X("GET", "/v1/crm/templates", api_forward_to_crm, RIGHT_RULES, 0) \
 	X("POST", "/v1/crm/templates", api_forward_to_crm, RIGHT_RULES | RIGHT_PROPOSE, 0) \

@@ -215,8 +215,8 @@ static void count(struct cancelling *x)
 
 	snprintf(left, sizeof(left), "%lld", (long long)x->left);
 	snprintf(lot, sizeof(lot), "%lld", (long long)x->r.terms.lot);
-	db_query(x->h->actions, "SELECT trib.quota_take('cancelled_packages', 'user', $1, $2, $3)",
-		 3, (const char *const[]){ x->r.by, left, lot }, on_counted, x);
+	db_query(x->h->actions, "SELECT trib.quota_take($1, 'user', $2, $3, $4)", 4,
+		 (const char *const[]){ x->r.quota, x->r.by, left, lot }, on_counted, x);
 }
 
 static void on_done(void *ctx, int err, const char *message)

@@ -33,6 +33,7 @@ struct cancel_request {
 	struct cancel_terms terms;
 	char by[256], reason[DECISION_REASON_MAX + 1];
 	bool needs_approval; /* as in struct cancel_case; `by` is then the user's name */
+	const char *quota; /* static: the one that it then counts against */
 	void (*done)(void *ctx, const struct cancel_result *r); /* runs once, and never at once */
 	void *ctx;
 };

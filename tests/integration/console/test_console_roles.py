@@ -171,7 +171,8 @@ ACTIONS = {
 }
 # No page sends these, although the last word of their path is in the console's source.
 NOT_SENT = ["POST accounts/search", "POST imports", "POST imports/*/back", "POST stores/*/limit",
-            "POST books/resume", "POST crm/token", "POST crm/revoke", "POST crm/members/*", "POST crm/members/*/export"]
+            "POST books/resume", "POST crm/token", "POST crm/revoke",
+            "POST crm/members/*", "POST crm/members/*/export", "POST crm/members/*/packages/*/cancel"]
 FIRST_RULES = {"name": "first", "tiers": [{"name": "gold"}],
                "packages": [{"id": "wash", "uses": 10, "list": 3000, "price": 25000}],
                "account_types": [{"name": "default"}, {"name": "anonymous", "principal_days": 1095}],

@@ -14,6 +14,14 @@ from message_case import CONSENT, MessageCase
 PIN = "482913"
 PAGE_BYTES_MAX = 50000
 ADDRESSES = itertools.count(1)
+RULES = {
+    "name": "page", "tiers": [{"name": "gold"}],
+    "account_types": [{"name": "default"}], "points": [{"id": "points", "points": 1, "per": 100}],
+    "top_ups": [{"id": "tenth", "steps": [{"paid": 10000, "bonus": 1000}], "expires_days": 90}],
+    "packages": [{"id": "wash", "name": "洗车10次", "uses": 10, "list": 3000, "price": 25000, "valid_days": 365}],
+    "memberships": [{"id": "gold-year", "name": "金卡年卡", "tier": "gold", "months": 12, "price": 36500}],
+    "promotions": [{"id": "ten", "group": "coupon", "type": "fixed", "steps": [{"min": 5000, "value": 1000}],
+                    "issue": {"days": 60}}]}
 
 
 class Page(collections.namedtuple("Page", "status path headers html")):
@@ -105,6 +113,15 @@ class PageCase(MessageCase):
         wait_until(lambda: "name" in (self.call("GET", f"/v1/crm/members/{answer['account']}",
                                                 token=self.crm_token())[1].get("member") or {}))
         return {**record, "account": answer["account"], "card_no": card_no}
+
+    def buy(self, member, uses=1):
+        """Sell the package and the membership of RULES at store 0101, and serve so many uses."""
+        card = {"card_no": member["card_no"]}
+        self.till("/v1/top-ups", {**card, "package": "wash", "paid": 25000, "tender": "cash"})
+        self.till("/v1/sales", {**card, "package": "wash", "uses": uses, "pin": PIN})
+        self.till("/v1/sales", {**card, "membership": "gold-year", "tenders": [{"type": "cash", "amount": 36500}]})
+        self.chain.wait_booked()
+        return member
 
     def requests(self, member):
         """What the member has asked support for."""

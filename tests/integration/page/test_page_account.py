@@ -6,18 +6,9 @@ import re
 import urllib.request
 
 from harness import wait_until
-from member_page import PIN, PageCase
+from member_page import PIN, RULES, PageCase
 from message_case import NOTE, OFFER
 from tier_rules import publish
-
-RULES = {
-    "name": "page", "tiers": [{"name": "gold"}],
-    "account_types": [{"name": "default"}], "points": [{"id": "points", "points": 1, "per": 100}],
-    "top_ups": [{"id": "tenth", "steps": [{"paid": 10000, "bonus": 1000}], "expires_days": 90}],
-    "packages": [{"id": "wash", "name": "洗车10次", "uses": 10, "list": 3000, "price": 25000, "valid_days": 365}],
-    "memberships": [{"id": "gold-year", "name": "金卡年卡", "tier": "gold", "months": 12, "price": 36500}],
-    "promotions": [{"id": "ten", "group": "coupon", "type": "fixed", "steps": [{"min": 5000, "value": 1000}],
-                    "issue": {"days": 60}}]}
 
 
 class Account(PageCase):
@@ -42,11 +33,7 @@ class Account(PageCase):
         return [item["account"] for item in answer["items"]]
 
     def test_the_account_shows_all_that_the_member_owns(self):
-        member = self.card(10000)
-        card = {"card_no": member["card_no"]}
-        self.till("/v1/top-ups", {**card, "package": "wash", "paid": 25000, "tender": "cash"})
-        self.till("/v1/sales", {**card, "package": "wash", "uses": 1, "pin": PIN})
-        self.till("/v1/sales", {**card, "membership": "gold-year", "tenders": [{"type": "cash", "amount": 36500}]})
+        member = self.buy(self.card(10000))
         self.call("POST", "/v1/coupons", {"rule": "ten", "reason": "a test",
                                           "items": [{"account": member["account"], "key": member["phone"]}]})
         self.chain.wait_booked()

@@ -95,6 +95,19 @@ static json_t *with_limit(const struct hqd *h, json_t *account, const PGresult *
 	return account;
 }
 
+/* trib-crm gets only what a member can cancel. Takes `account`. */
+static void send_account(struct http_request *req, json_t *account)
+{
+	if (!api_is_for_crm(req)) {
+		api_reply(req, 200, account);
+		return;
+	}
+	api_reply(req, 200,
+		  json_pack("{s:O, s:O}", "packages", json_object_get(account, "packages"),
+			    "memberships", json_object_get(account, "memberships")));
+	json_decref(account);
+}
+
 /* An answer that waits for the account's packages and coupons. */
 struct shown {
 	struct api_call call;
@@ -148,7 +161,7 @@ static void on_packages(void *ctx, int err, const PGresult *rows, const char *me
 		if (account_view_at(x->call.h, rows, 0, hq_today(), &at, &view))
 			sqljson_set(x->account, items_of(&view));
 		set_payout_stores(x);
-		api_reply(x->call.req, 200, x->account);
+		send_account(x->call.req, x->account);
 	}
 	json_decref(x->payout_stores);
 	free(x);
@@ -166,7 +179,7 @@ static void reply(const struct api_call *c, json_t *account, const PGresult *row
 
 	sqljson_set(account, json_pack("{s:[], s:[]}", "packages", "coupons"));
 	if (!pg_bool(rows, 0, ACCOUNT_HAS_ITEMS) || pg_uuid(rows, 0, ACCOUNT_ACCOUNT, id[0]) < 0) {
-		api_reply(c->req, 200, account);
+		send_account(c->req, account);
 		return;
 	}
 	x = malloc(sizeof(*x));

@@ -75,12 +75,6 @@ static void call_destroy(struct member_call *c)
 	free(c);
 }
 
-/* Whether trib-crm makes the call, for the member's page. */
-static bool is_for_page(const struct http_request *req)
-{
-	return api_caller(req)->route->rights == RIGHT_CRM;
-}
-
 static void on_counted(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct member_call *c = ctx;
@@ -117,7 +111,7 @@ static void count(struct member_call *c, const char *quota, void (*go_on)(struct
 {
 	c->quota = quota;
 	c->go_on = go_on;
-	if (is_for_page(c->req))
+	if (api_is_for_crm(c->req))
 		db_query(c->h->actions, count_for_page_sql, 2,
 			 (const char *const[]){ api_who(c->req), c->account }, on_counted_for_page,
 			 c);
@@ -266,7 +260,7 @@ static json_t *member_json(const struct member_call *c, const PGresult *r)
 	json_t *record = pg_null(r, 0, MEMBER_CHANGES) ? NULL : record_at(c->h, r, 0), *answer;
 	bool is_export = PQnfields(r) > EXPORT_HISTORY;
 
-	if (!is_export && !is_for_page(c->req))
+	if (!is_export && !api_is_for_crm(c->req))
 		mask_contacts(record);
 	answer = json_pack("{s:o, s:o?, s:b, s:o}", "account", api_account(r, 0, MEMBER_ACCOUNT),
 			   "member", record, "forgotten",
@@ -455,7 +449,7 @@ void api_edit_member(struct hqd *h, struct http_request *req, const struct http_
 	record = member_read(&b.top);
 	member_read_contacts(&b.top, record);
 	read_cleared(&b.top, record);
-	if (is_for_page(req) && json_object_get(record, "phone") != NULL)
+	if (api_is_for_crm(req) && json_object_get(record, "phone") != NULL)
 		body_fail(&b.top, "phone", CODE_BAD_VALUE, "cannot be changed by trib-crm");
 	if (json_object_size(record) == 0)
 		body_fail(&b.top, "name", CODE_MISSING_FIELD,

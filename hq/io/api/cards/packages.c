@@ -42,8 +42,11 @@ static void on_cancelled(void *req, const struct cancel_result *r)
 		break;
 	case CANCEL_NEEDS_QUOTA:
 	case CANCEL_NEEDS_APPROVAL:
-		api_propose_instead(req, &package_proposals, account, package_proposal_terms(r),
-				    r->request->reason);
+		if (api_is_for_crm(req))
+			api_refuse_with(req, HQ_ERROR_QUOTA_USED_UP, r->request->quota);
+		else
+			api_propose_instead(req, &package_proposals, account,
+					    package_proposal_terms(r), r->request->reason);
 		break;
 	case CANCEL_UNKNOWN:
 		api_refuse(req, HQ_ERROR_UNKNOWN_PACKAGE);
@@ -97,7 +100,9 @@ static void read_terms(struct body_scope *s, struct cancel_terms *t)
 
 void api_cancel_package(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct cancel_request r = { .needs_approval = api_needs_approval(req),
+	bool is_for_page = api_is_for_crm(req);
+	struct cancel_request r = { .needs_approval = is_for_page || api_needs_approval(req),
+				    .quota = is_for_page ? "page_packages" : "cancelled_packages",
 				    .done = on_cancelled,
 				    .ctx = req };
 	const char *reason;
@@ -106,6 +111,11 @@ void api_cancel_package(struct hqd *h, struct http_request *req, const struct ht
 	api_open_body(req, &b);
 	read_path(&b.top, m, &r);
 	read_terms(&b.top, &r.terms);
+	if (is_for_page && r.terms.is_by_merchant)
+		body_fail(&b.top, "cause", CODE_BAD_VALUE,
+			  "trib-crm cancels only for the customer's cause");
+	if (is_for_page && r.terms.to != TENDER_KIND_STORED_VALUE)
+		body_fail(&b.top, "to", CODE_BAD_VALUE, "trib-crm cancels only onto the card");
 	reason = api_body_reason(&b);
 	if (api_check_body(req, &b)) {
 		snprintf(r.by, sizeof(r.by), "%s", api_who(req));
