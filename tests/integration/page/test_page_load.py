@@ -1,0 +1,77 @@
+"""Shows that the member's page answers 200 requests a second over 1,000 connections, and prints how long they take.
+
+TRIB_PAGE_MEMBERS sets the number of members. The sessions are real, and move to other members each second."""
+
+import asyncio
+import datetime
+import os
+import pathlib
+import re
+import subprocess
+import time
+import urllib.parse
+
+import made_up_books
+from member_page import PageCase
+from programs import pick_psql
+
+MEMBERS = int(os.environ.get("TRIB_PAGE_MEMBERS", "1000"))
+SECONDS, SESSIONS = (60, 200) if "TRIB_PAGE_MEMBERS" in os.environ else (2, 4)
+RATE, CONNECTIONS = 200, 1000
+PATHS = ("/", "/", "/", "/history", "/tickets")
+
+
+class Load(PageCase):
+    def setUp(self):
+        """The daemon keeps the true time."""
+
+    def psql(self, statements):
+        subprocess.run([pick_psql(), "-XAtq", "-d", self.chain.hq()["postgres"], "-c", statements], check=True,
+                       stdout=subprocess.DEVNULL)
+
+    def move_sessions(self):
+        self.psql(f"UPDATE crm.session SET account = md5((1 + floor(random() * {MEMBERS}))::text)::uuid")
+
+    async def ask(self, connection, path, cookie, due):
+        """Returns the status, and the seconds since the request was due."""
+        reader, writer, lock = connection
+        await asyncio.sleep(due - time.monotonic())
+        async with lock:
+            writer.write(f"GET {path} HTTP/1.1\r\nHost: page\r\nCookie: {cookie}\r\n\r\n".encode())
+            head = (await reader.readuntil(b"\r\n\r\n")).decode()
+            body = await reader.readexactly(int(re.search(r"(?i)content-length: (\d+)", head)[1]))
+        self.assertTrue(path != "/" or "¥5.00".encode() in body, body)
+        return int(head.split()[1]), time.monotonic() - due
+
+    async def ask_all(self, cookies):
+        at = urllib.parse.urlsplit(self.public)
+        connections = [(*await asyncio.open_connection(at.hostname, at.port), asyncio.Lock())
+                       for _ in range(CONNECTIONS)]
+        began, requests = time.monotonic(), []
+        for second in range(SECONDS):
+            requests += [asyncio.create_task(self.ask(connections[n % CONNECTIONS], PATHS[n % len(PATHS)],
+                                                      cookies[n % len(cookies)], began + n / RATE))
+                         for n in range(second * RATE, (second + 1) * RATE)]
+            await asyncio.to_thread(self.move_sessions)
+            await asyncio.sleep(began + second + 0.9 - time.monotonic())
+        answers = await asyncio.gather(*requests)
+        for _, writer, _ in connections:
+            writer.close()
+        return answers
+
+    def test_each_request_gets_its_page(self):
+        visitors = [self.prove_number(self.new_phone()) for _ in range(SESSIONS)]
+        self.psql(made_up_books.statements(MEMBERS, datetime.date.today()) + """;
+            INSERT INTO crm.cursor (reader, node, incarnation, seq)
+            SELECT reader, store, 1, booked_seq FROM trib.incarnation, unnest('{events, visits}'::text[]) reader
+            WHERE store > 5000""")
+        self.move_sessions()
+
+        answers = asyncio.run(self.ask_all([f"member={visitor.cookies['member']}" for visitor in visitors]))
+
+        times = sorted(seconds for _, seconds in answers)
+        memory = pathlib.Path(f"/proc/{self.chain.process('crm').pid}/status").read_text("ascii")
+        print(f"{len(times)} pages: median {times[len(times) // 2] * 1000:.0f} ms,"
+              f" p99 {times[len(times) * 99 // 100] * 1000:.0f} ms, most {times[-1] * 1000:.0f} ms")
+        print("most resident memory:", re.search(r"VmHWM:\s*(.*)", memory)[1])
+        self.assertEqual({status for status, _ in answers}, {200})
