@@ -46,6 +46,8 @@ class KeptProviders(Providers):
             if message["channel"] != "sms" or "text" in message:
                 continue
             values = message["values"]
+            if message["template"] == SIGN_IN_TEMPLATE:
+                message["text"] = f"验证码 Code: {values['code']}"
             fitting = [text for code, text in texts
                        if code == message["template"] and set(PARAMETER.findall(text)) == set(values)]
             if len(fitting) == 1:  # the examples all have the same code

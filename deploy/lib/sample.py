@@ -124,8 +124,9 @@ class SampleChain(FakeTimeChain):
         self._begin_today()
         self._wait_booked()
         process.write_json(os.path.join(self.dir, STATE_FILE), self.trade.state)
-        self.state["sample"] = {"user": APPROVER, "card_no": events.regular["card_no"], "language": tr("en", "zh"),
-                                "days": self.days, "weeks": self.weeks, "members": self.members, "seed": self.seed}
+        self.state["sample"] = {"user": APPROVER, "card_no": events.regular["card_no"], "phone": events.regular["phone"],
+                                "language": tr("en", "zh"), "days": self.days, "weeks": self.weeks,
+                                "members": self.members, "seed": self.seed}
         self.add_online()
 
     def _stop_all(self):
@@ -214,8 +215,10 @@ def start_tills(chain):
 
 def words(chain):
     """Where a user should begin, in English and in Chinese."""
-    user, card_no = chain.state["sample"]["user"], chain.state["sample"]["card_no"]
+    user, card_no, phone = (chain.state["sample"][key] for key in ("user", "card_no", "phone"))
     return (f"sample: {user} sees every page. Look up the card {card_no} under Members.\n"
+            f"        On the member's page, sign in as {phone}; that card ends in {card_no[-4:]}.\n"
             f"        The stores keep selling until: deploy/chain down --dir {chain.dir}",
             f"示例：{user} 可查看所有页面；可在“会员”中查询卡号 {card_no}。\n"
+            f"      会员中心可用手机号 {phone} 登录，卡号后四位是 {card_no[-4:]}。\n"
             f"      门店会持续营业，结束请执行：deploy/chain down --dir {chain.dir}")

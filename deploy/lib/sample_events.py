@@ -249,6 +249,8 @@ class Events:
     def leave_for_today(self):
         """What users have done just now, on the true clock: campaigns, a proposal, a quota, deposits, a books check."""
         self.marketing.leave_for_today(self.regular)
+        self.marketing.complain(self.overcharged, "0201", ("The till crashed yesterday. I paid, but got no goods.",
+                                                           "昨天收银机死机，卡里扣了钱，但我没有拿到商品。"))
         amount = self.orders["lost in 0201"]["stored_value"]
         self.staff.run(FINANCE, "account", "adjust", "--card-file", "FILE", "--principal", f"{amount}fen",
                        file=self.overcharged["card_no"].encode(), reason=(

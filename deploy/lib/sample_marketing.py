@@ -1,8 +1,11 @@
-"""The sample chain's customer relations: consents, templates, campaigns, a segment, a tag and appointments."""
+"""The sample chain's customer relations: consents, templates, campaigns, a segment, a tag, appointments and a ticket."""
 
 import datetime
 import json
 import pathlib
+import re
+import urllib.parse
+import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 import inbox
@@ -23,6 +26,8 @@ TEMPLATES = {
     "sale-receipt": ("Your receipt", "You have paid ¥{amount} at {store}. If that was not you, please call the store."),
     "top-up-receipt": ("Your top-up", "You have topped up ¥{amount} at {store}."),
     "appointment-reminder": ("Your appointment", "We expect you tomorrow at {time} at {store}."),
+    "rate-your-visit": ("How was your visit?", "Thank you for coming to {store}. Please rate us on your member's page."),
+    "ticket-answered": ("We have replied", "We have replied to your feedback. Please read it on your member's page."),
     "notice-card-replaced": ("Your new card", "Your card was replaced. If that was not you, please call us."),
     "notice-new-pin": ("Your new PIN", "Your card has a new PIN. If that was not you, please call us."),
     "notice-refunded": ("Your refund", "We have refunded ¥{amount} of your online payment."),
@@ -130,6 +135,26 @@ class Marketing:
                            "--service", services[n % 2]["name"], "--time", ("10:00", "15:00")[n % 2],
                            "--day", str(self.chain.today() + datetime.timedelta(1 + n // 2)))
 
+    def complain(self, member, store, text):
+        """A member signs in to their page, and writes a complaint."""
+        browser = urllib.request.build_opener(urllib.request.HTTPCookieProcessor, urllib.request.ProxyHandler({}))
+        url, inbox_url = self.chain.crm()["settings"]["public_url"], self.chain.state[inbox.NAME]["url"]
+
+        def read(address, form=None):
+            with browser.open(address, form and urllib.parse.urlencode(form).encode(), timeout=60) as response:
+                return response.read().decode()
+
+        def post(page, path, **fields):
+            return read(url + path, {"csrf": re.search('name=csrf value="([^"]*)"', page)[1], **fields})
+
+        def find_code():
+            return re.search(rf"{member['phone']}<td>{inbox.SIGN_IN_TEMPLATE}<td>\D*(\d{{6}})", read(inbox_url))
+
+        page = post(read(url), "/sign-in", phone=member["phone"])
+        wait_for(find_code, "no sign-in code has arrived", "仍未收到登录验证码")
+        page = post(post(page, "/code", code=find_code()[1]), "/proof", card_last4=member["card_no"][-4:])
+        post(page, "/tickets", kind="complaint", store=store, text=tr(*text))
+
     def leave_for_today(self, regular):
         """On the true clock: the campaigns that keep running, a saved segment, and a tag for the regular customer."""
         self._set_up()
@@ -142,5 +167,6 @@ class Marketing:
         for name in ("sale-receipts", "top-up-receipts"):
             self._start({**example("campaigns", name), "channels": ["mail", "sms"]}, ("Send receipts", "发送交易通知"))
         self._start(example("campaigns", "birthday"), ("A bonus on each birthday", "生日礼金"))
+        self._start(example("campaigns", "survey"), ("Ask how each store serves", "了解各门店的服务质量"))
         self._start({"id": "call-regulars", "trigger": "daily", "segment": worth_a_call, "repeat_days": 180,
                      "follow_up": True}, ("The store calls before they are lost", "由门店回访即将流失的老顾客"))

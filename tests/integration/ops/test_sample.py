@@ -15,6 +15,7 @@ import pytest
 
 from clock_host import HAS_FAKETIME
 from harness import BUILD, TOP, cluster, http, processes_of, scratch_dir, wait_until
+from member_page import Visitor
 
 import sample
 import sample_live
@@ -139,6 +140,18 @@ class Sample(unittest.TestCase):
         self.assertEqual(self.column("SELECT unnest(tags) FROM crm.member"), ["coffee-lover"])
         self.assertEqual([segment["id"] for segment in self.chain.tribctl("segment", "list")], ["worth-a-call"])
         self.assertEqual(self.column("SELECT store FROM crm.appointment WHERE state = 'booked'"), ["0101"] * 6)
+
+    def test_a_member_has_complained_and_the_printed_one_can_sign_in(self):
+        phone, digits = re.search(r"sign in as (\d+); that card ends in (\d+)", self.said).groups()
+        visitor = Visitor(re.search(r"member's page: (\S+)/ ", self.said)[1])
+
+        visitor.post("/sign-in", phone=phone)
+        wait_until(lambda: f"{phone}<td>SMS_SIGN_IN" in self.read_inbox())
+        visitor.post("/code", code=re.search(rf"{phone}<td>SMS_SIGN_IN<td>\D*(\d+)", self.read_inbox())[1])
+        page = visitor.post("/proof", card_last4=digits)
+
+        self.assertRegex(page.text, "Balance .* Packages .* Memberships")
+        self.assertEqual([(t["kind"], t["state"]) for t in self.chain.tribctl("ticket", "list")], [("complaint", "open")])
 
     def test_no_till_was_refused_and_the_books_are_proved(self):
         proof = self.chain.tribctl("books", "check", "--full")
