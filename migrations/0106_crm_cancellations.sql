@@ -1,4 +1,4 @@
--- schema: 53e62394e4342cfa41505c0c4b1ccd2efaf208d514879f125a9ee64fd99c9eaf
+-- schema: 8a0257aca47267f3e56bb3f79d68dbd568c586fd6f1b5aac8beb8c234333eac1
 -- Members cancel packages on the member's page. The quota counts uses at their list price.
 
 INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, position)
