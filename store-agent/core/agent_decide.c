@@ -65,9 +65,11 @@ enum code agent_refund_receipt(const struct agent_case *x, const struct refund_c
 	};
 	enum code code;
 
-	if (l->receipt == NULL || !agent_has_customer(l) ||
-	    (x->c->is_for_online && !agent_online_owns_receipt(x)))
+	if (l->receipt == NULL || !agent_has_customer(l))
 		return CODE_UNKNOWN_ORDER;
+	code = x->c->is_for_online ? agent_online_judge_refund(x, how) : CODE_OK;
+	if (code != CODE_OK)
+		return code;
 	if (l->is_receipt_away)
 		return CODE_INSUFFICIENT_HERE;
 	if (l->receipt->body_case == TRIB__V1__ENTRY__BODY_SALE) {

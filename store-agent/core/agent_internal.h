@@ -153,6 +153,10 @@ enum code agent_online_top_up(const struct agent_case *x);
 /* Whether the loaded receipt is a top-up of the command's lane. */
 bool agent_online_owns_receipt(const struct agent_case *x);
 
+/* Judge such a lane's refund of the loaded receipt. It may refund its own top-up, or a membership's days left onto the
+ * card (CR1, CR20). Returns CODE_UNKNOWN_ORDER for any other receipt, and CODE_BAD_VALUE for another amount. */
+enum code agent_online_judge_refund(const struct agent_case *x, const struct refund_command *how);
+
 /* Whether such a lane's refund would count as spent what may only be out of reach. */
 bool agent_online_lacks_value(struct agent *a, const struct agent_command *c,
 			      const struct till_facts *facts);

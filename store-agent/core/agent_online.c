@@ -4,6 +4,7 @@
  * another store goes on with what it knows, this one asks HQ first, and refuses if HQ does not answer. */
 #include <string.h>
 
+#include "common/core/ledger/membership.h"
 #include "common/core/till/package.h"
 #include "store-agent/core/agent_internal.h"
 
@@ -55,7 +56,26 @@ bool agent_online_owns_receipt(const struct agent_case *x)
 	const Trib__V1__Entry *of = x->l->receipt;
 
 	return of != NULL && of->body_case == TRIB__V1__ENTRY__BODY_TOP_UP &&
-	       of->lane == x->c->lane;
+	       of->node == x->a->id.node && of->lane == x->c->lane;
+}
+
+enum code agent_online_judge_refund(const struct agent_case *x, const struct refund_command *how)
+{
+	const Trib__V1__Entry *of = x->l->receipt;
+
+	if (agent_online_owns_receipt(x))
+		return CODE_OK;
+	if (of->body_case != TRIB__V1__ENTRY__BODY_SALE || of->sale->membership == NULL ||
+	    !how->to_card)
+		return CODE_UNKNOWN_ORDER;
+	if (how->has_amount &&
+	    how->amount != membership_refund(of->sale->membership, of->sale->payable,
+					     x->l->receipt_refunded, x->t->business_day)) {
+		x->facts->param = "amount";
+		x->facts->detail = "a lane for online refunds exactly a membership's days left";
+		return CODE_BAD_VALUE;
+	}
+	return CODE_OK;
 }
 
 bool agent_online_lacks_value(struct agent *a, const struct agent_command *c,

@@ -90,15 +90,19 @@ static void read_refund(struct command_reader *r)
 	how->reason = command_text(r, top, "reason", BODY_OPTIONAL, &reason);
 }
 
-/* CR1: the lane must not make the agent fetch another store's receipt, or refund an imported lot. */
+/* CR1: the lane names its own top-up by order number, or a membership's sale by txn. The core checks the receipt. */
 static void check_online(struct command_reader *r)
 {
 	const struct agent_command *c = &r->command;
+	const struct refund_command *how = &c->refund.how;
+	bool is_by_txn = c->refund.order_no == NULL;
 
-	if (c->refund.order_no == NULL || c->refund.store == NULL ||
-	    strcmp(c->refund.store, AGENT_ONLINE_STORE) != 0)
+	if (c->refund.store == NULL ||
+	    (is_by_txn ? !how->to_card || how->n_lines > 0 || how->is_by_merchant :
+			 strcmp(c->refund.store, AGENT_ONLINE_STORE) != 0))
 		body_fail(&r->body.top, "of", CODE_BAD_VALUE,
-			  "a lane for online names its own top-up, by store and order_no");
+			  "a lane for online refunds its own top-up by store and order_no, "
+			  "or a membership by txn and onto the card");
 	else if (c->pin != AGENT_PIN_ABSENT)
 		body_fail(&r->body.top, "pin", CODE_BAD_VALUE, "a lane for online sends none");
 }
@@ -127,6 +131,8 @@ void handle_refund_quotes(struct call *call)
 	(void)body_has(&r->body.top, "order_no");
 	(void)body_has(&r->body.top, "day");
 	read_refund(r);
+	if (call->who.is_for_online)
+		check_online(r);
 	c->key = NULL;
 	c->is_quote = true;
 	/* The cashier sees the amount before a manager comes. Only a manager may try a PIN (IC1). */
