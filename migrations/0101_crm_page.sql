@@ -7,6 +7,7 @@ VALUES ('page_members', 'user', 'count', 'day', 'refused', 50000, 226),
 	('page_guesses', 'user', 'count', 'day', 'refused', 5000, 227);
 
 CREATE INDEX ON trib.phone_change (account);
+CREATE INDEX ON trib.quota_use (item, quota, scope, subject) WHERE item IS NOT NULL;
 
 -- The codes that were asked for in the last day (CR16).
 CREATE TABLE crm.code (

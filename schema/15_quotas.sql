@@ -193,11 +193,15 @@ $$;
 CREATE OR REPLACE FUNCTION trib.quota_taken(of_quota text, of_scope text, of_subject text, of_item text DEFAULT NULL)
 RETURNS bigint
 LANGUAGE sql STABLE AS $$
+	-- With OR in place of UNION ALL, an item would not use its index.
 	SELECT coalesce(sum(amount), 0)::bigint
-	FROM trib.quota_use
+	FROM (
+		SELECT * FROM trib.quota_use WHERE of_item IS NULL
+		UNION ALL
+		SELECT * FROM trib.quota_use WHERE item = of_item
+	) u
 	WHERE quota = of_quota AND scope = of_scope AND subject = of_subject
 		AND at BETWEEN now() - interval '1 day' AND now() + interval '1 hour'
-		AND (of_item IS NULL OR item = of_item)
 $$;
 
 -- Returns how much of `wanted` is still to be counted. An item counts once in 24 hours, with its highest amount.

@@ -136,9 +136,11 @@ BEGIN
 			WHERE o.account = c.account AND o.store = sender AND (o.had_member OR latest IS NOT NULL)
 		);
 		-- Only an operator can change a number that HQ has. Only the change that set it has its hash (B90).
-		IF sender = 0
-			AND EXISTS (SELECT FROM trib.member_change WHERE account = c.account AND phone <> c.phone)
-		THEN
+		IF sender = 0 AND c.phone IS NOT NULL AND EXISTS (
+			SELECT
+			FROM trib.member_change
+			WHERE account = (SELECT trib.record_account(c.account)) AND phone <> c.phone
+		) THEN
 			DELETE FROM trib.phone_change WHERE at < now() - interval '30 days';
 			INSERT INTO trib.phone_change (account) VALUES (c.account);
 		END IF;

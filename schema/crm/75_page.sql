@@ -39,8 +39,9 @@ END
 $$;
 
 -- Counts an SMS with a code, and returns whether it may be sent. Numbers without an account get a fifth of the day's
--- `most`, so a flood of random numbers leaves the rest to members.
-CREATE OR REPLACE FUNCTION crm.count_code(is_member boolean, most integer, at timestamptz)
+-- `most`, so a flood of random numbers leaves the rest to members. No guess matches a code that is not sent, so `most`
+-- also limits the guesses at all numbers together. That code keeps its tries, or a response would reveal the limit.
+CREATE OR REPLACE FUNCTION crm.count_code(to_whom bytea, is_member boolean, most integer, at timestamptz)
 RETURNS boolean
 LANGUAGE plpgsql AS $$
 BEGIN
@@ -49,7 +50,12 @@ BEGIN
 	UPDATE crm.code_day
 	SET sent = sent + 1, to_others = to_others + (NOT is_member)::integer
 	WHERE day = at::date AND sent < most AND (is_member OR to_others < most / 5);
-	RETURN FOUND;
+	IF FOUND THEN
+		RETURN true;
+	END IF;
+
+	UPDATE crm.code SET secret = '' WHERE recipient = to_whom;
+	RETURN false;
 END
 $$;
 
@@ -71,8 +77,8 @@ BEGIN
 END
 $$;
 
--- Returns a cookie's session, if it is valid: its remaining account or null, and whether it may send one more form
--- today. Counts that form if `is_post`.
+-- Returns a cookie's session, if it is valid: its account or null, and whether it may send one more form today. Counts
+-- that form if `is_post`. A merge into another account ends a session, because that account may have another number.
 CREATE OR REPLACE FUNCTION crm.use_session(cookie bytea, is_post boolean, at timestamptz)
 RETURNS TABLE (account uuid, may_post boolean)
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
@@ -80,7 +86,9 @@ DECLARE
 	s crm.session;
 BEGIN
 	SELECT * INTO s FROM crm.session x WHERE x.token = cookie AND x.ends_at > at;
-	IF NOT FOUND OR (s.account IS NOT NULL AND NOT book.is_same_member(s.account, s.opened_at)) THEN
+	IF NOT FOUND OR s.account IS NOT NULL AND (
+		book.remaining_account(s.account) <> s.account OR NOT book.is_same_member(s.account, s.opened_at)
+	) THEN
 		RETURN;
 	END IF;
 
@@ -90,27 +98,29 @@ BEGIN
 		SET posts = CASE WHEN posts_on = at::date THEN posts + 1 ELSE 1 END, posts_on = at::date
 		WHERE token = cookie;
 	END IF;
-	account := book.remaining_account(s.account);
+	account := s.account;
 	RETURN NEXT;
 END
 $$;
 
--- Gives a session an account, for 30 days from its code. `attempt` is the row of crm.begin_proof(), or null.
+-- Gives a session an account, for 30 days from its code. `attempt` is the row of crm.begin_proof(), or null. The
+-- sign-in has the time of the session's first one, because only then did the browser show that it has the number.
 CREATE OR REPLACE FUNCTION crm.sign_in(cookie bytea, to_account uuid, attempt bigint, at timestamptz)
 RETURNS void
 LANGUAGE plpgsql AS $$
 #variable_conflict use_variable
 DECLARE
 	number bytea;
+	began timestamptz;
 BEGIN
 	UPDATE crm.session s
 	SET account = to_account, ends_at = CASE WHEN s.account IS NULL THEN at + interval '30 days' ELSE s.ends_at END
 	WHERE s.token = cookie
-	RETURNING s.recipient
-	INTO number;
+	RETURNING s.recipient, s.ends_at - interval '30 days'
+	INTO number, began;
 
 	DELETE FROM crm.sign_in i WHERE i.id = attempt OR (i.recipient = number AND i.account = to_account);
-	INSERT INTO crm.sign_in (at, account, recipient) SELECT at, to_account, number WHERE number IS NOT NULL;
+	INSERT INTO crm.sign_in (at, account, recipient) SELECT began, to_account, number WHERE number IS NOT NULL;
 END
 $$;
 

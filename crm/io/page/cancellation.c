@@ -92,14 +92,15 @@ void page_list_cancellations(struct page_request *r)
 
 /* ---- a refusal ---- */
 
-/* A member whose call has had no answer may repeat it, so we do not say that nothing has happened. */
+/* A call without an answer, or whose twin is under way, may still succeed, so we do not say that nothing has happened. */
 static void refuse(struct page_request *r, const struct http_result *result, const json_t *answer)
 {
 	const json_t *error = json_object_get(answer, "error");
 	const char *code = provider_text(error, "code");
 	char why[256];
 
-	if (result->status < 400 || result->status >= 500 || result->status == 401) {
+	if (result->status < 400 || result->status >= 500 || result->status == 401 ||
+	    strcmp(code, "order_in_progress") == 0) {
 		page_fail(r, hq_client_why(result, why, sizeof(why)));
 		return;
 	}

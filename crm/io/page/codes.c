@@ -196,9 +196,10 @@ static void on_searched(void *ctx, const struct http_result *result)
 	x->is_member = json_array_size(json_object_get(answer, "items")) > 0;
 	json_decref(answer);
 	snprintf(most, sizeof(most), "%d", (int)config_int(x->d->config, "crm", "codes_per_day"));
-	db_query(x->d->codes, "SELECT crm.count_code($1, $2, $3)", 3,
-		 (const char *const[]){ x->is_member ? "t" : "f", most, crm_now(now) }, on_counted,
-		 x);
+	db_query(x->d->codes, "SELECT crm.count_code($1, $2, $3, $4)", 4,
+		 (const char *const[]){ page_hash("contact", x->phone).text,
+					x->is_member ? "t" : "f", most, crm_now(now) },
+		 on_counted, x);
 }
 
 void code_send_sms(struct crmd *d, const char *phone, const char *code)

@@ -1,8 +1,10 @@
 /* The member downloads their data, or asks support to forget them. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
+#include "crm/io/providers/provider.h"
 #include "crm/io/page/privacy.sql.h"
 
 static void add_erasure(struct page_request *r, bool is_asked)
@@ -45,10 +47,34 @@ void page_show_privacy(struct page_request *r)
 	page_query(r, has_asked_sql, 1, (const char *const[]){ r->account_hex }, show);
 }
 
+/* A user's name is half of their sign-in. A ticket of the kind `not_my_account` is another person's. */
+static void hide_others(json_t *value)
+{
+	const char *key;
+	json_t *item;
+
+	for (size_t i = json_array_size(value); i-- > 0;) {
+		if (strcmp(provider_text(json_array_get(value, i), "kind"), "not_my_account") == 0)
+			(void)json_array_remove(value, i);
+		else
+			hide_others(json_array_get(value, i));
+	}
+	json_object_foreach(value, key, item)
+	{
+		if (strcmp(key, "author") == 0 || strcmp(key, "owner") == 0 ||
+		    strcmp(key, "closed_by") == 0 || strcmp(key, "written_by") == 0)
+			(void)json_string_set(item, "support"); /* null stays null */
+		else
+			hide_others(item);
+	}
+}
+
 static void on_exported(struct page_request *r, json_t *answer)
 {
-	char *text = json_dumps(answer, JSON_INDENT(1));
+	char *text;
 
+	hide_others(answer);
+	text = json_dumps(answer, JSON_INDENT(1));
 	if (text == NULL)
 		abort();
 	http_reply_header(r->req, "Content-Disposition", "attachment; filename=member.json");

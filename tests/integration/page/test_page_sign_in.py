@@ -158,11 +158,14 @@ class SignIn(PageCase):
         wait_until(lambda: self.count_codes() == counted + statuses.count(200), 600)
         sent = len(self.providers.inbox) - before
         answers = [self.answers(phone) for phone in (member["phone"], self.new_phone())]
+        self.count_codes()
         self.later(minutes=2)
 
         print(f"{FLOOD} requests from {len(visitors)} addresses: {statuses.count(200)} accepted, {sent} SMS")
         self.assertEqual((statuses.count(200), sent), (len(visitors) * min(each, 30), FLOOD // 25))
         self.assertEqual(answers[0], answers[1])
+        self.assertEqual(self.chain.sql("SELECT count(*) FROM crm.code WHERE secret = ''"),
+                         [[str(statuses.count(200) - sent + 1)]])  # no guess matches a code that was not sent
         self.assertIn("crm_codes_capped", str(self.call("GET", "/v1/doctor")[1]))
         self.sign_in(member)
 
@@ -209,6 +212,32 @@ class SignIn(PageCase):
 
         self.assertEqual(before, [False, False, False, True])
         self.assertNotIn("My account", visitors[3].get("/").text)
+
+    def test_a_session_ends_with_a_merge_and_then_with_another_number(self):
+        member, card_no = self.card(), f"6222{next(self.numbers):08d}"
+        remaining = self.chain.till("0101", "POST", "/v1/cards", {"card_no": card_no})[2]["account"]
+        first = self.sign_in(member)
+
+        self.till("/v1/cards/merge", {"card_no": member["card_no"], "pin": PIN, "into_card_no": card_no,
+                                      "operator": "王"})
+        wait_until(lambda: "My account" not in first.get("/").text)
+        self.later(minutes=2)
+        second = self.prove_number(member["phone"])
+        before = second.get("/").text
+        self.call("POST", f"/v1/accounts/{remaining}/member", {"phone": self.new_phone(), "reason": "a test"})
+
+        self.assertEqual(("My account" in before, "My account" in second.get("/").text), (True, False))
+
+    def test_a_proof_in_an_old_session_does_not_begin_the_90_days_anew(self):
+        member = self.card()
+        visitor = self.sign_in(member)
+        when = f"SELECT at FROM crm.sign_in WHERE account = trib.parse_account('{member['account']}')"
+        before = self.chain.sql(when)
+
+        self.later(days=1)
+        page = visitor.post("/proof", pin=PIN)
+
+        self.assertEqual(("My account" in page.text, self.chain.sql(when)), (True, before))
 
     def test_not_my_account_stops_its_messages_and_allows_a_registration(self):
         member = self.card(5000)

@@ -146,6 +146,19 @@ class Tickets(PageCase):
         self.assertEqual([answer["score"] for answer in exported["survey_answers"]], [5])
         wait_until(lambda: self.tickets(member) == [])
 
+    def test_a_member_s_download_has_no_user_s_name_and_no_other_person_s_ticket(self):
+        member = self.card()
+        visitor = self.sign_in(member)
+        self.write(visitor)
+        self.reply(self.tickets(member)[0], "抱歉")
+        self.chain.sql(f"SELECT crm.open_ticket(trib.parse_account('{member['account']}'), 'not_my_account',"
+                       " NULL, NULL, NULL, now())")
+
+        (ticket,) = json.loads(visitor.post("/download").html)["tickets"]
+
+        self.assertEqual([ticket["owner"], *(message["author"] for message in ticket["messages"])],
+                         ["support", None, "support"])
+
     def test_a_survey_takes_one_answer_and_a_low_score_opens_a_ticket(self):
         self.chain.sql("DELETE FROM crm.survey")
         member, visitor = self.asked(sales=4)
