@@ -22,7 +22,7 @@ NOT_MONEY = re.compile("|".join("""
     accounts behind cards changed check closed complete down_applied entries entries_read exception holdings_left_out
     id incarnation lag lane last_life node open order_lane overtaken percent recovery_codes_left region regions
     seq left_out quarantined status stopped_at stores stores_running through unsigned uses voucher voucher_line
-    blocked unblocked new_phones open_items Proof.difference
+    blocked unblocked new_phones open_items Proof.difference score
     account_sales active articles cashier_refunds imported line minutes new orders qty repeating top_up_cancelled total
     PointsChange.* uses_left uses_cancelled Package.available_here CouponRule.* CouponCodes.from Proposal.first
     account_coupons into_coupons walk_in_orders queued sending decile failed attempts

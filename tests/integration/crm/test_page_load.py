@@ -36,7 +36,7 @@ class Load(PageCase):
         """Returns the status, and the seconds since the request was due."""
         reader, writer, lock = connection
         await asyncio.sleep(due - time.monotonic())
-        async with lock:
+        async with self.at_once, lock:
             writer.write(f"GET {path} HTTP/1.1\r\nHost: page\r\nCookie: {cookie}\r\n\r\n".encode())
             head = (await reader.readuntil(b"\r\n\r\n")).decode()
             body = await reader.readexactly(int(re.search(r"(?i)content-length: (\d+)", head)[1]))
@@ -44,6 +44,7 @@ class Load(PageCase):
         return int(head.split()[1]), time.monotonic() - due
 
     async def ask_all(self, cookies):
+        self.at_once = asyncio.Semaphore(20)  # the time in this queue counts too
         at = urllib.parse.urlsplit(self.public)
         connections = [(*await asyncio.open_connection(at.hostname, at.port), asyncio.Lock())
                        for _ in range(CONNECTIONS)]
