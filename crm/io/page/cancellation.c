@@ -166,9 +166,9 @@ static void show_package(struct page_request *r)
 	html_row(r, tr(r, "扣回的积分", "Points that you lose"), "0");
 	html(r,
 	     tr(r,
-		"</dl><p><small>已用的次数按单次原价 %s 从实付金额中扣除。退款部分不再计入等级。</small></p></section>",
+		"</dl><p><small>已用的次数按单次原价 %s 从实付金额中扣除。退回的金额留在卡内，等级不受影响。</small></p></section>",
 		"</dl><p><small>Each use that you have had comes off your payment at the list price of %s. The "
-		"refund no longer counts towards your tier.</small></p></section>"),
+		"refund stays on your card, so it does not change your tier.</small></p></section>"),
 	     html_yuan(r->kept, "list").text);
 	show_offer(r, refund, "customer");
 }
