@@ -23,7 +23,8 @@ def statements(members, last_day):
         INSERT INTO trib.holding (
             node, account, lot, unit, principal, bonus, issuer, issued_principal, issued_bonus
         )
-        SELECT store, account, row_number() OVER (), unit, 500, 0, store, 500, 0
+        SELECT store, account, CASE unit WHEN 1 THEN row_number() OVER () ELSE -999912 END, unit,
+            500, 0, store, 500, 0
         FROM buyer, generate_series(1, 2) unit;
 
         INSERT INTO trib.journal (

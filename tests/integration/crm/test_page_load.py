@@ -40,8 +40,9 @@ class Load(PageCase):
             writer.write(f"GET {path} HTTP/1.1\r\nHost: page\r\nCookie: {cookie}\r\n\r\n".encode())
             head = (await reader.readuntil(b"\r\n\r\n")).decode()
             body = await reader.readexactly(int(re.search(r"(?i)content-length: (\d+)", head)[1]))
-        self.assertTrue(path != "/" or "¥5.00".encode() in body, body)
-        return int(head.split()[1]), time.monotonic() - due
+        status = int(head.split()[1])
+        self.assertTrue(status != 200 or path != "/" or "¥5.00".encode() in body, body)
+        return status, time.monotonic() - due
 
     async def ask_all(self, cookies):
         self.at_once = asyncio.Semaphore(20)  # the time in this queue counts too
@@ -75,4 +76,5 @@ class Load(PageCase):
         print(f"{len(times)} pages: median {times[len(times) // 2] * 1000:.0f} ms,"
               f" p99 {times[len(times) * 99 // 100] * 1000:.0f} ms, most {times[-1] * 1000:.0f} ms")
         print("most resident memory:", re.search(r"VmHWM:\s*(.*)", memory)[1])
-        self.assertEqual({status for status, _ in answers}, {200})
+        self.assertEqual({status for status, _ in answers}, {200},
+                         pathlib.Path(self.chain.log("crm")).read_text("utf-8")[-2000:])
