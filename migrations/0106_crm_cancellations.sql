@@ -1,4 +1,4 @@
--- schema: 4c7a9ca0d86cb7faf88bd1320e39aee3415a288cbbdb189bc6de5745ddfcbc37
+-- schema: 20a4fde3260451423bf03a267fefbf907c266eeec1e59fd534cc1bbe4429362a
 -- Members cancel packages on the member's page. The quota counts uses at their list price.
 
 INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, position)

@@ -60,13 +60,14 @@ $$;
 
 -- Returns the remaining account of the member whom a form names, if the store has to do with them: by an open
 -- follow-up or ticket, or by an appointment that is at most 180 days old. Otherwise returns null (CR22).
+-- A follow-up that a device has written does not count, or the device could extend its own access.
 CREATE OR REPLACE FUNCTION crm.store_member(code text, given text, at timestamptz)
 RETURNS uuid
 LANGUAGE sql STABLE AS $$
 	SELECT book.remaining_account(member)
 	FROM CAST(substring(given FROM '^[0-9a-f]{32}$') AS uuid) member, book.kin(member) kin
 	WHERE EXISTS (SELECT FROM crm.appointment WHERE account = ANY (kin) AND store = code AND starts_at >= at::date - 179)
-		OR EXISTS (SELECT FROM crm.store_follow_ups(code) WHERE account = ANY (kin))
+		OR EXISTS (SELECT FROM crm.store_follow_ups(code) WHERE account = ANY (kin) AND digest IS NULL)
 		OR EXISTS (SELECT FROM crm.store_tickets(code) WHERE account = ANY (kin))
 $$;
 

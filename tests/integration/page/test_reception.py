@@ -143,6 +143,16 @@ class Reception(AppointmentCase):
         self.assertNotRegex(page.html + tasks.html, "<script|only for support")
         self.assertEqual(self.chain.sql("SELECT 1 FROM crm.follow_up WHERE position('tea</' IN note) > 0"), [])
 
+    def test_cr22_a_device_s_own_follow_up_does_not_extend_its_access(self):
+        (member,), desk = self.customers(), self.pair()
+        self.book(member)
+        desk.post("/reception/note", member=self.key(member), text="call", due_on=self.date(0))
+
+        self.chain.sql(f"DELETE FROM crm.appointment WHERE account = '{self.key(member)}'")
+
+        self.assertEqual(self.open_notes(member), ["call"])
+        self.assertEqual(desk.post("/reception/reveal", member=self.key(member)).status, 404)
+
     def test_cr22_another_store_reaches_nothing(self):
         (member,), other = self.customers(), self.pair("0102")
         self.save_calendar("0102", services=[])
