@@ -92,8 +92,15 @@ void api_add_reception(struct crmd *d, struct http_request *req, const struct ht
 	body_finish(&b);
 }
 
-/* If the data folder cannot be written, the device is revoked all the same, until a restore. */
-static void on_removed(void *ctx, int err, const PGresult *rows, const char *message)
+/* The data folder's list has revoked the device, so a failure here changes nothing. */
+static void on_removed(void *req, int err, const PGresult *rows, const char *message)
+{
+	(void)err, (void)rows, (void)message;
+	api_reply(req, 200, json_pack("{s:s}", "state", "revoked"));
+}
+
+/* The list comes first. A row that was deleted before a crash could not be listed later, and a restore would revive it. */
+static void on_found(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct call *c = ctx;
 
@@ -101,7 +108,8 @@ static void on_removed(void *ctx, int err, const PGresult *rows, const char *mes
 		if (revoked_add(c->d, pg_text(rows, 0, 0)) < 0)
 			api_reply_failed(c->req, ERR_IO, "the data folder cannot be written");
 		else
-			api_reply(c->req, 200, json_pack("{s:s}", "state", "revoked"));
+			db_query(c->d->reader, remove_sql, 1,
+				 (const char *const[]){ pg_text(rows, 0, 0) }, on_removed, c->req);
 	}
 	free(c);
 }
@@ -112,7 +120,7 @@ void api_revoke_reception(struct crmd *d, struct http_request *req, const struct
 
 	api_open_body(req, &b);
 	if (api_check_body(req, &b))
-		db_query(d->reader, remove_sql, 2, (const char *const[]){ m->arg[0], m->arg[1] },
-			 on_removed, call_create(d, req));
+		db_query(d->reader, find_sql, 2, (const char *const[]){ m->arg[0], m->arg[1] },
+			 on_found, call_create(d, req));
 	body_finish(&b);
 }

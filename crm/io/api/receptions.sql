@@ -8,5 +8,8 @@ WHERE store = coalesce(@store, store) AND id <> ALL (@revoked::uuid[])
 SELECT answer || jsonb_build_object('url', @url || '/reception'), error
 FROM crm.add_reception(@store, @name, decode(@hash, 'hex'), @revoked::uuid[], @who, @now::timestamptz)
 
--- name: remove(store, name)
-DELETE FROM crm.reception WHERE store = @store AND name = @name RETURNING id
+-- name: find(store, name)
+SELECT id FROM crm.reception WHERE store = @store AND name = @name
+
+-- name: remove(id)
+DELETE FROM crm.reception WHERE id = @id::uuid
