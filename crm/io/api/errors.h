@@ -34,6 +34,10 @@
 	  "这笔支付尚未到账，不能退款。已付款但无法入账的支付会自动退回。", \
 	  "This payment was not credited, so it cannot be refunded. Money that cannot be credited is refunded " \
 	  "automatically.") \
+	X("payment_too_old", 409, \
+	  "支付已超过 360 天，无法原路退回。请改为办理退卡或人工调整。", \
+	  "The gateways do not refund a payment that is more than 360 days old. Close the card, or adjust its " \
+	  "balance.") \
 	X("too_many_tags", 409, \
 	  "每位会员最多 20 个标签，请先移除一个。", \
 	  "A member can have at most 20 tags; remove one first.") \

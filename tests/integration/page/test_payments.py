@@ -286,6 +286,14 @@ class Payments(PaymentCase):
         self.assertEqual(codes, ["payment_not_credited", "not_found", "bad_value"])
         self.assertEqual(self.refund(member, self.credited(visitor, "5"))[1]["error"]["code"], "quota_exceeded")
 
+    def test_a_payment_that_is_too_old_for_the_gateway_is_not_refunded(self):
+        member, visitor = self.visit()
+        number = self.credited(visitor, "5")
+        self.chain.sql(f"UPDATE crm.payment SET created_at = created_at - interval '361 days' WHERE number = '{number}'")
+
+        self.assertEqual(self.refund(member, number)[1]["error"]["code"], "payment_too_old")
+        self.assertEqual(self.payment(number)["state"], "credited")
+
     def test_bad_amounts_a_blocked_card_and_another_members_payment_are_refused(self):
         (member, visitor), (_, other) = self.visit(), self.visit()
         number = self.start(other, "1")
