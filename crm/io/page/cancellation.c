@@ -220,9 +220,9 @@ static void on_items(struct page_request *r, json_t *answer)
 	else if (!till_client_is_configured(r->d))
 		refuse(r, &(struct http_result){ .status = 409 }, NULL);
 	else
-		till_client_call(r->d, "POST", "/v1/refund-quotes", NULL,
-				 json_pack("{s:{s:s}, s:s}", "of", "txn", id, "to", "stored_value"),
-				 on_quote, r);
+		page_call_store(r, "/v1/refund-quotes", NULL,
+				json_pack("{s:{s:s}, s:s}", "of", "txn", id, "to", "stored_value"),
+				on_quote);
 }
 
 void page_show_cancellation(struct page_request *r)
@@ -265,11 +265,11 @@ static void cancel(struct page_request *r, const char *id, json_int_t amount, co
 	else if (!till_client_is_configured(r->d))
 		refuse(r, &(struct http_result){ .status = 409 }, NULL);
 	else
-		till_client_call(r->d, "POST", "/v1/refunds", NULL,
-				 json_pack("{s:s, s:{s:s}, s:I, s:s, s:s}", "order_no", order_no,
-					   "of", "txn", id, "amount", amount, "to", "stored_value",
-					   "reason", REASON),
-				 on_cancelled, r);
+		page_call_store(r, "/v1/refunds", NULL,
+				json_pack("{s:s, s:{s:s}, s:I, s:s, s:s}", "order_no", order_no,
+					  "of", "txn", id, "amount", amount, "to", "stored_value",
+					  "reason", REASON),
+				on_cancelled);
 }
 
 void page_cancel(struct page_request *r)

@@ -86,8 +86,8 @@ static void open_account(struct page_request *r)
 	if (page_has(r, "consent", "yes"))
 		(void)json_object_set_new(member, "consent", html_consent(r));
 	snprintf(attempt, sizeof(attempt), "%s %.10s", r->phone, r->now);
-	till_client_call(r->d, "POST", "/v1/cards", contact_key_hash("registration", attempt).hex,
-			 json_pack("{s:o, s:s}", "member", member, "pin", pin), on_opened, r);
+	page_call_store(r, "/v1/cards", contact_key_hash("registration", attempt).hex,
+			json_pack("{s:o, s:s}", "member", member, "pin", pin), on_opened);
 	sodium_memzero(pin, sizeof(pin));
 }
 

@@ -7,6 +7,7 @@
 #include "common/io/log.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/send_records.h"
+#include "crm/io/online/till_client.h"
 #include "crm/io/page/form.h"
 #include "crm/io/page/html.h"
 
@@ -14,6 +15,8 @@
 	"default-src 'none'; style-src 'self'; img-src data:; form-action 'self'; " \
 	"base-uri 'none'; frame-ancestors 'none'"
 #define COOKIE_PREFIX "page "
+#define STORE_CALLS_PER_S 50 /* half of a lane's usual rate; one number gets 1 */
+#define STORE_CALLS_BURST 60
 #define FAILURE_LOG_US UINT64_C(10000000)
 
 struct page_hash page_hash(const char *purpose, const char *text)
@@ -251,6 +254,34 @@ void page_call_member(struct page_request *r, const char *method, const char *re
 	if (body != NULL)
 		(void)json_object_set_new(body, "reason", json_string("会员自助 By the member"));
 	page_call_hq(r, method, path, body, next);
+}
+
+/* The generic cell rate algorithm: *full_at_us is when the whole burst is available again. */
+static bool take_call(uint64_t *full_at_us, uint64_t interval_us, uint64_t burst)
+{
+	uint64_t now_us = metrics_now_us(), from_us = *full_at_us > now_us ? *full_at_us : now_us;
+
+	if (from_us - now_us >= interval_us * burst)
+		return false;
+	*full_at_us = from_us + interval_us;
+	return true;
+}
+
+void page_call_store(struct page_request *r, const char *path, const char *idempotency_key,
+		     json_t *body, http_done *done)
+{
+	static uint64_t all, by_number[1 << 16];
+	char digits[5];
+
+	snprintf(digits, sizeof(digits), "%.4s", contact_key_hash("calls", r->phone).hex);
+	if (take_call(&by_number[strtoul(digits, NULL, 16)], 1000000, STORE_CALLS_BURST) &&
+	    take_call(&all, 1000000 / STORE_CALLS_PER_S, STORE_CALLS_BURST)) {
+		till_client_call(r->d, body != NULL ? "POST" : "GET", path, idempotency_key, body,
+				 done, r);
+		return;
+	}
+	json_decref(body);
+	page_fail(r, "too many calls to ONLINE");
 }
 
 bool page_note_opt_out(struct page_request *r, const char *contact, const char *class,

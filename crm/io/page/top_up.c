@@ -11,7 +11,6 @@
 #include "common/io/fault.h"
 #include "common/io/http/http_proxies.h"
 #include "crm/io/hq_client.h"
-#include "crm/io/online/till_client.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/profile.h"
 #include "crm/io/page/routes.h"
@@ -22,8 +21,6 @@
 
 #define OPENID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-"
 #define PACKAGES_MAX 50
-#define CALLS_PER_S \
-	50 /* half of a lane's usual rate, so that pages cannot keep the worker from crediting */
 
 static bool is_in_wechat(const struct page_request *r)
 {
@@ -95,18 +92,8 @@ static void on_store_answer(void *ctx, const struct http_result *result)
 static void call_store(struct page_request *r, const char *path, json_t *body,
 		       page_answer_handler *next)
 {
-	static uint64_t second, n_calls;
-
-	n_calls = second == metrics_now_us() / 1000000 ? n_calls + 1 : 1;
-	second = metrics_now_us() / 1000000;
 	r->on_answer = next;
-	if (n_calls <= CALLS_PER_S) {
-		till_client_call(r->d, body != NULL ? "POST" : "GET", path, NULL, body,
-				 on_store_answer, r);
-		return;
-	}
-	json_decref(body);
-	page_fail(r, "too many quotes");
+	page_call_store(r, path, NULL, body, on_store_answer);
 }
 
 /* Rules may depend on the tender. Until the member chooses a gateway, the first one counts. Takes order. */

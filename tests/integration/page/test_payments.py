@@ -306,6 +306,12 @@ class Payments(PaymentCase):
         self.assertIn("blocked", visitor.post("/pay", amount="1", gateway="wechat").error)
         self.assertIn("No payments yet", visitor.get("/payment").text)
 
+    def test_a_member_who_keeps_reloading_is_limited_alone(self):
+        (_, greedy), (_, other) = self.visit(), self.visit()
+
+        self.assertIn(503, (greedy.get("/top-up").status for _ in range(1000)))
+        wait_until(lambda: other.get("/top-up").status == 200)
+
     def test_no_payment_starts_while_online_or_hq_is_down(self):
         member, visitor = self.visit()
         earlier = self.start(visitor, "7")
