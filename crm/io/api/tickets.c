@@ -37,12 +37,12 @@ void api_list_tickets(struct crmd *d, struct http_request *req, const struct htt
 	static const char *const names[] = { "state", "store", "account", "cursor", "limit", NULL };
 	const char *state = http_query(req, "state"), *store = http_query(req, "store");
 	const char *account = http_query(req, "account"), *unknown = http_query_unknown(req, names);
-	int64_t before = api_query_number(req, "cursor", 0, INT64_MAX, INT64_MAX);
+	int64_t before = api_query_number(req, "cursor", 0, INT64_MAX, 0);
 	int64_t most = api_query_number(req, "limit", 1, 1000, 50);
 	char cursor[24], limit[24], hex[ACCOUNT_HEX_BYTES];
 
 	(void)m;
-	snprintf(cursor, sizeof(cursor), "%lld", (long long)before);
+	snprintf(cursor, sizeof(cursor), "%lld", (long long)(before == 0 ? INT64_MAX : before));
 	snprintf(limit, sizeof(limit), "%lld", (long long)most);
 	if (unknown != NULL)
 		api_reply_error(req, CODE_UNKNOWN_FIELD, unknown, NULL);

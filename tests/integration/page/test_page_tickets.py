@@ -82,6 +82,7 @@ class Tickets(PageCase):
         self.assertEqual(states, ["open", "answered", "open", "closed"])
         self.assertIn("Our support has replied", home.text)
         self.assertRegex(page.text, "Support · .* 非常抱歉， 请再来一杯。 You · .* 谢谢 好的")
+        self.assertEqual(self.chain.tribctl("ticket", "list", "--account", member["account"])[0]["id"], ticket["id"])
         shown = self.chain.tribctl("ticket", "show", str(ticket["id"]))
         self.assertEqual([(m["author"] is None, m["text"]) for m in shown["messages"]],
                          [(True, SCRIPT), (False, "非常抱歉， 请再来一杯。"), (True, "谢谢 好的")])
