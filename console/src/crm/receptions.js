@@ -68,7 +68,7 @@ export const Receptions = {
 
     return () =>
       section(
-        t('前台设备', 'Reception’s devices'),
+        t('前台设备', 'Reception devices'),
         [may('approve') && [t('配对前台设备', 'Pair a device'), () => pair(store, state.reload)]],
         html`<${Part} of=${state}>${{ default: table }}<//>`,
       )

@@ -49,6 +49,7 @@ const subject = ({ kind, score }) => kindName(kind) + (score ? t(`：${score} �
 
 const Conversation = ({ of: ticket }) => html`<div class="free-text">
   <b>${subject(ticket)}</b>
+  <small>#${ticket.id} · ${local(ticket.opened_at)}</small>
   <p>${ADVICE[ticket.kind]?.()}</p>
   ${ticket.messages.map(
     ({ at, author, text }) => html`<p>
