@@ -1,6 +1,7 @@
 #include "crm/io/page/html.h"
 
 #include <assert.h>
+#include <curl/curl.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -84,6 +85,24 @@ static void add_footer(struct page_request *r)
 	html(r, "</footer>");
 }
 
+/* Repeat the arguments that choose what a page shows. Others, such as WeChat's code, work only once. */
+static void add_query(struct page_request *r)
+{
+	static const char *const names[] = { "id",  "member", "store",  "service", "resource",
+					     "day", "skip",   "cursor", "number",  "kind" };
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		const char *value = http_query(r->req, names[i]);
+		char *escaped = value != NULL && strlen(value) < 100 ?
+					curl_easy_escape(NULL, value, 0) :
+					NULL;
+
+		if (escaped != NULL)
+			html(r, "&amp;%s=%s", names[i], escaped);
+		curl_free(escaped);
+	}
+}
+
 void html_add_frame(struct page_request *r, const char *title)
 {
 	const char *other = tr(r, "en", "zh");
@@ -97,10 +116,12 @@ void html_add_frame(struct page_request *r, const char *title)
 	     "<meta name=viewport content=\"width=device-width,initial-scale=1\">"
 	     "<title>%s · %s</title><link rel=stylesheet href=/style.css><link rel=icon href=data:,>",
 	     tr(r, "zh-CN", "en"), title, r->d->chain_name);
-	html(r,
-	     "<header><a href=%s>%s</a><a href=\"%s?lang=%s\" lang=%s>%s</a></header><main><h1>%s</h1>",
-	     home, r->d->chain_name, is_get && home[1] == '\0' ? http_path(r->req) : home, other,
-	     other, tr(r, "English", "中文"), title);
+	html(r, "<header><a href=%s>%s</a><a href=\"%s?lang=%s", home, r->d->chain_name,
+	     is_get ? http_path(r->req) : home, other);
+	if (is_get)
+		add_query(r);
+	html(r, "\" lang=%s>%s</a></header><main><h1>%s</h1>", other, tr(r, "English", "中文"),
+	     title);
 	if (r->error != NULL)
 		html(r, "<p role=alert>%s</p>", r->error);
 	else if (http_has_query(r->req, "saved"))

@@ -79,6 +79,7 @@ class Tickets(PageCase):
         note_state()
 
         self.assertEqual((SCRIPT in opened.text, "<script>" in opened.html), (True, False))
+        self.assertIn(f'"/ticket?lang=zh&amp;id={ticket["id"]}"', opened.html)
         self.assertEqual(states, ["open", "answered", "open", "closed"])
         self.assertIn("Our support has replied", home.text)
         self.assertRegex(page.text, "Support · .* 非常抱歉， 请再来一杯。 You · .* 谢谢 好的")
