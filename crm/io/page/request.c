@@ -62,12 +62,25 @@ bool page_has(const struct page_request *r, const char *name, const char *value)
 	return page_field(r, name, given, sizeof(given)) && strcmp(given, value) == 0;
 }
 
+static size_t count_characters(const char *utf8)
+{
+	size_t n = 0;
+
+	for (; *utf8 != '\0'; utf8++)
+		n += (*utf8 & 0xc0) != 0x80;
+	return n;
+}
+
 bool page_read_text(struct page_request *r, bool is_required, struct page_text *ret)
 {
 	if (!page_field(r, "text", ret->plain, sizeof(ret->plain)) ||
-	    (is_required && ret->plain[0] == '\0')) {
+	    count_characters(ret->plain) > 500) {
 		page_set_error(r, 400, "请填写内容，最多 500 字。",
 			       "Write a text of at most 500 characters.");
+		return false;
+	}
+	if (is_required && ret->plain[0] == '\0') {
+		page_set_error(r, 400, "请填写内容。", "Write your message first.");
 		return false;
 	}
 	note_encrypt(ret->plain, ret->sealed);

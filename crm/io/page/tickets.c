@@ -17,7 +17,7 @@ static const struct {
 	{ "cancellation", "退卡退款", "Cancellation or refund" },
 	{ "survey", "消费评价", "Rating of a visit" },
 	{ "erasure", "删除个人信息", "Deletion of your data" },
-	{ "open", "等待回复", "Waits for our reply" },
+	{ "open", "等待回复", "Awaiting our reply" },
 	{ "answered", "已回复", "Answered" },
 	{ "closed", "已结束", "Closed" },
 };

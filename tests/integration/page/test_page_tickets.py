@@ -111,11 +111,12 @@ class Tickets(PageCase):
         visitor = self.sign_in(member)
 
         wrong = [self.write(visitor, **fields) for fields in ({"kind": "erasure"}, {"store": "9999"})]
-        texts = [self.write(visitor, text).status for text in ("", " ", "字" * 501)]
+        texts = [self.write(visitor, text).status for text in ("", " ", "字" * 501, "a" * 501)]
         statuses = [self.write(visitor, f"{n}" + "字" * 499, store="").status for n in range(6)]
 
         self.assertEqual([(page.status, SCRIPT in page.text) for page in wrong], [(400, True)] * 2)
-        self.assertEqual((texts, statuses), ([400] * 3, [200] * 5 + [409]))
+        self.assertEqual((texts, statuses), ([400] * 4, [200] * 5 + [409]))
+        self.assertEqual(self.write(visitor, " ").error, "Write your message first.")
         for query in ("state=x", "store=%27", "x=1", "limit=0"):
             self.assertEqual(self.call("GET", f"/v1/crm/tickets?{query}")[0], 400, query)
 
