@@ -184,8 +184,9 @@ void html_consent_checkbox(struct page_request *r, bool is_required)
 {
 	json_t *consent = html_consent(r);
 
-	html(r, "<label class=choice><input type=checkbox name=consent value=yes %s>%s</label>",
-	     is_required ? "required" : "", provider_text(consent, "text"));
+	html(r, "<label class=choice><input type=checkbox name=consent value=yes %s%s>%s</label>",
+	     page_has(r, "consent", "yes") ? "checked " : "", is_required ? "required" : "",
+	     provider_text(consent, "text"));
 	json_decref(consent);
 }
 

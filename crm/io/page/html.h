@@ -31,7 +31,7 @@ void html_field(struct page_request *r, const char *name, const char *label, con
 /* The field `text`, for up to 500 characters. */
 void html_text_area(struct page_request *r, const char *label, const char *value, bool is_required);
 
-/* The unticked checkbox `consent`, with the text of html_consent(). */
+/* The checkbox `consent`, with the text of html_consent(). It is ticked only if the request's form has ticked it. */
 void html_consent_checkbox(struct page_request *r, bool is_required);
 
 /* A consent to marketing in the member's language, as a new object for a member's record. */

@@ -28,10 +28,11 @@ json_t *profile_read_fields(struct page_request *r)
 	char name[MEMBER_NAME_MAX + 1], birthday[MEMBER_BIRTHDAY_BYTES + 1];
 
 	if (!page_field(r, "birthday", birthday, sizeof(birthday)) ||
-	    (birthday[0] != '\0' &&
-	     (!member_birthday_is_valid(birthday) || strcmp(birthday, r->now) > 0)))
+	    (birthday[0] != '\0' && !member_birthday_is_valid(birthday)))
 		page_set_error(r, 400, "请填写正确的生日，例如 1990-02-28。",
 			       "Enter a birthday such as 1990-02-28.");
+	else if (strcmp(birthday, r->now) > 0)
+		page_set_error(r, 400, "生日不能晚于今天。", "A birthday cannot be in the future.");
 	if (!page_field(r, "name", name, sizeof(name)) || name[0] == '\0')
 		page_set_error(r, 400, "请填写姓名，最多 21 个汉字。",
 			       "Enter your name, with at most 64 letters.");

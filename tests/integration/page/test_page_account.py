@@ -108,6 +108,9 @@ class Account(PageCase):
             page = visitor.post("/register", **{"name": "李静", "pin": PIN, "pin_again": PIN, **wrong})
 
             self.assertEqual((page.status, page.values("name")), (400, ["李静"]), wrong)
+            self.assertNotIn("checked", page.html)
+        self.assertIn("in the future", visitor.post("/register", name="李静", birthday="2099-01-01").error)
+        self.assertIn("value=yes checked", visitor.post("/register", name="李静", pin=PIN, consent="yes").html)
         for name in ("", "字" * 22, "a\x1bb"):
             self.assertEqual(visitor.post("/register", name=name, pin=PIN, pin_again=PIN).status, 400)
         self.assertEqual(self.accounts(phone), [])
