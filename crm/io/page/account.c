@@ -247,11 +247,15 @@ static const char *plus(const json_t *object, const char *field)
 static void add_activity(struct page_request *r, const json_t *item)
 {
 	const json_t *change = json_object_get(item, "change");
-	const char *kind = provider_text(item, "kind");
+	const char *kind = provider_text(item, "kind"), *word = kind_word(r, kind);
 	json_t *sums = json_pack("{s:I, s:I}", "change", value_of(change), "balance",
 				 value_of(json_object_get(item, "balance")));
 
-	html(r, "<li><span>%s", kind_word(r, kind));
+	if (has(item, "uses") && strcmp(kind, "top_up") == 0)
+		word = tr(r, "购买次卡", "Package bought");
+	else if (has(item, "uses") && strcmp(kind, "refund_top_up") == 0)
+		word = tr(r, "退次卡", "Package cancelled");
+	html(r, "<li><span>%s", word);
 	if (has(item, "amount") && (strcmp(kind, "sale") == 0 || strcmp(kind, "top_up") == 0 ||
 				    strcmp(kind, "refund") == 0))
 		html(r, " %s", html_yuan(item, "amount").text);

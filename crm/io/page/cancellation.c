@@ -181,16 +181,22 @@ static void on_quote(void *ctx, const struct http_result *result)
 	if (result->status != 200) {
 		refuse(r, result, quote);
 	} else {
+		bool has_begun = strcmp(provider_text(r->kept, "first_day"), r->now) <= 0;
+
 		add_refund(r, quote, "amount");
-		html_row(r, tr(r, "将失去的等级", "Tier that you lose"),
-			 provider_text(r->kept, "tier"));
+		if (has_begun)
+			html_row(r, tr(r, "将失去的等级", "Tier that you lose"),
+				 provider_text(r->kept, "tier"));
 		html_row(r, tr(r, "原有效期至", "Paid until"), provider_text(r->kept, "last_day"));
 		html_row(r, tr(r, "扣回的积分", "Points that you lose"),
 			 html_count(quote, "points_clawed_back").text);
 		html(r, "</dl><p><small>%s</small></p></section>",
-		     tr(r, "按尚未开始的天数退款。这张付费会员卡的权益最迟在今天结束。",
-			"You get back the price of the days that have not begun. This membership ends today at the "
-			"latest."));
+		     !has_begun ?
+			     tr(r, "这一期尚未开始，退款后不再生效。您现在的等级不受影响。",
+				"This period has not begun, and now never will. Your present tier stays as it is.") :
+			     tr(r, "按尚未开始的天数退款。这张付费会员卡的权益最迟在今天结束。",
+				"You get back the price of the days that have not begun. This membership ends today at the "
+				"latest."));
 		show_offer(r, quote, "amount");
 	}
 	json_decref(quote);

@@ -46,6 +46,7 @@ class Cancellations(PageCase):
             self.assertIn("¥220.00 has gone onto your card", text)
         self.assertEqual(self.account()["packages"], [])
         self.assertIn("Balance ¥220.00", self.visitor.get("/").text)
+        self.assertRegex(self.visitor.get("/history").text, "Package cancelled .* Package bought")
         self.check_books()
 
     def test_a_membership_is_cancelled_once_for_the_amount_shown(self):
@@ -63,6 +64,16 @@ class Cancellations(PageCase):
             before["principal"] + amount, before["points"] - points))
         self.assertNotIn(MEMBERSHIP, self.visitor.get("/cancellations").text)
         self.check_books()
+
+    def test_a_period_that_has_not_begun_costs_no_tier(self):
+        txn = self.till("/v1/sales", {"card_no": self.member["card_no"], "membership": "gold-year",
+                                      "tenders": [{"type": "cash", "amount": 36500}]})["txn"]
+        self.chain.wait_booked()
+
+        offer = self.visitor.get(f"/cancel?id={txn}")
+
+        self.assertIn("This period has not begun", offer.text)
+        self.assertNotIn("Tier that you lose", offer.text)
 
     def test_cr20_a_changed_amount_cancels_nothing(self):
         offers = self.offer(PACKAGE), self.offer(MEMBERSHIP)
