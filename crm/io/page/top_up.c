@@ -59,6 +59,8 @@ static void refuse_browser(struct page_request *r)
 
 static void refuse_order(struct page_request *r, const json_t *error)
 {
+	if (json_object_get(r->kept, "paid") != NULL)
+		html(r, "<p><a href=/top-up>%s</a>", tr(r, "返回在线充值", "Back to the top-up"));
 	if (gateway_has(error, "code", "limit_exceeded"))
 		page_refuse(
 			r, 400, "超出了单笔充值限额或卡内余额上限，请减少金额。本次未扣款。",
@@ -164,6 +166,7 @@ static void on_catalog(struct page_request *r, json_t *catalog)
 		const json_t *p = json_array_get(packages, i);
 
 		begin_order(r, "/top-up", p, "price", provider_text(p, "id"));
+		html(r, "<input type=hidden name=name value=\"%s\">", provider_text(p, "name"));
 		html(r,
 		     tr(r, "<button class=minor>%s：%s 次，%s",
 			"<button class=minor>%s: %s uses for %s"),
@@ -241,6 +244,10 @@ static void on_quote(struct page_request *r, json_t *answer)
 
 	html(r, "<section><strong>%s</strong><p>", html_yuan(answer, "paid").text);
 	if (package[0] != '\0') {
+		char name[256];
+
+		if (page_field(r, "name", name, sizeof(name)))
+			html(r, "%s<p>", name);
 		html(r, tr(r, "购买次卡 %s 次", "A package of %s uses"),
 		     html_count(json_object_get(answer, "gives"), "uses").text);
 	} else {
@@ -250,8 +257,11 @@ static void on_quote(struct page_request *r, json_t *answer)
 	if (package[0] == '\0' && last_day[0] != '\0')
 		html(r, tr(r, "<p>赠送金有效期至 %s", "<p>The bonus is valid until %s"), last_day);
 	html(r, "<p><small>%s</small></p>",
-	     tr(r, "赠送以到账时的规则为准。如无法到账，款项将原路退回。",
-		"The rules at the time of crediting decide the bonus. We refund a payment that we cannot credit."));
+	     package[0] != '\0' ?
+		     tr(r, "如无法到账，款项将原路退回。",
+			"We refund a payment that we cannot credit.") :
+		     tr(r, "赠送以到账时的规则为准。如无法到账，款项将原路退回。",
+			"The rules at the time of crediting decide the bonus. We refund a payment that we cannot credit."));
 	for (int is_alipay = 0; is_alipay < 2; is_alipay++) {
 		const struct gateway *g = find_gateway(r, is_alipay ? "alipay" : "wechat");
 

@@ -56,7 +56,11 @@ class Payments(PaymentCase):
     def test_a_package_is_sold_only_at_its_price_and_can_be_refunded(self):
         member, visitor = self.visit()
         self.assertIn("洗车卡: 10 uses for ¥1200.00, valid for 365 days", visitor.get("/top-up").text)
+        self.assertEqual(visitor.post("/pay", amount="1100", package="wash", gateway="alipay").link("Back to the top"),
+                         "/top-up")
         self.assertEqual(visitor.post("/pay", amount="1100", package="wash", gateway="alipay").status, 400)
+        quote = visitor.post("/top-up", amount="1200", package="wash", name=visitor.get("/top-up").values("name")[0])
+        self.assertIn("洗车卡 A package of 10 uses We refund", quote.text)
 
         number = self.credited(visitor, "1200", "alipay", package="wash")
         self.till("/v1/sales", {"card_no": member["card_no"], "package": "wash", "uses": 1, "pin": PIN})
