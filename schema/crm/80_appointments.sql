@@ -265,8 +265,8 @@ END
 $$;
 
 -- Returns what a form offers for a wish: the `stores` until one is chosen, then its `services` and `resources`, and for
--- a service the free `times` of `day`. Without a day, that is the first one with a free time. At most 500 stores fit a
--- page, so the member's own come first.
+-- a service the free `times` of `day`. Without a day, that is the day of the appointment that is being moved, or the
+-- first one with a free time. At most 500 stores fit a page, so the member's own come first.
 CREATE OR REPLACE FUNCTION crm.offer(
 	member uuid, wish jsonb, who text, at timestamptz, OUT answer jsonb, OUT error text
 )
@@ -282,7 +282,9 @@ BEGIN
 		RETURN;
 	END IF;
 	wish := wish || coalesce((
-		SELECT jsonb_build_object('store', store, 'service', service)
+		SELECT jsonb_build_object(
+			'store', store, 'service', service, 'booked_for', to_char(starts_at, 'YYYY-MM-DD HH24:MI')
+		)
 		FROM crm.appointment
 		WHERE id = crm.id_of(wish->>'id')
 	), '{}');
@@ -302,7 +304,7 @@ BEGIN
 	END IF;
 
 	last := crm.last_booking_day(c.terms, member, who, at);
-	day := coalesce(day, (
+	day := coalesce(day, left(wish->>'booked_for', 10)::date, (
 		SELECT at::date + n
 		FROM generate_series(0, least(last - at::date, 14)) n
 		WHERE EXISTS (SELECT FROM crm.free_times(c, wish, at::date + n, at))

@@ -40,6 +40,9 @@ static void on_list(struct page_request *r, const PGresult *rows)
 	json_t *page = json_loads(pg_text(rows, 0, 0), 0, NULL), *item;
 	size_t i;
 
+	if (http_has_query(r->req, "cancelled"))
+		html(r, "<p role=status>%s</p>",
+		     tr(r, "预约已取消。", "Your appointment is cancelled."));
 	html(r, "<nav><a href=/book>%s</a><a href=/>%s</a></nav>",
 	     tr(r, "新的预约", "Book an appointment"), tr(r, "我的账户", "My account"));
 	json_array_foreach(json_object_get(page, "items"), i, item)
@@ -91,10 +94,15 @@ static void on_offer(struct page_request *r, const PGresult *rows)
 		return;
 	}
 	r->kept = json_loads(pg_text(rows, 0, 0), 0, NULL);
+	if (json_object_get(r->kept, "booked_for") != NULL)
+		html(r, tr(r, "<p>当前预约：%s</p>", "<p>Now booked for %s</p>"),
+		     provider_text(r->kept, "booked_for"));
 	if (json_object_get(r->kept, "stores") != NULL) {
 		add_stores(r, r->kept);
 	} else if (booking_add_choices(r, r->kept, "/book")) {
-		html(r, "<section>");
+		html(r, "<section><p><small>%s</small></p>",
+		     tr(r, "距开始不足 2 小时的预约不能在线改期或取消。",
+			"An appointment that begins within 2 hours cannot be moved or cancelled online."));
 		html_begin_form(r, "/book");
 		booking_end_form(r, r->kept);
 		html(r, "</section>");
@@ -126,7 +134,7 @@ void page_book(struct page_request *r)
 static void on_cancelled(struct page_request *r, const PGresult *rows)
 {
 	if (booking_check(r, rows))
-		page_redirect(r, "/appointments?saved");
+		page_redirect(r, "/appointments?cancelled");
 	else
 		page_show_appointments(r);
 }

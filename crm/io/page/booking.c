@@ -127,7 +127,12 @@ bool booking_add_choices(struct page_request *r, const json_t *offer, const char
 	     provider_text(offer, "first_day"), provider_text(offer, "last_day"));
 	html(r, "<button class=minor>%s</button></form></section>",
 	     tr(r, "查看可约时间", "Show free times"));
-	if (json_is_array(times) && json_array_size(times) == 0)
+	if (strcmp(provider_text(offer, "day"), provider_text(offer, "last_day")) > 0)
+		html(r,
+		     tr(r, "<section><p>目前最远可预约到 %s。</section>",
+			"<section><p>For now, you can book up to %s.</section>"),
+		     provider_text(offer, "last_day"));
+	else if (json_is_array(times) && json_array_size(times) == 0)
 		html(r, "<section><p>%s</section>",
 		     tr(r, "这一天没有可约时间。请换一天，或不指定员工或房间。",
 			"No time is free on this day. Try another day, or any employee or room."));

@@ -32,6 +32,7 @@ class Appointments(AppointmentCase):
         booked = visitor.post("/book", **self.wish(resource=""))
         (its_id,) = set(booked.values("id"))
         offered = visitor.get(f"/book?id={its_id}&day={self.date(1)}&resource={urllib.parse.quote(LI)}")
+        opened = visitor.get(f"/book?id={its_id}")
         visitor.post("/book", **self.wish("10:30", id=its_id))
         moved = self.listed(member)
         cancelled = visitor.post("/appointments/cancel", id=its_id)
@@ -40,6 +41,9 @@ class Appointments(AppointmentCase):
         self.assertIn("10:30", offered.values("time"))
         self.assertEqual(moved, [("10:30", LI, "booked")])
         self.assertIn("10:30–11:30 Haircut · Cancelled", cancelled.text)
+        self.assertIn("Your appointment is cancelled", cancelled.text)
+        self.assertRegex(opened.text, f"booked for {self.date(1)} 10:00 .* within 2 hours .* on {self.date(1)}")
+        self.assertIn(f"up to {self.date(30)}", visitor.get("/book?" + urllib.parse.urlencode(self.wish(ahead=31))).text)
         self.assertIn("10:30", self.times(visitor))
         self.assertEqual(self.chain.sql(
             "SELECT coalesce(data->>'was', 'new'), data->>'state', data->>'version' FROM crm.event"
