@@ -31,8 +31,11 @@ static void add_balance(struct page_request *r, json_t *page)
 	json_t *card;
 	size_t i;
 
-	html(r, "<section><h2>%s</h2><strong>%s</strong><dl>", tr(r, "余额", "Balance"),
+	html(r, "<section><h2>%s</h2><strong>%s</strong>", tr(r, "余额", "Balance"),
 	     html_yuan(page, "balance").text);
+	if (gateway_client_is_on(r->d))
+		html(r, "<p class=action><a href=/top-up>%s</a></p>", tr(r, "在线充值", "Top up"));
+	html(r, "<dl>");
 	html_row(r, tr(r, "本金", "Paid in"), html_yuan(page, "principal").text);
 	html_row(r, tr(r, "赠送金", "Bonus"), html_yuan(page, "bonus").text);
 	html_row(r, tr(r, "积分", "Points"), html_count(page, "points").text);
@@ -100,8 +103,8 @@ static void add_endings(struct page_request *r, json_t *endings)
 	json_array_foreach(endings, i, ending)
 	{
 		html(r,
-		     tr(r, "<li><span>有效期至 %s</span><span>",
-			"<li><span>Valid until %s</span><span>"),
+		     tr(r, "<li><span>有效期至 <time>%s</time></span><span>",
+			"<li><span>Valid until <time>%s</time></span><span>"),
 		     provider_text(ending, "last_day"));
 		add_amounts(r, ending);
 		html(r, "</span>");
@@ -115,9 +118,12 @@ static void add_item(struct page_request *r, const json_t *page, const json_t *i
 
 	html(r, "<li><span>%s<small>", rule_name(r, page, kind, provider_text(item, "id")));
 	if (strcmp(kind, "memberships") == 0)
-		html(r, tr(r, "%s 至 %s", "%s to %s"), provider_text(item, "first_day"), last_day);
+		html(r,
+		     tr(r, "<time>%s</time> 至 <time>%s</time>",
+			"<time>%s</time> to <time>%s</time>"),
+		     provider_text(item, "first_day"), last_day);
 	else if (last_day[0] != '\0')
-		html(r, tr(r, "有效期至 %s", "Valid until %s"), last_day);
+		html(r, tr(r, "有效期至 <time>%s</time>", "Valid until <time>%s</time>"), last_day);
 	html(r, "</small></span>");
 	if (strcmp(kind, "packages") == 0)
 		html(r, tr(r, "<span>剩余 %s 次</span>", "<span>%s left</span>"),
@@ -180,8 +186,6 @@ static void on_account(struct page_request *r, const PGresult *rows)
 		     tr(r, "刷新", "Reload"));
 	json_decref(page);
 	html(r, "<nav>");
-	if (gateway_client_is_on(r->d))
-		html(r, "<a href=/top-up>%s</a>", tr(r, "在线充值", "Top up"));
 	html(r, "<a href=/history>%s</a><a href=/profile>%s</a><a href=/messages>%s</a>",
 	     tr(r, "账户明细", "History"), tr(r, "个人资料", "Profile"),
 	     tr(r, "消息设置", "Messages"));

@@ -181,17 +181,24 @@ void reception_add_member(struct page_request *r, const json_t *item)
 	     tags[0] != '\0' ? " · " : "", tags);
 }
 
+static void add_tab(struct page_request *r, const char *path, const char *label)
+{
+	html(r, "<a href=%s%s>%s</a>", path,
+	     strcmp(path, r->route->path) == 0 ? " aria-current=page" : "", label);
+}
+
 void reception_reply(struct page_request *r, const char *title)
 {
 	struct sqltext content = r->html;
 	char heading[256];
 
 	r->html = (struct sqltext){ 0 };
-	html(r,
-	     "<nav class=tabs><a href=/reception>%s</a><a href=/reception/book>%s</a>"
-	     "<a href=/reception/follow-ups>%s</a><a href=/reception/tickets>%s</a></nav>",
-	     tr(r, "预约", "Day"), tr(r, "代客预约", "Book"), tr(r, "回访", "Follow-ups"),
-	     tr(r, "工单", "Tickets"));
+	html(r, "<nav class=tabs>");
+	add_tab(r, "/reception", tr(r, "预约", "Day"));
+	add_tab(r, "/reception/book", tr(r, "代客预约", "Book"));
+	add_tab(r, "/reception/follow-ups", tr(r, "回访", "Follow-ups"));
+	add_tab(r, "/reception/tickets", tr(r, "工单", "Tickets"));
+	html(r, "</nav>");
 	sqltext_add(&r->html, content.data != NULL ? content.data : "");
 	sqltext_finish(&content);
 	snprintf(heading, sizeof(heading), "%s · %s",

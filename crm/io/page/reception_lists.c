@@ -58,7 +58,7 @@ static void add_appointment(struct page_request *r, const json_t *item)
 		     tr(r, "状态", "State"));
 		add_mark(r, item, "arrived", "is_due", tr(r, "已到店", "Arrived"));
 		add_mark(r, item, "no_show", "has_begun", tr(r, "爽约", "No-show"));
-		add_mark(r, item, "booked", "", tr(r, "撤回登记", "Not marked"));
+		add_mark(r, item, "booked", "", tr(r, "撤回登记", "Undo the mark"));
 		add_mark(r, item, "cancelled", "", tr(r, "取消预约", "Cancelled"));
 		html(r, "</select><button name=id value=\"%s\">%s</button></div></form>",
 		     provider_text(item, "id"), tr(r, "登记", "Mark"));

@@ -190,7 +190,7 @@ static void on_offer(struct page_request *r, const PGresult *rows)
 	} else if (booking_add_choices(r, offer, "/reception/book")) {
 		html(r, "<section>");
 		html_begin_form(r, "/reception/book");
-		html_field(r, "phone", tr(r, "会员手机号", "The member's number"), typed,
+		html_field(r, "phone", tr(r, "会员手机号", "The member's phone number"), typed,
 			   "type=tel required maxlength=20 autocomplete=off");
 		html_field(r, "card_last4",
 			   tr(r, "卡号后四位（一号多卡时填写）",

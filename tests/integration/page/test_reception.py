@@ -96,6 +96,7 @@ class Reception(AppointmentCase):
         self.assertEqual((offered.values("time")[0], set(offered.values("day"))), ("13:00", {self.date(0)}))
         self.assertIn(f"10:00–11:00 · Booked Haircut · {LI} 王** · No visit yet · vip", day.text)
         self.assertIn(f"10:00–11:00 Haircut · {LI} 王**", printed.text)
+        self.assertEqual((day.html.count("aria-current"), "/reception aria-current" in day.html), (1, True))
         self.assertNotRegex(day.html + printed.html, f"小明|{member['phone']}")
         self.assertEqual(self.appointments(member)[0]["changed_by"], f"(0101 {desk.name})")
 
