@@ -353,6 +353,7 @@ static int crm_payments(struct ctl *ctl, const struct args *args)
 	options_add_filter(path, "only", args_has(args, "waiting") ? "waiting" : NULL);
 	options_add_filter(path, "cursor", args_value(args, "after"));
 	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
+	answer_retitle_all(ctl, json_object_get(answer, "items"), "package", "payment.package");
 	r = answer_finish(ctl, r, json_incref(json_object_get(answer, "items")));
 	if (answer_text(answer, "next")[0] != '\0')
 		say(T("there are more; go on with --after %s", "还有更多，请用 --after %s 继续"),
@@ -376,6 +377,9 @@ static int crm_refund(struct ctl *ctl, const struct args *args)
 		      "没有这笔支付，可用 tribctl crm payments 查看"));
 		r = EXIT_FAILED;
 	} else if (r == EXIT_OK) {
+		if (strncmp(answer_text(payment, "state"), "refund", 6) == 0)
+			say(T("this payment is already refunded, or being refunded",
+			      "这笔支付已退款或正在退款，不会重复退款"));
 		client_path("/v1/crm/accounts", answer_text(payment, "account"), "/payments",
 			    payments);
 		r = answer_print(ctl, TARGET_HQ, "POST",

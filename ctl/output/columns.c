@@ -707,6 +707,7 @@ static const struct {
 	{ "campaign.survey", "SURVEY", "满意度调查", 9 },
 	{ "follow_up.closed_by", "CLOSED BY", "完成人", 0 },
 	{ "number", "NUMBER", "单号", 0 },
+	{ "payment.package", "PACKAGE", "次卡", 6 },
 	{ "gateway", "GATEWAY", "支付方式", 0 },
 	{ "paid_out", "PAID OUT", "退回（元）", 0 },
 	{ "is_overdue", "OVERDUE", "已超时", 2 },

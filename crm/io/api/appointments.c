@@ -177,7 +177,8 @@ void api_list_appointments(struct crmd *d, struct http_request *req, const struc
 		api_reply_error(req, store == NULL ? CODE_MISSING_FIELD : CODE_BAD_VALUE, "store",
 				NULL);
 	else if (day != NULL && !is_date(day))
-		api_reply_error(req, CODE_BAD_VALUE, "day", NULL);
+		api_reply_error(req, CODE_BAD_VALUE, "day",
+				json_pack("{s:s}", "detail", "must be a date such as 2027-01-31"));
 	else if (of == NULL)
 		api_answer(d, req, list_day_sql, 3,
 			   (const char *const[]){ store, day, crm_now(now) });

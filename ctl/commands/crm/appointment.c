@@ -75,6 +75,11 @@ static int appointment_save_calendar(struct ctl *ctl, const struct args *args)
 		say(T("saved; appointments that no longer fit, and stay booked: %zu",
 		      "已保存。%zu 个预约与新设置冲突，均未取消"),
 		    json_array_size(json_object_get(answer, "conflicts")));
+	if (ctl->format == FORMAT_TABLE &&
+	    json_array_size(json_object_get(answer, "conflicts")) == 0) {
+		json_decref(answer);
+		return r;
+	}
 	return finish(ctl, r, answer, "conflicts");
 }
 
