@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/date.h"
+#include "common/io/time_zone.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/online/till_client.h"
@@ -181,7 +183,9 @@ static void on_quote(void *ctx, const struct http_result *result)
 	if (result->status != 200) {
 		refuse(r, result, quote);
 	} else {
-		bool has_begun = strcmp(provider_text(r->kept, "first_day"), r->now) <= 0;
+		int32_t first;
+		bool has_begun = date_parse(provider_text(r->kept, "first_day"), &first) < 0 ||
+				 first <= time_zone_day(crm_wall_ms());
 
 		add_refund(r, quote, "amount");
 		if (has_begun)
