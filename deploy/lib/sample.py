@@ -124,7 +124,8 @@ class SampleChain(FakeTimeChain):
         self._begin_today()
         self._wait_booked()
         process.write_json(os.path.join(self.dir, STATE_FILE), self.trade.state)
-        self.state["sample"] = {"user": APPROVER, "card_no": events.regular["card_no"], "phone": events.regular["phone"],
+        self.state["sample"] = {"user": APPROVER, "card_no": events.regular["card_no"],
+                                "phone": events.regular["phone"],
                                 "language": tr("en", "zh"), "days": self.days, "weeks": self.weeks,
                                 "members": self.members, "seed": self.seed}
         self.add_online()

@@ -1,4 +1,4 @@
-"""The sample chain's customer relations: consents, templates, campaigns, a segment, a tag, appointments and a ticket."""
+"""The sample's customer relations: consents, templates, campaigns, a segment, a tag, appointments and a ticket."""
 
 import datetime
 import json
@@ -26,7 +26,8 @@ TEMPLATES = {
     "sale-receipt": ("Your receipt", "You have paid ¥{amount} at {store}. If that was not you, please call the store."),
     "top-up-receipt": ("Your top-up", "You have topped up ¥{amount} at {store}."),
     "appointment-reminder": ("Your appointment", "We expect you tomorrow at {time} at {store}."),
-    "rate-your-visit": ("How was your visit?", "Thank you for coming to {store}. Please rate us on your member's page."),
+    "rate-your-visit": ("How was your visit?",
+                        "Thank you for coming to {store}. Please rate us on your member's page."),
     "ticket-answered": ("We have replied", "We have replied to your feedback. Please read it on your member's page."),
     "notice-card-replaced": ("Your new card", "Your card was replaced. If that was not you, please call us."),
     "notice-new-pin": ("Your new PIN", "Your card has a new PIN. If that was not you, please call us."),

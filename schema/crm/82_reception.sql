@@ -14,7 +14,8 @@ CREATE OR REPLACE FUNCTION crm.reception_json(r crm.reception) RETURNS jsonb LAN
 
 -- Adds a device with a code that lasts an hour. It replaces one of the same name that is not paired.
 CREATE OR REPLACE FUNCTION crm.add_reception(
-	of_store text, its_name text, hash bytea, revoked uuid[], who text, at timestamptz, OUT answer jsonb, OUT error text
+	of_store text, its_name text, hash bytea, revoked uuid[], who text, at timestamptz,
+	OUT answer jsonb, OUT error text
 )
 LANGUAGE plpgsql AS $$
 BEGIN
@@ -66,7 +67,10 @@ RETURNS uuid
 LANGUAGE sql STABLE AS $$
 	SELECT book.remaining_account(member)
 	FROM CAST(substring(given FROM '^[0-9a-f]{32}$') AS uuid) member, book.kin(member) kin
-	WHERE EXISTS (SELECT FROM crm.appointment WHERE account = ANY (kin) AND store = code AND starts_at >= at::date - 179)
+	WHERE EXISTS (
+			SELECT FROM crm.appointment
+			WHERE account = ANY (kin) AND store = code AND starts_at >= at::date - 179
+		)
 		OR EXISTS (SELECT FROM crm.store_follow_ups(code) WHERE account = ANY (kin) AND digest IS NULL)
 		OR EXISTS (SELECT FROM crm.store_tickets(code) WHERE account = ANY (kin))
 $$;
@@ -141,7 +145,8 @@ BEGIN
 		);
 	END CASE;
 	RETURN jsonb_build_object(
-		'items', items[:most], 'next', CASE WHEN cardinality(items) > most THEN (skip + most)::text END, 'day', day,
+		'items', items[:most], 'next', CASE WHEN cardinality(items) > most THEN (skip + most)::text END,
+		'day', day,
 		'conflict_days', (
 			SELECT left(string_agg(DISTINCT a.starts_at::date::text, ', '), 118) -- ten days
 			FROM crm.calendar c, crm.conflicts(c, at) a

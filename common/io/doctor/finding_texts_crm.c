@@ -115,7 +115,7 @@ const struct finding_text finding_texts_crm[] = {
 	  "先处理其他故障，再查看 tribctl quota list 和 journalctl -u trib-crm -n 30。" },
 	{ "crm_codes_capped", "sign-in codes were not sent, because the day's limit is reached",
 	  "登录验证码已达当天上限，部分验证码未发送",
-	  "Many people register today, or somebody asks for codes for random numbers. "
+	  "Many customers register today, or somebody asks for codes for random numbers. "
 	  "Non-members get a fifth of the limit.",
 	  "今天注册的人很多，或有人用随机号码刷验证码。非会员号码最多占上限的五分之一。",
 	  "If members are registering, raise codes_per_day in crm.conf and restart trib-crm. "

@@ -44,7 +44,8 @@ WITH begun AS (
 SELECT coalesce((SELECT answer FROM begun), {PAYMENT}),
 	CASE
 		WHEN p.state IN ('created', 'paid', 'closed') THEN 'payment_not_credited'
-		WHEN p.state = 'credited' AND p.created_at <= @now::timestamptz - interval '360 days' THEN 'payment_too_old'
+		WHEN p.state = 'credited' AND p.created_at <= @now::timestamptz - interval '360 days'
+			THEN 'payment_too_old'
 	END
 FROM crm.payment p
 WHERE number = @number AND account = ANY ((SELECT book.kin(@account::uuid))::uuid[])

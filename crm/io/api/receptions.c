@@ -99,7 +99,7 @@ static void on_removed(void *req, int err, const PGresult *rows, const char *mes
 	api_reply(req, 200, json_pack("{s:s}", "state", "revoked"));
 }
 
-/* The list comes first. A row that was deleted before a crash could not be listed later, and a restore would revive it. */
+/* The list comes first. If a crash left the row deleted but not listed, a restore would revive it. */
 static void on_found(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct call *c = ctx;

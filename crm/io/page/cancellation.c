@@ -94,7 +94,7 @@ void page_list_cancellations(struct page_request *r)
 
 /* ---- a refusal ---- */
 
-/* A call without an answer, or whose twin is under way, may still succeed, so we do not say that nothing has happened. */
+/* A call without an answer may still succeed, and so may an earlier one that is under way. */
 static void refuse(struct page_request *r, const struct http_result *result, const json_t *answer)
 {
 	const json_t *error = json_object_get(answer, "error");
@@ -199,8 +199,8 @@ static void on_quote(void *ctx, const struct http_result *result)
 			     tr(r, "这一期尚未开始，退款后不再生效。您现在的等级不受影响。",
 				"This period has not begun, and now never will. Your present tier stays as it is.") :
 			     tr(r, "按尚未开始的天数退款。这张付费会员卡的权益最迟在今天结束。",
-				"You get back the price of the days that have not begun. This membership ends today at the "
-				"latest."));
+				"You get back the price of the days that have not begun. This membership ends "
+				"today at the latest."));
 		show_offer(r, quote, "amount");
 	}
 	json_decref(quote);

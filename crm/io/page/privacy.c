@@ -47,7 +47,7 @@ void page_show_privacy(struct page_request *r)
 	page_query(r, has_asked_sql, 1, (const char *const[]){ r->account_hex }, show);
 }
 
-/* A user's name is half of their sign-in. A ticket of the kind `not_my_account` is another person's. */
+/* A user's name is half of their sign-in. A ticket of the kind `not_my_account` is somebody else's. */
 static void hide_others(json_t *value)
 {
 	const char *key;

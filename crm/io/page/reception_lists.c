@@ -74,7 +74,8 @@ static void show_day(struct page_request *r, json_t *page)
 	html(r, "<section><form action=/reception>");
 	html_field(r, "day", tr(r, "日期", "Day"), provider_text(page, "day"), "type=date");
 	html(r,
-	     "<div class=buttons><button>%s</button><button class=minor formaction=/reception/print>%s</button></div></form>",
+	     "<div class=buttons><button>%s</button>"
+	     "<button class=minor formaction=/reception/print>%s</button></div></form>",
 	     tr(r, "查看", "Show"), tr(r, "打印版", "For print"));
 	if (provider_text(page, "conflict_days")[0] != '\0')
 		html(r,

@@ -13,7 +13,8 @@
 #include "crm/io/page/reception_members.sql.h"
 
 /* Run a statement whose parameters are the store, the member whom the request names, the time, and `n_more` of the
- * device, a note, its due date and its digest. The request's `account_hex` keeps that member; the statement must check it. */
+ * device, a note, its due date and its digest. The request's `account_hex` keeps that member; the statement must
+ * check it. */
 static void query_member(struct page_request *r, const char *sql, int n_more,
 			 const struct page_text *note, const char *due_on, page_rows_handler *next)
 {

@@ -12,7 +12,9 @@ FROM crm.store_member(@store, @member, @at::timestamptz) member
 WHERE member IS NOT NULL
 
 -- name: account(store, member, at)
-SELECT crm.format_account(member) FROM crm.store_member(@store, @member, @at::timestamptz) member WHERE member IS NOT NULL
+SELECT crm.format_account(member)
+FROM crm.store_member(@store, @member, @at::timestamptz) member
+WHERE member IS NOT NULL
 
 -- name: add_note(store, member, at, who, note, due_on, digest)
 -- Returns whether the note is there. The same note on the same day is written once.

@@ -10,8 +10,8 @@ struct page_route {
 	enum page_access access; /* a browser with less is sent to the first page */
 };
 
-/* No member's path or form names an account. A handler looks for any other id only among those of the session's account.
- * The reception page looks only among those of the device's store (CR22). */
+/* No member's path or form names an account. A handler looks for any other id only among those of the session's
+ * account. The reception page looks only among those of the device's store (CR22). */
 /* clang-format off */
 #define PAGE_ROUTES(X) \
 	X("GET", "/", page_show_first, ACCESS_NONE) \

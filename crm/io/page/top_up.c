@@ -257,11 +257,11 @@ static void on_quote(struct page_request *r, json_t *answer)
 	if (package[0] == '\0' && last_day[0] != '\0')
 		html(r, tr(r, "<p>赠送金有效期至 %s", "<p>The bonus is valid until %s"), last_day);
 	html(r, "<p><small>%s</small></p>",
-	     package[0] != '\0' ?
-		     tr(r, "如无法到账，款项将原路退回。",
-			"We refund a payment that we cannot credit.") :
-		     tr(r, "赠送以到账时的规则为准。如无法到账，款项将原路退回。",
-			"The rules at the time of crediting decide the bonus. We refund a payment that we cannot credit."));
+	     package[0] != '\0' ? tr(r, "如无法到账，款项将原路退回。",
+				     "We refund a payment that we cannot credit.") :
+				  tr(r, "赠送以到账时的规则为准。如无法到账，款项将原路退回。",
+				     "The rules at the time of crediting decide the bonus. "
+				     "We refund a payment that we cannot credit."));
 	for (int is_alipay = 0; is_alipay < 2; is_alipay++) {
 		const struct gateway *g = find_gateway(r, is_alipay ? "alipay" : "wechat");
 

@@ -257,7 +257,8 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/crm/accounts/{}/payments/{}/refund", api_refund_online_payment, RIGHT_CHANGE_CARDS, 0) \
 	X("GET", "/v1/crm/receptions", api_forward_to_crm, RIGHT_STORES, 0) \
 	X("POST", "/v1/crm/receptions/{}", api_permit_reception, RIGHT_STORES | RIGHT_APPROVE, ROUTE_PRIVATE) \
-	X("POST", "/v1/crm/receptions/{}/{}/revoke", api_forward_to_crm, RIGHT_STORES | RIGHT_PROPOSE, ROUTE_UNVERIFIED) \
+	X("POST", "/v1/crm/receptions/{}/{}/revoke", api_forward_to_crm, RIGHT_STORES | RIGHT_PROPOSE, \
+	  ROUTE_UNVERIFIED) \
 	X("POST", "/v1/crm/masked-names", api_read_masked_names, RIGHT_CRM, ROUTE_READS | ROUTE_PRIVATE) \
 	X("POST", "/v1/crm/members/{}/reveal", api_reveal_phone, RIGHT_CRM, ROUTE_PRIVATE) \
 	X("GET", "/v1/crm/follow-ups", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \

@@ -151,7 +151,8 @@ class Sample(unittest.TestCase):
         page = visitor.post("/proof", card_last4=digits)
 
         self.assertRegex(page.text, "Balance .* Packages .* Memberships")
-        self.assertEqual([(t["kind"], t["state"]) for t in self.chain.tribctl("ticket", "list")], [("complaint", "open")])
+        self.assertEqual([(t["kind"], t["state"]) for t in self.chain.tribctl("ticket", "list")],
+                         [("complaint", "open")])
 
     def test_no_till_was_refused_and_the_books_are_proved(self):
         proof = self.chain.tribctl("books", "check", "--full")

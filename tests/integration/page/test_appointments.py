@@ -43,7 +43,8 @@ class Appointments(AppointmentCase):
         self.assertIn("10:30–11:30 Haircut · Cancelled", cancelled.text)
         self.assertIn("Your appointment is cancelled", cancelled.text)
         self.assertRegex(opened.text, f"booked for {self.date(1)} 10:00 .* within 2 hours .* on {self.date(1)}")
-        self.assertIn(f"up to {self.date(30)}", visitor.get("/book?" + urllib.parse.urlencode(self.wish(ahead=31))).text)
+        self.assertIn(f"up to {self.date(30)}",
+                      visitor.get("/book?" + urllib.parse.urlencode(self.wish(ahead=31))).text)
         self.assertIn("10:30", self.times(visitor))
         self.assertEqual(self.chain.sql(
             "SELECT coalesce(data->>'was', 'new'), data->>'state', data->>'version' FROM crm.event"
@@ -183,7 +184,8 @@ class Appointments(AppointmentCase):
             self.book(member, f"{hour:02}:00", 20)
         self.book(member, ahead=21)
 
-        self.assertEqual(self.chain.sql(f"SELECT count(*) FROM crm.outbox WHERE account = '{as_uuid(member['account'])}'"
+        self.assertEqual(self.chain.sql(f"SELECT count(*) FROM crm.outbox"
+                                        f" WHERE account = '{as_uuid(member['account'])}'"
                                         " GROUP BY due_at ORDER BY due_at"), [["5"], ["1"]])
 
     def test_a_no_show_is_marked_only_after_the_start_and_a_cancellation_is_final(self):

@@ -47,7 +47,7 @@ class InChromium(PageCase):
         self.enter_code(member["phone"])
         self.phone.submit("/proof", pin=PIN)
 
-    def test_a_person_registers_and_manages_their_data(self):
+    def test_a_customer_registers_and_manages_their_data(self):
         def flow(phone):
             number = self.new_phone()
             self.enter_code(number)

@@ -25,7 +25,8 @@ class Cancellations(PageCase):
 
     def confirm(self, offer, visitor=None, **fields):
         return (visitor or self.visitor).post(
-            "/cancel", **{"sure": "yes", **{name: offer.values(name)[0] for name in ("id", "amount", "offer")}, **fields})
+            "/cancel",
+            **{"sure": "yes", **{name: offer.values(name)[0] for name in ("id", "amount", "offer")}, **fields})
 
     def account(self):
         self.chain.wait_booked()

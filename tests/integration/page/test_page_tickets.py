@@ -149,7 +149,7 @@ class Tickets(PageCase):
         self.assertEqual([answer["score"] for answer in exported["survey_answers"]], [5])
         wait_until(lambda: self.tickets(member) == [])
 
-    def test_a_member_s_download_has_no_user_s_name_and_no_other_person_s_ticket(self):
+    def test_a_member_s_download_has_no_user_s_name_and_nobody_else_s_ticket(self):
         member = self.card()
         visitor = self.sign_in(member)
         self.write(visitor)

@@ -293,7 +293,8 @@ class Payments(PaymentCase):
     def test_a_payment_that_is_too_old_for_the_gateway_is_not_refunded(self):
         member, visitor = self.visit()
         number = self.credited(visitor, "5")
-        self.chain.sql(f"UPDATE crm.payment SET created_at = created_at - interval '361 days' WHERE number = '{number}'")
+        self.chain.sql(f"UPDATE crm.payment SET created_at = created_at - interval '361 days'"
+                       f" WHERE number = '{number}'")
 
         self.assertEqual(self.refund(member, number)[1]["error"]["code"], "payment_too_old")
         self.assertEqual(self.payment(number)["state"], "credited")

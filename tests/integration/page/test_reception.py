@@ -79,7 +79,8 @@ class Reception(AppointmentCase):
     def test_a_paired_name_is_not_given_again(self):
         desk = self.pair()
 
-        codes = [self.call("POST", f"/v1/crm/receptions/{store}", {"name": name, "reason": "a test"})[1]["error"]["code"]
+        codes = [self.call("POST", f"/v1/crm/receptions/{store}",
+                           {"name": name, "reason": "a test"})[1]["error"]["code"]
                  for store, name in (("0101", desk.name), ("0999", "a"), ("ONLINE", "a"), ("0101", ".."))]
 
         self.assertEqual(codes, ["name_taken", "no_such_store", "no_such_store", "bad_value"])

@@ -12,7 +12,7 @@ class InChromium(AppointmentCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.codes_of_desks = [cls.chain.tribctl("reception", "pair", "0101", name, "--reason", "a test")["code"]
+        cls.pairing_codes = [cls.chain.tribctl("reception", "pair", "0101", name, "--reason", "a test")["code"]
                               for name in ("zh", "en")]  # before open_browser() adds an approver
         cls.chain.sql("UPDATE crm.reception SET code_ends_at = 'infinity'")  # each test has a day of its own
         cls.phone = open_browser(cls.chain, cls.addClassCleanup, Phone)
@@ -47,7 +47,7 @@ class InChromium(AppointmentCase):
 
     def test_staff_pair_book_mark_and_call_a_member(self):
         phone = self.phone
-        for language, code, member in zip(("zh", "en"), self.codes_of_desks, self.customers(2)):
+        for language, code, member in zip(("zh", "en"), self.pairing_codes, self.customers(2)):
             self.chain.sql("DELETE FROM crm.appointment")
             self.sign_in(member).post("/tickets", kind="complaint", store="0101", text="茶是凉的")
             phone.begin(f"{self.public}/reception", language)
