@@ -52,7 +52,7 @@ def find(pattern):
 
 def all_pages():
     """README, the guides and the runbooks in English, from the top folder."""
-    found = ["README.md", *find("docs/guides/*.md"), *find("docs/runbooks/*.md")]
+    found = ["README.md", *find("docs/guides/**/*.md"), *find("docs/runbooks/*.md")]
     return [path for path in found if not path.endswith(".zh-CN.md")]
 
 
