@@ -501,7 +501,7 @@ const struct command crm_commands[] = {
 	  .positions = { { "NUMBER", true } },
 	  .options = { { "cause", "CAUSE", true,
 			 "customer or merchant; it decides what the used part costs",
-			 "customer 或 merchant，即顾客原因或商家原因，决定已消费部分如何折算" },
+			 "退款原因：customer（顾客）或 merchant（商家），决定已消费部分如何折算" },
 		       REASON },
 	  .en = "Refund what is left of an online payment, to its payer",
 	  .zh = "把一笔在线支付的剩余部分原路退回" },
