@@ -91,6 +91,13 @@ class PageCase(MessageCase):
         cls.online = cls.chain.add_online()
         return {"public_url": cls.public, "sign_in_template": "SMS_CODE", "trusted_proxies": "127.0.0.1"}
 
+    @classmethod
+    def setUpClass(cls):
+        """The provider's key is written after trib-crm has started. Until it has read that, nobody can sign in."""
+        super().setUpClass()
+        wait_until(lambda: all(c["state"] != "paused" for c in cls.call("GET", "/v1/crm/channels")[1]["items"]
+                               if c["channel"] == "sms"), what="trib-crm has the key for SMS, which")
+
     def new_phone(self):
         return f"138{next(self.numbers):08d}"
 
