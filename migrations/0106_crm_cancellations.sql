@@ -1,4 +1,4 @@
--- schema: 26517ec1596c059d2b399e6d7853f4f93361a10334d3479d35680e77a8d2f018
+-- schema: c49b8f9cbf92e5ae3c5aff5fdae93cf2adffc414b667f6010f6357063a005a1b
 -- Members cancel packages on the member's page. The quota counts uses at their list price.
 
 INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, position)

@@ -32,10 +32,12 @@ CREATE OR REPLACE FUNCTION trib.is_named(region text) RETURNS boolean LANGUAGE s
 
 -- Returns whether the session may see the whole chain (B12). A login may if it has no row in trib.region_role, and
 -- either may read the journal, or is in the role tributary_finance or tributary_crm.
+-- It runs several times for each member's page, so it is in PL/pgSQL, which keeps its plan.
 CREATE OR REPLACE FUNCTION trib.sees_chain()
 RETURNS boolean
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
-	SELECT CASE
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
+BEGIN
+	RETURN CASE
 		WHEN trib.is_for_person() THEN trib.is_named('all')
 		ELSE session_user NOT IN (SELECT role FROM trib.region_role)
 			AND (
@@ -43,7 +45,8 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min
 				OR pg_has_role(session_user, to_regrole('tributary_finance'), 'MEMBER') IS TRUE
 				OR pg_has_role(session_user, to_regrole('tributary_crm'), 'MEMBER') IS TRUE
 			)
-	END
+	END;
+END
 $$;
 
 -- Returns the same as trib.sees_chain(), but is declared IMMUTABLE. So the planner evaluates it, and drops the part of
