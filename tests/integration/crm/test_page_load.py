@@ -67,6 +67,8 @@ class Load(PageCase):
             INSERT INTO crm.cursor (reader, node, incarnation, seq)
             SELECT reader, store, 1, booked_seq FROM trib.incarnation, unnest('{events, visits}'::text[]) reader
             WHERE store > 5000""")
+        self.psql("VACUUM")  # or autovacuum would do it during the measurement
+        self.psql("CHECKPOINT")
         self.move_sessions()
 
         answers = asyncio.run(self.ask_all([f"member={visitor.cookies['member']}" for visitor in visitors]))
