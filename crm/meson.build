@@ -11,10 +11,14 @@ crm_providers = files(
 
 crm_gateways = files(
   'io/payments/alipay.c',
+  'io/payments/alipay_agreements.c',
   'io/payments/gateway.c',
   'io/payments/signature.c',
+  'io/payments/wechat_agreements.c',
   'io/payments/wechat_pay.c',
+  'io/payments/wechat_v2.c',
 )
+crm_gateways_need = [common_client, dependency('expat')]
 
 crm_sources = crm_providers + crm_gateways + files(
   'io/api/api.c',
@@ -107,4 +111,4 @@ crm_sql = sql_header.process(
   preserve_path_from: meson.project_source_root())
 
 trib_crm = executable('trib-crm', crm_sources, crm_sql, schema_known,
-  dependencies: [common_client, common_pg], link_with: crm_core_lib, install: true)
+  dependencies: [crm_gateways_need, common_pg], link_with: crm_core_lib, install: true)

@@ -1,7 +1,7 @@
 /* Reads its input as a callback of each payment gateway, and as the response to each call.
  *
  * A fuzzer cannot sign or encrypt. So the real functions run, but then any signature counts as valid, and a ciphertext
- * is taken as its own plain text. */
+ * is taken as its own plain text. So does any signature of WeChat Pay v2. */
 #include <string.h>
 
 #include "crm/io/payments/gateway.h"
@@ -11,6 +11,7 @@
 
 __typeof__(signature_is_valid) __real_signature_is_valid, __wrap_signature_is_valid;
 __typeof__(signature_decrypt) __real_signature_decrypt, __wrap_signature_decrypt;
+__typeof__(wechat_v2_is_signed) __real_wechat_v2_is_signed, __wrap_wechat_v2_is_signed;
 
 static const char public_key[] =
 	"-----BEGIN PUBLIC KEY-----\n"
@@ -39,6 +40,32 @@ char *__wrap_signature_decrypt(const char key[SIGNATURE_AES_KEY_BYTES], const ch
 	return strdup(base64);
 }
 
+bool __wrap_wechat_v2_is_signed(const struct gateway *g, json_t *fields)
+{
+	if (__real_wechat_v2_is_signed(g, fields))
+		fuzz_fail("a forged signature of v2 is valid");
+	return !gateway_has(fields, "sign", "");
+}
+
+/* Only a query may report a charge as paid. */
+static void read_with_agreement(const struct gateway *g, const struct gateway_message *m)
+{
+	const struct gateway_agreement agreement = { .code = "c1", .id = "", .plan = "gold" };
+	const struct gateway_order order = { .number = "R1",
+					     .amount = 100,
+					     .agreement = &agreement };
+
+	for (enum gateway_call call = GATEWAY_QUERY; call <= GATEWAY_CHARGE; call++) {
+		struct gateway_result r;
+
+		if (call == GATEWAY_REFUND)
+			continue;
+		r = g->protocol->read(g, call, &order, m);
+		assert(r.text[0] != '\0' && strpbrk(r.text, " \n") == NULL);
+		assert(r.outcome != GATEWAY_DONE || call != GATEWAY_CHARGE);
+	}
+}
+
 static void read_as(const struct gateway *g, const struct gateway_message *m)
 {
 	const struct gateway_order order = {
@@ -47,8 +74,12 @@ static void read_as(const struct gateway *g, const struct gateway_message *m)
 	struct gateway_notice n;
 
 	if (g->protocol->read_callback(g, m, &n) == NULL)
-		assert(n.amount > 0 && strlen(n.number) < sizeof(n.number) &&
+		assert(n.amount >= (n.is_paid ? 1 : 0) &&
+		       (n.agreement[0] == '\0' || n.number[0] == '\0') &&
+		       strlen(n.agreement) < sizeof(n.agreement) &&
+		       strlen(n.number) < sizeof(n.number) &&
 		       strlen(n.attachment) < sizeof(n.attachment));
+	read_with_agreement(g, m);
 	for (enum gateway_call call = GATEWAY_CREATE; call <= GATEWAY_REFUND; call++) {
 		struct gateway_result r = g->protocol->read(g, call, &order, m);
 
@@ -60,7 +91,9 @@ static void read_as(const struct gateway *g, const struct gateway_message *m)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	static struct gateway g = { .merchant = "19", .app_id = "20" };
+	static struct gateway g = {
+		.url = "http://g", .merchant = "19", .app_id = "20", .v2_key = "k"
+	};
 	char *body = calloc(1, size + 1);
 	struct gateway_message m = { .status = 200,
 				     .body = body,

@@ -37,6 +37,7 @@ const struct daemon_facts daemon_crm = {
 		     { "mail.key", true },
 		     { "wechat.key", true },
 		     { "wechat_pay.key", true },
+		     { "wechat_pay_v2.key", true },
 		     { "wechat_pay_v3.key", true },
 		     { "alipay.key", true } },
 };

@@ -17,7 +17,7 @@ struct daemon_facts {
 	 * stops. A store can configure its own value. */
 	uint64_t reserve_bytes;
 	const char *stops;
-	struct doctor_secret secrets[12]; /* ended by one without a name */
+	struct doctor_secret secrets[13]; /* ended by one without a name */
 };
 
 extern const struct daemon_facts daemon_hq, daemon_crm, daemon_relay, daemon_store;

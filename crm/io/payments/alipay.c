@@ -5,40 +5,7 @@
 
 #include "crm/io/payments/gateway.h"
 
-#define FIELDS_MAX 64
 #define FRESH_S (26 * 3600) /* Alipay repeats a callback for 25 hours */
-
-static int compare(const void *a, const void *b)
-{
-	return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
-/* Return "a=1&b=2", sorted by name. The caller frees it. */
-static char *join(json_t *fields, bool is_encoded)
-{
-	const char *names[FIELDS_MAX], *name;
-	char *text = provider_format("%s", "");
-	json_t *value;
-	size_t n = 0;
-
-	json_object_foreach(fields, name, value)
-	{
-		names[n++] = name;
-	}
-	qsort(names, n, sizeof(names[0]), compare);
-	for (size_t i = 0; i < n; i++) {
-		const char *plain = provider_text(fields, names[i]);
-		char *encoded = curl_easy_escape(NULL, plain, 0), *before = text;
-
-		if (encoded == NULL)
-			abort();
-		text = provider_format("%s%s%s=%s", before, i > 0 ? "&" : "", names[i],
-				       is_encoded ? encoded : plain);
-		curl_free(encoded);
-		free(before);
-	}
-	return text;
-}
 
 char *alipay_sign(const struct gateway *g, json_t *fields, int64_t now_s)
 {
@@ -48,12 +15,12 @@ char *alipay_sign(const struct gateway *g, json_t *fields, int64_t now_s)
 						       g->app_id, "charset", "utf-8", "sign_type",
 						       "RSA2", "version", "1.0", "timestamp",
 						       gateway_format_time(now_s, false, now)));
-	text = join(fields, false);
+	text = gateway_join(fields, false);
 	signature = signature_create(g->own_key, text);
 	(void)json_object_set_new(fields, "sign", json_string(signature));
 	free(signature);
 	free(text);
-	text = join(fields, true);
+	text = gateway_join(fields, true);
 	json_decref(fields);
 	return text;
 }
@@ -82,7 +49,7 @@ static bool add_field(json_t *fields, char *name)
 	bool is_added;
 	int len;
 
-	if (equals == NULL || json_object_size(fields) == FIELDS_MAX)
+	if (equals == NULL || json_object_size(fields) == GATEWAY_FIELDS_MAX)
 		return false;
 	*equals = '\0';
 	for (char *plus = equals + 1; (plus = strchr(plus, '+')) != NULL;)
@@ -106,7 +73,7 @@ json_t *alipay_open_callback(const struct gateway *g, const struct gateway_messa
 	signature = provider_format("%s", provider_text(fields, "sign"));
 	(void)json_object_del(fields, "sign");
 	(void)json_object_del(fields, "sign_type");
-	text = join(fields, false);
+	text = gateway_join(fields, false);
 	is_valid = is_valid && signature_is_valid(g->their_key, text, strlen(text), signature);
 	free(text);
 	free(signature);
@@ -117,7 +84,7 @@ json_t *alipay_open_callback(const struct gateway *g, const struct gateway_messa
 	return NULL;
 }
 
-static json_t *yuan(int64_t fen)
+json_t *alipay_yuan(int64_t fen)
 {
 	return json_sprintf("%lld.%02lld", (long long)(fen / 100), (long long)(fen % 100));
 }
@@ -127,7 +94,7 @@ static json_t *describe(const struct gateway_order *o)
 {
 	char ends[32], *attachment = curl_easy_escape(NULL, o->attachment, 0);
 	json_t *content = json_pack("{s:o, s:s, s:s, s:s, s:s, s:s, s:s}", "total_amount",
-				    yuan(o->amount), "subject", o->subject, "product_code",
+				    alipay_yuan(o->amount), "subject", o->subject, "product_code",
 				    "QUICK_WAP_WAY", "time_expire",
 				    gateway_format_time(o->ends_s, false, ends), "passback_params",
 				    attachment, "store_id", "ONLINE", "quit_url", o->return_url);
@@ -136,35 +103,45 @@ static json_t *describe(const struct gateway_order *o)
 	return content;
 }
 
-static struct provider_request build(const struct gateway *g, enum gateway_call call,
-				     const struct gateway_order *o, const struct gateway_stamp *s)
+struct provider_request alipay_request(const struct gateway *g, const char *method, json_t *content,
+				       const struct gateway_order *o, bool is_for_browser,
+				       int64_t now_s)
 {
-	static const char *const methods[] = { [GATEWAY_CREATE] = "wap.pay",
-					       [GATEWAY_QUERY] = "query",
-					       [GATEWAY_CLOSE] = "close",
-					       [GATEWAY_REFUND] = "refund" };
-	json_t *content = call == GATEWAY_CREATE ? describe(o) : json_object();
+	char *text = provider_dump(content);
 	struct provider_request r = { 0 };
-	char *text, *fields;
 
-	(void)json_object_set_new(content, "out_trade_no", json_string(o->number));
-	if (call == GATEWAY_REFUND)
-		(void)json_object_update_new(
-			content, json_pack("{s:o, s:s}", "refund_amount", yuan(o->refund_amount),
-					   "out_request_no", o->refund_number));
-	text = provider_dump(content);
-	fields = alipay_sign(g,
-			     json_pack("{s:s+, s:s, s:s*, s:s*}", "method", "alipay.trade.",
-				       methods[call], "biz_content", text, "notify_url",
-				       o->notify_url, "return_url", o->return_url),
-			     s->now_s);
+	r.body = alipay_sign(g,
+			     json_pack("{s:s+, s:s, s:s*, s:s*}", "method", "alipay.", method,
+				       "biz_content", text, "notify_url", o->notify_url,
+				       "return_url", o->return_url),
+			     now_s);
 	r.url = provider_format("%s/gateway.do?%s", g->url,
-				call == GATEWAY_CREATE ? fields : "charset=utf-8");
-	r.body = fields;
+				is_for_browser ? r.body : "charset=utf-8");
 	r.headers[0] =
 		provider_format("Content-Type: application/x-www-form-urlencoded;charset=utf-8");
 	free(text);
 	return r;
+}
+
+static struct provider_request build(const struct gateway *g, enum gateway_call call,
+				     const struct gateway_order *o, const struct gateway_stamp *s)
+{
+	static const char *const methods[] = { [GATEWAY_CREATE] = "trade.wap.pay",
+					       [GATEWAY_QUERY] = "trade.query",
+					       [GATEWAY_CLOSE] = "trade.close",
+					       [GATEWAY_REFUND] = "trade.refund" };
+	json_t *content;
+
+	if (gateway_is_recurring(call, o))
+		return alipay_agreement_protocol.build(g, call, o, s);
+	content = call == GATEWAY_CREATE ? describe(o) : json_object();
+	(void)json_object_set_new(content, "out_trade_no", json_string(o->number));
+	if (call == GATEWAY_REFUND)
+		(void)json_object_update_new(content,
+					     json_pack("{s:o, s:s}", "refund_amount",
+						       alipay_yuan(o->refund_amount),
+						       "out_request_no", o->refund_number));
+	return alipay_request(g, methods[call], content, o, call == GATEWAY_CREATE, s->now_s);
 }
 
 static bool is_paid(const json_t *trade)
@@ -216,6 +193,21 @@ static struct gateway_result read_response(const struct gateway *g, enum gateway
 	return r;
 }
 
+/* Such a callback names the application, but no seller. */
+static bool is_about_agreement(const json_t *fields)
+{
+	return gateway_has(fields, "notify_type", "dut_user_sign") ||
+	       gateway_has(fields, "notify_type", "dut_user_unsign");
+}
+
+static struct gateway_result read_any(const struct gateway *g, enum gateway_call call,
+				      const struct gateway_order *o,
+				      const struct gateway_message *m)
+{
+	return gateway_is_recurring(call, o) ? alipay_agreement_protocol.read(g, call, o, m) :
+					       read_response(g, call, o, m);
+}
+
 static const char *read_callback(const struct gateway *g, const struct gateway_message *m,
 				 struct gateway_notice *ret)
 {
@@ -233,8 +225,11 @@ static const char *read_callback(const struct gateway *g, const struct gateway_m
 			gateway_format_time(m->now_s - FRESH_S, false, oldest)) < 0)
 		why = "stale";
 	else if (!gateway_has(fields, "app_id", g->app_id) ||
-		 !gateway_has(fields, "seller_id", g->merchant))
+		 (!is_about_agreement(fields) && !gateway_has(fields, "seller_id", g->merchant)))
 		why = "other_merchant";
+	else if (is_about_agreement(fields))
+		why = gateway_fill_agreement_notice(provider_text(fields, "external_agreement_no"),
+						    ret);
 	else
 		why = gateway_fill_notice(provider_text(fields, "out_trade_no"), attachment,
 					  gateway_read_yuan(provider_text(fields, "total_amount")),
@@ -244,4 +239,4 @@ static const char *read_callback(const struct gateway *g, const struct gateway_m
 	return why;
 }
 
-const struct gateway_protocol alipay_protocol = { build, read_response, read_callback };
+const struct gateway_protocol alipay_protocol = { build, read_any, read_callback };

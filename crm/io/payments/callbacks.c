@@ -16,9 +16,23 @@
 
 static uint64_t n_accepted, n_rejected;
 
-/* Alipay repeats a callback until the body is `success`, and WeChat Pay until the status is 200. */
+/* Alipay repeats a callback until the body is `success`, WeChat Pay v3 until the status is 200, and v2 until the
+ * `return_code` is SUCCESS. */
 static void reply(struct http_request *req, int status, const char *word)
 {
+	struct gateway_message m = { 0 };
+	char xml[160];
+
+	m.body = http_body(req, &m.len);
+	if (wechat_v2_is_xml(&m)) {
+		snprintf(
+			xml, sizeof(xml),
+			"<xml><return_code><![CDATA[%s]]></return_code><return_msg><![CDATA[%s]]></return_msg></xml>",
+			status == 200 ? "SUCCESS" : "FAIL", status == 200 ? "OK" : word);
+		http_reply_header(req, "Content-Type", "text/xml");
+		http_reply(req, status, xml, strlen(xml));
+		return;
+	}
 	http_reply_header(req, "Content-Type", "text/plain");
 	http_reply(req, status, word, strlen(word));
 }

@@ -1,5 +1,7 @@
 #include "crm/io/payments/gateway.h"
 
+#include <assert.h>
+#include <curl/curl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -29,6 +31,63 @@ const char *gateway_format_time(int64_t at_s, bool is_rfc3339, char ret[32])
 	return ret;
 }
 
+static int compare(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+char *gateway_join(json_t *fields, bool is_encoded)
+{
+	const char *names[GATEWAY_FIELDS_MAX], *name;
+	char *text = provider_format("%s", "");
+	json_t *value;
+	size_t n = 0;
+
+	assert(json_object_size(fields) <= GATEWAY_FIELDS_MAX);
+	json_object_foreach(fields, name, value)
+	{
+		names[n++] = name;
+	}
+	qsort(names, n, sizeof(names[0]), compare);
+	for (size_t i = 0; i < n; i++) {
+		const char *plain = provider_text(fields, names[i]);
+		char *encoded = curl_easy_escape(NULL, plain, 0), *before = text;
+
+		if (encoded == NULL)
+			abort();
+		text = provider_format("%s%s%s=%s", before, i > 0 ? "&" : "", names[i],
+				       is_encoded ? encoded : plain);
+		curl_free(encoded);
+		free(before);
+	}
+	return text;
+}
+
+bool gateway_is_recurring(enum gateway_call call, const struct gateway_order *o)
+{
+	bool has_agreement = o != NULL && o->agreement != NULL;
+
+	assert(has_agreement || call <= GATEWAY_REFUND);
+	return has_agreement && call != GATEWAY_CREATE && call != GATEWAY_REFUND;
+}
+
+bool gateway_is_among(const char *code, const char *const *codes)
+{
+	while (*codes != NULL && strcmp(*codes, code) != 0)
+		codes++;
+	return *codes != NULL;
+}
+
+struct gateway_result gateway_missing_agreement(enum gateway_call call,
+						const struct gateway_agreement *a, const char *code)
+{
+	if (call == GATEWAY_TERMINATE)
+		return gateway_result(GATEWAY_DONE, code);
+	return gateway_result(call == GATEWAY_CHECK && a->id[0] == '\0' ? GATEWAY_UNKNOWN :
+									  GATEWAY_REFUSED,
+			      code);
+}
+
 bool gateway_has(const json_t *object, const char *field, const char *value)
 {
 	return strcmp(provider_text(object, field), value) == 0;
@@ -48,15 +107,24 @@ struct gateway_result gateway_result(enum gateway_outcome outcome, const char *t
 	struct gateway_result r = { .outcome = outcome };
 
 	if (text[0] == '\0' || !copy_printable(text, r.text, sizeof(r.text)))
-		return (struct gateway_result){ GATEWAY_FAILED, "malformed" };
+		return (struct gateway_result){ .outcome = GATEWAY_FAILED, .text = "malformed" };
 	return r;
+}
+
+const char *gateway_fill_agreement_notice(const char *code, struct gateway_notice *ret)
+{
+	*ret = (struct gateway_notice){ 0 };
+	return code[0] != '\0' && copy_printable(code, ret->agreement, sizeof(ret->agreement)) ?
+		       NULL :
+		       "malformed";
 }
 
 const char *gateway_fill_notice(const char *number, const char *attachment, int64_t amount,
 				bool is_paid, struct gateway_notice *ret)
 {
 	*ret = (struct gateway_notice){ .amount = amount, .is_paid = is_paid };
-	if (amount < 1 || !copy_printable(number, ret->number, sizeof(ret->number)) ||
+	if (amount < (is_paid ? 1 : 0) ||
+	    !copy_printable(number, ret->number, sizeof(ret->number)) ||
 	    strlen(attachment) >= sizeof(ret->attachment))
 		return "malformed";
 	strcpy(ret->attachment, attachment);

@@ -1,11 +1,14 @@
 #include "crm/io/payments/gateway_client.h"
 
 #include <sodium.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "common/io/keys.h"
+#include "common/io/log.h"
 #include "crm/io/clock.h"
 #include "crm/io/online/till_client.h"
+#include "crm/io/payments/callbacks.h"
 
 #define PEM_BYTES 8192
 
@@ -37,6 +40,12 @@ static bool is_wechat(const struct account *a)
 
 int gateway_client_check(const struct config *c, char *err)
 {
+	char template[WECHAT_TEMPLATE_BYTES];
+
+	if (wechat_find_template(config_string(c, "crm", "wechat_pay_templates"), "", template) < 0)
+		return config_refuse(
+			c, "crm", "wechat_pay_templates", err,
+			"must be plans with their templates' ids, such as gold-month=12535, gold-year=12536");
 	for (const struct account *a = accounts; a < accounts + N_ACCOUNTS; a++) {
 		const char *key = is_wechat(a) ? "wechat_pay_merchant" : "alipay_merchant",
 			   *url = setting(c, a, "url");
@@ -101,6 +110,20 @@ static bool read_keys(const struct crmd *d, struct account *a, char text[PEM_BYT
 	return true;
 }
 
+/* One-off payments work without this key. */
+static bool read_v2_key(const struct crmd *d, struct account *a)
+{
+	char text[PEM_BYTES];
+
+	if (!is_wechat(a) || a->gateway.v2_key[0] != '\0')
+		return true;
+	if (read_file(d, a, "_v2.key", "the 32 characters of the APIv2 key", text) &&
+	    strcspn(text, " \r\n") == WECHAT_V2_KEY_BYTES)
+		memcpy(a->gateway.v2_key, text, WECHAT_V2_KEY_BYTES);
+	sodium_memzero(text, sizeof(text));
+	return a->gateway.v2_key[0] != '\0';
+}
+
 static bool open_account(const struct crmd *d, struct account *a)
 {
 	char text[PEM_BYTES];
@@ -110,6 +133,12 @@ static bool open_account(const struct crmd *d, struct account *a)
 	a->gateway.url = setting(d->config, a, "url");
 	a->gateway.merchant = setting(d->config, a, "merchant");
 	a->gateway.app_id = setting(d->config, a, "app_id");
+	if (is_wechat(a)) {
+		a->gateway.templates = setting(d->config, a, "templates");
+	} else {
+		a->gateway.product_code = setting(d->config, a, "product_code");
+		a->gateway.sign_scene = setting(d->config, a, "sign_scene");
+	}
 	a->has_keys = a->gateway.merchant != NULL && read_keys(d, a, text);
 	sodium_memzero(text, sizeof(text));
 	return a->has_keys;
@@ -119,8 +148,10 @@ const struct gateway *gateway_client_find(const struct crmd *d, const char *name
 {
 	for (struct account *a = accounts; a < accounts + N_ACCOUNTS; a++) {
 		if (strcmp(a->gateway.name, name) == 0 && till_client_is_configured(d) &&
-		    open_account(d, a))
+		    open_account(d, a)) {
+			(void)read_v2_key(d, a);
 			return &a->gateway;
+		}
 	}
 	return NULL;
 }
@@ -130,8 +161,27 @@ const char *gateway_client_trouble(const struct crmd *d)
 	for (struct account *a = accounts; a < accounts + N_ACCOUNTS; a++) {
 		if (!open_account(d, a) && a->gateway.merchant != NULL)
 			return why;
+		if (a->has_keys && a->gateway.templates != NULL && !read_v2_key(d, a))
+			return why;
 	}
 	return NULL;
+}
+
+enum gateway_offer gateway_client_offers(const struct crmd *d, const char *name, const char *plan,
+					 int64_t price)
+{
+	const struct gateway *g = gateway_client_find(d, name);
+	bool is_alipay = g != NULL && g->protocol == &alipay_protocol;
+	char template[WECHAT_TEMPLATE_BYTES];
+
+	if (g == NULL || (is_alipay ? g->sign_scene == NULL : g->v2_key[0] == '\0'))
+		return GATEWAY_NOT_SET_UP;
+	if (!is_alipay && wechat_find_template(g->templates, plan, template) != 1)
+		return GATEWAY_NO_TEMPLATE;
+	if (price >
+	    config_int(d->config, "crm", is_alipay ? "alipay_max_amount" : "wechat_pay_max_amount"))
+		return GATEWAY_TOO_DEAR;
+	return GATEWAY_OFFERED;
 }
 
 struct gateway_stamp gateway_client_stamp(void)
@@ -144,11 +194,28 @@ struct gateway_stamp gateway_client_stamp(void)
 	return s;
 }
 
+static struct provider_request build(const struct crmd *d, const struct gateway *g,
+				     enum gateway_call call, const struct gateway_order *o)
+{
+	char *notify_url = provider_format("%s" CALLBACK_PATH "%s",
+					   config_string(d->config, "crm", "public_url"), g->name);
+	struct gateway_stamp stamp = gateway_client_stamp();
+	struct gateway_order order = *o;
+	struct provider_request r;
+
+	if (order.notify_url == NULL && (call == GATEWAY_SIGN || call == GATEWAY_CHARGE))
+		order.notify_url = notify_url;
+	if (order.subject == NULL && call == GATEWAY_CHARGE)
+		order.subject = "会员自动续费";
+	r = g->protocol->build(g, call, &order, &stamp);
+	free(notify_url);
+	return r;
+}
+
 void gateway_client_call(struct crmd *d, const struct gateway *g, enum gateway_call call,
 			 const struct gateway_order *o, http_done *done, void *ctx)
 {
-	struct gateway_stamp stamp = gateway_client_stamp();
-	struct provider_request r = g->protocol->build(g, call, o, &stamp);
+	struct provider_request r = build(d, g, call, o);
 
 	http_client_call(d->client,
 			 &(struct http_call){ .method = r.body != NULL ? "POST" : "GET",
@@ -156,9 +223,50 @@ void gateway_client_call(struct crmd *d, const struct gateway *g, enum gateway_c
 					      .headers = (const char *const *)r.headers,
 					      .body = r.body,
 					      .body_len = r.body != NULL ? strlen(r.body) : 0,
+					      .is_once = call == GATEWAY_CHARGE,
 					      .is_local = strncmp(g->url, "http:", 5) == 0 },
 			 done, ctx);
 	provider_request_finish(&r);
+}
+
+struct signing {
+	const struct gateway *gateway;
+	gateway_url_done *done;
+	void *ctx;
+};
+
+/* Reading this answer needs nothing of the agreement. */
+static void on_sign_answer(void *ctx, const struct http_result *answer)
+{
+	static const struct gateway_agreement any = { .code = "", .id = "" };
+	struct signing s = *(struct signing *)ctx;
+	struct gateway_result r = gateway_client_read(
+		s.gateway, GATEWAY_SIGN, &(struct gateway_order){ .agreement = &any }, answer);
+
+	free(ctx);
+	if (r.outcome != GATEWAY_DONE)
+		log_event(LOG_LEVEL_WARNING, "signing_not_started", "gateway=%s why=%s",
+			  s.gateway->name, r.text);
+	s.done(s.ctx, r.outcome == GATEWAY_DONE ? r.text : NULL);
+}
+
+void gateway_client_sign_url(struct crmd *d, const struct gateway *g, const struct gateway_order *o,
+			     gateway_url_done *done, void *ctx)
+{
+	struct signing *s;
+
+	if (g->protocol == &alipay_protocol || o->openid != NULL) {
+		struct provider_request r = build(d, g, GATEWAY_SIGN, o);
+
+		done(ctx, r.url);
+		provider_request_finish(&r);
+		return;
+	}
+	s = malloc(sizeof(*s));
+	if (s == NULL)
+		abort();
+	*s = (struct signing){ g, done, ctx };
+	gateway_client_call(d, g, GATEWAY_SIGN, o, on_sign_answer, s);
 }
 
 static const char *header_of(const struct http_result *r, const char *name, char *ret, size_t cap)

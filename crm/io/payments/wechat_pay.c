@@ -88,25 +88,23 @@ static json_t *describe(const struct gateway *g, const struct gateway_order *o)
 static struct provider_request build(const struct gateway *g, enum gateway_call call,
 				     const struct gateway_order *o, const struct gateway_stamp *s)
 {
-	switch (call) {
-	case GATEWAY_CREATE:
+	if (gateway_is_recurring(call, o))
+		return wechat_agreement_protocol.build(g, call, o, s);
+	if (call == GATEWAY_CREATE)
 		return wechat_pay_sign(g,
 				       provider_format("/v3/pay/transactions/%s",
 						       o->openid != NULL ? "jsapi" : "h5"),
 				       describe(g, o), s);
-	case GATEWAY_QUERY:
+	if (call == GATEWAY_QUERY)
 		return wechat_pay_sign(
 			g,
 			provider_format("/v3/pay/transactions/out-trade-no/%s?mchid=%s", o->number,
 					g->merchant),
 			NULL, s);
-	case GATEWAY_CLOSE:
+	if (call == GATEWAY_CLOSE)
 		return wechat_pay_sign(
 			g, provider_format("/v3/pay/transactions/out-trade-no/%s/close", o->number),
 			json_pack("{s:s}", "mchid", g->merchant), s);
-	case GATEWAY_REFUND:
-		break;
-	}
 	return wechat_pay_sign(g, provider_format("/v3/refund/domestic/refunds"),
 			       json_pack("{s:s, s:s, s:{s:I, s:I, s:s}}", "out_trade_no", o->number,
 					 "out_refund_no", o->refund_number, "amount", "refund",
@@ -140,19 +138,15 @@ static struct gateway_result read_query(const struct gateway *g, const struct ga
 static struct gateway_result read_success(const struct gateway *g, enum gateway_call call,
 					  const struct gateway_order *o, const json_t *body)
 {
-	switch (call) {
-	case GATEWAY_CREATE:
+	if (call == GATEWAY_CREATE)
 		return gateway_result(GATEWAY_DONE,
 				      provider_text(body, json_object_get(body, "h5_url") != NULL ?
 								  "h5_url" :
 								  "prepay_id"));
-	case GATEWAY_QUERY:
+	if (call == GATEWAY_QUERY)
 		return read_query(g, o, body);
-	case GATEWAY_CLOSE:
+	if (call == GATEWAY_CLOSE)
 		return gateway_result(GATEWAY_DONE, "CLOSED");
-	case GATEWAY_REFUND:
-		break;
-	}
 	if (!gateway_has(body, "out_refund_no", o->refund_number))
 		return gateway_result(GATEWAY_FAILED, "other_refund");
 	if (gateway_has(body, "status", "SUCCESS"))
@@ -184,6 +178,14 @@ static struct gateway_result read_response(const struct gateway *g, enum gateway
 	return r;
 }
 
+static struct gateway_result read_any(const struct gateway *g, enum gateway_call call,
+				      const struct gateway_order *o,
+				      const struct gateway_message *m)
+{
+	return gateway_is_recurring(call, o) ? wechat_agreement_protocol.read(g, call, o, m) :
+					       read_response(g, call, o, m);
+}
+
 static const char *read_callback(const struct gateway *g, const struct gateway_message *m,
 				 struct gateway_notice *ret)
 {
@@ -191,6 +193,8 @@ static const char *read_callback(const struct gateway *g, const struct gateway_m
 	const char *why;
 	char *plain;
 
+	if (wechat_v2_is_xml(m))
+		return wechat_agreement_protocol.read_callback(g, m, ret);
 	if (!wechat_pay_is_signed(g, m))
 		return is_fresh(m) ? "bad_signature" : "stale";
 	body = json_loadb(m->body, m->len, 0, NULL);
@@ -213,4 +217,4 @@ static const char *read_callback(const struct gateway *g, const struct gateway_m
 	return why;
 }
 
-const struct gateway_protocol wechat_pay_protocol = { build, read_response, read_callback };
+const struct gateway_protocol wechat_pay_protocol = { build, read_any, read_callback };

@@ -1,3 +1,8 @@
 test('providers',
   executable('test_providers', 'test_providers.c', crm_providers, dependencies: [common_client, cmocka]),
   suite: 'unit', protocol: 'tap', env: test_env)
+
+test('wechat_v2',
+  executable('test_wechat_v2', 'test_wechat_v2.c', crm_gateways, crm_providers,
+    dependencies: [crm_gateways_need, cmocka]),
+  suite: 'unit', protocol: 'tap', env: test_env)
