@@ -36,6 +36,8 @@ static const struct config_key keys[] = {
 	  "our login takes that role" },
 	{ "hq", "two_people", CONFIG_BOOL, "yes", false, 0, 0,
 	  "no: the admin token may always do everything, and rules, limits, releases and codes need no approval" },
+	{ "hq", "renewal_store", CONFIG_STRING, NULL, false, 0, 0,
+	  "code of the one store that gets stored value without the member's PIN, to renew memberships: ONLINE" },
 	{ "hq", "listen", CONFIG_ENDPOINT, "tcp://*:7401", false, 0, 0, "where relays connect" },
 	{ "hq", "enroll_listen", CONFIG_ENDPOINT, "tcp://*:7402", false, 0, 0,
 	  "where new relays enrol" },

@@ -40,7 +40,7 @@ DECLARE
 			json_build_array(
 				store, trib.party_name(store), incarnation, seq, plan, tier, first_day - epoch,
 				last_day - epoch, gives_tier, paid, rate_num, rate_den, refunded,
-				coalesce(ended_on - epoch, 0)
+				coalesce(ended_on - epoch, 0), business_day - epoch
 			) ORDER BY first_day
 		)
 		FROM (

@@ -454,6 +454,7 @@ class Chain:
         hq = self._new_node("hq", "trib-hq", "hq")
         hq["postgres"] = postgres
         hq["settings"] = {"postgres": postgres, "chain_name": self._chain_name(), "two_people": "no",
+                          "renewal_store": ONLINE_STORE,
                           "console_dir": os.path.join(self.programs, "console"),
                           "listen": f"tcp://{self._listen()}",
                           "enroll_listen": f"tcp://{self._listen()}",

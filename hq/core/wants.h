@@ -49,8 +49,8 @@
  *       also holds for concurrent wants, and bounds the damage that a stolen host can do.
  *   W8  If an account has a PIN, HQ grants or recalls its value only for a want that has the right
  *       PIN. HQ needs no PIN for a lot that the asking store issued, or if that store alone has the
- *       PIN's verifier and has checked the PIN itself. While io checks a PIN (CHECK_PIN), the core
- *       decides nothing else for that account. */
+ *       PIN's verifier and has checked the PIN itself. The store that renews memberships needs none
+ *       either (RN6). While io checks a PIN (CHECK_PIN), the core decides nothing else for that account. */
 #ifndef TRIB_HQ_WANTS_H
 #define TRIB_HQ_WANTS_H
 
@@ -146,6 +146,7 @@ struct wants_asked {
 	bool takes_less;
 	uint8_t card[ACCOUNT_ID_BYTES]; /* that was shown; zeroes: not sent */
 	bool is_own_lot; /* the store has issued `lot` */
+	bool is_renewal; /* it is from `renewal_store`, and names no lot */
 	bool is_pin_open; /* the store has not checked a PIN itself */
 	bool has_pin;
 	uint8_t pin[WANTS_PIN_BYTES]; /* sealed */

@@ -399,8 +399,8 @@ static bool is_guarded(const struct wants_asked *asked, const struct wants_accou
 static bool lacks_pin(const struct want *w, const struct wants_account *a)
 {
 	return is_guarded(&w->asked, a) && w->pin.found != PIN_RIGHT &&
-	       (w->asked.has_pin ||
-		(w->asked.unit == TRIB__V1__UNIT__UNIT_VALUE && !w->asked.is_own_lot));
+	       (w->asked.has_pin || (w->asked.unit == TRIB__V1__UNIT__UNIT_VALUE &&
+				     !w->asked.is_own_lot && !w->asked.is_renewal));
 }
 
 static void check_pin(struct wants *t, struct subject *s, struct wants_effects *out)

@@ -127,6 +127,8 @@ static int add_sale(Trib__V1__MembershipFacts *f, const Trib__V1__Entry *e, cons
 	m->rate_num = b->points_rate != NULL ? b->points_rate->num : 0;
 	m->rate_den = b->points_rate != NULL ? b->points_rate->den : 1;
 	m->begins = b->membership->first_day;
+	m->has_sold_on = 1;
+	m->sold_on = e->business_day;
 	for (size_t i = 0; i < f->n_sold; i++)
 		list[i] = f->sold[i];
 	f->sold = list;
@@ -180,6 +182,30 @@ int32_t memberships_paid_until(const Trib__V1__MembershipFacts *f, const char *t
 	return until;
 }
 
+static bool is_sold_before(const Trib__V1__MembershipFact *x, const Trib__V1__MembershipFact *y)
+{
+	if (x->sold_on != y->sold_on)
+		return x->sold_on < y->sold_on;
+	if ((x->refunded > 0) != (y->refunded > 0))
+		return x->refunded > 0;
+	if (x->membership->first_day != y->membership->first_day)
+		return x->membership->first_day < y->membership->first_day;
+	if (x->node != y->node)
+		return x->node < y->node;
+	return x->incarnation != y->incarnation ? x->incarnation < y->incarnation : x->seq < y->seq;
+}
+
+const Trib__V1__MembershipFact *memberships_last(const Trib__V1__MembershipFacts *f)
+{
+	const Trib__V1__MembershipFact *last = NULL;
+
+	for (size_t i = 0; f != NULL && i < f->n_sold; i++) {
+		if (f->sold[i]->has_sold_on && (last == NULL || is_sold_before(last, f->sold[i])))
+			last = f->sold[i];
+	}
+	return last;
+}
+
 bool memberships_is_listed(const Trib__V1__MembershipFacts *f, size_t i, int32_t today)
 {
 	const Trib__V1__MembershipFact *m = f->sold[i];
@@ -193,11 +219,13 @@ bool memberships_is_listed(const Trib__V1__MembershipFacts *f, size_t i, int32_t
 
 void memberships_trim(Trib__V1__MembershipFacts *f, int32_t today)
 {
+	const Trib__V1__MembershipFact *last = memberships_last(f);
 	size_t n = 0;
 
-	/* A refunded one stays while it could run, because the store may undo the refund. */
+	/* A refunded one stays while it could run, because the store may undo the refund. RN6 needs the last one. */
 	for (size_t i = 0; i < f->n_sold; i++) {
-		if (memberships_is_listed(f, i, today) || f->sold[i]->membership->last_day >= today)
+		if (memberships_is_listed(f, i, today) ||
+		    f->sold[i]->membership->last_day >= today || f->sold[i] == last)
 			f->sold[n++] = f->sold[i];
 	}
 	f->n_sold = n < MEMBERSHIPS_LISTED ? n : MEMBERSHIPS_LISTED;

@@ -63,6 +63,10 @@ int MUST_CHECK memberships_fold(Trib__V1__MembershipFacts *f, const Trib__V1__En
  * `today`, or else of the latest. MEMBERSHIP_NO_DAY if there is none. f may be NULL. */
 int32_t memberships_paid_until(const Trib__V1__MembershipFacts *f, const char *tier, int32_t today);
 
+/* The membership that was bought last, or NULL. Of one day's sales, a refunded one counts as earlier than the others;
+ * then the first day decides. f may be NULL. book.last_memberships() has the same order. */
+const Trib__V1__MembershipFact *memberships_last(const Trib__V1__MembershipFacts *f);
+
 /* True if f->sold[i] has days, and is unfinished on `today` or the last one of its tier. */
 bool memberships_is_listed(const Trib__V1__MembershipFacts *f, size_t i, int32_t today);
 

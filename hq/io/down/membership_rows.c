@@ -18,12 +18,14 @@ static bool read_sold(json_t *row, Trib__V1__MembershipFact *f, Trib__V1__Member
 
 	trib__v1__membership_fact__init(f);
 	trib__v1__membership__init(m);
-	if (json_unpack(row, "[i, s, I, I, s, s, i, i, b, I, I, I, I, i]", &f->node, &f->store,
+	if (json_unpack(row, "[i, s, I, I, s, s, i, i, b, I, I, I, I, i, i]", &f->node, &f->store,
 			&incarnation, &seq, &m->plan, &m->tier, &m->first_day, &m->last_day,
-			&m->gives_tier, &paid, &num, &den, &refunded, &f->ended_on) != 0)
+			&m->gives_tier, &paid, &num, &den, &refunded, &f->ended_on,
+			&f->sold_on) != 0)
 		return false;
 	f->incarnation = (uint32_t)incarnation;
 	f->seq = (uint64_t)seq;
+	f->has_sold_on = 1;
 	f->membership = m;
 	f->paid = paid;
 	f->rate_num = num;

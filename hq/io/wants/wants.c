@@ -77,6 +77,7 @@ static void copy_receipt(const Trib__V1__ReceiptName *from, struct wants_receipt
 
 static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 {
+	const char *renews = config_string(hq_wants.h->config, "hq", "renewal_store");
 	struct wants_event ev = { .kind = WANTS_ASKED };
 	struct wants_asked *a = &ev.asked;
 
@@ -94,6 +95,8 @@ static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 				   .today = account_view_day(hq_wants.h, w->today),
 				   .takes_less = w->takes_less,
 				   .is_pin_open = w->is_pin_open,
+				   .is_renewal = w->lot == 0 && renews != NULL &&
+						 strcmp(renews, s->code) == 0,
 				   .is_own_lot = w->lot > 0 && !w->is_part &&
 						 holder_node(lot_holder(w->lot)) == s->node,
 				   .has_pin = w->pin.len == WANTS_PIN_BYTES };
