@@ -186,7 +186,7 @@ static void watch(struct daemon *d)
 }
 
 /* CR1: a restart must not renew ONLINE's daily limit. */
-static void count_top_ups(struct store *s, int32_t day)
+static void count_payments(struct store *s, int32_t day)
 {
 	struct agent_day range;
 
@@ -230,7 +230,7 @@ static int open_agent(struct store *s, const struct settings *settings, char *er
 	resume.relayed_seq = (uint64_t)journal_get_int(s->journal, "relayed", 0);
 	agent_init(s->agent, &s->identity.agent, &resume);
 	if (agent_is_online_store(s->agent) && last.business_day != INT32_MIN)
-		count_top_ups(s, last.business_day);
+		count_payments(s, last.business_day);
 	if (s->agent->is_rolled_back)
 		log_event(LOG_LEVEL_CRITICAL, "journal_rolled_back",
 			  "own_seq=%llu booked=%llu proof=%llu",

@@ -6,7 +6,7 @@
  *
  *   it never succeeded     ─> entry "order cancelled": from now on it can't succeed
  *   it succeeded           ─> a reversing entry, with `cancels` in its header:
- *       sale                    a refund of what is left of it
+ *       sale                    a refund of what is left of it; refused on a lane for `online`
  *       top-up                  a refund of all of it; refused if a part was spent
  *       refund, redemption      a reversal; refused if a later refund of the same receipt stands,
  *                               or if goods came back since their top-up was refunded
@@ -102,6 +102,11 @@ enum code agent_cancel(const struct agent_case *x)
 		return end_order(x->a, x->c, l, x->e);
 	if (x->c->cancel == AGENT_VERB_STOCK) {
 		x->facts->article.why = ARTICLE_STOCK_FINAL;
+		return CODE_ORDER_CONFLICT;
+	}
+	/* Two payments may share an order number, and the other one may have made this sale. */
+	if (x->c->is_for_online && x->c->cancel == AGENT_VERB_SALE) {
+		x->facts->detail = "the sale has succeeded: a lane for online must refund it";
 		return CODE_ORDER_CONFLICT;
 	}
 	code = agent_judge_cancelling_lane(x);

@@ -102,6 +102,7 @@ struct agent_command {
 	uint32_t lane;
 	bool is_counter; /* the lane is a counter's */
 	bool is_for_online; /* the lane is trib-crm's */
+	bool is_renewal; /* that lane sells from the balance, and sends no PIN (RN6) */
 	bool is_manager; /* the lane is a manager's, or its employee or approver has STAFF_MANAGE */
 	/* enum staff_right: what neither of these has. 0 on a till's lane, except that a refund's quote
 	 * has STAFF_MANAGE here if the lane is no manager's. */

@@ -70,6 +70,12 @@ enum code agent_refund_receipt(const struct agent_case *x, const struct refund_c
 	code = x->c->is_for_online ? agent_online_judge_refund(x, how) : CODE_OK;
 	if (code != CODE_OK)
 		return code;
+	if (agent_online_keeps_refund(x)) {
+		x->facts->param = "of";
+		x->facts->detail = "this membership was paid online: the member cancels it on the "
+				   "member's page, or support refunds the payment";
+		return CODE_BAD_VALUE;
+	}
 	if (l->is_receipt_away)
 		return CODE_INSUFFICIENT_HERE;
 	if (l->receipt->body_case == TRIB__V1__ENTRY__BODY_SALE) {
@@ -397,9 +403,13 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 			const struct till_facts *facts, struct agent_effects *out)
 {
 	const struct agent_want *w = agent_want_find(a, c);
-	bool is_elsewhere = may_be_elsewhere(c, w, code);
+	bool is_elsewhere = !c->is_for_online && may_be_elsewhere(c, w, code);
 	struct agent_answer *x;
 
+	if ((code == CODE_UNKNOWN_CARD || code == CODE_UNKNOWN_ACCOUNT ||
+	     code == CODE_PIN_UNAVAILABLE) &&
+	    agent_online_lacks_answer(a, c))
+		code = CODE_HQ_UNREACHABLE;
 	if (is_elsewhere)
 		code = CODE_INSUFFICIENT_HERE;
 	if ((code == CODE_INSUFFICIENT_HERE || code == CODE_INSUFFICIENT_BALANCE ||
@@ -540,6 +550,12 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 	if (code == CODE_POINTS_SHORT && a->link == AGENT_LINK_OPEN &&
 	    l->account->elsewhere.points >= facts.need.amount)
 		code = facts.total >= sold_by_card(body) ? CODE_OK : CODE_INSUFFICIENT_HERE;
+	if (body != NULL && c->is_for_online) {
+		enum code lane = agent_online_judge_sale(
+			&(struct agent_case){ a, c, l, &t, NULL, &facts, out });
+
+		code = lane != CODE_OK ? lane : code;
+	}
 	if (body == NULL) {
 		refuse_with(a, c, l, code, &facts, out);
 		out->list[0].answer.keep_key = false;

@@ -150,11 +150,26 @@ void agent_name_card(const struct agent_command *c, const struct agent_loaded *l
 /* agent_online.c: decide a top-up of a lane for `online`; returns as agent_verb_row.decide. */
 enum code agent_online_top_up(const struct agent_case *x);
 
-/* Whether the loaded receipt is a top-up of the command's lane. */
+/* Judge such a lane's sale of a membership, or its quote, before it is decided. Returns CODE_HQ_UNREACHABLE without
+ * HQ's facts, CODE_PIN_REQUIRED outside the renewal mandate (RN6), and CODE_SHOP_LIMIT_REACHED above
+ * the daily limit. */
+enum code agent_online_judge_sale(const struct agent_case *x);
+
+/* After that sale was decided with `code`: returns the final code, and leaves in x->facts only what is worth a want. */
+enum code agent_online_judge_shortage(const struct agent_case *x, enum code code);
+
+/* Whether the command is such a lane's sale, and HQ has not answered its last want. */
+bool agent_online_lacks_answer(struct agent *a, const struct agent_command *c);
+
+/* Whether only ONLINE may refund the loaded receipt, because only trib-crm can make its gateway pay out. */
+bool agent_online_keeps_refund(const struct agent_case *x);
+
+/* Whether the loaded receipt is a top-up or a membership's sale of the command's lane. */
 bool agent_online_owns_receipt(const struct agent_case *x);
 
-/* Judge such a lane's refund of the loaded receipt. It may refund its own top-up, or a membership's days left onto the
- * card (CR1, CR20). Returns CODE_UNKNOWN_ORDER for any other receipt, and CODE_BAD_VALUE for another amount. */
+/* Judge such a lane's refund of the loaded receipt. It may refund its own orders to their tenders, or a membership's
+ * days left onto the card (CR1, CR20). Returns CODE_UNKNOWN_ORDER for any other receipt, and CODE_BAD_VALUE for
+ * another amount. */
 enum code agent_online_judge_refund(const struct agent_case *x, const struct refund_command *how);
 
 /* Whether such a lane's refund would count as spent what may only be out of reach. */

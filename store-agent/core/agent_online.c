@@ -1,12 +1,20 @@
 /* The rules of the store ONLINE and of trib-crm's lane there (CR1); called by the files that decide orders.
  *
  * ONLINE keeps no value, so HQ reports no block and no spending to it. Nobody waits at its till either. So where
- * another store goes on with what it knows, this one asks HQ first, and refuses if HQ does not answer. */
+ * another store goes on with what it knows, this one asks HQ first, and refuses if HQ does not answer.
+ *
+ * Invariants
+ *   RN6  Without a PIN, the lane takes stored value only for the plan that the account bought last, if that sale is not
+ *        refunded, and the tier's `paid_until` is today or up to 60 days ago. */
 #include <string.h>
 
+#include "common/core/ledger/draft.h"
 #include "common/core/ledger/membership.h"
+#include "common/core/till/membership_plan.h"
 #include "common/core/till/package.h"
 #include "store-agent/core/agent_internal.h"
+
+#define RENEWAL_LATE_DAYS 60
 
 bool agent_is_online_store(const struct agent *a)
 {
@@ -43,11 +51,82 @@ enum code agent_online_top_up(const struct agent_case *x)
 	return CODE_OK;
 }
 
+static bool is_gateway(const char *tender)
+{
+	return strcmp(tender, "wechat") == 0 || strcmp(tender, "alipay") == 0;
+}
+
+static bool is_membership_by_gateway(const Trib__V1__Entry *e)
+{
+	return entry_membership(e) != NULL && e->sale->n_tenders == 1 &&
+	       is_gateway(e->sale->tenders[0]->type);
+}
+
+bool agent_online_lacks_answer(struct agent *a, const struct agent_command *c)
+{
+	const struct agent_want *w = agent_want_find(a, c);
+
+	return c->is_for_online && c->verb == AGENT_VERB_SALE &&
+	       (w == NULL ||
+		(w->verdict != AGENT_VERDICT_ANSWERED && w->verdict != AGENT_VERDICT_SHORT &&
+		 w->verdict != AGENT_VERDICT_LIMIT && w->verdict != AGENT_VERDICT_UNKNOWN));
+}
+
+static bool has_mandate(const struct agent_case *x, const Trib__V1__MembershipPlan *plan)
+{
+	const Trib__V1__MembershipFacts *f = x->l->account->memberships;
+	const Trib__V1__MembershipFact *last = memberships_last(f);
+	int32_t today = x->t->business_day, until = memberships_paid_until(f, plan->tier, today);
+
+	return last != NULL && last->refunded == 0 &&
+	       strcmp(last->membership->plan, plan->id) == 0 && until <= today &&
+	       until >= today - RENEWAL_LATE_DAYS;
+}
+
+enum code agent_online_judge_sale(const struct agent_case *x)
+{
+	const Trib__V1__MembershipPlan *plan = membership_plan_find(x->t, x->c->sale.membership);
+
+	if (agent_online_lacks_answer(x->a, x->c))
+		return CODE_HQ_UNREACHABLE;
+	if (plan == NULL) /* the sale's own decision says so */
+		return CODE_OK;
+	if (x->c->is_renewal && !has_mandate(x, plan)) {
+		x->facts->detail =
+			"without a PIN, a lane for online renews only the plan that was bought last "
+			"and is not refunded, from its last day until 60 days later";
+		return CODE_PIN_REQUIRED;
+	}
+	if (is_gateway(x->c->sale.tenders[0].type) &&
+	    plan->price > x->a->online.max - paid_on(x->a, x->t->business_day)) {
+		x->facts->detail = "today's payments would exceed online_top_ups_yuan";
+		return CODE_SHOP_LIMIT_REACHED;
+	}
+	return CODE_OK;
+}
+
+enum code agent_online_judge_shortage(const struct agent_case *x, enum code code)
+{
+	const struct agent_want *w = agent_want_find(x->a, x->c);
+
+	/* HQ has just reported the total. It would keep a want of more until the want's time is over (W3). */
+	if (x->facts->need.amount > draft_facts(x->l->account, x->t->today).total)
+		x->facts->need.amount = 0;
+	/* HQ answers with mere facts if it may not grant. */
+	if (code == CODE_INSUFFICIENT_HERE && x->c->is_renewal && w->need.amount > 0 &&
+	    w->verdict == AGENT_VERDICT_ANSWERED && w->is_total_known) {
+		x->facts->detail = "HQ grants nothing without a PIN: set renewal_store in hq.conf";
+		return CODE_SHOP_LIMIT_REACHED;
+	}
+	return code;
+}
+
 void agent_online_count(struct agent *a, const Trib__V1__Entry *e)
 {
-	if (e->body_case != TRIB__V1__ENTRY__BODY_TOP_UP || !agent_is_online_store(a))
+	if (!agent_is_online_store(a) ||
+	    (e->body_case != TRIB__V1__ENTRY__BODY_TOP_UP && !is_membership_by_gateway(e)))
 		return;
-	a->online.paid = paid_on(a, e->business_day) + e->top_up->paid;
+	a->online.paid = paid_on(a, e->business_day) + entry_amount(e);
 	a->online.day = e->business_day;
 }
 
@@ -55,19 +134,29 @@ bool agent_online_owns_receipt(const struct agent_case *x)
 {
 	const Trib__V1__Entry *of = x->l->receipt;
 
-	return of != NULL && of->body_case == TRIB__V1__ENTRY__BODY_TOP_UP &&
+	return of != NULL &&
+	       (of->body_case == TRIB__V1__ENTRY__BODY_TOP_UP || entry_membership(of) != NULL) &&
 	       of->node == x->a->id.node && of->lane == x->c->lane;
+}
+
+bool agent_online_keeps_refund(const struct agent_case *x)
+{
+	return x->c->verb == AGENT_VERB_REFUND && !agent_is_online_store(x->a) &&
+	       strcmp(x->c->refund.store, AGENT_ONLINE_STORE) == 0 &&
+	       is_membership_by_gateway(x->l->receipt);
 }
 
 enum code agent_online_judge_refund(const struct agent_case *x, const struct refund_command *how)
 {
 	const Trib__V1__Entry *of = x->l->receipt;
+	bool is_own = agent_online_owns_receipt(x);
 
-	if (agent_online_owns_receipt(x))
-		return CODE_OK;
-	if (of->body_case != TRIB__V1__ENTRY__BODY_SALE || of->sale->membership == NULL ||
-	    !how->to_card)
+	if (entry_membership(of) == NULL)
+		return is_own ? CODE_OK : CODE_UNKNOWN_ORDER;
+	if (!is_own && !how->to_card)
 		return CODE_UNKNOWN_ORDER;
+	if (is_membership_by_gateway(of) && !how->to_card) /* the money returns to the payer */
+		return CODE_OK;
 	if (how->has_amount &&
 	    how->amount != membership_refund(of->sale->membership, of->sale->payable,
 					     x->l->receipt_refunded, x->t->business_day)) {

@@ -22,7 +22,7 @@ bool agent_is_pin_needed(const struct agent_command *c, const struct agent_loade
 	const struct sale_command *s = &c->sale;
 	bool is_card_shown = c->card_no != NULL; /* else a phone number would be enough to pay */
 
-	if (!l->has_account || (!l->pin.is_set && is_card_shown))
+	if (!l->has_account || (!l->pin.is_set && is_card_shown) || c->is_renewal)
 		return false;
 	if (c->verb == AGENT_VERB_REDEMPTION)
 		return !is_card_shown;

@@ -23,13 +23,11 @@ static enum code top_up(const struct agent_case *x)
 
 /* ---- sale ---- */
 
-static enum code sale(const struct agent_case *x)
+static enum code sale_with_pin(const struct agent_case *x)
 {
 	struct till_facts unseen = { 0 };
 	enum code code;
 
-	if (agent_want_memberships(x->a, x->c, x->l, x->out))
-		return CODE_ORDER_IN_PROGRESS;
 	code = agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
 	if (code == CODE_OK)
 		return sale_decide(x->t, x->l->account, &x->c->sale, &x->a->arena, x->e, x->facts);
@@ -40,6 +38,18 @@ static enum code sale(const struct agent_case *x)
 			x->facts->need = unseen.need;
 	}
 	return code;
+}
+
+static enum code sale(const struct agent_case *x)
+{
+	enum code code;
+
+	if (agent_want_memberships(x->a, x->c, x->l, x->out))
+		return CODE_ORDER_IN_PROGRESS;
+	if (!x->c->is_for_online)
+		return sale_with_pin(x);
+	code = agent_online_judge_sale(x);
+	return code == CODE_OK ? agent_online_judge_shortage(x, sale_with_pin(x)) : code;
 }
 
 /* If the price depends on the account, we first ask only for that. The card may have enough for the

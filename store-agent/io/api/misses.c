@@ -130,6 +130,8 @@ bool misses_refuse_command(struct store *s, struct http_request *http,
 	if (c->verb == AGENT_VERB_OPEN_CARD)
 		return command_reader_of(c)->call.who.is_for_online &&
 		       refuse(s, http, c->lane, NULL);
+	if (c->is_for_online && c->pin != AGENT_PIN_ABSENT)
+		return refuse(s, http, c->lane, NULL);
 	if (wait_ms_of(s, c->lane) == 0)
 		return false;
 	return (is_claim || is_unknown(s, c->card_no) || is_unknown(s, other)) &&
@@ -164,6 +166,7 @@ void misses_count_answer(struct store *s, const struct agent_answer *x)
 			     !s->api->requests.loaded->core.has_account;
 
 	if (x->code == CODE_UNKNOWN_CARD || is_unanswered || x->payout == AGENT_PAYOUT_OTHER_CARD ||
-	    x->code == CODE_COUPON_UNKNOWN || is_new_card_refused(x))
+	    x->code == CODE_COUPON_UNKNOWN || is_new_card_refused(x) ||
+	    (c->is_for_online && x->code == CODE_PIN_WRONG))
 		misses_count(s, c->lane);
 }

@@ -10,7 +10,7 @@
  *
  * Requests that wait for HQ together can overdraw the bucket. The lane then waits longer.
  *
- * No employee watches a lane for `online`, so each card that it opens takes a token too. */
+ * No employee watches a lane for `online`, so each card that it opens, and each wrong PIN, takes a token too. */
 #ifndef TRIB_STORE_MISSES_H
 #define TRIB_STORE_MISSES_H
 
@@ -24,7 +24,7 @@ struct store;
 bool misses_refuse(struct store *s, struct http_request *http, uint32_t lane);
 
 /* The same, but only if the command claims a coupon, or looks for a card that this store does not
- * know, or opens a card on a lane for `online`. */
+ * know, or opens a card or has a PIN on a lane for `online`. */
 bool misses_refuse_command(struct store *s, struct http_request *http,
 			   const struct agent_command *c);
 

@@ -179,7 +179,7 @@ void call_query_refuse(struct call *call, const char *name, int64_t min, int64_t
 enum who {
 	WHO_ANY,
 	WHO_LANE, /* any lane; the right `sell` */
-	WHO_OPENER, /* any lane, also for `online`; `sell` */
+	WHO_SELL, /* any lane, also for `online`; `sell` */
 	WHO_TOP_UP, /* any lane, also for `online`; `top_up` */
 	WHO_REFUND, /* any lane, also for `online`; `refund` */
 	WHO_STOCK, /* any lane; `stock` */
@@ -198,13 +198,13 @@ enum who {
 
 /* Every call of the API: method, path, who may call it, and its handler. */
 #define ROUTES(X)                                                             \
-	X("POST", "/v1/sales", WHO_LANE, handle_sales)                        \
+	X("POST", "/v1/sales", WHO_SELL, handle_sales)                        \
 	X("POST", "/v1/top-ups", WHO_TOP_UP, handle_top_ups)                  \
 	X("POST", "/v1/top-up-quotes", WHO_OFFERS, handle_top_up_quotes)      \
 	X("POST", "/v1/refunds", WHO_REFUND, handle_refunds)                  \
 	X("POST", "/v1/refund-quotes", WHO_CANCEL, handle_refund_quotes)      \
-	X("POST", "/v1/quotes", WHO_LANE, handle_quotes)                      \
-	X("POST", "/v1/cards", WHO_OPENER, handle_cards)                      \
+	X("POST", "/v1/quotes", WHO_SELL, handle_quotes)                      \
+	X("POST", "/v1/cards", WHO_SELL, handle_cards)                        \
 	X("POST", "/v1/cards/search", WHO_READER, handle_search)              \
 	X("POST", "/v1/cards/block", WHO_MANAGER, handle_card_block)          \
 	X("POST", "/v1/cards/unblock", WHO_MANAGER, handle_card_unblock)      \
@@ -212,7 +212,7 @@ enum who {
 	X("POST", "/v1/cards/link", WHO_MANAGER, handle_card_link)            \
 	X("POST", "/v1/cards/merge", WHO_MANAGER, handle_card_merge)          \
 	X("POST", "/v1/cards/pin", WHO_MANAGER, handle_card_pin)              \
-	X("POST", "/v1/coupons/claim", WHO_LANE, handle_coupon_claim)         \
+	X("POST", "/v1/coupons/claim", WHO_SELL, handle_coupon_claim)         \
 	X("POST", "/v1/points/redemptions", WHO_LANE, handle_redemptions)     \
 	X("POST", "/v1/orders/{}/cancel", WHO_CANCEL, handle_cancel)          \
 	X("POST", "/v1/days/{}/close", WHO_CLOSE, handle_close_day)           \

@@ -13,9 +13,10 @@ void handle_cancel(struct call *call)
 	call_check_order_no(&r->body.top, r->number);
 	order_names_read(r, true);
 	r->command.cancel = call_order_verb(&r->body.top);
-	if (call->who.is_for_online && r->command.cancel != AGENT_VERB_TOP_UP)
+	if (call->who.is_for_online && r->command.cancel != AGENT_VERB_TOP_UP &&
+	    r->command.cancel != AGENT_VERB_SALE)
 		body_fail(&r->body.top, "verb", CODE_BAD_VALUE,
-			  "a lane for online cancels only top-ups");
+			  "a lane for online cancels only top-ups and sales");
 	fingerprint_text(&r->print, NULL, "verb", agent_verb_name(r->command.cancel), NULL);
 	command_finish(r);
 }

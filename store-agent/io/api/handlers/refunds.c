@@ -90,7 +90,7 @@ static void read_refund(struct command_reader *r)
 	how->reason = command_text(r, top, "reason", BODY_OPTIONAL, &reason);
 }
 
-/* CR1: the lane names its own top-up by order number, or a membership's sale by txn. The core checks the receipt. */
+/* CR1: the lane names its own order by order number, or a membership's sale by txn. The core checks the receipt. */
 static void check_online(struct command_reader *r)
 {
 	const struct agent_command *c = &r->command;
@@ -101,7 +101,7 @@ static void check_online(struct command_reader *r)
 	    (is_by_txn ? !how->to_card || how->n_lines > 0 || how->is_by_merchant :
 			 strcmp(c->refund.store, AGENT_ONLINE_STORE) != 0))
 		body_fail(&r->body.top, "of", CODE_BAD_VALUE,
-			  "a lane for online refunds its own top-up by store and order_no, "
+			  "a lane for online refunds its own order by store and order_no, "
 			  "or a membership by txn and onto the card");
 	else if (c->pin != AGENT_PIN_ABSENT)
 		body_fail(&r->body.top, "pin", CODE_BAD_VALUE, "a lane for online sends none");

@@ -209,6 +209,29 @@ static void read_customer(struct command_reader *r, struct sale_command *c)
 			  "stands in place of card_no and account: send only one of them");
 }
 
+/* CR1: the lane sells nothing but memberships, and a gateway's bill must be able to show that a sale was invented. */
+static void check_online(struct command_reader *r)
+{
+	const struct sale_command *c = &r->command.sale;
+	const char *tender = c->n_tenders == 1 && c->tenders[0].type != NULL ? c->tenders[0].type :
+									       "";
+	struct body_scope *top = &r->body.top;
+
+	if (c->membership == NULL || c->is_walk_in || c->n_coupons > 0 || c->allow_partial ||
+	    c->staff != NULL)
+		body_fail(
+			top, "membership", CODE_BAD_VALUE,
+			"a lane for online sells only a membership, without coupons, staff or allow_partial");
+	else if (strcmp(tender, TENDER_STORED_VALUE) == 0)
+		r->command.is_renewal = r->pin[0] == '\0';
+	else if (strcmp(tender, "wechat") != 0 && strcmp(tender, "alipay") != 0)
+		body_fail(top, "tenders", CODE_BAD_VALUE,
+			  "a lane for online takes one tender: stored_value, wechat or alipay");
+	else if (c->tenders[0].payment_ref == NULL && !r->command.is_quote)
+		body_fail(top, "tenders[0].payment_ref", CODE_MISSING_FIELD,
+			  "a lane for online must send it");
+}
+
 /* Read the fields that sales and quotes share. */
 static void read_sale(struct command_reader *r)
 {
@@ -247,6 +270,8 @@ static void read_sale(struct command_reader *r)
 	c->has_expected_payable = c->expected_payable >= 0;
 	c->staff = command_staff(r, top, &r->print);
 	command_pin(r);
+	if (r->command.is_for_online)
+		check_online(r);
 }
 
 /* If a walk-in sale asks for something that needs a member, the core's message says more. */
