@@ -50,6 +50,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/messages/template.c',
   'io/note_key.c',
   'io/online/day_closer.c',
+  'io/online/membership_order.c',
   'io/online/till_client.c',
   'io/page/account.c',
   'io/page/appointments.c',

@@ -12,13 +12,14 @@
 
 -- Creates a payment. Returns false if the account has ten unpaid ones.
 CREATE OR REPLACE FUNCTION crm.create_payment(
-	its_number text, its_gateway text, its_account uuid, its_amount bigint, its_package text, at timestamptz
+	its_number text, its_gateway text, its_account uuid, its_amount bigint, its_package text, at timestamptz,
+	its_plan text DEFAULT NULL
 )
 RETURNS boolean
 LANGUAGE plpgsql AS $$
 BEGIN
-	INSERT INTO crm.payment (number, gateway, account, amount, package, created_at, due_at)
-	SELECT its_number, its_gateway, its_account, its_amount, its_package, at, at + interval '10 seconds'
+	INSERT INTO crm.payment (number, gateway, account, amount, package, plan, created_at, due_at)
+	SELECT its_number, its_gateway, its_account, its_amount, its_package, its_plan, at, at + interval '10 seconds'
 	WHERE (SELECT count(*) FROM crm.payment WHERE account = its_account AND state = 'created') < 10;
 	RETURN FOUND;
 END
@@ -27,12 +28,13 @@ $$;
 -- Makes the query of a payment due, after a verified callback. It reopens a closed payment, and creates one that a
 -- restore has lost. Returns false, and changes nothing, if the payment has another gateway or amount.
 CREATE OR REPLACE FUNCTION crm.note_callback(
-	its_number text, its_gateway text, its_account uuid, its_amount bigint, its_package text, at timestamptz
+	its_number text, its_gateway text, its_account uuid, its_amount bigint, its_package text, at timestamptz,
+	its_plan text DEFAULT NULL
 )
 RETURNS boolean
 LANGUAGE sql AS $$
-	INSERT INTO crm.payment AS p (number, gateway, account, amount, package, created_at, due_at, waits_since)
-	VALUES (its_number, its_gateway, its_account, its_amount, its_package, at, at, at)
+	INSERT INTO crm.payment AS p (number, gateway, account, amount, package, plan, created_at, due_at, waits_since)
+	VALUES (its_number, its_gateway, its_account, its_amount, its_package, its_plan, at, at, at)
 	ON CONFLICT (number) DO UPDATE
 	SET state = 'created', step = 'query', due_at = at, callbacks = p.callbacks + 1,
 		waits_since = coalesce(p.waits_since, at)
@@ -78,10 +80,14 @@ BEGIN
 		SELECT 'credited', NULL, value, NULL INTO p.state, p.step, p.txn, p.reason;
 	WHEN 'credit refused' THEN
 		SELECT 'refunding', 'cancel', value INTO p.state, p.step, p.reason;
+		-- Another payment has made the sale under this order number, so this one can never make it.
+		IF value = 'order_conflict' AND p.plan IS NOT NULL THEN
+			SELECT 'pay_out', p.amount INTO p.step, p.paid_out;
+		END IF;
 	WHEN 'cancel done' THEN
 		SELECT 'pay_out', p.amount INTO p.step, p.paid_out;
 	WHEN 'cancel refused' THEN
-		-- An earlier request has arrived late, and the top-up stands. Its repeat gets that answer.
+		-- An earlier request has arrived late, and its order stands. Its repeat gets that answer.
 		SELECT 'paid', 'credit', retry_at INTO p.state, p.step, p.due_at;
 	WHEN 'refund done' THEN
 		SELECT value::bigint, NULL INTO p.paid_out, p.reason;
@@ -144,7 +150,7 @@ RETURNS json
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog AS $$
 	SELECT coalesce(json_agg(json_build_object(
 		'number', number, 'at', trib.rfc3339(created_at), 'gateway', gateway, 'amount', amount,
-		'package', package, 'state', state, 'transaction', transaction, 'paid_out', paid_out
+		'package', package, 'plan', plan, 'state', state, 'transaction', transaction, 'paid_out', paid_out
 	) ORDER BY created_at), '[]')
 	FROM crm.payment
 	WHERE account = ANY (trib.kin(of))

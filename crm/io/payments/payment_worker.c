@@ -7,7 +7,7 @@
 #include "common/io/log.h"
 #include "crm/io/clock.h"
 #include "crm/io/instance.h"
-#include "crm/io/online/till_client.h"
+#include "crm/io/online/membership_order.h"
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/payments/payment_worker.sql.h"
 
@@ -45,6 +45,12 @@ static const char *text_of(const struct job *j, const char *field)
 static json_int_t number_of(const struct job *j, const char *field)
 {
 	return json_integer_value(json_object_get(j->payment, field));
+}
+
+/* NULL if the field is null. */
+static const char *optional_of(const struct job *j, const char *field)
+{
+	return json_string_value(json_object_get(j->payment, field));
 }
 
 static bool is_step(const struct job *j, const char *step)
@@ -127,13 +133,19 @@ static void call_gateway(struct job *j, enum gateway_call call)
 /* ---- steps at ONLINE ---- */
 
 /* Whether the agent has judged the order, and would answer a repeat in the same way. It says `unknown_account` and
- * `insufficient_here` also when HQ or another store does not answer. */
+ * `insufficient_here` also when HQ or another store does not answer. ONLINE's limit is not the member's fault (RN7). */
 static bool is_refusal(long status, const char *code)
 {
-	if (strcmp(code, "insufficient_here") == 0 || strcmp(code, "order_in_progress") == 0)
+	if (strcmp(code, "insufficient_here") == 0 || strcmp(code, "order_in_progress") == 0 ||
+	    strcmp(code, "shop_limit_reached") == 0)
 		return false;
 	return status == 400 || status == 409 || status == 422 ||
 	       strcmp(code, "unknown_order") == 0;
+}
+
+static bool is_by_gateway(const struct job *j)
+{
+	return !gateway_has(j->payment, "gateway", "stored_value");
 }
 
 static void on_store_answer(void *ctx, const struct http_result *r)
@@ -147,9 +159,9 @@ static void on_store_answer(void *ctx, const struct http_result *r)
 		FAULT_POINT("crm.payment_after_credit");
 	else
 		FAULT_POINT("crm.payment_after_undo");
-	/* The `amount` of a top-up's refund is what it pays out. */
+	/* The `amount` of a refund is what it pays out, unless it goes back onto the card. */
 	snprintf(paid_out, sizeof(paid_out), "%lld",
-		 json_integer_value(json_object_get(answer, "amount")));
+		 is_by_gateway(j) ? json_integer_value(json_object_get(answer, "amount")) : 0);
 	if (answer != NULL && r->status / 100 == 2)
 		end_step(j, GATEWAY_DONE,
 			 is_step(j, "refund") ? paid_out : provider_text(answer, "txn"));
@@ -160,29 +172,55 @@ static void on_store_answer(void *ctx, const struct http_result *r)
 	json_decref(answer);
 }
 
+static const char *order_no_of(const struct job *j)
+{
+	return text_of(j, optional_of(j, "order_no") != NULL ? "order_no" : "number");
+}
+
+static void sell_membership(struct job *j)
+{
+	membership_order_sell(j->d,
+			      &(struct membership_order){ .account = text_of(j, "account"),
+							  .plan = text_of(j, "plan"),
+							  .tender = text_of(j, "gateway"),
+							  .order_no = order_no_of(j),
+							  .price = number_of(j, "amount"),
+							  .payment_ref =
+								  optional_of(j, "transaction") },
+			      on_store_answer, j);
+}
+
 /* The order numbers make these calls idempotent. A key would also preserve a refusal that may pass. */
 static void call_store(struct job *j)
 {
-	const char *number = text_of(j, "number"), *path = "/v1/top-ups";
-	char cancel[64];
+	const char *number = order_no_of(j), *path = "/v1/top-ups";
+	bool is_sale = optional_of(j, "plan") != NULL;
+	char cancel[128];
 	json_t *body;
 
+	if (is_step(j, "credit") && is_sale) {
+		sell_membership(j);
+		return;
+	}
 	if (is_step(j, "credit")) {
 		body = json_pack("{s:s, s:s, s:I, s:s, s:s, s:s*}", "order_no", number, "account",
 				 text_of(j, "account"), "paid", number_of(j, "amount"), "tender",
 				 text_of(j, "gateway"), "payment_ref", text_of(j, "transaction"),
-				 "package",
-				 json_string_value(json_object_get(j->payment, "package")));
+				 "package", optional_of(j, "package"));
 	} else if (is_step(j, "cancel")) {
 		snprintf(cancel, sizeof(cancel), "/v1/orders/%s/cancel", number);
 		path = cancel;
-		body = json_pack("{s:s}", "verb", "top_up");
+		body = json_pack("{s:s}", "verb", is_sale ? "sale" : "top_up");
 	} else {
 		path = "/v1/refunds";
 		body = json_pack("{s:s, s:{s:s, s:s}, s:s, s:s}", "order_no",
 				 text_of(j, "refund_number"), "of", "store", "ONLINE", "order_no",
 				 number, "cause", text_of(j, "cause"), "operator",
 				 text_of(j, "refunded_by"));
+		/* Without an amount, a membership is refunded by its days left. */
+		if (is_sale && is_by_gateway(j) && gateway_has(j->payment, "cause", "merchant"))
+			(void)json_object_set_new(body, "amount",
+						  json_integer(number_of(j, "amount")));
 	}
 	till_client_call(j->d, "POST", path, NULL, body, on_store_answer, j);
 }

@@ -43,6 +43,9 @@ ELSEWHERE = {
     **{(operation, "hq_unreachable"): ("tests/integration/page/test_payments.py",
                                        "test_no_payment_starts_while_online_or_hq_is_down")
        for operation in ("topUp", "quoteTopUp")},
+    **{(operation, "hq_unreachable"): ("tests/integration/page/test_online_memberships.py",
+                                       "test_each_refusal_has_its_code_and_leaves_the_order_number_free")
+       for operation in ("sell", "quote")},
     ("sell", "points_short"): ("tests/integration/rules/test_prices.py",
                                "test_points_that_pay_must_be_there_and_need_the_pin"),
     "uses_short": ("tests/integration/entitlements/test_packages.py",

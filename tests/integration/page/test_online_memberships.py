@@ -1,0 +1,160 @@
+"""Memberships at the store ONLINE: what trib-crm's lane may sell there (RN6), and payments that buy a membership.
+
+The lane's tests call the agent with its token, as an intruder in trib-crm could. A membership gets older by a change of
+its days in HQ's table, from which HQ reports them."""
+
+import pytest
+
+from contract import Contract
+from harness import TOP, http, wait_until
+from member_page import PIN
+from payment_case import RULES, PaymentCase
+from tier_rules import publish
+
+TILLS = Contract(f"{TOP}/api/openapi.json")
+PRICE = 2500
+PLANS = {"tiers": [{"name": "silver"}, {"name": "gold"}], "memberships": [
+    {"id": "month", "name": "金卡月卡", "tier": "gold", "months": 1, "price": PRICE},
+    {"id": "silver", "tier": "silver", "months": 1, "price": 300, "regions": [1], "ends_at": "2090-01-01"},
+    {"id": "local", "tier": "gold", "months": 1, "price": 100, "stores": ["0101"]},
+    {"id": "past", "tier": "gold", "months": 1, "price": 100, "ends_at": "2020-01-01"}],
+    "promotions": [{"id": "ten", "group": "coupon", "type": "fixed", "value": 1000,
+                    "issue": {"days": 60, "code": "SPRING26"}}]}
+
+
+@pytest.mark.slow(seconds=25)
+class Memberships(PaymentCase):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        publish(cls.chain, {**RULES, **PLANS})
+
+    def lane(self, path, **body):
+        """Returns "ok" or the refusal's code, also of a quote."""
+        status, headers, answer = http(self.online["url"] + path, "POST", self.online["online_token"], body, None, 60)
+        TILLS.check(TILLS.find("POST", path), status, headers, answer)
+        return answer.get("why", "ok") if status < 300 else answer["error"]["code"]
+
+    def sell(self, member, plan="month", price=PRICE, tender=None, path="/v1/sales", **fields):
+        return self.lane(path, **{
+            "order_no": f"M{next(self.numbers)}", "account": member["account"], "membership": plan,
+            "expected_payable": price, "tenders": [{"type": "stored_value", "amount": price, **(tender or {})}],
+            **fields})
+
+    def buy_in_store(self, member, plan="month", price=PRICE):
+        return self.till("/v1/sales", {"card_no": member["card_no"], "membership": plan,
+                                       "tenders": [{"type": "cash", "amount": price}]})["txn"]
+
+    def age(self, member, days):
+        """Move the member's memberships back, so that the last one ended so many days before ONLINE's business day."""
+        self.chain.wait_booked()
+        today, account = self.chain.health(self.online)["business_day"], f"trib.parse_account('{member['account']}')"
+        self.chain.sql("UPDATE trib.membership SET business_day = business_day - n, first_day = first_day - n,"
+                       f" last_day = last_day - n FROM (SELECT max(last_day) - '{today}' + {days} AS n"
+                       f" FROM trib.membership WHERE account = {account}) x WHERE account = {account}")
+        return member
+
+    def due(self, paid=3000, days=0):
+        member = self.card(paid)
+        self.buy_in_store(member)
+        return self.age(member, days)
+
+    def last(self, member):
+        self.chain.wait_booked()
+        return self.chain.sql("SELECT plan, is_refunded, paid_until FROM book.last_memberships("
+                              f"ARRAY[trib.parse_account('{member['account']}')])")
+
+    def restart(self, node, setting):
+        self.chain.restart_with(node, setting)
+        self.chain.wait_booked()
+        self.wait_online()
+
+    def test_n16_without_a_pin_the_lane_renews_once_and_sells_nothing_else(self):
+        member = self.due(5500)
+        order_no = f"R{member['account'][:20]}20260331"
+
+        quoted = self.sell(member, path="/v1/quotes")
+        renewed = [self.sell(member, order_no=order_no) for _ in range(2)]
+        refused = [self.sell(member), self.sell(member, path="/v1/quotes"), self.sell(member, "silver", 300),
+                   self.lane("/v1/sales", order_no="X", account=member["account"], amount=100),
+                   self.lane("/v1/sales", order_no="X", account=member["account"], amount=100, pin=PIN),
+                   self.lane(f"/v1/orders/{order_no}/cancel", verb="sale"),
+                   self.lane("/v1/refunds", order_no="X", of={"store": "ONLINE", "order_no": order_no}, amount=1)]
+
+        self.assertEqual((quoted, renewed), ("ok", ["ok", "ok"]))
+        self.assertEqual(refused, ["pin_required"] * 3 + ["bad_value"] * 2 + ["order_conflict", "bad_value"])
+        self.assertEqual(self.principal(member), 3000)
+
+    def test_n16_hq_grants_no_other_store_value_without_the_pin(self):
+        member = self.due()
+        self.addCleanup(self.restart, self.chain.hq(), "renewal_store = ONLINE")
+        self.restart(self.chain.hq(), "renewal_store = 0101")
+
+        wait_until(lambda: self.sell(member, path="/v1/quotes") == "ok", what="HQ answers ONLINE, which")
+
+        self.assertEqual((self.sell(member), self.principal(member)), ("shop_limit_reached", 3000))
+
+    def test_the_mandate_needs_the_last_purchase_unrefunded_and_at_most_60_days_over(self):
+        other, refunded = self.due(), self.due()
+        self.buy_in_store(other, "silver", 300)
+        self.till("/v1/refunds", {"of": {"txn": self.buy_in_store(refunded)}, "amount": PRICE})
+        self.age(refunded, 5)
+
+        codes = [self.sell(member) for member in (self.card(3000), self.due(days=-2), self.due(days=61), other,
+                                                  refunded, self.due(days=59))]
+
+        self.assertEqual(codes, ["pin_required"] * 5 + ["ok"])
+        self.assertEqual([self.last(member)[0][:2] for member in (other, refunded)], [["silver", "f"], ["month", "t"]])
+
+    def test_each_refusal_has_its_code_and_leaves_the_order_number_free(self):
+        member, order_no = self.due(2000), f"R{next(self.numbers)}"
+
+        codes = [self.sell(member, path="/v1/quotes"), self.sell(member, order_no=order_no)]
+        self.till("/v1/top-ups", {"card_no": member["card_no"], "paid": 1000, "tender": "cash"})
+        self.chain.wait_booked()
+        codes.append(self.sell(member, price=2400, order_no=order_no))
+        self.addCleanup(self.restart, self.online, "online_wait_ms = 6000")
+        with self.chain.offline(self.chain.store("0101")):
+            self.restart_online_only("online_wait_ms = 1200")
+            wait_until(lambda: self.sell(member, order_no=order_no) == "insufficient_here")
+        with self.chain.frozen(self.chain.hq()):
+            codes.append(self.sell(member, order_no=order_no))
+            codes.append(self.sell({"account": "a" * 26}, path="/v1/quotes"))
+        self.chain.set_quota("fetched", 100)
+        try:
+            wait_until(lambda: self.sell(member, order_no=order_no) == "shop_limit_reached")
+        finally:
+            self.chain.set_quota("fetched", "none")
+        wait_until(lambda: self.sell(member, order_no=order_no) == "ok")
+
+        self.assertEqual(codes, ["insufficient_balance"] * 2 + ["payable_changed"] + ["hq_unreachable"] * 2)
+        self.assertEqual(self.principal(member), 500)
+
+    def restart_online_only(self, setting):
+        self.chain.restart_with(self.online, setting)
+        self.wait_online()
+
+    def test_a_gateway_s_sale_needs_its_reference_and_counts_against_the_daily_limit(self):
+        member, paid = self.card(), {"type": "wechat", "payment_ref": "42"}
+
+        codes = [self.sell(member, tender=tender) for tender in ({"type": "wechat"}, {"type": "cash"})]
+        self.addCleanup(self.restart_online_only, "online_top_ups_yuan = 100000")
+        self.restart_online_only("online_top_ups_yuan = 49")
+        # A new business day has a new limit, but it can begin only once.
+        limited = {self.sell(member, tender=paid) for _ in range(3)}
+
+        self.assertEqual(codes, ["missing_field", "bad_value"])
+        self.assertIn("shop_limit_reached", limited)
+
+    def test_the_books_list_the_plans_of_online_and_the_paid_until_of_a_queue(self):
+        member = self.card()
+        sales = [self.buy_in_store(member) for _ in range(3)]
+        self.till("/v1/refunds", {"of": {"txn": sales[2]}})
+        self.chain.wait_booked()
+
+        held = self.call("GET", f"/v1/accounts/{member['account']}")[1]
+
+        self.assertEqual(self.last(member), [["month", "f", held["paid_until"]["gold"]]])
+        self.assertEqual(self.last(self.card()), [])
+        self.assertEqual(self.chain.sql("SELECT * FROM book.membership_plans()"),
+                         [["month", "金卡月卡", "gold", "1", "2500"], ["silver", "silver", "silver", "1", "300"]])
