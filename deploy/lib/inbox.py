@@ -56,18 +56,28 @@ class KeptProviders(Providers):
 
 
 class KeptGateways(Gateways):
-    """Gateways that keep their orders in a file."""
+    """Gateways that keep their orders and agreements in files."""
 
     def __init__(self, chain):
         super().__init__(read_json(os.path.join(chain.dir, NAME, "gateways.json")))
-        self.path = os.path.join(chain.dir, NAME, "orders.jsonl")
-        with contextlib.suppress(FileNotFoundError), open(self.path, encoding="ascii") as f:
-            self.orders = {order["number"]: order for order in (json.loads(line) for line in f if line.endswith("\n"))}
+        self.folder = os.path.join(chain.dir, NAME)
+        for name, restore in (("orders.jsonl", super().save), ("agreements.jsonl", super().save_agreement)):
+            with contextlib.suppress(FileNotFoundError), open(os.path.join(self.folder, name), encoding="ascii") as f:
+                for line in f:
+                    if line.endswith("\n"):
+                        restore(json.loads(line))
+
+    def _append(self, name, record):
+        with open(os.path.join(self.folder, name), "a", encoding="ascii") as f:
+            print(json.dumps(record), file=f)
 
     def save(self, order):
-        with open(self.path, "a", encoding="ascii") as f:
-            print(json.dumps(order), file=f)
+        self._append("orders.jsonl", order)
         super().save(order)
+
+    def save_agreement(self, agreement):
+        self._append("agreements.jsonl", agreement)
+        super().save_agreement(agreement)
 
 
 def add_crm(chain, with_online=True):

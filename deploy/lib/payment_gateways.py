@@ -6,9 +6,12 @@ orders. /bills/wechat/DAY and /bills/alipay/DAY are the bills. `faults` makes th
     amount    a query reports one fen less          forge    responses are signed with a wrong key
     merchant  WeChat Pay names another merchant     process  WeChat Pay accepts a refund, but does not finish it
     refuse    a refund fails for lack of money
+
+gateway_agreements.py has the agreements and their charges.
 """
 
 import base64
+import concurrent.futures
 import contextlib
 import datetime
 import html
@@ -23,36 +26,23 @@ import time
 import urllib.parse
 
 from cryptography.exceptions import InvalidSignature
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import padding, rsa
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 import bill_files
+from gateway_agreements import ALIPAY_CALLS, WECHAT_CALLS, Agreements, Lost, Refusal
+from gateway_formats import ALIPAY_APP, CHINA, MERCHANTS, RSA2, XML, alipay_callback, fen, joined, read_xml, sign_rsa
 from message_providers import KEY_ID, Server
 from ports import free_port
 
-MERCHANTS = {"wechat": "1900000109", "alipay": "2088000000000109"}
-ALIPAY_APP, SERIAL, PUBLIC_KEY_ID = "2021000000000001", "5157F09EFDC096DE", "PUB_KEY_ID_0119000001"
-CHINA = datetime.timezone(datetime.timedelta(hours=8))
-RSA2 = (padding.PKCS1v15(), hashes.SHA256())
+SERIAL, PUBLIC_KEY_ID = "5157F09EFDC096DE", "PUB_KEY_ID_0119000001"
 ALIPAY_STATES = {"NOTPAY": "WAIT_BUYER_PAY", "SUCCESS": "TRADE_SUCCESS", "CLOSED": "TRADE_CLOSED"}
 
 
 def _private_pem(key):
     return key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8,
                              serialization.NoEncryption()).decode()
-
-
-def _sign(key, text):
-    return base64.b64encode(key.sign(text.encode(), *RSA2)).decode()
-
-
-def _joined(fields, *left_out):
-    return "&".join(f"{name}={value}" for name, value in sorted(fields.items()) if name not in left_out)
-
-
-def _fen(yuan):
-    return int(re.fullmatch(r"\d+\.\d\d", yuan)[0].replace(".", ""))
 
 
 class _Http(http.server.BaseHTTPRequestHandler):
@@ -64,7 +54,13 @@ class _Http(http.server.BaseHTTPRequestHandler):
 
     def do_POST(self):
         gateways, body = self.server.providers, self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
-        status, headers, content = gateways.serve(self.command, self.path, self.headers, body)
+        try:
+            status, headers, content = gateways.serve(self.command, self.path, self.headers, body)
+        except Lost as lost:
+            if str(lost) == "charge":  # libcurl would repeat any other call if its connection broke
+                self.close_connection = True
+                return
+            status, headers, content = 504, {}, ""
         self.send_response(status)
         for name, value in {"Content-Type": "text/html; charset=utf-8", **headers}.items():
             self.send_header(name, value)
@@ -76,11 +72,12 @@ class _Http(http.server.BaseHTTPRequestHandler):
     do_GET = do_POST
 
 
-class Gateways:
+class Gateways(Agreements):
     """Both gateways. They run from start() to stop()."""
 
     def __init__(self, identity=None):
         """With the `identity` of earlier gateways, these have their port and keys."""
+        super().__init__()
         self.identity = identity or [free_port(), secrets.token_hex(16),
                                      *(_private_pem(rsa.generate_private_key(65537, 2048)) for _ in range(2))]
         self.port, self.api_key, *pems = self.identity
@@ -88,26 +85,31 @@ class Gateways:
         self.url = f"http://127.0.0.1:{self.port}"
         self.orders, self.faults = {}, {}  # by the merchant's number
         self.ahead_s = 0  # of the true time
-        self._server, self._lock = None, threading.RLock()
+        self.bill_clock = time.time  # of the books
+        self.answers = []  # (number or code, answer) for each callback that they have sent in the background
+        self._server, self._senders, self._sending, self._lock = None, None, set(), threading.RLock()
 
     def start(self):
+        self._senders = concurrent.futures.ThreadPoolExecutor(4)
         self._server = Server(self, self.port, _Http)
 
     def stop(self):
         self._server.close()
+        self._senders.shutdown(wait=False, cancel_futures=True)
 
     def settings(self):
         """The keys of trib-crm's configuration that name these gateways."""
         return {"wechat_pay_url": self.url, "wechat_pay_merchant": MERCHANTS["wechat"], "wechat_pay_app_id": KEY_ID,
                 "wechat_pay_serial": SERIAL, "wechat_pay_key_id": PUBLIC_KEY_ID,
-                "alipay_url": self.url, "alipay_merchant": MERCHANTS["alipay"], "alipay_app_id": ALIPAY_APP}
+                "alipay_url": self.url, "alipay_merchant": MERCHANTS["alipay"], "alipay_app_id": ALIPAY_APP,
+                **self.agreement_settings()}
 
     def write_keys(self, data_dir):
         own = _private_pem(self.merchant_key)
         public = self.key.public_key().public_bytes(serialization.Encoding.PEM,
                                                     serialization.PublicFormat.SubjectPublicKeyInfo).decode()
         for name, text in {"wechat_pay_v3.key": self.api_key, "wechat_pay.pub": public, "wechat_pay.key": own,
-                           "alipay.pub": public, "alipay.key": own}.items():
+                           "alipay.pub": public, "alipay.key": own, "wechat_pay_v2.key": self.v2_key}.items():
             with open(os.open(os.path.join(data_dir, name), os.O_WRONLY | os.O_CREAT, 0o600), "wb") as f:
                 f.write(text.encode())
 
@@ -130,25 +132,29 @@ class Gateways:
         if number not in self.orders:
             self.save({"gateway": gateway, "number": number, "state": "NOTPAY", "calls": [], "refunds": {}, **terms})
 
+    def _succeed(self, order, coupon=0):
+        self.save({**order, "state": "SUCCESS", "coupon": coupon, "paid_at": self.bill_clock(),
+                   "transaction": f"42{secrets.randbelow(10 ** 26):026d}"})
+
     def pay(self, number, coupon=0):
         """The payer pays, so many fen of it by a coupon. Returns False if it is too late. This sends no callback."""
         with self._lock:
             order = self.orders[number]
             if order["state"] == "NOTPAY" and self.now() < datetime.datetime.fromisoformat(order["ends"]):
-                self.save({**order, "state": "SUCCESS", "coupon": coupon, "paid_at": time.time(),
-                           "transaction": f"42{secrets.randbelow(10 ** 26):026d}"})
+                self._succeed(order, coupon)
             return self.orders[number]["state"] == "SUCCESS"
 
     def _close(self, order):
         if order["state"] != "SUCCESS":
             self.save({**order, "state": "CLOSED"})
+            self._after_closing(order)
         return order["state"] != "SUCCESS"
 
     def _refund(self, order, number, amount):
         """Returns whether that refund exists now."""
         if number not in order["refunds"] and order["state"] == "SUCCESS" and \
                 self.faults.get(order["number"]) != "refuse" and 0 < amount <= order["amount"] - self.refunded(order):
-            order["refunds"][number] = (amount, time.time())
+            order["refunds"][number] = (amount, self.bill_clock())
             self.save(order)
         return order["refunds"].get(number, [None])[0] == amount
 
@@ -171,7 +177,7 @@ class Gateways:
         timestamp, nonce = str(int(at.timestamp())), secrets.token_hex(16)
         return {"Content-Type": "application/json", "Wechatpay-Timestamp": timestamp, "Wechatpay-Nonce": nonce,
                 "Wechatpay-Serial": PUBLIC_KEY_ID,
-                "Wechatpay-Signature": _sign(key, f"{timestamp}\n{nonce}\n{body}\n")}
+                "Wechatpay-Signature": sign_rsa(key, f"{timestamp}\n{nonce}\n{body}\n")}
 
     @staticmethod
     def _transaction(order):
@@ -182,6 +188,8 @@ class Gateways:
 
     def _wechat_call(self, path, number, sent):
         order = self.orders.get(number)
+        if path.startswith("/v3/papay/contracts/") and path.endswith("/notify"):
+            return self._serve_notice(path.split("/")[4], sent)
         if path.endswith(("/h5", "/jsapi")):
             is_h5 = path.endswith("/h5")
             if (sent["mchid"], sent["appid"]) != (MERCHANTS["wechat"], KEY_ID) or \
@@ -220,7 +228,9 @@ class Gateways:
 
     def _trade(self, order):
         is_all_back = self.refunded(order) == order["amount"]
-        return {"out_trade_no": order["number"], "trade_no": order.get("transaction", "0"),
+        paid = {"send_pay_date": datetime.datetime.fromtimestamp(order["paid_at"], CHINA).strftime("%F %T")} \
+            if "paid_at" in order else {}
+        return {**paid, "out_trade_no": order["number"], "trade_no": order.get("transaction", "0"),
                 "trade_status": ALIPAY_STATES["CLOSED" if is_all_back else order["state"]],
                 "total_amount": bill_files.yuan(order["amount"]), "subject": order["subject"],
                 "buyer_pay_amount": bill_files.yuan(order["amount"] - order.get("coupon", 0))}
@@ -232,24 +242,35 @@ class Gateways:
         order["calls"].append(call)
         if call == "close" and not self._close(order):
             return {"code": "40004", "sub_code": "ACQ.TRADE_STATUS_ERROR"}
-        if call == "refund" and not self._refund(order, sent["out_request_no"], _fen(sent["refund_amount"])):
+        if call == "refund" and not self._refund(order, sent["out_request_no"], fen(sent["refund_amount"])):
             return {"code": "40004", "sub_code": "ACQ.SELLER_BALANCE_NOT_ENOUGH"}
         return {"code": "10000", **self._trade(self._reported(order)),
                 **({"refund_fee": bill_files.yuan(self.refunded(order))} if call == "refund" else {})}
 
     def _alipay(self, fields):
-        if fields.get("app_id") != ALIPAY_APP or not self.is_signed(_joined(fields, "sign"), fields["sign"]):
+        if fields.get("app_id") != ALIPAY_APP or not self.is_signed(joined(fields, "sign"), fields["sign"]):
             return 200, {}, '{"error_response": {"code": "40002", "sub_code": "isv.invalid-signature"}}'
-        call, sent = fields["method"].removeprefix("alipay.trade."), json.loads(fields["biz_content"])
-        number = sent["out_trade_no"]
-        with self._lock:
-            if call == "wap.pay":
-                self._create("alipay", number, amount=_fen(sent["total_amount"]), attachment=sent["passback_params"],
-                             notify_url=fields["notify_url"], ends=sent["time_expire"] + "+08:00",
-                             store=sent["store_id"], subject=sent["subject"])
-                return self._cashier(number, fields["return_url"])
-            text = json.dumps(self._alipay_call(call, sent), ensure_ascii=False)
-        return 200, {}, f'{{"alipay_trade_{call}_response":{text},"sign":"{_sign(self._key_for(number), text)}"}}'
+        call, sent = fields["method"].removeprefix("alipay."), json.loads(fields["biz_content"])
+        number = sent.get("out_trade_no") or sent.get("external_agreement_no") or self._codes.get(sent["agreement_no"])
+        name = ALIPAY_CALLS.get(call) or call.removeprefix("trade.")
+        try:
+            with self._lock:
+                if call == "trade.wap.pay":
+                    self._create("alipay", number, amount=fen(sent["total_amount"]), subject=sent["subject"],
+                                 attachment=sent["passback_params"], notify_url=fields["notify_url"],
+                                 ends=sent["time_expire"] + "+08:00", store=sent["store_id"])
+                    return self._cashier(number, fields["return_url"])
+                if call == "user.agreement.page.sign":
+                    return self._alipay_signing(fields, sent)
+                if call in ALIPAY_CALLS:
+                    answer = self._losing(name, self._alipay_agreement_call, name, fields, sent)
+                else:
+                    answer = self._losing(name, self._alipay_call, name, sent)
+        except Refusal as refusal:
+            answer = {"code": "10003"} if str(refusal) == "10003" else {"code": "40004", "sub_code": str(refusal)}
+        text = json.dumps(answer, ensure_ascii=False)
+        return 200, {}, (f'{{"alipay_{call.replace(".", "_")}_response":{text},'
+                         f'"sign":"{sign_rsa(self._key_for(number), text)}"}}')
 
     # Callbacks
 
@@ -260,8 +281,10 @@ class Gateways:
         if order["gateway"] == "alipay":
             fields = {**self._trade(order), "app_id": ALIPAY_APP, "notify_time": at.strftime("%F %T"),
                       "seller_id": order.get("merchant", MERCHANTS["alipay"]), "passback_params": order["attachment"]}
-            return ({"Content-Type": "application/x-www-form-urlencoded; charset=utf-8"},
-                    urllib.parse.urlencode({**fields, "sign_type": "RSA2", "sign": _sign(key, _joined(fields))}))
+            return alipay_callback(key, {name: value for name, value in fields.items() if value})
+        if "agreement" in order:
+            result = "SUCCESS" if order["state"] == "SUCCESS" else "FAIL"
+            return XML, self._signed_xml({**self._v2_order(order), "result_code": result}, is_forged)
         nonce = secrets.token_hex(6)
         sealed = AESGCM(self.api_key.encode()).encrypt(nonce.encode(), json.dumps(self._transaction(order)).encode(),
                                                        b"transaction")
@@ -271,15 +294,31 @@ class Gateways:
         return self._wechat_headers(body, key, at), body
 
     def call_back(self, number, **options):
-        """Send a callback once. To lose, repeat or delay it, call this never, again or later. Returns the response's
-        body, or None if there was none."""
-        url = urllib.parse.urlsplit(self.orders[number]["notify_url"])
-        headers, body = self.callback(number, **options)
+        """Send a callback once. To lose, repeat or delay it, call this never, again or later. Returns as post()."""
+        return self.post(self.orders[number]["notify_url"], *self.callback(number, **options))
+
+    @staticmethod
+    def post(url, headers, body):
+        """Returns the response's body, or None if there was none. XML becomes "success", or its message."""
+        url = urllib.parse.urlsplit(url)
         with contextlib.closing(http.client.HTTPConnection(url.netloc, timeout=60)) as connection, \
                 contextlib.suppress(OSError, http.client.HTTPException):
             connection.request("POST", url.path, body.encode(), headers)
-            return connection.getresponse().read().decode()
+            answer = connection.getresponse().read().decode()
+            if headers != XML:
+                return answer
+            fields = read_xml(answer) if answer.startswith("<xml>") else {}
+            return "success" if fields.get("return_code") == "SUCCESS" else fields.get("return_msg", f"text: {answer}")
         return None
+
+    def _later(self, send, subject, **options):
+        future = self._senders.submit(lambda: self.answers.append((subject, send(subject, **options))))
+        self._sending.add(future)
+        future.add_done_callback(self._sending.discard)
+
+    def wait_callbacks(self):
+        """Wait for the callbacks that the calls so far have caused."""
+        concurrent.futures.wait(self._sending.copy())
 
     # Pages and bills
 
@@ -319,18 +358,22 @@ class Gateways:
                         for gateway, merchant in MERCHANTS.items() for day in self.bill_days(gateway))
         orders = "".join(f"<li>{o['number']} {o['gateway']} ¥{bill_files.yuan(o['amount'])} {o['state']}, 已退 refunded "
                          f"¥{bill_files.yuan(self.refunded(o))}" for o in list(self.orders.values())[:-201:-1])
-        return self._page(f"<ul>{bills}</ul><ul>{orders}</ul>")
+        return self._page(f"<ul>{bills}</ul><ul>{self._list_agreements()}</ul><ul>{orders}</ul>")
 
     def serve(self, method, target, headers, body):
         """Returns (status, headers, body)."""
         if target.startswith("/v3/"):
             return self._wechat(method, target, headers, body)
         path, _, query = target.partition("?")
+        if path in WECHAT_CALLS or path in ("/papay/entrustweb", "/papay/h5entrustweb"):
+            return self._wechat_v2(path, query, body)
         fields, (_, kind, *rest) = dict(urllib.parse.parse_qsl(f"{query}&{body}")), path.split("/")
         if kind == "gateway.do":
             return self._alipay(fields)
         if kind == "bills" and len(rest) == 2 and rest[0] in MERCHANTS:
             return 200, {"Content-Type": "application/octet-stream"}, self.bill(*rest)
+        if kind in ("sign", "terminate") and len(rest) == 1 and rest[0] in self.agreements:
+            return self._serve_member(method, kind, rest[0])
         if kind != "pay" or len(rest) != 1 or rest[0] not in self.orders:
             return self._overview()
         if method == "GET":

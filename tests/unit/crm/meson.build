@@ -6,3 +6,6 @@ test('wechat_v2',
   executable('test_wechat_v2', 'test_wechat_v2.c', crm_gateways, crm_providers,
     dependencies: [crm_gateways_need, cmocka]),
   suite: 'unit', protocol: 'tap', env: test_env)
+
+# For the integration test of the calls about agreements.
+executable('call-gateway', 'call_gateway.c', crm_gateways, crm_providers, dependencies: crm_gateways_need)
