@@ -1,4 +1,4 @@
--- schema: 67141b5fe59f928925ff7c54069116ed927504aec71a53121a220488ce075c79
+-- schema: 71caf0dc74cbb3fa53e770130bc09feb0c1c96ebe9f702544852661853e3b6ff
 -- An online payment may buy a membership.
 
 ALTER TABLE crm.payment
