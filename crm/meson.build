@@ -63,6 +63,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/page/page.c',
   'io/page/privacy.c',
   'io/page/profile.c',
+  'io/page/purchase.c',
   'io/page/reception.c',
   'io/page/reception_lists.c',
   'io/page/reception_members.c',

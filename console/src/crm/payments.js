@@ -80,7 +80,7 @@ function columns(hasAccount, reload) {
       row => (row.gateway === 'wechat' ? t('微信支付', 'WeChat Pay') : t('支付宝', 'Alipay')),
       MINOR,
     ),
-    column(t('次卡', 'Package'), 'text', row => row.package ?? '—', MINOR),
+    column(t('次卡或方案', 'Package or plan'), 'text', row => row.package ?? row.plan ?? '—', MINOR),
     column(t('金额', 'Amount'), 'money', row => row.amount),
     column(t('状态', 'State'), 'text', stateName, { show: row => html`<${Status} of=${row} />` }),
     may('change_cards') && actionsColumn(row => row.number, actions),

@@ -3,7 +3,7 @@
 json_build_object(
 	'number', p.number, 'at', to_char(p.created_at, 'YYYY-MM-DD"T"HH24:MI:SS.MSTZH:TZM'),
 	'account', crm.format_account(p.account), 'gateway', p.gateway, 'amount', p.amount, 'package', p.package,
-	'state', p.state, 'paid_out', p.paid_out, 'reason', p.reason,
+	'plan', p.plan, 'state', p.state, 'paid_out', p.paid_out, 'reason', p.reason,
 	'is_overdue', crm.is_overdue(p, @now::timestamptz), 'transaction', p.transaction,
 	'refunded_by', p.refunded_by
 )

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "crm/io/online/till_client.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/payments/gateway_client.h"
@@ -186,11 +187,15 @@ static void on_account(struct page_request *r, const PGresult *rows)
 		     tr(r, "刷新", "Reload"));
 	json_decref(page);
 	html(r, "<nav>");
+	if (till_client_is_configured(r->d))
+		html(r, "<a href=/memberships>%s</a><a href=/coupon>%s</a>",
+		     tr(r, "购买付费会员", "Buy a membership"),
+		     tr(r, "领取优惠券", "Claim a coupon"));
 	html(r, "<a href=/history>%s</a><a href=/profile>%s</a><a href=/messages>%s</a>",
 	     tr(r, "账户明细", "History"), tr(r, "个人资料", "Profile"),
 	     tr(r, "消息设置", "Messages"));
 	html(r, "<a href=/cancellations>%s</a>",
-	     tr(r, "退次卡、退付费会员", "Cancel a package or membership"));
+	     tr(r, "退次卡、退已付费的会员期", "Cancel a package or paid period for a refund"));
 	html(r, "<a href=/tickets>%s</a>", tr(r, "意见与投诉", "Feedback and complaints"));
 	html(r, "<a href=/appointments>%s</a>", tr(r, "我的预约", "Appointments"));
 	html(r, "<a href=/privacy>%s</a><a href=/proof>%s</a></nav>",

@@ -84,7 +84,8 @@ static void show_list(struct page_request *r, json_t *answer)
 		     tr(r, "您没有可以退的次卡或付费会员。",
 			"You have no package or membership to cancel."));
 	html(r, "</ul></section>");
-	reply_with_links(r, tr(r, "退次卡、退付费会员", "Cancel a package or membership"));
+	reply_with_links(r, tr(r, "退次卡、退已付费的会员期",
+			       "Cancel a package or paid period for a refund"));
 }
 
 void page_list_cancellations(struct page_request *r)
@@ -146,7 +147,9 @@ static void show_offer(struct page_request *r, const json_t *quote, const char *
 		     "<label class=choice><input type=checkbox name=sure value=yes required>%s</label>",
 		     tr(r, "我已了解以上内容，确认后不能撤销。",
 			"I have read this, and know that it cannot be undone."));
-		html_end_form(r, tr(r, "确认退款", "Cancel and refund"));
+		html_end_form(r, is_package(r->kept) ? tr(r, "确认退款", "Cancel and refund") :
+						       tr(r, "终止已付费的会员期并退款",
+							  "Cancel the paid period for a refund"));
 		html(r, "</section>");
 	}
 	reply_with_links(r, provider_text(r->kept, "name"));

@@ -280,21 +280,27 @@ static bool take_call(uint64_t *full_at_us, uint64_t interval_us, uint64_t burst
 	return true;
 }
 
-void page_call_store(struct page_request *r, const char *path, const char *idempotency_key,
-		     json_t *body, http_done *done)
+bool page_admit_store_call(struct page_request *r)
 {
 	static uint64_t all, by_number[1 << 16];
 	char digits[5];
 
 	snprintf(digits, sizeof(digits), "%.4s", contact_key_hash("calls", r->phone).hex);
 	if (take_call(&by_number[strtoul(digits, NULL, 16)], 1000000, STORE_CALLS_BURST) &&
-	    take_call(&all, 1000000 / STORE_CALLS_PER_S, STORE_CALLS_BURST)) {
+	    take_call(&all, 1000000 / STORE_CALLS_PER_S, STORE_CALLS_BURST))
+		return true;
+	page_fail(r, "too many calls to ONLINE");
+	return false;
+}
+
+void page_call_store(struct page_request *r, const char *path, const char *idempotency_key,
+		     json_t *body, http_done *done)
+{
+	if (page_admit_store_call(r))
 		till_client_call(r->d, body != NULL ? "POST" : "GET", path, idempotency_key, body,
 				 done, r);
-		return;
-	}
-	json_decref(body);
-	page_fail(r, "too many calls to ONLINE");
+	else
+		json_decref(body);
 }
 
 bool page_note_opt_out(struct page_request *r, const char *contact, const char *class,

@@ -119,8 +119,11 @@ void page_call_hq(struct page_request *r, const char *method, const char *path, 
 void page_call_member(struct page_request *r, const char *method, const char *rest, json_t *body,
 		      page_answer_handler *next);
 
-/* Call ONLINE as till_client_call() does, with the request as the context. Pages share the lane with the worker that
- * credits payments, so their calls are limited, in all and for each phone number. Beyond that, the request fails. */
+/* Count a call to ONLINE that is about to be made. Pages share the lane with the worker that credits payments, so their
+ * calls are limited, in all and for each phone number. False: the request has ended. */
+bool page_admit_store_call(struct page_request *r);
+
+/* Count a call, and make it as till_client_call() does, with the request as the context. */
 void page_call_store(struct page_request *r, const char *path, const char *idempotency_key,
 		     json_t *body, http_done *done);
 

@@ -35,6 +35,12 @@ struct page_route {
 	X("POST", "/pay", page_pay, ACCESS_ACCOUNT) \
 	X("GET", "/pay.js", page_send_script, ACCESS_ACCOUNT) \
 	X("GET", "/payment", page_show_payments, ACCESS_ACCOUNT) \
+	X("GET", "/memberships", page_show_plans, ACCESS_ACCOUNT) \
+	X("POST", "/membership", page_quote_membership, ACCESS_ACCOUNT) \
+	X("POST", "/membership/pay", page_pay_membership, ACCESS_ACCOUNT) \
+	X("POST", "/membership/buy", page_buy_membership, ACCESS_ACCOUNT) \
+	X("GET", "/coupon", page_show_claim, ACCESS_ACCOUNT) \
+	X("POST", "/coupon", page_claim_coupon, ACCESS_ACCOUNT) \
 	X("POST", "/reception/pair", page_pair_reception, ACCESS_NONE) \
 	X("GET", "/reception", reception_show_day, ACCESS_RECEPTION) \
 	X("GET", "/reception/print", reception_print_day, ACCESS_RECEPTION) \

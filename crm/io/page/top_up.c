@@ -4,6 +4,8 @@
  *
  * Each of the first three asks ONLINE for a quote, so no payment starts that ONLINE would refuse now. `kept` has the
  * order: `paid`, `package`, `tender`, and later its `order_no`. */
+#include "crm/io/page/top_up.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -42,6 +44,11 @@ static const struct gateway *find_gateway(const struct page_request *r, const ch
 	    (strcmp(name, "wechat") != 0 || !is_openid(http_cookie(r->req, "payer"))))
 		return NULL;
 	return gateway_client_find(r->d, name);
+}
+
+bool top_up_has_gateway(const struct page_request *r, const char *name)
+{
+	return find_gateway(r, name) != NULL;
 }
 
 static void refuse_browser(struct page_request *r)
@@ -217,24 +224,32 @@ static void on_payer(struct page_request *r, json_t *answer)
 	snprintf(header, sizeof(header), "payer=%s; Path=/; HttpOnly; SameSite=Lax",
 		 provider_text(answer, "openid"));
 	http_reply_header(r->req, "Set-Cookie", header);
-	page_redirect(r, "/top-up");
+	page_redirect(r, r->route->path);
 }
 
-void page_show_offers(struct page_request *r)
+bool top_up_asks_for_payer(struct page_request *r, const char *path)
 {
 	char *url;
 
 	if (!is_in_wechat(r) || is_openid(http_cookie(r->req, "payer")) ||
-	    gateway_client_find(r->d, "wechat") == NULL) {
-		quote(r, json_object(), NULL, on_steps);
-	} else if (http_has_query(r->req, "state")) {
+	    gateway_client_find(r->d, "wechat") == NULL)
+		return false;
+	if (http_has_query(r->req, "state")) {
 		profile_read_openid(r, on_payer);
-	} else if ((url = profile_wechat_url(r, "top-up")) != NULL) {
-		page_redirect(r, url);
-		free(url);
-	} else {
-		refuse_browser(r);
+		return true;
 	}
+	url = profile_wechat_url(r, path + 1);
+	if (url == NULL)
+		return false;
+	page_redirect(r, url);
+	free(url);
+	return true;
+}
+
+void page_show_offers(struct page_request *r)
+{
+	if (!top_up_asks_for_payer(r, "/top-up"))
+		quote(r, json_object(), NULL, on_steps);
 }
 
 static void on_quote(struct page_request *r, json_t *answer)
@@ -346,6 +361,7 @@ static void create_order(struct page_request *r, const struct gateway *g)
 	char address[HTTP_ADDRESS_BYTES], attachment[129], *back = result_url(r);
 	char *notify = provider_format("%s" CALLBACK_PATH "%s",
 				       config_string(r->d->config, "crm", "public_url"), g->name);
+	const char *plan = provider_text(r->kept, "plan");
 	struct gateway_stamp stamp = gateway_client_stamp();
 	struct gateway_order order = {
 		.number = provider_text(r->kept, "order_no"),
@@ -358,8 +374,10 @@ static void create_order(struct page_request *r, const struct gateway *g)
 		.ends_s = stamp.now_s + PAYMENT_OPEN_S,
 	};
 
-	snprintf(attachment, sizeof(attachment), "%s%s", r->account_hex,
-		 provider_text(r->kept, "package"));
+	if (plan[0] != '\0')
+		order.subject = "付费会员";
+	snprintf(attachment, sizeof(attachment), "%s%s%s%s", plan[0] != '\0' ? "M" : "",
+		 r->account_hex, plan, provider_text(r->kept, "package"));
 	http_client_address(r->req, config_string(r->d->config, "crm", "trusted_proxies"), address);
 	address[strcspn(address, "]")] = '\0';
 	order.address = address + (address[0] == '[');
@@ -386,17 +404,26 @@ static void on_created(struct page_request *r, const PGresult *rows)
 			    "You have too many unfinished payments. Try again in 15 minutes.");
 }
 
-static void on_last_quote(struct page_request *r, json_t *answer)
+void top_up_start_payment(struct page_request *r)
 {
 	char number[PAYMENT_NUMBER_BYTES];
 
 	snprintf(number, sizeof(number), "OL%.24s", gateway_client_stamp().nonce);
 	(void)json_object_set_new(r->kept, "order_no", json_string(number));
-	page_query(r, "SELECT crm.create_payment($1, $2, $3, $4, nullif($5, ''), $6)", 6,
+	page_query(r,
+		   "SELECT crm.create_payment($1, $2, $3, $4, nullif($5, ''), $6, nullif($7, ''))",
+		   7,
 		   (const char *const[]){ number, provider_text(r->kept, "tender"), r->account_hex,
-					  html_count(answer, "paid").text,
-					  provider_text(r->kept, "package"), r->now },
+					  html_count(r->kept, "paid").text,
+					  provider_text(r->kept, "package"), r->now,
+					  provider_text(r->kept, "plan") },
 		   on_created);
+}
+
+static void on_last_quote(struct page_request *r, json_t *answer)
+{
+	(void)answer;
+	top_up_start_payment(r);
 }
 
 void page_pay(struct page_request *r)

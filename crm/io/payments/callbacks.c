@@ -70,26 +70,27 @@ static void on_noted(void *req, int err, const PGresult *rows, const char *messa
 		accept_callback(req);
 }
 
-/* The attachment is the account in hex, followed by the package's id if there is one. */
+/* The attachment is the account in hex, followed by the package's id if there is one. A membership's is `M`, the
+ * account, and the plan's id. */
 static void note(struct crmd *d, struct http_request *req, const struct gateway *g,
 		 const struct gateway_notice *n)
 {
 	char now[CRM_TIME_BYTES], amount[24], account[ACCOUNT_DIGITS + 1];
-	const char *package = n->attachment + ACCOUNT_DIGITS;
+	bool is_plan = n->attachment[0] == 'M';
+	const char *hex = n->attachment + is_plan, *id = hex + ACCOUNT_DIGITS;
 
-	if (!payment_is_number(n->number) ||
-	    strspn(n->attachment, "0123456789abcdef") < ACCOUNT_DIGITS ||
-	    (package[0] != '\0' && !text_is_valid(package, RULE_ID_MAX))) {
+	if (!payment_is_number(n->number) || strspn(hex, "0123456789abcdef") < ACCOUNT_DIGITS ||
+	    ((is_plan || id[0] != '\0') && !text_is_valid(id, RULE_ID_MAX))) {
 		reject(req, "other_order");
 		return;
 	}
-	snprintf(account, sizeof(account), "%.*s", ACCOUNT_DIGITS, n->attachment);
+	snprintf(account, sizeof(account), "%.*s", ACCOUNT_DIGITS, hex);
 	snprintf(amount, sizeof(amount), "%lld", (long long)n->amount);
 	http_set_known(req, true);
 	http_set_data(req, d);
-	db_query(d->db, "SELECT crm.note_callback($1, $2, $3, $4, nullif($5, ''), $6)", 6,
-		 (const char *const[]){ n->number, g->name, account, amount, package,
-					crm_now(now) },
+	db_query(d->db, "SELECT crm.note_callback($1, $2, $3, $4, nullif($5, ''), $6, $7)", 7,
+		 (const char *const[]){ n->number, g->name, account, amount, is_plan ? "" : id,
+					crm_now(now), is_plan ? id : NULL },
 		 on_noted, req);
 }
 

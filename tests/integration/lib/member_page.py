@@ -21,7 +21,7 @@ RULES = {
     "packages": [{"id": "wash", "name": "洗车10次", "uses": 10, "list": 3000, "price": 25000, "valid_days": 365}],
     "memberships": [{"id": "gold-year", "name": "金卡年卡", "tier": "gold", "months": 12, "price": 36500}],
     "promotions": [{"id": "ten", "group": "coupon", "type": "fixed", "steps": [{"min": 5000, "value": 1000}],
-                    "issue": {"days": 60}}]}
+                    "issue": {"days": 60, "code": "SPRING26"}}]}
 
 
 class Page(collections.namedtuple("Page", "status path headers html")):

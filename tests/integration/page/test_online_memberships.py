@@ -1,14 +1,17 @@
-"""Memberships at the store ONLINE: what trib-crm's lane may sell there (RN6), and payments that buy a membership.
+"""Memberships at the store ONLINE: what trib-crm's lane may sell there (RN6), and what members buy on their page.
 
 The lane's tests call the agent with its token, as an intruder in trib-crm could. A membership gets older by a change of
 its days in HQ's table, from which HQ reports them."""
+
+import pathlib
 
 import pytest
 
 from contract import Contract
 from harness import TOP, http, wait_until
 from member_page import PIN
-from payment_case import RULES, PaymentCase
+from payment_case import GATEWAYS, RULES, WHY, PaymentCase
+from payment_gateways import MERCHANTS
 from tier_rules import publish
 
 TILLS = Contract(f"{TOP}/api/openapi.json")
@@ -158,3 +161,97 @@ class Memberships(PaymentCase):
         self.assertEqual(self.last(self.card()), [])
         self.assertEqual(self.chain.sql("SELECT * FROM book.membership_plans()"),
                          [["month", "金卡月卡", "gold", "1", "2500"], ["silver", "silver", "silver", "1", "300"]])
+
+    def visit(self, paid=0):
+        member = self.card(paid)
+        return member, self.sign_in(member)
+
+    def start_purchase(self, visitor, gateway="wechat"):
+        return self.follow(visitor.post("/membership/pay", plan="month", price=PRICE, gateway=gateway))
+
+    def sales_of(self, member):
+        self.chain.wait_booked()
+        return int(self.chain.sql(
+            f"SELECT count(*) FROM trib.membership WHERE account = trib.parse_account('{member['account']}')")[0][0])
+
+    def test_a_payment_buys_one_period_also_if_its_row_was_lost_and_matches_the_bill(self):
+        member, visitor = self.visit()
+        plans, changed = visitor.get("/memberships"), visitor.post("/membership/pay", plan="month", price=2400)
+        numbers = [self.start_purchase(visitor, gateway) for gateway in GATEWAYS]
+        self.chain.sql(f"DELETE FROM crm.payment WHERE number = '{numbers[1]}'")
+
+        self.pay(*numbers)
+        for number in numbers:
+            self.wait_payment(number, state="credited", plan="month", package=None)
+
+        self.assertEqual((plans.values("plan"), "price has changed" in changed.error), (["month", "silver"], True))
+        self.assertEqual((self.sales_of(member), self.principal(member)), (2, 0))
+        for gateway, number in zip(GATEWAYS, numbers):
+            self.chain.tribctl("channel", "set", gateway, MERCHANTS[gateway], "--top-ups", "OL*", *WHY)
+            for day in self.gateways.bill_days(gateway):
+                bill = pathlib.Path(self.chain.dir, f"{gateway}-{day}")
+                bill.write_bytes(self.gateways.bill(gateway, day))
+                self.chain.tribctl_status("channel", "match", gateway, str(bill))
+            self.assertEqual(self.chain.sql(f"SELECT result FROM book.bill_line l WHERE l::text LIKE '%{number}%'"),
+                             [["matched"]])
+
+    def test_only_support_refunds_a_payment_and_the_gateway_pays_it_out(self):
+        member, visitor = self.visit()
+        numbers = [self.start_purchase(visitor) for _ in range(2)]
+        for number in numbers:
+            self.pay(number)
+            self.wait_payment(number, state="credited")
+        self.chain.wait_booked()
+
+        in_store = [self.chain.till("0101", "POST", "/v1/refunds", {
+            "order_no": f"R{next(self.numbers)}", "of": {"store": "ONLINE", "order_no": numbers[0]}, **to})[2]["error"]
+            for to in ({}, {"to": "stored_value"})]
+        for number, cause in zip(numbers, ("customer", "merchant")):
+            self.refund(member, number, cause)
+            self.wait_payment(number, state="refunded")
+
+        self.assertEqual([(error["code"], error["param"]) for error in in_store], [("bad_value", "of")] * 2)
+        self.assertIn(self.refunded(numbers[0]), range(2300, 2450))  # one or two days have begun
+        self.assertEqual((self.refunded(numbers[1]), self.principal(member)), (PRICE, 0))
+
+    def test_a_payment_that_cannot_make_its_sale_is_refunded_and_leaves_another_s_sale_alone(self):
+        member, visitor = self.visit()
+        first, second, third, cheap = (self.start_purchase(visitor) for _ in range(4))
+        self.chain.sql(f"UPDATE crm.payment SET order_no = 'R{first}' WHERE number IN {first, second, third};"
+                       f"UPDATE crm.payment SET plan = 'silver' WHERE number = '{cheap}'")
+        self.pay(first)
+        self.wait_payment(first, state="credited")
+
+        self.pay(second, cheap)
+        self.gateways.pay(third)
+        self.chain.sql("UPDATE crm.payment SET state = 'refunding', step = 'cancel', transaction = '1',"
+                       f" due_at = created_at WHERE number = '{third}'")
+        wait_until(lambda: self.pass_time(2) or self.payment(third)["state"] == "refunded")
+
+        self.wait_payment(second, state="refunded", reason="order_conflict", paid_out=PRICE)
+        self.wait_payment(cheap, state="refunded", reason="payable_changed", paid_out=PRICE)
+        self.assertEqual((self.sales_of(member), self.last(member)[0][1], self.refunded(third)), (1, "f", PRICE))
+
+    def test_a_form_buys_once_from_the_balance_and_five_wrong_pins_lock_it(self):
+        (member, visitor), (_, guesser) = self.visit(4000), self.visit(4000)
+        nonce = visitor.post("/membership", plan="month").values("nonce")[0]
+
+        def buy(who=visitor, **fields):
+            return who.post("/membership/buy",
+                            **{"plan": "month", "price": PRICE, "nonce": nonce, "pin": PIN, **fields})
+        pages = [buy(pin=""), buy(pin="0000"), buy(), buy(), buy(nonce="other")]
+        guesses = [buy(guesser, pin=pin).status for pin in ["0000"] * 5 + [PIN]]
+
+        self.assertEqual([page.status for page in pages], [400, 400, 200, 200, 400])
+        self.assertRegex(pages[1].error + pages[4].error, "PIN is wrong.*balance is too low")
+        self.assertEqual((self.sales_of(member), self.principal(member), guesses), (1, 1500, [400] * 5 + [429]))
+
+    def test_a_code_gives_one_coupon_and_five_wrong_codes_lock_the_form(self):
+        member, visitor = self.visit()
+
+        pages = [visitor.post("/coupon", nonce=nonce, code="spring26") for nonce in "aab"]
+        guesses = [visitor.post("/coupon", nonce=n, code=f"GUESS{n}").status for n in range(6)]
+
+        self.assertEqual(([page.status for page in pages], guesses), ([200, 200, 400], [400] * 5 + [429]))
+        self.assertRegex(pages[0].text + pages[2].error, "valid until 2.*had this coupon already")
+        self.assertEqual(len(self.call("GET", f"/v1/accounts/{member['account']}")[1]["coupons"]), 1)

@@ -94,7 +94,7 @@ class InChromium(PageCase):
 
         self.in_each_language(flow)
 
-    def test_a_member_reads_the_account_and_cancels_both_purchases(self):
+    def test_a_member_reads_the_account_cancels_both_purchases_and_buys_again(self):
         def flow(phone):
             self.open_account(self.buy(self.card(20000)))
             self.assertIn("¥210.00", phone.look("account"))
@@ -109,6 +109,18 @@ class InChromium(PageCase):
                 phone.submit("/cancel", sure="yes")
                 self.assertIn(amount, phone.look("cancelled"))
                 self.chain.wait_booked()
+            phone.driver.get(self.public)
+            phone.follow("/memberships")
+            phone.look("memberships")
+            phone.submit("/membership")
+            phone.look("membership")
+            phone.submit("/membership/buy", pin=PIN)
+            self.assertIn("¥365.00", phone.look("bought"))
+            phone.driver.get(self.public)
+            phone.follow("/coupon")
+            phone.look("coupon")
+            phone.submit("/coupon", code="SPRING26")
+            self.assertRegex(phone.look("claimed"), r"\d{4}-\d\d-\d\d")
 
         self.in_each_language(flow)
 

@@ -1,0 +1,18 @@
+/* The steps of an online top-up that the purchase of a membership shares. */
+#ifndef TRIB_CRM_PAGE_TOP_UP_H
+#define TRIB_CRM_PAGE_TOP_UP_H
+
+#include "crm/io/page/request.h"
+
+/* Whether the request's browser can pay at the gateway "wechat" or "alipay". */
+bool top_up_has_gateway(const struct page_request *r, const char *name);
+
+/* Inside WeChat, a payment needs the payer's openid. If that can be asked for, take the request, let the browser return
+ * to `path` afterwards, and return true. */
+bool top_up_asks_for_payer(struct page_request *r, const char *path);
+
+/* Create the payment of r->kept, which has `paid`, `tender`, and perhaps `package` or `plan`. Then show the way to its
+ * gateway, which the browser must be able to use. */
+void top_up_start_payment(struct page_request *r);
+
+#endif
