@@ -1,4 +1,4 @@
--- schema: 71caf0dc74cbb3fa53e770130bc09feb0c1c96ebe9f702544852661853e3b6ff
+-- schema: b357a01cc7c9c4cb905dae90f534368dcd5989a7b73c11a180bafec4b7226df7
 -- An online payment may buy a membership.
 
 ALTER TABLE crm.payment
