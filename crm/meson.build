@@ -1,4 +1,4 @@
-crm_core_lib = static_library('tribcrmcore', 'core/fit.c',
+crm_core_lib = static_library('tribcrmcore', 'core/fit.c', 'core/renewal.c',
   dependencies: [common_core, dependency('nlopt'), cc.find_library('m')])
 
 crm_providers = files(
@@ -68,6 +68,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/page/reception_lists.c',
   'io/page/reception_members.c',
   'io/page/registration.c',
+  'io/page/renewal.c',
   'io/page/request.c',
   'io/page/sign_in.c',
   'io/page/survey.c',
@@ -76,6 +77,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/payments/callbacks.c',
   'io/payments/gateway_client.c',
   'io/payments/payment_worker.c',
+  'io/payments/renewal_worker.c',
   'io/statistics/follower.c',
   'main.c',
   'run.c',
@@ -104,6 +106,7 @@ crm_sql = sql_header.process(
   'io/page/reception.sql',
   'io/page/reception_lists.sql',
   'io/page/reception_members.sql',
+  'io/page/renewal.sql',
   'io/page/sign_in.sql',
   'io/page/survey.sql',
   'io/page/tickets.sql',

@@ -28,6 +28,7 @@
 #include "crm/io/page/page.h"
 #include "crm/io/payments/callbacks.h"
 #include "crm/io/payments/payment_worker.h"
+#include "crm/io/payments/renewal_worker.h"
 #include "crm/io/statistics/follower.h"
 
 #define PATH_BYTES 4200
@@ -52,6 +53,7 @@ static void on_ready(struct crmd *d)
 	follower_wake(d);
 	page_start(d);
 	payment_worker_wake(d);
+	renewal_worker_wake(d);
 	webhooks_wake(d);
 }
 

@@ -51,6 +51,7 @@ RETURNS text
 LANGUAGE plpgsql AS $$
 DECLARE
 	p crm.payment;
+	renewed crm.payment;
 	was text := seen->>'state';
 	retry_at timestamptz;
 BEGIN
@@ -62,7 +63,17 @@ BEGIN
 	retry_at := at + least(2 ^ least(p.failures, 6), 60) * interval '1 second';
 	p.due_at := at;
 
-	CASE (CASE WHEN outcome = 'failed' THEN outcome ELSE p.step || ' ' || outcome END)
+	IF p.subscription IS NOT NULL THEN
+		renewed := crm.after_renewal_step(p, outcome, value, at);
+	END IF;
+
+	CASE (CASE
+		WHEN renewed.number IS NOT NULL THEN 'renewal'
+		WHEN outcome = 'failed' THEN outcome
+		ELSE p.step || ' ' || outcome
+	END)
+	WHEN 'renewal' THEN
+		p := renewed;
 	WHEN 'failed' THEN
 		-- The gateway refuses to close an order that was paid meanwhile, so a query comes first again.
 		SELECT replace(p.step, 'close', 'query'), retry_at, value INTO p.step, p.due_at, p.reason;
@@ -111,18 +122,22 @@ BEGIN
 
 	UPDATE crm.payment
 	SET state = p.state, step = p.step, reason = p.reason, transaction = p.transaction, txn = p.txn,
-		refunded_by = p.refunded_by, cause = p.cause, paid_out = p.paid_out,
+		refunded_by = p.refunded_by, cause = p.cause, paid_out = p.paid_out, is_unused = p.is_unused,
 		due_at = CASE WHEN p.step IS NOT NULL THEN p.due_at END,
 		failures = CASE
 			WHEN outcome = 'failed' OR p.reason IN ('PROCESSING', 'order_conflict') THEN failures + 1
 			WHEN p.step = 'close' THEN failures
 			ELSE 0
 		END,
-		waits_since = CASE WHEN p.step IS NOT NULL AND (p.state, outcome) <> ('created', 'open')
-			THEN coalesce(waits_since, at)
+		waits_since = CASE
+			WHEN p.state = 'created' AND (outcome = 'open' OR p.subscription IS NOT NULL) THEN NULL
+			WHEN p.step IS NOT NULL THEN coalesce(waits_since, at)
 		END
 	WHERE number = p.number;
 
+	IF p.subscription IS NOT NULL AND p.step IS NULL THEN
+		PERFORM crm.end_attempt(p, at);
+	END IF;
 	IF p.state = 'refunded' AND p.paid_out > 0 THEN
 		INSERT INTO crm.outbox (
 			key, class, created_at, due_at, deadline, account, template, parameters, channels

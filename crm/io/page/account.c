@@ -196,6 +196,7 @@ static void on_account(struct page_request *r, const PGresult *rows)
 	     tr(r, "消息设置", "Messages"));
 	html(r, "<a href=/cancellations>%s</a>",
 	     tr(r, "退次卡、退已付费的会员期", "Cancel a package or paid period for a refund"));
+	html(r, "<a href=/renewal>%s</a>", tr(r, "自动续费", "Automatic renewal"));
 	html(r, "<a href=/tickets>%s</a>", tr(r, "意见与投诉", "Feedback and complaints"));
 	html(r, "<a href=/appointments>%s</a>", tr(r, "我的预约", "Appointments"));
 	html(r, "<a href=/privacy>%s</a><a href=/proof>%s</a></nav>",

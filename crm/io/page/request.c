@@ -57,7 +57,7 @@ bool page_field(const struct page_request *r, const char *name, char *ret, size_
 
 bool page_has(const struct page_request *r, const char *name, const char *value)
 {
-	char given[32];
+	char given[64];
 
 	return page_field(r, name, given, sizeof(given)) && strcmp(given, value) == 0;
 }
@@ -96,6 +96,20 @@ bool page_is_digits(const char *text, size_t least, size_t most)
 }
 
 /* ---- the cookie ---- */
+
+bool page_is_in_wechat(const struct page_request *r)
+{
+	const char *agent = http_header(r->req, "User-Agent");
+
+	return agent != NULL && strstr(agent, "MicroMessenger") != NULL;
+}
+
+const char *page_client_address(const struct page_request *r, char ret[HTTP_ADDRESS_BYTES])
+{
+	http_client_address(r->req, config_string(r->d->config, "crm", "trusted_proxies"), ret);
+	ret[strcspn(ret, "]")] = '\0';
+	return ret + (ret[0] == '[');
+}
 
 bool page_is_encrypted(const struct crmd *d)
 {

@@ -8,6 +8,7 @@
 #include <jansson.h>
 
 #include "common/core/ids.h"
+#include "common/io/http/http_proxies.h"
 #include "common/io/member/member_record.h"
 #include "crm/io/clock.h"
 #include "crm/io/crmd.h"
@@ -91,6 +92,12 @@ bool page_read_text(struct page_request *r, bool is_required, struct page_text *
 
 /* Whether a text is so many decimal digits. */
 bool page_is_digits(const char *text, size_t least, size_t most);
+
+/* Whether the browser is that of WeChat. */
+bool page_is_in_wechat(const struct page_request *r);
+
+/* The member's IP address, as the gateways take it. The result points into ret. */
+const char *page_client_address(const struct page_request *r, char ret[HTTP_ADDRESS_BYTES]);
 
 /* Whether members reach the page by TLS. */
 bool page_is_encrypted(const struct crmd *d);

@@ -65,6 +65,9 @@ struct page_route {
 	X("GET", "/cancellations", page_list_cancellations, ACCESS_ACCOUNT) \
 	X("GET", "/cancel", page_show_cancellation, ACCESS_ACCOUNT) \
 	X("POST", "/cancel", page_cancel, ACCESS_ACCOUNT) \
+	X("GET", "/renewal", page_serve_renewal, ACCESS_NUMBER) \
+	X("POST", "/renewal", page_serve_renewal, ACCESS_ACCOUNT) \
+	X("POST", "/renewal/cancel", page_serve_renewal, ACCESS_NUMBER) \
 	X("GET", "/tickets", page_show_tickets, ACCESS_ACCOUNT) \
 	X("POST", "/tickets", page_open_ticket, ACCESS_ACCOUNT) \
 	X("GET", "/ticket", page_show_ticket, ACCESS_ACCOUNT) \

@@ -11,7 +11,6 @@
 
 #include "common/core/till/rules.h"
 #include "common/io/fault.h"
-#include "common/io/http/http_proxies.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/profile.h"
@@ -24,13 +23,6 @@
 #define OPENID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-"
 #define PACKAGES_MAX 50
 
-static bool is_in_wechat(const struct page_request *r)
-{
-	const char *agent = http_header(r->req, "User-Agent");
-
-	return agent != NULL && strstr(agent, "MicroMessenger") != NULL;
-}
-
 static bool is_openid(const char *text)
 {
 	return text != NULL && text[0] != '\0' && strlen(text) <= 128 &&
@@ -40,7 +32,7 @@ static bool is_openid(const char *text)
 /* A gateway that this browser can use. WeChat opens neither Alipay nor its own H5 payment. */
 static const struct gateway *find_gateway(const struct page_request *r, const char *name)
 {
-	if (is_in_wechat(r) &&
+	if (page_is_in_wechat(r) &&
 	    (strcmp(name, "wechat") != 0 || !is_openid(http_cookie(r->req, "payer"))))
 		return NULL;
 	return gateway_client_find(r->d, name);
@@ -53,7 +45,7 @@ bool top_up_has_gateway(const struct page_request *r, const char *name)
 
 static void refuse_browser(struct page_request *r)
 {
-	if (is_in_wechat(r))
+	if (page_is_in_wechat(r))
 		page_refuse(
 			r, 400, "暂时无法在微信内支付，请点击右上角，选择在浏览器中打开。",
 			"You cannot pay inside WeChat now. Please open this page in a browser.");
@@ -231,7 +223,7 @@ bool top_up_asks_for_payer(struct page_request *r, const char *path)
 {
 	char *url;
 
-	if (!is_in_wechat(r) || is_openid(http_cookie(r->req, "payer")) ||
+	if (!page_is_in_wechat(r) || is_openid(http_cookie(r->req, "payer")) ||
 	    gateway_client_find(r->d, "wechat") == NULL)
 		return false;
 	if (http_has_query(r->req, "state")) {
@@ -346,7 +338,7 @@ static void on_wechat_order(void *ctx, const struct http_result *answer)
 
 	if (result.outcome != GATEWAY_DONE || escaped == NULL)
 		page_fail(r, result.text);
-	else if (is_in_wechat(r))
+	else if (page_is_in_wechat(r))
 		show_start(r, NULL, text = wechat_pay_sign_jsapi(g, result.text, &stamp));
 	else
 		show_start(r, text = provider_format("%s&redirect_url=%s", result.text, escaped),
@@ -370,7 +362,7 @@ static void create_order(struct page_request *r, const struct gateway *g)
 		.attachment = attachment,
 		.notify_url = notify,
 		.return_url = back,
-		.openid = is_in_wechat(r) ? http_cookie(r->req, "payer") : NULL,
+		.openid = page_is_in_wechat(r) ? http_cookie(r->req, "payer") : NULL,
 		.ends_s = stamp.now_s + PAYMENT_OPEN_S,
 	};
 
@@ -378,9 +370,7 @@ static void create_order(struct page_request *r, const struct gateway *g)
 		order.subject = "付费会员";
 	snprintf(attachment, sizeof(attachment), "%s%s%s%s", plan[0] != '\0' ? "M" : "",
 		 r->account_hex, plan, provider_text(r->kept, "package"));
-	http_client_address(r->req, config_string(r->d->config, "crm", "trusted_proxies"), address);
-	address[strcspn(address, "]")] = '\0';
-	order.address = address + (address[0] == '[');
+	order.address = page_client_address(r, address);
 	if (g->protocol == &wechat_pay_protocol) {
 		gateway_client_call(r->d, g, GATEWAY_CREATE, &order, on_wechat_order, r);
 	} else {

@@ -94,6 +94,19 @@ static void note(struct crmd *d, struct http_request *req, const struct gateway 
 		 on_noted, req);
 }
 
+/* An agreement has changed, or a renewal's charge has ended. */
+static void note_renewal(struct crmd *d, struct http_request *req, const struct gateway *g,
+			 const struct gateway_notice *n)
+{
+	char now[CRM_TIME_BYTES], amount[24];
+
+	snprintf(amount, sizeof(amount), "%lld", (long long)n->amount);
+	http_set_known(req, true);
+	http_set_data(req, d);
+	db_query(d->db, "SELECT crm.note_renewal_callback($1, $2, $3, $4, $5)", 5,
+		 (const char *const[]){ g->name, n->agreement, n->number, amount, crm_now(now) }, on_noted, req);
+}
+
 static const char *header_of(const struct http_request *req, const char *name)
 {
 	return http_header(req, name) != NULL ? http_header(req, name) : "";
@@ -119,6 +132,8 @@ bool callbacks_serve(struct crmd *d, struct http_request *req)
 	why = g->protocol->read_callback(g, &m, &notice);
 	if (why != NULL)
 		reject(req, why);
+	else if (notice.agreement[0] != '\0' || notice.number[0] == 'R')
+		note_renewal(d, req, g, &notice);
 	else if (notice.is_paid)
 		note(d, req, g, &notice);
 	else

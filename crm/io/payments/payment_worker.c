@@ -7,50 +7,62 @@
 #include "common/io/log.h"
 #include "crm/io/clock.h"
 #include "crm/io/instance.h"
+#include "crm/io/messages/send_records.h"
 #include "crm/io/online/membership_order.h"
 #include "crm/io/payments/gateway_client.h"
+#include "crm/io/payments/renewal_worker.h"
 #include "crm/io/payments/payment_worker.sql.h"
 
 #define POLL_S 1.
-#define PEERS \
-	3 /* ONLINE and the two gateways. Each has its own jobs, so one that stalls delays no other. */
+#define PEERS 3
 #define JOBS_PER_PEER 8
 
 /* A step that is under way. */
 struct job {
 	struct crmd *d;
-	json_t *payment; /* owned: its row; NULL: the job is free */
+	json_t *row; /* owned: of a payment or a subscription; NULL: the job is free */
 	const struct gateway *gateway;
 	enum gateway_call call;
+	int64_t figure; /* of the outcome: a quote's price, or an agreement's next date */
+};
+
+/* Each has its own jobs, so one that stalls delays no other. */
+struct peer {
+	const char *name;
+	struct job jobs[JOBS_PER_PEER];
+	uint64_t second;
+	int64_t n_renewal_calls; /* in that second */
 };
 
 static void run(void *ctx);
 
 static struct worker worker = { .run = run };
-static struct job jobs[PEERS * JOBS_PER_PEER];
+static struct peer peers[PEERS] = { { .name = "online" }, { .name = "wechat" }, { .name = "alipay" } };
 static int64_t n_waiting, n_overdue, overdue_amount;
 static uint64_t n_credited, n_refunded, n_failures;
 
 bool payment_is_number(const char *text)
 {
+	if (text[0] == 'R') /* RN2 */
+		return strlen(text) <= 32 && text[1 + strspn(text + 1, "abcdefghijklmnopqrstuvwxyz0123456789")] == '\0';
 	return strlen(text) == PAYMENT_NUMBER_BYTES - 1 && strncmp(text, "OL", 2) == 0 &&
 	       strspn(text + 2, "0123456789abcdef") == PAYMENT_NUMBER_BYTES - 3;
 }
 
 static const char *text_of(const struct job *j, const char *field)
 {
-	return provider_text(j->payment, field);
+	return provider_text(j->row, field);
 }
 
 static json_int_t number_of(const struct job *j, const char *field)
 {
-	return json_integer_value(json_object_get(j->payment, field));
+	return json_integer_value(json_object_get(j->row, field));
 }
 
 /* NULL if the field is null. */
 static const char *optional_of(const struct job *j, const char *field)
 {
-	return json_string_value(json_object_get(j->payment, field));
+	return json_string_value(json_object_get(j->row, field));
 }
 
 static bool is_step(const struct job *j, const char *step)
@@ -65,8 +77,10 @@ static void on_committed(void *ctx, int err, const PGresult *rows, const char *m
 	struct log_value v;
 
 	FAULT_POINT("crm.payment_after_commit");
-	json_decref(j->payment);
-	j->payment = NULL;
+	if (optional_of(j, "subscription") != NULL)
+		renewal_worker_wake(j->d);
+	json_decref(j->row);
+	j->row = NULL;
 	if (err != 0) {
 		log_event(LOG_LEVEL_WARNING, "payment_not_saved", "why=%s", log_quote(&v, message));
 		return;
@@ -81,26 +95,33 @@ static void end_step(struct job *j, enum gateway_outcome outcome, const char *va
 	static const char *const words[] = { [GATEWAY_DONE] = "done",
 					     [GATEWAY_OPEN] = "open",
 					     [GATEWAY_REFUSED] = "refused",
-					     [GATEWAY_FAILED] = "failed" };
-	char now[CRM_TIME_BYTES], *seen = provider_dump(json_incref(j->payment));
+					     [GATEWAY_FAILED] = "failed", [GATEWAY_UNKNOWN] = "unknown" };
+	char now[CRM_TIME_BYTES], figure[24], *seen = provider_dump(json_incref(j->row));
 	struct log_value v;
 
 	n_failures += outcome == GATEWAY_FAILED;
 	if (outcome == GATEWAY_FAILED && strcmp(value, text_of(j, "reason")) != 0)
 		log_event(LOG_LEVEL_WARNING, "payment_step_failed", "payment=%s step=%s why=%s",
 			  text_of(j, "number"), text_of(j, "step"), log_quote(&v, value));
-	db_query(j->d->db, "SELECT crm.end_payment_step($1, $2, $3, $4)", 4,
-		 (const char *const[]){ seen, words[outcome], value, crm_now(now) }, on_committed,
-		 j);
+	snprintf(figure, sizeof(figure), "%lld", (long long)j->figure);
+	if (optional_of(j, "id") != NULL)
+		db_query(j->d->db, "SELECT crm.end_subscription_step($1, $2, $3, $4, $5)", 5,
+			 (const char *const[]){ seen, words[outcome], value, figure, crm_now(now) }, on_committed, j);
+	else
+		db_query(j->d->db, "SELECT crm.end_payment_step($1, $2, $3, $4)", 4,
+			 (const char *const[]){ seen, words[outcome], value, crm_now(now) }, on_committed, j);
 	free(seen);
 }
 
 /* ---- steps at a gateway ---- */
 
-static struct gateway_order order_of(const struct job *j)
+/* A renewal's order refers to *ret_agreement. */
+static struct gateway_order order_of(const struct job *j, struct gateway_agreement *ret_agreement)
 {
+	*ret_agreement = (struct gateway_agreement){ .code = text_of(j, "subscription"), .id = text_of(j, "agreement_id"), .plan = text_of(j, "plan"), .day = (int32_t)number_of(j, "day") };
 	return (struct gateway_order){ .number = text_of(j, "number"),
 				       .amount = number_of(j, "amount"),
+				       .agreement = ret_agreement->code[0] != '\0' ? ret_agreement : NULL,
 				       .refund_number = text_of(j, "refund_number"),
 				       .refund_amount = number_of(j, "paid_out") };
 }
@@ -108,24 +129,33 @@ static struct gateway_order order_of(const struct job *j)
 static void on_gateway_answer(void *ctx, const struct http_result *r)
 {
 	struct job *j = ctx;
-	struct gateway_order order = order_of(j);
+	struct gateway_agreement agreement;
+	struct gateway_order order = order_of(j, &agreement);
 	struct gateway_result result = gateway_client_read(j->gateway, j->call, &order, r);
 
 	if (j->call == GATEWAY_REFUND)
 		FAULT_POINT("crm.payment_after_pay_out");
+	else if (j->call == GATEWAY_CHARGE)
+		FAULT_POINT("crm.renewal_after_charge");
+	else if (j->call == GATEWAY_ANNOUNCE)
+		FAULT_POINT("crm.renewal_after_announce");
 	else
 		FAULT_POINT("crm.payment_after_query");
+	j->figure = result.next_day;
 	end_step(j, result.outcome, result.text);
 }
 
 static void call_gateway(struct job *j, enum gateway_call call)
 {
-	struct gateway_order order = order_of(j);
+	struct gateway_agreement agreement;
+	struct gateway_order order = order_of(j, &agreement);
 
 	j->call = call;
 	j->gateway = gateway_client_find(j->d, text_of(j, "gateway"));
 	if (j->gateway == NULL)
 		end_step(j, GATEWAY_FAILED, "no_keys");
+	else if (optional_of(j, "merchant") != NULL && !gateway_has(j->row, "merchant", j->gateway->merchant))
+		end_step(j, GATEWAY_FAILED, "other_merchant"); /* which could charge the same number again */
 	else
 		gateway_client_call(j->d, j->gateway, call, &order, on_gateway_answer, j);
 }
@@ -145,7 +175,7 @@ static bool is_refusal(long status, const char *code)
 
 static bool is_by_gateway(const struct job *j)
 {
-	return !gateway_has(j->payment, "gateway", "stored_value");
+	return !gateway_has(j->row, "gateway", "stored_value");
 }
 
 static void on_store_answer(void *ctx, const struct http_result *r)
@@ -218,55 +248,125 @@ static void call_store(struct job *j)
 				 number, "cause", text_of(j, "cause"), "operator",
 				 text_of(j, "refunded_by"));
 		/* Without an amount, a membership is refunded by its days left. */
-		if (is_sale && is_by_gateway(j) && gateway_has(j->payment, "cause", "merchant"))
+		if (is_sale && is_by_gateway(j) && gateway_has(j->row, "cause", "merchant"))
 			(void)json_object_set_new(body, "amount",
 						  json_integer(number_of(j, "amount")));
 	}
 	till_client_call(j->d, "POST", path, NULL, body, on_store_answer, j);
 }
 
+/* Only the account can make a renewal fail. Anything else is our failure (RN7). */
+static void on_quote(void *ctx, const struct http_result *r)
+{
+	json_t *answer = json_loadb(r->body, r->len, 0, NULL);
+	const char *code = membership_order_code(answer);
+	struct job *j = ctx;
+
+	j->figure = json_integer_value(json_object_get(answer, "payable"));
+	if (code[0] == '\0')
+		end_step(j, GATEWAY_DONE, "");
+	else if (strcmp(code, "no_rule") != 0 && is_refusal(r->status == 200 ? 422 : r->status, code))
+		end_step(j, GATEWAY_REFUSED, code);
+	else
+		end_step(j, GATEWAY_FAILED, code);
+	json_decref(answer);
+}
+
+static void begin_step(struct job *j)
+{
+	static const char *const calls[] = {
+		[GATEWAY_QUERY] = "query", [GATEWAY_CLOSE] = "close", [GATEWAY_REFUND] = "pay_out",
+		[GATEWAY_CHECK] = "check", [GATEWAY_TERMINATE] = "terminate", [GATEWAY_ANNOUNCE] = "announce",
+		[GATEWAY_MOVE] = "move", [GATEWAY_CHARGE] = "charge",
+	};
+
+	for (size_t call = 0; call < sizeof(calls) / sizeof(calls[0]); call++) {
+		if (calls[call] != NULL && is_step(j, calls[call])) {
+			call_gateway(j, (enum gateway_call)call);
+			return;
+		}
+	}
+	if (is_step(j, "quote"))
+		membership_order_quote(j->d, &(struct membership_order){ .account = text_of(j, "account"), .plan = text_of(j, "plan"),
+									 .tender = text_of(j, "gateway") }, on_quote, j);
+	else
+		call_store(j);
+}
+
 /* ---- the worker ---- */
 
-/* Return a free job for a due payment; NULL if it has one, or if its peer has none left. */
-static struct job *find_job(const json_t *payment)
+/* Whether a peer may get another call for a renewal in this second. */
+static bool is_within_pace(const struct crmd *d, struct peer *p)
 {
-	struct job *free_job = NULL;
-	size_t n = 0;
-
-	for (struct job *j = jobs; j < jobs + PEERS * JOBS_PER_PEER; j++) {
-		if (j->payment == NULL)
-			free_job = j;
-		else if (gateway_has(payment, "number", text_of(j, "number")))
-			return NULL;
-		else
-			n += gateway_has(payment, "peer", text_of(j, "peer"));
+	if (p->second != metrics_now_us() / 1000000) {
+		p->second = metrics_now_us() / 1000000;
+		p->n_renewal_calls = 0;
 	}
-	return n < JOBS_PER_PEER ? free_job : NULL;
+	return p->n_renewal_calls < config_int(d->config, "crm", "renewal_calls_per_second");
+}
+
+static struct job *find_free_job(struct peer *p)
+{
+	for (struct job *j = p->jobs; j < p->jobs + JOBS_PER_PEER; j++) {
+		if (j->row == NULL)
+			return j;
+	}
+	return NULL;
+}
+
+/* Takes row. The statement has left out the numbers that have a job. */
+static void begin_job(struct crmd *d, json_t *row)
+{
+	bool is_renewal = json_is_string(json_object_get(row, "subscription"));
+	struct peer *p = peers;
+	struct job *j;
+
+	while (p < peers + PEERS - 1 && !gateway_has(row, "peer", p->name))
+		p++;
+	j = find_free_job(p);
+	if (j == NULL || (is_renewal && !is_within_pace(d, p))) {
+		json_decref(row);
+		return;
+	}
+	p->n_renewal_calls += is_renewal;
+	*j = (struct job){ .d = d, .row = row };
+	begin_step(j);
 }
 
 /* The connection runs its statements in order, so a row is never older than the outcome of a job that has ended. */
 static void on_due(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct crmd *d = ctx;
+	struct log_value v;
 
-	(void)message;
-	for (int i = 0; err == 0 && !d->workers.is_stopped && i < PQntuples(rows); i++) {
-		json_t *payment = json_loads(pg_text(rows, i, 0), 0, NULL);
-		struct job *j = find_job(payment);
-
-		if (j == NULL) {
-			json_decref(payment);
-			continue;
-		}
-		*j = (struct job){ .d = d, .payment = payment };
-		if (gateway_has(payment, "peer", "online"))
-			call_store(j);
-		else if (is_step(j, "pay_out"))
-			call_gateway(j, GATEWAY_REFUND);
-		else
-			call_gateway(j, is_step(j, "close") ? GATEWAY_CLOSE : GATEWAY_QUERY);
-	}
+	if (err != 0 && instance_trouble() == NULL)
+		log_event(LOG_LEVEL_WARNING, "payments_not_read", "why=%s", log_quote(&v, message));
+	for (int i = 0; err == 0 && !d->workers.is_stopped && i < PQntuples(rows); i++)
+		begin_job(d, json_loads(pg_text(rows, i, 0), 0, NULL));
 	worker_done(&worker, POLL_S);
+}
+
+static void read_due(struct crmd *d, const char *now)
+{
+	json_t *room = json_object(), *busy = json_array();
+	char noted[24], *texts[2];
+
+	for (struct peer *p = peers; p < peers + PEERS; p++) {
+		int n_free = JOBS_PER_PEER;
+
+		for (struct job *j = p->jobs; j < p->jobs + JOBS_PER_PEER; j++) {
+			if (j->row != NULL && json_array_append(busy, json_object_get(j->row, "number")) == 0)
+				n_free--;
+		}
+		(void)json_object_set_new(room, p->name, json_pack("[i, b]", n_free, is_within_pace(d, p)));
+	}
+	snprintf(noted, sizeof(noted), "%lld", (long long)send_records_opt_out_bytes());
+	texts[0] = provider_dump(room);
+	texts[1] = provider_dump(busy);
+	db_query(d->db, "SELECT crm.due_calls($1, $2, $3, $4)", 4, (const char *const[]){ now, texts[0], texts[1], noted },
+		 on_due, d);
+	free(texts[0]);
+	free(texts[1]);
 }
 
 static void on_counted(void *ctx, int err, const PGresult *rows, const char *message)
@@ -294,7 +394,7 @@ static void run(void *ctx)
 		count_at_us = metrics_now_us() + (uint64_t)(POLL_S * 1e6);
 		db_query(d->db, count_waiting_sql, 1, values, on_counted, NULL);
 	}
-	db_query(d->db, list_due_sql, 1, values, on_due, d);
+	read_due(d, now);
 }
 
 void payment_worker_wake(struct crmd *d)

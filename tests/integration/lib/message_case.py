@@ -50,7 +50,7 @@ class MessageCase(Numbered, Examining):
 
     @classmethod
     def setUpClass(cls):
-        cls.chain = cls.enterClassContext(MessageChain(stores=1))
+        cls.chain = cls.enterClassContext(cls.new_chain())
         cls.providers = Providers(cls.chain.dir)
         cls.providers.start()
         cls.addClassCleanup(cls.providers.stop)
@@ -64,6 +64,10 @@ class MessageCase(Numbered, Examining):
         for template in (OFFER, NOTE, NOTICE):
             assert cls.call("POST", "/v1/crm/templates", template)[0] == 200
         wait_until(lambda: cls.call("GET", "/v1/crm/channels")[1]["replies_url"], what="the daemon has its key, which")
+
+    @staticmethod
+    def new_chain():
+        return MessageChain(stores=1)
 
     @classmethod
     def prepare_crm(cls):

@@ -9,3 +9,6 @@ test('wechat_v2',
 
 # For the integration test of the calls about agreements.
 executable('call-gateway', 'call_gateway.c', crm_gateways, crm_providers, dependencies: crm_gateways_need)
+test('renewal',
+  executable('test_renewal', 'test_renewal.c', link_with: crm_core_lib, dependencies: [common_core, cmocka]),
+  suite: 'unit', protocol: 'tap', env: test_env)

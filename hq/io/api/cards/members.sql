@@ -145,6 +145,7 @@ SELECT {MEMBER_COLUMNS},
 		'appointments', trib.appointments_of(@account),
 		'profile', trib.profile_of(@account),
 		'online_payments', trib.online_payments_of(@account),
+		'subscriptions', trib.subscriptions_of(@account),
 		'sign_ins', trib.sign_ins_of(@account),
 		'messages', (
 			SELECT coalesce(json_agg(json_build_object(

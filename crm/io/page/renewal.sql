@@ -1,0 +1,40 @@
+-- name: own(account, others, pair, now)
+-- `offer` is what @account could subscribe to, with `today`. `items` are the subscriptions of @account and of @others
+-- that have not ended, or else the last one. Each account may be null. The template of the notice switches offers on.
+SELECT jsonb_build_object(
+	'today', crm.day_number(@now::timestamptz::date),
+	'offer', CASE WHEN EXISTS (SELECT FROM crm.template WHERE id = 'renewal-notice')
+		THEN crm.renewal_offer(@account::uuid, @now::timestamptz::date)
+	END,
+	'is_unreachable', EXISTS (SELECT FROM crm.opt_out WHERE recipient = @pair::bytea AND class = 'account'),
+	'items', ARRAY(
+		SELECT jsonb_build_object(
+			'id', s.id, 'plan', s.plan, 'method', s.method, 'price', s.price, 'due_on', s.due_on,
+			'state', CASE WHEN crm.is_cancelled(s.id) THEN 'ended' ELSE s.state END, 'reason', s.reason,
+			'name', coalesce((SELECT name FROM book.membership_plans() WHERE id = s.plan), s.plan),
+			'failure', (
+				SELECT CASE WHEN outcome IN ('failed', 'refunded') THEN coalesce(reason, '') END
+				FROM crm.renewal_attempt
+				WHERE subscription = s.id AND paid_until = s.paid_until
+				ORDER BY at DESC
+				LIMIT 1
+			)
+		)
+		FROM (
+			SELECT *, row_number() OVER (ORDER BY agreed_at DESC) AS no
+			FROM crm.subscription
+			WHERE account = ANY (ARRAY(
+				SELECT unnest(book.kin(a)) FROM unnest(@others::uuid[] || @account::uuid) a WHERE a IS NOT NULL
+			))
+		) s
+		WHERE s.state <> 'ended' OR no = 1
+		ORDER BY no
+	)
+)
+
+-- name: ask_again(account, now)
+-- The member has come back from the gateway's page.
+UPDATE crm.subscription
+SET is_doubted = true, due_at = @now::timestamptz, version = version + 1
+WHERE account = @account::uuid AND state = 'pending' AND step IS NULL
+	AND coalesce(checked_at, agreed_at) < @now::timestamptz - interval '3 seconds'

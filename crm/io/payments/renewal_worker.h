@@ -1,0 +1,15 @@
+/* Reads the subscriptions that are due, has crm/core/renewal.h decide, and commits the decisions. The sender and the
+ * payment worker then carry them out, so each state is committed before its effect leaves. */
+#ifndef TRIB_CRM_RENEWAL_WORKER_H
+#define TRIB_CRM_RENEWAL_WORKER_H
+
+#include "crm/io/crmd.h"
+
+/* Look for due subscriptions now, and from then on each second. Does nothing unless ONLINE is configured. */
+void renewal_worker_wake(struct crmd *d);
+
+/* Cancel a subscription, first in the data folder and then in the database (RN5). `id` has 32 hex digits. `who` is a
+ * user, or NULL for the member. done() runs as for db_query(). ERR_IO: nothing has happened, and it does not run. */
+int MUST_CHECK renewal_cancel(struct crmd *d, const char *id, const char *who, db_callback done, void *ctx);
+
+#endif

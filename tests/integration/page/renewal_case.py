@@ -1,0 +1,166 @@
+"""What the tests of renewals share: a chain with the test gateways, whose clocks all move together."""
+
+import datetime
+import html
+import pathlib
+import re
+import time
+import urllib.request
+
+from dated_chain import DatedChain
+from harness import TOP, wait_until
+from message_case import ZONE, as_uuid
+from payment_case import RULES, PaymentCase
+from tier_rules import publish
+
+PRICE = 2500
+PLANS = {"gold-month": PRICE, "dearer": PRICE, "cheaper": PRICE, "gone": PRICE, "costly": 60000, "bare": PRICE}
+# What is due, or has not arrived in the books.
+WORK = """SELECT (SELECT count(*) FROM crm.subscription WHERE due_at <= now())
+    + (SELECT count(*) FROM crm.payment WHERE due_at <= now())
+    + (SELECT count(*) FROM crm.outbox WHERE state = 'sending' OR state = 'queued' AND due_at <= now()
+        AND deadline > now())"""
+
+
+class RenewalCase(PaymentCase):
+    """A day is written as "03-31", and belongs to `year`."""
+
+    year = 2027
+
+    @staticmethod
+    def new_chain():
+        return DatedChain("2027-03-01")
+
+    @classmethod
+    def prepare_crm(cls):
+        settings = super().prepare_crm()
+        cls.gateways.templates = {plan: str(n) for n, plan in enumerate(PLANS, 1) if plan != "bare"}
+        cls.gateways.bill_clock = lambda: cls.gateways.now().timestamp()
+        return {**settings, **cls.gateways.settings(), "external_renewals": "yes", "renewal_calls_per_second": 100000}
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.set_clocks(datetime.datetime(2027, 3, 1, 13, tzinfo=ZONE))
+        cls.set_prices(**PLANS)
+        for name in ("notice", "paid", "failed", "ended"):
+            cls.chain.tribctl("crm", "add-template", f"{TOP}/deploy/crm/templates/renewal-{name}.json")
+
+    def setUp(self):
+        """Tests move the clocks themselves."""
+
+    @classmethod
+    def set_prices(cls, **prices):
+        publish(cls.chain, {**RULES, "tiers": [{"name": "gold"}], "memberships": [
+            {"id": plan, "name": "金卡月卡", "tier": "gold", "months": 1, "price": price}
+            for plan, price in prices.items()]})
+
+    # Time
+
+    @classmethod
+    def set_clocks(cls, then):
+        RenewalCase.now = cls.now = then
+        cls.chain.set_time(then.date(), then.strftime("%T"))
+        cls.gateways.ahead_s = int(then.timestamp() - time.time())
+
+    def wait_trusted(self):
+        wait_until(lambda: self.chain.sql("SELECT abs(extract(epoch FROM now() - trusted_at)) < 3600 FROM crm.instance")
+                   == [["t"]], what="trib-crm trusts the clock, which")
+
+    def settle(self, offline=()):
+        """Return when nothing is due, and the books have all sales. No call is under way when a clock moves next."""
+        def is_idle():
+            self.gateways.wait_callbacks()
+            return self.chain.sql(WORK) == [["0"]]
+
+        def is_booked():
+            booked = dict(self.chain.sql("SELECT code, booked_seq FROM trib.incarnation JOIN trib.store USING (store)"))
+            return all(booked[s["store"]] == str(self.chain.health(s)["seq"]["stored"])
+                       for s in self.chain.stores() if s["store"] not in offline)
+
+        try:
+            wait_until(lambda: is_idle() and is_booked() and is_idle(), 30)
+        except AssertionError:
+            self.fail([self.now, is_booked(), pathlib.Path(self.chain.log("crm")).read_text("utf-8")[-1500:], *(
+                self.chain.sql(f"SELECT to_jsonb(t) FROM crm.{table} t WHERE due_at <= now() LIMIT 2")
+                for table in ("subscription", "payment"))])
+
+    def wait_minutes(self, minutes, offline=()):
+        self.set_clocks(self.now + datetime.timedelta(minutes=minutes))
+        self.settle(offline)
+
+    def go_to(self, day, offline=()):
+        """Live through a morning: its calls, the queries a minute later, and the decisions that follow."""
+        self.set_clocks(datetime.datetime.fromisoformat(f"{self.year}-{day}T10:00").replace(tzinfo=ZONE))
+        self.wait_trusted()
+        self.settle(offline)
+        for _ in range(2):
+            self.wait_minutes(3, offline)
+
+    # Members
+
+    def buy_month(self, member, plan="gold-month", store="0101"):
+        return self.till("/v1/sales", {"card_no": member["card_no"], "membership": plan,
+                                       "tenders": [{"type": "cash", "amount": PLANS[plan]}]}, store)["txn"]
+
+    def holder(self, paid=0, plan="gold-month"):
+        """A member who has bought a month, with its `txn` and a `visitor` who is signed in."""
+        member = self.card(paid)
+        member["txn"] = self.buy_month(member, plan)
+        self.chain.wait_booked()
+        return {**member, "visitor": self.sign_in(member)}
+
+    @staticmethod
+    def consent(member, method, **fields):
+        (offer,) = member["visitor"].get("/renewal").values("offer")
+        return member["visitor"].post("/renewal", **{"offer": offer, "method": method, "agree": "yes", **fields})
+
+    @staticmethod
+    def open_signing(page):
+        with urllib.request.urlopen(html.unescape(re.search('href="([^"]*)">Sign the', page.html)[1])) as signing:
+            return re.search("action=/sign/([0-9a-f]+)", signing.read().decode())[1]
+
+    def subscribe(self, member, method):
+        """Returns the member with the subscription's `id`."""
+        page = self.consent(member, method)
+        self.assertEqual(page.status, 200, page.text)
+        if method in ("wechat", "alipay"):
+            self.assertEqual(self.gateways.sign(self.open_signing(page)), "success")
+        (member["id"],) = wait_until(lambda: member["visitor"].get("/renewal").values("id"))
+        return member
+
+    def subscriber(self, method="wechat", faults=(), **terms):
+        member = self.subscribe(self.holder(**terms), method)
+        self.gateways.charge_faults[member["id"]] = list(faults)
+        return member
+
+    # What has happened
+
+    def row(self, member, columns):
+        return tuple(self.chain.sql(f"SELECT {columns} FROM crm.subscription WHERE id = '{member['id']}'")[0])
+
+    def paid_until(self, member):
+        return self.chain.sql("SELECT to_char(paid_until, 'MM-DD') FROM book.last_memberships("
+                              f"'{{{as_uuid(member['account'])}}}')")[0][0]
+
+    def periods(self, member):
+        """Those that ONLINE has sold."""
+        return [" ".join(row) for row in self.chain.sql(
+            "SELECT to_char(first_day, 'MM-DD'), to_char(last_day, 'MM-DD'), paid FROM trib.membership JOIN trib.store s"
+            f" USING (store) WHERE s.code = 'ONLINE' AND account = '{as_uuid(member['account'])}' ORDER BY first_day")]
+
+    def attempts(self, member):
+        return [" ".join(row) for row in self.chain.sql(
+            f"SELECT to_char(at, 'MM-DD'), outcome FROM crm.renewal_attempt WHERE subscription = '{member['id']}' ORDER BY id")]
+
+    def charges(self, member):
+        """The requests that the gateway has seen or lost: the day, the number's last digit, and the result."""
+        return [f"{c.at:%m-%d} {c.number[-1]} {c.result}" for c in self.gateways.charges if c.code == member["id"]]
+
+    def numbers_of(self, member):
+        return [number for number, order in self.gateways.orders.items() if order.get("agreement") == member["id"]]
+
+    def messages(self, member):
+        return [" ".join(row) for row in self.chain.sql(
+            "SELECT to_char(ended_at, 'MM-DD'), template FROM crm.outbox"
+            f" WHERE account = '{as_uuid(member['account'])}' AND state = 'sent' ORDER BY id")]

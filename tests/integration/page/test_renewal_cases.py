@@ -1,0 +1,235 @@
+"""The cases N1 to N18 of automatic renewal, against the test gateways. test_online_memberships.py has the rest of N16.
+
+Each member buys a month on 03-01, which is paid until 03-31. Most cases share one spring, which is lived through once."""
+
+import contextlib
+import copy
+
+import pytest
+
+from harness import wait_until
+from renewal_case import PLANS, PRICE, RenewalCase
+
+NOTICE = "03-24 renewal-notice"
+
+
+@pytest.mark.slow(seconds=40)
+class Spring(RenewalCase):
+    members, april = None, None
+
+    def setUp(self):
+        if Spring.members is None:
+            Spring.members = {}
+            self.enrol(self.members)
+            self.live(self.members)
+
+    def enrol(self, m):
+        m.update(n1=self.subscriber("stored_value", paid=3000), n2=self.subscriber("stored_value", paid=2000),
+                 n3=self.subscriber(faults=["decline"] * 2), n4=self.subscriber(faults=["lose_answer never"]),
+                 n5=self.subscriber(faults=["lose_request"]), n6=self.subscriber(faults=["pending"]),
+                 n7=self.subscriber(faults=["pending"]), n8=self.subscriber(faults=["decline"] * 2),
+                 n9=self.subscriber(faults=["decline"] * 2), n10=self.subscriber(),
+                 n12=self.subscriber(faults=["ten_times"]), n14=self.subscriber("alipay"),
+                 dearer=self.subscriber(plan="dearer"), cheaper=self.subscriber(plan="cheaper"),
+                 gone=self.subscriber(plan="gone"), n18=self.subscriber(), external=self.subscriber("external"),
+                 alipay=self.subscriber("alipay", faults=["vanish"]), left=self.subscriber("alipay"),
+                 blocked=self.subscriber(), other=self.subscriber())
+        self.providers.faults[m["n10"]["phone"]] = "refuse"
+
+    def live(self, m):
+        for day in ("03-08", "03-15", "03-20"):
+            self.go_to(day)
+        self.set_prices(**{plan: price for plan, price in {**PLANS, "dearer": 3000, "cheaper": 2000}.items()
+                           if plan != "gone"})
+        self.buy_month(m["other"], "bare")
+        self.gateways.terminate(m["left"]["id"], calls_back=False)
+        for day in ("03-23", "03-24", "03-26"):
+            self.go_to(day)
+        self.till("/v1/refunds", {"of": {"txn": m["n18"]["txn"]}})
+        self.chain.till("0101", "POST", "/v1/cards/block", {"card_no": m["blocked"]["card_no"], "operator": "王"})
+        self.go_to("03-28")
+        self.buy_month(m["n14"])
+        del self.providers.faults[m["n10"]["phone"]]
+        for day in ("03-29", "03-30", "03-31"):
+            self.go_to(day)
+        m["n12"]["forged"] = self.gateways.call_back(self.numbers_of(m["n12"])[0], is_forged=True)
+        self.prove_number(m["n7"]["phone"]).post("/renewal/cancel", id=m["n7"]["id"])
+        self.gateways.settle(self.numbers_of(m["n7"])[0])
+        self.settle()
+        for day in ("04-01", "04-02"):
+            self.go_to(day)
+        self.buy_month(m["n8"])
+        self.till("/v1/top-ups", {"card_no": m["n9"]["card_no"], "paid": 100, "tender": "cash"}, "0102")
+        self.settle()
+        with self.chain.offline(self.chain.store("0102")):
+            self.buy_month(m["n9"], store="0102")
+            self.go_to("04-03", ["0102"])
+            self.wait_minutes(60, ["0102"])
+            self.gateways.settle(self.numbers_of(m["n6"])[0])
+            self.settle(["0102"])
+        for day in ("04-05", "04-06"):
+            self.go_to(day)
+        for member in m.values():
+            member.update(charges=self.charges(member), periods=self.periods(member), messages=self.messages(member),
+                          attempts=self.attempts(member), until=self.paid_until(member),
+                          state=" ".join(self.row(member, "state, coalesce(reason, to_char(due_on, 'MM-DD'))")))
+        m["dearer"]["visitor"] = self.sign_in(m["dearer"])
+        m["agreed"] = copy.copy(m["dearer"])
+        self.gateways.sign(code := self.open_signing(self.consent(m["agreed"], "wechat")))
+        m["agreed"]["id"] = code
+        self.settle()
+        for day in ("04-09", "04-11", "04-18", "04-23", "04-28", "04-30"):
+            self.go_to(day)
+
+    def expect(self, name, **expected):
+        """As of 04-06."""
+        self.assertEqual({key: self.members[name][key] for key in expected}, expected)
+        return self.members[name]
+
+    def test_n1_stored_value_pays_on_the_last_day(self):
+        member = self.expect("n1", attempts=["03-31 paid"], periods=["04-01 04-30 2500"],
+                             messages=[NOTICE, "03-31 renewal-paid"])
+        self.assertEqual(self.principal(member), 500)
+        self.assertIn({"amount": "25", "month_day": "3月31日", "method": "会员卡余额"},
+                      [sms["values"] for sms in self.providers.received(member["phone"])])
+
+    def test_n2_too_little_stored_value_is_never_taken_and_the_subscription_ends(self):
+        member = self.expect("n2", attempts=["03-31 failed", "04-01 failed", "04-03 failed"], until="03-31",
+                             state="ended payment_failed",
+                             messages=[NOTICE, "03-31 renewal-failed", "04-03 renewal-ended"])
+        self.assertEqual((self.principal(member), len(self.attempts(member))), (2000, 3))
+
+    def test_n3_the_third_attempt_pays_from_its_day_on(self):
+        member = self.expect("n3", charges=["03-31 0 PAY_FAIL", "04-01 1 PAY_FAIL", "04-03 2 SUCCESS"],
+                             periods=["04-03 05-02 2500"], state="active 05-02")
+        self.assertEqual([f"{n.at:%m-%d}" for n in self.gateways.notices if n.code == member["id"]], ["03-29", "04-30"])
+
+    def test_n4_a_lost_answer_is_one_charge_and_one_sale(self):
+        self.expect("n4", charges=["03-31 0 SUCCESS"], periods=["04-01 04-30 2500"])
+
+    def test_n5_a_lost_charge_is_repeated_with_the_same_number(self):
+        self.expect("n5", charges=["03-31 0 LOST", "04-01 0 SUCCESS"], periods=["04-01 04-30 2500"])
+
+    def test_n6_a_new_number_follows_the_closing_and_a_second_payment_is_refunded(self):
+        member = self.expect("n6", charges=["03-31 0 NOTPAY", "04-03 1 SUCCESS"], periods=["04-03 05-02 2500"])
+        self.assertEqual([self.refunded(number) for number in self.numbers_of(member)[:2]], [PRICE, 0])
+
+    def test_n7_a_charge_that_succeeds_after_a_cancellation_is_refunded(self):
+        member = self.expect("n7", periods=[], state="ended cancelled")
+        self.assertEqual(([self.refunded(number) for number in self.numbers_of(member)], len(self.charges(member)),
+                          self.gateways.agreements[member["id"]]["state"]), ([PRICE], 1, "terminated"))
+
+    def test_n8_a_payment_in_a_store_drops_the_cycle(self):
+        self.expect("n8", attempts=["03-31 failed", "04-01 failed"], until="05-01", state="active 05-01")
+
+    def test_n9_both_periods_count_if_that_store_was_offline(self):
+        self.expect("n9", periods=["04-03 05-02 2500"], until="05-31", state="active 05-31")
+
+    def test_n10_a_late_notice_delays_the_charge(self):
+        self.expect("n10", charges=["04-03 0 SUCCESS"], messages=["03-29 renewal-notice", "04-03 renewal-paid"])
+
+    def test_n12_ten_callbacks_make_one_sale_and_a_forged_one_is_refused_and_counted(self):
+        member = self.expect("n12", periods=["04-01 04-30 2500"])
+        self.assertNotEqual(member["forged"], "success")
+        self.assertIn("tributary_crm_callbacks_rejected_total 1\n", self.metrics())
+
+    def test_n14_alipay_s_date_is_moved_after_a_period_that_was_paid_in_a_store(self):
+        member = self.expect("n14", charges=[])
+        self.assertEqual((self.charges(member), self.gateways.agreements[member["id"]]["day"]),
+                         (["04-30 0 SUCCESS"], "2027-06-01"))
+
+    def test_n15_a_higher_price_needs_consent_and_a_lower_one_is_charged(self):
+        self.expect("dearer", charges=[], state="active price_raised", messages=["03-24 renewal-failed"])
+        self.assertEqual(self.periods(self.members["agreed"]), ["04-11 05-10 3000"])
+        self.expect("cheaper", periods=["04-01 04-30 2000"])
+
+    def test_n18_a_refund_in_a_store_ends_the_subscription(self):
+        self.expect("n18", charges=[], state="ended refunded")
+
+    def test_a_removed_plan_another_plan_and_a_termination_without_a_callback_end_it(self):
+        for name, reason in (("gone", "plan_removed"), ("other", "other_plan"), ("left", "terminated")):
+            self.expect(name, charges=[], state=f"ended {reason}")
+
+    def test_an_account_that_cannot_buy_fails_without_a_charge(self):
+        self.expect("blocked", charges=[], state="ended payment_failed")
+
+    def test_alipay_repeats_a_number_that_it_does_not_know(self):
+        self.expect("alipay", charges=["03-31 0 VANISHED", "04-01 0 SUCCESS"], until="04-30")
+
+    def test_external_gets_one_event(self):
+        member = self.expect("external", attempts=["03-31 handed_over"], periods=[])
+        self.assertEqual(self.chain.sql("SELECT data->>'order_no', data->>'plan', data->>'amount' FROM crm.event"
+                                        " WHERE type = 'renewal.due'"),
+                         [[f"R{member['account'][:20]}20270331", "gold-month", str(PRICE)]])
+
+    def test_no_rule_of_a_gateway_was_broken_and_the_books_are_right(self):
+        self.assertEqual((self.gateways.violations, self.chain.tribctl("books", "check")["differences"]), ([], []))
+
+
+class Outage(RenewalCase):
+    def until_03_30(self):
+        for day in ("03-08", "03-15", "03-22", "03-24", "03-29", "03-30"):
+            self.go_to(day)
+
+    @contextlib.contextmanager
+    def crm_down(self):
+        self.chain.kill(self.chain.crm())
+        yield
+        self.chain.start(self.chain.crm())
+
+
+@pytest.mark.slow(seconds=15)
+class Downtime(Outage):
+    def test_n11_after_a_long_outage_a_new_notice_comes_first(self):
+        member = self.subscriber()
+        for day in ("03-08", "03-15", "03-22", "03-24"):
+            self.go_to(day)
+
+        with self.crm_down():
+            self.chain.kill(self.chain.relay(1))  # a new relay reports its clock at once
+            self.set_clocks(self.now.replace(month=4, day=20, hour=9))
+            self.chain.start(self.chain.relay(1))
+        self.wait_online()
+        for day in ("04-20", "04-23", "04-24", "04-25"):
+            self.go_to(day)
+
+        self.assertEqual((self.charges(member), self.periods(member), self.messages(member)[:2]),
+                         (["04-25 0 SUCCESS"], ["04-25 05-24 2500"], [NOTICE, "04-20 renewal-notice"]))
+
+
+@pytest.mark.slow(seconds=20)
+class Restore(Outage):
+    def test_n13_after_a_restore_the_same_number_is_found_paid_and_a_cancellation_stands(self):
+        member, cancelled = self.subscriber(faults=["pending never"]), self.subscriber()
+        self.until_03_30()
+        dump = self.chain.dump()
+        cancelled["visitor"].post("/renewal/cancel", id=cancelled["id"])
+        self.go_to("03-31")
+
+        with self.crm_down():
+            self.gateways.settle(self.numbers_of(member)[0], calls_back=False)
+            self.chain.restore(dump)
+            self.chain.wait_books()
+        self.wait_online()
+        for _ in range(3):
+            self.wait_minutes(3)
+
+        self.assertEqual((len(self.numbers_of(member)), self.periods(member)), (1, ["04-01 04-30 2500"]))
+        self.assertEqual((self.charges(cancelled), self.row(cancelled, "reason")), ([], ("cancelled",)))
+
+
+@pytest.mark.slow(seconds=15)
+class Limit(Outage):
+    def test_n17_at_online_s_limit_the_attempt_waits_and_the_member_learns_of_no_failure(self):
+        member = self.subscriber("stored_value", paid=3000)
+        self.chain.set_quota("fetched", 100)
+        self.until_03_30()
+
+        self.go_to("03-31")
+        self.wait_minutes(60)
+        waiting = self.attempts(member), self.messages(member)
+        wait_until(lambda: "crm_renewal_limit" in str(self.call("GET", "/v1/doctor")[1]))
+        self.chain.set_quota("fetched", "none")
+        self.wait_minutes(61)
+
+        self.assertEqual((waiting, self.attempts(member)), ((["03-31 pending"], [NOTICE]), ["03-31 paid"]))
