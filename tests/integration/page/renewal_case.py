@@ -91,7 +91,16 @@ class RenewalCase(PaymentCase):
 
     def go_to(self, day, offline=()):
         """Live through a morning: its calls, the queries a minute later, and the decisions that follow."""
+        stores = [store for store in self.chain.stores() if store["store"] not in offline]
+        nodes = [self.chain.relay(1), *stores]  # a store that runs takes a step of its clock for a fault
+        for node in [self.chain.crm(), *nodes]:
+            self.chain.kill(node)
         self.set_clocks(datetime.datetime.fromisoformat(f"{self.year}-{day}T10:00").replace(tzinfo=ZONE))
+        for node in nodes:
+            self.chain.start(node)
+        wait_until(lambda: all(self.chain.is_online(store) and
+                               self.chain.health(store)["business_day"] == str(self.now.date()) for store in stores))
+        self.chain.start(self.chain.crm())
         self.wait_trusted()
         self.settle(offline)
         for _ in range(2):

@@ -15,7 +15,7 @@ NOTICE = "03-24 renewal-notice"
 
 @pytest.mark.slow(seconds=40)
 class Spring(RenewalCase):
-    members, april = None, None
+    members, events = None, None
 
     def setUp(self):
         if Spring.members is None:
@@ -52,7 +52,8 @@ class Spring(RenewalCase):
         del self.providers.faults[m["n10"]["phone"]]
         for day in ("03-29", "03-30", "03-31"):
             self.go_to(day)
-        m["n12"]["forged"] = self.gateways.call_back(self.numbers_of(m["n12"])[0], is_forged=True)
+        m["n12"].update(forged=self.gateways.call_back(self.numbers_of(m["n12"])[0], is_forged=True),
+                        metrics=self.metrics())
         self.prove_number(m["n7"]["phone"]).post("/renewal/cancel", id=m["n7"]["id"])
         self.gateways.settle(self.numbers_of(m["n7"])[0])
         self.settle()
@@ -73,12 +74,14 @@ class Spring(RenewalCase):
             member.update(charges=self.charges(member), periods=self.periods(member), messages=self.messages(member),
                           attempts=self.attempts(member), until=self.paid_until(member),
                           state=" ".join(self.row(member, "state, coalesce(reason, to_char(due_on, 'MM-DD'))")))
+        Spring.events = self.chain.sql("SELECT data->>'order_no', data->>'plan', data->>'amount' FROM crm.event"
+                                       " WHERE type = 'renewal.due'")
         m["dearer"]["visitor"] = self.sign_in(m["dearer"])
         m["agreed"] = copy.copy(m["dearer"])
         self.gateways.sign(code := self.open_signing(self.consent(m["agreed"], "wechat")))
         m["agreed"]["id"] = code
         self.settle()
-        for day in ("04-09", "04-11", "04-18", "04-23", "04-28", "04-30"):
+        for day in ("04-09", "04-11", "04-18", "04-23", "04-25", "04-28", "04-30"):
             self.go_to(day)
 
     def expect(self, name, **expected):
@@ -131,7 +134,7 @@ class Spring(RenewalCase):
     def test_n12_ten_callbacks_make_one_sale_and_a_forged_one_is_refused_and_counted(self):
         member = self.expect("n12", periods=["04-01 04-30 2500"])
         self.assertNotEqual(member["forged"], "success")
-        self.assertIn("tributary_crm_callbacks_rejected_total 1\n", self.metrics())
+        self.assertIn("tributary_crm_callbacks_rejected_total 1\n", member["metrics"])
 
     def test_n14_alipay_s_date_is_moved_after_a_period_that_was_paid_in_a_store(self):
         member = self.expect("n14", charges=[])
@@ -158,9 +161,7 @@ class Spring(RenewalCase):
 
     def test_external_gets_one_event(self):
         member = self.expect("external", attempts=["03-31 handed_over"], periods=[])
-        self.assertEqual(self.chain.sql("SELECT data->>'order_no', data->>'plan', data->>'amount' FROM crm.event"
-                                        " WHERE type = 'renewal.due'"),
-                         [[f"R{member['account'][:20]}20270331", "gold-month", str(PRICE)]])
+        self.assertEqual(self.events, [[f"R{member['account'][:20]}20270331", "gold-month", str(PRICE)]])
 
     def test_no_rule_of_a_gateway_was_broken_and_the_books_are_right(self):
         self.assertEqual((self.gateways.violations, self.chain.tribctl("books", "check")["differences"]), ([], []))
@@ -185,11 +186,6 @@ class Downtime(Outage):
         for day in ("03-08", "03-15", "03-22", "03-24"):
             self.go_to(day)
 
-        with self.crm_down():
-            self.chain.kill(self.chain.relay(1))  # a new relay reports its clock at once
-            self.set_clocks(self.now.replace(month=4, day=20, hour=9))
-            self.chain.start(self.chain.relay(1))
-        self.wait_online()
         for day in ("04-20", "04-23", "04-24", "04-25"):
             self.go_to(day)
 
