@@ -77,6 +77,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/payments/callbacks.c',
   'io/payments/gateway_client.c',
   'io/payments/payment_worker.c',
+  'io/payments/renewal_monitor.c',
   'io/payments/renewal_worker.c',
   'io/statistics/follower.c',
   'main.c',
@@ -112,6 +113,7 @@ crm_sql = sql_header.process(
   'io/page/tickets.sql',
   'io/page/top_up.sql',
   'io/payments/payment_worker.sql',
+  'io/payments/renewal_monitor.sql',
   'io/statistics/follower.sql',
   preserve_path_from: meson.project_source_root())
 

@@ -28,6 +28,7 @@
 #include "crm/io/page/page.h"
 #include "crm/io/payments/callbacks.h"
 #include "crm/io/payments/payment_worker.h"
+#include "crm/io/payments/renewal_monitor.h"
 #include "crm/io/payments/renewal_worker.h"
 #include "crm/io/statistics/follower.h"
 
@@ -54,6 +55,7 @@ static void on_ready(struct crmd *d)
 	page_start(d);
 	payment_worker_wake(d);
 	renewal_worker_wake(d);
+	renewal_monitor_start(d);
 	webhooks_wake(d);
 }
 

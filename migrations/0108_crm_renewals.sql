@@ -1,4 +1,4 @@
--- schema: fe0afc4dd7a9c71ba5175c58acf24a0b64701dce5dd476017230d7d728732670
+-- schema: 0773a2ac2ea7055fbbc6734f1b213c67b2ff00100f21e08c1cbe8438e4086cd2
 -- Memberships that renew automatically. schema/crm/87_renewals.sql has their states and functions.
 
 CREATE TABLE crm.subscription (

@@ -12,6 +12,7 @@
 #include "crm/io/payments/callbacks.h"
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/payments/payment_worker.h"
+#include "crm/io/payments/renewal_monitor.h"
 #include "crm/io/statistics/follower.h"
 
 static void check_instance(json_t *f, const struct instance *i)
@@ -106,6 +107,7 @@ void api_examine(struct crmd *d, struct http_request *req, const struct http_mat
 	check_webhooks(f);
 	check_online(f, d);
 	check_payments(f, d);
+	renewal_monitor_examine(f);
 	(void)doctor_check_secrets(f, d->data_dir, daemon_crm.secrets);
 	api_reply(req, 200, json_pack("{s:o}", "findings", f));
 }
@@ -131,6 +133,7 @@ static void measure(void *ctx, struct metrics *m)
 	follower_measure(m);
 	webhooks_measure(m);
 	payment_worker_measure(m);
+	renewal_monitor_measure(m);
 	callbacks_measure(m);
 	http_server_measure(&d->http, 1, m);
 }
