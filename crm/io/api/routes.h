@@ -37,6 +37,10 @@ struct route {
 	X("POST", "/v1/crm/accounts/{}/lift-flag", api_lift_flag) \
 	X("GET", "/v1/crm/payments", api_list_payments) \
 	X("POST", "/v1/crm/accounts/{}/payments/{}/refund", api_refund_payment) \
+	X("GET", "/v1/crm/renewals", api_list_renewals) \
+	X("GET", "/v1/crm/renewals/{}", api_show_renewal) \
+	X("POST", "/v1/crm/accounts/{}/renewals/{}/cancel", api_cancel_renewal) \
+	X("GET", "/v1/crm/renewal-check", api_check_renewals) \
 	X("GET", "/v1/crm/receptions", api_list_receptions) \
 	X("POST", "/v1/crm/receptions/{}", api_add_reception) \
 	X("POST", "/v1/crm/receptions/{}/{}/revoke", api_revoke_reception) \

@@ -255,6 +255,10 @@ bool route_changes(const struct route *r);
 	X("POST", "/v1/crm/accounts/{}/lift-flag", api_forward_to_crm, RIGHT_CHANGE_CARDS, 0) \
 	X("GET", "/v1/crm/payments", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
 	X("POST", "/v1/crm/accounts/{}/payments/{}/refund", api_refund_online_payment, RIGHT_CHANGE_CARDS, 0) \
+	X("GET", "/v1/crm/renewals", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("GET", "/v1/crm/renewals/{}", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
+	X("POST", "/v1/crm/accounts/{}/renewals/{}/cancel", api_forward_to_crm, RIGHT_CHANGE_CARDS, ROUTE_UNVERIFIED) \
+	X("GET", "/v1/crm/renewal-check", api_forward_to_crm, RIGHT_CARDS, ROUTE_LOGGED) \
 	X("GET", "/v1/crm/receptions", api_forward_to_crm, RIGHT_STORES, 0) \
 	X("POST", "/v1/crm/receptions/{}", api_permit_reception, RIGHT_STORES | RIGHT_APPROVE, ROUTE_PRIVATE) \
 	X("POST", "/v1/crm/receptions/{}/{}/revoke", api_forward_to_crm, RIGHT_STORES | RIGHT_PROPOSE, \

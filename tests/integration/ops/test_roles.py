@@ -474,6 +474,16 @@ def _(case):
              "not_found")]
 
 
+@action("List and check renewals", "查看和核对自动续费")
+def _(_case):
+    return ["GET crm/renewals", (f"GET crm/renewals/{'0' * 32}", None, "not_found"), "GET crm/renewal-check"]
+
+
+@action("Cancel a renewal", "取消自动续费")
+def _(case):
+    return [(f"POST crm/accounts/{case.account}/renewals/{'0' * 32}/cancel", {}, "not_found")]
+
+
 @action("See the channels and templates of messages", "查看消息渠道和模板")
 def _(_case):
     return ["GET crm/channels", "GET crm/templates", "GET crm/templates/roles"]
