@@ -1,4 +1,4 @@
-// What trib-crm adds to an account's page: stage, risk and tags, follow-ups, tickets, payments and messages.
+// What trib-crm adds to an account's page: stage, risk and tags, follow-ups, tickets, renewals, payments and messages.
 import { html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, load } from '../api.js'
@@ -10,6 +10,7 @@ import { MemberNotes } from './follow-ups.js'
 import { MessageList } from './messages.js'
 import { change, openCrmForm, section, splitList } from './parts.js'
 import { PaymentList } from './payments.js'
+import { MemberRenewals } from './renewals.js'
 import { TicketList } from './tickets.js'
 import { stageName } from './words.js'
 
@@ -113,6 +114,7 @@ export const MemberRelations = ({ account }) => html`<div class="crm relations" 
     <${MemberNotes} account=${account} />
   </div>
   ${section(t('工单', 'Tickets'), [], html`<${TicketList} filters=${{ account }} />`)}
+  <${MemberRenewals} account=${account} />
   ${section(t('在线支付', 'Online payments'), [], html`<${PaymentList} filters=${{ account }} />`)}
   ${section(t('消息', 'Messages'), [], html`<${MessageList} filters=${{ account }} />`)}
 </div>`

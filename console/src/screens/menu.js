@@ -8,6 +8,7 @@ import { Payments } from '../crm/payments.js'
 import { Integrations } from '../crm/integrations.js'
 import { Messages } from '../crm/messages.js'
 import { needingCrm } from '../crm/parts.js'
+import { Renewals } from '../crm/renewals.js'
 import { Segments } from '../crm/segments.js'
 import { Tickets } from '../crm/tickets.js'
 import { Bills } from '../finance/bills.js'
@@ -110,6 +111,7 @@ const MENU = [
       crmPage('/follow-ups', ['cards'], () => t('回访', 'Follow-ups'), FollowUps),
       crmPage('/appointments', ['cards', 'rules'], () => t('预约', 'Appointments'), Appointments),
       crmPage('/payments', ['cards'], () => t('在线支付', 'Online payments'), Payments),
+      crmPage('/renewals', ['cards'], () => t('自动续费', 'Renewals'), Renewals),
       crmPage('/integrations', ['books'], () => t('系统对接', 'Integrations'), Integrations),
     ],
   },

@@ -87,7 +87,7 @@ class Today(ConsoleCase):
         self.page.see("Profile")
 
         self.assertEqual(self.page.texts(".crm, .failure"), [])
-        for address in ("/segments", "/campaigns", "/messages", "/tickets", "/follow-ups", "/payments",
+        for address in ("/segments", "/campaigns", "/messages", "/tickets", "/follow-ups", "/payments", "/renewals",
                         "/integrations"):
             self.page.move(address)
             self.page.see("This chain has not set it up", "main")
