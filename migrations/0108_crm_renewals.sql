@@ -1,4 +1,4 @@
--- schema: 0773a2ac2ea7055fbbc6734f1b213c67b2ff00100f21e08c1cbe8438e4086cd2
+-- schema: 62caabcb3d3a59a9b0fe172925695926de0ad50b0f1946a18aad95acf013732c
 -- Memberships that renew automatically. schema/crm/87_renewals.sql has their states and functions.
 
 CREATE TABLE crm.subscription (

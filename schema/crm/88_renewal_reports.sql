@@ -13,7 +13,9 @@ $$;
 -- Returns the memberships that ONLINE has sold from a day on, under the number of a renewal's order (RN2). Only the
 -- journal has that number. It is read once, because each lookup would unpack a row of the journal again.
 CREATE OR REPLACE FUNCTION book.renewal_sales(since date)
-RETURNS TABLE (order_no text, account uuid, txn text, at timestamptz, paid bigint, is_refunded boolean)
+RETURNS TABLE (
+	order_no text, account uuid, txn text, at timestamptz, paid bigint, is_refunded boolean, is_forgotten boolean
+)
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog SET client_min_messages = error AS $$
 #variable_conflict use_column
 DECLARE
@@ -24,10 +26,18 @@ BEGIN
 		SELECT incarnation, seq, at, split_part(order_no, ' ', 1) AS order_no
 		FROM trib.entry
 		WHERE store = online AND business_day >= since AND order_no LIKE 'R%'
+	), forgotten AS MATERIALIZED (
+		SELECT k.account, max(f.at) AS at
+		FROM trib.member_forgotten f
+		CROSS JOIN unnest(trib.kin(f.account)) k(account)
+		WHERE f.at >= since
+		GROUP BY k.account
 	)
-	SELECT o.order_no, m.account, concat_ws('-', 'ONLINE', incarnation, seq), o.at, m.paid, m.refunded > 0
+	SELECT o.order_no, m.account, concat_ws('-', 'ONLINE', incarnation, seq), o.at, m.paid, m.refunded > 0,
+		coalesce(f.at >= o.at, false)
 	FROM ordered o
 	JOIN trib.membership_now m USING (incarnation, seq)
+	LEFT JOIN forgotten f ON f.account = m.account
 	WHERE m.store = online AND o.order_no ~ '^R[a-z2-7]{20}[0-9]{8,9}$';
 END
 $$;
@@ -112,7 +122,7 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 	unpaid AS MATERIALIZED (
 		SELECT s.*
 		FROM sale s
-		WHERE s.at >= since AND NOT s.is_refunded
+		WHERE s.at >= since AND NOT s.is_refunded AND NOT s.is_forgotten -- a forgotten member's payments are deleted
 			AND NOT EXISTS (
 				SELECT
 				FROM crm.payment p
@@ -140,9 +150,7 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 	GROUP BY account, left(number, 29) -- the cycle's part of the number (RN2)
 	HAVING count(*) > 1
 	UNION ALL
-	SELECT 'sale_without_payment', u.account, NULL, u.order_no, u.txn
-	FROM unpaid u
-	WHERE book.is_same_member(book.remaining_account(u.account), u.at) -- a forgotten member's payments are deleted
+	SELECT 'sale_without_payment', account, NULL, order_no, txn FROM unpaid
 $$;
 
 -- Returns where the attempts from `since` on differ from their payments and notices.

@@ -76,7 +76,7 @@ static void run(void *ctx)
 	}
 	began_us = metrics_now_us();
 	snprintf(noted, sizeof(noted), "%lld", (long long)send_records_opt_out_bytes());
-	db_query(d->db, count_renewals_sql, 2, (const char *const[]){ crm_now(now), noted },
+	db_query(d->reader, count_renewals_sql, 2, (const char *const[]){ crm_now(now), noted },
 		 on_counted, NULL);
 }
 
