@@ -1,4 +1,4 @@
--- schema: 62caabcb3d3a59a9b0fe172925695926de0ad50b0f1946a18aad95acf013732c
+-- schema: 9b39e844628e08b6d37ad754413b2f5459d1cf0852f76d80ef0d3fcc8663029e
 -- Memberships that renew automatically. schema/crm/87_renewals.sql has their states and functions.
 
 CREATE TABLE crm.subscription (

@@ -113,7 +113,8 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 	-- After a restore, a payment may be made again up to 60 days after its sale.
 	WITH sale AS MATERIALIZED (SELECT * FROM book.renewal_sales(since::date - 61)),
 	kept AS MATERIALIZED ( -- the payments whose money the member has not got back
-		SELECT p.account, p.subscription, p.number, p.txn, p.created_at, p.amount, p.state, s.paid, s.is_refunded
+		SELECT p.account, p.subscription, p.number, p.txn, p.created_at, p.amount, p.state, s.paid,
+			s.is_refunded
 		FROM crm.payment p
 		LEFT JOIN sale s ON s.order_no = p.order_no
 		WHERE p.subscription IS NOT NULL AND p.created_at >= since AND p.step IS NULL
@@ -122,7 +123,8 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 	unpaid AS MATERIALIZED (
 		SELECT s.*
 		FROM sale s
-		WHERE s.at >= since AND NOT s.is_refunded AND NOT s.is_forgotten -- a forgotten member's payments are deleted
+		WHERE s.at >= since AND NOT s.is_refunded
+			AND NOT s.is_forgotten -- a forgotten member's payments are deleted
 			AND NOT EXISTS (
 				SELECT
 				FROM crm.payment p
@@ -130,10 +132,13 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 					p.state = 'credited' OR p.step IS NOT NULL
 					-- ONLINE has taken the sale back, and that entry may not be booked yet.
 					OR p.state = 'refunded' AND p.txn IS NOT NULL
-					OR (p.state = 'refunded' OR p.reason = 'order_cancelled') AND p.created_at > $2 - interval '1 day'
+					OR (p.state = 'refunded' OR p.reason = 'order_cancelled')
+						AND p.created_at > $2 - interval '1 day'
 				)
 			)
-			AND NOT EXISTS (SELECT FROM crm.renewal_attempt a WHERE a.number = s.order_no AND a.outcome = 'handed_over')
+			AND NOT EXISTS (
+				SELECT FROM crm.renewal_attempt a WHERE a.number = s.order_no AND a.outcome = 'handed_over'
+			)
 	)
 	SELECT 'payment_without_sale', account, subscription, number, txn
 	FROM kept
@@ -157,7 +162,9 @@ $$;
 CREATE OR REPLACE FUNCTION crm.renewal_attempt_differences(since timestamptz, notice_days integer)
 RETURNS TABLE (kind text, account uuid, subscription text, number text, txn text)
 LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
-	WITH known AS NOT MATERIALIZED (SELECT id, account FROM crm.subscription WHERE reason IS DISTINCT FROM 'forgotten'),
+	WITH known AS NOT MATERIALIZED (
+		SELECT id, account FROM crm.subscription WHERE reason IS DISTINCT FROM 'forgotten'
+	),
 	attempt AS MATERIALIZED (
 		SELECT s.account, a.*
 		FROM crm.renewal_attempt a
@@ -195,7 +202,7 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 	JOIN bought b ON b.account = s.account
 	LEFT JOIN crm.outbox o ON o.id = s.notice AND s.paid_until = b.paid_until
 	WHERE s.state = 'active' AND o.id IS NULL AND b.paid_until - notice_days - 2 < $1::date
-		AND s.agreed_at < $1 - interval '2 days' -- a signature may take a day, and a notice waits for the morning
+		AND s.agreed_at < $1 - interval '2 days' -- a signature takes a day, and a notice a night
 		AND s.reason IS DISTINCT FROM 'price_raised' AND NOT crm.is_cancelled(s.id)
 		AND NOT EXISTS (SELECT FROM crm.renewal_attempt a WHERE a.subscription = s.id AND a.outcome = 'pending')
 		AND NOT ( -- the books have changed since the last decision, and the next one is near (RN8)

@@ -24,7 +24,8 @@ ACTIONS = {
     "mark_and_lift": Action(CARDS, "POST crm/appointments/*/mark, POST crm/accounts/*/lift-flag"),
     "refund_payment": Action(CARDS, "POST crm/accounts/*/payments/*/refund"),
     "cancel_renewal": Action(CARDS, "POST crm/accounts/*/renewals/*/cancel"),
-    "export_renewals": Action(f"{CARDS} auditor", page="/renewals?view=cancelled", files={"renewals-": "old-plan"}),
+    "export_renewals": Action(f"{CARDS} finance auditor", page="/renewals?view=cancelled",
+                              files={"renewals-": "old-plan"}),
     "pair_reception": Action("operations", "POST crm/receptions/*, POST crm/receptions/*/*/revoke"),
     "keep_segments": Action(RULES, "POST crm/segment-counts, POST crm/segments, POST crm/segments/*/remove"),
     "export_segment": Action("operations auditor", page="/segments?stage=none", files={"segment": ",0101,"}),
@@ -66,8 +67,9 @@ class CrmActions(RolesCase):
              {"password": cls.password})
         cls.till("0101", "cards", card_no="6000")
         cls.require_approval()
-        cls.chain.sql("INSERT INTO crm.subscription (id, account, plan, method, price, terms, agreed_at, state, ended_at)"
-                      " VALUES (md5(''), gen_random_uuid(), 'old-plan', 'external', 1, '', now(), 'ended', now())")
+        cls.chain.sql("INSERT INTO crm.subscription (id, account, plan, method, price, terms, agreed_at, state,"
+                      " ended_at) VALUES (md5(''), gen_random_uuid(), 'old-plan', 'external', 1, '', now(), 'ended',"
+                      " now())")
         wait_until(lambda: cls.chain.sql("SELECT 1 FROM crm.member, crm.follower WHERE NOT is_loading"))
 
     def call(self, call, body=None):
@@ -271,8 +273,9 @@ class CrmActions(RolesCase):
         """This chain has no ONLINE, so no worker touches the rows."""
         account, _ = self.member()
         code = f"{next(self.numbers):032}"
-        self.chain.sql(f"""INSERT INTO crm.subscription (id, account, plan, method, price, terms, agreed_at, state, due_at)
-            VALUES ('{code}', trib.parse_account('{account}'), 'gold', 'stored_value', 2500, '', now(), 'active', now());
+        self.chain.sql(f"""
+            INSERT INTO crm.subscription (id, account, plan, method, price, terms, agreed_at, state, due_at)
+            VALUES ('{code}', trib.parse_account('{account}'), 'gold', 'external', 2500, '', now(), 'active', now());
             INSERT INTO crm.renewal_attempt (subscription, paid_until, at, amount, notice, outcome, reason)
             VALUES ('{code}', current_date, now(), 2500, 0, 'failed', 'insufficient_balance')""")
 

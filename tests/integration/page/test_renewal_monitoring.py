@@ -22,8 +22,8 @@ class Monitoring(RenewalCase):
         if Monitoring.members is not None:
             return
         m = Monitoring.members = {
-            "paid": self.subscriber(), "balance": self.subscriber("stored_value", paid=3000),
-            "failed": self.subscriber("stored_value"), "pending": self.subscriber(faults=["pending"]),
+            "paid": self.subscriber(), "alipay": self.subscriber("alipay"),
+            "failed": self.subscriber(faults=["decline"] * 2), "pending": self.subscriber(faults=["pending"]),
             "mute": self.subscriber("alipay"), "cancelled": self.subscriber(), "forgotten": self.subscriber()}
         self.providers.faults[m["mute"]["phone"]] = "refuse"
         self.go_to("03-08")
@@ -73,9 +73,12 @@ class Monitoring(RenewalCase):
     def test_each_view_has_its_subscriptions_with_their_reasons(self):
         views = {view: self.listed("--view", view) for view in ("due", "paid", "failed", "pending", "cancelled")}
 
+        (declined,), = self.chain.sql("SELECT reason FROM crm.renewal_attempt WHERE outcome = 'failed'"
+                                      " ORDER BY id DESC LIMIT 1")
+        self.assertTrue(declined)
         self.assertEqual(views, {
-            "due": {"late": None, "mute": None, "failed": "insufficient_balance"},
-            "paid": {"paid": None, "balance": None}, "failed": {"failed": "insufficient_balance"},
+            "due": {"late": None, "mute": None, "failed": declined},
+            "paid": {"paid": None, "alipay": None}, "failed": {"failed": declined},
             "pending": {"pending": None}, "cancelled": {"cancelled": "cancelled"}})
         self.assertEqual(self.listed("--account", self.members["late"]["account"]), {"late": None})
 
@@ -134,13 +137,13 @@ class Monitoring(RenewalCase):
             self.chain.sql(undo)
 
     def test_each_seeded_error_is_found(self):
-        second = ("INSERT INTO crm.payment (number, order_no, subscription, account, gateway, amount, created_at, state,"
-                  " step) SELECT left(number, -1) || 1, order_no, subscription, account, gateway, amount, created_at,"
-                  " state, step FROM crm.payment WHERE")
+        second = ("INSERT INTO crm.payment (number, order_no, subscription, account, gateway, amount, created_at,"
+                  " state, step) SELECT left(number, -1) || 1, order_no, subscription, account, gateway, amount,"
+                  " created_at, state, step FROM crm.payment WHERE")
         notice = "template = 'renewal-notice'"
         for kinds, name, table, change, *where in (
             ("payment_without_sale", "paid", "trib.membership", "DELETE FROM trib.membership WHERE"),
-            ("attempt_without_payment sale_without_payment", "balance", "crm.payment", "DELETE FROM crm.payment WHERE"),
+            ("attempt_without_payment sale_without_payment", "alipay", "crm.payment", "DELETE FROM crm.payment WHERE"),
             ("paid_twice payment_without_attempt", "paid", "crm.payment", second),
             ("amount_differs", "paid", "crm.payment", "UPDATE crm.payment SET amount = 2600 WHERE"),
             ("charge_before_notice", "paid", "crm.outbox", "UPDATE crm.outbox SET ended_at = now() WHERE", notice),
@@ -170,7 +173,7 @@ class Monitoring(RenewalCase):
         self.chain.set_quota("fetched", PRICE)
 
         self.wait_gauge("renewal_limit_short", 0)
-        self.assertRegex(found, r"2027-04-03.* 25\.00 .* 24\.99")
+        self.assertRegex(found, r"2027-04-07.* 25\.00 .* 24\.99")
 
     def test_the_doctor_reports_a_worker_that_cannot_commit(self):
         with self.changed(f"""UPDATE crm.subscription SET due_at = now() - interval '16 minutes'
