@@ -1,4 +1,4 @@
--- schema: 9b39e844628e08b6d37ad754413b2f5459d1cf0852f76d80ef0d3fcc8663029e
+-- schema: fe0ef41097b45c51c062254589df859260a0267f12eceb6d07b40c010f5a7afd
 -- Memberships that renew automatically. schema/crm/87_renewals.sql has their states and functions.
 
 CREATE TABLE crm.subscription (

@@ -57,7 +57,8 @@ static struct renewal_decision wait(const struct moment *m, int32_t day, const c
 	return (struct renewal_decision){ .action = RENEWAL_WAIT,
 					  .reason = reason,
 					  .day = day,
-					  .wake_s = m->now_s < opens_s ? opens_s : opens_s + DAY_S };
+					  .wake_s = m->now_s < opens_s ? opens_s :
+									 opens_s + DAY_S };
 }
 
 /* Do this if its day has come, and the hours allow it. `due` is the day of the next attempt. */
@@ -146,8 +147,10 @@ static struct renewal_decision charge(const struct renewal *r, const struct mome
 
 	if (r->method == RENEWAL_WECHAT) { /* it takes no new notice while the last one is valid */
 		if (due > r->announced_day + WECHAT_UNTIL_DAYS)
-			return act_from(m, later(due - WECHAT_FROM_DAYS, r->announced_day + WECHAT_UNTIL_DAYS + 1), due, RENEWAL_ANNOUNCE,
-					r->notice_price);
+			return act_from(m,
+					later(due - WECHAT_FROM_DAYS,
+					      r->announced_day + WECHAT_UNTIL_DAYS + 1),
+					due, RENEWAL_ANNOUNCE, r->notice_price);
 		due = later(due, r->announced_day + WECHAT_FROM_DAYS);
 	}
 	return m->today < due ? wait(m, due, NULL) : charge_gateway(r, m);
@@ -156,12 +159,12 @@ static struct renewal_decision charge(const struct renewal *r, const struct mome
 static struct renewal_decision renew(const struct renewal *r, const struct moment *m)
 {
 	int32_t from = r->paid_until - m->notice_days - NOTICE_SPARE_DAYS;
-	int32_t due = planned_day(r, m), after_new = renewal_first_day(due, m->today, m->notice_days);
+	int32_t due = planned_day(r, m),
+		after_new = renewal_first_day(due, m->today, m->notice_days);
 
 	if (r->price > r->agreed_price)
-		return r->is_warned || m->today < from ?
-			       wait(m, 0, "price_raised") :
-			       act(RENEWAL_WARN, r->price, 0);
+		return r->is_warned || m->today < from ? wait(m, 0, "price_raised") :
+							 act(RENEWAL_WARN, r->price, 0);
 	if (r->n_failures > 0 && !r->is_warned)
 		return act(RENEWAL_WARN, r->price, due);
 

@@ -137,7 +137,8 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 				)
 			)
 			AND NOT EXISTS (
-				SELECT FROM crm.renewal_attempt a WHERE a.number = s.order_no AND a.outcome = 'handed_over'
+				SELECT FROM crm.renewal_attempt a
+				WHERE a.number = s.order_no AND a.outcome = 'handed_over'
 			)
 	)
 	SELECT 'payment_without_sale', account, subscription, number, txn

@@ -108,7 +108,8 @@ const struct finding_text finding_texts_crm[] = {
 	  "请在 journalctl -u trib-crm -n 30 中查找 renewals_not_decided，并检查 crm.conf 中线上商城的配置。" },
 	{ "crm_renewal_notices", "notices of renewals are not sent after a day: {count}",
 	  "有 {count} 条续费提醒超过一天仍未发出",
-	  "A template is missing, a channel is paused, or the member has no contact. Nobody is charged without a notice.",
+	  "A template is missing, a channel is paused, or the member has no contact. "
+	  "Nobody is charged without a notice.",
 	  "缺少消息模板、渠道已暂停，或会员没有联系方式。提醒发出之前不会扣款。",
 	  "tribctl crm messages shows the reason of each message with the template renewal-notice.",
 	  "用 tribctl crm messages 查看模板为 renewal-notice 的消息未发出的原因。" },
@@ -119,7 +120,7 @@ const struct finding_text finding_texts_crm[] = {
 	  "tribctl renewal list --view pending shows each reason. trib-crm retries, so do not charge these by hand.",
 	  "用 tribctl renewal list --view pending 查看原因。trib-crm 会自动重试，请勿另行手工扣款。" },
 	{ "crm_renewal_limit",
-	  "ONLINE's limit is too low for renewals: {count} wait, and {yuan} yuan are due on {day}, with a limit of {most}",
+	  "ONLINE's limit is too low for renewals: {count} wait; {yuan} yuan are due on {day}, and it is {most}",
 	  "线上商城的限额不够自动续费使用：{count} 笔正在等待；{day} 应扣 {yuan} 元，限额为 {most} 元",
 	  "A renewal from stored value counts against ONLINE's quota fetched. One hour may use half of it.",
 	  "用余额续费会占用线上商城的 fetched 限额，每小时最多可用一半。",

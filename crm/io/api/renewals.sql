@@ -26,7 +26,8 @@ WITH page AS (
 			WHEN 'due' THEN s.due_on <= @now::timestamptz::date + 7 AND a.outcome IS DISTINCT FROM 'pending'
 			WHEN 'paid' THEN a.outcome = 'paid'
 			WHEN 'failed' THEN a.outcome IN ('failed', 'refunded') AND a.paid_until = s.paid_until
-			WHEN 'pending' THEN a.outcome = 'pending' OR a.outcome = 'handed_over' AND a.paid_until = s.paid_until
+			WHEN 'pending' THEN a.outcome = 'pending'
+				OR a.outcome = 'handed_over' AND a.paid_until = s.paid_until
 			WHEN 'cancelled' THEN s.state = 'ended'
 			ELSE true
 		END
@@ -45,8 +46,8 @@ SELECT {SUBSCRIPTION} || jsonb_build_object(
 	'terms', s.terms,
 	'notices', ARRAY(
 		SELECT jsonb_build_object(
-			'created_at', crm.rfc3339(o.created_at), 'template', o.template, 'channel', o.channel, 'state', o.state,
-			'reason', o.reason, 'ended_at', crm.rfc3339(o.ended_at)
+			'created_at', crm.rfc3339(o.created_at), 'template', o.template, 'channel', o.channel,
+			'state', o.state, 'reason', o.reason, 'ended_at', crm.rfc3339(o.ended_at)
 		)
 		FROM crm.outbox o
 		WHERE o.account = s.account AND o.template LIKE 'renewal-%' AND split_part(o.key, ':', 2) = s.id
@@ -55,7 +56,8 @@ SELECT {SUBSCRIPTION} || jsonb_build_object(
 	'attempts', ARRAY(
 		SELECT jsonb_build_object(
 			'at', crm.rfc3339(x.at), 'paid_until', x.paid_until, 'amount', x.amount, 'number', x.number,
-			'outcome', x.outcome, 'reason', CASE WHEN x.id = a.id THEN coalesce(p.reason, x.reason) ELSE x.reason END
+			'outcome', x.outcome,
+			'reason', CASE WHEN x.id = a.id THEN coalesce(p.reason, x.reason) ELSE x.reason END
 		)
 		FROM crm.renewal_attempt x
 		WHERE x.subscription = s.id
@@ -85,8 +87,8 @@ SELECT json_build_object(
 	'difference_count', (SELECT count(*) FROM found),
 	'differences', ARRAY(
 		SELECT json_build_object(
-			'kind', kind, 'account', crm.format_account(account), 'subscription', subscription, 'number', number,
-			'txn', txn
+			'kind', kind, 'account', crm.format_account(account), 'subscription', subscription,
+			'number', number, 'txn', txn
 		)
 		FROM (SELECT * FROM found ORDER BY kind, account, number LIMIT 1000) listed
 	)

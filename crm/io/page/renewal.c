@@ -38,7 +38,10 @@ static const json_t *offer_of(const struct page_request *r)
 {
 	const json_t *offer = json_object_get(r->kept, "offer");
 
-	return json_is_object(offer) && r->access == ACCESS_ACCOUNT && till_client_is_configured(r->d) ? offer : NULL;
+	return json_is_object(offer) && r->access == ACCESS_ACCOUNT &&
+			       till_client_is_configured(r->d) ?
+		       offer :
+		       NULL;
 }
 
 static json_int_t number_of(const json_t *object, const char *field)
@@ -52,16 +55,19 @@ static enum gateway_offer judge_method(const struct page_request *r, const struc
 	const json_t *offer = offer_of(r);
 
 	if (m->name == NULL || (strcmp(m->name, "alipay") == 0 && page_is_in_wechat(r)) ||
-	    (strcmp(m->name, "external") == 0 && !config_bool(r->d->config, "crm", "external_renewals")))
+	    (strcmp(m->name, "external") == 0 &&
+	     !config_bool(r->d->config, "crm", "external_renewals")))
 		return GATEWAY_NOT_SET_UP;
 	if (!m->is_gateway)
 		return GATEWAY_OFFERED;
-	return gateway_client_offers(r->d, m->name, provider_text(offer, "plan"), number_of(offer, "price"));
+	return gateway_client_offers(r->d, m->name, provider_text(offer, "plan"),
+				     number_of(offer, "price"));
 }
 
 static int32_t first_day(const struct page_request *r)
 {
-	return renewal_first_day((int32_t)number_of(offer_of(r), "last_day"), (int32_t)number_of(r->kept, "today"),
+	return renewal_first_day((int32_t)number_of(offer_of(r), "last_day"),
+				 (int32_t)number_of(r->kept, "today"),
 				 (int32_t)config_int(r->d->config, "crm", "renewal_notice_days"));
 }
 
@@ -79,7 +85,8 @@ static char *terms(const struct page_request *r)
 		   "We renew “%s” for %s each time, for %s month(s), and first on %.10s or later. You get a notice at least "
 		   "%d days before each charge. You can cancel at any time on this page, in one step, and keep the "
 		   "period that you have paid. A higher price needs your new consent."),
-		provider_text(offer, "name"), html_yuan(offer, "price").text, html_count(offer, "months").text, day,
+		provider_text(offer, "name"), html_yuan(offer, "price").text,
+		html_count(offer, "months").text, day,
 		(int)config_int(r->d->config, "crm", "renewal_notice_days"));
 }
 
@@ -89,16 +96,19 @@ static void add_offer(struct page_request *r)
 {
 	char *text = terms(r);
 
-	html(r, "<section><h2>%s</h2><p>%s</p>", tr(r, "开通自动续费", "Renew automatically"), text);
+	html(r, "<section><h2>%s</h2><p>%s</p>", tr(r, "开通自动续费", "Renew automatically"),
+	     text);
 	html_begin_form(r, "/renewal");
 	html(r, "<input type=hidden name=offer value=\"%s\"><fieldset><legend>%s</legend>",
 	     contact_key_hash("terms", text).hex, tr(r, "扣款方式", "Payment method"));
 	for (const struct method *m = methods; m->name != NULL; m++) {
 		if (judge_method(r, m) == GATEWAY_OFFERED)
-			html(r, "<label class=choice><input type=radio name=method value=\"%s\" required>%s</label>",
+			html(r,
+			     "<label class=choice><input type=radio name=method value=\"%s\" required>%s</label>",
 			     m->name, tr(r, m->zh, m->en));
 	}
-	html(r, "</fieldset><label class=choice><input type=checkbox name=agree value=yes required>%s</label>",
+	html(r,
+	     "</fieldset><label class=choice><input type=checkbox name=agree value=yes required>%s</label>",
 	     tr(r, "我已阅读并同意以上内容。", "I have read this, and agree."));
 	html_end_form(r, tr(r, "开通自动续费", "Subscribe"));
 	html(r, "</section>");
@@ -108,9 +118,11 @@ static void add_offer(struct page_request *r)
 static const char *failure_text(const struct page_request *r, const char *code)
 {
 	if (strcmp(code, "insufficient_balance") == 0)
-		return tr(r, "上次扣款失败：余额不足。请及时充值。", "The last charge has failed: your balance is too low. Please top up.");
-	return tr(r, "上次扣款失败。请检查扣款方式，或到门店续费。",
-		  "The last charge has failed. Please check your payment method, or renew in a store.");
+		return tr(r, "上次扣款失败：余额不足。请及时充值。",
+			  "The last charge has failed: your balance is too low. Please top up.");
+	return tr(
+		r, "上次扣款失败。请检查扣款方式，或到门店续费。",
+		"The last charge has failed. Please check your payment method, or renew in a store.");
 }
 
 /* Returns whether it makes a new subscription needless. */
@@ -134,7 +146,8 @@ static bool add_subscription(struct page_request *r, const json_t *s)
 			"The price has risen. We charge nothing until you agree to the new one."));
 	else if (json_is_string(json_object_get(s, "failure")))
 		html(r, "<p>%s</p>", failure_text(r, provider_text(s, "failure")));
-	html_button(r, "/renewal/cancel", "id", provider_text(s, "id"), tr(r, "取消自动续费", "Cancel the renewal"));
+	html_button(r, "/renewal/cancel", "id", provider_text(s, "id"),
+		    tr(r, "取消自动续费", "Cancel the renewal"));
 	html(r, "<p><small>%s</small></p></section>",
 	     tr(r, "取消后不再扣款，已付费的期限继续有效，不会退款。",
 		"We then charge nothing more. You keep the period that you have paid, and get no refund."));
@@ -143,13 +156,17 @@ static bool add_subscription(struct page_request *r, const json_t *s)
 
 static void add_none(struct page_request *r, const json_t *last)
 {
-	html(r, "<p role=status>%s", tr(r, "您当前没有开通自动续费。", "You have no automatic renewal."));
+	html(r, "<p role=status>%s",
+	     tr(r, "您当前没有开通自动续费。", "You have no automatic renewal."));
 	if (gateway_has(last, "state", "pending"))
 		html(r, " %s <a href=/renewal>%s</a>",
-		     tr(r, "如果您刚刚完成签约，请稍候。", "If you have just signed, please wait a moment."),
+		     tr(r, "如果您刚刚完成签约，请稍候。",
+			"If you have just signed, please wait a moment."),
 		     tr(r, "刷新", "Reload"));
 	else if (gateway_has(last, "reason", "payment_failed"))
-		html(r, " %s", tr(r, "因三次扣款失败，已自动停止。", "It has ended because three charges have failed."));
+		html(r, " %s",
+		     tr(r, "因三次扣款失败，已自动停止。",
+			"It has ended because three charges have failed."));
 	html(r, "</p>");
 }
 
@@ -159,7 +176,8 @@ static void show(struct page_request *r)
 	bool has_any = false, has_offered = false;
 	size_t i;
 
-	json_array_foreach(items, i, s) {
+	json_array_foreach(items, i, s)
+	{
 		if (gateway_has(s, "state", "active")) {
 			has_any = true;
 			has_offered |= add_subscription(r, s);
@@ -172,8 +190,9 @@ static void show(struct page_request *r)
 	html(r, "<nav>");
 	if (r->access == ACCESS_ACCOUNT)
 		html(r, "<a href=/memberships>%s</a><a href=/cancellations>%s</a>",
-		     offer_of(r) != NULL || has_any ? tr(r, "购买付费会员", "Buy a membership") :
-		     tr(r, "请先购买付费会员", "Buy a membership first"),
+		     offer_of(r) != NULL || has_any ?
+			     tr(r, "购买付费会员", "Buy a membership") :
+			     tr(r, "请先购买付费会员", "Buy a membership first"),
 		     tr(r, "退订已付费的期限并退款", "Cancel the paid period for a refund"));
 	html(r, "<a href=/>%s</a></nav>", tr(r, "返回", "Back"));
 	page_reply(r, tr(r, "自动续费", "Automatic renewal"));
@@ -202,7 +221,8 @@ static void on_url(void *ctx, const char *url)
 		page_fail(r, "the gateway has given no address for signing");
 		return;
 	}
-	html(r, "<section><p>%s</p><a class=button referrerpolicy=origin href=\"%s\">%s</a></section>",
+	html(r,
+	     "<section><p>%s</p><a class=button referrerpolicy=origin href=\"%s\">%s</a></section>",
 	     tr(r, "完成签约后才会开通自动续费。现在不会扣款。",
 		"Your renewal begins once you have signed the agreement. Nothing is charged now."),
 	     url, tr(r, "去签约", "Sign the agreement"));
@@ -213,7 +233,8 @@ static void on_url(void *ctx, const char *url)
 static void sign(struct page_request *r)
 {
 	char address[HTTP_ADDRESS_BYTES], name[32];
-	char *back = provider_format("%s/renewal", config_string(r->d->config, "crm", "public_url"));
+	char *back =
+		provider_format("%s/renewal", config_string(r->d->config, "crm", "public_url"));
 	const json_t *offer = offer_of(r);
 	const struct gateway_agreement agreement = { .code = provider_text(r->kept, "id"),
 						     .id = "",
@@ -228,7 +249,8 @@ static void sign(struct page_request *r)
 							 .agreement = &agreement,
 							 .return_url = back,
 							 .address = page_client_address(r, address),
-							 .openid = page_is_in_wechat(r) ? "" : NULL },
+							 .openid = page_is_in_wechat(r) ? "" :
+											  NULL },
 				on_url, r);
 	free(back);
 }
@@ -254,8 +276,11 @@ static void record_consent(struct page_request *r, const char *text)
 
 	(void)json_object_set_new(r->kept, "id", json_string(gateway_client_stamp().nonce));
 	page_query_on(r->d->db, r, "SELECT crm.subscribe($1, $2, $3, $4, $5, $6, $7, $8)", 8,
-		      (const char *const[]){ provider_text(r->kept, "id"), r->account_hex, provider_text(offer, "plan"), r->text,
-					     find_method(r->text)->is_gateway ? gateway_client_find(r->d, r->text)->merchant : NULL,
+		      (const char *const[]){ provider_text(r->kept, "id"), r->account_hex,
+					     provider_text(offer, "plan"), r->text,
+					     find_method(r->text)->is_gateway ?
+						     gateway_client_find(r->d, r->text)->merchant :
+						     NULL,
 					     html_count(offer, "price").text, text, r->now },
 		      on_subscribed);
 }
@@ -277,9 +302,11 @@ static void subscribe(struct page_request *r)
 		refuse(r, 400, "这个方案不支持微信自动扣款，请选择其他方式。",
 		       "WeChat Pay cannot renew this plan. Please choose another method.");
 	else if (verdict != GATEWAY_OFFERED || !page_has(r, "agree", "yes"))
-		refuse(r, 400, "请选择扣款方式，并勾选同意。", "Choose a payment method, and tick the checkbox.");
+		refuse(r, 400, "请选择扣款方式，并勾选同意。",
+		       "Choose a payment method, and tick the checkbox.");
 	else if (json_is_true(json_object_get(r->kept, "is_unreachable")))
-		refuse(r, 409, "这个账户发往您手机号的消息已停用，我们无法在扣款前通知您。请联系客服。",
+		refuse(r, 409,
+		       "这个账户发往您手机号的消息已停用，我们无法在扣款前通知您。请联系客服。",
 		       "This account's messages to your number are stopped, so we could not notify you before a charge. "
 		       "Please write to our support.");
 	else
@@ -296,7 +323,8 @@ static void on_cancelled(void *ctx, int err, const PGresult *rows, const char *m
 
 	(void)err, (void)rows, (void)message;
 	html(r, "<p role=status>%s</p><nav><a href=/>%s</a></nav>",
-	     tr(r, "我们不会再扣款。已付费的期限继续有效。", "We will charge nothing more. You keep the period that you have paid."),
+	     tr(r, "我们不会再扣款。已付费的期限继续有效。",
+		"We will charge nothing more. You keep the period that you have paid."),
 	     tr(r, "返回", "Back"));
 	page_reply(r, tr(r, "已取消自动续费", "The renewal is cancelled"));
 }
@@ -306,7 +334,8 @@ static void cancel(struct page_request *r)
 	json_t *s;
 	size_t i;
 
-	json_array_foreach(json_object_get(r->kept, "items"), i, s) {
+	json_array_foreach(json_object_get(r->kept, "items"), i, s)
+	{
 		if (!page_has(r, "id", provider_text(s, "id")))
 			continue;
 		if (renewal_cancel(r->d, provider_text(s, "id"), NULL, on_cancelled, r) < 0)
@@ -335,7 +364,8 @@ static void on_accounts(struct page_request *r, const PGresult *rows)
 {
 	page_query(r, own_sql, 4,
 		   (const char *const[]){ pg_null(rows, 0, 0) ? NULL : pg_text(rows, 0, 0),
-					  pg_null(rows, 0, 1) ? NULL : pg_text(rows, 0, 1), NULL, r->now },
+					  pg_null(rows, 0, 1) ? NULL : pg_text(rows, 0, 1), NULL,
+					  r->now },
 		   on_own);
 }
 
@@ -345,13 +375,15 @@ static void on_asked(struct page_request *r, const PGresult *rows)
 
 	(void)rows;
 	snprintf(pair, sizeof(pair), "\\x%s", contact_pair_hash(r->phone, r->account).hex);
-	page_query(r, own_sql, 4, (const char *const[]){ r->account_hex, NULL, pair, r->now }, on_own);
+	page_query(r, own_sql, 4, (const char *const[]){ r->account_hex, NULL, pair, r->now },
+		   on_own);
 }
 
 void page_serve_renewal(struct page_request *r)
 {
 	if (r->access == ACCESS_ACCOUNT)
-		page_query(r, ask_again_sql, 2, (const char *const[]){ r->account_hex, r->now }, on_asked);
+		page_query(r, ask_again_sql, 2, (const char *const[]){ r->account_hex, r->now },
+			   on_asked);
 	else
 		page_find_accounts(r, on_accounts);
 }

@@ -190,8 +190,8 @@ void page_sign_in(struct page_request *r, const char *account, page_rows_handler
 
 static void add_links(struct page_request *r, const char *path, const char *text)
 {
-	html(r, "<nav><a href=\"%s\">%s</a><a href=/messages>%s</a><a href=/renewal>%s</a></nav>", path, text,
-	     tr(r, "消息设置", "Messages"), tr(r, "自动续费", "Automatic renewal"));
+	html(r, "<nav><a href=\"%s\">%s</a><a href=/messages>%s</a><a href=/renewal>%s</a></nav>",
+	     path, text, tr(r, "消息设置", "Messages"), tr(r, "自动续费", "Automatic renewal"));
 	html_button(r, "/sign-out", NULL, NULL, tr(r, "退出登录", "Sign out"));
 }
 

@@ -104,7 +104,8 @@ static void note_renewal(struct crmd *d, struct http_request *req, const struct 
 	http_set_known(req, true);
 	http_set_data(req, d);
 	db_query(d->db, "SELECT crm.note_renewal_callback($1, $2, $3, $4, $5)", 5,
-		 (const char *const[]){ g->name, n->agreement, n->number, amount, crm_now(now) }, on_noted, req);
+		 (const char *const[]){ g->name, n->agreement, n->number, amount, crm_now(now) },
+		 on_noted, req);
 }
 
 static const char *header_of(const struct http_request *req, const char *name)

@@ -37,14 +37,17 @@ struct peer {
 static void run(void *ctx);
 
 static struct worker worker = { .run = run };
-static struct peer peers[PEERS] = { { .name = "online" }, { .name = "wechat" }, { .name = "alipay" } };
+static struct peer peers[PEERS] = { { .name = "online" },
+				    { .name = "wechat" },
+				    { .name = "alipay" } };
 static int64_t n_waiting, n_overdue, overdue_amount;
 static uint64_t n_credited, n_refunded, n_failures;
 
 bool payment_is_number(const char *text)
 {
 	if (text[0] == 'R') /* RN2 */
-		return strlen(text) <= 32 && text[1 + strspn(text + 1, "abcdefghijklmnopqrstuvwxyz0123456789")] == '\0';
+		return strlen(text) <= 32 &&
+		       text[1 + strspn(text + 1, "abcdefghijklmnopqrstuvwxyz0123456789")] == '\0';
 	return strlen(text) == PAYMENT_NUMBER_BYTES - 1 && strncmp(text, "OL", 2) == 0 &&
 	       strspn(text + 2, "0123456789abcdef") == PAYMENT_NUMBER_BYTES - 3;
 }
@@ -95,7 +98,8 @@ static void end_step(struct job *j, enum gateway_outcome outcome, const char *va
 	static const char *const words[] = { [GATEWAY_DONE] = "done",
 					     [GATEWAY_OPEN] = "open",
 					     [GATEWAY_REFUSED] = "refused",
-					     [GATEWAY_FAILED] = "failed", [GATEWAY_UNKNOWN] = "unknown" };
+					     [GATEWAY_FAILED] = "failed",
+					     [GATEWAY_UNKNOWN] = "unknown" };
 	char now[CRM_TIME_BYTES], figure[24], *seen = provider_dump(json_incref(j->row));
 	struct log_value v;
 
@@ -106,10 +110,12 @@ static void end_step(struct job *j, enum gateway_outcome outcome, const char *va
 	snprintf(figure, sizeof(figure), "%lld", (long long)j->figure);
 	if (optional_of(j, "id") != NULL)
 		db_query(j->d->db, "SELECT crm.end_subscription_step($1, $2, $3, $4, $5)", 5,
-			 (const char *const[]){ seen, words[outcome], value, figure, crm_now(now) }, on_committed, j);
+			 (const char *const[]){ seen, words[outcome], value, figure, crm_now(now) },
+			 on_committed, j);
 	else
 		db_query(j->d->db, "SELECT crm.end_payment_step($1, $2, $3, $4)", 4,
-			 (const char *const[]){ seen, words[outcome], value, crm_now(now) }, on_committed, j);
+			 (const char *const[]){ seen, words[outcome], value, crm_now(now) },
+			 on_committed, j);
 	free(seen);
 }
 
@@ -118,10 +124,14 @@ static void end_step(struct job *j, enum gateway_outcome outcome, const char *va
 /* A renewal's order refers to *ret_agreement. */
 static struct gateway_order order_of(const struct job *j, struct gateway_agreement *ret_agreement)
 {
-	*ret_agreement = (struct gateway_agreement){ .code = text_of(j, "subscription"), .id = text_of(j, "agreement_id"), .plan = text_of(j, "plan"), .day = (int32_t)number_of(j, "day") };
+	*ret_agreement = (struct gateway_agreement){ .code = text_of(j, "subscription"),
+						     .id = text_of(j, "agreement_id"),
+						     .plan = text_of(j, "plan"),
+						     .day = (int32_t)number_of(j, "day") };
 	return (struct gateway_order){ .number = text_of(j, "number"),
 				       .amount = number_of(j, "amount"),
-				       .agreement = ret_agreement->code[0] != '\0' ? ret_agreement : NULL,
+				       .agreement = ret_agreement->code[0] != '\0' ? ret_agreement :
+										     NULL,
 				       .refund_number = text_of(j, "refund_number"),
 				       .refund_amount = number_of(j, "paid_out") };
 }
@@ -154,8 +164,10 @@ static void call_gateway(struct job *j, enum gateway_call call)
 	j->gateway = gateway_client_find(j->d, text_of(j, "gateway"));
 	if (j->gateway == NULL)
 		end_step(j, GATEWAY_FAILED, "no_keys");
-	else if (optional_of(j, "merchant") != NULL && !gateway_has(j->row, "merchant", j->gateway->merchant))
-		end_step(j, GATEWAY_FAILED, "other_merchant"); /* which could charge the same number again */
+	else if (optional_of(j, "merchant") != NULL &&
+		 !gateway_has(j->row, "merchant", j->gateway->merchant))
+		end_step(j, GATEWAY_FAILED,
+			 "other_merchant"); /* which could charge the same number again */
 	else
 		gateway_client_call(j->d, j->gateway, call, &order, on_gateway_answer, j);
 }
@@ -265,7 +277,8 @@ static void on_quote(void *ctx, const struct http_result *r)
 	j->figure = json_integer_value(json_object_get(answer, "payable"));
 	if (code[0] == '\0')
 		end_step(j, GATEWAY_DONE, "");
-	else if (strcmp(code, "no_rule") != 0 && is_refusal(r->status == 200 ? 422 : r->status, code))
+	else if (strcmp(code, "no_rule") != 0 &&
+		 is_refusal(r->status == 200 ? 422 : r->status, code))
 		end_step(j, GATEWAY_REFUSED, code);
 	else
 		end_step(j, GATEWAY_FAILED, code);
@@ -275,9 +288,10 @@ static void on_quote(void *ctx, const struct http_result *r)
 static void begin_step(struct job *j)
 {
 	static const char *const calls[] = {
-		[GATEWAY_QUERY] = "query", [GATEWAY_CLOSE] = "close", [GATEWAY_REFUND] = "pay_out",
-		[GATEWAY_CHECK] = "check", [GATEWAY_TERMINATE] = "terminate", [GATEWAY_ANNOUNCE] = "announce",
-		[GATEWAY_MOVE] = "move", [GATEWAY_CHARGE] = "charge",
+		[GATEWAY_QUERY] = "query",         [GATEWAY_CLOSE] = "close",
+		[GATEWAY_REFUND] = "pay_out",      [GATEWAY_CHECK] = "check",
+		[GATEWAY_TERMINATE] = "terminate", [GATEWAY_ANNOUNCE] = "announce",
+		[GATEWAY_MOVE] = "move",           [GATEWAY_CHARGE] = "charge",
 	};
 
 	for (size_t call = 0; call < sizeof(calls) / sizeof(calls[0]); call++) {
@@ -287,8 +301,12 @@ static void begin_step(struct job *j)
 		}
 	}
 	if (is_step(j, "quote"))
-		membership_order_quote(j->d, &(struct membership_order){ .account = text_of(j, "account"), .plan = text_of(j, "plan"),
-									 .tender = text_of(j, "gateway") }, on_quote, j);
+		membership_order_quote(j->d,
+				       &(struct membership_order){ .account = text_of(j, "account"),
+								   .plan = text_of(j, "plan"),
+								   .tender =
+									   text_of(j, "gateway") },
+				       on_quote, j);
 	else
 		call_store(j);
 }
@@ -355,16 +373,18 @@ static void read_due(struct crmd *d, const char *now)
 		int n_free = JOBS_PER_PEER;
 
 		for (struct job *j = p->jobs; j < p->jobs + JOBS_PER_PEER; j++) {
-			if (j->row != NULL && json_array_append(busy, json_object_get(j->row, "number")) == 0)
+			if (j->row != NULL &&
+			    json_array_append(busy, json_object_get(j->row, "number")) == 0)
 				n_free--;
 		}
-		(void)json_object_set_new(room, p->name, json_pack("[i, b]", n_free, is_within_pace(d, p)));
+		(void)json_object_set_new(room, p->name,
+					  json_pack("[i, b]", n_free, is_within_pace(d, p)));
 	}
 	snprintf(noted, sizeof(noted), "%lld", (long long)send_records_opt_out_bytes());
 	texts[0] = provider_dump(room);
 	texts[1] = provider_dump(busy);
-	db_query(d->db, "SELECT crm.due_calls($1, $2, $3, $4)", 4, (const char *const[]){ now, texts[0], texts[1], noted },
-		 on_due, d);
+	db_query(d->db, "SELECT crm.due_calls($1, $2, $3, $4)", 4,
+		 (const char *const[]){ now, texts[0], texts[1], noted }, on_due, d);
 	free(texts[0]);
 	free(texts[1]);
 }

@@ -39,12 +39,14 @@ static json_t *decide(const struct crmd *d, const json_t *row, int64_t now_s)
 #define X(type, name) .name = (type)field_of(row, #name),
 	const struct renewal r = { RENEWAL_FIELDS(X) };
 #undef X
-	struct renewal_decision x =
-		renewal_decide(&r, (int32_t)config_int(d->config, "crm", "renewal_notice_days"), now_s);
+	struct renewal_decision x = renewal_decide(
+		&r, (int32_t)config_int(d->config, "crm", "renewal_notice_days"), now_s);
 
-	return json_pack("{s:s, s:I, s:i, s:s, s:s?, s:I, s:i, s:I}", "id", provider_text(row, "id"), "version",
-			 field_of(row, "version"), "paid_until", r.paid_until, "action", actions[x.action], "reason",
-			 x.reason, "amount", (json_int_t)x.amount, "day", x.day, "wake_s", (json_int_t)x.wake_s);
+	return json_pack("{s:s, s:I, s:i, s:s, s:s?, s:I, s:i, s:I}", "id",
+			 provider_text(row, "id"), "version", field_of(row, "version"),
+			 "paid_until", r.paid_until, "action", actions[x.action], "reason",
+			 x.reason, "amount", (json_int_t)x.amount, "day", x.day, "wake_s",
+			 (json_int_t)x.wake_s);
 }
 
 static void fail(const char *message)
@@ -90,7 +92,8 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 		json_decref(row);
 	}
 	text = provider_dump(decisions);
-	db_query(d->db, "SELECT crm.apply_renewals($1, $2)", 2, (const char *const[]){ text, now }, on_applied, d);
+	db_query(d->db, "SELECT crm.apply_renewals($1, $2)", 2, (const char *const[]){ text, now },
+		 on_applied, d);
 	free(text);
 }
 

@@ -10,6 +10,7 @@ void renewal_worker_wake(struct crmd *d);
 
 /* Cancel a subscription, first in the data folder and then in the database (RN5). `id` has 32 hex digits. `who` is a
  * user, or NULL for the member. done() runs as for db_query(). ERR_IO: nothing has happened, and it does not run. */
-int MUST_CHECK renewal_cancel(struct crmd *d, const char *id, const char *who, db_callback done, void *ctx);
+int MUST_CHECK renewal_cancel(struct crmd *d, const char *id, const char *who, db_callback done,
+			      void *ctx);
 
 #endif

@@ -51,8 +51,11 @@ static void add_period(struct world *w)
 {
 	int32_t first = w->r.paid_until < today(w) ? today(w) : w->r.paid_until + 1;
 
-	w->r = (struct renewal){ .method = w->r.method, .agreed_price = PRICE, .price = PRICE,
-				 .checked_s = w->r.checked_s, .next_day = w->r.next_day,
+	w->r = (struct renewal){ .method = w->r.method,
+				 .agreed_price = PRICE,
+				 .price = PRICE,
+				 .checked_s = w->r.checked_s,
+				 .next_day = w->r.next_day,
 				 .paid_until = membership_last_day(first, w->months) };
 	w->store_day = happens(w, 10) ? w->r.paid_until - 9 + (int32_t)((w->random >> 40) % 13) : 0;
 	w->n_paid++;
@@ -93,9 +96,11 @@ static bool step(struct world *w)
 
 	switch (d.action) {
 	case RENEWAL_WAIT:
-		assert_in_range(d.wake_s, w->now_s + 1, (today(w) + 1) * DAY_S + 9 * HOUR_S); /* RN8 */
+		assert_in_range(d.wake_s, w->now_s + 1,
+				(today(w) + 1) * DAY_S + 9 * HOUR_S); /* RN8 */
 		/* The daemon may be late, even for days. */
-		w->now_s = d.wake_s + (happens(w, 3) ? (int64_t)((w->random >> 20) % (3 * DAY_S)) : 0);
+		w->now_s =
+			d.wake_s + (happens(w, 3) ? (int64_t)((w->random >> 20) % (3 * DAY_S)) : 0);
 		if (w->store_day != 0 && today(w) >= w->store_day)
 			add_period(w);
 		break;
@@ -130,7 +135,8 @@ static bool step(struct world *w)
 	case RENEWAL_END:
 	case RENEWAL_HAND_OVER:
 	case RENEWAL_TERMINATE:
-		assert_string_equal(d.reason, "payment_failed"); /* so none was left unbilled until it lapsed */
+		assert_string_equal(
+			d.reason, "payment_failed"); /* so none was left unbilled until it lapsed */
 		assert_int_equal(w->r.n_failures, 3);
 		return false;
 	}
@@ -139,7 +145,9 @@ static bool step(struct world *w)
 
 static int32_t run(enum renewal_method method, int32_t months, int32_t start)
 {
-	struct world w = { .r.method = method, .months = months, .now_s = start * DAY_S + 12 * HOUR_S,
+	struct world w = { .r.method = method,
+			   .months = months,
+			   .now_s = start * DAY_S + 12 * HOUR_S,
 			   .random = (uint64_t)start * 1000 + (uint64_t)months * 10 + method };
 
 	add_period(&w);
@@ -159,7 +167,8 @@ static void no_attempt_falls_outside_a_window_for_any_start_day_of_four_years(vo
 	for (int32_t start = month_start(2027, 1); start < month_start(2031, 1); start++) {
 		for (size_t i = 0; i < 3; i++)
 			n_charges += run(RENEWAL_STORED_VALUE, cycles[i], start) +
-				     run(RENEWAL_WECHAT, cycles[i], start) + run(RENEWAL_ALIPAY, cycles[i], start);
+				     run(RENEWAL_WECHAT, cycles[i], start) +
+				     run(RENEWAL_ALIPAY, cycles[i], start);
 	}
 	print_message("%d attempts\n", n_charges);
 	assert_true(n_charges > 1461 * 9 * PERIODS);
@@ -180,8 +189,11 @@ static void alipay_gets_the_day_itself_or_the_next_first(void **state)
 /* A subscription that is charged at noon of the day 20000. */
 static struct renewal due(void)
 {
-	return (struct renewal){ .agreed_price = PRICE, .price = PRICE, .paid_until = 20000,
-				 .notice_day = 19993, .notice_price = PRICE };
+	return (struct renewal){ .agreed_price = PRICE,
+				 .price = PRICE,
+				 .paid_until = 20000,
+				 .notice_day = 19993,
+				 .notice_price = PRICE };
 }
 
 static enum renewal_action action_at(struct renewal r, int32_t day, int64_t second)
