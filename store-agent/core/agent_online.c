@@ -5,7 +5,8 @@
  *
  * Invariants
  *   RN6  Without a PIN, the lane takes stored value only for the plan that the account bought last, if that sale is not
- *        refunded, and the tier's `paid_until` is today or up to 60 days ago. */
+ *        refunded, and the tier's `paid_until` is today or up to 60 days ago. That sale must be over by then:
+ *        the lane could otherwise make `paid_until` today, by a refund of the period before it. */
 #include <string.h>
 
 #include "common/core/ledger/draft.h"
@@ -78,7 +79,7 @@ static bool has_mandate(const struct agent_case *x, const Trib__V1__MembershipPl
 	const Trib__V1__MembershipFact *last = memberships_last(f);
 	int32_t today = x->t->business_day, until = memberships_paid_until(f, plan->tier, today);
 
-	return last != NULL && last->refunded == 0 &&
+	return last != NULL && last->refunded == 0 && last->ends <= until &&
 	       strcmp(last->membership->plan, plan->id) == 0 && until <= today &&
 	       until >= today - RENEWAL_LATE_DAYS;
 }

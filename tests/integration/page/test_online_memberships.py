@@ -109,6 +109,16 @@ class Memberships(PaymentCase):
         self.assertEqual(codes, ["pin_required"] * 5 + ["ok"])
         self.assertEqual([self.last(member)[0][:2] for member in (other, refunded)], [["silver", "f"], ["month", "t"]])
 
+    def test_the_lane_cannot_forge_a_mandate_by_two_invented_payments_and_a_refund(self):
+        member, first = self.card(3000), f"M{next(self.numbers)}"
+
+        codes = [self.sell(member, tender={"type": "wechat", "payment_ref": order_no}, order_no=order_no)
+                 for order_no in (first, f"{first}b")]
+        codes.append(self.lane("/v1/refunds", order_no=f"{first}r", of={"store": "ONLINE", "order_no": first},
+                               amount=1))
+
+        self.assertEqual((codes, self.sell(member)), (["ok"] * 3, "pin_required"))
+
     def test_each_refusal_has_its_code_and_leaves_the_order_number_free(self):
         member, order_no = self.due(2000), f"R{next(self.numbers)}"
 
