@@ -1,4 +1,4 @@
--- schema: fe0ef41097b45c51c062254589df859260a0267f12eceb6d07b40c010f5a7afd
+-- schema: 0ce9cbffc16f040021f322968190059282be58192f16c2eee396a21a50f142e0
 -- Memberships that renew automatically. schema/crm/87_renewals.sql has their states and functions.
 
 CREATE TABLE crm.subscription (

@@ -490,6 +490,10 @@ CREATE OR REPLACE FUNCTION trib.find_unbooked_lines(b trib.bill, m trib.merchant
 		SELECT l.line, l.store, 5, CASE WHEN l.amount < 0 THEN 'refund_not_booked' ELSE 'top_up_number' END
 		FROM l
 		WHERE l.is_order AND l.key LIKE translate(regexp_replace(m.top_ups, '[\\%_]', '\\\&', 'g'), '*?', '%_')
+		UNION ALL
+		SELECT l.line, l.store, 5, CASE WHEN l.amount < 0 THEN 'refund_not_booked' ELSE 'renewal_number' END
+		FROM l
+		WHERE l.is_order AND l.key ~ '^R[a-z2-7]{20}[0-9]{9}$' -- RN2
 	) x
 	ORDER BY line, rank, store
 $$;

@@ -19,6 +19,7 @@ const evidence = translator({
   other_tender: ['记成了其他支付方式', 'booked with another tender'],
   in_till_list: ['收银清单中有此单', 'the tills’ list has it'],
   order_in_books: ['账上有此订单', 'the books have the order'],
+  renewal_number: ['单号属于自动续费', 'its number is that of a renewal'],
   top_up_number: ['单号属于充值', 'its number is that of a top-up'],
   refund_not_booked: ['退款未入账', 'the refund is not booked'],
 })
