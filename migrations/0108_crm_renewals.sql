@@ -1,4 +1,4 @@
--- schema: 0ce9cbffc16f040021f322968190059282be58192f16c2eee396a21a50f142e0
+-- schema: 0a84288b870f9f41da66fc4f64c5a5d62d299ee937bdebe4491508f844d6ea7f
 -- Memberships that renew automatically. schema/crm/87_renewals.sql has their states and functions.
 
 CREATE TABLE crm.subscription (
@@ -8,6 +8,7 @@ CREATE TABLE crm.subscription (
 	method text NOT NULL CHECK (method IN ('stored_value', 'wechat', 'alipay', 'external')),
 	merchant text CHECK ((merchant IS NOT NULL) = (method IN ('wechat', 'alipay'))),
 	price bigint NOT NULL CHECK (price > 0),
+	months integer NOT NULL,       -- that this price buys
 	terms text NOT NULL,           -- the text to which the member has agreed
 	agreed_at timestamptz NOT NULL,
 	state text NOT NULL CHECK (state IN ('pending', 'active', 'ended')),
@@ -34,7 +35,9 @@ CREATE TABLE crm.subscription (
 	-- The work: a call or else a decision is due. Neither is, once it has ended and its agreement is terminated.
 	due_at timestamptz CHECK (due_at IS NOT NULL OR state = 'ended'),
 	step text CHECK (step IN ('check', 'announce', 'move', 'quote', 'terminate')),
-	peer text GENERATED ALWAYS AS (CASE WHEN step = 'quote' THEN 'online' WHEN step IS NOT NULL THEN method END) STORED,
+	peer text GENERATED ALWAYS AS (
+		CASE WHEN step = 'quote' THEN 'online' WHEN step IS NOT NULL THEN method END
+	) STORED,
 	failures integer NOT NULL DEFAULT 0, -- of calls in a row
 	version bigint NOT NULL DEFAULT 0 -- counts the changes that make a decision or a call obsolete
 );
@@ -49,7 +52,7 @@ CREATE TABLE crm.renewal_attempt (
 	paid_until date NOT NULL,
 	at timestamptz NOT NULL,
 	amount bigint NOT NULL,
-	notice bigint NOT NULL,        -- in crm.outbox
+	notice bigint,                 -- in crm.outbox; null if a restore has lost it
 	number text,                   -- of its payment, which attempts may share; or the order's number for `external`
 	outcome text NOT NULL CHECK (outcome IN ('pending', 'paid', 'failed', 'refunded', 'handed_over')),
 	reason text
@@ -61,7 +64,7 @@ CREATE INDEX ON crm.renewal_attempt (at);
 ALTER TABLE crm.payment
 	ADD subscription text,         -- of a renewal. A payment that is under way outlasts a forgotten member's row.
 	ADD merchant text,             -- likewise
-	ADD is_unused boolean NOT NULL DEFAULT false, -- it is closed, and no order has its number
+	ADD is_unused boolean NOT NULL DEFAULT false, -- the gateway or ONLINE has no order with its number
 	DROP CONSTRAINT payment_gateway_check,
 	DROP CONSTRAINT payment_step_check,
 	ADD CHECK (gateway IN ('wechat', 'alipay') OR gateway = 'stored_value' AND subscription IS NOT NULL),

@@ -89,8 +89,8 @@ static const char *why_ended(const struct renewal *r, const struct moment *m)
 		return "plan_removed";
 	if (r->is_pending)
 		return NULL;
-	if (m->today > r->paid_until + RENEWAL_LAPSE_DAYS)
-		return "lapsed";
+	if (m->today > r->paid_until + RENEWAL_EXPIRY_DAYS)
+		return "expired";
 	return r->n_failures >= MAX_ATTEMPTS && !r->is_paid ? "payment_failed" : NULL;
 }
 

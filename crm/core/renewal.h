@@ -22,7 +22,7 @@
 #include <stdint.h>
 
 #define RENEWAL_NOTICE_MAX_DAYS 14
-#define RENEWAL_LAPSE_DAYS 60
+#define RENEWAL_EXPIRY_DAYS 60
 
 enum renewal_method {
 	RENEWAL_STORED_VALUE,

@@ -8,6 +8,7 @@ A charge succeeds at once and calls back once, unless it meets faults. Several f
     pending       it waits for settle() or closing   late         it is pending, and succeeds once it has been closed
     twice         two callbacks                      ten_times    ten callbacks
     never         no callback                        forged       a callback with a wrong signature
+    delay         it gets no answer, and takes effect at deliver_delayed(), without a callback
 """
 
 import collections
@@ -22,7 +23,7 @@ import bill_files
 from gateway_formats import ALIPAY_APP, MERCHANTS, XML, alipay_callback, fen, read_xml, sign_v2, write_xml
 from message_providers import KEY_ID
 
-FAULTS = set("lose_request lose_answer decline vanish pending late twice ten_times never forged".split())
+FAULTS = set("lose_request lose_answer decline vanish pending late twice ten_times never forged delay".split())
 SIGN_SCENE, PRODUCT = "INDUSTRY|DIGITAL_MEDIA", "GENERAL_WITHHOLDING"
 WECHAT_HOURS, WECHAT_DAYS, ALIPAY_DAYS_EARLY = range(7, 22), range(2, 9), range(6)
 WECHAT_CALLS = {"/papay/querycontract": "check", "/papay/deletecontract": "terminate", "/pay/pappayapply": "charge",
@@ -61,7 +62,7 @@ class Agreements:
         self.charge_faults = {}  # by an order's number or an agreement's code: a list, with an item for each charge
         self.choose_faults = lambda number, nth: ""  # for all other charges; `nth` counts the number's requests
         self.losses = {}  # by the name of another call: a list of lose_request and lose_answer
-        self._requests = collections.Counter()
+        self._requests, self._delayed = collections.Counter(), []
 
     @property
     def v2_key(self):
@@ -164,6 +165,11 @@ class Agreements:
             self._settle(self.orders[number], is_paid)
         return self.call_back(number) if calls_back else None
 
+    def deliver_delayed(self):
+        with self._lock:
+            while self._delayed:
+                self._accept(*self._delayed.pop())
+
     def _settle(self, order, is_paid):
         agreement = self.agreements[order["agreement"]]
         if order["state"] == "SUCCESS":
@@ -218,14 +224,16 @@ class Agreements:
         code = self._codes.get(agreement_id)
         faults, result = self._take_faults(number, code), "LOST"
         try:
-            if "lose_request" not in faults:
+            if "delay" in faults:
+                self._delayed.append((gateway, agreement_id, number, ["never"], terms))
+            elif "lose_request" not in faults:
                 result = self._accept(gateway, agreement_id, number, faults, terms)
         except Refusal as refusal:
             result = str(refusal)
             raise
         finally:
             self.charges.append(Charge(self.now(), code, number, terms["amount"], " ".join(faults), result))
-            if "lose_request" in faults or "lose_answer" in faults:
+            if {"lose_request", "lose_answer", "delay"} & set(faults):
                 raise Lost("charge")
         return result
 

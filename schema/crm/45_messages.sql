@@ -53,7 +53,8 @@ CREATE OR REPLACE FUNCTION crm.copy_opt_outs(from_bytes bigint, lines text) RETU
 			to_timestamp(field[4]::bigint) AS at
 		FROM regexp_matches(
 			lines,
-			'^([0-9a-f]{32}) (marketing|service|account|renewal) +(reply|link|user|page|lift) +(\d{1,11}) *$',
+			'^([0-9a-f]{32}) (marketing|service|account|renewal) +'
+				'(reply|link|user|page|lift) +(\d{1,11}) *$',
 			'gn'
 		) WITH ORDINALITY line(field, no)
 		ORDER BY field[1], field[2], no DESC

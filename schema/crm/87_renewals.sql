@@ -68,7 +68,8 @@ BEGIN
 		crm.day_parameters(day) || jsonb_build_object('amount', crm.yuan(amount), 'method', CASE s.method
 			WHEN 'stored_value' THEN '会员卡余额' WHEN 'wechat' THEN '微信支付' WHEN 'alipay' THEN '支付宝' ELSE '银行卡'
 		END, 'method_en', CASE s.method
-			WHEN 'stored_value' THEN 'your balance' WHEN 'wechat' THEN 'WeChat Pay' WHEN 'alipay' THEN 'Alipay'
+			WHEN 'stored_value' THEN 'your balance' WHEN 'wechat' THEN 'WeChat Pay'
+			WHEN 'alipay' THEN 'Alipay'
 			ELSE 'your bank card'
 		END),
 		'{sms, wechat, mail}'
@@ -99,7 +100,8 @@ BEGIN
 	UPDATE crm.outbox SET state = 'skipped', reason = 'renewal_dropped', ended_at = at
 	WHERE id = s.notice AND state = 'queued';
 	UPDATE crm.payment SET due_at = least(due_at, at)
-	WHERE account = ANY (book.kin(s.account)) AND subscription = its_id AND gateway = 'stored_value' AND state = 'created';
+	WHERE account = ANY (book.kin(s.account)) AND subscription = its_id
+		AND gateway = 'stored_value' AND state = 'created';
 
 	IF s.state = 'active' AND why NOT IN ('replaced', 'merged', 'forgotten') THEN
 		PERFORM crm.tell_subscriber(s, 'renewal-ended', NULL, s.price, s.paid_until, at);
@@ -107,8 +109,20 @@ BEGIN
 END
 $$;
 
+-- Cancels a subscription. Returns the ids of the account's earlier ones that have no opt-out, since a restore could
+-- bring these back.
+CREATE OR REPLACE FUNCTION crm.cancel_subscription(its_id text, who text, at timestamptz)
+RETURNS SETOF text
+LANGUAGE sql AS $$
+	SELECT crm.end_subscription(its_id, 'cancelled', who, at);
+	SELECT o.id
+	FROM crm.subscription s
+	JOIN crm.subscription o ON o.account = ANY (book.kin(s.account))
+	WHERE s.id = its_id AND o.id <> its_id AND o.state = 'ended' AND NOT crm.is_cancelled(o.id);
+$$;
+
 -- Returns what an account could subscribe to: `plan`, `name`, `months`, `price`, `paid_until`, and that day's
--- number `last_day`; or null. A membership that is over for 45 days might lapse before its first attempt.
+-- number `last_day`; or null. A membership that is over for 45 days might be over for 60 by its first attempt.
 CREATE OR REPLACE FUNCTION crm.renewal_offer(of uuid, today date) RETURNS jsonb LANGUAGE sql STABLE AS $$
 	SELECT jsonb_build_object(
 		'plan', p.id, 'name', p.name, 'months', p.months, 'price', p.price, 'paid_until', m.paid_until,
@@ -119,8 +133,8 @@ CREATE OR REPLACE FUNCTION crm.renewal_offer(of uuid, today date) RETURNS jsonb 
 	WHERE NOT m.is_refunded AND m.paid_until >= today - 45 AND p.price > 0
 $$;
 
--- Records a member's consent. It replaces a subscription that is not signed, or is for another plan or a lower price.
--- Returns null, or the name of an error. Locks the account's subscription.
+-- Records a member's consent. It replaces a subscription that is not signed, or is for another plan, another
+-- period or a lower price. Returns null, or the name of an error. Locks the account's subscription.
 CREATE OR REPLACE FUNCTION crm.subscribe(
 	its_id text, of uuid, its_plan text, its_method text, its_merchant text, its_price bigint, its_terms text,
 	at timestamptz
@@ -129,21 +143,24 @@ RETURNS text
 LANGUAGE plpgsql AS $$
 DECLARE
 	offer jsonb := crm.renewal_offer(of, at::date);
+	its_months integer := offer->>'months';
 	s crm.subscription;
 BEGIN
 	IF (offer->>'plan', (offer->>'price')::bigint) IS DISTINCT FROM (its_plan, its_price) THEN
 		RETURN 'offer_changed';
 	END IF;
 	FOR s IN SELECT * FROM crm.subscription WHERE account = ANY (book.kin(of)) AND state <> 'ended' LOOP
-		IF crm.is_active(s.id) AND s.plan = its_plan AND s.price >= its_price THEN
+		IF crm.is_active(s.id) AND (s.plan, s.months) = (its_plan, its_months) AND s.price >= its_price THEN
 			RETURN 'already_subscribed';
 		END IF;
 		PERFORM crm.end_subscription(s.id, 'replaced', NULL, at);
 	END LOOP;
 
-	INSERT INTO crm.subscription (id, account, plan, method, merchant, price, terms, agreed_at, state, paid_until, due_at)
+	INSERT INTO crm.subscription (
+		id, account, plan, method, merchant, price, months, terms, agreed_at, state, paid_until, due_at
+	)
 	VALUES (
-		its_id, of, its_plan, its_method, its_merchant, its_price, its_terms, at,
+		its_id, of, its_plan, its_method, its_merchant, its_price, its_months, its_terms, at,
 		CASE WHEN its_merchant IS NULL THEN 'active' ELSE 'pending' END, (offer->>'paid_until')::date, at
 	)
 	ON CONFLICT DO NOTHING;
@@ -167,7 +184,13 @@ BEGIN
 	SELECT array_agg(id), array_agg(account)
 	INTO ids, accounts
 	FROM (
-		(SELECT id, account FROM crm.subscription WHERE step IS NULL AND due_at <= at ORDER BY due_at LIMIT most)
+		(
+			SELECT id, account
+			FROM crm.subscription
+			WHERE step IS NULL AND due_at <= at
+			ORDER BY due_at
+			LIMIT most
+		)
 		UNION ALL
 		(
 			SELECT id, account
@@ -187,11 +210,14 @@ BEGIN
 	SELECT jsonb_build_object(
 		'id', s.id, 'version', s.version,
 		'method', array_position('{stored_value, wechat, alipay, external}', s.method) - 1,
-		'is_unsigned', s.state = 'pending', 'is_ended', s.state = 'ended', 'is_cancelled', crm.is_cancelled(s.id),
-		'is_superseded', kin.has_newer, 'agreed_s', crm.local_seconds(s.agreed_at), 'agreed_price', s.price,
+		'is_unsigned', s.state = 'pending', 'is_ended', s.state = 'ended',
+		'is_cancelled', crm.is_cancelled(s.id),
+		'is_superseded', kin.has_newer, 'agreed_s', crm.local_seconds(s.agreed_at),
+		'agreed_price', CASE WHEN s.months = p.months THEN s.price END,
 		'checked_s', crm.local_seconds(s.checked_at), 'is_doubted', s.is_doubted,
 		'next_day', crm.day_number(s.next_date), 'price', p.price, 'has_other_plan', b.plan <> s.plan,
-		'is_refunded', b.is_refunded IS NOT FALSE OR b.paid_until IS NULL, 'paid_until', crm.day_number(b.paid_until),
+		'is_refunded', b.is_refunded IS NOT FALSE OR b.paid_until IS NULL,
+		'paid_until', crm.day_number(b.paid_until),
 		'is_pending', kin.is_pending, 'is_paid', kin.is_paid, 'n_failures', failed.n,
 		'first_failure_day', crm.day_number(failed.first), 'last_failure_day', crm.day_number(failed.last)
 	) || CASE WHEN s.paid_until = b.paid_until THEN jsonb_build_object(
@@ -213,12 +239,35 @@ BEGIN
 	CROSS JOIN LATERAL (
 		SELECT bool_or(k.state = 'active' AND (k.agreed_at, k.id) > (s.agreed_at, s.id)),
 			bool_or(a.outcome = 'pending'),
-			bool_or(a.paid_until = b.paid_until AND a.outcome IN ('paid', 'handed_over') AND k.plan = s.plan)
+			bool_or(a.paid_until = b.paid_until AND k.plan = s.plan AND (
+				a.outcome = 'paid'
+				-- The member may have chosen another method because their bank has declined.
+				OR a.outcome = 'handed_over' AND (k.id = s.id OR a.at::date > at::date - 3)
+			))
 		FROM unnest(book.kin(s.account)) x(account)
 		CROSS JOIN LATERAL (SELECT * FROM crm.subscription WHERE account = x.account OFFSET 0) k
 		LEFT JOIN LATERAL (SELECT * FROM crm.renewal_attempt WHERE subscription = k.id OFFSET 0) a ON true
 	) kin(has_newer, is_pending, is_paid)
 	WHERE s.id = ANY (ids);
+END
+$$;
+
+-- Inserts a pending attempt with its payment.
+CREATE OR REPLACE FUNCTION crm.add_attempt(
+	s crm.subscription, its_number text, its_order text, its_amount bigint, at timestamptz
+)
+RETURNS void
+LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO crm.payment (
+		number, order_no, subscription, account, gateway, merchant, amount, plan, created_at, due_at, step
+	)
+	VALUES (
+		its_number, its_order, s.id, s.account, s.method, s.merchant, its_amount, s.plan, at, at,
+		CASE s.method WHEN 'stored_value' THEN 'credit' ELSE 'charge' END
+	);
+	INSERT INTO crm.renewal_attempt (subscription, paid_until, at, amount, notice, number, outcome)
+	VALUES (s.id, s.paid_until, at, its_amount, s.notice, its_number, 'pending');
 END
 $$;
 
@@ -239,20 +288,14 @@ BEGIN
 			p.state = 'closed' AND p.is_unused
 			AND (p.gateway, p.merchant, p.amount) IS NOT DISTINCT FROM (s.method, s.merchant, its_amount)
 		);
-		n_cancelled := n_cancelled + (p.state IN ('refunding', 'refunded') OR p.reason IS NOT DISTINCT FROM 'order_cancelled')::integer;
+		n_cancelled := n_cancelled + (
+			p.state IN ('refunding', 'refunded') OR p.reason IS NOT DISTINCT FROM 'order_cancelled'
+		)::integer;
 		digit := digit + 1;
 	END LOOP;
 
 	DELETE FROM crm.payment WHERE number = stem || digit;
-	INSERT INTO crm.payment (
-		number, order_no, subscription, account, gateway, merchant, amount, plan, created_at, due_at, step
-	)
-	VALUES (
-		stem || digit, concat(stem, nullif(n_cancelled, 0)), s.id, s.account, s.method, s.merchant, its_amount, s.plan,
-		at, at, CASE s.method WHEN 'stored_value' THEN 'credit' ELSE 'charge' END
-	);
-	INSERT INTO crm.renewal_attempt (subscription, paid_until, at, amount, notice, number, outcome)
-	VALUES (s.id, s.paid_until, at, its_amount, s.notice, stem || digit, 'pending');
+	PERFORM crm.add_attempt(s, stem || digit, concat(stem, nullif(n_cancelled, 0)), its_amount, at);
 END
 $$;
 
@@ -270,15 +313,16 @@ BEGIN
 	FOR d IN
 		SELECT *
 		FROM jsonb_to_recordset(decisions) x(
-			id text, version bigint, paid_until integer, action text, reason text, amount bigint, day integer,
-			wake_s bigint
+			id text, version bigint, paid_until integer, action text, reason text, amount bigint,
+			day integer, wake_s bigint
 		)
 	LOOP
 		SELECT * INTO s FROM crm.subscription WHERE id = d.id AND version = d.version FOR UPDATE;
 		CONTINUE WHEN NOT FOUND;
 		day := date '1970-01-01' + nullif(d.day, 0);
 
-		IF s.state <> 'ended' AND d.paid_until NOT IN (0, crm.day_number(s.paid_until)) THEN -- the cycle is dropped
+		IF s.state <> 'ended' AND d.paid_until NOT IN (0, crm.day_number(s.paid_until)) THEN
+			-- The cycle is dropped.
 			UPDATE crm.outbox SET state = 'skipped', reason = 'renewal_dropped', ended_at = at
 			WHERE id = s.notice AND state = 'queued';
 			UPDATE crm.subscription
@@ -298,7 +342,9 @@ BEGIN
 			s.notice := crm.tell_subscriber(s, 'renewal-notice', s.version::text, d.amount, day, at);
 			s.notice_price := d.amount;
 		WHEN 'warn' THEN
-			PERFORM crm.tell_subscriber(s, 'renewal-failed', s.paid_until::text, d.amount, s.paid_until, at);
+			PERFORM crm.tell_subscriber(
+				s, 'renewal-failed', s.paid_until::text, d.amount, s.paid_until, at
+			);
 			s.is_warned := true;
 		WHEN 'charge' THEN
 			PERFORM crm.begin_attempt(s, d.amount, at);
@@ -307,7 +353,8 @@ BEGIN
 			INSERT INTO crm.renewal_attempt (subscription, paid_until, at, amount, notice, number, outcome)
 			VALUES (s.id, s.paid_until, at, d.amount, s.notice, crm.renewal_order(s), 'handed_over');
 			events := events || (
-				crm.event_id('renewal ' || crm.renewal_order(s)), 'renewal.due', at, s.account,
+				crm.event_id(concat('renewal ', s.id, crm.renewal_order(s))),
+				'renewal.due', at, s.account,
 				jsonb_build_object('plan', s.plan, 'amount', d.amount, 'order_no', crm.renewal_order(s))
 			)::crm.new_event;
 		ELSE
@@ -334,13 +381,16 @@ $$;
 
 -- Records the outcome of a subscription's call, with the arguments of crm.end_payment_step(). `number` is a quote's
 -- price, or the next date of a check. The next decision is then due. Locks the subscription.
-CREATE OR REPLACE FUNCTION crm.end_subscription_step(seen jsonb, outcome text, value text, number bigint, at timestamptz)
+CREATE OR REPLACE FUNCTION crm.end_subscription_step(
+	seen jsonb, outcome text, value text, number bigint, at timestamptz
+)
 RETURNS void
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
 	s crm.subscription;
 BEGIN
-	SELECT * INTO s FROM crm.subscription WHERE id = seen->>'id' AND version = (seen->>'version')::bigint FOR UPDATE;
+	SELECT * INTO s FROM crm.subscription WHERE id = seen->>'id' AND version = (seen->>'version')::bigint
+	FOR UPDATE;
 	IF NOT FOUND THEN
 		RETURN;
 	END IF;
@@ -377,7 +427,11 @@ BEGIN
 		announced_on = s.announced_on, quoted_at = s.quoted_at, quoted_price = s.quoted_price,
 		step = NULL, due_at = s.due_at, version = version + 1,
 		is_doubted = is_doubted AND (step <> 'check' OR outcome = 'failed'),
-		failures = CASE outcome WHEN 'failed' THEN failures + 1 WHEN 'done' THEN failures * (step = 'check')::integer ELSE 0 END,
+		failures = CASE
+			WHEN outcome = 'failed' THEN failures + 1
+			WHEN (step, outcome) = ('check', 'done') THEN failures -- the call that follows may fail again
+			ELSE 0
+		END,
 		reason = CASE WHEN state = 'ended' THEN reason WHEN outcome = 'failed' THEN value END
 	WHERE id = s.id;
 END
@@ -435,14 +489,16 @@ BEGIN
 		FOR p IN
 			SELECT *
 			FROM crm.payment x
-			WHERE x.peer = its_peer AND (x.subscription IS NULL) = false AND x.due_at <= at AND NOT busy ? x.number
+			WHERE x.peer = its_peer AND (x.subscription IS NULL) = false AND x.due_at <= at
+				AND NOT busy ? x.number
 			ORDER BY x.due_at
 			LIMIT most
 		LOOP
 			IF p.state <> 'created' OR p.step NOT IN ('charge', 'credit') THEN
 				NULL;
 			ELSIF NOT crm.may_charge(p, at) THEN
-				UPDATE crm.renewal_attempt SET reason = 'withheld' WHERE number = p.number AND outcome = 'pending';
+				UPDATE crm.renewal_attempt SET reason = 'withheld'
+				WHERE number = p.number AND outcome = 'pending';
 				UPDATE crm.payment
 				SET step = CASE step WHEN 'charge' THEN 'query' ELSE 'cancel' END
 				WHERE number = p.number
@@ -489,10 +545,17 @@ DECLARE
 	next_hour timestamptz := at + interval '1 hour';
 BEGIN
 	IF p.step = 'charge' THEN
-		SELECT 'query', at + interval '1 minute', CASE WHEN outcome <> 'open' THEN value END
-		INTO p.step, p.due_at, p.reason;
+		SELECT 'query', at + interval '1 minute', outcome = 'refused' INTO p.step, p.due_at, p.is_unused;
+		p.reason := CASE
+			WHEN outcome = 'refused' OR value = 'gateway_unreachable' THEN value
+			WHEN outcome = 'failed' THEN 'rejected: ' || value -- an error of the merchant (RN7)
+		END;
 	ELSIF p.step IN ('query', 'close') AND outcome = 'unknown' AND p.created_at < at - interval '28 days' THEN
 		SELECT 'query', next_hour, 'too_old' INTO p.step, p.due_at, p.reason; -- WeChat Pay has forgotten it
+	ELSIF (p.step, outcome, p.is_unused) = ('query', 'unknown', false)
+		AND at < p.created_at + interval '1 hour'
+	THEN
+		p.due_at := p.created_at + interval '1 hour'; -- the request may still be on its way
 	ELSIF p.step IN ('query', 'close') AND outcome = 'unknown' THEN
 		SELECT 'closed', NULL, coalesce(p.reason, value), true INTO p.state, p.step, p.reason, p.is_unused;
 	ELSIF (p.step, outcome) IN (('query', 'refused'), ('close', 'done')) THEN
@@ -545,12 +608,14 @@ DECLARE
 	is_void boolean;
 BEGIN
 	SELECT * INTO s FROM crm.subscription WHERE id = p.subscription FOR UPDATE;
-	SELECT * INTO a FROM (SELECT * FROM crm.renewal_attempt WHERE number = p.number OFFSET 0) x ORDER BY x.id DESC LIMIT 1;
+	SELECT * INTO a FROM (SELECT * FROM crm.renewal_attempt WHERE number = p.number OFFSET 0) x
+	ORDER BY x.id DESC LIMIT 1;
 	IF NOT FOUND OR a.outcome = 'paid' OR (p.state = 'closed' AND a.outcome <> 'pending') THEN
 		RETURN;
 	END IF;
 	is_void := p.state = 'closed' AND (
 		a.reason IS NOT DISTINCT FROM 'withheld' AND p.is_unused
+		OR p.reason LIKE 'rejected: %'
 		OR p.reason IN ('payable_changed', 'pin_required', 'no_rule', 'order_conflict', 'order_cancelled')
 	);
 
@@ -561,7 +626,11 @@ BEGIN
 	WHERE id = a.id;
 	UPDATE crm.subscription
 	SET version = version + 1, step = NULL, failures = 0, reason = CASE WHEN is_void THEN p.reason END,
-		due_at = at + CASE WHEN is_void THEN interval '10 minutes' WHEN p.state = 'credited' THEN '1 minute' ELSE '0' END
+		due_at = at + CASE
+			WHEN is_void THEN interval '10 minutes'
+			WHEN p.state = 'credited' THEN '1 minute'
+			ELSE '0'
+		END
 	WHERE id = s.id AND state <> 'ended';
 
 	IF p.state = 'credited' THEN
@@ -571,13 +640,15 @@ END
 $$;
 
 -- Makes the check of an agreement or the query of a charge due, after a verified callback. One of `code` and
--- `its_number` is ''. Returns false if the payment has another gateway or amount. The worker finds a payment that a
--- restore has lost by its number (RN2).
+-- `its_number` is ''. Returns false if the payment has another gateway or amount. An attempt that a restore has lost
+-- is created again from its number (RN2).
 CREATE OR REPLACE FUNCTION crm.note_renewal_callback(
 	its_gateway text, code text, its_number text, its_amount bigint, at timestamptz
 )
 RETURNS boolean
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
+DECLARE
+	s crm.subscription;
 BEGIN
 	-- An agreement that is signed after the subscription's end must be terminated again.
 	UPDATE crm.subscription
@@ -585,17 +656,35 @@ BEGIN
 	WHERE id = code AND method = its_gateway;
 
 	IF EXISTS (
-		SELECT FROM crm.payment WHERE number = its_number AND (gateway <> its_gateway OR its_amount NOT IN (0, amount))
+		SELECT FROM crm.payment WHERE number = its_number
+			AND (gateway <> its_gateway OR its_amount NOT IN (0, amount))
 	) THEN
 		RETURN false;
 	END IF;
+
+	IF its_number ~ '^R[a-z2-7]{20}20[0-9]{7}$' AND its_amount > 0
+		AND NOT EXISTS (SELECT FROM crm.payment WHERE number = its_number)
+	THEN
+		SELECT * INTO s
+		FROM crm.subscription
+		WHERE method = its_gateway AND starts_with(crm.format_account(account), substr(its_number, 2, 20))
+		ORDER BY agreed_at DESC
+		LIMIT 1;
+	END IF;
+	IF s.id IS NOT NULL THEN
+		s.paid_until := to_date(substr(its_number, 22, 8), 'YYYYMMDD');
+		PERFORM crm.add_attempt(s, its_number, crm.renewal_order(s), its_amount, at);
+		UPDATE crm.subscription SET version = version + 1 WHERE id = s.id;
+	END IF;
+
 	UPDATE crm.payment
 	SET state = 'created', step = 'query', due_at = at, callbacks = callbacks + 1
 	WHERE number = its_number AND state IN ('created', 'closed');
 	WITH reopened AS (
 		UPDATE crm.renewal_attempt
 		SET outcome = 'pending'
-		WHERE id = (SELECT max(id + 0) FROM crm.renewal_attempt WHERE number = its_number) AND outcome = 'failed'
+		WHERE id = (SELECT max(id + 0) FROM crm.renewal_attempt WHERE number = its_number)
+			AND outcome = 'failed'
 		RETURNING subscription
 	)
 	UPDATE crm.subscription SET version = version + 1 WHERE id = (SELECT subscription FROM reopened);

@@ -63,7 +63,7 @@ const reasonName = vocabulary({
   other_plan: ['已改买其他方案', 'Another plan was bought'],
   refunded: ['付费会员已退款', 'The membership was refunded'],
   plan_removed: ['方案已停售', 'The plan is no longer sold'],
-  lapsed: ['到期已超过 60 天', 'Expired for over 60 days'],
+  expired: ['到期已超过 60 天', 'Expired for over 60 days'],
   price_raised: ['已涨价，等待会员同意', 'A higher price needs consent'],
   insufficient_balance: ['余额不足', 'The balance is too low'],
   insufficient_here: ['等待持有余额的门店联网', 'Waits for a store that holds a part'],

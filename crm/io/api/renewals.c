@@ -64,7 +64,10 @@ static void on_cancelled(void *ctx, int err, const PGresult *rows, const char *m
 {
 	struct cancellation *c = ctx;
 
-	if (api_check_written(c->req, err, rows, message))
+	(void)rows;
+	if (err != 0)
+		api_reply_failed(c->req, err, message);
+	else
 		api_answer(c->d, c->req, show_renewal_sql, 1, (const char *const[]){ c->id });
 	free(c);
 }

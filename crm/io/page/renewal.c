@@ -82,8 +82,9 @@ static char *terms(const struct page_request *r)
 		tr(r,
 		   "自动续费“%s”：每次扣款 %s，续期 %s 个月，首次扣款不早于 %.10s。每次扣款至少提前 %d 天通知您。"
 		   "您可以随时在本页面一键取消，已付费的期限不受影响。如果涨价，须经您重新同意。",
-		   "We renew “%s” for %s each time, for %s month(s), and first on %.10s or later. You get a notice at least "
-		   "%d days before each charge. You can cancel at any time on this page, in one step, and keep the "
+		   "We renew “%s” for %s each time, for %s month(s), and first on %.10s or later. "
+		   "You get a notice at least %d days before each charge. "
+		   "You can cancel at any time on this page, in one step, and keep the "
 		   "period that you have paid. A higher price needs your new consent."),
 		provider_text(offer, "name"), html_yuan(offer, "price").text,
 		html_count(offer, "months").text, day,
@@ -131,7 +132,8 @@ static bool add_subscription(struct page_request *r, const json_t *s)
 	const struct method *m = find_method(provider_text(s, "method"));
 	const json_t *offer = offer_of(r);
 	bool is_for_offer = gateway_has(s, "plan", provider_text(offer, "plan"));
-	bool has_risen = is_for_offer && number_of(offer, "price") > number_of(s, "price");
+	bool has_risen = is_for_offer && (number_of(offer, "price") > number_of(s, "price") ||
+					  number_of(offer, "months") != number_of(s, "months"));
 
 	html(r, "<section><h2>%s</h2><dl>", provider_text(s, "name"));
 	html_row(r, tr(r, "自动续费", "Renewal"), tr(r, "已开通", "switched on"));
@@ -142,8 +144,8 @@ static bool add_subscription(struct page_request *r, const json_t *s)
 	html(r, "</dl>");
 	if (has_risen)
 		html(r, "<p>%s</p>",
-		     tr(r, "价格已上调。在您同意新价格之前，我们不会扣款。",
-			"The price has risen. We charge nothing until you agree to the new one."));
+		     tr(r, "价格已上调，或续期时长有变化。在您重新同意之前，我们不会扣款。",
+			"The price has risen, or the period has changed. We charge nothing until you agree."));
 	else if (json_is_string(json_object_get(s, "failure")))
 		html(r, "<p>%s</p>", failure_text(r, provider_text(s, "failure")));
 	html_button(r, "/renewal/cancel", "id", provider_text(s, "id"),
@@ -270,8 +272,9 @@ static void on_subscribed(struct page_request *r, const PGresult *rows)
 		page_redirect(r, "/renewal");
 }
 
-static void record_consent(struct page_request *r, const char *text)
+static void record_consent(struct page_request *r)
 {
+	char *text = terms(r);
 	const json_t *offer = offer_of(r);
 
 	(void)json_object_set_new(r->kept, "id", json_string(gateway_client_stamp().nonce));
@@ -283,6 +286,24 @@ static void record_consent(struct page_request *r, const char *text)
 						     NULL,
 					     html_count(offer, "price").text, text, r->now },
 		      on_subscribed);
+	free(text);
+}
+
+static bool has_notice_by(const struct page_request *r, const char *channel)
+{
+	return json_object_get(json_object_get(r->kept, "notice"), channel) != NULL;
+}
+
+static void on_member(struct page_request *r, json_t *answer)
+{
+	const json_t *record = json_object_get(answer, "member");
+
+	if ((has_notice_by(r, "mail") && json_object_get(record, "email") != NULL) ||
+	    (has_notice_by(r, "wechat") && json_object_get(record, "wechat") != NULL))
+		record_consent(r);
+	else
+		refuse(r, 409, "我们无法在扣款前通知您。请先在“个人资料”中添加邮箱或绑定微信。",
+		       "We could not notify you before a charge. First add a mail address or WeChat to your profile.");
 }
 
 /* The form has a hash of the terms, so those that we record are those that the member has read. */
@@ -304,13 +325,10 @@ static void subscribe(struct page_request *r)
 	else if (verdict != GATEWAY_OFFERED || !page_has(r, "agree", "yes"))
 		refuse(r, 400, "请选择扣款方式，并勾选同意。",
 		       "Choose a payment method, and tick the checkbox.");
-	else if (json_is_true(json_object_get(r->kept, "is_unreachable")))
-		refuse(r, 409,
-		       "这个账户发往您手机号的消息已停用，我们无法在扣款前通知您。请联系客服。",
-		       "This account's messages to your number are stopped, so we could not notify you before a charge. "
-		       "Please write to our support.");
+	else if (has_notice_by(r, "sms")) /* the member has signed in by SMS */
+		record_consent(r);
 	else
-		record_consent(r, text);
+		page_call_member(r, "GET", "", NULL, on_member);
 	free(text);
 }
 
@@ -362,21 +380,17 @@ static void on_own(struct page_request *r, const PGresult *rows)
 /* The columns are `known` and `unproved`. */
 static void on_accounts(struct page_request *r, const PGresult *rows)
 {
-	page_query(r, own_sql, 4,
+	page_query(r, own_sql, 3,
 		   (const char *const[]){ pg_null(rows, 0, 0) ? NULL : pg_text(rows, 0, 0),
-					  pg_null(rows, 0, 1) ? NULL : pg_text(rows, 0, 1), NULL,
+					  pg_null(rows, 0, 1) ? NULL : pg_text(rows, 0, 1),
 					  r->now },
 		   on_own);
 }
 
 static void on_asked(struct page_request *r, const PGresult *rows)
 {
-	char pair[40];
-
 	(void)rows;
-	snprintf(pair, sizeof(pair), "\\x%s", contact_pair_hash(r->phone, r->account).hex);
-	page_query(r, own_sql, 4, (const char *const[]){ r->account_hex, NULL, pair, r->now },
-		   on_own);
+	page_query(r, own_sql, 3, (const char *const[]){ r->account_hex, NULL, r->now }, on_own);
 }
 
 void page_serve_renewal(struct page_request *r)

@@ -1,4 +1,4 @@
--- name: own(account, others, pair, now)
+-- name: own(account, others, now)
 -- `offer` is what @account could subscribe to, with `today`. `items` are the subscriptions of @account and of @others
 -- that have not ended, or else the last one. Each account may be null. The template of the notice switches offers on.
 SELECT jsonb_build_object(
@@ -6,10 +6,11 @@ SELECT jsonb_build_object(
 	'offer', CASE WHEN EXISTS (SELECT FROM crm.template WHERE id = 'renewal-notice')
 		THEN crm.renewal_offer(@account::uuid, @now::timestamptz::date)
 	END,
-	'is_unreachable', EXISTS (SELECT FROM crm.opt_out WHERE recipient = @pair::bytea AND class = 'account'),
+	'notice', (SELECT definition FROM crm.template WHERE id = 'renewal-notice'),
 	'items', ARRAY(
 		SELECT jsonb_build_object(
-			'id', s.id, 'plan', s.plan, 'method', s.method, 'price', s.price, 'due_on', s.due_on,
+			'id', s.id, 'plan', s.plan, 'method', s.method, 'price', s.price, 'months', s.months,
+			'due_on', s.due_on,
 			'state', CASE WHEN crm.is_cancelled(s.id) THEN 'ended' ELSE s.state END, 'reason', s.reason,
 			'name', coalesce((SELECT name FROM book.membership_plans() WHERE id = s.plan), s.plan),
 			'failure', (
@@ -24,7 +25,8 @@ SELECT jsonb_build_object(
 			SELECT *, row_number() OVER (ORDER BY agreed_at DESC) AS no
 			FROM crm.subscription
 			WHERE account = ANY (ARRAY(
-				SELECT unnest(book.kin(a)) FROM unnest(@others::uuid[] || @account::uuid) a WHERE a IS NOT NULL
+				SELECT unnest(book.kin(a))
+				FROM unnest(@others::uuid[] || @account::uuid) a WHERE a IS NOT NULL
 			))
 		) s
 		WHERE s.state <> 'ended' OR no = 1

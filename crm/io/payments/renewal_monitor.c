@@ -21,10 +21,10 @@ static uint64_t began_us;
 
 /* The last count, as renewal_monitor.sql describes it. */
 static struct {
-	int64_t n_overdue, since_s, n_unsent, n_pending, n_limited;
+	int64_t n_overdue, since_s, n_unsent, n_pending, n_limited, n_retried;
 	int64_t n_stalls; /* counts in a row that have found an obstacle, or no progress */
 	bool is_short;
-	char obstacle[32], day[16], yuan[24], most[24];
+	char obstacle[32], day[16], yuan[24], most[24], retry_reason[64];
 } last;
 
 static void keep_count(const PGresult *rows)
@@ -40,6 +40,9 @@ static void keep_count(const PGresult *rows)
 	last.n_unsent = pg_int(rows, 0, COUNT_RENEWALS_UNSENT);
 	last.n_pending = pg_int(rows, 0, COUNT_RENEWALS_PENDING);
 	last.n_limited = pg_int(rows, 0, COUNT_RENEWALS_LIMITED);
+	last.n_retried = pg_int(rows, 0, COUNT_RENEWALS_RETRIED);
+	snprintf(last.retry_reason, sizeof(last.retry_reason), "%s",
+		 pg_text(rows, 0, COUNT_RENEWALS_RETRY_REASON));
 	last.is_short = pg_int(rows, 0, COUNT_RENEWALS_IS_SHORT) != 0;
 	snprintf(last.obstacle, sizeof(last.obstacle), "%s",
 		 pg_text(rows, 0, COUNT_RENEWALS_OBSTACLE));
@@ -104,6 +107,9 @@ void renewal_monitor_examine(json_t *f)
 	if (last.n_pending > 0)
 		doctor_add(f, DOCTOR_WARNING, "crm", "crm_renewals_pending", "{s:I}", "count",
 			   (json_int_t)last.n_pending);
+	if (last.n_retried > 0)
+		doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_renewals_retried", "{s:I, s:s}", "count",
+			   (json_int_t)last.n_retried, "reason", last.retry_reason);
 	if (last.n_limited > 0 || last.is_short)
 		doctor_add(f, last.n_limited > 0 ? DOCTOR_PROBLEM : DOCTOR_WARNING, "crm",
 			   "crm_renewal_limit", "{s:I, s:s, s:s, s:s}", "count",
@@ -123,6 +129,9 @@ void renewal_monitor_measure(struct metrics *m)
 		      "Subscriptions whose notice is not sent after a day.", last.n_unsent, 0);
 	metrics_gauge(m, "tributary_crm_renewals_pending", "Attempts that are pending after a day.",
 		      last.n_pending, 0);
+	metrics_gauge(m, "tributary_crm_renewals_retried",
+		      "Renewals that keep failing for a reason that is not the member's.",
+		      last.n_retried, 0);
 	metrics_gauge(m, "tributary_crm_renewals_limited",
 		      "Renewals that wait because ONLINE has reached its limit.", last.n_limited,
 		      0);

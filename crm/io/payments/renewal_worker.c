@@ -117,19 +117,46 @@ void renewal_worker_wake(struct crmd *d)
 		worker_wake(&worker, &d->workers, PAUSE_S);
 }
 
-int renewal_cancel(struct crmd *d, const char *id, const char *who, db_callback done, void *ctx)
+/* A cancellation that is under way. */
+struct cancellation {
+	const char *source; /* static */
+	db_callback done;
+	void *ctx;
+};
+
+static int note_opt_out(const char *id, const char *source)
 {
 	struct contact_hash subscription;
-	char at[CRM_TIME_BYTES];
-	int r;
 
 	snprintf(subscription.hex, sizeof(subscription.hex), "%s", id);
-	r = send_records_note_opt_out(subscription, "renewal", who != NULL ? "user" : "page");
-	if (r < 0)
+	return send_records_note_opt_out(subscription, "renewal", source);
+}
+
+static void on_cancelled(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct cancellation *c = ctx;
+
+	for (int i = 0; err == 0 && i < PQntuples(rows); i++)
+		(void)note_opt_out(pg_text(rows, i, 0), c->source); /* these have ended anyway */
+	c->done(c->ctx, err, rows, message);
+	free(c);
+}
+
+int renewal_cancel(struct crmd *d, const char *id, const char *who, db_callback done, void *ctx)
+{
+	const char *source = who != NULL ? "user" : "page";
+	struct cancellation *c = malloc(sizeof(*c));
+	int r = c != NULL ? note_opt_out(id, source) : ERR_FULL;
+	char at[CRM_TIME_BYTES];
+
+	if (r < 0) {
+		free(c);
 		return r;
+	}
 	FAULT_POINT("crm.renewal_after_opt_out");
-	db_query(d->db, "SELECT crm.end_subscription($1, 'cancelled', $2, $3)", 3,
-		 (const char *const[]){ id, who, crm_now(at) }, done, ctx);
+	*c = (struct cancellation){ source, done, ctx };
+	db_query(d->db, "SELECT crm.cancel_subscription($1, $2, $3)", 3,
+		 (const char *const[]){ id, who, crm_now(at) }, on_cancelled, c);
 	renewal_worker_wake(d);
 	return 0;
 }

@@ -254,7 +254,7 @@ static const char *read_callback(const struct gateway *g, const struct gateway_m
 				 struct gateway_notice *ret)
 {
 	json_t *fields = wechat_v2_parse(m);
-	const char *why = "malformed";
+	const char *why = memmem(m->body, m->len, "<!DOCTYPE", 9) != NULL ? "doctype" : "malformed";
 
 	if (fields == NULL)
 		return why;

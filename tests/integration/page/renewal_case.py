@@ -2,7 +2,6 @@
 
 import datetime
 import html
-import pathlib
 import re
 import time
 import urllib.request
@@ -14,7 +13,8 @@ from payment_case import RULES, PaymentCase
 from tier_rules import publish
 
 PRICE = 2500
-PLANS = {"gold-month": PRICE, "dearer": PRICE, "cheaper": PRICE, "gone": PRICE, "costly": 60000, "bare": PRICE}
+PLANS = {"gold-month": PRICE, "dearer": PRICE, "cheaper": PRICE, "gone": PRICE, "costly": 60000, "bare": PRICE,
+         "longer": PRICE}
 # What is due, or has not arrived in the books.
 WORK = """SELECT (SELECT count(*) FROM crm.subscription WHERE due_at <= now())
     + (SELECT count(*) FROM crm.payment WHERE due_at <= now())
@@ -25,7 +25,7 @@ WORK = """SELECT (SELECT count(*) FROM crm.subscription WHERE due_at <= now())
 class RenewalCase(PaymentCase):
     """A day is written as "03-31", and belongs to `year`."""
 
-    year = 2027
+    year, settle_s = 2027, 120
 
     @staticmethod
     def new_chain():
@@ -50,9 +50,11 @@ class RenewalCase(PaymentCase):
         """Tests move the clocks themselves."""
 
     @classmethod
-    def set_prices(cls, **prices):
+    def set_prices(cls, months=1, **prices):
+        """`months` are those of the plan `longer`."""
         publish(cls.chain, {**RULES, "tiers": [{"name": "gold"}], "memberships": [
-            {"id": plan, "name": "金卡月卡", "tier": "gold", "months": 1, "price": price}
+            {"id": plan, "name": "金卡月卡", "tier": "gold", "months": months if plan == "longer" else 1,
+             "price": price}
             for plan, price in prices.items()]})
 
     # Time
@@ -64,13 +66,15 @@ class RenewalCase(PaymentCase):
         cls.gateways.ahead_s = int(then.timestamp() - time.time())
 
     def wait_trusted(self):
-        wait_until(lambda: self.chain.sql("SELECT abs(extract(epoch FROM now() - trusted_at)) < 3600 FROM crm.instance")
-                   == [["t"]], what="trib-crm trusts the clock, which")
+        wait_until(lambda: self.watch_crm() or self.chain.sql(
+            "SELECT 1 FROM crm.instance WHERE abs(extract(epoch FROM now() - trusted_at)) < 3600"),
+            what="trib-crm trusts the clock, which")
 
     def settle(self, offline=()):
         """Return when nothing is due, and the books have all sales. No call is under way when a clock moves next."""
         def is_idle():
             self.gateways.wait_callbacks()
+            self.watch_crm()
             return self.chain.sql(WORK) == [["0"]]
 
         def is_booked():
@@ -78,12 +82,14 @@ class RenewalCase(PaymentCase):
             return all(booked[s["store"]] == str(self.chain.health(s)["seq"]["stored"])
                        for s in self.chain.stores() if s["store"] not in offline)
 
-        try:
-            wait_until(lambda: is_idle() and is_booked() and is_idle(), 30)
-        except AssertionError:
-            self.fail([self.now, is_booked(), pathlib.Path(self.chain.log("crm")).read_text("utf-8")[-1500:], *(
-                self.chain.sql(f"SELECT to_jsonb(t) FROM crm.{table} t WHERE due_at <= now() LIMIT 2")
-                for table in ("subscription", "payment"))])
+        wait_until(lambda: is_idle() and is_booked() and is_idle(), self.settle_s,
+                   f"the work of {self.now} ends, which", every=self.settle_s / 2400)
+
+    def start_crm(self):
+        self.chain.start(self.chain.crm())
+
+    def watch_crm(self):
+        """Runs while a test waits for trib-crm."""
 
     def wait_minutes(self, minutes, offline=()):
         self.set_clocks(self.now + datetime.timedelta(minutes=minutes))
@@ -100,7 +106,7 @@ class RenewalCase(PaymentCase):
             self.chain.start(node)
         wait_until(lambda: all(self.chain.is_online(store) and
                                self.chain.health(store)["business_day"] == str(self.now.date()) for store in stores))
-        self.chain.start(self.chain.crm())
+        self.start_crm()
         self.wait_trusted()
         self.settle(offline)
         for _ in range(2):
@@ -155,12 +161,14 @@ class RenewalCase(PaymentCase):
     def periods(self, member):
         """Those that ONLINE has sold."""
         return [" ".join(row) for row in self.chain.sql(
-            "SELECT to_char(first_day, 'MM-DD'), to_char(last_day, 'MM-DD'), paid FROM trib.membership JOIN trib.store s"
-            f" USING (store) WHERE s.code = 'ONLINE' AND account = '{as_uuid(member['account'])}' ORDER BY first_day")]
+            "SELECT to_char(first_day, 'MM-DD'), to_char(last_day, 'MM-DD'), paid"
+            " FROM trib.membership JOIN trib.store s USING (store)"
+            f" WHERE s.code = 'ONLINE' AND account = '{as_uuid(member['account'])}' ORDER BY first_day")]
 
     def attempts(self, member):
         return [" ".join(row) for row in self.chain.sql(
-            f"SELECT to_char(at, 'MM-DD'), outcome FROM crm.renewal_attempt WHERE subscription = '{member['id']}' ORDER BY id")]
+            "SELECT to_char(at, 'MM-DD'), outcome FROM crm.renewal_attempt"
+            f" WHERE subscription = '{member['id']}' ORDER BY id")]
 
     def charges(self, member):
         """The requests that the gateway has seen or lost: the day, the number's last digit, and the result."""

@@ -1,6 +1,6 @@
 """The cases N1 to N18 of automatic renewal, against the test gateways. test_online_memberships.py has the rest of N16.
 
-Each member buys a month on 03-01, which is paid until 03-31. Most cases share one spring, which is lived through once."""
+Each member buys a month on 03-01, which is paid until 03-31. Most cases share one run through March and April."""
 
 import contextlib
 import copy
@@ -8,6 +8,7 @@ import copy
 import pytest
 
 from harness import wait_until
+from message_case import as_uuid
 from renewal_case import PLANS, PRICE, RenewalCase
 
 NOTICE = "03-24 renewal-notice"
@@ -33,14 +34,15 @@ class Spring(RenewalCase):
                  dearer=self.subscriber(plan="dearer"), cheaper=self.subscriber(plan="cheaper"),
                  gone=self.subscriber(plan="gone"), n18=self.subscriber(), external=self.subscriber("external"),
                  alipay=self.subscriber("alipay", faults=["vanish"]), left=self.subscriber("alipay"),
-                 blocked=self.subscriber(), other=self.subscriber())
+                 blocked=self.subscriber(), other=self.subscriber(), longer=self.subscriber(plan="longer"),
+                 switched=self.subscriber("external", paid=3000), slow=self.subscriber(faults=["delay"]))
         self.providers.faults[m["n10"]["phone"]] = "refuse"
 
     def live(self, m):
         for day in ("03-08", "03-15", "03-20"):
             self.go_to(day)
-        self.set_prices(**{plan: price for plan, price in {**PLANS, "dearer": 3000, "cheaper": 2000}.items()
-                           if plan != "gone"})
+        self.set_prices(2, **{plan: price for plan, price in {**PLANS, "dearer": 3000, "cheaper": 2000}.items()
+                              if plan != "gone"})
         self.buy_month(m["other"], "bare")
         self.gateways.terminate(m["left"]["id"], calls_back=False)
         for day in ("03-23", "03-24", "03-26"):
@@ -56,6 +58,11 @@ class Spring(RenewalCase):
                         metrics=self.metrics())
         self.prove_number(m["n7"]["phone"]).post("/renewal/cancel", id=m["n7"]["id"])
         self.gateways.settle(self.numbers_of(m["n7"])[0])
+        self.gateways.deliver_delayed()
+        self.chain.tribctl("renewal", "cancel", m["slow"]["id"])
+        m["switched"]["visitor"] = self.sign_in(m["switched"])
+        m["switched"]["visitor"].post("/renewal/cancel", id=m["switched"]["id"])
+        m["again"] = self.subscribe(copy.copy(m["switched"]), "stored_value")
         self.settle()
         for day in ("04-01", "04-02"):
             self.go_to(day)
@@ -75,7 +82,8 @@ class Spring(RenewalCase):
                           attempts=self.attempts(member), until=self.paid_until(member),
                           state=" ".join(self.row(member, "state, coalesce(reason, to_char(due_on, 'MM-DD'))")))
         Spring.events = self.chain.sql("SELECT data->>'order_no', data->>'plan', data->>'amount' FROM crm.event"
-                                       " WHERE type = 'renewal.due'")
+                                       " WHERE type = 'renewal.due'"
+                                       f" AND account = '{as_uuid(m['external']['account'])}'")
         m["dearer"]["visitor"] = self.sign_in(m["dearer"])
         m["agreed"] = copy.copy(m["dearer"])
         self.gateways.sign(code := self.open_signing(self.consent(m["agreed"], "wechat")))
@@ -159,6 +167,16 @@ class Spring(RenewalCase):
     def test_alipay_repeats_a_number_that_it_does_not_know(self):
         self.expect("alipay", charges=["03-31 0 VANISHED", "04-01 0 SUCCESS"], until="04-30")
 
+    def test_another_number_of_months_needs_consent(self):
+        self.expect("longer", charges=[], state="active price_raised")
+
+    def test_a_charge_that_arrives_after_its_first_query_is_found_without_a_callback(self):
+        member = self.expect("slow", periods=[], attempts=["03-31 refunded"])
+        self.assertEqual([self.refunded(number) for number in self.numbers_of(member)], [PRICE])
+
+    def test_a_new_subscription_is_charged_after_a_hand_over_that_has_sold_nothing(self):
+        self.assertEqual(self.periods(self.members["again"])[0], "04-09 05-08 2500")
+
     def test_external_gets_one_event(self):
         member = self.expect("external", attempts=["03-31 handed_over"], periods=[])
         self.assertEqual(self.events, [[f"R{member['account'][:20]}20270331", "gold-month", str(PRICE)]])
@@ -197,21 +215,30 @@ class Downtime(Outage):
 class Restore(Outage):
     def test_n13_after_a_restore_the_same_number_is_found_paid_and_a_cancellation_stands(self):
         member, cancelled = self.subscriber(faults=["pending never"]), self.subscriber()
+        called, earlier = self.subscriber(faults=["pending"]), self.subscriber("stored_value", paid=3000)
         self.until_03_30()
         dump = self.chain.dump()
         cancelled["visitor"].post("/renewal/cancel", id=cancelled["id"])
+        self.chain.sql(f"SELECT crm.end_subscription('{earlier['id']}', 'payment_failed', NULL, now())")
+        later = self.subscribe({**earlier, "visitor": self.sign_in(earlier)}, "stored_value")
+        later["visitor"].post("/renewal/cancel", id=later["id"])
         self.go_to("03-31")
+        self.chain.tribctl("renewal", "cancel", called["id"])
 
         with self.crm_down():
             self.gateways.settle(self.numbers_of(member)[0], calls_back=False)
             self.chain.restore(dump)
             self.chain.wait_books()
         self.wait_online()
+        self.wait_trusted()
+        self.assertEqual(self.gateways.settle(self.numbers_of(called)[0]), "success")
         for _ in range(3):
             self.wait_minutes(3)
 
         self.assertEqual((len(self.numbers_of(member)), self.periods(member)), (1, ["04-01 04-30 2500"]))
         self.assertEqual((self.charges(cancelled), self.row(cancelled, "reason")), ([], ("cancelled",)))
+        self.assertEqual((self.periods(earlier), self.row(earlier, "reason")), ([], ("cancelled",)))
+        self.assertEqual((self.periods(called), self.refunded(self.numbers_of(called)[0])), ([], PRICE))
 
 
 @pytest.mark.slow(seconds=15)

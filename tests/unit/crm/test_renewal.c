@@ -136,7 +136,8 @@ static bool step(struct world *w)
 	case RENEWAL_HAND_OVER:
 	case RENEWAL_TERMINATE:
 		assert_string_equal(
-			d.reason, "payment_failed"); /* so none was left unbilled until it lapsed */
+			d.reason,
+			"payment_failed"); /* so none was left unbilled until it expired */
 		assert_int_equal(w->r.n_failures, 3);
 		return false;
 	}
@@ -217,7 +218,7 @@ static void rn1_holds_at_its_bounds(void **state)
 	assert_int_equal(action_at(future, 20000, 12 * HOUR_S), RENEWAL_NOTIFY);
 }
 
-static void a_membership_lapses_after_60_days_unless_an_attempt_is_pending(void **state)
+static void a_subscription_expires_after_60_days_unless_an_attempt_is_pending(void **state)
 {
 	struct renewal pending = due();
 
@@ -234,7 +235,7 @@ int main(void)
 		cmocka_unit_test(no_attempt_falls_outside_a_window_for_any_start_day_of_four_years),
 		cmocka_unit_test(alipay_gets_the_day_itself_or_the_next_first),
 		cmocka_unit_test(rn1_holds_at_its_bounds),
-		cmocka_unit_test(a_membership_lapses_after_60_days_unless_an_attempt_is_pending),
+		cmocka_unit_test(a_subscription_expires_after_60_days_unless_an_attempt_is_pending),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

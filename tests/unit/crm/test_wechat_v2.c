@@ -77,7 +77,7 @@ static void without_a_key_no_signature_is_valid(void **state)
 	provider_request_finish(&r);
 }
 
-static void a_doctype_a_repeated_field_and_a_nested_one_are_malformed(void **state)
+static void a_doctype_a_repeated_field_and_a_nested_one_are_refused(void **state)
 {
 	static const char *const formats[][2] = { { "<!DOCTYPE xml [<!ENTITY e 'x'>]><xml>", "" },
 						  { "<xml><mch_id>10000100</mch_id>", "" },
@@ -91,7 +91,8 @@ static void a_doctype_a_repeated_field_and_a_nested_one_are_malformed(void **sta
 		char *body = provider_format("%s%s%s", formats[i][0], r.body + strlen("<xml>"),
 					     formats[i][1]);
 
-		assert_string_equal(read_callback(&merchant, body, &n), "malformed");
+		assert_string_equal(read_callback(&merchant, body, &n),
+				    i == 0 ? "doctype" : "malformed");
 		free(body);
 	}
 	provider_request_finish(&r);
@@ -119,7 +120,7 @@ int main(void)
 		cmocka_unit_test(the_published_signatures_pass_and_cover_no_empty_field),
 		cmocka_unit_test(an_unknown_field_is_accepted_and_is_part_of_the_signature),
 		cmocka_unit_test(without_a_key_no_signature_is_valid),
-		cmocka_unit_test(a_doctype_a_repeated_field_and_a_nested_one_are_malformed),
+		cmocka_unit_test(a_doctype_a_repeated_field_and_a_nested_one_are_refused),
 		cmocka_unit_test(a_template_is_found_by_the_whole_id_of_its_plan),
 	};
 
