@@ -26,6 +26,10 @@ class DatedChain(ClockChain, BackedUpChain):
     def add_store(self, code, region):
         return BackedUpChain.add_store(self, code, region)
 
+    def with_clock(self, *command):
+        """Returns a command that runs this one with the daemons' clock."""
+        return [*self._moved("chain"), *command]
+
     def set_time(self, day, clock="12:00"):
         then = datetime.datetime.fromisoformat(f"{day}T{clock}").replace(tzinfo=CHINA)
         offset = int(then.timestamp() - time.time())

@@ -1,0 +1,197 @@
+"""Subscribing and cancelling on the member's page, with bad input; and renewals that another system charges."""
+
+import datetime
+import os
+import subprocess
+
+import pytest
+
+from console_case import open_browser
+from gateway_formats import XML
+from harness import TOP, http, wait_until
+from member_page import PIN
+from page_browser import Phone
+from ports import free_port
+from renewal_case import PRICE, RenewalCase
+
+
+@pytest.mark.slow(seconds=10)
+class BadInput(RenewalCase):
+    def states(self, member):
+        return sorted(s["state"] for s in self.chain.tribctl("renewal", "list", "--account", member["account"]))
+
+    def assert_refused(self, page, status, words):
+        self.assertEqual(page.status, status, page.text)
+        self.assertIn(words, page.error)
+
+    def test_the_terms_come_first_and_nothing_is_preselected(self):
+        member = self.holder()
+
+        page = member["visitor"].get("/renewal")
+
+        self.assertRegex(page.text, r"金卡月卡.*¥25.00.*1 month.*2027-03-31.*5 days.*cancel")
+        self.assertEqual(page.values("method"), ["stored_value", "wechat", "alipay", "external"])
+        self.assertNotIn("checked", page.html.partition("<main")[2])
+        self.assert_refused(self.consent(member, "wechat", agree=""), 400, "tick the checkbox")
+        self.assert_refused(self.consent(member, "cash"), 400, "Choose a payment method")
+        self.assert_refused(self.consent(member, "wechat", offer="0" * 32), 409, "has changed")
+        self.assertEqual(self.states(member), [])
+
+    def test_a_gateway_is_refused_above_its_limit_or_without_a_template(self):
+        costly, bare = self.holder(plan="costly"), self.holder(plan="bare")
+
+        self.assertEqual([member["visitor"].get("/renewal").values("method") for member in (costly, bare)],
+                         [["stored_value", "external"], ["stored_value", "alipay", "external"]])
+        self.assert_refused(self.consent(costly, "alipay"), 400, "above what this method may charge")
+        self.assert_refused(self.consent(bare, "wechat"), 400, "cannot renew this plan")
+
+    def test_a_second_subscription_is_refused(self):
+        member = self.holder()
+        (offer,) = member["visitor"].get("/renewal").values("offer")
+        self.subscribe(member, "stored_value")
+
+        page = member["visitor"].post("/renewal", offer=offer, method="alipay", agree="yes")
+
+        self.assert_refused(page, 409, "a renewal already")
+        self.assertEqual(self.states(member), ["active"])
+
+    def test_a_member_whom_no_notice_can_reach_is_refused(self):
+        member = self.holder()
+        change = "UPDATE crm.template SET definition = replace(definition::text, '{}', '{}')::jsonb"
+        self.chain.sql(change.format('"sms"', '"none"'))  # as if the chain had added templates only for mail
+        self.addCleanup(self.chain.sql, change.format('"none"', '"sms"'))
+
+        self.assert_refused(self.consent(member, "stored_value"), 409, "could not notify you")
+        self.call("POST", f"/v1/accounts/{member['account']}/member", {"email": "a@example.com", "reason": "a test"})
+        self.subscribe(member, "stored_value")
+
+    def test_another_member_s_subscription_is_not_found(self):
+        member, thief = self.subscriber("stored_value"), self.holder()
+
+        page = thief["visitor"].post("/renewal/cancel", id=member["id"])
+
+        self.assertEqual((page.status, self.states(member)), (404, ["active"]))
+
+    def test_a_member_who_leaves_the_signing_page_has_no_subscription_and_can_begin_again(self):
+        member = self.holder()
+        code = self.open_signing(self.consent(member, "wechat"))
+        self.assertEqual(self.gateways.call_back_agreement(code), "success")  # it only causes a query
+        self.settle()
+        self.assertIn("no automatic renewal", member["visitor"].get("/renewal").text)
+
+        self.subscribe(member, "alipay")
+        self.settle()
+        self.gateways.sign(code)
+
+        wait_until(lambda: self.gateways.agreements[code]["state"] == "terminated")
+        self.assertEqual(self.states(member), ["active", "ended"])
+
+    def test_each_bad_callback_has_its_own_answer(self):
+        code = self.subscriber()["id"]
+        url, (_, body) = self.gateways.agreements[code]["notify_url"], self.gateways.agreement_callback(code)
+
+        answers = [self.gateways.call_back_agreement(code, **change)
+                   for change in ({"new_field": "1"}, {"mch_id": "1900000110"}, {"is_forged": True})]
+        answers += [self.gateways.post(url, XML, changed) for changed in (
+            body.replace("<xml>", "<xml><new_field>1</new_field>"), f"<!DOCTYPE xml>{body}")]
+
+        self.assertEqual(answers, ["success", "other_merchant", "bad_signature", "bad_signature", "doctype"])
+
+
+@pytest.mark.slow(seconds=25)
+class Month(RenewalCase):
+    @classmethod
+    def prepare_crm(cls):
+        return {**super().prepare_crm(), "private_webhooks": "yes"}
+
+    def start_example(self):
+        """Start examples/renewal.py with a bank that always pays. Returns its address and its output."""
+        port, store = free_port(), self.chain.store("0102")
+        url = f"http://127.0.0.1:{port}/"
+        secret = self.chain.tribctl("webhook", "add", "bank", url, "--types", "renewal.due")["secret"]
+        example = self.enterContext(subprocess.Popen(
+            self.chain.with_clock(f"{TOP}/examples/renewal.py", str(port), "true"), stdout=subprocess.PIPE, text=True,
+            env={**os.environ, "STORE": store["url"], "TOKEN": store["token"], "SECRET": secret}))
+        self.chain.pids.append(example.pid)
+        self.addCleanup(example.kill)
+        self.assertEqual(example.stdout.readline(), "listening\n")
+        return url, example.stdout
+
+    def merge(self, member, into):
+        self.till("/v1/cards/merge", {"card_no": member["card_no"], "pin": PIN, "into_card_no": into["card_no"],
+                                      "into_pin": PIN, "operator": "王"})
+
+    def test_a_wrong_clock_a_merge_a_wrong_setting_another_amount_and_the_example(self):
+        external, wechat, older = self.subscriber("external"), self.subscriber(), self.subscriber()
+        alipay, newer = self.subscriber("alipay"), self.subscriber()
+        self.merge(newer, older)
+        url, output = self.start_example()
+        for day in ("03-08", "03-15", "03-22", "03-24", "03-29"):
+            self.go_to(day)
+
+        with self.subTest("of two merged accounts' subscriptions, the newer stays"):
+            self.assertEqual([self.row(member, "state, reason") for member in (older, newer)],
+                             [("ended", "merged"), ("active", "")])
+
+        others = (self.chain.relay(1), *self.chain.stores())  # they would share HQ's wrong clock
+        with self.subTest("a clock that jumps a month ahead charges nobody"):
+            true_time = self.now
+            for node in others:
+                self.chain.kill(node)
+            self.set_clocks(true_time + datetime.timedelta(31))
+            wait_until(lambda: "crm_clock_jumped" in self.findings())
+            self.assertEqual((self.gateways.charges, self.chain.sql("SELECT 1 FROM crm.renewal_attempt")), ([], []))
+
+        self.set_clocks(true_time)
+        for node in others:
+            self.chain.start(node)
+        self.chain.restart_with(self.chain.crm(), "alipay_product_code = WRONG")
+        self.go_to("03-31")
+        self.wait_minutes(60)
+
+        with self.subTest("the doctor reports a renewal that fails through our own fault"):
+            found = wait_until(lambda: self.findings().get("crm_renewals_retried"))["found"]
+            self.assertIn("ACQ.ACCESS_FORBIDDEN", found)
+            self.assertEqual((self.attempts(alipay), self.messages(alipay)), ([], ["03-24 renewal-notice"]))
+
+        with self.subTest("a callback for another amount is refused"):
+            self.assertEqual(self.gateways.call_back(self.numbers_of(wechat)[0], amount=PRICE - 1), "other_amount")
+
+        with self.subTest("the example sells once, and only for a signed event"):
+            sold = output.readline()
+            self.assertRegex(sold, f"^sold R{external['account'][:20]}20270331 0102-")
+            self.chain.tribctl("webhook", "replay", "bank", "--from", "2027-03-31T00:00")
+            self.assertEqual((output.readline(), http(url, "POST", None, {"type": "renewal.due"})[0]), (sold, 400))
+            self.settle()
+            self.assertEqual(self.paid_until(external), "04-30")
+
+
+@pytest.mark.slow(seconds=15)
+class InChromium(RenewalCase):
+    def test_a_member_subscribes_and_cancels_in_no_more_steps(self):
+        phone = open_browser(self.chain, self.addCleanup, Phone)
+        for language, method in (("zh", "wechat"), ("en", "stored_value")):
+            member = self.card()
+            self.buy_month(member)
+            self.settle()
+            phone.begin(self.public, language)
+            phone.submit("/sign-in", phone=member["phone"])
+            phone.submit("/code", code=wait_until(lambda: self.codes(member["phone"]))[-1])
+            phone.submit("/proof", pin=PIN)
+
+            phone.follow("/renewal")
+            phone.look("renewal-offer")
+            phone.submit("/renewal", method=method, agree="yes")
+            if method == "wechat":
+                phone.look("renewal-sign")
+                phone.follow(self.gateways.url)
+                phone.click(phone.find("button"))
+                self.settle()
+            phone.driver.get(self.public)
+            phone.follow("/renewal")
+            self.assertIn("¥25.00", phone.look("renewal"))
+            phone.submit("/renewal/cancel")
+
+            phone.look("renewal-cancelled")
+            self.assertEqual([(s["method"], s["reason"]) for s in self.chain.tribctl(
+                "renewal", "list", "--account", member["account"])], [(method, "cancelled")])
