@@ -129,6 +129,7 @@ class SampleChain(FakeTimeChain):
                                 "language": tr("en", "zh"), "days": self.days, "weeks": self.weeks,
                                 "members": self.members, "seed": self.seed}
         self.add_online()
+        events.marketing.subscribe(events.subscribers)
 
     def _stop_all(self):
         super()._stop_all()

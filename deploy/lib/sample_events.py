@@ -29,6 +29,7 @@ class Events:
         # These members have cards of the old system, so they exist from the first day on.
         (self.regular, self.cashiers_friend, self.loser, self.doubled, self.overcharged, self.traveller,
          self.undecided) = trade.members[:7]
+        self.subscribers = trade.members[7:11]
 
     def agenda(self):
         """[(time, function)]. All times are before today, so the hour at which the sample is made does not matter."""
@@ -97,10 +98,12 @@ class Events:
                   into_card_no=self.doubled["card_no"], operator=till.cashier)
 
     def sell_memberships(self):
-        """The regular customer buys a month and renews it at once. Another member buys a year."""
+        """The regular customer buys a month and renews it at once. Others buy a year or a month."""
         for _ in range(2):
             self.tills["0101"].sell_membership(self.regular, company.GOLD_MONTH)
         self.orders["year"] = self.tills["0102"].sell_membership(self.traveller, company.GOLD_YEAR)
+        for member in self.subscribers:
+            self.tills["0101"].sell_membership(member, company.GOLD_MONTH)
 
     def sell_package(self):
         """The regular customer buys ten lattes, and has one in each of two stores."""

@@ -1,6 +1,7 @@
-"""The sample's customer relations: consents, templates, campaigns, a segment, a tag, appointments and a ticket."""
+"""The sample's customer relations: consents, templates, campaigns, segments, appointments, a ticket and renewals."""
 
 import datetime
+import html
 import json
 import pathlib
 import re
@@ -33,6 +34,7 @@ TEMPLATES = {
     "notice-new-pin": ("Your new PIN", "Your card has a new PIN. If that was not you, please call us."),
     "notice-refunded": ("Your refund", "We have refunded ¥{amount} of your online payment."),
     "notice-phone-changed": ("Your new number", "Your phone number was changed. If that was not you, please call us."),
+    **dict.fromkeys(("renewal-notice", "renewal-paid", "renewal-failed", "renewal-ended")),  # these exist in English
 }
 
 
@@ -42,12 +44,46 @@ def example(folder, name):
 
 def template(name, code):
     """An example template in the locale's language, with this code of the SMS provider."""
-    definition, (subject, text) = example("templates", name), TEMPLATES[name]
-    ending = " 拒收请回复R" * (definition["class"] == "marketing")
-    english = {**definition, "parameters": dict.fromkeys(inbox.PARAMETER.findall(text), 35),
-               "sms": {"text": text + ending}, "mail": {"subject": subject, "text": text}}
+    definition = example("templates", name)
+    if TEMPLATES[name] is None:
+        english = example("templates/en", name)
+    else:
+        (subject, text), ending = TEMPLATES[name], " 拒收请回复R" * (definition["class"] == "marketing")
+        english = {**definition, "parameters": dict.fromkeys(inbox.PARAMETER.findall(text), 35),
+                   "sms": {"text": text + ending}, "mail": {"subject": subject, "text": text}}
     definition = tr(english, definition)
     return {**definition, "sms": {**definition["sms"], "template": code}}
+
+
+class Browser:
+    """A member who has signed in to their page. `page` is the last one that they have opened."""
+
+    def __init__(self, chain, member):
+        self.opener = urllib.request.build_opener(urllib.request.HTTPCookieProcessor, urllib.request.ProxyHandler({}))
+        self.url, self.page = chain.crm()["settings"]["public_url"], ""
+
+        def find_code():
+            with self.opener.open(chain.state[inbox.NAME]["url"], timeout=60) as messages:
+                return re.search(rf"{member['phone']}<td>{inbox.SIGN_IN_TEMPLATE}<td>\D*(\d{{6}})",
+                                 messages.read().decode())
+
+        self.open("/")
+        self.post("/sign-in", phone=member["phone"])
+        wait_for(find_code, "no sign-in code has arrived", "仍未收到登录验证码")
+        self.post("/code", code=find_code()[1])
+        self.post("/proof", card_last4=member["card_no"][-4:])
+
+    def open(self, address, form=None):
+        body = None if form is None else urllib.parse.urlencode(form).encode()
+        with self.opener.open(urllib.parse.urljoin(self.url, address), body, timeout=60) as response:
+            self.page = response.read().decode()
+        return self.page
+
+    def value(self, field):
+        return re.search(f'name="?{field}"? value="([^"]*)"', self.page)[1]
+
+    def post(self, path, **fields):
+        self.open(path, {"csrf": self.value("csrf"), **fields})
 
 
 class Marketing:
@@ -137,24 +173,19 @@ class Marketing:
                            "--day", str(self.chain.today() + datetime.timedelta(1 + n // 2)))
 
     def complain(self, member, store, text):
-        """A member signs in to their page, and writes a complaint."""
-        browser = urllib.request.build_opener(urllib.request.HTTPCookieProcessor, urllib.request.ProxyHandler({}))
-        url, inbox_url = self.chain.crm()["settings"]["public_url"], self.chain.state[inbox.NAME]["url"]
+        Browser(self.chain, member).post("/tickets", kind="complaint", store=store, text=tr(*text))
 
-        def read(address, form=None):
-            with browser.open(address, form and urllib.parse.urlencode(form).encode(), timeout=60) as response:
-                return response.read().decode()
-
-        def post(page, path, **fields):
-            return read(url + path, {"csrf": re.search('name=csrf value="([^"]*)"', page)[1], **fields})
-
-        def find_code():
-            return re.search(rf"{member['phone']}<td>{inbox.SIGN_IN_TEMPLATE}<td>\D*(\d{{6}})", read(inbox_url))
-
-        page = post(read(url), "/sign-in", phone=member["phone"])
-        wait_for(find_code, "no sign-in code has arrived", "仍未收到登录验证码")
-        page = post(post(page, "/code", code=find_code()[1]), "/proof", card_last4=member["card_no"][-4:])
-        post(page, "/tickets", kind="complaint", store=store, text=tr(*text))
+    def subscribe(self, members):
+        """Four members have bought a month. Two subscribe to its renewal, one cancels, and one has not signed yet."""
+        browsers = [Browser(self.chain, member) for member in members]
+        for browser, method in zip(browsers, ("stored_value", "alipay", "stored_value", "wechat"), strict=True):
+            browser.open("/renewal")
+            browser.post("/renewal", offer=browser.value("offer"), method=method, agree="yes")
+        _, signer, leaver, _ = browsers
+        signer.open(html.unescape(re.search('class=button[^>]* href="([^"]*)"', signer.page)[1]))
+        signer.open(self.chain.state[inbox.NAME]["gateways"] + re.search("/sign/[0-9a-f]+", signer.page)[0], {})
+        wait_for(lambda: "/renewal/cancel" in signer.open("/renewal"), "the agreement is not confirmed", "签约仍未确认")
+        leaver.post("/renewal/cancel", id=leaver.value("id"))
 
     def leave_for_today(self, regular):
         """On the true clock: the campaigns that keep running, a saved segment, and a tag for the regular customer."""

@@ -154,6 +154,11 @@ class Sample(unittest.TestCase):
         self.assertEqual([(t["kind"], t["state"]) for t in self.chain.tribctl("ticket", "list")],
                          [("complaint", "open")])
 
+    def test_there_is_a_subscription_in_each_state(self):
+        self.assertEqual(sorted((s["state"], s["method"]) for s in self.chain.tribctl("renewal", "list")), [
+            ("active", "alipay"), ("active", "stored_value"), ("ended", "stored_value"), ("pending", "wechat")])
+        self.assertEqual(self.chain.tribctl("renewal", "check")["differences"], [])
+
     def test_no_till_was_refused_and_the_books_are_proved(self):
         proof = self.chain.tribctl("books", "check", "--full")
 
