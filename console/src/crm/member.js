@@ -109,12 +109,12 @@ const Figures = {
 
 /* Each part loads by itself, so the page works while trib-crm is down. */
 export const MemberRelations = ({ account }) => html`<div class="crm relations" key=${account}>
+  <${MemberRenewals} account=${account} />
   <div class="columns even">
     <${Figures} account=${account} />
     <${MemberNotes} account=${account} />
   </div>
   ${section(t('工单', 'Tickets'), [], html`<${TicketList} filters=${{ account }} />`)}
-  <${MemberRenewals} account=${account} />
   ${section(t('在线支付', 'Online payments'), [], html`<${PaymentList} filters=${{ account }} />`)}
   ${section(t('消息', 'Messages'), [], html`<${MessageList} filters=${{ account }} />`)}
 </div>`

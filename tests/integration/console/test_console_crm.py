@@ -274,8 +274,8 @@ class CrmActions(RolesCase):
         account, _ = self.member()
         code = f"{next(self.numbers):032}"
         self.chain.sql(f"""
-            INSERT INTO crm.subscription (id, account, plan, method, price, terms, agreed_at, state, due_at)
-            VALUES ('{code}', trib.parse_account('{account}'), 'gold', 'external', 2500, '', now(), 'active', now());
+            INSERT INTO crm.subscription (id, account, plan, method, price, months, terms, agreed_at, state, due_at)
+            VALUES ('{code}', trib.parse_account('{account}'), 'gold', 'external', 2500, 1, '', now(), 'active', now());
             INSERT INTO crm.renewal_attempt (subscription, paid_until, at, amount, notice, outcome, reason)
             VALUES ('{code}', current_date, now(), 2500, 0, 'failed', 'insufficient_balance')""")
 
