@@ -1,9 +1,13 @@
 -- name: own(account, others, now)
 -- `offer` is what @account could subscribe to, with `today`. `items` are the subscriptions of @account and of @others
--- that have not ended, or else the last one. Each account may be null. The template of the notice switches offers on.
+-- that have not ended, or else the last one. Each account may be null. The four templates switch offers on.
 SELECT jsonb_build_object(
 	'today', crm.day_number(@now::timestamptz::date),
-	'offer', CASE WHEN EXISTS (SELECT FROM crm.template WHERE id = 'renewal-notice')
+	'offer', CASE WHEN (
+		SELECT count(*) = 4
+		FROM crm.template
+		WHERE id IN ('renewal-notice', 'renewal-paid', 'renewal-failed', 'renewal-ended')
+	)
 		THEN crm.renewal_offer(@account::uuid, @now::timestamptz::date)
 	END,
 	'notice', (SELECT definition FROM crm.template WHERE id = 'renewal-notice'),

@@ -45,6 +45,13 @@ class BadInput(RenewalCase):
         self.assert_refused(self.consent(costly, "alipay"), 400, "above what this method may charge")
         self.assert_refused(self.consent(bare, "wechat"), 400, "cannot renew this plan")
 
+    def test_nothing_is_offered_while_a_template_is_missing(self):
+        member, rename = self.holder(), "UPDATE crm.template SET id = '{}' WHERE id = '{}'"
+        self.chain.sql(rename.format("other", "renewal-failed"))
+        self.addCleanup(self.chain.sql, rename.format("renewal-failed", "other"))
+
+        self.assertEqual(member["visitor"].get("/renewal").values("offer"), [])
+
     def test_a_second_subscription_is_refused(self):
         member = self.holder()
         (offer,) = member["visitor"].get("/renewal").values("offer")
