@@ -1,4 +1,4 @@
--- schema: 0a84288b870f9f41da66fc4f64c5a5d62d299ee937bdebe4491508f844d6ea7f
+-- schema: d3962c0624b05c59d9c01c5f549e7a5967123cc1aef70325fd59865201c525f5
 -- Memberships that renew automatically. schema/crm/87_renewals.sql has their states and functions.
 
 CREATE TABLE crm.subscription (

@@ -137,7 +137,7 @@ $$;
 -- period or a lower price. Returns null, or the name of an error. Locks the account's subscription.
 CREATE OR REPLACE FUNCTION crm.subscribe(
 	its_id text, of uuid, its_plan text, its_method text, its_merchant text, its_price bigint, its_terms text,
-	at timestamptz
+	first_day date, at timestamptz
 )
 RETURNS text
 LANGUAGE plpgsql AS $$
@@ -157,11 +157,12 @@ BEGIN
 	END LOOP;
 
 	INSERT INTO crm.subscription (
-		id, account, plan, method, merchant, price, months, terms, agreed_at, state, paid_until, due_at
+		id, account, plan, method, merchant, price, months, terms, agreed_at, state, paid_until, due_at, due_on
 	)
 	VALUES (
 		its_id, of, its_plan, its_method, its_merchant, its_price, its_months, its_terms, at,
-		CASE WHEN its_merchant IS NULL THEN 'active' ELSE 'pending' END, (offer->>'paid_until')::date, at
+		CASE WHEN its_merchant IS NULL THEN 'active' ELSE 'pending' END, (offer->>'paid_until')::date, at,
+		CASE WHEN its_merchant IS NULL THEN first_day END
 	)
 	ON CONFLICT DO NOTHING;
 	RETURN CASE WHEN NOT FOUND THEN 'already_subscribed' END;

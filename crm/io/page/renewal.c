@@ -82,7 +82,7 @@ static char *terms(const struct page_request *r)
 		tr(r,
 		   "自动续费“%s”：每次扣款 %s，续期 %s 个月，首次扣款不早于 %.10s。每次扣款至少提前 %d 天通知您。"
 		   "您可以随时在本页面一键取消，已付费的期限不受影响。如果涨价，须经您重新同意。",
-		   "We renew “%s” for %s each time, for %s month(s), and first on %.10s or later. "
+		   "We renew “%s” at %s for each %s-month period. The first charge is on %.10s or later. "
 		   "You get a notice at least %d days before each charge. "
 		   "You can cancel at any time on this page, in one step, and keep the "
 		   "period that you have paid. A higher price needs your new consent."),
@@ -162,8 +162,9 @@ static void add_none(struct page_request *r, const json_t *last)
 	     tr(r, "您当前没有开通自动续费。", "You have no automatic renewal."));
 	if (gateway_has(last, "state", "pending"))
 		html(r, " %s <a href=/renewal>%s</a>",
-		     tr(r, "如果您刚刚完成签约，请稍候。",
-			"If you have just signed, please wait a moment."),
+		     tr(r, "您尚未完成签约。如果刚刚签约，请稍候刷新；否则请在下方重新开通。",
+			"The agreement is not signed yet. If you have just signed, reload in a moment. "
+			"Otherwise subscribe again below."),
 		     tr(r, "刷新", "Reload"));
 	else if (gateway_has(last, "reason", "payment_failed"))
 		html(r, " %s",
@@ -274,17 +275,18 @@ static void on_subscribed(struct page_request *r, const PGresult *rows)
 
 static void record_consent(struct page_request *r)
 {
-	char *text = terms(r);
+	char *text = terms(r), day[32];
 	const json_t *offer = offer_of(r);
 
+	gateway_format_time(first_day(r) * INT64_C(86400), false, day);
 	(void)json_object_set_new(r->kept, "id", json_string(gateway_client_stamp().nonce));
-	page_query_on(r->d->db, r, "SELECT crm.subscribe($1, $2, $3, $4, $5, $6, $7, $8)", 8,
+	page_query_on(r->d->db, r, "SELECT crm.subscribe($1, $2, $3, $4, $5, $6, $7, $8, $9)", 9,
 		      (const char *const[]){ provider_text(r->kept, "id"), r->account_hex,
 					     provider_text(offer, "plan"), r->text,
 					     find_method(r->text)->is_gateway ?
 						     gateway_client_find(r->d, r->text)->merchant :
 						     NULL,
-					     html_count(offer, "price").text, text, r->now },
+					     html_count(offer, "price").text, text, day, r->now },
 		      on_subscribed);
 	free(text);
 }

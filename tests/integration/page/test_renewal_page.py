@@ -29,7 +29,7 @@ class BadInput(RenewalCase):
 
         page = member["visitor"].get("/renewal")
 
-        self.assertRegex(page.text, r"金卡月卡.*¥25.00.*1 month.*2027-03-31.*5 days.*cancel")
+        self.assertRegex(page.text, r"金卡月卡.*¥25.00.*1-month.*2027-03-31.*5 days.*cancel")
         self.assertEqual(page.values("method"), ["stored_value", "wechat", "alipay", "external"])
         self.assertNotIn("checked", page.html.partition("<main")[2])
         self.assert_refused(self.consent(member, "wechat", agree=""), 400, "tick the checkbox")
@@ -55,7 +55,7 @@ class BadInput(RenewalCase):
     def test_a_second_subscription_is_refused(self):
         member = self.holder()
         (offer,) = member["visitor"].get("/renewal").values("offer")
-        self.subscribe(member, "stored_value")
+        self.assertIn("Next charge 2027-03-31", self.consent(member, "stored_value").text)
 
         page = member["visitor"].post("/renewal", offer=offer, method="alipay", agree="yes")
 
