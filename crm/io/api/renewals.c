@@ -48,7 +48,9 @@ void api_list_renewals(struct crmd *d, struct http_request *req, const struct ht
 	else if (most < 0 || (!is_first && !is_id(cursor)))
 		api_reply_error(req, CODE_BAD_VALUE, most < 0 ? "limit" : "cursor", NULL);
 	else if (view != NULL && !is_view(view))
-		api_reply_error(req, CODE_BAD_VALUE, "view", NULL);
+		api_reply_error(req, CODE_BAD_VALUE, "view",
+				json_pack("{s:s}", "detail",
+					  "due, paid, failed, pending or cancelled"));
 	else if (account == NULL || api_check_account(req, account, hex))
 		api_answer(d, req, list_renewals_sql, 5,
 			   (const char *const[]){ account != NULL ? hex : NULL, view,

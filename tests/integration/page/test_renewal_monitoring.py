@@ -1,6 +1,7 @@
 """`tribctl renewal` and the doctor show the renewals of one month. Each error is seeded by SQL, and then taken back."""
 
 import contextlib
+import csv
 import re
 
 import pytest
@@ -97,6 +98,12 @@ class Monitoring(RenewalCase):
         self.assertEqual([(a["outcome"], a["amount"]) for a in shown["attempts"]], [("paid", PRICE)])
         self.assertRegex(self.chain.tribctl_status("--lang", "zh", "renewal", "show", shown["id"])[1],
                          r"(?s)扣款记录.*已扣款")
+
+    def test_the_csv_has_the_id_that_the_other_commands_take(self):
+        text = self.chain.tribctl_status("renewal", "list", "-o", "csv")[1]
+        rows = csv.DictReader(text.lstrip("\ufeff").splitlines())
+
+        self.assertIn(self.members["paid"]["id"], [row["id"] for row in rows])
 
     def test_a_cancellation_names_its_user_terminates_the_agreement_and_can_be_repeated(self):
         member = self.members["cancelled"]
