@@ -8,7 +8,7 @@
 #define DAY_S (24 * HOUR_S)
 #define OPENS_S (9 * HOUR_S)
 #define CLOSES_S (21 * HOUR_S)
-#define FRESH_S 900 /* how long a check or a quote counts for a charge */
+#define FRESH_S 900 /* how long a quote counts for a charge */
 #define MAX_ATTEMPTS 3
 #define NOTICE_SPARE_DAYS 2 /* a notice that is this late does not delay the charge */
 
@@ -118,10 +118,11 @@ static int32_t planned_day(const struct renewal *r, const struct moment *m)
 		     r->first_failure_day + (r->n_failures == 1 ? 1 : 3));
 }
 
-/* The attempt's day has come. */
+/* The attempt's day has come. A check counts for the whole day: if it expired like a quote, then with long queues each
+ * of the two would expire while the subscription waits for the other. */
 static struct renewal_decision charge_gateway(const struct renewal *r, const struct moment *m)
 {
-	if (!is_fresh(m, r->checked_s))
+	if (r->checked_s / DAY_S != m->today)
 		return act_from(m, m->today, m->today, RENEWAL_CHECK, 0);
 	if (r->method == RENEWAL_ALIPAY && r->next_day < m->today)
 		return act(RENEWAL_MOVE, 0, renewal_alipay_day(m->today));

@@ -229,12 +229,28 @@ static void a_subscription_expires_after_60_days_unless_an_attempt_is_pending(vo
 	assert_int_equal(action_at(pending, 20061, 12 * HOUR_S), RENEWAL_WAIT);
 }
 
+static void a_check_does_not_expire_while_its_quote_waits_in_a_queue(void **state)
+{
+	struct renewal r = due();
+
+	(void)state;
+	r.method = RENEWAL_ALIPAY;
+	r.next_day = 20000;
+	r.checked_s = 20000 * DAY_S + 9 * HOUR_S;
+	r.quoted_s = 20000 * DAY_S + 12 * HOUR_S;
+	r.quoted_price = PRICE;
+	assert_int_equal(action_at(r, 20000, 12 * HOUR_S), RENEWAL_CHARGE);
+	assert_int_equal(action_at(r, 20000, 13 * HOUR_S), RENEWAL_QUOTE);
+	assert_int_equal(action_at(r, 20001, 12 * HOUR_S), RENEWAL_CHECK);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(no_attempt_falls_outside_a_window_for_any_start_day_of_four_years),
 		cmocka_unit_test(alipay_gets_the_day_itself_or_the_next_first),
 		cmocka_unit_test(rn1_holds_at_its_bounds),
+		cmocka_unit_test(a_check_does_not_expire_while_its_quote_waits_in_a_queue),
 		cmocka_unit_test(a_subscription_expires_after_60_days_unless_an_attempt_is_pending),
 	};
 
