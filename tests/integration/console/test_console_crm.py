@@ -68,8 +68,8 @@ class CrmActions(RolesCase):
         cls.till("0101", "cards", card_no="6000")
         cls.require_approval()
         cls.chain.sql("INSERT INTO crm.subscription (id, account, plan, method, price, terms, agreed_at, state,"
-                      " ended_at) VALUES (md5(''), gen_random_uuid(), 'old-plan', 'external', 1, '', now(), 'ended',"
-                      " now())")
+                      " ended_at, months) VALUES (md5(''), gen_random_uuid(), 'old-plan', 'external', 1, '', now(),"
+                      " 'ended', now(), 1)")
         wait_until(lambda: cls.chain.sql("SELECT 1 FROM crm.member, crm.follower WHERE NOT is_loading"))
 
     def call(self, call, body=None):
