@@ -119,7 +119,8 @@ class SignIn(PageCase):
         phone, statuses = self.card()["phone"], []
 
         for minutes in [0, 0] + [2] * 5 + [70] + [2] * 4 + [70]:
-            self.later(minutes=minutes)
+            if minutes:  # setting the same time again could move the clock back behind the last code
+                self.later(minutes=minutes)
             statuses.append(Visitor(self.public).post("/sign-in", phone=phone).status)
 
         self.assertEqual(statuses, [200, 429] + [200] * 4 + [429] + [200] * 5 + [429])
