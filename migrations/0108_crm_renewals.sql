@@ -1,4 +1,4 @@
--- schema: d3962c0624b05c59d9c01c5f549e7a5967123cc1aef70325fd59865201c525f5
+-- schema: a3ed61a4410ca7ced0cea244cc3d15167bcc6e04a20773a05d2e88be6f017e89
 -- Memberships that renew automatically. schema/crm/87_renewals.sql has their states and functions.
 
 CREATE TABLE crm.subscription (

@@ -11,7 +11,7 @@
 --   RN5  A cancellation is an opt-out (CR5). A charge that succeeds after it is refunded.
 --   RN7  Our own failures are no failed attempts.
 --
--- Except for crm.subscribe(), trib-crm calls what changes a subscription on one connection, so nothing can deadlock.
+-- trib-crm calls these functions on one connection, so they cannot deadlock. The page's own one updates a single row.
 
 -- Returns a day or a time as the core counts it; 0 for null.
 CREATE OR REPLACE FUNCTION crm.day_number(day date) RETURNS integer LANGUAGE sql IMMUTABLE
