@@ -7,7 +7,7 @@ import pytest
 
 from clock_chain import ClockChain
 from clock_host import HAS_FAKETIME
-from harness import http, wait_until
+from harness import Chain, http, wait_until
 from incarnations_case import IncarnationsCase, findings
 
 OF_TODAY = ("balance", "available_here", "points_owed", "replayed", "sync_state", "uplink")
@@ -264,3 +264,15 @@ class NextMorning(unittest.TestCase):
         self.assertEqual(chain.till("0101", "POST", "/v1/orders/1/cancel", {"verb": "sale"})[2]["error"]["param"],
                          "day")
         self.assertFalse(sell("morning")["replayed"])
+
+
+class NewIncarnation(unittest.TestCase):
+    def test_the_list_leaves_out_an_incarnation_that_hq_has_committed_but_not_loaded(self):
+        with Chain(stores=1) as chain:
+            chain.sql("""
+                SET session_replication_role = replica;
+                CREATE TEMPORARY TABLE newer AS SELECT * FROM trib.incarnation WHERE store > 0;
+                UPDATE newer SET incarnation = 2, state = 'revoked', fenced_at = now(), sign_key = sha256(sign_key);
+                INSERT INTO trib.incarnation SELECT * FROM newer""")
+
+            self.assertEqual([x["incarnation"] for x in chain.tribctl("store", "incarnations", "0101")], [1])

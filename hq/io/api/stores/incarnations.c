@@ -48,28 +48,33 @@ static json_t *incarnation_json(struct hqd *h, const PGresult *r, int row)
 }
 
 /* False if the rows show no incarnations: the request is answered then. */
-static bool has_incarnations(struct hqd *h, struct http_request *req, int err, const PGresult *rows,
+static bool has_incarnations(struct http_request *req, int err, const PGresult *rows,
 			     const char *message)
 {
 	if (err != 0)
 		api_reply_failed(req, err, message);
 	else if (PQntuples(rows) == 0)
 		api_reply_error(req, CODE_NOT_FOUND, "store", NULL);
-	else if (incarnation_at(h, rows, PQntuples(rows) - 1) == NULL)
+	else if (pg_null(rows, 0, INCARNATIONS_INCARNATION))
 		api_refuse(req, HQ_ERROR_NO_HOST);
 	else
 		return true;
 	return false;
 }
 
+/* A new incarnation is in the database a moment before HQ has its stream. */
 static void on_listed(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct api_call *c = ctx;
 
-	if (has_incarnations(c->h, c->req, err, rows, message))
-		api_reply_list(c, err, rows, message, incarnation_json);
-	else
-		free(c);
+	if (has_incarnations(c->req, err, rows, message)) {
+		json_t *items = json_array();
+
+		for (int i = 0; i < PQntuples(rows) && incarnation_at(c->h, rows, i) != NULL; i++)
+			api_items_add(&items, incarnation_json(c->h, rows, i));
+		api_reply_items(c->req, items);
+	}
+	free(c);
 }
 
 void api_list_incarnations(struct hqd *h, struct http_request *req, const struct http_match *m)
@@ -300,8 +305,12 @@ static void on_incarnations(void *ctx, int err, const PGresult *rows, const char
 	struct ending *x = ctx;
 	enum end_outcome outcome;
 
-	if (!has_incarnations(x->h, x->req, err, rows, message)) {
+	if (!has_incarnations(x->req, err, rows, message)) {
 		finish(x);
+		return;
+	}
+	if (incarnation_at(x->h, rows, PQntuples(rows) - 1) == NULL) {
+		refuse(x, HQ_ERROR_CHANGED_MEANWHILE);
 		return;
 	}
 	x->fence.incarnation = incarnation_at(x->h, rows, PQntuples(rows) - 1);
