@@ -3,7 +3,7 @@ services:
   sample:
     build:
       context: .
-      dockerfile: deploy/container/Containerfile
+      dockerfile: deploy/trial/container/Containerfile
     image: tributary-sample
     init: true
     stop_grace_period: 1m

@@ -49,6 +49,5 @@ foreach folder : ['common/io', 'store-agent', 'relay', 'hq', 'crm', 'ctl', 'cons
   subdir(folder)
 endforeach
 if get_option('tests')
-  subdir('examples')
   subdir('tests')
 endif

@@ -3,7 +3,7 @@ site_name: Tributary 百川归海
 site_dir: build/site
 use_directory_urls: false
 hooks:
-  - deploy/lib/site_hooks.py
+  - deploy/site_hooks.py
 theme:
   name: material
   font: false  # the theme's own fonts would come from Google

@@ -57,7 +57,7 @@ flock 9
 for name in index.html icon.svg styles.css src; do
 	[[ $out/$name -ef $top/console/$name ]] || ln -sfn "$top/console/$name" "$out/$name" || exit 1
 done
-mkdir -p "$out/examples" && ln -sft "$out/examples" "$top"/deploy/{bills,crm,vouchers} || exit 1
+mkdir -p "$out/examples" && ln -sft "$out/examples" "$top"/deploy/examples/{bills,crm,vouchers} || exit 1
 mkdir -p "$out/../counter" || exit 1
 for from in "$top"/counter/*; do
 	[[ $from == */meson.build || $out/../counter/${from##*/} -ef $from ]] ||

@@ -1,33 +1,37 @@
 executable('trib-proxy',
-  'proxy/main.c', 'proxy/control.c', 'proxy/flow.c', 'proxy/link.c', 'proxy/proxy.c',
+  'trial/proxy/main.c', 'trial/proxy/control.c', 'trial/proxy/flow.c', 'trial/proxy/link.c', 'trial/proxy/proxy.c',
   dependencies: ev, include_directories: root_inc)
 
-shared_module('postgres-clock', 'postgres_clock.c', name_prefix: '',
+shared_module('postgres-clock', 'trial/chain/postgres_clock.c', name_prefix: '',
   override_options: ['b_sanitize=none'])
 
 zlib = dependency('zlib')
 executable('trib-replay',
-  'replay/main.c', 'replay/http.c', 'replay/queue.c', 'replay/report.c', 'replay/rows.c',
-  'replay/run.c', 'replay/stores.c', 'replay/till.c', '../common/io/csv.c',
+  'trial/replay/main.c', 'trial/replay/http.c', 'trial/replay/queue.c', 'trial/replay/report.c', 'trial/replay/rows.c',
+  'trial/replay/run.c', 'trial/replay/stores.c', 'trial/replay/till.c', '../common/io/csv.c',
   dependencies: [ev, curl, jansson, zlib], include_directories: root_inc)
 
-examples = get_option('datadir') / 'doc/tributary/examples'
-install_data('prometheus/prometheus.yml', 'prometheus/tributary.rules.yml',
-  install_dir: examples / 'prometheus')
-install_data('grafana/tributary.json', install_dir: examples / 'grafana')
-install_data('bills/acquirer.json', install_dir: examples / 'bills')
-install_data('vouchers/kingdee-jdy.json', 'vouchers/yonyou-u8.json',
-  install_dir: examples / 'vouchers')
-install_data('rules/example.json', install_dir: examples / 'rules')
-install_subdir('crm', install_dir: examples)
-install_data('failover/etcd', 'failover/keepalived.conf', 'failover/patroni.yml',
-  install_dir: examples / 'failover')
-install_data('failover/configure', install_dir: examples / 'failover', install_mode: 'rwxr-xr-x')
+if get_option('tests')
+  executable('till-example', 'examples/tills/till.c', dependencies: [curl, jansson])
+endif
 
-subdir('completion')
-subdir('systemd')
-subdir('backup')
-subdir('upgrade')
+examples = get_option('datadir') / 'doc/tributary/examples'
+install_data('examples/prometheus/prometheus.yml', 'examples/prometheus/tributary.rules.yml',
+  install_dir: examples / 'prometheus')
+install_data('examples/grafana/tributary.json', install_dir: examples / 'grafana')
+install_data('examples/bills/acquirer.json', install_dir: examples / 'bills')
+install_data('examples/vouchers/kingdee-jdy.json', 'examples/vouchers/yonyou-u8.json',
+  install_dir: examples / 'vouchers')
+install_data('examples/rules/example.json', install_dir: examples / 'rules')
+install_subdir('examples/crm', install_dir: examples)
+install_data('examples/failover/etcd', 'examples/failover/keepalived.conf', 'examples/failover/patroni.yml',
+  install_dir: examples / 'failover')
+install_data('examples/failover/configure', install_dir: examples / 'failover', install_mode: 'rwxr-xr-x')
+
+subdir('system/completion')
+subdir('system/systemd')
+subdir('system/backup')
+subdir('system/upgrade')
 if get_option('b_sanitize') == 'none'
-  subdir('man')
+  subdir('system/man')
 endif

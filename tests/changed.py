@@ -14,6 +14,7 @@ import glob
 import json
 import os
 import re
+import runpy
 import subprocess
 import sys
 
@@ -22,7 +23,8 @@ TESTS = os.path.join(TOP, "tests/integration")
 PROGRAMS = {"trib-store": "store-agent/trib-store", "trib-relay": "relay/trib-relay",
             "trib-hq": "hq/trib-hq", "trib-crm": "crm/trib-crm", "tribctl": "ctl/tribctl",
             "trib-replay": "deploy/trib-replay", "trib-proxy": "deploy/trib-proxy"}
-MODULES = ("deploy/lib", "tests/chaos", "tests/bench")  # what tests import besides their own
+# What tests import besides their own modules.
+MODULES = (*runpy.run_path(os.path.join(TOP, "deploy/trial/launch.py"))["FOLDERS"], "tests/chaos", "tests/bench")
 EVERYTHING = ("meson.build", "meson_options.txt", "tests/run", "deploy/packages",
               "tests/integration/conftest.py", "tests/integration/pytest.ini")
 

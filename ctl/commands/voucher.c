@@ -92,7 +92,8 @@ const struct command voucher_commands[] = {
 			 "起始凭证号，默认 1" } },
 	  .en = "Write these vouchers as a file for an accounting program",
 	  .zh = "把凭证导出为财务软件可导入的文件",
-	  .more_en = "The file goes to standard output. Examples of FILE: deploy/vouchers.",
-	  .more_zh = "文件写到标准输出。映射文件的示例见 deploy/vouchers。" },
+	  .more_en =
+		  "The file goes to standard output. Examples of FILE: deploy/examples/vouchers.",
+	  .more_zh = "文件写到标准输出。映射文件的示例见 deploy/examples/vouchers。" },
 	{ 0 },
 };

@@ -5,6 +5,7 @@ import contextlib
 import glob
 import json
 import os
+import runpy
 import shutil
 import statistics
 import struct
@@ -14,7 +15,7 @@ import tempfile
 import time
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-sys.path.insert(0, os.path.join(TOP, "deploy/lib"))
+runpy.run_path(os.path.join(TOP, "deploy/trial/launch.py"))  # sets the search path
 
 from ports import free_port  # noqa: E402
 from web import call, wait_until  # noqa: E402

@@ -149,7 +149,7 @@ def match_bills(trade, finance, days, without_card):
     forms = {"wechat": (lambda *bill: gzip.compress(bill_files.wechat(*bill).encode(), 1), 0.55, ()),
              "alipay": (lambda *bill: bill_files.alipay_zip(bill_files.alipay(*bill)), 0.35, ()),
              "bank": (lambda *bill: bill_files.acquirer(*bill).encode("gbk"), 0.10,
-                      ("--map", os.path.join(TOP, "deploy/bills/acquirer.json")))}
+                      ("--map", os.path.join(TOP, "deploy/examples/bills/acquirer.json")))}
     count = 0
     entities = dict(finance.hq.sql("SELECT code, entity FROM trib.store WHERE store > 0"))
     subs = {entity: f"19000000{n:02d}" for n, entity in enumerate(sorted(set(entities.values())))}

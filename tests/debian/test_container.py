@@ -39,7 +39,7 @@ class Image(unittest.TestCase):
             run(*cls.buildah, "config", "--env", "NODE_EXTRA_CA_CERTS=/trusted.crt", base)
         run(*cls.buildah, "commit", "--rm", base, "base")
         run(*cls.buildah, "build", "--isolation", "chroot", "--build-arg", "BASE=localhost/base",
-            "-f", "deploy/container/Containerfile", "-t", "sample", ".", cwd=TOP)
+            "-f", "deploy/trial/container/Containerfile", "-t", "sample", ".", cwd=TOP)
         cls.container = run(*cls.buildah, "from", "sample").strip()
         cls.config = json.loads(run(*cls.buildah, "inspect", "sample"))["OCIv1"]["config"]
         print("\n", run(*cls.buildah, "images", "sample"))

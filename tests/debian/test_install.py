@@ -139,7 +139,7 @@ class TakeOver(first_chain.FirstChain):
         host.run(f"{INSTALL} && {guide('Removing')}")  # leaves the libraries
         run(f"{TOP}/deploy/build.sh", BUILD)
         run("/usr/bin/meson", "install", "-C", BUILD, "--no-rebuild", "--quiet", "--destdir", host.path)
-        host.run(pathlib.Path(TOP, "deploy/systemd/after-install").read_text())
+        host.run(pathlib.Path(TOP, "deploy/system/systemd/after-install").read_text())
         host.run("echo '[store]' >/etc/tributary/store.conf && systemctl enable --now trib-store")
         counter = self.enrol(host)
         counter.sell(1000)

@@ -1,4 +1,4 @@
-/* Reads the bill of any other channel, by a mapping file such as deploy/bills/acquirer.json.
+/* Reads the bill of any other channel, by a mapping file such as deploy/examples/bills/acquirer.json.
  *
  *   titles ──> headings ──> lines ──> totals ──> notes
  *                 ^           ^                    │

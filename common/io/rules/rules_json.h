@@ -33,7 +33,7 @@
 #define RULES_TEXT_MAX_BYTES (256 * 1024)
 
 /* The built-in rule set: no bonuses, 1 point per 100 fen, the default account type pro_rata/debt.
- * The same text as deploy/rules/base.json. NUL-terminated. */
+ * The same text as deploy/examples/rules/base.json. NUL-terminated. */
 extern const char rules_base_json[];
 
 /* Compile a rule set from JSON. The result has passed rules_validate and lies in the arena, with

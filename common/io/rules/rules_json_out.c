@@ -5,7 +5,7 @@
 
 #include "common/io/rules/rules_json.h"
 
-/* The same text as in deploy/rules/base.json. */
+/* The same text as in deploy/examples/rules/base.json. */
 const char rules_base_json[] =
 	"{\n"
 	"  \"name\": \"base\",\n"

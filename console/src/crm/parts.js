@@ -101,7 +101,7 @@ export const splitList = text =>
     .map(item => item.trim())
     .filter(Boolean)
 
-/* Reads a file of deploy/crm, such as "campaigns/winback". */
+/* Reads a file of deploy/examples/crm, such as "campaigns/winback". */
 export const readExample = name =>
   fetch(`examples/crm/${name}.json`)
     .then(response => response.json())

@@ -1,4 +1,4 @@
-/* Monitors the database backups that deploy/backup makes, and controls whether commits wait for the
+/* Monitors the database backups that deploy/system/backup makes, and controls whether commits wait for the
  * backup host.
  *
  * hq/core/receiver.h decides this, and this module sets PostgreSQL's `synchronous_standby_names`

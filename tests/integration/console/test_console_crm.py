@@ -39,7 +39,7 @@ CONSENT = {"text": "Offers", "given_on": "2020-01-01"}
 
 
 def example(name):
-    return json.loads(pathlib.Path(TOP, f"deploy/crm/{name}.json").read_bytes())
+    return json.loads(pathlib.Path(TOP, f"deploy/examples/crm/{name}.json").read_bytes())
 
 
 @pytest.mark.slow(seconds=70)

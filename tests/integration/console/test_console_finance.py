@@ -12,7 +12,7 @@ from console_case import ConsoleCase, OneDayChain
 from harness import TOP
 
 WHY = {"reason": "a test"}
-MAPPING = pathlib.Path(TOP, "deploy/bills/acquirer.json")
+MAPPING = pathlib.Path(TOP, "deploy/examples/bills/acquirer.json")
 
 
 class FinancePages(ConsoleCase):

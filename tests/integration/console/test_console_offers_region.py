@@ -13,7 +13,7 @@ from harness import TOP, http, wait_until
 from incarnations_case import REASON
 
 ENTER = "\ue007"
-RULES = pathlib.Path(TOP, "deploy/rules")
+RULES = pathlib.Path(TOP, "deploy/examples/rules")
 NAMES = {"0101": ("人民广场店", "People’s Square"), "0102": ("静安寺店", "Jing’an Temple"), "0201": ("武林门店", "Wulinmen"),
          "0202": ("滨江店", "Binjiang")}
 LINES = [{"sku": "CUP", "qty": 1000, "amount": 12000}]

@@ -204,7 +204,7 @@ class Forgeries(ApprovalsCase):
     def test_an_approver_is_never_shown_a_changed_proposal(self):
         """Otherwise the owner could show harmless terms, and put the signed ones back before the approval."""
         for path in ("proposals", "proposals/{}", "proposals/{}/source"):
-            proposal = self.tribctl("zhao", "rules", "publish", f"{TOP}/deploy/rules/example.json", *REASON)
+            proposal = self.tribctl("zhao", "rules", "publish", f"{TOP}/deploy/examples/rules/example.json", *REASON)
             self.chain.sql(f"UPDATE trib.proposal SET reason = 'harmless' WHERE id = {proposal['id']}")
 
             self.expect("proposal_forged", "qian", f"GET {path.format(proposal['id'])}")
@@ -360,7 +360,7 @@ class WhatApproversSee(ApprovalsCase):
     def rules(self, **top_up):
         """The path of the base rules with this rule for top-ups."""
         path = pathlib.Path(self.chain.dir, f"rules{next(self.numbers)}.json")
-        base = json.loads(pathlib.Path(TOP, "deploy/rules/base.json").read_bytes())
+        base = json.loads(pathlib.Path(TOP, "deploy/examples/rules/base.json").read_bytes())
         path.write_text(json.dumps({**base, "top_ups": [{"id": "new", **top_up}]}), "ascii")
         return str(path)
 
@@ -436,7 +436,7 @@ class WhatApproversSee(ApprovalsCase):
     def test_rules_diff_prints_an_added_rule_in_full(self):
         path = self.rules(steps=[{"paid": 100, "bonus": 90}], repeat=True)
 
-        rows = self.tribctl("qian", "rules", "diff", f"{TOP}/deploy/rules/base.json", path, status=5)
+        rows = self.tribctl("qian", "rules", "diff", f"{TOP}/deploy/examples/rules/base.json", path, status=5)
 
         self.assertEqual([(row["rule"], row["field"], row["now"]) for row in rows], [
             ("new", None, None), ("new", "steps[0].paid", 100), ("new", "steps[0].bonus", 90), ("new", "repeat", True)])

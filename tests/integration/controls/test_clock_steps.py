@@ -91,7 +91,7 @@ class ClockSteps(unittest.TestCase):
         self.set_clocks(4, *AT_HQ, "relay-1", *STORES)
         self.restart(self.chain.hq())  # or HQ would verify its time only after a minute
         self.wait_for_hq()
-        version = self.chain.publish_rules(os.path.join(TOP, "deploy/rules/base.json"))
+        version = self.chain.publish_rules(os.path.join(TOP, "deploy/examples/rules/base.json"))
         wait_until(lambda: self.chain.health(self.home)["rules_version"] == version)
 
         self.chain.cut(self.home, "reset")

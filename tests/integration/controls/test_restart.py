@@ -108,7 +108,7 @@ class PlainRestart(ThreeRegions):
         self.spend(enrol(), card, 100)
         chain.issue_code("0103", 1)
         self.assertGreater(int(chain.sql("SELECT store FROM trib.store WHERE code = '0103'")[0][0]), 1024)
-        version = chain.publish_rules(f"{TOP}/deploy/rules/base.json")
+        version = chain.publish_rules(f"{TOP}/deploy/examples/rules/base.json")
         self.assertGreater(version, rules + 100)
         self.assertEqual(chain.sql(closed_end), before)
 

@@ -1,4 +1,4 @@
-"""What the tests of campaigns share: the examples under deploy/crm, and a trib-crm that sends to the test providers."""
+"""What the tests of campaigns share: deploy/examples/crm, and a trib-crm that sends to the test providers."""
 
 import json
 import pathlib
@@ -7,7 +7,7 @@ from harness import TOP, wait_until
 from message_providers import Providers
 from ports import free_port
 
-EXAMPLES = pathlib.Path(TOP, "deploy/crm")
+EXAMPLES = pathlib.Path(TOP, "deploy/examples/crm")
 
 
 def example(name, **changes):

@@ -7,7 +7,7 @@ from bill_files import Line
 from finance_case import CHINA, WHY, FinanceCase
 from harness import TOP
 
-MAP = ("--map", os.path.join(TOP, "deploy/bills/acquirer.json"))
+MAP = ("--map", os.path.join(TOP, "deploy/examples/bills/acquirer.json"))
 
 
 class BillCase(FinanceCase):

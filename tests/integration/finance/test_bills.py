@@ -89,7 +89,7 @@ class Bills(BillCase):
 
     def test_k17_one_payment_for_two_top_ups_is_matched_with_their_sum(self):
         store_code = self.merchant("wechat")
-        rules = json.loads(pathlib.Path(TOP, "deploy/rules/base.json").read_text("utf-8"))
+        rules = json.loads(pathlib.Path(TOP, "deploy/examples/rules/base.json").read_text("utf-8"))
         publish(self.chain, {**rules, "packages": [{"id": "massage", "uses": 12, "list": 8000, "price": 79900},
                                                    {"id": "wash", "uses": 10, "list": 6000, "price": 49900}]})
         for order_no, paid, package in (("CZ1", 79900, "massage"), ("CZ2", 49900, "wash")):

@@ -116,7 +116,7 @@ class Store(unittest.TestCase):
                               " where trib.ledger_account_name(ledger_account) = 'receivable'")
         self.assertIn(b",1221,20.00,", subprocess.run(
             [chain.program("tribctl"), "--hq", chain.hq()["url"], "voucher", "export", month, "default", "--map",
-             f"{TOP}/deploy/vouchers/yonyou-u8.json"], env={"TRIB_TOKEN": approvers.tokens["lin"]},
+             f"{TOP}/deploy/examples/vouchers/yonyou-u8.json"], env={"TRIB_TOKEN": approvers.tokens["lin"]},
             check=True, capture_output=True).stdout)
         self.assertEqual(self.problems(chain.hq()), [])
         wait_until(lambda: not self.problems(host), 30, "the host is notified of it, which")

@@ -15,7 +15,8 @@ from months_case import DECEMBER, ENTITIES, JANUARY, RULES, MonthsCase
 
 QUARTER = "2025-Q4"
 NANXI, HUPAN, BINJIANG = ENTITIES["0101"], ENTITIES["0201"], ENTITIES["0202"]
-YONYOU, KINGDEE = (os.path.join(TOP, "deploy/vouchers", name) for name in ("yonyou-u8.json", "kingdee-jdy.json"))
+YONYOU, KINGDEE = (os.path.join(TOP, "deploy/examples/vouchers", name)
+                   for name in ("yonyou-u8.json", "kingdee-jdy.json"))
 HOSTILE = ["=1+1", "@SUM(A1)", "<r><t>x</t></r>", "0012345678901234567890"]
 
 

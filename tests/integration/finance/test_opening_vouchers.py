@@ -21,8 +21,8 @@ class OpeningVouchers(unittest.TestCase):
 
         def export(name):
             return subprocess.run([chain.program("tribctl"), "--hq", hq["url"], "voucher", "export", month, "default",
-                                   "--map", os.path.join(TOP, "deploy/vouchers", name)], check=True, timeout=60,
-                                  env={"TRIB_TOKEN": hq["token"]}, stdout=subprocess.PIPE).stdout
+                                   "--map", os.path.join(TOP, "deploy/examples/vouchers", name)], check=True,
+                                  timeout=60, env={"TRIB_TOKEN": hq["token"]}, stdout=subprocess.PIPE).stdout
         yonyou = [line.split(",")[5:8] for line in export("yonyou-u8.json").decode("gbk").splitlines()[1:]]
         kingdee = [(row[6], row[8], row[9]) for row in sheets.read(export("kingdee-jdy.json"))["凭证模版"][1:]]
 

@@ -68,7 +68,7 @@ class Packed(Trading, unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.chain = cls.enterClassContext(Chain(stores=2, regions=1, online_wait_ms=10000,
-                                                rules=os.path.join(TOP, "deploy/rules/autumn.json")))
+                                                rules=os.path.join(TOP, "deploy/examples/rules/autumn.json")))
 
     def setUp(self):
         self.trade(3)

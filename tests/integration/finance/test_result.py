@@ -23,7 +23,8 @@ from months_case import DECEMBER, ENTITIES, JANUARY, RULES, MonthsCase
 
 NANXI, HUPAN, BINJIANG = ENTITIES["0101"], ENTITIES["0201"], ENTITIES["0202"]
 RATES = {(DECEMBER, NANXI): 13, (JANUARY, NANXI): 9, (DECEMBER, HUPAN): 1.5, (JANUARY, HUPAN): 1.5}
-YONYOU, KINGDEE = (pathlib.Path(TOP, "deploy/vouchers", name) for name in ("yonyou-u8.json", "kingdee-jdy.json"))
+YONYOU, KINGDEE = (pathlib.Path(TOP, "deploy/examples/vouchers", name)
+                   for name in ("yonyou-u8.json", "kingdee-jdy.json"))
 TEA = {"sku": "T", "category": "tea", "qty": 1000, "amount": 4000}
 BOTH = f"reports/result?from={DECEMBER}&to={JANUARY}"
 

@@ -6,7 +6,7 @@ import json
 import os
 import subprocess
 
-from harness import Chain  # this puts deploy/lib on the path
+from harness import Chain  # this puts deploy/trial on the path
 
 from fake_time import FakeTimeChain
 

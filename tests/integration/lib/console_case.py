@@ -390,7 +390,7 @@ class OneDayChain(Chain):
 
 @unittest.skipIf(lacking(), lacking())
 class ConsoleCase(unittest.TestCase):
-    """self.chain has the users of deploy/lib/console.py, and self.page is a browser. Tests share both."""
+    """self.chain has the users of deploy/trial/chain/console.py, and self.page is a browser. Tests share both."""
 
     @classmethod
     def make_chain(cls):

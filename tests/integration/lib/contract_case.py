@@ -327,7 +327,7 @@ class Case(unittest.TestCase):
         first test needs it."""
         if cls.chain is not None:
             return cls.chain
-        chain = Chain(stores=2, rules=os.path.join(TOP, "deploy/rules/example.json"))
+        chain = Chain(stores=2, rules=os.path.join(TOP, "deploy/examples/rules/example.json"))
         chain.__enter__()
         cls.addClassCleanup(chain.__exit__, None, None, None)
         cls.chain = chain

@@ -7,7 +7,7 @@ import unittest
 import harness
 from harness import http, wait_until
 
-import ha  # harness has put deploy/lib on the path
+import ha  # harness has put deploy/trial on the path
 
 needs_patroni = unittest.skipIf(ha.lacking_packages(), f"not installed: {' '.join(ha.lacking_packages())}")
 

@@ -15,14 +15,14 @@ import itertools
 import json
 import os
 import pathlib
+import runpy
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
-sys.path.insert(0, os.path.join(TOP, "deploy/lib"))
+runpy.run_path(os.path.join(TOP, "deploy/trial/launch.py"))  # sets the search path
 
 import cluster  # noqa: E402
 import text  # noqa: E402

@@ -10,7 +10,7 @@ import prometheus
 from harness import TOP
 from prometheus import promtool
 
-RULES = os.path.join(TOP, "deploy/prometheus/tributary.rules.yml")
+RULES = os.path.join(TOP, "deploy/examples/prometheus/tributary.rules.yml")
 MINUTES = 200
 HQ = 'job="tributary-hq",instance="hq"'
 RELAY = 'job="tributary-relay",instance="relay",region="1"'
@@ -112,7 +112,7 @@ def scene(changes, checks):
 
 
 class Alerts(unittest.TestCase):
-    """deploy/prometheus, judged by promtool."""
+    """deploy/examples/prometheus, judged by promtool."""
 
     @classmethod
     def setUpClass(cls):

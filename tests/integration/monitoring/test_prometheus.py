@@ -13,8 +13,8 @@ from harness import TOP, Chain, scratch_dir, wait_until
 from ports import free_port
 from prometheus import Metrics, get
 
-FOLDER = os.path.join(TOP, "deploy/prometheus")
-DASHBOARD = os.path.join(TOP, "deploy/grafana/tributary.json")
+FOLDER = os.path.join(TOP, "deploy/examples/prometheus")
+DASHBOARD = os.path.join(TOP, "deploy/examples/grafana/tributary.json")
 VARIABLES = {"$region": ".*", "$store": ".*", "$__rate_interval": "5s"}
 
 

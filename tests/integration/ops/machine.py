@@ -108,7 +108,7 @@ class Machine:
         stage = os.path.join(self.dir, "stage")
         subprocess.run(["/usr/bin/meson", "install", "-C", BUILD, "--no-rebuild", "--quiet",
                         "--destdir", stage], check=True, timeout=120, stdout=subprocess.DEVNULL)
-        for name in ("postgres.sh", "systemd/after-install"):
+        for name in ("postgres.sh", "system/systemd/after-install"):
             shutil.copy(os.path.join(TOP, "deploy", name), f"{stage}/usr/")
         os.makedirs(f"{stage}/etc/systemd/system")
         os.setxattr(f"{stage}/etc/systemd/system", "trusted.overlay.opaque", b"y")

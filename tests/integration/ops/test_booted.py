@@ -49,7 +49,7 @@ class Booted(BootedChain):
         self.assertEqual(self.till(token, hq, "till-lists", file=base64.b64encode(packed).decode()),
                          {"orders": [{"verb": "sale", "order_no": "S1", "amount": 1200}]})
         for name in ("kingdee-jdy", "yonyou-u8"):
-            mapping = pathlib.Path(TOP, f"deploy/vouchers/{name}.json").read_text("utf-8")
+            mapping = pathlib.Path(TOP, f"deploy/examples/vouchers/{name}.json").read_text("utf-8")
             self.assertIn("file", self.till(token, hq, f"periods/{month}/voucher-file?entity=default", mapping=mapping))
 
     def check_missing_network(self, token):

@@ -124,7 +124,7 @@ class Usage(unittest.TestCase):
             except KeyboardInterrupt:
                 sys.exit(130)"""
         done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True,
-                              env={**os.environ, "PYTHONPATH": os.path.join(TOP, "deploy/lib")},
+                              env={**os.environ, "PYTHONPATH": os.path.join(TOP, "deploy/trial/chain")},
                               check=False, timeout=60)
         self.assertEqual((done.returncode, done.stderr), (130, ""))
         started = harness.cluster.process.Process(record)

@@ -42,7 +42,7 @@ class Chosen(unittest.TestCase):
         self.assertLessEqual({"test_chaos", "test_ingest"},
                              self.chosen("hq/io/books/book_write.c")[1])
         self.assertIn("test_chaos", self.chosen("store-agent/io/journal/journal_write.c")[1])
-        self.assertIn("test_installed", self.chosen("deploy/systemd/common.conf")[1])
+        self.assertIn("test_installed", self.chosen("deploy/system/systemd/common.conf")[1])
 
     def test_a_page_breaks_what_reads_pages(self):
         unit, integration = self.chosen("docs/guides/store.md")

@@ -50,7 +50,7 @@ def encoded(text):
 
 
 def rules():
-    return {"rules": json.loads(pathlib.Path(TOP, "deploy/rules/demo-first.json").read_bytes()), **WHY}
+    return {"rules": json.loads(pathlib.Path(TOP, "deploy/examples/rules/demo-first.json").read_bytes()), **WHY}
 
 
 @action("Look at stores and regions", "查看门店和区域")
@@ -258,7 +258,7 @@ def _(_case):
             "GET liability/memberships",
             "GET custody/2020-Q1/settings", "GET custody/2020-Q1/accounts", "GET periods/2020-01/vouchers?entity=HQ",
             ("POST periods/2020-01/voucher-file?entity=HQ",
-             {"mapping": pathlib.Path(TOP, "deploy/vouchers/yonyou-u8.json").read_text("utf-8")})]
+             {"mapping": pathlib.Path(TOP, "deploy/examples/vouchers/yonyou-u8.json").read_text("utf-8")})]
 
 
 @action("Set custody, note a deposit", "设置存管规则、登记存管金额")

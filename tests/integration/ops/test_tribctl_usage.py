@@ -23,7 +23,7 @@ from harness import BUILD, TOP, scratch_dir
 
 TRIBCTL = os.path.join(BUILD, "ctl", "tribctl")
 MIGRATIONS = os.path.join(TOP, "migrations")
-EXAMPLE = os.path.join(TOP, "deploy/rules/example.json")
+EXAMPLE = os.path.join(TOP, "deploy/examples/rules/example.json")
 
 OK, FAILED, USAGE, UNREACHABLE, DENIED, DIFFERENCE, PARTLY = range(7)
 

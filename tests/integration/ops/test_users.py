@@ -131,7 +131,7 @@ class HqAlone(HqCase):
 
     def test_rules_wait_for_approval_and_a_restart_publishes_them_once(self):
         for name in ("example", "autumn"):
-            path = os.path.join(TOP, f"deploy/rules/{name}.json")
+            path = os.path.join(TOP, f"deploy/examples/rules/{name}.json")
             before = self.tribctl("chen", "rules", "show")[0]["version"]
             it = self.tribctl("chen", "rules", "publish", path, *REASON)["id"]
             self.tribctl("zhao", "rules", "diff", f"proposal:{it}", status=5)

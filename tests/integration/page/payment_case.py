@@ -35,7 +35,7 @@ class PaymentCase(PageCase):
         super().setUpClass()
         cls.gateways.write_keys(cls.chain.crm()["data"])
         cls.chain.restart_with(cls.online, "online_wait_ms = 6000")
-        cls.chain.tribctl("crm", "add-template", f"{TOP}/deploy/crm/templates/notice-refunded.json")
+        cls.chain.tribctl("crm", "add-template", f"{TOP}/deploy/examples/crm/templates/notice-refunded.json")
         for store in cls.chain.stores():
             wait_until(lambda code=store["store"]: cls.chain.till(code, "GET", "/v1/catalog")[2]["packages"])
         cls.wait_online()

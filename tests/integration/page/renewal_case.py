@@ -53,7 +53,7 @@ class RenewalCase(PaymentCase):
         cls.set_clocks(datetime.datetime(2027, 3, 1, 13, tzinfo=ZONE))
         cls.set_prices(**PLANS)
         for name in ("notice", "paid", "failed", "ended"):
-            cls.chain.tribctl("crm", "add-template", f"{TOP}/deploy/crm/templates/renewal-{name}.json")
+            cls.chain.tribctl("crm", "add-template", f"{TOP}/deploy/examples/crm/templates/renewal-{name}.json")
 
     def setUp(self):
         """Tests move the clocks themselves."""

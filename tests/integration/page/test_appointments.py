@@ -159,7 +159,7 @@ class Appointments(AppointmentCase):
 
     def test_the_reminder_comes_the_day_before_and_only_for_the_time_that_is_booked(self):
         self.done("POST", "crm/templates",
-                  json.loads(pathlib.Path(TOP, "deploy/crm/templates/appointment-reminder.json").read_bytes()))
+                  json.loads(pathlib.Path(TOP, "deploy/examples/crm/templates/appointment-reminder.json").read_bytes()))
         (member, visitor), (other,) = self.visitor(), self.customers()
         visitor.post("/book", **self.wish("15:00", 2, id=self.book(member, ahead=2)))
         self.mark(self.book(other, ahead=2), "cancelled")

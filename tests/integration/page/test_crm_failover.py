@@ -141,7 +141,7 @@ class Day:
             self.buy_month(row)
         self.phones = [row["member"]["phone"] for row in rows]
         self.slow = self.members([{}, {}])
-        self.chain.tribctl("crm", "add-template", f"{TOP}/deploy/crm/templates/we-miss-you.json")
+        self.chain.tribctl("crm", "add-template", f"{TOP}/deploy/examples/crm/templates/we-miss-you.json")
         self.settle()
         for day in ("03-08", "03-15", "03-22"):
             self.begin_day(day)

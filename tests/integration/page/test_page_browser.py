@@ -14,7 +14,7 @@ from tier_rules import publish
 
 
 def example(name):
-    return json.loads(pathlib.Path(TOP, f"deploy/crm/{name}.json").read_bytes())
+    return json.loads(pathlib.Path(TOP, f"deploy/examples/crm/{name}.json").read_bytes())
 
 
 @pytest.mark.slow(seconds=40)

@@ -10,7 +10,7 @@ SCRIPT = "<script>alert(1)</script>茶是凉的"
 
 
 def example(name):
-    return json.loads(pathlib.Path(TOP, f"deploy/crm/{name}.json").read_bytes())
+    return json.loads(pathlib.Path(TOP, f"deploy/examples/crm/{name}.json").read_bytes())
 
 
 class Tickets(PageCase):

@@ -112,12 +112,13 @@ class Month(RenewalCase):
         return {**super().prepare_crm(), "private_webhooks": "yes"}
 
     def start_example(self):
-        """Start examples/renewal.py with a bank that always pays. Returns its address and its output."""
+        """Start deploy/examples/tills/renewal.py with a bank that always pays. Returns its address and its output."""
         port, store = free_port(), self.chain.store("0102")
         url = f"http://127.0.0.1:{port}/"
         secret = self.chain.tribctl("webhook", "add", "bank", url, "--types", "renewal.due")["secret"]
         example = self.enterContext(subprocess.Popen(
-            self.chain.with_clock(f"{TOP}/examples/renewal.py", str(port), "true"), stdout=subprocess.PIPE, text=True,
+            self.chain.with_clock(f"{TOP}/deploy/examples/tills/renewal.py", str(port), "true"),
+            stdout=subprocess.PIPE, text=True,
             env={**os.environ, "STORE": store["url"], "TOKEN": store["token"], "SECRET": secret}))
         self.chain.pids.append(example.pid)
         self.addCleanup(example.kill)

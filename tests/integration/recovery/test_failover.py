@@ -19,7 +19,7 @@ from programs import pick_psql, run_program
 from restore_case import BackedUpChain
 from standby import Standby as Replica
 
-import ha  # harness has put deploy/lib on the path
+import ha  # harness has put deploy/trial on the path
 
 
 def text_of(url):

@@ -139,7 +139,7 @@ class PointCase(FaultCase):
     def publish(self):
         """Publish rules, so that the down log grows."""
         path = os.path.join(self.chain.dir, "rules.json")
-        subprocess.run(["cp", os.path.join(cluster.TOP, "deploy/rules/base.json"), path],
+        subprocess.run(["cp", os.path.join(cluster.TOP, "deploy/examples/rules/base.json"), path],
                        check=True)
         status, output = self.chain.tribctl_status("rules", "publish", path, "--reason", "test")
         self.assertEqual(status, 0, output)

@@ -29,7 +29,7 @@ class BackupCase(unittest.TestCase):
         shutil.chown(self.second, os.stat(self.data).st_uid)  # who may use the chain's socket
         shutil.copy(self.chain.program("trib-hq"), self.second)  # and who may not reach the build
         os.chmod(f"{self.second}/trib-hq", 0o755)
-        self.command = [os.path.join(TOP, "deploy/backup/trib-backup"), "--dir", self.second]
+        self.command = [os.path.join(TOP, "deploy/system/backup/trib-backup"), "--dir", self.second]
         self.chain.till("0101", "POST", "/v1/cards", {"card_no": "1"})
         self.assertEqual(self.order("0101", "top-ups", paid=50000, tender="cash"), 201)
         self.chain.wait_booked()

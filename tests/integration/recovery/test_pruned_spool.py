@@ -13,7 +13,7 @@ from incarnations_case import REASON
 from restore_case import BackedUpChain, RestoreCase
 from tier_rules import RULES, publish
 
-POSITIONS_SQL = runpy.run_path(f"{TOP}/deploy/backup/trib-backup")["POSITIONS_SQL"]
+POSITIONS_SQL = runpy.run_path(f"{TOP}/deploy/system/backup/trib-backup")["POSITIONS_SQL"]
 MESSAGES = """
     SELECT store, seq, bytes FROM trib.down_log
     UNION ALL

@@ -74,7 +74,7 @@ class Restored(Examining):
         self.sell("T1")
         self.chain.wait_booked()
         self.copy()
-        version = self.chain.publish_rules(f"{TOP}/deploy/rules/example.json")
+        version = self.chain.publish_rules(f"{TOP}/deploy/examples/rules/example.json")
         wait_until(lambda: self.chain.health(self.chain.store("0101"))["rules_version"] == version,
                    60, "the store has the rules, which")
         self.move()

@@ -154,21 +154,21 @@ class WithAnOfflineRegion(RestoreCase):
         self.spend(self.b, card, 300)
         unknown = chain.add_store("0203", 2)
         chain.cut(chain.relay(1), "reset")
-        lost = chain.tribctl("rules", "publish", f"{TOP}/deploy/rules/base.json", *REASON)["version"]
+        lost = chain.tribctl("rules", "publish", f"{TOP}/deploy/examples/rules/base.json", *REASON)["version"]
         wait_until(lambda: chain.health(self.c)["rules_version"] == lost)
         chain.cut(chain.relay(2), "reset")
         chain.restore(dump)
         chain.heal(chain.relay(1))
         found = self.finds("books_mending", "region_awaited", "store_untold")
         self.assertEqual(found["region_awaited"]["region"], 2)
-        self.refused("decides nothing", "rules", "publish", f"{TOP}/deploy/rules/base.json")
+        self.refused("decides nothing", "rules", "publish", f"{TOP}/deploy/examples/rules/base.json")
         self.assertNotEqual(self.ask(self.b, "POST", "sales", {"order_no": "x", "card_no": pooled, "amount": 1})[0],
                             201)
 
         chain.tribctl("books", "resume", *REASON)
         self.finds("books_going_on")
         self.spend(self.b, pooled, 1000)
-        version = chain.publish_rules(f"{TOP}/deploy/rules/base.json")
+        version = chain.publish_rules(f"{TOP}/deploy/examples/rules/base.json")
         self.assertGreater(version, lost)
         chain.add_store("0103", 1)  # it must not get the number of 0203
         chain.tribctl("store", "close", "0202", "--yes", *REASON)  # nor may its log be ended yet

@@ -15,7 +15,7 @@ from bad_relay import BadRelay
 from harness import TOP, Chain, http, wait_until
 from wire import downs, messages
 
-AUTUMN = os.path.join(TOP, "deploy/rules/autumn.json")
+AUTUMN = os.path.join(TOP, "deploy/examples/rules/autumn.json")
 PLAIN = {"name": "plain", "account_types": [{"name": "default"}]}
 LISTED = {**PLAIN, "prices": [{"id": "member", "list": "m.csv"}]}
 

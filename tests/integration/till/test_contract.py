@@ -153,7 +153,8 @@ class Calls(Case):
         op = CONTRACT.operations["claimCoupon"]
         self.two_stores()
         store, card, other = self.chain.store("0101"), self.order("62226000"), self.order("62226000")
-        self.addCleanup(publish, self.chain, json.loads(pathlib.Path(TOP, "deploy/rules/example.json").read_bytes()))
+        self.addCleanup(publish, self.chain,
+                        json.loads(pathlib.Path(TOP, "deploy/examples/rules/example.json").read_bytes()))
         publish(self.chain, {"name": "coupons", "account_types": [{"name": "default"}], "promotions": [
             {"id": "ten", "group": "coupon", "type": "fixed", "value": 1000, "issue": {"code": "MAY27"}}]})
         for number in (card, other):

@@ -1,4 +1,4 @@
-"""The example tills (examples/) sell over a line that loses answers.
+"""The example tills (deploy/examples/tills/) sell over a line that loses answers.
 
 What a till says at the end must agree with the store's journal, and the journal must have the order
 at most once.
@@ -23,9 +23,9 @@ from harness import BUILD, TOP
 from store_case import Store
 
 TILLS = {
-    "C": [os.path.join(BUILD, "examples/till-example")],
-    "Python": ["/usr/bin/python3", os.path.join(TOP, "examples/till.py")],
-    "shell": ["/bin/bash", os.path.join(TOP, "examples/till.sh")],
+    "C": [os.path.join(BUILD, "deploy/till-example")],
+    "Python": ["/usr/bin/python3", os.path.join(TOP, "deploy/examples/tills/till.py")],
+    "shell": ["/bin/bash", os.path.join(TOP, "deploy/examples/tills/till.sh")],
 }
 SOURCES = ("till.c", "till.py", "till.sh")
 STATUS = {"sold": 0, "refused": 1, "cancelled": 2, "unknown": 3}
@@ -173,7 +173,7 @@ class Examples(unittest.TestCase):
 
     def test_each_is_short_enough_to_read(self):
         for name in SOURCES:
-            with open(os.path.join(TOP, "examples", name), encoding="utf-8") as f:
+            with open(os.path.join(TOP, "deploy/examples/tills", name), encoding="utf-8") as f:
                 self.assertLessEqual(len(f.readlines()), 80, name)
 
     def test_a_good_line(self):

@@ -299,7 +299,7 @@ class Behind(Offline):
 
     @classmethod
     def setUpClass(cls):
-        cls.chain = chain = Chain(stores=2, rules=os.path.join(TOP, "deploy/rules/example.json"))
+        cls.chain = chain = Chain(stores=2, rules=os.path.join(TOP, "deploy/examples/rules/example.json"))
         chain.__enter__()
         cls.addClassCleanup(chain.__exit__, None, None, None)
         for path, body in (("/v1/cards", {"card_no": "both"}),
@@ -367,7 +367,7 @@ class Behind(Offline):
 
     def publish(self, name):
         """Publish these rules in the chain; returns their version."""
-        self.chain.publish_rules(os.path.join(TOP, "deploy/rules", name))
+        self.chain.publish_rules(os.path.join(TOP, "deploy/examples/rules", name))
         return call(f"{self.chain.hq()['url']}/v1/health")[2]["rules_version"]
 
     def wait_rules(self, version):

@@ -322,7 +322,7 @@ class BonusesOfTopUps(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.chain = Chain(stores=1, regions=1, rules=os.path.join(
-            os.path.dirname(os.path.abspath(__file__)), "..", "..", "..", "deploy/rules/example.json"))
+            os.path.dirname(os.path.abspath(__file__)), "..", "..", "..", "deploy/examples/rules/example.json"))
         cls.chain.__enter__()
         cls.addClassCleanup(cls.chain.__exit__, None, None, None)
         store = cls.chain.store("0101")

@@ -37,7 +37,8 @@ static char *read_file(const char *name)
 	char *text = calloc(1, 65536);
 	FILE *f;
 
-	snprintf(path, sizeof(path), "%s/deploy/rules/%s", getenv("TRIB_SOURCE_ROOT"), name);
+	snprintf(path, sizeof(path), "%s/deploy/examples/rules/%s", getenv("TRIB_SOURCE_ROOT"),
+		 name);
 	f = fopen(path, "r");
 	if (f == NULL)
 		fail_msg("%s cannot be read", path);

@@ -1,0 +1,94 @@
+"""The hooks with which MkDocs makes the site of mkdocs.yml. docs/internals/site.md has the design."""
+
+import json
+import os
+import pathlib
+import re
+
+from mkdocs.structure.files import File, Files
+
+TOP = pathlib.Path(__file__).resolve().parents[1]
+LINK = re.compile(r"\[([^\]]*)\]\((?!https?:)([^)#\s]+)[^)]*\)")
+HAN = "\u4e00-\u9fff"
+HAN_OR_PUNCTUATION = f"{HAN}\u3000-\u303f\uff00-\uffef“”"
+# The search of Material 8 shows so many characters of a text, and finds a Chinese phrase of up to so many.
+TEASER_LENGTH, PHRASE_LENGTH = 320, 8
+
+
+def links_of(path, text):
+    """[(title, path)] of the links in a part of a page. All paths are from the top folder."""
+    return [(title, os.path.normpath(os.path.join(os.path.dirname(path), target)))
+            for title, target in LINK.findall(text)]
+
+
+def read(path):
+    return (TOP / path).read_text("utf-8")
+
+
+def linked_files():
+    """The pages in docs/, and all files to which a chain of links leads from them."""
+    found, waiting = set(), [str(page.relative_to(TOP)) for page in TOP.glob("docs/**/*.md")]
+    while waiting:
+        path = waiting.pop()
+        if path not in found and (TOP / path).is_file():
+            found.add(path)
+            if path.endswith(".md"):
+                waiting += [target for _, target in links_of(path, read(path))]
+    return sorted(found)
+
+
+def sections_of(index):
+    """The navigation that an index gives: a section for each heading, with the first link of each table row."""
+    sections = []
+    for heading, text in re.findall(r"^## (.+)\n((?:(?!## ).*\n)*)", read(index), re.M):
+        rows = [links_of(index, row)[0] for row in re.findall(r"^\| \[.*", text, re.M)]
+        if rows:
+            sections.append({heading: [{title: path} for title, path in rows]})
+    return sections
+
+
+def on_config(config):
+    config["nav"] = [
+        {"English": [{"Tributary": "README.md"}, {"All pages": "docs/README.md"}, *sections_of("docs/README.md"),
+                     {"Glossary": "docs/glossary.md"}, {"Security": "SECURITY.md"}, {"Changelog": "CHANGELOG.md"},
+                     {"The code": ["ARCHITECTURE.md", "HACKING.md", "proto/PROTOCOL.md", "schema/README.md"]}]},
+        {"中文": [{"百川归海": "README.zh-CN.md"}, {"文档目录": "docs/README.zh-CN.md"},
+                *sections_of("docs/README.zh-CN.md"), {"安全说明": "SECURITY.zh-CN.md"},
+                "docs/internals/benchmarks.zh-CN.md"]}]
+
+
+def on_files(files, config):
+    """Give the site the layout of the repository, so that links which leave docs/ work as they are written."""
+    theme = [file for file in files if not file.abs_src_path.startswith(config["docs_dir"] + os.sep)]
+    return Files(theme + [File(path, str(TOP), config["site_dir"], False) for path in linked_files()])
+
+
+def on_page_content(html, **_):
+    """A browser shows a line break as a space, which is wrong in Chinese and would split a word for the search."""
+    return re.sub(f"(?s)(<pre.*?</pre>)|(?<=[{HAN_OR_PUNCTUATION}])\n *(?=[{HAN_OR_PUNCTUATION}])", r"\1", html)
+
+
+def on_page_context(context, page, config, **_):
+    config["theme"]["language"] = "zh" if page.file.src_path.endswith(".zh-CN.md") else "en"
+
+
+def on_post_page(html, **_):
+    """Material 8 takes these settings of the search from the page's language. With those of English it drops Chinese
+    words, and with those of Chinese it splits them as Japanese."""
+    html = re.sub(r'("search\.config\.pipeline": )"[^"]*"', r'\1"stopWordFilter"', html)
+    return re.sub(r'("search\.config\.lang": )"[^"]*"', r'\1"en"', html)
+
+
+def on_post_build(config):
+    """Material 9 has a search plugin that splits Chinese into words. Material 8 finds only the beginning of a run of
+    characters, so we add each run's suffixes to the index, behind the text that a result shows."""
+    if "material/search" in config["plugins"]:
+        return
+    path = pathlib.Path(config["site_dir"], "search/search_index.json")
+    index = json.loads(path.read_text("utf-8"))
+    for entry in index["docs"]:
+        suffixes = re.findall(f"(?=([{HAN}]{{2,{PHRASE_LENGTH}}}))", f"{entry['title']} {entry['text']}")
+        # A page's own entry repeats the text of its sections.
+        if suffixes and "#" in entry["location"]:
+            entry["text"] = " ".join([entry["text"].ljust(TEASER_LENGTH), *sorted(set(suffixes))])
+    path.write_text(json.dumps(index, ensure_ascii=False), "utf-8")

@@ -1,1 +1,0 @@
-executable('till-example', 'till.c', dependencies: [curl, jansson])
