@@ -136,6 +136,15 @@ BEGIN
 END
 $$;
 
+CREATE OR REPLACE TRIGGER names AFTER INSERT ON trib.kind EXECUTE FUNCTION trib.write_names('kind');
+CREATE OR REPLACE TRIGGER names AFTER INSERT ON trib.total_kind EXECUTE FUNCTION trib.write_names('kind');
+CREATE OR REPLACE TRIGGER names AFTER INSERT ON trib.ledger_account EXECUTE FUNCTION trib.write_names('a');
+
+-- Fire each trigger once: a new database gets its names before the triggers, and later files need the functions.
+INSERT INTO trib.kind SELECT WHERE false;
+INSERT INTO trib.total_kind SELECT WHERE false;
+INSERT INTO trib.ledger_account SELECT WHERE false;
+
 -- Returns the name of a till's verb, or null for an unknown number.
 CREATE OR REPLACE FUNCTION trib.verb_name(verb smallint) RETURNS text LANGUAGE sql IMMUTABLE AS $$
 	SELECT CASE verb

@@ -8,8 +8,8 @@
 -- So `\d+ book.X` in psql shows the guard, and `\d+ trib_report.X` shows the query.
 --
 -- A report login gets its regions from trib.region_role. trib-hq reads for a user in the role tributary_people, and
--- names the user's regions in the setting trib.regions. The row policies on trib.region and trib.store, from migration
--- 0029, also read that setting.
+-- names the user's regions in the setting trib.regions. The row policies on trib.region and trib.store also read that
+-- setting.
 --
 -- The SECURITY DEFINER functions set client_min_messages, because a login could otherwise have their plans sent to it.
 -- Their search_path ends with pg_temp. PostgreSQL would otherwise search that schema first, so a login that may create
@@ -31,6 +31,24 @@ CREATE OR REPLACE FUNCTION trib.is_for_person() RETURNS boolean LANGUAGE sql STA
 -- Returns whether the setting trib.regions includes the region. The setting is 'all', or numbers such as '1,2'.
 CREATE OR REPLACE FUNCTION trib.is_named(region text) RETURNS boolean LANGUAGE sql STABLE
 	RETURN coalesce(string_to_array(current_setting('trib.regions', true), ',') && ARRAY['all', region], false);
+
+-- Each query for a regional manager begins at one of these two tables, or at a view of `book`. HQ's row has the chain's
+-- defaults. Creating a policy locks its table exclusively, which would block all its readers during each upgrade. So
+-- only a missing policy is created. To change one, also drop it in the release's migration.
+DO $$
+BEGIN
+	IF NOT EXISTS (SELECT FROM pg_policy WHERE polrelid = 'trib.region'::regclass AND polname = 'own_regions') THEN
+		ALTER TABLE trib.region ENABLE ROW LEVEL SECURITY;
+		CREATE POLICY own_regions ON trib.region
+			USING (NOT trib.is_for_person() OR trib.is_named(region::text));
+	END IF;
+	IF NOT EXISTS (SELECT FROM pg_policy WHERE polrelid = 'trib.store'::regclass AND polname = 'own_regions') THEN
+		ALTER TABLE trib.store ENABLE ROW LEVEL SECURITY;
+		CREATE POLICY own_regions ON trib.store
+			USING (NOT trib.is_for_person() OR trib.is_named(region::text) OR store = 0);
+	END IF;
+END
+$$;
 
 -- Returns whether the session may see the whole chain (B12). A login may if it has no row in trib.region_role, and
 -- either may read the journal, or is in the role tributary_finance or tributary_crm.

@@ -11,6 +11,13 @@ BEGIN
 END
 $$;
 
+CREATE OR REPLACE TRIGGER only_grows BEFORE UPDATE OR DELETE OR TRUNCATE ON trib.action
+	EXECUTE FUNCTION trib.keep_log();
+CREATE OR REPLACE TRIGGER only_grows BEFORE UPDATE OR DELETE OR TRUNCATE ON trib.action_end
+	EXECUTE FUNCTION trib.keep_log();
+CREATE OR REPLACE TRIGGER only_grows BEFORE UPDATE OR DELETE OR TRUNCATE ON trib.action_mac
+	EXECUTE FUNCTION trib.keep_log();
+
 -- Returns an account as the API writes it, in base32. trib.parse_account() is the reverse.
 CREATE OR REPLACE FUNCTION trib.format_account(account uuid) RETURNS text LANGUAGE sql IMMUTABLE STRICT AS $$
 	SELECT string_agg(

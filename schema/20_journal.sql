@@ -16,13 +16,13 @@
 -- In trib-hq, only hq/io/db/journal.c knows the table.
 --
 -- Invariants
---   B15  The rows of an incarnation have the sequence numbers 1..booked_seq, each once (see B1 in migration 0001). No
+--   B15  The rows of an incarnation have the sequence numbers 1..booked_seq, each once (see B1 in migration 0004). No
 --        constraint keeps rows from overlapping. Instead, whoever writes rows also moves booked_seq from their
 --        beginning to their end, in the same transaction. `books check` verifies this.
 
 -- Generates the views and functions of the diagram above from the array columns of trib.journal. Locks these views
--- exclusively. To add a column to all entries, add an array to trib.journal in a migration that applies schema/, and
--- add the column to hq/io/db/journal.c.
+-- exclusively. To add a column to all entries, add an array to trib.journal in migrations/, and add the column to
+-- hq/io/db/journal.c.
 CREATE OR REPLACE FUNCTION trib.shape_journal() RETURNS void LANGUAGE plpgsql AS $shape$
 DECLARE
 	names text[] := ARRAY(SELECT quote_ident(attname) FROM pg_attribute WHERE attndims > 0

@@ -14,8 +14,8 @@
 -- Invariants
 --   B21  Nothing is in transit to an incarnation that is not active, and HQ holds the receipts that it held.
 --   B22  account.points_owed is the sum of the account's rows in trib.points_debt.
---   B23  All rows of a lot and of its credit lot have the same `excess`. The limits B3 and B10 (migrations 0001 and
---        0004) allow that much more, because value that was spent twice can also be refunded twice.
+--   B23  All rows of a lot and of its credit lot have the same `excess`. The limits B3 and B10 (see migration
+--        0005) allow that much more, because value that was spent twice can also be refunded twice.
 
 -- Returns the holder number of an incarnation.
 CREATE OR REPLACE FUNCTION trib.holder_of(store integer, incarnation integer) RETURNS integer LANGUAGE sql IMMUTABLE

@@ -276,6 +276,9 @@ BEGIN
 END
 $$;
 
+CREATE OR REPLACE TRIGGER mended AFTER UPDATE OF is_set_back ON trib.chain
+	FOR EACH ROW WHEN (OLD.is_set_back AND NOT NEW.is_set_back) EXECUTE FUNCTION trib.ask_for_members();
+
 -- Returns the numbers of the changes that have one of these two birthday hashes. All stores ask at midnight, and the
 -- answer needs a hash for each member. So the connection caches the answer in temporary tables, which are in no dump.
 CREATE OR REPLACE FUNCTION trib.born_on(day bytea, leap_day bytea) RETURNS SETOF bigint LANGUAGE plpgsql AS $$

@@ -191,6 +191,9 @@ BEGIN
 END
 $$;
 
+CREATE OR REPLACE TRIGGER sweep AFTER INSERT OR UPDATE ON trib.facts_due
+	FOR EACH ROW EXECUTE FUNCTION trib.sweep_if_leaving();
+
 -- Returns how many blocks, or how many other changes of cards, a store has requested in the last day.
 CREATE OR REPLACE FUNCTION trib.changes_in_a_day(node integer, are_blocks boolean)
 RETURNS bigint

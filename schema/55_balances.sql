@@ -1,5 +1,5 @@
 -- The basic reports: balances, cards, holdings, stores, day totals, the trial balance and exceptions. Ingest keeps the
--- tables behind them; their invariants B1 to B10 are in migrations 0001 to 0004.
+-- tables behind them; their invariants B1 to B10 are in migrations 0004 and 0005.
 --
 -- Invariants
 --   B11  Each slice in the pool that may expire has a row in trib.pool_expiry until it has expired.

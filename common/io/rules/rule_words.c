@@ -17,7 +17,6 @@ static const struct {
 	{ "must not have spaces or brackets", "不能含有空格或括号" },
 	{ "other rules were published meanwhile", "期间已发布了其他规则" },
 	{ "its proposer was disabled", "申请人已被停用" },
-	{ "it is from before the upgrade; propose it again", "该申请在升级前提出，请重新申请" },
 	{ "it was written or changed directly in the database",
 	  "该申请是在数据库中直接写入或改动的" },
 	{ "the upgrade was stopped meanwhile", "期间升级已被停止" },

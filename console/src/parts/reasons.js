@@ -16,7 +16,6 @@ const CHINESE = {
   'other rules were published meanwhile': '期间已发布了其他规则',
   'this time is over in all stores': '所有门店都已过了生效时间',
   'its proposer was disabled': '申请人已被停用',
-  'it is from before the upgrade; propose it again': '该申请在升级前提出，请重新申请',
   'it was written or changed directly in the database': '该申请是在数据库中直接写入或改动的',
   'the upgrade was stopped meanwhile': '期间升级已被停止',
   'the ring has more hosts than were proposed': '该批次的主机比申请时多',

@@ -2,7 +2,7 @@
  *
  * HQ commits an approval first. A worker then carries out the approved proposals that have no
  * outcome yet, one after the other. So a restart between the approval and its effect loses nothing.
- * migrations/0022_proposals.sql describes the states of a proposal.
+ * migrations/0003_users.sql describes the states of a proposal.
  *
  * The worker carries out a row only if its MAC is right (proposal_mac.h), and the approval file
  * says that it is still due (approval_file.h). It also withdraws the proposals of disabled users.

@@ -11,8 +11,8 @@
  * lose the entry. HQ therefore puts an encrypted copy, a "note", into a down log, from where
  * recovery gets it back.
  *
- * schema/50_cards.sql has the SQL functions, and migrations/0033_cards.sql the tables. Both list
- * invariants. */
+ * schema/50_cards.sql has the SQL functions and the invariants, and migrations/0010_cards.sql the
+ * tables. */
 #ifndef TRIB_HQ_CARDS_H
 #define TRIB_HQ_CARDS_H
 

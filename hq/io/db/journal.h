@@ -14,8 +14,7 @@
  *   trib.chain_to(…)        what journal_head() needs
  *
  * To add a column to all entries, add its line to COLUMNS in journal.c, and add the array to the
- * table in a migration that applies schema/. trib.shape_journal() then generates the views
- * again. */
+ * table in migrations/. trib.shape_journal() then generates the views again. */
 #ifndef TRIB_HQ_JOURNAL_H
 #define TRIB_HQ_JOURNAL_H
 

@@ -12,8 +12,8 @@
  * the recovery, HQ sums and seals the month again. If the hash then differs, HQ opens the exception
  * `period_changed`.
  *
- * schema/72_periods.sql has the SQL functions, and migrations/0039_periods.sql the tables. Both
- * list invariants. */
+ * schema/72_periods.sql has the SQL functions and the invariants, and migrations/0013_periods.sql the
+ * tables. */
 #ifndef TRIB_HQ_PERIODS_H
 #define TRIB_HQ_PERIODS_H
 

@@ -1,11 +1,8 @@
 """When stores change over one by one, the export that brings a card's money replaces what earlier exports said, except
 what was edited here since. Each test imports a card twice: first while its money stays in the old system."""
 
-import glob
-import pathlib
-
 from cards_case import CardsCase
-from harness import TOP, wait_until
+from harness import wait_until
 
 RULES = {"name": "r", "account_types": [{"name": "default"}, {"name": "staff"}],
          "tiers": [{"name": "silver", "reach": {"spent": 100000, "days": 365}, "days": 365},
@@ -139,15 +136,3 @@ class FinalExport(CardsCase):
                       [(x["account"], x["until"]) for x in self.at_hq("GET", "tiers/accounts?tier=silver")["items"]])
         self.assertEqual([self.tier(lower_account), self.tier(none_account)], ["silver", ""])
         self.chain.tribctl("books", "check", "--full")
-
-    def test_the_upgrade_distinguishes_imported_tiers_from_awards(self):
-        cards = [self.earlier(tier="gold") for _ in range(2)]
-        self.chain.tribctl("tier", "set", cards[1][1], "gold", "--until", "2999-01-01", "--reason", "a test")
-        migration = pathlib.Path(*glob.glob(f"{TOP}/migrations/*_final_export.sql")).read_text()
-        self.chain.sql("UPDATE trib.standing SET given_by = NULL")
-
-        self.chain.sql(migration[migration.index("UPDATE"):migration.index("DROP")])
-
-        for card, _ in cards:
-            self.final(card, tier="silver")
-        self.assertEqual([self.tier(account) for _, account in cards], ["silver", "gold"])

@@ -272,8 +272,7 @@ class NewChain(unittest.TestCase):
 
 class Reasons(unittest.TestCase):
     def test_the_server_still_says_what_the_pages_translate(self):
-        # That migration writes an outcome into proposals. Older ones only have functions that were replaced.
-        patterns = ("hq/**/*.[ch]", "hq/**/*.sql", "common/**/*.[ch]", "schema/*.sql", "migrations/0059_upgrade.sql")
+        patterns = ("hq/**/*.[ch]", "hq/**/*.sql", "common/**/*.[ch]", "schema/*.sql")
         sources = "".join(path.read_text("utf-8") for pattern in patterns
                           for path in pathlib.Path(TOP).glob(pattern) if path.name != "rule_words.c")
         table = pathlib.Path(TOP, "console/src/parts/reasons.js").read_text("utf-8")

@@ -5,14 +5,12 @@ Each test uses a quota, a store or a user of its own. test_store_totals.py shows
 
 import json
 import pathlib
-import shutil
-import tempfile
 
 import pytest
 
 from cards_case import CardsCase
 from console_case import ConsoleCase, OneDayChain
-from harness import TOP, run_program, wait_until
+from harness import TOP, wait_until
 from hq_case import WHY, HqCase
 
 REASON = ("--reason", "a test")
@@ -211,66 +209,6 @@ class Limits(CardsCase):
 
         self.assertEqual(self.row("wrong_pins"), (2, 2))
         self.assertEqual([kind for kind, _ in self.exceptions()], ["pins_guessed"])
-
-    def older_database(self, name):
-        """Create a database of an earlier version; returns (its conninfo, a command that lacks the migrations)."""
-        self.chain.sql(f"CREATE DATABASE {name}")
-        older = self.chain.hq()["postgres"] + f" dbname={name}"
-        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "migrations")
-        folder.mkdir()
-        for path in sorted(pathlib.Path(TOP, "migrations").glob("*.sql"))[:44]:  # those before schema/
-            shutil.copy(path, folder)
-        migrate = [self.chain.program("tribctl"), "db", "migrate", "--postgres", older, "--dir"]
-        run_program([*migrate, str(folder)])
-        return older, migrate
-
-    def test_an_upgrade_counts_no_older_trade_of_its_day_and_ends_older_proposals_for_imports(self):
-        older, migrate = self.older_database("busy")
-        run_program(["psql", "-Xq", older, "-c", """
-            INSERT INTO trib.store (store, code, entity, time_zone, cutoff_min, state)
-            VALUES (0, 'HQ', 'HQ', 'UTC', 0, 'enrolled'), (1, 'a', 'HQ', 'UTC', 0, 'enrolled');
-            INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key, booked_seq, booked_head,
-                down_head) VALUES (1, 1, 'active', '', sha256(''), 5000, sha256(''), sha256(''));
-            INSERT INTO trib.day_total (store, business_day, kind, tender, unit, count, amount)
-            SELECT 1, '2026-01-05', kind, 0, unit, 1, 1000 * kind + unit
-            FROM generate_series(1, 22) kind, generate_series(1, 3) unit;
-            INSERT INTO trib.posting (store, business_day, ledger_account, party1, party2, unit, debit, credit)
-            VALUES (1, '2026-01-05', 8, 0, 0, 1, 300000, 0), (1, '2026-01-05', 8, 1, 0, 1, 7, 0);
-            INSERT INTO trib.proposal (kind, subject, action, terms, reason, proposed_by)
-            VALUES ('import', 'a', 'take_over', '{"amount": 5, "points": 0}', 'why', 'lin')"""])
-
-        run_program([*migrate, f"{TOP}/migrations"])
-
-        # trib.count_totals() counts what a total has above `seen`.
-        self.assertEqual(run_program(["psql", "-XAtq", older, "-c", """
-            SELECT quota, t.total - d.seen, d.used
-            FROM trib.quota_totals(1, '2026-01-05') t
-            LEFT JOIN trib.quota_day d USING (quota)
-            ORDER BY quota""", "-c", "SELECT state FROM trib.proposal"]).splitlines(),
-            ["issued|0|0", "paid_out|0|0", "points_earned|0|0", "subsidies|0|0", "lapsed"])
-
-    def test_an_upgrade_keeps_limits_and_proposals_and_reads_no_old_totals(self):
-        older, migrate = self.older_database("older")
-        run_program(["psql", "-Xq", older, "-c", """
-            INSERT INTO trib.store (store, code, entity, time_zone, cutoff_min, state, away_limit)
-            VALUES (0, 'HQ', 'HQ', 'UTC', 0, 'enrolled', 30000000), (1, 'a', 'HQ', 'UTC', 0, 'enrolled', 9000),
-                (2, 'b', 'HQ', 'UTC', 0, 'enrolled', NULL);
-            INSERT INTO trib.incarnation (store, incarnation, state, certificate, sign_key, booked_seq, booked_head,
-                down_head) VALUES (1, 1, 'active', '', sha256(''), 5000, sha256(''), sha256(''));
-            INSERT INTO trib.proposal (kind, subject, action, terms, reason, proposed_by)
-            VALUES ('limit', 'a', 'set', '{"away_limit": 5}', 'why', 'lin'),
-                ('limit', '', 'set', '{"away_limit": null}', 'why', 'lin')"""])
-        limits = ("SELECT array_agg(trib.store_quota(quota, store) ORDER BY store, quota)"
-                  " FROM generate_series(1, 2) store, unnest('{fetched, fetched_own, receipts}'::text[]) quota")
-
-        run_program([*migrate, f"{TOP}/migrations"])
-
-        self.assertEqual(run_program([
-            "psql", "-XAtq", older, "-c", limits, "-c", "SELECT count(*) FROM trib.unwatched",
-            "-c", "SELECT kind, subject, trib.change_quota(terms, reason) FROM trib.proposal ORDER BY id",
-            "-c", limits]).splitlines(),
-            ["{9000,10000000,60,30000000,30000000,1800}", "0", "quota|fetched store a|1", "quota|fetched|1",
-             "{5,10000000,60,1000000,30000000,1800}"])
 
 
 @pytest.mark.slow(seconds=20)

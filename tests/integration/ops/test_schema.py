@@ -1,7 +1,7 @@
 """schema/ is the one definition of HQ's functions and views, and `tribctl db migrate` applies it safely.
 
-The tests share one PostgreSQL cluster, and run no daemon. Each takes a copy of one of two databases: `old` has the
-migrations from before schema/, and `new` has all. Tests that edit schema/ do so in a copy of both folders.
+The tests share one PostgreSQL cluster, and run no daemon. Each takes a copy of the migrated database `new`. Tests of
+upgrades make up the next release in a copy of migrations/ and schema/.
 """
 
 import hashlib
@@ -15,7 +15,6 @@ import unittest
 from harness import BUILD, TOP
 
 CHECKOUT = pathlib.Path(TOP)
-LAST_BEFORE_SCHEMA = 44
 # What trib.shape_journal() and trib.write_names() generate. trib.guard_view() generates the schema trib_report.
 GENERATED = {"trib.entry", "trib.account_entry", "trib.entries_of", "trib.entry_at", "trib.pack_journal",
              "trib.keep_entries", "trib.whole_journal", "trib.kind_name", "trib.total_kind_name",
@@ -84,13 +83,12 @@ class Migrated(unittest.TestCase):
         cls.addClassCleanup(cls.postgres, "stop")
         cls.postgres("start", "fsync=off")
         cls.conninfo = cls.postgres("conninfo").strip()
-        cls.before_schema = cls.copy_checkout()
-        shutil.rmtree(cls.before_schema / "schema")
-        for path in migrations(cls.before_schema)[LAST_BEFORE_SCHEMA:]:
-            path.unlink()
-        for database, top in (("old", cls.before_schema), ("new", CHECKOUT)):
-            cls.sql("postgres", f"CREATE DATABASE {database}")
-            cls.migrate(database, top)
+        cls.sql("postgres", "CREATE DATABASE new")
+        cls.migrate("new")
+        cls.next_release = cls.copy_checkout()
+        write_schema_file(cls.next_release, NEW_VIEW)
+        add_migration(cls.next_release, "ALTER TABLE trib.journal ADD note text[];"
+                                        " INSERT INTO trib.kind VALUES (63, 'note');")
 
     @staticmethod
     def run_program(*command, status=0):
@@ -124,8 +122,7 @@ class Migrated(unittest.TestCase):
             shutil.copytree(CHECKOUT / folder, top / folder)
         return top
 
-    def copy_database(self, template):
-        name = f"copy_of_{template}"
+    def copy_database(self, template, name="copied"):
         self.sql("postgres", f"CREATE DATABASE {name} TEMPLATE {template}")
         self.addCleanup(self.sql, "postgres", f"DROP DATABASE {name}")
         return name
@@ -139,14 +136,16 @@ class Migrated(unittest.TestCase):
         return self.sql(database, f"SELECT has_table_privilege('tributary_report', '{view}', 'SELECT')") == ["t"]
 
     def test_a_new_database_and_an_upgraded_one_give_the_same_dump(self):
-        upgraded = self.copy_database("old")
+        upgraded, fresh = self.copy_database("new"), self.copy_database("template0", "fresh")
 
-        self.migrate(upgraded)
+        self.migrate(upgraded, self.next_release)
+        self.migrate(fresh, self.next_release)
 
-        self.assertEqual(self.dump(upgraded), self.dump("new"))
+        self.assertEqual(self.dump(upgraded), self.dump(fresh))
+        self.assertEqual(self.sql(upgraded, "SELECT trib.kind_name('63'), count(note) FROM trib.entry"), ["note|0"])
 
     def test_a_database_that_skips_a_version_of_schema_gives_the_same_dump(self):
-        stepwise, skipping, top = self.copy_database("new"), self.copy_database("old"), self.copy_checkout()
+        stepwise, skipping, top = self.copy_database("new"), self.copy_database("new", "skips"), self.copy_checkout()
         write_schema_file(top, "CREATE OR REPLACE FUNCTION trib.trial() RETURNS integer RETURN 1;")
         add_migration(top)
         self.migrate(stepwise, top)
@@ -160,29 +159,15 @@ class Migrated(unittest.TestCase):
         self.assertEqual(self.dump(skipping), self.dump(stepwise))
 
     def test_a_report_login_and_its_view_survive_the_upgrade(self):
-        database = self.copy_database("old")
+        database = self.copy_database("new")
         self.sql(database, "CREATE ROLE analyst LOGIN IN ROLE tributary_report;"
                            " CREATE SCHEMA mine AUTHORIZATION analyst")
         self.sql(database, "CREATE VIEW mine.late AS SELECT * FROM book.day WHERE state = 'late'", "analyst")
 
-        self.migrate(database)
+        self.migrate(database, self.next_release)
 
         self.assertEqual(self.sql(database, "SELECT count(*) FROM mine.late", "analyst"), ["0"])
         self.assertIn("permission denied", self.sql(database, "TABLE book.card", "analyst", status=1)[0])
-
-    def test_merchants_and_bills_survive_the_upgrade(self):
-        database = self.copy_database("old")
-        self.sql(database, """
-            INSERT INTO trib.merchant (channel, merchant, tender) VALUES ('bank', '898', 'unionpay');
-            SELECT trib.begin_bill('bank', '898', '2026-01-05', 'digest', 1, 700, 'finance1');
-            SELECT trib.add_bill_lines(b, E'2\\t23:30:00\\t700\\t0\\t4\\t\\tc1\\tm1\\t\\n') FROM trib.bill b;
-            SELECT trib.end_bill(b) FROM trib.bill b""")
-
-        self.migrate(database)
-
-        self.assertEqual(self.sql(database, "SELECT tenders FROM trib.merchant"), ["{unionpay}"])
-        self.assertEqual(self.sql(database, "SELECT trib.match_again() FROM generate_series(1, 2)"), ["t", "f"])
-        self.assertEqual(self.sql(database, "SELECT amount, fee FROM trib.bill_sum"), ["700|4"])
 
     def test_the_pool_s_expiries_are_filled_without_a_change_that_would_fail_a_dump(self):
         database = self.copy_database("new")
@@ -194,10 +179,10 @@ class Migrated(unittest.TestCase):
         self.assertEqual(self.sql(database, "SELECT count(*) FROM trib.upgrade_due"), ["0"])
 
     def test_a_revoked_right_stays_revoked(self):
-        database = self.copy_database("old")
+        database = self.copy_database("new")
         self.sql(database, "REVOKE SELECT ON book.day FROM tributary_report")
 
-        self.migrate(database)
+        self.migrate(database, self.next_release)
 
         self.assertFalse(self.may_report(database, "book.day"))
         self.assertTrue(self.may_report(database, "book.day_seal"))
@@ -205,30 +190,25 @@ class Migrated(unittest.TestCase):
     def test_an_owner_who_is_no_superuser_upgrades_a_protected_database(self):
         self.sql("postgres", "CREATE ROLE keeper LOGIN IN ROLE tributary_people")
         self.sql("postgres", "CREATE DATABASE kept OWNER keeper")
-        self.migrate("kept", self.before_schema, "keeper")
+        self.migrate("kept", login="keeper")
         self.run_program(pathlib.Path(BUILD, "ctl/tribctl"), "db", "protect", "--postgres",
                          f"{self.conninfo} dbname=kept")
         self.sql("kept", "CREATE VIEW book.of_the_dba AS SELECT store FROM book.day")
 
-        self.migrate("kept", login="keeper")
+        self.migrate("kept", self.next_release, "keeper")
 
         self.assertEqual({line.split()[-1] for line in self.dump("kept")
                           if " OWNER TO " in line and "of_the_dba" not in line}, {"keeper;"})
 
     def test_older_migrations_refuse_the_upgraded_database(self):
         database = self.copy_database("new")
+        self.migrate(database, self.next_release)
+        before = self.dump(database)
 
-        error = self.migrate(database, self.before_schema, status=1)
+        error = self.migrate(database, status=1)
 
-        self.assertIn("the database has migration 45 (schema), which this version does not know", error)
-        self.assertEqual(self.dump(database), self.dump("new"))
-
-    def test_a_program_that_does_not_know_schema_cannot_apply_its_first_migration(self):
-        text = migrations(CHECKOUT)[LAST_BEFORE_SCHEMA].read_text("utf-8")
-
-        error = self.sql("old", text, status=1)
-
-        self.assertIn("this tribctl is older than these migrations", error[0])
+        self.assertIn(f"has migration {len(migrations(CHECKOUT)) + 1} (trial), which this version does not know", error)
+        self.assertEqual(self.dump(database), before)
 
     def test_every_function_and_view_is_in_schema_or_generated(self):
         views = re.findall(r"^CREATE OR REPLACE VIEW book\.(\w+)", schema_bytes(CHECKOUT).decode(), re.M)
@@ -283,13 +263,13 @@ class Migrated(unittest.TestCase):
         self.assertFalse(self.may_report(database, "book.trial"))
 
     def test_an_edit_without_a_migration_is_refused_with_the_line_to_write(self):
-        database, top = self.copy_database("old"), self.copy_checkout()
+        database, top = self.copy_database("new"), self.copy_checkout()
         write_schema_file(top, "-- edited\n")
 
         error = self.migrate(database, top, status=1)
 
         self.assertIn(schema_line(top) + "\n", error)
-        self.assertEqual(self.sql(database, "SELECT max(version) FROM trib.schema_migration"), ["44"])
+        self.assertEqual(self.sql(database, "SELECT max(version) FROM trib.schema_migration"), ["20"])
 
     def test_a_missing_schema_folder_is_named(self):
         top = self.copy_checkout()

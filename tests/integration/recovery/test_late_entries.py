@@ -2,12 +2,11 @@
 
 import base64
 import json
-import pathlib
 
 import pytest
 
 from approvers import Approvers
-from harness import TOP, http, wait_until
+from harness import http, wait_until
 from hostile import DAY, NOW_MS
 from incarnations_case import REASON, IncarnationsCase, findings
 from wants_case import Store, WantsCase
@@ -43,20 +42,6 @@ class Honest(IncarnationsCase):
         self.prove("spent_twice", "spent_twice", loss=300)
         self.assertEqual([json.loads(x)["came_back"] for _, x in self.exceptions()], [1000, 700])
         self.assertEqual(self.of_card(card), 1000)
-
-    def test_an_upgrade_finds_the_posting_days_of_entries_that_are_booked(self):
-        card = self.card(self.host, 1000)
-        self.cut(self.host)
-        self.sell(self.host, card, 100)
-        self.replace()
-        self.come_back()
-        runs = "SELECT * FROM trib.posting_run ORDER BY 1, 2, 3"
-        booked = self.chain.sql(runs)
-        self.assertNotEqual(booked, [])
-        migration = pathlib.Path(TOP, "migrations/0035_posting_days.sql").read_text("ascii")
-        self.chain.sql("DELETE FROM trib.posting_run; " + migration[migration.index("DO $$"):])
-        self.assertEqual(self.chain.sql(runs), booked)
-        self.prove()
 
     def test_debt_that_both_hosts_collect_is_reported(self):
         self.order(self.host, "sales", card_no=self.card_in_debt(), amount=3000,

@@ -1,0 +1,135 @@
+-- Lost hosts, restores of the database, backups and failover. See schema/30_incarnations.sql and
+-- schema/40_recovery.sql.
+
+-- What a fenced host still counts as its own, although HQ has released it. Points debt has the lot 0. Late entries use
+-- it up; lost_* is the part of that which the chain has lost.
+CREATE TABLE trib.released (
+	account uuid NOT NULL,
+	lot bigint NOT NULL,
+	node integer NOT NULL,
+	principal bigint NOT NULL,
+	bonus bigint NOT NULL,
+	lost_principal bigint NOT NULL,
+	lost_bonus bigint NOT NULL,
+	PRIMARY KEY (account, lot, node)
+);
+
+-- A receipt as a fenced host counts it, after HQ has given it to another holder.
+CREATE TABLE trib.receipt_left (
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	holder integer NOT NULL,
+	refunded bigint NOT NULL,
+	points bigint NOT NULL,
+	is_handed_over boolean NOT NULL DEFAULT false,
+	PRIMARY KEY (store, incarnation, seq, holder)
+);
+
+-- The orders of late entries. The next host did not have them, so it may have accepted the same order again. A verb
+-- below 0 means that a host has cancelled an unknown order, which may still arrive late.
+CREATE TABLE trib.late_order (
+	store integer NOT NULL,
+	order_no text NOT NULL,
+	verb smallint NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	PRIMARY KEY (store, order_no, verb, incarnation, seq)
+);
+
+-- The grants that a recovery has found in down logs, and must book again.
+CREATE TABLE trib.redo (
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,           -- of its down message
+	at_ms bigint NOT NULL,
+	account uuid,                  -- null for the receipt of a walk-in sale
+	slices bigint[],               -- of a grant of value or points: {lot, principal, bonus} of each
+	of_store text,                 -- these four of the grant of a receipt
+	of_life integer,
+	of_seq bigint,
+	refunded bigint,
+	is_void boolean NOT NULL DEFAULT false, -- it can never be booked
+	PRIMARY KEY (store, incarnation, seq)
+);
+CREATE INDEX ON trib.redo (of_store, of_life, of_seq) WHERE of_store IS NOT NULL;
+
+-- HQ's entries that a recovery has found, and the accounts and lots that each needs.
+CREATE TABLE trib.card_redo (
+	no bigint PRIMARY KEY,
+	account uuid NOT NULL,
+	accounts uuid[] NOT NULL,
+	lots bigint[] NOT NULL,
+	bytes bytea NOT NULL,
+	old_key uuid
+);
+CREATE INDEX ON trib.card_redo (account, no);
+
+-- Each `books resume` of an operator.
+CREATE TABLE trib.resumed (
+	at timestamptz NOT NULL DEFAULT now(),
+	leave integer NOT NULL,
+	reason text NOT NULL
+);
+
+-- Revocations that users have ordered while HQ could not decide. HQ deletes a row when it carries it out.
+CREATE TABLE trib.stored_revocation (
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	means_newest boolean NOT NULL, -- the user named no incarnation, and a recovery may bring back a newer one
+	stored_ms bigint NOT NULL,     -- by the clock of trib-hq, which also dates certificates
+	booked_seq bigint NOT NULL,    -- of `incarnation`, when the row was stored
+	reason text NOT NULL,
+	PRIMARY KEY (store, incarnation, means_newest)
+);
+
+-- Something that a recovery has found, and that trib-hq has verified.
+CREATE TYPE trib.back AS (
+	what text, store integer, life integer, seq bigint, head bytea, at_ms bigint, region integer, code text,
+	signed bytea, sign_key bytea, curve_key bytea, down_head bytea, heir integer,
+	entity text, time_zone text, cutoff_min integer,
+	account uuid, tier text, tier_no bigint, slices bigint[], of_life integer, of_seq bigint, refunded bigint,
+	version bigint, name text, bytes bytea, parts bytea, starts_s bigint,
+	years integer, staff jsonb, allows_top_ups boolean
+);
+
+-- What trib-backup reports from the second machine, for the doctor. The table has one row.
+CREATE TABLE trib.backup (
+	base_at timestamptz,           -- the newest base backup; null: there is none
+	trial_at timestamptz,          -- the newest trial restore,
+	trial_error text,              -- and why it failed
+	-- Where each incarnation's journal and down log ended in the last trial restore, if that succeeded. It is an
+	-- array of objects, which hq/io/relays/relays_backup.sql reads.
+	positions jsonb
+);
+INSERT INTO trib.backup DEFAULT VALUES;
+
+-- What two trib-hq that share these books record for each other (docs/internals/scale/failover.md). Its one row is not
+-- in trib.chain, because it exists before the books do.
+CREATE TABLE trib.failover (
+	one boolean PRIMARY KEY DEFAULT true CHECK (one),
+	term bigint NOT NULL DEFAULT 0, -- how many processes have opened the books with failover
+	process integer,               -- the random number of the last of them
+	keys_mac bytea,                -- of the keys with which the books are kept
+	approvals_version bigint NOT NULL DEFAULT 0,
+	approvals bytea                -- the active process's approval file, encrypted
+);
+INSERT INTO trib.failover DEFAULT VALUES;
+
+-- Each waiting trib-hq writes its row once a second.
+CREATE TABLE trib.standby (
+	name text PRIMARY KEY,         -- its machine and its data folder
+	process integer NOT NULL,
+	version text NOT NULL,
+	has_same_keys boolean NOT NULL,
+	seen_at timestamptz NOT NULL
+);
+
+-- One row, which trib-hq writes each second while `postgres_reports` is set. A replica's copy of it shows which primary
+-- that replica follows, and how far it has replayed. `source` differs for each start of each server, and for each
+-- database. Truncating the table would take a lock that can stop the replay, so VACUUM must not.
+CREATE TABLE trib.replica_heartbeat (
+	one boolean PRIMARY KEY DEFAULT true CHECK (one),
+	source bigint NOT NULL,
+	at timestamptz NOT NULL
+) WITH (vacuum_truncate = false);

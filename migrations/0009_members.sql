@@ -1,0 +1,106 @@
+-- Members' records and PINs. schema/34_pins.sql and schema/36_members.sql have the functions and the invariants.
+
+-- Each change of a member's record, encrypted.
+CREATE TABLE trib.member_change (
+	no bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, -- one connection writes, so they are committed in order
+	account uuid NOT NULL,
+	source integer NOT NULL,       -- a store; 0: a user at HQ; -1: the old system
+	at timestamptz NOT NULL,
+	sealed bytea NOT NULL,
+	phone bytea,                   -- these three are hashes of "" where the change clears the field
+	last4 bytea,
+	birthday bytea
+);
+CREATE INDEX ON trib.member_change (account);
+CREATE INDEX ON trib.member_change (phone) WHERE phone IS NOT NULL;
+
+-- The members whose records were erased.
+CREATE TABLE trib.member_forgotten (
+	account uuid PRIMARY KEY,
+	at timestamptz NOT NULL DEFAULT now(),
+	keep_until date NOT NULL       -- for a record that arrives only afterwards
+);
+
+-- Records of erased members that the law requires the chain to keep. None of our programs reads them.
+CREATE TABLE trib.member_locked (
+	account uuid NOT NULL,
+	sealed bytea NOT NULL,
+	until date NOT NULL
+);
+CREATE INDEX ON trib.member_locked (account);
+CREATE INDEX ON trib.member_locked (until);
+
+-- MemberNews that are still to be sent.
+CREATE TABLE trib.member_due (
+	no bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	store integer NOT NULL,
+	forgotten uuid,
+	UNIQUE NULLS NOT DISTINCT (store, forgotten)
+);
+
+-- The latest withdrawal of a consent, and the latest erasure, of each member. HQ compares these with the file in its
+-- data folder (IC18).
+CREATE TABLE trib.member_opt_out (
+	account uuid NOT NULL,
+	is_erasure boolean NOT NULL,
+	at timestamptz NOT NULL,
+	PRIMARY KEY (account, is_erasure)
+);
+CREATE INDEX ON trib.member_opt_out (at);
+
+-- The stores that have opened an existing account with a member (IC11). Each keeps that record, whether or not HQ has
+-- accepted it.
+CREATE TABLE trib.second_opening (
+	account uuid NOT NULL,
+	store integer NOT NULL,
+	had_member boolean NOT NULL,   -- the account had a member then, whose record HQ may not have received yet
+	PRIMARY KEY (account, store)
+);
+
+-- Each search by phone number that a store has sent to HQ.
+CREATE TABLE trib.phone_search (
+	store integer NOT NULL,
+	want bigint NOT NULL,
+	at timestamptz NOT NULL DEFAULT now(),
+	lane bigint NOT NULL,
+	operator text,
+	found integer NOT NULL,
+	is_counted boolean NOT NULL,   -- false if it found only accounts that the store has anyway
+	PRIMARY KEY (store, want)
+);
+CREATE INDEX ON trib.phone_search (store, at);
+
+-- Each change of a member's phone number in the last 30 days, without the numbers. It commits with the change.
+CREATE TABLE trib.phone_change (
+	no bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	account uuid NOT NULL,
+	at timestamptz NOT NULL DEFAULT now()
+);
+CREATE INDEX ON trib.phone_change (at);
+CREATE INDEX ON trib.phone_change (account);
+
+-- Each account's wrong PINs.
+CREATE TABLE trib.pin_count (
+	account uuid PRIMARY KEY,
+	failures integer NOT NULL,     -- in a row
+	failed_at timestamptz NOT NULL
+);
+
+-- The checks of the last hour. A want is checked once, also after a restart.
+CREATE TABLE trib.pin_try (
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	want bigint NOT NULL,
+	is_wrong boolean NOT NULL,
+	at timestamptz NOT NULL DEFAULT now(),
+	PRIMARY KEY (store, incarnation, want)
+);
+
+-- Accounts that had no PIN until a store opened them a second time.
+CREATE TABLE trib.pin_added (
+	store integer NOT NULL,
+	account uuid NOT NULL,
+	incarnation integer NOT NULL,  -- the store's newest one at that time
+	at timestamptz NOT NULL,
+	PRIMARY KEY (store, account)
+);

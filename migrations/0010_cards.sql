@@ -1,0 +1,110 @@
+-- HQ's decisions about cards, and imports from an old system. schema/50_cards.sql has the functions and the invariants.
+
+-- A card without a row is active, and its hash is the id of its account.
+CREATE TABLE trib.card_state (
+	card uuid PRIMARY KEY,
+	account uuid NOT NULL,         -- that it was linked to, which may have been merged since
+	state smallint NOT NULL DEFAULT 0, -- enum card_state
+	no bigint NOT NULL DEFAULT 0,  -- of the last decision about it,
+	since timestamptz,             -- and its time
+	masked text,                   -- null: as its account says
+	CHECK (no > 0 OR state = 0 AND account = card)
+);
+CREATE INDEX ON trib.card_state (account);
+
+-- The holders that have used an account with a decision. HQ sends them all later decisions.
+CREATE TABLE trib.card_told (
+	account uuid NOT NULL,
+	holder integer NOT NULL,
+	PRIMARY KEY (account, holder)
+);
+
+-- Each of HQ's decisions about a card or an account.
+CREATE TABLE trib.card_decision (
+	no bigint PRIMARY KEY,
+	account uuid NOT NULL,
+	card uuid,
+	action text NOT NULL,
+	at timestamptz NOT NULL,
+	store integer,
+	request text,
+	fingerprint bytea,
+	by text,
+	reason text,
+	-- The lane that asked for a change of a card. trib.lane_of() finds that of a block.
+	lane bigint
+);
+CREATE INDEX ON trib.card_decision (account);
+CREATE INDEX ON trib.card_decision (request, store) WHERE request IS NOT NULL;
+CREATE INDEX ON trib.card_decision (store, at) WHERE store IS NOT NULL;
+
+-- Entries that trib-hq has to write by itself.
+CREATE TABLE trib.card_due (
+	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	what text NOT NULL CHECK (what IN ('block', 'merge', 'debt', 'sweep', 'send_back')),
+	account uuid NOT NULL,         -- of a block: the card
+	holder integer,
+	points bigint,
+	request text,
+	by text,
+	reason text
+);
+CREATE INDEX ON trib.card_due (account);
+CREATE INDEX ON trib.card_due ((what <> 'block'), id); -- blocks go first
+
+-- What an entry of HQ changes.
+CREATE TYPE trib.card_item AS (
+	what text, no bigint, at_ms bigint, account uuid, card uuid,
+	asker integer, request text, fingerprint bytea, by text, reason text,
+	new_card uuid, card_no text, masked text, into_account uuid, pin bytea, holder integer, slices bigint[],
+	store integer, account_type text, has_member boolean, is_waiting boolean, old_key uuid,
+	lot bigint, principal bigint, bonus bigint, points bigint, expires integer, tier text, tier_until integer,
+	is_placed boolean, is_again boolean,
+	lane bigint, rule text, issued_on integer, campaign text, call_key text
+);
+
+-- The cards of the old system, as they were taken over last.
+CREATE TABLE trib.taken (
+	card uuid PRIMARY KEY,
+	account uuid NOT NULL,
+	store integer NOT NULL,
+	no bigint NOT NULL,
+	is_waiting boolean NOT NULL,   -- its money is still there
+	principal bigint NOT NULL,
+	bonus bigint NOT NULL,
+	points bigint NOT NULL,
+	old_key uuid,                  -- if its old number was a phone number: a hash under a key that only trib-hq has
+	back_principal bigint NOT NULL DEFAULT 0, -- booked out since
+	back_bonus bigint NOT NULL DEFAULT 0,
+	back_points bigint NOT NULL DEFAULT 0
+);
+CREATE INDEX ON trib.taken (store);
+CREATE INDEX ON trib.taken (account) WHERE account <> card;
+CREATE INDEX ON trib.taken (old_key) WHERE old_key IS NOT NULL;
+
+-- The packages that were taken over with a card of trib.taken. `ref` is the old system's id. The amounts are the lot's
+-- terms.
+CREATE TABLE trib.taken_package (
+	card uuid NOT NULL,
+	ref text NOT NULL,
+	lot bigint NOT NULL,
+	PRIMARY KEY (card, ref)
+);
+
+-- What was booked out of each package since its account was sent back to the old system.
+CREATE TABLE trib.package_back (
+	account uuid NOT NULL,
+	lot bigint NOT NULL,
+	principal bigint NOT NULL,
+	bonus bigint NOT NULL,
+	PRIMARY KEY (account, lot)
+);
+
+-- The accounts that HQ must prefund in a store.
+CREATE TABLE trib.place_due (
+	store integer NOT NULL,
+	account uuid NOT NULL,
+	-- The lot of a package that is to be granted as a whole; 0: a part of the balance.
+	lot bigint NOT NULL DEFAULT 0,
+	PRIMARY KEY (store, account, lot)
+);

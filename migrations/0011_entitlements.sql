@@ -1,0 +1,105 @@
+-- Packages, paid memberships, coupons and rewards. See schema/31_packages.sql, 75_memberships.sql, 52_coupons.sql and
+-- 53_rewards.sql.
+
+-- The terms of lots that pay only for one item, such as packages: see common/core/ledger/items.h. The other terms are
+-- in trib.holding. `account` is the one to which the lot was issued; a merge does not change it.
+CREATE TABLE trib.lot_terms (
+	lot bigint PRIMARY KEY,
+	account uuid NOT NULL,
+	item text NOT NULL,
+	per_use bigint NOT NULL CHECK (per_use > 0),
+	last_day date
+);
+CREATE INDEX ON trib.lot_terms (account);
+
+-- Each booked sale of a membership, with the days that its entry records.
+CREATE TABLE trib.membership (
+	account uuid NOT NULL,
+	plan text NOT NULL,
+	tier text NOT NULL,
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	business_day date NOT NULL,
+	posting_day date NOT NULL,
+	first_day date NOT NULL,
+	last_day date NOT NULL CHECK (last_day >= first_day),
+	gives_tier boolean NOT NULL,
+	paid bigint NOT NULL CHECK (paid > 0),
+	rate_num bigint NOT NULL,      -- the sale's points rate
+	rate_den bigint NOT NULL,
+	PRIMARY KEY (store, incarnation, seq)
+);
+CREATE INDEX ON trib.membership (account);
+
+-- Each booked refund of such a sale, and each reversal of a refund.
+CREATE TABLE trib.membership_refund (
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	business_day date NOT NULL,
+	posting_day date NOT NULL,
+	of_store integer NOT NULL,
+	of_incarnation integer NOT NULL,
+	of_seq bigint NOT NULL,
+	amount bigint NOT NULL,        -- below 0: a reversal
+	refund_incarnation integer NOT NULL, -- the refund that this entry is, or undoes
+	refund_seq bigint NOT NULL,
+	PRIMARY KEY (of_store, of_incarnation, of_seq, store, incarnation, seq)
+);
+
+-- Each coupon that HQ has issued. `account` is the one to which it was issued; a merge does not change it. A key is
+-- there twice only if operators gave up on a relay after a restore, and its note came back later.
+CREATE TABLE trib.coupon (
+	lot bigint PRIMARY KEY,
+	account uuid NOT NULL,
+	issued_on date NOT NULL,       -- in the chain's time zone
+	last_day date,
+	store integer,                 -- at whose till it was claimed
+	rule text NOT NULL,
+	key text NOT NULL,
+	by text,
+	reason text
+);
+CREATE INDEX ON trib.coupon USING hash (key);
+CREATE INDEX ON trib.coupon (rule, account);
+
+-- Each sale that has taken a coupon. `is_back`: a refund has returned the coupon (EN7).
+CREATE TABLE trib.coupon_use (
+	lot bigint,
+	store integer,
+	incarnation integer,
+	seq bigint,
+	day date NOT NULL,             -- the sale's business day
+	is_back boolean NOT NULL DEFAULT false,
+	PRIMARY KEY (store, incarnation, seq, lot)
+);
+CREATE INDEX ON trib.coupon_use (lot);
+
+-- For each rule, its rows of trib.coupon, and those of trib.coupon_use that are not back.
+CREATE TABLE trib.coupon_count (
+	rule text PRIMARY KEY,
+	issued bigint NOT NULL,
+	used bigint NOT NULL DEFAULT 0
+);
+
+-- Each reward that HQ has given. `account` is the one that got it; a merge does not change it.
+CREATE TABLE trib.reward (
+	no bigint PRIMARY KEY,         -- of its decision
+	account uuid NOT NULL,
+	given_on date NOT NULL,        -- in the chain's time zone
+	last_day date,
+	bonus bigint NOT NULL,
+	points bigint NOT NULL,
+	campaign text NOT NULL,
+	coupon text,                   -- the id of its rule
+	key text,                      -- of the call that asked for it
+	by text                        -- who proposed and approved the campaign
+);
+CREATE INDEX ON trib.reward (account, campaign);
+
+-- For each campaign, its rows of trib.reward.
+CREATE TABLE trib.reward_count (
+	campaign text PRIMARY KEY,
+	given bigint NOT NULL
+);

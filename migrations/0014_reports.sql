@@ -1,0 +1,159 @@
+-- The sums behind the dashboard and the reports. Workers of trib-hq fill these tables from the journals: see
+-- schema/80_dashboard.sql and schema/84_report_sums.sql.
+
+-- Sums by five minutes and by hours of UTC (B150). Each order counts in one slot of each length.
+CREATE TABLE trib.slot_total (
+	minutes integer NOT NULL,      -- 5 or 60
+	business_day date NOT NULL,
+	store integer NOT NULL,
+	slot timestamptz NOT NULL,     -- its start
+	kind smallint NOT NULL,        -- 35 top-ups, 36 sales, 37 refunds of both less their reversals
+	count bigint NOT NULL,
+	amount numeric NOT NULL,
+	PRIMARY KEY (minutes, business_day, slot, store, kind)
+) WITH (fillfactor = 80);
+
+CREATE TABLE trib.slot_cursor (
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	PRIMARY KEY (store, incarnation)
+);
+
+-- Entries that were in quarantine when the cursor passed them. They get their amounts only if they are repaired.
+CREATE TABLE trib.slot_skipped (
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	business_day date NOT NULL,
+	PRIMARY KEY (store, incarnation, seq)
+);
+
+-- The orders of a store's hour. For last week's orders, `is_past` holds up to the last whole five minutes.
+CREATE TYPE trib.shop_hour AS (
+	store integer, is_today boolean, is_past boolean, hour integer, kind smallint, count numeric, amount numeric
+);
+
+-- How far each journal is summed.
+CREATE TABLE trib.report_cursor (
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	PRIMARY KEY (store, incarnation)
+);
+
+-- The entries that were in quarantine when the cursor passed them, until they are repaired and summed.
+CREATE TABLE trib.report_skipped (
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	seq bigint NOT NULL,
+	PRIMARY KEY (store, incarnation, seq)
+);
+
+-- hq/core/reports/report_rows.h lists the topics, with the meaning of their items and numbers. SQL adds two more:
+-- `members` (opened, imported), and `active` (active accounts, repeat accounts), whose item is a rule or ''.
+CREATE TABLE trib.report_sum (
+	n1 bigint NOT NULL,
+	n2 bigint NOT NULL,
+	n3 bigint NOT NULL,
+	n4 bigint NOT NULL,
+	n5 bigint NOT NULL,
+	store integer NOT NULL,        -- -1: the whole chain
+	day date NOT NULL,             -- the first day of the period
+	topic text COLLATE "C" NOT NULL,
+	period text COLLATE "C" NOT NULL, -- 'day' or 'month'; of the topic `active`, also 'week'
+	item text COLLATE "C" NOT NULL,
+	PRIMARY KEY (topic, period, store, day, item)
+) WITH (fillfactor = 90);
+
+-- The days on which an account has traded in a store. `orders` and `spend` are running totals: each begins with 0, and
+-- has one more element for each of `days`. So two binary searches give the sums of any range.
+CREATE TABLE trib.account_sum (
+	account uuid NOT NULL,
+	store integer NOT NULL,
+	first_day date NOT NULL,       -- this and the next five repeat the ends of the arrays, to save most searches
+	last_day date NOT NULL,
+	all_orders integer NOT NULL,
+	all_spend bigint NOT NULL,
+	first_order date,
+	last_order date,
+	is_alone boolean NOT NULL,     -- the account has no row of this rule in another store
+	rule text COLLATE "C" NOT NULL, -- the orders that a rule has applied to; '': all sales
+	days date[] NOT NULL,
+	orders integer[] NOT NULL,     -- less cancellations
+	spend bigint[] NOT NULL,       -- less cancellations and refunds; of a rule, 0
+	order_days date[] NOT NULL,    -- those days that have more orders than cancellations
+	PRIMARY KEY (account, rule, store)
+) PARTITION BY LIST (rule);
+CREATE TABLE trib.account_sum_of_sales PARTITION OF trib.account_sum FOR VALUES IN ('');
+CREATE TABLE trib.account_sum_of_rules PARTITION OF trib.account_sum DEFAULT;
+CREATE INDEX ON trib.account_sum (last_day) WHERE NOT is_alone;
+-- Each sale writes its row's arrays, which lz4 compresses faster.
+ALTER TABLE trib.account_sum_of_sales
+	ALTER days SET COMPRESSION lz4, ALTER orders SET COMPRESSION lz4, ALTER spend SET COMPRESSION lz4,
+	ALTER order_days SET COMPRESSION lz4;
+
+-- The days on which an account has two or more sales in the whole chain, with a row for each store.
+CREATE TABLE trib.account_busy_day (
+	account uuid NOT NULL,
+	day date NOT NULL,
+	store integer NOT NULL,
+	orders integer NOT NULL,
+	in_chain integer NOT NULL,
+	PRIMARY KEY (account, day, store)
+);
+CREATE INDEX ON trib.account_busy_day (in_chain, day);
+
+-- The first opening of each account, or of any account that was merged into it.
+CREATE TABLE trib.account_opening (
+	account uuid PRIMARY KEY,
+	at_ms bigint NOT NULL,
+	day date NOT NULL,
+	store integer NOT NULL,
+	is_import boolean NOT NULL
+);
+
+-- The stores and business days that have an order number or a payment reference with this hash. The worker that sums
+-- entries for the reports fills it: see schema/85_transactions.sql.
+CREATE TABLE trib.order_key (
+	key integer NOT NULL,
+	day date NOT NULL,
+	store integer NOT NULL,
+	PRIMARY KEY (key, day, store)
+);
+
+-- A row that entries add to the sums. SQL fills in `root`: the account into which `account` was merged, or itself.
+CREATE TYPE trib.report_row AS (
+	topic text, store integer, day date, item text, account uuid, root uuid,
+	n1 bigint, n2 bigint, n3 bigint, n4 bigint, n5 bigint
+);
+
+-- One day of a row of trib.account_sum.
+CREATE TYPE trib.visit AS (
+	account uuid, root uuid, rule text, store integer, day date, orders bigint, spend bigint
+);
+
+-- What a report is asked for.
+CREATE TYPE trib.report_request AS (
+	from_day date,
+	to_day date,
+	grouped_by text,     -- as in the API; or 'total'
+	stores integer[],    -- in rising order
+	regions integer[],   -- of each of `stores`; 0: none
+	is_chain boolean,    -- these are all stores, and HQ
+	is_previous boolean, -- it is the range for the comparison
+	keys integer[]       -- the groups that get a row even if they are empty
+);
+
+-- Which members are listed. A null is no condition, and both ends of a range are included.
+CREATE TYPE trib.member_filter AS (
+	store text,          -- the home store's code
+	tier text,           -- '': no tier
+	status text,
+	min_balance bigint,
+	max_balance bigint,
+	opened_from date,
+	opened_to date,
+	last_sale_from date,
+	last_sale_to date    -- also matches members without any sale
+);

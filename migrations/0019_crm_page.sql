@@ -1,0 +1,152 @@
+-- The member's page, tickets, appointments and the reception. schema/crm/75_page.sql to 82_reception.sql have the
+-- functions. A `recipient` is the keyed hash of a phone number or of a mail address (CR6).
+
+-- The codes that were asked for in the last day (CR16).
+CREATE TABLE crm.code (
+	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	at timestamptz NOT NULL,
+	tries_left integer NOT NULL,   -- 0 after the right code
+	recipient bytea NOT NULL,
+	address bytea NOT NULL,        -- the keyed hash of the client's IP address
+	secret bytea NOT NULL          -- the keyed hash of the code
+);
+CREATE INDEX ON crm.code (recipient, at);
+CREATE INDEX ON crm.code (address, at);
+CREATE INDEX ON crm.code (at);
+
+-- How many codes were sent by SMS on each day.
+CREATE TABLE crm.code_day (
+	day date PRIMARY KEY,
+	sent integer NOT NULL DEFAULT 0,
+	to_others integer NOT NULL DEFAULT 0 -- of them, to numbers without an account
+) WITH (fillfactor = 10);
+
+-- A browser in which somebody has entered the right code (CR17).
+CREATE TABLE crm.session (
+	token bytea PRIMARY KEY,       -- the keyed hash of the cookie
+	recipient bytea NOT NULL,
+	account uuid,                  -- null: the session may only use what belongs to the number
+	opened_at timestamptz NOT NULL DEFAULT now(),
+	ends_at timestamptz NOT NULL,
+	posts_on date,
+	posts integer NOT NULL DEFAULT 0 -- forms that were sent on that day
+);
+CREATE INDEX ON crm.session (account);
+CREATE INDEX ON crm.session (ends_at);
+
+-- The full sign-ins of the last 90 days, and the attempts at one that have failed or are under way (CR17).
+CREATE TABLE crm.sign_in (
+	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	at timestamptz NOT NULL,
+	account uuid,                  -- null: it has not succeeded
+	recipient bytea NOT NULL
+);
+CREATE INDEX ON crm.sign_in (recipient);
+CREATE INDEX ON crm.sign_in (account);
+CREATE INDEX ON crm.sign_in (at);
+
+-- The last birthday that each member has entered on the page.
+CREATE TABLE crm.birthday_change (
+	account uuid PRIMARY KEY,
+	at timestamptz NOT NULL,
+	birthday bytea NOT NULL        -- its keyed hash
+);
+
+-- What the rules call packages, memberships, tiers and coupons. A name outlives its rule.
+CREATE TABLE crm.rule_name (
+	kind text NOT NULL,            -- `packages`, `memberships`, `labels`; `version` has the version that was read
+	id text NOT NULL,
+	name jsonb NOT NULL,           -- {"zh", "en"}
+	PRIMARY KEY (kind, id)
+);
+
+-- Tickets and surveys. schema/crm/78_tickets.sql has the functions and the states.
+CREATE TABLE crm.ticket (
+	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	account uuid NOT NULL,         -- as it was then; a merge does not change it
+	opened_at timestamptz NOT NULL,
+	waits_since timestamptz,       -- the member's first message that has no reply
+	score smallint,                -- of a survey
+	kind text NOT NULL
+		CHECK (kind IN ('feedback', 'complaint', 'cancellation', 'survey', 'not_my_account', 'erasure')),
+	state text NOT NULL CHECK (state IN ('open', 'answered', 'closed')),
+	store text,                    -- null: it is about no store
+	owner text,                    -- a user
+	CHECK ((state = 'open') = (waits_since IS NOT NULL))
+);
+CREATE INDEX ON crm.ticket (account);
+CREATE INDEX ON crm.ticket (id) WHERE state <> 'closed';
+
+CREATE TABLE crm.ticket_message (
+	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	ticket bigint NOT NULL REFERENCES crm.ticket ON DELETE CASCADE,
+	at timestamptz NOT NULL,
+	author text,                   -- a user; null: the member
+	text bytea NOT NULL,           -- encrypted by trib-crm (CR6)
+	digest bytea NOT NULL          -- the keyed hash of the text, by which a repeat is found
+);
+CREATE INDEX ON crm.ticket_message (ticket);
+
+-- The question about one sale.
+CREATE TABLE crm.survey (
+	sale text PRIMARY KEY,         -- the id of its event
+	account uuid NOT NULL,
+	sold_at timestamptz NOT NULL,
+	answered_at timestamptz,
+	score smallint CHECK (score BETWEEN 1 AND 5),
+	store text NOT NULL,
+	campaign text NOT NULL,
+	CHECK ((score IS NULL) = (answered_at IS NULL))
+);
+CREATE INDEX ON crm.survey (account);
+CREATE INDEX ON crm.survey (sold_at);
+
+-- What a store offers, and when. `terms` is the JSON that the API has accepted.
+CREATE TABLE crm.calendar (
+	store text PRIMARY KEY,
+	terms jsonb NOT NULL
+);
+
+-- Each employee or room that a calendar has ever named.
+CREATE TABLE crm.resource (
+	id integer GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	store text NOT NULL,
+	name text NOT NULL,
+	UNIQUE (store, name)
+);
+
+CREATE TABLE crm.appointment (
+	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	account uuid NOT NULL,         -- the remaining account; a merge changes it
+	starts_at timestamptz NOT NULL,
+	ends_at timestamptz NOT NULL CHECK (ends_at > starts_at),
+	resource integer NOT NULL REFERENCES crm.resource,
+	version integer NOT NULL DEFAULT 1, -- each move and each mark adds 1
+	store text NOT NULL,
+	service text NOT NULL,
+	state text NOT NULL DEFAULT 'booked' CHECK (state IN ('booked', 'arrived', 'cancelled', 'no_show')),
+	flag text CHECK (flag IS NULL OR flag IN ('set', 'lifted') AND state = 'no_show'), -- that it has led to
+	follow_up bigint,              -- which that flag has opened
+	changed_by text NOT NULL,      -- a user, a reception's device, or `(member)`
+	-- CR21. GiST compares integers only with the extension btree_gist, so a range of one integer stands for it.
+	EXCLUDE USING gist (int4range(resource, resource, '[]') WITH &&, tstzrange(starts_at, ends_at) WITH &&)
+		WHERE (state <> 'cancelled')
+);
+CREATE INDEX ON crm.appointment (account);
+CREATE INDEX ON crm.appointment (store, starts_at);
+CREATE INDEX ON crm.appointment (account, starts_at) WHERE state = 'no_show';
+
+-- A browser that may use a store's reception page, or the code with which it will be paired.
+CREATE TABLE crm.reception (
+	id uuid PRIMARY KEY DEFAULT gen_random_uuid(),
+	store text NOT NULL,
+	name text NOT NULL,
+	added_by text NOT NULL,
+	code bytea UNIQUE,             -- its keyed hash; null once it is used
+	code_ends_at timestamptz NOT NULL,
+	token bytea UNIQUE,            -- the keyed hash of the cookie
+	used_on date,
+	posts integer NOT NULL DEFAULT 0, -- forms that were sent on that day
+	CHECK ((code IS NULL) <> (token IS NULL)),
+	UNIQUE (store, name)
+);

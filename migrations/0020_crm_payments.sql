@@ -1,0 +1,102 @@
+-- schema: f53f1ba518b6b6783e875f464203a5ee9c5af7ec7ca21db9f9cfe4eda7285b11
+-- Online payments, and automatic renewals. schema/crm/85_payments.sql has the states and functions of payments.
+
+CREATE TABLE crm.payment (
+	number text PRIMARY KEY,       -- "OL…": the order's number at the gateway and at ONLINE
+	account uuid NOT NULL,
+	gateway text NOT NULL,
+	amount bigint NOT NULL CHECK (amount > 0),
+	package text,
+	created_at timestamptz NOT NULL,
+	state text NOT NULL DEFAULT 'created'
+		CHECK (state IN ('created', 'paid', 'credited', 'refunding', 'refunded', 'closed')),
+	step text DEFAULT 'query' CHECK (step IN ('charge', 'query', 'close', 'credit', 'cancel', 'refund', 'pay_out')),
+	peer text GENERATED ALWAYS AS (
+		CASE WHEN step IN ('credit', 'cancel', 'refund') THEN 'online' ELSE gateway END
+	) STORED,
+	due_at timestamptz,
+	failures integer NOT NULL DEFAULT 0, -- in a row
+	callbacks integer NOT NULL DEFAULT 0,
+	waits_since timestamptz,       -- since when money may have been neither credited nor refunded
+	reason text,                   -- the code of the last failure or refusal
+	transaction text,              -- the gateway's number
+	txn text,                      -- of the top-up
+	-- It is derived, so a refund that a restore has lost cannot be paid again.
+	refund_number text GENERATED ALWAYS AS ('RF' || substr(number, 3)) STORED,
+	refunded_by text,              -- the user; null if ONLINE has refused the top-up
+	cause text,
+	paid_out bigint CHECK (paid_out BETWEEN 0 AND amount),
+	plan text,                     -- the membership that it buys
+	order_no text,                 -- the order's number at ONLINE; null: `number`
+	subscription text,             -- of a renewal. A payment that is under way outlasts a forgotten member's row.
+	merchant text,                 -- likewise
+	is_unused boolean NOT NULL DEFAULT false, -- the gateway or ONLINE has no order with its number
+	CHECK ((step IS NULL) = (due_at IS NULL) AND (step IS NULL) = (state IN ('credited', 'refunded', 'closed'))),
+	CHECK (plan IS NULL OR package IS NULL),
+	CHECK (gateway IN ('wechat', 'alipay') OR gateway = 'stored_value' AND subscription IS NOT NULL)
+);
+CREATE INDEX ON crm.payment (account);
+CREATE INDEX ON crm.payment (created_at, number);
+CREATE INDEX ON crm.payment (transaction);
+CREATE INDEX ON crm.payment (peer, (subscription IS NULL), due_at) WHERE due_at IS NOT NULL;
+
+-- Memberships that renew automatically. schema/crm/87_renewals.sql has their states and functions.
+CREATE TABLE crm.subscription (
+	id text PRIMARY KEY CHECK (id ~ '^[0-9a-f]{32}$'), -- random; also the agreement's code at the gateway
+	account uuid NOT NULL,
+	plan text NOT NULL,
+	method text NOT NULL CHECK (method IN ('stored_value', 'wechat', 'alipay', 'external')),
+	merchant text CHECK ((merchant IS NOT NULL) = (method IN ('wechat', 'alipay'))),
+	price bigint NOT NULL CHECK (price > 0),
+	months integer NOT NULL,       -- that this price buys
+	terms text NOT NULL,           -- the text to which the member has agreed
+	agreed_at timestamptz NOT NULL,
+	state text NOT NULL CHECK (state IN ('pending', 'active', 'ended')),
+	ended_at timestamptz CHECK ((ended_at IS NOT NULL) = (state = 'ended')),
+	ended_by text,                 -- the user who has cancelled it
+	reason text,                   -- why it has ended, or what holds it up
+
+	-- The agreement
+	agreement_id text,             -- the gateway's
+	checked_at timestamptz,
+	is_doubted boolean NOT NULL DEFAULT false,
+	next_date date,                -- Alipay's
+
+	-- The cycle: what was done for this `paid_until`
+	paid_until date,
+	due_on date,                   -- the day of the next attempt, if it is known
+	notice bigint,                 -- the last one, in crm.outbox
+	notice_price bigint,
+	announced_on date,
+	quoted_at timestamptz,
+	quoted_price bigint,
+	is_warned boolean NOT NULL DEFAULT false,
+
+	-- The work: a call or else a decision is due. Neither is, once it has ended and its agreement is terminated.
+	due_at timestamptz CHECK (due_at IS NOT NULL OR state = 'ended'),
+	step text CHECK (step IN ('check', 'announce', 'move', 'quote', 'terminate')),
+	peer text GENERATED ALWAYS AS (
+		CASE WHEN step = 'quote' THEN 'online' WHEN step IS NOT NULL THEN method END
+	) STORED,
+	failures integer NOT NULL DEFAULT 0, -- of calls in a row
+	version bigint NOT NULL DEFAULT 0 -- counts the changes that make a decision or a call obsolete
+);
+CREATE UNIQUE INDEX subscription_one_for_account ON crm.subscription (account) WHERE state <> 'ended';
+CREATE INDEX ON crm.subscription (account);
+CREATE INDEX ON crm.subscription (due_at) WHERE step IS NULL;
+CREATE INDEX ON crm.subscription (peer, due_at) WHERE step IS NOT NULL;
+
+CREATE TABLE crm.renewal_attempt (
+	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	subscription text NOT NULL REFERENCES crm.subscription ON DELETE CASCADE,
+	paid_until date NOT NULL,
+	at timestamptz NOT NULL,
+	amount bigint NOT NULL,
+	notice bigint,                 -- in crm.outbox; null if a restore has lost it
+	number text,                   -- of its payment, which attempts may share; or the order's number for `external`
+	outcome text NOT NULL CHECK (outcome IN ('pending', 'paid', 'failed', 'refunded', 'handed_over')),
+	reason text
+);
+CREATE INDEX ON crm.renewal_attempt (subscription, paid_until);
+CREATE INDEX ON crm.renewal_attempt (number);
+CREATE INDEX ON crm.renewal_attempt (at);

@@ -1,2 +1,0 @@
--- schema: b98e924676a5b15343e6e1798aa6f737545b7b259a215e2e2f5ad813445022b8
--- Adds trib.rfc3339() and trib.publish_view().

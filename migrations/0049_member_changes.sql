@@ -1,2 +1,0 @@
--- schema: 90e6b2e9aa908f3b360de15a6edd6a01e0f473defeb3f6349c0fb1381784f394
--- The function trib.parse_account().

@@ -1,2 +1,0 @@
--- schema: 1e11e90dcc5526381cc1feb8ab53608d051769fdd978042d5af9f4daa920dcc7
--- The functions for the chain's time zone. trib-hq writes the zone itself, when it opens the books.

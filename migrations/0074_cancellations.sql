@@ -1,2 +1,0 @@
--- schema: 73e35af627eddc0678399486a925fddd8cc8a0d24bee24da819a8ef0a24bc773
--- A day's figures and the liability's movement count a cancellation as the reports do. Only schema/ changes.

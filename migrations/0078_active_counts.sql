@@ -1,2 +1,0 @@
--- schema: dcc35e14e0237b7d095d6d785cbb49ab231306cf028281a123cbc537f2b5220b
--- The report on members reads fewer accounts. Only functions change.

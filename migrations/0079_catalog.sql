@@ -1,2 +1,0 @@
--- schema: c2a98cbda973be839a1bb31ca3553a9d457bb5df1f9e38b31b63b7ab59cf9fc6
--- book.receipt_line has the new column catalog_amount.

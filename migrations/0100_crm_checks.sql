@@ -1,2 +1,0 @@
--- schema: df7dbae4c9612c3ee3acbeef337e2c81e417b75e579086aeb35f79e7e0f9c6e7
--- Only functions change: trib-crm checks segments, notes and test messages more strictly.

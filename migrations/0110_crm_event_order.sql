@@ -1,2 +1,0 @@
--- schema: 5067bbc8c2cdea776765013f3d5606a44087f8e2f2394f47a53f08cabe557e1a
--- Only schema/ changes: trib-crm's visits no longer get ahead of its events.
