@@ -48,6 +48,9 @@ foreach folder : ['common/io', 'store-agent', 'relay', 'hq', 'crm', 'ctl', 'cons
   'deploy']
   subdir(folder)
 endforeach
+# What the demo and a trial chain run.
+alias_target('programs', trib_store, trib_relay, trib_hq, trib_crm, tribctl, trib_proxy, trib_replay,
+  postgres_clock)
 if get_option('tests')
   subdir('tests')
 endif

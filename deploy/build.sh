@@ -1,13 +1,19 @@
 #!/bin/bash
 # Build Tributary, after installing the Debian packages this machine lacks.
 #
-#   deploy/build.sh [DIR [MESON-OPTION...]]
+#   deploy/build.sh [--programs] [DIR [MESON-OPTION...]]
 #
 # DIR is the build folder in the top-level folder, `build` unless given; the options count only when
 # it is set up for the first time. Says on stderr what it does, and nothing when all is up to date.
-set -u
+# With --programs it builds only what the demo and a trial chain run: no tests, and no manual pages.
+set -u -o pipefail
 
+target=all
 case ${1:-} in
+--programs)
+	target=programs
+	shift
+	;;
 -h | --help)
 	sed -n '2,/^set /s/^# \{0,1\}//p' "$0"
 	exit 0
@@ -23,29 +29,29 @@ shift $(($# > 0 ? 1 : 0))
 # Debian's tools, even if another compiler or Python comes first in the caller's PATH.
 PATH=/usr/sbin:/usr/bin:/sbin:/bin:$PATH
 
-"$top/deploy/install.sh" || exit 1
-cd "$top" || exit 1
-mkdir -p "$dir" || exit 1
+me=build
+. "$top/deploy/report.sh"
 
-# Two builds at once in one folder would disturb each other.
-exec 9>"$dir/.lock"
-flock 9
-log=$(mktemp) || exit 1
-trap 'rm -f "$log"' EXIT
-
-fail()
+# A developer who builds everything also wants to see the compiler's messages.
+fail_build()
 {
-	cat "$log" >&2
-	printf 'build: %s\n' "$*" >&2
-	exit 1
+	[[ $target == programs ]] || grep -v '^\[[0-9]*/[0-9]*\] ' "$log" >&2
+	fail "$@"
 }
 
+"$top/deploy/install.sh" || exit 1
+cd "$top" || exit 1
+begin_log
+
+# Two builds at once in one folder would disturb each other.
+{ mkdir -p "$dir" && exec 9>"$dir/.lock"; } 2>>"$log" || fail "cannot write in the folder $dir" "无法写入目录 $dir"
+flock 9
+
 if [[ ! -e $dir/build.ninja ]]; then
-	printf 'build: setting up %s\n' "$dir" >&2
-	meson setup --buildtype=debugoptimized "$@" "$dir" >"$log" 2>&1 9>&- ||
-		fail "meson setup failed"
+	say "setting up $dir" "配置 $dir"
+	meson setup --buildtype=debugoptimized "$@" "$dir" >>"$log" 2>&1 9>&- ||
+		fail_build "meson setup failed" "meson 配置失败"
 fi
-if ! ninja -C "$dir" -n 2>/dev/null | grep -q '^ninja: no work to do'; then
-	printf 'build: compiling in %s\n' "$dir" >&2
-	ninja -C "$dir" >"$log" 2>&1 9>&- || fail "compiling failed"
-fi
+NINJA_STATUS='[%f/%t] ' ninja -C "$dir" "$target" 2>&1 9>&- | show_progress "compiling in $dir" "正在编译 $dir" ||
+	fail_build "compiling failed" "编译失败"
+rm -f "$log"

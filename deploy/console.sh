@@ -22,23 +22,25 @@ made=$lock-$(sha256sum <"$0" | cut -c1-16)
 scratch=
 trap 'rm -rf "$scratch"' EXIT
 
-fail()
-{
-	printf 'console: %s\n' "$*" >&2
-	exit 1
-}
+me=console
+. "$top/deploy/report.sh"
 
 # The cache is whole or absent, since it gets its name last.
 fetch()
 {
-	command -v npm >/dev/null || fail "npm is not installed (apt-get install npm); all else works without it"
-	printf 'console: fetching its libraries with npm\n' >&2
+	command -v npm >/dev/null || {
+		say "npm is not installed (apt-get install npm); all else works without it" \
+			"未安装 npm（apt-get install npm）；其他功能不受影响"
+		exit 1
+	}
+	say "fetching its libraries with npm" "用 npm 下载所需的库"
+	begin_log
 	mkdir -p "${cache%/*}" && scratch=$(mktemp -d "$cache.XXXX") &&
 		cp "$top"/console/{package.json,package-lock.json,.npmrc} "$scratch" || exit 1
-	(cd "$scratch" && timeout 400 npm ci --no-progress --loglevel=error --fetch-retries=1 </dev/null >&2 9>&-) ||
-		fail "npm could not fetch the libraries; all else works without them"
+	(cd "$scratch" && timeout 400 npm ci --no-progress --loglevel=error --fetch-retries=1 </dev/null 9>&-) &>"$log" ||
+		fail "npm could not fetch the libraries, but all else works without them" "npm 未能下载所需的库，其他功能不受影响"
 	mv -T "$scratch" "$cache" 2>/dev/null || [[ -d $cache ]] || exit 1
-	rm -rf "$scratch"
+	rm -rf "$scratch" "$log"
 }
 
 # take PACKAGE FILE NAME: the copy is called PACKAGE-VERSION.NAME
@@ -48,7 +50,7 @@ take()
 
 	version=$(sed -n 's/^ *"version": "\(.*\)".*/\1/p' "$from/package.json" | head -n 1)
 	cp "$from/$2" "$scratch/$1-$version.$3" && gzip -9nk "$scratch/$1-$version.$3" ||
-		fail "$1 has no $2"
+		fail "$1 has no $2" "$1 中没有 $2"
 }
 
 mkdir -p "$out" || exit 1

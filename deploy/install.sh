@@ -1,23 +1,26 @@
 #!/bin/bash
 # Install the Debian packages named in deploy/packages that this machine lacks.
 #
-#   deploy/install.sh           install what is missing; if nothing is, it ends quickly and prints nothing
-#   deploy/install.sh --check   only print the names of what is missing; status 1 if there is any
-#   deploy/install.sh --wanted  install missing optional packages, if possible; never fails. Names after it choose some
+#   deploy/install.sh [--check] [TIER|PACKAGE...]
 #
-# Needs root, or a user for whom `sudo -n` works, but only if something is missing.
-set -u
-
-list=$(dirname "${BASH_SOURCE[0]}")/packages
+#   chain      to build the programs, and to run the demo or a trial chain; the default
+#   console    to fetch the console's libraries
+#   failover   for deploy/chain up --ha
+#   harness    the libraries of the integration tests and the benchmarks
+#   fuzz       for tests/fuzz/run
+#   test       all that tests/run needs
+#   all        all that tests/run --all needs
+#   --check    only print the names of what is missing; status 1 if there is any
+#
+# If nothing is missing, it ends quickly and prints nothing. Otherwise it needs root or sudo, which may ask for a
+# password at a terminal, once. It is no failure if an optional package cannot be installed.
+set -u -o pipefail
 shopt -s nullglob
 
-say() { printf 'install: %s\n' "$*" >&2; }
-
-die()
-{
-	say "$*"
-	exit 1
-}
+deploy=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd) || exit 1
+list=$deploy/packages
+me=install
+. "$deploy/report.sh"
 
 # A program counts only in the folders Debian installs to: another interpreter or server that comes
 # first in PATH is not the one we build and test with.
@@ -73,20 +76,26 @@ lacking_pkgconfig()
 	fi
 }
 
-# Set `lacking` to the needed packages that are missing, and `wanting` to the optional ones that are
-# missing, both in the order of the list.
+# find_lacking TIER|PACKAGE...: set `lacking` to the needed packages that are missing, and `wanting` to the optional
+# ones that are missing, both in the order of the list.
 find_lacking()
 {
-	local name hash test
+	local name rest test word tiers=
 	local -a names=()
-	local -A tests=() missing=()
+	local -A tests=() missing=() known=()
 
-	while read -r name hash test _; do
-		[[ -z $name || $name == '#'* ]] && continue
-		[[ $hash == '#' ]] || die "$list: no test for package $name"
-		names+=("$name")
-		tests[$name]=$test
-	done <"$list" || die "cannot read $list"
+	while read -r name rest; do
+		[[ $name == '['* ]] && tiers="${name//[][]/} ${rest%]}"
+		[[ $name == [a-z]* ]] || continue
+		test=${rest#'# '}
+		for word in "$@"; do
+			[[ " all $tiers $name " == *" $word "* ]] && known[$word]=1 tests[$name]=${test%% *}
+		done
+		[[ -n ${tests[$name]:-} ]] && names+=("$name")
+	done <"$list"
+	for word in "$@"; do
+		[[ -n ${known[$word]:-} ]] || fail "$list has no tier or package $word" "$list 中没有 $word"
+	done
 
 	local -a modules=() python=()
 	for name in "${names[@]}"; do
@@ -98,7 +107,7 @@ find_lacking()
 		file:*) has_file "${test#file:}" || missing[$test]=1 ;;
 		pc:*) modules+=("${test#pc:}") ;;
 		py:*) python+=("${test#py:}") ;;
-		*) die "$list: unknown test $test for package $name" ;;
+		*) fail "$list has no valid test for $name" "$list 中 $name 的检测方式有误" ;;
 		esac
 	done
 	for name in $(lacking_pkgconfig "${modules[@]}"); do
@@ -121,19 +130,10 @@ find_lacking()
 	done
 }
 
-as_root()
-{
-	if ((EUID == 0)); then
-		"$@"
-	else
-		sudo -n "$@"
-	fi
-}
-
 apt()
 {
-	as_root env DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 LC_ALL=C.UTF-8 \
-		apt-get -qq -o DPkg::Lock::Timeout=900 -o Dpkg::Use-Pty=0 \
+	DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 LC_ALL=C.UTF-8 \
+		apt-get -qq -o DPkg::Lock::Timeout=900 -o Dpkg::Use-Pty=0 -o APT::Status-Fd=1 \
 		-o Dpkg::Options::=--force-confold -o Acquire::Retries=3 "$@"
 }
 
@@ -142,7 +142,7 @@ update_index()
 	local try
 
 	for try in 1 2 3; do
-		apt update </dev/null >"$log" 2>&1 && return 0
+		apt update && return 0
 		sleep "$try"
 	done
 	return 1
@@ -155,41 +155,22 @@ forbid_main_cluster()
 	local conf=/etc/postgresql-common/createcluster.conf
 
 	[[ -e $conf ]] && return
-	say "writing $conf so that PostgreSQL's package creates no cluster"
-	as_root mkdir -p "${conf%/*}" &&
-		echo 'create_main_cluster = false' | as_root tee "$conf" >/dev/null
+	echo "writing $conf so that PostgreSQL's package creates no cluster"
+	mkdir -p "${conf%/*}" &&
+		echo 'create_main_cluster = false' >"$conf"
 }
 
 policy=/usr/sbin/policy-rc.d
-policy_written=0
 
 # Without systemd (in a chroot or a container) a package would start its daemon itself: forbid it.
 # With an argument, forbid it under systemd too.
 forbid_services()
 {
 	[[ -e $policy || (-d /run/systemd/system && $# == 0) ]] && return
-	printf '#!/bin/sh\nexit 101\n' | as_root tee "$policy" >/dev/null || return
-	policy_written=1
-	as_root chmod 755 "$policy"
-}
-
-finish()
-{
-	((policy_written)) && as_root rm -f "$policy"
-	[[ -n ${log:-} ]] && rm -f "$log"
-}
-
-may_install()
-{
-	command -v apt-get >/dev/null || return
-	((EUID == 0)) || { command -v sudo && sudo -n true; } >/dev/null 2>&1
-}
-
-begin_log()
-{
-	log=$(mktemp) || die "cannot create a temporary file"
-	trap finish EXIT
-	trap 'exit 130' INT TERM HUP
+	printf '#!/bin/sh\nexit 101\n' >"$policy" || return
+	trap 'rm -f "$policy"' EXIT
+	trap 'exit 130' INT TERM HUP PIPE
+	chmod 755 "$policy"
 }
 
 # Print the services that these new packages enable. We run those programs ourselves, on other ports.
@@ -198,67 +179,78 @@ unwanted_services()
 	printf '%s\n' "$@" | sed -n 's/^\(etcd\|haproxy\|patroni\)\(-server\)\?$/\1.service/p'
 }
 
+install_needed()
+{
+	if [[ " $* " == *' postgresql '* ]]; then
+		forbid_main_cluster || return
+	fi
+	forbid_services && apt install -y --no-install-recommends "$@"
+}
+
 # Install the optional packages that this Debian release has. --no-remove: a Node.js from elsewhere
 # may conflict with Debian's npm, and must stay.
 install_wanted()
 {
 	local name known=() services
 
-	((${#wanting[@]} > 0)) && may_install || return
-	begin_log
-	update_index
-	for name in "${wanting[@]}"; do
-		[[ -n $(apt-cache show "$name" 2>/dev/null) ]] && known+=("$name")
+	for name in "$@"; do
+		[[ -n $(apt-cache show "$name") ]] && known+=("$name")
 	done
-	wanting=("${known[@]}")
-	((${#wanting[@]} > 0)) || return
-	say "installing ${#wanting[@]} optional Debian packages: ${wanting[*]}"
-	mapfile -t services < <(unwanted_services "${wanting[@]}")
-	if forbid_services "${services[@]}" &&
-		apt install -y --no-remove --no-install-recommends "${wanting[@]}" </dev/null >"$log" 2>&1; then
-		((${#services[@]} == 0)) || as_root systemctl disable "${services[@]}" >"$log" 2>&1
-		say "done"
-	else
-		tail -n 3 "$log" >&2
-		say "not installed; whatever uses them is skipped"
-	fi
+	mapfile -t services < <(unwanted_services "${known[@]}")
+	forbid_services "${services[@]}" && apt install -y --no-remove --no-install-recommends "${known[@]}" || return
+	((${#services[@]} == 0)) || systemctl disable "${services[@]}"
 }
 
-find_lacking
+# give_up ENGLISH CHINESE: say why packages are still missing. That is a failure only if one of them is needed.
+give_up()
+{
+	printf 'missing: %s\n' "${lacking[*]} ${wanting[*]}" >>"$log"
+	((${#lacking[@]} == 0)) || fail "$@"
+	say "continuing without the optional packages: $1; the log is $log" "已跳过可选软件包：$2；日志见 $log"
+	exit 0
+}
+
 case ${1:-} in
---check)
-	((${#lacking[@]} == 0)) && exit 0
-	printf '%s\n' "${lacking[@]}"
-	exit 1
+-h | --help)
+	sed -n '2,/^set /s/^# \{0,1\}//p' "$0"
+	exit 0
 	;;
---wanted)
-	(($# > 1)) && mapfile -t wanting < <(printf '%s\n' "${wanting[@]}" | grep -Fx -f <(printf '%s\n' "${@:2}"))
-	install_wanted
+--check)
+	shift
+	find_lacking "${@:-chain}"
+	! printf '%s\n' "${lacking[@]}" "${wanting[@]}" | grep .
+	exit
+	;;
+--as-root) # NEEDED WANTED. One process does all that needs root, so sudo asks once, however long that takes.
+	echo "running as root"
+	update_index
+	[[ -z $2 ]] || install_needed $2 || exit
+	[[ -z $3 ]] || install_wanted $3
 	exit 0
 	;;
 esac
-((${#lacking[@]} == 0)) && exit 0
 
-command -v apt-get >/dev/null ||
-	die "not a Debian system; needed are the equivalents of: ${lacking[*]}"
-may_install ||
-	die "these Debian packages are needed, and installing them takes root or sudo without a" \
-		"password: ${lacking[*]}"
+find_lacking "${@:-chain}"
+all=("${lacking[@]}" "${wanting[@]}")
+((${#all[@]} == 0)) && exit 0
 begin_log
+say "installing ${#all[@]} Debian packages: ${all[*]}" "安装 ${#all[@]} 个 Debian 软件包：${all[*]}"
+command -v apt-get >/dev/null ||
+	give_up "this is not a Debian system, so install their equivalents yourself" "本机不是 Debian 系统，请自行安装对应的软件包"
 
-say "installing ${#lacking[@]} Debian packages: ${lacking[*]}"
-if ! update_index; then
-	cat "$log" >&2
-	die "apt-get update failed"
+sudo=()
+again="$deploy/install.sh ${*:-chain}"
+if ((EUID != 0)); then
+	sudo=(sudo)
+	command -v sudo >/dev/null || give_up "there is no sudo, so run '$again' as root" "本机没有 sudo，请以 root 执行“$again”"
+	# sudo asks at the controlling terminal, whatever our standard input is.
+	{ : </dev/tty || sudo -n true; } 2>>"$log" ||
+		give_up "sudo needs a password and there is no terminal, so first run '$again' at a terminal" \
+			"sudo 需要密码，但当前没有终端，请先在终端中执行“$again”"
 fi
-if [[ " ${lacking[*]} " == *' postgresql '* ]]; then
-	forbid_main_cluster || die "cannot write PostgreSQL's configuration"
-fi
-forbid_services || die "cannot write $policy"
-if ! apt install -y --no-install-recommends "${lacking[@]}" </dev/null >"$log" 2>&1; then
-	cat "$log" >&2
-	die "apt-get could not install: ${lacking[*]}"
-fi
-find_lacking
-((${#lacking[@]} == 0)) || die "installed, but still not found: ${lacking[*]}"
-say "done"
+"${sudo[@]}" "$deploy/install.sh" --as-root "${lacking[*]}" "${wanting[*]}" </dev/null 2>&1 |
+	show_progress "installing" "正在安装" && find_lacking "${@:-chain}"
+grep -qx "running as root" "$log" || give_up "sudo has refused, so run '$again' as root" "sudo 未予授权，请以 root 执行“$again”"
+((${#lacking[@]} + ${#wanting[@]} == 0)) || give_up "apt-get could not install all packages" "apt-get 未能安装全部软件包"
+rm -f "$log"
+say "done" "完成"

@@ -1,12 +1,12 @@
-executable('trib-proxy',
+trib_proxy = executable('trib-proxy',
   'trial/proxy/main.c', 'trial/proxy/control.c', 'trial/proxy/flow.c', 'trial/proxy/link.c', 'trial/proxy/proxy.c',
   dependencies: ev, include_directories: root_inc)
 
-shared_module('postgres-clock', 'trial/chain/postgres_clock.c', name_prefix: '',
+postgres_clock = shared_module('postgres-clock', 'trial/chain/postgres_clock.c', name_prefix: '',
   override_options: ['b_sanitize=none'])
 
 zlib = dependency('zlib')
-executable('trib-replay',
+trib_replay = executable('trib-replay',
   'trial/replay/main.c', 'trial/replay/http.c', 'trial/replay/queue.c', 'trial/replay/report.c', 'trial/replay/rows.c',
   'trial/replay/run.c', 'trial/replay/stores.c', 'trial/replay/till.c', '../common/io/csv.c',
   dependencies: [ev, curl, jansson, zlib], include_directories: root_inc)

@@ -111,7 +111,7 @@ def main():
             print(name)
         return 0
     if not os.environ.get("TRIB_BUILD"):
-        if subprocess.run([os.path.join(TOP, "deploy/build.sh")], check=False).returncode != 0:
+        if subprocess.call("deploy/install.sh chain harness && deploy/build.sh", shell=True, cwd=TOP) != 0:
             print("0 passed, 1 failed")
             return 1
     build = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build"))

@@ -6,11 +6,11 @@ import os
 import re
 import shlex
 import signal
-import sys
 
 import archive
 import console
 import counter
+import failure
 import ha
 import inbox
 import sample
@@ -55,7 +55,7 @@ def make_parser():
     verbs = parser.add_subparsers(dest="verb", required=True, metavar="VERB")
 
     def verb(name, english, chinese):
-        sub = verbs.add_parser(name, help=tr(english, chinese), description=tr(english, chinese))
+        sub = verbs.add_parser(name, help=tr(english, chinese), description=tr(english, chinese), allow_abbrev=False)
         sub.add_argument("--dir", metavar="DIR", default=default_dir(),
                          help=tr(f"the chain's folder, default {default_dir()}",
                                  f"环境所在目录，默认 {default_dir()}"))
@@ -352,8 +352,6 @@ def run(args):
             inbox.add_crm(chain)
         if "sample" in chain.state:
             sample.start_tills(chain)
-            if not os.environ.get("TRIB_BUILD"):  # a sample is of little use without the console
-                console.install_npm()
         say(f"chain: up in {chain.dir}", f"chain：已启动于 {chain.dir}")
         console.build(chain)
         pages = console.open_to_users(chain)
@@ -412,14 +410,7 @@ def main():
     # SIGINT too, since a shell starts background processes with SIGINT ignored.
     for number_ in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number_, on_signal)
-    try:
-        sys.exit(run(args))
-    except ChainError as error:
-        print(tr(f"chain: {error}", f"chain：{error}"), file=sys.stderr)
-        sys.exit(1)
-    except KeyboardInterrupt:
-        print(tr("chain: interrupted", "chain：已中断"), file=sys.stderr)
-        sys.exit(130)
+    failure.exit_after("chain", run, args)
 
 
 if __name__ == "__main__":

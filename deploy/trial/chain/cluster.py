@@ -24,6 +24,7 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import archive
+import failure
 import process
 from ports import free_port
 from process import Process, read_json, write_json
@@ -53,9 +54,9 @@ def build():
     If TRIB_BUILD names a folder, the programs in it are used as they are."""
     if os.environ.get("TRIB_BUILD"):
         return os.path.abspath(os.environ["TRIB_BUILD"])
-    if subprocess.run([os.path.join(TOP, "deploy/build.sh")], stdin=subprocess.DEVNULL,
+    if subprocess.run([os.path.join(TOP, "deploy/build.sh"), "--programs"], stdin=subprocess.DEVNULL,
                       stdout=2, check=False).returncode != 0:
-        raise ChainError(tr("the build failed", "构建失败"))
+        sys.exit(1)  # the script has reported the failure
     return os.path.join(TOP, "build")
 
 
@@ -198,8 +199,9 @@ class Chain:
                     self._resume()
                 self._wait_online()
                 self._save()
-            except BaseException:
+            except BaseException as error:
                 with process.uninterrupted():
+                    failure.attach_logs(error, self.dir)
                     self._stop_all()
                     if fresh:
                         self.state = None
@@ -410,17 +412,17 @@ class Chain:
         node["endpoints"] = read_json(endpoints)
         if node["endpoints"] is None:
             what = tr("did not become ready", "未能就绪")
-            raise ChainError(f"{node['name']} {what} ({log}):\n{tail(log)}")
+            raise ChainError(f"{node['name']} {what}\n{log}:\n{tail(log)}")
         node["url"] = self._url(node["endpoints"]["http"])
         # HQ answers calls even without its database. We need it only when it has read its state.
         if node["section"] == "hq" and (not wait_until(lambda: self._hq_is_ready(node) or running.pid is None,
                                                        START_SECONDS) or running.pid is None):
             what = tr("has not read its books", "未能读取账目")
-            raise ChainError(f"{node['name']} {what} ({log}):\n{tail(log)}")
+            raise ChainError(f"{node['name']} {what}\n{log}:\n{tail(log)}")
         if node["section"] == "crm" and not wait_until(lambda: self._crm_has_started(node) or running.pid is None,
                                                        START_SECONDS):
             what = tr("did not become active", "未能开始工作")
-            raise ChainError(f"{node['name']} {what} ({log}):\n{tail(log)}")
+            raise ChainError(f"{node['name']} {what}\n{log}:\n{tail(log)}")
 
     def _crm_has_started(self, crm):
         """With failover, it becomes active only beside the active trib-hq."""
@@ -764,7 +766,7 @@ class Chain:
         if not wait_until(lambda: running.pid is None or self.is_ready(self.state["providers"]), START_SECONDS) or \
                 running.pid is None:
             what = tr("did not become ready", "未能就绪")
-            raise ChainError(f"providers {what} ({log}):\n{tail(log)}")
+            raise ChainError(f"providers {what}\n{log}:\n{tail(log)}")
 
     def new_host(self, old, enrol):
         """Replace a store's host with a new one, using the code that `tribctl store replace`

@@ -2,7 +2,6 @@
 
 import os
 import secrets
-import shutil
 import subprocess
 
 from cluster import TOP
@@ -14,13 +13,6 @@ STAFF = (("finance1", "finance"), ("approver1", "operations"), ("author1", "rule
 MANAGERS_MAX = 3
 # No two of these follow each other in the alphabet, so HQ never refuses a password of them as too systematic.
 PASSWORD_CHARACTERS = "acegikmprtvxz3579"
-
-
-def install_npm():
-    """Install npm, which fetches the libraries, if it is missing and we may."""
-    if not shutil.which("npm"):
-        subprocess.run([os.path.join(TOP, "deploy/install.sh"), "--wanted", "nodejs", "npm"], stdin=subprocess.DEVNULL,
-                       stdout=2, check=False)
 
 
 def build(chain):

@@ -10,7 +10,6 @@ import contextlib
 import os
 import shutil
 import signal
-import subprocess
 
 import process
 from cluster import START_SECONDS, TOP, Chain
@@ -162,7 +161,7 @@ class HaChain(Chain):
         return [os.path.join(TOP, "deploy/postgres.sh"), "run", self.dir, *argv]
 
     def _start_postgres(self):
-        self._install()
+        self._check_packages()
         say("chain: starting etcd, and PostgreSQL under Patroni", "chain：启动 etcd 和由 Patroni 管理的 PostgreSQL")
         is_new = "ha" not in self.state
         if is_new:
@@ -181,10 +180,7 @@ class HaChain(Chain):
                 "target_session_attrs=read-write connect_timeout=2")
 
     @staticmethod
-    def _install():
-        if lacking_packages() and not os.environ.get("TRIB_BUILD"):
-            subprocess.run([os.path.join(TOP, "deploy/install.sh"), "--wanted", *PACKAGES], stdin=subprocess.DEVNULL,
-                           stdout=2, check=False)
+    def _check_packages():
         if lacking := " ".join(lacking_packages()):
             raise ChainError(tr(f"failover needs these Debian packages: {lacking}", f"故障切换需要以下 Debian 软件包：{lacking}"))
 
@@ -362,7 +358,7 @@ class HaChain(Chain):
         seconds = ELECTION_SECONDS if node["section"] == "postgres" else START_SECONDS
         if not wait_until(lambda: running.pid is None or self._has_started(node), seconds, every=0.1) or \
                 running.pid is None:
-            raise ChainError(f"{node['name']} {tr('did not become ready', '未能就绪')} ({log}):\n{tail(log)}")
+            raise ChainError(f"{node['name']} {tr('did not become ready', '未能就绪')}\n{log}:\n{tail(log)}")
 
     def kill(self, node):
         """A PostgreSQL node is killed with its Patroni, which would otherwise restart it."""

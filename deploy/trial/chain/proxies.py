@@ -27,8 +27,8 @@ class Proxy:
             with open(self.ready, encoding="ascii") as f:
                 return f"127.0.0.1:{int(f.read())}"
         except FileNotFoundError:
-            raise ChainError(tr(f"trib-proxy did not start; see {log}",
-                                f"trib-proxy 未能启动，详见 {log}")) from None
+            raise ChainError(tr(f"trib-proxy did not start\n{log}",
+                                f"trib-proxy 未能启动\n{log}")) from None
 
     def command(self, line):
         """Send one command; returns the answer's values by name."""

@@ -8,7 +8,7 @@ PIECES = re.compile(r"(?:[（“]*[\u2e80-\uffff]|[^\s\u2e80-\uffff]+)[，。：
 
 
 class ChainError(Exception):
-    """An error that is shown to the user in one sentence, without a traceback."""
+    """An error whose first line is shown to the user. Further lines go only to the log."""
 
 
 def is_chinese():

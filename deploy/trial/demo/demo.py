@@ -11,6 +11,7 @@ import tempfile
 
 import cluster
 import demo_proof
+import failure
 from chain import number, on_signal
 from demo_load import Load
 from demo_region import Watch
@@ -48,8 +49,7 @@ def make_parser():
 
 
 def work(chain, args, screen):
-    """Run the demo on a chain that is up. Returns what happened, as --json prints it, and whether
-    the books were proved."""
+    """Run the demo on a chain that is up. Returns what happened, as --json prints it, and the proof."""
     with Watch(chain) as watch, Load(chain, args.seed, args.seconds) as load:
         screen.open(watch)
         story = Story(chain, screen.report, args.seconds)
@@ -72,9 +72,7 @@ def work(chain, args, screen):
         refused = summary["refused"]
         raise ChainError(tr(f"{load.wrong} operations should have been refused: {refused}",
                             f"应拒绝 {load.wrong} 笔业务：{refused}"))
-    if not proof.is_right:
-        print(proof.report, file=sys.stderr)
-    return result, proof.is_right
+    return result, proof
 
 
 def begin_ending():
@@ -103,6 +101,7 @@ def run(args):
     regions = args.regions or min(2, args.stores)
     if args.stores < regions:
         raise ChainError(tr("there are more regions than stores", "区域数多于门店数"))
+    cluster.build()
     directory = tempfile.mkdtemp(prefix="trib.", dir="/tmp")
     chain = cluster.Chain(directory)
     try:
@@ -114,10 +113,17 @@ def run(args):
             if args.film:
                 from demo_film import Film  # pylint: disable=import-outside-toplevel
                 screen.film = Film()
-            result, is_proved = work(chain, args, screen)
+            result, proof = work(chain, args, screen)
             if args.film:
                 with args.film:
                     screen.film.save(args.film)
+        if args.json:
+            print(json.dumps(result))
+        if not proof.is_right:
+            raise ChainError(tr("the books are not proved", "账目核对未通过") + f"\n{proof.report}")
+    except Exception as error:
+        failure.attach_logs(error, directory)
+        raise
     finally:
         if signal.getsignal(signal.SIGINT) != signal.SIG_IGN:
             begin_ending()
@@ -125,9 +131,7 @@ def run(args):
         shutil.rmtree(directory, ignore_errors=True)
     say("To look around the console of a chain with 60 days of trade, run: deploy/chain up --sample",
         "想在管理后台查看一家已营业 60 天的连锁，请执行：deploy/chain up --sample")
-    if args.json:
-        print(json.dumps(result))
-    return 0 if is_proved else 1
+    return 0
 
 
 def main():
@@ -135,17 +139,7 @@ def main():
     args = make_parser().parse_args()
     sys.stdout.reconfigure(errors="replace")  # if the locale has no such quotation marks
     handle_signals(on_signal)
-    try:
-        sys.exit(run(args))
-    except ChainError as error:
-        print(tr(f"demo: {error}", f"demo：{error}"), file=sys.stderr)
-        sys.exit(1)
-    except KeyboardInterrupt:
-        print(tr("demo: interrupted", "demo：已中断"), file=sys.stderr)
-        sys.exit(130)
-    except BrokenPipeError:  # the reader has ended, as `| head` does
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-        sys.exit(1)
+    failure.exit_after("demo", run, args)
 
 
 if __name__ == "__main__":
