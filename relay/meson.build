@@ -20,10 +20,10 @@ relay_core = declare_dependency(link_with: relay_core_lib, dependencies: common_
 
 # Each line of the schema as a C string, without its comments.
 relay_schema = []
-foreach name : ['schema', 'schema_2', 'schema_3', 'schema_4']
+foreach name : ['schema']
   relay_schema += custom_target('relay_' + name, input: 'io/spool' / name + '.sql',
     output: 'relay_' + name + '.inc', capture: true,
-    command: ['sed', '-e', 's/--.*//', '-e', 's/.*/"& "/', '@INPUT@'])
+    command: ['sed', '-e', 's/ *--.*//', '-e', 's/.*/"& "/', '@INPUT@'])
 endforeach
 
 relay_spool_lib = static_library('tribrelayspool', 'io/spool/region_rows.c', 'io/spool/spool.c',

@@ -128,7 +128,6 @@ static void on_tick(struct ev_loop *loop, ev_timer *w, int revents)
 			d->maintained_ms = now;
 		else if (r == ERR_FULL)
 			disk_saw_full(s, "maintain");
-		down_read_again(s);
 		store_load_rules(s);
 	}
 	arm_tick(d);
@@ -259,7 +258,6 @@ static int open_agent(struct store *s, const struct settings *settings, char *er
 	s->acks.relayed_written = (int64_t)s->agent->relayed_seq;
 	formats_start(s);
 	store_load_settings(s);
-	down_read_again(s);
 	store_load_rules(s);
 	return 0;
 }
@@ -284,11 +282,8 @@ static int open_members(struct daemon *d, char *err)
 	struct store *s = &d->store;
 	uint8_t sealed[MEMBER_SEALED_BYTES];
 	bool has_any = journal_any_member(s->journal, sealed);
-	int r = member_keys_load(&d->members.keys, s->data_dir, has_any ? sealed : NULL, err);
 
-	if (r == 0)
-		members_renew(s);
-	return r;
+	return member_keys_load(&d->members.keys, s->data_dir, has_any ? sealed : NULL, err);
 }
 
 int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *settings, char *err)

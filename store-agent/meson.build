@@ -33,11 +33,10 @@ agent_core = declare_dependency(link_with: agent_core_lib, dependencies: common_
 
 # Each line of the schema as a C string literal, without its comments.
 store_schema = []
-foreach name : ['schema', 'schema_2', 'schema_3', 'schema_4', 'schema_5', 'schema_6', 'schema_7',
-    'schema_8', 'schema_9', 'schema_10', 'schema_11', 'schema_12', 'schema_13', 'schema_14']
+foreach name : ['schema']
   store_schema += custom_target('store_' + name, input: 'io/journal' / name + '.sql',
     output: name + '.sql.h', capture: true,
-    command: ['sed', '-e', '/^--/d', '-e', 's/.*/"& "/', '@INPUT@'])
+    command: ['sed', '-e', 's/--.*//', '-e', 's/.*/"& "/', '@INPUT@'])
 endforeach
 
 # The till's contract as the bytes of an array.
@@ -128,6 +127,7 @@ store_io_lib = static_library('tribstore', store_schema, openapi, files(
     'io/journal/journal_read.c',
     'io/journal/journal_receipt.c',
     'io/journal/journal_rules.c',
+    'io/journal/journal_schema.c',
     'io/journal/journal_set_up.c',
     'io/journal/journal_stock.c',
     'io/journal/journal_verify.c',

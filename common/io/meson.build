@@ -95,6 +95,7 @@ common_io_sources = files(
   'sign.c',
   'staff.c',
   'sqlite/damage.c',
+  'sqlite/schema.c',
   'sqlite/wal_vfs.c',
   'time_zone.c',
   'upgrade_status.c',

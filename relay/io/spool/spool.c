@@ -6,32 +6,27 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/io/fault.h"
 #include "common/io/log.h"
 #include "common/io/sqlite/damage.h"
+#include "common/io/sqlite/schema.h"
 #include "common/io/sqlite/wal_vfs.h"
 #include "relay/io/spool/spool_sql.h"
 
 #define SPOOL_APPLICATION_ID 0x5452524c /* "TRRL" */
-#define SPOOL_VERSION 4
 #define CURE \
 	"stop trib-relay, move spool.db* away and start it: the stores send again what HQ lacks"
 #define TEXT_OF_(x) #x
 #define TEXT_OF(x) TEXT_OF_(x)
 
-/* What each version added to the one before. */
-static const char schema_1[] =
+static const char *const versions[] = {
 #include "relay_schema.inc"
-	;
-static const char schema_2[] =
-#include "relay_schema_2.inc"
-	;
-static const char schema_3[] =
-#include "relay_schema_3.inc"
-	;
-static const char schema_4[] =
-#include "relay_schema_4.inc"
-	;
-static const char *const schemas[SPOOL_VERSION] = { schema_1, schema_2, schema_3, schema_4 };
+	,
+	NULL,
+};
+static const struct sqlite_schema schema = { .name = "a spool of trib-relay",
+					     .application_id = SPOOL_APPLICATION_ID,
+					     .versions = versions };
 
 static const char *const texts[SQL_COUNT] = {
 	[SQL_BEGIN] = "BEGIN IMMEDIATE",
@@ -200,45 +195,33 @@ int spool_commit(struct spool *sp)
 
 /* ---- opening ---- */
 
-static int64_t pragma_int(struct spool *sp, const char *sql)
-{
-	sqlite3_stmt *q;
-	int64_t v = -1;
-
-	if (sqlite3_prepare_v2(sp->db, sql, -1, &q, NULL) != SQLITE_OK)
-		return -1;
-	if (sqlite3_step(q) == SQLITE_ROW)
-		v = sqlite3_column_int64(q, 0);
-	sqlite3_finalize(q);
-	return v;
-}
-
 /* Bring the file from `version` (0: empty) to the present one, in one transaction. */
 static int upgrade(struct spool *sp, int64_t version)
 {
-	char end[128];
-
-	snprintf(end, sizeof(end), "PRAGMA application_id = %d; PRAGMA user_version = %d; COMMIT",
-		 SPOOL_APPLICATION_ID, SPOOL_VERSION);
 	if (sqlite3_exec(sp->db, "BEGIN IMMEDIATE", NULL, NULL, NULL) != SQLITE_OK)
 		return ERR_IO;
-	for (; version < SPOOL_VERSION; version++) {
-		if (sqlite3_exec(sp->db, schemas[version], NULL, NULL, NULL) != SQLITE_OK)
+	for (; version < sqlite_schema_version(&schema); version++) {
+		if (sqlite_schema_apply(&schema, sp->db, version + 1) < 0)
 			return ERR_IO;
 	}
-	return sqlite3_exec(sp->db, end, NULL, NULL, NULL) == SQLITE_OK ? 0 : ERR_IO;
+	FAULT_POINT("relay.mid_upgrade");
+	return sqlite3_exec(sp->db, "COMMIT", NULL, NULL, NULL) == SQLITE_OK ? 0 : ERR_IO;
 }
 
 static int set_up(struct spool *sp, const char *path, bool is_on_trial, char *why)
 {
-	int64_t id, version;
+	const int own = sqlite_schema_version(&schema);
+	int64_t version = 0;
+	int r = sqlite_schema_check(&schema, sp->db, &version, why, SPOOL_WHY_BYTES);
 
-	/* journal_mode takes the exclusive lock, so a second process fails here. */
-	if (sqlite3_exec(sp->db,
-			 "PRAGMA journal_mode = WAL; "
-			 "PRAGMA synchronous = FULL; PRAGMA temp_store = MEMORY; "
-			 "BEGIN IMMEDIATE; COMMIT",
-			 NULL, NULL, NULL) != SQLITE_OK) {
+	if (r == ERR_VERSION)
+		return ERR_INVALID;
+	/* The lock is exclusive, so a second process fails here. */
+	if (r < 0 || sqlite3_exec(sp->db,
+				  "PRAGMA journal_mode = WAL; "
+				  "PRAGMA synchronous = FULL; PRAGMA temp_store = MEMORY; "
+				  "BEGIN IMMEDIATE; COMMIT",
+				  NULL, NULL, NULL) != SQLITE_OK) {
 		if (sqlite3_errcode(sp->db) == SQLITE_BUSY) {
 			snprintf(why, SPOOL_WHY_BYTES, "%s: another trib-relay uses this folder",
 				 path);
@@ -246,23 +229,17 @@ static int set_up(struct spool *sp, const char *path, bool is_on_trial, char *wh
 		}
 		return sqlite3_errcode(sp->db) == SQLITE_NOTADB ? ERR_INVALID : ERR_IO;
 	}
-	id = pragma_int(sp, "PRAGMA application_id");
-	version = pragma_int(sp, "PRAGMA user_version");
-	if (id == 0 && version == 0 && pragma_int(sp, "SELECT count(*) FROM sqlite_schema") == 0)
+	if (version == 0)
 		return upgrade(sp, 0);
-	if (id != SPOOL_APPLICATION_ID || version < 1) {
-		snprintf(why, SPOOL_WHY_BYTES, "%s: not a spool", path);
-		return ERR_INVALID;
-	}
 	/* After a rollback, the spool is one version ahead, and stays so. */
-	if (version > SPOOL_VERSION + 1) {
+	if (version > own + 1) {
 		snprintf(
 			why, SPOOL_WHY_BYTES,
 			"%s is two or more releases ahead of this program: install the release that wrote it",
 			path);
 		return ERR_INVALID;
 	}
-	if (is_on_trial && version < SPOOL_VERSION - 1) {
+	if (is_on_trial && version < own - 1) {
 		snprintf(
 			why, SPOOL_WHY_BYTES,
 			"%s is two or more releases behind this program, so the upgrade could not be "
@@ -270,7 +247,7 @@ static int set_up(struct spool *sp, const char *path, bool is_on_trial, char *wh
 			path);
 		return ERR_INVALID;
 	}
-	return version < SPOOL_VERSION ? upgrade(sp, version) : 0;
+	return version < own ? upgrade(sp, version) : 0;
 }
 
 int spool_open(const char *dir, bool is_on_trial, struct spool **ret, char *why)

@@ -31,22 +31,6 @@ void counter_finish(struct counter *c)
 	memset(c, 0, sizeof(*c));
 }
 
-/* Find the newest settings in a down log that an older program has applied, which did not note their seq. */
-static Trib__V1__DownMessage *search_settings(struct journal *j)
-{
-	struct position end;
-
-	journal_down_end(j, &end);
-	for (uint64_t seq = end.seq; seq > 0; seq--) {
-		Trib__V1__DownMessage *m = journal_down_message(j, seq);
-
-		if (m != NULL && m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS)
-			return m;
-		trib__v1__down_message__free_unpacked(m, NULL);
-	}
-	return NULL;
-}
-
 const Trib__V1__StoreStaff *counter_staff(struct store *s)
 {
 	static const Trib__V1__StoreStaff nobody = TRIB__V1__STORE_STAFF__INIT;
@@ -55,8 +39,7 @@ const Trib__V1__StoreStaff *counter_staff(struct store *s)
 
 	if (!c->has_read || seq != c->settings_seq) {
 		trib__v1__down_message__free_unpacked(c->settings, NULL);
-		c->settings = seq > 0 ? journal_down_message(s->journal, (uint64_t)seq) :
-					search_settings(s->journal);
+		c->settings = seq > 0 ? journal_down_message(s->journal, (uint64_t)seq) : NULL;
 		c->settings_seq = seq;
 		c->has_read = true;
 	}

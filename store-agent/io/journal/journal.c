@@ -277,10 +277,7 @@ static int check_end(struct journal *j, enum journal_statement last, const char 
 	if (head_at(j, seq - 1, before)) {
 		chain_next(before, sqlite3_column_blob(st, 1), (size_t)sqlite3_column_bytes(st, 1),
 			   head);
-		holds = head_equal(head, sqlite3_column_blob(st, 2)) ||
-			(last == JOURNAL_DOWN_LAST &&
-			 journal_is_pin_erased(sqlite3_column_blob(st, 1),
-					       (size_t)sqlite3_column_bytes(st, 1)));
+		holds = head_equal(head, sqlite3_column_blob(st, 2));
 	} else {
 		holds = false;
 	}

@@ -234,15 +234,11 @@ int MUST_CHECK journal_put_member(struct journal *j, const uint8_t id[ACCOUNT_ID
 /* Read any sealed member; false: there is none. */
 bool journal_any_member(struct journal *j, uint8_t ret_sealed[MEMBER_SEALED_BYTES]);
 
-/* Replace `id` by the next account that has a member, and read that. False: there are no more. */
-bool journal_next_member(struct journal *j, uint8_t id[ACCOUNT_ID_BYTES],
-			 uint8_t ret_sealed[MEMBER_SEALED_BYTES]);
-
 /* Keep a MemberChange that is sealed for HQ, as not sent. These calls fail with ERR_FULL too. */
 int MUST_CHECK journal_put_change(struct journal *j, const uint8_t *id, ProtobufCBinaryData sealed);
 
-/* Replace `id` by the next account whose change is not sent, and copy that, for free(). It is empty for
- * a member that an older version took. False: there are no more. */
+/* Replace `id` by the next account whose change is not sent, and copy that, for free(). 
+ * False: there are no more. */
 bool journal_next_change(struct journal *j, uint8_t *id, ProtobufCBinaryData *ret_sealed);
 int MUST_CHECK journal_change_is_sent(struct journal *j, const uint8_t *id);
 int MUST_CHECK journal_send_changes_again(struct journal *j);

@@ -119,8 +119,6 @@
 		      "VALUES (?1, ?2, ?3, ?4) ON CONFLICT (account) DO UPDATE SET sealed = "      \
 		      "excluded.sealed, phone_index = excluded.phone_index, "                      \
 		      "last4_index = excluded.last4_index")                                        \
-	X(MEMBER_NEXT, "SELECT account, sealed FROM member WHERE account > ?1 "                    \
-		       "ORDER BY account LIMIT 1")                                                 \
 	X(MEMBER_DROP, "DELETE FROM member WHERE account = ?1")                                    \
 	X(CHANGE_PUT, "REPLACE INTO member_change (account, sealed) VALUES (?1, ?2)")              \
 	X(CHANGE_NEXT, "SELECT account, sealed FROM member_change WHERE is_sent = 0 "              \
@@ -311,7 +309,7 @@
 			"ORDER BY back")                                                           \
 	X(HISTORY_RANGE, "SELECT -back, bytes, head FROM past_entry "                              \
 			 "WHERE back BETWEEN -?2 AND -?1 ORDER BY back DESC")                      \
-	X(DOWN_PUT, "INSERT INTO down (seq, bytes, head) VALUES (?1, without_pin(?2), ?3)")        \
+	X(DOWN_PUT, "INSERT INTO down (seq, bytes, head) VALUES (?1, ?2, ?3)")                     \
 	X(DOWN_LAST, "SELECT seq, bytes, head FROM down ORDER BY seq DESC LIMIT 1")                \
 	X(DOWN_SIGN, "UPDATE down SET signed = ?2 WHERE seq = ?1")                                 \
 	X(DOWN_FROM, "SELECT bytes, signed FROM down WHERE seq >= ?1 ORDER BY seq")                \
@@ -557,14 +555,7 @@ int MUST_CHECK journal_put_earlier_off_sale(struct journal *j, uint64_t ref,
 /* Take over what HQ reports about the PIN of the account that was just read. */
 int MUST_CHECK journal_put_pin_facts(struct journal *j, const Trib__V1__AccountFacts *f);
 
-/* Whether we have taken a verifier out of this down message, so that it no longer fits its head. */
-bool journal_is_pin_erased(const void *message, size_t len);
-
-/* Give SQL the function without_pin(down message). Returns SQLite's code. */
-int journal_add_pin_function(sqlite3 *db);
-
-/* The column is_counter of `lane` and `pairing`. An older program takes a lane for `online` for a counter's, and so
- * refuses its token. */
+/* The column is_counter of `lane` and `pairing`. */
 enum journal_lane_use {
 	JOURNAL_FOR_TILL,
 	JOURNAL_FOR_COUNTER,

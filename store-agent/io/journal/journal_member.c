@@ -38,20 +38,6 @@ bool journal_any_member(struct journal *j, uint8_t ret_sealed[MEMBER_SEALED_BYTE
 	return true;
 }
 
-bool journal_next_member(struct journal *j, uint8_t id[ACCOUNT_ID_BYTES],
-			 uint8_t ret_sealed[MEMBER_SEALED_BYTES])
-{
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_MEMBER_NEXT);
-
-	journal_bind_blob(st, 1, id, ACCOUNT_ID_BYTES);
-	if (!journal_row(j, st))
-		return false;
-	sealed_copy(st, 1, ret_sealed);
-	memcpy(id, sqlite3_column_blob(st, 0), ACCOUNT_ID_BYTES);
-	journal_reset(st);
-	return true;
-}
-
 static sqlite3_stmt *about(struct journal *j, enum journal_statement which, const uint8_t *id)
 {
 	sqlite3_stmt *st = journal_statement(j, which);

@@ -15,44 +15,14 @@
 #include <unistd.h>
 
 #include "common/io/fault.h"
+#include "common/io/sqlite/schema.h"
 #include "common/io/sqlite/wal_vfs.h"
 #include "store-agent/io/journal/journal_internal.h"
+#include "store-agent/io/journal/journal_schema.h"
 
-#define APPLICATION_ID 0x54524942 /* "TRIB" */
-#define SCHEMA_VERSION 14
-#define FILLED_VERSION 5 /* later schemas read the tables that fill_tables() fills up to this one */
-
-/* What each version added to the one before. */
-static const char *const schemas[SCHEMA_VERSION] = {
-#include "schema.sql.h"
-	,
-#include "schema_2.sql.h"
-	,
-#include "schema_3.sql.h"
-	,
-#include "schema_4.sql.h"
-	,
-#include "schema_5.sql.h"
-	,
-#include "schema_6.sql.h"
-	,
-#include "schema_7.sql.h"
-	,
-#include "schema_8.sql.h"
-	,
-#include "schema_9.sql.h"
-	,
-#include "schema_10.sql.h"
-	,
-#include "schema_11.sql.h"
-	,
-#include "schema_12.sql.h"
-	,
-#include "schema_13.sql.h"
-	,
-#include "schema_14.sql.h"
-	,
-};
+static const struct sqlite_schema schema = { .name = "a journal of trib-store",
+					     .application_id = 0x54524942, /* "TRIB" */
+					     .versions = journal_versions };
 
 static int exec(struct journal *j, const char *sql, char *err)
 {
@@ -62,76 +32,9 @@ static int exec(struct journal *j, const char *sql, char *err)
 	return ERR_IO;
 }
 
-static int64_t pragma_int(struct journal *j, const char *sql)
+static int each_entry(sqlite3_stmt *entries, const struct journal_derived_row *row,
+		      sqlite3_stmt *put)
 {
-	sqlite3_stmt *st;
-	int64_t v = -1;
-
-	if (sqlite3_prepare_v2(j->db, sql, -1, &st, NULL) != SQLITE_OK)
-		return -1;
-	if (sqlite3_step(st) == SQLITE_ROW)
-		v = sqlite3_column_int64(st, 0);
-	sqlite3_finalize(st);
-	return v;
-}
-
-/* Rows that are kept beside the entries, and can be made from the entries. */
-enum row {
-	ROW_ACCOUNT_ENTRY,
-	ROW_REFUND,
-	ROW_DAY_RUN,
-	ROW_RETURNED,
-	ROW_LOT_CHANGE
-};
-
-static const struct {
-	int64_t since; /* the first version whose program writes the row with its entry */
-	const char *sql;
-} rows[] = {
-	[ROW_ACCOUNT_ENTRY] = { 2, "INSERT INTO account_entry (account, seq) VALUES (?1, ?2)" },
-	[ROW_REFUND] = { 2, "INSERT INTO refund (of_seq, seq) VALUES (?1, ?2)" },
-	[ROW_DAY_RUN] = { 2, "INSERT INTO day_run (day, first_seq) VALUES (?1, ?2)" },
-	[ROW_RETURNED] = { 4, "INSERT INTO returned (account, seq) VALUES (?1, ?2)" },
-	[ROW_LOT_CHANGE] = { 5, "INSERT INTO lot_change (account, seq) VALUES (?1, ?2)" },
-};
-#define N_ROWS (sizeof(rows) / sizeof(rows[0]))
-
-/* Whether put_marks() would note that the entry gave value back. A refused grant was never here. */
-static bool is_returned(const Trib__V1__Entry *e)
-{
-	return e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED && e->has_account &&
-	       !e->slices_returned->is_refused;
-}
-
-/* Bind the values of rows[i] for an entry. False: the entry has no such row. day: that of the entry
- * before. */
-static bool bind_row(sqlite3_stmt *put, enum row i, const Trib__V1__Entry *e, int32_t day)
-{
-	journal_bind_blob(put, 1, e->account.data, e->account.len);
-	journal_bind_int(put, 2, (int64_t)e->seq);
-	switch (i) {
-	case ROW_ACCOUNT_ENTRY:
-		return e->has_account;
-	case ROW_REFUND:
-		if (e->body_case != TRIB__V1__ENTRY__BODY_REFUND)
-			return false;
-		journal_bind_int(put, 1, (int64_t)e->refund->of_seq);
-		return true;
-	case ROW_DAY_RUN:
-		journal_bind_int(put, 1, e->business_day);
-		return e->business_day != day;
-	case ROW_RETURNED:
-		return is_returned(e);
-	case ROW_LOT_CHANGE:
-		return e->has_account && lot_records_differ(e);
-	}
-	return false;
-}
-
-/* Write the rows of each entry, except those whose statement is NULL. */
-static int each_entry(sqlite3_stmt *entries, sqlite3_stmt *const put[N_ROWS])
-{
-	int32_t day = INT32_MIN;
 	int r = 0, step = SQLITE_DONE;
 
 	while (r == 0 && (step = sqlite3_step(entries)) == SQLITE_ROW) {
@@ -141,45 +44,44 @@ static int each_entry(sqlite3_stmt *entries, sqlite3_stmt *const put[N_ROWS])
 
 		if (e == NULL)
 			return ERR_INVALID;
-		for (enum row i = 0; i < N_ROWS && r == 0; i++) {
-			if (put[i] != NULL && bind_row(put[i], i, e, day) &&
-			    sqlite3_step(put[i]) != SQLITE_DONE)
-				r = ERR_IO;
-			sqlite3_reset(put[i]);
-		}
-		day = e->business_day;
+		if (row->bind(put, e) && sqlite3_step(put) != SQLITE_DONE)
+			r = ERR_IO;
+		sqlite3_reset(put);
 		trib__v1__entry__free_unpacked(e, NULL);
 	}
 	return r == 0 && step != SQLITE_DONE ? ERR_IO : r;
 }
 
-/* For the entries after `seq`, write the rows that version `to` has and version `from` lacks. */
-static int fill_tables(struct journal *j, int64_t from, int64_t to, int64_t seq, char *err)
+static int fill_table(struct journal *j, const struct journal_derived_row *row, int64_t seq,
+		      char *err)
 {
-	sqlite3_stmt *entries = NULL, *put[N_ROWS] = { NULL };
-	bool is_needed = false;
-	int r = 0;
+	sqlite3_stmt *entries = NULL, *put = NULL;
+	int r = ERR_IO;
 
 	if (sqlite3_prepare_v2(j->db, "SELECT bytes FROM entry WHERE seq > ?1 ORDER BY seq", -1,
-			       &entries, NULL) != SQLITE_OK)
-		r = ERR_IO;
-	for (size_t i = 0; i < N_ROWS && r == 0; i++) {
-		if (rows[i].since <= from || rows[i].since > to)
-			continue;
-		is_needed = true;
-		if (sqlite3_prepare_v2(j->db, rows[i].sql, -1, &put[i], NULL) != SQLITE_OK)
-			r = ERR_IO;
-	}
-	if (r == 0 && is_needed) {
+			       &entries, NULL) == SQLITE_OK &&
+	    sqlite3_prepare_v2(j->db, row->sql, -1, &put, NULL) == SQLITE_OK) {
 		journal_bind_int(entries, 1, seq);
-		r = each_entry(entries, put);
+		r = each_entry(entries, row, put);
 	}
 	if (r < 0)
 		snprintf(err, JOURNAL_ERROR_BYTES, "the journal's entries cannot be listed: %s",
 			 r == ERR_INVALID ? "an entry is damaged" : sqlite3_errmsg(j->db));
 	sqlite3_finalize(entries);
-	for (size_t i = 0; i < N_ROWS; i++)
-		sqlite3_finalize(put[i]);
+	sqlite3_finalize(put);
+	return r;
+}
+
+/* For the entries after `seq`, write the rows that version `to` has and version `from` lacks. */
+static int fill_tables(struct journal *j, int64_t from, int64_t to, int64_t seq, char *err)
+{
+	const struct journal_derived_row *row = journal_derived_rows;
+	int r = 0;
+
+	for (; row->sql != NULL && r == 0; row++) {
+		if (row->since > from && row->since <= to)
+			r = fill_table(j, row, seq, err);
+	}
 	return r;
 }
 
@@ -192,14 +94,14 @@ static int note_older_program(struct journal *j, char *err)
 		 "INSERT OR IGNORE INTO meta (name, value) VALUES ('older_version', %d), "
 		 "('older_seq', (SELECT coalesce(max(seq), 0) FROM entry)), "
 		 "('older_down_seq', (SELECT coalesce(max(seq), 0) FROM down))",
-		 SCHEMA_VERSION);
+		 sqlite_schema_version(&schema));
 	return exec(j, sql, err);
 }
 
 /* Write the rows that a program of version `older` left out of a journal of `version`. */
 static int catch_up(struct journal *j, int64_t older, int64_t version, char *err)
 {
-	int64_t seq = pragma_int(j, "SELECT value FROM meta WHERE name = 'older_seq'");
+	int64_t seq = sqlite_read_int(j->db, "SELECT value FROM meta WHERE name = 'older_seq'");
 	int r = fill_tables(j, older, version, seq, err);
 
 	return r < 0 ? r : exec(j, "DELETE FROM meta WHERE name GLOB 'older_*'", err);
@@ -209,57 +111,48 @@ static int catch_up(struct journal *j, int64_t older, int64_t version, char *err
  * the version of the program that last ran on it. */
 static int upgrade(struct journal *j, int64_t version, int64_t last_run, char *err)
 {
-	char sql[160];
 	int r = exec(j, "BEGIN IMMEDIATE;", err);
 
-	snprintf(sql, sizeof(sql), "PRAGMA application_id=%d; PRAGMA user_version=%d; COMMIT;",
-		 APPLICATION_ID, SCHEMA_VERSION);
 	if (r == 0 && last_run < version)
 		r = catch_up(j, last_run, version, err);
-	for (int64_t next = version + 1; r == 0 && next <= SCHEMA_VERSION; next++) {
-		r = exec(j, schemas[next - 1], err);
-		if (r == 0 && next >= FILLED_VERSION)
-			r = fill_tables(j, next == FILLED_VERSION ? version : next - 1, next, 0,
-					err);
+	for (int64_t next = version + 1; r == 0 && next <= sqlite_schema_version(&schema); next++) {
+		r = sqlite_schema_apply(&schema, j->db, next);
+		if (r < 0)
+			snprintf(err, JOURNAL_ERROR_BYTES, "%s", sqlite3_errmsg(j->db));
+		else
+			r = fill_tables(j, next - 1, next, 0, err);
 	}
 	FAULT_POINT("store.mid_upgrade");
-	if (r == 0)
-		r = exec(j, sql, err);
-	if (r == 0 && version > 0) /* so that no old page with a verifier is left */
-		(void)journal_empty_wal(j);
-	return r;
+	return r < 0 ? r : exec(j, "COMMIT", err);
 }
 
 /* Make a journal that is not empty usable for this program. */
-static int adopt(struct journal *j, const char *path, bool is_on_trial, char *err)
+static int adopt(struct journal *j, const char *path, int64_t version, bool is_on_trial, char *err)
 {
-	int64_t version = pragma_int(j, "PRAGMA user_version");
-	int64_t older = pragma_int(j, "SELECT value FROM meta WHERE name = 'older_version'");
+	const int own = sqlite_schema_version(&schema);
+	int64_t older =
+		sqlite_read_int(j->db, "SELECT value FROM meta WHERE name = 'older_version'");
 	int64_t last_run = older > 0 ? older : version;
 
-	if (pragma_int(j, "PRAGMA application_id") != APPLICATION_ID || version < 1) {
-		snprintf(err, JOURNAL_ERROR_BYTES, "%.300s is not a journal of trib-store", path);
-		return ERR_VERSION;
-	}
-	if (version > SCHEMA_VERSION + 1) {
+	if (version > own + 1) {
 		snprintf(
 			err, JOURNAL_ERROR_BYTES,
 			"%.200s is two or more releases ahead of this program (version %lld, not %d): "
 			"install the release that wrote it. Never restore a copy of the journal",
-			path, (long long)version, SCHEMA_VERSION);
+			path, (long long)version, own);
 		return ERR_VERSION;
 	}
-	if (version > SCHEMA_VERSION)
+	if (version > own)
 		return note_older_program(j, err);
-	if (is_on_trial && last_run < SCHEMA_VERSION - 1) {
+	if (is_on_trial && last_run < own - 1) {
 		snprintf(
 			err, JOURNAL_ERROR_BYTES,
 			"%.200s is two or more releases behind this program (version %lld, not %d), so "
 			"the upgrade could not be rolled back: install the releases in between first",
-			path, (long long)last_run, SCHEMA_VERSION);
+			path, (long long)last_run, own);
 		return ERR_VERSION;
 	}
-	return last_run < SCHEMA_VERSION ? upgrade(j, version, last_run, err) : 0;
+	return last_run < own ? upgrade(j, version, last_run, err) : 0;
 }
 
 int journal_gone(char *err)
@@ -275,6 +168,7 @@ int journal_set_up(struct journal *j, const char *dir, enum journal_opening how,
 {
 	const bool creates = how == JOURNAL_CREATES;
 	char path[4096];
+	int64_t version = 0;
 	int r;
 
 	if (snprintf(path, sizeof(path), "%s/%s", dir, JOURNAL_FILE) >= (int)sizeof(path)) {
@@ -287,24 +181,28 @@ int journal_set_up(struct journal *j, const char *dir, enum journal_opening how,
 			 SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX |
 				 (creates ? SQLITE_OPEN_CREATE : 0),
 			 &j->db);
-	if (r == SQLITE_OK)
-		r = journal_add_pin_function(j->db);
 	if (r != SQLITE_OK) {
 		snprintf(err, JOURNAL_ERROR_BYTES, "cannot open %.400s: %s", path,
 			 sqlite3_errmsg(j->db));
 		return ERR_IO;
 	}
 	sqlite3_extended_result_codes(j->db, 1);
-	r = sqlite3_exec(j->db,
-			 "PRAGMA journal_mode=WAL;"
-			 "PRAGMA synchronous=FULL;"
-			 "PRAGMA foreign_keys=ON;"
-			 "PRAGMA secure_delete=ON;"
-			 "PRAGMA temp_store=MEMORY;"
-			 "PRAGMA trusted_schema=OFF;"
-			 "BEGIN IMMEDIATE;"
-			 "COMMIT;",
-			 NULL, NULL, NULL);
+	r = sqlite_schema_check(&schema, j->db, &version, err, JOURNAL_ERROR_BYTES);
+	if (r == ERR_VERSION)
+		return r;
+	if (r < 0)
+		r = sqlite3_errcode(j->db);
+	else
+		r = sqlite3_exec(j->db,
+				 "PRAGMA journal_mode=WAL;"
+				 "PRAGMA synchronous=FULL;"
+				 "PRAGMA foreign_keys=ON;"
+				 "PRAGMA secure_delete=ON;"
+				 "PRAGMA temp_store=MEMORY;"
+				 "PRAGMA trusted_schema=OFF;"
+				 "BEGIN IMMEDIATE;"
+				 "COMMIT;",
+				 NULL, NULL, NULL);
 	if (r != SQLITE_OK && ((r & 0xff) == SQLITE_BUSY || (r & 0xff) == SQLITE_LOCKED)) {
 		snprintf(err, JOURNAL_ERROR_BYTES, "another trib-store uses %.400s", dir);
 		return ERR_EXISTS;
@@ -314,9 +212,7 @@ int journal_set_up(struct journal *j, const char *dir, enum journal_opening how,
 			 sqlite3_errmsg(j->db));
 		return ERR_IO;
 	}
-	if (pragma_int(j, "PRAGMA application_id") == 0 &&
-	    pragma_int(j, "PRAGMA user_version") == 0 &&
-	    pragma_int(j, "SELECT count(*) FROM sqlite_schema") == 0)
+	if (version == 0)
 		return creates ? upgrade(j, 0, 0, err) : journal_gone(err);
-	return adopt(j, path, how == JOURNAL_OPENS_ON_TRIAL, err);
+	return adopt(j, path, version, how == JOURNAL_OPENS_ON_TRIAL, err);
 }

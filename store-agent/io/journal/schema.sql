@@ -1,11 +1,65 @@
--- A store's journal. One connection, exclusive; one transaction a turn of the loop.
+-- The baseline of a store's journal. One connection, exclusive; one transaction a turn of the loop.
+-- The file records a hash of these statements (common/io/sqlite/schema.h). Before you change them, read
+-- "Changing the journal or the spool" in docs/internals/release/upgrades.md.
+
+-- ---- the two logs, and the rules ----
+
 -- entry: what the store did, as the exact bytes that are hashed, signed and sent.
 CREATE TABLE entry (
   seq INTEGER PRIMARY KEY CHECK (seq > 0),
   bytes BLOB NOT NULL,
   head BLOB NOT NULL CHECK (length(head) = 32)
 ) STRICT;
--- order_record: the one success of each (verb, order number), for ever. verb: enum agent_verb.
+
+-- down: HQ's messages to this store and incarnation.
+CREATE TABLE down (
+  seq INTEGER PRIMARY KEY CHECK (seq > 0),
+  bytes BLOB NOT NULL,
+  head BLOB NOT NULL CHECK (length(head) = 32),
+  signed BLOB -- HQ's signed head, on the last message of each batch. With it the messages can be handed back
+) STRICT;
+
+-- question: down messages of HQ that still have to be answered by an entry.
+CREATE TABLE question (
+  down_seq INTEGER PRIMARY KEY REFERENCES down (seq)
+) STRICT;
+
+CREATE TABLE rule_set (
+  version INTEGER PRIMARY KEY,
+  effective_ms INTEGER NOT NULL,
+  payload BLOB NOT NULL
+) STRICT;
+
+-- rule_part: which message of the down log has the part of a rule set with this SHA-256.
+CREATE TABLE rule_part (
+  hash BLOB PRIMARY KEY CHECK (length(hash) = 32),
+  down_seq INTEGER NOT NULL REFERENCES down (seq)
+) STRICT, WITHOUT ROWID;
+
+-- budget_use: the fen and the receipts that a rule has given under a budget, in each period (budget.h). every: enum
+-- budget_every. The columns earlier_* have what HQ reports of earlier incarnations.
+CREATE TABLE budget_use (
+  every INTEGER NOT NULL,
+  first_day INTEGER NOT NULL,
+  rule TEXT NOT NULL,
+  amount INTEGER NOT NULL DEFAULT 0,
+  count INTEGER NOT NULL DEFAULT 0,
+  earlier_amount INTEGER NOT NULL DEFAULT 0,
+  earlier_count INTEGER NOT NULL DEFAULT 0,
+  PRIMARY KEY (first_day, every, rule)
+) STRICT, WITHOUT ROWID;
+
+-- meta: single values, such as certificate, booked, booked_other, relayed, settings and alive_ms.
+CREATE TABLE meta (
+  name TEXT PRIMARY KEY,
+  value ANY NOT NULL
+) STRICT, WITHOUT ROWID;
+
+-- ---- orders and receipts ----
+
+-- order_record: the one success of each (verb, order number), for ever. verb: enum agent_verb. A cancelled order has
+-- cancel_seq, the entry that ended it, and the cancel's answer. An order cancelled before it arrived has status 409,
+-- no fingerprint, and seq = cancel_seq.
 CREATE TABLE order_record (
   verb INTEGER NOT NULL,
   order_no TEXT NOT NULL,
@@ -13,8 +67,12 @@ CREATE TABLE order_record (
   seq INTEGER NOT NULL REFERENCES entry (seq),
   status INTEGER NOT NULL,
   answer TEXT NOT NULL,
+  cancel_seq INTEGER,
+  is_reversed INTEGER NOT NULL DEFAULT 0,
+  cancel_answer TEXT,
   PRIMARY KEY (verb, order_no)
 ) STRICT, WITHOUT ROWID;
+
 -- key_record: the answer to each Idempotency-Key; null if order_record or day_seal has it.
 CREATE TABLE key_record (
   key TEXT PRIMARY KEY,
@@ -27,6 +85,47 @@ CREATE TABLE key_record (
   at_ms INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX key_refused ON key_record (at_ms) WHERE status = 422;
+
+-- unanswered: entries of orders whose till had hung up before the answer, and has not asked again.
+CREATE TABLE unanswered (
+  seq INTEGER PRIMARY KEY REFERENCES entry (seq)
+) STRICT;
+
+-- receipt: how much of a sale or a top-up was refunded so far.
+CREATE TABLE receipt (
+  seq INTEGER PRIMARY KEY REFERENCES entry (seq),
+  refunded INTEGER NOT NULL CHECK (refunded >= 0),
+  place INTEGER NOT NULL DEFAULT 0, -- 0 it never left; 1 another node refunds from it now; 2 it came back
+  returned BLOB -- what has come back of each line of the sale, as a packed message Returned
+) STRICT;
+
+-- foreign_receipt: other stores' sales that are refunded here. entry: the sale's entry without its lines.
+CREATE TABLE foreign_receipt (
+  no INTEGER PRIMARY KEY,
+  store TEXT NOT NULL,
+  node INTEGER NOT NULL,
+  incarnation INTEGER NOT NULL,
+  seq INTEGER NOT NULL,
+  order_no TEXT,
+  entry BLOB NOT NULL,
+  refunded INTEGER NOT NULL CHECK (refunded >= 0),
+  is_away INTEGER NOT NULL DEFAULT 0,
+  returned BLOB, -- as in receipt
+  UNIQUE (node, incarnation, seq)
+) STRICT;
+CREATE INDEX foreign_receipt_order ON foreign_receipt (store, order_no);
+
+-- refund: refunds made here. of_seq: the receipt's entry, or below 0 a foreign_receipt. is_undone: the refund was
+-- cancelled.
+CREATE TABLE refund (
+  seq INTEGER PRIMARY KEY REFERENCES entry (seq),
+  of_seq INTEGER NOT NULL,
+  is_undone INTEGER NOT NULL DEFAULT 0
+) STRICT;
+CREATE INDEX refund_of ON refund (of_seq);
+
+-- ---- accounts, cards and members ----
+
 CREATE TABLE account (
   account BLOB PRIMARY KEY CHECK (length(account) = 16),
   type TEXT NOT NULL,
@@ -35,18 +134,119 @@ CREATE TABLE account (
   points_owed INTEGER NOT NULL CHECK (points_owed >= 0),
   home_store TEXT NOT NULL DEFAULT '',
   facts_as_of_ms INTEGER NOT NULL DEFAULT 0,
-  facts_principal INTEGER NOT NULL DEFAULT 0,
-  facts_bonus INTEGER NOT NULL DEFAULT 0,
-  facts_points INTEGER NOT NULL DEFAULT 0,
-  facts_here INTEGER NOT NULL DEFAULT 0
+  elsewhere_principal INTEGER NOT NULL DEFAULT 0, -- elsewhere_*: what other nodes hold of the account
+  elsewhere_bonus INTEGER NOT NULL DEFAULT 0,
+  elsewhere_points INTEGER NOT NULL DEFAULT 0,
+  pin_verifier TEXT,
+  pin_failures INTEGER NOT NULL DEFAULT 0, -- in a row
+  pin_locked_until_ms INTEGER NOT NULL DEFAULT 0, -- the lock that they lead to
+  facts_down_seq INTEGER NOT NULL DEFAULT 0, -- how far the down log went when HQ gathered the facts kept here
+  has_member INTEGER NOT NULL DEFAULT 0, -- enum account_member, for limits; HQ reports it of other stores' accounts
+  tier_no INTEGER NOT NULL DEFAULT 0, -- with tier_seq: as in struct account
+  tier_seq INTEGER NOT NULL DEFAULT 0,
+  has_bought INTEGER, -- null if we don't know
+  points_passed INTEGER NOT NULL DEFAULT 0, -- the part of all that the member ever owed which came from earlier hosts
+  pin_seq INTEGER NOT NULL DEFAULT 0, -- our last entry that changed the count of wrong PINs
+  has_item_lots INTEGER NOT NULL DEFAULT 0 -- whether it has rows of item_lot, so that most sales need not look there
 ) STRICT, WITHOUT ROWID;
+
+-- account_entry: the entries that tills made of an account, for its history.
+CREATE TABLE account_entry (
+  account BLOB NOT NULL,
+  seq INTEGER NOT NULL,
+  PRIMARY KEY (account, seq)
+) STRICT, WITHOUT ROWID;
+
 CREATE TABLE card (
   card_no TEXT PRIMARY KEY,
   account BLOB NOT NULL REFERENCES account (account)
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX card_account ON card (account);
+
+-- card_state: the cards that HQ has reported, or that were blocked here. card: the keyed hash of its number. no: of
+-- the last decision. blocked_seq: our own block, until HQ has booked it.
+CREATE TABLE card_state (
+  card BLOB PRIMARY KEY CHECK (length(card) = 16),
+  account BLOB NOT NULL CHECK (length(account) = 16),
+  state INTEGER NOT NULL DEFAULT 0,
+  no INTEGER NOT NULL DEFAULT 0,
+  masked TEXT NOT NULL,
+  blocked_seq INTEGER
+) STRICT, WITHOUT ROWID;
+CREATE INDEX card_state_account ON card_state (account);
+
+-- account_cards: as struct account_cards. Most accounts have no row.
+CREATE TABLE account_cards (
+  account BLOB PRIMARY KEY,
+  merged_into BLOB CHECK (length(merged_into) = 16),
+  pin_no INTEGER NOT NULL DEFAULT 0,
+  needs_pin INTEGER NOT NULL DEFAULT 0,
+  old_system TEXT,
+  is_sent_back INTEGER NOT NULL DEFAULT 0,
+  placed_ms INTEGER NOT NULL DEFAULT 0
+) STRICT, WITHOUT ROWID;
+CREATE INDEX account_merged ON account_cards (merged_into) WHERE merged_into IS NOT NULL;
+
+-- member: who an account belongs to, sealed by member.h; the indexes are keyed hashes.
+CREATE TABLE member (
+  account BLOB PRIMARY KEY REFERENCES account (account),
+  sealed BLOB NOT NULL,
+  phone_index BLOB,
+  last4_index BLOB
+) STRICT, WITHOUT ROWID;
+CREATE INDEX member_phone ON member (phone_index) WHERE phone_index IS NOT NULL;
+CREATE INDEX member_last4 ON member (last4_index) WHERE last4_index IS NOT NULL;
+
+-- member_change: what our tills recorded of a member, sealed for HQ. It stays after it was sent, in case HQ is
+-- restored.
+CREATE TABLE member_change (
+  account BLOB PRIMARY KEY,
+  sealed BLOB NOT NULL,
+  is_sent INTEGER NOT NULL DEFAULT 0
+) STRICT;
+CREATE INDEX member_unsent ON member_change (account) WHERE is_sent = 0;
+
+-- membership_facts: HQ's last report of an account's memberships and awards, as a packed message MembershipFacts. It
+-- includes this journal up to booked_seq.
+CREATE TABLE membership_facts (
+  account BLOB PRIMARY KEY REFERENCES account (account),
+  facts BLOB NOT NULL,
+  booked_seq INTEGER NOT NULL
+) STRICT;
+
+-- membership_entry: the entries that sell or refund a membership, or undo such a refund.
+CREATE TABLE membership_entry (
+  account BLOB NOT NULL,
+  seq INTEGER NOT NULL,
+  PRIMARY KEY (account, seq)
+) STRICT, WITHOUT ROWID;
+
+-- ---- value ----
+
 -- slice: what this node holds. unit: Trib.V1.Unit.
 CREATE TABLE slice (
+  account BLOB NOT NULL REFERENCES account (account),
+  unit INTEGER NOT NULL,
+  lot INTEGER NOT NULL,
+  issuer INTEGER NOT NULL,
+  expires INTEGER NOT NULL, -- the last day of the lot's bonus
+  issued_ms INTEGER NOT NULL,
+  issued_principal INTEGER NOT NULL,
+  issued_bonus INTEGER NOT NULL,
+  principal INTEGER NOT NULL CHECK (principal >= 0),
+  bonus INTEGER NOT NULL CHECK (bonus >= 0),
+  moved INTEGER NOT NULL DEFAULT 0, -- how much of it went to other nodes so far
+  principal_expires INTEGER NOT NULL DEFAULT 2147483647, -- the last day of its principal
+  hq_bears INTEGER NOT NULL DEFAULT 0, -- with issuer_bears: who bears the lot's bonus, as in struct bearers
+  issuer_bears INTEGER NOT NULL DEFAULT 0,
+  item TEXT, -- null unless the lot pays only for one item, as a package does (items.h)
+  per_use INTEGER,
+  last_day INTEGER,
+  PRIMARY KEY (account, unit, lot)
+) STRICT, WITHOUT ROWID;
+
+-- item_lot: what other nodes hold of such a lot (struct item_lot). It begins with the columns of slice.
+CREATE TABLE item_lot (
   account BLOB NOT NULL REFERENCES account (account),
   unit INTEGER NOT NULL,
   lot INTEGER NOT NULL,
@@ -55,10 +255,59 @@ CREATE TABLE slice (
   issued_ms INTEGER NOT NULL,
   issued_principal INTEGER NOT NULL,
   issued_bonus INTEGER NOT NULL,
-  principal INTEGER NOT NULL CHECK (principal >= 0),
-  bonus INTEGER NOT NULL CHECK (bonus >= 0),
+  principal INTEGER NOT NULL,
+  bonus INTEGER NOT NULL,
+  moved INTEGER NOT NULL,
+  principal_expires INTEGER NOT NULL,
+  hq_bears INTEGER NOT NULL,
+  issuer_bears INTEGER NOT NULL,
+  item TEXT NOT NULL,
+  per_use INTEGER NOT NULL,
+  last_day INTEGER NOT NULL,
+  out_of_reach INTEGER NOT NULL,
+  is_stranded INTEGER NOT NULL,
+  issuer_store TEXT NOT NULL,
+  holder TEXT NOT NULL,
+  holder_since_ms INTEGER NOT NULL,
   PRIMARY KEY (account, unit, lot)
 ) STRICT, WITHOUT ROWID;
+
+-- issued_lot: the terms of the lots that HQ has issued to an account (issued_lot.h). no: the number of HQ's decision,
+-- which is the last 32 bits of the lot's number.
+CREATE TABLE issued_lot (
+  account BLOB NOT NULL REFERENCES account (account),
+  no INTEGER NOT NULL,
+  lot INTEGER NOT NULL,
+  principal INTEGER NOT NULL,
+  bonus INTEGER NOT NULL,
+  issued_ms INTEGER NOT NULL,
+  PRIMARY KEY (account, no)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX issued_lot_no ON issued_lot (no);
+
+-- lot_change: the entries by which value of the account expired, or a top-up was refunded.
+CREATE TABLE lot_change (
+  account BLOB NOT NULL,
+  seq INTEGER NOT NULL REFERENCES entry (seq),
+  PRIMARY KEY (account, seq)
+) STRICT, WITHOUT ROWID;
+
+-- lot_elsewhere: the sums of the same by other nodes' entries, as HQ last reported them.
+CREATE TABLE lot_elsewhere (
+  account BLOB NOT NULL REFERENCES account (account),
+  lot INTEGER NOT NULL,
+  lapsed INTEGER NOT NULL,
+  refunds INTEGER NOT NULL,
+  by_merchant INTEGER NOT NULL,
+  gone INTEGER NOT NULL,
+  given INTEGER NOT NULL,
+  lapsed_on INTEGER NOT NULL,
+  lapsed_gift INTEGER NOT NULL,
+  removed_principal INTEGER NOT NULL DEFAULT 0, -- removed_*: what HQ took by an adjustment, or sent back to the old system
+  removed_bonus INTEGER NOT NULL DEFAULT 0,
+  PRIMARY KEY (account, lot)
+) STRICT, WITHOUT ROWID;
+
 -- holder: where HQ last knew the account's value to be.
 CREATE TABLE holder (
   account BLOB NOT NULL REFERENCES account (account),
@@ -66,37 +315,177 @@ CREATE TABLE holder (
   principal INTEGER NOT NULL,
   bonus INTEGER NOT NULL,
   silent_since_ms INTEGER,
+  points INTEGER NOT NULL DEFAULT 0,
   PRIMARY KEY (account, store)
 ) STRICT, WITHOUT ROWID;
--- receipt: how much of a sale or a top-up was refunded so far.
-CREATE TABLE receipt (
-  seq INTEGER PRIMARY KEY REFERENCES entry (seq),
-  refunded INTEGER NOT NULL CHECK (refunded >= 0)
+
+-- surplus: accounts that may have more value here than the keep rules let stay. They are looked at once the entry
+-- after_seq is booked. is_idle: nobody used the account here for long.
+CREATE TABLE surplus (
+  account BLOB PRIMARY KEY REFERENCES account (account),
+  after_seq INTEGER NOT NULL,
+  is_idle INTEGER NOT NULL DEFAULT 0
+) STRICT, WITHOUT ROWID;
+
+-- returned: the entries that gave value of an account back. What HQ reports of the account may not include the latest
+-- of them.
+CREATE TABLE returned (
+  account BLOB NOT NULL,
+  seq INTEGER NOT NULL REFERENCES entry (seq),
+  PRIMARY KEY (account, seq)
+) STRICT, WITHOUT ROWID;
+
+-- ---- business days ----
+
+-- day_run: the first entry of each run of entries of one business day. A day has more than one run if the host's
+-- clock was days ahead once.
+CREATE TABLE day_run (
+  first_seq INTEGER PRIMARY KEY,
+  day INTEGER NOT NULL
 ) STRICT;
--- down: HQ's messages to this store and incarnation.
-CREATE TABLE down (
-  seq INTEGER PRIMARY KEY CHECK (seq > 0),
-  bytes BLOB NOT NULL,
-  head BLOB NOT NULL CHECK (length(head) = 32)
+CREATE INDEX day_run_day ON day_run (day);
+
+-- day_seal: a closed day, the entry that seals it, and the till's answer.
+CREATE TABLE day_seal (
+  day INTEGER PRIMARY KEY,
+  seq INTEGER NOT NULL REFERENCES entry (seq),
+  fingerprint BLOB NOT NULL,
+  answer TEXT NOT NULL
 ) STRICT;
-CREATE TABLE rule_set (
-  version INTEGER PRIMARY KEY,
-  effective_ms INTEGER NOT NULL,
-  payload BLOB NOT NULL
-) STRICT;
+
+-- ---- lanes and the counter ----
+
 CREATE TABLE lane (
   lane INTEGER PRIMARY KEY,
   token_hash BLOB NOT NULL,
-  label TEXT NOT NULL
+  label TEXT NOT NULL,
+  numbers INTEGER NOT NULL DEFAULT 0, -- 0 its order numbers are never used again, 1 they start anew each business day
+  is_manager INTEGER NOT NULL DEFAULT 0, -- it may close a day before the day ends
+  prices INTEGER NOT NULL DEFAULT 0, -- 0 the till prices a sale that has only an amount, 1 the chain's rules do
+  is_counter INTEGER NOT NULL DEFAULT 0 -- enum journal_lane_use. A counter is a browser, whose token is in a cookie
 ) STRICT;
+
+-- pairing: a code that is still unused, and the lane that it will make.
 CREATE TABLE pairing (
   code_hash BLOB PRIMARY KEY,
   lane INTEGER NOT NULL,
   label TEXT NOT NULL,
-  expires_ms INTEGER NOT NULL
+  expires_ms INTEGER NOT NULL,
+  numbers INTEGER NOT NULL DEFAULT 0,
+  is_manager INTEGER NOT NULL DEFAULT 0,
+  prices INTEGER NOT NULL DEFAULT 0,
+  is_counter INTEGER NOT NULL DEFAULT 0
 ) STRICT, WITHOUT ROWID;
--- meta: certificate, booked, booked_other, relayed, settings, alive_ms.
-CREATE TABLE meta (
-  name TEXT PRIMARY KEY,
-  value ANY NOT NULL
+
+-- staff_pin: as in struct journal_staff_pin.
+CREATE TABLE staff_pin (
+  staff TEXT PRIMARY KEY,
+  pin_no INTEGER NOT NULL,
+  verifier TEXT NOT NULL,
+  failures INTEGER NOT NULL,
+  locked_until_ms INTEGER NOT NULL,
+  used_code BLOB NOT NULL
 ) STRICT, WITHOUT ROWID;
+
+-- draft: as in struct journal_draft.
+CREATE TABLE draft (
+  order_no TEXT PRIMARY KEY,
+  rev INTEGER NOT NULL,
+  verb INTEGER NOT NULL,
+  lane INTEGER NOT NULL,
+  staff TEXT NOT NULL,
+  is_sent INTEGER NOT NULL,
+  is_held INTEGER NOT NULL,
+  saved_ms INTEGER NOT NULL,
+  data TEXT NOT NULL
+) STRICT;
+
+-- shift: as in struct shift (shift.h).
+CREATE TABLE shift (
+  seq INTEGER PRIMARY KEY REFERENCES entry (seq),
+  lane INTEGER NOT NULL,
+  is_open INTEGER NOT NULL,
+  cash_unit INTEGER NOT NULL,
+  opening_float INTEGER NOT NULL,
+  cash_in INTEGER NOT NULL,
+  cash_out INTEGER NOT NULL,
+  sales INTEGER NOT NULL,
+  top_ups INTEGER NOT NULL,
+  refunds INTEGER NOT NULL,
+  rounding INTEGER NOT NULL
+) STRICT;
+CREATE INDEX shift_lane ON shift (lane, seq);
+CREATE UNIQUE INDEX shift_open ON shift (lane) WHERE is_open;
+
+-- shift_entry: each shift's entries of the kind `shift`.
+CREATE TABLE shift_entry (
+  shift INTEGER NOT NULL,
+  seq INTEGER NOT NULL,
+  PRIMARY KEY (shift, seq)
+) STRICT, WITHOUT ROWID;
+
+-- stock_level: what each incarnation has added to an article's level. After a count in that incarnation, qty is the
+-- level itself. In meta, stock_seq_N says how far incarnation N is summed, and stock_seq says so for our own.
+CREATE TABLE stock_level (
+  sku TEXT NOT NULL,
+  incarnation INTEGER NOT NULL,
+  qty INTEGER NOT NULL,
+  counted_ms INTEGER,
+  PRIMARY KEY (sku, incarnation)
+) STRICT, WITHOUT ROWID;
+
+-- off_sale: the last entry that took an article off sale here, or put it on sale. ref: as in history.h, but always
+-- with its incarnation. In meta, off_sale_rev rises with each such entry.
+CREATE TABLE off_sale (
+  sku TEXT PRIMARY KEY,
+  ref INTEGER NOT NULL,
+  is_off_sale INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+
+-- ---- the history ----
+
+-- What HQ has sent of the store's earlier incarnations. A ref is incarnation * 2^32 + seq. In meta,
+-- past_unproven is the entry from which the proof goes on backwards, past_head its head, and past_indexed
+-- says that the index was whole once.
+
+-- past_life: how far its index goes, and where it was fenced, once the proof has come there.
+CREATE TABLE past_life (
+  life INTEGER PRIMARY KEY,
+  indexed_seq INTEGER NOT NULL DEFAULT 0,
+  fence_seq INTEGER,
+  fence_head BLOB
+) STRICT;
+
+-- past_name: as in history_name.h.
+CREATE TABLE past_name (
+  name BLOB NOT NULL,
+  ref INTEGER NOT NULL,
+  PRIMARY KEY (name, ref)
+) STRICT, WITHOUT ROWID;
+
+-- past_day: the first and the last entry that an incarnation has of a business day.
+CREATE TABLE past_day (
+  day INTEGER NOT NULL,
+  life INTEGER NOT NULL,
+  first_seq INTEGER NOT NULL,
+  last_seq INTEGER NOT NULL,
+  PRIMARY KEY (day, life)
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE past_seal (
+  day INTEGER PRIMARY KEY,
+  ref INTEGER NOT NULL
+) STRICT;
+
+-- past_entry.back is the ref times -1: entries come newest first, and SQLite fills its pages best when keys rise.
+CREATE TABLE past_entry (
+  back INTEGER PRIMARY KEY,
+  bytes BLOB NOT NULL,
+  head BLOB NOT NULL CHECK (length(head) = 32)
+) STRICT;
+
+-- branch: the refs that tills were told on a wrong branch (branch.h). Other entries have them in the books.
+CREATE TABLE branch (
+  first_ref INTEGER PRIMARY KEY,
+  last_ref INTEGER NOT NULL
+) STRICT;

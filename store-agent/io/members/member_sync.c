@@ -40,15 +40,12 @@ static bool ask_to_keep(struct store *s, Trib__V1__MemberAsk *ask)
 
 	memcpy(id, sent_to, sizeof(id));
 	while (journal_next_change(s->journal, id, &sealed)) {
-		if (sealed.len == 0)
-			sealed = members_old_change(s, id);
 		bytes += sealed.len;
 		if (ask->n_changes == MEMBER_PAGE || bytes > CHANGES_MAX_BYTES) {
 			free(sealed.data);
 			return ask->n_changes > 0;
 		}
-		if (sealed.len > 0)
-			ask->changes[ask->n_changes++] = sealed;
+		ask->changes[ask->n_changes++] = sealed;
 		memcpy(sent_to, id, sizeof(id));
 	}
 	memset(sent_to, 0, sizeof(id));

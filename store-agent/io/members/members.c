@@ -9,9 +9,6 @@
 #include "common/io/log.h"
 #include "store-agent/io/turn/store.h"
 
-#define RENEWED \
-	"phones_renewed" /* in the journal, once all phone numbers are in the present form */
-
 int members_keep(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], const struct member *m)
 {
 	uint8_t sealed[MEMBER_SEALED_BYTES];
@@ -85,22 +82,6 @@ int members_register(struct store *s, const uint8_t *id, const json_t *record)
 	return r == 0 ? keep_record(s, id, record) : r;
 }
 
-ProtobufCBinaryData members_old_change(struct store *s, const uint8_t *id)
-{
-	ProtobufCBinaryData sealed = { 0 };
-	struct member m;
-	json_t *record;
-
-	if (!members_read(s, id, &m))
-		return sealed;
-	record = json_pack("{s:s*, s:s*, s:s*}", "name", m.name[0] != '\0' ? m.name : NULL, "phone",
-			   m.phone[0] != '\0' ? m.phone : NULL, "birthday",
-			   m.birthday[0] != '\0' ? m.birthday : NULL);
-	sealed = seal_change(s, id, 0, record);
-	json_decref(record);
-	return sealed;
-}
-
 int members_take_account(struct store *s, const Trib__V1__MemberFound *found, uint8_t *ret_id)
 {
 	Trib__V1__AccountFacts *f =
@@ -157,50 +138,4 @@ void members_load_birthday(struct store *s, struct account *a)
 		load_todays(&s->members->sync.birthdays, a);
 	}
 	sodium_memzero(&m, sizeof(m));
-}
-
-/* ---- numbers of older versions ---- */
-
-/* Returns how many numbers it wrote anew, or ERR_FULL. *ret_all: every member could be read. */
-static int renew_all(struct store *s, bool *ret_all)
-{
-	uint8_t id[ACCOUNT_ID_BYTES] = { 0 }, sealed[MEMBER_SEALED_BYTES];
-	char phone[MEMBER_PHONE_MAX + 1];
-	struct member m;
-	int n = 0, r = 0;
-
-	*ret_all = true;
-	while (r == 0 && journal_next_member(s->journal, id, sealed)) {
-		if (member_open(&s->members->keys, id, sealed, &m) < 0) {
-			*ret_all = false; /* sealed by another key */
-			continue;
-		}
-		if (m.phone[0] == '\0' || member_phone_parse(m.phone, phone) < 0 ||
-		    strcmp(m.phone, phone) == 0)
-			continue;
-		memcpy(m.phone, phone, sizeof(m.phone));
-		r = members_keep(s, id, &m);
-		n++;
-	}
-	sodium_memzero(&m, sizeof(m));
-	sodium_memzero(phone, sizeof(phone));
-	return r < 0 ? r : n;
-}
-
-void members_renew(struct store *s)
-{
-	bool is_all;
-	int n, r;
-
-	if (s->members->keys.state != MEMBER_KEY_READY ||
-	    journal_get_int(s->journal, RENEWED, 0) != 0)
-		return;
-	n = renew_all(s, &is_all);
-	r = n < 0 ? n : is_all ? journal_put_int(s->journal, RENEWED, 1) : 0;
-	if (r < 0 || journal_commit(s->journal) < 0) {
-		journal_rollback(s->journal); /* the next start tries again */
-		log_event(LOG_LEVEL_WARNING, "phones_not_renewed", "why=\"the disk is full\"");
-	} else if (n > 0) {
-		log_event(LOG_LEVEL_NOTICE, "phones_renewed", "members=%d", n);
-	}
 }

@@ -37,15 +37,7 @@ bool members_read(struct store *s, const uint8_t *id, struct member *ret);
 /* True if the account has a member with another name, phone number or birthday than the record. */
 bool members_has_other(struct store *s, const uint8_t *id, const json_t *record);
 
-/* A member that an older version took, as a change sealed for HQ, for free(). Empty: it cannot be read. */
-ProtobufCBinaryData members_old_change(struct store *s, const uint8_t *id);
-
 /* Fill in the birthday of the account's member, if this store has the record or if it is today. */
 void members_load_birthday(struct store *s, struct account *a);
-
-/* Earlier versions took some ways to type a phone number for different numbers. Write those that
- * they stored as member_phone_parse() gives them now, so that a search finds them. Does this once,
- * when the members' key is there; call it at the start, after the key was loaded. */
-void members_renew(struct store *s);
 
 #endif

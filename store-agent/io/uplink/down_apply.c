@@ -12,9 +12,7 @@
 #include "store-agent/io/turn/store.h"
 #include "store-agent/io/uplink/uplink.h"
 
-#define DOWN_UNREAD "down_unread" /* journal's meta: an older program read the log up to here */
 #define VERIFIED_STEP_MS (3600 * 1000) /* so that few messages cost another write */
-#define AGAIN_ARENA_BYTES (4 * ENTRY_MAX_BYTES)
 
 /* Log a message that this version can't use. It moves no value here, but stays in the down log, and
  * its position counts as applied. */
@@ -86,34 +84,6 @@ static int apply_rules(struct store *s, const Trib__V1__DownMessage *m, struct a
 	log_event(LOG_LEVEL_NOTICE, "rules_received", "version=%llu effective_ms=%lld",
 		  (unsigned long long)r->version, (long long)from_ms);
 	return err;
-}
-
-void down_read_again(struct store *s)
-{
-	uint64_t end = (uint64_t)journal_get_int(s->journal, DOWN_UNREAD, 0);
-	void *memory = end > 0 && !journal_has_writes(s->journal) ? malloc(AGAIN_ARENA_BYTES) :
-								    NULL;
-	bool has_rules;
-	struct arena a;
-	int r = 0;
-
-	if (memory == NULL)
-		return;
-	for (uint64_t seq = 1; seq <= end && r == 0; seq++) {
-		Trib__V1__DownMessage *m = journal_down_message(s->journal, seq);
-
-		arena_init(&a, memory, AGAIN_ARENA_BYTES);
-		if (m != NULL && m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_RULE_PART)
-			r = journal_put_rule_part(s->journal, seq, m->rule_part.data,
-						  m->rule_part.len);
-		if (m != NULL && m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_RULE_SET_IN_PARTS)
-			r = apply_rules(s, m, &a, &has_rules);
-		trib__v1__down_message__free_unpacked(m, NULL);
-	}
-	free(memory);
-	if (r < 0 || journal_put_int(s->journal, DOWN_UNREAD, 0) < 0 ||
-	    journal_commit(s->journal) < 0)
-		journal_rollback(s->journal);
 }
 
 static bool is_amount(int64_t x)

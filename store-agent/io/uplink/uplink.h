@@ -92,8 +92,4 @@ void uplink_down_persist(struct store *s, size_t skip);
 int MUST_CHECK down_apply(struct store *s, uint64_t seq, const void *bytes, size_t len,
 			  struct arena *a, bool *ret_rules, bool *ret_settings);
 
-/* After an upgrade, take in the rule sets that the older program left unread, in a transaction of
- * their own. If the disk is full, the next call tries again. */
-void down_read_again(struct store *s);
-
 #endif

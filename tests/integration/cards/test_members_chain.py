@@ -157,11 +157,9 @@ class InTheChain(Joining, IncarnationsCase):
         self.assertEqual([c["source"] for c in self.member("export", victim)["changes"]], ["0201"])
         self.assertEqual(self.find(self.host, phone=phone), ("chain", [(victim, "欧**")]))
 
-    def test_members_of_an_older_version_go_up_and_come_back_to_a_new_key_and_a_new_host(self):
+    def test_members_go_up_and_come_back_to_a_new_key_and_a_new_host(self):
         self.cut(self.host)
         accounts = [self.join(self.host, pin=None)[0] for _ in range(40)]  # more than a page
-        with self.journal(self.host) as db:
-            db.execute("UPDATE member_change SET sealed = NULL")
         self.chain.heal(self.host)
         wait_until(lambda: all(map(self.at_hq, accounts)))
         self.member("edit", accounts[0], "--name", "renamed")

@@ -13,36 +13,7 @@ from harness import BUILD, http as call, scratch_dir, wait_until
 
 STORE = os.path.join(BUILD, "store-agent/trib-store")
 ENROL = os.path.join(BUILD, "tests/unit/store/make-enrolment")
-
-
-# Makes the tables of a journal what they were in version 3.
-JOURNAL_TO_VERSION_3 = """
-    ALTER TABLE receipt DROP COLUMN returned; ALTER TABLE foreign_receipt DROP COLUMN returned;
-    ALTER TABLE lane DROP COLUMN prices; ALTER TABLE pairing DROP COLUMN prices;
-    ALTER TABLE lane DROP COLUMN is_counter; ALTER TABLE pairing DROP COLUMN is_counter;
-    ALTER TABLE lane DROP COLUMN numbers; ALTER TABLE lane DROP COLUMN is_manager;
-    ALTER TABLE pairing DROP COLUMN numbers; ALTER TABLE pairing DROP COLUMN is_manager;
-    CREATE TABLE business_day (day INTEGER PRIMARY KEY, first_seq INTEGER NOT NULL) STRICT;
-    INSERT INTO business_day (day, first_seq) SELECT day, first_seq FROM day_run;
-    DROP TABLE day_run;
-    DROP TABLE past_life; DROP TABLE past_name; DROP TABLE past_day; DROP TABLE past_seal; DROP TABLE past_entry;
-    DROP TABLE membership_facts; DROP TABLE membership_entry;
-    DROP TABLE item_lot; ALTER TABLE account DROP COLUMN has_item_lots; ALTER TABLE slice DROP COLUMN item;
-    ALTER TABLE slice DROP COLUMN per_use; ALTER TABLE slice DROP COLUMN last_day;
-    DROP TABLE branch; DROP TABLE member_change; DROP TABLE budget_use;
-    ALTER TABLE down DROP COLUMN signed;
-    DROP TABLE issued_lot; DROP TABLE unanswered; DROP TABLE card_state; DROP TABLE account_cards;
-    DROP TABLE rule_part; DROP TABLE lot_change; DROP TABLE lot_elsewhere;
-    ALTER TABLE slice DROP COLUMN principal_expires;
-    ALTER TABLE foreign_receipt ADD COLUMN closed BLOB NOT NULL DEFAULT x'';
-    ALTER TABLE account DROP COLUMN has_member;
-    ALTER TABLE account DROP COLUMN tier_no; ALTER TABLE account DROP COLUMN tier_seq;
-    ALTER TABLE account DROP COLUMN has_bought; ALTER TABLE account DROP COLUMN points_passed;
-    ALTER TABLE account DROP COLUMN pin_seq;
-    ALTER TABLE slice DROP COLUMN hq_bears; ALTER TABLE slice DROP COLUMN issuer_bears;
-    DROP TABLE returned;
-    ALTER TABLE account DROP COLUMN facts_down_seq;
-"""
+NEXT_STORE = os.path.join(BUILD, "tests/unit/store/trib-store-ahead-{}")  # by 1 or 2 releases: next_schema.c
 
 
 def replay_of(answer):
@@ -73,7 +44,7 @@ class Store:
         self.start()
         self.token = self.pair(1, manager=True)
 
-    def start(self, fault=None, before=()):
+    def start(self, fault=None, before=(), program=STORE):
         """Start the store, with `before` in front of its command line, and wait until it serves."""
         before = before or self.before
         endpoints = os.path.join(self.data, "endpoints.json")
@@ -81,7 +52,7 @@ class Store:
             os.unlink(endpoints)
         env = {**os.environ, **({"TRIB_FAULT": fault} if fault else {})}
         with open(os.path.join(self.dir, "log"), "ab") as log:
-            self.process = subprocess.Popen([*before, STORE, "--config", self.config],
+            self.process = subprocess.Popen([*before, program, "--config", self.config],
                                             env=env, stdin=subprocess.DEVNULL, stdout=log,
                                             stderr=log)
         wait_until(lambda: os.path.exists(endpoints) or self.process.poll() is not None, 20,

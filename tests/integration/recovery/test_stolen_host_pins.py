@@ -1,15 +1,10 @@
 """A stolen host learns no PIN of another store's card, and wrong PINs count once for the whole chain."""
 
 import base64
-import contextlib
-import os
-import sqlite3
 import struct
-import unittest
 
 import pytest
 
-import store_case
 import wire
 from harness import wait_until
 from hostile import account_key_of
@@ -230,23 +225,3 @@ class Guessers(WantsCase):
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.account WHERE length(pin_sealed) = 168"))
         self.b.granted(self.ask(self.b, "older", PIN))
         self.prove()
-
-
-class Upgrade(unittest.TestCase):
-    def test_a_host_erases_the_verifiers_of_other_stores(self):
-        store, sealed = store_case.Store(), os.urandom(168)
-        self.addCleanup(store.close)
-        for card in ("own", "other"):
-            store.till("POST", "/v1/cards", {"card_no": card, "pin": PIN})
-        store.stop()
-        reported = wire.downs().DownMessage(node=1, incarnation=1, seq=1, wall_ms=1, account_facts={
-            "account": bytes(16), "home_store": "0999", "as_of_ms": 1, "principal": 0, "pin_sealed": sealed})
-        with contextlib.closing(sqlite3.connect(store.data + "/journal.db")) as db, db:
-            db.executescript(store_case.JOURNAL_TO_VERSION_3 +
-                             "PRAGMA user_version = 3; UPDATE account SET home_store = '0999'"
-                             " WHERE account = (SELECT account FROM card WHERE card_no = 'other')")
-            db.execute("INSERT INTO down (seq, bytes, head) VALUES (1, ?, zeroblob(32))",
-                       [reported.SerializeToString()])
-            own, other = (v.encode() for v, in db.execute("SELECT pin_verifier FROM account ORDER BY home_store"))
-        store.start()
-        self.assertEqual([x in files_of(store.data) for x in (own, other, sealed)], [True, False, False])

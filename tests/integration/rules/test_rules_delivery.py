@@ -152,16 +152,12 @@ class Delivery(unittest.TestCase):
         self.assertEqual((self.versions(), self.number("select max(version) from trib.rule_set")),
                          before)
 
-    def test_thousands_of_top_up_rules_are_run_also_after_an_upgrade(self):
+    def test_thousands_of_top_up_rules_are_run_also_after_a_restart(self):
         bonuses = [{"id": f"g{i}", "steps": [{"paid": 5000 - i, "bonus": 1}]} for i in range(5000)]
         version = self.publish({**PLAIN, "top_ups": bonuses})["version"]
         self.wait_for(version, version)
         store = self.chain.store("0101")
         self.chain.kill(store)
-        with closing(sqlite3.connect(os.path.join(store["data"], "journal.db"))) as db:
-            # So the journal is after its upgrade, if the program before it left these unread.
-            db.executescript(f"DELETE FROM rule_part; DELETE FROM rule_set WHERE version = {version};"
-                             "REPLACE INTO meta SELECT 'down_unread', max(seq) FROM down;")
         self.chain.start(store)
         self.chain.till("0101", "POST", "/v1/cards", {"card_no": "7001"})
         _, _, answer = self.chain.till("0101", "POST", "/v1/top-ups", {

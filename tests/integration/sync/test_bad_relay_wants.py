@@ -1,15 +1,11 @@
 """A relay with stolen keys stands between stores that ask for each other's value. It swaps, changes,
 replays and delays messages, but no fen moves twice."""
 
-import os
-import sqlite3
 import threading
-from contextlib import closing
 from datetime import datetime
 
 from bad_relay import BadRelayCase
 from harness import wait_until
-from store_case import JOURNAL_TO_VERSION_3
 from tills import Card, Lane
 from wire import downs, entries, messages
 
@@ -257,8 +253,6 @@ class Delays(WantsCase):
 
         store = self.chain.store(HOME)
         self.chain.kill(store)
-        with closing(sqlite3.connect(os.path.join(store["data"], "journal.db"))) as db:
-            db.executescript(f"BEGIN; {JOURNAL_TO_VERSION_3} PRAGMA user_version = 3; COMMIT;")
         self.chain.start(store)
         wait_until(lambda: self.chain.is_online(store), 30, f"{HOME} is online again, which")
         self.lanes[HOME].close()

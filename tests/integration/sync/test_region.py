@@ -227,7 +227,7 @@ class Crashes(RegionCase):
         self.assertEqual((after["state"], after["liability"]), ("offline", 9000))
         self.assertEqual(after["last_seen"][:10], before["last_seen"][:10])
 
-    def test_a_spool_of_the_version_before_is_summed_up_from_its_start(self):
+    def test_a_spool_without_a_view_is_summed_up_from_its_start(self):
         rng = random.Random(7)
         for store in self.stores:
             live(store, rng, 300)
@@ -238,12 +238,11 @@ class Crashes(RegionCase):
         self.assert_region_is_true()
 
     def forget(self):
-        """Turn the spool into one of version 1."""
+        """Delete the region view from the spool."""
         db = sqlite3.connect(self.relay.data("spool.db"))
         with db:
             for table in ("region_view", "region_day", "region_holding", "region_seal"):
-                db.execute(f"DROP TABLE {table}")
-            db.execute("PRAGMA user_version = 1")
+                db.execute(f"DELETE FROM {table}")
         db.close()
 
     def test_an_empty_relay_says_from_where_it_counts(self):

@@ -26,27 +26,31 @@ class Changes:
         self.files[name], n = re.subn(pattern, text, self.read(name), count=1)
         assert n == 1, f"{name} no longer has {pattern}: update {__file__}"
 
-    def raise_number(self, name, macro):
-        number = int(re.search(rf"#define {macro} (\d+)", self.read(name))[1]) + 1
-        self.replace(name, rf"(#define {macro}) \d+", rf"\1 {number}")
-        return number
+    def add_version(self, source, meson, include):
+        """List another schema file in a daemon's source and build. Returns its version."""
+        n = len(re.findall(r'#include "\w*schema\w*\.(?:sql\.h|inc)"', self.read(source))) + 1
+        self.replace(source, r"\tNULL,\n", rf'#include "{include.format(n)}"\n,\g<0>')
+        self.replace(meson, r"\['schema'[^]]*", rf"\g<0>, 'schema_{n}'")
+        return n
 
     def set_version(self, version):
         self.replace("meson.build", r"\n  version: '.*'", f"\n  version: '{version}'")
 
     def extend_journal(self):
-        set_up = JOURNAL + "journal_set_up.c"
-        n = self.raise_number(set_up, "SCHEMA_VERSION")
+        schema = JOURNAL + "journal_schema.c"
+        n = self.add_version(schema, "store-agent/meson.build", "schema_{}.sql.h")
         insert = '"INSERT INTO sale_index (account, seq) VALUES (?1, ?2)"'
         self.files[f"{JOURNAL}schema_{n}.sql"] = (
             "ALTER TABLE account ADD COLUMN note TEXT;\n"
             "CREATE TABLE sale_index (seq INTEGER PRIMARY KEY, account BLOB NOT NULL) STRICT;\n")
-        self.replace("store-agent/meson.build", rf"'schema_{n - 1}'", rf"\g<0>, 'schema_{n}'")
-        self.replace(set_up, rf'"schema_{n - 1}.sql.h"\n\t,', rf'\g<0>\n#include "schema_{n}.sql.h"')
-        self.replace(set_up, r"(enum row \{[^}]*?),?\s*\}", r"\1, ROW_SALE }")
-        self.replace(set_up, r"\} rows\[\] = \{", rf"\g<0> [ROW_SALE] = {{ {n}, {insert} }},")
-        self.replace(set_up, "case ROW_REFUND:",
-                     r"case ROW_SALE: return e->has_account && e->body_case == TRIB__V1__ENTRY__BODY_SALE;\n\g<0>")
+        self.replace(schema, r"const struct journal_derived_row .*", rf"""
+            static bool bind_sale(sqlite3_stmt *put, const Trib__V1__Entry *e)
+            {{
+                sqlite3_bind_blob64(put, 1, e->account.data, e->account.len, SQLITE_STATIC);
+                sqlite3_bind_int64(put, 2, (int64_t)e->seq);
+                return e->has_account && e->body_case == TRIB__V1__ENTRY__BODY_SALE;
+            }}
+            \g<0> {{ {n}, {insert}, bind_sale }},""")
         self.replace(JOURNAL + "journal_internal.h", r"X\(BEGIN,", rf"X(SALE_PUT, {insert}) \g<0>")
         self.replace(JOURNAL + "journal_command.c", r"\n\tFAULT_POINT\(\"store.mid_append\"\);", r"""
             if (r == 0 && x->account != NULL && x->entry->body_case == TRIB__V1__ENTRY__BODY_SALE) {
@@ -57,11 +61,8 @@ class Changes:
             }\g<0>""")
 
     def extend_spool(self):
-        n = self.raise_number(SPOOL + "spool.c", "SPOOL_VERSION")
+        n = self.add_version(SPOOL + "spool.c", "relay/meson.build", "relay_schema_{}.inc")
         self.files[f"{SPOOL}schema_{n}.sql"] = "ALTER TABLE item ADD COLUMN note TEXT;\n"
-        self.replace("relay/meson.build", rf"'schema_{n - 1}'", rf"\g<0>, 'schema_{n}'")
-        self.replace(SPOOL + "spool.c", rf"schema_{n - 1}\s*\}};",
-                     f'schema_{n - 1},\n#include "relay_schema_{n}.inc"\n}};')
 
     def add_kind(self):
         self.replace("proto/entry.proto", r" *CertificateIssued certificate_issued =",

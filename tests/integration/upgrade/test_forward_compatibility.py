@@ -10,14 +10,12 @@ import sqlite3
 import subprocess
 import unittest
 from contextlib import closing
-from unittest import mock
 
 import pytest
 
 import next_release
-import store_case
 from harness import BUILD, TOP, Chain, ChainError, scratch_dir, wait_until
-from store_case import Store
+from store_case import NEXT_STORE, Store
 
 REFUND_KIND = 37
 WALK_IN_RULES = {"name": "walk-ins", "account_types": [{"name": "default"}],
@@ -166,30 +164,29 @@ class Versions(Alone):
             self.store.start()
 
     def test_a_version_on_trial_leaves_a_journal_that_its_predecessor_could_not_read_afterwards(self):
-        version = move_version(self.journal, -2)
+        version, = sql(self.journal, "PRAGMA user_version")
         write_status(self.status, "trial", own_version())
 
         with self.assertRaisesRegex(AssertionError, "install the releases in between"):
-            self.store.start()
+            self.store.start(program=NEXT_STORE.format(2))
 
         self.assertEqual(sql(self.journal, "PRAGMA user_version"), [version])
 
     def test_tables_catch_up_with_what_an_older_program_wrote(self):
         self.store.start()
-        self.sell("s")
-        self.store.till("POST", "/v1/refunds", {"order_no": "u", "of": {"store": "0107", "order_no": "fill-77"},
-                                                "card_no": "77"})
+        self.sell("before")
         self.store.stop()
-        rows = sql(self.journal, "SELECT seq FROM lot_change")
-        # A program of version 4 does not know this table.
-        sql(self.journal, "DELETE FROM lot_change WHERE seq > 2")
-        sql(self.journal, "INSERT INTO meta VALUES ('older_version', 4), ('older_seq', 2)")
-        self.assertNotEqual(sql(self.journal, "SELECT seq FROM lot_change"), rows)
-
+        self.store.start(program=NEXT_STORE.format(1))
+        self.store.stop()
         self.store.start()
+        self.sell("rolled-back")
+        self.store.stop()
+        self.assertEqual(sql(self.journal, "SELECT seq FROM sale_index"), [3])
+
+        self.store.start(program=NEXT_STORE.format(1))
         self.store.stop()
 
-        self.assertEqual(sql(self.journal, "SELECT seq FROM lot_change"), rows)
+        self.assertEqual(sql(self.journal, "SELECT seq FROM sale_index"), [3, 4])
         self.assertEqual(sql(self.journal, "SELECT name FROM meta WHERE name GLOB 'older_*'"), [])
 
     def test_the_large_form_still_fits_this_tree(self):
@@ -215,8 +212,7 @@ class NextRelease(Alone):
         cls.next_store = f"{top}/build/store-agent/trib-store"
 
     def start_next(self):
-        with mock.patch.object(store_case, "STORE", self.next_store):
-            self.store.start()
+        self.store.start(program=self.next_store)
 
     def write_note(self, key):
         return self.store.till(*next_release.NOTE, key)[0]

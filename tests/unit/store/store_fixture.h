@@ -29,34 +29,6 @@ struct fixture_answer {
 	uint64_t seal_seq;
 };
 
-/* SQL that makes the tables of a journal what they were in version 4. */
-#define FIXTURE_TO_VERSION_4                                                                         \
-	"DROP TABLE past_life; DROP TABLE past_name; DROP TABLE past_day;"                           \
-	"DROP TABLE past_seal; DROP TABLE past_entry; DROP TABLE branch; DROP TABLE member_change;"  \
-	"ALTER TABLE down DROP COLUMN signed;"                                                       \
-	"DROP TABLE item_lot; ALTER TABLE account DROP COLUMN has_item_lots;"                        \
-	"ALTER TABLE slice DROP COLUMN item; ALTER TABLE slice DROP COLUMN per_use;"                 \
-	"ALTER TABLE slice DROP COLUMN last_day;"                                                    \
-	"DROP TABLE membership_facts; DROP TABLE membership_entry;"                                  \
-	"DROP TABLE issued_lot; DROP TABLE budget_use;"                                              \
-	"DROP TABLE unanswered; DROP TABLE card_state; DROP TABLE account_cards;"                    \
-	"DROP TABLE rule_part; DROP TABLE lot_change; DROP TABLE lot_elsewhere;"                     \
-	"ALTER TABLE receipt DROP COLUMN returned;"                                                  \
-	"ALTER TABLE foreign_receipt DROP COLUMN returned;"                                          \
-	"ALTER TABLE lane DROP COLUMN prices; ALTER TABLE pairing DROP COLUMN prices;"               \
-	"ALTER TABLE lane DROP COLUMN is_counter; ALTER TABLE pairing DROP COLUMN is_counter;"       \
-	"ALTER TABLE slice DROP COLUMN principal_expires;"                                           \
-	"ALTER TABLE account DROP COLUMN tier_no; ALTER TABLE account DROP COLUMN tier_seq;"         \
-	"ALTER TABLE account DROP COLUMN has_bought; ALTER TABLE account DROP COLUMN points_passed;" \
-	"ALTER TABLE account DROP COLUMN pin_seq;"                                                   \
-	"ALTER TABLE slice DROP COLUMN hq_bears; ALTER TABLE slice DROP COLUMN issuer_bears;"        \
-	"ALTER TABLE foreign_receipt ADD COLUMN closed BLOB NOT NULL DEFAULT x'';"                   \
-	"ALTER TABLE lane DROP COLUMN numbers; ALTER TABLE lane DROP COLUMN is_manager;"             \
-	"ALTER TABLE pairing DROP COLUMN numbers; ALTER TABLE pairing DROP COLUMN is_manager;"       \
-	"CREATE TABLE business_day (day INTEGER PRIMARY KEY, first_seq INTEGER NOT NULL) STRICT;"    \
-	"INSERT INTO business_day (day, first_seq) SELECT day, first_seq FROM day_run;"              \
-	"DROP TABLE day_run; ALTER TABLE account DROP COLUMN has_member;"
-
 struct store_fixture {
 	char dir[64];
 	struct journal *journal;

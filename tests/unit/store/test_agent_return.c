@@ -126,19 +126,14 @@ static void refuse_grant(struct store_fixture *s, struct grant_fixture *g)
 	assert_int_equal(s->entry_kind, TRIB__V1__ENTRY__BODY_SLICES_RETURNED);
 }
 
-static void a_journal_of_version_3_knows_what_went_to_hq(void **state)
+static void a_refused_grant_does_not_count_as_returned(void **state)
 {
-	static const char to_version_3[] =
-		"BEGIN;" FIXTURE_TO_VERSION_4
-		"DROP TABLE returned; ALTER TABLE account DROP COLUMN facts_down_seq;"
-		"PRAGMA user_version = 3; COMMIT;";
 	struct store_fixture *s = *state;
 	struct grant_fixture g;
 
 	give_surplus_back(s);
 	grant_fixture_init(s, &g, 3000, 0);
 	refuse_grant(s, &g); /* this value was never here */
-	assert_int_equal(sqlite3_exec(s->journal->db, to_version_3, NULL, NULL, NULL), SQLITE_OK);
 	fixture_restart(s);
 	assert_int_equal(learn(s, g.account, 2, 500), 8500);
 }
@@ -300,7 +295,7 @@ int main(void)
 		TEST(a_late_grant_goes_back),
 		TEST(what_went_to_hq_is_not_forgotten_when_it_reports_before),
 		TEST(the_parts_of_a_refusal_add_up_to_its_total),
-		TEST(a_journal_of_version_3_knows_what_went_to_hq),
+		TEST(a_refused_grant_does_not_count_as_returned),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

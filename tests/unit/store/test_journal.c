@@ -314,49 +314,6 @@ static void many_old_refusals_are_forgotten_in_bursts(void **state)
 	assert_int_equal(query(s, "SELECT count(*) FROM key_record"), 0);
 }
 
-static const char to_version_1[] =
-	"BEGIN;" FIXTURE_TO_VERSION_4
-	"DROP TABLE returned; ALTER TABLE account DROP COLUMN facts_down_seq;"
-	"DROP TABLE foreign_receipt; DROP TABLE question; DROP TABLE surplus;"
-	"ALTER TABLE holder DROP COLUMN points; ALTER TABLE slice DROP COLUMN moved;"
-	"ALTER TABLE receipt DROP COLUMN place;"
-	"ALTER TABLE account RENAME COLUMN elsewhere_principal TO facts_principal;"
-	"ALTER TABLE account RENAME COLUMN elsewhere_bonus TO facts_bonus;"
-	"ALTER TABLE account RENAME COLUMN elsewhere_points TO facts_points;"
-	"ALTER TABLE account ADD COLUMN facts_here INTEGER NOT NULL DEFAULT 0;"
-	"DROP TABLE account_entry; DROP TABLE refund; DROP TABLE member;"
-	"DROP TABLE business_day; DROP TABLE day_seal;"
-	"ALTER TABLE order_record DROP COLUMN cancel_seq;"
-	"ALTER TABLE order_record DROP COLUMN is_reversed;"
-	"ALTER TABLE order_record DROP COLUMN cancel_answer;"
-	"ALTER TABLE account DROP COLUMN pin_verifier;"
-	"ALTER TABLE account DROP COLUMN pin_failures;"
-	"ALTER TABLE account DROP COLUMN pin_locked_until_ms;"
-	"PRAGMA user_version = 1; COMMIT;";
-
-/* The definitions of all tables, and the rows of those that version 2 added. */
-static const char contents_sql[] =
-	"SELECT group_concat(line, char(10)) FROM ("
-	"SELECT name || ' ' || coalesce(sql, '') AS line FROM sqlite_schema UNION ALL "
-	"SELECT 'account_entry ' || hex(account) || ' ' || seq FROM account_entry UNION ALL "
-	"SELECT 'refund ' || seq || ' ' || of_seq || ' ' || is_undone FROM refund UNION ALL "
-	"SELECT 'day ' || day || ' ' || first_seq FROM day_run ORDER BY line)";
-
-/* The journal's contents by contents_sql, as a string that the caller frees. */
-static char *contents(struct store_fixture *s)
-{
-	sqlite3_stmt *st;
-	char *text;
-
-	assert_int_equal(sqlite3_prepare_v2(s->journal->db, contents_sql, -1, &st, NULL),
-			 SQLITE_OK);
-	assert_int_equal(sqlite3_step(st), SQLITE_ROW);
-	text = strdup((const char *)sqlite3_column_text(st, 0));
-	assert_non_null(text);
-	sqlite3_finalize(st);
-	return text;
-}
-
 static void sell(struct store_fixture *s, const char *order_no, const char *card_no, int64_t amount)
 {
 	struct agent_command c = fixture_sale(s, order_no, card_no, amount);
@@ -372,8 +329,7 @@ static void refund(struct store_fixture *s, const char *order_no, const char *of
 	assert_int_equal(fixture_do(s, &c)->code, CODE_OK);
 }
 
-/* Make entries of the kinds that version 1 had, on three business days. */
-static void trade_as_version_1(struct store_fixture *s)
+static void trade_for_three_days(struct store_fixture *s)
 {
 	const int64_t day_ms = 86400000;
 	struct agent_command c;
@@ -431,35 +387,25 @@ static void check_activities(struct store_fixture *s, const char *card_no, uint6
 	assert_string_equal(text, expected);
 }
 
-static void a_journal_of_version_1_becomes_what_it_would_be(void **state)
+static void activities_are_listed_from_the_newest(void **state)
 {
 	struct store_fixture *s = *state;
-	char *before, *after, first[32];
+	char first[32];
 
-	trade_as_version_1(s);
-	assert_int_equal(verify(s, first), 0);
-	before = contents(s);
-	sql(s, to_version_1);
-	assert_int_equal(query(s, "SELECT count(*) FROM sqlite_schema WHERE name = 'refund'"), 0);
+	trade_for_three_days(s);
 	fixture_restart(s);
-	assert_int_equal(query(s, "PRAGMA user_version"), 14);
-	after = contents(s);
-	assert_string_equal(before, after);
-	free(before);
-	free(after);
 	assert_int_equal(verify(s, first), 0);
 	check_activities(s, "4001", UINT32_MAX, 16, " 10 8 6 5 2 1");
 	check_activities(s, "4001", 8, 2, " 6 5");
 	check_activities(s, "4002", UINT32_MAX, 16, " 9 7 4 3");
 }
 
-static void an_upgraded_journal_trades_on(void **state)
+static void refunds_are_cancelled_in_reverse_order_after_a_restart(void **state)
 {
 	struct store_fixture *s = *state;
 	char first[32];
 
-	trade_as_version_1(s);
-	sql(s, to_version_1);
+	trade_for_three_days(s);
 	fixture_restart(s);
 	assert_int_equal(cancel_refund(s, "r1"), CODE_ORDER_CONFLICT); /* r2 came later */
 	assert_int_equal(cancel_refund(s, "r2"), CODE_OK);
@@ -469,24 +415,6 @@ static void an_upgraded_journal_trades_on(void **state)
 	assert_int_equal(verify(s, first), 0);
 	fixture_restart(s);
 	assert_int_equal(verify(s, first), 0);
-}
-
-static void a_journal_of_version_4_knows_its_own_members(void **state)
-{
-	struct store_fixture *s = *state;
-
-	fixture_fill(s, "4001", 1);
-	fixture_fill(s, "4002", 1);
-	fixture_fill(s, "4003", 1);
-	sql(s, "INSERT INTO member (account, sealed) SELECT account, x'00' FROM card "
-	       "WHERE card_no = '4001'");
-	sql(s, "UPDATE account SET home_store = '0108' WHERE account IN "
-	       "(SELECT account FROM card WHERE card_no = '4003')");
-	sql(s, FIXTURE_TO_VERSION_4 "PRAGMA user_version = 4");
-	fixture_restart(s);
-	assert_int_equal(query(s, "SELECT group_concat(has_member, '') FROM (SELECT has_member "
-				  "FROM account JOIN card USING (account) ORDER BY card_no)"),
-			 210);
 }
 
 static void count_difference(void *ctx, const char *what, const char *where)
@@ -536,9 +464,8 @@ int main(void)
 		T(old_refusals_are_forgotten),
 		T(many_old_refusals_are_forgotten_in_bursts),
 		T(verifying_leaves_no_tables),
-		T(a_journal_of_version_1_becomes_what_it_would_be),
-		T(an_upgraded_journal_trades_on),
-		T(a_journal_of_version_4_knows_its_own_members),
+		T(activities_are_listed_from_the_newest),
+		T(refunds_are_cancelled_in_reverse_order_after_a_restart),
 	};
 
 	return cmocka_run_group_tests_name("journal", tests, NULL, NULL);
