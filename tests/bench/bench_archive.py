@@ -21,7 +21,7 @@ from bench import BenchError, Result, median, say, wait_until
 from bench_month import Finance
 from bench_packing import PACK_LOGS
 from bench_scale import ask
-from cluster import pick_psql
+from programs import pick_psql
 
 sys.path.insert(0, os.path.join(bench.TOP, "tests/integration/lib"))
 

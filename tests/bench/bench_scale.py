@@ -18,7 +18,7 @@ import time
 import urllib.request
 
 from bench import BenchError, Result, call, run_quietly, say, wait_until
-from cluster import pick_psql
+from programs import pick_psql
 from hq_alone import HqAlone
 
 RULES = {"name": "scale", "account_types": [{"name": "default"}],

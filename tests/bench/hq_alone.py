@@ -10,7 +10,7 @@ import time
 
 import bench
 from bench import BenchError, run_program, run_quietly, wait_until
-from cluster import pick_psql
+from programs import pick_psql
 
 SETTINGS = ("shared_buffers=1GB", "max_wal_size=16GB", "checkpoint_timeout=1h",
             "wal_level=logical")

@@ -2,13 +2,13 @@
 
 Each server is a cluster of deploy/postgres.sh in a folder of the chain: archive/, archive-1/ and archive-2/."""
 
-import csv
 import glob
 import json
 import os
 
+import database
 import process
-from programs import pick_psql, run_program
+from programs import run_program
 from text import ChainError, say, tr
 
 POSTGRES = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../postgres.sh"))
@@ -89,9 +89,7 @@ class Archive:
 
     def sql(self, query, folder=None):
         """Rows of a query at the archive, or at one of its servers, as lists of texts."""
-        output = run_program([pick_psql(), "-XAtq", "--csv", "-v", "ON_ERROR_STOP=1", "-d",
-                              self._conninfo(folder or self.folders[0]), "-c", query])
-        return list(csv.reader(output.splitlines()))
+        return database.query(self._conninfo(folder or self.folders[0]), query)
 
     def tribctl(self, verb, *args):
         """What a command of `tribctl archive` prints."""

@@ -13,7 +13,6 @@ Everything is in one folder:
 """
 
 import contextlib
-import csv
 import fcntl
 import json
 import os
@@ -24,11 +23,12 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import archive
+import database
 import failure
 import process
 from ports import free_port
 from process import Process, read_json, write_json
-from programs import pick_psql, run_program, tail, whose
+from programs import run_program, tail, whose
 from proxies import Proxy
 from text import ChainError, say, tr
 from web import call, wait_until
@@ -317,6 +317,7 @@ class Chain:
 
     def _stop_all(self):
         """End stores first, so that each node can reach the one above it until it has ended."""
+        database.disconnect(self.dir)
         for folder in archive.folders_in(self.dir):
             run_program([archive.POSTGRES, "stop", folder], timeout=300)
         names = [os.path.basename(p.record)[:-5] for p in self._processes()]
@@ -634,9 +635,7 @@ class Chain:
 
     def sql(self, query):
         """Rows of a query at HQ's database, as lists of texts."""
-        output = run_program([pick_psql(), "-XAtq", "--csv", "-v", "ON_ERROR_STOP=1", "-d",
-                              self.hq()["postgres"], "-c", query])
-        return list(csv.reader(output.splitlines()))
+        return database.query(self.hq()["postgres"], query)
 
     def lift_quotas(self):
         """Lift the chain's limits, for a program that does in a minute what real stores do in weeks. This uses SQL, so

@@ -126,12 +126,10 @@ class Stock(StockCase):
     def sum_steps(self, steps, query):
         """Give HQ's sums these steps of (sku, position, enum stock_cause, quantity) for a store that does not exist,
         and return the query's rows. No host can deliver its entries in a chosen order. Nothing is committed."""
-        script = pathlib.Path(self.chain.dir, "steps.sql")
-        script.write_text("BEGIN; SET enable_seqscan = off; SET jit = off;" + "".join(
+        return self.chain.sql("BEGIN; SET enable_seqscan = off;" + "".join(
             "DO $$ BEGIN PERFORM trib.add_stock(ARRAY[" + ", ".join(
                 f"('stock', 999, current_date, '{sku:0>25}', NULL, NULL, {position}, 0, {cause}, {qty}, 0)"
                 for sku, position, cause, qty in step) + "]::trib.report_row[]); END $$;" for step in steps) + query)
-        return self.chain.sql(f"\\i {script}")
 
     def test_counts_have_the_same_differences_in_any_order_of_summing(self):
         dice, levels, moved, changes = random.Random(1), dict.fromkeys("ABC", 0), [], []
@@ -329,7 +327,7 @@ class Hosts(StockCase):
 
         try:
             self.chain.sql("INSERT INTO trib.report_cursor VALUES (-1, 0, 0)")
-            self.chain.sql(f"\\i {pathlib.Path(__file__).parents[3] / 'schema/84_report_sums.sql'}")
+            self.chain.sql((pathlib.Path(__file__).parents[3] / "schema/84_report_sums.sql").read_text("utf-8"))
             left = self.chain.sql("SELECT store FROM trib.report_cursor UNION SELECT store FROM trib.stock_level")
         finally:
             self.chain.start(self.chain.hq())

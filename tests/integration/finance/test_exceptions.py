@@ -11,7 +11,7 @@ from unittest import mock
 import pytest
 
 from approvers import Approvers
-from harness import TOP, Chain, cluster, http, wait_until
+from harness import TOP, Chain, http, pick_psql, wait_until
 from hostile import NOW_MS, HostileCase
 from incarnations_case import IncarnationsCase
 from prometheus import get
@@ -192,7 +192,7 @@ class Store(unittest.TestCase):
     @pytest.mark.slow(seconds=10)
     def test_hq_is_not_ready_while_a_lock_stops_all_booking(self):
         hq = self.chain.hq()
-        with subprocess.Popen([cluster.pick_psql(), "-XAtq", "-d", hq["postgres"]], text=True,
+        with subprocess.Popen([pick_psql(), "-XAtq", "-d", hq["postgres"]], text=True,
                               stdin=subprocess.PIPE, stdout=subprocess.PIPE) as psql:
             print("begin; lock trib.card in share mode; select 1;", file=psql.stdin, flush=True)
             psql.stdout.readline()

@@ -25,6 +25,7 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.ab
 runpy.run_path(os.path.join(TOP, "deploy/trial/launch.py"))  # sets the search path
 
 import cluster  # noqa: E402
+import database  # noqa: E402
 import text  # noqa: E402
 from programs import pick_psql, run_program  # noqa: E402
 from web import call as http  # noqa: E402
@@ -141,9 +142,8 @@ class Chain(cluster.Chain):
 
     def _create_hq(self, postgres):
         if not self.default_quotas:
-            run_program([pick_psql(), "-Xq", "-d", postgres, "-c",
-                         "INSERT INTO trib.quota_setting (quota, scope, subject) SELECT quota, scope, ''"
-                         f" FROM trib.quota WHERE quota IN {LIFTED_QUOTAS} ON CONFLICT DO NOTHING"])
+            database.query(postgres, "INSERT INTO trib.quota_setting (quota, scope, subject) SELECT quota, scope, ''"
+                           f" FROM trib.quota WHERE quota IN {LIFTED_QUOTAS} ON CONFLICT DO NOTHING")
         super()._create_hq(postgres)
 
     def __enter__(self):

@@ -8,7 +8,7 @@ import json
 import os
 import subprocess
 
-from harness import TOP, ChainError, cluster, wait_until
+from harness import TOP, ChainError, pick_psql, wait_until
 from hq_case import PASSWORD, WHY, HqCase
 from old_system import balances, write_csv
 
@@ -242,7 +242,7 @@ class HqAlone(HqCase):
     # Regions
 
     def psql(self, login, sql):
-        done = subprocess.run([cluster.pick_psql(), "-XAtq", "-d", f"{self.chain.hq()['postgres']} user={login}",
+        done = subprocess.run([pick_psql(), "-XAtq", "-d", f"{self.chain.hq()['postgres']} user={login}",
                                "-c", sql], capture_output=True, text=True, check=False)
         return (done.stdout + done.stderr).strip()
 

@@ -183,7 +183,7 @@ class Waiting(FailoverCase):
         self.addCleanup(receiver.kill)
 
         self.finds(self.chain.hq(), "backup_untried")  # so HQ has seen the receiver
-        self.assertEqual(self.chain.sql("SHOW synchronous_standby_names"), [[]])
+        self.assertEqual(self.chain.sql("SHOW synchronous_standby_names"), [[""]])
         self.finds(self.chain.hq(), "failover_not_synchronous")
         self.chain.sql("ALTER SYSTEM SET synchronous_standby_names = ''")
         self.chain.sql("SELECT pg_reload_conf()")

@@ -18,7 +18,7 @@ from harness import BUILD, TOP, scratch_dir, wait_until
 
 sys.path.insert(0, os.path.join(TOP, "tests/bench"))
 
-from cluster import pick_psql  # noqa: E402
+from programs import pick_psql  # noqa: E402
 from hq_alone import HqAlone  # noqa: E402
 
 STORES, ENTRIES, BATCH = 20, 1000, 100
