@@ -34,6 +34,8 @@ def count_points(text):
             continue
         point = POINT.fullmatch(line.rstrip())
         if not point:
+            if line.strip() and not line.startswith(("#", "TAP version")):  # meson would print an error, and pass
+                wrong = wrong or f"begin this line with #, because it is not TAP: {line}"
             continue
         directive = (point[4] or "").upper()
         if directive == "SKIP" or (directive == "TODO" and point[1]):

@@ -171,7 +171,7 @@ static void no_attempt_falls_outside_a_window_for_any_start_day_of_four_years(vo
 				     run(RENEWAL_WECHAT, cycles[i], start) +
 				     run(RENEWAL_ALIPAY, cycles[i], start);
 	}
-	print_message("%d attempts\n", n_charges);
+	print_message("# %d attempts\n", n_charges);
 	assert_true(n_charges > 1461 * 9 * PERIODS);
 }
 
