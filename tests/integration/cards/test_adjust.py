@@ -78,7 +78,7 @@ class Adjust(RestoreCase):
         night = self.night()
         self.approve(proposal)
         self.approve(self.propose("--principal", "-1000fen"))
-        self.settle()
+        self.chain.wait_at_rest()
         self.chain.restore(night)
         self.chain.wait_books()
         wait_until(lambda: self.balance() == (7500, 0, 20))

@@ -57,9 +57,8 @@ class Expiry(unittest.TestCase):
         path = os.path.join(cls.chain.dir, "expiry.json")
         with open(path, "w", encoding="ascii") as f:
             json.dump(rules, f)
-        version = cls.chain.publish_rules(path)
-        wait_until(lambda: all(cls.chain.health(s)["rules_version"] == version
-                               for s in cls.chain.stores()), 30, "the rules at every store")
+        cls.chain.publish_rules(path)
+        cls.chain.wait_at_rest()
 
     def lane(self, code="0101"):
         store = self.chain.store(code)

@@ -61,7 +61,7 @@ class FinalExport(CardsCase):
         self.final(found, blocked=False)
         self.final(stolen, blocked=False)
 
-        self.reported(self.host)
+        self.chain.wait_at_rest(self.host)
         self.sell(self.host, found, 1)
         self.sell(self.host, stolen, 1, "card_blocked")
         for host in (self.host, self.other):

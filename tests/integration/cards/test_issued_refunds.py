@@ -113,12 +113,12 @@ class IssuedLots(CardsCase):
         self.wait_for(self.host)
         self.hq(f"imports/{self.code}/back")
         self.wait_balance(account, 0, 0)
-        self.reported(self.host)
+        self.chain.wait_at_rest(self.host)
         self.refund(self.host, lot, "bad_value", card_no=card)
         row = {"card_no": card, "store": self.code, "principal": 9000, "bonus": 9000}
         # HQ refuses the row as `still_held` until the store has returned the sale's points too.
         wait_until(lambda: self.take(row, again=True)[0]["state"] == "taken", what="the second import")
-        self.reported(self.host)
+        self.chain.wait_at_rest(self.host)
         self.refund(self.host, lot, "refund_exceeds_sale", card_no=card)
         self.refund(self.host, sale)
 
@@ -129,7 +129,7 @@ class IssuedLots(CardsCase):
 
     def test_an_offline_store_pays_for_what_it_holds_and_for_the_rest_later(self):
         held, pooled = self.imported(150000, 0, last_used=TODAY), self.imported()
-        self.reported(self.host)
+        self.chain.wait_at_rest(self.host)
         pooled_lot = self.issued(self.host, pooled)
         self.cut(self.host)
         lot = self.issued(self.host, held)

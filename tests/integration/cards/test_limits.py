@@ -4,7 +4,7 @@ import json
 import os
 import unittest
 
-from harness import Chain, wait_until
+from harness import Chain
 from outputs import answer_in
 from tills import Card, Lane
 
@@ -28,9 +28,8 @@ class Limits(unittest.TestCase):
         path = os.path.join(cls.chain.dir, "rules.json")
         with open(path, "w", encoding="ascii") as f:
             json.dump(RULES, f)
-        version = cls.chain.tribctl("rules", "publish", path, "--reason", "a test")["version"]
-        wait_until(lambda: all(cls.chain.health(s)["rules_version"] == version
-                               for s in cls.chain.stores()), 30, "the rules at every store")
+        cls.chain.publish_rules(path)
+        cls.chain.wait_at_rest()
 
     def top_up(self, code, card, paid):
         """Try a top-up at a store; returns its Answer."""

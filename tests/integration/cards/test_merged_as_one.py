@@ -43,7 +43,7 @@ class MergedCase(CardsCase):
         for host in (self.host, self.other):
             self.wait_for(host)
         account = self.hq(f"accounts/{self.account(gone)}/merge", into=self.account(stays))["account"]
-        self.reported(self.host, self.other)
+        self.chain.wait_at_rest(self.host, self.other)
         return account
 
     def cancel(self, order, verb, expect=200):
@@ -89,11 +89,11 @@ class AsOne(MergedCase):
         self.refund(self.host, top_up, "pin_wrong", card_no=gone, pin="1111")
         for card in (stays, gone):
             self.hq("cards/block", card_no=card)
-        self.reported(self.host)
+        self.chain.wait_at_rest(self.host)
         self.refund(self.host, top_up, "card_blocked", card_no=gone, pin="2222")
         self.cancel(top_up, "top_up", "card_blocked")
         self.hq("cards/unblock", card_no=stays)
-        self.reported(self.host)
+        self.chain.wait_at_rest(self.host)
         self.refund(self.host, top_up, "card_blocked", card_no=gone, pin="2222")
         refund = self.refund(self.host, top_up, card_no=stays, pin="2222")
 

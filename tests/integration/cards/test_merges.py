@@ -28,7 +28,7 @@ class Merges(CardsCase):
         self.refund(self.host, sale)
         self.wait_balance(a, 15000, 0, 0)
         self.assertEqual([self.at_hq("GET", f"accounts/{x}")["points_owed"] for x in (a, b)], [0, 0])
-        self.reported(self.host)
+        self.chain.wait_at_rest(self.host)
         self.prove()
         sale = self.sell(self.host, card_b, 15000)  # the issuer spends its lot under the other account
         self.wait_balance(a, 0, 0, 150)
@@ -72,7 +72,7 @@ class Merges(CardsCase):
         self.hq("cards/block", card_no=lost)
         with self.chain.offline(self.host):
             self.call(self.host, "cards", card_no=lost, pin="6666")
-        self.reported(self.host, self.other)
+        self.chain.wait_at_rest(self.host, self.other)
         self.assertEqual((self.seen(self.host, lost)["account"], self.seen(self.other, own)["has_pin"]), (a, False))
         self.prove("linked_card_opened")
 
@@ -99,7 +99,7 @@ class Merges(CardsCase):
         a, b = (self.account(self.booked_card(host, 1000)) for host in (self.other, self.host))
         self.chain.kill(self.host)
         self.hq(f"accounts/{b}/merge", into=a)
-        self.reported()
+        self.chain.wait_at_rest(self.other)
         self.replace("--release")
         self.wait_balance(a, 2000)
         self.prove()

@@ -162,7 +162,7 @@ class Run:
     def compare(self, card):
         case, account = self.case, self.accounts[card]
         case.hq("cards/unblock", card_no=card)  # it changes nothing, but the stores get new facts
-        case.reported(*self.hosts)
+        case.chain.wait_at_rest(*self.hosts)
         api, expected = case.at_hq("GET", f"accounts/{account}"), self.expected(card)
         view, = case.chain.sql("SELECT principal + in_transit, points, points_owed, status, '>' || tier"
                                f" FROM book.account_balance JOIN book.card USING (account) WHERE card_no = '{card}'")

@@ -84,7 +84,7 @@ class Money(CardsCase):
         self.take(used, idle)
         for _ in range(6):  # more than may be under way to a store that writes nothing
             self.take(*(self.row(principal=1, last_used=TODAY) for _ in range(200)))
-        self.reported(self.host)
+        self.chain.wait_at_rest(self.host)
         self.cut(self.host)
         self.assertEqual(self.seen(self.host, used["card_no"])["available_here"]["principal"], 100000)
         self.sell(self.host, idle["card_no"], 1, "unknown_card")
@@ -161,7 +161,7 @@ class Members(CardsCase):
         self.chain.sql("INSERT INTO trib.review_due (account) SELECT account FROM trib.account ON CONFLICT DO NOTHING")
         self.top_up(self.host, card, 1)
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.review_due"))
-        self.reported(self.host)
+        self.chain.wait_at_rest(self.host)
         self.assertEqual([(x["account"], x["until"]) for x in self.at_hq("GET", "tiers/accounts?tier=gold")["items"]],
                          [(account, "2099-01-01")])
         tea = [{"sku": "tea", "qty": 1000, "amount": 1000}]

@@ -31,12 +31,8 @@ class HistoryCase(Cards, IncarnationsCase):
         self.host, self.other = self.chain.stores()
 
     def tearDown(self):
-        self.settle()
+        self.chain.wait_at_rest()
         self.assertEqual(self.chain.tribctl("books", "check", "--full")["differences"], [])
-
-    def settle(self):
-        self.chain.wait_in_books()
-        wait_reviewed(self.chain)
 
     def buy(self, card, amount, host=None):
         return self.sell(host or self.host, card, amount, tenders=[{"type": "cash", "amount": amount}])
@@ -45,14 +41,14 @@ class HistoryCase(Cards, IncarnationsCase):
         """A card that has a history, with a top-up and one sale."""
         card = self.card(self.host, 100)
         self.buy(card, spent)
-        self.settle()
+        self.chain.wait_at_rest()
         return card
 
     def uuid(self, card):
         return self.chain.sql(f"SELECT account FROM book.card WHERE card_no = '{card}'")[0][0]
 
     def tier(self, card):
-        self.settle()
+        self.chain.wait_at_rest()
         return self.chain.sql(f"SELECT '>' || tier FROM trib.account WHERE account = '{self.uuid(card)}'")[0][0][1:]
 
     def publish(self, rules):
@@ -64,7 +60,7 @@ class HistoryCase(Cards, IncarnationsCase):
     @contextlib.contextmanager
     def journal_hidden(self):
         """No account finds its present entries in the journal meanwhile."""
-        self.settle()
+        self.chain.wait_at_rest()
         self.chain.sql("CREATE TABLE public.hidden AS SELECT store, incarnation, first_seq, account FROM trib.journal;"
                        " UPDATE trib.journal SET account = NULL")
         try:
@@ -133,7 +129,7 @@ class Changes(HistoryCase):
     def test_merged_and_imported_accounts_add_up_without_their_earlier_entries(self):
         imported, stays = self.number(), self.reviewed_card(600)
         self.take({"card_no": imported, "store": "0101", "principal": 9000})
-        self.reported(self.host)
+        self.chain.wait_at_rest(self.host)
         self.sell(self.host, imported, 400)
         tiers = [self.tier(imported)]
 
@@ -146,7 +142,7 @@ class Changes(HistoryCase):
     def test_entries_count_that_were_booked_while_the_rules_had_no_tiers(self):
         bought, refunded = self.reviewed_card(600), self.reviewed_card(100)
         sale = self.buy(refunded, 900)
-        self.settle()
+        self.chain.wait_at_rest()
         self.publish({**RULES, "tiers": []})
         self.buy(bought, 400)
         self.refund(self.host, sale)
@@ -180,7 +176,7 @@ class Incidents(HistoryCase):
 
     def test_an_entry_in_quarantine_counts_only_after_its_repair(self):
         card = self.card(self.host, 7100)
-        self.settle()
+        self.chain.wait_at_rest()
         self.chain.sql("ALTER TABLE trib.holding ADD CONSTRAINT wrong CHECK (principal <> 1100) NOT VALID")
         sale = self.sell(self.host, card, 6000)
         tiers = [self.tier(card)]
@@ -226,11 +222,11 @@ class Incidents(HistoryCase):
     def test_entries_that_are_booked_again_after_a_restore_count_once(self):
         card = self.reviewed_card(100)
         sale = self.buy(card, 600)
-        self.settle()
+        self.chain.wait_at_rest()
         dump = self.chain.dump()
         self.buy(card, 400)
         self.refund(self.host, sale, amount=101)
-        self.settle()
+        self.chain.wait_at_rest()
 
         self.chain.restore(dump)
         self.chain.wait_books()

@@ -26,8 +26,8 @@ class Stock(ConsoleCase):
         folder = pathlib.Path(self.chain.dir)
         (folder / "catalog.csv").write_text(CATALOG, "utf-8")
         (folder / "rules.json").write_text(json.dumps(RULES), "ascii")
-        version = self.chain.publish_rules(str(folder / "rules.json"))
-        wait_until(lambda: self.chain.health(self.chain.store("0101"))["rules_version"] == version)
+        self.chain.publish_rules(str(folder / "rules.json"))
+        self.chain.wait_at_rest()
         for action, sku, qty in (("delivery", "TEA", 24000), ("write_off", "TEA", 1500), ("count", "TEA", 20000),
                                  ("write_off", "CUP", 1000)):
             self.till("0101", "stock", order_no=action + sku, action=action, lines=[{"sku": sku, "qty": qty}],

@@ -86,7 +86,7 @@ class InAChain(unittest.TestCase):
 
     def test_a_refusal_while_offline_opens_an_alert_that_names_store_and_lane(self):
         host = self.chain.add_store("0102", 1)
-        wait_until(lambda: self.chain.health(host)["down_seq"] > 0)
+        self.chain.wait_at_rest(host)
         self.chain.cut(host, "reset")
 
         _, headers, answer = self.use_up("0102")
@@ -101,8 +101,7 @@ class InAChain(unittest.TestCase):
         """Either would get card_exists for a number that the chain knows."""
         host = self.chain.add_store("0104", 1)
         self.chain.till("0104", "POST", "/v1/cards", {"card_no": "7010", "pin": "482913"})
-        self.chain.wait_booked()
-        wait_until(lambda: self.chain.health(host)["down_seq"] > 0)
+        self.chain.wait_at_rest(host)
 
         answers = [self.chain.till("0104", "POST", f"/v1/cards/{action}", {
             "order_no": f"C{n}", "card_no": "7010", "new_card_no": f"x{n}", "pin": "000000"})
@@ -114,7 +113,7 @@ class InAChain(unittest.TestCase):
     def test_digits_that_would_find_somebody_are_refused_too(self):
         host = self.chain.add_store("0105", 1)
         self.chain.till("0105", "POST", "/v1/cards", {"card_no": "7020", "member": {"phone": "13800139876"}})
-        wait_until(lambda: self.chain.health(host)["down_seq"] > 0)
+        self.chain.wait_at_rest(host)
 
         self.use_up("0105")
 
@@ -126,7 +125,7 @@ class InAChain(unittest.TestCase):
         for card in cards:
             self.chain.till("0101", "POST", "/v1/cards", {"card_no": card})
         self.chain.wait_booked()
-        wait_until(lambda: self.chain.health(host)["down_seq"] > 0)
+        self.chain.wait_at_rest(host)
         for card in cards[:3]:
             self.assertEqual(len(self.search("0103", card_no=card)[2]["accounts"]), 1)
         self.use_up("0103")

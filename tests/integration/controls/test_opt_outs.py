@@ -37,8 +37,7 @@ class OptOutCase(Cards, Numbered, unittest.TestCase):
 class OptOuts(OptOutCase):
     def dump_and_cut(self):
         """Return a dump, and cut the relay off. So only HQ's data folder learns what happens afterwards."""
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.member_due UNION ALL SELECT 1 FROM trib.incarnation"
-                                              " WHERE down_applied < down_seq"))
+        self.chain.wait_at_rest()
         dump = self.chain.dump()
         self.chain.cut(self.chain.relay(1), "reset")
         return dump

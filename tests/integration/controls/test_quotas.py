@@ -191,7 +191,7 @@ class Limits(CardsCase):
 
         for card in (first, second):
             self.call(self.host, "cards/block", 200, card_no=card)
-        self.reported(self.host)
+        self.chain.wait_at_rest(self.host)
         self.change(self.host, "unblock", card_no=first)
         self.change(self.host, "unblock", "support_needed", card_no=first)
         self.set("card_changes", "none")

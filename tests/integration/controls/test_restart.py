@@ -57,7 +57,7 @@ class ThreeRegions(Cards, RestoreCase):
         self.a, self.b, self.c = map(self.chain.store, ("0101", "0201", "0301"))
 
     def cut_region(self, region):
-        self.settle()
+        self.chain.wait_at_rest()
         self.chain.cut(self.chain.relay(region), "reset")
 
     def pooled_card(self):
@@ -65,7 +65,7 @@ class ThreeRegions(Cards, RestoreCase):
         second = self.chain.add_store("0302", 3)
         card = self.card(self.c, 101000)  # the store keeps 100000
         wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.holding WHERE node = 0 AND principal = 1000"))
-        self.settle()
+        self.chain.wait_at_rest()
         return card, second
 
     def assert_waits(self, why):
@@ -149,7 +149,7 @@ class Restore(ThreeRegions):
         self.spend(second, card, 600)
         self.hq("cards/block", card_no=card)
         self.hq("cards/unblock", card_no=card)
-        self.reported(self.c, second)
+        self.chain.wait_at_rest(self.c, second)
         self.cut_region(3)
 
         chain.restore(dump)
@@ -225,7 +225,7 @@ class Restore(ThreeRegions):
     def test_a_backup_with_stored_commands_does_not_repeat_them(self):
         chain = self.chain
         found, lost_again = self.booked_card(self.a, 1000), self.booked_card(self.a, 1000)
-        self.settle()
+        self.chain.wait_at_rest()
         chain.kill(chain.relay(2))
         chain.kill(chain.hq())
         chain.sql("VACUUM FULL trib.chain")
@@ -239,7 +239,7 @@ class Restore(ThreeRegions):
         chain.kill(chain.replace("0301", "--stolen"))
         for card in (found, lost_again):
             self.hq("cards/unblock", card_no=card)
-        self.settle()
+        self.chain.wait_at_rest()
 
         chain.kill(chain.relay(2))
         chain.restore(dump)
@@ -269,7 +269,7 @@ class StoredCommands(Cards, RestoreCase):
     @contextlib.contextmanager
     def unverified(self):
         chain = self.chain
-        self.settle()
+        self.chain.wait_at_rest()
         chain.kill(chain.relay(2))
         chain.kill(chain.hq())
         chain.sql("VACUUM FULL trib.chain")
@@ -312,7 +312,7 @@ class StoredCommands(Cards, RestoreCase):
 
         self.assertEqual(status, 0, said)
         self.assertIn("stored, but not yet in force", said)
-        self.reported(self.a)
+        self.chain.wait_at_rest(self.a)
         self.assertEqual(self.decisions(card), [["block", "(admin)", "a test"]])
         self.sell(self.a, card, 100, "card_blocked")
         self.assert_proven()
@@ -330,7 +330,7 @@ class StoredCommands(Cards, RestoreCase):
             self.sell(self.b, at_hq, 100, "card_blocked")
             self.sell(self.b, at_till, 100, "card_blocked")
 
-        self.reported(self.a, self.b)
+        self.chain.wait_at_rest(self.a, self.b)
         self.assertEqual((len(self.decisions(at_hq)), len(self.decisions(at_till))), (1, 1))
 
     def test_a_revocation_is_stored_and_stops_the_host_before_it_is_carried_out(self):

@@ -151,7 +151,7 @@ class Trade(Cards, IncarnationsCase):
                 "order_no": f"scan{n}", "card_no": f"69{n:011}", "amount": 4000}, timeout=60)[2], range(30)))
 
         self.assertEqual([scan["error"]["code"] for scan in scans], ["unknown_card"] * 30)
-        self.reported(self.host, home)
+        self.chain.wait_at_rest(self.host, home)
         day = used(self.chain, self.code)
         self.assertEqual([day[quota] for quota in ("issued", "paid_out", "points_debt", "small_changes")],
                          [2000000, 150000, 0, 150000])

@@ -117,7 +117,7 @@ class BookedBefore(IncarnationsCase):
         with open(path, "w", encoding="ascii") as f:
             json.dump({"name": "types", "account_types": TYPES}, f)
         cls.chain.publish_rules(path)
-        cls.chain.wait_rules()
+        cls.chain.wait_at_rest()
 
     def setUp(self):
         for host in self.chain.stores():

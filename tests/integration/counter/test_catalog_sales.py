@@ -5,7 +5,6 @@ import pathlib
 
 from contract_case import CONTRACT
 from counter_case import MANAGER, CounterCase
-from harness import wait_until
 
 CATALOG = """sku,name,category,price_yuan,points,on_sale,stores
 TEA,乌龙茶,tea,99,,,
@@ -36,8 +35,8 @@ class Sales(CounterCase):
         folder = pathlib.Path(cls.chain.dir)
         (folder / "catalog.csv").write_text(catalog, "utf-8")
         (folder / "rules.json").write_text(json.dumps(RULES), "ascii")
-        version = cls.chain.publish_rules(str(folder / "rules.json"))
-        wait_until(lambda: cls.chain.health(cls.host)["rules_version"] == version)
+        cls.chain.publish_rules(str(folder / "rules.json"))
+        cls.chain.wait_at_rest()
 
     def order(self, card, **more):
         return {"order_no": self.number("S"), "card_no": card, **more}

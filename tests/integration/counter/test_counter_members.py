@@ -5,7 +5,6 @@ import json
 import pathlib
 
 from counter_case import CounterCase, CounterChain
-from harness import wait_until
 
 CARD_PIN = "4826"
 RULES = {"name": "members",
@@ -27,8 +26,8 @@ class Members(CounterCase):
         super().setUpClass()
         path = pathlib.Path(cls.chain.dir, "rules.json")
         path.write_text(json.dumps(RULES), "ascii")
-        version = cls.chain.publish_rules(str(path))
-        wait_until(lambda: cls.chain.health(cls.host)["rules_version"] == version)
+        cls.chain.publish_rules(str(path))
+        cls.chain.wait_at_rest()
 
     def without_card(self):
         return {"member": {"name": "李静", "phone": self.number("13700000")}, "pin": CARD_PIN}

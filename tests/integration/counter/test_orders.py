@@ -44,8 +44,8 @@ class OrdersCase(CounterCase):
         folder = pathlib.Path(cls.chain.dir)
         (folder / "catalog.csv").write_text(CATALOG, "utf-8")
         (folder / "rules.json").write_text(json.dumps(RULES), "ascii")
-        version = cls.chain.publish_rules(str(folder / "rules.json"))
-        wait_until(lambda: cls.chain.health(cls.host)["rules_version"] == version)
+        cls.chain.publish_rules(str(folder / "rules.json"))
+        cls.chain.wait_at_rest()
         cls.cashier = cls().employee("sell")[1]
 
     def order(self, call, **body):

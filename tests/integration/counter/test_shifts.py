@@ -37,8 +37,8 @@ class ShiftsCase(CounterCase):
     def set_cash_unit(cls, fen):
         path = pathlib.Path(cls.chain.dir, "rules.json")
         path.write_text(json.dumps({**RULES, "counter": {"cash_unit": fen}}), "ascii")
-        version = cls.chain.publish_rules(str(path))
-        wait_until(lambda: cls.chain.health(cls.host)["rules_version"] == version)
+        cls.chain.publish_rules(str(path))
+        cls.chain.wait_at_rest()
 
     def lane(self):
         """A new lane without a shift, at which the manager is signed in."""

@@ -35,8 +35,8 @@ class Credit(CounterCase):
         folder = pathlib.Path(cls.chain.dir)
         (folder / "catalog.csv").write_text(CATALOG, "utf-8")
         (folder / "rules.json").write_text(json.dumps(RULES), "ascii")
-        version = cls.chain.publish_rules(str(folder / "rules.json"))
-        wait_until(lambda: all(cls.chain.health(host)["rules_version"] == version for host in cls.chain.stores()))
+        cls.chain.publish_rules(str(folder / "rules.json"))
+        cls.chain.wait_at_rest()
 
     def stylist(self):
         staff = self.number()

@@ -57,10 +57,6 @@ class AtTheCounter(CounterCase):
         return self.manager.expect(expected, "POST sales",
                                    {"order_no": self.number("S"), **self.cart, "tenders": self.cash, **more})
 
-    def wait_summed(self):
-        self.chain.wait_booked()
-        wait_until(lambda: self.chain.tribctl("shift", "list") and not self.chain.sql("TABLE book.report_backlog"))
-
     def test_only_rules_for_walk_ins_apply(self):
         quote, sale = self.manager.expect(200, "POST quotes", self.cart), self.sell()
 
@@ -108,7 +104,7 @@ class AtTheCounter(CounterCase):
         closed = lane.shift(201, "close", 2100)
 
         self.assertEqual([closed[name] for name in ("sales", "refunds", "expected")], [3800, 2200, 2100])
-        self.wait_summed()
+        self.chain.wait_at_rest(with_reports=True)
         self.assertEqual([one["expected"] for one in self.chain.tribctl("shift", "list") if one["shift"] == shift],
                          [2100])
 
@@ -126,7 +122,7 @@ class AtTheCounter(CounterCase):
             lane.expect("approval_required", call, body)
             lane.expect(status, call, {**body, **self.approval})
 
-        self.wait_summed()
+        self.chain.wait_at_rest(with_reports=True)
         self.assertEqual(self.chain.sql("SELECT hit, count, amount, sales FROM book.loss_hit"
                                         f" WHERE operator = '{staff}'"), [["cashier_refunds", "5", "9500", "11400"]])
 
@@ -274,7 +270,7 @@ class Restored(Selling, RestoreCase):
         self.insist(new, "refunds", of={"txn": sale["txn"]}, amount=300)
         self.walk_in(self.c, 2000)
         self.chain.tribctl("store", "set", "0201", "--top-ups", "no", *WHY)
-        self.settle()
+        self.chain.wait_at_rest()
 
         self.chain.restore(dump)
         self.chain.wait_books()

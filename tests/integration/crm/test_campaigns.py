@@ -510,7 +510,7 @@ class Campaigns(Cards, IncarnationsCase):
         given = [self.give(offer, members[0])[0] for offer in (bonus, points, coupon)]
         self.sell(self.a, members[0].card, 2500)
         self.opt_out(members[2])
-        self.reported(self.a, self.b)
+        self.chain.wait_at_rest(self.a, self.b)
 
         self.chain.restore(dump)
         self.chain.wait_books()

@@ -27,8 +27,7 @@ class ListCase(EnrolCase):
     def setUp(self):
         """A token has the address of its relay, which HQ learns only when that has connected."""
         super().setUp()
-        wait_until(lambda: self.count("region WHERE region IN (1, 2) AND enroll_endpoint IS NOT NULL") == 2,
-                   what="both relays have connected, which")
+        self.chain.wait_at_rest()
 
     def write(self, text, encoding="utf-8"):
         path = pathlib.Path(self.chain.dir, "stores.csv")

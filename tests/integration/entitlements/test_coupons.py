@@ -286,7 +286,7 @@ class Faults(CouponsCase):
     def test_a_lane_cannot_guess_codes_without_end(self):
         self.chain.set_quota("misses", 2, store="9032")
         host = self.chain.add_store("9032", 1)
-        wait_until(lambda: self.chain.health(host)["down_seq"] > 0)
+        self.chain.wait_at_rest(host)
         card, (first, second) = self.member(host), self.codes("ten", 1, 2)
 
         answers = [self.claim(host, card, code) for code in (first, "MAY26", "AAAA-AAAA-AAAA-AAAA", "MAY27", second)]

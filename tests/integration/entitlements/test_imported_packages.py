@@ -38,7 +38,7 @@ class ImportCase(PackagesCase):
         card = self.number()
         files = self.cards(card, store=store), *self.packages((card, "K1", "massage", 12, 5, paid, "2099-01-31"))
         self.do("run", *files)
-        self.reported(self.a, self.b)
+        self.chain.wait_at_rest(self.a, self.b)
         return card, files
 
     def lots(self, card):
@@ -219,7 +219,7 @@ class Incidents(ImportCase):
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo"))
 
         self.assertEqual(sums(self.do("run", *files), "new"), [("0101", "massage", 0)])
-        self.reported(self.a)
+        self.chain.wait_at_rest(self.a)
         self.assertEqual(self.lots(card), [["26633", "5367", "8000", "0101"]])
         self.assertEqual(self.uses(self.a, card), [(4, 4)])
 
@@ -282,7 +282,7 @@ class Changeover(ImportCase):
                             "UPDATE trib.package_back SET bonus = bonus - 8000")
 
         self.do("run", files[0], *self.packages((card, "K1", "massage", 12, 3, 799, "")), "--again")
-        self.reported(self.a)
+        self.chain.wait_at_rest(self.a)
 
         self.assertEqual(self.uses(self.a, card), [(3, 3)])
         report = wait_until(lambda: (got := self.at_hq("GET", "reports/stored-value"))["unsummed_count"] == 0 and got)
@@ -298,7 +298,7 @@ class PaidMember(ImportCase):
         card = self.number()
         cards = self.cards(card)
         self.do("run", cards)
-        self.reported(self.a)
+        self.chain.wait_at_rest(self.a)
         sale = self.order(self.a, "sales", card_no=card, membership="year",
                           tenders=[{"type": "cash", "amount": 120000}])
         self.chain.wait_booked()

@@ -166,7 +166,7 @@ class Packages(PackagesCase):
 
         self.assertEqual((quote["payable"], quote["approvable"], quote["uses_left"]), (8000, True, 11))
         self.assertEqual((parts(sale), sale["points_earned"], sale["uses_left"]), ((6659, 1341), 80, 11))
-        self.reported(self.b, self.a)
+        self.chain.wait_at_rest(self.b, self.a)
         self.assertEqual((self.uses(self.a, card), self.uses(self.b, card)), ([(11, 11)], [(11, 0)]))
         self.assertEqual(fetched() - before, 6659)
         self.assertEqual(self.at_books(card)["packages"][0]["refund"], {"customer": 71900, "merchant": 73242})
@@ -208,7 +208,7 @@ class Packages(PackagesCase):
         sale = self.use(self.a, card, uses=3)
 
         self.assertEqual(self.refund(self.b, sale, amount=16000)["uses"], 2)
-        self.reported(self.b, self.a)
+        self.chain.wait_at_rest(self.b, self.a)
         self.assertEqual(self.uses(self.a, card), [(11, 9)])
         self.assertEqual(self.refund(self.a, sold, card_no=card)["amount"], 71900)
         self.assertEqual(self.at_books(card)["packages"], [])
@@ -276,7 +276,7 @@ class OfflineAndBooks(PackagesCase):
     def test_the_lot_that_ends_first_is_used_wherever_it_is(self):
         card, first = self.bought()
         second = self.top_up(self.b, card, 79900, package="massage")
-        self.reported(self.a, self.b)
+        self.chain.wait_at_rest(self.a, self.b)
 
         self.assertEqual(self.use(self.b, card)["lot"], first["lot"])
         self.assertEqual(self.use(self.b, card, lot=second["lot"])["lot"], second["lot"])

@@ -28,12 +28,6 @@ RULES = {
 }
 PACK = """UPDATE trib.packing SET packed_until = NULL;
     DO $$ BEGIN WHILE trib.pack_logs(current_date + 3) LOOP END LOOP; END $$"""
-QUIET = """SELECT 1 FROM trib.incarnation
-    WHERE state = 'active' AND (down_applied < down_seq OR store > 0 AND announced_kinds IS NULL)
-    UNION ALL SELECT 1 FROM trib.facts_due
-    UNION ALL SELECT 1 FROM trib.report_backlog
-    UNION ALL SELECT 1 FROM trib.review_due
-    UNION ALL SELECT 1 FROM trib.review WHERE asked <> '' AND booking < (SELECT max(no) FROM trib.booking)"""
 LIVE_SALES = f"""SELECT count(*) FROM trib.journal j, unnest(j.kind, j.bytes) e(kind, bytes)
     WHERE j.business_day = '{OLD_DAY}' AND e.kind = 36 AND e.bytes IS NOT NULL"""
 
@@ -102,12 +96,8 @@ class ArchiveCase(IncarnationsCase, Examining):
         self.assertEqual(status, 0, said)
         wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.period WHERE hash IS NOT NULL"))
 
-    def wait_quiet(self):
-        self.chain.wait_booked()
-        wait_until(lambda: not self.chain.sql(QUIET), what="HQ's workers have nothing to do, which")
-
     def pack(self):
-        self.wait_quiet()
+        self.chain.wait_at_rest(with_reports=True)
         self.chain.sql(PACK)
 
     @classmethod

@@ -71,7 +71,7 @@ class MonthsCase(IncarnationsCase):
         with open(path, "w", encoding="ascii") as f:
             json.dump(RULES, f)
         cls.chain.publish_rules(path)
-        cls.chain.wait_rules()
+        cls.chain.wait_at_rest()
         cls.approvers = Approvers(cls.chain)
 
     def setUp(self):

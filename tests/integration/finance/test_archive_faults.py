@@ -57,7 +57,7 @@ class Down(WithArchive):
         with self.stopped():
             self.sell(self.b, card.no, 30000)
             self.refund(self.b, self.sell(self.a, card.no, 5000))
-            self.wait_quiet()
+            self.chain.wait_at_rest(with_reports=True)
 
             self.assertEqual(self.differences(), [])
 

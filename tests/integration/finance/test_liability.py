@@ -31,7 +31,7 @@ class Liability(MonthsCase):
             {"name": "default", "top_up_max": 500000, "balance_max": 500000}, *RULES["account_types"][1:],
             {"name": "short", "principal_days": 1}]}), encoding="ascii")
         cls.chain.publish_rules(path)
-        cls.chain.wait_rules()
+        cls.chain.wait_at_rest()
         case = cls()
         case.setUp()
         case.trade()

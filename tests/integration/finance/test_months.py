@@ -184,9 +184,7 @@ class Restored(ClosingCase):
         self.chain.set_day("2026-01-03")
         self.close(DECEMBER)
         self.chain.heal(self.b)
-        self.chain.wait_in_books()
-        wait_until(
-            lambda: not self.chain.sql("SELECT 1 FROM trib.incarnation WHERE store > 0 AND down_applied < down_seq"))
+        self.chain.wait_at_rest()
         closed = self.reports()
         self.proven()
 

@@ -44,13 +44,7 @@ class Trading:
             self.till("0101", "top-ups", card_no=card, order_no=f"t{card}", paid=5000, tender="cash")
             self.chain.wait_booked()
             self.till("0102", "sales", card_no=card, order_no=f"s{card}", amount=700)
-        self.wait_quiet()
-
-    def wait_quiet(self):
-        self.chain.wait_booked()
-        wait_until(lambda: not self.chain.sql(
-            "SELECT 1 FROM trib.incarnation WHERE down_applied < down_seq OR store > 0 AND announced_kinds IS NULL"
-            " UNION ALL SELECT 1 FROM trib.facts_due"), what="the stores have applied all messages, which")
+        self.chain.wait_at_rest()
 
     def check(self, *options):
         return answer_in(self.chain.tribctl_status("-o", "json", "books", "check", *options)[1])
@@ -80,10 +74,6 @@ class Packed(Trading, unittest.TestCase):
             DO $$ BEGIN WHILE trib.pack_logs(current_date + 3) LOOP END LOOP; END $$;
             {after}; COMMIT""")
 
-    def wait_reviewed(self):
-        wait_until(lambda: self.chain.sql(
-            "SELECT 1 FROM trib.review WHERE asked = '' OR booking = (SELECT max(no) FROM trib.booking)"))
-
     def wait_spooled(self):
         """Wait until the relay has both down logs. It has then verified their hash chains and signatures."""
         relay = self.chain.relay(1)
@@ -98,7 +88,7 @@ class Packed(Trading, unittest.TestCase):
         self.assertEqual(self.check()["differences"], [])
         self.trade(2)
         before = {query: self.chain.sql(query) for query in (MESSAGES, BOOKINGS, LAST_HEADS)}
-        self.wait_reviewed()
+        self.chain.wait_at_rest()
         loose = self.chain.sql("SELECT store, seq FROM trib.down_log WHERE part IS NOT NULL")
 
         self.pack()
@@ -116,7 +106,7 @@ class Packed(Trading, unittest.TestCase):
         self.assertEqual((full["differences"], full["unsigned"]), ([], 0))
 
     def test_a_changed_byte_is_found_in_each_packed_table(self):
-        self.wait_reviewed()
+        self.chain.wait_at_rest()
         self.pack()
         last = {"packed_head": f"store = {SECOND} AND seq = (SELECT max(seq) FROM trib.packed_head"
                                f" WHERE store = {SECOND})",
@@ -175,7 +165,7 @@ class Packed(Trading, unittest.TestCase):
         self.trade(1)
 
     def test_rows_that_others_still_read_are_not_packed(self):
-        self.wait_reviewed()
+        self.chain.wait_at_rest()
         self.pack()
         self.trade(3)
         booking = self.number("SELECT max(no) - 3 FROM trib.booking")

@@ -99,7 +99,7 @@ class Figures(ReportCase):
         with open(path, "w", encoding="ascii") as f:
             json.dump(RULES, f)
         chain.publish_rules(path)
-        chain.wait_rules()
+        chain.wait_at_rest()
         cls.users = Approvers(chain)
         for name, *role in (("north", "regional_manager", "--region", "1"), ("author", "rule_author")):
             cls.users.tokens[name] = chain.tribctl("user", "add", name, "--role", *role)["token"]

@@ -76,7 +76,7 @@ class Result(MonthsCase):
             "promotions": [{"id": "tea", "type": "percentage", "value": 10, "categories": ["tea"],
                             "bearer": {"hq": 25}}]}), encoding="ascii")
         cls.chain.publish_rules(str(path))
-        cls.chain.wait_rules()
+        cls.chain.wait_at_rest()
         cls.sums = collections.defaultdict(collections.Counter)  # by month and entity; with VAT
         case = cls()
         case.setUp()

@@ -39,12 +39,6 @@ class Settlement(MonthsCase):
         self.assertEqual(found, expected)
         self.assertEqual(self.chain.sql(CHARGES.format("saved")), self.chain.sql(CHARGES.format("gift")))
 
-    def wait_summed(self):
-        """A request for a report starts the reports' worker."""
-        self.chain.wait_booked()
-        self.get("reports/sales")
-        wait_until(lambda: not self.chain.sql("TABLE book.report_backlog"), what="the sums")
-
     def cost(self):
         """What B has borne of bonuses."""
         return int(self.chain.sql("SELECT coalesce(sum(debit - credit), 0) FROM book.trial_balance"
@@ -167,7 +161,7 @@ class Settlement(MonthsCase):
         self.refund(self.a, top_up, card_no=card)
         stays = self.call(self.a, "cards", card_no="stays", account_type="seller")["account"]
         account = self.call(self.a, "cards/search", 200, card_no=card)["accounts"][0]["account"]
-        self.wait_summed()
+        self.chain.wait_at_rest(with_reports=True)
         true_cost = cost()
 
         falsify()
@@ -182,7 +176,7 @@ class Settlement(MonthsCase):
                        lambda: self.sell(self.a, "stays", 100, tenders=[{"type": "cash", "amount": 100}])):
             falsify()
             change()
-            self.wait_summed()
+            self.chain.wait_at_rest(with_reports=True)
             self.assertEqual((cost(), self.chain.sql("SELECT 1 FROM trib.saved_charge WHERE creditors IS NULL")),
                              (true_cost, []))
 
@@ -193,7 +187,7 @@ class Settlement(MonthsCase):
         self.sell(self.b, card, 20000)
         self.wait_for(self.b)
         self.refund(self.a, top_up, card_no=card)
-        self.wait_summed()
+        self.chain.wait_at_rest(with_reports=True)
         padding = r"'\xfa0780f403'::bytea || repeat('x', 64000)::bytea"  # the unknown field 127
 
         saved, *charges = self.chain.sql(

@@ -164,8 +164,8 @@ class PoolExpiry(ZoneCase):
     def test_value_expires_when_its_last_day_is_over_in_every_store(self):
         path = os.path.join(self.chain.dir, "expiring.json")
         pathlib.Path(path).write_text(json.dumps(RULES), encoding="ascii")
-        version = self.chain.publish_rules(path)
-        wait_until(lambda: self.chain.health(self.chain.store("0101"))["rules_version"] == version)
+        self.chain.publish_rules(path)
+        self.chain.wait_at_rest()
         for n in DAYS:
             self.chain.till("0101", "POST", "/v1/cards", {"card_no": f"88{n}", "account_type": f"days{n}"})
             self.chain.till("0101", "POST", "/v1/top-ups",

@@ -47,7 +47,7 @@ class Transactions(unittest.TestCase):
         with open(path, "w", encoding="ascii") as f:
             json.dump(RULES, f)
         chain.publish_rules(path)
-        chain.wait_rules()
+        chain.wait_at_rest()
         cls.tokens = {name: chain.tribctl("user", "add", name, "--role", *role)["token"] for name, *role in (
             ("lin", "finance"), ("north", "regional_manager", "--region", "1"), ("help", "support"))}
         cls.txn = {}

@@ -29,10 +29,6 @@ class RelayChain(Chain):
                    what="HQ is connected to the new relay, which")
         return old
 
-    def wait_rules(self):
-        """Wait until each store runs the newest rules."""
-        self._wait_online()
-
     def restart(self, node):
         """Kill a daemon, and start it again."""
         self.kill(node)
@@ -45,16 +41,8 @@ class AssignmentCase(Numbered, unittest.TestCase):
     def begin(self, **shape):
         """Start the chain, and wait until HQ knows that each store has its settings."""
         self.chain = self.enterContext(RelayChain(**shape))
-        self.wait_reported()
+        self.chain.wait_at_rest()
         return self.chain
-
-    def wait_reported(self):
-        """Wait until each store has applied all that HQ has to send it."""
-        wait_until(lambda: not self.chain.sql(
-            "SELECT 1 FROM trib.incarnation WHERE store > 0 AND state = 'active'"
-            " AND announced_kinds IS NULL") and all(
-                s["down_applied"] == s["down_seq"] for s in self.chain.tribctl("store", "list")),
-            what="all stores are notified, which")
 
     def order(self, code, path, **body):
         """An order for card 1. It is repeated while other stores' money is out of reach."""

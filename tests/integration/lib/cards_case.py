@@ -58,16 +58,6 @@ class Cards:
             self.chain.show_logs()
             self.assertEqual(self.balance(account)[:len(expected)], expected)
 
-    def reported(self, *hosts):
-        """Wait until HQ has nothing left to do, and these stores have applied all its messages."""
-        for host in hosts:
-            self.wait_for(host)
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_due UNION ALL SELECT 1 FROM trib.facts_due"
-                                              " UNION ALL SELECT 1 FROM trib.place_due"))
-        ends = dict(self.chain.sql("SELECT code, down_seq FROM trib.incarnation i JOIN trib.store USING (store)"
-                                   " WHERE i.state = 'active'"))
-        wait_until(lambda: all(self.chain.health(host)["down_seq"] >= int(ends[host["store"]]) for host in hosts))
-
     def heal(self, host):
         self.chain.heal(host)
         wait_until(lambda: self.chain.is_online(host))

@@ -2,7 +2,7 @@
 
     with Chain(stores=12, regions=3) as chain:
         chain.replay(path)
-        chain.wait_booked()
+        chain.wait_at_rest()
         chain.sql("select ...")
 """
 
@@ -40,6 +40,26 @@ DATA = os.path.join(os.path.dirname(TOP), "shared/data")
 LIFTED_QUOTAS = ("fetched_own", "fetched_points", "issued", "paid_out", "points_earned", "points_debt", "subsidies",
                  "small_changes", "revived", "awards", "member_records", "member_lookups", "failed_sign_ins", "misses",
                  "cancelled_packages", "online_refunds", "coupons")
+# In one snapshot: the names of HQ's jobs that are due, and how far each active host's logs have come. Messages for a
+# store without a host are not due, because they wait for its next host.
+PROGRESS = """
+    WITH active AS (
+        SELECT code, i.* FROM trib.incarnation i JOIN trib.store USING (store) WHERE store > 0 AND i.state = 'active'
+    ), due(job) AS (
+        SELECT 'settings' FROM active WHERE announced_kinds IS NULL
+        UNION SELECT 'facts' FROM trib.facts_due JOIN active USING (store)
+        UNION SELECT 'news of members' FROM trib.member_due JOIN active USING (store)
+        UNION SELECT 'prefunding' FROM trib.place_due JOIN active USING (store)
+        UNION SELECT 'card decisions' FROM trib.card_due
+        UNION SELECT 'recovered card decisions' FROM trib.card_redo_ready
+        UNION SELECT 'tier review' FROM trib.review WHERE asked <> '' AND (
+            booking < (SELECT max(no) FROM trib.booking) OR swept IS NOT NULL
+            OR EXISTS (TABLE trib.review_due) OR EXISTS (TABLE trib.tier_correction))
+    )
+    SELECT json_build_object(
+        'due', ARRAY(TABLE due),
+        'regions', ARRAY(SELECT region FROM trib.region WHERE enroll_endpoint IS NOT NULL),
+        'hosts', (SELECT json_object_agg(code, ARRAY[booked_seq, down_seq, down_applied]) FROM active))"""
 
 
 def program(name):
@@ -301,3 +321,46 @@ class Chain(cluster.Chain):
     def wait_booked(self, bound=120):
         """Wait until HQ has booked all that the stores have stored."""
         wait_until(self.is_booked, bound, "everything stored is booked, which")
+
+    def wait_at_rest(self, *hosts, with_reports=False, bound=180):
+        """Wait until the chain is at rest: all links are up, all entries are booked, each host has applied its whole
+        down log and runs the newest rules, and no job is due at HQ. A failure names what was still missing.
+
+        If the test has stopped or disconnected a host, name the hosts that count. HQ sums entries for its reports only
+        after some seconds, or when a user asks for one; `with_reports` asks, and waits for that too."""
+        pending = None
+
+        def is_at_rest():
+            nonlocal pending
+            pending = next(self._pending(hosts, with_reports), None)
+            return pending is None
+
+        if not _wait_until(is_at_rest, bound, longest=0.25):
+            raise AssertionError(f"the chain is not at rest after {bound} s: {pending}")
+
+    def _pending(self, hosts, with_reports):
+        """Yields what keeps the chain from being at rest. The hosts are asked after the database, so that an entry
+        which a host writes in between is noticed."""
+        progress = json.loads(self.sql(PROGRESS)[0][0])
+        hq = self.health(self.hq())
+        if not hq or not hq["ready"] or hq["books"] == "asking":
+            yield f"HQ reports {hq}"
+            return
+        yield from (f"HQ's job is due: {job}" for job in progress["due"])
+        for relay in [self.relay(host["region"]) for host in hosts] or self.state["relays"]:
+            if (self.health(relay) or {}).get("uplink") != "open" or relay["region"] not in progress["regions"]:
+                yield f"{relay['name']} has no link to HQ"
+        for host in hosts or self.stores():
+            health, name = self.health(host), host["name"]
+            booked, sent, applied = (progress["hosts"] or {}).get(host["store"], (None, 0, 0))
+            if not health or health["hq"] != "online":
+                yield f"{name} has no link to HQ"
+            elif not booked == health["seq"]["booked"] == health["seq"]["stored"]:
+                yield f"{name} reports {health['seq']}, and HQ has booked {booked} entries"
+            elif not sent == applied == health["down_seq"]:
+                yield f"{name} has applied {health['down_seq']} of {sent} messages, and HQ has recorded {applied}"
+            elif health["rules_version"] < hq["rules_version"]:
+                yield f"{name} runs version {health['rules_version']} of the rules"
+        if with_reports and self.sql("SELECT 1 FROM trib.report_backlog"):
+            http(f"{self.hq()['url']}/v1/reports/sales", token=self.hq()["token"], timeout=60)
+            yield "HQ's job is due: sums of the reports"

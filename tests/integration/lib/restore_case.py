@@ -106,19 +106,6 @@ class RestoreCase(IncarnationsCase, Examining):
         self.chain.wait_in_books()
         return self.chain.dump()
 
-    def settle(self):
-        """Wait until all is booked, and each store has all of its messages, also those that HQ has yet to write.
-        HQ answers a call before it writes them, and a restore brings back only what a relay has."""
-        self.chain.wait_in_books()
-        wait_until(lambda: not self.chain.sql(
-            "SELECT 1 FROM trib.incarnation WHERE store > 0 AND state = 'active'"
-            " AND (down_applied < down_seq OR announced_kinds IS NULL)"
-            " UNION ALL SELECT 1 FROM trib.card_due"
-            " UNION ALL SELECT 1 FROM trib.store WHERE state = 'enrolled' AND store IN ("
-            "SELECT store FROM trib.facts_due UNION SELECT store FROM trib.member_due"
-            " UNION SELECT store FROM trib.place_due)"))
-        self.chain.wait_in_books()
-
     def finds(self, *codes):
         """Wait until the doctor finds these at HQ; returns all findings."""
         def found():

@@ -64,16 +64,14 @@ class HqSeq(CardsCase):
         self.adjust(account, 2000, 3500)
         imported = self.number()
         self.take({"card_no": imported, "store": home["store"], "principal": 700, "member": {"phone": "13800000001"}})
-        self.reported(home, away)
-        # Nothing has needed the other store's relay since HQ's restart.
-        wait_until(lambda: self.chain.health(self.chain.relay(2))["uplink"] == "open")
+        self.chain.wait_at_rest(home, away)
         self.sell(away, card, 2500)
         self.sell(away, imported, 700)
         self.sell(home, card, 400)
-        self.reported(home, away)
+        self.chain.wait_at_rest(home, away)
         activities = self.ask(home, "GET", f"accounts/{account}/activities")[1]["activities"]
         self.refund(home, next(x for x in activities if x["kind"] == "issued"), card_no=card)
-        self.reported(home, away)
+        self.chain.wait_at_rest(home, away)
 
         self.assertEqual(self.balance(account)[0], 0)
         self.assertEqual(self.balance(self.account(imported))[0], 0)

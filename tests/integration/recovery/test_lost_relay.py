@@ -38,7 +38,7 @@ class LostRelay(AssignmentCase):
 
     def test_a_store_that_cannot_reach_hq_asks_another_relay(self):
         self.chain.tribctl("store", "set", "0101", "--cutoff", "00:00", *WHY)
-        self.wait_reported()  # of relay 2, too, which may have linked after the store enrolled
+        self.chain.wait_at_rest()  # of relay 2, too, which may have linked after the store enrolled
         self.chain.restart_with(self.chain.hq(), f"enroll_listen = tcp://127.0.0.1:{free_port()}")
         self.chain.kill(self.chain.relay(1))
         self.chain.replace_relay(1)
@@ -83,13 +83,13 @@ class LostRelay(AssignmentCase):
         self.prove(100)
 
     def test_a_replaced_host_finds_the_relay_that_its_store_has_by_then(self):
-        self.wait_reported()
+        self.chain.wait_at_rest()
         self.fill_spool("0101", 5)
         self.chain.kill(self.chain.store("0101"))
         self.chain.kill(self.chain.relay(1))
         self.chain.replace_relay(1)
         old = self.chain.replace("0101")
-        self.wait_reported()
+        self.chain.wait_at_rest()
         self.chain.tribctl("store", "move", "0101", "--region", "2", *WHY)
         self.chain.start(old)
         wait_until(lambda: self.incarnations() == [("ended", 0), ("active", 0)], 120)

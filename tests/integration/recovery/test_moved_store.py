@@ -60,11 +60,11 @@ class MovedStore(AssignmentCase):
         with open(path, "w", encoding="ascii") as f:
             json.dump(RULES, f)
         self.chain.publish_rules(path)
-        self.chain.wait_rules()
+        self.chain.wait_at_rest()
         self.chain.cut(self.chain.store("0101"), "reset")
         self.assertEqual(self.price(), 1000)  # it is booked after the move
         self.move(2)
-        self.wait_reported()
+        self.chain.wait_at_rest()
         self.chain.heal(self.chain.store("0101"))
         self.assertEqual(self.price(), 900)
         self.chain.wait_booked()
@@ -72,7 +72,7 @@ class MovedStore(AssignmentCase):
         self.assertEqual(self.price(), 900)
         self.chain.wait_booked()
         self.move(1)
-        self.wait_reported()
+        self.chain.wait_at_rest()
         self.assertEqual(self.price(), 1000)
         self.chain.wait_booked()
         self.prove(6200)

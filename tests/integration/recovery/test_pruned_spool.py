@@ -28,7 +28,7 @@ class PrunedCase(RestoreCase):
         self.chain = self.enterContext(BackedUpChain(stores=2, regions=1, online_wait_ms=3000))
         self.a, self.b = self.chain.stores()
         self.number = self.card(self.a, 10000)
-        self.settle()
+        self.chain.wait_at_rest()
 
     def ends(self, host):
         health = self.chain.health(host)
@@ -36,7 +36,7 @@ class PrunedCase(RestoreCase):
 
     def prune(self):
         """Have the relay delete all that it may."""
-        self.settle()
+        self.chain.wait_at_rest()
         ends = {code: (int(seq), int(down_seq)) for code, seq, down_seq in self.chain.sql(
             "SELECT code, booked_seq, down_applied FROM trib.incarnation JOIN trib.store USING (store)"
             " WHERE store > 0")}
@@ -53,7 +53,7 @@ class PrunedCase(RestoreCase):
 
     def pack(self):
         """Pack HQ's logs, as if today were over."""
-        self.settle()
+        self.chain.wait_at_rest()
         self.chain.sql("DO $$ BEGIN WHILE trib.pack_logs(current_date + 3) LOOP END LOOP; END $$")
 
     def trade(self):

@@ -21,8 +21,7 @@ class Restored(Cards, RestoreCase):
         wait_until(lambda: self.ask(host, "POST", f"cards/{what}", body)[0] == 200)
 
     def books(self):
-        self.reported(*self.chain.stores())
-        self.settle()
+        self.chain.wait_at_rest()
         return [sorted(self.chain.sql(query)) for query in TABLES]
 
     def resume_without_region_2(self):
@@ -52,7 +51,7 @@ class Restored(Cards, RestoreCase):
         rows = [{"card_no": self.number(), "store": "0102", "principal": 700, "last_used": TODAY},
                 *({"card_no": f"1380013000{n}", "store": "0201", "principal": 300} for n in range(2))]
         taken = self.take(*rows)
-        self.reported(self.b)
+        self.chain.wait_at_rest(self.b)
         self.spend(self.c, rows[0]["card_no"], 50)
         self.hq("imports/0102/back")
         wait_until(lambda: self.take(rows[0])[0].get("returned", {}).get("principal") == 650)
@@ -74,7 +73,7 @@ class Restored(Cards, RestoreCase):
         dump = self.night()
         account = self.take(row)[0]["account"]
         self.hq("cards/block", card_no=card)
-        self.reported(self.a, self.c)
+        self.chain.wait_at_rest(self.a, self.c)
         self.chain.kill(self.chain.relay(2))
         self.chain.restore(dump)
         self.resume_without_region_2()
@@ -93,11 +92,11 @@ class Restored(Cards, RestoreCase):
         account = self.account(stays)
         self.manage(self.c, "merge", card_no=gone, into_card_no=stays)  # which puts the package into the pool
         wait_until(lambda: [p["holder"] for p in self.at_hq("GET", f"accounts/{account}")["packages"]] == ["HQ"])
-        self.reported(self.c)
+        self.chain.wait_at_rest(self.c)
         dump, call = self.night(), f"accounts/{account}/packages/{lot}/cancel"
         first = self.hq(call, cause="customer", expected_amount=25000)
         self.hq("cards/block", card_no=other)  # by this, region 1 shows HQ that it was restored
-        self.reported(self.a, self.c)
+        self.chain.wait_at_rest(self.a, self.c)
         self.chain.kill(self.chain.relay(2))
         self.chain.restore(dump)
         self.resume_without_region_2()

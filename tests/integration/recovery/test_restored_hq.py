@@ -48,17 +48,17 @@ class AfterABusyDay(RestoreCase):
         self.gold = self.card(self.a, 100)
         self.sell(self.a, self.gold, 100000, tenders=[{"type": "cash", "amount": 100000}])
         wait_until(lambda: self.of_card(self.gold, "(tier = 'gold')::int") if chain.is_booked() else 0)
-        self.settle()
+        self.chain.wait_at_rest()
         self.order(self.a, "sales", card_no=self.gold, lines=TEA, tenders=[{"type": "cash", "amount": 9000}])
         stranded = self.card(self.b, 700)
-        self.settle()
+        self.chain.wait_at_rest()
         self.wait_ended(chain.replace("0102"))
         self.spend(chain.store("0102"), stranded, 200)
         chain.tribctl("store", "revoke", "0202", "--yes", *REASON)
         chain.forget(self.d)
         wait_until(lambda: not chain.is_online(self.d))
         self.top_up(self.d, self.thief, 50000)
-        self.settle()
+        self.chain.wait_at_rest()
 
     def check_recovered(self, before, messages, epoch):
         chain = self.chain
@@ -89,7 +89,7 @@ class AfterABusyDay(RestoreCase):
         self.check_recovered(before, messages, 2)
         self.prove("set_back", "audit_log_cut")
 
-        self.settle()
+        self.chain.wait_at_rest()
         before, epoch = self.state(), chain.state_of_books()[1]
         chain.kill(chain.hq())
         for region in (1, 2):

@@ -54,7 +54,7 @@ class Gone(RestoreCase):
         self.insist(self.d, "refunds", of={"txn": receipt["txn"]})
         chain.heal(self.a)
         wait_until(lambda: chain.tribctl("store", "incarnations", "0101")[0]["state"] == "ended", 120)
-        self.settle()
+        self.chain.wait_at_rest()
         self.prove("spent_twice", "refunded_twice", loss=900)
         positions = chain.sql("SELECT code, region, state, heir FROM trib.store ORDER BY 1")
         balances = self.of_card(once), self.of_card(twice)

@@ -32,28 +32,21 @@ class Stores(IncarnationsCase):
     def guess(self, host, times):
         return [self.sell(host, self.no, 100, "pin_wrong", pin="0000")["error"]["tries_left"] for _ in range(times)]
 
-    def wait_reported(self):
-        self.wait_for(self.chain.store(self.code))
-        wait_until(lambda: self.chain.sql(
-            "SELECT down_applied = down_seq AND store NOT IN (SELECT store FROM trib.facts_due) FROM"
-            f" trib.incarnation i JOIN trib.store USING (store) WHERE code = '{self.code}'"
-            " AND i.state = 'active'") == [["t"]])
-
     def test_one_count_for_the_home_and_all_others(self):
         self.assertEqual(self.guess(self.host, 4), [4, 3, 2, 1])
         self.pay(self.host)
-        self.wait_reported()
+        self.chain.wait_at_rest(self.chain.store(self.code))
         self.assertEqual(self.guess(self.other, 2), [4, 3])
-        self.wait_reported()
+        self.chain.wait_at_rest(self.chain.store(self.code))
         self.assertEqual(self.guess(self.host, 2), [2, 1])
-        self.wait_reported()
+        self.chain.wait_at_rest(self.chain.store(self.code))
         self.assertEqual(self.guess(self.other, 1), [0])
         self.pay(self.other, "pin_locked")
-        self.wait_reported()
+        self.chain.wait_at_rest(self.chain.store(self.code))
         self.pay(self.host, "pin_locked")
         self.chain.sql("UPDATE trib.pin_count SET failed_at = failed_at - interval '30 minutes'")
         self.pay(self.other)
-        self.wait_reported()
+        self.chain.wait_at_rest(self.chain.store(self.code))
         self.pay(self.host, amount=120000)
         self.prove()
 
@@ -87,7 +80,7 @@ class Stores(IncarnationsCase):
         self.assertEqual(self.guess(new, 1), [4])
         self.top_up(new, self.no, 500)
         self.pay(new)
-        self.wait_reported()
+        self.chain.wait_at_rest(self.chain.store(self.code))
         self.cut(new)
         self.pay(new)
         self.assertEqual(self.guess(new, 1), [4])
@@ -100,7 +93,7 @@ class Stores(IncarnationsCase):
             with self.chain.offline(host):
                 self.call(host, "cards", card_no=self.no, pin=pin)
             self.wait_for(host)
-        self.wait_reported()
+        self.chain.wait_at_rest(self.chain.store(self.code))
         self.sell(self.host, self.no, 100, "pin_required")
         self.guess(self.chain.store("0101"), 1)
         self.pay(self.host)

@@ -77,9 +77,8 @@ class Prices(unittest.TestCase):
 
     @classmethod
     def publish(cls, rules):
-        version = cls.chain.tribctl("rules", "publish", cls.write(rules), "--reason", "a test")
-        wait_until(lambda: all(cls.chain.health(s)["rules_version"] == version["version"]
-                               for s in cls.chain.stores()), 30, "the rules at every store")
+        cls.chain.tribctl("rules", "publish", cls.write(rules), "--reason", "a test")
+        cls.chain.wait_at_rest()
 
     def post(self, path, body, expect=None, store_code=HOME, token=None):
         """Make a call that must succeed, or be refused with the code `expect`."""

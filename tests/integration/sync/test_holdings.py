@@ -56,9 +56,8 @@ class Holdings(unittest.TestCase):
         path = os.path.join(cls.chain.dir, "holdings.json")
         with open(path, "w", encoding="ascii") as f:
             json.dump(rules, f)
-        version = cls.chain.tribctl("rules", "publish", path, "--reason", "a case")["version"]
-        wait_until(lambda: all(cls.chain.health(s)["rules_version"] == version
-                               for s in cls.chain.stores()), 30, "the rules at every store")
+        cls.chain.publish_rules(path)
+        cls.chain.wait_at_rest()
 
     def card(self, paid=0, account_type=None, at=HOME, name=""):
         """A card of this test, with that much on it."""

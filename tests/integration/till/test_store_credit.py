@@ -4,7 +4,7 @@ import json
 import os
 import unittest
 
-from harness import Chain, http as call, wait_until
+from harness import Chain, http as call
 from tills import Card, Lane
 
 HOME, AWAY = "0101", "0201"
@@ -32,9 +32,8 @@ class StoreCredit(unittest.TestCase):
         path = os.path.join(cls.chain.dir, "rules.json")
         with open(path, "w", encoding="ascii") as f:
             json.dump(RULES, f)
-        version = cls.chain.tribctl("rules", "publish", path, "--reason", "a test")["version"]
-        wait_until(lambda: all(cls.chain.health(s)["rules_version"] == version
-                               for s in cls.chain.stores()), 30, "the rules at every store")
+        cls.chain.publish_rules(path)
+        cls.chain.wait_at_rest()
 
     def tearDown(self):
         self.chain.wait_booked()
