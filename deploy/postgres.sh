@@ -61,7 +61,7 @@ become_postgres()
 as_postgres() (become_postgres "$@")
 
 # Let PostgreSQL's user, and nobody else, pass through DIR and through the folders above it, as far
-# as these are in /tmp or /var/tmp. We change no other folder above DIR.
+# as these are in /tmp, /var/tmp or /dev/shm. We change no other folder above DIR.
 open_path()
 {
 	local path=$dir
@@ -72,7 +72,7 @@ open_path()
 			chgrp "$group" "$path" && chmod g+x "$path" || return 1
 		fi
 		path=${path%/*}
-		[[ $path == /tmp/* || $path == /var/tmp/* ]] || break
+		[[ $path == /tmp/* || $path == /var/tmp/* || $path == /dev/shm/* ]] || break
 	done
 	as_postgres test -x "$dir"
 }

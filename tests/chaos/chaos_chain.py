@@ -31,6 +31,8 @@ class ChaosChain(Chain):
     """A chain that is prepared for these faults. Faults that need no preparation are always
     possible."""
 
+    is_on_disk = True
+
     def __init__(self, faults, seed, **shape):
         super().__init__(**shape)
         self.faults = faults

@@ -19,6 +19,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 TOP = os.path.dirname(os.path.dirname(HERE))
 PYTEST = [sys.executable, "-m", "pytest"]
 PR_SET_CHILD_SUBREAPER = 36
+SCRATCH_BYTES = 7 << 30  # for eight chains, with the free space that their doctors expect
 
 
 def parse_arguments():
@@ -33,7 +34,18 @@ def parse_arguments():
     tier.add_argument("--slow", dest="marks", action="store_const", const="slow", help="only those tests")
     parser.add_argument("--jobs", type=int, choices=range(1, 100), default=1, metavar="N",
                         help="run N classes at the same time")
+    parser.add_argument("--on-disk", action="store_true",
+                        help="keep the tests' files in /tmp, not in memory: for large runs, and to measure times")
     return parser.parse_args()
+
+
+def scratch_parent():
+    """/dev/shm if it is large enough and allows programs, otherwise /tmp."""
+    with contextlib.suppress(OSError):
+        memory = os.statvfs("/dev/shm")
+        if memory.f_bavail * memory.f_frsize >= SCRATCH_BYTES and not memory.f_flag & (os.ST_NOEXEC | os.ST_RDONLY):
+            return "/dev/shm"
+    return "/tmp"
 
 
 def stem(path):
@@ -117,9 +129,10 @@ def main():
     build = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build"))
     if args.jobs > 1:
         options += ["--numprocesses", str(args.jobs), "--dist", "loadscope", "--max-worker-restart", "0"]
-    with tempfile.TemporaryDirectory(prefix="trib.", dir="/tmp") as template:
+    with tempfile.TemporaryDirectory(prefix="trib.", dir="/tmp" if args.on_disk else scratch_parent()) as folder:
+        os.chmod(folder, 0o711)  # PostgreSQL may run as another user
         return run_pytest(["-qq", "-rfE", "--tb=short", "--disable-warnings", *options, *tests],
-                          {**os.environ, "TRIB_BUILD": build, "TRIB_TEST_TEMPLATE": template})
+                          {**os.environ, "TRIB_BUILD": build, "TRIB_TEST_RUN": folder})
 
 
 if __name__ == "__main__":

@@ -76,9 +76,9 @@ def wait_until(condition, bound=60, what="the condition", every=0.02):
     return value
 
 
-def scratch_dir():
-    """A new folder with a path short enough for sockets."""
-    return tempfile.mkdtemp(prefix="trib.", dir="/tmp")
+def scratch_dir(on_disk=False):
+    """A new folder with a path short enough for sockets. It is in the run's folder, which is usually in memory."""
+    return tempfile.mkdtemp(prefix="trib.", dir="/tmp" if on_disk else os.environ.get("TRIB_TEST_RUN", "/tmp"))
 
 
 def processes_of(directory):
@@ -110,8 +110,8 @@ def copy_template(directory, create):
 
     The template is a migrated cluster, because `initdb` and the migrations take five times as long as a copy. Each
     chain still runs its own server: tests kill it, and roles belong to a whole cluster. run.py puts the path of an
-    empty folder into TRIB_TEST_TEMPLATE, and removes it after the run. Without that variable, nothing is copied."""
-    home, target = os.environ.get("TRIB_TEST_TEMPLATE"), os.path.join(directory, "pg")
+    empty folder into TRIB_TEST_RUN, and removes it after the run. Without that variable, nothing is copied."""
+    home, target = os.environ.get("TRIB_TEST_RUN"), os.path.join(directory, "pg")
     if not home or os.path.exists(os.path.join(target, "data")):
         return
     template = os.path.join(home, "data")
@@ -140,8 +140,10 @@ class Chain(cluster.Chain):
     Its database is a copy of the run's template. With `own_cluster`, the chain runs `initdb` and the migrations.
     With `default_quotas`, it does not lift LIFTED_QUOTAS."""
 
+    is_on_disk = False  # for a test that needs the true duration of fsync
+
     def __init__(self, stores=3, regions=1, rules=None, own_cluster=False, default_quotas=False, **store_settings):
-        super().__init__(scratch_dir())
+        super().__init__(scratch_dir(self.is_on_disk))
         self.store_settings = store_settings
         self.shape = (stores, regions, rules)
         self.own_cluster = own_cluster

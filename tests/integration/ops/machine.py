@@ -70,7 +70,7 @@ class Machine:
     def __init__(self, case):
         if os.geteuid() != 0 or not os.path.exists(SYSTEMD):
             raise unittest.SkipTest("booting systemd takes root, and systemd")
-        self.dir = scratch_dir()
+        self.dir = scratch_dir(on_disk=True)
         case.addClassCleanup(shutil.rmtree, self.dir, ignore_errors=True)
         self.stage()
         self.cgroup = own_cgroup(os.path.basename(self.dir).replace(".", "-"))
