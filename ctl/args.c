@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "common/io/nearest.h"
+#include "common/io/xalloc.h"
 #include "ctl/help.h"
 #include "ctl/text.h"
 
@@ -215,12 +216,10 @@ static bool is_noun(const struct reader *r, const char *noun)
 
 static int report_unknown_command(const struct reader *r, const char *noun, const char *verb)
 {
-	const char **words = calloc(r->n_commands, sizeof(*words));
+	const char **words = xcalloc(r->n_commands, sizeof(*words));
 	size_t n = 0;
 	int code;
 
-	if (words == NULL)
-		abort();
 	for (size_t i = 0; i < r->n_commands; i++) {
 		const struct command *c = &r->commands[i];
 

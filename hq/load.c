@@ -14,6 +14,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/rule_rows.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/hqd.h"
@@ -178,18 +179,15 @@ static int load_certificate(const PGresult *r, int row, struct hq_stream *s)
 	uint8_t memory[4096];
 	struct arena a;
 
-	bytes = PQunescapeBytea((const unsigned char *)PQgetvalue(r, row, STREAMS_CERTIFICATE),
-				&s->certificate_len);
-	if (bytes == NULL)
-		abort();
+	bytes = xcheck(
+		PQunescapeBytea((const unsigned char *)PQgetvalue(r, row, STREAMS_CERTIFICATE),
+				&s->certificate_len));
 	arena_init(&a, memory, sizeof(memory));
 	if (payload_unpack_signed(&a, bytes, s->certificate_len, &signed_certificate) < 0) {
 		PQfreemem(bytes);
 		return ERR_INVALID;
 	}
-	s->certificate = malloc(s->certificate_len);
-	if (s->certificate == NULL)
-		abort();
+	s->certificate = xmalloc(s->certificate_len);
 	memcpy(s->certificate, bytes, s->certificate_len);
 	PQfreemem(bytes);
 	return 0;

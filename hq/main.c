@@ -21,6 +21,7 @@
 #include "common/io/log.h"
 #include "common/io/pg/connect.h"
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "hq/io/chain_zone.h"
 #include "hq/io/check/check.h"
 #include "hq/io/finance/conversion.h"
@@ -223,17 +224,6 @@ static void raise_descriptor_limit(void)
 	}
 }
 
-/* jansson reports a lack of memory as a mistake in the text. A sound rule set would then count as lost,
- * and its entries would be booked unchecked. */
-static void *must_allocate(size_t bytes)
-{
-	void *p = malloc(bytes);
-
-	if (p == NULL)
-		abort();
-	return p;
-}
-
 int main(int argc, char **argv)
 {
 	static struct hqd_http http;
@@ -242,7 +232,9 @@ int main(int argc, char **argv)
 	struct config *c;
 	int status;
 
-	json_set_alloc_funcs(must_allocate, free);
+	/* jansson reports a lack of memory as a mistake in the text. A sound rule set would then
+	 * count as lost, and its entries would be booked unchecked. */
+	json_set_alloc_funcs(xmalloc, free);
 	if (argc == 3 && strcmp(argv[1], CONVERSION_COMMAND) == 0)
 		return conversion_main(argv[2]);
 	if (argc >= 2 && strcmp(argv[1], "setup") == 0)

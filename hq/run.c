@@ -5,7 +5,6 @@
 #include <signal.h>
 #include <sodium.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -16,6 +15,7 @@
 #include "common/io/file.h"
 #include "common/io/log.h"
 #include "common/io/service.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/action_writer.h"
 #include "hq/io/api/api.h"
 #include "hq/io/api/admin/daemon_metrics.h"
@@ -384,7 +384,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	static struct ev_signal term, interrupt;
 	struct position origin = { 0 };
 	int status;
-	void *memory = calloc(1, ingest_size());
+	void *memory = xcalloc(1, ingest_size());
 
 	hq.data_dir = config_string(c, "hq", "data_dir");
 	hq.postgres = config_string(c, "hq", "postgres");
@@ -395,9 +395,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	hq.config_path = path;
 	hq.hq_epoch = 1;
 	hq.up = &handlers;
-	hq.recovery = calloc(1, sizeof(*hq.recovery));
-	if (memory == NULL || hq.recovery == NULL)
-		abort();
+	hq.recovery = xcalloc(1, sizeof(*hq.recovery));
 	if (load_keys() < 0 || lock_data_dir() < 0 || approval_file_load(hq.data_dir) < 0)
 		return 1;
 	hq.started_ms = hq_mono_ms();

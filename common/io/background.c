@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 
 /*   start ──> at work ──> finished ──> the loop runs done() and frees this
  *                └── abandoned ──> the thread runs drop() and frees this */
@@ -90,11 +91,9 @@ static int start_thread(struct background *b)
 struct background *background_start(struct ev_loop *loop, const struct background_job *how,
 				    void *job)
 {
-	struct background *b = calloc(1, sizeof(*b));
+	struct background *b = xcalloc(1, sizeof(*b));
 	int r;
 
-	if (b == NULL)
-		abort();
 	b->how = how;
 	b->job = job;
 	b->loop = loop;

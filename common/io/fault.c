@@ -8,6 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/io/xalloc.h"
+
 static struct {
 	const char *name; /* a copy, kept until the process ends */
 	size_t passes_left;
@@ -33,9 +35,7 @@ static void fault_read(void)
 	n = strtoul(colon + 1, &end, 10);
 	if (errno != 0 || *end != '\0' || n == 0)
 		abort();
-	fault.name = strndup(value, (size_t)(colon - value));
-	if (fault.name == NULL)
-		abort();
+	fault.name = xcheck(strndup(value, (size_t)(colon - value)));
 	fault.passes_left = n;
 }
 

@@ -5,6 +5,7 @@
 
 #include "common/core/ids.h"
 #include "common/io/date.h"
+#include "common/io/xalloc.h"
 
 static json_t *day_json(int32_t day)
 {
@@ -50,10 +51,9 @@ json_t *memberships_json(const Trib__V1__MembershipFacts *f, const Trib__V1__Rul
 			 int32_t today)
 {
 	json_t *list = json_array(), *paid_until = json_object();
-	json_t *all = json_pack("{s:o, s:o}", "memberships", list, "paid_until", paid_until);
+	json_t *all =
+		xcheck(json_pack("{s:o, s:o}", "memberships", list, "paid_until", paid_until));
 
-	if (all == NULL)
-		abort();
 	for (size_t i = 0; i < f->n_sold; i++) {
 		if (!memberships_is_listed(f, i, today))
 			continue;

@@ -1,9 +1,10 @@
 #include "common/io/metrics.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
+
+#include "common/io/xalloc.h"
 
 #define FIRST_BYTES 16384
 
@@ -37,9 +38,7 @@ uint64_t metrics_now_us(void)
 void metrics_begin(struct metrics *m, const struct metrics_label *common)
 {
 	*m = (struct metrics){ .common = common, .cap = FIRST_BYTES };
-	m->text = malloc(m->cap);
-	if (m->text == NULL)
-		abort();
+	m->text = xmalloc(m->cap);
 }
 
 char *metrics_end(struct metrics *m, size_t *ret_len)
@@ -55,9 +54,7 @@ static void put_bytes(struct metrics *m, const char *s, size_t len)
 	if (m->cap - m->len <= len) {
 		while (m->cap - m->len <= len)
 			m->cap *= 2;
-		m->text = realloc(m->text, m->cap);
-		if (m->text == NULL)
-			abort();
+		m->text = xrealloc(m->text, m->cap);
 	}
 	memcpy(m->text + m->len, s, len);
 	m->len += len;

@@ -5,6 +5,7 @@
 #include "common/core/till/issued_lot.h"
 #include "common/core/till/package.h"
 #include "common/io/date.h"
+#include "common/io/xalloc.h"
 
 json_t *package_txn(int64_t lot, const char *store)
 {
@@ -43,18 +44,16 @@ static json_t *package_json(const struct item_sum *x, const struct package_reade
 	const struct lot_record *r = lot_records_find(by->records, by->n_records, s->lot);
 	const Trib__V1__Package *p = package_find(by->rules, s->item.id);
 	int64_t paid = s->issued_principal, bonus = s->issued_bonus, per_use = s->item.per_use;
-	json_t *o = json_pack("{s:s, s:s, s:o, s:o, s:I, s:I, s:I, s:I, s:o, s:{s:I, s:I}}",
-			      "package", s->item.id, "name", p != NULL ? p->name : s->item.id,
-			      "lot", json_sprintf("%lld", (long long)s->lot), "txn",
-			      txn_json(x, by), "uses", (json_int_t)((paid + bonus) / per_use),
-			      "uses_left", (json_int_t)(x->left / per_use), "available_here",
-			      (json_int_t)(x->here / per_use), "list", (json_int_t)per_use,
-			      "last_day", day_json(s->item.last_day), "refund", "customer",
-			      (json_int_t)lot_due_now(r, paid, bonus, x->left, false), "merchant",
-			      (json_int_t)lot_due_now(r, paid, bonus, x->left, true));
+	json_t *o = xcheck(json_pack(
+		"{s:s, s:s, s:o, s:o, s:I, s:I, s:I, s:I, s:o, s:{s:I, s:I}}", "package",
+		s->item.id, "name", p != NULL ? p->name : s->item.id, "lot",
+		json_sprintf("%lld", (long long)s->lot), "txn", txn_json(x, by), "uses",
+		(json_int_t)((paid + bonus) / per_use), "uses_left",
+		(json_int_t)(x->left / per_use), "available_here", (json_int_t)(x->here / per_use),
+		"list", (json_int_t)per_use, "last_day", day_json(s->item.last_day), "refund",
+		"customer", (json_int_t)lot_due_now(r, paid, bonus, x->left, false), "merchant",
+		(json_int_t)lot_due_now(r, paid, bonus, x->left, true)));
 
-	if (o == NULL)
-		abort();
 	if (x->other != NULL && x->left > x->here)
 		(void)json_object_set_new(o, "holder", json_string(x->other->holder));
 	return o;

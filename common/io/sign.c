@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
+
 _Static_assert(SIGN_SECRET_BYTES == crypto_sign_ed25519_SECRETKEYBYTES, "libsodium's form");
 _Static_assert(SIGN_SIGNATURE_BYTES == crypto_sign_ed25519_BYTES, "libsodium's form");
 
@@ -23,9 +25,7 @@ static void input_init(struct input *in, const char *domain, const void *payload
 	if (len > SIZE_MAX - domain_len)
 		abort();
 	in->len = domain_len + len;
-	in->bytes = in->len <= sizeof(in->stack) ? in->stack : malloc(in->len);
-	if (in->bytes == NULL)
-		abort();
+	in->bytes = in->len <= sizeof(in->stack) ? in->stack : xmalloc(in->len);
 	memcpy(in->bytes, domain, domain_len);
 	if (len > 0)
 		memcpy(in->bytes + domain_len, payload, len);

@@ -9,6 +9,7 @@
 #include "common/io/formats/cell.h"
 #include "common/io/member/member_record.h"
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "ctl/text.h"
 
 #define OUR_NAME_MAX (ACCOUNT_TYPE_MAX - 1) /* bytes of a tier or an account type */
@@ -396,11 +397,9 @@ static void read_card(struct old_export *x)
 		return;
 	if (x->n_cards == x->capacity) {
 		x->capacity = 2 * x->capacity + 1024;
-		x->cards = reallocarray(x->cards, x->capacity, sizeof(*x->cards));
+		x->cards = xreallocarray(x->cards, x->capacity, sizeof(*x->cards));
 	}
-	kept = malloc(sizeof(*kept) + len);
-	if (x->cards == NULL || kept == NULL)
-		abort();
+	kept = xmalloc(sizeof(*kept) + len);
 	*kept = card;
 	memcpy(kept->texts, texts, len);
 	x->cards[x->n_cards++] = kept;

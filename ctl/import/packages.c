@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/core/ledger/holdings.h"
+#include "common/io/xalloc.h"
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
 
@@ -23,11 +24,9 @@ static int compare_numbers(const void *left, const void *right)
 /* Note the store of each package whose card comes with the same command. */
 static void find_new_stores(struct import *x)
 {
-	struct old_card **cards = calloc(x->old.n_cards + 1, sizeof(*cards));
+	struct old_card **cards = xcalloc(x->old.n_cards + 1, sizeof(*cards));
 	size_t n = 0;
 
-	if (cards == NULL)
-		abort();
 	for (size_t i = 0; i < x->old.n_cards; i++) {
 		if (x->old.cards[i]->is_coming)
 			cards[n++] = x->old.cards[i];
@@ -155,12 +154,10 @@ static int compare_keys(const void *left, const void *right)
 /* Copies of the groups, by store and package. */
 static json_t *list_of(json_t *groups)
 {
-	const char **keys = calloc(json_object_size(groups) + 1, sizeof(*keys)), *key;
+	const char **keys = xcalloc(json_object_size(groups) + 1, sizeof(*keys)), *key;
 	json_t *list = json_array(), *group;
 	size_t n = 0;
 
-	if (keys == NULL)
-		abort();
 	json_object_foreach(groups, key, group)
 	{
 		keys[n++] = key;

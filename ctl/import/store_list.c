@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "common/io/formats/sheet.h"
+#include "common/io/xalloc.h"
 #include "ctl/text.h"
 
 enum column {
@@ -147,9 +148,7 @@ int store_list_read(const char *path, json_t **ret)
 
 	if (f == NULL)
 		return say_refused(path, 0, strerror(errno));
-	r = calloc(1, sizeof(*r));
-	if (r == NULL)
-		abort();
+	r = xcalloc(1, sizeof(*r));
 	r->sheet.on_row = on_row;
 	r->sheet.ctx = r;
 	r->stores = json_array();

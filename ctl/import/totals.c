@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/formats/cell.h"
+#include "common/io/xalloc.h"
 #include "ctl/import/export.h"
 #include "ctl/text.h"
 
@@ -170,9 +171,7 @@ bool totals_take_row(struct old_export *x)
 	read_numbers(x, &t);
 	read_stated(x, &t);
 	if ((all->n_rows & (all->n_rows + 1)) == 0) /* 0, 1, 3, 7: it is full */
-		all->rows = reallocarray(all->rows, 2 * all->n_rows + 1, sizeof(t));
-	if (all->rows == NULL)
-		abort();
+		all->rows = xreallocarray(all->rows, 2 * all->n_rows + 1, sizeof(t));
 	all->rows[all->n_rows++] = t;
 	if (is_card(&t)) {
 		export_warn(

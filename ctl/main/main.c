@@ -5,6 +5,7 @@
 #include <unistd.h>
 #include <jansson.h>
 
+#include "common/io/xalloc.h"
 #include "ctl/args.h"
 #include "ctl/commands/options.h"
 #include "ctl/text.h"
@@ -39,9 +40,7 @@ static size_t gather(void)
 
 	for (size_t i = 0; i < sizeof(nouns) / sizeof(nouns[0]); i++) {
 		for (const struct command *c = nouns[i].commands; c->verb.run != NULL; c++) {
-			commands = reallocarray(commands, n + 1, sizeof(*commands));
-			if (commands == NULL)
-				abort();
+			commands = xreallocarray(commands, n + 1, sizeof(*commands));
 			commands[n] = *c;
 			commands[n++].noun = nouns[i].name;
 		}

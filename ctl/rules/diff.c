@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "common/core/till/catalog.h"
+#include "common/io/xalloc.h"
 #include "ctl/input.h"
 #include "ctl/output/answer.h"
 #include "ctl/output/output.h"
@@ -31,9 +32,7 @@ static json_t *flat(json_t *v)
 
 	if (!json_is_array(v) && !json_is_object(v))
 		return json_incref(v);
-	text = json_dumps(v, JSON_COMPACT);
-	if (text == NULL)
-		abort();
+	text = xcheck(json_dumps(v, JSON_COMPACT));
 	v = json_string(text);
 	free(text);
 	return v;
@@ -211,15 +210,15 @@ static json_t *articles_of(const struct catalog *c)
 		json_t *id = a->stores != NULL ? json_sprintf("%s (%s)", a->sku, a->stores) :
 						 json_string(a->sku);
 		json_t *key = json_sprintf("%s\n%s", a->sku, a->stores != NULL ? a->stores : "");
-		json_t *row = json_pack(
+		json_t *row = xcheck(json_pack(
 			"{s:o, s:s, s:s*, s:s*, s:o*, s:s*, s:o*, s:o*, s:o*, s:o*}", "id", id,
 			"name", a->name, "name_en", a->name_en, "category", a->category,
 			"price_yuan", yuan_of(a->price), "barcodes", a->barcodes, "stocked",
 			a->is_stocked ? json_true() : NULL, "points",
 			a->points > 0 ? json_integer(a->points) : NULL, "cost_yuan",
-			yuan_of(a->cost), "on_sale", a->is_on_sale ? NULL : json_false());
+			yuan_of(a->cost), "on_sale", a->is_on_sale ? NULL : json_false()));
 
-		if (row == NULL || json_object_set_new(all, json_string_value(key), row) != 0)
+		if (json_object_set_new(all, json_string_value(key), row) != 0)
 			abort();
 		json_decref(key);
 	}
@@ -323,10 +322,8 @@ static int side_read(const struct ctl *ctl, const char *name, struct side *ret)
 	}
 	if (r != EXIT_OK)
 		return r;
-	ret->root =
-		json_loads(strchr(text, '{'), 0, NULL); /* it was read before, so it is an object */
-	if (ret->root == NULL)
-		abort();
+	/* The text was read before, so it is an object. */
+	ret->root = xcheck(json_loads(strchr(text, '{'), 0, NULL));
 	free(text);
 	return EXIT_OK;
 }

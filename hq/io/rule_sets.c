@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/sign.h"
+#include "common/io/xalloc.h"
 
 /* How many listed versions are older. */
 static size_t position_of(const struct rule_sets *s, uint64_t version)
@@ -34,9 +35,7 @@ struct published_rules *rule_sets_add(struct rule_sets *s, const struct publishe
 	size_t i = position_of(s, p->version);
 
 	if (rule_sets_find(s, p->version) == NULL) {
-		s->list = reallocarray(s->list, s->n + 1, sizeof(*p));
-		if (s->list == NULL)
-			abort();
+		s->list = xreallocarray(s->list, s->n + 1, sizeof(*p));
 		memmove(s->list + i + 1, s->list + i, (s->n++ - i) * sizeof(*p));
 		s->list[i] = *p;
 	}

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/core/clock_vote.h"
 #include "hq/io/clock.h"
 
@@ -27,11 +28,7 @@ struct index_row {
 
 static void *alloc_zeroed(size_t bytes)
 {
-	void *p = calloc(1, bytes);
-
-	if (p == NULL)
-		abort();
-	return p;
+	return xcalloc(1, bytes);
 }
 
 static struct hq_stream **index_at(struct growing *index, const void *key, size_t len)
@@ -69,7 +66,7 @@ static void join_region(struct hqd *h, struct hq_stream *s)
 /* Takes `old`, which has n rows. The further rows are zero. */
 static void *enlarge(void *old, size_t n, size_t cap, size_t row_bytes)
 {
-	void *rows = alloc_zeroed(cap * row_bytes);
+	void *rows = xcalloc(1, cap * row_bytes);
 
 	if (n > 0)
 		memcpy(rows, old, n * row_bytes);
@@ -79,7 +76,7 @@ static void *enlarge(void *old, size_t n, size_t cap, size_t row_bytes)
 
 static void grow(struct hqd *h, uint32_t cap)
 {
-	void *memory = alloc_zeroed(ingest_streams_size(cap));
+	void *memory = xcalloc(1, ingest_streams_size(cap));
 
 	ingest_move_streams(h->ingest, memory, cap);
 	free(h->ingest_streams);
@@ -96,7 +93,7 @@ void streams_init(struct hqd *h)
 	static const struct grower grower = { alloc_zeroed, free };
 	struct growing *indexes[] = { &h->by_code, &h->by_key, &h->by_region };
 
-	h->by_node = alloc_zeroed((NODE_MAX + 1) * sizeof(*h->by_node));
+	h->by_node = xcalloc(1, (NODE_MAX + 1) * sizeof(*h->by_node));
 	for (size_t i = 0; i < sizeof(indexes) / sizeof(indexes[0]); i++)
 		growing_init(indexes[i], &grower, sizeof(struct index_row),
 			     offsetof(struct index_row, stream));
@@ -126,7 +123,7 @@ static void read_signed(struct hqd *h, struct hq_stream *s)
 struct hq_stream *streams_add(struct hqd *h, const struct hq_stream *proto,
 			      const struct position *booked)
 {
-	struct hq_stream *s = alloc_zeroed(sizeof(*s));
+	struct hq_stream *s = xcalloc(1, sizeof(*s));
 	int64_t index;
 
 	if (h->n_streams == h->cap_streams)
@@ -274,9 +271,7 @@ void streams_add_replaced(struct hqd *h, int32_t region, const uint8_t sign_key[
 
 	if (streams_find_relay(h, curve_key) != NULL)
 		return;
-	r = calloc(1, sizeof(*r));
-	if (r == NULL)
-		abort();
+	r = xcalloc(1, sizeof(*r));
 	r->region = region;
 	r->is_replaced = true;
 	set_keys(h, r, sign_key, curve_key);

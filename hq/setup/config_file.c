@@ -10,6 +10,7 @@
 
 #include "common/io/config/daemon_paths.h"
 #include "common/io/file.h"
+#include "common/io/xalloc.h"
 #include "hq/setup/machine.h"
 
 #define FILE_BYTES 65536
@@ -86,9 +87,7 @@ static int begin(struct edit *e, const char *const *pairs)
 {
 	if (read_text(e->name, e->old) < 0)
 		return ERR_IO;
-	e->f = open_memstream(&e->text, &e->len);
-	if (e->f == NULL)
-		abort();
+	e->f = xcheck(open_memstream(&e->text, &e->len));
 	for (const char *line = e->old; *line != '\0'; line = next_line(line)) {
 		bool is_replaced = false;
 

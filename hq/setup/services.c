@@ -8,6 +8,7 @@
 #include "common/io/config/daemon_paths.h"
 #include "common/io/config/data_dir.h"
 #include "common/io/formats/text.h"
+#include "common/io/xalloc.h"
 #include "hq/setup/machine.h"
 
 #define TIMEOUT_S 60L
@@ -38,14 +39,13 @@ static struct reply transfer(const struct local_service *s, const char *path, js
 {
 	char url[512], token[OUTPUT_BYTES], *answer = NULL;
 	char *request = body != NULL ? json_dumps(body, 0) : NULL;
-	struct curl_slist *headers = curl_slist_append(NULL, "Content-Type: application/json");
+	struct curl_slist *headers =
+		xcheck(curl_slist_append(NULL, "Content-Type: application/json"));
 	struct reply reply = { 0 };
 	size_t len = 0;
-	FILE *f = open_memstream(&answer, &len);
-	CURL *easy = curl_easy_init();
+	FILE *f = xcheck(open_memstream(&answer, &len));
+	CURL *easy = xcheck(curl_easy_init());
 
-	if (headers == NULL || f == NULL || easy == NULL)
-		abort();
 	snprintf(url, sizeof(url), "http://%s%s", s->listen, path);
 	curl_easy_setopt(easy, CURLOPT_URL, url);
 	curl_easy_setopt(easy, CURLOPT_PROXY, "");

@@ -11,6 +11,7 @@
 #include "common/io/config/daemon_paths.h"
 #include "common/io/file.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "relay/io/relayd.h"
 
 struct manager *directory_manager(const struct directory *y, const char *name)
@@ -53,12 +54,10 @@ static int open_signed(struct relayd *d, const Trib__V1__Signed *m, const Trib__
 static void replace(struct relayd *d, ProtobufCBinaryData payload)
 {
 	struct directory *y = &d->directory;
-	struct directory next = { .said = trib__v1__directory__unpack(NULL, payload.len,
-								      payload.data) };
+	struct directory next = { .said = xcheck(trib__v1__directory__unpack(NULL, payload.len,
+									     payload.data)) };
 
-	if (next.said == NULL ||
-	    (next.managers = calloc(next.said->n_managers + 1, sizeof(*next.managers))) == NULL)
-		abort();
+	next.managers = xcalloc(next.said->n_managers + 1, sizeof(*next.managers));
 	next.n_managers = next.said->n_managers;
 	for (size_t i = 0; i < next.n_managers; i++) {
 		const Trib__V1__Manager *m = next.said->managers[i];
@@ -109,14 +108,12 @@ int directory_take(struct relayd *d, const Trib__V1__Signed *m)
 
 void directory_load(struct relayd *d)
 {
-	uint8_t *bytes = malloc(ENVELOPE_MAX_BYTES);
+	uint8_t *bytes = xmalloc(ENVELOPE_MAX_BYTES);
 	const Trib__V1__Directory *said;
 	const Trib__V1__Signed *m;
 	size_t len;
 	int err;
 
-	if (bytes == NULL)
-		abort();
 	arena_reset(&d->reader.arena);
 	err = file_read(d->settings->data_dir, DIRECTORY_FILE, bytes, ENVELOPE_MAX_BYTES, &len);
 	if (err == 0)

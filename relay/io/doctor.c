@@ -9,6 +9,7 @@
 #include "common/io/doctor/doctor_clocks.h"
 #include "common/io/doctor/examination.h"
 #include "common/io/http/api_error.h"
+#include "common/io/xalloc.h"
 #include "relay/io/holders.h"
 #include "relay/io/relayd.h"
 
@@ -63,14 +64,12 @@ static void check_alarms(struct relayd *d, json_t *f)
 /* Compare our clock with HQ's and PostgreSQL's, and with those of the linked stores. */
 static void check_clocks(struct relayd *d, json_t *f)
 {
-	struct doctor_clock *list = calloc(d->peers.n + 3, sizeof(*list));
+	struct doctor_clock *list = xcalloc(d->peers.n + 3, sizeof(*list));
 	int64_t now_ms = relayd_wall_ms();
 	Trib__V1__Clocks above;
 	size_t n = 0;
 	char region[16];
 
-	if (list == NULL)
-		abort();
 	relayd_clocks(d, &above);
 	snprintf(region, sizeof(region), "%d", d->id.region);
 	list[n++] = (struct doctor_clock){ DOCTOR_CLOCK_OF_RELAY, region, 0 };
@@ -99,13 +98,11 @@ static void check_clocks(struct relayd *d, json_t *f)
 /* Report on the stores, and on how many of their entries wait here for HQ. */
 static void check_stores(struct relayd *d, json_t *f)
 {
-	struct doctor_store *list = calloc(d->peers.n + 1, sizeof(*list));
+	struct doctor_store *list = xcalloc(d->peers.n + 1, sizeof(*list));
 	bool is_open = relay_hq(d->core) == RELAY_HQ_OPEN;
 	uint64_t unbooked = 0;
 	size_t n = 0;
 
-	if (list == NULL)
-		abort();
 	for (size_t i = 0; i < d->peers.n; i++) {
 		const struct peer *p = &d->peers.list[i];
 		struct relay_store_view v;

@@ -4,16 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void *take(void *p)
-{
-	if (p == NULL)
-		abort();
-	return p;
-}
+#include "common/io/xalloc.h"
 
 static void *copy(const void *src, size_t len)
 {
-	void *p = take(malloc(len == 0 ? 1 : len));
+	void *p = xmalloc(len == 0 ? 1 : len);
 
 	memcpy(p, src, len);
 	return p;
@@ -24,8 +19,8 @@ void peers_init(struct peers *p, size_t cap)
 	*p = (struct peers){ .cap = cap, .n_slots = 16 };
 	while (p->n_slots < 2 * cap)
 		p->n_slots *= 2;
-	p->list = take(calloc(cap, sizeof(*p->list)));
-	p->slots = take(calloc(p->n_slots, sizeof(*p->slots)));
+	p->list = xcalloc(cap, sizeof(*p->list));
+	p->slots = xcalloc(p->n_slots, sizeof(*p->slots));
 }
 
 void peers_finish(struct peers *p)
@@ -126,7 +121,7 @@ void peer_keep_claim(struct peer *p, ProtobufCBinaryData health)
 void peers_set_revoked(struct peers *p, const ProtobufCBinaryData *keys, size_t n)
 {
 	free(p->revoked);
-	p->revoked = take(calloc(n + 1, LINK_KEY_BYTES));
+	p->revoked = xcalloc(n + 1, LINK_KEY_BYTES);
 	p->n_revoked = n;
 	for (size_t i = 0; i < n; i++)
 		memcpy(p->revoked[i], keys[i].data, LINK_KEY_BYTES);

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "common/io/http/api_error.h"
+#include "common/io/xalloc.h"
 #include "relay/io/holders.h"
 #include "relay/io/relayd.h"
 
@@ -89,11 +90,9 @@ static int by_store(const void *a, const void *b)
 /* The stores in the order of their codes, for free(). */
 static const struct peer **sorted_stores(struct relayd *d, size_t *ret_n)
 {
-	const struct peer **list = calloc(d->peers.n + 1, sizeof(*list));
+	const struct peer **list = xcalloc(d->peers.n + 1, sizeof(*list));
 	size_t n = 0;
 
-	if (list == NULL)
-		abort();
 	for (size_t i = 0; i < d->peers.n; i++) {
 		if (peer_is_store(&d->peers.list[i]))
 			list[n++] = &d->peers.list[i];

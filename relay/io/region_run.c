@@ -4,6 +4,7 @@
 
 #include "common/io/fault.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "relay/io/relayd.h"
 
 #define FULL_WAIT_S 10.0 /* before another try on a full disk */
@@ -135,10 +136,8 @@ int region_ask(struct region *g, const struct region_question *q)
 
 struct region *region_create(struct relayd *d)
 {
-	struct region *g = calloc(1, sizeof(*g));
+	struct region *g = xcalloc(1, sizeof(*g));
 
-	if (g == NULL)
-		abort();
 	g->d = d;
 	ev_timer_init(&g->timer, on_timer, 0.0, 0.0);
 	ev_idle_init(&g->idle, on_idle);

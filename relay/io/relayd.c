@@ -12,6 +12,7 @@
 #include "common/io/file.h"
 #include "common/io/log.h"
 #include "common/io/upgrade_status.h"
+#include "common/io/xalloc.h"
 
 #define STORE_WINDOW_BYTES (1u << 20)
 #define HQ_WINDOW_BYTES (4u << 20)
@@ -166,10 +167,8 @@ static int open_spool(struct relayd *d)
 		log_event(LOG_LEVEL_ERROR, "spool_refused", "why=%s", log_quote(&v, why));
 		return err;
 	}
-	d->core_memory = aligned_alloc(16, (relay_size(&config) + 15) & ~(size_t)15);
-	d->scratch_memory = malloc(SCRATCH_BYTES);
-	if (d->core_memory == NULL || d->scratch_memory == NULL)
-		abort();
+	d->core_memory = xcheck(aligned_alloc(16, (relay_size(&config) + 15) & ~(size_t)15));
+	d->scratch_memory = xmalloc(SCRATCH_BYTES);
 	arena_init(&d->scratch, d->scratch_memory, SCRATCH_BYTES);
 	envelope_reader_init(&d->reader);
 	d->core = relay_init(d->core_memory, &config);
@@ -309,11 +308,9 @@ static void raise_file_limit(const struct relayd *d)
 
 int relayd_create(struct ev_loop *loop, struct settings *settings, struct relayd **ret)
 {
-	struct relayd *d = calloc(1, sizeof(*d));
+	struct relayd *d = xcalloc(1, sizeof(*d));
 	int err;
 
-	if (d == NULL)
-		abort();
 	d->loop = loop;
 	d->settings = settings;
 	raise_file_limit(d);

@@ -5,6 +5,7 @@
 
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "common/io/xalloc.h"
 #include "relay/io/relayd.h"
 
 void relayd_load_streams(struct relayd *d, struct peer *p)
@@ -177,9 +178,7 @@ int relayd_load_stores(struct relayd *d)
 	const Trib__V1__Signed *roster;
 	int err;
 
-	l.booked = calloc(d->peers.cap, sizeof(*l.booked));
-	if (l.booked == NULL)
-		abort();
+	l.booked = xcalloc(d->peers.cap, sizeof(*l.booked));
 	spool_each_store(d->spool, load_store, &l);
 	for (size_t i = 0; l.err == 0 && i < d->peers.n; i++) {
 		struct peer *p = &d->peers.list[i];

@@ -11,6 +11,7 @@
 #include "common/io/http/http_proxies.h"
 #include "common/io/http/json_body.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "relay/io/relayd.h"
 
 #define SESSION_MS (12 * 3600 * 1000)
@@ -128,11 +129,9 @@ static void on_pretended(int revents, void *ctx)
 
 static struct attempt *attempt_create(struct relayd *d, struct http_request *req, const char *name)
 {
-	struct attempt *a = calloc(1, sizeof(*a));
+	struct attempt *a = xcalloc(1, sizeof(*a));
 	char text[sizeof(a->address) + sizeof(a->name)];
 
-	if (a == NULL)
-		abort();
 	a->d = d;
 	a->req = req;
 	snprintf(a->name, sizeof(a->name), "%s", name);

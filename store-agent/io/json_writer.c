@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "common/core/ledger/account.h"
+#include "common/io/xalloc.h"
 
 #define DAY_S INT64_C(86400)
 
@@ -14,10 +15,8 @@ static char *reserve(struct json_writer *w, size_t n)
 {
 	if (w->len + n + 1 > w->cap) {
 		size_t cap = w->cap * 2 > w->len + n + 1 ? w->cap * 2 : w->len + n + 1;
-		char *data = realloc(w->data, cap < 1024 ? 1024 : cap);
+		char *data = xrealloc(w->data, cap < 1024 ? 1024 : cap);
 
-		if (data == NULL)
-			abort();
 		w->data = data;
 		w->cap = cap < 1024 ? 1024 : cap;
 	}

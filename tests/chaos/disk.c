@@ -16,6 +16,8 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include "common/io/xalloc.h"
+
 /* One write. In the file n_old old bytes and n_new new bytes follow it. */
 struct record {
 	uint64_t at, old_size, new_size, n_old, n_new;
@@ -62,9 +64,7 @@ static void keep(int fd, uint64_t at, uint64_t end, const void *p, size_t n, uin
 	if (end > r.old_size)
 		end = r.old_size;
 	if (end > at) {
-		parts[1].iov_base = malloc(end - at);
-		if (parts[1].iov_base == NULL)
-			abort();
+		parts[1].iov_base = xmalloc(end - at);
 		had = pread(fd, parts[1].iov_base, end - at, (off_t)at);
 		if (had != (ssize_t)(end - at))
 			goto done; /* write-only, so it is no database */

@@ -14,6 +14,7 @@
 
 #include "common/io/log.h"
 #include "common/io/rules/rules_json.h"
+#include "common/io/xalloc.h"
 #include "store-agent/daemon.h"
 #include "store-agent/io/journal/journal_internal.h"
 #include "tests/fuzz/scratch.h"
@@ -92,10 +93,8 @@ static void on_pin(int revents, void *arg)
 
 static int add_job(const char *pin, bool is_right, pin_done *done, void *ctx)
 {
-	struct pin_job *job = calloc(1, sizeof(*job));
+	struct pin_job *job = xcalloc(1, sizeof(*job));
 
-	if (job == NULL)
-		abort();
 	snprintf(job->pin, sizeof(job->pin), "%s", pin);
 	job->is_right = is_right;
 	job->done = done;
@@ -422,9 +421,7 @@ struct store *fuzz_store_open(void)
 	replace(JOURNAL_BEGIN, "SAVEPOINT turn");
 	replace(JOURNAL_COMMIT, "RELEASE turn");
 	replace(JOURNAL_ROLLBACK, "ROLLBACK TO turn");
-	kept.agent = malloc(sizeof(*kept.agent));
-	if (kept.agent == NULL)
-		abort();
+	kept.agent = xmalloc(sizeof(*kept.agent));
 	memcpy(kept.agent, d.store.agent, offsetof(struct agent, memory));
 	kept.lanes = d.api.lanes;
 	kept.holdings = d.store.holdings;

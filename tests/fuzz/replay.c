@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/io/xalloc.h"
 #include "tests/fuzz/fuzz.h"
 
 /* Defined only if the program is built with sanitizers. */
@@ -56,10 +57,8 @@ static uint8_t *read_file(const char *path, size_t *ret_len)
 static void run(const char *path, const char *name, size_t name_len, const uint8_t *data,
 		size_t len)
 {
-	uint8_t *copy = malloc(len > 0 ? len : 1);
+	uint8_t *copy = xmalloc(len > 0 ? len : 1);
 
-	if (copy == NULL)
-		abort();
 	memcpy(copy, data, len);
 	snprintf(current, sizeof(current), "the input was %s %.*s\n", path, (int)name_len, name);
 	LLVMFuzzerTestOneInput(copy, len);

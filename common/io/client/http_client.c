@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/client/public_address.h"
+#include "common/io/xalloc.h"
 
 #define TIMEOUT_MS 10000
 #define MAX_BYTES (64 << 10)
@@ -33,13 +34,6 @@ struct http_client {
 	struct pool any, public; /* HC3 */
 	struct transfer *transfers;
 };
-
-static void *must(void *p)
-{
-	if (p == NULL)
-		abort();
-	return p;
-}
 
 static void finish(struct transfer *t, CURLcode code)
 {
@@ -113,7 +107,7 @@ static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *pool, void
 		return 0;
 	}
 	if (w == NULL) {
-		w = must(calloc(1, sizeof(*w)));
+		w = xcalloc(1, sizeof(*w));
 		(void)curl_multi_assign(p->multi, fd, w);
 	}
 	ev_io_init(w, on_ready, fd,
@@ -141,7 +135,7 @@ static int set_timer(CURLM *multi, long timeout_ms, void *pool)
 static void pool_init(struct pool *p, struct ev_loop *loop)
 {
 	p->loop = loop;
-	p->multi = must(curl_multi_init());
+	p->multi = xcheck(curl_multi_init());
 	ev_init(&p->timer, on_timer);
 	p->timer.data = p;
 	(void)curl_multi_setopt(p->multi, CURLMOPT_SOCKETFUNCTION, watch_socket);
@@ -192,7 +186,7 @@ static size_t on_data(char *data, size_t size, size_t n, void *transfer)
 	t->is_cut = n > t->max_bytes - t->len;
 	if (t->is_cut)
 		return 0;
-	t->body = must(realloc(t->body, t->len + n + 1));
+	t->body = xrealloc(t->body, t->len + n + 1);
 	memcpy(t->body + t->len, data, n);
 	t->len += n;
 	t->body[t->len] = '\0';
@@ -225,7 +219,7 @@ static curl_socket_t open_if_public(void *transfer, curlsocktype purpose, struct
 static struct transfer *transfer_create(struct http_client *c, CURL *easy, http_done *done,
 					void *ctx)
 {
-	struct transfer *t = must(malloc(sizeof(*t)));
+	struct transfer *t = xmalloc(sizeof(*t));
 
 	*t = (struct transfer){ .next = c->transfers,
 				.link = &c->transfers,
@@ -265,14 +259,14 @@ void http_client_perform(struct http_client *c, CURL *easy, http_done *done, voi
 void http_client_call(struct http_client *c, const struct http_call *call, http_done *done,
 		      void *ctx)
 {
-	CURL *easy = must(curl_easy_init());
+	CURL *easy = xcheck(curl_easy_init());
 	struct transfer *t = transfer_create(c, easy, done, ctx);
 
 	t->is_once = call->is_once;
 	t->max_bytes = call->max_bytes != 0 ? call->max_bytes : MAX_BYTES;
-	t->headers = must(curl_slist_append(NULL, "Expect:"));
+	t->headers = xcheck(curl_slist_append(NULL, "Expect:"));
 	for (const char *const *h = call->headers; h != NULL && *h != NULL; h++)
-		t->headers = must(curl_slist_append(t->headers, *h));
+		t->headers = xcheck(curl_slist_append(t->headers, *h));
 	(void)curl_easy_setopt(easy, CURLOPT_URL, call->url);
 	(void)curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
 	(void)curl_easy_setopt(easy, CURLOPT_PATH_AS_IS, 1L);

@@ -6,6 +6,7 @@
 
 #include "common/io/doctor/doctor.h"
 #include "common/io/http/api_error.h"
+#include "common/io/xalloc.h"
 
 #define WORST 3
 #define VOTES_MAX 256 /* of relays; HQ has no more regions */
@@ -33,11 +34,9 @@ static const struct doctor_clock *find(const struct doctor_clock *list, size_t n
 /* Add the vote of all stores. */
 static size_t add_stores(const struct doctor_clock *list, size_t n, int64_t *votes, size_t n_votes)
 {
-	int64_t *stores = malloc((n + 1) * sizeof(*stores));
+	int64_t *stores = xmalloc((n + 1) * sizeof(*stores));
 	size_t n_stores = 0;
 
-	if (stores == NULL)
-		abort();
 	for (size_t i = 0; i < n; i++)
 		if (list[i].of == DOCTOR_CLOCK_OF_STORE)
 			stores[n_stores++] = list[i].off_ms;

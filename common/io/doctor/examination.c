@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "common/io/http/api_error.h"
+#include "common/io/xalloc.h"
 
 static void on_synced(void *ctx, const struct sync_result *r)
 {
@@ -15,10 +16,8 @@ static void on_synced(void *ctx, const struct sync_result *r)
 void examination_begin(struct ev_loop *loop, const char *data_dir, struct http_request *http,
 		       void (*check)(struct examination *e), void *daemon)
 {
-	struct examination *e = calloc(1, sizeof(*e));
+	struct examination *e = xcalloc(1, sizeof(*e));
 
-	if (e == NULL)
-		abort();
 	e->daemon = daemon;
 	e->http = http;
 	e->findings = json_array();

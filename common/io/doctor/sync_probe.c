@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "common/io/metrics.h"
+#include "common/io/xalloc.h"
 
 #define FILE_NAME "sync.probe"
 #define SAMPLES 9
@@ -219,9 +220,7 @@ static int find_or_begin(struct ev_loop *loop, const char *dir, struct probe **r
 		r = begin(dir, &fd);
 		if (r != 0)
 			return r;
-		p = calloc(1, sizeof(*p));
-		if (p == NULL)
-			abort();
+		p = xcalloc(1, sizeof(*p));
 		p->loop = loop;
 		snprintf(p->dir, sizeof(p->dir), "%s", dir);
 		ev_io_init(&p->io, on_result, fd, EV_READ);
@@ -243,9 +242,7 @@ void sync_probe_start(struct ev_loop *loop, const char *dir,
 		done(ctx, &(struct sync_result){ .error = r });
 		return;
 	}
-	w = calloc(1, sizeof(*w));
-	if (w == NULL)
-		abort();
+	w = xcalloc(1, sizeof(*w));
 	w->probe = p;
 	w->done = done;
 	w->ctx = ctx;

@@ -14,6 +14,7 @@
 #include "common/io/fault.h"
 #include "common/io/link/envelope.h"
 #include "common/io/link/link.h"
+#include "common/io/xalloc.h"
 
 #define TIMEOUT_S 30.
 #define RESEND_S 3. /* a message may be lost; HQ answers the same request alike */
@@ -255,10 +256,8 @@ struct enroll_attempt *enroll_attempt_create(struct ev_loop *loop,
 					     const struct enroll_token *token, enroll_ended *ended,
 					     void *ctx)
 {
-	struct enroll_attempt *a = calloc(1, sizeof(*a));
+	struct enroll_attempt *a = xcalloc(1, sizeof(*a));
 
-	if (a == NULL)
-		abort();
 	a->loop = loop;
 	a->options = options;
 	a->token = *token;

@@ -7,6 +7,7 @@
 #include "common/io/csv.h"
 #include "common/io/formats/text.h"
 #include "common/io/formats/xlsx.h"
+#include "common/io/xalloc.h"
 
 #define CELL_BYTES 1024
 
@@ -93,14 +94,10 @@ static void fill(struct export *x, const json_t *lines)
 	size_t n = x->map.n_columns;
 
 	x->n_rows = json_array_size(lines);
-	x->cells = calloc(x->n_rows * n + 1, sizeof(*x->cells));
-	if (x->cells == NULL)
-		abort();
-	for (size_t i = 0; i < x->n_rows * n; i++) {
-		x->cells[i] = cell_of(x, &x->map.columns[i % n], json_array_get(lines, i / n));
-		if (x->cells[i] == NULL)
-			abort();
-	}
+	x->cells = xcalloc(x->n_rows * n + 1, sizeof(*x->cells));
+	for (size_t i = 0; i < x->n_rows * n; i++)
+		x->cells[i] =
+			xcheck(cell_of(x, &x->map.columns[i % n], json_array_get(lines, i / n)));
 }
 
 static bool is_amount(enum voucher_field f)

@@ -10,6 +10,7 @@
 #include "common/io/date.h"
 #include "common/io/formats/text.h"
 #include "common/io/utf8.h"
+#include "common/io/xalloc.h"
 
 #define EXACT_MAX 999999999999999. /* a spreadsheet keeps 15 digits */
 #define CELL_MAX_BYTES 32767u
@@ -80,10 +81,8 @@ static void check_space(struct xlsx *x)
 static lxw_format *add_format(struct xlsx *x, enum xlsx_style style, bool is_bold)
 {
 	static const char *const looks[N_STYLES] = { "@", "0", "#,##0.00", "yyyy-mm-dd" };
-	lxw_format *f = workbook_add_format(x->book);
+	lxw_format *f = xcheck(workbook_add_format(x->book));
 
-	if (f == NULL)
-		abort();
 	format_set_num_format(f, looks[style]);
 	if (is_bold)
 		format_set_bold(f);
@@ -312,9 +311,7 @@ void xlsx_begin_table(struct xlsx *x, const char *title, const struct xlsx_colum
 	x->title = title;
 	x->columns = columns;
 	x->n_columns = n_columns;
-	x->tallies = calloc(n_columns + 1, sizeof(*x->tallies));
-	if (x->tallies == NULL)
-		abort();
+	x->tallies = xcalloc(n_columns + 1, sizeof(*x->tallies));
 	begin_sheet(x);
 }
 

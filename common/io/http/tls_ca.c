@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "common/io/http/tls_internal.h"
+#include "common/io/xalloc.h"
 
 #define CA_S (30 * 365 * TLS_DAY_S)
 #define ISSUED_S (800 * TLS_DAY_S)
@@ -219,11 +220,9 @@ int tls_ca_certify(const char *dir, const struct tls_cert_options *o, struct tls
 		   struct tls_cert *c, char *err)
 {
 	struct tls_cert found = { .key = NULL },
-			issued = { .key = strdup(c->key), .is_ours = true };
+			issued = { .key = xstrdup(c->key), .is_ours = true };
 	int r = open_ca(dir, o, &found, err);
 
-	if (issued.key == NULL)
-		abort();
 	if (r == 0)
 		r = open_issued(dir, o, &found, &issued, err);
 	if (r == 0) {

@@ -6,12 +6,11 @@
 
 #include "common/core/wire_check.h"
 #include "common/io/link/envelope_check.h"
+#include "common/io/xalloc.h"
 
 void envelope_reader_init(struct envelope_reader *r)
 {
-	r->memory = malloc(ENVELOPE_ARENA_BYTES);
-	if (r->memory == NULL)
-		abort();
+	r->memory = xmalloc(ENVELOPE_ARENA_BYTES);
 	arena_init(&r->arena, r->memory, ENVELOPE_ARENA_BYTES);
 }
 
@@ -38,9 +37,7 @@ static void send_buffer_reserve(struct send_buffer *b, size_t len)
 	while (cap < len)
 		cap *= 2; /* len is at most ENVELOPE_MAX_BYTES */
 	free(b->data); /* the old content is replaced anyway */
-	b->data = malloc(cap);
-	if (b->data == NULL)
-		abort();
+	b->data = xmalloc(cap);
 	b->cap = cap;
 }
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 
 int link_recv(void *socket, zmq_msg_t *m)
 {
@@ -55,10 +56,8 @@ int link_set_common(void *socket, const char *endpoint, size_t max_message_bytes
 
 int link_context_create(struct ev_loop *loop, unsigned max_sockets, struct link_context **ret)
 {
-	struct link_context *ctx = calloc(1, sizeof(*ctx));
+	struct link_context *ctx = xcalloc(1, sizeof(*ctx));
 
-	if (ctx == NULL)
-		abort();
 	ctx->loop = loop;
 	ctx->zmq = zmq_ctx_new();
 	if (ctx->zmq == NULL)

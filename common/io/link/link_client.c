@@ -24,6 +24,7 @@
 #include "common/io/background.h"
 #include "common/io/link/link_wire.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 
 #define NEVER_MS 3600000
 
@@ -529,9 +530,7 @@ int link_client_create(struct link_context *ctx, const struct link_client_config
 		return ERR_INVALID;
 	if (sodium_init() < 0)
 		return ERR_IO;
-	c = calloc(1, sizeof(*c));
-	if (c == NULL)
-		abort();
+	c = xcalloc(1, sizeof(*c));
 	c->ctx = ctx;
 	c->handler = *handler;
 	(void)snprintf(c->endpoint, sizeof(c->endpoint), "%s", config->endpoint);

@@ -8,6 +8,7 @@
 
 #include "common/io/background.h"
 #include "common/io/link/link_internal.h"
+#include "common/io/xalloc.h"
 
 #define SCHEME "tcp://"
 #define SCHEME_LEN (sizeof(SCHEME) - 1)
@@ -79,10 +80,8 @@ struct background *link_name_look_up(struct ev_loop *loop, const char *endpoint,
 				     void (*on_found)(void *ctx, const char *endpoint), void *ctx)
 {
 	static const struct background_job how = { work, done, free };
-	struct look_up *l = calloc(1, sizeof(*l));
+	struct look_up *l = xcalloc(1, sizeof(*l));
 
-	if (l == NULL)
-		abort();
 	split(endpoint, l);
 	l->prefers_v6 = prefers_v6;
 	l->done = on_found;

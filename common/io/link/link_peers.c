@@ -5,14 +5,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
+
 void link_peers_init(struct link_peers *p, unsigned max_peers)
 {
 	*p = (struct link_peers){ .max_slots = max_peers, .n_buckets = 16 };
 	while (p->n_buckets < max_peers && p->n_buckets < 1u << 30)
 		p->n_buckets *= 2;
-	p->buckets = calloc(p->n_buckets, sizeof(*p->buckets));
-	if (p->buckets == NULL)
-		abort();
+	p->buckets = xcalloc(p->n_buckets, sizeof(*p->buckets));
 }
 
 void link_peers_finish(struct link_peers *p)
@@ -59,9 +59,7 @@ static struct link_peer_slot *take_slot(struct link_peers *p)
 
 		if (cap > p->max_slots || cap < p->cap_slots)
 			cap = p->max_slots;
-		p->slots = reallocarray(p->slots, cap, sizeof(*p->slots));
-		if (p->slots == NULL)
-			abort();
+		p->slots = xreallocarray(p->slots, cap, sizeof(*p->slots));
 		p->cap_slots = cap;
 	}
 	return &p->slots[p->n_slots++];

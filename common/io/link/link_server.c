@@ -9,6 +9,7 @@
 
 #include "common/io/link/link_peers.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 
 #define OPTION_ZAP_ENFORCE_DOMAIN 93 /* ZMQ_ZAP_ENFORCE_DOMAIN, which zmq.h hides as a draft */
 #define ANY_LABEL "any"
@@ -308,9 +309,7 @@ int link_server_create(struct link_context *ctx, const struct link_server_config
 	if (config->endpoint == NULL || strncmp(config->endpoint, "tcp://", 6) != 0 ||
 	    sodium_is_zero(config->secret_key, LINK_KEY_BYTES))
 		return ERR_INVALID;
-	s = calloc(1, sizeof(*s));
-	if (s == NULL)
-		abort();
+	s = xcalloc(1, sizeof(*s));
 	s->ctx = ctx;
 	s->handler = *handler;
 	s->max_message_bytes = config->max_message_bytes > 0 ? config->max_message_bytes :

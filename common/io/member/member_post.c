@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/core/ids.h"
+#include "common/io/xalloc.h"
 
 #define BLOCK_BYTES 256
 
@@ -20,10 +21,8 @@ ProtobufCBinaryData member_post_seal(const uint8_t *public_key, const ProtobufCM
 {
 	size_t len = strlen(m->descriptor->name) + 1;
 	size_t cap = len + protobuf_c_message_get_packed_size(m) + BLOCK_BYTES;
-	uint8_t *plain = malloc(cap), *sealed = malloc(cap + crypto_box_SEALBYTES);
+	uint8_t *plain = xmalloc(cap), *sealed = xmalloc(cap + crypto_box_SEALBYTES);
 
-	if (plain == NULL || sealed == NULL)
-		abort();
 	memcpy(plain, m->descriptor->name, len);
 	len += protobuf_c_message_pack(m, plain + len);
 	if (sodium_pad(&len, plain, len, BLOCK_BYTES, cap) != 0 ||

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "common/core/ids.h"
+#include "common/io/xalloc.h"
 
 #define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 
@@ -71,13 +72,6 @@ static const char *or_null(const char *text)
 	return text[0] != '\0' ? text : NULL;
 }
 
-static json_t *made(json_t *value)
-{
-	if (value == NULL)
-		abort();
-	return value;
-}
-
 json_t *member_masked(const json_t *record)
 {
 	const char *name = member_text(record, "name");
@@ -90,7 +84,7 @@ json_t *member_masked(const json_t *record)
 			n++;
 		snprintf(first, sizeof(first), "%.*s**", n, name);
 	}
-	return made(json_pack("{s:s?, s:s?}", "name", or_null(first), "phone", or_null(phone)));
+	return xcheck(json_pack("{s:s?, s:s?}", "name", or_null(first), "phone", or_null(phone)));
 }
 
 /* ---- requests ---- */
@@ -138,7 +132,7 @@ static json_t *read_consent(struct body_scope *within)
 	if (until != NULL && strcmp(until, given_on) < 0)
 		body_fail(&s, "until", CODE_BAD_VALUE, "must not be before the consent was given");
 	body_end(&s);
-	return made(
+	return xcheck(
 		json_pack("{s:s*, s:s, s:s*}", "text", text, "given_on", given_on, "until", until));
 }
 
@@ -150,8 +144,8 @@ json_t *member_read(struct body_scope *s)
 
 	member_read_phone(s, phone);
 	birthday = read_day(s, "birthday");
-	return made(json_pack("{s:s*, s:s*, s:s*, s:o*}", "name", name, "phone", or_null(phone),
-			      "birthday", birthday, "consent", read_consent(s)));
+	return xcheck(json_pack("{s:s*, s:s*, s:s*, s:o*}", "name", name, "phone", or_null(phone),
+				"birthday", birthday, "consent", read_consent(s)));
 }
 
 const char *member_read_email(struct body_scope *s)

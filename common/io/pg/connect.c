@@ -10,6 +10,7 @@
 #include "common/io/background.h"
 #include "common/io/log.h"
 #include "common/io/service.h"
+#include "common/io/xalloc.h"
 
 #define SEND_BUFFER_BYTES (4 << 20) /* the statements or the rows of a large group */
 
@@ -183,30 +184,19 @@ static void drop(void *job)
 	attempt_free(job);
 }
 
-static char *copy(const char *s)
-{
-	char *ret = strdup(s);
-
-	if (ret == NULL)
-		abort();
-	return ret;
-}
-
 struct background *connect_start(struct ev_loop *loop, const char *conninfo, const char *name,
 				 const char *options, connected cb, void *ctx)
 {
 	static const struct background_job how = { work, done, drop };
-	struct attempt *a = calloc(1, sizeof(*a));
+	struct attempt *a = xcalloc(1, sizeof(*a));
 
-	if (a == NULL)
-		abort();
-	a->conninfo = copy(conninfo);
-	a->name = copy(name);
-	a->options = options != NULL ? copy(options) : NULL;
+	a->conninfo = xstrdup(conninfo);
+	a->name = xstrdup(name);
+	a->options = xstrdup_or_null(options);
 	a->has_failover = connect_is_failover_expected(conninfo);
 	if (a->has_failover) {
 		a->first = failover.primary;
-		a->first_sql = failover.first_sql != NULL ? copy(failover.first_sql) : NULL;
+		a->first_sql = xstrdup_or_null(failover.first_sql);
 	}
 	a->cb = cb;
 	a->ctx = ctx;

@@ -11,6 +11,7 @@
 #include "common/io/metrics.h"
 #include "common/io/pg/connect.h"
 #include "common/io/pg/db.sql.h"
+#include "common/io/xalloc.h"
 
 #define PATIENCE_MS 5000 /* how long a query waits for a connection */
 #define BACKOFF_MIN_S 0.1
@@ -238,10 +239,8 @@ static bool send_regions(struct db *d, const struct query *q)
 /* The first query is prepared: now run it. False: the connection is lost. */
 static bool run_planned(struct db *d)
 {
-	char *sql = strdup(d->head->sql);
+	char *sql = xstrdup(d->head->sql);
 
-	if (sql == NULL)
-		abort();
 	d->plans[d->n_plans++] = sql;
 	PQclear(d->result);
 	d->result = NULL;
@@ -480,9 +479,7 @@ static struct query *query_create(const char *sql, int n_params, const char *con
 
 	for (int i = 0; i < n_params; i++)
 		size += values[i] != NULL ? strlen(values[i]) + 1 : 0;
-	q = calloc(1, size);
-	if (q == NULL)
-		abort();
+	q = xcalloc(1, size);
 	q->values = (const char **)(void *)(q + 1);
 	q->n_params = n_params;
 	p = (char *)(q->values + n_params);

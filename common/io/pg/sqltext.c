@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
+
 static char *reserve(struct sqltext *t, size_t more)
 {
 	if (t->cap - t->len <= more) { /* one byte is reserved for a NUL */
@@ -16,9 +18,7 @@ static char *reserve(struct sqltext *t, size_t more)
 				abort();
 			cap *= 2;
 		}
-		t->data = realloc(t->data, cap);
-		if (t->data == NULL)
-			abort();
+		t->data = xrealloc(t->data, cap);
 		t->cap = cap;
 	}
 	return t->data + t->len;
@@ -156,9 +156,7 @@ int pg_bytes_dup(const PGresult *r, int row, int col, uint8_t **ret, size_t *ret
 	if (digits < 2)
 		return ERR_INVALID;
 	len = (digits - 2) / 2;
-	p = malloc(len + 1);
-	if (p == NULL)
-		abort();
+	p = xmalloc(len + 1);
 	if (pg_bytes(r, row, col, p, len) != 0) {
 		free(p);
 		return ERR_INVALID;
@@ -170,11 +168,7 @@ int pg_bytes_dup(const PGresult *r, int row, int col, uint8_t **ret, size_t *ret
 
 PGresult *pg_copy(const PGresult *r)
 {
-	PGresult *copy = PQcopyResult(r, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
-
-	if (copy == NULL)
-		abort();
-	return copy;
+	return xcheck(PQcopyResult(r, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES));
 }
 
 void pg_wipe(const PGresult *r, int row, int col)
@@ -188,9 +182,7 @@ int32_t *pg_ints_dup(const char *text, size_t *ret_n)
 	size_t n = 0;
 
 	for (const char *p = strchr(text, '{'); p != NULL && p[1] != '}'; p = strchr(p + 1, ',')) {
-		list = reallocarray(list, n + 1, sizeof(*list));
-		if (list == NULL)
-			abort();
+		list = xreallocarray(list, n + 1, sizeof(*list));
 		list[n++] = atoi(p + 1);
 	}
 	*ret_n = n;

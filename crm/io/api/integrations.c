@@ -7,6 +7,7 @@
 #include "common/io/client/public_address.h"
 #include "common/io/http/crm_headers.h"
 #include "common/io/rules/rule_file.h"
+#include "common/io/xalloc.h"
 #include "crm/io/api/routes.h"
 #include "crm/io/events/revoked.h"
 #include "crm/io/events/webhooks.h"
@@ -41,10 +42,8 @@ struct call {
 
 static struct call *call_create(struct crmd *d, struct http_request *req)
 {
-	struct call *c = calloc(1, sizeof(*c));
+	struct call *c = xcalloc(1, sizeof(*c));
 
-	if (c == NULL)
-		abort();
 	c->d = d;
 	c->req = req;
 	return c;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "common/core/ids.h"
+#include "common/io/xalloc.h"
 #include "crm/io/api/routes.h"
 #include "crm/io/clock.h"
 #include "crm/io/events/revoked.h"
@@ -35,10 +36,8 @@ void api_list_receptions(struct crmd *d, struct http_request *req, const struct 
 
 static struct call *call_create(struct crmd *d, struct http_request *req)
 {
-	struct call *c = malloc(sizeof(*c));
+	struct call *c = xmalloc(sizeof(*c));
 
-	if (c == NULL)
-		abort();
 	*c = (struct call){ .d = d, .req = req, .code = CODE_FORM };
 	return c;
 }

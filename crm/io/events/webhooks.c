@@ -10,6 +10,7 @@
 #include "common/io/fault.h"
 #include "common/io/keys.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "crm/io/clock.h"
 #include "crm/io/events/revoked.h"
 #include "crm/io/events/webhooks.sql.h"
@@ -113,7 +114,7 @@ static void begin_attempt(struct crmd *d, const PGresult *rows, int i)
 		   *body = pg_text(rows, i, CLAIM_DELIVERIES_BODY);
 	struct sqltext content = { 0 }, signature = { 0 };
 	long long now_s = crm_wall_ms() / 1000;
-	struct attempt *a = calloc(1, sizeof(*a));
+	struct attempt *a = xcalloc(1, sizeof(*a));
 	char id[96], timestamp[48];
 	struct http_call call = { .method = "POST",
 				  .url = pg_text(rows, i, CLAIM_DELIVERIES_URL),
@@ -124,8 +125,6 @@ static void begin_attempt(struct crmd *d, const PGresult *rows, int i)
 				  .needs_public_address =
 					  !config_bool(d->config, "crm", "private_webhooks") };
 
-	if (a == NULL)
-		abort();
 	a->d = d;
 	a->id = pg_int(rows, i, CLAIM_DELIVERIES_ID);
 	LIST_INSERT_HEAD(&under_way, a, link);

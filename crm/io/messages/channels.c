@@ -10,6 +10,7 @@
 #include "common/io/config/config.h"
 #include "common/io/log.h"
 #include "common/io/member/member_record.h"
+#include "common/io/xalloc.h"
 #include "crm/io/messages/smtp.h"
 
 #define SECOND_US UINT64_C(1000000)
@@ -331,11 +332,9 @@ static void on_response(void *ctx, const struct http_result *result)
 void channels_send(const char *name, const struct message *m,
 		   void (*done)(int64_t id, const char *outcome, const char *code), int64_t id)
 {
-	struct attempt *a = malloc(sizeof(*a));
+	struct attempt *a = xmalloc(sizeof(*a));
 	struct channel *ch = find(name);
 
-	if (a == NULL)
-		abort();
 	*a = (struct attempt){ ch, done, id };
 	if (ch->provider.secret[0] == '\0') { /* it was paused while the claim was committed */
 		free(a);

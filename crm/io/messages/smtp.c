@@ -6,6 +6,7 @@
 
 #include "common/io/client/http_client.h"
 #include "common/io/config/config.h"
+#include "common/io/xalloc.h"
 
 struct mail {
 	char *text; /* owned */
@@ -51,18 +52,14 @@ void smtp_send(struct crmd *d, const struct provider *p, const struct message *m
 	       void (*done)(void *ctx, struct provider_response r), void *ctx)
 {
 	const char *ca_file = config_string(d->config, "crm", "mail_ca_file");
-	struct mail *mail = malloc(sizeof(*mail));
-	CURL *easy = curl_easy_init();
+	struct mail *mail = xmalloc(sizeof(*mail));
+	CURL *easy = xcheck(curl_easy_init());
 
-	if (mail == NULL || easy == NULL)
-		abort();
 	*mail = (struct mail){ .text = mail_build(p, m),
-			       .recipients = curl_slist_append(NULL, m->to),
+			       .recipients = xcheck(curl_slist_append(NULL, m->to)),
 			       .done = done,
 			       .ctx = ctx };
-	mail->unsent = fmemopen(mail->text, strlen(mail->text), "r");
-	if (mail->unsent == NULL || mail->recipients == NULL)
-		abort();
+	mail->unsent = xcheck(fmemopen(mail->text, strlen(mail->text), "r"));
 	curl_easy_setopt(easy, CURLOPT_URL, p->url);
 	curl_easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL);
 	if (ca_file != NULL)

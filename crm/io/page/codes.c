@@ -7,6 +7,7 @@
 
 #include "common/io/http/http_proxies.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/page/html.h"
@@ -204,10 +205,8 @@ static void on_searched(void *ctx, const struct http_result *result)
 
 void code_send_sms(struct crmd *d, const char *phone, const char *code)
 {
-	struct delivery *x = malloc(sizeof(*x));
+	struct delivery *x = xmalloc(sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	*x = (struct delivery){ .d = d };
 	snprintf(x->phone, sizeof(x->phone), "%s", phone);
 	snprintf(x->code, sizeof(x->code), "%s", code);

@@ -1,10 +1,10 @@
 #include "crm/io/page/page.h"
 
 #include <sodium.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/io/http/http_proxies.h"
+#include "common/io/xalloc.h"
 #include "crm/io/instance.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/page/html.h"
@@ -150,9 +150,7 @@ bool page_serve(struct crmd *d, struct http_request *req)
 		route++;
 	if (route->method == NULL)
 		return false;
-	r = malloc(sizeof(*r));
-	if (r == NULL)
-		abort();
+	r = xmalloc(sizeof(*r));
 	*r = (struct page_request){ .d = d, .req = req, .route = route };
 	begin(r);
 	return true;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/providers/provider.h"
@@ -74,9 +75,7 @@ static void on_exported(struct page_request *r, json_t *answer)
 	char *text;
 
 	hide_others(answer);
-	text = json_dumps(answer, JSON_INDENT(1));
-	if (text == NULL)
-		abort();
+	text = xcheck(json_dumps(answer, JSON_INDENT(1)));
 	http_reply_header(r->req, "Content-Disposition", "attachment; filename=member.json");
 	page_send(r, 200, "application/json", text);
 	free(text);

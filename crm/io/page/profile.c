@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/page/codes.h"
@@ -65,9 +66,7 @@ char *profile_wechat_url(const struct page_request *r, const char *page)
 
 	if (wechat == NULL)
 		return NULL;
-	back = curl_easy_escape(NULL, config_string(r->d->config, "crm", "public_url"), 0);
-	if (back == NULL)
-		abort();
+	back = xcheck(curl_easy_escape(NULL, config_string(r->d->config, "crm", "public_url"), 0));
 	url = provider_format(
 		"%s/connect/oauth2/authorize?appid=%s&redirect_uri=%s%%2F%s&response_type=code"
 		"&scope=snsapi_base&state=%s#wechat_redirect",
@@ -290,9 +289,7 @@ void profile_read_openid(struct page_request *r, page_answer_handler *next)
 		return;
 	}
 	r->on_answer = next;
-	escaped = curl_easy_escape(NULL, code, 0);
-	if (escaped == NULL)
-		abort();
+	escaped = xcheck(curl_easy_escape(NULL, code, 0));
 	url = provider_format(
 		"%s/sns/oauth2/access_token?appid=%s&secret=%s&code=%s&grant_type=authorization_code",
 		wechat->url, wechat->key_id, wechat->secret, escaped);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "crm/io/payments/gateway.h"
 
 #define FRESH_S (26 * 3600) /* Alipay repeats a callback for 25 hours */
@@ -212,13 +213,11 @@ static const char *read_callback(const struct gateway *g, const struct gateway_m
 				 struct gateway_notice *ret)
 {
 	json_t *fields = alipay_open_callback(g, m);
-	char oldest[32],
-		*attachment =
-			curl_easy_unescape(NULL, provider_text(fields, "passback_params"), 0, NULL);
+	char oldest[32];
+	char *attachment =
+		xcheck(curl_easy_unescape(NULL, provider_text(fields, "passback_params"), 0, NULL));
 	const char *why;
 
-	if (attachment == NULL)
-		abort();
 	if (fields == NULL)
 		why = "bad_signature";
 	else if (strcmp(provider_text(fields, "notify_time"),

@@ -7,6 +7,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/io/xalloc.h"
+
 #define DIGITS "0123456789"
 #define CHINA_OFFSET_S (8 * 3600)
 
@@ -51,10 +53,8 @@ char *gateway_join(json_t *fields, bool is_encoded)
 	qsort(names, n, sizeof(names[0]), compare);
 	for (size_t i = 0; i < n; i++) {
 		const char *plain = provider_text(fields, names[i]);
-		char *encoded = curl_easy_escape(NULL, plain, 0), *before = text;
+		char *encoded = xcheck(curl_easy_escape(NULL, plain, 0)), *before = text;
 
-		if (encoded == NULL)
-			abort();
 		text = provider_format("%s%s%s=%s", before, i > 0 ? "&" : "", names[i],
 				       is_encoded ? encoded : plain);
 		curl_free(encoded);

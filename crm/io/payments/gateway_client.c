@@ -6,6 +6,7 @@
 
 #include "common/io/keys.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "crm/io/clock.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/payments/callbacks.h"
@@ -262,9 +263,7 @@ void gateway_client_sign_url(struct crmd *d, const struct gateway *g, const stru
 		provider_request_finish(&r);
 		return;
 	}
-	s = malloc(sizeof(*s));
-	if (s == NULL)
-		abort();
+	s = xmalloc(sizeof(*s));
 	*s = (struct signing){ g, done, ctx };
 	gateway_client_call(d, g, GATEWAY_SIGN, o, on_sign_answer, s);
 }

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
+
 #define BASE64 sodium_base64_VARIANT_ORIGINAL
 #define DECODED_BYTES 8192
 #define NONCE_BYTES 12
@@ -67,9 +69,7 @@ char *signature_create(gnutls_privkey_t key, const char *text)
 	if (gnutls_privkey_sign_data2(key, GNUTLS_SIGN_RSA_SHA256, 0, &data, &signature) < 0)
 		abort();
 	cap = sodium_base64_encoded_len(signature.size, BASE64);
-	base64 = malloc(cap);
-	if (base64 == NULL)
-		abort();
+	base64 = xmalloc(cap);
 	sodium_bin2base64(base64, cap, signature.data, signature.size, BASE64);
 	gnutls_free(signature.data);
 	return base64;

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "crm/io/payments/gateway.h"
 
 #define XML_BYTES_MAX 65536
@@ -69,10 +70,8 @@ struct provider_request wechat_v2_post(const struct gateway *g, const char *path
 	const char *name;
 	json_t *value;
 	size_t len;
-	FILE *f = open_memstream(&r.body, &len);
+	FILE *f = xcheck(open_memstream(&r.body, &len));
 
-	if (f == NULL)
-		abort();
 	wechat_v2_sign(g->v2_key, fields, false, signature);
 	fputs("<xml>", f);
 	json_object_foreach(fields, name, value)
@@ -153,11 +152,9 @@ json_t *wechat_v2_parse(const struct gateway_message *m)
 
 	if (m->len == 0 || m->len > XML_BYTES_MAX)
 		return NULL;
-	r.parser = XML_ParserCreate("UTF-8");
-	r.fields = json_object();
-	r.text = malloc(r.cap);
-	if (r.parser == NULL || r.fields == NULL || r.text == NULL)
-		abort();
+	r.parser = xcheck(XML_ParserCreate("UTF-8"));
+	r.fields = xcheck(json_object());
+	r.text = xmalloc(r.cap);
 	XML_SetUserData(r.parser, &r);
 	XML_SetStartDoctypeDeclHandler(r.parser, on_doctype);
 	XML_SetElementHandler(r.parser, on_start, on_end);

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/io/xalloc.h"
 #include "crm/io/providers/provider.h"
 
 #define SIGNED_HEADERS \
@@ -49,11 +50,7 @@ struct provider_request aliyun_sign(const struct provider *p, const char *action
 /* Percent-encode as RFC 3986 says. The caller frees the result with curl_free(). */
 static char *encode(const char *text)
 {
-	char *encoded = curl_easy_escape(NULL, text, 0);
-
-	if (encoded == NULL)
-		abort();
-	return encoded;
+	return xcheck(curl_easy_escape(NULL, text, 0));
 }
 
 struct provider_request aliyun_build(const struct provider *p, const struct message *m)

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/io/xalloc.h"
 #include "crm/io/providers/provider.h"
 
 #define WORD_BYTES \
@@ -38,10 +39,8 @@ static char *content_of(const struct message *m)
 {
 	char *text = text_fill(provider_text(m->form, "text"), m->values), *content;
 	size_t len;
-	FILE *f = open_memstream(&content, &len);
+	FILE *f = xcheck(open_memstream(&content, &len));
 
-	if (f == NULL)
-		abort();
 	for (const char *c = text; *c != '\0'; c++) {
 		if (*c == '\n')
 			fputc('\r', f);
@@ -62,10 +61,8 @@ char *mail_build(const struct provider *p, const struct message *m)
 	     *content = content_of(m);
 	char date[40], *mail;
 	size_t len;
-	FILE *f = open_memstream(&mail, &len);
+	FILE *f = xcheck(open_memstream(&mail, &len));
 
-	if (f == NULL)
-		abort();
 	strftime(date, sizeof(date), "%a, %d %b %Y %T +0000",
 		 gmtime_r(&(time_t){ m->now_s }, &(struct tm){ 0 }));
 	fprintf(f, "Date: %s\r\nFrom: <%s>\r\nTo: <%s>\r\nMessage-ID: <%s%s>\r\nSubject:", date,

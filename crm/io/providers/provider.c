@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
+
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789_"
 
 void provider_request_finish(struct provider_request *r)
@@ -34,10 +36,8 @@ char *text_fill(const char *text, const json_t *values)
 {
 	char name[PARAMETER_NAME_BYTES], *filled;
 	size_t len;
-	FILE *f = open_memstream(&filled, &len);
+	FILE *f = xcheck(open_memstream(&filled, &len));
 
-	if (f == NULL)
-		abort();
 	for (const char *rest; (rest = text_next_parameter(text, name)) != NULL; text = rest) {
 		fwrite(text, 1, (size_t)(rest - text) - strlen(name) - strlen("{}"), f);
 		fputs(provider_text(values, name), f);
@@ -83,10 +83,8 @@ char *provider_format(const char *format, ...)
 
 char *provider_dump(json_t *value)
 {
-	char *text = json_dumps(value, JSON_COMPACT);
+	char *text = xcheck(json_dumps(value, JSON_COMPACT));
 
-	if (text == NULL)
-		abort();
 	json_decref(value);
 	return text;
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/api/action_subject.h"
 #include "hq/io/api/action_writer.h"
 #include "hq/io/api/gate.h"
@@ -85,10 +86,8 @@ static const char *answer_purpose(const struct caller *c, char ret[PURPOSE_BYTES
 static void add_sealed(const struct caller *c, const char *answer, size_t len, struct sqltext *t)
 {
 	char purpose[PURPOSE_BYTES];
-	uint8_t *sealed = malloc(SEALING_EXTRA_BYTES + len);
+	uint8_t *sealed = xmalloc(SEALING_EXTRA_BYTES + len);
 
-	if (sealed == NULL)
-		abort();
 	sealing_seal(&c->h->keys, answer_purpose(c, purpose), answer, len, sealed);
 	sqltext_add_hex(t, sealed, SEALING_EXTRA_BYTES + len);
 	free(sealed);
@@ -97,12 +96,10 @@ static void add_sealed(const struct caller *c, const char *answer, size_t len, s
 static void replay(struct http_request *req, const struct action_result *earlier)
 {
 	size_t len = strlen(earlier->answer) / 2;
-	uint8_t *sealed = malloc(len + 1);
+	uint8_t *sealed = xmalloc(len + 1);
 	const struct caller *c = api_caller(req);
 	char purpose[PURPOSE_BYTES];
 
-	if (sealed == NULL)
-		abort();
 	if (earlier->status / 100 == 2 && len > SEALING_EXTRA_BYTES &&
 	    sodium_hex2bin(sealed, len, earlier->answer, 2 * len, NULL, NULL, NULL) == 0 &&
 	    sealing_open(&c->h->keys, answer_purpose(c, purpose), sealed, len - SEALING_EXTRA_BYTES,

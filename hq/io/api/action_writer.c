@@ -8,6 +8,7 @@
 
 #include "common/io/fault.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/action_chain.h"
 #include "hq/io/clock.h"
 #include "hq/io/api/action_writer.sql.h"
@@ -151,9 +152,7 @@ static struct job *job_create(const struct action *a)
 	memcpy(texts, a, sizeof(texts));
 	for (size_t i = 0; i < N_TEXTS; i++)
 		bytes += texts[i] != NULL ? strlen(texts[i]) + 1 : 0;
-	j = calloc(1, sizeof(*j) + bytes);
-	if (j == NULL)
-		abort();
+	j = xcalloc(1, sizeof(*j) + bytes);
 	p = j->texts;
 	for (size_t i = 0; i < N_TEXTS; i++) {
 		const char *text = texts[i];

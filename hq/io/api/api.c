@@ -6,6 +6,7 @@
 
 #include "common/core/ledger/entry.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/archive/archive.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
@@ -15,10 +16,8 @@
 
 struct api_call *api_call_create(struct hqd *h, struct http_request *req)
 {
-	struct api_call *c = calloc(1, sizeof(*c));
+	struct api_call *c = xcalloc(1, sizeof(*c));
 
-	if (c == NULL)
-		abort();
 	c->h = h;
 	c->req = req;
 	return c;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
 #include "hq/io/reports/replica.h"
@@ -59,10 +60,8 @@ static void on_report(void *ctx, int err, const PGresult *rows, const char *mess
 void api_query_report(struct http_request *req, const char *sql, int n_params,
 		      const char *const *values, db_callback cb, void *ctx)
 {
-	struct report *r = malloc(sizeof(*r));
+	struct report *r = xmalloc(sizeof(*r));
 
-	if (r == NULL)
-		abort();
 	*r = (struct report){ req, cb, ctx };
 	replica_query(&(struct replica_read){ .queue = REPLICA_PAGES,
 					      .user = { api_caller(req)->regions, has_left, req },

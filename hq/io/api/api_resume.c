@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/down/rules.h"
 #include "hq/io/recovery/recovery_job.h"
@@ -41,10 +42,8 @@ static void on_resumed(struct book_op *op, int err, const char *message)
 static void resume(struct hqd *h, struct http_request *req, enum recovery_override override,
 		   const char *reason)
 {
-	struct resuming *x = malloc(sizeof(*x));
+	struct resuming *x = xmalloc(sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	*x = (struct resuming){ .op = { .done = on_resumed, .ctx = x, .n_statements = 1 },
 				.h = h,
 				.req = req,

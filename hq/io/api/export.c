@@ -21,6 +21,7 @@
 #include "hq/io/reports/replica.h"
 #include "common/io/pg/connect.h"
 #include "common/io/pg/db.sql.h"
+#include "common/io/xalloc.h"
 
 #define EXPORTS_MAX 2
 #define ROWS_MAX 3000000 /* HQ_ERROR_EXPORT_TOO_LARGE names this limit, and the next */
@@ -428,15 +429,6 @@ static void on_connected(void *job, PGconn *conn)
 	ev_timer_again(j->h->loop, &j->look);
 }
 
-static char *copy(const char *s)
-{
-	char *ret = s != NULL ? strdup(s) : NULL;
-
-	if (s != NULL && ret == NULL)
-		abort();
-	return ret;
-}
-
 /* False: the request has been answered. */
 static bool start(struct export_job *j)
 {
@@ -462,11 +454,9 @@ static bool start(struct export_job *j)
 void api_export(struct hqd *h, struct http_request *req, const struct export_kind *kind,
 		int n_params, const char *const *values, void *ctx)
 {
-	struct export_job *j = calloc(1, sizeof(*j));
+	struct export_job *j = xcalloc(1, sizeof(*j));
 
 	assert(n_params <= PARAMS_MAX && kind->n_columns <= EXPORT_COLUMNS_MAX);
-	if (j == NULL)
-		abort();
 	j->h = h;
 	j->req = req;
 	j->socket = -1;
@@ -475,10 +465,10 @@ void api_export(struct hqd *h, struct http_request *req, const struct export_kin
 	j->look.data = j;
 	j->row.kind = kind;
 	j->ctx = ctx;
-	j->directory = copy(h->data_dir);
-	j->regions = copy(api_caller(req)->regions);
+	j->directory = xstrdup_or_null(h->data_dir);
+	j->regions = xstrdup_or_null(api_caller(req)->regions);
 	for (; j->n_params < n_params; j->n_params++)
-		j->values[j->n_params] = copy(values[j->n_params]);
+		j->values[j->n_params] = xstrdup_or_null(values[j->n_params]);
 	if (!start(j))
 		job_destroy(j);
 }

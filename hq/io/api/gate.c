@@ -8,6 +8,7 @@
 #include "common/io/console/console.h"
 #include "common/io/http/http_proxies.h"
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "hq/io/approvals/permits.h"
 #include "hq/io/clock.h"
 #include "hq/io/reports/report_sums.h"
@@ -116,10 +117,8 @@ static void on_reply(struct http_request *req, int status, const char *body, siz
 
 static struct caller *caller_create(struct hqd *h, struct http_request *req)
 {
-	struct caller *c = calloc(1, sizeof(*c));
+	struct caller *c = xcalloc(1, sizeof(*c));
 
-	if (c == NULL)
-		abort();
 	c->h = h;
 	http_client_address(req, config_string(h->config, "hq", "trusted_proxies"), c->address);
 	http_set_data(req, c);
@@ -266,9 +265,7 @@ void api_put_off(struct hqd *h, struct http_request *req)
 		api_refuse(req, HQ_ERROR_BOOKS_UNVERIFIED);
 		return;
 	}
-	p = malloc(sizeof(*p));
-	if (p == NULL)
-		abort();
+	p = xmalloc(sizeof(*p));
 	*p = (struct put_off){ .h = h, .req = req };
 	ev_timer_init(&p->timer, on_look, LOOK_S, 0.);
 	p->timer.data = p;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/sealing.h"
 
@@ -29,9 +30,7 @@ static int prepare(struct book_op *op)
 	size_t len = strlen(text);
 
 	copies.is_queued = false;
-	c->sealed = malloc(len + SEALING_EXTRA_BYTES);
-	if (c->sealed == NULL)
-		abort();
+	c->sealed = xmalloc(len + SEALING_EXTRA_BYTES);
 	sealing_seal(&copies.h->keys, PURPOSE, text, len, c->sealed);
 	free(text);
 	snprintf(c->version, sizeof(c->version), "%lld", approval_file()->version);
@@ -64,9 +63,7 @@ void approval_copy_write(void)
 
 	if (copies.is_queued)
 		return;
-	c = calloc(1, sizeof(*c));
-	if (c == NULL)
-		abort();
+	c = xcalloc(1, sizeof(*c));
 	c->op = (struct book_op){ .prepare = prepare, .done = on_written, .ctx = c };
 	copies.is_queued = true;
 	book_submit(copies.h->book, &c->op);
@@ -90,9 +87,7 @@ void approval_copy_take(const struct hqd *h, const PGresult *rows, int column)
 
 	if (pg_null(rows, 0, column) || pg_bytes_dup(rows, 0, column, &sealed, &len) < 0)
 		return;
-	text = calloc(1, len + 1);
-	if (text == NULL)
-		abort();
+	text = xcalloc(1, len + 1);
 	is_read = len >= SEALING_EXTRA_BYTES &&
 		  sealing_open(&h->keys, PURPOSE, sealed, len - SEALING_EXTRA_BYTES, text) &&
 		  approval_file_take(text) == 0;

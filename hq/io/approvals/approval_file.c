@@ -8,6 +8,7 @@
 
 #include "common/io/file.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 
 #define FILE_NAME "approvals"
@@ -78,10 +79,8 @@ char *approval_file_dump(void)
 				contents.are_rows_signed, "last_proposal", contents.last_proposal,
 				"approved", contents.approved, "permits", contents.permits,
 				"campaigns", contents.campaigns, "version", contents.version);
-	char *text = json_dumps(all, JSON_INDENT(1));
+	char *text = xcheck(json_dumps(all, JSON_INDENT(1)));
 
-	if (text == NULL)
-		abort();
 	json_decref(all);
 	return text;
 }

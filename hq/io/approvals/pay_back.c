@@ -8,6 +8,7 @@
 
 #include "common/core/ledger/draft.h"
 #include "common/core/till/refund_to_card.h"
+#include "common/io/xalloc.h"
 #include "hq/io/approvals/exceptions.h"
 #include "hq/io/approvals/pay_back.sql.h"
 #include "hq/io/down/account_view.h"
@@ -172,10 +173,8 @@ static void on_top_up(void *ctx, int err, const PGresult *rows, const char *mess
 
 void pay_back_run(const struct proposal *p)
 {
-	struct paying *x = calloc(1, sizeof(*x));
+	struct paying *x = xcalloc(1, sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	x->p = p;
 	arena_init(&x->arena, x->memory, sizeof(x->memory));
 	db_query(p->h->decisions, top_up_sql, 1, &p->subject, on_top_up, x);

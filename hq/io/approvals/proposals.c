@@ -6,6 +6,7 @@
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/approvals/exceptions.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/approvals/approvals.h"
@@ -273,10 +274,8 @@ void proposals_resume(struct hqd *h)
 
 void proposals_await(struct hqd *h, void (*done)(void *ctx), void *ctx)
 {
-	struct waiter *w = malloc(sizeof(*w));
+	struct waiter *w = xmalloc(sizeof(*w));
 
-	if (w == NULL)
-		abort();
 	*w = (struct waiter){ run.waiters, done, ctx };
 	run.waiters = w;
 	proposals_resume(h);

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "common/io/fault.h"
+#include "common/io/xalloc.h"
 #include "hq/core/ingest_repair.h"
 #include "hq/io/db/rule_rows.h"
 #include "hq/io/down/own_entries.h"
@@ -38,11 +39,9 @@ struct repair {
 static void read_books(const char *text, struct write_off_books *ret)
 {
 	size_t room = strlen(text) / 14 + 1; /* a lot is seven numbers, and a space before each */
-	struct write_off_lot *lots = calloc(room, sizeof(*lots));
+	struct write_off_lot *lots = xcalloc(room, sizeof(*lots));
 	char *numbers;
 
-	if (lots == NULL)
-		abort();
 	ret->lots = lots;
 	ret->points_owed = strtoll(text, &numbers, 10);
 	while (*numbers != '\0' && ret->n_lots < room) {
@@ -351,9 +350,7 @@ static void on_read(void *ctx, int err, const PGresult *rows, const char *messag
 		return;
 	}
 	PQclear(x->row);
-	x->row = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
-	if (x->row == NULL)
-		abort();
+	x->row = xcheck(PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES));
 	entry_finish(&x->entry);
 	entry_init(&x->entry, rows);
 	s = streams_find(x->p->h, x->entry.row.store, x->entry.row.incarnation);
@@ -386,10 +383,8 @@ static void read_next(struct repair *x)
 
 void repair_run(const struct proposal *p, uint32_t ledger_account)
 {
-	struct repair *x = calloc(1, sizeof(*x));
+	struct repair *x = xcalloc(1, sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	x->p = p;
 	x->ledger_account = ledger_account;
 	read_next(x);

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/cards/coupons.h"
 #include "hq/io/clock.h"
 #include "hq/io/wants/hq_wants_private.h"
@@ -210,11 +211,9 @@ static void look(int revents, void *ctx)
 
 void cards_on_ask(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w)
 {
-	uint8_t *bytes = malloc(trib__v1__want__get_packed_size(w));
-	struct ask *x = malloc(sizeof(*x));
+	uint8_t *bytes = xmalloc(trib__v1__want__get_packed_size(w));
+	struct ask *x = xmalloc(sizeof(*x));
 
-	if (x == NULL || bytes == NULL)
-		abort();
 	*x = (struct ask){
 		.h = h, .stream = s, .came_ms = hq_mono_ms(), .verdict = TRIB__V1__VERDICT__INIT
 	};

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/core/ledger/entry.h"
+#include "common/io/xalloc.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/streams.h"
 #include "hq/io/cards/cancel.sql.h"
@@ -241,10 +242,8 @@ static void on_done(void *ctx, int err, const char *message)
 
 void cards_cancel_package(struct hqd *h, const struct cancel_request *r)
 {
-	struct cancelling *x = calloc(1, sizeof(*x));
+	struct cancelling *x = xcalloc(1, sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	x->h = h;
 	x->r = *r;
 	x->job = (struct card_job){

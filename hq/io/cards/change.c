@@ -12,6 +12,7 @@
 
 #include "common/core/pricing/points.h"
 #include "common/io/config/config.h"
+#include "common/io/xalloc.h"
 #include "hq/core/card_change.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/clock.h"
@@ -350,10 +351,8 @@ static void on_hashed(void *ctx, const struct pin_result *result)
 
 void cards_change(struct hqd *h, const struct card_request *r)
 {
-	struct change *x = calloc(1, sizeof(*x));
+	struct change *x = xcalloc(1, sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	x->h = h;
 	x->r = *r;
 	x->job = (struct card_job){ .sql = read_sql, .decide = decide, .done = on_done, .ctx = x };

@@ -9,6 +9,7 @@
 #include "common/core/ledger/tier_status.h"
 #include "common/io/card_number.h"
 #include "common/io/config/config.h"
+#include "common/io/xalloc.h"
 #include "hq/core/card_change.h"
 #include "hq/core/takeover.h"
 #include "hq/io/cards/cards_private.h"
@@ -426,10 +427,8 @@ void import_page(struct hqd *h, struct import_page *p)
 	static const char sql[] =
 		"SELECT t.*, CASE WHEN t.is_sent_back THEN trib.packages_back(t.account) END"
 		" FROM trib.find_taken($1::jsonb) t";
-	struct import *m = calloc(1, sizeof(*m));
+	struct import *m = xcalloc(1, sizeof(*m));
 
-	if (m == NULL)
-		abort();
 	m->page = p;
 	m->answers = json_array();
 	m->job = (struct card_job){ .sql = sql,

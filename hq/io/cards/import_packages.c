@@ -5,6 +5,7 @@
 
 #include "common/core/ledger/items.h"
 #include "common/core/till/package.h"
+#include "common/io/xalloc.h"
 #include "hq/core/takeover.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/cards/import.h"
@@ -254,10 +255,8 @@ static void on_done(void *ctx, int err, const char *message)
 
 void import_packages(struct hqd *h, struct import_page *p)
 {
-	struct import *m = calloc(1, sizeof(*m));
+	struct import *m = xcalloc(1, sizeof(*m));
 
-	if (m == NULL)
-		abort();
 	m->page = p;
 	m->answers = json_array();
 	m->sums.packages = json_array();

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/sealing.h"
 #include "hq/io/streams.h"
@@ -103,11 +104,9 @@ static json_t *accounts_of(const Trib__V1__Entry *e)
 
 static void add_redo(ProtobufCBinaryData bytes, ProtobufCBinaryData old_key, json_t *redo)
 {
-	Trib__V1__Entry *e = trib__v1__entry__unpack(NULL, bytes.len, bytes.data);
+	Trib__V1__Entry *e = xcheck(trib__v1__entry__unpack(NULL, bytes.len, bytes.data));
 	json_t *lots = json_array();
 
-	if (e == NULL)
-		abort();
 	for (size_t i = 0; i < e->n_effects; i++) {
 		if (e->effects[i]->lot > 0 && e->effects[i]->principal + e->effects[i]->bonus < 0)
 			sqljson_append(lots, json_integer(e->effects[i]->lot));

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
+
 #define DAYS_1970_TO_2000 10957
 #define US_1970_TO_2000 (INT64_C(10957) * 86400 * 1000000)
 
@@ -20,9 +22,7 @@ void pg_put(struct pg_buffer *b, const void *p, size_t len)
 
 		while (cap - b->len < len)
 			cap *= 2;
-		b->data = realloc(b->data, cap);
-		if (b->data == NULL)
-			abort();
+		b->data = xrealloc(b->data, cap);
 		b->cap = cap;
 	}
 	if (len > 0)

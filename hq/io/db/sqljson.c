@@ -4,19 +4,13 @@
 #include <stdlib.h>
 
 #include "common/io/pg/sqltext.h"
-
-static void *need(void *p)
-{
-	if (p == NULL)
-		abort();
-	return p;
-}
+#include "common/io/xalloc.h"
 
 json_t *sqljson_uuid(const uint8_t *id)
 {
 	char hex[33];
 
-	return id != NULL ? need(json_string(sodium_bin2hex(hex, sizeof(hex), id, 16))) :
+	return id != NULL ? xcheck(json_string(sodium_bin2hex(hex, sizeof(hex), id, 16))) :
 			    json_null();
 }
 
@@ -28,7 +22,7 @@ json_t *sqljson_bytea(const void *data, size_t len)
 	sqltext_add_hex(&text, data, len);
 	json = json_string(text.data);
 	sqltext_finish(&text);
-	return need(json);
+	return xcheck(json);
 }
 
 void sqljson_set(json_t *row, json_t *fields)
@@ -48,5 +42,5 @@ char *sqljson_finish(json_t *value)
 	char *text = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
 
 	json_decref(value);
-	return need(text);
+	return xcheck(text);
 }

@@ -6,6 +6,7 @@
 
 #include "hq/io/clock.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/membership_rows.h"
@@ -69,15 +70,13 @@ static void add_stranded(Trib__V1__HolderFact *f, const struct hq_stream *of,
 static Trib__V1__HolderFact *gather(const struct account_view *v, const struct hq_stream *to,
 				    size_t *ret_n)
 {
-	Trib__V1__HolderFact *all = calloc((size_t)(v->end - v->first) + 4, sizeof(*all)), *f;
+	Trib__V1__HolderFact *all = xcalloc((size_t)(v->end - v->first) + 4, sizeof(*all)), *f;
 	size_t n = 3;
 	int32_t last = -1, home = (int32_t)pg_int(v->rows, v->first, VIEW_HOME_STORE);
 	bool is_home_there = home == to->node;
 	int row = v->first;
 	struct account_part x;
 
-	if (all == NULL)
-		abort();
 	account_facts_holder(v->h, 0, &all[0]);
 	account_facts_holder(v->h, to->node, &all[1]);
 	all[2] = all[0];

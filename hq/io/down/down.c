@@ -8,6 +8,7 @@
 #include "common/core/ledger/entry.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/streams.h"
 #include "hq/io/down/down.sql.h"
@@ -95,9 +96,7 @@ int down_rows_add(const struct hqd *h, struct down_rows *r, int32_t node, uint32
 		      m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_RECALL;
 	if (x.len > ENTRY_MAX_BYTES)
 		return ERR_FULL;
-	x.bytes = malloc(x.len);
-	if (x.bytes == NULL)
-		abort();
+	x.bytes = xmalloc(x.len);
 	trib__v1__down_message__pack(m, x.bytes);
 	add_row(h, r, at, m, &x);
 	if (ret_item != NULL)
@@ -138,16 +137,12 @@ void down_rows_finish(struct down_rows *r)
 Trib__V1__DownMessage *down_message_copy(const Trib__V1__DownMessage *m)
 {
 	size_t len = trib__v1__down_message__get_packed_size(m);
-	uint8_t *bytes = malloc(len + 1);
+	uint8_t *bytes = xmalloc(len + 1);
 	Trib__V1__DownMessage *copy;
 
-	if (bytes == NULL)
-		abort();
 	trib__v1__down_message__pack(m, bytes);
-	copy = trib__v1__down_message__unpack(NULL, len, bytes);
+	copy = xcheck(trib__v1__down_message__unpack(NULL, len, bytes));
 	free(bytes);
-	if (copy == NULL)
-		abort();
 	return copy;
 }
 
@@ -211,9 +206,7 @@ static struct moved *moved_at(struct down_op *op, struct hq_stream *s)
 		return &op->moved[s->moved_index];
 	if (op->n_moved == op->cap_moved) {
 		op->cap_moved = op->cap_moved == 0 ? 16 : 2 * op->cap_moved;
-		op->moved = reallocarray(op->moved, op->cap_moved, sizeof(*op->moved));
-		if (op->moved == NULL)
-			abort();
+		op->moved = xreallocarray(op->moved, op->cap_moved, sizeof(*op->moved));
 	}
 	op->moved[op->n_moved] =
 		(struct moved){ .stream = s, .from_seq = s->down_end.seq, .to = s->down_end };
@@ -302,9 +295,7 @@ void down_op_statement(struct down_op *op, const struct book_statement *s)
 			continue;
 		if (len == 0)
 			len = strlen(s->values[i]) + 1;
-		x->values[i] = malloc(len);
-		if (x->values[i] == NULL)
-			abort();
+		x->values[i] = xmalloc(len);
 		memcpy(x->values[i], s->values[i], len);
 		x->statement.values[i] = x->values[i];
 	}
@@ -412,10 +403,8 @@ static void on_done(struct book_op *base, int err, const char *message)
 static void submit(struct hqd *h, bool is_recovering, int (*fill)(void *ctx, struct down_op *op),
 		   void (*done)(void *ctx, int err, const char *message), void *ctx)
 {
-	struct down_op *op = calloc(1, sizeof(*op));
+	struct down_op *op = xcalloc(1, sizeof(*op));
 
-	if (op == NULL)
-		abort();
 	op->h = h;
 	op->is_recovering = is_recovering;
 	op->fill = fill;

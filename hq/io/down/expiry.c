@@ -5,11 +5,11 @@
  *
  * A grant or a return may change a slice after it was read. Then the op fails, and we read
  * again. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/core/ledger/expired.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/expiry.h"
@@ -226,9 +226,7 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 		end_pass(err);
 		return;
 	}
-	expiry.due = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
-	if (expiry.due == NULL)
-		abort();
+	expiry.due = xcheck(PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES));
 	expiry.today = (int32_t)pg_int(rows, 0, DUE_TODAY);
 	down_append(expiry.h, fill, on_written, NULL);
 }

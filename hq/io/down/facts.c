@@ -6,11 +6,11 @@
  * account, after its tier status has changed.
  *
  *   rows of facts_due ──query──> the accounts ──query──> down messages, rows deleted, in one op */
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/io/log.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/down/account_view.h"
 #include "hq/io/down/down.h"
 #include "hq/io/streams.h"
@@ -127,9 +127,7 @@ static bool keep(struct facts *f, int err, const PGresult *rows, const char *mes
 		end_run(f, err != 0);
 		return false;
 	}
-	*ret = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
-	if (*ret == NULL)
-		abort();
+	*ret = xcheck(PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES));
 	return true;
 }
 

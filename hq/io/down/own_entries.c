@@ -7,6 +7,7 @@
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/fold.h"
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/own_entries.sql.h"
 
@@ -60,22 +61,18 @@ void own_entries_add(struct own_entries *t, Trib__V1__Entry *e)
 	t->at.seq++;
 	chain_next(t->at.head, packed, len, t->at.head);
 	if (t->entries == NULL)
-		t->entries = calloc(JOURNAL_ROW_MAX, sizeof(*t->entries));
-	bytes = malloc(len);
-	if (t->entries == NULL || bytes == NULL)
-		abort();
+		t->entries = xcalloc(JOURNAL_ROW_MAX, sizeof(*t->entries));
+	bytes = xmalloc(len);
 	memcpy(bytes, packed, len);
 	row = &t->entries[t->n_entries++];
 	*row = (struct journal_row){ .store = 0,
 				     .incarnation = e->incarnation,
 				     .seq = e->seq,
-				     .entry = trib__v1__entry__unpack(NULL, len, bytes),
+				     .entry = xcheck(trib__v1__entry__unpack(NULL, len, bytes)),
 				     .amount = entry_amount(e),
 				     .head = t->at.head, /* only that of the last one is written */
 				     .bytes = bytes,
 				     .len = len };
-	if (row->entry == NULL)
-		abort();
 }
 
 int own_entries_post(struct own_entries *t, Trib__V1__Entry *e, const char **ret_why)

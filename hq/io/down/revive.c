@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "common/core/ledger/entry.h"
+#include "common/io/xalloc.h"
 #include "hq/core/revival.h"
 #include "hq/io/down/expiry.h"
 #include "hq/io/down/own_entries.h"
@@ -156,10 +157,8 @@ static void on_entries(void *ctx, int err, const PGresult *rows, const char *mes
 void revive_account(struct hqd *h, const uint8_t id[ACCOUNT_ID_BYTES], const char *user,
 		    const char *reason, revive_done done, void *ctx)
 {
-	struct revive *x = calloc(1, sizeof(*x));
+	struct revive *x = xcalloc(1, sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	x->h = h;
 	x->done = done;
 	x->ctx = ctx;

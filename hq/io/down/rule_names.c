@@ -6,6 +6,7 @@
 
 #include "common/core/till/catalog.h"
 #include "common/io/rules/rule_words.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/io/down/rule_names.sql.h"
@@ -111,10 +112,8 @@ static void add_coupons(json_t *all, const struct rule_file *f)
 char *rule_names_list(const struct rule_file *f)
 {
 	char position[RULE_POSITION_BYTES], *text = NULL;
-	json_t *all = json_array();
+	json_t *all = xcheck(json_array());
 
-	if (all == NULL)
-		abort();
 	for (size_t i = 0; i < f->n_defs; i++)
 		add_stores_and_regions(all, rule_file_position(f, &f->defs[i], position),
 				       &f->defs[i]);
@@ -136,8 +135,7 @@ char *rule_names_list(const struct rule_file *f)
 	add_skus(all, f);
 	add_tiers(all, f->set);
 	add_coupons(all, f);
-	if ((text = json_dumps(all, JSON_COMPACT)) == NULL)
-		abort();
+	text = xcheck(json_dumps(all, JSON_COMPACT));
 	json_decref(all);
 	return text;
 }

@@ -7,6 +7,7 @@
 #include "common/core/till/rules.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/rule_names.h"
@@ -117,9 +118,7 @@ static int seal(struct publish *p)
 	if (p->signed_set.len > RULES_MAX_SIGNED)
 		return ERR_FULL;
 	free(p->signed_set.data);
-	p->signed_set.data = malloc(p->signed_set.len);
-	if (p->signed_set.data == NULL)
-		abort();
+	p->signed_set.data = xmalloc(p->signed_set.len);
 	trib__v1__signed__pack(s, p->signed_set.data);
 	p->arena.used = mark;
 	return 0;
@@ -163,9 +162,7 @@ static int fill(void *ctx, struct down_op *op)
 	sqltext_finish(&closed);
 	free(p->is_sent);
 	p->n_streams = p->h->n_streams;
-	p->is_sent = calloc((size_t)p->n_streams + 1, sizeof(*p->is_sent));
-	if (p->is_sent == NULL)
-		abort();
+	p->is_sent = xcalloc((size_t)p->n_streams + 1, sizeof(*p->is_sent));
 	for (uint32_t i = 0; r == 0 && !p->set.has_parts && i < p->n_streams; i++) {
 		Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 
@@ -356,11 +353,10 @@ static int add_part(void *ctx, const uint8_t *part, size_t len)
 
 static void store_json(struct publish *p, const json_t *json)
 {
-	char *text = json_dumps(json, JSON_COMPACT | JSON_ENCODE_ANY);
+	char *text = xcheck(json_dumps(json, JSON_COMPACT | JSON_ENCODE_ANY));
 	struct sqltext parts = { 0 };
 
-	if (text == NULL ||
-	    rule_source_cut((const uint8_t *)text, strlen(text), add_part, &parts, &p->top) < 0)
+	if (rule_source_cut((const uint8_t *)text, strlen(text), add_part, &parts, &p->top) < 0)
 		abort();
 	sqltext_array_end(&parts);
 	rules_store_parts(p->h, &parts, on_stored, p);
@@ -385,10 +381,8 @@ static bool take_plain(struct publish *p, const json_t *json)
 void rules_publish(struct hqd *h, const struct rules_request *request,
 		   void (*done)(void *ctx, const struct rules_result *result), void *ctx)
 {
-	struct publish *p = malloc(sizeof(*p));
+	struct publish *p = xmalloc(sizeof(*p));
 
-	if (p == NULL)
-		abort();
 	*p = (struct publish){ .h = h,
 			       .done = done,
 			       .ctx = ctx,
@@ -418,9 +412,7 @@ void rules_ensure_base(struct hqd *h)
 
 	if (h->rules_version > 0)
 		return;
-	base.json = json = json_loads(rules_base_json, 0, NULL);
-	if (json == NULL)
-		abort();
+	base.json = json = xcheck(json_loads(rules_base_json, 0, NULL));
 	rules_publish(h, &base, NULL, NULL);
 	json_decref(json);
 }

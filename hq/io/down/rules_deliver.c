@@ -12,6 +12,7 @@
 #include <stdlib.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/rules.h"
@@ -155,9 +156,7 @@ static void on_lacking(void *ctx, int err, const PGresult *rows, const char *mes
 		end_round(r);
 		return;
 	}
-	r->rows = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
-	if (r->rows == NULL)
-		abort();
+	r->rows = xcheck(PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES));
 	down_append(r->h, fill, on_appended, r);
 }
 
@@ -190,9 +189,7 @@ void rules_deliver(struct hqd *h, struct hq_stream *s)
 	is_any_waiting |= p != NULL && n_rounds == ROUNDS_MAX;
 	if (p == NULL || n_rounds == ROUNDS_MAX || !book_is_connected(h->book))
 		return;
-	r = malloc(sizeof(*r));
-	if (r == NULL)
-		abort();
+	r = xmalloc(sizeof(*r));
 	*r = (struct round){
 		.h = h, .stream = s, .version = p->version, .is_in_parts = p->is_in_parts
 	};

@@ -9,6 +9,7 @@
 #include "common/io/log.h"
 #include "common/io/staff.h"
 #include "common/io/fleet/version.h"
+#include "common/io/xalloc.h"
 #include "hq/io/down/endpoints.h"
 #include "hq/io/down/down.h"
 #include "hq/io/streams.h"
@@ -180,9 +181,7 @@ static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_STORE_SETTINGS;
 	m.store_settings = &body;
 	if (!pg_null(r, row, DUE_STAFF)) {
-		staff = json_loads(pg_text(r, row, DUE_STAFF), 0, NULL);
-		if (staff == NULL)
-			abort(); /* out of memory */
+		staff = xcheck(json_loads(pg_text(r, row, DUE_STAFF), 0, NULL));
 		m.staff = read_staff(staff);
 	}
 	ret = down_op_add(op, s, &m);
@@ -276,10 +275,8 @@ static void on_rows(void *ctx, int err, const PGresult *rows, const char *messag
 		end_run(a, err != 0);
 		return;
 	}
-	a->rows = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
-	a->reported = calloc((size_t)PQntuples(rows), sizeof(struct hq_stream *));
-	if (a->rows == NULL || a->reported == NULL)
-		abort();
+	a->rows = xcheck(PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES));
+	a->reported = xcalloc((size_t)PQntuples(rows), sizeof(struct hq_stream *));
 	down_append(a->h, fill, on_appended, a);
 }
 

@@ -10,6 +10,7 @@
 #include "common/io/log.h"
 #include "hq/io/clock.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/down/tier_review_run.h"
 #include "hq/io/streams.h"
 
@@ -286,9 +287,7 @@ void tier_review_give(const struct tier_award *award)
 
 	while (*end != NULL)
 		end = &(*end)->next;
-	*end = calloc(1, sizeof(**end));
-	if (*end == NULL)
-		abort();
+	*end = xcalloc(1, sizeof(**end));
 	(*end)->award = *award;
 	wake_unless_running(0.);
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/io/fault.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/membership_rows.h"
 #include "hq/io/down/own_entries.h"
@@ -76,11 +77,10 @@ static int by_value(const void *x, const void *y)
 static int64_t *read_receipts(const PGresult *rows, int row, size_t *ret_n)
 {
 	size_t len = 0, n, n_sorted = 0;
-	uint8_t *bytes = PQunescapeBytea((const uint8_t *)pg_text(rows, row, READ_RECEIPTS), &len);
-	int64_t *receipts = malloc(len + 1);
+	uint8_t *bytes =
+		xcheck(PQunescapeBytea((const uint8_t *)pg_text(rows, row, READ_RECEIPTS), &len));
+	int64_t *receipts = xmalloc(len + 1);
 
-	if (bytes == NULL || receipts == NULL)
-		abort();
 	n = len / sizeof(*receipts);
 	memcpy(receipts, bytes, len);
 	PQfreemem(bytes);
@@ -98,12 +98,10 @@ static struct tier_decision decide(const struct tier_review_run *x, int row)
 {
 	size_t n;
 	int64_t *receipts = read_receipts(x->rows, row, &n);
-	struct tier_day *days = reallocarray(NULL, n + 1, sizeof(*days));
+	struct tier_day *days = xreallocarray(NULL, n + 1, sizeof(*days));
 	struct tier_history h = { .days = days };
 	struct tier_decision decision;
 
-	if (days == NULL)
-		abort();
 	h.n_days = tiers_sum_days(receipts, n, days);
 	decision = decide_with_awards(x, row, h);
 	free(days);
@@ -264,9 +262,7 @@ static void on_read(void *ctx, int err, const PGresult *rows, const char *messag
 		x->done(err, message);
 		return;
 	}
-	x->rows = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
-	if (x->rows == NULL)
-		abort();
+	x->rows = xcheck(PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES));
 	down_append(x->h, fill, on_written, x);
 }
 

@@ -3,6 +3,7 @@
  * Called by periods.c and hq/io/recovery. */
 #include <stdlib.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/cards/cards.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/io/finance/periods.h"
@@ -47,14 +48,13 @@ static void add_cut(Trib__V1__PeriodNote *note, int64_t holder, int64_t seq)
 int period_notes_add(struct hqd *h, struct down_op *op, Trib__V1__PeriodClosed *period,
 		     const PGresult *cuts)
 {
-	int64_t *seqs = calloc((size_t)h->n_streams + 1, sizeof(*seqs)); /* by the stream's index */
+	int64_t *seqs =
+		xcalloc((size_t)h->n_streams + 1, sizeof(*seqs)); /* by the stream's index */
 	Trib__V1__PeriodNote note = TRIB__V1__PERIOD_NOTE__INIT;
 	int64_t pairs[2 * (1 + OTHERS_MAX)];
 	size_t n_others = (size_t)PQntuples(cuts), turn = 0;
 	int r = 0;
 
-	if (seqs == NULL)
-		abort();
 	for (int row = 0; row < PQntuples(cuts); row++) {
 		int32_t holder = (int32_t)pg_int(cuts, row, 0);
 		const struct hq_stream *s =
@@ -95,9 +95,7 @@ bool period_notes_read(const struct hqd *h, const Trib__V1__DownMessage *m, json
 	len = m->card_note.len - SEALING_EXTRA_BYTES;
 	if (!sealing_open(&h->keys, PURPOSE, m->card_note.data, len, plain))
 		return false;
-	note = trib__v1__period_note__unpack(NULL, len, plain);
-	if (note == NULL)
-		abort(); /* we have sealed it, so memory has run out */
+	note = xcheck(trib__v1__period_note__unpack(NULL, len, plain));
 	p = note->period;
 	cuts = json_array();
 	for (size_t i = 0; i < note->n_cuts; i++)

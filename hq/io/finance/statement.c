@@ -11,6 +11,7 @@
 #include "common/io/http/api_error.h"
 #include "hq/core/debts.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
 
@@ -100,13 +101,12 @@ static int add_entry(struct page *p, int row, const uint8_t *bytes, size_t len)
 json_t *statement_lines(const PGresult *rows, char ret_last[STATEMENT_CURSOR_BYTES])
 {
 	struct page p = { .rows = rows,
-			  .stores = json_loads(pg_text(rows, 0, STATEMENT_CHARGES_STORES), 0, NULL),
-			  .lines = json_array() };
+			  .stores = xcheck(
+				  json_loads(pg_text(rows, 0, STATEMENT_CHARGES_STORES), 0, NULL)),
+			  .lines = xcheck(json_array()) };
 	int last = PQntuples(rows) - 1, r = 0;
-	void *memory = malloc(ARENA_BYTES);
+	void *memory = xmalloc(ARENA_BYTES);
 
-	if (memory == NULL || p.stores == NULL || p.lines == NULL)
-		abort();
 	arena_init(&p.arena, memory, ARENA_BYTES);
 	for (int row = 1; row <= last && r == 0; row++) {
 		uint8_t *bytes = NULL;

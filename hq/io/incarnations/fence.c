@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/down/own_entries.h"
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/relays/relays.h"
@@ -185,10 +186,8 @@ static void on_done(void *ctx, int err, const char *message)
 void incarnations_fence(struct hqd *h, const struct fence *f,
 			void (*done)(void *ctx, int err, const char *message), void *ctx)
 {
-	struct fencing *x = malloc(sizeof(*x));
+	struct fencing *x = xmalloc(sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	*x = (struct fencing){ .h = h, .f = *f, .done = done, .ctx = ctx };
 	down_append(h, fill, on_done, x);
 }

@@ -10,6 +10,7 @@
 
 #include "common/io/fault.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/down/own_entries.h"
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/streams.h"
@@ -231,10 +232,8 @@ static void on_decided(struct book_op *op, int err, const char *message)
 void incarnations_release(struct hqd *h, int32_t node, uint32_t incarnation, const char *reason,
 			  void (*done)(void *ctx, int err, const char *message), void *ctx)
 {
-	struct decision *d = malloc(sizeof(*d));
+	struct decision *d = xmalloc(sizeof(*d));
 
-	if (d == NULL)
-		abort();
 	*d = (struct decision){ .op = { .done = on_decided, .ctx = d, .n_statements = 1 },
 				.h = h,
 				.done = done,

@@ -14,6 +14,7 @@
 #include "hq/io/clock.h"
 #include "hq/io/db/journal.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/relays/enrolment.h"
 #include "hq/io/streams.h"
@@ -262,11 +263,9 @@ static void look(struct request *q)
 void incarnations_on_request(struct hqd *h, ProtobufCBinaryData bytes, incarnation_answered *done,
 			     void *ctx)
 {
-	struct request *q = malloc(sizeof(*q));
+	struct request *q = xmalloc(sizeof(*q));
 	const Trib__V1__Signed *m = NULL;
 
-	if (q == NULL)
-		abort();
 	*q = (struct request){
 		.h = h, .answer = TRIB__V1__INCARNATION_ANSWER__INIT, .done = done, .ctx = ctx
 	};

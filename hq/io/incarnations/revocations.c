@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/incarnations/incarnations.h"
 #include "hq/io/streams.h"
@@ -37,10 +38,8 @@ static void on_stored(struct book_op *op, int err, const char *message)
 void incarnations_store_revocation(struct hqd *h, const struct fence *f, bool means_newest,
 				   void (*done)(void *ctx, int err, const char *message), void *ctx)
 {
-	struct storing *x = malloc(sizeof(*x));
+	struct storing *x = xmalloc(sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	*x = (struct storing){ .op = { .done = on_stored, .ctx = x, .n_statements = 1 },
 			       .h = h,
 			       .done = done,

@@ -9,6 +9,7 @@
 #include "common/io/config/config.h"
 #include "common/io/file.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/io/members/member_news.h"
@@ -56,12 +57,10 @@ static bool parse_line(const char *line, struct opt_out *ret)
 static void read_file(const struct hqd *h)
 {
 	const size_t cap = (size_t)MEMBER_OPT_OUTS_MAX * LINE_MAX_BYTES;
-	char *text = calloc(1, cap + 1), *rest;
+	char *text = xcalloc(1, cap + 1), *rest;
 	size_t len, n_damaged = 0;
 	int r;
 
-	if (text == NULL)
-		abort();
 	r = file_read(h->data_dir, MEMBER_OPT_OUTS_FILE, text, cap, &len);
 	for (char *line = strtok_r(text, "\n", &rest); line != NULL;
 	     line = strtok_r(NULL, "\n", &rest)) {

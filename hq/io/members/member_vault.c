@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 
 #define NONCE_BYTES crypto_aead_xchacha20poly1305_ietf_NPUBBYTES
 #define BLOCK_BYTES 128
@@ -86,10 +87,8 @@ static json_t *open_change(const struct node_keys *keys, const uint8_t *account,
 
 json_t *member_vault_open(const struct node_keys *keys, const uint8_t *account, const char *changes)
 {
-	json_t *record = json_object();
+	json_t *record = xcheck(json_object());
 
-	if (record == NULL)
-		abort();
 	while (*changes != '\0') {
 		size_t len = strcspn(changes, ",");
 

@@ -6,15 +6,9 @@
 
 #include "common/io/config/config.h"
 #include "common/io/staff.h"
+#include "common/io/xalloc.h"
 #include "hq/io/recovery/recovery_private.h"
 #include "hq/io/db/sqljson.h"
-
-static void *need(void *p)
-{
-	if (p == NULL)
-		abort();
-	return p;
-}
 
 /* Add an item about an incarnation. Takes its other fields. */
 static void add(json_t *items, const char *what, int32_t node, uint32_t incarnation, json_t *fields)
@@ -55,7 +49,7 @@ void recovery_job_add_certificate(json_t *items, const Trib__V1__Signed *m,
 				  const Trib__V1__Certificate *c)
 {
 	Trib__V1__Signed bare = *m; /* whoever shows it may have added fields */
-	ProtobufCBinaryData packed = { .data = need(malloc(trib__v1__signed__get_packed_size(m))) };
+	ProtobufCBinaryData packed = { .data = xmalloc(trib__v1__signed__get_packed_size(m)) };
 
 	bare.base.n_unknown_fields = 0;
 	packed.len = trib__v1__signed__pack(&bare, packed.data);
@@ -82,9 +76,9 @@ void recovery_job_add_revocation(json_t *items, int32_t node, uint32_t incarnati
 static void add_note(json_t *items, const Trib__V1__FenceNote *n)
 {
 	Trib__V1__Signed *m =
-		need(trib__v1__signed__unpack(NULL, n->certificate.len, n->certificate.data));
+		xcheck(trib__v1__signed__unpack(NULL, n->certificate.len, n->certificate.data));
 	Trib__V1__Certificate *c =
-		need(trib__v1__certificate__unpack(NULL, m->payload.len, m->payload.data));
+		xcheck(trib__v1__certificate__unpack(NULL, m->payload.len, m->payload.data));
 
 	recovery_job_add_certificate(items, m, c);
 	if (n->is_revoked)
@@ -116,8 +110,8 @@ static json_t *staff_of(const Trib__V1__StoreStaff *list)
 					 bytea(e->code_hash), "code_expires_ms",
 					 (json_int_t)e->code_expires_ms));
 	}
-	return need(json_pack("{s:s?, s:s?, s:s?, s:o}", "name", list->name, "name_en",
-			      list->name_en, "phone", list->phone, "employees", employees));
+	return xcheck(json_pack("{s:s?, s:s?, s:s?, s:o}", "name", list->name, "name_en",
+				list->name_en, "phone", list->phone, "employees", employees));
 }
 
 static json_t *settings_of(const Trib__V1__StoreSettings *s, const Trib__V1__StoreStaff *staff)
@@ -131,9 +125,9 @@ static json_t *settings_of(const Trib__V1__StoreSettings *s, const Trib__V1__Sto
 
 static json_t *rules_of(ProtobufCBinaryData bytes)
 {
-	Trib__V1__Signed *m = need(trib__v1__signed__unpack(NULL, bytes.len, bytes.data));
+	Trib__V1__Signed *m = xcheck(trib__v1__signed__unpack(NULL, bytes.len, bytes.data));
 	Trib__V1__RuleSet *set =
-		need(trib__v1__rule_set__unpack(NULL, m->payload.len, m->payload.data));
+		xcheck(trib__v1__rule_set__unpack(NULL, m->payload.len, m->payload.data));
 	json_t *fields = json_pack("{s:I, s:s?, s:o, s:o, s:o, s:I, s:I}", "version",
 				   (json_int_t)set->version, "name", set->name, "signed",
 				   bytea(bytes), "bytes", bytea(set->source), "parts",

@@ -6,6 +6,7 @@
 
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/exception.h"
 #include "hq/io/finance/periods.h"
@@ -23,8 +24,8 @@ static struct {
 
 static json_t *items(void)
 {
-	if (takings.items == NULL && (takings.items = json_array()) == NULL)
-		abort();
+	if (takings.items == NULL)
+		takings.items = xcheck(json_array());
 	return takings.items;
 }
 
@@ -156,11 +157,8 @@ static void take_batch(struct hq_stream *s, const Trib__V1__Batch *b, struct are
 			  s->code, s->incarnation);
 		return;
 	}
-	bytes = malloc(trib__v1__batch__get_packed_size(b));
-	if (bytes == NULL ||
-	    (s->back = trib__v1__batch__unpack(NULL, trib__v1__batch__pack(b, bytes), bytes)) ==
-		    NULL)
-		abort();
+	bytes = xmalloc(trib__v1__batch__get_packed_size(b));
+	s->back = xcheck(trib__v1__batch__unpack(NULL, trib__v1__batch__pack(b, bytes), bytes));
 	free(bytes);
 	recovery_job.h->recovery->incarnations[s->index].is_unreported = true;
 	notice(0, "message");
@@ -208,10 +206,8 @@ static size_t add_batch(struct down_op *op, struct hq_stream *s, json_t *all, js
 	for (size_t i = 0; i < s->back->n_items; i++) {
 		ProtobufCBinaryData item = s->back->items[i];
 		Trib__V1__DownMessage *m =
-			trib__v1__down_message__unpack(NULL, item.len, item.data);
+			xcheck(trib__v1__down_message__unpack(NULL, item.len, item.data));
 
-		if (m == NULL)
-			abort(); /* we have signed it, so memory has run out */
 		down_op_add_again(op, s, m, item);
 		if (period_notes_read(recovery_job.h, m, periods))
 			recovery_job.must_reload = true;
@@ -246,9 +242,7 @@ static int fill(struct down_op *op)
 		if (s->back != NULL && s->back->first_seq == s->down_end.seq + 1)
 			bytes += add_batch(op, s, all, cards, periods);
 	}
-	take.values[0] = text = json_dumps(all, JSON_COMPACT);
-	if (text == NULL)
-		abort();
+	take.values[0] = text = xcheck(json_dumps(all, JSON_COMPACT));
 	down_op_statement(op, &take);
 	cards_state_redo(cards, op);
 	period_notes_state(periods, op);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/down.h"
 #include "hq/io/relays/enrolment.h"
@@ -143,10 +144,8 @@ static void judge(struct request *q, const PGresult *rows)
 	s->misses_limit = pg_int(rows, 0, LOOK_UP_MISSES_LIMIT);
 	s->allows_top_ups = pg_bool(rows, 0, LOOK_UP_ALLOWS_TOP_UPS);
 	strncpy(s->store, pg_text(rows, 0, LOOK_UP_CODE), sizeof(s->store) - 1);
-	s->entity = strdup(pg_text(rows, 0, LOOK_UP_ENTITY));
-	s->time_zone = strdup(pg_text(rows, 0, LOOK_UP_TIME_ZONE));
-	if (s->entity == NULL || s->time_zone == NULL)
-		abort();
+	s->entity = xstrdup(pg_text(rows, 0, LOOK_UP_ENTITY));
+	s->time_zone = xstrdup(pg_text(rows, 0, LOOK_UP_TIME_ZONE));
 	enroll_grant(q->h, s, on_granted, q);
 }
 
@@ -242,9 +241,7 @@ void enroll_request(struct hqd *h, struct enroll_bucket *b, const Trib__V1__Enro
 		refuse(e, "unavailable", reply, ctx);
 		return;
 	}
-	q = calloc(1, sizeof(*q));
-	if (q == NULL)
-		abort();
+	q = xcalloc(1, sizeof(*q));
 	b->under_way++;
 	arena_init(&q->arena, q->memory, sizeof(q->memory));
 	q->h = h;

@@ -7,6 +7,7 @@
 #include "common/core/money.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/rules.h"
@@ -141,9 +142,7 @@ static int seal(struct enroll_op *e)
 	if (r < 0)
 		return r;
 	e->certificate_len = trib__v1__signed__get_packed_size(certificate);
-	e->certificate = malloc(e->certificate_len);
-	if (e->certificate == NULL)
-		abort();
+	e->certificate = xmalloc(e->certificate_len);
 	trib__v1__signed__pack(certificate, e->certificate);
 	if (s->is_successor)
 		return 0;
@@ -397,10 +396,8 @@ void enroll_grant(struct hqd *h, const struct enroll_subject *s,
 			       const ProtobufCBinaryData *sealed),
 		  void *ctx)
 {
-	struct enroll_op *e = calloc(1, sizeof(*e));
+	struct enroll_op *e = xcalloc(1, sizeof(*e));
 
-	if (e == NULL)
-		abort();
 	arena_init(&e->arena, e->memory, sizeof(e->memory));
 	e->h = h;
 	e->subject = s;

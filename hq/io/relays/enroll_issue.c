@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/settings.h"
@@ -19,15 +20,6 @@ struct issue {
 	struct sqltext region, cutoff, code_id, secret, lifetime;
 	char *store, *entity, *time_zone, *name, *name_en, *phone, *reason; /* owned; some NULL */
 };
-
-static char *dup_or_null(const char *s)
-{
-	char *copy = s != NULL ? strdup(s) : NULL;
-
-	if (s != NULL && copy == NULL)
-		abort();
-	return copy;
-}
 
 static void on_done(struct book_op *op, int err, const char *message)
 {
@@ -84,12 +76,10 @@ static struct issue *issue_create(struct hqd *h, int32_t region, const char *rea
 					       const char *code, int64_t expires_ms),
 				  void *ctx)
 {
-	struct issue *i = calloc(1, sizeof(*i));
+	struct issue *i = xcalloc(1, sizeof(*i));
 	uint8_t id[ENROLL_CODE_ID_BYTES];
 	struct enroll_code code;
 
-	if (i == NULL)
-		abort();
 	enroll_code_create(h->keys.sign_pub, &code);
 	enroll_code_id(&code, id);
 	enroll_code_format(&code, i->text);
@@ -99,7 +89,7 @@ static struct issue *issue_create(struct hqd *h, int32_t region, const char *rea
 	i->expires_ms = hq_wall_ms() + ENROLL_CODE_LIFETIME_MS; /* only for display */
 	sqltext_addf(&i->lifetime, "%lld", (long long)ENROLL_CODE_LIFETIME_MS);
 	sqltext_addf(&i->region, "%d", region);
-	i->reason = dup_or_null(reason);
+	i->reason = xstrdup_or_null(reason);
 	i->done = done;
 	i->ctx = ctx;
 	i->op.done = on_done;
@@ -129,21 +119,21 @@ void enroll_issue(struct hqd *h, int32_t region, const char *name,
 	struct issue *i = issue_create(h, region, reason, done, ctx);
 
 	if (store != NULL && store->is_next_host) {
-		i->store = dup_or_null(store->code);
+		i->store = xstrdup_or_null(store->code);
 		add(i, "SELECT FROM trib.store WHERE code = $1 AND state = 'fenced'", 1, 1,
 		    (const char *const[]){ i->store });
 	} else if (store != NULL) {
-		i->store = dup_or_null(store->code);
-		i->entity = dup_or_null(store->entity);
-		i->time_zone = dup_or_null(store->time_zone);
-		i->name = dup_or_null(store->contact.name);
-		i->name_en = dup_or_null(store->contact.name_en);
-		i->phone = dup_or_null(store->contact.phone);
+		i->store = xstrdup_or_null(store->code);
+		i->entity = xstrdup_or_null(store->entity);
+		i->time_zone = xstrdup_or_null(store->time_zone);
+		i->name = xstrdup_or_null(store->contact.name);
+		i->name_en = xstrdup_or_null(store->contact.name_en);
+		i->phone = xstrdup_or_null(store->contact.phone);
 		if (store->cutoff_min >= 0)
 			sqltext_addf(&i->cutoff, "%d", store->cutoff_min);
 		add_store(i);
 	} else {
-		i->name = dup_or_null(name);
+		i->name = xstrdup_or_null(name);
 		add(i, add_region_sql, 1, 2, (const char *const[]){ i->region.data, i->name });
 	}
 	add_code(i);

@@ -8,6 +8,7 @@
 #include "common/io/log.h"
 #include "common/io/pg/sqltext.h"
 #include "common/io/fleet/upgrade_request.h"
+#include "common/io/xalloc.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
@@ -185,9 +186,7 @@ static void run(void *ctx)
 		abort();
 	json_decref(fleet.arrived);
 	fleet.arrived = NULL;
-	reports = json_dumps(fleet.writing, JSON_COMPACT);
-	if (reports == NULL)
-		abort();
+	reports = xcheck(json_dumps(fleet.writing, JSON_COMPACT));
 	snprintf(epoch, sizeof(epoch), "%u", h->hq_epoch);
 	db_query(h->decisions, take_reports_sql, 2, (const char *const[]){ reports, epoch },
 		 on_recorded, h);

@@ -9,6 +9,7 @@
 
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/db_clock.h"
 #include "hq/io/db/exception.h"
@@ -273,10 +274,8 @@ static void on_enroll_reply(void *ctx, const Trib__V1__EnrollReply *reply)
 
 static void on_enroll(struct hqd *h, struct hq_region *r, const Trib__V1__Enroll *m)
 {
-	struct enroll_reply_to *to = malloc(sizeof(*to));
+	struct enroll_reply_to *to = xmalloc(sizeof(*to));
 
-	if (to == NULL)
-		abort();
 	*to = (struct enroll_reply_to){ r->region, r->connection };
 	enroll_request(h, &r->enrolments, m, on_enroll_reply, to);
 }
@@ -412,9 +411,7 @@ static void on_open_message(void *ctx, const struct link_peer *peer, const uint8
 	if (envelope_unpack(&relays.reader, data, len, &e) < 0 ||
 	    e->body_case != TRIB__V1__ENVELOPE__BODY_ENROLL || !h->is_ready)
 		return;
-	route = malloc(sizeof(*route));
-	if (route == NULL)
-		abort();
+	route = xmalloc(sizeof(*route));
 	*route = peer->route;
 	enroll_request(h, &relays.open_enrolments, e->enroll, on_open_reply, route);
 }

@@ -7,6 +7,7 @@
 
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/streams.h"
@@ -103,12 +104,10 @@ static void report_to(struct hqd *h, struct hq_region *r, const PGresult *rows,
 static void report_to_all(struct hqd *h, const PGresult *rows)
 {
 	static int64_t all_due_ms;
-	struct hq_stream **streams = calloc((size_t)PQntuples(rows) + 1, sizeof(*streams));
-	struct report *x = malloc(sizeof(*x));
+	struct hq_stream **streams = xcalloc((size_t)PQntuples(rows) + 1, sizeof(*streams));
+	struct report *x = xmalloc(sizeof(*x));
 	bool are_all_due = hq_mono_ms() >= all_due_ms;
 
-	if (streams == NULL || x == NULL)
-		abort();
 	for (int i = 0; i < PQntuples(rows); i++)
 		streams[i] = streams_find(h, (int32_t)pg_int(rows, i, POSITIONS_STORE),
 					  (uint32_t)pg_int(rows, i, POSITIONS_INCARNATION));

@@ -9,6 +9,7 @@
 #include "hq/io/db/exception.h"
 #include "hq/io/db/journal.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/streams.h"
 #include "hq/io/db/journal.sql.h"
@@ -31,9 +32,7 @@ static struct ingest_batch *copy_batch(const Trib__V1__Batch *m, size_t skip)
 	for (size_t i = 0; i < n; i++)
 		bytes += m->items[skip + i].len;
 	head_len = trib__v1__signed__get_packed_size(m->head);
-	b = malloc(sizeof(*b) + n * (sizeof(*items) + HEAD_BYTES) + bytes + head_len);
-	if (b == NULL)
-		abort(); /* the service manager restarts us; nothing of it was acked */
+	b = xmalloc(sizeof(*b) + n * (sizeof(*items) + HEAD_BYTES) + bytes + head_len);
 	items = (void *)(b + 1);
 	heads = (uint8_t(*)[HEAD_BYTES])(items + n);
 	memcpy(heads, judged_heads + skip, n * HEAD_BYTES);
@@ -217,11 +216,9 @@ static void keep_fork(struct hqd *h, const struct hq_region *r, struct hq_stream
 		      const Trib__V1__Batch *m)
 {
 	size_t len = trib__v1__batch__get_packed_size(m);
-	struct fork_op *f = calloc(1, sizeof(*f));
-	uint8_t *bytes = malloc(len);
+	struct fork_op *f = xcalloc(1, sizeof(*f));
+	uint8_t *bytes = xmalloc(len);
 
-	if (f == NULL || bytes == NULL)
-		abort();
 	trib__v1__batch__pack(m, bytes);
 	sqltext_add_hex(&f->batch, bytes, len);
 	free(bytes);
@@ -337,10 +334,9 @@ static void start_compare(struct hqd *h, struct hq_region *r, struct hq_stream *
 {
 	char store[16], incarnation[16], text[24];
 	const char *values[3] = { store, incarnation, text };
-	struct compare *c = malloc(sizeof(*c));
+	struct compare *c = xmalloc(sizeof(*c));
 
-	if (c == NULL || (c->data = malloc(len)) == NULL)
-		abort();
+	c->data = xmalloc(len);
 	memcpy(c->data, data, len);
 	c->len = len;
 	c->s = s;

@@ -1,9 +1,8 @@
 /* Keeps the newest run of each incarnation (run.h), which relays forget when they restart. Called
  * by relays_health.c. */
-#include <stdlib.h>
-
 #include "hq/io/clock.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/relays/relays_claims.sql.h"
 
@@ -23,9 +22,7 @@ static void keep(struct hqd *h, struct hq_stream *s, const Trib__V1__Signed *hea
 {
 	struct sqltext v[3] = { 0 };
 
-	s->claim.data = realloc(s->claim.data, trib__v1__signed__get_packed_size(health));
-	if (s->claim.data == NULL)
-		abort();
+	s->claim.data = xrealloc(s->claim.data, trib__v1__signed__get_packed_size(health));
 	s->claim.len = trib__v1__signed__pack(health, s->claim.data);
 	s->is_claim_unwritten = false;
 	sqltext_addf(&v[0], "%d", s->node);

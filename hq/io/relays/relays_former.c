@@ -2,8 +2,7 @@
  * spool may hold the only copy of some entries. The store has signed them, so HQ accepts them from
  * any relay. HQ reports to a former relay how far they are booked, and nothing else (L5). Called by
  * the other relays*.c. */
-#include <stdlib.h>
-
+#include "common/io/xalloc.h"
 #include "hq/io/relays/relays_private.h"
 #include "hq/io/streams.h"
 
@@ -36,9 +35,7 @@ void relays_former_presents(struct hq_stream *s, struct hq_region *r, uint64_t s
 	struct hq_former_relay *g = find(s, r);
 
 	if (g == NULL) {
-		g = calloc(1, sizeof(*g));
-		if (g == NULL)
-			abort();
+		g = xcalloc(1, sizeof(*g));
 		g->next = s->former_relays;
 		s->former_relays = g;
 	}
@@ -78,9 +75,7 @@ void relays_move_stream(struct hqd *h, struct hq_stream *s, int32_t region)
 
 	if (s->region == region)
 		return;
-	s->moved_to = reallocarray(s->moved_to, s->n_moves + 1, sizeof(*s->moved_to));
-	if (s->moved_to == NULL)
-		abort();
+	s->moved_to = xreallocarray(s->moved_to, s->n_moves + 1, sizeof(*s->moved_to));
 	s->moved_to[s->n_moves++] = region;
 	streams_set_region(h, s, region);
 	if (s->is_presented && from != NULL)

@@ -20,6 +20,7 @@
 #include "common/io/background.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/exception.h"
 #include "hq/io/relays/fleet.h"
@@ -238,9 +239,7 @@ static struct health_report *queue_slot(struct hq_stream *s)
 
 	if (x != NULL)
 		return x;
-	x = calloc(1, sizeof(*x));
-	if (x == NULL)
-		abort();
+	x = xcalloc(1, sizeof(*x));
 	x->stream = s;
 	*(queue.first == NULL ? &queue.first : &queue.last->next) = x;
 	queue.last = s->queued_health = x;
@@ -271,9 +270,7 @@ static struct health_report *add_report(struct hqd *h, struct hq_region *r,
 	x->connection = r->connection;
 	x->sent_ms = sent_ms;
 	memcpy(x->sign_key, s->sign_key, sizeof(x->sign_key));
-	at = x->bytes = realloc(x->bytes, m->payload.len + m->key_id.len + m->signature.len);
-	if (at == NULL)
-		abort();
+	at = x->bytes = xrealloc(x->bytes, m->payload.len + m->key_id.len + m->signature.len);
 	trib__v1__signed__init(&x->health);
 	x->health.payload = copy_field(&at, m->payload);
 	x->health.key_id = copy_field(&at, m->key_id);

@@ -6,6 +6,7 @@
 
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/last_message.h"
 #include "hq/io/down/down.h"
@@ -354,12 +355,7 @@ struct down_batch {
 
 static uint8_t *unescape(const PGresult *rows, int row, int col, size_t *ret_len)
 {
-	uint8_t *bytes =
-		PQunescapeBytea((const unsigned char *)PQgetvalue(rows, row, col), ret_len);
-
-	if (bytes == NULL)
-		abort();
-	return bytes;
+	return xcheck(PQunescapeBytea((const unsigned char *)PQgetvalue(rows, row, col), ret_len));
 }
 
 static uint64_t seq_of(const PGresult *rows, int row)

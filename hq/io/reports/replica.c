@@ -6,6 +6,7 @@
 
 #include "common/io/log.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/hqd.h"
 #include "hq/io/reports/replica.sql.h"
@@ -305,18 +306,11 @@ void replica_query(const struct replica_read *read, const char *sql, int n_param
 		ask_primary(read, sql, n_params, values);
 		return;
 	}
-	q = calloc(1, sizeof(*q) + (size_t)n_params * sizeof(q->values[0]));
-	if (q == NULL)
-		abort();
+	q = xcalloc(1, sizeof(*q) + (size_t)n_params * sizeof(q->values[0]));
 	q->read = *read;
 	q->sql = sql;
-	for (; q->n_params < n_params; q->n_params++) {
-		const char *value = values[q->n_params];
-
-		q->values[q->n_params] = value != NULL ? strdup(value) : NULL;
-		if (value != NULL && q->values[q->n_params] == NULL)
-			abort();
-	}
+	for (; q->n_params < n_params; q->n_params++)
+		q->values[q->n_params] = xstrdup_or_null(values[q->n_params]);
 	open_connection(d, "trib-hq reports", queues[read->queue].session);
 	db_query(db_for_user(*d, &(struct db_user){ read->user.regions, has_user_left, q }),
 		 replica_look_sql, 0, NULL, on_own_look, q);

@@ -7,6 +7,7 @@
 #include "common/io/log.h"
 #include "common/io/rules/rule_source.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/reports/report_sums.sql.h"
 
 /* NULL: the rules have no source, or it is damaged. */
@@ -49,9 +50,7 @@ char *report_articles_json(const PGresult *rules)
 		add_article(all, catalog_next(NULL, "", &(size_t){ 0 }));
 	for (size_t i = 0; c != NULL && i < c->n; i++)
 		add_article(all, &c->rows[i]);
-	text = json_dumps(all, JSON_COMPACT);
-	if (text == NULL)
-		abort();
+	text = xcheck(json_dumps(all, JSON_COMPACT));
 	json_decref(all);
 	rule_file_destroy(file);
 	return text;

@@ -5,6 +5,7 @@
 
 #include "common/core/ledger/entry.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/reports/report_sums.sql.h"
 
 /* Both limits end a step early, so that large receipts cannot block the loop or fill the memory. */
@@ -24,18 +25,12 @@ enum { /* the parameters of add_to_reports_sql */
 
 static void *alloc_zeroed(size_t bytes)
 {
-	void *p = calloc(1, bytes);
-
-	if (p == NULL)
-		abort();
-	return p;
+	return xcalloc(1, bytes);
 }
 
 static void arena_create(struct arena *ret)
 {
-	arena_init(ret, malloc(ARENA_BYTES), ARENA_BYTES);
-	if (ret->base == NULL)
-		abort();
+	arena_init(ret, xmalloc(ARENA_BYTES), ARENA_BYTES);
 }
 
 /* Unpack and fold the entry in a row of either statement. NULL: it has none, or no valid one. */

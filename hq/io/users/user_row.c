@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/sealing.h"
 
 #define MAC_PURPOSE "trib.user.v1"
@@ -108,10 +109,8 @@ static void read_regions(const json_t *list, struct user *u)
 static void compute_mac(const struct node_keys *keys, const json_t *row,
 			uint8_t ret[SEALING_MAC_BYTES])
 {
-	char *text = json_dumps(row, JSON_COMPACT | JSON_SORT_KEYS);
+	char *text = xcheck(json_dumps(row, JSON_COMPACT | JSON_SORT_KEYS));
 
-	if (text == NULL)
-		abort();
 	sealing_mac(keys, MAC_PURPOSE, (const char *const[]){ text }, 1, ret);
 	free(text);
 }

@@ -10,6 +10,7 @@
 #include "common/io/config/data_dir.h"
 #include "common/io/file.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/exception.h"
 #include "hq/io/users/user_row.h"
@@ -45,10 +46,8 @@ static json_t *rows_json(const struct node_keys *keys, const struct user *change
 /* Takes value. The caller frees the text. */
 static char *text_of(json_t *value)
 {
-	char *text = json_dumps(value, JSON_COMPACT);
+	char *text = xcheck(json_dumps(value, JSON_COMPACT));
 
-	if (text == NULL)
-		abort();
 	json_decref(value);
 	return text;
 }

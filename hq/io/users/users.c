@@ -2,10 +2,10 @@
 
 #include <sodium.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 
 static struct user *users; /* a process has one HQ */
@@ -17,9 +17,7 @@ static struct user *insert(const char *name)
 {
 	size_t i = 0;
 
-	users = realloc(users, (n_users + 1) * sizeof(*users));
-	if (users == NULL)
-		abort();
+	users = xrealloc(users, (n_users + 1) * sizeof(*users));
 	while (i < n_users && strcmp(users[i].name, name) < 0)
 		i++;
 	memmove(&users[i + 1], &users[i], (n_users++ - i) * sizeof(*users));

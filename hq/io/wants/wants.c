@@ -5,6 +5,7 @@
 
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/exception.h"
 #include "hq/io/down/down.h"
@@ -295,9 +296,9 @@ static void *streams_memory; /* of the table; owned */
 
 void hq_wants_create(struct hqd *h)
 {
-	void *memory = calloc(1, wants_size());
+	void *memory = xcalloc(1, wants_size());
 
-	if (memory == NULL || pin_worker_create(h->loop, &hq_wants.pins) < 0)
+	if (pin_worker_create(h->loop, &hq_wants.pins) < 0)
 		abort();
 	hq_wants.h = h;
 	hq_wants.table = wants_init(memory);
@@ -307,10 +308,8 @@ void hq_wants_create(struct hqd *h)
 
 void hq_wants_grow(const struct hqd *h)
 {
-	void *memory = calloc(1, wants_streams_size(h->cap_streams));
+	void *memory = xcalloc(1, wants_streams_size(h->cap_streams));
 
-	if (memory == NULL)
-		abort();
 	if (hq_wants.table != NULL) /* else after hq_wants_destroy() */
 		wants_move_streams(hq_wants.table, memory, h->cap_streams);
 	free(streams_memory);

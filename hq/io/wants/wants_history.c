@@ -10,6 +10,7 @@
 #include "common/io/log.h"
 #include "hq/io/db/journal.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/streams.h"
 #include "hq/io/wants/hq_wants_private.h"
 #include "hq/io/wants/wants_history.sql.h"
@@ -42,10 +43,8 @@ static void notify(const struct reading *x, Trib__V1__HistoryIndex *index,
 /* Returns a copy, which end() frees. */
 static struct reading *begin(const struct reading *x)
 {
-	struct reading *copy = malloc(sizeof(*copy));
+	struct reading *copy = xmalloc(sizeof(*copy));
 
-	if (copy == NULL)
-		abort();
 	*copy = *x;
 	x->to->n_history_reads++;
 	return copy;
@@ -93,11 +92,9 @@ static void send_index_end(const struct reading *x, Trib__V1__HistoryBudgets *bu
 static void send_budgets(const struct reading *x, const PGresult *rows)
 {
 	Trib__V1__HistoryBudgets m = TRIB__V1__HISTORY_BUDGETS__INIT;
-	Trib__V1__HistoryBudget *uses = calloc((size_t)PQntuples(rows), sizeof(*uses));
+	Trib__V1__HistoryBudget *uses = xcalloc((size_t)PQntuples(rows), sizeof(*uses));
 
-	m.uses = calloc((size_t)PQntuples(rows), sizeof(Trib__V1__HistoryBudget *));
-	if (uses == NULL || m.uses == NULL)
-		abort();
+	m.uses = xcalloc((size_t)PQntuples(rows), sizeof(Trib__V1__HistoryBudget *));
 	m.has_more = pg_bool(rows, 0, EARLIER_BUDGETS_HAS_MORE);
 	for (int i = 0; i < PQntuples(rows) && !pg_null(rows, i, EARLIER_BUDGETS_RULE); i++) {
 		trib__v1__history_budget__init(&uses[i]);

@@ -7,6 +7,7 @@
 
 #include "common/io/config/config.h"
 #include "common/io/member/member_post.h"
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/tier_review.h"
 #include "hq/io/members/member_news.h"
@@ -98,10 +99,8 @@ static bool describe(const struct question *q, size_t i, const struct account_vi
 	account_view_facts(view, q->from, NULL, 0, &facts);
 	tier_review_on_facts_sent(q->from, &facts.m);
 	trib__v1__member_found__init(ret);
-	ret->record = json_dumps(shown, JSON_COMPACT);
-	ret->facts.data = malloc(trib__v1__account_facts__get_packed_size(&facts.m));
-	if (ret->record == NULL || ret->facts.data == NULL)
-		abort();
+	ret->record = xcheck(json_dumps(shown, JSON_COMPACT));
+	ret->facts.data = xmalloc(trib__v1__account_facts__get_packed_size(&facts.m));
 	ret->facts.len = trib__v1__account_facts__pack(&facts.m, ret->facts.data);
 	json_decref(shown);
 	json_decref(record);
@@ -304,11 +303,9 @@ static void list_birthdays(struct question *q)
 
 void hq_wants_send_members(struct hq_stream *s, const Trib__V1__Want *w)
 {
-	struct question *q = malloc(sizeof(*q));
+	struct question *q = xmalloc(sizeof(*q));
 	struct member_post_keys keys;
 
-	if (q == NULL)
-		abort();
 	*q = (struct question){ .from = s,
 				.want = w->id,
 				.op = { .on_rows = keep_rows, .ctx = q, .n_statements = 1 },

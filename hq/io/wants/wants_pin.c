@@ -10,6 +10,7 @@
 
 #include "common/io/log.h"
 #include "common/io/pin_seal.h"
+#include "common/io/xalloc.h"
 #include "hq/io/down/down.h"
 #include "hq/io/wants/hq_wants.h"
 #include "hq/io/wants/hq_wants_private.h"
@@ -81,12 +82,10 @@ void hq_wants_try_pin(const struct pin_question *q,
 {
 	const struct hqd *h = hq_wants.h;
 	char pin[PIN_MAX + 1], verifier[PIN_VERIFIER_BYTES];
-	struct checking *x = malloc(sizeof(*x));
+	struct checking *x = xmalloc(sizeof(*x));
 	uint8_t *sealed = NULL;
 	size_t len;
 
-	if (x == NULL)
-		abort();
 	*x = (struct checking){ .verdict.found = PIN_REFUSED, .done = done, .ctx = ctx };
 	x->is_pin_open = q->is_pin_open;
 	sodium_bin2hex(x->account, sizeof(x->account), q->account, ACCOUNT_ID_BYTES);
@@ -165,9 +164,7 @@ static void on_old(void *ctx, int err, const PGresult *rows, const char *message
 	(void)message;
 	if (err != 0 || PQntuples(rows) == 0 || h->is_stopping)
 		return;
-	x = calloc(1, sizeof(*x));
-	if (x == NULL)
-		abort();
+	x = xcalloc(1, sizeof(*x));
 	for (int i = 0; i < PQntuples(rows); i++) {
 		uint8_t account[ACCOUNT_ID_BYTES], wrapped[PIN_WRAPPED_BYTES], *old;
 		size_t len;

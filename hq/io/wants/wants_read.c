@@ -7,6 +7,7 @@
 
 #include "common/io/log.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/streams.h"
 #include "hq/io/wants/hq_wants_private.h"
@@ -226,11 +227,9 @@ static void on_located(void *ctx, int err, const PGresult *rows, const char *mes
 void hq_wants_locate(const struct wants_effect *e)
 {
 	const struct wants_receipt *r = &e->asked->receipt;
-	uint32_t *want = malloc(sizeof(*want));
+	uint32_t *want = xmalloc(sizeof(*want));
 	char asker[16], incarnation[16], seq[24];
 
-	if (want == NULL)
-		abort();
 	*want = e->want;
 	snprintf(asker, sizeof(asker), "%d", hq_wants.h->streams[e->stream]->node);
 	if (r->seq == 0) {

@@ -7,6 +7,7 @@
 #include "common/io/rules/rule_file.h"
 #include "hq/io/clock.h"
 #include "common/io/pg/sqltext.h"
+#include "common/io/xalloc.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/tier_review.h"
 #include "hq/io/wants/hq_wants_private.h"
@@ -130,12 +131,10 @@ static int give(struct giving *x, const struct account_view *view)
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	Trib__V1__ReceiptGrant g = TRIB__V1__RECEIPT_GRANT__INIT;
 	Trib__V1__ReceiptName name = TRIB__V1__RECEIPT_NAME__INIT;
-	void *memory = malloc(ARENA_BYTES);
+	void *memory = xmalloc(ARENA_BYTES);
 	struct arena a;
 	int r;
 
-	if (memory == NULL)
-		abort();
 	arena_init(&a, memory, ARENA_BYTES);
 	r = read_returned(x->row, &a, &g);
 	/* The store that made the sale has the entry. So the receipt can return there even if the
@@ -214,9 +213,7 @@ static void on_receipt(void *ctx, int err, const PGresult *rows, const char *mes
 		end(x, true);
 		return;
 	}
-	x->row = PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES);
-	if (x->row == NULL)
-		abort();
+	x->row = xcheck(PQcopyResult(rows, PG_COPYRES_ATTRS | PG_COPYRES_TUPLES));
 	if (pg_uuid(rows, 0, RECEIPT_ACCOUNT, x->account) == 0)
 		read_account(x);
 	else
@@ -225,11 +222,9 @@ static void on_receipt(void *ctx, int err, const PGresult *rows, const char *mes
 
 void hq_wants_grant_receipt(const struct wants_effect *e)
 {
-	struct giving *x = calloc(1, sizeof(*x));
+	struct giving *x = xcalloc(1, sizeof(*x));
 	struct sqltext incarnation = { 0 }, seq = { 0 };
 
-	if (x == NULL)
-		abort();
 	x->want = e->want;
 	x->id = e->asked->id;
 	x->asked_ms = hq_mono_ms() - e->waited_ms;

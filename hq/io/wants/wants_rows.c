@@ -1,6 +1,7 @@
 #include "hq/io/wants/wants_rows.h"
 
 #include <stdlib.h>
+#include "common/io/xalloc.h"
 #include "hq/io/wants/wants_rows.sql.h"
 
 void wants_rows_init(struct wants_rows *t, const struct hqd *h)
@@ -40,13 +41,11 @@ static void init_entry(const struct wants_write *x, Trib__V1__Entry *e, Trib__V1
 static void add_granted(struct wants_rows *t, const struct wants_write *x)
 {
 	const Trib__V1__Grant *g = x->message->grant;
-	Trib__V1__SliceEffect *effects = calloc(g->n_slices, sizeof(*effects));
-	Trib__V1__SliceEffect **list = calloc(g->n_slices, sizeof(*list));
+	Trib__V1__SliceEffect *effects = xcalloc(g->n_slices, sizeof(*effects));
+	Trib__V1__SliceEffect **list = xcalloc(g->n_slices, sizeof(*list));
 	Trib__V1__Entry e;
 	Trib__V1__Granted body;
 
-	if (effects == NULL || list == NULL)
-		abort();
 	for (size_t i = 0; i < g->n_slices; i++) {
 		effects[i] = *g->slices[i];
 		effects[i].principal = -effects[i].principal;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/wants/wants_rows.h"
 
@@ -35,10 +36,8 @@ static void start_in(double seconds)
 
 void hq_wants_write(const struct wants_write *from, const Trib__V1__DownMessage *m)
 {
-	struct wants_write *x = malloc(sizeof(*x));
+	struct wants_write *x = xmalloc(sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	*x = *from;
 	x->next = NULL;
 	x->message = down_message_copy(m);

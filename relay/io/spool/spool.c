@@ -11,6 +11,7 @@
 #include "common/io/sqlite/damage.h"
 #include "common/io/sqlite/schema.h"
 #include "common/io/sqlite/wal_vfs.h"
+#include "common/io/xalloc.h"
 #include "relay/io/spool/spool_sql.h"
 
 #define SPOOL_APPLICATION_ID 0x5452524c /* "TRRL" */
@@ -252,12 +253,10 @@ static int set_up(struct spool *sp, const char *path, bool is_on_trial, char *wh
 
 int spool_open(const char *dir, bool is_on_trial, struct spool **ret, char *why)
 {
-	struct spool *sp = calloc(1, sizeof(*sp));
+	struct spool *sp = xcalloc(1, sizeof(*sp));
 	char path[4096];
 	int err = ERR_IO;
 
-	if (sp == NULL)
-		abort();
 	why[0] = '\0';
 	snprintf(path, sizeof(path), "%s/%s", dir, SPOOL_FILE);
 	if (wal_vfs_open(path, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX,

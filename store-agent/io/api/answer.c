@@ -9,6 +9,7 @@
 #include "common/io/http/http_server.h"
 #include "common/io/log.h"
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/clock.h"
@@ -403,9 +404,7 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 		explain_clock(s, json_object_get(error, "error"));
 	if (x->param != NULL && x->param == x->command->unlisted_staff)
 		explain_staff(json_object_get(error, "error"));
-	dump = error != NULL ? json_dumps(error, JSON_COMPACT) : NULL;
-	if (dump == NULL)
-		abort();
+	dump = xcheck(json_dumps(xcheck(error), JSON_COMPACT));
 	log_internal(x->code, trace_id, x->detail);
 	writer_clear(w);
 	writer_raw(w, dump);

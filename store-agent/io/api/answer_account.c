@@ -6,6 +6,7 @@
 
 #include "common/io/membership_json.h"
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/api.h"
@@ -149,10 +150,8 @@ static void put_memberships(struct store *s, const Trib__V1__MembershipFacts *f,
 	json_t *json =
 		f != NULL ? memberships_json(f, agent_rules_at(s->agent, store_time_ms(s)), today) :
 			    NULL;
-	char *text = json != NULL ? json_dumps(json, JSON_COMPACT | JSON_EMBED) : NULL;
+	char *text = json != NULL ? xcheck(json_dumps(json, JSON_COMPACT | JSON_EMBED)) : NULL;
 
-	if (json != NULL && text == NULL)
-		abort();
 	writer_comma(w);
 	writer_raw(w, text != NULL ? text : "\"memberships\":[],\"paid_until\":{}");
 	free(text);
@@ -270,9 +269,7 @@ void answer_add_owner(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], char 
 	writer_clear(w);
 	put_owner(s, id, NULL, w);
 	writer_raw(w, "}");
-	whole = realloc(*data, *len + w->len + ANSWER_TODAY_BYTES);
-	if (whole == NULL)
-		abort();
+	whole = xrealloc(*data, *len + w->len + ANSWER_TODAY_BYTES);
 	whole[*len - 1] = ',';
 	memcpy(whole + *len, w->data, w->len);
 	*data = whole;

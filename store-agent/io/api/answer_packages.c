@@ -4,16 +4,15 @@
 #include <string.h>
 
 #include "common/io/package_json.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/turn/store.h"
 
 /* Takes the value. */
 static void put_json(struct json_writer *w, const char *name, json_t *value)
 {
-	char *text = json_dumps(value, JSON_COMPACT);
+	char *text = xcheck(json_dumps(value, JSON_COMPACT));
 
-	if (text == NULL)
-		abort();
 	writer_key(w, name);
 	writer_raw(w, text);
 	free(text);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/order_names.h"
@@ -119,11 +120,9 @@ enum agent_verb call_order_verb(struct body_scope *top)
 
 struct command_reader *command_begin(struct call *call, enum agent_verb verb, answer_writer answer)
 {
-	struct command_reader *r = calloc(1, sizeof(*r));
+	struct command_reader *r = xcalloc(1, sizeof(*r));
 	struct agent_command *c;
 
-	if (r == NULL)
-		abort();
 	r->call = *call;
 	r->answer = answer;
 	c = &r->command;

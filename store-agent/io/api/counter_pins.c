@@ -6,6 +6,7 @@
 
 #include "common/io/log.h"
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/counter.h"
 #include "store-agent/io/clock.h"
@@ -147,10 +148,8 @@ static void on_checked(void *ctx, const struct pin_result *result)
 
 static struct counter_job *copy(const struct counter_job *job, const char *staff)
 {
-	struct counter_job *ret = malloc(sizeof(*ret));
+	struct counter_job *ret = xmalloc(sizeof(*ret));
 
-	if (ret == NULL)
-		abort();
 	*ret = *job;
 	snprintf(ret->staff, sizeof(ret->staff), "%s", staff);
 	return ret;

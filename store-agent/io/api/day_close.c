@@ -1,11 +1,11 @@
 #include "store-agent/io/api/day_close.h"
 
 #include <assert.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/core/ledger/day_sum.h"
 #include "common/io/fault.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/day_run.h"
@@ -87,9 +87,7 @@ static void enqueue(struct store *s, struct command_reader *r, const struct hist
 	/* The core asks for no more closes. */
 	assert(x->n < AGENT_MAX_CLOSES + DAY_CLOSE_MAX_READS);
 	if (history != NULL) {
-		r->history_day = malloc(sizeof(*history));
-		if (r->history_day == NULL)
-			abort();
+		r->history_day = xmalloc(sizeof(*history));
 		*r->history_day = *history;
 	}
 	r->is_held = true;

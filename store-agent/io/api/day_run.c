@@ -6,6 +6,7 @@
 #include "common/core/ledger/day_sum.h"
 #include "common/core/ledger/entry.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/answer_internal.h"
 
 #define ARENA_BYTES (1024u * 1024)
@@ -31,10 +32,9 @@ struct day_run {
 
 struct day_run *day_run_start(struct journal *j, const struct agent_identity *id, int32_t day)
 {
-	struct day_run *r = calloc(1, sizeof(*r));
+	struct day_run *r = xcalloc(1, sizeof(*r));
 
-	if (r == NULL || (r->memory = malloc(ARENA_BYTES)) == NULL)
-		abort();
+	r->memory = xmalloc(ARENA_BYTES);
 	r->journal = j;
 	r->id = id;
 	r->day = day;
@@ -60,9 +60,7 @@ static const char *verb_of(const Trib__V1__Entry *e)
 static void make_room(struct day_run *r, size_t cap)
 {
 	r->result.orders.items =
-		reallocarray(r->result.orders.items, cap, sizeof(struct day_order));
-	if (r->result.orders.items == NULL)
-		abort();
+		xreallocarray(r->result.orders.items, cap, sizeof(struct day_order));
 	r->orders_cap = cap;
 }
 

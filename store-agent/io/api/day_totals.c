@@ -5,6 +5,7 @@
 
 #include "common/core/ledger/day_sum.h"
 #include "common/core/ledger/sold.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/shift_answer.h"
 #include "store-agent/io/journal/journal_counter.h"
@@ -35,10 +36,8 @@ struct day_totals {
 
 struct day_totals *day_totals_create(struct store *s, int32_t day, bool is_complete)
 {
-	struct day_totals *t = calloc(1, sizeof(*t));
+	struct day_totals *t = xcalloc(1, sizeof(*t));
 
-	if (t == NULL)
-		abort();
 	t->journal = s->journal;
 	t->day = day;
 	t->is_complete = is_complete;
@@ -190,12 +189,10 @@ static void put_staff(const struct day_totals *t, struct json_writer *w)
 static int put_seal_totals(struct day_sum *sum, struct json_writer *w)
 {
 	Trib__V1__DaySealed seal = TRIB__V1__DAY_SEALED__INIT;
-	void *memory = malloc(ARENA_BYTES);
+	void *memory = xmalloc(ARENA_BYTES);
 	struct arena arena;
 	int r;
 
-	if (memory == NULL)
-		abort();
 	arena_init(&arena, memory, ARENA_BYTES);
 	r = day_sum_fill(sum, &arena, &seal);
 	if (r == 0)

@@ -1,10 +1,10 @@
 /* Asks HQ for accounts that other stores opened, while the till waits. From then on this store
  * knows them. Called by handlers/account.c, activities.c, search.c and requests.c. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/requests.h"
 #include "store-agent/io/api/routes.h"
@@ -17,9 +17,7 @@ static struct command_reader *begin(struct call *call)
 	struct command_reader *r;
 	struct agent_command *c;
 
-	r = calloc(1, sizeof(*r));
-	if (r == NULL)
-		abort();
+	r = xcalloc(1, sizeof(*r));
 	r->call = *call;
 	c = &r->command;
 	c->verb = AGENT_VERB_LOOK_UP;

@@ -15,6 +15,7 @@
 #include "store-agent/io/members/members.h"
 #include "store-agent/io/api/routes.h"
 #include "common/io/pin.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/turn/store.h"
 #include "store-agent/io/uplink/uplink.h"
 
@@ -188,9 +189,7 @@ void requests_load(struct store *s, const struct agent_command *c)
 /* Keep a copy of the answer with space for the current fields. */
 static void keep_answer(struct request *q, const char *answer, size_t len)
 {
-	q->answer = malloc(len + ANSWER_TODAY_BYTES);
-	if (q->answer == NULL)
-		abort();
+	q->answer = xmalloc(len + ANSWER_TODAY_BYTES);
 	memcpy(q->answer, answer, len);
 	q->len = len;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "store-agent/io/journal/journal_internal.h"
 
 /* ---- the index ---- */
@@ -35,13 +36,11 @@ static int put_names(struct journal *j, const Trib__V1__HistoryIndex *page)
 {
 	static const uint8_t none[HISTORY_NAME_BYTES];
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_HISTORY_NAME_PUT);
-	const uint8_t **names = calloc(page->names.len / HISTORY_NAME_BYTES + 1, sizeof(*names));
+	const uint8_t **names = xcalloc(page->names.len / HISTORY_NAME_BYTES + 1, sizeof(*names));
 	int64_t first = (int64_t)history_ref(page->incarnation, page->first_seq);
 	size_t n = 0;
 	int r = 0;
 
-	if (names == NULL)
-		abort();
 	for (size_t at = 0; at < page->names.len; at += HISTORY_NAME_BYTES) {
 		if (memcmp(page->names.data + at, none, HISTORY_NAME_BYTES) != 0)
 			names[n++] = page->names.data + at;

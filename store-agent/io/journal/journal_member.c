@@ -1,7 +1,7 @@
 /* Keeps sealed members, and finds accounts by card or phone number; called by api/ and daemon.c. */
-#include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "store-agent/io/journal/journal_internal.h"
 
 int journal_put_member(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],
@@ -62,9 +62,7 @@ bool journal_next_change(struct journal *j, uint8_t *id, ProtobufCBinaryData *re
 	if (!journal_row(j, st))
 		return false;
 	len = (size_t)sqlite3_column_bytes(st, 1);
-	*ret_sealed = (ProtobufCBinaryData){ len, len > 0 ? malloc(len) : NULL };
-	if (len > 0 && ret_sealed->data == NULL)
-		abort();
+	*ret_sealed = (ProtobufCBinaryData){ len, len > 0 ? xmalloc(len) : NULL };
 	if (len > 0)
 		memcpy(ret_sealed->data, sqlite3_column_blob(st, 1), len);
 	memcpy(id, sqlite3_column_blob(st, 0), ACCOUNT_ID_BYTES);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "common/core/ledger/membership.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/journal/journal_internal.h"
 
 #define ARENA_BYTES (1u << 20) /* HQ's facts, and some hundred entries that it has not booked */
@@ -21,9 +22,7 @@ int journal_put_membership_facts(struct journal *j, const Trib__V1__AccountFacts
 	journal_bind_blob(st, 1, f->account.data, f->account.len);
 	if (f->memberships == NULL)
 		return journal_write(j, st);
-	bytes = malloc(trib__v1__membership_facts__get_packed_size(f->memberships) + 1);
-	if (bytes == NULL)
-		abort();
+	bytes = xmalloc(trib__v1__membership_facts__get_packed_size(f->memberships) + 1);
 	journal_bind_blob(st, 2, bytes, trib__v1__membership_facts__pack(f->memberships, bytes));
 	journal_bind_int(st, 3, (int64_t)f->booked_seq);
 	r = journal_write(j, st);

@@ -5,6 +5,7 @@
 #include "common/core/ledger/holdings.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/till/refund_to_card.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/journal/journal_internal.h"
 
 /* Receipts are of this store's own sales and top-ups, or of other stores' sales that HQ granted.
@@ -456,9 +457,7 @@ static void bind_returned(sqlite3_stmt *st, int at, const Trib__V1__Returned *x)
 		(void)sqlite3_bind_null(st, at);
 		return;
 	}
-	bytes = malloc(trib__v1__returned__get_packed_size(x));
-	if (bytes == NULL)
-		abort();
+	bytes = xmalloc(trib__v1__returned__get_packed_size(x));
 	(void)sqlite3_bind_blob64(st, at, bytes, trib__v1__returned__pack(x, bytes), free);
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "store-agent/io/journal/journal_internal.h"
 #include "store-agent/io/journal/journal_verify_day.h"
 
@@ -141,10 +142,9 @@ static void exec(struct journal_verify *v, const char *sql)
 
 struct journal_verify *journal_verify_start(struct journal *j, const struct agent_identity *id)
 {
-	struct journal_verify *v = calloc(1, sizeof(*v));
+	struct journal_verify *v = xcalloc(1, sizeof(*v));
 
-	if (v == NULL || (v->memory = malloc(ARENA_BYTES)) == NULL)
-		abort();
+	v->memory = xmalloc(ARENA_BYTES);
 	v->journal = j;
 	v->id = *id;
 	v->day = INT32_MIN;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/core/ledger/day_sum.h"
+#include "common/io/xalloc.h"
 
 #define ARENA_BYTES (1024u * 1024)
 
@@ -65,10 +66,9 @@ struct verify_days {
 
 struct verify_days *verify_days_start(struct journal *j, const struct agent_identity *id)
 {
-	struct verify_days *v = calloc(1, sizeof(*v));
+	struct verify_days *v = xcalloc(1, sizeof(*v));
 
-	if (v == NULL || (v->memory = malloc(ARENA_BYTES)) == NULL)
-		abort();
+	v->memory = xmalloc(ARENA_BYTES);
 	v->journal = j;
 	v->node = id->node;
 	v->incarnation = id->incarnation;

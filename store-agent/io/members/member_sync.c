@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/clock.h"
 #include "store-agent/io/members/members.h"
 #include "store-agent/io/turn/store.h"
@@ -126,9 +127,7 @@ static int on_birthdays(struct store *s, const Trib__V1__MemberAnswer *a)
 {
 	struct member_birthdays *b = &s->members->sync.birthdays;
 
-	b->accounts = reallocarray(b->accounts, b->n + a->n_accounts + 1, ACCOUNT_ID_BYTES);
-	if (b->accounts == NULL)
-		abort();
+	b->accounts = xreallocarray(b->accounts, b->n + a->n_accounts + 1, ACCOUNT_ID_BYTES);
 	for (size_t i = 0; i < a->n_accounts && b->n < BIRTHDAYS_MAX; i++)
 		memcpy(b->accounts[b->n++], a->accounts[i].data, ACCOUNT_ID_BYTES);
 	b->last_no = a->last_no;

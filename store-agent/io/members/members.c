@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/turn/store.h"
 
 int members_keep(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], const struct member *m)
@@ -64,9 +65,7 @@ static ProtobufCBinaryData seal_change(struct store *s, const uint8_t *id, int64
 
 	c.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, (uint8_t *)(uintptr_t)id };
 	c.at_ms = at_ms;
-	c.record = json_dumps(record, JSON_COMPACT);
-	if (c.record == NULL)
-		abort();
+	c.record = xcheck(json_dumps(record, JSON_COMPACT));
 	sealed = member_post_seal_for_hq(s->identity.hq_key, &c.base);
 	free(c.record);
 	return sealed;

@@ -7,6 +7,7 @@
 
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/clock.h"
 #include "store-agent/io/turn/store.h"
 #include "store-agent/io/uplink/uplink_internal.h"
@@ -378,10 +379,8 @@ int uplink_open(struct store *s, const char *configured, char *err)
 	struct address relay;
 	int r;
 
-	u->memory = malloc(ARENA_BYTES);
-	u->items = malloc(SYNC_BATCH_MAX_BYTES);
-	if (u->memory == NULL || u->items == NULL)
-		abort();
+	u->memory = xmalloc(ARENA_BYTES);
+	u->items = xmalloc(SYNC_BATCH_MAX_BYTES);
 	arena_init(&u->arena, u->memory, ARENA_BYTES);
 	r = link_context_create(s->loop, 0, &u->context);
 	if (r < 0) {

@@ -1,9 +1,9 @@
 #include "tests/sim/store/host.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/setup.h"
 #include "tests/sim/tills.h"
@@ -182,8 +182,8 @@ struct host *host_create(struct world *w, size_t store, uint32_t incarnation)
 
 	if (i == WORLD_MAX_HOSTS)
 		world_fail(w, "there is room for %d hosts", WORLD_MAX_HOSTS);
-	if (agents[i] == NULL && (agents[i] = malloc(sizeof(struct agent))) == NULL)
-		abort();
+	if (agents[i] == NULL)
+		agents[i] = xmalloc(sizeof(struct agent));
 	b->w = w;
 	b->store = store;
 	b->id.node = setup_node(store);

@@ -10,6 +10,7 @@
 
 #include "common/io/file.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/archive/archive.h"
 #include "hq/io/check/check.h"
@@ -56,9 +57,7 @@ static char **child_environment(char *task, char *replica)
 
 	while (environ[n] != NULL)
 		n++;
-	env = calloc(n + 3, sizeof(*env));
-	if (env == NULL)
-		abort();
+	env = xcalloc(n + 3, sizeof(*env));
 	for (size_t i = 0; i < n; i++) {
 		if (strncmp(environ[i], CHECK_TASK "=", sizeof(CHECK_TASK)) != 0 &&
 		    strncmp(environ[i], CHECK_REPLICA "=", sizeof(CHECK_REPLICA)) != 0 &&
@@ -228,9 +227,7 @@ static void on_output(struct ev_loop *loop, ev_io *w, int revents)
 	(void)revents;
 	if (c->cap - c->len < 4096) {
 		c->cap = c->cap == 0 ? 16384 : 2 * c->cap;
-		c->text = realloc(c->text, c->cap);
-		if (c->text == NULL)
-			abort();
+		c->text = xrealloc(c->text, c->cap);
 	}
 	n = read(w->fd, c->text + c->len, c->cap - c->len);
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
@@ -276,9 +273,7 @@ static void start(struct hqd *h, struct http_request *req, const char *task, con
 				json_pack("{s:s}", "detail", "a check is running already"));
 		return;
 	}
-	c = calloc(1, sizeof(*c));
-	if (c == NULL)
-		abort();
+	c = xcalloc(1, sizeof(*c));
 	c->h = h;
 	c->is_trace = is_trace;
 	snprintf(c->task, sizeof(c->task), CHECK_TASK "=%s%s", task, of != NULL ? of : "");
@@ -342,13 +337,11 @@ void api_show_check(struct hqd *h, struct http_request *req, const struct http_m
 
 void api_show_checks(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	char *text = malloc(OUTPUT_MAX);
+	char *text = xmalloc(OUTPUT_MAX);
 	json_t *last = NULL;
 	size_t len;
 
 	(void)m;
-	if (text == NULL)
-		abort();
 	if (file_read(h->data_dir, CHECK_LAST_FILE, text, OUTPUT_MAX, &len) == 0)
 		last = json_loadb(text, len, 0, NULL);
 	free(text);

@@ -10,6 +10,7 @@
 #include "common/io/doctor/doctor_clocks.h"
 #include "common/io/doctor/examination.h"
 #include "common/io/doctor/finding_text.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/db_clock.h"
@@ -66,13 +67,11 @@ static bool store_clock_off(const struct hqd *h, const struct hq_stream *s, int6
 /* Compare our clock with PostgreSQL's, and with those of the linked relays and stores. */
 static void check_clocks(const struct hqd *h, json_t *f)
 {
-	struct doctor_clock *list = calloc(HQ_MAX_REGIONS + h->n_streams + 2, sizeof(*list));
+	struct doctor_clock *list = xcalloc(HQ_MAX_REGIONS + h->n_streams + 2, sizeof(*list));
 	char names[HQ_MAX_REGIONS][16];
 	size_t n = 0;
 	int64_t ms;
 
-	if (list == NULL)
-		abort();
 	list[n++] = (struct doctor_clock){ DOCTOR_CLOCK_OF_HQ, "", 0 };
 	if (db_clock_ms(&ms))
 		list[n++] =
@@ -106,11 +105,9 @@ static bool is_connected(const struct hqd *h, const struct hq_stream *s)
 
 static void check_stores(const struct hqd *h, json_t *f)
 {
-	struct doctor_store *list = calloc(h->n_streams + 1, sizeof(*list));
+	struct doctor_store *list = xcalloc(h->n_streams + 1, sizeof(*list));
 	size_t n = 0;
 
-	if (list == NULL)
-		abort();
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		const struct hq_stream *s = h->streams[i];
 		const struct hq_region *r;

@@ -13,6 +13,7 @@
 #include "common/io/doctor/examination.h"
 #include "common/io/metrics.h"
 #include "common/io/rules/rule_file.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/api.h"
 #include "schema_known.h"
 #include "hq/io/api/admin/doctor_books.sql.h"
@@ -246,9 +247,9 @@ static void on_database(void *ctx, int err, const PGresult *rows, const char *me
 void api_examine_books(struct examination *e, void (*done)(struct examination *e))
 {
 	const struct hqd *h = e->daemon;
-	struct books_check *c = calloc(1, sizeof(*c));
+	struct books_check *c = xcalloc(1, sizeof(*c));
 
-	if (c == NULL || db_create(h->loop, h->postgres, &c->db) < 0)
+	if (db_create(h->loop, h->postgres, &c->db) < 0)
 		abort();
 	c->e = e;
 	c->done = done;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "common/io/doctor/examination.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/api.h"
 #include "hq/io/api/crm_client.h"
 
@@ -50,9 +51,7 @@ void api_examine_crm(struct examination *e, void (*done)(struct examination *e))
 		done(e);
 		return;
 	}
-	q = malloc(sizeof(*q));
-	if (q == NULL)
-		abort();
+	q = xmalloc(sizeof(*q));
 	*q = (struct question){ e, done };
 	crm_call(e->daemon, "GET", "/v1/doctor", NULL, on_answer, q);
 }

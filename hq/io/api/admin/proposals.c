@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/api/admin/proposal_preview.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/approvals/approval_file.h"
@@ -316,9 +317,7 @@ static void propose(struct http_request *req, const struct proposal *p, int stat
 		api_reply_error(req, CODE_NOT_FOUND, NULL, NULL);
 		return;
 	}
-	x = malloc(sizeof(*x));
-	if (x == NULL)
-		abort();
+	x = xmalloc(sizeof(*x));
 	*x = (struct proposing){ req, contents, json_dumps(p->terms, JSON_COMPACT), is_alone,
 				 status };
 	if (p->kind->obstacle_sql != NULL)
@@ -555,9 +554,7 @@ static void decide(struct hqd *h, struct http_request *req, const char *id, bool
 
 	if (!api_check_id(req, id))
 		return;
-	x = calloc(1, sizeof(*x));
-	if (x == NULL)
-		abort();
+	x = xcalloc(1, sizeof(*x));
 	x->req = req;
 	x->approves = approves;
 	snprintf(x->id, sizeof(x->id), "%lld", strtoll(id, NULL, 10));

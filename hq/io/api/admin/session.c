@@ -14,6 +14,7 @@
 #include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
 #include "common/io/console/passwords.h"
+#include "common/io/xalloc.h"
 #include "hq/io/users/second_factor.h"
 #include "hq/io/users/user_store.h"
 
@@ -259,10 +260,8 @@ static void sign_in_user(struct hqd *h, struct http_request *req, struct json_bo
 			 &(struct body_text){ 1, SECOND_FACTOR_CODE_MAX, BODY_ANY });
 	is_for_change = body_bool(&b->top, "for_change", BODY_OPTIONAL, false);
 	if (api_check_body(req, b)) {
-		struct attempt *x = malloc(sizeof(*x));
+		struct attempt *x = xmalloc(sizeof(*x));
 
-		if (x == NULL)
-			abort();
 		*x = (struct attempt){ .h = h, .req = req, .is_for_change = is_for_change };
 		snprintf(x->change.name, sizeof(x->change.name), "%s", name);
 		snprintf(x->code, sizeof(x->code), "%s", code != NULL ? code : "");

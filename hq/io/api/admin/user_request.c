@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 
 #define TOKEN_DAYS 90
@@ -23,10 +24,8 @@ json_t *api_user_json(const struct user *u)
 
 struct user_request *user_request_create(struct http_request *req, const char *name)
 {
-	struct user_request *x = calloc(1, sizeof(*x));
+	struct user_request *x = xcalloc(1, sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	x->req = req;
 	x->secrets = json_object();
 	snprintf(x->change.name, sizeof(x->change.name), "%s", name);

@@ -6,6 +6,7 @@
 
 #include "common/io/membership_json.h"
 #include "common/io/package_json.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/admin/proposal_preview.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
@@ -182,9 +183,7 @@ static void reply(const struct api_call *c, json_t *account, const PGresult *row
 		send_account(c->req, account);
 		return;
 	}
-	x = malloc(sizeof(*x));
-	if (x == NULL)
-		abort();
+	x = xmalloc(sizeof(*x));
 	*x = (struct shown){ *c, account,
 			     json_loads(pg_text(rows, 0, ACCOUNT_PAYOUT_STORES), 0, NULL) };
 	account_views_read(c->h, (const uint8_t(*)[ACCOUNT_ID_BYTES])id, &reader, 1, true,

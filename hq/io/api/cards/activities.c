@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/core/reports/transaction.h"
 #include "hq/io/api/entry_change.h"
 #include "hq/io/api/routes.h"
@@ -98,14 +99,12 @@ static json_t *activity_json(const PGresult *r, int row, struct arena *a, struct
 static void reply(struct http_request *req, const PGresult *rows)
 {
 	int n = pg_null(rows, 0, ACTIVITIES_N) ? 0 : PQntuples(rows);
-	void *memory = malloc(ARENA_BYTES);
+	void *memory = xmalloc(ARENA_BYTES);
 	json_t *items = json_array();
 	struct page_start at;
 	struct arena a;
 	char next[96];
 
-	if (memory == NULL)
-		abort();
 	if (read_cursor(req, &at) && at.n == 0)
 		at = (struct page_start){ .balance = { pg_int(rows, 0, ACTIVITIES_PRINCIPAL),
 						       pg_int(rows, 0, ACTIVITIES_BONUS),

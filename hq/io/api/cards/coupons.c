@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "common/io/package_json.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/approvals/approvals.h"
@@ -108,12 +109,10 @@ static void read_item(struct body_scope *s, struct give_call *c, size_t i)
 
 void api_give_coupons(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct give_call *c = calloc(1, sizeof(*c));
+	struct give_call *c = xcalloc(1, sizeof(*c));
 	struct body_scope items, item;
 
 	(void)m;
-	if (c == NULL)
-		abort();
 	c->req = req;
 	c->page = (struct coupon_page){
 		.by = api_who(req), .items = c->items, .may_exceed = may_exceed, .done = on_given

@@ -12,6 +12,7 @@
 #include "hq/io/approvals/approvals.h"
 #include "hq/io/approvals/permits.h"
 #include "common/io/member/member_record.h"
+#include "common/io/xalloc.h"
 #include "hq/io/members/member_news.h"
 #include "hq/io/api/cards/imports.sql.h"
 
@@ -139,14 +140,12 @@ static void on_imported(struct import_page *p, int err, const char *message, jso
 
 void api_import(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct import_call *c = calloc(1, sizeof(*c));
+	struct import_call *c = xcalloc(1, sizeof(*c));
 	struct body_scope rows, row;
 	struct import_page *p;
 	bool has_packages;
 
 	(void)m;
-	if (c == NULL)
-		abort();
 	c->h = h;
 	c->req = req;
 	p = &c->page;

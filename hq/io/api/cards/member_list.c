@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/core/ledger/tier_status.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/export.h"
 #include "hq/io/api/gate.h"
@@ -319,11 +320,9 @@ static const struct export_kind members_export = {
 
 static void start_export(struct hqd *h, struct http_request *req)
 {
-	struct node_keys *keys = malloc(sizeof(*keys));
+	struct node_keys *keys = xmalloc(sizeof(*keys));
 	char *filter = sqljson_finish(filter_of(req));
 
-	if (keys == NULL)
-		abort();
 	*keys = h->keys;
 	api_export(h, req, &members_export, 5,
 		   (const char *const[]){ filter, sort_of(req), NULL, NULL, NULL }, keys);

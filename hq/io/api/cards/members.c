@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/config/config.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/crm_client.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/db/sqljson.h"
@@ -59,10 +60,8 @@ struct member_call {
 
 static struct member_call *call_create(struct hqd *h, struct http_request *req)
 {
-	struct member_call *c = malloc(sizeof(*c));
+	struct member_call *c = xmalloc(sizeof(*c));
 
-	if (c == NULL)
-		abort();
 	*c = (struct member_call){ .h = h, .req = req };
 	return c;
 }

@@ -6,6 +6,7 @@
 
 #include "common/core/ledger/tier_status.h"
 #include "common/io/date.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/down/tier_review.h"
@@ -164,10 +165,8 @@ static void on_award_counted(void *ctx, int err, const PGresult *rows, const cha
 static void count_award(const struct tier_award *award)
 {
 	const struct api_call *c = award->ctx;
-	struct tier_award *copy = malloc(sizeof(*copy));
+	struct tier_award *copy = xmalloc(sizeof(*copy));
 
-	if (copy == NULL)
-		abort();
 	*copy = *award;
 	db_query(c->h->actions, "SELECT trib.quota_take('awards', 'user', $1, 1, $2)", 2,
 		 (const char *const[]){ api_who(c->req), c->text }, on_award_counted, copy);

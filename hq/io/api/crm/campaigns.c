@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/api/crm/campaign_terms.h"
 #include "hq/io/api/crm_client.h"
 #include "hq/io/api/gate.h"
@@ -235,10 +236,8 @@ static void preview(struct hqd *h, struct proposing *x)
 
 static struct proposing *begin(struct http_request *req)
 {
-	struct proposing *x = calloc(1, sizeof(*x));
+	struct proposing *x = xcalloc(1, sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	x->req = req;
 	api_open_body(req, &x->body);
 	x->is_dry_run = body_bool(&x->body.top, "dry_run", BODY_OPTIONAL, false);

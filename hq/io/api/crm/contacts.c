@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/members/member_vault.h"
 #include "hq/io/streams.h"
@@ -24,10 +25,8 @@ static json_t *previous_phone(const struct hqd *h, const uint8_t *id, const char
 			      const char *present)
 {
 	json_t *previous = NULL;
-	char *copy = strdup(changes), *rest;
+	char *copy = xstrdup(changes), *rest;
 
-	if (copy == NULL)
-		abort();
 	for (char *one = strtok_r(copy, ",", &rest); one != NULL;
 	     one = strtok_r(NULL, ",", &rest)) {
 		json_t *change = member_vault_open(&h->keys, id, one);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/io/pin_seal.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/members/member_vault.h"
 #include "hq/io/streams.h"
@@ -141,10 +142,8 @@ void api_search_for_page(struct hqd *h, struct http_request *req, const struct h
 	if (pin != NULL && last4 != NULL)
 		body_fail(&b.top, "pin", CODE_BAD_VALUE, "must be left out with card_last4");
 	if (api_check_body(req, &b)) {
-		struct search *x = malloc(sizeof(*x));
+		struct search *x = xmalloc(sizeof(*x));
 
-		if (x == NULL)
-			abort();
 		*x = (struct search){ .h = h, .req = req };
 		snprintf(x->pin, sizeof(x->pin), "%s", pin != NULL ? pin : "");
 		member_vault_hash(h, phone, hash);

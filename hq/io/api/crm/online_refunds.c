@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/api/gate.h"
 
 struct refund {
@@ -42,9 +43,7 @@ void api_refund_online_payment(struct hqd *h, struct http_request *req, const st
 		api_reply_error(req, CODE_NOT_FOUND, "id", NULL);
 		return;
 	}
-	r = malloc(sizeof(*r));
-	if (r == NULL)
-		abort();
+	r = xmalloc(sizeof(*r));
 	*r = (struct refund){ h, req, *m };
 	db_query(h->db, "SELECT trib.quota_take('online_refunds', 'user', $1, 1, $2)", 2,
 		 (const char *const[]){ api_caller(req)->name, m->arg[1] }, on_counted, r);

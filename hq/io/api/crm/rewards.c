@@ -4,6 +4,7 @@
 
 #include "common/io/date.h"
 #include "common/io/fault.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/approvals/campaigns.h"
 #include "hq/io/cards/rewards.h"
@@ -155,10 +156,8 @@ static bool check_call(struct hqd *h, struct reward_call *c)
 
 void api_give_rewards(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct reward_call *c = calloc(1, sizeof(*c));
+	struct reward_call *c = xcalloc(1, sizeof(*c));
 
-	if (c == NULL)
-		abort();
 	c->req = req;
 	c->approved = json_copy(campaigns_find(m->arg[0]));
 	c->page.may_give = may_give;

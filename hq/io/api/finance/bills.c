@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/api/finance/bills.sql.h"
@@ -207,9 +208,7 @@ static char *read_others(struct body_scope *top)
 		are_ids = json_integer_value(json_array_get(others, i)) > 0;
 	if (others != NULL && !are_ids)
 		body_fail(top, "with", CODE_BAD_VALUE, "must be at most 9999 ids of bills");
-	text = are_ids ? json_dumps(others, JSON_COMPACT) : strdup("[]");
-	if (text == NULL)
-		abort();
+	text = are_ids ? xcheck(json_dumps(others, JSON_COMPACT)) : xstrdup("[]");
 	return text;
 }
 

@@ -5,6 +5,7 @@
 
 #include "common/core/money.h"
 #include "common/io/order_name.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/db/sqljson.h"
@@ -81,10 +82,8 @@ static void on_changed(void *ctx, int err, const PGresult *rows, const char *mes
 static void change(struct hqd *h, struct http_request *req, const struct http_match *m,
 		   const char *sql, const char *text)
 {
-	struct change *c = malloc(sizeof(*c));
+	struct change *c = xmalloc(sizeof(*c));
 
-	if (c == NULL)
-		abort();
 	*c = (struct change){ h, req, *m };
 	db_query(h->finance, sql, 4,
 		 (const char *const[]){ m->arg[0], m->arg[1], api_who(req), text }, on_changed, c);

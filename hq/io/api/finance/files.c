@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/finance/conversion.h"
 
@@ -79,9 +80,7 @@ static void on_output(struct ev_loop *loop, ev_io *w, int revents)
 	(void)revents;
 	if (c->cap - c->len < READ_BYTES) {
 		c->cap += c->cap / 2 + READ_BYTES;
-		c->text = realloc(c->text, c->cap);
-		if (c->text == NULL)
-			abort();
+		c->text = xrealloc(c->text, c->cap);
 	}
 	n = read(w->fd, c->text + c->len, READ_BYTES);
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
@@ -173,9 +172,7 @@ void api_convert(struct hqd *h, struct http_request *req, const char *task, cons
 		api_reply_failed(req, ERR_FULL, strerror(errno));
 		return;
 	}
-	c = calloc(1, sizeof(*c));
-	if (c == NULL)
-		abort();
+	c = xcalloc(1, sizeof(*c));
 	n_children++;
 	c->req = req;
 	fcntl(fd, F_SETFL, O_NONBLOCK);

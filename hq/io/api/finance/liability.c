@@ -7,6 +7,7 @@
 #include "common/core/ledger/entry.h"
 #include "common/core/money.h"
 #include "common/io/date.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/finance/files.h"
 #include "hq/io/api/gate.h"
@@ -206,9 +207,7 @@ void api_set_custody(struct hqd *h, struct http_request *req, const struct http_
 
 	if (!read_quarter(req, m->arg[0], &day))
 		return;
-	x = calloc(1, sizeof(*x));
-	if (x == NULL)
-		abort();
+	x = xcalloc(1, sizeof(*x));
 	x->h = h;
 	x->req = req;
 	date_format(day, x->basis_day);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
@@ -253,10 +254,8 @@ static void ask_for_run(const char *month)
 
 static void wait_for_run(struct http_request *req, const char *month)
 {
-	struct waiter *w = calloc(1, sizeof(*w)), **last = &job.waiters;
+	struct waiter *w = xcalloc(1, sizeof(*w)), **last = &job.waiters;
 
-	if (w == NULL)
-		abort();
 	w->req = req;
 	w->n_runs = job.n_runs;
 	snprintf(w->month, sizeof(w->month), "%s", month);

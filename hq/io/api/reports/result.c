@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/core/ledger/entry.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/books/book.h"
@@ -121,12 +122,10 @@ static void read_percent(struct body_scope *s, char ret[16])
 void api_set_vat_rate(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
 	static const struct body_text name = { 1, ENTITY_MAX_BYTES, BODY_ANY };
-	struct change *x = calloc(1, sizeof(*x));
+	struct change *x = xcalloc(1, sizeof(*x));
 	const char *reason;
 
 	(void)m;
-	if (x == NULL)
-		abort();
 	x->h = h;
 	x->req = req;
 	api_open_body(req, &x->body);

@@ -6,6 +6,7 @@
 #include "common/core/ledger/fold.h"
 #include "common/core/ledger/sold.h"
 #include "common/io/date.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/entry_change.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/db/sqljson.h"
@@ -16,11 +17,9 @@
 struct transaction_reader *transaction_reader_create(const struct http_request *req)
 {
 	enum tender_kind tender = tender_parse(http_query(req, "tender"));
-	struct transaction_reader *r = malloc(sizeof(*r));
-	void *memory = malloc(ARENA_BYTES);
+	struct transaction_reader *r = xmalloc(sizeof(*r));
+	void *memory = xmalloc(ARENA_BYTES);
 
-	if (r == NULL || memory == NULL)
-		abort();
 	arena_init(&r->arena, memory, ARENA_BYTES);
 	r->sees_accounts = (api_caller(req)->rights & RIGHT_CARDS) != 0;
 	r->tender = tender != TENDER_NONE ? tender_name(tender) : NULL;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/core/ledger/fold.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/api/reports/transaction_export.h"
@@ -257,10 +258,8 @@ static void on_scope(void *ctx, int err, const PGresult *rows, const char *messa
 static void search(struct hqd *h, struct http_request *req, bool is_export)
 {
 	const char *account = http_query(req, "account");
-	struct search *s = calloc(1, sizeof(*s));
+	struct search *s = xcalloc(1, sizeof(*s));
 
-	if (s == NULL)
-		abort();
 	s->req = req;
 	s->is_export = is_export;
 	if (!check_rights(req) || !check_filters(s)) {

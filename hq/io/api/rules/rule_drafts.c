@@ -20,6 +20,7 @@
 #include "common/io/rules/rule_findings.h"
 #include "common/io/rules/rule_trial.h"
 #include "common/io/rules/rule_words.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/rules/rules.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/down/rule_names.h"
@@ -445,11 +446,9 @@ static void read_body(struct rule_draft *d, char version[24], char proposal[24])
 
 static void begin(struct hqd *h, struct http_request *req, bool is_to_store)
 {
-	struct rule_draft *d = calloc(1, sizeof(*d));
+	struct rule_draft *d = xcalloc(1, sizeof(*d));
 	char version[24], proposal[24];
 
-	if (d == NULL)
-		abort();
 	d->h = h;
 	d->req = req;
 	d->is_to_store = is_to_store;

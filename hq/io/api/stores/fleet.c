@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/io/fleet/version.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/approvals/fleet_proposals.h"
@@ -61,11 +62,9 @@ struct change {
 
 static struct change *change_create(struct http_request *req, const struct proposal_kind *kind)
 {
-	struct change *x = calloc(1, sizeof(*x));
+	struct change *x = xcalloc(1, sizeof(*x));
 	json_int_t ring;
 
-	if (x == NULL)
-		abort();
 	x->req = req;
 	x->kind = kind;
 	api_open_body(req, &x->body);
@@ -86,11 +85,9 @@ _Static_assert((int)START_UPGRADE_OUTCOME == (int)MOVE_HOSTS_OUTCOME, "on_change
 
 static void propose(struct change *x, const PGresult *rows)
 {
-	json_t *terms = json_loads(pg_text(rows, 0, START_UPGRADE_TERMS), 0, NULL);
+	json_t *terms = xcheck(json_loads(pg_text(rows, 0, START_UPGRADE_TERMS), 0, NULL));
 	char ring[24];
 
-	if (terms == NULL)
-		abort();
 	snprintf(ring, sizeof(ring), "%lld", json_integer_value(json_object_get(terms, "ring")));
 	api_propose_instead(x->req, x->kind, ring, terms, x->reason);
 }
@@ -118,10 +115,8 @@ static void on_changed(void *ctx, int err, const PGresult *rows, const char *mes
 /* Run `start_upgrade` or `move_hosts`, and answer. Takes x. */
 static void submit(struct hqd *h, struct change *x, const char *sql, int n_params)
 {
-	char epoch[16], *terms = json_dumps(x->terms, JSON_COMPACT);
+	char epoch[16], *terms = xcheck(json_dumps(x->terms, JSON_COMPACT));
 
-	if (terms == NULL)
-		abort();
 	snprintf(epoch, sizeof(epoch), "%u", h->hq_epoch);
 	db_query(h->decisions, sql, n_params,
 		 (const char *const[]){ terms, api_needs_approval(x->req) ? "t" : "f", epoch },

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/core/incarnation_end.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/clock.h"
@@ -378,12 +379,10 @@ static void on_host(void *ctx, int err, const PGresult *rows, const char *messag
 
 static struct ending *ending_create(struct hqd *h, struct http_request *req, enum end_verb verb)
 {
-	struct ending *x = malloc(sizeof(*x));
+	struct ending *x = xmalloc(sizeof(*x));
 	const char *text;
 	size_t len;
 
-	if (x == NULL)
-		abort();
 	*x = (struct ending){ .h = h,
 			      .req = req,
 			      .verb = verb,

@@ -6,6 +6,7 @@
 
 #include "common/core/ledger/account.h"
 #include "common/core/ledger/entry.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/approvals/approvals.h"
@@ -95,10 +96,8 @@ void api_change_quota(struct http_request *req, json_t *terms, const char *reaso
 		propose(req, terms, reason);
 		return;
 	}
-	x = malloc(sizeof(*x));
-	text = json_dumps(terms, JSON_COMPACT);
-	if (x == NULL || text == NULL)
-		abort();
+	x = xmalloc(sizeof(*x));
+	text = xcheck(json_dumps(terms, JSON_COMPACT));
 	*x = (struct change){ req, terms, done };
 	db_query(api_caller(req)->h->decisions, set_quota_sql, 2,
 		 (const char *const[]){ text, reason }, on_changed, x);

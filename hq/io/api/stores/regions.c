@@ -5,6 +5,7 @@
 
 #include "common/io/encode.h"
 #include "common/io/enroll/enroll_token.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/approvals/approvals.h"
 #include "hq/io/relays/enrolment.h"
@@ -122,9 +123,7 @@ void api_set_region(struct hqd *h, struct http_request *req, const struct http_m
 
 	if (path_region(req, m->arg[0]) == 0)
 		return;
-	x = malloc(sizeof(*x));
-	if (x == NULL)
-		abort();
+	x = xmalloc(sizeof(*x));
 	*x = (struct renaming){ .h = h, .req = req, .match = *m };
 	api_open_body(req, &x->body);
 	name = body_text(&x->body.top, "name", BODY_REQUIRED, &name_bounds);

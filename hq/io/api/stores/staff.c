@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/api/api_reports.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/api/routes.h"
@@ -47,10 +48,8 @@ void api_list_staff(struct hqd *h, struct http_request *req, const struct http_m
 static struct change *change_create(struct hqd *h, struct http_request *req,
 				    const struct http_match *m, const char *action)
 {
-	struct change *c = malloc(sizeof(*c));
+	struct change *c = xmalloc(sizeof(*c));
 
-	if (c == NULL)
-		abort();
 	*c = (struct change){ .h = h, .req = req, .match = *m, .action = action };
 	c->staff = c->match.arg[1];
 	api_open_body(req, &c->body);

@@ -10,6 +10,7 @@
 #include "common/io/enroll/enroll_token.h"
 #include "common/io/fault.h"
 #include "common/io/staff.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/api/stores/store_set.h"
@@ -354,12 +355,10 @@ static bool read_list(struct list *l)
 
 void api_enroll_stores(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct list *l = malloc(sizeof(*l));
+	struct list *l = xmalloc(sizeof(*l));
 	char *stores;
 
 	(void)m;
-	if (l == NULL)
-		abort();
 	*l = (struct list){ .h = h, .req = req, .stores = json_array(), .items = json_object() };
 	api_open_body(req, &l->body);
 	if (!read_list(l)) {

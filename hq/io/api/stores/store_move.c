@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/relays/relays.h"
@@ -139,13 +140,11 @@ static void on_removed(struct book_op *op, int err, const char *message)
 static void submit(struct hqd *h, struct http_request *req, const struct http_match *m,
 		   bool is_move)
 {
-	struct change *c = calloc(1, sizeof(*c));
+	struct change *c = xcalloc(1, sizeof(*c));
 	const char *text, *reason;
 	struct json_body b;
 	size_t len;
 
-	if (c == NULL)
-		abort();
 	*c = (struct change){ .h = h, .req = req, .match = *m, .op.ctx = c };
 	c->op.prepare = is_move ? prepare_move : prepare_removal;
 	c->op.done = is_move ? on_moved : on_removed;

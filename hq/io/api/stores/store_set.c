@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/routes.h"
 #include "hq/io/down/settings.h"
 #include "hq/io/relays/relays.h"
@@ -125,12 +126,10 @@ static void submit(struct change *c)
 
 void api_set_store(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	struct change *c = malloc(sizeof(*c));
+	struct change *c = xmalloc(sizeof(*c));
 	struct body_scope *top;
 	int64_t cutoff;
 
-	if (c == NULL)
-		abort();
 	*c = (struct change){ .h = h, .req = req, .match = *m };
 	api_open_body(req, &c->body);
 	top = &c->body.top;

@@ -6,6 +6,7 @@
 #include "common/io/encode.h"
 #include "common/io/enroll/enroll_token.h"
 #include "common/io/rules/rule_file.h"
+#include "common/io/xalloc.h"
 #include "hq/io/api/gate.h"
 #include "hq/io/api/stores/store_set.h"
 #include "hq/io/approvals/approvals.h"
@@ -267,10 +268,8 @@ static void on_wait(struct ev_loop *loop, ev_timer *t, int revents)
 static void wait_for_relay(struct hqd *h, struct http_request *req, const struct http_match *m,
 			   int32_t region)
 {
-	struct relay_wait *w = calloc(1, sizeof(*w));
+	struct relay_wait *w = xcalloc(1, sizeof(*w));
 
-	if (w == NULL)
-		abort();
 	w->h = h;
 	w->req = req;
 	w->match = *m;

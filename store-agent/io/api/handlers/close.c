@@ -4,6 +4,7 @@
 
 #include "common/core/money.h"
 #include "common/io/date.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/day_close.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
@@ -65,9 +66,7 @@ static void read_orders(struct command_reader *r, struct body_scope *pos)
 
 	if (!json_is_array(json_object_get(pos->value, "orders")))
 		return;
-	r->listed = calloc(n + 1, sizeof(*r->listed));
-	if (r->listed == NULL)
-		abort();
+	r->listed = xcalloc(n + 1, sizeof(*r->listed));
 	fingerprint_array_init(&all);
 	for (size_t i = 0; i < n && body_item(&orders, i, &order); i++) {
 		fingerprint_init(&print, AGENT_VERB_CLOSE_DAY);

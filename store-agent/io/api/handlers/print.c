@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/counter.h"
 #include "store-agent/io/journal/journal_counter.h"
@@ -102,10 +103,8 @@ static uint8_t *read_image(struct body_scope *top, enum body_need need, struct e
 	}
 	if (text == NULL)
 		return NULL;
-	ret->image = image = malloc(len);
+	ret->image = image = xmalloc(len);
 	ret->row_bytes = (size_t)width / 8;
-	if (image == NULL)
-		abort();
 	if (sodium_base642bin(image, len, text, len, NULL, &len, NULL,
 			      sodium_base64_VARIANT_ORIGINAL) != 0 ||
 	    len % ret->row_bytes != 0 || len / ret->row_bytes > ROWS_MAX)

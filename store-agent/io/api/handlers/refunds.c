@@ -1,9 +1,9 @@
 /* POST /v1/refunds and /v1/refund-quotes: refund a sale or top-up, or say what that would do;
  * routes.c calls them. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/core/money.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/counter.h"
 #include "store-agent/io/api/order_names.h"
 #include "store-agent/io/api/routes.h"
@@ -47,9 +47,7 @@ static void read_lines(struct command_reader *r, struct refund_command *how)
 		return;
 	if (how->has_amount)
 		body_fail(&r->body.top, "lines", CODE_BAD_VALUE, "send either lines or an amount");
-	r->refund_lines = calloc(n, sizeof(*r->refund_lines));
-	if (r->refund_lines == NULL)
-		abort();
+	r->refund_lines = xcalloc(n, sizeof(*r->refund_lines));
 	fingerprint_array_init(&prints);
 	for (size_t i = 0; i < n && body_item(&lines, i, &item); i++) {
 		int64_t line = body_int(&item, "line", BODY_REQUIRED, 1, SALE_MAX_LINES, 1);

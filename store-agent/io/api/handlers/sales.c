@@ -6,6 +6,7 @@
 #include "common/core/money.h"
 #include "common/core/till/catalog.h"
 #include "common/core/till/package.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/journal/journal_stock.h"
@@ -50,9 +51,7 @@ static void read_lines(struct command_reader *r, struct sale_command *c)
 
 	if (n == 0)
 		return;
-	r->lines = calloc(n, sizeof(*r->lines));
-	if (r->lines == NULL)
-		abort();
+	r->lines = xcalloc(n, sizeof(*r->lines));
 	fingerprint_array_init(&prints);
 	for (size_t i = 0; i < n && body_item(&lines, i, &line); i++) {
 		fingerprint_init(&print, AGENT_VERB_SALE);

@@ -1,6 +1,7 @@
 /* POST /v1/cards/search: finds accounts by card or phone number; routes.c calls it. */
 #include <stdlib.h>
 
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/misses.h"
@@ -115,10 +116,8 @@ static void ask_hq(struct call *call, char *phone, const char *operator_name,
 		   const struct findings *own)
 {
 	Trib__V1__MemberAsk ask = TRIB__V1__MEMBER_ASK__INIT;
-	struct asking *x = malloc(sizeof(*x));
+	struct asking *x = xmalloc(sizeof(*x));
 
-	if (x == NULL)
-		abort();
 	*x = (struct asking){ { .done = on_answer, .store = call->store }, call->http, *own };
 	ask.phone = phone;
 	ask.has_lane = 1;

@@ -1,11 +1,11 @@
 /* /v1/stock: shows the levels, and records deliveries, counts, write-offs and what is off sale; routes.c
  * calls it. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/core/ledger/stock.h"
 #include "common/core/till/catalog.h"
 #include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/journal/journal_stock.h"
@@ -198,11 +198,9 @@ void handle_stock(struct call *call)
 	static const struct body_text reason = { 1, REASON_MAX, BODY_ANY };
 	struct command_reader *r = command_begin(call, AGENT_VERB_STOCK, answer_of_stock);
 	const char *actions[STOCK_ON_SALE + 1] = { NULL };
-	struct stock_request *x = malloc(sizeof(*x));
+	struct stock_request *x = xmalloc(sizeof(*x));
 	int action;
 
-	if (x == NULL)
-		abort();
 	r->stock = x;
 	r->command.stock = &x->body;
 	trib__v1__stock__init(&x->body);
