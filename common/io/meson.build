@@ -23,6 +23,7 @@ common_io_sources = files(
   'doctor/finding_texts_chain.c',
   'doctor/finding_texts_crm.c',
   'doctor/finding_texts_machine.c',
+  'doctor/finding_texts_tills.c',
   'doctor/finding_words.c',
   'doctor/monitor.c',
   'doctor/store_health.c',

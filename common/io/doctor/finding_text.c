@@ -136,7 +136,7 @@ static json_t *found_by_newer(const json_t *finding, bool is_zh)
 static const struct finding_text *find_text(const char *code)
 {
 	const struct finding_text *const tables[] = { finding_texts_machine, finding_texts_chain,
-						      finding_texts_crm };
+						      finding_texts_tills, finding_texts_crm };
 
 	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++)
 		for (const struct finding_text *t = tables[i]; t->code != NULL; t++)

@@ -15,6 +15,7 @@ struct finding_text {
 
 extern const struct finding_text finding_texts_machine[]; /* one daemon and its machine */
 extern const struct finding_text finding_texts_chain[]; /* nodes, links and what they know */
+extern const struct finding_text finding_texts_tills[]; /* tills and the counter's printer */
 extern const struct finding_text finding_texts_crm[]; /* trib-crm */
 
 #endif

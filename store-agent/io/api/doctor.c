@@ -1,5 +1,5 @@
-/* GET /v1/doctor: the agent examines itself. common/io/doctor/finding_texts_machine.c and
- * common/io/doctor/finding_texts_chain.c explain its findings; routes.c calls it. */
+/* GET /v1/doctor: the agent examines itself. common/io/doctor/finding_texts_*.c explain its
+ * findings; routes.c calls it. */
 #include "common/io/doctor/doctor.h"
 
 #include <errno.h>
