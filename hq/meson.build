@@ -48,7 +48,7 @@ hq_core = declare_dependency(link_with: hq_core_lib, dependencies: common_core)
 
 # A group's statements, for those that write it in other ways, too.
 hq_book_statements = files('io/books/book_fill.c', 'io/books/book_fill_late.c', 'io/books/book_sql.c',
-  'io/books/book_fill_bounds.c', 'io/books/book_fill_rows.c', 'io/db/journal.c',
+  'io/books/book_fill_bounds.c', 'io/books/book_fill_holdings.c', 'io/books/book_fill_rows.c', 'io/db/journal.c',
   'io/db/journal_prices.c', 'io/db/pg_array.c', 'io/db/pgcursor.c')
 hq_totp = files('io/users/totp.c')
 hq_sources = hq_book_statements + hq_totp + files(

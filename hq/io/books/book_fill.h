@@ -8,23 +8,26 @@
 #include "hq/core/ingest.h"
 #include "hq/io/db/pg_array.h"
 
-bool book_fill_issues(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_changes(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_arrivals(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_terms(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_items(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_raised(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_points(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_rules_notes(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_covered(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_expiries(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_owed(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_undone(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_receipts(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_claims(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_tiers(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_postings(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_totals(const struct ingest_group *g, struct pg_params *p);
+
+/* ---- book_fill_holdings.c ---- */
+
+bool book_fill_changes(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_arrivals(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_items(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_terms(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_raised(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_claims(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_points(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_issues(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_expiries(const struct ingest_group *g, struct pg_params *p);
+bool book_fill_owed(const struct ingest_group *g, struct pg_params *p);
 
 /* ---- book_fill_late.c ---- */
 
