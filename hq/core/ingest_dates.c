@@ -1,4 +1,4 @@
-/* Judges the dates of entries (G15, G16, G18); called by ingest.c and ingest_entry.c. */
+/* Judges the dates of entries (G15, G16, G18); called by the other files of ingest. */
 #include <assert.h>
 
 #include "hq/core/ingest_private.h"

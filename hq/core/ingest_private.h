@@ -204,13 +204,19 @@ void ingest_drop_covered(struct ingest *g, const struct cursor_row *c);
 
 /* ---- ingest_entry.c ---- */
 
-/* Add to a holding of the group. The caller has checked that the table has a free row. */
-struct holding_delta *ingest_add_holding(struct ingest_group *out, const struct holding_key *key,
-					 int64_t principal, int64_t bonus);
-
 /* Compute the entry's postings and totals into g->fold. Returns why it can't be booked, or NULL. */
 const char *ingest_fold(struct ingest *g, const struct ingest_stream *of, const Trib__V1__Entry *e,
 			const char **ret_detail);
+
+/* Judge one entry, and add it to the group's sums or quarantine. False: it must wait for the next
+ * group. */
+bool ingest_add_entry(struct ingest *g, struct cursor_row *c, struct journal_row *row);
+
+/* ---- ingest_sums.c ---- */
+
+/* Add to a holding of the group. The caller has checked that the table has a free row. */
+struct holding_delta *ingest_add_holding(struct ingest_group *out, const struct holding_key *key,
+					 int64_t principal, int64_t bonus);
 
 /* Add the entry that was just folded to the group's sums. It posts on `day`. */
 void ingest_add_sums(struct ingest *g, struct journal_row *row, int32_t day);
@@ -218,10 +224,6 @@ void ingest_add_sums(struct ingest *g, struct journal_row *row, int32_t day);
 /* Add an entry's postings, on that day, and its totals. */
 void ingest_add_postings(struct ingest_group *out, const Trib__V1__Entry *e, const struct fold *f,
 			 int32_t posting_day);
-
-/* Judge one entry, and add it to the group's sums or quarantine. False: it must wait for the next
- * group. */
-bool ingest_add_entry(struct ingest *g, struct cursor_row *c, struct journal_row *row);
 
 /* ---- ingest_price.c ---- */
 
