@@ -38,9 +38,9 @@ def linked_files():
 
 
 def sections_of(index):
-    """The navigation that an index gives: a section for each heading, with the first link of each table row."""
+    """The navigation that an index gives: a section for each heading with a table, and a page for each row."""
     sections = []
-    for heading, text in re.findall(r"^## (.+)\n((?:(?!## ).*\n)*)", read(index), re.M):
+    for heading, text in re.findall(r"^###? (.+)\n((?:(?!###? ).*\n)*)", read(index), re.M):
         rows = [links_of(index, row)[0] for row in re.findall(r"^\| \[.*", text, re.M)]
         if rows:
             sections.append({heading: [{title: path} for title, path in rows]})

@@ -135,7 +135,7 @@ class Languages(unittest.TestCase):
 
     def test_links_lead_somewhere(self):
         for path in sorted({*all_pages(), *map(translation_of, all_pages()), *ENGINEERS, "ARCHITECTURE.md",
-                            *find("SECURITY*.md"), *find("docs/**/*.md")}):
+                            "CHANGELOG.md", *find("SECURITY*.md"), *find("docs/**/*.md")}):
             with open(os.path.join(TOP, path), encoding="utf-8") as f:
                 links = re.findall(r"\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)", f.read())
             self.assertTrue(links or path.startswith("docs/internals/"), path)
