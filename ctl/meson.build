@@ -5,6 +5,7 @@ protect_sql = custom_target('protect_sql', input: 'commands/database/protect.sql
 # What reads files is a library, for the fuzz target.
 ctl_readers = declare_dependency(dependencies: common_formats, link_with: static_library('ctlreaders',
   'import/export.c',
+  'import/export_compare.c',
   'import/mapping.c',
   'import/status.c',
   'import/totals.c',

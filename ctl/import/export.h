@@ -50,6 +50,9 @@ struct old_export { /* zero is empty; it owns all */
 bool export_read(struct old_export *x, FILE *f);
 void export_finish(struct old_export *x);
 
+/* Note repeated cards, phone numbers and refs, and rounded card numbers. x has at least one card. */
+void export_compare_rows(struct old_export *x);
+
 /* Note a problem. The field N_FIELDS is the whole row. */
 void export_refuse(struct old_export *x, uint32_t line, enum field f, const char *why);
 
