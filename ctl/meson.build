@@ -7,6 +7,7 @@ ctl_readers = declare_dependency(dependencies: common_formats, link_with: static
   'import/export.c',
   'import/export_compare.c',
   'import/mapping.c',
+  'import/mapping_file.c',
   'import/status.c',
   'import/totals.c',
   'input.c',

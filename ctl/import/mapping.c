@@ -1,20 +1,15 @@
 #include "ctl/import/mapping.h"
 
-#include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/io/formats/cell.h"
-#include "common/io/http/json_body.h"
-#include "ctl/input.h"
-#include "ctl/rule_text.h"
 #include "ctl/text.h"
 
-#define FILE_MAX_BYTES (1 << 20)
 #define TITLE_ROWS 10 /* the headings are among them */
 #define SAMPLE_ROWS 200
 #define MAX_NAMES 4096
-#define UNDECIDED "balance_or_principal" /* the key in `columns` that the user must rename */
 
 static const struct {
 	const char *name;
@@ -56,8 +51,7 @@ static const struct {
 	[FIELD_USES_LEFT] = { "uses_left", "usesleft|剩余次数|可用次数|余次|剩余|remaining" },
 };
 
-/* Whether this kind of export has the field. */
-static bool has_field(const struct mapping *m, enum field f)
+bool mapping_has_field(const struct mapping *m, enum field f)
 {
 	bool is_of_packages = f == FIELD_PACKAGE || f == FIELD_REF || f == FIELD_LAST_DAY ||
 			      f == FIELD_PAID || f == FIELD_USES || f == FIELD_USES_LEFT;
@@ -82,7 +76,7 @@ const char *mapping_heading(const struct mapping *m, int column)
 	return json_string_value(json_array_get(m->headings, (size_t)column));
 }
 
-static const char *wanted_for(const struct mapping *m, enum field f)
+const char *mapping_wanted_for(const struct mapping *m, enum field f)
 {
 	return json_string_value(json_object_get(m->wanted, fields[f].name));
 }
@@ -103,127 +97,6 @@ bool mapping_has_two_readings(const struct mapping *m)
 	       m->columns[FIELD_PRINCIPAL] < 0;
 }
 
-/* ---- the file ---- */
-
-static void check_names(struct body_scope *names)
-{
-	static const char *const keys[] = { "store",  "account_type", "tier",
-					    "status", "package",      "package_status" };
-
-	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
-		struct body_scope s;
-		const char *theirs;
-		json_t *ours;
-
-		if (!body_object(names, keys[i], BODY_OPTIONAL, &s))
-			continue;
-		json_object_foreach(s.value, theirs, ours)
-		{
-			if (!json_is_string(ours))
-				body_fail(&s, theirs, CODE_BAD_VALUE, "must be a string");
-		}
-	}
-	body_end(names);
-}
-
-static void read_columns(struct mapping *m, struct body_scope *columns)
-{
-	json_t *undecided = json_object_get(columns->value, UNDECIDED);
-
-	m->wanted = json_copy(columns->value);
-	for (enum field f = 0; f < N_FIELDS; f++) {
-		if (has_field(m, f))
-			(void)body_raw(columns, fields[f].name, BODY_OPTIONAL);
-	}
-	(void)body_raw(columns, UNDECIDED, BODY_OPTIONAL);
-	body_end(columns);
-	m->is_undecided = json_is_string(undecided) && wanted_for(m, FIELD_BALANCE) == NULL &&
-			  wanted_for(m, FIELD_PRINCIPAL) == NULL;
-	if (m->is_undecided)
-		(void)json_object_set(m->wanted, fields[FIELD_BALANCE].name, undecided);
-}
-
-bool mapping_read(struct mapping *m, const char *path)
-{
-	static const char *const units[] = { "yuan", "fen", NULL };
-	struct json_body b;
-	struct body_scope s;
-	size_t len, mark;
-	char words[RULE_TEXT_BYTES], *text = input_read(path, FILE_MAX_BYTES, &len);
-	bool is_right;
-
-	if (text == NULL)
-		return false;
-	mark = strncmp(text, "\ufeff", 3) == 0 ? 3 : 0;
-	body_init(&b, text + mark, len - mark);
-	m->is_in_fen = body_word(&b.top, "amounts", BODY_OPTIONAL, units) == 1;
-	m->bonus_percent = body_int(&b.top, "gift_percent", BODY_OPTIONAL, 0, 100, 0);
-	if (body_raw(&b.top, "package_amounts", BODY_OPTIONAL) != NULL && m->is_of_packages)
-		m->is_in_fen = body_word(&b.top, "package_amounts", BODY_OPTIONAL, units) == 1;
-	(void)body_raw(&b.top, m->is_of_packages ? "columns" : "package_columns", BODY_OPTIONAL);
-	if (m->is_of_packages ? body_object(&b.top, "package_columns", BODY_OPTIONAL, &s) :
-				body_object(&b.top, "columns", BODY_REQUIRED, &s))
-		read_columns(m, &s);
-	if (body_object(&b.top, "names", BODY_OPTIONAL, &s)) {
-		m->names = json_incref(s.value);
-		check_names(&s);
-	}
-	is_right = body_result(&b) == CODE_OK;
-	if (!is_right)
-		say("%s: %s %s", path, b.param, rule_text(b.detail, words));
-	body_finish(&b);
-	free(text);
-	return is_right;
-}
-
-/* Add the mapping's keys to the file's object, and its names to those. */
-static void put_mapping(const struct mapping *m, json_t *all, json_t *names)
-{
-	json_t *columns = json_object();
-	const char *unit = m->is_in_fen ? "fen" : "yuan";
-
-	for (enum field f = 0; f < N_FIELDS; f++) {
-		const char *key = m->is_undecided && f == FIELD_BALANCE ? UNDECIDED :
-									  fields[f].name;
-
-		if (has_field(m, f) && (!m->is_undecided || f != FIELD_PRINCIPAL))
-			(void)json_object_set_new(
-				columns, key, json_pack("s?", mapping_heading(m, m->columns[f])));
-	}
-	if (m->columns[FIELD_STATUS] < 0) /* null would ignore that of a later export */
-		(void)json_object_del(columns, "status");
-	(void)json_object_update_new(all, m->is_of_packages ?
-						  json_pack("{s:o, s:s}", "package_columns",
-							    columns, "package_amounts", unit) :
-						  json_pack("{s:o, s:s, s:I}", "columns", columns,
-							    "amounts", unit, "gift_percent",
-							    (json_int_t)m->bonus_percent));
-	(void)json_object_update(names, m->names);
-}
-
-bool mapping_write(const struct mapping *cards, const struct mapping *packages, const char *path)
-{
-	json_t *all = json_object(), *names = json_object();
-	FILE *file = fopen(path, "wxe");
-	bool is_written = file != NULL;
-
-	if (cards != NULL)
-		put_mapping(cards, all, names);
-	if (packages != NULL)
-		put_mapping(packages, all, names);
-	if (json_object_size(names) > 0)
-		(void)json_object_set(all, "names", names);
-	json_decref(names);
-	if (file != NULL) {
-		is_written = json_dumpf(all, file, JSON_INDENT(2)) == 0 && fputc('\n', file) != EOF;
-		is_written &= fclose(file) == 0;
-	}
-	if (!is_written)
-		say("%s: %s", path, strerror(errno));
-	json_decref(all);
-	return is_written;
-}
-
 /* ---- proposing ---- */
 
 struct fitting {
@@ -239,12 +112,13 @@ static int rank(const struct mapping *m, enum field f, const char *heading)
 {
 	char plain[SHEET_CELL_BYTES];
 
-	if (!has_field(m, f))
+	if (!mapping_has_field(m, f))
 		return 0;
 	/* A status is ignored only if the file says so. */
 	if (m->wanted != NULL &&
 	    (f != FIELD_STATUS || json_object_get(m->wanted, "status") != NULL))
-		return wanted_for(m, f) != NULL && strcmp(wanted_for(m, f), heading) == 0;
+		return mapping_wanted_for(m, f) != NULL &&
+		       strcmp(mapping_wanted_for(m, f), heading) == 0;
 	cell_heading(heading, plain);
 	return cell_word(plain, fields[f].headings);
 }
@@ -361,7 +235,7 @@ static void propose_the_rest(const struct fitting *x)
 		propose_bonus(m);
 	for (enum field f = 0; f < (has_principal ? FIELD_BALANCE : N_FIELDS); f++) {
 		for (int i = 0; m->columns[f] < 0 && mapping_heading(m, i) != NULL; i++) {
-			if (has_field(m, f) && field_at(m, i) == NULL &&
+			if (mapping_has_field(m, f) && field_at(m, i) == NULL &&
 			    2 * x->n_like[i][f] > x->n_filled[i]) {
 				m->columns[f] = i;
 				m->is_ambiguous = true;
@@ -575,9 +449,10 @@ void mapping_warn(const struct mapping *m)
 		      "次卡文件没有有效期（last_day）列，导入后永久有效"));
 	if (m->is_undecided)
 		say(T("\"%s\" may or may not include the bonus. Write a mapping with import plan "
-		      "--map, and rename its key " UNDECIDED ": to balance if the column includes "
+		      "--map, and rename its key " MAPPING_UNDECIDED
+		      ": to balance if the column includes "
 		      "the bonus, or to principal if it does not",
-		      "无法确定“%s”是否已含赠送金。请用 import plan --map 生成映射文件，并给其中的 " UNDECIDED
+		      "无法确定“%s”是否已含赠送金。请用 import plan --map 生成映射文件，并给其中的 " MAPPING_UNDECIDED
 		      " 改名：已含赠送金改为 balance，不含则改为 principal"),
 		    mapping_heading(m, m->columns[FIELD_BALANCE]));
 	else if (mapping_has_two_readings(m))
@@ -598,7 +473,7 @@ json_t *mapping_columns(const struct mapping *m)
 		(void)json_array_append_new(
 			list, json_pack("{s:s, s:s, s:s?}", "column", sheet_letters(i, letters),
 					"heading", mapping_heading(m, i), "read_as",
-					is_undecided ? UNDECIDED : field_at(m, i)));
+					is_undecided ? MAPPING_UNDECIDED : field_at(m, i)));
 	}
 	return list;
 }

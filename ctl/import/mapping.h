@@ -57,7 +57,16 @@ struct mapping { /* zero is empty */
 	bool is_undecided; /* the user must say whether the balance includes the bonus */
 };
 
+/* The key in `columns` that the user must rename. */
+#define MAPPING_UNDECIDED "balance_or_principal"
+
 const char *field_name(enum field f);
+
+/* Whether this kind of export has the field. */
+bool mapping_has_field(const struct mapping *m, enum field f);
+
+/* The heading that the mapping's file names for the field, borrowed; or NULL. */
+const char *mapping_wanted_for(const struct mapping *m, enum field f);
 
 /* Both return false after an error message. No file is overwritten. One of the two mappings that
  * are written may be NULL. */

@@ -1,0 +1,132 @@
+/* Reads and writes the JSON file of a mapping. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/http/json_body.h"
+#include "ctl/import/mapping.h"
+#include "ctl/input.h"
+#include "ctl/rule_text.h"
+#include "ctl/text.h"
+
+#define FILE_MAX_BYTES (1 << 20)
+
+static void check_names(struct body_scope *names)
+{
+	static const char *const keys[] = { "store",  "account_type", "tier",
+					    "status", "package",      "package_status" };
+
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+		struct body_scope s;
+		const char *theirs;
+		json_t *ours;
+
+		if (!body_object(names, keys[i], BODY_OPTIONAL, &s))
+			continue;
+		json_object_foreach(s.value, theirs, ours)
+		{
+			if (!json_is_string(ours))
+				body_fail(&s, theirs, CODE_BAD_VALUE, "must be a string");
+		}
+	}
+	body_end(names);
+}
+
+static void read_columns(struct mapping *m, struct body_scope *columns)
+{
+	json_t *undecided = json_object_get(columns->value, MAPPING_UNDECIDED);
+
+	m->wanted = json_copy(columns->value);
+	for (enum field f = 0; f < N_FIELDS; f++) {
+		if (mapping_has_field(m, f))
+			(void)body_raw(columns, field_name(f), BODY_OPTIONAL);
+	}
+	(void)body_raw(columns, MAPPING_UNDECIDED, BODY_OPTIONAL);
+	body_end(columns);
+	m->is_undecided = json_is_string(undecided) &&
+			  mapping_wanted_for(m, FIELD_BALANCE) == NULL &&
+			  mapping_wanted_for(m, FIELD_PRINCIPAL) == NULL;
+	if (m->is_undecided)
+		(void)json_object_set(m->wanted, field_name(FIELD_BALANCE), undecided);
+}
+
+bool mapping_read(struct mapping *m, const char *path)
+{
+	static const char *const units[] = { "yuan", "fen", NULL };
+	struct json_body b;
+	struct body_scope s;
+	size_t len, mark;
+	char words[RULE_TEXT_BYTES], *text = input_read(path, FILE_MAX_BYTES, &len);
+	bool is_right;
+
+	if (text == NULL)
+		return false;
+	mark = strncmp(text, "\ufeff", 3) == 0 ? 3 : 0;
+	body_init(&b, text + mark, len - mark);
+	m->is_in_fen = body_word(&b.top, "amounts", BODY_OPTIONAL, units) == 1;
+	m->bonus_percent = body_int(&b.top, "gift_percent", BODY_OPTIONAL, 0, 100, 0);
+	if (body_raw(&b.top, "package_amounts", BODY_OPTIONAL) != NULL && m->is_of_packages)
+		m->is_in_fen = body_word(&b.top, "package_amounts", BODY_OPTIONAL, units) == 1;
+	(void)body_raw(&b.top, m->is_of_packages ? "columns" : "package_columns", BODY_OPTIONAL);
+	if (m->is_of_packages ? body_object(&b.top, "package_columns", BODY_OPTIONAL, &s) :
+				body_object(&b.top, "columns", BODY_REQUIRED, &s))
+		read_columns(m, &s);
+	if (body_object(&b.top, "names", BODY_OPTIONAL, &s)) {
+		m->names = json_incref(s.value);
+		check_names(&s);
+	}
+	is_right = body_result(&b) == CODE_OK;
+	if (!is_right)
+		say("%s: %s %s", path, b.param, rule_text(b.detail, words));
+	body_finish(&b);
+	free(text);
+	return is_right;
+}
+
+/* Add the mapping's keys to the file's object, and its names to those. */
+static void put_mapping(const struct mapping *m, json_t *all, json_t *names)
+{
+	json_t *columns = json_object();
+	const char *unit = m->is_in_fen ? "fen" : "yuan";
+
+	for (enum field f = 0; f < N_FIELDS; f++) {
+		const char *key = m->is_undecided && f == FIELD_BALANCE ? MAPPING_UNDECIDED :
+									  field_name(f);
+
+		if (mapping_has_field(m, f) && (!m->is_undecided || f != FIELD_PRINCIPAL))
+			(void)json_object_set_new(
+				columns, key, json_pack("s?", mapping_heading(m, m->columns[f])));
+	}
+	if (m->columns[FIELD_STATUS] < 0) /* null would ignore that of a later export */
+		(void)json_object_del(columns, "status");
+	(void)json_object_update_new(all, m->is_of_packages ?
+						  json_pack("{s:o, s:s}", "package_columns",
+							    columns, "package_amounts", unit) :
+						  json_pack("{s:o, s:s, s:I}", "columns", columns,
+							    "amounts", unit, "gift_percent",
+							    (json_int_t)m->bonus_percent));
+	(void)json_object_update(names, m->names);
+}
+
+bool mapping_write(const struct mapping *cards, const struct mapping *packages, const char *path)
+{
+	json_t *all = json_object(), *names = json_object();
+	FILE *file = fopen(path, "wxe");
+	bool is_written = file != NULL;
+
+	if (cards != NULL)
+		put_mapping(cards, all, names);
+	if (packages != NULL)
+		put_mapping(packages, all, names);
+	if (json_object_size(names) > 0)
+		(void)json_object_set(all, "names", names);
+	json_decref(names);
+	if (file != NULL) {
+		is_written = json_dumpf(all, file, JSON_INDENT(2)) == 0 && fputc('\n', file) != EOF;
+		is_written &= fclose(file) == 0;
+	}
+	if (!is_written)
+		say("%s: %s", path, strerror(errno));
+	json_decref(all);
+	return is_written;
+}
