@@ -12,7 +12,6 @@
 
 #define FILE_MAX_BYTES ((size_t)16 * 1024 * 1024)
 #define PATH_BYTES 1024
-#define SCHEMA_LINE "-- schema:"
 
 static int is_sql(const struct dirent *e)
 {
@@ -21,7 +20,7 @@ static int is_sql(const struct dirent *e)
 	return len > 4 && strcmp(e->d_name + len - 4, ".sql") == 0;
 }
 
-/* "0001_books.sql" -> 1, "books". */
+/* "0001_access.sql" -> 1, "access". */
 static int parse_name(struct migration *m)
 {
 	size_t len = strlen(m->file);
@@ -133,12 +132,9 @@ static int take_schema_files(const char *dir, const char *folder, struct dirent 
 	return EXIT_OK;
 }
 
-/* Check that the first line of the migration names the hash of the loaded schema/. */
-static int check_schema_hash(const struct migrations *m, const struct migration *newest)
+static void hash_schema(struct migrations *m)
 {
-	const char *named = newest->text + strlen(SCHEMA_LINE);
 	unsigned char hash[crypto_generichash_BYTES];
-	char hex[MIGRATION_HASH_BYTES];
 	crypto_generichash_state state;
 
 	crypto_generichash_init(&state, NULL, 0, sizeof(hash));
@@ -146,30 +142,16 @@ static int check_schema_hash(const struct migrations *m, const struct migration 
 		crypto_generichash_update(&state, (unsigned char *)m->schema[i].text,
 					  strlen(m->schema[i].text));
 	crypto_generichash_final(&state, hash, sizeof(hash));
-	sodium_bin2hex(hex, sizeof(hex), hash, sizeof(hash));
-	if (strncmp(named, " ", 1) == 0 && strncmp(named + 1, hex, strlen(hex)) == 0)
-		return EXIT_OK;
-	return say_failed(
-		T("schema/ is not the version that %s names; nothing was done. If you have changed schema/, "
-		  "add a migration with this first line:\n%s %s",
-		  "schema/ 与 %s 指定的版本不符，未做任何操作。"
-		  "如果修改过 schema/，请新增一个迁移，其首行为：\n%s %s"),
-		newest->file, SCHEMA_LINE, hex);
+	sodium_bin2hex(m->schema_hash, sizeof(m->schema_hash), hash, sizeof(hash));
 }
 
-/* Load schema/ from beside the migrations' folder, if a migration names a version of it. */
+/* Load schema/ from beside the migrations' folder. */
 static int load_schema(const char *migrations_dir, struct migrations *m)
 {
 	static const char *const folders[] = { "schema", "schema/crm" };
-	struct migration *newest = NULL;
+	const struct migration *newest = &m->list[m->n - 1];
 	int r = EXIT_OK;
 
-	for (size_t i = 0; i < m->n; i++)
-		if (strncmp(m->list[i].text, SCHEMA_LINE, strlen(SCHEMA_LINE)) == 0)
-			newest = &m->list[i];
-	if (newest == NULL)
-		return EXIT_OK;
-	newest->applies_schema = true;
 	for (size_t i = 0; r == EXIT_OK && i < sizeof(folders) / sizeof(folders[0]); i++) {
 		struct dirent **names = NULL;
 		char dir[PATH_BYTES / 2];
@@ -179,13 +161,14 @@ static int load_schema(const char *migrations_dir, struct migrations *m)
 		n = scandir(dir, &names, is_sql, alphasort);
 		if (n > 0)
 			r = take_schema_files(dir, folders[i], names, (size_t)n, m);
-		else if (i ==
-			 0) /* an earlier version has no subfolder; the hash shows if one is missing */
+		else
 			r = say_failed(T("%s needs the files in %s: %s", "%s 需要 %s 中的文件：%s"),
 				       newest->file, dir, strerror(n < 0 ? errno : ENOENT));
 		free_names(names, n);
 	}
-	return r == EXIT_OK ? check_schema_hash(m, newest) : r;
+	if (r == EXIT_OK)
+		hash_schema(m);
+	return r;
 }
 
 int migrations_load(const char *dir, struct migrations *ret)

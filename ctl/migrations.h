@@ -2,9 +2,8 @@
  * the files NN_area.sql of the folder `schema` beside it.
  *
  * A migration runs once. schema/ has the current definition of each function and view, and is edited
- * in place. Each change of schema/ comes with a migration whose first line is `-- schema: HASH`, where
- * HASH is what `cat schema/[0-9]*.sql schema/crm/[0-9]*.sql | b2sum -l 256` prints. The newest such migration applies
- * schema/. Older ones apply only their own text, because their version of schema/ no longer exists. */
+ * in place. The newest migration applies schema/, and the database records the hashes of both. Older
+ * migrations apply only their own text, because their version of schema/ no longer exists. */
 #ifndef TRIB_CTL_MIGRATIONS_H
 #define TRIB_CTL_MIGRATIONS_H
 
@@ -17,11 +16,10 @@
 
 struct migration {
 	int version; /* NNNN */
-	char *file; /* owned; "0001_books.sql" */
-	char *name; /* owned; "books" */
+	char *file; /* owned; "0001_access.sql" */
+	char *name; /* owned; "access" */
 	char *text; /* owned */
 	char hash[MIGRATION_HASH_BYTES];
-	bool applies_schema; /* true for at most one migration */
 };
 
 struct schema_file {
@@ -32,14 +30,15 @@ struct schema_file {
 struct migrations {
 	size_t n;
 	struct migration *list; /* owned; versions 1..n */
-	size_t n_schema; /* 0 if no migration applies schema/ */
+	size_t n_schema;
 	struct schema_file *schema; /* owned; in the order in which they are applied */
+	char schema_hash[MIGRATION_HASH_BYTES]; /* of their texts, in that order */
 };
 
-/* Load the migrations from dir, and schema/ from beside it if a migration needs it. If dir is NULL,
+/* Load the migrations from dir, and schema/ from beside it. If dir is NULL,
  * load them from where they are installed, else from ./migrations. Returns EXIT_OK, or EXIT_FAILED
- * after an error message: there are no files, a version is missing or there twice, a name has another
- * form, or schema/ does not have the hash that the newest `-- schema:` line names. */
+ * after an error message: there are no files, a version is missing or there twice, or a name has
+ * another form. */
 int MUST_CHECK migrations_load(const char *dir, struct migrations *ret);
 void migrations_finish(struct migrations *m);
 

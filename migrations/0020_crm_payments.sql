@@ -1,4 +1,3 @@
--- schema: f53f1ba518b6b6783e875f464203a5ee9c5af7ec7ca21db9f9cfe4eda7285b11
 -- Online payments, and automatic renewals. schema/crm/85_payments.sql has the states and functions of payments.
 
 CREATE TABLE crm.payment (

@@ -74,6 +74,15 @@ static int take_lock(PGconn *pg)
 	}
 }
 
+static void report_other_checkout(const char *file)
+{
+	say(T("the database was created by another checkout of Tributary (%s differs), and was not changed. "
+	      "Upgrades work only between releases: use that checkout, or start with a new database",
+	      "该数据库由 Tributary 的另一个开发版本创建（%s 不一致），未做任何改动。"
+	      "只有正式发布的版本之间才能升级：请使用原来的版本，或改用新的数据库"),
+	    file);
+}
+
 /* Check that the database's migrations are the same as the files. *ret: how many it has. */
 static int compare_applied(PGconn *pg, const struct migrations *m, size_t *ret)
 {
@@ -92,7 +101,9 @@ static int compare_applied(PGconn *pg, const struct migrations *m, size_t *ret)
 	PQclear(res);
 	if (n == 0)
 		return EXIT_OK;
-	res = PQexec(pg, "SELECT version, name, hash FROM trib.schema_migration ORDER BY version");
+	/* With to_jsonb(), a table that lacks the column is refused with the same message. */
+	res = PQexec(pg, "SELECT version, name, hash, to_jsonb(m)->>'schema_hash'"
+			 " FROM trib.schema_migration m ORDER BY version");
 	if (PQresultStatus(res) != PGRES_TUPLES_OK) {
 		r = database_report(pg, res, "schema_migration");
 		goto done;
@@ -110,11 +121,13 @@ static int compare_applied(PGconn *pg, const struct migrations *m, size_t *ret)
 			goto done;
 		}
 		if (strcmp(PQgetvalue(res, (int)i, 2), m->list[i].hash) != 0) {
-			say(T("%s was applied, but has changed since; nothing was done",
-			      "%s 在执行之后被改动，未做任何操作"),
-			    m->list[i].file);
+			report_other_checkout(m->list[i].file);
 			goto done;
 		}
+	}
+	if (n == m->n && strcmp(PQgetvalue(res, (int)n - 1, 3), m->schema_hash) != 0) {
+		report_other_checkout("schema/");
+		goto done;
 	}
 	*ret = n;
 	r = EXIT_OK;
@@ -124,17 +137,17 @@ done:
 }
 
 /* Record the migration in trib.schema_migration. This must come after the migration itself, because
- * the first one creates the schema trib. */
-static int record(PGconn *pg, const struct migration *m)
+ * the first one creates the schema trib. schema_hash is NULL unless the migration has applied schema/. */
+static int record(PGconn *pg, const struct migration *m, const char *schema_hash)
 {
-	const char *params[3];
+	const char *params[4];
 	char version[16];
 	PGresult *res;
 	int r = run_sql(pg,
 			"CREATE SCHEMA IF NOT EXISTS trib;"
 			"CREATE TABLE IF NOT EXISTS trib.schema_migration ("
 			"version int PRIMARY KEY, name text NOT NULL, hash text NOT NULL, "
-			"applied_at timestamptz NOT NULL DEFAULT now())",
+			"schema_hash text, applied_at timestamptz NOT NULL DEFAULT now())",
 			"schema_migration");
 
 	if (r != EXIT_OK)
@@ -143,17 +156,18 @@ static int record(PGconn *pg, const struct migration *m)
 	params[0] = version;
 	params[1] = m->name;
 	params[2] = m->hash;
+	params[3] = schema_hash;
 	res = PQexecParams(pg,
-			   "INSERT INTO trib.schema_migration (version, name, hash) "
-			   "VALUES ($1, $2, $3)",
-			   3, NULL, params, NULL, NULL, 0);
+			   "INSERT INTO trib.schema_migration (version, name, hash, schema_hash) "
+			   "VALUES ($1, $2, $3, $4)",
+			   4, NULL, params, NULL, NULL, 0);
 	if (PQresultStatus(res) != PGRES_COMMAND_OK)
 		r = database_report(pg, res, "schema_migration");
 	PQclear(res);
 	return r;
 }
 
-/* Call a function of the database, if it has it: older databases do not. */
+/* Call a function of the database, if it has it: a new database gets it with its last migration. */
 #define CALL_IF_THERE(name)                                      \
 	"DO $$ BEGIN IF to_regprocedure('" name "') IS NOT NULL" \
 	" THEN PERFORM " name "; END IF; END $$"
@@ -192,32 +206,29 @@ static int run_file(PGconn *pg, const char *file, const char *text, char ret_sta
 	return r;
 }
 
-/* Migration 0045 fails without this setting. A tribctl from before schema/ would otherwise record the
- * newer migrations without applying schema/. */
-#define KNOWS_SCHEMA_SQL "SET LOCAL trib.knows_schema = on"
-
 /* While a migration moves a table in steps, stubs replace trib.open_books() and the views of that table.
  * schema/ would overwrite the stubs before the first step, so it must wait for the next migration. */
-#define NO_STEPS_SQL                                                                                  \
-	"DO $$ BEGIN IF to_regproc('trib.migration_step') IS NOT NULL THEN RAISE EXCEPTION"           \
-	" 'a migration with steps cannot apply schema/: move its first line to a further migration';" \
+#define NO_STEPS_SQL                                                                        \
+	"DO $$ BEGIN IF to_regproc('trib.migration_step') IS NOT NULL THEN RAISE EXCEPTION" \
+	" 'a migration with steps cannot apply schema/: add a further migration';"          \
 	" END IF; END $$"
 
-/* Apply one migration in one transaction, together with schema/ if the migration names its hash.
+/* Apply one migration in one transaction, together with schema/ if it is the newest.
  * schema/ locks all views, so it can deadlock with a query of a running HQ; then we retry. */
 static int apply(PGconn *pg, const struct migrations *all, const struct migration *m, int retries)
 {
-	int r = run_sql(pg, BEGIN_SQL ";" KNOWS_SCHEMA_SQL, m->file);
+	bool is_newest = m == &all->list[all->n - 1];
+	int r = run_sql(pg, BEGIN_SQL, m->file);
 	char state[6] = "";
 
 	if (r == EXIT_OK)
 		r = run_file(pg, m->file, m->text, state);
-	if (r == EXIT_OK && m->applies_schema)
+	if (r == EXIT_OK && is_newest)
 		r = run_sql(pg, NO_STEPS_SQL, m->file);
-	for (size_t i = 0; r == EXIT_OK && m->applies_schema && i < all->n_schema; i++)
+	for (size_t i = 0; r == EXIT_OK && is_newest && i < all->n_schema; i++)
 		r = run_file(pg, all->schema[i].file, all->schema[i].text, state);
 	if (r == EXIT_OK)
-		r = record(pg, m);
+		r = record(pg, m, is_newest ? all->schema_hash : NULL);
 	if (r == EXIT_OK)
 		r = run_sql(pg, ADMIT_USERS ";" ADMIT_CRM ";" CALL_IF_THERE("trib.keep_grants()"),
 			    m->file);

@@ -4,7 +4,6 @@ The tests share one PostgreSQL cluster, and run no daemon. Each takes a copy of 
 upgrades make up the next release in a copy of migrations/ and schema/.
 """
 
-import hashlib
 import pathlib
 import re
 import shutil
@@ -39,15 +38,10 @@ def schema_bytes(top):
                     for path in sorted((top / folder).glob("*.sql")))
 
 
-def schema_line(top):
-    """The first line of a migration that applies this schema/."""
-    return "-- schema: " + hashlib.blake2b(schema_bytes(top), digest_size=32).hexdigest()
-
-
 def add_migration(top, text=""):
     """Add the next migration, which applies schema/ as it is now."""
     path = top / "migrations" / f"{len(migrations(top)) + 1:04}_trial.sql"
-    path.write_text(f"{schema_line(top)}\n{text}", "utf-8")
+    path.write_text(text, "utf-8")
 
 
 def write_schema_file(top, text):
@@ -60,13 +54,6 @@ def defined():
 
 
 class Files(unittest.TestCase):
-    def test_the_newest_migration_names_the_hash_of_schema(self):
-        lines = [path.read_text("utf-8").partition("\n")[0] for path in migrations(CHECKOUT)]
-        named = [line for line in lines if line.startswith("-- schema:")]
-
-        if named[-1] != schema_line(CHECKOUT):
-            self.fail(f"schema/ has changed. Add a migration with this first line:\n{schema_line(CHECKOUT)}")
-
     def test_each_object_is_defined_once(self):
         names = defined()
 
@@ -262,14 +249,14 @@ class Migrated(unittest.TestCase):
         self.assertTrue(was_granted)
         self.assertFalse(self.may_report(database, "book.trial"))
 
-    def test_an_edit_without_a_migration_is_refused_with_the_line_to_write(self):
+    def test_an_edit_without_a_migration_is_refused(self):
         database, top = self.copy_database("new"), self.copy_checkout()
-        write_schema_file(top, "-- edited\n")
+        write_schema_file(top, NEW_VIEW)
 
         error = self.migrate(database, top, status=1)
 
-        self.assertIn(schema_line(top) + "\n", error)
-        self.assertEqual(self.sql(database, "SELECT max(version) FROM trib.schema_migration"), ["20"])
+        self.assertIn("(schema/ differs)", error)
+        self.assertEqual(self.dump(database), self.dump("new"))
 
     def test_a_missing_schema_folder_is_named(self):
         top = self.copy_checkout()

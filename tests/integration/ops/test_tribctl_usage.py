@@ -667,6 +667,8 @@ class Migrate(Tribctl):
         self.database = "t_" + self.id().rsplit(".", 1)[1][:50]
         self.sql(f"create database {self.database}", self.conninfo)
         self.mine = f"{self.conninfo} dbname={self.database}"
+        self.write("schema/10_empty.sql", "")
+        self.write("schema/crm/10_empty.sql", "")
 
     def sql(self, statement, conninfo=None):
         """psql's bare output."""
@@ -721,7 +723,7 @@ class Migrate(Tribctl):
         self.write("m/0003_c.sql", "create table c (x int);")
         self.write("m/0001_a.sql", "create table a (x int); ")
         _, err = self.migrate(self.dir + "/m", status=FAILED)
-        self.assertIn("0001_a.sql was applied, but has changed since", err)
+        self.assertIn("another checkout of Tributary (0001_a.sql differs)", err)
         self.write("m/0001_a.sql", "create table a (x int);")
         os.remove(self.dir + "/m/0002_b.sql")
         os.remove(self.dir + "/m/0003_c.sql")

@@ -78,9 +78,8 @@ class Changes:
             }""")
         self.replace("store-agent/core/agent_verbs.c", "\n#include", r"\n#include <string.h>\g<0>")
         newest = max(self.top.glob("migrations/*.sql"))
-        stamp = re.match("(-- schema: .*\n)?", newest.read_text("utf-8"))[0]
         self.files[f"migrations/{int(newest.name[:4]) + 1:04}_notes.sql"] = (
-            f"{stamp}INSERT INTO trib.kind VALUES ({NOTE_KIND}, 'note');\n")
+            f"INSERT INTO trib.kind VALUES ({NOTE_KIND}, 'note');\n")
 
     def crash_after(self, seconds):
         """The agent dies so many seconds after each start."""
