@@ -41,35 +41,13 @@ WHERE c.hq_sign_key = @hq_sign_key AND f.keys_mac IS DISTINCT FROM k.mac
 -- name: finish_upgrade
 -- Queues the work that migrations have named in trib.upgrade_due, once. They cannot queue it themselves: the previous
 -- trib-hq may still run, and would do it in its own way.
---   entry_format  each store gets its settings again, which now name the entry format
---   merges        accounts that were merged earlier get their tier, and their stores the remaining account's facts
--- The low 20 bits of a holder are its store.
+--   entry_format  each store gets its settings again, which name the new entry format
 WITH due AS (
-	DELETE FROM trib.upgrade_due WHERE step IN ('entry_format', 'merges') RETURNING step
-), settings AS (
-	UPDATE trib.incarnation
-	SET announced_kinds = NULL
-	WHERE state = 'active' AND EXISTS (SELECT FROM due WHERE step = 'entry_format')
-), merged AS (
-	SELECT account, merged_into
-	FROM trib.account
-	WHERE merged_into IS NOT NULL AND EXISTS (SELECT FROM due WHERE step = 'merges')
-), reviews AS (
-	INSERT INTO trib.review_due (account)
-	SELECT DISTINCT unnest(ARRAY[account, merged_into])
-	FROM merged
-	ON CONFLICT (account) DO NOTHING
+	DELETE FROM trib.upgrade_due WHERE step = 'entry_format' RETURNING step
 )
-INSERT INTO trib.facts_due AS f (store, account)
-SELECT DISTINCT s.store, m.merged_into
-FROM merged m, LATERAL (
-	SELECT home_store FROM trib.account WHERE account IN (m.account, m.merged_into)
-	UNION ALL
-	SELECT node & 1048575 FROM trib.holding WHERE account IN (m.account, m.merged_into)
-) s(store)
-WHERE s.store <> 0
-ON CONFLICT (store, account) DO UPDATE
-SET turn = f.turn + 1
+UPDATE trib.incarnation
+SET announced_kinds = NULL
+WHERE state = 'active' AND EXISTS (SELECT FROM due)
 
 -- name: books
 -- columns: chain, hq_epoch, hq_sign_key, roster_version, is_set_back, leave, first_rules, first_open_day, is_doubted,

@@ -140,7 +140,6 @@ CREATE TABLE trib.incarnation (
 	announced_kinds integer[],     -- the entry kinds in its last settings; null: HQ must send the settings
 	rules_sent bigint NOT NULL DEFAULT 0, -- the newest version in its down log
 	rules_format integer,          -- the format that its program reads; null: not reported yet
-	unpriced_seq bigint NOT NULL DEFAULT 0, -- the books check does not verify the prices of entries up to here
 	rules_newest bigint NOT NULL DEFAULT 0, -- these two as in struct rules_used
 	rules_lowest bigint NOT NULL DEFAULT 0,
 	-- Its entries may be priced by the rules of its certificate's region, or of one of these.

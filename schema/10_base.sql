@@ -21,9 +21,8 @@
 --        advisory lock, so we check who holds the lock.
 
 -- Returns how many other connections write the books. Each of them holds the advisory lock (1414678850, n), with any n
--- that was free. With `is_old`, it counts instead the locks 1414678850 and 1414678851, which a trib-hq from before
--- migration 0010 holds. Logins that may not write the journal do not count (B14).
-CREATE OR REPLACE FUNCTION trib.writers(is_old boolean) RETURNS integer LANGUAGE plpgsql AS $$
+-- that was free. Logins that may not write the journal do not count (B14).
+CREATE OR REPLACE FUNCTION trib.writers() RETURNS integer LANGUAGE plpgsql AS $$
 DECLARE
 	pids integer[];
 BEGIN
@@ -33,10 +32,8 @@ BEGIN
 	WHERE l.locktype = 'advisory'
 		AND l.granted
 		AND l.pid <> pg_backend_pid()
-		AND CASE
-			WHEN is_old THEN l.objsubid = 1 AND l.classid = 0 AND l.objid IN (1414678850, 1414678851)
-			ELSE l.objsubid = 2 AND l.classid = 1414678850
-		END;
+		AND l.objsubid = 2
+		AND l.classid = 1414678850;
 
 	RETURN (
 		SELECT count(*)
@@ -60,7 +57,7 @@ BEGIN
 		n := random() * 2147483647;
 		EXIT WHEN pg_try_advisory_lock(1414678850, n);
 	END LOOP;
-	IF trib.writers(true) + trib.writers(false) > others THEN
+	IF trib.writers() > others THEN
 		PERFORM pg_advisory_unlock(1414678850, n);
 		RAISE EXCEPTION 'another trib-hq has these books open' USING ERRCODE = 'TB005';
 	END IF;
@@ -68,8 +65,7 @@ END
 $$;
 
 -- Asserts that a statement has affected `want` rows. Raises the SQLSTATE `code` if it has affected another number,
--- with a message that an operator can read in an exception. For the code TB005 it also raises if another connection
--- writes the books: an older trib-hq opens the books in this way, and must notice a newer one.
+-- with a message that an operator can read in an exception.
 CREATE OR REPLACE FUNCTION trib.expect(code text, got bigint, want bigint) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	IF got <> want THEN
@@ -81,9 +77,6 @@ BEGIN
 				WHEN 'TB004' THEN 'what it refunds or undoes is unknown, elsewhere or used up'
 				ELSE format('expected %s rows, found %s', want, got)
 			END;
-	END IF;
-	IF code = 'TB005' AND trib.writers(false) > 0 THEN
-		RAISE EXCEPTION 'another trib-hq has these books open' USING ERRCODE = code;
 	END IF;
 END
 $$;

@@ -365,9 +365,6 @@ CREATE OR REPLACE VIEW book.result AS
 	WHERE trib.sees_store(0);
 SELECT trib.publish_view('result', 'tributary_report');
 
--- The view depended on this function until now, so no migration could drop it.
-DROP FUNCTION IF EXISTS trib.results(date, date);
-
 -- Returns all VAT rates that were set, as a JSON array. An entity that has none is listed once, without a month.
 CREATE OR REPLACE FUNCTION trib.vat_rate_list() RETURNS jsonb LANGUAGE sql STABLE AS $$
 	SELECT jsonb_agg(

@@ -100,8 +100,8 @@ COMMENT ON COLUMN book.card_change.action IS
 COMMENT ON COLUMN book.card_change.card_no_masked IS
 	'The last digits of the card; of the old one in a replacement. 卡号（已脱敏），补卡时为旧卡。';
 COMMENT ON COLUMN book.card_change.lane IS
-	'The lane that asked; null at HQ, and in some changes by older versions. '
-	'办理的收银台；总部办理的及旧版本的部分记录为空。';
+	'The lane that asked; null at HQ. '
+	'办理的收银台；总部办理的为空。';
 COMMENT ON COLUMN book.card_change.users IS
 	'At HQ: the user, or the proposer and the approver. 总部的经办用户，或申请人和审批人。';
 COMMENT ON COLUMN book.card_change.reason IS 'The reason that was given at HQ. 在总部办理时填写的原因。';

@@ -198,7 +198,6 @@ static void read_incarnation(struct check_run *c, const struct pgcursor *rows,
 		memcpy(i->sign_key, key, key_len);
 	read_position(rows, INCARNATIONS_BOOKED_SEQ, &i->booked);
 	read_position(rows, INCARNATIONS_DOWN_SEQ, &i->down);
-	i->unpriced_seq = (uint64_t)pgc_int(rows, INCARNATIONS_UNPRICED_SEQ);
 	i->moved_to = pg_ints_dup(pgc_text(rows, INCARNATIONS_MOVED_TO), &i->n_moves);
 	if (i->store == 0) {
 		hq_chain_seed(c->chain, i->incarnation, i->up_seed);

@@ -34,10 +34,8 @@ LEFT JOIN trib.store st ON st.store = n.s
 ORDER BY n.s
 
 -- name: incarnations
--- columns: store, incarnation, certificate, sign_key, booked_seq, booked_head, down_seq, down_head, unpriced_seq,
---   moved_to
+-- columns: store, incarnation, certificate, sign_key, booked_seq, booked_head, down_seq, down_head, moved_to
 -- read_position() expects each head right after its seq.
-SELECT store, incarnation, certificate, sign_key, booked_seq, booked_head, down_seq, down_head, unpriced_seq,
-	moved_to::text
+SELECT store, incarnation, certificate, sign_key, booked_seq, booked_head, down_seq, down_head, moved_to::text
 FROM trib.incarnation
 ORDER BY store, incarnation

@@ -89,7 +89,7 @@ void check_price(struct check_run *c, const struct check_incarnation *i, const T
 				 .n_moves = of->n_moves };
 	char why[REPRICE_WHY_BYTES];
 
-	if (!reprice_is_needed(e) || e->seq <= i->unpriced_seq)
+	if (!reprice_is_needed(e))
 		return;
 	if (e->has_rules_version) {
 		const struct rule_version *v = find(c, e->rules_version);

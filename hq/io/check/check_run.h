@@ -42,7 +42,6 @@ struct check_incarnation {
 	int32_t region;
 	int32_t *moved_to; /* as in struct reprice_by; owned */
 	size_t n_moves;
-	uint64_t unpriced_seq; /* entries up to here were booked before HQ priced them again */
 	struct check_ends
 		proven; /* where this proof begins: at the seeds, or where the last one ended */
 	uint64_t signed_seq; /* where it ends */

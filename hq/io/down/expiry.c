@@ -24,7 +24,6 @@
 
 static struct {
 	struct hqd *h;
-	bool is_prepared; /* trib.pool_expiry has all that was in the pool before this version */
 	PGresult *due; /* a copy; owned while the op is on */
 	int32_t today; /* days before it are over at HQ and in every store */
 	size_t n_written; /* entries of the op */
@@ -231,21 +230,6 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 	down_append(expiry.h, fill, on_written, NULL);
 }
 
-static void on_gap_closed(void *ctx, int err, const PGresult *rows, const char *message)
-{
-	struct log_value v;
-
-	(void)ctx;
-	(void)rows;
-	expiry.is_prepared = err == 0;
-	if (err == 0) {
-		worker_done(&worker, 0.);
-		return;
-	}
-	log_event(LOG_LEVEL_WARNING, "expiry_unprepared", "why=%s", log_quote(&v, message));
-	worker_fail(&worker, AGAIN_S);
-}
-
 static void run(void *ctx)
 {
 	struct sqltext now = { 0 }, limit = { 0 }, passed = { 0 };
@@ -254,11 +238,6 @@ static void run(void *ctx)
 	if (!streams_is_clock_agreed(expiry.h) ||
 	    expiry.h->recovery->state != RECOVERY_VERIFIED) { /* an expiry is for good */
 		worker_done(&worker, AGAIN_S);
-		return;
-	}
-	if (!expiry.is_prepared) {
-		db_query(expiry.h->db, "SELECT trib.close_pool_expiry_gap()", 0, NULL,
-			 on_gap_closed, NULL);
 		return;
 	}
 	sqltext_addf(&now, "%lld", (long long)hq_wall_ms());

@@ -4,7 +4,7 @@
 -- open. `approvals` is null unless it is newer than ours.
 SELECT trib.note_standby(@name, @process::int4, @version, has_same_keys, @last_us::int8),
 	has_same_keys,
-	trib.writers(true) + trib.writers(false) > 0,
+	trib.writers() > 0,
 	term,
 	CASE WHEN approvals_version > @approvals_version::int8 THEN approvals END
 FROM trib.failover, trib.has_same_keys(decode(@sign_key, 'hex'), decode(@keys_mac, 'hex')) has_same_keys

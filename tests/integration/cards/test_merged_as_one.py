@@ -156,23 +156,6 @@ class AsOne(MergedCase):
 @pytest.mark.slow(seconds=25)
 class Afterwards(MergedCase):
 
-    def test_an_upgrade_gives_an_earlier_merge_its_tier_when_the_new_hq_starts(self):
-        gone, stays = self.booked_card(self.host, 100), self.booked_card(self.host, 100)
-        self.hq(f"accounts/{self.account(gone)}/tier", tier="silver", until=day(30))
-        self.merge(gone, stays)
-        wait_until(lambda: self.seen(self.host, stays)["tier"] == "silver")
-        self.chain.kill(self.chain.hq())
-        # As the previous HQ leaves it: the account that ended has the higher tier, and no review is due.
-        self.chain.sql("UPDATE trib.standing SET given = 'gold' WHERE given = 'silver';"
-                       " DELETE FROM trib.review_due; INSERT INTO trib.upgrade_due VALUES ('merges')")
-
-        self.chain.start(self.chain.hq())
-
-        wait_until(lambda: self.seen(self.host, stays)["tier"] == "gold")
-        self.assertEqual(self.chain.sql("SELECT step FROM trib.upgrade_due"), [])
-        wait_until(lambda: all(self.chain.health(host)["hq"] == "online" for host in (self.host, self.other)))
-        self.prove()
-
     def test_goods_come_back_to_a_top_up_that_was_refunded_before_the_merge(self):
         gone, stays = self.number(), self.booked_card(self.other, 100)
         self.call(self.host, "cards", card_no=gone)

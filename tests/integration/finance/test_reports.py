@@ -180,21 +180,6 @@ class Locks(unittest.TestCase):
         self.chain.start(hq)
         self.sell("1")
 
-    def test_an_older_hq_and_this_one_exclude_each_other(self):
-        older = ("select trib.expect('TB005', (pg_try_advisory_lock(1414678850) and"
-                 " pg_try_advisory_lock(1414678851))::int, 1)")  # as it opens the books
-        with self.assertRaisesRegex(Exception, "another trib-hq has these books open"):
-            self.chain.sql(older)
-        hq = self.chain.hq()
-        self.chain.kill(hq)
-        end = self.session("tributary", older)
-        opened = self.log().count("books_connected")
-        self.chain.spawn(hq)
-        wait_until(lambda: "books_not_opened" in self.log(), 30, "the refusal")
-        self.assertEqual(self.log().count("books_connected"), opened)
-        end()
-        wait_until(lambda: self.log().count("books_connected") > opened, 30, "an end of it")
-
     def test_protected_readers_cannot_create_temporary_tables_after_a_restore(self):
         self.chain.sql("GRANT TEMPORARY ON DATABASE tributary TO PUBLIC")  # as in a new database
         self.assertEqual(psql(self.chain, "reader", "CREATE TEMP TABLE t ()").returncode, 0)

@@ -156,15 +156,6 @@ class Migrated(unittest.TestCase):
         self.assertEqual(self.sql(database, "SELECT count(*) FROM mine.late", "analyst"), ["0"])
         self.assertIn("permission denied", self.sql(database, "TABLE book.card", "analyst", status=1)[0])
 
-    def test_the_pool_s_expiries_are_filled_without_a_change_that_would_fail_a_dump(self):
-        database = self.copy_database("new")
-        self.sql(database, "INSERT INTO trib.upgrade_due VALUES ('pool_expiry')")
-
-        self.sql(database, "SELECT trib.close_pool_expiry_gap()")
-
-        self.assertEqual(self.dump(database), self.dump("new"))
-        self.assertEqual(self.sql(database, "SELECT count(*) FROM trib.upgrade_due"), ["0"])
-
     def test_a_revoked_right_stays_revoked(self):
         database = self.copy_database("new")
         self.sql(database, "REVOKE SELECT ON book.day FROM tributary_report")

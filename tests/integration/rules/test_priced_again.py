@@ -137,7 +137,7 @@ class PricedAgain(HostileCase):
         self.assertEqual(self.exceptions(store), [["rules_unknown", "3"]])
         self.prove()
 
-    def test_the_proof_finds_a_booked_bonus_unless_it_is_older_than_pricing_again(self):
+    def test_the_proof_finds_a_booked_bonus(self):
         store = self.take("0105")
         change = ("update trib.rule_set set signed = set_byte(signed, 20, get_byte(signed, 20) # 1)"
                   " where version = 4")
@@ -148,6 +148,3 @@ class PricedAgain(HostileCase):
         status, output = self.chain.tribctl_status("-o", "json", "books", "check", "--full")
         self.assertEqual(status, 5, output)
         self.assertRegex(output, "gift 1000000000.*rule set 4: gift 7000")
-        self.chain.sql("update trib.incarnation set unpriced_seq = booked_seq"
-                       f" where store = {store.node}")
-        self.prove()
