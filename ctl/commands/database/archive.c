@@ -132,7 +132,8 @@ static char *link_options(const char *conninfo, const PGconn *archive)
 /* Each statement can be repeated, so they need no common transaction. */
 static int create_tables(PGconn *pg, PGconn *archive)
 {
-	const char *const last[] = { create_index_sql, distribute_sql, create_view_sql };
+	const char *const last[] = { create_index_sql, distribute_sql, create_view_sql,
+				     DATABASE_NO_JIT_SQL };
 	const char *why = PQerrorMessage(archive);
 	bool has_books = false;
 	int r;

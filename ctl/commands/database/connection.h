@@ -10,6 +10,17 @@
 	{ "postgres", "CONNINFO", false, "the database; default: TRIB_POSTGRES", \
 	  "数据库连接串，默认取 TRIB_POSTGRES" }
 
+/* Switches JIT off for all logins of this database, unless a DBA has set it there. Our views have large plans with
+ * high estimates, so compiling them takes longer than running them. */
+#define DATABASE_NO_JIT_SQL                                                                            \
+	"DO $$ BEGIN IF NOT EXISTS (SELECT FROM pg_db_role_setting s"                                  \
+	" JOIN pg_database d ON d.oid = s.setdatabase, unnest(s.setconfig) v"                          \
+	" WHERE d.datname = current_database() AND s.setrole = 0 AND v LIKE 'jit=%')"                  \
+	" THEN EXECUTE format('ALTER DATABASE %I SET jit = off', current_database()); END IF;"         \
+	" EXCEPTION WHEN insufficient_privilege THEN RAISE WARNING"                                    \
+	" 'reports are slow until the owner runs ALTER DATABASE % SET jit = off', current_database();" \
+	" END $$"
+
 /* EXIT_OK, or EXIT_USAGE after an error message. libpq's own message could quote a password. */
 int MUST_CHECK database_check_conninfo(const struct args *args, const char *conninfo);
 

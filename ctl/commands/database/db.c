@@ -305,6 +305,8 @@ static int migrate(struct ctl *ctl, PGconn *pg, const struct migrations *m)
 
 	if (r == EXIT_OK)
 		r = compare_applied(pg, m, &n_applied);
+	if (r == EXIT_OK) /* on each run, because a dump does not keep the setting */
+		r = run_sql(pg, DATABASE_NO_JIT_SQL, "jit");
 	if (r == EXIT_OK) /* roles are no part of a dump that was restored */
 		r = run_sql(pg,
 			    ADMIT_USERS ";" CALL_IF_THERE("trib.give_back_grants()") ";" ADMIT_CRM,

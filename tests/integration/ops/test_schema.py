@@ -177,6 +177,18 @@ class Migrated(unittest.TestCase):
 
         self.assertEqual({line.split()[-1] for line in self.dump("kept")
                           if " OWNER TO " in line and "of_the_dba" not in line}, {"keeper;"})
+        self.assertEqual(self.sql("kept", "SHOW jit"), ["off"])
+
+    def test_jit_is_switched_off_again_in_a_copy_unless_a_dba_has_chosen(self):
+        copied, chosen = self.copy_database("new"), self.copy_database("new", "chosen")
+        self.sql(chosen, "ALTER DATABASE chosen SET jit = on")
+        jit = "SELECT setting FROM pg_settings WHERE name = 'jit' AND source = 'database'"
+        self.assertEqual(self.sql(copied, jit), [])  # as after a restore from a dump
+
+        self.migrate(copied)
+        self.migrate(chosen)
+
+        self.assertEqual([self.sql(name, jit) for name in ("new", copied, chosen)], [["off"], ["off"], ["on"]])
 
     def test_older_migrations_refuse_the_upgraded_database(self):
         database = self.copy_database("new")
