@@ -20,6 +20,19 @@
 --   B14  Only a login that may write the journal can keep trib-hq from opening the books. Any login can take any
 --        advisory lock, so we check who holds the lock.
 
+-- Returns whether the database was migrated by the files that have these hashes, as far as both have the same
+-- migrations. trib-hq and trib-crm of every release call it, so its name and parameters must stay.
+CREATE OR REPLACE FUNCTION book.has_same_files(migration_hashes text[], hash_of_schema text)
+RETURNS boolean
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	SELECT NOT EXISTS (
+		SELECT
+		FROM trib.schema_migration
+		WHERE hash <> migration_hashes[version]
+			OR (version = cardinality(migration_hashes) AND schema_hash <> hash_of_schema)
+	)
+$$;
+
 -- Returns how many other connections write the books. Each of them holds the advisory lock (1414678850, n), with any n
 -- that was free. Logins that may not write the journal do not count (B14).
 CREATE OR REPLACE FUNCTION trib.writers() RETURNS integer LANGUAGE plpgsql AS $$

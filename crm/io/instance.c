@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/pg/schema_check.h"
 #include "common/io/time_zone.h"
 #include "crm/io/hq_client.h"
 #include "schema_known.h"
@@ -137,12 +138,29 @@ static void on_chain(void *ctx, const struct http_result *r)
 	worker_done(&worker, has_chain ? 0. : RETRY_S);
 }
 
+static void on_schema_checked(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct crmd *d = ctx;
+
+	if (err == 0 && !d->workers.is_stopped) {
+		take_turn(d, NULL);
+		return;
+	}
+	on_turn(d, err, rows, message);
+	if (err != 0 && schema_check_has_refused(message)) {
+		d->has_failed = true;
+		ev_break(d->loop, EVBREAK_ALL);
+	}
+}
+
 static void ask(void *ctx)
 {
 	if (!has_chain)
 		hq_client_call(ctx, "GET", "/v1/crm/chain", NULL, on_chain, ctx);
 	else if (instance.has_clock_jumped)
 		hq_client_call(ctx, "GET", "/v1/crm/chain", NULL, on_agreed_time, ctx);
+	else if (instance.state != INSTANCE_ACTIVE)
+		db_query(db, schema_check_sql, 0, NULL, on_schema_checked, ctx);
 	else
 		take_turn(ctx, NULL);
 }

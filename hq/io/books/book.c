@@ -6,6 +6,7 @@
 
 #include "common/io/background.h"
 #include "common/io/log.h"
+#include "common/io/pg/schema_check.h"
 #include "hq/io/books/book_private.h"
 
 static void on_simple_result(struct book *b, PGresult *r)
@@ -31,6 +32,9 @@ static void on_not_opened(struct book *b)
 			LOG_LEVEL_WARNING, "term_lost",
 			"hint=\"another trib-hq has taken over; this one exits, and is the standby"
 			" after its restart\"");
+		b->h->has_failed = true;
+		ev_break(b->h->loop, EVBREAK_ALL);
+	} else if (schema_check_has_refused(b->detail)) {
 		b->h->has_failed = true;
 		ev_break(b->h->loop, EVBREAK_ALL);
 	} else {

@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/pg/schema_check.h"
+#include "common/io/pg/sqltext.h"
 #include "common/io/utf8.h"
 #include "hq/io/books/book_private.h"
 #include "hq/io/term.h"
@@ -116,13 +118,18 @@ void book_connection_lost(struct book *b, const char *what)
 
 static bool send_session(const struct book *b)
 {
-	char sql[1024];
+	struct sqltext sql = { 0 };
+	bool is_sent;
 
-	if (!b->h->has_failover)
-		return PQsendQuery(b->conn, book_first_session_sql);
-	snprintf(sql, sizeof(sql), book_first_term_session_sql, term()->process,
-		 b->h->is_ready ? "true" : "false", term()->sign_key, term()->keys_mac);
-	return PQsendQuery(b->conn, sql);
+	sqltext_addf(&sql, "%s;", schema_check_sql);
+	if (b->h->has_failover)
+		sqltext_addf(&sql, book_first_term_session_sql, term()->process,
+			     b->h->is_ready ? "true" : "false", term()->sign_key, term()->keys_mac);
+	else
+		sqltext_addf(&sql, "%s", book_first_session_sql);
+	is_sent = PQsendQuery(b->conn, sql.data);
+	sqltext_finish(&sql);
+	return is_sent;
 }
 
 static void on_connected(void *ctx, PGconn *conn)

@@ -8,6 +8,7 @@
 
 #include "common/io/doctor/doctor.h"
 #include "common/io/log.h"
+#include "common/io/pg/schema_check.h"
 #include "hq/io/api/action_writer.h"
 #include "hq/io/approvals/approval_copy.h"
 #include "hq/io/approvals/approval_file.h"
@@ -26,6 +27,7 @@ static struct {
 	char name[HOST_NAME_MAX + 256];
 	char last_us[24]; /* of our last report that was committed */
 	bool has_other_keys;
+	bool is_schema_checked;
 	bool was_closed; /* at the last report, nobody had the books open */
 	PGresult *survey; /* owned; NULL: the last run failed */
 } standby = { .last_us = "0" };
@@ -137,6 +139,20 @@ static void on_reported(void *ctx, int err, const PGresult *rows, const char *me
 	db_query(standby.db, user_store_sql, 0, NULL, on_users, h);
 }
 
+static void on_schema_checked(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	struct hqd *h = ctx;
+
+	(void)rows;
+	if (err != 0 && schema_check_has_refused(message)) {
+		h->has_failed = true;
+		ev_break(h->loop, EVBREAK_ALL);
+	}
+	standby.is_schema_checked = check_query(err, message);
+	if (standby.is_schema_checked)
+		run(h);
+}
+
 static void run(void *ctx)
 {
 	struct hqd *h = ctx;
@@ -144,6 +160,10 @@ static void run(void *ctx)
 
 	if (h->is_ready) {
 		survey(h);
+		return;
+	}
+	if (!standby.is_schema_checked) {
+		db_query(standby.db, schema_check_sql, 0, NULL, on_schema_checked, h);
 		return;
 	}
 	snprintf(process, sizeof(process), "%d", term()->process);
