@@ -30,11 +30,14 @@ try:
 except ImportError:
     webdriver = None
 
+HEADLESS_SHELL = "/usr/lib/chromium/chromium-headless-shell"
 FLAGS = ("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage", "--force-prefers-reduced-motion",
          # Chromium draws its own toolbar as web pages, which takes more time than the pages under test.
          "--disable-features=InitialWebUI,WebUIReloadButton,WebUIOmniboxPopup,WebUIOmniboxAimPopup,"
-         "PreloadTopChromeWebUI",
+         "PreloadTopChromeWebUI,SpareRendererForSitePerProcess,ProactivelySwapBrowsingInstance,RenderDocument",
+         # These flags and the last three features save processes, and the messages between them.
+         "--disable-site-isolation-trials", "--enable-features=NetworkServiceInProcess2", "--in-process-gpu",
          "--host-resolver-rules=MAP 127.1.* 127.0.0.1",  # more addresses of a chain, each with its own cookies
          "--ignore-certificate-errors", *(("--no-sandbox",) if os.geteuid() == 0 else ()))
 DESKTOP, PHONE = (1366, 800), (390, 800)
@@ -62,9 +65,13 @@ PROBE = pathlib.Path(__file__).with_name("console_probe.js")
 
 
 def start_chromium(folder, flags=FLAGS, home=None):
-    """Returns its driver. The profile and the downloads are in the folder. It trusts the certificates in `home`."""
+    """Returns its driver. The profile and the downloads are in the folder.
+
+    It is Chromium's headless shell, which has the same engine and needs half the CPU time. With `home` it is the whole
+    browser, and trusts the certificates in that folder."""
     options = webdriver.ChromeOptions()
-    options.binary_location = shutil.which("chromium")
+    options.binary_location = shutil.which("chromium") if home else HEADLESS_SHELL
+    options.set_capability("browserName", "chrome" if home else "chrome-headless-shell")
     for flag in (*flags, f"--user-data-dir={folder}/profile"):
         options.add_argument(flag)
     options.add_experimental_option("prefs", {"download.default_directory": f"{folder}/downloads",
@@ -72,7 +79,7 @@ def start_chromium(folder, flags=FLAGS, home=None):
                                               "credentials_enable_service": False,
                                               "profile.default_content_setting_values.automatic_downloads": 1})
     options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
-    environment = {**os.environ, **({"HOME": home} if home else {})}
+    environment = {**os.environ, "TMPDIR": str(folder), **({"HOME": home} if home else {})}
     return webdriver.Chrome(service=Service(shutil.which("chromedriver"), env=environment), options=options)
 
 
@@ -354,8 +361,8 @@ def yuan(fen):
 
 def lacking():
     """Why the pages cannot be opened on this machine, or None."""
-    if webdriver is None or not shutil.which("chromium") or not shutil.which("chromedriver"):
-        return "Chromium, its driver or python3-selenium is not installed"
+    if webdriver is None or not all(map(shutil.which, ("chromium", HEADLESS_SHELL, "chromedriver"))):
+        return "Chromium, its headless shell, its driver or python3-selenium is not installed"
     return None if shutil.which("npm") else "npm is not installed"
 
 
