@@ -1,17 +1,22 @@
 #!/bin/bash
 # Build Tributary, after installing the Debian packages this machine lacks.
 #
-#   deploy/build.sh [--programs] [DIR [MESON-OPTION...]]
+#   deploy/build.sh [--programs|--tests] [DIR [MESON-OPTION...]]
 #
 # DIR is the build folder in the top-level folder, `build` unless given; the options count only when
 # it is set up for the first time. Says on stderr what it does, and nothing when all is up to date.
 # With --programs it builds only what the demo and a trial chain run: no tests, and no manual pages.
+# With --tests it builds only the tests that are written in C.
 set -u -o pipefail
 
 target=all
 case ${1:-} in
 --programs)
 	target=programs
+	shift
+	;;
+--tests)
+	target=meson-test-prereq
 	shift
 	;;
 -h | --help)
