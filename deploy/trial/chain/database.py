@@ -13,7 +13,7 @@ _idle = collections.defaultdict(list)  # connection string: its connections that
 
 
 def query(conninfo, statements):
-    """Run the statements as in a session of their own. Returns the rows of all results, as lists of texts; a null is "".
+    """Run the statements as on a new connection. Returns the rows of all results, as lists of texts; a null is "".
 
     Several statements are one transaction, and a transaction that they leave open is rolled back. They are never sent
     twice. Raises ChainError if one fails, or if there is no connection. Several threads may call this at once."""
