@@ -262,5 +262,5 @@ class Events:
         self.staff.run(APPROVER, "quota", "set", "--all", "default", reason=("The usual limits", "恢复默认限额"))
         self.staff.run(APPROVER, "quota", "set", "issued", "150000.00", "--store", "0101", "--until",
                        str(self.today + datetime.timedelta(13)), reason=("For the members' week", "会员周活动"))
-        self.staff.note_deposits(self.today)
+        self.staff.note_deposits(self.chain.today())  # a new quarter may have begun since the start
         self.staff.run(FINANCE, "books", "check")
