@@ -27,8 +27,24 @@ struct position_spec {
 struct ctl;
 struct args;
 
+enum noun_group {
+	GROUP_STORES,
+	GROUP_MEMBERS,
+	GROUP_FINANCE,
+	GROUP_CONTROLS,
+	GROUP_OPERATION
+};
+
+struct noun {
+	const char *name;
+	const struct command *commands; /* ends with { 0 } */
+	enum noun_group group; /* its heading in the help */
+	const char *en, *zh; /* one line */
+};
+
 struct command {
 	const char *noun; /* set by main.c, so a table leaves it out */
+	const struct noun *parent; /* likewise */
 	struct {
 		const char *name; /* NULL: the noun alone */
 		int (*run)(struct ctl *ctl, const struct args *args); /* enum exit_code */

@@ -8,6 +8,16 @@ struct line {
 	const char *what, *en, *zh;
 };
 
+static const struct {
+	const char *en, *zh;
+} headings[] = {
+	[GROUP_STORES] = { "Stores and trade:", "门店与营业：" },
+	[GROUP_MEMBERS] = { "Members and customer relations:", "会员与客户关系：" },
+	[GROUP_FINANCE] = { "Finance:", "财务：" },
+	[GROUP_CONTROLS] = { "Controls:", "内控：" },
+	[GROUP_OPERATION] = { "Operation:", "运维：" },
+};
+
 static const struct line global_options[] = {
 	{ "--hq, --relay, --store URL", "which service to ask: a URL, or a profile's name",
 	  "访问对象：网址或配置档名称" },
@@ -87,14 +97,27 @@ static void list_commands(FILE *f, const struct command *commands, size_t n, con
 	char line[512];
 
 	for (size_t i = 0; i < n; i++) {
-		if (noun != NULL && strcmp(noun, commands[i].noun) != 0)
+		if (strcmp(noun, commands[i].noun) != 0)
 			continue;
 		print_synopsis(line, sizeof(line), &commands[i]);
-		if (noun == NULL)
-			command_name(&commands[i], line);
-		else if (text_width(line) > 26)
+		if (text_width(line) > 26)
 			snprintf(line, sizeof(line), "%s %s …", noun, commands[i].verb.name);
 		print_line(f, 28, line, T(commands[i].en, commands[i].zh));
+	}
+}
+
+static void list_nouns(FILE *f, const struct command *commands, size_t n)
+{
+	const struct noun *last = NULL;
+
+	for (size_t i = 0; i < n; i++) {
+		const struct noun *noun = commands[i].parent;
+
+		if (last == NULL || noun->group != last->group)
+			fprintf(f, "%s\n", T(headings[noun->group].en, headings[noun->group].zh));
+		if (noun != last)
+			print_line(f, 16, noun->name, T(noun->en, noun->zh));
+		last = noun;
 	}
 }
 
@@ -116,10 +139,9 @@ void help_show(FILE *f, const struct command *commands, size_t n, const char *no
 	}
 	fprintf(f,
 		"%s\n\n  tribctl [--hq URL|--relay URL|--store URL] [-o FORMAT] NOUN VERB ...\n\n",
-		T("Look after a Tributary chain: stores, regions, accounts, rules, books.",
-		  "管理 Tributary 连锁：门店、区域、账户、规则与账目。"));
-	fprintf(f, "%s\n", T("Commands:", "命令："));
-	list_commands(f, commands, n, NULL);
+		T("Look after a Tributary chain. 'tribctl NOUN --help' lists a noun's verbs.",
+		  "管理 Tributary 连锁。“tribctl 命令 --help”列出该命令的子命令。"));
+	list_nouns(f, commands, n);
 	print_globals(f);
 	fprintf(f, "\n%s\n",
 		T("URLs are also taken from TRIB_HQ, TRIB_RELAY and TRIB_STORE, then from [default] in\n"

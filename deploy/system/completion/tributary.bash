@@ -1,12 +1,16 @@
 # Completion of tribctl and the daemons for bash. All words come from the programs' own --help, so
 # this file needs no change when their commands change.
 
-# Print the program's commands, one a line: "store enroll".
+# Print the program's commands, one a line: "config check". tribctl lists its nouns, or the commands of the noun in $2.
 _trib_commands()
 {
+	if [[ ${1##*/} == tribctl ]]; then
+		LC_ALL=C "$1" $2 --help 2>/dev/null |
+			sed -nE '/^  tribctl /d; s/^  ([a-z][a-z-]*( [a-z][a-z-]*)?) .*/\1/p'
+		return
+	fi
 	LC_ALL=C "$1" --help 2>/dev/null | sed -nE \
 		-e "s/^(usage:|      ) ${1##*/} ([a-z].*)/\2/; t command" \
-		-e '/^Commands:/,/^$/s/^  ([a-z].*)/\1/; t command' \
 		-e 'b' -e ':command' -e 's/(  | --| [A-Z]).*//; p'
 }
 
@@ -15,7 +19,7 @@ _trib_next_words()
 {
 	local command
 
-	_trib_commands "$1" | while read -r command; do
+	_trib_commands "$1" "${2%% *}" | while read -r command; do
 		if [[ -z $2 ]]; then
 			printf '%s\n' "${command%% *}"
 		elif [[ $command == "$2 "* ]]; then

@@ -50,6 +50,11 @@ class Page:
         return subprocess.run([*wrapper, self.program, *words, *lang], stdin=subprocess.DEVNULL, check=True,
                               stdout=subprocess.PIPE, text=True, timeout=60).stdout
 
+    def list_commands(self):
+        """tribctl's commands, such as "store list". A noun without verbs is a command itself."""
+        for noun in re.findall(r"(?m)^  ([a-z][a-z-]*)  ", self.ask("--help")):
+            yield from re.findall(rf"(?m)^  ({noun} [a-z-]+) ", self.ask(noun, "--help")) or [noun]
+
     def add_lines(self, lines):
         """Add plain text, in lines of at most 72 characters; Chinese lines stay as they are."""
         for line in lines:
@@ -101,9 +106,7 @@ class Page:
 
     def commands(self):
         """tribctl's commands, each with its own help, but without the global options."""
-        listed = self.ask("--help").split("\n\n")[2].split("\n")[1:]
-        for item in listed:
-            command = ITEM.fullmatch(item)[1]
+        for command in self.list_commands():
             first, synopsis, *rest = self.ask(*command.split(), "--help").split("\n\n")
             self.lines += [f".SS {line_of(synopsis.strip().removeprefix('tribctl '))}"]
             self.add_text(first)

@@ -10,6 +10,7 @@ import subprocess
 import unittest
 
 from harness import BUILD, TOP, scratch_dir
+from tribctl_help import all_commands
 
 UNITS = ["trib-crm.service", "trib-hq.service", "trib-online.service", "trib-relay.service", "trib-store.service"]
 DAEMONS = {"crm": "crm/trib-crm", "hq": "hq/trib-hq", "relay": "relay/trib-relay", "store": "store-agent/trib-store"}
@@ -88,13 +89,13 @@ class Pages(unittest.TestCase):
                 page = f.read()
             for key in re.findall("^#?([a-z_]+) = ", output(program, "config", "sample"), re.M):
                 self.assertIn(f"\n\\fB{key}\\fR", page)
-        commands = re.findall("^  ([a-z]+(?: [a-z]+)?)  ", output("ctl/tribctl", "--help"), re.M)
-        self.assertGreater(len(commands), 15)
+        commands = all_commands()
+        self.assertGreater(len(commands), 200)
         pages = find("tribctl.1")
         self.assertEqual(len(pages), 2)  # one of them Chinese
         for path in pages:
             with open(path, encoding="utf-8") as f:
-                page = f.read().replace("\\fB", "").replace("\\fR", "")
+                page = f.read().replace("\\fB", "").replace("\\fR", "").replace("\\-", "-")
             for command in commands:
                 self.assertIn(f"\n.SS {command}", page)
 

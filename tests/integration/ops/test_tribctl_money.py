@@ -11,6 +11,7 @@ import unittest
 import sheets
 from fake_service import Service
 from harness import BUILD, TOP
+from tribctl_help import all_commands
 
 ACCOUNT = "a" * 26
 REASON = ("--reason", "a test")
@@ -158,9 +159,8 @@ class ContractAnswers:
 def command_lines(hq):
     """Each command that prints HQ's answer as a table, with its required arguments, and again with all positions."""
     values = {"ACCOUNT": ACCOUNT, "AMOUNT": "1.00", "DAY": "2026-03-02", "MONTH": "2026-03", "QUARTER": "2026-Q1"}
-    listed = run(hq, "--help").stdout.decode().split("Commands:\n")[1].split("\n\n")[0]
     others = "db |archive |doctor |support-bundle |member export "
-    for command in re.findall(rf"(?m)^  (?!{others})(\S+(?: \S+)?)  ", listed):
+    for command in (c for c in all_commands() if not re.match(others, f"{c} ")):
         synopsis = run(hq, *command.split(), "--help").stdout.decode().split("\n\n")[1]
         synopsis = re.sub(r"\[--.*?\]", "", synopsis)
         for line in {re.sub(r"\[.*?\]", "", synopsis), re.sub(r"[][]", "", synopsis)}:

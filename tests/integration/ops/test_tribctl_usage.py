@@ -20,6 +20,7 @@ import zoneinfo
 
 from fake_service import Service, error
 from harness import BUILD, TOP, scratch_dir
+from tribctl_help import all_commands
 
 TRIBCTL = os.path.join(BUILD, "ctl", "tribctl")
 MIGRATIONS = os.path.join(TOP, "migrations")
@@ -112,7 +113,7 @@ class Usage(Tribctl):
                      ["store", "enroll", "-h"], ["help", "store", "enroll"]]:
             out, err = self.run_ctl(*args)
             self.assertEqual(err, "")
-            self.assertIn("store enroll", out)
+            self.assertIn("store enroll" if "store" in args else "\n  store  ", out)
             self.assertIn("门店", self.run_ctl(*args, LANG="zh_CN.UTF-8")[0])
             self.assertIn("门店", self.run_ctl("--lang=zh", *args)[0])
         self.assertIn("--reason TEXT", self.run_ctl("store", "enroll", "--help")[0])
@@ -120,10 +121,14 @@ class Usage(Tribctl):
         self.assertEqual(out, "")
         self.assertIn("Exit codes", err)
 
-    def commands(self):
-        """All that the help lists, such as "store list"."""
-        out, _ = self.run_ctl("--help")
-        return [line.split("  ")[1] for line in out.split("Commands:\n")[1].split("\n\n")[0].splitlines()]
+    def test_the_first_help_lists_each_noun_once_in_groups_and_is_short(self):
+        for lang in "zh", "en":
+            out, _ = self.run_ctl("--help", "--lang", lang)
+            listed = out.split("\n\n")[2]
+
+            self.assertLessEqual(len(out.splitlines()), 70)
+            self.assertEqual(len(re.findall(r"(?m)^\S.*[:：]$", listed)), 5)
+            self.assertCountEqual(re.findall(r"(?m)^  (.+?)  ", listed), {c.split()[0] for c in all_commands()})
 
     def test_the_console_s_guide_names_each_command_s_page_or_why_it_has_none(self):
         for guide in ("console.md", "console.zh-CN.md"):
@@ -132,11 +137,11 @@ class Usage(Tribctl):
 
             cells = re.findall(r"^\| (`[^|]+`) \| [^|]+ \|$", table, re.M)
 
-            self.assertCountEqual(re.findall(r"`([^`]+)`", "".join(cells)), self.commands(), guide)
+            self.assertCountEqual(re.findall(r"`([^`]+)`", "".join(cells)), all_commands(), guide)
 
     def test_every_command_has_help(self):
-        commands = self.commands()
-        self.assertGreater(len(commands), 14)
+        commands = all_commands()
+        self.assertGreater(len(commands), 200)
         for command in commands:
             for lang in "zh", "en":
                 text, _ = self.run_ctl(*command.split(), "--help", "--lang", lang)
