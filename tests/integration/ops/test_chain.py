@@ -33,6 +33,8 @@ def chain(*args, env=None, timeout=300):
         running.terminate()  # it ends what it has started
         running.communicate(timeout=60)
         raise
+    if log := re.search(r" (\S+/trib-chain\.\w+\.log)\n\Z", errors):
+        os.remove(log[1])
     return running.returncode, output, errors
 
 

@@ -260,7 +260,7 @@ class Judgement(unittest.TestCase):
 class Commands(unittest.TestCase):
     """A test for each page; see the end of this file."""
 
-    def reader_of(self, path, home):
+    def reader_of(self, path, home, locale):
         """The reader of a page. If the page installs things they get a machine of their own; else they work here, with
         the programs that were built."""
         if path == "docs/runbooks/lost-database.md" and not shutil.which("barman"):
@@ -275,14 +275,14 @@ class Commands(unittest.TestCase):
                                 {"HOME": "/root"}, there.command())
         rooms = [os.path.join(BUILD, room) for room in ("ctl", "hq", "crm", "relay", "store-agent")]
         return pages.Reader(lambda: positions_of(os.path.join(home, "chain")),
-                            {"HOME": home, "TRIB_BUILD": BUILD,
+                            {"HOME": home, "TRIB_BUILD": BUILD, "LC_ALL": locale,
                              "PATH": ":".join([*rooms, os.environ["PATH"]])})
 
-    def follow(self, path):
-        """Do what the page says, in a folder of its own."""
+    def follow(self, path, locale="C.UTF-8"):
+        """Do what the page says, in a folder of its own. Returns all that was printed."""
         home = scratch_dir()
         self.addCleanup(self.end, home)
-        reader = self.reader_of(path, home)
+        reader = self.reader_of(path, home, locale)
         self.addCleanup(reader.close)
         translations = iter([c for c in pages.read(translation_of(path)) if not c.is_hidden])
         for command in pages.read(path):
@@ -294,6 +294,13 @@ class Commands(unittest.TestCase):
                 reader.follow(command, translation)
             except pages.Wrong as wrong:
                 self.fail(f"{path}:{command.line}: {wrong}")
+        return reader.printed
+
+    def test_readme_in_a_chinese_locale(self):
+        printed = self.follow("README.md", "zh_CN.UTF-8")  # its translation has the same commands
+
+        self.assertRegex(printed, "(?s)门店打烊.*可查看所有页面")
+        self.assertNotIn("收银请求被拒绝", printed)
 
     def end(self, home):
         """End all that the page started, and remove its folder."""
