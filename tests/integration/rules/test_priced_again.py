@@ -19,7 +19,7 @@ def rules(bonus):
                             "regions": [1], "stores": ["0102"]}]}
 
 
-class PricedAgain(HostileCase):
+class PricedCase(HostileCase):
     """Versions 2 to 5 give 9000, 8000, 7000 and 5000 for a top-up. The database has lost 3, and 5 is the
     only one that HQ has in memory. Version 6 begins in the year 2100."""
 
@@ -56,7 +56,7 @@ class PricedAgain(HostileCase):
 
     def judge(self, store, effects, **body):
         """Book an entry on a new card; returns why it is in quarantine, or None."""
-        PricedAgain.n_cards += 1
+        PricedCase.n_cards += 1
         card = f"7{self.n_cards:07}"
         store.book(store.open(card))
         store.book(store.write(card, effects, **body))
@@ -94,6 +94,8 @@ class PricedAgain(HostileCase):
         return self.chain.sql("select kind, evidence->>'rules_version' from trib.exception"
                               f" where store = {store.node} and kind <> 'quarantined' order by id")
 
+
+class PricedAgain(PricedCase):
     def test_a_host_gives_itself_neither_points_nor_ten_billion_yuan(self):
         store, huge = self.take("0101"), 10**12 - 50000
         for version in (None, 0, 1):
@@ -136,6 +138,10 @@ class PricedAgain(HostileCase):
         self.assertEqual([self.bonus(store, 3, 8000) for _ in range(2)], [None, None])
         self.assertEqual(self.exceptions(store), [["rules_unknown", "3"]])
         self.prove()
+
+
+class WrongBooks(PricedCase):
+    """The test leaves a wrong entry in the books, so it has a chain of its own."""
 
     def test_the_proof_finds_a_booked_bonus(self):
         store = self.take("0105")
