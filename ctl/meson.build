@@ -99,7 +99,7 @@ tribctl = executable('tribctl',
   schema_known,
   c_args: '-DTRIB_MIGRATIONS_DIR="@0@"'.format(
     get_option('prefix') / get_option('datadir') / 'tributary' / 'migrations'),
-  dependencies: [ctl_readers, curl, libpq, jansson, sodium, dependency('libqrencode')],
+  dependencies: [ctl_readers, curl, common_pg, jansson, sodium, dependency('libqrencode')],
   install: true)
 install_subdir('../migrations', install_dir: get_option('datadir') / 'tributary')
 install_subdir('../schema', install_dir: get_option('datadir') / 'tributary')

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/io/doctor/doctor.h"
+#include "common/io/pg/schema_check.h"
 #include "schema_known.h"
 
 #define PASSWORD_FILE "/etc/credstore/trib-hq.postgres-password"
@@ -50,8 +51,12 @@ static void check(PGconn *pg, json_t *findings)
 	(void)doctor_check_database(findings, row);
 	PQclear(r);
 	applied = count_migrations(pg);
-	if (applied >= 0)
+	r = PQexec(pg, schema_check_sql);
+	if (schema_check_is_refusal(PQresultErrorMessage(r)))
+		doctor_add(findings, DOCTOR_PROBLEM, "schema", "schema_other", "{}");
+	else if (applied >= 0)
 		doctor_check_schema(findings, applied, HQ_SCHEMA_KNOWN);
+	PQclear(r);
 	r = PQexec(pg, DOCTOR_ROLES_SQL);
 	if (PQresultStatus(r) == PGRES_TUPLES_OK)
 		doctor_check_roles(findings, PQgetvalue(r, 0, 0));

@@ -524,6 +524,12 @@ const struct finding_text finding_texts_machine[] = {
 	  "postgres in hq.conf, creates them again. Then create the users' logins again.",
 	  "执行 runuser -u trib-hq -- tribctl db migrate --postgres 'CONNINFO'（取 hq.conf 中 postgres "
 	  "的值）即可重建，再重新创建各人的登录角色。" },
+	{ "schema_other", "the database was created by another checkout of Tributary",
+	  "该数据库由 Tributary 的另一个开发版本创建",
+	  "Upgrades work only between releases. HQ does not start, and leaves the database unchanged.",
+	  "只有正式发布的版本之间才能升级。总部不会启动，也不会改动该数据库。",
+	  "Run the programs that created it, or start with a new database.",
+	  "请使用原来的版本，或改用新的数据库。" },
 	{ "schema_new", "the database has {applied} migrations, this version knows {known}",
 	  "数据库已有 {applied} 个迁移，本版本只有 {known} 个",
 	  "An older program runs on a newer database.", "旧程序运行在新数据库上。",

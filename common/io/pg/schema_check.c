@@ -18,9 +18,14 @@ const char schema_check_sql[] =
 	"  RAISE '" REFUSAL "';"
 	" END IF; END $$";
 
+bool schema_check_is_refusal(const char *message)
+{
+	return strstr(message, REFUSAL) != NULL;
+}
+
 bool schema_check_has_refused(const char *message)
 {
-	if (strstr(message, REFUSAL) == NULL)
+	if (!schema_check_is_refusal(message))
 		return false;
 	log_event(LOG_LEVEL_CRITICAL, "other_checkout", "hint=\"%s\" hint_zh=\"%s\"",
 		  REFUSAL

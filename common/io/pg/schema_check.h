@@ -8,8 +8,10 @@
  * in one of an earlier or a later release. */
 extern const char schema_check_sql[];
 
-/* Whether `message` is the error with which that statement refuses a database. If so, logs what the
- * operator can do, and the caller must end the process. */
+/* Whether `message` is the error with which that statement refuses a database. */
+bool schema_check_is_refusal(const char *message);
+
+/* The same for a daemon. If so, logs what the operator can do, and the caller must end the process. */
 bool schema_check_has_refused(const char *message);
 
 #endif

@@ -62,6 +62,9 @@ class OtherCheckout(unittest.TestCase):
             self.assert_fails([self.chain.program("tribctl"), "--lang", language, "db", "migrate",
                                "--postgres", self.other, "--dir", f"{TOP}/migrations"], text)
         self.assert_daemon_refuses(self.chain.hq())
+        doctor = [self.chain.program("tribctl"), "--lang", "zh", "doctor", "--config",
+                  f"{self.chain.dir}/hq/other.conf"]
+        self.assertIn(ZH, subprocess.run(doctor, capture_output=True, encoding="utf-8", check=False).stdout)
         self.assert_daemon_refuses(self.chain.hq(), "failover = synchronous")
         self.chain.start(self.chain.hq())  # trib-crm asks HQ before it opens the database
         self.addCleanup(self.chain.kill, self.chain.hq())
