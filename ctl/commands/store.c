@@ -29,23 +29,12 @@ static const char *store_path(const struct args *args, const char *rest, char re
 	return client_path("/v1/stores", args->positions[0], rest, ret);
 }
 
-static void warn_of_old_program(const struct ctl *ctl, json_t *store)
-{
-	if (json_is_true(json_object_get(store, "ignores_top_ups_setting")))
-		say(T("store %s still takes top-ups: its program is too old for that setting. "
-		      "Upgrade its host",
-		      "门店 %s 仍然可以充值：其程序版本过旧，不支持此项设置。请升级该店主机"),
-		    answer_text(store, "store"));
-	answer_retitle(ctl, store, "ignores_top_ups_setting", NULL);
-}
-
 /* Make a call that answers with one store, and print that. Takes the body. */
 static int print_store(const struct ctl *ctl, const char *method, const char *path, json_t *body)
 {
 	json_t *answer = NULL;
 	int r = client_ask(ctl, TARGET_HQ, method, path, body, &answer);
 
-	warn_of_old_program(ctl, answer);
 	return answer_finish(ctl, r, answer);
 }
 
@@ -60,7 +49,6 @@ static void tidy_listed(const struct ctl *ctl, json_t *store)
 	};
 	json_t *name = json_object_get(json_object_get(store, "name"), T("en", "zh"));
 
-	warn_of_old_program(ctl, store);
 	for (size_t i = 0; i < sizeof(details) / sizeof(details[0]); i++)
 		answer_retitle(ctl, store, details[i], NULL);
 	if (answer_text(store, "trouble")[0] == '\0')

@@ -233,9 +233,6 @@ static void refuse(struct old_export *old, const struct old_card *c, const char 
 		{ "unknown_card", FIELD_CARD_NO,
 		  T("this card was not imported. Add it to the export of cards, with a balance of 0 if it has none",
 		    "这张卡尚未导入。请把它加入会员卡的导出文件，没有余额则填 0") },
-		{ "store_too_old", N_FIELDS,
-		  T("the program of this card's store is too old for packages. Upgrade it first",
-		    "这张卡所属门店的程序版本过旧，不支持次卡，请先升级") },
 		{ "ref_has_phone", FIELD_REF,
 		  T("the id contains the card's phone number, which the books must not keep. "
 		    "Name another column, or null, as ref in the mapping",

@@ -589,9 +589,6 @@ const struct rule_book *agent_book_at(const struct agent *a, int64_t wall_ms);
 /* The catalog of that set, or NULL. */
 const struct catalog *agent_catalog_at(const struct agent *a, int64_t wall_ms);
 
-/* Whether HQ books shifts. Until it does, cash needs none. */
-bool agent_has_shifts(const struct agent *a);
-
 /* Whether link, clock and HQ allow any expiry to be written now. */
 bool agent_can_expire(const struct agent *a);
 

@@ -28,8 +28,7 @@ void agent_header_fill(const struct agent *a, const struct agent_command *c,
 	e->has_region = a->region != a->id.region;
 	e->region = e->has_region ? a->region : 0;
 	e->operator_ = borrow(c->operator_name);
-	if (a->entry_format >= ENTRY_FORMAT_COUNTER)
-		e->approved_by = borrow(c->approved_by);
+	e->approved_by = borrow(c->approved_by);
 	e->has_lane = !is_own;
 	e->lane = c->lane;
 	e->order_no = borrow(c->order_no);

@@ -97,11 +97,6 @@ void agent_change_card(struct agent *a, const struct agent_command *c, struct ag
 
 	if (code != CODE_OK)
 		agent_refuse(out, c, code);
-	else if (!agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_CARD_BLOCKED))
-		agent_refuse(out, c, CODE_NO_RULE)->detail = "HQ does not change cards yet";
-	else if (c->card.action == TRIB__V1__CARD_ACTION__CARD_CLAIM_COUPON &&
-		 a->link == AGENT_LINK_OPEN && a->entry_format < ENTRY_FORMAT_ENTITLEMENTS)
-		agent_refuse(out, c, CODE_NO_RULE)->detail = "HQ does not issue coupons yet";
 	else if (c->card.action == TRIB__V1__CARD_ACTION__CARD_BLOCK)
 		block(a, c, l, out);
 	else if (w != NULL && w->pin.found > PIN_RIGHT)

@@ -261,51 +261,6 @@ bool agent_is_kind_announced(const struct agent *a, int kind)
 	return a->kinds == 0 || (kind < 64 && (a->kinds >> kind & 1) != 0);
 }
 
-/* Whether an HQ that knows the entry's kind, but not yet EXPIRED, would book it wrongly or put it
- * into quarantine. It knows nothing of what a refund of a top-up pays out now, of money that a
- * refund puts onto the card, of goods that come back for nothing, or of top-ups that are counted
- * apart because they have no bonus. */
-static bool is_newer_than_its_kind(const Trib__V1__Entry *e)
-{
-	return e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP ||
-	       (e->body_case == TRIB__V1__ENTRY__BODY_REFUND &&
-		(e->refund->n_credited > 0 || e->refund->amount == 0)) ||
-	       (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP && e->top_up->without_gift);
-}
-
-static bool has_budgets(const Trib__V1__Sale *b)
-{
-	for (size_t i = 0; i < b->n_discounts; i++) {
-		if (b->discounts[i]->is_budgeted)
-			return true;
-	}
-	return b->n_exhausted > 0;
-}
-
-/* Whether HQ books the entry, and those that will follow from it: a card with a PIN leads to
- * entries of wrong PINs. */
-static bool are_kinds_announced(const struct agent *a, const Trib__V1__Entry *e)
-{
-	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED && e->account_opened->has_pin &&
-	    !agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_PIN_EVENT))
-		return false;
-	if (is_newer_than_its_kind(e) && !agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_EXPIRED))
-		return false;
-	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP &&
-	    e->refund_top_up->of_incarnation == 0 && a->entry_format < ENTRY_FORMAT_ISSUED_LOTS)
-		return false;
-	if (a->entry_format < ENTRY_FORMAT_ENTITLEMENTS &&
-	    e->body_case == TRIB__V1__ENTRY__BODY_SALE &&
-	    (has_budgets(e->sale) || entry_coupon(e, NULL) != NULL))
-		return false;
-	if (e->has_cancels && e->cancels == ORDER_STOCK && a->entry_format < ENTRY_FORMAT_SHIFTS)
-		return false;
-	/* An older HQ would book the refund, but not learn which order it cancels. */
-	if (e->has_cancels && !agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_ORDER_CANCELLED))
-		return false;
-	return agent_is_kind_announced(a, entry_kind(e));
-}
-
 /* Set a new card's PIN. After a right PIN, forget the wrong ones before it. */
 static void append_pin(const struct agent_command *c, const struct agent_loaded *l,
 		       struct agent_append *x)
@@ -333,7 +288,7 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 
 	if (code != CODE_OK)
 		return code;
-	if (!are_kinds_announced(a, e)) {
+	if (!agent_is_kind_announced(a, entry_kind(e))) {
 		agent_refuse(out, c, CODE_NO_RULE)->detail =
 			"HQ does not book entries of this kind yet";
 		return CODE_NO_RULE;

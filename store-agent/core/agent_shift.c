@@ -11,12 +11,6 @@
 #include "common/core/till/catalog.h"
 #include "store-agent/core/agent_internal.h"
 
-bool agent_has_shifts(const struct agent *a)
-{
-	return a->entry_format >= ENTRY_FORMAT_SHIFTS &&
-	       agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_SHIFT);
-}
-
 static enum code name_shift(struct agent *a, uint64_t seq, int64_t cash_unit, Trib__V1__Entry *e)
 {
 	Trib__V1__ShiftRef *r = arena_alloc(&a->arena, sizeof(*r));
@@ -35,7 +29,7 @@ enum code agent_count_cash(struct agent *a, const struct shift *s, Trib__V1__Ent
 {
 	struct shift_cash unused = { 0 };
 
-	if (!agent_has_shifts(a) || !shift_add_cash(&unused, e, 1))
+	if (!shift_add_cash(&unused, e, 1))
 		return CODE_OK;
 	return s->is_open ? name_shift(a, s->seq, s->cash_unit, e) : CODE_SHIFT_REQUIRED;
 }
@@ -60,10 +54,6 @@ enum code agent_shift(const struct agent_case *x)
 	enum code code = agent_judge_right(x, is_managed ? STAFF_MANAGE : STAFF_SELL);
 	Trib__V1__Shift *b;
 
-	if (code == CODE_OK && !agent_has_shifts(x->a)) {
-		x->facts->detail = "HQ does not book shifts yet, so cash needs none";
-		return CODE_NO_RULE;
-	}
 	if (code == CODE_OK)
 		code = judge_state(cmd, s);
 	if (code != CODE_OK)

@@ -79,7 +79,6 @@
 	X(SOLD_ELSEWHERE, "a store sold what came from another one")                            \
 	X(SOLD_FOR_CASH, "a sale was paid in part by other tenders")                            \
 	X(WALK_IN_OFFLINE, "a walk-in sale was made offline")                                   \
-	X(WALK_IN_UNBOOKABLE, "a walk-in sale was refused since HQ is older")                   \
 	X(WALK_IN_REFUNDED, "a walk-in sale was refunded")                                      \
 	X(WALK_IN_HISTORY, "a new host refunded a walk-in sale of an old one")                  \
 	X(WALK_IN_LATE, "a late entry was a walk-in sale or its refund")                        \

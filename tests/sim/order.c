@@ -242,10 +242,9 @@ static bool is_part_of_use(const struct world *w, const struct order *o)
 	       o->amount % package_find(w->rules, o->of->package.id)->list != 0;
 }
 
-static bool is_walk_in_allowed(const struct world *w, const struct order *o)
+static bool is_walk_in_allowed(const struct order *o)
 {
-	return w->entry_format >= ENTRY_FORMAT_SHIFTS &&
-	       (o->of == NULL || o->of->host->store == o->host->store);
+	return o->of == NULL || o->of->host->store == o->host->store;
 }
 
 static void check_answer(struct world *w, const struct order *o, const struct host_answer *a)
@@ -267,7 +266,7 @@ static void check_answer(struct world *w, const struct order *o, const struct ho
 		fail(w, o, "is answered before it is on the disk", a->code); /* J3 */
 	if (is_certain(w, o) && !a->is_replay && is_refused_wrongly(o, a->code))
 		fail(w, o, "is refused, and nothing is in its way", a->code); /* J5 */
-	if (a->code == CODE_OK && o->is_walk_in && !is_walk_in_allowed(w, o))
+	if (a->code == CODE_OK && o->is_walk_in && !is_walk_in_allowed(o))
 		fail(w, o, "is a walk-in order that must be refused", a->code); /* J7 */
 	if (a->facts.is_overfull && !may_be_overfull(w, o))
 		fail(w, o, "does not fit into its lot", a->code); /* J6 */
@@ -331,8 +330,6 @@ static void mark_answer(struct world *w, const struct order *o, const struct hos
 		world_mark(w, MARK_COUPON_UNDO_REFUSED);
 	else if (a->code == CODE_COUPON_UNAVAILABLE)
 		world_mark(w, a->facts.need.lot != 0 ? MARK_COUPON_ELSEWHERE : MARK_COUPON_LACKING);
-	else if (a->facts.walk_in == WALK_IN_NOT_BOOKED)
-		world_mark(w, MARK_WALK_IN_UNBOOKABLE);
 	else if (a->code == CODE_USES_SHORT)
 		world_mark(w, MARK_USES_SHORT);
 	else if (a->code == CODE_PACKAGE_EXPIRED)

@@ -10,7 +10,7 @@
 #include "tests/sim/store/host.h"
 #include "tests/sim/tills.h"
 
-/* Of each CYCLE seeds, one has an older entry format, and WITH_ITEMS have items. The others keep
+/* Of each CYCLE seeds, WITH_ITEMS have items. The others keep
  * money busy enough for its rare cases. CYCLE shares no divisor with the cycles of fault_begin(). */
 #define CYCLE 7
 #define WITH_ITEMS 4
@@ -205,8 +205,6 @@ static void make_weather(struct world *w)
 
 void setup_chain(struct world *w)
 {
-	w->entry_format = w->how.seed % CYCLE != 0 ? ENTRY_FORMAT :
-						     (uint32_t)(w->how.seed / CYCLE % ENTRY_FORMAT);
 	make_rules(w);
 	make_members(w);
 	make_weather(w);

@@ -89,7 +89,6 @@ struct world {
 	uint64_t order;
 	struct event *events; /* the earliest first, as a binary heap */
 
-	uint32_t entry_format; /* that HQ has announced */
 	const Trib__V1__RuleSet *rules;
 	const struct rule_book *book; /* of the same rules; NULL: they are plain, and have no items */
 	size_t n_members, n_stores, n_hosts, n_relays;

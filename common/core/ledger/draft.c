@@ -281,8 +281,7 @@ void draft_name_receiver(const struct till_context *t, const struct receipt *of,
 {
 	int32_t store = of->received_by != 0 ? of->received_by : of->entry->node;
 
-	if (store == t->node || tender_parse(paid_out->type) == TENDER_CASH ||
-	    t->entry_format < ENTRY_FORMAT_RECEIVED_BY)
+	if (store == t->node || tender_parse(paid_out->type) == TENDER_CASH)
 		return;
 	paid_out->has_received_by = 1;
 	paid_out->received_by = store;

@@ -28,12 +28,7 @@
 /* Entry formats number the additions to existing kinds that an older HQ would ignore, or quarantine.
  * HQ announces its format in StoreSettings, and a store writes nothing of a higher one. The migration
  * that comes with a new format must add `entry_format` to trib.upgrade_due, so that HQ announces it. */
-#define ENTRY_FORMAT_RECEIVED_BY 1u /* Tender.received_by */
-#define ENTRY_FORMAT_ISSUED_LOTS 1u /* RefundTopUp of a lot that HQ issued */
-#define ENTRY_FORMAT_ENTITLEMENTS 2u /* packages, memberships, coupons and budgets */
-#define ENTRY_FORMAT_COUNTER 2u /* Entry.approved_by */
-#define ENTRY_FORMAT_SHIFTS 3u /* shifts, stock, walk-in sales and staff credit */
-#define ENTRY_FORMAT 3u /* of this version */
+#define ENTRY_FORMAT 1u /* of this version */
 
 /* Number of the entry's kind: its body's field number, or 0 if this version does not know it. */
 int entry_kind(const Trib__V1__Entry *e);

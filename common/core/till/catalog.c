@@ -167,7 +167,6 @@ enum code catalog_fill_sale(const struct till_context *t, const struct sale_comm
 			facts->article.sku = l->sku;
 			return refuse(facts, CODE_APPROVAL_REQUIRED, ARTICLE_PRICE_CHANGED);
 		}
-		l->has_catalog_amount &= t->entry_format >= ENTRY_FORMAT_ENTITLEMENTS;
 	}
 	*ret = *cmd;
 	ret->lines = lines;
@@ -205,7 +204,7 @@ static bool is_stocked(const struct till_context *t, const char *sku)
 
 void catalog_mark_stocked(const struct till_context *t, Trib__V1__Entry *e)
 {
-	if (t->catalog == NULL || !t->catalog->has_stocked || t->entry_format < ENTRY_FORMAT_SHIFTS)
+	if (t->catalog == NULL || !t->catalog->has_stocked)
 		return;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED) {
 		Trib__V1__PointsRedeemed *b = e->points_redeemed;
@@ -225,8 +224,6 @@ enum code catalog_check_stock(const struct till_context *t, const Trib__V1__Stoc
 {
 	enum stock_cause cause = (enum stock_cause)stock->action;
 
-	if (t->entry_format < ENTRY_FORMAT_SHIFTS)
-		return refuse(facts, CODE_NO_RULE, ARTICLE_STOCK_NOT_BOOKED);
 	for (size_t i = 0; i < stock->n_lines; i++) {
 		const struct article *article =
 			catalog_find(t->catalog, t->store, stock->lines[i]->sku);

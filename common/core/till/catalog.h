@@ -58,7 +58,7 @@ enum code catalog_find_points(const struct till_context *t, const struct redempt
 			      int64_t *ret, struct till_facts *facts);
 
 /* CT10 Mark the lines of a decided sale, or the item of a redemption, that t->catalog calls stocked. This
- * is for tills too. Any other entry stays as it is, and so does each while HQ does not book stock. */
+ * is for tills too. Any other entry stays as it is. */
 void catalog_mark_stocked(const struct till_context *t, Trib__V1__Entry *e);
 
 /* Whether the store may record this. Any of its articles can be taken off sale, but only a stocked one has

@@ -99,8 +99,7 @@ int64_t sale_value_wanted(const struct sale_command *cmd)
 		       0;
 }
 
-static int add_lines(const struct till_context *t, const struct sale_command *cmd, struct arena *a,
-		     Trib__V1__Sale *body)
+static int add_lines(const struct sale_command *cmd, struct arena *a, Trib__V1__Sale *body)
 {
 	body->lines = arena_alloc(a, cmd->n_lines * sizeof(Trib__V1__SaleLine *));
 	if (body->lines == NULL)
@@ -123,8 +122,7 @@ static int add_lines(const struct till_context *t, const struct sale_command *cm
 		l->has_min_price = from->min_price != 0;
 		l->has_catalog_amount = from->has_catalog_amount;
 		l->catalog_amount = from->catalog_amount;
-		if (t->entry_format >= ENTRY_FORMAT_SHIFTS)
-			l->staff = (char *)(uintptr_t)from->staff;
+		l->staff = (char *)(uintptr_t)from->staff;
 		body->lines[body->n_lines++] = l;
 	}
 	return 0;
@@ -167,7 +165,7 @@ static Trib__V1__Sale *make_body(const struct till_context *t, const struct acco
 	body->n_coupons = cmd->n_coupons;
 	body->coupons = (char **)(uintptr_t)cmd->coupons;
 	body->staff = (char *)(uintptr_t)cmd->staff;
-	return add_lines(t, cmd, a, body) < 0 || copy_tenders(cmd, a, body) < 0 ? NULL : body;
+	return add_lines(cmd, a, body) < 0 || copy_tenders(cmd, a, body) < 0 ? NULL : body;
 }
 
 static int add_taken(const struct lot_taken *taken, size_t n, struct draft *d)
@@ -338,7 +336,7 @@ static enum code price_membership(const struct till_context *t, const struct acc
 	int32_t until;
 	enum code c;
 
-	if (plan == NULL || t->entry_format < ENTRY_FORMAT_ENTITLEMENTS) {
+	if (plan == NULL) {
 		facts->membership = MEMBERSHIP_NOT_ON_SALE;
 		return refuse(facts, CODE_NO_RULE, NULL, "GET /v1/catalog lists the plans on sale");
 	}
@@ -404,8 +402,7 @@ static enum code use_package(const struct till_context *t, const struct account 
 	return pay_uses(t, acc, &taken, s->body, a, ret_entry);
 }
 
-static enum walk_in_refusal judge_walk_in(const struct till_context *t,
-					  const struct sale_command *cmd)
+static enum walk_in_refusal judge_walk_in(const struct sale_command *cmd)
 {
 	for (size_t i = 0; i < cmd->n_tenders; i++) {
 		if (tender_parse(cmd->tenders[i].type) == TENDER_KIND_STORED_VALUE)
@@ -419,7 +416,7 @@ static enum walk_in_refusal judge_walk_in(const struct till_context *t,
 		return WALK_IN_PACKAGE;
 	if (cmd->membership != NULL)
 		return WALK_IN_MEMBERSHIP;
-	return t->entry_format < ENTRY_FORMAT_SHIFTS ? WALK_IN_NOT_BOOKED : WALK_IN_NOT_REFUSED;
+	return WALK_IN_NOT_REFUSED;
 }
 
 static enum code decide(const struct till_context *t, const struct account *acc,
@@ -431,9 +428,9 @@ static enum code decide(const struct till_context *t, const struct account *acc,
 
 	*ret_facts = draft_facts(acc, t->today);
 	if (cmd->is_walk_in)
-		ret_facts->walk_in = judge_walk_in(t, cmd);
+		ret_facts->walk_in = judge_walk_in(cmd);
 	if (ret_facts->walk_in != WALK_IN_NOT_REFUSED)
-		return ret_facts->walk_in == WALK_IN_NOT_BOOKED ? CODE_NO_RULE : CODE_BAD_VALUE;
+		return CODE_BAD_VALUE;
 	if (cmd->package.id != NULL)
 		return use_package(t, acc, *cmd, s, a, ret_entry, ret_facts);
 	if (cmd->is_by_catalog && cmd->membership == NULL) {

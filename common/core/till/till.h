@@ -212,14 +212,12 @@ enum article_refusal {
 	ARTICLE_OTHER_POINTS,
 	ARTICLE_NOT_STOCKED,
 	ARTICLE_OFF_SALE_AT_HQ, /* so the store cannot put it on sale */
-	ARTICLE_STOCK_NOT_BOOKED, /* HQ is too old */
 	ARTICLE_STOCK_FINAL, /* a record of stock cannot be cancelled */
 };
 
-/* Why a walk-in sale, or its refund, is refused (CT8). */
+/* Why a walk-in sale, or its refund, is refused with CODE_BAD_VALUE (CT8). */
 enum walk_in_refusal {
 	WALK_IN_NOT_REFUSED,
-	WALK_IN_NOT_BOOKED, /* CODE_NO_RULE: HQ is too old. All others are CODE_BAD_VALUE */
 	WALK_IN_STORED_VALUE,
 	WALK_IN_POINTS,
 	WALK_IN_COUPONS,

@@ -78,7 +78,7 @@ static enum code check_package(const struct till_context *t, const struct top_up
 {
 	const Trib__V1__Package *p = package_on_sale(t, cmd->package);
 
-	if (p == NULL || t->entry_format < ENTRY_FORMAT_ENTITLEMENTS) {
+	if (p == NULL) {
 		facts->package_refusal = PACKAGE_NOT_ON_SALE;
 		return CODE_NO_RULE;
 	}
@@ -122,8 +122,7 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 	    issue_lot(t, &g, cmd->paid, &d) < 0 || draft_gain_points(&d, acc, g.points) < 0 ||
 	    draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
-	if (t->entry_format >= ENTRY_FORMAT_SHIFTS)
-		e.top_up->staff = (char *)(uintptr_t)cmd->staff;
+	e.top_up->staff = (char *)(uintptr_t)cmd->staff;
 	*ret_entry = e;
 	return CODE_OK;
 }

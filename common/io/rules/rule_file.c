@@ -62,26 +62,6 @@ static struct rule_def *next_def(struct file_reader *f, struct body_scope *s, en
 	return def;
 }
 
-static void need_format(struct file_reader *f, uint32_t format)
-{
-	if (f->owned->file.format < format)
-		f->owned->file.format = format;
-}
-
-/* An older program refuses a key that it does not know, even if its value is null or empty. */
-static void note_new_key(struct file_reader *f, const struct body_scope *s, const char *name)
-{
-	if (json_object_get(s->value, name) != NULL)
-		need_format(f, RULES_FORMAT_ENTITLEMENTS);
-}
-
-static void read_walk_ins(struct file_reader *f, struct body_scope *s, struct rule_def *def)
-{
-	if (json_object_get(s->value, "walk_ins") != NULL)
-		need_format(f, RULES_FORMAT_WALK_INS);
-	def->walk_ins = body_bool(s, "walk_ins", BODY_OPTIONAL, false);
-}
-
 static void read_price_list(struct file_reader *f, struct body_scope *s, const char *name,
 			    struct rule_def *def)
 {
@@ -145,7 +125,7 @@ static void read_prices(struct file_reader *f, struct body_scope *list, size_t n
 		if (def == NULL)
 			return;
 		read_price_type(f, &s, def);
-		read_walk_ins(f, &s, def);
+		def->walk_ins = body_bool(&s, "walk_ins", BODY_OPTIONAL, false);
 		read_asks(&f->r, &s, def);
 		read_covers(&f->r, &s, def);
 		read_bearer(&s, false, def);
@@ -172,12 +152,11 @@ static void read_steps(struct file_reader *f, struct body_scope *s, struct rule_
 	def->n_steps = n;
 }
 
-static void read_budget(struct file_reader *f, struct body_scope *rule, struct rule_budget *ret)
+static void read_budget(struct body_scope *rule, struct rule_budget *ret)
 {
 	struct body_scope s;
 	int word;
 
-	note_new_key(f, rule, "budget");
 	if (!body_object(rule, "budget", BODY_OPTIONAL, &s))
 		return;
 	ret->amount = body_int(&s, "amount", BODY_OPTIONAL, 1, AMOUNT_MAX, 0);
@@ -214,7 +193,6 @@ static void read_issue(struct file_reader *f, struct body_scope *rule, struct ru
 	struct body_scope s;
 	int word;
 
-	note_new_key(f, rule, "issue");
 	if (!body_object(rule, "issue", BODY_OPTIONAL, &s) ||
 	    (x = compile_take(&f->r.compile, sizeof(*x))) == NULL)
 		return;
@@ -278,9 +256,9 @@ static void read_promotions(struct file_reader *f, struct body_scope *list, size
 		def->buy = body_int(&s, "buy", BODY_OPTIONAL, 1, PRICING_PIECES_MAX, 0);
 		def->get = body_int(&s, "get", BODY_OPTIONAL, 1, PRICING_PIECES_MAX, 0);
 		check_promotion(&s, def);
-		read_budget(f, &s, &def->budget);
+		read_budget(&s, &def->budget);
 		read_issue(f, &s, def);
-		read_walk_ins(f, &s, def);
+		def->walk_ins = body_bool(&s, "walk_ins", BODY_OPTIONAL, false);
 		read_asks(&f->r, &s, def);
 		read_covers(&f->r, &s, def);
 		read_bearer(&s, false, def);
@@ -348,7 +326,6 @@ static Trib__V1__TierBound *read_tier_bound(struct file_reader *f, struct body_s
 		compile_fail(tier, name, "must have one of spent, top_up and purchase_days");
 	if (b->is_purchase_days) {
 		b->amount = body_int(&s, "purchase_days", BODY_REQUIRED, 1, RULE_DAYS_MAX, 1);
-		need_format(f, RULES_FORMAT_ENTITLEMENTS);
 	} else {
 		b->amount = body_int(&s, b->is_top_up ? "top_up" : "spent", BODY_REQUIRED, 1,
 				     AMOUNT_MAX, 1);
@@ -428,7 +405,6 @@ static void read_memberships(struct file_reader *f, struct body_scope *list, siz
 		body_end(&s);
 		c->set->memberships[c->set->n_memberships++] = p;
 	}
-	note_new_key(f, &c->body.top, "memberships");
 }
 
 static void read_package(struct file_reader *f, struct body_scope *s, Trib__V1__Package *p,
@@ -472,14 +448,12 @@ static void read_packages(struct file_reader *f, struct body_scope *list, size_t
 		body_end(&s);
 		c->set->packages[c->set->n_packages++] = &all[i];
 	}
-	note_new_key(f, &c->body.top, "packages");
 }
 
 static void read_counter(struct file_reader *f, struct body_scope *top)
 {
 	struct body_scope s;
 
-	note_new_key(f, top, "counter");
 	if (!body_object(top, "counter", BODY_OPTIONAL, &s) || *f->err != '\0')
 		return;
 	if (catalog_read(&s, f->read_list, f->data, &f->owned->file.catalog, f->err) == ERR_FULL)

@@ -1,7 +1,7 @@
 /* Reads and validates a rule file as users write it, with all kinds of rules.
  *
  * The result can be compiled for pricing, or examined for likely mistakes. docs/guides/rules.md describes
- * the file. rules_json.h reads the simpler "plain" sets, which older stores can run too.
+ * the file. rules_json.h reads the simpler "plain" sets, with which new stores start.
  *
  *   text, price lists ── rule_file_read() ──> struct rule_file ── rule_file_book() ──> struct rule_book
  *                                                       └──────── rule_findings() ──> what looks wrong
@@ -19,12 +19,9 @@
 #define RULE_FILE_MAX_TIERS 64
 
 /* Formats number the keys of rule files. A file has the lowest format that knows all its keys, so
- * stores with an older program still run a file that uses nothing new. Programs that know only plain
- * sets count as 0. */
+ * stores with an older program still run a file that uses nothing new. Plain sets count as 0. */
 #define RULES_FORMAT_PRICES 1u
-#define RULES_FORMAT_ENTITLEMENTS 2u /* packages, memberships, coupons, budgets and counter */
-#define RULES_FORMAT_WALK_INS 3u /* walk_ins; a program of this format also knows walk-in sales */
-#define RULES_FORMAT 3u /* the highest that this program understands */
+#define RULES_FORMAT 1u /* the highest that this program understands */
 
 /* Fetches a price list or the catalog by its name in the file. Returns its text from malloc(), which
  * the reader frees, and the length; or NULL and why in err (RULES_ERROR_BYTES). */

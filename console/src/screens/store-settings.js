@@ -82,13 +82,6 @@ const Hosts = {
 
 const StoreState = ({ store }) => html`<${State} of=${store.state} as=${stateWord(store)} />`
 
-const OldProgram = () => html`<p class="note warning">
-  ${t(
-    '该店仍然可以充值：其程序版本过旧，不支持此项设置。请升级该店主机。',
-    'This store still takes top-ups: its program is too old for that setting. Upgrade its host.',
-  )}
-</p>`
-
 const Details = ({ store, chain }) => html`<div class="details">
   <p><${StoreState} store=${store} /></p>
   <dl class="facts">
@@ -105,7 +98,6 @@ const Details = ({ store, chain }) => html`<div class="details">
     <dt>${t('充值和销售次卡', 'Top-ups and packages')}</dt>
     <dd>${store.allows_top_ups ? t('允许', 'Allowed') : t('禁止', 'Forbidden')}</dd>
   </dl>
-  ${store.ignores_top_ups_setting && html`<${OldProgram} />`}
   <div class="buttons store-actions">
     ${STORE_ACTIONS.filter(action => may('approve') && action.isPossible(store)).map(
       action => html`<${ElButton} key=${action.verb} onClick=${() => changeStore(action, store, chain)}>

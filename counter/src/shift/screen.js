@@ -12,10 +12,10 @@ import { Day } from './day.js'
 import { Slip, printShift, slipTitle, whoAndWhen } from './slip.js'
 
 function keys() {
-  const { shift, last_shift: last, cash_needs_shift: hasShifts } = session.value
+  const { shift, last_shift: last } = session.value
   if (!shift)
     return {
-      Space: hasShifts && (() => openShift()),
+      Space: () => openShift(),
       F10: last && canPrint() && (() => printShift(last, { isReprint: true })),
     }
   return { F1: () => moveCash(shift, 'cash_in'), F2: () => moveCash(shift, 'cash_out'), Space: () => closeShift(shift) }
@@ -38,14 +38,7 @@ function Actions() {
 }
 
 const NoShift = () => html`<p class="empty">
-  ${
-    session.value.cash_needs_shift
-      ? t('本收银台尚未开班。收付现金前须先开班。', 'This lane has no shift yet. Cash needs an open one.')
-      : t(
-          '总部升级后才能使用交班，目前可直接收现金。',
-          'Shifts begin when HQ is upgraded. Until then, cash needs none.',
-        )
-  }
+  ${t('本收银台尚未开班。收付现金前须先开班。', 'This lane has no shift yet. Cash needs an open one.')}
 </p>`
 
 function Drawer() {

@@ -95,7 +95,7 @@ static void on_written(void *ctx, int err, const char *message)
 static const char *decide(struct paying *x, const struct account_view *view)
 {
 	const struct till_context t = { .node = x->reader.store, .today = x->reader.today };
-	const struct till_context hq = { .entry_format = ENTRY_FORMAT };
+	const struct till_context hq = { .node = 0 };
 	struct wants_account wanted;
 	struct till_facts facts;
 	struct account_part part;

@@ -88,11 +88,9 @@ static struct takeover_step step_of(const struct import_page *p, const struct ro
 }
 
 /* Why a row that the books could take is refused; NULL: it is not. */
-static const char *fault_of(const struct import *m, const struct hqd *h, const struct row *r,
+static const char *fault_of(const struct import *m, const struct row *r,
 			    const struct takeover_step *step)
 {
-	const struct hq_stream *store = h->by_node[pg_int(r->rows, r->at, STORE)];
-
 	if (r->of->uses_left > r->of->uses)
 		return "uses_left_above_uses";
 	for (int k = 0; k < r->at && r->of->uses_left > 0; k++) {
@@ -109,9 +107,7 @@ static const char *fault_of(const struct import *m, const struct hqd *h, const s
 	if ((pg_bool(r->rows, r->at, IS_PHONE) || takeover_is_phone(r->of->card_no, "")) &&
 	    strstr(r->of->ref, r->of->card_no) != NULL)
 		return "ref_has_phone";
-	return step->has_money && store != NULL && !account_items_are_known(store) ?
-		       "store_too_old" :
-		       NULL;
+	return NULL;
 }
 
 static void add_entry(const struct import_page *p, const struct row *r, struct card_batch *b)
@@ -222,7 +218,7 @@ static json_t *take_row(struct import *m, const PGresult *rows, int i, struct ca
 		r.lot = takeover_remainder(of->paid, of->uses, of->uses_left,
 					   r.rule != NULL ? r.rule->list : 0);
 	step = step_of(m->page, &r);
-	why = fault_of(m, b->h, &r, &step);
+	why = fault_of(m, &r, &step);
 	if (why != NULL)
 		return json_pack("{s:s, s:s}", "state", "refused", "why", why);
 	if (step.has_entry && !m->page->is_dry_run) {

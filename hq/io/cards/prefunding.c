@@ -33,12 +33,6 @@ static struct {
 
 _Static_assert(AT_ONCE == 100, "as in the statement `due`");
 
-/* An older program would spend a package as money, so the store must have reported its formats. */
-static bool takes_packages(const struct hq_stream *s)
-{
-	return s->rules.has_format && account_items_are_known(s);
-}
-
 static bool has_room(const struct hqd *h, const struct hq_stream *s)
 {
 	return s->is_active && streams_is_log_open(h, s) &&
@@ -61,7 +55,7 @@ static size_t choose(const struct account_view *v, const uint8_t *id, int64_t lo
 		need.lot = lot;
 		need.amount = HELD_MAX;
 		need.is_part = true;
-		if (takes_packages(prefunding.stream) && account_view_serves(v, id, NULL))
+		if (account_view_serves(v, id, NULL))
 			(void)holdings_choose(&pool, &need, ret, &n);
 		return n;
 	}
@@ -218,7 +212,7 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 
 void cards_prefund(struct hqd *h, void (*done)(void *ctx, int err, const char *message))
 {
-	struct sqltext stores = { 0 }, takers = { 0 };
+	struct sqltext stores = { 0 };
 
 	prefunding.h = h;
 	prefunding.done = done;
@@ -226,12 +220,8 @@ void cards_prefund(struct hqd *h, void (*done)(void *ctx, int err, const char *m
 		if (!has_room(h, h->streams[i]))
 			continue;
 		sqltext_item_int(&stores, h->streams[i]->node);
-		sqltext_item_int(&takers, takes_packages(h->streams[i])); /* 1 is true */
 	}
 	sqltext_array_end(&stores);
-	sqltext_array_end(&takers);
-	db_query(h->db, due_sql, 2, (const char *const[]){ stores.data, takers.data }, on_due,
-		 NULL);
-	sqltext_finish(&takers);
+	db_query(h->db, due_sql, 1, (const char *const[]){ stores.data }, on_due, NULL);
 	sqltext_finish(&stores);
 }

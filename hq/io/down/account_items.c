@@ -13,18 +13,12 @@ static bool is_item_row(const struct account_view *v, int row)
 	return row < v->end && pg_int(v->rows, row, VIEW_NODE) == ITEM_NODE;
 }
 
-bool account_items_are_known(const struct hq_stream *s)
-{
-	return !s->rules.has_format || s->rules.format >= RULES_FORMAT_ENTITLEMENTS;
-}
-
 bool account_view_has_item(const struct account_view *v, const struct hq_stream *but,
-			   const char *item, int64_t lot)
+			   const char *item)
 {
 	for (int row = v->first; is_item_row(v, row); row++) {
 		if (pg_int(v->rows, row, VIEW_MOVED) != holder_of(but->node, but->incarnation) &&
-		    (item != NULL ? strcmp(pg_text(v->rows, row, VIEW_ITEM), item) == 0 :
-				    pg_int(v->rows, row, VIEW_LOT) == lot))
+		    strcmp(pg_text(v->rows, row, VIEW_ITEM), item) == 0)
 			return true;
 	}
 	return false;

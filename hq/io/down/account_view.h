@@ -124,13 +124,9 @@ void account_view_items(const struct account_view *v, const struct hq_stream *to
 			const struct holdings_move *moves, size_t n, Trib__V1__AccountFacts *f,
 			struct item_facts *ret);
 
-/* Whether another holder than `but` has a slice of that item or, if item is NULL, of that lot with an
- * item. */
+/* Whether another holder than `but` has a slice of that item. */
 bool account_view_has_item(const struct account_view *v, const struct hq_stream *but,
-			   const char *item, int64_t lot);
-
-/* False if the store's program is known to be too old for lots with an item. */
-bool account_items_are_known(const struct hq_stream *s);
+			   const char *item);
 
 /* ---- account_facts.c ---- */
 

@@ -37,10 +37,7 @@ static void report_account(const struct wants_read *x, const struct account_view
 
 	account_view_wanted(view, x->account, &pool, &account);
 	account.booked_seq = x->booked_seq;
-	account.has_item = x->item[0] != '\0' && account_view_has_item(view, from, x->item, 0);
-	if (x->lot != 0 && !account_items_are_known(from) &&
-	    account_view_has_item(view, from, NULL, x->lot))
-		account.is_active = false; /* its program would spend the package as money */
+	account.has_item = x->item[0] != '\0' && account_view_has_item(view, from, x->item);
 	if (!account_view_serves(view, x->account, x->may_be_refund ? NULL : x->card))
 		account.is_active = account.has_pin = false; /* so no PIN is tried either */
 	/* The store's entries of this account go into quarantine, so it gets only the facts. */

@@ -41,25 +41,8 @@ static void end(struct giving *x, bool is_failed)
 		hq_wants_failed(want);
 }
 
-/* True if a program that knows only plain rule sets would refund the sale wrongly. */
-static bool needs_rules(const Trib__V1__Entry *e)
-{
-	const Trib__V1__Sale *b = e->sale;
-
-	for (size_t i = 0; i < e->n_effects; i++) {
-		if (e->effects[i]->terms != NULL &&
-		    bearers_are_named(bearers_of(e->effects[i]->terms)))
-			return true;
-	}
-	for (size_t i = 0; i < b->n_lines; i++) {
-		if (b->lines[i]->has_rate_den)
-			return true;
-	}
-	return b->n_discounts > 0 || b->points_used > 0;
-}
-
 /* Pack the sale without what no refund needs: the names of its articles and coupons. ERR_VERSION:
- * the store is too old for it, so the receipt stays here for the others. */
+ * it is another store's walk-in sale, so the receipt stays here. */
 static int trim_sale(const PGresult *row, const struct hq_stream *to, struct arena *a,
 		     Trib__V1__ReceiptGrant *ret)
 {
@@ -75,20 +58,11 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 	free(bytes);
 	if (ret->entry.data == NULL)
 		return ERR_FULL;
-	if (e != NULL && (entry_package(e) != NULL || entry_coupon(e, NULL) != NULL) &&
-	    !account_items_are_known(to))
-		return ERR_VERSION;
 	if (e != NULL && e->node == to->node && e->body_case != TRIB__V1__ENTRY__BODY_SALE)
 		return 0; /* a top-up of its earlier incarnation, as it is */
 	if (e == NULL || e->body_case != TRIB__V1__ENTRY__BODY_SALE)
 		return ERR_INVALID;
-	if (to->rules.has_format && to->rules.format == 0 && needs_rules(e))
-		return ERR_VERSION;
-	if (e->sale->membership != NULL && !account_items_are_known(to))
-		return ERR_VERSION;
-	if (e->sale->is_walk_in &&
-	    (e->node != to->node ||
-	     (to->rules.has_format && to->rules.format < RULES_FORMAT_WALK_INS)))
+	if (e->sale->is_walk_in && e->node != to->node)
 		return ERR_VERSION;
 	e->sale->n_coupons = 0;
 	e->sale->n_exhausted = 0;

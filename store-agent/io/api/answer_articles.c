@@ -28,8 +28,6 @@ static const struct {
 	[ARTICLE_OFF_SALE_AT_HQ] = { "sku", "这件商品是总部下架的，门店不能上架。请联系总部。",
 				     "HQ has taken this article off sale, so the store cannot put it on sale. "
 				     "Ask HQ." },
-	[ARTICLE_STOCK_NOT_BOOKED] = { "action", "总部的程序还不支持库存。请在总部升级后再试。",
-				       "HQ's program does not know stock yet. Try again after HQ's upgrade." },
 	[ARTICLE_STOCK_FINAL] = { "order_no", "库存记录不能撤销。如有错误，请盘点更正。",
 				  "A record of stock cannot be cancelled. Correct the level by a count." },
 };

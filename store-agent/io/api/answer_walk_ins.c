@@ -4,10 +4,6 @@
 static const struct {
 	const char *param, *zh, *en;
 } texts[] = {
-	[WALK_IN_NOT_BOOKED] = { NULL,
-				 "总部的程序版本较旧，暂不能记散客消费。请先关联会员，或联系总部升级。",
-				 "HQ runs an older version, which cannot book walk-in sales. "
-				 "Sell to a member, or ask HQ to upgrade." },
 	[WALK_IN_STORED_VALUE] = { "tenders",
 				   "散客消费不能用储值支付。请先扫会员卡，或改用其他支付方式。",
 				   "Stored value cannot pay for a walk-in sale. "

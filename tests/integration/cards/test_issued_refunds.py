@@ -206,12 +206,3 @@ class IssuedLots(CardsCase):
 
         self.assertEqual((refund["amount"], self.settled()), (4000, {(self.code, "0201"): 4000}))
         self.prove()
-
-    def test_a_store_writes_no_such_refund_for_an_hq_that_would_quarantine_it(self):
-        card = self.imported()
-        lot = self.issued(self.host, card)
-        self.forget_entry_format(self.host)
-
-        self.refund(self.host, lot, "no_rule", card_no=card)
-
-        self.prove()

@@ -1,11 +1,9 @@
-"""In Chromium, HQ shows walk-in sales apart, and warns of a store that cannot obey its ban on top-ups."""
+"""In Chromium, HQ shows walk-in sales apart, and forbids a store's top-ups."""
 
 import pytest
 
 from console_case import ConsoleCase, OneDayChain
 from harness import wait_until
-
-WARNING = "still takes top-ups"
 
 
 @pytest.mark.slow(seconds=25)
@@ -39,26 +37,14 @@ class WalkInsAtHq(ConsoleCase):
         page.see("Sale (walk-in)", ".related")
         page.look("walk-ins-receipt")
 
-    def test_a_ban_on_top_ups_warns_until_the_store_is_upgraded(self):
+    def test_top_ups_are_forbidden_in_the_console(self):
         chain, page = self.chain, self.page
         chain.tribctl("store", "set", "0101", "--name", "湖滨店", "--reason", "the form needs a name")
-        nodes = chain.hq(), chain.relay(1), chain.store("0101")
-        for node in nodes:
-            chain.kill(node)
-        chain.sql("UPDATE trib.incarnation SET rules_format = 2")
-        chain.start(nodes[0])
-        self.assertNotIn(WARNING, chain.tribctl_status("store", "show", "0101")[1])
 
         self.visit("approver1", "/store-settings?store=0101")
         page.click("Edit", ".store-actions button")
         page.choose("Top-ups and packages", "Forbidden")
         page.submit()
 
-        page.see(WARNING, ".details")
-        page.look("store-ignores-top-ups")
-        for command in (("set", "0101", "--top-ups", "no", "--reason", "again"), ("show", "0101"), ("list",)):
-            self.assertIn(WARNING, chain.tribctl_status("store", *command)[1])
-        self.assertIn(WARNING, chain.tribctl_status("doctor")[1])
-        for node in nodes[1:]:
-            chain.start(node)
-        wait_until(lambda: WARNING not in chain.tribctl_status("store", "show", "0101")[1])
+        page.see("Forbidden", ".details")
+        self.assertIs(chain.tribctl("store", "show", "0101")["allows_top_ups"], False)

@@ -205,11 +205,6 @@ class InTheBooks(Selling, IncarnationsCase):
         self.refund(self.host, sale, "refund_exceeds_sale")
         self.prove()
 
-    def test_a_host_waits_for_an_hq_that_can_book_them(self):
-        self.forget_entry_format(self.host)
-
-        self.assertIn("older version", self.walk_in(self.host, 1000, "no_rule")["error"]["message"]["en"])
-
     def test_a_new_host_knows_the_old_sales_and_late_ones_are_booked(self):
         self.chain.tribctl("store", "set", self.code, "--top-ups", "no", *WHY)
         old, sale = self.host, self.walk_in(self.host, 1000)

@@ -257,13 +257,6 @@ class OneHost(BudgetsCase):
         self.assertTrue(costs["ignores_budgets"])
         self.assertIn("budgets are ignored", self.chain.tribctl_status(*trial)[1])
 
-    @pytest.mark.slow(seconds=3)
-    def test_a_store_writes_no_budget_that_hq_has_not_announced(self):
-        self.publish(*daily(41000))
-        self.forget_entry_format(self.host)
-
-        self.buy(self.host, "no_rule")
-
 
 class NextHost(BudgetsCase):
 

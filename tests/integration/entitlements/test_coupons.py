@@ -22,7 +22,7 @@ from hostile import DAY, HostileCase
 from hq_case import WHY, HqCase
 from incarnations_case import IncarnationsCase
 from tier_rules import publish
-from wants_case import BUSY, WantsCase
+from wants_case import WantsCase
 from wire import downs, entries
 
 USES = 3
@@ -463,7 +463,6 @@ class HostsCase(WantsCase):
         super().setUp()
         for store in self.stores:
             store.header = {"rules_version": self.version}
-        self.a.report_program(2)
 
     def give(self, card, name="ten"):
         """Store a opens the card, and HQ gives it a coupon; returns the lot."""
@@ -568,28 +567,22 @@ class OtherHosts(HostsCase):
 
         self.assertEqual(set(self.refused()), lies)
 
-    def test_an_old_program_gets_neither_a_coupon_nor_the_receipt_that_took_one(self):
+    def test_a_coupon_is_granted_by_its_lot_but_not_as_money(self):
         lot, sale = self.give("7431"), self.sell("7432", self.fetched("7432"))
         self.a.sync()
         name = downs().ReceiptName(store="0101", incarnation=1, seq=sale)
-        self.b.report_program(1)
 
-        for asked in ({}, {"lot": lot}, {"unit": USES}, {"unit": USES, "lot": lot, "is_part": True}):
-            self.b.verdict(self.b.want("7431", 1, 500, **asked))
-        want = self.b.want(receipt=name, ttl=2000)
+        self.b.verdict(self.b.want("7431", 1, 500))
+        self.b.want(receipt=name, ttl=60000)
         recall = self.a.next_message("receipt_recall")
         self.a.apply()
         self.a.write("7432", receipt_handed_over=entries().ReceiptHandedOver(
             of_incarnation=1, of_seq=sale, refunded=0, recall_seq=recall.seq))
         self.a.sync()
-        self.b.verdict(want)
-
-        self.assertEqual(self.b.verdict(self.b.want(receipt=name, ttl=500)).code, BUSY)
-        self.assertEqual([m for m in self.b.messages if m.HasField("grant") or m.HasField("receipt_grant")], [])
-        self.b.report_program(2)  # it was upgraded
-        self.b.granted(self.b.want("7431", 1, unit=USES, lot=lot, is_part=True))
-        self.b.want(receipt=name)
         self.b.next_message("receipt_grant")
+
+        self.assertEqual([m for m in self.b.messages if m.HasField("grant")], [])
+        self.b.granted(self.b.want("7431", 1, unit=USES, lot=lot, is_part=True))
 
 
 @pytest.mark.slow(seconds=6)

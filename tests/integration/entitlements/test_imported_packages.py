@@ -226,22 +226,6 @@ class Incidents(ImportCase):
 
 @pytest.mark.slow(seconds=13)
 class Changeover(ImportCase):
-    def test_a_store_with_an_older_program_gets_no_package(self):
-        card, nodes = self.number(), (self.chain.hq(), self.chain.relay(1), self.b)
-        files = self.cards(card, store="0102"), *self.packages((card, "K1", "massage", 12, 5, 799, ""))
-        for node in nodes:
-            self.chain.kill(node)
-        self.chain.sql("UPDATE trib.incarnation SET rules_format = 1")
-        self.chain.start(nodes[0])
-
-        plan = self.do("plan", *files, status=1)
-        for node in nodes[1:]:
-            self.chain.start(node)
-
-        self.assertIn("too old", plan["problems"][0]["problem"])
-        wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.incarnation WHERE rules_format > 1")[1:])
-        self.do("plan", *files)
-
     def assert_noticed(self, table, change, undo):
         """A books check that continues the last one finds the change."""
         self.chain.wait_booked()

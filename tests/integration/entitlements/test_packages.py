@@ -14,7 +14,7 @@ from hostile import DAY, NOW_MS, HostileCase
 from incarnations_case import IncarnationsCase
 from restore_case import BackedUpChain
 from tier_rules import TEA, publish
-from wants_case import ANSWERED, BUSY, SHORT, WantsCase
+from wants_case import SHORT, WantsCase
 from wire import downs, entries
 
 MASSAGE = {"id": "massage", "name": "按摩 12 次卡", "uses": 12, "list": 8000, "price": 79900, "valid_days": 365}
@@ -335,14 +335,6 @@ class OfflineAndBooks(PackagesCase):
         self.assertEqual(after - before, 93000)
         self.assertEqual([(h["store"], h["amount"]) for h in refusal["held_elsewhere"]], [("0101", 5000)])
 
-    def test_the_sale_of_a_package_waits_for_an_hq_that_books_it(self):
-        host = self.chain.add_store("9017", 1)
-        wait_until(lambda: self.ask(host, "GET", "catalog")[1]["packages"])
-        card = self.booked_card(host, 100)
-        self.forget_entry_format(host)
-
-        self.top_up(host, card, 79900, "no_rule", package="massage")
-
 
 @pytest.mark.slow(seconds=25)
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
@@ -508,7 +500,6 @@ class OtherHosts(WantsCase):
             back=[m.SliceBack(lot=lot, principal=8000, issuer=self.a.node)]))
         self.a.give_back("7305", lot, 74583, 13417)
         self.a.sync()
-        self.c.report_program(2)
         self.c.granted(self.c.want("7305", 88000, lot=lot, is_part=True))
         self.c.apply()
 
@@ -519,28 +510,23 @@ class OtherHosts(WantsCase):
 
         self.assertEqual(self.quarantined(self.c), [lie])
 
-    def test_an_old_program_gets_neither_a_package_nor_the_receipt_of_a_use(self):
+    def test_a_package_is_granted_by_its_lot_but_not_as_money(self):
         lot = self.buy("7306")
         sale = self.use(self.a, "7306", lot, 6659)
         self.a.give_back("7306", lot, 73241, 14759)
         self.a.sync()
         name = downs().ReceiptName(store="0101", incarnation=1, seq=sale)
-        self.b.report_program(1)
 
-        money, whole = (self.b.verdict(self.b.want("7306", 8000, 500, **more)) for more in ({}, {"lot": lot}))
-        want = self.b.want(receipt=name, ttl=2000)
+        money = self.b.verdict(self.b.want("7306", 8000, 500))
+        self.b.want(receipt=name, ttl=60000)
         recall = self.a.next_message("receipt_recall")
         self.a.apply()
         self.a.write("7306", receipt_handed_over=entries().ReceiptHandedOver(
             of_incarnation=1, of_seq=sale, refunded=0, recall_seq=recall.seq))
         self.a.sync()
-        self.b.verdict(want)
-        receipt = self.b.verdict(self.b.want(receipt=name, ttl=500))
-
-        self.assertEqual((money.code, whole.code, receipt.code), (SHORT, ANSWERED, BUSY))
-        self.assertEqual((money.facts.principal, money.facts.bonus), (0, 0))
-        self.assertEqual([m for m in self.b.messages if m.HasField("grant") or m.HasField("receipt_grant")], [])
-        self.b.report_program(2)  # it was upgraded
-        self.b.granted(self.b.want("7306", 8000, lot=lot))
-        self.b.want(receipt=name)
         self.b.next_message("receipt_grant")
+
+        self.assertEqual(money.code, SHORT)
+        self.assertEqual((money.facts.principal, money.facts.bonus), (0, 0))
+        self.assertEqual([m for m in self.b.messages if m.HasField("grant")], [])
+        self.b.granted(self.b.want("7306", 8000, lot=lot))

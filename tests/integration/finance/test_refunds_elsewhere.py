@@ -103,12 +103,3 @@ class Elsewhere(IncarnationsCase):
                                     (top_up["order_no"], -3000, f"exception-{claims[0]}")), ["matched", "refund"])
         self.assertIn(self.ref, self.exceptions()[0][1])
         self.prove("refund_claimed", "refund_claimed")
-
-    def test_a_store_whose_hq_announced_no_entry_format_books_as_before(self):
-        sale = self.sell(self.other, self.card(self.other, 100), 900, tenders=[{"type": "wechat", "amount": 900}])
-        self.forget_entry_format(self.host)
-
-        self.refund(self.host, sale)
-
-        self.assertEqual((self.owed(), self.clearing("wechat")), (0, -900))
-        self.prove()

@@ -8,7 +8,6 @@ import unittest
 
 from contract_case import CONTRACT
 from harness import Chain, Numbered, http, wait_until
-from wire import downs
 
 REASON = ("--reason", "a test")
 
@@ -93,16 +92,6 @@ class IncarnationsCase(Numbered, unittest.TestCase):
         with contextlib.closing(sqlite3.connect(host["data"] + "/journal.db")) as db, db:
             yield db
         self.chain.start(host)
-
-    def forget_entry_format(self, host):
-        """Restart the host with the settings that an HQ from before entry formats would have sent."""
-        wait_until(lambda: self.chain.health(host)["down_seq"] > 0)
-        with self.journal(host) as db:
-            (packed,), = db.execute("SELECT value FROM meta WHERE name = 'settings'")
-            settings = downs().StoreSettings.FromString(packed)
-            settings.ClearField("entry_format")
-            db.execute("UPDATE meta SET value = ? WHERE name = 'settings'", (settings.SerializeToString(),))
-        wait_until(lambda: self.chain.is_online(host))
 
     def replace(self, *options):
         """Give this test's store a new host, and return that."""

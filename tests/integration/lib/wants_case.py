@@ -98,10 +98,6 @@ class Store(HostileStore):
             stored_seq=stored, relayed_seq=0, booked_seq=0, down_seq=0, rules_version=1,
             software="test", **more))
 
-    def report_program(self, rules_format):
-        """Report the newest format of rules that the store's program reads."""
-        self.relay.heartbeat(self.health(rules_format=rules_format))
-
     # ---- from HQ ----
 
     def take_down(self, batch):

@@ -267,13 +267,9 @@ class Delivery(unittest.TestCase):
                 chain=relay.chain_id, node=node, incarnation=1, clock_ms=2, stored_seq=0, relayed_seq=0, booked_seq=0,
                 down_seq=0, rules_version=version, software="old", rules_format=1))
 
-        def too_old(top=(), **more):
+        def too_old():
             relay.to_hq(heartbeat=messages().Heartbeat(clock_ms=1, health=[old]))
-            rules = {**PLAIN, **dict(top), "promotions": [{"id": "off", "type": "fixed", "value": 100, **more}]}
+            rules = {**PLAIN, "promotions": [{"id": "off", "type": "fixed", "value": 100}]}
             return [x["store"] for x in self.publish(rules, "--dry-run")["too_old"]]
 
         wait_until(lambda: too_old() == [])
-        self.assertEqual(too_old(budget={"count": 5}), ["0101"])
-        self.assertEqual(too_old(budget=None), ["0101"])
-        for key in ("memberships", "packages", "counter"):
-            self.assertEqual(too_old({key: None}), ["0101"], key)

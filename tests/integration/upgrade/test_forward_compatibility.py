@@ -18,8 +18,8 @@ from harness import BUILD, TOP, Chain, ChainError, scratch_dir, wait_until
 from store_case import NEXT_STORE, Store
 
 REFUND_KIND = 37
-WALK_IN_RULES = {"name": "walk-ins", "account_types": [{"name": "default"}],
-                 "promotions": [{"id": "all", "type": "fixed", "value": 100, "walk_ins": True}]}
+RULES = {"name": "walk-ins", "account_types": [{"name": "default"}],
+         "promotions": [{"id": "all", "type": "fixed", "value": 100, "walk_ins": True}]}
 
 
 def own_version():
@@ -106,18 +106,15 @@ class InAChain(unittest.TestCase):
         self.post(store, "top-ups", order_no="t", card_no="72", paid=900, tender="cash")
         self.post(store, "sales", order_no="s", card_no="72", amount=400)
         self.chain.kill(store)
-        # The predecessor knew neither refunds nor walk-in sales, which came with the formats 3.
+        # The made-up predecessor knew no refunds, and ran only plain rule sets.
         sql(journal, f"UPDATE meta SET value = value & ~(1 << {REFUND_KIND}) WHERE name = 'confirmed_kinds'")
-        sql(journal, "UPDATE meta SET value = 2 WHERE name GLOB 'confirmed_*_format'")
+        sql(journal, "UPDATE meta SET value = 0 WHERE name GLOB 'confirmed_*_format'")
         write_status(status, "trial", own_version())
         rules = pathlib.Path(self.chain.dir, "rules.json")
-        rules.write_text(json.dumps(WALK_IN_RULES), "ascii")
+        rules.write_text(json.dumps(RULES), "ascii")
 
-        def use_new_formats(name):
-            return [self.post(store, "refunds", order_no=f"r-{name}", amount=100,
-                              of={"store": "0102", "order_no": "s"}),
-                    self.post(store, "sales", order_no=f"w-{name}", walk_in=True, amount=100,
-                              tenders=[{"type": "cash", "amount": 100}])]
+        def refund(order_no):
+            return self.post(store, "refunds", order_no=order_no, amount=100, of={"store": "0102", "order_no": "s"})
 
         def wait_announced(rules_format):
             wait_until(lambda: self.chain.sql("SELECT rules_format FROM trib.incarnation JOIN trib.store USING (store)"
@@ -126,18 +123,19 @@ class InAChain(unittest.TestCase):
         self.chain.start(store)
         store = self.chain.store("0102")
         version = self.chain.publish_rules(rules)
-        wait_announced(2)
+        wait_announced(0)
         log = pathlib.Path(self.chain.log(store["name"]))
         wait_until(lambda: "wait until the upgrade is confirmed" in log.read_text(), 60, "the rules arrive")
 
         self.assertLess(self.chain.health(store)["rules_version"], version)
-        self.assertEqual(use_new_formats("early"), ["no_rule", "no_rule"])
+        self.assertEqual(refund("early"), "no_rule")
+        self.assertIn("entry_format=0 rules_format=0", log.read_text())
         self.assertEqual(self.post(store, "sales", order_no="s2", card_no="72", amount=100), 201)
 
         write_status(status, "confirmed", own_version())
 
         wait_until(lambda: self.chain.health(store)["rules_version"] == version, 60, "the new rules run")
-        self.assertEqual(use_new_formats("late"), [201, 201])
+        self.assertEqual(refund("late"), 201)
 
 
 class Alone(unittest.TestCase):

@@ -104,7 +104,7 @@ void host_load_settings(struct host *b)
 	const Trib__V1__DownMessage *last = b->t->down[b->t->n_down].message;
 	struct agent_event ev = { .kind = AGENT_EV_SETTINGS };
 
-	ev.settings.entry_format = b->w->entry_format;
+	ev.settings.entry_format = ENTRY_FORMAT;
 	ev.settings.is_fenced = last != NULL &&
 				last->body_case == TRIB__V1__DOWN_MESSAGE__BODY_ENDED;
 	b->has_questions |= ev.settings.is_fenced;

@@ -23,7 +23,6 @@ static struct store *open_store(void **state)
 
 	s->t.store = "0107";
 	s->t.catalog = &catalog;
-	s->t.entry_format = ENTRY_FORMAT_ENTITLEMENTS;
 	assert_int_equal(store_top_up(s, 100000), CODE_OK);
 	return s;
 }
@@ -67,15 +66,6 @@ static void another_amount_needs_the_right_and_both_are_recorded(void **state)
 	assert_int_equal(sell(s, "tea", 2000, 2000, true), CODE_OK);
 	assert_int_equal(s->entry->sale->lines[1]->amount, 2000);
 	assert_int_equal(s->entry->sale->lines[1]->catalog_amount, 2500);
-}
-
-static void an_older_hq_gets_no_catalog_amount(void **state)
-{
-	struct store *s = open_store(state);
-
-	s->t.entry_format = 1;
-	assert_int_equal(sell(s, "tea", 1000, NONE, false), CODE_OK);
-	assert_false(s->entry->sale->lines[0]->has_catalog_amount);
 }
 
 static void each_bad_line_has_its_refusal(void **state)
@@ -133,7 +123,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(amounts_and_categories_are_those_of_the_store),
 		TEST(another_amount_needs_the_right_and_both_are_recorded),
-		TEST(an_older_hq_gets_no_catalog_amount),
 		TEST(each_bad_line_has_its_refusal),
 		TEST(an_amount_without_lines_is_a_change_of_price),
 		TEST(a_redemption_costs_the_points_of_its_article),

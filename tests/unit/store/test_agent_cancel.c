@@ -335,41 +335,8 @@ static void kinds_that_hq_does_not_book_are_not_written(void **state)
 	assert_int_equal(fixture_step(s, &ev), 0);
 	c = cancel(s, "o1", AGENT_VERB_SALE);
 	assert_int_equal(fixture_do(s, &c)->code, CODE_NO_RULE);
-	c = fixture_open(s, "4002");
-	c.open.has_pin = true; /* the store could not report wrong PINs to this HQ */
-	assert_int_equal(fixture_do(s, &c)->code, CODE_NO_RULE);
 	c = fixture_sale(s, "o1", "4001", 100);
 	assert_true(fixture_do(s, &c)->is_append);
-	c = cancel(s, "o1", AGENT_VERB_SALE); /* HQ would not learn what the refund ends */
-	assert_int_equal(fixture_do(s, &c)->code, CODE_NO_RULE);
-}
-
-/* An HQ that is older than EXPIRED books refunds and top-ups, but not these. */
-static void an_older_hq_gets_no_store_credit(void **state)
-{
-	static const struct tender cash = { .type = "cash", .amount = 100 };
-	struct store_fixture *s = *state;
-	struct agent_event ev = { .kind = AGENT_EV_SETTINGS };
-	struct agent_command sale, to_card, top_up;
-
-	fixture_fill(s, "4001", 1000);
-	sale = fixture_sale(s, "o1", "4001", 100);
-	sale.sale.n_tenders = 1;
-	sale.sale.tenders = &cash;
-	assert_true(fixture_do(s, &sale)->is_append);
-	ev.settings.kinds = ~(UINT64_C(1) << TRIB__V1__ENTRY__BODY_EXPIRED);
-	assert_int_equal(fixture_step(s, &ev), 0);
-	to_card = fixture_refund(s, "r1", "0107", "o1", 0);
-	to_card.refund.how.to_card = true;
-	assert_int_equal(fixture_do(s, &to_card)->code, CODE_NO_RULE);
-	top_up = fixture_top_up(s, "t1", "4001", 100);
-	top_up.top_up.without_gift = true;
-	top_up.top_up.reason = "credit note";
-	assert_int_equal(fixture_do(s, &top_up)->code, CODE_NO_RULE);
-	ev.settings.kinds = ~UINT64_C(0);
-	assert_int_equal(fixture_step(s, &ev), 0);
-	assert_true(fixture_do(s, &to_card)->is_append);
-	assert_true(fixture_do(s, &top_up)->is_append);
 }
 
 static void a_cancel_heeds_the_till_s_witness(void **state)
@@ -452,7 +419,6 @@ int main(void)
 		T(a_rolled_back_cancel_leaves_the_order_open),
 		T(a_cancel_and_its_order_may_share_a_turn),
 		T(kinds_that_hq_does_not_book_are_not_written),
-		T(an_older_hq_gets_no_store_credit),
 		T(a_cancel_heeds_the_till_s_witness),
 		T(the_largest_sale_can_be_undone),
 		T(a_receipt_that_fits_no_entry_is_reported),

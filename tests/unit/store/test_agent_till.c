@@ -302,24 +302,14 @@ static void what_hq_does_not_book_yet_is_refused(void **state)
 	assert_true(fixture_do(s, &c)->is_append);
 }
 
-static void a_counter_s_cash_needs_a_shift_once_hq_books_shifts(void **state)
+static void a_counter_s_cash_needs_a_shift(void **state)
 {
 	struct store_fixture *s = *state;
-	struct agent_event ev = { .kind = AGENT_EV_SETTINGS,
-				  .settings = { .entry_format = ENTRY_FORMAT_SHIFTS - 1 } };
-	struct agent_command opening = { .verb = AGENT_VERB_SHIFT }, c;
+	struct agent_command c;
 
 	fixture_fill(s, "4001", 1000);
-	assert_int_equal(fixture_step(s, &ev), 0);
 	c = fixture_top_up(s, "t1", "4001", 100);
-	c.is_counter = opening.is_counter = true;
-	opening.wall_ms = c.wall_ms;
-	opening.shift.action = TRIB__V1__SHIFT_ACTION__SHIFT_OPEN;
-	assert_true(fixture_do(s, &c)->is_append);
-	assert_int_equal(fixture_do(s, &opening)->code, CODE_NO_RULE);
-	ev.settings.entry_format = ENTRY_FORMAT_SHIFTS;
-	assert_int_equal(fixture_step(s, &ev), 0);
-	c.order_no = "t2";
+	c.is_counter = true;
 	assert_int_equal(fixture_do(s, &c)->code, CODE_SHIFT_REQUIRED);
 }
 
@@ -502,7 +492,7 @@ int main(void)
 		T(refunds_of_a_receipt_never_pass_it),
 		T(the_business_day_turns_at_the_cutoff_and_never_back),
 		T(what_hq_does_not_book_yet_is_refused),
-		T(a_counter_s_cash_needs_a_shift_once_hq_books_shifts),
+		T(a_counter_s_cash_needs_a_shift),
 		T(days_before_1970_round_down),
 		T(a_witness_of_another_history_stops_orders),
 		T(witnesses_have_one_spelling),

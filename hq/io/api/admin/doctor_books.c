@@ -79,23 +79,9 @@ static void on_stored(void *ctx, int err, const PGresult *rows, const char *mess
 	end(c);
 }
 
-static void on_ignoring_ban(void *ctx, int err, const PGresult *rows, const char *message)
-{
-	struct books_check *c = ctx;
-
-	(void)message;
-	if (c->is_over)
-		return;
-	for (int i = 0; err == 0 && i < PQntuples(rows); i++)
-		doctor_add(c->e->findings, DOCTOR_WARNING, "stores", "store_takes_top_ups", "{s:s}",
-			   "store", pg_text(rows, i, 0));
-	ask(c, stored_sql, on_stored);
-}
-
 static void on_boxless(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct books_check *c = ctx;
-	char format[12];
 
 	(void)message;
 	if (c->is_over)
@@ -103,8 +89,7 @@ static void on_boxless(void *ctx, int err, const PGresult *rows, const char *mes
 	for (int i = 0; err == 0 && i < PQntuples(rows); i++)
 		doctor_add(c->e->findings, DOCTOR_WARNING, "stores", "store_without_box", "{s:s}",
 			   "store", pg_text(rows, i, 0));
-	snprintf(format, sizeof(format), "%u", RULES_FORMAT_WALK_INS);
-	db_query(c->db, ignoring_ban_sql, 1, (const char *const[]){ format }, on_ignoring_ban, c);
+	ask(c, stored_sql, on_stored);
 }
 
 static void on_stranded(void *ctx, int err, const PGresult *rows, const char *message)

@@ -24,12 +24,3 @@ LIMIT 5;
 -- The users' commands that HQ has stored, but not carried out yet. Only a store's block has a holder.
 SELECT (SELECT count(*) FROM trib.card_due WHERE what = 'block' AND holder IS NULL) AS blocks,
 	(SELECT count(*) FROM trib.stored_revocation) AS revocations;
-
--- name: ignoring_ban(format)
--- The first stores that must take no top-ups, but whose program reports a format of rules below this one.
-SELECT s.code
-FROM trib.store s
-JOIN trib.incarnation i USING (store)
-WHERE NOT s.allows_top_ups AND i.state = 'active' AND i.rules_format < @format::int4
-ORDER BY s.code
-LIMIT 5;

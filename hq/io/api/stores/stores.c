@@ -27,13 +27,6 @@ static int64_t max64(int64_t a, int64_t b)
 	return a > b ? a : b;
 }
 
-/* Programs learnt to forbid top-ups together with this format of rules, which their heartbeats report. */
-static bool ignores_top_ups_setting(const struct hq_stream *s, const PGresult *r, int row)
-{
-	return !pg_bool(r, row, STORES_ALLOWS_TOP_UPS) && s != NULL && s->rules.has_format &&
-	       s->rules.format < RULES_FORMAT_WALK_INS;
-}
-
 /* One store as JSON: the database's row, updated by what this process has received since. */
 static json_t *store_json(const struct hq_stream *s, const PGresult *r, int row)
 {
@@ -76,8 +69,6 @@ static json_t *store_json(const struct hq_stream *s, const PGresult *r, int row)
 		      "cutoff_min", (json_int_t)pg_int(r, row, STORES_CUTOFF_MIN), "allows_top_ups",
 		      (int)pg_bool(r, row, STORES_ALLOWS_TOP_UPS), "phone",
 		      api_text(r, row, STORES_PHONE));
-	if (o != NULL && ignores_top_ups_setting(s, r, row))
-		(void)json_object_set_new(o, "ignores_top_ups_setting", json_true());
 	if (o != NULL &&
 	    (store_health_put(s != NULL ? &s->health : &unheard, o) < 0 ||
 	     (!pg_null(r, row, STORES_MORE) &&

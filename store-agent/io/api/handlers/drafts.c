@@ -251,13 +251,6 @@ static void bar_order(struct call *call, enum agent_verb verb)
 	command_finish(r);
 }
 
-/* An older HQ would not book the cancel of a record of stock. The record itself is refused then. */
-static bool needs_bar(const struct store *s, const struct found_draft *d)
-{
-	return d->is_sent &&
-	       (d->verb != AGENT_VERB_STOCK || s->agent->entry_format >= ENTRY_FORMAT_SHIFTS);
-}
-
 static void delete_draft(struct call *call, const struct found_draft *d, bool has_order)
 {
 	struct store *s = call->store;
@@ -268,7 +261,7 @@ static void delete_draft(struct call *call, const struct found_draft *d, bool ha
 		log_event(LOG_LEVEL_INFO, "draft_discarded",
 			  "lane=%u staff=%s saved_by=%s order_no=%s", (unsigned)call->who.lane,
 			  call->who.staff, d->staff, order_no);
-	if (!has_order && needs_bar(s, d)) {
+	if (!has_order && d->is_sent) {
 		bar_order(call, d->verb);
 	} else if (call_commit_write(call, journal_drop_draft(s->journal, order_no))) {
 		answer_of_deleted_draft(order_no, &s->api->text);

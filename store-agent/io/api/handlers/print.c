@@ -80,7 +80,7 @@ static uint64_t next_count(const struct call *call)
 	struct shift last;
 	uint64_t count;
 
-	if (!agent_has_shifts(s->agent) || (call->who.lacked_rights & STAFF_SELL) != 0)
+	if ((call->who.lacked_rights & STAFF_SELL) != 0)
 		return 0;
 	journal_last_shift(s->journal, call->who.lane, &last);
 	count = 2 * last.seq + !last.is_open;

@@ -40,7 +40,6 @@ static json_t *shift_json(struct store *s, uint32_t lane)
 	journal_last_shift(s->journal, lane, &last);
 	writer_clear(w);
 	writer_raw(w, "{");
-	writer_key_bool(w, "cash_needs_shift", agent_has_shifts(s->agent));
 	if (!last.is_open)
 		writer_key_string(w, "shift", NULL);
 	if (last.seq != 0) {
