@@ -145,7 +145,7 @@ static int load_regions(struct hqd *h, const PGresult *r)
 		bool has_keys = get_bytes(r, i, REGIONS_SIGN_KEY, sign_key, 32) &&
 				get_bytes(r, i, REGIONS_CURVE_KEY, curve_key, 32);
 
-		if (region == NULL) { /* earlier versions issued codes beyond the limit */
+		if (region == NULL) {
 			log_event(LOG_LEVEL_ERROR, "too_many_regions", "region=%d", number);
 			continue;
 		}

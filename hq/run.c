@@ -247,7 +247,6 @@ static void on_books_opened(struct hqd *h)
 	quota_watch_wake(h);
 	fleet_start(h);
 	report_sums_wake(NULL);
-	hq_wants_wrap_pins();
 	recovery_job_start(h);
 	proposals_resume(h);
 }

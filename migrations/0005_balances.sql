@@ -38,8 +38,6 @@ CREATE TABLE trib.account (
 	is_sent_back boolean NOT NULL DEFAULT false
 );
 CREATE INDEX ON trib.account (home_store);
--- Verifiers that the chain's account key opens. trib-hq seals them anew, since only it has the keys.
-CREATE INDEX ON trib.account (account) WHERE length(pin_sealed) = 168;
 CREATE INDEX ON trib.account (merged_into) WHERE merged_into IS NOT NULL;
 -- The list's usual order. Neither column changes, so ingest touches this index only when it opens an account, or when
 -- a changed row has to move to another page.

@@ -9,11 +9,11 @@
 _Static_assert(PIN_SEAL_BYTES == crypto_box_SEALBYTES + ACCOUNT_ID_BYTES,
 	       "a sealed message, with the account");
 
-/* The three kinds of contents differ in length, so none passes for another. */
+/* The two kinds of contents differ in length, so none passes for another. */
 static void seal(const uint8_t *hq_key, const uint8_t *account, const void *what, size_t len,
 		 uint8_t *ret)
 {
-	uint8_t key[crypto_box_PUBLICKEYBYTES], text[ACCOUNT_ID_BYTES + PIN_OLD_BYTES];
+	uint8_t key[crypto_box_PUBLICKEYBYTES], text[ACCOUNT_ID_BYTES + PIN_VERIFIER_BYTES];
 
 	memcpy(text, account, ACCOUNT_ID_BYTES);
 	memcpy(text + ACCOUNT_ID_BYTES, what, len);
@@ -27,7 +27,7 @@ static bool unseal(const struct node_keys *hq, const uint8_t *account, const uin
 		   void *ret, size_t len)
 {
 	uint8_t key[crypto_box_PUBLICKEYBYTES], secret[crypto_box_SECRETKEYBYTES];
-	uint8_t text[ACCOUNT_ID_BYTES + PIN_OLD_BYTES];
+	uint8_t text[ACCOUNT_ID_BYTES + PIN_VERIFIER_BYTES];
 	bool is_open = crypto_sign_ed25519_pk_to_curve25519(key, hq->sign_pub) == 0 &&
 		       crypto_sign_ed25519_sk_to_curve25519(secret, hq->sign_secret) == 0 &&
 		       crypto_box_seal_open(text, sealed, PIN_SEAL_BYTES + len, key, secret) == 0 &&
@@ -51,53 +51,12 @@ void pin_seal(const uint8_t *hq_key, const uint8_t *account, const char *verifie
 	seal(hq_key, account, text, sizeof(text), ret);
 }
 
-void pin_wrap(const uint8_t *hq_key, const uint8_t *account, const uint8_t old[PIN_OLD_BYTES],
-	      uint8_t ret[PIN_WRAPPED_BYTES])
-{
-	seal(hq_key, account, old, PIN_OLD_BYTES, ret);
-}
-
-int pin_unwrap(const struct node_keys *hq, const uint8_t *account, const void *wrapped, size_t len,
-	       uint8_t ret_old[PIN_OLD_BYTES])
-{
-	return len == PIN_WRAPPED_BYTES && unseal(hq, account, wrapped, ret_old, PIN_OLD_BYTES) ?
-		       0 :
-		       ERR_INVALID;
-}
-
-static bool unseal_old(const uint8_t account_key[ACCOUNT_KEY_BYTES], const uint8_t *account,
-		       const uint8_t *old, char ret[PIN_VERIFIER_BYTES])
-{
-	static const char domain[] = "trib.pin.v1"; /* its NUL separates it from the account */
-	uint8_t key[crypto_secretbox_KEYBYTES];
-	crypto_generichash_state st;
-	int r;
-
-	crypto_generichash_init(&st, account_key, ACCOUNT_KEY_BYTES, sizeof(key));
-	crypto_generichash_update(&st, (const uint8_t *)domain, sizeof(domain));
-	crypto_generichash_update(&st, account, ACCOUNT_ID_BYTES);
-	crypto_generichash_final(&st, key, sizeof(key));
-	r = crypto_secretbox_open_easy((uint8_t *)ret, old + crypto_secretbox_NONCEBYTES,
-				       PIN_OLD_BYTES - crypto_secretbox_NONCEBYTES, old, key);
-	sodium_memzero(key, sizeof(key));
-	return r == 0;
-}
-
-int pin_unseal(const struct node_keys *hq, const uint8_t account_key[ACCOUNT_KEY_BYTES],
-	       const uint8_t *account, const void *sealed, size_t len,
+int pin_unseal(const struct node_keys *hq, const uint8_t *account, const void *sealed, size_t len,
 	       char ret_verifier[PIN_VERIFIER_BYTES])
 {
 	char text[PIN_VERIFIER_BYTES];
-	uint8_t old[PIN_OLD_BYTES];
-	bool is_open;
+	bool is_open = len == PIN_SEALED_BYTES && unseal(hq, account, sealed, text, sizeof(text));
 
-	if (len == PIN_SEALED_BYTES)
-		is_open = unseal(hq, account, sealed, text, sizeof(text));
-	else if (len == PIN_OLD_BYTES)
-		is_open = unseal_old(account_key, account, sealed, text);
-	else
-		is_open = pin_unwrap(hq, account, sealed, len, old) == 0 &&
-			  unseal_old(account_key, account, old, text);
 	if (!is_open || text[sizeof(text) - 1] != '\0' || !pin_is_verifier(text))
 		return ERR_INVALID;
 	memcpy(ret_verifier, text, sizeof(text));

@@ -4,9 +4,6 @@
  * numbers. The encryption key is derived from HQ's public signing key, which each host receives at
  * enrolment. The encrypted data names its account and, for a typed PIN, its want. Decrypting it for
  * another account or want fails.
- *
- * Hosts of older versions encrypt a verifier with the chain's account key. HQ encrypts such data a
- * second time ("wraps" it) with its own key.
  */
 #ifndef TRIB_IO_PIN_SEAL_H
 #define TRIB_IO_PIN_SEAL_H
@@ -17,8 +14,6 @@
 
 #define PIN_SEAL_BYTES (48 + ACCOUNT_ID_BYTES) /* that a seal adds */
 #define PIN_SEALED_BYTES (PIN_SEAL_BYTES + PIN_VERIFIER_BYTES)
-#define PIN_OLD_BYTES (24 + 16 + PIN_VERIFIER_BYTES)
-#define PIN_WRAPPED_BYTES (PIN_SEAL_BYTES + PIN_OLD_BYTES)
 #define PIN_TRY_BYTES (PIN_SEAL_BYTES + 16 + PIN_MAX + 1)
 
 /* The one want that a PIN was typed for. */
@@ -28,23 +23,18 @@ struct pin_try {
 	uint64_t want;
 };
 
-/* Seal a verifier, a PIN, or an older host's seal. hq_key is HQ's public signing key. */
+/* Seal a verifier or a PIN. hq_key is HQ's public signing key. */
 void pin_seal(const uint8_t *hq_key, const uint8_t *account, const char *verifier,
 	      uint8_t ret[PIN_SEALED_BYTES]);
 void pin_seal_try(const uint8_t *hq_key, const struct pin_try *of, const char *pin,
 		  uint8_t ret[PIN_TRY_BYTES]);
-void pin_wrap(const uint8_t *hq_key, const uint8_t *account, const uint8_t old[PIN_OLD_BYTES],
-	      uint8_t ret[PIN_WRAPPED_BYTES]);
 
-/* Decrypt what the functions above have encrypted. pin_unseal() accepts a verifier in all three
- * forms (current, old, wrapped), but only one that pin_hash() could have made. ERR_INVALID: the
+/* Decrypt what the functions above have encrypted. pin_unseal() accepts only a verifier
+ * that pin_hash() could have made. ERR_INVALID: the
  * data was not encrypted for this account or want, or not in this chain. */
-int MUST_CHECK pin_unseal(const struct node_keys *hq, const uint8_t account_key[ACCOUNT_KEY_BYTES],
-			  const uint8_t *account, const void *sealed, size_t len,
-			  char ret_verifier[PIN_VERIFIER_BYTES]);
+int MUST_CHECK pin_unseal(const struct node_keys *hq, const uint8_t *account, const void *sealed,
+			  size_t len, char ret_verifier[PIN_VERIFIER_BYTES]);
 int MUST_CHECK pin_unseal_try(const struct node_keys *hq, const struct pin_try *of,
 			      const uint8_t sealed[PIN_TRY_BYTES], char ret_pin[PIN_MAX + 1]);
-int MUST_CHECK pin_unwrap(const struct node_keys *hq, const uint8_t *account, const void *wrapped,
-			  size_t len, uint8_t ret_old[PIN_OLD_BYTES]);
 
 #endif

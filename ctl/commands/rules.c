@@ -110,7 +110,7 @@ static int rules_check(struct ctl *ctl, const struct args *args)
 }
 
 /* Put the rules into a request. A short file without prices, promotions and counter goes as it is: it
- * may be a plain set, which older stores run too. */
+ * may be a plain set. */
 static int add_rules(const struct ctl *ctl, const struct rule_file *file,
 		     const struct rule_bytes *source, json_t *request)
 {

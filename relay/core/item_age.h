@@ -1,7 +1,7 @@
 /* Decides whether an item of the spool is old enough to be pruned.
  *
- * An item's age follows from the time that its author wrote into it, so it is also known for items
- * that earlier versions have stored. That time may be wrong. It only delays pruning, and never
+ * An item's age follows from the time that its author wrote into it.
+ * That time may be wrong. It only delays pruning, and never
  * allows more than R9 of relay.h does. */
 #ifndef TRIB_RELAY_ITEM_AGE_H
 #define TRIB_RELAY_ITEM_AGE_H

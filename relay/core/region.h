@@ -51,7 +51,7 @@ struct region_day {
  * number applies. */
 enum region_seal {
 	REGION_SEAL_NONE = 0,
-	REGION_SEAL_UNKNOWN = 1, /* an earlier version has counted the day */
+	REGION_SEAL_UNKNOWN = 1, /* the row has a state that this version does not know */
 	REGION_SEAL_AGREES = 2, /* or the till gave no figures */
 	REGION_SEAL_DIFFERS = 3,
 };

@@ -123,8 +123,6 @@ struct agent_command {
 	const char *key; /* Idempotency-Key, or NULL */
 	const uint8_t *trace_id; /* 16 bytes, or NULL */
 	uint8_t fingerprint[AGENT_FINGERPRINT_BYTES]; /* of verb and body, without the operator */
-	/* The same with the operator: records of earlier versions have that. */
-	uint8_t old_fingerprint[AGENT_FINGERPRINT_BYTES];
 	struct agent_witness witness;
 	union {
 		struct {

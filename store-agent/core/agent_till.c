@@ -71,8 +71,7 @@ void agent_refuse_value(struct agent_effects *out, const struct agent_command *c
 static bool is_same_request(const struct agent_record *r, const struct agent_command *c)
 {
 	return r->verb == c->verb && !r->is_other_order &&
-	       (memcmp(r->fingerprint, c->fingerprint, AGENT_FINGERPRINT_BYTES) == 0 ||
-		memcmp(r->fingerprint, c->old_fingerprint, AGENT_FINGERPRINT_BYTES) == 0);
+	       memcmp(r->fingerprint, c->fingerprint, AGENT_FINGERPRINT_BYTES) == 0;
 }
 
 /* Refuse the command if its order was cancelled (E13). False: it was not. */

@@ -236,7 +236,6 @@ static const char *handed_over_fault(const Trib__V1__Entry *e)
 
 	if (!e->has_account || b->of_seq < 1 || b->of_seq > LOT_SEQ_MAX || b->of_incarnation < 1 ||
 	    b->of_incarnation > INCARNATION_MAX || !money_is_amount(b->refunded, 0) ||
-	    b->n_closed > ENTRY_MAX_EFFECTS ||
 	    (b->has_of_node && (b->of_node < 1 || b->of_node > NODE_MAX)))
 		return "a receipt handed over is out of bounds";
 	if (is_own && b->of_incarnation == e->incarnation && b->of_seq >= e->seq)

@@ -12,7 +12,7 @@
 /* Bounds that rules_validate puts on a rule set. */
 #define RULES_MAX_POINTS 64
 #define RULES_MAX_TOP_UPS 5000
-#define RULES_MAX_PLAIN_TOP_UPS 64 /* of a plain set: older stores take no more */
+#define RULES_MAX_PLAIN_TOP_UPS 64 /* of a plain set */
 #define RULES_MAX_STEPS 64
 #define RULES_MAX_ACCOUNT_TYPES 64
 #define RULE_ID_MAX 64 /* bytes, without NUL */

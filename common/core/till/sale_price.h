@@ -34,7 +34,7 @@ bool sale_may_be_partial(const struct till_context *t, const Trib__V1__Sale *b);
 
 /* Find a line of the priced sale whose quantity seems to count pieces, not thousandths: it is below
  * one piece, and a price per piece takes more than 90 % off. Returns the first such line's index, or
- * b->n_lines if there is none. Only a store calls this, since HQ must book what older stores sold. */
+ * b->n_lines if there is none. Only a store calls this; HQ books what a store has sold. */
 size_t sale_find_qty_in_pieces(const struct till_context *t, const Trib__V1__Sale *b);
 
 #endif

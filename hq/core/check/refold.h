@@ -93,7 +93,6 @@ struct refold_account {
 	bool is_pin_decided; /* by HQ, so that the openings do not count */
 	struct refold_booking first_pin;
 	uint8_t found_pin[HEAD_BYTES]; /* hash of the sealed verifier; zeroes: none */
-	uint8_t found_inside[HEAD_BYTES]; /* of the seal that HQ has wrapped in it; else the same */
 	uint32_t tier, found_tier; /* these six are numbers of texts: see refold_text() */
 	uint32_t type, found_type; /* type and mask are those of the first opening */
 	uint32_t mask, found_mask;
@@ -268,8 +267,6 @@ void refold_found_account(struct refold *r, const uint8_t account[ACCOUNT_ID_BYT
 			  const char *type, int32_t home, const char *mask, int64_t points_owed);
 void refold_found_pin(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES], bool has_pin,
 		      const void *sealed, size_t len);
-void refold_found_wrapped(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES],
-			  const void *inside, size_t len);
 void refold_found_tier(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES], const char *tier);
 void refold_found_member(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES],
 			 bool has_member);

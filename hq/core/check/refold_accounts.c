@@ -86,15 +86,6 @@ void refold_found_pin(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES],
 	a->found_has_pin = has_pin;
 	a->is_pin_right = !has_pin && !a->is_opened; /* until an opening or a decision has one */
 	memcpy(a->found_pin, hash, HEAD_BYTES);
-	memcpy(a->found_inside, a->found_pin, HEAD_BYTES);
-}
-
-void refold_found_wrapped(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES],
-			  const void *inside, size_t len)
-{
-	struct refold_account *a = growing_at(&r->accounts, account);
-
-	hash_pin(inside, len, a->found_inside);
 }
 
 void refold_found_member(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES], bool has_member)
@@ -111,8 +102,7 @@ static bool is_pin_of(const struct refold_account *a, const Trib__V1__AccountOpe
 	hash_pin(opened->pin_sealed.data, opened->has_pin_sealed ? opened->pin_sealed.len : 0,
 		 hash);
 	return a->found_has_pin == (opened->has_pin != 0) &&
-	       (memcmp(a->found_pin, hash, sizeof(hash)) == 0 ||
-		memcmp(a->found_inside, hash, sizeof(hash)) == 0);
+	       memcmp(a->found_pin, hash, sizeof(hash)) == 0;
 }
 
 static struct refold_card *card_at(struct refold *r, const void *card_no, size_t len)

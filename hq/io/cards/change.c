@@ -118,7 +118,7 @@ void cards_pass_pin(const struct hqd *h, const uint8_t *from, const PGresult *ro
 	c->has_pin_sealed = !pg_null(rows, row, column);
 	c->pin_sealed.data = ret;
 	if (c->has_pin_sealed && pg_bytes_dup(rows, row, column, &sealed, &len) == 0 &&
-	    pin_unseal(&h->keys, h->account_key, from, sealed, len, verifier) == 0) {
+	    pin_unseal(&h->keys, from, sealed, len, verifier) == 0) {
 		pin_seal(h->keys.sign_pub, c->into.data, verifier, ret);
 		c->pin_sealed.len = PIN_SEALED_BYTES;
 	}

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/io/pin_seal.h"
 #include "hq/io/check/check_run.h"
 #include "hq/io/check/check_chain.sql.h"
 
@@ -19,7 +18,6 @@ void check_load_accounts(struct check_run *c)
 		const uint8_t *account = pgc_bytes(&rows, ACCOUNTS_ACCOUNT, &len);
 		const void *sealed = pgc_bytes(&rows, ACCOUNTS_PIN_SEALED, &len);
 		struct refold_account *a = growing_at(&c->refold.accounts, account);
-		uint8_t old[PIN_OLD_BYTES];
 
 		c->proof.n_accounts += !a->is_found;
 		check_note_row(c, TABLE_ACCOUNT, &a->row_hash, &rows, ACCOUNTS_HASH);
@@ -29,8 +27,6 @@ void check_load_accounts(struct check_run *c)
 				     pgc_int(&rows, ACCOUNTS_POINTS_OWED));
 		refold_found_pin(&c->refold, account, pgc_int(&rows, ACCOUNTS_HAS_PIN) != 0, sealed,
 				 len);
-		if (pin_unwrap(&c->keys, account, sealed, len, old) == 0)
-			refold_found_wrapped(&c->refold, account, old, sizeof(old));
 		refold_found_member(&c->refold, account, pgc_int(&rows, ACCOUNTS_HAS_MEMBER) != 0);
 		refold_found_tier(&c->refold, account, pgc_text(&rows, ACCOUNTS_TIER));
 		if (c->goes_on) /* check_cards() compares the rows that are at hand */

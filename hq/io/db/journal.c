@@ -407,11 +407,7 @@ void journal_compare(const struct journal_reader *r, const struct journal_row *w
 	compare("business_day", PG_DATE, &field, &day, differs, ctx);
 	for (size_t i = 0; i < N_COLUMNS; i++) {
 		field.len = 0;
-		if (columns[i].put == put_prices)
-			journal_prices_expect(&field, want->entry, r->values[1 + i].data,
-					      r->values[1 + i].len);
-		else
-			columns[i].put(&field, want);
+		columns[i].put(&field, want);
 		compare(columns[i].name, columns[i].type, &field, &r->values[1 + i], differs, ctx);
 		/* Reports would show the rest as entries of their own. */
 		if (r->seq == r->last_seq && r->arrays[1 + i].n > 0)

@@ -159,7 +159,7 @@ static void put_member(struct pg_buffer *b, const char *key, const char *name)
 	put(b, "}");
 }
 
-static void put_prices(struct pg_buffer *b, const Trib__V1__Entry *e, bool with_staff)
+void journal_prices_put(struct pg_buffer *b, const Trib__V1__Entry *e)
 {
 	const Trib__V1__Refund *r = e != NULL ? entry_refund(e) : NULL;
 	size_t from = b->len;
@@ -175,33 +175,8 @@ static void put_prices(struct pg_buffer *b, const Trib__V1__Entry *e, bool with_
 	else
 		return;
 	put_member(b, ",\"approved_by\"", e->approved_by);
-	if (with_staff && r == NULL)
+	if (r == NULL)
 		put_member(b, STAFF_KEY, e->sale->staff);
 	len = htobe32((uint32_t)(b->len - from - sizeof(len)));
 	memcpy(b->data + from, &len, sizeof(len));
-}
-
-void journal_prices_put(struct pg_buffer *b, const Trib__V1__Entry *e)
-{
-	put_prices(b, e, true);
-}
-
-static bool may_lack_prices(const Trib__V1__Entry *e)
-{
-	const Trib__V1__Refund *r = entry_refund(e);
-
-	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
-		return e->sale->n_discounts == 0 && e->sale->points_used == 0;
-	return r == NULL || (r->n_discounts == 0 && r->points_returned == 0);
-}
-
-void journal_prices_expect(struct pg_buffer *b, const Trib__V1__Entry *e, const void *found,
-			   size_t len)
-{
-	if (found == NULL && e != NULL && may_lack_prices(e))
-		pg_field_null(b);
-	else
-		put_prices(b, e,
-			   found == NULL ||
-				   memmem(found, len, STAFF_KEY, strlen(STAFF_KEY)) != NULL);
 }

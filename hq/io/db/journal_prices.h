@@ -20,10 +20,4 @@
  * one that is quarantined. */
 void journal_prices_put(struct pg_buffer *b, const Trib__V1__Entry *e);
 
-/* The same for a comparison with the value that the journal has, which is NULL if it is null. It leaves out
- * what `found` lacks and an older program did not write: the sale's "staff", or the whole value if nothing was
- * deducted from the price. */
-void journal_prices_expect(struct pg_buffer *b, const Trib__V1__Entry *e, const void *found,
-			   size_t len);
-
 #endif

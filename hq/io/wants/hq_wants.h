@@ -33,10 +33,6 @@ void hq_wants_booked(const struct ingest_group *g);
  * they were not notified of what was booked last on the old connection. */
 void hq_wants_look_again(void);
 
-/* Encrypt again the PIN verifiers that older agents have sent. Called whenever the books can be
- * written again. */
-void hq_wants_wrap_pins(void);
-
 /* The thread that compares PINs, borrowed until hq_wants_destroy(). */
 struct pin_worker *hq_wants_pin_worker(void);
 

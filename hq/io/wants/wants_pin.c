@@ -1,5 +1,4 @@
-/* Checks the PIN that came with a want, and seals old verifiers anew. Called by wants_do.c and
- * run.c.
+/* Checks the PIN that came with a want. Called by wants_do.c.
  *
  *   CHECK_PIN ──> both seals are opened ──> a thread compares ──> trib.try_pin() commits ──> the core
  *
@@ -15,8 +14,7 @@
 #include "hq/io/wants/hq_wants.h"
 #include "hq/io/wants/hq_wants_private.h"
 
-_Static_assert(WANTS_PIN_BYTES == PIN_TRY_BYTES && PIN_OLD_BYTES == 168,
-	       "as the core and the SQL have them");
+_Static_assert(WANTS_PIN_BYTES == PIN_TRY_BYTES, "as the core has it");
 
 struct checking {
 	struct book_op op;
@@ -94,7 +92,7 @@ void hq_wants_try_pin(const struct pin_question *q,
 	snprintf(x->id, sizeof(x->id), "%lld", (long long)q->of.want);
 	if (pg_null(q->rows, q->row, q->column) ||
 	    pg_bytes_dup(q->rows, q->row, q->column, &sealed, &len) < 0 ||
-	    pin_unseal(&h->keys, h->account_key, q->account, sealed, len, verifier) < 0 ||
+	    pin_unseal(&h->keys, q->account, sealed, len, verifier) < 0 ||
 	    pin_unseal_try(&h->keys, &q->of, q->sealed, pin) < 0 ||
 	    pin_check(hq_wants.pins, pin, verifier, on_compared, x) < 0)
 		ev_once(h->loop, -1, 0, 0., on_end, x); /* the core is still in its step */
@@ -132,67 +130,4 @@ void hq_wants_check_pin(const struct wants_effect *e, const struct account_view 
 	};
 
 	hq_wants_try_pin(&q, notify_core, (void *)(uintptr_t)e->want);
-}
-
-/* ---- old verifiers ---- */
-
-struct wrapping {
-	struct book_op op;
-	struct sqltext accounts, seals;
-};
-
-/* After a failure the rest waits until the books are opened again. It can be checked as it is. */
-static void on_wrapped(struct book_op *op, int err, const char *message)
-{
-	struct wrapping *x = op->ctx;
-	struct log_value v;
-
-	if (err == 0)
-		hq_wants_wrap_pins();
-	else
-		log_event(LOG_LEVEL_WARNING, "pins_not_sealed", "why=%s", log_quote(&v, message));
-	sqltext_finish(&x->accounts);
-	sqltext_finish(&x->seals);
-	free(x);
-}
-
-static void on_old(void *ctx, int err, const PGresult *rows, const char *message)
-{
-	struct hqd *h = ctx;
-	struct wrapping *x;
-
-	(void)message;
-	if (err != 0 || PQntuples(rows) == 0 || h->is_stopping)
-		return;
-	x = xcalloc(1, sizeof(*x));
-	for (int i = 0; i < PQntuples(rows); i++) {
-		uint8_t account[ACCOUNT_ID_BYTES], wrapped[PIN_WRAPPED_BYTES], *old;
-		size_t len;
-
-		if (pg_uuid(rows, i, 0, account) < 0 || pg_bytes_dup(rows, i, 1, &old, &len) < 0)
-			abort(); /* the columns have these types */
-		pin_wrap(h->keys.sign_pub, account, old, wrapped);
-		sqltext_item_uuid(&x->accounts, account);
-		sqltext_item_bytes(&x->seals, wrapped, sizeof(wrapped));
-		free(old);
-	}
-	sqltext_array_end(&x->accounts);
-	sqltext_array_end(&x->seals);
-	x->op = (struct book_op){ .done = on_wrapped, .ctx = x, .n_statements = 1 };
-	x->op.statements[0] = (struct book_statement){
-		.sql = "UPDATE trib.account a SET pin_sealed = d.sealed FROM unnest($1::uuid[], $2::bytea[])"
-		       " AS d(account, sealed) WHERE a.account = d.account AND a.pin_no IS NULL",
-		.n_params = 2,
-		.values = { x->accounts.data, x->seals.data },
-		.want_rows = -1,
-	};
-	book_submit(h->book, &x->op);
-}
-
-void hq_wants_wrap_pins(void)
-{
-	db_query(
-		hq_wants.h->db,
-		"SELECT account, pin_sealed FROM trib.account WHERE length(pin_sealed) = 168 LIMIT 64",
-		0, NULL, on_old, hq_wants.h);
 }

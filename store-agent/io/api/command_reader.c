@@ -333,8 +333,6 @@ static void take(struct command_reader *r)
 	struct store *s = r->call.store;
 
 	fingerprint_final(&r->print, r->command.fingerprint);
-	fingerprint_text(&r->print, NULL, "operator", r->command.operator_name, NULL);
-	fingerprint_final(&r->print, r->command.old_fingerprint);
 	order_names_give(r);
 	if (r->command.verb != AGENT_VERB_OPEN_CARD || r->pin[0] == '\0') {
 		requests_take(s, r->call.http, &r->command);

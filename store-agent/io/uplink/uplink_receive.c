@@ -301,14 +301,9 @@ static void on_heartbeat(struct store *s, const Trib__V1__Heartbeat *b)
 static void on_refuse(struct store *s, const Trib__V1__Refuse *r)
 {
 	struct log_value code, detail;
-	/* An older relay finds wants malformed. Keep the link then: the tills get their answers
-	 * when their waiting time is over. */
-	bool may_be_of_a_want = s->agent->wants.n > 0 && strcmp(r->code, "malformed") == 0;
 
 	log_event(LOG_LEVEL_ERROR, "relay_refuses", "code=%s detail=%s", log_quote(&code, r->code),
 		  log_quote(&detail, r->detail));
-	if (may_be_of_a_want)
-		return;
 	snprintf(s->uplink->refused, sizeof(s->uplink->refused), "%s", r->code);
 	link_client_restart(s->uplink->client, "refused");
 }

@@ -158,20 +158,20 @@ class Credit(CounterCase):
 
         self.assertEqual((sold, self.sums(staff)), ({"0101": [300, 6000, 9900, 700, 25000]}, {"0101": [0] * 5}))
 
-    def test_a_till_credits_any_text_and_the_books_check_accepts_an_older_hq_s_lines(self):
+    def test_a_till_credits_any_text_and_the_books_check_verifies_it(self):
         card = self.card()
         order = self.order(card, staff='小"王', lines=[line("X", amount=100), line("Y", amount=20, staff="D17")])
         self.till("0101", "sales", order)
         self.assertEqual([self.sums(staff)["0101"][0] for staff in ('小"王', "D17")], [100, 20])
         checks = []
 
-        for member in (',"staff":"somebody"', ""):
+        for member in (',"staff":"somebody"', "", r',"staff":"小\\"王"'):
             self.chain.sql("UPDATE trib.journal SET prices = ARRAY(SELECT convert_to(regexp_replace(convert_from(p,"
                            f""" 'UTF8'), '("D17"]]).*', '\\1{member}}}'), 'UTF8') FROM unnest(prices) p)"""
                            f" WHERE '{order['order_no']}' = ANY (order_no)")
             checks.append(self.chain.tribctl_status("books", "check", "--full")[0] == 0)
 
-        self.assertEqual(checks, [False, True])
+        self.assertEqual(checks, [False, False, True])
 
     def test_price_changes_are_listed_with_their_approvers_for_the_own_region(self):
         card, (cashier, device) = self.card(), self.employee("sell")

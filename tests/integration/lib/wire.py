@@ -194,14 +194,6 @@ def verifier_of(pin):
     return text.raw
 
 
-def old_seal(account_key, account, verifier):
-    """A verifier as older hosts sealed it."""
-    nonce, sealed = os.urandom(24), ctypes.create_string_buffer(144)
-    _sodium.crypto_secretbox_easy(sealed, verifier, ctypes.c_ulonglong(128), nonce,
-                                  blake2b(b"trib.pin.v1\0" + account, 32, account_key))
-    return nonce + sealed.raw
-
-
 def opens_with(sealed, sign_key):
     """Whether this SignKey can decrypt the message."""
     public, secret, text = (ctypes.create_string_buffer(n) for n in (32, 32, len(sealed)))

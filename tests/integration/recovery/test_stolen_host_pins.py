@@ -136,10 +136,9 @@ class Guessers(WantsCase):
 
     n_stores = 21
 
-    def open(self, card, verifier=None, is_old=False):
+    def open(self, card, verifier=None):
         account, verifier = self.a.account(card), verifier or wire.verifier_of(PIN)
-        sealed = (wire.old_seal(self.relay.account_key, account, verifier) if is_old else
-                  wire.seal_for(self.relay.hq_key.public, account + verifier))
+        sealed = wire.seal_for(self.relay.hq_key.public, account + verifier)
         self.a.write(card, account_opened=wire.entries().AccountOpened(
             account_type="default", card_no=card.encode(), has_pin=True, pin_sealed=sealed))
         self.a.give_back(card, self.a.top_up(card, 1000), 1000)
@@ -209,12 +208,4 @@ class Guessers(WantsCase):
     def test_a_verifier_that_would_take_gigabytes_is_not_tried(self):
         self.open("costly", wire.verifier_of(PIN).replace(b"m=8192,", b"m=4000000,")[:128])
         self.assertEqual(self.found(self.b, "costly", PIN), REFUSED)
-        self.prove()
-
-    def test_the_verifier_of_an_older_host_is_sealed_anew(self):
-        self.open("older", is_old=True)
-        self.b.granted(self.ask(self.b, "older", PIN))
-        self.restart_hq()
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.account WHERE length(pin_sealed) = 168"))
-        self.b.granted(self.ask(self.b, "older", PIN))
         self.prove()

@@ -104,7 +104,8 @@ class Value(WantsCase):
         for more in ({}, {"shortfall": 50, "is_pin_open": True}, {"shortfall": 50}):  # no PIN, no value
             verdict = self.b.verdict(self.b.want(card, **more))
             self.assertEqual(verdict.code, ANSWERED)
-            self.assertEqual((verdict.facts.has_pin, verdict.facts.pin_sealed), (True, b""))
+            self.assertTrue(verdict.facts.has_pin)
+            self.assertNotIn(b"sealed", verdict.SerializeToString())
         self.assertEqual(self.b.verdict(self.b.want("60069999", ttl=100)).code, UNKNOWN)
         self.assertEqual(self.b.verdict(self.b.want(card, 50, lot=lot)).code, ANSWERED)
         self.a.granted(self.a.want(card, 50, lot=lot))  # for the refund of its own top-up
@@ -316,7 +317,7 @@ class Receipts(WantsCase):
         self.a.sync()
         want = self.want(self.b, incarnation=1, seq=seq)
         self.a.next_message("receipt_recall", lambda r: r.receipt.seq == seq)
-        self.hand_over(self.a, card, seq, 0, closed=[closed])
+        self.hand_over(self.a, card, seq, 0)
         g = self.b.next_message("receipt_grant", lambda g: g.want == want).receipt_grant
         self.assertEqual([(x.lot, x.refunds, x.gone, x.given) for x in g.facts.lots],
                          [(closed, 1, 0, 100)])

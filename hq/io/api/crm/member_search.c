@@ -61,7 +61,7 @@ static bool read_verifier(const struct search *x, char ret[PIN_VERIFIER_BYTES])
 	bool is_read = !pg_null(x->rows, x->row, SEARCH_PIN_SEALED) &&
 		       pg_uuid(x->rows, x->row, SEARCH_ACCOUNT, account) == 0 &&
 		       pg_bytes_dup(x->rows, x->row, SEARCH_PIN_SEALED, &sealed, &len) == 0 &&
-		       pin_unseal(&x->h->keys, x->h->account_key, account, sealed, len, ret) == 0;
+		       pin_unseal(&x->h->keys, account, sealed, len, ret) == 0;
 
 	free(sealed);
 	return is_read;
