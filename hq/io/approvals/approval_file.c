@@ -26,22 +26,19 @@ static void release(struct approval_file *f)
 /* Takes `all`, which may be NULL. */
 static int unpack(json_t *all, struct approval_file *ret)
 {
-	struct approval_file f = { .version = 1 }; /* an earlier release has written none */
-	int are_rows_signed = 0;
-	int r = json_unpack(all, "{s:b, s:I, s:O, s:O, s?O, s?I}", "are_rows_signed",
-			    &are_rows_signed, "last_proposal", &f.last_proposal, "approved",
-			    &f.approved, "permits", &f.permits, "campaigns", &f.campaigns,
-			    "version", &f.version);
+	struct approval_file f = { 0 };
+	int is_complete = 0;
+	int r = json_unpack(all, "{s:b, s:I, s:O, s:O, s:O, s:I}", "is_complete", &is_complete,
+			    "last_proposal", &f.last_proposal, "approved", &f.approved, "permits",
+			    &f.permits, "campaigns", &f.campaigns, "version", &f.version);
 
 	json_decref(all);
-	if (f.campaigns == NULL) /* an earlier version has written the file */
-		f.campaigns = json_object();
 	if (r != 0 || !json_is_object(f.approved) || !json_is_object(f.permits) ||
 	    !json_is_object(f.campaigns)) {
 		release(&f);
 		return ERR_INVALID;
 	}
-	f.are_rows_signed = are_rows_signed != 0;
+	f.is_complete = is_complete != 0;
 	*ret = f;
 	return 0;
 }
@@ -75,8 +72,8 @@ struct approval_file *approval_file(void)
 
 char *approval_file_dump(void)
 {
-	json_t *all = json_pack("{s:b, s:I, s:O, s:O, s:O, s:I}", "are_rows_signed",
-				contents.are_rows_signed, "last_proposal", contents.last_proposal,
+	json_t *all = json_pack("{s:b, s:I, s:O, s:O, s:O, s:I}", "is_complete",
+				contents.is_complete, "last_proposal", contents.last_proposal,
 				"approved", contents.approved, "permits", contents.permits,
 				"campaigns", contents.campaigns, "version", contents.version);
 	char *text = xcheck(json_dumps(all, JSON_INDENT(1)));

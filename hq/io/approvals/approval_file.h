@@ -12,7 +12,7 @@
 #include "common/core/err.h"
 
 struct approval_file {
-	bool are_rows_signed; /* the proposals of an earlier version have got their MACs */
+	bool is_complete; /* false in a new file, until proposal_mac_recover_approvals() has run */
 	json_int_t last_proposal; /* the highest id so far; HQ never gives an id twice */
 
 	/* The approved proposals whose outcome is not in the database yet, by their MACs. Each is an

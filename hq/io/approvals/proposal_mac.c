@@ -45,70 +45,43 @@ void proposal_mac_cancel(struct hqd *h, const PGresult *rows, int row, int colum
 json_t *proposal_mac_verify(struct hqd *h, const PGresult *rows, int row, int column)
 {
 	json_t *contents = json_loads(pg_text(rows, row, column + SIGNED_CONTENTS), 0, NULL);
-	bool is_of_earlier_version = !approval_file()->are_rows_signed &&
-				     pg_null(rows, row, column + SIGNED_MAC);
 	char mac[PROPOSAL_MAC_BYTES];
 
 	proposal_mac_compute(h, contents, mac);
-	if (contents != NULL &&
-	    (is_of_earlier_version || is_same_mac(pg_text(rows, row, column + SIGNED_MAC), mac)))
+	if (contents != NULL && is_same_mac(pg_text(rows, row, column + SIGNED_MAC), mac))
 		return contents;
 	json_decref(contents);
 	proposal_mac_cancel(h, rows, row, column);
 	return NULL;
 }
 
-/* ---- the first start ---- */
+/* ---- a start without the approval file ---- */
 
-static void (*signing_done)(const char *failure);
+static void (*recovery_done)(const char *failure);
 
-static void on_stored(void *ctx, int err, const PGresult *rows, const char *message)
+static void on_open_proposals(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct approval_file *file = approval_file();
 
-	(void)ctx;
-	(void)rows;
 	if (err != 0) {
-		signing_done(message);
+		recovery_done(message);
 		return;
 	}
-	file->are_rows_signed = true;
-	file->are_rows_signed = approval_file_save();
-	signing_done(file->are_rows_signed ? NULL : "the data directory cannot be written");
-}
-
-/* A row may have a MAC already, if HQ has lost its data directory and kept only its keys. */
-static void on_open_proposals(void *ctx, int err, const PGresult *rows, const char *message)
-{
-	struct hqd *h = ctx;
-	json_t *macs;
-	char *text;
-
-	if (err != 0) {
-		signing_done(message);
-		return;
-	}
-	macs = json_object();
 	for (int i = 0; i < PQntuples(rows); i++) {
-		json_t *contents = proposal_mac_verify(h, rows, i, 0);
-		char mac[PROPOSAL_MAC_BYTES];
+		json_t *contents = proposal_mac_verify(ctx, rows, i, 0);
 
-		if (contents == NULL)
-			continue;
-		proposal_mac_compute(h, contents, mac);
-		(void)json_object_set_new(macs, pg_text(rows, i, SIGNED_ID), json_string(mac));
 		if (json_is_string(json_object_get(contents, "approved_by")))
-			(void)approval_file_add(mac, pg_text(rows, i, SIGNED_ID));
+			(void)approval_file_add(pg_text(rows, i, SIGNED_MAC),
+						pg_text(rows, i, SIGNED_ID));
 		json_decref(contents);
 	}
-	text = json_dumps(macs, JSON_COMPACT);
-	db_query(h->decisions, store_macs_sql, 1, (const char *const[]){ text }, on_stored, NULL);
-	free(text);
-	json_decref(macs);
+	file->is_complete = true;
+	file->is_complete = approval_file_save();
+	recovery_done(file->is_complete ? NULL : "the data directory cannot be written");
 }
 
-void proposal_mac_sign_existing(struct hqd *h, void (*done)(const char *failure))
+void proposal_mac_recover_approvals(struct hqd *h, void (*done)(const char *failure))
 {
-	signing_done = done;
+	recovery_done = done;
 	db_query(h->decisions, open_proposals_sql, 0, NULL, on_open_proposals, h);
 }

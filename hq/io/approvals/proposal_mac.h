@@ -24,15 +24,14 @@ void proposal_mac_compute(const struct hqd *h, const json_t *contents,
 			  char ret[PROPOSAL_MAC_BYTES]);
 
 /* Verify the proposal whose SIGNED columns begin at `column`, and return its contents as a new reference. If its MAC is
- * wrong, call proposal_mac_cancel() and return NULL. Until the rows of an earlier version are signed, a row without a
- * MAC is accepted. */
+ * wrong or missing, call proposal_mac_cancel() and return NULL. */
 json_t *proposal_mac_verify(struct hqd *h, const PGresult *rows, int row, int column);
 
 /* End such a proposal without any effect, and open the exception `proposal_forged`. A failure is only logged. */
 void proposal_mac_cancel(struct hqd *h, const PGresult *rows, int row, int column);
 
-/* Sign the open proposals that have no MAC, and record in the approval file that this was done. Calls done() once, with
+/* Fill a new approval file with the open, approved proposals whose MAC is valid. Calls done() once, with
  * NULL or with the reason for a failure. */
-void proposal_mac_sign_existing(struct hqd *h, void (*done)(const char *failure));
+void proposal_mac_recover_approvals(struct hqd *h, void (*done)(const char *failure));
 
 #endif

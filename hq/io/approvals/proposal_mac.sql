@@ -19,13 +19,6 @@ SELECT {SIGNED}
 FROM trib.proposal p
 WHERE state IN ('waiting', 'approved') AND outcome IS NULL
 
--- name: store_macs(macs)
--- @macs is a JSON object with a MAC for each proposal's id.
-UPDATE trib.proposal
-SET mac = @macs::jsonb->>id::text
-FROM {DURABLY}
-WHERE mac IS NULL AND @macs::jsonb ? id::text
-
 -- name: cancel_forged(id, mac)
 -- Ends a proposal that failed its verification, and opens an exception. It changes nothing if HQ has signed the row
 -- since it was read.

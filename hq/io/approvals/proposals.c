@@ -225,7 +225,7 @@ static void withdraw(struct hqd *h)
 	json_decref(disabled);
 }
 
-static void on_signed(const char *failure)
+static void on_recovered(const char *failure)
 {
 	if (failure != NULL)
 		fail(failure);
@@ -239,10 +239,10 @@ static void look(void *ctx)
 	sqltext_finish(&run.skipped);
 	run.skipped = (struct sqltext){ 0 };
 	run.is_archive_awaited = false;
-	if (approval_file()->are_rows_signed)
+	if (approval_file()->is_complete)
 		withdraw(run.now.h);
 	else
-		proposal_mac_sign_existing(run.now.h, on_signed);
+		proposal_mac_recover_approvals(run.now.h, on_recovered);
 }
 
 void proposals_carried_out(void *unused, int err, const PGresult *rows, const char *message)

@@ -24,7 +24,6 @@ const char user_store_sql[] = "SELECT to_json(p) FROM trib.person p";
 static struct {
 	struct hqd *h;
 	void (*on_changed)(struct hqd *h);
-	bool is_table_unsigned; /* US2: HQ has taken the rows, but not yet written their MACs */
 	bool is_file_due; /* the file lacks something */
 	struct user_change repair; /* has no edit() */
 } saved; /* a process has one HQ */
@@ -55,15 +54,14 @@ static char *text_of(json_t *value)
 /* What the table has, unless somebody else has changed it. */
 static char *expected_rows(void)
 {
-	return text_of(rows_json(saved.is_table_unsigned ? NULL : &saved.h->keys, NULL));
+	return text_of(rows_json(&saved.h->keys, NULL));
 }
 
 /* ---- the file ---- */
 
 static void write_file(void)
 {
-	char *text = text_of(json_pack("{s:b, s:o}", "is_table_unsigned", saved.is_table_unsigned,
-				       "users", rows_json(&saved.h->keys, NULL)));
+	char *text = text_of(json_pack("{s:o}", "users", rows_json(&saved.h->keys, NULL)));
 
 	saved.is_file_due = file_write(saved.h->data_dir, USERS_FILE, text, strlen(text), 0600) < 0;
 	if (saved.is_file_due)
@@ -97,73 +95,51 @@ bool user_store_file_has(const char *data_dir, const char *name)
 
 /* ---- loading ---- */
 
-/* US1. Returns whether the row's MAC is valid. */
-static bool take_row(const json_t *row, bool needs_mac)
+/* US1 */
+static void take_row(const json_t *row)
 {
 	const struct user *known;
 	struct user u;
 	bool is_valid = user_row_read(&saved.h->keys, row, &u);
 
 	known = users_named(u.name);
-	if ((is_valid || !needs_mac) && u.name[0] != '\0' && u.role_name[0] != '\0' &&
+	if (is_valid && u.name[0] != '\0' && u.role_name[0] != '\0' &&
 	    (known == NULL || known->version < u.version)) {
 		users_put(&u);
 		saved.is_file_due = true;
 	}
-	return is_valid;
 }
 
-/* Returns whether some row has a valid MAC. */
-static bool take_table(const PGresult *rows, bool needs_mac)
-{
-	bool has_valid = false;
-
-	for (int i = 0; i < PQntuples(rows); i++) {
-		json_t *row = json_loads(pg_text(rows, i, 0), 0, NULL);
-
-		has_valid |= take_row(row, needs_mac);
-		json_decref(row);
-	}
-	return has_valid;
-}
-
-/* Returns false if there is no file. A damaged file still shows that this is not the first start. */
-static bool take_file(void)
+static void take_file(void)
 {
 	json_t *file, *rows;
 
 	if (!data_dir_has(saved.h->data_dir, USERS_FILE)) {
 		saved.is_file_due = true;
-		return false;
+		return;
 	}
 	file = read_file(saved.h->data_dir);
 	rows = json_object_get(file, "users");
 	for (size_t i = 0; i < json_array_size(rows); i++)
-		(void)take_row(json_array_get(rows, i), true);
-	saved.is_table_unsigned = json_is_true(json_object_get(file, "is_table_unsigned"));
+		take_row(json_array_get(rows, i));
 	saved.is_file_due = rows == NULL;
 	if (rows == NULL)
 		log_event(LOG_LEVEL_ERROR, "users_file_damaged",
 			  "file=%s hint=\"HQ takes the valid rows of the database\"", USERS_FILE);
 	json_decref(file);
-	return true;
 }
 
 void user_store_load(struct hqd *h, const PGresult *rows)
 {
-	bool is_first_start = false;
-
 	if (saved.h == NULL) {
 		saved.h = h;
-		is_first_start = !take_file();
+		take_file();
 	}
-	if (take_table(rows, true)) {
-		saved.is_file_due |= saved.is_table_unsigned;
-		saved.is_table_unsigned = false;
-	} else if (is_first_start && PQntuples(rows) > 0) { /* US2 */
-		(void)take_table(rows, false);
-		saved.is_table_unsigned = true;
-		log_event(LOG_LEVEL_NOTICE, "users_signed", "users=%d", PQntuples(rows));
+	for (int i = 0; i < PQntuples(rows); i++) {
+		json_t *row = json_loads(pg_text(rows, i, 0), 0, NULL);
+
+		take_row(row);
+		json_decref(row);
 	}
 	if (saved.is_file_due)
 		write_file();
@@ -238,7 +214,6 @@ static void on_written(struct book_op *op, int err, const char *message)
 	if (err == 0) {
 		if (c->edit != NULL)
 			users_put(&c->after);
-		saved.is_table_unsigned = false;
 		write_file();
 	} else if (err == ERR_IO && now != NULL && now->version == c->after.version) {
 		err = 0; /* the state that was read again shows the commit */
@@ -284,7 +259,7 @@ static void on_compared(void *ctx, int err, const PGresult *rows, const char *me
 	(void)message;
 	if (err != 0 || saved.h->is_stopping) {
 		worker_fail(&worker, COMPARE_S);
-	} else if (PQntuples(rows) > 0 || saved.is_table_unsigned) {
+	} else if (PQntuples(rows) > 0) {
 		saved.repair.done = on_repaired;
 		user_store_change(&saved.repair);
 	} else {

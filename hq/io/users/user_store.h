@@ -11,8 +11,7 @@
  * Invariants
  *   US1 Only the users in memory have access. A row enters memory only if its MAC is valid and its
  *       version is higher than that of the user in memory. No user is ever removed.
- *   US2 The one exception is the first start, at which there is no file and no row has a valid MAC.
- *       HQ then takes all rows, and writes the file before anything else. So this happens once.
+ *   US2 There is no exception to US1, even if the file is missing.
  *   US3 Every change goes through user_store_change(). It makes the whole table equal to the users
  *       in memory. If the table differed from them, the same transaction opens the exception
  *       `users_differ`. HQ also compares the two after each connect, and each minute. */

@@ -315,21 +315,22 @@ class Forgeries(ApprovalsCase):
 
         self.assertGreater(self.expect(202, "zhao", *self.enrolment())["id"], first["id"])
 
-    def test_the_proposals_of_an_earlier_version_are_signed_at_the_first_start_only(self):
-        waiting, approved, later = self.adjustment(), self.adjustment(), self.adjustment()
-        hq = self.chain.hq()
+    def test_only_signed_proposals_survive_the_loss_of_the_approval_file(self):
+        waiting, unsigned, request, hq = self.adjustment(), self.adjustment(), self.enrolment(), self.chain.hq()
+        approved = self.expect(202, "zhao", *request)
+        self.chain.sql("ALTER TABLE trib.proposal ADD CONSTRAINT stuck CHECK (outcome IS NULL) NOT VALID")
+        self.approve(approved)
         self.chain.kill(hq)
         os.remove(os.path.join(hq["data"], "approvals"))
-        self.chain.sql("UPDATE trib.proposal SET mac = NULL; UPDATE trib.proposal"
-                       f" SET state = 'approved', decided_by = 'qian', decided_at = now() WHERE id = {approved['id']}")
+        self.chain.sql("ALTER TABLE trib.proposal DROP CONSTRAINT stuck; UPDATE trib.proposal SET mac = NULL,"
+                       f" state = 'approved', decided_by = 'qian', decided_at = now() WHERE id = {unsigned['id']}")
 
         self.chain.start(hq)
         self.approve(waiting)
-        self.chain.sql(f"UPDATE trib.proposal SET mac = NULL WHERE id = {later['id']}")
-        self.restart()
 
-        self.assertEqual([self.principal(p) for p in (waiting, approved)], [1100, 1100])
-        self.expect("proposal_forged", "qian", f"POST proposals/{later['id']}/approve", {})
+        self.expect_exception(unsigned["id"])
+        self.assertEqual([self.principal(p) for p in (waiting, unsigned)], [1100, 1000])
+        self.expect(201, "zhao", *request)
 
 
 @pytest.mark.slow(seconds=15)

@@ -143,11 +143,10 @@ class Credentials(SignInCase, Examining):
                          [("POST /v1/invitation", 200)])
 
     def test_an_invitation_ends_after_three_days_or_with_its_user(self):
-        (late, expired), (leaver, ended), (_, valid) = self.invite(), self.invite(), self.invite()
+        (late, expired), (leaver, ended), (timely, valid) = self.invite(), self.invite(), self.invite()
         self.expect(200, "admin", f"POST users/{leaver}/disable", {})
 
-        self.upgrade_with("UPDATE trib.person SET invitation_ends_ms = invitation_ends_ms"
-                          f" - 36e5 * CASE name WHEN '{late}' THEN 72 ELSE 71 END WHERE invitation_hash IS NOT NULL")
+        self.age_users("invitation_ends_ms", {late: 72, timely: 71})
 
         self.accept("invitation_invalid", expired)
         self.accept("invitation_invalid", ended)

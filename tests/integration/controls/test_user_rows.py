@@ -37,9 +37,6 @@ class UserRows(HqCase):
         return [json.loads(text) for text, in
                 self.chain.sql("SELECT evidence FROM trib.exception WHERE kind = 'users_differ' ORDER BY id")]
 
-    def wait_signed(self):
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.person WHERE mac IS NULL"))
-
     def test_an_inserted_approver_approves_nothing(self):
         account = self.card()[1]
         proposal = self.expect(202, "zhao", f"POST accounts/{account}/adjust", {"bonus": 100_000_000, **WHY})
@@ -103,24 +100,16 @@ class UserRows(HqCase):
         self.expect(200, "newer", "GET session")
         self.assertEqual(self.reports(), [])
 
-    def test_the_first_start_signs_the_users_that_are_there(self):
-        self.upgrade_with(insert("veteran"))
-        self.wait_signed()
+    def test_without_its_file_and_without_any_valid_row_hq_takes_no_unsigned_user(self):
+        path = pathlib.Path(self.chain.hq()["data"], "users")
+        self.addCleanup(self.restart_after, "DELETE FROM trib.person; INSERT INTO trib.person TABLE public.signed")
+        path.unlink()
 
-        self.expect(200, "veteran", "GET session")
-        self.assertEqual(self.reports(), [])
-        self.expect(200, "admin", "POST users/veteran/disable", {})
-
-    def test_a_crash_before_the_macs_are_written_gives_no_second_first_start(self):
-        self.upgrade_with("ALTER TABLE trib.person ADD CONSTRAINT unsigned CHECK (mac IS NULL)")
-
-        self.restart_after("ALTER TABLE trib.person DROP CONSTRAINT unsigned; DELETE FROM trib.exception"
-                           f" WHERE kind = 'users_differ'; {insert('thief')}")
-        self.wait_signed()
+        self.restart_after("CREATE TABLE public.signed AS TABLE trib.person; DELETE FROM trib.person;"
+                           + insert("thief"))
 
         self.expect("unauthorized", "thief", "GET session")
-        self.expect(200, "zhao", "GET session")
-        self.assertEqual(self.reports(), [{"unknown_users": "thief"}])
+        self.assertEqual(wait_until(self.reports), [{"unknown_users": "thief"}])
 
     def test_a_relay_gets_no_forged_manager(self):
         def sign_in(name):

@@ -8,6 +8,7 @@ import unittest
 
 from contract import Broken, Contract
 from harness import TOP, Chain, Numbered, http, wait_until
+from wire import blake2b, read_node_keys
 
 WHY = {"reason": "a test"}
 PASSWORD = "correct horse"
@@ -117,12 +118,21 @@ class HqCase(Numbered, unittest.TestCase):
         assert got in (200, 201), answer
         return answer
 
-    def upgrade_with(self, sql):
-        """Restart HQ as after an upgrade from a version without MACs, in which the SQL has changed the users."""
+    def age_users(self, column, hours):
+        """Restart HQ as if time had passed for the users in `hours`. Signs their changed rows with HQ's own key."""
         hq = self.chain.hq()
         self.chain.kill(hq)
-        os.remove(os.path.join(hq["data"], "users"))
-        self.chain.sql(f"UPDATE trib.person SET mac = NULL, version = 0; {sql}")
+        key = blake2b(b"trib.user.v1", key=read_node_keys(f"{hq['data']}/node.keys")[0].secret[:32])
+        with open(f"{hq['data']}/users", encoding="utf-8") as f:
+            rows = [row for row in json.load(f)["users"] if row["name"] in hours]
+        for row in rows:
+            del row["mac"]
+            row[column] -= hours[row["name"]] * 3_600_000
+            row["version"] += 1
+            text = json.dumps(row, sort_keys=True, separators=(",", ":"), ensure_ascii=False).encode()
+            mac = blake2b(len(text).to_bytes(8, "big") + text, key=key)
+            self.chain.sql(f"UPDATE trib.person SET {column} = {row[column]}, version = {row['version']},"
+                           f" mac = '\\x{mac.hex()}' WHERE name = '{row['name']}'")
         self.chain.start(hq)
 
     def tribctl(self, who, *args, status=0, stdin=""):

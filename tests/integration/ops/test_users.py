@@ -91,7 +91,7 @@ class HqAlone(HqCase):
     def test_a_token_ends_and_only_the_password_renews_it(self):
         name = self.new_user()
         self.assertIn("--sign-in", self.tribctl(name, "user", "token", name, status=4))
-        self.upgrade_with(f"UPDATE trib.person SET token_ends_ms = token_ends_ms - 91 * 864e5 WHERE name = '{name}'")
+        self.age_users("token_ends_ms", {name: 91 * 24})
         self.expect("token_ended", name, "GET session")
         token = self.tribctl(name, "user", "token", name, "--sign-in", stdin=PASSWORD)["token"]
         self.assertEqual(self.expect(200, token, "GET session")["rights"], ["cards", "propose", "change_cards"])
