@@ -137,8 +137,6 @@ static int read_option(struct reader *r, int *i, const char *name, const char *v
 	bool global = is_global(name);
 
 	if (c != NULL) {
-		if (is_same(c->option_alias.alias, name))
-			name = c->option_alias.name;
 		while (c->options[k].name != NULL && strcmp(c->options[k].name, name) != 0)
 			k++;
 		global &= c->options[k].name == NULL; /* import has a --store of its own */
@@ -196,8 +194,7 @@ static bool choose_command(const struct reader *r, const char *noun, const char 
 		const struct command *c = &r->commands[i];
 
 		if (strcmp(c->noun, noun) == 0 &&
-		    (verb == NULL ? c->verb.name == NULL :
-				    is_same(c->verb.name, verb) || is_same(c->verb_alias, verb))) {
+		    (verb == NULL ? c->verb.name == NULL : is_same(c->verb.name, verb))) {
 			r->args->command = c;
 			command_name(c, r->args->name);
 			return true;

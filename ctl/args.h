@@ -53,11 +53,6 @@ struct command {
 	struct option_spec options[ARGS_MAX_OPTIONS + 1];
 	const char *en, *zh; /* one line */
 	const char *more_en, *more_zh; /* further lines of help, or NULL */
-	/* Former names, or NULL. They still work, but no help shows them. */
-	const char *verb_alias;
-	struct {
-		const char *alias, *name;
-	} option_alias;
 };
 
 struct args {

@@ -541,8 +541,7 @@ const struct command store_commands[] = {
 	  .zh = "永久吊销被盗或造假的门店主机",
 	  .more_en =
 		  "What it has not sent yet is lost. What relays still bring goes into quarantine.",
-	  .more_zh = "它尚未上传的流水不再接收；中继随后送达的流水一律隔离。",
-	  .option_alias = { "life", "incarnation" } },
+	  .more_zh = "它尚未上传的流水不再接收；中继随后送达的流水一律隔离。" },
 	{ .verb = { "accept", store_accept },
 	  .positions = { { "CODE", true }, { "HOST", true } },
 	  .options = { REASON },
@@ -569,7 +568,6 @@ const struct command store_commands[] = {
 		  "“实际所需”是最近 28 天够用的最低限额。本店储值和积分的限额请用 tribctl quota set 修改。\n"
 		  "不给 CODE 时列出全部门店，--set 修改的是连锁的默认值。" },
 	{ .verb = { "incarnations", store_incarnations },
-	  .verb_alias = "lives",
 	  .positions = { { "CODE", true } },
 	  .en = "List the hosts that a store has had, and what each still holds",
 	  .zh = "列出门店历代主机及各自仍持有的余额" },
@@ -583,8 +581,7 @@ const struct command store_commands[] = {
 	  .zh = "释放门店旧主机持有的余额，供顾客使用",
 	  .more_en =
 		  "If an old host has spent some of it without reporting it, the chain bears that loss.",
-	  .more_zh = "如果旧主机已消费其中一部分而未上传，这部分损失由连锁企业承担。",
-	  .option_alias = { "life", "incarnation" } },
+	  .more_zh = "如果旧主机已消费其中一部分而未上传，这部分损失由连锁企业承担。" },
 	{ .verb = { "close", store_close },
 	  .positions = { { "CODE", true } },
 	  .options = { { "home", "CODE", false,

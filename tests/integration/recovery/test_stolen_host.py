@@ -72,25 +72,19 @@ class ShutOut(IncarnationsCase):
         self.wait_incarnations(("revoked", 0), ("active", 0))
         self.prove()
 
-    def test_former_names_work_but_are_hidden(self):
+    def test_incarnations_are_listed_and_named_by_number(self):
         self.cut(self.host)
         self.replace()
         self.wait_incarnations(("ending", 0), ("active", 0))
         tribctl, status = self.chain.tribctl, self.chain.tribctl_status
 
-        listed = [tribctl("store", verb, self.code) for verb in ("incarnations", "lives")]
-        unknown = [status("store", verb, self.code, option, "3", *REASON)[0]
-                   for verb in ("revoke", "release") for option in ("--incarnation", "--life")]
-        tribctl("store", "revoke", self.code, "--life", "1", *REASON)
-        commands = ("", "store", "store revoke", "store release", "store lives")
-        helps = "".join(status(*command.split(), "--help")[1] for command in commands)
+        listed = tribctl("store", "incarnations", self.code)
+        unknown = [status("store", verb, self.code, "--incarnation", "3", *REASON)[0] for verb in ("revoke", "release")]
+        tribctl("store", "revoke", self.code, "--incarnation", "1", *REASON)
 
-        self.assertEqual([[row["incarnation"] for row in rows] for rows in listed], [[1, 2], [1, 2]])
-        self.assertEqual(unknown, [1, 1, 1, 1])  # HQ refuses; an unknown option would give 2
+        self.assertEqual([row["incarnation"] for row in listed], [1, 2])
+        self.assertEqual(unknown, [1, 1])  # HQ refuses; an unknown option would give 2
         self.wait_incarnations(("revoked", 0), ("active", 0))
-        self.assertIn("store incarnations", helps)
-        self.assertIn("--incarnation N", helps)
-        self.assertNotRegex(helps, "store lives|--life")
 
 
 class AtTheTill(IncarnationsCase):
