@@ -141,7 +141,7 @@ CREATE TABLE account (
   pin_failures INTEGER NOT NULL DEFAULT 0, -- in a row
   pin_locked_until_ms INTEGER NOT NULL DEFAULT 0, -- the lock that they lead to
   facts_down_seq INTEGER NOT NULL DEFAULT 0, -- how far the down log went when HQ gathered the facts kept here
-  has_member INTEGER NOT NULL DEFAULT 0, -- enum account_member, for limits; HQ reports it of other stores' accounts
+  has_member INTEGER NOT NULL DEFAULT 0, -- enum account_member, for limits; of other stores, as HQ reports it
   tier_no INTEGER NOT NULL DEFAULT 0, -- with tier_seq: as in struct account
   tier_seq INTEGER NOT NULL DEFAULT 0,
   has_bought INTEGER, -- null if we don't know
@@ -303,7 +303,7 @@ CREATE TABLE lot_elsewhere (
   given INTEGER NOT NULL,
   lapsed_on INTEGER NOT NULL,
   lapsed_gift INTEGER NOT NULL,
-  removed_principal INTEGER NOT NULL DEFAULT 0, -- removed_*: what HQ took by an adjustment, or sent back to the old system
+  removed_principal INTEGER NOT NULL DEFAULT 0, -- removed_*: by an adjustment, or sent back to the old system
   removed_bonus INTEGER NOT NULL DEFAULT 0,
   PRIMARY KEY (account, lot)
 ) STRICT, WITHOUT ROWID;

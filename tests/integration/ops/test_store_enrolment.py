@@ -37,7 +37,7 @@ class Crashes(unittest.TestCase):
     def test_at_each_step(self):
         code = self.chain.tribctl("store", "enroll", "0160", "--region", "1",
                                   "--reason", "test")["code"]
-        for point in ("enroll.before_write", "enroll.after_journal"):
+        for point in ("enroll.before_write", "store.mid_upgrade", "enroll.after_journal"):
             status, output = self.enroll(code, point)
             self.assertEqual(status, -signal.SIGKILL, output)
         status, output = self.enroll(code)
