@@ -6,7 +6,6 @@ import struct
 import pytest
 
 import wire
-from harness import wait_until
 from hostile import account_key_of
 from hq_link_case import enroll
 from incarnations_case import REASON, IncarnationsCase
