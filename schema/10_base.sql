@@ -85,7 +85,7 @@ BEGIN
 		RAISE EXCEPTION USING ERRCODE = code,
 			MESSAGE = CASE code
 				WHEN 'TB002'
-					THEN 'it takes more than the shop holds, or does not fit the terms of its lot'
+					THEN 'it takes more than the store holds, or does not fit the terms of its lot'
 				WHEN 'TB003' THEN 'its account is unknown, or does not have these points'
 				WHEN 'TB004' THEN 'what it refunds or undoes is unknown, elsewhere or used up'
 				ELSE format('expected %s rows, found %s', want, got)

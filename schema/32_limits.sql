@@ -328,7 +328,7 @@ BEGIN
 	IF newest.at <= now() AND ms + 86400000
 		< least(extract(epoch FROM newest.at) * 1000, trib.number_of(trib.field_of(newest.bytes, 4)))
 	THEN
-		PERFORM trib.refuse('it is dated more than a day before a message that its box had got');
+		PERFORM trib.refuse('it is dated more than a day before a message that its host had received');
 	END IF;
 END
 $$;

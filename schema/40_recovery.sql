@@ -168,7 +168,7 @@ CREATE OR REPLACE FUNCTION trib.take_rules(b trib.back) RETURNS void LANGUAGE sq
 	VALUES (
 		b.version, coalesce(b.name, ''), b.signed,
 		coalesce(convert_from(b.bytes, 'UTF8'), ''),
-		'handed back after the books were set back',
+		'recovered after the database was restored',
 		b.parts,
 		to_timestamp(nullif(b.starts_s, 0)) AT TIME ZONE 'UTC',
 		to_timestamp(b.at_ms / 1000.0)

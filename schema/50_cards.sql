@@ -1080,7 +1080,7 @@ LANGUAGE sql STABLE AS $$
 			WHEN a.account IS NULL THEN 'there is no such account'
 			WHEN a.is_sent_back THEN 'its money has gone back to the old system'
 			WHEN EXISTS (SELECT FROM trib.card_redo r WHERE r.account = a.account)
-				THEN 'the books of this account are being mended'
+				THEN 'the books of this account are being recovered'
 		END,
 		a.account, h.node, h.lot, h.principal, h.bonus
 	FROM (

@@ -87,7 +87,7 @@ static const char *entry_fault(const struct ingest *g, const struct ingest_strea
 	if (ingest_incarnation_fault(of, e) != NULL)
 		return ingest_incarnation_fault(of, e);
 	if (e->down_seq > of->down_seq)
-		return "names a message from headquarters that was never sent";
+		return "names a message from HQ that was never sent";
 	if (e->utc_offset_min < -24 * 60 || e->utc_offset_min > 24 * 60)
 		return "names a time zone that does not exist";
 
@@ -124,7 +124,7 @@ static const char *group_fault(const struct ingest_group *out, const Trib__V1__E
 		const struct holding_delta *d = cells_find(&out->holdings, &key);
 
 		if (spent_on != 0 && ingest_takes_expired(s, d, spent_on))
-			return "spends what had lapsed by then";
+			return "spends value that had expired by then";
 		if (d == NULL)
 			continue;
 		if (s->lot == own_lot)
@@ -225,7 +225,7 @@ static bool is_blocked(const struct ingest *g, const struct journal_row *row)
 static const char *verdict_of(struct ingest *g, const struct ingest_stream *of,
 			      const struct journal_row *row, const char **ret_detail)
 {
-	*ret_detail = "its box was shut out before it arrived";
+	*ret_detail = "its host was revoked before it arrived";
 	if (of->state == INCARNATION_REVOKED)
 		return "revoked";
 	*ret_detail = "an earlier entry is in quarantine";

@@ -49,12 +49,12 @@ bool ingest_is_late(const struct ingest_stream *of, const Trib__V1__Entry *e)
 const char *ingest_incarnation_fault(const struct ingest_stream *of, const Trib__V1__Entry *e)
 {
 	if (of->state == INCARNATION_ENDED && e->seq > of->booked.seq)
-		return "follows the last entry of its life";
+		return "follows the last entry of its incarnation";
 	if (of->state == INCARNATION_ACTIVE && e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED)
-		return "ends a life that was not fenced";
+		return "ends an incarnation that was not fenced";
 	if (e->late_of != NULL &&
 	    (of->state == INCARNATION_ACTIVE || e->late_of->incarnation != of->branch_of))
-		return "is of a branch that its life does not carry";
+		return "is of a branch that its incarnation does not carry";
 	return NULL;
 }
 

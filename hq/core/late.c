@@ -54,10 +54,10 @@ static const char *receipt_fault(const Trib__V1__Entry *e, const struct late_fac
 	if (!is_receipt_gone(e, f, &c))
 		return NULL; /* the database checks it, as for any entry */
 	if (!f->receipt.has_left && e->late_of == NULL)
-		return "its box does not have this receipt";
+		return "its host does not have this receipt";
 	if (!fits(e, f->receipt.own_refunded + c.amount, f->receipt.amount) ||
 	    !fits(e, f->receipt.own_points + late_points_back(e), f->receipt.points_used))
-		return "the refunds of its box do not fit the receipt";
+		return "the refunds of its host do not fit the receipt";
 	return NULL;
 }
 
@@ -81,11 +81,11 @@ const char *late_fault(const Trib__V1__Entry *e, const struct late_facts *f)
 		}
 		if (exceeds(lacking(l->held.principal, s->principal), most.principal) ||
 		    exceeds(lacking(l->held.bonus, s->bonus), most.bonus))
-			return "it takes more than its box can have held";
+			return "it takes more than its host can have held";
 	}
 	if (e->late_of == NULL &&
 	    exceeds(lacking(f->points_owed, e->points_owed), f->points_passed))
-		return "it collects points that the member did not owe to its box";
+		return "it collects points that the member did not owe to its host";
 	return receipt_fault(e, f);
 }
 

@@ -297,7 +297,7 @@ static const char *entry_fault(const Trib__V1__Entry *e)
 		return "cancels an unknown verb, or no order";
 	if (e->late_of != NULL &&
 	    (e->late_of->incarnation < 1 || e->late_of->incarnation >= e->incarnation))
-		return "is written again for a life that is no earlier one";
+		return "is rewritten from an incarnation that is not an earlier one";
 	if (!effects_are_sound(e))
 		return "the slice effects are invalid";
 	if (e->in_shift != NULL && shift_ref_fault(e) != NULL)

@@ -133,7 +133,7 @@ static int post_new_lots(struct folding *f, int32_t store)
 		    (e->decision == NULL || x->lot != lot_id(store, 0, e->decision->no) ||
 		     x->terms == NULL || x->terms->principal != x->principal ||
 		     x->terms->bonus != x->bonus))
-			return fold_refuse(f, "must issue all of its own lot of life 0");
+			return fold_refuse(f, "must issue all of its own lot of incarnation 0");
 	}
 	return post_effects(f, store);
 }

@@ -9,7 +9,7 @@
 static const char *incarnation_fault(int32_t node, uint32_t incarnation, const char *reason)
 {
 	if (node < 1 || node > NODE_MAX || incarnation < 1 || incarnation > INCARNATION_MAX)
-		return "the store or its life is out of bounds";
+		return "the store or its incarnation is out of bounds";
 	return reason == NULL || text_is_valid(reason, DECISION_REASON_MAX) ?
 		       NULL :
 		       "the reason is not valid";

@@ -93,7 +93,8 @@ static int check_amount(struct folding *f, const Trib__V1__RefundTopUp *b, const
 		left = paid + b->issued_bonus - b->used - b->expired - b->back -
 		       sign * (t->lot->principal + t->lot->bonus);
 		if (terms->bonus != b->issued_bonus || (b->is_again ? left < 0 : left != 0))
-			return fold_refuse(f, "what was used, lapsed and is taken is not the lot");
+			return fold_refuse(
+				f, "used, expired and taken value do not add up to the lot");
 	}
 	if (t->lot != NULL || b->is_again) {
 		due = lot_due(paid, b->issued_bonus, b->used, is_by_merchant);

@@ -16,19 +16,19 @@ static int add_gives(struct folding *f, const Trib__V1__TopUp *b, int64_t *ret_b
 	int64_t bonus = 0, points = 0;
 
 	if (b->n_gives - (entry_tier_given(f->e) != NULL) > RULES_MAX_TOP_UPS)
-		return fold_refuse(f, "too many gifts");
+		return fold_refuse(f, "too many rewards");
 	for (size_t i = 0; i < b->n_gives; i++) {
 		const Trib__V1__RuleGive *g = b->gives[i];
 
 		if (!money_is_amount(g->bonus, 0) || !money_is_amount(g->points, 0))
-			return fold_refuse(f, "a gift is out of bounds");
+			return fold_refuse(f, "a reward is out of bounds");
 		if (g->uses != 0)
-			return fold_refuse(f, "a gift must not have uses");
+			return fold_refuse(f, "a reward must not have uses");
 		bonus += g->bonus;
 		points += g->points;
 	}
 	if (bonus > AMOUNT_MAX || points > AMOUNT_MAX)
-		return fold_refuse(f, "the gifts are larger than an operation may be");
+		return fold_refuse(f, "the rewards are larger than an operation may be");
 	*ret_bonus = bonus;
 	*ret_points = points;
 	return 0;

@@ -55,7 +55,7 @@ static struct text side_of_store(char *why)
 {
 	struct text t = { why, why + SIDE_BYTES };
 
-	put(&t, "the shop:");
+	put(&t, "the store:");
 	return t;
 }
 
@@ -175,7 +175,7 @@ static void put_sale(struct text *t, const Trib__V1__Sale *b, size_t line)
 		if (d->is_budgeted)
 			put(t, " from its budget");
 		if (d->hq_percent != 0)
-			put_number(t, " of which headquarters bears ", sold_by_hq(d, d->amount));
+			put_number(t, " of which HQ bears ", sold_by_hq(d, d->amount));
 	}
 }
 
@@ -322,7 +322,7 @@ static void put_top_up(struct text *t, const Trib__V1__Entry *e, const Trib__V1_
 		put(t, " days");
 	}
 	if (bearers_are_named(g.bearers)) {
-		put_number(t, " of which headquarters bears ", g.bearers.hq / 100);
+		put_number(t, " of which HQ bears ", g.bearers.hq / 100);
 		put_number(t, " and the issuer ", g.bearers.issuer / 100);
 	}
 	if (g.principal_expires != LOT_NEVER) {

@@ -123,7 +123,7 @@ static void carry_out_release(const struct proposal *p)
 		}
 	}
 	if (only == 0 && has_later)
-		proposals_end(json_pack("{s:s}", "why", "another box was stopped meanwhile"));
+		proposals_end(json_pack("{s:s}", "why", "another host was deactivated meanwhile"));
 	else
 		incarnations_release(p->h, node, (uint32_t)only, p->reason, on_released, NULL);
 }

@@ -107,7 +107,7 @@ static const char *decide(struct paying *x, const struct account_view *view)
 	while (account_view_next(view, &row, &part))
 		is_elsewhere |= part.node != 0 && part.wanted > 0;
 	if (is_elsewhere) /* it would count as spent */
-		return "a part of the top-up is stranded, or lies in another shop";
+		return "a part of the top-up is stranded, or another store holds it";
 	x->of.lots = x->lots;
 	x->of.n_lots = account_view_lots(view, x->lots, VIEW_MAX_LOTS);
 	trib__v1__entry__init(&x->entry);

@@ -70,8 +70,7 @@ static const char *adjust(const PGresult *rows, struct card_batch *b)
 {
 	static const char *const reasons[] = {
 		[ADJUSTMENT_READY] = "",
-		[ADJUSTMENT_RECALL] =
-			"a shop that does not answer holds it; propose it again later",
+		[ADJUSTMENT_RECALL] = "an offline store holds it; propose it again later",
 		[ADJUSTMENT_TOO_MUCH] = "the account has less than that",
 		[ADJUSTMENT_SCATTERED] = "it lies in too many lots; adjust it in smaller steps",
 	};

@@ -78,7 +78,7 @@ static void add_change(const struct row *r, Trib__V1__CardAction action, struct 
 	cards_set_id(&e.has_card, &e.card, r->account);
 	c.action = action;
 	if (action == TRIB__V1__CARD_ACTION__CARD_MERGE) {
-		d.reason = (char *)(uintptr_t)"a shop took a linked card for a new one";
+		d.reason = (char *)(uintptr_t)"a store opened a linked card as a new one";
 		cards_set_id(&c.has_into, &c.into, r->root);
 		cards_pass_pin(b->h, r->account, r->rows, r->at, PIN, &c, sealed);
 	} else {

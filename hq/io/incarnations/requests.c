@@ -233,7 +233,7 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 		answer(q, TRIB__V1__INCARNATION_STATE__INCARNATION_NEEDS_OPERATOR, NULL);
 		break;
 	case SUCCESSION_PROMISE:
-		promise(q, q->s, "its box came back with an old journal");
+		promise(q, q->s, "its host reconnected with an old journal");
 		break;
 	case SUCCESSION_AGREED:
 		go_on(q);

@@ -8,7 +8,7 @@
 #include "hq/io/down/own_entries.h"
 #include "hq/io/recovery/recovery_job.h"
 
-#define RECOVERY_REASON "decided before the books were set back"
+#define RECOVERY_REASON "decided before the database was restored"
 
 /* A transaction. If it has a query, it is written only when that returns rows. */
 struct recovery_job_task {

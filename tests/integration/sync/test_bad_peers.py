@@ -80,7 +80,7 @@ class Greedy(Reported, WantsCase):
         self.c.sync()
         reasons = self.reasons(self.c)
         self.assertEqual(sorted(reasons), lies)
-        self.assertEqual(reasons[lies[2]], "names a message from headquarters that was never sent")
+        self.assertEqual(reasons[lies[2]], "names a message from HQ that was never sent")
         self.assertNotIn("an earlier entry is in quarantine", reasons.values())
         self.assertEqual(self.exceptions("quarantined"), {"0103"})
         self.assertEqual([self.held(card) for card in cards], [

@@ -223,9 +223,9 @@ static void a_top_up_issues_what_was_paid_and_given_and_no_more(void **state)
 	ASSERT_REFUSED(s, x->lot, x->lot - 1, "a top-up issues a lot that is not its own");
 	ASSERT_REFUSED(s, e->seq, e->seq + 1, "a top-up issues a lot that is not its own");
 	ASSERT_REFUSED(s, e->n_effects, 0, "a top-up must issue exactly one lot");
-	ASSERT_REFUSED(s, g->bonus, -10000, "a gift is out of bounds");
+	ASSERT_REFUSED(s, g->bonus, -10000, "a reward is out of bounds");
 	ASSERT_REFUSED(s, g->bonus, 9999, "the bonus issued is not what the rules gave");
-	ASSERT_REFUSED(s, g->uses, 1, "a gift must not have uses");
+	ASSERT_REFUSED(s, g->uses, 1, "a reward must not have uses");
 	ASSERT_REFUSED(s, e->top_up->n_gives, 0, "the bonus issued is not what the rules gave");
 	ASSERT_REFUSED(s, points->principal, 31, "the effects do not add up to the points given");
 	ASSERT_REFUSED(s, points->principal, -30, "this kind of entry must not take points");

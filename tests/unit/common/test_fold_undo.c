@@ -113,9 +113,9 @@ static void a_refund_of_a_top_up_takes_its_own_lot_and_pays_that(void **state)
 		       "the amount is not what the use of the lot leaves");
 	ASSERT_REFUSED(s, b->used, -1, "what was used of the lot, or given for it, is impossible");
 	ASSERT_REFUSED(s, b->used, b->used - 1,
-		       "what was used, lapsed and is taken is not the lot");
+		       "used, expired and taken value do not add up to the lot");
 	ASSERT_REFUSED(s, b->given, 1, "the amount is not what the use of the lot leaves");
-	ASSERT_REFUSED(s, b->back, 1, "what was used, lapsed and is taken is not the lot");
+	ASSERT_REFUSED(s, b->back, 1, "used, expired and taken value do not add up to the lot");
 	ASSERT_REFUSED(s, b->cause, TRIB__V1__REFUND_CAUSE__REFUND_CAUSE_NONE,
 		       "the refund has no cause");
 	ASSERT_REFUSED(s, b->bonus, -1, "the refund's amount or rest is out of bounds");
@@ -139,7 +139,8 @@ static void a_refund_of_a_top_up_takes_its_own_lot_and_pays_that(void **state)
 		       "the effects do not add up to the points taken");
 	ASSERT_REFUSED(s, x->lot, store_lot(77), "the lot taken is not the top-up's");
 	ASSERT_REFUSED(s, x->principal, 39712, "an effect gives and takes at once");
-	ASSERT_REFUSED(s, x->principal, -1, "what was used, lapsed and is taken is not the lot");
+	ASSERT_REFUSED(s, x->principal, -1,
+		       "used, expired and taken value do not add up to the lot");
 	ASSERT_REFUSED(s, x->bonus, 0, "the lot's effect does not match the refund");
 	ASSERT_REFUSED(s, e->n_effects, 0, "a refund of a top-up must take its lot");
 	ASSERT_REFUSED(s, e->has_account, 0, "the entry names no account");
@@ -201,7 +202,7 @@ static void a_reversal_gives_what_its_top_up_s_refund_took(void **state)
 	Trib__V1__SliceEffect *x = e->effects[0];
 
 	ASSERT_REFUSED(s, x->principal, x->principal + 1,
-		       "what was used, lapsed and is taken is not the lot");
+		       "used, expired and taken value do not add up to the lot");
 	ASSERT_REFUSED(s, x->lot, store_lot(77), "the lot taken is not the top-up's");
 	ASSERT_REFUSED(s, e->reversal->refund_top_up->bonus, 0,
 		       "the lot's effect does not match the refund");

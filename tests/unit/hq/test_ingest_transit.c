@@ -185,7 +185,7 @@ static void a_position_that_was_never_sent_is_quarantined(void **state)
 	g = push(f, &w);
 	assert_int_equal(g->n_quarantined, 1);
 	assert_string_equal(g->quarantined[0].detail,
-			    "names a message from headquarters that was never sent");
+			    "names a message from HQ that was never sent");
 	assert_int_equal(holding_at(g, 102)->principal,
 			 500); /* the grant has arrived all the same */
 	book(f);
