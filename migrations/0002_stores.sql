@@ -176,7 +176,7 @@ CREATE TABLE trib.life_request (
 	store integer NOT NULL,
 	incarnation integer NOT NULL,
 	sign_key bytea NOT NULL,       -- for the next incarnation
-	box text NOT NULL,
+	host text NOT NULL,
 	asked_at timestamptz NOT NULL DEFAULT now(), -- for the first time
 	has_twin boolean NOT NULL DEFAULT false,
 	PRIMARY KEY (store, incarnation, sign_key)

@@ -87,7 +87,7 @@ CREATE TABLE trib.bill_line (
 	amount bigint NOT NULL,        -- of the order; a refund's is below 0
 	discount bigint NOT NULL,      -- the part of it that the merchant does not get
 	fee bigint NOT NULL,
-	shop text NOT NULL,            -- may be a store's code
+	store_code text NOT NULL,      -- may be a store's code
 	channel_no text NOT NULL,
 	merchant_no text NOT NULL,
 	refund_no text NOT NULL,

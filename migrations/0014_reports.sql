@@ -30,7 +30,7 @@ CREATE TABLE trib.slot_skipped (
 );
 
 -- The orders of a store's hour. For last week's orders, `is_past` holds up to the last whole five minutes.
-CREATE TYPE trib.shop_hour AS (
+CREATE TYPE trib.store_hour AS (
 	store integer, is_today boolean, is_past boolean, hour integer, kind smallint, count numeric, amount numeric
 );
 

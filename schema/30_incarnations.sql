@@ -626,8 +626,8 @@ CREATE OR REPLACE FUNCTION trib.note_twin(node integer, life integer, stopped te
 RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
-	which jsonb := jsonb_build_object('incarnation', life, 'stopped_box', stopped);
-	more jsonb := jsonb_strip_nulls(jsonb_build_object('other_box', nullif(other, ''), 'unbooked', unbooked));
+	which jsonb := jsonb_build_object('incarnation', life, 'stopped_host', stopped);
+	more jsonb := jsonb_strip_nulls(jsonb_build_object('other_host', nullif(other, ''), 'unbooked', unbooked));
 BEGIN
 	UPDATE trib.exception
 	SET evidence = evidence || more
@@ -652,7 +652,7 @@ CREATE OR REPLACE FUNCTION trib.note_life_request(
 RETURNS boolean
 LANGUAGE plpgsql AS $$
 BEGIN
-	INSERT INTO trib.life_request (store, incarnation, sign_key, box)
+	INSERT INTO trib.life_request (store, incarnation, sign_key, host)
 	SELECT node, life, key, stopped
 	FROM trib.life_request
 	WHERE store = node AND incarnation = life

@@ -119,7 +119,7 @@ CREATE OR REPLACE FUNCTION trib.note_away_refused(of_quota text, node integer, a
 RETURNS void
 LANGUAGE sql AS $$
 	SELECT trib.away_alert(
-		of_quota, node, trib.quota_used(of_quota, 'store', NULL, node) + amount, 'shop_limit_reached', more
+		of_quota, node, trib.quota_used(of_quota, 'store', NULL, node) + amount, 'store_limit_reached', more
 	)
 $$;
 
@@ -132,7 +132,7 @@ DECLARE
 	used bigint := CASE WHEN most IS NOT NULL THEN trib.quota_used(of_quota, 'store', NULL, node) END;
 BEGIN
 	IF used * 2 >= most AND (used - amount) * 2 < most THEN
-		PERFORM trib.away_alert(of_quota, node, used, 'shop_limit_half', '{}');
+		PERFORM trib.away_alert(of_quota, node, used, 'store_limit_half', '{}');
 	END IF;
 END
 $$;

@@ -226,7 +226,7 @@ CREATE OR REPLACE FUNCTION trib.day_states(from_day date, to_day date)
 RETURNS TABLE (
 	store integer, business_day date, state text, code text, books bigint, tills bigint, till text, sales bigint,
 	top_ups bigint, refunds bigint, closed_by text, closed_at timestamptz, operator text, silent_since timestamptz,
-	quarantined bigint, lacks_box boolean, explanation text, explained_by text, explained_at timestamptz,
+	quarantined bigint, lacks_host boolean, explanation text, explained_by text, explained_at timestamptz,
 	basis text, incarnation integer, seq bigint
 )
 LANGUAGE sql STABLE AS $$
@@ -253,7 +253,7 @@ LANGUAGE sql STABLE AS $$
 		CASE
 			WHEN c.closed_by IS NULL AND life.last_seen < now() - interval '30 seconds' THEN life.last_seen
 		END,
-		coalesce(u.n, 0), c.lacks_box, x.text, x.given_by, x.given_at, b.basis, z.incarnation, z.seq
+		coalesce(u.n, 0), c.lacks_host, x.text, x.given_by, x.given_at, b.basis, z.incarnation, z.seq
 	FROM trib.store s
 	-- `life`: the range of the store's days, over all its incarnations.
 	CROSS JOIN LATERAL (
@@ -272,7 +272,7 @@ LANGUAGE sql STABLE AS $$
 				array_agg(j.business_day ORDER BY i.incarnation DESC)
 				FILTER (WHERE j.business_day IS NOT NULL)
 			)[1] AS booked_day,
-			max(j.business_day) FILTER (WHERE i.state <> 'active') AS old_box_day,
+			max(j.business_day) FILTER (WHERE i.state <> 'active') AS old_host_day,
 			array_agg(
 				daterange(
 					least(
@@ -370,7 +370,7 @@ LANGUAGE sql STABLE AS $$
 	CROSS JOIN LATERAL (
 		SELECT
 			CASE
-				WHEN z.seq IS NOT NULL THEN 'shop'
+				WHEN z.seq IS NOT NULL THEN 'store'
 				-- HQ closes a day after three more days (B100).
 				WHEN d.day + 3 < life.today AND (life.booked_day > d.day OR s.state = 'closed')
 					THEN 'hq'
@@ -379,14 +379,14 @@ LANGUAGE sql STABLE AS $$
 				AND EXISTS (
 					SELECT FROM unnest(life.lost_days, life.lost_lives) o(days, life)
 					WHERE o.days @> d.day AND o.life IS DISTINCT FROM z.incarnation
-				) AS lacks_box
+				) AS lacks_host
 		OFFSET 0
 	) c
 	-- r: the state, without explanations.
 	CROSS JOIN LATERAL (
 		SELECT CASE
 			WHEN c.closed_by IS NULL THEN CASE WHEN d.day >= life.today THEN 'open' ELSE 'late' END
-			WHEN u.n > 0 OR c.lacks_box THEN 'incomplete'
+			WHEN u.n > 0 OR c.lacks_host THEN 'incomplete'
 			WHEN z.is_mismatch
 				OR z.pos_stored_value <> t.books
 				OR l.differences IS NOT NULL
@@ -394,7 +394,7 @@ LANGUAGE sql STABLE AS $$
 				THEN 'differs'
 			-- A host compares only its own orders. If those are all that the tills have, the orders of
 			-- another host on that day are too many.
-			WHEN l.store IS NOT NULL OR z.seq IS NULL OR (life.old_box_day >= d.day) IS NOT TRUE
+			WHEN l.store IS NOT NULL OR z.seq IS NULL OR (life.old_host_day >= d.day) IS NOT TRUE
 				THEN 'matched'
 			WHEN EXISTS (
 				SELECT FROM trib.journal j
@@ -537,7 +537,7 @@ $$;
 -- Returns the orders that a day's page names. These are the day's differences, each with its cause. If there are none,
 -- and the day is not matched, it returns suspects:
 --   unanswered   the answer never reached the till
---   other_box    the order is of a host that did not seal the day
+--   other_host   the order is of a host that did not seal the day
 --   same_amount  the missing amount is the order's whole amount, or the part that cards paid or did not pay
 CREATE OR REPLACE FUNCTION trib.day_findings(node integer, day date)
 RETURNS TABLE (verb smallint, name text, finding text, at timestamptz, books bigint, tills bigint)
@@ -587,7 +587,7 @@ BEGIN
 				WHEN e.incarnation = d.incarnation AND e.seq IN (SELECT number FROM lost)
 					THEN 'unanswered'
 				WHEN e.incarnation <> d.incarnation AND missing IS NULL AND d.till <> 'nothing'
-					THEN 'other_box'
+					THEN 'other_host'
 				-- 36 sale, 37 refund, 51 reversal
 				WHEN e.kind NOT IN (36, 37, 51) OR missing IS NULL OR e.amount < missing THEN NULL
 				WHEN e.amount = missing

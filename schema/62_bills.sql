@@ -96,9 +96,9 @@ $$;
 -- `near`. `rank` is that of the line's pair, or null. The limit bounds the work if a file has the same number in every
 -- line. The setting undoes that of trib.match_bill(), and the test for '' allows the partial index.
 CREATE OR REPLACE FUNCTION trib.lines_numbered(key text, near date)
-RETURNS TABLE (bill integer, merchant integer, amount bigint, shop text, rank smallint)
+RETURNS TABLE (bill integer, merchant integer, amount bigint, store_code text, rank smallint)
 LANGUAGE sql STABLE ROWS 2 SET enable_nestloop = on AS $$
-	SELECT l.bill, b.merchant, l.amount, l.shop,
+	SELECT l.bill, b.merchant, l.amount, l.store_code,
 		(
 			SELECT r.rank
 			FROM trib.bill_result r
@@ -265,7 +265,7 @@ RETURNS TABLE (line integer, at timestamptz, amount bigint, store integer, key t
 LANGUAGE sql STABLE AS $$
 	SELECT l.line, l.at, l.amount, s.store, k.key, k.is_order
 	FROM trib.bill_line l
-	LEFT JOIN trib.store s ON s.code = l.shop,
+	LEFT JOIN trib.store s ON s.code = l.store_code,
 		LATERAL (VALUES (l.channel_no, false), (l.merchant_no, true), (l.refund_no, true)) k(key, is_order)
 	WHERE l.bill = of_bill AND k.key <> ''
 $$;
@@ -380,7 +380,7 @@ LANGUAGE sql STABLE AS $$
 			floor(extract(epoch FROM l.at) / 600)::bigint + unnest(ARRAY[-1, 0, 1]) AS slot,
 			coalesce(s.store, (SELECT min(store) FROM covered HAVING count(*) = 1)) AS named
 		FROM trib.bill_line l
-		LEFT JOIN trib.store s ON s.code = l.shop
+		LEFT JOIN trib.store s ON s.code = l.store_code
 		WHERE l.bill = b.id AND EXISTS (SELECT FROM p)
 			AND NOT EXISTS (SELECT FROM trib.bill_result r WHERE r.bill = b.id AND r.line = l.line)
 	)
@@ -505,7 +505,7 @@ CREATE OR REPLACE FUNCTION trib.find_unbooked_refunds(b trib.bill)
 RETURNS void
 LANGUAGE sql SET enable_nestloop = on AS $$
 	INSERT INTO trib.bill_result (bill, line, result, store, because)
-	SELECT b.id, l.line, 'paid_not_booked', (SELECT store FROM trib.store WHERE code = paid.shop),
+	SELECT b.id, l.line, 'paid_not_booked', (SELECT store FROM trib.store WHERE code = paid.store_code),
 		'refund_not_booked'
 	FROM trib.bill_line l, trib.lines_numbered(l.channel_no, b.day) paid
 	WHERE l.bill = b.id AND l.amount < 0 AND paid.merchant = b.merchant AND paid.amount > 0 AND paid.rank >= 4
@@ -559,7 +559,7 @@ BEGIN
 		sum(l.discount), sum(l.fee)
 	FROM trib.bill_line l
 	LEFT JOIN trib.bill_result r ON r.bill = b.id AND r.line = l.line
-	LEFT JOIN trib.store s ON s.code = l.shop
+	LEFT JOIN trib.store s ON s.code = l.store_code
 	WHERE l.bill = b.id
 	GROUP BY 2, 3;
 
@@ -577,7 +577,7 @@ BEGIN
 		SELECT DISTINCT ON (p.id) p.id, b.id || '-' || l.line AS item
 		FROM p
 		JOIN trib.bill_line l USING (amount)
-		LEFT JOIN trib.store s ON s.code = l.shop
+		LEFT JOIN trib.store s ON s.code = l.store_code
 		WHERE l.bill = b.id
 			AND coalesce(s.store IN (p.store, coalesce(p.received_by, p.store)), true)
 			AND abs(extract(epoch FROM l.at - p.at)) <= 300
@@ -710,7 +710,7 @@ CREATE OR REPLACE FUNCTION trib.is_given_back(b trib.bill, l trib.bill_line) RET
 		WHERE k.key <> ''
 			AND x.merchant = b.merchant
 			AND x.rank IS NULL
-			AND (NOT k.is_order OR x.shop = l.shop OR '' IN (x.shop, l.shop))
+			AND (NOT k.is_order OR x.store_code = l.store_code OR '' IN (x.store_code, l.store_code))
 		GROUP BY k.is_order
 		HAVING sum(x.amount) = 0
 	)

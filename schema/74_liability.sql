@@ -17,7 +17,7 @@ CREATE OR REPLACE VIEW book.owed AS
 		SELECT h.account, h.lot, h.issuer, h.principal, h.bonus, h.issued_at, h.expires, h.principal_expires,
 			CASE
 				WHEN h.node = 0 THEN 'pool'
-				WHEN i.state = 'active' THEN 'shop'
+				WHEN i.state = 'active' THEN 'store'
 				ELSE 'stranded'
 			END AS place
 		FROM trib.holding h

@@ -1,5 +1,5 @@
 -- The figures on the console's pages for today and for the stores. Orders are summed in time slots of 5 and of 60
--- minutes, whose hours are those of UTC. Function names say `shop` for store.
+-- minutes, whose hours are those of UTC.
 --
 --   the journal ──trib.sum_slots(), from time to time──> trib.slot_total ──┐
 --   the entries after trib.slot_cursor ────────────────────────────────────┴──> trib.slots()
@@ -113,7 +113,7 @@ RETURNS TABLE (
 	store integer, is_today boolean, is_past boolean, hour integer, kind smallint, count bigint, amount numeric
 )
 LANGUAGE sql STABLE AS $$
-	WITH shop AS MATERIALIZED (
+	WITH compared_day AS MATERIALIZED (
 		SELECT s.store, day,
 			day = trib.day_at(s, now()) AS is_today,
 			day::timestamp AT TIME ZONE s.time_zone AS midnight
@@ -134,22 +134,22 @@ LANGUAGE sql STABLE AS $$
 			)
 		) u,
 			trib.slots_of(u.store, u.incarnation, u.from_seq, u.to_seq, current_date - 9) s
-		WHERE u.store IN (SELECT store FROM shop)
+		WHERE u.store IN (SELECT store FROM compared_day)
 	)
 	SELECT s.store, s.is_today,
 		s.is_today OR t.slot <= now() - interval '7 days 5 minutes',
 		floor(date_part('epoch', t.slot - s.midnight) / 3600)::integer,
 		t.kind, t.count, t.amount
-	FROM shop s
+	FROM compared_day s
 	JOIN (
 		SELECT * FROM trib.slot_total
 		WHERE minutes = 60
-			AND business_day = ANY (ARRAY(SELECT DISTINCT day FROM shop))
+			AND business_day = ANY (ARRAY(SELECT DISTINCT day FROM compared_day))
 			AND slot <> (TABLE week_ago)
 		UNION ALL
 		SELECT * FROM trib.slot_total
 		WHERE minutes = 5
-			AND business_day = ANY (ARRAY(SELECT DISTINCT day FROM shop))
+			AND business_day = ANY (ARRAY(SELECT DISTINCT day FROM compared_day))
 			AND slot >= (TABLE week_ago)
 			AND slot < (TABLE week_ago) + interval '1 hour'
 		UNION ALL
@@ -159,17 +159,17 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns trib.slots(), summed by hour, as an array that the caller can use more than once.
-CREATE OR REPLACE FUNCTION trib.shop_hours(stores integer[]) RETURNS trib.shop_hour[]
+CREATE OR REPLACE FUNCTION trib.store_hours(stores integer[]) RETURNS trib.store_hour[]
 LANGUAGE sql STABLE SET work_mem = '32MB' AS $$
 	SELECT ARRAY(
-		SELECT (store, is_today, is_past, hour, kind, sum(count), sum(amount))::trib.shop_hour
+		SELECT (store, is_today, is_past, hour, kind, sum(count), sum(amount))::trib.store_hour
 		FROM trib.slots(stores)
 		GROUP BY store, is_today, is_past, hour, kind
 	)
 $$;
 
--- Returns today's figures of each of these stores as JSON, from the result of trib.shop_hours().
-CREATE OR REPLACE FUNCTION trib.shop_figures(hours trib.shop_hour[], stores integer[])
+-- Returns today's figures of each of these stores as JSON, from the result of trib.store_hours().
+CREATE OR REPLACE FUNCTION trib.store_figures(hours trib.store_hour[], stores integer[])
 RETURNS TABLE (store integer, today jsonb)
 LANGUAGE sql STABLE AS $$
 	SELECT s.store,
@@ -185,9 +185,9 @@ LANGUAGE sql STABLE AS $$
 	GROUP BY s.store
 $$;
 
--- Returns today's sales and top-ups beside last week's, as JSON, from the result of trib.shop_hours(). Stores that are
+-- Returns today's sales and top-ups beside last week's, as JSON, from the result of trib.store_hours(). Stores that are
 -- offline or fenced are left out on both sides, because their figures of today are incomplete.
-CREATE OR REPLACE FUNCTION trib.week_comparison(hours trib.shop_hour[]) RETURNS jsonb LANGUAGE sql STABLE AS $$
+CREATE OR REPLACE FUNCTION trib.week_comparison(hours trib.store_hour[]) RETURNS jsonb LANGUAGE sql STABLE AS $$
 	WITH offline AS MATERIALIZED (
 		SELECT s.store
 		FROM book.store_status b
@@ -207,9 +207,9 @@ CREATE OR REPLACE FUNCTION trib.week_comparison(hours trib.shop_hour[]) RETURNS 
 	FROM sums
 $$;
 
--- Returns what `GET /v1/stores?with=today` adds to each of these stores, from the result of trib.shop_hours(). `owed`
+-- Returns what `GET /v1/stores?with=today` adds to each of these stores, from the result of trib.store_hours(). `owed`
 -- is what customers still have of the value that the store sold. Late days are counted over two weeks.
-CREATE OR REPLACE FUNCTION trib.shops_today(hours trib.shop_hour[], stores integer[])
+CREATE OR REPLACE FUNCTION trib.stores_today(hours trib.store_hour[], stores integer[])
 RETURNS TABLE (store integer, more jsonb)
 LANGUAGE sql STABLE AS $$
 	SELECT s.store,
@@ -224,7 +224,7 @@ LANGUAGE sql STABLE AS $$
 		)
 	FROM trib.store s
 	JOIN trib.region r USING (region)
-	JOIN trib.shop_figures(hours, stores) t USING (store)
+	JOIN trib.store_figures(hours, stores) t USING (store)
 	LEFT JOIN (
 		SELECT party1 AS store, sum(credit - debit) AS owed
 		FROM trib.posting
@@ -319,7 +319,7 @@ $$;
 -- which the reader sees. `stores` has at most `most` stores whose codes come after `after_code`; all sums are over all.
 CREATE OR REPLACE FUNCTION trib.today(who text, rights text[], after_code text, most integer) RETURNS jsonb
 LANGUAGE sql STABLE AS $$
-	WITH hours AS MATERIALIZED (SELECT trib.shop_hours(NULL)),
+	WITH hours AS MATERIALIZED (SELECT trib.store_hours(NULL)),
 	t AS MATERIALIZED (SELECT * FROM unnest((TABLE hours))),
 	page AS MATERIALIZED (
 		SELECT s.store, s.code
@@ -412,7 +412,7 @@ LANGUAGE sql STABLE AS $$
 			)
 			FROM trib.store s
 			JOIN book.store_status b ON b.store = s.code
-			JOIN trib.shop_figures((TABLE hours), ARRAY(SELECT store FROM page)) x ON x.store = s.store
+			JOIN trib.store_figures((TABLE hours), ARRAY(SELECT store FROM page)) x ON x.store = s.store
 		),
 		'next', (SELECT max(code) FROM page HAVING count(*) = most)
 	)

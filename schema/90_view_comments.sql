@@ -148,7 +148,7 @@ COMMENT ON COLUMN book.day.sales IS
 COMMENT ON COLUMN book.day.top_ups IS 'Paid for top-ups, less cancellations, in fen. 扣除撤销后的充值实收（分）。';
 COMMENT ON COLUMN book.day.refunds IS 'Refunds of sales and top-ups, in fen. 消费退款和充值退款（分）。';
 COMMENT ON COLUMN book.day.closed_by IS
-	'Who closed the day: `shop` (the store) or `hq`. Null if it is not closed. 由门店或总部日结；空：尚未日结。';
+	'Who closed the day: `store` or `hq`. Null if it is not closed. 由门店或总部日结；空：尚未日结。';
 COMMENT ON COLUMN book.day.closed_at IS 'When the store closed the day. 门店日结的时间。';
 COMMENT ON COLUMN book.day.operator IS 'Who closed it in the store. 日结的操作员。';
 COMMENT ON COLUMN book.day.explanation IS 'The explanation of the day''s state. 差异说明。';
@@ -266,7 +266,7 @@ COMMENT ON COLUMN book.owed.entity IS 'The legal entity of that store. 该门店
 COMMENT ON COLUMN book.owed.region IS 'The region of that store. 该门店所属区域。';
 COMMENT ON COLUMN book.owed.lot IS 'The number of the top-up''s lot. 充值批次号。';
 COMMENT ON COLUMN book.owed.place IS
-	'Its holder: `shop` (a store), `pool`, `in_transit`, or `stranded` in a replaced host. '
+	'Its holder: `store`, `pool`, `in_transit`, or `stranded` in a replaced host. '
 	'所在位置：store 门店，pool 总部，in_transit 在途，stranded 已停用的主机。';
 COMMENT ON COLUMN book.owed.principal IS 'What the customer paid, in fen. 本金（分）。';
 COMMENT ON COLUMN book.owed.bonus IS 'Bonus, in fen. 赠送金（分）。';

@@ -55,7 +55,7 @@
 	X(COUPON_CLAIMED, "coupon_claimed", 422)             \
 	X(COUPON_LIMIT_REACHED, "coupon_limit_reached", 422) \
 	X(OFFLINE_CAP_EXCEEDED, "offline_cap_exceeded", 422) \
-	X(SHOP_LIMIT_REACHED, "shop_limit_reached", 422)     \
+	X(STORE_LIMIT_REACHED, "store_limit_reached", 422)   \
 	X(PIN_REQUIRED, "pin_required", 422)                 \
 	X(PIN_WRONG, "pin_wrong", 422)                       \
 	X(PIN_LOCKED, "pin_locked", 422)                     \

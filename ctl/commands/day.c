@@ -131,7 +131,7 @@ static void report_gaps(const json_t *day)
 	if (answer_number(day, "quarantined") > 0)
 		say(T("entries of this day are in quarantine; see tribctl exception list",
 		      "当日有流水在隔离中，请查看 tribctl exception list"));
-	if (json_is_true(json_object_get(day, "lacks_box")))
+	if (json_is_true(json_object_get(day, "lacks_host")))
 		say(T("a host that was replaced may still have entries of this day",
 		      "已停用的旧主机上可能还有当日的流水"));
 	if (answer_number(day, "left_out") > 0)
@@ -147,7 +147,7 @@ static void report_gaps(const json_t *day)
 static int ask(struct ctl *ctl, const struct args *args, const char *tail, json_t *body,
 	       size_t *ret_orders)
 {
-	static const char *const reported[] = { "as_of", "quarantined", "lacks_box", "left_out" };
+	static const char *const reported[] = { "as_of", "quarantined", "lacks_host", "left_out" };
 	char path[PATH_BYTES], code[PATH_BYTES / 2];
 	json_t *day = NULL, *orders;
 	int r;

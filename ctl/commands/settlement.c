@@ -142,7 +142,7 @@ static int print_statement(const struct ctl *ctl, const struct statement *s, con
 
 static int settlement_statement(struct ctl *ctl, const struct args *args)
 {
-	const char *store = args_value(args, "shop");
+	const char *store = args_value(args, "store");
 	struct statement s = { .month = args->positions[0],
 			       .party = store != NULL ? store : args->positions[1],
 			       .other = store != NULL ? "other_store" : "other_entity" };
@@ -153,8 +153,8 @@ static int settlement_statement(struct ctl *ctl, const struct args *args)
 	if (r != EXIT_OK)
 		return r;
 	if ((store == NULL) == (args->positions[1] == NULL))
-		return say_usage(args->name, T("give either ENTITY or --shop",
-					       "请给出 ENTITY 或 --shop，二者选一"));
+		return say_usage(args->name, T("give either ENTITY or --store",
+					       "请给出 ENTITY 或 --store，二者选一"));
 	snprintf(path, sizeof(path), "/v1/settlements/%s/lines?%s=%s", s.month,
 		 store != NULL ? "store" : "entity", client_segment(s.party, party));
 	ctl->totals = "amount principal bonus";
@@ -187,7 +187,7 @@ const struct command settlement_commands[] = {
 	  .zh = "查看某月各方的应收应付" },
 	{ .verb = { "statement", settlement_statement },
 	  .positions = { { "MONTH", true }, { "ENTITY", false } },
-	  .options = { { "shop", "CODE", false, "for one store, in place of ENTITY",
+	  .options = { { "store", "CODE", false, "for one store, in place of ENTITY",
 			 "只出一家门店的结算单，代替 ENTITY" },
 		       { "html", NULL, false, "write a page to print", "输出可打印的网页" } },
 	  .en = "List a legal entity's part of the settlement, receipt by receipt",

@@ -409,7 +409,7 @@ static int store_replace(struct ctl *ctl, const struct args *args)
 static int store_accept(struct ctl *ctl, const struct args *args)
 {
 	return end_incarnation(ctl, args,
-			       json_pack("{s:o*}", "box", json_string(args->positions[1])));
+			       json_pack("{s:o*}", "host", json_string(args->positions[1])));
 }
 
 static int store_close(struct ctl *ctl, const struct args *args)

@@ -54,7 +54,7 @@ const char *wants_alarm_name(enum wants_alarm a)
 	case WANTS_ALARM_REPLAYED:
 		return "want_replayed";
 	case WANTS_ALARM_LIMIT:
-		return "shop_limit_reached";
+		return "store_limit_reached";
 	case WANTS_ALARM_COUNT:
 		break;
 	}

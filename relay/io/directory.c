@@ -71,7 +71,7 @@ static void replace(struct relayd *d, ProtobufCBinaryData payload)
 	directory_finish(y);
 	*y = next;
 	upgrade_request_set_target(&d->upgrade, y->said->upgrade);
-	log_event(LOG_LEVEL_NOTICE, "directory", "version=%llu managers=%zu shops=%zu",
+	log_event(LOG_LEVEL_NOTICE, "directory", "version=%llu managers=%zu stores=%zu",
 		  (unsigned long long)y->said->version, y->n_managers, y->said->n_stores);
 }
 

@@ -71,7 +71,7 @@ static json_t *session_json(const struct relayd *d, const struct manager *m)
 {
 	return json_pack("{s:s, s:{s:s, s:s}, s:i, s:[i], s:[s], s:s, s:s, s:b}", "name", m->name,
 			 "role", "zh", "区域经理", "en", "Regional manager", "region", d->id.region,
-			 "regions", d->id.region, "rights", "shops", "chain",
+			 "regions", d->id.region, "rights", "stores", "chain",
 			 d->directory.said->chain_name, "time_zone", d->directory.said->time_zone,
 			 "is_relay", true);
 }

@@ -588,7 +588,7 @@ BEGIN
 		outcome = 'refused' OR value = 'insufficient_here' AND crm.charging_time(next_hour) > next_hour
 	) THEN
 		SELECT 'closed', NULL, value, value <> 'order_cancelled' INTO p.state, p.step, p.reason, p.is_unused;
-	ELSIF p.step = 'credit' AND value IN ('insufficient_here', 'shop_limit_reached') THEN
+	ELSIF p.step = 'credit' AND value IN ('insufficient_here', 'store_limit_reached') THEN
 		SELECT next_hour, value INTO p.due_at, p.reason;
 	ELSE
 		RETURN NULL;

@@ -445,7 +445,7 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 		if (out->n == 0 && agent_want_more(a, c, l, &t, code, &facts, out))
 			return;
 		if (out->n == 0 && is_at_limit(a, c, code, &facts)) {
-			agent_refuse(out, c, CODE_SHOP_LIMIT_REACHED);
+			agent_refuse(out, c, CODE_STORE_LIMIT_REACHED);
 			return;
 		}
 		if (out->n == 0 && agent_online_lacks_value(a, c, &facts))

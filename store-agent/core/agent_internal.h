@@ -151,7 +151,7 @@ void agent_name_card(const struct agent_command *c, const struct agent_loaded *l
 enum code agent_online_top_up(const struct agent_case *x);
 
 /* Judge such a lane's sale of a membership, or its quote, before it is decided. Returns CODE_HQ_UNREACHABLE without
- * HQ's facts, CODE_PIN_REQUIRED outside the renewal mandate (RN6), and CODE_SHOP_LIMIT_REACHED above
+ * HQ's facts, CODE_PIN_REQUIRED outside the renewal mandate (RN6), and CODE_STORE_LIMIT_REACHED above
  * the daily limit. */
 enum code agent_online_judge_sale(const struct agent_case *x);
 

@@ -101,7 +101,7 @@ enum code agent_online_judge_sale(const struct agent_case *x)
 	if (is_gateway(x->c->sale.tenders[0].type) &&
 	    plan->price > x->a->online.max - paid_on(x->a, x->t->business_day)) {
 		x->facts->detail = "today's payments would exceed online_top_ups_yuan";
-		return CODE_SHOP_LIMIT_REACHED;
+		return CODE_STORE_LIMIT_REACHED;
 	}
 	return CODE_OK;
 }
@@ -117,7 +117,7 @@ enum code agent_online_judge_shortage(const struct agent_case *x, enum code code
 	if (code == CODE_INSUFFICIENT_HERE && x->c->is_renewal && w->need.amount > 0 &&
 	    w->verdict == AGENT_VERDICT_ANSWERED && w->is_total_known) {
 		x->facts->detail = "HQ grants nothing without a PIN: set renewal_store in hq.conf";
-		return CODE_SHOP_LIMIT_REACHED;
+		return CODE_STORE_LIMIT_REACHED;
 	}
 	return code;
 }

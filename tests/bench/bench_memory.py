@@ -117,7 +117,7 @@ def run(programs, directory, quick):
         "when", "accounts", "own", "own peak", "RSS", "peak RSS", "PSS", "heap", "other anonymous",
         "program", "libraries", "stack", "other"))
     for accounts in sizes:
-        store = Store(programs, os.path.join(directory, f"shop-{accounts}"), lanes=CONNECTIONS)
+        store = Store(programs, os.path.join(directory, f"store-{accounts}"), lanes=CONNECTIONS)
         say(f"memory: {accounts:,} accounts")
         fill(store, accounts)
         reads, sales = plan_reads(store), plan_sales(store, accounts)

@@ -132,7 +132,7 @@ def run(programs, directory, quick):
                     "sale", ("start", "entries", "listens ms", "first sale ms", "bare ms",
                              "ratio"))
     for entries in sizes:
-        store = Store(programs, os.path.join(directory, f"shop-{entries}"))
+        store = Store(programs, os.path.join(directory, f"store-{entries}"))
         fill(store, entries)
         size = os.path.getsize(os.path.join(store.data, "journal.db")) / 1e6
         say(f"restart: journal.db has {size:,.0f} MB")

@@ -144,7 +144,7 @@ def make_images(programs, directory):
 
 def prepare_discounts(programs, image, cards, operations):
     """The arguments of agent_round() for sales of one line by the image's rules."""
-    store = Store(programs, image + ".shop", lanes=CONNECTIONS, image=image)
+    store = Store(programs, image + ".store", lanes=CONNECTIONS, image=image)
     with store.running():
         open_cards(store, cards)
     copy_on_disk(store.data, image)
@@ -181,7 +181,7 @@ def run(programs, directory, quick):
     """Run the benchmark; returns its results."""
     cards, operations, rounds = (1600, 3200, 2) if quick else (8000, 40000, 5)
     base = os.path.join(directory, "base")
-    store = Store(programs, os.path.join(directory, "shop"), lanes=CONNECTIONS)
+    store = Store(programs, os.path.join(directory, "store"), lanes=CONNECTIONS)
     result = Result("till", f"{CONNECTIONS} connections; {operations:,} operations on {cards:,} "
                     f"cards a round, medians of {rounds} rounds; one fdatasync of a page takes "
                     f"{fdatasync_ms(directory):.3f} ms here",

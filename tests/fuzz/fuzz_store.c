@@ -218,7 +218,7 @@ void fuzz_store_call(const char *method, const char *target, const char *headers
 		sent = sendmsg(till.fd, &m, MSG_NOSIGNAL);
 	}
 	if (sent != n + (ssize_t)len) {
-		perror("shop_call");
+		perror("store_call");
 		abort();
 	}
 	while (!till.is_done)

@@ -159,15 +159,15 @@ const struct finding_text finding_texts_chain[] = {
 	{ "journal_ok", "{stored} entries, no errors", "{stored} 条流水，正常", NULL, NULL, NULL,
 	  NULL },
 	{ "journal_rolled_back",
-	  "this host ({box}) runs on an old copy of its journal; all trade is stopped",
-	  "本机（{box}）使用了旧的流水副本，已停止全部交易",
+	  "this host ({host}) runs on an old copy of its journal; all trade is stopped",
+	  "本机（{host}）使用了旧的流水副本，已停止全部交易",
 	  "The data folder was restored from a backup, or the host was cloned.",
 	  "数据目录由备份恢复，或设备被克隆。",
 	  "Leave it connected: if the store has no other host, it goes on by itself, usually "
 	  "within ten minutes. Save the data folder before you swap any disk.",
 	  "请保持联网：如果门店没有另一台主机，本机通常在十分钟内自动恢复营业。更换磁盘之前，请先保存数据目录。" },
-	{ "journal_for_a_person", "this host ({box}) is taken for a clone; all trade is stopped",
-	  "本机（{box}）被当作副本，已停止全部交易",
+	{ "journal_for_a_person", "this host ({host}) is taken for a clone; all trade is stopped",
+	  "本机（{host}）被当作副本，已停止全部交易",
 	  "Another host runs as this store, or HQ does not know this machine.",
 	  "另一台主机正以本店身份运行，或总部不认识这台机器。",
 	  "If this is the store's real host, give HQ its name, for tribctl store accept. If not, "
@@ -443,7 +443,7 @@ const struct finding_text finding_texts_chain[] = {
 	  "Bring all stores online. If those entries are lost for good, run tribctl books resume "
 	  "--give-up --reason TEXT.",
 	  "请让所有门店联网。如果那些流水确已丢失，执行 tribctl books resume --give-up --reason 原因。" },
-	{ "store_without_box", "{store} has no host, so it takes no cards",
+	{ "store_without_host", "{store} has no host, so it takes no cards",
 	  "{store} 没有可用的主机，无法受理会员卡",
 	  "Its host was replaced or revoked, and no new one has joined.",
 	  "原主机已被更换或吊销，新主机尚未入网。",

@@ -35,7 +35,7 @@ enum column { /* the required ones first */
 };
 
 static const char *const names[N_COLUMNS] = { "time",     "channel_no", "amount",      "date",
-					      "merchant", "shop",       "merchant_no", "refund_no",
+					      "merchant", "store",      "merchant_no", "refund_no",
 					      "type",     "discount",   "fee" };
 
 struct reading {

@@ -11,8 +11,8 @@ static const struct body_text any_text = { 0, 100, BODY_ANY };
 
 static void read_column(struct body_scope *s, struct voucher_column *ret)
 {
-	static const char *const fields[] = { "date",  "number", "line", "summary", "account",
-					      "debit", "credit", "shop", "entity",  NULL };
+	static const char *const fields[] = { "date",  "number", "line",  "summary", "account",
+					      "debit", "credit", "store", "entity",  NULL };
 	int field = body_word(s, "field", BODY_OPTIONAL, fields);
 
 	ret->heading = body_text(s, "heading", BODY_REQUIRED, &any_text);

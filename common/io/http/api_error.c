@@ -238,7 +238,7 @@ static struct text text_of(enum code c)
 	case CODE_OFFLINE_CAP_EXCEEDED:
 		return (struct text){ REFUSED, "超过离线交易的单笔或账户限额。",
 				      "This is above the limit of offline credit.", false };
-	case CODE_SHOP_LIMIT_REACHED:
+	case CODE_STORE_LIMIT_REACHED:
 		return (struct text){
 			REFUSED,
 			"本店调取余额或积分的额度已用完。请改用其他方式收款，并致电总部提高限额。",

@@ -103,7 +103,7 @@ export const Appointments = {
       const parts = () => html`
         ${store && may('cards') && html`<${DayList} key=${store + day} store=${store} day=${day} />`}
         ${store && may('rules') && html`<${Setup} key=${store} store=${store} />`}
-        ${store && may('shops') && html`<${Receptions} key=${'devices ' + store} store=${store} />`}
+        ${store && may('stores') && html`<${Receptions} key=${'devices ' + store} store=${store} />`}
       `
       return html`<${Page} title=${t('预约', 'Appointments')} of=${state}>${{ filters, default: parts }}<//>`
     }

@@ -67,7 +67,7 @@ const reasonName = vocabulary({
   price_raised: ['已涨价，等待会员同意', 'A higher price needs consent'],
   insufficient_balance: ['余额不足', 'The balance is too low'],
   insufficient_here: ['等待持有余额的门店联网', 'Waits for a store that holds a part'],
-  shop_limit_reached: ['线上商城已达限额', 'ONLINE has reached its limit'],
+  store_limit_reached: ['线上商城已达限额', 'ONLINE has reached its limit'],
   card_blocked: ['卡已挂失', 'The card is blocked'],
   subscription_ended: ['扣款时已取消续费', 'Charged after the cancellation'],
 })

@@ -209,7 +209,7 @@ const Overview = ({ items, is_loading: isLoading }) => [
 
 export const Segments = {
   setup() {
-    const state = load(options => withNames(may('shops') ? get('/crm/stages', options) : {}, options), {
+    const state = load(options => withNames(may('stores') ? get('/crm/stages', options) : {}, options), {
       isCostly: true,
     })
 

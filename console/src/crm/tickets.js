@@ -188,7 +188,7 @@ export function Tickets() {
     <${TicketList} key=${[state, store].join()} filters=${{ state, store }} />
   `
   const content = () => html`
-    ${may('shops') && html`<${Scores} />`}
+    ${may('stores') && html`<${Scores} />`}
     ${may('cards') && section(t('工单', 'Tickets'), [], list)}
   `
   return html`<${Page} title=${t('会员反馈', 'Feedback')} of=${NO_DATA}>${{ default: content }}<//>`

@@ -7,7 +7,7 @@ import { describeQuotaChange } from './quota-words.js'
 import { roleInWords } from './roles.js'
 
 /* Only operations and auditors have all these rights. They may also list the users. */
-export const mayReadLog = () => isAdmin() || ['books', 'shops', 'exceptions', 'cards', 'rules'].every(may)
+export const mayReadLog = () => isAdmin() || ['books', 'stores', 'exceptions', 'cards', 'rules'].every(may)
 
 export function outcome({ status }) {
   if (status === null) return t('未完成', 'Not finished')

@@ -149,7 +149,7 @@ const CALLS = {
   ],
   'host enroll_stores': p => ['/enrollments', pick(p, 'stores', 'days')],
   'host replace_host': (p, code) => [`/stores/${code}/replace`, { yes: true }],
-  'host accept_host': (p, code) => [`/stores/${code}/accept`, { ['box']: p.host }],
+  'host accept_host': (p, code) => [`/stores/${code}/accept`, { host: p.host }],
   'host enroll_crm': () => ['/crm/enroll', {}],
   'host pair_reception': p => [`/crm/receptions/${p.store}`, pick(p, 'name')],
   'relay enroll_relay': (p, region) => [`/regions/${region}/enroll`, pick(p, 'name')],

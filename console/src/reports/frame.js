@@ -137,7 +137,7 @@ function Gaps({ report: { unsummed_count: unsummed, quarantined_count: quarantin
 async function read(name, options) {
   const [report, regions] = await Promise.all([
     withNames(get(`/reports/${name}?${filterQuery()}`, options), options),
-    may('shops') ? get('/regions', options) : { items: [] },
+    may('stores') ? get('/regions', options) : { items: [] },
   ])
   return { ...report, regions: regions.items }
 }

@@ -77,12 +77,12 @@ const KINDS = {
     '请核实该门店是否断网一周以上，或程序是否过旧。',
     'Find out whether it was offline for over a week, or whether its program is too old.',
   ],
-  shop_limit_half: [
+  store_limit_half: [
     '门店调取的余额已达限额的一半',
     'A store has reached half of its limit on fetched balances',
     ...LIMIT,
   ],
-  shop_limit_reached: ['门店调取的余额已达限额', 'A store has reached its limit on fetched balances', ...LIMIT],
+  store_limit_reached: ['门店调取的余额已达限额', 'A store has reached its limit on fetched balances', ...LIMIT],
   quota_exceeded: [
     '超出限额',
     'Quota exceeded',

@@ -69,7 +69,7 @@ const Amount = ({ name, label }) => html`<${Field}
 export const Filters = ({ list }) => html`
   <${NumberSearch} />
   ${
-    may('shops') &&
+    may('stores') &&
     html`<div class="report-filters">
       <${Range} report=${list} />
       <${Scope} regions=${list?.regions ?? []} />

@@ -19,7 +19,7 @@ import { kindName } from './words.js'
 
 const PATH = '/transactions'
 
-const mayList = () => may('shops') || Boolean(route.query.number || route.query.account)
+const mayList = () => may('stores') || Boolean(route.query.number || route.query.account)
 
 const columns = items =>
   [
@@ -50,7 +50,7 @@ async function read(options) {
   const query = filterQuery()
   const [page, regions] = await Promise.all([
     withNames(readPage(query, 0, options), options),
-    may('shops') ? get('/regions', options) : { items: [] },
+    may('stores') ? get('/regions', options) : { items: [] },
   ])
   return { ...page, query, regions: regions.items }
 }

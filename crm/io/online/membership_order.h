@@ -6,7 +6,7 @@
  *
  *   insufficient_balance  the account has too little
  *   insufficient_here     an offline store holds the value; a quote cannot foresee this
- *   shop_limit_reached    ONLINE's daily limit, or its quota `fetched`, or hq.conf lacks `renewal_store`; a quote
+ *   store_limit_reached   ONLINE's daily limit, or its quota `fetched`, or hq.conf lacks `renewal_store`; a quote
  *                         foresees only the first
  *   hq_unreachable        (503) HQ has not answered
  *   payable_changed       the plan's price is not `price`

@@ -244,7 +244,7 @@ static void on_quote(struct page_request *r, json_t *answer)
 	const char *code = membership_order_code(answer);
 	char name[256];
 
-	if (code[0] != '\0' && strcmp(code, "shop_limit_reached") != 0) {
+	if (code[0] != '\0' && strcmp(code, "store_limit_reached") != 0) {
 		refuse(r, code);
 		return;
 	}

@@ -179,7 +179,7 @@ static void call_gateway(struct job *j, enum gateway_call call)
 static bool is_refusal(long status, const char *code)
 {
 	if (strcmp(code, "insufficient_here") == 0 || strcmp(code, "order_in_progress") == 0 ||
-	    strcmp(code, "shop_limit_reached") == 0)
+	    strcmp(code, "store_limit_reached") == 0)
 		return false;
 	return status == 400 || status == 409 || status == 422 ||
 	       strcmp(code, "unknown_order") == 0;

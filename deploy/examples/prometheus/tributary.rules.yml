@@ -5,9 +5,9 @@
 # "warning" today. Stores keep selling during all of these alerts except TributaryStoreStopped.
 
 groups:
-  - name: tributary-headquarters
+  - name: tributary-hq
     rules:
-      - alert: TributaryHeadquartersDown
+      - alert: TributaryHqDown
         expr: up{job="tributary-hq"} == 0
         for: 2m
         labels: {severity: critical}

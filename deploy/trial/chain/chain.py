@@ -128,7 +128,7 @@ def make_parser():
     add = verb("add", "Enrol one more store, with a host and a till.", "增加一家门店，连同主机和一台收银机。")
     add.add_argument("--store", type=store_code, metavar="S", required=True)
     add.add_argument("--region", type=int, metavar="N", default=1)
-    host = verb("new-box", "Set up a new host for a store, after `tribctl store replace`.",
+    host = verb("new-host", "Set up a new host for a store, after `tribctl store replace`.",
                 "执行 tribctl store replace 之后，为门店装一台新主机。")
     host.add_argument("--store", type=store_code, metavar="S", required=True)
     host.add_argument("--code", metavar="CODE", required=True,
@@ -378,7 +378,7 @@ def run(args):
     elif args.verb == "add":
         check_up(chain)
         chain.add_store(args.store, args.region)
-    elif args.verb == "new-box":
+    elif args.verb == "new-host":
         chain.new_host(chain.store(args.store), args.code)
     elif args.verb == "cut":
         chain.cut(pick_node(chain, args), args.mode)

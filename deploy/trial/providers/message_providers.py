@@ -29,7 +29,7 @@ import urllib.parse
 from ports import free_port
 from programs import run_program
 
-KEY_ID, SIGN_NAME, APP_ID, SENDER = "test-key", "百川", "1400000000", "shop@example.com"
+KEY_ID, SIGN_NAME, APP_ID, SENDER = "test-key", "百川", "1400000000", "store@example.com"
 CODES = {  # by provider and fault
     "aliyun": {"key": "InvalidAccessKeyId.Inactive", "refuse": "isv.MOBILE_NUMBER_ILLEGAL",
                "defer": "isv.BUSINESS_LIMIT_CONTROL"},

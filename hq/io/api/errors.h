@@ -278,11 +278,11 @@ struct http_request;
 	X(HQ_ERROR_STORE_CANNOT_FOLLOW, 409, "store_cannot_follow", \
 	  "该门店的主机还无法自行找到新的中继：请先升级程序，并让它联网一次。", \
 	  "This store's host could not find its new relay: upgrade it, and let it connect once.") \
-	X(HQ_ERROR_STORE_HAD_HOST, 409, "store_had_box", \
+	X(HQ_ERROR_STORE_HAD_HOST, 409, "store_had_host", \
 	  "该门店已有主机入网，不能删除。如需停业，请执行 tribctl store close。", \
 	  "This store has had a host, so it cannot be removed. To end it, run tribctl store close.") \
 	/* Incarnations */ \
-	X(HQ_ERROR_NO_HOST, 409, "no_box", \
+	X(HQ_ERROR_NO_HOST, 409, "no_host", \
 	  "该门店还没有主机入网。生成入网码请用 tribctl store enroll，删除门店请用 tribctl store remove。", \
 	  "This store never had a host. Use tribctl store enroll for a code, or tribctl store remove.") \
 	X(HQ_ERROR_CHANGED_MEANWHILE, 409, "changed_meanwhile", \
@@ -306,10 +306,10 @@ struct http_request;
 	  "一分钟内还收到过这家门店主机的消息。请核对门店代码；确实要永久停用它，请加 --yes。", \
 	  "This store's host was online within the last minute. Check the code; if you do want " \
 	  "to stop that host for ever, add --yes.") \
-	X(HQ_ERROR_HOST_AMBIGUOUS, 409, "box_ambiguous", \
+	X(HQ_ERROR_HOST_AMBIGUOUS, 409, "host_ambiguous", \
 	  "有两台主机使用这个名称，无法分辨。请用 tribctl store replace 更换主机。", \
 	  "Two hosts have that name, so it is ambiguous. Use tribctl store replace.") \
-	X(HQ_ERROR_NO_SUCH_HOST, 409, "no_such_box", \
+	X(HQ_ERROR_NO_WAITING_HOST, 409, "no_waiting_host", \
 	  "该门店没有这个名称的主机在等待认可。请在那台主机上执行 tribctl doctor 查看名称。", \
 	  "No host of that name waits to go on as this store. Run tribctl doctor on the host to see its name.") \
 	/* Cards and accounts */ \

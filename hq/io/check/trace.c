@@ -60,7 +60,7 @@ static void load(struct trace *t)
 	size_t len;
 
 	pgcursor_open(
-		&rows, t->conn, "shops",
+		&rows, t->conn, "stores",
 		"SELECT store, min(store) OVER (PARTITION BY entity) FROM trib.store ORDER BY store");
 	while (pgcursor_next(&rows)) {
 		int32_t store = (int32_t)pgc_int(&rows, 0);

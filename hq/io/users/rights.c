@@ -27,7 +27,7 @@ const struct role *role_find(const char *name)
 
 json_t *rights_json(unsigned rights)
 {
-	static const char *const names[] = { "books",        "shops",   "exceptions", "cards",
+	static const char *const names[] = { "books",        "stores",  "exceptions", "cards",
 					     "rules",        "propose", "approve",    "users",
 					     "change_cards", "crm" };
 	json_t *list = json_array();

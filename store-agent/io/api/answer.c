@@ -331,7 +331,7 @@ static json_t *facts_json(struct store *s, const struct agent_answer *x, const s
 		if (a != NULL && a->cards.old_system[0] != '\0')
 			json_object_set_new(o, "store", json_string(a->cards.old_system));
 		break;
-	case CODE_SHOP_LIMIT_REACHED:
+	case CODE_STORE_LIMIT_REACHED:
 		if (s->uplink->contact[0] != '\0')
 			json_object_set_new(o, "contact", json_string(s->uplink->contact));
 		break;

@@ -214,7 +214,7 @@ static void check_journal(const struct store *s, json_t *f)
 		code = "journal_history_awaited";
 	else
 		state = DOCTOR_OK;
-	doctor_add(f, state, "journal", code, "{s:s, s:I, s:i}", "box", s->uplink->run.name,
+	doctor_add(f, state, "journal", code, "{s:s, s:I, s:i}", "host", s->uplink->run.name,
 		   "stored", (json_int_t)a->durable.seq, "incarnation", (int)a->id.incarnation);
 }
 

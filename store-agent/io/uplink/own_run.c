@@ -33,7 +33,7 @@ static void set_name(struct run *r)
 
 	(void)gethostname(host, sizeof(host) - 1);
 	host[strcspn(host, ".")] = '\0';
-	snprintf(r->name, sizeof(r->name), "%.32s-%06x", run_is_name(host) ? host : "box",
+	snprintf(r->name, sizeof(r->name), "%.32s-%06x", run_is_name(host) ? host : "host",
 		 (unsigned)(r->id & 0xffffff));
 }
 
@@ -70,7 +70,7 @@ static void stop(struct store *s)
 {
 	struct agent_event ev = { .kind = AGENT_EV_OUTRUN };
 
-	log_event(LOG_LEVEL_CRITICAL, "journal_copied", "box=%s", s->uplink->run.name);
+	log_event(LOG_LEVEL_CRITICAL, "journal_copied", "host=%s", s->uplink->run.name);
 	(void)store_step(s, &ev);
 }
 
@@ -103,7 +103,7 @@ bool own_run_on_clone(struct store *s, const Trib__V1__Clone *m)
 	if (m->duplicate != NULL) {
 		if (!agent_claims_run(s->agent))
 			return true;
-		log_event(LOG_LEVEL_WARNING, "twin_came", "box=%s", m->duplicate);
+		log_event(LOG_LEVEL_WARNING, "twin_came", "host=%s", m->duplicate);
 		draw(s, m->duplicate, true);
 		uplink_heartbeat(s);
 		return true;

@@ -849,9 +849,9 @@ class Actions(RolesCase):
 
     def accept_host(self):
         """tribctl proposes this, and the page finishes it."""
-        self.chain.sql("INSERT INTO trib.life_request (store, incarnation, sign_key, box) SELECT store, 1,"
+        self.chain.sql("INSERT INTO trib.life_request (store, incarnation, sign_key, host) SELECT store, 1,"
                        f" sha256(code::bytea), 'copy' FROM trib.store WHERE code = '{self.start_store()}'")
-        self.approve(self.post(f"stores/{self.store}/accept", self.user, box="copy"))
+        self.approve(self.post(f"stores/{self.store}/accept", self.user, host="copy"))
         self.begin("/store-settings", "Finish")
         self.submit()
         self.assertEqual(self.get(f"stores/{self.store}")["state"], "fenced")

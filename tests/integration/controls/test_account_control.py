@@ -187,7 +187,7 @@ class Accounts(HqCase):
         rows += [("13800137777", "0101", "0", ""), (self.number(), "0101", "500.01", "x"),
                  (self.number(), "0101", "9", ""), (self.number(), "0201", "1", "x")]
         path = old_system.write_csv(os.path.join(self.chain.dir, "old.csv"),
-                                    [("card", "shop", "principal", "password"), *rows])
+                                    [("card", "store", "principal", "password"), *rows])
         self.chain.hq()["token"] = self.tokens["qian"]
         self.addCleanup(self.chain.hq().update, token=self.tokens["admin"])
         self.addCleanup(self.chain.set_quota, "small_changes", "default", store="0101")

@@ -28,12 +28,12 @@ class ApprovalPages(ConsoleCase):
         self.tokens["admin"] = self.chain.hq()["token"]
         self.ask("admin", "POST users", {"name": "approver2", "role": "operations"})
         self.ask("support1", "POST cards/block", {"card_no": "60002", **WHY})
-        self.chain.sql("INSERT INTO trib.life_request (store, incarnation, sign_key, box)"
+        self.chain.sql("INSERT INTO trib.life_request (store, incarnation, sign_key, host)"
                        " SELECT store, 1, sha256('a'), 'clone' FROM trib.store WHERE code = '0102'")
         self.require_approval()
         self.propose("approver1", "stores/0666/enroll", region=1, entity="Nanxi")
         self.propose("approver1", "stores/0101/replace", yes=True)
-        self.propose("approver1", "stores/0102/accept", box="clone")
+        self.propose("approver1", "stores/0102/accept", host="clone")
         self.propose("approver1", "regions/2/enroll", name="West")
         self.propose("approver1", "regions/1/replace")
         self.propose("approver1", "import-permits", amount=5900, points=7, cards=2, largest=5000, blocked=1,

@@ -139,8 +139,8 @@ class Codes(ApprovalsCase):
 
     def test_a_host_is_accepted_only_with_a_permit_for_its_key(self):
         store = self.store("zhao")
-        request = (f"POST stores/{store}/accept", {"box": "clone", **WHY})
-        self.chain.sql("INSERT INTO trib.life_request (store, incarnation, sign_key, box)"
+        request = (f"POST stores/{store}/accept", {"host": "clone", **WHY})
+        self.chain.sql("INSERT INTO trib.life_request (store, incarnation, sign_key, host)"
                        f" SELECT store, 1, sha256('a'), 'clone' FROM trib.store WHERE code = '{store}'")
         self.approve(self.expect(202, "zhao", *request))
 
@@ -367,7 +367,7 @@ class WhatApproversSee(ApprovalsCase):
 
     def test_an_import_permit_names_the_cards_and_the_largest_balance(self):
         path = write_csv(self.chain.dir + "/old.csv",
-                         [("card", "shop", "balance"), ("7101", "0201", 50), ("7102", "0201", 9)])
+                         [("card", "store", "balance"), ("7101", "0201", 50), ("7102", "0201", 9)])
 
         proposal = self.tribctl("qian", "import", "run", path, "--store", "0201", *REASON, status=6)
         self.withdraw(proposal)
@@ -397,7 +397,7 @@ class WhatApproversSee(ApprovalsCase):
         self.permit_import(store="0201", cards=0, largest=0, blocked=2)
         self.assertEqual(ask("0201", 1, 2, blocked=True), 200)
         path = write_csv(self.chain.dir + "/found.csv",
-                         [("card", "shop", "balance", "status"), *((f"730{n}", "0101", 1, "active") for n in (1, 2))])
+                         [("card", "store", "balance", "status"), *((f"730{n}", "0101", 1, "active") for n in (1, 2))])
 
         plan = self.tribctl("qian", "import", "plan", path)
         proposal = self.tribctl("qian", "import", "run", path, "--store", "0101", *REASON, status=6)

@@ -11,7 +11,7 @@ from incarnations_case import IncarnationsCase
 RULES = {"name": "points pay", "account_types": [{"name": "default", "clawback": "debt"}],
          "points": [{"id": "points", "points": 1, "per": 100}],
          "points_pay": {"points": 100, "value": 100, "max_percent": 100}}
-REFUSED = "shop_limit_reached"
+REFUSED = "store_limit_reached"
 
 
 class Fetched(IncarnationsCase):
@@ -133,7 +133,7 @@ class Fetched(IncarnationsCase):
         self.sell(self.host, small, 1, REFUSED)
 
         issuers = [{"store": "0201", "granted": 450000}, {"store": "0101", "granted": 50000}]
-        for kind in ("shop_limit_half", "shop_limit_reached"):
+        for kind in ("store_limit_half", "store_limit_reached"):
             evidence = self.evidence(kind)
             self.assertEqual((evidence["granted"], evidence["issuers"]), (500000, issuers))
 
@@ -157,4 +157,4 @@ class Fetched(IncarnationsCase):
         self.refund(self.host, first)
         self.refund(self.host, second, REFUSED)
 
-        self.assertEqual(self.evidence("shop_limit_reached")["quota"], "receipts")
+        self.assertEqual(self.evidence("store_limit_reached")["quota"], "receipts")

@@ -211,7 +211,7 @@ class Days(FinanceCase):
                                            {"early": True, "pos": {"orders": []}})[0] == 201)
         self.chain.heal(old)
         wait_until(lambda: self.show(store_code)["state"] == "differs")
-        self.assertEqual(self.findings(store_code), {"T1": "other_box"})
+        self.assertEqual(self.findings(store_code), {"T1": "other_host"})
         self.chain.tribctl("day", "compare", store_code, self.today,
                            self.file("verb,order_no,amount\ntop_up,T1,50000\n"))
         self.assertEqual(self.show(store_code)["state"], "matched")

@@ -97,7 +97,7 @@ class Closing(ClosingCase):
         closed = self.reports()
         for party in ("0101", "0201"):
             rows, = sheets.read(
-                self.printed("settlement", "statement", DECEMBER, "--shop", party, "-o", "xlsx")).values()
+                self.printed("settlement", "statement", DECEMBER, "--store", party, "-o", "xlsx")).values()
             self.assertEqual([[str(sheets.sums(rows)["AMOUNT (YUAN)"])]], self.chain.sql(
                 f"SELECT sum(CASE debtor WHEN '{party}' THEN 1 ELSE -1 END * (principal + bonus)) FROM book.settlement"
                 f" WHERE period = '{DECEMBER}' AND '{party}' IN (debtor, creditor)"))
@@ -124,7 +124,7 @@ class Closing(ClosingCase):
         first = self.lin("settlement", "statement", JANUARY, ENTITIES["0201"])[0]
         self.assertEqual([first[key] for key in ("txn", "business_day", "posting_day", "carried", "amount")],
                          [x9["txn"], "2025-12-30", "2026-01-01", True, -1000])
-        page = self.printed("settlement", "statement", JANUARY, "--shop", "0102", "--html").decode()
+        page = self.printed("settlement", "statement", JANUARY, "--store", "0102", "--html").decode()
         self.assertRegex(page, "(?s)closed already.*2025-12-30.*Receipts of the month.*2026-01-03")
         self.assertEqual([(x["store"], x["count"], x["amount"]) for x in self.lin("period", "show", JANUARY)
                           if (x["what"], x["kind"]) == ("carried", "sale")],

@@ -34,7 +34,7 @@ class Settlement(MonthsCase):
             expected[debtor, creditor] += sum(fen)
             expected[creditor, debtor] -= sum(fen)
         for store in (*ENTITIES, "HQ"):
-            for line in self.lin("settlement", "statement", DECEMBER, "--shop", store):
+            for line in self.lin("settlement", "statement", DECEMBER, "--store", store):
                 found[line["store"], line["other_store"]] += line["amount"]
         self.assertEqual(found, expected)
         self.assertEqual(self.chain.sql(CHARGES.format("saved")), self.chain.sql(CHARGES.format("gift")))
@@ -82,7 +82,7 @@ class Settlement(MonthsCase):
         self.chain.wait_booked()
         self.assertIn({"debtor": D, "creditor": C, "owes": 8000, "is_owed": 3000, "amount": 5000, "bonus": 0},
                       self.lin("settlement", "show", DECEMBER, "--by-store"))
-        lines = self.lin("settlement", "statement", DECEMBER, "--shop", D)
+        lines = self.lin("settlement", "statement", DECEMBER, "--store", D)
         self.assertEqual(sorted(x["amount"] for x in lines if x["other_store"] == C), [-3000, 8000])
 
     def test_x4_x5_parts_are_rounded_down_and_nothing_is_left_after_all_refunds(self):
@@ -268,7 +268,7 @@ class Settlement(MonthsCase):
     def test_wrong_requests_learn_why(self):
         for args, status, said in (
                 (("settlement", "show", "2025-13"), 2, "such as 2026-12"),
-                (("settlement", "statement", DECEMBER), 2, "either ENTITY or --shop"),
+                (("settlement", "statement", DECEMBER), 2, "either ENTITY or --store"),
                 (("settlement", "statement", DECEMBER, "Nobody"), 1, "entity"),
                 (("store", "set", B, "--entity", "Nanxi", "--reason", "sold"), 1, "enrol it with a new code"),
                 (("store", "set", B, "--entity", "Nanxi", "--reason", "sold", "--lang", "zh"), 1, "请先闭店"),

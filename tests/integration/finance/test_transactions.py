@@ -157,7 +157,7 @@ class Transactions(unittest.TestCase):
     def test_a_wrong_request_is_refused(self):
         for query, status in (("?from=2026-01-02&to=2026-01-01", 409), ("?kind=sale,", 400), ("?tender=gold", 400),
                               ("?number=", 400), ("?number=%ff", 400), ("?cursor=1_2", 400), ("?min_amount=1.5", 400),
-                              ("?limit=1001", 400), ("?shops=1", 400), ("/export?lang=fr", 400), ("/0101-1-999", 404),
+                              ("?limit=1001", 400), ("?colour=1", 400), ("/export?lang=fr", 400), ("/0101-1-999", 404),
                               ("/0101-1-1", 404), ("/x", 404)):
             self.ask(f"transactions{query}", status=status)
 

@@ -57,7 +57,7 @@ ELSEWHERE = {
         ("coupon_claimed", "test_q2_two_members_claim_one_single_use_code"),
         ("coupon_limit_reached", "test_q8_a_public_code_gives_exactly_its_limit"))},
     ("topUp", "no_rule"): ("tests/integration/entitlements/test_packages.py", "test_bad_input_changes_nothing"),
-    "shop_limit_reached": ("tests/integration/recovery/test_stolen_host.py",
+    "store_limit_reached": ("tests/integration/recovery/test_stolen_host.py",
                            "test_a_till_learns_the_limit_and_whom_to_call"),
     "pin_unavailable": ("tests/integration/recovery/test_stolen_host_pins.py",
                         "test_without_hq_only_the_home_sells"),
@@ -163,7 +163,7 @@ class Case(unittest.TestCase):
         for token in wrong:
             with self.subTest(token=token):
                 self.expect(401, "unauthorized", op.method, target, body, token=token)
-        for name, value in (("Host", "shop.example"), ("Origin", "https://shop.example")):
+        for name, value in (("Host", "store.example"), ("Origin", "https://store.example")):
             with self.subTest(header=name):
                 error = self.expect(403, "unauthorized", op.method, target, body,
                                     headers={name: value})["error"]

@@ -51,7 +51,7 @@ WELL = {
 # For each alert: figures that differ from WELL, minutes until it fires, its labels beside severity.
 OF_STORE = {"store": "0101", "region": "1"}
 TROUBLES = {
-    "TributaryHeadquartersDown": ({f"up{{{HQ}}}": 0}, 2, {}),
+    "TributaryHqDown": ({f"up{{{HQ}}}": 0}, 2, {}),
     "TributaryDatabaseAway": ({f"tributary_hq_database_up{{{HQ}}}": 0}, 1, {}),
     "TributaryOnlyStandbys": ({f"tributary_hq_standby{{{HQ}}}": 1, f"tributary_hq_database_up{{{HQ}}}": 0}, 2, {}),
     "TributaryStandbyMissing": ({f"tributary_hq_standby_missing{{{HQ}}}": 1}, 10, {}),

@@ -29,7 +29,7 @@ from harness import TOP
 # table's row, or in a command.
 PLACEHOLDERS = {
     "ACCOUNT": r'"account":"([a-z2-7]{26})"|^(?:ACCOUNT|账户) +([a-z2-7]{26})|^([a-z2-7]{26}) ',
-    "HOST": r'stopped_box\W+([\w-]+)|STOPPED.BOX +([\w-]+)',
+    "HOST": r'stopped_host\W+([\w-]+)|STOPPED.HOST +([\w-]+)',
     "CODE": r'"code":"([A-Z2-9]+)"|--code ([0-9a-f]{64}|[-A-Z2-7]+)',
     "INVITATION": r'"invitation":"(\w+)"|^(?:INVITATION|邀请码) +(\w+)',
     "PASSWORD": r"--password (\w+)",

@@ -500,7 +500,7 @@ class Host(Examining):
                 self.assertEqual("mtu_probing_off" in codes, is_reported)
 
     def test_what_is_no_configuration_is_a_mistake_of_the_caller(self):
-        self.write("[shop]\n")
+        self.write("[till]\n")
         for config, text in ((self.config, "has no section [store], [relay] or [hq]"),
                              (self.dir + "/none", "No such file or directory")):
             status, output = run_doctor("doctor", "--config", config)

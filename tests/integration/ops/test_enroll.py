@@ -36,7 +36,7 @@ class Enrolment(unittest.TestCase):
 
     def start_host(self, store, answer, code=None):
         """Start a host that enrols; returns its process."""
-        home = os.path.join(self.chain.dir, f"box-{store}")
+        home = os.path.join(self.chain.dir, f"host-{store}")
         os.makedirs(home, mode=0o700, exist_ok=True)
         config = os.path.join(home, "store.conf")
         with open(config, "w", encoding="ascii") as f:
@@ -67,7 +67,7 @@ class Enrolment(unittest.TestCase):
     def test_a_clone_of_an_enrolled_host_is_refused_until_it_has_keys_of_its_own(self):
         status, output = self.enroll("0157", self.issue("0157"))
         self.assertEqual(status, 0, output)
-        keys = os.path.join(self.chain.dir, "box-{}", "data/node.keys")
+        keys = os.path.join(self.chain.dir, "host-{}", "data/node.keys")
         os.makedirs(os.path.dirname(keys.format("0158")), mode=0o700)
         shutil.copy(keys.format("0157"), keys.format("0158"))
         answer = self.issue("0158")

@@ -155,7 +155,7 @@ def _(_case):
 @action("Enrol or replace a host or a relay", "主机和中继的入网与更换")
 def _(case):
     code = case.store("boss")
-    return [(f"POST stores/{code}/accept", {"box": "x", **WHY}, "no_such_box"),
+    return [(f"POST stores/{code}/accept", {"host": "x", **WHY}, "no_waiting_host"),
             (f"POST stores/{code}/replace", CONFIRMED), ("POST stores/0191/enroll", {"region": 1, **WHY}),
             ("POST enrollments", {"stores": [{"store": "0192", "region": 1}], **WHY}),
             ("POST regions/3/enroll", WHY), ("POST regions/2/replace", WHY)]
@@ -628,7 +628,6 @@ class Roles(HqCase):
     def test_the_contract_has_each_route_with_its_rights(self):
         text = pathlib.Path(TOP, "hq/io/api/routes.h").read_text("ascii").replace(
             "RIGHTS_TO_READ", "RIGHT_BOOKS RIGHT_STORES RIGHT_EXCEPTIONS RIGHT_CARDS RIGHT_RULES")
-        text = text.replace("RIGHT_STORES", "RIGHT_" + "shops")  # the public name of this right keeps the older word
         self.assertEqual({(op.method, re.sub(r"{\w+}", "{}", op.path)): op.spec["x-rights"]
                           for op in HQ.operations.values()},
                          {(method, path): re.findall(r"right_(\w+)", rest.lower())

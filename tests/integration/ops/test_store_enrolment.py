@@ -17,7 +17,7 @@ class Crashes(unittest.TestCase):
         self.chain = Chain(stores=1, regions=1)
         self.chain.__enter__()
         self.addCleanup(self.chain.__exit__, None, None, None)
-        self.home = os.path.join(self.chain.dir, "box")
+        self.home = os.path.join(self.chain.dir, "host")
         os.makedirs(self.home, mode=0o700)
 
     def enroll(self, code, fault=None):

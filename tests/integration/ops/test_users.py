@@ -179,7 +179,7 @@ class HqAlone(HqCase):
 
     def test_one_user_makes_no_money_by_an_import(self):
         self.hire("sun", "operations")
-        path = write_csv(self.chain.dir + "/old.csv", [("card", "shop", "balance", "name"), ("7001", "0201", 50, "王")])
+        path = write_csv(self.chain.dir + "/old.csv", [("card", "store", "balance", "name"), ("7001", "0201", 50, "王")])
         more = ("POST imports", {"rows": [{"card_no": "7002", "principal": 1}], **WHY})
         for command in (("run", path), ("back", "0201", path, "--out", path + ".back")):
             self.expect("needs_approval", "sun", *more)

@@ -95,7 +95,7 @@ class Memberships(PaymentCase):
 
         wait_until(lambda: self.sell(member, path="/v1/quotes") == "ok", what="HQ answers ONLINE, which")
 
-        self.assertEqual((self.sell(member), self.principal(member)), ("shop_limit_reached", 3000))
+        self.assertEqual((self.sell(member), self.principal(member)), ("store_limit_reached", 3000))
 
     def test_the_mandate_needs_the_last_purchase_unrefunded_and_at_most_60_days_over(self):
         other, refunded = self.due(), self.due()
@@ -135,7 +135,7 @@ class Memberships(PaymentCase):
             codes.append(self.sell({"account": "a" * 26}, path="/v1/quotes"))
         self.chain.set_quota("fetched", 100)
         try:
-            wait_until(lambda: self.sell(member, order_no=order_no) == "shop_limit_reached")
+            wait_until(lambda: self.sell(member, order_no=order_no) == "store_limit_reached")
         finally:
             self.chain.set_quota("fetched", "none")
         wait_until(lambda: self.sell(member, order_no=order_no) == "ok")
@@ -157,7 +157,7 @@ class Memberships(PaymentCase):
         limited = {self.sell(member, tender=paid) for _ in range(3)}
 
         self.assertEqual(codes, ["missing_field", "bad_value"])
-        self.assertIn("shop_limit_reached", limited)
+        self.assertIn("store_limit_reached", limited)
 
     def test_the_books_list_the_plans_of_online_and_the_paid_until_of_a_queue(self):
         member = self.card()

@@ -49,7 +49,7 @@ class ClonesCase(IncarnationsCase):
         """Wait until the host's doctor says that; returns the host's name."""
         def name():
             findings = http(f"{host['url']}/v1/doctor", token=host["admin_token"])[2]["findings"]
-            return next((f["box"] for f in findings if f["code"] == code), None)
+            return next((f["host"] for f in findings if f["code"] == code), None)
         return wait_until(name, what=f"{host['name']} says {code}, which")
 
     def wait_incarnation(self, host, incarnation):

@@ -23,10 +23,10 @@ class Copied(ClonesCase):
         self.chain.start(copy)  # it remembers without its line
         self.call(copy, "cards", "journal_rolled_back", card_no="1")
         self.assertEqual(self.chain.health(copy)["seq"]["stored"], before["stored"])
-        wait_until(lambda: "other_box" in self.evidence())
+        wait_until(lambda: "other_host" in self.evidence())
         named = self.evidence()
-        self.assertEqual(named["stopped_box"], name)
-        self.assertNotIn(named["other_box"], (name, ""))
+        self.assertEqual(named["stopped_host"], name)
+        self.assertNotIn(named["other_host"], (name, ""))
         self.prove("journal_copied")
         self.assertEqual(self.of_card(card), 500)
 

@@ -112,7 +112,7 @@ class Honest(IncarnationsCase):
         self.chain.sql(f"UPDATE trib.enroll_code SET used_at = NULL, request_hash = NULL, grant_sealed = NULL {codes}")
         self.chain.tribctl("store", "revoke", self.code, "--yes", *REASON)
         self.assertEqual(self.chain.sql(f"SELECT store FROM trib.enroll_code {codes}"), [])
-        self.assertIn(("store_without_box", self.code), findings(self.chain.hq()))
+        self.assertIn(("store_without_host", self.code), findings(self.chain.hq()))
 
 
 class Lying(WantsCase):

@@ -98,14 +98,14 @@ class AtTheTill(IncarnationsCase):
         self.wait_for(self.host)
         self.limit("--set", "2000fen", *REASON)
         self.sell(self.host, card, 1000)
-        self.assertEqual(self.sell(self.host, card, 1, "shop_limit_reached")["error"]["contact"], "Ms Lin, 555 0100")
+        self.assertEqual(self.sell(self.host, card, 1, "store_limit_reached")["error"]["contact"], "Ms Lin, 555 0100")
         self.sell(self.host, own, 100000)
 
         top_up = self.top_up(self.host, own, 900)
         self.refund(self.other, self.sell(self.other, own, 400))
         self.wait_for(self.other)
         self.chain.set_quota("fetched_own", 0, store=self.code)
-        self.refund(self.host, top_up, "shop_limit_reached", card_no=own)  # and not: 500 paid out
+        self.refund(self.host, top_up, "store_limit_reached", card_no=own)  # and not: 500 paid out
         self.chain.set_quota("fetched_own", "default", store=self.code)
         self.assertEqual(self.limit(self.code, "--set", "9000fen", *REASON), {
             "store": self.code, "away_limit": 9000, "by_default": False, "needed": 2000, "last_day": 1000,
@@ -114,9 +114,9 @@ class AtTheTill(IncarnationsCase):
         self.assertEqual(self.limit(self.code, "--set", "default", *REASON)["away_limit"], 2000)
 
         self.wait_for(self.host)
-        self.sell(self.replace(), card, 1000, "shop_limit_reached")
-        self.sell(self.replace("--stolen"), card, 1000, "shop_limit_reached")  # the first host took it
-        self.prove("quota_exceeded", "shop_limit_half", "shop_limit_reached")
+        self.sell(self.replace(), card, 1000, "store_limit_reached")
+        self.sell(self.replace("--stolen"), card, 1000, "store_limit_reached")  # the first host took it
+        self.prove("quota_exceeded", "store_limit_half", "store_limit_reached")
 
 
 class Table(WantsCase):
@@ -171,7 +171,7 @@ class Table(WantsCase):
         self.assertEqual(got, 45)
         self.restart_hq()
         self.assertEqual([self.takes(cards[-1], fen) for fen in (5001, 5000, 1)], [False, True, False])
-        self.ends_with("shop_limit_half", "shop_limit_reached")
+        self.ends_with("store_limit_half", "store_limit_reached")
 
     def test_only_what_was_granted_counts_as_returned(self):
         lot, thief = self.pool("back", 500000), self.thief
@@ -182,7 +182,7 @@ class Table(WantsCase):
         thief.give_back("back", lot, 700)
         thief.sync()
         self.assertEqual([self.takes("back more", fen) for fen in (701, 700)], [False, True])
-        self.ends_with("shop_limit_half", "shop_limit_reached")
+        self.ends_with("store_limit_half", "store_limit_reached")
 
     @pytest.mark.slow(seconds=15)
     def test_60_days_just_below_the_limit_do_not_raise_it(self):
@@ -201,7 +201,7 @@ class Table(WantsCase):
         self.assertEqual((shown["away_limit"], shown["needed"]), (1000000, 1000000))
         self.chain.tribctl("store", "revoke", thief.code, "--yes", *REASON)
         self.assertEqual(self.chain.tribctl("store", "limit", thief.code)["last_day"], 0)
-        self.ends_with("shop_limit_half", "shop_limit_reached")
+        self.ends_with("store_limit_half", "store_limit_reached")
 
     def test_it_puts_back_only_what_the_receipt_took(self):
         thief = self.thief
@@ -250,7 +250,7 @@ class Table(WantsCase):
         self.thief.sync()
         self.assertEqual(sum(map(self.gets, [self.thief.want(receipt=r, ttl=60000) for r in others])), 60)
         self.assertTrue(self.gets(self.thief.want(receipt=own)))
-        self.ends_with("shop_limit_reached")
+        self.ends_with("store_limit_reached")
 
     def test_it_dates_from_its_newest_message_to_tomorrow(self):
         def date(days):

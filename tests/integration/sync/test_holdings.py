@@ -427,7 +427,7 @@ class Holdings(unittest.TestCase):
         self.assertEqual(self.refund(AWAY, card, HOME, order).status, 201)
 
     def test_a_refund_of_another_store_s_top_up_says_where_to_go(self):
-        card = Card(self.lane(HOME), "top-up-of-another-shop")
+        card = Card(self.lane(HOME), "top-up-of-another-store")
         top_up = card.top_up(5000)
         self.chain.wait_booked()
         refused = self.refund(AWAY, card, HOME, top_up["order_no"])

@@ -356,8 +356,8 @@ class Clock(Trading, unittest.TestCase):
         self.fill()
         self.start_relay()
         before = self.last()
-        for offset, by in (("+4m", "box"), ("+10m", "relay"), ("-10m", "relay"), ("+30d", "relay"),
-                           ("-20000d", "relay"), ("+0", "box")):
+        for offset, by in (("+4m", "host"), ("+10m", "relay"), ("-10m", "relay"), ("+30d", "relay"),
+                           ("-20000d", "relay"), ("+0", "host")):
             self.expect_trouble(offset, 0)
             self.assertEqual(self.clock(), by, offset)
             self.expect_near(before)
@@ -437,10 +437,10 @@ class Clock(Trading, unittest.TestCase):
     def test_a_relay_whose_clock_went_back_is_asked_again(self):
         self.fill()
         self.start_relay()
-        self.assertEqual(self.clock(), "box")
+        self.assertEqual(self.clock(), "host")
         self.relay.ahead = -3600
         wait_until(lambda: self.clock() == "relay", 30, "the relay has been asked, which")
         self.assertIn("clock_went_back", self.store.log())
         self.relay.ahead = 0
-        wait_until(lambda: self.clock() == "box", 30, "the clocks agree, which")
+        wait_until(lambda: self.clock() == "host", 30, "the clocks agree, which")
         self.expect_level("clock_untrusted", 0)

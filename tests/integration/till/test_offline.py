@@ -123,7 +123,7 @@ class Alone(Offline):
 
     def test_C4_a_card_never_seen_is_opened_tops_up_earns_and_pays(self):
         for _ in self.each_day(2):
-            card = f"other-shop-{self.number()}"
+            card = f"other-store-{self.number()}"
             self.refused("/v1/sales", self.sale(card, 100), "unknown_card")
             self.refused("/v1/top-ups", {"order_no": "x", "card_no": card, "paid": 1,
                                          "tender": "cash"}, "unknown_card")
@@ -215,7 +215,7 @@ class Alone(Offline):
             for what in ({"card_no": card}, {"phone": phone}, {"phone_last4": phone[-4:]}):
                 found = self.done("/v1/cards/search", what, 200)["accounts"]
                 self.assertEqual([a["member"]["name"] for a in found], ["王芳"])
-            nobody = self.done("/v1/cards/search", {"card_no": "of-another-shop"}, 200)
+            nobody = self.done("/v1/cards/search", {"card_no": "of-another-store"}, 200)
             self.assertEqual(nobody["accounts"], [])
 
     def test_C15_accounts_and_what_happened_with_them_are_shown(self):

@@ -34,7 +34,7 @@ struct host_request {
 };
 
 /* The origin of a clone: a host that starts from a disk image of another host, and so has the same
- * keys and stream. A clone is not in `world.boxes`. */
+ * keys and stream. A clone is not in `world.hosts`. */
 struct clone {
 	struct host *of;
 	struct host *before; /* the clone that was started before it; or NULL */

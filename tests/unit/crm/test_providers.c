@@ -88,7 +88,7 @@ static void a_value_is_not_searched_for_parameters(void **state)
 
 static void a_name_with_cr_lf_adds_no_mail_header(void **state)
 {
-	const struct provider p = { .from = "shop@example.com" };
+	const struct provider p = { .from = "store@example.com" };
 	json_t *form = json_pack("{s:s, s:s}", "subject",
 				 "{name}，这个主题长得一行放不下，所以要折行", "text", "{name}");
 	json_t *values = json_pack("{s:s}", "name", "x\r\nBcc: a@b.cn\r\n.\r\n");

@@ -95,7 +95,7 @@ int fixture_setup(void **state)
 	s->now_ms = 1000;
 	s->wall_ms = INT64_C(1800000000000);
 	s->utc_offset_min = 480;
-	snprintf(s->dir, sizeof(s->dir), "/tmp/trib-shop.XXXXXX");
+	snprintf(s->dir, sizeof(s->dir), "/tmp/trib-store.XXXXXX");
 	assert_non_null(mkdtemp(s->dir));
 	create_journal(s);
 	open_fixture(s);

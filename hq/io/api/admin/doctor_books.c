@@ -79,7 +79,7 @@ static void on_stored(void *ctx, int err, const PGresult *rows, const char *mess
 	end(c);
 }
 
-static void on_boxless(void *ctx, int err, const PGresult *rows, const char *message)
+static void on_stores_without_host(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct books_check *c = ctx;
 
@@ -87,7 +87,7 @@ static void on_boxless(void *ctx, int err, const PGresult *rows, const char *mes
 	if (c->is_over)
 		return;
 	for (int i = 0; err == 0 && i < PQntuples(rows); i++)
-		doctor_add(c->e->findings, DOCTOR_WARNING, "stores", "store_without_box", "{s:s}",
+		doctor_add(c->e->findings, DOCTOR_WARNING, "stores", "store_without_host", "{s:s}",
 			   "store", pg_text(rows, i, 0));
 	ask(c, stored_sql, on_stored);
 }
@@ -105,7 +105,7 @@ static void on_stranded(void *ctx, int err, const PGresult *rows, const char *me
 			   "incarnation", (json_int_t)pg_int(rows, i, STRANDED_INCARNATION),
 			   "since_at", pg_text(rows, i, STRANDED_SINCE));
 	ask(c, "SELECT code FROM trib.store WHERE state = 'fenced' ORDER BY code LIMIT 5",
-	    on_boxless);
+	    on_stores_without_host);
 }
 
 static void ask_stranded(struct books_check *c)

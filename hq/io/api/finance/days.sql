@@ -61,7 +61,7 @@ SELECT json_build_object(
 	'store', d.code,
 	{DAY_FIELDS},
 	'quarantined', d.quarantined,
-	'lacks_box', d.lacks_box,
+	'lacks_host', d.lacks_host,
 	'left_out', (
 		-- In DaySealed, field 8 counts the orders that differ, and field 9 lists as many as fit.
 		SELECT coalesce(max(f.number) FILTER (WHERE f.field = 8), 0) - count(*) FILTER (WHERE f.field = 9)
@@ -78,7 +78,7 @@ SELECT json_build_object(
 			'lane', substring(f.name FROM ' L([0-9]{1,4}) ')::int4,
 			'at', trib.rfc3339(f.at),
 			'books', f.books, 'tills', f.tills,
-			'difference', CASE WHEN f.finding NOT IN ('unanswered', 'other_box', 'same_amount') THEN
+			'difference', CASE WHEN f.finding NOT IN ('unanswered', 'other_host', 'same_amount') THEN
 				coalesce(f.books, 0) - coalesce(f.tills, 0)
 			END,
 			'finding', f.finding,
@@ -93,7 +93,7 @@ SELECT json_build_object(
 			('other_day', '记在了前一天或后一天', 'The books have it on the day before or after'),
 			('booked_later', '日结之后才入账', 'It came into the books after the day was closed'),
 			('unanswered', '疑似：收银机没有收到响应', 'Suspect: its answer never reached the till'),
-			('other_box', '疑似：记在另一台主机上，日结时未核对',
+			('other_host', '疑似：记在另一台主机上，日结时未核对',
 				'Suspect: another host has it, so the close did not compare it'),
 			('same_amount', '疑似：金额恰好等于差额', 'Suspect: it has just the amount that differs')
 		) w(finding, zh, en) USING (finding)

@@ -370,7 +370,7 @@ static void on_host(void *ctx, int err, const PGresult *rows, const char *messag
 		refuse(x, HQ_ERROR_HOST_AMBIGUOUS);
 	else if (PQntuples(rows) == 0 ||
 		 pg_bytes(rows, 0, WAITING_HOST_SIGN_KEY, x->successor, sizeof(x->successor)) < 0)
-		refuse(x, HQ_ERROR_NO_SUCH_HOST);
+		refuse(x, HQ_ERROR_NO_WAITING_HOST);
 	else
 		db_query(x->h->patient, incarnations_sql, 1,
 			 (const char *const[]){ pg_text(rows, 0, WAITING_HOST_STORE_CODE) },
@@ -408,7 +408,7 @@ void api_accept_host(struct hqd *h, struct http_request *req, const struct http_
 {
 	struct ending *x = ending_create(h, req, END_ACCEPT);
 
-	x->host = body_text(&x->body.top, "box", BODY_REQUIRED,
+	x->host = body_text(&x->body.top, "host", BODY_REQUIRED,
 			    &(struct body_text){ 1, RUN_NAME_MAX, BODY_PRINTABLE });
 	if (is_body_valid(x))
 		db_query(h->patient, waiting_host_sql, 2,

@@ -32,5 +32,5 @@ SELECT r.sign_key, s.code
 FROM trib.life_request r
 JOIN trib.store s USING (store)
 JOIN trib.incarnation i USING (store, incarnation)
-WHERE s.code = @store AND r.box = @name AND i.state <> 'revoked'
+WHERE s.code = @store AND r.host = @name AND i.state <> 'revoked'
 	AND NOT EXISTS (SELECT FROM trib.incarnation n WHERE n.sign_key = r.sign_key);

@@ -59,9 +59,9 @@ ORDER BY s.code;
 -- name: list_stores_today(cursor, limit, search, region, store, troubled)
 -- The same, with today's figures. Only the first page needs those of all stores, for its summary.
 WITH {STORE_PAGE}, hours AS MATERIALIZED (
-	SELECT trib.shop_hours(ARRAY(SELECT store FROM found WHERE @cursor = '' OR store IN (TABLE page)))
+	SELECT trib.store_hours(ARRAY(SELECT store FROM found WHERE @cursor = '' OR store IN (TABLE page)))
 ), figures AS MATERIALIZED (
-	SELECT * FROM trib.shops_today((TABLE hours), ARRAY(TABLE page))
+	SELECT * FROM trib.stores_today((TABLE hours), ARRAY(TABLE page))
 )
 SELECT {STORE_COLUMNS}, t.more,
 	CASE WHEN @cursor = '' AND row_number() OVER (ORDER BY s.code) = 1 THEN jsonb_build_object(

@@ -41,7 +41,7 @@ static void put_clock(const struct store *s, struct json_writer *w)
 	writer_key_string(w, "by",
 			  c->level > 0                    ? "none" :
 			  c->why == AGENT_CLOCK_OFF_RELAY ? "relay" :
-							    "box");
+							    "host");
 	writer_key_time(w, "at", now, time_zone_offset_min(now));
 	if (text.zh != NULL) {
 		writer_key(w, "message");
