@@ -47,7 +47,7 @@ const char *const load_sqls[HQ_LOAD_SQLS] = {
 	user_store_sql,
 	"SELECT c.store, c.incarnation, c.seq, month - date '1970-01-01' FROM trib.period_cut c"
 	" JOIN trib.period USING (month) WHERE is_redone ORDER BY month",
-	"SELECT * FROM trib.mend_life",
+	"SELECT * FROM trib.recovery_incarnation",
 };
 
 void load_prepare(const struct hqd *h)

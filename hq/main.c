@@ -73,7 +73,7 @@ static const struct config_key keys[] = {
 	{ "hq", "backup_wait_s", CONFIG_INT, "10", false, 0, 3600,
 	  "seconds that commits wait for trib-backup's receiver, before HQ goes on without it; "
 	  "0: you keep backups otherwise" },
-	{ "hq", "twin_quiet_s", CONFIG_INT, "600", false, 1, 86400,
+	{ "hq", "clone_quiet_s", CONFIG_INT, "600", false, 1, 86400,
 	  "seconds for which no other host of a store must be online, before a restored one goes on by itself" },
 	{ "hq", "late_day_hour", CONFIG_INT, "10", false, 0, 23,
 	  "at this hour of a store's time an exception opens, if the store has not closed the day before" },

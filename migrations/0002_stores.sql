@@ -68,7 +68,7 @@ CREATE TABLE trib.store (
 	cutoff_min integer NOT NULL CHECK (cutoff_min BETWEEN 0 AND 1439),
 	state text NOT NULL CHECK (state IN ('new', 'enrolled', 'fenced', 'closed')),
 	created_at timestamptz NOT NULL DEFAULT now(),
-	heir integer REFERENCES trib.store, -- the successor store, which is the home of a closed store's accounts
+	successor_store integer REFERENCES trib.store, -- the home of a closed store's accounts
 	-- The signing key to which HQ has promised the next incarnation (B35). It stays while that incarnation only
 	-- carries the entries of a forked journal.
 	successor bytea,
@@ -153,7 +153,7 @@ CREATE TABLE trib.incarnation (
 	fence_due bigint,
 	revocation_due bigint,
 	revocation_head bytea,
-	heir_due integer,
+	successor_store_due integer,
 	is_end_due boolean NOT NULL DEFAULT false, -- its down log lacks `Ended`
 	-- The limit of `misses` in the last settings that HQ has sent to the incarnation. Null: no limit.
 	announced_misses bigint DEFAULT 100,
@@ -172,13 +172,13 @@ CREATE TABLE trib.claim (
 );
 
 -- Hosts whose journal was cloned or restored ask for the next incarnation.
-CREATE TABLE trib.life_request (
+CREATE TABLE trib.incarnation_request (
 	store integer NOT NULL,
 	incarnation integer NOT NULL,
 	sign_key bytea NOT NULL,       -- for the next incarnation
 	host text NOT NULL,
 	asked_at timestamptz NOT NULL DEFAULT now(), -- for the first time
-	has_twin boolean NOT NULL DEFAULT false,
+	has_clone boolean NOT NULL DEFAULT false,
 	PRIMARY KEY (store, incarnation, sign_key)
 );
 

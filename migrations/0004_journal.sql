@@ -29,7 +29,7 @@ INSERT INTO trib.kind (kind, name) VALUES
 	(49, 'stock'),
 	(50, 'pin_event'),
 	(51, 'reversal'),
-	(52, 'life_ended'),
+	(52, 'incarnation_ended'),
 	(56, 'debt_returned'),
 	(100, 'certificate_issued'),
 	(101, 'quarantined'),

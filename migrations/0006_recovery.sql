@@ -46,13 +46,13 @@ CREATE TABLE trib.redo (
 	account uuid,                  -- null for the receipt of a walk-in sale
 	slices bigint[],               -- of a grant of value or points: {lot, principal, bonus} of each
 	of_store text,                 -- these four of the grant of a receipt
-	of_life integer,
+	of_incarnation integer,
 	of_seq bigint,
 	refunded bigint,
 	is_void boolean NOT NULL DEFAULT false, -- it can never be booked
 	PRIMARY KEY (store, incarnation, seq)
 );
-CREATE INDEX ON trib.redo (of_store, of_life, of_seq) WHERE of_store IS NOT NULL;
+CREATE INDEX ON trib.redo (of_store, of_incarnation, of_seq) WHERE of_store IS NOT NULL;
 
 -- HQ's entries that a recovery has found, and the accounts and lots that each needs.
 CREATE TABLE trib.card_redo (
@@ -85,11 +85,11 @@ CREATE TABLE trib.stored_revocation (
 
 -- Something that a recovery has found, and that trib-hq has verified.
 CREATE TYPE trib.back AS (
-	what text, store integer, life integer, seq bigint, head bytea, at_ms bigint, region integer, code text,
-	signed bytea, sign_key bytea, curve_key bytea, down_head bytea, heir integer,
+	what text, store integer, incarnation integer, seq bigint, head bytea, at_ms bigint, region integer, code text,
+	signed bytea, sign_key bytea, curve_key bytea, down_head bytea, successor_store integer,
 	entity text, time_zone text, cutoff_min integer,
-	account uuid, tier text, tier_no bigint, slices bigint[], of_life integer, of_seq bigint, refunded bigint,
-	version bigint, name text, bytes bytea, parts bytea, starts_s bigint,
+	account uuid, tier text, tier_no bigint, slices bigint[], of_incarnation integer, of_seq bigint,
+	refunded bigint, version bigint, name text, bytes bytea, parts bytea, starts_s bigint,
 	years integer, staff jsonb, allows_top_ups boolean
 );
 

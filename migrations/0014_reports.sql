@@ -29,9 +29,9 @@ CREATE TABLE trib.slot_skipped (
 	PRIMARY KEY (store, incarnation, seq)
 );
 
--- The orders of a store's hour. For last week's orders, `is_past` holds up to the last whole five minutes.
+-- The orders of a store's hour. For last week's orders, `is_elapsed` holds up to the last whole five minutes.
 CREATE TYPE trib.store_hour AS (
-	store integer, is_today boolean, is_past boolean, hour integer, kind smallint, count numeric, amount numeric
+	store integer, is_today boolean, is_elapsed boolean, hour integer, kind smallint, count numeric, amount numeric
 );
 
 -- How far each journal is summed.

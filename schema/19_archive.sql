@@ -294,7 +294,7 @@ $$;
 
 -- Copies a row to the archive, unless it has been copied and waits. Returns whether it did. A row that the archive has
 -- with this hash is replaced, because it may be damaged.
-CREATE OR REPLACE FUNCTION trib.copy_row(r anyelement, node integer, life integer, number bigint)
+CREATE OR REPLACE FUNCTION trib.copy_row(r anyelement, node integer, incarnation_no integer, number bigint)
 RETURNS boolean
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -308,7 +308,7 @@ DECLARE
 	row_hash bytea := trib.hash_row(r);
 BEGIN
 	INSERT INTO trib.archive_copy (log, store, incarnation, seq, hash)
-	VALUES (table_name, node, life, number, row_hash)
+	VALUES (table_name, node, incarnation_no, number, row_hash)
 	ON CONFLICT DO NOTHING;
 	IF NOT FOUND THEN
 		RETURN false;

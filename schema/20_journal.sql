@@ -274,7 +274,7 @@ CREATE OR REPLACE FUNCTION trib.is_old(at timestamptz, until date) RETURNS boole
 -- Packs an incarnation's next old messages that the store has applied into one row. Returns their number, or 0 if there
 -- are none. A row is later sent as one batch, so it has at most 200 messages (RELAY_DOWN_BATCH) and, unless it has only
 -- one, 8 KiB (SYNC_SIGNED_MAX_BYTES).
-CREATE OR REPLACE FUNCTION trib.pack_down_log(node integer, life integer, applied_seq bigint, until date)
+CREATE OR REPLACE FUNCTION trib.pack_down_log(node integer, incarnation_no integer, applied_seq bigint, until date)
 RETURNS integer
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -284,13 +284,15 @@ BEGIN
 	SELECT d.seq
 	INTO first
 	FROM trib.down_log d
-	WHERE d.store = node AND d.incarnation = life AND d.part IS NULL
+	WHERE d.store = node AND d.incarnation = incarnation_no AND d.part IS NULL
 		AND d.seq > (
 			SELECT coalesce(max(last_seq), 0)
 			FROM trib.packed_down_log
-			WHERE store = node AND incarnation = life
+			WHERE store = node AND incarnation = incarnation_no
 		)
-		AND NOT EXISTS (SELECT FROM trib.redo r WHERE (r.store, r.incarnation, r.seq) = (node, life, d.seq))
+		AND NOT EXISTS (
+			SELECT FROM trib.redo r WHERE (r.store, r.incarnation, r.seq) = (node, incarnation_no, d.seq)
+		)
 	ORDER BY d.seq
 	LIMIT 1;
 
@@ -300,7 +302,7 @@ BEGIN
 				AND d.seq = first - 1 + row_number() OVER (ORDER BY d.seq) AS may_move
 		FROM trib.down_log d
 		LEFT JOIN trib.redo r USING (store, incarnation, seq)
-		WHERE d.store = node AND d.incarnation = life
+		WHERE d.store = node AND d.incarnation = incarnation_no
 			AND d.seq BETWEEN first AND least(first + 199, applied_seq)
 	),
 	runs AS (
@@ -315,11 +317,12 @@ BEGIN
 
 	WITH moved AS (
 		DELETE FROM trib.down_log
-		WHERE store = node AND incarnation = life AND seq BETWEEN first AND last
+		WHERE store = node AND incarnation = incarnation_no AND seq BETWEEN first AND last
 		RETURNING *
 	)
 	INSERT INTO trib.packed_down_log (store, incarnation, last_seq, head, signed, messages, verified_at)
-	SELECT node, life, last, (SELECT head FROM moved WHERE seq = last), (SELECT signed FROM moved WHERE seq = last),
+	SELECT node, incarnation_no, last, (SELECT head FROM moved WHERE seq = last),
+		(SELECT signed FROM moved WHERE seq = last),
 		array_agg(bytes ORDER BY seq),
 		CASE WHEN bool_or(is_time_verified) THEN
 			array_agg(CASE WHEN is_time_verified THEN at END ORDER BY seq)
@@ -331,20 +334,21 @@ $$;
 
 -- Of the signed heads of an incarnation's next 512 entries, keeps the last and deletes the others. Returns how many
 -- there were, and whether later ones exist.
-CREATE OR REPLACE FUNCTION trib.pack_heads(node integer, life integer, OUT n integer, OUT has_more boolean)
+CREATE OR REPLACE FUNCTION trib.pack_heads(node integer, incarnation_no integer, OUT n integer, OUT has_more boolean)
 LANGUAGE plpgsql AS $$
 DECLARE
 	first bigint := (
 		SELECT min(seq)
 		FROM trib.signed_head
-		WHERE store = node AND incarnation = life AND seq > (
-			SELECT coalesce(max(seq), 0) FROM trib.packed_head WHERE store = node AND incarnation = life
+		WHERE store = node AND incarnation = incarnation_no AND seq > (
+			SELECT coalesce(max(seq), 0) FROM trib.packed_head
+			WHERE store = node AND incarnation = incarnation_no
 		)
 	);
 BEGIN
 	WITH moved AS (
 		DELETE FROM trib.signed_head
-		WHERE store = node AND incarnation = life AND seq BETWEEN first AND first + 511
+		WHERE store = node AND incarnation = incarnation_no AND seq BETWEEN first AND first + 511
 		RETURNING *
 	),
 	kept AS (
@@ -354,7 +358,7 @@ BEGIN
 	SELECT count(*) INTO n FROM moved;
 
 	has_more := EXISTS (
-		SELECT FROM trib.signed_head WHERE store = node AND incarnation = life AND seq > first + 511
+		SELECT FROM trib.signed_head WHERE store = node AND incarnation = incarnation_no AND seq > first + 511
 	);
 END
 $$;

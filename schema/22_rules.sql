@@ -63,21 +63,23 @@ $$;
 -- Opens an exception because an entry names a rule set that HQ does not have (`is_lost`), or that is outdated. A rule
 -- set counts as outdated only when the store has had 7 days to get a newer one. A store has at most one open exception
 -- for each kind and version.
-CREATE OR REPLACE FUNCTION trib.note_rules(node integer, life integer, seq bigint, named bigint, is_lost boolean)
+CREATE OR REPLACE FUNCTION trib.note_rules(
+	node integer, incarnation_no integer, seq bigint, named bigint, is_lost boolean
+)
 RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
 	what text := CASE WHEN is_lost THEN 'rules_unknown' ELSE 'rules_outdated' END;
 BEGIN
 	INSERT INTO trib.exception (kind, store, evidence)
-	SELECT what, node, jsonb_build_object('incarnation', life, 'seq', seq, 'rules_version', named)
+	SELECT what, node, jsonb_build_object('incarnation', incarnation_no, 'seq', seq, 'rules_version', named)
 	WHERE (
 		is_lost
 		OR EXISTS (
 			SELECT FROM trib.rule_set r, trib.incarnation i
 			WHERE r.version > named
 				AND i.store = node
-				AND i.incarnation = life
+				AND i.incarnation = incarnation_no
 				AND greatest(r.published_at, r.effective_at, i.created_at) < now() - interval '7 days'
 		)
 	)

@@ -2,7 +2,7 @@
 --
 -- Value, points debt and receipts belong to an incarnation, not to its store. The number of such a holder is store +
 -- (incarnation - 1) * 2^20, and holder 0 is HQ's pool. So `(holder >> 20) + 1` is the incarnation, and
--- `holder & 1048575` is the store. Parameters named `life` are incarnations, and `heir` is a successor.
+-- `holder & 1048575` is the store.
 --
 -- A lot of value has a positive number: the store from bit 42, the incarnation from bit 32, and the sequence number of
 -- the top-up below. Bit 62 marks the credit lot that belongs to a lot. Lots of points are negative. In parameters, `p`
@@ -89,25 +89,25 @@ CREATE OR REPLACE FUNCTION trib.collector(node integer) RETURNS integer LANGUAGE
 	RETURN (
 		SELECT trib.holder_of(n.store, n.incarnation + (n.state <> 'active')::integer)
 		FROM trib.store s
-		JOIN trib.incarnation n ON n.store = coalesce(s.heir, s.store)
+		JOIN trib.incarnation n ON n.store = coalesce(s.successor_store, s.store)
 		WHERE s.store = node
 		ORDER BY n.incarnation DESC
 		LIMIT 1
 	);
 
--- Moves an account's points debt from `holder` to the holder `heir`, and queues a notification for the latter.
-CREATE OR REPLACE FUNCTION trib.pass_debt(holder integer, heir integer, of uuid, points bigint)
+-- Moves an account's points debt from `holder` to the holder `collector`, and queues a notification for the latter.
+CREATE OR REPLACE FUNCTION trib.pass_debt(holder integer, collector integer, of uuid, points bigint)
 RETURNS void
 LANGUAGE sql AS $$
 	UPDATE trib.points_debt SET owed = owed - points WHERE account = of AND node = holder;
 
 	INSERT INTO trib.points_debt AS d
-	VALUES (of, heir, points, points)
+	VALUES (of, collector, points, points)
 	ON CONFLICT (account, node) DO UPDATE
 	SET owed = d.owed + points, passed = d.passed + points;
 
 	INSERT INTO trib.facts_due AS f
-	VALUES (trib.store_of(heir), of)
+	VALUES (trib.store_of(collector), of)
 	ON CONFLICT (store, account) DO UPDATE
 	SET turn = f.turn + 1;
 $$;
@@ -115,18 +115,21 @@ $$;
 -- Fences an active incarnation at its booked position, and cancels the store's enrollment codes. Value in transit to
 -- it is stranded with the rest, because nobody knows whether it has arrived (B21). Raises TB001 if the incarnation is
 -- not active, or is not booked exactly up to `seq`.
-CREATE OR REPLACE FUNCTION trib.fence(node integer, life integer, seq bigint) RETURNS void LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION trib.fence(node integer, incarnation_no integer, seq bigint)
+RETURNS void
+LANGUAGE plpgsql AS $$
 DECLARE
 	t trib.transit;
 BEGIN
 	UPDATE trib.incarnation
 	SET state = 'ending', fenced_at = now(), is_stranded = true
-	WHERE store = node AND incarnation = life AND state = 'active' AND booked_seq = fence.seq;
+	WHERE store = node AND incarnation = incarnation_no AND state = 'active' AND booked_seq = fence.seq;
 
 	PERFORM trib.expect('TB001', FOUND::integer, 1);
 
-	FOR t IN DELETE FROM trib.transit WHERE store = node AND incarnation = life RETURNING * LOOP
-		PERFORM trib.add_slice(trib.holder_of(node, life), 0, t.account, t.lot, t.unit, t.principal, t.bonus);
+	FOR t IN DELETE FROM trib.transit WHERE store = node AND incarnation = incarnation_no RETURNING * LOOP
+		PERFORM trib.add_slice(trib.holder_of(node, incarnation_no), 0, t.account, t.lot, t.unit, t.principal,
+			t.bonus);
 	END LOOP;
 	UPDATE trib.store SET state = 'fenced' WHERE store = node;
 	UPDATE trib.enroll_code SET expires_at = now() WHERE store = node AND expires_at > now();
@@ -136,11 +139,11 @@ $$;
 
 -- Revokes a fenced incarnation, which can then no longer connect. An enrollment code that waits for the next host may
 -- have been stolen too, so it is cancelled. Raises TB001 if the incarnation is not in the state `ending`.
-CREATE OR REPLACE FUNCTION trib.revoke(node integer, life integer) RETURNS void LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION trib.revoke(node integer, incarnation_no integer) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	UPDATE trib.incarnation
 	SET state = 'revoked'
-	WHERE store = node AND incarnation = life AND state = 'ending';
+	WHERE store = node AND incarnation = incarnation_no AND state = 'ending';
 
 	PERFORM trib.expect('TB001', FOUND::integer, 1);
 	UPDATE trib.enroll_code SET expires_at = now() WHERE store = node AND expires_at > now();
@@ -155,11 +158,11 @@ DECLARE
 	unborn integer := trib.collector(node);
 BEGIN
 	UPDATE trib.store
-	SET state = 'closed', heir = home
+	SET state = 'closed', successor_store = home
 	WHERE store = node AND state = 'fenced';
 
 	PERFORM trib.expect('TB001', FOUND::integer, 1);
-	UPDATE trib.store SET heir = home WHERE heir = node;
+	UPDATE trib.store SET successor_store = home WHERE successor_store = node;
 
 	PERFORM trib.pass_debt(unborn, trib.collector(home), d.account, d.owed)
 	FROM trib.points_debt d
@@ -180,11 +183,11 @@ BEGIN
 END
 $$;
 
--- Moves a stranded slice into the pool. With lot 0, it moves points debt to the holder `heir` instead, and raises
+-- Moves a stranded slice into the pool. With lot 0, it moves points debt to the holder `collector` instead, and raises
 -- TB001 if that holder is no longer the collector. The tables' CHECK constraints fail if a late entry has taken some
 -- of the slice in the meantime.
 CREATE OR REPLACE FUNCTION trib.release(
-	holder integer, heir integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint
+	holder integer, collector integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint
 )
 RETURNS void
 LANGUAGE plpgsql AS $$
@@ -193,8 +196,8 @@ DECLARE
 BEGIN
 	PERFORM trib.note_lacked(of, of_lot, holder, -p, -b, 0);
 	IF of_lot = 0 THEN
-		PERFORM trib.expect('TB001', heir, trib.collector(trib.store_of(holder)));
-		PERFORM trib.pass_debt(holder, heir, of, p);
+		PERFORM trib.expect('TB001', collector, trib.collector(trib.store_of(holder)));
+		PERFORM trib.pass_debt(holder, collector, of, p);
 	ELSE
 		WITH u AS (
 			UPDATE trib.holding
@@ -220,18 +223,20 @@ END
 $$;
 
 -- Returns the entry and the holder of a receipt of store `node`, or no row if there is no such receipt. The caller
--- names the receipt by its entry (`life`, `entry`), or else by its order (`ordered`). Holder 0 is HQ. If only the
--- store's active host can know the order's entry, `incarnation` and `seq` are null.
+-- names the receipt by its entry (`incarnation_no`, `entry`), or else by its order (`ordered`). Holder 0 is HQ. If only
+-- the store's active host can know the order's entry, `incarnation` and `seq` are null.
 --
 -- An entry that put value onto a card (a top-up or a refund) can be refunded only by the store that took it, which
 -- names it by its entry. A walk-in sale, which has no account, can be refunded only by the store that sold.
-CREATE OR REPLACE FUNCTION trib.find_receipt(node integer, asker integer, life integer, entry bigint, ordered text)
+CREATE OR REPLACE FUNCTION trib.find_receipt(
+	node integer, asker integer, incarnation_no integer, entry bigint, ordered text
+)
 RETURNS TABLE (incarnation integer, seq bigint, holder integer)
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	IF entry IS NULL THEN
 		SELECT r.incarnation, r.seq
-		INTO life, entry
+		INTO incarnation_no, entry
 		FROM trib.receipt r
 		WHERE r.store = node
 			AND r.order_no = ordered
@@ -240,7 +245,7 @@ BEGIN
 	END IF;
 	IF entry IS NULL AND EXISTS (SELECT FROM trib.incarnation i WHERE i.store = node AND i.state <> 'active') THEN
 		SELECT j.incarnation, j.first_seq + p - 1
-		INTO life, entry
+		INTO incarnation_no, entry
 		FROM (
 			SELECT j.*
 			FROM trib.journal j
@@ -260,7 +265,7 @@ BEGIN
 		-- A number that restarts each day is on many days, so its own day chooses the rows. The limit is for
 		-- a store that asks for such a number without its day.
 		SELECT j.incarnation, j.first_seq + p - 1
-		INTO life, entry
+		INTO incarnation_no, entry
 		FROM (
 			SELECT k.day
 			FROM trib.order_key k
@@ -290,27 +295,27 @@ BEGIN
 		RETURN;
 	END IF;
 	-- If the archive cannot return the entry, no store may be asked to hand it over: that store would have to wait.
-	PERFORM e.amount FROM trib.entry_at(node, life, entry) e;
+	PERFORM e.amount FROM trib.entry_at(node, incarnation_no, entry) e;
 	holder := coalesce(
 		(
 			SELECT r.holder
 			FROM trib.receipt r
-			WHERE (r.store, r.incarnation, r.seq) = (node, life, entry)
+			WHERE (r.store, r.incarnation, r.seq) = (node, incarnation_no, entry)
 		),
-		trib.holder_of(node, life)
+		trib.holder_of(node, incarnation_no)
 	);
 
 	IF trib.is_active(holder) OR holder = 0 THEN
-		RETURN QUERY SELECT life, entry, holder;
+		RETURN QUERY SELECT incarnation_no, entry, holder;
 	ELSE
 		RETURN QUERY
-		SELECT life, entry, 0
-		FROM trib.entry_at(node, life, entry) e
+		SELECT incarnation_no, entry, 0
+		FROM trib.entry_at(node, incarnation_no, entry) e
 		-- 35 top_up, 36 sale, 37 refund
 		WHERE (e.kind = 36 AND e.account IS NOT NULL OR e.kind IN (35, 36, 37) AND asker = node)
 			AND NOT EXISTS (
 				SELECT FROM trib.quarantine q
-				WHERE (q.store, q.incarnation, q.seq) = (node, life, entry)
+				WHERE (q.store, q.incarnation, q.seq) = (node, incarnation_no, entry)
 			);
 	END IF;
 END
@@ -319,12 +324,13 @@ $$;
 -- Counts a late refund of a receipt in trib.receipt_left. That table has the receipt as the fenced host `refunder`
 -- sees it, after HQ has given the receipt to another holder.
 CREATE OR REPLACE FUNCTION trib.note_refund(
-	node bigint, life bigint, entry bigint, refunder bigint, fen bigint, points_back bigint, hands_over boolean
+	node bigint, incarnation_no bigint, entry bigint, refunder bigint, fen bigint, points_back bigint,
+	hands_over boolean
 )
 RETURNS void
 LANGUAGE sql AS $$
 	INSERT INTO trib.receipt_left AS l
-	VALUES (node, life, entry, refunder, fen, points_back, hands_over)
+	VALUES (node, incarnation_no, entry, refunder, fen, points_back, hands_over)
 	ON CONFLICT (store, incarnation, seq, holder) DO UPDATE
 	SET refunded = l.refunded + fen, points = l.points + points_back, is_handed_over = hands_over
 $$;
@@ -338,19 +344,23 @@ CREATE OR REPLACE VIEW trib.booked_seal AS
 	);
 
 -- Returns the first day from `day` on that no other incarnation of the store has sealed.
-CREATE OR REPLACE FUNCTION trib.open_day(node integer, life integer, day date) RETURNS date LANGUAGE sql STABLE AS $$
+CREATE OR REPLACE FUNCTION trib.open_day(node integer, incarnation_no integer, day date)
+RETURNS date
+LANGUAGE sql STABLE AS $$
 	WITH sealed AS (
 		SELECT business_day AS d
 		FROM trib.booked_seal
-		WHERE store = node AND incarnation <> life AND business_day >= day
+		WHERE store = node AND incarnation <> incarnation_no AND business_day >= day
 	)
 	SELECT min(d)
 	FROM (SELECT day AS d UNION SELECT d + 1 FROM sealed EXCEPT SELECT d FROM sealed) x
 $$;
 
 -- Returns the name of an entry as users see it, such as 0101-1-42: store, incarnation and sequence number.
-CREATE OR REPLACE FUNCTION trib.txn_name(node integer, life integer, seq bigint) RETURNS text LANGUAGE sql STABLE
-	RETURN trib.party_name(node) || '-' || life || '-' || seq;
+CREATE OR REPLACE FUNCTION trib.txn_name(node integer, incarnation_no integer, seq bigint)
+RETURNS text
+LANGUAGE sql STABLE
+	RETURN trib.party_name(node) || '-' || incarnation_no || '-' || seq;
 
 -- Compares the orders of newer incarnations with those of late entries, and opens an exception for each order that was
 -- taken twice or cancelled. The arrays are the stores, incarnations, sequence numbers, verbs and order numbers. A
@@ -359,10 +369,10 @@ CREATE OR REPLACE FUNCTION trib.note_orders(integer[], integer[], bigint[], smal
 RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
-	WITH d AS (SELECT * FROM unnest($1, $2, $3, $4, $5) AS d(store, life, seq, verb, order_no)),
+	WITH d AS (SELECT * FROM unnest($1, $2, $3, $4, $5) AS d(store, incarnation_no, seq, verb, order_no)),
 	c AS (
 		INSERT INTO trib.late_order
-		SELECT store, order_no, verb, life, seq
+		SELECT store, order_no, verb, incarnation_no, seq
 		FROM d
 		WHERE verb < 0
 	)
@@ -373,7 +383,7 @@ BEGIN
 		jsonb_build_object(
 			'txn', trib.txn_name(store, o.incarnation, o.seq),
 			'order_no', order_no,
-			'other', trib.txn_name(store, d.life, d.seq)
+			'other', trib.txn_name(store, d.incarnation_no, d.seq)
 		)
 	FROM d
 	JOIN trib.late_order o USING (store, order_no)
@@ -385,7 +395,7 @@ $$;
 -- (B180). A till repeats an order later, so older days are left out. A number that restarts each day, which has a space
 -- before its lane and day, is accepted only within a day of that day. Each OFFSET 0 makes the planner use the index
 -- that fits its subquery.
-CREATE OR REPLACE FUNCTION trib.rows_with_order(node integer, life integer, number text, of_day date)
+CREATE OR REPLACE FUNCTION trib.rows_with_order(node integer, incarnation_no integer, number text, of_day date)
 RETURNS TABLE (
 	store integer, incarnation integer, first_seq bigint, kind smallint[], order_no text[], cancels smallint[]
 )
@@ -399,7 +409,8 @@ BEGIN
 	FROM trib.order_key k, LATERAL (
 		SELECT * FROM trib.journal j WHERE j.business_day = k.day AND j.store = k.store OFFSET 0
 	) j
-	WHERE k.key = wanted AND k.day BETWEEN of_day - 1 AND last_day AND k.store = node AND j.incarnation <> life
+	WHERE k.key = wanted AND k.day BETWEEN of_day - 1 AND last_day AND k.store = node
+		AND j.incarnation <> incarnation_no
 	UNION ALL
 	SELECT j.store, j.incarnation, j.first_seq, j.kind, j.order_no, j.cancels
 	FROM trib.report_backlog b, LATERAL (
@@ -409,7 +420,7 @@ BEGIN
 			AND j.first_seq BETWEEN b.from_seq - 511 AND b.to_seq AND j.last_seq >= b.from_seq
 		OFFSET 0
 	) j
-	WHERE b.store = node AND b.incarnation <> life AND j.business_day BETWEEN of_day - 1 AND last_day;
+	WHERE b.store = node AND b.incarnation <> incarnation_no AND j.business_day BETWEEN of_day - 1 AND last_day;
 END
 $$;
 
@@ -418,14 +429,14 @@ $$;
 -- entry refunded of a receipt that is elsewhere, and `collected` is points debt that had been passed on. `ordered` is
 -- the verb of its order, negative for a cancel, or 0.
 CREATE OR REPLACE FUNCTION trib.note_late(
-	node integer, life integer, entry bigint, holder integer, ordered smallint, value bigint, points bigint,
-	refunded bigint, collected bigint
+	node integer, incarnation_no integer, entry bigint, holder integer, ordered smallint, value bigint,
+	points bigint, refunded bigint, collected bigint
 )
 RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
-	e trib.entry := (SELECT x FROM trib.entry_at(node, life, entry) x);
-	txn jsonb := jsonb_build_object('txn', trib.txn_name(node, life, entry), 'order_no', e.order_no);
+	e trib.entry := (SELECT x FROM trib.entry_at(node, incarnation_no, entry) x);
+	txn jsonb := jsonb_build_object('txn', trib.txn_name(node, incarnation_no, entry), 'order_no', e.order_no);
 	loss jsonb := jsonb_strip_nulls(
 		jsonb_build_object(
 			'value', nullif(greatest(value, 0), 0),
@@ -436,8 +447,8 @@ DECLARE
 BEGIN
 	UPDATE trib.incarnation
 	SET is_stranded = true, stranded_no = stranded_no + 1,
-		state = CASE WHEN e.kind = 52 AND state = 'ending' THEN 'ended' ELSE state END -- 52 life_ended
-	WHERE store = node AND incarnation IN (life, (holder >> 20) + 1);
+		state = CASE WHEN e.kind = 52 AND state = 'ending' THEN 'ended' ELSE state END -- 52 incarnation_ended
+	WHERE store = node AND incarnation IN (incarnation_no, (holder >> 20) + 1);
 
 	IF loss <> '{}' THEN
 		INSERT INTO trib.exception (kind, store, account, evidence)
@@ -462,7 +473,7 @@ BEGIN
 	END IF;
 	IF ordered <> 0 THEN
 		INSERT INTO trib.late_order
-		VALUES (node, e.order_no, ordered, life, entry)
+		VALUES (node, e.order_no, ordered, incarnation_no, entry)
 		ON CONFLICT DO NOTHING;
 	END IF;
 	IF ordered > 0 THEN
@@ -481,12 +492,12 @@ BEGIN
 			WHERE of = e.account
 			UNION ALL
 			SELECT j.store, j.incarnation, j.first_seq + p - 1, j.kind[p], j.order_no[p], j.cancels[p]
-			FROM trib.rows_with_order(node, life, e.order_no, e.business_day) j,
+			FROM trib.rows_with_order(node, incarnation_no, e.order_no, e.business_day) j,
 				unnest(array_positions(j.order_no, e.order_no)) p
 			WHERE e.account IS NULL
 		) o
 		WHERE o.store = node
-			AND o.incarnation <> life
+			AND o.incarnation <> incarnation_no
 			AND o.kind = e.kind
 			AND o.order_no = e.order_no
 			AND o.cancels IS NULL
@@ -518,7 +529,7 @@ $$;
 -- Returns what an incarnation holds of an account, as numbers separated by spaces. The first is the points debt. Seven
 -- follow for each lot: the lot, the principal and bonus of this holder, those of all holders, and the most principal
 -- and bonus that the lot may have. The sums of a lot include all merged accounts.
-CREATE OR REPLACE FUNCTION trib.held_of(store integer, life integer, account uuid)
+CREATE OR REPLACE FUNCTION trib.held_of(store integer, incarnation_no integer, account uuid)
 RETURNS text
 LANGUAGE sql STABLE AS $$
 	-- Field 13 of a certificate is `branch_of`: the incarnation whose wrong branch this one carries.
@@ -622,11 +633,13 @@ $$;
 
 -- Opens or updates the exception `journal_copied` for a host that was stopped as a clone. A hostile host can invent
 -- names, so a store has at most 16 open exceptions of this kind.
-CREATE OR REPLACE FUNCTION trib.note_twin(node integer, life integer, stopped text, other text, unbooked bigint)
+CREATE OR REPLACE FUNCTION trib.note_clone(
+	node integer, incarnation_no integer, stopped text, other text, unbooked bigint
+)
 RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
-	which jsonb := jsonb_build_object('incarnation', life, 'stopped_host', stopped);
+	which jsonb := jsonb_build_object('incarnation', incarnation_no, 'stopped_host', stopped);
 	more jsonb := jsonb_strip_nulls(jsonb_build_object('other_host', nullif(other, ''), 'unbooked', unbooked));
 BEGIN
 	UPDATE trib.exception
@@ -646,29 +659,30 @@ $$;
 -- Records a host's request for the next incarnation, at most 64 for each incarnation. Returns whether the host has a
 -- clone; it also returns true for a request beyond that limit. `alive` is a time at which another host is known to
 -- have run.
-CREATE OR REPLACE FUNCTION trib.note_life_request(
-	node integer, life integer, key bytea, stopped text, other text, unbooked bigint, alive timestamptz
+CREATE OR REPLACE FUNCTION trib.note_incarnation_request(
+	node integer, incarnation_no integer, key bytea, stopped text, other text, unbooked bigint, alive timestamptz
 )
 RETURNS boolean
 LANGUAGE plpgsql AS $$
 BEGIN
-	INSERT INTO trib.life_request (store, incarnation, sign_key, host)
-	SELECT node, life, key, stopped
-	FROM trib.life_request
-	WHERE store = node AND incarnation = life
+	INSERT INTO trib.incarnation_request (store, incarnation, sign_key, host)
+	SELECT node, incarnation_no, key, stopped
+	FROM trib.incarnation_request
+	WHERE store = node AND incarnation = incarnation_no
 	HAVING count(*) < 64
 	ON CONFLICT DO NOTHING;
 
 	IF FOUND THEN
-		PERFORM trib.note_twin(node, life, stopped, other, unbooked);
+		PERFORM trib.note_clone(node, incarnation_no, stopped, other, unbooked);
 	END IF;
 
-	UPDATE trib.life_request
-	SET has_twin = true
-	WHERE (store, incarnation, sign_key) = (node, life, key) AND NOT has_twin AND asked_at <= alive;
+	UPDATE trib.incarnation_request
+	SET has_clone = true
+	WHERE (store, incarnation, sign_key) = (node, incarnation_no, key) AND NOT has_clone AND asked_at <= alive;
 
 	RETURN NOT EXISTS (
-		SELECT FROM trib.life_request WHERE (store, incarnation, sign_key) = (node, life, key) AND NOT has_twin
+		SELECT FROM trib.incarnation_request
+		WHERE (store, incarnation, sign_key) = (node, incarnation_no, key) AND NOT has_clone
 	);
 END
 $$;

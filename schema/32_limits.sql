@@ -159,7 +159,7 @@ BEGIN
 	SET fen = l.fen + excluded.fen;
 
 	FOR g IN
-		SELECT trib.store_of(holder) AS store, (holder >> 20) + 1 AS life,
+		SELECT trib.store_of(holder) AS store, (holder >> 20) + 1 AS incarnation_no,
 			coalesce(sum(fen) FILTER (WHERE quota = 'fetched'), 0)::bigint AS fen,
 			coalesce(sum(fen) FILTER (WHERE quota = 'fetched_own'), 0)::bigint AS own_fen,
 			coalesce(sum(fen) FILTER (WHERE quota = 'fetched_points'), 0)::bigint AS points,
@@ -171,11 +171,11 @@ BEGIN
 		UPDATE trib.away
 		SET fen = fen + g.fen, own_fen = own_fen + g.own_fen, points = points + g.points,
 			receipts = receipts + g.receipts
-		WHERE (store, minute, incarnation) = (g.store, at, g.life);
+		WHERE (store, minute, incarnation) = (g.store, at, g.incarnation_no);
 		IF NOT FOUND THEN
 			DELETE FROM trib.away WHERE store = g.store AND minute < at - interval '29 days';
 			INSERT INTO trib.away (store, minute, incarnation, fen, own_fen, points, receipts)
-			VALUES (g.store, at, g.life, g.fen, g.own_fen, g.points, g.receipts);
+			VALUES (g.store, at, g.incarnation_no, g.fen, g.own_fen, g.points, g.receipts);
 		END IF;
 		IF g.fen > 0 THEN
 			PERFORM trib.note_away_half('fetched', g.store, g.fen);
@@ -283,7 +283,7 @@ $$;
 -- earlier of the database's and of trib-hq's (field 4). A message that lies in the future proves nothing.
 --
 -- It takes the newest message whose time was verified, however many others follow it: a host can cause any number.
-CREATE OR REPLACE FUNCTION trib.check_date(node bigint, life bigint, covered bigint, ms bigint)
+CREATE OR REPLACE FUNCTION trib.check_date(node bigint, incarnation_no bigint, covered bigint, ms bigint)
 RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -300,7 +300,7 @@ BEGIN
 		ORDER BY l.seq DESC
 		LIMIT 1
 	) m ON true
-	WHERE i.store = node AND i.incarnation = life;
+	WHERE i.store = node AND i.incarnation = incarnation_no;
 
 	-- A packed message may be newer than that one. A packed row has at most 200 messages.
 	IF newest.seq < newest.covered THEN
@@ -318,7 +318,7 @@ BEGIN
 				ORDER BY t.n DESC
 				LIMIT 1
 			) v
-			WHERE p.store = node AND p.incarnation = life
+			WHERE p.store = node AND p.incarnation = incarnation_no
 				AND p.last_seq > newest.seq AND p.last_seq < newest.covered + 200
 			ORDER BY p.last_seq DESC
 			LIMIT 1
@@ -337,10 +337,10 @@ $$;
 -- incarnation and first sequence number of each run. A store has at most one such exception open.
 CREATE OR REPLACE FUNCTION trib.note_redated(bigint[], bigint[], bigint[]) RETURNS void LANGUAGE sql AS $$
 	INSERT INTO trib.exception (kind, store, evidence)
-	SELECT DISTINCT ON (node) 'dated_ahead', node, jsonb_build_object('incarnation', life, 'seq', seq)
-	FROM unnest($1, $2, $3) AS d(node, life, seq)
+	SELECT DISTINCT ON (node) 'dated_ahead', node, jsonb_build_object('incarnation', incarnation_no, 'seq', seq)
+	FROM unnest($1, $2, $3) AS d(node, incarnation_no, seq)
 	WHERE NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'dated_ahead' AND store = node AND state = 'open')
-	ORDER BY node, life, seq
+	ORDER BY node, incarnation_no, seq
 $$;
 
 -- Counts a grant that is booked again after a restore, in the minute of its message.

@@ -69,8 +69,8 @@ $$;
 -- `is_checked` means that the home store has checked the PIN itself. It reports a right PIN in its journal, in order
 -- with its wrong ones, so the count is not reset here.
 CREATE OR REPLACE FUNCTION trib.try_pin(
-	of uuid, node integer, life integer, asked bigint, is_right boolean, is_checked boolean, OUT verdict integer,
-	OUT in_a_row integer, OUT lock_ms bigint
+	of uuid, node integer, incarnation_no integer, asked bigint, is_right boolean, is_checked boolean,
+	OUT verdict integer, OUT in_a_row integer, OUT lock_ms bigint
 )
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -89,7 +89,7 @@ BEGIN
 	IF lock_ms > 0 OR n_wrong >= most THEN
 		RETURN;
 	END IF;
-	INSERT INTO trib.pin_try VALUES (node, life, asked, NOT is_right) ON CONFLICT DO NOTHING;
+	INSERT INTO trib.pin_try VALUES (node, incarnation_no, asked, NOT is_right) ON CONFLICT DO NOTHING;
 	IF NOT FOUND THEN
 		RETURN;
 	END IF;
@@ -102,7 +102,7 @@ BEGIN
 	WHERE account = of;
 
 	INSERT INTO trib.exception (kind, store, evidence)
-	SELECT 'pins_guessed', node, jsonb_build_object('incarnation', life)
+	SELECT 'pins_guessed', node, jsonb_build_object('incarnation', incarnation_no)
 	WHERE n_wrong = most - 1
 		AND NOT is_right
 		AND NOT EXISTS (

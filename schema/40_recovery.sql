@@ -107,18 +107,20 @@ CREATE OR REPLACE FUNCTION trib.take_relay(b trib.back) RETURNS void LANGUAGE sq
 $$;
 
 -- Recovers a fence. It is carried out when the incarnation is booked up to `seq`.
-CREATE OR REPLACE FUNCTION trib.take_fence(node integer, life integer, seq bigint) RETURNS void LANGUAGE sql AS $$
+CREATE OR REPLACE FUNCTION trib.take_fence(node integer, incarnation_no integer, seq bigint)
+RETURNS void
+LANGUAGE sql AS $$
 	UPDATE trib.incarnation
 	SET fence_due = least(fence_due, seq), is_end_due = is_end_due OR fence_due IS NULL
-	WHERE store = node AND incarnation = life AND state = 'active'
+	WHERE store = node AND incarnation = incarnation_no AND state = 'active'
 $$;
 
 -- Recovers a store's certificate, which adds the next incarnation and fences the one before. It changes nothing of an
 -- incarnation that HQ knows, so a revocation always wins. The store's settings follow with the incarnation's first
 -- message.
-CREATE OR REPLACE FUNCTION trib.take_life(b trib.back) RETURNS void LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION trib.take_incarnation(b trib.back) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
-	IF b.life <> 1 + (SELECT coalesce(max(incarnation), 0) FROM trib.incarnation WHERE store = b.store)
+	IF b.incarnation <> 1 + (SELECT coalesce(max(incarnation), 0) FROM trib.incarnation WHERE store = b.store)
 		OR EXISTS (SELECT FROM trib.store WHERE code = b.code AND store <> b.store AND state <> 'new')
 	THEN
 		RETURN;
@@ -136,12 +138,12 @@ BEGIN
 	SET region = b.region, state = 'enrolled'
 	WHERE s.state <> 'closed';
 
-	PERFORM trib.take_fence(b.store, b.life - 1, b.seq);
+	PERFORM trib.take_fence(b.store, b.incarnation - 1, b.seq);
 
 	INSERT INTO trib.incarnation (
 		store, incarnation, state, certificate, sign_key, curve_key, booked_head, down_head
 	)
-	VALUES (b.store, b.life, 'active', b.signed, b.sign_key, b.curve_key, b.head, b.down_head);
+	VALUES (b.store, b.incarnation, 'active', b.signed, b.sign_key, b.curve_key, b.head, b.down_head);
 END
 $$;
 
@@ -150,11 +152,11 @@ CREATE OR REPLACE FUNCTION trib.take_settings(b trib.back) RETURNS void LANGUAGE
 	UPDATE trib.store
 	SET entity = b.entity, time_zone = b.time_zone, cutoff_min = b.cutoff_min, region = coalesce(b.region, region),
 		allows_top_ups = b.allows_top_ups
-	WHERE store = b.store AND b.life = (SELECT max(incarnation) FROM trib.incarnation WHERE store = b.store);
+	WHERE store = b.store AND b.incarnation = (SELECT max(incarnation) FROM trib.incarnation WHERE store = b.store);
 
 	UPDATE trib.incarnation
 	SET moved_to = moved_to || b.region
-	WHERE store = b.store AND incarnation = b.life AND b.region IS NOT NULL AND b.region <> ALL (moved_to)
+	WHERE store = b.store AND incarnation = b.incarnation AND b.region IS NOT NULL AND b.region <> ALL (moved_to)
 $$;
 
 -- Recovers a rule set, and records that the incarnation was sent it.
@@ -177,7 +179,7 @@ CREATE OR REPLACE FUNCTION trib.take_rules(b trib.back) RETURNS void LANGUAGE sq
 
 	UPDATE trib.incarnation
 	SET rules_sent = greatest(rules_sent, b.version)
-	WHERE store = b.store AND incarnation = b.life
+	WHERE store = b.store AND incarnation = b.incarnation
 $$;
 
 -- Recovers a tier that a store was sent, and queues a tier review. The new status gets a number above all that stores
@@ -215,14 +217,14 @@ BEGIN
 		CASE b.what
 		WHEN 'relay' THEN
 			PERFORM trib.take_relay(b);
-		WHEN 'life' THEN
-			PERFORM trib.take_life(b);
+		WHEN 'incarnation' THEN
+			PERFORM trib.take_incarnation(b);
 		WHEN 'fence' THEN
-			PERFORM trib.take_fence(b.store, b.life, b.seq);
+			PERFORM trib.take_fence(b.store, b.incarnation, b.seq);
 		WHEN 'settings' THEN
 			PERFORM trib.take_settings(b);
 			IF b.staff IS NOT NULL THEN
-				PERFORM trib.take_staff(b.store, b.life, b.staff);
+				PERFORM trib.take_staff(b.store, b.incarnation, b.staff);
 			END IF;
 		WHEN 'rules' THEN
 			PERFORM trib.take_rules(b);
@@ -235,22 +237,22 @@ BEGIN
 		WHEN 'grant' THEN
 			INSERT INTO trib.redo
 			VALUES (
-				b.store, b.life, b.seq, b.at_ms, b.account, b.slices, b.code, b.of_life, b.of_seq,
-				b.refunded
+				b.store, b.incarnation, b.seq, b.at_ms, b.account, b.slices, b.code, b.of_incarnation,
+				b.of_seq, b.refunded
 			);
 		WHEN 'ended' THEN
 			UPDATE trib.incarnation
 			SET is_end_due = false
-			WHERE store = b.store AND incarnation = b.life;
+			WHERE store = b.store AND incarnation = b.incarnation;
 		WHEN 'closed' THEN
 			UPDATE trib.incarnation
-			SET heir_due = b.heir
-			WHERE store = b.store AND incarnation = b.life;
+			SET successor_store_due = b.successor_store
+			WHERE store = b.store AND incarnation = b.incarnation;
 		WHEN 'revoked' THEN
 			UPDATE trib.incarnation
 			SET revocation_due = greatest(revocation_due, b.seq),
 				revocation_head = coalesce(b.head, revocation_head)
-			WHERE store = b.store AND incarnation = b.life;
+			WHERE store = b.store AND incarnation = b.incarnation;
 		END CASE;
 	END LOOP;
 END
@@ -274,32 +276,35 @@ CREATE OR REPLACE VIEW trib.revocation_target AS
 
 -- Deletes the stored revocations of an incarnation, in the transaction that is about to revoke it. Opens the exception
 -- `revoked_too_late` if a recovery has booked entries of it since the user's command. Raises TB001 if none is stored.
-CREATE OR REPLACE FUNCTION trib.end_stored_revocation(node integer, life integer) RETURNS void LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION trib.end_stored_revocation(node integer, incarnation_no integer)
+RETURNS void
+LANGUAGE plpgsql AS $$
 DECLARE
 	due bigint := (
-		SELECT min(CASE WHEN t.incarnation = life THEN t.booked_seq ELSE 0 END)
+		SELECT min(CASE WHEN t.incarnation = incarnation_no THEN t.booked_seq ELSE 0 END)
 		FROM trib.revocation_target t
-		WHERE t.store = node AND t.target = life
+		WHERE t.store = node AND t.target = incarnation_no
 	);
 BEGIN
 	DELETE FROM trib.stored_revocation r
 	USING trib.revocation_target t
 	WHERE (t.store, t.incarnation, t.means_newest) = (r.store, r.incarnation, r.means_newest)
 		AND t.store = node
-		AND t.target = life;
+		AND t.target = incarnation_no;
 
 	PERFORM trib.expect('TB001', FOUND::integer, 1);
 
 	INSERT INTO trib.exception (kind, store, evidence)
 	SELECT 'revoked_too_late', node,
-		jsonb_build_object('incarnation', life, 'fenced_at', due, 'booked', i.booked_seq)
+		jsonb_build_object('incarnation', incarnation_no, 'fenced_at', due, 'booked', i.booked_seq)
 	FROM trib.incarnation i
-	WHERE i.store = node AND i.incarnation = life AND i.state IN ('active', 'ending') AND i.booked_seq > due;
+	WHERE i.store = node AND i.incarnation = incarnation_no AND i.state IN ('active', 'ending')
+		AND i.booked_seq > due;
 END
 $$;
 
--- What recovery still has to do for each incarnation, as in struct mend_life.
-CREATE OR REPLACE VIEW trib.mend_life AS
+-- What recovery still has to do for each incarnation, as in struct recovery_incarnation.
+CREATE OR REPLACE VIEW trib.recovery_incarnation AS
 	SELECT i.store, i.incarnation,
 		(
 			SELECT min(r.seq)
@@ -309,10 +314,10 @@ CREATE OR REPLACE VIEW trib.mend_life AS
 		CASE WHEN i.state = 'active' THEN i.fence_due + 1 END AS late_seq,
 		CASE WHEN i.state IN ('active', 'ending') THEN i.revocation_due + 1 END AS revoked_seq,
 		(
-			SELECT coalesce(h.heir, h.store)
+			SELECT coalesce(h.successor_store, h.store)
 			FROM trib.store h
-			WHERE h.store = i.heir_due AND s.state = 'fenced'
-		) AS heir,
+			WHERE h.store = i.successor_store_due AND s.state = 'fenced'
+		) AS successor_store,
 		i.is_end_due AND i.state IN ('active', 'ending') AS is_end_due,
 		trib.holder_of(i.store, i.incarnation) = ANY (c.untold) AS is_untold,
 		EXISTS (
@@ -325,18 +330,18 @@ CREATE OR REPLACE VIEW trib.mend_life AS
 -- Fences or revokes an incarnation at its booked position. That differs from the original position if entries are
 -- lost, or if a thief's entries were booked before the revocation came back; both open an exception. Raises TB001 as
 -- trib.fence() and trib.revoke() do.
-CREATE OR REPLACE FUNCTION trib.fence_again(node integer, life integer, is_revoked boolean)
+CREATE OR REPLACE FUNCTION trib.fence_again(node integer, incarnation_no integer, is_revoked boolean)
 RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
-	i trib.incarnation := (SELECT x FROM trib.incarnation x WHERE store = node AND incarnation = life);
+	i trib.incarnation := (SELECT x FROM trib.incarnation x WHERE store = node AND incarnation = incarnation_no);
 	due bigint := CASE WHEN is_revoked THEN i.revocation_due ELSE i.fence_due END;
 BEGIN
 	IF i.state = 'active' THEN
-		PERFORM trib.fence(node, life, i.booked_seq);
+		PERFORM trib.fence(node, incarnation_no, i.booked_seq);
 	END IF;
 	IF is_revoked THEN
-		PERFORM trib.revoke(node, life);
+		PERFORM trib.revoke(node, incarnation_no);
 	END IF;
 
 	UPDATE trib.store
@@ -348,7 +353,7 @@ BEGIN
 		VALUES (
 			CASE WHEN i.booked_seq < due THEN 'entries_lost' ELSE 'revoked_too_late' END,
 			node,
-			jsonb_build_object('incarnation', life, 'fenced_at', due, 'booked', i.booked_seq)
+			jsonb_build_object('incarnation', incarnation_no, 'fenced_at', due, 'booked', i.booked_seq)
 		);
 	END IF;
 END
@@ -405,16 +410,16 @@ BEGIN
 	END IF;
 	RETURN EXISTS (
 		SELECT FROM trib.store s
-		CROSS JOIN LATERAL trib.entry_at(s.store, r.of_life, r.of_seq) e
-		LEFT JOIN trib.receipt x ON (x.store, x.incarnation, x.seq) = (s.store, r.of_life, r.of_seq)
+		CROSS JOIN LATERAL trib.entry_at(s.store, r.of_incarnation, r.of_seq) e
+		LEFT JOIN trib.receipt x ON (x.store, x.incarnation, x.seq) = (s.store, r.of_incarnation, r.of_seq)
 		WHERE s.code = r.of_store
 			AND coalesce(x.refunded, 0) = r.refunded
-			AND NOT trib.is_active(coalesce(x.holder, trib.holder_of(s.store, r.of_life)))
+			AND NOT trib.is_active(coalesce(x.holder, trib.holder_of(s.store, r.of_incarnation)))
 	)
 		AND NOT EXISTS (
 			SELECT FROM trib.redo o
 			WHERE NOT o.is_void
-				AND (o.of_store, o.of_life, o.of_seq) = (r.of_store, r.of_life, r.of_seq)
+				AND (o.of_store, o.of_incarnation, o.of_seq) = (r.of_store, r.of_incarnation, r.of_seq)
 				AND (o.at_ms, o.store, o.seq) < (r.at_ms, r.store, r.seq)
 		);
 END
@@ -526,7 +531,7 @@ $$;
 -- holds it, so it was spent twice. An account is left out while a return in quarantine may still bring the value. A
 -- row has at most 10^12 fen.
 CREATE OR REPLACE VIEW trib.pool_short AS
-	SELECT coalesce(s.node, 0) AS holder, 0 AS heir, p.account, p.lot, p.unit,
+	SELECT coalesce(s.node, 0) AS holder, 0 AS collector, p.account, p.lot, p.unit,
 		least(greatest(-p.principal, 0), s.principal, 1000000000000) AS principal,
 		least(greatest(-p.bonus, 0), s.bonus, 1000000000000) AS bonus
 	FROM trib.holding p
@@ -551,14 +556,14 @@ CREATE OR REPLACE VIEW trib.pool_short AS
 -- incarnation, as each one is fenced.
 CREATE OR REPLACE VIEW trib.stranded_debt AS
 	SELECT d.node AS holder,
-		trib.holder_of(n.store, n.incarnation) AS heir,
+		trib.holder_of(n.store, n.incarnation) AS collector,
 		d.account, 0 AS lot, 0 AS unit,
 		least(d.owed, 1000000000000) AS principal,
 		0 AS bonus
 	FROM trib.points_debt d
 	JOIN trib.store s ON s.store = trib.store_of(d.node)
 	JOIN trib.incarnation n
-		ON n.store = coalesce(s.heir, s.store)
+		ON n.store = coalesce(s.successor_store, s.store)
 			AND n.incarnation = (
 				SELECT min(incarnation)
 				FROM trib.incarnation
@@ -571,13 +576,13 @@ CREATE OR REPLACE VIEW trib.stranded_debt AS
 -- and opens the exception `granted_twice`. Raises TB002 if the pool no longer lacks that much, or what trib.release()
 -- raises.
 CREATE OR REPLACE FUNCTION trib.settle(
-	holder integer, heir integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint
+	holder integer, collector integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint
 )
 RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
 	IF holder <> 0 THEN
-		PERFORM trib.release(holder, heir, of, of_lot, of_unit, p, b);
+		PERFORM trib.release(holder, collector, of, of_lot, of_unit, p, b);
 		RETURN;
 	END IF;
 	PERFORM trib.raise_lot(of, of_lot, p + b) WHERE of_unit <> 2; -- unit 2 points

@@ -248,10 +248,10 @@ END
 $$;
 
 -- Takes the second look (B81) at an entry that is being booked. `first` is the row of the account's first card, and
--- `life` is the entry's holder. `paid_with` is the card, or all zeroes if the entry took no value or points. Opens an
--- exception if a blocked card was used, or if money came onto an account that was sent back. Returns true if a
+-- `entry_holder` is the entry's holder. `paid_with` is the card, or all zeroes if the entry took no value or points.
+-- Opens an exception if a blocked card was used, or if money came onto an account that was sent back. Returns true if a
 -- notification or a decision has become due.
-CREATE OR REPLACE FUNCTION trib.note_cards(first trib.card_state, life integer, at_seq bigint, paid_with uuid)
+CREATE OR REPLACE FUNCTION trib.note_cards(first trib.card_state, entry_holder integer, at_seq bigint, paid_with uuid)
 RETURNS boolean
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -277,7 +277,7 @@ BEGIN
 				'at', e.at,
 				'blocked_at', c.since
 			)
-		FROM trib.entry_at(trib.store_of(life), (life >> 20) + 1, at_seq) e
+		FROM trib.entry_at(trib.store_of(entry_holder), (entry_holder >> 20) + 1, at_seq) e
 		WHERE e.at >= c.since;
 	END IF;
 	IF (SELECT is_sent_back FROM trib.account WHERE account = first.card) THEN
@@ -288,12 +288,12 @@ BEGIN
 				'txn', concat_ws('-', trib.party_name(e.store), e.incarnation, e.seq),
 				'amount', e.amount
 			)
-		FROM trib.account a, trib.entry_at(trib.store_of(life), (life >> 20) + 1, at_seq) e
+		FROM trib.account a, trib.entry_at(trib.store_of(entry_holder), (entry_holder >> 20) + 1, at_seq) e
 		WHERE a.account = first.card AND e.kind IN (35, 37, 51); -- 35 top_up, 37 refund, 51 reversal
 	END IF;
-	INSERT INTO trib.card_told VALUES (first.card, life) ON CONFLICT DO NOTHING;
+	INSERT INTO trib.card_told VALUES (first.card, entry_holder) ON CONFLICT DO NOTHING;
 	is_new := FOUND;
-	PERFORM trib.tell(trib.store_of(life), a)
+	PERFORM trib.tell(trib.store_of(entry_holder), a)
 	FROM (SELECT first.card UNION SELECT trib.root(first.card)) x(a)
 	WHERE is_new;
 
@@ -835,7 +835,7 @@ BEGIN
 		account, account_type, tier, home_store, card_no_masked, opened_at, has_pin, pin_sealed, pin_no,
 		has_member, is_taken_over, old_system
 	)
-	SELECT i.account, i.account_type, coalesce(i.tier, ''), coalesce(s.heir, i.store), i.masked,
+	SELECT i.account, i.account_type, coalesce(i.tier, ''), coalesce(s.successor_store, i.store), i.masked,
 		to_timestamp(i.at_ms / 1000.0), i.pin IS NOT NULL, i.pin,
 		CASE WHEN i.pin IS NOT NULL THEN i.no END,
 		i.has_member, true,
@@ -938,7 +938,7 @@ DECLARE
 	i record;
 BEGIN
 	FOR i IN
-		SELECT x.*, t.*, coalesce(s.heir, s.store) AS place
+		SELECT x.*, t.*, coalesce(s.successor_store, s.store) AS place
 		FROM jsonb_to_recordset(written) AS x(
 			what text, at_ms bigint, account uuid, card uuid, request text, store integer, lot bigint,
 			principal bigint, bonus bigint, taken_terms jsonb

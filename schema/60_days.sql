@@ -41,8 +41,8 @@ CREATE OR REPLACE FUNCTION trib.note_runs(bigint[], bigint[], bigint[], bigint[]
 RETURNS void
 LANGUAGE sql AS $$
 	INSERT INTO trib.posting_run
-	SELECT node, life, first_seq, last_seq, date '1970-01-01' + day::integer, carried = 1
-	FROM unnest($1, $2, $3, $4, $5, $6) AS d(node, life, first_seq, last_seq, day, carried)
+	SELECT node, incarnation_no, first_seq, last_seq, date '1970-01-01' + day::integer, carried = 1
+	FROM unnest($1, $2, $3, $4, $5, $6) AS d(node, incarnation_no, first_seq, last_seq, day, carried)
 $$;
 
 -- One row for each sealed day. If two incarnations have sealed a day, the newer seal counts, because it has summed the
@@ -251,11 +251,11 @@ LANGUAGE sql STABLE AS $$
 		t.sales - k.fen[1], t.top_ups - k.fen[2], t.refunds - k.fen[1] - k.fen[2],
 		c.closed_by, z.at, z.operator,
 		CASE
-			WHEN c.closed_by IS NULL AND life.last_seen < now() - interval '30 seconds' THEN life.last_seen
+			WHEN c.closed_by IS NULL AND span.last_seen < now() - interval '30 seconds' THEN span.last_seen
 		END,
 		coalesce(u.n, 0), c.lacks_host, x.text, x.given_by, x.given_at, b.basis, z.incarnation, z.seq
 	FROM trib.store s
-	-- `life`: the range of the store's days, over all its incarnations.
+	-- `span`: the range of the store's days, over all its incarnations.
 	CROSS JOIN LATERAL (
 		SELECT trib.day_at(s, now()) AS today, max(i.last_seen) AS last_seen,
 			least(
@@ -285,25 +285,25 @@ LANGUAGE sql STABLE AS $$
 			array_agg(i.incarnation)
 				FILTER (
 					WHERE i.state IN ('ending', 'revoked') AND i.fenced_at IS NOT NULL
-				) AS lost_lives
+				) AS lost_incarnations
 		FROM trib.incarnation i
 		LEFT JOIN LATERAL trib.entry_at(i.store, i.incarnation, i.booked_seq) j ON true
 		WHERE i.store = s.store
 		HAVING count(*) > 0
-	) life
+	) span
 	-- d: the days.
 	CROSS JOIN LATERAL (
-		SELECT greatest(from_day, life.first_day) + n AS day
-		FROM generate_series(0, least(to_day, life.last_day) - greatest(from_day, life.first_day)) n
+		SELECT greatest(from_day, span.first_day) + n AS day
+		FROM generate_series(0, least(to_day, span.last_day) - greatest(from_day, span.first_day)) n
 		UNION ALL
 		SELECT DISTINCT t.business_day
 		FROM trib.day_total t
-		WHERE t.store = s.store AND t.business_day BETWEEN greatest(from_day, life.last_day + 1) AND to_day
+		WHERE t.store = s.store AND t.business_day BETWEEN greatest(from_day, span.last_day + 1) AND to_day
 		UNION ALL
 		SELECT DISTINCT t.business_day
 		FROM trib.day_total t
 		WHERE t.store = s.store
-			AND t.business_day BETWEEN from_day AND least(to_day, life.first_day - 1, life.last_day)
+			AND t.business_day BETWEEN from_day AND least(to_day, span.first_day - 1, span.last_day)
 	) d
 	-- t: the day's totals.
 	CROSS JOIN LATERAL (
@@ -372,20 +372,20 @@ LANGUAGE sql STABLE AS $$
 			CASE
 				WHEN z.seq IS NOT NULL THEN 'store'
 				-- HQ closes a day after three more days (B100).
-				WHEN d.day + 3 < life.today AND (life.booked_day > d.day OR s.state = 'closed')
+				WHEN d.day + 3 < span.today AND (span.booked_day > d.day OR s.state = 'closed')
 					THEN 'hq'
 			END AS closed_by,
-			life.lost_lives IS NOT NULL
+			span.lost_incarnations IS NOT NULL
 				AND EXISTS (
-					SELECT FROM unnest(life.lost_days, life.lost_lives) o(days, life)
-					WHERE o.days @> d.day AND o.life IS DISTINCT FROM z.incarnation
+					SELECT FROM unnest(span.lost_days, span.lost_incarnations) o(days, no)
+					WHERE o.days @> d.day AND o.no IS DISTINCT FROM z.incarnation
 				) AS lacks_host
 		OFFSET 0
 	) c
 	-- r: the state, without explanations.
 	CROSS JOIN LATERAL (
 		SELECT CASE
-			WHEN c.closed_by IS NULL THEN CASE WHEN d.day >= life.today THEN 'open' ELSE 'late' END
+			WHEN c.closed_by IS NULL THEN CASE WHEN d.day >= span.today THEN 'open' ELSE 'late' END
 			WHEN u.n > 0 OR c.lacks_host THEN 'incomplete'
 			WHEN z.is_mismatch
 				OR z.pos_stored_value <> t.books
@@ -394,7 +394,7 @@ LANGUAGE sql STABLE AS $$
 				THEN 'differs'
 			-- A host compares only its own orders. If those are all that the tills have, the orders of
 			-- another host on that day are too many.
-			WHEN l.store IS NOT NULL OR z.seq IS NULL OR (life.old_host_day >= d.day) IS NOT TRUE
+			WHEN l.store IS NOT NULL OR z.seq IS NULL OR (span.old_host_day >= d.day) IS NOT TRUE
 				THEN 'matched'
 			WHEN EXISTS (
 				SELECT FROM trib.journal j

@@ -106,11 +106,11 @@ $$;
 
 -- Returns the booked orders of the stores that the reader sees, for each store's current business day and for the day
 -- a week before. `hour` counts from the midnight that begins the day's date, so it goes beyond 23 where stores close
--- late. `is_past` is true for today, and for last week up to the same time. The 5-minute slots are read only for the
+-- late. `is_elapsed` is true for today, and for last week up to the same time. The 5-minute slots are read only for the
 -- hour that was running a week ago. `stores` limits the result to these stores, unless it is null.
 CREATE OR REPLACE FUNCTION trib.slots(stores integer[])
 RETURNS TABLE (
-	store integer, is_today boolean, is_past boolean, hour integer, kind smallint, count bigint, amount numeric
+	store integer, is_today boolean, is_elapsed boolean, hour integer, kind smallint, count bigint, amount numeric
 )
 LANGUAGE sql STABLE AS $$
 	WITH compared_day AS MATERIALIZED (
@@ -162,9 +162,9 @@ $$;
 CREATE OR REPLACE FUNCTION trib.store_hours(stores integer[]) RETURNS trib.store_hour[]
 LANGUAGE sql STABLE SET work_mem = '32MB' AS $$
 	SELECT ARRAY(
-		SELECT (store, is_today, is_past, hour, kind, sum(count), sum(amount))::trib.store_hour
+		SELECT (store, is_today, is_elapsed, hour, kind, sum(count), sum(amount))::trib.store_hour
 		FROM trib.slots(stores)
-		GROUP BY store, is_today, is_past, hour, kind
+		GROUP BY store, is_today, is_elapsed, hour, kind
 	)
 $$;
 
@@ -181,7 +181,7 @@ LANGUAGE sql STABLE AS $$
 			'sales_last_week', coalesce(sum(amount) FILTER (WHERE NOT is_today AND kind = 36), 0)
 		)
 	FROM unnest(stores) s(store)
-	LEFT JOIN unnest(hours) h ON h.store = s.store AND h.is_past
+	LEFT JOIN unnest(hours) h ON h.store = s.store AND h.is_elapsed
 	GROUP BY s.store
 $$;
 
@@ -199,7 +199,7 @@ CREATE OR REPLACE FUNCTION trib.week_comparison(hours trib.store_hour[]) RETURNS
 			coalesce(sum(h.amount) FILTER (WHERE h.is_today), 0) AS amount,
 			coalesce(sum(h.amount) FILTER (WHERE NOT h.is_today), 0) AS last_week
 		FROM (VALUES (35, 'top_ups'), (36, 'sales')) k(kind, name)
-		LEFT JOIN unnest(hours) h ON h.kind = k.kind AND h.is_past AND h.store NOT IN (TABLE offline)
+		LEFT JOIN unnest(hours) h ON h.kind = k.kind AND h.is_elapsed AND h.store NOT IN (TABLE offline)
 		GROUP BY k.name
 	)
 	SELECT jsonb_object_agg(name, jsonb_build_object('amount', amount, 'last_week', last_week))
@@ -360,7 +360,7 @@ LANGUAGE sql STABLE AS $$
 					'last_week', coalesce(sum(amount) FILTER (WHERE NOT is_today), 0)
 				)
 				FROM t
-				WHERE t.kind = k.kind AND is_past
+				WHERE t.kind = k.kind AND is_elapsed
 			)
 		)
 		FROM (VALUES (35, 'top_ups'), (36, 'sales'), (-36, 'walk_in_sales'), (37, 'refunds')) k(kind, name)

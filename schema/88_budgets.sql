@@ -21,7 +21,7 @@ CREATE OR REPLACE VIEW trib.current_budget AS
 		AND (b.regions IS NULL OR b.regions @> to_jsonb(s.region) OR b.regions ? s.region::text);
 
 -- The other periods in which a rule has given discounts, each with the newest version that gave one.
-CREATE OR REPLACE VIEW trib.past_budget AS
+CREATE OR REPLACE VIEW trib.earlier_budget AS
 	SELECT *
 	FROM (
 		SELECT u.store, b.rule, b.every, trib.period_start(b.every, u.day) AS first_day,
@@ -45,7 +45,7 @@ CREATE OR REPLACE VIEW book.budget AS
 	FROM (
 		SELECT *, true AS is_current FROM trib.current_budget
 		UNION ALL
-		SELECT *, false FROM trib.past_budget
+		SELECT *, false FROM trib.earlier_budget
 	) p
 	JOIN trib.store s ON s.store = p.store
 	JOIN trib.rule_budget b ON b.version = p.version AND b.rule = p.rule

@@ -311,7 +311,7 @@ static int store_incarnations(struct ctl *ctl, const struct args *args)
 	char path[PATH_BYTES];
 
 	ctl->totals = "held points";
-	return answer_print(ctl, TARGET_HQ, "GET", store_path(args, "/lives", path), NULL);
+	return answer_print(ctl, TARGET_HQ, "GET", store_path(args, "/incarnations", path), NULL);
 }
 
 static int store_limit(struct ctl *ctl, const struct args *args)

@@ -831,7 +831,7 @@ static const struct {
 	{ "points_after", "POINTS AFTER", "变更后积分", 4, OTHER },
 	{ "member_changes", "MEMBER CHANGED IN 30 DAYS", "30 天内会员资料变更", 1, OTHER },
 	{ "sets_phone", "SET THE PHONE NUMBER", "改动了手机号", 0, OTHER },
-	{ "last_life", "UP TO INCARNATION", "截至代次", 4, OTHER },
+	{ "last_incarnation", "UP TO INCARNATION", "截至代次", 4, OTHER },
 	{ "outcome.version", "PUBLISHED", "已发布版本", 5, OTHER },
 	{ "outcome.period", "CLOSED MONTH", "已月结月份", 5, OTHER },
 	{ "outcome.campaign", "DONE FOR", "已办理活动", 9, OTHER },

@@ -50,7 +50,8 @@ const char *ingest_incarnation_fault(const struct ingest_stream *of, const Trib_
 {
 	if (of->state == INCARNATION_ENDED && e->seq > of->booked.seq)
 		return "follows the last entry of its incarnation";
-	if (of->state == INCARNATION_ACTIVE && e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED)
+	if (of->state == INCARNATION_ACTIVE &&
+	    e->body_case == TRIB__V1__ENTRY__BODY_INCARNATION_ENDED)
 		return "ends an incarnation that was not fenced";
 	if (e->late_of != NULL &&
 	    (of->state == INCARNATION_ACTIVE || e->late_of->incarnation != of->branch_of))
@@ -72,7 +73,7 @@ void ingest_judge_late(struct ingest *g, struct cursor_row *c, const Trib__V1__E
 {
 	struct ingest_group *out = &g->now->group;
 
-	c->is_ended = e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED;
+	c->is_ended = e->body_case == TRIB__V1__ENTRY__BODY_INCARNATION_ENDED;
 	out->late = e;
 	out->verdict = late_judge(e, g->late.facts, &g->now->arena);
 	assert(out->verdict != NULL); /* the group's arena has nothing but this entry */

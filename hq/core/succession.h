@@ -19,7 +19,7 @@ struct succession_facts {
 	bool is_same_machine; /* as in the incarnation's newest run */
 	/* For so long HQ could have received from the incarnation, but did not. */
 	int64_t offline_ms;
-	int64_t quiet_ms; /* the setting `twin_quiet_s` */
+	int64_t quiet_ms; /* the setting `clone_quiet_s` */
 };
 
 enum succession {

@@ -23,7 +23,7 @@ static void turn_away(struct relayd *d, const struct peer *p, const struct link_
 {
 	Trib__V1__Clone m = TRIB__V1__CLONE__INIT;
 
-	log_event(LOG_LEVEL_WARNING, "twin_turned_away", "peer=%s host=%s other=%s", p->user_id,
+	log_event(LOG_LEVEL_WARNING, "clone_rejected", "peer=%s host=%s other=%s", p->user_id,
 		  old->name, p->clones.known.name);
 	m.has_proof = 1;
 	m.proof = p->claim;

@@ -37,7 +37,7 @@ struct peer {
 	uint64_t health_at_ms; /* when it came, by relayd_now_ms(); 0: not since the start */
 	uint64_t heard_ms; /* the last time, by relayd_now_ms(); 0: not since the start */
 	struct clones clones;
-	ProtobufCBinaryData claim; /* the Signed Health that claimed `twins.known`; owned */
+	ProtobufCBinaryData claim; /* the Signed Health that claimed `clones.known`; owned */
 	bool is_claim_of_link; /* it came by the newest connection */
 	uint8_t up_seed[HEAD_BYTES], down_seed[HEAD_BYTES];
 	struct spool_stream up, down;

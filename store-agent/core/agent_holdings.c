@@ -348,10 +348,10 @@ static void end_incarnation(struct agent *a, const struct agent_command *c, stru
 			    const struct till_context *t, Trib__V1__Entry *e,
 			    struct agent_effects *out)
 {
-	e->body_case = TRIB__V1__ENTRY__BODY_LIFE_ENDED;
-	e->life_ended = arena_alloc(&a->arena, sizeof(*e->life_ended));
-	assert(e->life_ended != NULL); /* the arena has only e */
-	trib__v1__life_ended__init(e->life_ended);
+	e->body_case = TRIB__V1__ENTRY__BODY_INCARNATION_ENDED;
+	e->incarnation_ended = arena_alloc(&a->arena, sizeof(*e->incarnation_ended));
+	assert(e->incarnation_ended != NULL); /* the arena has only e */
+	trib__v1__incarnation_ended__init(e->incarnation_ended);
 	append_own(a, c, l, t, e, out);
 }
 

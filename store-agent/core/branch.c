@@ -37,13 +37,13 @@ bool branch_keeps(const Trib__V1__Entry *e)
 	case TRIB__V1__ENTRY__BODY_DEBT_RETURNED:
 	case TRIB__V1__ENTRY__BODY_DAY_SEALED:
 	case TRIB__V1__ENTRY__BODY_PIN_EVENT:
-	case TRIB__V1__ENTRY__BODY_LIFE_ENDED:
+	case TRIB__V1__ENTRY__BODY_INCARNATION_ENDED:
 		return false;
 	}
 	return true;
 }
 
-/* If (`*life`, `*seq`) is an entry of e's branch, give it its new number. */
+/* If (`*incarnation`, `*seq`) is an entry of e's branch, give it its new number. */
 static void move_entry(const struct branch *b, const Trib__V1__Entry *e, uint32_t *incarnation,
 		       uint64_t *seq)
 {

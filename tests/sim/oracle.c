@@ -244,7 +244,7 @@ static void see_entry(struct world *w, struct host *b, const Trib__V1__Entry *e)
 		world_fail(w, "%s.%u hands over another receipt than HQ asked for", b->id.store,
 			   b->id.incarnation);
 	if (e->seq > 1 &&
-	    b->t->entries[e->seq - 1].entry->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED)
+	    b->t->entries[e->seq - 1].entry->body_case == TRIB__V1__ENTRY__BODY_INCARNATION_ENDED)
 		world_fail(w, "%s writes an entry after its last one", b->line.name); /* I14 */
 	oracle_see_coupons(w, b, e);
 	see_receipt(w, e);

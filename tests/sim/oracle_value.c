@@ -102,7 +102,7 @@ static void see_release(struct world *w, size_t member, uint32_t stream)
 		world_fail(w, "what entries of %s in quarantine may have spent is released",
 			   row->host->line.name);
 	if (!w->oracle->may_release[stream] &&
-	    (last == NULL || last->body_case != TRIB__V1__ENTRY__BODY_LIFE_ENDED))
+	    (last == NULL || last->body_case != TRIB__V1__ENTRY__BODY_INCARNATION_ENDED))
 		world_fail(w, "what %s may still spend is released, and nobody said so",
 			   row->host->line.name); /* I14 */
 	for (size_t i = 0; i < t->n; i++)

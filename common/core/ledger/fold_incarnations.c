@@ -15,7 +15,7 @@ static const char *incarnation_fault(int32_t node, uint32_t incarnation, const c
 		       "the reason is not valid";
 }
 
-const struct entry_kind kind_life_ended = { .zh = "主机退役", .is_from_store = true };
+const struct entry_kind kind_incarnation_ended = { .zh = "主机退役", .is_from_store = true };
 
 static const char *fenced_fault(const Trib__V1__Entry *e)
 {

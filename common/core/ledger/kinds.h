@@ -35,7 +35,7 @@
 	X(STOCK, stock)                             \
 	X(PIN_EVENT, pin_event)                     \
 	X(REVERSAL, reversal)                       \
-	X(LIFE_ENDED, life_ended)                   \
+	X(INCARNATION_ENDED, incarnation_ended)     \
 	X(DEBT_RETURNED, debt_returned)             \
 	X(CERTIFICATE_ISSUED, certificate_issued)   \
 	X(QUARANTINED, quarantined)                 \

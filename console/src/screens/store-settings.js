@@ -58,7 +58,7 @@ const Host = ({ host, isNewest, store, chain }) => html`<li class="choice">
 const Hosts = {
   props: ['store', 'chain'],
   setup(props) {
-    const state = load(`/stores/${props.store.store}/lives`)
+    const state = load(`/stores/${props.store.store}/incarnations`)
     watch(() => props.store, state.reload)
 
     return () =>

@@ -139,7 +139,7 @@ const char *refold_decision(struct refold *r, const Trib__V1__Entry *e,
 		return take_release(r, e, booking);
 	case TRIB__V1__ENTRY__BODY_BOOKED_LATE:
 		return keep_verdict(r, e);
-	case TRIB__V1__ENTRY__BODY_LIFE_ENDED:
+	case TRIB__V1__ENTRY__BODY_INCARNATION_ENDED:
 		incarnation = refold_stream_at(r, e->node, e->incarnation);
 		if (incarnation->state == INCARNATION_ENDING)
 			incarnation->state = INCARNATION_ENDED;

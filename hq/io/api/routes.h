@@ -66,7 +66,7 @@ bool route_changes(const struct route *r);
 	X("GET", "/v1/stores", api_list_stores, RIGHT_STORES, ROUTE_REGIONAL) \
 	X("GET", "/v1/store-names", api_list_store_names, 0, ROUTE_REGIONAL) \
 	X("GET", "/v1/stores/{}", api_show_store, RIGHT_STORES, ROUTE_REGIONAL) \
-	X("GET", "/v1/stores/{}/lives", api_list_incarnations, RIGHT_STORES, ROUTE_REGIONAL) \
+	X("GET", "/v1/stores/{}/incarnations", api_list_incarnations, RIGHT_STORES, ROUTE_REGIONAL) \
 	X("POST", "/v1/stores/{}/replace", api_replace_store, RIGHT_STORES | RIGHT_APPROVE, ROUTE_UNVERIFIED) \
 	X("POST", "/v1/stores/{}/revoke", api_revoke_store, RIGHT_STORES | RIGHT_APPROVE, ROUTE_UNVERIFIED) \
 	X("POST", "/v1/stores/{}/accept", api_accept_host, RIGHT_STORES | RIGHT_APPROVE, 0) \

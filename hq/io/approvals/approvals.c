@@ -110,7 +110,7 @@ static void on_released(void *ctx, int err, const char *message)
 static void carry_out_release(const struct proposal *p)
 {
 	json_int_t only = json_integer_value(json_object_get(p->terms, "incarnation"));
-	json_int_t last = json_integer_value(json_object_get(p->terms, "last_life"));
+	json_int_t last = json_integer_value(json_object_get(p->terms, "last_incarnation"));
 	bool has_later = false;
 	int32_t node = 0;
 

@@ -18,7 +18,7 @@ extern const struct proposal_kind rules_proposals;
 extern const struct proposal_kind quota_proposals;
 
 /* The subject is a store's code. Terms: `incarnation`, or else all incarnations up to
- * `last_life`. */
+ * `last_incarnation`. */
 extern const struct proposal_kind release_proposals;
 
 /* The subject is an account. Terms: `principal`, `bonus` and `points`, of one sign; `ledger_account`. */

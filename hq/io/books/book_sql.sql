@@ -10,9 +10,9 @@
 
 -- name: old(stores, incarnations, covered_seqs, earliest_ms)
 -- Checks the dates of entries against the down messages that they cover (G16).
-SELECT trib.check_date(store, life, covered, ms)
+SELECT trib.check_date(store, incarnation_no, covered, ms)
 FROM unnest(@stores::int8[], @incarnations::int8[], @covered_seqs::int8[], @earliest_ms::int8[])
-	AS d(store, life, covered, ms)
+	AS d(store, incarnation_no, covered, ms)
 
 -- name: cursor(stores, incarnations, from_seqs, to_seqs, heads, expected, newest_rules, lowest_rules, covered_seqs)
 -- Advances each journal's booked position, and records the booking. TB001: a position is not what ingest assumed.
@@ -70,8 +70,8 @@ WITH d AS (
 ), i AS (
 	INSERT INTO trib.account (account, account_type, home_store, card_no_masked, opened_at,
 		has_pin, pin_sealed, has_member)
-	SELECT account, type, coalesce((SELECT s.heir FROM trib.store s WHERE s.store = d.store), store), masked, at,
-		has_pin, sealed, member
+	SELECT account, type, coalesce((SELECT s.successor_store FROM trib.store s WHERE s.store = d.store), store),
+		masked, at, has_pin, sealed, member
 	FROM d
 	ORDER BY store, n
 	ON CONFLICT (account) DO NOTHING
@@ -467,18 +467,18 @@ SELECT trib.expect('TB004', (SELECT count(*) FROM u) + (SELECT count(*) FROM i),
 -- B42: the refunds of a sale put at most into a lot what the sale took from it. `max_fen` and `max_p` are the highest
 -- running sums, so the bound holds after each refund (G7).
 WITH d AS (
-	SELECT store::int4, life::int4, seq, lot, sum(fen) AS fen, sum(p) AS p,
+	SELECT store::int4, incarnation_no::int4, seq, lot, sum(fen) AS fen, sum(p) AS p,
 		max(way_fen) AS max_fen, max(way_p) AS max_p
 	FROM (
 		SELECT *, sum(fen) OVER w AS way_fen, sum(p) OVER w AS way_p
 		FROM unnest(@stores::int8[], @incarnations::int8[], @seqs::int8[], @lots::int8[], @amounts::int8[],
-			@principals::int8[]) WITH ORDINALITY AS x(store, life, seq, lot, fen, p, n)
-		WINDOW w AS (PARTITION BY store, life, seq, lot ORDER BY n)
+			@principals::int8[]) WITH ORDINALITY AS x(store, incarnation_no, seq, lot, fen, p, n)
+		WINDOW w AS (PARTITION BY store, incarnation_no, seq, lot ORDER BY n)
 	) y
 	GROUP BY 1, 2, 3, 4
 ), i AS (
 	INSERT INTO trib.put_back AS b
-	SELECT store, life, seq, lot, @holder::int8, fen, p
+	SELECT store, incarnation_no, seq, lot, @holder::int8, fen, p
 	FROM d
 	ON CONFLICT (store, incarnation, seq, lot, holder)
 	DO UPDATE SET fen = b.fen + excluded.fen, principal = b.principal + excluded.principal
@@ -486,21 +486,23 @@ WITH d AS (
 SELECT trib.refuse('it puts more into a lot than its sale took from it')
 FROM (
 	-- The sales are grouped by their row of trib.journal, so that each row's bytes are read once.
-	SELECT store, life, (SELECT first_seq FROM trib.entry_at(store, life, seq)),
+	SELECT store, incarnation_no, (SELECT first_seq FROM trib.entry_at(store, incarnation_no, seq)),
 		array_agg(seq) AS seqs, array_agg(lot) AS lots, array_agg(max_fen) AS fens, array_agg(max_p) AS ps
 	FROM d
 	GROUP BY 1, 2, 3
 ) r,
-	trib.bytes_of_row(r.store, r.life, r.first_seq) j(bytes),
+	trib.bytes_of_row(r.store, r.incarnation_no, r.first_seq) j(bytes),
 	unnest(r.seqs, r.lots, r.fens, r.ps) AS d(seq, lot, max_fen, max_p)
 	LEFT JOIN LATERAL (
 		SELECT fen, principal
 		FROM trib.put_back b
-		WHERE (b.store, b.incarnation, b.seq, b.lot, b.holder) = (r.store, r.life, d.seq, d.lot, @holder::int8)
+		WHERE (b.store, b.incarnation, b.seq, b.lot, b.holder)
+			= (r.store, r.incarnation_no, d.seq, d.lot, @holder::int8)
 		OFFSET 0
 	) b ON true,
 	trib.taken_by(
-		coalesce(j.bytes[d.seq - r.first_seq + 1], (SELECT bytes FROM trib.entry_at(r.store, r.life, d.seq))),
+		coalesce(j.bytes[d.seq - r.first_seq + 1],
+			(SELECT bytes FROM trib.entry_at(r.store, r.incarnation_no, d.seq))),
 		d.lot
 	) t
 WHERE coalesce(b.fen, 0) + d.max_fen > t.fen OR coalesce(b.principal, 0) + d.max_p > t.principal

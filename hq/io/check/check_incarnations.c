@@ -9,7 +9,7 @@ static void check_states(struct check_run *c)
 {
 	struct pgcursor rows;
 
-	pgcursor_open(&rows, c->conn, "lives",
+	pgcursor_open(&rows, c->conn, "incarnations",
 		      "SELECT store, incarnation, state FROM trib.incarnation WHERE store > 0");
 	while (pgcursor_next(&rows)) {
 		const struct refold_stream *incarnation = refold_stream_at(
@@ -17,13 +17,14 @@ static void check_states(struct check_run *c)
 		const char *code = check_code(c, incarnation->key.store);
 
 		if (strcmp(incarnation_state_name(incarnation->state), pgc_text(&rows, 2)) != 0)
-			check_differ(c, "life", incarnation_state_name(incarnation->state),
+			check_differ(c, "incarnation", incarnation_state_name(incarnation->state),
 				     pgc_text(&rows, 2), "store %s, incarnation %u", code,
 				     incarnation->key.incarnation);
 		if (incarnation->released_no != 0 &&
 		    (incarnation->ended_no == 0 ||
 		     incarnation->released_no < incarnation->ended_no))
-			check_differ(c, "life", "stranded", "released, though nobody decided it",
+			check_differ(c, "incarnation", "stranded",
+				     "released, though nobody decided it",
 				     "store %s, incarnation %u", code,
 				     incarnation->key.incarnation);
 	}

@@ -172,7 +172,8 @@ static void on_done(void *ctx, int err, const char *message)
 					     x->f.is_revoked ? INCARNATION_REVOKED :
 							       INCARNATION_ENDING);
 		relays_roster_changed(h, s->region);
-		log_event(LOG_LEVEL_NOTICE, x->f.is_revoked ? "life_revoked" : "life_fenced",
+		log_event(LOG_LEVEL_NOTICE,
+			  x->f.is_revoked ? "incarnation_revoked" : "incarnation_fenced",
 			  "store=%s incarnation=%u", s->code, s->incarnation);
 	}
 	if (err == 0) {

@@ -122,7 +122,7 @@ static void look(struct request *q);
 static void on_step(void *ctx, int err, const char *message)
 {
 	(void)message;
-	FAULT_POINT("hq.mid_next_life");
+	FAULT_POINT("hq.mid_next_incarnation");
 	if (err < 0)
 		refuse(ctx, "unavailable");
 	else
@@ -210,7 +210,7 @@ static enum succession judge(const struct request *q, const PGresult *rows)
 		.has_clone = pg_bool(rows, 0, LOOK_HAS_CLONE),
 		.is_same_machine = s->run.counter != 0 && s->run.machine == q->m->run->machine,
 		.offline_ms = offline_ms(q->h, s),
-		.quiet_ms = config_int(q->h->config, "hq", "twin_quiet_s") * 1000,
+		.quiet_ms = config_int(q->h->config, "hq", "clone_quiet_s") * 1000,
 	};
 
 	return succession_judge(&f);

@@ -6,7 +6,7 @@ SELECT successor = @sign_key::bytea,
 	successor = @carrier_key::bytea,
 	CASE
 		WHEN successor IN (@sign_key::bytea, @carrier_key::bytea) OR @stopped_run::text IS NULL THEN true
-		ELSE trib.note_life_request(@store::int4, @incarnation::int4, @sign_key::bytea, @stopped_run,
+		ELSE trib.note_incarnation_request(@store::int4, @incarnation::int4, @sign_key::bytea, @stopped_run,
 			@other_run, @unbooked::int8, now() - @alive_ms_ago::int8 * interval '1 millisecond')
 	END,
 	entity, time_zone, cutoff_min, coalesce(trib.store_quota('misses', store), -1), allows_top_ups

@@ -1,7 +1,7 @@
 /* Stores the revocations that users order while HQ may not decide, and has the worker that carries
  * them out later. Called by hq/io/api and run.c.
  *
- * HQ's memory knows of a stored revocation only from the database (trib.mend_life). So each change
+ * HQ's memory knows of a stored revocation only from the database (trib.recovery_incarnation). So each change
  * here is followed by a reload of the state. */
 #include <stdio.h>
 #include <stdlib.h>

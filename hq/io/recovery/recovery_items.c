@@ -13,8 +13,8 @@
 /* Add an item about an incarnation. Takes its other fields. */
 static void add(json_t *items, const char *what, int32_t node, uint32_t incarnation, json_t *fields)
 {
-	json_t *about =
-		json_pack("{s:s, s:i, s:i}", "what", what, "store", node, "life", (int)incarnation);
+	json_t *about = json_pack("{s:s, s:i, s:i}", "what", what, "store", node, "incarnation",
+				  (int)incarnation);
 
 	if (json_object_update_new(about, fields) < 0 || json_array_append_new(items, about) < 0)
 		abort();
@@ -53,7 +53,7 @@ void recovery_job_add_certificate(json_t *items, const Trib__V1__Signed *m,
 
 	bare.base.n_unknown_fields = 0;
 	packed.len = trib__v1__signed__pack(&bare, packed.data);
-	add(items, c->has_node ? "life" : "relay", c->node, c->incarnation,
+	add(items, c->has_node ? "incarnation" : "relay", c->node, c->incarnation,
 	    json_pack("{s:i, s:s?, s:I, s:o, s:o, s:o, s:o, s:o}", "region", c->region, "code",
 		      c->store, "seq", (json_int_t)c->prev_seq, "signed", bytea(packed), "sign_key",
 		      bytea(c->sign_key), "curve_key", bytea(c->curve_key), "head",
@@ -87,7 +87,7 @@ static void add_note(json_t *items, const Trib__V1__FenceNote *n)
 		add_fence(items, c->node, c->incarnation, n->seq);
 	if (n->has_successor_store)
 		add(items, "closed", c->node, c->incarnation,
-		    json_pack("{s:i}", "heir", n->successor_store));
+		    json_pack("{s:i}", "successor_store", n->successor_store));
 	trib__v1__certificate__free_unpacked(c, NULL);
 	trib__v1__signed__free_unpacked(m, NULL);
 }
@@ -177,7 +177,7 @@ static void add_receipt(json_t *items, const Trib__V1__DownMessage *m)
 	    json_pack("{s:I, s:I, s:o, s:s, s:i, s:I, s:I}", "seq", (json_int_t)m->seq, "at_ms",
 		      (json_int_t)m->wall_ms, "account",
 		      g->facts != NULL ? uuid(g->facts->account) : json_null(), "code",
-		      g->receipt->store, "of_life", (int)g->receipt->incarnation, "of_seq",
+		      g->receipt->store, "of_incarnation", (int)g->receipt->incarnation, "of_seq",
 		      (json_int_t)g->receipt->seq, "refunded", (json_int_t)g->refunded));
 	add_facts(items, m, g->facts);
 }

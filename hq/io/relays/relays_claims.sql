@@ -5,5 +5,5 @@ WITH c AS (
 	VALUES (@store::int4, @incarnation::int4, @health::bytea)
 	ON CONFLICT (store, incarnation) DO UPDATE SET health = excluded.health
 )
-SELECT trib.note_twin(@store::int4, @incarnation::int4, @clone_run, @run, NULL)
+SELECT trib.note_clone(@store::int4, @incarnation::int4, @clone_run, @run, NULL)
 WHERE @clone_run <> ''

@@ -82,7 +82,7 @@ void hq_wants_do(const struct wants_effect *e, const struct account_view *view);
 /* Address the verdict to the store, sign it and send it. */
 void hq_wants_send_verdict(struct hq_stream *s, Trib__V1__Verdict *v);
 
-/* ---- wants_history.c: answer a want that has `past` ---- */
+/* ---- wants_history.c: answer a want that has `history` ---- */
 void hq_wants_send_history(struct hq_stream *s, const Trib__V1__Want *w);
 
 /* ---- wants_member.c: answer a want that has `member_ask` ---- */

@@ -67,7 +67,7 @@ static void end(struct reading *x, int err, const char *message)
 	struct log_value v;
 
 	if (err < 0 && hq_wants.table != NULL) {
-		log_event(LOG_LEVEL_WARNING, "past_unread",
+		log_event(LOG_LEVEL_WARNING, "history_unread",
 			  "store=%s incarnation=%u seq=%llu why=%s", x->of->code,
 			  x->of->incarnation, (unsigned long long)x->last_seq,
 			  log_quote(&v, err == ERR_NOT_FOUND ? "the journal has a gap" : message));

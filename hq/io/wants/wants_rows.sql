@@ -29,19 +29,20 @@ FROM {SLICES} d
 WITH d AS (
 	SELECT *
 	FROM unnest(@holders::int4[], @stores::int4[], @incarnations::int4[], @seqs::int8[], @refunded::int8[])
-		AS d(holder, store, life, seq, refunded)
+		AS d(holder, store, incarnation_no, seq, refunded)
 ), l AS (
 	INSERT INTO trib.receipt_left
-	SELECT d.store, d.life, d.seq, coalesce(r.holder, trib.holder_of(d.store, d.life)), d.refunded,
-		coalesce(r.points_returned, 0)
+	SELECT d.store, d.incarnation_no, d.seq, coalesce(r.holder, trib.holder_of(d.store, d.incarnation_no)),
+		d.refunded, coalesce(r.points_returned, 0)
 	FROM d
-	LEFT JOIN trib.receipt r ON (r.store, r.incarnation, r.seq) = (d.store, d.life, d.seq)
+	LEFT JOIN trib.receipt r ON (r.store, r.incarnation, r.seq) = (d.store, d.incarnation_no, d.seq)
 	WHERE r.holder IS DISTINCT FROM 0
 	ON CONFLICT DO NOTHING
 )
 INSERT INTO trib.receipt AS r (store, incarnation, seq, amount, refunded, holder, order_no)
-SELECT d.store, d.life, d.seq, j.amount, d.refunded, nullif(d.holder, trib.holder_of(d.store, d.life)), j.order_no
-FROM d, trib.entry_at(d.store, d.life, d.seq) j
+SELECT d.store, d.incarnation_no, d.seq, j.amount, d.refunded,
+	nullif(d.holder, trib.holder_of(d.store, d.incarnation_no)), j.order_no
+FROM d, trib.entry_at(d.store, d.incarnation_no, d.seq) j
 ON CONFLICT (store, incarnation, seq) DO UPDATE
 SET holder = excluded.holder, order_no = excluded.order_no
 WHERE r.refunded = excluded.refunded AND NOT trib.is_active(coalesce(r.holder, trib.holder_of(r.store, r.incarnation)))

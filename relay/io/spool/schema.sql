@@ -73,7 +73,7 @@ CREATE TABLE region_view(
   business_day INTEGER,                   -- of the last entry; null: none yet
   seen_ms      INTEGER NOT NULL           -- when the store last surely ran: heard, or it wrote
 ) STRICT;
-CREATE INDEX region_view_life ON region_view(node, incarnation, no);
+CREATE INDEX region_view_incarnation ON region_view(node, incarnation, no);
 
 CREATE TABLE region_day(
   view          INTEGER NOT NULL,

@@ -17,7 +17,7 @@ struct day_run {
 	int32_t day;
 	struct agent_day_sum result;
 	struct agent_day seen; /* the day at the last step */
-	size_t n_parts; /* parts of `result.past` that are summed */
+	size_t n_parts; /* parts of `result.history` that are summed */
 	uint64_t history_ref; /* the last entry of them that is */
 	struct json_writer rows;
 	size_t n_rows;

@@ -1,7 +1,7 @@
 /* Counts what the store has used of its promotions' budgets (common/core/till/budget.h). */
 #include "store-agent/io/journal/journal_internal.h"
 
-#define HAS_EARLIER "past_budgets" /* HQ has sent the sums of all earlier incarnations */
+#define HAS_EARLIER "history_budgets" /* HQ has sent the sums of all earlier incarnations */
 
 /* False: they do not fit into the arena. */
 static bool load_period(struct journal *j, enum budget_every every, struct budget_uses *uses)

@@ -10,7 +10,7 @@
 
 bool journal_history_is_indexed(struct journal *j)
 {
-	return journal_get_int(j, "past_indexed", 0) != 0;
+	return journal_get_int(j, "history_indexed", 0) != 0;
 }
 
 void journal_history_indexed(struct journal *j, uint64_t ret[INCARNATION_MAX])
@@ -76,7 +76,7 @@ int journal_history_put_index(struct journal *j, const Trib__V1__HistoryIndex *p
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_HISTORY_INDEXED);
 
 	if (page->incarnation == 0)
-		return journal_history_is_indexed(j) ? 0 : journal_put_int(j, "past_indexed", 1);
+		return journal_history_is_indexed(j) ? 0 : journal_put_int(j, "history_indexed", 1);
 	if (put_names(j, page) < 0 ||
 	    put_days(j, JOURNAL_HISTORY_DAY_PUT, page->incarnation, page->runs, page->n_runs) < 0 ||
 	    put_days(j, JOURNAL_HISTORY_SEAL_PUT, page->incarnation, page->seals, page->n_seals) <
@@ -95,8 +95,8 @@ struct position journal_history_unproven(struct journal *j, const struct positio
 	struct position at = *fence;
 	size_t len;
 
-	if (journal_get(j, "past_head", at.head, HEAD_BYTES, &len))
-		at.seq = (uint64_t)journal_get_int(j, "past_unproven", 0);
+	if (journal_get(j, "history_head", at.head, HEAD_BYTES, &len))
+		at.seq = (uint64_t)journal_get_int(j, "history_unproven", 0);
 	return at;
 }
 
@@ -141,8 +141,8 @@ int journal_history_put_entries(struct journal *j, const struct position *fence,
 	if (r == 0 && now.seq != 0 && history_incarnation(now.seq) != page->incarnation)
 		r = put_fence(j, &now);
 	if (r == 0)
-		r = journal_put(j, "past_head", now.head, HEAD_BYTES);
-	return r < 0 ? r : journal_put_int(j, "past_unproven", (int64_t)now.seq);
+		r = journal_put(j, "history_head", now.head, HEAD_BYTES);
+	return r < 0 ? r : journal_put_int(j, "history_unproven", (int64_t)now.seq);
 }
 
 struct history_span journal_history_lacking(struct journal *j, struct history_span span)

@@ -359,7 +359,7 @@ int journal_settle(struct journal *j, const struct agent_append *x)
 	case TRIB__V1__ENTRY__BODY_RECALL_REFUSED:
 		question = e->recall_refused->recall_seq;
 		break;
-	case TRIB__V1__ENTRY__BODY_LIFE_ENDED:
+	case TRIB__V1__ENTRY__BODY_INCARNATION_ENDED:
 		question = e->down_seq; /* no message follows Ended */
 		break;
 	}

@@ -261,7 +261,7 @@
 	X(UNANSWERED_DROP, "DELETE FROM unanswered WHERE seq = ?1")                                \
 	X(UNANSWERED_GET, "SELECT seq FROM unanswered WHERE seq = ?1")                             \
 	X(UNANSWERED_NEXT, "SELECT min(seq) FROM unanswered WHERE seq >= ?1")                      \
-	X(SEAL_ALL, "SELECT day FROM day_seal UNION ALL SELECT day FROM past_seal")                \
+	X(SEAL_ALL, "SELECT day FROM day_seal UNION ALL SELECT day FROM history_seal")             \
 	X(BUDGET_ALL, "SELECT rule, amount + earlier_amount, count + earlier_count "               \
 		      "FROM budget_use WHERE every = ?1 AND first_day = ?2")                       \
 	X(BUDGET_ADD, "INSERT INTO budget_use (every, first_day, rule, amount, count) "            \
@@ -283,31 +283,36 @@
 			"VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE "                               \
 			"SET ref = ?2, is_off_sale = ?3 WHERE ref < ?2")                           \
 	X(OFF_SALE_GET, "SELECT 1 FROM off_sale WHERE sku = ?1 AND is_off_sale")                   \
-	X(HISTORY_INCARNATIONS, "SELECT life, indexed_seq, fence_seq, fence_head FROM past_life")  \
-	X(HISTORY_INDEXED, "INSERT INTO past_life (life, indexed_seq) VALUES (?1, ?2) "            \
-			   "ON CONFLICT (life) DO UPDATE SET indexed_seq = max(indexed_seq, ?2)")  \
-	X(HISTORY_FENCE, "INSERT INTO past_life (life, indexed_seq, fence_seq, fence_head) "       \
-			 "VALUES (?1, 0, ?2, ?3) "                                                 \
-			 "ON CONFLICT (life) DO UPDATE SET fence_seq = ?2, fence_head = ?3")       \
-	X(HISTORY_NAME_PUT, "INSERT OR IGNORE INTO past_name (name, ref) VALUES (?1, ?2)")         \
-	X(HISTORY_NAME_GET, "SELECT ref FROM past_name WHERE name = ?1 ORDER BY ref")              \
+	X(HISTORY_INCARNATIONS,                                                                    \
+	  "SELECT incarnation, indexed_seq, fence_seq, fence_head FROM history_incarnation")       \
+	X(HISTORY_INDEXED,                                                                         \
+	  "INSERT INTO history_incarnation (incarnation, indexed_seq) VALUES (?1, ?2) "            \
+	  "ON CONFLICT (incarnation) DO UPDATE SET indexed_seq = max(indexed_seq, ?2)")            \
+	X(HISTORY_FENCE,                                                                           \
+	  "INSERT INTO history_incarnation (incarnation, indexed_seq, fence_seq, fence_head) "     \
+	  "VALUES (?1, 0, ?2, ?3) "                                                                \
+	  "ON CONFLICT (incarnation) DO UPDATE SET fence_seq = ?2, fence_head = ?3")               \
+	X(HISTORY_NAME_PUT, "INSERT OR IGNORE INTO history_name (name, ref) VALUES (?1, ?2)")      \
+	X(HISTORY_NAME_GET, "SELECT ref FROM history_name WHERE name = ?1 ORDER BY ref")           \
 	X(HISTORY_DAY_PUT,                                                                         \
-	  "INSERT INTO past_day (day, life, first_seq, last_seq) VALUES (?1, ?2, ?3, ?4) "         \
-	  "ON CONFLICT (day, life) DO UPDATE SET last_seq = max(last_seq, ?4)")                    \
-	X(HISTORY_DAY_GET, "SELECT life, first_seq, last_seq FROM past_day "                       \
-			   "WHERE day = ?1 ORDER BY life")                                         \
-	X(HISTORY_DAY_BEFORE, "SELECT day FROM past_day WHERE day < ?1 ORDER BY day DESC LIMIT 1") \
+	  "INSERT INTO history_day (day, incarnation, first_seq, last_seq) "                       \
+	  "VALUES (?1, ?2, ?3, ?4) "                                                               \
+	  "ON CONFLICT (day, incarnation) DO UPDATE SET last_seq = max(last_seq, ?4)")             \
+	X(HISTORY_DAY_GET, "SELECT incarnation, first_seq, last_seq FROM history_day "             \
+			   "WHERE day = ?1 ORDER BY incarnation")                                  \
+	X(HISTORY_DAY_BEFORE,                                                                      \
+	  "SELECT day FROM history_day WHERE day < ?1 ORDER BY day DESC LIMIT 1")                  \
 	X(HISTORY_SEAL_PUT,                                                                        \
-	  "INSERT OR REPLACE INTO past_seal (day, ref) SELECT ?1, ?2 << 32 | ?4 "                  \
+	  "INSERT OR REPLACE INTO history_seal (day, ref) SELECT ?1, ?2 << 32 | ?4 "               \
 	  "WHERE NOT EXISTS (SELECT 1 FROM day_run WHERE day = ?1)")                               \
-	X(HISTORY_SEAL_GET, "SELECT ref FROM past_seal WHERE day = ?1")                            \
-	X(HISTORY_PUT, "INSERT INTO past_entry (back, bytes, head) VALUES (-?1, ?2, ?3) "          \
+	X(HISTORY_SEAL_GET, "SELECT ref FROM history_seal WHERE day = ?1")                         \
+	X(HISTORY_PUT, "INSERT INTO history_entry (back, bytes, head) VALUES (-?1, ?2, ?3) "       \
 		       "ON CONFLICT (back) DO UPDATE SET bytes = ?2, head = ?3 WHERE ?4")          \
-	X(HISTORY_BYTES, "SELECT bytes FROM past_entry WHERE back = -?1")                          \
-	X(HISTORY_HEAD, "SELECT head FROM past_entry WHERE back = -?1")                            \
-	X(HISTORY_REFS, "SELECT -back FROM past_entry WHERE back BETWEEN -?2 AND -?1 "             \
+	X(HISTORY_BYTES, "SELECT bytes FROM history_entry WHERE back = -?1")                       \
+	X(HISTORY_HEAD, "SELECT head FROM history_entry WHERE back = -?1")                         \
+	X(HISTORY_REFS, "SELECT -back FROM history_entry WHERE back BETWEEN -?2 AND -?1 "          \
 			"ORDER BY back")                                                           \
-	X(HISTORY_RANGE, "SELECT -back, bytes, head FROM past_entry "                              \
+	X(HISTORY_RANGE, "SELECT -back, bytes, head FROM history_entry "                           \
 			 "WHERE back BETWEEN -?2 AND -?1 ORDER BY back DESC")                      \
 	X(DOWN_PUT, "INSERT INTO down (seq, bytes, head) VALUES (?1, ?2, ?3)")                     \
 	X(DOWN_LAST, "SELECT seq, bytes, head FROM down ORDER BY seq DESC LIMIT 1")                \

@@ -176,7 +176,7 @@ static bool has_ended(struct journal *j, uint32_t incarnation, uint64_t last_seq
 
 	arena_reset(&j->arena);
 	return read_entry(j, incarnation, last_seq, &e) && e != NULL &&
-	       e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED;
+	       e->body_case == TRIB__V1__ENTRY__BODY_INCARNATION_ENDED;
 }
 
 int journal_sum_stock(struct journal *j, bool is_history_here, size_t n,

@@ -26,9 +26,9 @@ static const char *const statement_sql[] = {
 	"INSERT OR REPLACE INTO v_run VALUES (?1, ?2, ?3, ?4, ?5)",
 	"SELECT seal, stored_value, orders, first_seq FROM v_run WHERE day = ?1",
 	"SELECT min(first_seq) FROM v_run WHERE day > ?1",
-	"SELECT 1 FROM v_seal WHERE day = ?1 UNION ALL SELECT 1 FROM past_seal WHERE day = ?1",
+	"SELECT 1 FROM v_seal WHERE day = ?1 UNION ALL SELECT 1 FROM history_seal WHERE day = ?1",
 	"SELECT seq, bytes FROM entry WHERE seq BETWEEN ?1 AND ?2 ORDER BY seq",
-	"SELECT -back & 4294967295, bytes FROM past_entry WHERE back BETWEEN -?2 AND -?1 ORDER BY back DESC",
+	"SELECT -back & 4294967295, bytes FROM history_entry WHERE back BETWEEN -?2 AND -?1 ORDER BY back DESC",
 };
 enum statement {
 	PUT_SEAL,

@@ -445,40 +445,40 @@ CREATE TABLE off_sale (
 -- ---- the history ----
 
 -- What HQ has sent of the store's earlier incarnations. A ref is incarnation * 2^32 + seq. In meta,
--- past_unproven is the entry from which the proof goes on backwards, past_head its head, and past_indexed
+-- history_unproven is the entry from which the proof goes on backwards, history_head its head, and history_indexed
 -- says that the index was whole once.
 
--- past_life: how far its index goes, and where it was fenced, once the proof has come there.
-CREATE TABLE past_life (
-  life INTEGER PRIMARY KEY,
+-- history_incarnation: how far its index goes, and where it was fenced, once the proof has come there.
+CREATE TABLE history_incarnation (
+  incarnation INTEGER PRIMARY KEY,
   indexed_seq INTEGER NOT NULL DEFAULT 0,
   fence_seq INTEGER,
   fence_head BLOB
 ) STRICT;
 
--- past_name: as in history_name.h.
-CREATE TABLE past_name (
+-- history_name: as in history_name.h.
+CREATE TABLE history_name (
   name BLOB NOT NULL,
   ref INTEGER NOT NULL,
   PRIMARY KEY (name, ref)
 ) STRICT, WITHOUT ROWID;
 
--- past_day: the first and the last entry that an incarnation has of a business day.
-CREATE TABLE past_day (
+-- history_day: the first and the last entry that an incarnation has of a business day.
+CREATE TABLE history_day (
   day INTEGER NOT NULL,
-  life INTEGER NOT NULL,
+  incarnation INTEGER NOT NULL,
   first_seq INTEGER NOT NULL,
   last_seq INTEGER NOT NULL,
-  PRIMARY KEY (day, life)
+  PRIMARY KEY (day, incarnation)
 ) STRICT, WITHOUT ROWID;
 
-CREATE TABLE past_seal (
+CREATE TABLE history_seal (
   day INTEGER PRIMARY KEY,
   ref INTEGER NOT NULL
 ) STRICT;
 
--- past_entry.back is the ref times -1: entries come newest first, and SQLite fills its pages best when keys rise.
-CREATE TABLE past_entry (
+-- history_entry.back is the ref times -1: entries come newest first, and SQLite fills its pages best when keys rise.
+CREATE TABLE history_entry (
   back INTEGER PRIMARY KEY,
   bytes BLOB NOT NULL,
   head BLOB NOT NULL CHECK (length(head) = 32)

@@ -96,7 +96,7 @@ static bool move(const char *dir, const char *from, const char *to)
 {
 	char a[PATH_BYTES], b[PATH_BYTES];
 
-	FAULT_POINT("store.mid_next_life");
+	FAULT_POINT("store.mid_next_incarnation");
 	return (rename(join(a, dir, from), join(b, dir, to)) == 0 || errno == ENOENT) &&
 	       file_sync_dir(dir) == 0 && file_sync_dir(join(a, dir, NEXT)) == 0;
 }

@@ -141,7 +141,7 @@ static int keep(struct store *s, const Trib__V1__Verdict *v)
 	}
 	if (!journal_has_writes(s->journal))
 		return r;
-	FAULT_POINT("store.mid_past");
+	FAULT_POINT("store.mid_backfill");
 	r = turn_commit(s);
 	s->uplink->history.lacks = lacking(s);
 	if (e == NULL)

@@ -18,7 +18,7 @@ static bool is_at(const struct next_incarnation *n, enum branch_step step)
 static bool succeeds(int r, const char *err)
 {
 	if (r < 0)
-		log_event(LOG_LEVEL_ERROR, "next_life_not_written", "why=%s",
+		log_event(LOG_LEVEL_ERROR, "next_incarnation_not_written", "why=%s",
 			  log_quote(&(struct log_value){ 0 }, err));
 	return r == 0;
 }
@@ -90,7 +90,7 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 	if (!link_client_is_up(u->client))
 		return;
 	if (needs_link(s) != (s->agent->link != AGENT_LINK_DOWN))
-		link_client_restart(u->client, "next_life");
+		link_client_restart(u->client, "next_incarnation");
 	else if (!needs_link(s) && ++u->next.n_unanswered > AGENT_SILENCE_MS / 1000)
 		link_client_restart(u->client, "silence");
 	else if (s->agent->link != AGENT_LINK_GREETING)
@@ -146,7 +146,7 @@ static void complete(struct store *s, const Trib__V1__Signed *m)
 	n->is_complete =
 		succeeds(next_dir_complete(s, m, c->incarnation, n->search.common, err), err);
 	if (n->is_complete)
-		log_event(LOG_LEVEL_NOTICE, "next_life", "incarnation=%u common_seq=%llu",
+		log_event(LOG_LEVEL_NOTICE, "next_incarnation", "incarnation=%u common_seq=%llu",
 			  c->incarnation, (unsigned long long)n->search.common);
 }
 

@@ -103,7 +103,7 @@ bool own_run_on_clone(struct store *s, const Trib__V1__Clone *m)
 	if (m->duplicate != NULL) {
 		if (!agent_claims_run(s->agent))
 			return true;
-		log_event(LOG_LEVEL_WARNING, "twin_came", "host=%s", m->duplicate);
+		log_event(LOG_LEVEL_WARNING, "clone_connected", "host=%s", m->duplicate);
 		draw(s, m->duplicate, true);
 		uplink_heartbeat(s);
 		return true;
@@ -121,6 +121,6 @@ bool own_run_on_clone(struct store *s, const Trib__V1__Clone *m)
 			/* if the disk is full, the relay sends the proof again at the next start */
 			s->journal);
 	}
-	link_client_restart(u->client, "twin");
+	link_client_restart(u->client, "clone");
 	return true;
 }

@@ -351,11 +351,11 @@ void uplink_on_message(void *ctx, const uint8_t *data, size_t len)
 		break;
 	case TRIB__V1__ENVELOPE__BODY_CLONE:
 		if (!own_run_on_clone(s, e->clone))
-			distrust(s, "twin_unproven");
+			distrust(s, "clone_unproven");
 		break;
 	case TRIB__V1__ENVELOPE__BODY_ENROLL_REPLY:
 		if (!next_incarnation_on_reply(s, e->enroll_reply))
-			distrust(s, "life_answer_invalid");
+			distrust(s, "incarnation_answer_invalid");
 		break;
 	case TRIB__V1__ENVELOPE__BODY_REFUSE:
 		on_refuse(s, e->refuse);

@@ -764,7 +764,7 @@ class Actions(RolesCase):
         return self.get(f"stores/{self.store}")
 
     def hosts(self):
-        return self.get(f"stores/{self.store}/lives")["items"]
+        return self.get(f"stores/{self.store}/incarnations")["items"]
 
     def add_store(self):
         self.begin("/store-settings", "Add store")
@@ -849,7 +849,7 @@ class Actions(RolesCase):
 
     def accept_host(self):
         """tribctl proposes this, and the page finishes it."""
-        self.chain.sql("INSERT INTO trib.life_request (store, incarnation, sign_key, host) SELECT store, 1,"
+        self.chain.sql("INSERT INTO trib.incarnation_request (store, incarnation, sign_key, host) SELECT store, 1,"
                        f" sha256(code::bytea), 'copy' FROM trib.store WHERE code = '{self.start_store()}'")
         self.approve(self.post(f"stores/{self.store}/accept", self.user, host="copy"))
         self.begin("/store-settings", "Finish")

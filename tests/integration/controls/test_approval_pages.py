@@ -28,7 +28,7 @@ class ApprovalPages(ConsoleCase):
         self.tokens["admin"] = self.chain.hq()["token"]
         self.ask("admin", "POST users", {"name": "approver2", "role": "operations"})
         self.ask("support1", "POST cards/block", {"card_no": "60002", **WHY})
-        self.chain.sql("INSERT INTO trib.life_request (store, incarnation, sign_key, host)"
+        self.chain.sql("INSERT INTO trib.incarnation_request (store, incarnation, sign_key, host)"
                        " SELECT store, 1, sha256('a'), 'clone' FROM trib.store WHERE code = '0102'")
         self.require_approval()
         self.propose("approver1", "stores/0666/enroll", region=1, entity="Nanxi")

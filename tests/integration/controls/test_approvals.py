@@ -53,7 +53,7 @@ class OnlyApprover(HqCase):
 
 class Codes(ApprovalsCase):
     def states(self, store):
-        return [item["state"] for item in self.expect(200, "zhao", f"GET stores/{store}/lives")["items"]]
+        return [item["state"] for item in self.expect(200, "zhao", f"GET stores/{store}/incarnations")["items"]]
 
     def codes(self):
         return self.chain.sql("SELECT count(*) FROM trib.enroll_code")
@@ -140,15 +140,15 @@ class Codes(ApprovalsCase):
     def test_a_host_is_accepted_only_with_a_permit_for_its_key(self):
         store = self.store("zhao")
         request = (f"POST stores/{store}/accept", {"host": "clone", **WHY})
-        self.chain.sql("INSERT INTO trib.life_request (store, incarnation, sign_key, host)"
+        self.chain.sql("INSERT INTO trib.incarnation_request (store, incarnation, sign_key, host)"
                        f" SELECT store, 1, sha256('a'), 'clone' FROM trib.store WHERE code = '{store}'")
         self.approve(self.expect(202, "zhao", *request))
 
-        self.chain.sql("UPDATE trib.life_request SET sign_key = sha256('b')")
+        self.chain.sql("UPDATE trib.incarnation_request SET sign_key = sha256('b')")
         self.expect(202, "zhao", *request)
         self.assertEqual(self.states(store), ["active"])
 
-        self.chain.sql("UPDATE trib.life_request SET sign_key = sha256('a')")
+        self.chain.sql("UPDATE trib.incarnation_request SET sign_key = sha256('a')")
         self.expect(200, "zhao", *request)
 
 

@@ -304,7 +304,7 @@ class Failures(ShiftsCase):
 
     def test_hq_sums_both_branches_of_a_restored_host(self):
         card, lane, image = self.card(), self.lane(), self.host["data"] + ".image"
-        self.chain.restart_with(self.chain.hq(), "twin_quiet_s = 1")
+        self.chain.restart_with(self.chain.hq(), "clone_quiet_s = 1")
         opened = lane.open_shift(100)
         self.chain.wait_booked()
         with self.chain.frozen(self.host):

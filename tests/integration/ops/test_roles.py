@@ -55,8 +55,8 @@ def rules():
 
 @action("Look at stores and regions", "查看门店和区域")
 def _(_case):
-    return [f"GET {path}" for path in ("today", "stores", "stores?with=today", "stores/0101", "stores/0101/lives",
-                                       "stores/0101/limit", "limits", "quotas", "regions", "regions/1")]
+    return [f"GET {path}" for path in ("today", "stores", "stores?with=today", "stores/0101", "stores/0101/limit",
+                                       "stores/0101/incarnations", "limits", "quotas", "regions", "regions/1")]
 
 
 @action("Read the reports", "查看报表")

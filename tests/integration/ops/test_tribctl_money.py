@@ -21,7 +21,7 @@ USAGE = 2
 NOT_MONEY = re.compile("|".join("""
     .*count .*_seq .*_ms .*days.* .*version .*points.* .*_min .*_mib
     accounts behind cards changed check closed complete down_applied entries entries_read exception holdings_left_out
-    id incarnation lag lane last_life node open order_lane overtaken percent recovery_codes_left region regions
+    id incarnation lag lane last_incarnation node open order_lane overtaken percent recovery_codes_left region regions
     seq left_out quarantined status stopped_at stores stores_running through unsigned uses voucher voucher_line
     blocked unblocked new_phones open_items Proof.difference score
     account_sales active articles cashier_refunds imported line minutes new orders qty repeating top_up_cancelled total

@@ -106,7 +106,7 @@ class Upgrade(unittest.TestCase):
             kinds = {entries().Entry.DESCRIPTOR.fields_by_name[name].number for name in (
                 "account_opened", "card_blocked", "top_up", "sale", "refund", "refund_top_up",
                 "points_redeemed", "expired", "slices_returned", "receipt_handed_over", "recall_refused", "stock",
-                "order_cancelled", "day_sealed", "pin_event", "reversal", "life_ended", "debt_returned",
+                "order_cancelled", "day_sealed", "pin_event", "reversal", "incarnation_ended", "debt_returned",
                 "shift")}
             self.assertEqual(set(second.kinds), kinds)
         self.till("/v1/sales", {"order_no": "S2", "card_no": CARD, "amount": 100})

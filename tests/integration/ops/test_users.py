@@ -252,7 +252,7 @@ class HqAlone(HqCase):
 
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
             self.assertEqual(list(pool.map(regions, ["zhou", "lin"] * 10)), [{1}, {1, 2}] * 10)
-        for path in ("stores/0201", "stores/0201/lives", "stores/0201/limit", "regions/2"):
+        for path in ("stores/0201", "stores/0201/incarnations", "stores/0201/limit", "regions/2"):
             self.expect("not_found", "zhou", f"GET {path}")
         self.assertNotIn("0201", [s["store"] for s in self.tribctl("zhou", "store", "limit")])
 

@@ -20,7 +20,7 @@ PLANS = {"tiers": [{"name": "silver"}, {"name": "gold"}], "memberships": [
     {"id": "month", "name": "金卡月卡", "tier": "gold", "months": 1, "price": PRICE},
     {"id": "silver", "tier": "silver", "months": 1, "price": 300, "regions": [1], "ends_at": "2090-01-01"},
     {"id": "local", "tier": "gold", "months": 1, "price": 100, "stores": ["0101"]},
-    {"id": "past", "tier": "gold", "months": 1, "price": 100, "ends_at": "2020-01-01"}],
+    {"id": "over", "tier": "gold", "months": 1, "price": 100, "ends_at": "2020-01-01"}],
     "promotions": [{"id": "ten", "group": "coupon", "type": "fixed", "value": 1000,
                     "issue": {"days": 60, "code": "SPRING26"}}]}
 

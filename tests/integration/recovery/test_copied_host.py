@@ -104,7 +104,7 @@ class Quiet(ClonesCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.chain.restart_with(cls.chain.hq(), "twin_quiet_s = 1")
+        cls.chain.restart_with(cls.chain.hq(), "clone_quiet_s = 1")
 
     def test_a_store_whose_copy_came_and_went_sends_its_entries_as_they_are(self):
         card = self.card(self.host, 1000)

@@ -95,8 +95,8 @@ class NewHost(IncarnationsCase):
         self.sell(new, card, 700, order_no="last")  # so that it knows the card
         self.cut(new)
         with self.journal(new) as db:  # as if the line had failed just after the enrolment
-            db.executescript("DELETE FROM past_name; DELETE FROM past_life; DELETE FROM past_entry;"
-                             " DELETE FROM meta WHERE name LIKE 'past%'")
+            db.executescript("DELETE FROM history_name; DELETE FROM history_incarnation; DELETE FROM history_entry;"
+                             " DELETE FROM meta WHERE name LIKE 'history%'")
         self.assertEqual(self.ask(new, "GET", "health")[1]["history"], "awaited")
         self.assertIn(("journal_history_awaited", None), findings(new))
         self.assertIn("new host", self.top_up(new, card, 1, "order_in_progress")["error"]["message"]["en"])
@@ -107,7 +107,7 @@ class NewHost(IncarnationsCase):
         self.order(new, "points/redemptions", "order_in_progress", card_no=card, points=1, item="a cup")
         self.call(new, "cards", "order_in_progress", card_no="7000")
         self.chain.kill(new)
-        with self.chain.fault("store.mid_past:2"):
+        with self.chain.fault("store.mid_backfill:2"):
             self.chain.start(new)
         self.chain.heal(new)
         wait_until(lambda: self.chain.process(new["name"]).pid is None)
@@ -132,7 +132,7 @@ class NewHost(IncarnationsCase):
         self.wait_history(new, "complete")
         self.prove()
         with self.journal(new) as db:
-            db.execute("UPDATE past_entry SET bytes = x'00' WHERE back = -(1 << 32 | 3)")
+            db.execute("UPDATE history_entry SET bytes = x'00' WHERE back = -(1 << 32 | 3)")
         self.assertIn("seq 3 of incarnation 1",
                       str(http(new["url"] + "/v1/journal/verify", "POST", new["admin_token"])[2]))
 

@@ -101,7 +101,7 @@ class StoreSetBack(PrunedCase):
     @pytest.mark.slow(seconds=15)
     def test_a_host_that_is_set_back_gets_its_history_and_a_new_host_its_messages(self):
         chain, image = self.chain, f"{self.chain.dir}/image"
-        chain.restart_with(chain.hq(), "twin_quiet_s = 1")
+        chain.restart_with(chain.hq(), "clone_quiet_s = 1")
         with chain.frozen(self.a):
             shutil.copytree(self.a["data"], image)
         sale = self.sell(self.a, self.number, 700)

@@ -12,7 +12,7 @@ STATE = (
     "SELECT account, principal + bonus + in_transit, points, home_store, tier FROM book.account_balance",
     "SELECT node, account, lot, principal, bonus FROM trib.holding WHERE principal + bonus <> 0",
     "SELECT store, incarnation, seq, refunded, holder FROM trib.receipt",
-    "SELECT store, code, region, time_zone, cutoff_min, state, heir FROM trib.store",
+    "SELECT store, code, region, time_zone, cutoff_min, state, successor_store FROM trib.store",
     "SELECT store, incarnation, state, certificate FROM trib.incarnation",
     # Only a store that has returned nothing of what it was granted: the order of those two is lost.
     "SELECT sum(fen), sum(receipts) FROM trib.away JOIN trib.store USING (store) WHERE code = '0101'",

@@ -18,7 +18,7 @@ class RestoredCase(ClonesCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.chain.restart_with(cls.chain.hq(), "twin_quiet_s = 1")
+        cls.chain.restart_with(cls.chain.hq(), "clone_quiet_s = 1")
 
     def setUp(self):
         super().setUp()
@@ -179,12 +179,12 @@ class Killed(RestoredCase):
         self.chain.kill(self.chain.hq())
         self.chain.heal(self.host)
         for _ in ("promised", "certified", "fenced"):
-            self.die_at(self.chain.hq(), "hq.mid_next_life:1")
+            self.die_at(self.chain.hq(), "hq.mid_next_incarnation:1")
         self.chain.kill(self.host)
         self.chain.start(self.chain.hq())
         self.die_at(self.host, "store.next_journal_written:1")
         for n in (1, 2, 3, 4, 2):  # before each of the five renames; the last start skips three
-            self.die_at(self.host, f"store.mid_next_life:{n}")
+            self.die_at(self.host, f"store.mid_next_incarnation:{n}")
         self.chain.start(self.host)
         self.wait_incarnation(self.host, 3)
         self.assertEqual(self.of_card(self.old), 5400)

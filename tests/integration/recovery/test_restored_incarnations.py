@@ -56,14 +56,14 @@ class Gone(RestoreCase):
         wait_until(lambda: chain.tribctl("store", "incarnations", "0101")[0]["state"] == "ended", 120)
         self.chain.wait_at_rest()
         self.prove("spent_twice", "refunded_twice", loss=900)
-        positions = chain.sql("SELECT code, region, state, heir FROM trib.store ORDER BY 1")
+        positions = chain.sql("SELECT code, region, state, successor_store FROM trib.store ORDER BY 1")
         balances = self.of_card(once), self.of_card(twice)
 
         chain.restore(dump)
         chain.wait_books()
         # Once for the money, and once for the point that both refunds took back.
         self.prove("set_back", "audit_log_cut", "granted_twice", "granted_twice", "refunded_twice", loss=900)
-        self.assertEqual(chain.sql("SELECT code, region, state, heir FROM trib.store ORDER BY 1"), positions)
+        self.assertEqual(chain.sql("SELECT code, region, state, successor_store FROM trib.store ORDER BY 1"), positions)
         self.assertEqual((self.of_card(once), self.of_card(twice)), balances)
         publish(chain, RULES)
 

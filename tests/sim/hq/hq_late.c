@@ -120,7 +120,7 @@ void hq_write_late(struct hq *h, const struct ingest_group *g)
 
 	world_mark(h->w, MARK_LATE_ENTRY);
 	DISK_SET(&h->disk, h->t->last_booked, row);
-	if (e->body_case == TRIB__V1__ENTRY__BODY_LIFE_ENDED) {
+	if (e->body_case == TRIB__V1__ENTRY__BODY_INCARNATION_ENDED) {
 		DISK_SET(&h->disk, of->state, INCARNATION_ENDED);
 		hq_note_release(h, stream);
 	}

@@ -7,7 +7,7 @@
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/relay/sim_relay.h"
 
-#define QUIET_MS 6000 /* the setting twin_quiet_s */
+#define QUIET_MS 6000 /* the setting clone_quiet_s */
 
 /* ---- HQ ---- */
 

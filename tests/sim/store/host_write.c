@@ -133,7 +133,7 @@ static void settle(struct host *b, const struct agent_append *x)
 		answer_question(b, e->receipt_handed_over->recall_seq);
 		send_receipt(b, b->loaded.receipt_no);
 		break;
-	case TRIB__V1__ENTRY__BODY_LIFE_ENDED:
+	case TRIB__V1__ENTRY__BODY_INCARNATION_ENDED:
 		answer_question(b, e->down_seq);
 		break;
 	case TRIB__V1__ENTRY__BODY_RECALL_REFUSED:

@@ -294,7 +294,7 @@ static void propose_release(struct ending *x, const PGresult *rows)
 	}
 	api_propose_instead(
 		x->req, &release_proposals, x->fence.incarnation->code,
-		json_pack("{s:i, s:O}", x->incarnation != 0 ? "incarnation" : "last_life",
+		json_pack("{s:i, s:O}", x->incarnation != 0 ? "incarnation" : "last_incarnation",
 			  (int)incarnation, "stranded", json_object_get(x->answer, "stranded")),
 		x->fence.reason);
 	finish(x);

@@ -29,7 +29,7 @@ ORDER BY i.incarnation;
 -- The hosts of this name that ask to become the store's next incarnation. A host chooses its own name, so there may be
 -- several, and then none of them may be accepted.
 SELECT r.sign_key, s.code
-FROM trib.life_request r
+FROM trib.incarnation_request r
 JOIN trib.store s USING (store)
 JOIN trib.incarnation i USING (store, incarnation)
 WHERE s.code = @store AND r.host = @name AND i.state <> 'revoked'
