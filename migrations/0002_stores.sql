@@ -14,9 +14,9 @@ CREATE TABLE trib.chain (
 	roster_version bigint NOT NULL DEFAULT 0,
 	created_at timestamptz NOT NULL DEFAULT now(),
 	witness text,                  -- trib.witness() when trib-hq last knew the state of the books
-	is_set_back boolean NOT NULL DEFAULT false, -- the database was restored, and the recovery has not ended
-	leave integer NOT NULL DEFAULT 0, -- what an operator has overridden with `books resume`
-	untold integer[] NOT NULL DEFAULT '{}', -- holders whose down logs may be longer than here
+	is_restored boolean NOT NULL DEFAULT false, -- the database was restored, and the recovery has not ended
+	override integer NOT NULL DEFAULT 0, -- what an operator has overridden with `books resume`
+	unreported integer[] NOT NULL DEFAULT '{}', -- holders whose down logs may be longer than here
 	first_store integer NOT NULL DEFAULT 1, -- lower numbers may belong to stores that a restore has lost
 	first_rules bigint NOT NULL DEFAULT 1, -- lower versions may belong to rule sets that only an offline region has
 	-- The value of trib.database_id() when trib-hq last knew that the books were complete.

@@ -68,7 +68,7 @@ CREATE INDEX ON trib.card_redo (account, no);
 -- Each `books resume` of an operator.
 CREATE TABLE trib.resumed (
 	at timestamptz NOT NULL DEFAULT now(),
-	leave integer NOT NULL,
+	override integer NOT NULL,
 	reason text NOT NULL
 );
 

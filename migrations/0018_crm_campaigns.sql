@@ -199,7 +199,7 @@ CREATE TABLE crm.enrolment (
 	deadline timestamptz,          -- when the occurrence is over
 	day date NOT NULL,             -- on which it was found, and later that on which it was enrolled
 	rewarded_on date,
-	is_silent boolean NOT NULL DEFAULT false, -- a restore may have lost its message, so it gets none
+	skips_message boolean NOT NULL DEFAULT false, -- a restore may have lost its message, so it gets none
 	campaign text NOT NULL,
 	occurrence text NOT NULL,      -- a day, a year, or an event's id
 	state text NOT NULL DEFAULT 'candidate'

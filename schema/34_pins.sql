@@ -163,7 +163,7 @@ LANGUAGE sql AS $$
 	INSERT INTO trib.pin_added
 	SELECT node, of,
 		(SELECT max(incarnation) FROM trib.incarnation WHERE store = node),
-		CASE WHEN is_set_back THEN least(dated, now()) ELSE now() END
+		CASE WHEN is_restored THEN least(dated, now()) ELSE now() END
 	FROM trib.chain
 	ON CONFLICT DO NOTHING;
 

@@ -260,7 +260,7 @@ CREATE OR REPLACE FUNCTION trib.news_sent(numbers bigint[]) RETURNS void LANGUAG
 	)
 $$;
 
--- The trigger `mended` on trib.chain. When recovery from a restore ends, it asks the stores to send their members
+-- The trigger `recovered` on trib.chain. When recovery from a restore ends, it asks the stores to send their members
 -- again.
 CREATE OR REPLACE FUNCTION trib.ask_for_members() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
@@ -276,8 +276,8 @@ BEGIN
 END
 $$;
 
-CREATE OR REPLACE TRIGGER mended AFTER UPDATE OF is_set_back ON trib.chain
-	FOR EACH ROW WHEN (OLD.is_set_back AND NOT NEW.is_set_back) EXECUTE FUNCTION trib.ask_for_members();
+CREATE OR REPLACE TRIGGER recovered AFTER UPDATE OF is_restored ON trib.chain
+	FOR EACH ROW WHEN (OLD.is_restored AND NOT NEW.is_restored) EXECUTE FUNCTION trib.ask_for_members();
 
 -- Returns the numbers of the changes that have one of these two birthday hashes. All stores ask at midnight, and the
 -- answer needs a hash for each member. So the connection caches the answer in temporary tables, which are in no dump.

@@ -1,5 +1,5 @@
 -- Recovery after this database was restored from an older backup. Relays and hosts then send back what HQ has signed
--- since the backup: see hq/core/recovery.h. Stored names say `set_back` for restored, and `mend` for recovery.
+-- since the backup: see hq/core/recovery.h.
 --
 --   certificate, message ──take_back()──> region, store, incarnation, rule_set, tier_had
 --                                          ├──> redo ──grant_again()──> the pool, transit
@@ -53,8 +53,8 @@ $$;
 
 -- Saves the state of recovery. `allowed` is the operator's override, an enum recovery_override. `holders` are those
 -- whose down logs may be longer than HQ's copy. If `epoch` is new, it also skips numbers and opens the exception
--- `set_back`.
-CREATE OR REPLACE FUNCTION trib.save_mending(epoch integer, set_back boolean, allowed integer, holders integer[])
+-- `books_restored`.
+CREATE OR REPLACE FUNCTION trib.save_recovery(epoch integer, restored boolean, allowed integer, holders integer[])
 RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -62,8 +62,8 @@ DECLARE
 	codes bigint;
 BEGIN
 	UPDATE trib.chain
-	SET witness = trib.witness(), database_id = trib.database_id(), is_set_back = set_back, leave = allowed,
-		untold = holders;
+	SET witness = trib.witness(), database_id = trib.database_id(), is_restored = restored, override = allowed,
+		unreported = holders;
 
 	IF epoch <= was THEN
 		RETURN;
@@ -72,14 +72,14 @@ BEGIN
 	codes := trib.skip_numbers(epoch - was);
 
 	INSERT INTO trib.exception (kind, store, evidence)
-	SELECT 'set_back', 0,
+	SELECT 'books_restored', 0,
 		jsonb_build_object(
 			'last_booking', (SELECT at FROM trib.booking ORDER BY no DESC LIMIT 1),
 			'codes_ended', codes,
 			'open_proposals', ARRAY(SELECT id FROM trib.proposal WHERE decided_by IS NULL ORDER BY id),
 			'do_again', 'codes, users, proposals, releases, limits, tiers given by hand, revivals'
 		)
-	WHERE NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'set_back' AND state = 'open');
+	WHERE NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'books_restored' AND state = 'open');
 END
 $$;
 
@@ -319,7 +319,7 @@ CREATE OR REPLACE VIEW trib.recovery_incarnation AS
 			WHERE h.store = i.successor_store_due AND s.state = 'fenced'
 		) AS successor_store,
 		i.is_end_due AND i.state IN ('active', 'ending') AS is_end_due,
-		trib.holder_of(i.store, i.incarnation) = ANY (c.untold) AS is_untold,
+		trib.holder_of(i.store, i.incarnation) = ANY (c.unreported) AS is_unreported,
 		EXISTS (
 			SELECT FROM trib.revocation_target t WHERE t.store = i.store AND t.target = i.incarnation
 		) AS is_revocation_stored
@@ -606,9 +606,9 @@ $$;
 -- Records an operator's `books resume`, with the override `allowed` and its reason. It skips store numbers, and rule
 -- versions below `rules`, because an offline region may know them.
 CREATE OR REPLACE FUNCTION trib.resume(allowed integer, why text, rules bigint) RETURNS void LANGUAGE sql AS $$
-	INSERT INTO trib.resumed (leave, reason) SELECT allowed, why FROM trib.skip_numbers(1);
+	INSERT INTO trib.resumed (override, reason) SELECT allowed, why FROM trib.skip_numbers(1);
 
-	UPDATE trib.chain SET leave = allowed, first_rules = greatest(first_rules, rules)
+	UPDATE trib.chain SET override = allowed, first_rules = greatest(first_rules, rules)
 $$;
 
 -- Prepares HQ to continue without the reports of these regions after a plain restart (MD6). Like trib.resume(), it

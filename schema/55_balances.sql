@@ -59,13 +59,13 @@ CREATE OR REPLACE VIEW book.holding AS
 	WHERE trib.sees_store(h.node & 1048575);
 SELECT trib.publish_view('holding', 'tributary_report');
 
--- One row for each store. The state `silent` means offline.
+-- One row for each store.
 CREATE OR REPLACE VIEW book.store_status AS
 	SELECT s.code AS store, s.region, s.entity,
 		CASE
 			WHEN s.state <> 'enrolled' THEN s.state
 			WHEN i.last_seen > trib.as_of() - interval '30 seconds' THEN 'online'
-			ELSE 'silent'
+			ELSE 'offline'
 		END AS state,
 		i.incarnation,
 		greatest(i.stored_seq, i.booked_seq) AS stored_seq,

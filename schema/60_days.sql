@@ -225,7 +225,7 @@ $$;
 CREATE OR REPLACE FUNCTION trib.day_states(from_day date, to_day date)
 RETURNS TABLE (
 	store integer, business_day date, state text, code text, books bigint, tills bigint, till text, sales bigint,
-	top_ups bigint, refunds bigint, closed_by text, closed_at timestamptz, operator text, silent_since timestamptz,
+	top_ups bigint, refunds bigint, closed_by text, closed_at timestamptz, operator text, offline_since timestamptz,
 	quarantined bigint, lacks_host boolean, explanation text, explained_by text, explained_at timestamptz,
 	basis text, incarnation integer, seq bigint
 )
@@ -620,7 +620,7 @@ CREATE OR REPLACE FUNCTION trib.tell_late_days(hour integer) RETURNS void LANGUA
 
 	INSERT INTO trib.exception (kind, store, evidence)
 	SELECT DISTINCT ON (d.store) 'day_not_closed', d.store,
-		jsonb_strip_nulls(jsonb_build_object('day', d.business_day, 'silent_since', d.silent_since))
+		jsonb_strip_nulls(jsonb_build_object('day', d.business_day, 'offline_since', d.offline_since))
 	FROM trib.day_states(trib.chain_today() - 4, trib.chain_today() + 1) d
 	JOIN trib.store s USING (store)
 	WHERE d.state = 'late'

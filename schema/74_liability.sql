@@ -129,7 +129,7 @@ CREATE OR REPLACE FUNCTION trib.coverage() RETURNS jsonb LANGUAGE sql STABLE AS 
 	)
 	FROM named b
 	JOIN trib.store s ON s.code = b.store
-	LEFT JOIN trib.offline_relays() o ON o.region = s.region AND b.state = 'silent'
+	LEFT JOIN trib.offline_relays() o ON o.region = s.region AND b.state = 'offline'
 $$;
 
 -- Returns the steps from the balance before `since`, a month's first day, to the balance now, as a JSON array. The

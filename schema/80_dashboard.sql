@@ -192,7 +192,7 @@ CREATE OR REPLACE FUNCTION trib.week_comparison(hours trib.store_hour[]) RETURNS
 		SELECT s.store
 		FROM book.store_status b
 		JOIN trib.store s ON s.code = b.store
-		WHERE b.state IN ('silent', 'fenced')
+		WHERE b.state IN ('offline', 'fenced')
 	),
 	sums AS (
 		SELECT k.name,
@@ -271,15 +271,15 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 		SELECT 2, 'relay_offline', count(*), o.since, 'danger', '/stores?region=' || o.region,
 			jsonb_build_object('zh', o.name, 'en', o.name)
 		FROM trib.offline_relays() o
-		JOIN book.store_status b ON b.region = o.region AND b.state = 'silent'
+		JOIN book.store_status b ON b.region = o.region AND b.state = 'offline'
 		GROUP BY o.region, o.name, o.since
 		UNION ALL
-		SELECT 2, 'store_silent', count(*), min(b.last_seen), 'warning', '/stores?store=' || min(s.code),
+		SELECT 2, 'store_offline', count(*), min(b.last_seen), 'warning', '/stores?store=' || min(s.code),
 			(array_agg(trib.name_of(s) ORDER BY s.code))[1]
 		FROM book.store_status b
 		JOIN trib.store s ON s.code = b.store
 		WHERE b.state = 'fenced'
-			OR b.state = 'silent' AND b.region NOT IN (SELECT region FROM trib.offline_relays())
+			OR b.state = 'offline' AND b.region NOT IN (SELECT region FROM trib.offline_relays())
 		UNION ALL
 		SELECT 3, 'day_' || d.state, count(*),
 			min((d.business_day + 1)::timestamp AT TIME ZONE s.time_zone),

@@ -494,7 +494,7 @@ COMMENT ON VIEW book.store_status IS 'Each store, and how far its entries have c
 COMMENT ON COLUMN book.store_status.region IS 'Its region. 所属区域。';
 COMMENT ON COLUMN book.store_status.entity IS 'Its legal entity. 法人主体。';
 COMMENT ON COLUMN book.store_status.state IS
-	'Its state, such as `online`, `silent` (offline) or `closed`. 状态：在线、离线、已闭店等。';
+	'Its state, such as `online`, `offline` or `closed`. 状态：在线、离线、已闭店等。';
 COMMENT ON COLUMN book.store_status.stored_seq IS
 	'The last entry that the store has reported as stored. 门店已保存的最后一条流水。';
 COMMENT ON COLUMN book.store_status.relayed_seq IS 'The last entry that its relay has. 中继已收到的最后一条流水。';

@@ -27,8 +27,8 @@ static void tidy_day(const struct ctl *ctl, json_t *day)
 	answer_retitle(ctl, day, "refunds", "today.refunds");
 	if (json_is_false(json_object_get(day, "partial")))
 		answer_retitle(ctl, day, "partial", NULL);
-	if (json_is_null(json_object_get(day, "silent_since")))
-		answer_retitle(ctl, day, "silent_since", NULL);
+	if (json_is_null(json_object_get(day, "offline_since")))
+		answer_retitle(ctl, day, "offline_since", NULL);
 }
 
 /* One row for each day of each store. Takes the stores. */
@@ -74,7 +74,7 @@ static int list_at_relay(struct ctl *ctl, const struct args *args, const char *p
 			    strcmp(answer_text(json_array_get(days, k), "state"), "closed") == 0)
 				(void)json_array_remove(days, k);
 		}
-		if (json_is_string(json_object_get(store, "silent_since")))
+		if (json_is_string(json_object_get(store, "offline_since")))
 			say(T("%s is offline: it may have sold more, and closed more days",
 			      "%s 已离线，可能还有未上传的业务和日结"),
 			    answer_text(store, "store"));

@@ -27,7 +27,7 @@ static const char *code_of_loss(int lost)
 	case CURLE_URL_MALFORMAT:
 		return "service_unknown_host";
 	case CURLE_OPERATION_TIMEDOUT:
-		return "service_silent";
+		return "service_offline";
 	case CURLE_SSL_CONNECT_ERROR:
 	case CURLE_PEER_FAILED_VERIFICATION:
 	case CURLE_SSL_CACERT_BADFILE:

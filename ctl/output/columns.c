@@ -388,7 +388,7 @@ static const struct {
 	{ "down_applied", "DOWN APPLIED", "已执行下发", 9, OTHER },
 	{ "unsent", "UNSENT", "未上传", 0, OTHER },
 	{ "last_seen", "LAST SEEN", "最近在线", 0, OTHER },
-	{ "silent_since", "OFFLINE SINCE", "离线始于", 0, OTHER },
+	{ "offline_since", "OFFLINE SINCE", "离线始于", 0, OTHER },
 	{ "today.day", "DAY", "营业日", 6, OTHER },
 	{ "today.top_ups", "TOP-UPS", "充值", 0, MONEY },
 	{ "today.sales", "SALES", "消费", 0, MONEY },

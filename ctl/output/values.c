@@ -473,7 +473,7 @@ static const struct {
 	{ "fact", "rows_written", "总部已写入的记录数" },
 	{ "fact", "rows_found", "数据库中的记录数" },
 	{ "fact", "last_call_at", "最后一条记录的时间" },
-	{ "fact", "silent_since", "离线时间" },
+	{ "fact", "offline_since", "离线时间" },
 	{ "fact", "unit", "单位" },
 };
 
@@ -566,8 +566,6 @@ const char *output_value(const char *field, const char *value, char ret[OUTPUT_V
 	}
 	if (strcmp(field, "unit") == 0 && strcmp(value, "fen") == 0)
 		return T("yuan", "元"); /* as the row's amounts are printed */
-	if (is_among(field, coded) && strcmp(value, "silent") == 0)
-		return T("offline", "离线");
 	for (size_t i = 0; i < sizeof(own_words) / sizeof(own_words[0]); i++)
 		if (strcmp(own_words[i].field, field) == 0 && strcmp(own_words[i].code, value) == 0)
 			return T(value, own_words[i].zh);

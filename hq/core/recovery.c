@@ -70,7 +70,7 @@ bool recovery_wants_grants(const struct recovery *m, uint32_t stream)
 		recovery_unbooked(m, stream) == 0 || m->override != RECOVERY_OVERRIDE_NONE);
 }
 
-/* True if an operator confirmed at least `leave`, and RECOVERY_PATIENCE_MS have passed since (MD5). */
+/* True if an operator confirmed at least `override`, and RECOVERY_PATIENCE_MS have passed since (MD5). */
 static bool is_overdue(const struct recovery *m, enum recovery_override override, uint64_t now_ms)
 {
 	return recovery_is_restored(m) && m->timed_override >= override &&

@@ -140,7 +140,7 @@ static bool is_relay_connected(const void *ctx)
 {
 	json_t *health = services_poll(&local_hq, "/v1/health");
 	bool is_up = json_integer_value(json_object_get(health, "regions_up")) > 0 &&
-		     strcmp(services_text(health, "books"), "sure") == 0;
+		     strcmp(services_text(health, "books"), "verified") == 0;
 
 	(void)ctx;
 	json_decref(health);

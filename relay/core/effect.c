@@ -81,9 +81,9 @@ const char *relay_alarm_name(enum relay_alarm a)
 	case RELAY_ALARM_HQ_BEHIND:
 		return "hq_behind";
 	case RELAY_ALARM_STORE_OFFLINE:
-		return "store_silent";
+		return "store_offline";
 	case RELAY_ALARM_HQ_OFFLINE:
-		return "hq_silent";
+		return "hq_offline";
 	case RELAY_ALARM_STALLED:
 		return "uplink_stalled";
 	case RELAY_ALARM_DISK_FULL:

@@ -53,7 +53,7 @@ static json_t *day_json(struct relayd *d, const struct peer *p, int32_t day, boo
 	return json_pack("{s:s, s:s, s:I, s:I, s:I, s:o, s:b}", "day", date, "state",
 			 states[f.seal], "sales", (json_int_t)f.sums.sales.amount, "top_ups",
 			 (json_int_t)f.sums.top_ups.amount, "refunds",
-			 (json_int_t)f.sums.refunds.amount, "silent_since",
+			 (json_int_t)f.sums.refunds.amount, "offline_since",
 			 is_online || f.seal >= REGION_SEAL_AGREES ? json_null() :
 								     api_time(peer_seen_ms(p)),
 			 "partial", (int)!f.is_whole);
@@ -68,7 +68,7 @@ json_t *region_days_of(struct relayd *d, const struct peer *p, const struct regi
 
 	for (int32_t day = q->first_day; day <= q->last_day; day++)
 		(void)json_array_append_new(days, day_json(d, p, day, is_online));
-	return json_pack("{s:s, s:o, s:o}", "store", p->store, "days", days, "silent_since",
+	return json_pack("{s:s, s:o, s:o}", "store", p->store, "days", days, "offline_since",
 			 is_online ? json_null() : api_time(peer_seen_ms(p)));
 }
 

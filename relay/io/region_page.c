@@ -150,7 +150,7 @@ static json_t *holder_json(const struct holder *h)
 	return json_pack("{s:s, s:s, s:I, s:I, s:I, s:o, s:I}", "store", h->peer->store, "state",
 			 h->is_offline ? "offline" : "online", "principal",
 			 (json_int_t)h->value.principal, "bonus", (json_int_t)h->value.bonus,
-			 "points", (json_int_t)h->value.points, "silent_since",
+			 "points", (json_int_t)h->value.points, "offline_since",
 			 h->is_offline ? api_time(h->offline_since_ms) : json_null(), "from_seq",
 			 (json_int_t)(h->peer->region.view.base_seq + 1));
 }

@@ -95,7 +95,7 @@ static json_t *store_json(const struct store *s)
 
 	return json_pack("{s:s, s:o, s:s, s:o, s:b, s:{s:I, s:I, s:I, s:I, s:n}}", "store",
 			 s->peer->store, "name", name_json(s), "state",
-			 s->is_online ? "online" : "silent", "last_seen",
+			 s->is_online ? "online" : "offline", "last_seen",
 			 api_time(peer_seen_ms(s->peer)), "partial", (int)!s->day.is_whole, "today",
 			 "sales", (json_int_t)sums->sales.amount, "top_ups",
 			 (json_int_t)sums->top_ups.amount, "refunds",
@@ -149,7 +149,7 @@ static void add_store(struct relayd *d, const struct store *s, bool has_details,
 		(void)json_array_append_new(t->behind,
 					    json_pack("{s:s, s:o, s:s, s:o}", "store",
 						      s->peer->store, "name", name_json(s), "state",
-						      s->is_online ? "partial" : "silent", "since",
+						      s->is_online ? "partial" : "offline", "since",
 						      api_time(peer_seen_ms(s->peer))));
 }
 
@@ -159,7 +159,7 @@ static json_t *tasks_json(const struct totals *t)
 
 	if (t->n_offline == 0)
 		return json_array();
-	return json_pack("[{s:s, s:I, s:s, s:s+, s:o, s:o}]", "kind", "store_silent", "count",
+	return json_pack("[{s:s, s:I, s:s, s:s+, s:o, s:o}]", "kind", "store_offline", "count",
 			 (json_int_t)t->n_offline, "level", "warning", "link",
 			 "/stores?store=", s->peer->store, "name", name_json(s), "since",
 			 api_time(peer_seen_ms(s->peer)));

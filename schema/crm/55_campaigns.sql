@@ -300,7 +300,8 @@ BEGIN
 		),
 		crm.texts_of(c.terms->'channels'), c.id, crm.is_receipt(c)
 	FROM crm.enrolment e
-	WHERE e.id = ANY (ids) AND e.state = 'due' AND e.reason IS NULL AND NOT e.is_silent AND c.template IS NOT NULL
+	WHERE e.id = ANY (ids) AND e.state = 'due' AND e.reason IS NULL AND NOT e.skips_message
+		AND c.template IS NOT NULL
 	ORDER BY e.id
 	ON CONFLICT (key) DO NOTHING;
 
@@ -631,7 +632,7 @@ CREATE OR REPLACE FUNCTION crm.stop_campaigns(at timestamptz) RETURNS void LANGU
 	SET state = 'skipped', reason = 'restored', ended_at = at
 	WHERE state = 'queued' AND campaign IN (SELECT id FROM crm.campaign);
 
-	UPDATE crm.enrolment SET is_silent = true WHERE state = 'due'
+	UPDATE crm.enrolment SET skips_message = true WHERE state = 'due'
 $$;
 
 -- Returns why a campaign's message must not be sent any more, or null (CR15). The reward itself has changed the

@@ -25,7 +25,7 @@ CREATE OR REPLACE FUNCTION crm.charging_time(at timestamptz) RETURNS timestamptz
 
 -- Returns whether the books are being recovered from a restore.
 CREATE OR REPLACE FUNCTION book.is_recovering() RETURNS boolean LANGUAGE sql STABLE SECURITY DEFINER
-SET search_path = pg_catalog, pg_temp AS 'SELECT coalesce(bool_or(is_set_back), false) FROM trib.chain';
+SET search_path = pg_catalog, pg_temp AS 'SELECT coalesce(bool_or(is_restored), false) FROM trib.chain';
 
 -- Returns why nothing may be decided or charged now, or null. `noted_bytes` is the length of the file opt-outs.
 CREATE OR REPLACE FUNCTION crm.renewal_obstacle(at timestamptz, noted_bytes bigint) RETURNS text LANGUAGE sql STABLE

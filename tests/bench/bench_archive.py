@@ -157,7 +157,7 @@ def ingest_us(trades, n):
     for trade in trades:
         trade.relay.connect()
     # HQ answers no want until it has verified a copied database against the relay.
-    if not wait_until(lambda: all(ask(t.relay.hq, "GET", "/v1/health")["books"] == "sure" for t in trades), 60):
+    if not wait_until(lambda: all(ask(t.relay.hq, "GET", "/v1/health")["books"] == "verified" for t in trades), 60):
         raise BenchError("HQ does not verify its books")
     before, after = play(n // 10), play(n)
     return [sum(new[pid] - old.get(pid, 0) for pid in new) / (STORES * n) * 1e6 for old, new in zip(before, after)]

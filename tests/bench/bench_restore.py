@@ -57,7 +57,7 @@ def measure(chain, dump):
     numbers, before = itertools.count(), chain.sql(COUNTS)[0]
 
     def is_granted():
-        return chain.state_of_books()[0] == "sure" and chain.till("0101", "POST", "/v1/sales", {
+        return chain.state_of_books()[0] == "verified" and chain.till("0101", "POST", "/v1/sales", {
             "order_no": f"N{next(numbers)}", "card_no": card(1, 1), "amount": 100})[0] == 201
 
     chain.kill(chain.hq())
@@ -68,7 +68,8 @@ def measure(chain, dump):
     if not wait_until(is_granted, 600, every=0.05):
         raise BenchError("there was no grant")
     seconds = time.monotonic() - start
-    if chain.tribctl_status("books", "check")[0] != 0 or chain.sql("SELECT kind FROM trib.exception") != [["set_back"]]:
+    status = chain.tribctl_status("books", "check")[0]
+    if status != 0 or chain.sql("SELECT kind FROM trib.exception") != [["books_restored"]]:
         raise BenchError("the books are not recovered")
     return (*lost, seconds)
 

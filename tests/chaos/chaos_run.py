@@ -116,7 +116,7 @@ class ChaosRun:
         for till in self.tills:
             counts += till.counts
         self.figures.update(kills=self.striker.kills, faults=dict(self.striker.struck),
-                            unsure_writes=self.chain.unsynced,
+                            unsynced_writes=self.chain.unsynced,
                             **dict(sorted(counts.items())))
 
 

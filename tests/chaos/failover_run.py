@@ -149,7 +149,7 @@ class FailoverRun(ChaosRun):
         run_program(["iptables", "-F"])
 
     @contextlib.contextmanager
-    def silent(self, node):
+    def unreachable(self, node):
         """A node's machine sends and answers nothing. It then returns in the belief that no time has passed."""
         with self.chain.frozen(node):
             if node["section"] == "hq":
@@ -182,7 +182,7 @@ class FailoverRun(ChaosRun):
     def primary_drops_packets(self):
         primary = self.chain.primary()
         self.begin()
-        with self.silent(primary):
+        with self.unreachable(primary):
             yield
 
     def hq_and_primary_killed(self):
@@ -194,7 +194,7 @@ class FailoverRun(ChaosRun):
     def hq_and_primary_drop_packets(self):
         primary, hq = self.chain.primary(), self.chain.active_hq()
         self.begin()
-        with self.silent(primary), self.silent(hq):
+        with self.unreachable(primary), self.unreachable(hq):
             yield
 
     def store_offline(self):
@@ -210,7 +210,7 @@ class FailoverRun(ChaosRun):
     def hq_drops_packets(self):
         hq = self.chain.active_hq()
         self.begin()
-        with self.silent(hq):
+        with self.unreachable(hq):
             yield
 
     def etcd_down(self):
@@ -270,7 +270,7 @@ class FailoverRun(ChaosRun):
         primary, synchronous, hq = self.chain.primary(), self.chain.synchronous_replica(), self.chain.active_hq()
         behind = next(node for node in self.chain.postgres_nodes() if node not in (primary, synchronous))
         ports = dict(self.chain.sql("SELECT application_name, client_port FROM pg_stat_replication"))
-        self.proof.allowed = ("set_back", "audit_log_cut")
+        self.proof.allowed = ("books_restored", "audit_log_cut")
         with self.dropped(ports[behind["name"]]):
             time.sleep(TRADE_SECONDS)
             self.begin()
@@ -351,7 +351,7 @@ class FailoverRun(ChaosRun):
     def check(self, kind, row):
         counts = sum((till.counts for till in self.tills), collections.Counter())
         statements, writers, changes = map(int, self.chain.sql(WRITERS_SQL)[0])
-        is_set_back = bool(self.chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'set_back'"))
+        is_restored = bool(self.chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'books_restored'"))
         self.figures.update(local_sales=counts["local_sales"], local_sales_refused=counts["local_sales_refused"],
                             cross_store_sales=sum(len(till.sales) for till in self.crossing),
                             statements=statements, writers=writers, returns_of_a_writer=changes - writers)
@@ -359,7 +359,7 @@ class FailoverRun(ChaosRun):
                   "a trib-hq has committed after its successor": changes != writers,
                   "the standby with other keys has taken over": mode_of(self.wrong) == "normal" or
                   "books_connected" in pathlib.Path(self.chain.log("hq-3")).read_text("utf-8"),
-                  "acknowledged entries were lost": kind != LAST_KIND and (row["acknowledged_lost"] or is_set_back),
-                  "the loss was not detected": kind == LAST_KIND and not is_set_back}
+                  "acknowledged entries were lost": kind != LAST_KIND and (row["acknowledged_lost"] or is_restored),
+                  "the loss was not detected": kind == LAST_KIND and not is_restored}
         if any(faults.values()):
             raise Lost(f"{'; '.join(text for text, is_true in faults.items() if is_true)}: {row} {self.figures}")

@@ -31,7 +31,7 @@ static int by_trouble(const void *a, const void *b)
 static void report_store(json_t *findings, const struct doctor_store *s)
 {
 	bool is_long = (int64_t)time(NULL) * 1000 - s->seen_ms > LONG_OFFLINE_MS;
-	const char *code = s->is_online ? "store_behind" : "store_silent";
+	const char *code = s->is_online ? "store_behind" : "store_offline";
 	char trouble[STORE_TROUBLE_BYTES];
 
 	if (rank_of(s) == 0) {

@@ -234,7 +234,7 @@ const struct finding_text finding_texts_chain[] = {
 	  "The store refuses sales, or all trade, until this is fixed.",
 	  "故障消除前，门店会停止消费，甚至停止全部交易。",
 	  "Run tribctl doctor on its host, as root.", "在其设备上以 root 运行 tribctl doctor。" },
-	{ "store_silent",
+	{ "store_offline",
 	  "{store} has been offline since {since_at}; at least {unbooked} entries wait there",
 	  "{store} 自 {since_at} 起离线；已知待入账 {unbooked} 条",
 	  "The store is closed and its host is off, or its internet is down. It can keep selling meanwhile.",
@@ -257,7 +257,7 @@ const struct finding_text finding_texts_chain[] = {
 	{ "regions_none", "no relay has joined yet", "尚无区域中继入网", "The chain is new.",
 	  "新建的连锁。", "tribctl region enroll 1 --reason TEXT",
 	  "执行 tribctl region enroll 1 --reason TEXT" },
-	{ "region_silent", "region {region}: its relay has not been connected since {since_at}",
+	{ "region_offline", "region {region}: its relay has not been connected since {since_at}",
 	  "区域 {region}：中继自 {since_at} 起未连接",
 	  "Its machine is off, or the link to it is down. Its stores can keep selling, but their "
 	  "entries are not booked.",
@@ -304,7 +304,7 @@ const struct finding_text finding_texts_chain[] = {
 	  "Run tribctl exception list; closing each needs dual approval.",
 	  "执行 tribctl exception list 查看；每项经两人确认后即可关闭。" },
 
-	{ "store_set_back", "{stores} stores have messages that HQ's database lacks: {names}",
+	{ "store_restored", "{stores} stores have messages that HQ's database lacks: {names}",
 	  "{stores} 家门店收到过总部数据库中已没有的消息：{names}",
 	  "Their relays or hosts are handing them back. Until then these stores get no rules and "
 	  "no value of other stores.",
@@ -385,7 +385,7 @@ const struct finding_text finding_texts_chain[] = {
 	  "总部的数据库角色没有相应权限，因此无法确认该设置由 Patroni 管理。",
 	  "As a superuser, grant the role pg_read_all_settings to HQ's role.",
 	  "请以超级用户身份，将 pg_read_all_settings 角色授予总部的数据库角色。" },
-	{ "books_mending",
+	{ "books_recovering",
 	  "The books were restored: {messages} messages and {entries} entries are still to come",
 	  "账目已回退：还有 {messages} 条消息和 {entries} 条流水待补回",
 	  "The database is an older copy. HQ gets the rest back from relays and stores, and "
@@ -430,7 +430,7 @@ const struct finding_text finding_texts_chain[] = {
 	  "总部启动以来该中继一直离线。其他区域照常运行；在它答复之前，总部不向该区域的门店发送消息，也不为该区域办理入网。",
 	  "Bring it back. HQ then compares its messages with the books by itself.",
 	  "请恢复它的连接，总部随后会自动核对它的消息与账目。" },
-	{ "store_untold", "{stores} stores have not reported which messages they have: {names}",
+	{ "store_unreported", "{stores} stores have not reported which messages they have: {names}",
 	  "{stores} 家门店尚未告知已收到哪些消息：{names}",
 	  "HQ sends them nothing until they have reported.",
 	  "在此之前，总部不会向它们发送任何消息。",

@@ -83,7 +83,7 @@ const struct finding_text finding_texts_machine[] = {
 	  "磁盘无响应，或检查被中途结束，或无权切换为该目录的所有者。",
 	  "Check with: dmesg | tail -50. Then run tribctl doctor again, as root.",
 	  "查看 dmesg | tail -50，再以 root 重新执行 tribctl doctor。" },
-	{ "service_silent", "{url} does not answer", "{url} 没有回应",
+	{ "service_offline", "{url} does not answer", "{url} 没有回应",
 	  "The service hangs, its machine is off, or a firewall blocks the connection.",
 	  "服务无响应、机器已关机，或被防火墙拦截。",
 	  "Check on its machine: systemctl status 'trib-*'; uptime; dmesg | tail.",

@@ -98,7 +98,7 @@ static const struct {
 	{ "dated_ahead", NULL, "流水日期在明天以后" },
 	{ "day_not_closed", NULL, "门店没有日结" },
 	{ "booking_stopped", NULL, "门店的流水停止入账" },
-	{ "set_back", NULL, "总部数据库被恢复到了更早的时间" },
+	{ "books_restored", NULL, "总部数据库被恢复到了更早的时间" },
 	{ "entries_lost", NULL, "恢复备份后部分流水未能补回" },
 	{ "proposal_forged", NULL, "申请是在数据库中直接写入或改动的" },
 	{ "audit_log_cut", NULL, "操作日志末尾的记录丢失" },

@@ -4,7 +4,7 @@ import { mistake, plain } from '../parts/form.js'
 
 /* HQ shows no members while the books are unverified, or when the user's quota is used up. The user must still be able
  * to find a card by its number, and to block it. */
-export const hidesMembers = error => ['books_in_doubt', 'quota_exceeded'].includes(error.code)
+export const hidesMembers = error => ['books_unverified', 'quota_exceeded'].includes(error.code)
 
 /* The searches for what was typed. Digits may be a phone's or a card's, so both are asked. */
 function searches(text) {

@@ -6,7 +6,7 @@ import { storeCode, storeOf } from './names.js'
 
 const STATES = {
   online: ['good', '●', '在线', 'Online'],
-  silent: ['warning', '▲', '离线', 'Offline'],
+  offline: ['warning', '▲', '离线', 'Offline'],
   new: ['quiet', '○', '待入网', 'Not enrolled'],
   fenced: ['danger', '■', '主机已停用', 'Host deactivated'],
   matched: ['good', '✓', '一致', 'Matched'],

@@ -59,7 +59,7 @@ export const findStores = (search, limit) => readFurther({ search, limit })
 
 const HQ = { store: 'HQ', name: { zh: '总部', en: 'HQ' } }
 
-/* Returns `{store, name, silent_since}`, as the component `Store` expects it. No code means HQ. */
+/* Returns `{store, name, offline_since}`, as the component `Store` expects it. No code means HQ. */
 export function storeOf(store) {
   if (!store || store === HQ.store) return HQ
   if (!known.value.has(store)) want(store)

@@ -176,8 +176,8 @@ const Held = ({ held, now }) => html`<section class="card held">
           <dt>
             ${storeName(store)}${' '}
             ${
-              storeOf(store).silent_since &&
-              html`<${State} of="silent" as=${t('离线 ', 'Offline ') + lasting(storeOf(store).silent_since, now)} />`
+              storeOf(store).offline_since &&
+              html`<${State} of="offline" as=${t('离线 ', 'Offline ') + lasting(storeOf(store).offline_since, now)} />`
             }
           </dt>
           <dd>${money(amount)}</dd>
@@ -185,7 +185,7 @@ const Held = ({ held, now }) => html`<section class="card held">
     )}
   </dl>
   ${
-    held.some(({ store }) => storeOf(store).silent_since) &&
+    held.some(({ store }) => storeOf(store).offline_since) &&
     html`<p class="note warning">
       ${t(
         '离线门店持有的余额目前只能在该店使用，而且可能已经用掉一部分。',

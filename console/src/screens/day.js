@@ -16,7 +16,7 @@ import { TransactionsLink } from '../transactions/words.js'
 const HINTS = {
   open: () => t('该营业日尚未结束。', 'This business day is still in progress.'),
   late: d =>
-    (d.silent_since
+    (d.offline_since
       ? t('尚未收到门店的日结。', 'The store’s day close has not arrived. ')
       : t('门店尚未日结，请提醒门店。', 'The store has not closed this day. Remind the store. ')) +
     t(
@@ -73,7 +73,7 @@ export const Day = {
     }
 
     /* For an offline store, HQ has only the entries that the store sent before it went offline. */
-    const known = (d, fen) => (d.silent_since ? atLeast : money)(fen)
+    const known = (d, fen) => (d.offline_since ? atLeast : money)(fen)
 
     return () =>
       html`<${Part} of=${state}>
@@ -88,18 +88,18 @@ export const Day = {
               }
             </p>
             ${
-              d.silent_since &&
+              d.offline_since &&
               html`<p class="note warning">
                 ${t(
-                  `门店自 ${moment(d.silent_since)} 起离线，数字可能不全。`,
-                  `The store has been offline since ${moment(d.silent_since)}, so the figures may be incomplete.`,
+                  `门店自 ${moment(d.offline_since)} 起离线，数字可能不全。`,
+                  `The store has been offline since ${moment(d.offline_since)}, so the figures may be incomplete.`,
                 )}
               </p>`
             }
             ${hint(d) && html`<p class="note">${hint(d)}</p>`}
             <dl class="facts">
               <dt>${t('账面储值支付（已扣退款）', 'Stored-value payments in the books, less refunds')}</dt>
-              <dd>${d.silent_since ? t('未知', 'Unknown') : money(d.books)}</dd>
+              <dd>${d.offline_since ? t('未知', 'Unknown') : money(d.books)}</dd>
               <dt>${t('收银系统金额', 'Reported by the tills')}</dt>
               <dd>${money(d.tills)}</dd>
               <dt>${t('差异', 'Difference')}</dt>

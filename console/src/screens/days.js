@@ -137,7 +137,7 @@ const OpenDays = ({ cells, isPartial }) => html`<section class="card open-days">
         title: t('账面金额', 'Books'),
         kind: 'money',
         minor: true,
-        value: cell => (cell.silent_since ? null : cell.books),
+        value: cell => (cell.offline_since ? null : cell.books),
       },
       { title: t('收银系统', 'Tills'), kind: 'money', minor: true, value: cell => cell.tills },
       { title: t('差异', 'Difference'), kind: 'money', value: cell => cell.difference },

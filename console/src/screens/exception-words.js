@@ -161,7 +161,7 @@ const KINDS = {
     '请运维人员查看 trib-hq 日志中的 quarantine_refused。',
     'Ask the sysadmin to look for quarantine_refused in the log of trib-hq.',
   ],
-  set_back: [
+  books_restored: [
     '总部数据库被恢复到了更早的时间',
     'HQ’s database was restored from an older backup',
     '请核对备份之后做过的人工操作。',
@@ -300,7 +300,7 @@ const EVIDENCE = {
   rows_written: ['总部已写入的记录数', 'Rows written by HQ'],
   rows_found: ['数据库中的记录数', 'Rows in the database'],
   last_call_at: ['最后一条记录的时间', 'Time of the last row', time],
-  silent_since: ['离线时间', 'Offline since', time],
+  offline_since: ['离线时间', 'Offline since', time],
 }
 
 /* [name, value] in words. What we have no words for is shown as it came. */

@@ -34,7 +34,7 @@ const send = (path, body, chain) =>
 
 const titled = (label, store) => () => `${label()}${t('：', ': ')}${storeName(store.store)}`
 
-export const hasHost = store => store.state === 'online' || store.state === 'silent'
+export const hasHost = store => store.state === 'online' || store.state === 'offline'
 
 // ---- a store's settings ----
 

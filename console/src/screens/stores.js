@@ -43,7 +43,7 @@ const TROUBLES = {
     ),
 }
 
-const offlineRelay = store => store.state === 'silent' && store.offline_relay
+const offlineRelay = store => store.state === 'offline' && store.offline_relay
 
 export const relayAdvice = () =>
   t(
@@ -82,7 +82,7 @@ function health(store) {
   }))
   if (offlineRelay(store)) {
     notes.unshift({ level: 'warning', text: t('因中继离线，状态未知。', 'Unknown while the relay is offline.') })
-  } else if (store.state === 'silent') {
+  } else if (store.state === 'offline') {
     notes.unshift({
       level: 'warning',
       text: t(
@@ -106,7 +106,7 @@ function health(store) {
 }
 
 const firstNote = store => health(store)[0]?.text ?? (store.state === 'online' ? t('正常', 'Normal') : '')
-const isOffline = store => store.state === 'silent' || store.state === 'fenced'
+const isOffline = store => store.state === 'offline' || store.state === 'fenced'
 const isPartial = store => isOffline(store) || store.partial
 const unknown = () => t('未知', 'Unknown')
 const waiting = store => (isOffline(store) ? null : store.lag)
@@ -148,7 +148,7 @@ const stateColumn = now => ({
       of=${store.state}
       as=${
         stateWord(store) +
-        (now && store.state === 'silent' && store.last_seen ? ' ' + lasting(store.last_seen, now) : '')
+        (now && store.state === 'offline' && store.last_seen ? ' ' + lasting(store.last_seen, now) : '')
       }
     />`,
 })

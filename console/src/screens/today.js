@@ -22,7 +22,7 @@ const TASKS = {
       relayAdvice(),
     ]
   },
-  store_silent: (n, store) => [
+  store_offline: (n, store) => [
     n === 1
       ? t(`${store}离线`, `${store} is offline`)
       : t(`${store}等 ${n} 家门店离线`, `${n} stores are offline, including ${store}`),

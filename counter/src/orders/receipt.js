@@ -189,7 +189,7 @@ function isOutOfReach(quote) {
   const { package: sold, uses, uses_left: left } = held() ?? {}
   if (sold) return quote.uses_taken > uses - left
   if (!balance || !quote.used) return false
-  return isOffline() ? valueOf(balance) > valueOf(here) : holders.some(one => one.silent_since && one.amount > 0)
+  return isOffline() ? valueOf(balance) > valueOf(here) : holders.some(one => one.offline_since && one.amount > 0)
 }
 
 const OutOfReach = () => html`<p class="banner limited">

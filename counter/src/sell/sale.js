@@ -181,8 +181,8 @@ export const maySpend = () => Boolean(sale.cardNo || sale.member?.has_pin)
 export function spendable() {
   if (!maySpend()) return 0
   const { balance, available_here: here, held_elsewhere: elsewhere } = sale.member
-  const silent = sum(elsewhere.filter(holder => holder.silent_since && holder.amount))
-  return isOffline() ? valueOf(here) : Math.max(valueOf(here), valueOf(balance) - silent)
+  const offline = sum(elsewhere.filter(holder => holder.offline_since && holder.amount))
+  return isOffline() ? valueOf(here) : Math.max(valueOf(here), valueOf(balance) - offline)
 }
 
 const goods = () => ({

@@ -144,7 +144,7 @@ static void show_offer(struct page_request *r, const json_t *quote, const char *
 		html(r, "<input type=hidden name=offer value=\"%s\">",
 		     offer_token(r, id_of(r->kept), amount.text).hex);
 		html(r,
-		     "<label class=choice><input type=checkbox name=sure value=yes required>%s</label>",
+		     "<label class=choice><input type=checkbox name=confirmed value=yes required>%s</label>",
 		     tr(r, "我已了解以上内容，确认后不能撤销。",
 			"I have read this, and know that it cannot be undone."));
 		html_end_form(r, is_package(r->kept) ? tr(r, "确认退款", "Cancel and refund") :
@@ -296,7 +296,7 @@ void page_cancel(struct page_request *r)
 	token = offer_token(r, id, amount);
 	if (sodium_memcmp(given.hex, token.hex, sizeof(token.hex)) != 0) {
 		page_refuse_unknown(r);
-	} else if (!page_has(r, "sure", "yes")) {
+	} else if (!page_has(r, "confirmed", "yes")) {
 		page_set_error(r, 400, "请先勾选确认。本次未退款。",
 			       "Tick the checkbox first. We have cancelled nothing.");
 		page_list_cancellations(r);

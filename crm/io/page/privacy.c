@@ -24,7 +24,8 @@ static void add_erasure(struct page_request *r, bool is_asked)
 		"Your balance stays on your card; if you have no card, spend it or have it refunded first. "
 		"The law requires us to keep the transactions."));
 	html_begin_form(r, "/forget");
-	html(r, "<label class=choice><input type=checkbox name=sure value=yes required>%s</label>",
+	html(r,
+	     "<label class=choice><input type=checkbox name=confirmed value=yes required>%s</label>",
 	     tr(r, "我已了解，删除后无法恢复。", "I understand that this cannot be undone."));
 	html_end_form(r, tr(r, "申请删除", "Ask to delete my data"));
 	html(r, "</section>");
@@ -97,7 +98,7 @@ void page_ask_to_forget(struct page_request *r)
 {
 	char accounts[sizeof(r->account_hex) + 2];
 
-	if (!page_has(r, "sure", "yes")) {
+	if (!page_has(r, "confirmed", "yes")) {
 		page_set_error(r, 400, "如需删除，请先勾选确认。",
 			       "To have your data deleted, tick the checkbox first.");
 		page_show_privacy(r);

@@ -183,7 +183,7 @@ groups:
           action_zh: "确认两台机器的 NTP 正常。相差超过两分钟时，该区域门店不再与中继核对时间，门店时钟出错可能无人发现。"
 
       - alert: TributaryRelayAlarm
-        expr: tributary_relay_alarms{kind!~"store_silent|hq_silent"} > 0
+        expr: tributary_relay_alarms{kind!~"store_offline|hq_offline"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -209,7 +209,7 @@ void api_show_version(struct hqd *h, struct http_request *req, const struct http
 
 void api_show_health(struct hqd *h, struct http_request *req, const struct http_match *m)
 {
-	static const char *const books[] = { "sure", "asking", "mending", "going_on" };
+	static const char *const books[] = { "verified", "asking", "recovering", "going_on" };
 	const char *unready = h->is_standby ? "standby" : "degraded";
 	json_int_t regions_up = 0, regions = 0, stores = 0;
 

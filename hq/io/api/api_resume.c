@@ -25,7 +25,7 @@ static void on_resumed(struct book_op *op, int err, const char *message)
 		x->h->recovery->override = x->override;
 		x->h->recovery->n_changes++;
 		recovery_job_wake();
-		log_event(LOG_LEVEL_NOTICE, "books_resumed", "leave=%d", (int)x->override);
+		log_event(LOG_LEVEL_NOTICE, "books_resumed", "override=%d", (int)x->override);
 		api_reply(x->req, 200,
 			  json_pack("{s:s}", "state",
 				    x->override == RECOVERY_OVERRIDE_GO_ON ? "going_on" :

@@ -46,7 +46,7 @@ struct http_request;
 	  "更改已生效，但未能记入总部的数据目录，恢复数据库时会丢失。请运维人员检查总部的磁盘，然后重新执行。", \
 	  "The change is in effect, but HQ could not note it in its data folder, so a database restore would " \
 	  "undo it. Have HQ's disk checked, and then repeat the change.") \
-	X(HQ_ERROR_BOOKS_UNVERIFIED, 409, "books_in_doubt", \
+	X(HQ_ERROR_BOOKS_UNVERIFIED, 409, "books_unverified", \
 	  "总部尚未确认账目是最新的，暂不作任何决定。tribctl doctor 会说明在等什么。", \
 	  "HQ decides nothing until it knows that its books are up to date. tribctl doctor says " \
 	  "what it waits for.") \

@@ -22,7 +22,7 @@ SELECT {DIGEST(holding)},
 -- columns: hq_epoch, booking_no, booking_at, xid, is_recovered, proven_booking_at, snapshot
 -- Where the books stand now, and the time of the last proof's last booking, if the books still have it.
 SELECT hq_epoch, b.no, b.at, pg_snapshot_xmin(pg_current_snapshot()),
-	NOT is_set_back AND NOT EXISTS (SELECT FROM trib.redo WHERE NOT is_void),
+	NOT is_restored AND NOT EXISTS (SELECT FROM trib.redo WHERE NOT is_void),
 	(
 		SELECT coalesce(
 			(SELECT at FROM trib.booking WHERE no = proven.no),

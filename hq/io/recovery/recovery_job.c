@@ -40,7 +40,7 @@ void recovery_job_notice(uint32_t epoch, const char *what)
 		return;
 	recovery_job.epoch = epoch + 1;
 	recovery_job.h->is_taking_back = true;
-	log_event(LOG_LEVEL_CRITICAL, "books_set_back", "proof=%s epoch=%u", what,
+	log_event(LOG_LEVEL_CRITICAL, "books_restored", "proof=%s epoch=%u", what,
 		  recovery_job.epoch);
 	mark_unverified(RECOVERY_RECOVERING);
 }
@@ -99,17 +99,17 @@ static void load_incarnation(struct hqd *h, const PGresult *r, int row)
  * unverified only after a start. */
 static void load_first(struct hqd *h, const PGresult *chain)
 {
-	bool is_unverified = pg_bool(chain, 0, PQfnumber(chain, "is_doubted"));
+	bool is_unverified = pg_bool(chain, 0, PQfnumber(chain, "is_unverified"));
 	bool is_promoted = h->has_failover && pg_bool(chain, 0, PQfnumber(chain, "is_promoted"));
 
 	recovery_job.first_epoch = recovery_job.epoch = h->hq_epoch;
-	if (pg_bool(chain, 0, PQfnumber(chain, "is_set_back")))
+	if (pg_bool(chain, 0, PQfnumber(chain, "is_restored")))
 		mark_unverified(RECOVERY_RECOVERING);
 	else if (is_unverified)
 		mark_unverified(RECOVERY_ASKING);
 	if (!is_unverified)
 		h->recovery->override =
-			(enum recovery_override)pg_int(chain, 0, PQfnumber(chain, "leave"));
+			(enum recovery_override)pg_int(chain, 0, PQfnumber(chain, "override"));
 	describe(&recovery_job.saved);
 	relays_await(h);
 	h->recovery->start = (struct recovery_start){
@@ -128,7 +128,7 @@ void recovery_job_load(struct hqd *h, const PGresult *chain, const PGresult *inc
 		load_incarnation(h, incarnations, i);
 	if (!h->is_ready)
 		load_first(h, chain);
-	if (pg_bool(chain, 0, PQfnumber(chain, "is_doubted")) ||
+	if (pg_bool(chain, 0, PQfnumber(chain, "is_unverified")) ||
 	    !pg_bool(chain, 0, PQfnumber(chain, "is_same_database")))
 		sqltext_finish(&recovery_job.saved);
 	h->recovery->was_restored = h->hq_epoch > 1;
@@ -139,7 +139,7 @@ void recovery_job_load(struct hqd *h, const PGresult *chain, const PGresult *inc
 static int fill_save(struct down_op *op)
 {
 	const struct book_statement save = {
-		.sql = "SELECT trib.save_mending(s[1], s[2] = 1, s[3], s[4:]) FROM (SELECT $1::int4[] AS s) x",
+		.sql = "SELECT trib.save_recovery(s[1], s[2] = 1, s[3], s[4:]) FROM (SELECT $1::int4[] AS s) x",
 		.n_params = 1,
 		.values = { recovery_job.saving.data },
 		.want_rows = 1,
@@ -227,7 +227,8 @@ static void end_task(int err, const char *message)
 	struct log_value v;
 
 	if (err != 0) {
-		log_event(LOG_LEVEL_WARNING, "mending_put_off", "why=%s", log_quote(&v, message));
+		log_event(LOG_LEVEL_WARNING, "recovery_postponed", "why=%s",
+			  log_quote(&v, message));
 		recovery_job.retry_ms = hq_mono_ms() + RETRY_MS;
 		recovery_job.h->recovery->n_changes++;
 	}
@@ -249,7 +250,7 @@ static void on_written(void *ctx, int err, const char *message)
 	struct hqd *h = ctx;
 
 	if (err == 0) {
-		FAULT_POINT("hq.after_mending_step");
+		FAULT_POINT("hq.after_recovery_step");
 		if (recovery_job.must_reload)
 			book_reload(h->book);
 		if (recovery_job.task->committed != NULL)
@@ -332,7 +333,7 @@ static const struct recovery_job_task *next_task(struct hqd *h)
 	if (was_asking)
 		log_asking(h->recovery, relays_count_awaited(h));
 	if (was_restored && h->recovery->state == RECOVERY_VERIFIED) {
-		log_event(LOG_LEVEL_NOTICE, "books_mended", "epoch=%u", h->hq_epoch);
+		log_event(LOG_LEVEL_NOTICE, "books_recovered", "epoch=%u", h->hq_epoch);
 		report_missing(h);
 		relays_reset(h); /* so that they see that we are behind no more */
 	}

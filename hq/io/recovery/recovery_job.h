@@ -11,7 +11,7 @@
 
 #define RECOVERY_SKIPPED_RULES 100u /* versions that offline nodes may have received */
 
-/* Take over a row of trib.chain with the columns is_doubted, is_same_database and is_promoted, and
+/* Take over a row of trib.chain with the columns is_unverified, is_same_database and is_promoted, and
  * the rows of trib.recovery_incarnation. The streams must be loaded. */
 void recovery_job_load(struct hqd *h, const PGresult *chain, const PGresult *incarnations);
 

@@ -482,7 +482,7 @@ static void on_tick(struct ev_loop *loop, struct ev_timer *w, int revents)
 	for (struct hq_region *r = h->relays; r != NULL; r = r->next) {
 		if (r->is_up && hq_mono_ms() - r->heard_ms > STREAMS_SILENCE_MS && !is_sending(r)) {
 			r->is_up = false;
-			log_event(LOG_LEVEL_WARNING, "relay_silent", "region=%d", r->region);
+			log_event(LOG_LEVEL_WARNING, "relay_offline", "region=%d", r->region);
 		}
 	}
 	relays_send_all_down(); /* also what a failed read left unsent */

@@ -187,7 +187,7 @@ static void add_held(void *ctx, const struct journal_holder *h)
 				 (json_int_t)(h->principal + h->bonus));
 
 	if (h->has_offline_since)
-		set_time(item, "silent_since", h->offline_since_ms);
+		set_time(item, "offline_since", h->offline_since_ms);
 	json_array_append_new(ctx, item);
 }
 
@@ -202,7 +202,7 @@ static json_t *held_elsewhere(struct store *s, const struct account *a,
 		if (x->held_amount > 0) /* 0: it holds a receipt */
 			json_object_set_new(item, "amount", json_integer(x->held_amount));
 		if (x->held_since_ms != 0)
-			set_time(item, "silent_since", x->held_since_ms);
+			set_time(item, "offline_since", x->held_since_ms);
 		json_array_append_new(held, item);
 	} else if (x->facts.package.other != NULL) {
 		add_held(held,
@@ -263,7 +263,7 @@ static void set_coupon(const struct till_facts *f, json_t *o)
 		return;
 	json_object_set_new(o, "holder", json_string(other->holder));
 	if (other->holder_since_ms != 0)
-		set_time(o, "silent_since", other->holder_since_ms);
+		set_time(o, "offline_since", other->holder_since_ms);
 }
 
 static json_t *facts_json(struct store *s, const struct agent_answer *x, const struct account *a)

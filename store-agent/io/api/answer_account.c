@@ -72,7 +72,7 @@ static void put_holder(void *ctx, const struct journal_holder *h)
 	writer_key_string(x->w, "store", h->store);
 	writer_key_int(x->w, "amount", h->principal + h->bonus);
 	if (h->has_offline_since)
-		writer_key_time(x->w, "silent_since", h->offline_since_ms, x->utc_offset_min);
+		writer_key_time(x->w, "offline_since", h->offline_since_ms, x->utc_offset_min);
 	writer_raw(x->w, "}");
 }
 

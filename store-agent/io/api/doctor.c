@@ -289,13 +289,13 @@ static void check_tills_with_ca(const struct store *s, json_t *f)
 {
 	const struct tls_listener *lan = &s->api->listeners.lan;
 	const struct lanes *l = &s->api->lanes;
-	int silent = 0;
+	int unused = 0;
 
 	for (size_t i = 0; i < l->n; i++)
-		silent += !l->list[i].is_counter && !l->list[i].has_called;
-	if (lan->ca.certificate != NULL && silent > 0)
+		unused += !l->list[i].is_counter && !l->list[i].has_called;
+	if (lan->ca.certificate != NULL && unused > 0)
 		doctor_add(f, DOCTOR_WARNING, "lan", "lan_ca_tills", "{s:s, s:i}", "url", lan->url,
-			   "tills", silent);
+			   "tills", unused);
 }
 
 /* How the printer's last job ended. */

@@ -178,13 +178,13 @@
 			"VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, "                   \
 			"?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22)")                  \
 	X(ITEM_LOT_DROP, "DELETE FROM item_lot WHERE account = ?1")                                \
-	X(HOLDER_ALL, "SELECT store, principal, bonus, silent_since_ms FROM holder "               \
+	X(HOLDER_ALL, "SELECT store, principal, bonus, offline_since_ms FROM holder "              \
 		      "WHERE account = ?1 ORDER BY store")                                         \
 	X(HOLDER_DROP, "DELETE FROM holder WHERE account = ?1")                                    \
-	X(HOLDER_PUT, "INSERT INTO holder (account, store, principal, bonus, silent_since_ms, "    \
+	X(HOLDER_PUT, "INSERT INTO holder (account, store, principal, bonus, offline_since_ms, "   \
 		      "points) VALUES (?1, ?2, ?3, ?4, ?5, ?6) ON CONFLICT (account, store) "      \
 		      "DO UPDATE SET principal = excluded.principal, bonus = excluded.bonus, "     \
-		      "silent_since_ms = excluded.silent_since_ms, points = excluded.points")      \
+		      "offline_since_ms = excluded.offline_since_ms, points = excluded.points")    \
 	X(HOLDER_ADD, "INSERT INTO holder (account, store, principal, bonus, points) "             \
 		      "VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (account, store) DO UPDATE "        \
 		      "SET principal = principal + excluded.principal, "                           \

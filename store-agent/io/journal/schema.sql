@@ -314,7 +314,7 @@ CREATE TABLE holder (
   store TEXT NOT NULL,
   principal INTEGER NOT NULL,
   bonus INTEGER NOT NULL,
-  silent_since_ms INTEGER,
+  offline_since_ms INTEGER,
   points INTEGER NOT NULL DEFAULT 0,
   PRIMARY KEY (account, store)
 ) STRICT, WITHOUT ROWID;

@@ -85,4 +85,4 @@ class Adjust(RestoreCase):
         self.assertIsNone(self.approve(proposal))
         self.assertIsNone(self.approve(self.propose("--bonus", "1fen")))
         self.assertEqual(self.balance(), (7500, 1, 20))
-        self.prove("set_back", "audit_log_cut", loss=-500)
+        self.prove("books_restored", "audit_log_cut", loss=-500)

@@ -254,5 +254,5 @@ class Forgotten(Joining, RestoreCase):
         self.assertEqual((self.find(self.d, phone=phone), self.at_hq(account)), (("chain", []), None))
         self.assertEqual(chain.sql("SELECT count(*) FROM trib.member_change"), [["1"]])
         self.sell(self.b, "stays", 700, pin=PIN)
-        self.prove("set_back", "audit_log_cut")
+        self.prove("books_restored", "audit_log_cut")
         self.assertEqual(self.kept_in(self.b), [])

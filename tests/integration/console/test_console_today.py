@@ -125,7 +125,7 @@ class Today(ConsoleCase):
                               self.ask("finance1", "GET stores")[1]["items"])
             return [(store["store"], store["state"])
                     for store in (*behind, *stores) if store in behind or store["state"] != "online"] \
-                == [("0202", "silent")] * 2
+                == [("0202", "offline")] * 2
         wait_until(is_offline, bound=120, every=0.25)
         # A week ago, 0101 sold half of what the three online stores have sold today, and 0202 sold much more.
         self.chain.sql("""INSERT INTO trib.slot_total (minutes, business_day, store, slot, kind, count, amount)

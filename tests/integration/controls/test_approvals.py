@@ -346,7 +346,7 @@ class UnverifiedBooks(ApprovalsCase):
         self.approve(self.expect(202, *user))
 
         self.assertIn("invitation", self.expect(201, *user))
-        self.expect("books_in_doubt", "qian", f"POST proposals/{enrolment['id']}/approve", {})
+        self.expect("books_unverified", "qian", f"POST proposals/{enrolment['id']}/approve", {})
         self.withdraw(enrolment)
 
 

@@ -98,8 +98,8 @@ class PlainRestart(ThreeRegions):
         print(f"a cross-store sale succeeded {time.monotonic() - began:.1f} s after the restart began")
 
         chain.wait_logged("books_continued unreported=1 relays=3")
-        found = self.finds("region_unreported", "store_untold")
-        self.assertEqual((found["region_unreported"]["region"], found["store_untold"]["names"]), (3, "0301"))
+        found = self.finds("region_unreported", "store_unreported")
+        self.assertEqual((found["region_unreported"]["region"], found["store_unreported"]["names"]), (3, "0301"))
         self.assertEqual(chain.sql("SELECT * FROM trib.resumed"), [])
 
         # The unused code is still valid, and new numbers skip ahead. Region 3 gets no message.
@@ -122,7 +122,7 @@ class PlainRestart(ThreeRegions):
         wait_until(lambda: chain.health(self.c)["rules_version"] == version)
         self.spend(self.a, far, 900)
         wait_until(lambda: not chain.sql("SELECT 1 FROM trib.region WHERE is_skipped"))
-        self.assertEqual(chain.state_of_books(), ("sure", 1))
+        self.assertEqual(chain.state_of_books(), ("verified", 1))
         self.prove()
 
     @pytest.mark.slow(seconds=40)
@@ -163,7 +163,7 @@ class Restore(ThreeRegions):
         wait_until(lambda: chain.sql("SELECT action FROM trib.card_decision ORDER BY no") ==
                    [["block"], ["unblock"], ["block"]])
         wait_until(lambda: self.seen(self.c, card)["status"] == "blocked")
-        self.prove("set_back", "audit_log_cut")
+        self.prove("books_restored", "audit_log_cut")
 
     @pytest.mark.slow(seconds=80)
     def test_a_copy_of_the_cluster_is_detected_and_one_of_the_whole_machine_when_the_region_returns(self):
@@ -187,7 +187,7 @@ class Restore(ThreeRegions):
 
         chain.heal(chain.relay(3))
         chain.wait_books()
-        self.prove("set_back", "granted_twice", loss=600)
+        self.prove("books_restored", "granted_twice", loss=600)
         self.assertEqual(self.of_card(card), 100000)
 
     @pytest.mark.slow(seconds=13)
@@ -219,7 +219,7 @@ class Restore(ThreeRegions):
         wait_until(lambda: [x["state"] for x in chain.tribctl("store", "incarnations", "0301")] ==
                    ["ended", "revoked"], 120)
         chain.forget(stolen)
-        self.prove("set_back", "audit_log_cut", "revoked_too_late")
+        self.prove("books_restored", "audit_log_cut", "revoked_too_late")
 
     @pytest.mark.slow(seconds=40)
     def test_a_backup_with_stored_commands_does_not_repeat_them(self):
@@ -251,7 +251,7 @@ class Restore(ThreeRegions):
         cards = [self.at_hq("GET", f"accounts/{self.account(card)}")["status"] for card in (found, lost_again)]
         hosts = [x["state"] for x in chain.tribctl("store", "incarnations", "0301")]
         self.assertEqual((cards, hosts), (["active", "blocked"], ["revoked", "active"]))
-        self.prove("set_back", "audit_log_cut")
+        self.prove("books_restored", "audit_log_cut")
 
 
 class StoredCommands(Cards, RestoreCase):
@@ -388,7 +388,7 @@ class StoredCommands(Cards, RestoreCase):
     @pytest.mark.slow(seconds=16)
     def test_a_replacement_that_revokes_nothing_is_still_refused(self):
         with self.unverified():
-            self.hq("stores/0102/replace", "books_in_doubt", yes=True)
+            self.hq("stores/0102/replace", "books_unverified", yes=True)
 
         self.assertEqual([x["state"] for x in self.chain.tribctl("store", "incarnations", "0102")], ["active"])
 

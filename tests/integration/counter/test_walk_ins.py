@@ -272,5 +272,5 @@ class Restored(Selling, RestoreCase):
 
         self.assertEqual(self.insist(new, "refunds", of={"txn": sale["txn"]})["amount"], 700)
         self.assertFalse(self.chain.tribctl("store", "show", "0201")["allows_top_ups"])
-        self.prove("set_back", "audit_log_cut")
+        self.prove("books_restored", "audit_log_cut")
         self.check_books()

@@ -36,7 +36,7 @@ FAULTS = (("crm", "crm.campaign_before_enrolment:1"), ("crm", "crm.campaign_afte
           ("crm", "crm.campaign_after_commit:2"), ("hq", "hq.before_outcome:1"), ("hq", "hq.after_card_job:1"),
           ("hq", "hq.after_rewards:1"))
 MEMBERS_OF_A_FAULT = int(os.environ.get("TRIB_CAMPAIGN_MEMBERS", "160")) // len(FAULTS)
-SILENT = {"template": None, "channels": None}
+NO_MESSAGE = {"template": None, "channels": None}
 
 Member = collections.namedtuple("Member", "card account phone")
 
@@ -188,7 +188,7 @@ class Campaigns(Cards, IncarnationsCase):
 
     def offer(self, reward, **changes):
         """A campaign that enrols nobody, so that the test can ask for its rewards."""
-        return self.start(reward=reward, segment={"tags": ["nobody"]}, **SILENT, **changes)
+        return self.start(reward=reward, segment={"tags": ["nobody"]}, **NO_MESSAGE, **changes)
 
     def give(self, campaign, *members, **more):
         self.wait_ready()
@@ -309,7 +309,7 @@ class Campaigns(Cards, IncarnationsCase):
         self.buy(self.b, member)
         self.wait_for(self.b)
         wait_followed(self.chain)
-        self.settled(self.start("dormant", **SILENT), 1)
+        self.settled(self.start("dormant", **NO_MESSAGE), 1)
         (task,), elsewhere = tasks("0102"), tasks("0101")
 
         self.chain.tribctl("crm", "close-follow-up", str(task["id"]))

@@ -193,7 +193,7 @@ class Restored(ClosingCase):
         wait_until(lambda: self.get(f"periods/{DECEMBER}")["state"] == "closed")
         self.assertEqual(self.reports(), closed)
         self.assertEqual(assert_settled(self.chain.sql, JANUARY), {("0101", "0201"): (1000, 0)})
-        self.assertEqual(sorted(x["kind"] for x in self.lin("exception", "list")), ["audit_log_cut", "set_back"])
+        self.assertEqual(sorted(x["kind"] for x in self.lin("exception", "list")), ["audit_log_cut", "books_restored"])
         self.proven()
 
         # What only HQ had booked in the month does not come back as it was, and HQ reports it.

@@ -53,5 +53,5 @@ class RegionDays(HqCase):
         chain.start(relay)
         days, said = at_relay()
         self.assertEqual((figures(days)[:1], figures(days)[1][2:]), (own, ("not_closed", 0, 300)))
-        self.assertEqual([(d["silent_since"] is None, d["partial"]) for d in days], [(True, False), (False, False)])
+        self.assertEqual([(d["offline_since"] is None, d["partial"]) for d in days], [(True, False), (False, False)])
         self.assertIn("0101 is offline", said)

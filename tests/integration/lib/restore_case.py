@@ -51,7 +51,7 @@ class BackedUpChain(RelayChain):
         health = http(f"{self.hq()['url']}/v1/health")[2]
         return health["books"], health["hq_epoch"]
 
-    def wait_books(self, state="sure", epoch=2):
+    def wait_books(self, state="verified", epoch=2):
         """Wait until the books are in this state, and at least in this epoch. If HQ may decide in that state, also wait
         until it has booked its recovered decisions about cards, which the state does not cover."""
         def has_come():
@@ -59,7 +59,7 @@ class BackedUpChain(RelayChain):
             return now[0] == state and now[1] >= epoch
 
         wait_until(has_come, 180, f"the books are {state}, which")
-        if state in ("sure", "going_on"):
+        if state in ("verified", "going_on"):
             wait_until(lambda: not self.sql("SELECT 1 FROM trib.card_redo_ready"), what="all is booked again, which")
 
     def wait_in_books(self):

@@ -44,7 +44,7 @@ WELL = {
     f"tributary_hq_store_clock_offset_seconds{{{STORE}}}": always(-0.4),
     f"tributary_hq_store_commit_seconds{{{STORE}}}": always(0.02),
     f"tributary_relay_disk_free_bytes{{{RELAY}}}": always(90000000000),
-    f'tributary_relay_alarms{{{RELAY},kind="store_silent"}}': always(1),
+    f'tributary_relay_alarms{{{RELAY},kind="store_offline"}}': always(1),
     f'tributary_relay_alarms{{{RELAY},kind="fork"}}': always(0),
 }
 

@@ -156,7 +156,7 @@ class Clocks(unittest.TestCase):
         self.chain.sql("update trib.incarnation set last_seen = now() + interval '1 year'")
         self.chain.start(hq)
         row = next(row for row in self.chain.tribctl("store", "list") if row["store"] == "0101")
-        self.assertEqual((row["state"], row["last_seen"]), ("silent", None))
+        self.assertEqual((row["state"], row["last_seen"]), ("offline", None))
 
     def test_a_code_is_valid_for_a_day_by_whatever_clock_postgresql_has(self):
         self.set_clock("postgres", 3 * DAY)

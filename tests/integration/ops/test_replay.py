@@ -429,4 +429,4 @@ class Travels(unittest.TestCase):
             self.assertLess(sum(summary["refused"].values()), len(self.rows) / 20)
             self.assertGreater(chain.health(chain.store("0101"))["seq"]["stored"], len(self.rows) / 100)
             self.check_what_succeeded(chain, summary)
-            self.assertEqual(chain.sql("SELECT kind FROM book.exception"), [["set_back"]])
+            self.assertEqual(chain.sql("SELECT kind FROM book.exception"), [["books_restored"]])

@@ -189,7 +189,7 @@ class Account(PageCase):
 
         file = visitor.post("/download")
         unticked = visitor.post("/forget")
-        pages = [visitor.post("/forget", sure="yes") for _ in range(2)]
+        pages = [visitor.post("/forget", confirmed="yes") for _ in range(2)]
 
         data = json.loads(file.html)
         self.assertEqual((data["member"]["phone"], len(data["sign_ins"])), (member["phone"], 1))

@@ -76,7 +76,7 @@ class InChromium(PageCase):
             phone.look("privacy")
             phone.find('form[action="/download"] button').click()
             wait_until(lambda: any(number in file.read_text("utf-8") for file in phone.downloads.glob("*.json")))
-            phone.submit("/forget", sure="yes")
+            phone.submit("/forget", confirmed="yes")
             phone.look("forget")
 
         self.in_each_language(flow)
@@ -106,7 +106,7 @@ class InChromium(PageCase):
                 phone.look(f"cancellations-{name}")
                 phone.follow("/cancel?")
                 amount = re.search(r"¥[\d.]+", phone.look(f"cancel-{name}"))[0]
-                phone.submit("/cancel", sure="yes")
+                phone.submit("/cancel", confirmed="yes")
                 self.assertIn(amount, phone.look("cancelled"))
                 self.chain.wait_booked()
             phone.driver.get(self.public)

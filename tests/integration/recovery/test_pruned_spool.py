@@ -62,7 +62,7 @@ class PrunedCase(RestoreCase):
             self.spend(self.b, self.number, 1000)
 
 
-class StoreSetBack(PrunedCase):
+class StoreRestored(PrunedCase):
 
     def put_back(self, host, image):
         self.chain.kill(host)
@@ -99,7 +99,7 @@ class StoreSetBack(PrunedCase):
         self.prove()
 
     @pytest.mark.slow(seconds=15)
-    def test_a_host_that_is_set_back_gets_its_history_and_a_new_host_its_messages(self):
+    def test_a_host_that_is_restored_gets_its_history_and_a_new_host_its_messages(self):
         chain, image = self.chain, f"{self.chain.dir}/image"
         chain.restart_with(chain.hq(), "clone_quiet_s = 1")
         with chain.frozen(self.a):
@@ -135,11 +135,11 @@ class HqRestored(PrunedCase):
 
         self.chain.restore(dump)
         wait_until(lambda: self.finds("store_history_missing")["store_history_missing"]["store"] == "0102")
-        self.assertEqual(self.chain.state_of_books()[0], "mending")
+        self.assertEqual(self.chain.state_of_books()[0], "recovering")
         self.chain.start(self.b)
 
         self.chain.wait_books()
-        self.prove("set_back")
+        self.prove("books_restored")
         after = self.chain.sql(MESSAGES)
         self.assertEqual([m for m in messages if m not in after], [])
         self.assertEqual(self.of_card(self.number), 10000 + 300 - 3000)

@@ -82,4 +82,4 @@ class Restored(Examining):
         self.chain.wait_booked()
         self.assertNotIn("store_quarantined", self.wait_codes(self.chain.hq(), "exceptions_open"))
         self.assertEqual(sorted(x["kind"] for x in self.chain.tribctl("exception", "list")),
-                         ["audit_log_cut", "set_back"])
+                         ["audit_log_cut", "books_restored"])

@@ -25,7 +25,7 @@ class Restored(Cards, RestoreCase):
         return [sorted(self.chain.sql(query)) for query in TABLES]
 
     def resume_without_region_2(self):
-        self.chain.wait_books("mending")
+        self.chain.wait_books("recovering")
         self.chain.tribctl("books", "resume", "--reason", "region 2 is offline")
         self.chain.wait_books("going_on")
 
@@ -66,7 +66,7 @@ class Restored(Cards, RestoreCase):
         self.insist(self.b, "sales", card_no=new, amount=1, pin="2580")
         self.hq("cards/block", card_no=found)
         wait_until(lambda: self.seen(self.a, found)["status"] == "blocked")
-        self.prove("set_back", "audit_log_cut")
+        self.prove("books_restored", "audit_log_cut")
 
     def test_no_card_is_taken_over_while_an_offline_region_may_know_of_it(self):
         card, row = self.booked_card(self.a, 1), {"card_no": self.number(), "store": "0201", "principal": 700}
@@ -77,12 +77,12 @@ class Restored(Cards, RestoreCase):
         self.chain.kill(self.chain.relay(2))
         self.chain.restore(dump)
         self.resume_without_region_2()
-        self.hq("imports", "books_in_doubt", rows=[row])
+        self.hq("imports", "books_unverified", rows=[row])
         self.chain.start(self.chain.relay(2))
         self.chain.wait_books()
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo"))
         self.assertEqual((self.take(row)[0]["state"], self.balance(account)), ("same", (700, 0, 0)))
-        self.prove("set_back", "audit_log_cut")
+        self.prove("books_restored", "audit_log_cut")
 
     def test_no_package_is_cancelled_while_an_offline_region_may_know_of_it(self):
         publish(self.chain, {"name": "packages", "account_types": [{"name": "default"}],
@@ -101,11 +101,11 @@ class Restored(Cards, RestoreCase):
         self.chain.restore(dump)
         self.resume_without_region_2()
 
-        self.hq(call, "books_in_doubt", cause="customer", expected_amount=25000)
+        self.hq(call, "books_unverified", cause="customer", expected_amount=25000)
         self.chain.start(self.chain.relay(2))
         self.chain.wait_books()
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo"))
 
         self.assertEqual(self.hq(call, cause="customer", expected_amount=25000), first)
         self.assertEqual(self.balance(account)[0], 25002)
-        self.prove("set_back", "audit_log_cut")
+        self.prove("books_restored", "audit_log_cut")

@@ -87,7 +87,7 @@ class AfterABusyDay(RestoreCase):
                                                    " WHERE state <> 'revoked'")
         chain.restore(dump)
         self.check_recovered(before, messages, 2)
-        self.prove("set_back", "audit_log_cut")
+        self.prove("books_restored", "audit_log_cut")
 
         self.chain.wait_at_rest()
         before, epoch = self.state(), chain.state_of_books()[1]
@@ -97,7 +97,7 @@ class AfterABusyDay(RestoreCase):
         self.wait_for(self.d, "relayed")  # that night's relay lets the thief in
         wait_until(lambda: chain.is_online(self.a) and chain.is_online(self.c))
         chain.load(dump)
-        with chain.fault("hq.after_mending_step:3"):
+        with chain.fault("hq.after_recovery_step:3"):
             try:
                 chain.start(chain.hq())
             except ChainError:
@@ -105,7 +105,7 @@ class AfterABusyDay(RestoreCase):
         wait_until(lambda: chain.process("hq").pid is None)
         chain.start(chain.hq())
         self.check_recovered(before, messages, epoch + 1)
-        self.prove("set_back", "audit_log_cut", "quarantined")
+        self.prove("books_restored", "audit_log_cut", "quarantined")
         self.assertEqual(chain.sql("SELECT store FROM book.exception WHERE kind = 'quarantined'"), [["0202"]])
 
     def test_all_comes_back_though_the_thiefs_region_was_offline(self):
@@ -116,11 +116,11 @@ class AfterABusyDay(RestoreCase):
         before = self.state()
         chain.cut(chain.relay(2), "reset")
         chain.restore(dump)
-        self.finds("books_mending", "region_awaited")
+        self.finds("books_recovering", "region_awaited")
         wait_until(lambda: chain.tribctl("store", "incarnations", "0202")[0]["state"] == "revoked", 120)  # others knew
         chain.heal(chain.relay(2))
         self.check_recovered(before, [], 2)
-        self.prove("set_back", "audit_log_cut")
+        self.prove("books_restored", "audit_log_cut")
 
     def test_a_promoted_standby_lacks_the_last_seconds(self):
         chain = self.chain
@@ -138,7 +138,7 @@ class AfterABusyDay(RestoreCase):
         chain.hq()["postgres"] = promoted
         self.check_recovered(before, [], 2)
         self.spend(self.c, card, 650)
-        self.prove("set_back", "audit_log_cut")
+        self.prove("books_restored", "audit_log_cut")
         self.assertEqual(self.of_card(card), 50)
 
 
@@ -159,7 +159,7 @@ class WithAnOfflineRegion(RestoreCase):
         chain.cut(chain.relay(2), "reset")
         chain.restore(dump)
         chain.heal(chain.relay(1))
-        found = self.finds("books_mending", "region_awaited", "store_untold")
+        found = self.finds("books_recovering", "region_awaited", "store_unreported")
         self.assertEqual(found["region_awaited"]["region"], 2)
         self.refused("decides nothing", "rules", "publish", f"{TOP}/deploy/examples/rules/base.json")
         self.assertNotEqual(self.ask(self.b, "POST", "sales", {"order_no": "x", "card_no": pooled, "amount": 1})[0],
@@ -179,5 +179,5 @@ class WithAnOfflineRegion(RestoreCase):
         wait_until(lambda: all(chain.health(s)["rules_version"] == version for s in chain.stores()))
         wait_until(lambda: chain.tribctl("store", "incarnations", "0202")[0]["state"] == "ended")
         self.spend(unknown, card, 700)
-        self.prove("set_back", "audit_log_cut", "granted_twice", loss=600)
+        self.prove("books_restored", "audit_log_cut", "granted_twice", loss=600)
         self.assertEqual((self.of_card(pooled), self.of_card(card)), (100000, 0))

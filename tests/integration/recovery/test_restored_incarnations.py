@@ -18,7 +18,7 @@ class Gone(RestoreCase):
         chain.tribctl("region", "enroll", "7", *REASON)  # it never gets a relay
         chain.cut(chain.relay(2), "reset")
         chain.restart(chain.hq())
-        self.assertEqual(chain.state_of_books(), ("sure", 1))
+        self.assertEqual(chain.state_of_books(), ("verified", 1))
         self.refused("waits for nobody", "books", "resume")
 
         chain.kill(chain.hq())
@@ -28,7 +28,7 @@ class Gone(RestoreCase):
         self.assertNotEqual(self.ask(self.b, "POST", "sales", {"order_no": "x", "card_no": card, "amount": 1})[0], 201)
         chain.heal(chain.relay(2))
         self.spend(self.c, card, 100)
-        self.assertEqual(chain.state_of_books(), ("sure", 1))
+        self.assertEqual(chain.state_of_books(), ("verified", 1))
         self.prove()
 
         chain.kill(chain.hq())
@@ -62,7 +62,7 @@ class Gone(RestoreCase):
         chain.restore(dump)
         chain.wait_books()
         # Once for the money, and once for the point that both refunds took back.
-        self.prove("set_back", "audit_log_cut", "granted_twice", "granted_twice", "refunded_twice", loss=900)
+        self.prove("books_restored", "audit_log_cut", "granted_twice", "granted_twice", "refunded_twice", loss=900)
         self.assertEqual(chain.sql("SELECT code, region, state, successor_store FROM trib.store ORDER BY 1"), positions)
         self.assertEqual((self.of_card(once), self.of_card(twice)), balances)
         publish(chain, RULES)
@@ -79,14 +79,14 @@ class Gone(RestoreCase):
             chain.forget(host)
         chain.kill(chain.relay(2))
         chain.restore(dump)
-        self.finds("books_mending")
+        self.finds("books_recovering")
         chain.tribctl("books", "resume", *REASON)
         self.assertEqual(self.finds("books_going_on", "store_waits")["store_waits"]["names"], "0101")
         self.assertEqual(chain.sql("SELECT * FROM trib.quarantine"), [])
 
         chain.tribctl("books", "resume", "--give-up", *REASON)
         chain.wait_books()
-        self.prove("set_back", "grant_lost", "quarantined")
+        self.prove("books_restored", "grant_lost", "quarantined")
         (exception,), = chain.sql("SELECT id FROM trib.exception WHERE kind = 'quarantined'")
         Approvers(chain).write_off(exception)
-        self.prove("set_back", "grant_lost", loss=300)
+        self.prove("books_restored", "grant_lost", loss=300)

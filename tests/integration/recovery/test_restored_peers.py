@@ -28,4 +28,4 @@ class Claims(WantsCase):
             down=messages().Position(seq=99, head=wire.seed(wire.DOWN, b"invented")))))
         self.b.granted(self.b.want("60010001", 300))
         health = http(f"{self.chain.hq()['url']}/v1/health")[2]
-        self.assertEqual((health["books"], health["hq_epoch"]), ("sure", 1))
+        self.assertEqual((health["books"], health["hq_epoch"]), ("verified", 1))

@@ -320,7 +320,7 @@ class Neighbours(Reported, unittest.TestCase):
         self.assertEqual(refused.code, "insufficient_here", refused)
         holder, = refused.error["held_elsewhere"]
         self.assertEqual((holder["store"], holder["amount"]), ("0104", 5000))
-        self.assertIn("silent_since", holder)
+        self.assertIn("offline_since", holder)
 
         recall = bad.next_message("recall")
         bad.apply()

@@ -158,7 +158,7 @@ class Holdings(unittest.TestCase):
         self.assert_refused(refused, "insufficient_here", total=10000, available_here=0)
         self.assertEqual([(h["store"], h["amount"]) for h in refused.error["held_elsewhere"]],
                          [(HOME, 10000)])
-        self.assertIn("silent_since", refused.error["held_elsewhere"][0])
+        self.assertIn("offline_since", refused.error["held_elsewhere"][0])
         refused = self.sale(HOME, card, 10001)
         self.assert_refused(refused, "insufficient_here", total=10000, available_here=10000,
                             held_elsewhere=[])
@@ -189,7 +189,7 @@ class Holdings(unittest.TestCase):
 
         answer = wait_until(refused, 60, "HQ misses the card's home, which")
         self.assertEqual([h["store"] for h in answer.error["held_elsewhere"]], [HOME])
-        self.assertIn("silent_since", answer.error["held_elsewhere"][0])
+        self.assertIn("offline_since", answer.error["held_elsewhere"][0])
         self.heal(HOME)
         self.assertEqual(self.sale(AWAY, card, 3000).status, 201)
 

@@ -63,6 +63,6 @@ class LinkStates(unittest.TestCase):
         self.chain.start(hq)
 
         wait_until(lambda: not shown()["last_seen"].startswith("2020-"), what="HQ has that health, which")
-        self.assertEqual(shown()["state"], "silent")
+        self.assertEqual(shown()["state"], "offline")
         findings = http(f"{hq['url']}/v1/doctor", token=hq["token"])[2]["findings"]
-        self.assertIn(("store_silent", "0102"), [(f["code"], f.get("store")) for f in findings])
+        self.assertIn(("store_offline", "0102"), [(f["code"], f.get("store")) for f in findings])

@@ -41,7 +41,7 @@ static void check_regions(const struct hqd *h, json_t *f)
 		up += r->is_up;
 		if (!r->is_up)
 			doctor_add(f, DOCTOR_PROBLEM, "regions",
-				   r->last_seen_ms != 0 ? "region_silent" : "region_never_seen",
+				   r->last_seen_ms != 0 ? "region_offline" : "region_never_seen",
 				   "{s:i, s:o}", "region", r->region, "since_at",
 				   api_time(r->last_seen_ms));
 	}
@@ -230,7 +230,7 @@ static void check_missing(const struct hqd *h, json_t *f)
 
 static void check_restored(const struct hqd *h, json_t *f)
 {
-	static const char *const codes[] = { NULL, "books_asking", "books_mending",
+	static const char *const codes[] = { NULL, "books_asking", "books_recovering",
 					     "books_going_on" };
 	struct names lacking = { .n = 0 }, unreported = { .n = 0 }, waiting = { .n = 0 };
 	const struct recovery *m = h->recovery;
@@ -260,8 +260,8 @@ static void check_restored(const struct hqd *h, json_t *f)
 			   entries, "messages", messages);
 	check_awaited(h, f);
 	check_missing(h, f);
-	add_stores(f, true, "store_set_back", &lacking);
-	add_stores(f, recovery_is_restored(m), "store_untold", &unreported);
+	add_stores(f, true, "store_restored", &lacking);
+	add_stores(f, recovery_is_restored(m), "store_unreported", &unreported);
 	add_stores(f, true, "store_waits", &waiting);
 }
 

@@ -8,7 +8,7 @@
 'sales', d.sales, 'top_ups', d.top_ups, 'refunds', d.refunds,
 'closed_by', d.closed_by, 'closed_at', trib.rfc3339(d.closed_at),
 'operator', d.operator,
-'silent_since', trib.rfc3339(d.silent_since),
+'offline_since', trib.rfc3339(d.offline_since),
 'till', d.till
 
 -- name: list_days(cursor, limit, from, to, store, only_open, search, attention)

@@ -26,7 +26,7 @@ static json_t *region_json(struct hqd *h, const PGresult *r, int row)
 
 	if (region != NULL) {
 		if (strcmp(state, "enrolled") == 0)
-			state = region->is_up ? "online" : "silent";
+			state = region->is_up ? "online" : "offline";
 		seen = region->last_seen_ms != 0 ? region->last_seen_ms : seen;
 		software = region->software[0] != '\0' ? region->software : software;
 		listen = region->listen_endpoint[0] != '\0' ? region->listen_endpoint : listen;

@@ -21,7 +21,7 @@ SELECT json_build_object(
 	'items', coalesce(json_agg(json_build_object(
 		'store', p.code,
 		'name', p.name,
-		'silent_since', CASE WHEN b.state IN ('silent', 'fenced') THEN trib.rfc3339(b.last_seen) END
+		'offline_since', CASE WHEN b.state IN ('offline', 'fenced') THEN trib.rfc3339(b.last_seen) END
 	) ORDER BY p.code), '[]')
 )
 FROM page p

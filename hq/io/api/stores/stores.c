@@ -55,7 +55,7 @@ static json_t *store_json(const struct hq_stream *s, const PGresult *r, int row)
 			software = s->software;
 	}
 	if (strcmp(state, "enrolled") == 0)
-		state = streams_is_online(s, seen) ? "online" : "silent";
+		state = streams_is_online(s, seen) ? "online" : "offline";
 	o = json_pack("{s:s, s:o, s:o, s:s, s:s, s:o, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:s, s:o,"
 		      " s:s, s:I, s:b, s:o}",
 		      "store", pg_text(r, row, STORES_CODE), "node", api_int(r, row, STORES_STORE),

@@ -21,7 +21,7 @@ found AS MATERIALIZED (
 		AND (@region::int IS NULL OR s.region = @region) AND (@store::text IS NULL OR s.code = @store)
 		AND (
 			@troubled::int[] IS NULL OR s.store = ANY (@troubled)
-			OR s.code IN (SELECT store FROM book.store_status WHERE state IN ('silent', 'fenced'))
+			OR s.code IN (SELECT store FROM book.store_status WHERE state IN ('offline', 'fenced'))
 			OR s.store IN (
 				SELECT store
 				FROM trib.open_days(0)
@@ -70,7 +70,7 @@ SELECT {STORE_COLUMNS}, t.more,
 			SELECT count(*)
 			FROM found f
 			JOIN book.store_status b ON b.store = f.code
-			WHERE b.state IN ('silent', 'fenced')
+			WHERE b.state IN ('offline', 'fenced')
 		),
 		'total_sales', (
 			SELECT coalesce(sum(amount), 0)
@@ -80,7 +80,7 @@ SELECT {STORE_COLUMNS}, t.more,
 		'offline_relays', ARRAY(
 			SELECT relay
 			FROM trib.offline_relays()
-			WHERE region IN (SELECT region FROM book.store_status WHERE state = 'silent')
+			WHERE region IN (SELECT region FROM book.store_status WHERE state = 'offline')
 			ORDER BY region
 		)
 	) END

@@ -41,8 +41,8 @@ static void the_worst_five_stores_are_named_and_the_others_counted(void **state)
 		{ "its relay is offline", false, now_ms - 99000000, 0, &well, true },
 		{ "full", true, now_ms, 0, &troubled, false },
 	};
-	const char *const codes[] = { "stores_ok",    "store_troubled", "store_never_seen",
-				      "store_silent", "store_silent",   "store_silent",
+	const char *const codes[] = { "stores_ok",     "store_troubled", "store_never_seen",
+				      "store_offline", "store_offline",  "store_offline",
 				      "stores_more" };
 	const char *const names[] = { NULL, "full", "never", "long", "late", "later", NULL };
 	json_t *findings = json_array();
