@@ -34,8 +34,8 @@ static const struct config_key keys[] = {
 	  "folder of HQ's keys and admin token; mode 0700, keep a backup" },
 	{ "hq", "postgres", CONFIG_STRING, "dbname=tributary", false, 0, 0,
 	  "libpq connection string of the books, e.g. host=db.example user=hq dbname=tributary" },
-	{ "hq", "postgres_people", CONFIG_STRING, NULL, false, 0, 0,
-	  "the same for a login in the role tributary_people, which reads for users; default: "
+	{ "hq", "postgres_users", CONFIG_STRING, NULL, false, 0, 0,
+	  "the same for a login in the role tributary_users, which reads for users; default: "
 	  "our login takes that role" },
 	{ "hq", "failover", CONFIG_STRING, "off", false, 0, 0,
 	  "synchronous: Patroni runs the database with a synchronous replica, and a second trib-hq with "
@@ -47,7 +47,7 @@ static const struct config_key keys[] = {
 	  "while that replica is more seconds behind, the primary serves the reports" },
 	{ "hq", "liability_wait_s", CONFIG_INT, "5", false, 0, 30,
 	  "if the liability report takes more seconds, HQ computes it in the background, and shows the last result" },
-	{ "hq", "two_people", CONFIG_BOOL, "yes", false, 0, 0,
+	{ "hq", "dual_approval", CONFIG_BOOL, "yes", false, 0, 0,
 	  "no: the admin token may always do everything, and rules, limits, releases and codes need no approval" },
 	{ "hq", "renewal_store", CONFIG_STRING, NULL, false, 0, 0,
 	  "code of the one store that gets stored value without the member's PIN, to renew memberships: ONLINE" },

@@ -154,7 +154,7 @@ static int start_http(const struct config *c, const struct hqd_http *at)
 static int create_readers(const struct config *c)
 {
 	const char *login = config_string(
-		c, "hq", config_has(c, "hq", "postgres_people") ? "postgres_people" : "postgres");
+		c, "hq", config_has(c, "hq", "postgres_users") ? "postgres_users" : "postgres");
 	int r = 0;
 
 	for (size_t i = 0; i < HQ_READERS && r == 0; i++)

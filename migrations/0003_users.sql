@@ -9,7 +9,7 @@
 --   B31  A subject has at most one proposal that waits or is being carried out.
 
 -- HQ's users. The administrator has no row.
-CREATE TABLE trib.person (
+CREATE TABLE trib.hq_user (
 	name text PRIMARY KEY,
 	token_hash bytea CHECK (length(token_hash) = 32), -- null: the user has no token
 	created_at timestamptz NOT NULL DEFAULT now(),
@@ -27,7 +27,7 @@ CREATE TABLE trib.person (
 	totp_step bigint NOT NULL DEFAULT 0, -- of the last code that was used
 	recovery_hashes bytea          -- of the recovery codes; zeros in place of a used one
 );
-CREATE UNIQUE INDEX ON trib.person (lower(name));
+CREATE UNIQUE INDEX ON trib.hq_user (lower(name));
 
 -- What needs dual approval.
 CREATE TABLE trib.proposal (

@@ -109,7 +109,7 @@ RETURNS TABLE (scope text, subject text)
 LANGUAGE sql STABLE AS $$
 	SELECT 'store', code FROM trib.store WHERE store > 0 AND code = terms->>'store'
 	UNION ALL
-	SELECT 'user', name FROM trib.person WHERE name = terms->>'user'
+	SELECT 'user', name FROM trib.hq_user WHERE name = terms->>'user'
 	UNION ALL
 	SELECT terms->>'scope', '' WHERE NOT terms ?| '{store, user}'
 $$;

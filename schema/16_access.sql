@@ -7,7 +7,7 @@
 --
 -- So `\d+ book.X` in psql shows the guard, and `\d+ trib_report.X` shows the query.
 --
--- A report login gets its regions from trib.region_role. trib-hq reads for a user in the role tributary_people, and
+-- A report login gets its regions from trib.region_role. trib-hq reads for a user in the role tributary_users, and
 -- names the user's regions in the setting trib.regions. The row policies on trib.region and trib.store also read that
 -- setting.
 --
@@ -20,13 +20,13 @@
 --        trib.region_role, and nothing if it has no row there.
 --   B13  For a login that does not see the whole chain, a query plan contains only a call of trib_report.X(). So the
 --        plan reveals no estimate, count or error of a row that the login may not see.
---   B71  Only a session in the role tributary_people can choose the regions that it sees.
+--   B71  Only a session in the role tributary_users can choose the regions that it sees.
 --   B72  That role can write nothing, and can read no token, password or enrollment code.
 
--- Returns whether trib-hq is reading for a user. Any login can set trib.regions, but only members of tributary_people
+-- Returns whether trib-hq is reading for a user. Any login can set trib.regions, but only members of tributary_users
 -- can take that role (B71).
-CREATE OR REPLACE FUNCTION trib.is_for_person() RETURNS boolean LANGUAGE sql STABLE
-	RETURN current_setting('role') = 'tributary_people';
+CREATE OR REPLACE FUNCTION trib.is_for_user() RETURNS boolean LANGUAGE sql STABLE
+	RETURN current_setting('role') = 'tributary_users';
 
 -- Returns whether the setting trib.regions includes the region. The setting is 'all', or numbers such as '1,2'.
 CREATE OR REPLACE FUNCTION trib.is_named(region text) RETURNS boolean LANGUAGE sql STABLE
@@ -40,12 +40,12 @@ BEGIN
 	IF NOT EXISTS (SELECT FROM pg_policy WHERE polrelid = 'trib.region'::regclass AND polname = 'own_regions') THEN
 		ALTER TABLE trib.region ENABLE ROW LEVEL SECURITY;
 		CREATE POLICY own_regions ON trib.region
-			USING (NOT trib.is_for_person() OR trib.is_named(region::text));
+			USING (NOT trib.is_for_user() OR trib.is_named(region::text));
 	END IF;
 	IF NOT EXISTS (SELECT FROM pg_policy WHERE polrelid = 'trib.store'::regclass AND polname = 'own_regions') THEN
 		ALTER TABLE trib.store ENABLE ROW LEVEL SECURITY;
 		CREATE POLICY own_regions ON trib.store
-			USING (NOT trib.is_for_person() OR trib.is_named(region::text) OR store = 0);
+			USING (NOT trib.is_for_user() OR trib.is_named(region::text) OR store = 0);
 	END IF;
 END
 $$;
@@ -58,7 +58,7 @@ RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 BEGIN
 	RETURN CASE
-		WHEN trib.is_for_person() THEN trib.is_named('all')
+		WHEN trib.is_for_user() THEN trib.is_named('all')
 		ELSE session_user NOT IN (SELECT role FROM trib.region_role)
 			AND (
 				has_table_privilege(session_user, 'trib.journal', 'SELECT')
@@ -85,7 +85,7 @@ SET search_path = pg_catalog, pg_temp SET client_min_messages = error COST 10000
 	SELECT coalesce(array_agg(s.store), '{}')
 	FROM trib.store s
 	WHERE CASE
-		WHEN trib.is_for_person() THEN trib.is_named(s.region::text)
+		WHEN trib.is_for_user() THEN trib.is_named(s.region::text)
 		ELSE s.region IN (SELECT region FROM trib.region_role WHERE role = session_user)
 	END
 $$;
@@ -220,23 +220,23 @@ CREATE OR REPLACE FUNCTION trib.keep_grants() RETURNS void LANGUAGE sql AS $$
 	ON CONFLICT DO NOTHING;
 $$;
 
--- Creates the role tributary_people if it is missing, and lets it read all tables and views except those with secrets
+-- Creates the role tributary_users if it is missing, and lets it read all tables and views except those with secrets
 -- (B72). `tribctl db migrate` calls this at its start and after each migration, because there may be new tables, or a
 -- server without our roles. Warns if the login may not create the role.
-CREATE OR REPLACE FUNCTION trib.admit_people()
+CREATE OR REPLACE FUNCTION trib.admit_users()
 RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET client_min_messages = warning AS $$
 DECLARE
 	owner regrole := (SELECT nspowner FROM pg_namespace WHERE nspname = 'trib');
 	t regclass;
 BEGIN
-	IF to_regrole('tributary_people') IS NULL THEN
-		CREATE ROLE tributary_people NOLOGIN;
+	IF to_regrole('tributary_users') IS NULL THEN
+		CREATE ROLE tributary_users NOLOGIN;
 	END IF;
-	IF NOT pg_has_role(owner, 'tributary_people', 'USAGE') THEN
-		EXECUTE format('GRANT tributary_people TO %s', owner);
+	IF NOT pg_has_role(owner, 'tributary_users', 'USAGE') THEN
+		EXECUTE format('GRANT tributary_users TO %s', owner);
 	END IF;
-	GRANT USAGE ON SCHEMA trib, book TO tributary_people;
+	GRANT USAGE ON SCHEMA trib, book TO tributary_users;
 
 	FOR t IN
 		SELECT oid
@@ -244,14 +244,14 @@ BEGIN
 		WHERE relnamespace IN ('trib'::regnamespace, 'book'::regnamespace)
 			AND relkind IN ('r', 'p', 'v')
 			AND NOT relispartition
-			AND relname NOT IN ('person', 'action_key', 'enroll_code')
-			AND NOT has_table_privilege('tributary_people', oid, 'SELECT')
+			AND relname NOT IN ('hq_user', 'action_key', 'enroll_code')
+			AND NOT has_table_privilege('tributary_users', oid, 'SELECT')
 	LOOP
-		EXECUTE format('GRANT SELECT ON %s TO tributary_people', t);
+		EXECUTE format('GRANT SELECT ON %s TO tributary_users', t);
 	END LOOP;
 EXCEPTION WHEN insufficient_privilege THEN
 	RAISE WARNING
-		'users cannot read until the DBA runs CREATE ROLE tributary_people ROLE %, and you migrate again',
+		'users cannot read until the DBA runs CREATE ROLE tributary_users ROLE %, and you migrate again',
 		owner;
 END
 $$;

@@ -241,7 +241,7 @@ CREATE OR REPLACE FUNCTION trib.lock_archive() RETURNS trib.archive LANGUAGE plp
 DECLARE
 	a trib.archive;
 BEGIN
-	IF trib.is_for_person() OR NOT has_table_privilege(session_user, 'trib.journal', 'INSERT') THEN
+	IF trib.is_for_user() OR NOT has_table_privilege(session_user, 'trib.journal', 'INSERT') THEN
 		RAISE insufficient_privilege USING MESSAGE = 'only a login that may write the books may archive them';
 	END IF;
 	SELECT * INTO STRICT a FROM trib.archive FOR UPDATE;

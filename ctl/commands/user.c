@@ -262,12 +262,12 @@ const struct command user_commands[] = {
 	  .zh = "添加用户，指定角色并生成邀请码",
 	  .more_en =
 		  "Once the chain has an approver, this makes a proposal; run it again after the approval.\n"
-		  "With two_people = no it prints a token, and no invitation.\n"
+		  "With dual_approval = no it prints a token, and no invitation.\n"
 		  "\n"
 		  "As soon as one user may approve what another proposes, the administrator's token only\n"
 		  "manages users.",
 	  .more_zh = "有了审批人之后，此命令只是提交申请，批准后须再执行一次。\n"
-		     "设置了 two_people = no 时，输出的是令牌而不是邀请码。\n"
+		     "设置了 dual_approval = no 时，输出的是令牌而不是邀请码。\n"
 		     "\n"
 		     "一旦有人可以批准另一人的申请，管理员令牌就只能用于管理用户。" },
 	{ .verb = { "role", user_role },

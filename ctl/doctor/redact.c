@@ -379,7 +379,7 @@ void redact_config_line(FILE *f, const char *line)
 	}
 	read_setting(equals + 1, value);
 	fprintf(f, "%s =", key);
-	if (is_listed(" postgres postgres_people postgres_reports ", key))
+	if (is_listed(" postgres postgres_users postgres_reports ", key))
 		redact_postgres(f, value);
 	else if (is_kept_setting(key, value))
 		fprintf(f, " %s", value);

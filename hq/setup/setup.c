@@ -134,7 +134,7 @@ static int check_machine(const struct plan *p)
 		if (check_service(services[i]) < 0 || check_room(services[i]->data_dir) < 0)
 			return ERR_IO;
 	}
-	if (check_default(&local_hq, "two_people", "yes") < 0 || check_packages(services) < 0 ||
+	if (check_default(&local_hq, "dual_approval", "yes") < 0 || check_packages(services) < 0 ||
 	    check_room(DATABASE_DIR) < 0 || database_find_books(&has_books) < 0)
 		return ERR_IO;
 	if (has_books &&

@@ -37,7 +37,7 @@ class HqAlone:
             self.sql("SELECT trib.set_quota(NULL, NULL, '', 'none', NULL, 'time runs faster here')")
             with open(os.path.join(self.dir, "hq.conf"), "w", encoding="ascii") as f:
                 f.write(f"[hq]\ndata_dir = {self.data}\npostgres = {self.postgres}\n"
-                        "two_people = no\n"
+                        "dual_approval = no\n"
                         "listen = tcp://127.0.0.1:0\nenroll_listen = tcp://127.0.0.1:0\n"
                         f"http_listen = 127.0.0.1:0\nconsole_dir = {self.program('console')}\n")
             self.start()

@@ -166,7 +166,7 @@ const struct finding_text finding_texts_chain[] = {
 	  "Leave it connected: if the store has no other host, it goes on by itself, usually "
 	  "within ten minutes. Save the data folder before you swap any disk.",
 	  "请保持联网：如果门店没有另一台主机，本机通常在十分钟内自动恢复营业。更换磁盘之前，请先保存数据目录。" },
-	{ "journal_for_a_person", "this host ({host}) is taken for a clone; all trade is stopped",
+	{ "journal_needs_operator", "this host ({host}) is taken for a clone; all trade is stopped",
 	  "本机（{host}）被当作副本，已停止全部交易",
 	  "Another host runs as this store, or HQ does not know this machine.",
 	  "另一台主机正以本店身份运行，或总部不认识这台机器。",

@@ -39,16 +39,16 @@ enum http_state {
 /* The queues that decide which connection the server closes ("cuts") when connections_max are open
  * and another one arrives. A caller is "known" once the daemon has authenticated it.
  *
- *   accepted ──> `strangers` ──> PENDING, ANSWERING ──┬─ caller unknown ──> head of `strangers`
- *                                  (in no queue)      └─ caller known ────> tail of `idle`
+ *   accepted ──> `unauthenticated` ──> PENDING, ANSWERING ──┬─ caller unknown ──> head of `unauthenticated`
+ *                                        (in no queue)      └─ caller known ────> tail of `idle`
  *
  * Invariants
- *   P1  `strangers` holds the connections of unauthenticated clients, while the server reads their
+ *   P1  `unauthenticated` holds the connections of unauthenticated clients, while the server reads their
  *       request or sends their answer. Otherwise a client that never reads its answer could keep
  *       its connection. The server closes the head first. Clients that got an answer without
  *       authenticating are at the head; the others follow by age.
  *   P2  `idle` holds the connections of known callers between two requests, the longest idle
- *       first. The server closes one of them only if `strangers` is empty.
+ *       first. The server closes one of them only if `unauthenticated` is empty.
  *   P3  All other connections are in no queue, and the server never closes them to admit a new
  *       one: those with a pending request, and those that carry a known caller's body or answer.
  *   P4  `n_open` counts the connections that the server has not cut. It is at most

@@ -14,7 +14,7 @@
 #include "ctl/text.h"
 
 #define WAIT_MS 200
-#define ADMIT_USERS CALL_IF_THERE("trib.admit_people()")
+#define ADMIT_USERS CALL_IF_THERE("trib.admit_users()")
 #define ADMIT_CRM CALL_IF_THERE("trib.admit_crm()")
 #define LOCK_NOT_AVAILABLE "55P03" /* SQLSTATE */
 #define DEADLOCK_DETECTED "40P01"

@@ -471,7 +471,7 @@ class Chain:
     def _new_hq(self, name, postgres):
         hq = self._new_node(name, "trib-hq", "hq")
         hq["postgres"] = postgres
-        hq["settings"] = {"postgres": postgres, "chain_name": self._chain_name(), "two_people": "no",
+        hq["settings"] = {"postgres": postgres, "chain_name": self._chain_name(), "dual_approval": "no",
                           "renewal_store": ONLINE_STORE,
                           "console_dir": os.path.join(self.programs, "console"),
                           "listen": f"tcp://{self._listen()}",

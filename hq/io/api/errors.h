@@ -420,7 +420,7 @@ struct http_request;
 	  "已月结的月份不能反月结，因为其结算单可能已经付款。如需更正，请在未月结的月份中做退款或余额调整。", \
 	  "A closed month is never reopened, because its statements may have been paid. " \
 	  "Make the correction in the open month, by a refund or an adjustment.") \
-	X(HQ_ERROR_NEEDS_DUAL_APPROVAL, 409, "needs_two_people", \
+	X(HQ_ERROR_NEEDS_DUAL_APPROVAL, 409, "needs_dual_approval", \
 	  "该月仍有未了事项（见 tribctl period show），月结须经双人审批，但目前没有可以审批的人。", \
 	  "This month is incomplete: see tribctl period show. Closing it anyway needs dual " \
 	  "approval, and there is nobody who may approve for you.") \

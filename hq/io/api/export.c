@@ -329,7 +329,7 @@ static void on_connected(void *job, PGconn *conn);
 static bool start_connect(struct export_job *j)
 {
 	const struct config *c = j->h->config;
-	const char *login = config_has(c, "hq", "postgres_people") ? "postgres_people" : "postgres";
+	const char *login = config_has(c, "hq", "postgres_users") ? "postgres_users" : "postgres";
 	char *replica = j->is_on_replica ? replica_conninfo(c, true) : NULL;
 
 	if (replica == NULL)

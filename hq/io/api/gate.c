@@ -32,7 +32,7 @@ bool api_is_admin_token(const struct hqd *h, const char *token)
 
 bool api_has_dual_approval(const struct hqd *h)
 {
-	return config_bool(h->config, "hq", "two_people");
+	return config_bool(h->config, "hq", "dual_approval");
 }
 
 unsigned api_admin_rights(const struct hqd *h)

@@ -51,13 +51,13 @@ bool api_is_admin_token(const struct hqd *h, const char *token);
 unsigned api_admin_rights(const struct hqd *h);
 
 /* IC13 Whether the caller may get other users' tokens, and set their passwords. Only the
- * administrator's token may, with `two_people = no`. A session of the console never may. */
+ * administrator's token may, with `dual_approval = no`. A session of the console never may. */
 bool api_may_see_credentials(const struct http_request *req);
 
 /* Let a session of the console last for another console_idle_s. */
 void api_keep_alive(const struct hqd *h, struct user_token *session);
 
-/* Whether `two_people` is on. */
+/* Whether `dual_approval` is on. */
 bool api_has_dual_approval(const struct hqd *h);
 
 /* Whether this user's sessions can do nothing but set up TOTP. */

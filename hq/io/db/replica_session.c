@@ -85,13 +85,13 @@ char *replica_conninfo(const struct config *c, bool is_for_users)
 	static const char *const login[] = { "user",   "password",    "passfile", "sslcert",
 					     "sslkey", "sslpassword", NULL };
 	static const char *const none[] = { NULL };
-	bool has_own_login = is_for_users && config_has(c, "hq", "postgres_people");
+	bool has_own_login = is_for_users && config_has(c, "hq", "postgres_users");
 	struct sqltext t = { 0 };
 
 	if (!config_has(c, "hq", "postgres_reports"))
 		return NULL;
 	sqltext_add(&t, "target_session_attrs=prefer-standby");
-	add_parameters(&t, config_string(c, "hq", has_own_login ? "postgres_people" : "postgres"),
+	add_parameters(&t, config_string(c, "hq", has_own_login ? "postgres_users" : "postgres"),
 		       server);
 	add_parameters(&t, config_string(c, "hq", "postgres_reports"),
 		       has_own_login ? login : none);

@@ -49,7 +49,7 @@ bool replica_await(const struct replica_reference *ref, PGconn *conn, int64_t *r
 
 /* Returns the connection string of the replica, for free(); NULL if there is none. It is `postgres`
  * with the parameters of `postgres_reports` in place of its own. With is_for_users, a login of
- * `postgres_people` is kept, so that users' queries have no more rights than on the primary. */
+ * `postgres_users` is kept, so that users' queries have no more rights than on the primary. */
 char *replica_conninfo(const struct config *c, bool is_for_users);
 
 #endif

@@ -39,7 +39,7 @@ static enum link_verdict admit(void *ctx, const uint8_t key[LINK_KEY_BYTES],
 			  hq_mono_ms() < h->unknown_relays_until_ms)) {
 		/* We may have lost its certificate. There are only a few such names, so that
 		 * unauthenticated clients cannot fill a table. */
-		snprintf(ret_user_id, LINK_USER_ID_BYTES, "stranger-%u", key[0]);
+		snprintf(ret_user_id, LINK_USER_ID_BYTES, "unauthenticated-%u", key[0]);
 		return LINK_ADMIT;
 	}
 	if (!h->is_ready || r == NULL || !r->is_enrolled)

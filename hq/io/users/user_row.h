@@ -1,4 +1,4 @@
-/* Converts a user to and from a row of trib.person in JSON, with the row's MAC (IC14). */
+/* Converts a user to and from a row of trib.hq_user in JSON, with the row's MAC (IC14). */
 #ifndef TRIB_HQ_USER_ROW_H
 #define TRIB_HQ_USER_ROW_H
 

@@ -19,7 +19,7 @@
 #define COMPARE_S 60.
 #define RETRY_S 5.
 
-const char user_store_sql[] = "SELECT to_json(p) FROM trib.person p";
+const char user_store_sql[] = "SELECT to_json(p) FROM trib.hq_user p";
 
 static struct {
 	struct hqd *h;

@@ -1,10 +1,10 @@
 /* Saves HQ's users, so that whoever can write to the database gains no access by it (IC14).
  *
- * Each user is saved twice, with a version and a MAC: in trib.person, and in the file `users` of
+ * Each user is saved twice, with a version and a MAC: in trib.hq_user, and in the file `users` of
  * the data directory. The table survives the loss of HQ's machine. The file survives a restore of
  * the database (IC18), and a row that was deleted or replaced by an older one.
  *
- *   file ───┐ the valid row with            ┌──> trib.person (one transaction)
+ *   file ───┐ the valid row with            ┌──> trib.hq_user (one transaction)
  *           ├─────────────────────> memory ─┤
  *   table ──┘ the highest version           └──> file (after that commit)
  *

@@ -1,4 +1,4 @@
--- The parameters @rows and @known are JSON arrays of rows of trib.person, as user_row.c writes them.
+-- The parameters @rows and @known are JSON arrays of rows of trib.hq_user, as user_row.c writes them.
 
 -- fragment: COLUMNS
 -- All columns that HQ writes, except the name.
@@ -12,8 +12,8 @@ SELECT jsonb_strip_nulls(jsonb_build_object(
 	'changed_users', string_agg(found.name, ', ' ORDER BY found.name) FILTER (WHERE known.name IS NOT NULL),
 	'missing_users', string_agg(known.name, ', ' ORDER BY known.name) FILTER (WHERE found.name IS NULL)
 )) AS evidence
-FROM (SELECT name, {COLUMNS} FROM trib.person) found
-FULL JOIN (SELECT name, {COLUMNS} FROM json_populate_recordset(NULL::trib.person, @known::json)) known
+FROM (SELECT name, {COLUMNS} FROM trib.hq_user) found
+FULL JOIN (SELECT name, {COLUMNS} FROM json_populate_recordset(NULL::trib.hq_user, @known::json)) known
 	ON known.name = found.name
 WHERE to_jsonb(found) IS DISTINCT FROM to_jsonb(known)
 HAVING count(*) > 0
@@ -34,17 +34,17 @@ WHERE NOT EXISTS (
 RETURNING evidence;
 
 -- name: delete_other_users(rows)
-DELETE FROM trib.person
-WHERE name NOT IN (SELECT name FROM json_populate_recordset(NULL::trib.person, @rows::json));
+DELETE FROM trib.hq_user
+WHERE name NOT IN (SELECT name FROM json_populate_recordset(NULL::trib.hq_user, @rows::json));
 
 -- name: write_users(rows)
 -- Writes those of the rows that the table does not have yet.
-INSERT INTO trib.person (name, {COLUMNS})
+INSERT INTO trib.hq_user (name, {COLUMNS})
 SELECT name, {COLUMNS}
-FROM json_populate_recordset(NULL::trib.person, @rows::json)
+FROM json_populate_recordset(NULL::trib.hq_user, @rows::json)
 EXCEPT
 SELECT name, {COLUMNS}
-FROM trib.person
+FROM trib.hq_user
 ON CONFLICT (name) DO UPDATE
 SET ({COLUMNS}) = (SELECT {COLUMNS} FROM (SELECT excluded.*) new_row);
 

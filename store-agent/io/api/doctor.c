@@ -201,7 +201,7 @@ static void check_journal(const struct store *s, json_t *f)
 	const char *code = "journal_ok";
 
 	if (s->uplink->next.state == TRIB__V1__INCARNATION_STATE__INCARNATION_NEEDS_OPERATOR)
-		code = "journal_for_a_person";
+		code = "journal_needs_operator";
 	else if (agent_needs_next_incarnation(a))
 		code = "journal_rolled_back";
 	else if (a->is_fenced)

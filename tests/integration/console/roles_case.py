@@ -108,7 +108,7 @@ class RolesCase(ConsoleCase):
     # Windows
 
     def enter(self, role):
-        """Go to the role's window, in the present view. The window of "guest" is not signed in."""
+        """Go to the role's window, in the present view. The window of "anonymous" is not signed in."""
         page, is_new = self.page, role not in self.windows
         type(self).shown = role
         if is_new:
@@ -126,7 +126,7 @@ class RolesCase(ConsoleCase):
                 " document.adoptedStyleSheets[0].replaceSync('.el-message { pointer-events: none }')")
         page.resize(self.size)
         page.speak(self.language)
-        if is_new and role != "guest":
+        if is_new and role != "anonymous":
             self.sign_in(USERS[role])
             self.menus[role] = page.driver.execute_async_script("""import('/src/screens/menu.js').then(menu =>
                 arguments[0](['/security', ...menu.visibleMenu().flatMap(item => item.pages.map(p => p.path))]))""")

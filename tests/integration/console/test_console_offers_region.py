@@ -422,7 +422,7 @@ class Pages(ConsoleCase):
                 with contextlib.suppress(OSError):  # it may be renamed meanwhile
                     files += path.read_bytes()
             return {name
-                    for name, verifier in self.chain.sql("SELECT name, verifier FROM trib.person WHERE verifier <> ''")
+                    for name, verifier in self.chain.sql("SELECT name, verifier FROM trib.hq_user WHERE verifier <> ''")
                     if verifier.split("$")[-1].encode() in files}
 
         self.assertEqual([attempt(name)[0] for name in ("region1", "region2", "finance1", "approver1")],

@@ -1001,8 +1001,8 @@ class Actions(RolesCase):
 
         self.offer("/security", "Change password")
         invitation = self.invite(self.role)
-        self.addCleanup(self.close_windows, "guest")
-        self.enter("guest")
+        self.addCleanup(self.close_windows, "anonymous")
+        self.enter("anonymous")
         self.click("I have an invitation")
         self.type("Invitation code", invitation)
         choose(self.password)

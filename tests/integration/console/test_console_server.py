@@ -260,7 +260,7 @@ class NewChain(unittest.TestCase):
 
     def test_the_admin_s_page_may_upload_a_large_file(self):
         chain = self.enterContext(Chain(stores=1))
-        chain.restart_with(chain.hq(), "two_people = yes")
+        chain.restart_with(chain.hq(), "dual_approval = yes")
         url = chain.hq()["url"]
         cookie = http_call(f"{url}/v1/session", "POST", None, {"admin_token": chain.hq()["token"]}, PAGE)[1]
         page = {**PAGE, "Cookie": cookie["Set-Cookie"].split(";")[0]}

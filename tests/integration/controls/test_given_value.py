@@ -41,7 +41,7 @@ class GivenValue(HqCase):
                 chain.start(node)
             for name, role in cls.staff.items():
                 cls.hire(name, role)
-            chain.restart_with(chain.hq(), "two_people = yes")
+            chain.restart_with(chain.hq(), "dual_approval = yes")
         wait_until(lambda: cls.held() == 0, 60, "the principal has expired, which")
 
     @classmethod

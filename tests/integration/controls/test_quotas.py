@@ -222,7 +222,7 @@ class Console(ConsoleCase):
         self.till("0101", "cards", card_no="60001")
         self.till("0101", "top-ups", card_no="60001", order_no="t1", paid=6000, tender="cash")
         self.chain.wait_booked()
-        self.chain.restart_with(self.chain.hq(), "two_people = yes")
+        self.chain.restart_with(self.chain.hq(), "dual_approval = yes")
         wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.exception"))
         self.visit("finance1", "/exceptions")
         self.page.see("Quota exceeded: Top-ups and store credit")

@@ -52,7 +52,7 @@ class Credentials(SignInCase, Examining):
         def count(call):
             return self.chain.sql(f"SELECT count(*) FROM trib.action WHERE call = '{call.replace(' ', ' /v1/')}'")
 
-        with concurrent.futures.ThreadPoolExecutor(len(requests)) as pool, self.chain.locked("trib.person"):
+        with concurrent.futures.ThreadPoolExecutor(len(requests)) as pool, self.chain.locked("trib.hq_user"):
             answers = []
             for request in requests:
                 before = count(request[1])
@@ -83,7 +83,7 @@ class Credentials(SignInCase, Examining):
 
         self.assertEqual((proposal["role"], user["token_ends"], "token" in user), ("finance", None, False))
         self.assertIn("user_exists", self.tribctl(*add, status=1))
-        kept = [self.chain.sql(f"TABLE trib.{table}") for table in ("proposal", "person", "action_end")]
+        kept = [self.chain.sql(f"TABLE trib.{table}") for table in ("proposal", "hq_user", "action_end")]
         kept += [path.read_bytes() for path in pathlib.Path(self.chain.hq()["data"]).iterdir() if path.is_file()]
         self.assertNotIn(user["invitation"], str(kept))
 
@@ -250,7 +250,7 @@ class Credentials(SignInCase, Examining):
         secret = self.totp[self.new_user("operations")][0]
         plain = subprocess.run(["base32", "-d"], input=secret.encode(), capture_output=True, check=True).stdout
 
-        self.assertNotRegex(str(self.chain.sql("TABLE trib.person")), f"{secret}|{plain.hex()}")
+        self.assertNotRegex(str(self.chain.sql("TABLE trib.hq_user")), f"{secret}|{plain.hex()}")
 
     def test_guessing_codes_is_slowed_down_and_opens_an_alert(self):
         name = self.new_user("operations")
@@ -316,7 +316,7 @@ class Credentials(SignInCase, Examining):
         name = self.new_user("regional_manager")
         self.set_up_totp(name, self.sign_in(201, name)["token"])
         directory = pathlib.Path(self.chain.relay(1)["data"], "directory")
-        verifier = self.chain.sql(f"SELECT verifier FROM trib.person WHERE name = '{name}'")[0][0]
+        verifier = self.chain.sql(f"SELECT verifier FROM trib.hq_user WHERE name = '{name}'")[0][0]
         wait_until(lambda: verifier.encode() in directory.read_bytes())
 
         self.sign_in("code_needed", name)
@@ -355,7 +355,7 @@ class OnlyApprover(SignInCase):
         self.tokens["owner"] = self.join(invitation)
         self.sign_in("wrong_code", "owner", code=lost[1][0])
         self.sign_in(201, "owner", code=totp_code(self.totp["owner"][0], 1))
-        self.hire("newcomer", "finance")
+        self.hire("recruit", "finance")
 
     def test_recovery_works_while_hq_is_down_and_gives_the_chain_an_approver_again(self):
         self.permitted("admin", "POST users/owner/role", {"role": "auditor"})

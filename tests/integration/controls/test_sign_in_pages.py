@@ -19,7 +19,7 @@ class SignInPages(ConsoleCase):
         super().setUpClass()
         cls.invitation = cls.chain.tribctl("user", "reset", "approver1")["invitation"]
         cls.password = cls.chain.state["console"]["users"][0]["password"]
-        cls.chain.restart_with(cls.chain.hq(), "two_people = yes")
+        cls.chain.restart_with(cls.chain.hq(), "dual_approval = yes")
 
     def status_of(self, token):
         return http(f"{self.chain.hq()['url']}/v1/session", "GET", token)[0]

@@ -1,5 +1,5 @@
 """Whoever can write to HQ's database gains no access by it (IC14), and a restore brings no user back (IC18). The tests
-change trib.person by SQL, restart HQ, and try the tokens and passwords that the rows name."""
+change trib.hq_user by SQL, restart HQ, and try the tokens and passwords that the rows name."""
 
 import hashlib
 import json
@@ -18,7 +18,7 @@ def token_hash(token):
 
 def insert(name):
     """The SQL for an approver whose token is the name."""
-    return f"INSERT INTO trib.person (name, token_hash) VALUES ('{name}', {token_hash(name)})"
+    return f"INSERT INTO trib.hq_user (name, token_hash) VALUES ('{name}', {token_hash(name)})"
 
 
 class UserRows(HqCase):
@@ -45,11 +45,11 @@ class UserRows(HqCase):
 
         self.expect("unauthorized", "thief", f"POST proposals/{proposal['id']}/approve", {})
         self.assertEqual(wait_until(self.reports), [{"unknown_users": "thief"}])
-        self.assertEqual(self.chain.sql("SELECT 1 FROM trib.person WHERE name = 'thief'"), [])
+        self.assertEqual(self.chain.sql("SELECT 1 FROM trib.hq_user WHERE name = 'thief'"), [])
 
     def test_a_changed_row_gives_no_role_and_no_token(self):
-        self.restart_after("UPDATE trib.person SET role = 'operations', version = version + 1 WHERE name = 'he';"
-                           f"UPDATE trib.person SET token_hash = {token_hash('mine')}, version = version + 1"
+        self.restart_after("UPDATE trib.hq_user SET role = 'operations', version = version + 1 WHERE name = 'he';"
+                           f"UPDATE trib.hq_user SET token_hash = {token_hash('mine')}, version = version + 1"
                            " WHERE name = 'qian'")
 
         self.assertNotIn("approve", self.expect(200, "he", "GET session")["rights"])
@@ -57,24 +57,24 @@ class UserRows(HqCase):
         self.assertEqual(wait_until(self.reports), [{"changed_users": "he, qian"}])
 
     def test_deleting_the_other_approver_lets_nobody_decide_alone(self):
-        self.restart_after("DELETE FROM trib.person WHERE name = 'qian'")
+        self.restart_after("DELETE FROM trib.hq_user WHERE name = 'qian'")
 
         self.expect(202, "zhao", *LIMIT)
         self.assertEqual(wait_until(self.reports), [{"missing_users": "qian"}])
 
     def test_older_valid_rows_bring_back_no_user_and_no_role(self):
-        self.chain.sql("CREATE TABLE public.night AS TABLE trib.person")
+        self.chain.sql("CREATE TABLE public.night AS TABLE trib.hq_user")
         self.expect(200, "admin", "POST users/li/disable", {})
         self.permitted("admin", "POST users/wang/role", {"role": "auditor", **WHY})
 
-        self.restart_after("DELETE FROM trib.person; INSERT INTO trib.person TABLE public.night")
+        self.restart_after("DELETE FROM trib.hq_user; INSERT INTO trib.hq_user TABLE public.night")
 
         self.expect("unauthorized", "li", "GET session")
         self.assertNotIn("propose", self.expect(200, "wang", "GET session")["rights"])
         self.assertEqual(wait_until(self.reports), [{"changed_users": "li, wang"}])
 
     def test_clearing_all_macs_is_no_first_start(self):
-        self.restart_after(f"UPDATE trib.person SET mac = NULL; {insert('thief')}")
+        self.restart_after(f"UPDATE trib.hq_user SET mac = NULL; {insert('thief')}")
 
         self.expect("unauthorized", "thief", "GET session")
         self.expect(200, "zhao", "GET session")
@@ -102,10 +102,10 @@ class UserRows(HqCase):
 
     def test_without_its_file_and_without_any_valid_row_hq_takes_no_unsigned_user(self):
         path = pathlib.Path(self.chain.hq()["data"], "users")
-        self.addCleanup(self.restart_after, "DELETE FROM trib.person; INSERT INTO trib.person TABLE public.signed")
+        self.addCleanup(self.restart_after, "DELETE FROM trib.hq_user; INSERT INTO trib.hq_user TABLE public.signed")
         path.unlink()
 
-        self.restart_after("CREATE TABLE public.signed AS TABLE trib.person; DELETE FROM trib.person;"
+        self.restart_after("CREATE TABLE public.signed AS TABLE trib.hq_user; DELETE FROM trib.hq_user;"
                            + insert("thief"))
 
         self.expect("unauthorized", "thief", "GET session")
@@ -118,15 +118,15 @@ class UserRows(HqCase):
         self.hire("real", "regional_manager")
         # The trigger keeps HQ from deleting the forged row.
         self.addCleanup(self.chain.sql, "DROP FUNCTION public.keep CASCADE;"
-                                        " DELETE FROM trib.person WHERE name = 'forged'")
+                                        " DELETE FROM trib.hq_user WHERE name = 'forged'")
         self.chain.sql("""CREATE FUNCTION public.keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
-            CREATE TRIGGER keep BEFORE DELETE ON trib.person FOR EACH ROW EXECUTE FUNCTION public.keep();
-            INSERT INTO trib.person (name, role, regions, verifier)
-            SELECT 'forged', role, regions, verifier FROM trib.person WHERE name = 'real'""")
+            CREATE TRIGGER keep BEFORE DELETE ON trib.hq_user FOR EACH ROW EXECUTE FUNCTION public.keep();
+            INSERT INTO trib.hq_user (name, role, regions, verifier)
+            SELECT 'forged', role, regions, verifier FROM trib.hq_user WHERE name = 'real'""")
 
         self.hire("later", "regional_manager")
 
-        verifier = self.chain.sql("SELECT verifier FROM trib.person WHERE name = 'later'")[0][0].encode()
+        verifier = self.chain.sql("SELECT verifier FROM trib.hq_user WHERE name = 'later'")[0][0].encode()
         wait_until(lambda: verifier in pathlib.Path(self.chain.relay(1)["data"], "directory").read_bytes())
         self.assertEqual([sign_in("later"), sign_in("forged")], [201, 401])
         self.assertEqual(self.reports(), [{"unknown_users": "forged"}])

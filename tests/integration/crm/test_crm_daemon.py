@@ -149,7 +149,7 @@ class Daemon(HqCase):
     def test_cr1_its_login_reads_the_whole_chain_but_no_card_number_and_changes_no_book(self):
         self.assertEqual(self.as_crm("SELECT store FROM book.store_status ORDER BY 1").split(), ["0101", "0201"])
         for sql in ("SELECT * FROM book.card", "SELECT * FROM trib.journal", "SELECT * FROM trib_report.card()",
-                    "SELECT * FROM trib.person", "UPDATE trib.holding SET principal = 1", "SET ROLE tributary_people",
+                    "SELECT * FROM trib.hq_user", "UPDATE trib.holding SET principal = 1", "SET ROLE tributary_users",
                     "SELECT trib.set_quota(NULL, NULL, '', 'none', NULL, '')", "CREATE TABLE crm.mine ()",
                     "CREATE FUNCTION crm.mine() RETURNS int LANGUAGE sql RETURN 1"):
             with self.subTest(sql), self.assertRaisesRegex(ChainError, "permission denied"):

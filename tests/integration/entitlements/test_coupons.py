@@ -395,7 +395,7 @@ class Approval(HqCase):
         chain.wait_booked()
         for name, role in cls.staff.items():
             cls.hire(name, role)
-        chain.restart_with(chain.hq(), "two_people = yes")
+        chain.restart_with(chain.hq(), "dual_approval = yes")
 
     def page(self, first, count):
         return {"rule": "ten", **WHY,

@@ -149,10 +149,10 @@ class Times(BillCase):
         self.top_up(code, "B", 200, "wechat")
         self.move(noon, A=0, B=43200 - 300)
         self.give(self.at(noon, 2 * 86400, "b", -200, refund_no="rb"),
-                  self.at(noon, 2 * 86400, "stranger", -300, refund_no="rs"))
+                  self.at(noon, 2 * 86400, "unrelated", -300, refund_no="rs"))
 
         self.give(self.at(noon, 0, "a", 100), self.at(noon, 3600, "a", -100, refund_no="ra"),
-                  self.at(noon, 43200 - 800, "b", 200), self.at(noon, 0, "stranger", 300))
+                  self.at(noon, 43200 - 800, "b", 200), self.at(noon, 0, "unrelated", 300))
         found = {no: item["because"] for no, item in self.open().items() if no}
         self.give(self.at(noon, 43200, "nearer", 200))
 

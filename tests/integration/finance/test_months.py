@@ -22,7 +22,7 @@ class Alone(unittest.TestCase):
         chain.kill(chain.store("0101"))  # its day is never closed
         chain.set_day("2026-01-03")
 
-        with self.assertRaisesRegex(ChainError, r"\[needs_two_people"):
+        with self.assertRaisesRegex(ChainError, r"\[needs_dual_approval"):
             chain.tribctl("period", "close", DECEMBER, *REASON, node={**chain.hq(), "token": token})
 
 

@@ -439,7 +439,7 @@ class ConsoleCase(unittest.TestCase):
     def require_approval(cls):
         """Switch dual approval on. approver1 then needs TOTP."""
         cls.renew_totp()
-        cls.chain.restart_with(cls.chain.hq(), "two_people = yes")
+        cls.chain.restart_with(cls.chain.hq(), "dual_approval = yes")
 
     def ask(self, name, call, body=None):
         """Make a call such as "GET today" as that user, without the browser. Returns (status, answer)."""

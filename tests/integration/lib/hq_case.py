@@ -50,7 +50,7 @@ class HqCase(Numbered, unittest.TestCase):
         cls.totp = {}
         for name, role in cls.staff.items():
             cls.hire(name, role)
-        cls.chain.restart_with(cls.chain.hq(), "two_people = yes")
+        cls.chain.restart_with(cls.chain.hq(), "dual_approval = yes")
 
     @classmethod
     def add_crm(cls, **settings):
@@ -131,7 +131,7 @@ class HqCase(Numbered, unittest.TestCase):
             row["version"] += 1
             text = json.dumps(row, sort_keys=True, separators=(",", ":"), ensure_ascii=False).encode()
             mac = blake2b(len(text).to_bytes(8, "big") + text, key=key)
-            self.chain.sql(f"UPDATE trib.person SET {column} = {row[column]}, version = {row['version']},"
+            self.chain.sql(f"UPDATE trib.hq_user SET {column} = {row[column]}, version = {row['version']},"
                            f" mac = '\\x{mac.hex()}' WHERE name = '{row['name']}'")
         self.chain.start(hq)
 

@@ -196,7 +196,7 @@ class WithoutServices(unittest.TestCase):
             f"# password={OLD_PASSWORD}": "",
             f"postgres = postgresql://crm:{PASSWORD}@db.example.cn/books":
                 "postgres = user=crm password=[removed] dbname=books host=db.example.cn",
-            f"postgres_people = password='a {PASSWORD}": "postgres_people = [removed]",
+            f"postgres_users = password='a {PASSWORD}": "postgres_users = [removed]",
             f"  password={PIN}": "password = [removed]",
             f"mail_url = smtps://{USER}:{PASSWORD}@mail.example.cn": "mail_url = [removed]",
             f"sms_url = https://sms.example.cn/{PASSWORD}?key={PIN}": "sms_url = https://sms.example.cn/[removed]",

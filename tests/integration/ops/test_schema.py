@@ -166,7 +166,7 @@ class Migrated(unittest.TestCase):
         self.assertTrue(self.may_report(database, "book.day_seal"))
 
     def test_an_owner_who_is_no_superuser_upgrades_a_protected_database(self):
-        self.sql("postgres", "CREATE ROLE keeper LOGIN IN ROLE tributary_people")
+        self.sql("postgres", "CREATE ROLE keeper LOGIN IN ROLE tributary_users")
         self.sql("postgres", "CREATE DATABASE kept OWNER keeper")
         self.migrate("kept", login="keeper")
         self.run_program(pathlib.Path(BUILD, "ctl/tribctl"), "db", "protect", "--postgres",
@@ -285,7 +285,7 @@ class Migrated(unittest.TestCase):
         self.assertIn("a migration with steps cannot apply schema/", self.migrate(database, top, status=1))
 
     def test_rfc3339_gives_utc_with_milliseconds(self):
-        lines = self.sql("new", "SET ROLE tributary_people; SET TIME ZONE 'Asia/Shanghai';"
+        lines = self.sql("new", "SET ROLE tributary_users; SET TIME ZONE 'Asia/Shanghai';"
                                 " SELECT trib.rfc3339('2027-01-31 16:05:00.2509'), trib.rfc3339(NULL) IS NULL")
 
         self.assertEqual(lines, ["2027-01-31T08:05:00.250Z|t"])

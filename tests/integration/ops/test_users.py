@@ -36,11 +36,11 @@ class Growing(HqCase):
 
         self.permitted("admin", "POST users/zhao/role", {"role": "auditor"})
         self.tribctl("admin", "user", "disable", "zhao")
-        self.chain.restart_with(self.chain.hq(), "two_people = yes")
+        self.chain.restart_with(self.chain.hq(), "dual_approval = yes")
         self.expect(202, "lin", *limit)
         self.expect("forbidden", "admin", *limit)
 
-        self.chain.restart_with(self.chain.hq(), "two_people = no")
+        self.chain.restart_with(self.chain.hq(), "dual_approval = no")
         self.expect(200, "lin", *limit)
         self.expect(200, "admin", *limit)
 
@@ -258,15 +258,16 @@ class HqAlone(HqCase):
 
     def test_postgresql_leaves_out_other_regions_and_only_one_login_names_them(self):
         self.check_regions()
-        self.chain.sql("CREATE ROLE people LOGIN IN ROLE tributary_people;"
+        self.chain.sql("CREATE ROLE hq_users LOGIN IN ROLE tributary_users;"
                        " CREATE ROLE report LOGIN IN ROLE tributary_report")
-        self.chain.restart_with(self.chain.hq(), f"postgres_people = {self.chain.hq()['postgres']} user=people")
+        self.chain.restart_with(self.chain.hq(), f"postgres_users = {self.chain.hq()['postgres']} user=hq_users")
         self.check_regions()
-        self.assertTrue(self.chain.sql("SELECT 1 FROM pg_stat_activity WHERE usename = 'people'"))
-        role, read = "SET ROLE tributary_people;", "SELECT DISTINCT store FROM book.store_status"
-        self.assertEqual(self.psql("people", f"{role} SET trib.regions = '2'; {read}"), "0201")
-        self.assertEqual(self.psql("people", role + read), "")
+        self.assertTrue(self.chain.sql("SELECT 1 FROM pg_stat_activity WHERE usename = 'hq_users'"))
+        role, read = "SET ROLE tributary_users;", "SELECT DISTINCT store FROM book.store_status"
+        self.assertEqual(self.psql("hq_users", f"{role} SET trib.regions = '2'; {read}"), "0201")
+        self.assertEqual(self.psql("hq_users", role + read), "")
         for named in ("2", "all"):
             self.assertEqual(self.psql("report", f"SET trib.regions = '{named}'; {read}"), "")
-        for login, sql in (("report", role), ("people", "DELETE FROM trib.holding"), ("people", "TABLE trib.person")):
+        for login, sql in (("report", role), ("hq_users", "DELETE FROM trib.holding"),
+                           ("hq_users", "TABLE trib.hq_user")):
             self.assertIn("permission denied", self.psql(login, sql))

@@ -45,7 +45,7 @@ class ClonesCase(IncarnationsCase):
             return rows if rows != other_than else None
         return wait_until(claim)
 
-    def wait_stopped(self, host, code="journal_for_a_person"):
+    def wait_stopped(self, host, code="journal_needs_operator"):
         """Wait until the host's doctor says that; returns the host's name."""
         def name():
             findings = http(f"{host['url']}/v1/doctor", token=host["admin_token"])[2]["findings"]

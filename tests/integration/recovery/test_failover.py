@@ -202,7 +202,7 @@ class Records(FailoverCase):
         account = chain.till("0101", "POST", "/v1/cards", {"card_no": "c1", "member": member})[2]["account"]
         path = f"/v1/accounts/{account}/member"
         wait_until(lambda: http(first["url"] + path, token=first["token"])[2].get("member"))
-        chain.restart_with(first, "two_people = yes")
+        chain.restart_with(first, "dual_approval = yes")
         standby = add_standby(chain)
         dump = chain.dump()
         enrol = ("store", "enroll", "0109", "--region", "1", "--new-form", "--reason", "a new store")

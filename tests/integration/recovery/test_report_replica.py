@@ -78,12 +78,12 @@ class ReplicaCase(HqCase):
             cls.chain.till(store, "POST", "/v1/sales", {"order_no": "S", "card_no": store, "amount": 1000})
         cls.chain.wait_booked()
         wait_until(lambda: cls.chain.sql("SELECT count(*) FROM book.sales_day") == [["2"]])
-        cls.chain.sql("CREATE ROLE people LOGIN IN ROLE tributary_people")
+        cls.chain.sql("CREATE ROLE hq_users LOGIN IN ROLE tributary_users")
         cls.replica = Replica(cls.chain)
         cls.addClassCleanup(cls.replica.kill)
         with open(cls.chain.hq()["config"], "a", encoding="utf-8") as f:
             f.write(f"reports_lag_s = {cls.lag_s}\nliability_wait_s = 30\n"
-                    f"postgres_people = {cls.chain.hq()['postgres']} user=people\n")
+                    f"postgres_users = {cls.chain.hq()['postgres']} user=hq_users\n")
         cls.chain.restart_with(cls.chain.hq(), f"postgres_reports = host={cls.replica.sockets} port=5433")
 
     def setUp(self):
@@ -142,7 +142,7 @@ class Reading(ReplicaCase):
 
         self.assertEqual(report["total"]["net"], 1000)
         self.assertEqual(self.replica.ask("SELECT DISTINCT usename FROM pg_stat_activity"
-                                          " WHERE application_name = 'trib-hq reports'"), "people")
+                                          " WHERE application_name = 'trib-hq reports'"), "hq_users")
 
     def test_other_pages_and_figures_for_a_month_s_end_stay_on_the_primary(self):
         for path in ("today", "liability/months", "reports/result", "quotas", "custody/2025-Q4"):

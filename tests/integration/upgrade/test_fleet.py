@@ -245,7 +245,7 @@ class Hosts(FleetCase):
 
         # The store still reports its old failure, also to an HQ that has restarted.
         self.upgrade("0.0.2", 0)
-        self.chain.restart_with(self.chain.hq(), "two_people = yes")
+        self.chain.restart_with(self.chain.hq(), "dual_approval = yes")
         self.wait_state("0101", "scheduled")
         self.backdate_arrival(first)
         wait_until(lambda: self.request(first))

@@ -1,5 +1,5 @@
 /* Admin API: users accept their invitation, choose their password, set up TOTP and make their
- * token. With `two_people = no`, the administrator's token may set passwords and make tokens too. */
+ * token. With `dual_approval = no`, the administrator's token may set passwords and make tokens too. */
 #include <ctype.h>
 #include <sodium.h>
 #include <stdio.h>
