@@ -2,7 +2,7 @@
 --
 --   waiting ──another user──> approved ──trib-hq has carried it out──> approved, with its outcome
 --      ├──any user──> rejected
---      └──its subject has ended otherwise──> `lapsed`
+--      └──its subject has ended otherwise──> `expired`
 --
 -- Invariants
 --   B30  No user approves their own proposal.
@@ -39,7 +39,7 @@ CREATE TABLE trib.proposal (
 	reason text NOT NULL,
 	proposed_by text NOT NULL,
 	proposed_at timestamptz NOT NULL DEFAULT now(),
-	state text NOT NULL DEFAULT 'waiting' CHECK (state IN ('waiting', 'approved', 'rejected', 'lapsed')),
+	state text NOT NULL DEFAULT 'waiting' CHECK (state IN ('waiting', 'approved', 'rejected', 'expired')),
 	decided_by text,
 	decided_at timestamptz,
 	decided_reason text,

@@ -72,7 +72,7 @@ INSERT INTO trib.total_kind (kind, name) VALUES
 	(15, 'adjusted_down'),
 	(20, 'refund_to_card'),
 	(21, 'reversal_refund_to_card'),
-	(22, 'top_up_without_gift'),
+	(22, 'top_up_without_bonus'),
 	(23, 'rewarded');
 
 CREATE TABLE trib.ledger_account (LIKE trib.kind INCLUDING ALL);

@@ -92,6 +92,6 @@ CREATE TABLE trib.custody_account (
 	issuer integer NOT NULL,       -- the first store of the legal entity
 	account uuid NOT NULL,         -- all zeroes: the entry names none
 	principal bigint NOT NULL,
-	lapsed bigint NOT NULL,
+	expired bigint NOT NULL,
 	PRIMARY KEY (basis_day, no)
 );

@@ -97,7 +97,7 @@ $$;
 -- Raises TB008. Ingest calls it for a sale that shares out a lot's bonus differently from the lot's terms.
 CREATE OR REPLACE FUNCTION trib.refuse_bearers(lot bigint) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
-	RAISE EXCEPTION 'the gift of lot % has other bearers than the entry says', lot USING ERRCODE = 'TB008';
+	RAISE EXCEPTION 'the bonus of lot % has other bearers than the entry says', lot USING ERRCODE = 'TB008';
 END
 $$;
 

@@ -38,7 +38,7 @@ LANGUAGE sql AS $$
 	WHERE e.id = $1 AND e.state = 'open';
 
 	UPDATE trib.proposal p
-	SET state = 'lapsed', decided_at = now()
+	SET state = 'expired', decided_at = now()
 	WHERE p.kind = 'exception' AND p.subject = $1::text AND p.state = 'waiting';
 $$;
 

@@ -95,7 +95,7 @@ BEGIN
 	PERFORM set_config('synchronous_commit', 'on', true);
 	UPDATE trib.upgrade SET stopped_at = now(), stop = jsonb_strip_nulls(why) WHERE stopped_at IS NULL;
 	UPDATE trib.proposal
-	SET state = 'lapsed', decided_at = now(), outcome = '{"why": "the upgrade was stopped meanwhile"}'
+	SET state = 'expired', decided_at = now(), outcome = '{"why": "the upgrade was stopped meanwhile"}'
 	WHERE kind = 'upgrade' AND state = 'waiting';
 	RETURN n_rings;
 END

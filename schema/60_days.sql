@@ -318,7 +318,7 @@ LANGUAGE sql STABLE AS $$
 			)::bigint AS books,
 			-- unit 1 money, 3 sale
 			coalesce(sum(amount) FILTER (WHERE unit = 1 AND kind = 3), 0)::bigint AS sales,
-			-- unit 1 money, 2 top_up, 22 top_up_without_gift
+			-- unit 1 money, 2 top_up, 22 top_up_without_bonus
 			coalesce(sum(amount) FILTER (WHERE unit = 1 AND kind IN (2, 22)), 0)::bigint AS top_ups,
 			coalesce(
 				-- 7 reversal_refund, 8 reversal_refund_top_up, 21 reversal_refund_to_card

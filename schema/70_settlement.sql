@@ -1,9 +1,9 @@
 -- Who owes whom. A store's postings name the party that each amount belongs to: the issuer of a lot, the bearer of a
 -- bonus, or the store that received a payment. What a store has debited to another party, that party owes to the store.
--- hq/core/debts.h computes the same for one entry. Function names say `gift` for bonus.
+-- hq/core/debts.h computes the same for one entry.
 --
---   trib.posting ────────┬──> trib.debts() ──the month is closed──> trib.settlement
---   trib.gift_charges() ─┘
+--   trib.posting ─────────┬──> trib.debts() ──the month is closed──> trib.settlement
+--   trib.bonus_charges() ─┘
 --
 -- Field numbers are those of proto/entry.proto. The number of an entry's kind is also the field number of its body.
 --
@@ -40,7 +40,7 @@ $$;
 
 -- Returns how much of a lot's bonus each party has borne, by the sales, refunds and reversals that post before a day.
 -- Goods that are returned after the lot was closed are refunded as principal, and do not count.
-CREATE OR REPLACE FUNCTION trib.gift_borne(account uuid, lot bigint, before date)
+CREATE OR REPLACE FUNCTION trib.bonus_borne(account uuid, lot bigint, before date)
 RETURNS TABLE (party integer, fen numeric)
 LANGUAGE sql STABLE AS $$
 	WITH e AS MATERIALIZED (
@@ -50,15 +50,15 @@ LANGUAGE sql STABLE AS $$
 			AND trib.posting_day(e.store, e.incarnation, e.seq, e.business_day) < $3
 			AND trib.is_booked(e.store, e.incarnation, e.seq)
 	),
-	used(store, gift, by_hq, by_issuer) AS (
+	used(store, bonus, by_hq, by_issuer) AS (
 		-- Sales. Field 15 has the SliceEffects: lot (1), bonus (4), terms (5). LotTerms has bonus (3), and
 		-- hq_bears (7) and issuer_bears (8) in hundredths of a fen. OFFSET 0 parses each effect once.
-		SELECT e.store, gift,
-			coalesce(div(gift * trib.int_of(terms, 7), whole), 0),
-			coalesce(div(gift * trib.int_of(terms, 8), whole), 0)
+		SELECT e.store, bonus,
+			coalesce(div(bonus * trib.int_of(terms, 7), whole), 0),
+			coalesce(div(bonus * trib.int_of(terms, 8), whole), 0)
 		FROM e, trib.fields_of(e.bytes, 15) x,
 			LATERAL (
-				SELECT -trib.sint_of(x, 4)::numeric AS gift, trib.field_of(x, 5) AS terms
+				SELECT -trib.sint_of(x, 4)::numeric AS bonus, trib.field_of(x, 5) AS terms
 				WHERE trib.sint_of(x, 1) = $2
 				OFFSET 0
 			) s,
@@ -86,7 +86,7 @@ LANGUAGE sql STABLE AS $$
 		LATERAL (
 			VALUES (0, by_hq),
 				(trib.store_of(trib.lot_holder($2)), by_issuer),
-				(store, gift - by_hq - by_issuer)
+				(store, bonus - by_hq - by_issuer)
 		) b(party, fen)
 	GROUP BY party
 $$;
@@ -95,7 +95,7 @@ $$;
 -- more than that. The charge is the principal that the refund takes (its effects, field 15), less what it pays out
 -- (field 3 of its body). The body's fields of_node (40), of_incarnation (1) and of_seq (2) give the lot.
 -- `payer` has received the charge, as top_up_payer() says by the type (1) of the body's tender (5).
-CREATE OR REPLACE FUNCTION trib.gift_shares(store integer, incarnation integer, seq bigint)
+CREATE OR REPLACE FUNCTION trib.bonus_shares(store integer, incarnation integer, seq bigint)
 RETURNS TABLE (party integer, fen bigint, payer integer)
 LANGUAGE sql STABLE AS $$
 	WITH r AS MATERIALIZED (
@@ -125,7 +125,7 @@ LANGUAGE sql STABLE AS $$
 			least(charge, sum(fen) OVER ()) AS shared,
 			sum(fen) OVER () AS whole,
 			sum(fen) OVER (ORDER BY party) AS so_far
-		FROM r, trib.gift_borne(account, lot, before)
+		FROM r, trib.bonus_borne(account, lot, before)
 		WHERE charge > 0
 	)
 	SELECT party, (div(shared * so_far, whole) - div(shared * (so_far - fen), whole))::bigint, payer::integer
@@ -140,7 +140,7 @@ CREATE OR REPLACE FUNCTION trib.charge_debts(store integer, incarnation integer,
 RETURNS TABLE (debtor integer, creditor integer, fen bigint)
 LANGUAGE sql STABLE AS $$
 	SELECT s.payer, s.party, CASE WHEN $4 IS NULL THEN s.fen ELSE -s.fen END
-	FROM trib.gift_shares(
+	FROM trib.bonus_shares(
 		$1,
 		CASE WHEN $4 IS NULL THEN $2 ELSE trib.int_of($4, 1) END::integer,
 		CASE WHEN $4 IS NULL THEN $3 ELSE trib.int_of($4, 2) END
@@ -150,7 +150,7 @@ $$;
 
 -- Returns the shares of the refunds of top-ups (kind 38) and of their reversals (kind 51) that post from `first` to the
 -- day before `before`. `debtor` owes them to `creditor`.
-CREATE OR REPLACE FUNCTION trib.gift_charges(first date, before date)
+CREATE OR REPLACE FUNCTION trib.bonus_charges(first date, before date)
 RETURNS TABLE (
 	store integer, incarnation integer, seq bigint, posting_day date, debtor integer, creditor integer, fen bigint
 )
@@ -206,7 +206,7 @@ SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET jit = 
 		WHERE unit = 1 AND business_day >= $1 AND business_day < $2 -- unit 1 money
 		UNION ALL
 		SELECT posting_day, debtor, creditor, 0, fen
-		FROM trib.gift_charges($1, $2)
+		FROM trib.bonus_charges($1, $2)
 	) d(day, debtor, creditor, principal, bonus)
 	WHERE debtor <> creditor
 	GROUP BY 1, 2, 3

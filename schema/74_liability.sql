@@ -1,7 +1,7 @@
 -- What the chain owes its customers, and how much of that each legal entity must keep in custody.
 --
---   trib.holding, trib.transit ──> book.owed ──> trib.liability()    now, lot by lot
---   trib.posting ──> trib.owed_by_month, trib.custody()              on a past day, by issuer
+--   trib.holding, trib.transit ──> book.liability ──> trib.liability()    now, lot by lot
+--   trib.posting ──> trib.liability_by_month, trib.custody()              on a past day, by issuer
 --   the journals ──trib-hq's trace──> trib.custody_account           on that day, by account
 --
 -- Invariants
@@ -9,7 +9,7 @@
 --        whoever holds it. Expired principal counts too, because it can be revived. Bonus does not count.
 
 -- One row for each slice of value that customers still have, in a holding or in transit.
-CREATE OR REPLACE VIEW book.owed AS
+CREATE OR REPLACE VIEW book.liability AS
 	SELECT h.account, a.account_type, s.code AS issuer, s.entity, s.region, h.lot, h.place, h.principal, h.bonus,
 		(h.issued_at AT TIME ZONE s.time_zone)::date AS issued_on,
 		h.expires, h.principal_expires, terms.item AS package
@@ -36,7 +36,7 @@ CREATE OR REPLACE VIEW book.owed AS
 	JOIN trib.store s ON s.store = h.issuer
 	LEFT JOIN trib.lot_terms terms ON terms.lot = h.lot
 	WHERE trib.sees_store(h.issuer);
-SELECT trib.publish_view('owed', 'tributary_report');
+SELECT trib.publish_view('liability', 'tributary_report');
 
 -- One row for each package that was sold, under the account that remains after merges. `holder` has most of its uses.
 CREATE OR REPLACE VIEW book.package AS
@@ -64,17 +64,17 @@ SELECT trib.publish_view('package', 'tributary_report');
 
 -- How the principal that each legal entity owes has moved, month by month. The postings name the lot's issuer in
 -- `party1`.
-CREATE OR REPLACE VIEW trib.owed_by_month AS
+CREATE OR REPLACE VIEW trib.liability_by_month AS
 	SELECT month, entity,
 		sum(principal) OVER w - principal AS opening,
-		added, added - principal - lapsed AS used, lapsed, sum(principal) OVER w AS principal,
-		sum(bonus) OVER w AS bonus, sum(lapsed) OVER w AS breakage
+		added, added - principal - expired AS used, expired, sum(principal) OVER w AS principal,
+		sum(bonus) OVER w AS bonus, sum(expired) OVER w AS breakage
 	FROM (
 		SELECT trib.month_of(p.business_day) AS month, s.entity,
 			sum((credit - debit) * (ledger_account = 2)::integer) AS principal, -- 2 principal
 			-- 2 principal, 10 breakage
 			sum(credit * (ledger_account = 2)::integer - debit * (ledger_account = 10)::integer) AS added,
-			sum((credit - debit) * (ledger_account = 10)::integer) AS lapsed,
+			sum((credit - debit) * (ledger_account = 10)::integer) AS expired,
 			sum((credit - debit) * (ledger_account = 3)::integer) AS bonus -- 3 bonus
 		FROM trib.posting p
 		JOIN trib.store s ON s.store = p.party1
@@ -205,7 +205,7 @@ CREATE OR REPLACE FUNCTION trib.liability(since date) RETURNS jsonb LANGUAGE sql
 			greatest(principal_expires - today, 0)
 				* (principal_expires IS NOT NULL OR NULL)::integer AS principal_days,
 			principal, bonus, package
-		FROM book.owed, now
+		FROM book.liability, now
 	),
 	g AS MATERIALIZED (
 		SELECT
@@ -363,8 +363,8 @@ $$;
 
 -- The basis of custody by account, for each traced quarter, and whether the account is above its cap.
 CREATE OR REPLACE VIEW trib.custody_line AS
-	SELECT t.basis_day, c.no, s.entity, c.account, a.card_no_masked, c.principal, c.lapsed,
-		c.principal + c.lapsed AS basis,
+	SELECT t.basis_day, c.no, s.entity, c.account, a.card_no_masked, c.principal, c.expired,
+		c.principal + c.expired AS basis,
 		(c.principal > CASE
 			WHEN a.has_member
 				OR a.account IN (
@@ -383,9 +383,9 @@ CREATE OR REPLACE VIEW trib.custody_line AS
 
 -- The basis of custody by account, as `tribctl custody accounts` last traced it. A regional login sees none.
 CREATE OR REPLACE VIEW book.custody_account AS
-	SELECT to_char(basis_day, 'YYYY-"Q"Q') AS quarter, entity, account, principal, lapsed, basis
+	SELECT to_char(basis_day, 'YYYY-"Q"Q') AS quarter, entity, account, principal, expired, basis
 	FROM (
-		SELECT c.*, c.principal + c.lapsed AS basis, s.entity
+		SELECT c.*, c.principal + c.expired AS basis, s.entity
 		FROM trib.custody_account c
 		JOIN trib.store s ON s.store = c.issuer
 	) c
@@ -401,7 +401,7 @@ CREATE OR REPLACE FUNCTION trib.custody(basis_day date) RETURNS jsonb LANGUAGE s
 				(credit - debit) * (business_day <= ($1 + 1 - interval '3 months')::date - 1)::integer
 			) AS opening,
 			sum((credit - debit) * (ledger_account = 2)::integer) AS principal, -- 2 principal
-			sum((credit - debit) * (ledger_account = 10)::integer) AS lapsed, -- 10 breakage
+			sum((credit - debit) * (ledger_account = 10)::integer) AS expired, -- 10 breakage
 			sum(credit - debit) AS basis
 		FROM trib.posting p
 		JOIN trib.store s ON s.store = p.party1

@@ -7,7 +7,7 @@
 -- Invariants
 --   B142 In each ledger account, an entity's vouchers for a month add up to its result, also if they are daily.
 --        The vouchers' `revenue` is the result's revenue less its deferred revenue.
---   B143 trib.saved_charges() returns the same rows as trib.gift_charges(), however far the reports' worker is behind.
+--   B143 trib.saved_charges() returns the same rows as trib.bonus_charges(), however far the reports' worker is behind.
 
 -- Returns the charges that a range of one journal adds or may change, without their shares. A charge may come several
 -- times. Its shares depend on the entries of its account up to the end of the refund's month (B121), and on merges.
@@ -127,7 +127,7 @@ BEGIN
 END
 $$;
 
--- Returns what trib.gift_charges() returns (B143). It reads an account's history only for a charge that has no saved
+-- Returns what trib.bonus_charges() returns (B143). It reads an account's history only for a charge that has no saved
 -- shares, or that the worker's backlog may change. A long backlog would cost more to search than it can save.
 CREATE OR REPLACE FUNCTION trib.saved_charges(first date, before date)
 RETURNS TABLE (
@@ -136,7 +136,7 @@ RETURNS TABLE (
 LANGUAGE plpgsql STABLE SET jit = off AS $$
 BEGIN
 	IF (SELECT sum(to_seq - from_seq + 1) FROM trib.report_backlog) > 200000 THEN
-		RETURN QUERY SELECT * FROM trib.gift_charges(first, before);
+		RETURN QUERY SELECT * FROM trib.bonus_charges(first, before);
 		RETURN;
 	END IF;
 

@@ -207,8 +207,8 @@ CREATE OR REPLACE FUNCTION trib.week_comparison(hours trib.store_hour[]) RETURNS
 	FROM sums
 $$;
 
--- Returns what `GET /v1/stores?with=today` adds to each of these stores, from the result of trib.store_hours(). `owed`
--- is what customers still have of the value that the store sold. Late days are counted over two weeks.
+-- Returns what `GET /v1/stores?with=today` adds to each of these stores, from the result of trib.store_hours().
+-- `liability` is what customers still have of the value that the store sold. Late days are counted over two weeks.
 CREATE OR REPLACE FUNCTION trib.stores_today(hours trib.store_hour[], stores integer[])
 RETURNS TABLE (store integer, more jsonb)
 LANGUAGE sql STABLE AS $$
@@ -218,7 +218,7 @@ LANGUAGE sql STABLE AS $$
 			'region_name', r.name,
 			'offline_relay', (SELECT x.relay FROM trib.offline_relays() x WHERE x.region = s.region),
 			'today', t.today,
-			'owed', coalesce(o.owed, 0),
+			'liability', coalesce(o.liability, 0),
 			'days_late', d.late,
 			'last_day_closed', (SELECT max(z.business_day) FROM trib.day_seal z WHERE z.store = s.store)
 		)
@@ -226,7 +226,7 @@ LANGUAGE sql STABLE AS $$
 	JOIN trib.region r USING (region)
 	JOIN trib.store_figures(hours, stores) t USING (store)
 	LEFT JOIN (
-		SELECT party1 AS store, sum(credit - debit) AS owed
+		SELECT party1 AS store, sum(credit - debit) AS liability
 		FROM trib.posting
 		WHERE ledger_account IN (2, 3) AND party1 IN (SELECT unnest(stores)) -- 2 principal, 3 bonus
 		GROUP BY party1
@@ -315,8 +315,9 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 	WHERE n > 0
 $$;
 
--- Returns the answer to `GET /v1/today`. `owed` is what customers still have of the value that was sold by the stores
--- which the reader sees. `stores` has at most `most` stores whose codes come after `after_code`; all sums are over all.
+-- Returns the answer to `GET /v1/today`. `liability` is what customers still have of the value that was sold by the
+-- stores which the reader sees. `stores` has at most `most` stores whose codes come after `after_code`; all sums are
+-- over all.
 CREATE OR REPLACE FUNCTION trib.today(who text, rights text[], after_code text, most integer) RETURNS jsonb
 LANGUAGE sql STABLE AS $$
 	WITH hours AS MATERIALIZED (SELECT trib.store_hours(NULL)),
@@ -369,7 +370,7 @@ LANGUAGE sql STABLE AS $$
 		'coverage', trib.coverage(),
 		'comparison', trib.week_comparison((TABLE hours)),
 		'tasks', trib.tasks(who, rights),
-		'owed', (
+		'liability', (
 			SELECT jsonb_build_object(
 				'amount', coalesce(sum(credit - debit), 0),
 				'yesterday', coalesce(sum(credit - debit) FILTER (WHERE business_day < now.day), 0)

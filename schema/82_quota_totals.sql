@@ -10,7 +10,7 @@
 
 -- Returns four of a store's totals for one day. Nothing is subtracted for what was undone, so a cancel hides nothing.
 -- The kinds of totals are 2 top_up, 3 sale, 5 refund_top_up, 20 refund_to_card, 21 reversal_refund_to_card and
--- 22 top_up_without_gift. The units are 1 money and 3 points.
+-- 22 top_up_without_bonus. The units are 1 money and 3 points.
 CREATE OR REPLACE FUNCTION trib.quota_totals(node integer, day date)
 RETURNS TABLE (quota text, total numeric)
 LANGUAGE sql STABLE AS $$

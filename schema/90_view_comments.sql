@@ -130,7 +130,7 @@ COMMENT ON COLUMN book.custody_account.quarter IS
 COMMENT ON COLUMN book.custody_account.entity IS 'The legal entity that took the money. 收款的法人主体。';
 COMMENT ON COLUMN book.custody_account.account IS 'The customer''s account. 顾客的账户。';
 COMMENT ON COLUMN book.custody_account.principal IS 'Principal on the account, in fen. 账户中的本金（分）。';
-COMMENT ON COLUMN book.custody_account.lapsed IS
+COMMENT ON COLUMN book.custody_account.expired IS
 	'Principal that has expired and can be revived, in fen. 已过期但可恢复的本金（分）。';
 COMMENT ON COLUMN book.custody_account.basis IS 'Both together, in fen. 两者合计（分）。';
 
@@ -257,25 +257,25 @@ COMMENT ON COLUMN book.package.last_day IS 'Its last day, or null. 有效期最�
 COMMENT ON COLUMN book.package.holder IS
 	'The store that has most uses left, or HQ. 持有最多剩余次数的门店，HQ 为总部。';
 
-COMMENT ON VIEW book.owed IS
+COMMENT ON VIEW book.liability IS
 	'What is owed to customers now, by part of a top-up. 目前的储值余额，按充值批次及其所在位置列出。';
-COMMENT ON COLUMN book.owed.account IS 'The customer''s account. 顾客的账户。';
-COMMENT ON COLUMN book.owed.account_type IS 'Its type. 账户类型（卡种）。';
-COMMENT ON COLUMN book.owed.issuer IS 'The store that took the money, or HQ. 收款（发卡）门店，HQ 为总部。';
-COMMENT ON COLUMN book.owed.entity IS 'The legal entity of that store. 该门店的法人主体。';
-COMMENT ON COLUMN book.owed.region IS 'The region of that store. 该门店所属区域。';
-COMMENT ON COLUMN book.owed.lot IS 'The number of the top-up''s lot. 充值批次号。';
-COMMENT ON COLUMN book.owed.place IS
+COMMENT ON COLUMN book.liability.account IS 'The customer''s account. 顾客的账户。';
+COMMENT ON COLUMN book.liability.account_type IS 'Its type. 账户类型（卡种）。';
+COMMENT ON COLUMN book.liability.issuer IS 'The store that took the money, or HQ. 收款（发卡）门店，HQ 为总部。';
+COMMENT ON COLUMN book.liability.entity IS 'The legal entity of that store. 该门店的法人主体。';
+COMMENT ON COLUMN book.liability.region IS 'The region of that store. 该门店所属区域。';
+COMMENT ON COLUMN book.liability.lot IS 'The number of the top-up''s lot. 充值批次号。';
+COMMENT ON COLUMN book.liability.place IS
 	'Its holder: `store`, `pool`, `in_transit`, or `stranded` in a replaced host. '
 	'所在位置：store 门店，pool 总部，in_transit 在途，stranded 已停用的主机。';
-COMMENT ON COLUMN book.owed.principal IS 'What the customer paid, in fen. 本金（分）。';
-COMMENT ON COLUMN book.owed.bonus IS 'Bonus, in fen. 赠送金（分）。';
-COMMENT ON COLUMN book.owed.issued_on IS 'The day of the top-up. 充值日期。';
-COMMENT ON COLUMN book.owed.expires IS
+COMMENT ON COLUMN book.liability.principal IS 'What the customer paid, in fen. 本金（分）。';
+COMMENT ON COLUMN book.liability.bonus IS 'Bonus, in fen. 赠送金（分）。';
+COMMENT ON COLUMN book.liability.issued_on IS 'The day of the top-up. 充值日期。';
+COMMENT ON COLUMN book.liability.expires IS
 	'The last day of the bonus, or null if it does not expire. 赠送金的最后有效日，为空表示永久有效。';
-COMMENT ON COLUMN book.owed.package IS
+COMMENT ON COLUMN book.liability.package IS
 	'The package that the lot is, or null if it is balance. 该批次所属的次卡；为空表示普通余额。';
-COMMENT ON COLUMN book.owed.principal_expires IS
+COMMENT ON COLUMN book.liability.principal_expires IS
 	'The last day of the principal, or null if it does not expire. 本金的最后有效日，为空表示永久有效。';
 
 COMMENT ON VIEW book.phone_search IS

@@ -47,7 +47,7 @@ static int custody_show(struct ctl *ctl, const struct args *args)
 	if (r != EXIT_OK)
 		return r;
 	ctl->totals =
-		"opening lapsed principal basis required deposited guaranteed short balance_cap above_cap";
+		"opening expired principal basis required deposited guaranteed short balance_cap above_cap";
 	r = answer_print_entities(ctl, answer);
 	if (!json_is_true(json_object_get(answer, "is_final"))) {
 		say(T("the quarter's last month is not closed, so the basis may still change",
@@ -104,7 +104,7 @@ static int custody_accounts(struct ctl *ctl, const struct args *args)
 	int r = client_ask(ctl, TARGET_HQ, "POST", custody_path(args, "/trace", path),
 			   json_object(), &traced);
 
-	ctl->totals = "lapsed principal basis";
+	ctl->totals = "expired principal basis";
 	snprintf(more, sizeof(more), "/accounts?limit=1000%s%s", entity != NULL ? "&entity=" : "",
 		 client_segment(entity != NULL ? entity : "", segment));
 	if (r == EXIT_OK)

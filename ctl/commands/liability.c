@@ -118,8 +118,8 @@ static int liability_months(struct ctl *ctl, const struct args *args)
 
 	/* Balances, breakage among them, add up only within one month. */
 	ctl->totals = args->positions[0] != NULL ?
-			      "opening added used lapsed principal bonus breakage" :
-			      "added used lapsed";
+			      "opening added used expired principal bonus breakage" :
+			      "added used expired";
 	if (r == EXIT_OK)
 		r = answer_print_entities(ctl, answer);
 	json_decref(answer);

@@ -379,8 +379,8 @@ json_t *mapping_fault(const struct mapping *m)
 	}
 	if (m->bonus_percent > 0 &&
 	    (m->columns[FIELD_PRINCIPAL] >= 0 || m->columns[FIELD_BONUS] >= 0))
-		return json_string(T("gift_percent is only for a single column of balances",
-				     "gift_percent 仅适用于只有一列余额的情况"));
+		return json_string(T("bonus_percent is only for a single column of balances",
+				     "bonus_percent 仅适用于只有一列余额的情况"));
 	return NULL;
 }
 

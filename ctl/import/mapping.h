@@ -1,7 +1,7 @@
 /* Maps the columns of an old system's export to our fields. tribctl proposes a mapping from the
  * headings and the cells, and the user can correct the mapping in a JSON file:
  *
- *   {"columns": {"card_no": "卡号", "balance": "余额", "points": null}, "amounts": "yuan", "gift_percent": 0,
+ *   {"columns": {"card_no": "卡号", "balance": "余额", "points": null}, "amounts": "yuan", "bonus_percent": 0,
  *    "names": {"store": {"西湖店": "0107"}, "tier": {"普通会员": ""}, "status": {"挂失": "blocked"}}}
  *
  * The old system's packages are a second export. The same file maps it, by "package_columns" and

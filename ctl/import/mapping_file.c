@@ -64,7 +64,7 @@ bool mapping_read(struct mapping *m, const char *path)
 	mark = strncmp(text, "\ufeff", 3) == 0 ? 3 : 0;
 	body_init(&b, text + mark, len - mark);
 	m->is_in_fen = body_word(&b.top, "amounts", BODY_OPTIONAL, units) == 1;
-	m->bonus_percent = body_int(&b.top, "gift_percent", BODY_OPTIONAL, 0, 100, 0);
+	m->bonus_percent = body_int(&b.top, "bonus_percent", BODY_OPTIONAL, 0, 100, 0);
 	if (body_raw(&b.top, "package_amounts", BODY_OPTIONAL) != NULL && m->is_of_packages)
 		m->is_in_fen = body_word(&b.top, "package_amounts", BODY_OPTIONAL, units) == 1;
 	(void)body_raw(&b.top, m->is_of_packages ? "columns" : "package_columns", BODY_OPTIONAL);
@@ -103,7 +103,7 @@ static void put_mapping(const struct mapping *m, json_t *all, json_t *names)
 						  json_pack("{s:o, s:s}", "package_columns",
 							    columns, "package_amounts", unit) :
 						  json_pack("{s:o, s:s, s:I}", "columns", columns,
-							    "amounts", unit, "gift_percent",
+							    "amounts", unit, "bonus_percent",
 							    (json_int_t)m->bonus_percent));
 	(void)json_object_update(names, m->names);
 }

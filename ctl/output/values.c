@@ -175,7 +175,7 @@ static const struct {
 	{ "decision", "waiting", "待审批" },
 	{ "decision", "approved", "已批准" },
 	{ "decision", "rejected", "已驳回" },
-	{ "decision", "lapsed", "已失效" },
+	{ "decision", "expired", "已失效" },
 	{ "action", "judge_anew", "重新审核" },
 	{ "action", "write_off", "核销" },
 	{ "action", "discard", "作废" },

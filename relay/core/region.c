@@ -39,7 +39,7 @@ static void read_totals(const struct fold *f, bool is_cancel, struct region_day 
 			continue;
 		switch (t->kind) {
 		case TOTAL_TOP_UP:
-		case TOTAL_TOP_UP_WITHOUT_GIFT:
+		case TOTAL_TOP_UP_WITHOUT_BONUS:
 			add_total(&ret->top_ups, t, 1);
 			break;
 		case TOTAL_SALE:

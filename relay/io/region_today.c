@@ -109,14 +109,14 @@ static json_t *details_json(struct relayd *d, const struct store *s)
 	json_t *o = store_json(s);
 
 	(void)json_object_update_new(
-		o,
-		json_pack("{s:i, s:s?, s:I, s:o, s:o, s:n, s:n, s:n}", "region", d->id.region,
-			  "region_name",
-			  d->directory.said != NULL ? d->directory.said->region_name : NULL, "lag",
-			  (json_int_t)s->unbooked, "rules_version",
-			  p->health != NULL ? json_integer((json_int_t)p->rules_version) :
-					      json_null(),
-			  "last_day_closed", last_day_closed(d, s), "days_late", "owed", "entity"));
+		o, json_pack("{s:i, s:s?, s:I, s:o, s:o, s:n, s:n, s:n}", "region", d->id.region,
+			     "region_name",
+			     d->directory.said != NULL ? d->directory.said->region_name : NULL,
+			     "lag", (json_int_t)s->unbooked, "rules_version",
+			     p->health != NULL ? json_integer((json_int_t)p->rules_version) :
+						 json_null(),
+			     "last_day_closed", last_day_closed(d, s), "days_late", "liability",
+			     "entity"));
 	(void)!store_health_put(&p->said, o); /* without memory the whole answer fails anyway */
 	return o;
 }
@@ -181,7 +181,7 @@ json_t *region_today(struct relayd *d, const struct peer *const *stores, size_t 
 	else
 		o = json_pack("{s:o, s:o, s:o, s:n, s:n, s:o, s:o, s:{s:I, s:I, s:O}}", "sales",
 			      sum_json(&t.day.sales), "top_ups", sum_json(&t.day.top_ups),
-			      "refunds", sum_json(&t.day.refunds), "owed", "by_hour", "tasks",
+			      "refunds", sum_json(&t.day.refunds), "liability", "by_hour", "tasks",
 			      tasks_json(&t), "stores", t.stores, "coverage", "stores",
 			      (json_int_t)n, "complete",
 			      (json_int_t)(n - json_array_size(t.behind)), "behind", t.behind);

@@ -31,7 +31,7 @@ def time_screens(hq, token, days):
     month = f"{days[0]:%Y-%m}"
     (store, day), = hq.sql("SELECT store, business_day FROM book.day WHERE state = 'differs' LIMIT 1")
     screens = {"today": "/today", "stores": "/stores", "days": f"/days?month={month}",
-               "day": f"/days?month={month}&store={store}&day={day}", "owed": "/liability",
+               "day": f"/days?month={month}&store={store}&day={day}", "liability": "/liability",
                "settlement": f"/settlements?period={month}", "statement": f"/settlements?period={month}&store={store}",
                "exceptions": "/exceptions"}
     result = Result("month", "the console on these books", ("screen", "seconds until it is drawn", "rows"))

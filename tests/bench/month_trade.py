@@ -11,7 +11,7 @@ from wire import entries
 CHANNELS = {"wechat": "wechat", "alipay": "alipay", "bank": "unionpay"}  # with their tenders
 PAID, BONUS = 50000, 5000
 RULES = {"name": "month", "account_types": [{"name": "default"}],
-         "top_ups": [{"id": "gift", "steps": [{"paid": PAID, "bonus": BONUS}], "bearer": {"hq": 50, "issuer": 20}}]}
+         "top_ups": [{"id": "plus", "steps": [{"paid": PAID, "bonus": BONUS}], "bearer": {"hq": 50, "issuer": 20}}]}
 OPENS_S, CLOSES_S = 8 * 3600, 22 * 3600
 EPOCH = datetime.date(1970, 1, 1)
 
@@ -120,7 +120,7 @@ class Store:
         self.order(order_no, account=account,
                    effects=[entries().SliceEffect(lot=new.lot, unit=1, principal=PAID, bonus=BONUS, terms=terms)],
                    top_up=entries().TopUp(paid=PAID, tender=CHANNELS[channel], payment_ref=ref, account_type="default",
-                                          gives=[entries().RuleGive(rule="gift", bonus=BONUS)]))
+                                          gives=[entries().RuleGive(rule="plus", bonus=BONUS)]))
         self.ring("top_up", order_no, PAID)
         self.bill(channel, ref, order_no, PAID)
         if self.is_offline:

@@ -9,7 +9,7 @@ from month_trade import BONUS, EPOCH, PAID, Slice
 from wire import entries
 
 RULES = {"name": "years", "account_types": [{"name": "default"}],
-         "top_ups": [{"id": "gift", "steps": [{"paid": PAID, "bonus": BONUS}], "bearer": {"hq": 50, "issuer": 20}}],
+         "top_ups": [{"id": "plus", "steps": [{"paid": PAID, "bonus": BONUS}], "bearer": {"hq": 50, "issuer": 20}}],
          "tiers": [{"name": "silver", "reach": {"spent": 50000, "days": 365}}]}
 ARTICLES = 2000
 CARDS_A_DAY = 3  # of a store
@@ -60,7 +60,7 @@ class Trade:
         self.order(host, account=account,
                    effects=[entries().SliceEffect(lot=lot, unit=1, principal=PAID, bonus=BONUS, terms=terms)],
                    top_up=entries().TopUp(paid=PAID, tender="cash", account_type="default",
-                                          gives=[entries().RuleGive(rule="gift", bonus=BONUS)]))
+                                          gives=[entries().RuleGive(rule="plus", bonus=BONUS)]))
 
     def sell(self, host, account, tender, effects=()):
         """Write a receipt of two lines; returns its seq."""

@@ -327,7 +327,7 @@ static void take_rules(void)
 {
 	static const char text[] =
 		"{\"name\":\"fuzz\",\"points\":[{\"id\":\"p\",\"points\":1,\"per\":100}],"
-		"\"top_ups\":[{\"id\":\"gift\",\"steps\":[{\"paid\":50000,\"bonus\":5000,"
+		"\"top_ups\":[{\"id\":\"plus\",\"steps\":[{\"paid\":50000,\"bonus\":5000,"
 		"\"points\":100}],\"repeat\":true,\"expires_days\":365}],"
 		"\"account_types\":[{\"name\":\"default\"}]}";
 	static uint8_t memory[1 << 16], packed[4096];

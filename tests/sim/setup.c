@@ -51,7 +51,7 @@ static Trib__V1__TopUpRule *top_up_rule(struct world *w)
 	s->paid = prng_between(&w->prng, 1, 700);
 	s->bonus = prng_between(&w->prng, 0, 300);
 	s->points = prng_between(&w->prng, 0, 50);
-	r->id = text(w, "gift");
+	r->id = text(w, "plus");
 	r->repeat = r->has_repeat = 1;
 	r->has_expires_days = prng_chance(&w->prng, 200);
 	r->expires_days = (int32_t)prng_between(&w->prng, 1, 3);

@@ -81,7 +81,7 @@ static int check_back(struct folding *f, const Trib__V1__SliceBack *s)
 		return fold_refuse(f, "a returned slice is out of bounds");
 	if (s->by_hq < 0 || s->by_hq > s->bonus + s->expired_bonus || s->by_issuer < 0 ||
 	    s->by_issuer > s->bonus + s->expired_bonus + (s->by_hq > 0) - s->by_hq)
-		return fold_refuse(f, "the bearers get back more than the gift");
+		return fold_refuse(f, "the bearers get back more than the bonus");
 	if (s->expired_principal != 0)
 		return fold_refuse(f, "a refund must not let principal expire");
 	if (s->bonus != 0 && s->expired_bonus != 0)

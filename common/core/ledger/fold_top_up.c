@@ -64,7 +64,7 @@ static int check_lot(struct folding *f, int64_t paid, int64_t bonus)
 static int fold(struct folding *f)
 {
 	const Trib__V1__TopUp *b = f->e->top_up;
-	enum total_kind kind = b->without_gift ? TOTAL_TOP_UP_WITHOUT_GIFT : TOTAL_TOP_UP;
+	enum total_kind kind = b->without_bonus ? TOTAL_TOP_UP_WITHOUT_BONUS : TOTAL_TOP_UP;
 	enum tender_kind tender = tender_parse(b->tender);
 	int32_t store = f->e->node; /* the lot's issuer as well */
 	int64_t bonus, points;
@@ -76,8 +76,8 @@ static int fold(struct folding *f)
 		return fold_refuse(f, "paid is out of bounds");
 	if (tender == TENDER_NONE || tender == TENDER_KIND_STORED_VALUE)
 		return fold_refuse(f, "this tender cannot pay for a top-up");
-	if (b->without_gift && b->n_gives > 0)
-		return fold_refuse(f, "a top-up without a gift has one");
+	if (b->without_bonus && b->n_gives > 0)
+		return fold_refuse(f, "a top-up without a bonus has one");
 	r = check_lot(f, b->paid, bonus);
 	if (r == 0)
 		r = fold_debit(f, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, store, (int32_t)tender,
@@ -117,5 +117,5 @@ const struct entry_kind kind_top_up = {
 	.fault = fault,
 	.fold = fold,
 	.total = { TOTAL_TOP_UP, "top_up" },
-	.other_total = { TOTAL_TOP_UP_WITHOUT_GIFT, "top_up_without_gift" },
+	.other_total = { TOTAL_TOP_UP_WITHOUT_BONUS, "top_up_without_bonus" },
 };

@@ -90,7 +90,7 @@ enum total_kind {
 	TOTAL_REFUND_TO_CARD =
 		20, /* what other tenders did not get back; the rest is TOTAL_REFUND */
 	TOTAL_REVERSAL_REFUND_TO_CARD = 21,
-	TOTAL_TOP_UP_WITHOUT_GIFT = 22,
+	TOTAL_TOP_UP_WITHOUT_BONUS = 22,
 	TOTAL_REWARDED = 23,
 };
 

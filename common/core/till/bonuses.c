@@ -48,7 +48,7 @@ static int add_tier(const struct till_context *t, struct arena *a, Trib__V1__Top
 	const char *name = tier_of_top_up(t->rules, body->tier, body->paid);
 	char *tier;
 
-	if (name == NULL || body->without_gift)
+	if (name == NULL || body->without_bonus)
 		return 0;
 	tier = arena_strdup(a, name);
 	if (tier == NULL || add_give(a, TIER_GIVE_RULE, 0, 0, body) < 0)
@@ -83,7 +83,7 @@ static int collect_package(const struct till_context *t, struct arena *a, Trib__
 	const Trib__V1__Package *p = package_on_sale(t, body->package);
 	struct bonuses g = { .expires = LOT_NEVER, .principal_expires = LOT_NEVER };
 
-	if (p == NULL || body->paid < p->min_price || body->paid > p->price || body->without_gift)
+	if (p == NULL || body->paid < p->min_price || body->paid > p->price || body->without_bonus)
 		return ERR_INVALID;
 	g.bonus = p->uses * p->list - body->paid;
 	g.bearers = (struct bearers){ g.bonus * p->hq_percent, g.bonus * p->issuer_percent };
@@ -103,7 +103,7 @@ int bonuses_collect(const struct till_context *t, struct arena *a, Trib__V1__Top
 {
 	struct bonuses sum = { .expires = LOT_NEVER,
 			       .principal_expires = principal_expires(t, body->account_type) };
-	size_t n = t->rules != NULL && !body->without_gift ? t->rules->n_top_ups : 0;
+	size_t n = t->rules != NULL && !body->without_bonus ? t->rules->n_top_ups : 0;
 
 	if (body->package != NULL)
 		return collect_package(t, a, body, ret);
@@ -152,7 +152,7 @@ int64_t bonuses_next_step(const struct till_context *t, const Trib__V1__TopUp *b
 {
 	int64_t next = 0;
 
-	if (t->rules == NULL || body->without_gift || body->package != NULL)
+	if (t->rules == NULL || body->without_bonus || body->package != NULL)
 		return 0;
 	for (size_t i = 0; i < t->rules->n_top_ups; i++) {
 		const Trib__V1__TopUpRule *rule = t->rules->top_ups[i];

@@ -316,7 +316,7 @@ static void put_top_up(struct text *t, const Trib__V1__Entry *e, const Trib__V1_
 			put_number(t, ", valid days ", (int64_t)g.item.last_day - e->business_day);
 		put(t, ",");
 	}
-	put_number(t, " gift ", g.bonus);
+	put_number(t, " bonus ", g.bonus);
 	if (g.expires != LOT_NEVER) {
 		put_number(t, " for ", (int64_t)g.expires - e->business_day);
 		put(t, " days");

@@ -93,7 +93,7 @@ struct top_up_command {
 	int64_t paid;
 	const char *tender;
 	const char *payment_ref; /* or NULL */
-	bool without_gift; /* the rules give nothing */
+	bool without_bonus; /* the rules give nothing */
 	const char *package; /* that is sold; or NULL */
 	const char *staff; /* who is credited with it; or NULL */
 	const char *reason; /* or NULL */

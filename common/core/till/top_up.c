@@ -47,7 +47,7 @@ static Trib__V1__TopUp *make_body(const struct top_up_command *cmd, struct arena
 		body->payment_ref = arena_strdup(a, cmd->payment_ref);
 	if (body->tender == NULL || (cmd->payment_ref != NULL && body->payment_ref == NULL))
 		return NULL;
-	body->has_without_gift = body->without_gift = cmd->without_gift;
+	body->has_without_bonus = body->without_bonus = cmd->without_bonus;
 	body->package = (char *)(uintptr_t)cmd->package;
 	if (cmd->reason != NULL) {
 		body->reason = arena_strdup(a, cmd->reason);

@@ -134,7 +134,7 @@ const cap = fen => (fen === null ? t('不限', 'No cap') : money(fen))
 const facts = row => [
   [t('上季末存管基数', 'Basis of the quarter before'), money(row.opening ?? 0)],
   [t('季末本金', 'Principal at the quarter’s end'), money(row.principal ?? 0)],
-  [t('已过期的本金', 'Expired principal'), money(row.lapsed ?? 0)],
+  [t('已过期的本金', 'Expired principal'), money(row.expired ?? 0)],
   [t('存管基数', 'Basis'), money(row.basis ?? 0)],
   [t('应存', 'Required') + (row.percent === null ? '' : ` ${row.percent}%`), money(row.required)],
   [t('已存', 'Deposited'), money(row.deposited)],

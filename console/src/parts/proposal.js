@@ -256,9 +256,9 @@ export function proposalStatus(p) {
         ? t('待您审批。', 'Awaiting your approval.')
         : t('等待他人审批。', 'Awaiting approval by another user.'),
     ]
-  if (p.state === 'lapsed' && p.outcome)
+  if (p.state === 'expired' && p.outcome)
     return ['quiet', t('总部已将其作废：', 'HQ has cancelled it: ') + reasonInWords(p.outcome.why)]
-  if (p.state === 'lapsed')
+  if (p.state === 'expired')
     return ['quiet', t('相关事项已处理，申请自动失效。', 'Expired: the matter has already been resolved.')]
   if (p.state !== 'approved')
     return [

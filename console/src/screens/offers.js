@@ -42,7 +42,7 @@ const STATES = {
   proposed: () => ['proposed', t('待审批', 'Pending approval')],
   rejected: () => ['blocked', t('已驳回', 'Rejected')],
   withdrawn: () => ['resolved', t('已撤回', 'Withdrawn')],
-  lapsed: () => ['resolved', t('已过期', 'Expired')],
+  expired: () => ['resolved', t('已过期', 'Expired')],
   failed: () => ['blocked', t('已批准，但未能发布', 'Approved, but not published')],
 }
 const look = state => STATES[state]?.() ?? [state, state]

@@ -247,7 +247,7 @@ const Health = ({ store, now }) => html`<div class="details">
     <dt>${t('今日消费', 'Sales today')}</dt>
     <dd>${(isPartial(store) ? atLeast : money)(store.today.sales)}</dd>
     <dt>${t('本店发行的储值余额', 'Liability issued by this store')}</dt>
-    <dd>${store.owed === null ? unknown() : money(store.owed)}</dd>
+    <dd>${store.liability === null ? unknown() : money(store.liability)}</dd>
   </dl>
   ${may('approve') && html`<a href=${'#/store-settings?store=' + store.store}>${t('门店设置', 'Store settings')}</a>`}
   ${store.days_late !== null && html`<${Staff} key=${store.store} store=${store} />`}

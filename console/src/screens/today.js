@@ -149,7 +149,7 @@ export const Today = {
             walk_in_sales: walkIns,
             top_ups: topUps,
             refunds,
-            owed,
+            liability,
             by_hour: hours,
             tasks,
             coverage,
@@ -176,10 +176,10 @@ export const Today = {
                     <${Sum} title=${t('退款', 'Refunds')} of=${refunds} coverage=${coverage} />
                     <${Metric}
                       title=${t('储值余额', 'Liability')}
-                      value=${money(owed.amount)}
+                      value=${money(liability.amount)}
                       hint=${t(
-                        `较昨日 ${signed(owed.amount - owed.yesterday)}`,
-                        `${signed(owed.amount - owed.yesterday)} since yesterday`,
+                        `较昨日 ${signed(liability.amount - liability.yesterday)}`,
+                        `${signed(liability.amount - liability.yesterday)} since yesterday`,
                       )}
                     />
                   </dl>

@@ -30,7 +30,7 @@ function tenderFigure({ tender, amount, payment_ref: reference }, isOut, isRound
   return [words + (cash < amount ? t('（已抹零）', ' (rounded)') : ''), money(cash), 'handed']
 }
 
-function cardFigures({ restored, taken, package: sold, uses, gift_lapsed: expired }) {
+function cardFigures({ restored, taken, package: sold, uses, expired_bonus: expired }) {
   const value = valueOf(restored)
   const bonus = [t('赠送金作废', 'Bonus that ends'), money(taken?.bonus)]
   if (sold && taken) return [[t('剩余次数作废', 'Uses that end'), count(uses)]]

@@ -89,7 +89,7 @@ function refundRows(refund) {
     amount !== undefined && [t('合计', 'Total'), money(amount), 'large'],
     restored && valueOf(restored) !== 0 && [t('卡内变动', 'Onto the card'), plain(valueOf(restored))],
     taken && [t('卡内扣回', 'From the card'), plain(valueOf(taken))],
-    refund.gift_lapsed > 0 && [t('赠送金已失效', 'Expired bonus'), plain(refund.gift_lapsed)],
+    refund.expired_bonus > 0 && [t('赠送金已失效', 'Expired bonus'), plain(refund.expired_bonus)],
     ...tenderRows(paidOut, refund.cash_unit),
     ...tenderRows(collect, refund.cash_unit, t('收回：', 'Collected: ')),
   ]

@@ -343,7 +343,7 @@ struct http_request;
 	  "可退金额与所确认的金额不符，次卡可能刚被使用过。请重新查看账户，并与顾客确认新的金额。", \
 	  "The refund is not the expected amount; the package may just have been used. Look at the account " \
 	  "again, and confirm the new amount with the customer.") \
-	X(HQ_ERROR_NOTHING_EXPIRED, 409, "nothing_lapsed", \
+	X(HQ_ERROR_NOTHING_EXPIRED, 409, "nothing_expired", \
 	  "该账户没有已作废而可恢复的本金。", \
 	  "No principal of this account has expired that could be brought back.") \
 	X(HQ_ERROR_IMPORT_NEEDS_APPROVAL, 409, "needs_approval", \

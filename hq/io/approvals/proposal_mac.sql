@@ -3,7 +3,7 @@
 -- fragment: IS_OPEN
 -- Whether the row `p` of trib.proposal must be verified. It names the states that have ended, so that a row cannot
 -- escape by looking like a waiting one in a form that HQ never writes, such as with an outcome.
-(p.state IN ('rejected', 'lapsed') OR p.state = 'approved' AND p.outcome IS NOT NULL) IS NOT TRUE
+(p.state IN ('rejected', 'expired') OR p.state = 'approved' AND p.outcome IS NOT NULL) IS NOT TRUE
 
 -- fragment: SIGNED
 -- Three columns of the row `p` of trib.proposal: its id, its MAC, and the contents that the MAC covers. The last is
@@ -24,7 +24,7 @@ WHERE state IN ('waiting', 'approved') AND outcome IS NULL
 -- since it was read.
 WITH ended AS (
 	UPDATE trib.proposal p
-	SET state = CASE state WHEN 'approved' THEN state ELSE 'lapsed' END,
+	SET state = CASE state WHEN 'approved' THEN state ELSE 'expired' END,
 		decided_at = coalesce(decided_at, now()),
 		outcome = '{"why": "it was written or changed directly in the database"}'
 	FROM {DURABLY}

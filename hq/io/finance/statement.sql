@@ -22,7 +22,7 @@ SELECT c.store, c.incarnation, c.seq,
 	c.posting_day,
 	(SELECT is_carried FROM trib.run_of(c.store, c.incarnation, c.seq)),
 	c.creditor, c.fen
-FROM trib.gift_charges(@month::date, trib.month_after(@month::date)) c
+FROM trib.bonus_charges(@month::date, trib.month_after(@month::date)) c
 
 -- fragment: ENTRIES
 SELECT *, NULL::int4, NULL::int8

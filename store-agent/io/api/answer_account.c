@@ -130,7 +130,7 @@ static int compare_expired(const void *a, const void *b)
 static void put_expired(struct lot_record *lots, size_t n, struct json_writer *w)
 {
 	qsort(lots, n, sizeof(lots[0]), compare_expired);
-	writer_key(w, "lapsed");
+	writer_key(w, "expired");
 	writer_raw(w, "[");
 	for (size_t i = 0; i < n; i++) {
 		if (lots[i].expired <= 0)

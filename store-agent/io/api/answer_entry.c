@@ -127,7 +127,7 @@ void answer_put_refund(const struct agent_append *x, struct json_writer *w)
 	answer_put_moved(w, "restored", principal, bonus, b->points_returned);
 	answer_put_tenders(w, "paid_out", "tender", b->paid_out, b->n_paid_out);
 	if (expired > 0)
-		writer_key_int(w, "gift_lapsed", expired);
+		writer_key_int(w, "expired_bonus", expired);
 	writer_key_int(w, "points_clawed_back", b->points_clawed_back);
 	writer_key_int(w, "rest", b->rest);
 	if (b->returned != NULL)

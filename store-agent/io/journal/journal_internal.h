@@ -193,13 +193,13 @@
 	X(LOT_CHANGES, "SELECT e.bytes FROM lot_change c JOIN entry e ON e.seq = c.seq "           \
 		       "WHERE c.account IN " JOURNAL_KIN " ORDER BY c.seq")                        \
 	X(LOT_ELSEWHERE_PUT,                                                                       \
-	  "INSERT OR REPLACE INTO lot_elsewhere (account, lot, lapsed, "                           \
-	  "refunds, by_merchant, gone, given, lapsed_on, lapsed_gift, "                            \
+	  "INSERT OR REPLACE INTO lot_elsewhere (account, lot, expired, "                          \
+	  "refunds, by_merchant, gone, given, expired_on, expired_bonus, "                         \
 	  "removed_principal, removed_bonus) "                                                     \
 	  "VALUES (coalesce((SELECT account FROM account WHERE account = ?10), ?1), "              \
 	  "?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?11, ?12)")                                             \
-	X(LOT_ELSEWHERE_ALL, "SELECT lot, lapsed, refunds, by_merchant, gone, given, "             \
-			     "lapsed_on, lapsed_gift, removed_principal, removed_bonus, "          \
+	X(LOT_ELSEWHERE_ALL, "SELECT lot, expired, refunds, by_merchant, gone, given, "            \
+			     "expired_on, expired_bonus, removed_principal, removed_bonus, "       \
 			     "max(account = ?1) FROM lot_elsewhere "                               \
 			     "WHERE account IN " JOURNAL_KIN " GROUP BY lot")                      \
 	X(RECEIPT_GET, "SELECT refunded, place, returned FROM receipt WHERE seq = ?1")             \

@@ -296,13 +296,13 @@ CREATE TABLE lot_change (
 CREATE TABLE lot_elsewhere (
   account BLOB NOT NULL REFERENCES account (account),
   lot INTEGER NOT NULL,
-  lapsed INTEGER NOT NULL,
+  expired INTEGER NOT NULL,
   refunds INTEGER NOT NULL,
   by_merchant INTEGER NOT NULL,
   gone INTEGER NOT NULL,
   given INTEGER NOT NULL,
-  lapsed_on INTEGER NOT NULL,
-  lapsed_gift INTEGER NOT NULL,
+  expired_on INTEGER NOT NULL,
+  expired_bonus INTEGER NOT NULL,
   removed_principal INTEGER NOT NULL DEFAULT 0, -- removed_*: by an adjustment, or sent back to the old system
   removed_bonus INTEGER NOT NULL DEFAULT 0,
   PRIMARY KEY (account, lot)

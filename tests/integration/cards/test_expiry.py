@@ -13,7 +13,7 @@ from tills import Card, Lane
 KIND = {"consumption": "pro_rata", "clawback": "debt", "idle_days": 2000}
 RULES = {
     "name": "expiry", "points": [{"id": "points", "points": 1, "per": 100}],
-    "top_ups": [{"id": "gift", "steps": [{"paid": 50000, "bonus": 5000}], "expires_days": 30,
+    "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, "bonus": 5000}], "expires_days": 30,
                  "account_types": ["default", "pool", "kept"]}],
     "account_types": [{"name": "default", **KIND},
                       {"name": "pool", "offline_keep": 0, **KIND},
@@ -95,9 +95,9 @@ class Expiry(unittest.TestCase):
 
     def wait_expired(self, card, *amounts):
         """Wait until the till's answer lists these, as of today or yesterday."""
-        wait_until(lambda: [x["amount"] for x in card.now()["lapsed"]] == list(amounts), 60,
+        wait_until(lambda: [x["amount"] for x in card.now()["expired"]] == list(amounts), 60,
                    f"{amounts} expired")
-        for expired in card.now()["lapsed"]:
+        for expired in card.now()["expired"]:
             day = datetime.date.fromisoformat(expired["on"])
             self.assertLessEqual((self.today() - day).days, 1)
 
@@ -140,7 +140,7 @@ class Expiry(unittest.TestCase):
         self.pass_days(1095, card)
         self.assertEqual(card.held()[:2], (50000, 0))
         self.assertEqual(self.expiring(0), {"E3": (0, 50000, 0)})
-        self.assertEqual(card.now()["lapsed"], [])
+        self.assertEqual(card.now()["expired"], [])
         revive = ("account", "revive", card.account, "--reason", "was in hospital")
         status, output = self.chain.tribctl_status(*revive)
         self.assertEqual(status, 1, output)

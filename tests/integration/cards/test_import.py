@@ -161,9 +161,9 @@ class Import(IncarnationsCase):
         proposed = json.loads(mapping.read_bytes())
         self.assertEqual({k: v for k, v in proposed["columns"].items() if v},
                          {"card_no": "编码", "store": "门店", "balance": "金额"})
-        mapping.write_text(json.dumps({**proposed, "gift_precent": 20}))
-        self.assertIn("gift_percent", self.do("run", path, "--map", mapping, status=1)["said"])
-        mapping.write_text(json.dumps({**proposed, "gift_percent": 20, "names": {"store": {"西湖店": "0201"}}}))
+        mapping.write_text(json.dumps({**proposed, "bonus_precent": 20}))
+        self.assertIn("bonus_percent", self.do("run", path, "--map", mapping, status=1)["said"])
+        mapping.write_text(json.dumps({**proposed, "bonus_percent": 20, "names": {"store": {"西湖店": "0201"}}}))
         done = self.do("run", self.path("金额,编码,门店\n100.01,#001,西湖店\n"), "--map", mapping)
         self.assertEqual((done["by_store"][0]["store"], self.held()), ("0201", {"001": (8001, 2000, 0)}))
 

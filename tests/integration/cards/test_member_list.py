@@ -13,7 +13,7 @@ from hq_case import WHY, HqCase
 from tier_rules import publish
 
 RULES = {"name": "list", "account_types": [{"name": "default"}], "tiers": [{"name": "gold"}],
-         "top_ups": [{"id": "gift", "steps": [{"paid": 50000, "bonus": 5000}]}]}
+         "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, "bonus": 5000}]}]}
 # name: (store, card, member, paid in, spent). `old` is merged into `kept`, and only `old` has a record and a sale.
 CARDS = {"wang": ("0101", "7100000001", {"name": "王小明", "phone": "13800135678"}, 50000, 1234),
          "blank": ("0101", "7100000002", None, 0, 0),

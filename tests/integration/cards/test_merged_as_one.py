@@ -267,7 +267,7 @@ class Revival(Cards, unittest.TestCase):
 
         self.assertEqual(revived["principal"], 3400)
         for account in accounts.values():
-            self.hq(f"accounts/{account}/revive", "nothing_lapsed")
+            self.hq(f"accounts/{account}/revive", "nothing_expired")
         self.wait_balance(accounts[stays], 3400)
         wait_until(lambda: self.chain.is_online(self.chain.store("0101")))
         status, _, sale = self.chain.till("0101", "POST", "/v1/sales",

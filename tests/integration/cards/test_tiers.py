@@ -15,7 +15,7 @@ from tills import Card, Lane
 from wire import entries
 
 WELCOME = {"id": "welcome", "type": "fixed", "value": 300, "when": {"first_purchase": True}}
-BONUS = {"id": "gift", "steps": [{"paid": 50000, "bonus": 10000}], "bearer": {"hq": 50, "issuer": 20}}
+BONUS = {"id": "bonus", "steps": [{"paid": 50000, "bonus": 10000}], "bearer": {"hq": 50, "issuer": 20}}
 
 
 def day(from_today):
@@ -254,7 +254,7 @@ class Hostile(HostileCase):
         store.open("60103001")
         store.write("60103001", effects(50000, 10000, **honest), top_up=entries().TopUp(
             paid=50000, tender="wechat", account_type="default",
-            gives=[entries().RuleGive(rule="gift", bonus=10000),
+            gives=[entries().RuleGive(rule="bonus", bonus=10000),
                    entries().RuleGive(rule="tiers", tier="vip")]))
         for bearers in (honest, {}, {"hq_bears": 1000000}, honest):
             store.write("60103001", effects(-500, -100, **bearers), sale=entries().Sale(

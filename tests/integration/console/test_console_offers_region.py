@@ -262,7 +262,7 @@ class Pages(ConsoleCase):
                          {"file": json.dumps(file), "lists_of_version": self.newest()})[1]
         proposal = self.ask("author1", "POST rules", {**parts, "reason": "A colleague's"})[1]["id"]
         self.assertIn("version", self.ask("approver1", f"POST proposals/{proposal}/approve", {})[1]["outcome"])
-        self.fill("gift", "Bonus", "60")
+        self.fill("bonus", "Bonus", "60")
         self.page.see("A colleague has published", ".findings")
         self.propose("Too late", refused="A colleague has published")
         self.page.click("Cancel")

@@ -55,7 +55,7 @@ class PreviewPages(ConsoleCase):
         file = {"name": "dated", "tiers": [{"name": "金卡"}],
                 "account_types": [{"name": "default", "clawback": "refuse", "offline_keep": 70000, "idle_days": 9,
                                    "offline_keep_away": 100, "principal_days": 1095}],
-                "top_ups": [{"id": "gift", "steps": [{"paid": 500, "bonus": 50}], "bearer": {"issuer": 30}}],
+                "top_ups": [{"id": "bonus", "steps": [{"paid": 500, "bonus": 50}], "bearer": {"issuer": 30}}],
                 "promotions": [{"id": "over", **off, "ends_at": "2020-01-31"},
                                {"id": "coming", **off, "starts_at": "2099-01-01T09:00"},
                                {"id": "present", **off, "stores": ["0101"], "tiers": ["金卡"], "tenders": ["cash"],

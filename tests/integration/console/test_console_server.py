@@ -179,7 +179,7 @@ class Server(unittest.TestCase):
 
     def test_what_a_user_sends_is_never_sql(self):
         page = self.sign_in()[1]
-        for path in ("liability?period=2026-01';DROP%20VIEW%20book.owed;--", "days/0101'%20OR%201=1--/2026-01-01"):
+        for path in ("liability?period=2026-01';DROP%20VIEW%20book.liability;--", "days/0101'%20OR%201=1--/2026-01-01"):
             self.assertIn(self.send(f"GET /v1/{path}", page).status, (400, 404, 422))
         self.assertEqual(
             self.send("POST /v1/session", PAGE, {"user": "x' OR 'a'='a", "password": self.password}).status, 401)

@@ -50,7 +50,7 @@ class Today(ConsoleCase):
             return yuan(self.number(f"SELECT sum({column}) FROM book.day WHERE store LIKE '{stores}'"))
         self.assertEqual(self.page.metrics(), {
             "Member sales": day("sales"), "Top-ups": day("top_ups"), "Refunds": day("refunds"),
-            "Liability": yuan(self.number("SELECT sum(principal + bonus) FROM book.owed"
+            "Liability": yuan(self.number("SELECT sum(principal + bonus) FROM book.liability"
                                                   f" WHERE issuer LIKE '{stores}'"))})
 
     def test_all_online_today_has_the_figures_of_the_books(self):

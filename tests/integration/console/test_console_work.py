@@ -16,8 +16,8 @@ from incarnations_case import REASON
 
 STORES = {"0101": ("人民广场店", "People’s Square", "Nanxi"), "0102": ("静安寺店", "Jing’an Temple", "Nanxi"),
           "0201": ("武林门店", "Wulinmen", "Hupan"), "0202": ("滨江店", "Binjiang", "Binjiang & Co")}
-RULES = {"name": "gifts", "account_types": [{"name": "default"}],
-         "top_ups": [{"id": "gift", "steps": [{"paid": 50000, "bonus": 10000}], "bearer": {"hq": 33, "issuer": 20}}]}
+RULES = {"name": "bonuses", "account_types": [{"name": "default"}],
+         "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, "bonus": 10000}], "bearer": {"hq": 33, "issuer": 20}}]}
 CARD, NEW_CARD, PHONE = "6217003810026885", "6217003810071234", "13800135678"
 WHY = {"reason": "a test"}
 ENTER, ESCAPE, RIGHT, DOWN = "\ue007", "\ue00c", "\ue014", "\ue015"
@@ -34,7 +34,7 @@ class Work(ConsoleCase):
             for path, body in (("users", {"name": name, "role": role}),
                                (f"users/{name}/password", {"password": cls.password})):
                 assert http(f"{cls.chain.hq()['url']}/v1/{path}", "POST", cls.chain.hq()["token"], body)[0] < 300
-        path = pathlib.Path(cls.chain.dir, "gifts.json")
+        path = pathlib.Path(cls.chain.dir, "bonuses.json")
         path.write_text(json.dumps(RULES))
         cls.chain.publish_rules(str(path))
         wait_until(lambda: len(cls.chain.sql(
@@ -263,7 +263,7 @@ class Work(ConsoleCase):
         statement = f"/settlements?period={self.day[:7]}&store=0202"
         for address, words in ((f"/cards?account={self.account}", "王小明"), ("/days", "Binjiang"),
                                ("/exceptions", "Open"),
-                               ("/settlements?period=2020-01", "2020-01"), ("/offers", "gifts"),
+                               ("/settlements?period=2020-01", "2020-01"), ("/offers", "bonuses"),
                                ("/offers?version=1", "Roll-out"),
                                ("/approvals", "Awaiting approval by another user"), (statement, "X3")):
             with self.subTest(address):

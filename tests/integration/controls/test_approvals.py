@@ -210,7 +210,7 @@ class Forgeries(ApprovalsCase):
             self.expect("proposal_forged", "qian", f"GET {path.format(proposal['id'])}")
 
             self.expect_exception(proposal["id"])
-            self.assertEqual(self.expect(200, "qian", f"GET proposals/{proposal['id']}")["state"], "lapsed")
+            self.assertEqual(self.expect(200, "qian", f"GET proposals/{proposal['id']}")["state"], "expired")
 
     def test_an_outcome_does_not_exempt_a_waiting_proposal_from_verification(self):
         """JSON's null is not SQL's NULL, and the answer omits it."""
@@ -457,6 +457,6 @@ class WhatApproversSee(ApprovalsCase):
 
         self.expect(200, "admin", "POST users/sun/disable", WHY)
 
-        wait_until(lambda: self.expect(200, "qian", f"GET proposals/{waiting['id']}")["state"] == "lapsed")
+        wait_until(lambda: self.expect(200, "qian", f"GET proposals/{waiting['id']}")["state"] == "expired")
         self.assertEqual(self.expect(200, "qian", f"GET proposals/{of_zhao['id']}")["state"], "waiting")
         self.assertNotIn('"sun"', pathlib.Path(self.chain.hq()["data"], "approvals").read_text("utf-8"))

@@ -68,7 +68,7 @@ class GivenValue(HqCase):
     def test_the_revivals_of_one_user_add_up_to_2000_yuan(self):
         self.revive(200, "lin", "first")
         self.revive(200, "lin", "second")
-        self.revive("nothing_lapsed", "lin", "second")
+        self.revive("nothing_expired", "lin", "second")
         self.assertEqual(self.alerts("lin"), [])
 
         self.revive("quota_exceeded", "lin", "third")

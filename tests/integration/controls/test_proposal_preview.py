@@ -124,7 +124,7 @@ class Previews(HqCase):
                          ({"kind": "double_order", "store": "0201", "order_no": "A-17", "amount": 4200}, MASKED, []))
 
     def test_unknown_stores_and_regions_are_refused_at_drafting_and_publishing(self):
-        top_up = {"id": "gift", "steps": [{"paid": 100, "bonus": 1}], "stores": ["HQ"]}
+        top_up = {"id": "bonus", "steps": [{"paid": 100, "bonus": 1}], "stores": ["HQ"]}
         files = {"promotions[1].stores: the chain has no store '0999'":
                  rules(TEN_OFF, {**TEN_OFF, "id": "far", "value": 20, "stores": ["0101", "0999"]}),
                  "promotions[0].regions: the chain has no region '7'": rules({**TEN_OFF, "regions": [2, 7]}),

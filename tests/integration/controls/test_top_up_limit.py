@@ -15,7 +15,7 @@ from restore_case import BackedUpChain
 from wire import downs, entries
 
 HUGE = 10**10  # 100 million yuan
-TYPES = [{"name": "default", "top_up_max": 200000}, {"name": "gift", "top_up_max": 50000},
+TYPES = [{"name": "default", "top_up_max": 200000}, {"name": "prepaid", "top_up_max": 50000},
          {"name": "company", "top_up_max": 5000000}]
 
 
@@ -28,7 +28,7 @@ def top_up(store, card, paid, account_type="default", bonus=0):
     m = entries()
     terms = m.LotTerms(issuer=store.node, principal=paid, bonus=bonus or None, issued_ms=NOW_MS)
     effect = m.SliceEffect(lot=store.lot(store.log.end + 1), unit=1, principal=paid, bonus=bonus or None, terms=terms)
-    gives = [m.RuleGive(rule="gift", bonus=bonus)] if bonus else []
+    gives = [m.RuleGive(rule="bonus", bonus=bonus)] if bonus else []
     return store.write(card, [effect], top_up=m.TopUp(paid=paid, tender="cash", account_type=account_type, gives=gives))
 
 
@@ -74,10 +74,10 @@ class TopUpLimit(HostileCase):
     def test_a_top_up_names_only_a_type_with_which_its_account_was_opened(self):
         store, other = self.take("0102"), self.take("0103")
         self.publish(store, TYPES)
-        open_card(other, "opened-twice", "gift")
+        open_card(other, "opened-twice", "prepaid")
         other.book(1)
 
-        lies = [self.judge(store, 5000000, "company", "gift"), self.judge(store, 200000, None, "gift")]
+        lies = [self.judge(store, 5000000, "company", "prepaid"), self.judge(store, 200000, None, "prepaid")]
         honest = self.judge(store, 5000000, "company", card="opened-twice")
 
         self.assertEqual((lies, honest), (["refused", "refused"], None))

@@ -22,7 +22,7 @@ CATALOG = (HEAD + "TEA,乌龙茶,tea,12.5,Oolong,6901234567892；20001,是,300,4
            ",,,,,,,,,,\r\n"
            "OLD,旧款,,128,,,,,,否\r\n"
            "TEA,乌龙茶,tea,15.00,,20001,,,,,0102\r\n"
-           "MAP,地图,gifts,0,,,,,,,0102\r\n")
+           "MAP,地图,guides,0,,,,,,,0102\r\n")
 
 
 def write_rules(folder, catalog, stem="new", **counter):
@@ -178,7 +178,7 @@ class Stores(unittest.TestCase):
         self.assertEqual(here["articles"], [{**tea, "name_en": "Oolong", "price": 1250, "points": 300, "stocked": True,
                                              "barcodes": ["6901234567892", "20001"]}, cut, old])
         self.assertEqual(there["articles"], [{**tea, "price": 1500, "barcodes": ["20001"]}, cut, old,
-                                             {"sku": "MAP", "name": "地图", "category": "gifts", "price": 0}])
+                                             {"sku": "MAP", "name": "地图", "category": "guides", "price": 0}])
 
     def test_without_a_catalog_there_is_one_article_without_a_price(self):
         path = pathlib.Path(self.chain.dir, "plain.json")

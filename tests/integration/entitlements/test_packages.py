@@ -89,7 +89,7 @@ class Packages(PackagesCase):
                                     (109999, "wash", "bad_value"), (200, "only-b", "no_rule"),
                                     (100, "over", "no_rule"), (100, "unknown", "no_rule")):
             self.top_up(self.a, card, paid, code, package=package)
-        self.top_up(self.a, card, 79900, "bad_value", package="massage", gift=False, reason="none")
+        self.top_up(self.a, card, 79900, "bad_value", package="massage", with_bonus=False, reason="none")
         for more in ({"uses": 0}, {"amount": 8000}, {"lines": [{"sku": "tea", "qty": 1000, "amount": 8000}]},
                      {"tenders": [{"type": "cash", "amount": 8000}]}, {"use_points": 1}, {"lot": "-1"}):
             self.use(self.a, card, "bad_value", **more)
@@ -370,7 +370,7 @@ class Years(PackagesCase):
                                self.chain.health(host)["mode"] == "normal" for host in (self.a, self.b)), 60)
 
         self.use(self.cashier(self.a), card, "package_expired")
-        self.assertEqual(self.chain.sql(f"SELECT principal, package FROM book.owed WHERE lot = {sold['lot']}"),
+        self.assertEqual(self.chain.sql(f"SELECT principal, package FROM book.liability WHERE lot = {sold['lot']}"),
                          [["73241", "massage"]])
         self.assertEqual(self.seen(self.a, card)["packages"][0]["refund"], {"customer": 71900, "merchant": 73242})
         self.assertEqual(self.use(self.a, card)["uses_left"], 10)

@@ -37,8 +37,8 @@ class Liability(MonthsCase):
         case.trade()
 
     def trade(self):
-        gifted, _ = self.bonus_card(self.a, "half")
-        self.sell(self.b, gifted, 12000)  # takes 10000 of Nanxi's principal
+        with_bonus, _ = self.bonus_card(self.a, "half")
+        self.sell(self.b, with_bonus, 12000)  # takes 10000 of Nanxi's principal
         charged, top_up = self.bonus_card(self.a, "seller")
         self.sell(self.b, charged, 20000)
         self.wait_for(self.b)
@@ -54,8 +54,8 @@ class Liability(MonthsCase):
         self.chain.wait_booked()
         self.lin("card", "block", self.account_of(blocked), *REASON)
         self.chain.set_day("2026-01-02")
-        wait_until(lambda: self.owed("account_type = 'short'") == 0, what="the expiry")
-        self.sell(self.a, gifted, 6000)  # in January
+        wait_until(lambda: self.liability("account_type = 'short'") == 0, what="the expiry")
+        self.sell(self.a, with_bonus, 6000)  # in January
         self.chain.wait_booked()
         self.cut(self.d)
         self.chain.replace("0102")
@@ -64,7 +64,7 @@ class Liability(MonthsCase):
 
     def start_transit(self):
         """c gets value for a sale that is never booked."""
-        card = self.chain.sql("SELECT card_no FROM book.card JOIN book.owed USING (account)"
+        card = self.chain.sql("SELECT card_no FROM book.card JOIN book.liability USING (account)"
                               " WHERE place = 'pool' AND principal = 50000")[0][0]
         self.chain.kill(self.c)
         with self.chain.fault("store.down_after_commit"):
@@ -72,7 +72,7 @@ class Liability(MonthsCase):
         wait_until(lambda: self.chain.is_online(self.c))
         with self.assertRaises(OSError):
             self.sell(self.c, card, 4000)
-        wait_until(lambda: self.owed("place = 'in_transit'") == 4000, what="the grant")
+        wait_until(lambda: self.liability("place = 'in_transit'") == 4000, what="the grant")
 
     def account_of(self, card):
         return self.call(self.a, "cards/search", 200, card_no=card)["accounts"][0]["account"]
@@ -80,8 +80,8 @@ class Liability(MonthsCase):
     def number(self, query):
         return int(self.chain.sql(f"SELECT coalesce(({query}), 0)")[0][0])
 
-    def owed(self, where, what="principal"):
-        return self.number(f"SELECT sum({what}) FROM book.owed WHERE {where}")
+    def liability(self, where, what="principal"):
+        return self.number(f"SELECT sum({what}) FROM book.liability WHERE {where}")
 
     def custody(self, quarter=QUARTER):
         return {row["entity"]: row for row in self.get(f"custody/{quarter}")["items"]}
@@ -128,7 +128,7 @@ class Liability(MonthsCase):
     def test_each_month_begins_where_the_one_before_ended(self):
         rows = [row for row in self.get("liability/months")["items"] if row["entity"] == NANXI]
         self.assertEqual([[row[key]
-                           for key in ("period", "opening", "added", "used", "lapsed", "principal", "breakage")]
+                           for key in ("period", "opening", "added", "used", "expired", "principal", "breakage")]
                           for row in rows],
                          [[DECEMBER, 0, 280000, 60000, 0, 220000, 0], [JANUARY, 220000, 0, 5000, 7000, 208000, 7000]])
 
@@ -138,19 +138,19 @@ class Liability(MonthsCase):
         """It has what is in transit, stranded, blocked, expired, or in an offline store."""
         now = self.custody("2026-Q1")
         self.assertEqual({entity: row["basis"] for entity, row in now.items()}, {NANXI: 215000, HUPAN: 8600})
-        self.assertEqual((now[NANXI]["opening"], now[NANXI]["lapsed"]), (220000, 7000))
+        self.assertEqual((now[NANXI]["opening"], now[NANXI]["expired"]), (220000, 7000))
         traced = collections.Counter()
         for line in self.lin("custody", "accounts", "2026-Q1"):
             traced[line["entity"]] += line["basis"]
         self.assertEqual(traced, {NANXI: 215000, HUPAN: 8600})
         self.assertEqual(self.chain.sql(
             "SELECT account, entity, principal FROM book.custody_account WHERE quarter = '2026-Q1' AND principal <> 0"
-            " ORDER BY 1"), self.chain.sql("SELECT account, entity, sum(principal) FROM book.owed GROUP BY 1, 2"
+            " ORDER BY 1"), self.chain.sql("SELECT account, entity, sum(principal) FROM book.liability GROUP BY 1, 2"
                                            " ORDER BY 1"))
 
     def test_accounts_are_traced_as_they_were_at_the_quarter_s_end(self):
         lines = self.lin("custody", "accounts", QUARTER, NANXI)
-        self.assertEqual(sorted((x["principal"], x["lapsed"], x["is_over_cap"]) for x in lines), [
+        self.assertEqual(sorted((x["principal"], x["expired"], x["is_over_cap"]) for x in lines), [
             (3000, 0, False), (7000, 0, False), (20000, 0, False), (40000, 0, False), (150000, 0, True)])
         self.assertEqual(self.lin("account", "show", lines[0]["account"])["account"], lines[0]["account"])
         self.assertEqual(self.custody()[NANXI]["basis"], 220000)
@@ -191,7 +191,7 @@ class Liability(MonthsCase):
 
     def test_the_sums_of_each_report_are_those_of_the_books(self):
         """A reader that does not calculate sees them too."""
-        owed = {"PRINCIPAL (YUAN)": self.owed("true"), "BONUS (YUAN)": self.owed("true", "bonus")}
+        owed = {"PRINCIPAL (YUAN)": self.liability("true"), "BONUS (YUAN)": self.liability("true", "bonus")}
         report = self.xlsx("liability", "show")
         for name in ("SUMMARY", "BY CARD TYPE", "BY REGION", "BY ENTITY", "BY AGE"):
             self.assertLessEqual(owed.items(), sheets.sums(report[name]).items(), name)

@@ -30,7 +30,7 @@ class Background(HqCase):
 
     def top_up(self):
         """Returns the principal that the chain owes then."""
-        owed = "SELECT coalesce(sum(principal), 0) FROM book.owed"
+        owed = "SELECT coalesce(sum(principal), 0) FROM book.liability"
         self.chain.till("0101", "POST", "/v1/top-ups",
                         {"order_no": f"T{self.chain.sql(owed)[0][0]}", "card_no": "61", "paid": 100, "tender": "cash"})
         self.chain.wait_booked()

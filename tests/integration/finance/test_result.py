@@ -149,7 +149,8 @@ class Result(MonthsCase):
         self.assertEqual(self.sell_for(d, late, 5100, "cash", JANUARY)["business_day"], "2025-12-31")
 
         self.turn_to("2026-01-03", a, b)
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM book.owed WHERE account_type = 'short'"), what="expiry")
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM book.liability WHERE account_type = 'short'"),
+                   what="expiry")
         self.refund(b, paid, amount=2000)  # it is all that this entity has in January
         self.note(b, -2000, month=JANUARY)
         for host in (a, b, c):

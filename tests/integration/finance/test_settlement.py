@@ -37,7 +37,7 @@ class Settlement(MonthsCase):
             for line in self.lin("settlement", "statement", DECEMBER, "--store", store):
                 found[line["store"], line["other_store"]] += line["amount"]
         self.assertEqual(found, expected)
-        self.assertEqual(self.chain.sql(CHARGES.format("saved")), self.chain.sql(CHARGES.format("gift")))
+        self.assertEqual(self.chain.sql(CHARGES.format("saved")), self.chain.sql(CHARGES.format("bonus")))
 
     def cost(self):
         """What B has borne of bonuses."""
@@ -170,7 +170,7 @@ class Settlement(MonthsCase):
         rewound = "UPDATE trib.report_cursor SET seq = 0"
         for behind in (rewound, unsaved, f"{rewound}; {unsaved}"):
             self.assertEqual(self.chain.sql(f"BEGIN; {behind}; {CHARGES.format('saved')}; ROLLBACK"),
-                             self.chain.sql(CHARGES.format("gift")))
+                             self.chain.sql(CHARGES.format("bonus")))
 
         for change in (lambda: self.chain.tribctl("card", "merge", account, "--into", stays, *REASON),
                        lambda: self.sell(self.a, "stays", 100, tenders=[{"type": "cash", "amount": 100}])):
@@ -197,7 +197,7 @@ class Settlement(MonthsCase):
             "SELECT debtor, creditors FROM trib.saved_charge JOIN trib.card USING (account)"
             f" WHERE card_no = '{card}'; {CHARGES.format('saved')}; ROLLBACK")
 
-        self.assertEqual((saved, charges), (["-1", ""], self.chain.sql(CHARGES.format("gift"))))
+        self.assertEqual((saved, charges), (["-1", ""], self.chain.sql(CHARGES.format("bonus"))))
 
     def test_who_refunds_a_channel_s_payment_owes_it_to_the_store_that_received_it(self):
         card = self.card(self.a, 100)

@@ -172,7 +172,7 @@ class PoolExpiry(ZoneCase):
                             {"order_no": f"T{n}", "card_no": f"88{n}", "paid": 1000, "tender": "cash"})
         wait_until(lambda: len(self.chain.sql(self.BONUSES)) == 3, what="the pool has all bonuses, which")
         self.chain.kill(self.chain.store("0101"))
-        (next_day,), = self.chain.sql("SELECT expires + 1 FROM book.owed WHERE bonus = 30")
+        (next_day,), = self.chain.sql("SELECT expires + 1 FROM book.liability WHERE bonus = 30")
         self.chain.tribctl("store", "set", "0101", "--time-zone", "America/Los_Angeles", *WHY)
         self.set_time(f"{next_day}T00:10+08:00")
 

@@ -175,9 +175,9 @@ class Store(HostileStore):
         terms = entries().LotTerms(issuer=self.node, principal=paid, issued_ms=NOW_MS)
         gives = []
         if bonus:
-            self.publish(top_ups=[{"id": "gift", "steps": [{"paid": paid, "bonus": bonus}]}])
+            self.publish(top_ups=[{"id": "bonus", "steps": [{"paid": paid, "bonus": bonus}]}])
             terms.bonus = bonus
-            gives = [entries().RuleGive(rule="gift", bonus=bonus)]
+            gives = [entries().RuleGive(rule="bonus", bonus=bonus)]
         self.terms[lot] = terms
         self.write(card, [self.effect(lot, paid, bonus)],
                    top_up=entries().TopUp(paid=paid, tender="cash", gives=gives))

@@ -13,7 +13,7 @@ from clock_host import HAS_FAKETIME
 from harness import wait_until
 
 DAY = 86400
-RULES = {"name": "gift", "top_ups": [{"id": "gift", "steps": [{"paid": 50000, "bonus": 5000}],
+RULES = {"name": "bonus", "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, "bonus": 5000}],
                                       "expires_days": 30}],
          "account_types": [{"name": "default", "consumption": "pro_rata", "clawback": "debt"}]}
 
@@ -71,7 +71,7 @@ class Clocks(unittest.TestCase):
 
     def test_a_year_that_only_hq_has_seen_holds_up_no_rules_and_ends_no_bonus(self):
         self.set_clock("hq", 365 * DAY)
-        path = os.path.join(self.chain.dir, "gift.json")
+        path = os.path.join(self.chain.dir, "bonus.json")
         with open(path, "w", encoding="ascii") as f:
             json.dump(RULES, f)
         version = self.chain.publish_rules(path)

@@ -242,7 +242,7 @@ class Client(unittest.TestCase):
         bad = {"O1,0101,C1,1997-01-01,topup": "too few fields; needed are order_no,store,card_no",
                "O1,0999,C1,1997-01-01,topup,1,": "no such store",
                "O1,0101,C1,yesterday,topup,1,": "not a date",
-               "O1,0101,C1,1997-01-01,gift,1,": "kind",
+               "O1,0101,C1,1997-01-01,bonus,1,": "kind",
                "O1,0101,C1,1997-01-01,spend,-1,": "amount",
                "O1,0101,C1,1997-01-01,spend,1,O0": "a refund"}
         with Stores() as stores:

@@ -304,7 +304,7 @@ def _(_case):
 @action("Give a tier, revive value, note a refund", "授予等级、恢复本金、登记退款")
 def _(case):
     return [(f"POST accounts/{case.account}/tier", {"tier": "gold", "until": "2099-01-01", **WHY}),
-            (f"POST accounts/{case.account}/revive", WHY, "nothing_lapsed"),
+            (f"POST accounts/{case.account}/revive", WHY, "nothing_expired"),
             ("POST refund-claims", {"txn": case.old_txn, **WHY})]
 
 

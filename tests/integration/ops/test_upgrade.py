@@ -199,4 +199,4 @@ class Upgrade(unittest.TestCase):
                           "redemption", "reversal_refund", "reversal_refund_top_up",
                           "reversal_redemption", "expired", "revived", "issued", "booked_out",
                           "adjusted_up", "adjusted_down", "refund_to_card",
-                          "reversal_refund_to_card", "top_up_without_gift", "rewarded"])
+                          "reversal_refund_to_card", "top_up_without_bonus", "rewarded"])

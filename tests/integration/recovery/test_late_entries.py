@@ -169,6 +169,6 @@ class Lying(WantsCase):
         old.sync()
         self.assertEqual(self.quarantined(old), [])
         account = base64.b32encode(old.account("5")).decode().rstrip("=")
-        self.assertIn("nothing_lapsed", self.chain.tribctl_status("account", "revive", account, *REASON)[1])
+        self.assertIn("nothing_expired", self.chain.tribctl_status("account", "revive", account, *REASON)[1])
         self.assertEqual(self.chain.tribctl("account", "show", account)["balance"]["principal"], 1000)
         self.prove()

@@ -14,7 +14,7 @@ LAST_MS = calendar.timegm((2026, 11, 21, 16, 0, 0)) * 1000 - 1  # of 21 November
 
 def rules(bonus):
     return {"name": "r", "account_types": [{"name": "default"}],
-            "top_ups": [{"id": "gift", "steps": [{"paid": 50000, "bonus": bonus}]}],
+            "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, "bonus": bonus}]}],
             "promotions": [{"id": "off", "type": "fixed", "value": 200, "ends_at": "2026-11-21",
                             "regions": [1], "stores": ["0102"]}]}
 
@@ -72,7 +72,7 @@ class PricedCase(HostileCase):
         return self.judge(store, [m.SliceEffect(lot=store.lot(store.log.end + 2), unit=1,
                                                 principal=50000, bonus=bonus, terms=terms)],
                           top_up=m.TopUp(paid=50000, tender="cash", account_type="default",
-                                         gives=[m.RuleGive(rule="gift", bonus=bonus)]))
+                                         gives=[m.RuleGive(rule="bonus", bonus=bonus)]))
 
     def points(self, store, version, per):
         m = entries()
@@ -99,10 +99,10 @@ class PricedAgain(PricedCase):
     def test_a_host_gives_itself_neither_points_nor_ten_billion_yuan(self):
         store, huge = self.take("0101"), 10**12 - 50000
         for version in (None, 0, 1):
-            self.assertRegex(self.bonus(store, version, huge), f"^mispriced.*gift {huge}.*: gift 0")
+            self.assertRegex(self.bonus(store, version, huge), f"^mispriced.*bonus {huge}.*: bonus 0")
             self.assertRegex(self.points(store, version, 1), "^mispriced.*earned 1000 at 1/1")
             self.assertEqual(self.points(store, version, 100) is None, version is not None)
-        self.assertRegex(self.bonus(store, 5, huge), f"gift {huge}.*rule set 5: gift 5000")
+        self.assertRegex(self.bonus(store, 5, huge), f"bonus {huge}.*rule set 5: bonus 5000")
         for version in (7, 2**63 - 1):
             self.assertIn("never sent", self.bonus(store, version, huge))
         self.assertIn("time had not come", self.bonus(store, 6, 9999))
@@ -153,4 +153,4 @@ class WrongBooks(PricedCase):
         self.chain.sql(change)
         status, output = self.chain.tribctl_status("-o", "json", "books", "check", "--full")
         self.assertEqual(status, 5, output)
-        self.assertRegex(output, "gift 1000000000.*rule set 4: gift 7000")
+        self.assertRegex(output, "bonus 1000000000.*rule set 4: bonus 7000")

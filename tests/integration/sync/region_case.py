@@ -71,7 +71,7 @@ class Store:
     def top_up(self, account, paid, bonus=0):
         """Write a top-up; returns its seq. Its lot is self.lot(seq)."""
         m = wire.entries()
-        gives = [m.RuleGive(rule="gift", bonus=bonus)] if bonus else []
+        gives = [m.RuleGive(rule="bonus", bonus=bonus)] if bonus else []
         lot = self.lot(self.store.journal.end + 1)
         self.count("top_up", paid)
         return self.write(account, [(lot, paid, bonus, self.terms(paid, bonus))],

@@ -50,7 +50,7 @@ class Holdings(unittest.TestCase):
         kind = {"consumption": "pro_rata", "clawback": "debt"}
         rules = {"name": f"flow {flow}",
                  "points": [{"id": "points", "points": 1, "per": 100}],
-                 "top_ups": [{"id": "gift", "steps": [{"paid": 50000, "bonus": bonus}]}],
+                 "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, "bonus": bonus}]}],
                  "account_types": [{"name": "default", **kind},
                                    {"name": "flow", "offline_keep": flow, **kind}]}
         path = os.path.join(cls.chain.dir, "holdings.json")

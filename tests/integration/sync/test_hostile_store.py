@@ -90,14 +90,14 @@ class Hostile(HostileCase):
                                          (-900, -100), False)):
                 lasts = {"principal_days": over - DAY} if "principal_expires" in true else {}
                 store.publish(account_types=[{"name": "default", **lasts}], top_ups=[
-                    {"id": "gift", "steps": [{"paid": 900, "bonus": 100}],
+                    {"id": "bonus", "steps": [{"paid": 900, "bonus": 100}],
                      "expires_days": true["expires"] - DAY}])
                 store.header["wall_ms"] = NOW_MS
                 card = f"6008{store.log.end:04}"
                 first = store.open(card)
                 lot = store.lot(first + 1)
                 store.write(card, [effect(lot, 900, 100, **true)], top_up=entries().TopUp(
-                    paid=900, tender="cash", gives=[entries().RuleGive(rule="gift", bonus=100)]))
+                    paid=900, tender="cash", gives=[entries().RuleGive(rule="bonus", bonus=100)]))
                 if not is_one_batch:
                     store.book(first)
                 store.header["wall_ms"] = NOW_MS + 10 * 86_400_000

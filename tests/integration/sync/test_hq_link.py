@@ -86,7 +86,7 @@ class RuleSize(Api, unittest.TestCase):
                 for i in range(64)]
         fine = [{"paid": 100000 + 1000 * i,
                  "bonus": 10 ** min(2, max(0, extra - 2 * i))} for i in range(64)]
-        top_ups = [{"id": f"gift-{k:04}", "steps": step} for k in range(groups)]
+        top_ups = [{"id": f"plus-{k:04}", "steps": step} for k in range(groups)]
         first = min(64, steps - 10)
         top_ups += [{"id": "a", "steps": step[:first]}, {"id": "b", "steps": step[:steps - first]},
                     {"id": "fine", "steps": fine}]

@@ -115,8 +115,8 @@ class Page(RelayCase):
     def test_stores_that_were_never_heard_are_not_complete(self):
         self.send(1, {"zhou": ZHOU})
         today = self.call("GET today", self.sign_in("zhou"))[2]
-        self.assertEqual((today["coverage"]["complete"], today["owed"], today["by_hour"], today["sales"]["last_week"]),
-                         (0, None, None, None))
+        self.assertEqual((today["coverage"]["complete"], today["liability"], today["by_hour"],
+                          today["sales"]["last_week"]), (0, None, None, None))
         self.assertEqual([(store["state"], store["partial"]) for store in today["stores"]], [("offline", True)] * 2)
 
     def test_who_guesses_must_wait_and_stops_nobody_else(self):

@@ -84,7 +84,7 @@ class Cases(unittest.TestCase):
         rules = {
             "name": "cases",
             "points": [{"id": "points", "points": 1, "per": 100, "multiplier": multiplier}],
-            "top_ups": [{"id": "gift", "repeat": repeat,
+            "top_ups": [{"id": "bonus", "repeat": repeat,
                          "steps": [{"paid": p, "bonus": b} for p, b in steps]}] if steps else [],
             "account_types": [{"name": "default", "consumption": consumption, "clawback": clawback,
                                "top_up_max": 500000, "balance_max": 500000,

@@ -8,8 +8,8 @@ from harness import Chain, http as call
 from tills import Card, Lane
 
 HOME, AWAY = "0101", "0201"
-RULES = {"name": "gifts", "points": [{"id": "points", "points": 1, "per": 100}],
-         "top_ups": [{"id": "gift", "repeat": True, "expires_days": 30,
+RULES = {"name": "bonuses", "points": [{"id": "points", "points": 1, "per": 100}],
+         "top_ups": [{"id": "bonus", "repeat": True, "expires_days": 30,
                       "steps": [{"paid": 100, "bonus": 10, "points": 1}]}],
          # A store would return all above 100000 to HQ at once, before or after a test looks at the card's lots.
          "account_types": [{"name": "default", "offline_keep": 120000}]}
@@ -157,12 +157,12 @@ class StoreCredit(unittest.TestCase):
 
     def test_a_top_up_without_a_bonus_needs_a_reason(self):
         card = self.card("1005")
-        body = {**card.top_up_of(1000), "gift": False}
+        body = {**card.top_up_of(1000), "with_bonus": False}
         error = self.post(HOME, "/v1/top-ups", body, 400)["error"]
         self.assertEqual((error["code"], error["param"]), ("missing_field", "reason"))
         top_up = self.post(HOME, "/v1/top-ups", {**body, "reason": REASON})
         self.assertEqual(top_up["gives"], {"principal": 1000, "bonus": 0, "points": 0, "uses": 0})
-        self.assertEqual(self.post(HOME, "/v1/top-ups", {**card.top_up_of(1000), "gift": True})
+        self.assertEqual(self.post(HOME, "/v1/top-ups", {**card.top_up_of(1000), "with_bonus": True})
                          ["gives"]["bonus"], 100)
         self.assertEqual(card.refund(top_up)["paid_out"], [{"tender": "cash", "amount": 1000}])
 
@@ -172,12 +172,12 @@ class StoreCredit(unittest.TestCase):
         self.to_card(AWAY, card, sale, amount=500)
         undone = self.to_card(AWAY, card, sale)
         self.post(AWAY, f"/v1/orders/{undone['order_no']}/cancel", {"verb": "refund"}, 200)
-        self.post(AWAY, "/v1/top-ups", {**card.top_up_of(80), "gift": False, "reason": REASON})
+        self.post(AWAY, "/v1/top-ups", {**card.top_up_of(80), "with_bonus": False, "reason": REASON})
         self.chain.wait_booked()
         booked = {(kind, tender): (int(count), int(amount)) for kind, tender, count, amount in
                   self.chain.sql("select kind, tender, count, amount from book.store_day where"
                                  f" store = '{AWAY}' and unit = 'money' and amount > 0")}
-        self.assertEqual(booked["top_up_without_gift", "cash"], (1, 80))
+        self.assertEqual(booked["top_up_without_bonus", "cash"], (1, 80))
         self.assertGreater(booked["reversal_refund_to_card", "stored_value"][0], 0)
         figure = sum(sign * booked.get((kind, "stored_value"), (0, 0))[1] for sign, kind in (
             (1, "sale"), (-1, "refund"), (1, "reversal_refund"), (-1, "refund_to_card"),

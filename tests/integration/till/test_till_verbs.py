@@ -373,7 +373,7 @@ class BonusesOfTopUps(unittest.TestCase):
         first = card.refund(top_up, cause="merchant")
         self.assertEqual((top_up["gives"]["bonus"], first["amount"]), (5000, 31819))
         back = card.refund(sale)
-        self.assertEqual((back["amount"], back["restored"], back["gift_lapsed"], back["paid_out"]),
+        self.assertEqual((back["amount"], back["restored"], back["expired_bonus"], back["paid_out"]),
                          (20000, {"principal": 18181, "bonus": 0, "points": 0}, 1819, []))
         self.assertEqual(first["amount"] + back["restored"]["principal"], 50000)  # all that was paid
 

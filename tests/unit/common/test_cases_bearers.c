@@ -33,7 +33,7 @@ static void post(const struct store *s, enum code code)
 /* Issue P50000 B10000, and sell in another store, when the rule is long gone. */
 static struct receipt sell(struct store *s, uint32_t hq, uint32_t issuer, int64_t amount)
 {
-	static char id[] = "gift";
+	static char id[] = "bonus";
 
 	by_hq = by_issuer = by_seller = 0;
 	add_rule(s, id, 10000, hq, issuer);

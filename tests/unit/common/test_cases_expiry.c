@@ -1,7 +1,7 @@
 /* Worked money examples E1 to E3: the bonus expires, and the principal stays. */
 #include "tests/unit/common/till_fixture.h"
 
-static char rule_id[] = "gift";
+static char rule_id[] = "bonus";
 
 /* Pay 50000 and get 5000 for 30 days. */
 static struct receipt top_up(struct store *s)

@@ -7,7 +7,7 @@
 static const struct article rows[] = {
 	{ .sku = "tea", .category = "drinks", .price = 1250, .points = 300, .is_on_sale = true },
 	{ .sku = "cake", .price = 2000 },
-	{ .sku = "gift", .category = "other", .price = NONE, .is_on_sale = true },
+	{ .sku = "goods", .category = "other", .price = NONE, .is_on_sale = true },
 	{ .sku = "tea",
 	  .category = "local",
 	  .stores = "01070 0108",
@@ -76,10 +76,10 @@ static void each_bad_line_has_its_refusal(void **state)
 	assert_int_equal(s->facts.article.why, ARTICLE_UNKNOWN);
 	assert_int_equal(sell(s, "cake", 1000, NONE, true), CODE_NO_RULE);
 	assert_int_equal(s->facts.article.why, ARTICLE_OFF_SALE);
-	assert_int_equal(sell(s, "gift", 1000, NONE, true), CODE_MISSING_FIELD);
-	assert_int_equal(sell(s, "gift", 1000, 6901234567892 / 100, true), CODE_BAD_VALUE);
+	assert_int_equal(sell(s, "goods", 1000, NONE, true), CODE_MISSING_FIELD);
+	assert_int_equal(sell(s, "goods", 1000, 6901234567892 / 100, true), CODE_BAD_VALUE);
 	assert_int_equal(sell(s, "tea", AMOUNT_MAX, 1, true), CODE_BAD_VALUE);
-	assert_int_equal(sell(s, "gift", 1000, 70, false), CODE_OK);
+	assert_int_equal(sell(s, "goods", 1000, 70, false), CODE_OK);
 	assert_false(s->entry->sale->lines[1]->has_catalog_amount);
 }
 
@@ -110,7 +110,7 @@ static void a_redemption_costs_the_points_of_its_article(void **state)
 	assert_int_equal(points_of(s, "tea", 0, &points), CODE_OK);
 	assert_int_equal(points, 300);
 	assert_int_equal(points_of(s, "tea", 299, &points), CODE_BAD_VALUE);
-	assert_int_equal(points_of(s, "gift", 1, &points), CODE_NO_RULE);
+	assert_int_equal(points_of(s, "goods", 1, &points), CODE_NO_RULE);
 	s->t.catalog = NULL;
 	assert_int_equal(points_of(s, "a bag", 40, &points), CODE_OK);
 	assert_int_equal(points, 40);

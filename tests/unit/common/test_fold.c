@@ -241,17 +241,17 @@ static void a_top_up_without_a_bonus_is_distinguished(void **state)
 	Trib__V1__RuleGive *gives[1];
 
 	store_add_ladder(s, rule_id, true, 1, steps);
-	s->without_gift = true;
+	s->without_bonus = true;
 	assert_int_equal(store_top_up(s, 50000), CODE_OK);
 	assert_balance(s, 50000, 0);
 	assert_string_equal(s->entry->top_up->reason, "goods came back");
 	assert_int_equal(s->fold.n_totals, 1);
-	assert_int_equal(total_of(s, TOTAL_TOP_UP_WITHOUT_GIFT, TENDER_CASH, LEDGER_UNIT_MONEY),
+	assert_int_equal(total_of(s, TOTAL_TOP_UP_WITHOUT_BONUS, TENDER_CASH, LEDGER_UNIT_MONEY),
 			 50000);
 	gives[0] = arena_alloc(&s->kept, sizeof(*gives[0]));
 	trib__v1__rule_give__init(gives[0]);
 	s->entry->top_up->gives = gives;
-	ASSERT_REFUSED(s, s->entry->top_up->n_gives, 1, "a top-up without a gift has one");
+	ASSERT_REFUSED(s, s->entry->top_up->n_gives, 1, "a top-up without a bonus has one");
 }
 
 static void a_sale_takes_what_its_tender_says(void **state)
@@ -460,7 +460,7 @@ static void names_are_those_of_the_reporting_views(void **state)
 	assert_string_equal(ledger_unit_name(LEDGER_UNIT_USES), "uses");
 	assert_string_equal(total_kind_name(TOTAL_REFUND), "refund");
 	assert_string_equal(total_kind_name(TOTAL_REVERSAL_REDEMPTION), "reversal_redemption");
-	assert_string_equal(total_kind_name(TOTAL_TOP_UP_WITHOUT_GIFT), "top_up_without_gift");
+	assert_string_equal(total_kind_name(TOTAL_TOP_UP_WITHOUT_BONUS), "top_up_without_bonus");
 	assert_string_equal(total_kind_name(TOTAL_REVERSAL_REFUND_TO_CARD),
 			    "reversal_refund_to_card");
 	assert_string_equal(total_kind_name((enum total_kind)0), "unknown");

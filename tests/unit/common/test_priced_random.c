@@ -287,8 +287,8 @@ static void paid_money_expires_no_sooner_than_the_rules_say(void **state)
 	assert_int_equal(store_top_up(s, 100), CODE_OK);
 	s->type.has_principal_days = 0;
 	assert_false(store_reprices(s, why));
-	assert_string_equal(why, "the store: gift 0, paid money for 1 days, points 0; "
-				 "rule set 1: gift 0, points 0");
+	assert_string_equal(why, "the store: bonus 0, paid money for 1 days, points 0; "
+				 "rule set 1: bonus 0, points 0");
 }
 
 static void a_birthday_comes_once_a_year(void **state)

@@ -213,8 +213,8 @@ enum code store_top_up(struct store *s, int64_t paid)
 {
 	struct top_up_command cmd = { .paid = paid,
 				      .tender = "cash",
-				      .without_gift = s->without_gift,
-				      .reason = s->without_gift ? "goods came back" : NULL };
+				      .without_bonus = s->without_bonus,
+				      .reason = s->without_bonus ? "goods came back" : NULL };
 	Trib__V1__Entry e = begin(s);
 	enum code c = top_up_decide(&s->t, &s->acc, &cmd, &s->draft, &e, &s->facts);
 

@@ -63,7 +63,7 @@ struct store {
 	size_t n_records; /* what became of lots, by all entries so far */
 	struct lot_record records[STORE_MAX_RECORDS];
 
-	bool without_gift; /* store_top_up() wants none */
+	bool without_bonus; /* store_top_up() wants none */
 	bool refunds_to_card; /* store_refund() puts money of other tenders onto the card */
 
 	struct arena draft, unpacked, kept;

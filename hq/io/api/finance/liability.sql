@@ -8,7 +8,7 @@ SELECT jsonb_build_object(
 		ORDER BY month, entity COLLATE "C"
 	), '[]')
 )
-FROM trib.owed_by_month m
+FROM trib.liability_by_month m
 WHERE month = @month::date OR @month IS NULL;
 
 -- name: unearned(month)
@@ -51,7 +51,7 @@ FROM trib.custody_settings(@basis_day::date) s;
 SELECT no, jsonb_build_object(
 	'entity', entity,
 	'card_no_masked', card_no_masked,
-	'principal', principal, 'lapsed', lapsed, 'basis', basis,
+	'principal', principal, 'expired', expired, 'basis', basis,
 	'is_over_cap', is_over_cap
 ), account
 FROM trib.custody_line

@@ -58,13 +58,13 @@ RETURNING month;
 -- name: liability(report, names)
 -- The answer to `GET /v1/liability`. It adds the custody of the last quarter that is over, for all entities together.
 -- That is a figure for a month's end, so it is never saved. @names has the names of packages, by their ids.
-SELECT owed || jsonb_build_object(
+SELECT liability || jsonb_build_object(
 	'by_package', (
 		SELECT coalesce(jsonb_agg(
 			p || jsonb_build_object('name', coalesce(@names::jsonb->>(p->>'package'), p->>'package'))
 			ORDER BY n
 		), '[]')
-		FROM jsonb_array_elements(owed->'by_package') WITH ORDINALITY x(p, n)
+		FROM jsonb_array_elements(liability->'by_package') WITH ORDINALITY x(p, n)
 	),
 	'custody', (
 		SELECT jsonb_build_object(
@@ -82,4 +82,4 @@ SELECT owed || jsonb_build_object(
 		) ON true
 	)
 )
-FROM (SELECT @report::jsonb) l(owed);
+FROM (SELECT @report::jsonb) l(liability);

@@ -24,13 +24,14 @@ static void read_top_up(struct command_reader *r, enum body_need need)
 	t->tender = tender >= 0 ? tenders[tender] : NULL;
 	fingerprint_text(&r->print, NULL, "tender", t->tender, NULL);
 	t->payment_ref = command_text(r, top, "payment_ref", BODY_OPTIONAL, &payment_ref);
-	t->without_gift = !body_bool(top, "gift", BODY_OPTIONAL, true);
-	fingerprint_int(&r->print, NULL, "gift", !t->without_gift, true);
+	t->without_bonus = !body_bool(top, "with_bonus", BODY_OPTIONAL, true);
+	fingerprint_int(&r->print, NULL, "with_bonus", !t->without_bonus, true);
 	t->staff = command_staff(r, top, &r->print);
 	t->package = command_text(r, top, "package", BODY_OPTIONAL, &package);
-	if (t->package != NULL && t->without_gift)
-		body_fail(top, "gift", CODE_BAD_VALUE, "has no effect on a package: remove it");
-	t->reason = command_text(r, top, "reason", t->without_gift ? BODY_REQUIRED : BODY_OPTIONAL,
+	if (t->package != NULL && t->without_bonus)
+		body_fail(top, "with_bonus", CODE_BAD_VALUE,
+			  "has no effect on a package: remove it");
+	t->reason = command_text(r, top, "reason", t->without_bonus ? BODY_REQUIRED : BODY_OPTIONAL,
 				 &reason);
 }
 

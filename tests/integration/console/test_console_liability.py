@@ -28,9 +28,9 @@ class History(ConsoleCase):
         cls.chain.replay(TRAVELS, *(("--rows", str(ROWS)) if ROWS else ()))
         cls.chain.wait_booked()
 
-    def owed(self, by):
+    def liability(self, by):
         return [[int(fen) for fen in row] for row in self.chain.sql(
-            f"SELECT sum(principal), sum(bonus) FROM book.owed, LATERAL (SELECT {by} AS k) x GROUP BY k"
+            f"SELECT sum(principal), sum(bonus) FROM book.liability, LATERAL (SELECT {by} AS k) x GROUP BY k"
             " ORDER BY k::text COLLATE \"C\"")]
 
     def test_each_figure_of_today_and_its_files(self):
@@ -41,7 +41,7 @@ class History(ConsoleCase):
             f" LEFT JOIN book.day d ON d.store = s.store AND business_day = '{day}' ORDER BY 1")]
         totals = [sum(store_row[i] for store_row in stores) for i in range(1, 5)]
         self.assertEqual(list(self.page.metrics().values()),
-                         [*map(yuan, (totals[0], *totals[2:], sum(self.owed("true")[0])))])
+                         [*map(yuan, (totals[0], *totals[2:], sum(self.liability("true")[0])))])
         self.assertEqual([row[2:] for row in self.page.rows()],
                          [list(map(yuan, store_row[1:])) for store_row in stores])
         self.assertEqual(self.page.texts("tfoot td")[2:], list(map(yuan, totals)))
@@ -52,18 +52,18 @@ class History(ConsoleCase):
             " GROUP BY date_trunc('hour', at) ORDER BY date_trunc('hour', at)")])
         self.assertEqual([[row[0], *map(int, row[3:])] for row in self.page.saved()], stores)
 
-    def test_each_figure_of_owed_and_its_files(self):
+    def test_each_figure_of_liability_and_its_files(self):
         self.visit("finance1", "/liability")
-        (principal, bonus), = self.owed("true")
+        (principal, bonus), = self.liability("true")
         self.assertEqual(list(self.page.metrics().values()),
                          [yuan(principal + bonus), yuan(principal), yuan(bonus),
                           f"{self.number('SELECT sum(points) FROM book.account_balance'):,}"])
-        self.page.see(f"{self.number('SELECT count(DISTINCT account) FROM book.owed'):,} cards", ".metrics")
+        self.page.see(f"{self.number('SELECT count(DISTINCT account) FROM book.liability'):,} cards", ".metrics")
         for by, column in SPLITS.items():
             with self.subTest(by):
                 self.assertEqual([row[1:3] for row in self.page.rows(f".{by} table")],
-                                 [list(map(yuan, row)) for row in self.owed(column)])
-                self.assertEqual([list(map(int, row[1:])) for row in self.page.saved(f".{by}")], self.owed(column))
+                                 [list(map(yuan, row)) for row in self.liability(column)])
+                self.assertEqual([list(map(int, row[1:])) for row in self.page.saved(f".{by}")], self.liability(column))
         day = {column: self.number(f"SELECT sum({column}) FROM book.day") for column in ("top_ups", "sales", "refunds")}
         self.assertEqual([row[1] for row in self.page.rows(".movement table")],
                          list(map(yuan, (0, day["top_ups"], -day["sales"], day["refunds"], 0, principal))))
@@ -73,19 +73,19 @@ class History(ConsoleCase):
         for days, *figures in self.page.saved(".expiring"):
             self.assertEqual([figures], self.chain.sql("SELECT count(DISTINCT account), coalesce(sum(principal), 0),"
                                                        " coalesce(sum(bonus), 0)"
-                                                       " FROM book.owed"
+                                                       " FROM book.liability"
                                                        f" WHERE expires <= trib.chain_today() + {days}"))
         self.page.js("scrollTo(0, 0)")
-        self.page.look("owed")
-        self.page.look("owed-phone", phone=True)
-        self.assertNotIn("Export", self.page.look_printed("owed"))
+        self.page.look("liability")
+        self.page.look("liability-phone", phone=True)
+        self.assertNotIn("Export", self.page.look_printed("liability"))
 
     def test_the_page_waits_for_a_slow_report_and_its_files_have_its_time(self):
         self.addCleanup(self.chain.sql, "DELETE FROM trib.saved_liability")
         with self.chain.locked("trib.lot_terms"):
             self.visit("finance1", "/liability")
             self.page.see("HQ is computing this report.")
-            self.page.look("owed-computing", phone=True)
+            self.page.look("liability-computing", phone=True)
 
         self.page.see("Total liability")
         self.page.download("Export CSV", ".by_age button")
