@@ -77,7 +77,7 @@ static const struct config_key keys[] = {
 	  "seconds for which no other host of a store must be online, before a restored one goes on by itself" },
 	{ "hq", "late_day_hour", CONFIG_INT, "10", false, 0, 23,
 	  "at this hour of a store's time an exception opens, if the store has not closed the day before" },
-	{ "hq", "finance_round_s", CONFIG_INT, "300", false, 1, 86400,
+	{ "hq", "finance_interval_s", CONFIG_INT, "300", false, 1, 86400,
 	  "so often, in seconds, we look for such days, and for tills' lists and bills to compare again" },
 	{ "hq", "quota_check_s", CONFIG_INT, "15", false, 1, 45,
 	  "so often, in seconds, HQ compares the stores' totals with their quotas" },

@@ -33,7 +33,7 @@ CREATE TABLE trib.rule_budget (
 );
 
 -- Each account's tier status.
-CREATE TABLE trib.standing (
+CREATE TABLE trib.tier_status (
 	account uuid PRIMARY KEY,
 	tier_no bigint NOT NULL,       -- rises with each decision that HQ must send to stores
 	tier_until date,               -- null: no tier, or one for ever
@@ -48,8 +48,8 @@ CREATE TABLE trib.standing (
 	-- is null.
 	given_by text CHECK (given_by IN ('export', 'user'))
 );
-CREATE INDEX ON trib.standing (holds_from) WHERE holds_from IS NOT NULL;
-CREATE INDEX ON trib.standing (holds_to) WHERE holds_to IS NOT NULL;
+CREATE INDEX ON trib.tier_status (holds_from) WHERE holds_from IS NOT NULL;
+CREATE INDEX ON trib.tier_status (holds_to) WHERE holds_to IS NOT NULL;
 
 -- Each tier that an account has ever had.
 CREATE TABLE trib.tier_had (
@@ -76,7 +76,7 @@ CREATE TABLE trib.account_known (
 );
 
 -- The progress of the tier review. The table has one row.
-CREATE TABLE trib.review (
+CREATE TABLE trib.tier_review (
 	one boolean PRIMARY KEY DEFAULT true CHECK (one),
 	asked bytea NOT NULL,          -- a hash of what the rules ask for; empty: nothing
 	booking bigint NOT NULL,       -- the last one whose accounts were gathered
@@ -84,10 +84,10 @@ CREATE TABLE trib.review (
 	generation integer NOT NULL DEFAULT 0, -- rises when the rules begin to use tier status
 	top_up_no bigint NOT NULL DEFAULT 0 -- the histories have the top-ups of trib.tier_top_up up to this one
 );
-INSERT INTO trib.review (asked, booking) VALUES ('', 0);
+INSERT INTO trib.tier_review (asked, booking) VALUES ('', 0);
 
 -- The accounts that wait for a tier review.
-CREATE TABLE trib.review_due (
+CREATE TABLE trib.tier_review_due (
 	account uuid PRIMARY KEY,
 	no bigint GENERATED ALWAYS AS IDENTITY UNIQUE
 );
@@ -97,7 +97,7 @@ CREATE TABLE trib.review_due (
 CREATE TABLE trib.tier_history (
 	account uuid PRIMARY KEY,      -- as in its entries: a merged account keeps its own row
 	booking bigint NOT NULL,       -- the newest booking when the row was built
-	generation integer NOT NULL,   -- the row is valid while trib.review has the same number
+	generation integer NOT NULL,   -- the row is valid while trib.tier_review has the same number
 	has_payout boolean NOT NULL,   -- HQ has cancelled one of its packages, and paid it out
 	stores integer[] NOT NULL,     -- those that have an entry of the account
 	sold_in integer[] NOT NULL,    -- those that have a sale

@@ -13,7 +13,7 @@ CREATE TABLE trib.card_state (
 CREATE INDEX ON trib.card_state (account);
 
 -- The holders that have used an account with a decision. HQ sends them all later decisions.
-CREATE TABLE trib.card_told (
+CREATE TABLE trib.card_notified (
 	account uuid NOT NULL,
 	holder integer NOT NULL,
 	PRIMARY KEY (account, holder)
@@ -59,7 +59,7 @@ CREATE TYPE trib.card_item AS (
 	new_card uuid, card_no text, masked text, into_account uuid, pin bytea, holder integer, slices bigint[],
 	store integer, account_type text, has_member boolean, is_waiting boolean, old_key uuid,
 	lot bigint, principal bigint, bonus bigint, points bigint, expires integer, tier text, tier_until integer,
-	is_placed boolean, is_again boolean,
+	is_prefunded boolean, is_again boolean,
 	lane bigint, rule text, issued_on integer, campaign text, call_key text
 );
 
@@ -101,7 +101,7 @@ CREATE TABLE trib.package_back (
 );
 
 -- The accounts that HQ must prefund in a store.
-CREATE TABLE trib.place_due (
+CREATE TABLE trib.prefund_due (
 	store integer NOT NULL,
 	account uuid NOT NULL,
 	-- The lot of a package that is to be granted as a whole; 0: a part of the balance.

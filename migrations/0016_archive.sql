@@ -45,7 +45,7 @@ CREATE TABLE trib.archived_account (
 ) WITH (fillfactor = 90);
 
 -- The accounts whose tier review waits for the archive.
-CREATE TABLE trib.review_postponed (
+CREATE TABLE trib.tier_review_postponed (
 	account uuid PRIMARY KEY
 );
 

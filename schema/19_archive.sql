@@ -249,8 +249,8 @@ BEGIN
 END
 $$;
 
--- Returns the places, from 1, of a whole row's entries that stay live in any case (B213).
-CREATE OR REPLACE FUNCTION trib.places_kept(r trib.journal) RETURNS integer[] LANGUAGE sql IMMUTABLE AS $$
+-- Returns the positions, from 1, of a whole row's entries that stay live in any case (B213).
+CREATE OR REPLACE FUNCTION trib.positions_kept(r trib.journal) RETURNS integer[] LANGUAGE sql IMMUTABLE AS $$
 	SELECT ARRAY(
 		SELECT n::integer
 		FROM unnest(r.kind, r.cancels) WITH ORDINALITY e(kind, cancels, n)
@@ -258,8 +258,8 @@ CREATE OR REPLACE FUNCTION trib.places_kept(r trib.journal) RETURNS integer[] LA
 	)
 $$;
 
--- Returns the places of an archived row's live entries.
-CREATE OR REPLACE FUNCTION trib.places_live(r trib.journal) RETURNS integer[] LANGUAGE sql IMMUTABLE AS $$
+-- Returns the positions of an archived row's live entries.
+CREATE OR REPLACE FUNCTION trib.positions_live(r trib.journal) RETURNS integer[] LANGUAGE sql IMMUTABLE AS $$
 	SELECT ARRAY(SELECT n::integer FROM unnest(r.bytes) WITH ORDINALITY e(bytes, n) WHERE bytes IS NOT NULL)
 $$;
 
@@ -279,13 +279,13 @@ LANGUAGE sql STABLE AS $$
 	GROUP BY e.account
 $$;
 
--- Replaces a row of the journal by a whole row's entries at these places. trib.shape_journal() generates
+-- Replaces a row of the journal by a whole row's entries at these positions. trib.shape_journal() generates
 -- trib.keep_entries(). The caller has locked the archive.
-CREATE OR REPLACE FUNCTION trib.put_archived_row(whole trib.journal, places integer[])
+CREATE OR REPLACE FUNCTION trib.put_archived_row(whole trib.journal, positions integer[])
 RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
-	r trib.journal := trib.keep_entries(whole, places);
+	r trib.journal := trib.keep_entries(whole, positions);
 BEGIN
 	DELETE FROM trib.journal WHERE (store, incarnation, first_seq) = (r.store, r.incarnation, r.first_seq);
 	INSERT INTO trib.journal SELECT r.*;
@@ -346,7 +346,7 @@ $$;
 CREATE OR REPLACE FUNCTION trib.archive_row(c trib.archive_copy) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	j trib.journal;
-	places integer[];
+	positions integer[];
 BEGIN
 	IF c.log = 'journal' THEN
 		SELECT * INTO STRICT j
@@ -357,7 +357,7 @@ BEGIN
 		END IF;
 
 		j.archive_hash := c.hash;
-		places := trib.places_kept(j) || ARRAY(
+		positions := trib.positions_kept(j) || ARRAY(
 			SELECT (r.seq - j.first_seq + 1)::integer
 			FROM trib.receipt r
 			WHERE r.store = j.store AND r.incarnation = j.incarnation
@@ -368,7 +368,7 @@ BEGIN
 			JOIN trib.lot_terms t ON t.lot BETWEEN first_lot AND first_lot + j.last_seq - j.first_seq
 			WHERE j.kind[t.lot - first_lot + 1] = 35 -- 35 top_up
 		);
-		PERFORM trib.put_archived_row(j, places);
+		PERFORM trib.put_archived_row(j, positions);
 
 		INSERT INTO trib.archived_account AS a
 		SELECT * FROM trib.accounts_in(j)
@@ -377,7 +377,7 @@ BEGIN
 			last_day = greatest(a.last_day, excluded.last_day), has_sale = a.has_sale OR excluded.has_sale;
 
 		UPDATE trib.archive
-		SET n_entries = n_entries + cardinality(j.kind) - (SELECT count(DISTINCT p) FROM unnest(places) p),
+		SET n_entries = n_entries + cardinality(j.kind) - (SELECT count(DISTINCT p) FROM unnest(positions) p),
 			last_day = greatest(last_day, j.business_day);
 	ELSIF c.log = 'packed_down_log' THEN
 		IF NOT trib.verify_copy(c, (
@@ -582,7 +582,7 @@ BEGIN
 
 	PERFORM trib.put_archived_row(
 		trib.read_archive(j, j.store, j.incarnation, j.first_seq, j.archive_hash, NULL),
-		trib.places_live(j) || (entry[3] - j.first_seq + 1)::integer
+		trib.positions_live(j) || (entry[3] - j.first_seq + 1)::integer
 	);
 	UPDATE trib.archive SET n_entries = n_entries - 1;
 	RETURN true;
@@ -624,7 +624,7 @@ BEGIN
 	ELSIF trib.hash_row(whole) <> live.archive_hash THEN
 		RETURN 'other contents';
 	ELSIF pg_typeof(live) = 'trib.journal'::regtype THEN
-		IF trib.keep_entries(whole, trib.places_kept(whole) || trib.places_live(live))
+		IF trib.keep_entries(whole, trib.positions_kept(whole) || trib.positions_live(live))
 			IS DISTINCT FROM live
 		THEN
 			RETURN 'other entries in the live row';
@@ -637,7 +637,7 @@ $$;
 -- Reads all archived rows, and returns the first 100 faults: rows that the archive lacks or has changed, and
 -- live rows that differ from it. If there are none, it returns the accounts that violate B215. Raises TB013.
 CREATE OR REPLACE FUNCTION trib.archive_faults()
-RETURNS TABLE (place text, expected text, found text)
+RETURNS TABLE (location text, expected text, found text)
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
 	n bigint;
@@ -647,7 +647,7 @@ BEGIN
 	END IF;
 
 	RETURN QUERY
-	SELECT f.place, 'the archived row', f.fault
+	SELECT f.location, 'the archived row', f.fault
 	FROM (
 		SELECT format('journal of %s, incarnation %s, entries %s to %s', trib.party_name(store), incarnation,
 				first_seq, last_seq),
@@ -666,7 +666,7 @@ BEGIN
 		FROM trib.packed_booking b
 		WHERE archive_hash IS NOT NULL
 		OFFSET 0 -- reads each row once
-	) f(place, fault)
+	) f(location, fault)
 	WHERE f.fault IS NOT NULL
 	LIMIT 100;
 	GET DIAGNOSTICS n = ROW_COUNT;

@@ -38,7 +38,7 @@ DECLARE
 	picked text := (SELECT string_agg(CASE WHEN n = ANY (texts) THEN format('e.%1$s', n)
 		ELSE format('e.%1$s[e.seq - e.first_seq + 1] AS %1$s', n) END, ', ') FROM unnest(names) n);
 	elements text := (SELECT string_agg(format('e.%1$s', n), ', ') FROM unnest(names) n);
-	of_place text := (SELECT string_agg(format('j.%1$s[p] AS %1$s', n), ', ') FROM unnest(names) n);
+	of_position text := (SELECT string_agg(format('j.%1$s[p] AS %1$s', n), ', ') FROM unnest(names) n);
 	arrays text := (SELECT string_agg(format('r.%1$s', n), ', ') FROM unnest(names) n);
 	joined text := (SELECT string_agg(format('CASE WHEN count(e.%1$s) > 0 THEN'
 		' array_agg(e.%1$s ORDER BY r.first_seq, e.n) END', n), ', ') FROM unnest(names) n);
@@ -46,12 +46,12 @@ DECLARE
 	archived text[] := array_remove(names, 'kind') || 'bytes'::text;
 	whole text := (SELECT string_agg(CASE WHEN n = ANY (archived)
 		THEN format('coalesce((a.r).%1$s, j.%1$s) AS %1$s', n) ELSE 'j.' || n END, ', ') FROM unnest(names) n);
-	whole_of_place text := (SELECT string_agg(CASE WHEN n = ANY (archived)
+	whole_of_position text := (SELECT string_agg(CASE WHEN n = ANY (archived)
 		THEN format('coalesce((j.r).%1$s, j.%1$s)', n) ELSE 'j.' || n END, ')[p], (')
 		FROM unnest(names) n);
 	kept text := (SELECT string_agg(format('r.%1$s := (SELECT CASE WHEN %2$s OR count(v) FILTER (WHERE is_kept) > 0'
 		' THEN array_agg(CASE WHEN is_kept THEN v END ORDER BY n) END'
-		' FROM unnest(r.%1$s) WITH ORDINALITY u(v, n), LATERAL (SELECT n = ANY (places) AS is_kept) k);',
+		' FROM unnest(r.%1$s) WITH ORDINALITY u(v, n), LATERAL (SELECT n = ANY (positions) AS is_kept) k);',
 		n, (n IN ('bytes', 'amount'))::text), ' ') FROM unnest(archived) n);
 BEGIN
 	-- trib.whole_journal. Each archived row that a query visits costs a query of the archive, unless it needs only
@@ -63,9 +63,9 @@ BEGIN
 		' trib.read_archive(NULL::trib.journal, j.store, j.incarnation, j.first_seq, j.archive_hash, NULL)'
 		' END AS r OFFSET 0) a', whole);
 
-	-- trib.keep_entries() returns a whole row as an archived one, with the entries at these places. An array
+	-- trib.keep_entries() returns a whole row as an archived one, with the entries at these positions. An array
 	-- without a value becomes null, unless its column is NOT NULL.
-	EXECUTE format('CREATE OR REPLACE FUNCTION trib.keep_entries(r trib.journal, places integer[])'
+	EXECUTE format('CREATE OR REPLACE FUNCTION trib.keep_entries(r trib.journal, positions integer[])'
 		' RETURNS trib.journal LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN %s RETURN r; END $$', kept);
 
 	-- trib.entry. An unnested array is read even if nobody selects its column. So only the arrays of text are
@@ -96,7 +96,7 @@ BEGIN
 		' SELECT a.account AS of, j.store, j.incarnation, j.first_seq + p - 1 AS seq,'
 		' j.business_day, j.bytes[p] AS bytes, %s'
 		' FROM trib.account a JOIN trib.journal j ON j.account @> ARRAY[a.account]'
-		' CROSS JOIN LATERAL unnest(array_positions(j.account, a.account)) AS p', of_place);
+		' CROSS JOIN LATERAL unnest(array_positions(j.account, a.account)) AS p', of_position);
 
 	-- trib.entry_at() returns one entry, or no row. It needs the archive only if the entry is not live, and the
 	-- caller selects more than its position, day and kind.
@@ -109,7 +109,7 @@ BEGIN
 		' FROM trib.journal j WHERE j.store = $1'
 		' AND j.incarnation = $2 AND j.first_seq BETWEEN $3 - 511 AND $3 AND j.last_seq >= $3'
 		' ORDER BY j.first_seq DESC LIMIT 1) j'
-		' CROSS JOIN LATERAL (SELECT ($3 - j.first_seq + 1)::integer AS p) x $$', whole_of_place);
+		' CROSS JOIN LATERAL (SELECT ($3 - j.first_seq + 1)::integer AS p) x $$', whole_of_position);
 
 	-- trib.pack_journal() joins the first loose row of a day before `until` with the rows that follow it, up to
 	-- 512 entries and 1 MiB. It returns how many entries it looked at, or 0 if all those days are packed.
@@ -377,7 +377,7 @@ CREATE OR REPLACE FUNCTION trib.pack_bookings(until date) RETURNS integer LANGUA
 DECLARE
 	after bigint := (SELECT coalesce(max(last_no), 0) FROM trib.packed_booking);
 	most bigint := least(
-		(SELECT max(no) - 1 FROM trib.booking), (SELECT booking FROM trib.review WHERE asked <> '')
+		(SELECT max(no) - 1 FROM trib.booking), (SELECT booking FROM trib.tier_review WHERE asked <> '')
 	);
 	packed trib.packed_booking;
 BEGIN

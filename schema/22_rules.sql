@@ -7,25 +7,26 @@
 --
 --   bookings ─────────────────────┬──update_tier_histories()──> tier_history ──┐
 --   receipt ──> tier_correction ──┘             │                              v
---   time, new rules ──gather_reviews()──────────┴──> review_due ──────────> trib-hq ──> account.tier, standing
+--   time, new rules ──gather_tier_reviews()─────┴──> tier_review_due ─────> trib-hq ──> account.tier, tier_status
 --
 -- trib-hq plans its statements once, with nested loops only. Each OFFSET 0 keeps a subquery one lookup by index.
 -- The kinds of entries are 35 top_up, 36 sale, 37 refund, 38 refund_top_up, 51 reversal and 120 card_changed (a merge).
 --
 -- Invariants
 --   B17  trib.tier_had has each tier that an account ever had, and each tier that a booked top-up gave.
---   B18  While the rules use tier status, no account with unreviewed entries is forgotten. It is in trib.review_due or
---        trib.tier_correction, or it comes after review.swept, or these entries come after review.booking.
+--   B18  While the rules use tier status, no account with unreviewed entries is forgotten. It is in
+--        trib.tier_review_due or trib.tier_correction, or it comes after tier_review.swept, or these entries come after
+--        tier_review.booking.
 --   B19  Each store in trib.account_known has been sent the tier status that its row names, or has a row in
 --        trib.facts_due.
---   B195 While the rules use tier status, a row of trib.tier_history that has review.generation equals what the journal
---        gives, except for the rows of trib.tier_correction, and the bookings after both its own `booking` and
---        review.booking. One transaction takes these and appends them, so a crash or a restore keeps all in step.
---   B196 Whoever writes trib.tier_history has locked trib.review. Ingest writes only trib.tier_correction.
+--   B195 While the rules use tier status, a row of trib.tier_history that has tier_review.generation equals what the
+--        journal gives, except for the rows of trib.tier_correction, and the bookings after both its own `booking` and
+--        tier_review.booking. One transaction takes these and appends them, so a crash or a restore keeps all in step.
+--   B196 Whoever writes trib.tier_history has locked trib.tier_review. Ingest writes only trib.tier_correction.
 
 -- Splits a list of part names, and returns each 32-byte hash with its position.
 CREATE OR REPLACE FUNCTION trib.part_names(names bytea)
-RETURNS TABLE (place integer, hash bytea)
+RETURNS TABLE (ordinal integer, hash bytea)
 LANGUAGE sql IMMUTABLE STRICT ROWS 100 AS $$
 	SELECT i, substr(names, i, 32) FROM generate_series(1, length(names), 32) i
 $$;
@@ -33,7 +34,7 @@ $$;
 -- Returns the named parts, concatenated, or null if one is missing. For a top this gives the index, and for an index
 -- the source.
 CREATE OR REPLACE FUNCTION trib.join_parts(names bytea) RETURNS bytea LANGUAGE sql STABLE STRICT AS $$
-	SELECT string_agg(p.bytes, '' ORDER BY n.place)
+	SELECT string_agg(p.bytes, '' ORDER BY n.ordinal)
 	FROM trib.part_names(names) n
 	LEFT JOIN trib.rule_part p USING (hash)
 	HAVING count(*) = count(p.hash)
@@ -126,8 +127,8 @@ BEGIN
 	IF NEW.amount > 0 AND NEW.refunded = coalesce(OLD.refunded, 0) THEN
 		RETURN NULL;
 	END IF;
-	LOCK TABLE trib.tier_correction IN ROW EXCLUSIVE MODE; -- see trib.gather_reviews()
-	IF (SELECT asked = '' FROM trib.review) THEN
+	LOCK TABLE trib.tier_correction IN ROW EXCLUSIVE MODE; -- see trib.gather_tier_reviews()
+	IF (SELECT asked = '' FROM trib.tier_review) THEN
 		RETURN NULL;
 	END IF;
 
@@ -153,11 +154,11 @@ CREATE OR REPLACE FUNCTION trib.rebuild_tier_history(of uuid) RETURNS void LANGU
 $$;
 
 -- Appends a bounded number of new entries and corrections to the histories (B195), and adds their accounts to
--- trib.review_due. Returns true if it has left none. Reads only the journal rows of the new bookings. Locks
--- trib.review, because the last statement of a trib-hq that was killed may still be running.
+-- trib.tier_review_due. Returns true if it has left none. Reads only the journal rows of the new bookings. Locks
+-- trib.tier_review, because the last statement of a trib-hq that was killed may still be running.
 CREATE OR REPLACE FUNCTION trib.update_tier_histories() RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
-	r trib.review;
+	r trib.tier_review;
 	newest bigint;
 	newest_top_up bigint;
 	last_taken bigint;
@@ -165,8 +166,8 @@ DECLARE
 	outdated uuid[];
 	is_complete boolean;
 BEGIN
-	LOCK TABLE trib.review IN SHARE ROW EXCLUSIVE MODE;
-	SELECT * INTO r FROM trib.review;
+	LOCK TABLE trib.tier_review IN SHARE ROW EXCLUSIVE MODE;
+	SELECT * INTO r FROM trib.tier_review;
 	SELECT (SELECT coalesce(max(no), 0) FROM trib.booking), (SELECT max(no) FROM trib.tier_top_up)
 	INTO newest, newest_top_up;
 
@@ -175,7 +176,7 @@ BEGIN
 	IF r.asked = '' THEN
 		DELETE FROM trib.tier_correction;
 		DELETE FROM trib.tier_history WHERE account = ANY (ARRAY(SELECT account FROM trib.tier_top_up));
-		UPDATE trib.review SET top_up_no = newest_top_up WHERE top_up_no < newest_top_up;
+		UPDATE trib.tier_review SET top_up_no = newest_top_up WHERE top_up_no < newest_top_up;
 		RETURN true;
 	END IF;
 
@@ -203,7 +204,7 @@ BEGIN
 	),
 	due AS (
 		-- The entries of a merged account count for the remaining one.
-		INSERT INTO trib.review_due (account)
+		INSERT INTO trib.tier_review_due (account)
 		SELECT x.account
 		FROM (
 			SELECT account, min(no) AS no
@@ -279,14 +280,14 @@ BEGIN
 	IF is_complete THEN
 		r.top_up_no := greatest(r.top_up_no, newest_top_up);
 	END IF;
-	UPDATE trib.review x SET booking = r.booking, top_up_no = r.top_up_no WHERE x IS DISTINCT FROM r;
+	UPDATE trib.tier_review x SET booking = r.booking, top_up_no = r.top_up_no WHERE x IS DISTINCT FROM r;
 	RETURN is_complete;
 END
 $$;
 
 -- Builds the histories of these distinct remaining accounts, and of those merged into them, from the journal. It is one
 -- statement, so the booking that it records and the corrections that it deletes are those that the result has (B195).
--- The caller has locked trib.review.
+-- The caller has locked trib.tier_review.
 CREATE OR REPLACE FUNCTION trib.build_tier_histories(roots uuid[], of_generation integer)
 RETURNS void
 LANGUAGE plpgsql AS $$
@@ -347,7 +348,7 @@ BEGIN
 	corrected AS (
 		DELETE FROM trib.tier_correction WHERE account = ANY (ARRAY(TABLE built)) RETURNING account
 	)
-	INSERT INTO trib.review_due (account)
+	INSERT INTO trib.tier_review_due (account)
 	SELECT trib.root(account) FROM corrected
 	ON CONFLICT (account) DO NOTHING;
 END
@@ -356,7 +357,7 @@ $$;
 -- Returns whether an account's review waits for the archive.
 CREATE OR REPLACE FUNCTION trib.is_postponed(of uuid) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
 BEGIN
-	RETURN EXISTS (SELECT FROM trib.review_postponed WHERE account = of);
+	RETURN EXISTS (SELECT FROM trib.tier_review_postponed WHERE account = of);
 END
 $$;
 
@@ -369,7 +370,7 @@ LANGUAGE plpgsql AS $$
 DECLARE
 	root uuid;
 	left_out uuid[] := '{}';
-	postponed uuid[] := ARRAY(SELECT account FROM trib.review_postponed WHERE account = ANY (roots));
+	postponed uuid[] := ARRAY(SELECT account FROM trib.tier_review_postponed WHERE account = ANY (roots));
 	until timestamptz := clock_timestamp() + interval '2 s';
 BEGIN
 	FOREACH root IN ARRAY roots LOOP
@@ -390,33 +391,33 @@ BEGIN
 	END LOOP;
 
 	WITH taken AS (
-		DELETE FROM trib.review_due
+		DELETE FROM trib.tier_review_due
 		WHERE account = ANY (ARRAY(
 			SELECT unnest(trib.kin(p)) FROM unnest(postponed) p WHERE p = ANY (left_out)
 		))
 		RETURNING account
 	)
-	INSERT INTO trib.review_postponed SELECT account FROM taken ON CONFLICT DO NOTHING;
+	INSERT INTO trib.tier_review_postponed SELECT account FROM taken ON CONFLICT DO NOTHING;
 	RETURN left_out;
 END
 $$;
 
--- Returns the histories of the first `most` accounts of trib.review_due, and of the accounts that remain of `named`.
--- Each includes the accounts that were merged with it. It first builds those that are missing. `stores` lists pairs of
--- numbers: a store, and 1 if it has a sale. `top_up_no` is the account's last row of trib.tier_top_up that the history
--- has. A due account is left out while its history waits for the archive. Locks trib.review.
+-- Returns the histories of the first `most` accounts of trib.tier_review_due, and of the accounts that remain of
+-- `named`. Each includes the accounts that were merged with it. It first builds those that are missing. `stores` lists
+-- pairs of numbers: a store, and 1 if it has a sale. `top_up_no` is the account's last row of trib.tier_top_up that the
+-- history has. A due account is left out while its history waits for the archive. Locks trib.tier_review.
 CREATE OR REPLACE FUNCTION trib.read_tier_histories(most integer, named uuid[])
 RETURNS TABLE (account uuid, receipts bytea, stores text, top_up_no bigint)
 LANGUAGE plpgsql ROWS 10 AS $$
 DECLARE
-	r trib.review;
+	r trib.tier_review;
 	due uuid[];
 	missing uuid[];
 	archived uuid[];
 BEGIN
-	LOCK TABLE trib.review IN SHARE ROW EXCLUSIVE MODE;
-	SELECT * INTO r FROM trib.review;
-	due := ARRAY(SELECT d.account FROM trib.review_due d ORDER BY d.no LIMIT most)
+	LOCK TABLE trib.tier_review IN SHARE ROW EXCLUSIVE MODE;
+	SELECT * INTO r FROM trib.tier_review;
+	due := ARRAY(SELECT d.account FROM trib.tier_review_due d ORDER BY d.no LIMIT most)
 		|| ARRAY(SELECT trib.root(unnest(named)));
 
 	missing := ARRAY(
@@ -462,37 +463,37 @@ BEGIN
 END
 $$;
 
--- Updates the histories, and adds a bounded number of accounts to trib.review_due (B18). Returns true if there is
+-- Updates the histories, and adds a bounded number of accounts to trib.tier_review_due (B18). Returns true if there is
 -- something to review, or more to gather. `asks` is a hash of what the rules need to know of an account; it is empty if
 -- they need nothing. `at` is the time, or null while the clock is unverified. The four arrays record which store has
--- been sent which tier status of which account; a `purchases` element of -1 means unknown. Locks trib.review, and also
--- trib.tier_correction when the rules begin to use tier status.
-CREATE OR REPLACE FUNCTION trib.gather_reviews(
+-- been sent which tier status of which account; a `purchases` element of -1 means unknown. Locks trib.tier_review, and
+-- also trib.tier_correction when the rules begin to use tier status.
+CREATE OR REPLACE FUNCTION trib.gather_tier_reviews(
 	asks bytea, at timestamptz, at_once integer, accounts uuid[], stores integer[], tier_nos bigint[],
 	purchases integer[]
 )
 RETURNS boolean
 LANGUAGE plpgsql AS $$
 DECLARE
-	r trib.review;
+	r trib.tier_review;
 	is_complete boolean;
 	due uuid[];
 	more uuid[];
 BEGIN
-	LOCK TABLE trib.review IN SHARE ROW EXCLUSIVE MODE;
-	SELECT * INTO r FROM trib.review;
+	LOCK TABLE trib.tier_review IN SHARE ROW EXCLUSIVE MODE;
+	SELECT * INTO r FROM trib.tier_review;
 
 	IF r.asked = '' AND asks <> '' THEN
 		-- Nothing was appended meanwhile, so no history is valid. The lock waits for a refund that has queued
 		-- no correction: a history that was built before its commit would lack it for ever.
 		LOCK TABLE trib.tier_correction IN SHARE MODE;
-		UPDATE trib.review
+		UPDATE trib.tier_review
 		SET generation = generation + 1, booking = (SELECT coalesce(max(no), 0) FROM trib.booking);
 	END IF;
 	-- The rules have changed, so all accounts must be reviewed again.
 	IF r.asked <> asks THEN
 		r.swept := '00000000-0000-0000-0000-000000000000';
-		UPDATE trib.review SET asked = asks, swept = r.swept;
+		UPDATE trib.tier_review SET asked = asks, swept = r.swept;
 	END IF;
 
 	WITH k AS (
@@ -519,22 +520,22 @@ BEGIN
 
 	-- These accounts may be very many, and a member who has just paid must not wait behind all of them. No tier may
 	-- end while the sale that keeps it is booked, but not in its history.
-	IF is_complete AND NOT EXISTS (SELECT FROM trib.review_due OFFSET at_once) THEN
+	IF is_complete AND NOT EXISTS (SELECT FROM trib.tier_review_due OFFSET at_once) THEN
 		more := ARRAY(SELECT account FROM trib.account WHERE account > r.swept ORDER BY 1 LIMIT at_once);
-		UPDATE trib.review SET swept = more[at_once] WHERE swept IS DISTINCT FROM more[at_once];
+		UPDATE trib.tier_review SET swept = more[at_once] WHERE swept IS DISTINCT FROM more[at_once];
 		due := due || more || ARRAY(
-			SELECT account FROM trib.standing
+			SELECT account FROM trib.tier_status
 			WHERE holds_to <= at AND NOT trib.is_postponed(account)
 			LIMIT at_once
 		) || ARRAY(
-			SELECT account FROM trib.standing
+			SELECT account FROM trib.tier_status
 			WHERE holds_from > at AND NOT trib.is_postponed(account)
 			LIMIT at_once
 		);
 	END IF;
-	INSERT INTO trib.review_due (account) SELECT unnest(due) ON CONFLICT (account) DO NOTHING;
+	INSERT INTO trib.tier_review_due (account) SELECT unnest(due) ON CONFLICT (account) DO NOTHING;
 
-	RETURN EXISTS (SELECT FROM trib.review_due) OR NOT is_complete;
+	RETURN EXISTS (SELECT FROM trib.tier_review_due) OR NOT is_complete;
 END
 $$;
 
@@ -599,7 +600,7 @@ CREATE OR REPLACE VIEW book.receipt_line AS
 				SELECT trib.read_prices(s.prices)
 				FROM trib.journal j, LATERAL (
 					SELECT ((e.prices -> 'of' ->> 2)::bigint - j.first_seq + 1)::integer
-				) place(n), LATERAL (
+				) ordinal(n), LATERAL (
 					-- As trib.entry_at(), which report logins may not call.
 					SELECT CASE
 						WHEN j.archive_hash IS NULL OR j.bytes[n] IS NOT NULL THEN j.prices[n]

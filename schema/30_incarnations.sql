@@ -192,7 +192,7 @@ CREATE OR REPLACE FUNCTION trib.release(
 RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
-	told integer := (SELECT home_store FROM trib.account WHERE account = of);
+	home integer := (SELECT home_store FROM trib.account WHERE account = of);
 BEGIN
 	PERFORM trib.note_lacked(of, of_lot, holder, -p, -b, 0);
 	IF of_lot = 0 THEN
@@ -216,7 +216,7 @@ BEGIN
 	END IF;
 
 	INSERT INTO trib.facts_due AS f
-	VALUES (told, of)
+	VALUES (home, of)
 	ON CONFLICT (store, account) DO UPDATE
 	SET turn = f.turn + 1;
 END

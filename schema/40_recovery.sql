@@ -190,7 +190,7 @@ CREATE OR REPLACE FUNCTION trib.take_tier(b trib.back) RETURNS void LANGUAGE sql
 	WHERE b.tier <> ''
 	ON CONFLICT DO NOTHING;
 
-	INSERT INTO trib.standing AS s (account, tier_no, has_bought)
+	INSERT INTO trib.tier_status AS s (account, tier_no, has_bought)
 	VALUES (b.account, b.tier_no + 1, false)
 	ON CONFLICT (account) DO UPDATE
 	SET tier_no = greatest(s.tier_no, excluded.tier_no);
@@ -199,7 +199,7 @@ CREATE OR REPLACE FUNCTION trib.take_tier(b trib.back) RETURNS void LANGUAGE sql
 	VALUES (b.account, b.store, b.tier_no)
 	ON CONFLICT DO NOTHING;
 
-	INSERT INTO trib.review_due (account) VALUES (b.account) ON CONFLICT (account) DO NOTHING
+	INSERT INTO trib.tier_review_due (account) VALUES (b.account) ON CONFLICT (account) DO NOTHING
 $$;
 
 -- Recovers a JSON array of items of the type trib.back, in order. trib-hq has verified their signatures. Raises an

@@ -133,7 +133,7 @@ CREATE OR REPLACE FUNCTION trib.still_held(accounts uuid[]) RETURNS jsonb LANGUA
 $$;
 
 -- Queues a notification of a store about an account.
-CREATE OR REPLACE FUNCTION trib.tell(node integer, of uuid) RETURNS void LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION trib.notify_store(node integer, of uuid) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	INSERT INTO trib.facts_due AS f
 	SELECT node, account
@@ -147,11 +147,11 @@ $$;
 -- Queues a notification of the account's home store, and of each store that holds or has used some of it. The other
 -- stores have nothing to spend, and get the facts when they ask for value. The stores of merged accounts are notified
 -- about the remaining account too, because they refund old receipts under it.
-CREATE OR REPLACE FUNCTION trib.tell_holders(of uuid) RETURNS void LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION trib.notify_holders(of uuid) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	accounts uuid[] := CASE trib.root(of) WHEN of THEN trib.kin(of) ELSE ARRAY[of] END;
 BEGIN
-	PERFORM trib.tell(s.store, of)
+	PERFORM trib.notify_store(s.store, of)
 	FROM unnest(accounts) k(id), LATERAL (
 		SELECT home_store
 		FROM trib.account
@@ -166,7 +166,7 @@ BEGIN
 		WHERE account = k.id
 		UNION ALL
 		SELECT trib.store_of(holder)
-		FROM trib.card_told
+		FROM trib.card_notified
 		WHERE account = k.id
 		UNION ALL
 		SELECT store
@@ -291,9 +291,9 @@ BEGIN
 		FROM trib.account a, trib.entry_at(trib.store_of(entry_holder), (entry_holder >> 20) + 1, at_seq) e
 		WHERE a.account = first.card AND e.kind IN (35, 37, 51); -- 35 top_up, 37 refund, 51 reversal
 	END IF;
-	INSERT INTO trib.card_told VALUES (first.card, entry_holder) ON CONFLICT DO NOTHING;
+	INSERT INTO trib.card_notified VALUES (first.card, entry_holder) ON CONFLICT DO NOTHING;
 	is_new := FOUND;
-	PERFORM trib.tell(trib.store_of(entry_holder), a)
+	PERFORM trib.notify_store(trib.store_of(entry_holder), a)
 	FROM (SELECT first.card UNION SELECT trib.root(first.card)) x(a)
 	WHERE is_new;
 
@@ -339,7 +339,7 @@ CREATE OR REPLACE VIEW trib.card_redo_ready AS
 		);
 
 -- Returns which kinds of work on cards are waiting. trib-hq calls this often, and mostly there is none.
-CREATE OR REPLACE FUNCTION trib.card_work(OUT has_redo boolean, OUT has_due boolean, OUT has_placing boolean)
+CREATE OR REPLACE FUNCTION trib.card_work(OUT has_redo boolean, OUT has_due boolean, OUT has_prefunding boolean)
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off AS $$
 BEGIN
 	has_redo := (SELECT min(no) FROM trib.card_redo) IS NOT NULL;
@@ -347,7 +347,7 @@ BEGIN
 		has_redo := EXISTS (SELECT FROM trib.card_redo_ready);
 	END IF;
 	has_due := (SELECT min(id) FROM trib.card_due) IS NOT NULL;
-	has_placing := (SELECT min(store) FROM trib.place_due) IS NOT NULL;
+	has_prefunding := (SELECT min(store) FROM trib.prefund_due) IS NOT NULL;
 END
 $$;
 
@@ -459,7 +459,7 @@ LANGUAGE sql STABLE AS $$
 			WHEN e.was_exported
 				THEN (
 					SELECT g.given_by
-					FROM trib.standing g
+					FROM trib.tier_status g
 					WHERE g.account = a.account
 						-- An award that has run out no longer counts.
 						AND (g.given_by = 'export' OR g.given IS NULL OR g.given = a.tier)
@@ -599,8 +599,8 @@ CREATE OR REPLACE FUNCTION trib.merge_accounts(gone uuid, stays uuid) RETURNS vo
 	INSERT INTO trib.card_state VALUES (stays, stays) ON CONFLICT DO NOTHING;
 	INSERT INTO trib.card_due (what, account) VALUES ('sweep', gone);
 
-	SELECT trib.tell_holders(gone);
-	SELECT trib.tell_holders(stays);
+	SELECT trib.notify_holders(gone);
+	SELECT trib.notify_holders(stays);
 	SELECT trib.announce_birthday(stays)
 $$;
 
@@ -662,13 +662,13 @@ BEGIN
 		INSERT INTO trib.card_due (what, account) VALUES ('sweep', i.account);
 	END IF;
 	IF i.asker IS NOT NULL THEN
-		INSERT INTO trib.card_told
+		INSERT INTO trib.card_notified
 		SELECT i.account, h
 		FROM trib.collector(i.asker) h
 		WHERE h > 0
 		ON CONFLICT DO NOTHING;
 	END IF;
-	PERFORM trib.tell_holders(trib.root(stays));
+	PERFORM trib.notify_holders(trib.root(stays));
 END
 $$;
 
@@ -774,7 +774,7 @@ BEGIN
 	FROM unnest(ARRAY[i.account, i.into_account]) a
 	WHERE a IS NOT NULL;
 
-	PERFORM trib.tell_holders(coalesce(i.into_account, i.account));
+	PERFORM trib.notify_holders(coalesce(i.into_account, i.account));
 END
 $$;
 
@@ -789,7 +789,7 @@ CREATE OR REPLACE FUNCTION trib.move_debt(i trib.card_item) RETURNS void LANGUAG
 	ON CONFLICT (account, node) DO UPDATE
 	SET owed = d.owed + i.points, passed = d.passed + i.points;
 
-	SELECT trib.tell(trib.store_of(i.holder), i.into_account)
+	SELECT trib.notify_store(trib.store_of(i.holder), i.into_account)
 $$;
 
 -- Creates or updates the accounts of cards that are taken over. Stores may know the accounts that exist already, so
@@ -828,7 +828,7 @@ BEGIN
 		-- A card that comes again brings its packages anew. A lot's last 32 bits are its decision's number.
 		DELETE FROM trib.taken_package WHERE card = k.card AND (lot & 4294967295) < k.no;
 		DELETE FROM trib.package_back WHERE account = k.account;
-		PERFORM trib.tell_holders(k.account);
+		PERFORM trib.notify_holders(k.account);
 	END LOOP;
 
 	INSERT INTO trib.account (
@@ -857,7 +857,7 @@ BEGIN
 	WHERE tier <> ''
 	ON CONFLICT DO NOTHING;
 
-	INSERT INTO trib.standing AS s (
+	INSERT INTO trib.tier_status AS s (
 		account, tier_no, tier_until, has_bought, holds_to, given, given_until, given_reason, given_by
 	)
 	SELECT DISTINCT ON (account) account, 1, d.day, true, d.day, nullif(tier, ''), d.day, reason, 'export'
@@ -921,10 +921,10 @@ BEGIN
 		excluded.points, 0, 0, 0
 	);
 
-	INSERT INTO trib.place_due
+	INSERT INTO trib.prefund_due
 	SELECT store, account
 	FROM unnest(items)
-	WHERE is_placed
+	WHERE is_prefunded
 	ON CONFLICT DO NOTHING;
 END
 $$;
@@ -938,7 +938,7 @@ DECLARE
 	i record;
 BEGIN
 	FOR i IN
-		SELECT x.*, t.*, coalesce(s.successor_store, s.store) AS place
+		SELECT x.*, t.*, coalesce(s.successor_store, s.store) AS home
 		FROM jsonb_to_recordset(written) AS x(
 			what text, at_ms bigint, account uuid, card uuid, request text, store integer, lot bigint,
 			principal bigint, bonus bigint, taken_terms jsonb
@@ -969,32 +969,34 @@ BEGIN
 			);
 		END IF;
 
-		INSERT INTO trib.place_due (store, account, lot) SELECT i.place, i.account, i.lot WHERE i.place <> 0;
+		INSERT INTO trib.prefund_due (store, account, lot) SELECT i.home, i.account, i.lot WHERE i.home <> 0;
 		-- The grant has the facts, so mostly no store needs a message of its own.
-		PERFORM trib.tell_holders(i.account)
+		PERFORM trib.notify_holders(i.account)
 		FROM trib.account a
 		WHERE a.account = i.account
 			AND (
-				a.home_store <> i.place OR EXISTS (
+				a.home_store <> i.home OR EXISTS (
 					SELECT FROM trib.holding h
-					WHERE h.account = i.account AND trib.store_of(h.node) NOT IN (0, i.place)
+					WHERE h.account = i.account AND trib.store_of(h.node) NOT IN (0, i.home)
 				)
 			);
 	END LOOP;
 END
 $$;
 
--- Records that these rows of trib.place_due have been granted to a store. A card may have been blocked since the facts
--- for its grant were read, so the store is notified again.
-CREATE OR REPLACE FUNCTION trib.placed(node integer, accounts uuid[], lots bigint[]) RETURNS void LANGUAGE sql AS $$
-	DELETE FROM trib.place_due
+-- Records that these rows of trib.prefund_due have been granted to a store. A card may have been blocked since the
+-- facts for its grant were read, so the store is notified again.
+CREATE OR REPLACE FUNCTION trib.note_prefunded(node integer, accounts uuid[], lots bigint[])
+RETURNS void
+LANGUAGE sql AS $$
+	DELETE FROM trib.prefund_due
 	WHERE ctid = ANY (ARRAY(
 		-- One lookup for each row. Without statistics, a join would scan all rows of the store.
-		SELECT (SELECT ctid FROM trib.place_due WHERE (store, account, lot) = (node, k.account, k.lot))
+		SELECT (SELECT ctid FROM trib.prefund_due WHERE (store, account, lot) = (node, k.account, k.lot))
 		FROM unnest(accounts, lots) k(account, lot)
 	));
 
-	SELECT trib.tell(node, card) FROM trib.card_state WHERE card = ANY (accounts)
+	SELECT trib.notify_store(node, card) FROM trib.card_state WHERE card = ANY (accounts)
 $$;
 
 -- Applies trib-hq's entries about cards, a JSON array of items of the type trib.card_item. Raises what trib.sweep()
@@ -1122,6 +1124,6 @@ BEGIN
 			PERFORM trib.refuse('the pool has less than was read');
 		END IF;
 	END LOOP;
-	PERFORM trib.tell_holders(i.account);
+	PERFORM trib.notify_holders(i.account);
 END
 $$;

@@ -57,8 +57,8 @@ END
 $$;
 
 -- Queues a notification of the stores that know the items' accounts. For an account without a row of trib.card_state
--- (B81), one statement does what trib.tell_holders() would.
-CREATE OR REPLACE FUNCTION trib.tell_receivers(items trib.card_item[])
+-- (B81), one statement does what trib.notify_holders() would.
+CREATE OR REPLACE FUNCTION trib.notify_receivers(items trib.card_item[])
 RETURNS void
 LANGUAGE plpgsql SET enable_seqscan = off SET jit = off AS $$
 BEGIN
@@ -76,7 +76,7 @@ BEGIN
 	ON CONFLICT (store, account) DO UPDATE
 	SET turn = f.turn + 1;
 
-	PERFORM trib.tell_holders(i.account)
+	PERFORM trib.notify_holders(i.account)
 	FROM unnest(items) i
 	WHERE EXISTS (SELECT FROM trib.card_state WHERE card = i.account OFFSET 0);
 END
@@ -110,7 +110,7 @@ BEGIN
 	ON CONFLICT (rule) DO UPDATE
 	SET issued = n.issued + excluded.issued;
 
-	PERFORM trib.tell_receivers(items);
+	PERFORM trib.notify_receivers(items);
 END
 $$;
 

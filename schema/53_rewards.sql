@@ -78,7 +78,7 @@ BEGIN
 	ON CONFLICT (account, lot, node, unit) DO UPDATE
 	SET principal = h.principal + excluded.principal;
 
-	PERFORM trib.tell_receivers(ARRAY(SELECT x FROM unnest(items) x WHERE what = 'reward'));
+	PERFORM trib.notify_receivers(ARRAY(SELECT x FROM unnest(items) x WHERE what = 'reward'));
 END
 $$;
 

@@ -607,7 +607,7 @@ $$;
 -- Opens the exception `day_not_closed` for days that are still late at this `hour` of the next morning, and closes it
 -- when its day is no longer late. A store has one such exception at a time. Days before the store was created at HQ do
 -- not count.
-CREATE OR REPLACE FUNCTION trib.tell_late_days(hour integer) RETURNS void LANGUAGE sql AS $$
+CREATE OR REPLACE FUNCTION trib.report_late_days(hour integer) RETURNS void LANGUAGE sql AS $$
 	UPDATE trib.exception e
 	SET state = 'closed', closed_at = now()
 	WHERE e.kind = 'day_not_closed'

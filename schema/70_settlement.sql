@@ -270,8 +270,8 @@ LANGUAGE sql STABLE SET jit = off SET enable_seqscan = off AS $$
 		WHERE (j.store, j.incarnation, j.first_seq) = (n.store, n.incarnation, n.first_seq)
 		OFFSET 0
 	) j
-	CROSS JOIN unnest(j.bytes) WITH ORDINALITY e(bytes, place)
-	CROSS JOIN LATERAL (SELECT j.first_seq + place - 1) x(seq)
+	CROSS JOIN unnest(j.bytes) WITH ORDINALITY e(bytes, ordinal)
+	CROSS JOIN LATERAL (SELECT j.first_seq + ordinal - 1) x(seq)
 	LEFT JOIN LATERAL trib.run_of(j.store, j.incarnation, x.seq) r ON true
 	LEFT JOIN trib.quarantine q ON (q.store, q.incarnation, q.seq) = (j.store, j.incarnation, x.seq)
 	CROSS JOIN coalesce(r.posting_day, j.business_day) day

@@ -10,7 +10,7 @@
 
 -- One row for each slice of value that customers still have, in a holding or in transit.
 CREATE OR REPLACE VIEW book.liability AS
-	SELECT h.account, a.account_type, s.code AS issuer, s.entity, s.region, h.lot, h.place, h.principal, h.bonus,
+	SELECT h.account, a.account_type, s.code AS issuer, s.entity, s.region, h.lot, h.location, h.principal, h.bonus,
 		(h.issued_at AT TIME ZONE s.time_zone)::date AS issued_on,
 		h.expires, h.principal_expires, terms.item AS package
 	FROM (
@@ -19,7 +19,7 @@ CREATE OR REPLACE VIEW book.liability AS
 				WHEN h.node = 0 THEN 'pool'
 				WHEN i.state = 'active' THEN 'store'
 				ELSE 'stranded'
-			END AS place
+			END AS location
 		FROM trib.holding h
 		LEFT JOIN trib.incarnation i ON i.store = h.node & 1048575 AND i.incarnation = (h.node >> 20) + 1
 		WHERE h.unit = 1 AND (h.principal <> 0 OR h.bonus <> 0) -- unit 1 value
@@ -199,7 +199,7 @@ $$;
 CREATE OR REPLACE FUNCTION trib.liability(since date) RETURNS jsonb LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 	WITH now(today) AS MATERIALIZED (SELECT trib.chain_today()),
 	o AS MATERIALIZED (
-		SELECT account, account_type, entity, region, place,
+		SELECT account, account_type, entity, region, location,
 			width_bucket(today - issued_on, '{31, 91, 181, 366, 1096}') AS age,
 			greatest(expires - today, 0) * (expires IS NOT NULL OR NULL)::integer AS bonus_days,
 			greatest(principal_expires - today, 0)
@@ -210,17 +210,17 @@ CREATE OR REPLACE FUNCTION trib.liability(since date) RETURNS jsonb LANGUAGE sql
 	g AS MATERIALIZED (
 		SELECT
 			-- grouping() has a 0 bit for the column that the row is grouped by: 7 is binary 0111.
-			CASE grouping(entity, region, place, age)
+			CASE grouping(entity, region, location, age)
 				WHEN 7 THEN 'entity'
 				WHEN 11 THEN 'region'
-				WHEN 13 THEN 'place'
+				WHEN 13 THEN 'location'
 				WHEN 14 THEN 'age'
 			END AS list,
-			entity, region, place, age,
+			entity, region, location, age,
 			jsonb_build_object('principal', sum(principal), 'bonus', sum(bonus)) AS sums,
 			sum(principal + bonus) AS value
 		FROM o
-		GROUP BY GROUPING SETS (entity, region, place, age)
+		GROUP BY GROUPING SETS (entity, region, location, age)
 	),
 	t AS MATERIALIZED (
 		SELECT account_type, count(*) AS cards, sum(principal) AS principal, sum(bonus) AS bonus
@@ -248,8 +248,8 @@ CREATE OR REPLACE FUNCTION trib.liability(since date) RETURNS jsonb LANGUAGE sql
 				WHERE unit = 2
 			) p
 		),
-		'in_transit', (SELECT coalesce(sum(value), 0) FROM g WHERE place = 'in_transit'),
-		'stranded', (SELECT coalesce(sum(value), 0) FROM g WHERE place = 'stranded'),
+		'in_transit', (SELECT coalesce(sum(value), 0) FROM g WHERE location = 'in_transit'),
+		'stranded', (SELECT coalesce(sum(value), 0) FROM g WHERE location = 'stranded'),
 		'breakage', (
 			SELECT coalesce(sum(credit - debit), 0)
 			FROM trib.posting

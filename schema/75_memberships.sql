@@ -52,7 +52,7 @@ DECLARE
 	);
 	awards json := (
 		SELECT json_agg(json_build_array(g.given, g.given_until - epoch) ORDER BY g.given_until DESC)
-		FROM unnest(kin) k, LATERAL (SELECT * FROM trib.standing WHERE account = k OFFSET 0) g
+		FROM unnest(kin) k, LATERAL (SELECT * FROM trib.tier_status WHERE account = k OFFSET 0) g
 		WHERE g.given IS NOT NULL
 	);
 BEGIN

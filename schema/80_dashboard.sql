@@ -258,7 +258,7 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 				'link', link,
 				'name', name,
 				'since', to_char(since AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"')
-			) ORDER BY place,
+			) ORDER BY sort_key,
 			kind, link
 		),
 		'[]'
@@ -311,7 +311,7 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 		SELECT 4, 'proposal', count(*), min(proposed_at), 'info', '/approvals', NULL
 		FROM trib.proposal
 		WHERE state = 'waiting' AND proposed_by <> who AND rights @> '{approve}'
-	) t(place, kind, n, since, level, link, name)
+	) t(sort_key, kind, n, since, level, link, name)
 	WHERE n > 0
 $$;
 

@@ -28,7 +28,7 @@ RETURNS trib.stock_movement[]
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	RETURN ARRAY(
-		WITH placed AS (
+		WITH located AS (
 			SELECT c.*, n.position AS next_count,
 				least(n.position, lead(c.position) OVER w, 9223372036854775807) AS until,
 				coalesce(
@@ -47,7 +47,7 @@ BEGIN
 			),
 			counted, sku, action
 		)::trib.stock_movement
-		FROM placed c, LATERAL (
+		FROM located c, LATERAL (
 			SELECT coalesce(sum(m.change), 0) AS since
 			FROM trib.stock_movement m
 			WHERE (m.store, m.sku) = (c.store, c.sku) AND m.position > c.position AND m.position < c.until
@@ -68,7 +68,7 @@ BEGIN
 		ON CONFLICT DO NOTHING
 		RETURNING *
 	),
-	placed AS (
+	located AS (
 		SELECT m.*, n.position AS next_count
 		FROM new m
 		LEFT JOIN LATERAL trib.count_after(m.store, m.sku, m.position) n ON true
@@ -78,7 +78,7 @@ BEGIN
 		SET change = c.change - m.change
 		FROM (
 			SELECT store, sku, next_count, sum(change) AS change
-			FROM placed
+			FROM located
 			WHERE next_count IS NOT NULL
 			GROUP BY store, sku, next_count
 		) m
@@ -93,7 +93,7 @@ BEGIN
 		coalesce(max(m.position) FILTER (WHERE m.action IN ('off_sale', 'on_sale')), 0),
 		coalesce(max(m.position) FILTER (WHERE m.action = 'off_sale'), 0)
 			> coalesce(max(m.position) FILTER (WHERE m.action = 'on_sale'), 0)
-	FROM placed m
+	FROM located m
 	GROUP BY m.store, m.sku
 	ON CONFLICT (store, sku) DO UPDATE
 	SET level = l.level + excluded.level,

@@ -265,7 +265,7 @@ COMMENT ON COLUMN book.liability.issuer IS 'The store that took the money, or HQ
 COMMENT ON COLUMN book.liability.entity IS 'The legal entity of that store. 该门店的法人主体。';
 COMMENT ON COLUMN book.liability.region IS 'The region of that store. 该门店所属区域。';
 COMMENT ON COLUMN book.liability.lot IS 'The number of the top-up''s lot. 充值批次号。';
-COMMENT ON COLUMN book.liability.place IS
+COMMENT ON COLUMN book.liability.location IS
 	'Its holder: `store`, `pool`, `in_transit`, or `stranded` in a replaced host. '
 	'所在位置：store 门店，pool 总部，in_transit 在途，stranded 已停用的主机。';
 COMMENT ON COLUMN book.liability.principal IS 'What the customer paid, in fen. 本金（分）。';

@@ -22,7 +22,7 @@
 #define SIGN_DOMAIN_ROSTER "trib.roster.v1"
 #define SIGN_DOMAIN_DIRECTORY "trib.directory.v1"
 #define SIGN_DOMAIN_BACKUP "trib.backup.v1"
-#define SIGN_DOMAIN_ASSIGNMENT "trib.place.v1"
+#define SIGN_DOMAIN_ASSIGNMENT "trib.relay-assignment.v1"
 #define SIGN_DOMAIN_INCARNATION "trib.incarnation.v1"
 #define SIGN_DOMAIN_INCARNATION_ANSWER "trib.incarnation-answer.v1"
 #define SIGN_DOMAIN_RULES "trib.rules.v1"

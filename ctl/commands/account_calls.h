@@ -12,8 +12,8 @@
 #define CARD_BYTES 128
 
 /* The option that print_pages() reads. */
-#define AFTER                                                           \
-	{ "after", "PLACE", false, "go on where an earlier list ended", \
+#define AFTER                                                              \
+	{ "after", "POSITION", false, "go on where an earlier list ended", \
 	  "从上一次列表结束的位置继续" }
 
 /* The options that gather_history() reads. */

@@ -35,7 +35,7 @@ static const struct {
 
 struct reader {
 	struct sheet sheet;
-	int place[N_COLUMNS]; /* of each column in the file, or -1 */
+	int position[N_COLUMNS]; /* of each column in the file, or -1 */
 	size_t n_headings; /* 0: they are not read yet */
 	json_t *stores;
 	json_t *lines; /* of the stores so far, by code */
@@ -67,12 +67,12 @@ static bool read_headings(struct reader *r)
 			c++;
 		if (text[0] == '\0')
 			continue;
-		if (c == N_COLUMNS || r->place[c] >= 0)
+		if (c == N_COLUMNS || r->position[c] >= 0)
 			return refuse(r,
 				      T("the column '%s' is unknown, or there twice; see --help",
 					"无法识别“%s”列，或该列重复；列名见 --help"),
 				      text);
-		r->place[c] = (int)i;
+		r->position[c] = (int)i;
 		r->n_headings++;
 	}
 	return true;
@@ -98,14 +98,14 @@ static json_t *read_value(size_t column, const char *text)
 
 static bool read_store(struct reader *r, json_t *store)
 {
-	const char *code = sheet_cell(&r->sheet, r->place[COLUMN_STORE])->text;
+	const char *code = sheet_cell(&r->sheet, r->position[COLUMN_STORE])->text;
 	const json_t *earlier = json_object_get(r->lines, code);
 	size_t n_unread = 0;
 
 	for (size_t i = 0; i < r->sheet.n_cells; i++)
 		n_unread += r->sheet.cells[i].text[0] != '\0';
 	for (size_t c = 0; c < N_COLUMNS; c++) {
-		const struct cell *cell = sheet_cell(&r->sheet, r->place[c]);
+		const struct cell *cell = sheet_cell(&r->sheet, r->position[c]);
 		const char *name = T(columns[c].en, columns[c].zh);
 
 		if (cell->text[0] == '\0' && c <= COLUMN_REGION)
@@ -154,7 +154,7 @@ int store_list_read(const char *path, json_t **ret)
 	r->stores = json_array();
 	r->lines = json_object();
 	for (size_t c = 0; c < N_COLUMNS; c++)
-		r->place[c] = -1;
+		r->position[c] = -1;
 	if (!sheet_read(&r->sheet, f) && r->why[0] == '\0')
 		status = say_refused(path, r->sheet.line, r->sheet.why);
 	else if (r->why[0] != '\0')

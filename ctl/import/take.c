@@ -368,7 +368,7 @@ static int add_undelivered(const struct taking *t)
 		    answer_number(store, "staying") == answer_number(store, "rows"))
 			continue;
 		r = import_state(&t->x, code, &state);
-		add(store, "to_place", answer_number(state, "to_place"));
+		add(store, "to_prefund", answer_number(state, "to_prefund"));
 	}
 	json_decref(state);
 	return r;

@@ -610,7 +610,7 @@ static const struct {
 	{ "unblocked", "UNBLOCKED", "恢复使用", 2, OTHER },
 	{ "new_phones", "NEW PHONES", "更换手机号", 2, OTHER },
 	{ "impossible_rows", "ROWS THAT DO NOT FIT", "对不上的行数", 1, OTHER },
-	{ "to_place", "TO PLACE", "待下发", 3, OTHER },
+	{ "to_prefund", "TO PREFUND", "待下发", 3, OTHER },
 	{ "staying", "STAYING", "不退回", 1, OTHER },
 	{ "change.principal", "± PRINCIPAL", "本金增减", 1, MONEY },
 	{ "change.bonus", "± BONUS", "赠送金增减", 1, MONEY },

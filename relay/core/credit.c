@@ -25,7 +25,7 @@ bool relay_credit_is_due(const struct credit *c, uint64_t window_bytes)
 }
 
 /* Grant the part of the window that is free again. Returns the new running total, which the caller
- * must send to the peer together with `c->told`. */
+ * must send to the peer together with `c->reported`. */
 uint64_t relay_credit_renew(struct credit *c, uint64_t window_bytes)
 {
 	uint64_t total = c->received - c->pending + window_bytes;

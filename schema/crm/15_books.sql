@@ -118,7 +118,7 @@ BEGIN
 		LEFT JOIN trib.quarantine q ON (q.store, q.incarnation, q.seq) = (e.node, e.incarnation, e.seq)
 		OFFSET 0
 	),
-	placed AS (
+	located AS (
 		SELECT e.*, coalesce(e.account, sale.account) AS owner, coalesce(sale.store, e.node) AS sold_in,
 			CASE WHEN e.sign IS NOT NULL THEN coalesce(sale.day, least(
 				e.business_day, (SELECT p.posting_day FROM trib.run_of(e.node, e.incarnation, e.seq) p)
@@ -161,7 +161,7 @@ BEGIN
 				ELSE '{}'
 			END
 		) END
-	FROM placed e
+	FROM located e
 	JOIN trib.store s ON s.store = e.sold_in
 	WHERE e.owner IS NOT NULL OR e.is_quarantined;
 END

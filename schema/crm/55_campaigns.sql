@@ -333,7 +333,7 @@ DECLARE
 	n_treated bigint;
 BEGIN
 	WITH split AS (
-		SELECT id, substr(hash, 5) AS place,
+		SELECT id, substr(hash, 5) AS sort_key,
 			crm.is_control(hash, (c.terms->>'control_percent')::integer) AS is_control
 		FROM crm.enrolment
 		WHERE id = ANY (ids)
@@ -341,7 +341,7 @@ BEGIN
 	counted AS (
 		SELECT id, is_control,
 			count(*) FILTER (WHERE NOT is_control)
-				OVER (ORDER BY place, id ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)
+				OVER (ORDER BY sort_key, id ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)
 				AS treated_before
 		FROM split
 	),

@@ -123,7 +123,7 @@ DECLARE
 	kin uuid[] := trib.kin(of);
 BEGIN
 	RETURN (
-		WITH placed AS (
+		WITH located AS (
 			SELECT trib.store_of(node) AS store, lot, unit, principal, bonus, expires
 			FROM trib.holding
 			WHERE account = ANY (kin)
@@ -142,7 +142,7 @@ BEGIN
 							+ interval '1 month'
 					)::date - 1
 				END AS last_day
-			FROM placed p
+			FROM located p
 			LEFT JOIN LATERAL (SELECT * FROM trib.lot_terms WHERE lot = p.lot OFFSET 0) t ON true
 			WHERE p.principal + p.bonus > 0
 		), slice AS (
@@ -161,7 +161,7 @@ BEGIN
 				SELECT right(masked, 4) FROM trib.cards_of(a.account) WHERE state = 0 ORDER BY since
 			),
 			'tier', nullif(a.tier, ''),
-			'tier_until', (SELECT tier_until FROM trib.standing WHERE account = a.account),
+			'tier_until', (SELECT tier_until FROM trib.tier_status WHERE account = a.account),
 			'balance', (SELECT coalesce(sum(principal + bonus), 0) FROM slice),
 			'principal', (SELECT coalesce(sum(principal), 0) FROM slice),
 			'bonus', (SELECT coalesce(sum(bonus), 0) FROM slice),

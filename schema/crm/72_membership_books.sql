@@ -76,7 +76,7 @@ BEGIN
 		), award AS (
 			SELECT k.account, g.given AS tier, max(g.given_until) AS given_until
 			FROM kin k
-			JOIN trib.standing g ON g.account = k.member AND g.given IS NOT NULL
+			JOIN trib.tier_status g ON g.account = k.member AND g.given IS NOT NULL
 			GROUP BY k.account, g.given
 		)
 		SELECT *

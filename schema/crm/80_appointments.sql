@@ -322,7 +322,7 @@ $$;
 
 -- Sets a member's flag if three no-shows that have led to none yet are within 180 days, and opens a follow-up with the
 -- encrypted note `sealed`. Takes back a flag that corrections have left with fewer than three.
-CREATE OR REPLACE FUNCTION crm.review_no_shows(a crm.appointment, sealed bytea, who text, at timestamptz)
+CREATE OR REPLACE FUNCTION crm.check_no_shows(a crm.appointment, sealed bytea, who text, at timestamptz)
 RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -350,7 +350,7 @@ END
 $$;
 
 -- Gives an appointment a state. A repeated call changes nothing. Unless `member` or `code` is null, the appointment
--- must be that member's, or that store's. `sealed` is for crm.review_no_shows().
+-- must be that member's, or that store's. `sealed` is for crm.check_no_shows().
 CREATE OR REPLACE FUNCTION crm.mark(
 	its_id text, to_state text, member uuid, code text, sealed bytea, who text, at timestamptz,
 	OUT answer jsonb, OUT error text
@@ -386,7 +386,7 @@ BEGIN
 	WHERE id = a.id
 	RETURNING * INTO a;
 	IF 'no_show' IN (was, to_state) THEN
-		PERFORM crm.review_no_shows(a, sealed, who, at);
+		PERFORM crm.check_no_shows(a, sealed, who, at);
 	END IF;
 	answer := crm.announce_appointment(a, was, at);
 END

@@ -54,7 +54,7 @@ CREATE OR REPLACE FUNCTION crm.renewal_order(s crm.subscription) RETURNS text LA
 	RETURN 'R' || left(crm.format_account(s.account), 20) || to_char(s.paid_until, 'YYYYMMDD');
 
 -- Queues a required message about a subscription, once for each `occasion`. Returns its id.
-CREATE OR REPLACE FUNCTION crm.tell_subscriber(
+CREATE OR REPLACE FUNCTION crm.notify_subscriber(
 	s crm.subscription, its_template text, occasion text, amount bigint, day date, at timestamptz
 )
 RETURNS bigint
@@ -104,7 +104,7 @@ BEGIN
 		AND gateway = 'stored_value' AND state = 'created';
 
 	IF s.state = 'active' AND why NOT IN ('replaced', 'merged', 'forgotten') THEN
-		PERFORM crm.tell_subscriber(s, 'renewal-ended', NULL, s.price, s.paid_until, at);
+		PERFORM crm.notify_subscriber(s, 'renewal-ended', NULL, s.price, s.paid_until, at);
 	END IF;
 END
 $$;
@@ -340,10 +340,10 @@ BEGIN
 		WHEN 'wait' THEN
 			s.reason := d.reason;
 		WHEN 'notify' THEN
-			s.notice := crm.tell_subscriber(s, 'renewal-notice', s.version::text, d.amount, day, at);
+			s.notice := crm.notify_subscriber(s, 'renewal-notice', s.version::text, d.amount, day, at);
 			s.notice_price := d.amount;
 		WHEN 'warn' THEN
-			PERFORM crm.tell_subscriber(
+			PERFORM crm.notify_subscriber(
 				s, 'renewal-failed', s.paid_until::text, d.amount, s.paid_until, at
 			);
 			s.is_warned := true;
@@ -635,7 +635,7 @@ BEGIN
 	WHERE id = s.id AND state <> 'ended';
 
 	IF p.state = 'credited' THEN
-		PERFORM crm.tell_subscriber(s, 'renewal-paid', p.order_no, p.amount, at::date, at);
+		PERFORM crm.notify_subscriber(s, 'renewal-paid', p.order_no, p.amount, at::date, at);
 	END IF;
 END
 $$;

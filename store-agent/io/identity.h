@@ -2,7 +2,7 @@
  *
  *   node.keys        own Ed25519 and CURVE keys
  *   chain.keys       HQ's public signing key, then the key that turns card numbers into account ids
- *   relay            the relay's public key and address at enrolment; the file `place` overrides them
+ *   relay            the relay's public key and address at enrolment; the file `relay-assignment` overrides them
  *   journal.db       the journal of this incarnation, empty at first: see journal.h
  *   certificate.bin  HQ's signed certificate, written last: if it exists, enrolment is complete
  *   enrolling        exists from before a new journal is made until the certificate is written */

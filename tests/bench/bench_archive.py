@@ -32,9 +32,9 @@ LOGS = {"journal": ("journal",), "signed heads": ("signed_head", "packed_head"),
         "down logs": ("down_log", "packed_down_log"), "bookings": ("booking", "packed_booking"),
         "the archive's bookkeeping": ("archived_account", "archive_copy")}
 WORK_LEFT = """SELECT 1 FROM trib.incarnation WHERE down_applied < down_seq
-    UNION ALL SELECT 1 FROM trib.report_backlog UNION ALL SELECT 1 FROM trib.review_due
+    UNION ALL SELECT 1 FROM trib.report_backlog UNION ALL SELECT 1 FROM trib.tier_review_due
     UNION ALL SELECT 1 FROM trib.facts_due
-    UNION ALL SELECT 1 FROM trib.review WHERE booking < (SELECT max(no) FROM trib.booking)"""
+    UNION ALL SELECT 1 FROM trib.tier_review WHERE booking < (SELECT max(no) FROM trib.booking)"""
 VIEWS = "SELECT relname FROM pg_class WHERE relnamespace = 'book'::regnamespace AND relkind IN ('v', 'm') ORDER BY 1"
 DIGEST = "SELECT count(*), md5(string_agg(row, '' ORDER BY row)) FROM (SELECT md5(v::text) AS row FROM book.{} v) v"
 

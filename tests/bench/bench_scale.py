@@ -110,7 +110,7 @@ def settle(hq, stores):
     # HQ skips a store's status while ingest has locked its row, and writes it with a later heartbeat.
     left = f"""SELECT {stores} - (SELECT count(*) FROM trib.host WHERE host > 0)
         + (SELECT count(*) FROM trib.incarnation WHERE store > 0 AND last_seen IS NULL)
-        + (SELECT count(*) FROM trib.review_due) + (SELECT count(*) FROM trib.facts_due)"""
+        + (SELECT count(*) FROM trib.tier_review_due) + (SELECT count(*) FROM trib.facts_due)"""
     if not wait_until(lambda: hq.sql(left) == [["0"]], 300, every=0.5):
         raise BenchError("HQ does not come to rest")
 

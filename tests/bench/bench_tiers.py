@@ -57,7 +57,7 @@ class Trade:
         wait_reviewed(self.chain, 3600)
         pids = [self.chain.process("hq").pid, *(pid for pid, in self.chain.sql(
             "SELECT pid FROM pg_stat_activity WHERE application_name LIKE 'trib-hq%'"))]
-        with self.chain.locked("trib.review_due"):
+        with self.chain.locked("trib.tier_review_due"):
             began = self.cpu_seconds(pids)
             act()
             between = self.cpu_seconds(pids)

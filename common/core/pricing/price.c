@@ -178,7 +178,7 @@ const char *price_why_word(enum price_why why)
 {
 	static const char *const words[N_WHYS] = {
 		[WHY_NONE] = "applied",        [WHY_TIME] = "time",
-		[WHY_LOCATION] = "place",      [WHY_CUSTOMER] = "customer",
+		[WHY_LOCATION] = "location",   [WHY_CUSTOMER] = "customer",
 		[WHY_TENDER] = "tender",       [WHY_COUPON] = "coupon",
 		[WHY_NO_LINE] = "no_line",     [WHY_BELOW_MIN] = "below_min",
 		[WHY_BELOW_QTY] = "below_qty", [WHY_NO_GAIN] = "no_gain",

@@ -16,7 +16,7 @@ const DAY_MS = 86_400_000
 
 const WHYS = {
   time: () => t('不在活动时间', 'not at this time'),
-  place: () => t('本店不适用', 'not in this store'),
+  location: () => t('本店不适用', 'not in this store'),
   customer: () => t('不适用于该顾客', 'not for this customer'),
   tender: () => t('不适用于该支付方式', 'not with this payment'),
   coupon: () => t('没有对应的优惠券', 'coupon required'),
@@ -77,7 +77,7 @@ function Remarks({ findings, file }) {
     .map(
       finding =>
         html`<p class=${['note', finding.is_problem && 'warning']}>
-          ${findingInWords(file, finding.place, finding.text)}
+          ${findingInWords(file, finding.position, finding.text)}
         </p>`,
     )
   const rest = notes.splice(REMARKS_OPEN)

@@ -18,12 +18,12 @@ SELECT trib.probe_archive()
 -- columns: n
 -- Tries some of the postponed tier reviews again.
 WITH taken AS (
-	DELETE FROM trib.review_postponed
-	WHERE account = ANY (ARRAY(SELECT account FROM trib.review_postponed LIMIT 1000))
+	DELETE FROM trib.tier_review_postponed
+	WHERE account = ANY (ARRAY(SELECT account FROM trib.tier_review_postponed LIMIT 1000))
 	RETURNING account
 ),
 queued AS (
-	INSERT INTO trib.review_due (account)
+	INSERT INTO trib.tier_review_due (account)
 	SELECT account FROM taken
 	ON CONFLICT (account) DO NOTHING
 )

@@ -227,9 +227,9 @@ SELECT CASE
 		SELECT
 		FROM (SELECT * FROM trib.lot_terms WHERE lot = d.lot UNION ALL SELECT * FROM i WHERE lot = d.lot) t
 		WHERE (t.item, t.per_use, t.last_day) IS NOT DISTINCT FROM (d.item, d.per_use, d.last_day)
-	) THEN trib.tell_holders(d.account)
+	) THEN trib.notify_holders(d.account)
 	ELSE trib.refuse('the lot is not the package or coupon that the entry says')
-END, trib.tell(trib.store_of(d.holder), d.account) -- which may have no row of trib.holding yet
+END, trib.notify_store(trib.store_of(d.holder), d.account) -- which may have no row of trib.holding yet
 FROM d
 
 -- name: holding_excess(accounts, lots, amounts)

@@ -68,7 +68,7 @@ static void set_issued(json_t *item, const Trib__V1__Entry *e)
 	char card_no[CARD_NO_MAX + 1];
 
 	sqljson_set(item, json_pack("{s:s, s:i, s:b, s:b, s:b, s:s*, s:s*, s:i}", "what", "issued",
-				    "store", x->store, "is_waiting", x->is_waiting, "is_placed",
+				    "store", x->store, "is_waiting", x->is_waiting, "is_prefunded",
 				    x->is_prefunded, "has_member",
 				    x->opened != NULL ? x->opened->has_member : x->brings_member,
 				    "pin", x->needs_pin ? "" : NULL, "tier", x->tier, "tier_until",

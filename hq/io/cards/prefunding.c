@@ -2,7 +2,7 @@
  * on the first morning even if the store is offline. An imported package is granted as a whole, by a
  * grant of its own. Called by due.c.
  *
- *   trib.place_due of one store ──> the accounts ──one op──> grants, and a recall of nothing
+ *   trib.prefund_due of one store ──> the accounts ──one op──> grants, and a recall of nothing
  *
  * Only an entry of the store covers a grant, and at night a store writes no entries. But it answers
  * each recall with an entry, so HQ adds a recall of nothing. */
@@ -128,7 +128,7 @@ static void state_prefunded(struct down_op *op)
 	sqltext_array_end(&accounts);
 	sqltext_array_end(&lots);
 	down_op_statement(
-		op, &(struct book_statement){ .sql = "SELECT trib.placed($1, $2, $3)",
+		op, &(struct book_statement){ .sql = "SELECT trib.note_prefunded($1, $2, $3)",
 					      .n_params = 3,
 					      .values = { store.data, accounts.data, lots.data },
 					      .want_rows = 1 });

@@ -5,13 +5,13 @@
 WITH chosen AS MATERIALIZED (
 	SELECT s.*
 	FROM unnest(@stores::int4[]) AS s(store)
-	WHERE EXISTS (SELECT FROM trib.place_due p WHERE p.store = s.store OFFSET 0)
+	WHERE EXISTS (SELECT FROM trib.prefund_due p WHERE p.store = s.store OFFSET 0)
 	LIMIT 1
 )
 SELECT DISTINCT ON (account) store, account, lot
 FROM (
 	SELECT *
-	FROM trib.place_due
+	FROM trib.prefund_due
 	WHERE store = (SELECT store FROM chosen)
 	ORDER BY account, lot
 	LIMIT 1000

@@ -10,8 +10,8 @@ concat(
 -- columns: account, expected, found
 -- The valid tier histories that differ from the journal. An account is left out while the tier review has not taken
 -- all of its entries and corrections. The kinds are 35 top_up, 36 sale and 38 refund_top_up.
-WITH review AS (
-	SELECT * FROM trib.review WHERE asked <> ''
+WITH progress AS (
+	SELECT * FROM trib.tier_review WHERE asked <> ''
 ),
 waiting AS (
 	SELECT unnest(trib.kin(account)) AS account
@@ -19,7 +19,7 @@ waiting AS (
 		SELECT account FROM trib.tier_correction
 		UNION
 		SELECT e.account
-		FROM review r
+		FROM progress r
 		JOIN trib.booking b ON b.no > r.booking,
 			trib.entries_of(b.store, b.incarnation, b.from_seq, b.to_seq) e
 		WHERE e.seq >= b.from_seq AND e.account IS NOT NULL
@@ -28,7 +28,7 @@ waiting AS (
 entries AS NOT MATERIALIZED (
 	SELECT j.store, j.incarnation, j.first_seq + e.n - 1 AS seq, j.business_day, e.kind, e.account, e.amount
 	FROM trib.whole_journal j, unnest(j.kind, j.account, j.amount) WITH ORDINALITY e(kind, account, amount, n)
-	WHERE e.account IS NOT NULL AND EXISTS (SELECT FROM review)
+	WHERE e.account IS NOT NULL AND EXISTS (SELECT FROM progress)
 ),
 payouts AS MATERIALIZED (
 	SELECT p.of_store, p.of_incarnation, p.of_seq, sum(e.amount)::bigint AS paid
@@ -63,7 +63,7 @@ found AS (
 			) x, LATERAL (SELECT 1 - 2 * (receipt & 1) AS sign) s
 		) AS receipts
 	FROM trib.tier_history h
-	JOIN review USING (generation)
+	JOIN progress USING (generation)
 	WHERE NOT EXISTS (SELECT FROM waiting w WHERE w.account = h.account)
 ),
 compared AS MATERIALIZED (

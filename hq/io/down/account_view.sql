@@ -112,13 +112,13 @@ SELECT -2, r.lot, r.unit, r.principal, r.bonus, r.expires, r.issuer, r.issued_at
 		ELSE r.holder END,
 	NULL, NULL, NULL
 FROM (
-	SELECT s.*, dense_rank() OVER (PARTITION BY s.unit ORDER BY s.last_day, s.issued_at, s.lot) AS place
+	SELECT s.*, dense_rank() OVER (PARTITION BY s.unit ORDER BY s.last_day, s.issued_at, s.lot) AS ordinal
 	FROM unnest(CASE WHEN a.merged_into IS NULL THEN kin.accounts ELSE ARRAY[a.account] END) k(account),
 		LATERAL (SELECT * FROM trib.item_slice WHERE account = k.account OFFSET 0) s
 	-- Unit 3 are coupons. They are listed for one more day, because the reader's time zone may be behind.
 	WHERE (s.unit = 3 AND s.last_day < w.today - 1) IS NOT TRUE
 ) r
-WHERE w.has_items AND r.place <= {ITEMS_LISTED}
+WHERE w.has_items AND r.ordinal <= {ITEMS_LISTED}
 
 -- fragment: UNION_LOT_ENTRIES
 -- If the reader asks for lots, a row of node -1 lists the entries that lot_records.h needs. The list is null if they
@@ -240,7 +240,7 @@ JOIN trib.account a ON a.account = CASE
 END
 JOIN trib.store home ON home.store = a.home_store
 LEFT JOIN trib.pin_count pin ON pin.account = a.account
-LEFT JOIN trib.standing st ON st.account = a.account
+LEFT JOIN trib.tier_status st ON st.account = a.account
 LEFT JOIN trib.incarnation reader ON reader.store = v.reader AND reader.state = 'active'
 CROSS JOIN LATERAL (
 	-- An account without a row of trib.card_state has never been merged (B81).

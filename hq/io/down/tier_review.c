@@ -23,7 +23,7 @@
 #define REPORTED_MAX 8192u
 #define ASKED_BYTES 16
 #define TIER_PACKED_BYTES 256
-#define REVIEW_VERSION 2 /* part of the hash: a new version reviews all accounts once */
+#define TIER_REVIEW_VERSION 2 /* part of the hash: a new version reviews all accounts once */
 
 struct award {
 	struct award *next;
@@ -83,7 +83,7 @@ static struct asked asked_now(void)
 {
 	const Trib__V1__RuleSet *r = tier_review_rules(tier_review.h);
 	uint8_t purchases = tier_review_wants_purchases(tier_review.h), hash[ASKED_BYTES];
-	const uint8_t version = REVIEW_VERSION;
+	const uint8_t version = TIER_REVIEW_VERSION;
 	size_t n = r != NULL ? r->n_tiers : 0;
 	struct asked asked = { "\\x" };
 	crypto_generichash_state state;
@@ -128,7 +128,8 @@ static void end_round(int err, const char *message)
 	struct log_value v;
 
 	if (err != 0) {
-		log_event(LOG_LEVEL_WARNING, "review_failed", "why=%s", log_quote(&v, message));
+		log_event(LOG_LEVEL_WARNING, "tier_review_failed", "why=%s",
+			  log_quote(&v, message));
 		tier_review.is_wanted = true;
 		worker_fail(&worker, RETRY_S);
 	} else {
@@ -176,7 +177,7 @@ static void on_gathered(void *ctx, int err, const PGresult *rows, const char *me
 		end_round(err, message);
 		return;
 	}
-	FAULT_POINT("hq.reviews_gathered");
+	FAULT_POINT("hq.tier_reviews_gathered");
 	tier_review.is_wanted = true; /* more may be due than one run handles */
 	start_run(NULL);
 }
@@ -184,7 +185,7 @@ static void on_gathered(void *ctx, int err, const PGresult *rows, const char *me
 static void gather(void)
 {
 	static const char sql[] =
-		"SELECT trib.gather_reviews($1, to_timestamp($2::int8 / 1000), $3,"
+		"SELECT trib.gather_tier_reviews($1, to_timestamp($2::int8 / 1000), $3,"
 		" $4, $5, $6, $7)";
 	struct hqd *h = tier_review.h;
 	struct sqltext reported[4] = { 0 };

@@ -228,7 +228,7 @@ static int fill(void *ctx, struct down_op *op)
 	own_entries_finish(&own);
 	for (int i = 0; i < N_COLUMNS; i++)
 		sqltext_finish(&columns[i]);
-	FAULT_POINT("hq.mid_review");
+	FAULT_POINT("hq.mid_tier_review");
 	return 0;
 }
 

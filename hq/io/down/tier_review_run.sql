@@ -16,7 +16,7 @@ SELECT d.account, a.tier, s.tier_no,
 	d.stores
 FROM trib.read_tier_histories(@limit::int4, @accounts::uuid[]) d
 LEFT JOIN trib.account a ON a.account = d.account
-LEFT JOIN trib.standing s ON s.account = d.account
+LEFT JOIN trib.tier_status s ON s.account = d.account
 LEFT JOIN trib.store home ON home.store = a.home_store
 
 -- fragment: NEW_STATUS
@@ -35,7 +35,7 @@ WITH d AS (
 	JOIN trib.account a USING (account)
 	JOIN trib.store home ON home.store = a.home_store
 ), s AS (
-	INSERT INTO trib.standing AS s
+	INSERT INTO trib.tier_status AS s
 	SELECT account, tier_no, date '1970-01-01' + nullif(until, 2147483647), has_bought,
 		(date '1970-01-01' + nullif(from_day, -2147483648))::timestamp AT TIME ZONE time_zone,
 		(date '1970-01-02' + nullif(to_day, 2147483647))::timestamp AT TIME ZONE time_zone -- that day's end
@@ -68,12 +68,12 @@ WITH d AS (
 	SET has_bought = true
 	WHERE excluded.has_bought AND k.has_bought IS NOT TRUE
 ), r AS (
-	DELETE FROM trib.review_due
+	DELETE FROM trib.tier_review_due
 	WHERE account = ANY (@done_accounts::uuid[])
 )
 SELECT 1
 FROM d
-WHERE d.was_no = coalesce((SELECT o.tier_no FROM trib.standing o WHERE o.account = d.account), 0)
+WHERE d.was_no = coalesce((SELECT o.tier_no FROM trib.tier_status o WHERE o.account = d.account), 0)
 
 -- name: notify(accounts, with_purchases)
 -- Facts become due for the stores that do not have an account's present tier status (B19). With @with_purchases, they
@@ -81,7 +81,7 @@ WHERE d.was_no = coalesce((SELECT o.tier_no FROM trib.standing o WHERE o.account
 WITH k AS (
 	UPDATE trib.account_known k
 	SET tier_no = s.tier_no, has_bought = CASE WHEN @with_purchases::bool THEN s.has_bought ELSE k.has_bought END
-	FROM trib.standing s
+	FROM trib.tier_status s
 	WHERE s.account = ANY (@accounts::uuid[]) AND k.account = s.account
 		AND k.account = ANY (@accounts::uuid[]) -- repeated, so that both tables can be read by index
 		AND (k.tier_no <> s.tier_no OR @with_purchases::bool AND k.has_bought IS DISTINCT FROM s.has_bought)
@@ -96,11 +96,11 @@ ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1
 -- Records a tier that a user gives by hand. If an export has named the card, no later export replaces this award.
 -- It also replaces the awards of merged accounts.
 WITH merged AS (
-	UPDATE trib.standing
+	UPDATE trib.tier_status
 	SET given = NULL, given_until = NULL, given_reason = NULL
 	WHERE account = ANY (ARRAY(SELECT account FROM trib.account WHERE merged_into = ANY (@accounts::uuid[])))
 )
-UPDATE trib.standing s
+UPDATE trib.tier_status s
 SET given = @tier, given_until = date '1970-01-01' + @until_day::int4, given_reason = @reason,
 	given_by = (SELECT 'user' FROM trib.account a WHERE a.account = s.account AND a.is_taken_over)
 WHERE account = ANY (@accounts::uuid[])

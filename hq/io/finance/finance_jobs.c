@@ -14,7 +14,7 @@ static const struct {
 	const char *sql;
 	int n_params;
 } steps[] = {
-	{ "SELECT false FROM trib.tell_late_days($1::int4)", 1 },
+	{ "SELECT false FROM trib.report_late_days($1::int4)", 1 },
 	{ "SELECT trib.sum_slots()", 0 },
 	{ "SELECT trib.compare_again()", 0 },
 	{ "SELECT false FROM trib.read_recent_payments()", 0 },
@@ -46,7 +46,8 @@ static void on_done(void *ctx, int err, const PGresult *rows, const char *messag
 		return;
 	}
 	finance_jobs.step = 0;
-	worker_done(&worker, (double)config_int(finance_jobs.h->config, "hq", "finance_round_s"));
+	worker_done(&worker,
+		    (double)config_int(finance_jobs.h->config, "hq", "finance_interval_s"));
 }
 
 static void run(void *ctx)

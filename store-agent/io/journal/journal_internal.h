@@ -83,7 +83,7 @@
 		       "facts_as_of_ms, elsewhere_principal, elsewhere_bonus, elsewhere_points, "  \
 		       "pin_verifier, pin_failures, pin_locked_until_ms, facts_down_seq, "         \
 		       "has_member, tier_no, tier_seq, has_bought, merged_into, pin_no, "          \
-		       "needs_pin, old_system, is_sent_back, placed_ms, has_item_lots "            \
+		       "needs_pin, old_system, is_sent_back, prefunded_ms, has_item_lots "         \
 		       "FROM account LEFT JOIN account_cards USING (account) WHERE account = ?1")  \
 	X(ACCOUNT_OF_CARD, "SELECT account FROM card WHERE card_no = ?1")                          \
 	X(ACCOUNT_PUT, "INSERT INTO account (account, type, tier, status, points_owed, "           \
@@ -159,7 +159,7 @@
 		       "AND merged_into IS NOT NULL")                                              \
 	X(ACCOUNT_CARDS_PUT,                                                                       \
 	  "REPLACE INTO account_cards (account, merged_into, pin_no, needs_pin, old_system, "      \
-	  "is_sent_back, placed_ms) "                                                              \
+	  "is_sent_back, prefunded_ms) "                                                           \
 	  "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")                                                   \
 	X(CARD_ALL, "SELECT card_no FROM card WHERE account = ?1 ORDER BY card_no")                \
 	X(SLICE_ALL, "SELECT " JOURNAL_SLICE_COLUMNS " FROM slice WHERE account = ?1")             \
@@ -202,7 +202,7 @@
 			     "expired_on, expired_bonus, removed_principal, removed_bonus, "       \
 			     "max(account = ?1) FROM lot_elsewhere "                               \
 			     "WHERE account IN " JOURNAL_KIN " GROUP BY lot")                      \
-	X(RECEIPT_GET, "SELECT refunded, place, returned FROM receipt WHERE seq = ?1")             \
+	X(RECEIPT_GET, "SELECT refunded, location, returned FROM receipt WHERE seq = ?1")          \
 	X(ISSUED_LOT_PUT,                                                                          \
 	  "REPLACE INTO issued_lot (account, no, lot, principal, bonus, issued_ms) "               \
 	  "VALUES (?1, ?2, ?3, ?4, ?5, ?6)")                                                       \
@@ -211,10 +211,10 @@
 	X(ISSUED_LOT_BEFORE,                                                                       \
 	  "SELECT lot, principal, bonus, issued_ms FROM issued_lot "                               \
 	  "WHERE account IN " JOURNAL_KIN " AND no < ?2 ORDER BY no DESC LIMIT 1")                 \
-	X(RECEIPT_MOVE, "INSERT INTO receipt (seq, refunded, place, returned) "                    \
+	X(RECEIPT_MOVE, "INSERT INTO receipt (seq, refunded, location, returned) "                 \
 			"VALUES (?1, ?2, ?3, ?4) "                                                 \
 			"ON CONFLICT (seq) DO UPDATE SET refunded = excluded.refunded, "           \
-			"place = excluded.place, returned = excluded.returned")                    \
+			"location = excluded.location, returned = excluded.returned")              \
 	X(FOREIGN_BY_SEQ, JOURNAL_FOREIGN "store = ?1 AND incarnation = ?2 AND seq = ?3")          \
 	X(FOREIGN_BY_ORDER, JOURNAL_FOREIGN "store = ?1 AND order_no = ?2")                        \
 	X(FOREIGN_BY_NODE, JOURNAL_FOREIGN "node = ?1 AND incarnation = ?2 AND seq = ?3")          \

@@ -79,9 +79,9 @@ static const struct {
 	/* If a receipt was at other stores, the entries here don't show all its refunds. */
 	{ "receipt",
 	  "SELECT 'seq ' || seq FROM (SELECT * FROM (SELECT seq, refunded FROM v_receipt "
-	  "WHERE seq NOT IN (SELECT seq FROM receipt WHERE place <> 0) "
+	  "WHERE seq NOT IN (SELECT seq FROM receipt WHERE location <> 0) "
 	  "EXCEPT SELECT seq, refunded FROM receipt) UNION "
-	  "SELECT * FROM (SELECT seq, refunded FROM receipt WHERE place = 0 "
+	  "SELECT * FROM (SELECT seq, refunded FROM receipt WHERE location = 0 "
 	  "EXCEPT SELECT seq, refunded FROM v_receipt))" },
 	{ "order_record", "SELECT 'verb ' || verb || ' seq ' || seq FROM ("
 			  "SELECT * FROM (SELECT verb, order_no, seq, cancel_seq FROM v_order "

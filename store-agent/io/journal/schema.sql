@@ -95,7 +95,7 @@ CREATE TABLE unanswered (
 CREATE TABLE receipt (
   seq INTEGER PRIMARY KEY REFERENCES entry (seq),
   refunded INTEGER NOT NULL CHECK (refunded >= 0),
-  place INTEGER NOT NULL DEFAULT 0, -- 0 it never left; 1 another node refunds from it now; 2 it came back
+  location INTEGER NOT NULL DEFAULT 0, -- 0 it never left; 1 another node refunds from it now; 2 it came back
   returned BLOB -- what has come back of each line of the sale, as a packed message Returned
 ) STRICT;
 
@@ -183,7 +183,7 @@ CREATE TABLE account_cards (
   needs_pin INTEGER NOT NULL DEFAULT 0,
   old_system TEXT,
   is_sent_back INTEGER NOT NULL DEFAULT 0,
-  placed_ms INTEGER NOT NULL DEFAULT 0
+  prefunded_ms INTEGER NOT NULL DEFAULT 0
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX account_merged ON account_cards (merged_into) WHERE merged_into IS NOT NULL;
 

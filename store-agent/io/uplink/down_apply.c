@@ -230,7 +230,7 @@ int down_apply(struct store *s, uint64_t seq, const void *bytes, size_t len, str
 		return keep_unread(seq, "unreadable");
 	if (m->node != s->identity.agent.node || m->incarnation != s->identity.agent.incarnation ||
 	    m->seq != seq)
-		return keep_unread(seq, "names_another_place");
+		return keep_unread(seq, "names_another_position");
 	if (keep_signed_ms(s, m->wall_ms) < 0 || keep_verified_ms(s, m) < 0)
 		return ERR_FULL;
 	switch (m->body_case) {

@@ -85,7 +85,8 @@ static void keep(struct store *s, const uint8_t *bytes, size_t len)
 	memcpy(text + n, bytes, len);
 	p->is_unwritten = file_write(s->data_dir, ASSIGNMENT_FILE, text, n + len, 0600) < 0;
 	if (p->is_unwritten)
-		log_event(LOG_LEVEL_WARNING, "place_not_kept", "why=\"%s\"", strerror(errno));
+		log_event(LOG_LEVEL_WARNING, "relay_assignment_not_kept", "why=\"%s\"",
+			  strerror(errno));
 }
 
 static void follow(struct store *s, struct whereabouts *w, const uint8_t *bytes, size_t len)
@@ -103,7 +104,7 @@ static void follow(struct store *s, struct whereabouts *w, const uint8_t *bytes,
 	to = way_to(p, w);
 	if (memcmp(&from, &to, sizeof(to)) != 0) {
 		if (uplink_connect(s, &to) < 0) {
-			log_event(LOG_LEVEL_ERROR, "place_unusable", "endpoint=%s",
+			log_event(LOG_LEVEL_ERROR, "relay_assignment_unusable", "endpoint=%s",
 				  log_quote(&v, to.endpoint));
 			return;
 		}

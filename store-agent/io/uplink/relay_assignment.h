@@ -17,7 +17,7 @@
 #include "common/io/link/link.h"
 #include "store-agent/core/discovery.h"
 
-#define ASSIGNMENT_FILE "place"
+#define ASSIGNMENT_FILE "relay-assignment"
 
 struct store;
 

@@ -44,10 +44,10 @@ class FinalExport(CardsCase):
         """After a tier review, which must agree with the import."""
         query = f"SELECT tier FROM trib.account WHERE account = trib.parse_account('{account}')"
         imported = self.chain.sql(f"SELECT '=' || ({query})")
-        self.chain.sql(f"INSERT INTO trib.review_due (account) VALUES (trib.parse_account('{account}'))"
+        self.chain.sql(f"INSERT INTO trib.tier_review_due (account) VALUES (trib.parse_account('{account}'))"
                        " ON CONFLICT DO NOTHING")
         self.booked_card(self.other, 1)  # a booking wakes the review
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.review_due"))
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.tier_review_due"))
         self.assertEqual(self.chain.sql(f"SELECT '=' || ({query})"), imported)
         return imported[0][0][1:]
 

@@ -53,15 +53,15 @@ class Run:
 
     # The model
 
-    def standing(self, verb):
+    def in_effect(self, verb):
         return [o for o in self.orders if o.verb == verb and not o.is_cancelled]
 
     def rest(self, order):
-        return order.amount - sum(r.amount for r in self.standing("refund") if r.of is order)
+        return order.amount - sum(r.amount for r in self.in_effect("refund") if r.of is order)
 
     def expected(self, card):
         """(value, points less debt, tier) of all accounts that were merged into that of this card."""
-        top_ups, sales, redemptions = ([o for o in self.standing(verb) if self.remaining[o.card] == card]
+        top_ups, sales, redemptions = ([o for o in self.in_effect(verb) if self.remaining[o.card] == card]
                                        for verb in ("top_up", "sale", "redemption"))
         spent = sum(map(self.rest, sales))
         return (sum(map(self.rest, top_ups)) - sum(self.rest(o) for o in sales if not o.is_cash),
@@ -114,7 +114,7 @@ class Run:
 
     def refund(self, order=None):
         """Refund all of this order, or some of a random one."""
-        open_ones = [o for o in self.standing("sale") + self.standing("top_up") if self.rest(o) > 0]
+        open_ones = [o for o in self.in_effect("sale") + self.in_effect("top_up") if self.rest(o) > 0]
         if not open_ones:
             return
         of, body = order or self.prng.choice(open_ones), {}
@@ -224,7 +224,7 @@ class Run:
             if self.offline is not None:
                 self.toggle_link()
         self.check()
-        for order in self.standing("sale") + self.standing("top_up"):
+        for order in self.in_effect("sale") + self.in_effect("top_up"):
             wait_until(lambda o=order: self.rest(o) == 0 or self.refund(o), 30, f"the refund of {order}")
         self.check()
 

@@ -158,9 +158,10 @@ class Members(CardsCase):
         card = self.number()
         account = self.take({"card_no": card, "store": self.code, "principal": 9000, "tier": "gold",
                              "tier_until": "2099-01-01"})[0]["account"]
-        self.chain.sql("INSERT INTO trib.review_due (account) SELECT account FROM trib.account ON CONFLICT DO NOTHING")
+        self.chain.sql("INSERT INTO trib.tier_review_due (account) SELECT account FROM trib.account"
+                       " ON CONFLICT DO NOTHING")
         self.top_up(self.host, card, 1)
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.review_due"))
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.tier_review_due"))
         self.chain.wait_at_rest(self.host)
         self.assertEqual([(x["account"], x["until"]) for x in self.at_hq("GET", "tiers/accounts?tier=gold")["items"]],
                          [(account, "2099-01-01")])

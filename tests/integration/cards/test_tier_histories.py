@@ -53,9 +53,9 @@ class HistoryCase(Cards, IncarnationsCase):
 
     def publish(self, rules):
         """Publish the rules, and wait until the tier review uses them."""
-        before = self.chain.sql("SELECT asked FROM trib.review")
+        before = self.chain.sql("SELECT asked FROM trib.tier_review")
         publish(self.chain, rules)
-        wait_until(lambda: self.chain.sql("SELECT asked FROM trib.review") != before)
+        wait_until(lambda: self.chain.sql("SELECT asked FROM trib.tier_review") != before)
 
     @contextlib.contextmanager
     def journal_hidden(self):
@@ -191,7 +191,7 @@ class Incidents(HistoryCase):
 
     def test_each_entry_counts_once_if_hq_is_killed_between_the_steps(self):
         hq = self.chain.hq()
-        for point in ("hq.reviews_gathered", "hq.mid_review"):
+        for point in ("hq.tier_reviews_gathered", "hq.mid_tier_review"):
             card = self.reviewed_card(100)
             self.chain.kill(hq)
             self.refund(self.host, self.buy(card, 900), amount=1)
@@ -209,7 +209,7 @@ class Incidents(HistoryCase):
         card = self.reviewed_card(600)
         self.chain.kill(self.chain.hq())
         # As the migration leaves them. The previous version has another hash for the same rules.
-        self.chain.sql("DELETE FROM trib.tier_history; UPDATE trib.review SET asked = '\\x01'")
+        self.chain.sql("DELETE FROM trib.tier_history; UPDATE trib.tier_review SET asked = '\\x01'")
 
         self.chain.start(self.chain.hq())
 

@@ -216,7 +216,7 @@ class Stores(unittest.TestCase):
         self.wait_tier("vip", expiries)
         hq, relay = self.chain.hq(), self.chain.relay(1)
         wait_reviewed(self.chain)
-        self.restart([hq], {**ahead(5), "TRIB_FAULT": "hq.mid_review:1"})
+        self.restart([hq], {**ahead(5), "TRIB_FAULT": "hq.mid_tier_review:1"})
         self.restart([relay], ahead(5))
         wait_until(lambda: self.chain.process(hq["name"]).pid is None, 30, "HQ dies, which")
         with mock.patch.dict("os.environ", ahead(5)):

@@ -89,14 +89,14 @@ class Writer:
         store, prng = self.store, self.prng
         store.header.update(business_day=day, wall_ms=day * 86400000)
         refundable = [seq for seq, (_, rest) in self.rest[card].items() if rest > 0]
-        dice, amount = prng.random(), prng.choice([1, 500, 1000, 1000, 2000, 5000, prng.randint(1, 6000)])
-        if dice < 0.2 and refundable:
-            self.refund(card, prng.choice(refundable), is_too_much=dice < 0.005)
-        elif dice < 0.25 and self.refunds[card]:
+        draw, amount = prng.random(), prng.choice([1, 500, 1000, 1000, 2000, 5000, prng.randint(1, 6000)])
+        if draw < 0.2 and refundable:
+            self.refund(card, prng.choice(refundable), is_too_much=draw < 0.005)
+        elif draw < 0.25 and self.refunds[card]:
             seq, body, effects = self.refunds[card].pop()
             store.undo(card, seq, body, effects)
             self.rest[card][body.of_seq][1] += body.amount
-        elif dice > 0.8:
+        elif draw > 0.8:
             lot = store.top_up(card, amount)
             self.rest[card][store.log.end] = [lot, amount]
         else:
@@ -135,11 +135,11 @@ class Random(HostileCase):
         self.post(f"accounts/{gone}/merge", into=stays)
 
     def publish_tiers(self):
-        before, path = self.chain.sql("SELECT asked FROM trib.review"), os.path.join(self.chain.dir, "other.json")
+        before, path = self.chain.sql("SELECT asked FROM trib.tier_review"), os.path.join(self.chain.dir, "other.json")
         with open(path, "w", encoding="ascii") as f:
             json.dump({**PLAIN, "tiers": TIERS}, f)
         self.chain.publish_rules(path)
-        wait_until(lambda: self.chain.sql("SELECT asked FROM trib.review") != before)
+        wait_until(lambda: self.chain.sql("SELECT asked FROM trib.tier_review") != before)
 
     def trade(self, prng):
         writers = [Writer(self.take(code), prng) for code in ("0101", "0102", "0103")]
@@ -209,7 +209,7 @@ class Random(HostileCase):
             today = (datetime.datetime.now(CHINA).date() - EPOCH).days
             for account, *found in self.chain.sql(
                     "SELECT account, tier, tier_until - date '1970-01-01' FROM trib.account"
-                    " LEFT JOIN trib.standing USING (account)"):
+                    " LEFT JOIN trib.tier_status USING (account)"):
                 held = ([t["name"], str(until)] for t in reversed(TIERS)
                         if (until := last_day_of(t, receipts[account], today)))
                 if found != (expected := next(held, ["", ""])):

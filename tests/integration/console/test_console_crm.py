@@ -213,7 +213,7 @@ class CrmActions(RolesCase):
 
     def pair_reception(self):
         self.begin("/appointments?store=0101", "Pair a device")
-        self.submit(name="desk")
+        self.submit(name="tablet")
         self.assertEqual(self.call("GET crm/receptions")["items"], [])
         proposal, = (p for p in self.call("GET proposals?state=waiting")["items"] if p["action"] == "pair_reception")
         self.call(f"POST proposals/{proposal['id']}/approve", {})

@@ -681,13 +681,13 @@ class Actions(RolesCase):
     def quarantine(self, store="0101"):
         """Returns the exception of a sale that the database has refused."""
         self.open_account(store)
-        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT planted CHECK (kind <> 3) NOT VALID")
+        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT injected CHECK (kind <> 3) NOT VALID")
         try:
             self.sell(store)
             self.chain.wait_booked()
             return self.number("SELECT max(id) FROM book.exception WHERE kind = 'quarantined' AND state = 'open'")
         finally:
-            self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT planted")
+            self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT injected")
 
     def recheck_entry(self):
         self.resolve(self.quarantine(), "Recheck")

@@ -237,10 +237,10 @@ class Server(unittest.TestCase):
         self.chain.till("0101", "POST", "/v1/top-ups",
                         {"order_no": "T1", "card_no": "6001", "paid": 5000, "tender": "cash"})
         self.chain.wait_booked()
-        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT planted CHECK (kind <> 3) NOT VALID")
+        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT injected CHECK (kind <> 3) NOT VALID")
         self.chain.till("0101", "POST", "/v1/sales", {"order_no": "S1", "card_no": "6001", "amount": 777})
         (exception,), = wait_until(lambda: self.chain.sql("SELECT id FROM book.exception"))
-        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT planted")
+        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT injected")
         self.assertEqual(sales(), {"amount": 0, "count": 0, "last_week": 0})
         proposal = ask("finance1", "POST /v1/proposals", {"subject": {"kind": "exception", "id": exception},
                                                           "action": "judge_anew", "reason": "a test"})

@@ -554,13 +554,13 @@ class Work(ConsoleCase):
         account, waiting = self.till("0102", "cards", card_no="7002")["account"], []
         self.till("0102", "top-ups", order_no="T9", card_no="7002", paid=10000, tender="cash")
         self.chain.wait_booked()
-        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT planted CHECK (kind <> 3) NOT VALID")
+        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT injected CHECK (kind <> 3) NOT VALID")
         for card, fen in (("7002", 1000), ("60102", 1)):
             self.till("0102", "sales", order_no=f"Q{card}", card_no=card, amount=fen)
             self.chain.wait_booked()
             waiting.append(
                 self.number("SELECT max(id) FROM book.exception WHERE kind = 'quarantined' AND state = 'open'"))
-        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT planted")
+        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT injected")
         ways, before = ["Recheck", "Write off"], self.balance(self.accounts["0102"])
         self.assertEqual(self.end_exception(waiting[0], "Recheck", ways), {"closed": 1, "written_off": 0})
         self.chain.tribctl("store", "revoke", "0102", "--yes", *REASON)

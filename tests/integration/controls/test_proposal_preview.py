@@ -170,7 +170,7 @@ class Previews(HqCase):
         dry_run = self.printed("chen", "rules", "publish", self.file(file), "--dry-run", *REASON)
         proposal = self.expect(202, "chen", "POST rules", {"rules": file, **WHY})
 
-        self.assertEqual([(f["place"], f["text"]["en"]) for f in findings if "sold" in f["text"]["en"]],
+        self.assertEqual([(f["position"], f["text"]["en"]) for f in findings if "sold" in f["text"]["en"]],
                          [("promotions[1].sku", text)])
         self.assertIn(f"Rule 'typo': {text}", dry_run)
         self.assertIn(text, self.printed("qian", "proposal", "show", proposal["id"]))

@@ -132,13 +132,13 @@ class Stock(StockCase):
                 for sku, position, cause, qty in step) + "]::trib.report_row[]); END $$;" for step in steps) + query)
 
     def test_counts_have_the_same_differences_in_any_order_of_summing(self):
-        dice, levels, moved, changes = random.Random(1), dict.fromkeys("ABC", 0), [], []
+        prng, levels, moved, changes = random.Random(1), dict.fromkeys("ABC", 0), [], []
         for position in range(1, 200):
-            sku, is_count, qty = dice.choice("ABC"), dice.random() < 0.3, dice.randrange(100)
+            sku, is_count, qty = prng.choice("ABC"), prng.random() < 0.3, prng.randrange(100)
             moved.append((sku, position, 2 if is_count else 1, qty))
             changes.append(qty - levels[sku] if is_count else qty)
             levels[sku] += changes[-1]
-        dice.shuffle(moved)
+        prng.shuffle(moved)
 
         rows = self.sum_steps([moved[at:at + 30] for at in range(0, len(moved), 25)],  # some come twice
                               "SELECT change FROM trib.stock_movement WHERE store = 999 ORDER BY position;"

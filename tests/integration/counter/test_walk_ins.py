@@ -234,10 +234,10 @@ class InTheBooks(Selling, IncarnationsCase):
                 f" WHERE s.code = '{self.code}'"), [["2"]])
 
     def test_a_sale_in_quarantine_blocks_only_its_own_refunds(self):
-        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT planted CHECK (kind <> 3) NOT VALID")
+        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT injected CHECK (kind <> 3) NOT VALID")
         sale = self.walk_in(self.host, 1000)
         wait_until(self.exceptions)
-        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT planted")
+        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT injected")
         self.refund(self.host, sale, amount=100)
         self.refund(self.host, self.walk_in(self.host, 2000))
         self.wait_for(self.host)

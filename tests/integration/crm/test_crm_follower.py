@@ -390,10 +390,10 @@ class Incidents(Following, RestoreCase):
 
     def quarantine_and_repair(self, card):
         self.chain.wait_in_books()
-        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT planted CHECK (kind <> 3) NOT VALID")
+        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT injected CHECK (kind <> 3) NOT VALID")
         sale = self.sell(self.a, card, 777)
         (exception,), = wait_until(lambda: self.chain.sql("SELECT id FROM book.exception WHERE kind = 'quarantined'"))
-        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT planted")
+        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT injected")
         self.read_feed()
         self.assertNotIn(sale["txn"], [event[3] for event in self.feed])
         Approvers(self.chain).decide(exception, "judge_anew")

@@ -479,10 +479,10 @@ class ClosedMonth(MembershipsCase):
         self.cut(lost)
         self.refund(away, early)
         late = [self.buy(away, cards[0]), self.buy(lost, cards[1], "gold-year")]
-        self.chain.sql("ALTER TABLE trib.membership ADD CONSTRAINT planted CHECK (paid <> 7000)")
+        self.chain.sql("ALTER TABLE trib.membership ADD CONSTRAINT injected CHECK (paid <> 7000)")
         late.append(self.buy(self.a, self.new_card(), "gold-quarter"))
         exception, = wait_until(lambda: self.chain.sql("SELECT id FROM book.exception WHERE kind = 'quarantined'"))[0]
-        self.chain.sql("ALTER TABLE trib.membership DROP CONSTRAINT planted")
+        self.chain.sql("ALTER TABLE trib.membership DROP CONSTRAINT injected")
         self.turn_to("2027-04-03", offline=(away, lost))
         proposal = approvers.run("lin", "period", "close", "2027-03", *REASON)[1]
         self.assertEqual(approvers.run("zhao", "proposal", "approve", proposal["id"])[1]["outcome"],

@@ -338,8 +338,8 @@ class Controls(HqCase):
         of the two keep their histories. A proof at that moment would compare them with the journal."""
         wait_reviewed(self.chain)
         return self.chain.sql(f"""BEGIN;
-            LOCK trib.review;
-            UPDATE trib.review SET booking = 0;
+            LOCK trib.tier_review;
+            UPDATE trib.tier_review SET booking = 0;
             CREATE TEMP TABLE merged AS
             SELECT account FROM trib.tier_history WHERE account <> trib.parse_account('{account}') LIMIT 1;
             UPDATE trib.account SET merged_into = trib.parse_account('{account}') WHERE account = (TABLE merged);

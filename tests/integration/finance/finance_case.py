@@ -11,12 +11,12 @@ WHY = ("--reason", "a test")
 
 
 class FinanceCase(Numbered, unittest.TestCase):
-    round_s = 1  # how often HQ compares lists and matches bills again
+    interval_s = 1  # how often HQ compares lists and matches bills again
 
     @classmethod
     def setUpClass(cls):
         cls.chain = cls.enterClassContext(Chain(stores=1, regions=1))
-        cls.chain.restart_with(cls.chain.hq(), f"finance_round_s = {cls.round_s}")
+        cls.chain.restart_with(cls.chain.hq(), f"finance_interval_s = {cls.interval_s}")
 
     def store(self):
         """The code of a new store. It has one card."""

@@ -112,7 +112,7 @@ class Archived(ArchiveCase):
 
     def test_an_archived_sale_was_the_first_purchase(self):
         card, code = self.old_card(), "0103"
-        self.chain.sql(f"UPDATE trib.standing SET has_bought = false WHERE {card.where}")
+        self.chain.sql(f"UPDATE trib.tier_status SET has_bought = false WHERE {card.where}")
         host = self.chain.add_store(code, 1)
         wait_until(lambda: self.chain.health(host)["rules_version"] > 0)
 

@@ -105,7 +105,7 @@ class Down(WithArchive):
             self.chain.sql("DELETE FROM trib.tier_history")
             publish(self.chain, {**RULES, "tiers": TIERS})
             wait_until(lambda: tier_of(self.new_card) == "gold")
-            wait_until(lambda: self.chain.sql(f"SELECT 1 FROM trib.review_postponed WHERE {card.where}"))
+            wait_until(lambda: self.chain.sql(f"SELECT 1 FROM trib.tier_review_postponed WHERE {card.where}"))
             self.assertEqual(tier_of(card), "")
 
         wait_until(lambda: tier_of(card) == "gold")
@@ -121,12 +121,12 @@ class Down(WithArchive):
 
     def test_a_repair_that_needs_the_archive_holds_up_no_other_proposal(self):
         card = self.old_card()
-        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT planted CHECK (kind <> 3) NOT VALID")
+        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT injected CHECK (kind <> 3) NOT VALID")
         self.sell(self.a, card.no, 100)
         (exception,), = wait_until(lambda: self.chain.sql("SELECT exception FROM trib.unbooked"))
         self.refund(self.a, card.own)  # it follows that sale into quarantine, so HQ has not fetched its own
         wait_until(lambda: self.number("SELECT count(*) FROM trib.quarantine") == 2)
-        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT planted")
+        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT injected")
 
         with self.stopped():
             self.approvers.propose(exception, "judge_anew")

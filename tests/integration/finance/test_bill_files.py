@@ -31,7 +31,7 @@ def xlsx(rows, is_1904=False):
 
 
 class Files(BillCase):
-    round_s = 86400
+    interval_s = 86400
 
     def second_merchant(self, channel, *options):
         self.chain.tribctl("channel", "set", channel, f"{self.number}2", "--entity", self.code, *options, *WHY)

@@ -178,7 +178,7 @@ class Days(FinanceCase):
         query = f"SELECT state, evidence->>'day' FROM book.exception WHERE store = '{store_code}'"
         self.chain.restart_with(self.chain.hq(), "late_day_hour = 15")
         self.backdate(store_code, 1)
-        self.chain.sql("SELECT trib.tell_late_days(15)")
+        self.chain.sql("SELECT trib.report_late_days(15)")
         self.assertEqual(self.chain.sql(query), [])
         self.chain.restart_with(self.chain.hq(), "late_day_hour = 12")
         (state, day), = wait_until(lambda: self.chain.sql(query))

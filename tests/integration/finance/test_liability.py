@@ -65,14 +65,14 @@ class Liability(MonthsCase):
     def start_transit(self):
         """c gets value for a sale that is never booked."""
         card = self.chain.sql("SELECT card_no FROM book.card JOIN book.liability USING (account)"
-                              " WHERE place = 'pool' AND principal = 50000")[0][0]
+                              " WHERE location = 'pool' AND principal = 50000")[0][0]
         self.chain.kill(self.c)
         with self.chain.fault("store.down_after_commit"):
             self.chain.start(self.c)
         wait_until(lambda: self.chain.is_online(self.c))
         with self.assertRaises(OSError):
             self.sell(self.c, card, 4000)
-        wait_until(lambda: self.liability("place = 'in_transit'") == 4000, what="the grant")
+        wait_until(lambda: self.liability("location = 'in_transit'") == 4000, what="the grant")
 
     def account_of(self, card):
         return self.call(self.a, "cards/search", 200, card_no=card)["accounts"][0]["account"]

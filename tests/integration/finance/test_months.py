@@ -58,10 +58,10 @@ class ClosingCase(MonthsCase):
         card = self.card(self.a, 4000)
         self.sell(host, card, 1)
         self.chain.wait_booked()
-        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT planted CHECK (kind <> 3) NOT VALID")
+        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT injected CHECK (kind <> 3) NOT VALID")
         self.sell(host, card, 777)
         exception, = wait_until(self.approvers.open)
-        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT planted")
+        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT injected")
         return exception
 
 

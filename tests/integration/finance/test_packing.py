@@ -172,7 +172,7 @@ class Packed(Trading, unittest.TestCase):
         seq = self.number(f"SELECT down_seq FROM trib.incarnation WHERE store = {SECOND}")
 
         left = self.pack(
-            f"""UPDATE trib.review SET asked = 'x', booking = {booking};
+            f"""UPDATE trib.tier_review SET asked = 'x', booking = {booking};
             UPDATE trib.incarnation SET down_applied = {seq - 1} WHERE store = {SECOND};
             INSERT INTO trib.redo (store, incarnation, seq, at_ms, account)
             VALUES ({SECOND}, 1, {seq - 2}, 0, gen_random_uuid())""",

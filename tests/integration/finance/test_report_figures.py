@@ -358,10 +358,10 @@ class Incidents(ReportCase):
     def test_an_entry_in_quarantine_counts_once_when_it_is_repaired(self):
         trade, own = self.trade_in("0102")
         self.chain.wait_booked()
-        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT planted CHECK (kind <> 3) NOT VALID")
+        self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT injected CHECK (kind <> 3) NOT VALID")
         trade.sell(own, "60102", "ann", amount=777)
         (exception,), = wait_until(lambda: self.chain.sql("SELECT id FROM book.exception WHERE kind = 'quarantined'"))
-        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT planted")
+        self.chain.sql("ALTER TABLE trib.day_total DROP CONSTRAINT injected")
         waiting = self.report("sales", "store=0102")
 
         self.users.decide(exception, "judge_anew")

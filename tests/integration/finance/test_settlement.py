@@ -282,10 +282,10 @@ class Settlement(MonthsCase):
     def test_only_finance_reads_the_view(self):
         self.sell(self.b, self.card(self.a, 1000), 1000)
         wait_until(lambda: from_books(self.chain.sql, DECEMBER))
-        self.chain.sql("CREATE ROLE office LOGIN IN ROLE tributary_finance;"
+        self.chain.sql("CREATE ROLE accounting LOGIN IN ROLE tributary_finance;"
                        " CREATE ROLE north LOGIN IN ROLE tributary_finance;"
                        " INSERT INTO trib.region_role VALUES ('north', 1)")
-        for login, sees in (("office", "t"), ("north", "f")):
+        for login, sees in (("accounting", "t"), ("north", "f")):
             self.assertEqual(self.chain.sql(f"SET SESSION AUTHORIZATION {login}; SELECT count(*) > 0"
                                             " FROM book.settlement"),
                              [[sees]])

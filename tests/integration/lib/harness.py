@@ -49,12 +49,12 @@ PROGRESS = """
         SELECT 'settings' FROM active WHERE announced_kinds IS NULL
         UNION SELECT 'facts' FROM trib.facts_due JOIN active USING (store)
         UNION SELECT 'news of members' FROM trib.member_due JOIN active USING (store)
-        UNION SELECT 'prefunding' FROM trib.place_due JOIN active USING (store)
+        UNION SELECT 'prefunding' FROM trib.prefund_due JOIN active USING (store)
         UNION SELECT 'card decisions' FROM trib.card_due
         UNION SELECT 'recovered card decisions' FROM trib.card_redo_ready
-        UNION SELECT 'tier review' FROM trib.review WHERE asked <> '' AND (
+        UNION SELECT 'tier review' FROM trib.tier_review WHERE asked <> '' AND (
             booking < (SELECT max(no) FROM trib.booking) OR swept IS NOT NULL
-            OR EXISTS (TABLE trib.review_due) OR EXISTS (TABLE trib.tier_correction))
+            OR EXISTS (TABLE trib.tier_review_due) OR EXISTS (TABLE trib.tier_correction))
     )
     SELECT json_build_object(
         'due', ARRAY(TABLE due),

@@ -28,6 +28,6 @@ def publish(chain, rules):
 def wait_reviewed(chain, bound=60):
     """Wait until the tier review has seen all that is booked."""
     wait_until(lambda: chain.sql(
-        "SELECT 1 FROM trib.review WHERE booking = (SELECT max(no) FROM trib.booking) AND swept IS NULL"
-        " AND NOT EXISTS (SELECT FROM trib.review_due) AND NOT EXISTS (SELECT FROM trib.tier_correction)"),
+        "SELECT 1 FROM trib.tier_review WHERE booking = (SELECT max(no) FROM trib.booking) AND swept IS NULL"
+        " AND NOT EXISTS (SELECT FROM trib.tier_review_due) AND NOT EXISTS (SELECT FROM trib.tier_correction)"),
         bound, "the end of the tier review")

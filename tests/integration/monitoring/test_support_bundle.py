@@ -121,8 +121,8 @@ class UsedChain(BootedChain):
         files = self.bundle()
 
         journal = self.run_there("journalctl -q -a -o cat -u 'trib-*'")
-        for planted in (CARD, PHONE, MEMBER, MEMBER_ZH, MAIL, f"/v1/users/{USER}", f'integer: \\"{USER}'):
-            self.assertIn(planted, journal)
+        for secret in (CARD, PHONE, MEMBER, MEMBER_ZH, MAIL, f"/v1/users/{USER}", f'integer: \\"{USER}'):
+            self.assertIn(secret, journal)
         self.assertEqual(leaks(files, self.secrets), [])
         self.assertEqual(files["missing.txt"], "")
         self.assertIn(self.run_there("trib-store --version"), files["versions.txt"])

@@ -278,13 +278,13 @@ class Whole(Examining):
         path = os.path.join(self.store["data"], "relay")
         with open(path, encoding="ascii") as f:
             right = f.read()
-        # A store without its relay asks HQ, and keeps the answer in the file "place".
+        # A store without its relay asks HQ, and keeps the answer in the file "relay-assignment".
         # So the wrong key is used only while there is neither.
         with self.ended(self.hq):
             with self.ended(self.store), open(path, "w", encoding="ascii") as f:
                 f.write(self.hq["endpoints"]["curve_key"] + "\n" + right.split("\n")[1] + "\n")
                 with contextlib.suppress(FileNotFoundError):
-                    os.unlink(os.path.join(self.store["data"], "place"))
+                    os.unlink(os.path.join(self.store["data"], "relay-assignment"))
             self.wait_trouble(self.store, "link_cut_short")
         self.wait_trouble(self.store)
         with self.ended(self.store), open(path, "w", encoding="ascii") as f:

@@ -179,7 +179,7 @@ class Completion(unittest.TestCase):
                     f"cd {TOP}; zpty z 'TERM=dumb COLUMNS=120 zsh -f -i'\n"
                     f"zpty -w z \"PS1=; fpath=({folder} \\$fpath);"
                     " autoload -U compinit; compinit -u -D; bindkey '^I' list-choices;"
-                    " tell() { zle -I; print END''OF }; zle -N tell; bindkey '^E' tell; print BE''GIN\"\n"
+                    " report() { zle -I; print END''OF }; zle -N report; bindkey '^E' report; print BE''GIN\"\n"
                     "zpty -r -m z out '*BEGIN*'\n"
                     "zpty -w -n z \"$1\"$'\\t\\C-e'\n"
                     "zpty -r -m z out '*ENDOF*'; print -r -- \"$out\"; zpty -d z\n")

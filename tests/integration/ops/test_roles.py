@@ -435,7 +435,7 @@ def _(_case):
 
 @action("Pair a reception's device", "配对前台设备")
 def _(_case):
-    return [("POST crm/receptions/0101", {"name": "desk", **WHY})]
+    return [("POST crm/receptions/0101", {"name": "tablet", **WHY})]
 
 
 @action("Revoke a reception's device", "吊销前台设备")

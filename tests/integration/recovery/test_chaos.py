@@ -24,16 +24,16 @@ import os, sqlite3, sys
 db = sqlite3.connect(sys.argv[1], isolation_level=None)
 db.execute("PRAGMA journal_mode=WAL")
 db.execute("PRAGMA synchronous=" + sys.argv[2])
-db.execute("CREATE TABLE told(n)")
+db.execute("CREATE TABLE reported(n)")
 for n in range(200):
-    db.execute("INSERT INTO told VALUES (?)", (n,))
-print("told", flush=True)
+    db.execute("INSERT INTO reported VALUES (?)", (n,))
+print("reported", flush=True)
 sys.stdin.read()
 """
 COUNT = """
 import sqlite3, sys
 try:
-    print(sqlite3.connect(sys.argv[1]).execute("SELECT count(*) FROM told").fetchone()[0])
+    print(sqlite3.connect(sys.argv[1]).execute("SELECT count(*) FROM reported").fetchone()[0])
 except sqlite3.Error as error:
     print(error)
 """
@@ -94,7 +94,7 @@ class PowerCuts(unittest.TestCase):
                 ["/usr/bin/python3", "-c", COMMITS, path, synchronous], stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE, text=True,
                 env={"LD_PRELOAD": f"{BUILD}/tests/chaos/disk.so", "TRIB_POWER": kept}) as child:
-            self.assertEqual(child.stdout.readline(), "told\n")
+            self.assertEqual(child.stdout.readline(), "reported\n")
             child.send_signal(signal.SIGKILL)
         chaos_power.cut(kept, data, random.Random(seed))
         return subprocess.run(["/usr/bin/python3", "-c", COUNT, path], check=True, text=True,

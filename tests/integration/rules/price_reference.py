@@ -100,9 +100,9 @@ class Receipt:
         if not self.is_time(rule):
             return "time"
         if "stores" in rule and r.get("store") not in rule["stores"]:
-            return "place"
+            return "location"
         if "regions" in rule and str(r.get("region")) not in map(str, rule["regions"]):
-            return "place"
+            return "location"
         if "tiers" in rule and r.get("tier") not in rule["tiers"]:
             return "customer"
         if "account_types" in rule and r.get("account_type", "default") not in rule["account_types"]:

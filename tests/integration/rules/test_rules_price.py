@@ -198,7 +198,7 @@ class Cases(Scratch):
         """The first that holds is reported, though others hold, too."""
         rules = {"name": "why", "account_types": [{"name": "default"}], "promotions": [
             {"id": "time", **fixed(1, ends_at="2026-12-15", stores=["0102"])},
-            {"id": "place", **fixed(1, stores=["0102"], tiers=["vip"])},
+            {"id": "location", **fixed(1, stores=["0102"], tiers=["vip"])},
             {"id": "customer", **fixed(1, tiers=["vip"], tenders=["cash"])},
             {"id": "tender", **fixed(1, tenders=["cash"], group="coupon")},
             {"id": "coupon", **fixed(1, sku=["b"], group="coupon")},

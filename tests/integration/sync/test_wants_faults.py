@@ -73,9 +73,9 @@ class Faults(WantsCase):
         card = "60060001"
         lot = self.held_by_a(card)
         # A sequence keeps its count when the transaction is rolled back, so only the first write fails.
-        self.chain.sql("create sequence trib.tries; alter table trib.down_log add constraint planted"
+        self.chain.sql("create sequence trib.tries; alter table trib.down_log add constraint injected"
                        " check (nextval('trib.tries') > 1) not valid")
-        self.addCleanup(self.chain.sql, "alter table trib.down_log drop constraint planted")
+        self.addCleanup(self.chain.sql, "alter table trib.down_log drop constraint injected")
 
         want = self.b.want(card, 300, ttl=30000)
         self.answer_recall(card, lot)

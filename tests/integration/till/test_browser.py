@@ -29,9 +29,9 @@ async function open(agent, card) {
   }
 }
 (async () => {
-  const told = [];
-  for (const agent of asked.getAll("agent")) told.push(await open(agent, crypto.randomUUID()));
-  await fetch("/told", {method: "POST", body: JSON.stringify(told)});
+  const reported = [];
+  for (const agent of asked.getAll("agent")) reported.push(await open(agent, crypto.randomUUID()));
+  await fetch("/reported", {method: "POST", body: JSON.stringify(reported)});
 })();
 </script>"""
 # Chromium reads its administrator's policies in /etc/chromium/policies/managed; $0 is put there.

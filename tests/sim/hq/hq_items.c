@@ -132,7 +132,7 @@ void hq_list_items(struct hq *h, size_t member, Trib__V1__AccountFacts *f)
 
 /* ---- ingest ---- */
 
-/* Like trib.tell_holders(). */
+/* Like trib.notify_holders(). */
 void hq_notify_holders(struct hq *h, size_t member, uint32_t cells)
 {
 	struct hq_account *a = &h->t->accounts[member];

@@ -35,7 +35,7 @@ struct sim_relay_peer { /* the newest connection that has spoken for a stream */
 
 struct sim_relay {
 	struct world *w;
-	size_t no; /* index in `world.stations` */
+	size_t no; /* index in `world.relays` */
 	size_t region;
 	bool is_destroyed;
 	struct line line;

@@ -84,7 +84,7 @@ struct host {
 	struct discovery discovery;
 	struct run run;
 
-	struct line line; /* `line.station` is stored on the disk too */
+	struct line line; /* `line.sim_relay` is stored on the disk too */
 };
 
 /* A new host for store number `store`, switched on. */

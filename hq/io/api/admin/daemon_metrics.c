@@ -116,8 +116,8 @@ static void measure_failover(const struct hqd *h, struct metrics *m)
 
 static void measure_wants(const struct hq_counters *w, struct metrics *m)
 {
-	static const char *const how[COUNTERS_WANTS] = { "granted", "told", "short", "unknown",
-							 "held",    "busy", "limit" };
+	static const char *const how[COUNTERS_WANTS] = { "granted", "answered", "short", "unknown",
+							 "held",    "busy",     "limit" };
 	static const char name[] = "tributary_hq_wants_total",
 			  waits[] = "tributary_hq_want_duration_seconds";
 

@@ -22,7 +22,7 @@ SELECT a.account, a.account_type, a.tier, trib.status_of(@account::uuid), s.code
 	(SELECT jsonb_strip_nulls(jsonb_build_object(
 		-- This includes what is still to come from merged accounts.
 		'held', trib.held_json(trib.kin(@account::uuid)),
-		'tier_until', (SELECT tier_until FROM trib.standing WHERE account = @account::uuid),
+		'tier_until', (SELECT tier_until FROM trib.tier_status WHERE account = @account::uuid),
 		'cards', (
 			SELECT jsonb_agg(jsonb_build_object(
 				'card_no', masked,

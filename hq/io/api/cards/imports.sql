@@ -15,7 +15,7 @@ SELECT jsonb_build_object(
 		JOIN trib.taken_package p ON p.card = x.card
 		WHERE x.store = s.store AND a.is_sent_back IS NOT TRUE
 	),
-	'to_place', (SELECT count(*) FROM trib.place_due p WHERE p.store = s.store),
+	'to_prefund', (SELECT count(*) FROM trib.prefund_due p WHERE p.store = s.store),
 	'small_changes', (trib.quota_in_force('small_changes', 'store', s.code, 'infinity')).most,
 	'card_changes', (trib.quota_in_force('card_changes', 'store', s.code, 'infinity')).most,
 	'pending', (

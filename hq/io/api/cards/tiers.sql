@@ -4,7 +4,7 @@
 SELECT a.account, a.card_no_masked, a.tier, home.code, s.tier_until,
 	(
 		SELECT min(g.given_reason)
-		FROM trib.standing g
+		FROM trib.tier_status g
 		WHERE g.account = ANY (
 			a.account || ARRAY(SELECT account FROM trib.account WHERE merged_into = a.account)
 		)
@@ -12,7 +12,7 @@ SELECT a.account, a.card_no_masked, a.tier, home.code, s.tier_until,
 	)
 FROM trib.account a
 JOIN trib.store home ON home.store = a.home_store
-LEFT JOIN trib.standing s USING (account)
+LEFT JOIN trib.tier_status s USING (account)
 WHERE a.tier = @tier AND a.account > @after::uuid
 ORDER BY a.account
 LIMIT @limit::int4;

@@ -196,9 +196,9 @@ static char *read_list(void *ctx, const char *name, size_t *ret_len, char *err)
 static void add_finding(void *list, const struct rule_finding *f)
 {
 	if (json_array_size(list) < FINDINGS_MAX)
-		(void)json_array_append_new(list, json_pack("{s:s, s:b, s:o}", "place", f->position,
-							    "is_problem", (int)f->is_problem,
-							    "text", both_languages(f->text)));
+		(void)json_array_append_new(
+			list, json_pack("{s:s, s:b, s:o}", "position", f->position, "is_problem",
+					(int)f->is_problem, "text", both_languages(f->text)));
 }
 
 static void quote(struct rule_draft *d)

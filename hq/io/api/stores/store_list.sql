@@ -9,20 +9,20 @@ SELECT coalesce(s.state, 'new') AS state, CASE
 END AS error
 FROM ROWS FROM (
 	jsonb_to_recordset(@list::jsonb) AS (store text, entity text, time_zone text, manager_staff text)
-) WITH ORDINALITY AS l(store, entity, time_zone, manager_staff, place)
+) WITH ORDINALITY AS l(store, entity, time_zone, manager_staff, ordinal)
 LEFT JOIN trib.store s ON s.code = l.store
 LEFT JOIN trib.staff e ON e.store = s.store AND e.staff = l.manager_staff
-ORDER BY l.place
+ORDER BY l.ordinal
 
 -- name: add_stores(list)
 -- As add_store of enroll_issue.sql, for many stores. It changes no row for a store that has enrolled meanwhile.
 WITH listed AS (
 	SELECT l.*, s.store AS node, s.entity AS old_entity, s.time_zone AS old_zone, s.cutoff_min AS old_cutoff,
-		count(*) FILTER (WHERE s.store IS NULL) OVER (ORDER BY l.place) AS nth_new
+		count(*) FILTER (WHERE s.store IS NULL) OVER (ORDER BY l.ordinal) AS nth_new
 	FROM ROWS FROM (
 		jsonb_to_recordset(@list::jsonb)
 		AS (store text, region int, entity text, time_zone text, cutoff_min int, phone text)
-	) WITH ORDINALITY AS l(code, region, entity, time_zone, cutoff_min, phone, place)
+	) WITH ORDINALITY AS l(code, region, entity, time_zone, cutoff_min, phone, ordinal)
 	LEFT JOIN trib.store s ON s.code = l.code
 ), used AS (
 	SELECT store FROM trib.store
