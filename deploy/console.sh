@@ -37,7 +37,8 @@ fetch()
 	begin_log
 	mkdir -p "${cache%/*}" && scratch=$(mktemp -d "$cache.XXXX") &&
 		cp "$top"/console/{package.json,package-lock.json,.npmrc} "$scratch" || exit 1
-	(cd "$scratch" && timeout 400 npm ci --no-progress --loglevel=error --fetch-retries=1 </dev/null 9>&-) &>"$log" ||
+	(cd "$scratch" &&
+		timeout 400 npm ci --no-progress --loglevel=error --fetch-retries=1 </dev/null 9>&-) &>"$log" ||
 		fail "npm could not fetch the libraries, but all else works without them" \
 			"npm 未能下载所需的库，其他功能不受影响"
 	mv -T "$scratch" "$cache" 2>/dev/null || [[ -d $cache ]] || exit 1
