@@ -15,9 +15,9 @@ struct taken {
 
 static int check_body(struct folding *f, const Trib__V1__RefundTopUp *b)
 {
-	int64_t least = b->has_cause ? 0 : 1; /* an older version refunded no top-up for nothing */
-
-	if (!money_is_amount(b->amount, least) || !money_is_amount(b->bonus, 0) ||
+	if (!b->has_cause || b->cause == TRIB__V1__REFUND_CAUSE__REFUND_CAUSE_NONE)
+		return fold_refuse(f, "the refund has no cause");
+	if (!money_is_amount(b->amount, 0) || !money_is_amount(b->bonus, 0) ||
 	    !money_is_amount(b->rest, 0) || b->amount + b->rest > AMOUNT_MAX)
 		return fold_refuse(f, "the refund's amount or rest is out of bounds");
 	if (!money_is_amount(b->points_clawed_back, 0))
@@ -52,7 +52,7 @@ static int find_taken(struct folding *f, const Trib__V1__RefundTopUp *b, struct 
 		}
 		if (x->lot == lot)
 			ret->lot = x;
-		else if (x->lot == lot_credit(lot) && b->has_cause)
+		else if (x->lot == lot_credit(lot))
 			ret->credit = x;
 		else
 			return fold_refuse(f, "the lot taken is not the top-up's");
@@ -80,13 +80,6 @@ static int check_amount(struct folding *f, const Trib__V1__RefundTopUp *b, const
 	bool is_by_merchant = b->cause == TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT;
 	int64_t due, left;
 
-	if (!b->has_cause) {
-		if (t->principal != b->amount)
-			return fold_refuse(f, "the lot's effect does not match the refund");
-		return 0;
-	}
-	if (b->cause == TRIB__V1__REFUND_CAUSE__REFUND_CAUSE_NONE)
-		return fold_refuse(f, "the refund has no cause");
 	if (terms == NULL || paid < 1)
 		return fold_refuse(f, "a refund of a top-up must have its lot's terms");
 	if (t->lot != NULL) {

@@ -168,8 +168,6 @@ static void add_top_up_refund(struct adding *x, const Trib__V1__Entry *e,
 			one.given -= taken; /* the credit lot's: it had been given before */
 		else if (b->is_again)
 			one.gone -= taken;
-		else if (!b->has_cause && f->terms != NULL) /* of an older version */
-			one.gone = f->terms->principal + f->terms->bonus - taken;
 	}
 	add(x, &one);
 }
@@ -266,5 +264,5 @@ bool lot_records_are_as_after(const struct lot_record *list, size_t n,
 	const struct lot_record *r = lot_records_find(list, n, lot);
 
 	/* Goods that came back made `gone` smaller. */
-	return r == NULL || !b->has_cause || r->gone >= b->used + b->expired;
+	return r == NULL || r->gone >= b->used + b->expired;
 }

@@ -108,8 +108,8 @@ class Writer:
         if lot is None:
             self.refunds[card].append((*self.store.cash_back(card, of_seq, amount), []))
         else:
-            self.refunds[card].append((*self.store.pay_back(card, lot, amount),
-                                       [entries().SliceEffect(lot=lot, unit=1, principal=amount)]))
+            back = entries().SliceEffect(lot=lot, unit=1, principal=amount, terms=self.store.terms[lot])
+            self.refunds[card].append((*self.store.pay_back(card, lot, amount), [back]))
         self.rest[card][of_seq][1] -= amount
 
 

@@ -48,6 +48,8 @@ class FakeRelay:
 class HostileStore:
     """A store's journal, written by hand under the store's own keys."""
 
+    terms = {}  # {lot: terms}, of all stores
+
     def __init__(self, chain, relay, code):
         data = chain.store(code)["data"]
         self.relay = relay
@@ -116,7 +118,7 @@ class HostileStore:
     def top_up(self, card, paid):
         """An honest top-up; returns its lot."""
         lot = self.lot(self.log.end + 1)
-        terms = entries().LotTerms(issuer=self.node, principal=paid, issued_ms=NOW_MS)
+        terms = self.terms[lot] = entries().LotTerms(issuer=self.node, principal=paid, issued_ms=NOW_MS)
         self.write(card, [entries().SliceEffect(lot=lot, unit=1, principal=paid, terms=terms)],
                    top_up=entries().TopUp(paid=paid, tender="cash"))
         return lot
@@ -142,11 +144,12 @@ class HostileStore:
         return self.write(card, refund=body, **more), body
 
     def pay_back(self, card, lot, amount, **more):
-        """A refund of the top-up that issued the lot, as older versions write it; returns (seq,
+        """A refund of the top-up that issued the lot. It claims that all but `amount` was used. Returns (seq,
         body)."""
         body = entries().RefundTopUp(of_incarnation=1, of_seq=lot & 0xffffffff, amount=amount,
+                                     cause="REFUND_BY_CUSTOMER", used=self.terms[lot].principal - amount,
                                      rest=0, paid_out=entries().Tender(type="cash", amount=amount))
-        effect = entries().SliceEffect(lot=lot, unit=1, principal=-amount)
+        effect = entries().SliceEffect(lot=lot, unit=1, principal=-amount, terms=self.terms[lot])
         return self.write(card, [effect], refund_top_up=body, **more), body
 
     def undo(self, card, of_seq, body, effects=(), **more):

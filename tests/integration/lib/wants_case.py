@@ -68,8 +68,6 @@ class Region(FakeRelay):
 class Store(HostileStore):
     """A store that keeps its journal and its down log as it should, or as the test wants."""
 
-    terms = {}  # {lot: terms}, of all stores
-
     def __init__(self, chain, region, code):
         self.code = code
         self.messages = []  # its down log

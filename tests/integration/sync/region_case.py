@@ -30,6 +30,7 @@ class Store:
         self.store = store
         self.day = self.last_day = TODAY  # of the next entry, and of the last one
         self.wall_ms = None  # of the next entry and down message; None: now
+        self.issued = {}  # lot -> (principal, bonus)
         self.days = collections.defaultdict(collections.Counter)  # day -> sums by their names
         self.held = collections.defaultdict(collections.Counter)  # account -> principal, bonus, ...
 
@@ -74,6 +75,7 @@ class Store:
         gives = [m.RuleGive(rule="bonus", bonus=bonus)] if bonus else []
         lot = self.lot(self.store.journal.end + 1)
         self.count("top_up", paid)
+        self.issued[lot] = paid, bonus
         return self.write(account, [(lot, paid, bonus, self.terms(paid, bonus))],
                           top_up=m.TopUp(paid=paid, tender="cash", gives=gives))
 
@@ -98,14 +100,16 @@ class Store:
         self.write(account, [(lot, principal, bonus)], refund=body)
         return body
 
-    def refund_top_up(self, account, of_seq, principal, bonus=0):
-        """Refund a top-up in cash."""
+    def refund_top_up(self, account, of_seq, principal):
+        """Refund that much of a top-up in cash, and take its bonus. The rest counts as used."""
         m = wire.entries()
+        paid, bonus = self.issued[self.lot(of_seq)]
         self.count("refund", principal)
-        return self.write(account, [(self.lot(of_seq), -principal, -bonus)],
+        return self.write(account, [(self.lot(of_seq), -principal, -bonus, self.terms(paid, bonus))],
                           refund_top_up=m.RefundTopUp(
                               of_incarnation=self.store.incarnation, of_seq=of_seq,
                               amount=principal, bonus=bonus, rest=0,
+                              cause="REFUND_BY_CUSTOMER", used=paid - principal, issued_bonus=bonus,
                               paid_out=m.Tender(type="cash", amount=principal)))
 
     def undo(self, account, refund):

@@ -37,7 +37,7 @@ class HostileRefunds(HostileCase):
     def test_refunds_and_their_undoing_are_booked_once(self):
         store, lot, sale = self.open_store("0101")
         paid, body = store.pay_back(CARD, lot, 10000, order_no="T1", cancels=2)
-        store.undo(CARD, paid, body, [entries().SliceEffect(lot=lot, unit=1, principal=10000)],
+        store.undo(CARD, paid, body, [entries().SliceEffect(lot=lot, unit=1, principal=10000, terms=store.terms[lot])],
                    order_no="R1", cancels=4)
         store.pay_back(CARD, lot, 10000)
         back, body = store.cash_back(CARD, sale, 300)
@@ -135,9 +135,10 @@ class HostileRefunds(HostileCase):
                                                           rest=0, paid_out=[paid_out])))
             store.open(card + "0")
             lot = store.top_up(card + "0", 500)
-            lies.append(store.write(card + "0", [e.SliceEffect(lot=lot, unit=1, principal=-500)],
+            taken = e.SliceEffect(lot=lot, unit=1, principal=-500, terms=store.terms[lot])
+            lies.append(store.write(card + "0", [taken],
                                     refund_top_up=e.RefundTopUp(of_incarnation=1, of_seq=lot & 0xffffffff, amount=500,
-                                                                rest=0, paid_out=paid_out)))
+                                                                rest=0, paid_out=paid_out, cause="REFUND_BY_CUSTOMER")))
 
         store.book(1)
 

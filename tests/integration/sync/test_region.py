@@ -60,7 +60,7 @@ class Sums(RegionCase):
         self.assertEqual((row["sales"], row["sale_count"]), (6700, 1))
         self.assertEqual(row["liability"], 54000)
         store.refund(X, sold, store.lot(paid), 5000, 1000)
-        store.refund_top_up(X, paid, 30000, 10000)
+        store.refund_top_up(X, paid, 30000)
         self.send(store)
         row = self.region()["0101"]
         self.assertEqual((row["refunds"], row["refund_count"]), (36000, 2))

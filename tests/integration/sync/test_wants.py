@@ -320,7 +320,7 @@ class Receipts(WantsCase):
         self.hand_over(self.a, card, seq, 0)
         g = self.b.next_message("receipt_grant", lambda g: g.want == want).receipt_grant
         self.assertEqual([(x.lot, x.refunds, x.gone, x.given) for x in g.facts.lots],
-                         [(closed, 1, 0, 100)])
+                         [(closed, 1, 400, 100)])
         self.b.apply()
         self.b.refund_of(self.a, card, seq, 700, spent)
         self.b.sync()

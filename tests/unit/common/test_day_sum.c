@@ -133,6 +133,12 @@ static Trib__V1__Entry *refund_top_up(const char *operator_name, uint64_t of_seq
 	made.refund_top_up.of_seq = of_seq;
 	made.refund_top_up.amount = amount;
 	made.refund_top_up.paid_out = &made.tender;
+	made.refund_top_up.has_cause = 1;
+	made.refund_top_up.cause = TRIB__V1__REFUND_CAUSE__REFUND_BY_CUSTOMER;
+	trib__v1__lot_terms__init(&made.terms);
+	made.terms.issuer = NODE;
+	made.terms.principal = amount;
+	made.effect.terms = &made.terms;
 	e->body_case = TRIB__V1__ENTRY__BODY_REFUND_TOP_UP;
 	e->refund_top_up = &made.refund_top_up;
 	return e;

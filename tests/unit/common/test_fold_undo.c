@@ -116,6 +116,7 @@ static void a_refund_of_a_top_up_takes_its_own_lot_and_pays_that(void **state)
 		       "used, expired and taken value do not add up to the lot");
 	ASSERT_REFUSED(s, b->given, 1, "the amount is not what the use of the lot leaves");
 	ASSERT_REFUSED(s, b->back, 1, "used, expired and taken value do not add up to the lot");
+	ASSERT_REFUSED(s, b->has_cause, 0, "the refund has no cause");
 	ASSERT_REFUSED(s, b->cause, TRIB__V1__REFUND_CAUSE__REFUND_CAUSE_NONE,
 		       "the refund has no cause");
 	ASSERT_REFUSED(s, b->bonus, -1, "the refund's amount or rest is out of bounds");

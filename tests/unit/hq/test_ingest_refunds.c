@@ -12,6 +12,7 @@ struct draft {
 	uint8_t account[ACCOUNT_ID_BYTES];
 	Trib__V1__Tender tender, *tenders[1];
 	Trib__V1__SliceEffect effect, *effects[1];
+	Trib__V1__LotTerms terms;
 	Trib__V1__Refund refund;
 	Trib__V1__RefundTopUp refund_top_up;
 	Trib__V1__Reversal reversal;
@@ -51,6 +52,7 @@ static void refund(struct draft *d, const char *card, uint64_t of_seq, int64_t a
 	d->e.refund = &d->refund;
 }
 
+/* A refund of a top-up of 1000, of which `amount` is left. */
 static void refund_top_up(struct draft *d, const char *card, uint64_t of_seq, int64_t amount)
 {
 	begin(d, card);
@@ -64,6 +66,14 @@ static void refund_top_up(struct draft *d, const char *card, uint64_t of_seq, in
 	d->refund_top_up.of_seq = of_seq;
 	d->refund_top_up.amount = amount;
 	d->refund_top_up.paid_out = &d->tender;
+	d->refund_top_up.has_cause = 1;
+	d->refund_top_up.cause = TRIB__V1__REFUND_CAUSE__REFUND_BY_CUSTOMER;
+	d->refund_top_up.has_used = 1;
+	d->refund_top_up.used = 1000 - amount;
+	trib__v1__lot_terms__init(&d->terms);
+	d->terms.issuer = 101;
+	d->terms.principal = 1000;
+	d->effect.terms = &d->terms;
 	d->e.body_case = TRIB__V1__ENTRY__BODY_REFUND_TOP_UP;
 	d->e.refund_top_up = &d->refund_top_up;
 }

@@ -78,7 +78,7 @@ static void make_opened(struct fixture *f, int32_t node, const char *card)
 	f->e.account_opened = &f->opened;
 }
 
-/* Make a refund of the top-up, which pays back all that its lot still holds: `held`. */
+/* Make a refund of the top-up of 5000, which pays back all that its lot still holds: `held`. */
 static void make_refund_top_up(struct fixture *f, uint64_t seq, int64_t held)
 {
 	header(f, 1, seq);
@@ -89,6 +89,13 @@ static void make_refund_top_up(struct fixture *f, uint64_t seq, int64_t held)
 	f->tender.type = (char *)(uintptr_t)"cash";
 	f->tender.amount = held;
 	f->refund_top_up.paid_out = &f->tender;
+	f->refund_top_up.has_cause = 1;
+	f->refund_top_up.cause = TRIB__V1__REFUND_CAUSE__REFUND_BY_CUSTOMER;
+	f->refund_top_up.has_used = 1;
+	f->refund_top_up.used = 5000 - held;
+	f->terms.issuer = 1;
+	f->terms.principal = 5000;
+	f->effect.terms = &f->terms;
 	add_effect(f, LOT, -held);
 	f->e.body_case = TRIB__V1__ENTRY__BODY_REFUND_TOP_UP;
 	f->e.refund_top_up = &f->refund_top_up;
