@@ -296,8 +296,7 @@ static bool gives_same(const struct till_context *t, const Trib__V1__Entry *e, c
 		    x->points != y->points || !is_same_text(x->tier, y->tier))
 			return false;
 	}
-	/* Older versions let nothing expire that was paid. */
-	return g.principal_expires >= ret_bonuses->principal_expires &&
+	return g.principal_expires == ret_bonuses->principal_expires &&
 	       g.expires == ret_bonuses->expires && g.bearers.hq == ret_bonuses->bearers.hq &&
 	       g.bearers.issuer == ret_bonuses->bearers.issuer &&
 	       item_is_same(&g.item, &ret_bonuses->item);

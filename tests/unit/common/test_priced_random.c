@@ -291,6 +291,19 @@ static void paid_money_expires_no_sooner_than_the_rules_say(void **state)
 				 "rule set 1: bonus 0, points 0");
 }
 
+static void paid_money_expires_no_later_than_the_rules_say(void **state)
+{
+	char why[REPRICE_WHY_BYTES];
+	struct store *s = *state;
+
+	assert_int_equal(store_top_up(s, 100), CODE_OK);
+	s->type.has_principal_days = 1;
+	s->type.principal_days = 1;
+	assert_false(store_reprices(s, why));
+	assert_string_equal(why, "the store: bonus 0, points 0; "
+				 "rule set 1: bonus 0, paid money for 1 days, points 0");
+}
+
 static void a_birthday_comes_once_a_year(void **state)
 {
 	struct account *a = &((struct store *)*state)->acc;
@@ -313,6 +326,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(store_and_hq_agree_and_all_returns_add_up,
 						store_setup, store_teardown),
 		cmocka_unit_test_setup_teardown(paid_money_expires_no_sooner_than_the_rules_say,
+						store_setup, store_teardown),
+		cmocka_unit_test_setup_teardown(paid_money_expires_no_later_than_the_rules_say,
 						store_setup, store_teardown),
 		cmocka_unit_test_setup_teardown(a_birthday_comes_once_a_year, store_setup,
 						store_teardown),
