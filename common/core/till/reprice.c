@@ -341,21 +341,13 @@ static void put_top_up(struct text *t, const Trib__V1__Entry *e, const Trib__V1_
 static bool top_up_agrees(const struct till_context *t, const Trib__V1__Entry *e, struct arena *a,
 			  char *why)
 {
-	static char unknown[] = "";
+	static char default_type[] = "default";
 	char *type = e->top_up->account_type;
-	size_t mark = a->used;
 	Trib__V1__TopUp ours;
 	struct text text;
 	struct bonuses g;
 
-	/* Older versions did not record the account's type. They run plain sets only. */
-	if (type == NULL && t->book == NULL && t->rules != NULL) {
-		for (size_t i = 0; i < t->rules->n_account_types; i++, a->used = mark) {
-			if (gives_same(t, e, t->rules->account_types[i]->name, a, &ours, &g))
-				return true;
-		}
-	}
-	if (gives_same(t, e, type != NULL ? type : unknown, a, &ours, &g))
+	if (gives_same(t, e, type != NULL ? type : default_type, a, &ours, &g))
 		return true;
 	text = side_of_store(why);
 	put_top_up(&text, e, e->top_up, bonuses_of_entry(e));

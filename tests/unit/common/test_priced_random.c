@@ -304,6 +304,21 @@ static void paid_money_expires_no_later_than_the_rules_say(void **state)
 				 "rule set 1: bonus 0, paid money for 1 days, points 0");
 }
 
+static void a_top_up_without_an_account_type_is_priced_as_the_default_type(void **state)
+{
+	char why[REPRICE_WHY_BYTES];
+	struct store *s = *state;
+	static char other[] = "other";
+
+	s->type.has_principal_days = 1;
+	s->type.principal_days = 1;
+	assert_int_equal(store_top_up(s, 100), CODE_OK);
+	s->entry->top_up->account_type = NULL;
+	assert_true(store_reprices(s, why));
+	s->type.name = other;
+	assert_false(store_reprices(s, why));
+}
+
 static void a_birthday_comes_once_a_year(void **state)
 {
 	struct account *a = &((struct store *)*state)->acc;
@@ -329,6 +344,9 @@ int main(void)
 						store_setup, store_teardown),
 		cmocka_unit_test_setup_teardown(paid_money_expires_no_later_than_the_rules_say,
 						store_setup, store_teardown),
+		cmocka_unit_test_setup_teardown(
+			a_top_up_without_an_account_type_is_priced_as_the_default_type, store_setup,
+			store_teardown),
 		cmocka_unit_test_setup_teardown(a_birthday_comes_once_a_year, store_setup,
 						store_teardown),
 	};
