@@ -117,7 +117,7 @@ static void report_own(json_t *findings, const struct doctor_clock *own, int64_t
 static void report_disagreement(json_t *findings, const struct doctor_clock *list, size_t n)
 {
 	static const char *const words[] = {
-		[DOCTOR_CLOCK_OF_STORE] = "stores",
+		[DOCTOR_CLOCK_OF_STORE] = "the_stores",
 		[DOCTOR_CLOCK_OF_RELAY] = "relay",
 		[DOCTOR_CLOCK_OF_HQ] = "hq",
 		[DOCTOR_CLOCK_OF_DATABASE] = "postgres",

@@ -15,7 +15,7 @@ static const struct {
 	{ "relay", "the relay", "区域中继" },
 	{ "hq", "HQ", "总部" },
 	{ "postgres", "PostgreSQL", "PostgreSQL" },
-	{ "stores", "the stores", "门店" },
+	{ "the_stores", "the stores", "门店" },
 	{ "fast", "fast", "快" },
 	{ "slow", "slow", "慢" },
 	/* what troubles a store */

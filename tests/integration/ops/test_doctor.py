@@ -41,6 +41,12 @@ class Words(unittest.TestCase):
                 text += f.read()
         return text
 
+    def test_no_word_or_heading_is_listed_twice(self):
+        for path in "common/io/doctor/finding_words.c", "ctl/output/columns.c":
+            keys = re.findall(r'(?m)^\t\{ "([^"]+)",', self.read(path))
+            self.assertIn("stores", keys)
+            self.assertEqual({key for key in keys if keys.count(key) > 1}, set(), path)
+
     def test_each_code_has_its_texts_and_each_fact_in_them_is_reported(self):
         said = self.read("*/io/**/*doctor*.c", "*/io/doctor/daemons.c", "ctl/doctor/doctor_books.c",
                          "ctl/doctor/doctor_host.c", "ctl/commands/doctor.c", "crm/io/payments/renewal_monitor.c",
