@@ -63,6 +63,8 @@ static int open_books(const struct args *args, bool needs_archive, PGconn **ret)
 		r = query(*ret, "SET client_min_messages = warning", 0, NULL, NULL);
 	if (r == EXIT_OK)
 		r = ask(*ret, has_table_sql, "trib.archive", &is_migrated);
+	if (r == EXIT_OK)
+		r = database_require_same_checkout(*ret);
 	if (r == EXIT_DENIED)
 		say(T("connect as a superuser, or with the login of trib-hq",
 		      "请使用超级用户或 trib-hq 的账号连接"));

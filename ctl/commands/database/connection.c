@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/pg/schema_check.h"
 #include "ctl/text.h"
 
 int database_check_conninfo(const struct args *args, const char *conninfo)
@@ -62,4 +63,28 @@ int database_require_superuser(const PGconn *pg)
 	say(T("only a superuser of PostgreSQL may do this, such as postgres",
 	      "只有 PostgreSQL 的超级用户（如 postgres）才能执行"));
 	return EXIT_DENIED;
+}
+
+void database_report_other_checkout(const char *file)
+{
+	say(T("the database was created by another checkout of Tributary (%s differs), and was not changed. "
+	      "Upgrades work only between releases: use that checkout, or start with a new database",
+	      "该数据库由 Tributary 的另一个开发版本创建（%s 不一致），未做任何改动。"
+	      "只有正式发布的版本之间才能升级：请使用原来的版本，或改用新的数据库"),
+	    file);
+}
+
+int database_require_same_checkout(PGconn *pg)
+{
+	PGresult *res = PQexec(pg, schema_check_sql);
+	int r = EXIT_FAILED;
+
+	if (PQresultStatus(res) == PGRES_COMMAND_OK)
+		r = EXIT_OK;
+	else if (schema_check_is_refusal(PQresultErrorMessage(res)))
+		database_report_other_checkout(T("its schema", "数据库 schema"));
+	else
+		r = database_report(pg, res, "PostgreSQL");
+	PQclear(res);
+	return r;
 }

@@ -34,4 +34,10 @@ int database_report(PGconn *pg, const PGresult *res, const char *what);
 /* EXIT_OK, or EXIT_DENIED after an error message. */
 int MUST_CHECK database_require_superuser(const PGconn *pg);
 
+/* Print that the database is of another checkout. `file` names what differs. */
+void database_report_other_checkout(const char *file);
+
+/* EXIT_OK, or another exit code after an error message. An empty database passes, as does another release. */
+int MUST_CHECK database_require_same_checkout(PGconn *pg);
+
 #endif

@@ -74,15 +74,6 @@ static int take_lock(PGconn *pg)
 	}
 }
 
-static void report_other_checkout(const char *file)
-{
-	say(T("the database was created by another checkout of Tributary (%s differs), and was not changed. "
-	      "Upgrades work only between releases: use that checkout, or start with a new database",
-	      "该数据库由 Tributary 的另一个开发版本创建（%s 不一致），未做任何改动。"
-	      "只有正式发布的版本之间才能升级：请使用原来的版本，或改用新的数据库"),
-	    file);
-}
-
 /* Check that the database's migrations are the same as the files. *ret: how many it has. */
 static int compare_applied(PGconn *pg, const struct migrations *m, size_t *ret)
 {
@@ -121,12 +112,12 @@ static int compare_applied(PGconn *pg, const struct migrations *m, size_t *ret)
 			goto done;
 		}
 		if (strcmp(PQgetvalue(res, (int)i, 2), m->list[i].hash) != 0) {
-			report_other_checkout(m->list[i].file);
+			database_report_other_checkout(m->list[i].file);
 			goto done;
 		}
 	}
 	if (n == m->n && strcmp(PQgetvalue(res, (int)n - 1, 3), m->schema_hash) != 0) {
-		report_other_checkout("schema/");
+		database_report_other_checkout("schema/");
 		goto done;
 	}
 	*ret = n;
@@ -360,6 +351,8 @@ static int db_protect(struct ctl *ctl, const struct args *args)
 	if (r != EXIT_OK)
 		return r;
 	r = database_require_superuser(pg);
+	if (r == EXIT_OK)
+		r = database_require_same_checkout(pg);
 	if (r != EXIT_OK) {
 		PQfinish(pg);
 		return r;

@@ -61,6 +61,10 @@ class OtherCheckout(unittest.TestCase):
         for language, text in (("en", EN), ("zh", ZH)):
             self.assert_fails([self.chain.program("tribctl"), "--lang", language, "db", "migrate",
                                "--postgres", self.other, "--dir", f"{TOP}/migrations"], text)
+        for words in (["db", "protect"], ["archive", "setup", "--archive", self.other + " dbname=postgres"],
+                      ["archive", "run"], ["archive", "confirm-backup", "--began", "2020-01-31T02:00:00+08:00"],
+                      ["archive", "status"]):
+            self.assert_fails([self.chain.program("tribctl"), "--lang", "en", *words, "--postgres", self.other], EN)
         self.assert_daemon_refuses(self.chain.hq())
         doctor = [self.chain.program("tribctl"), "--lang", "zh", "doctor", "--config",
                   f"{self.chain.dir}/hq/other.conf"]
