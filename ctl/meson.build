@@ -103,8 +103,7 @@ tribctl = executable('tribctl',
   install: true)
 install_subdir('../migrations', install_dir: get_option('datadir') / 'tributary')
 install_subdir('../schema', install_dir: get_option('datadir') / 'tributary')
-# A file that an earlier version installed, and that this one lacks, would change the hash of schema/.
+# Remove installed files that this tree lacks. They would be run as migrations, or change the hash of schema/.
 meson.add_install_script('sh', '-c',
-  'cd "$DESTDIR$1" && for f in *.sql crm/*.sql; do [ -e "$2/$f" ] || rm -f "$f"; done', 'sh',
-  get_option('prefix') / get_option('datadir') / 'tributary' / 'schema',
-  meson.current_source_dir() / '../schema')
+  'cd "$DESTDIR$1" && for f in migrations/*.sql schema/*.sql schema/crm/*.sql; do [ -e "$2/$f" ] || rm -f "$f"; done',
+  'sh', get_option('prefix') / get_option('datadir') / 'tributary', meson.project_source_root())
