@@ -309,8 +309,8 @@ const struct finding_text finding_texts_chain[] = {
 	  "Their relays or hosts are handing them back. Until then these stores get no rules and "
 	  "no value of other stores.",
 	  "中继或门店主机正在交回这些消息。在此之前，这些门店收不到规则和其他门店的余额。",
-	  "Wait. If it stays so, upgrade these stores and their relay: older versions hand nothing back.",
-	  "请稍候。如果一直如此，请升级这些门店及其中继：旧版本不会交回消息。" },
+	  "Wait. If it stays so, check that these stores and their relay are online.",
+	  "请稍候。如果一直如此，请检查这些门店及其中继是否在线。" },
 	{ "books_asking", "HQ asks the relays whether its books are up to date",
 	  "总部正在向各中继核实账目是否最新",
 	  "PostgreSQL was restarted, perhaps from an old copy. Until enough relays have answered, "

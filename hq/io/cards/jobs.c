@@ -21,7 +21,7 @@
  * an undetected restore has lost, so HQ skips some numbers then too. */
 #define NUMBERS_OF_A_SKIP (UINT64_C(1) << 16)
 
-/* Up to this entry of HQ's journal, a decision's number follows the journal's seq, as in version 1.0.0.
+/* Up to this entry of HQ's journal, a decision's number follows the journal's seq.
  * But most entries are grants, and would use up the 32 bits that a lot's id has for the number. So
  * from here on, only decisions count. */
 #define LAST_NUMBERING_SEQ (UINT64_C(1) << 30)

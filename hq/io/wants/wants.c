@@ -132,8 +132,8 @@ static void refuse_forged(struct hq_region *r, const struct hq_stream *s)
 }
 
 /* Whether the want is an old one that a relay has kept. The want has the time of HQ's steady clock,
- * which the store has learned from HQ. An older store names only its own clock, so we compare that
- * with what the same clock shows now. */
+ * which the store has learned from HQ. A store that has not learned it yet names only its own clock,
+ * so we compare that with what the same clock shows now. */
 static bool is_stale(const struct hq_stream *s, const Trib__V1__Want *w)
 {
 	int64_t age_ms = w->has_steady_ms ? (int64_t)(hq_steady_ms() - w->steady_ms) :

@@ -108,7 +108,7 @@ class TopUpLimit(HostileCase):
 
 
 class BookedBefore(IncarnationsCase):
-    """A write-off books a top-up above the limit, as an older HQ would have done."""
+    """A write-off books a top-up above the limit, and a restore must keep it."""
 
     @classmethod
     def setUpClass(cls):

@@ -104,7 +104,7 @@ class Waiting(PageCase):
         for name, count in (("first", 2), ("second", 1)):
             crm = getattr(self, name)
             self.chain.kill(crm)
-            with open(f"{crm['data']}/opt-outs", "a", encoding="ascii") as f:  # as version 1.0.0 writes them
+            with open(f"{crm['data']}/opt-outs", "a", encoding="ascii") as f:  # lines without a counter
                 f.writelines(f"{who} marketing {source:5} {at:<14}\n" for who, source, at in lines[name])
             self.chain.start(crm)
             wait_until(lambda count=count: len(self.chain.sql(opted_out)) == count)
