@@ -39,8 +39,6 @@ def build():
     """The folder with programs as they are shipped: TRIB_BUILD, or one that is built now."""
     if os.environ.get("TRIB_BUILD"):
         return os.path.abspath(os.environ["TRIB_BUILD"])
-    if subprocess.call([os.path.join(TOP, "deploy/install.sh"), "chain", "harness"]) != 0:
-        raise BenchError("the installation failed")
     if subprocess.run([os.path.join(TOP, "deploy/build.sh"), BUILD_DIR, "--buildtype=release",
                        "-Dfault_points=false"], stdin=subprocess.DEVNULL, stdout=2,
                       check=False).returncode != 0:

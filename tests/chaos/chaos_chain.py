@@ -22,6 +22,7 @@ from volume import SmallDisk, private_mounts
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 FAKETIME = "/usr/lib/*/faketime/libfaketimeMT.so.1"
+DISK_LIBRARY = os.path.join(BUILD, "tests/chaos/disk.so")
 END_SECONDS = 60
 VOLUME_MIB = 256
 BOOKS_MIB = 1024
@@ -34,6 +35,8 @@ class ChaosChain(Chain):
     is_on_disk = True
 
     def __init__(self, faults, seed, **shape):
+        if faults & {"slow", "power"} and not os.path.exists(DISK_LIBRARY):  # the loader would only warn
+            raise FileNotFoundError(f"{DISK_LIBRARY} is missing; run deploy/build.sh")
         super().__init__(**shape)
         self.faults = faults
         self.rooms = {}  # by daemon's name, and "pg"
@@ -95,7 +98,7 @@ class ChaosChain(Chain):
             if not os.path.exists(self.switch(node, "clock")):
                 self.set_clock(node, 0)
         if self.faults & {"slow", "power"}:
-            preloaded.append(os.path.join(BUILD, "tests/chaos/disk.so"))
+            preloaded.append(DISK_LIBRARY)
             env["TRIB_SLOW"] = self.switch(node, "slow")
         if "power" in self.faults:
             env["TRIB_POWER"] = self.switch(node, "power")
