@@ -62,7 +62,7 @@ class FirstCommands(unittest.TestCase):
     def test_a_user_who_cannot_install_gets_one_command_for_all_that_is_needed(self):
         (self.top / "deploy/packages").write_text("[chain]\none # file:/missing\n[console]\ntwo # any:/missing\n")
 
-        needed = self.run_command("deploy/chain up --sample", user=65534)
+        needed = self.run_command("deploy/chain up", user=65534)
         optional = self.run_command("deploy/install.sh console", user=65534)
 
         self.assertIn("missing: one two", self.log_of(needed, "install: .*sudo.*install.sh chain console'.*"))
