@@ -723,9 +723,6 @@ class Chain:
         """Set trib-crm up as its guide does, with a database login of its own; returns it when it is active. On a chain
         with dual approval, pass the code that `tribctl crm enroll` has printed."""
         hq = self.hq()
-        if "crm" not in hq["settings"]:
-            raise ChainError(tr(f"the chain in {self.dir} is too old for trib-crm; remove the folder for a new one",
-                                f"{self.dir} 中的环境版本过旧，不支持 trib-crm；请删除该目录后重建"))
         say("chain: starting trib-crm", "chain：启动客户关系服务")
         self.sql("DROP ROLE IF EXISTS crm_login; CREATE ROLE crm_login LOGIN IN ROLE tributary_crm")
         shutil.rmtree(os.path.join(self.dir, "crm"), ignore_errors=True)  # of an attempt that failed
