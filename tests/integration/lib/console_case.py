@@ -74,13 +74,12 @@ def start_chromium(folder, flags=FLAGS, home=None):
     options.set_capability("browserName", "chrome" if home else "chrome-headless-shell")
     for flag in (*flags, f"--user-data-dir={folder}/profile"):
         options.add_argument(flag)
-    options.add_experimental_option("prefs", {"download.default_directory": f"{folder}/downloads",
-                                              "download_bubble.partial_view_enabled": False,
-                                              "credentials_enable_service": False,
-                                              "profile.default_content_setting_values.automatic_downloads": 1})
+    options.add_experimental_option("prefs", {"download": {"default_directory": f"{folder}/downloads"}})
     options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
     environment = {**os.environ, "TMPDIR": str(folder), **({"HOME": home} if home else {})}
-    return webdriver.Chrome(service=Service(shutil.which("chromedriver"), env=environment), options=options)
+    # Linux may divide the CPU by setsid(), which each daemon calls. Without it, all browsers would share one part.
+    service = Service(shutil.which("chromedriver"), env=environment, popen_kw={"start_new_session": True})
+    return webdriver.Chrome(service=service, options=options)
 
 
 class Browser:
