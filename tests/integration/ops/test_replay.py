@@ -20,7 +20,7 @@ from restore_case import BackedUpChain
 HISTORY = os.path.join(DATA, "cdnow-home.csv.gz")
 ROWS = 5000
 # 0: the whole file, which takes some minutes
-TRAVEL_ROWS = int(os.environ.get("TRIB_TEST_ROWS", "20000"))
+TRAVEL_ROWS = int(os.environ.get("TRIB_TEST_ROWS", "8000"))
 
 
 class Stores:
@@ -330,7 +330,8 @@ class Travels(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.rows = read_rows(TRAVELS, TRAVEL_ROWS or None)
-        cls.options = ("--rows", str(len(cls.rows)))
+        # On a fast machine too, the replay must last until each fault has happened.
+        cls.options = ("--rows", str(len(cls.rows)), "--rate", str(len(cls.rows) // 20))
 
     def check_books(self, chain, rows):
         """The books are proved, and hold on each card what the rows left."""
