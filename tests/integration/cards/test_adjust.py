@@ -45,7 +45,7 @@ class Adjust(RestoreCase):
         self.top_up(self.a, self.card_no, 100)
         self.chain.wait_booked()
         self.chain.kill(self.a)
-        self.assertIn("does not answer", self.approve(self.propose("--principal", "-5600fen")))
+        self.assertIn("an offline store holds it", self.approve(self.propose("--principal", "-5600fen")))
         self.chain.start(self.a)
         self.assertEqual(self.balance(), (5600, 700, 16))
         self.prove(loss=-2500)

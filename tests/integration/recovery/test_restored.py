@@ -61,7 +61,7 @@ class Restored(Examining):
         self.move()
         found = self.wait_codes(self.chain.hq(), "roles_lost", "regions_ok")
         self.assertEqual(found["roles_lost"]["names"],
-                         "tributary_crm, tributary_finance, tributary_users, tributary_report")
+                         "tributary_crm, tributary_finance, tributary_report, tributary_users")
         run_program([self.chain.program("tribctl"), "db", "migrate", "--postgres", self.postgres,
                      "--dir", f"{TOP}/migrations"])
         self.assertNotIn("roles_lost", self.wait_codes(self.chain.hq(), "schema_ok"))
