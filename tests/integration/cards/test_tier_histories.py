@@ -25,7 +25,7 @@ class HistoryCase(Cards, IncarnationsCase):
     @classmethod
     def setUpClass(cls):
         cls.chain = cls.enterClassContext(BackedUpChain(stores=2, regions=1, online_wait_ms=8000))
-        publish(cls.chain, RULES)
+        cls.publish(RULES)
 
     def setUp(self):
         self.host, self.other = self.chain.stores()
@@ -51,11 +51,12 @@ class HistoryCase(Cards, IncarnationsCase):
         self.chain.wait_at_rest()
         return self.chain.sql(f"SELECT '>' || tier FROM trib.account WHERE account = '{self.uuid(card)}'")[0][0][1:]
 
-    def publish(self, rules):
+    @classmethod
+    def publish(cls, rules):
         """Publish the rules, and wait until the tier review uses them."""
-        before = self.chain.sql("SELECT asked FROM trib.tier_review")
-        publish(self.chain, rules)
-        wait_until(lambda: self.chain.sql("SELECT asked FROM trib.tier_review") != before)
+        before = cls.chain.sql("SELECT asked FROM trib.tier_review")
+        publish(cls.chain, rules)
+        wait_until(lambda: cls.chain.sql("SELECT asked FROM trib.tier_review") != before)
 
     @contextlib.contextmanager
     def journal_hidden(self):
