@@ -316,6 +316,7 @@ class Crashes(RegionCase):
         top_up = a.top_up(X, 100_000)
         for _ in range(100_000):
             a.sale(X, a.lot(top_up), 1, cash=1)
+        self.a.go_online(self.relay)  # it has sent no heartbeat meanwhile, so the relay may have ended its link
         self.send(a)
         self.relay.stop()
         self.forget()
