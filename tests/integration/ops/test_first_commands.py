@@ -52,9 +52,9 @@ class FirstCommands(unittest.TestCase):
         chain, test, everything = (set(self.run_command(f"deploy/install.sh --check {tier}").stdout.decode().split())
                                    for tier in ("", "test", "all"))
 
-        self.assertLessEqual({"gcc", "postgresql", "python3-cryptography"}, chain)
+        self.assertLessEqual({"gcc", "postgresql", "python3-cryptography", "python3-psycopg"}, chain)
         self.assertLess(chain, test)
-        self.assertLessEqual({"python3-pytest", "python3-psycopg", "npm", "chromium"}, test - chain)
+        self.assertLessEqual({"python3-pytest", "npm", "chromium"}, test - chain)
         self.assertLessEqual({"patroni", "etcd-server", "haproxy", "barman", "clang", "systemd"}, everything - test)
         self.assertEqual(everything, set(re.findall(r"(?m)^[a-z]\S+", packages.read_text())))
 
