@@ -283,7 +283,7 @@ struct total_key total_key_of(const Trib__V1__Entry *e, const struct day_total *
  * receipt. */
 bool receipt_change_of(const Trib__V1__Entry *e, struct receipt_change *ret);
 
-/* The account type that a top-up names. Only very old programs name none. */
+/* The account type that a top-up names. None means the default type. */
 static inline const char *top_up_account_type(const Trib__V1__Entry *e)
 {
 	return e->top_up->account_type != NULL ? e->top_up->account_type : "default";

@@ -7,8 +7,8 @@
  *       moves a stream's base together with the deletion, so a crash leaves nothing to repair.
  *   PN2 An item is deleted only after the region view has counted it, or if the view will never
  *       count it (V4 of region.h).
- *   PN3 Nothing is deleted while this version may be rolled back. Version 1.0.0 exits if a store
- *       asks for a down message that its spool lacks. */
+ *   PN3 Nothing is deleted while this version may be rolled back. The previous release may need
+ *       what this one would delete. */
 #ifndef TRIB_RELAY_PRUNER_H
 #define TRIB_RELAY_PRUNER_H
 

@@ -2,7 +2,7 @@
  *
  *   last-send   the time of the last send, in microseconds. It is on the disk before a request leaves.
  *   opt-outs    a line of 64 bytes for each opt-out: "HASH CLASS SOURCE SECONDS COUNTER". It only grows.
- *               The counter tells equal lines of one second apart; version 1.0.0 has not written it.
+ *               The counter tells equal lines of one second apart; it may be absent.
  *               The source `lift` ends an opt-out; only the member's page may write it (CR7).
  *
  * crm.sender has the same time, and the length of the opt-outs that crm.opt_out has. No message is
