@@ -4,7 +4,6 @@ import base64
 import bisect
 import contextlib
 import os
-import subprocess
 import threading
 import unittest
 
@@ -381,9 +380,7 @@ class FullRegion(Api, unittest.TestCase):
                 f" values ({node}, 1, 'active', {hexes}, 1, trib.store_quota('misses', {node}), (select announced_kinds"
                 " from trib.incarnation where announced_kinds is not null limit 1));\n")
         script.append("update trib.chain set roster_version = roster_version + 1; commit;\n")
-        subprocess.run(["psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-d",
-                        self.chain.hq()["postgres"]], input="".join(script), text=True,
-                       check=True, timeout=60)
+        self.chain.sql("".join(script))
         return certificates
 
     def test_a_store_beyond_the_roster_is_refused_and_all_others_are_served(self):
