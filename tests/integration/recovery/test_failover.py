@@ -133,8 +133,9 @@ class Waiting(FailoverCase):
         wait_until(lambda: self.chain.sql("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep'"))  # a report
 
         self.chain.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'trib-hq'")
+        # The query that begins a term first checks the schema, and the view shows only that part.
         wait_until(lambda: self.chain.sql("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
-                                          " AND query LIKE 'SELECT trib.begin_term%'"))
+                                          " AND application_name = 'trib-hq' AND query LIKE '%book.has_same_files%'"))
 
         self.assertFalse(self.chain.is_ready(self.chain.hq()))
         self.chain.sql("ALTER SYSTEM RESET synchronous_standby_names")
