@@ -67,7 +67,8 @@ executable('trib-sim', 'main.c', dependencies: sim)
 n_seeds = get_option('b_sanitize') == 'none' ? '1000' : '300'
 test('sim_seeds',
   executable('test_sim_seeds', 'test_seeds.c', dependencies: [sim, cmocka]),
-  args: n_seeds, suite: 'sim', protocol: 'tap', env: test_env, timeout: 300)
+  args: n_seeds, suite: 'sim', protocol: 'tap', env: test_env, timeout: 300,
+  priority: 1) # the longest test starts first
 test('sim_scenes',
   executable('test_sim_scenes', 'test_scenes.c', 'scene.c', dependencies: [sim, cmocka]),
   suite: 'sim', protocol: 'tap', env: test_env)

@@ -2,13 +2,17 @@
 
 import json
 
+import pytest
+
 from cards_case import CardsCase
 from harness import wait_until
 from hq_case import WHY, HqCase
 
 
+@pytest.mark.slow(seconds=12)
 class Blocks(CardsCase):
 
+    @pytest.mark.quick
     def test_holders_are_notified_and_all_others_ask(self):
         card, unauthenticated = self.booked_card(self.host, 5000), self.chain.store("0101")
         self.assertEqual(self.seen(self.other, card)["status"], "active")
@@ -103,8 +107,10 @@ class Blocks(CardsCase):
         self.prove("too_many_blocks")
 
 
+@pytest.mark.slow(seconds=15)
 class NewCards(CardsCase):
 
+    @pytest.mark.quick
     def test_a_linked_card_pays_in_every_store_and_no_value_moves(self):
         first, second = self.booked_card(self.host, 5000, pin="1234"), self.number()
         ask = {"order_no": "L", "card_no": first, "new_card_no": second}
@@ -118,6 +124,7 @@ class NewCards(CardsCase):
         self.wait_balance(self.account(second), 4700)
         self.prove()
 
+    @pytest.mark.quick
     def test_replacing_needs_the_pin_the_old_card_or_a_small_balance(self):
         cards = [self.booked_card(self.host, 50001, pin="1234"), *(self.number() for _ in range(4))]
         account = self.account(cards[0])
@@ -179,6 +186,7 @@ class NewCards(CardsCase):
         self.hq("cards/block", "bad_value", card_no=typed)
 
 
+@pytest.mark.slow(seconds=4)
 class DualApproval(HqCase):
     staff = {"he": "support", "zhao": "operations"}
 

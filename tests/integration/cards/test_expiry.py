@@ -6,6 +6,8 @@ import os
 import unittest
 from unittest import mock
 
+import pytest
+
 from clock_host import CHINA, ahead
 from harness import Chain, wait_until
 from tills import Card, Lane
@@ -41,6 +43,7 @@ CLOG = """
 """
 
 
+@pytest.mark.slow(seconds=18)
 class Expiry(unittest.TestCase):
     """Two stores. Their machines are switched off, and on again days later."""
 
@@ -114,6 +117,7 @@ class Expiry(unittest.TestCase):
         return {row["card_no_masked"][-2:]: (row["bonus"], row["principal"], (
             datetime.date.fromisoformat(row["expires"]) - self.today()).days) for row in rows}
 
+    @pytest.mark.quick
     def test_E1_the_bonus_expires_and_what_was_paid_stays(self):
         card = self.card("expiry-E1")
         self.pass_days(30, card)

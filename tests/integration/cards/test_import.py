@@ -7,6 +7,8 @@ import os
 import pathlib
 import zipfile
 
+import pytest
+
 import xlsxwriter
 
 import old_system
@@ -16,6 +18,7 @@ from old_system import REASON, balances
 from random_exports import repack
 
 
+@pytest.mark.slow(seconds=33)
 class Import(IncarnationsCase):
     def setUp(self):
         self.prefix = f"7{next(self.numbers):03d}"  # of this test's cards
@@ -81,6 +84,7 @@ class Import(IncarnationsCase):
         self.assertEqual([(s["store"], s["principal"]) for s in plan["by_store"]], [("0101", 100), ("0201", 600)])
         self.refused(self.path("card,store,balance\n#1,Lakeside,1\n"), "several have this name", (2, "B"))
 
+    @pytest.mark.quick
     def test_so_is_excel(self):
         for options in ({}, {"date_1904": True}, {"constant_memory": True}):
             self.setUp()
@@ -130,6 +134,7 @@ class Import(IncarnationsCase):
                 self.xlsx(rows, lambda book, sheet: sheet.write(1, 0, 123, book.add_format({"num_format": "000000"}))))
         self.assertEqual(balances(self.chain, "000"), {"000123": (100, 0, 0)})
 
+    @pytest.mark.quick
     def test_each_bad_file_has_its_message(self):
         whole = self.xlsx([["卡号", "余额"], ["1", 1]])
         huge, bomb = self.path("card,balance\n#1,1\n"), self.path()
@@ -180,6 +185,7 @@ class Import(IncarnationsCase):
         self.assertEqual(self.held(), {"1": (100, 0, 0), "2": (200, 0, 0)})
         self.do("run", path)  # what has changed over may be frozen there
 
+    @pytest.mark.quick
     def test_it_says_what_it_assumes_and_leaves_out(self):
         said = self.do("plan", self.path("卡号,余额,赠送金,有效期至\n#1,10,2,2020-01-01\n"))["said"]
         self.assertIn('"有效期至" is ignored', said)
@@ -233,6 +239,7 @@ class Import(IncarnationsCase):
         for heading in ("万达百货卡余额", "余额(不含积分)", "100元卡余额（人民币元）"):
             self.assertEqual(plan(heading, "单位：元\n", status=0)["principal"], 300)
 
+    @pytest.mark.quick
     def test_totals_are_skipped_and_compared(self):
         head, one, two = "序号,卡号,姓名,余额,积分\n", "1,#1,甲,70,1.5\n2,#2,乙,30,1.5\n", "3,#3,丙,5,0\n"
         for rows, skipped in ((one + two + "合 计：,3,,105,3\n", [5]), (",3,Ｔｏｔａｌ,105\n" + one + two, [2]),
@@ -294,6 +301,7 @@ class Import(IncarnationsCase):
         self.do("plan", path, "--map", self.mapping(columns, **{"1": "active"}), status=1)
         self.do("plan", self.path("卡号,余额,是否挂失\n#1,1,是\n"), "--map", self.mapping({**columns, "status": None}))
 
+    @pytest.mark.quick
     def test_a_lost_card_is_imported_and_blocked(self):
         path = self.path("卡号,门店,余额,状态\n#1,0101,1,正常\n#2,0101,2,已挂失\n")
         columns = {"card_no": "卡号", "store": "门店", "balance": "余额"}

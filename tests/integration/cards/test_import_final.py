@@ -1,6 +1,8 @@
 """When stores change over one by one, the export that brings a card's money replaces what earlier exports said, except
 what was edited here since. Each test imports a card twice: first while its money stays in the old system."""
 
+import pytest
+
 from cards_case import CardsCase
 from harness import wait_until
 
@@ -9,6 +11,7 @@ RULES = {"name": "r", "account_types": [{"name": "default"}, {"name": "staff"}],
                    {"name": "gold", "reach": {"spent": 900000, "days": 365}, "days": 365}]}
 
 
+@pytest.mark.slow(seconds=12)
 class FinalExport(CardsCase):
     @classmethod
     def setUpClass(cls):

@@ -10,6 +10,8 @@ import os
 import pathlib
 import unittest
 
+import pytest
+
 import old_system
 from harness import Chain
 from old_system import REASON
@@ -20,6 +22,7 @@ FIRST, LAST = map(int, (f"{ONLY}..{ONLY}" if ONLY else os.environ.get("TRIB_TEST
 RUN_EVERY = 5  # seeds
 
 
+@pytest.mark.slow(seconds=12)
 class RandomExports(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

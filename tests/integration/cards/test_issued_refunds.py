@@ -10,6 +10,7 @@ from incarnations_case import REASON
 PIN = "730194"
 
 
+@pytest.mark.slow(seconds=14)
 class IssuedLots(CardsCase):
     def imported(self, principal=30000, bonus=5000, **more):
         """The number of a new card of this test's store, imported with so much."""
@@ -34,6 +35,7 @@ class IssuedLots(CardsCase):
             f"SELECT debtor, creditor, sum(net) FROM book.settlement WHERE '{self.code}' IN (debtor, creditor)"
             " GROUP BY 1, 2 HAVING sum(net) <> 0")}
 
+    @pytest.mark.quick
     def test_the_card_s_store_pays_back_what_is_left_of_imported_money_once(self):
         card = self.imported(points=40)
         sale, lot = self.sell(self.other, card, 7000), self.issued(self.host, card)

@@ -6,6 +6,8 @@ import json
 import os
 import subprocess
 
+import pytest
+
 import sheets
 from clock_host import CHINA
 from harness import http, wait_until
@@ -27,6 +29,7 @@ CROWD_SQL = f"""INSERT INTO trib.account (account, account_type, home_store, car
     SELECT md5(n::text)::uuid, 'default', 0, '****', '2020-03-01 23:59:59.999+08' FROM generate_series(1, {CROWD}) n"""
 
 
+@pytest.mark.slow(seconds=13)
 class MemberList(HqCase):
     maxDiff = None
     staff = {"zhao": "operations", "an": "support", "lin": "finance", "qu": "regional_manager"}
@@ -78,6 +81,7 @@ class MemberList(HqCase):
         self.assertEqual(self.expect(200, "an", f"GET members/count?{query}")["count"], len(items))
         return sorted(self.names[item["account"]] for item in items)
 
+    @pytest.mark.quick
     def test_each_member_is_listed_once_and_masked_with_the_figures_of_all_their_accounts(self):
         items = self.expect(200, "an", "GET members?limit=6")["items"]
 
@@ -92,6 +96,7 @@ class MemberList(HqCase):
         self.assertEqual(items[5]["home_store"], "HQ")
         self.assertNotRegex(json.dumps(items, ensure_ascii=False), "71000000|小明|13800135678")
 
+    @pytest.mark.quick
     def test_filters_select_members_and_include_their_bounds(self):
         first, last = min(self.sale_days.values()), max(self.sale_days.values())
         before = datetime.date.fromisoformat(first) - datetime.timedelta(days=1)
@@ -143,6 +148,7 @@ class MemberList(HqCase):
         for path in ("members", "members/count", "members/export"):
             self.assertEqual(http(f"{self.chain.hq()['url']}/v1/{path}?store=0101", "GET", self.tokens["qu"])[0], 403)
 
+    @pytest.mark.quick
     def test_an_export_is_masked_and_logged_and_counts_against_no_quota(self):
         done = subprocess.run([self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "-o", "xlsx", "member",
                                "list", "--min-balance", "7.01", "--sort", "balance"], capture_output=True, check=True,

@@ -53,6 +53,7 @@ class MergedCase(CardsCase):
         return self.call(host, "quotes", 200, card_no=card, lines=[{**TEA[0], "category": category}])["payable"]
 
 
+@pytest.mark.slow(seconds=22)
 class AsOne(MergedCase):
 
     def test_a_refund_takes_its_points_from_the_remaining_account(self):
@@ -114,6 +115,7 @@ class AsOne(MergedCase):
         self.wait_balance(account, 100, 0)
         self.prove()
 
+    @pytest.mark.quick
     def test_the_higher_tier_the_member_and_the_purchases_carry_over(self):
         gone, stays = self.number(), self.booked_card(self.host, 100)
         self.take({"card_no": gone, "store": "0201", "principal": 90000, "member": {"name": "周敏"}})

@@ -119,6 +119,7 @@ class Merges(CardsCase):
         self.prove()
 
 
+@pytest.mark.slow(seconds=5)
 class Killed(CardsCase):
 
     def test_a_merge_goes_on_after_hq_died_in_it(self):
@@ -134,6 +135,7 @@ class Killed(CardsCase):
         self.prove()
 
 
+@pytest.mark.slow(seconds=3)
 class Hostile(HostileCase):
     n_stores = 2
     hq, at_hq, account, balance = Cards.hq, Cards.at_hq, Cards.account, Cards.balance

@@ -119,6 +119,7 @@ class Money(CardsCase):
         self.prove()
 
 
+@pytest.mark.slow(seconds=6)
 class Members(CardsCase):
 
     def test_a_card_that_had_a_password_needs_a_new_pin(self):

@@ -7,6 +7,8 @@ import itertools
 import unittest
 from unittest import mock
 
+import pytest
+
 from clock_host import CHINA, ahead
 from harness import Chain, wait_until
 from hostile import HostileCase, NOW_MS
@@ -22,6 +24,7 @@ def day(from_today):
     return str(datetime.datetime.now(CHINA).date() + datetime.timedelta(days=from_today))
 
 
+@pytest.mark.slow(seconds=21)
 class Stores(unittest.TestCase):
     """Three stores. Cards are opened in the first one."""
 
@@ -96,6 +99,7 @@ class Stores(unittest.TestCase):
             for node in nodes:
                 self.chain.start(node)
 
+    @pytest.mark.quick
     def test_R7_the_receipt_that_reaches_gold_is_priced_at_the_old_tier(self):
         card = self.card()
         away, looked = self.visit(card, "0102"), self.visit(card, "0103")
@@ -157,6 +161,7 @@ class Stores(unittest.TestCase):
         self.wait_tier(None, undone)
         self.wait_tier("vip", card)
 
+    @pytest.mark.quick
     def test_a_user_gives_a_tier_with_a_reason_and_an_end(self):
         card, until = self.card(), day(30)
         self.chain.wait_booked()
@@ -230,6 +235,7 @@ class Stores(unittest.TestCase):
         self.assertEqual([c.tier for c in self.changes(kept)], ["vip"])
 
 
+@pytest.mark.slow(seconds=4)
 class Hostile(HostileCase):
     """A host claims tiers and bearers."""
 

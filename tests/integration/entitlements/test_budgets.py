@@ -258,6 +258,7 @@ class OneHost(BudgetsCase):
         self.assertIn("budgets are ignored", self.chain.tribctl_status(*trial)[1])
 
 
+@pytest.mark.slow(seconds=2)
 class NextHost(BudgetsCase):
 
     def test_q13_a_new_host_gives_what_the_old_one_has_left(self):

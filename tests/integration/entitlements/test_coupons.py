@@ -420,6 +420,7 @@ class Approval(HqCase):
         self.assertEqual(self.chain.sql("SELECT count(*) FROM book.coupon"), [["202"]])
 
 
+@pytest.mark.slow(seconds=2)
 class LyingHost(HostileCase):
     @classmethod
     def prepare(cls):

@@ -295,6 +295,7 @@ class PaidMember(ImportCase):
         self.assertEqual([(x["staying"], x["now"]) for x in (running, refunded)], [(1, 0), (0, 100)])
 
 
+@pytest.mark.slow(seconds=4)
 class Permits(HqCase):
     staff = {"zhao": "operations", "qian": "operations"}
 

@@ -506,6 +506,7 @@ class ClosedMonth(MembershipsCase):
                          (2500 + 120000 + 7000 - 119673, 102951 + 3044 - 112787))
 
 
+@pytest.mark.slow(seconds=3)
 class LyingHost(HostileCase):
     @classmethod
     def prepare(cls):

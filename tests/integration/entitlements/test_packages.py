@@ -409,6 +409,7 @@ class RestoredLoss(PackagesCase):
         self.assertEqual((total["package_principal"]["adjustments"], total["package_principal"]["closing"]), (6659, 0))
 
 
+@pytest.mark.slow(seconds=3)
 class LyingHost(HostileCase):
     @classmethod
     def prepare(cls):

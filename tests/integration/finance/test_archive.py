@@ -16,6 +16,7 @@ OF_JOURNAL = ("journal_entry", "account_history", "discount", "receipt_line")
 FLIP = "set_byte({0}, length({0}) - 1, get_byte({0}, length({0}) - 1) # 1)".format
 
 
+@pytest.mark.slow(seconds=22)
 class Archived(ArchiveCase):
     has_citus = False
 

@@ -8,6 +8,8 @@ import datetime
 import io
 import json
 
+import pytest
+
 import openpyxl
 from openpyxl.utils.datetime import CALENDAR_MAC_1904
 
@@ -30,6 +32,7 @@ def xlsx(rows, is_1904=False):
     return out.getvalue()
 
 
+@pytest.mark.slow(seconds=27)
 class Files(BillCase):
     interval_s = 86400
 

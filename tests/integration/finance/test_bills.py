@@ -5,6 +5,8 @@ import json
 import pathlib
 import subprocess
 
+import pytest
+
 import bill_files
 import sheets
 from bill_case import MAP, BillCase
@@ -13,7 +15,9 @@ from harness import TOP, http, wait_until
 from tier_rules import publish
 
 
+@pytest.mark.slow(seconds=24)
 class Bills(BillCase):
+    @pytest.mark.quick
     def test_each_line_of_wechat_pay_gets_its_result(self):
         store_code = self.merchant("wechat")
         self.top_up(store_code, "CZ1", 50000, "wechat", payment_ref=f"{store_code}w1")

@@ -5,11 +5,14 @@ import contextlib
 import os
 import sqlite3
 
+import pytest
+
 from harness import http, wait_until
 from hq_case import HQ
 from incarnations_case import REASON, IncarnationsCase
 
 
+@pytest.mark.slow(seconds=19)
 class DailyProof(IncarnationsCase):
     def setUp(self):
         self.host, self.other = self.chain.store("0101"), self.chain.store("0201")
@@ -45,6 +48,7 @@ class DailyProof(IncarnationsCase):
         finally:
             self.chain.sql(undo)
 
+    @pytest.mark.quick
     def test_it_reads_only_new_entries_and_ends_where_the_full_proof_does(self):
         second = self.card(self.other, 2000)
         self.finds()

@@ -7,6 +7,8 @@ import subprocess
 import time
 import urllib.parse
 
+import pytest
+
 import sheets
 from finance_case import WHY, FinanceCase
 from harness import http, wait_until
@@ -18,6 +20,7 @@ def listed(*orders):
     return [dict(zip(("verb", "order_no", "amount"), order)) for order in orders]
 
 
+@pytest.mark.slow(seconds=17)
 class Days(FinanceCase):
     def tearDown(self):
         """The to-do list examines only some of the older days. It must find each kind of day that the tests leave."""
@@ -112,6 +115,7 @@ class Days(FinanceCase):
         self.assertEqual(self.findings(store_code),
                          {"whole": "same_amount", "part": "same_amount", "lost": "unanswered"})
 
+    @pytest.mark.quick
     def test_a_list_is_compared_afterwards(self):
         store_code = self.store()
         self.top_up(store_code, "T1", 50000)
@@ -134,6 +138,7 @@ class Days(FinanceCase):
             self.assertEqual((self.show(store_code)["state"], self.findings(store_code)), ("differs", named))
             self.assertEqual(self.chain.tribctl("day", "explain", store_code, self.today, *WHY)["state"], "explained")
 
+    @pytest.mark.quick
     def test_hq_closes_a_day_only_after_a_later_entry(self):
         store_code = self.chain.add_store("8001", 1)["store"]
         self.backdate(store_code, 6)
@@ -291,6 +296,7 @@ class Days(FinanceCase):
         self.assertEqual([o["lane"] for o in self.show(store_code)["orders"]], [2])
 
 
+@pytest.mark.slow(seconds=2)
 class HostileDays(HostileCase):
     def test_a_day_with_an_entry_in_quarantine_is_incomplete_whatever_its_seal_says(self):
         store = self.take("0101")

@@ -20,6 +20,7 @@ from wire import entries
 ORDERS = itertools.count(1)
 
 
+@pytest.mark.slow(seconds=11)
 class Store(unittest.TestCase):
     """Real stores, whose entries the books refuse."""
 
@@ -67,6 +68,7 @@ class Store(unittest.TestCase):
         found = http(node["url"] + "/v1/doctor", "GET", node.get("admin_token", node["token"]))[2]
         return [f["code"] for f in found["findings"] if "quarantined" in f["code"]]
 
+    @pytest.mark.quick
     def test_six_entries_of_which_the_second_still_fails(self):
         chain, approvers, host = self.chain, self.approvers, self.chain.store("0101")
         account = self.card("6001", 10000)
@@ -202,6 +204,7 @@ class Store(unittest.TestCase):
         self.assertEqual(get(hq["url"] + "/readyz")[0], 200)
 
 
+@pytest.mark.slow(seconds=5)
 class EarlierIncarnation(IncarnationsCase):
     def test_its_quarantine_stops_no_new_host_and_can_be_judged_anew(self):
         approvers, card = Approvers(self.chain), self.card(self.host, 10000)
@@ -223,6 +226,7 @@ class EarlierIncarnation(IncarnationsCase):
         self.assertEqual((approvers.open(), self.of_card(card)), ([], 0))
 
 
+@pytest.mark.slow(seconds=7)
 class Lies(HostileCase):
     """Whatever a host has counted can be booked, as long as it can be read."""
 

@@ -10,6 +10,8 @@ import signal
 import subprocess
 import unittest
 
+import pytest
+
 import sheets
 from harness import Chain, http, processes_of, scratch_dir, wait_until
 from volume import MIB, SmallDisk, private_mounts
@@ -24,6 +26,7 @@ def nameless_files(pid):
     return [path for path in found if path.endswith(" (deleted)") and "/tmp." in path]
 
 
+@pytest.mark.slow(seconds=5)
 class ExportFaults(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -58,6 +58,7 @@ class Trading:
         self.assertEqual([row for row in before if after.count(row) != 1], [])
 
 
+@pytest.mark.slow(seconds=16)
 class Packed(Trading, unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -84,6 +85,7 @@ class Packed(Trading, unittest.TestCase):
             return len(stores) == 2 and all(store["down_seq"] >= ends[store["store"]] for store in stores)
         wait_until(has_all, what="the relay has all messages, which")
 
+    @pytest.mark.quick
     def test_nothing_is_lost_and_the_daily_proof_continues(self):
         self.assertEqual(self.check()["differences"], [])
         self.trade(2)

@@ -4,12 +4,15 @@ two legal entities sell and refund; the tests read the settlement, the vouchers'
 import datetime
 import os
 
+import pytest
+
 import bill_files
 from approvers import Approvers
 from finance_case import CHINA
 from incarnations_case import REASON, IncarnationsCase
 
 
+@pytest.mark.slow(seconds=7)
 class Elsewhere(IncarnationsCase):
     """self.host sells, and is a legal entity of its own with a WeChat merchant number. self.other refunds."""
 

@@ -322,6 +322,7 @@ class Figures(ReportCase):
         self.assertEqual((lacking, sums()), ([["t"]], before))
 
 
+@pytest.mark.slow(seconds=5)
 class Incidents(ReportCase):
     """Each test has a store of its own, on the true clock. Its range has room for a midnight."""
 

@@ -137,6 +137,7 @@ class Reports(unittest.TestCase):
                                 for figures in (["0", "0", "", "f"], ["1200", "-7", "", "t"])])
 
 
+@pytest.mark.slow(seconds=4)
 class Locks(unittest.TestCase):
     """Who can keep HQ from booking."""
 

@@ -18,6 +18,7 @@ HUPAN = ENTITIES[B]
 CHARGES = "SELECT * FROM trib.{}_charges('2025-12-01', '2026-01-01') ORDER BY 1, 2, 3, 6"
 
 
+@pytest.mark.slow(seconds=28)
 class Settlement(MonthsCase):
     """Each test looks at what it has added to the month."""
 
@@ -70,12 +71,14 @@ class Settlement(MonthsCase):
         if b_bears is not None:
             self.assertEqual(self.cost() - self.cost_before, b_bears)
 
+    @pytest.mark.quick
     def test_x1_x2_the_issuer_owes_the_principal_and_a_refund_takes_it_back(self):
         sale = self.sell(self.b, self.bonus_card(self.a, "half")[0], 12000)
         self.owes({(A, B): (10000, 0), ("HQ", B): (0, 1000)}, b_bears=1000)
         self.refund(self.b, sale, amount=6000)
         self.owes({(A, B): (5000, 0), ("HQ", B): (0, 500)}, b_bears=500)
 
+    @pytest.mark.quick
     def test_x3_two_stores_are_netted_and_both_gross_sums_are_listed(self):
         self.sell(self.c, self.card(self.d, 10000), 8000)
         self.sell(self.d, self.card(self.c, 10000), 3000)

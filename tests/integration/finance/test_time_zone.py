@@ -11,6 +11,8 @@ import subprocess
 import time
 import unittest
 
+import pytest
+
 from clock_chain import ClockChain
 from clock_host import FAKETIME
 from harness import Numbered, http, wait_until
@@ -49,6 +51,7 @@ class ZoneCase(Numbered, unittest.TestCase):
             self.assertEqual(self.chain.tribctl("books", "check", *more)["differences"], [])
 
 
+@pytest.mark.slow(seconds=8)
 class Days(ZoneCase):
 
     @classmethod
@@ -96,6 +99,7 @@ class Days(ZoneCase):
         self.assertEqual((self.day_of(old), self.day_of(new)), ("2090-12-31", "2091-01-01"))
         self.assertEqual(self.basis("2090-Q4"), before + old)
 
+    @pytest.mark.quick
     def test_the_month_and_the_day_end_at_midnight(self):
         seen = []
 
@@ -151,6 +155,7 @@ class Days(ZoneCase):
         self.assertIn("2093-05-01 00:1", shown)
 
 
+@pytest.mark.slow(seconds=5)
 class PoolExpiry(ZoneCase):
     BONUSES = "SELECT bonus FROM book.holding WHERE node = 'HQ' AND bonus > 0 ORDER BY 1"
 

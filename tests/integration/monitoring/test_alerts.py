@@ -6,6 +6,8 @@ import re
 import tempfile
 import unittest
 
+import pytest
+
 import prometheus
 from harness import TOP
 from prometheus import promtool
@@ -111,6 +113,7 @@ def scene(changes, checks):
                 for minute, alerts in checks]}
 
 
+@pytest.mark.slow(seconds=5)
 class Alerts(unittest.TestCase):
     """deploy/examples/prometheus, judged by promtool."""
 

@@ -111,6 +111,7 @@ class StoreAlone(unittest.TestCase):
                           m.sum("tributary_store_trouble", why="disk_low")), (1, 1))
 
 
+@pytest.mark.slow(seconds=13)
 class Everywhere(unittest.TestCase):
     """A whole chain."""
 
@@ -137,6 +138,7 @@ class Everywhere(unittest.TestCase):
                 self.assertEqual(prometheus.promtool(
                     "check", "metrics", text=Metrics(node["url"]).text), (0, ""))
 
+    @pytest.mark.quick
     def test_all_are_ready(self):
         for node in self.nodes():
             with self.subTest(node=node["name"]):
@@ -180,6 +182,7 @@ class Everywhere(unittest.TestCase):
         self.chain.restart_with(store, "disk_reserve_mib = 64")
         wait_until(lambda: all(s["mode"] == "normal" for s in said()), 30, "normal again")
 
+    @pytest.mark.quick
     def test_hq_counts_exceptions_and_what_stores_ask_for(self):
         url = self.chain.hq()["url"]
         before = Metrics(url).sum("tributary_hq_wants_total", result="granted")

@@ -8,6 +8,8 @@ import subprocess
 import unittest
 import urllib.parse
 
+import pytest
+
 import prometheus
 from harness import TOP, Chain, scratch_dir, wait_until
 from ports import free_port
@@ -31,6 +33,7 @@ def expressions():
     return [t["expr"] for p in panels() for t in p["targets"]] + rules
 
 
+@pytest.mark.slow(seconds=3)
 class Live(unittest.TestCase):
     """Prometheus reads relay and store as it would from another machine."""
 

@@ -3,6 +3,8 @@
 import subprocess
 import unittest
 
+import pytest
+
 from harness import wait_until
 from network import PlainChain, alone
 
@@ -57,6 +59,7 @@ class FarChain(PlainChain):
         return [*there, *super().command(node)]
 
 
+@pytest.mark.slow(seconds=3)
 class Line(unittest.TestCase):
     """A store and its relay, with such a line between them."""
 

@@ -7,6 +7,8 @@ import signal
 import subprocess
 import unittest
 
+import pytest
+
 import process
 from harness import TOP, Chain, http, scratch_dir
 from names import Names
@@ -30,6 +32,7 @@ class NamedChain(Chain):
         return self.names.command(argv) if self.names and node["section"] == "hq" else argv
 
 
+@pytest.mark.slow(seconds=6)
 class Books(unittest.TestCase):
     """HQ finds PostgreSQL by the second of two names, which are in a service file."""
 

@@ -56,6 +56,18 @@ class Runner(unittest.TestCase):
         with open(os.path.join(self.dir, "pid"), encoding="ascii") as f:
             return identity(int(f.read())) is not None
 
+    def test_the_quick_tier_has_only_the_marked_tests_of_a_slow_class(self):
+        running = self.start("""
+            pytestmark = pytest.mark.slow(seconds=20)
+            @pytest.mark.quick
+            def test_main_path(self):
+                pass
+            def test_rare_case(self):
+                self.fail()
+            """, "--quick")
+
+        self.assert_ends(running, 0, "1 passed, 0 failed")
+
     def test_a_failure_in_a_subtest_or_a_class_cleanup_fails_the_run(self):
         running = self.start("""
             def test_1_passes(self):

@@ -1,15 +1,19 @@
 """A store is closed: its value and its receipts go to HQ, and its cards get a new home."""
 
+import pytest
+
 from approvers import Approvers
 from incarnations_case import REASON, IncarnationsCase
 
 LINES = [{"sku": "tea", "qty": 3000, "amount": 900}, {"sku": "cup", "qty": 1000, "amount": 2000}]
 
 
+@pytest.mark.slow(seconds=12)
 class Closed(IncarnationsCase):
     def close(self, *options):
         return self.chain.tribctl("store", "close", self.code, "--yes", *options, *REASON)
 
+    @pytest.mark.quick
     def test_its_cards_and_receipts_work_on_in_other_stores(self):
         card = self.card(self.host, 10000)
         sale = self.order(self.host, "sales", order_no="bought", card_no=card, lines=LINES)

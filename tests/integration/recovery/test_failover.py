@@ -62,6 +62,7 @@ class FailoverCase(Numbered, Examining):
             "order_no": f"o{next(self.numbers)}", "card_no": card, "amount": 500})[0] == 201, 120)
 
 
+@pytest.mark.slow(seconds=19)
 class Waiting(FailoverCase):
     """The first trib-hq is active at the beginning and at the end of each test."""
 

@@ -145,6 +145,7 @@ class PointCase(FaultCase):
         self.assertEqual(status, 0, output)
 
 
+@pytest.mark.slow(seconds=21)
 class KilledAtPersistPoints(PointCase):
     """kill -9 at each persist point of each daemon."""
 
@@ -235,6 +236,7 @@ for name in ("store.before_append", "store.mid_append", "store.after_append",
     add_point(name, 5, case=PowerCutAtStorePoints)
 
 
+@pytest.mark.slow(seconds=12)
 class PostgresGoesAway(FaultCase):
     """HQ without its database, for a while or in mid-batch."""
 
@@ -309,6 +311,7 @@ class PostgresGoesAway(FaultCase):
         self.prove()
 
 
+@pytest.mark.slow(seconds=4)
 class CalmStops(FaultCase):
     """SIGTERM finishes what was acknowledged and exits 0."""
 

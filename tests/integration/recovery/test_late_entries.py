@@ -115,6 +115,7 @@ class Honest(IncarnationsCase):
         self.assertIn(("store_without_host", self.code), findings(self.chain.hq()))
 
 
+@pytest.mark.slow(seconds=4)
 class Lying(WantsCase):
     n_stores = 4
 

@@ -96,6 +96,7 @@ class Dead(IncarnationsCase):
         self.prove()
 
 
+@pytest.mark.slow(seconds=11)
 class ComesBack(IncarnationsCase):
     def test_h8_late_sales_take_what_is_stranded(self):
         card = self.card(self.host, 2000)

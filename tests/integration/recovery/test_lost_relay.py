@@ -11,6 +11,7 @@ from harness import http, wait_until
 from ports import free_port
 
 
+@pytest.mark.slow(seconds=17)
 class LostRelay(AssignmentCase):
     """Stores 0101 and 0201, each with a relay."""
 
@@ -45,6 +46,7 @@ class LostRelay(AssignmentCase):
         self.wait_at("0101", 1)
         self.prove(10000)
 
+    @pytest.mark.quick
     def test_a_relay_that_is_replaced_while_it_runs_sends_its_stores_away(self):
         def knows_manager(relay):
             kept = pathlib.Path(relay["data"], "directory")

@@ -22,6 +22,7 @@ def wait_released(chain, code):
     wait_until(lambda: not any(x["held"] for x in chain.tribctl("store", "incarnations", code)))
 
 
+@pytest.mark.slow(seconds=12)
 class NewHost(IncarnationsCase):
     def next_host(self, history="complete"):
         """The store's host dies when all is booked. Returns the next one, when its history is so."""
@@ -61,6 +62,7 @@ class NewHost(IncarnationsCase):
         finally:
             self.chain.sql(flip)
 
+    @pytest.mark.quick
     def test_each_old_order_is_answered_again_and_not_done_again(self):
         card = self.card(self.host, 10000)
         sale = {"card_no": card, "amount": 3000}
@@ -136,6 +138,7 @@ class NewHost(IncarnationsCase):
         self.assertIn("seq 3 of incarnation 1",
                       str(http(new["url"] + "/v1/journal/verify", "POST", new["admin_token"])[2]))
 
+    @pytest.mark.quick
     def test_old_orders_are_refunded_and_cancelled(self):
         cards = [self.card(self.host, 10000) for _ in range(2)]
         top_ups = [self.top_up(self.host, cards[0], 500) for _ in range(3)]
@@ -234,6 +237,7 @@ class NewHost(IncarnationsCase):
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
+@pytest.mark.slow(seconds=3)
 class NextMorning(unittest.TestCase):
     def test_a_till_with_daily_numbers_repeats_yesterday_s_request(self):
         chain = self.enterContext(ClockChain(stores=1, regions=1, online_wait_ms=5000))

@@ -62,6 +62,7 @@ class PrunedCase(RestoreCase):
             self.spend(self.b, self.number, 1000)
 
 
+@pytest.mark.slow(seconds=4)
 class StoreRestored(PrunedCase):
 
     def put_back(self, host, image):

@@ -1,5 +1,7 @@
 """Shows what a relay accepts from a restored HQ, and what that HQ accepts from a relay."""
 
+import pytest
+
 import wire
 from harness import http
 from relay_case import REGION, RelayCase
@@ -19,6 +21,7 @@ class Epochs(RelayCase):
         self.assertEqual(self.hq.router.expect("ack", where=lambda a: a.stage == RELAYED).stream.node, self.b.node)
 
 
+@pytest.mark.slow(seconds=2)
 class Claims(WantsCase):
 
     def test_a_mere_claim_to_know_more_holds_up_no_other_store(self):

@@ -1,10 +1,13 @@
 """Shows how HQ works when its database has a synchronous standby."""
 
+import pytest
+
 from harness import wait_until
 from standby import Standby
 from wants_case import WantsCase
 
 
+@pytest.mark.slow(seconds=6)
 class WithStandby(WantsCase):
     """Each test has a standby of its own, and cards with their value in the pool."""
 

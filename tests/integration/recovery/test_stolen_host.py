@@ -12,6 +12,7 @@ from wire import entries
 DAY_MS = 86400000
 
 
+@pytest.mark.slow(seconds=13)
 class ShutOut(IncarnationsCase):
     @classmethod
     def setUpClass(cls):
@@ -119,6 +120,7 @@ class AtTheTill(IncarnationsCase):
         self.prove("quota_exceeded", "store_limit_half", "store_limit_reached")
 
 
+@pytest.mark.slow(seconds=10)
 class Table(WantsCase):
     """A host that signs well and lies: each test takes a new one. Store `a` is honest."""
 

@@ -130,6 +130,7 @@ class Stores(IncarnationsCase):
         self.prove()
 
 
+@pytest.mark.slow(seconds=18)
 class Guessers(WantsCase):
     """The test plays the relay, and hosts that sign well."""
 

@@ -5,9 +5,12 @@ import os
 import shutil
 import unittest
 
+import pytest
+
 from harness import Chain, wait_until
 
 
+@pytest.mark.slow(seconds=5)
 class Rollback(unittest.TestCase):
     """After HQ has booked more, the store's data are replaced by an older copy."""
 

@@ -4,6 +4,8 @@ import calendar
 import json
 import os
 
+import pytest
+
 from hostile import FakeRelay, HostileCase
 from harness import wait_until
 from wire import entries
@@ -140,6 +142,7 @@ class PricedAgain(PricedCase):
         self.prove()
 
 
+@pytest.mark.slow(seconds=5)
 class WrongBooks(PricedCase):
     """The test leaves a wrong entry in the books, so it has a chain of its own."""
 

@@ -10,6 +10,8 @@ import subprocess
 import unittest
 from contextlib import closing
 
+import pytest
+
 import wire
 from bad_relay import BadRelay
 from harness import TOP, Chain, http, wait_until
@@ -25,6 +27,7 @@ def price_list(n, name, first=100):
         f"{name}{i * 7919:012},{100 + i * 31 % 9000}\n" for i in range(n))
 
 
+@pytest.mark.slow(seconds=14)
 class Delivery(unittest.TestCase):
     """Two stores that were enrolled after a set in parts was published. The last test keeps the relay."""
 
@@ -102,6 +105,7 @@ class Delivery(unittest.TestCase):
         self.assertEqual(self.number("select count(*) - count(distinct (store, part))"
                                      " from trib.down_log where part is not null"), 0)
 
+    @pytest.mark.quick
     def test_a_version_begins_by_each_stores_own_time(self):
         old = self.publish(PLAIN)["version"]
         self.chain.tribctl("store", "set", "0102", "--time-zone", "UTC", "--reason", "test")
@@ -125,6 +129,7 @@ class Delivery(unittest.TestCase):
         self.assertEqual(status, 1, output)
         self.assertIn(says, output)
 
+    @pytest.mark.quick
     def test_bad_files_have_their_own_words_and_change_nothing(self):
         before = self.versions(), self.number("select max(version) from trib.rule_set")
         rule = {"id": "r", "type": "fixed", "value": 100}

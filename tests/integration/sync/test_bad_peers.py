@@ -5,6 +5,8 @@ import glob
 import os
 import unittest
 
+import pytest
+
 import wire
 from harness import Chain, http, wait_until
 from hostile import account_key_of
@@ -31,6 +33,7 @@ class Reported:
             f"SELECT store FROM book.exception WHERE kind = '{kind}' AND state = 'open'")}
 
 
+@pytest.mark.slow(seconds=3)
 class Greedy(Reported, WantsCase):
     """0103 is the thief; 0101 and 0102 are honest."""
 
@@ -135,6 +138,7 @@ class PatienceCase(Reported, WantsCase):
         self.b.verdict(self.b.want(card))
 
 
+@pytest.mark.slow(seconds=3)
 class PatienceAtTheStart(PatienceCase):
     """This test needs its own chain, in which no store has applied anything yet."""
 
@@ -152,6 +156,7 @@ class PatienceAtTheStart(PatienceCase):
                                                                                 store.code)], [])
 
 
+@pytest.mark.slow(seconds=5)
 class Patience(PatienceCase):
     def test_a_store_that_ignores_recalls_for_a_minute_is_named_and_asked_no_more(self):
         card = "60010001"
@@ -255,6 +260,7 @@ class Peer(Store):
         self.relay.pump(lambda: self.is_open, "the relay's welcome")
 
 
+@pytest.mark.slow(seconds=9)
 class Neighbours(Reported, unittest.TestCase):
     """Two stores at work behind a relay; the tests take over 0103 and 0104."""
 

@@ -106,6 +106,7 @@ class Up(BadRelayCase):
         self.recovers()
 
 
+@pytest.mark.slow(seconds=5)
 class Down(BadRelayCase):
     """The relay lies to the stores."""
 

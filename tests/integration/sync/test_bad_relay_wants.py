@@ -4,6 +4,8 @@ replays and delays messages, but no fen moves twice."""
 import threading
 from datetime import datetime
 
+import pytest
+
 from bad_relay import BadRelayCase
 from harness import wait_until
 from tills import Card, Lane
@@ -98,6 +100,7 @@ class WantsCase(BadRelayCase):
         self.assertEqual(status, 0, output)
 
 
+@pytest.mark.slow(seconds=4)
 class Swaps(WantsCase):
     """The relay sends one store's messages to the other."""
 
@@ -146,6 +149,7 @@ class Swaps(WantsCase):
             self.assertEqual(sum(self.held(cards[code]).values()), paid)
 
 
+@pytest.mark.slow(seconds=4)
 class Replays(WantsCase):
     """The relay sends old messages again."""
 
@@ -200,6 +204,7 @@ class Replays(WantsCase):
         self.prove()
 
 
+@pytest.mark.slow(seconds=4)
 class Delays(WantsCase):
     """The relay keeps HQ's messages to one store back for a while."""
 

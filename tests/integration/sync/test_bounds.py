@@ -43,6 +43,7 @@ class NoNewConnections:
         self.psql.communicate(timeout=10)
 
 
+@pytest.mark.slow(seconds=11)
 class Bounds(WantsCase):
     """Each test has accounts of its own."""
 

@@ -1,6 +1,8 @@
 """A lying store sends refunds and reversals of refunds. The refunded part of a receipt must never
 be below zero or above the receipt's amount, whatever else is in the same batch."""
 
+import pytest
+
 from hostile import HostileCase
 from wire import entries
 
@@ -13,6 +15,7 @@ def body_of(sale, amount):
                             paid_out=[entries().Tender(type="cash", amount=amount)])
 
 
+@pytest.mark.slow(seconds=7)
 class HostileRefunds(HostileCase):
     """Each test takes over one or two of the stores."""
 

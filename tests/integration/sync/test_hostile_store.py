@@ -4,11 +4,14 @@ import os
 import shutil
 import subprocess
 
+import pytest
+
 from harness import wait_until
 from hostile import DAY, NOW_MS, FakeRelay, HostileCase
 from wire import entries, envelope
 
 
+@pytest.mark.slow(seconds=7)
 class Hostile(HostileCase):
     """Each test takes over one of the stores."""
 

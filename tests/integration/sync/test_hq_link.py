@@ -69,6 +69,7 @@ class Api:
         return status, answer
 
 
+@pytest.mark.slow(seconds=4)
 class RuleSize(Api, unittest.TestCase):
     """The largest rule set of one message, and one byte more."""
 
@@ -115,6 +116,7 @@ class RuleSize(Api, unittest.TestCase):
                 "rules_version"] == v, 30, "the store runs these rules, which")
 
 
+@pytest.mark.slow(seconds=2)
 class OneBatch(Api, unittest.TestCase):
     """The test plays a relay that has pruned a down log of several batches."""
 
@@ -141,6 +143,7 @@ class OneBatch(Api, unittest.TestCase):
         self.assertEqual(relay.expect("batch").first_seq, end + 1)
 
 
+@pytest.mark.slow(seconds=2)
 class BackupReports(unittest.TestCase):
     """The test plays a relay that can prune its spool."""
 

@@ -3,6 +3,8 @@
 import unittest
 from unittest import mock
 
+import pytest
+
 from clock_host import ahead
 from harness import Chain, wait_until
 from tills import Card, Lane
@@ -10,6 +12,7 @@ from tills import Card, Lane
 IDLE_DAYS = 30  # unless the rules of an account type say otherwise
 
 
+@pytest.mark.slow(seconds=4)
 class Idle(unittest.TestCase):
     """All machines are switched off, and on again days later."""
 

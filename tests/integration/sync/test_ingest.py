@@ -24,6 +24,7 @@ from hq_alone import HqAlone  # noqa: E402
 STORES, ENTRIES, BATCH = 20, 1000, 100
 
 
+@pytest.mark.slow(seconds=27)
 class FullSpool(unittest.TestCase):
     """Twenty stores come back at once."""
 

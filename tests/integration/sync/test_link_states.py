@@ -2,6 +2,8 @@
 
 import unittest
 
+import pytest
+
 from clock_chain import ClockChain
 from clock_host import FAKETIME
 from harness import http, wait_until
@@ -19,6 +21,7 @@ class AgingChain(ClockChain):
 
 
 @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
+@pytest.mark.slow(seconds=4)
 class LinkStates(unittest.TestCase):
 
     @classmethod

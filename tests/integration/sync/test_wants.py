@@ -1,5 +1,7 @@
 """Stores ask HQ for value and receipts that others hold. The tests also show how HQ treats false claims."""
 
+import pytest
+
 import wire
 from wants_case import HELD, SHORT, ANSWERED, UNKNOWN, WantsCase, now_ms
 from wire import entries
@@ -164,6 +166,7 @@ class Value(WantsCase):
         self.b.apply()
 
 
+@pytest.mark.slow(seconds=4)
 class Lies(WantsCase):
     """Stores and relays that ask for what they may not have."""
 

@@ -2,11 +2,14 @@
 
 import os
 
+import pytest
+
 from harness import wait_until
 from hq_link_case import Lock
 from wants_case import WantsCase
 
 
+@pytest.mark.slow(seconds=7)
 class Faults(WantsCase):
     """Each test has accounts of store 0101 with all their value in the pool."""
 

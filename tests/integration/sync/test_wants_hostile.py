@@ -6,6 +6,8 @@ import signal
 import subprocess
 import threading
 
+import pytest
+
 from harness import http, wait_until
 from hq_link_case import Lock
 from wants_case import SHORT, ANSWERED, WantsCase
@@ -48,6 +50,7 @@ class UnheardCommits:
             " and wait_event = 'SyncRep'")]
 
 
+@pytest.mark.slow(seconds=10)
 class HostileWants(WantsCase):
     """Each test has accounts of its own."""
 

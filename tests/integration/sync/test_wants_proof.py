@@ -2,11 +2,14 @@
 
 import base64
 
+import pytest
+
 from outputs import answer_in
 from wants_case import WantsCase
 from wire import entries
 
 
+@pytest.mark.slow(seconds=6)
 class Proof(WantsCase):
     """One account has value at two stores, in the pool and under way; one receipt has moved."""
 

@@ -11,6 +11,8 @@ import threading
 import unittest
 import urllib.parse
 
+import pytest
+
 from harness import scratch_dir
 from store_case import Store
 
@@ -77,6 +79,7 @@ class Site(http.server.ThreadingHTTPServer):
 @unittest.skipUnless(os.path.isdir("/etc/chromium") and shutil.which("chromium"),
                      "Debian's Chromium is not installed")
 @unittest.skipIf(os.geteuid() != 0, "only root can give Chromium policies")
+@pytest.mark.slow(seconds=8)
 class Browser(unittest.TestCase):
     """A store that allows one page."""
 

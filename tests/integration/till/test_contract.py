@@ -9,6 +9,8 @@ import datetime
 import json
 import pathlib
 
+import pytest
+
 from contract_case import CONTRACT, SEEN, STORE, Case, is_elsewhere
 from harness import TOP, wait_until
 from store_case import Store, replay_of
@@ -21,6 +23,7 @@ def tearDownModule():
                      *SEEN.report(is_elsewhere)]), flush=True)
 
 
+@pytest.mark.slow(seconds=17)
 class Calls(Case):
     """One test for each operation, with the operation's name."""
 

@@ -167,6 +167,7 @@ class Packages(Case):
         super().setUpClass()
 
 
+@pytest.mark.slow(seconds=15)
 class Redocly(Packages):
     """Redocly's own judgement."""
 

@@ -15,6 +15,8 @@ import threading
 import unittest
 import urllib.parse
 
+import pytest
+
 from harness import Chain, http as call, wait_until
 from store_case import Case, Store, replay_of
 from till_books import Till, seq_of
@@ -268,6 +270,7 @@ class Asking(DayCase):
         self.assertEqual(store.verified(), seq_of(first[2]["txn"]))
 
 
+@pytest.mark.slow(seconds=21)
 class Meanwhile(DayCase):
     """A long day is summed while the store serves others."""
 

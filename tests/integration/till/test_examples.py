@@ -121,6 +121,7 @@ class Line:
         return head + b"\r\nConnection: close\r\n\r\n" + body
 
 
+@pytest.mark.slow(seconds=12)
 class Examples(unittest.TestCase):
     """One store for all tills."""
 
@@ -171,11 +172,13 @@ class Examples(unittest.TestCase):
                 self.assertEqual((outcome, methods[:6]), ("cancelled", ["POST", "GET"] * 3))
                 self.assertEqual([kind for kind, _ in entries], kinds)
 
+    @pytest.mark.quick
     def test_each_is_short_enough_to_read(self):
         for name in SOURCES:
             with open(os.path.join(TOP, "deploy/examples/tills", name), encoding="utf-8") as f:
                 self.assertLessEqual(len(f.readlines()), 80, name)
 
+    @pytest.mark.quick
     def test_a_good_line(self):
         self.expect_sold([], ["POST"])
 
@@ -199,6 +202,7 @@ class Examples(unittest.TestCase):
             with self.subTest(till=name):
                 self.assertEqual((outcome, entries), ("unknown", []))
 
+    @pytest.mark.quick
     def test_a_refusal_is_reported(self):
         for name, (outcome, words, entries, _) in self.sell_all(["cut"], paid=100).items():
             with self.subTest(till=name):

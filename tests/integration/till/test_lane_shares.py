@@ -4,12 +4,15 @@ import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from harness import Chain
 from tills import Card, Lane
 
 WAIT_MS = 5000
 
 
+@pytest.mark.slow(seconds=5)
 class Shares(unittest.TestCase):
     """Three stores. Each has a card whose money another store wants; one of them is offline."""
 

@@ -15,6 +15,8 @@ import subprocess
 import time
 import unittest
 
+import pytest
+
 from harness import scratch_dir
 from listeners import ENDPOINTS, Endpoint, Endpoints, address_of, tls_context
 from store_case import STORE, Store
@@ -321,6 +323,7 @@ class FirstStart(unittest.TestCase):
         self.assertIn("chmod 600", self.refused())
 
 
+@pytest.mark.slow(seconds=2)
 class Slow(Endpoints):
     """Slow clients must not keep others waiting."""
 
@@ -385,6 +388,7 @@ class Slow(Endpoints):
         self.drip_until_cut()
 
 
+@pytest.mark.slow(seconds=4)
 class Crowd(Endpoints):
     """Ten thousand connections that send nothing."""
 

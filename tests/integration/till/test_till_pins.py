@@ -4,6 +4,8 @@ import os
 import signal
 import threading
 
+import pytest
+
 from till_case import TillCase
 from tills import Card, Lane
 
@@ -137,6 +139,7 @@ class Counting(PinCase):
         self.assertEqual(card.held()[0], 1000 - 100 * len(sold))
 
 
+@pytest.mark.slow(seconds=3)
 class Deaths(PinCase):
     """kill -9 around a wrong PIN."""
 
@@ -239,6 +242,7 @@ class Repeating(PinCase):
         self.assert_error(self.lane.post("/v1/sales", {**sale, "pin": WRONG}), 422, "pin_wrong")
 
 
+@pytest.mark.slow(seconds=2)
 class WhileOneIsChecked(PinCase):
     """A check takes time: its sale waits, and other calls do not."""
 
@@ -319,6 +323,7 @@ class WhileOneIsChecked(PinCase):
         self.assertEqual(came, [201, 200])
 
 
+@pytest.mark.slow(seconds=5)
 class ManyChecks(PinCase):
     """More PIN checks at a time than a store takes, and tills that do not wait."""
 

@@ -44,6 +44,7 @@ class FleetCase(HqCase):
         return {ring["ring"]: ring["target"] for ring in self.expect(200, "zhao", "GET fleet")["rings"]}
 
 
+@pytest.mark.slow(seconds=6)
 class Approval(FleetCase):
     def test_a_bad_upgrade_is_refused_before_it_is_proposed(self):
         own = self.fleet("status")["hq_version"]
@@ -120,6 +121,7 @@ class Approval(FleetCase):
                          ["relay-1", "relay-2", "0101", "0201"])
 
 
+@pytest.mark.slow(seconds=2)
 class Hosts(FleetCase):
     def run_as(self, node, version):
         with unittest.mock.patch.dict(os.environ, TRIB_FAKE_VERSION=version):

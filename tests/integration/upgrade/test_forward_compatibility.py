@@ -50,6 +50,7 @@ def add_columns(path):
     return move_version(path, 1)
 
 
+@pytest.mark.slow(seconds=4)
 class InAChain(unittest.TestCase):
     """Each test has a store of its own."""
 
@@ -153,6 +154,7 @@ class Alone(unittest.TestCase):
         self.assertEqual(status, 201, answer)
 
 
+@pytest.mark.slow(seconds=2)
 class Versions(Alone):
 
     def test_a_journal_two_releases_ahead_is_refused(self):
