@@ -79,7 +79,10 @@ def start_chromium(folder, flags=FLAGS, home=None):
     environment = {**os.environ, "TMPDIR": str(folder), **({"HOME": home} if home else {})}
     # Linux may divide the CPU by setsid(), which each daemon calls. Without it, all browsers would share one part.
     service = Service(shutil.which("chromedriver"), env=environment, popen_kw={"start_new_session": True})
-    return webdriver.Chrome(service=service, options=options)
+    driver = webdriver.Chrome(service=service, options=options)
+    # The driver applies the preference above only to further windows.
+    driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": f"{folder}/downloads"})
+    return driver
 
 
 class Browser:
