@@ -154,7 +154,7 @@ static void enroll(void)
 
 static void make_host(struct host *b, int32_t node)
 {
-	char store[8];
+	char store[16];
 	uint8_t pub[SIGN_KEY_BYTES], curve_pub[CURVE_KEY_BYTES];
 	Trib__V1__Certificate c = TRIB__V1__CERTIFICATE__INIT;
 	ProtobufCBinaryData payload;

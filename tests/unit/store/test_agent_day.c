@@ -162,7 +162,7 @@ static void meet_relay(struct store_fixture *s)
 static void after_weeks_of_days_closed_a_year_ahead_today_is_today_again(void **state)
 {
 	struct store_fixture *s = *state;
-	char order[8];
+	char order[16];
 
 	fixture_fill(s, "4001", 1000);
 	(void)days_close(s, TODAY - 1);

@@ -236,7 +236,7 @@ static void an_order_that_waits_for_hq_takes_no_pin_check_s_slot(void **state)
 {
 	struct store_fixture *s = *state;
 	struct agent_command abroad[AGENT_MAX_LANE_CHECKS], here;
-	char no[AGENT_MAX_LANE_CHECKS][8];
+	char no[AGENT_MAX_LANE_CHECKS][16];
 	struct grant_fixture g;
 
 	fixture_fill(s, CARD, 5000);
