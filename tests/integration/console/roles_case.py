@@ -135,8 +135,7 @@ class RolesCase(ConsoleCase):
         driver = self.page.driver
         for role in set(roles) & set(self.windows):
             driver.switch_to.window(self.windows.pop(role))
-            driver.close()
-            driver.switch_to.window(driver.window_handles[0])
+            self.page.close_window(then=next(w for w in driver.window_handles if w != driver.current_window_handle))
 
     def sign_in(self, name):
         if name == "admin":

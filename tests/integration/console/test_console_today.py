@@ -234,8 +234,7 @@ class Today(ConsoleCase):
         self.page.driver.switch_to.new_window("tab")
         self.page.probe_tab()
         self.page.sign_in("approver1")
-        self.page.driver.close()
-        self.page.driver.switch_to.window(first)
+        self.page.close_window(then=first)
         self.page.see("approver1", ".top")
 
     @pytest.mark.slow(seconds=11)

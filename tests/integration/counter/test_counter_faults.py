@@ -308,8 +308,7 @@ class Faults(PageCase):
         page.resize(HANDHELD)
         page.open(url)
         self.finish(order)
-        page.driver.close()
-        page.driver.switch_to.window(first)
+        page.close_window(then=first)
         self.end_fault()
 
     def second_tab(self, order):

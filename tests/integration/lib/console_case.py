@@ -80,9 +80,13 @@ def start_chromium(folder, flags=FLAGS, home=None):
     # Linux may divide the CPU by setsid(), which each daemon calls. Without it, all browsers would share one part.
     service = Service(shutil.which("chromedriver"), env=environment, popen_kw={"start_new_session": True})
     driver = webdriver.Chrome(service=service, options=options)
-    # The driver applies the preference above only to further windows.
-    driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": f"{folder}/downloads"})
+    allow_downloads(driver, f"{folder}/downloads")
     return driver
+
+
+def allow_downloads(driver, folder):
+    """The driver applies its preference only when it opens a further window, and only until that window is closed."""
+    driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": str(folder)})
 
 
 class Browser:
@@ -105,6 +109,12 @@ class Browser:
         self.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {
             "source": f"const JITTER_MS = {int(os.environ.get('TRIB_TEST_JITTER_MS', '0'))};\n"
                       f"{PROBE.read_text('utf-8')}"})
+
+    def close_window(self, then):
+        """Close the present window, and go to the one with the handle `then`."""
+        self.driver.close()
+        self.driver.switch_to.window(then)
+        allow_downloads(self.driver, self.downloads)
 
     def js(self, script, *args):
         return self.driver.execute_script(script, *args)
