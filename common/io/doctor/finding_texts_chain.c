@@ -302,7 +302,7 @@ const struct finding_text finding_texts_chain[] = {
 	{ "exceptions_open", "{open} open: {kinds}", "未处理 {open} 项：{kinds}",
 	  "The books have exceptions that a user must check.", "账目中有需要人工查看的事项。",
 	  "Run tribctl exception list; closing each needs dual approval.",
-	  "执行 tribctl exception list 查看；每项经两人确认后即可关闭。" },
+	  "执行 tribctl exception list 查看；每项经双人审批后即可关闭。" },
 
 	{ "store_restored", "{stores} stores have messages that HQ's database lacks: {names}",
 	  "{stores} 家门店收到过总部数据库中已没有的消息：{names}",
@@ -463,7 +463,7 @@ const struct finding_text finding_texts_chain[] = {
 	  "or HQ's database was restored from an old copy. They are in no total.",
 	  "它们与账目矛盾：门店软件有故障、数据被改动，或总部数据库由旧备份恢复。这些流水不计入任何合计。",
 	  "Run tribctl exception list; booking them needs dual approval. Keep the host as it is.",
-	  "执行 tribctl exception list 查看；经两人确认后即可入账。请勿改动该门店设备。" },
+	  "执行 tribctl exception list 查看；经双人审批后即可入账。请勿改动该门店设备。" },
 
 	/* a relay's alarms */
 	{ "alarm_forged",
