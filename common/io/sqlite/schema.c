@@ -77,8 +77,8 @@ int sqlite_schema_check(const struct sqlite_schema *s, sqlite3 *db, int64_t *ret
 		snprintf(why, why_bytes, "%.200s is not %s", path, s->name);
 	else
 		snprintf(why, why_bytes,
-			 "%.200s has another baseline, from an unreleased version, and was left "
-			 "unchanged. Run the program that made it, or set up a new chain",
+			 "%.200s is from another checkout, and was not changed: use that one, "
+			 "or set up a new chain. 文件来自其他开发版本：请用原版本或新建连锁",
 			 path);
 	/* If there was no WAL, closing only removes the empty one that reading has made. */
 	sqlite3_db_config(db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, (int)has_wal, NULL);

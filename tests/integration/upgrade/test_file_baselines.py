@@ -42,7 +42,7 @@ class Baselines(unittest.TestCase):
             result = run([f"{BUILD}/{program}", "--config", config])
 
             self.assertGreater(result.returncode, 0)
-            self.assertRegex(result.stderr, f"{path.name} has another baseline.*set up a new chain")
+            self.assertRegex(result.stderr, f"{path.name} is from another checkout.*set up a new chain.*新建连锁")
             self.assertEqual({name for name, _ in contents(path.parent).items() ^ before.items()}, set(), statement)
 
     def stopped_store(self):
