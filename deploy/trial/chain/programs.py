@@ -31,7 +31,8 @@ def run_program(argv, env=None, timeout=120, statuses=(0,)):
             raise
     if child.returncode not in statuses:
         said = errors.decode(errors="replace").strip() or f"status {child.returncode}"
-        raise ChainError(f"{os.path.basename(argv[0])}: {said}")
+        name = os.path.basename(argv[0])
+        raise ChainError(said if said.startswith(name) else f"{name}: {said}")
     return output.decode(errors="replace")
 
 
