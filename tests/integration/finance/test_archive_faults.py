@@ -448,7 +448,7 @@ class Owned(ArchiveCase):
 
     def test_the_owner_of_the_books_is_no_superuser(self):
         """As after `trib-hq setup`. The functions that read the archive run with the owner's rights."""
-        self.chain.sql("""CREATE ROLE books LOGIN; GRANT USAGE ON SCHEMA trib TO books;
+        self.chain.sql("""CREATE ROLE books LOGIN; GRANT USAGE ON SCHEMA trib, book TO books;
             GRANT ALL ON ALL TABLES IN SCHEMA trib TO books;
             DO $$ DECLARE f regprocedure; BEGIN
                 FOR f IN SELECT oid FROM pg_proc WHERE pronamespace = 'trib'::regnamespace AND proname ~ 'archive' LOOP
