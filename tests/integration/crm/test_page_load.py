@@ -19,6 +19,36 @@ MEMBERS = int(os.environ.get("TRIB_PAGE_MEMBERS", "1000"))
 SECONDS, SESSIONS = (60, 200) if "TRIB_PAGE_MEMBERS" in os.environ else (2, 4)
 RATE, CONNECTIONS = 200, 1000
 PATHS = ("/", "/", "/", "/history", "/tickets")
+REQUEST_TIMEOUT_S = 10  # after which the server closes a connection that has sent nothing
+
+
+class Connection:
+    """A browser's connection, which carries one request at a time."""
+
+    def __init__(self, url):
+        self.at, self.lock = urllib.parse.urlsplit(url), asyncio.Lock()
+
+    async def open(self):
+        self.idle_since = time.monotonic()
+        self.reader, self.writer = await asyncio.open_connection(self.at.hostname, self.at.port)
+        return self
+
+    async def get(self, path, cookie):
+        """Returns status and body. Connects again, as a browser does, if the server's timeout has closed the
+        connection; that happens on a slow machine. A connection that is closed earlier is an error."""
+        sent = time.monotonic()
+        try:
+            self.writer.write(f"GET {path} HTTP/1.1\r\nHost: page\r\nCookie: {cookie}\r\n\r\n".encode())
+            head = (await self.reader.readuntil(b"\r\n\r\n")).decode()
+        except (asyncio.IncompleteReadError, ConnectionError):
+            if time.monotonic() - self.idle_since < REQUEST_TIMEOUT_S - 1:  # the server reads its clock once a turn
+                raise
+            self.writer.close()
+            await self.open()
+            return await self.get(path, cookie)
+        self.idle_since = sent
+        length = int(re.search(r"(?i)content-length: (\d+)", head)[1])
+        return int(head.split()[1]), await self.reader.readexactly(length)
 
 
 class Load(PageCase):
@@ -34,21 +64,15 @@ class Load(PageCase):
 
     async def ask(self, connection, path, cookie, due):
         """Returns the status, and the seconds since the request was due."""
-        reader, writer, lock = connection
         await asyncio.sleep(due - time.monotonic())
-        async with self.at_once, lock:
-            writer.write(f"GET {path} HTTP/1.1\r\nHost: page\r\nCookie: {cookie}\r\n\r\n".encode())
-            head = (await reader.readuntil(b"\r\n\r\n")).decode()
-            body = await reader.readexactly(int(re.search(r"(?i)content-length: (\d+)", head)[1]))
-        status = int(head.split()[1])
+        async with self.at_once, connection.lock:
+            status, body = await connection.get(path, cookie)
         self.assertTrue(status != 200 or path != "/" or "¥5.00".encode() in body, body)
         return status, time.monotonic() - due
 
     async def ask_all(self, cookies):
         self.at_once = asyncio.Semaphore(20)  # the time in this queue counts too
-        at = urllib.parse.urlsplit(self.public)
-        connections = [(*await asyncio.open_connection(at.hostname, at.port), asyncio.Lock())
-                       for _ in range(CONNECTIONS)]
+        connections = [await Connection(self.public).open() for _ in range(CONNECTIONS)]
         began, requests = time.monotonic(), []
         for second in range(SECONDS):
             requests += [asyncio.create_task(self.ask(connections[n % CONNECTIONS], PATHS[n % len(PATHS)],
@@ -57,8 +81,8 @@ class Load(PageCase):
             await asyncio.to_thread(self.move_sessions)
             await asyncio.sleep(began + second + 0.9 - time.monotonic())
         answers = await asyncio.gather(*requests)
-        for _, writer, _ in connections:
-            writer.close()
+        for connection in connections:
+            connection.writer.close()
         return answers
 
     def test_each_request_gets_its_page(self):
