@@ -1,7 +1,7 @@
 /* Many chains, each from its seed. None may break an invariant; all together must meet every fault
  * and every recovery; and every mutant must be found.
  *
- *   test_sim_seeds N    seeds 1 to N (1000) */
+ *   test_sim_seeds N    seeds 1 to N (1000); TRIB_SIM_SEEDS overrides N */
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdio.h>
@@ -94,8 +94,9 @@ int main(int argc, char **argv)
 		cmocka_unit_test(a_seed_replays_exactly),
 		cmocka_unit_test(every_mutant_is_found),
 	};
+	const char *n = getenv("TRIB_SIM_SEEDS");
 
-	if (argc > 1)
-		n_seeds = strtoull(argv[1], NULL, 10);
+	if (n != NULL || argc > 1)
+		n_seeds = strtoull(n != NULL ? n : argv[1], NULL, 10);
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
