@@ -189,6 +189,7 @@ class InTheChain(Joining, IncarnationsCase):
                    {"name": "is back", "phone": None})
 
 
+@pytest.mark.slow(seconds=8)
 class WithSettings(Joining, IncarnationsCase):
 
     def restart_hq(self, setting):

@@ -15,6 +15,7 @@ WHY = {"reason": "a test"}
 MAPPING = pathlib.Path(TOP, "deploy/examples/bills/acquirer.json")
 
 
+@pytest.mark.slow(seconds=7)
 class FinancePages(ConsoleCase):
     @classmethod
     def make_chain(cls):

@@ -5,12 +5,15 @@ import os
 import shlex
 import unittest
 
+import pytest
+
 import npm
 from harness import TOP
 
 PATTERNS = ("{console,counter}/**/*.{js,css}", "tests/integration/**/*_probe.js")
 
 
+@pytest.mark.slow(seconds=2)
 class Format(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -19,6 +19,7 @@ NAMES = {"0101": ("人民广场店", "People’s Square"), "0102": ("静安寺�
 LINES = [{"sku": "CUP", "qty": 1000, "amount": 12000}]
 
 
+@pytest.mark.slow(seconds=29)
 class Pages(ConsoleCase):
     """Region 2's link is down from the start, since HQ reports its stores as offline only after 30 seconds. The test of
     that is the last but one, and the last kills HQ."""

@@ -23,6 +23,7 @@ import bench_console  # noqa: E402
 PAGE = {"Trib-Console": "click"}
 
 
+@pytest.mark.slow(seconds=9)
 class Server(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -57,6 +58,7 @@ class Server(unittest.TestCase):
         self.assertEqual(answer.status, 201, answer.text)
         return answer, {**PAGE, "Cookie": answer.headers["Set-Cookie"].split(";")[0]}
 
+    @pytest.mark.quick
     def test_no_script_and_no_other_site_gets_the_session(self):
         for scheme, prefix, more in (("http", "trib_", set()), ("https", "__Host-trib_", {"Secure"})):
             answer, page = self.sign_in(scheme=scheme)
@@ -67,6 +69,7 @@ class Server(unittest.TestCase):
             today = self.send("GET /v1/today", page, scheme=scheme)
             self.assertEqual((today.status, today.headers["Cache-Control"]), (200, "no-store"))
 
+    @pytest.mark.quick
     def test_another_site_cannot_act_with_the_cookie(self):
         page = self.sign_in()[1]
         elsewhere = {"Origin": "https://elsewhere.example"}
@@ -79,6 +82,7 @@ class Server(unittest.TestCase):
         self.assertIsNone(asked.headers["Access-Control-Allow-Origin"])
         self.assertEqual(self.send("GET /v1/session", page).status, 200)
 
+    @pytest.mark.quick
     def test_a_cookie_cannot_carry_the_admin_s_token(self):
         name = self.sign_in()[1]["Cookie"].split("=")[0]
         self.assertEqual(self.send("GET /v1/today", {**PAGE, "Cookie": f"{name}={self.chain.hq()['token']}"}).status,
@@ -91,6 +95,7 @@ class Server(unittest.TestCase):
         self.assertNotIn(self.chain.hq()["token"], answer.text + answer.headers["Set-Cookie"])
         return {**PAGE, "Cookie": answer.headers["Set-Cookie"].split(";")[0]}
 
+    @pytest.mark.quick
     def test_the_admin_s_token_is_exchanged_for_a_cookie_that_is_no_token(self):
         page, other = self.sign_in_as_admin(), self.sign_in_as_admin()
         bearer = {"Authorization": f"Bearer {page['Cookie'].split('=')[1]}"}
@@ -166,6 +171,7 @@ class Server(unittest.TestCase):
         self.assertEqual((answer.text, answer.headers["X-Frame-Options"], answer.headers["X-Content-Type-Options"]),
                          ("index.html", "DENY", "nosniff"))
 
+    @pytest.mark.quick
     def test_only_the_console_s_files_are_sent(self):
         answer = self.send("GET /vendor/a-1.js")
         self.assertEqual(answer.text, "vendor/a-1.js")
@@ -177,6 +183,7 @@ class Server(unittest.TestCase):
             with self.subTest(path[:40]):
                 self.assertIn(self.send(f"GET {path}").status, (400, 404))
 
+    @pytest.mark.quick
     def test_what_a_user_sends_is_never_sql(self):
         page = self.sign_in()[1]
         for path in ("liability?period=2026-01';DROP%20VIEW%20book.liability;--", "days/0101'%20OR%201=1--/2026-01-01"):
@@ -255,6 +262,7 @@ class Server(unittest.TestCase):
         self.assertIn("deploy/console.sh", answer.text)
 
 
+@pytest.mark.slow(seconds=2)
 class NewChain(unittest.TestCase):
     """With dual approval and no users yet, the administrator has all rights."""
 

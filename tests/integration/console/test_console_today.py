@@ -15,6 +15,7 @@ HOSTILE = "<script>alert(1)</script><img src=x>"
 LONG = "杭州萧山国际机场四号航站楼国内出发层安检后中央商业区靠近十二号登机口的南溪茶铺店"
 
 
+@pytest.mark.slow(seconds=63)
 class Today(ConsoleCase):
     """A store counts as offline after 30 seconds. So the tests with "all_online" in their names come first; then the
     link of store 0202 is cut for good, and a late test checks its state. Only the restart of HQ follows, which would
@@ -53,6 +54,7 @@ class Today(ConsoleCase):
             "Liability": yuan(self.number("SELECT sum(principal + bonus) FROM book.liability"
                                                   f" WHERE issuer LIKE '{stores}'"))})
 
+    @pytest.mark.quick
     def test_all_online_today_has_the_figures_of_the_books(self):
         self.visit("finance1", "/today")
         self.expect_figures("%")

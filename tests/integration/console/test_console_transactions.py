@@ -10,6 +10,7 @@ from harness import wait_until
 REFERENCE = "4200002026122612345678901234"
 
 
+@pytest.mark.slow(seconds=5)
 class TransactionPages(ConsoleCase):
     @classmethod
     def make_chain(cls):

@@ -23,6 +23,7 @@ WHY = {"reason": "a test"}
 ENTER, ESCAPE, RIGHT, DOWN = "\ue007", "\ue00c", "\ue014", "\ue015"
 
 
+@pytest.mark.slow(seconds=19)
 class Work(ConsoleCase):
     """Each test changes things of its own. Those that end a store, and then that with 300 stores, are the last."""
 

@@ -8,6 +8,8 @@ import os
 import re
 import shlex
 
+import pytest
+
 import old_system
 from harness import wait_until
 from hq_case import WHY, HqCase
@@ -15,6 +17,7 @@ from hq_case import WHY, HqCase
 PIN = "271828"
 
 
+@pytest.mark.slow(seconds=2)
 class Accounts(HqCase):
     staff = {"zhao": "operations", "qian": "operations", "lin": "finance",
              **{name: "support" for name in ("an", "bai", "cao", "deng", "fan", "gao")}}
@@ -120,6 +123,7 @@ class Accounts(HqCase):
 
         self.assertEqual(self.chain.sql("SELECT trib.quota_taken('small_changes', 'user', 'gao')"), [["50000"]])
 
+    @pytest.mark.quick
     def test_IC8_support_gets_no_card_with_4000_yuan_without_approval(self):
         (card, account), = self.cards(1, 400000)
         new = "7700880099"
@@ -133,6 +137,7 @@ class Accounts(HqCase):
         self.at_till("0201", "sales", 201, order_no=new, card_no=new, amount=1)
         self.at_till("0201", "sales", "card_blocked", order_no=card, card_no=card, amount=1)
 
+    @pytest.mark.quick
     def test_IC8_support_blocks_at_once_but_unblocks_a_large_account_only_with_approval(self):
         (card, account), = self.cards(1, 50001)
         second = self.number()

@@ -36,6 +36,7 @@ class ApprovalsCase(HqCase):
         self.chain.start(self.chain.hq())
 
 
+@pytest.mark.slow(seconds=2)
 class OnlyApprover(HqCase):
     staff = {"owner": "operations", "he": "support"}
 
@@ -152,6 +153,7 @@ class Codes(ApprovalsCase):
         self.expect(200, "zhao", *request)
 
 
+@pytest.mark.slow(seconds=2)
 class Forgeries(ApprovalsCase):
     def adjustment(self, fen=100):
         """zhao's waiting proposal for a new card."""
@@ -350,6 +352,7 @@ class UnverifiedBooks(ApprovalsCase):
         self.withdraw(enrolment)
 
 
+@pytest.mark.slow(seconds=2)
 class WhatApproversSee(ApprovalsCase):
     def permit_import(self, **bounds):
         self.permitted("zhao", "POST import-permits", {"amount": 100000, "points": 0, **bounds, **WHY})

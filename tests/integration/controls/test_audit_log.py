@@ -10,6 +10,8 @@ import re
 import subprocess
 import unittest
 
+import pytest
+
 from harness import TOP, ChainError, http, wait_until
 from hq_case import WHY, HqCase
 from restore_case import BackedUpChain
@@ -17,6 +19,7 @@ from restore_case import BackedUpChain
 TABLES = ("action", "action_end", "action_mac")
 
 
+@pytest.mark.slow(seconds=2)
 class Subjects(HqCase):
     staff = {"he": "support", "zhao": "operations", "qian": "operations", "wu": "auditor", "chen": "rule_author"}
 
@@ -139,6 +142,7 @@ class Subjects(HqCase):
         self.assertEqual(len(self.chain.sql(f"SET SESSION AUTHORIZATION analyst; {query}")), 3)
 
 
+@pytest.mark.slow(seconds=2)
 class Tampering(unittest.TestCase):
     """Before each test, the books check has proven a log that ends with three calls."""
 
@@ -199,6 +203,7 @@ class Tampering(unittest.TestCase):
     def test_the_macs_only_grow(self):
         self.assertRaisesRegex(ChainError, "only grows", self.chain.sql, "DELETE FROM trib.action_mac")
 
+    @pytest.mark.quick
     def test_the_daily_check_reports_a_changed_row(self):
         self.differences()  # the rows are older than this proof
 
@@ -246,6 +251,7 @@ class Tampering(unittest.TestCase):
                            + f"; UPDATE trib.action_mac SET seq = seq - 2 WHERE id > {self.middle}"):
             self.assertIn("changed", self.differences())
 
+    @pytest.mark.quick
     def test_an_added_row_is_reported(self):
         with self.tampered("INSERT INTO trib.action (id, who, address, call) VALUES (-1, 'lin', '', 'POST /v1/users')"):
             self.assertEqual(len(self.differences()), 1)

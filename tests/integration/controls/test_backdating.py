@@ -2,12 +2,15 @@
 
 The test plays the relay and the stores, so it decides when the relay disputes HQ's clock."""
 
+import pytest
+
 from hostile import NOW_MS
 from wants_case import DAY, WantsCase
 
 DAY_MS = 86400000
 
 
+@pytest.mark.slow(seconds=2)
 class Backdating(WantsCase):
     def test_a_verified_message_limits_dates_however_many_others_follow_it(self):
         thief, lot = self.b, self.pool("card", 1000)

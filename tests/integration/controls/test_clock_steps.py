@@ -7,6 +7,8 @@ import signal
 import subprocess
 import unittest
 
+import pytest
+
 from clock_chain import ClockChain
 from clock_host import HAS_FAKETIME
 from harness import TOP, wait_until
@@ -19,6 +21,7 @@ STORES = ("store-0101", "store-0102")
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
+@pytest.mark.slow(seconds=2)
 class ClockSteps(unittest.TestCase):
     """Each test has a chain of its own, because the books keep the days that a clock has shown."""
 

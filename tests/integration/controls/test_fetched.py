@@ -5,6 +5,8 @@ Real tills sell in a chain with the default quotas. Each test has a new store, `
 import json
 import os
 
+import pytest
+
 from harness import Chain, wait_until
 from incarnations_case import IncarnationsCase
 
@@ -14,6 +16,7 @@ RULES = {"name": "points pay", "account_types": [{"name": "default", "clawback":
 REFUSED = "store_limit_reached"
 
 
+@pytest.mark.slow(seconds=2)
 class Fetched(IncarnationsCase):
     @classmethod
     def setUpClass(cls):

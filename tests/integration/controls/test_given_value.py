@@ -4,6 +4,8 @@ Cards are topped up, and all daemons then restart three years later, when the pr
 
 from unittest import mock
 
+import pytest
+
 from clock_host import ahead
 from harness import Chain, wait_until
 from hq_case import WHY, HqCase
@@ -12,6 +14,7 @@ RULES = {"name": "r", "account_types": [{"name": "default", "principal_days": 10
 PAID = {"large": 400000, "first": 150000, "second": 50000, "third": 1}
 
 
+@pytest.mark.slow(seconds=2)
 class GivenValue(HqCase):
     staff = {"zhao": "operations", "qian": "operations", "lin": "finance", "an": "support", "bai": "support"}
 

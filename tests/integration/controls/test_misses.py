@@ -5,6 +5,8 @@ A store alone has the default of 100 in ten minutes. In a chain, HQ sends the li
 import json
 import unittest
 
+import pytest
+
 from contract_case import CONTRACT
 from harness import Chain, Numbered, http, wait_until
 from store_case import Case
@@ -63,6 +65,7 @@ class Alone(Numbered, Case):
         self.assertEqual({self.post("cards/search", phone_last4="9876") for _ in range(120)}, {200})
 
 
+@pytest.mark.slow(seconds=2)
 class InAChain(unittest.TestCase):
     """The stores have a limit of 2 from their enrolment on."""
 

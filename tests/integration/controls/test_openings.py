@@ -5,6 +5,8 @@ The tests act as a dishonest store manager would, through the tills' API of real
 import concurrent.futures
 import json
 
+import pytest
+
 from cards_case import CardsCase
 from harness import wait_until
 
@@ -12,6 +14,7 @@ OWNER = {"name": "王小明", "phone": "13800130001"}
 THIEF = {"name": "李某", "phone": "13900139999", "birthday": "1980-01-01"}
 
 
+@pytest.mark.slow(seconds=2)
 class Openings(CardsCase):
     """All tests share two stores of different regions, and each has its own cards."""
 

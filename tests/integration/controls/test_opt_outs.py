@@ -34,6 +34,7 @@ class OptOutCase(Cards, Numbered, unittest.TestCase):
         self.hq(f"accounts/{account}/member", expect, clear=["consent"])
 
 
+@pytest.mark.slow(seconds=2)
 class OptOuts(OptOutCase):
     def dump_and_cut(self):
         """Return a dump, and cut the relay off. So only HQ's data folder learns what happens afterwards."""

@@ -5,6 +5,8 @@ A cashier's lane and a manager's lane send refunds and cancels, first to a store
 import json
 import unittest
 
+import pytest
+
 from cards_case import CardsCase
 from clock_host import HAS_FAKETIME, ClockHost
 from harness import http, wait_until
@@ -217,6 +219,7 @@ class TenMinutes(unittest.TestCase):
         self.assertEqual((self.cancel("T1"), self.cancel("T2")), (403, 200))
 
 
+@pytest.mark.slow(seconds=2)
 class InAChain(CardsCase):
     """`self.host` and `self.other` are managers' lanes of two stores."""
 

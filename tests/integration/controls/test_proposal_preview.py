@@ -6,6 +6,8 @@ import os
 import pathlib
 import subprocess
 
+import pytest
+
 from harness import wait_until
 from hq_case import WHY, HqCase
 
@@ -23,6 +25,7 @@ def rules(*promotions, **more):
     return {"name": "test", "account_types": [{"name": "default"}], "promotions": list(promotions), **more}
 
 
+@pytest.mark.slow(seconds=2)
 class Previews(HqCase):
     """zhao proposes, and qian approves."""
 

@@ -23,6 +23,7 @@ class QuotaCase(HqCase):
         return row["limit"], row["set_for"]
 
 
+@pytest.mark.slow(seconds=2)
 class Approval(QuotaCase):
     staff = {"zhao": "operations", "qian": "operations", "lin": "finance", "zhou": "regional_manager"}
 
@@ -95,6 +96,7 @@ class Approval(QuotaCase):
             self.assertTrue(all(f"`{quota}`" in guide for guide in guides), quota)
 
 
+@pytest.mark.slow(seconds=2)
 class Owner(QuotaCase):
     """zhao is the only approver."""
 

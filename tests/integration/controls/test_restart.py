@@ -74,6 +74,7 @@ class ThreeRegions(Cards, RestoreCase):
         self.assertEqual(self.chain.state_of_books(), ("asking", 1))
 
 
+@pytest.mark.slow(seconds=2)
 class PlainRestart(ThreeRegions):
 
     def test_a_role_that_is_no_superuser_gets_the_database_id(self):
@@ -254,6 +255,7 @@ class Restore(ThreeRegions):
         self.prove("books_restored", "audit_log_cut")
 
 
+@pytest.mark.slow(seconds=10)
 class StoredCommands(Cards, RestoreCase):
     """The tests share a chain. HQ waits for the relay of region 2, which has no stores and is switched off."""
 

@@ -2,10 +2,13 @@
 
 import unittest
 
+import pytest
+
 from harness import http
 from restore_case import BackedUpChain
 
 
+@pytest.mark.slow(seconds=2)
 class RestoredUsers(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

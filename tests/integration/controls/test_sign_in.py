@@ -31,6 +31,7 @@ class SignInCase(HqCase):
                 self.chain.sql(f"SELECT evidence FROM trib.exception WHERE kind = '{kind}' ORDER BY id")]
 
 
+@pytest.mark.slow(seconds=15)
 class Credentials(SignInCase, Examining):
     staff = {"zhao": "operations", "qian": "operations", "wu": "auditor"}
 
@@ -73,6 +74,7 @@ class Credentials(SignInCase, Examining):
             self.assertEqual(self.expect(202, "admin", f"POST users/{name}/reset", WHY), proposal)
             self.expect(200, name, "GET session")
 
+    @pytest.mark.quick
     def test_a_new_user_waits_for_approval_and_the_invitation_is_printed_once(self):
         add = ("admin", "user", "add", "sun", "--role", "finance", *REASON)
         proposal = self.tribctl(*add, status=6)
@@ -232,6 +234,7 @@ class Credentials(SignInCase, Examining):
         self.assertEqual(statuses, [200, "totp_needed"])
         self.expect("unauthorized", name, "GET session")
 
+    @pytest.mark.quick
     def test_a_code_of_oathtool_signs_in_once_also_across_a_restart(self):
         name = self.new_user("operations")
         secret, recovery_codes = self.totp[name]
@@ -324,6 +327,7 @@ class Credentials(SignInCase, Examining):
                               {"user": name, "password": PASSWORD}, {"Trib-Console": "click"})[0], 201)
 
 
+@pytest.mark.slow(seconds=2)
 class OnlyApprover(SignInCase):
     """A new chain, whose first users need no approval."""
 

@@ -9,6 +9,7 @@ from hq_case import PASSWORD, totp_code
 ENTER = "\ue007"
 
 
+@pytest.mark.slow(seconds=3)
 class SignInPages(ConsoleCase):
     @classmethod
     def make_chain(cls):

@@ -48,6 +48,7 @@ def used(chain, code):
             for row in http(f"{hq['url']}/v1/quotas?store={code}", "GET", hq["token"])[2]["items"]}
 
 
+@pytest.mark.slow(seconds=9)
 class Trade(Cards, IncarnationsCase):
     @classmethod
     def setUpClass(cls):
@@ -181,6 +182,7 @@ class Trade(Cards, IncarnationsCase):
         self.assertEqual(self.alerts(), [("paid_out", 1001, 1000)])
 
 
+@pytest.mark.slow(seconds=2)
 class Days(HostileCase):
     n_stores = 4
 

@@ -8,6 +8,8 @@ import pathlib
 import subprocess
 import unittest
 
+import pytest
+
 import console
 from harness import Chain, Numbered, wait_until
 from listeners import address_of, tls_context
@@ -32,6 +34,7 @@ def send(node, call, *headers, body=None, scheme="http", source=OTHER):
     return answer
 
 
+@pytest.mark.slow(seconds=2)
 class Transport(Numbered, unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -6,6 +6,8 @@ import json
 import os
 import pathlib
 
+import pytest
+
 from harness import http, wait_until
 from hq_case import PASSWORD, WHY, HqCase
 
@@ -21,6 +23,7 @@ def insert(name):
     return f"INSERT INTO trib.hq_user (name, token_hash) VALUES ('{name}', {token_hash(name)})"
 
 
+@pytest.mark.slow(seconds=2)
 class UserRows(HqCase):
     staff = {"zhao": "operations", "qian": "operations", "he": "support", "li": "finance", "wang": "finance",
              "zhou": "regional_manager"}

@@ -18,6 +18,7 @@ class WalkIn(PageCase):
         order = self.till("GET orders/" + self.manager.expect(200, "GET orders")["orders"][0]["order_no"])["orders"][0]
         return order.get("walk_in"), [tuple(tender.values()) for tender in order["tenders"]]
 
+    @pytest.mark.quick
     def test_two_keys_sell_for_cash_and_the_same_amount_needs_no_question(self):
         for _ in range(2):
             self.page.scan(TEA)

@@ -16,6 +16,7 @@ NOBODY = {"tags": ["nobody"]}
 REWARDS = int(os.environ.get("TRIB_CAMPAIGN_REWARDS", "600"))
 
 
+@pytest.mark.slow(seconds=23)
 class Approval(HqCase):
     staff = {"boss": "operations", "author": "rule_author"}
 

@@ -61,6 +61,7 @@ class CampaignChain(DatedChain):
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
+@pytest.mark.slow(seconds=37)
 class Campaigns(Cards, IncarnationsCase):
     """Stores a and b. The tests need far fewer days than there are until 2027-02-28."""
 
@@ -203,6 +204,7 @@ class Campaigns(Cards, IncarnationsCase):
 
     # Rewards
 
+    @pytest.mark.quick
     def test_a_bonus_is_spent_in_any_store_at_hq_s_cost_and_is_reported_apart(self):
         def reported():
             return wait_until(lambda: not (report := self.at_hq("GET", "reports/stored-value"))["unsummed_count"] and
@@ -316,6 +318,7 @@ class Campaigns(Cards, IncarnationsCase):
 
         self.assertEqual((elsewhere, tasks("0102")), ([], []))
 
+    @pytest.mark.quick
     def test_a_sale_sends_one_receipt_also_without_a_consent(self):
         (member,) = self.members(consent=None)
         self.buy(self.a, member, 111)

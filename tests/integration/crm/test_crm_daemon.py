@@ -5,11 +5,14 @@ import re
 import shutil
 import subprocess
 
+import pytest
+
 from harness import ChainError, http, wait_until
 from hq_case import HQ, PASSWORD, WHY, HqCase
 from programs import pick_psql, run_program
 
 
+@pytest.mark.slow(seconds=2)
 class Daemon(HqCase):
     staff = {"boss": "operations", "second": "operations", "support": "support"}
 

@@ -49,6 +49,7 @@ class Following(Cards):
         wait_followed(self.chain)
 
 
+@pytest.mark.slow(seconds=9)
 class Members(Following, IncarnationsCase):
     """self.old has bought before trib-crm was set up."""
 
@@ -78,6 +79,7 @@ class Members(Following, IncarnationsCase):
         self.assertEqual((member["visit_count"], member["spend"], member["last_store"]), (1, 300, "0101"))
         self.assertEqual(self.events(account), [])
 
+    @pytest.mark.quick
     def test_entries_become_events_without_the_moves_between_holders(self):
         card, account = self.new_member(self.host)
 
@@ -105,6 +107,7 @@ class Members(Following, IncarnationsCase):
 
         self.assertEqual(taken, [["f"], ["t"], ["t"]])
 
+    @pytest.mark.quick
     def test_a_cancel_undoes_a_visit_and_a_refund_does_not(self):
         card, account = self.new_member(self.host)
 
@@ -246,6 +249,7 @@ class Members(Following, IncarnationsCase):
 
         self.assertEqual(removed["tags"], sorted(f"t{n}" for n in range(1, 20)))
 
+    @pytest.mark.quick
     def test_each_condition_selects_and_excludes(self):
         card, account = self.new_member(self.host)
         self.sell(self.other, card, 700)
@@ -296,6 +300,7 @@ class Members(Following, IncarnationsCase):
             self.assertEqual([error["message"]["en"].split(":")[0] for error in errors], [unknown] * 2)
         self.assertEqual(self.chain.sql("SELECT 1 FROM crm.segment WHERE id = 'wrong'"), [])
 
+    @pytest.mark.quick
     def test_a_saved_segment_is_counted_when_it_is_listed(self):
         card, account = self.new_member(self.host)
         self.tag(account, add=["saved"])
@@ -339,6 +344,7 @@ class Members(Following, IncarnationsCase):
         self.assertEqual(seen, [[["t"] * 4], [["f"] * 4]])
 
 
+@pytest.mark.slow(seconds=2)
 class Nights(Following, IncarnationsCase):
     @classmethod
     def setUpClass(cls):

@@ -10,6 +10,8 @@ import os
 import subprocess
 import unittest
 
+import pytest
+
 from clock_host import HAS_FAKETIME
 from harness import DATA, Chain, wait_until
 from programs import pick_psql
@@ -27,6 +29,7 @@ def purchases(name, date_column):
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
+@pytest.mark.slow(seconds=2)
 class Risk(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -62,6 +65,7 @@ class Risk(unittest.TestCase):
             self.assertAlmostEqual(model[name], value, delta=0.002, msg=name)
 
     @needs_data
+    @pytest.mark.quick
     def test_cm0_the_sample_gives_the_published_parameters(self):
         self.load(purchases("cdnow-sample", 2))
 

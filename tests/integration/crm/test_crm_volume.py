@@ -9,6 +9,8 @@ import subprocess
 import time
 import unittest
 
+import pytest
+
 import made_up_books
 from clock_host import HAS_FAKETIME
 from harness import Chain
@@ -26,6 +28,7 @@ BY_JOURNAL = """
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
+@pytest.mark.slow(seconds=2)
 class Volume(unittest.TestCase):
     def timed(self, what, act):
         began = time.monotonic()

@@ -33,6 +33,7 @@ def sms(text):
     return {"template": "SMS_1", "text": text}
 
 
+@pytest.mark.slow(seconds=21)
 class Sending(MessageCase):
     """With Aliyun."""
 
@@ -42,6 +43,7 @@ class Sending(MessageCase):
         return subprocess.run([self.chain.program("tribctl"), "--hq", hq["url"], "-o", "json", *args], input=text,
                               env={"TRIB_TOKEN": hq["token"]}, text=True, capture_output=True, check=True).stdout
 
+    @pytest.mark.quick
     def test_cm7_two_accounts_that_share_a_number_get_one_message(self):
         first = self.member(name="欧阳小明")
         second = self.member(phone=f"+86 {first['phone']}")
@@ -146,6 +148,7 @@ class Sending(MessageCase):
         self.assertEqual(self.send([member]), [("skipped", "capped")])
         self.assertEqual(self.send([member], NOTE), [SENT])
 
+    @pytest.mark.quick
     def test_a_message_that_may_not_be_sent_is_skipped_with_its_reason(self):
         yesterday = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(days=1)
         cases = (("no_consent", {"consent": {**CONSENT, "until": "2021-01-01"}}, {}),
@@ -219,6 +222,7 @@ class Sending(MessageCase):
         self.assertEqual(self.send([member, same_number, same_address]), [OPTED_OUT] * 3)
         self.assertEqual(self.send([member], NOTE), [SENT])
 
+    @pytest.mark.quick
     def test_a_reply_can_only_opt_out_and_only_at_the_secret_path(self):
         members = self.members([{}] * 4)
         guessed = http(f"{self.public}/replies/{'0' * 32}", "POST", body={"mobile": members[3]["phone"], "text": "R"})

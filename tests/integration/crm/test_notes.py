@@ -7,6 +7,8 @@ import unittest
 import urllib.parse
 import urllib.request
 
+import pytest
+
 import sheets
 from harness import Numbered, http, wait_until
 from hq_case import WHY
@@ -16,6 +18,7 @@ from statistics_case import wait_followed
 TEXT = "对花生过敏 asks for Mr Quixote"
 
 
+@pytest.mark.slow(seconds=2)
 class Notes(Numbered, unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -48,6 +51,7 @@ class Notes(Numbered, unittest.TestCase):
         return [(item["note"], item["due_on"], item["store"])
                 for item in self.chain.tribctl("crm", "follow-ups", *options) if item["account"] == account]
 
+    @pytest.mark.quick
     def test_only_a_note_with_a_due_date_is_open_until_it_is_closed(self):
         account, file = self.member(), pathlib.Path(self.chain.dir, "note")
         file.write_text("call\nagain\n")

@@ -8,6 +8,8 @@ import pathlib
 import re
 import unittest
 
+import pytest
+
 from contract import Contract
 from harness import TOP, Chain, ChainError, Numbered, http, wait_until
 
@@ -15,6 +17,7 @@ TILLS = Contract(f"{TOP}/api/openapi.json")
 PIN = "482913"
 
 
+@pytest.mark.slow(seconds=2)
 class Online(Numbered, unittest.TestCase):
     @classmethod
     def setUpClass(cls):

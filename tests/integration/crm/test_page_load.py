@@ -11,6 +11,8 @@ import subprocess
 import time
 import urllib.parse
 
+import pytest
+
 import made_up_books
 from member_page import PageCase
 from programs import pick_psql
@@ -51,6 +53,7 @@ class Connection:
         return int(head.split()[1]), await self.reader.readexactly(length)
 
 
+@pytest.mark.slow(seconds=2)
 class Load(PageCase):
     def setUp(self):
         """The daemon keeps the true time."""

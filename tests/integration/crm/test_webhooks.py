@@ -4,6 +4,8 @@ import json
 import os
 import pathlib
 
+import pytest
+
 import npm
 from harness import wait_until
 from hq_case import HQ, HqCase
@@ -12,6 +14,7 @@ from webhook_receiver import Receiver
 DAY_US = 86400 * 10**6
 
 
+@pytest.mark.slow(seconds=2)
 class Integrations(HqCase):
     staff = {"boss": "operations"}
 
@@ -65,6 +68,7 @@ class Integrations(HqCase):
 
     # The feed
 
+    @pytest.mark.quick
     def test_a_reader_gets_each_event_once_and_in_order(self):
         token = self.reader()[1]
         txns = self.top_ups(3)
@@ -114,6 +118,7 @@ class Integrations(HqCase):
 
     # Webhooks
 
+    @pytest.mark.quick
     def test_an_endpoint_gets_its_types_and_the_reference_library_verifies_each_delivery(self):
         (_, top_ups, secret), (_, everything, _) = self.endpoint(), self.endpoint(types="entry.*")
 

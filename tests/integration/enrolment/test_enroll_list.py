@@ -12,6 +12,8 @@ import subprocess
 import time
 import unittest
 
+import pytest
+
 from enrol_case import REASON, EnrolCase, Host
 from harness import BUILD, http, wait_until
 from hq_case import WHY
@@ -72,6 +74,7 @@ class ListCase(EnrolCase):
                     {"Trib-Console": "1", "Origin": url})[0] < 300
 
 
+@pytest.mark.slow(seconds=2)
 class Lists(ListCase):
     def test_300_stores_get_300_tokens_with_one_approval(self):
         stores, path = self.new_list(300)
@@ -176,6 +179,7 @@ class Lists(ListCase):
 
         self.assertIn("disabled or no manager", self.enroll(path, status=1))
 
+    @pytest.mark.quick
     def test_a_file_of_a_chinese_excel_sets_all_fields(self):
         store = self.new_store()
         path = self.write("门店编号,区域,法人主体,店名,英文店名,电话,时区,营业日开始时间,店长,店长工号\r\n"

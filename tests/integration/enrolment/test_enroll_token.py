@@ -5,10 +5,13 @@ import fcntl
 import os
 import textwrap
 
+import pytest
+
 from enrol_case import REASON, EnrolCase, Host
 from harness import wait_until
 
 
+@pytest.mark.slow(seconds=2)
 class Tokens(EnrolCase):
     def expect_refusal(self, host, token, words):
         status, output = host.run("enroll", token)

@@ -50,6 +50,7 @@ def sums(report, *fields):
     return [tuple(row[f] for f in ("store", "package", *fields)) for row in report["by_package"]]
 
 
+@pytest.mark.slow(seconds=9)
 class Imported(ImportCase):
     def test_k14_only_the_remainder_is_issued_and_only_once(self):
         (card, files), (dear, _) = self.imported(), self.imported("1080")

@@ -4,10 +4,13 @@ import json
 import os
 import subprocess
 
+import pytest
+
 from harness import wait_until
 from hq_case import WHY, HqCase
 
 
+@pytest.mark.slow(seconds=4)
 class RegionDays(HqCase):
     staff = {"zhou": "regional_manager", "lin": "finance"}
 

@@ -4,6 +4,8 @@ import socket
 import subprocess
 import unittest
 
+import pytest
+
 from harness import TOP
 from names import Names
 from network import PlainChain, alone
@@ -43,6 +45,7 @@ class SixChain(PlainChain):
 
 
 @unittest.skipUnless(has_ipv6(), "this machine has no IPv6")
+@pytest.mark.slow(seconds=4)
 class Addresses(unittest.TestCase):
     """Enrolment, links, tills, tribctl and the books' connection."""
 

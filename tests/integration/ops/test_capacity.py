@@ -88,6 +88,7 @@ class HqSeq(CardsCase):
                          "the skipped entries, and the booking that follows them")
 
 
+@pytest.mark.slow(seconds=2)
 class Limits(Examining):
 
     def post(self, path, **body):

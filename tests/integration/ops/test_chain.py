@@ -38,6 +38,7 @@ def chain(*args, env=None, timeout=300):
     return running.returncode, output, errors
 
 
+@pytest.mark.slow(seconds=2)
 class Usage(unittest.TestCase):
     """Each mistake is reported in a sentence."""
 
@@ -64,6 +65,7 @@ class Usage(unittest.TestCase):
                     self.assertIn("there is no chain in", errors)
         self.assertEqual(os.listdir(self.dir), [])
 
+    @pytest.mark.quick
     def test_up_leaves_a_folder_with_other_things_alone(self):
         path = os.path.join(self.dir, "letter")
         with open(path, "w", encoding="ascii") as f:
@@ -95,6 +97,7 @@ class Usage(unittest.TestCase):
             self.assertIn(words, errors)
             self.assertNotIn("Traceback", errors)
 
+    @pytest.mark.quick
     def test_scripts_have_help(self):
         for script in ("deploy/build.sh", "deploy/postgres.sh", "tests/run"):
             done = subprocess.run([os.path.join(TOP, script), "--help"], capture_output=True,
@@ -133,6 +136,7 @@ class Usage(unittest.TestCase):
         self.assertIsNotNone(started.pid)
         harness.cluster.process.stop([started])
 
+    @pytest.mark.quick
     def test_chinese_locale_reads_chinese(self):
         status, _, errors = chain("status", "--dir", self.dir, env={"LC_ALL": "zh_CN.UTF-8"})
         self.assertEqual(status, 1)

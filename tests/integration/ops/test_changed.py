@@ -11,6 +11,7 @@ sys.path.insert(0, os.path.join(TOP, "tests"))
 import changed  # noqa: E402
 
 
+@pytest.mark.slow(seconds=21)
 class Chosen(unittest.TestCase):
     """The tests that a change of some files can break."""
 

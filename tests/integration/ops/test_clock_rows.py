@@ -2,11 +2,14 @@
 
 import unittest
 
+import pytest
+
 from clock_host import HAS_FAKETIME
 from clock_rows import DAY, MINUTE, Row, Said, StoreClock, name_of
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
+@pytest.mark.slow(seconds=2)
 class Rows(unittest.TestCase):
     """One store's clock is wrong, and all others are right."""
 

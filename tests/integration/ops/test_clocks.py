@@ -19,6 +19,7 @@ RULES = {"name": "bonus", "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, 
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
+@pytest.mark.slow(seconds=8)
 class Clocks(unittest.TestCase):
     """Two regions with a store each. Each test sets the clocks right again."""
 

@@ -119,6 +119,7 @@ class Terminal:
         os.close(self.master)
 
 
+@pytest.mark.slow(seconds=6)
 class InATerminal(unittest.TestCase):
     """The demo's live screen."""
 

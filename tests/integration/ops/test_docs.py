@@ -90,9 +90,11 @@ def positions_of(directory):
     return positions
 
 
+@pytest.mark.slow(seconds=2)
 class Languages(unittest.TestCase):
     """Both languages have the same commands, and what the pages name exists."""
 
+    @pytest.mark.quick
     def test_both_have_the_same_commands(self):
         translated = [path for path in ENGINEERS if os.path.exists(os.path.join(TOP, translation_of(path)))]
         for path in all_pages() + translated:
@@ -133,6 +135,7 @@ class Languages(unittest.TestCase):
                     with self.subTest(page=path, command=command.text):
                         self.assertRegex(command.text, r"Content-Type: application/json|\$JSON")
 
+    @pytest.mark.quick
     def test_links_lead_somewhere(self):
         for path in sorted({*all_pages(), *map(translation_of, all_pages()), *ENGINEERS, "ARCHITECTURE.md",
                             "CHANGELOG.md", *find("SECURITY*.md"), *find("docs/**/*.md")}):

@@ -21,6 +21,7 @@ executable('unit', 'unit.c')
 LOCALES = ("C.UTF-8", "zh_CN.UTF-8")
 
 
+@pytest.mark.slow(seconds=2)
 class FirstCommands(unittest.TestCase):
     def setUp(self):
         self.top = pathlib.Path(scratch_dir())

@@ -9,6 +9,8 @@ import shutil
 import subprocess
 import unittest
 
+import pytest
+
 from harness import BUILD, TOP, scratch_dir
 from tribctl_help import all_commands
 
@@ -47,6 +49,7 @@ def output(program, *args):
 
 
 @unittest.skipUnless(shutil.which("systemd-analyze"), "systemd-analyze is not installed")
+@pytest.mark.slow(seconds=2)
 class Units(unittest.TestCase):
     """systemd checks the units."""
 
@@ -65,6 +68,7 @@ class Units(unittest.TestCase):
                 print("  " + text.strip().rsplit("\n", 1)[-1])
 
 
+@pytest.mark.slow(seconds=2)
 class Pages(unittest.TestCase):
     """Manual pages and example configurations."""
 
@@ -107,6 +111,7 @@ class Pages(unittest.TestCase):
         self.assertEqual(run("mandoc", "-Tlint", *pages), (0, ""))
 
 
+@pytest.mark.slow(seconds=2)
 class DebianPackages(unittest.TestCase):
     """What the folder debian/ repeats of the build. tests/debian builds and installs the packages."""
 
@@ -136,6 +141,7 @@ class DebianPackages(unittest.TestCase):
         self.assertEqual(set(libraries) - {"libc6-dev", "libclang-rt-dev"}, set(depends))
 
 
+@pytest.mark.slow(seconds=2)
 class Completion(unittest.TestCase):
     """What the shells offer at TAB."""
 

@@ -8,6 +8,8 @@ import sys
 import textwrap
 import unittest
 
+import pytest
+
 from harness import TOP, scratch_dir, wait_until
 from process import identity
 
@@ -27,6 +29,7 @@ class Sample(unittest.TestCase):
 """
 
 
+@pytest.mark.slow(seconds=15)
 class Runner(unittest.TestCase):
 
     def setUp(self):

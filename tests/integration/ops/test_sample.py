@@ -33,6 +33,7 @@ def run_chain(*args):
     return done.returncode, done.stderr
 
 
+@pytest.mark.slow(seconds=2)
 class Options(unittest.TestCase):
     def setUp(self):
         self.dir = scratch_dir()

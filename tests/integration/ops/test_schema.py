@@ -11,6 +11,8 @@ import subprocess
 import tempfile
 import unittest
 
+import pytest
+
 from harness import BUILD, TOP
 
 CHECKOUT = pathlib.Path(TOP)
@@ -60,6 +62,7 @@ class Files(unittest.TestCase):
         self.assertEqual({name for name in names if names.count(name) > 1 or name in GENERATED}, set())
 
 
+@pytest.mark.slow(seconds=2)
 class Migrated(unittest.TestCase):
     maxDiff = None
 

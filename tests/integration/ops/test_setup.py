@@ -45,6 +45,7 @@ class MachineCase(unittest.TestCase):
             f"-H 'Idempotency-Key: test-{uuid.uuid4()}' --json {shlex.quote(json.dumps(body))} {url}v1/{path}"))
 
 
+@pytest.mark.slow(seconds=2)
 class Refusals(MachineCase):
     """No test of this class may change the machine."""
 

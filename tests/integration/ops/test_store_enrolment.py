@@ -6,10 +6,13 @@ import signal
 import subprocess
 import unittest
 
+import pytest
+
 import wire
 from harness import BUILD, Chain, scratch_dir
 
 
+@pytest.mark.slow(seconds=2)
 class Crashes(unittest.TestCase):
     """A new host enrols in a chain."""
 

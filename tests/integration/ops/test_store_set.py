@@ -3,9 +3,12 @@
 import datetime
 import unittest
 
+import pytest
+
 from harness import Chain, http, wait_until
 
 
+@pytest.mark.slow(seconds=2)
 class StoreSet(unittest.TestCase):
     """A chain of one store."""
 

@@ -8,6 +8,8 @@ import sys
 import unittest
 from contextlib import closing
 
+import pytest
+
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "chaos"))
 
 import chaos_power  # noqa: E402
@@ -17,6 +19,7 @@ from store_case import NEXT_STORE, Store  # noqa: E402
 NEXT = NEXT_STORE.format(1)
 
 
+@pytest.mark.slow(seconds=2)
 class Upgrade(unittest.TestCase):
     """The upgrade from version 1 of the journal."""
 

@@ -18,6 +18,8 @@ import unicodedata
 import unittest
 import zoneinfo
 
+import pytest
+
 from fake_service import Service, error
 from harness import BUILD, TOP, scratch_dir
 from tribctl_help import all_commands
@@ -139,6 +141,7 @@ class Usage(Tribctl):
 
             self.assertCountEqual(re.findall(r"`([^`]+)`", "".join(cells)), all_commands(), guide)
 
+    @pytest.mark.slow(seconds=5)
     def test_every_command_has_help(self):
         commands = all_commands()
         self.assertGreater(len(commands), 200)
@@ -649,6 +652,7 @@ class Days(Tribctl):
         self.assertEqual(self.days_sent("--relay", "day", "list", "--from", "yesterday"), [-1])
 
 
+@pytest.mark.slow(seconds=2)
 class Migrate(Tribctl):
     """db migrate on a scratch PostgreSQL."""
 
@@ -685,6 +689,7 @@ class Migrate(Tribctl):
         return self.run_ctl("db", "migrate", "--postgres", self.mine, "--dir", directory, "-ojson",
                             **more)
 
+    @pytest.mark.quick
     def test_all_are_applied_once(self):
         states = [row["state"] for row in json.loads(self.migrate(MIGRATIONS)[0])]
         self.assertEqual(set(states), {"applied"})
@@ -721,6 +726,7 @@ class Migrate(Tribctl):
         self.assertEqual(err.count("0002_b.sql: trying again"), 2)
         self.assertEqual(self.sql("select to_regclass('b')"), "b\n")
 
+    @pytest.mark.quick
     def test_changed_or_unknown_migrations_are_refused(self):
         self.write("m/0001_a.sql", "create table a (x int);")
         self.write("m/0002_b.sql", "create table b (x int);")

@@ -32,6 +32,7 @@ END $$;
 """
 
 
+@pytest.mark.slow(seconds=2)
 class Upgrade(unittest.TestCase):
     """A chain that has traded."""
 

@@ -8,6 +8,8 @@ import json
 import os
 import subprocess
 
+import pytest
+
 from harness import TOP, ChainError, pick_psql, wait_until
 from hq_case import PASSWORD, WHY, HqCase
 from old_system import balances, write_csv
@@ -15,6 +17,7 @@ from old_system import balances, write_csv
 REASON = ("--reason", "a test")
 
 
+@pytest.mark.slow(seconds=2)
 class Growing(HqCase):
     def test_one_user_is_enough_until_a_second_may_approve(self):
         limit = ("POST limits", {"away_limit": 5, **WHY})
@@ -45,6 +48,7 @@ class Growing(HqCase):
         self.expect(200, "admin", *limit)
 
 
+@pytest.mark.slow(seconds=2)
 class HqAlone(HqCase):
     staff = {"lin": "finance", "zhao": "operations", "qian": "operations", "chen": "rule_author",
              "he": "support", "zhou": "regional_manager", "wu": "auditor"}
@@ -88,6 +92,7 @@ class HqAlone(HqCase):
             tries = pool.map(self.sign_in, [*(f"x{i}" for i in range(39)), self.new_user()])
         self.assertEqual(list(tries), [401] * 39 + [201])
 
+    @pytest.mark.quick
     def test_a_token_ends_and_only_the_password_renews_it(self):
         name = self.new_user()
         self.assertIn("--sign-in", self.tribctl(name, "user", "token", name, status=4))
@@ -119,6 +124,7 @@ class HqAlone(HqCase):
             self.expect("unauthorized", token, "GET session")
         self.assertEqual(self.sign_in(name, "another password"), 401)
 
+    @pytest.mark.quick
     def test_bad_users_are_refused(self):
         for args, said in ((("add", "(admin)"), "brackets"), (("add", "x", "--role", "boss"), "one of finance"),
                            (("add", "x", "--role", "regional_manager"), "needs them"),
@@ -256,6 +262,7 @@ class HqAlone(HqCase):
             self.expect("not_found", "zhou", f"GET {path}")
         self.assertNotIn("0201", [s["store"] for s in self.tribctl("zhou", "store", "limit")])
 
+    @pytest.mark.quick
     def test_postgresql_leaves_out_other_regions_and_only_one_login_names_them(self):
         self.check_regions()
         self.chain.sql("CREATE ROLE hq_users LOGIN IN ROLE tributary_users;"

@@ -8,11 +8,14 @@ import threading
 import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from appointment_case import CALENDAR, CUT, DYE, LI, WANG, AppointmentCase
 from harness import TOP, wait_until
 from message_case import as_uuid
 
 
+@pytest.mark.slow(seconds=17)
 class Appointments(AppointmentCase):
     def visitor(self):
         (member,) = self.customers()
@@ -25,6 +28,7 @@ class Appointments(AppointmentCase):
         self.assertEqual(page.status, status, page.text)
         self.assertIn(words, page.error)
 
+    @pytest.mark.quick
     def test_a_member_books_moves_and_cancels(self):
         member, visitor = self.visitor()
         self.assertIn('<option value="0101">', visitor.get(visitor.get("/appointments").link("Book an")).html)
@@ -51,6 +55,7 @@ class Appointments(AppointmentCase):
             f" WHERE type = 'appointment.changed' AND account = '{as_uuid(member['account'])}' ORDER BY no"),
             [["new", "booked", "1"], ["booked", "booked", "2"], ["booked", "cancelled", "3"]])
 
+    @pytest.mark.quick
     def test_cm18_a_booked_hour_refuses_10_30_and_accepts_11_00(self):
         self.book(*self.customers(), "10:00")
         member, visitor = self.visitor()

@@ -72,6 +72,7 @@ class Memberships(PaymentCase):
         self.chain.wait_booked()
         self.wait_online()
 
+    @pytest.mark.quick
     def test_n16_without_a_pin_the_lane_renews_once_and_sells_nothing_else(self):
         member = self.due(5500)
         order_no = f"R{member['account'][:20]}20260331"

@@ -5,12 +5,15 @@ import json
 import re
 import urllib.request
 
+import pytest
+
 from harness import wait_until
 from member_page import PIN, RULES, PageCase
 from message_case import NOTE, OFFER
 from tier_rules import publish
 
 
+@pytest.mark.slow(seconds=2)
 class Account(PageCase):
     @classmethod
     def setUpClass(cls):
@@ -32,6 +35,7 @@ class Account(PageCase):
         answer = self.call("POST", "/v1/crm/member-searches", {"phone": phone}, self.crm_token())[1]
         return [item["account"] for item in answer["items"]]
 
+    @pytest.mark.quick
     def test_the_account_shows_all_that_the_member_owns(self):
         member = self.buy(self.card(10000))
         self.call("POST", "/v1/coupons", {"rule": "ten", "reason": "a test",
@@ -125,6 +129,7 @@ class Account(PageCase):
 
         self.assertEqual((page.status, "not available now" in page.error), (503, True))
 
+    @pytest.mark.quick
     def test_a_member_edits_the_name_and_once_a_year_the_birthday(self):
         member, name = self.card(), "\"><script>alert(1)</script>"
         visitor = self.sign_in(member)

@@ -2,6 +2,8 @@
 
 import re
 
+import pytest
+
 from harness import http, wait_until
 from member_page import PIN, RULES, PageCase
 from tier_rules import publish
@@ -9,6 +11,7 @@ from tier_rules import publish
 PACKAGE, MEMBERSHIP = "洗车10次", "金卡年卡"
 
 
+@pytest.mark.slow(seconds=2)
 class Cancellations(PageCase):
     @classmethod
     def setUpClass(cls):
@@ -35,6 +38,7 @@ class Cancellations(PageCase):
     def check_books(self):
         self.assertEqual(self.chain.tribctl_status("books", "check")[0], 0)
 
+    @pytest.mark.quick
     def test_a_package_is_cancelled_once_for_the_amount_shown(self):
         offer = self.offer(PACKAGE)
 

@@ -12,6 +12,8 @@ import ssl
 import time
 import urllib.parse
 
+import pytest
+
 from harness import wait_until
 from member_page import PIN, PageCase, Visitor
 from message_case import NOTE
@@ -24,6 +26,7 @@ def other_than(code):
     return f"{(int(code) + 1) % 1000000:06d}"
 
 
+@pytest.mark.slow(seconds=2)
 class SignIn(PageCase):
     @classmethod
     def prepare_crm(cls):
@@ -33,6 +36,7 @@ class SignIn(PageCase):
         self.now += datetime.timedelta(**delta)
         self.chain.set_clock("crm", int(self.now.timestamp() - time.time()) + 1)
 
+    @pytest.mark.quick
     def test_a_code_and_the_card_s_digits_show_the_account(self):
         member = self.card(12345)
         visitor = self.prove_number(member["phone"])
@@ -98,6 +102,7 @@ class SignIn(PageCase):
         self.assertEqual((statuses, locked.status), ([400] * 5 + [429] * 3, 429))
         self.sign_in(member)
 
+    @pytest.mark.quick
     def test_a_code_works_once_for_five_tries_and_five_minutes(self):
         phones = [self.new_phone() for _ in range(3)]
         used, tried, old = visitors = [Visitor(self.public) for _ in phones]
@@ -283,6 +288,7 @@ class SignIn(PageCase):
         self.assertNotRegex(text, f"code.{{0,4}}{self.codes(member['phone'])[0]}")
 
 
+@pytest.mark.slow(seconds=2)
 class Encrypted(PageCase):
     @classmethod
     def prepare_crm(cls):

@@ -3,6 +3,8 @@
 import json
 import pathlib
 
+import pytest
+
 from harness import TOP, ChainError, wait_until
 from member_page import PIN, PageCase
 
@@ -13,6 +15,7 @@ def example(name):
     return json.loads(pathlib.Path(TOP, f"deploy/examples/crm/{name}.json").read_bytes())
 
 
+@pytest.mark.slow(seconds=2)
 class Tickets(PageCase):
     @classmethod
     def prepare_crm(cls):
@@ -60,6 +63,7 @@ class Tickets(PageCase):
             "SELECT data FROM crm.event WHERE type = 'feedback.received'"
             f" AND account = trib.parse_account('{member['account']}') ORDER BY no")]
 
+    @pytest.mark.quick
     def test_a_complaint_is_answered_continued_and_closed(self):
         member = self.card()
         visitor, states = self.sign_in(member), []

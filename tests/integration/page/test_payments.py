@@ -101,6 +101,7 @@ class Payments(PaymentCase):
         self.assertEqual(wait_until(lambda: [sms["values"] for sms in self.providers.received(member["phone"])[1:]]),
                          [{"amount": "400.00"}])
 
+    @pytest.mark.quick
     def test_cm16_a_payment_with_a_coupon_is_credited_whole_after_three_callbacks_or_none(self):
         member, visitor = self.visit()
         repeated, lost = ([self.start(visitor, "100", gateway) for gateway in GATEWAYS] for _ in range(2))

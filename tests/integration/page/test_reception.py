@@ -4,12 +4,15 @@ import json
 import re
 import urllib.parse
 
+import pytest
+
 from appointment_case import CUT, LI, AppointmentCase
 from harness import wait_until
 from member_page import Visitor
 from message_case import as_uuid
 
 
+@pytest.mark.slow(seconds=2)
 class Reception(AppointmentCase):
     @classmethod
     def setUpClass(cls):
@@ -34,6 +37,7 @@ class Reception(AppointmentCase):
     def key(member):
         return as_uuid(member["account"]).replace("-", "")
 
+    @pytest.mark.quick
     def test_a_code_pairs_one_device_within_an_hour(self):
         (_, used), (_, old), first, second = self.code(), self.code(), Visitor(self.public), Visitor(self.public)
 
@@ -86,6 +90,7 @@ class Reception(AppointmentCase):
         self.assertEqual(codes, ["name_taken", "no_such_store", "no_such_store", "bad_value"])
         self.assertTrue(self.is_admitted(desk))
 
+    @pytest.mark.quick
     def test_staff_book_by_number_and_see_a_masked_name_with_stage_and_tags(self):
         (member,), desk = self.customers(), self.pair()
         self.done("POST", f"crm/accounts/{member['account']}/tags", {"add": ["vip"]})

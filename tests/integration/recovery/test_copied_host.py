@@ -7,6 +7,7 @@ from harness import wait_until
 from incarnations_case import REASON
 
 
+@pytest.mark.slow(seconds=8)
 class Copied(ClonesCase):
 
     def test_the_copy_appends_nothing_and_an_exception_names_both(self):

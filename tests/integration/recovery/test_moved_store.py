@@ -11,6 +11,7 @@ RULES = {"name": "by region", "account_types": [{"name": "default"}],
          "promotions": [{"id": "south", "type": "percentage", "value": 10, "regions": ["2"]}]}
 
 
+@pytest.mark.slow(seconds=7)
 class MovedStore(AssignmentCase):
     """Stores 0101 and 0201, each with a relay."""
 

@@ -34,6 +34,7 @@ class RestoredCase(ClonesCase):
         self.restore(self.yesterday)
 
 
+@pytest.mark.slow(seconds=5)
 class Restored(RestoredCase):
 
     @pytest.mark.slow(seconds=14)

@@ -200,6 +200,7 @@ class ForgetfulRun(Run):
         super().restart(fault)
 
 
+@pytest.mark.slow(seconds=2)
 class Mutants(unittest.TestCase):
     """Stores that break the contract."""
 
@@ -335,6 +336,7 @@ def recheck(segments, states, first=0):
     return before
 
 
+@pytest.mark.slow(seconds=4)
 class ForgedAnswers(unittest.TestCase):
     """A recorded history with one answer changed."""
 
