@@ -130,11 +130,12 @@ find_lacking()
 	done
 }
 
+# apt closes its status descriptor for the packages' scripts, so that must not be the standard output itself.
 apt()
 {
 	DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 LC_ALL=C.UTF-8 \
-		apt-get -qq -o DPkg::Lock::Timeout=900 -o Dpkg::Use-Pty=0 -o APT::Status-Fd=1 \
-		-o Dpkg::Options::=--force-confold -o Acquire::Retries=3 "$@"
+		apt-get -qq -o DPkg::Lock::Timeout=900 -o Dpkg::Use-Pty=0 -o APT::Status-Fd=3 \
+		-o Dpkg::Options::=--force-confold -o Acquire::Retries=3 "$@" 3>&1
 }
 
 update_index()
