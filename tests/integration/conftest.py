@@ -22,6 +22,11 @@ for variable in ("COLUMNS", "LINES"):
     os.environ.pop(variable, None)
     os.unsetenv(variable)
 
+# Tests expect English messages, whatever the user's language is. A test of Chinese messages sets its own locale.
+for variable in [name for name in os.environ if name.startswith(("LANG", "LC_"))]:
+    del os.environ[variable]
+os.environ["LANG"] = "C.UTF-8"
+
 
 def dotted(nodeid):
     """A test's name as unittest writes it: test_replay.History.test_quiet."""
