@@ -170,6 +170,7 @@ struct wants_account {
 	bool is_known, is_active, has_pin;
 	bool has_only_verifier; /* the asking store is the home, and has never sent it to us */
 	bool is_sweep_awaited; /* an account that was merged into it still has some of what is wanted */
+	bool has_stranded; /* a fenced host holds some of what is wanted */
 	bool has_item; /* another node than the asking store holds some of the want's item */
 	uint64_t booked_seq; /* of the asking stream, before the account was read */
 	struct wants_away away;

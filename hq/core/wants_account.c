@@ -297,11 +297,24 @@ static bool may_take(struct wants *t, struct subject *s, const struct wants_acco
 	return room == ROOM_ENOUGH;
 }
 
+/* Whether a host other than the asking one, or a merged account, has some of what is wanted. */
+static bool has_other_holder(const struct wants_asked *asked, const struct wants_account *a)
+{
+	for (size_t i = 0; i < a->n_holders; i++) {
+		if (a->holders[i].amount > 0 && a->holders[i].stream != asked->stream)
+			return true;
+	}
+	return a->has_stranded || a->is_sweep_awaited;
+}
+
 /* Serve a want of one lot: it wants all that there is of the lot, wherever it is.
  *
  * The want may have overtaken the entry with which its own store returned a part of the lot. The
  * store would take that part for spent, and refund too little. So we read again until it is booked.
- * The same holds for a part that is on its way from a merged account. */
+ * The same holds for a part that is on its way from a merged account.
+ *
+ * The verdict SHORT confirms that the rest of the lot is spent. If some is left, the verdict is HELD
+ * (AV9). At the deadline that replaces a partial grant, because the store cannot ask again. */
 static void judge_lot(struct wants *t, struct subject *s, const struct wants_account *a,
 		      struct wants_effects *out)
 {
@@ -311,18 +324,21 @@ static void judge_lot(struct wants *t, struct subject *s, const struct wants_acc
 					    .lot = w->asked.lot,
 					    .today = w->asked.today };
 	int64_t here = holdings_choose(a->pool, &need, t->moves, &t->n_moves);
+	bool is_behind = a->booked_seq < w->asked.after_seq;
+	bool is_held = here < w->asked.shortfall && has_other_holder(&w->asked, a);
 
 	if (!may_take(t, s, a, in_reach(&w->asked, a, 0), out))
 		return;
 	if (!is_over(t, w) && recall(t, s, a, HELD_MAX, out) > 0)
 		wait(t, s, out);
-	else if (!is_over(t, w) && here < w->asked.shortfall &&
-		 (a->booked_seq < w->asked.after_seq || a->is_sweep_awaited))
+	else if (!is_over(t, w) && here < w->asked.shortfall && (is_behind || a->is_sweep_awaited))
 		wants_account_on_failed(t, s->first, out);
+	else if (is_held && (here == 0 || is_over(t, w)))
+		end_front(t, s, WANTS_HELD, out);
 	else if (here > 0)
 		grant(t, s, a, out);
 	else
-		end_front(t, s, WANTS_SHORT, out);
+		end_front(t, s, is_behind ? WANTS_BUSY : WANTS_SHORT, out);
 }
 
 static void judge_value(struct wants *t, struct subject *s, const struct wants_account *a,

@@ -214,6 +214,7 @@ struct agent_event {
 			uint64_t id;
 			enum agent_verdict verdict;
 			bool is_total_known; /* HQ reported the total, and all holders are online */
+			uint64_t down_seq; /* the end of our down log at HQ; 0: not reported */
 			uint32_t card_outcome;
 			const Trib__V1__SliceEffect *coupon; /* that was claimed; or NULL */
 			uint32_t waited_ms; /* how long HQ kept the want */

@@ -258,8 +258,6 @@ struct agent_loaded {
 	struct history_span lacks; /* entries of earlier incarnations that must be here first (P2) */
 	/* of the order, if an earlier incarnation has made it; else NULL */
 	const uint8_t *history_account;
-	/* REFUND of an earlier incarnation's receipt or of an issued lot: its account has stranded value */
-	bool has_stranded;
 	const uint8_t *witness_head; /* our own head at witness.seq; NULL: there is none */
 };
 

@@ -118,7 +118,36 @@ bool agent_has_some_elsewhere(const struct account *acc, int64_t lot)
 
 	if (items_find(acc, TRIB__V1__UNIT__UNIT_VALUE, lot, &x))
 		return x.left > x.here;
-	return acc->elsewhere.principal > 0;
+	return acc->elsewhere.principal > 0 || acc->elsewhere.bonus > 0;
+}
+
+/* Whether some of what the store lacks of a top-up may be unspent. Only HQ knows which lots other
+ * nodes hold. */
+static bool may_lack_unspent(const struct agent_case *x, int64_t lot)
+{
+	const struct agent_want *w = agent_want_find(x->a, x->c);
+	const struct account *acc = x->l->account;
+
+	if (w != NULL && w->need.lot == lot &&
+	    (w->verdict == AGENT_VERDICT_HELD || w->verdict == AGENT_VERDICT_SHORT))
+		return w->verdict == AGENT_VERDICT_HELD;
+	if (x->c->is_for_online && !x->c->is_quote) /* nobody would notice a wrong amount */
+		return true;
+	/* Facts count a grant as ours, even if it has not arrived. */
+	return acc->facts_down_seq > x->a->down.accepted.seq || agent_has_some_elsewhere(acc, lot);
+}
+
+/* AV9 Refund the loaded receipt, unless that would count unspent value as spent, and pay too little. */
+static enum code refund_in_full(const struct agent_case *x)
+{
+	enum code code = agent_refund_receipt(x, &x->c->refund.how);
+	const struct till_need *need = &x->facts->need;
+
+	if ((code == CODE_OK || code == CODE_REFUND_EXCEEDS_SALE) &&
+	    need->unit == TRIB__V1__UNIT__UNIT_VALUE && need->amount > 0 &&
+	    may_lack_unspent(x, need->lot))
+		return CODE_INSUFFICIENT_HERE;
+	return code;
 }
 
 /* Judge what is special about the refund of an issued lot, whose receipt io has built. */
@@ -126,7 +155,6 @@ static enum code refund_issued_lot(const struct agent_case *x)
 {
 	const struct agent_loaded *l = x->l;
 	struct agent_answer *answer;
-	enum code code;
 
 	if (l->receipt == NULL || !l->has_account)
 		return CODE_UNKNOWN_ORDER;
@@ -139,17 +167,7 @@ static enum code refund_issued_lot(const struct agent_case *x)
 	}
 	if (l->receipt->top_up->paid == 0) /* it has only a bonus */
 		return CODE_REFUND_EXCEEDS_SALE;
-	code = agent_refund_receipt(x, &x->c->refund.how);
-	if (x->facts->need.amount == 0)
-		return code;
-	/* The lot begins in the pool, so an offline store often has none of it. */
-	if (code == CODE_REFUND_EXCEEDS_SALE && x->facts->rest == 0 && !x->t->is_total_known &&
-	    agent_has_some_elsewhere(l->account, x->facts->need.lot))
-		return CODE_INSUFFICIENT_HERE;
-	/* What is not here counts as spent, but it may just be waiting for its release. */
-	return l->has_stranded && (code == CODE_OK || code == CODE_REFUND_EXCEEDS_SALE) ?
-		       CODE_INSUFFICIENT_HERE :
-		       code;
+	return refund_in_full(x);
 }
 
 enum code agent_refund(const struct agent_case *x)
@@ -184,12 +202,7 @@ enum code agent_refund(const struct agent_case *x)
 			       CODE_INSUFFICIENT_HERE;
 	if (is_own && c->refund.seq != 0 && c->refund.incarnation > a->id.incarnation)
 		return CODE_UNKNOWN_ORDER;
-	code = agent_refund_receipt(x, &c->refund.how);
-	/* What is not here of a top-up counts as spent, but it may just be waiting for its release. */
-	if (l->has_stranded && l->receipt->body_case != TRIB__V1__ENTRY__BODY_SALE &&
-	    facts->need.lot != 0 && facts->need.amount > 0 &&
-	    (code == CODE_OK || code == CODE_REFUND_EXCEEDS_SALE))
-		return CODE_INSUFFICIENT_HERE;
+	code = refund_in_full(x);
 	if (code == CODE_OK && c->refund.how.to_card)
 		code = check_credited(c, l->account, x->t, x->e->refund, facts);
 	return code;
@@ -448,8 +461,6 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 			agent_refuse(out, c, CODE_STORE_LIMIT_REACHED);
 			return;
 		}
-		if (out->n == 0 && agent_online_lacks_value(a, c, &facts))
-			code = CODE_INSUFFICIENT_HERE;
 	}
 	if (code == CODE_OK && c->is_quote && c->verb == AGENT_VERB_REFUND)
 		code = agent_answer_refund_quote(

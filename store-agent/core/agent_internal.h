@@ -172,10 +172,6 @@ bool agent_online_owns_receipt(const struct agent_case *x);
  * another amount. */
 enum code agent_online_judge_refund(const struct agent_case *x, const struct refund_command *how);
 
-/* Whether such a lane's refund would count as spent what may only be out of reach. */
-bool agent_online_lacks_value(struct agent *a, const struct agent_command *c,
-			      const struct till_facts *facts);
-
 /* agent_cancel.c: the entry that cancels an order; returns as agent_verb_row.decide. */
 enum code agent_cancel(const struct agent_case *x);
 

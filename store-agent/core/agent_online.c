@@ -167,14 +167,3 @@ enum code agent_online_judge_refund(const struct agent_case *x, const struct ref
 	}
 	return CODE_OK;
 }
-
-bool agent_online_lacks_value(struct agent *a, const struct agent_command *c,
-			      const struct till_facts *facts)
-{
-	const struct agent_want *w = agent_want_find(a, c);
-
-	if (!c->is_for_online || c->verb != AGENT_VERB_REFUND || facts->need.amount == 0 ||
-	    facts->need.unit != TRIB__V1__UNIT__UNIT_VALUE)
-		return false;
-	return w == NULL || w->verdict != AGENT_VERDICT_SHORT || !w->is_total_known;
-}

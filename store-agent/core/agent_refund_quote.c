@@ -17,7 +17,7 @@ static unsigned right_to_fetch(const struct agent_case *x, enum code code)
 	    (code == CODE_INSUFFICIENT_HERE && (l->receipt == NULL || l->is_receipt_away)))
 		return STAFF_REFUND;
 	if (need->unit == TRIB__V1__UNIT__UNIT_VALUE && need->amount > 0 && l->has_account &&
-	    (agent_has_some_elsewhere(l->account, need->lot) || l->account->elsewhere.bonus > 0))
+	    agent_has_some_elsewhere(l->account, need->lot))
 		return STAFF_MANAGE;
 	return 0;
 }

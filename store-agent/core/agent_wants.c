@@ -359,6 +359,13 @@ void agent_on_granted(struct agent *a, const uint64_t *ids, size_t n, struct age
 			w->pin.found = PIN_RIGHT;
 		judge(a, w, AGENT_WANT_MET);
 	}
+	for (size_t i = 0; i < AGENT_MAX_WANTS && a->wants.n > 0; i++) {
+		struct agent_want *w = &a->wants.list[i];
+
+		if (w->state == AGENT_WANT_ASKED && w->awaited_down_seq != 0 &&
+		    w->awaited_down_seq <= a->down.accepted.seq)
+			judge(a, w, AGENT_WANT_OVER);
+	}
 	report_due(a, out);
 }
 
@@ -386,6 +393,9 @@ void agent_on_want_ended(struct agent *a, const struct agent_event *ev, struct a
 	if (w->verdict == AGENT_VERDICT_ANSWERED ||
 	    (w->verdict == AGENT_VERDICT_SHORT && w->need.is_part))
 		judge(a, w, AGENT_WANT_MET);
+	else if (w->verdict == AGENT_VERDICT_SHORT && w->need.lot != 0 &&
+		 ev->ended.down_seq > a->down.accepted.seq)
+		w->awaited_down_seq = ev->ended.down_seq; /* N7 */
 	else
 		judge(a, w, AGENT_WANT_OVER);
 	report_due(a, out);

@@ -23,7 +23,9 @@
  *   N5  Each lane gets only a share of the want slots. So however busy some lanes are, an order of
  *       another lane can still send a want.
  *   N6  Wants before openings (IC10) use at most half of the rate that a relay forwards (R8).
- *       Otherwise a program that opens cards in bulk would make the relay drop the wants of sales. */
+ *       Otherwise a program that opens cards in bulk would make the relay drop the wants of sales.
+ *   N7  A verdict can overtake a grant. So a want of a whole lot ends as SHORT only when the store has
+ *       the down log as far as HQ had written it. */
 #ifndef TRIB_AGENT_WANTS_H
 #define TRIB_AGENT_WANTS_H
 
@@ -55,7 +57,7 @@ enum agent_verdict {
 	AGENT_VERDICT_ANSWERED, /* a look-up's answer */
 	AGENT_VERDICT_SHORT,
 	AGENT_VERDICT_UNKNOWN, /* no such account or receipt */
-	AGENT_VERDICT_HELD, /* the receipt is at a store out of reach */
+	AGENT_VERDICT_HELD, /* the receipt, or a part of the wanted lot, is out of reach */
 	AGENT_VERDICT_BUSY,
 	AGENT_VERDICT_LIMIT, /* HQ grants this store no more for now */
 	AGENT_VERDICT_UNREACHED, /* HQ did not answer in time, or there is no link to it */
@@ -84,6 +86,7 @@ struct agent_want {
 	uint64_t until_ms; /* N4 */
 	unsigned rounds; /* wants of this order so far */
 	enum agent_verdict verdict; /* in OVER, and in MET after a look-up */
+	uint64_t awaited_down_seq; /* in ASKED, after the verdict (N7); else 0 */
 	bool is_total_known; /* HQ reported the account's total, and all holders are online */
 	char holder[16]; /* has the receipt, or most of the account; "": HQ named none */
 	int64_t holder_amount; /* of value */

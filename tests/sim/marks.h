@@ -151,6 +151,7 @@
 	X(VERDICT_ANSWERED, "a want was answered with what HQ knows")                           \
 	X(VERDICT_SHORT, "a verdict said that the account is short")                            \
 	X(VERDICT_UNKNOWN, "a verdict said that HQ does not know what is wanted")               \
+	X(VERDICT_LOT_HELD, "a verdict said that a part of a lot is out of reach")              \
 	X(VERDICT_HELD, "a verdict said that the receipt is out of reach")                      \
 	X(GRANT_LATE, "a grant came when its order had ended")                                  \
 	X(GRANT_FOUND, "an unknown outcome turned out to be a grant")                           \

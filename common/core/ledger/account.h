@@ -75,7 +75,6 @@ static inline bool slice_has_item(const struct slice *s)
 struct item_lot {
 	struct slice away; /* the lot's terms, and the sums of all other nodes */
 	int64_t out_of_reach; /* the part of principal + bonus that offline or fenced hosts hold */
-	bool is_stranded; /* a fenced host holds some */
 	char issuer_store[16]; /* "": not known */
 	char holder[16]; /* has most of what is out of reach, or else of all */
 	int64_t holder_since_ms; /* when it went offline; 0: it is online */

@@ -199,7 +199,6 @@ static void learn_holders(struct item_lot *x, const Trib__V1__ItemFact *f, const
 		x->away.principal += h->principal;
 		x->away.bonus += h->bonus;
 		x->out_of_reach += h->has_offline_since_ms ? h->principal + h->bonus : 0;
-		x->is_stranded |= strcmp(h->store, HOLDINGS_STRANDED) == 0;
 		if (named == NULL || is_named_before(h, named))
 			named = h;
 	}

@@ -336,8 +336,9 @@ enum code sale_quote(const struct till_context *t, const struct account *acc,
 /* Refund of a top-up of this node, or of an issued lot (issued_lot.h). It takes all that this node
  * holds of the top-up's lot, even if the lot is expired, and closes the lot.
  * What is paid out, to the top-up's tender, follows from
- * what was used of the lot: see lot_due(). It may be 0. Value that other nodes hold counts as used
- * until it is here. All points that the top-up gave are taken back, by the account type's policy.
+ * what was used of the lot: see lot_due(). It may be 0. Value that other nodes hold counts as used,
+ * so the caller must rule that out (AV9).
+ * All points that the top-up gave are taken back, by the account type's policy.
  *
  * A closed lot can be refunded again, if value of it has come here since, or if a refund of a sale
  * put principal into its credit lot.

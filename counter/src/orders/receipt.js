@@ -3,8 +3,7 @@ import { clock, isHostDown } from '../api.js'
 import { articleName, articleOfSku } from '../catalog.js'
 import { Button, Key, once } from '../parts/controls.js'
 import { Refusal, warn } from '../parts/notice.js'
-import { valueOf } from '../sell/sale.js'
-import { health, isOffline, staffName } from '../session.js'
+import { health, staffName } from '../session.js'
 import { count, html, money, t } from '../shared.js'
 import { canCancel, cancel, enterAmount, refund } from './actions.js'
 import { Payout, figuresOf } from './payout.js'
@@ -183,22 +182,6 @@ function consequence() {
   )
 }
 
-/* What the host cannot fetch of a top-up counts as spent, so its refund pays less. */
-function isOutOfReach(quote) {
-  const { balance, available_here: here, held_elsewhere: holders = [] } = opened.member ?? {}
-  const { package: sold, uses, uses_left: left } = held() ?? {}
-  if (sold) return quote.uses_taken > uses - left
-  if (!balance || !quote.used) return false
-  return isOffline() ? valueOf(balance) > valueOf(here) : holders.some(one => one.offline_since && one.amount > 0)
-}
-
-const OutOfReach = () => html`<p class="banner limited">
-  ${t(
-    '有一部分在别处，暂时取不回，会按已使用计算。建议联网后再退；现在退的，联网后可再退一次差额。',
-    'A part is elsewhere and out of reach, so it counts as spent. Wait for the connection, or refund again then.',
-  )}
-</p>`
-
 function Unsettled({ of }) {
   const words = t(
     `${of.lane} 号收银台正在处理这张小票的退款，请勿重复退款。`,
@@ -224,7 +207,6 @@ function Foot({ receipt }) {
     ${other && html`<${Unsettled} of=${other} />`}
     ${mayRefund() && html`<${Choices} />`}
     ${quote && html`<${Payout} of=${quote} isRounded=${!isTopUp(receipt)} />`}
-    ${quote && isOutOfReach(quote) && html`<${OutOfReach} />`}
     ${quote && consequence() && html`<p class="hint">${consequence()}</p>`}
     <${Refusal} of=${opened.error} />
     ${hasChoice() && !other && confirm}

@@ -223,6 +223,7 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 	read_quota(v, VIEW_FETCHED_POINTS_LEFT, WANTS_FETCHED_POINTS, &ret->away);
 	ret->pool = pool;
 	ret->n_holders = 0;
+	ret->has_stranded = false;
 	for (int i = v->first; i < v->end; i++) {
 		if (pg_null(v->rows, i, VIEW_LOT) || pg_int(v->rows, i, VIEW_NODE) != 0)
 			continue;
@@ -232,6 +233,7 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 	while (account_view_next(v, &row, &part)) {
 		const struct hq_stream *stream = streams_of_holder(v->h, part.node);
 
+		ret->has_stranded |= stream != NULL && !stream->is_active && part.wanted > 0;
 		if (stream == NULL || !stream->is_active)
 			continue; /* the pool; or stranded: nobody can be asked for it */
 		/* An account in quarantine at the store: what it returned would be, too. */

@@ -107,7 +107,7 @@ static void do_verdict(const struct wants_effect *e, const struct account_view *
 	v.pin_lock_ms = e->pin.lock_ms;
 	if (e->verdict == WANTS_LIMIT)
 		v.contact = (char *)(uintptr_t)config_string(hq_wants.h->config, "hq", "contact");
-	if (e->verdict == WANTS_HELD) {
+	if (e->verdict == WANTS_HELD && e->asked->is_receipt) {
 		held_facts(e, &held, &holder, &list);
 		v.facts = &held;
 	} else if (view != NULL) {

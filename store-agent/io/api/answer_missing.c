@@ -73,6 +73,14 @@ void answer_explain_missing(const struct agent_answer *x, json_t *error)
 		explain_receipt(x, error);
 	else if (c->verb == AGENT_VERB_CANCEL && c->cancel == AGENT_VERB_TOP_UP)
 		explain_top_up(x, error);
+	else if (c->verb == AGENT_VERB_REFUND && x->code == CODE_INSUFFICIENT_HERE &&
+		 x->facts.need.lot != 0)
+		set_message(
+			error,
+			"这笔充值或次卡可能有一部分在别处，暂时无法调取，未办理退款。"
+			"请等网络恢复后再试。",
+			"A part of this top-up or package may be elsewhere, and cannot be fetched "
+			"now. Nothing was refunded. Try again when the connection is back.");
 	else if (x->code == CODE_INSUFFICIENT_HERE && x->detail == NULL &&
 		 json_array_size(json_object_get(error, "held_elsewhere")) == 0 &&
 		 x->facts.total <= x->facts.available_here)

@@ -152,11 +152,10 @@ static void item_lots_read(struct journal *j, struct account *a)
 	while (journal_row(j, st)) {
 		struct item_lot x = { .away = slice_read(st),
 				      .out_of_reach = sqlite3_column_int64(st, 16),
-				      .is_stranded = sqlite3_column_int(st, 17) != 0,
-				      .holder_since_ms = sqlite3_column_int64(st, 20) };
+				      .holder_since_ms = sqlite3_column_int64(st, 19) };
 
-		text_copy(x.issuer_store, sizeof(x.issuer_store), st, 18);
-		text_copy(x.holder, sizeof(x.holder), st, 19);
+		text_copy(x.issuer_store, sizeof(x.issuer_store), st, 17);
+		text_copy(x.holder, sizeof(x.holder), st, 18);
 		if (a->n_item_lots < ACCOUNT_MAX_ITEM_LOTS)
 			a->item_lots[a->n_item_lots++] = x;
 	}
@@ -414,10 +413,9 @@ int journal_put_item_lots(struct journal *j, const struct account *a)
 		st = journal_statement(j, JOURNAL_ITEM_LOT_PUT);
 		slice_bind(st, a, &x->away);
 		journal_bind_int(st, 18, x->out_of_reach);
-		journal_bind_int(st, 19, x->is_stranded);
-		journal_bind_text(st, 20, x->issuer_store);
-		journal_bind_text(st, 21, x->holder);
-		journal_bind_int(st, 22, x->holder_since_ms);
+		journal_bind_text(st, 19, x->issuer_store);
+		journal_bind_text(st, 20, x->holder);
+		journal_bind_int(st, 21, x->holder_since_ms);
 		r = journal_write(j, st);
 	}
 	return r;

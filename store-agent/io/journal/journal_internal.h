@@ -170,13 +170,12 @@
 	  "excluded.principal, bonus = excluded.bonus, moved = excluded.moved, "                   \
 	  "hq_bears = excluded.hq_bears, issuer_bears = excluded.issuer_bears")                    \
 	X(SLICE_DROP, "DELETE FROM slice WHERE account = ?1 AND unit = ?2 AND lot = ?3")           \
-	X(ITEM_LOT_ALL,                                                                            \
-	  "SELECT " JOURNAL_SLICE_COLUMNS ", out_of_reach, is_stranded, issuer_store, "            \
-	  "holder, holder_since_ms FROM item_lot WHERE account = ?1")                              \
+	X(ITEM_LOT_ALL, "SELECT " JOURNAL_SLICE_COLUMNS ", out_of_reach, issuer_store, "           \
+			"holder, holder_since_ms FROM item_lot WHERE account = ?1")                \
 	X(ITEM_LOT_PUT, "INSERT INTO item_lot (account, " JOURNAL_SLICE_COLUMNS                    \
-			", out_of_reach, is_stranded, issuer_store, holder, holder_since_ms) "     \
+			", out_of_reach, issuer_store, holder, holder_since_ms) "                  \
 			"VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, "                   \
-			"?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21, ?22)")                  \
+			"?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19, ?20, ?21)")                       \
 	X(ITEM_LOT_DROP, "DELETE FROM item_lot WHERE account = ?1")                                \
 	X(HOLDER_ALL, "SELECT store, principal, bonus, offline_since_ms FROM holder "              \
 		      "WHERE account = ?1 ORDER BY store")                                         \

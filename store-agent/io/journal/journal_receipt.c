@@ -226,35 +226,11 @@ static void load_refund_of_foreign(struct journal *j, const Trib__V1__Entry *e, 
 					    l->receipt_refunded == amount - e->refund_top_up->rest;
 }
 
-static void note_stranded(void *ctx, const struct journal_holder *h)
-{
-	*(bool *)ctx |= strcmp(h->store, HOLDINGS_STRANDED) == 0 && h->principal + h->bonus > 0;
-}
-
-/* Note whether a fenced host holds some of the loaded account, or of the receipt's package. */
-static void load_stranded(struct journal *j, const Trib__V1__Entry *receipt)
-{
-	const Trib__V1__SliceEffect *f = entry_package(receipt);
-	struct agent_loaded *l = &j->loaded.core;
-	struct item_sum x;
-
-	/* The receipt of an issued lot has no terms. */
-	if (receipt->incarnation == 0 && l->has_account &&
-	    items_find(&j->account, TRIB__V1__UNIT__UNIT_VALUE, receipt->effects[0]->lot, &x))
-		f = receipt->effects[0];
-	if (f == NULL)
-		journal_each_holder(j, receipt->account.data, note_stranded, &l->has_stranded);
-	else if (l->has_account && items_find(&j->account, (int32_t)f->unit, f->lot, &x))
-		l->has_stranded |= x.other != NULL && x.other->is_stranded;
-}
-
 static void load_history(struct journal *j, uint32_t incarnation, uint64_t seq)
 {
 	load_foreign(j, j->store, incarnation, seq, NULL);
 	if (j->loaded.core.receipt == NULL)
 		(void)load_named(j, j->node, incarnation, seq);
-	else if (j->loaded.core.receipt->has_account)
-		load_stranded(j, j->loaded.core.receipt);
 	j->loaded.core.is_receipt_cancelled = is_order_cancelled(j, j->loaded.core.receipt);
 }
 
@@ -266,7 +242,6 @@ static void load_issued(struct journal *j, uint64_t no)
 	if (l->receipt == NULL)
 		return;
 	l->has_account = journal_account_read(j, l->receipt->account.data);
-	load_stranded(j, l->receipt);
 	journal_load_lots(j, l->receipt);
 }
 
@@ -404,8 +379,6 @@ void journal_follow_merges(struct journal *j)
 	if (!journal_account_read(j, j->named))
 		return;
 	memcpy(e->account.data, j->named, ACCOUNT_ID_BYTES);
-	if (e->incarnation == 0 || (e->node == j->node && e->incarnation != j->incarnation))
-		load_stranded(j, e);
 }
 
 struct credit_search {

@@ -265,7 +265,6 @@ CREATE TABLE item_lot (
   per_use INTEGER NOT NULL,
   last_day INTEGER NOT NULL,
   out_of_reach INTEGER NOT NULL,
-  is_stranded INTEGER NOT NULL,
   issuer_store TEXT NOT NULL,
   holder TEXT NOT NULL,
   holder_since_ms INTEGER NOT NULL,

@@ -214,7 +214,9 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w)
 		if (ev.ended.verdict == AGENT_VERDICT_LIMIT)
 			snprintf(s->uplink->contact, sizeof(s->uplink->contact), "%s",
 				 v->contact != NULL ? v->contact : "");
-		if (v->facts != NULL && v->code != TRIB__V1__VERDICT_CODE__VERDICT_HELD)
+		ev.ended.down_seq = v->facts != NULL ? v->facts->down_seq : 0;
+		/* Facts about a receipt's holder name no account, so the journal ignores them. */
+		if (v->facts != NULL)
 			r = journal_put_facts(s->journal, v->facts, &is_known);
 	} else {
 		ev.ended.verdict = AGENT_VERDICT_UNREACHED;

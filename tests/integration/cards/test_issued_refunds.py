@@ -129,32 +129,32 @@ class IssuedLots(CardsCase):
         self.assertEqual(amounts, [1000, 9000])
         self.prove()
 
-    def test_an_offline_store_pays_for_what_it_holds_and_for_the_rest_later(self):
+    def test_an_offline_store_pays_nothing_while_the_pool_holds_a_part(self):
         held, pooled = self.imported(150000, 0, last_used=TODAY), self.imported()
         self.chain.wait_at_rest(self.host)
         pooled_lot = self.issued(self.host, pooled)
         self.cut(self.host)
         lot = self.issued(self.host, held)
 
-        first = self.refund(self.host, lot, card_no=held)
+        self.refund(self.host, lot, "insufficient_here", card_no=held)
         self.refund(self.host, pooled_lot, "insufficient_here", card_no=pooled)
         self.heal(self.host)
-        rest = self.refund(self.host, lot, card_no=held)
 
-        self.assertEqual((first["amount"], rest["amount"]), (100000, 50000))
-        self.call(self.host, f"orders/{first['order_no']}/cancel", "order_conflict", verb="refund")
+        self.assertEqual(self.refund(self.host, lot, card_no=held)["amount"], 150000)
         self.prove()
 
     def split(self):
-        """A card of no store, with a lot of 1000. The other store has sold for 900. This one has sold for 50, and has
-        then gone offline and refunded that sale and the lot. Returns the card, the lot, the sale and the refund."""
+        """A card of no store, with a lot of 1000. The other store has sold for 900. Each store has sold for 50 and
+        refunded that, this one while it was offline. It has then refunded the lot, of which it knew no other part.
+        Returns the card, the lot, the sale of 900 and the lot's refund."""
         card = self.number()
         self.take({"card_no": card, "principal": 1000})
         small = self.sell(self.host, card, 50)
+        sale, last = self.sell(self.other, card, 900), self.sell(self.other, card, 50)
+        self.wait_for(self.other)
         lot = self.issued(self.host, card)
-        self.wait_for(self.host)
-        sale = self.sell(self.other, card, 900)
         self.cut(self.host)
+        self.refund(self.other, last)
         self.refund(self.host, small)
         return card, lot, sale, self.refund(self.host, lot, card_no=card)
 

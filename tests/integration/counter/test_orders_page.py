@@ -193,7 +193,7 @@ class OrdersPage(PageCase):
         page.see("¥160.00", ".causes")
         page.see("Uses that end\n4", ".payout")
         page.look("orders-imported", ["en"])
-        self.assertNotIn("counts as spent", page.text(".receipt"))
+        self.assertNotIn("cannot be fetched now", page.text(".receipt"))
         self.confirm("¥150.00")
         page.see("shows the card", "dialog")
         page.scan(card)
@@ -276,7 +276,7 @@ class OrdersPage(PageCase):
         self.dismiss("Balance\n¥4.00")
         self.assertEqual(self.receipt(txn)["refunded"], 400)
 
-    def test_offline_a_walk_in_sale_is_refunded_and_a_large_top_up_warns(self):
+    def test_offline_a_walk_in_sale_is_refunded_and_a_large_top_up_is_not(self):
         page, card = self.page, self.member(300000)
         top_up = self.till(f"GET orders/{card}")["orders"][0]["txn"]
         wait_until(lambda: self.till("POST cards/search", {"card_no": card})
@@ -288,7 +288,7 @@ class OrdersPage(PageCase):
             page.see("Offline", ".connection")
             self.open(top_up)
             page.press("*")
-            page.see("counts as spent", ".receipt")
+            page.see("cannot be fetched now", ".receipt")
             self.open(txn)
             page.see("Walk-in", ".receipt header")
             page.press("*")

@@ -135,11 +135,22 @@ class AtTheSeller(CancelCase):
 
 @pytest.mark.slow(seconds=24)
 class AtHq(CancelCase):
-    def test_k9_a_use_in_an_offline_store_is_refunded_when_that_is_back(self):
+    def test_k9_a_package_is_not_refunded_while_an_offline_store_holds_a_use(self):
+        card, sold, use = self.after_k2()
+        self.refund(self.b, use)
+        self.cut(self.b)
+
+        self.refund(self.a, sold, "insufficient_here", card_no=card)
+        self.heal(self.b)
+        refund = self.refund(self.a, sold, card_no=card)
+
+        self.assertEqual((refund["amount"], self.state(card)), (79900, (0, [])))
+
+    def test_a_use_that_a_store_has_refunded_offline_is_paid_when_that_is_back(self):
         for is_at_hq in (False, True):
             card, sold, use = self.after_k2()
-            self.refund(self.b, use)
             self.cut(self.b)
+            self.refund(self.b, use)
 
             self.assertEqual(self.refund(self.a, sold, card_no=card)["amount"], 71900)
             self.heal(self.b)

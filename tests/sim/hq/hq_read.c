@@ -177,6 +177,11 @@ void hq_read_account(struct hq *h, const struct wants_effect *e)
 		if (x.amount > 0 && !host_is_replaced(b))
 			add_holder(&r->account, &x);
 	}
+	r->account.has_stranded = false;
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		if (hq_is_fenced(h, i) && held_by(h, member, h->t->streams[i].host, e->asked) > 0)
+			r->account.has_stranded = true;
+	}
 	r->id = e->asked->id;
 	r->is_early = known_of(r, e->asked) < e->asked->shortfall;
 	world_after(h->w, some_ms(h, 20), on_read, r, 0);

@@ -64,7 +64,6 @@ static enum agent_verdict verdict_of(struct hq *h, enum wants_verdict v)
 		world_mark(h->w, MARK_VERDICT_UNKNOWN);
 		return AGENT_VERDICT_UNKNOWN;
 	case WANTS_HELD:
-		world_mark(h->w, MARK_VERDICT_HELD);
 		return AGENT_VERDICT_HELD;
 	case WANTS_LIMIT:
 		return AGENT_VERDICT_LIMIT;
@@ -81,6 +80,8 @@ static void notify(struct hq *h, const struct wants_effect *e)
 	m.end.id = e->asked->id;
 	m.end.verdict = verdict_of(h, e->verdict);
 	m.end.waited_ms = e->waited_ms;
+	if (e->verdict == WANTS_HELD)
+		world_mark(h->w, e->asked->is_receipt ? MARK_VERDICT_HELD : MARK_VERDICT_LOT_HELD);
 	if (!e->asked->is_receipt)
 		m.end.facts = hq_facts(h, world_member(h->w, e->asked->account), e->stream);
 	else if (e->verdict == WANTS_HELD)

@@ -19,15 +19,6 @@ static void note_want(struct host *b, struct granted *g, uint64_t want)
 	g->wants[g->n++] = want;
 }
 
-static bool has_stranded(const Trib__V1__AccountFacts *f)
-{
-	for (size_t i = 0; i < f->n_holders; i++) {
-		if (strcmp(f->holders[i]->store, HOLDINGS_STRANDED) == 0)
-			return f->holders[i]->principal + f->holders[i]->bonus > 0;
-	}
-	return false;
-}
-
 /* HQ's facts include our entries up to booked_seq. Add what we have returned since. */
 static void add_returned(struct host *b, uint64_t booked_seq)
 {
@@ -61,7 +52,6 @@ static bool learn(struct host *b, const Trib__V1__AccountFacts *f)
 		DISK_SET(&b->disk, row->points_passed, f->points_passed);
 		host_put_account(b, &b->account);
 	}
-	DISK_SET(&b->disk, row->has_stranded, has_stranded(f));
 	if (!holdings_learn(&b->account, f, b->id.store))
 		return true;
 	if (f->n_lots > 0)

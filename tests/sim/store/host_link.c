@@ -214,10 +214,11 @@ static void on_want_end(struct host *b, const struct message *m)
 	ev.ended.verdict = m->end.verdict;
 	ev.ended.is_total_known = m->end.verdict != AGENT_VERDICT_UNREACHED;
 	ev.ended.waited_ms = m->end.waited_ms;
-	if (m->end.facts != NULL && m->end.verdict == AGENT_VERDICT_HELD) {
+	if (m->end.facts != NULL && m->end.facts->account_type == NULL) { /* a receipt's holder */
 		ev.ended.holder = m->end.facts->holders[0]->store;
 		ev.ended.holder_since_ms = m->end.facts->holders[0]->offline_since_ms;
 	} else if (m->end.facts != NULL) {
+		ev.ended.down_seq = m->end.facts->down_seq;
 		host_learn(b, m->end.facts);
 	}
 	(void)host_step(b, &ev);

@@ -163,20 +163,6 @@ static void load_refund_of_foreign(struct host *b, const Trib__V1__Entry *e,
 				    l->receipt_refunded == amount - e->refund_top_up->rest;
 }
 
-/* True if a fenced host holds some of the loaded account, or of the receipt's package. */
-static bool has_stranded(const struct host *b, const Trib__V1__Entry *receipt)
-{
-	const Trib__V1__SliceEffect *f = entry_package(receipt);
-	struct item_sum x;
-
-	if (!receipt->has_account)
-		return false;
-	if (f == NULL)
-		return b->t->accounts[world_member(b->w, receipt->account.data)].has_stranded;
-	return b->loaded.has_account && items_find(&b->account, (int32_t)f->unit, f->lot, &x) &&
-	       x.other != NULL && x.other->is_stranded;
-}
-
 static void load_history(struct host *b, uint64_t ref)
 {
 	const Trib__V1__Entry *e =
@@ -187,7 +173,6 @@ static void load_history(struct host *b, uint64_t ref)
 		return;
 	l->receipt = e;
 	l->has_account = load_account(b, e->account.data);
-	l->has_stranded = has_stranded(b, e);
 	l->is_receipt_cancelled = is_cancelled(b, e);
 	load_lots(b, e);
 }

@@ -77,7 +77,6 @@ struct surplus_row {
 struct account_row {
 	bool is_known;
 	uint64_t used_ms; /* when a till last used it */
-	bool has_stranded; /* as HQ last reported */
 	int64_t points_passed; /* debt that it has taken over from other incarnations */
 	struct surplus_row surplus;
 	/* HQ's last facts that include the records of the account's lots; or NULL */

@@ -316,6 +316,37 @@ static void one_lot_is_gathered_from_all_in_reach(void **state)
 	assert_int_equal(granted(only(d, WANTS_DO_GRANT)), 700);
 }
 
+static void a_lot_is_short_only_if_no_other_store_holds_some(void **state)
+{
+	struct wants_fixture *d = *state;
+	struct wants_asked a = value(1, 7, 100);
+
+	a.lot = LOT;
+	add_holder(d, 1, 600, true);
+	ask(d, a);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_SHORT);
+	add_holder(d, 4, 500, false);
+	a.id++;
+	ask(d, a);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_HELD);
+}
+
+static void a_lot_is_not_granted_in_part_at_the_deadline(void **state)
+{
+	struct wants_fixture *d = *state;
+	struct wants_asked a = value(1, 7, 100);
+
+	a.lot = LOT;
+	a.ttl_ms = 0;
+	fill_pool(d, 40);
+	d->account.is_sweep_awaited = true;
+	ask(d, a);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->verdict, WANTS_HELD);
+}
+
 static void a_want_of_a_lot_waits_for_the_return_that_it_has_overtaken(void **state)
 {
 	struct wants_fixture *d = *state;
@@ -395,6 +426,8 @@ int main(void)
 		TEST(a_want_that_takes_less_gets_what_there_is_in_the_end),
 		TEST(a_later_want_whose_time_ends_is_judged_first),
 		TEST(one_lot_is_gathered_from_all_in_reach),
+		TEST(a_lot_is_not_granted_in_part_at_the_deadline),
+		TEST(a_lot_is_short_only_if_no_other_store_holds_some),
 		TEST(a_want_of_a_lot_waits_for_the_return_that_it_has_overtaken),
 		TEST(a_want_of_a_lot_waits_for_what_a_merged_account_has_of_it),
 		TEST(a_pin_that_the_store_does_not_know_of_is_reported_first),

@@ -185,6 +185,57 @@ static void a_quote_counts_on_what_is_elsewhere_while_online(void **state)
 	assert_int_equal(a->code, CODE_OK);
 }
 
+/* Refund a top-up of which 1000 are not here. HQ says SHORT, but has written one more down message. */
+static struct fixture_answer *refund_ahead_of_the_log(struct store_fixture *s,
+						      struct agent_command *c)
+{
+	struct agent_event ev = { .kind = AGENT_EV_WANT_ENDED,
+				  .ended = { .verdict = AGENT_VERDICT_SHORT, .down_seq = 1 } };
+	struct fixture_answer *a;
+	struct grant_fixture g;
+	bool is_known;
+
+	fixture_fill(s, CARD, 5000);
+	*c = fixture_sale(s, "o1", CARD, 1000);
+	assert_int_equal(fixture_do(s, c)->code, CODE_OK);
+	fixture_go_online(s);
+	*c = fixture_refund(s, "r1", s->id.store, "fill-" CARD, 0);
+	c->is_manager = true;
+	c->card_no = CARD;
+	a = fixture_take(s, c);
+	grant_fixture_init(s, &g, 0, 0);
+	g.facts.down_seq = 1;
+	assert_int_equal(journal_put_facts(s->journal, &g.facts, &is_known), 0);
+	ev.ended.id = s->want.id;
+	assert_int_equal(fixture_step(s, &ev), 0);
+	assert_false(a->is_decided);
+	return a;
+}
+
+static void a_refund_waits_for_the_down_log_that_its_verdict_has_overtaken(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_event written = { .kind = AGENT_EV_DOWN_WRITTEN };
+	struct agent_command c;
+	struct fixture_answer *a = refund_ahead_of_the_log(s, &c);
+
+	s->agent->down.accepted.seq = 1;
+	assert_int_equal(fixture_step(s, &written), 0);
+	assert_true(a->is_append);
+}
+
+static void a_refund_is_refused_if_that_down_log_does_not_come(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_event lost = { .kind = AGENT_EV_LINK_LOST };
+	struct agent_command c;
+	struct fixture_answer *a = refund_ahead_of_the_log(s, &c);
+
+	assert_int_equal(fixture_step(s, &lost), 0);
+	fixture_commit(s);
+	assert_int_equal(a->code, CODE_INSUFFICIENT_HERE);
+}
+
 static void a_down_batch_judges_nobody_whose_time_is_over(void **state)
 {
 	/* Running its effect DOWN_PERSIST steps the core again, which makes a new list of orders to
@@ -345,6 +396,8 @@ int main(void)
 		TEST(an_opening_waits_a_third_as_long_and_then_opens_the_card),
 		TEST(openings_in_bulk_leave_the_relay_room_for_other_wants),
 		TEST(a_lost_link_ends_all_wants),
+		TEST(a_refund_waits_for_the_down_log_that_its_verdict_has_overtaken),
+		TEST(a_refund_is_refused_if_that_down_log_does_not_come),
 		TEST(a_down_batch_judges_nobody_whose_time_is_over),
 		TEST(after_a_late_verdict_wants_are_asked_still),
 		TEST(an_order_that_waits_for_hq_takes_no_pin_check_s_slot),

@@ -1,0 +1,61 @@
+"""A store shows and pays the right amounts when a part of a card's value is elsewhere. Real stores are taken offline,
+and each test ends with what the customer has."""
+
+import pytest
+
+from cards_case import CardsCase
+
+
+@pytest.mark.slow(seconds=30)
+class ValueElsewhere(CardsCase):
+    def topped_up(self, host, paid):
+        """A new card of this test's store, and its top-up at that host."""
+        card = self.number()
+        self.call(self.host, "cards", card_no=card)
+        self.wait_for(self.host)
+        top_up = self.top_up(host, card, paid)
+        self.chain.wait_at_rest(self.host, self.other)
+        return card, top_up
+
+    @pytest.mark.quick
+    def test_an_offline_store_refunds_no_top_up_of_which_the_pool_holds_a_part(self):
+        card, top_up = self.topped_up(self.host, 300000)
+        self.cut(self.host)
+
+        error = self.refund(self.host, top_up, "insufficient_here", card_no=card)["error"]
+        self.heal(self.host)
+
+        self.assertIn("未办理退款", error["message"]["zh"])
+        self.assertEqual(self.of_card(card), 300000)
+        self.assertEqual(self.refund(self.host, top_up, card_no=card)["amount"], 300000)
+        self.prove()
+
+    def test_an_offline_store_refunds_a_top_up_that_was_spent_only_there(self):
+        card, top_up = self.topped_up(self.host, 9000)
+        self.cut(self.host)
+        self.sell(self.host, card, 2000)
+
+        refund = self.refund(self.host, top_up, card_no=card)
+        self.heal(self.host)
+
+        self.assertEqual((refund["used"], refund["amount"], self.of_card(card)), (2000, 7000, 0))
+        self.prove()
+
+    def test_an_offline_holder_delays_only_the_refund_of_the_top_up_that_it_holds(self):
+        card, held = self.topped_up(self.other, 5000)
+        self.refund(self.host, self.sell(self.host, card, 1000))  # the home keeps that
+        self.chain.wait_at_rest(self.host, self.other)
+        self.cut(self.host)
+        free = self.top_up(self.other, card, 3000)
+        self.chain.wait_at_rest(self.other)
+        self.sell(self.other, card, 4500)
+
+        self.refund(self.other, held, "insufficient_here", card_no=card)
+        quote = self.call(self.other, "refund-quotes", 200, of={"txn": free["txn"]})
+        first = self.refund(self.other, free, card_no=card)
+        self.heal(self.host)
+        second = self.refund(self.other, held, card_no=card)
+
+        self.assertEqual((quote["amount"], first["amount"], second["amount"]), (2500, 2500, 1000))
+        self.wait_balance(self.account(card), 0)
+        self.prove()
