@@ -508,6 +508,9 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 	     code == CODE_COUPON_UNAVAILABLE) &&
 	    agent_want_once(a, c, l->account->id, false, out))
 		return;
+	if ((code == CODE_INSUFFICIENT_HERE || code == CODE_POINTS_SHORT) &&
+	    agent_want_totals(a, c, l, out))
+		return;
 	/* The sale itself will ask HQ for what is elsewhere. */
 	if (code == CODE_INSUFFICIENT_HERE && a->link == AGENT_LINK_OPEN &&
 	    facts.total - (facts.package.other != NULL ? facts.package.other->out_of_reach : 0) >=
@@ -554,7 +557,7 @@ void agent_look_up(struct agent *a, const struct agent_command *c, struct agent_
 	agent_context(a, c, &t);
 	if (l->has_account && c->wants_lots && agent_want_lots(a, c, l->account->id, out))
 		return;
-	if (l->has_account && c->wants_totals && agent_want_once(a, c, l->account->id, false, out))
+	if (c->wants_totals && agent_want_totals(a, c, l, out))
 		return;
 	if (l->has_account || c->order_no != NULL)
 		agent_answer_add(out, c, AGENT_OUTCOME_FOUND);

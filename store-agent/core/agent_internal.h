@@ -109,6 +109,11 @@ bool agent_want_history(struct agent *a, const struct agent_command *c,
 bool agent_want_once(struct agent *a, const struct agent_command *c, const uint8_t *account,
 		     bool is_card_ask, struct agent_effects *out);
 
+/* The same for the loaded account's totals, if the store is online. A counter's order asks nothing,
+ * because its page has looked the account up before. */
+bool agent_want_totals(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
+		       struct agent_effects *out);
+
 /* The same for the facts of a sale's account, if it sells a membership: that begins after those which
  * other stores have sold. */
 bool agent_want_memberships(struct agent *a, const struct agent_command *c,

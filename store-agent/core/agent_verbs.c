@@ -13,6 +13,9 @@ static enum code top_up(const struct agent_case *x)
 
 	if (x->c->is_for_online)
 		return agent_online_top_up(x);
+	/* The answer has the balance, and HQ reports other stores' top-ups only to the home. */
+	if (x->l->account->home_store[0] != '\0' && agent_want_totals(x->a, x->c, x->l, x->out))
+		return CODE_ORDER_IN_PROGRESS;
 	code = top_up_decide(x->t, x->l->account, cmd, &x->a->arena, x->e, x->facts);
 	/* CT6 This comes last, so that nobody approves a price that is then refused. */
 	if (code == CODE_OK && cmd->package != NULL &&

@@ -244,6 +244,19 @@ bool agent_want_once(struct agent *a, const struct agent_command *c, const uint8
 	return agent_want_find(a, c) == NULL && ask(a, c, want, out);
 }
 
+bool agent_want_totals(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
+		       struct agent_effects *out)
+{
+	uint64_t since_ms = a->wants.totals_ms > a->now_ms ? a->wants.totals_ms : a->now_ms;
+
+	if (c->is_counter || !l->has_account || !agent_is_online(a, a->now_ms) ||
+	    since_ms - a->now_ms >= AGENT_TOTALS_BURST * AGENT_TOTALS_EVERY_MS ||
+	    !agent_want_once(a, c, l->account->id, false, out))
+		return false;
+	a->wants.totals_ms = since_ms + AGENT_TOTALS_EVERY_MS; /* N6 */
+	return true;
+}
+
 bool agent_want_memberships(struct agent *a, const struct agent_command *c,
 			    const struct agent_loaded *l, struct agent_effects *out)
 {

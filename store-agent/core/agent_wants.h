@@ -22,8 +22,9 @@
  *   N4  A till waits at most wait_ms in total, however many wants its order needs.
  *   N5  Each lane gets only a share of the want slots. So however busy some lanes are, an order of
  *       another lane can still send a want.
- *   N6  Wants before openings (IC10) use at most half of the rate that a relay forwards (R8).
- *       Otherwise a program that opens cards in bulk would make the relay drop the wants of sales.
+ *   N6  Wants before openings (IC10) use at most half of the rate that a relay forwards (R8), and
+ *       wants of totals a quarter. Otherwise a program that opens or reads cards in bulk would make
+ *       the relay drop the wants of sales.
  *   N7  A verdict can overtake a grant. So a want of a whole lot ends as SHORT only when the store has
  *       the down log as far as HQ had written it. */
 #ifndef TRIB_AGENT_WANTS_H
@@ -44,6 +45,8 @@
 #define AGENT_WANT_MIN_TTL_MS 50
 #define AGENT_OPENING_EVERY_MS 10 /* N6: the rate of the wants before openings */
 #define AGENT_OPENING_BURST 1000
+#define AGENT_TOTALS_EVERY_MS 20 /* N6: the rate of the wants of totals */
+#define AGENT_TOTALS_BURST 500
 
 enum agent_want_state {
 	AGENT_WANT_FREE,
@@ -98,6 +101,7 @@ struct agent_wants {
 	uint32_t round_trip_ms; /* to HQ and back, as measured */
 	uint64_t last_id;
 	uint64_t openings_ms; /* N6: when the wants before openings so far would end at their rate */
+	uint64_t totals_ms; /* the same for the wants of totals */
 	size_t n; /* in use */
 	struct agent_want list[AGENT_MAX_WANTS];
 	size_t n_due;

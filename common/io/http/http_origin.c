@@ -8,7 +8,8 @@
 #include "common/io/http/http_internal.h"
 
 #define PREFLIGHT_METHODS "GET, POST, DELETE"
-#define PREFLIGHT_HEADERS "Authorization, Content-Type, Idempotency-Key, Trib-Witness, traceparent"
+#define PREFLIGHT_HEADERS \
+	"Authorization, Content-Type, Idempotency-Key, Trib-Witness, traceparent, Cache-Control"
 #define EXPOSED_HEADERS "Trib-Witness, Idempotent-Replayed, Retry-After"
 #define PREFLIGHT_SECONDS "600"
 

@@ -57,4 +57,4 @@ const struct book_sql book_sqls[] = {
 	{ "day_seal", day_seal_sql, book_fill_seals },
 };
 const size_t book_n_sqls = sizeof(book_sqls) / sizeof(book_sqls[0]);
-const size_t book_facts_sql = 4, book_cards_sql = 8, book_transit_sql = 2;
+const size_t book_facts_sql = 4, book_cards_sql = 8, book_transit_sql = 2, book_issue_sql = 12;

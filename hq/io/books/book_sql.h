@@ -18,6 +18,7 @@ extern const struct book_sql book_sqls[];
 extern const size_t book_n_sqls;
 extern const size_t book_facts_sql; /* index in book_sqls; if it adds rows, facts are due */
 extern const size_t book_transit_sql; /* index in book_sqls; if it runs, facts are due */
+extern const size_t book_issue_sql; /* index in book_sqls; with several rows, facts are due */
 
 /* The statements from book_facts_sql to this index all make facts due if they add rows. */
 extern const size_t book_cards_sql;

@@ -240,7 +240,8 @@ WHERE fen <> 0
 
 -- name: holding_issue(holders, accounts, lots, units, principals, bonuses, issuers, expires, issued_at,
 --   issued_principals, issued_bonuses, principal_expires, hq_bears, issuer_bears, expected, is_opened)
--- Inserts new lots with their terms. TB003: an account is unknown.
+-- Inserts new lots with their terms. Facts become due for the home of an account that has got a lot elsewhere. Returns
+-- one row, and one more for each such account. TB003: an account is unknown. OFFSET 0 keeps the lookup by index.
 WITH i AS (
 	INSERT INTO trib.holding ({TERMS_COLUMNS}, hq_bears, issuer_bears)
 	SELECT {TERMS_COLUMNS}, hq_bears, issuer_bears
@@ -249,10 +250,21 @@ WITH i AS (
 		@hq_bears::int8[], @issuer_bears::int8[], @is_opened::bool[])
 		AS d({TERMS_COLUMNS}, hq_bears, issuer_bears, is_opened)
 	WHERE {HAS_ACCOUNT}
+	RETURNING node, account
+), f AS (
+	INSERT INTO trib.facts_due AS f (store, account)
+	SELECT DISTINCT a.home_store, i.account
+	FROM i, LATERAL (SELECT home_store FROM trib.account WHERE account = i.account OFFSET 0) a
+	WHERE a.home_store <> trib.store_of(i.node)
+	ON CONFLICT (store, account) DO UPDATE
+	SET turn = f.turn + 1
 	RETURNING 1
 )
 SELECT trib.expect('TB003', count(*), @expected::int8)
 FROM i
+UNION ALL
+SELECT NULL
+FROM f
 
 -- name: holding_terms(accounts, lots)
 -- For lots that get value back: a refund under the account that remains after a merge may need their terms (B83).

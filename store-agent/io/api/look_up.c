@@ -70,7 +70,10 @@ bool look_up_start(struct call *call, const uint8_t *account, const char *card_n
 
 bool look_up_totals(struct call *call, const uint8_t *account, const char *card_no)
 {
-	if (!call->who.is_counter || !agent_is_online(call->store->agent, clock_monotonic_ms()))
+	const char *cache = http_header(call->http, "Cache-Control");
+	bool accepts_stale = cache != NULL && strcmp(cache, "max-stale") == 0; /* RFC 9111 */
+
+	if (accepts_stale || !agent_is_online(call->store->agent, clock_monotonic_ms()))
 		return false;
 	start(call, account, card_no, true);
 	return true;

@@ -101,8 +101,8 @@ void command_destroy(struct command_reader *r);
  * nothing was done. */
 bool look_up_start(struct call *call, const uint8_t *account, const char *card_no);
 
-/* The same for an account that this store knows, if the caller is a counter: its page offers only the
- * balance that it sees. The request is answered also if HQ does not answer. */
+/* The same for an account that this store knows, unless the caller accepts old totals.
+ * The request is answered also if HQ does not answer. */
 bool look_up_totals(struct call *call, const uint8_t *account, const char *card_no);
 
 /* Ask HQ for the lots of an account that this store knows. Then answer by `write_page`, also if HQ did

@@ -1,6 +1,9 @@
 """A store shows and pays the right amounts when a part of a card's value is elsewhere. Real stores are taken offline,
 and each test ends with what the customer has."""
 
+import os
+import signal
+
 import pytest
 
 from cards_case import CardsCase
@@ -59,3 +62,47 @@ class ValueElsewhere(CardsCase):
         self.assertEqual((quote["amount"], first["amount"], second["amount"]), (2500, 2500, 1000))
         self.wait_balance(self.account(card), 0)
         self.prove()
+
+    def outdated(self):
+        """A card with 50100, of which the other store last knew that it had 100."""
+        card, _ = self.topped_up(self.host, 1000)
+        self.sell(self.other, card, 900)
+        self.chain.wait_at_rest(self.host, self.other)
+        self.top_up(self.host, card, 50000)
+        self.chain.wait_at_rest(self.host, self.other)
+        self.assertEqual(self.seen(self.other, card)["balance"]["principal"], 100)
+        return card
+
+    @pytest.mark.quick
+    def test_an_online_till_sees_what_was_topped_up_elsewhere(self):
+        current = {"Cache-Control": ""}
+
+        found, = self.call(self.other, "cards/search", 200, current, card_no=self.outdated())["accounts"]
+        _, read = self.ask(self.other, "GET", f"accounts/{self.account(self.outdated())}", headers=current)
+        quote = self.call(self.other, "quotes", 200, card_no=self.outdated(), amount=3000)
+        top_up = self.top_up(self.other, self.outdated(), 7)
+
+        self.assertEqual([x["balance"]["principal"] for x in (found, read, top_up)], [50100, 50100, 50107])
+        self.assertTrue(quote["approvable"])
+
+    def test_a_look_up_and_a_top_up_succeed_while_hq_does_not_answer(self):
+        card, hq = self.outdated(), self.chain.process("hq").pid
+        os.kill(hq, signal.SIGSTOP)
+        self.addCleanup(os.kill, hq, signal.SIGCONT)
+
+        top_up = self.top_up(self.other, card, 7)
+        found, = self.call(self.other, "cards/search", 200, {"Cache-Control": ""}, card_no=card)["accounts"]
+        os.kill(hq, signal.SIGCONT)
+        self.chain.wait_at_rest(self.host, self.other)
+
+        self.assertEqual([x["balance"]["principal"] for x in (top_up, found)], [107, 107])
+        self.assertEqual(self.of_card(card), 50107)
+
+    def test_the_home_knows_of_a_top_up_elsewhere_without_asking(self):
+        card, _ = self.topped_up(self.other, 5000)
+        self.cut(self.host)
+
+        top_up = self.top_up(self.host, card, 7)
+        self.heal(self.host)
+
+        self.assertEqual(top_up["balance"]["principal"], 5007)

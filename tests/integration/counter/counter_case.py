@@ -43,7 +43,7 @@ class Device:
     def ask(self, call, body=None, **headers):
         """Make a call such as "GET session"; returns (the status or an error's code, the answer or the error)."""
         method, path = call.replace(" ", " /v1/").split()
-        sent = {"Trib-Console": "1", "Origin": self.host["url"], "Cookie": self.cookie,
+        sent = {"Trib-Console": "1", "Origin": self.host["url"], "Cookie": self.cookie, "Cache-Control": "no-cache",
                 **{name.replace("_", "-"): value for name, value in headers.items()}}
         status, self.headers, answer = http(self.host["url"] + path, method, None, body,
                                             {name: value for name, value in sent.items() if value}, 60)

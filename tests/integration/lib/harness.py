@@ -27,9 +27,8 @@ runpy.run_path(os.path.join(TOP, "deploy/trial/launch.py"))  # sets the search p
 import cluster  # noqa: E402
 import database  # noqa: E402
 import text  # noqa: E402
+import web  # noqa: E402
 from programs import pick_psql, run_program  # noqa: E402
-from web import call as http  # noqa: E402
-from web import wait_until as _wait_until  # noqa: E402
 
 text.is_quiet = True
 ChainError = text.ChainError  # for the tests, which import it from here
@@ -62,6 +61,11 @@ PROGRESS = """
         'hosts', (SELECT json_object_agg(code, ARRAY[booked_seq, down_seq, down_applied]) FROM active))"""
 
 
+def http(url, method="GET", token=None, body=None, headers=None, timeout=10):
+    """web.call(). A store answers with what it knows: if it asked HQ, no test would notice a lost notification."""
+    return web.call(url, method, token, body, {"Cache-Control": "max-stale", **(headers or {})}, timeout)
+
+
 def program(name):
     """Path of a program that is built from deploy/."""
     return os.path.join(BUILD, "deploy", name)
@@ -70,7 +74,7 @@ def program(name):
 def wait_until(condition, bound=60, what="the condition", every=0.02):
     """Wait until the condition is true; returns its value. AssertionError after the bound (s)."""
     # Many conditions start a program. At fifty checks a second they would take a core from the other tests.
-    value = _wait_until(condition, bound, every, longest=0.25)
+    value = web.wait_until(condition, bound, every, longest=0.25)
     if not value:
         raise AssertionError(f"{what} did not hold within {bound} s")
     return value
@@ -192,7 +196,7 @@ class Chain(cluster.Chain):
                 self.show_logs()
             self.down()
             # `pg_ctl stop` returns shortly before PostgreSQL exits, when its pid file is gone.
-            if value is None and not _wait_until(lambda: not processes_of(self.dir), 10):
+            if value is None and not web.wait_until(lambda: not processes_of(self.dir), 10):
                 raise AssertionError(f"still running: {processes_of(self.dir)}")
         finally:
             shutil.rmtree(self.dir, ignore_errors=True)
@@ -337,7 +341,7 @@ class Chain(cluster.Chain):
             pending = next(self._pending(hosts, with_reports), None)
             return pending is None
 
-        if not _wait_until(is_at_rest, bound, longest=0.25):
+        if not web.wait_until(is_at_rest, bound, longest=0.25):
             raise AssertionError(f"the chain is not at rest after {bound} s: {pending}")
 
     def _pending(self, hosts, with_reports):

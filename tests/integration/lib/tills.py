@@ -71,7 +71,8 @@ class Lane:
 
     def send(self, method, path, body=None, key=None, headers=None):
         """Send a request; receive() takes its answer."""
-        sent = {"Authorization": f"Bearer {self.token}", **(headers or {})}
+        # harness.http() explains Cache-Control.
+        sent = {"Authorization": f"Bearer {self.token}", "Cache-Control": "max-stale", **(headers or {})}
         data = None
         if key is not None:
             sent["Idempotency-Key"] = key

@@ -161,10 +161,26 @@ static void a_top_up_above_the_limit_is_refused_by_what_hq_reports_now(void **st
 	assert_int_equal(a->facts.limits.balance_max, 100000);
 	assert_int_equal(top_up_at_the_limit(s, "t2", 49000, false)->code, CODE_OK);
 	assert_int_equal(top_up_at_the_limit(s, "t3", 60000, true)->code, CODE_OK);
+	assert_int_equal(fixture_step(s, &(struct agent_event){ .kind = AGENT_EV_LINK_LOST }), 0);
 	c = fixture_top_up(s, "t4", CARD, 1000); /* from now on this store knows */
 	assert_int_equal(fixture_do(s, &c)->code, CODE_OK);
 	c = fixture_top_up(s, "t5", CARD, INT64_C(690123456789));
-	assert_int_equal(fixture_do(s, &c)->code, CODE_LIMIT_EXCEEDED); /* whatever HQ may know */
+	assert_int_equal(fixture_do(s, &c)->code, CODE_LIMIT_EXCEEDED);
+}
+
+static void look_ups_beyond_their_rate_are_answered_without_hq(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_sale(s, NULL, CARD, 0), next;
+
+	fixture_fill(s, CARD, 5000);
+	fixture_go_online(s);
+	c.verb = AGENT_VERB_LOOK_UP;
+	c.wants_totals = true;
+	next = c;
+	s->agent->wants.totals_ms = s->now_ms + (AGENT_TOTALS_BURST - 1) * AGENT_TOTALS_EVERY_MS;
+	assert_false(fixture_take(s, &c)->is_decided);
+	assert_true(fixture_take(s, &next)->is_decided);
 }
 
 static void a_quote_counts_on_what_is_elsewhere_while_online(void **state)
@@ -405,6 +421,7 @@ int main(void)
 		TEST(who_takes_no_money_from_an_unheard_of_card_may_open_it),
 		TEST(the_same_order_is_in_progress_while_it_waits),
 		TEST(a_top_up_above_the_limit_is_refused_by_what_hq_reports_now),
+		TEST(look_ups_beyond_their_rate_are_answered_without_hq),
 		TEST(a_quote_counts_on_what_is_elsewhere_while_online),
 	};
 
