@@ -98,6 +98,7 @@ struct hq_stream {
 	struct sync_out down; /* to the region's relay */
 	struct position down_end; /* the down log's end in the database */
 	uint64_t down_skip_seq; /* after the next batch, sending continues behind this seq; or 0 */
+	bool has_missed_prefunding; /* it was offline then, so its next report starts another run */
 	bool is_presented; /* the relay has presented it on its present connection */
 	unsigned due; /* enum hq_due: what is still to be sent for it */
 	STAILQ_ENTRY(hq_stream) in_due, in_unsent; /* in these lists of struct relays */

@@ -33,9 +33,16 @@ static struct {
 
 _Static_assert(AT_ONCE == 100, "as in the statement `due`");
 
-static bool has_room(const struct hqd *h, const struct hq_stream *s)
+/* AV3 A store that its relay has only presented counts as reachable for some seconds. That is not
+ * enough here, so the store itself must have sent something. */
+static bool is_online(const struct hqd *h, const struct hq_stream *s)
 {
-	return s->is_active && streams_is_log_open(h, s) &&
+	return streams_is_online(s, 0) && !streams_is_overdue(h, s);
+}
+
+static bool may_get_grants(const struct hqd *h, const struct hq_stream *s)
+{
+	return is_online(h, s) && streams_is_log_open(h, s) &&
 	       ingest_n_transits(h->ingest, s->index) < UNDER_WAY_MAX &&
 	       ingest_transit_room(h->ingest) > INGEST_MAX_TRANSITS / 2;
 }
@@ -139,7 +146,7 @@ static void state_prefunded(struct down_op *op)
 
 static int fill(void *ctx, struct down_op *op)
 {
-	int at = 0, r = has_room(prefunding.h, prefunding.stream) ? 0 : ERR_AGAIN;
+	int at = 0, r = may_get_grants(prefunding.h, prefunding.stream) ? 0 : ERR_AGAIN;
 	struct account_view view;
 	struct wants_rows t;
 
@@ -217,7 +224,8 @@ void cards_prefund(struct hqd *h, void (*done)(void *ctx, int err, const char *m
 	prefunding.h = h;
 	prefunding.done = done;
 	for (uint32_t i = 0; i < h->n_streams; i++) {
-		if (!has_room(h, h->streams[i]))
+		h->streams[i]->has_missed_prefunding = !is_online(h, h->streams[i]);
+		if (!may_get_grants(h, h->streams[i]))
 			continue;
 		sqltext_item_int(&stores, h->streams[i]->node);
 	}

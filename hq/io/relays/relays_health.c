@@ -101,8 +101,9 @@ static void apply(struct hqd *h, const struct health_report *x)
 	s->relayed_seq = p->relayed_seq;
 	s->rules_version = p->rules_version;
 	s->is_immovable = !p->follows_assignment;
-	if (!s->rules.has_format)
-		h->up->cards_due(h); /* imported value may wait for this new host */
+	if (!s->rules.has_format || s->has_missed_prefunding)
+		h->up->cards_due(h); /* imported value may wait for this host */
+	s->has_missed_prefunding = false;
 	s->rules.has_format = true;
 	s->rules.format = p->rules_format < INT32_MAX ? p->rules_format : INT32_MAX;
 	s->rules.ready = p->rules_ready;
