@@ -128,11 +128,12 @@ static bool may_lack_unspent(const struct agent_case *x, int64_t lot)
 	const struct agent_want *w = agent_want_find(x->a, x->c);
 	const struct account *acc = x->l->account;
 
+	/* Nobody would notice a wrong amount, so no holder may have unreported entries either. */
+	if (x->c->is_for_online && !x->c->is_quote)
+		return w == NULL || w->verdict != AGENT_VERDICT_SHORT || !w->is_total_known;
 	if (w != NULL && w->need.lot == lot &&
 	    (w->verdict == AGENT_VERDICT_HELD || w->verdict == AGENT_VERDICT_SHORT))
 		return w->verdict == AGENT_VERDICT_HELD;
-	if (x->c->is_for_online && !x->c->is_quote) /* nobody would notice a wrong amount */
-		return true;
 	/* Facts count a grant as ours, even if it has not arrived. */
 	return acc->facts_down_seq > x->a->down.accepted.seq || agent_has_some_elsewhere(acc, lot);
 }
