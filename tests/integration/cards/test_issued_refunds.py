@@ -53,6 +53,7 @@ class IssuedLots(CardsCase):
         self.refund(self.other, sale)
         self.wait_for(self.other)
         self.assertEqual(self.refund(self.host, lot, card_no=card)["amount"], 7000)
+        self.call(self.host, f"orders/{refund['order_no']}/cancel", "order_conflict", verb="refund")
         self.wait_balance(self.account(card), 0, 0, 40)
         self.assertEqual(self.chain.sql(
             "SELECT sum(q.total) FROM trib.store s, LATERAL (SELECT DISTINCT business_day FROM trib.day_total"
