@@ -135,7 +135,8 @@ static void print_sample(FILE *f)
 	config_print_help(keys, N_KEYS, f);
 }
 
-static const struct daemon_cli cli = { "trib-crm", usage, NULL, "enroll", print_sample, { NULL } };
+static const struct daemon_cli cli = { "trib-crm",   usage,    NULL, "enroll",
+				       print_sample, { NULL }, NULL };
 
 static int check_failover(const struct config *c, char *err)
 {

@@ -23,7 +23,6 @@ crm_gateways_need = [common_client, dependency('expat')]
 crm_sources = crm_providers + crm_gateways + files(
   'io/api/api.c',
   'io/api/appointments.c',
-  'io/api/campaigns.c',
   'io/api/doctor.c',
   'io/api/follow_ups.c',
   'io/api/messages.c',
@@ -55,6 +54,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/online/membership_order.c',
   'io/online/till_client.c',
   'io/page/account.c',
+  'io/page/admission.c',
   'io/page/appointments.c',
   'io/page/booking.c',
   'io/page/cancellation.c',
@@ -88,7 +88,6 @@ crm_sources = crm_providers + crm_gateways + files(
 
 crm_sql = sql_header.process(
   'io/api/appointments.sql',
-  'io/api/campaigns.sql',
   'io/api/follow_ups.sql',
   'io/api/messages.sql',
   'io/api/payments.sql',
@@ -121,5 +120,8 @@ crm_sql = sql_header.process(
   'io/statistics/follower.sql',
   preserve_path_from: meson.project_source_root())
 
-trib_crm = executable('trib-crm', crm_sources, crm_sql, schema_known,
-  dependencies: [crm_gateways_need, common_pg], link_with: crm_core_lib, install: true)
+crm_routes = custom_target('crm_routes', output: ['routes.c', 'handlers.h'], depfile: 'routes.d',
+  command: [make_routes, 'crm', '@OUTPUT@', '@DEPFILE@'], depend_files: routes_inputs)
+
+trib_crm = executable('trib-crm', crm_sources, crm_sql, crm_routes, schema_known,
+  dependencies: [crm_gateways_need, common_call], link_with: crm_core_lib, install: true)

@@ -38,12 +38,11 @@
 #define STOP_WAIT_US 15000000
 #define SESSION "-c statement_timeout=60s -c jit=off"
 #define BATCH_SESSION "-c statement_timeout=1h -c jit=off"
+#define SLOW_PAGES_MAX 100 /* at 500 ms each, all get a turn within a minute */
+#define LOCK_TIMED_OUT "55P03" /* SQLSTATE */
+#define STATEMENT_TIMED_OUT "57014"
 
-#define X(method, pattern, handler) { method, pattern, handler },
-static const struct route routes[] = { ROUTES(X){ 0 } };
-#undef X
-
-static struct crmd crm = { .routes = routes };
+static struct crmd crm = { .routes = api_routes };
 static struct service service;
 static struct http_server *public_listener;
 
@@ -59,6 +58,43 @@ static void on_ready(struct crmd *d)
 	renewal_worker_wake(d);
 	renewal_monitor_start(d);
 	webhooks_wake(d);
+}
+
+/* ---- statements that must not delay others (CR24) ----
+ *
+ * PostgreSQL has rolled back a statement that has timed out, so it can run again. */
+
+static bool has_state(const PGresult *refusal, const char *state)
+{
+	const char *its = PQresultErrorField(refusal, PG_DIAG_SQLSTATE);
+
+	return its != NULL && strcmp(its, state) == 0;
+}
+
+static struct db *redirect_page(const PGresult *refusal)
+{
+	if (!has_state(refusal, LOCK_TIMED_OUT) && !has_state(refusal, STATEMENT_TIMED_OUT))
+		return NULL;
+	return db_queued(crm.slow_page) < SLOW_PAGES_MAX ? crm.slow_page : NULL;
+}
+
+/* The workers hold the locks that a callback needs, so it cannot deadlock with them on their connection. */
+static struct db *redirect_callback(const PGresult *refusal)
+{
+	return has_state(refusal, LOCK_TIMED_OUT) ? crm.db : NULL;
+}
+
+static int create_public_connections(const char *postgres)
+{
+	if (db_create_with(crm.loop, postgres, "trib-crm page", SESSION, &crm.page) < 0 ||
+	    db_create_with(crm.loop, postgres, "trib-crm slow page", SESSION, &crm.slow_page) < 0 ||
+	    db_create_with(crm.loop, postgres, "trib-crm codes", SESSION, &crm.codes) < 0 ||
+	    db_create_with(crm.loop, postgres, "trib-crm callbacks", SESSION, &crm.callbacks) < 0)
+		return ERR_FULL;
+	db_redirect(crm.page, "-c lock_timeout=20ms -c statement_timeout=2s", redirect_page);
+	db_redirect(crm.slow_page, "-c lock_timeout=500ms", redirect_page);
+	db_redirect(crm.callbacks, "-c lock_timeout=100ms", redirect_callback);
+	return 0;
 }
 
 /* ---- start ---- */
@@ -202,6 +238,7 @@ int crmd_run(const struct config *c)
 	static struct ev_signal term, interrupt;
 	const char *postgres = config_string(c, "crm", "postgres");
 
+	service_raise_file_limit();
 	if (begin(c) < 0 || lock_data_dir() < 0 || read_credentials() < 0 ||
 	    note_key_load(crm.data_dir) < 0 || start_messages() < 0 || revoked_load(&crm) < 0 ||
 	    webhooks_load_key(&crm) < 0 || start_http(c) < 0 ||
@@ -209,10 +246,8 @@ int crmd_run(const struct config *c)
 	    db_create_with(crm.loop, postgres, "trib-crm batch", BATCH_SESSION, &crm.batch) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm reads", SESSION, &crm.reader) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm feed", SESSION, &crm.feed) < 0 ||
-	    db_create_with(crm.loop, postgres, "trib-crm page", SESSION, &crm.page) < 0 ||
-	    db_create_with(crm.loop, postgres, "trib-crm codes", SESSION, &crm.codes) < 0 ||
-	    follower_create(&crm) < 0 || record_exchange_start(&crm) < 0 ||
-	    instance_start(&crm, on_ready) < 0)
+	    create_public_connections(postgres) < 0 || follower_create(&crm) < 0 ||
+	    record_exchange_start(&crm) < 0 || instance_start(&crm, on_ready) < 0)
 		return 1;
 	ev_signal_init(&term, on_signal, SIGTERM);
 	ev_signal_start(crm.loop, &term);
@@ -230,6 +265,8 @@ int crmd_run(const struct config *c)
 	record_exchange_stop();
 	db_destroy(crm.codes);
 	db_destroy(crm.page);
+	db_destroy(crm.slow_page);
+	db_destroy(crm.callbacks);
 	db_destroy(crm.feed);
 	db_destroy(crm.reader);
 	db_destroy(crm.batch);

@@ -9,7 +9,6 @@
 #include <time.h>
 
 #include "common/io/time_zone.h"
-#include "ctl/rule_text.h"
 #include "ctl/text.h"
 
 #define ANSWER_MAX_BYTES ((size_t)96 * 1024 * 1024)
@@ -201,17 +200,34 @@ static bool is_call_unknown(const char *path, const json_t *error)
 	       text_of(error, "param") == NULL && strncmp(path, "/v1/lanes/", 10) != 0;
 }
 
+/* Add the store's code to a parameter such as `stores[3].phone`, because users find a code faster than
+ * an index. Returns ret, or else param, which may be NULL. */
+static const char *with_listed_store(const char *param, const json_t *body, char ret[PATH_BYTES])
+{
+	const char *code = NULL;
+	size_t i;
+
+	if (param != NULL && sscanf(param, "stores[%9zu]", &i) == 1)
+		code = text_of(json_array_get(json_object_get(body, "stores"), i), "store");
+	if (code == NULL)
+		return param;
+	snprintf(ret, PATH_BYTES, "%s%s%s", param, T(": store ", "：门店 "), code);
+	return ret;
+}
+
 /* Print the error JSON of a service: what is wrong, with what, why, the code and trace id. */
 static void report_error(const struct service *s, const char *path, const json_t *body, long status,
 			 const json_t *answer)
 {
 	const json_t *error = json_object_get(answer, "error");
 	const char *sentence = text_of(json_object_get(error, "message"), T("en", "zh"));
-	const char *code = text_of(error, "code"), *param = text_of(error, "param");
+	char place[PATH_BYTES];
+	const char *code = text_of(error, "code");
+	const char *param = with_listed_store(text_of(error, "param"), body, place);
 	const char *detail = text_of(error, "detail"), *trace = text_of(error, "trace_id");
 	const char *english = text_of(json_object_get(error, "message"), "en");
 	const char *colon = T(": ", "：");
-	char text[512], words[RULE_TEXT_BYTES];
+	char text[512];
 
 	if (code == NULL) {
 		say(T("%s answered with status %ld", "%s 返回状态码 %ld"), s->url, status);
@@ -228,13 +244,15 @@ static void report_error(const struct service *s, const char *path, const json_t
 		param = "--last4";
 	if (detail != NULL && english != NULL && strcmp(detail, english) == 0)
 		sentence = T("The rules have a mistake", "规则有误"); /* the detail follows */
+	if (text_lang() == LANG_ZH && text_of(error, "detail_zh") != NULL)
+		detail = text_of(error, "detail_zh");
 	if ((strcmp(code, "not_found") == 0 || strcmp(code, "unknown_account") == 0) &&
 	    name_missing(path, body, param, text, sizeof(text)))
 		param = NULL;
 	else
 		copy_sentence(sentence != NULL ? sentence : code, text, sizeof(text));
 	say("%s%s%s%s%s%s[%s%s%s]", text, param != NULL ? colon : "", param != NULL ? param : "",
-	    detail != NULL ? colon : "", detail != NULL ? rule_text(detail, words) : "",
+	    detail != NULL ? colon : "", detail != NULL ? detail : "",
 	    param != NULL || detail != NULL ? " " : T(". ", "。"), code, trace != NULL ? ", " : "",
 	    trace != NULL ? trace : "");
 }

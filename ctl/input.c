@@ -41,7 +41,8 @@ char *input_read(const char *path, size_t max, size_t *ret_len)
 	char *text = f != NULL ? read_text(f, max, ret_len) : NULL;
 
 	if (text == NULL)
-		say("%s: %s", path, strerror(errno));
+		say("%s: %s", path,
+		    errno == ENOENT ? T(strerror(ENOENT), "没有这个文件") : strerror(errno));
 	if (f != NULL && f != stdin)
 		fclose(f);
 	return text;

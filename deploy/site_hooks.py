@@ -1,10 +1,15 @@
 """The hooks with which MkDocs makes the site of mkdocs.yml. docs/internals/site.md has the design."""
 
+import hashlib
 import json
 import os
 import pathlib
 import re
+import subprocess
+import tarfile
+import tempfile
 
+from mkdocs.exceptions import PluginError
 from mkdocs.structure.files import File, Files
 
 TOP = pathlib.Path(__file__).resolve().parents[1]
@@ -13,6 +18,11 @@ HAN = "\u4e00-\u9fff"
 HAN_OR_PUNCTUATION = f"{HAN}\u3000-\u303f\uff00-\uffef“”"
 # The search of Material 8 shows so many characters of a text, and finds a Chinese phrase of up to so many.
 TEASER_LENGTH, PHRASE_LENGTH = 320, 8
+
+CONTRACTS = ("hq", "openapi")  # in api/
+RENDERER = "swagger-ui-dist@5.36.0"
+RENDERER_SHA256 = "685a2b38b5d6eab2dbc096a8596db11cc7409cdb671d2e3bec8f9b017d0d566b"
+RENDERER_FILES = ("swagger-ui-bundle.js", "swagger-ui.css", "swagger-ui-bundle.js.LICENSE.txt", "LICENSE", "NOTICE")
 
 
 def links_of(path, text):
@@ -47,6 +57,52 @@ def sections_of(index):
     return sections
 
 
+def fetch_renderer():
+    """The path of the renderer's package in the cache. npm only downloads it, without dependencies or scripts."""
+    cache = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "tributary")
+    package = cache / f"site-{RENDERER_SHA256[:16]}.tgz"
+    if package.exists():
+        return package
+    cache.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=cache) as scratch:
+        try:
+            subprocess.run(["npm", "pack", "--ignore-scripts", "--loglevel=error", "--fetch-retries=1", RENDERER],
+                           cwd=scratch, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, timeout=400, check=True)
+        except (OSError, subprocess.SubprocessError) as error:
+            raise PluginError(f"npm could not fetch {RENDERER}: {error}") from error
+        fetched, = pathlib.Path(scratch).glob("*.tgz")
+        if hashlib.sha256(fetched.read_bytes()).hexdigest() != RENDERER_SHA256:
+            raise PluginError(f"{RENDERER} does not have the expected hash")
+        return fetched.rename(package)
+
+
+def for_readers(contract):
+    """The contract with each call's rights behind its summary, where the list of calls shows them. The tills' API has
+    kinds of tokens instead."""
+    for item in contract["paths"].values():
+        for call in (item[method] for method in ("get", "post", "put", "delete") if method in item):
+            tokens = [name for way in call.get("security", contract.get("security", [])) for name in way]
+            if call.get("x-rights"):
+                call["summary"] += f" (rights: {', '.join(call['x-rights'])})"
+            else:
+                right = "; rights: manager" if call.get("x-manager") else ""
+                call["summary"] += f" (token: {' or '.join(tokens) or 'none'}{right})"
+    return contract
+
+
+def write_reference_pages(folder):
+    """Write NAME.html beside each contract."""
+    (folder / "swagger-ui").mkdir(parents=True, exist_ok=True)
+    with tarfile.open(fetch_renderer()) as package:
+        for name in RENDERER_FILES:
+            (folder / "swagger-ui" / name).write_bytes(package.extractfile(f"package/{name}").read())
+    for name in CONTRACTS:
+        contract = for_readers(json.loads(read(f"api/{name}.json")))
+        page = read("deploy/site_reference.html").replace("@NAME@", name).replace("@TITLE@", contract["info"]["title"])
+        text = json.dumps(contract, ensure_ascii=False).replace("<", r"\u003c")
+        (folder / f"{name}.html").write_text(page.replace("@CONTRACT@", text), "utf-8")
+
+
 def on_config(config):
     config["nav"] = [
         {"English": [{"Tributary": "README.md"}, {"All pages": "docs/README.md"}, *sections_of("docs/README.md"),
@@ -64,7 +120,9 @@ def on_files(files, config):
 
 
 def on_page_content(html, **_):
-    """A browser shows a line break as a space, which is wrong in Chinese and would split a word for the search."""
+    """Lead each link to a contract to its reference page, and join Chinese lines. A browser shows a line break as a
+    space, which is wrong in Chinese and would split a word for the search."""
+    html = re.sub(rf'(href="[./]*api/(?:{"|".join(CONTRACTS)}))\.json"', r'\1.html"', html)
     return re.sub(f"(?s)(<pre.*?</pre>)|(?<=[{HAN_OR_PUNCTUATION}])\n *(?=[{HAN_OR_PUNCTUATION}])", r"\1", html)
 
 
@@ -80,6 +138,11 @@ def on_post_page(html, **_):
 
 
 def on_post_build(config):
+    write_reference_pages(pathlib.Path(config["site_dir"], "api"))
+    index_chinese(config)
+
+
+def index_chinese(config):
     """Material 9 has a search plugin that splits Chinese into words. Material 8 finds only the beginning of a run of
     characters, so we add each run's suffixes to the index, behind the text that a result shows."""
     if "material/search" in config["plugins"]:

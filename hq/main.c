@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -20,8 +19,10 @@
 #include "common/io/http/tls_listener.h"
 #include "common/io/log.h"
 #include "common/io/pg/connect.h"
+#include "common/io/service.h"
 #include "common/io/time_zone.h"
 #include "common/io/xalloc.h"
+#include "hq/api/routes.h"
 #include "hq/io/chain_zone.h"
 #include "hq/io/check/check.h"
 #include "hq/io/finance/conversion.h"
@@ -81,6 +82,8 @@ static const struct config_key keys[] = {
 	  "so often, in seconds, we look for such days, and for tills' lists and bills to compare again" },
 	{ "hq", "quota_check_s", CONFIG_INT, "15", false, 1, 45,
 	  "so often, in seconds, HQ compares the stores' totals with their quotas" },
+	{ "hq", "refill_delay_s", CONFIG_INT, "2", false, 0, 86400,
+	  "HQ gathers new entries for so many seconds before it chooses usual stores and refills them" },
 	{ "hq", "chain_name", CONFIG_STRING, "tributary", false, 0, 0,
 	  "the chain's name, shown to users" },
 	{ "hq", "time_zone", CONFIG_STRING, NULL, false, 0, 0,
@@ -137,7 +140,8 @@ static void print_sample(FILE *f)
 }
 
 static const struct daemon_cli cli = { "trib-hq",     usage,        NULL,
-				       "books-check", print_sample, { "user", "recover" } };
+				       "books-check", print_sample, { "user", "recover" },
+				       NULL };
 
 static int use_time_zone(const struct config *c, char *err)
 {
@@ -212,18 +216,6 @@ static int check_config(const struct config *c, char *err)
 
 /* ---- start ---- */
 
-/* Raise the limit of open files: each connection takes a descriptor, also that of an
- * unauthenticated client at the enrolment socket. */
-static void raise_descriptor_limit(void)
-{
-	struct rlimit limit;
-
-	if (getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur < limit.rlim_max) {
-		limit.rlim_cur = limit.rlim_max;
-		(void)setrlimit(RLIMIT_NOFILE, &limit);
-	}
-}
-
 int main(int argc, char **argv)
 {
 	static struct hqd_http http;
@@ -236,13 +228,13 @@ int main(int argc, char **argv)
 	 * count as lost, and its entries would be booked unchecked. */
 	json_set_alloc_funcs(xmalloc, free);
 	if (argc == 3 && strcmp(argv[1], CONVERSION_COMMAND) == 0)
-		return conversion_main(argv[2]);
+		return conversion_main(api_routes, argv[2]);
 	if (argc >= 2 && strcmp(argv[1], "setup") == 0)
 		return setup_main(argc, argv);
 	status = daemon_begin(argc, argv, &cli, &a);
 	if (status >= 0)
 		return status;
-	raise_descriptor_limit();
+	service_raise_file_limit();
 	signal(SIGPIPE, SIG_IGN);
 	if (read_config(a.config, &c, &http) != 0)
 		return 2;

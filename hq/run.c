@@ -16,12 +16,12 @@
 #include "common/io/log.h"
 #include "common/io/service.h"
 #include "common/io/xalloc.h"
-#include "hq/io/api/action_writer.h"
-#include "hq/io/api/api.h"
-#include "hq/io/api/admin/daemon_metrics.h"
-#include "hq/io/api/export.h"
-#include "hq/io/api/finance/liability_report.h"
-#include "hq/io/api/routes.h"
+#include "hq/api/action_writer.h"
+#include "hq/api/api.h"
+#include "hq/api/admin/daemon_metrics.h"
+#include "hq/api/export.h"
+#include "hq/api/finance/liability_report.h"
+#include "hq/api/routes.h"
 #include "hq/io/archive/archive.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/backup.h"
@@ -256,6 +256,8 @@ static void on_may_decide(struct hqd *h)
 	incarnations_revoke_stored(h);
 	hq_wants_look_again();
 	facts_send_due(h);
+	usual_stores_wake(h);
+	refills_wake(h);
 	member_news_send(h);
 	settings_announce_due(h);
 	fleet_changed(h); /* a restore stops the upgrade */
@@ -272,6 +274,7 @@ static void on_books_grew(struct hqd *h, const struct ingest_group *g,
 		hq_wants_booked(g);
 		tier_review_booked(g);
 		report_sums_wake(g);
+		usual_stores_wake(h);
 	}
 	if (g != NULL && g->late != NULL)
 		incarnations_release_due(h);
@@ -281,12 +284,8 @@ static void on_books_grew(struct hqd *h, const struct ingest_group *g,
 		facts_send_due(h);
 }
 
-#define X(method, pattern, handler, rights, flags) { method, pattern, handler, rights, flags },
-static const struct route routes[] = { ROUTES(X){ 0 } };
-#undef X
-
 static const struct hq_up handlers = { .load_sqls = load_sqls,
-				       .routes = routes,
+				       .routes = api_routes,
 				       .books_loaded = load_state,
 				       .books_opened = on_books_opened,
 				       .books_grew = on_books_grew,
@@ -300,6 +299,7 @@ static const struct hq_up handlers = { .load_sqls = load_sqls,
 				       .is_grant_due = hq_wants_are_due,
 				       .is_want_open = hq_wants_are_open,
 				       .cards_due = cards_do_due,
+				       .refills_due = refills_wake,
 				       .card_asked = cards_on_ask,
 				       .incarnation_asked = incarnations_on_request,
 				       .pool_grew = hq_wants_look_again,

@@ -171,6 +171,14 @@ CREATE TABLE trib.claim (
 	PRIMARY KEY (store, incarnation)
 );
 
+-- What the to-do list needs of each store's last Availability. A store that never had anything to report has no row.
+CREATE TABLE trib.availability (
+	store integer PRIMARY KEY,
+	was_off boolean NOT NULL,      -- its host was switched off for an hour or more in seven days
+	holders jsonb NOT NULL,        -- {code of an offline store: sales that were refused because it held the value}
+	reported_at timestamptz NOT NULL
+);
+
 -- Hosts whose journal was cloned or restored ask for the next incarnation.
 CREATE TABLE trib.incarnation_request (
 	store integer NOT NULL,

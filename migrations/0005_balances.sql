@@ -35,7 +35,11 @@ CREATE TABLE trib.account (
 	pin_no bigint,                 -- of the decision that set the PIN; an empty pin_sealed: one must be set
 	is_taken_over boolean NOT NULL DEFAULT false,
 	old_system integer,            -- the store in whose old system its money is
-	is_sent_back boolean NOT NULL DEFAULT false
+	is_sent_back boolean NOT NULL DEFAULT false,
+	-- As in struct usual. These are hints, which the books check does not prove (AV1).
+	usual_store integer,           -- null: none is named yet, and refills go to the home. 0: no store
+	last_seller integer NOT NULL DEFAULT 0,
+	last_granted integer NOT NULL DEFAULT 0
 );
 CREATE INDEX ON trib.account (home_store);
 CREATE INDEX ON trib.account (merged_into) WHERE merged_into IS NOT NULL;
@@ -46,7 +50,8 @@ CREATE INDEX ON trib.account (opened_at, account);
 -- The full card numbers.
 CREATE TABLE trib.card (
 	card_no text PRIMARY KEY,
-	account uuid NOT NULL
+	account uuid NOT NULL,
+	hash uuid                      -- the card in trib.card_state; null if that equals `account`
 );
 CREATE INDEX ON trib.card (account);
 

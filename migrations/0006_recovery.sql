@@ -49,6 +49,7 @@ CREATE TABLE trib.redo (
 	of_incarnation integer,
 	of_seq bigint,
 	refunded bigint,
+	is_refill boolean,
 	is_void boolean NOT NULL DEFAULT false, -- it can never be booked
 	PRIMARY KEY (store, incarnation, seq)
 );
@@ -61,7 +62,8 @@ CREATE TABLE trib.card_redo (
 	accounts uuid[] NOT NULL,
 	lots bigint[] NOT NULL,
 	bytes bytea NOT NULL,
-	old_key uuid
+	old_key uuid,
+	receipt bigint[]               -- that it refunds, as trib.is_receipt_at_hq() takes it
 );
 CREATE INDEX ON trib.card_redo (account, no);
 
@@ -90,7 +92,7 @@ CREATE TYPE trib.back AS (
 	entity text, time_zone text, cutoff_min integer,
 	account uuid, tier text, tier_no bigint, slices bigint[], of_incarnation integer, of_seq bigint,
 	refunded bigint, version bigint, name text, bytes bytea, parts bytea, starts_s bigint,
-	years integer, staff jsonb, allows_top_ups boolean
+	years integer, staff jsonb, allows_top_ups boolean, is_refill boolean
 );
 
 -- What trib-backup reports from the second machine, for the doctor. The table has one row.

@@ -9,6 +9,7 @@ CREATE TABLE trib.rule_set (
 	reason text NOT NULL,
 	published_at timestamptz NOT NULL DEFAULT now(),
 	parts bytea,                   -- its top, and `source` is empty; null: a plain set
+	coupon_rules text[],           -- the ids of its rules with `issue`; null: a restore has lost its parts
 	starts_at timestamp,           -- in store time; null: at once
 	effective_at timestamptz       -- when that is in the last of the stores
 );
@@ -40,6 +41,10 @@ CREATE TABLE trib.tier_status (
 	has_bought boolean NOT NULL,   -- false: it had no sale at its last tier review
 	holds_from timestamptz,        -- outside of these times, by trib-hq's clock, the tier must be
 	holds_to timestamptz,          -- decided anew
+	-- The tiers of the running memberships. While there is one, account.tier is the highest of these and of
+	-- `earned_tier`, which may also be a given one. Otherwise only account.tier has that tier.
+	paid_tiers text[] NOT NULL DEFAULT '{}',
+	earned_tier text NOT NULL DEFAULT '',
 	given text,                    -- the tier that a user or an import gave last
 	given_until date,
 	given_reason text,
@@ -50,6 +55,7 @@ CREATE TABLE trib.tier_status (
 );
 CREATE INDEX ON trib.tier_status (holds_from) WHERE holds_from IS NOT NULL;
 CREATE INDEX ON trib.tier_status (holds_to) WHERE holds_to IS NOT NULL;
+CREATE INDEX ON trib.tier_status (account) WHERE paid_tiers <> '{}';
 
 -- Each tier that an account has ever had.
 CREATE TABLE trib.tier_had (

@@ -16,12 +16,15 @@ INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, posit
 	('fetched', 'store', 'fen', 'day', 'refused', 1000000, 10),
 	('fetched_own', 'store', 'fen', 'day', 'refused', 10000000, 20),
 	('fetched_points', 'store', 'points', 'day', 'refused', 500000, 30),
+	('refilled', 'store', 'fen', 'day', 'refused', 2000000, 35),
 	('receipts', 'store', 'count', 'hour', 'refused', 60, 40),
 	('issued', 'store', 'fen', 'day', 'alert', 10000000, 50),
+	('unverifiable', 'store', 'fen', 'day', 'alert', 200000, 55), -- collected by the tender `other`
 	('paid_out', 'store', 'fen', 'day', 'alert', 500000, 60),
 	('points_earned', 'store', 'points', 'day', 'alert', 500000, 70),
 	('points_debt', 'store', 'points', 'day', 'alert', 10000, 80),
 	('subsidies', 'store', 'fen', 'day', 'alert', 200000, 90),
+	('rewards', 'store', 'count', 'day', 'alert', 50, 95), -- for the accounts that it has opened lately
 	('small_changes', 'store', 'fen', 'day', 'refused', 200000, 100),
 	('card_changes', 'store', 'count', 'day', 'refused', 200, 110),
 	('blocks', 'store', 'count', 'day', 'refused', 200, 120),

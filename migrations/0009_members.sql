@@ -3,18 +3,22 @@
 -- Each change of a member's record, encrypted.
 CREATE TABLE trib.member_change (
 	no bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, -- one connection writes, so they are committed in order
-	account uuid NOT NULL,
+	account uuid NOT NULL,         -- the remaining account; a merge changes it (B93)
+	entered_for uuid NOT NULL,     -- the account to which the encryption and the search tags are bound
+	priority integer NOT NULL DEFAULT 0, -- a merge puts the changes that it moves below all others
 	source integer NOT NULL,       -- a store; 0: a user at HQ; -1: the old system
+	is_replaced boolean NOT NULL DEFAULT false, -- by the final export; it then only gives former contacts (CR7)
 	at timestamptz NOT NULL,
 	sealed bytea NOT NULL,
 	phone bytea,                   -- these three are hashes of "" where the change clears the field
 	last4 bytea,
-	birthday bytea
+	birthday bytea,
+	moved_from uuid[]              -- the accounts that have had it before merges; their homes keep a copy
 );
 CREATE INDEX ON trib.member_change (account);
-CREATE INDEX ON trib.member_change (phone) WHERE phone IS NOT NULL;
+CREATE INDEX ON trib.member_change (phone, at) WHERE phone IS NOT NULL;
 
--- The members whose records were erased.
+-- Each account of the members whose records were erased.
 CREATE TABLE trib.member_forgotten (
 	account uuid PRIMARY KEY,
 	at timestamptz NOT NULL DEFAULT now(),
@@ -35,7 +39,16 @@ CREATE TABLE trib.member_due (
 	no bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
 	store integer NOT NULL,
 	forgotten uuid,
-	UNIQUE NULLS NOT DISTINCT (store, forgotten)
+	outdated uuid,
+	UNIQUE NULLS NOT DISTINCT (store, forgotten, outdated)
+);
+
+-- The stores that have found an account by its present phone number, and may remember that (M7).
+CREATE TABLE trib.member_found (
+	account uuid NOT NULL,         -- for which the number was entered
+	store integer NOT NULL,
+	found_as uuid NOT NULL,        -- the remaining account at that time
+	PRIMARY KEY (account, store, found_as)
 );
 
 -- The latest withdrawal of a consent, and the latest erasure, of each member. HQ compares these with the file in its

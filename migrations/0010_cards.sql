@@ -59,7 +59,8 @@ CREATE TYPE trib.card_item AS (
 	new_card uuid, card_no text, masked text, into_account uuid, pin bytea, holder integer, slices bigint[],
 	store integer, account_type text, has_member boolean, is_waiting boolean, old_key uuid,
 	lot bigint, principal bigint, bonus bigint, points bigint, expires integer, tier text, tier_until integer,
-	is_prefunded boolean, is_again boolean,
+	paid_tier text, paid_from integer, paid_until integer, is_prefunded boolean, is_again boolean,
+	receipt bigint[], amount bigint, seq bigint, business_day integer, days_used integer,
 	lane bigint, rule text, issued_on integer, campaign text, call_key text
 );
 
@@ -100,11 +101,21 @@ CREATE TABLE trib.package_back (
 	PRIMARY KEY (account, lot)
 );
 
--- The accounts that HQ must prefund in a store.
-CREATE TABLE trib.prefund_due (
+-- The accounts that HQ may have to refill in a store.
+CREATE TABLE trib.refill_due (
 	store integer NOT NULL,
 	account uuid NOT NULL,
 	-- The lot of a package that is to be granted as a whole; 0: a part of the balance.
 	lot bigint NOT NULL DEFAULT 0,
+	is_import boolean NOT NULL DEFAULT false,
+	turn integer NOT NULL DEFAULT 0, -- as in trib.facts_due
 	PRIMARY KEY (store, account, lot)
 );
+CREATE INDEX ON trib.refill_due (store) WHERE is_import;
+
+-- The last row of trib.booking that the usual stores and trib.refill_due include. The table has one row.
+CREATE TABLE trib.refill_cursor (
+	one boolean PRIMARY KEY DEFAULT true CHECK (one),
+	booking bigint NOT NULL DEFAULT 0
+);
+INSERT INTO trib.refill_cursor DEFAULT VALUES;

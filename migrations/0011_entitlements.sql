@@ -28,6 +28,8 @@ CREATE TABLE trib.membership (
 	paid bigint NOT NULL CHECK (paid > 0),
 	rate_num bigint NOT NULL,      -- the sale's points rate
 	rate_den bigint NOT NULL,
+	not_before date,               -- these two as in the message Membership
+	ordinal integer NOT NULL,
 	PRIMARY KEY (store, incarnation, seq)
 );
 CREATE INDEX ON trib.membership (account);
@@ -45,7 +47,42 @@ CREATE TABLE trib.membership_refund (
 	amount bigint NOT NULL,        -- below 0: a reversal
 	refund_incarnation integer NOT NULL, -- the refund that this entry is, or undoes
 	refund_seq bigint NOT NULL,
+	days_used integer,             -- null: a gesture, or the cancel of the order
 	PRIMARY KEY (of_store, of_incarnation, of_seq, store, incarnation, seq)
+);
+
+-- The paid days that each card has brought from the old system, by its last export.
+CREATE TABLE trib.membership_imported (
+	card uuid PRIMARY KEY,
+	account uuid NOT NULL,
+	no bigint NOT NULL,            -- of its decision
+	tier text NOT NULL,
+	first_day date NOT NULL,
+	last_day date NOT NULL CHECK (last_day >= first_day),
+	ended_on date                  -- HQ has ended it: it keeps only its days before this one
+);
+CREATE INDEX ON trib.membership_imported (account);
+
+-- The result of the queue (EN4), which the tier review writes. The key of an imported period is (0, 0, no).
+CREATE TABLE trib.membership_period (
+	store integer,
+	incarnation integer,
+	seq bigint,
+	first_day date NOT NULL,
+	last_day date NOT NULL,        -- before first_day: it has no days
+	is_last boolean NOT NULL,      -- a renewal of its tier would repeat this sale
+	paid_until date,               -- of its tier, if is_last; null if the tier has no days
+	PRIMARY KEY (store, incarnation, seq)
+);
+
+-- The first day that a period had in the queue when a month was closed, if that was not the day on its receipt.
+CREATE TABLE trib.membership_closed (
+	store integer,
+	incarnation integer,
+	seq bigint,
+	month date,
+	first_day date NOT NULL,
+	PRIMARY KEY (store, incarnation, seq, month)
 );
 
 -- Each coupon that HQ has issued. `account` is the one to which it was issued; a merge does not change it. A key is

@@ -115,8 +115,13 @@ CREATE TABLE crm.opt_out (
 -- this table and the next (CR5).
 CREATE TABLE crm.opt_out_line (
 	no bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, -- in the order of the commits
-	line text COLLATE "C" NOT NULL UNIQUE
+	line text COLLATE "C" NOT NULL UNIQUE,
+	recipient bytea NOT NULL,      -- as in crm.opt_out, or the account whose member has lifted their opt-outs
+	class text NOT NULL,
+	is_lift boolean NOT NULL,
+	at timestamptz NOT NULL
 );
+CREATE INDEX ON crm.opt_out_line (recipient);
 
 -- The ids of the files `revoked`. Only a trib-crm with `failover` writes them here.
 CREATE TABLE crm.revoked (

@@ -64,6 +64,7 @@ CREATE TABLE crm.event (
 	account uuid,
 	data jsonb NOT NULL
 );
+CREATE INDEX ON crm.event (account) WHERE type NOT LIKE 'entry.%'; -- for crm.forget()
 
 -- One row: the highest number that an event may have.
 CREATE TABLE crm.event_head (
@@ -108,6 +109,7 @@ CREATE TABLE crm.member (
 	last_store text,               -- of the last visit
 	home_store text NOT NULL,
 	tier text NOT NULL DEFAULT '',
+	other_tiers text[] NOT NULL DEFAULT '{}', -- that hold beside it
 	tags text[] NOT NULL DEFAULT '{}' -- set by users, so a rebuild keeps them
 ) WITH (fillfactor = 85);
 
@@ -200,6 +202,7 @@ CREATE TABLE crm.enrolment (
 	day date NOT NULL,             -- on which it was found, and later that on which it was enrolled
 	rewarded_on date,
 	skips_message boolean NOT NULL DEFAULT false, -- a restore may have lost its message, so it gets none
+	is_undone boolean NOT NULL DEFAULT false, -- it has got its reward, and its order no longer stands
 	campaign text NOT NULL,
 	occurrence text NOT NULL,      -- a day, a year, or an event's id
 	state text NOT NULL DEFAULT 'candidate'

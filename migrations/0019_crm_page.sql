@@ -7,11 +7,14 @@ CREATE TABLE crm.code (
 	at timestamptz NOT NULL,
 	tries_left integer NOT NULL,   -- 0 after the right code
 	recipient bytea NOT NULL,
-	address bytea NOT NULL,        -- the keyed hash of the client's IP address
+	browser bytea NOT NULL,        -- the keyed hash of the id in the cookie that has asked for it,
+	address bytea NOT NULL,        -- of the client's IP address,
+	network bytea NOT NULL,        -- and of its /24 or /48
+	is_to_member boolean,          -- null: no SMS was sent
 	secret bytea NOT NULL          -- the keyed hash of the code
 );
 CREATE INDEX ON crm.code (recipient, at);
-CREATE INDEX ON crm.code (address, at);
+CREATE INDEX ON crm.code (network, at);
 CREATE INDEX ON crm.code (at);
 
 -- How many codes were sent by SMS on each day.
@@ -27,6 +30,7 @@ CREATE TABLE crm.session (
 	recipient bytea NOT NULL,
 	account uuid,                  -- null: the session may only use what belongs to the number
 	opened_at timestamptz NOT NULL DEFAULT now(),
+	last_decision bigint NOT NULL, -- book.last_card_decision() at its code, or before its last proof
 	ends_at timestamptz NOT NULL,
 	posts_on date,
 	posts integer NOT NULL DEFAULT 0 -- forms that were sent on that day
@@ -39,6 +43,7 @@ CREATE TABLE crm.sign_in (
 	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
 	at timestamptz NOT NULL,
 	account uuid,                  -- null: it has not succeeded
+	last_decision bigint NOT NULL, -- as in crm.session
 	recipient bytea NOT NULL
 );
 CREATE INDEX ON crm.sign_in (recipient);

@@ -26,6 +26,7 @@ CREATE TABLE crm.payment (
 	cause text,
 	paid_out bigint CHECK (paid_out BETWEEN 0 AND amount),
 	plan text,                     -- the membership that it buys
+	expected_terms jsonb,          -- of the plan, package or bonus, to which the member has agreed
 	order_no text,                 -- the order's number at ONLINE; null: `number`
 	subscription text,             -- of a renewal. A payment that is under way outlasts a forgotten member's row.
 	merchant text,                 -- likewise
@@ -44,6 +45,8 @@ CREATE TABLE crm.subscription (
 	id text PRIMARY KEY CHECK (id ~ '^[0-9a-f]{32}$'), -- random; also the agreement's code at the gateway
 	account uuid NOT NULL,
 	plan text NOT NULL,
+	tier text NOT NULL,
+	order_key uuid,                -- stands for the account in the numbers of orders, from its second tier on (RN2)
 	method text NOT NULL CHECK (method IN ('stored_value', 'wechat', 'alipay', 'external')),
 	merchant text CHECK ((merchant IS NOT NULL) = (method IN ('wechat', 'alipay'))),
 	price bigint NOT NULL CHECK (price > 0),
@@ -80,7 +83,7 @@ CREATE TABLE crm.subscription (
 	failures integer NOT NULL DEFAULT 0, -- of calls in a row
 	version bigint NOT NULL DEFAULT 0 -- counts the changes that make a decision or a call obsolete
 );
-CREATE UNIQUE INDEX subscription_one_for_account ON crm.subscription (account) WHERE state <> 'ended';
+CREATE UNIQUE INDEX subscription_one_for_tier ON crm.subscription (account, tier) WHERE state <> 'ended';
 CREATE INDEX ON crm.subscription (account);
 CREATE INDEX ON crm.subscription (due_at) WHERE step IS NULL;
 CREATE INDEX ON crm.subscription (peer, due_at) WHERE step IS NOT NULL;

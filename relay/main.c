@@ -16,6 +16,7 @@ static const char usage[] =
 	"usage: trib-relay --config FILE\n"
 	"       trib-relay enroll TOKEN [--config FILE]\n"
 	"       trib-relay enroll --config FILE --code CODE --hq ENDPOINT --hq-key KEY\n"
+	"       trib-relay compact --config FILE\n"
 	"       trib-relay config check --config FILE\n"
 	"       trib-relay config sample\n"
 	"       trib-relay --help | --version\n"
@@ -25,6 +26,8 @@ static const char usage[] =
 	"'enroll' joins the chain with a TOKEN from 'tribctl region enroll'. With a token, --config\n"
 	"defaults to /etc/tributary/relay.conf, and the other options are not needed.\n"
 	"\n"
+	"'compact' returns the unused space of a stopped relay's spool to the file system.\n"
+	"\n"
 	"  --config FILE      configuration; 'config sample' prints one with every key explained\n"
 	"  --code CODE        enrolment code, from 'tribctl region enroll'\n"
 	"  --hq ENDPOINT      HQ's enrolment endpoint, [tcp://]HOST:PORT\n"
@@ -32,8 +35,8 @@ static const char usage[] =
 	"\n"
 	"Exit status: 0 success, 1 failed, 2 wrong usage or configuration, 3 not enrolled yet.\n";
 
-static const struct daemon_cli cli = { "trib-relay",        usage,   "hq", "enroll",
-				       settings_print_help, { NULL } };
+static const struct daemon_cli cli = { "trib-relay",        usage,    "hq",     "enroll",
+				       settings_print_help, { NULL }, "compact" };
 
 /* ---- notifications for the service manager: service.h ---- */
 
@@ -88,6 +91,16 @@ static int serve(struct settings *settings)
 	return 0;
 }
 
+static int compact(const struct settings *settings)
+{
+	char why[SPOOL_WHY_BYTES];
+
+	if (spool_compact(settings->data_dir, why) == 0)
+		return 0;
+	fprintf(stderr, "trib-relay: %s\n", why);
+	return 1;
+}
+
 static int run(const struct daemon_args *a, struct settings *settings)
 {
 	const struct enroll_client host = { .data_dir = settings->data_dir,
@@ -100,6 +113,8 @@ static int run(const struct daemon_args *a, struct settings *settings)
 		fprintf(stderr, "trib-relay: %s\n", why);
 		return 1;
 	}
+	if (daemon_args_are(a, "compact", NULL))
+		return compact(settings);
 	return daemon_args_are(a, "enroll", NULL) ? enroll_client_main(&cli, a, &host) :
 						    serve(settings);
 }

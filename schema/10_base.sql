@@ -78,16 +78,15 @@ END
 $$;
 
 -- Asserts that a statement has affected `want` rows. Raises the SQLSTATE `code` if it has affected another number,
--- with a message that an operator can read in an exception.
+-- with a message for the exception: usually a code of the kind `failure` in api/words.json.
 CREATE OR REPLACE FUNCTION trib.expect(code text, got bigint, want bigint) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	IF got <> want THEN
 		RAISE EXCEPTION USING ERRCODE = code,
 			MESSAGE = CASE code
-				WHEN 'TB002'
-					THEN 'it takes more than the store holds, or does not fit the terms of its lot'
-				WHEN 'TB003' THEN 'its account is unknown, or does not have these points'
-				WHEN 'TB004' THEN 'what it refunds or undoes is unknown, elsewhere or used up'
+				WHEN 'TB002' THEN 'value_not_held'
+				WHEN 'TB003' THEN 'account_or_points_missing'
+				WHEN 'TB004' THEN 'receipt_unavailable'
 				ELSE format('expected %s rows, found %s', want, got)
 			END;
 	END IF;

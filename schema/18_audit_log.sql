@@ -1,4 +1,4 @@
--- The audit log of calls to HQ's API. hq/io/api/action_writer.sql has the statements that write it.
+-- The audit log of calls to HQ's API. hq/api/action_writer.sql has the statements that write it.
 --
 -- Invariants
 --   B70  The log only grows, and a call is in the log before it changes anything.

@@ -24,6 +24,26 @@
 --        tier_review.booking. One transaction takes these and appends them, so a crash or a restore keeps all in step.
 --   B196 Whoever writes trib.tier_history has locked trib.tier_review. Ingest writes only trib.tier_correction.
 
+-- Returns the tiers that hold beside an account's highest one, from two columns of its trib.tier_status.
+CREATE OR REPLACE FUNCTION trib.tiers_beside(highest text, paid text[], earned text)
+RETURNS text[]
+LANGUAGE sql IMMUTABLE
+	RETURN array_remove(CASE WHEN earned = '' OR earned = ANY (paid) THEN paid ELSE paid || earned END, highest);
+
+-- Returns an account's earned or given tier, from the same columns. These are null if it has no trib.tier_status.
+CREATE OR REPLACE FUNCTION trib.earned_tier(highest text, paid text[], earned text)
+RETURNS text
+LANGUAGE sql IMMUTABLE
+	RETURN CASE WHEN paid <> '{}' THEN earned ELSE highest END;
+
+-- Each tier that holds beside an account's highest one.
+CREATE OR REPLACE VIEW trib.other_tier AS
+	SELECT s.account, t.tier
+	FROM trib.tier_status s,
+		LATERAL (SELECT tier FROM trib.account WHERE account = s.account OFFSET 0) a,
+		unnest(trib.tiers_beside(a.tier, s.paid_tiers, s.earned_tier)) t(tier)
+	WHERE s.paid_tiers <> '{}';
+
 -- Splits a list of part names, and returns each 32-byte hash with its position.
 CREATE OR REPLACE FUNCTION trib.part_names(names bytea)
 RETURNS TABLE (ordinal integer, hash bytea)
@@ -59,6 +79,29 @@ LANGUAGE sql STABLE STRICT AS $$
 		p #>> '{budget,every}', nullif(p -> 'stores', 'null'), nullif(p -> 'regions', 'null')
 	FROM jsonb_path_query(trib.rule_file(top), '$.promotions[*]') p
 	WHERE jsonb_typeof(p -> 'budget') = 'object'
+$$;
+
+-- Returns `coupon_rules` for the rule set with this top, which is null for a plain set.
+CREATE OR REPLACE FUNCTION trib.coupon_rules_of(top bytea) RETURNS text[] LANGUAGE sql STABLE AS $$
+	SELECT ARRAY(
+		SELECT p->>'id'
+		FROM jsonb_path_query(file, '$.promotions[*]') p
+		WHERE jsonb_typeof(p->'issue') = 'object'
+	)
+	FROM trib.rule_file(top) file
+	WHERE top IS NULL OR file IS NOT NULL
+$$;
+
+-- Returns whether the coupons of a rule are void, because the rule set in force lacks it. coupon_rule() says the same
+-- in C.
+CREATE OR REPLACE FUNCTION trib.is_void_coupon(rule text) RETURNS boolean LANGUAGE sql STABLE AS $$
+	SELECT (
+		SELECT rule <> ALL (coupon_rules)
+		FROM trib.rule_set
+		WHERE coalesce(effective_at <= now(), true)
+		ORDER BY version DESC
+		LIMIT 1
+	) IS TRUE
 $$;
 
 -- Opens an exception because an entry names a rule set that HQ does not have (`is_lost`), or that is outdated. A rule

@@ -82,7 +82,7 @@ BEGIN
 	PERFORM trib.rebuild_tier_history(u.account);
 
 	INSERT INTO trib.facts_due AS f
-	SELECT DISTINCT unnest(ARRAY[a.home_store, u.store]), a.account
+	SELECT DISTINCT unnest(ARRAY[a.home_store, coalesce(a.usual_store, u.store), u.store]), a.account
 	FROM trib.account a
 	WHERE a.account = u.account
 	ON CONFLICT (store, account) DO UPDATE

@@ -146,6 +146,7 @@ BEGIN
 	WHERE store = node AND incarnation = incarnation_no AND state = 'ending';
 
 	PERFORM trib.expect('TB001', FOUND::integer, 1);
+	PERFORM trib.forget_usual_store(node) FROM trib.store WHERE store = node AND state = 'fenced'; -- no new host
 	UPDATE trib.enroll_code SET expires_at = now() WHERE store = node AND expires_at > now();
 	UPDATE trib.chain SET roster_version = roster_version + 1;
 END
@@ -180,6 +181,8 @@ BEGIN
 	SELECT home, account
 	FROM a
 	ON CONFLICT DO NOTHING;
+
+	PERFORM trib.forget_usual_store(node);
 END
 $$;
 
@@ -584,53 +587,6 @@ LANGUAGE sql STABLE AS $$
 	) l
 $$;
 
--- Books HQ's refund of `fen` for the top-up of an exception, and closes the exception. `was` is how much of that
--- top-up had been refunded before. `p`, `b` and `of_credit` are the changes of the pool's slices of the lot and of its
--- credit lot in the account `of`. Returns false if the exception is closed or the receipt has changed. It does not
--- check that the pool still has the value.
-CREATE OR REPLACE FUNCTION trib.pay_back(
-	of_exception bigint, proposal bigint, was bigint, fen bigint, of_lot bigint, p bigint, b bigint,
-	of_credit bigint, of uuid
-)
-RETURNS boolean
-LANGUAGE plpgsql AS $$
-DECLARE
-	e trib.exception := (SELECT x FROM trib.exception x WHERE id = of_exception AND state = 'open');
-BEGIN
-	INSERT INTO trib.receipt AS r (store, incarnation, seq, amount, refunded)
-	SELECT j.store, j.incarnation, j.seq, j.amount, fen
-	FROM trib.entry_at(e.store, (e.evidence->>'incarnation')::integer, (e.evidence->>'seq')::bigint) j
-	ON CONFLICT (store, incarnation, seq) DO UPDATE
-	SET refunded = r.refunded + fen
-	WHERE r.refunded = was;
-
-	IF NOT FOUND THEN
-		RETURN false;
-	END IF;
-
-	UPDATE trib.holding
-	SET principal = principal + CASE lot WHEN of_lot THEN p ELSE of_credit END,
-		bonus = bonus + CASE lot WHEN of_lot THEN b ELSE 0 END
-	-- unit 1 value
-	WHERE node = 0 AND account = of AND lot IN (of_lot, of_lot | (1::bigint << 62)) AND unit = 1;
-
-	UPDATE trib.exception
-	SET evidence = evidence || jsonb_build_object('amount', fen)
-	WHERE id = e.id;
-
-	PERFORM trib.close_exception(e.id, proposal, 0);
-
-	INSERT INTO trib.facts_due AS f
-	SELECT home_store, account
-	FROM trib.account
-	WHERE account = of
-	ON CONFLICT (store, account) DO UPDATE
-	SET turn = f.turn + 1;
-
-	RETURN true;
-END
-$$;
-
 -- Opens or updates the exception `journal_copied` for a host that was stopped as a clone. A hostile host can invent
 -- names, so a store has at most 16 open exceptions of this kind.
 CREATE OR REPLACE FUNCTION trib.note_clone(
@@ -656,11 +612,38 @@ BEGIN
 END
 $$;
 
+-- Opens the exception `journal_damaged`, `journal_corrected` or, without a store, `spool_damaged`, unless one has had
+-- these facts. A host repeats its report, and a hostile one can vary it. So new facts replace those of an open
+-- exception of the same incarnation or region.
+CREATE OR REPLACE FUNCTION trib.note_damage(of_kind text, node integer, facts jsonb)
+RETURNS void
+LANGUAGE plpgsql AS $$
+BEGIN
+	IF EXISTS (
+		SELECT FROM trib.exception
+		WHERE kind = of_kind AND store IS NOT DISTINCT FROM node AND evidence @> facts
+	) THEN
+		RETURN;
+	END IF;
+
+	UPDATE trib.exception
+	SET evidence = facts
+	WHERE kind = of_kind AND store IS NOT DISTINCT FROM node AND state = 'open'
+		AND evidence->'region' IS NOT DISTINCT FROM facts->'region'
+		AND evidence->'incarnation' IS NOT DISTINCT FROM facts->'incarnation';
+
+	IF NOT FOUND THEN
+		INSERT INTO trib.exception (kind, store, evidence) VALUES (of_kind, node, facts);
+	END IF;
+END
+$$;
+
 -- Records a host's request for the next incarnation, at most 64 for each incarnation. Returns whether the host has a
 -- clone; it also returns true for a request beyond that limit. `alive` is a time at which another host is known to
--- have run.
+-- have run. A host that `is_only_damaged` is reported as a copy only once it has a clone.
 CREATE OR REPLACE FUNCTION trib.note_incarnation_request(
-	node integer, incarnation_no integer, key bytea, stopped text, other text, unbooked bigint, alive timestamptz
+	node integer, incarnation_no integer, key bytea, stopped text, other text, unbooked bigint, alive timestamptz,
+	is_only_damaged boolean
 )
 RETURNS boolean
 LANGUAGE plpgsql AS $$
@@ -672,13 +655,17 @@ BEGIN
 	HAVING count(*) < 64
 	ON CONFLICT DO NOTHING;
 
-	IF FOUND THEN
+	IF FOUND AND NOT is_only_damaged THEN
 		PERFORM trib.note_clone(node, incarnation_no, stopped, other, unbooked);
 	END IF;
 
 	UPDATE trib.incarnation_request
 	SET has_clone = true
 	WHERE (store, incarnation, sign_key) = (node, incarnation_no, key) AND NOT has_clone AND asked_at <= alive;
+
+	IF FOUND AND is_only_damaged THEN
+		PERFORM trib.note_clone(node, incarnation_no, stopped, other, unbooked);
+	END IF;
 
 	RETURN NOT EXISTS (
 		SELECT FROM trib.incarnation_request

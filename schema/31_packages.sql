@@ -30,14 +30,19 @@ CREATE OR REPLACE FUNCTION trib.package_value(accounts uuid[]) RETURNS bigint LA
 		LATERAL (SELECT * FROM trib.item_slice WHERE account = k.account AND unit = 1 OFFSET 0) s
 $$;
 
--- Returns the code of the store that can pay a package out: its issuer. Null if that is closed, or is HQ.
-CREATE OR REPLACE FUNCTION trib.payout_store(lot bigint) RETURNS text LANGUAGE sql STABLE AS $$
-	SELECT code FROM trib.store WHERE store = trib.lot_issuer(lot) AND store <> 0 AND state <> 'closed'
+-- Returns whether a customer can go to the store, and have its lots paid out. HQ pays for all others. ONLINE has no
+-- till, and its gateways refund a payment only once, and only for a year.
+CREATE OR REPLACE FUNCTION trib.pays_out(s trib.store) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$
+	SELECT s.store <> 0 AND s.state <> 'closed' AND s.code <> 'ONLINE'
 $$;
 
--- Returns the top-up of the package that HQ has cancelled and paid out by this entry of its own. Returns no row if the
--- amount went onto the card, or if the entry has no decision (field 27) and so counts on a receipt. The body (38) has
--- of_node (40), of_incarnation (1), of_seq (2), and a tender (5) with its type (1).
+-- Returns the code of the store that can pay a package out: its issuer, or null.
+CREATE OR REPLACE FUNCTION trib.payout_store(lot bigint) RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT code FROM trib.store s WHERE store = trib.lot_issuer(lot) AND trib.pays_out(s)
+$$;
+
+-- Returns the top-up that HQ has paid out by this entry of its own, or no row if the amount went onto the card. The
+-- body (38) has of_node (40), of_incarnation (1), of_seq (2), and a tender (5) with its type (1).
 CREATE OR REPLACE FUNCTION trib.paid_by_hq(incarnation integer, seq bigint)
 RETURNS TABLE (of_store bigint, of_incarnation bigint, of_seq bigint)
 LANGUAGE plpgsql STABLE ROWS 1 AS $$
@@ -45,7 +50,6 @@ BEGIN
 	RETURN QUERY
 		SELECT trib.int_of(body, 40), trib.int_of(body, 1), trib.int_of(body, 2)
 		FROM trib.entry_at(0, $1, $2) e, trib.field_of(e.bytes, 38) body
-		WHERE trib.field_of(e.bytes, 27) IS NOT NULL
-			AND trib.field_of(trib.field_of(body, 5), 1) <> 'stored_value';
+		WHERE trib.field_of(trib.field_of(body, 5), 1) <> 'stored_value';
 END
 $$;

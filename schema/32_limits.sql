@@ -352,6 +352,7 @@ CREATE OR REPLACE FUNCTION trib.count_again(r trib.redo) RETURNS void LANGUAGE s
 	FROM (
 		SELECT r.slices[i][1], r.slices[i][2] + r.slices[i][3]
 		FROM generate_subscripts(r.slices, 1) i
+		WHERE r.is_refill IS NOT TRUE -- AV7
 		UNION ALL
 		SELECT 0, 0
 		FROM trib.store s

@@ -72,10 +72,10 @@ DECLARE
 BEGIN
 	PERFORM set_config('synchronous_commit', 'on', true);
 	IF EXISTS (SELECT FROM trib.upgrade WHERE stopped_at > proposed) THEN
-		RETURN jsonb_build_object('why', 'the upgrade was stopped meanwhile');
+		RETURN jsonb_build_object('why', 'upgrade_stopped');
 	END IF;
 	IF proposed IS NOT NULL AND n_hosts > (terms->>'hosts')::integer + n_moved THEN
-		RETURN jsonb_build_object('why', 'the ring has more hosts than were proposed');
+		RETURN jsonb_build_object('why', 'ring_has_grown');
 	END IF;
 	INSERT INTO trib.upgrade (id, ring, version, proposal, hq_epoch)
 	SELECT greatest((extract(epoch FROM now()) * 1000)::bigint, max(id) + 1), (terms->>'ring')::integer,
@@ -95,7 +95,7 @@ BEGIN
 	PERFORM set_config('synchronous_commit', 'on', true);
 	UPDATE trib.upgrade SET stopped_at = now(), stop = jsonb_strip_nulls(why) WHERE stopped_at IS NULL;
 	UPDATE trib.proposal
-	SET state = 'expired', decided_at = now(), outcome = '{"why": "the upgrade was stopped meanwhile"}'
+	SET state = 'expired', decided_at = now(), outcome = '{"why": "upgrade_stopped"}'
 	WHERE kind = 'upgrade' AND state = 'waiting';
 	RETURN n_rings;
 END

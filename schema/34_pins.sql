@@ -1,4 +1,4 @@
--- PINs. HQ checks the PINs that are typed outside a card's home store, and counts the wrong PINs of all stores.
+-- PINs. HQ checks the PINs that are typed where no verifier is, and counts the wrong PINs of all stores.
 --
 -- Invariants
 --   B50  An account has a PIN as soon as any entry that opens it has one, and the first PIN stays.
@@ -15,9 +15,9 @@ LANGUAGE sql STABLE
 		ELSE 0
 	END;
 
--- Counts a wrong PIN, or resets the count after a right one. Queues a notification for the home store, unless that
--- store's own count (`counted`) is the same. Returns whether it has queued one.
-CREATE OR REPLACE FUNCTION trib.count_pin(of uuid, is_wrong boolean, at timestamptz, counted bigint)
+-- Counts a wrong PIN, or resets the count after a right one. Queues a notification for the home and the usual
+-- store, but not for the store `node` if its own count (`counted`) is the same. Returns whether it has queued one.
+CREATE OR REPLACE FUNCTION trib.count_pin(of uuid, is_wrong boolean, at timestamptz, node integer, counted bigint)
 RETURNS boolean
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -43,9 +43,9 @@ BEGIN
 	END IF;
 
 	INSERT INTO trib.facts_due AS f
-	SELECT home_store, of
-	FROM trib.account
-	WHERE account = of AND n <> counted
+	SELECT DISTINCT s.store, of
+	FROM trib.account, unnest(ARRAY[home_store, coalesce(usual_store, home_store)]) s(store)
+	WHERE account = of AND n IS NOT NULL AND (s.store, n) <> (node, counted)
 	ON CONFLICT (store, account) DO UPDATE
 	SET turn = f.turn + 1;
 
@@ -66,7 +66,7 @@ $$;
 -- enum pin_found: 1 right, 2 wrong, 3 locked, 4 refused. A repeated want is refused. So is a store that has used up
 -- its quota `wrong_pins`, because one host could otherwise lock every card.
 --
--- `is_checked` means that the home store has checked the PIN itself. It reports a right PIN in its journal, in order
+-- `is_checked` means that the store has checked the PIN itself. It reports a right PIN in its journal, in order
 -- with its wrong ones, so the count is not reset here.
 CREATE OR REPLACE FUNCTION trib.try_pin(
 	of uuid, node integer, incarnation_no integer, asked bigint, is_right boolean, is_checked boolean,
@@ -93,7 +93,7 @@ BEGIN
 	IF NOT FOUND THEN
 		RETURN;
 	END IF;
-	PERFORM trib.count_pin(of, NOT is_right, now(), -1) WHERE NOT (is_right AND is_checked);
+	PERFORM trib.count_pin(of, NOT is_right, now(), node, -1) WHERE NOT (is_right AND is_checked);
 	verdict := CASE WHEN is_right THEN 1 ELSE 2 END;
 
 	SELECT failures, trib.pin_lock_ms(failures, failed_at)
@@ -113,8 +113,8 @@ $$;
 
 -- Books what entries say about PINs, in their order. The arrays are the accounts, stores, counts, times and sealed
 -- PINs. An entry whose count is null opens an account with a PIN (B50). Any other entry reports its store's count of
--- wrong PINs, which is accepted only from the home store. Returns a row for each notification that it queues for a
--- home store. Raises what trib.count_added_pin() raises.
+-- wrong PINs, which is accepted only from the home and the usual store. Returns a row for each entry that queues a
+-- notification. Raises what trib.count_added_pin() raises.
 CREATE OR REPLACE FUNCTION trib.note_pins(uuid[], integer[], bigint[], timestamptz[], bytea[])
 RETURNS SETOF boolean
 LANGUAGE plpgsql AS $$
@@ -122,10 +122,10 @@ DECLARE
 	d record;
 BEGIN
 	FOR d IN
-		SELECT x.*, a.home_store
+		SELECT x.*
 		FROM unnest($1, $2, $3, $4, $5) WITH ORDINALITY AS x(account, store, counted, at, sealed, n)
 		JOIN trib.account a USING (account)
-		WHERE CASE WHEN counted IS NULL THEN NOT a.has_pin ELSE a.home_store = store END
+		WHERE CASE WHEN counted IS NULL THEN NOT a.has_pin ELSE store IN (a.home_store, a.usual_store) END
 		ORDER BY n
 	LOOP
 		IF d.counted IS NULL THEN
@@ -133,12 +133,9 @@ BEGIN
 			UPDATE trib.account
 			SET has_pin = true, pin_sealed = d.sealed
 			WHERE account = d.account AND NOT has_pin;
-			INSERT INTO trib.facts_due AS f
-			VALUES (d.home_store, d.account)
-			ON CONFLICT (store, account) DO UPDATE
-			SET turn = f.turn + 1;
+			PERFORM trib.notify_holders(d.account);
 			RETURN NEXT true;
-		ELSIF trib.count_pin(d.account, d.counted > 0, d.at, d.counted) THEN
+		ELSIF trib.count_pin(d.account, d.counted > 0, d.at, d.store, d.counted) THEN
 			RETURN NEXT true;
 		END IF;
 	END LOOP;
@@ -167,7 +164,7 @@ LANGUAGE sql AS $$
 	FROM trib.chain
 	ON CONFLICT DO NOTHING;
 
-	SELECT trib.refuse('its store has used up the quota added_pins')
+	SELECT trib.refuse('added_pins_used_up')
 	FROM trib.pin_added
 	WHERE store = node AND account = of AND trib.added_pins(node, at) > trib.store_quota('added_pins', node)
 $$;

@@ -2,10 +2,12 @@
 -- hq/io/members/member_vault.h.
 --
 -- Invariants
---   B90  For each field the latest change counts, and only that change keeps its hashes.
+--   B90  For each field the latest change of the highest priority counts, and only that change keeps its hashes.
+--        For the consent, the latest change counts whatever its priority.
 --   B91  HQ accepts a member's record only from a store that has opened the account's card, and only once.
 --        A store that opens the card a second time cannot replace the account's member (IC11).
---   B92  Only an operator at HQ can give a forgotten account a member again.
+--   B92  Only an operator at HQ can give a forgotten account a member again, except by a merge.
+--   B93  Merged accounts have one record. All its changes are stored under the remaining account.
 
 -- Returns the search tag of a birthday or of a phone number's last four digits. Many members share these values, but
 -- the tag also depends on the account, so a dump shows no groups.
@@ -14,14 +16,50 @@ RETURNS bytea
 LANGUAGE sql IMMUTABLE PARALLEL SAFE
 	RETURN substr(sha256(hash || uuid_send(account)), 1, 8);
 
--- Returns an account's sealed changes in order, in the form that member_vault_read() takes, or null if there are none.
-CREATE OR REPLACE FUNCTION trib.member_of(of uuid) RETURNS text LANGUAGE sql STABLE AS $$
-	SELECT string_agg(encode(sealed, 'hex'), ',' ORDER BY at, no)
-	FROM trib.member_change
-	WHERE account = of
+-- Returns a change in the form that member_vault_read() takes: "MICROSECONDS:", then its account and its sealed text
+-- in hex.
+CREATE OR REPLACE FUNCTION trib.change_text(c trib.member_change) RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT (extract(epoch FROM greatest(c.at, 'epoch')) * 1000000)::bigint
+		|| ':' || encode(uuid_send(c.entered_for) || c.sealed, 'hex')
 $$;
 
--- Removes the search hashes from all changes of an account but the latest of each field (B90).
+-- Returns the record of an account's member as its changes, in the order in which they apply; null if there are none.
+-- A replaced change begins with "-".
+CREATE OR REPLACE FUNCTION trib.member_of(of uuid) RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT string_agg(
+		CASE WHEN is_replaced THEN '-' ELSE '' END || trib.change_text(c), ',' ORDER BY priority, at, no
+	)
+	FROM trib.member_change c
+	WHERE account = (SELECT trib.root(of))
+$$;
+
+-- Returns whether an account's member was erased, and the account has got no member since.
+CREATE OR REPLACE FUNCTION trib.is_forgotten(of uuid) RETURNS boolean LANGUAGE sql STABLE AS $$
+	SELECT EXISTS (SELECT FROM trib.member_forgotten WHERE account = ANY (trib.kin(of)))
+		AND trib.member_of(of) IS NULL
+$$;
+
+-- Returns the stores that keep a copy of a remaining account's record, each with the account under which it does. The
+-- home of a merged account that had a record is among them, unless it has only opened a linked card again (IC11).
+CREATE OR REPLACE FUNCTION trib.member_homes(remaining uuid)
+RETURNS TABLE (store integer, account uuid)
+LANGUAGE sql STABLE AS $$
+	SELECT a.home_store, a.account
+	FROM trib.account a
+	WHERE a.account = remaining
+	UNION ALL
+	SELECT a.home_store, a.account
+	FROM trib.account a
+	WHERE a.merged_into = remaining
+		AND a.account IN (
+			SELECT unnest(c.moved_from || c.entered_for)
+			FROM trib.member_change c
+			WHERE c.account = remaining
+		)
+		AND a.account = (SELECT s.account FROM trib.card_state s WHERE s.card = a.account)
+$$;
+
+-- Removes the search hashes from all changes of a remaining account but the one that counts (B90).
 CREATE OR REPLACE FUNCTION trib.drop_older_hashes(of uuid) RETURNS void LANGUAGE sql AS $$
 	UPDATE trib.member_change
 	SET phone = NULL, last4 = NULL
@@ -29,7 +67,7 @@ CREATE OR REPLACE FUNCTION trib.drop_older_hashes(of uuid) RETURNS void LANGUAGE
 		SELECT no
 		FROM trib.member_change
 		WHERE account = of AND phone IS NOT NULL
-		ORDER BY at DESC, no DESC
+		ORDER BY priority DESC, at DESC, no DESC
 		OFFSET 1
 	);
 
@@ -39,10 +77,32 @@ CREATE OR REPLACE FUNCTION trib.drop_older_hashes(of uuid) RETURNS void LANGUAGE
 		SELECT no
 		FROM trib.member_change
 		WHERE account = of AND birthday IS NOT NULL
-		ORDER BY at DESC, no DESC
+		ORDER BY priority DESC, at DESC, no DESC
 		OFFSET 1
 	)
 $$;
+
+-- The trigger `phone_ended` on trib.member_change. When a number is changed or erased, it notifies the stores that
+-- have found the account by that number (M7). It always notifies the usual store, because a restore may have lost
+-- its search.
+CREATE OR REPLACE FUNCTION trib.outdate_searches() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+	WITH ended AS (DELETE FROM trib.member_found WHERE account = OLD.entered_for RETURNING store, found_as)
+	INSERT INTO trib.member_due (store, outdated)
+	SELECT store, found_as
+	FROM ended
+	UNION
+	SELECT usual_store, account
+	FROM trib.account
+	WHERE account = OLD.entered_for AND usual_store > 0
+	ON CONFLICT DO NOTHING;
+
+	RETURN NULL;
+END
+$$;
+
+CREATE OR REPLACE TRIGGER phone_ended AFTER UPDATE OF phone OR DELETE ON trib.member_change
+	FOR EACH ROW WHEN (OLD.phone IS NOT NULL) EXECUTE FUNCTION trib.outdate_searches();
 
 -- Records that the store `node` has opened an existing account (IC11). Opens the exception `card_opened_twice` if the
 -- opening has a member or a PIN, or else `linked_card_opened` if the account has another card. Ingest calls it before
@@ -90,19 +150,24 @@ LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
 	c record;
 	latest timestamptz;
+	lowest integer;
 	is_known boolean;
+	locked_until date;
 BEGIN
 	FOR c IN
-		SELECT x.*, (SELECT home_store FROM trib.account a WHERE a.account = x.account) AS home
+		SELECT x.*, trib.root(x.account) AS remaining,
+			(SELECT home_store FROM trib.account a WHERE a.account = x.account) AS home,
+			(SELECT nullif(s.account, s.card) FROM trib.card_state s WHERE s.card = x.account) AS linked_to
 		FROM jsonb_to_recordset(changes) AS x(
 			account uuid, at_ms bigint, sealed bytea, phone bytea, last4 bytea, birthday bytea
 		)
 	LOOP
 		CONTINUE WHEN c.home IS NULL;
-		SELECT max(at), bool_or(source = sender)
-		INTO latest, is_known
+		SELECT max(at), coalesce(min(priority), 0),
+			bool_or(source = sender) FILTER (WHERE entered_for = c.account)
+		INTO latest, lowest, is_known
 		FROM trib.member_change
-		WHERE account = c.account;
+		WHERE account = c.remaining AND NOT is_replaced;
 		-- The home too must have opened the card, if the account has a record from somebody else.
 		IF sender > 0 AND (sender <> c.home OR NOT is_known) THEN
 			CONTINUE WHEN NOT EXISTS (
@@ -117,16 +182,19 @@ BEGIN
 			);
 		END IF;
 		RETURN NEXT c.account;
-		IF sender <> 0 AND EXISTS (SELECT FROM trib.member_forgotten WHERE account = c.account) THEN
+		-- An offline store may have opened a card that is linked to a forgotten account.
+		SELECT keep_until
+		INTO locked_until
+		FROM trib.member_forgotten
+		WHERE account IN (c.account, c.linked_to);
+		IF FOUND AND sender <> 0 THEN
 			INSERT INTO trib.member_due (store, forgotten)
 			SELECT sender, c.account
 			WHERE sender > 0
 			ON CONFLICT DO NOTHING;
 			INSERT INTO trib.member_locked
-			SELECT account, c.sealed, keep_until
-			FROM trib.member_forgotten
-			WHERE account = c.account
-				AND keep_until > trib.chain_today()
+			SELECT c.account, c.sealed, locked_until
+			WHERE locked_until > trib.chain_today()
 				AND NOT EXISTS (SELECT FROM trib.member_locked l WHERE l.account = c.account);
 			CONTINUE;
 		END IF;
@@ -135,18 +203,37 @@ BEGIN
 			SELECT FROM trib.second_opening o
 			WHERE o.account = c.account AND o.store = sender AND (o.had_member OR latest IS NOT NULL)
 		);
+		-- A store that has opened a card without a member must not overwrite one who came later, as by a merge.
+		IF sender > 0 AND latest IS NOT NULL THEN
+			CONTINUE WHEN (SELECT NOT has_member FROM trib.account WHERE account = c.account);
+		END IF;
+		-- Opening a linked card is a second opening too, and HQ merges it without the owner's proof.
+		IF sender > 0 AND c.linked_to IS NOT NULL THEN
+			CONTINUE WHEN trib.member_of(c.linked_to) IS NOT NULL OR EXISTS (
+				SELECT FROM trib.account
+				WHERE account = ANY (array_remove(trib.kin(c.linked_to), c.account)) AND has_member
+			);
+		END IF;
 		-- Only an operator can change a number that HQ has. Only the change that set it has its hash (B90).
 		IF sender = 0 AND c.phone IS NOT NULL AND EXISTS (
-			SELECT
-			FROM trib.member_change
-			WHERE account = (SELECT trib.record_account(c.account)) AND phone <> c.phone
+			SELECT FROM trib.member_change WHERE account = c.remaining AND phone <> c.phone
 		) THEN
 			DELETE FROM trib.phone_change WHERE at < now() - interval '30 days';
-			INSERT INTO trib.phone_change (account) VALUES (c.account);
+			INSERT INTO trib.phone_change (account) VALUES (c.remaining);
 		END IF;
-		INSERT INTO trib.member_change (account, source, at, sealed, phone, last4, birthday)
+		INSERT INTO trib.member_change (
+			account, entered_for, priority, source, at, sealed, phone, last4, birthday
+		)
 		VALUES (
-			c.account, sender,
+			c.remaining, c.account,
+			CASE
+				WHEN sender <> 0 AND c.account <> c.remaining THEN lowest - 1
+				-- An export's row for a merged card names the remaining account.
+				WHEN sender = -1 AND lowest < 0
+					AND NOT EXISTS (SELECT FROM trib.taken WHERE card = c.account) THEN lowest - 1
+				ELSE 0
+			END,
+			sender,
 			CASE sender
 				WHEN 0 THEN greatest(now(), latest)
 				WHEN -1 THEN '-infinity'
@@ -155,19 +242,56 @@ BEGIN
 			c.sealed, c.phone, trib.member_tag(c.last4, c.account), trib.member_tag(c.birthday, c.account)
 		);
 		IF latest IS NOT NULL THEN
-			PERFORM trib.drop_older_hashes(c.account);
+			PERFORM trib.drop_older_hashes(c.remaining);
 		END IF;
-		IF c.home <> 0 AND (c.home <> sender OR latest IS NOT NULL) THEN
-			INSERT INTO trib.member_due (store) VALUES (c.home) ON CONFLICT DO NOTHING;
-		END IF;
+		INSERT INTO trib.member_due (store)
+		SELECT h.store
+		FROM trib.member_homes(c.remaining) h
+		WHERE h.store <> 0 AND ((h.store, h.account) <> (sender, c.account) OR latest IS NOT NULL)
+		ON CONFLICT DO NOTHING;
 	END LOOP;
 END
 $$;
 
--- Deletes a member's record, or locks it away for `years` if that is above 0. Queues a notification for each store
--- that may have the record.
-CREATE OR REPLACE FUNCTION trib.erase_member(of uuid, years integer) RETURNS void LANGUAGE sql AS $$
-	WITH gone AS (DELETE FROM trib.member_change WHERE account = of RETURNING source, sealed),
+-- Makes one record of those of two accounts (B93). Call it after the merge, when the facts of `stays` are due. Stores
+-- fetch records and today's birthdays by the numbers of the changes, so these get new numbers in their old order.
+CREATE OR REPLACE FUNCTION trib.merge_records(gone uuid, stays uuid) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	lowest integer := (SELECT coalesce(min(priority), 0) FROM trib.member_change WHERE account = stays);
+	old_no bigint;
+BEGIN
+	FOR old_no IN SELECT no FROM trib.member_change WHERE account = gone ORDER BY no LOOP
+		UPDATE trib.member_change
+		SET no = DEFAULT, account = stays, priority = priority + lowest - 1, moved_from = moved_from || gone
+		WHERE no = old_no;
+	END LOOP;
+	IF NOT FOUND THEN
+		RETURN;
+	END IF;
+	PERFORM trib.drop_older_hashes(stays);
+
+	INSERT INTO trib.member_due (store)
+	SELECT store
+	FROM trib.facts_due
+	WHERE account = stays
+	UNION
+	SELECT store
+	FROM trib.member_homes(stays)
+	WHERE store > 0
+	ON CONFLICT DO NOTHING;
+END
+$$;
+
+-- Does one account's part of an erasure: deletes what was entered for it, or locks that away for `years` if these are
+-- above 0. Queues a notification for each store that may have the record, or remember a search for it.
+--
+-- Recovery repeats an erasure by these parts, because the restored books may have fewer or more merges than there were.
+CREATE OR REPLACE FUNCTION trib.erase_record(of uuid, years integer) RETURNS void LANGUAGE sql AS $$
+	WITH gone AS (
+		DELETE FROM trib.member_change
+		WHERE account = (SELECT trib.root(of)) AND entered_for = of
+		RETURNING source, sealed
+	),
 	locked AS (
 		INSERT INTO trib.member_locked
 		SELECT of, sealed, trib.chain_today() + make_interval(years)
@@ -176,34 +300,40 @@ CREATE OR REPLACE FUNCTION trib.erase_member(of uuid, years integer) RETURNS voi
 	)
 	INSERT INTO trib.member_due (store, forgotten)
 	SELECT store, of
-	FROM gone, trib.account a, unnest(ARRAY[source, a.home_store]) store
-	WHERE a.account = of AND store > 0
-	UNION
-	SELECT store, of
-	FROM trib.second_opening
-	WHERE account = of
+	FROM (
+		SELECT source FROM gone
+		UNION
+		SELECT unnest(ARRAY[home_store, usual_store]) FROM trib.account WHERE account = of
+		UNION
+		SELECT store FROM trib.second_opening WHERE account = of
+	) s(store)
+	WHERE store > 0
 	ON CONFLICT DO NOTHING;
 
 	INSERT INTO trib.member_forgotten
 	VALUES (of, now(), trib.chain_today() + make_interval(years))
-	ON CONFLICT DO NOTHING
+	ON CONFLICT (account) DO UPDATE
+	SET at = excluded.at
 $$;
 
--- Erases a member, and also notifies the home store and one store in each region. So any relay can send the message
--- back if this database is restored from an older backup.
-CREATE OR REPLACE FUNCTION trib.forget_member(of uuid, years integer) RETURNS void LANGUAGE sql AS $$
-	SELECT trib.erase_member(of, years);
+-- Calls trib.erase_record(), and also notifies one store in each region. So any relay can send the message back if this
+-- database is restored from an older backup.
+CREATE OR REPLACE FUNCTION trib.forget_account(of uuid, years integer) RETURNS void LANGUAGE sql AS $$
+	SELECT trib.erase_record(of, years);
 
 	INSERT INTO trib.member_due (store, forgotten)
-	SELECT home_store, of
-	FROM trib.account
-	WHERE account = of AND home_store > 0
-	UNION
 	SELECT min(store), of
 	FROM trib.store
 	WHERE state = 'enrolled' AND store > 0
 	GROUP BY region
 	ON CONFLICT DO NOTHING
+$$;
+
+-- Erases the member of an account and of all accounts that were merged with it.
+CREATE OR REPLACE FUNCTION trib.forget_member(of uuid, years integer) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	PERFORM trib.forget_account(account, years) FROM unnest(trib.kin(of)) account;
+END
 $$;
 
 -- Carries out the opt-outs that a restore has lost (IC18), and skips those that the database has. `no_consent` is a
@@ -214,7 +344,8 @@ DECLARE
 	o record;
 BEGIN
 	FOR o IN
-		SELECT x.*, timestamptz 'epoch' + x.at_us * interval '1 microsecond' AS at
+		SELECT x.*, trib.root(x.account) AS remaining,
+			timestamptz 'epoch' + x.at_us * interval '1 microsecond' AS at
 		FROM jsonb_to_recordset(opt_outs) AS x(account uuid, is_erasure boolean, at_us bigint, no_consent bytea)
 		ORDER BY x.at_us
 	LOOP
@@ -226,15 +357,14 @@ BEGIN
 		CONTINUE WHEN NOT FOUND;
 
 		IF o.is_erasure THEN
-			PERFORM trib.forget_member(o.account, years)
+			PERFORM trib.forget_account(o.account, years)
 			WHERE NOT EXISTS (
-				SELECT FROM trib.member_change WHERE account = o.account AND source = 0 AND at > o.at
+				SELECT FROM trib.member_change
+				WHERE account = o.remaining AND entered_for = o.account AND source = 0 AND at > o.at
 			);
-		ELSIF EXISTS (SELECT FROM trib.member_change WHERE account = o.account)
-			OR NOT EXISTS (SELECT FROM trib.member_forgotten WHERE account = o.account)
-		THEN
-			INSERT INTO trib.member_change (account, source, at, sealed)
-			VALUES (o.account, 0, o.at, o.no_consent);
+		ELSIF NOT trib.is_forgotten(o.account) THEN
+			INSERT INTO trib.member_change (account, entered_for, source, at, sealed)
+			VALUES (o.remaining, o.account, 0, o.at, o.no_consent);
 		END IF;
 	END LOOP;
 END
@@ -251,7 +381,7 @@ CREATE OR REPLACE FUNCTION trib.news_sent(numbers bigint[]) RETURNS void LANGUAG
 			SELECT (
 				SELECT c.no
 				FROM trib.member_change c
-				WHERE c.account = forgotten
+				WHERE c.account = trib.root(forgotten)
 				ORDER BY c.at DESC, c.no DESC
 				LIMIT 1
 			)
@@ -300,46 +430,13 @@ BEGIN
 		FROM trib.member_change
 		WHERE no > coalesce(seen, 0)
 			AND no <= top
-			AND birthday IN (trib.member_tag(day, account), trib.member_tag(leap_day, account));
+			AND birthday IN (trib.member_tag(day, entered_for), trib.member_tag(leap_day, entered_for));
 		INSERT INTO pg_temp.born_seen
 		VALUES (day, top)
 		ON CONFLICT (hash) DO UPDATE
 		SET upto = top;
 	END IF;
 	RETURN QUERY SELECT change FROM pg_temp.born WHERE hash = day;
-END
-$$;
-
--- Returns the account whose birthday counts for `of` and all accounts merged with it, or null if none has one. That is
--- the remaining account, if it has a birthday.
-CREATE OR REPLACE FUNCTION trib.birthday_account(of uuid) RETURNS uuid LANGUAGE plpgsql STABLE AS $$
-BEGIN
-	RETURN (
-		SELECT k.id
-		FROM unnest(trib.kin(of)) WITH ORDINALITY AS k(id, n)
-		WHERE EXISTS (SELECT FROM trib.member_change WHERE account = k.id AND birthday IS NOT NULL OFFSET 0)
-		ORDER BY k.n > 1, k.id
-		LIMIT 1
-	);
-END
-$$;
-
--- Call this after a merge into `stays`, when its facts are due. Stores fetch today's birthdays by the numbers of the
--- changes. So if `stays` now has another account's birthday, that account's changes get new numbers in their old order.
-CREATE OR REPLACE FUNCTION trib.announce_birthday(stays uuid) RETURNS void LANGUAGE plpgsql AS $$
-DECLARE
-	other uuid := nullif(trib.birthday_account(stays), stays);
-	old_no bigint;
-BEGIN
-	FOR old_no IN SELECT no FROM trib.member_change WHERE account = other ORDER BY no LOOP
-		UPDATE trib.member_change SET no = DEFAULT WHERE no = old_no;
-	END LOOP;
-
-	INSERT INTO trib.member_due (store)
-	SELECT store
-	FROM trib.facts_due
-	WHERE other IS NOT NULL AND account = stays
-	ON CONFLICT DO NOTHING;
 END
 $$;
 
@@ -401,6 +498,12 @@ BEGIN
 	IF NOT FOUND THEN
 		RETURN NULL;
 	END IF;
+
+	INSERT INTO trib.member_found (account, store, found_as)
+	SELECT entered_for, node, account
+	FROM trib.member_change
+	WHERE account = ANY (accounts) AND phone = hash
+	ON CONFLICT DO NOTHING;
 
 	INSERT INTO trib.exception (kind, store, evidence)
 	SELECT 'phones_searched', node, jsonb_build_object('last_hour', in_hour + 1, 'last_day', in_day + 1)

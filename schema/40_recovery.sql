@@ -166,12 +166,12 @@ CREATE OR REPLACE FUNCTION trib.take_rules(b trib.back) RETURNS void LANGUAGE sq
 	WHERE NOT EXISTS (SELECT FROM trib.rule_set WHERE version = b.version)
 	ON CONFLICT DO NOTHING;
 
-	INSERT INTO trib.rule_set (version, name, signed, source, reason, parts, starts_at, effective_at)
+	INSERT INTO trib.rule_set (version, name, signed, source, reason, parts, coupon_rules, starts_at, effective_at)
 	VALUES (
 		b.version, coalesce(b.name, ''), b.signed,
 		coalesce(convert_from(b.bytes, 'UTF8'), ''),
 		'recovered after the database was restored',
-		b.parts,
+		b.parts, trib.coupon_rules_of(b.parts),
 		to_timestamp(nullif(b.starts_s, 0)) AT TIME ZONE 'UTC',
 		to_timestamp(b.at_ms / 1000.0)
 	)
@@ -230,15 +230,17 @@ BEGIN
 			PERFORM trib.take_rules(b);
 		WHEN 'tier' THEN
 			PERFORM trib.take_tier(b);
+		WHEN 'debt' THEN -- the recovered books may pass on less
+			PERFORM trib.notify_store(b.store, b.account);
 		WHEN 'forgotten' THEN
-			PERFORM trib.erase_member(b.account, b.years);
+			PERFORM trib.erase_record(b.account, b.years);
 		WHEN 'part' THEN
 			INSERT INTO trib.rule_part VALUES (sha256(b.bytes), b.bytes) ON CONFLICT DO NOTHING;
 		WHEN 'grant' THEN
 			INSERT INTO trib.redo
 			VALUES (
 				b.store, b.incarnation, b.seq, b.at_ms, b.account, b.slices, b.code, b.of_incarnation,
-				b.of_seq, b.refunded
+				b.of_seq, b.refunded, b.is_refill
 			);
 		WHEN 'ended' THEN
 			UPDATE trib.incarnation

@@ -17,6 +17,7 @@
 --        So ingest finds all entries that need a second look with one join.
 --   B82  The pool has nothing of an account that is merged or sent back, or else a sweep of that account is due.
 --   B83  Each account that ever had some of a lot has the row of trib.lot_holder() for that lot, with the same terms.
+--   B84  A closed account has no value, or else a sweep of it is due, or `value_after_closing` was opened for it.
 
 -- Returns the cards of an account and of the accounts merged with it. A block counts as soon as it is due: a store
 -- forgets its block once that is booked, and a user's stored block must precede the next grant.
@@ -61,7 +62,7 @@ RETURNS text
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 	SELECT CASE
 		WHEN merged_into IS NOT NULL THEN 'merged'
-		WHEN EXISTS (SELECT FROM trib.cards_of(of) WHERE state = 0) THEN status
+		WHEN status = 'closed' OR EXISTS (SELECT FROM trib.cards_of(of) WHERE state = 0) THEN status
 		ELSE 'blocked'
 	END
 	FROM trib.account
@@ -144,16 +145,16 @@ BEGIN
 END
 $$;
 
--- Queues a notification of the account's home store, and of each store that holds or has used some of it. The other
--- stores have nothing to spend, and get the facts when they ask for value. The stores of merged accounts are notified
--- about the remaining account too, because they refund old receipts under it.
+-- Queues a notification of the account's home and usual store, and of each store that holds or has used some of it.
+-- The other stores have nothing to spend, and get the facts when they ask for value. The stores of merged accounts are
+-- notified about the remaining account too, because they refund old receipts under it.
 CREATE OR REPLACE FUNCTION trib.notify_holders(of uuid) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	accounts uuid[] := CASE trib.root(of) WHEN of THEN trib.kin(of) ELSE ARRAY[of] END;
 BEGIN
 	PERFORM trib.notify_store(s.store, of)
 	FROM unnest(accounts) k(id), LATERAL (
-		SELECT home_store
+		SELECT unnest(ARRAY[home_store, usual_store])
 		FROM trib.account
 		WHERE account = k.id
 		UNION ALL
@@ -179,13 +180,13 @@ END
 $$;
 
 -- The trigger `sweep` on trib.facts_due. Whenever HQ itself puts value into the pool, it notifies the account's home
--- store. So this is where a merged or sent-back account gets its next sweep (B82).
+-- store. So this is where a merged, sent-back or closed account gets its next sweep (B82, B84).
 CREATE OR REPLACE FUNCTION trib.sweep_if_leaving() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
 	INSERT INTO trib.card_due (what, account)
 	SELECT 'sweep', account
 	FROM trib.account
-	WHERE account = NEW.account AND (merged_into IS NOT NULL OR is_sent_back);
+	WHERE account = NEW.account AND (merged_into IS NOT NULL OR is_sent_back OR status = 'closed');
 
 	RETURN NULL;
 END
@@ -298,9 +299,11 @@ BEGIN
 	WHERE is_new;
 
 	INSERT INTO trib.card_due (what, account)
-	SELECT CASE WHEN merged_into IS NULL AND NOT is_sent_back THEN 'merge' ELSE 'sweep' END, account
+	SELECT CASE WHEN merged_into IS NULL AND NOT is_sent_back AND status <> 'closed' THEN 'merge' ELSE 'sweep' END,
+		account
 	FROM trib.account
-	WHERE account = first.card AND (merged_into IS NOT NULL OR is_sent_back OR first.account <> first.card);
+	WHERE account = first.card
+		AND (merged_into IS NOT NULL OR is_sent_back OR status = 'closed' OR first.account <> first.card);
 
 	RETURN is_new OR FOUND;
 END
@@ -315,11 +318,33 @@ BEGIN
 		SELECT FROM trib.taken t
 		JOIN trib.account a USING (account)
 		WHERE t.card = of AND t.account = of AND NOT t.is_waiting AND NOT a.is_sent_back
+			AND a.status <> 'closed'
 	)
 		AND cardinality(trib.kin(of)) = 1
 		AND NOT EXISTS (SELECT FROM trib.cards_of(of) WHERE card = of AND state <> 0)
 		AND NOT EXISTS (SELECT FROM trib.taken WHERE account = of AND account <> card)
 		AND trib.refundable_memberships(of) = 0;
+END
+$$;
+
+-- Returns whether no active host holds the receipt {store, incarnation, seq, rest}, and `rest` fen are left of it.
+-- After a restore, a grant with the same rest came before HQ's refund, and could never be booked again after it.
+CREATE OR REPLACE FUNCTION trib.is_receipt_at_hq(receipt bigint[]) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN EXISTS (
+		SELECT FROM trib.membership m
+		LEFT JOIN trib.receipt r USING (store, incarnation, seq)
+		WHERE (m.store, m.incarnation, m.seq) = ($1[1], $1[2], $1[3])
+			AND m.paid - coalesce(r.refunded, 0) = $1[4]
+			AND NOT trib.is_active(coalesce(r.holder, trib.holder_of(m.store, m.incarnation)))
+			AND NOT EXISTS (
+				SELECT FROM trib.redo g
+				WHERE (g.of_store, g.of_incarnation, g.of_seq)
+						= (trib.party_name(m.store), m.incarnation, m.seq)
+					AND g.refunded = coalesce(r.refunded, 0)
+					AND NOT g.is_void
+			)
+	);
 END
 $$;
 
@@ -330,6 +355,7 @@ CREATE OR REPLACE VIEW trib.card_redo_ready AS
 	FROM trib.card_redo r
 	WHERE r.no = (SELECT min(o.no) FROM trib.card_redo o WHERE o.account = r.account)
 		AND cardinality(r.accounts) = (SELECT count(*) FROM trib.account a WHERE a.account = ANY (r.accounts))
+		AND (r.receipt IS NULL OR trib.is_receipt_at_hq(r.receipt))
 		AND NOT EXISTS (
 			SELECT FROM unnest(r.lots) l
 			WHERE NOT EXISTS (
@@ -339,7 +365,7 @@ CREATE OR REPLACE VIEW trib.card_redo_ready AS
 		);
 
 -- Returns which kinds of work on cards are waiting. trib-hq calls this often, and mostly there is none.
-CREATE OR REPLACE FUNCTION trib.card_work(OUT has_redo boolean, OUT has_due boolean, OUT has_prefunding boolean)
+CREATE OR REPLACE FUNCTION trib.card_work(OUT has_redo boolean, OUT has_due boolean, OUT has_import boolean)
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off AS $$
 BEGIN
 	has_redo := (SELECT min(no) FROM trib.card_redo) IS NOT NULL;
@@ -347,7 +373,7 @@ BEGIN
 		has_redo := EXISTS (SELECT FROM trib.card_redo_ready);
 	END IF;
 	has_due := (SELECT min(id) FROM trib.card_due) IS NOT NULL;
-	has_prefunding := (SELECT min(store) FROM trib.prefund_due) IS NOT NULL;
+	has_import := (SELECT min(store) FROM trib.refill_due WHERE is_import) IS NOT NULL;
 END
 $$;
 
@@ -424,7 +450,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns what the books know of each row of the old system's export, in the order of the rows. OFFSET 0 makes the
--- planner resolve each row's card once, and keeps each EXISTS a lookup by index.
+-- planner resolve each row's card once, and keeps each subquery a lookup by index. `tier` is the earned or given one.
 --
 -- The last five columns are null unless an earlier export had the card, and its money is in the old system. They say
 -- what the row would replace: that export's block, tier and member, and the account's phone number and type. An edit
@@ -438,7 +464,7 @@ RETURNS TABLE (
 	has_new_type boolean
 )
 LANGUAGE sql STABLE AS $$
-	SELECT x.store, x.card, a.account, a.has_pin, a.tier, t.is_waiting, a.is_sent_back, t.store, t.principal,
+	SELECT x.store, x.card, a.account, a.has_pin, earned.tier, t.is_waiting, a.is_sent_back, t.store, t.principal,
 		t.bonus, t.points, t.back_principal, t.back_bonus, t.back_points,
 		CASE WHEN a.is_sent_back THEN trib.still_held(ARRAY[a.account]) END,
 		CASE
@@ -456,14 +482,9 @@ LANGUAGE sql STABLE AS $$
 				THEN (SELECT d.request = 'export' FROM trib.card_decision d WHERE d.no = c.no)
 		END,
 		CASE
-			WHEN e.was_exported
-				THEN (
-					SELECT g.given_by
-					FROM trib.tier_status g
-					WHERE g.account = a.account
-						-- An award that has run out no longer counts.
-						AND (g.given_by = 'export' OR g.given IS NULL OR g.given = a.tier)
-				)
+			-- An award that has run out no longer counts.
+			WHEN e.was_exported AND (st.given_by = 'export' OR st.given IS NULL OR st.given = earned.tier)
+				THEN st.given_by
 		END,
 		CASE
 			WHEN e.was_exported
@@ -505,6 +526,8 @@ LANGUAGE sql STABLE AS $$
 	LEFT JOIN trib.card_state c ON c.card = x.card
 	LEFT JOIN trib.account f ON f.account = coalesce(c.account, x.card)
 	LEFT JOIN trib.account a ON a.account = coalesce(f.merged_into, f.account)
+	LEFT JOIN LATERAL (SELECT * FROM trib.tier_status s WHERE s.account = a.account OFFSET 0) st ON true
+	CROSS JOIN LATERAL (SELECT trib.earned_tier(a.tier, st.paid_tiers, st.earned_tier) AS tier) earned
 	CROSS JOIN LATERAL (SELECT (t.is_waiting OR a.is_sent_back) AND a.account = x.card AS was_exported) e
 	ORDER BY x.n
 $$;
@@ -583,7 +606,7 @@ $$;
 CREATE OR REPLACE FUNCTION trib.link_card(i trib.card_item) RETURNS void LANGUAGE sql AS $$
 	SELECT trib.set_card(i, i.new_card, 0);
 	UPDATE trib.card_state SET account = i.account, masked = i.masked WHERE card = i.new_card;
-	INSERT INTO trib.card VALUES (i.card_no, trib.root(i.account)) ON CONFLICT DO NOTHING;
+	INSERT INTO trib.card VALUES (i.card_no, trib.root(i.account), i.new_card) ON CONFLICT DO NOTHING;
 
 	INSERT INTO trib.card_due (what, account)
 	SELECT 'merge', account
@@ -595,13 +618,13 @@ $$;
 -- by its entry.
 CREATE OR REPLACE FUNCTION trib.merge_accounts(gone uuid, stays uuid) RETURNS void LANGUAGE sql AS $$
 	UPDATE trib.account SET merged_into = stays WHERE account = ANY (trib.kin(gone));
-	UPDATE trib.card SET account = stays WHERE account = gone;
+	UPDATE trib.card SET account = stays, hash = coalesce(hash, gone) WHERE account = gone;
 	INSERT INTO trib.card_state VALUES (stays, stays) ON CONFLICT DO NOTHING;
 	INSERT INTO trib.card_due (what, account) VALUES ('sweep', gone);
 
 	SELECT trib.notify_holders(gone);
 	SELECT trib.notify_holders(stays);
-	SELECT trib.announce_birthday(stays)
+	SELECT trib.merge_records(gone, stays)
 $$;
 
 -- Opens the exception `linked_card_opened` (IC11): the store `node` has opened a card whose account has other cards.
@@ -626,8 +649,8 @@ CREATE OR REPLACE FUNCTION trib.note_linked_opening(hash uuid, node integer) RET
 	WHERE opened.account = hash
 $$;
 
--- Applies a decision about a card: block, unblock, replace, link, merge, a new PIN, or sending it back to the old
--- system.
+-- Applies a decision about a card: block, unblock, replace, link, merge, a new PIN, sending it back to the old
+-- system, or closing its account.
 CREATE OR REPLACE FUNCTION trib.change_card(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	stays uuid := coalesce(i.into_account, i.account);
@@ -661,6 +684,7 @@ BEGIN
 		WHERE account = i.account;
 		INSERT INTO trib.card_due (what, account) VALUES ('sweep', i.account);
 	END IF;
+	PERFORM trib.close_account(i) WHERE i.what = 'close';
 	IF i.asker IS NOT NULL THEN
 		INSERT INTO trib.card_notified
 		SELECT i.account, h
@@ -820,8 +844,15 @@ BEGIN
 			has_member = has_member OR k.has_member,
 			account_type = coalesce(CASE WHEN k.card_no IS NULL THEN k.account_type END, account_type)
 		WHERE account = k.account;
-		DELETE FROM trib.member_change
-		WHERE account = k.account AND source = -1 AND NOT k.is_waiting AND k.card = k.account;
+		IF NOT k.is_waiting AND k.card = k.account THEN
+			UPDATE trib.member_change
+			SET is_replaced = true, phone = NULL, last4 = NULL, birthday = NULL
+			WHERE account = k.account AND entered_for = k.account AND source = -1;
+			-- The old system may have erased the member.
+			DELETE FROM trib.member_change
+			WHERE account = k.account AND entered_for = k.account AND is_replaced
+				AND k.has_member IS NOT TRUE;
+		END IF;
 		UPDATE trib.account
 		SET has_pin = true, pin_sealed = k.pin, pin_no = k.no
 		WHERE account = k.account AND k.pin IS NOT NULL AND coalesce(pin_no, 0) < k.no;
@@ -829,6 +860,11 @@ BEGIN
 		DELETE FROM trib.taken_package WHERE card = k.card AND (lot & 4294967295) < k.no;
 		DELETE FROM trib.package_back WHERE account = k.account;
 		PERFORM trib.notify_holders(k.account);
+		-- A store that has only opened the number must get no refills of the old card's money (AV6).
+		UPDATE trib.account a
+		SET usual_store = s.store
+		FROM (SELECT coalesce(successor_store, store) AS store FROM trib.store WHERE store = k.store) s
+		WHERE a.account = k.account AND NOT k.is_waiting AND coalesce(a.usual_store, a.home_store) <> s.store;
 	END LOOP;
 
 	INSERT INTO trib.account (
@@ -860,7 +896,8 @@ BEGIN
 	INSERT INTO trib.tier_status AS s (
 		account, tier_no, tier_until, has_bought, holds_to, given, given_until, given_reason, given_by
 	)
-	SELECT DISTINCT ON (account) account, 1, d.day, true, d.day, nullif(tier, ''), d.day, reason, 'export'
+	SELECT DISTINCT ON (account) account, 1, d.day, true, d.day,
+		CASE WHEN paid_tier IS NULL THEN nullif(tier, '') END, d.day, reason, 'export'
 	FROM unnest(items), LATERAL (SELECT CASE WHEN tier <> '' THEN date '1970-01-01' + tier_until END AS day) d
 	WHERE tier IS NOT NULL
 	ORDER BY account, no DESC
@@ -889,6 +926,7 @@ BEGIN
 		);
 
 	PERFORM trib.issue_accounts(items);
+	PERFORM trib.import_memberships(items);
 
 	INSERT INTO trib.holding AS h (
 		node, account, lot, unit, principal, bonus, issuer, expires, issued_at, issued_principal, issued_bonus
@@ -921,11 +959,13 @@ BEGIN
 		excluded.points, 0, 0, 0
 	);
 
-	INSERT INTO trib.prefund_due
-	SELECT store, account
-	FROM unnest(items)
+	INSERT INTO trib.refill_due AS d (store, account, is_import)
+	SELECT DISTINCT coalesce(s.successor_store, s.store), i.account, true
+	FROM unnest(items) i
+	JOIN trib.store s USING (store)
 	WHERE is_prefunded
-	ON CONFLICT DO NOTHING;
+	ON CONFLICT (store, account, lot) DO UPDATE
+	SET is_import = true, turn = d.turn + 1;
 END
 $$;
 
@@ -969,7 +1009,9 @@ BEGIN
 			);
 		END IF;
 
-		INSERT INTO trib.prefund_due (store, account, lot) SELECT i.home, i.account, i.lot WHERE i.home <> 0;
+		INSERT INTO trib.refill_due (store, account, lot, is_import)
+		SELECT i.home, i.account, i.lot, true
+		WHERE i.home <> 0;
 		-- The grant has the facts, so mostly no store needs a message of its own.
 		PERFORM trib.notify_holders(i.account)
 		FROM trib.account a
@@ -982,21 +1024,6 @@ BEGIN
 			);
 	END LOOP;
 END
-$$;
-
--- Records that these rows of trib.prefund_due have been granted to a store. A card may have been blocked since the
--- facts for its grant were read, so the store is notified again.
-CREATE OR REPLACE FUNCTION trib.note_prefunded(node integer, accounts uuid[], lots bigint[])
-RETURNS void
-LANGUAGE sql AS $$
-	DELETE FROM trib.prefund_due
-	WHERE ctid = ANY (ARRAY(
-		-- One lookup for each row. Without statistics, a join would scan all rows of the store.
-		SELECT (SELECT ctid FROM trib.prefund_due WHERE (store, account, lot) = (node, k.account, k.lot))
-		FROM unnest(accounts, lots) k(account, lot)
-	));
-
-	SELECT trib.notify_store(node, card) FROM trib.card_state WHERE card = ANY (accounts)
 $$;
 
 -- Applies trib-hq's entries about cards, a JSON array of items of the type trib.card_item. Raises what trib.sweep()
@@ -1020,7 +1047,14 @@ BEGIN
 	FOR i IN SELECT * FROM unnest(items) WHERE what NOT IN ('issued', 'taken_package', 'coupon', 'reward') LOOP
 		CASE i.what
 		WHEN 'done' THEN
+			PERFORM trib.sweep_closed(a)
+			FROM trib.card_due d
+			JOIN trib.account a ON a.account = trib.root(d.account)
+			WHERE d.id = i.no AND a.status = 'closed';
 			DELETE FROM trib.card_due WHERE id = i.no;
+		WHEN 'pay_out' THEN
+			PERFORM trib.refund_membership(i) WHERE i.receipt IS NOT NULL;
+			PERFORM trib.adjust(i) WHERE cardinality(i.slices) > 0;
 		WHEN 'sweep' THEN
 			PERFORM trib.sweep(i);
 		ELSE
@@ -1067,9 +1101,14 @@ CREATE OR REPLACE VIEW book.card_change AS
 	WHERE d.action NOT IN ('debt', 'adjust', 'cancel_package') AND trib.sees_store(coalesce(d.store, 0));
 SELECT trib.publish_view('card_change', 'tributary_report');
 
+-- Returns the `request` by which HQ's entries name a proposal. It has the time too, because a number is used again
+-- if HQ's files are restored with the database.
+CREATE OR REPLACE FUNCTION trib.request_of(p trib.proposal) RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT concat_ws(' ', 'proposal', p.id, extract(epoch FROM p.proposed_at))
+$$;
+
 -- Returns what the account of a proposal to adjust a balance has: a row for each slice, the newest lot first, and at
--- least one row. `why_not` says why the account cannot be adjusted, or is null. `request` identifies the proposal by
--- number and time, because a number alone is used again after a restore.
+-- least one row. `why_not` says why the account cannot be adjusted, or is null.
 CREATE OR REPLACE FUNCTION trib.to_adjust(proposal bigint, of uuid)
 RETURNS TABLE (
 	request text, is_done boolean, why_not text, account uuid, holder integer, lot bigint, principal bigint,
@@ -1079,17 +1118,13 @@ LANGUAGE sql STABLE AS $$
 	SELECT p.request,
 		EXISTS (SELECT FROM trib.card_decision d WHERE d.request = p.request AND d.store IS NULL),
 		CASE
-			WHEN a.account IS NULL THEN 'there is no such account'
-			WHEN a.is_sent_back THEN 'its money has gone back to the old system'
+			WHEN a.account IS NULL THEN 'unknown_account'
+			WHEN a.is_sent_back THEN 'in_old_system'
 			WHEN EXISTS (SELECT FROM trib.card_redo r WHERE r.account = a.account)
-				THEN 'the books of this account are being recovered'
+				THEN 'account_recovering'
 		END,
 		a.account, h.node, h.lot, h.principal, h.bonus
-	FROM (
-		SELECT concat_ws(' ', 'proposal', id, extract(epoch FROM proposed_at)) AS request
-		FROM trib.proposal
-		WHERE id = $1
-	) p
+	FROM (SELECT trib.request_of(x) AS request FROM trib.proposal x WHERE id = $1) p
 	LEFT JOIN trib.account a ON a.account = trib.root(of)
 	LEFT JOIN LATERAL (
 		SELECT node, lot, principal, bonus, issued_at
@@ -1103,15 +1138,16 @@ LANGUAGE sql STABLE AS $$
 	ORDER BY h.issued_at DESC, h.lot
 $$;
 
--- Applies an adjustment, or the cancellation of a package. Its `slices` are what leaves the pool, so they are negative
--- where the pool gets a new lot, or something of a credit lot (bit 62).
+-- Applies an adjustment, a payout, or the cancellation of a package. Its `slices` are what leaves the pool, so they are
+-- negative where the pool gets something. Only an adjustment makes a new lot of that.
 -- Raises TB002 if the pool has less than was read.
 CREATE OR REPLACE FUNCTION trib.adjust(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	s bigint[];
 BEGIN
 	FOREACH s SLICE 1 IN ARRAY i.slices LOOP
-		IF s[1] > 0 AND s[1] >> 62 = 0 AND s[2] + s[3] < 0 THEN
+		PERFORM trib.copy_terms(i.account, s[1]) WHERE i.receipt IS NOT NULL;
+		IF i.what = 'adjust' AND s[1] > 0 AND s[2] + s[3] < 0 THEN
 			INSERT INTO trib.holding (
 				node, account, lot, unit, principal, bonus, issuer, issued_at, issued_principal,
 				issued_bonus
@@ -1125,5 +1161,102 @@ BEGIN
 		END IF;
 	END LOOP;
 	PERFORM trib.notify_holders(i.account);
+END
+$$;
+
+-- Applies the closing of an account. No refund ends an imported membership, so it ends here, with that day.
+CREATE OR REPLACE FUNCTION trib.close_account(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	day date := to_timestamp(i.at_ms / 1000.0) AT TIME ZONE trib.chain_zone();
+	kin uuid[] := trib.kin(i.account);
+BEGIN
+	UPDATE trib.account SET status = 'closed' WHERE account = i.account;
+	INSERT INTO trib.card_due (what, account) VALUES ('sweep', i.account);
+
+	UPDATE trib.membership_imported
+	SET ended_on = day + 1
+	WHERE account = ANY (kin) AND ended_on IS NULL;
+	IF FOUND THEN
+		INSERT INTO trib.tier_top_up (account, store)
+		SELECT account, home_store
+		FROM trib.account
+		WHERE account = i.account;
+	END IF;
+END
+$$;
+
+-- Applies HQ's refund of a membership, except for its slices. Raises TB002 if the receipt is not as it was read.
+CREATE OR REPLACE FUNCTION trib.refund_membership(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	day date := date '1970-01-01' + i.business_day;
+	m trib.membership;
+BEGIN
+	IF NOT trib.is_receipt_at_hq(i.receipt) THEN
+		PERFORM trib.refuse('the receipt has changed since it was read');
+	END IF;
+	SELECT *
+	INTO m
+	FROM trib.membership
+	WHERE (store, incarnation, seq) = (i.receipt[1], i.receipt[2], i.receipt[3]);
+
+	-- HQ takes the receipt from a host that is not active, as a grant does. A late refund is then seen as a loss.
+	INSERT INTO trib.receipt_left
+	SELECT m.store, m.incarnation, m.seq, coalesce(r.holder, sold_by), coalesce(r.refunded, 0), 0
+	FROM trib.holder_of(m.store, m.incarnation) sold_by
+	LEFT JOIN trib.receipt r ON (r.store, r.incarnation, r.seq) = (m.store, m.incarnation, m.seq)
+	WHERE r.holder IS DISTINCT FROM 0
+	ON CONFLICT DO NOTHING;
+
+	INSERT INTO trib.receipt AS r (store, incarnation, seq, amount, refunded, holder, order_no)
+	SELECT m.store, m.incarnation, m.seq, m.paid, i.amount, 0, e.order_no
+	FROM trib.entry_at(m.store, m.incarnation, m.seq) e
+	ON CONFLICT (store, incarnation, seq) DO UPDATE
+	SET refunded = r.refunded + i.amount, holder = 0, order_no = excluded.order_no;
+
+	INSERT INTO trib.membership_refund (
+		store, incarnation, seq, business_day, posting_day, of_store, of_incarnation, of_seq, amount,
+		refund_incarnation, refund_seq, days_used
+	)
+	VALUES (0, 1, i.seq, day, day, m.store, m.incarnation, m.seq, i.amount, 1, i.seq, i.days_used); -- 0, 1: HQ
+	INSERT INTO trib.tier_top_up (account, store) VALUES (i.account, m.store);
+END
+$$;
+
+-- Returns the fen that an account and those merged with it have: balance, packages, and unused days of memberships.
+CREATE OR REPLACE FUNCTION trib.value_left(of uuid) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN (SELECT coalesce(sum(principal + bonus), 0) FROM trib.held_by(trib.kin(of)))
+		+ trib.package_value(trib.kin(of)) + trib.refundable_memberships(of);
+END
+$$;
+
+-- The sweep of a closed account (B84). It opens the exception `value_after_closing` if the account has value, and
+-- closes it if not. After a restore, it does nothing until the payout and the stores' returns are booked again.
+CREATE OR REPLACE FUNCTION trib.sweep_closed(a trib.account) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	fen bigint := trib.value_left(a.account);
+	noted bigint;
+BEGIN
+	IF EXISTS (SELECT FROM trib.card_redo WHERE account = a.account)
+		OR EXISTS (SELECT FROM trib.holding WHERE account = a.account AND (principal | bonus) < 0)
+	THEN
+		RETURN;
+	END IF;
+	SELECT id
+	INTO noted
+	FROM trib.exception
+	WHERE kind = 'value_after_closing' AND account = a.account AND state = 'open';
+
+	IF fen = 0 THEN
+		PERFORM trib.close_exception(noted, NULL, 0) WHERE noted IS NOT NULL;
+	ELSIF noted IS NULL THEN
+		INSERT INTO trib.exception (kind, store, account, evidence)
+		VALUES (
+			'value_after_closing', a.home_store, a.account,
+			jsonb_build_object('card_no_masked', a.card_no_masked, 'value', fen)
+		);
+	ELSE
+		UPDATE trib.exception SET evidence = evidence || jsonb_build_object('value', fen) WHERE id = noted;
+	END IF;
 END
 $$;

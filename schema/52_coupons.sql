@@ -5,13 +5,53 @@
 --
 --   trib.coupon_cases() ──> trib-hq decides ──> trib.issue_coupons()      ingest ──> trib.note_coupon_uses()
 
+-- Returns the hash of the phone number of a remaining account, or null. `no_phone` is the hash of a cleared number,
+-- which only trib-hq can compute.
+CREATE OR REPLACE FUNCTION trib.phone_of(of uuid, no_phone bytea) RETURNS bytea LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+	RETURN (SELECT phone FROM trib.member_change WHERE account = of AND phone <> no_phone LIMIT 1);
+END
+$$;
+
+-- Returns the accounts that share a limit for each member with `of` (IC21): its kin, and the kin of the first 100
+-- accounts with that phone number. An old system may have given one number to thousands of cards.
+CREATE OR REPLACE FUNCTION trib.accounts_of_member(of uuid, its_phone bytea)
+RETURNS uuid[]
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN ARRAY(
+		SELECT DISTINCT unnest(trib.kin(a.account))
+		FROM (
+			SELECT of
+			UNION
+			(SELECT account FROM trib.member_change WHERE phone = its_phone ORDER BY at LIMIT 100)
+		) a(account)
+	);
+END
+$$;
+
+-- Counts rewards or claimed coupons against the quota `rewards` of the stores that have opened their accounts in the
+-- last 30 days (IC21). ONLINE has verified its members' numbers. Old items come from a recovery, and do not count.
+-- Locks as trib.quota_take() does. OFFSET 0 keeps a lookup by index.
+CREATE OR REPLACE FUNCTION trib.count_rewards(items trib.card_item[]) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	PERFORM trib.quota_take('rewards', 'store', s.code, count(*))
+	FROM unnest(items) i
+	CROSS JOIN LATERAL (SELECT * FROM trib.account WHERE account = i.account OFFSET 0) a
+	JOIN trib.store s ON s.store = a.home_store
+	WHERE a.opened_at > now() - interval '30 days' AND NOT a.is_taken_over AND s.store > 0 AND s.code <> 'ONLINE'
+		AND to_timestamp(i.at_ms / 1000.0) > now() - interval '1 day'
+	GROUP BY s.code;
+END
+$$;
+
 -- Returns what coupon_judge() must know about each of the page's items, in their order. `since` is the first day on
 -- which a member's coupons count, or null if they need no counting. Only a claim looks at blocks. `quota_left` is null
--- if the page has no `quota_of`, or that user has no limit.
+-- if the page has no `quota_of`, or that user has no limit. Items of one member have the same `member_no`.
 CREATE OR REPLACE FUNCTION trib.coupon_cases(page jsonb)
 RETURNS TABLE (
 	account uuid, is_blocked boolean, lot bigint, last_day integer, is_same boolean, n_of_member bigint,
-	n_issued bigint, quota_left bigint
+	n_issued bigint, quota_left bigint, member_no bigint
 )
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
@@ -19,6 +59,7 @@ DECLARE
 	since date := date '1970-01-01' + (page->>'since')::integer;
 	is_claim boolean := page->>'is_claim';
 	issued bigint := (SELECT n.issued FROM trib.coupon_count n WHERE n.rule = of_rule);
+	no_phone bytea := CASE WHEN since IS NOT NULL OR page ? 'campaign' THEN (page->>'no_phone')::bytea END;
 	room bigint;
 BEGIN
 	IF page->>'quota_of' IS NOT NULL THEN
@@ -37,18 +78,19 @@ BEGIN
 		k.lot, k.last_day - date '1970-01-01', k.rule = of_rule AND trib.root(k.account) = r.root,
 		CASE WHEN since IS NOT NULL AND a.account IS NOT NULL THEN (
 			SELECT count(*)
-			FROM unnest(trib.kin(a.account)) kin(id), LATERAL (
+			FROM unnest(trib.accounts_of_member(a.account, p.phone)) kin(id), LATERAL (
 				SELECT FROM trib.coupon c
 				WHERE c.rule = of_rule AND c.account = kin.id AND c.issued_on >= since
 				OFFSET 0
 			) c
 		) END,
-		issued, room
+		issued, room, min(q.n) OVER (PARTITION BY coalesce(p.phone, uuid_send(a.account)))
 	FROM ROWS FROM (jsonb_to_recordset(page->'items') AS (id uuid, key text)) WITH ORDINALITY q(id, key, n)
 	CROSS JOIN LATERAL (SELECT trib.account_of(q.id) AS root OFFSET 0) r
 	LEFT JOIN LATERAL (
 		SELECT x.account FROM trib.account x WHERE x.account = r.root AND x.is_sent_back IS NOT TRUE OFFSET 0
 	) a ON true
+	CROSS JOIN LATERAL (SELECT trib.phone_of(a.account, no_phone) AS phone OFFSET 0) p
 	LEFT JOIN LATERAL (
 		SELECT * FROM (SELECT * FROM trib.coupon c WHERE c.key = q.key OFFSET 0) c ORDER BY c.lot LIMIT 1
 	) k ON true
@@ -110,6 +152,7 @@ BEGIN
 	ON CONFLICT (rule) DO UPDATE
 	SET issued = n.issued + excluded.issued;
 
+	PERFORM trib.count_rewards(ARRAY(SELECT x FROM unnest(items) x WHERE asker > 0));
 	PERFORM trib.notify_receivers(items);
 END
 $$;

@@ -5,19 +5,28 @@
 
 -- Returns what reward_judge() must know about each of the page's items, in their order. The last six columns describe
 -- the latest reward of the page's campaign that the account, or one merged with it, has had. Days count from 1970.
--- Each OFFSET 0 keeps a lookup by index.
+-- `phone_given_on` is the day of the latest one for the member's phone number. Each OFFSET 0 keeps a lookup by index.
 CREATE OR REPLACE FUNCTION trib.reward_cases(page jsonb)
 RETURNS TABLE (
-	account uuid, is_blocked boolean, n_given bigint, given_on integer, last_day integer, bonus bigint,
-	points bigint, coupon text, key text
+	account uuid, is_blocked boolean, n_given bigint, phone_given_on integer, given_on integer, last_day integer,
+	bonus bigint, points bigint, coupon text, key text
 )
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
 	of_campaign text := page->>'campaign';
 	given bigint := (SELECT n.given FROM trib.reward_count n WHERE n.campaign = of_campaign);
+	no_phone bytea := page->>'no_phone';
 BEGIN
 	RETURN QUERY
-	SELECT a.account, trib.status_of(a.account) <> 'active', given, had.given_on - date '1970-01-01',
+	SELECT a.account, trib.status_of(a.account) <> 'active', given,
+		(
+			SELECT max(w.given_on) - date '1970-01-01'
+			FROM unnest(trib.accounts_of_member(a.account, trib.phone_of(a.account, no_phone))) m(id)
+			CROSS JOIN LATERAL (
+				SELECT * FROM trib.reward w WHERE w.account = m.id AND w.campaign = of_campaign OFFSET 0
+			) w
+		),
+		had.given_on - date '1970-01-01',
 		had.last_day - date '1970-01-01', had.bonus, had.points, had.coupon, had.key
 	FROM ROWS FROM (jsonb_to_recordset(page->'items') AS (id uuid)) WITH ORDINALITY q(id, n)
 	CROSS JOIN LATERAL (SELECT trib.account_of(q.id) AS root OFFSET 0) r
@@ -78,6 +87,7 @@ BEGIN
 	ON CONFLICT (account, lot, node, unit) DO UPDATE
 	SET principal = h.principal + excluded.principal;
 
+	PERFORM trib.count_rewards(items);
 	PERFORM trib.notify_receivers(ARRAY(SELECT x FROM unnest(items) x WHERE what = 'reward'));
 END
 $$;

@@ -108,3 +108,113 @@ CREATE OR REPLACE VIEW book.exception AS
 	LEFT JOIN trib.store s USING (store)
 	WHERE trib.sees_store(e.store);
 SELECT trib.publish_view('exception', 'tributary_report');
+
+-- Usual stores and their refills. trib-hq decides both; hq/core/refill.h has the invariants.
+
+-- Saves what trib-hq has made of the bookings up to `last_booking`, and notifies the old and the new usual store of a
+-- change. Store 0 is none. A change is skipped if one of these stores has lost its host since trib-hq read the account.
+CREATE OR REPLACE FUNCTION trib.save_usual_stores(last_booking bigint, changes jsonb)
+RETURNS void
+LANGUAGE plpgsql SET enable_seqscan = off AS $$
+DECLARE
+	c record;
+	home integer;
+BEGIN
+	UPDATE trib.refill_cursor SET booking = last_booking;
+
+	FOR c IN
+		SELECT *
+		FROM jsonb_to_recordset(changes) AS x(
+			account uuid, old_store integer, store integer, last_seller integer, last_granted integer,
+			is_due boolean
+		)
+	LOOP
+		UPDATE trib.account
+		SET usual_store = CASE c.store WHEN c.old_store THEN usual_store ELSE c.store END,
+			last_seller = c.last_seller, last_granted = c.last_granted
+		WHERE account = c.account AND coalesce(usual_store, 0) = c.old_store
+			AND (
+				c.store IN (c.old_store, home_store)
+				OR (SELECT state FROM trib.store WHERE store = c.store) = 'enrolled'
+			)
+		RETURNING home_store
+		INTO home;
+		CONTINUE WHEN NOT FOUND;
+
+		PERFORM trib.notify_store(node, c.account)
+		FROM (SELECT c.store UNION SELECT coalesce(nullif(c.old_store, 0), home)) s(node)
+		WHERE c.store <> c.old_store AND node <> 0;
+
+		INSERT INTO trib.refill_due AS d (store, account)
+		SELECT c.store, c.account
+		WHERE c.is_due
+		ON CONFLICT (store, account, lot) DO UPDATE
+		SET turn = d.turn + 1;
+	END LOOP;
+END
+$$;
+
+-- Makes the home the usual store again of each account that had this store, which is closed or whose host is revoked.
+-- It reads all accounts, because an index would cost more than these rare calls.
+CREATE OR REPLACE FUNCTION trib.forget_usual_store(node integer) RETURNS void LANGUAGE sql AS $$
+	WITH changed AS (
+		UPDATE trib.account a
+		SET usual_store = (
+			SELECT store FROM trib.store WHERE store = a.home_store AND store > 0 AND code <> 'ONLINE'
+		)
+		WHERE usual_store = node AND home_store <> node
+		RETURNING account, usual_store
+	), dropped AS (
+		DELETE FROM trib.refill_due WHERE store = node AND lot = 0 AND account IN (SELECT account FROM changed)
+	)
+	SELECT count(trib.notify_store(usual_store, account)) FROM changed WHERE usual_store IS NOT NULL
+$$;
+
+-- Returns what is left of a store's quota `refilled`, in fen. Without a limit, it returns more than any refill needs.
+CREATE OR REPLACE FUNCTION trib.refill_quota_left(node integer) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN (
+		SELECT greatest(
+			coalesce(trib.store_quota('refilled', node)
+				- trib.quota_taken('refilled', 'store', code), 1e15),
+			0
+		)
+		FROM trib.store
+		WHERE store = node
+	);
+END
+$$;
+
+-- Records a store's refills, of which `counted` fen count against its quota. Deletes these rows of trib.refill_due if
+-- they still have these turns. The facts in the grants were read earlier. So the store is notified again of each of the
+-- accounts `granted` that may since have been blocked, locked or given another usual store.
+CREATE OR REPLACE FUNCTION trib.note_refilled(
+	node integer, accounts uuid[], lots bigint[], turns integer[], granted uuid[], counted bigint
+)
+RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+	its_code text := (SELECT code FROM trib.store WHERE store = node);
+BEGIN
+	DELETE FROM trib.refill_due
+	WHERE ctid = ANY (ARRAY(
+		-- One lookup for each row. Without statistics, a join would scan all rows of the store.
+		SELECT (
+			SELECT ctid
+			FROM trib.refill_due
+			WHERE (store, account, lot, turn) = (node, k.account, k.lot, k.turn)
+		)
+		FROM unnest(accounts, lots, turns) k(account, lot, turn)
+	));
+
+	-- The limit may have been lowered meanwhile, which is no reason for an alert (AV7).
+	PERFORM trib.quota_take('refilled', 'store', its_code, least(counted, trib.refill_quota_left(node)))
+	WHERE counted > 0;
+
+	PERFORM trib.notify_store(node, id)
+	FROM unnest(granted) id
+	WHERE (SELECT true FROM trib.card_state WHERE card = id)
+		OR (SELECT failures > 0 FROM trib.pin_count WHERE account = id)
+		OR (SELECT usual_store <> node FROM trib.account WHERE account = id);
+END
+$$;

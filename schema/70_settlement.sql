@@ -1,6 +1,6 @@
 -- Who owes whom. A store's postings name the party that each amount belongs to: the issuer of a lot, the bearer of a
--- bonus, or the store that received a payment. What a store has debited to another party, that party owes to the store.
--- hq/core/debts.h computes the same for one entry.
+-- bonus, the store that received a payment, or the seller of a refunded service. What a store has debited to another
+-- party, that party owes to the store. hq/core/debts.h computes the same for one entry.
 --
 --   trib.posting ─────────┬──> trib.debts() ──the month is closed──> trib.settlement
 --   trib.bonus_charges() ─┘
@@ -65,9 +65,13 @@ LANGUAGE sql STABLE AS $$
 			nullif(100 * trib.int_of(terms, 3), 0) whole
 		WHERE e.kind = 36
 		-- Refunds, and reversals of refunds (3). Field 5 has the SliceBacks: lot (1), bonus (3),
-		-- expired_bonus (5), of_closed (7), by_hq (8), by_issuer (9).
+		-- expired_bonus (5), of_closed (7), by_hq (8), by_issuer (9). With is_service (31), the store is
+		-- of_node (3).
 		UNION ALL
-		SELECT e.store,
+		SELECT coalesce(
+				CASE WHEN trib.int_of(body, 31) <> 0 THEN nullif(trib.int_of(body, 3), 0)::integer END,
+				e.store
+			),
 			sign * (trib.int_of(x, 3) + trib.int_of(x, 5)),
 			sign * trib.int_of(x, 8), sign * trib.int_of(x, 9)
 		FROM e,

@@ -183,14 +183,30 @@ BEGIN
 END
 $$;
 
--- Stores the settlement of a closing month and what the month lacks. Returns the month's hash. It may take a long
--- time.
+-- Saves where the queue has moved memberships to, for a closing month and the months without postings before it.
+CREATE OR REPLACE FUNCTION trib.save_membership_days(closing date) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.membership_closed (store, incarnation, seq, month, first_day)
+	SELECT store, incarnation, seq, t.month, p.first_day
+	FROM trib.membership m
+	JOIN trib.membership_period p USING (store, incarnation, seq)
+	CROSS JOIN (SELECT trib.month_after(max(month)) FROM trib.period WHERE month < closing) open(month)
+	CROSS JOIN generate_series(
+		greatest(trib.month_of(m.posting_day), open.month)::timestamp,
+		least(closing, greatest(m.posting_day, m.last_day, m.last_day + (p.first_day - m.first_day))), '1 month'
+	) t(month)
+	WHERE p.first_day <> m.first_day
+	ON CONFLICT DO NOTHING
+$$;
+
+-- Stores the settlement of a closing month, its memberships' days, and what the month lacks. Returns the month's hash.
+-- It may take a long time.
 CREATE OR REPLACE FUNCTION trib.sum_period(month date) RETURNS bytea LANGUAGE sql AS $$
 	-- Otherwise the seal could survive a crash that loses these rows.
 	SELECT set_config('synchronous_commit', 'on', true);
 	DELETE FROM trib.settlement s WHERE s.month = $1;
 	INSERT INTO trib.settlement SELECT * FROM trib.debts($1, trib.month_after($1));
 	UPDATE trib.period p SET lacks = coalesce(lacks, trib.period_lacks($1)) WHERE p.month = $1;
+	SELECT trib.save_membership_days($1);
 
 	SELECT trib.period_hash($1)
 $$;

@@ -173,7 +173,8 @@ $$;
 --
 -- `taxable` is what the posting adds to the entity's sales with VAT. Promotion cost lowers them only if the entity
 -- that sold bears it: what another entity bears, that entity pays to the seller. If HQ cancels a package onto the
--- card, its promotion cost has the tender stored value (1), and counts as if the issuer had posted it.
+-- card, its promotion cost has the tender stored value (1), and counts as if the issuer had posted it. In the
+-- refund of another store's service, `tender` is that store, negated.
 CREATE OR REPLACE FUNCTION trib.entity_postings(first date, before date)
 RETURNS TABLE (
 	day date, store text, store_entity text, account smallint, party text, entity text, tender integer,
@@ -185,8 +186,8 @@ LANGUAGE sql STABLE AS $$
 			WHEN p.account = 7 THEN p.credit - p.debit -- 7 revenue
 			WHEN p.account <> 8 THEN 0 -- 8 promotion_cost
 			WHEN p.tender = 1 AND p.party > 0 THEN p.credit - p.debit
-			WHEN p.is_charge AND p.party > 0 OR NOT p.is_charge AND p.store > 0 AND s.entity = o.entity
-				THEN p.credit - p.debit
+			WHEN p.is_charge AND p.party > 0 THEN p.credit - p.debit
+			WHEN NOT p.is_charge AND seller.store > 0 AND seller.entity = o.entity THEN p.credit - p.debit
 			ELSE 0
 		END
 	FROM (
@@ -202,6 +203,7 @@ LANGUAGE sql STABLE AS $$
 	) p(store, day, account, party, tender, debit, credit, is_charge)
 	JOIN trib.store s ON s.store = p.store
 	JOIN trib.store o ON o.store = p.party
+	LEFT JOIN trib.store seller ON seller.store = CASE WHEN p.tender < 0 THEN -p.tender ELSE p.store END
 $$;
 
 -- Returns the VAT that an amount includes, rounded to the nearest fen. A null rate is none.
@@ -217,7 +219,7 @@ LANGUAGE sql STABLE AS $$
 	WITH unearned AS (
 		SELECT month, code, entity, trib.month_of(posting_day) AS sold_in, sum(unearned) AS fen
 		FROM trib.membership_month
-		WHERE posting_day < $2 AND last_day >= $1 AND month < $2 AND trib.month_after(month) >= $1
+		WHERE posting_day < $2 AND latest_day >= $1 AND month < $2 AND trib.month_after(month) >= $1
 		GROUP BY 1, 2, 3, 4
 	)
 	SELECT d.month, u.code, u.entity, sum(d.sign * (u.fen - trib.vat_in(u.fen, r.percent)))::bigint

@@ -246,6 +246,18 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 	SELECT waits_since FROM crm.ticket WHERE state = 'open' AND waits_since < now() - interval '48 hours'
 $$;
 
+-- Returns the stores whose hosts were switched off, each with the number of sales that other stores refused because it
+-- held the value. Both sides must report it, so no store can put another one on the list alone.
+CREATE OR REPLACE FUNCTION trib.hosts_off() RETURNS TABLE (store integer, refused bigint) LANGUAGE sql STABLE AS $$
+	WITH recent AS (SELECT * FROM trib.availability WHERE reported_at > now() - interval '3 days')
+	SELECT s.store, sum(holder.value::bigint)::bigint
+	FROM recent refusing
+	CROSS JOIN jsonb_each_text(refusing.holders) holder
+	JOIN trib.store s ON s.code = holder.key AND s.state = 'enrolled'
+	JOIN recent own ON own.store = s.store AND own.was_off
+	GROUP BY s.store
+$$;
+
 -- Returns what needs the attention of the user `who`, who has these rights, as a JSON array. The console has the text
 -- for each kind. A relay that is offline is one task, which counts its stores; they get no task of their own.
 CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LANGUAGE sql STABLE AS $$
@@ -280,6 +292,15 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 		JOIN trib.store s ON s.code = b.store
 		WHERE b.state = 'fenced'
 			OR b.state = 'offline' AND b.region NOT IN (SELECT region FROM trib.offline_relays())
+		UNION ALL
+		(
+			SELECT 3, 'host_off', o.refused, NULL::timestamptz, 'warning', '/stores?store=' || s.code,
+				trib.name_of(s)
+			FROM trib.hosts_off() o
+			JOIN trib.store s USING (store)
+			ORDER BY o.refused DESC, s.code
+			LIMIT 5 -- more would hide the other tasks
+		)
 		UNION ALL
 		SELECT 3, 'day_' || d.state, count(*),
 			min((d.business_day + 1)::timestamp AT TIME ZONE s.time_zone),

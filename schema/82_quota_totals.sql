@@ -1,5 +1,5 @@
--- Watches each store's daily totals (IC5): the quotas `issued`, `paid_out`, `points_earned`, `points_debt` and
--- `subsidies`. Ingest does no work for them. docs/internals/quotas.md has the design.
+-- Watches each store's daily totals (IC5): the quotas `issued`, `paid_out`, `points_earned`, `points_debt`,
+-- `subsidies` and `unverifiable`. Ingest does no work for them. docs/internals/quotas.md has the design.
 --
 --   the entries after trib.quota_cursor ──> the days that they have changed ──> how much each total has grown
 --                                                                           ──> trib.quota_day ──> trib.quota_alert()
@@ -8,14 +8,22 @@
 --   B160 What a total has grown by counts exactly once, on a day from the newest business day that the incarnation had
 --        delivered before, up to today. So a host cannot spread one day's trade over past or future days.
 
--- Returns four of a store's totals for one day. Nothing is subtracted for what was undone, so a cancel hides nothing.
+-- Returns five of a store's totals for one day. Nothing is subtracted for what was undone, so a cancel hides nothing.
 -- The kinds of totals are 2 top_up, 3 sale, 5 refund_top_up, 20 refund_to_card, 21 reversal_refund_to_card and
 -- 22 top_up_without_bonus. The units are 1 money and 3 points.
 CREATE OR REPLACE FUNCTION trib.quota_totals(node integer, day date)
 RETURNS TABLE (quota text, total numeric)
 LANGUAGE sql STABLE AS $$
 	SELECT q.quota, sum(t.amount)
-	FROM trib.day_total t
+	FROM (
+		SELECT store, business_day, kind, unit, amount FROM trib.day_total
+		UNION ALL
+		-- The refund of another store's service (7 revenue) counts like that of a top-up. ONLINE pays none out.
+		SELECT p.store, p.business_day, 5::smallint, p.unit, p.debit
+		FROM trib.posting p
+		WHERE p.ledger_account = 7 AND p.party1 <> p.store
+			AND (SELECT code FROM trib.store WHERE store = node) <> 'ONLINE'
+	) t
 	JOIN (
 		VALUES ('issued', 2, 1), ('issued', 20, 1), ('issued', 22, 1),
 			('paid_out', 5, 1), ('paid_out', 21, 1),
@@ -28,6 +36,11 @@ LANGUAGE sql STABLE AS $$
 	FROM trib.posting p
 	WHERE p.store = node AND p.business_day = day AND p.unit = 1 AND p.party1 <> node
 		AND p.ledger_account = 8 -- 8 promotion_cost; party1 is the bearer
+	UNION ALL
+	SELECT 'unverifiable', sum(t.amount)
+	FROM trib.day_total t
+	WHERE t.store = node AND t.business_day = day AND t.unit = 1 AND t.tender = 7 -- tender 7 other
+		AND t.kind IN (2, 3, 7, 8, 22) -- 7 reversal_refund, 8 reversal_refund_top_up
 $$;
 
 -- Returns the points debt that a range of booked entries has left, by business day. It has a row for each day of the
@@ -56,6 +69,26 @@ LANGUAGE sql STABLE AS $$
 			WHERE f.store = node AND f.incarnation = of_incarnation AND f.first_seq <= from_seq
 		)
 	GROUP BY j.business_day
+$$;
+
+-- Returns the store credit that a range of booked entries has made of other stores' sales, by the store that sold. A
+-- refund (37) has that store (3), and the credited tenders (10) with their amounts (2).
+CREATE OR REPLACE FUNCTION trib.credit_by_seller(node integer, of_incarnation integer, from_seq bigint, to_seq bigint)
+RETURNS TABLE (seller integer, credit numeric)
+LANGUAGE sql STABLE AS $$
+	WITH refund AS MATERIALIZED (
+		SELECT trib.field_of(j.bytes[p], 37) AS body
+		FROM trib.journal j, unnest(array_positions(j.kind, 37::smallint)) p
+		WHERE j.store = node AND j.incarnation = of_incarnation
+			AND j.first_seq BETWEEN from_seq - 511 AND to_seq
+			AND j.first_seq + p - 1 BETWEEN from_seq AND to_seq
+			AND trib.is_booked(node, of_incarnation, j.first_seq + p - 1)
+	)
+	SELECT s.store, sum(trib.int_of(tender, 2))
+	FROM refund
+	JOIN trib.store s ON s.store = trib.int_of(body, 3) AND s.store NOT IN (0, node),
+		trib.fields_of(body, 10) tender
+	GROUP BY s.store
 $$;
 
 -- Returns the entries that trib.watch_totals() has not read: at most 20,000 of each incarnation. What they add may
@@ -119,6 +152,16 @@ CREATE OR REPLACE FUNCTION trib.count_totals() RETURNS SETOF trib.quota_day LANG
 		) g(quota, added)
 		WHERE g.added > 0
 	),
+	-- Store credit that a member has ordered at ONLINE also counts for the store that sold, whose totals lack it.
+	counted(day, store, quota, seen, used) AS (
+		SELECT x.day, g.store, g.quota, x.seen, x.used
+		FROM growth g, LATERAL (VALUES (g.day, g.added, 0), (g.counted_on, 0, g.added)) x(day, seen, used)
+		UNION ALL
+		SELECT trib.day_at(s, now()), s.store, 'issued', 0, c.credit
+		FROM (SELECT * FROM next WHERE store = (SELECT store FROM trib.store WHERE code = 'ONLINE') OFFSET 0) n
+		CROSS JOIN trib.credit_by_seller(n.store, n.incarnation, n.from_seq, n.to_seq) c
+		JOIN trib.store s ON s.store = c.seller
+	),
 	moved AS (
 		INSERT INTO trib.quota_cursor (store, incarnation, seq, day)
 		SELECT n.store, n.incarnation, n.to_seq, least(greatest(n.first_day, max(b.day)), n.today)
@@ -129,9 +172,9 @@ CREATE OR REPLACE FUNCTION trib.count_totals() RETURNS SETOF trib.quota_day LANG
 		SET seq = excluded.seq, day = excluded.day
 	)
 	INSERT INTO trib.quota_day AS d (day, store, quota, seen, used)
-	SELECT x.day, g.store, g.quota, sum(x.seen), sum(x.used)
-	FROM growth g, LATERAL (VALUES (g.day, g.added, 0), (g.counted_on, 0, g.added)) x(day, seen, used)
-	GROUP BY x.day, g.store, g.quota
+	SELECT day, store, quota, sum(seen), sum(used)
+	FROM counted
+	GROUP BY day, store, quota
 	ON CONFLICT (day, store, quota) DO UPDATE
 	SET seen = d.seen + excluded.seen, used = d.used + excluded.used
 	RETURNING d.*

@@ -14,7 +14,11 @@ LANGUAGE sql STABLE AS $$
 	FROM trib.account a
 	WHERE a.merged_into IS NULL
 		AND (f.store IS NULL OR a.home_store = (SELECT s.store FROM trib.store s WHERE s.code = f.store))
-		AND (f.tier IS NULL OR a.tier = f.tier)
+		AND (
+			f.tier IS NULL OR a.tier = f.tier
+			-- With IN, a list that is too long for a hash table would be read once for each account.
+			OR EXISTS (SELECT FROM trib.other_tier o WHERE o.account = a.account AND o.tier = f.tier)
+		)
 		AND (
 			f.opened_from IS NULL
 			OR a.opened_at >= f.opened_from::timestamp AT TIME ZONE (SELECT trib.chain_zone())

@@ -42,7 +42,8 @@ COMMENT ON COLUMN book.account_balance.account_type IS 'The type of the account.
 COMMENT ON COLUMN book.account_balance.tier IS
 	'The member''s tier, or empty if there is none. 会员等级，为空表示没有等级。';
 COMMENT ON COLUMN book.account_balance.status IS
-	'active; blocked if all its cards are; or merged. 账户状态：active 正常，blocked 所有卡已挂失，merged 已并户。';
+	'active; blocked if all its cards are; merged; or closed. '
+	'账户状态：active 正常，blocked 所有卡已挂失，merged 已并户，closed 已销户。';
 COMMENT ON COLUMN book.account_balance.home_store IS 'The store that opened it. 开户门店。';
 COMMENT ON COLUMN book.account_balance.principal IS
 	'What the customer paid and has not spent, in fen, without what is in transit. 本金余额（分），不含在途部分。';
@@ -96,7 +97,8 @@ COMMENT ON VIEW book.card_change IS
 	'Each change of a card, at a till or at HQ. 卡片的每次变更，包括在收银台和在总部办理的。';
 COMMENT ON COLUMN book.card_change.at IS 'When HQ carried it out. 总部执行的时间。';
 COMMENT ON COLUMN book.card_change.action IS
-	'block, unblock, replace, link, merge, pin or send_back. 挂失、解除挂失、补卡、绑卡、并户、重置密码或转回旧系统。';
+	'block, unblock, replace, link, merge, pin, send_back or close. '
+	'挂失、解除挂失、补卡、绑卡、并户、重置密码、转回旧系统或销户。';
 COMMENT ON COLUMN book.card_change.card_no_masked IS
 	'The last digits of the card; of the old one in a replacement. 卡号（已脱敏），补卡时为旧卡。';
 COMMENT ON COLUMN book.card_change.lane IS
@@ -115,7 +117,7 @@ COMMENT ON COLUMN book.channel_day.day IS 'The bill''s day. 账单日期。';
 COMMENT ON COLUMN book.channel_day.store IS 'The store''s code, or null if it is unknown. 门店编号；空：无法确定。';
 COMMENT ON COLUMN book.channel_day.result IS
 	'matched, refund, without_card, paid_not_booked or other_amount. '
-	'核对结果：一致、退款、非会员交易、已付未入账、金额不符。';
+	'核对结果：一致、退款、非会员交易、“已收款，未入账”、金额不符。';
 COMMENT ON COLUMN book.channel_day.count IS 'Lines of the bill. 笔数。';
 COMMENT ON COLUMN book.channel_day.amount IS 'The orders'' amounts, less refunds, in fen. 订单金额减退款（分）。';
 COMMENT ON COLUMN book.channel_day.discount IS 'Of that, the channel''s discounts, in fen. 其中的渠道优惠（分）。';
@@ -138,7 +140,7 @@ COMMENT ON VIEW book.day IS 'One row for each business day of a store. 每家门
 COMMENT ON COLUMN book.day.store IS 'The store''s code. 门店编号。';
 COMMENT ON COLUMN book.day.business_day IS 'The business day. 营业日。';
 COMMENT ON COLUMN book.day.state IS
-	'open, late, incomplete, differs, explained or matched. 状态：营业中、未日结、不完整、有差异、已说明、一致。';
+	'open, late, incomplete, differs, explained or matched. 状态：进行中、未日结、流水不全、有差异、已说明、一致。';
 COMMENT ON COLUMN book.day.books IS 'Stored value spent, less refunds, by the books, in fen. 账面储值消费净额（分）。';
 COMMENT ON COLUMN book.day.tills IS
 	'The same by the tills, or null if they gave none. 收银系统的储值消费净额（分）；空：未提供。';
@@ -379,14 +381,14 @@ COMMENT ON COLUMN book.membership.account IS 'The account that bought it. 购买
 COMMENT ON COLUMN book.membership.business_day IS 'The business day of the sale. 售出的营业日。';
 COMMENT ON COLUMN book.membership.membership IS 'The id of its plan. 会员方案的编号。';
 COMMENT ON COLUMN book.membership.tier IS 'The tier that it gives. 所购等级。';
-COMMENT ON COLUMN book.membership.first_day IS 'The first day, as the sale records it. 销售时记录的起始日。';
-COMMENT ON COLUMN book.membership.last_day IS 'The last day, as the sale records it. 销售时记录的到期日。';
+COMMENT ON COLUMN book.membership.first_day IS 'The first day, in the queue of its tier. 排期后的起始日。';
+COMMENT ON COLUMN book.membership.last_day IS 'The last day, unless a refund ends it. 未退款时的到期日。';
 COMMENT ON COLUMN book.membership.paid IS 'Its price, in fen. 售价（分）。';
 COMMENT ON COLUMN book.membership.refunded IS 'What was refunded until the month''s end, in fen. 截至月末的退款（分）。';
 COMMENT ON COLUMN book.membership.ended_on IS
 	'The business day of the refund that has ended it, or null. 因退款而终止的营业日，未终止时为空。';
 COMMENT ON COLUMN book.membership.unearned IS
-	'The price of the days after the month, with VAT, in fen; 0 after a refund. 月末尚未履约的含税金额（分），退款后为 0。';
+	'The price of the days after the month, less refunds, with VAT, in fen. 月末尚未履约的含税金额（分），已扣除退款。';
 
 COMMENT ON VIEW book.settlement IS
 	'What one store owes another for a month, before netting. 门店之间每月的应付金额（未轧差）。';

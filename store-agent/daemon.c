@@ -5,12 +5,14 @@
 #include <stdlib.h>
 
 #include "common/io/log.h"
+#include "common/io/sqlite/damage.h"
 #include "common/io/time_zone.h"
 #include "store-agent/effects.h"
 #include "store-agent/io/members/members.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/clock.h"
 #include "store-agent/io/journal/journal_orders.h"
+#include "store-agent/io/journal/journal_salvage.h"
 #include "store-agent/io/turn/next_dir.h"
 
 #define MAINTAIN_MS (10 * 60 * 1000)
@@ -139,6 +141,21 @@ static void stop_when_done(struct daemon *d)
 		ev_break(d->store.loop, EVBREAK_ALL);
 }
 
+/* True: the daemon is to reopen, and then salvages the journal. */
+static bool begin_repair(struct store *s)
+{
+	char note[64];
+
+	if (s->scan.damaged_page == 0 ||
+	    !agent_can_repair(s->agent, s->uplink->hq_offline_ms == 0,
+			      store_time_ms(s) -
+				      store_entry_date(s->journal, s->agent->durable.seq).wall_ms) ||
+	    !disk_fits_salvage(s))
+		return false;
+	damage_note_page(s->scan.db, s->scan.damaged_page);
+	return damage_read(s->data_dir, JOURNAL_FILE, note, sizeof(note));
+}
+
 /* End the turn before the loop sleeps: commit once, send the answers, then batches to the relay. */
 static void on_prepare(struct ev_loop *loop, ev_prepare *w, int revents)
 {
@@ -158,6 +175,7 @@ static void on_prepare(struct ev_loop *loop, ev_prepare *w, int revents)
 	if (s->acks.is_proof_new) /* if the disk is full, on_tick() tries again */
 		keep_acks(s);
 	has_more |= uplink_pump(s);
+	availability_measure(s);
 	if (has_more || s->agent->n_pending > 0) { /* more to do: do not sleep */
 		ev_timer_stop(s->loop, &d->tick);
 		ev_timer_set(&d->tick, 0., 0.);
@@ -165,7 +183,7 @@ static void on_prepare(struct ev_loop *loop, ev_prepare *w, int revents)
 	} else {
 		arm_tick(d);
 	}
-	if (d->uplink.next.is_complete && !d->is_stopping) {
+	if (!d->is_stopping && (d->uplink.next.is_complete || begin_repair(s))) {
 		d->is_stopping = d->is_to_reopen = true;
 		listeners_drain(&d->api.listeners);
 	}
@@ -246,10 +264,12 @@ static int open_agent(struct store *s, const struct settings *settings, char *er
 	resume.booked = uplink_kept(s, ACKS_BOOKED, booked_head);
 	resume.proof = uplink_kept(s, ACKS_PROOF, proof_head);
 	resume.relayed_seq = (uint64_t)journal_get_int(s->journal, "relayed", 0);
+	resume.is_salvaged = journal_loss(s->journal) != NULL;
 	agent_init(s->agent, &s->identity.agent, &resume);
-	if (agent_is_online_store(s->agent) && last.business_day != INT32_MIN)
+	if (agent_is_online_store(s->agent) && last.business_day != INT32_MIN &&
+	    !resume.is_salvaged)
 		count_payments(s, last.business_day);
-	if (s->agent->is_rolled_back)
+	if (s->agent->is_rolled_back && !resume.is_salvaged)
 		log_event(LOG_LEVEL_CRITICAL, "journal_rolled_back",
 			  "own_seq=%llu booked=%llu proof=%llu",
 			  (unsigned long long)resume.journal.seq,
@@ -286,6 +306,22 @@ static int open_members(struct daemon *d, char *err)
 	return member_keys_load(&d->members.keys, s->data_dir, has_any ? sealed : NULL, err);
 }
 
+static int open_journal(struct store *s, char *err)
+{
+	const struct identity *id = &s->identity;
+	struct log_value v;
+	int r = (s->formats.is_on_trial ? journal_open_on_trial : journal_open)(
+		s->data_dir, id->payload, id->payload_len, &s->journal, err);
+
+	if (r != ERR_DAMAGED)
+		return r;
+	log_event(LOG_LEVEL_CRITICAL, "journal_damaged", "why=%s", log_quote(&v, err));
+	disk_init(s, 0); /* removes the ballast, whose space the salvage may need */
+	r = journal_salvage(s->data_dir, id->payload, id->payload_len, err);
+	return r < 0 ? r :
+		       journal_open(s->data_dir, id->payload, id->payload_len, &s->journal, err);
+}
+
 int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *settings, char *err)
 {
 	struct store *s = &d->store;
@@ -310,9 +346,7 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 	if (r == 0)
 		r = identity_load(s->data_dir, &s->identity, err);
 	if (r == 0)
-		r = (s->formats.is_on_trial ? journal_open_on_trial : journal_open)(
-			s->data_dir, s->identity.payload, s->identity.payload_len, &s->journal,
-			err);
+		r = open_journal(s, err);
 	if (r == 0) /* the journal is locked, so the ballast file is ours too */
 		disk_init(s, settings->disk_reserve_bytes);
 	if (r == 0)
@@ -340,6 +374,7 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 	d->maintained_ms = store_time_ms(s);
 	watch(d);
 	disk_start(s);
+	page_scan_start(&s->scan, loop, journal_database(s->journal), false);
 	member_sync_start(s);
 	log_event(LOG_LEVEL_NOTICE, "started", "store=%s incarnation=%u seq=%llu port=%u",
 		  s->identity.agent.store, s->identity.agent.incarnation,
@@ -368,6 +403,7 @@ void daemon_close(struct daemon *d)
 	ev_prepare_stop(s->loop, &d->prepare);
 	ev_timer_stop(s->loop, &d->tick);
 	disk_stop(s);
+	page_scan_stop(&s->scan, s->loop);
 	formats_stop(s);
 	ev_signal_stop(s->loop, &d->sigterm);
 	ev_signal_stop(s->loop, &d->sigint);

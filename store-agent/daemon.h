@@ -29,7 +29,7 @@ struct daemon {
 	uint64_t zone_ms; /* monotonic: when we last looked for new rules of the time zone */
 	bool is_looking; /* holdings_run_look() has more accounts to look at */
 	bool is_stopping;
-	bool is_to_reopen; /* it stops only to reopen as the next incarnation */
+	bool is_to_reopen; /* it stops only to reopen, as the next incarnation or for a salvage */
 };
 
 /* Open all parts, bind the listeners and write DATA/endpoints.json. Borrows loop and settings; d

@@ -13,7 +13,8 @@
 #include "common/io/console/console.h"
 #include "common/io/file.h"
 #include "common/io/http/api_error.h"
-#include "common/io/http/api_request.h"
+#include "common/io/http/http_server.h"
+#include "common/io/http/json_body.h"
 #include "common/io/http/tls_ca.h"
 #include "common/io/log.h"
 #include "store-agent/identity_write.h"
@@ -230,11 +231,14 @@ static void on_token(struct enroll_page *p, struct http_request *req)
 	struct enroll_token token = { .is_store = false };
 	const struct refusal *refusal;
 	struct json_body b;
-	const char *text;
+	size_t len;
+	const char *body = http_body(req, &len), *text;
 
-	api_open_body(req, &b);
+	body_init(&b, body, len);
 	text = json_string_value(body_raw(&b.top, "token", BODY_REQUIRED)); /* may have lines */
-	if (api_check_body(req, &b)) {
+	if (body_result(&b) != CODE_OK) {
+		api_reply_error(req, b.code, b.param, body_facts(&b));
+	} else {
 		refusal = read_token(p, text != NULL ? text : "", &token);
 		if (refusal != NULL)
 			refuse(req, refusal, NULL);

@@ -39,8 +39,8 @@ static const char usage[] =
 	"\n"
 	"Exit status: 0 success, 1 failed, 2 wrong usage or configuration, 3 not enrolled yet.\n";
 
-static const struct daemon_cli cli = { "trib-store",        usage,   "relay", "enroll",
-				       settings_print_help, { NULL } };
+static const struct daemon_cli cli = { "trib-store",        usage,    "relay", "enroll",
+				       settings_print_help, { NULL }, NULL };
 
 /* ---- notifications for the service manager: service.h ---- */
 

@@ -73,7 +73,9 @@ static const struct {
 	[WHO_MANAGER] = { BY_TILL | BY_EMPLOYEE, STAFF_MANAGE },
 	[WHO_ADMIN] = { BY_ADMIN, 0 },
 	[WHO_PAIRER] = { BY_ADMIN | BY_EMPLOYEE, STAFF_MANAGE },
-	[WHO_READER] = { BY_ADMIN | BY_TILL | BY_EMPLOYEE, 0 },
+	[WHO_READER] = { BY_ADMIN | BY_TILL | BY_EMPLOYEE, COUNTER_SERVING },
+	[WHO_REFUND_QUOTE] = { BY_TILL | BY_EMPLOYEE | BY_ONLINE, COUNTER_SERVING },
+	[WHO_ORDER] = { BY_ADMIN | BY_TILL | BY_EMPLOYEE, 0 },
 	[WHO_OFFERS] = { BY_ADMIN | BY_TILL | BY_EMPLOYEE | BY_ONLINE, 0 },
 	[WHO_PAIRED] = { BY_ADMIN | BY_TILL | BY_COUNTER | BY_ONLINE, 0 },
 	[WHO_COUNTER] = { BY_COUNTER, 0 },
@@ -148,6 +150,14 @@ bool routes_may_be_large(void *ctx, const struct http_request *req)
 	       find_caller(s, req, &who);
 }
 
+/* A salvaged journal has no orders and no balances. A till must not conclude from it that an order
+ * was never made. */
+static bool needs_sound_journal(const struct route *r)
+{
+	return r->who != WHO_ANY && r->who != WHO_ADMIN && r->who != WHO_PAIRER &&
+	       r->who != WHO_PAIRED;
+}
+
 void routes_on_request(void *ctx, struct http_request *req)
 {
 	struct call call = { .store = ctx, .http = req };
@@ -173,10 +183,14 @@ void routes_on_request(void *ctx, struct http_request *req)
 		answer_error(call.store, req, CODE_UNAUTHORIZED, NULL, NULL);
 		return;
 	}
-	if (call.who.is_counter && (admitted[r->who].callers & BY_EMPLOYEE) != 0)
+	if (call.store->agent->is_salvaged && needs_sound_journal(r))
+		answer_error_detail(call.store, req, CODE_JOURNAL_ROLLED_BACK, NULL,
+				    "主机的流水已损坏，请在主机上运行 tribctl doctor",
+				    "the host's journal is damaged; run tribctl doctor there");
+	else if (call.who.is_counter && (admitted[r->who].callers & BY_EMPLOYEE) != 0)
 		counter_admit(&call, admitted[r->who].right, r->handle);
 	else if (r->who == WHO_MANAGER && !call.who.is_manager)
-		answer_error_detail(call.store, req, CODE_FORBIDDEN, NULL,
+		answer_error_detail(call.store, req, CODE_FORBIDDEN, NULL, "只有店长收银台可以办理",
 				    "only a manager's lane may do this");
 	else
 		r->handle(&call);

@@ -11,29 +11,36 @@ struct card_refusal card_refusal_of(uint32_t outcome)
 		[CARD_ORDER_CONFLICT] = { .code = CODE_ORDER_CONFLICT },
 		[CARD_UNKNOWN] = { .code = CODE_UNKNOWN_CARD },
 		[CARD_AMBIGUOUS] = { CODE_MISSING_FIELD, "card_last4",
+				     "该账户有多张卡，请指定卡号后四位",
 				     "the account has several such cards: say which one" },
 		[CARD_IS_BLOCKED] = { .code = CODE_CARD_BLOCKED },
-		[CARD_IS_REPLACED] = { CODE_CARD_BLOCKED, NULL,
+		[CARD_IS_REPLACED] = { CODE_CARD_BLOCKED, NULL, "这张卡已补办新卡",
 				       "the card was replaced by another one" },
-		[CARD_INTO_UNKNOWN] = { CODE_UNKNOWN_CARD, "into_card_no", NULL },
-		[CARD_INTO_BLOCKED] = { CODE_CARD_BLOCKED, "into_card_no", NULL },
-		[CARD_NEW_EXISTS] = { CODE_CARD_EXISTS, "new_card_no", NULL },
-		[CARD_TOO_MANY] = { CODE_BAD_VALUE, "card_no", "an account has at most 100 cards" },
+		[CARD_INTO_UNKNOWN] = { CODE_UNKNOWN_CARD, "into_card_no", NULL, NULL },
+		[CARD_INTO_BLOCKED] = { CODE_CARD_BLOCKED, "into_card_no", NULL, NULL },
+		[CARD_NEW_EXISTS] = { CODE_CARD_EXISTS, "new_card_no", NULL, NULL },
+		[CARD_TOO_MANY] = { CODE_BAD_VALUE, "card_no", "一个账户最多有 100 张卡",
+				    "an account has at most 100 cards" },
 		[CARD_IN_OLD_SYSTEM] = { .code = CODE_IN_OLD_SYSTEM },
 		[CARD_NEEDS_PIN] = { .code = CODE_PIN_REQUIRED },
 		[CARD_PIN_NOT_SET] = { .code = CODE_PIN_NOT_SET },
-		[CARD_NEEDS_INTO_PIN] = { CODE_PIN_REQUIRED, "into_pin", NULL },
+		[CARD_NEEDS_INTO_PIN] = { CODE_PIN_REQUIRED, "into_pin", NULL, NULL },
 		[CARD_NEEDS_SUPPORT] = { CODE_SUPPORT_NEEDED, NULL,
+					 "余额超过了 replace_limit，或仍在旧系统中",
 					 "the balance is above replace_limit, or in the old system" },
 		[CARD_TOO_OFTEN] = { CODE_SUPPORT_NEEDED, NULL,
+				     "本店已达到限额 card_changes 或 small_changes",
 				     "this store has used its quota card_changes or small_changes" },
-		[CARD_COUPON_UNKNOWN] = { CODE_COUPON_UNKNOWN, "code", NULL },
-		[CARD_COUPON_ENDED] = { CODE_COUPON_UNKNOWN, "code", "the offer has ended" },
-		[CARD_COUPON_CLAIMED] = { CODE_COUPON_CLAIMED, "code",
+		[CARD_COUPON_UNKNOWN] = { CODE_COUPON_UNKNOWN, "code", NULL, NULL },
+		[CARD_COUPON_ENDED] = { CODE_COUPON_UNKNOWN, "code", "活动已结束",
+					"the offer has ended" },
+		[CARD_COUPON_CLAIMED] = { CODE_COUPON_CLAIMED, "code", "该券码已被其他会员使用",
 					  "another member has used the code" },
-		[CARD_COUPON_PER_MEMBER] = { CODE_COUPON_CLAIMED, NULL,
+		[CARD_COUPON_PER_MEMBER] = { CODE_COUPON_CLAIMED, NULL, "该会员领取此券已达上限",
 					     "the member has had as many of these coupons as the rule allows" },
 		[CARD_COUPON_LIMIT] = { .code = CODE_COUPON_LIMIT_REACHED },
+		[CARD_ACCOUNT_CLOSED] = { CODE_CARD_BLOCKED, NULL, "该账户已销户",
+					  "the account is closed" },
 	};
 
 	return refusals[outcome < sizeof(refusals) / sizeof(refusals[0]) ? outcome : CARD_UNDECIDED];
@@ -41,8 +48,9 @@ struct card_refusal card_refusal_of(uint32_t outcome)
 
 const char *card_action_name(Trib__V1__CardAction action)
 {
-	static const char *const names[] = { "unknown", "block", "unblock", "replace",
-					     "link",    "merge", "pin",     "send_back" };
+	static const char *const names[] = { "unknown",      "block", "unblock", "replace",
+					     "link",         "merge", "pin",     "send_back",
+					     "claim_coupon", "close" };
 
 	return names[(size_t)action < sizeof(names) / sizeof(names[0]) ? action : 0];
 }

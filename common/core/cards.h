@@ -50,11 +50,12 @@ enum card_outcome { /* the numbers are sent: add new ones at the end */
 	CARD_COUPON_CLAIMED,
 	CARD_COUPON_PER_MEMBER,
 	CARD_COUPON_LIMIT,
+	CARD_ACCOUNT_CLOSED,
 };
 
 struct card_refusal {
 	enum code code; /* CODE_OK: not a refusal */
-	const char *param, *detail; /* static, or NULL */
+	const char *param, *detail_zh, *detail; /* static, or NULL */
 };
 
 /* The error to return to the caller for an outcome. An outcome that this version does not know

@@ -22,6 +22,7 @@ enum {
 	ERR_EXISTS = -14,
 	ERR_AGAIN = -15,
 	ERR_DENIED = -16,
+	ERR_DAMAGED = -17, /* a file is not as it was written */
 };
 
 #define MUST_CHECK __attribute__((warn_unused_result))

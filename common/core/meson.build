@@ -33,6 +33,7 @@ common_core_sources = files(
   'ledger/shift.c',
   'ledger/sold.c',
   'ledger/stock.c',
+  'ledger/tier_list.c',
   'ledger/tier_status.c',
   'money.c',
   'pricing/book.c',

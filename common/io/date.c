@@ -39,3 +39,13 @@ void date_format(int32_t day, char ret_text[DATE_TEXT_BYTES])
 	if (gmtime_r(&at, &tm) == NULL || strftime(ret_text, DATE_TEXT_BYTES, "%Y-%m-%d", &tm) == 0)
 		memcpy(ret_text, "1970-01-01", DATE_TEXT_BYTES);
 }
+
+int month_parse(const char *text, int32_t *ret_first_day)
+{
+	char day[DATE_TEXT_BYTES];
+
+	if (strlen(text) != 7 || strcmp(text, "9999") > 0)
+		return ERR_INVALID;
+	snprintf(day, sizeof(day), "%.7s-01", text);
+	return date_parse(day, ret_first_day);
+}

@@ -27,15 +27,18 @@ static const char *name_of(const Trib__V1__RuleSet *rules, const char *plan)
 static json_t *sold_json(const Trib__V1__MembershipFact *m, const Trib__V1__RuleSet *rules,
 			 int32_t today)
 {
-	int64_t refund = membership_refund(m->membership, m->paid, m->refunded, today);
+	int64_t refund = membership_refund(m, today);
+	bool is_imported = m->node == 0;
 	char txn[TXN_TEXT_BYTES];
 
 	txn_format(m->store, m->incarnation, m->seq, txn);
-	return json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:I, s:I}", "membership",
-			 m->membership->plan, "name", name_of(rules, m->membership->plan), "tier",
-			 m->membership->tier, "txn", txn, "first_day", day_json(m->begins),
-			 "last_day", day_json(m->ends), "refund", (json_int_t)refund,
-			 "points_clawed_back", (json_int_t)membership_points_back(m, refund));
+	return json_pack("{s:s, s:s, s:s, s:s*, s:o, s:o, s:I, s:I}", "membership",
+			 m->membership->plan, "name",
+			 is_imported ? m->membership->tier : name_of(rules, m->membership->plan),
+			 "tier", m->membership->tier, "txn", is_imported ? NULL : txn, "first_day",
+			 day_json(m->begins), "last_day", day_json(m->ends), "refund",
+			 (json_int_t)refund, "points_clawed_back",
+			 (json_int_t)membership_points_back(m, refund));
 }
 
 static void add_tier(json_t *paid_until, const Trib__V1__MembershipFacts *f, const char *tier,

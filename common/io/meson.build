@@ -24,7 +24,6 @@ common_io_sources = files(
   'doctor/finding_texts_crm.c',
   'doctor/finding_texts_machine.c',
   'doctor/finding_texts_tills.c',
-  'doctor/finding_words.c',
   'doctor/monitor.c',
   'doctor/store_health.c',
   'doctor/sync_probe.c',
@@ -37,7 +36,6 @@ common_io_sources = files(
   'fleet/upgrade_request.c',
   'fleet/version.c',
   'http/api_error.c',
-  'http/api_request.c',
   'http/http_connection.c',
   'http/http_exchange.c',
   'http/http_handshake.c',
@@ -96,12 +94,19 @@ common_io_sources = files(
   'sign.c',
   'staff.c',
   'sqlite/damage.c',
+  'sqlite/page.c',
+  'sqlite/page_scan.c',
   'sqlite/schema.c',
+  'sqlite/wal_check.c',
   'sqlite/wal_vfs.c',
   'time_zone.c',
   'upgrade_status.c',
+  'words.c',
   'worker.c',
 )
+common_io_sources += custom_target(output: 'words_table.c',
+  command: [find_program('../../api/words.py'), '@OUTPUT@'],
+  depend_files: routes_inputs + files('../../api/words.json'))
 common_io_deps = [common_core, sodium, protobuf_c, zmq, ev, sqlite, microhttpd, gnutls, jansson,
   inih, dependency('threads')]
 common_io_lib = static_library('tribio', common_io_sources, dependencies: common_io_deps)
@@ -110,3 +115,4 @@ common_io = declare_dependency(link_with: common_io_lib, dependencies: common_io
 subdir('client')
 subdir('formats')
 subdir('pg')
+subdir('call')

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "common/core/till/coupon.h"
 #include "common/core/till/issued_lot.h"
 #include "common/core/till/package.h"
 #include "common/io/date.h"
@@ -98,14 +99,17 @@ json_t *coupon_json(int64_t lot, const char *rule, int32_t last_day)
 			 json_sprintf("%lld", (long long)lot), "last_day", day_json(last_day));
 }
 
-json_t *coupons_json(const struct account *a, int32_t today)
+json_t *coupons_json(const struct account *a, const struct rule_book *book, int32_t today)
 {
 	const struct item_sum *all;
 	size_t n = list_lots(a, TRIB__V1__UNIT__UNIT_USES, today, &all);
 	json_t *list = json_array();
 
-	for (const struct item_sum *x = all; x < all + n; x++)
-		(void)json_array_append_new(list, coupon_json(x->terms->lot, x->terms->item.id,
-							      x->terms->item.last_day));
+	for (const struct item_sum *x = all; x < all + n; x++) {
+		if (coupon_rule(book, x->terms->item.id) != NULL)
+			(void)json_array_append_new(list,
+						    coupon_json(x->terms->lot, x->terms->item.id,
+								x->terms->item.last_day));
+	}
 	return list;
 }

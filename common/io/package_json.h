@@ -6,6 +6,7 @@
 
 #include "common/core/ledger/items.h"
 #include "common/core/ledger/lot_records.h"
+#include "common/core/pricing/pricing.h"
 
 struct package_reader {
 	int32_t node; /* that answers; 0: HQ, where nothing is available */
@@ -23,8 +24,9 @@ json_t *packages_json(const struct account *a, const struct package_reader *by);
  * that is needed, and is "". */
 json_t *package_txn(int64_t lot, const char *store);
 
-/* A new array of the coupons that can be used on `today`, ordered and bounded as packages are. */
-json_t *coupons_json(const struct account *a, int32_t today);
+/* A new array of the coupons that can be used on `today` with these rules, which may be NULL. It is ordered and
+ * bounded as packages are. */
+json_t *coupons_json(const struct account *a, const struct rule_book *book, int32_t today);
 
 /* A new object with the coupon's `rule`, `lot` and `last_day`. */
 json_t *coupon_json(int64_t lot, const char *rule, int32_t last_day);

@@ -77,4 +77,7 @@ bool service_remove_fd(const char *name);
 /* Block until the manager has handled all earlier messages, but at most for 5 s. */
 void service_wait_for_manager(void);
 
+/* Raise the limit of open files as far as we may: each connection takes one, also that of an unauthenticated client. */
+void service_raise_file_limit(void);
+
 #endif

@@ -1,8 +1,18 @@
-/* Truncates UTF-8 text without splitting a character. */
+/* Measures UTF-8 text, and truncates it without splitting a character. */
 #ifndef TRIB_IO_UTF8_H
 #define TRIB_IO_UTF8_H
 
 #include <stddef.h>
+
+/* The number of characters in a text that is valid UTF-8. */
+static inline size_t utf8_length(const char *text)
+{
+	size_t n = 0;
+
+	for (; *text != '\0'; text++)
+		n += ((unsigned char)*text & 0xc0) != 0x80;
+	return n;
+}
 
 /* How many of the first len bytes of s to keep so that the text ends with a whole character.
  * s[0..len) is valid UTF-8, except that its last character may be cut. */

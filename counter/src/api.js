@@ -65,12 +65,18 @@ export function refusal(error) {
 /* The host's times have the store's offset, so the device's clock and zone play no part. */
 export const clock = time => time.slice(11, 16)
 
-export function errorInWords({ message, tries_left: tries, locked_until: until }) {
+const FIELD_CODES = ['bad_value', 'missing_field', 'unknown_field']
+
+/* Only a wrong field needs its detail. The messages of other errors are written for the cashier. */
+export function errorInWords(error) {
+  const { code, param, message, tries_left: tries, locked_until: until } = error
   if (until)
     return t(
       `密码输错次数过多，已锁定至 ${clock(until)}。店长可以重设密码。`,
       `Too many wrong PINs. It is locked until ${clock(until)}. A manager can set a new one.`,
     )
   if (tries) return t(`密码错误，还可以试 ${tries} 次。`, `Wrong PIN. Tries left: ${tries}.`)
+  if (param && error.detail && FIELD_CODES.includes(code))
+    return said(message) + t(`（${param}：${error.detail_zh}）`, ` (${param}: ${error.detail})`)
   return said(message)
 }

@@ -3,7 +3,7 @@
 // A scanner is a keyboard, and its first key looks like anybody's. So keys reach the focused field as always, and when
 // they turn out to be a scan, the field gets its earlier text back. All times are those of the events, which a busy
 // page does not distort.
-import { onMounted, onUnmounted } from './shared.js'
+import { onMounted, onUnmounted, updateRoute } from './shared.js'
 
 const SCAN_KEYS = 6
 const SCAN_GAP_MS = 35
@@ -59,10 +59,10 @@ let burst = null
 let scannedAt = -Infinity
 let isTextLate = false
 
-function beginBurst() {
+function fieldBeforeKey() {
   const field = focusedField()
   const { value, selectionStart: from, selectionEnd: to } = field ?? {}
-  return { text: '', keys: 0, hasCodes: true, field, value, from, to }
+  return { field, value, from, to }
 }
 
 /* Android sends no codes. There the text is what the field has gained. */
@@ -78,6 +78,14 @@ function undo({ field, value, from, to }) {
   field.dispatchEvent(new Event('input'))
   field.focus()
   if (from !== null) field.setSelectionRange(from, to) // a checkbox or a file's input has no caret
+}
+
+/* A screen or a dialog has opened during the burst, and its field gets the remaining keys. */
+function followFocus() {
+  const next = fieldBeforeKey()
+  undo(burst)
+  next.field.focus()
+  Object.assign(burst, next)
 }
 
 /* True just after so many quick keys that no typist has made them. A scanner may pause before its Enter. */
@@ -141,7 +149,9 @@ function onKeyDown(event) {
     burst = null
     if (act(character === ' ' ? 'Space' : (character ?? event.key), event) || !isText) return
     if (!focusedField() && character !== ' ') layers.at(-1)?.field?.()?.focus()
-    burst = beginBurst()
+    burst = { text: '', keys: 0, hasCodes: true, ...fieldBeforeKey() }
+  } else if (burst.hasCodes && focusedField() && focusedField() !== burst.field) {
+    followFocus()
   }
   burst.at = event.timeStamp
   burst.keys++
@@ -149,6 +159,8 @@ function onKeyDown(event) {
   burst.hasCodes &&= character !== undefined
 }
 
+// A busy browser delivers keys before `hashchange`. Vue draws the new screen between these two listeners.
+addEventListener('keydown', updateRoute, true)
 addEventListener('keydown', onKeyDown, true)
 
 // An input method may deliver a scan's text after its Enter.

@@ -2,11 +2,8 @@
 export { computed, createApp, html, onMounted, onUnmounted, reactive, ref, watch } from '../../console/src/libraries.js'
 export { loadBarcode, loadUnzip, readJson } from '../../console/src/libraries.js'
 export { cellsOf, decode } from '../../console/src/csv.js'
-export { language, said, speak, t } from '../../console/src/language.js'
+export { codesOf, language, said, speak, t, word } from '../../console/src/language.js'
 export { count, money, pieces, signedPieces } from '../../console/src/numbers.js'
-export { go, route } from '../../console/src/route.js'
-export { RIGHTS } from '../../console/src/parts/staff-rights.js'
-export { STOCK_ACTIONS } from '../../console/src/parts/stock-actions.js'
-export { tenderName } from '../../console/src/parts/tenders.js'
+export { go, route, updateRoute } from '../../console/src/route.js'
 
 export const { nextTick, shallowReactive, shallowRef } = window.Vue

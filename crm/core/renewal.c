@@ -85,8 +85,6 @@ static const char *why_ended(const struct renewal *r, const struct moment *m)
 		return "other_plan";
 	if (r->is_refunded)
 		return "refunded";
-	if (r->price == 0)
-		return "plan_removed";
 	if (r->is_pending)
 		return NULL;
 	if (m->today > r->paid_until + RENEWAL_EXPIRY_DAYS)
@@ -157,14 +155,23 @@ static struct renewal_decision charge(const struct renewal *r, const struct mome
 	return m->today < due ? wait(m, due, NULL) : charge_gateway(r, m);
 }
 
+/* The rules do not offer what the member has agreed to. They may do so again, so the subscription stays. */
+static const char *why_held(const struct renewal *r)
+{
+	if (r->price == 0)
+		return "plan_removed";
+	return r->price > r->agreed_price ? "price_raised" : NULL;
+}
+
 static struct renewal_decision renew(const struct renewal *r, const struct moment *m)
 {
 	int32_t from = r->paid_until - m->notice_days - NOTICE_SPARE_DAYS;
 	int32_t due = planned_day(r, m),
 		after_new = renewal_first_day(due, m->today, m->notice_days);
+	const char *hold = why_held(r);
 
-	if (r->price > r->agreed_price)
-		return r->is_warned || m->today < from ? wait(m, 0, "price_raised") :
+	if (hold != NULL)
+		return r->is_warned || m->today < from ? wait(m, 0, hold) :
 							 act(RENEWAL_WARN, r->price, 0);
 	if (r->n_failures > 0 && !r->is_warned)
 		return act(RENEWAL_WARN, r->price, due);

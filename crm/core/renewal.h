@@ -46,7 +46,7 @@ enum renewal_method {
 	X(bool, is_doubted) /* something has suggested since then that the agreement has changed */ \
 	X(int32_t, next_day) /* Alipay's next date */ \
 	/* the books */ \
-	X(int64_t, price) /* of the plan; 0: it is not on sale */ \
+	X(int64_t, price) /* of the plan; 0: it is not on sale with the agreed tier */ \
 	X(bool, has_other_plan) \
 	X(bool, is_refunded) \
 	X(int32_t, paid_until) \

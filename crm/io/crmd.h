@@ -35,6 +35,8 @@ struct crmd {
 	struct db *reader; /* for users' calls */
 	struct db *feed; /* for the feed, which anybody can call */
 	struct db *page; /* for the member's page */
+	struct db *slow_page; /* for its statements that wait for a lock or take long (CR24) */
+	struct db *callbacks; /* for the gateways' callbacks */
 	struct db *
 		codes; /* for its sign-in codes, so that a flood of requests for codes delays no page */
 

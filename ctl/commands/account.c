@@ -1,4 +1,4 @@
-/* `tribctl account`: shows accounts, and corrects their balances. */
+/* `tribctl account`: shows accounts, corrects their balances, and closes them. */
 #include <string.h>
 
 #include "common/core/money.h"
@@ -192,6 +192,50 @@ static int account_revive(struct ctl *ctl, const struct args *args)
 			       json_pack("{s:s}", "reason", args_value(args, "reason")));
 }
 
+/* It fails, because a script that has forgotten the amount must not take this for a closing. */
+static int preview_closing(const struct ctl *ctl, const char *id, const char *cause)
+{
+	char path[PATH_BYTES], tail[PATH_BYTES], segment[PATH_BYTES / 2];
+	json_t *answer = NULL;
+	int r;
+
+	snprintf(tail, sizeof(tail), "/closing?cause=%s", client_segment(cause, segment));
+	r = client_ask(ctl, TARGET_HQ, "GET", client_path("/v1/accounts", id, tail, path), NULL,
+		       &answer);
+	r = answer_finish(ctl, r, answer);
+	if (r != EXIT_OK)
+		return r;
+	(void)fflush(stdout);
+	return say_failed(T(
+		"nothing was changed: to close it, give the amount as --expected-amount, --to and --reason",
+		"未做更改：确认销户，请用 --expected-amount 给出上述金额，并给出 --to 和 --reason"));
+}
+
+static int account_close(struct ctl *ctl, const struct args *args)
+{
+	const char *cause = args_has(args, "cause") ? args_value(args, "cause") : "customer";
+	bool is_confirmed = args_has(args, "expected-amount");
+	char id[ACCOUNT_TEXT_BYTES];
+	int64_t amount = 0;
+	int r = args_option_money(args, "expected-amount", 0, AMOUNT_MAX, &amount);
+
+	if (r == EXIT_OK && is_confirmed && (!args_has(args, "to") || !args_has(args, "reason")))
+		r = say_usage(args->name,
+			      T("--expected-amount needs --to and --reason",
+				"给出 --expected-amount 时，还须给出 --to 和 --reason"));
+	if (r == EXIT_OK)
+		r = find_account(ctl, args, id);
+	if (r != EXIT_OK)
+		return r;
+	if (!is_confirmed)
+		return preview_closing(ctl, id, cause);
+	return post_to_account_id(ctl, id, "close",
+				  json_pack("{s:s, s:I, s:s, s:s}", "cause", cause,
+					    "expected_amount", (json_int_t)amount, "to",
+					    args_value(args, "to"), "reason",
+					    args_value(args, "reason")));
+}
+
 const struct command account_commands[] = {
 	{ .verb = { "list", account_list },
 	  .options = { { "expiring", "DAYS", true, "what expires within so many days; 0: today",
@@ -227,6 +271,25 @@ const struct command account_commands[] = {
 		  "otherwise nothing changes.",
 	  .more_zh =
 		  "增加的部分永不过期。扣减时余额须足够，且持有余额的门店须在线，否则不做任何更改。" },
+	{ .verb = { "close", account_close },
+	  .positions = { { "ACCOUNT", false } },
+	  .options = { { "cause", "CAUSE", false, "customer (default) or merchant",
+			 "退卡原因：customer（顾客，默认）或 merchant（商家）" },
+		       { "expected-amount", "AMOUNT", false,
+			 "the amount that was shown; this confirms it",
+			 "此前显示的应退金额，给出即为确认" },
+		       { "to", "TENDER", false, "how HQ pays, such as bank_card or cash",
+			 "总部的支付方式，如 bank_card 或 cash" },
+		       CARD_FILE,
+		       ANY_REASON },
+	  .en = "Pay an account out and close it; a second user approves",
+	  .zh = "退卡销户，须经另一人批准",
+	  .more_en =
+		  "Without --expected-amount it only shows what HQ would pay and what would be voided,\n"
+		  "and exits with 1. All stores that hold a part of the account must be online.\n"
+		  "If value reaches a closed account later, close it again.",
+	  .more_zh = "不带 --expected-amount 时只显示应退金额和将作废的权益，退出码为 1。\n"
+		     "持有该账户余额或权益的门店都须在线。销户后如又有款项入账，再办理一次即可。" },
 	{ .verb = { "revive", account_revive },
 	  .positions = { { "ACCOUNT", false } },
 	  .options = { CARD_FILE, REASON },

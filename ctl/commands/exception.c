@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/words.h"
 #include "ctl/client.h"
 #include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
@@ -39,8 +40,8 @@ static json_t *issuers_in_yuan(const char *text)
 	return json_string(list);
 }
 
-/* HQ sends each fact as a name and a text, so no column can say which of them are money. */
-static void write_evidence_in_yuan(json_t *evidence)
+/* HQ sends each fact as a name and a text, so no column can say which of them are money or codes. */
+static void tidy_evidence(json_t *evidence)
 {
 	bool is_quota_money = false;
 	json_t *fact;
@@ -62,6 +63,10 @@ static void write_evidence_in_yuan(json_t *evidence)
 
 		if (strcmp(name, "issuers") == 0)
 			(void)json_object_set_new(fact, "value", issuers_in_yuan(text));
+		else if (strcmp(name, "detail") == 0)
+			(void)json_object_set_new(
+				fact, "value",
+				json_string(word("failure", text, text_lang() == LANG_ZH)));
 		else if (end > text && *end == '\0' &&
 			 (is_among(name, money_facts) ||
 			  (is_quota_money && is_among(name, quota_facts))))
@@ -74,7 +79,7 @@ static void tidy_exception(const struct ctl *ctl, json_t *e)
 	const json_t *proposals = json_object_get(e, "proposals");
 
 	if (ctl->format == FORMAT_TABLE || ctl->format == FORMAT_XLSX)
-		write_evidence_in_yuan(json_object_get(e, "evidence"));
+		tidy_evidence(json_object_get(e, "evidence"));
 	answer_retitle_all(ctl, json_object_get(e, "evidence"), "name", "fact");
 	answer_retitle(ctl, e, "id", "exception");
 	answer_retitle(ctl, e, "state", "progress");

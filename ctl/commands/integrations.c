@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "ctl/client.h"
+#include "ctl/commands/options.h"
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
 
@@ -18,7 +19,7 @@ static int change(const struct ctl *ctl, const char *path, json_t *body)
 		say(T("the token is shown only now", "令牌只显示这一次"));
 	if (ctl->format == FORMAT_TABLE && json_object_get(answer, "secret") != NULL)
 		say(T("the secret is shown only now", "签名密钥只显示这一次"));
-	return answer_finish(ctl, r, answer);
+	return answer_finish_change(ctl, r, answer);
 }
 
 static int reader_list(struct ctl *ctl, const struct args *args)
@@ -29,7 +30,9 @@ static int reader_list(struct ctl *ctl, const struct args *args)
 
 static int reader_add(struct ctl *ctl, const struct args *args)
 {
-	return change(ctl, READERS, json_pack("{s:s}", "name", args->positions[0]));
+	return change(ctl, READERS,
+		      json_pack("{s:s, s:s*}", "name", args->positions[0], "reason",
+				args_value(args, "reason")));
 }
 
 static int reader_remove(struct ctl *ctl, const struct args *args)
@@ -58,8 +61,9 @@ static int webhook_add(struct ctl *ctl, const struct args *args)
 		rest += len + (rest[len] == ',');
 	}
 	return change(ctl, WEBHOOKS,
-		      json_pack("{s:s, s:s, s:o}", "name", args->positions[0], "url",
-				args->positions[1], "types", types));
+		      json_pack("{s:s, s:s, s:o, s:s*}", "name", args->positions[0], "url",
+				args->positions[1], "types", types, "reason",
+				args_value(args, "reason")));
 }
 
 static int webhook_remove(struct ctl *ctl, const struct args *args)
@@ -105,6 +109,7 @@ const struct command reader_commands[] = {
 	  .zh = "列出事件订阅方" },
 	{ .verb = { "add", reader_add },
 	  .positions = { { "NAME", true } },
+	  .options = { ANY_REASON },
 	  .en = "Let another system read the event feed, and print its token",
 	  .zh = "添加事件订阅方，并生成其令牌",
 	  .more_en =
@@ -124,7 +129,8 @@ const struct command webhook_commands[] = {
 	{ .verb = { "add", webhook_add },
 	  .positions = { { "NAME", true }, { "URL", true } },
 	  .options = { { "types", "TYPE,…", false, "such as entry.sale,member.*; default: all",
-			 "事件类型，如 entry.sale,member.*，默认为全部" } },
+			 "事件类型，如 entry.sale,member.*，默认为全部" },
+		       ANY_REASON },
 	  .en = "Send events to an endpoint from now on, and print its secret",
 	  .zh = "添加 Webhook 地址，从现在起推送事件，并生成签名密钥" },
 	{ .verb = { "deliveries", webhook_deliveries },

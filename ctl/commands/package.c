@@ -21,8 +21,8 @@ static void say_destination(const struct args *args, const char *store)
 		      "退款由总部以 %s 支付，须经审批"),
 		    to);
 	else
-		say(T("the money goes onto the card. No open store sold this package, so with --to HQ can pay it",
-		      "退款转入卡内余额。这张次卡没有营业中的售出门店，因此也可以用 --to 改由总部支付"));
+		say(T("the money goes onto the card. No store can pay this package out, so with --to HQ can pay it",
+		      "退款转入卡内余额。这张次卡没有可领取退款的门店，因此也可以用 --to 改由总部支付"));
 	say(T("the member keeps all points", "会员已获得的积分全部保留"));
 }
 

@@ -17,12 +17,20 @@ static const struct {
 	bool is_summed;
 	json_int_t usual; /* -1: never left out */
 } columns[] = {
-	{ "store", "store", false, -1 },          { "state", "state", false, -1 },
-	{ "last_seen", "last_seen", false, -1 },  { "trouble", "trouble", false, 0 },
-	{ "unsent", "unsent", true, -1 },         { "business_day", "today.day", false, -1 },
-	{ "top_ups", "today.top_ups", true, -1 }, { "sales", "today.sales", true, -1 },
-	{ "refunds", "today.refunds", true, -1 }, { "liability", "liability", true, -1 },
-	{ "from_seq", "from_seq", false, 1 },     { "uncounted", "uncounted", true, 0 },
+	{ "store", "store", false, -1 },
+	{ "state", "state", false, -1 },
+	{ "last_seen", "last_seen", false, -1 },
+	{ "trouble", "trouble", false, 0 },
+	{ "unsent", "unsent", true, -1 },
+	{ "business_day", "today.day", false, -1 },
+	{ "top_ups", "today.top_ups", true, -1 },
+	{ "sales", "today.sales", true, -1 },
+	{ "refunds", "today.refunds", true, -1 },
+	{ "liability", "liability", true, -1 },
+	{ "from_seq", "from_seq", false, 1 },
+	{ "uncounted", "uncounted", true, 0 },
+	{ "refused_for_value", "refused_for_value", true, 0 },
+	{ "refused_for_pin", "refused_for_pin", true, 0 },
 };
 #define N_COLUMNS (sizeof(columns) / sizeof(columns[0]))
 
@@ -197,6 +205,7 @@ const struct command region_commands[] = {
 		  "  liability         principal and bonus held there or on the way to it\n"
 		  "  from_seq          the first entry counted: if above 1, the relay was added later, and the\n"
 		  "                    store holds at least what is shown\n"
+		  "  refused_for_*     sales of the last 7 days whose value or PIN was out of reach\n"
 		  "  uncounted         entries in no sum: invalid, or only just received",
 	  .more_zh =
 		  "使用 --relay URL（TRIB_TOKEN 取中继的 admin.token）时，由中继按经过它的流水直接回答，\n"
@@ -208,6 +217,7 @@ const struct command region_commands[] = {
 		  "                    退款含消费与充值的退款，已撤销的不计\n"
 		  "  liability         该店持有及在途的本金与赠送金\n"
 		  "  from_seq          计入的第一条流水：大于 1 表示中继后来才启用，门店实际持有不少于所示\n"
+		  "  refused_for_*     近 7 天因余额调取不到或密码无法验证而拒绝的消费笔数\n"
 		  "  uncounted         未计入的流水数：内容有误，或刚刚收到" },
 	{ .verb = { "enroll", region_enroll },
 	  .positions = { { "N", true } },

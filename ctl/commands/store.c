@@ -41,12 +41,27 @@ static int print_store(const struct ctl *ctl, const char *method, const char *pa
 /* A table of all stores has what tells them apart, and whether they work. `store show` has the rest. */
 static void tidy_listed(const struct ctl *ctl, json_t *store)
 {
-	static const char *const details[] = {
-		"node",         "incarnation",   "stored_seq",      "relayed_seq", "down_seq",
-		"down_applied", "software",      "time_zone",       "cutoff_min",  "mode",
-		"mode_since",   "disk_free_mib", "clock_offset_ms", "commit_ms",   "health_at",
-		"phone",        "allows_top_ups"
-	};
+	static const char *const details[] = { "node",
+					       "incarnation",
+					       "stored_seq",
+					       "relayed_seq",
+					       "down_seq",
+					       "down_applied",
+					       "software",
+					       "time_zone",
+					       "cutoff_min",
+					       "mode",
+					       "mode_since",
+					       "disk_free_mib",
+					       "clock_offset_ms",
+					       "commit_ms",
+					       "health_at",
+					       "phone",
+					       "allows_top_ups",
+					       "refused_for_value",
+					       "refused_for_pin",
+					       "offline_min",
+					       "off_min" };
 	json_t *name = json_object_get(json_object_get(store, "name"), T("en", "zh"));
 
 	for (size_t i = 0; i < sizeof(details) / sizeof(details[0]); i++)
@@ -294,7 +309,8 @@ static int store_refund(struct ctl *ctl, const struct args *args)
 {
 	json_t *answer = NULL;
 	int r = client_ask(ctl, TARGET_HQ, "POST", "/v1/refund-claims",
-			   json_pack("{s:s, s:s}", "txn", args->positions[0], "reason",
+			   json_pack("{s:s, s:s*, s:s}", "txn", args->positions[0], "cause",
+				     args_value(args, "cause"), "reason",
 				     args_value(args, "reason")),
 			   &answer);
 
@@ -376,6 +392,12 @@ static int end_incarnation(const struct ctl *ctl, const struct args *args, json_
 		      "much is spent twice.",
 		      "正在释放 %s 元。如果旧主机仍在收银，最多有这么多会被重复消费。"),
 		    yuan);
+	else if (args->positions[1] != NULL) /* the host of `store accept` */
+		say(T("nobody can spend %s until HQ has all entries of the old journal. If some are lost, "
+		      "first adjust those balances, and then run: tribctl store release %s --reason TEXT",
+		      "总部收齐原有流水之前，有 %s 元无法使用。如果有流水丢失，请先调整相关余额，"
+		      "再执行 tribctl store release %s --reason TEXT"),
+		    yuan, args->positions[0]);
 	else if (is_stolen(args))
 		say(T("nobody can spend %s until you run: tribctl store release %s --reason TEXT",
 		      "有 %s 元暂时无法使用，释放请执行 tribctl store release %s --reason TEXT"),
@@ -545,8 +567,8 @@ const struct command store_commands[] = {
 	{ .verb = { "accept", store_accept },
 	  .positions = { { "CODE", true }, { "HOST", true } },
 	  .options = { REASON },
-	  .en = "Let a host that was stopped as a clone go on as the store's host",
-	  .zh = "认可一台被当作副本而停用的主机，由它继续营业",
+	  .en = "Let a host that was stopped as a clone, or by damage, go on",
+	  .zh = "认可一台因疑似副本或流水损坏而停用的主机，由它继续营业",
 	  .more_en = "HOST is the name that tribctl doctor shows on that host. The store's other "
 		     "host stops for ever.",
 	  .more_zh =
@@ -597,9 +619,11 @@ const struct command store_commands[] = {
 	  .more_zh = "在 store incarnations 显示“已退役”之前，请保持该店主机开机联网。" },
 	{ .verb = { "refund", store_refund },
 	  .positions = { { "TXN", true } },
-	  .options = { REASON },
-	  .en = "Propose to refund a closed store's top-up or store credit",
-	  .zh = "登记已停业门店的充值退款，待双人审批" },
+	  .options = { { "cause", "CAUSE", false, "customer (default for ONLINE) or merchant",
+			 "退款原因：customer（顾客，ONLINE 的默认值）或 merchant（商家）" },
+		       REASON },
+	  .en = "Propose to refund a top-up of a closed store or of ONLINE",
+	  .zh = "登记已停业门店或线上商城的充值退款，待双人审批" },
 	{ .verb = { "set", store_set },
 	  .positions = { { "CODE", true } },
 	  .options = { CUTOFF,

@@ -34,8 +34,10 @@ static int tier_set(struct ctl *ctl, const struct args *args)
 	if (!options_check_day(args, "--until", until))
 		return EXIT_USAGE;
 	return post_to_account(ctl, &named, "tier",
-			       json_pack("{s:s, s:s*, s:s}", "tier", tier != NULL ? tier : "",
-					 "until", until, "reason", args_value(args, "reason")));
+			       json_pack("{s:s, s:s*, s:s, s:o*}", "tier", tier != NULL ? tier : "",
+					 "until", until, "reason", args_value(args, "reason"),
+					 "ends_imported",
+					 args_has(args, "end-imported") ? json_true() : NULL));
 }
 
 const struct command tier_commands[] = {
@@ -56,6 +58,8 @@ const struct command tier_commands[] = {
 			 "截止日期（含当天），例如 2027-01-31" },
 		       { "revoke", NULL, false, "take back the tier that was given by hand",
 			 "撤回人工授予的等级" },
+		       { "end-imported", NULL, false, "also end the imported memberships",
+			 "同时终止从旧系统导入的付费会员" },
 		       CARD_FILE,
 		       REASON },
 	  .en = "Give an account a tier by hand, up to a last day",

@@ -3,6 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/io/doctor/finding_text.h"
+#include "common/io/words.h"
 #include "ctl/output/answer.h"
 #include "ctl/output/output.h"
 #include "ctl/text.h"
@@ -64,6 +66,12 @@ static void print_advice(const char *label, const char *text, int width)
 	print_wrapped(text, INDENT + text_width(label), width);
 }
 
+static const char *state_name(const char *state)
+{
+	return T(strcmp(state, "problem") == 0 ? "PROBLEM" : state,
+		 word("finding_state", state, true));
+}
+
 static void print_finding(const struct ctl *ctl, const json_t *f, int width)
 {
 	const char *color = is_state(f, "problem") ? "\033[1;31m" :
@@ -71,9 +79,9 @@ static void print_finding(const struct ctl *ctl, const json_t *f, int width)
 						     "\033[32m";
 
 	printf("  %s", ctl->color ? color : "");
-	print_padded(output_word(answer_text(f, "state")), STATE_COLUMNS);
+	print_padded(state_name(answer_text(f, "state")), STATE_COLUMNS);
 	fputs(ctl->color ? PLAIN : "", stdout);
-	print_padded(output_word(answer_text(f, "check")), CHECK_COLUMNS);
+	print_padded(finding_word(answer_text(f, "check"), text_lang() == LANG_ZH), CHECK_COLUMNS);
 	print_wrapped(answer_text(f, "found"), INDENT, width);
 	print_advice(T("why: ", "原因："), answer_text(f, "cause"), width);
 	print_advice(T("do:  ", "处理："), answer_text(f, "fix"), width);

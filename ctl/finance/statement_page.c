@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/core/ledger/kinds.h"
+#include "common/io/words.h"
 #include "ctl/output/answer.h"
 #include "ctl/output/output.h"
 #include "ctl/text.h"
@@ -118,13 +118,13 @@ static void put_summary(FILE *f, const struct statement *s)
 
 static void put_line(FILE *f, const json_t *line)
 {
-	const char *kind = answer_text(line, "kind"), *zh = entry_kind_name_zh(kind);
+	const char *kind = answer_text(line, "kind");
 
 	fputs("<tr>", f);
 	put_cell(f, answer_text(line, "business_day"));
 	put_cell(f, answer_text(line, "txn"));
 	put_cell(f, answer_text(line, "order_no"));
-	put_cell(f, text_lang() == LANG_ZH && zh != NULL ? zh : kind);
+	put_cell(f, T(kind, word("entry", kind, true)));
 	put_party_cell(f, answer_text(line, "store"));
 	put_party_cell(f, answer_text(line, "other_store"));
 	put_amounts(f, line);

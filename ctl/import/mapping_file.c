@@ -6,7 +6,6 @@
 #include "common/io/http/json_body.h"
 #include "ctl/import/mapping.h"
 #include "ctl/input.h"
-#include "ctl/rule_text.h"
 #include "ctl/text.h"
 
 #define FILE_MAX_BYTES (1 << 20)
@@ -26,7 +25,8 @@ static void check_names(struct body_scope *names)
 		json_object_foreach(s.value, theirs, ours)
 		{
 			if (!json_is_string(ours))
-				body_fail(&s, theirs, CODE_BAD_VALUE, "must be a string");
+				body_refuse(&s, theirs, CODE_BAD_VALUE, "必须是字符串",
+					    "must be a string");
 		}
 	}
 	body_end(names);
@@ -56,7 +56,7 @@ bool mapping_read(struct mapping *m, const char *path)
 	struct json_body b;
 	struct body_scope s;
 	size_t len, mark;
-	char words[RULE_TEXT_BYTES], *text = input_read(path, FILE_MAX_BYTES, &len);
+	char *text = input_read(path, FILE_MAX_BYTES, &len);
 	bool is_right;
 
 	if (text == NULL)
@@ -77,7 +77,7 @@ bool mapping_read(struct mapping *m, const char *path)
 	}
 	is_right = body_result(&b) == CODE_OK;
 	if (!is_right)
-		say("%s: %s %s", path, b.param, rule_text(b.detail, words));
+		say("%s: %s %s", path, b.param, T(b.detail, b.detail_zh));
 	body_finish(&b);
 	free(text);
 	return is_right;

@@ -2,10 +2,10 @@
 
 #include <string.h>
 
+#include "common/io/words.h"
 #include "ctl/client.h"
 #include "ctl/output/campaign.h"
 #include "ctl/output/output.h"
-#include "ctl/rule_text.h"
 #include "ctl/text.h"
 
 const char *answer_text(const json_t *object, const char *name)
@@ -168,12 +168,31 @@ static void tidy_open_items(json_t *p)
 	(void)json_object_set_new(p, "open_items", rows);
 }
 
+/* Why a proposal with this outcome was not carried out, in the user's language. */
+static const char *failure_text(const json_t *outcome)
+{
+	if (json_object_get(outcome, "detail") != NULL)
+		return answer_text(outcome, T("detail", "detail_zh"));
+	return word("failure", answer_text(outcome, "why"), text_lang() == LANG_ZH);
+}
+
+static void tidy_outcome(const struct ctl *ctl, json_t *outcome)
+{
+	if ((ctl->format != FORMAT_TABLE && ctl->format != FORMAT_XLSX) ||
+	    json_object_get(outcome, "why") == NULL)
+		return;
+	(void)json_object_set_new(outcome, "why", json_string(failure_text(outcome)));
+	(void)json_object_del(outcome, "detail");
+	(void)json_object_del(outcome, "detail_zh");
+}
+
 void answer_tidy_proposal(const struct ctl *ctl, json_t *p)
 {
 	answer_say_warnings(ctl, p);
 	if (ctl->format != FORMAT_JSON)
 		tidy_open_items(p);
 	campaign_tidy(ctl, p);
+	tidy_outcome(ctl, json_object_get(p, "outcome"));
 	answer_retitle(ctl, p, "id", "proposal");
 	answer_retitle(ctl, p, "state", "decision");
 	answer_retitle(ctl, p, "from", "address");
@@ -183,8 +202,6 @@ void answer_tidy_proposal(const struct ctl *ctl, json_t *p)
 
 static int judge_outcome(const json_t *outcome)
 {
-	char words[RULE_TEXT_BYTES];
-
 	if (outcome == NULL)
 		say(T("it is approved, but not done yet; HQ keeps trying",
 		      "已批准，但尚未执行完毕；总部会自动重试"));
@@ -194,7 +211,7 @@ static int judge_outcome(const json_t *outcome)
 		    answer_number(outcome, "stopped_at"));
 	else if (json_object_get(outcome, "why") != NULL)
 		say(T("it is approved, but could not be done: %s", "已批准，但未能执行：%s"),
-		    rule_text(answer_text(outcome, "why"), words));
+		    failure_text(outcome));
 	else
 		return EXIT_OK;
 	return EXIT_PARTLY;

@@ -250,12 +250,12 @@ static const struct {
 	{ "member.consent.text", "CONSENT", "同意内容", 0, OTHER },
 	{ "member.consent.given_on", "GIVEN ON", "同意日期", 0, OTHER },
 	{ "member.consent.until", "CONSENT UNTIL", "同意截止", 0, OTHER },
-	{ "merged_with", "MERGED, WITH OWN RECORD", "另有资料的合并账户", 0, OTHER },
 	{ "forgotten", "FORGOTTEN", "资料已删除", 0, OTHER },
 	{ "locked_until", "LOCKED UNTIL", "封存至", 0, OTHER },
 	{ "has_pin", "PIN", "支付密码", 4, OTHER },
 	{ "account_type", "TYPE", "账户类型", 0, OTHER },
 	{ "tier", "TIER", "等级", 6, OTHER },
+	{ "other_tiers", "OTHER TIERS", "同时享有的等级", 6, OTHER },
 	{ "tier_until", "TIER UNTIL", "等级有效期至", 6, OTHER },
 	{ "packages", "PACKAGES", "次卡", 0, OTHER },
 	{ "uses_taken", "USES TAKEN", "已用次数", 0, OTHER },
@@ -269,6 +269,13 @@ static const struct {
 	{ "refund.merchant", "REFUND, OUR CAUSE", "商家原因可退", 2, MONEY },
 	{ "cause", "CAUSE", "退卡原因", 0, OTHER },
 	{ "to", "MONEY GOES TO", "退款去向", 0, OTHER },
+	{ "for_balance", "FOR THE BALANCE", "余额应退", 0, MONEY },
+	{ "for_packages", "FOR PACKAGES", "次卡应退", 0, MONEY },
+	{ "for_memberships", "FOR MEMBERSHIPS", "付费会员应退", 0, MONEY },
+	{ "voided_value", "BONUS AND DISCOUNTS LOST", "收回的赠送和优惠", 0, MONEY },
+	{ "voided_points", "POINTS VOIDED", "作废的积分", 0, OTHER },
+	{ "voided_coupons", "COUPONS VOIDED", "作废的优惠券", 0, OTHER },
+	{ "expired_principal", "EXPIRED PRINCIPAL", "已过期的本金", 0, MONEY },
 	{ "payout_store", "PAID OUT BY", "可领取退款的门店", 7, OTHER },
 	{ "payout_txn", "BY A REFUND OF", "退款时的原交易号", 0, OTHER },
 	{ "coupons", "COUPONS", "优惠券", 0, OTHER },
@@ -279,6 +286,7 @@ static const struct {
 	{ "membership.refund", "REFUND NOW", "现在可退", 0, MONEY },
 	{ "points_clawed_back", "POINTS TAKEN BACK", "扣回积分", 5, OTHER },
 	{ "home_store", "HOME", "开户店", 4, OTHER },
+	{ "usual_store", "USUAL STORE", "常用门店", 4, OTHER },
 	{ "opened_at", "OPENED AT", "开户时间", 4, OTHER },
 	{ "last_sale", "LAST SALE", "最近消费", 3, OTHER },
 	{ "tender", "TENDER", "支付方式", 0, OTHER },
@@ -415,6 +423,10 @@ static const struct {
 	{ "liability", "LIABILITY", "储值余额", 0, MONEY },
 	{ "from_seq", "COUNTS FROM", "起始流水", 4, OTHER },
 	{ "uncounted", "NOT COUNTED", "未计入流水", 4, OTHER },
+	{ "refused_for_value", "REFUSED: VALUE (7 D)", "7 天拒绝：余额", 5, OTHER },
+	{ "refused_for_pin", "REFUSED: PIN (7 D)", "7 天拒绝：密码", 5, OTHER },
+	{ "offline_min", "MIN OFFLINE (7 D)", "7 天离线（分钟）", 6, OTHER },
+	{ "off_min", "MIN OFF (7 D)", "7 天关机（分钟）", 6, OTHER },
 	{ "disk_free_mib", "DISK FREE (MIB)", "磁盘可用（MiB）", 8, OTHER },
 	{ "clock_offset_ms", "CLOCK OFF (MS)", "时钟偏差（毫秒）", 8, OTHER },
 	{ "commit_ms", "SLOWEST COMMIT (MS)", "最慢写盘（毫秒）", 9, OTHER },
@@ -660,6 +672,7 @@ static const struct {
 	{ "paused_by", "PAUSED BY", "暂停人", 4, OTHER },
 	{ "campaign.id", "CAMPAIGN", "活动", 5, OTHER },
 	{ "campaign.trigger", "TRIGGER", "触发条件", 8, OTHER },
+	{ "campaign.min_amount", "MIN AMOUNT", "最低金额", 9, MONEY },
 	{ "campaign.limit", "LIMIT", "名额", 6, OTHER },
 	{ "campaign.repeat_days", "REPEAT DAYS", "间隔天数", 8, OTHER },
 	{ "campaign.control_percent", "CONTROL %", "对照组比例（%）", 9, OTHER },
@@ -707,6 +720,7 @@ static const struct {
 	{ "control_count", "CONTROLS", "对照组人数", 0, OTHER },
 	{ "treated_count", "TREATED", "触达组人数", 0, OTHER },
 	{ "due_count", "WAIT FOR A REWARD", "待发奖励", 0, OTHER },
+	{ "undone_count", "REFUNDED AFTER REWARD", "领奖后退款", 0, OTHER },
 	{ "effect.treated_count", "TREATED, 30 DAYS OVER", "观察期满的触达组人数", 0, OTHER },
 	{ "effect.control_count", "CONTROLS, 30 DAYS OVER", "观察期满的对照组人数", 0, OTHER },
 	{ "effect_return.treated", "RETURNED %, TREATED", "触达组回店率（%）", 0, OTHER },
@@ -843,6 +857,7 @@ static const struct {
 	{ "outcome.amount", "TO PAY BACK", "应退还", 5, MONEY },
 	{ "outcome.stopped_at", "STOPPED AT", "未通过的异常", 6, OTHER },
 	{ "outcome.why", "BECAUSE", "未通过原因", 9, OTHER },
+	{ "outcome.store", "HELD BY", "涉及门店", 9, OTHER },
 	{ "note", "NOTE", "说明", 0, OTHER },
 	{ "source", "SOURCE", "原文", 9, OTHER },
 	{ "hash", "HASH", "摘要", 9, OTHER },
@@ -893,6 +908,7 @@ bool output_is_money(const char *field, const json_t *row)
 
 const char *output_heading(const char *field)
 {
+	static const char by_tier[] = "paid_until.";
 	static char buffers[4][64];
 	static unsigned int next;
 	int i = output_rank(field);
@@ -904,6 +920,11 @@ const char *output_heading(const char *field)
 	if (i < N_COLUMNS) {
 		snprintf(ret, sizeof(buffers[0]), "%s%s", T(columns[i].en, columns[i].zh),
 			 T("", "（元）"));
+		return ret;
+	}
+	if (strncmp(field, by_tier, strlen(by_tier)) == 0) {
+		snprintf(ret, sizeof(buffers[0]), "%.31s %s", field + strlen(by_tier),
+			 T("PAID UNTIL", "已付费至"));
 		return ret;
 	}
 	for (i = 0; field[i] != '\0' && i < 63; i++) {

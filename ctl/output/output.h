@@ -32,10 +32,6 @@ const char *output_heading(const char *field);
 #define OUTPUT_VALUE_BYTES 512
 const char *output_value(const char *field, const char *value, char ret[OUTPUT_VALUE_BYTES]);
 
-/* Translate the word for a check, a state or a fact of the doctor into the chosen language. Returns
- * `word` itself if it is not known. */
-const char *output_word(const char *word);
-
 /* True if the field is an amount of fen in this row, which may be NULL. The row's own `unit` decides
  * about the figures of a quota, and about the principal of a lot, which may be points. */
 bool output_is_money(const char *field, const json_t *row);

@@ -15,11 +15,13 @@
 #define BOLD "\033[1m"
 #define PLAIN "\033[0m"
 
-/* Whether a field is a short list of codes, which have words. */
+/* Whether a field is a short list of names, or of codes that have words. */
 static bool has_codes(const char *field)
 {
-	static const char *const fields[] = { "rights", "channels", "campaign.channels",
-					      "campaign.expiring", "segment.stage" };
+	static const char *const fields[] = {
+		"rights",        "channels",   "campaign.channels", "campaign.expiring",
+		"segment.stage", "other_tiers"
+	};
 
 	for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++)
 		if (strcmp(fields[i], field) == 0)

@@ -20,6 +20,8 @@ static enum card_outcome judge_sense(const struct card_case *c)
 
 	if (!c->own.is_known)
 		return CARD_UNKNOWN;
+	if (c->own.is_closed || (c->other.is_closed && !adds_card))
+		return CARD_ACCOUNT_CLOSED;
 	if (adds_card &&
 	    c->other.is_known) /* calls at HQ have no order number, and may be repeated */
 		return !c->is_from_store && c->is_same_account && c->other.state == CARD_ACTIVE &&

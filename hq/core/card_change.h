@@ -28,6 +28,7 @@ struct card_side {
 	bool is_known;
 	enum card_state state; /* CARD_ACTIVE if only the account is meant */
 	bool is_in_old_system;
+	bool is_closed; /* its account */
 	int64_t n_cards;
 	bool has_pin, needs_pin; /* one that can be checked; one must be set */
 	bool is_pin_given, is_pin_right;

@@ -265,11 +265,11 @@ struct opened_row { /* account opened, or card linked */
 	int32_t store;
 };
 
-/* An entry was priced at a tier, or gives one. The database refuses the first unless the account had
- * the tier before the group, or an earlier row of the group gives it (G7). */
+/* An entry was priced at some tiers, or gives one. The database refuses the first unless the account had
+ * each tier before the group, or an earlier row of the group gives it (G7). */
 struct tier_row {
 	const Trib__V1__Entry *entry;
-	const char *tier;
+	const char *tier; /* NULL: the entry was priced only at its paid tiers */
 	bool is_given;
 };
 

@@ -79,6 +79,15 @@ static bool is_tier(const char *name)
 	return name == NULL || text_is_valid(name, ACCOUNT_TYPE_MAX - 1);
 }
 
+static bool has_valid_tiers(const Trib__V1__Entry *e)
+{
+	char *const *paid;
+	size_t n = entry_paid_tiers(e, &paid);
+
+	return is_tier(entry_tier(e)) && is_tier(entry_tier_given(e)) &&
+	       tier_names_are_valid(paid, n);
+}
+
 static const char *entry_fault(const struct ingest *g, const struct ingest_stream *of,
 			       const Trib__V1__Entry *e)
 {
@@ -104,7 +113,7 @@ static const char *entry_fault(const struct ingest *g, const struct ingest_strea
 	}
 	if (e->points_owed > AMOUNT_MAX || e->points_owed < -AMOUNT_MAX)
 		return "the points debt is larger than an operation may make it";
-	if (!is_tier(entry_tier(e)) || !is_tier(entry_tier_given(e)))
+	if (!has_valid_tiers(e))
 		return "the tier is not valid text";
 	return kind_fault(g, e);
 }
@@ -225,10 +234,10 @@ static bool is_blocked(const struct ingest *g, const struct journal_row *row)
 static const char *verdict_of(struct ingest *g, const struct ingest_stream *of,
 			      const struct journal_row *row, const char **ret_detail)
 {
-	*ret_detail = "its host was revoked before it arrived";
+	*ret_detail = "host_revoked";
 	if (of->state == INCARNATION_REVOKED)
 		return "revoked";
-	*ret_detail = "an earlier entry is in quarantine";
+	*ret_detail = "earlier_entry_quarantined";
 	if (is_blocked(g, row))
 		return "account_blocked";
 	*ret_detail = g->detail;

@@ -103,7 +103,7 @@ bool ingest_price(struct ingest *g, struct cursor_row *c, const Trib__V1__Entry 
 		   e->seq > g->streams[c->stream].hold.accepted_seq &&
 		   !judge_amount(g, named.by.rules, e)) {
 		*ret_reason = "above_limit";
-		*ret_detail = "the top-up is above the top_up_max of its rules and account type";
+		*ret_detail = "above_top_up_max";
 	}
 	return true;
 }

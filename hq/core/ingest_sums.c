@@ -228,8 +228,9 @@ static void add_refund(struct ingest_group *out, const Trib__V1__Entry *e)
 static void add_tiers(struct ingest_group *out, const Trib__V1__Entry *e)
 {
 	const char *priced = entry_tier(e), *given = entry_tier_given(e);
+	char *const *paid;
 
-	if (priced != NULL)
+	if (priced != NULL || entry_paid_tiers(e, &paid) > 0)
 		out->tiers[out->n_tiers++] = (struct tier_row){ e, priced, false };
 	if (given != NULL)
 		out->tiers[out->n_tiers++] = (struct tier_row){ e, given, true };

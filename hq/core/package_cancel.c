@@ -3,7 +3,7 @@
 #include "common/core/ledger/draft.h"
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/items.h"
-#include "common/core/till/issued_lot.h"
+#include "hq/core/payout.h"
 
 static int64_t at_most(int64_t x, int64_t most)
 {
@@ -75,48 +75,22 @@ enum cancel_verdict package_cancel_judge(const struct cancel_case *c)
 static int refund(const struct cancel_case *c, const struct account *pool, struct arena *a,
 		  Trib__V1__Entry *e)
 {
-	const struct slice *s = &c->left;
-	const struct issued_lot lot = { .lot = s->lot,
-					.issue = { .principal = s->issued_principal,
-						   .bonus = s->issued_bonus } };
-	const Trib__V1__Entry *built = issued_lot_as_top_up(&lot, pool->id, a);
-	Trib__V1__Entry top_up;
-	const struct receipt of = { .entry = &top_up,
-				    .refunded = at_most(c->record.given, s->issued_principal),
-				    .n_lots = 1,
-				    .lots = &c->record };
-	const struct till_context t = { .node = lot_issuer(s->lot) };
-	const struct refund_command how = { .has_amount = c->asked.amount > 0,
-					    .amount = c->asked.amount,
-					    .is_by_merchant = c->asked.is_by_merchant };
-	struct till_facts facts;
+	Trib__V1__Tender tender = TRIB__V1__TENDER__INIT;
+	struct lot_record record = c->record;
+	int r;
 
-	if (built == NULL)
-		return ERR_FULL;
-	top_up = *built;
-	if (!lot_is_issued(s->lot))
-		top_up.incarnation = holder_incarnation(lot_holder(s->lot));
-	if (top_up_refund_decide(&t, pool, &of, &how, a, e, &facts) != CODE_OK ||
-	    e->refund_top_up->amount != c->asked.amount)
-		return ERR_INVALID;
-	e->refund_top_up->has_of_node = 1;
-	e->refund_top_up->of_node = t.node;
-	e->refund_top_up->paid_out =
-		draft_tender(a, tender_name(c->asked.to), c->asked.amount, NULL);
-	return e->refund_top_up->paid_out != NULL ? 0 : ERR_FULL;
+	tender.type = (char *)(uintptr_t)tender_name(c->asked.to);
+	record.lot = c->left.lot;
+	record.issue.principal = c->left.issued_principal;
+	record.issue.bonus = c->left.issued_bonus;
+	r = payout_refund_lot(pool, &record, c->asked.is_by_merchant, &tender, a, e);
+	return r == 0 && e->refund_top_up->amount != c->asked.amount ? ERR_INVALID : r;
 }
 
 /* Add the effect that puts the amount into the credit lot. */
 static int credit(const struct cancel_case *c, struct arena *a, Trib__V1__Entry *e)
 {
-	const struct slice *s = &c->left;
-	const struct slice lot = { .lot = lot_credit(s->lot),
-				   .unit = TRIB__V1__UNIT__UNIT_VALUE,
-				   .issuer = s->issuer,
-				   .expires = LOT_NEVER,
-				   .principal_expires = LOT_NEVER,
-				   .issued_ms = s->issued_ms,
-				   .issued_principal = s->issued_principal + s->issued_bonus };
+	const struct slice lot = payout_credit_terms(&c->left);
 	Trib__V1__LotTerms *terms;
 	struct draft d;
 

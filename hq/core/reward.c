@@ -4,14 +4,21 @@
 #include "common/core/ledger/account.h"
 #include "common/core/ledger/bearers.h"
 
+static bool is_recent(const struct reward_terms *t, int32_t day, int32_t today)
+{
+	return t->repeat_days == 0 || today - day < t->repeat_days;
+}
+
 enum reward_outcome reward_judge(const struct reward_terms *t, const struct reward_case *c)
 {
 	if (!c->is_known)
 		return REWARD_UNKNOWN_ACCOUNT;
-	if (c->has_had && (t->repeat_days == 0 || c->today - c->had_on < t->repeat_days))
+	if (c->has_had && is_recent(t, c->had_on, c->today))
 		return REWARD_REPLAYED;
 	if (c->is_blocked)
 		return REWARD_BLOCKED;
+	if (c->has_phone_had && is_recent(t, c->phone_had_on, c->today))
+		return REWARD_SAME_PHONE;
 	return c->n_given >= t->limit ? REWARD_LIMIT_REACHED : REWARD_GIVEN;
 }
 
@@ -22,6 +29,7 @@ const char *reward_outcome_name(enum reward_outcome o)
 		[REWARD_REPLAYED] = "replayed",
 		[REWARD_UNKNOWN_ACCOUNT] = "unknown_account",
 		[REWARD_BLOCKED] = "blocked",
+		[REWARD_SAME_PHONE] = "same_phone",
 		[REWARD_LIMIT_REACHED] = "limit_reached",
 	};
 

@@ -18,6 +18,8 @@ struct reward_case {
 	bool is_known, is_blocked;
 	bool has_had; /* the account, or one that is merged with it, has had this campaign's reward */
 	int32_t had_on; /* the day of the latest one */
+	bool has_phone_had; /* the same for all accounts with the member's phone number (IC21) */
+	int32_t phone_had_on;
 	int32_t today;
 	int64_t n_given; /* by the campaign, to all members */
 };
@@ -27,6 +29,7 @@ enum reward_outcome {
 	REWARD_REPLAYED, /* the member has it already */
 	REWARD_UNKNOWN_ACCOUNT,
 	REWARD_BLOCKED,
+	REWARD_SAME_PHONE,
 	REWARD_LIMIT_REACHED,
 };
 

@@ -126,7 +126,9 @@ static int32_t later(int32_t x, int32_t y)
 struct tier_decision tiers_decide(const Trib__V1__RuleSet *r, const struct tier_history *h,
 				  int32_t today)
 {
-	struct tier_decision d = { "", TIER_FOR_EVER, TIER_EVER_SINCE, TIER_FOR_EVER };
+	struct tier_decision d = {
+		.tier = "", .until = TIER_FOR_EVER, .from = TIER_EVER_SINCE, .to = TIER_FOR_EVER
+	};
 	size_t given = tier_rank(r, h->given);
 
 	if (given > 0 && h->given_until < today) {
@@ -160,7 +162,9 @@ struct tier_decision tiers_choose(const Trib__V1__RuleSet *r, struct tier_decisi
 struct tier_decision tiers_add_paid(const Trib__V1__RuleSet *r, struct tier_decision d,
 				    const Trib__V1__MembershipFacts *paid, int32_t today)
 {
-	int32_t to = TIER_FOR_EVER;
+	const char *earned = d.tier;
+	uint64_t running = 0;
+	int32_t to = d.to;
 
 	for (size_t i = 0; i < paid->n_sold; i++) {
 		const Trib__V1__MembershipFact *m = paid->sold[i];
@@ -182,9 +186,14 @@ struct tier_decision tiers_add_paid(const Trib__V1__RuleSet *r, struct tier_deci
 			int32_t until = memberships_paid_until(paid, tier, later(today, m->begins));
 
 			d = tiers_choose(r, d,
-					 (struct tier_decision){ tier, until, begins, m->ends });
+					 (struct tier_decision){
+						 .tier = tier, .until = until, .from = begins });
+			running |= UINT64_C(1) << (rank - 1);
+			to = m->ends < to ? m->ends : to;
 		}
 	}
-	d.to = to < d.to ? to : d.to;
+	d.to = to;
+	d.earned = earned;
+	d.paid = running;
 	return d;
 }

@@ -51,6 +51,9 @@ struct tier_decision {
 	const char *tier; /* borrowed from the rules; "": none */
 	int32_t until; /* its last day, unless it is kept then; or TIER_FOR_EVER */
 	int32_t from, to; /* TR4; TIER_EVER_SINCE, TIER_FOR_EVER */
+	/* Only tiers_add_paid() sets these. `tier` is then the highest of them. */
+	const char *earned; /* or given */
+	uint64_t paid; /* a bit for each tier of the rules whose membership runs */
 };
 
 /* Sum the receipts of a tier history by day. They must be in rising order, and `ret_days` must have
@@ -70,7 +73,7 @@ struct tier_decision tiers_decide(const Trib__V1__RuleSet *r, const struct tier_
 struct tier_decision tiers_choose(const Trib__V1__RuleSet *r, struct tier_decision x,
 				  struct tier_decision y);
 
-/* Add an account's queued memberships to a decision for `today`. The highest tier holds (EN4). */
+/* Add an account's queued memberships to a decision for `today`. Each paid tier holds. */
 struct tier_decision tiers_add_paid(const Trib__V1__RuleSet *r, struct tier_decision d,
 				    const Trib__V1__MembershipFacts *paid, int32_t today);
 

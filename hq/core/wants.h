@@ -50,7 +50,8 @@
  *   W8  If an account has a PIN, HQ grants or recalls its value only for a want that has the right
  *       PIN. HQ needs no PIN for a lot that the asking store issued, or if that store alone has the
  *       PIN's verifier and has checked the PIN itself. The store that renews memberships needs none
- *       either (RN6). While io checks a PIN (CHECK_PIN), the core decides nothing else for that account. */
+ *       either (RN6), nor does the usual store for one lot: a cancel has no PIN, but needs the reserve.
+ *       While io checks a PIN (CHECK_PIN), the core decides nothing else for that account. */
 #ifndef TRIB_HQ_WANTS_H
 #define TRIB_HQ_WANTS_H
 
@@ -169,6 +170,7 @@ struct wants_away {
 struct wants_account {
 	bool is_known, is_active, has_pin;
 	bool has_only_verifier; /* the asking store is the home, and has never sent it to us */
+	bool is_usual; /* the facts name the asking store as the usual one */
 	bool is_sweep_awaited; /* an account that was merged into it still has some of what is wanted */
 	bool has_stranded; /* a fenced host holds some of what is wanted */
 	bool has_item; /* another node than the asking store holds some of the want's item */

@@ -126,22 +126,29 @@ static void read_anew(struct wants *t, struct subject *s, struct wants_effects *
 	read_next(t, s, out);
 }
 
-/* Remove the front want, which was just freed (its `next` is still valid), and turn to the next
- * one. Recalls without an answer are kept, because their value can serve the next want. */
-static void pop(struct wants *t, struct subject *s, struct wants_effects *out)
+/* A store that had nothing for one want may have what the next one needs. Recalls without an answer are
+ * kept, because their value can serve the next want. */
+static void forget_answered_recalls(struct subject *s)
 {
 	size_t n = 0;
 
-	s->first = t->wants[s->first].next;
-	if (s->first == NONE) {
-		drop_subject(t, s);
-		return;
-	}
 	for (size_t i = 0; i < s->n_recalls; i++) {
 		if (s->recalls[i].state == RECALL_OPEN)
 			s->recalls[n++] = s->recalls[i];
 	}
 	s->n_recalls = n;
+}
+
+/* Remove the front want, which was just freed (its `next` is still valid), and turn to the next
+ * one. */
+static void pop(struct wants *t, struct subject *s, struct wants_effects *out)
+{
+	s->first = t->wants[s->first].next;
+	if (s->first == NONE) {
+		drop_subject(t, s);
+		return;
+	}
+	forget_answered_recalls(s);
 	if (s->is_dirty)
 		begin_round(t, s);
 	read_next(t, s, out);
@@ -173,6 +180,7 @@ void wants_account_start(struct wants *t, uint32_t i, struct wants_effects *out)
 	else
 		t->wants[s->last].next = i;
 	s->last = i;
+	forget_answered_recalls(s);
 	if (s->first == i || (s->state == SUBJECT_WAITING && t->wants[s->first].is_passed))
 		read_next(t, s, out);
 }
@@ -415,8 +423,9 @@ static bool is_guarded(const struct wants_asked *asked, const struct wants_accou
 static bool lacks_pin(const struct want *w, const struct wants_account *a)
 {
 	return is_guarded(&w->asked, a) && w->pin.found != PIN_RIGHT &&
-	       (w->asked.has_pin || (w->asked.unit == TRIB__V1__UNIT__UNIT_VALUE &&
-				     !w->asked.is_own_lot && !w->asked.is_renewal));
+	       (w->asked.has_pin ||
+		(w->asked.unit == TRIB__V1__UNIT__UNIT_VALUE && !w->asked.is_own_lot &&
+		 !w->asked.is_renewal && !(a->is_usual && w->asked.lot != 0 && !w->asked.is_part)));
 }
 
 static void check_pin(struct wants *t, struct subject *s, struct wants_effects *out)

@@ -65,6 +65,8 @@ int write_off_decide(const Trib__V1__Entry *e, const struct write_off_books *boo
 		ret->has_refunded = 1;
 		/* What is paid out for a top-up comes from its lot, so `lacks` has it already. */
 		ret->refunded = c.kind == TRIB__V1__ENTRY__BODY_SALE ? c.amount : 0;
+		ret->revenue_of = entry_revenue_store(e);
+		ret->has_revenue_of = ret->revenue_of != e->node;
 	}
 	return 0;
 }

@@ -98,7 +98,7 @@ struct hq_stream {
 	struct sync_out down; /* to the region's relay */
 	struct position down_end; /* the down log's end in the database */
 	uint64_t down_skip_seq; /* after the next batch, sending continues behind this seq; or 0 */
-	bool has_missed_prefunding; /* it was offline then, so its next report starts another run */
+	bool has_missed_refills; /* it could get none then, so its next report starts another run */
 	bool is_presented; /* the relay has presented it on its present connection */
 	unsigned due; /* enum hq_due: what is still to be sent for it */
 	STAILQ_ENTRY(hq_stream) in_due, in_unsent; /* in these lists of struct relays */
@@ -111,6 +111,7 @@ struct hq_stream {
 	unsigned n_card_asks; /* under way */
 	uint64_t parked; /* bytes of its batches that wait, but count against no window */
 	bool is_pull_due; /* later batches were dropped: ask for them when none is parked */
+	uint64_t spooled_seq; /* where its relay's spool ended when it last presented the stream */
 	uint64_t stored_seq, relayed_seq, down_applied; /* as reported */
 	uint64_t quarantined; /* its entries in quarantine that nobody has dealt with */
 	bool is_restored; /* its relay has down messages that the database lacks */
@@ -123,6 +124,8 @@ struct hq_stream {
 	uint64_t rules_version; /* as reported */
 	struct hq_delivery rules;
 	uint32_t relay_faults; /* as reported */
+	uint64_t availability_checksum; /* of its row of trib.availability; 0: nothing to report */
+	int64_t damage_checksum; /* of the damage for which HQ has opened exceptions */
 	uint64_t misses_checksum; /* of the refused lanes for which HQ has opened alerts */
 	uint64_t upgrade_checksum; /* of its last version and UpgradeReport; 0: none was taken */
 	int64_t last_seen_ms;
@@ -195,6 +198,7 @@ struct hq_region {
 	uint64_t upgrade_checksum; /* as in struct hq_stream */
 	int64_t last_seen_ms;
 	int64_t heard_ms; /* last_seen_ms by hq_mono_ms() */
+	int64_t damage_checksum; /* as in struct hq_stream */
 	int64_t up_ms; /* when its present connection began, by hq_mono_ms() */
 	int64_t clock_ms; /* what its relay's clock showed at clock_at_ms, by hq_mono_ms() */
 	int64_t clock_at_ms;
@@ -256,6 +260,9 @@ struct hq_up {
 
 	/* Rows may have come into trib.card_due: that happens only together with facts that are due. */
 	void (*cards_due)(struct hqd *h);
+
+	/* Rows of trib.refill_due may have become ready. */
+	void (*refills_due)(struct hqd *h);
 
 	/* A verified want has a CardAsk. */
 	void (*card_asked)(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w);

@@ -5,6 +5,7 @@
 
 #include "common/io/fault.h"
 #include "common/io/log.h"
+#include "common/io/sqlite/damage.h"
 #include "relay/io/relayd.h"
 
 #define HEALTH_PER_HEARTBEAT 256u
@@ -265,6 +266,11 @@ static void send_heartbeat(struct relayd *d, const struct relay_effect *fx, cons
 	h.has_is_hq_linked = fx->to != RELAY_TO_HQ;
 	h.is_hq_linked = relay_hq(d->core) == RELAY_HQ_OPEN;
 	h.upgrade = fx->to == RELAY_TO_HQ ? &upgrade : NULL;
+	if (fx->to == RELAY_TO_HQ) {
+		h.corrected_ms = damage_corrected_ms(d->settings->data_dir, SPOOL_FILE);
+		h.has_corrected_ms = h.corrected_ms != 0;
+		h.has_has_damaged_page = h.has_damaged_page = d->scan.damaged_page != 0;
+	}
 	h.health = health;
 	h.health_age_ms = ages_ms;
 	do {

@@ -79,7 +79,8 @@ static bool read_day(struct http_request *req, const char *name, int32_t *day)
 	if (text == NULL || date_parse(text, day) == 0)
 		return true;
 	api_reply_error(req, CODE_BAD_VALUE, name,
-			json_pack("{s:s}", "detail", "must be a date such as 2027-01-31"));
+			api_detail("必须是日期，例如 2027-01-31",
+				   "must be a date such as 2027-01-31"));
 	return false;
 }
 
@@ -99,7 +100,7 @@ bool region_days_read(struct http_request *req, struct region_question *ret)
 	if (ret->last_day - ret->first_day < MAX_DAYS)
 		return true;
 	api_reply_error(req, CODE_BAD_VALUE, "from",
-			json_pack("{s:s}", "detail",
-				  "a relay reports at most three months at a time"));
+			api_detail("中继一次最多查询三个月",
+				   "a relay reports at most three months at a time"));
 	return false;
 }

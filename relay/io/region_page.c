@@ -224,8 +224,8 @@ void relayd_on_account(struct relayd *d, struct http_request *req, const char *a
 		ask(d, &q);
 	else
 		api_reply_error(req, CODE_BAD_VALUE, "account",
-				json_pack("{s:s}", "detail",
-					  "an account is named by 26 characters of base32"));
+				api_detail("账户须为 26 位 base32 字符",
+					   "an account is named by 26 characters of base32"));
 }
 
 void relayd_answer(struct relayd *d, const struct region_question *q)

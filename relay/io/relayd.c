@@ -142,6 +142,10 @@ static int load_identity(struct relayd *d)
 		memcpy(d->id.hq_endpoint, d->settings->hq, sizeof(d->id.hq_endpoint));
 	snprintf(path, sizeof(path), "%s/" ADMIN_TOKEN_FILE, d->settings->data_dir);
 	err = secret_file_load_or_create(path, token, sizeof(token), why);
+	if (err == ERR_INVALID && remove(path) == 0) { /* it must not keep a region offline */
+		log_event(LOG_LEVEL_WARNING, "admin_token_replaced", NULL);
+		err = secret_file_load_or_create(path, token, sizeof(token), why);
+	}
 	if (err != 0)
 		goto fail;
 	sodium_bin2hex(d->admin_token, sizeof(d->admin_token), token, sizeof(token));
@@ -177,6 +181,7 @@ static int open_spool(struct relayd *d)
 	tickets_init(&d->tickets, first_ticket);
 	d->region = region_create(d);
 	pruner_init(d);
+	page_scan_start(&d->scan, d->loop, spool_database(d->spool), true);
 	return 0;
 }
 
@@ -366,6 +371,7 @@ void relayd_destroy(struct relayd *d)
 		relayd_commit(d); /* also sends the acks */
 	stop_watchers(d);
 	pruner_finish(d);
+	page_scan_stop(&d->scan, d->loop);
 	region_destroy(d->region);
 	http_server_destroy(d->http);
 	tls_listener_close(&d->tls);

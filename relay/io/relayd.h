@@ -18,6 +18,7 @@
 #include "common/io/http/tls_listener.h"
 #include "common/io/link/envelope.h"
 #include "common/io/link/link.h"
+#include "common/io/sqlite/page_scan.h"
 #include "relay/core/relay.h"
 #include "relay/core/tickets.h"
 #include "relay/io/alarms.h"
@@ -53,6 +54,7 @@ struct relayd {
 	struct tickets tickets;
 	struct region *region;
 	struct pruner pruner;
+	struct page_scan scan;
 	struct daemon_metrics metrics;
 
 	struct link_context *links;

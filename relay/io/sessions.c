@@ -11,6 +11,7 @@
 #include "common/io/http/http_proxies.h"
 #include "common/io/http/json_body.h"
 #include "common/io/log.h"
+#include "common/io/words.h"
 #include "common/io/xalloc.h"
 #include "relay/io/relayd.h"
 
@@ -69,11 +70,12 @@ bool sessions_admit(struct relayd *d, const struct http_request *req)
 
 static json_t *session_json(const struct relayd *d, const struct manager *m)
 {
+	const struct word *role = word_find("role", "regional_manager");
+
 	return json_pack("{s:s, s:{s:s, s:s}, s:i, s:[i], s:[s], s:s, s:s, s:b}", "name", m->name,
-			 "role", "zh", "区域经理", "en", "Regional manager", "region", d->id.region,
-			 "regions", d->id.region, "rights", "stores", "chain",
-			 d->directory.said->chain_name, "time_zone", d->directory.said->time_zone,
-			 "is_relay", true);
+			 "role", "zh", role->zh, "en", role->en, "region", d->id.region, "regions",
+			 d->id.region, "rights", "stores", "chain", d->directory.said->chain_name,
+			 "time_zone", d->directory.said->time_zone, "is_relay", true);
 }
 
 /* Begin a session. If the user has no free slot, it replaces their oldest session. */

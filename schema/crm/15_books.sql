@@ -11,6 +11,17 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET c
 	SELECT store, incarnation, booked_seq FROM trib.incarnation WHERE (SELECT trib.sees_chain())
 $$;
 
+-- Returns whether an account, or the one that it was merged into, is closed.
+CREATE OR REPLACE FUNCTION book.is_closed(of uuid)
+RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+DECLARE
+	root uuid := trib.root(of);
+BEGIN
+	RETURN EXISTS (SELECT FROM trib.account WHERE account = root AND status = 'closed') AND trib.sees_chain();
+END
+$$;
+
 -- Returns the entries that wait in quarantine, or have been declared void.
 CREATE OR REPLACE FUNCTION book.quarantined_entries()
 RETURNS TABLE (node integer, incarnation integer, seq bigint)
@@ -43,8 +54,8 @@ BEGIN
 END
 $$;
 
--- Returns what an event says beyond the columns of its entry. 107 tier_changed has the tier (1) and the former one (2).
--- 120 card_changed has the action (1).
+-- Returns what an event says beyond the columns of its entry. 107 tier_changed has the tier (1), the former one (2) and
+-- the others that hold (10). 120 card_changed has the action (1).
 CREATE OR REPLACE FUNCTION trib.event_details(kind smallint, account uuid, bytes bytea)
 RETURNS jsonb
 LANGUAGE plpgsql IMMUTABLE AS $$
@@ -55,10 +66,12 @@ BEGIN
 		RETURN jsonb_build_object(
 			'tier', convert_from(trib.field_of(body, 1), 'UTF8'),
 			'was', convert_from(trib.field_of(body, 2), 'UTF8')
-		);
+		) || jsonb_strip_nulls(jsonb_build_object(
+			'other_tiers', (SELECT jsonb_agg(convert_from(x, 'UTF8')) FROM trib.fields_of(body, 10) x)
+		));
 	END IF;
 	RETURN jsonb_build_object(
-		'action', (ARRAY['block', 'unblock', 'replace', 'link', 'merge', 'new_pin', 'send_back'])
+		'action', (ARRAY['block', 'unblock', 'replace', 'link', 'merge', 'new_pin', 'send_back', NULL, 'close'])
 			[trib.int_of(body, 1)],
 		'merged', CASE WHEN trib.int_of(body, 1) = 5 THEN trib.format_account(account) END
 	);
@@ -210,14 +223,16 @@ $$;
 -- Unit 1 is value, and unit 2 is points. Each OFFSET 0 makes the planner look up an account by index.
 CREATE OR REPLACE FUNCTION book.member_figures(accounts uuid[])
 RETURNS TABLE (
-	account uuid, home_store text, tier text, opened_on date, balance bigint, points bigint, has_package boolean
+	account uuid, home_store text, tier text, opened_on date, balance bigint, points bigint, has_package boolean,
+	other_tiers text[]
 )
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET jit = off SET enable_seqscan = off AS $$
 BEGIN
 	RETURN QUERY
 	SELECT a.account, s.code, coalesce(a.tier, ''), (x.opened_at AT TIME ZONE (SELECT trib.chain_zone()))::date,
-		coalesce(x.balance, 0)::bigint, coalesce(x.points, 0)::bigint, coalesce(x.has_package, false)
+		coalesce(x.balance, 0)::bigint, coalesce(x.points, 0)::bigint, coalesce(x.has_package, false),
+		ARRAY(SELECT o.tier FROM trib.other_tier o WHERE o.account = a.account)
 	FROM unnest(accounts) wanted(account)
 	CROSS JOIN LATERAL (SELECT * FROM trib.account a WHERE a.account = wanted.account OFFSET 0) a
 	JOIN trib.store s ON s.store = a.home_store
@@ -262,13 +277,11 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET c
 	WHERE (SELECT trib.sees_chain())
 $$;
 
--- Returns whether a member of this account or its kin was forgotten, and the remaining account has no record now.
+-- Returns trib.is_forgotten().
 CREATE OR REPLACE FUNCTION book.is_forgotten(of uuid)
 RETURNS boolean
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
-	SELECT EXISTS (SELECT FROM trib.member_forgotten WHERE account = ANY (trib.kin(of)))
-		AND NOT EXISTS (SELECT FROM trib.member_change WHERE account = trib.root(of))
-	WHERE trib.sees_chain()
+	SELECT trib.is_forgotten(of) WHERE trib.sees_chain()
 $$;
 
 -- Returns the names of the tiers in the newest rule set.

@@ -39,6 +39,12 @@ BEGIN
 	FOR m IN SELECT * FROM book.merges(remaining) LOOP
 		PERFORM crm.merge_enrolments(m.account, m.merged_into);
 
+		WITH moved AS (DELETE FROM crm.birthday_change WHERE account = m.account RETURNING *)
+		INSERT INTO crm.birthday_change (account, at, birthday)
+		SELECT m.merged_into, at, birthday
+		FROM moved
+		ON CONFLICT (account) DO NOTHING;
+
 		WITH moved AS (DELETE FROM crm.visit WHERE account = m.account RETURNING *)
 		INSERT INTO crm.visit AS v (account, day, store, orders, spend)
 		SELECT m.merged_into, day, store, orders, spend
@@ -61,7 +67,7 @@ $$;
 CREATE OR REPLACE FUNCTION crm.count_members(accounts uuid[], today date) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	INSERT INTO crm.member AS m (
-		account, home_store, tier, opened_on, balance, points, has_package,
+		account, home_store, tier, opened_on, balance, points, has_package, other_tiers,
 		visits, first_visit, last_visit, last_store, spend, spend_until
 	)
 	SELECT f.*, v.*
@@ -84,6 +90,7 @@ BEGIN
 	ON CONFLICT (account) DO UPDATE
 	SET home_store = excluded.home_store, tier = excluded.tier, opened_on = excluded.opened_on,
 		balance = excluded.balance, points = excluded.points, has_package = excluded.has_package,
+		other_tiers = excluded.other_tiers,
 		visits = excluded.visits, first_visit = excluded.first_visit, last_visit = excluded.last_visit,
 		last_store = excluded.last_store, spend = excluded.spend, spend_until = excluded.spend_until;
 END
@@ -127,7 +134,12 @@ BEGIN
 	)::crm.new_event)
 	INTO events
 	FROM changed
-	WHERE stage <> was AND NOT f.is_loading;
+	WHERE stage <> was AND NOT f.is_loading
+		AND account NOT IN (
+			SELECT e.account
+			FROM crm.erasure e
+			WHERE e.account = ANY (accounts) AND book.is_forgotten(e.account)
+		);
 
 	RETURN events;
 END
@@ -237,7 +249,7 @@ CREATE OR REPLACE FUNCTION crm.members_meeting(s crm.conditions) RETURNS SETOF c
 		AND crm.is_within(m.spend, s.min_spend, s.max_spend)
 		AND crm.is_within(m.balance, s.min_balance, s.max_balance)
 		AND crm.is_within(m.points, s.min_points, s.max_points)
-		AND (s.tiers IS NULL OR m.tier = ANY (s.tiers))
+		AND (s.tiers IS NULL OR m.tier = ANY (s.tiers) OR m.other_tiers && s.tiers)
 		AND (s.tags IS NULL OR m.tags && s.tags)
 		AND (s.stores IS NULL OR coalesce(m.last_store, m.home_store) = ANY (s.stores))
 		AND (s.region_stores IS NULL OR coalesce(m.last_store, m.home_store) = ANY (s.region_stores))

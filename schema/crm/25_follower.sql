@@ -88,7 +88,13 @@ $$;
 
 -- Adds entries to the visits, and carries out their merges. A merge is an entry card_changed. The order by key keeps
 -- the first load's writes to the index close together.
-CREATE OR REPLACE FUNCTION crm.add_visits(entries crm.entry[]) RETURNS void LANGUAGE plpgsql AS $$
+--
+-- Erasures come before merges, which would mix the rows of an erased member with those of another. Returns their
+-- events.
+CREATE OR REPLACE FUNCTION crm.add_visits(entries crm.entry[]) RETURNS crm.new_event[] LANGUAGE plpgsql AS $$
+DECLARE
+	changed uuid[] := ARRAY(SELECT DISTINCT account FROM unnest(entries) WHERE kind = 'card_changed');
+	events crm.new_event[];
 BEGIN
 	INSERT INTO crm.visit AS v (account, day, store, orders, spend)
 	SELECT account, day, store, sum(orders), sum(spend)
@@ -99,7 +105,25 @@ BEGIN
 	ON CONFLICT (account, day, store) DO UPDATE
 	SET orders = v.orders + excluded.orders, spend = v.spend + excluded.spend;
 
-	PERFORM crm.merge_members(ARRAY(SELECT DISTINCT account FROM unnest(entries) WHERE kind = 'card_changed'));
+	IF EXISTS (SELECT FROM book.merges(changed)) THEN
+		events := crm.follow_erasures();
+		PERFORM crm.merge_members(changed);
+	END IF;
+	RETURN events;
+END
+$$;
+
+-- Ends what runs for a closed account. An unpaid payment stays: if it is paid, ONLINE refuses it, and it is refunded.
+CREATE OR REPLACE FUNCTION crm.close_account(of uuid, at timestamptz) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	kin uuid[] := book.kin(of);
+BEGIN
+	PERFORM crm.mark(id::text, 'cancelled', NULL, NULL, NULL, '(member)', at)
+	FROM crm.appointment
+	WHERE account = ANY (kin) AND state = 'booked' AND starts_at > at;
+
+	PERFORM crm.end_subscription(id, 'account_closed', NULL, at) FROM crm.subscription WHERE account = ANY (kin);
+	DELETE FROM crm.session WHERE account = ANY (kin);
 END
 $$;
 
@@ -199,9 +223,9 @@ END
 $$;
 
 -- Does one step at the time `now`. Returns the state after it, whether more is to be done at once, and how many events
--- it has emitted. `with_chores` also carries out erasures, and deletes old events. Locks crm.follower against other
--- writers, because the last statement of a killed trib-crm may still be running. A step that finds nothing writes
--- nothing.
+-- it has emitted. `with_chores` also follows erasures and closed stores, and deletes old events. Locks crm.follower
+-- against other writers, because the last statement of a killed trib-crm may still be running. A step that finds
+-- nothing writes nothing.
 --
 -- The planner knows nothing about the arrays and little about the growing tables, so the settings keep it to indexes.
 CREATE OR REPLACE FUNCTION crm.follow(
@@ -222,6 +246,13 @@ BEGIN
 		RETURN;
 	END IF;
 
+	-- Cancelling locks the calendars and the feed, so it is a step of its own.
+	n_events := CASE WHEN with_chores THEN crm.follow_closed_stores(now) END;
+	IF n_events > 0 THEN
+		SELECT f.state, true INTO state, has_more;
+		RETURN;
+	END IF;
+
 	IF f.state = 'new' THEN
 		-- One statement, so that the heads and the quarantine are of the same moment.
 		WITH heads AS (INSERT INTO crm.cursor SELECT 'events', * FROM book.journal_heads())
@@ -239,6 +270,13 @@ BEGIN
 		WHERE event_id IS NOT NULL
 		ORDER BY node, incarnation, seq
 	);
+	PERFORM crm.close_account(account, now)
+	FROM unnest(taken.entries)
+	WHERE kind = 'card_changed' AND data->>'action' = 'close';
+	PERFORM crm.mark_undone_rewards(array_agg(account))
+	FROM unnest(taken.entries)
+	WHERE kind IN ('refund', 'refund_top_up', 'reversal')
+	HAVING count(*) > 0;
 
 	IF f.state = 'clearing' THEN
 		DELETE FROM crm.visit WHERE ctid = ANY (ARRAY(SELECT ctid FROM crm.visit LIMIT 200000));
@@ -247,14 +285,14 @@ BEGIN
 		END IF;
 	ELSIF f.state IN ('new', 'loading') THEN
 		taken := crm.take_entries('visits', 25000);
-		PERFORM crm.add_visits(taken.entries);
+		events := events || crm.add_visits(taken.entries);
 		UPDATE crm.follower SET state = 'counting', after = NULL WHERE NOT taken.has_more;
 	ELSE
 		taken := crm.take_entries('visits', 2000);
 		has_more := has_more OR taken.has_more;
 		IF taken.entries IS NOT NULL THEN
 			accounts := ARRAY(SELECT DISTINCT account FROM unnest(taken.entries) WHERE NOT is_quarantined);
-			PERFORM crm.add_visits(taken.entries);
+			events := events || crm.add_visits(taken.entries);
 			PERFORM crm.count_members(accounts, today);
 			events := events || crm.stage_members(accounts, today);
 		END IF;

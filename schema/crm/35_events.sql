@@ -46,17 +46,20 @@ BEGIN
 	DELETE FROM crm.outbox WHERE account = ANY (accounts);
 	DELETE FROM crm.ticket WHERE account = ANY (accounts);
 	DELETE FROM crm.survey WHERE account = ANY (accounts);
-	DELETE FROM crm.payment WHERE account = ANY (accounts) AND step IS NULL; -- money under way must still arrive
+	-- Money under way must still arrive, and credited money must stay refundable.
+	DELETE FROM crm.payment
+	WHERE account = ANY (accounts) AND step IS NULL AND (state <> 'credited' OR book.is_closed(account));
 	DELETE FROM crm.session WHERE account = ANY (accounts);
 	DELETE FROM crm.sign_in WHERE account = ANY (accounts);
 	DELETE FROM crm.birthday_change WHERE account = ANY (accounts);
+	DELETE FROM crm.event WHERE account = ANY (accounts) AND type NOT LIKE 'entry.%' AND type <> 'member.forgotten';
 END
 $$;
 
--- Carries out the erasures that are new in the books, for each account and all its kin. Returns their events.
+-- Carries out the erasures that are new in the books, which list each account of a member. Returns their events.
 CREATE OR REPLACE FUNCTION crm.follow_erasures() RETURNS crm.new_event[] LANGUAGE plpgsql AS $$
 DECLARE
-	remaining uuid[];
+	accounts uuid[];
 	events crm.new_event[];
 BEGIN
 	WITH noted AS (
@@ -68,15 +71,15 @@ BEGIN
 		SET at = excluded.at
 		RETURNING account, at
 	)
-	SELECT array_agg(book.remaining_account(account)), array_agg((
+	SELECT array_agg(account), array_agg((
 		crm.event_id(concat_ws(' ', 'forgotten', account, extract(epoch FROM at))),
 		'member.forgotten', coalesce(nullif(at, 'epoch'), now()), account, '{}'
 	)::crm.new_event)
-	INTO remaining, events
+	INTO accounts, events
 	FROM noted;
 
-	IF remaining IS NOT NULL THEN
-		PERFORM crm.forget(remaining || ARRAY(SELECT account FROM book.merges(remaining)));
+	IF accounts IS NOT NULL THEN
+		PERFORM crm.forget(accounts);
 	END IF;
 	RETURN events;
 END

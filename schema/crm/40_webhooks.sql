@@ -170,6 +170,11 @@ BEGIN
 	PERFORM crm.queue_deliveries();
 
 	FOR w IN SELECT * FROM crm.webhook WHERE state = 'enabled' AND id <> ALL (revoked) AND resume_at <= now() LOOP
+		-- An erasure has deleted the events of these, so no attempt has begun.
+		DELETE FROM crm.outbox o
+		WHERE webhook = w.id AND state = 'sending' AND id <> ALL (under_way)
+			AND NOT EXISTS (SELECT FROM crm.event e WHERE e.no = o.event_no);
+
 		UPDATE crm.outbox
 		SET state = 'queued'
 		WHERE webhook = w.id AND state = 'sending' AND id <> ALL (under_way);

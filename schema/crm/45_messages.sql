@@ -62,7 +62,9 @@ BEGIN
 			'gn'
 		) field
 	LOOP
-		INSERT INTO crm.opt_out_line (line) VALUES (l.line) ON CONFLICT (line) DO NOTHING;
+		INSERT INTO crm.opt_out_line (line, recipient, class, is_lift, at)
+		VALUES (l.line, l.recipient, l.class, l.source = 'lift', l.at)
+		ON CONFLICT (line) DO NOTHING;
 		CONTINUE WHEN NOT FOUND;
 		IF l.source = 'lift' THEN
 			DELETE FROM crm.opt_out WHERE recipient = l.recipient AND class = l.class AND at <= l.at;
@@ -230,22 +232,53 @@ BEGIN
 END
 $$;
 
--- Returns why a message must never be sent, or null (CR15). `hashes` are those of all of the member's contacts.
+-- Returns whether a member has opted out of a class (CR7). `hashes` are those of the member's contacts, and `former` of
+-- those that an edit or a merge has replaced. A former contact's opt-out holds until the member lifts it for their
+-- account. A lift for that contact does not count, because it may have a new owner.
+CREATE OR REPLACE FUNCTION crm.has_opted_out(of uuid, hashes bytea[], former bytea[], its_class text)
+RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	kin bytea[];
+BEGIN
+	IF EXISTS (SELECT FROM crm.opt_out WHERE recipient = ANY (hashes) AND class = its_class) THEN
+		RETURN true;
+	ELSIF former[1] IS NULL THEN
+		RETURN false;
+	END IF;
+
+	kin := ARRAY(SELECT uuid_send(k) FROM unnest(book.kin(of)) k);
+	RETURN (
+		SELECT is_lift
+		FROM crm.opt_out_line
+		WHERE recipient = ANY (former || kin) AND class = its_class AND is_lift = (recipient = ANY (kin))
+		ORDER BY at DESC, no DESC
+		LIMIT 1
+	) IS FALSE;
+END
+$$;
+
+-- Returns why a message must never be sent, or null (CR15). `hashes` and `former` are as for crm.has_opted_out().
 -- Nobody has approved a test message, so it needs consent whatever its class.
 --
 -- A copy is the same message for another account with the same number. Receipts and required messages are about one
 -- account, so they are never copies.
-CREATE OR REPLACE FUNCTION crm.message_obstacle(m crm.outbox, t crm.template, hashes bytea[], has_consent boolean)
+CREATE OR REPLACE FUNCTION crm.message_obstacle(
+	m crm.outbox, t crm.template, hashes bytea[], former bytea[], has_consent boolean
+)
 RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	RETURN CASE
 		WHEN t.id IS NULL THEN 'no_template'
+		WHEN (m.class = 'marketing' OR m.campaign IS NOT NULL) AND book.is_closed(m.account)
+			THEN 'account_closed'
 		WHEN (m.class = 'marketing') <> (t.class = 'marketing') THEN 'wrong_class'
 		WHEN (m.class = 'marketing' OR m.tested_by IS NOT NULL) AND NOT has_consent THEN 'no_consent'
 		WHEN EXISTS (
-			SELECT FROM crm.opt_out
-			WHERE recipient = ANY (hashes) AND (class = m.class OR m.tested_by IS NOT NULL)
+			SELECT FROM unnest('{marketing, service}'::text[]) class
+			WHERE (class = m.class OR m.tested_by IS NOT NULL)
+				AND crm.has_opted_out(m.account, hashes, former, class)
 		) THEN 'opted_out'
 		WHEN m.class IN ('marketing', 'service') AND m.tested_by IS NULL
 			AND m.due_at <= (SELECT restored_until FROM crm.sender) THEN 'restored'
@@ -286,9 +319,9 @@ $$;
 -- Decides about due messages, whose contacts the daemon has just read from HQ. It skips or postpones each message, or
 -- sets it to `sending` and returns it. The daemon sends only after this has committed (CR14).
 --
--- `contacts` has for each message `id`, `hashes`, `has_consent`, the channels in `reachable`, and in `lack` the reason
--- for the case that none of them fits. `pair` is the recipient of the opt-out by which the number's owner says that the
--- account is not theirs. The function does nothing unless the database has all that the data folder has
+-- `contacts` has for each message `id`, `hashes`, `former`, `has_consent`, the channels in `reachable`, and in `lack`
+-- the reason for the case that none of them fits. `pair` is the recipient of the opt-out by which the number's owner
+-- says that the account is not theirs. The function does nothing unless the database has all that the data folder has
 -- (CR5). It takes one message after the other, because each counts against the caps of the next. Locks crm.sender.
 CREATE OR REPLACE FUNCTION crm.claim_messages(
 	at timestamptz, policy jsonb, capacity jsonb, contacts jsonb, noted_send_us bigint, noted_bytes bigint
@@ -317,7 +350,8 @@ BEGIN
 	FOR c IN
 		SELECT *
 		FROM jsonb_to_recordset(contacts) x(
-			id bigint, hashes bytea[], has_consent boolean, reachable text[], lack text, pair bytea
+			id bigint, hashes bytea[], former bytea[], has_consent boolean, reachable text[], lack text,
+			pair bytea
 		)
 		ORDER BY x.id
 	LOOP
@@ -337,7 +371,10 @@ BEGIN
 		WHERE x = ANY (c.reachable) AND t.definition ? x
 		ORDER BY no
 		LIMIT 1;
-		obstacle := coalesce(crm.message_obstacle(m, t, c.hashes, c.has_consent), crm.campaign_obstacle(m, at));
+		obstacle := coalesce(
+			crm.message_obstacle(m, t, c.hashes, c.former, c.has_consent), crm.campaign_obstacle(m, at),
+			crm.reminder_obstacle(m)
+		);
 		until := CASE WHEN m.class = 'marketing' AND m.tested_by IS NULL
 			THEN crm.capped_until(c.hashes[1], at, policy)
 		END;

@@ -1,22 +1,16 @@
 -- What campaigns and notices read of the books. Each function of `book` is SECURITY DEFINER,
 -- returns no row unless the login sees the whole chain (B12), and returns nothing of a member's record (CR1).
 
--- Returns those of these remaining accounts that have a member's record, themselves or by a merge.
+-- Returns those of these remaining accounts that have a member's record.
 CREATE OR REPLACE FUNCTION book.members_among(accounts uuid[])
 RETURNS SETOF uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET plan_cache_mode = force_custom_plan AS $$
 BEGIN
 	RETURN QUERY
-	SELECT c.account
+	SELECT DISTINCT c.account
 	FROM unnest(accounts) wanted(account)
 	JOIN trib.member_change c ON c.account = wanted.account
-	WHERE (SELECT trib.sees_chain())
-	UNION
-	SELECT a.merged_into
-	FROM unnest(accounts) wanted(account)
-	JOIN trib.account a ON a.merged_into = wanted.account
-	JOIN trib.member_change c ON c.account = a.account
 	WHERE (SELECT trib.sees_chain());
 END
 $$;
@@ -37,7 +31,7 @@ CREATE OR REPLACE VIEW trib.ending_slice AS
 		END AS last_day
 	FROM trib.holding h
 	LEFT JOIN trib.lot_terms t ON t.lot = h.lot
-	WHERE h.principal + h.bonus > 0 AND h.lot <> -999912;
+	WHERE h.principal + h.bonus > 0 AND h.lot <> -999912 AND NOT (h.unit = 3 AND trib.is_void_coupon(t.item));
 
 -- Returns each remaining account and day in a range on which one of these things ends. It reads all holdings.
 CREATE OR REPLACE FUNCTION book.endings(things text[], from_day date, to_day date)
@@ -64,6 +58,60 @@ BEGIN
 END
 $$;
 
+-- Returns the position of a store's entry, such as 0101-1-42.
+CREATE OR REPLACE FUNCTION trib.position_of_txn(txn text)
+RETURNS TABLE (store integer, incarnation integer, seq bigint)
+LANGUAGE sql STABLE AS $$
+	SELECT s.store, part[2]::integer, part[3]::bigint
+	FROM regexp_match(txn, '^(.+)-([0-9]+)-([0-9]+)$') part
+	JOIN trib.store s ON s.code = part[1]
+$$;
+
+-- Returns whether a sale or top-up is cancelled, refunded whole, or refunded to less than `min_amount`, which may be
+-- null.
+CREATE OR REPLACE FUNCTION book.is_undone(txn text, min_amount bigint)
+RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET enable_seqscan = off SET jit = off AS $$
+BEGIN
+	RETURN EXISTS (
+		SELECT
+		FROM trib.position_of_txn(txn) p
+		JOIN trib.receipt r USING (store, incarnation, seq)
+		WHERE r.amount - r.refunded < coalesce(min_amount, 1)
+	) AND trib.sees_chain();
+END
+$$;
+
+-- Returns the `package` whose `uses` a member's sale has taken, and the `uses_left` of that lot now; null for any other
+-- sale. An entry's effects (15) have a lot (1) and a unit (2), of which 1 is value.
+CREATE OR REPLACE FUNCTION book.package_use(of uuid, txn text)
+RETURNS jsonb
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+BEGIN
+	-- Most members never had a package, and reading an entry is slow.
+	IF NOT EXISTS (SELECT FROM trib.lot_terms WHERE account = ANY (kin)) OR NOT trib.sees_chain() THEN
+		RETURN NULL;
+	END IF;
+	RETURN (
+		SELECT jsonb_build_object('package', t.item, 'uses', e.amount / t.per_use, 'uses_left', (
+			SELECT coalesce(sum(s.principal + s.bonus), 0)::bigint / t.per_use
+			FROM trib.item_slice s
+			WHERE s.account = ANY (kin) AND s.lot = t.lot
+		))
+		FROM trib.position_of_txn(txn) p
+		CROSS JOIN trib.entry_at(p.store, p.incarnation, p.seq) e
+		CROSS JOIN trib.fields_of(e.bytes, 15) effect
+		JOIN trib.lot_terms t ON t.lot = trib.sint_of(effect, 1) AND t.account = ANY (kin)
+		WHERE trib.int_of(effect, 2) = 1
+		LIMIT 1
+	);
+END
+$$;
+
 -- Returns each store that is in service: whether it has been offline for a day, and where its journal ends.
 CREATE OR REPLACE FUNCTION book.store_journals()
 RETURNS TABLE (store text, is_late boolean, node integer, incarnation integer, stored_seq bigint)
@@ -73,6 +121,17 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET c
 	FROM trib.store s
 	LEFT JOIN trib.incarnation i ON i.store = s.store AND i.state = 'active'
 	WHERE s.store <> 0 AND s.state NOT IN ('new', 'closed') AND (SELECT trib.sees_chain())
+$$;
+
+-- Returns each closed store, with the store that has taken its members.
+CREATE OR REPLACE FUNCTION book.closed_stores()
+RETURNS TABLE (store text, successor_store text)
+LANGUAGE sql STABLE ROWS 10
+SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET jit = off AS $$
+	SELECT s.code, successor.code
+	FROM trib.store s
+	LEFT JOIN trib.store successor ON successor.store = s.successor_store
+	WHERE s.state = 'closed' AND (SELECT trib.sees_chain())
 $$;
 
 -- Returns the changes of phone numbers since a time, which is at most 30 days ago.

@@ -38,9 +38,28 @@ CREATE OR REPLACE FUNCTION crm.day_parameters(day date) RETURNS jsonb LANGUAGE s
 		jsonb_build_object('last_day', to_char(day, 'YYYY-MM-DD'), 'month_day', to_char(day, 'FMMM月FMDD日'))
 	);
 
+-- Returns whether orders trigger the campaign.
+CREATE OR REPLACE FUNCTION crm.is_on_orders(terms jsonb) RETURNS boolean LANGUAGE sql IMMUTABLE
+	RETURN terms->>'trigger' IN ('sale', 'top_up', 'package_use');
+
+-- Returns how long the reward and the marketing message of an order wait for its cancellation. A till may cancel its
+-- own top-up for ten minutes.
+CREATE OR REPLACE FUNCTION crm.cancel_wait(terms jsonb) RETURNS interval LANGUAGE sql IMMUTABLE
+	RETURN make_interval(
+		mins => CASE WHEN terms->>'trigger' = 'top_up' THEN 10 WHEN crm.is_on_orders(terms) THEN 1 ELSE 0 END
+	);
+
+-- Returns whether the order of an event no longer counts for a campaign with these terms. The books decide, because
+-- the feed may not have the cancellation yet.
+CREATE OR REPLACE FUNCTION crm.is_undone(its_id text, terms jsonb) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN book.is_undone((SELECT data->>'txn' FROM crm.event WHERE id = its_id), (terms->>'min_amount')::bigint);
+END
+$$;
+
 -- Returns whether entries, or other events, trigger the campaign.
 CREATE OR REPLACE FUNCTION crm.is_on_entries(terms jsonb) RETURNS boolean LANGUAGE sql IMMUTABLE
-	RETURN terms->>'trigger' IN ('sale', 'top_up', 'no_show');
+	RETURN crm.is_on_orders(terms) OR terms->>'trigger' = 'no_show';
 
 -- Returns whether the campaign's messages are receipts.
 CREATE OR REPLACE FUNCTION crm.is_receipt(c crm.campaign) RETURNS boolean LANGUAGE sql IMMUTABLE
@@ -71,6 +90,46 @@ LANGUAGE sql IMMUTABLE
 -- Returns a member's enrolments in all campaigns. The planner inlines it, and OFFSET 0 keeps it a lookup by account.
 CREATE OR REPLACE FUNCTION crm.enrolments_of(member uuid) RETURNS SETOF crm.enrolment LANGUAGE sql STABLE AS $$
 	SELECT * FROM crm.enrolment WHERE account = member OFFSET 0
+$$;
+
+-- Marks the rewarded enrolments of these accounts whose order no longer stands, or stands again.
+CREATE OR REPLACE FUNCTION crm.mark_undone_rewards(accounts uuid[])
+RETURNS void
+LANGUAGE plpgsql SET enable_seqscan = off SET jit = off AS $$
+BEGIN
+	IF NOT EXISTS (SELECT FROM crm.campaign WHERE terms ? 'reward' AND crm.is_on_orders(terms)) THEN
+		RETURN;
+	END IF;
+	UPDATE crm.enrolment
+	SET is_undone = NOT is_undone
+	WHERE id = ANY (ARRAY(
+		SELECT e.id
+		FROM unnest(accounts) a
+		CROSS JOIN book.remaining_account(a) member
+		CROSS JOIN crm.enrolments_of(member) e
+		JOIN crm.campaign c ON c.id = e.campaign
+		WHERE e.rewarded_on IS NOT NULL AND e.reason IS NULL
+			AND (SELECT true FROM crm.event WHERE id = e.occurrence)
+			AND e.is_undone <> crm.is_undone(e.occurrence, c.terms)
+	));
+END
+$$;
+
+-- Lets each offered order take the place of an undone one whose reward the member has kept. It then gets no reward.
+CREATE OR REPLACE FUNCTION crm.offset_rewards(c crm.campaign, offered crm.occurrence[])
+RETURNS void
+LANGUAGE plpgsql SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+	o crm.occurrence;
+	kept bigint;
+BEGIN
+	FOREACH o IN ARRAY offered LOOP
+		kept := (SELECT min(id) FROM crm.enrolments_of(o.account) WHERE campaign = c.id AND is_undone);
+		IF kept IS NOT NULL AND NOT crm.is_undone(o.name, c.terms) THEN
+			UPDATE crm.enrolment SET occurrence = o.name, is_undone = false WHERE id = kept;
+		END IF;
+	END LOOP;
+END
 $$;
 
 -- Adds those of the offered occurrences as candidates whose accounts have a member. A member whom
@@ -132,31 +191,73 @@ BEGIN
 END
 $$;
 
+-- Returns the parameters of an event's message, or null if it does not trigger the campaign. The use of a package
+-- is a sale, but takes no money, so it gets no sale's receipt.
+CREATE OR REPLACE FUNCTION crm.event_parameters(c crm.campaign, e crm.event) RETURNS jsonb LANGUAGE plpgsql AS $$
+DECLARE
+	its_trigger text := c.terms->>'trigger';
+	amount bigint := e.data->>'amount';
+	used jsonb;
+BEGIN
+	IF its_trigger = 'package_use' OR its_trigger = 'sale' AND crm.is_receipt(c) THEN
+		used := book.package_use(e.account, e.data->>'txn');
+	END IF;
+	IF (its_trigger = 'package_use') <> (used IS NOT NULL) OR amount < (c.terms->>'min_amount')::bigint
+		OR its_trigger = 'no_show' AND e.data->>'state' <> 'no_show'
+	THEN
+		RETURN NULL;
+	ELSIF used IS NULL THEN
+		RETURN jsonb_build_object('amount', crm.yuan(amount), 'store', e.data->>'store');
+	END IF;
+
+	PERFORM crm.copy_rule_names();
+	RETURN used || jsonb_build_object('store', e.data->>'store', 'package', left(
+		coalesce(
+			(SELECT name->>'zh' FROM crm.rule_name WHERE kind = 'packages' AND id = used->>'package'),
+			used->>'package'
+		),
+		(c.template#>>'{parameters,package}')::integer
+	));
+END
+$$;
+
 -- Searches the next events for candidates. An entry counts for 3 days, or as a receipt for 2 hours, so a store that was
 -- offline sends no old receipts. Entries from before the campaign's start, or from a pause, never count. An
 -- appointment is one occurrence, however often it is marked. Returns whether more events wait.
 CREATE OR REPLACE FUNCTION crm.search_events(c crm.campaign, at timestamptz) RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
 	lifetime interval := CASE WHEN crm.is_receipt(c) THEN '2 hours' ELSE '3 days' END;
+	its_type text := CASE c.terms->>'trigger'
+		WHEN 'no_show' THEN 'appointment.changed' WHEN 'top_up' THEN 'entry.top_up' ELSE 'entry.sale'
+	END;
 	offered crm.occurrence[];
+	e crm.event;
+	given jsonb;
 	last bigint;
-	n bigint;
+	n integer := 0;
 BEGIN
-	SELECT max(e.no), count(*), array_agg((
-		e.account, CASE e.type WHEN 'appointment.changed' THEN e.data->>'id' ELSE e.id END,
-		least(e.at, search_events.at) + lifetime,
-		jsonb_build_object('amount', crm.yuan((e.data->>'amount')::bigint), 'store', e.data->>'store')
-	)::crm.occurrence) FILTER (
-		WHERE CASE c.terms->>'trigger'
-				WHEN 'no_show' THEN e.type = 'appointment.changed' AND e.data->>'state' = 'no_show'
-				ELSE e.type = 'entry.' || (c.terms->>'trigger')
-			END
-			AND e.at >= c.started_at AND e.at + lifetime > search_events.at
-	)
-	INTO last, n, offered
-	FROM (SELECT * FROM crm.event WHERE no > c.events_after ORDER BY no LIMIT 5000) e;
+	FOR e IN SELECT * FROM crm.event WHERE no > c.events_after ORDER BY no LIMIT 5000 LOOP
+		IF e.type = its_type AND e.at >= c.started_at AND e.at + lifetime > at THEN
+			-- A reward cannot be taken back, so the search stops at an order that is too new. `no` is when
+			-- the event arrived. That and the upper bound keep a wrong clock from stopping it for long.
+			EXIT WHEN c.terms ? 'reward' AND crm.is_on_orders(c.terms)
+				AND least(e.at, to_timestamp(e.no / 1e6))
+					BETWEEN at - crm.cancel_wait(c.terms) AND at + interval '1 hour';
+			given := crm.event_parameters(c, e);
+			IF given IS NOT NULL THEN
+				offered := array_append(offered, (
+					e.account,
+					CASE e.type WHEN 'appointment.changed' THEN e.data->>'id' ELSE e.id END,
+					least(e.at, at) + lifetime, given
+				)::crm.occurrence);
+			END IF;
+		END IF;
+		last := e.no;
+		n := n + 1;
+	END LOOP;
 
 	IF offered IS NOT NULL THEN
+		PERFORM crm.offset_rewards(c, offered) WHERE c.terms ? 'reward';
 		PERFORM crm.add_candidates(c, offered, book.day_of(at));
 	END IF;
 	UPDATE crm.campaign SET events_after = last WHERE id = c.id AND n > 0;
@@ -174,7 +275,8 @@ CREATE OR REPLACE FUNCTION crm.prune_enrolments(c crm.campaign, at timestamptz) 
 		AND (deadline IS NULL OR deadline <= at);
 
 	DELETE FROM crm.enrolment
-	WHERE campaign = c.id AND state = 'done' AND crm.is_on_entries(c.terms)
+	WHERE campaign = c.id AND state = 'done' AND crm.is_on_entries(c.terms) AND NOT is_undone
+		AND (rewarded_on IS NULL OR NOT EXISTS (SELECT FROM crm.event v WHERE v.id = occurrence))
 		AND day < (SELECT book.day_of(at)) - greatest(crm.repeat_days(c.terms), 30) - 7
 		AND NOT EXISTS (SELECT FROM crm.enrolment WHERE campaign = c.id AND state = 'control')
 $$;
@@ -259,6 +361,8 @@ BEGIN
 		FROM crm.enrolment e
 		WHERE e.id = ANY (ids) AND e.state = 'candidate' AND coalesce(e.deadline > at, true)
 			AND array_position(accounts, e.account) > 0
+			AND NOT (crm.is_on_orders(c.terms) AND crm.is_undone(e.occurrence, c.terms))
+			AND (c.terms->>'trigger' <> 'no_show' OR crm.is_no_show(e.occurrence))
 			AND NOT EXISTS (
 				SELECT FROM crm.enrolments_of(e.account) o
 				WHERE o.campaign = c.id AND o.state IN ('control', 'due', 'done')
@@ -288,7 +392,8 @@ BEGIN
 	INSERT INTO crm.outbox (
 		key, class, created_at, due_at, deadline, account, template, parameters, channels, campaign, at_any_hour
 	)
-	SELECT concat_ws(':', 'campaign', c.id, e.account, e.occurrence), c.template->>'class', at, at,
+	SELECT concat_ws(':', 'campaign', c.id, e.account, e.occurrence), c.template->>'class', at,
+		CASE WHEN crm.is_receipt(c) OR c.terms ? 'reward' THEN at ELSE at + crm.cancel_wait(c.terms) END,
 		least(at + interval '3 days', CASE WHEN c.terms->>'trigger' <> 'daily' THEN e.deadline END),
 		e.account, c.terms->>'template',
 		(
@@ -382,11 +487,13 @@ BEGIN
 
 	UPDATE crm.enrolment e
 	SET state = 'unreachable', parameters = NULL
-	FROM jsonb_to_recordset(contacts) x(id bigint, hashes bytea[], has_consent boolean, reachable text[])
+	FROM jsonb_to_recordset(contacts) x(
+		id bigint, hashes bytea[], former bytea[], has_consent boolean, reachable text[]
+	)
 	WHERE e.id = x.id AND e.id = ANY (ids) AND e.state = 'candidate' AND NOT (
 		(x.has_consent OR its_class <> 'marketing')
 		AND coalesce(x.reachable && crm.texts_of(c.terms->'channels'), cardinality(x.hashes) > 0)
-		AND NOT EXISTS (SELECT FROM crm.opt_out o WHERE o.recipient = ANY (x.hashes) AND o.class = its_class)
+		AND NOT crm.has_opted_out(e.account, x.hashes, x.former, its_class)
 	);
 
 	PERFORM crm.enrol_candidates(c, crm.check_candidates(c, ids, at), at);
@@ -406,6 +513,8 @@ BEGIN
 
 	UPDATE crm.enrolment e
 	SET rewarded_on = x.given_on,
+		is_undone = x.why IS NULL AND x.key IS NOT DISTINCT FROM e.key
+			AND crm.is_on_orders(c.terms) AND crm.is_undone(e.occurrence, c.terms),
 		reason = coalesce(x.why, CASE WHEN x.key IS DISTINCT FROM e.key THEN 'rewarded_before' END),
 		parameters = crm.day_parameters(x.last_day) || e.parameters
 			|| jsonb_strip_nulls(jsonb_build_object('bonus', crm.yuan(x.bonus), 'points', x.points))
@@ -419,7 +528,9 @@ BEGIN
 	-- `treated` has these members twice: in HQ's count of rewards, and as new enrolments.
 	UPDATE crm.campaign
 	SET treated = treated - (
-		SELECT count(*) FROM crm.enrolment WHERE id = ANY (ids) AND state = 'due' AND reason = 'rewarded_before'
+		SELECT count(*)
+		FROM crm.enrolment
+		WHERE id = ANY (ids) AND state = 'due' AND reason IN ('rewarded_before', 'same_phone')
 	)
 	WHERE id = of_campaign;
 
@@ -663,11 +774,11 @@ BEGIN
 	) THEN
 		RETURN 'used_up';
 	END IF;
-	IF c.terms->>'trigger' = 'no_show' AND NOT EXISTS (
-		SELECT FROM crm.appointment
-		WHERE id = substring(message.key FROM ':(\d{1,18})$')::bigint AND state = 'no_show'
-	) THEN
+	IF c.terms->>'trigger' = 'no_show' AND NOT crm.is_no_show(split_part(message.key, ':', 4)) THEN
 		RETURN 'appointment_changed';
+	END IF;
+	IF crm.is_on_orders(c.terms) AND crm.is_undone(split_part(message.key, ':', 4), c.terms) THEN
+		RETURN 'order_cancelled';
 	END IF;
 
 	segment := coalesce(c.terms->'segment', '{}')

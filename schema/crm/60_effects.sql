@@ -93,7 +93,7 @@ CREATE OR REPLACE FUNCTION crm.template_obstacle(terms jsonb) RETURNS text LANGU
 		WHEN t.id IS NULL THEN 'no_such_template'
 		WHEN NOT t.definition ?& crm.texts_of(terms->'channels') THEN 'template_lacks_channel'
 		WHEN t.class <> 'marketing' AND NOT (
-			t.class = 'service' AND terms->>'trigger' IN ('expiry', 'sale', 'top_up')
+			t.class = 'service' AND (terms->>'trigger' = 'expiry' OR crm.is_on_orders(terms))
 				AND NOT terms ? 'reward' AND (terms->>'follow_up')::boolean IS NOT TRUE
 				AND (terms->>'survey')::boolean IS NOT TRUE
 		) THEN 'campaign_needs_marketing'
@@ -105,13 +105,15 @@ CREATE OR REPLACE FUNCTION crm.template_obstacle(terms jsonb) RETURNS text LANGU
 				WHEN name IN ('last_day', 'month_day')
 					THEN terms->>'trigger' = 'expiry' OR terms->'reward' ?| '{days, coupon}'
 				WHEN name = 'amount' THEN terms->>'trigger' IN ('sale', 'top_up')
+				WHEN name IN ('package', 'uses', 'uses_left') THEN terms->>'trigger' = 'package_use'
 				WHEN name = 'store' THEN crm.is_on_entries(terms)
 				WHEN name = 'years' THEN terms->>'trigger' = 'anniversary'
 				ELSE name = 'name'
 			END IS NOT TRUE
 		), crm.parameter_obstacle(t.definition, jsonb_build_object(
 			'name', '', 'bonus', coalesce(crm.yuan((terms#>>'{reward,bonus}')::bigint), ''),
-			'points', coalesce(terms#>>'{reward,points}', ''), 'amount', '', 'store', '', 'years', ''
+			'points', coalesce(terms#>>'{reward,points}', ''), 'amount', '', 'store', '', 'years', '',
+			'package', '', 'uses', '', 'uses_left', ''
 		) || crm.day_parameters('2030-12-31')))
 	END
 	FROM (SELECT) one

@@ -44,7 +44,7 @@ BEGIN
 		AND (
 			NOT to_previous
 			OR EXISTS (SELECT FROM book.phone_changes(now() - interval '30 days') p
-				WHERE p.account = x.account)
+				WHERE p.account = ANY ((SELECT book.kin(x.account))::uuid[]))
 		)
 	ON CONFLICT (key) DO NOTHING;
 

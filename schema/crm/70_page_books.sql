@@ -2,21 +2,13 @@
 -- the latter is SECURITY DEFINER, and returns nothing unless the login sees the whole chain (B12).
 -- docs/internals/crm/page.md has the design.
 
--- Returns the account whose record is that of the member of `of`, or null. An account without a record has that of an
--- account that was merged with it, unless it is forgotten.
-CREATE OR REPLACE FUNCTION trib.record_account(of uuid) RETURNS uuid LANGUAGE plpgsql STABLE AS $$
-BEGIN
-	RETURN CASE
-		WHEN EXISTS (SELECT FROM trib.member_change WHERE account = of) THEN of
-		WHEN NOT EXISTS (SELECT FROM trib.member_forgotten WHERE account = of) THEN (
-			SELECT account
-			FROM trib.member_change
-			WHERE account = ANY (trib.kin(of))
-			ORDER BY at DESC
-			LIMIT 1
-		)
-	END;
-END
+-- Returns the last four digits of a card's number, with zeros in front if it has fewer. Returns null if it has none, or
+-- is the number of a member without a card. The masked number would not do: it shows less of a short number.
+CREATE OR REPLACE FUNCTION trib.last_digits(c trib.card_state) RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT right('000' || nullif(regexp_replace(k.card_no, '[^0-9]', '', 'g'), ''), 4)
+	FROM trib.card k
+	WHERE k.account = ANY (trib.kin(c.account)) AND coalesce(k.hash, k.account) = c.card
+		AND k.card_no NOT LIKE '%NONE'
 $$;
 
 -- Returns the newest 20 remaining accounts whose member has a phone number, and counts them against the quota
@@ -36,8 +28,8 @@ BEGIN
 	FOR a IN
 		SELECT r.*
 		FROM trib.member_change c
-		JOIN trib.account r ON r.account = trib.root(c.account)
-		WHERE c.phone = phone_hash AND trib.record_account(r.account) = c.account
+		JOIN trib.account r ON r.account = c.account
+		WHERE c.phone = phone_hash AND r.status <> 'closed'
 		ORDER BY r.opened_at DESC, r.account
 		LIMIT 20
 	LOOP
@@ -58,10 +50,10 @@ BEGIN
 					WHERE p.account = a.account AND trib.pin_lock_ms(p.failures, p.failed_at) > 0
 				);
 			ELSE
-				is_proved := EXISTS ( -- state 2 is `replaced`
+				is_proved := EXISTS ( -- state 0 is `active`: a thief can read a blocked card
 					SELECT
 					FROM trib.cards_of(a.account) c
-					WHERE c.state <> 2 AND right(c.masked, 4) = last4
+					WHERE c.state = 0 AND trib.last_digits(c) = last4
 				);
 			END IF;
 		END IF;
@@ -70,15 +62,36 @@ BEGIN
 END
 $$;
 
--- Returns whether a session that began at `since` may go on: the member's number has not changed, and the member was
--- not forgotten (CR17).
-CREATE OR REPLACE FUNCTION book.is_same_member(of uuid, since timestamptz)
+-- Returns the number of HQ's last decision about any card, or 0.
+CREATE OR REPLACE FUNCTION book.last_card_decision()
+RETURNS bigint
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	SELECT coalesce((SELECT max(no) FROM trib.card_decision), 0) WHERE trib.sees_chain()
+$$;
+
+-- Returns whether a proof still gives access to an account (CR17). It does not if the member's number has changed or
+-- the member was forgotten `since`, if a card was blocked or replaced or the PIN set after `last_decision`, or if the
+-- account is closed. A block counts as soon as it is due. `no + 0` keeps the planner from reading all later decisions.
+CREATE OR REPLACE FUNCTION book.is_same_member(of uuid, since timestamptz, last_decision bigint)
 RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 DECLARE
 	kin uuid[] := trib.kin(of);
 BEGIN
 	RETURN trib.sees_chain()
+		AND NOT EXISTS (SELECT FROM trib.account WHERE account = kin[1] AND status = 'closed')
+		AND NOT EXISTS (
+			SELECT
+			FROM trib.card_decision
+			WHERE account = ANY (kin) AND no + 0 > last_decision AND action IN ('block', 'replace', 'pin')
+		)
+		AND NOT EXISTS (
+			SELECT
+			FROM trib.card_due
+			WHERE what = 'block' AND account = ANY (
+				kin || ARRAY(SELECT card FROM trib.card_state WHERE account = ANY (kin))
+			)
+		)
 		AND NOT EXISTS (SELECT FROM trib.phone_change WHERE account = ANY (kin) AND at >= since)
 		AND NOT EXISTS (SELECT FROM trib.member_forgotten WHERE account = ANY (kin) AND at >= since);
 END
@@ -133,9 +146,8 @@ BEGIN
 			JOIN trib.holding p ON (p.node, p.account, p.lot, p.unit) = (0, t.account, t.lot, t.unit)
 			WHERE t.account = ANY (kin)
 		), dated AS (
-			SELECT p.*, t.item, t.per_use,
+			SELECT p.*,
 				CASE
-					WHEN t.lot IS NOT NULL THEN t.last_day
 					WHEN p.unit = 1 THEN p.expires
 					WHEN p.lot <> -999912 THEN (
 						make_date(-p.lot::integer / 100, -p.lot::integer % 100, 1)
@@ -143,17 +155,20 @@ BEGIN
 					)::date - 1
 				END AS last_day
 			FROM located p
-			LEFT JOIN LATERAL (SELECT * FROM trib.lot_terms WHERE lot = p.lot OFFSET 0) t ON true
 			WHERE p.principal + p.bonus > 0
+				AND NOT EXISTS (SELECT FROM trib.lot_terms WHERE lot = p.lot OFFSET 0)
 		), slice AS (
-			-- Principal never expires.
-			SELECT store, lot, unit, item, last_day,
-				CASE WHEN unit = 1 AND item IS NULL THEN principal ELSE 0 END AS principal,
-				CASE WHEN unit = 1 AND item IS NULL AND is_valid THEN bonus ELSE 0 END AS bonus,
-				CASE WHEN unit = 2 AND is_valid THEN principal ELSE 0 END AS points,
-				CASE WHEN item IS NOT NULL AND is_valid
-					THEN (principal + bonus) / per_use ELSE 0 END AS uses
+			-- Principal never expires, and a package is owed after its last day too (EN3).
+			SELECT store, unit, NULL AS item, last_day,
+				CASE WHEN unit = 1 THEN principal ELSE 0 END AS principal,
+				CASE WHEN unit = 1 AND is_valid THEN bonus ELSE 0 END AS bonus,
+				CASE WHEN unit = 2 AND is_valid THEN principal ELSE 0 END AS points, 0 AS uses
 			FROM dated, coalesce(last_day >= today, true) is_valid
+			UNION ALL
+			SELECT trib.store_of(holder), unit, item, last_day, 0, 0, 0, (principal + bonus) / per_use
+			FROM trib.item_slice
+			WHERE account = ANY (kin)
+				AND (unit = 1 OR coalesce(last_day >= today, true) AND NOT trib.is_void_coupon(item))
 		)
 		SELECT jsonb_build_object(
 			'is_blocked', trib.status_of(a.account) = 'blocked',
@@ -161,6 +176,7 @@ BEGIN
 				SELECT right(masked, 4) FROM trib.cards_of(a.account) WHERE state = 0 ORDER BY since
 			),
 			'tier', nullif(a.tier, ''),
+			'other_tiers', ARRAY(SELECT o.tier FROM trib.other_tier o WHERE o.account = a.account),
 			'tier_until', (SELECT tier_until FROM trib.tier_status WHERE account = a.account),
 			'balance', (SELECT coalesce(sum(principal + bonus), 0) FROM slice),
 			'principal', (SELECT coalesce(sum(principal), 0) FROM slice),
@@ -180,7 +196,7 @@ BEGIN
 			'items', ARRAY(
 				SELECT jsonb_build_object(
 					'kind', CASE unit WHEN 1 THEN 'packages' ELSE 'labels' END,
-					'id', item, 'uses', sum(uses), 'last_day', last_day
+					'id', item, 'uses', sum(uses), 'last_day', last_day, 'is_over', last_day < today
 				)
 				FROM slice
 				WHERE uses > 0
@@ -189,12 +205,13 @@ BEGIN
 				LIMIT 100
 			) || ARRAY(
 				SELECT jsonb_build_object(
-					'kind', 'memberships', 'id', m.plan, 'first_day', m.first_day,
-					'last_day', m.last_day
+					'kind', 'memberships', 'id', coalesce(nullif(m.plan, ''), m.tier),
+					'first_day', m.first_day, 'last_day', m.last_day
 				)
 				FROM unnest(kin) k
 				CROSS JOIN LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
-				WHERE m.last_day >= today AND m.ended_on IS NULL
+				WHERE m.last_day >= greatest(today, m.first_day)
+					OR trib.unearned(m.paid, m.refunded, m.first_day, m.days, today) > 0
 				ORDER BY m.first_day
 				LIMIT 24
 			),

@@ -4,14 +4,17 @@
 --   ──the right code──> a session of the number ──the PIN or digits, or an earlier sign-in──> of an account
 --
 -- Invariants
---   CR16  A code has 6 digits, lasts 5 minutes, allows 5 tries and works once. A recipient gets 1 a minute, 5 an hour
---         and 10 a day, and an IP address 30 an hour. No response depends on whether a number has an account.
+--   CR16  A code has 6 digits, lasts 5 minutes, allows 5 tries and works once, in the browser that has asked for it. A
+--         recipient gets 1 a minute, 5 an hour and 10 a day, an IP address 30 an hour, and a network 600 an hour. No
+--         response depends on whether a number has an account.
 --   CR17  A code alone gives no access to an account, unless its number has signed in to that account within 90 days.
---         Five wrong PINs or digits lock a number for a day. A session ends when the member's number changes.
+--         Five wrong PINs or digits lock a number for a day. book.is_same_member() ends sessions and those 90 days.
 
 -- Notes a new code, unless a limit forbids it. Returns null, or the limit: `minute`, `recipient` or `address`. One
 -- connection makes all these calls, so they need no lock.
-CREATE OR REPLACE FUNCTION crm.add_code(to_whom bytea, from_address bytea, its_secret bytea, at timestamptz)
+CREATE OR REPLACE FUNCTION crm.add_code(
+	to_whom bytea, for_browser bytea, from_address bytea, from_network bytea, its_secret bytea, at timestamptz
+)
 RETURNS text
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
 #variable_conflict use_variable
@@ -21,10 +24,10 @@ DECLARE
 	);
 BEGIN
 	IF (
-		SELECT count(*)
+		SELECT count(*) >= 600 OR count(*) FILTER (WHERE c.address = from_address) >= 30
 		FROM crm.code c
-		WHERE c.address = from_address AND c.at BETWEEN at - interval '1 hour' AND at
-	) >= 30 THEN
+		WHERE c.network = from_network AND c.at BETWEEN at - interval '1 hour' AND at
+	) THEN
 		RETURN 'address';
 	ELSIF newest_first[1] > at - interval '1 minute' THEN
 		RETURN 'minute';
@@ -32,35 +35,54 @@ BEGIN
 		RETURN 'recipient';
 	END IF;
 
-	INSERT INTO crm.code (at, tries_left, recipient, address, secret)
-	VALUES (at, 5, to_whom, from_address, its_secret);
+	INSERT INTO crm.code (at, tries_left, recipient, browser, address, network, secret)
+	VALUES (at, 5, to_whom, for_browser, from_address, from_network, its_secret);
 	RETURN NULL;
 END
 $$;
 
+-- Returns the newest code for which a browser has asked for a recipient, or null. `id + 0` keeps the planner from
+-- reading all codes by their primary key.
+CREATE OR REPLACE FUNCTION crm.newest_code(of_whom bytea, of_browser bytea) RETURNS bigint LANGUAGE sql STABLE AS $$
+	SELECT max(id + 0) FROM crm.code WHERE recipient = of_whom AND browser = of_browser
+$$;
+
 -- Counts an SMS with a code, and returns whether it may be sent. Numbers without an account get a fifth of the day's
--- `most`, so a flood of random numbers leaves the rest to members. No guess matches a code that is not sent, so `most`
--- also limits the guesses at all numbers together. That code keeps its tries, or a response would reveal the limit.
-CREATE OR REPLACE FUNCTION crm.count_code(to_whom bytea, is_member boolean, most integer, at timestamptz)
+-- `most`, so a flood of random numbers leaves the rest to members. One network gets a tenth of both limits. No guess
+-- matches a code that is not sent, so `most` also limits the guesses at all numbers together. That code keeps its
+-- tries, or a response would reveal the limit.
+CREATE OR REPLACE FUNCTION crm.count_code(
+	to_whom bytea, for_browser bytea, is_member boolean, most integer, at timestamptz
+)
 RETURNS boolean
-LANGUAGE plpgsql AS $$
+LANGUAGE plpgsql SET enable_seqscan = off AS $$
+DECLARE
+	code_id bigint := crm.newest_code(to_whom, for_browser);
+	today date := at::date;
+	may_send boolean;
 BEGIN
-	INSERT INTO crm.code_day (day) VALUES (at::date) ON CONFLICT DO NOTHING;
+	INSERT INTO crm.code_day (day) VALUES (today) ON CONFLICT DO NOTHING;
 
 	UPDATE crm.code_day
 	SET sent = sent + 1, to_others = to_others + (NOT is_member)::integer
-	WHERE day = at::date AND sent < most AND (is_member OR to_others < most / 5);
-	IF FOUND THEN
-		RETURN true;
-	END IF;
+	WHERE day = today AND sent < most AND (is_member OR to_others < most / 5) AND (
+		SELECT count(c.is_to_member) * 10 < most
+			AND (is_member OR count(*) FILTER (WHERE NOT c.is_to_member) * 10 < most / 5)
+		FROM crm.code c
+		WHERE c.network = (SELECT network FROM crm.code WHERE id = code_id)
+			AND c.at >= today AND c.at < today + 1
+	);
+	may_send := FOUND;
 
-	UPDATE crm.code SET secret = '' WHERE recipient = to_whom;
-	RETURN false;
+	UPDATE crm.code
+	SET is_to_member = CASE WHEN may_send THEN is_member END, secret = CASE WHEN may_send THEN secret ELSE '' END
+	WHERE id = code_id;
+	RETURN may_send;
 END
 $$;
 
--- Uses one try of a recipient's newest code. Returns `right`, `wrong`, or `ended` if there is no code to try.
-CREATE OR REPLACE FUNCTION crm.try_code(of_whom bytea, guess bytea, at timestamptz)
+-- Uses one try of a browser's newest code. Returns `right`, `wrong`, or `ended` if there is no code to try.
+CREATE OR REPLACE FUNCTION crm.try_code(of_whom bytea, of_browser bytea, guess bytea, at timestamptz)
 RETURNS text
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
 #variable_conflict use_variable
@@ -69,8 +91,8 @@ DECLARE
 BEGIN
 	UPDATE crm.code c
 	SET tries_left = CASE WHEN c.secret = guess THEN 0 ELSE c.tries_left - 1 END
-	WHERE c.id = (SELECT n.id FROM crm.code n WHERE n.recipient = of_whom AND n.at <= at ORDER BY n.at DESC LIMIT 1)
-		AND c.tries_left > 0 AND c.at > at - interval '5 minutes'
+	WHERE c.id = (SELECT crm.newest_code(of_whom, of_browser))
+		AND c.tries_left > 0 AND c.at <= at AND c.at > at - interval '5 minutes'
 	RETURNING CASE WHEN c.secret = guess THEN 'right' ELSE 'wrong' END
 	INTO outcome;
 	RETURN coalesce(outcome, 'ended');
@@ -87,7 +109,8 @@ DECLARE
 BEGIN
 	SELECT * INTO s FROM crm.session x WHERE x.token = cookie AND x.ends_at > at;
 	IF NOT FOUND OR s.account IS NOT NULL AND (
-		book.remaining_account(s.account) <> s.account OR NOT book.is_same_member(s.account, s.opened_at)
+		book.remaining_account(s.account) <> s.account
+		OR NOT book.is_same_member(s.account, s.opened_at, s.last_decision)
 	) THEN
 		RETURN;
 	END IF;
@@ -105,6 +128,7 @@ $$;
 
 -- Gives a session an account, for 30 days from its code. `attempt` is the row of crm.begin_proof(), or null. The
 -- sign-in has the time of the session's first one, because only then did the browser show that it has the number.
+-- Only a proof moves `last_decision` forward, so a repeated registration does not get past a block.
 CREATE OR REPLACE FUNCTION crm.sign_in(cookie bytea, to_account uuid, attempt bigint, at timestamptz)
 RETURNS void
 LANGUAGE plpgsql AS $$
@@ -112,15 +136,26 @@ LANGUAGE plpgsql AS $$
 DECLARE
 	number bytea;
 	began timestamptz;
+	decision bigint;
 BEGIN
 	UPDATE crm.session s
-	SET account = to_account, ends_at = CASE WHEN s.account IS NULL THEN at + interval '30 days' ELSE s.ends_at END
+	SET account = to_account, ends_at = CASE WHEN s.account IS NULL THEN at + interval '30 days' ELSE s.ends_at END,
+		last_decision = coalesce(
+			(SELECT i.last_decision FROM crm.sign_in i WHERE i.id = attempt),
+			(
+				SELECT least(s.last_decision, max(i.last_decision))
+				FROM crm.sign_in i
+				WHERE i.recipient = s.recipient AND book.remaining_account(i.account) = to_account
+			)
+		)
 	WHERE s.token = cookie
-	RETURNING s.recipient, s.ends_at - interval '30 days'
-	INTO number, began;
+	RETURNING s.recipient, s.ends_at - interval '30 days', s.last_decision
+	INTO number, began, decision;
 
 	DELETE FROM crm.sign_in i WHERE i.id = attempt OR (i.recipient = number AND i.account = to_account);
-	INSERT INTO crm.sign_in (at, account, recipient) SELECT began, to_account, number WHERE number IS NOT NULL;
+	INSERT INTO crm.sign_in (at, account, recipient, last_decision)
+	SELECT began, to_account, number, decision
+	WHERE number IS NOT NULL;
 END
 $$;
 
@@ -135,6 +170,7 @@ LANGUAGE sql STABLE AS $$
 			FROM crm.sign_in i
 			WHERE i.recipient = number AND book.remaining_account(i.account) = f.account
 				AND i.at BETWEEN accounts_of.at - interval '90 days' AND accounts_of.at
+				AND book.is_same_member(f.account, now(), i.last_decision)
 		),
 		EXISTS (SELECT FROM crm.opt_out o WHERE o.recipient = f.pair AND o.class = 'account')
 	FROM jsonb_to_recordset(found) f(account uuid, pair bytea)
@@ -143,8 +179,8 @@ $$;
 -- Notes an attempt at a PIN or at digits as failed, before HQ compares them, so parallel attempts count too. Returns
 -- its row, or null if the number is locked.
 CREATE OR REPLACE FUNCTION crm.begin_proof(number bytea, at timestamptz) RETURNS bigint LANGUAGE sql AS $$
-	INSERT INTO crm.sign_in (at, recipient)
-	SELECT begin_proof.at, number
+	INSERT INTO crm.sign_in (at, recipient, last_decision)
+	SELECT begin_proof.at, number, book.last_card_decision()
 	WHERE (
 		SELECT count(*)
 		FROM crm.sign_in i
@@ -169,22 +205,31 @@ BEGIN
 END
 $$;
 
--- Returns book.member_page(), with `names`: {"KIND ID": {"zh", "en"}} for its tier and its items, and with `has_survey`
--- and `has_reply`.
-CREATE OR REPLACE FUNCTION crm.member_page(of_account uuid, at timestamptz) RETURNS jsonb LANGUAGE plpgsql AS $$
-DECLARE
-	page jsonb := book.member_page(of_account, at::date);
+-- Brings crm.rule_name up to the newest rule set.
+CREATE OR REPLACE FUNCTION crm.copy_rule_names() RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	INSERT INTO crm.rule_name (kind, id, name)
 	SELECT kind, id, name
 	FROM book.rule_names((SELECT name#>>'{}' FROM crm.rule_name WHERE kind = 'version'))
 	ON CONFLICT (kind, id) DO UPDATE
 	SET name = excluded.name;
+END
+$$;
+
+-- Returns book.member_page(), with `names`: {"KIND ID": {"zh", "en"}} for its tier and its items, and with `has_survey`
+-- and `has_reply`.
+CREATE OR REPLACE FUNCTION crm.member_page(of_account uuid, at timestamptz) RETURNS jsonb LANGUAGE plpgsql AS $$
+DECLARE
+	page jsonb := book.member_page(of_account, at::date);
+BEGIN
+	PERFORM crm.copy_rule_names();
 
 	RETURN page || crm.waiting_for_member(of_account, at) || jsonb_build_object('names', (
 		SELECT jsonb_object_agg(kind || ' ' || id, name)
 		FROM (
 			SELECT 'labels', page->>'tier'
+			UNION
+			SELECT 'labels', jsonb_array_elements_text(page->'other_tiers')
 			UNION
 			SELECT item->>'kind', item->>'id' FROM jsonb_array_elements(page->'items') item
 		) used(kind, id)

@@ -130,14 +130,14 @@ CREATE OR REPLACE FUNCTION crm.tickets_of(of_account uuid) RETURNS SETOF crm.tic
 	WHERE account = ANY ((SELECT book.kin(of_account))::uuid[]) AND kind <> 'not_my_account'
 $$;
 
--- Returns the surveys that a member may still answer: for 7 days from the sale.
+-- Returns the surveys that a member may still answer: for 7 days from the sale, unless that is undone.
 CREATE OR REPLACE FUNCTION crm.open_surveys(of_account uuid, at timestamptz)
 RETURNS SETOF crm.survey
 LANGUAGE sql STABLE AS $$
 	SELECT *
 	FROM crm.survey
 	WHERE account = ANY ((SELECT book.kin(of_account))::uuid[]) AND score IS NULL
-		AND sold_at > at - interval '7 days'
+		AND sold_at > at - interval '7 days' AND NOT crm.is_undone(sale, '{}')
 $$;
 
 -- Returns what the first page points out to a member.

@@ -35,7 +35,7 @@ CREATE OR REPLACE FUNCTION crm.service_of(terms jsonb, name text) RETURNS jsonb 
 	SELECT service FROM jsonb_array_elements(terms->'services') service WHERE service->>'name' = name
 $$;
 
--- Returns the names of the resources that can give a service, in the order in which they are assigned.
+-- Returns the names of the resources that can give a service, in the calendar's order.
 CREATE OR REPLACE FUNCTION crm.resources_for(terms jsonb, service jsonb) RETURNS text[] LANGUAGE sql IMMUTABLE
 	RETURN CASE WHEN service IS NOT NULL THEN
 		coalesce(crm.texts_of(service->'resources'), crm.texts_of(terms->'resources'))
@@ -48,13 +48,15 @@ CREATE OR REPLACE FUNCTION crm.open_hours(terms jsonb, day date) RETURNS SETOF t
 	WHERE (terms->'closed' ? to_char(day, 'YYYY-MM-DD')) IS NOT TRUE
 $$;
 
--- Returns the future times of a day at which a wish could begin, each with the first resource that is free. Times are
--- 15 minutes apart, from each opening. The appointment that is being moved is not in its own way.
+-- Returns the future times of a day at which a wish could begin, each with that free resource which has the
+-- fewest minutes on the day. Times are 15 minutes apart, from each opening. The appointment that is being moved does
+-- not count.
 CREATE OR REPLACE FUNCTION crm.free_times(c crm.calendar, wish jsonb, day date, at timestamptz)
 RETURNS TABLE (starts_at timestamptz, ends_at timestamptz, resource integer)
 LANGUAGE sql STABLE SET jit = off AS $$
 	WITH taken AS MATERIALIZED (
-		SELECT a.resource, range_agg(tstzrange(a.starts_at, a.ends_at)) AS times
+		SELECT a.resource, range_agg(tstzrange(a.starts_at, a.ends_at)) AS times,
+			sum(a.ends_at - a.starts_at) AS busy
 		FROM crm.appointment a
 		WHERE a.store = c.store AND a.starts_at >= day AND a.starts_at < day + 1 AND a.state <> 'cancelled'
 			AND a.id IS DISTINCT FROM crm.id_of(wish->>'id')
@@ -70,7 +72,7 @@ LANGUAGE sql STABLE SET jit = off AS $$
 	CROSS JOIN LATERAL generate_series(lower(hours), upper(hours) - duration, '15 minutes') start
 	WHERE start > at AND r.name = coalesce(wish->>'resource', r.name)
 		AND (t.times && tstzrange(start, start + duration)) IS NOT TRUE
-	ORDER BY start, offered.no
+	ORDER BY start, t.busy NULLS FIRST, offered.no
 $$;
 
 -- Returns the last day that can be booked. Staff may book a year ahead.
@@ -79,9 +81,16 @@ RETURNS date
 LANGUAGE sql STABLE AS $$
 	SELECT at::date + CASE WHEN who IS NOT NULL THEN 365 ELSE greatest(
 		coalesce((terms->>'days_ahead')::integer, 30),
-		(SELECT (terms->'tier_days_ahead'->>tier)::integer FROM book.member_figures(ARRAY[member]))
+		(
+			SELECT max((terms->'tier_days_ahead'->>held)::integer)
+			FROM book.member_figures(ARRAY[member]) f, unnest(f.tier || f.other_tiers) held
+		)
 	) END
 $$;
+
+-- Returns whether an appointment is still marked as missed.
+CREATE OR REPLACE FUNCTION crm.is_no_show(its_id text) RETURNS boolean LANGUAGE sql STABLE
+	RETURN EXISTS (SELECT FROM crm.appointment WHERE id = crm.id_of(its_id) AND state = 'no_show');
 
 -- Returns whether a member may still move or cancel an appointment.
 CREATE OR REPLACE FUNCTION crm.can_change(a crm.appointment, at timestamptz) RETURNS boolean LANGUAGE sql STABLE
@@ -133,19 +142,41 @@ CREATE OR REPLACE FUNCTION crm.calendar_json(code text, at timestamptz) RETURNS 
 	LEFT JOIN crm.calendar c ON c.store = code
 $$;
 
--- Replaces a store's calendar. No appointment changes.
+-- Returns whether a new calendar may be a renaming that does not say so: it adds a resource, and drops one that has
+-- open appointments. One employee could then be booked under both names.
+CREATE OR REPLACE FUNCTION crm.may_hide_renaming(code text, given jsonb, at timestamptz)
+RETURNS boolean
+LANGUAGE sql STABLE AS $$
+	SELECT EXISTS (
+		SELECT
+		FROM crm.calendar c
+		JOIN crm.resource r ON r.store = c.store AND c.terms->'resources' ? r.name
+		JOIN crm.appointment a ON a.store = c.store AND a.resource = r.id
+		WHERE c.store = code AND a.ends_at > at AND a.state <> 'cancelled'
+			AND NOT given->'resources' ? r.name AND r.name IS DISTINCT FROM given#>>'{renamed,from}'
+			AND NOT c.terms->'resources' @> ((given->'resources') - coalesce(given#>>'{renamed,to}', ''))
+	)
+$$;
+
+-- Replaces a store's calendar. With `renamed`, the appointments that are not over go to the resource's new name.
 CREATE OR REPLACE FUNCTION crm.save_calendar(code text, given jsonb, at timestamptz, OUT answer jsonb, OUT error text)
 LANGUAGE plpgsql AS $$
 BEGIN
-	error := CASE WHEN NOT crm.has_premises(code) THEN 'no_such_store' ELSE crm.segment_obstacle(
-		jsonb_build_object('tier', ARRAY(SELECT jsonb_object_keys(jsonb_strip_nulls(given)->'tier_days_ahead')))
-	) END;
+	LOCK TABLE crm.calendar IN SHARE ROW EXCLUSIVE MODE;
+	given := jsonb_strip_nulls(given);
+	error := CASE
+		WHEN NOT crm.has_premises(code) THEN 'no_such_store'
+		WHEN crm.may_hide_renaming(code, given, at) THEN 'resource_replaced'
+		ELSE crm.segment_obstacle(
+			jsonb_build_object('tier', ARRAY(SELECT jsonb_object_keys(given->'tier_days_ahead')))
+		)
+	END;
 	IF error IS NOT NULL THEN
 		RETURN;
 	END IF;
 
 	INSERT INTO crm.calendar (store, terms)
-	VALUES (code, jsonb_strip_nulls(given))
+	VALUES (code, given - 'renamed')
 	ON CONFLICT (store) DO UPDATE
 	SET terms = excluded.terms;
 
@@ -154,34 +185,47 @@ BEGIN
 	EXCEPT
 	SELECT store, name FROM crm.resource WHERE store = code;
 
+	UPDATE crm.appointment a
+	SET resource = renamed.id
+	FROM crm.resource former
+	JOIN crm.resource renamed ON renamed.store = code AND renamed.name = given#>>'{renamed,to}'
+	WHERE former.name = given#>>'{renamed,from}' AND a.store = code AND a.resource = former.id AND a.ends_at > at;
+
 	answer := crm.calendar_json(code, at);
+EXCEPTION WHEN exclusion_violation THEN
+	error := 'resource_overlaps';
 END
 $$;
 
 -- Ends a change: replaces the appointment's reminder, and emits its event. The reminder is due at 10:00 of the day
--- before, so an appointment for today gets none. A member gets at most 5 on a day, because each move could
--- otherwise cost the chain an SMS.
+-- before, so an appointment for today gets none. A cancellation that is not the member's own has a message too. A
+-- member gets at most 5 of each for a day, because each move could otherwise cost the chain an SMS.
 CREATE OR REPLACE FUNCTION crm.announce_appointment(a crm.appointment, was text, at timestamptz)
 RETURNS jsonb
 LANGUAGE plpgsql AS $$
 DECLARE
 	its_key text := concat_ws(':', 'appointment', a.id, a.version);
 	day date := a.starts_at::date;
+	its_template text := CASE
+		WHEN a.state = 'booked' AND day > at::date THEN 'appointment-reminder'
+		WHEN (was, a.state) = ('booked', 'cancelled') AND a.starts_at > at AND a.changed_by <> '(member)'
+			THEN 'appointment-cancelled'
+	END;
 BEGIN
 	UPDATE crm.outbox
 	SET state = 'skipped', reason = 'appointment_changed', ended_at = at
 	WHERE key = concat_ws(':', 'appointment', a.id, a.version - 1) AND state = 'queued';
 
 	INSERT INTO crm.outbox (key, class, created_at, due_at, deadline, account, template, parameters, channels)
-	SELECT its_key, 'service', at, greatest(at, day - 1 + time '10:00'), a.starts_at, a.account,
-		'appointment-reminder',
-		crm.day_parameters(day) - 'last_day'
+	SELECT its_key, 'service', at, greatest(at, CASE a.state WHEN 'booked' THEN day - 1 + time '10:00' END),
+		a.starts_at, a.account, its_template,
+		crm.day_parameters(day)
 			|| jsonb_build_object('time', crm.clock(a.starts_at), 'store', book.store_name(a.store)),
 		'{sms, wechat, mail}'
-	WHERE a.state = 'booked' AND day > at::date AND (
+	WHERE its_template IS NOT NULL AND (
 		SELECT count(*) < 5
 		FROM crm.outbox o
-		WHERE o.account = a.account AND o.template = 'appointment-reminder' AND o.state <> 'skipped'
+		WHERE o.account = a.account AND o.template = its_template AND o.state <> 'skipped'
 			AND o.deadline::date = day
 	);
 
@@ -191,6 +235,25 @@ BEGIN
 			|| jsonb_build_object('was', was, 'version', a.version)
 	)::crm.new_event]);
 	RETURN crm.appointment_json(a);
+END
+$$;
+
+-- Returns why a message must not be sent, if it is a reminder to come to a store that is closed for good or on that
+-- day; otherwise null (CR15).
+CREATE OR REPLACE FUNCTION crm.reminder_obstacle(m crm.outbox) RETURNS text LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	IF m.template <> 'appointment-reminder' THEN
+		RETURN NULL;
+	END IF;
+	RETURN (
+		SELECT 'store_closed'
+		FROM crm.appointment a
+		JOIN crm.calendar c ON c.store = a.store
+		WHERE a.id = crm.id_of(split_part(m.key, ':', 2)) AND (
+			a.store IN (SELECT store FROM book.closed_stores())
+			OR NOT EXISTS (SELECT FROM crm.open_hours(c.terms, a.starts_at::date))
+		)
+	);
 END
 $$;
 
@@ -276,6 +339,7 @@ DECLARE
 	last date;
 	c crm.calendar;
 	stores text[];
+	is_opening boolean := NOT wish ?| '{service, resource}'; -- a form that was sent has the service
 BEGIN
 	error := CASE WHEN who IS NULL THEN crm.member_obstacle(member, wish->>'id', at) END;
 	IF error IS NOT NULL THEN
@@ -303,6 +367,14 @@ BEGIN
 		RETURN;
 	END IF;
 
+	-- A move begins with the appointment's own resource, if that still gives the service.
+	wish := wish || coalesce((
+		SELECT jsonb_build_object('resource', r.name)
+		FROM crm.appointment a
+		JOIN crm.resource r ON r.id = a.resource
+		WHERE is_opening AND a.id = crm.id_of(wish->>'id')
+			AND r.name = ANY (crm.resources_for(c.terms, crm.service_of(c.terms, a.service)))
+	), '{}');
 	last := crm.last_booking_day(c.terms, member, who, at);
 	day := coalesce(day, left(wish->>'booked_for', 10)::date, (
 		SELECT at::date + n
@@ -389,6 +461,27 @@ BEGIN
 		PERFORM crm.check_no_shows(a, sealed, who, at);
 	END IF;
 	answer := crm.announce_appointment(a, was, at);
+END
+$$;
+
+-- Passes the open follow-ups of closed stores to their successors, and cancels up to 200 of their future appointments.
+-- Returns the number of these.
+CREATE OR REPLACE FUNCTION crm.follow_closed_stores(at timestamptz) RETURNS integer LANGUAGE plpgsql AS $$
+DECLARE
+	closed text[] := ARRAY(SELECT store FROM book.closed_stores());
+	ids text[] := ARRAY(
+		SELECT id FROM crm.appointment WHERE store = ANY (closed) AND starts_at > at AND state = 'booked'
+		ORDER BY starts_at
+		LIMIT 200
+	);
+BEGIN
+	PERFORM crm.mark(id, 'cancelled', NULL, NULL, NULL, '(store closed)', at) FROM unnest(ids) id;
+
+	UPDATE crm.follow_up f
+	SET store = s.successor_store
+	FROM book.closed_stores() s
+	WHERE f.store = ANY (closed) AND f.closed_at IS NULL AND f.store = s.store AND s.successor_store IS NOT NULL;
+	RETURN cardinality(ids);
 END
 $$;
 

@@ -13,13 +13,14 @@
 -- Creates a payment. Returns false if the account has ten unpaid ones.
 CREATE OR REPLACE FUNCTION crm.create_payment(
 	its_number text, its_gateway text, its_account uuid, its_amount bigint, its_package text, at timestamptz,
-	its_plan text DEFAULT NULL
+	its_plan text, its_terms jsonb
 )
 RETURNS boolean
 LANGUAGE plpgsql AS $$
 BEGIN
-	INSERT INTO crm.payment (number, gateway, account, amount, package, plan, created_at, due_at)
-	SELECT its_number, its_gateway, its_account, its_amount, its_package, its_plan, at, at + interval '10 seconds'
+	INSERT INTO crm.payment (number, gateway, account, amount, package, plan, expected_terms, created_at, due_at)
+	SELECT its_number, its_gateway, its_account, its_amount, its_package, its_plan, its_terms, at,
+		at + interval '10 seconds'
 	WHERE (SELECT count(*) FROM crm.payment WHERE account = its_account AND state = 'created') < 10;
 	RETURN FOUND;
 END

@@ -5,13 +5,14 @@
 --      └───────────────────────────────────────────^
 --
 -- Invariants
---   RN2  The numbers of an order come from the account and from `paid_until`, and not from a sequence.
+--   RN2  The numbers of an order come from the account, the tier and `paid_until`, and not from a sequence.
 --   RN3  An attempt is a payment (CR18, CR19). crm.may_charge() holds just before its request leaves.
 --   RN4  A payment's number changes only after the gateway has reported the last one as failed or closed.
 --   RN5  A cancellation is an opt-out (CR5). A charge that succeeds after it is refunded.
 --   RN7  Our own failures are no failed attempts.
 --
 -- trib-crm calls these functions on one connection, so they cannot deadlock. The page's own one updates a single row.
+-- A callback that has to wait for a lock is rolled back, and repeated on that one connection (CR24).
 
 -- Returns a day or a time as the core counts it; 0 for null.
 CREATE OR REPLACE FUNCTION crm.day_number(day date) RETURNS integer LANGUAGE sql IMMUTABLE
@@ -51,7 +52,12 @@ $$;
 
 -- Returns the number of a cycle's order (RN2).
 CREATE OR REPLACE FUNCTION crm.renewal_order(s crm.subscription) RETURNS text LANGUAGE sql STABLE
-	RETURN 'R' || left(crm.format_account(s.account), 20) || to_char(s.paid_until, 'YYYYMMDD');
+	RETURN 'R' || left(crm.format_account(coalesce(s.order_key, s.account)), 20)
+		|| to_char(s.paid_until, 'YYYYMMDD');
+
+-- Returns what the member has agreed to get for the price, as ONLINE's quotes and sales take it.
+CREATE OR REPLACE FUNCTION crm.expected_terms(s crm.subscription) RETURNS jsonb LANGUAGE sql STABLE
+	RETURN jsonb_build_object('tier', s.tier, 'months', s.months);
 
 -- Queues a required message about a subscription, once for each `occasion`. Returns its id.
 CREATE OR REPLACE FUNCTION crm.notify_subscriber(
@@ -121,20 +127,21 @@ LANGUAGE sql AS $$
 	WHERE s.id = its_id AND o.id <> its_id AND o.state = 'ended' AND NOT crm.is_cancelled(o.id);
 $$;
 
--- Returns what an account could subscribe to: `plan`, `name`, `months`, `price`, `paid_until`, and that day's
--- number `last_day`; or null. A membership that is over for 45 days might be over for 60 by its first attempt.
-CREATE OR REPLACE FUNCTION crm.renewal_offer(of uuid, today date) RETURNS jsonb LANGUAGE sql STABLE AS $$
+-- Returns what an account could subscribe to, for each tier: `plan`, `tier`, `name`, `months`, `price`, `paid_until`,
+-- and that day's number `last_day`. A membership that is over for 45 days might be over for 60 by its first attempt.
+CREATE OR REPLACE FUNCTION crm.renewal_offers(of uuid, today date) RETURNS SETOF jsonb LANGUAGE sql STABLE AS $$
 	SELECT jsonb_build_object(
 		'plan', p.id, 'name', p.name, 'months', p.months, 'price', p.price, 'paid_until', m.paid_until,
-		'last_day', crm.day_number(m.paid_until)
+		'last_day', crm.day_number(m.paid_until), 'tier', m.tier
 	)
 	FROM book.last_memberships(ARRAY[of]) m
-	JOIN book.membership_plans() p ON p.id = m.plan
+	JOIN book.membership_plans() p ON (p.id, p.tier) = (m.plan, m.tier)
 	WHERE NOT m.is_refunded AND m.paid_until >= today - 45 AND p.price > 0
+	ORDER BY m.tier
 $$;
 
--- Records a member's consent. It replaces a subscription that is not signed, or is for another plan, another
--- period or a lower price. Returns null, or the name of an error. Locks the account's subscription.
+-- Records a member's consent. It replaces the tier's subscription if that is not signed, or is for another plan,
+-- another period or a lower price. Returns null, or the name of an error. Locks the account's subscription.
 CREATE OR REPLACE FUNCTION crm.subscribe(
 	its_id text, of uuid, its_plan text, its_method text, its_merchant text, its_price bigint, its_terms text,
 	first_day date, at timestamptz
@@ -142,7 +149,8 @@ CREATE OR REPLACE FUNCTION crm.subscribe(
 RETURNS text
 LANGUAGE plpgsql AS $$
 DECLARE
-	offer jsonb := crm.renewal_offer(of, at::date);
+	offer jsonb := (SELECT o FROM crm.renewal_offers(of, at::date) o WHERE o->>'plan' = its_plan);
+	its_tier text := offer->>'tier';
 	its_months integer := offer->>'months';
 	s crm.subscription;
 BEGIN
@@ -150,6 +158,7 @@ BEGIN
 		RETURN 'offer_changed';
 	END IF;
 	FOR s IN SELECT * FROM crm.subscription WHERE account = ANY (book.kin(of)) AND state <> 'ended' LOOP
+		CONTINUE WHEN s.tier <> its_tier;
 		IF crm.is_active(s.id) AND (s.plan, s.months) = (its_plan, its_months) AND s.price >= its_price THEN
 			RETURN 'already_subscribed';
 		END IF;
@@ -157,12 +166,20 @@ BEGIN
 	END LOOP;
 
 	INSERT INTO crm.subscription (
-		id, account, plan, method, merchant, price, months, terms, agreed_at, state, paid_until, due_at, due_on
+		id, account, plan, method, merchant, price, months, terms, agreed_at, state, paid_until, due_at, due_on,
+		tier, order_key
 	)
 	VALUES (
 		its_id, of, its_plan, its_method, its_merchant, its_price, its_months, its_terms, at,
 		CASE WHEN its_merchant IS NULL THEN 'active' ELSE 'pending' END, (offer->>'paid_until')::date, at,
-		CASE WHEN its_merchant IS NULL THEN first_day END
+		CASE WHEN its_merchant IS NULL THEN first_day END,
+		its_tier, (
+			-- Two tiers may be paid until the same day, and their orders need different numbers.
+			SELECT md5(of || its_tier)::uuid
+			FROM crm.subscription
+			WHERE account = of AND tier <> its_tier AND order_key IS NULL
+			LIMIT 1
+		)
 	)
 	ON CONFLICT DO NOTHING;
 	RETURN CASE WHEN NOT FOUND THEN 'already_subscribed' END;
@@ -170,6 +187,19 @@ END
 $$;
 
 -- ---- decisions ----
+
+-- Returns how many subscriptions of each plan would not be charged with these `memberships` of a rule file. HQ reads
+-- for its users with a role that has no right on `crm`.
+CREATE OR REPLACE FUNCTION trib.held_renewals(plans jsonb)
+RETURNS TABLE (plan text, subscriptions bigint)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+	WITH offered AS MATERIALIZED (SELECT * FROM trib.online_plans(plans))
+	SELECT s.plan, count(*)
+	FROM crm.subscription s
+	LEFT JOIN offered p ON (p.id, p.tier, p.months) = (s.plan, s.tier, s.months)
+	WHERE s.state = 'active' AND (p.price BETWEEN 1 AND s.price) IS NOT TRUE
+	GROUP BY s.plan
+$$;
 
 -- Returns the subscriptions whose decision is due, each with the fields of struct renewal. One that is due much later
 -- was decided by a wrong clock (RN8).
@@ -216,7 +246,9 @@ BEGIN
 		'is_superseded', kin.has_newer, 'agreed_s', crm.local_seconds(s.agreed_at),
 		'agreed_price', CASE WHEN s.months = p.months THEN s.price END,
 		'checked_s', crm.local_seconds(s.checked_at), 'is_doubted', s.is_doubted,
-		'next_day', crm.day_number(s.next_date), 'price', p.price, 'has_other_plan', b.plan <> s.plan,
+		'next_day', crm.day_number(s.next_date), 'price', p.price,
+		-- A cashier may still cancel today's sale.
+		'has_other_plan', b.plan <> s.plan AND b.sold_on < at::date,
 		'is_refunded', b.is_refunded IS NOT FALSE OR b.paid_until IS NULL,
 		'paid_until', crm.day_number(b.paid_until),
 		'is_pending', kin.is_pending, 'is_paid', kin.is_paid, 'n_failures', failed.n,
@@ -229,8 +261,8 @@ BEGIN
 		'quoted_s', crm.local_seconds(s.quoted_at), 'quoted_price', s.quoted_price, 'is_warned', s.is_warned
 	) ELSE '{}' END
 	FROM crm.subscription s
-	LEFT JOIN bought b ON b.account = s.account
-	LEFT JOIN plan p ON p.id = s.plan
+	LEFT JOIN bought b ON (b.account, b.tier) = (s.account, s.tier)
+	LEFT JOIN plan p ON (p.id, p.tier) = (s.plan, s.tier)
 	LEFT JOIN LATERAL (SELECT * FROM crm.outbox WHERE id = s.notice OFFSET 0) o ON true
 	CROSS JOIN LATERAL (
 		SELECT count(*), min(a.at)::date, max(a.at)::date
@@ -246,7 +278,9 @@ BEGIN
 				OR a.outcome = 'handed_over' AND (k.id = s.id OR a.at::date > at::date - 3)
 			))
 		FROM unnest(book.kin(s.account)) x(account)
-		CROSS JOIN LATERAL (SELECT * FROM crm.subscription WHERE account = x.account OFFSET 0) k
+		CROSS JOIN LATERAL (
+			SELECT * FROM crm.subscription WHERE account = x.account AND tier = s.tier OFFSET 0
+		) k
 		LEFT JOIN LATERAL (SELECT * FROM crm.renewal_attempt WHERE subscription = k.id OFFSET 0) a ON true
 	) kin(has_newer, is_pending, is_paid)
 	WHERE s.id = ANY (ids);
@@ -261,11 +295,12 @@ RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
 	INSERT INTO crm.payment (
-		number, order_no, subscription, account, gateway, merchant, amount, plan, created_at, due_at, step
+		number, order_no, subscription, account, gateway, merchant, amount, plan, created_at, due_at, step,
+		expected_terms
 	)
 	VALUES (
 		its_number, its_order, s.id, s.account, s.method, s.merchant, its_amount, s.plan, at, at,
-		CASE s.method WHEN 'stored_value' THEN 'credit' ELSE 'charge' END
+		CASE s.method WHEN 'stored_value' THEN 'credit' ELSE 'charge' END, crm.expected_terms(s)
 	);
 	INSERT INTO crm.renewal_attempt (subscription, paid_until, at, amount, notice, number, outcome)
 	VALUES (s.id, s.paid_until, at, its_amount, s.notice, its_number, 'pending');
@@ -500,8 +535,8 @@ BEGIN
 			ELSIF NOT crm.may_charge(p, at) THEN
 				UPDATE crm.renewal_attempt SET reason = 'withheld'
 				WHERE number = p.number AND outcome = 'pending';
-				UPDATE crm.payment
-				SET step = CASE step WHEN 'charge' THEN 'query' ELSE 'cancel' END
+				UPDATE crm.payment -- a callback may have changed the row's step since it was read
+				SET step = CASE p.step WHEN 'charge' THEN 'query' ELSE 'cancel' END
 				WHERE number = p.number
 				RETURNING * INTO p;
 			ELSIF crm.charging_time(at) > at THEN
@@ -530,7 +565,8 @@ BEGIN
 				'id', s.id, 'number', s.id, 'subscription', s.id, 'version', s.version, 'step', s.step,
 				'peer', s.peer, 'gateway', s.method, 'merchant', s.merchant, 'plan', s.plan,
 				'account', crm.format_account(s.account), 'agreement_id', s.agreement_id,
-				'amount', s.notice_price, 'day', crm.day_number(s.next_date), 'reason', s.reason
+				'amount', s.notice_price, 'day', crm.day_number(s.next_date), 'reason', s.reason,
+				'expected_terms', crm.expected_terms(s)
 			);
 		END LOOP;
 	END LOOP;
@@ -668,7 +704,8 @@ BEGIN
 	THEN
 		SELECT * INTO s
 		FROM crm.subscription
-		WHERE method = its_gateway AND starts_with(crm.format_account(account), substr(its_number, 2, 20))
+		WHERE method = its_gateway
+			AND starts_with(crm.format_account(coalesce(order_key, account)), substr(its_number, 2, 20))
 		ORDER BY agreed_at DESC
 		LIMIT 1;
 	END IF;

@@ -33,7 +33,7 @@ BEGIN
 		WHERE f.at >= since
 		GROUP BY k.account
 	)
-	SELECT o.order_no, m.account, concat_ws('-', 'ONLINE', incarnation, seq), o.at, m.paid, m.refunded > 0,
+	SELECT o.order_no, m.account, concat_ws('-', 'ONLINE', incarnation, seq), o.at, m.paid, m.ended_on IS NOT NULL,
 		coalesce(f.at >= o.at, false)
 	FROM ordered o
 	JOIN trib.membership_now m USING (incarnation, seq)
@@ -124,7 +124,7 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 		SELECT s.*
 		FROM sale s
 		WHERE s.at >= since AND NOT s.is_refunded
-			AND NOT s.is_forgotten -- a forgotten member's payments are deleted
+			AND NOT s.is_forgotten -- a forgotten member's payments may be deleted
 			AND NOT EXISTS (
 				SELECT
 				FROM crm.payment p
@@ -200,11 +200,11 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 	)
 	SELECT 'due_without_cycle', s.account, s.id, NULL, NULL
 	FROM crm.subscription s
-	JOIN bought b ON b.account = s.account
+	JOIN bought b ON (b.account, b.tier) = (s.account, s.tier)
 	LEFT JOIN crm.outbox o ON o.id = s.notice AND s.paid_until = b.paid_until
 	WHERE s.state = 'active' AND o.id IS NULL AND b.paid_until - notice_days - 2 < $1::date
 		AND s.agreed_at < $1 - interval '2 days' -- a signature takes a day, and a notice a night
-		AND s.reason IS DISTINCT FROM 'price_raised' AND NOT crm.is_cancelled(s.id)
+		AND coalesce(s.reason, '') NOT IN ('price_raised', 'plan_removed') AND NOT crm.is_cancelled(s.id)
 		AND NOT EXISTS (SELECT FROM crm.renewal_attempt a WHERE a.subscription = s.id AND a.outcome = 'pending')
 		AND NOT ( -- the books have changed since the last decision, and the next one is near (RN8)
 			(s.plan, s.paid_until, false) IS DISTINCT FROM (b.plan, b.paid_until, b.is_refunded)

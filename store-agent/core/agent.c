@@ -6,6 +6,7 @@
 #include "store-agent/core/agent_internal.h"
 
 #define CLOCK_SLEWS_MS 2000
+#define REPAIR_IDLE_MS (30 * 60 * 1000)
 
 static void check_invariants(const struct agent *a)
 {
@@ -49,7 +50,9 @@ void agent_init(struct agent *a, const struct agent_identity *id, const struct a
 	a->cutoff_min = r->cutoff_min;
 	a->region = a->id.region;
 	a->relayed_seq = r->relayed_seq < r->journal.seq ? r->relayed_seq : r->journal.seq;
-	a->is_rolled_back = !agent_claim_fits(a, &r->booked) || !agent_claim_fits(a, &r->proof);
+	a->is_salvaged = r->is_salvaged;
+	a->is_rolled_back = r->is_salvaged || !agent_claim_fits(a, &r->booked) ||
+			    !agent_claim_fits(a, &r->proof);
 	if (r->booked.present && agent_claim_fits(a, &r->booked))
 		a->booked_seq = r->booked.at.seq;
 	a->now_ms = r->now_ms;
@@ -244,6 +247,13 @@ const char *agent_sync_state(const struct agent *a, uint64_t seq)
 bool agent_needs_next_incarnation(const struct agent *a)
 {
 	return a->is_rolled_back || a->id.is_branch;
+}
+
+bool agent_can_repair(const struct agent *a, bool is_hq_linked, int64_t idle_ms)
+{
+	return is_hq_linked && agent_is_online(a, a->now_ms) && !a->is_fenced &&
+	       agent_mode_why(a) == NULL && a->booked_seq == a->head.seq &&
+	       (a->head.seq == a->start_seq || idle_ms >= REPAIR_IDLE_MS);
 }
 
 const char *agent_mode(const struct agent *a)

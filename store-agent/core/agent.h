@@ -318,7 +318,8 @@ enum agent_outcome {
 /* Which payout was refused, if the code alone does not say what to do (agent_payout.c). */
 enum agent_payout {
 	AGENT_PAYOUT_NONE,
-	AGENT_PAYOUT_TOP_UP, /* these four need a manager's lane */
+	AGENT_PAYOUT_TOP_UP, /* these five need a manager's lane */
+	AGENT_PAYOUT_GESTURE, /* a quote reports this one too */
 	AGENT_PAYOUT_OTHER_STORE,
 	AGENT_PAYOUT_CANCELLED_CREDIT,
 	AGENT_PAYOUT_CANCEL,
@@ -331,7 +332,7 @@ struct agent_answer {
 	enum agent_outcome outcome;
 	enum code code; /* refused */
 	const char *param; /* or NULL */
-	const char *detail; /* or NULL; static English */
+	struct detail detail;
 	enum agent_payout payout;
 	enum staff_right right; /* APPROVAL_REQUIRED: the one that is missing */
 	struct till_facts facts;
@@ -429,6 +430,7 @@ struct agent_resume {
 	int64_t verified_ms; /* for agent_clock_verified() */
 	struct position down;
 	uint64_t relayed_seq;
+	bool is_salvaged; /* the journal has only what was saved from a damaged one */
 	struct agent_claim booked, proof; /* kept by KEEP_BOOKED and KEEP_PROOF */
 	int32_t cutoff_min;
 	uint64_t disk_reserve_bytes; /* 0: the disk is not watched */
@@ -476,6 +478,7 @@ struct agent {
 	bool is_blocked;
 	bool is_degraded; /* the relay or HQ disagreed with our journal or down log */
 	bool is_rolled_back; /* a signature proved it: no entries (E10) */
+	bool is_salvaged; /* then it is_rolled_back too, but may write its last entry */
 	bool is_history_awaited; /* P1 */
 	bool is_fenced; /* E17 */
 	struct sync_out up;
@@ -511,6 +514,9 @@ bool agent_is_online_store(const struct agent *a);
 /* Count an entry against ONLINE's daily limit. After agent_init(), pass it the entries of the last business day. */
 void agent_online_count(struct agent *a, const Trib__V1__Entry *e);
 
+/* Call this when a refill of the account was taken in, before the event DOWN_WRITTEN (N8). */
+void agent_note_refill(struct agent *a, const uint8_t account[ACCOUNT_ID_BYTES]);
+
 /* Handle one event. ret->list gets the effects to run, in order. Pointers in the effects are valid
  * until the next step, or as their own comment says.
  *
@@ -534,6 +540,10 @@ bool agent_claims_run(const struct agent *a);
 
 /* Whether the host has to ask HQ for the next incarnation before it can sell again. */
 bool agent_needs_next_incarnation(const struct agent *a);
+
+/* Whether now is a good time to repair a damaged page that no order has needed yet. The repair stops
+ * trade for some minutes, and needs HQ. idle_ms: the age of the last entry. */
+bool agent_can_repair(const struct agent *a, bool is_hq_linked, int64_t idle_ms);
 
 /* Whether the till's witness (the Trib-Witness of an earlier answer) names a state that this
  * journal never had. Then the host may run on an old copy of its disk. own_head is our head at the

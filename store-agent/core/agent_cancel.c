@@ -17,7 +17,7 @@
  *                               the card stays there when the refund's order ends like this, so a
  *                               refund of that money is reversed
  *
- * agent_payout.c judges which lane may cancel a top-up, and refuses to take value from a blocked card.
+ * agent_payout.c judges who may take value from a card.
  * The entry and the order's end are written in one transaction (E13). */
 
 static enum code end_order(struct agent *a, const struct agent_command *c,
@@ -72,15 +72,18 @@ static enum code reverse(const struct agent_case *x)
 		answer = agent_refuse(x->out, c, CODE_ORDER_CONFLICT);
 		answer->param = "order_no";
 		answer->met_seq = l->later_refund_seq;
-		answer->detail = "the same receipt has a later refund: cancel that one first";
+		answer->detail =
+			DETAIL("该小票之后还有退款，请先撤销那一笔",
+			       "the same receipt has a later refund: cancel that one first");
 		return CODE_ORDER_CONFLICT;
 	}
 	if (l->receipt->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP &&
 	    !lot_records_are_as_after(l->lots, l->n_lots, l->receipt)) {
 		answer = agent_refuse(x->out, c, CODE_ORDER_CONFLICT);
 		answer->param = "order_no";
-		answer->detail =
-			"since this refund, goods came back to its top-up, or more of it was refunded";
+		answer->detail = DETAIL(
+			"这笔退款之后，对应的充值又有退货入账或再次退款",
+			"since this refund, goods came back to its top-up, or more of it was refunded");
 		return CODE_ORDER_CONFLICT;
 	}
 	code = agent_judge_cancelled_value(x);
@@ -106,7 +109,9 @@ enum code agent_cancel(const struct agent_case *x)
 	}
 	/* Two payments may share an order number, and the other one may have made this sale. */
 	if (x->c->is_for_online && x->c->cancel == AGENT_VERB_SALE) {
-		x->facts->detail = "the sale has succeeded: a lane for online must refund it";
+		x->facts->detail =
+			DETAIL("消费已成功，线上收银台只能办理退款",
+			       "the sale has succeeded: a lane for online must refund it");
 		return CODE_ORDER_CONFLICT;
 	}
 	code = agent_judge_cancelling_lane(x);

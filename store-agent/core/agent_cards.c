@@ -43,7 +43,7 @@ static struct agent_answer *answer(const struct agent_command *c, uint32_t outco
 						     agent_refuse(out, c, r.code);
 
 	x->param = r.param;
-	x->detail = r.detail;
+	x->detail = DETAIL(r.detail_zh, r.detail);
 	x->was_done = outcome == CARD_DONE_BEFORE;
 	return x;
 }

@@ -144,18 +144,23 @@ enum code agent_close(struct agent *a, const struct agent_command *c, const stru
 		agent_begun_day(a, agent_time_ms(a, c->wall_ms, a->now_ms), c->utc_offset_min);
 
 	if (c->close.day > today || !agent_days_can_be(c->close.day)) {
-		agent_refuse_value(out, c, "day", "this business day has not begun");
+		agent_refuse_value(out, c, "day",
+				   DETAIL("该营业日尚未开始", "this business day has not begun"));
 		return CODE_BAD_VALUE;
 	}
 	if (c->close.day == today && !c->close.is_early) {
-		agent_refuse_value(out, c, "day",
-				   "this business day has not ended: a manager's lane can close it "
-				   "with \"early\": true");
+		agent_refuse_value(
+			out, c, "day",
+			DETAIL("该营业日尚未结束，店长收银台可用 \"early\": true 提前日结",
+			       "this business day has not ended: a manager's lane can close it "
+			       "with \"early\": true"));
 		return CODE_BAD_VALUE;
 	}
 	if (c->close.day == today && !c->is_manager) {
 		facts->param = "early";
-		facts->detail = "only a manager's lane may close a business day before it ends";
+		facts->detail =
+			DETAIL("只有店长收银台可以提前日结",
+			       "only a manager's lane may close a business day before it ends");
 		return CODE_FORBIDDEN;
 	}
 	if (c->close.sum != NULL && c->close.sum->sum == NULL)

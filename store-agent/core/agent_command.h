@@ -88,9 +88,10 @@ struct shift_command {
 };
 
 /* Says that a request must have "day". */
-#define AGENT_DAY_MISSING                                                                    \
-	"there is no such order today, but one of the business day before has this number: " \
-	"add its day, or today's"
+#define AGENT_DAY_MISSING                                                                           \
+	DETAIL("今天没有这笔订单，但上一营业日有相同的订单号，请注明是哪个营业日",                  \
+	       "there is no such order today, but one of the business day before has this number: " \
+	       "add its day, or today's")
 
 /* The core borrows it from COMMAND until the request is released or refused. Whoever read the
  * request has already checked the form of every field. */

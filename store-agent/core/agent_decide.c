@@ -24,19 +24,28 @@ static enum code refund_top_up(const struct agent_case *x, const struct receipt 
 		facts->param = "of";
 		facts->detail =
 			acc->cards.is_merged ?
-				"the top-up's account was merged into another one: refund it "
-				"when this store is online" :
-				"the top-up's money has gone back to the old system";
+				DETAIL("这笔充值的账户已并入其他账户，请在本店联网后退款",
+				       "the top-up's account was merged into another one: refund it "
+				       "when this store is online") :
+				DETAIL("这笔充值的余额已转回旧系统",
+				       "the top-up's money has gone back to the old system");
 		return acc->cards.is_merged ? CODE_INSUFFICIENT_HERE : CODE_BAD_VALUE;
+	}
+	if (acc->status == ACCOUNT_CLOSED && !how->is_cancel) { /* HQ grants nothing of it */
+		facts->param = "of";
+		facts->detail = DETAIL("该账户已销户，余额由总部退还",
+				       "the account is closed, and HQ pays its value out");
+		return CODE_BAD_VALUE;
 	}
 	if (how->n_lines > 0) {
 		facts->param = "lines";
-		facts->detail = "only a sale has lines";
+		facts->detail = DETAIL("只有消费才有商品明细", "only a sale has lines");
 		return CODE_BAD_VALUE;
 	}
 	if (how->to_card) {
 		facts->param = "to";
-		facts->detail = "only a sale can be refunded to the card";
+		facts->detail =
+			DETAIL("只有消费才能退到卡内", "only a sale can be refunded to the card");
 		return CODE_BAD_VALUE;
 	}
 	code = how->is_cancel ? agent_judge_cancelled_value(x) : agent_judge_top_up_refund(x);
@@ -72,8 +81,10 @@ enum code agent_refund_receipt(const struct agent_case *x, const struct refund_c
 		return code;
 	if (agent_online_keeps_refund(x)) {
 		x->facts->param = "of";
-		x->facts->detail = "this membership was paid online: the member cancels it on the "
-				   "member's page, or support refunds the payment";
+		x->facts->detail =
+			DETAIL("该付费会员是线上购买的，请会员在会员页面取消，或由客服退款",
+			       "this membership was paid online: the member cancels it on the "
+			       "member's page, or support refunds the payment");
 		return CODE_BAD_VALUE;
 	}
 	if (l->is_receipt_away)
@@ -88,12 +99,44 @@ enum code agent_refund_receipt(const struct agent_case *x, const struct refund_c
 								     CODE_UNKNOWN_ORDER;
 }
 
+/* Store credit for another store's membership is that store's debt, like a top-up there. HQ reports
+ * with each membership whether its store takes top-ups. At ONLINE no employee decides, so the facts
+ * must be new, and the card's `balance_max` holds too. */
+static enum code check_sellers_credit(const struct agent_case *x)
+{
+	const struct top_up_command credit = { .paid = refund_credited(x->e->refund) };
+	const Trib__V1__MembershipFacts *f = x->l->account->memberships;
+	const struct agent_want *w = agent_want_find(x->a, x->c);
+	bool is_allowed = false;
+
+	if (w == NULL && agent_want_lots(x->a, x->c, x->l->account->id, x->out))
+		return CODE_HQ_UNREACHABLE; /* the order is decided again after HQ's answer */
+	if (x->c->is_for_online && (w == NULL || w->verdict == AGENT_VERDICT_UNREACHED ||
+				    w->verdict == AGENT_VERDICT_BUSY))
+		return CODE_HQ_UNREACHABLE;
+	for (size_t i = 0; f != NULL && i < f->n_sold; i++)
+		is_allowed |= f->sold[i]->node == x->l->receipt->node &&
+			      !f->sold[i]->forbids_top_ups;
+	if (!is_allowed) {
+		x->facts->param = "to";
+		x->facts->detail = DETAIL(
+			"售出该付费会员的门店不办理充值，或该会员期早已结束，不能退到卡内，请按原支付方式退款",
+			"the store that sold this membership takes no top-ups, or the period is long over: "
+			"refund it to its tenders, not onto the card");
+		return CODE_BAD_VALUE;
+	}
+	return x->c->is_for_online ? limits_check(x->t, x->l->account, &credit, x->facts) : CODE_OK;
+}
+
 /* A barcode that was scanned as the amount of a cash sale must not become money on a card. So what
  * other tenders paid has the limit of a top-up, unless a manager refunds it. */
-static enum code check_credited(const struct agent_command *c, const struct account *acc,
-				const struct till_context *t, const Trib__V1__Refund *b,
-				struct till_facts *facts)
+static enum code check_credited(const struct agent_case *x)
 {
+	const struct agent_command *c = x->c;
+	const struct account *acc = x->l->account;
+	const struct till_context *t = x->t;
+	const Trib__V1__Refund *b = x->e->refund;
+	struct till_facts *facts = x->facts;
 	const Trib__V1__AccountType *type = rules_account_type(t->rules, acc->type);
 	struct top_up_limits max = limits_of(type, acc->member != ACCOUNT_WITHOUT_MEMBER);
 
@@ -104,11 +147,12 @@ static enum code check_credited(const struct agent_command *c, const struct acco
 		return CODE_FORBIDDEN;
 	}
 	if (c->is_manager || refund_credited(b) <= max.top_up_max)
-		return CODE_OK;
+		return refund_credited(b) > 0 && b->is_service ? check_sellers_credit(x) : CODE_OK;
 	facts->payable = refund_credited(b);
 	facts->limits = max;
 	facts->param = "to";
-	facts->detail = "only a manager's lane may put more onto a card than a top-up may";
+	facts->detail = DETAIL("入卡金额超过单笔充值上限时，只能由店长收银台办理",
+			       "only a manager's lane may put more onto a card than a top-up may");
 	return CODE_FORBIDDEN;
 }
 
@@ -163,7 +207,8 @@ static enum code refund_issued_lot(const struct agent_case *x)
 		answer = agent_refuse(x->out, x->c, CODE_INSUFFICIENT_HERE);
 		answer->held_store = l->account->home_store;
 		answer->is_held_for_good = true;
-		answer->detail = "imported money is refunded only by the card's store";
+		answer->detail = DETAIL("导入的余额只能在该卡的归属门店退款",
+					"imported money is refunded only by the card's store");
 		return CODE_INSUFFICIENT_HERE;
 	}
 	if (l->receipt->top_up->paid == 0) /* it has only a bonus */
@@ -185,15 +230,18 @@ enum code agent_refund(const struct agent_case *x)
 		return refund_issued_lot(x);
 	if (l->is_txn_ambiguous) {
 		facts->param = "of.order_no";
-		facts->detail =
+		facts->detail = DETAIL(
+			"本机曾使用旧的流水副本，该交易号可能对应两笔订单，请用 of.store 和 of.order_no 指定",
 			"this host ran on an old copy of its journal, so two orders may have "
-			"that txn: name the order by of.store and of.order_no";
+			"that txn: name the order by of.store and of.order_no");
 		return CODE_MISSING_FIELD;
 	}
 	if (l->is_receipt_vague) {
 		facts->param = "of.day";
-		facts->detail = "order numbers start anew each day at that till: add of.lane and "
-				"of.day, or name the order by of.txn";
+		facts->detail = DETAIL(
+			"该收银机的订单号每日重新编号，请加上 of.lane 和 of.day，或改用 of.txn",
+			"order numbers start anew each day at that till: add of.lane and "
+			"of.day, or name the order by of.txn");
 		return CODE_MISSING_FIELD;
 	}
 	if ((!is_own && l->receipt == NULL) || l->is_receipt_left)
@@ -205,7 +253,7 @@ enum code agent_refund(const struct agent_case *x)
 		return CODE_UNKNOWN_ORDER;
 	code = refund_in_full(x);
 	if (code == CODE_OK && c->refund.how.to_card)
-		code = check_credited(c, l->account, x->t, x->e->refund, facts);
+		code = check_credited(x);
 	return code;
 }
 
@@ -222,7 +270,8 @@ static enum code verb_decide(const struct agent_case *x)
 	}
 	if (v->needs_account && !agent_has_customer(x->l))
 		return CODE_UNKNOWN_CARD;
-	return v->decide != NULL ? v->decide(x) : CODE_INTERNAL;
+	code = v->decide != NULL ? v->decide(x) : CODE_INTERNAL;
+	return code == CODE_OK ? agent_judge_tenders(x) : code;
 }
 
 /* Whether the account may have too many lots for the command's entry. That adds one of value and
@@ -304,7 +353,7 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 		return code;
 	if (!agent_is_kind_announced(a, entry_kind(e))) {
 		agent_refuse(out, c, CODE_NO_RULE)->detail =
-			"HQ does not book entries of this kind yet";
+			DETAIL("总部尚不支持此类流水", "HQ does not book entries of this kind yet");
 		return CODE_NO_RULE;
 	}
 	catalog_mark_stocked(t, e);
@@ -325,7 +374,8 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 /* Answer with the top-up's entry, instead of appending it. */
 static enum code quote_top_up(struct agent *a, const struct agent_command *c,
 			      const struct agent_loaded *l, const struct till_context *t,
-			      const Trib__V1__Entry *e, struct agent_effects *out)
+			      const Trib__V1__Entry *e, const struct till_facts *facts,
+			      struct agent_effects *out)
 {
 	Trib__V1__Entry *steps = arena_alloc(&a->arena, TOP_UP_MAX_STEPS * sizeof(*steps));
 	struct agent_answer *x;
@@ -334,6 +384,7 @@ static enum code quote_top_up(struct agent *a, const struct agent_command *c,
 		return CODE_INTERNAL;
 	x = agent_answer_add(out, c, AGENT_OUTCOME_QUOTED);
 	x->quoted = e;
+	x->facts = *facts;
 	x->steps = steps;
 	x->n_steps = top_up_steps(t, l->account, &c->top_up, e, &a->arena, steps);
 	return CODE_OK;
@@ -401,12 +452,15 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 	x->param = facts->param;
 	x->detail = facts->detail;
 	if (x->held_store != NULL && l->is_receipt_left)
-		x->detail =
+		x->detail = DETAIL(
+			"该小票出自本店的旧主机，总部移交后即可退款",
 			"the receipt is from this store's earlier host: it can be refunded once "
-			"HQ has handed it over";
+			"HQ has handed it over");
 	else if (x->held_store != NULL && !is_elsewhere)
-		x->detail = "the receipt is at another store: a member's sale can be refunded here "
-			    "once both stores are online, a top-up or a walk-in sale only there";
+		x->detail = DETAIL(
+			"该小票在其他门店：会员消费可在两店都联网后在本店退款，充值和散客消费只能在原门店退款",
+			"the receipt is at another store: a member's sale can be refunded here "
+			"once both stores are online, a top-up or a walk-in sale only there");
 }
 
 /* Whether the order lacks what HQ has kept back. It must not succeed with less either: a refund of a
@@ -441,12 +495,15 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 	agent_name_card(c, l, e);
 	code = agent_gate(a, c, l);
 	if (code == CODE_JOURNAL_ROLLED_BACK && !a->is_rolled_back)
-		facts.detail = "the Trib-Witness is ahead of this store's journal: it is from "
-			       "another store, or the host runs on an old copy of its disk";
+		facts.detail = DETAIL(
+			"Trib-Witness 超前于本店流水：它来自其他门店，或主机使用了旧的磁盘副本",
+			"the Trib-Witness is ahead of this store's journal: it is from "
+			"another store, or the host runs on an old copy of its disk");
 	if (code == CODE_OK && c->is_of_other_day) {
 		facts.param = "day";
-		facts.detail =
-			"must be the business day that the store's clock says, or the one before or after it";
+		facts.detail = DETAIL(
+			"必须是门店时钟所在的营业日，或其前后一天",
+			"must be the business day that the store's clock says, or the one before or after it");
 		code = CODE_BAD_VALUE;
 	}
 	if (code == CODE_OK && c->is_day_missing) {
@@ -467,19 +524,23 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 		code = agent_answer_refund_quote(
 			&(struct agent_case){ a, c, l, &t, e, &facts, out });
 	else if (code == CODE_OK && c->is_quote)
-		code = quote_top_up(a, c, l, &t, e, out);
+		code = quote_top_up(a, c, l, &t, e, &facts, out);
 	else if (code == CODE_OK)
 		code = append(a, c, l, &t, e, &facts, out);
 	if (code == CODE_INTERNAL && out->n == 0 && has_too_many_lots(c, l))
-		agent_refuse_value(out, c,
-				   c->verb == AGENT_VERB_REFUND ? "of" :
-				   c->verb == AGENT_VERB_CANCEL ? "order_no" :
-								  "card_no",
-				   "the card holds too many separate lots in this store, 1024 at "
-				   "most: something must be spent first");
+		agent_refuse_value(
+			out, c,
+			c->verb == AGENT_VERB_REFUND ? "of" :
+			c->verb == AGENT_VERB_CANCEL ? "order_no" :
+						       "card_no",
+			DETAIL("该卡在本店的批次过多（最多 1024 个），请先消费一部分",
+			       "the card holds too many separate lots in this store, 1024 at "
+			       "most: something must be spent first"));
 	else if (code == CODE_INTERNAL && out->n == 0 && is_too_long(e))
-		agent_refuse_value(out, c, "lines",
-				   "the sale has too many lines and lots for one entry: split it");
+		agent_refuse_value(
+			out, c, "lines",
+			DETAIL("商品行和批次过多，一条流水无法容纳，请拆单",
+			       "the sale has too many lines and lots for one entry: split it"));
 	else if (code != CODE_OK && out->n == 0)
 		refuse_with(a, c, l, code, &facts, out);
 }

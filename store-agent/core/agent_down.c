@@ -60,6 +60,8 @@ void agent_on_down_batch(struct agent *a, const struct sync_batch *b, struct age
 
 	for (size_t i = 0; i < b->n; i++)
 		a->down_bytes += b->items[i].len;
+	if (a->is_salvaged) /* it has neither the down log nor the tables that messages change */
+		return;
 	sync_in_batch(&a->down, b, &j);
 	on_verdict(a, j.verdict, b, &j, out);
 }

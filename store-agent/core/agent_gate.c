@@ -47,6 +47,8 @@ enum code agent_gate(const struct agent *a, const struct agent_command *c,
 {
 	unsigned rank = agent_verb_row(c->verb)->rank;
 
+	if (a->is_salvaged && is_last_word(c)) /* see branch_may_end() */
+		return CODE_OK;
 	/* A rolled-back journal lacks entries, and HQ books nothing that follows in it. */
 	if (a->is_rolled_back || (a->id.is_branch && !is_last_word(c)))
 		return CODE_JOURNAL_ROLLED_BACK;

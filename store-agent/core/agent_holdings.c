@@ -27,11 +27,19 @@ static int64_t value_of(const struct account *acc, int32_t today)
 	return here.principal + here.bonus;
 }
 
-static int64_t keep_of(const struct account *acc, const Trib__V1__RuleSet *rules)
+/* The keep rules. Until HQ has named a usual store, the home gives no reserve. Neither does a
+ * store that never asks HQ, because it could not fetch the reserve for a sale. */
+static int64_t keep_of(const struct agent *a, const struct account *acc,
+		       const Trib__V1__RuleSet *rules, int32_t today)
 {
 	const Trib__V1__AccountType *type = rules_account_type(rules, acc->type);
 
-	return acc->home_store[0] == '\0' ? type->offline_keep : type->offline_keep_away;
+	if (acc->usual_store == ACCOUNT_USUAL_HERE && a->wants.wait_ms > 0)
+		return rules_target(type, value_of(acc, today) + acc->elsewhere.principal +
+						  acc->elsewhere.bonus);
+	if (acc->usual_store != ACCOUNT_USUAL_ELSEWHERE && account_is_home_or_usual(acc))
+		return type->offline_keep;
+	return type->offline_keep_away;
 }
 
 static bool keeps_nothing(const struct agent *a, const struct account *acc)
@@ -43,7 +51,7 @@ bool agent_has_surplus(const struct agent *a, const struct account *acc,
 		       const Trib__V1__RuleSet *rules, int32_t today)
 {
 	return agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_SLICES_RETURNED) &&
-	       (keeps_nothing(a, acc) || value_of(acc, today) > keep_of(acc, rules));
+	       (keeps_nothing(a, acc) || value_of(acc, today) > keep_of(a, acc, rules, today));
 }
 
 static void append_own(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
@@ -54,8 +62,8 @@ static void append_own(struct agent *a, const struct agent_command *c, struct ag
 }
 
 /* Make the moves the entry's effects. False: the arena is full. */
-static bool set_returned(struct agent *a, const struct agent_loaded *l,
-			 const struct holdings_move *moves, size_t n, uint64_t recall_seq,
+static bool set_returned(struct agent *a, const struct agent_command *c,
+			 const struct agent_loaded *l, const struct holdings_move *moves, size_t n,
 			 const struct till_context *t, Trib__V1__Entry *e)
 {
 	Trib__V1__SlicesReturned *body = arena_alloc(&a->arena, sizeof(*body));
@@ -64,8 +72,9 @@ static bool set_returned(struct agent *a, const struct agent_loaded *l,
 	if (body == NULL || draft_init(&d, &a->arena, n) < 0 || holdings_effects(&d, moves, n) < 0)
 		return false;
 	trib__v1__slices_returned__init(body);
-	body->has_recall_seq = recall_seq != 0;
-	body->recall_seq = recall_seq;
+	body->has_recall_seq = c->verb != AGENT_VERB_RETURN;
+	body->recall_seq = body->has_recall_seq ? c->own.down->seq : 0;
+	body->has_is_idle = body->is_idle = c->own.is_idle;
 	e->body_case = TRIB__V1__ENTRY__BODY_SLICES_RETURNED;
 	e->slices_returned = body;
 	return draft_finish(&d, t, l->account, e) == 0;
@@ -92,7 +101,7 @@ static size_t choose_surplus(const struct agent *a, const struct agent_command *
 	struct holdings_need need = {
 		.unit = TRIB__V1__UNIT__UNIT_VALUE,
 		.amount = value_of(l->account, t->today) -
-			  (is_all ? 0 : keep_of(l->account, t->rules)),
+			  (is_all ? 0 : keep_of(a, l->account, t->rules, t->today)),
 		.today = t->today,
 		.order = HOLDINGS_LATEST_FIRST,
 	};
@@ -112,13 +121,20 @@ static size_t choose_surplus(const struct agent *a, const struct agent_command *
 	return choose(l, &need, moves);
 }
 
-/* Whether an idle account may be emptied: only if nobody waits for it, and host and relay agree on
+/* Whether an idle account may be emptied: only if host and relay agree on
  * the time (K5). By a clock that is a month ahead all accounts are idle, and what has gone to HQ
  * cannot be spent here while HQ is away. */
-static bool may_empty(const struct agent *a, const struct agent_loaded *l)
+static bool may_empty(const struct agent *a)
 {
-	return agent_clock_is_confirmed(&a->clock) &&
-	       !agent_is_pinned(a, l->account->id, TRIB__V1__UNIT__UNIT_POINTS);
+	return agent_clock_is_confirmed(&a->clock);
+}
+
+/* An order that waits for points or a coupon still needs the value that it has found here (N3). */
+static bool is_awaited(const struct agent *a, const struct account *acc)
+{
+	return agent_is_pinned(a, acc->id, TRIB__V1__UNIT__UNIT_VALUE) ||
+	       agent_is_pinned(a, acc->id, TRIB__V1__UNIT__UNIT_POINTS) ||
+	       agent_is_pinned(a, acc->id, TRIB__V1__UNIT__UNIT_USES);
 }
 
 /* HQ cannot take the debt away by itself, since we may be collecting it just then. */
@@ -144,10 +160,7 @@ static void give_back(struct agent *a, const struct agent_command *c, struct age
 
 	if (c->own.after_seq > a->booked_seq || !l->has_account ||
 	    !agent_is_kind_announced(a, TRIB__V1__ENTRY__BODY_SLICES_RETURNED) ||
-	    agent_is_pinned(a, l->account->id, TRIB__V1__UNIT__UNIT_VALUE) ||
-	    (agent_is_online_store(a) &&
-	     agent_is_pinned(a, l->account->id, TRIB__V1__UNIT__UNIT_POINTS)) ||
-	    (c->own.is_idle && !may_empty(a, l))) {
+	    is_awaited(a, l->account) || (c->own.is_idle && !may_empty(a))) {
 		agent_effect_add(out, l->has_account ? AGENT_DO_POSTPONE : AGENT_DO_SETTLE)->load =
 			c;
 		return;
@@ -157,7 +170,7 @@ static void give_back(struct agent *a, const struct agent_command *c, struct age
 		return_debt(a, c, l, t, e, out);
 	else if (n == 0)
 		agent_effect_add(out, AGENT_DO_SETTLE)->load = c;
-	else if (set_returned(a, l, moves, n, 0, t, e))
+	else if (set_returned(a, c, l, moves, n, t, e))
 		append_own(a, c, l, t, e, out);
 	else
 		agent_effect_add(out, AGENT_DO_POSTPONE)->load = c;
@@ -257,7 +270,7 @@ static void answer_recall(struct agent *a, const struct agent_command *c, struct
 	n = l->has_account && !agent_is_pinned(a, l->account->id, need.unit) ?
 		    choose(l, &need, moves) :
 		    0;
-	if (n > 0 && set_returned(a, l, moves, n, c->own.down->seq, t, e))
+	if (n > 0 && set_returned(a, c, l, moves, n, t, e))
 		append_own(a, c, l, t, e, out);
 	else
 		refuse_recall(a, c, l, t, e, TRIB__V1__RECALL_REFUSAL__RECALL_NOTHING_FREE, out);

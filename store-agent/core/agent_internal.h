@@ -26,7 +26,7 @@ struct agent_answer *agent_answer_add(struct agent_effects *out, const struct ag
 struct agent_answer *agent_refuse(struct agent_effects *out, const struct agent_command *c,
 				  enum code code);
 void agent_refuse_value(struct agent_effects *out, const struct agent_command *c, const char *param,
-			const char *detail);
+			struct detail detail);
 
 /* agent_gate.c: whether the state of the host allows the command; CODE_OK, or why not. */
 enum code agent_gate(const struct agent *a, const struct agent_command *c,
@@ -66,8 +66,14 @@ enum code agent_answer_refund_quote(const struct agent_case *x);
  * Before the refund of a top-up or of store credit is decided (IC1): */
 enum code agent_judge_top_up_refund(const struct agent_case *x);
 
-/* After the refund or cancel of a sale was decided in x->e (IC1, IC2): */
+/* After the refund or cancel of a sale was decided in x->e (IC1, IC2, EN5): */
 enum code agent_judge_sale_refund(const struct agent_case *x);
+
+/* Whether x->e refunds a part of a membership that goes on. */
+bool agent_is_gesture(const struct agent_case *x);
+
+/* After any order was decided in x->e (IC19): */
+enum code agent_judge_tenders(const struct agent_case *x);
 
 /* CT6 CODE_OK if the command's lane is a till's, or its employee or approver has the right. Otherwise
  * refuse the command with CODE_APPROVAL_REQUIRED. */
@@ -114,8 +120,8 @@ bool agent_want_once(struct agent *a, const struct agent_command *c, const uint8
 bool agent_want_totals(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
 		       struct agent_effects *out);
 
-/* The same for the facts of a sale's account, if it sells a membership: that begins after those which
- * other stores have sold. */
+/* The same for the account's facts, if the command sells or refunds a membership: its days depend on
+ * what other stores have sold and refunded. */
 bool agent_want_memberships(struct agent *a, const struct agent_command *c,
 			    const struct agent_loaded *l, struct agent_effects *out);
 

@@ -4,9 +4,9 @@
  * another store goes on with what it knows, this one asks HQ first, and refuses if HQ does not answer.
  *
  * Invariants
- *   RN6  Without a PIN, the lane takes stored value only for the plan that the account bought last, if that sale is not
- *        refunded, and the tier's `paid_until` is today or up to 60 days ago. That sale must be over by then:
- *        the lane could otherwise make `paid_until` today, by a refund of the period before it. */
+ *   RN6  Without a PIN, the lane takes stored value only for the plan that the account bought last of its tier, if no
+ *        refund has ended that sale, and the tier's `paid_until` is today or up to 60 days ago. That sale must be over
+ *        by then, and not wait behind a gap. */
 #include <string.h>
 
 #include "common/core/ledger/draft.h"
@@ -42,11 +42,13 @@ enum code agent_online_top_up(const struct agent_case *x)
 		return code;
 	if (cmd->package != NULL && cmd->paid < package_find(x->t->rules, cmd->package)->price) {
 		x->facts->param = "paid";
-		x->facts->detail = "a lane for online sells a package only at its price";
+		x->facts->detail = DETAIL("线上收银台只能按售价出售次卡",
+					  "a lane for online sells a package only at its price");
 		return CODE_BAD_VALUE;
 	}
 	if (cmd->paid > x->a->online.max - paid_on(x->a, x->t->business_day)) {
-		x->facts->detail = "today's top-ups would exceed online_top_ups_yuan";
+		x->facts->detail = DETAIL("今日充值总额将超过 online_top_ups_yuan",
+					  "today's top-ups would exceed online_top_ups_yuan");
 		return CODE_NO_RULE;
 	}
 	return CODE_OK;
@@ -76,10 +78,10 @@ bool agent_online_lacks_answer(struct agent *a, const struct agent_command *c)
 static bool has_mandate(const struct agent_case *x, const Trib__V1__MembershipPlan *plan)
 {
 	const Trib__V1__MembershipFacts *f = x->l->account->memberships;
-	const Trib__V1__MembershipFact *last = memberships_last(f);
+	const Trib__V1__MembershipFact *last = memberships_last(f, plan->tier);
 	int32_t today = x->t->business_day, until = memberships_paid_until(f, plan->tier, today);
 
-	return last != NULL && last->refunded == 0 && last->ends <= until &&
+	return last != NULL && !last->has_days_used && last->ends <= until &&
 	       strcmp(last->membership->plan, plan->id) == 0 && until <= today &&
 	       until >= today - RENEWAL_LATE_DAYS;
 }
@@ -93,14 +95,16 @@ enum code agent_online_judge_sale(const struct agent_case *x)
 	if (plan == NULL) /* the sale's own decision says so */
 		return CODE_OK;
 	if (x->c->is_renewal && !has_mandate(x, plan)) {
-		x->facts->detail =
+		x->facts->detail = DETAIL(
+			"没有密码时，线上收银台只能续费最近购买且未退款的会员方案，且限于到期日起 60 天内",
 			"without a PIN, a lane for online renews only the plan that was bought last "
-			"and is not refunded, from its last day until 60 days later";
+			"and is not refunded, from its last day until 60 days later");
 		return CODE_PIN_REQUIRED;
 	}
 	if (is_gateway(x->c->sale.tenders[0].type) &&
 	    plan->price > x->a->online.max - paid_on(x->a, x->t->business_day)) {
-		x->facts->detail = "today's payments would exceed online_top_ups_yuan";
+		x->facts->detail = DETAIL("今日收款总额将超过 online_top_ups_yuan",
+					  "today's payments would exceed online_top_ups_yuan");
 		return CODE_STORE_LIMIT_REACHED;
 	}
 	return CODE_OK;
@@ -116,7 +120,9 @@ enum code agent_online_judge_shortage(const struct agent_case *x, enum code code
 	/* HQ answers with mere facts if it may not grant. */
 	if (code == CODE_INSUFFICIENT_HERE && x->c->is_renewal && w->need.amount > 0 &&
 	    w->verdict == AGENT_VERDICT_ANSWERED && w->is_total_known) {
-		x->facts->detail = "HQ grants nothing without a PIN: set renewal_store in hq.conf";
+		x->facts->detail =
+			DETAIL("没有密码时总部不予调拨，请在 hq.conf 中设置 renewal_store",
+			       "HQ grants nothing without a PIN: set renewal_store in hq.conf");
 		return CODE_STORE_LIMIT_REACHED;
 	}
 	return code;
@@ -151,6 +157,7 @@ enum code agent_online_judge_refund(const struct agent_case *x, const struct ref
 {
 	const Trib__V1__Entry *of = x->l->receipt;
 	bool is_own = agent_online_owns_receipt(x);
+	Trib__V1__MembershipFact m;
 
 	if (entry_membership(of) == NULL)
 		return is_own ? CODE_OK : CODE_UNKNOWN_ORDER;
@@ -158,11 +165,12 @@ enum code agent_online_judge_refund(const struct agent_case *x, const struct ref
 		return CODE_UNKNOWN_ORDER;
 	if (is_membership_by_gateway(of) && !how->to_card) /* the money returns to the payer */
 		return CODE_OK;
-	if (how->has_amount &&
-	    how->amount != membership_refund(of->sale->membership, of->sale->payable,
-					     x->l->receipt_refunded, x->t->business_day)) {
+	m = memberships_find(x->l->account->memberships, of, x->l->receipt_refunded);
+	if (how->has_amount && how->amount != membership_refund(&m, x->t->business_day)) {
 		x->facts->param = "amount";
-		x->facts->detail = "a lane for online refunds exactly a membership's days left";
+		x->facts->detail =
+			DETAIL("线上收银台只能按付费会员的剩余天数退款",
+			       "a lane for online refunds exactly a membership's days left");
 		return CODE_BAD_VALUE;
 	}
 	return CODE_OK;

@@ -28,8 +28,18 @@ enum code agent_open_card(struct agent *a, const struct agent_command *c,
 	/* The type comes first. Otherwise a wrong one would show whether the number is in use,
 	 * without a miss and without an entry. */
 	if (!is_account_type(t->rules, type) || strlen(type) >= ACCOUNT_TYPE_MAX) {
-		agent_refuse_value(out, c, "account_type", "the rules have no such account type");
+		agent_refuse_value(out, c, "account_type",
+				   DETAIL("规则中没有这个卡种",
+					  "the rules have no such account type"));
 		return CODE_BAD_VALUE;
+	}
+	if (strcmp(type, "default") != 0 && !c->is_manager) { /* IC20 */
+		struct agent_answer *x = agent_refuse(out, c, CODE_FORBIDDEN);
+
+		x->param = "account_type";
+		x->detail = DETAIL("只有店长收银台可以开这个卡种",
+				   "only a manager's lane opens a card of this type");
+		return CODE_FORBIDDEN;
 	}
 	if (l->has_card)
 		return CODE_CARD_EXISTS;

@@ -26,7 +26,7 @@ bool agent_is_pin_needed(const struct agent_command *c, const struct agent_loade
 		return false;
 	if (c->verb == AGENT_VERB_REDEMPTION)
 		return !is_card_shown;
-	if (c->verb == AGENT_VERB_REFUND) /* only the refund of a top-up asks */
+	if (c->verb == AGENT_VERB_REFUND || c->verb == AGENT_VERB_CANCEL) /* only payouts ask */
 		return true;
 	for (size_t i = 0; i < s->n_tenders; i++) {
 		if (tender_parse(s->tenders[i].type) == TENDER_KIND_STORED_VALUE)
@@ -84,6 +84,7 @@ static enum code on_wrong(struct agent *a, const struct agent_command *c, struct
 	e->order_no = NULL; /* the order did not succeed */
 	e->idempotency_key = NULL;
 	e->has_fingerprint = 0;
+	e->has_cancels = 0;
 	e->body_case = TRIB__V1__ENTRY__BODY_PIN_EVENT;
 	e->pin_event = body;
 	e->has_account = 1;
@@ -115,14 +116,14 @@ enum code agent_refuse_pin(struct agent *a, const struct agent_command *c,
 	return code;
 }
 
-/* Only the card's home makes a verifier, so that it can sell without HQ from now on. */
+/* Only the home and the usual store make a verifier (AV8), so that they can sell without HQ from now on. */
 static enum code judge_by_hq(struct agent *a, const struct agent_command *c,
 			     const struct agent_loaded *l, const struct agent_want *w,
 			     struct agent_effects *out)
 {
 	if (w == NULL || w->pin.found != PIN_RIGHT)
 		return CODE_PIN_UNAVAILABLE; /* unless HQ can be asked */
-	if (l->account->home_store[0] != '\0' || c->pin != AGENT_PIN_GIVEN ||
+	if (!account_is_home_or_usual(l->account) || c->pin != AGENT_PIN_GIVEN ||
 	    !has_room_to_check(a, c->lane))
 		return CODE_OK;
 	agent_effect_add(out, AGENT_DO_LEARN_PIN)->load = c;

@@ -74,6 +74,7 @@ enum code agent_answer_refund_quote(const struct agent_case *x)
 		return code;
 	answer = agent_answer_add(x->out, x->c, AGENT_OUTCOME_REFUND_QUOTED);
 	answer->refund = x->e;
+	answer->payout = agent_is_gesture(x) ? AGENT_PAYOUT_GESTURE : AGENT_PAYOUT_NONE;
 	answer->for_other_cause = other;
 	return CODE_OK;
 }

@@ -60,7 +60,7 @@ struct agent_answer *agent_refuse(struct agent_effects *out, const struct agent_
 }
 
 void agent_refuse_value(struct agent_effects *out, const struct agent_command *c, const char *param,
-			const char *detail)
+			struct detail detail)
 {
 	struct agent_answer *x = agent_refuse(out, c, CODE_BAD_VALUE);
 
@@ -173,7 +173,7 @@ void agent_on_loaded(struct agent *a, const struct agent_command *c, struct agen
 		return; /* nobody waits for an answer */
 	}
 	if (is_quote && c->unlisted_staff != NULL)
-		agent_refuse_value(out, c, c->unlisted_staff, NULL);
+		agent_refuse_value(out, c, c->unlisted_staff, DETAIL(NULL, NULL));
 	else if (is_quote)
 		agent_quote(a, c, l, out);
 	else if (awaits_history(a, c, l, out))
@@ -187,7 +187,7 @@ void agent_on_loaded(struct agent *a, const struct agent_command *c, struct agen
 	else if (is_in_progress(a, c))
 		agent_refuse(out, c, CODE_ORDER_IN_PROGRESS);
 	else if (c->unlisted_staff != NULL)
-		agent_refuse_value(out, c, c->unlisted_staff, NULL);
+		agent_refuse_value(out, c, c->unlisted_staff, DETAIL(NULL, NULL));
 	else
 		agent_decide(a, c, l, out);
 	assert(out->n > 0 && a->n_pending < AGENT_MAX_PENDING);

@@ -206,6 +206,7 @@ static bool ask(struct agent *a, const struct agent_command *c, struct agent_wan
 	want.state = AGENT_WANT_ASKED;
 	want.command = c;
 	want.pin = w->pin;
+	want.crossed_id = w->is_crossed ? w->id : w->crossed_id;
 	want.id = ++a->wants.last_id; /* N1 */
 	want.asked_ms = a->now_ms;
 	want.until_ms = w->until_ms;
@@ -222,8 +223,8 @@ bool agent_want_more(struct agent *a, const struct agent_command *c, const struc
 {
 	struct agent_want want = { .today = t->today };
 
-	if (!want_of(a, c, l, t, code, facts, &want))
-		return false;
+	if (!want_of(a, c, l, t, code, facts, &want)) /* any want brings the memberships */
+		return c->verb == AGENT_VERB_REFUND && agent_want_memberships(a, c, l, out);
 	/* Without a PIN, HQ grants a store only the lots of its own top-ups (W8). */
 	want.has_pin |= (c->verb == AGENT_VERB_SALE || lot_is_issued(want.need.lot)) &&
 			c->pin != AGENT_PIN_ABSENT &&
@@ -260,7 +261,11 @@ bool agent_want_totals(struct agent *a, const struct agent_command *c, const str
 bool agent_want_memberships(struct agent *a, const struct agent_command *c,
 			    const struct agent_loaded *l, struct agent_effects *out)
 {
-	return c->sale.membership != NULL && l->has_account &&
+	bool is_of_membership = c->verb == AGENT_VERB_REFUND ?
+					l->receipt != NULL && entry_membership(l->receipt) != NULL :
+					c->sale.membership != NULL;
+
+	return is_of_membership && l->has_account &&
 	       agent_want_once(a, c, l->account->id, false, out);
 }
 
@@ -360,6 +365,17 @@ bool agent_is_asking(const struct agent *a, uint64_t want)
 	return find_asked((struct agent *)(uintptr_t)a, want) != NULL;
 }
 
+void agent_note_refill(struct agent *a, const uint8_t account[ACCOUNT_ID_BYTES])
+{
+	for (size_t i = 0; i < AGENT_MAX_WANTS && a->wants.n > 0; i++) {
+		struct agent_want *w = &a->wants.list[i];
+
+		w->is_crossed |= w->state == AGENT_WANT_ASKED && w->need.lot == 0 &&
+				 is_needed(w, TRIB__V1__UNIT__UNIT_VALUE) &&
+				 memcmp(w->account, account, ACCOUNT_ID_BYTES) == 0;
+	}
+}
+
 void agent_on_granted(struct agent *a, const uint64_t *ids, size_t n, struct agent_effects *out)
 {
 	a->wants.n_due = 0;
@@ -375,9 +391,13 @@ void agent_on_granted(struct agent *a, const uint64_t *ids, size_t n, struct age
 	for (size_t i = 0; i < AGENT_MAX_WANTS && a->wants.n > 0; i++) {
 		struct agent_want *w = &a->wants.list[i];
 
+		for (size_t k = 0; k < n && w->crossed_id != 0; k++)
+			w->is_crossed |= ids[k] == w->crossed_id;
 		if (w->state == AGENT_WANT_ASKED && w->awaited_down_seq != 0 &&
 		    w->awaited_down_seq <= a->down.accepted.seq)
 			judge(a, w, AGENT_WANT_OVER);
+		else if (w->state == AGENT_WANT_ASKED && w->is_crossed)
+			judge(a, w, AGENT_WANT_MET);
 	}
 	report_due(a, out);
 }

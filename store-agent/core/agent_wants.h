@@ -26,7 +26,9 @@
  *       wants of totals a quarter. Otherwise a program that opens or reads cards in bulk would make
  *       the relay drop the wants of sales.
  *   N7  A verdict can overtake a grant. So a want of a whole lot ends as SHORT only when the store has
- *       the down log as far as HQ had written it. */
+ *       the down log as far as HQ had written it.
+ *   N8  A refill can cross a want of value. HQ cannot meet that want from what it has sent already, so
+ *       the order is judged again, and asks only for what it still lacks. */
 #ifndef TRIB_AGENT_WANTS_H
 #define TRIB_AGENT_WANTS_H
 
@@ -90,6 +92,8 @@ struct agent_want {
 	unsigned rounds; /* wants of this order so far */
 	enum agent_verdict verdict; /* in OVER, and in MET after a look-up */
 	uint64_t awaited_down_seq; /* in ASKED, after the verdict (N7); else 0 */
+	bool is_crossed; /* by a refill (N8) */
+	uint64_t crossed_id; /* of the order's earlier want that was, and that HQ may still meet; or 0 */
 	bool is_total_known; /* HQ reported the account's total, and all holders are online */
 	char holder[16]; /* has the receipt, or most of the account; "": HQ named none */
 	int64_t holder_amount; /* of value */

@@ -28,6 +28,11 @@ uint64_t branch_probe(const struct branch_search *b)
 	return (b->common + b->differs) / 2;
 }
 
+bool branch_may_end(const struct branch_search *b, uint64_t end_seq)
+{
+	return b->differs == 0 && b->common == end_seq;
+}
+
 bool branch_keeps(const Trib__V1__Entry *e)
 {
 	switch ((int)e->body_case) {

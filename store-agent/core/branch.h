@@ -38,6 +38,10 @@ enum branch_step branch_hear(struct branch_search *b, uint64_t end_seq,
 			     bool is_final);
 uint64_t branch_probe(const struct branch_search *b);
 
+/* Whether HQ has booked exactly our journal. Only then may a salvaged journal get its last entry,
+ * upon which HQ releases the incarnation's value. */
+bool branch_may_end(const struct branch_search *b, uint64_t end_seq);
+
 /* ---- writing it again ---- */
 
 /* Whether an entry of the branch is rewritten. Entries that answered HQ or returned something to it

@@ -25,7 +25,7 @@ def number(chain, query):
 
 def wait_quiet(harness, chain):
     """Waits until HQ has sent all that is due, and the stores have it."""
-    harness.wait_until(lambda: not chain.sql("(SELECT 1 FROM trib.prefund_due LIMIT 1) UNION ALL"
+    harness.wait_until(lambda: not chain.sql("(SELECT 1 FROM trib.refill_due LIMIT 1) UNION ALL"
                                              " (SELECT 1 FROM trib.facts_due LIMIT 1)"), 3600)
     chain.wait_booked()
 

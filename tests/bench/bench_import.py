@@ -91,7 +91,7 @@ def run(programs, directory, is_quick):
             runs.row(name, time.monotonic() - began, mib, peak_mib(chain.process("hq").pid),
                      int(chain.sql("SELECT pg_database_size(current_database()) >> 20")[0][0]))
             say(runs.rows[-1])
-            harness.wait_until(lambda chain=chain: not chain.sql("SELECT 1 FROM trib.prefund_due LIMIT 1"), 900)
+            harness.wait_until(lambda chain=chain: not chain.sql("SELECT 1 FROM trib.refill_due LIMIT 1"), 900)
             for when, ms in zip(waits, map(sorted, waits.values())):
                 sales.row(when, len(ms), median(ms), ms[len(ms) * 99 // 100], ms[-1])
                 say(sales.rows[-1])

@@ -11,6 +11,7 @@ executable('bench-single', 'programs/single.c', 'programs/journals_file.c', hq_b
   dependencies: [hq_core, common_pg])
 executable('bench-rules', 'programs/rules.c', dependencies: common_io)
 executable('bench-copy', 'programs/copy.c', dependencies: libpq)
+executable('bench-availability', 'programs/availability.c', dependencies: sim)
 # The program that it is loaded into has SQLite.
 shared_module('bench-record', 'programs/record.c', name_prefix: '', include_directories: root_inc,
   dependencies: sqlite.partial_dependency(compile_args: true, includes: true))

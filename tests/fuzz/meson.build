@@ -36,6 +36,9 @@ found = {
   ],
 }
 
+hq_schemas = custom_target('hq_schemas', output: 'hq_schemas.c',
+  command: [make_routes, 'schemas', '@OUTPUT@'], depend_files: routes_inputs)
+
 # name: [further sources, dependency, libraries, link arguments]
 foreach name, parts : {
   'envelope': [[], common_io, [], []],
@@ -43,6 +46,7 @@ foreach name, parts : {
   'ingest': [['messages.c'], [hq_core, common_io], [], []],
   'rules': [[], common_io, [], []],
   'form': [files('../../crm/io/page/form.c'), common_io, [], []],
+  'validator': [[hq_schemas], common_call, [], []],
   'export': [[], ctl_readers, [], []],
   'bill': [[], common_formats, [], []],
   'callback': [[crm_gateways, crm_providers], crm_gateways_need, [],

@@ -1,4 +1,5 @@
-"""Adapts pytest to these tests: the order of classes, cleanups, interrupts, and the lines that a run prints."""
+"""Adapts pytest to these tests: the order of classes, cleanups, interrupts, and the lines that a run prints.
+It also checks each answer of HQ that a test has received against api/hq.json."""
 
 import faulthandler
 import itertools
@@ -12,6 +13,7 @@ import pytest
 from xdist.scheduler import LoadScopeScheduling
 
 import ports
+import web
 
 CLEANUP_SECONDS = 120  # after a test's time limit; then its process prints all stacks and exits
 EARLY_LINES = 30  # of a failure, which are printed at once
@@ -26,6 +28,8 @@ for variable in ("COLUMNS", "LINES"):
 for variable in [name for name in os.environ if name.startswith(("LANG", "LC_"))]:
     del os.environ[variable]
 os.environ["LANG"] = "C.UTF-8"
+
+web.hq_answers = set()
 
 
 def dotted(nodeid):
@@ -61,6 +65,27 @@ def pytest_xdist_make_scheduler(config, log):
     return InOrder(config, log)
 
 
+def check_hq_answers():
+    """Fail if an answer since the last check does not fit the contract. A check at the time of the request would change
+    the test's timing, and a thread or a polling loop could hide its failure."""
+    faults = {}
+    while web.hq_answers:
+        from hq_case import HQ  # only a test that has called HQ needs the contract
+        method, target, status, *content = web.hq_answers.pop()
+        for fault in HQ.answer_errors(method, target, status, *content):
+            faults[fault] = f"{method} {target[:100]}: {status}"
+    if faults:
+        pytest.fail("\n".join(["answers of HQ do not fit api/hq.json:",
+                               *(f"{fault} ({call})" for fault, call in sorted(faults.items()))]), pytrace=False)
+
+
+@pytest.fixture(autouse=True)
+def hq_answers():
+    """The answers to a class's setup count for its first test."""
+    yield
+    check_hq_answers()
+
+
 @pytest.fixture(scope="class", autouse=True)
 def class_cleanups(request):
     """pytest 7 ignores a class cleanup that fails, and runs no cleanup after a time limit has ended setUpClass()."""
@@ -69,6 +94,7 @@ def class_cleanups(request):
     request.cls.doClassCleanups()
     for _, error, _ in errors + request.cls.tearDown_exceptions:
         raise error
+    check_hq_answers()
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -76,6 +102,7 @@ def module_cleanups():
     """pytest does not run unittest's module cleanups. A worker runs many modules, so it also releases their ports."""
     yield
     ports.release_all()
+    web.hq_ports.clear()
     unittest.doModuleCleanups()
 
 

@@ -6,7 +6,6 @@
 
 #define CUT_MS 40000 /* at most: longer than either end of a link waits */
 #define MAX_DAYS 5 /* agents accept an unconfirmed clock for a week only */
-#define DAY_MS (UINT64_C(26) * 3600 * 1000)
 
 void fault_begin(struct world *w)
 {
@@ -119,9 +118,9 @@ static void draw_assignments(struct world *w, struct host *b)
 
 static void pass_a_day(struct world *w)
 {
-	if (w->now_ms > MAX_DAYS * DAY_MS)
+	if (w->now_ms > MAX_DAYS * WORLD_DAY_MS)
 		return;
-	w->now_ms += DAY_MS; /* events of that time run late */
+	w->now_ms += WORLD_DAY_MS; /* events of that time run late */
 	w->slept_ms = w->now_ms;
 	world_trouble(w);
 	for (size_t i = 0; i < w->n_stores; i++) {

@@ -163,6 +163,12 @@
 	X(SURPLUS_RETURNED, "the keep rules returned value")                                    \
 	X(SURPLUS_PINNED, "the keep rules waited for an order")                                 \
 	X(IDLE_RETURNED, "an idle account was returned")                                        \
+	X(USUAL_CHANGED, "another store became the usual one")                                  \
+	X(USUAL_FORGOTTEN, "a usual store was closed, or its host was revoked")                 \
+	X(REFILLED, "a usual store was refilled")                                               \
+	X(REFILL_OFFLINE, "a refill waited for its store")                                      \
+	X(REFILL_AFTER_WANT, "a refill waited for a want")                                      \
+	X(REFILL_LIMITED, "a refill reached the quota")                                         \
 	X(RECEIPT_RECALLED, "a receipt was handed over")                                        \
 	X(RECEIPT_MOVED_TWICE, "a receipt moved twice")                                         \
 	X(RECEIPT_BACK, "a receipt came back to the store that sold")                           \

@@ -51,6 +51,9 @@
 	X(PACKAGE_SPENT, "package-spent", "an ordinary sale takes a package lot")                \
 	X(USE_SPLIT, "use-split", "a grant splits a use")                                        \
 	X(COUPON_TWICE, "coupon-twice", "a coupon comes back twice")                             \
+	X(REFILL_OFFLINE, "refill-offline", "a refill goes to a store that is offline")          \
+	X(REFILL_WANTED, "refill-wanted", "a refill does not wait for an open want")             \
+	X(USUAL_UNGRANTED, "usual-ungranted", "a store becomes the usual one without a grant")   \
 	X(POOL_UNGUARDED, "pool-unguarded", "a grant is written again where its outcome is unknown")
 
 enum mutant {

@@ -1,6 +1,7 @@
 #include "tests/sim/net.h"
 
 #include "tests/sim/hq/hq.h"
+#include "tests/sim/oracle.h"
 #include "tests/sim/relay/sim_relay.h"
 #include "tests/sim/store/host.h"
 
@@ -62,6 +63,8 @@ static void deliver(struct world *w, void *subject, uint64_t n)
 	if (l->host != NULL && host_is_copy(l->host) && fault_ends_copy(l->host))
 		return;
 	say(w, p);
+	if (!l->is_cut && l->host != NULL && p->m.is_up)
+		oracle_on_host_message(l->host);
 	if (l->is_cut)
 		break_soon(w, l, p->m.connection, OFFLINE_WITHIN_MS);
 	else if (l->host != NULL && p->m.is_up)

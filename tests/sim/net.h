@@ -68,6 +68,7 @@ struct message {
 	bool is_up;
 	uint32_t stream;
 	uint32_t streams; /* a bit for each */
+	const uint64_t *heard_ms; /* a relay's HEARTBEAT to HQ: as in `struct sim_relay` */
 	uint32_t connection;
 	struct position own, peer;
 	const struct run *run; /* that a host's Hello names, or its heartbeat claims; or NULL */

@@ -100,7 +100,8 @@ void oracle_fail(const struct host *b, const Trib__V1__Entry *e, const char *why
 }
 
 /* The amount refunded from the receipt by entries that were not yet booked when their incarnation
- * was fenced. If `sign` is -1, the amount of refunds that such entries have undone. */
+ * was fenced. If `sign` is -1, the amount of refunds that such entries have undone. If it is 0, the
+ * number of both: the refund of a sale that a coupon has paid has no amount. */
 static int64_t refunded_late(const struct world *w, const struct receipt_key *key, int sign)
 {
 	struct receipt_change c;
@@ -114,8 +115,8 @@ static int64_t refunded_late(const struct world *w, const struct receipt_key *ke
 			if (seq <= of->fenced_seq && !of->t->entries[seq].was_quarantined)
 				continue;
 			if (receipt_change_of(b->t->entries[seq].entry, &c) &&
-			    c.amount * sign > 0 && memcmp(&c.key, key, sizeof(*key)) == 0)
-				sum += c.amount;
+			    c.amount * sign >= 0 && memcmp(&c.key, key, sizeof(*key)) == 0)
+				sum += sign != 0 ? c.amount : 1;
 		}
 	}
 	return sum;
@@ -123,7 +124,7 @@ static int64_t refunded_late(const struct world *w, const struct receipt_key *ke
 
 bool oracle_is_refunded_late(const struct world *w, const struct receipt_key *key)
 {
-	return refunded_late(w, key, 1) != 0 || refunded_late(w, key, -1) != 0;
+	return refunded_late(w, key, 0) > 0;
 }
 
 static void see_receipt(struct world *w, const Trib__V1__Entry *e)

@@ -55,6 +55,11 @@
  *   I26 Only the refund that completes a sale puts its coupons back, with their old terms. Undoing
  *       that refund takes them again (EN7). So they are back at most once; late entries are exempt.
  *       I1 to I3 hold for coupons as for value, from the time when HQ has issued them.
+ *   I28 Apart from the home, a store becomes the usual one only after HQ has granted its host value of
+ *       the account for a want (AV6).
+ *   I29 HQ decides no refill beyond the store's target (AV2), for an offline store (AV3), while the
+ *       account has an open want (AV4) or is in quarantine there, or beyond the quota (AV7). I1 to I3
+ *       hold for refills as for any grant (AV1).
  *
  * Invariants that hold at rest, when faults and orders have stopped (rest.h)
  *   I10 HQ has booked every entry that a reachable host or relay has. No want or recall is open, no
@@ -67,7 +72,8 @@
  *   I23 If a host was restored from a disk image, HQ has booked each entry of the image and each
  *       order of the resulting branch exactly once. For I1, I2 and I15, an entry of the branch
  *       counts only from the time when HQ books it.
- *   I27 The books have each coupon that HQ has issued, unless fault_may_lose(). */
+ *   I27 The books have each coupon that HQ has issued, unless fault_may_lose().
+ *   I30 No grant follows the returns of idle accounts (AV5). */
 #ifndef TRIB_SIM_ORACLE_H
 #define TRIB_SIM_ORACLE_H
 
@@ -94,6 +100,12 @@ void oracle_on_duplicate(const struct host *b, const struct message *hello, cons
 
 /* Call this when HQ writes a grant. Checks I24. */
 void oracle_on_grant(struct world *w, const struct wants_asked *asked, const Trib__V1__Grant *g);
+
+/* Call these when a host's message reaches a relay, when HQ makes the host's store the usual one, and
+ * when HQ decides to refill it. They check I28 and I29. */
+void oracle_on_host_message(const struct host *b);
+void oracle_on_usual_store(const struct host *b, size_t member);
+void oracle_on_refill(const struct host *b, size_t member, int64_t amount);
 
 /* Check I1 to I6, I8 and I24 to I26; fails the chain where one does not hold. */
 void oracle_check(struct world *w);

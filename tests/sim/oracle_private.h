@@ -46,6 +46,7 @@ struct oracle {
 	const Trib__V1__Entry *last_coupon;
 	struct oracle_backup *backup; /* or NULL */
 	uint64_t once_booked[WORLD_MAX_HOSTS]; /* before HQ was restored */
+	uint64_t heard_ms[WORLD_MAX_HOSTS]; /* when a message of the host last reached a relay */
 	bool may_release[WORLD_MAX_HOSTS];
 	uint32_t *successes; /* by order number, a bit for each incarnation */
 	struct truth truths[WORLD_MAX_ACCOUNTS];

@@ -162,7 +162,7 @@ static void see_loss(struct world *w, size_t member, const struct entry_row *row
 	struct truth *t = &w->oracle->truths[member];
 	int64_t lost = 0;
 
-	if (!e->has_account || world_member(w, e->account.data) != member)
+	if (world_customer(w, e) != member)
 		return;
 	if (e->late_of != NULL)
 		see_branch(w, t, row);

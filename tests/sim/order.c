@@ -123,7 +123,8 @@ void order_command(const struct order *o, struct agent_command *ret)
 		c.redemption = (struct redemption_command){ .points = o->amount, .item = "mug" };
 		break;
 	case AGENT_VERB_CANCEL:
-		c.card_no = NULL;
+		if (o->cancel != AGENT_VERB_TOP_UP && !o->of->to_card)
+			c.card_no = NULL;
 		c.order_no = o->of->order_no;
 		c.cancel = o->cancel;
 		break;

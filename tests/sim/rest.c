@@ -51,13 +51,18 @@ static bool keeps_too_much(const struct host *b, size_t member)
 {
 	const struct account_row *row = &b->t->accounts[member];
 	const Trib__V1__AccountType *type = rules_account_type(b->w->rules, "default");
-	int64_t keep = row->account.home_store[0] == '\0' ? type->offline_keep :
-							    type->offline_keep_away;
+	const struct account *a = &row->account;
+	int64_t keep = type->offline_keep_away;
 	struct balance here;
 
 	if (!row->is_known || host_is_replaced(b))
 		return false;
-	account_balance(&row->account, world_today(b->w), &here);
+	account_balance(a, world_today(b->w), &here);
+	if (a->usual_store == ACCOUNT_USUAL_HERE)
+		keep = rules_target(type, here.principal + here.bonus + a->elsewhere.principal +
+						  a->elsewhere.bonus);
+	else if (a->usual_store == ACCOUNT_USUAL_UNNAMED && a->home_store[0] == '\0')
+		keep = type->offline_keep;
 	return here.principal + here.bonus > keep;
 }
 
@@ -96,6 +101,8 @@ static const char *unrest(const struct world *w, const struct host **ret)
 		return "waits for an operator";
 	if (!w->hq->is_on || wants_n(w->hq->wants) > 0 || w->hq->is_writing)
 		return "waits for HQ";
+	if (hq_has_refill_work(w->hq))
+		return "waits for a refill";
 	for (size_t i = 0; i < w->n_relays; i++) {
 		if (w->hq->t->relay_of[w->relays[i]->region]->no < i)
 			return "waits for a new relay";
@@ -119,7 +126,7 @@ static const char *unrest(const struct world *w, const struct host **ret)
 	return why;
 }
 
-static void wait_for_rest(struct world *w)
+void rest_wait(struct world *w)
 {
 	const struct host *b;
 
@@ -130,6 +137,36 @@ static void wait_for_rest(struct world *w)
 	}
 	world_fail(w, "%s.%u does not come to rest: it %s", b->id.store, b->id.incarnation,
 		   unrest(w, &b));
+}
+
+/* All that has ever left the pool. */
+static int64_t sum_granted(const struct world *w)
+{
+	int64_t sum = 0;
+
+	for (size_t i = 0; i < w->n_members; i++) {
+		for (size_t k = 0; k < w->hq->t->accounts[i].n_lots; k++)
+			sum += w->hq->t->accounts[i].rows[k].moved;
+	}
+	return sum;
+}
+
+void rest_for_days(struct world *w, uint64_t days)
+{
+	int64_t granted;
+
+	w->now_ms += days * WORLD_DAY_MS;
+	w->slept_ms = w->now_ms;
+	hq_kick(w->hq); /* the quotas allow more again */
+	rest_wait(w); /* all links have timed out */
+	granted = sum_granted(w);
+	for (size_t i = 0; i < w->n_stores; i++) {
+		if (w->stores[i]->is_on)
+			host_look_for_idle(w->stores[i]);
+	}
+	rest_wait(w);
+	if (sum_granted(w) != granted) /* I30 */
+		world_fail(w, "HQ grants value, though nobody trades");
 }
 
 /* ---- and what can be done then ---- */
@@ -283,15 +320,17 @@ void rest(struct world *w)
 	}
 	for (size_t i = 0; i < w->n_relays; i++)
 		w->relays[i]->line.is_cut = false;
-	wait_for_rest(w);
+	rest_wait(w);
 	for (size_t i = 0; i < w->n_hosts; i++) {
 		if (is_lost(w->hosts[i]))
 			fault_release(w, w->hosts[i]);
 	}
-	wait_for_rest(w);
+	rest_wait(w);
+	if (prng_chance(&w->prng, 200))
+		rest_for_days(w, 1);
 	use_up(w, (size_t)(w->how.seed % w->n_members));
 	spend_all(w);
 	refund_one(w);
-	wait_for_rest(w);
+	rest_wait(w);
 	oracle_check_books(w);
 }

@@ -11,4 +11,10 @@
  * between, spend all of each account at one store, and refund a sale at another store. */
 void rest(struct world *w);
 
+/* Let time pass until I10 of oracle.h holds. Fails the chain if that takes too long. */
+void rest_wait(struct world *w);
+
+/* At rest: let days pass without trade, and let the stores return what is idle then. Checks I30. */
+void rest_for_days(struct world *w, uint64_t days);
+
 #endif

@@ -31,11 +31,11 @@ extern struct world scene;
 			fail_msg("%s", scene.why); \
 	} while (0)
 
-/* Begin a chain with n_stores stores, where the card's home may keep offline_keep. Store A opens
+/* Begin a chain with n_stores stores, where the usual store may keep offline_keep. Store A opens
  * the card. */
 void scene_begin(unsigned n_stores, int64_t offline_keep);
 
-/* Set what stores other than the card's home may keep from now on. At the beginning it is 0. */
+/* Set what stores other than the usual one may keep from now on. At the beginning it is 0. */
 void scene_keep_away(int64_t amount);
 
 /* Send a new order, and return when its till has the answer. */

@@ -73,7 +73,7 @@ static Trib__V1__AccountType *account_type(struct world *w)
 				    TRIB__V1__CLAWBACK__CLAWBACK_DEBT;
 	t->offline_keep = keeps[prng_between(&w->prng, 0, 3)];
 	t->offline_keep_away = prng_chance(&w->prng, 250) ? 200 : 0;
-	t->idle_days = 1;
+	t->idle_days = 0; /* an account is idle on the next day */
 	t->has_top_up_max = t->has_balance_max = 1;
 	t->top_up_max = AMOUNT_MAX;
 	t->balance_max = prng_chance(&w->prng, 200) ? 20000 : AMOUNT_MAX;
@@ -209,6 +209,7 @@ void setup_chain(struct world *w)
 	make_members(w);
 	make_weather(w);
 	fault_begin(w);
+	w->refill_quota = !w->how.is_scene && prng_chance(&w->prng, 200) ? 3000 : HELD_MAX;
 	w->n_stores = w->how.n_stores != 0 ? w->how.n_stores :
 					     (size_t)prng_between(&w->prng, 2, WORLD_MAX_STORES);
 	oracle_create(w);

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "tests/sim/rest.h"
 #include "tests/sim/setup.h"
 
 /* Case H1: the home store keeps 2000 of what it took, and the rest goes to the pool. */
@@ -151,7 +152,8 @@ static void h8_late_entries_of_a_replaced_host_spend_what_was_stranded(void **st
 	scene_find(old);
 	assert_int_equal(scene.hq->t->streams[old->stream].t->n_entries, old->t->n_entries);
 	assert_int_equal(scene_books(HQ_INCARNATION(old->stream)), 0);
-	assert_int_equal(scene_books(HQ_POOL), 8500); /* its incarnation has ended */
+	assert_int_equal(scene_books(HQ_POOL), 6500); /* its incarnation has ended */
+	assert_int_equal(scene_held(scene.stores[STORE_A]), 2000); /* by a refill */
 }
 
 /* Another store's sale may reach HQ before the top-up that it needs is booked. */
@@ -287,6 +289,7 @@ static void a_host_that_has_a_whole_lot_is_granted_another_one(void **state)
 
 	SCENE_WATCH();
 	scene_begin(2, 5000);
+	scene.refill_quota = 0; /* a refill would leave A no room for its refund */
 	spend_twice(sales);
 	assert_int_equal(refund_at(STORE_B, sales[0])->answer.code, CODE_OK);
 	assert_int_equal(refund_at(STORE_A, sales[1])->answer.code, CODE_OK);
@@ -343,6 +346,7 @@ static void a_sale_of_a_damaged_slice_is_written_off_and_so_is_its_refund(void *
 
 	SCENE_WATCH();
 	scene_begin(2, 5000);
+	scene.refill_quota = 0; /* a refill would leave A no room for its refund */
 	assert_int_equal(scene_order(STORE_A, AGENT_VERB_TOP_UP, 1000)->answer.code, CODE_OK);
 	first = scene_order(STORE_A, AGENT_VERB_SALE, 600);
 	fault_damage(&scene, scene.stores[STORE_A], 0);
@@ -442,6 +446,99 @@ static void a_late_refund_does_not_keep_the_receipts_holder_from_returning_the_c
 	assert_int_equal(scene.marks.count[MARK_QUARANTINED], 0);
 }
 
+static void trade(size_t store, enum agent_verb verb, int64_t amount)
+{
+	assert_int_equal(scene_order(store, verb, amount)->answer.code, CODE_OK);
+	scene_settle();
+}
+
+static void assert_held(int64_t by_a, int64_t by_b, int64_t by_pool)
+{
+	assert_int_equal(scene_held(scene.stores[STORE_A]), by_a);
+	assert_int_equal(scene_held(scene.stores[STORE_B]), by_b);
+	assert_int_equal(scene_books(HQ_POOL), by_pool);
+	assert_int_equal(scene_under_way(), 0);
+}
+
+static void begin_with_reserve(void)
+{
+	scene_begin(2, 100000);
+	scene.rules->account_types[0]->balance_max = 100000;
+	trade(STORE_A, AGENT_VERB_TOP_UP, 60000);
+	assert_held(40000, 0, 20000);
+}
+
+static void the_usual_store_is_refilled_below_half_of_its_target(void **state)
+{
+	(void)state;
+	SCENE_WATCH();
+	begin_with_reserve();
+	trade(STORE_A, AGENT_VERB_SALE, 20000);
+	assert_held(20000, 0, 20000);
+	trade(STORE_A, AGENT_VERB_SALE, 13000);
+	assert_held(18000, 0, 9000);
+}
+
+static void two_sales_in_a_row_move_the_target_to_another_store(void **state)
+{
+	(void)state;
+	SCENE_WATCH();
+	begin_with_reserve();
+	trade(STORE_B, AGENT_VERB_SALE, 3000);
+	assert_held(38000, 0, 19000);
+	trade(STORE_B, AGENT_VERB_SALE, 3000);
+	assert_held(0, 36000, 18000);
+}
+
+static void a_refill_waits_in_the_pool_while_its_store_is_offline(void **state)
+{
+	(void)state;
+	SCENE_WATCH();
+	scene_begin(2, 100000);
+	scene_cut(STORE_A);
+	world_go_on(&scene, 2 * HQ_REACH_MS);
+	trade(STORE_B, AGENT_VERB_TOP_UP, 15000);
+	assert_held(0, 0, 15000);
+	scene_heal(STORE_A);
+	assert_held(10000, 0, 5000);
+}
+
+static void a_refill_beyond_the_quota_is_completed_on_the_next_day(void **state)
+{
+	(void)state;
+	SCENE_WATCH();
+	begin_with_reserve();
+	scene.refill_quota = 8000;
+	trade(STORE_A, AGENT_VERB_SALE, 40000);
+	assert_held(8000, 0, 12000);
+	rest_for_days(&scene, 1);
+	assert_held(13334, 0, 6666);
+}
+
+static void an_idle_account_stays_in_the_pool(void **state)
+{
+	(void)state;
+	SCENE_WATCH();
+	begin_with_reserve();
+	rest_for_days(&scene, 1);
+	assert_held(0, 0, 60000);
+}
+
+static void a_sale_of_everything_succeeds_wherever_it_meets_a_refill(void **state)
+{
+	(void)state;
+	SCENE_WATCH();
+	for (uint64_t ms = 1500; ms < 3000; ms += 25) {
+		for (size_t store = STORE_A; store <= STORE_B; store++) {
+			begin_with_reserve();
+			assert_int_equal(scene_order(STORE_A, AGENT_VERB_SALE, 40000)->answer.code,
+					 CODE_OK);
+			world_go_on(&scene, ms);
+			trade(store, AGENT_VERB_SALE, 20000);
+		}
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -466,6 +563,12 @@ int main(void)
 		cmocka_unit_test(a_refund_is_not_undone_while_its_coupon_is_used_again),
 		cmocka_unit_test(
 			a_late_refund_does_not_keep_the_receipts_holder_from_returning_the_coupon),
+		cmocka_unit_test(the_usual_store_is_refilled_below_half_of_its_target),
+		cmocka_unit_test(two_sales_in_a_row_move_the_target_to_another_store),
+		cmocka_unit_test(a_refill_waits_in_the_pool_while_its_store_is_offline),
+		cmocka_unit_test(a_refill_beyond_the_quota_is_completed_on_the_next_day),
+		cmocka_unit_test(an_idle_account_stays_in_the_pool),
+		cmocka_unit_test(a_sale_of_everything_succeeds_wherever_it_meets_a_refill),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -58,7 +58,7 @@ static struct order *some_new(struct world *w, enum agent_verb verb, int64_t amo
 
 static struct order *top_up(struct world *w)
 {
-	static const int64_t tops[] = { 20, 1000, 10000 };
+	static const int64_t tops[] = { 20, 1000, 3 * RULES_TARGET_MIN };
 	int64_t top = tops[roll(w, 0, 2)];
 
 	return some_new(w, AGENT_VERB_TOP_UP, roll(w, 1, top));

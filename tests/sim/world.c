@@ -47,9 +47,18 @@ size_t world_member(struct world *w, const uint8_t id[ACCOUNT_ID_BYTES])
 	world_fail(w, "an account that nobody has");
 }
 
+bool world_is_nobody(const uint8_t id[ACCOUNT_ID_BYTES])
+{
+	static const uint8_t nobody[ACCOUNT_ID_BYTES];
+
+	return memcmp(id, nobody, ACCOUNT_ID_BYTES) == 0;
+}
+
 size_t world_customer(struct world *w, const Trib__V1__Entry *e)
 {
-	return e->has_account ? world_member(w, e->account.data) : WORLD_WALK_INS;
+	if (!e->has_account || world_is_nobody(e->account.data))
+		return WORLD_WALK_INS;
+	return world_member(w, e->account.data);
 }
 
 void world_say(const struct world *w, const char *format, ...)

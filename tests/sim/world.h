@@ -43,6 +43,7 @@
 #define WORLD_WALK_INS WORLD_MAX_ACCOUNTS /* in place of a member */
 #define WORLD_COUPON_RULES 2
 #define WORLD_WHY_BYTES 1024
+#define WORLD_DAY_MS (UINT64_C(24) * 3600 * 1000)
 #define WORLD_STEPS 400 /* orders of a chain, unless n_steps says otherwise */
 
 struct host;
@@ -101,6 +102,7 @@ struct world {
 	struct oracle *oracle;
 	struct net net;
 	struct faults faults;
+	int64_t refill_quota; /* of a store for a day, in fen */
 	uint64_t n_coupons; /* numbers that HQ has used: it skips them after a restore */
 	bool is_resting; /* no new orders, no new faults */
 	uint64_t slept_ms; /* when a fault last moved the time on by a day */
@@ -166,6 +168,9 @@ struct arena *world_arena(struct world *w);
 
 /* The index of the member whose account it is. Fails the chain if nobody has it. */
 size_t world_member(struct world *w, const uint8_t id[ACCOUNT_ID_BYTES]);
+
+/* Whether the id is that of no account, as in the recall that follows a refill. */
+bool world_is_nobody(const uint8_t id[ACCOUNT_ID_BYTES]);
 
 /* The entry's member; WORLD_WALK_INS if it has no account. */
 size_t world_customer(struct world *w, const Trib__V1__Entry *e);

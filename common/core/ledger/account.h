@@ -27,6 +27,7 @@
 
 #include "common/core/err.h"
 #include "common/core/ledger/bearers.h"
+#include "common/core/ledger/tier_list.h"
 #include "entry.pb-c.h"
 
 #define ACCOUNT_ID_BYTES 16
@@ -102,14 +103,22 @@ struct account_cards {
 	uint8_t merged_into[ACCOUNT_ID_BYTES];
 	char old_system[16]; /* "": the money is in this system */
 	uint64_t pin_no;
-	int64_t prefunded_ms; /* when HQ granted value to this store without a want; 0: never */
+	int64_t refilled_ms; /* when HQ granted value to this store without a want; 0: never */
+};
+
+/* Which store HQ has named as the account's usual store. */
+enum account_usual {
+	ACCOUNT_USUAL_UNNAMED,
+	ACCOUNT_USUAL_HERE,
+	ACCOUNT_USUAL_ELSEWHERE
 };
 
 struct account {
 	uint8_t id[ACCOUNT_ID_BYTES];
 	bool is_none; /* see account_init_none() */
 	char type[ACCOUNT_TYPE_MAX];
-	char tier[ACCOUNT_TYPE_MAX]; /* "" is none */
+	char tier[ACCOUNT_TYPE_MAX]; /* earned or given; "" is none */
+	struct tier_list paid_tiers; /* they hold beside it */
 	int32_t status; /* enum account_status */
 	int32_t member; /* enum account_member */
 	uint8_t birth_month, birth_day; /* of its member, from 1; 0: not known here */
@@ -119,11 +128,12 @@ struct account {
 	uint64_t tier_seq; /* our last top-up that gave a tier; 0: none */
 	int64_t points_owed;
 	char home_store[16]; /* "": this store */
+	int32_t usual_store; /* enum account_usual */
 	int64_t facts_as_of_ms; /* when HQ last reported on the account; 0: never */
 	uint64_t facts_down_seq; /* where the down log ended at that time */
 	struct balance elsewhere; /* what other nodes held then, and what went to HQ since */
 	struct account_cards cards;
-	/* Borrowed, and loaded only for the sale of a membership: see membership.h. NULL: none. */
+	/* Borrowed, and loaded only to sell or refund a membership: see membership.h. NULL: none. */
 	const struct Trib__V1__MembershipFacts *memberships;
 	uint32_t n_slices, n_item_lots;
 	struct slice slices[ACCOUNT_MAX_SLICES];
@@ -141,6 +151,12 @@ void account_init_none(struct account *a);
 static inline bool account_is_leaving(const struct account *a)
 {
 	return a->cards.is_merged || a->cards.is_sent_back;
+}
+
+/* True if this store may have a verifier of the account's PIN (AV8). */
+static inline bool account_is_home_or_usual(const struct account *a)
+{
+	return a->home_store[0] == '\0' || a->usual_store == ACCOUNT_USUAL_HERE;
 }
 
 /* Days since 1970-01-01 of the first of a month (1 to 12), Gregorian, years 1969 to 9999. */

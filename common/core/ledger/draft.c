@@ -44,6 +44,20 @@ bool draft_is_entry_of(const Trib__V1__Entry *e, const struct account *acc)
 	       memcmp(e->account.data, acc->id, ACCOUNT_ID_BYTES) == 0;
 }
 
+static int copy_paid_tiers(const struct tier_list *l, struct arena *a, struct draft_customer *c)
+{
+	c->paid_tiers = arena_alloc(a, l->n * sizeof(*c->paid_tiers));
+	if (c->paid_tiers == NULL)
+		return ERR_FULL;
+	for (size_t i = 0; i < l->n; i++) {
+		c->paid_tiers[i] = arena_strdup(a, l->names[i]);
+		if (c->paid_tiers[i] == NULL)
+			return ERR_FULL;
+	}
+	c->n_paid_tiers = l->n;
+	return 0;
+}
+
 int draft_customer(const struct till_context *t, const struct account *acc, struct arena *a,
 		   struct draft_customer *ret)
 {
@@ -56,6 +70,8 @@ int draft_customer(const struct till_context *t, const struct account *acc, stru
 	};
 
 	if (c.account_type == NULL || (acc->tier[0] != '\0' && c.tier == NULL))
+		return ERR_FULL;
+	if (acc->paid_tiers.n > 0 && copy_paid_tiers(&acc->paid_tiers, a, &c) < 0)
 		return ERR_FULL;
 	*ret = c;
 	return 0;
@@ -226,7 +242,7 @@ bool draft_overfills(const struct draft *d, const struct account *acc, struct ti
 	return facts->is_overfull;
 }
 
-enum code draft_refuse_qty(struct arena *a, size_t index, const char *detail,
+enum code draft_refuse_qty(struct arena *a, size_t index, struct detail detail,
 			   struct till_facts *facts)
 {
 	char param[40] = "lines[";

@@ -25,6 +25,8 @@ bool draft_is_entry_of(const Trib__V1__Entry *e, const struct account *acc);
 /* What rules may ask about the customer, as an entry records it. */
 struct draft_customer {
 	char *account_type, *tier; /* in the arena; tier may be NULL */
+	char **paid_tiers; /* in the arena */
+	size_t n_paid_tiers;
 	bool is_birthday, is_first_purchase;
 };
 
@@ -92,8 +94,8 @@ int MUST_CHECK draft_undo_points(struct draft *d, const struct account *acc, int
 bool draft_overfills(const struct draft *d, const struct account *acc, struct till_facts *facts);
 
 /* Refuse the quantity of the request's line with this index, because it seems to count pieces, not
- * thousandths. `detail` is static. Returns CODE_BAD_VALUE, or CODE_INTERNAL if the arena is full. */
-enum code draft_refuse_qty(struct arena *a, size_t index, const char *detail,
+ * thousandths. Returns CODE_BAD_VALUE, or CODE_INTERNAL if the arena is full. */
+enum code draft_refuse_qty(struct arena *a, size_t index, struct detail detail,
 			   struct till_facts *facts);
 
 /* Put account, effects, points_owed and the rules version into *ret_entry, whose body is set.

@@ -256,19 +256,13 @@ static const char *cancelled_fault(const Trib__V1__Entry *e)
 }
 
 /* These kinds move nothing, so checking the bounds of their bodies is enough. */
-const struct entry_kind kind_day_sealed = { .zh = "日结",
-					    .is_from_store = true,
-					    .fault = seal_fault };
-const struct entry_kind kind_pin_event = { .zh = "支付密码",
-					   .is_from_store = true,
-					   .fault = pin_fault };
+const struct entry_kind kind_day_sealed = { .is_from_store = true, .fault = seal_fault };
+const struct entry_kind kind_pin_event = { .is_from_store = true, .fault = pin_fault };
 const struct entry_kind kind_order_cancelled = {
-	.zh = "订单撤销",
 	.is_from_store = true,
 	.fault = cancelled_fault,
 };
 const struct entry_kind kind_receipt_handed_over = {
-	.zh = "小票移交",
 	.is_from_store = true,
 	.fault = handed_over_fault,
 };

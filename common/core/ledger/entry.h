@@ -69,6 +69,14 @@ const Trib__V1__Refund *entry_refund(const Trib__V1__Entry *e);
 /* The same for the refund of a top-up. */
 const Trib__V1__RefundTopUp *entry_refund_top_up(const Trib__V1__Entry *e);
 
+/* The store whose revenue the entry changes. That is its own, unless it refunds another store's service. */
+static inline int32_t entry_revenue_store(const Trib__V1__Entry *e)
+{
+	const Trib__V1__Refund *b = entry_refund(e);
+
+	return b != NULL && b->is_service && b->has_of_node ? b->of_node : e->node;
+}
+
 /* True if the entry is a walk-in sale, or a refund of one, or the reversal of such a refund. These have no
  * account, and so no effects. */
 static inline bool entry_is_walk_in(const Trib__V1__Entry *e)

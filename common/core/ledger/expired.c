@@ -135,7 +135,6 @@ static int64_t principal_of(const Trib__V1__Entry *e)
 }
 
 const struct entry_kind kind_expired = {
-	.zh = "到期作废",
 	.is_from_store = true,
 	.moves_value = true,
 	.amount = principal_of,
@@ -169,13 +168,13 @@ static int fold_revived(struct folding *f)
 
 static const char *revived_fault(const Trib__V1__Entry *e)
 {
-	return e->revived->reason[0] != '\0' && text_is_valid(e->revived->reason, REASON_MAX) ?
+	return e->revived->reason[0] != '\0' &&
+			       text_is_valid(e->revived->reason, DECISION_REASON_MAX) ?
 		       NULL :
 		       "the reason is not valid";
 }
 
 const struct entry_kind kind_revived = {
-	.zh = "恢复余额",
 	.moves_value = true,
 	.amount = principal_of,
 	.fault = revived_fault,

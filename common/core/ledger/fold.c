@@ -232,7 +232,8 @@ static int check_header(struct folding *f)
 {
 	const Trib__V1__Entry *e = f->e;
 	bool is_hq = !kind_of(e)->is_from_store || e->body_case == TRIB__V1__ENTRY__BODY_EXPIRED ||
-		     e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP;
+		     e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP ||
+		     (e->body_case == TRIB__V1__ENTRY__BODY_REFUND && e->decision != NULL);
 
 	if (e->node < (is_hq ? 0 : 1) || e->node > NODE_MAX || e->incarnation > INCARNATION_MAX ||
 	    e->seq < 1 || e->seq > (e->node == 0 ? (uint64_t)INT64_MAX : LOT_SEQ_MAX))
@@ -282,7 +283,6 @@ static int fold_opened(struct folding *f)
 }
 
 const struct entry_kind kind_account_opened = {
-	.zh = "开卡",
 	.is_from_store = true,
 	.fold = fold_opened,
 	.total = { TOTAL_ACCOUNT_OPENED, "account_opened" },
@@ -305,16 +305,13 @@ static int fold_moved(struct folding *f)
 }
 
 const struct entry_kind kind_slices_returned = {
-	.zh = "余额交回",
 	.is_from_store = true,
 	.moves_value = true,
 	.fold = fold_moved,
 };
-const struct entry_kind kind_granted = { .zh = "余额调拨",
-					 .moves_value = true,
-					 .fold = fold_moved };
+const struct entry_kind kind_granted = { .moves_value = true, .fold = fold_moved };
 
-const struct entry_kind kind_period_closed = { .zh = "月结" };
+const struct entry_kind kind_period_closed = { 0 };
 
 static int fold_kind(struct folding *f)
 {

@@ -27,8 +27,9 @@ enum ledger_account { /* the numbers are stored: never reuse one */
 	LEDGER_USES = 5,
 	LEDGER_DEFERRED_MEMBERSHIP = 6,
 	LEDGER_REVENUE = 7, /* party1 store */
-	LEDGER_PROMOTION_COST =
-		8, /* party1 bearer node, 0 is HQ; party2 1: see top_up_is_credited() */
+	/* party1 bearer node, 0 is HQ. party2 1: see top_up_is_credited(). In the refund of another
+	 * store's service, party2 is that store, negated. */
+	LEDGER_PROMOTION_COST = 8,
 	LEDGER_CLEARING = 9, /* party1, party2 stores */
 	LEDGER_BREAKAGE = 10,
 	LEDGER_ROUNDING = 11,

@@ -10,9 +10,7 @@ static const char *blocked_fault(const Trib__V1__Entry *e)
 		       "a block must name a card, and no account";
 }
 
-const struct entry_kind kind_card_blocked = { .zh = "挂失",
-					      .is_from_store = true,
-					      .fault = blocked_fault };
+const struct entry_kind kind_card_blocked = { .is_from_store = true, .fault = blocked_fault };
 
 static const char *decision_fault(const Trib__V1__Entry *e)
 {
@@ -29,7 +27,7 @@ static const char *changed_fault(const Trib__V1__Entry *e)
 	return decision_fault(e);
 }
 
-const struct entry_kind kind_card_changed = { .zh = "卡片变更", .fault = changed_fault };
+const struct entry_kind kind_card_changed = { .fault = changed_fault };
 
 /* ---- merged accounts: the chain owes the same as before, so nothing is posted ---- */
 
@@ -41,7 +39,6 @@ static int fold_debt_returned(struct folding *f)
 }
 
 const struct entry_kind kind_debt_returned = {
-	.zh = "积分欠账交回",
 	.is_from_store = true,
 	.moves_value = true,
 	.fold = fold_debt_returned,
@@ -61,7 +58,6 @@ static const char *moved_fault(const Trib__V1__Entry *e)
 }
 
 const struct entry_kind kind_moved = {
-	.zh = "并户转出",
 	.moves_value = true,
 	.fault = moved_fault,
 	.fold = check_only_takes,
@@ -107,6 +103,8 @@ static int post_effects(struct folding *f, int32_t store)
 	for (size_t i = 0; i < f->e->n_effects && r == 0; i++) {
 		const Trib__V1__SliceEffect *x = f->e->effects[i];
 
+		if (x->unit == TRIB__V1__UNIT__UNIT_USES) /* fold_coupons() has posted it */
+			continue;
 		if (x->unit == TRIB__V1__UNIT__UNIT_POINTS) {
 			r = post(f, store, LEDGER_POINTS, LEDGER_UNIT_POINTS, 0, x->principal);
 			continue;
@@ -163,7 +161,6 @@ static const char *issued_fault(const Trib__V1__Entry *e)
 }
 
 const struct entry_kind kind_issued = {
-	.zh = "旧系统转入",
 	.moves_value = true,
 	.amount = principal_of,
 	.fault = issued_fault,
@@ -179,7 +176,6 @@ static int fold_booked_out(struct folding *f)
 }
 
 const struct entry_kind kind_booked_out = {
-	.zh = "转回旧系统",
 	.moves_value = true,
 	.amount = principal_of,
 	.fault = decision_fault,
@@ -193,7 +189,6 @@ static int fold_adjusted(struct folding *f)
 }
 
 const struct entry_kind kind_adjusted = {
-	.zh = "余额调整",
 	.moves_value = true,
 	.amount = principal_of,
 	.fault = decision_fault,
@@ -222,7 +217,6 @@ static int fold_rewarded(struct folding *f)
 }
 
 const struct entry_kind kind_rewarded = {
-	.zh = "活动奖励",
 	.moves_value = true,
 	.fault = rewarded_fault,
 	.fold = fold_rewarded,

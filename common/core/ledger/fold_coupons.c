@@ -60,6 +60,8 @@ static int fold_coupon(struct folding *f, size_t i)
 			return fold_refuse(
 				f, "only the refund that completes a sale returns its coupon");
 		return fold_coupons_gained(f, e->node, gain);
+	case TRIB__V1__ENTRY__BODY_ADJUSTED: /* its account is closed */
+		return gain == -1 ? fold_coupons_gained(f, 0, gain) : fold_refuse(f, WRONG_UNIT);
 	case TRIB__V1__ENTRY__BODY_SLICES_RETURNED:
 	case TRIB__V1__ENTRY__BODY_GRANTED:
 	case TRIB__V1__ENTRY__BODY_MOVED:
@@ -107,7 +109,6 @@ static int fold_issued(struct folding *f)
 }
 
 const struct entry_kind kind_coupon_issued = {
-	.zh = "发放优惠券",
 	.moves_value = true,
 	.fault = issued_fault,
 	.fold = fold_issued,

@@ -15,21 +15,21 @@ static const char *incarnation_fault(int32_t node, uint32_t incarnation, const c
 		       "the reason is not valid";
 }
 
-const struct entry_kind kind_incarnation_ended = { .zh = "主机退役", .is_from_store = true };
+const struct entry_kind kind_incarnation_ended = { .is_from_store = true };
 
 static const char *fenced_fault(const Trib__V1__Entry *e)
 {
 	return incarnation_fault(e->fenced->node, e->fenced->incarnation, e->fenced->reason);
 }
 
-const struct entry_kind kind_fenced = { .zh = "停用主机", .fault = fenced_fault };
+const struct entry_kind kind_fenced = { .fault = fenced_fault };
 
 static const char *closed_fault(const Trib__V1__Entry *e)
 {
 	return incarnation_fault(e->store_closed->node, 1, e->store_closed->reason);
 }
 
-const struct entry_kind kind_store_closed = { .zh = "闭店", .fault = closed_fault };
+const struct entry_kind kind_store_closed = { .fault = closed_fault };
 
 /* ---- release ---- */
 
@@ -47,7 +47,6 @@ static int fold_released(struct folding *f)
 }
 
 const struct entry_kind kind_released = {
-	.zh = "释放余额",
 	.moves_value = true,
 	.fault = released_fault,
 	.fold = fold_released,
@@ -104,7 +103,7 @@ static int fold_booked_late(struct folding *f)
 	}
 	return r < 0 ? r :
 		       transfer(f, LEDGER_UNIT_MONEY, LEDGER_CHAIN_LOSS, b->node, LEDGER_REVENUE,
-				b->node, twice);
+				b->has_revenue_of ? b->revenue_of : b->node, twice);
 }
 
 static const char *booked_late_fault(const Trib__V1__Entry *e)
@@ -113,7 +112,6 @@ static const char *booked_late_fault(const Trib__V1__Entry *e)
 }
 
 const struct entry_kind kind_booked_late = {
-	.zh = "迟到流水入账",
 	.moves_value = true,
 	.fault = booked_late_fault,
 	.fold = fold_booked_late,
@@ -130,6 +128,4 @@ static int fold_made_good(struct folding *f)
 	return r;
 }
 
-const struct entry_kind kind_made_good = { .zh = "回退补亏",
-					   .moves_value = true,
-					   .fold = fold_made_good };
+const struct entry_kind kind_made_good = { .moves_value = true, .fold = fold_made_good };

@@ -26,9 +26,11 @@ static int check_receipt(struct folding *f, const Trib__V1__Refund *b)
 		return fold_refuse(f, "the receipt is later than its refund");
 	if (!money_is_amount(b->points_clawed_back, 0))
 		return fold_refuse(f, "the points clawed back are out of bounds");
+	if (b->days_used < 0)
+		return fold_refuse(f, "the days used are out of bounds");
 	if (!e->has_account &&
 	    (!is_own || b->n_back > 0 || b->n_credited > 0 || b->points_clawed_back != 0 ||
-	     b->points_returned != 0 || b->ends_membership))
+	     b->points_returned != 0 || b->is_of_membership))
 		return fold_refuse(
 			f,
 			"a refund without an account only pays out, for its own store's sale"); /* CT8 */
@@ -51,6 +53,8 @@ static int check_lines(struct folding *f, const Trib__V1__Refund *b)
 		return from == NULL && b->n_discounts == 0 && b->points_returned == 0 ?
 			       0 :
 			       fold_refuse(f, "discounts or points come back without lines");
+	if (b->is_service)
+		return fold_refuse(f, "the refund of a service has lines");
 	if (from != NULL && from->n_amounts != to->n_amounts)
 		return fold_refuse(f, "the receipt's lines change in number");
 	for (size_t i = 0; i < to->n_amounts; i++) {
@@ -147,17 +151,19 @@ static int match_effects(struct folding *f, const Trib__V1__Refund *b, int64_t c
 static int fold_borne(struct folding *f, const Trib__V1__SliceBack *s)
 {
 	int64_t rest = s->bonus + s->expired_bonus - s->by_hq - s->by_issuer;
-	int r = fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, 0, 0, s->by_hq);
+	int32_t store = entry_revenue_store(f->e);
+	int32_t seller = store != f->e->node ? -store : 0; /* it decides whose VAT changes */
+	int r = fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, 0, seller, s->by_hq);
 
 	if (r == 0)
-		r = fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, s->issuer, 0,
+		r = fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, s->issuer, seller,
 				s->by_issuer);
 	if (r < 0)
 		return r;
 	if (rest < 0)
-		return fold_debit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, f->e->node, 0,
+		return fold_debit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, seller,
 				  -rest);
-	return fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, f->e->node, 0, rest);
+	return fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, seller, rest);
 }
 
 /* Post one slice that comes back. Bonus that expired at once is posted in and out again. */
@@ -273,7 +279,7 @@ static int fold_credited(struct folding *f, const Trib__V1__Refund *b, int64_t *
 static int fold_revenue(struct folding *f, const Trib__V1__Refund *b)
 {
 	int64_t off = b->paid_by_points, by_hq = 0;
-	int32_t store = f->e->node;
+	int32_t store = entry_revenue_store(f->e);
 	int r;
 
 	for (size_t i = 0; i < b->n_discounts; i++) {
@@ -334,7 +340,6 @@ static int64_t undo(const Trib__V1__Entry *of, Trib__V1__Reversal *ret)
 }
 
 const struct entry_kind kind_refund = {
-	.zh = "退款",
 	.verb = ORDER_REFUND,
 	.ends = ORDER_SALE,
 	.is_from_store = true,

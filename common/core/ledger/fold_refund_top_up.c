@@ -169,7 +169,6 @@ static int64_t undo(const Trib__V1__Entry *of, Trib__V1__Reversal *ret)
 }
 
 const struct entry_kind kind_refund_top_up = {
-	.zh = "充值退款",
 	.verb = ORDER_REFUND,
 	.ends = ORDER_TOP_UP,
 	.is_from_store = true,

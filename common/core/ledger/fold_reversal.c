@@ -28,7 +28,6 @@ static int64_t amount(const Trib__V1__Entry *e)
 }
 
 const struct entry_kind kind_reversal = {
-	.zh = "冲正",
 	.is_from_store = true,
 	.moves_value = true,
 	.amount = amount,

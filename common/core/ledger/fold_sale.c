@@ -211,9 +211,9 @@ static bool has_nothing_of_member(const Trib__V1__Entry *e)
 			return false;
 	}
 	return !e->has_account && !e->has_card && !e->is_pin_right && b->tier == NULL &&
-	       b->account_type == NULL && !b->is_birthday && !b->is_first_purchase &&
-	       b->n_coupons == 0 && b->membership == NULL && b->points_used == 0 &&
-	       b->points_earned == 0 && b->payable == sold_due(b);
+	       b->n_paid_tiers == 0 && b->account_type == NULL && !b->is_birthday &&
+	       !b->is_first_purchase && b->n_coupons == 0 && b->membership == NULL &&
+	       b->points_used == 0 && b->points_earned == 0 && b->payable == sold_due(b);
 }
 
 static int fold(struct folding *f)
@@ -255,7 +255,6 @@ static int64_t amount(const Trib__V1__Entry *e)
 }
 
 const struct entry_kind kind_sale = {
-	.zh = "消费",
 	.verb = ORDER_SALE,
 	.is_from_store = true,
 	.moves_value = true,

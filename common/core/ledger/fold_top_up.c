@@ -109,7 +109,6 @@ static const char *fault(const Trib__V1__Entry *e)
 }
 
 const struct entry_kind kind_top_up = {
-	.zh = "充值",
 	.verb = ORDER_TOP_UP,
 	.is_from_store = true,
 	.moves_value = true,

@@ -197,6 +197,9 @@ bool holdings_learn(struct account *a, const Trib__V1__AccountFacts *f, const ch
 	a->facts_down_seq = f->down_seq;
 	copy_text(a->home_store, sizeof(a->home_store),
 		  strcmp(f->home_store, own_store) == 0 ? NULL : f->home_store);
+	a->usual_store = f->usual_store == NULL                 ? ACCOUNT_USUAL_UNNAMED :
+			 strcmp(f->usual_store, own_store) == 0 ? ACCOUNT_USUAL_HERE :
+								  ACCOUNT_USUAL_ELSEWHERE;
 	if (f->account_type != NULL)
 		copy_text(a->type, sizeof(a->type), f->account_type);
 	if (f->has_has_member && a->member != ACCOUNT_WITH_MEMBER) /* this store may have set it */

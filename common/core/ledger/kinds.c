@@ -1,7 +1,5 @@
 #include "common/core/ledger/kinds.h"
 
-#include <string.h>
-
 /* Indexed by the body's number. */
 static const struct {
 	const char *name;
@@ -15,12 +13,12 @@ static const struct {
 
 /* ---- kinds without functions of their own ---- */
 
-const struct entry_kind kind_card_linked = { .zh = "绑卡" };
-const struct entry_kind kind_recall_refused = { .zh = "未能交回", .is_from_store = true };
-const struct entry_kind kind_certificate_issued = { .zh = "签发证书" };
-const struct entry_kind kind_quarantined = { .zh = "隔离流水" };
-const struct entry_kind kind_redated = { .zh = "调整入账日" };
-const struct entry_kind kind_rule_set_published = { .zh = "发布规则" };
+const struct entry_kind kind_card_linked = { 0 };
+const struct entry_kind kind_recall_refused = { .is_from_store = true };
+const struct entry_kind kind_certificate_issued = { 0 };
+const struct entry_kind kind_quarantined = { 0 };
+const struct entry_kind kind_redated = { 0 };
+const struct entry_kind kind_rule_set_published = { 0 };
 
 /* ---- the table ---- */
 
@@ -96,15 +94,6 @@ size_t kinds_from_stores(uint32_t ret[ENTRY_KINDS_MAX])
 const char *entry_kind_name(int number)
 {
 	return kind_find(number) != NULL ? kinds[number].name : "unknown";
-}
-
-const char *entry_kind_name_zh(const char *name)
-{
-	for (size_t i = 0; i < N_NUMBERS; i++) {
-		if (kinds[i].kind != NULL && strcmp(kinds[i].name, name) == 0)
-			return kinds[i].kind->zh;
-	}
-	return NULL;
 }
 
 static const char *name_among(const struct entry_kind *k, enum total_kind total)

@@ -106,7 +106,6 @@ struct kind_total {
 };
 
 struct entry_kind {
-	const char *zh; /* the kind's name in Chinese */
 	enum order_verb verb; /* the order that succeeds by such an entry; ORDER_NONE: none */
 	enum order_verb ends; /* the order that it ends if it is a cancel; reversals: kind_ends() */
 	bool is_from_store; /* true: stores write it, and HQ books it; false: HQ writes it */
@@ -167,9 +166,6 @@ size_t kinds_from_stores(uint32_t ret[ENTRY_KINDS_MAX]);
 
 /* The kind's name as in entry.proto, for example "sale"; "unknown" for 0 and unknown numbers. */
 const char *entry_kind_name(int number);
-
-/* The Chinese name of the kind whose entry_kind_name() is `name`; NULL if there is none. */
-const char *entry_kind_name_zh(const char *name);
 
 /* A total's name in the reporting views; "unknown" for an unknown number. */
 const char *total_kind_name(enum total_kind total);

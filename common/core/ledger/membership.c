@@ -24,13 +24,21 @@ int32_t membership_last_day(int32_t first_day, int32_t months)
 	       1;
 }
 
-int64_t membership_refund(const Trib__V1__Membership *m, int64_t paid, int64_t refunded,
-			  int32_t day)
+static int64_t days_sold(const Trib__V1__MembershipFact *m)
 {
-	int64_t days = (int64_t)m->last_day - m->first_day + 1;
-	int64_t begun = least(most((int64_t)day - m->first_day + 1, 0), days);
+	return most((int64_t)m->membership->last_day - m->membership->first_day + 1, 1);
+}
 
-	return days > 0 ? most(paid - mul_div_down(paid, begun, days) - refunded, 0) : 0;
+int32_t membership_days_used(const Trib__V1__MembershipFact *m, int32_t day)
+{
+	return (int32_t)least(most((int64_t)day - m->begins + 1, 0), days_sold(m));
+}
+
+int64_t membership_refund(const Trib__V1__MembershipFact *m, int32_t day)
+{
+	int64_t earned = mul_div_down(m->paid, membership_days_used(m, day), days_sold(m));
+
+	return most(m->paid - earned - m->refunded, 0);
 }
 
 int64_t membership_points_back(const Trib__V1__MembershipFact *m, int64_t amount)
@@ -56,7 +64,8 @@ const char *membership_fault(const Trib__V1__Entry *e)
 	    !text_is_valid(m->tier, ACCOUNT_TYPE_MAX - 1))
 		return "the membership's plan or tier is not valid text";
 	if (m->first_day < 0 || wait < 0 || wait > MEMBERSHIP_MAX_DAYS || length < 0 ||
-	    length >= MEMBERSHIP_MAX_DAYS || (m->gives_tier && wait > 0))
+	    length >= MEMBERSHIP_MAX_DAYS || (m->gives_tier && wait > 0) || m->not_before < 0 ||
+	    m->not_before > m->first_day)
 		return "the membership's days are out of bounds";
 	if (b->n_lines > 0 || b->is_amount_priced || b->points_used != 0 ||
 	    b->payable != b->list_amount)
@@ -64,34 +73,60 @@ const char *membership_fault(const Trib__V1__Entry *e)
 	return NULL;
 }
 
+static bool is_of_tier(const Trib__V1__MembershipFact *m, const char *tier)
+{
+	return strcmp(m->membership->tier, tier) == 0;
+}
+
 static bool has_tier(const Trib__V1__MembershipFact *m, const char *tier)
 {
-	return membership_has_days(m) && strcmp(m->membership->tier, tier) == 0;
+	return membership_has_days(m) && is_of_tier(m, tier);
+}
+
+static bool is_cancelled(const Trib__V1__MembershipFact *m)
+{
+	return m->refunded > 0 && m->refunded >= m->paid && !m->has_days_used;
 }
 
 static bool is_before(const Trib__V1__MembershipFact *x, const Trib__V1__MembershipFact *y)
 {
-	if (x->begins != y->begins)
-		return x->begins < y->begins;
+	if (x->sold_on != y->sold_on)
+		return x->sold_on < y->sold_on;
+	if (x->membership->ordinal != y->membership->ordinal)
+		return x->membership->ordinal < y->membership->ordinal;
 	if (x->node != y->node)
 		return x->node < y->node;
 	return x->incarnation != y->incarnation ? x->incarnation < y->incarnation : x->seq < y->seq;
+}
+
+/* Price the refunds again (EN5). A store that knew the queue has recorded the result already. A full
+ * refund leaves the days that are over, or the next period would pay for them. */
+static int64_t days_kept(const Trib__V1__MembershipFact *m)
+{
+	int64_t days = days_sold(m);
+
+	if (!m->has_days_used)
+		return is_cancelled(m) ? 0 : days;
+	if (m->refunded >= m->paid)
+		return least(m->days_used, membership_days_used(m, m->ended_on - 1));
+	return most(least(m->days_used, membership_days_used(m, m->ended_on)),
+		    days - mul_div_down(days, m->refunded, m->paid));
 }
 
 /* Give f->sold[i] its period. Those before it have theirs. */
 static void enqueue(Trib__V1__MembershipFacts *f, size_t i)
 {
 	Trib__V1__MembershipFact *m = f->sold[i];
+	int64_t begins = most(m->sold_on, m->membership->not_before);
 
 	while (i > 0 && !has_tier(f->sold[i - 1], m->membership->tier))
 		i--;
 	if (i > 0)
-		m->begins = (int32_t)most(m->begins, f->sold[i - 1]->ends + 1);
-	m->ends = m->begins + m->membership->last_day - m->membership->first_day;
-	if (m->refunded >= m->paid)
-		m->ends = m->begins - 1;
-	else if (m->refunded > 0)
-		m->ends = (int32_t)least(m->ends, m->ended_on);
+		begins = most(begins, f->sold[i - 1]->ends + 1);
+	if (m->has_follows)
+		begins = most(begins, (int64_t)m->follows + 1);
+	m->begins = (int32_t)least(begins, MEMBERSHIP_LAST_DAY);
+	m->ends = (int32_t)least(m->begins + days_kept(m) - 1, MEMBERSHIP_LAST_DAY);
 }
 
 void memberships_queue(Trib__V1__MembershipFacts *f)
@@ -108,27 +143,46 @@ void memberships_queue(Trib__V1__MembershipFacts *f)
 		enqueue(f, i);
 }
 
+static Trib__V1__MembershipFact fact_of_sale(const Trib__V1__Entry *e)
+{
+	Trib__V1__MembershipFact m = TRIB__V1__MEMBERSHIP_FACT__INIT;
+	const Trib__V1__Sale *b = e->sale;
+
+	m.node = e->node;
+	m.incarnation = e->incarnation;
+	m.seq = e->seq;
+	m.membership = b->membership;
+	m.paid = b->payable;
+	m.rate_num = b->points_rate != NULL ? b->points_rate->num : 0;
+	m.rate_den = b->points_rate != NULL ? b->points_rate->den : 1;
+	m.begins = b->membership->first_day;
+	m.ends = b->membership->last_day;
+	m.sold_on = e->business_day;
+	return m;
+}
+
+static Trib__V1__MembershipFact *find(const Trib__V1__MembershipFacts *f, int32_t node,
+				      uint32_t incarnation, uint64_t seq)
+{
+	for (size_t i = 0; f != NULL && i < f->n_sold; i++) {
+		Trib__V1__MembershipFact *m = f->sold[i];
+
+		if (m->node == node && m->incarnation == incarnation && m->seq == seq)
+			return m;
+	}
+	return NULL;
+}
+
 static int add_sale(Trib__V1__MembershipFacts *f, const Trib__V1__Entry *e, const char *store,
 		    struct arena *a)
 {
-	const Trib__V1__Sale *b = e->sale;
 	Trib__V1__MembershipFact **list = arena_alloc(a, (f->n_sold + 1) * sizeof(*list));
 	Trib__V1__MembershipFact *m = arena_alloc(a, sizeof(*m));
 
 	if (list == NULL || m == NULL)
 		return ERR_FULL;
-	trib__v1__membership_fact__init(m);
-	m->node = e->node;
+	*m = fact_of_sale(e);
 	m->store = (char *)(uintptr_t)store;
-	m->incarnation = e->incarnation;
-	m->seq = e->seq;
-	m->membership = b->membership;
-	m->paid = b->payable;
-	m->rate_num = b->points_rate != NULL ? b->points_rate->num : 0;
-	m->rate_den = b->points_rate != NULL ? b->points_rate->den : 1;
-	m->begins = b->membership->first_day;
-	m->has_sold_on = 1;
-	m->sold_on = e->business_day;
 	for (size_t i = 0; i < f->n_sold; i++)
 		list[i] = f->sold[i];
 	f->sold = list;
@@ -140,33 +194,66 @@ int memberships_fold(Trib__V1__MembershipFacts *f, const Trib__V1__Entry *e, con
 		     struct arena *a)
 {
 	const Trib__V1__Refund *r = entry_refund(e);
+	bool is_undo = e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL;
+	Trib__V1__MembershipFact *m;
 
 	if (entry_membership(e) != NULL)
 		return add_sale(f, e, store, a);
-	for (size_t i = 0; r != NULL && i < f->n_sold; i++) {
-		Trib__V1__MembershipFact *m = f->sold[i];
-
-		if (m->node != (r->has_of_node ? r->of_node : e->node) ||
-		    m->incarnation != r->of_incarnation || m->seq != r->of_seq)
-			continue;
-		if (m->refunded == 0)
-			m->ended_on = e->business_day;
-		/* Only the last refund can be undone, so the first one keeps its day. */
-		m->refunded = m->paid - r->rest;
-		if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL)
-			m->refunded -= r->amount;
+	if (r == NULL)
+		return 0;
+	m = find(f, r->has_of_node ? r->of_node : e->node, r->of_incarnation, r->of_seq);
+	if (m == NULL)
+		return 0;
+	m->refunded = most(m->paid - r->rest - (is_undo ? r->amount : 0), 0);
+	if (r->has_days_used) {
+		m->has_days_used = !is_undo;
+		m->days_used = r->days_used;
+		m->ended_on = e->business_day;
 	}
 	return 0;
 }
 
-int32_t memberships_paid_until(const Trib__V1__MembershipFacts *f, const char *tier, int32_t today)
+Trib__V1__MembershipFact memberships_find(const Trib__V1__MembershipFacts *f,
+					  const Trib__V1__Entry *sale, int64_t refunded)
 {
-	int32_t from = MEMBERSHIP_NO_DAY, until = MEMBERSHIP_NO_DAY;
+	const Trib__V1__MembershipFact *queued = find(f, sale->node, sale->incarnation, sale->seq);
+	Trib__V1__MembershipFact m = queued != NULL ? *queued : fact_of_sale(sale);
+
+	m.refunded = refunded;
+	m.has_days_used &= refunded > 0; /* the receipt may be newer than the facts */
+	return m;
+}
+
+static int32_t awarded_until(const Trib__V1__MembershipFacts *f, const char *tier)
+{
+	int32_t until = MEMBERSHIP_NO_DAY;
 
 	for (size_t i = 0; f != NULL && i < f->n_awards; i++) {
 		if (strcmp(f->awards[i]->tier, tier) == 0)
 			until = (int32_t)most(until, f->awards[i]->until);
 	}
+	return until;
+}
+
+void memberships_position(const Trib__V1__MembershipFacts *f, int32_t today,
+			  Trib__V1__Membership *m)
+{
+	int32_t awarded = awarded_until(f, m->tier);
+
+	m->has_not_before = awarded >= today;
+	m->not_before = m->has_not_before ? awarded + 1 : 0;
+	for (size_t i = 0; f != NULL && i < f->n_sold; i++) {
+		if (f->sold[i]->sold_on != today)
+			continue;
+		m->has_ordinal = 1;
+		m->ordinal = (int32_t)least(f->sold[i]->membership->ordinal, INT32_MAX - 1) + 1;
+	}
+}
+
+int32_t memberships_paid_until(const Trib__V1__MembershipFacts *f, const char *tier, int32_t today)
+{
+	int32_t from = MEMBERSHIP_NO_DAY, until = awarded_until(f, tier);
+
 	for (size_t i = 0; f != NULL && i < f->n_sold; i++) {
 		const Trib__V1__MembershipFact *m = f->sold[i];
 
@@ -182,26 +269,26 @@ int32_t memberships_paid_until(const Trib__V1__MembershipFacts *f, const char *t
 	return until;
 }
 
-static bool is_sold_before(const Trib__V1__MembershipFact *x, const Trib__V1__MembershipFact *y)
+/* Whether m was refunded as a mistake, so that the earlier sale `last` stays the one to renew. */
+static bool is_mistake(const Trib__V1__MembershipFact *m, const Trib__V1__MembershipFact *last)
 {
-	if (x->sold_on != y->sold_on)
-		return x->sold_on < y->sold_on;
-	if ((x->refunded > 0) != (y->refunded > 0))
-		return x->refunded > 0;
-	if (x->membership->first_day != y->membership->first_day)
-		return x->membership->first_day < y->membership->first_day;
-	if (x->node != y->node)
-		return x->node < y->node;
-	return x->incarnation != y->incarnation ? x->incarnation < y->incarnation : x->seq < y->seq;
+	if (last == NULL || last->has_days_used || !m->has_days_used)
+		return false;
+	return m->sold_on == last->sold_on ||
+	       (!membership_has_days(m) &&
+		strcmp(m->membership->plan, last->membership->plan) != 0);
 }
 
-const Trib__V1__MembershipFact *memberships_last(const Trib__V1__MembershipFacts *f)
+const Trib__V1__MembershipFact *memberships_last(const Trib__V1__MembershipFacts *f,
+						 const char *tier)
 {
 	const Trib__V1__MembershipFact *last = NULL;
 
 	for (size_t i = 0; f != NULL && i < f->n_sold; i++) {
-		if (f->sold[i]->has_sold_on && (last == NULL || is_sold_before(last, f->sold[i])))
-			last = f->sold[i];
+		const Trib__V1__MembershipFact *m = f->sold[i];
+
+		if (m->node != 0 && is_of_tier(m, tier) && !is_cancelled(m) && !is_mistake(m, last))
+			last = m;
 	}
 	return last;
 }
@@ -217,18 +304,37 @@ bool memberships_is_listed(const Trib__V1__MembershipFacts *f, size_t i, int32_t
 	return membership_has_days(m);
 }
 
+/* A refunded period is needed while it could run, because the store may undo the refund. So is one whose
+ * receipt has days left, which memberships_find() would use otherwise. RN6 needs the last one. */
+static bool is_needed(const Trib__V1__MembershipFacts *f, size_t i, int32_t today)
+{
+	const Trib__V1__MembershipFact *m = f->sold[i];
+
+	return m->begins + days_sold(m) > today || m->membership->last_day >= today ||
+	       memberships_is_listed(f, i, today) || m == memberships_last(f, m->membership->tier);
+}
+
+/* Remove f->sold[i], so that queuing the rest again gives the same days. */
+static void leave_out(Trib__V1__MembershipFacts *f, size_t i)
+{
+	const Trib__V1__MembershipFact *gone = f->sold[i];
+
+	for (f->n_sold--; i < f->n_sold; i++) {
+		Trib__V1__MembershipFact *m = f->sold[i] = f->sold[i + 1];
+
+		if (has_tier(gone, m->membership->tier)) {
+			m->has_follows = 1;
+			m->follows = (int32_t)most(m->follows, gone->ends);
+		}
+	}
+}
+
 void memberships_trim(Trib__V1__MembershipFacts *f, int32_t today)
 {
-	const Trib__V1__MembershipFact *last = memberships_last(f);
-	size_t n = 0;
-
-	/* A refunded one stays while it could run, because the store may undo the refund. RN6 needs the last one. */
-	for (size_t i = 0; i < f->n_sold; i++) {
-		if (memberships_is_listed(f, i, today) ||
-		    f->sold[i]->membership->last_day >= today || f->sold[i] == last)
-			f->sold[n++] = f->sold[i];
+	for (size_t i = f->n_sold; i-- > 0;) {
+		if (!is_needed(f, i, today))
+			leave_out(f, i);
 	}
-	f->n_sold = n < MEMBERSHIPS_LISTED ? n : MEMBERSHIPS_LISTED;
-	if (n > f->n_sold)
-		f->sold += n - f->n_sold;
+	while (f->n_sold > MEMBERSHIPS_LISTED)
+		leave_out(f, 0);
 }

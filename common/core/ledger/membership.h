@@ -10,10 +10,12 @@
  * its own entries that the facts do not include yet.
  *
  * Invariants
- *   EN4  The periods of each tier are queued by their first day. Each begins on that day or after the
- *        previous one, and keeps its number of days. So the order in which sales arrive does not matter.
- *   EN5  Any refund ends the period on the refund's business day, and a full refund removes it. What a
- *        refund pays depends on the entry's own days, which the refunding store knows for certain.
+ *   EN4  A period is a number of days. Those of a tier are queued in the order of their sales. Each begins
+ *        on the day of its sale, or after the previous one, or after the award that its sale names. Only
+ *        memberships_queue() computes these days, and the order in which entries arrive does not matter.
+ *   EN5  A refund ends a period only if it pays back all days that have not begun. It then records the
+ *        days used. Whatever it records, the period keeps each day that is still paid, and no unpaid day
+ *        after the refund. A cancelled order has no days.
  *
  * Days count from 1970-01-01.
  */
@@ -27,15 +29,18 @@
 #define MEMBERSHIP_MAX_MONTHS 120
 #define MEMBERSHIP_MAX_DAYS 3660 /* of a period, and from a sale to its first day */
 #define MEMBERSHIPS_LISTED 64 /* in facts and answers */
+#define MEMBERSHIP_LAST_DAY 2932896 /* 9999-12-31 */
 #define MEMBERSHIP_NO_DAY INT32_MIN
 
 /* The day before the same date `months` later. If that month lacks the date, the month's last day.
  * first_day must not be negative. */
 int32_t membership_last_day(int32_t first_day, int32_t months);
 
-/* What a refund without an amount pays on `day`, after `refunded` fen of `paid`; never below 0. */
-int64_t membership_refund(const Trib__V1__Membership *m, int64_t paid, int64_t refunded,
-			  int32_t day);
+/* How many days of the queued period have begun on `day`. */
+int32_t membership_days_used(const Trib__V1__MembershipFact *m, int32_t day);
+
+/* What a refund without an amount pays on `day`; never below 0. trib.unearned() is the same in SQL. */
+int64_t membership_refund(const Trib__V1__MembershipFact *m, int32_t day);
 
 /* The points that a refund of `amount` fen takes back. */
 int64_t membership_points_back(const Trib__V1__MembershipFact *m, int64_t amount);
@@ -49,7 +54,7 @@ static inline bool membership_has_days(const Trib__V1__MembershipFact *m)
 	return m->ends >= m->begins;
 }
 
-/* Sort f->sold by `begins`, and move each period behind the previous one of its tier (EN4). */
+/* Sort f->sold by their sales, and give each its days (EN4, EN5). */
 void memberships_queue(Trib__V1__MembershipFacts *f);
 
 /* Apply one of this store's entries: the sale of a membership, its refund, or the reversal of that.
@@ -63,9 +68,20 @@ int MUST_CHECK memberships_fold(Trib__V1__MembershipFacts *f, const Trib__V1__En
  * `today`, or else of the latest. MEMBERSHIP_NO_DAY if there is none. f may be NULL. */
 int32_t memberships_paid_until(const Trib__V1__MembershipFacts *f, const char *tier, int32_t today);
 
-/* The membership that was bought last, or NULL. Of one day's sales, a refunded one counts as earlier than the others;
- * then the first day decides. f may be NULL. book.last_memberships() has the same order. */
-const Trib__V1__MembershipFact *memberships_last(const Trib__V1__MembershipFacts *f);
+/* The period of this sale, of which `refunded` fen are paid back. If f lacks it or is NULL, it has the
+ * days of its receipt. */
+Trib__V1__MembershipFact memberships_find(const Trib__V1__MembershipFacts *f,
+					  const Trib__V1__Entry *sale, int64_t refunded);
+
+/* Record in a membership that is sold today what it is queued behind. f may be NULL. */
+void memberships_position(const Trib__V1__MembershipFacts *f, int32_t today,
+			  Trib__V1__Membership *m);
+
+/* The sale that a renewal of this tier would repeat, or NULL: the last one, apart from mistakes. These are
+ * a cancelled order, a sale of another plan that was refunded unused, and a refunded sale beside one of
+ * the same day that stands. f may be NULL. */
+const Trib__V1__MembershipFact *memberships_last(const Trib__V1__MembershipFacts *f,
+						 const char *tier);
 
 /* True if f->sold[i] has days, and is unfinished on `today` or the last one of its tier. */
 bool memberships_is_listed(const Trib__V1__MembershipFacts *f, size_t i, int32_t today);

@@ -78,7 +78,6 @@ static int64_t undo(const Trib__V1__Entry *of, Trib__V1__Reversal *ret)
 }
 
 const struct entry_kind kind_points_redeemed = {
-	.zh = "积分兑换",
 	.verb = ORDER_REDEMPTION,
 	.is_from_store = true,
 	.moves_value = true,

@@ -53,11 +53,13 @@ static int fold(struct folding *f)
 	if (w == NULL || w->is_move)
 		return 0;
 	bearer.account = (enum ledger_account)w->ledger_account;
-	r = transfer(f, bearer, (struct side){ LEDGER_REVENUE, bearer.party }, LEDGER_UNIT_MONEY,
-		     w->refunded);
+	r = transfer(f, bearer,
+		     (struct side){ LEDGER_REVENUE,
+				    w->has_revenue_of ? w->revenue_of : bearer.party },
+		     LEDGER_UNIT_MONEY, w->refunded);
 	for (size_t i = 0; i < w->n_lacks && r == 0; i++)
 		r = fold_lack(f, bearer, w->lacks[i]);
 	return r;
 }
 
-const struct entry_kind kind_repaired = { .zh = "解除隔离", .fold = fold };
+const struct entry_kind kind_repaired = { .fold = fold };

@@ -126,7 +126,4 @@ static int fold(struct folding *f)
 	return 0;
 }
 
-const struct entry_kind kind_shift = { .zh = "班次",
-				       .is_from_store = true,
-				       .fault = fault,
-				       .fold = fold };
+const struct entry_kind kind_shift = { .is_from_store = true, .fault = fault, .fold = fold };

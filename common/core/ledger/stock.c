@@ -129,4 +129,4 @@ static const char *fault(const Trib__V1__Entry *e)
 	return NULL;
 }
 
-const struct entry_kind kind_stock = { .zh = "库存", .is_from_store = true, .fault = fault };
+const struct entry_kind kind_stock = { .is_from_store = true, .fault = fault };

@@ -1,4 +1,4 @@
-/* Tracks an account's tier status at a store: its tier, and whether it has made a purchase yet.
+/* Tracks an account's tier status at a store: its tiers, and whether it has made a purchase yet.
  *
  * HQ decides tiers and sends them in AccountFacts. A store can also give a tier by itself, for a
  * single top-up that is large enough, or for a membership that begins today. The invariants call
@@ -28,9 +28,18 @@ size_t tier_rank(const Trib__V1__RuleSet *r, const char *name);
  * account's tier `has` is higher. Borrowed from r, which may be NULL. */
 const char *tier_of_top_up(const Trib__V1__RuleSet *r, const char *has, int64_t paid);
 
-/* The tier at which a sale or top-up was priced, and the one that it gives; NULL: none. */
+/* The highest of the earned or given tier and the paid ones, or NULL. All others that hold go into
+ * *ret_others. r and `earned` may be NULL. The result is borrowed from `earned` or `paid`. */
+const char *tier_highest(const Trib__V1__RuleSet *r, const char *earned,
+			 const struct tier_list *paid, struct tier_list *ret_others);
+
+/* The earned or given tier at which a sale or top-up was priced, and the tier that it gives; NULL:
+ * none. */
 const char *entry_tier(const Trib__V1__Entry *e);
 const char *entry_tier_given(const Trib__V1__Entry *e);
+
+/* The paid tiers at which a sale or top-up was priced. Returns their number. */
+size_t entry_paid_tiers(const Trib__V1__Entry *e, char *const **ret_names);
 
 /* Apply one of the store's own entries to the account. True if the tier status has changed. */
 bool tier_status_fold(struct account *a, const Trib__V1__Entry *e);

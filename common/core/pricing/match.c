@@ -51,7 +51,8 @@ void match_rules(struct run *run)
 	add_term(run, b->any);
 	add_term(run, run->store);
 	add_term(run, run->region);
-	add_term(run, run->tier);
+	for (size_t i = 0; i < run->n_tiers; i++)
+		add_term(run, run->tiers[i]);
 	add_term(run, run->account_type);
 	for (size_t i = 0; i < run->n_coupons; i++)
 		add_term(run, run->coupons[i]);
@@ -122,6 +123,14 @@ static bool is_as_asked(int8_t asked, bool is)
 	return asked == 0 || (asked > 0) == is;
 }
 
+static bool has_tier(const struct run *run, const struct rule *rule)
+{
+	for (size_t i = 0; i < run->n_tiers; i++)
+		if (is_met(run, rule, NAMES_TIERS, run->tiers[i]))
+			return true;
+	return false;
+}
+
 static bool has_tenders(const struct run *run, const struct rule *rule)
 {
 	for (size_t i = 0; i < run->n_tenders; i++)
@@ -174,7 +183,7 @@ enum price_why match_rule(struct run *run, const struct rule *rule)
 	if (!is_met(run, rule, NAMES_STORES, run->store) ||
 	    !is_met(run, rule, NAMES_REGIONS, run->region))
 		return WHY_LOCATION;
-	if ((run->r->is_walk_in && !rule->walk_ins) || !is_met(run, rule, NAMES_TIERS, run->tier) ||
+	if ((run->r->is_walk_in && !rule->walk_ins) || !has_tier(run, rule) ||
 	    !is_met(run, rule, NAMES_ACCOUNT_TYPES, run->account_type) ||
 	    !is_as_asked(rule->birthday, run->r->birthday) ||
 	    !is_as_asked(rule->first_purchase, run->r->first_purchase))

@@ -39,7 +39,10 @@ static void find_terms(struct run *run)
 
 	run->store = term_find(b, NAMES_STORES, r->store);
 	run->region = term_find(b, NAMES_REGIONS, r->region);
-	run->tier = term_find(b, NAMES_TIERS, r->tier);
+	run->tiers[0] = term_find(b, NAMES_TIERS, r->tier);
+	run->n_tiers = 1;
+	for (size_t i = 0; i < r->n_paid_tiers && i < PRICING_MAX_PAID_TIERS; i++)
+		run->tiers[run->n_tiers++] = term_find(b, NAMES_TIERS, r->paid_tiers[i]);
 	run->account_type = b->default_type;
 	if (r->account_type != NULL)
 		run->account_type = term_find(b, NAMES_ACCOUNT_TYPES, r->account_type);

@@ -34,6 +34,7 @@
 #define PRICING_MAX_RULES 5120
 #define PRICING_MAX_LINES 500
 #define PRICING_MAX_STEPS 64
+#define PRICING_MAX_PAID_TIERS 64
 #define PRICING_MAX_COUPONS 32
 #define PRICING_MAX_TENDERS 32
 #define PRICING_MAX_LISTED 100000 /* articles of one price list */
@@ -218,6 +219,8 @@ struct cart {
 	const struct cart_line *lines;
 	size_t n_lines;
 	const char *store, *region, *tier;
+	const char *const *paid_tiers; /* they hold beside `tier` */
+	size_t n_paid_tiers;
 	const char *account_type; /* NULL: "default" */
 	bool birthday, first_purchase;
 	bool is_walk_in; /* only rules with `walk_ins` apply */

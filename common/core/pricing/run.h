@@ -13,9 +13,10 @@ struct run {
 	size_t n; /* lines */
 
 	/* The receipt's texts as terms. */
-	uint32_t store, region, tier, account_type;
+	uint32_t store, region, account_type;
+	uint32_t tiers[1 + PRICING_MAX_PAID_TIERS];
 	uint32_t tenders[PRICING_MAX_TENDERS], coupons[PRICING_MAX_COUPONS];
-	size_t n_tenders, n_coupons;
+	size_t n_tiers, n_tenders, n_coupons;
 	uint32_t sku[PRICING_MAX_LINES], category[PRICING_MAX_LINES];
 
 	/* Fen, by line. lowest <= cost <= shelf; lowest <= selling <= shelf. */

@@ -69,6 +69,8 @@ static bool is_met(const struct till_context *t, size_t i, const Trib__V1__TopUp
 		return true;
 	c = cart_of_context(t, region);
 	c.tier = body->tier;
+	c.paid_tiers = (const char *const *)body->paid_tiers;
+	c.n_paid_tiers = body->n_paid_tiers;
 	c.birthday = body->is_birthday;
 	c.first_purchase = body->is_first_purchase;
 	c.tenders = (const char *const *)&body->tender;

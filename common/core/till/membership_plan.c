@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "common/core/ledger/membership.h"
-#include "common/core/ledger/tier_status.h"
 #include "common/core/till/sale_price.h"
 
 const Trib__V1__MembershipPlan *membership_plan_find(const struct till_context *t, const char *id)
@@ -21,8 +20,7 @@ const Trib__V1__MembershipPlan *membership_plan_find(const struct till_context *
 }
 
 Trib__V1__Membership membership_of_plan(const struct till_context *t,
-					const Trib__V1__MembershipPlan *plan, const char *has,
-					int32_t first_day)
+					const Trib__V1__MembershipPlan *plan, int32_t first_day)
 {
 	Trib__V1__Membership m = TRIB__V1__MEMBERSHIP__INIT;
 
@@ -30,8 +28,6 @@ Trib__V1__Membership membership_of_plan(const struct till_context *t,
 	m.tier = plan->tier;
 	m.first_day = first_day;
 	m.last_day = membership_last_day(first_day, plan->months);
-	m.has_gives_tier = m.gives_tier = first_day == t->business_day &&
-					  tier_rank(t->rules, plan->tier) >=
-						  tier_rank(t->rules, has);
+	m.has_gives_tier = m.gives_tier = first_day == t->business_day;
 	return m;
 }

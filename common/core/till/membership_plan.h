@@ -8,10 +8,8 @@
 /* The plan with this id, borrowed from t->rules. NULL if it is not on sale at t's time and store. */
 const Trib__V1__MembershipPlan *membership_plan_find(const struct till_context *t, const char *id);
 
-/* The membership that begins on first_day, for a member who has the tier `has`, which may be NULL. It
- * borrows from the plan. */
+/* The membership that begins on first_day. It borrows from the plan. */
 Trib__V1__Membership membership_of_plan(const struct till_context *t,
-					const Trib__V1__MembershipPlan *plan, const char *has,
-					int32_t first_day);
+					const Trib__V1__MembershipPlan *plan, int32_t first_day);
 
 #endif

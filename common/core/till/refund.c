@@ -3,6 +3,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/draft.h"
+#include "common/core/ledger/entry.h"
 #include "common/core/ledger/fold.h"
 #include "common/core/ledger/lots.h"
 #include "common/core/ledger/membership.h"
@@ -117,6 +118,11 @@ static int put_back(const struct receipt *of, const struct progress *p, int64_t 
 	return r;
 }
 
+static bool is_service(const Trib__V1__Entry *sale)
+{
+	return entry_membership(sale) != NULL || entry_package(sale) != NULL;
+}
+
 static Trib__V1__Refund *make_body(const struct till_context *t, const struct receipt *of,
 				   const struct refund_command *cmd, struct arena *a)
 {
@@ -128,8 +134,9 @@ static Trib__V1__Refund *make_body(const struct till_context *t, const struct re
 	body->of_incarnation = of->entry->incarnation;
 	body->of_seq = of->entry->seq;
 	body->has_of_node = of->entry->node != t->node;
+	body->has_is_service = body->is_service = body->has_of_node && is_service(of->entry);
 	body->of_node = body->has_of_node ? of->entry->node : 0;
-	body->has_ends_membership = body->ends_membership = of->entry->sale->membership != NULL;
+	body->has_is_of_membership = body->is_of_membership = of->entry->sale->membership != NULL;
 	if (cmd->is_by_merchant) {
 		body->has_cause = 1;
 		body->cause = TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT;
@@ -163,25 +170,33 @@ static struct till_need need_of(const struct till_context *t, const struct recei
 	return need;
 }
 
-/* Decide what comes back. Without an amount, that is the days left of a membership (EN5). */
-static enum code take_back(const struct till_context *t, const struct receipt *of,
-			   struct refund_command cmd, struct arena *a, Trib__V1__Refund *body,
-			   struct till_facts *facts)
+/* Decide what comes back of a membership, and whether that ends it. Without an amount, it is the days
+ * left (EN5). */
+static enum code take_days_back(const struct till_context *t, const struct account *acc,
+				const struct receipt *of, struct refund_command cmd,
+				struct arena *a, Trib__V1__Refund *body, struct till_facts *facts)
 {
-	const Trib__V1__Sale *sale = of->entry->sale;
+	Trib__V1__MembershipFact m = memberships_find(acc->memberships, of->entry, of->refunded);
+	int64_t due = membership_refund(&m, t->business_day);
+	enum code c;
 
-	if (sale->membership != NULL && !cmd.has_amount && cmd.n_lines == 0 && !cmd.is_cancel &&
-	    facts->rest > 0) {
+	if (!cmd.has_amount && cmd.n_lines == 0 && facts->rest > 0) {
 		cmd.has_amount = true;
-		cmd.amount = membership_refund(sale->membership, sale->payable, of->refunded,
-					       t->business_day);
+		cmd.amount = due;
 		if (cmd.amount == 0) {
 			facts->membership = MEMBERSHIP_NO_DAY_LEFT;
-			facts->detail = "to pay back days that have begun, name an amount";
+			facts->detail = DETAIL("要退还已开始的天数，请指定金额",
+					       "to pay back days that have begun, name an amount");
 			return CODE_REFUND_EXCEEDS_SALE;
 		}
 	}
-	return refund_lines(of, &cmd, a, body, facts);
+	c = refund_lines(of, &cmd, a, body, facts);
+	if (c == CODE_OK && !m.has_days_used &&
+	    body->amount >= (due > 0 ? due : m.paid - m.refunded)) {
+		body->has_days_used = 1;
+		body->days_used = membership_days_used(&m, t->business_day);
+	}
+	return c;
 }
 
 /* Uses of a package come back only whole (EN1). */
@@ -223,7 +238,10 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 	e.refund = make_body(t, of, cmd, a);
 	if (e.refund == NULL)
 		return CODE_INTERNAL;
-	c = take_back(t, of, *cmd, a, e.refund, &facts);
+	if (e.refund->is_of_membership && !cmd->is_cancel)
+		c = take_days_back(t, acc, of, *cmd, a, e.refund, &facts);
+	else
+		c = refund_lines(of, cmd, a, e.refund, &facts);
 	if (c == CODE_OK)
 		c = check_uses(of, e.refund->amount, &facts);
 	points = e.refund->points_returned - e.refund->points_clawed_back;

@@ -5,7 +5,7 @@
 #include "common/core/money.h"
 #include "common/core/pricing/share.h"
 
-static enum code refuse(struct till_facts *facts, enum code code, const char *detail)
+static enum code refuse(struct till_facts *facts, enum code code, struct detail detail)
 {
 	facts->param = "lines";
 	facts->detail = detail;
@@ -25,21 +25,27 @@ static enum code take_pieces(const Trib__V1__Sale *sale, const struct refund_com
 	int64_t amount, points;
 
 	if (!sold_has_lines(sale))
-		return refuse(facts, CODE_BAD_VALUE, "the sale has no lines: refund an amount");
+		return refuse(facts, CODE_BAD_VALUE,
+			      DETAIL("该笔消费没有商品明细，请按金额退款",
+				     "the sale has no lines: refund an amount"));
 	for (size_t i = 0; i < cmd->n_lines; i++) {
 		const struct refund_line *l = &cmd->lines[i];
 
 		if (l->line >= s->n)
-			return refuse(facts, CODE_BAD_VALUE,
-				      "the sale has no such line; lines are counted from 1");
+			return refuse(
+				facts, CODE_BAD_VALUE,
+				DETAIL("该笔消费没有这一行（行号从 1 开始）",
+				       "the sale has no such line; lines are counted from 1"));
 		if (pricing_return_pieces(&s->lines[l->line], l->qty_milli, &amount, &points) < 0)
 			return refuse(facts, CODE_REFUND_EXCEEDS_SALE,
-				      "more of a line would come back than is left of it");
+				      DETAIL("退货数量超过了该行的可退数量",
+					     "more of a line would come back than is left of it"));
 		if (splits_piece(&s->lines[l->line], l->qty_milli))
 			return draft_refuse_qty(
 				a, i,
-				"is in thousandths, so one piece is 1000: this line was sold in "
-				"whole pieces, and comes back only in whole pieces",
+				DETAIL("以千分之一为单位，1 件即 1000；该行按整件售出，只能按整件退货",
+				       "is in thousandths, so one piece is 1000: this line was sold in "
+				       "whole pieces, and comes back only in whole pieces"),
 				facts);
 	}
 	return CODE_OK;

@@ -236,7 +236,7 @@ static bool membership_agrees(const struct till_context *t, const Trib__V1__Entr
 	struct text text;
 
 	if (plan != NULL) {
-		ours = membership_of_plan(t, plan, e->sale->tier, m->first_day);
+		ours = membership_of_plan(t, plan, m->first_day);
 		if (e->sale->list_amount == plan->price && strcmp(m->tier, ours.tier) == 0 &&
 		    m->last_day == ours.last_day && m->gives_tier == ours.gives_tier)
 			return true;

@@ -169,13 +169,22 @@ const Trib__V1__AccountType *rules_account_type(const Trib__V1__RuleSet *r, cons
 		.consumption = TRIB__V1__CONSUMPTION__CONSUME_PRO_RATA,
 		.clawback = TRIB__V1__CLAWBACK__CLAWBACK_DEBT,
 		.offline_keep = 100000,
-		.idle_days = 30,
+		.idle_days = 180,
 	};
 	const Trib__V1__AccountType *found = find_type(r, type);
 
 	if (found == NULL)
 		found = find_type(r, built_in.name);
 	return found != NULL ? found : &built_in;
+}
+
+int64_t rules_target(const Trib__V1__AccountType *type, int64_t balance)
+{
+	int64_t target = balance - balance / 3;
+
+	if (target < RULES_TARGET_MIN)
+		target = balance < RULES_TARGET_MIN ? balance : RULES_TARGET_MIN;
+	return target < type->offline_keep ? target : type->offline_keep;
 }
 
 struct points_rate rules_points(const Trib__V1__RuleSet *r)

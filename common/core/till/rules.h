@@ -37,6 +37,12 @@ bool top_up_rule_applies(const Trib__V1__TopUpRule *rule, const char *type);
  * lacks that too, built-in ones. */
 const Trib__V1__AccountType *rules_account_type(const Trib__V1__RuleSet *r, const char *type);
 
+#define RULES_TARGET_MIN 10000 /* in fen; a smaller balance has no reserve */
+
+/* How much of a balance the account's usual store is to hold, in fen (AV2): two thirds, but at least
+ * RULES_TARGET_MIN, and at most the type's `offline_keep`. The rest is a reserve for other stores. */
+int64_t rules_target(const Trib__V1__AccountType *type, int64_t balance);
+
 /* The rate at which sales earn points: that of the set's first points rule. */
 struct points_rate rules_points(const Trib__V1__RuleSet *r);
 

@@ -158,6 +158,8 @@ static Trib__V1__Sale *make_body(const struct till_context *t, const struct acco
 	body->has_is_walk_in = body->is_walk_in = cmd->is_walk_in;
 	body->account_type = c.account_type;
 	body->tier = c.tier;
+	body->paid_tiers = c.paid_tiers;
+	body->n_paid_tiers = c.n_paid_tiers;
 	body->has_is_birthday = body->is_birthday = c.is_birthday;
 	body->has_is_first_purchase = body->is_first_purchase = c.is_first_purchase;
 	body->has_is_amount_priced = body->is_amount_priced = cmd->prices_amount &&
@@ -185,7 +187,7 @@ static int add_taken(const struct lot_taken *taken, size_t n, struct draft *d)
 }
 
 static enum code refuse(struct till_facts *facts, enum code code, const char *param,
-			const char *detail)
+			struct detail detail)
 {
 	facts->param = param;
 	facts->detail = detail;
@@ -215,22 +217,25 @@ static enum code price(const struct till_context *t, const struct account *acc,
 		return CODE_BAD_VALUE;
 	if (cmd->use_points > 0 && (t->book == NULL || !rule_book_takes_points(t->book)))
 		return refuse(facts, CODE_NO_RULE, NULL,
-			      "points cannot pay for a sale: remove use_points");
+			      DETAIL("积分不能抵扣消费，请去掉 use_points",
+				     "points cannot pay for a sale: remove use_points"));
 	body = make_body(t, acc, cmd, a);
 	if (body == NULL)
 		return CODE_INTERNAL;
 	r = sale_price(t, cmd->use_points, s->notes, a, body);
 	if (r == ERR_FULL && t->book != NULL)
 		return refuse(facts, CODE_BAD_VALUE, "lines",
-			      "the sale has too many discounts for one entry: split it");
+			      DETAIL("优惠过多，一条流水无法容纳，请拆单",
+				     "the sale has too many discounts for one entry: split it"));
 	if (r < 0 || !add_tenders(cmd, body->payable, p))
 		return r == ERR_INVALID ? CODE_BAD_VALUE : CODE_INTERNAL;
 	line = sale_find_qty_in_pieces(t, body);
 	if (line < body->n_lines)
 		return draft_refuse_qty(
 			a, line,
-			"is in thousandths, so two pieces are 2000: the price per piece "
-			"would take more than 90 % off this line",
+			DETAIL("以千分之一为单位，2 件即 2000；按单件价计算，该行的优惠将超过 90%",
+			       "is in thousandths, so two pieces are 2000: the price per piece "
+			       "would take more than 90 % off this line"),
 			facts);
 	for (size_t i = 0; i < body->n_tenders; i++) {
 		if (body->tenders[i]->amount == TENDER_REST)
@@ -247,7 +252,8 @@ static enum code price(const struct till_context *t, const struct account *acc,
 		return CODE_OK;
 	facts->tendered = p->stored_value + p->others;
 	return refuse(facts, CODE_BAD_VALUE, facts->tendered > 0 ? "tenders" : "tenders[0].amount",
-		      "the tenders must add up to the payable");
+		      DETAIL("各支付方式的金额之和须等于应付金额",
+			     "the tenders must add up to the payable"));
 }
 
 /* The card pays `lacking` fen less than it should. The receipt is then what was paid. */
@@ -300,11 +306,14 @@ static enum code pay(const struct till_context *t, const struct account *acc, bo
 			taken, &n);
 	if (sum < wanted && allow_partial && s->body->membership != NULL) {
 		allow_partial = false;
-		facts->detail = "a membership is paid in one order: name all tenders";
+		facts->detail = DETAIL("付费会员须一单付清，请列出全部支付方式",
+				       "a membership is paid in one order: name all tenders");
 	}
 	if (sum < wanted && allow_partial && !sale_may_be_partial(t, s->body)) {
 		allow_partial = false;
-		facts->detail = "the price depends on how the rest is paid: name all tenders";
+		facts->detail =
+			DETAIL("价格取决于余款的支付方式，请列出全部支付方式",
+			       "the price depends on how the rest is paid: name all tenders");
 	}
 	facts->need = (struct till_need){ .unit = TRIB__V1__UNIT__UNIT_VALUE,
 					  .amount = wanted - sum,
@@ -313,7 +322,8 @@ static enum code pay(const struct till_context *t, const struct account *acc, bo
 		return facts->total >= wanted ? CODE_INSUFFICIENT_HERE : draft_shortage(t, acc);
 	if (n > SALE_MAX_LOTS)
 		return refuse(facts, CODE_BAD_VALUE, "amount",
-			      "the sale would use more than 512 separate lots: split it");
+			      DETAIL("该笔消费将用到超过 512 个批次，请拆单",
+				     "the sale would use more than 512 separate lots: split it"));
 	e.body_case = TRIB__V1__ENTRY__BODY_SALE;
 	e.sale = s->body;
 	if ((sum < wanted && make_partial(e.sale, wanted - sum) < 0) ||
@@ -326,6 +336,12 @@ static enum code pay(const struct till_context *t, const struct account *acc, bo
 	return CODE_OK;
 }
 
+static bool has_expected_terms(const Trib__V1__MembershipPlan *plan, const struct sale_command *cmd)
+{
+	return cmd->expected.tier == NULL || (strcmp(plan->tier, cmd->expected.tier) == 0 &&
+					      plan->months == cmd->expected.months);
+}
+
 /* Price the sale of a membership: an amount that no promotion changes. */
 static enum code price_membership(const struct till_context *t, const struct account *acc,
 				  struct sale_command cmd, struct arena *a, struct selling *s,
@@ -336,10 +352,13 @@ static enum code price_membership(const struct till_context *t, const struct acc
 	int32_t until;
 	enum code c;
 
-	if (plan == NULL) {
+	if (plan == NULL || !has_expected_terms(plan, &cmd)) {
 		facts->membership = MEMBERSHIP_NOT_ON_SALE;
-		return refuse(facts, CODE_NO_RULE, NULL, "GET /v1/catalog lists the plans on sale");
+		return refuse(facts, CODE_NO_RULE, NULL,
+			      DETAIL("在售的会员方案见 GET /v1/catalog",
+				     "GET /v1/catalog lists the plans on sale"));
 	}
+	facts->bought_plan = plan;
 	if (m == NULL)
 		return CODE_INTERNAL;
 	until = memberships_paid_until(acc->memberships, plan->tier, t->business_day);
@@ -347,9 +366,9 @@ static enum code price_membership(const struct till_context *t, const struct acc
 		facts->membership = MEMBERSHIP_QUEUE_FULL;
 		return CODE_NO_RULE;
 	}
-	*m = membership_of_plan(t, plan, acc->tier,
-				until < t->business_day ? t->business_day : until + 1);
+	*m = membership_of_plan(t, plan, until < t->business_day ? t->business_day : until + 1);
 	cmd.amount = plan->price;
+	memberships_position(acc->memberships, t->business_day, m);
 	cmd.prices_amount = false;
 	c = price(t, acc, &cmd, a, s, facts);
 	if (s->body != NULL)

@@ -48,6 +48,8 @@ static void sheet_init(struct sheet *s, const struct till_context *t, const Trib
 	c->is_priced = b->n_lines == 0 && !b->is_amount_priced;
 	c->is_walk_in = b->is_walk_in;
 	c->tier = b->tier;
+	c->paid_tiers = (const char *const *)b->paid_tiers;
+	c->n_paid_tiers = b->n_paid_tiers;
 	c->account_type = b->account_type;
 	c->birthday = b->is_birthday;
 	c->first_purchase = b->is_first_purchase;

@@ -4,7 +4,8 @@
  * (reprice.h).
  *
  *   inputs   list_amount, each line's article, quantity, amount and min_price, coupons, the tenders'
- *            types, tier, account_type, is_birthday, is_first_purchase, is_amount_priced, exhausted
+ *            types, tier, paid_tiers, account_type, is_birthday, is_first_purchase,
+ *            is_amount_priced, exhausted
  *   outputs  each line's selling price, net, points and rate; discounts, points_used,
  *            paid_by_points, points_rate, payable, points_earned
  */

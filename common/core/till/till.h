@@ -95,8 +95,13 @@ struct top_up_command {
 	const char *payment_ref; /* or NULL */
 	bool without_bonus; /* the rules give nothing */
 	const char *package; /* that is sold; or NULL */
+	struct { /* the package's terms to which the customer has agreed */
+		int64_t uses; /* 0: any terms */
+		int64_t list, valid_days; /* 0 days: for ever */
+	} expected;
 	const char *staff; /* who is credited with it; or NULL */
 	const char *reason; /* or NULL */
+	int64_t min_bonus, min_points; /* that were promised to the customer */
 };
 
 /* Uses of a package. A sale of them has no amount, lines, tenders, coupons or points. */
@@ -127,6 +132,10 @@ struct sale_command {
 	/* The id of a plan, or NULL. With it the command has no amount, lines or points. No coupon
 	 * applies, and the sale is never partial. */
 	const char *membership;
+	struct { /* the plan's terms to which the customer has agreed */
+		const char *tier; /* NULL: any terms */
+		int64_t months;
+	} expected;
 };
 
 struct redemption_command {
@@ -226,6 +235,13 @@ enum walk_in_refusal {
 	WALK_IN_TO_CARD,
 };
 
+/* What exactly is wrong, in Chinese and English. The texts are static, or both NULL. */
+struct detail {
+	const char *zh, *en;
+};
+
+#define DETAIL(zh, en) ((struct detail){ zh, en })
+
 /* Facts that go with a refusal; 0 where they do not apply. */
 struct till_facts {
 	struct till_need need; /* also with CODE_OK, if more value here would change the entry */
@@ -246,6 +262,9 @@ struct till_facts {
 	bool are_top_ups_forbidden; /* CODE_NO_RULE */
 	bool is_overfull; /* CODE_FORBIDDEN: by draft_overfills() */
 	bool is_qty_in_pieces; /* CODE_BAD_VALUE: by draft_refuse_qty() */
+	/* What the order buys, borrowed from the rules; or NULL. */
+	const Trib__V1__MembershipPlan *bought_plan;
+	const Trib__V1__Package *bought_package;
 	enum membership_refusal membership;
 	enum walk_in_refusal walk_in;
 	/* The lot of a package that a sale takes, or that came nearest to serving it; `terms` is NULL if
@@ -262,7 +281,8 @@ struct till_facts {
 		const char *sku; /* borrowed from the command; NULL: the sale has no lines */
 	} article;
 	/* If there is more to say than the code; static or in the arena, or NULL. */
-	const char *param, *detail;
+	const char *param;
+	struct detail detail;
 };
 
 /* Each function below whose name ends in _decide decides one verb:

@@ -68,9 +68,18 @@ static int put_customer(const struct till_context *t, const struct account *acc,
 		return r;
 	body->account_type = c.account_type;
 	body->tier = c.tier;
+	body->paid_tiers = c.paid_tiers;
+	body->n_paid_tiers = c.n_paid_tiers;
 	body->has_is_birthday = body->is_birthday = c.is_birthday;
 	body->has_is_first_purchase = body->is_first_purchase = c.is_first_purchase;
 	return 0;
+}
+
+static bool has_expected_terms(const Trib__V1__Package *p, const struct top_up_command *cmd)
+{
+	return cmd->expected.uses == 0 ||
+	       (p->uses == cmd->expected.uses && p->list == cmd->expected.list &&
+		(p->has_valid_days ? p->valid_days : 0) == cmd->expected.valid_days);
 }
 
 static enum code check_package(const struct till_context *t, const struct top_up_command *cmd,
@@ -78,10 +87,11 @@ static enum code check_package(const struct till_context *t, const struct top_up
 {
 	const Trib__V1__Package *p = package_on_sale(t, cmd->package);
 
-	if (p == NULL) {
+	if (p == NULL || !has_expected_terms(p, cmd)) {
 		facts->package_refusal = PACKAGE_NOT_ON_SALE;
 		return CODE_NO_RULE;
 	}
+	facts->bought_package = p;
 	if (cmd->paid >= p->min_price && cmd->paid <= p->price)
 		return CODE_OK;
 	facts->package_refusal = PACKAGE_PRICE;
@@ -122,6 +132,12 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 	    issue_lot(t, &g, cmd->paid, &d) < 0 || draft_gain_points(&d, acc, g.points) < 0 ||
 	    draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
+	if (g.bonus < cmd->min_bonus || g.points < cmd->min_points) {
+		ret_facts->param = "expected_terms";
+		ret_facts->detail = DETAIL("按现行规则，赠送少于约定的数额",
+					   "the rules now give less than this");
+		return CODE_NO_RULE;
+	}
 	e.top_up->staff = (char *)(uintptr_t)cmd->staff;
 	*ret_entry = e;
 	return CODE_OK;
@@ -136,6 +152,7 @@ size_t top_up_steps(const struct till_context *t, const struct account *acc,
 	struct till_facts unseen;
 	size_t n = 0;
 
+	step.min_bonus = step.min_points = 0;
 	for (body.paid = 0; n < TOP_UP_MAX_STEPS; n++) {
 		body.paid = step.paid = bonuses_next_step(t, &body);
 		ret[n] = *decided;

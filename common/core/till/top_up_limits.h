@@ -1,8 +1,8 @@
 /* Limits the amount of a top-up, and the balance that top-ups may create.
  *
  * Without a limit, a number that a cashier scans into the amount by mistake would become money.
- * Only the money paid counts: bonuses may exceed the limits. Refunds onto a card have no limit.
- * HQ checks the amount of each top-up again (G19 of hq/core/ingest.h).
+ * Only the money paid counts: bonuses may exceed the limits. So may a refund onto a card, unless
+ * ONLINE makes it. HQ checks the amount of each top-up again (G19 of hq/core/ingest.h).
  */
 #ifndef TRIB_CORE_TOP_UP_LIMITS_H
 #define TRIB_CORE_TOP_UP_LIMITS_H

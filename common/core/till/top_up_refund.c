@@ -188,7 +188,8 @@ enum code top_up_refund_decide(const struct till_context *t, const struct accoun
 	c = check_amount(t, cmd, acc, &x);
 	if (c == CODE_BAD_VALUE) {
 		facts.param = "amount";
-		facts.detail = "a top-up can be refunded only as a whole: remove amount";
+		facts.detail = DETAIL("充值只能整笔退款，请去掉 amount",
+				      "a top-up can be refunded only as a whole: remove amount");
 	}
 	if (c == CODE_OK && !x.is_again)
 		facts.points_wanted = x.points;

@@ -120,6 +120,7 @@ int daemon_begin(int argc, char **argv, const struct daemon_cli *cli, struct dae
 	if (begins_with_named(cli, ret) && daemon_args_name(ret) == NULL)
 		return daemon_args_refuse(cli, "NAME is missing");
 	if (!daemon_args_are(ret, NULL, NULL) && !daemon_args_are(ret, cli->command, NULL) &&
+	    !daemon_args_are(ret, cli->other_command, NULL) &&
 	    !daemon_args_are(ret, "config", "check") && daemon_args_name(ret) == NULL)
 		return daemon_args_refuse(cli, "no such command");
 	umask(077);

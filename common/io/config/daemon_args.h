@@ -13,6 +13,7 @@ struct daemon_cli {
 	void (*print_sample)(FILE *f);
 	const char *
 		named[2]; /* a command of two words that takes a name: "user", "recover"; or NULL */
+	const char *other_command; /* a further command of one word: "compact"; or NULL */
 };
 
 struct daemon_args { /* NULL where not given; borrowed from argv */

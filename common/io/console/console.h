@@ -3,7 +3,7 @@
  *
  * Invariants
  *   CS1  The server sends only files of the console's and the counter's folders,
- *        and only files of a known type.
+ *        and only files of a known type. The module /words.js is built into the program.
  *   CS2  A page runs scripts and loads resources only from this server, and no other site can show
  *        it in a frame.
  *   CS3  The server accepts the cookie only together with the header `Trib-Console`. A browser lets

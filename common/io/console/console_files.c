@@ -9,12 +9,14 @@
 
 #include "common/io/console/console.h"
 #include "common/io/http/api_error.h"
+#include "common/io/words.h"
 
 #define FILE_MAX_BYTES (8 << 20)
 #define PATH_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-./"
 #define VENDOR "/vendor/" /* its files have their versions in their names, so they never change */
 #define SHARED "/console/" /* where the counter finds the console's files */
 #define HTML "text/html; charset=utf-8"
+#define SCRIPT "text/javascript; charset=utf-8"
 
 /* The library that writes spreadsheets packs a large one in a worker, which it makes of its own text. */
 #define POLICY                                                                            \
@@ -33,7 +35,7 @@ static const char *type_of(const char *path)
 	static const struct {
 		const char *ending, *type;
 	} types[] = { { ".html", HTML },
-		      { ".js", "text/javascript; charset=utf-8" },
+		      { ".js", SCRIPT },
 		      { ".css", "text/css; charset=utf-8" },
 		      { ".json", "application/json" },
 		      { ".svg", "image/svg+xml" },
@@ -112,6 +114,17 @@ static void serve(const char *dir, const char *path, struct http_request *req)
 	close(fd);
 }
 
+static void serve_words(struct http_request *req)
+{
+	const char *known = http_header(req, "If-None-Match");
+	bool is_known = known != NULL && strcmp(known, words_module_etag) == 0;
+
+	http_reply_header(req, "Content-Type", SCRIPT);
+	http_reply_header(req, "ETag", words_module_etag);
+	http_reply_header(req, "Cache-Control", "no-cache");
+	http_reply(req, is_known ? 304 : 200, words_module, is_known ? 0 : strlen(words_module));
+}
+
 static bool has_libraries(const char *dir)
 {
 	char path[PATH_MAX];
@@ -132,7 +145,9 @@ static bool serve_site(const char *console_dir, const char *dir, const char *pat
 	http_reply_header(req, "Content-Security-Policy", POLICY);
 	http_reply_header(req, "X-Frame-Options", "DENY");
 	http_reply_header(req, "Referrer-Policy", "same-origin");
-	if (strcmp(path, "/") != 0) {
+	if (strcmp(path, "/words.js") == 0) {
+		serve_words(req);
+	} else if (strcmp(path, "/") != 0) {
 		serve(dir, path, req);
 	} else if (has_libraries(console_dir)) {
 		serve(dir, "/index.html", req);

@@ -80,9 +80,14 @@ void daemon_check_damage(json_t *findings, const struct daemon_facts *k, const c
 {
 	char detail[256], file[4200];
 
-	if (k->damaged == NULL || !damage_read(dir, k->lock, detail, sizeof(detail)))
+	if (k->damaged == NULL)
 		return;
 	snprintf(file, sizeof(file), "%s/%s", dir, k->lock);
+	if (damage_corrected_ms(dir, k->lock) != 0)
+		doctor_add(findings, DOCTOR_WARNING, "disk", "disk_bit_corrected", "{s:s}", "file",
+			   file);
+	if (!damage_read(dir, k->lock, detail, sizeof(detail)))
+		return;
 	doctor_add(findings, DOCTOR_PROBLEM, "disk", k->damaged, "{s:s, s:s, s:s}", "file", file,
 		   "dir", dir, "detail", detail);
 }

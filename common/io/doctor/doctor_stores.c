@@ -1,5 +1,6 @@
 /* Checks the stores below a node; relays and HQ call it. */
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 
 #include "common/io/doctor/doctor.h"
@@ -13,6 +14,12 @@
 /* 0: the store stopped something; 1: it is offline; 2: neither. The lowest rank comes first. */
 static int rank_of(const struct doctor_store *s)
 {
+	char trouble[STORE_TROUBLE_BYTES];
+
+	store_health_trouble(s->health, trouble);
+	if (strstr(trouble, "journal_rolled_back") !=
+	    NULL) /* that does not end while it is offline */
+		return 0;
 	return !s->is_online ? 1 : s->health->whys != 0 ? 0 : 2;
 }
 

@@ -13,7 +13,7 @@ void finding_text_add(json_t *finding, bool is_zh);
 /* Add the object "texts" to a finding. It has these three and the name of the "check", each as {zh, en}. */
 void finding_text_add_both(json_t *finding);
 
-/* Translate the word for a check, a state or a fact. Returns `word` itself if it is not known. */
-const char *finding_word(const char *word, bool is_zh);
+/* The name of a check, or of a code among the facts. Returns `code` itself if it has none. */
+const char *finding_word(const char *code, bool is_zh);
 
 #endif

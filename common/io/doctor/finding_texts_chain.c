@@ -158,6 +158,26 @@ const struct finding_text finding_texts_chain[] = {
 	/* journal */
 	{ "journal_ok", "{stored} entries, no errors", "{stored} 条流水，正常", NULL, NULL, NULL,
 	  NULL },
+	{ "journal_page_damaged", "a page of the journal is damaged; the store still sells",
+	  "流水文件有一页损坏，门店仍可营业", "The disk is failing.", "磁盘即将损坏。",
+	  "Leave it connected. When all is booked and the tills are idle, it repairs itself, and "
+	  "stops trade for about ten minutes. Then replace the host.",
+	  "请保持联网。流水全部入账且收银空闲时，本机会自动修复，期间暂停交易约十分钟。之后请更换主机。" },
+	{ "journal_salvaged", "the journal of this host ({host}) is damaged; all trade is stopped",
+	  "本机（{host}）的流水文件已损坏，已停止全部交易",
+	  "The disk is failing. The service has saved what it could read.",
+	  "磁盘即将损坏。服务已抢救出仍可读取的数据。",
+	  "Leave it connected: if no entry is lost, it goes on by itself, usually within ten minutes. "
+	  "Then replace the host.",
+	  "请保持联网：如果没有流水丢失，本机通常在十分钟内自动恢复营业。之后请更换主机。" },
+	{ "journal_salvage_needs_operator",
+	  "the journal of this host ({host}) is damaged, and HQ must decide; all trade is stopped",
+	  "本机（{host}）的流水文件已损坏，须由总部处理，已停止全部交易",
+	  "Entries that HQ has not booked may be lost, or HQ does not know this machine.",
+	  "可能有尚未入账的流水丢失，或总部不认识这台机器。",
+	  "Leave it connected, and give HQ its name, for tribctl store accept. That books the entries "
+	  "which can be read. Keep the tills' own records.",
+	  "请保持联网，并把本机名称告诉总部，由总部执行 tribctl store accept，使完好的流水入账。请保留收银机自己的记录。" },
 	{ "journal_rolled_back",
 	  "this host ({host}) runs on an old copy of its journal; all trade is stopped",
 	  "本机（{host}）使用了旧的流水副本，已停止全部交易",

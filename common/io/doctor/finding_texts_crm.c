@@ -181,8 +181,8 @@ const struct finding_text finding_texts_crm[] = {
 	{ "crm_codes_capped", "sign-in codes were not sent, because the day's limit is reached",
 	  "登录验证码已达当天上限，部分验证码未发送",
 	  "Many customers register today, or somebody asks for codes for random numbers. "
-	  "Non-members get a fifth of the limit.",
-	  "今天注册的人很多，或有人用随机号码刷验证码。非会员号码最多占上限的五分之一。",
+	  "Non-members get a fifth of the limit, and one network a tenth of each.",
+	  "今天注册的人很多，或有人用随机号码刷验证码。非会员号码最多占上限的五分之一，单个网段最多各占十分之一。",
 	  "If members are registering, raise codes_per_day in crm.conf and restart trib-crm. "
 	  "Otherwise block the senders at your proxy.",
 	  "如属正常注册，请调高 crm.conf 中的 codes_per_day 并重启 trib-crm；否则请在反向代理上拦截请求来源。" },

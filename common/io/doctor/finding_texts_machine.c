@@ -154,6 +154,12 @@ const struct finding_text finding_texts_machine[] = {
 	  "查看：ls -ld {dir}；mount；dmesg | tail。" },
 
 	/* a damaged file */
+	{ "disk_bit_corrected", "a wrong bit in {file} was corrected; nothing is lost",
+	  "{file} 中有一个比特出错，已自动纠正，数据没有丢失",
+	  "The disk or the memory may be failing.", "磁盘或内存可能即将损坏。",
+	  "Check the disk: smartctl -a /dev/sda. Then rm '{file}-corrected'. If it happens again, "
+	  "replace the machine.",
+	  "请检查磁盘：smartctl -a /dev/sda，然后执行 rm '{file}-corrected'。如果再次出现，请更换设备。" },
 	{ "spool_damaged", "{file} is damaged: {detail}", "{file} 已损坏：{detail}",
 	  "The disk is failing, or it lost what it had confirmed when the power went. The relay stops "
 	  "whenever it reads the damaged part.",
@@ -164,12 +170,12 @@ const struct finding_text finding_texts_machine[] = {
 	  "systemctl stop trib-relay；mkdir /root/spool；mv '{file}'* /root/spool；systemctl start "
 	  "trib-relay。门店会自动补传总部缺少的流水。并检查磁盘：smartctl -a /dev/sda。" },
 	{ "journal_damaged", "{file} is damaged: {detail}", "{file} 已损坏：{detail}",
-	  "The disk is failing, or it lost what it had confirmed when the power went. The service stops "
-	  "whenever it reads the damaged part.",
-	  "磁盘即将损坏，或断电时丢失了已确认的数据。服务每次读到损坏处都会退出。",
-	  "Do not remove it: it has sales that nobody else may have. systemctl stop trib-store; "
-	  "copy {dir} to another disk; then call HQ with this output.",
-	  "请勿删除：其中可能有别处没有的交易。执行 systemctl stop trib-store，把 {dir} 复制到另一块磁盘，再带上本结果联系总部。" },
+	  "The disk is failing, or it lost what it had confirmed when the power went. At its next start, "
+	  "the service saves what it can read.",
+	  "磁盘即将损坏，或断电时丢失了已确认的数据。服务下次启动时会抢救仍可读取的数据。",
+	  "Do not remove it: it has sales that nobody else may have. systemctl start trib-store. "
+	  "If that fails, copy {dir} to another disk, and call HQ with this output.",
+	  "请勿删除：其中可能有别处没有的交易。执行 systemctl start trib-store；如果无法启动，把 {dir} 复制到另一块磁盘，再带上本结果联系总部。" },
 
 	/* sync */
 	{ "sync_ok",

@@ -40,6 +40,13 @@ void store_health_read(const Trib__V1__Health *m, struct store_health *ret)
 				      .has_disk = m->has_disk_free_bytes,
 				      .has_clock_offset = m->has_clock_offset_ms,
 				      .has_commit = m->has_commit_us };
+	if (m->availability != NULL) {
+		ret->has_availability = true;
+		ret->insufficient_here = m->availability->insufficient_here;
+		ret->pin_unavailable = m->availability->pin_unavailable;
+		ret->offline_s = m->availability->offline_s;
+		ret->off_s = m->availability->off_s;
+	}
 	if (m->mode != NULL)
 		ret->mode = (uint8_t)index_of(modes, 1, N_MODES, m->mode);
 	for (size_t i = 0; i < m->n_whys; i++)
@@ -69,13 +76,17 @@ int store_health_put(const struct store_health *h, json_t *to)
 	int r;
 
 	store_health_trouble(h, trouble);
-	members = json_pack("{s:s?, s:s?, s:o, s:o, s:o, s:o, s:o}", "mode", modes[h->mode],
-			    "trouble", h->mode != 0 ? trouble : NULL, "mode_since",
+	members = json_pack("{s:s?, s:s?, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "mode",
+			    modes[h->mode], "trouble", h->mode != 0 ? trouble : NULL, "mode_since",
 			    api_time(h->mode_since_ms), "disk_free_mib",
 			    known(h->has_disk, (int64_t)(h->disk_free_bytes / MIB)),
 			    "clock_offset_ms", known(h->has_clock_offset, h->clock_offset_ms),
 			    "commit_ms", known(h->has_commit, (h->commit_us + 999) / 1000),
-			    "health_at", api_time(h->said_ms));
+			    "health_at", api_time(h->said_ms), "refused_for_value",
+			    known(h->has_availability, h->insufficient_here), "refused_for_pin",
+			    known(h->has_availability, h->pin_unavailable), "offline_min",
+			    known(h->has_availability, h->offline_s / 60), "off_min",
+			    known(h->has_availability, h->off_s / 60));
 	r = members != NULL ? json_object_update(to, members) : -1;
 	json_decref(members);
 	return r;
@@ -174,6 +185,29 @@ static bool commit(const struct store_report *r, int64_t *ret)
 	return r->health->has_commit;
 }
 
+static bool offline(const struct store_report *r, int64_t *ret)
+{
+	*ret = r->health->offline_s;
+	return r->health->has_availability;
+}
+
+static void measure_refused(struct writer *w)
+{
+	struct store_report r;
+	char name[NAME_BYTES];
+
+	snprintf(name, sizeof(name), "%s_store_refused_sales", w->prefix);
+	metrics_family(
+		w->m, name, METRICS_GAUGE,
+		"Sales of the last 7 days that were refused because value or PIN was out of reach.");
+	for (size_t i = 0; i < w->n; i++) {
+		if (!w->at(w->ctx, i, &r) || !r.health->has_availability)
+			continue;
+		sample(w, name, &r, "insufficient_here", r.health->insufficient_here, 0);
+		sample(w, name, &r, "pin_unavailable", r.health->pin_unavailable, 0);
+	}
+}
+
 static void measure_trouble(struct writer *w)
 {
 	struct store_report r;
@@ -211,6 +245,9 @@ void store_reports_measure(struct metrics *m, const char *prefix, size_t n,
 	family(&w, "commit_seconds",
 	       "The store's slowest commit of the last minutes: it shows how fast the disk syncs.",
 	       commit, 6);
+	family(&w, "offline_seconds",
+	       "How long the store ran without reaching HQ in the last 7 days.", offline, 0);
+	measure_refused(&w);
 }
 
 struct run store_health_claim(ProtobufCBinaryData health, const uint8_t *sign_key, struct arena *a)

@@ -26,9 +26,10 @@ struct store_health { /* zero: no report was received */
 	uint64_t disk_free_bytes;
 	int64_t clock_offset_ms; /* the relay's clock less the store's */
 	uint32_t commit_us; /* the slowest one of the last minutes */
+	uint32_t insufficient_here, pin_unavailable, offline_s, off_s; /* as in Availability */
 	uint8_t mode; /* as store_health_read() numbers them; 0: not reported */
 	uint8_t whys; /* a bit for each trouble */
-	bool has_disk, has_clock_offset, has_commit;
+	bool has_disk, has_clock_offset, has_commit, has_availability;
 };
 
 /* Read a message whose signature was verified. */
@@ -39,8 +40,8 @@ void store_health_read(const Trib__V1__Health *m, struct store_health *ret);
 void store_health_trouble(const struct store_health *h, char ret[STORE_TROUBLE_BYTES]);
 
 /* Add the members mode, trouble ("disk_low clock_untrusted"; "": none), mode_since, disk_free_mib,
- * clock_offset_ms, commit_ms and health_at. What the store did not report is null. Returns 0, or -1
- * when memory ran out. */
+ * clock_offset_ms, commit_ms, health_at, refused_for_value, refused_for_pin, offline_min and off_min.
+ * What the store did not report is null. Returns 0, or -1 when memory ran out. */
 int MUST_CHECK store_health_put(const struct store_health *h, json_t *to);
 
 /* What a relay or HQ knows of one store. */

@@ -68,7 +68,8 @@ static void read_day_ends(struct body_scope *top, char ret[BILL_DAY_ENDS_BYTES])
 	if (fnmatch("[0-2][0-9]:[0-5][0-9]", text, 0) == 0 && strcmp(text, "24") < 0)
 		memcpy(ret, text, BILL_DAY_ENDS_BYTES);
 	else
-		body_fail(top, "day_ends", CODE_BAD_VALUE, "must be a time such as 23:00");
+		body_refuse(top, "day_ends", CODE_BAD_VALUE, "必须是时间，例如 23:00",
+			    "must be a time such as 23:00");
 }
 
 static void read_mapping(struct body_scope *top, struct reading *r, struct sheet *s)
@@ -250,10 +251,11 @@ bool bill_read_mapped(struct bill_file *f, const char *mapping_text, size_t len)
 	read_mapping(&mapping.top, &r, &s);
 	f->is_mapping_wrong = body_result(&mapping) != CODE_OK;
 	if (f->is_mapping_wrong)
-		is_read = figures_refuse(&f->refusal, 0, "%s %s %s",
-					 text_lang() == LANG_ZH ? api_error_zh(mapping.code) :
-								  api_error_en(mapping.code),
-					 mapping.param, mapping.detail);
+		is_read = figures_refuse(
+			&f->refusal, 0, "%s %s %s",
+			text_lang() == LANG_ZH ? api_error_zh(mapping.code) :
+						 api_error_en(mapping.code),
+			mapping.param, text_lang() == LANG_ZH ? mapping.detail_zh : mapping.detail);
 	else
 		is_read = read_bill(&r, &s);
 	body_finish(&mapping);

@@ -5,7 +5,6 @@
 
 #include "common/io/formats/text.h"
 #include "common/io/http/json_body.h"
-#include "common/io/rules/rule_words.h"
 
 static const struct body_text any_text = { 0, 100, BODY_ANY };
 
@@ -19,7 +18,8 @@ static void read_column(struct body_scope *s, struct voucher_column *ret)
 	ret->text = body_text(s, "text", BODY_OPTIONAL, &any_text);
 	ret->field = field >= 0 ? (enum voucher_field)field : VOUCHER_TEXT;
 	if (field >= 0 && ret->text != NULL)
-		body_fail(s, "text", CODE_BAD_VALUE, "a column has a field or a text, not both");
+		body_refuse(s, "text", CODE_BAD_VALUE, "field 和 text 只能写一个",
+			    "a column has a field or a text, not both");
 	body_end(s);
 }
 
@@ -32,7 +32,8 @@ static const json_t *read_codes(struct body_scope *s, const char *name, enum bod
 	json_object_foreach(codes, key, code) is_sound = is_sound && json_string_length(code) > 0 &&
 							 json_string_length(code) <= any_text.max;
 	if (!is_sound)
-		body_fail(s, name, CODE_BAD_VALUE, "each code must be a text in quotes");
+		body_refuse(s, name, CODE_BAD_VALUE, "每个代码都必须是带引号的文字",
+			    "each code must be a text in quotes");
 	return codes;
 }
 
@@ -56,13 +57,13 @@ static void read_all(struct body_scope *s, struct voucher_map *ret)
 		seen |= 1u << ret->columns[i].field;
 	}
 	if ((~seen & (1u << VOUCHER_ACCOUNT | 1u << VOUCHER_DEBIT | 1u << VOUCHER_CREDIT)) != 0)
-		body_fail(s, "columns", CODE_BAD_VALUE, "they must have account, debit and credit");
+		body_refuse(s, "columns", CODE_BAD_VALUE, "必须包含 account、debit 和 credit 三列",
+			    "they must have account, debit and credit");
 }
 
 bool voucher_map_read(const char *text, size_t len, struct voucher_map *ret,
 		      struct file_refusal *ret_refusal)
 {
-	char words[RULE_TEXT_BYTES];
 	struct json_body b;
 	json_error_t error;
 	bool is_read;
@@ -74,10 +75,9 @@ bool voucher_map_read(const char *text, size_t len, struct voucher_map *ret,
 				      T("this is no JSON: %s", "不是有效的 JSON：%s"), error.text);
 	body_init_value(&b, ret->file);
 	read_all(&b.top, ret);
-	is_read =
-		body_result(&b) == CODE_OK ||
-		figures_refuse(ret_refusal, 0, T("%s: %s", "%s：%s"), b.param,
-			       text_lang() == LANG_ZH ? rule_words_zh(b.detail, words) : b.detail);
+	is_read = body_result(&b) == CODE_OK ||
+		  figures_refuse(ret_refusal, 0, T("%s: %s", "%s：%s"), b.param,
+				 text_lang() == LANG_ZH ? b.detail_zh : b.detail);
 	body_finish(&b);
 	return is_read;
 }

@@ -173,9 +173,9 @@ static struct text text_of(enum code c)
 	case CODE_INSUFFICIENT_BALANCE:
 		return (struct text){ REFUSED, "余额不足。", "The balance is too small.", false };
 	case CODE_INSUFFICIENT_HERE:
-		return (struct text){ REFUSED, "本店可用余额不足，其余金额在其他门店。",
+		return (struct text){ REFUSED, "本店可用余额不足，其余金额在总部或其他门店。",
 				      "The balance available in this store is too small; the rest "
-				      "is held by other stores.",
+				      "is held by HQ or other stores.",
 				      false };
 	case CODE_NO_RULE:
 		return (struct text){ REFUSED, "现行规则不允许此操作。",
@@ -293,8 +293,9 @@ static struct text text_of(enum code c)
 				      "The disk is almost full; trading is paused.", true };
 	case CODE_JOURNAL_ROLLED_BACK:
 		return (struct text){
-			UNAVAILABLE, "本店流水曾被回退，须由总部处理后才能交易。",
-			"This store's journal was rolled back; HQ must clear it first.", false
+			UNAVAILABLE, "本店流水已损坏或曾被回退，须由总部处理后才能交易。",
+			"This store's journal is damaged or was rolled back; HQ must clear it first.",
+			true
 		};
 	case CODE_STORE_FENCED:
 		return (struct text){ UNAVAILABLE, "本店已被总部停止交易。",
@@ -348,6 +349,11 @@ void api_reply(struct http_request *req, int status, json_t *body)
 	if (text == NULL)
 		status = 500;
 	http_reply_take(req, status, text, text != NULL ? strlen(text) : 0);
+}
+
+json_t *api_detail(const char *zh, const char *en)
+{
+	return json_pack("{s:s, s:s}", "detail", en, "detail_zh", zh);
 }
 
 void api_reply_error(struct http_request *req, enum code c, const char *param, json_t *facts)

@@ -26,6 +26,9 @@ const char *api_error_type(enum code c);
  * sentence cannot say. NULL only when memory ran out. */
 json_t *api_error_json(enum code c, const char *param, json_t *facts, const char *trace_id);
 
+/* New facts that say what exactly is wrong: {"detail": en, "detail_zh": zh}. */
+json_t *api_detail(const char *zh, const char *en);
+
 /* Answer a request with the code's status and error; facts may be NULL, its reference is taken.
  * Adds WWW-Authenticate to a 401 and Retry-After to a 429. */
 void api_reply_error(struct http_request *req, enum code c, const char *param, json_t *facts);

@@ -1,11 +1,15 @@
 /* The states, time limits and number of connections; libmicrohttpd and http_exchange.c call it. */
 #include <assert.h>
 #include <poll.h>
+#include <sodium.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 
 #include "common/io/http/http_internal.h"
+#include "common/io/http/http_proxies.h"
 #include "common/io/log.h"
+#include "common/io/xalloc.h"
 
 #define SWEEP_POLL_MAX 256
 #define EVICTED_REPORTED_MS 60000
@@ -13,6 +17,45 @@
  * answer. Closing the connection earlier would lose a request that is on its way. */
 #define FIRST_REQUEST_MS 1000
 #define NEXT_REQUEST_MS 100
+
+/* The open connections of each network. The hash has a key, so a client cannot choose whose count it shares. */
+struct http_networks {
+	const char *proxies; /* borrowed */
+	uint8_t key[crypto_shorthash_KEYBYTES];
+	unsigned counts[1 << 16];
+};
+
+void http_server_share_by_network(struct http_server *s, const char *proxies)
+{
+	assert(s->networks == NULL && s->n_open == 0);
+	s->networks = xcalloc(1, sizeof(*s->networks));
+	s->networks->proxies = proxies;
+	crypto_shorthash_keygen(s->networks->key);
+}
+
+static void network_leave(struct http_request *req)
+{
+	if (req->network_count != NULL)
+		--*req->network_count;
+	req->network_count = NULL;
+}
+
+/* A proxy's connection counts for the proxy at first, and then for the client of its last header. */
+static void network_choose(struct http_request *req)
+{
+	struct http_networks *n = req->server->networks;
+	uint8_t hash[crypto_shorthash_BYTES];
+	char text[HTTP_ADDRESS_BYTES];
+
+	if (n == NULL || req->is_cut)
+		return;
+	http_client_range(req, req->state == HTTP_BODY ? n->proxies : NULL, HTTP_RANGE_NETWORK,
+			  text);
+	(void)crypto_shorthash(hash, (const uint8_t *)text, strlen(text), n->key);
+	network_leave(req);
+	req->network_count = &n->counts[hash[0] << 8 | hash[1]];
+	++*req->network_count;
+}
 
 static void queue_leave(struct http_request *req)
 {
@@ -25,12 +68,26 @@ static void queue_leave(struct http_request *req)
 	req->queue = HTTP_QUEUE_NONE;
 }
 
-/* Move a connection to the queue for its state and caller (P1 to P3). */
+static void queue_append(struct http_request *req)
+{
+	if (req->is_cut)
+		return;
+	req->queue = HTTP_QUEUE_UNAUTHENTICATED;
+	TAILQ_INSERT_TAIL(&req->server->unauthenticated, req, queued);
+}
+
+/* Move a connection to the queue for its state and caller (P1 to P3, P5). */
 static void queue_choose(struct http_request *req)
 {
 	struct http_server *s = req->server;
 	enum http_queue to = HTTP_QUEUE_NONE;
 
+	if (s->networks != NULL) {
+		queue_leave(req);
+		if (req->state != HTTP_PENDING)
+			queue_append(req);
+		return;
+	}
 	if (req->state == HTTP_READING && req->is_known)
 		to = HTTP_QUEUE_IDLE;
 	else if (req->state == HTTP_READING ||
@@ -82,6 +139,8 @@ void http_request_move(struct http_request *req, enum http_state to)
 	req->state = to;
 	req->limit_ms = limit_of(req);
 	req->expected_ms = s->now_ms + NEXT_REQUEST_MS;
+	if (to == HTTP_BODY)
+		network_choose(req);
 	queue_choose(req);
 }
 
@@ -89,21 +148,38 @@ void http_request_move(struct http_request *req, enum http_state to)
 static void cut(struct http_request *req)
 {
 	queue_leave(req);
+	network_leave(req);
 	if (!req->is_cut)
 		req->server->n_open--;
 	req->is_cut = true;
 	(void)shutdown(req->fd, SHUT_RDWR);
 }
 
+/* The connection to close for a new one, or NULL (P1, P2, P5). */
+static struct http_request *choose_victim(const struct http_server *s)
+{
+	struct http_request *victim = TAILQ_FIRST(&s->unauthenticated), *req;
+
+	if (victim == NULL)
+		return TAILQ_FIRST(&s->idle);
+	if (s->networks == NULL)
+		return victim;
+	TAILQ_FOREACH(req, &s->unauthenticated, queued)
+	{
+		if (*req->network_count > *victim->network_count)
+			victim = req;
+	}
+	return victim;
+}
+
 /* Close one connection if the new one, which is in no queue yet, exceeds connections_max. */
 static void make_room(struct http_server *s, struct http_request *duplicate)
 {
-	struct http_request *victim = TAILQ_FIRST(&s->unauthenticated);
+	struct http_request *victim;
 
 	if (s->n_open <= s->options.connections_max)
 		return;
-	if (victim == NULL)
-		victim = TAILQ_FIRST(&s->idle);
+	victim = choose_victim(s);
 	cut(victim != NULL ? victim : duplicate); /* all others are at work */
 	s->n_evicted++;
 	s->evictions++;
@@ -128,10 +204,8 @@ static struct http_request *connection_create(struct http_server *s,
 	LIST_INSERT_HEAD(&s->connections, req, link);
 	s->n_open++;
 	make_room(s, req);
-	if (!req->is_cut) {
-		req->queue = HTTP_QUEUE_UNAUTHENTICATED;
-		TAILQ_INSERT_TAIL(&s->unauthenticated, req, queued);
-	}
+	network_choose(req);
+	queue_append(req);
 	http_handshake_begin(req);
 	return req;
 }
@@ -140,6 +214,7 @@ static void connection_destroy(struct http_request *req)
 {
 	http_handshake_end(req);
 	queue_leave(req);
+	network_leave(req);
 	if (!req->is_cut)
 		req->server->n_open--;
 	LIST_REMOVE(req, link);

@@ -35,7 +35,7 @@ static void request_reset(struct http_request *req)
 }
 
 static const struct http_refusal too_large = { MHD_HTTP_CONTENT_TOO_LARGE, CODE_TOO_LARGE, NULL,
-					       NULL };
+					       NULL, NULL };
 
 static bool has_room_for_large(const struct http_server *s, uint64_t sender)
 {
@@ -64,7 +64,7 @@ static struct http_refusal admit_body(struct http_request *req, unsigned long lo
 	req->sender = h->sender_of != NULL ? h->sender_of(h->ctx, req) : 0;
 	if (!has_room_for_large(req->server, req->sender))
 		return (struct http_refusal){ MHD_HTTP_TOO_MANY_REQUESTS, CODE_RATE_LIMITED, NULL,
-					      NULL };
+					      NULL, NULL };
 	req->is_large = true;
 	req->limit_ms += bytes / FILE_BYTES_A_MS;
 	return (struct http_refusal){ 0 };
@@ -198,7 +198,7 @@ void http_reply(struct http_request *req, int status, const char *body, size_t l
 static enum MHD_Result refuse(struct http_request *req)
 {
 	const struct http_refusal *why = &req->refusal;
-	json_t *facts = why->detail != NULL ? json_pack("{s:s}", "detail", why->detail) : NULL;
+	json_t *facts = why->en != NULL ? api_detail(why->zh, why->en) : NULL;
 	json_t *error = api_error_json(why->code, why->param, facts, http_trace_id(req));
 	char *text = error != NULL ? json_dumps(error, JSON_COMPACT) : NULL;
 
@@ -265,14 +265,15 @@ static struct http_refusal judge_header(struct http_request *req, bool has_body,
 	const char *wrong = http_refused_header(req);
 
 	if (wrong != NULL)
-		return (struct http_refusal){ MHD_HTTP_FORBIDDEN, CODE_UNAUTHORIZED, wrong, NULL };
+		return (struct http_refusal){ MHD_HTTP_FORBIDDEN, CODE_UNAUTHORIZED, wrong, NULL,
+					      NULL };
 	if (header_bytes(req) > HTTP_HEADER_MAX_BYTES)
 		return (struct http_refusal){ MHD_HTTP_REQUEST_HEADER_FIELDS_TOO_LARGE,
-					      CODE_TOO_LARGE, NULL,
+					      CODE_TOO_LARGE, NULL, "请求头超过 16 KiB",
 					      "the headers have more than 16 KiB" };
 	if (has_body && !is_utf8(http_header(req, MHD_HTTP_HEADER_CONTENT_TYPE)))
 		return (struct http_refusal){ MHD_HTTP_BAD_REQUEST, CODE_BAD_VALUE,
-					      MHD_HTTP_HEADER_CONTENT_TYPE,
+					      MHD_HTTP_HEADER_CONTENT_TYPE, "字符集必须是 UTF-8",
 					      "the charset must be UTF-8" };
 	return admit_body(req, length);
 }

@@ -52,7 +52,10 @@ enum http_state {
  *   P3  All other connections are in no queue, and the server never closes them to admit a new
  *       one: those with a pending request, and those that carry a known caller's body or answer.
  *   P4  `n_open` counts the connections that the server has not cut. It is at most
- *       connections_max. */
+ *       connections_max.
+ *   P5  With `networks`, this replaces P1 to P3: `unauthenticated` holds each connection without a
+ *       pending request, in the order of their last change of state. The server closes the first
+ *       one of the network that has the most connections. The daemon limits pending requests. */
 enum http_queue {
 	HTTP_QUEUE_NONE,
 	HTTP_QUEUE_UNAUTHENTICATED,
@@ -64,7 +67,7 @@ struct http_refusal {
 	int status;
 	enum code code;
 	const char *param; /* the header that is wrong, or NULL */
-	const char *detail; /* or NULL */
+	const char *zh, *en; /* the detail, or NULL */
 };
 
 /* A connection and its request. It carries one request at a time, so one struct serves for all. */
@@ -74,6 +77,7 @@ struct http_request {
 	LIST_ENTRY(http_request) link; /* in server->connections */
 	TAILQ_ENTRY(http_request) queued; /* in the queue that `queue` names */
 	enum http_queue queue;
+	unsigned *network_count; /* in server->networks, which counts it there; or NULL */
 	enum http_state state;
 	TAILQ_ENTRY(http_request) shaking; /* in server->shaking, while is_shaking */
 	bool is_shaking, is_asleep;
@@ -126,6 +130,7 @@ struct http_server {
 	struct http_requests unauthenticated, idle;
 	struct http_requests shaking; /* in a TLS handshake, and awake */
 	struct http_successor *successor; /* of the first certificate; owned. NULL: none */
+	struct http_networks *networks; /* owned, or NULL (P5) */
 	unsigned n_open;
 	unsigned n_evicted; /* evictions that are not logged yet */
 	uint64_t report_evicted_ms; /* do not log evictions before this time */

@@ -1,6 +1,7 @@
 #include "common/io/http/http_proxies.h"
 
 #include <arpa/inet.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -119,22 +120,47 @@ static enum MHD_Result on_header(void *cls, enum MHD_ValueKind kind, const char 
 	return MHD_YES;
 }
 
+/* False: the peer has no IP address. */
+static bool find_client(const struct http_request *req, const char *proxies, struct in6_addr *ret)
+{
+	struct search s = { .proxies = proxies };
+	char text[PEER_BYTES];
+
+	memcpy(text, req->peer, sizeof(text));
+	if (!parse_endpoint(text, ret))
+		return false;
+	if (is_trusted(proxies, ret))
+		(void)MHD_get_connection_values(req->mhd, MHD_HEADER_KIND, on_header, &s);
+	if (s.has_client)
+		*ret = s.client;
+	return true;
+}
+
+void http_client_range(const struct http_request *req, const char *proxies, enum http_range range,
+		       char ret[HTTP_ADDRESS_BYTES])
+{
+	struct in6_addr address;
+	size_t kept_bytes;
+
+	if (!find_client(req, proxies, &address))
+		kept_bytes = 0;
+	else if (IN6_IS_ADDR_V4MAPPED(&address))
+		kept_bytes = IPV4_AT + (range == HTTP_RANGE_NETWORK ? 3 : 4);
+	else
+		kept_bytes = range == HTTP_RANGE_NETWORK ? 6 : 8;
+	sodium_bin2hex(ret, HTTP_ADDRESS_BYTES, address.s6_addr, kept_bytes);
+}
+
 void http_client_address(const struct http_request *req, const char *proxies,
 			 char ret[HTTP_ADDRESS_BYTES])
 {
-	struct search s = { .proxies = proxies };
-	char text[PEER_BYTES], host[INET6_ADDRSTRLEN];
+	char host[INET6_ADDRSTRLEN];
 	struct in6_addr address;
 
-	memcpy(text, req->peer, sizeof(text));
-	if (!parse_endpoint(text, &address)) {
+	if (!find_client(req, proxies, &address)) {
 		snprintf(ret, HTTP_ADDRESS_BYTES, "%s", req->peer);
 		return;
 	}
-	if (is_trusted(proxies, &address))
-		(void)MHD_get_connection_values(req->mhd, MHD_HEADER_KIND, on_header, &s);
-	if (s.has_client)
-		address = s.client;
 	if (IN6_IS_ADDR_V4MAPPED(&address))
 		(void)inet_ntop(AF_INET, &address.s6_addr[IPV4_AT], ret, HTTP_ADDRESS_BYTES);
 	else if (inet_ntop(AF_INET6, &address, host, sizeof(host)) != NULL)

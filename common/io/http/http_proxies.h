@@ -24,4 +24,18 @@ bool http_proxies_are_valid(const char *proxies);
 void http_client_address(const struct http_request *req, const char *proxies,
 			 char ret[HTTP_ADDRESS_BYTES]);
 
+/* By what a limit counts clients. */
+enum http_range {
+	HTTP_RANGE_ADDRESS, /* an IPv4 address, or the /64 in which one IPv6 device can choose its address */
+	HTTP_RANGE_NETWORK, /* a /24 or a /48: the most that one customer of a provider usually has */
+};
+
+/* Write a text that is the same for all clients in that range. */
+void http_client_range(const struct http_request *req, const char *proxies, enum http_range range,
+		       char ret[HTTP_ADDRESS_BYTES]);
+
+/* For a server at which anybody can become a known caller: when it is full, let it close a connection of the network
+ * that has the most, known or not (P5). Call this before the loop runs. Borrows proxies. */
+void http_server_share_by_network(struct http_server *s, const char *proxies);
+
 #endif

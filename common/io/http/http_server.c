@@ -162,6 +162,7 @@ void http_server_destroy(struct http_server *s)
 	MHD_stop_daemon(s->mhd);
 	assert(LIST_EMPTY(&s->connections) && s->n_open == 0);
 	http_handshake_finish(s);
+	free(s->networks);
 	free(s);
 }
 

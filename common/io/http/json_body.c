@@ -6,12 +6,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/io/http/api_error.h"
 #include "common/io/nearest.h"
 #include "common/io/utf8.h"
 #include "common/core/cards.h"
-
-static void fail(const struct body_scope *s, const char *name, size_t index, enum code code,
-		 const char *fmt, ...) __attribute__((format(printf, 5, 6)));
 
 /* Write the path of a scope to ret. Returns its length, at most BODY_PARAM_BYTES - 1. */
 static size_t scope_path(const struct body_scope *s, char *ret)
@@ -32,29 +30,38 @@ static size_t scope_path(const struct body_scope *s, char *ret)
 	return n < BODY_PARAM_BYTES ? n : BODY_PARAM_BYTES - 1;
 }
 
-/* Report an error at the field `name` of s; or at its item `index`, if name is NULL; or at s
- * itself, if index is SIZE_MAX too. We keep only the first error. */
-static void fail(const struct body_scope *s, const char *name, size_t index, enum code code,
-		 const char *fmt, ...)
+void body_format(char ret[BODY_DETAIL_BYTES], const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(ret, BODY_DETAIL_BYTES, fmt, ap);
+	va_end(ap);
+	ret[utf8_cut(ret, strlen(ret))] = '\0';
+}
+
+void body_refuse(const struct body_scope *s, const char *name, enum code code, const char *zh,
+		 const char *en)
 {
 	struct json_body *b = s->body;
 	size_t n;
-	va_list ap;
 
-	if (b->code != CODE_OK)
+	if (b->code != CODE_OK) /* we keep only the first error */
 		return;
 	b->code = code;
 	n = scope_path(s, b->param);
 	if (name != NULL)
 		snprintf(b->param + n, sizeof(b->param) - n, "%s%s", n > 0 ? "." : "", name);
-	else if (index != SIZE_MAX)
-		snprintf(b->param + n, sizeof(b->param) - n, "[%zu]", index);
-	va_start(ap, fmt);
-	vsnprintf(b->detail, sizeof(b->detail), fmt, ap);
-	va_end(ap);
-	/* Both may have been cut within a character. */
 	b->param[utf8_cut(b->param, strlen(b->param))] = '\0';
-	b->detail[utf8_cut(b->detail, strlen(b->detail))] = '\0';
+	body_format(b->detail_zh, "%s", zh);
+	body_format(b->detail, "%s", en);
+}
+
+void body_refuse_item(const struct body_scope *array, size_t i, enum code code, const char *zh,
+		      const char *en)
+{
+	body_refuse(&(struct body_scope){ .body = array->body, .parent = array, .index = i }, NULL,
+		    code, zh, en);
 }
 
 /* Whether the text is nested no deeper than we allow; jansson would recurse up to 2048 deep. */
@@ -85,8 +92,17 @@ static void init_empty(struct json_body *b)
 {
 	b->root = NULL;
 	b->code = CODE_OK;
-	b->param[0] = b->detail[0] = '\0';
+	b->param[0] = b->detail[0] = b->detail_zh[0] = '\0';
 	b->top = (struct body_scope){ .body = b };
+}
+
+static const char *syntax_error_zh(enum json_error_code why)
+{
+	if (why == json_error_invalid_utf8)
+		return "不是 UTF-8 编码";
+	if (why == json_error_duplicate_key)
+		return "字段重复";
+	return why == json_error_numeric_overflow ? "数字过大" : "JSON 语法有误";
 }
 
 /* Report where the syntax is wrong. Behind "near" jansson quotes the request, which may hold a card
@@ -95,13 +111,19 @@ static void fail_syntax(struct json_body *b, json_error_t *error)
 {
 	enum json_error_code why = json_error_code(error);
 	char *words = strstr(error->text, " near '");
+	const char *key = "";
+	char zh[BODY_DETAIL_BYTES], en[BODY_DETAIL_BYTES];
 
-	if (words != NULL && why != json_error_duplicate_key)
+	if (words != NULL && why == json_error_duplicate_key)
+		key = words + strlen(" near");
+	else if (words != NULL)
 		*words = '\0';
-	fail(&b->top, NULL, SIZE_MAX,
-	     why == json_error_numeric_overflow ? CODE_BAD_VALUE : CODE_BAD_JSON,
-	     "line %d, column %d: %s", error->line, error->column,
-	     why == json_error_invalid_utf8 ? "not UTF-8" : error->text);
+	body_format(zh, "第 %d 行第 %d 列：%s%s", error->line, error->column, syntax_error_zh(why),
+		    key);
+	body_format(en, "line %d, column %d: %s", error->line, error->column,
+		    why == json_error_invalid_utf8 ? "not UTF-8" : error->text);
+	body_refuse(&b->top, NULL,
+		    why == json_error_numeric_overflow ? CODE_BAD_VALUE : CODE_BAD_JSON, zh, en);
 }
 
 static bool has_byte_order_mark(const char *text, size_t len)
@@ -120,12 +142,13 @@ void body_init(struct json_body *b, const char *text, size_t len)
 		return;
 	}
 	if (!is_shallow(text, len)) {
-		fail(&b->top, NULL, SIZE_MAX, CODE_BAD_JSON, "nested deeper than %d",
-		     BODY_MAX_DEPTH);
+		BODY_REFUSEF(&b->top, NULL, CODE_BAD_JSON, "嵌套超过 %d 层",
+			     "nested deeper than %d", BODY_MAX_DEPTH);
 		return;
 	}
 	if (has_byte_order_mark(text, len)) {
-		fail(&b->top, NULL, SIZE_MAX, CODE_BAD_JSON, "begins with a byte order mark");
+		body_refuse(&b->top, NULL, CODE_BAD_JSON, "不能以 BOM 开头",
+			    "begins with a byte order mark");
 		return;
 	}
 	b->root = json_loadb(text, len, JSON_REJECT_DUPLICATES, &error);
@@ -134,7 +157,7 @@ void body_init(struct json_body *b, const char *text, size_t len)
 		return;
 	}
 	if (!json_is_object(b->root)) {
-		fail(&b->top, NULL, SIZE_MAX, CODE_BAD_JSON, "not an object");
+		body_refuse(&b->top, NULL, CODE_BAD_JSON, "不是 JSON 对象", "not an object");
 		return;
 	}
 	b->top.value = b->root;
@@ -144,7 +167,7 @@ void body_init_value(struct json_body *b, json_t *value)
 {
 	init_empty(b);
 	if (!json_is_object(value)) {
-		fail(&b->top, NULL, SIZE_MAX, CODE_BAD_VALUE, "must be an object");
+		body_refuse(&b->top, NULL, CODE_BAD_VALUE, "必须是对象", "must be an object");
 		return;
 	}
 	b->root = json_incref(value);
@@ -165,7 +188,7 @@ void body_finish(struct json_body *b)
 
 json_t *body_facts(const struct json_body *b)
 {
-	return b->detail[0] != '\0' ? json_pack("{s:s}", "detail", b->detail) : NULL;
+	return b->detail[0] != '\0' ? api_detail(b->detail_zh, b->detail) : NULL;
 }
 
 /* The field's value. NULL if it is absent, if it is null and optional, or after an error. */
@@ -181,7 +204,7 @@ static json_t *field(struct body_scope *s, const char *name, enum body_need need
 		return NULL;
 	v = json_object_get(s->value, name);
 	if (v == NULL && need == BODY_REQUIRED)
-		fail(s, name, 0, CODE_MISSING_FIELD, "is required");
+		body_refuse(s, name, CODE_MISSING_FIELD, "必须填写", "is required");
 	if (need == BODY_OPTIONAL && json_is_null(v))
 		return NULL;
 	return v;
@@ -194,7 +217,7 @@ bool body_has(struct body_scope *s, const char *name)
 	       json_object_get(s->value, name) != NULL;
 }
 
-static bool is_in_charset(const char *s, size_t len, enum body_charset charset)
+bool body_is_in_charset(const char *s, size_t len, enum body_charset charset)
 {
 	for (size_t i = 0; i < len; i++) {
 		unsigned char c = (unsigned char)s[i];
@@ -224,38 +247,36 @@ static bool is_in_charset(const char *s, size_t len, enum body_charset charset)
 	return true;
 }
 
-static const char *charset_words(enum body_charset charset)
-{
-	switch (charset) {
-	case BODY_ANY:
-		return "must not have control characters";
-	case BODY_PRINTABLE:
-		return "must be printable ASCII without spaces";
-	case BODY_DIGITS:
-		return "must be digits";
-	case BODY_NAME:
-		return "must be letters, digits, '_', '.' or '-'";
-	}
-	return "";
-}
+static const struct {
+	const char *zh, *en;
+} charset_words[] = {
+	[BODY_ANY] = { "不能含有换行等控制字符", "must not have control characters" },
+	[BODY_PRINTABLE] = { "只能是英文字母、数字和符号，不能有空格",
+			     "must be printable ASCII without spaces" },
+	[BODY_DIGITS] = { "只能是数字", "must be digits" },
+	[BODY_NAME] = { "只能是英文字母、数字、“_”、“.”或“-”",
+			"must be letters, digits, '_', '.' or '-'" },
+};
 
-static const char *check_text(const struct body_scope *s, const char *name, size_t index,
-			      const json_t *v, const struct body_text *bounds)
+static const char *check_text(const struct body_scope *s, const char *name, const json_t *v,
+			      const struct body_text *bounds)
 {
 	size_t len;
 
 	if (!json_is_string(v)) {
-		fail(s, name, index, CODE_BAD_VALUE, "must be a string");
+		body_refuse(s, name, CODE_BAD_VALUE, "必须是字符串", "must be a string");
 		return NULL;
 	}
 	len = json_string_length(v);
 	if (len < bounds->min || len > bounds->max) {
-		fail(s, name, index, CODE_BAD_VALUE, "must have %zu to %zu bytes", bounds->min,
-		     bounds->max);
+		BODY_REFUSEF(s, name, CODE_BAD_VALUE,
+			     "长度须为 %zu 至 %zu 字节（一个汉字占 3 字节）",
+			     "must have %zu to %zu bytes", bounds->min, bounds->max);
 		return NULL;
 	}
-	if (!is_in_charset(json_string_value(v), len, bounds->charset)) {
-		fail(s, name, index, CODE_BAD_VALUE, "%s", charset_words(bounds->charset));
+	if (!body_is_in_charset(json_string_value(v), len, bounds->charset)) {
+		body_refuse(s, name, CODE_BAD_VALUE, charset_words[bounds->charset].zh,
+			    charset_words[bounds->charset].en);
 		return NULL;
 	}
 	return json_string_value(v);
@@ -266,7 +287,7 @@ const char *body_text(struct body_scope *s, const char *name, enum body_need nee
 {
 	const json_t *v = field(s, name, need);
 
-	return v != NULL ? check_text(s, name, 0, v, bounds) : NULL;
+	return v != NULL ? check_text(s, name, v, bounds) : NULL;
 }
 
 int64_t body_int(struct body_scope *s, const char *name, enum body_need need, int64_t min,
@@ -278,12 +299,13 @@ int64_t body_int(struct body_scope *s, const char *name, enum body_need need, in
 	if (v == NULL)
 		return fallback;
 	if (!json_is_integer(v)) {
-		fail(s, name, 0, CODE_BAD_VALUE, "must be a whole number");
+		body_refuse(s, name, CODE_BAD_VALUE, "必须是整数", "must be a whole number");
 		return fallback;
 	}
 	n = json_integer_value(v);
 	if (n < min || n > max) {
-		fail(s, name, 0, CODE_BAD_VALUE, "must be from %" PRId64 " to %" PRId64, min, max);
+		BODY_REFUSEF(s, name, CODE_BAD_VALUE, "须在 %" PRId64 " 至 %" PRId64 " 之间",
+			     "must be from %" PRId64 " to %" PRId64, min, max);
 		return fallback;
 	}
 	return n;
@@ -296,7 +318,8 @@ bool body_bool(struct body_scope *s, const char *name, enum body_need need, bool
 	if (v == NULL)
 		return fallback;
 	if (!json_is_boolean(v)) {
-		fail(s, name, 0, CODE_BAD_VALUE, "must be true or false");
+		body_refuse(s, name, CODE_BAD_VALUE, "必须是 true 或 false",
+			    "must be true or false");
 		return fallback;
 	}
 	return json_is_true(v);
@@ -309,7 +332,12 @@ json_t *body_raw(struct body_scope *s, const char *name, enum body_need need)
 
 int body_word(struct body_scope *s, const char *name, enum body_need need, const char *const *words)
 {
-	const json_t *v = field(s, name, need);
+	return body_check_word(s, name, field(s, name, need), words);
+}
+
+int body_check_word(const struct body_scope *s, const char *name, const json_t *v,
+		    const char *const *words)
+{
 	char list[BODY_PARAM_BYTES] = "";
 	size_t n = 0;
 
@@ -324,7 +352,7 @@ int body_word(struct body_scope *s, const char *name, enum body_need need, const
 		if (r > 0 && (size_t)r < sizeof(list) - n)
 			n += (size_t)r;
 	}
-	fail(s, name, 0, CODE_BAD_VALUE, "must be one of %s", list);
+	BODY_REFUSEF(s, name, CODE_BAD_VALUE, "只能是以下之一：%s", "must be one of %s", list);
 	return -1;
 }
 
@@ -348,7 +376,7 @@ bool body_object(struct body_scope *s, const char *name, enum body_need need,
 	if (v == NULL)
 		return false;
 	if (!json_is_object(v)) {
-		fail(s, name, 0, CODE_BAD_VALUE, "must be an object");
+		body_refuse(s, name, CODE_BAD_VALUE, "必须是对象", "must be an object");
 		return false;
 	}
 	ret->value = v;
@@ -365,12 +393,13 @@ size_t body_array(struct body_scope *s, const char *name, enum body_need need, s
 	if (v == NULL)
 		return 0;
 	if (!json_is_array(v)) {
-		fail(s, name, 0, CODE_BAD_VALUE, "must be a list");
+		body_refuse(s, name, CODE_BAD_VALUE, "必须是列表", "must be a list");
 		return 0;
 	}
 	n = json_array_size(v);
 	if (n < min || n > max) {
-		fail(s, name, 0, CODE_BAD_VALUE, "must have %zu to %zu items", min, max);
+		BODY_REFUSEF(s, name, CODE_BAD_VALUE, "须有 %zu 至 %zu 项",
+			     "must have %zu to %zu items", min, max);
 		return 0;
 	}
 	ret->value = v;
@@ -385,7 +414,7 @@ bool body_item(const struct body_scope *array, size_t i, struct body_scope *ret)
 	if (array->body->code != CODE_OK || v == NULL)
 		return false;
 	if (!json_is_object(v)) {
-		fail(array, NULL, i, CODE_BAD_VALUE, "must be an object");
+		body_refuse(ret, NULL, CODE_BAD_VALUE, "必须是对象", "must be an object");
 		return false;
 	}
 	ret->value = v;
@@ -395,10 +424,12 @@ bool body_item(const struct body_scope *array, size_t i, struct body_scope *ret)
 const char *body_item_text(const struct body_scope *array, size_t i, const struct body_text *bounds)
 {
 	const json_t *v = json_array_get(array->value, i);
+	struct body_scope item;
 
 	if (array->body->code != CODE_OK || v == NULL)
 		return NULL;
-	return check_text(array, NULL, i, v, bounds);
+	enter(array, NULL, i, NULL, &item);
+	return check_text(&item, NULL, v, bounds);
 }
 
 static void fail_unknown(const struct body_scope *s, const char *key)
@@ -407,9 +438,10 @@ static void fail_unknown(const struct body_scope *s, const char *key)
 
 	s->body->code = CODE_OK; /* a missing field is probably this one, misspelt */
 	if (near != NULL)
-		fail(s, key, 0, CODE_UNKNOWN_FIELD, "is not known here; did you mean '%s'?", near);
+		BODY_REFUSEF(s, key, CODE_UNKNOWN_FIELD, "没有这个字段，是否应为“%s”？",
+			     "is not known here; did you mean '%s'?", near);
 	else
-		fail(s, key, 0, CODE_UNKNOWN_FIELD, "is not known here");
+		body_refuse(s, key, CODE_UNKNOWN_FIELD, "没有这个字段", "is not known here");
 }
 
 void body_end(struct body_scope *s)
@@ -433,18 +465,8 @@ void body_end(struct body_scope *s)
 	}
 }
 
-void body_fail(struct body_scope *s, const char *name, enum code code, const char *detail)
-{
-	fail(s, name, SIZE_MAX, code, "%s", detail);
-}
-
-void body_fail_item(struct body_scope *array, size_t i, enum code code, const char *detail)
-{
-	fail(array, NULL, i, code, "%s", detail);
-}
-
 void body_check_card(struct body_scope *s, const char *name, const char *card_no)
 {
 	if (card_no != NULL && card_is_mistyped(card_no))
-		body_fail(s, name, CODE_BAD_VALUE, CARD_MISTYPED);
+		body_refuse(s, name, CODE_BAD_VALUE, "校验位不符，卡号输入有误", CARD_MISTYPED);
 }

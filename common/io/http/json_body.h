@@ -35,6 +35,7 @@
 #define BODY_MAX_DEPTH 16
 #define BODY_SCOPE_MAX_FIELDS 40
 #define BODY_PARAM_BYTES 160
+#define BODY_DETAIL_BYTES 320
 
 struct json_body;
 
@@ -55,7 +56,8 @@ struct json_body { /* points into itself: do not copy */
 	/* The first error, but an unknown field replaces a missing one. CODE_OK: no error. */
 	enum code code;
 	char param[BODY_PARAM_BYTES]; /* where it is, or "" */
-	char detail[BODY_PARAM_BYTES]; /* what is wrong in English, or "" */
+	char detail[BODY_DETAIL_BYTES]; /* what is wrong in English, or "" */
+	char detail_zh[BODY_DETAIL_BYTES]; /* the same in Chinese */
 };
 
 enum body_need {
@@ -88,7 +90,7 @@ void body_init_value(struct json_body *b, json_t *value);
 enum code body_result(struct json_body *b);
 void body_finish(struct json_body *b);
 
-/* Facts for api_reply_error: {"detail": b->detail}, or NULL where there is none; new reference. */
+/* Facts for api_reply_error: those of api_detail(), or NULL where there is none; new reference. */
 json_t *body_facts(const struct json_body *b);
 
 /* Whether the object has the field, null included. Counts as asking for it. */
@@ -106,6 +108,10 @@ json_t *body_raw(struct body_scope *s, const char *name, enum body_need need); /
 /* Index of the field's word in the NULL-ended words, or -1 where absent or wrong. */
 int body_word(struct body_scope *s, const char *name, enum body_need need,
 	      const char *const *words);
+
+/* The same for a value that the caller has read already. v may be NULL. */
+int body_check_word(const struct body_scope *s, const char *name, const json_t *v,
+		    const char *const *words);
 
 /* Enter an object; false where it is absent or wrong. Leave it with body_end. ret must not outlive
  * s, and s must not move. */
@@ -129,10 +135,29 @@ void body_check_card(struct body_scope *s, const char *name, const char *card_no
 /* Refuse the fields of an object that were not asked for: CODE_UNKNOWN_FIELD. */
 void body_end(struct body_scope *s);
 
-/* Report an error of the caller's own at a field of s (name NULL: s itself). detail is English. */
-void body_fail(struct body_scope *s, const char *name, enum code code, const char *detail);
+/* Report an error of the caller's own at a field of s (name NULL: s itself). zh and en say what is
+ * wrong, in words that follow the field's name. */
+void body_refuse(const struct body_scope *s, const char *name, enum code code, const char *zh,
+		 const char *en);
 
 /* The same at the i-th item of an array. */
-void body_fail_item(struct body_scope *array, size_t i, enum code code, const char *detail);
+void body_refuse_item(const struct body_scope *array, size_t i, enum code code, const char *zh,
+		      const char *en);
+
+/* As body_refuse(), but zh and en are formats for printf(), which both take the same arguments. */
+#define BODY_REFUSEF(s, name, code, zh, en, ...)                     \
+	do {                                                         \
+		char zh_[BODY_DETAIL_BYTES], en_[BODY_DETAIL_BYTES]; \
+		body_format(zh_, zh, __VA_ARGS__);                   \
+		body_format(en_, en, __VA_ARGS__);                   \
+		body_refuse(s, name, code, zh_, en_);                \
+	} while (0)
+
+/* Format a detail. If it is too long, it is cut between two characters. */
+void body_format(char ret[BODY_DETAIL_BYTES], const char *fmt, ...)
+	__attribute__((format(printf, 2, 3)));
+
+/* Whether all len bytes of the text, which is UTF-8, belong to the charset. */
+bool body_is_in_charset(const char *s, size_t len, enum body_charset charset);
 
 #endif

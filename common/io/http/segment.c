@@ -50,7 +50,7 @@ static bool is_tier(const char *text)
 }
 
 static void read_texts(struct body_scope *s, const char *name, size_t most,
-		       bool (*is_valid)(const char *text), const char *expected)
+		       bool (*is_valid)(const char *text), const char *zh, const char *en)
 {
 	struct body_scope list;
 	size_t n = body_array(s, name, BODY_OPTIONAL, 1, most, &list);
@@ -59,7 +59,7 @@ static void read_texts(struct body_scope *s, const char *name, size_t most,
 		const char *text = body_item_text(&list, i, &(struct body_text){ 0, 48, BODY_ANY });
 
 		if (text != NULL && !is_valid(text))
-			body_fail_item(&list, i, CODE_BAD_VALUE, expected);
+			body_refuse_item(&list, i, CODE_BAD_VALUE, zh, en);
 	}
 }
 
@@ -72,7 +72,8 @@ static void read_regions(struct body_scope *s)
 		json_int_t region = json_integer_value(json_array_get(list.value, i));
 
 		if (region < 1 || region > REGION_MAX)
-			body_fail_item(&list, i, CODE_BAD_VALUE, "must be the number of a region");
+			body_refuse_item(&list, i, CODE_BAD_VALUE, "必须是区域编号",
+					 "must be the number of a region");
 	}
 }
 
@@ -84,10 +85,10 @@ static void end_range(struct body_scope *range)
 
 	body_end(range);
 	if (!json_is_number(min) && !json_is_number(max))
-		body_fail(range, NULL, CODE_BAD_VALUE, "must have min or max");
+		body_refuse(range, NULL, CODE_BAD_VALUE, "须有 min 或 max", "must have min or max");
 	else if (json_is_number(min) && json_is_number(max) &&
 		 json_number_value(min) > json_number_value(max))
-		body_fail(range, "max", CODE_BAD_VALUE, "must not be below min");
+		body_refuse(range, "max", CODE_BAD_VALUE, "不能小于下限", "must not be below min");
 }
 
 static void read_range(struct body_scope *s, const char *name, int64_t lowest, int64_t highest)
@@ -107,12 +108,13 @@ static void read_probability(struct body_scope *range, const char *name)
 
 	if (p != NULL &&
 	    (!json_is_number(p) || json_number_value(p) < 0 || json_number_value(p) > 1))
-		body_fail(range, name, CODE_BAD_VALUE, "must be a number from 0 to 1");
+		body_refuse(range, name, CODE_BAD_VALUE, "必须是 0 至 1 之间的数",
+			    "must be a number from 0 to 1");
 }
 
 void segment_read_tags(struct body_scope *s, const char *name)
 {
-	read_texts(s, name, TAGS_MAX, is_tag,
+	read_texts(s, name, TAGS_MAX, is_tag, "标签只能含有文字、“_”、“-”和最多六个数字",
 		   "must be a tag: letters, '_', '-' and at most six digits");
 }
 
@@ -121,9 +123,10 @@ void segment_read(struct body_scope *s)
 	struct body_scope risk;
 
 	read_texts(s, "stage", LIST_MAX, is_stage,
+		   "只能是 lost、at_risk、loyal、returning、new 或 none",
 		   "must be lost, at_risk, loyal, returning, new or none");
-	read_texts(s, "tier", LIST_MAX, is_tier, "must be the name of a tier");
-	read_texts(s, "store", LIST_MAX, is_store, "must be the code of a store");
+	read_texts(s, "tier", LIST_MAX, is_tier, "必须是等级名称", "must be the name of a tier");
+	read_texts(s, "store", LIST_MAX, is_store, "必须是门店编号", "must be the code of a store");
 	read_regions(s);
 	segment_read_tags(s, "tags");
 	body_bool(s, "big", BODY_OPTIONAL, false);

@@ -20,6 +20,7 @@
 #define MAC_BYTES 32
 #define SMALL_SIGNED_MAX 4096 /* a signed payload's bytes, except a roster's */
 #define REFUSED_LANES_MAX 16 /* in one report */
+#define OFFLINE_HOLDERS_MAX 8
 #define HEALTH_MAX 4096 /* reports in one heartbeat */
 #define TIME_MAX_MS INT64_C(253402300799999) /* the year 9999 */
 #define COUNTER_MAX ((uint64_t)INT64_MAX) /* what SQL's bigint holds */
@@ -138,11 +139,21 @@ bool hello_payload_is_sound(const Trib__V1__HelloPayload *h)
 	       is_optional_text(h->enroll_endpoint, ENDPOINT_MAX);
 }
 
+static bool availability_is_sound(const Trib__V1__Availability *a)
+{
+	for (size_t i = 0; a != NULL && i < a->n_holders; i++) {
+		if (i == OFFLINE_HOLDERS_MAX || !store_code_is_valid(a->holders[i]->store))
+			return false;
+	}
+	return true;
+}
+
 bool health_is_sound(const Trib__V1__Health *h)
 {
-	if (h->n_whys > WHYS_MAX || !is_time(h->mode_since_ms) ||
+	if (h->n_whys > WHYS_MAX || !is_time(h->mode_since_ms) || !is_time(h->corrected_ms) ||
 	    h->disk_free_bytes > COUNTER_MAX || h->clock_offset_ms > TIME_MAX_MS ||
-	    h->clock_offset_ms < -TIME_MAX_MS || !run_is_sound(h->run))
+	    h->clock_offset_ms < -TIME_MAX_MS || !run_is_sound(h->run) ||
+	    !availability_is_sound(h->availability))
 		return false;
 	for (size_t i = 0; i < h->n_refused_lanes; i++) {
 		if (i == REFUSED_LANES_MAX || !is_time(h->refused_lanes[i]->at_ms))
@@ -218,7 +229,8 @@ bool incarnation_request_is_sound(const Trib__V1__IncarnationRequest *r)
 {
 	return is_node(r->node, r->incarnation) && has_len(r->sign_key, SIGN_KEY_BYTES) &&
 	       has_len(r->curve_key, CURVE_KEY_BYTES) && run_is_sound(r->run) &&
-	       is_seq(r->unbooked) && is_seq(r->probe_seq);
+	       is_seq(r->unbooked) && is_seq(r->probe_seq) &&
+	       (r->damage == NULL || (is_seq(r->damage->first_seq) && is_seq(r->damage->last_seq)));
 }
 
 bool incarnation_answer_is_sound(const Trib__V1__IncarnationAnswer *a)
@@ -330,7 +342,8 @@ bool entitlement_facts_are_sound(const Trib__V1__AccountFacts *f)
 	for (size_t i = 0; all != NULL && i < all->n_sold; i++) {
 		const Trib__V1__MembershipFact *m = all->sold[i];
 
-		if (!is_text(m->store, STORE_CODE_MAX - 1) ||
+		if (!is_text(m->store, STORE_CODE_MAX - 1) || !money_is_amount(m->paid, 0) ||
+		    !money_is_amount(m->refunded, 0) ||
 		    !text_is_valid(m->membership->plan, RULE_ID_MAX) ||
 		    !is_text(m->membership->tier, ACCOUNT_TYPE_MAX - 1))
 			return false;
@@ -348,6 +361,7 @@ static bool facts_are_sound(const Trib__V1__AccountFacts *f)
 	if (!has_len(f->account, ACCOUNT_ID_BYTES) || !is_time(f->as_of_ms) ||
 	    !is_text(f->home_store, STORE_CODE_MAX - 1) ||
 	    !is_optional_text(f->account_type, ACCOUNT_TYPE_MAX - 1) ||
+	    !tier_names_are_valid(f->paid_tiers, f->n_paid_tiers) ||
 	    (f->tier != NULL && !text_is_valid(f->tier, ACCOUNT_TYPE_MAX - 1)))
 		return false;
 	return entitlement_facts_are_sound(f) && holders_are_sound(f->holders, f->n_holders);
@@ -455,7 +469,8 @@ static bool heartbeat_is_sound(const Trib__V1__Heartbeat *h)
 {
 	size_t i;
 
-	if (!is_time(h->clock_ms) || h->n_health > HEALTH_MAX || !clocks_are_sound(h->clocks))
+	if (!is_time(h->clock_ms) || !is_time(h->corrected_ms) || h->n_health > HEALTH_MAX ||
+	    !clocks_are_sound(h->clocks))
 		return false;
 	for (i = 0; i < h->n_health; i++) {
 		if (!small_signed_is_sound(h->health[i]))

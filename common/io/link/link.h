@@ -165,6 +165,7 @@ struct link_client_config { /* zero is the default where one is named */
 	unsigned backoff_max_ms; /* 10000 */
 	unsigned handshake_ms; /* 5000: for connection and handshake together */
 	unsigned stable_ms; /* 10000 */
+	unsigned failed_attempts; /* by earlier clients, so that this one tries the host's next address */
 	bool is_quiet; /* do not log when the link comes up or ends */
 };
 

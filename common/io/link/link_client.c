@@ -60,6 +60,7 @@ struct link_client {
 	enum state state;
 	bool was_up; /* in CLOSING: on_down is due, else on_failed */
 	unsigned failures; /* attempts since the link was stable */
+	unsigned turn; /* for link_name_look_up() */
 	enum link_end last_logged; /* we log a reason only once while attempts fail for it */
 	bool has_logged;
 	bool is_reached; /* this attempt got a TCP connection */
@@ -210,6 +211,7 @@ static void conclude(struct link_client *c, bool was_up, enum link_end why)
 {
 	unsigned wait_ms = next_backoff_ms(c);
 
+	c->turn += !was_up || c->failures > 0; /* an address that has just worked comes first */
 	c->failures++;
 	c->has_ended = true;
 	c->last_end = why;
@@ -271,9 +273,7 @@ static void start_attempt(struct link_client *c)
 	}
 	arm(c, c->handshake_ms);
 	if (c->look_up == NULL)
-		/* Each second attempt tries the other family: the network may carry only one. */
-		c->look_up = link_name_look_up(c->ctx->loop, c->endpoint, c->failures % 2 == 1,
-					       on_found, c);
+		c->look_up = link_name_look_up(c->ctx->loop, c->endpoint, c->turn, on_found, c);
 	if (c->look_up == NULL)
 		end_attempt(c, LINK_END_UNREACHABLE);
 }
@@ -546,6 +546,7 @@ int link_client_create(struct link_context *ctx, const struct link_client_config
 	c->handshake_ms = or_default(config->handshake_ms, 5000);
 	c->stable_ms = or_default(config->stable_ms, 10000);
 	c->is_quiet = config->is_quiet;
+	c->turn = config->failed_attempts;
 	c->state = WAITING;
 	ev_timer_init(&c->timer, on_timer, 0., 0.);
 	ev_timer_init(&c->writable, on_writable, 0., 0.);

@@ -71,10 +71,10 @@ bool link_name_is_valid(const char *endpoint);
 bool link_name_is_address(const char *endpoint);
 
 /* Look up the endpoint's host in a thread. done runs from the loop, unless background_abandon()
- * prevents it. It gets the endpoint with the host's first address, or NULL if none is found. If the
- * host has both kinds of addresses, it is an IPv4 one unless prefers_v6. Returns NULL if no thread
- * can be started now. */
-struct background *link_name_look_up(struct ev_loop *loop, const char *endpoint, bool prefers_v6,
+ * prevents it. It gets the endpoint with one of the host's addresses, or NULL if none is found. As
+ * the number of failed attempts grows, each address has its turn. IPv4 and IPv6 alternate, because
+ * the network may carry only one. Returns NULL if no thread can be started now. */
+struct background *link_name_look_up(struct ev_loop *loop, const char *endpoint, unsigned failures,
 				     void (*done)(void *ctx, const char *endpoint), void *ctx);
 
 /* These repeat a call that a signal interrupted. */

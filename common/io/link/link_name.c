@@ -12,6 +12,7 @@
 
 #define SCHEME "tcp://"
 #define SCHEME_LEN (sizeof(SCHEME) - 1)
+#define ADDRESSES_MAX 32
 
 struct look_up {
 	char host[LINK_ENDPOINT_BYTES]; /* without brackets */
@@ -19,7 +20,7 @@ struct look_up {
 	char found[LINK_ENDPOINT_BYTES]; /* the result; "": none */
 	void (*done)(void *ctx, const char *endpoint);
 	void *ctx;
-	bool prefers_v6;
+	unsigned failures;
 };
 
 static void split(const char *endpoint, struct look_up *ret)
@@ -42,15 +43,37 @@ bool link_name_is_address(const char *endpoint)
 	       inet_pton(AF_INET6, l.host, &address) == 1;
 }
 
-static bool find(struct look_up *l, int family)
+static int by_address(const void *a, const void *b)
+{
+	const struct addrinfo *const *x = a, *const *y = b;
+
+	return memcmp((*x)->ai_addr, (*y)->ai_addr, (*x)->ai_addrlen);
+}
+
+/* Turn 0 takes the address that the resolver prefers. Later turns sort the list, because a name
+ * server that rotates its answers could otherwise give each turn the same address. */
+static const struct addrinfo *choose(const struct addrinfo *found, unsigned turn)
+{
+	const struct addrinfo *list[ADDRESSES_MAX] = { found };
+	size_t n = 1;
+
+	for (; turn > 0 && n < ADDRESSES_MAX && list[n - 1]->ai_next != NULL; n++)
+		list[n] = list[n - 1]->ai_next;
+	qsort(list, n, sizeof(list[0]), by_address);
+	return list[turn % n];
+}
+
+static bool find(struct look_up *l, int family, unsigned turn)
 {
 	const struct addrinfo hints = { .ai_family = family, .ai_socktype = SOCK_STREAM };
+	const struct addrinfo *chosen;
 	struct addrinfo *found;
 	char address[INET6_ADDRSTRLEN];
 
 	if (getaddrinfo(l->host, NULL, &hints, &found) != 0)
 		return false;
-	if (getnameinfo(found->ai_addr, found->ai_addrlen, address, sizeof(address), NULL, 0,
+	chosen = choose(found, turn);
+	if (getnameinfo(chosen->ai_addr, chosen->ai_addrlen, address, sizeof(address), NULL, 0,
 			NI_NUMERICHOST) == 0)
 		snprintf(l->found, sizeof(l->found),
 			 family == AF_INET6 ? SCHEME "[%s]%s" : SCHEME "%s%s", address, l->port);
@@ -63,9 +86,10 @@ static bool find(struct look_up *l, int family)
 static void work(void *job)
 {
 	struct look_up *l = job;
+	bool prefers_v6 = l->failures % 2 == 1;
 
-	if (!find(l, l->prefers_v6 ? AF_INET6 : AF_INET))
-		(void)find(l, l->prefers_v6 ? AF_INET : AF_INET6);
+	if (!find(l, prefers_v6 ? AF_INET6 : AF_INET, l->failures / 2))
+		(void)find(l, prefers_v6 ? AF_INET : AF_INET6, (l->failures + 1) / 2);
 }
 
 static void done(void *job)
@@ -76,14 +100,14 @@ static void done(void *job)
 	l.done(l.ctx, l.found[0] != '\0' ? l.found : NULL);
 }
 
-struct background *link_name_look_up(struct ev_loop *loop, const char *endpoint, bool prefers_v6,
+struct background *link_name_look_up(struct ev_loop *loop, const char *endpoint, unsigned failures,
 				     void (*on_found)(void *ctx, const char *endpoint), void *ctx)
 {
 	static const struct background_job how = { work, done, free };
 	struct look_up *l = xcalloc(1, sizeof(*l));
 
 	split(endpoint, l);
-	l->prefers_v6 = prefers_v6;
+	l->failures = failures;
 	l->done = on_found;
 	l->ctx = ctx;
 	return background_start(loop, &how, l);

@@ -97,7 +97,8 @@ void member_read_phone(struct body_scope *s, char *ret)
 
 	ret[0] = '\0';
 	if (phone != NULL && member_phone_parse(phone, ret) < 0)
-		body_fail(s, "phone", CODE_BAD_VALUE, MEMBER_PHONE_FORM);
+		body_refuse(s, "phone", CODE_BAD_VALUE,
+			    "应为 5 到 20 位数字，可带 + 号、空格和短横线", MEMBER_PHONE_FORM);
 }
 
 static const char *read_day(struct body_scope *s, const char *name)
@@ -106,7 +107,8 @@ static const char *read_day(struct body_scope *s, const char *name)
 	const char *day = body_text(s, name, BODY_OPTIONAL, &bounds);
 
 	if (day != NULL && !member_birthday_is_valid(day))
-		body_fail(s, name, CODE_BAD_VALUE, "must be a day, yyyy-mm-dd, from 1900 on");
+		body_refuse(s, name, CODE_BAD_VALUE, "应为 1900 年以后的日期，如 1990-02-28",
+			    "must be a day, yyyy-mm-dd, from 1900 on");
 	return day;
 }
 
@@ -130,7 +132,8 @@ static json_t *read_consent(struct body_scope *within)
 		given_on = today;
 	}
 	if (until != NULL && strcmp(until, given_on) < 0)
-		body_fail(&s, "until", CODE_BAD_VALUE, "must not be before the consent was given");
+		body_refuse(&s, "until", CODE_BAD_VALUE, "不能早于同意日期",
+			    "must not be before the consent was given");
 	body_end(&s);
 	return xcheck(
 		json_pack("{s:s*, s:s, s:s*}", "text", text, "given_on", given_on, "until", until));
@@ -148,30 +151,6 @@ json_t *member_read(struct body_scope *s)
 				"birthday", birthday, "consent", read_consent(s)));
 }
 
-const char *member_read_email(struct body_scope *s)
-{
-	static const struct body_text bounds = { 1, MEMBER_EMAIL_MAX, BODY_PRINTABLE };
-	const char *email = body_text(s, "email", BODY_OPTIONAL, &bounds);
-
-	if (email != NULL && !member_email_is_valid(email))
-		body_fail(s, "email", CODE_BAD_VALUE,
-			  "must be a mail address, such as wang@example.com");
-	return email;
-}
-
-void member_read_contacts(struct body_scope *s, json_t *record)
-{
-	static const struct body_text openid = { 1, MEMBER_WECHAT_MAX, BODY_NAME };
-	static const struct body_text postal = { 1, MEMBER_ADDRESS_MAX, BODY_ANY };
-	const char *email = member_read_email(s);
-	const char *wechat = body_text(s, "wechat", BODY_OPTIONAL, &openid);
-	const char *address = body_text(s, "address", BODY_OPTIONAL, &postal);
-
-	if (json_object_update_new(record, json_pack("{s:s*, s:s*, s:s*}", "email", email, "wechat",
-						     wechat, "address", address)) < 0)
-		abort();
-}
-
 /* Check that the request has exactly one of the three fields. */
 static void check_one(struct json_body *b, const struct member_search *x)
 {
@@ -179,12 +158,13 @@ static void check_one(struct json_body *b, const struct member_search *x)
 
 	if (body_result(b) != CODE_OK || n == 1)
 		return;
-	body_fail(&b->top,
-		  n == 0           ? "card_no" :
-		  x->last4 != NULL ? "phone_last4" :
-				     "phone",
-		  n == 0 ? CODE_MISSING_FIELD : CODE_BAD_VALUE,
-		  "exactly one of card_no, phone and phone_last4 is required");
+	body_refuse(&b->top,
+		    n == 0           ? "card_no" :
+		    x->last4 != NULL ? "phone_last4" :
+				       "phone",
+		    n == 0 ? CODE_MISSING_FIELD : CODE_BAD_VALUE,
+		    "card_no、phone 和 phone_last4 须填写且只能填写一项",
+		    "exactly one of card_no, phone and phone_last4 is required");
 }
 
 void member_read_search(struct json_body *b, struct member_search *ret)

@@ -21,8 +21,6 @@
 #define MEMBER_LAST4 4
 #define MEMBER_CONSENT_MAX 900 /* bytes of UTF-8 */
 #define MEMBER_EMAIL_MAX 254
-#define MEMBER_WECHAT_MAX 64
-#define MEMBER_ADDRESS_MAX 300 /* bytes of UTF-8 */
 #define MEMBER_RECORD_MAX 6144 /* bytes of its JSON text, also if each character needs an escape */
 #define MEMBER_SEARCH_MAX 20 /* accounts that a search shows */
 #define MEMBER_PAGE 32 /* records in a message */
@@ -30,12 +28,6 @@
 /* Read the record's fields from s into a new object, each in its canonical form. A consent without
  * a date gets today's date. Errors are recorded in the body. Aborts when out of memory. */
 json_t *member_read(struct body_scope *s);
-
-/* Read "email", "wechat" and "address" from s into the record. */
-void member_read_contacts(struct body_scope *s, json_t *record);
-
-/* Read only "email"; NULL if it is absent. */
-const char *member_read_email(struct body_scope *s);
 
 /* Whether text is a mail address that needs no quoting in SMTP or in a header. */
 bool member_email_is_valid(const char *text);

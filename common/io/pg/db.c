@@ -14,6 +14,7 @@
 #include "common/io/xalloc.h"
 
 #define PATIENCE_MS 5000 /* how long a query waits for a connection */
+#define REPEAT_MS 60000 /* how long a redirector can have a query repeated on the same connection */
 #define BACKOFF_MIN_S 0.1
 #define BACKOFF_MAX_S 5.0
 #define QUEUE_MAX 4096
@@ -32,6 +33,7 @@ struct query {
 	db_callback cb;
 	void *ctx;
 	int64_t due_ms; /* by mono_ms(): it fails then if there is no connection */
+	int64_t created_ms; /* by mono_ms() */
 	int n_params;
 	const char **values; /* point into this allocation */
 	char *sql;
@@ -268,7 +270,7 @@ static bool deliver(struct db *d)
 	kick(d);
 	if (status == PGRES_FATAL_ERROR && r != NULL && d->redirector != NULL)
 		other = d->redirector(r);
-	if (other != NULL) {
+	if (other != NULL && (other != d || mono_ms() - q->created_ms < REPEAT_MS)) {
 		enqueue(other, q);
 	} else if (status == PGRES_TUPLES_OK || status == PGRES_COMMAND_OK) {
 		q->cb(q->ctx, 0, r, NULL);
@@ -514,6 +516,7 @@ void db_query(struct db *d, const char *sql, int n_params, const char *const *va
 {
 	struct query *q = query_create(sql, n_params, values);
 
+	q->created_ms = mono_ms();
 	q->cb = cb;
 	q->ctx = ctx;
 	q->user = d->next_user;

@@ -37,7 +37,7 @@ int MUST_CHECK db_create_with(struct ev_loop *loop, const char *conninfo, const 
 			      const char *session, struct db **ret);
 
 /* Gets the result of a query that the database refused. Returns the connection on which the query
- * is to run instead, or NULL if its callback is to get the error. */
+ * is to run instead (the same one only in its first minute), or NULL if its callback is to get the error. */
 typedef struct db *db_redirector(const PGresult *refusal);
 
 /* Add settings to the sessions of a connection that has had no query, and let `choose` move the

@@ -5,6 +5,7 @@
 
 #include "common/io/date.h"
 #include "common/io/http/json_body.h"
+#include "common/io/rules/rules_compile.h"
 
 static const struct body_text word_text = { 1, 64, BODY_ANY };
 
@@ -41,8 +42,7 @@ static void read_at(struct body_scope *top, struct cart *r)
 	const char *text = body_text(top, "at", BODY_REQUIRED, &word_text);
 
 	if (text != NULL && !parse_wall_time(text, &r->at_s))
-		body_fail(top, "at", CODE_BAD_VALUE,
-			  "must be a time such as 2026-12-16T18:30:00+08:00");
+		compile_fail(top, "at", "must be a time such as 2026-12-16T18:30:00+08:00");
 }
 
 static void read_lines(struct body_scope *top, struct receipt_file *f)
@@ -64,7 +64,7 @@ static void read_lines(struct body_scope *top, struct receipt_file *f)
 		sum += line->amount;
 	}
 	if (sum > PRICING_AMOUNT_MAX)
-		body_fail(top, "lines", CODE_BAD_VALUE, "have amounts that are too large together");
+		compile_fail(top, "lines", "have amounts that are too large together");
 	f->receipt.lines = f->lines;
 	f->receipt.n_lines = n;
 }
@@ -73,8 +73,14 @@ static void read_customer(struct body_scope *top, struct receipt_file *f)
 {
 	struct cart *r = &f->receipt;
 	const json_t *region = body_raw(top, "region", BODY_OPTIONAL);
+	struct body_scope list;
 
 	r->tier = body_text(top, "tier", BODY_OPTIONAL, &word_text);
+	r->n_paid_tiers =
+		body_array(top, "paid_tiers", BODY_OPTIONAL, 0, PRICING_MAX_PAID_TIERS, &list);
+	for (size_t i = 0; i < r->n_paid_tiers; i++)
+		f->paid_tiers[i] = body_item_text(&list, i, &word_text);
+	r->paid_tiers = f->paid_tiers;
 	r->account_type = body_text(top, "account_type", BODY_OPTIONAL, &word_text);
 	r->birthday = body_bool(top, "birthday", BODY_OPTIONAL, false);
 	r->first_purchase = body_bool(top, "first_purchase", BODY_OPTIONAL, false);

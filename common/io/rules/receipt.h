@@ -6,7 +6,7 @@
 
 #include "common/core/pricing/pricing.h"
 
-#define RECEIPT_ERROR_BYTES 384
+#define RECEIPT_ERROR_BYTES 576
 #define RECEIPT_MAX_RETURNS 500
 
 struct receipt_return {
@@ -19,6 +19,7 @@ struct receipt_file {
 	struct cart receipt;
 	struct cart_line lines[PRICING_MAX_LINES];
 	const char *coupons[PRICING_MAX_COUPONS], *tenders[PRICING_MAX_TENDERS];
+	const char *paid_tiers[PRICING_MAX_PAID_TIERS];
 	char region[24];
 	struct receipt_return returns[RECEIPT_MAX_RETURNS];
 	size_t n_returns;

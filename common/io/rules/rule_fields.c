@@ -69,7 +69,7 @@ static void read_hours(struct body_scope *s, struct rule_def *def)
 			return;
 		at[i] = parse_minutes(text);
 		if (at[i] < 0 || (i == 0 && at[i] == 24 * 60)) {
-			body_fail_item(&list, i, CODE_BAD_VALUE, "must be a time such as 18:30");
+			compile_fail_item(&list, i, "must be a time such as 18:30");
 			return;
 		}
 	}
@@ -91,8 +91,7 @@ static void read_weekdays(struct body_scope *s, struct rule_def *def)
 		const json_t *v = json_array_get(list.value, i);
 
 		if (!json_is_integer(v) || json_integer_value(v) < 1 || json_integer_value(v) > 7) {
-			body_fail_item(&list, i, CODE_BAD_VALUE,
-				       "must be from 1 for Monday to 7 for Sunday");
+			compile_fail_item(&list, i, "must be from 1 for Monday to 7 for Sunday");
 			return;
 		}
 		def->weekdays |= (uint8_t)(1 << (json_integer_value(v) - 1));
@@ -139,7 +138,7 @@ static void fail_unknown(struct body_scope *list, size_t i, const char *name, co
 			 name, what, near);
 	else
 		snprintf(detail, sizeof(detail), "'%s' is not one of the %s", name, what);
-	body_fail_item(list, i, CODE_BAD_VALUE, detail);
+	compile_fail_item(list, i, detail);
 }
 
 /* Refuse a misspelt name: a rule that names it would never apply. */

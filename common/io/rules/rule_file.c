@@ -218,7 +218,7 @@ static void check_promotion(struct body_scope *s, const struct rule_def *def)
 	if (def->n_steps > 0 && body_has(s, "value"))
 		compile_fail(s, "value", "is in the steps already");
 	else if (def->n_steps == 0 && !body_has(s, "value"))
-		body_fail(s, "value", CODE_MISSING_FIELD, "is required, or steps");
+		compile_fail_as(s, "value", CODE_MISSING_FIELD, "is required, or steps");
 	if (def->repeat && (def->n_steps == 0 || def->type != RULE_FIXED || def->buy > 0))
 		compile_fail(s, "repeat", "needs steps and the type fixed, and no buy");
 	if (def->get > 0 && def->buy == 0)
@@ -280,8 +280,8 @@ static void read_points(struct file_reader *f, struct body_scope *list, size_t n
 			return;
 		def->num = def->den = 1;
 		if (!compile_multiplier(&s, &def->num, &def->den) && !is_rate)
-			body_fail(&s, "multiplier", CODE_MISSING_FIELD,
-				  "is required, or points and per");
+			compile_fail_as(&s, "multiplier", CODE_MISSING_FIELD,
+					"is required, or points and per");
 		/* Each is at most RULE_FACTOR_MAX, so the products fit. */
 		def->num *= body_int(&s, "points", need, 0, RULE_FACTOR_MAX, 1);
 		def->den *= body_int(&s, "per", need, 1, RULE_FACTOR_MAX, 1);
@@ -431,7 +431,9 @@ static void read_package(struct file_reader *f, struct body_scope *s, Trib__V1__
 	*asks = (struct rule_def){ .id = p->id, .kind = RULE_TOP_UP };
 	read_on_sale(&f->r, s, asks);
 	p->issuer_percent = read_bearer(s, true, asks);
+	p->has_issuer_percent = p->issuer_percent != 0;
 	p->hq_percent = asks->hq_percent;
+	p->has_hq_percent = p->hq_percent != 0;
 }
 
 /* Read the packages. `asks` gets when and where each is on sale. */

@@ -1,4 +1,4 @@
-/* Translates error messages about a rule file, a receipt or another JSON text into Chinese. */
+/* Translates error messages about a rule file, its lists or a receipt into Chinese. */
 #ifndef TRIB_IO_RULE_WORDS_H
 #define TRIB_IO_RULE_WORDS_H
 

@@ -10,6 +10,7 @@
 #include "common/core/ledger/account.h"
 #include "common/core/money.h"
 #include "common/core/till/rules.h"
+#include "common/io/rules/rule_words.h"
 
 const struct body_text rule_id_text = { 1, RULE_ID_MAX, BODY_ANY };
 const struct body_text rule_type_text = { 1, ACCOUNT_TYPE_MAX - 1, BODY_ANY };
@@ -37,6 +38,20 @@ char *compile_text(struct compile *c, const char *s)
 	return copy;
 }
 
+void compile_fail_as(const struct body_scope *s, const char *name, enum code code, const char *en)
+{
+	char zh[RULE_TEXT_BYTES];
+
+	body_refuse(s, name, code, rule_words_zh(en, zh), en);
+}
+
+void compile_fail_item(const struct body_scope *list, size_t i, const char *en)
+{
+	char zh[RULE_TEXT_BYTES];
+
+	body_refuse_item(list, i, CODE_BAD_VALUE, rule_words_zh(en, zh), en);
+}
+
 void compile_fail(struct body_scope *s, const char *name, const char *fmt, ...)
 {
 	char detail[BODY_PARAM_BYTES];
@@ -45,7 +60,7 @@ void compile_fail(struct body_scope *s, const char *name, const char *fmt, ...)
 	va_start(ap, fmt);
 	vsnprintf(detail, sizeof(detail), fmt, ap);
 	va_end(ap);
-	body_fail(s, name, CODE_BAD_VALUE, detail);
+	compile_fail_as(s, name, CODE_BAD_VALUE, detail);
 }
 
 void compile_refuse(struct body_scope *s, const char *const *names)
@@ -160,7 +175,7 @@ static void read_rule_types(struct compile *c, struct body_scope *list, size_t n
 		if (!compile_has_type(c->set, type)) {
 			snprintf(detail, sizeof(detail),
 				 "'%s' is not one of the set's account types", type);
-			body_fail_item(list, i, CODE_BAD_VALUE, detail);
+			compile_fail_item(list, i, detail);
 			return;
 		}
 		t->account_types[t->n_account_types++] = compile_text(c, type);

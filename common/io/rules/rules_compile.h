@@ -28,6 +28,11 @@ extern const struct body_text rule_id_text, rule_type_text, rule_name_text;
 void *compile_take(struct compile *c, size_t size);
 /* A copy in the arena; s may be NULL. */
 char *compile_text(struct compile *c, const char *s);
+
+/* Report a mistake at a field or an item, by default as CODE_BAD_VALUE. A file's mistake leaves this
+ * folder as one English line, so rule_words.c must have the Chinese of each sentence. */
+void compile_fail_as(const struct body_scope *s, const char *name, enum code code, const char *en);
+void compile_fail_item(const struct body_scope *list, size_t i, const char *en);
 void compile_fail(struct body_scope *s, const char *name, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 

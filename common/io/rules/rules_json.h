@@ -7,7 +7,7 @@
  *    "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, "bonus": 5000, "points": 100}],
  *                 "repeat": true, "expires_days": 365, "account_types": ["default"]}],
  *    "account_types": [{"name": "default", "consumption": "pro_rata", "clawback": "debt",
- *                       "offline_keep": 100000, "offline_keep_away": 0, "idle_days": 30,
+ *                       "offline_keep": 100000, "offline_keep_away": 0, "idle_days": 180,
  *                       "top_up_max": 500000, "balance_max": 500000, "principal_days": 1095}]}
  *
  * `top_up_max` limits the payment of one top-up, and `balance_max` the paid money on the card after
@@ -29,7 +29,7 @@
 #include "common/core/err.h"
 #include "down.pb-c.h"
 
-#define RULES_ERROR_BYTES 384
+#define RULES_ERROR_BYTES 576
 #define RULES_TEXT_MAX_BYTES (256 * 1024)
 
 /* The built-in rule set: no bonuses, 1 point per 100 fen, the default account type pro_rata/debt.

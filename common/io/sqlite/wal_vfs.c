@@ -1,5 +1,5 @@
-/* A layer between SQLite and its default VFS. It opens all files with that VFS, and intercepts only
- * the WAL, whose new frames it holds in a buffer:
+/* A layer between SQLite and its default VFS. It opens all files with that VFS, writes and checks
+ * the trailers of pages, and holds the WAL's new frames in a buffer:
  *
  *   BEGIN   spilled pages        commit's pages               last page   sync
  *     │     header page …        header page … header             │        │
@@ -7,8 +7,8 @@
  *
  * These invariants hold for every value of `PRAGMA synchronous`:
  *
- *   WV1  The file, overlaid with the held bytes, equals what SQLite wrote. Reads and the file size
- *        reflect the held bytes.
+ *   WV1  The file, overlaid with the held bytes, equals what SQLite wrote, apart from the pages'
+ *        trailers. Reads and the file size reflect the held bytes.
  *   WV2  When the write of a commit's last page has succeeded, no bytes are held. So SQLite counts
  *        a transaction as committed only if all of it is in the file, and the same call reports a
  *        full disk as without this layer.
@@ -17,6 +17,8 @@
  *        because a crash would then bring the transaction back. Each further write fails, until
  *        SQLite writes the first of the lost frames again.
  *   WV4  At most HELD_BYTES are held for a file.
+ *   WV5  Each page in the database's file and in the WAL has its trailer. SQLite gets no page whose
+ *        checksum is wrong. A file that has no room for trailers is not ours, and is not checked.
  *
  * SQLite appends frames one after the other: a header of 24 bytes, then the page. The header's
  * second number is not 0 in the last frame of a commit. Only new frames are held. All else is
@@ -31,12 +33,20 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FRAME_HEADER_BYTES 24
+#include "common/io/sqlite/damage.h"
+
+#define MAGIC "SQLite format 3"
+#define RESERVED_AT 20 /* in the first page: how many bytes of each page are reserved */
+#define LOCK_PAGE (0x40000000 / PAGE_BYTES + 1) /* SQLite never writes it */
 #define HELD_BYTES (127 * 1024) /* SQLite's unix VFS takes less than 128 KiB in one write */
 #define NOWHERE (-1)
 
 struct wal_file {
 	sqlite3_file base; /* first, because SQLite knows the file by it */
+	struct wal_file *database; /* of a WAL; the database's own file points to itself */
+	const char *path; /* these four are used only in the database's own file */
+	bool is_foreign; /* WV5 */
+	struct wal_position written, synced; /* the ends of the last commits */
 	sqlite3_int64 at; /* where in the file the held bytes belong */
 	int n; /* how many are held */
 	int lost; /* the error of the write that lost them (WV3); SQLITE_OK: none did */
@@ -112,7 +122,7 @@ static int file_write(sqlite3_file *f, const void *p, int n, sqlite3_int64 at)
 {
 	static const uint8_t none[4];
 	struct wal_file *w = wal_of(f);
-	bool is_header = n == FRAME_HEADER_BYTES && at >= w->end && !is_padded(f);
+	bool is_header = n == WAL_FRAME_HEADER_BYTES && at >= w->end && !is_padded(f);
 	bool is_page = at == w->page_at && n <= HELD_BYTES;
 	int r;
 
@@ -168,7 +178,11 @@ static int file_sync(sqlite3_file *f, int flags)
 {
 	int r = wal_of(f)->lost == SQLITE_OK ? flush(f) : SQLITE_OK;
 
-	return r == SQLITE_OK ? below_of(f)->pMethods->xSync(below_of(f), flags) : r;
+	if (r == SQLITE_OK)
+		r = below_of(f)->pMethods->xSync(below_of(f), flags);
+	if (r == SQLITE_OK)
+		wal_of(f)->database->synced = wal_of(f)->database->written;
+	return r;
 }
 
 static int file_size(sqlite3_file *f, sqlite3_int64 *ret)
@@ -200,15 +214,132 @@ static int file_sector_bytes(sqlite3_file *f)
 	return below_of(f)->pMethods->xSectorSize(below_of(f));
 }
 
-/* There are no locks, since SQLite locks only the database's own file. */
+static int file_lock(sqlite3_file *f, int level)
+{
+	return below_of(f)->pMethods->xLock(below_of(f), level);
+}
+
+static int file_unlock(sqlite3_file *f, int level)
+{
+	return below_of(f)->pMethods->xUnlock(below_of(f), level);
+}
+
+static int file_is_reserved(sqlite3_file *f, int *ret)
+{
+	return below_of(f)->pMethods->xCheckReservedLock(below_of(f), ret);
+}
+
+/* ---- trailers (WV5) ---- */
+
+static bool is_wal(sqlite3_file *f)
+{
+	return wal_of(f)->database != wal_of(f);
+}
+
+/* Where in its page the byte at this offset lies. Below 0: it is part of a header of the WAL. */
+static int offset_in_page(sqlite3_file *f, sqlite3_int64 at)
+{
+	if (!is_wal(f))
+		return (int)(at % PAGE_BYTES);
+	return (int)((at - WAL_HEADER_BYTES) % WAL_FRAME_BYTES) - WAL_FRAME_HEADER_BYTES;
+}
+
+static int checked_write(sqlite3_file *f, const void *p, int n, sqlite3_int64 at)
+{
+	static const uint8_t zeroes[PAGE_TRAILER_BYTES];
+	struct wal_file *database = wal_of(f)->database;
+	const uint8_t *bytes = p;
+	uint8_t page[PAGE_BYTES];
+	int r;
+
+	if (n == PAGE_BYTES && offset_in_page(f, at) == 0 && !database->is_foreign) {
+		if (memcmp(bytes + PAGE_DATA_BYTES, zeroes, sizeof(zeroes)) != 0)
+			return SQLITE_IOERR_WRITE; /* the compensation would be wrong */
+		p = memcpy(page, p, PAGE_DATA_BYTES);
+		page_write_trailer(page);
+	}
+	if (!is_wal(f))
+		return write_below(f, p, n, at);
+	r = file_write(f, p, n, at);
+	if (r != SQLITE_OK) {
+		database->written = database->synced;
+	} else if (n == WAL_FRAME_HEADER_BYTES && memcmp(bytes + 4, zeroes, 4) != 0) {
+		memcpy(database->written.salt, bytes + 8, sizeof(database->written.salt));
+		database->written.n_frames = (uint64_t)at / WAL_FRAME_BYTES + 1;
+	}
+	return r;
+}
+
+static int read_page(sqlite3_file *f, uint8_t *ret, sqlite3_int64 at)
+{
+	int r = file_read(f, ret, PAGE_BYTES, at);
+
+	if (r != SQLITE_OK && r != SQLITE_IOERR_SHORT_READ)
+		return r;
+	switch (page_verify(ret)) {
+	case PAGE_SOUND:
+		break;
+	case PAGE_CORRECTED:
+		damage_note_correction(wal_of(f)->database->path);
+		(void)write_below(f, ret, PAGE_BYTES, at); /* or the next read corrects it again */
+		break;
+	case PAGE_DAMAGED:
+		return at == 0 && memcmp(ret, MAGIC, sizeof(MAGIC)) != 0 ? SQLITE_NOTADB :
+									   SQLITE_CORRUPT;
+	}
+	memset(ret + PAGE_DATA_BYTES, 0, PAGE_TRAILER_BYTES);
+	return SQLITE_OK;
+}
+
+bool wal_vfs_is_foreign(uint8_t first[PAGE_BYTES])
+{
+	return page_verify(first) == PAGE_DAMAGED && memcmp(first, MAGIC, sizeof(MAGIC)) == 0 &&
+	       first[RESERVED_AT] == 0;
+}
+
+/* SQLite reads parts of the first page without a lock, and although the WAL may have a newer one.
+ * So this reports no damage. SQLite reads the whole page later. */
+static int read_file_header(sqlite3_file *f, uint8_t *ret)
+{
+	int r = file_read(f, ret, PAGE_BYTES, 0);
+
+	if (r != SQLITE_OK && r != SQLITE_IOERR_SHORT_READ)
+		memset(ret, 0, PAGE_BYTES);
+	if (page_verify(ret) != PAGE_DAMAGED)
+		return SQLITE_OK;
+	wal_of(f)->is_foreign = wal_vfs_is_foreign(ret);
+	if (!wal_of(f)->is_foreign)
+		memset(ret, 0, PAGE_BYTES); /* its page size may be wrong */
+	return SQLITE_OK;
+}
+
+static int checked_read(sqlite3_file *f, void *ret, int n, sqlite3_int64 at)
+{
+	int r, offset = offset_in_page(f, at);
+	uint8_t page[PAGE_BYTES];
+
+	if (offset < 0 || offset + n > PAGE_BYTES || wal_of(f)->database->is_foreign)
+		return file_read(f, ret, n, at);
+	if (n == PAGE_BYTES)
+		return read_page(f, ret, at);
+	r = at == offset ? read_file_header(f, page) : read_page(f, page, at - offset);
+	if (r == SQLITE_OK)
+		memcpy(ret, page + offset, (size_t)n);
+	return r;
+}
+
+/* Version 1 has no memory mapping, which would bypass the checks. */
 static const sqlite3_io_methods methods = {
 	.iVersion = 1,
 	.xClose = file_close,
-	.xRead = file_read,
-	.xWrite = file_write,
+	.xRead = checked_read,
+	.xWrite = checked_write,
 	.xTruncate = file_truncate,
 	.xSync = file_sync,
 	.xFileSize = file_size,
+	.xLock = file_lock,
+	.xUnlock = file_unlock,
+	.xCheckReservedLock = file_is_reserved,
 	.xFileControl = file_control,
 	.xSectorSize = file_sector_bytes,
 	.xDeviceCharacteristics = file_traits,
@@ -220,13 +351,18 @@ static int open_file(sqlite3_vfs *v, const char *name, sqlite3_file *f, int flag
 	int r;
 	(void)v;
 
-	if ((flags & SQLITE_OPEN_WAL) == 0)
+	if ((flags & (SQLITE_OPEN_WAL | SQLITE_OPEN_MAIN_DB)) == 0)
 		return below->xOpen(below, name, f, flags, ret_flags);
 	memset(w, 0, sizeof(*w));
 	w->page_at = NOWHERE;
-	w->held = malloc(HELD_BYTES);
-	if (w->held == NULL)
-		return SQLITE_NOMEM;
+	w->database = w;
+	w->path = name;
+	if ((flags & SQLITE_OPEN_WAL) != 0) {
+		w->database = wal_of(sqlite3_database_file_object(name));
+		w->held = malloc(HELD_BYTES);
+		if (w->held == NULL)
+			return SQLITE_NOMEM;
+	}
 	r = below->xOpen(below, name, below_of(f), flags, ret_flags);
 	if (r == SQLITE_OK)
 		w->base.pMethods = &methods;
@@ -260,6 +396,48 @@ int wal_vfs_open(const char *path, int flags, sqlite3 **ret)
 	if (r == SQLITE_OK)
 		r = sqlite3_open_v2(path, ret, flags, vfs.zName);
 	if (r == SQLITE_OK)
-		r = sqlite3_exec(*ret, "PRAGMA locking_mode = EXCLUSIVE", NULL, NULL, NULL);
+		r = sqlite3_exec(*ret, "PRAGMA locking_mode = EXCLUSIVE; PRAGMA page_size = 4096",
+				 NULL, NULL, NULL);
+	if (r == SQLITE_OK) /* this affects only a new file */
+		r = sqlite3_file_control(*ret, "main", SQLITE_FCNTL_RESERVE_BYTES,
+					 &(int){ PAGE_TRAILER_BYTES });
 	return r;
+}
+
+static sqlite3_file *file_of(sqlite3 *db)
+{
+	sqlite3_file *f = NULL;
+
+	(void)sqlite3_file_control(db, "main", SQLITE_FCNTL_FILE_POINTER, &f);
+	return f;
+}
+
+struct wal_position wal_vfs_position(sqlite3 *db)
+{
+	return wal_of(file_of(db))->synced;
+}
+
+int wal_vfs_check_pages(sqlite3 *db, uint32_t *page, uint32_t n)
+{
+	sqlite3_file *f = file_of(db);
+	uint8_t bytes[PAGE_BYTES];
+	sqlite3_int64 size = 0;
+
+	(void)file_size(f, &size);
+	for (; n > 0; n--, ++*page) {
+		sqlite3_int64 at = (sqlite3_int64)(*page - 1) * PAGE_BYTES;
+
+		if (at >= size || wal_of(f)->is_foreign)
+			return 0;
+		if (*page == LOCK_PAGE || (file_read(f, bytes, PAGE_BYTES, at) == SQLITE_OK &&
+					   page_verify(bytes) == PAGE_SOUND))
+			continue;
+		/* An interrupted checkpoint leaves such pages, and the next one replaces them. */
+		if (sqlite3_txn_state(db, "main") != SQLITE_TXN_NONE)
+			break;
+		if (sqlite3_wal_checkpoint(db, "main") == SQLITE_OK &&
+		    read_page(f, bytes, at) != SQLITE_OK)
+			return ERR_DAMAGED;
+	}
+	return ERR_AGAIN;
 }

@@ -1,6 +1,6 @@
 // The Appointments screen 预约: a store's day, its calendar with its conflicts, and its reception's devices.
 import { html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word, wordOptions } from '../language.js'
 import { get, load } from '../api.js'
 import { DataTable } from '../parts/data-table.js'
 import { allStores, withNames } from '../parts/names.js'
@@ -14,24 +14,16 @@ import { may } from '../session.js'
 import { Calendar } from './calendar.js'
 import { MINOR, accountColumn, change, column, loadList, openCrmForm, section, timeColumn, today } from './parts.js'
 import { Receptions } from './receptions.js'
-import { vocabulary } from './words.js'
-
-const stateName = vocabulary({
-  arrived: ['已到店', 'Arrived'],
-  no_show: ['爽约', 'No-show'],
-  cancelled: ['已取消', 'Cancelled'],
-  booked: ['已预约', 'Booked'],
-})
 
 const mark = (row, reload) =>
   openCrmForm({
     title: () => t('登记预约状态', 'Mark the appointment'),
     effect: () =>
       t(
-        '取消后不能恢复，系统也不会通知会员。其他状态可以更正。',
-        'A cancellation is final, and the member gets no message. Other marks can be corrected.',
+        '取消后不能恢复，尚未开始的预约会通知会员。其他状态可以更正。',
+        'A cancellation is final, and before the start the member gets a message. Other marks can be corrected.',
       ),
-    fields: [{ name: 'state', label: () => t('状态', 'State'), options: stateName.options }],
+    fields: [{ name: 'state', label: () => t('状态', 'State'), options: wordOptions('appointment_state') }],
     submit: ({ state }) => change(`/crm/appointments/${encodeURIComponent(row.id)}/mark`, { state }, reload),
   })
 
@@ -53,7 +45,7 @@ const DayList = {
         columns=${[
           ...columns(),
           accountColumn(),
-          column(t('状态', 'State'), 'text', row => stateName(row.state)),
+          column(t('状态', 'State'), 'text', row => word('appointment_state', row.state)),
           ...(may('change_cards') ? [actionsColumn(row => row.service, actions)] : []),
         ]}
         empty=${t('这一天没有预约。', 'No appointments on this day.')}

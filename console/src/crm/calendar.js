@@ -70,6 +70,32 @@ const editHours = (calendar, save) =>
       }),
   })
 
+const renameResource = (calendar, save) =>
+  openCrmForm({
+    title: () => t('员工或房间改名', 'Rename an employee or room'),
+    effect: () => t('已有的预约和可做的项目保持不变。', 'Their appointments and services stay with them.'),
+    fields: [
+      {
+        name: 'from',
+        param: 'renamed.from',
+        label: () => t('原名称', 'Present name'),
+        options: calendar.resources.map(name => [name, () => name]),
+      },
+      {
+        name: 'to',
+        param: 'resources',
+        label: () => t('新名称', 'New name'),
+        isRequired: true,
+        isVerbatim: true,
+        maxLength: 20,
+      },
+    ],
+    submit({ from, to }) {
+      const rename = item => ({ ...item, resources: item.resources?.map(name => (name === from ? to : name)) })
+      return save({ ...rename(calendar), services: calendar.services.map(rename), renamed: { from, to } })
+    },
+  })
+
 function editService(calendar, save, old) {
   const at = old ? calendar.services.indexOf(old) : calendar.services.length
   const field = (name, label, more) => ({ name, label, param: `services.${at}].${name}`, value: old?.[name], ...more })
@@ -139,9 +165,12 @@ export function Calendar({ calendar, save }) {
     empty=${t('还没有项目，会员不能预约这家门店。', 'No services yet, so members cannot book this store.')}
   />`
   const editing = may('propose') && [t('修改时间', 'Edit hours'), () => editHours(calendar, save)]
+  const canRename = may('propose') && calendar.resources.length > 0
+  const renaming = canRename && [t('改名', 'Rename'), () => renameResource(calendar, save)]
+  const hours = html`<${Hours} calendar=${calendar} />`
   const adding = may('propose') && [t('添加项目', 'Add a service'), () => editService(calendar, save)]
   return html`<div class="columns even">
-    ${section(t('员工、房间和营业时间', 'Resources and hours'), [editing], html`<${Hours} calendar=${calendar} />`)}
+    ${section(t('员工、房间和营业时间', 'Resources and hours'), [editing, renaming], hours)}
     ${section(t('预约项目', 'Services'), [adding], services)}
   </div>`
 }

@@ -1,6 +1,6 @@
 // The editor of a campaign. It starts from a shipped example or from an approved campaign, and ends in a proposal.
 import { ElButton, html, reactive } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word, wordOptions } from '../language.js'
 import { get, load, post } from '../api.js'
 import { ActionError, Choice, useAction } from '../finance/inputs.js'
 import { readAmount } from '../parts/amounts.js'
@@ -11,22 +11,9 @@ import { Page } from '../parts/page.js'
 import { notifyProposed, whenDone } from '../parts/proposal.js'
 import { ProposalFacts } from '../parts/proposal-facts.js'
 import { go } from '../route.js'
-import { benefitName, triggerName } from './campaign-words.js'
 import { Conditions, conditionFields, draftOf, readDraft, useCount } from './conditions.js'
-import { namingField, readExample, section } from './parts.js'
+import { readExample, section } from './parts.js'
 import { addTemplate } from './templates.js'
-import { channelName, vocabulary } from './words.js'
-
-export const exampleName = vocabulary({
-  winback: ['流失召回', 'Win-back'],
-  dormant: ['沉睡唤醒', 'Dormant members'],
-  birthday: ['生日祝福', 'Birthday'],
-  anniversary: ['入会周年', 'Anniversary'],
-  expiry: ['到期提醒', 'Expiry reminder'],
-  survey: ['满意度调查', 'Survey'],
-  'sale-receipts': ['消费通知', 'Receipt of a sale'],
-  'top-up-receipts': ['充值通知', 'Receipt of a top-up'],
-})
 
 const REWARDS = ['bonus', 'points', 'coupon']
 const NONE = ['', () => t('无', 'None')]
@@ -34,7 +21,8 @@ const NONE = ['', () => t('无', 'None')]
 const field = (name, label, more) => ({ name, param: 'campaign.' + name, label, ...more })
 const named = names => [...new Set(names.filter(Boolean))].map(name => [name, () => name])
 const isExpiry = values => values.trigger === 'expiry'
-const hasHour = values => !['sale', 'top_up', 'no_show'].includes(values.trigger)
+const hasAmount = values => ['sale', 'top_up'].includes(values.trigger)
+const hasHour = values => !['sale', 'top_up', 'package_use', 'no_show'].includes(values.trigger)
 const hasDays = values => ['bonus', 'points'].includes(values.reward)
 const rewardField = (name, label, more) =>
   field(name, label, { param: 'campaign.reward.' + name, isShown: values => values.reward === name, ...more })
@@ -43,10 +31,11 @@ const WHEN = [
   field('id', () => t('编号', 'ID'), {
     hint: () => t('英文字母、数字、- 或 _。', 'Letters, digits, - or _.'),
   }),
-  field('trigger', () => t('触发条件', 'Trigger'), { options: triggerName.options }),
+  field('trigger', () => t('触发条件', 'Trigger'), { options: wordOptions('trigger') }),
+  field('min_amount', () => t('最低金额（元，选填）', 'Minimum amount (yuan, optional)'), { isShown: hasAmount }),
   field('days_before', () => t('提前天数', 'Days ahead'), { isShown: isExpiry }),
   field('expiring', () => t('到期的权益', 'What expires'), {
-    options: benefitName.options,
+    options: wordOptions('benefit'),
     isMultiple: true,
     isShown: isExpiry,
   }),
@@ -66,7 +55,7 @@ const WHEN = [
 const whatFields = ({ terms, templates, coupons }) => [
   field('reward', () => t('奖励', 'Reward'), {
     param: 'campaign.reward.kind',
-    options: [NONE, ...benefitName.options.filter(([name]) => REWARDS.includes(name))],
+    options: [NONE, ...wordOptions('benefit').filter(([name]) => REWARDS.includes(name))],
   }),
   rewardField('bonus', () => t('赠送金（元）', 'Bonus (yuan)')),
   rewardField('points', () => t('积分', 'Points')),
@@ -77,7 +66,7 @@ const whatFields = ({ terms, templates, coupons }) => [
     hint: () => t('消息、奖励和回访至少要有一项。', 'A campaign needs a message, a reward or a follow-up.'),
   }),
   field('channels', () => t('渠道（按勾选顺序尝试）', 'Channels, in the order ticked'), {
-    options: channelName.options,
+    options: wordOptions('message_channel'),
     isMultiple: true,
     isShown: values => values.template !== '',
   }),
@@ -95,6 +84,7 @@ function valuesOf({ reward = {}, ...terms }) {
   const texts = 'id trigger days_before at ends repeat_days limit control_percent bonus points coupon days template'
   return {
     ...Object.fromEntries(texts.split(' ').map(name => [name, String(all[name] ?? '')])),
+    min_amount: terms.min_amount ? String(terms.min_amount / 100) : '',
     expiring: [...(terms.expiring ?? [])],
     channels: [...(terms.channels ?? [])],
     reward: REWARDS.find(name => reward[name]) ?? '',
@@ -113,12 +103,13 @@ function termsOf(values, segment) {
     coupon: () => ({ coupon: values.coupon }),
   }
   if (values.reward && !text(values.reward))
-    throw mistake(`请填写“${benefitName(values.reward)}”。`, `Please fill in “${benefitName(values.reward)}”.`)
+    throw mistake(`请填写“${word('benefit', values.reward)}”。`, `Please fill in “${word('benefit', values.reward)}”.`)
   return {
     id: text('id'),
     trigger: values.trigger,
     segment,
     ...(isExpiry(values) && { days_before: number('days_before'), expiring: values.expiring }),
+    ...(hasAmount(values) && { min_amount: number('min_amount', 'fen') }),
     ...(hasHour(values) && { at: text('at') }),
     ...(values.template && { template: values.template, channels: values.channels }),
     ends: text('ends'),
@@ -195,7 +186,7 @@ const Form = {
       const campaign = termsOf(values, readDraft(draft))
       if (campaign.id !== props.id) await checkUnused(campaign.id)
       return preview('/campaigns', { campaign }, () => go('/campaigns')).catch(error =>
-        Promise.reject(namingField(error, fields)),
+        Promise.reject({ ...error, fields }),
       )
     }
 

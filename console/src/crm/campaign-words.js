@@ -1,28 +1,10 @@
 // A campaign in words: its terms, and what its approver sees (CR9).
 import { html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { count, money } from '../format.js'
 import { conditionsInWords } from './conditions.js'
 import { freeText } from './parts.js'
-import { channelName, listInWords, templateTexts, vocabulary } from './words.js'
-
-export const triggerName = vocabulary({
-  once: ['仅一次', 'Once'],
-  daily: ['每天', 'Daily'],
-  birthday: ['会员生日', 'Birthday'],
-  anniversary: ['入会周年', 'Anniversary'],
-  expiry: ['权益即将到期', 'Before an expiry'],
-  sale: ['消费后', 'After a sale'],
-  top_up: ['充值后', 'After a top-up'],
-  no_show: ['爽约后', 'After a no-show'],
-})
-
-export const benefitName = vocabulary({
-  bonus: ['赠送金', 'Bonus'],
-  points: ['积分', 'Points'],
-  coupon: ['优惠券', 'Coupon'],
-  package: ['次卡', 'Package'],
-})
+import { listInWords, templateTexts } from './words.js'
 
 const joined = parts => parts.filter(Boolean).join(t('，', ', '))
 
@@ -36,11 +18,12 @@ function valueInWords({ bonus, points, coupon, coupon_count: coupons }) {
 export const rewardInWords = (reward = {}) =>
   joined([valueInWords(reward), reward.days && t(`${reward.days} 天内有效`, `valid for ${reward.days} days`)])
 
-const triggerInWords = ({ trigger, days_before: days, expiring, at }) =>
+const triggerInWords = ({ trigger, min_amount: least, days_before: days, expiring, at }) =>
   joined([
-    triggerName(trigger),
+    word('trigger', trigger),
+    least && t(`单笔满 ${money(least)}`, `at least ${money(least)}`),
     days && t(`提前 ${days} 天`, `${days} days ahead`),
-    expiring && listInWords(expiring.map(benefitName)),
+    expiring && listInWords(expiring.map(code => word('benefit', code))),
     at && t(`${at} 起`, `from ${at}`),
   ])
 
@@ -63,7 +46,10 @@ export const termFacts = (terms, template) => [
     terms.survey && t('请会员在 7 天内评价这笔消费', 'the member can rate the sale for 7 days'),
   ],
   [t('截止日期', 'Last day'), terms.ends ?? t('长期', 'None')],
-  [t('消息', 'Message'), terms.template && `${terms.template} · ${terms.channels.map(channelName).join(' → ')}`],
+  [
+    t('消息', 'Message'),
+    terms.template && `${terms.template} · ${terms.channels.map(code => word('message_channel', code)).join(' → ')}`,
+  ],
   ...templateTexts(template ?? {}, terms.channels).map(([name, text]) => [name, freeText(text)]),
 ]
 

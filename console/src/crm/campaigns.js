@@ -1,6 +1,6 @@
 // The Campaigns screen: the list, and one campaign's terms, members, messages and effect.
 import { ElButton, html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word, wordOptions } from '../language.js'
 import { get, getAll, load } from '../api.js'
 import { count, moment, money, signed } from '../format.js'
 import { MINUS } from '../numbers.js'
@@ -14,11 +14,10 @@ import { Part } from '../parts/part.js'
 import { Proposals } from '../parts/proposal.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
-import { CampaignEditor, exampleName, findCampaign, preview } from './campaign-editor.js'
-import { rewardInWords, termFacts, triggerName } from './campaign-words.js'
+import { CampaignEditor, findCampaign, preview } from './campaign-editor.js'
+import { rewardInWords, termFacts } from './campaign-words.js'
 import { stateColumn } from './messages.js'
 import { MINOR, change, column, mayPlan, section, timeColumn } from './parts.js'
-import { reasonName, vocabulary } from './words.js'
 
 /* HQ keeps the campaigns, so a user can list and pause them while trib-crm is down. */
 async function readCampaigns(options) {
@@ -34,7 +33,7 @@ const create = () =>
     title: () => t('新建营销活动', 'New campaign'),
     effect: () => t('从一个示例开始，下一步可以修改每一项。', 'Start from an example. You can change all of it next.'),
     isStep: true,
-    fields: [{ name: 'example', label: () => t('示例', 'Example'), options: exampleName.options }],
+    fields: [{ name: 'example', label: () => t('示例', 'Example'), options: wordOptions('example_campaign') }],
     submit: ({ example }) => go('/campaigns', { example }),
   })
 
@@ -54,7 +53,7 @@ const resume = (id, reload) => preview(`/campaigns/${id}/resume`, {}, reload).ca
 
 const listColumns = () => [
   column(t('编号', 'ID'), 'text', row => row.campaign.id),
-  column(t('触发条件', 'Trigger'), 'text', row => triggerName(row.campaign.trigger)),
+  column(t('触发条件', 'Trigger'), 'text', row => word('trigger', row.campaign.trigger)),
   column(t('奖励', 'Reward'), 'text', row => rewardInWords(row.campaign.reward), MINOR),
   column(t('已发奖励', 'Rewards given'), 'count', row => row.reward_count, MINOR),
   timeColumn(t('开始时间', 'Started'), row => row.started_at, MINOR),
@@ -90,18 +89,13 @@ const List = {
   },
 }
 
-const verdictName = vocabulary({
-  higher: ['高于对照组', 'Higher'],
-  lower: ['低于对照组', 'Lower'],
-  no_effect_shown: ['未显示出效果', 'No effect shown'],
-})
 const VERDICT_STATES = { higher: 'ok', lower: 'warning', no_effect_shown: 'not_compared' }
 
 const inPoints = n => (n < 0 ? MINUS : '+') + Math.abs(n).toFixed(2)
 
 function Comparison({ title, of: { treated, control, difference, low, high, verdict }, show, showChange, unit = '' }) {
   return html`<div>
-    <h3>${title} · <${State} of=${VERDICT_STATES[verdict]} as=${verdictName(verdict)} /></h3>
+    <h3>${title} · <${State} of=${VERDICT_STATES[verdict]} as=${word('campaign_effect', verdict)} /></h3>
     <dl class="facts">
       <dt>${t('活动组', 'Treated')}</dt>
       <dd>${show(treated)}</dd>
@@ -147,6 +141,12 @@ function Effect({ effect, hasControl }) {
     </div>`
 }
 
+const Undone = ({ n }) => html`<${Metric}
+  title=${t('领奖后退款', 'Refunded after reward')}
+  value=${count(n)}
+  hint=${t('这些会员的下一单不再发奖励', 'their next order gets no reward')}
+/>`
+
 const Members = ({ of: p }) => html`<dl class="card metrics">
   <${Metric}
     title=${t('活动组', 'Treated')}
@@ -164,9 +164,11 @@ const Members = ({ of: p }) => html`<dl class="card metrics">
     value=${count(p.unreachable_count)}
     hint=${t('无联系方式、未同意或已退订', 'no contact, no consent, or opted out')}
   />
+  ${p.undone_count > 0 && html`<${Undone} n=${p.undone_count} />`}
 </dl>`
 
-const refusalColumn = () => column(t('未发奖励的原因', 'Reward refused'), 'text', row => reasonName(row.reason))
+const refusalColumn = () =>
+  column(t('未发奖励的原因', 'Reward refused'), 'text', row => word('message_reason', row.reason))
 const countColumn = () => column(t('数量', 'Count'), 'count', row => row.count)
 
 const Outcomes = ({ of: { id, messages, refusals } }) =>
@@ -206,7 +208,7 @@ const Terms = ({ of: { campaign, template } }) =>
 const Progress = ({ of: progress, kept }) => [
   progress.reason &&
     html`<p class="note warning">
-      ${t('活动目前没有进展：', 'The campaign is held up. ') + reasonName(progress.reason)}
+      ${t('活动目前没有进展：', 'The campaign is held up. ') + word('message_reason', progress.reason)}
     </p>`,
   html`<${Members} of=${progress} />`,
   section(t('效果', 'Effect'), [], Effect({ effect: progress.effect, hasControl: kept.campaign.control_percent > 0 })),

@@ -1,15 +1,16 @@
 // A segment's conditions: their words, and their editor with its live count. The editor keeps a draft, which has the
 // texts that the user has typed.
 import { html, onUnmounted, reactive, watch } from '../libraries.js'
-import { said, t } from '../language.js'
+import { codesOf, t, word } from '../language.js'
 import { post } from '../api.js'
 import { count, money } from '../format.js'
 import { ListPicker } from '../offers/pickers.js'
 import { readAmount } from '../parts/amounts.js'
 import { mistake, plain } from '../parts/form.js'
 import { allRegions, allStores, regionName, storeFinder, storeName } from '../parts/names.js'
-import { namingField, splitList } from './parts.js'
-import { listInWords, stageName } from './words.js'
+import { errorInWords } from '../parts/reasons.js'
+import { splitList } from './parts.js'
+import { listInWords } from './words.js'
 
 const TYPING_MS = 300
 const NO_TIER = '-'
@@ -93,7 +94,14 @@ const SHARE = range({
 })
 
 const CONDITIONS = {
-  stage: ['阶段', 'Stage', picked(() => stageName.options.map(([stage]) => stage), stageName)],
+  stage: [
+    '阶段',
+    'Stage',
+    picked(
+      () => codesOf('stage'),
+      code => word('stage', code),
+    ),
+  ],
   big: ['大客户', 'Big spender', FLAG],
   dormant: ['沉睡', 'Dormant', FLAG],
   risk: ['流失风险', 'Risk', SHARE],
@@ -131,7 +139,7 @@ export const readDraft = draft =>
     }),
   )
 
-/* For namingField(), if a request has the conditions at this path. */
+/* For errorInWords(), if a request has the conditions at this path. */
 export const conditionFields = path =>
   Object.keys(CONDITIONS).map(name => ({ param: `${path}.${name}`, label: () => labelOf(name) }))
 
@@ -150,7 +158,7 @@ export function useCount(draft) {
         Object.assign(counted, { conditions, count: answer.member_count, isLoading: answer.is_loading })
     } catch (error) {
       if (error instanceof Error) throw error // a mistake of ours, not an answer
-      if (mine === newest) counted.error = namingField(error, conditionFields('conditions'))
+      if (mine === newest) counted.error = { ...error, fields: conditionFields('conditions') }
     }
   }
 
@@ -165,7 +173,7 @@ export function useCount(draft) {
 }
 
 function Count({ of: counted }) {
-  if (counted.error) return html`<p class="note warning" role="status">${said(counted.error.message)}</p>`
+  if (counted.error) return html`<p class="note warning" role="status">${errorInWords(counted.error)}</p>`
   return html`<p class="note" role="status" aria-busy=${counted.conditions ? null : 'true'}>
     ${
       counted.conditions

@@ -1,15 +1,15 @@
 // The Integrations screen: webhook endpoints with their deliveries, and the readers of the event feed.
 import { html } from '../libraries.js'
 import { t } from '../language.js'
-import { get, load, post } from '../api.js'
+import { get, load } from '../api.js'
 import { moment } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
-import { showResult } from '../parts/form.js'
+import { openForm } from '../parts/form.js'
 import { State } from '../parts/marks.js'
 import { userName } from '../parts/names.js'
 import { Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
-import { Secret } from '../parts/permits.js'
+import { submitChange, whenApproved } from '../parts/permits.js'
 import { actionsColumn } from '../parts/row-actions.js'
 import { route } from '../route.js'
 import { may } from '../session.js'
@@ -25,25 +25,10 @@ const NAME = {
 
 const webhookPath = (name, verb) => `/crm/webhooks/${encodeURIComponent(name)}/${verb}`
 
-/* Makes a call that returns a reader's token or an endpoint's secret. Only the dialog has it. */
-async function reveal(path, body, reload) {
-  const { name, token, secret } = await post(path, body).finally(reload)
-  showResult({
-    title: () => (token ? t(`${name} 的令牌`, `Token of ${name}`) : t(`${name} 的签名密钥`, `Secret of ${name}`)),
-    content: () => html`<p class="note warning">
-        ${t(
-          '只显示这一次。请立即复制，并只交给对方系统的负责人。',
-          'It is shown only now. Copy it, and give it only to whoever runs the other system.',
-        )}
-      </p>
-      <${Secret} text=${token ?? secret} />`,
-  })
-}
-
 const addWebhook = reload =>
-  openCrmForm({
+  openForm({
     title: () => t('添加 Webhook', 'Add a webhook'),
-    effect: () => t('从现在起，事件将推送到该地址。', 'From now on, events are sent to this address.'),
+    effect: () => t('从现在起，事件将推送到该地址。', 'From now on, events are sent to this address.') + whenApproved(),
     fields: [
       NAME,
       {
@@ -66,7 +51,7 @@ const addWebhook = reload =>
         isRequired: true,
       },
     ],
-    submit: ({ name, url, types }) => reveal('/crm/webhooks', { name, url, types: splitList(types) }, reload),
+    submit: values => submitChange('/crm/webhooks', { ...values, types: splitList(values.types) }, reload),
   })
 
 const rotate = ({ name }, reload) =>
@@ -83,7 +68,7 @@ const rotate = ({ name }, reload) =>
         ],
       },
     ],
-    submit: ({ hours }) => reveal(webhookPath(name, 'rotate'), { overlap_hours: Number(hours) }, reload),
+    submit: ({ hours }) => submitChange(webhookPath(name, 'rotate'), { overlap_hours: Number(hours) }, reload),
   })
 
 const replay = ({ name }, reload) =>
@@ -114,15 +99,15 @@ const removeWebhook = ({ name }, reload) =>
   })
 
 const addReader = reload =>
-  openCrmForm({
+  openForm({
     title: () => t('添加订阅方', 'Add a reader'),
     effect: () =>
       t(
         '对方系统凭令牌调用 GET /v1/events，可读取全连锁的事件。该令牌不能用于其他接口。',
         'With its token, the other system reads the whole chain’s events from GET /v1/events, and nothing else.',
-      ),
+      ) + whenApproved(),
     fields: [NAME],
-    submit: ({ name }) => reveal('/crm/readers', { name }, reload),
+    submit: values => submitChange('/crm/readers', values, reload),
   })
 
 const removeReader = ({ name }, reload) =>

@@ -1,6 +1,6 @@
 // What trib-crm adds to an account's page: stage, risk and tags, follow-ups, tickets, renewals, payments and messages.
 import { html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load } from '../api.js'
 import { count, money, percent } from '../format.js'
 import { storeName } from '../parts/names.js'
@@ -12,7 +12,6 @@ import { change, openCrmForm, section, splitList } from './parts.js'
 import { PaymentList } from './payments.js'
 import { MemberRenewals } from './renewals.js'
 import { TicketList } from './tickets.js'
-import { stageName } from './words.js'
 
 /* Only the differences are sent, so a colleague's new tag stays. */
 const editTags = ({ account, tags }, reload) =>
@@ -68,7 +67,7 @@ function Facts(member) {
   const stopped = member.has_no_show_flag && t('已暂停在线预约', 'online booking is stopped')
   const risk = percent(member.risk)
   const facts = [
-    [t('阶段', 'Stage'), [stageName(member.stage), ...flags].filter(Boolean).join(' · ')],
+    [t('阶段', 'Stage'), [word('stage', member.stage), ...flags].filter(Boolean).join(' · ')],
     [
       t('流失风险', 'Risk'),
       member.risk !== null && t(`${risk}（90 天内不到店的概率）`, `${risk} of no visit in 90 days`),

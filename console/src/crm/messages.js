@@ -1,10 +1,10 @@
 // The Messages screen: the channels' states, the templates, the messages with their states, and opt-outs.
 import { ElButton, html, ref } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { load } from '../api.js'
 import { Choice } from '../finance/inputs.js'
 import { DataTable } from '../parts/data-table.js'
-import { State, word } from '../parts/marks.js'
+import { State, markName } from '../parts/marks.js'
 import { Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
 import { go, route } from '../route.js'
@@ -22,15 +22,14 @@ import {
   withoutEmpty,
 } from './parts.js'
 import { Templates } from './templates.js'
-import { channelName, className, reasonName } from './words.js'
 
 const STATES = ['queued', 'sending', 'sent', 'failed', 'unknown', 'skipped']
 
 export const stateColumn = () =>
-  column(t('状态', 'State'), 'text', row => word(row.state), {
+  column(t('状态', 'State'), 'text', row => markName(row.state), {
     show: ({ state, reason }) => html`<span>
       <${State} of=${state === 'open' ? 'ok' : state} />
-      ${reason && html`<small class="free-text">${reasonName(reason)}</small>`}
+      ${reason && html`<small class="free-text">${word('message_reason', reason)}</small>`}
     </span>`,
   })
 
@@ -77,9 +76,9 @@ const columns = hasAccount => [
   timeColumn(t('时间', 'Time'), row => row.created_at),
   ...(hasAccount ? [accountColumn()] : []),
   column(t('模板', 'Template'), 'text', row => row.template, hasAccount && MINOR),
-  column(t('类别', 'Class'), 'text', row => className(row.class), MINOR),
+  column(t('类别', 'Class'), 'text', row => word('message_class', row.class), MINOR),
   column(t('营销活动', 'Campaign'), 'text', row => row.campaign ?? '—', MINOR),
-  column(t('渠道', 'Channel'), 'text', row => channelName(row.channel) || '—', MINOR),
+  column(t('渠道', 'Channel'), 'text', row => word('message_channel', row.channel) || '—', MINOR),
   stateColumn(),
 ]
 
@@ -117,7 +116,7 @@ function Sent({ version }) {
       html`<div class="entries">
         <${Choice}
           label=${t('状态', 'State')}
-          options=${[['', t('全部', 'All')], ...STATES.map(one => [one, word(one)])]}
+          options=${[['', t('全部', 'All')], ...STATES.map(one => [one, markName(one)])]}
           value=${state}
           choose=${one => go('/messages', withoutEmpty({ campaign, state: one }))}
         />
@@ -134,7 +133,7 @@ const Channels = {
       html`<${DataTable}
         id=${row => row.channel}
         rows=${items}
-        columns=${[column(t('渠道', 'Channel'), 'text', row => channelName(row.channel)), stateColumn()]}
+        columns=${[column(t('渠道', 'Channel'), 'text', row => word('message_channel', row.channel)), stateColumn()]}
       />`,
       html`<p class="hint">
         ${t(

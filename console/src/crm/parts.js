@@ -39,25 +39,8 @@ export const section = (title, actions, content) => html`<section class="card cr
   ${content}
 </section>`
 
-/* The server names a wrong value by its path, and explains it only in English. So the user gets the field's label, and
- * in Chinese its hint. A field's `param` is that path, if it is not its name. */
-export function namingField(error, fields) {
-  const isNamed = field => `${error.param}.`.replace('[', '.').startsWith(`${field.param ?? field.name}.`)
-  const field = fields.find(isNamed)
-  if (!field) return error
-  return mistake(
-    `请检查“${field.label()}”。${field.hint?.() ?? ''}`,
-    `Check “${field.label()}”${error.detail ? ': ' + error.detail : ''}.`,
-  )
-}
-
 /* As openForm(), for a call that takes no reason. */
-export const openCrmForm = form =>
-  openForm({
-    ...form,
-    hasNoReason: true,
-    submit: values => form.submit(values).catch(error => Promise.reject(namingField(error, form.fields ?? []))),
-  })
+export const openCrmForm = form => openForm({ ...form, hasNoReason: true })
 
 /* Sends a change, and reads the page's data again. A change that an earlier attempt has made counts as done. */
 export async function change(path, body, reload) {

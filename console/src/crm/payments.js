@@ -1,6 +1,6 @@
 // Online payments 在线支付: their screen, the list of one member's, and the dialog that refunds one.
 import { html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { openForm } from '../parts/form.js'
@@ -13,31 +13,22 @@ import { go, route } from '../route.js'
 import { may } from '../session.js'
 import { MINOR, NO_DATA, accountColumn, change, column, loadList, timeColumn, withoutEmpty } from './parts.js'
 
-/* The mark of each state, and its words. */
-const STATES = {
-  created: ['open', '待支付', 'Unpaid'],
-  paid: ['open', '正在入账', 'Being credited'],
-  credited: ['ok', '已到账', 'Credited'],
-  refunding: ['open', '退款中', 'Being refunded'],
-  refunded: ['ok', '已退款', 'Refunded'],
-  closed: ['not_compared', '已关闭', 'Closed'],
+/* The mark of each state. */
+const MARKS = {
+  created: 'open',
+  paid: 'open',
+  credited: 'ok',
+  refunding: 'open',
+  refunded: 'ok',
+  closed: 'not_compared',
 }
 
-/* Other reasons are shown as their codes. */
-const REASONS = {
-  limit_exceeded: ['超出充值限额', 'A limit was exceeded'],
-  card_blocked: ['卡已挂失', 'The card was blocked'],
-  refund_exceeds_sale: ['已无可退金额', 'Nothing is left to refund'],
-  insufficient_here: ['等待持有余额的门店联网', 'Waits for a store that holds a part'],
-  PROCESSING: ['微信支付处理中', 'WeChat Pay is processing it'],
-}
-
-const stateName = ({ state }) => t(...STATES[state].slice(1))
+const stateName = ({ state }) => word('payment_state', state)
 
 const Status = ({ of: row }) => html`<span>
-  <${State} of=${row.is_overdue ? 'problem' : STATES[row.state][0]} as=${stateName(row)} />
+  <${State} of=${row.is_overdue ? 'problem' : MARKS[row.state]} as=${stateName(row)} />
   ${row.paid_out !== null && html`<small>${t('退回', 'Paid out')} ${money(row.paid_out)}</small>`}
-  ${row.reason && html`<small>${REASONS[row.reason] ? t(...REASONS[row.reason]) : row.reason}</small>`}
+  ${row.reason && html`<small>${word('payment_reason', row.reason)}</small>`}
 </span>`
 
 const refund = (row, reload) =>
@@ -74,12 +65,7 @@ function columns(hasAccount, reload) {
     timeColumn(t('时间', 'Time'), row => row.at),
     hasAccount && accountColumn(),
     column(t('商户单号', 'Number'), 'text', row => row.number, MINOR),
-    column(
-      t('支付方式', 'Gateway'),
-      'text',
-      row => (row.gateway === 'wechat' ? t('微信支付', 'WeChat Pay') : t('支付宝', 'Alipay')),
-      MINOR,
-    ),
+    column(t('支付方式', 'Gateway'), 'text', row => word('renewal_method', row.gateway), MINOR),
     column(t('次卡或方案', 'Package or plan'), 'text', row => row.package ?? row.plan ?? '—', MINOR),
     column(t('金额', 'Amount'), 'money', row => row.amount),
     column(t('状态', 'State'), 'text', stateName, { show: row => html`<${Status} of=${row} />` }),

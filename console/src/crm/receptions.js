@@ -6,20 +6,12 @@ import { DataTable } from '../parts/data-table.js'
 import { openForm } from '../parts/form.js'
 import { userName } from '../parts/names.js'
 import { Part } from '../parts/part.js'
-import { submitChange } from '../parts/permits.js'
+import { submitChange, whenApproved } from '../parts/permits.js'
 import { actionsColumn } from '../parts/row-actions.js'
-import { may, user } from '../session.js'
+import { may } from '../session.js'
 import { MINOR, change, column, openCrmForm, section } from './parts.js'
 
 const storePath = store => `/crm/receptions/${encodeURIComponent(store)}`
-
-const whenApproved = () =>
-  user.value.rules_need_approval
-    ? t(
-        '此操作须经审批。批准后，请在一天内到审批页面完成。',
-        ' This needs approval. Then finish it under Approvals within a day.',
-      )
-    : ''
 
 const pair = (store, reload) =>
   openForm({

@@ -1,6 +1,6 @@
 // Renewals 自动续费: their screen, one member's subscriptions with their notices and attempts, and the cancellation.
 import { html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load } from '../api.js'
 import { local, money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
@@ -22,65 +22,16 @@ import {
   timeColumn,
   withoutEmpty,
 } from './parts.js'
-import { vocabulary } from './words.js'
 
-const methodName = vocabulary({
-  stored_value: ['会员卡余额', 'Stored value'],
-  wechat: ['微信支付', 'WeChat Pay'],
-  alipay: ['支付宝', 'Alipay'],
-  external: ['外部扣款', 'External'],
-})
-
-const stateName = vocabulary({
-  pending: ['待签约', 'Not signed yet'],
-  active: ['生效中', 'Active'],
-  ended: ['已终止', 'Ended'],
-})
-
-const outcomeName = vocabulary({
-  pending: ['处理中', 'Pending'],
-  paid: ['已扣款', 'Paid'],
-  failed: ['扣款失败', 'Failed'],
-  refunded: ['已退回', 'Refunded'],
-  handed_over: ['已交外部系统', 'Handed over'],
-})
-
-const noticeName = vocabulary({
-  'renewal-notice': ['扣款提醒', 'Notice of a charge'],
-  'renewal-paid': ['续费成功', 'Renewed'],
-  'renewal-failed': ['续费未成功', 'Not renewed'],
-  'renewal-ended': ['自动续费已终止', 'The renewal has ended'],
-})
-
-/* Other reasons, such as a gateway's, are shown as their codes. */
-const reasonName = vocabulary({
-  cancelled: ['已取消', 'Cancelled'],
-  terminated: ['已在支付平台解约', 'Terminated at the gateway'],
-  payment_failed: ['三次扣款均失败', 'Three attempts have failed'],
-  not_signed: ['未完成签约', 'Never signed'],
-  replaced: ['已重新开通', 'Replaced by a new one'],
-  merged: ['账户已合并', 'The account was merged'],
-  other_plan: ['已改买其他方案', 'Another plan was bought'],
-  refunded: ['付费会员已退款', 'The membership was refunded'],
-  plan_removed: ['方案已停售', 'The plan is no longer sold'],
-  expired: ['到期已超过 60 天', 'Expired for over 60 days'],
-  price_raised: ['已涨价，等待会员同意', 'A higher price needs consent'],
-  insufficient_balance: ['余额不足', 'The balance is too low'],
-  insufficient_here: ['等待持有余额的门店联网', 'Waits for a store that holds a part'],
-  store_limit_reached: ['线上商城已达限额', 'ONLINE has reached its limit'],
-  card_blocked: ['卡已挂失', 'The card is blocked'],
-  subscription_ended: ['扣款时已取消续费', 'Charged after the cancellation'],
-})
-
-const outcomeOf = row => (row.outcome ? outcomeName(row.outcome) : '—')
-const reasonOf = row => (row.reason ? reasonName(row.reason) : '—')
+const outcomeOf = row => (row.outcome ? word('renewal_outcome', row.outcome) : '—')
+const reasonOf = row => (row.reason ? word('renewal_reason', row.reason) : '—')
 
 const listColumns = () => [
   accountColumn(),
   column(t('方案', 'Plan'), 'text', row => row.plan, MINOR),
-  column(t('扣款方式', 'Method'), 'text', row => methodName(row.method), MINOR),
+  column(t('扣款方式', 'Method'), 'text', row => word('renewal_method', row.method), MINOR),
   column(t('价格', 'Price'), 'money', row => row.amount, MINOR),
-  column(t('状态', 'State'), 'text', row => stateName(row.state)),
+  column(t('状态', 'State'), 'text', row => word('renewal_state', row.state)),
   column(t('下次扣款日', 'Next charge'), 'text', row => row.due_on ?? '—'),
   timeColumn(t('最近扣款', 'Last attempt'), row => row.attempted_at, MINOR),
   column(t('扣款结果', 'Outcome'), 'text', outcomeOf, MINOR),
@@ -146,8 +97,11 @@ const cancel = ({ account, id }, reload) =>
 
 function Subscription(one) {
   const facts = [
-    [t('状态', 'State'), [stateName(one.state), one.reason && reasonOf(one), one.ended_by].filter(Boolean).join(' · ')],
-    [t('方案', 'Plan'), `${one.plan} · ${money(one.amount)} · ${methodName(one.method)}`],
+    [
+      t('状态', 'State'),
+      [word('renewal_state', one.state), one.reason && reasonOf(one), one.ended_by].filter(Boolean).join(' · '),
+    ],
+    [t('方案', 'Plan'), `${one.plan} · ${money(one.amount)} · ${word('renewal_method', one.method)}`],
     [t('开通时间', 'Agreed at'), local(one.agreed_at)],
     one.ended_at ? [t('终止时间', 'Ended at'), local(one.ended_at)] : [t('下次扣款日', 'Next charge'), one.due_on],
   ]
@@ -160,7 +114,7 @@ function Subscription(one) {
   ]
   const notices = [
     timeColumn(t('通知时间', 'Notice'), row => row.ended_at ?? row.created_at),
-    column(t('内容', 'About'), 'text', row => noticeName(row.template)),
+    column(t('内容', 'About'), 'text', row => word('renewal_notice', row.template)),
     stateColumn(),
   ]
   const table = (rows, columns, empty) =>

@@ -1,7 +1,7 @@
 // The Segments screen: the members by stage, the editor of conditions, the saved segments, and how well the risk has
 // predicted.
 import { html, ref } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load } from '../api.js'
 import { percent } from '../format.js'
 import { Choice } from '../finance/inputs.js'
@@ -15,20 +15,10 @@ import { go, route } from '../route.js'
 import { may } from '../session.js'
 import { Conditions, conditionsInWords, draftOf, useCount } from './conditions.js'
 import { MINOR, change, column, mayPlan, openCrmForm, section } from './parts.js'
-import { stageName, vocabulary } from './words.js'
-
-const stageRule = vocabulary({
-  none: ['尚未到店消费', 'has bought nothing yet'],
-  new: ['到店 1 次', 'one visit'],
-  returning: ['到店 2 次及以上', 'two visits or more'],
-  loyal: ['到店 6 次及以上，流失风险低', 'six visits or more, and a low risk'],
-  at_risk: ['到店 3 次及以上，但流失风险高或 90 天未到店', 'three visits or more, but a high risk or 90 days away'],
-  lost: ['365 天未到店，或 90 天未到店且风险极高', '365 days away, or 90 days with a very high risk'],
-})
 
 const stageColumns = () => [
-  column(t('阶段', 'Stage'), 'text', row => stageName(row.stage)),
-  column(t('含义', 'Meaning'), 'text', row => stageRule(row.stage), MINOR),
+  column(t('阶段', 'Stage'), 'text', row => word('stage', row.stage)),
+  column(t('含义', 'Meaning'), 'text', row => word('stage_rule', row.stage), MINOR),
   column(t('会员数', 'Members'), 'count', row => row.member_count, { total: true }),
   column(t('大客户', 'Big spenders'), 'count', row => row.big_count, { total: true }),
   column(t('沉睡', 'Dormant'), 'count', row => row.dormant_count, { total: true }),

@@ -1,6 +1,6 @@
 // Message templates: their list, and the dialogs that show one, add one, and send it as a test.
 import { html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word, wordOptions } from '../language.js'
 import { get, load, post } from '../api.js'
 import { DataTable } from '../parts/data-table.js'
 import { openForm, showResult } from '../parts/form.js'
@@ -9,26 +9,9 @@ import { notify, notifyError } from '../parts/notify.js'
 import { Part } from '../parts/part.js'
 import { actionsColumn } from '../parts/row-actions.js'
 import { MINOR, change, column, mayPlan, openCrmForm, readExample, section, splitList } from './parts.js'
-import { channelName, className, listInWords, templateTexts, vocabulary } from './words.js'
+import { listInWords, templateTexts } from './words.js'
 
 const PARAMETER_LENGTH = 20
-
-const exampleName = vocabulary({
-  'we-miss-you': ['流失召回', 'Win-back'],
-  'balance-waiting': ['沉睡唤醒', 'Dormant members'],
-  'happy-birthday': ['生日祝福', 'Birthday'],
-  'member-anniversary': ['入会周年', 'Anniversary'],
-  'expires-soon': ['到期提醒', 'Expiry reminder'],
-  'sale-receipt': ['消费通知', 'Receipt of a sale'],
-  'top-up-receipt': ['充值通知', 'Receipt of a top-up'],
-  'rate-your-visit': ['满意度调查', 'Survey'],
-  'ticket-answered': ['工单回复通知', 'Notice of a reply to a ticket'],
-  'appointment-reminder': ['预约提醒', 'Reminder of an appointment'],
-  'notice-card-replaced': ['补卡通知', 'Notice of a replaced card'],
-  'notice-new-pin': ['密码变更通知', 'Notice of a new PIN'],
-  'notice-refunded': ['退款通知', 'Notice of a refund'],
-  'notice-phone-changed': ['手机号变更通知', 'Notice of a changed phone number'],
-})
 
 const pairsInText = (object, separator) =>
   Object.entries(object ?? {})
@@ -57,11 +40,11 @@ function fieldsOf({ id, class: kind, parameters, sms, mail, wechat }) {
       value: id,
       isRequired: true,
     },
-    { name: 'class', label: () => t('类别', 'Class'), options: className.options, value: kind },
+    { name: 'class', label: () => t('类别', 'Class'), options: wordOptions('message_class'), value: kind },
     {
       name: 'channels',
       label: () => t('渠道', 'Channels'),
-      options: channelName.options,
+      options: wordOptions('message_channel'),
       value: Object.keys({ sms, mail, wechat }).filter(channel => ({ sms, mail, wechat })[channel]),
       isMultiple: true,
       isRequired: true,
@@ -84,8 +67,7 @@ function fieldsOf({ id, class: kind, parameters, sms, mail, wechat }) {
       hint: () => t('每行一个，如 thing1={name}', 'One a line, such as thing1={name}'),
     }),
     part('wechat_kind', () => t('微信消息类型', 'Kind of WeChat message'), wechat?.subscription && 'subscription', {
-      options: vocabulary({ plain: ['模板消息', 'Template message'], subscription: ['订阅通知', 'Subscription'] })
-        .options,
+      options: wordOptions('wechat_message'),
       param: 'wechat', // it matches each error below `wechat`, so this field comes after WeChat's others
       hint: () => t('微信不允许发送营销消息。', 'WeChat forbids marketing.'),
     }),
@@ -136,7 +118,7 @@ const chooseExample = reload =>
       {
         name: 'example',
         label: () => t('示例', 'Example'),
-        options: [...exampleName.options, ['', () => t('空白模板', 'Empty template')]],
+        options: [...wordOptions('example_template'), ['', () => t('空白模板', 'Empty template')]],
       },
     ],
     submit: ({ example }) => addTemplate(example, reload),
@@ -168,7 +150,7 @@ function sendTest(template, onSent) {
       {
         name: 'channel',
         label: () => t('渠道', 'Channel'),
-        options: channelName.options.filter(([channel]) => template[channel]),
+        options: wordOptions('message_channel').filter(([channel]) => template[channel]),
       },
       ...names.map(name => ({ name: 'value-' + name, label: () => `{${name}}`, isVerbatim: true, isRequired: true })),
     ],
@@ -189,8 +171,13 @@ const withTemplate = ({ id }, use) => get('/crm/templates/' + encodeURIComponent
 
 const columns = onSent => [
   column(t('编号', 'ID'), 'text', row => row.id),
-  column(t('类别', 'Class'), 'text', row => className(row.class)),
-  column(t('渠道', 'Channels'), 'text', row => listInWords(row.channels.map(channelName)), MINOR),
+  column(t('类别', 'Class'), 'text', row => word('message_class', row.class)),
+  column(
+    t('渠道', 'Channels'),
+    'text',
+    row => listInWords(row.channels.map(code => word('message_channel', code))),
+    MINOR,
+  ),
   column(t('添加人', 'Added by'), 'text', row => userName(row.created_by), MINOR),
   actionsColumn(
     row => row.id,

@@ -1,6 +1,6 @@
 // Tickets 工单: members' feedback and complaints, with support's replies. Also each store's scores in surveys.
 import { html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word, wordOptions } from '../language.js'
 import { local, percent } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { State } from '../parts/marks.js'
@@ -12,24 +12,8 @@ import { Choice, StoreChoice } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { may, user } from '../session.js'
 import { MINOR, NO_DATA, accountColumn, change, column, loadList, openCrmForm, section, withoutEmpty } from './parts.js'
-import { vocabulary } from './words.js'
 
 const LATE_MS = 48 * 3_600_000
-
-const kindName = vocabulary({
-  feedback: ['意见建议', 'Feedback'],
-  complaint: ['投诉', 'Complaint'],
-  cancellation: ['退卡退款', 'Cancellation'],
-  survey: ['消费评价', 'Survey'],
-  not_my_account: ['非本人账户', 'Not my account'],
-  erasure: ['删除个人信息', 'Erasure'],
-})
-
-const stateName = vocabulary({
-  open: ['待回复', 'Open'],
-  answered: ['已回复', 'Answered'],
-  closed: ['已关闭', 'Closed'],
-})
 
 /* What to do about a ticket that has no text. */
 const ADVICE = {
@@ -45,7 +29,7 @@ const ADVICE = {
     ),
 }
 
-const subject = ({ kind, score }) => kindName(kind) + (score ? t(`：${score} 分`, `: ${score} of 5`) : '')
+const subject = ({ kind, score }) => word('ticket', kind) + (score ? t(`：${score} 分`, `: ${score} of 5`) : '')
 
 const Conversation = ({ of: ticket }) => html`<div class="free-text">
   <b>${subject(ticket)}</b>
@@ -64,7 +48,7 @@ function TicketState({ of: ticket }) {
   const look = { open: isLate ? 'warning' : 'open', answered: 'online', closed: 'resolved' }[ticket.state]
   const notes = [isLate && t('超过 48 小时', 'over 48 hours'), ticket.owner && userName(ticket.owner)]
   return html`<span>
-    <${State} of=${look} as=${stateName(ticket.state)} />
+    <${State} of=${look} as=${word('ticket_state', ticket.state)} />
     <small>${notes.filter(Boolean).join(' · ')}</small>
   </span>`
 }
@@ -169,7 +153,7 @@ const Scores = {
 
 function Filters({ state, store }) {
   const choose = changed => go('/tickets', withoutEmpty({ state, store, ...changed }))
-  const states = stateName.options.map(([name, label]) => [name, label()])
+  const states = wordOptions('ticket_state').map(([name, label]) => [name, label()])
   return html`<div class="entries">
     <${StoreChoice} value=${store} choose=${code => choose({ store: code })} />
     <${Choice}

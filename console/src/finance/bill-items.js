@@ -1,7 +1,7 @@
 // A part of the screens Bills and Day close: the payments that are in a channel's bill but not in the books, and the
 // reverse.
 import { html, ref } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load, post } from '../api.js'
 import { day, money } from '../format.js'
 import { notify } from '../parts/notify.js'
@@ -10,22 +10,11 @@ import { openForm } from '../parts/form.js'
 import { storeName } from '../parts/names.js'
 import { Part } from '../parts/part.js'
 import { may } from '../session.js'
-import { channelName, resultName, translator } from './words.js'
 
 const LISTED_MAX = 200
 
-const evidence = translator({
-  paid_twice: ['重复支付', 'paid twice'],
-  other_tender: ['记成了其他支付方式', 'booked with another tender'],
-  in_till_list: ['收银清单中有此单', 'the tills’ list has it'],
-  order_in_books: ['账上有此订单', 'the books have the order'],
-  renewal_number: ['单号属于自动续费', 'its number is that of a renewal'],
-  top_up_number: ['单号属于充值', 'its number is that of a top-up'],
-  refund_not_booked: ['退款未入账', 'the refund is not booked'],
-})
-
 const remark = item =>
-  item.reason ? `${item.by}${t('：', ': ')}${item.reason}` : item.because && evidence(item.because)
+  item.reason ? `${item.by}${t('：', ': ')}${item.reason}` : item.because && word('bill_evidence', item.because)
 
 export const BillItems = {
   setup() {
@@ -41,10 +30,10 @@ export const BillItems = {
         title: () => t('说明账单差异', 'Explain bill difference'),
         effect: () =>
           [
-            channelName(item.channel),
+            word('tender', item.channel),
             day(item.day),
             item.order_no,
-            resultName(item.result),
+            word('bill_result', item.result),
             money(item.billed ?? item.books),
           ]
             .filter(Boolean)
@@ -82,11 +71,11 @@ export const BillItems = {
                 {
                   title: t('差异类型', 'Type'),
                   kind: 'text',
-                  value: item => resultName(item.result),
-                  show: item => html`<span>${resultName(item.result)}<small>${remark(item)}</small></span>`,
+                  value: item => word('bill_result', item.result),
+                  show: item => html`<span>${word('bill_result', item.result)}<small>${remark(item)}</small></span>`,
                 },
                 { title: t('日期', 'Date'), kind: 'text', value: item => item.day, show: item => day(item.day) },
-                { title: t('渠道', 'Channel'), kind: 'text', minor: true, value: item => channelName(item.channel) },
+                { title: t('渠道', 'Channel'), kind: 'text', minor: true, value: item => word('tender', item.channel) },
                 {
                   title: t('门店', 'Store'),
                   kind: 'text',

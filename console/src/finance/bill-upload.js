@@ -1,14 +1,14 @@
 // A part of the Bills screen. HQ splits the uploaded file into bills, and the page then makes the calls of
 // `tribctl channel match`.
 import { ElButton, html, reactive, ref } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { post } from '../api.js'
 import { count, day, money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { mistake } from '../parts/form.js'
 import { State } from '../parts/marks.js'
 import { ActionError, Choice, DayField, FileField, encodeUpload, keepMapping, mappingOf, useAction } from './inputs.js'
-import { channelName, isBuiltIn, resultName } from './words.js'
+import { isBuiltIn } from './words.js'
 
 const naming = bill => error => {
   if (!error.message?.zh) throw error
@@ -54,7 +54,7 @@ function Outcome({ of: { days, known, open, results, amount, fee, paid } }) {
       rows=${results}
       empty=${t('账单中没有交易。', 'The bills have no transactions.')}
       columns=${[
-        { title: t('核对结果', 'Result'), kind: 'text', value: row => resultName(row.result) },
+        { title: t('核对结果', 'Result'), kind: 'text', value: row => word('bill_result', row.result) },
         { title: t('笔数', 'Count'), kind: 'count', value: row => row.count },
         { title: t('金额', 'Amount'), kind: 'money', value: row => row.amount },
       ]}
@@ -104,7 +104,7 @@ export const BillUpload = {
 
     return () => {
       const { channel } = chosen
-      const channels = [...new Set(props.merchants.map(item => item.channel))].map(name => [name, channelName(name)])
+      const channels = [...new Set(props.merchants.map(item => item.channel))].map(name => [name, word('tender', name)])
       const numbers = props.merchants.filter(item => item.channel === channel).map(item => item.merchant)
       const merchants = [['', t('以文件为准', 'As in the file')], ...numbers.map(number => [number, number])]
       return html`<section class="card bill-upload">

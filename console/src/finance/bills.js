@@ -1,6 +1,6 @@
 // The Bills screen: uploads the payment channels' bills, and lists them with their open items and fees.
 import { html, ref } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { getAll, getPages, load, post } from '../api.js'
 import { day, money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
@@ -14,7 +14,7 @@ import { go, route } from '../route.js'
 import { BillItems } from './bill-items.js'
 import { BillUpload } from './bill-upload.js'
 import { DayField } from './inputs.js'
-import { channelName, mayChangeBooks, today } from './words.js'
+import { mayChangeBooks, today } from './words.js'
 
 const USUAL_DAYS = 31
 const FIRST_ROWS = 12
@@ -23,10 +23,10 @@ const DAY_MS = 86_400_000
 const merchantColumn = () => ({
   title: t('渠道', 'Channel'),
   kind: 'text',
-  value: row => channelName(row.channel) + row.merchant,
-  show: row => html`<span>${channelName(row.channel)}<small>${row.merchant}</small></span>`,
+  value: row => word('tender', row.channel) + row.merchant,
+  show: row => html`<span>${word('tender', row.channel)}<small>${row.merchant}</small></span>`,
   saved: [
-    { title: t('渠道', 'Channel'), kind: 'text', value: row => channelName(row.channel) },
+    { title: t('渠道', 'Channel'), kind: 'text', value: row => word('tender', row.channel) },
     { title: t('商户号', 'Merchant'), kind: 'text', value: row => row.merchant },
   ],
 })
@@ -51,7 +51,7 @@ const withdraw = (bill, done) =>
   openForm({
     title: () => t('撤回账单', 'Withdraw bill'),
     effect: () =>
-      [channelName(bill.channel), bill.merchant, day(bill.day), money(bill.amount)].join(' · ') +
+      [word('tender', bill.channel), bill.merchant, day(bill.day), money(bill.amount)].join(' · ') +
       t(
         '。撤回后，对其明细所作的说明随之失效，请重新上传正确的账单。',
         '. The explanations of its lines go with it. Upload the right bill afterwards.',

@@ -1,13 +1,13 @@
 // The Merchants screen: the chain's merchant numbers at the payment channels, and how tills book their payments.
 import { ElButton, html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { getAll, load, post } from '../api.js'
 import { DataTable } from '../parts/data-table.js'
 import { mistake, openForm } from '../parts/form.js'
 import { entityName } from '../parts/names.js'
 import { notify } from '../parts/notify.js'
 import { Page } from '../parts/page.js'
-import { CHANNEL_TENDERS, channelName, mayChangeBooks, readEntities } from './words.js'
+import { CHANNEL_TENDERS, mayChangeBooks, readEntities } from './words.js'
 
 const allStores = () => t('所有门店', 'All stores')
 
@@ -16,7 +16,7 @@ const identityFields = () => [
     name: 'channel',
     label: () => t('渠道', 'Channel'),
     options: [
-      ...['wechat', 'alipay'].map(name => [name, () => channelName(name)]),
+      ...['wechat', 'alipay'].map(name => [name, () => word('tender', name)]),
       ['', () => t('银联、收单机构或银行', 'UnionPay, an acquirer or a bank')],
     ],
   },
@@ -34,7 +34,7 @@ const settingFields = (row, entities) => [
     label: () => t('收银机记账所用的支付方式（默认与渠道相同）', 'Tenders in the tills (default: the channel’s own)'),
     isMultiple: true,
     value: row?.tender.split(','),
-    options: Object.keys(CHANNEL_TENDERS).map(name => [name, () => channelName(name)]),
+    options: CHANNEL_TENDERS.map(name => [name, () => word('tender', name)]),
   },
   {
     name: 'entity',
@@ -75,7 +75,7 @@ function readIdentity({ channel, acquirer, merchant }, known) {
 /* Without `row`, the form adds a merchant. */
 const edit = ({ data, reload }, row) =>
   openForm({
-    title: () => (row ? `${channelName(row.channel)} ${row.merchant}` : t('登记商户号', 'Add merchant')),
+    title: () => (row ? `${word('tender', row.channel)} ${row.merchant}` : t('登记商户号', 'Add merchant')),
     effect: () =>
       t(
         '总部只接受已登记商户号的账单。保存后，该商户号的账单会重新核对。',
@@ -84,7 +84,7 @@ const edit = ({ data, reload }, row) =>
     fields: [...(row ? [] : identityFields()), ...settingFields(row, data.entities)],
     async submit(values) {
       const { channel, merchant } = row ?? readIdentity(values, data.items)
-      const tender = values.tender.join() || (Object.hasOwn(CHANNEL_TENDERS, channel) && channel)
+      const tender = values.tender.join() || (CHANNEL_TENDERS.includes(channel) && channel)
       if (!tender) throw mistake('请至少选择一种支付方式。', 'Choose at least one tender.')
       await post('/merchants', {
         channel,
@@ -100,12 +100,16 @@ const edit = ({ data, reload }, row) =>
   })
 
 const columns = () => [
-  { title: t('渠道', 'Channel'), kind: 'text', value: row => channelName(row.channel) },
+  { title: t('渠道', 'Channel'), kind: 'text', value: row => word('tender', row.channel) },
   { title: t('商户号', 'Merchant'), kind: 'text', value: row => row.merchant },
   {
     title: t('支付方式', 'Tenders'),
     kind: 'text',
-    value: row => row.tender.split(',').map(channelName).join(t('、', ', ')),
+    value: row =>
+      row.tender
+        .split(',')
+        .map(code => word('tender', code))
+        .join(t('、', ', ')),
   },
   {
     title: t('使用范围', 'Used by'),

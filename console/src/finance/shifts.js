@@ -1,6 +1,6 @@
 // The counters' shifts: what each drawer should have had, what was counted, and the cash that was put in or taken out.
 import { html, ref } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { getAll, load } from '../api.js'
 import { local, moment, money, signed } from '../format.js'
 import { CareFilter } from '../parts/care-filter.js'
@@ -21,8 +21,8 @@ const needsCare = row => row.state === 'abandoned' || isDisputed(row) || Boolean
 
 /* A state of marks.js for its look, and the words. */
 function stateOf(row) {
-  if (row.state === 'open') return ['open', t('未交班', 'Open')]
-  if (row.state === 'abandoned') return ['late', t('已中断', 'Abandoned')]
+  if (row.state === 'open') return ['open', word('shift_state', row.state)]
+  if (row.state === 'abandoned') return ['late', word('shift_state', row.state)]
   if (isDisputed(row)) return ['incomplete', t('与主机不符', 'Host disagrees')]
   if (row.difference === 0) return ['matched', t('账实相符', 'No difference')]
   return ['differs', row.difference < 0 ? t('短款', 'Short') : t('长款', 'Over')]

@@ -1,6 +1,6 @@
 // The Vouchers screen: a legal entity's vouchers for a month, and their file for an accounting program.
 import { ElButton, html, ref } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load, post } from '../api.js'
 import { count, day } from '../format.js'
 import { DataTable, SaveButtons } from '../parts/data-table.js'
@@ -11,7 +11,7 @@ import { Part } from '../parts/part.js'
 import { download } from '../parts/save.js'
 import { go, route } from '../route.js'
 import { ActionError, Choice, FileField, keepMapping, mappingOf, useAction } from './inputs.js'
-import { CHANNEL_TENDERS, readEntities, today, translator } from './words.js'
+import { readEntities, today } from './words.js'
 
 const SHOWN_STEP = 200 // lines
 
@@ -20,21 +20,6 @@ const EXAMPLES = {
   'kingdee-jdy': ['金蝶精斗云（示例）', 'Kingdee JDY (example)'],
 }
 const examplePath = name => `examples/vouchers/${name}.json`
-
-const accountName = translator({
-  tender_clearing: ['收款', 'Receipts'],
-  principal: ['预收本金', 'Customers’ principal'],
-  revenue: ['收入', 'Revenue'],
-  promotion_cost: ['促销费用', 'Promotion cost'],
-  breakage: ['沉淀资金', 'Breakage'],
-  chain_loss: ['损失', 'Losses'],
-  receivable: ['应收款', 'Receivable'],
-  rounding: ['尾差', 'Rounding'],
-  opening_balance: ['期初转入', 'Opening balance'],
-  settlement: ['往来', 'Settlement'],
-  output_vat: ['销项税额', 'Output VAT'],
-})
-const tenderName = translator({ ...CHANNEL_TENDERS, cash: ['现金', 'Cash'] })
 
 /* A voucher's origin, and a line's party, is a store or another legal entity. */
 const partyName = name => (name && storeName(name) !== name ? storeName(name) : entityName(name))
@@ -52,7 +37,7 @@ const columns = total => [
   {
     title: t('科目', 'Account'),
     kind: 'text',
-    value: line => accountName(line.book_account) + (line.tender ? ` · ${tenderName(line.tender)}` : ''),
+    value: line => word('ledger_account', line.book_account) + (line.tender ? ` · ${word('tender', line.tender)}` : ''),
   },
   { title: t('核算对象', 'Party'), kind: 'text', minor: true, value: line => partyName(line.party) },
   { title: t('借方', 'Debit'), kind: 'money', value: line => line.debit, total },

@@ -8,6 +8,7 @@ import { isFormOpen, mistake, openForm } from '../parts/form.js'
 import { notify, notifyError, notifyWarning } from '../parts/notify.js'
 import { notifyProposed } from '../parts/proposal.js'
 import { may, user } from '../session.js'
+import { closeAccount } from './closing.js'
 import { memberName } from './marks.js'
 import { find } from './search.js'
 
@@ -165,11 +166,21 @@ async function giveTier(data, reload) {
         options: [...items.map(({ tier }) => [tier, () => tier]), revoke],
       },
       { name: 'until', type: 'date', label: () => t('有效期至（含当天）', 'Last day') },
+      {
+        name: 'imported',
+        label: () => t('从旧系统导入的付费会员', 'Imported memberships'),
+        options: [
+          ['keep', () => t('保留', 'Keep them')],
+          ['end', () => t('导入有误，立即终止', 'End them now: the import was wrong')],
+        ],
+        isShown: () => data.memberships?.some(one => !one.txn) ?? false,
+      },
     ],
-    async submit({ tier, until, reason }) {
+    async submit({ tier, until, imported, reason }) {
       if (tier && until < local(new Date().toISOString()).slice(0, 10))
         throw mistake('请选择今天或以后的截止日期。', 'Choose a last day that is today or later.')
-      const now = await post(`/accounts/${data.account}/tier`, { tier, until: tier ? until : undefined, reason })
+      const body = { tier, until: tier ? until : undefined, ends_imported: imported === 'end' || undefined, reason }
+      const now = await post(`/accounts/${data.account}/tier`, body)
       await reload()
       notify(
         now.tier
@@ -205,12 +216,15 @@ const ACTIONS = [
     title: () => t('授予等级', 'Award a tier'),
     open: (...all) => giveTier(...all).catch(notifyError),
   },
-  { right: 'propose', title: () => t('恢复过期本金', 'Revive'), open: revive },
+  { right: 'propose', title: () => t('恢复过期本金', 'Revive'), open: revive, isForClosed: true },
+  { right: 'propose', title: () => t('退卡销户', 'Close account'), open: closeAccount, isForClosed: true },
 ]
 
 /* The buttons that the user has the right for. A merged account has none: it is changed through the remaining one. */
 export function AccountChanges({ data, reload }) {
-  const actions = ACTIONS.filter(({ right }) => may(right) && !data.merged_into)
+  const actions = ACTIONS.filter(
+    ({ right, isForClosed }) => may(right) && !data.merged_into && (isForClosed || data.status !== 'closed'),
+  )
   return (
     actions.length > 0 &&
     html`<p class="buttons account-changes">

@@ -1,7 +1,7 @@
 // The list of members, with its filters and its export. The filters are parameters of the page's address, with the
 // names that the API has for them.
 import { html, ref, watch } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load } from '../api.js'
 import { count, local } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
@@ -14,7 +14,7 @@ import { More } from '../parts/page.js'
 import { Part } from '../parts/part.js'
 import { StorePicker } from '../parts/store-picker.js'
 import { go, route } from '../route.js'
-import { CardState, cardStateInWords, memberName } from './marks.js'
+import { CardState, memberName } from './marks.js'
 
 const PAGE_ITEMS = 50
 const FILTERS = [
@@ -117,7 +117,7 @@ function Filters({ tiers }) {
     <${Choice}
       name="status"
       label=${t('状态', 'Status')}
-      options=${[all, ...['active', 'blocked'].map(status => [status, cardStateInWords(status)])]}
+      options=${[all, ...['active', 'blocked', 'closed'].map(status => [status, word('card_status', status)])]}
     />
     <${Choice} name="sort" label=${t('排序', 'Sort by')} options=${sorts} />
     <${Amount} name="min_balance" label=${t('余额不低于（元）', 'Balance from (yuan)')} />

@@ -5,7 +5,7 @@ import { DataTable } from '../parts/data-table.js'
 import { go } from '../route.js'
 
 const columns = () => [
-  { title: t('会员方案', 'Plan'), kind: 'text', value: row => row.name },
+  { title: t('会员方案', 'Plan'), kind: 'text', value: row => (row.txn ? row.name : t('旧系统导入', 'Imported')) },
   { title: t('等级', 'Tier'), kind: 'text', minor: true, value: row => row.tier },
   { title: t('起始日', 'From'), kind: 'text', value: row => row.first_day },
   { title: t('到期日', 'Until'), kind: 'text', value: row => row.last_day },
@@ -22,10 +22,10 @@ export const Memberships = ({ data: { account, memberships, paid_until: paidUnti
       )}
     </dl>
     <${DataTable}
-      id=${row => row.txn}
+      id=${row => row.txn ?? `${row.tier} ${row.first_day}`}
       rows=${memberships}
       columns=${columns()}
-      open=${row => go('/transactions', { account, txn: row.txn })}
+      open=${row => go('/transactions', row.txn ? { account, txn: row.txn } : { account })}
     />
     <p class="hint">${t('任何门店都可以按剩余天数退款。', 'Any store can refund the days that are left.')}</p>
   </section>`

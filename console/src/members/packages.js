@@ -1,6 +1,6 @@
 // An account's packages on its page: the uses that are left, what a refund would pay, and the dialog that cancels one.
 import { html } from '../libraries.js'
-import { t } from '../language.js'
+import { codesOf, t, word } from '../language.js'
 import { post } from '../api.js'
 import { money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
@@ -9,15 +9,14 @@ import { storeName } from '../parts/names.js'
 import { notify } from '../parts/notify.js'
 import { notifyProposed } from '../parts/proposal.js'
 import { actionsColumn } from '../parts/row-actions.js'
-import { allTenders, tenderName } from '../parts/tenders.js'
 import { go } from '../route.js'
 import { may } from '../session.js'
 
 function destination({ payout_store: store }) {
   if (!store)
     return t(
-      '没有营业中的售出门店。可退到卡内余额，或经审批后由总部支付。',
-      'No open store sold it. Onto the card, or HQ pays after approval.',
+      '没有可领取退款的门店。可退到卡内余额，或经审批后由总部支付。',
+      'No store can pay it out. Onto the card, or HQ pays after approval.',
     )
   return t(
     `卡内余额。会员可以继续消费，也可以到${storeName(store)}领取。`,
@@ -41,7 +40,7 @@ const Facts = ({ of: row }) => html`<dl class="proposal-facts">
 const targetName = tender =>
   tender === 'stored_value'
     ? t('卡内余额', 'The card')
-    : t(`总部支付：${tenderName(tender)}`, `HQ pays: ${tenderName(tender)}`)
+    : t(`总部支付：${word('tender', tender)}`, `HQ pays: ${word('tender', tender)}`)
 
 /* HQ refuses if the amount is not the one that was shown. The page is then loaded again, and has the new one. */
 function cancel(account, row, reload) {
@@ -56,7 +55,7 @@ function cancel(account, row, reload) {
   const to = {
     name: 'to',
     label: () => t('退到', 'Refund to'),
-    options: allTenders().map(tender => [tender, () => targetName(tender)]),
+    options: codesOf('tender').map(tender => [tender, () => targetName(tender)]),
   }
   openForm({
     title: () => t(`退次卡：${row.name}`, `Cancel the package ${row.name}`),

@@ -9,7 +9,7 @@ import { download } from '../parts/save.js'
 import { may, user } from '../session.js'
 import { unlessDone } from './changes.js'
 
-/* The server names the field of a wrong value, but not what is wrong with it in both languages. */
+/* These fields are often mistyped, so the user gets advice in place of the server's bounds. */
 const MISTAKES = {
   name: ['姓名太长，最多 21 个汉字。', 'The name is too long: it may have 64 letters, or 21 Chinese characters.'],
   phone: ['手机号格式不正确，请输入完整的号码。', 'This is no phone number. Enter the whole number.'],
@@ -103,9 +103,9 @@ const erase = (account, reload) =>
     title: () => t('删除会员资料', 'Erase the member’s data'),
     effect: () =>
       t(
-        '总部和各门店都会删除姓名、手机号、生日和同意记录，不能撤销。卡和余额不受影响，但此后只能凭卡号查找。',
-        'HQ and the stores delete the name, phone number, birthday and consent. This cannot be undone. ' +
-          'Cards and balance stay, but only a card number finds them from then on.',
+        '总部和各门店都会删除姓名、手机号、生日和同意记录（含已合并的账户），不能撤销。卡和余额不受影响，但此后只能凭卡号查找。',
+        'HQ and the stores delete the name, phone number, birthday and consent, also of merged accounts. ' +
+          'This cannot be undone. Cards and balance stay, but only a card number finds them from then on.',
       ),
     async submit({ reason }) {
       await post(`/accounts/${account}/member/forget`, { reason })
@@ -150,17 +150,9 @@ function whyEmpty({ hidden, forgotten, locked_until: until }) {
   return forgotten ? t('会员资料已删除。', 'The member’s data was erased.') : t('未登记会员资料。', 'No profile yet.')
 }
 
-const OtherRecords = ({ accounts }) => html`<p class="note">
-  ${t(
-    '与此账户合并的账户另有会员资料，须分别修改、导出或删除：',
-    'Accounts that were merged with this one have their own profiles, to edit, export or erase separately:',
-  )}
-  ${accounts.map(account => html`${' '}<a href=${'#/cards?account=' + account}>${account.slice(0, 8)}</a>`)}
-</p>`
-
 /* `of` is the server's answer about the member, or `{hidden}` with the code of its refusal. */
 export function Profile({ account, of: profile, reload }) {
-  const { member, hidden, merged_with: others } = profile
+  const { member, hidden } = profile
   return html`<section class="card profile">
     <div class="section-head">
       <h2>${t('会员资料', 'Profile')}</h2>
@@ -175,6 +167,5 @@ export function Profile({ account, of: profile, reload }) {
       }
     </div>
     ${member ? html`<${Record} member=${member} />` : html`<p class="nothing">${whyEmpty(profile)}</p>`}
-    ${others && html`<${OtherRecords} accounts=${others} />`}
   </section>`
 }

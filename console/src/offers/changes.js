@@ -1,6 +1,6 @@
 // Shows the rules of a rule file as sentences, and marks how they differ from the previous version.
 import { computed, html, ref } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { count, money } from '../format.js'
 import { State } from '../parts/marks.js'
 import { articleChanges, catalogName, tableOf } from './catalog-file.js'
@@ -9,13 +9,7 @@ import { idOf, inWords, labelOf, restOf, rulesOf, sections, statusOf } from './s
 const SHOWN_MAX = 100 // rules of a section, until the user asks for all
 const PRICES_MAX = 10
 
-const MARKS = {
-  added: () => ['+', t('新增', 'New')],
-  removed: () => ['−', t('删除', 'Removed')],
-  changed: () => ['≠', t('修改', 'Changed')],
-  moved: () => ['↕', t('顺序改变', 'Moved')],
-  same: () => ['', ''],
-}
+const SIGNS = { added: '+', removed: '−', changed: '≠', moved: '↕' }
 
 const STATUSES = {
   scheduled: () => ['open', t('未开始', 'Scheduled')],
@@ -125,7 +119,7 @@ function groupsOf(source, before, changeOfList, articles) {
 }
 
 const Row = ({ row: { id, rule, text, was, change }, section, term }) => {
-  const [sign, word] = MARKS[change]()
+  const sign = SIGNS[change] ?? ''
   return html`<li class=${'rule ' + change}>
     <span class="change" aria-hidden="true">${sign}</span>
     <div>
@@ -134,7 +128,7 @@ const Row = ({ row: { id, rule, text, was, change }, section, term }) => {
       ${was && html`<del>${was()}</del>`}
       <p>${text?.()}</p>
     </div>
-    <small>${word}</small>
+    <small>${sign && word('rule_change', change)}</small>
   </li>`
 }
 

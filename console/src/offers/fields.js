@@ -1,10 +1,9 @@
 // The input fields within a rule's sentence. Each field shows one key of one object of the rule file, and changes only
 // that key.
 import { html, ref } from '../libraries.js'
-import { t } from '../language.js'
+import { codesOf, t, word } from '../language.js'
 import { money } from '../format.js'
 import { allRegions, allStores, cardTypeName, regionName, storeFinder, storeLabel } from '../parts/names.js'
-import { allTenders, tenderName } from '../parts/tenders.js'
 import { DatePicker, ListPicker } from './pickers.js'
 
 const WHOLE = 1_000_000
@@ -102,7 +101,10 @@ const KINDS = {
   tiers: picked(file => namesIn(file, 'tiers')),
   stores: { ...picked(allStores, storeLabel), finder: storeFinder },
   regions: picked(allRegions, regionName),
-  tenders: picked(allTenders, tenderName),
+  tenders: picked(
+    () => codesOf('tender'),
+    code => word('tender', code),
+  ),
   weekdays: picked(() => [1, 2, 3, 4, 5, 6, 7], weekdayName),
 }
 

@@ -1,6 +1,6 @@
 // Describes each kind of rule as a sentence, in both languages. Any part of a rule that its sentence does not cover is
 // shown as it is written in the file, so nothing is hidden from the approver.
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { local } from '../format.js'
 import { cardTypeName } from '../parts/names.js'
 import { field, plain, say } from './fields.js'
@@ -180,15 +180,15 @@ function clauses() {
       clause('budget.amount', t('每店预算金额', 'Budget per store'), 100000, 'money'),
       clause('budget.count', t('每店预算单数', 'Budget of orders per store'), 100, 'whole'),
       clause('budget.every', t('预算周期', 'Budget renews'), 'day', {
-        day: t('每天', 'each day'),
-        month: t('每月', 'each month'),
+        day: word('repetition', 'day'),
+        month: word('repetition', 'month'),
       }),
       days('issue.days', t('领券后有效', 'An issued coupon lasts'), 30),
       clause('issue.limit', t('发券上限', 'Coupons in all'), 1000, 'whole'),
       clause('issue.per_member', t('每人限领', 'Coupons per member'), 1, 'whole'),
       clause('issue.every', t('限领周期', 'Coupons per member renew'), 'month', {
-        day: t('每天', 'each day'),
-        month: t('每月', 'each month'),
+        day: word('repetition', 'day'),
+        month: word('repetition', 'month'),
       }),
       clause('issue.code', t('公开券码', 'Public code'), '', 'text'),
       clause('on', t('计算基础', 'Applies to'), 'shelf', {
@@ -226,9 +226,9 @@ function clauses() {
         refuse: t('不予退款', 'refuse the refund'),
       }),
       days('principal_days', t('本金有效期', 'Principal valid for'), 1095),
-      clause('offline_keep', t('归属门店离线可用额度', 'Kept for offline sales in the home store'), 100000, 'money'),
+      clause('offline_keep', t('常用门店离线可用额度', 'Kept for offline sales in the usual store'), 100000, 'money'),
       clause('offline_keep_away', t('其他门店离线可用额度', 'Kept for offline sales in other stores'), 0, 'money'),
-      days('idle_days', t('闲置卡的离线额度保留', 'Kept for an idle card for'), 30),
+      days('idle_days', t('闲置卡的离线额度保留', 'Kept for an idle card for'), 180),
     ],
   }
 }

@@ -1,12 +1,13 @@
 // Tries rules on a sample receipt, and on one day's booked receipts. The server prices both with the same engine that
 // the stores use.
 import { ElButton, html, onUnmounted, reactive, ref, watch } from '../libraries.js'
-import { said, t } from '../language.js'
+import { said, t, word } from '../language.js'
 import { post } from '../api.js'
 import { count, local, money, signed } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { Metric, storeColumn } from '../parts/marks.js'
 import { allRegions, allStores, cardTypeName, hasMoreStores, regionName, storeLabel } from '../parts/names.js'
+import { errorInWords } from '../parts/reasons.js'
 import { PAUSE_MS } from '../parts/store-pages.js'
 import { Remove, Sentence, field, namesIn, say } from './fields.js'
 import { findingInWords, mistakeInWords, receiptMistakeInWords } from './mistakes.js'
@@ -14,18 +15,11 @@ import { ruleNames } from './sentences.js'
 
 const DAY_MS = 86_400_000
 
-const WHYS = {
-  time: () => t('不在活动时间', 'not at this time'),
-  location: () => t('本店不适用', 'not in this store'),
-  customer: () => t('不适用于该顾客', 'not for this customer'),
-  tender: () => t('不适用于该支付方式', 'not with this payment'),
-  coupon: () => t('没有对应的优惠券', 'coupon required'),
-  no_line: () => t('没有适用的商品', 'no eligible items'),
-  below_min: lacks => t(`还差 ${money(lacks)}`, `${money(lacks)} short`),
-  below_qty: lacks => t(`还差 ${lacks} 件`, `items short: ${lacks}`),
-  no_gain: () => t('没有可减的金额', 'nothing to discount'),
-  beaten: () => t('其他规则更优惠', 'another rule gives a larger discount'),
+function whyNot(why, lacks) {
+  if (why === 'below_min') return t(`还差 ${money(lacks)}`, `${money(lacks)} short`)
+  return why === 'below_qty' ? t(`还差 ${lacks} 件`, `items short: ${lacks}`) : word('not_applied', why)
 }
+
 const WHYS_MAX = 12
 const REMARKS_OPEN = 3
 
@@ -95,7 +89,7 @@ function Remarks({ findings, file }) {
 export const Findings = ({ of: { answer, error, ask }, file }) => [
   error &&
     html`<p class="note danger" role="alert">
-      ${said(error.message)} <button type="button" class="link" onClick=${ask}>${t('重试', 'Retry')}</button>
+      ${errorInWords(error)} <button type="button" class="link" onClick=${ask}>${t('重试', 'Retry')}</button>
     </p>`,
   answer?.mistake && html`<${Trouble} text=${mistakeInWords(file, answer.mistake)} />`,
   answer?.findings?.length > 0 && html`<${Remarks} findings=${answer.findings} file=${file} />`,
@@ -130,9 +124,7 @@ function Quote({ quote, file }) {
       ${[...off].map(([rule, amount]) => html`<dt title=${rule}>${nameOf(rule)}</dt><dd><b>${money(-amount)}</b></dd>`)}
       ${idle
         .slice(0, WHYS_MAX)
-        .map(
-          ({ rule, why, lacks }) => html`<dt title=${rule}>${nameOf(rule)}</dt><dd>${WHYS[why]?.(lacks) ?? why}</dd>`,
-        )}
+        .map(({ rule, why, lacks }) => html`<dt title=${rule}>${nameOf(rule)}</dt><dd>${whyNot(why, lacks)}</dd>`)}
     </dl>
     ${
       idle.length > WHYS_MAX &&

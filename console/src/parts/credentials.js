@@ -1,9 +1,10 @@
 // The forms in which users enter a password or a code. They are shared by the sign-in page, the invitation and the
 // user's own security settings.
 import { ElButton, ElInput, html, reactive } from '../libraries.js'
-import { said, t } from '../language.js'
+import { t } from '../language.js'
 import { signIn, user } from '../session.js'
 import { mistake, plain } from './form.js'
+import { errorInWords } from './reasons.js'
 
 const PASSWORD_MIN = 10 // bytes, as at the server
 const PASSWORD_MAX = 256
@@ -42,7 +43,7 @@ export const Field = ({ form, name, label, id = name, ...attributes }) => html`<
 
 /* The form's error, and its button. */
 export const Submit = ({ form, label }) => html`${
-  form.error && html`<p class="note danger" role="alert">${said(form.error.message)}</p>`
+  form.error && html`<p class="note danger" role="alert">${errorInWords(form.error)}</p>`
 }
   <${ElButton} type="primary" size="large" native-type="submit" aria-disabled=${form.isBusy}>${label}<//>`
 

@@ -25,6 +25,7 @@ function initialValue(field) {
 /* title() and effect() give its texts. A field is {name, label(), options?: [[value, label()]]}, and may have:
  *
  *   value             what it has at first
+ *   param             its path in the request, if that is not its name
  *   hint(values)      a line below it
  *   type              that of its input element, such as `date` or `password`
  *   suggestions       texts that the input offers
@@ -205,7 +206,7 @@ const Fields = ({ form, close }) => html`<form
       ${t('原因会永久保存，请勿填写手机号或卡号。', 'The reason is kept permanently. Do not include phone or card numbers.')}
     </p>`
   }
-  ${form.error && html`<p class="note danger" role="alert">${errorInWords(form.error)}</p>`}
+  ${form.error && html`<p class="note danger" role="alert">${errorInWords(form.error, form.fields)}</p>`}
   <div class="buttons">
     <${ElButton} onClick=${close}>${t('取消', 'Cancel')}<//>
     <${ElButton} type="primary" native-type="submit" aria-disabled=${form.isBusy}>

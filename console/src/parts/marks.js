@@ -1,57 +1,58 @@
 // Small labels for states and stores. Each state has a colour, a shape and a word, so no meaning depends on colour
 // alone.
 import { html } from '../libraries.js'
-import { said, t } from '../language.js'
+import { said, t, word } from '../language.js'
 import { storeCode, storeOf } from './names.js'
 
+/* The colour, the shape, and the kind in api/words.json that names the state. */
 const STATES = {
-  online: ['good', '●', '在线', 'Online'],
-  offline: ['warning', '▲', '离线', 'Offline'],
-  new: ['quiet', '○', '待入网', 'Not enrolled'],
-  fenced: ['danger', '■', '主机已停用', 'Host deactivated'],
-  matched: ['good', '✓', '一致', 'Matched'],
-  not_compared: ['quiet', '–', '未核对', 'Not compared'],
-  explained: ['good', '✓', '已说明', 'Explained'],
-  differs: ['warning', '≠', '有差异', 'Difference'],
-  incomplete: ['warning', '◔', '流水不全', 'Entries missing'],
-  late: ['danger', '!', '未日结', 'Not closed'],
-  open: ['quiet', '…', '进行中', 'In progress'],
-  closed: ['good', '✓', '已月结', 'Closed'],
-  active: ['good', '●', '正常', 'Active'],
-  blocked: ['danger', '■', '已停用', 'Blocked'],
-  invited: ['warning', '◐', '待激活', 'Invited'],
-  disabled: ['quiet', '■', '已停用', 'Disabled'],
-  ok: ['good', '✓', '正常', 'OK'],
-  warning: ['warning', '▲', '注意', 'Warning'],
-  problem: ['danger', '■', '故障', 'Problem'],
-  proposed: ['warning', '◐', '待审批', 'Pending approval'],
-  in_force: ['good', '●', '生效中', 'Active'],
-  running: ['good', '●', '进行中', 'Running'],
-  paused: ['warning', '▲', '已暂停', 'Paused'],
-  ended: ['quiet', '■', '已结束', 'Ended'],
-  queued: ['quiet', '…', '待发送', 'Queued'],
-  sending: ['quiet', '◔', '发送中', 'Sending'],
-  sent: ['good', '✓', '已发送', 'Sent'],
-  failed: ['danger', '■', '发送失败', 'Failed'],
-  unknown: ['warning', '?', '结果未知', 'Unknown'],
-  skipped: ['quiet', '–', '未发送', 'Skipped'],
-  failing: ['warning', '▲', '推送失败', 'Failing'],
-  off: ['quiet', '○', '未配置', 'Not set up'],
-  resolved: ['quiet', '✓', '已处理', 'Resolved'],
+  online: ['good', '●', 'store_state'],
+  offline: ['warning', '▲', 'store_state'],
+  new: ['quiet', '○', 'store_state'],
+  fenced: ['danger', '■', 'store_state'],
+  matched: ['good', '✓', 'day_state'],
+  not_compared: ['quiet', '–', 'day_state'],
+  explained: ['good', '✓', 'day_state'],
+  differs: ['warning', '≠', 'day_state'],
+  incomplete: ['warning', '◔', 'day_state'],
+  late: ['danger', '!', 'day_state'],
+  open: ['quiet', '…', 'day_state'],
+  closed: ['good', '✓', 'period_state'],
+  active: ['good', '●', 'card_status'],
+  blocked: ['danger', '■', 'card_status'],
+  invited: ['warning', '◐', 'user_state'],
+  disabled: ['quiet', '■', 'user_state'],
+  ok: ['good', '✓', 'finding_state'],
+  warning: ['warning', '▲', 'finding_state'],
+  problem: ['danger', '■', 'finding_state'],
+  proposed: ['warning', '◐', 'exception_state'],
+  in_force: ['good', '●', 'rules_state'],
+  running: ['good', '●', 'campaign_state'],
+  paused: ['warning', '▲', 'campaign_state'],
+  ended: ['quiet', '■', 'campaign_state'],
+  queued: ['quiet', '…', 'message_state'],
+  sending: ['quiet', '◔', 'message_state'],
+  sent: ['good', '✓', 'message_state'],
+  failed: ['danger', '■', 'message_state'],
+  unknown: ['warning', '?', 'message_state'],
+  skipped: ['quiet', '–', 'message_state'],
+  failing: ['warning', '▲', 'webhook_state'],
+  off: ['quiet', '○', 'channel_state'],
+  resolved: ['quiet', '✓', 'exception_state'],
 }
 
 /* A newer server may have states that we do not know. */
-const look = state => STATES[state] ?? ['quiet', '○', state, state]
+const look = state => STATES[state] ?? ['quiet', '○']
 
 export const symbol = state => look(state)[1]
 export const tone = state => look(state)[0]
-export const word = state => t(look(state)[2], look(state)[3])
+export const markName = state => word(look(state)[2], state)
 
 /* The server calls a closed day without a difference `matched`, also if the tills have reported no figures. */
 export const dayState = ({ state, till }) => (state === 'matched' && till === 'nothing' ? 'not_compared' : state)
 
 export const State = ({ of, as }) =>
-  html`<span class=${'state ' + tone(of)}><i aria-hidden="true">${symbol(of)}</i>${as || word(of)}</span>`
+  html`<span class=${'state ' + tone(of)}><i aria-hidden="true">${symbol(of)}</i>${as || markName(of)}</span>`
 
 export const Store = ({ of }) =>
   html`<span class="store">

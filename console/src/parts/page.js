@@ -4,6 +4,7 @@ import { html, provide } from '../libraries.js'
 import { said, t } from '../language.js'
 import { clock, day, lasting, local, moment } from '../format.js'
 import { regionName } from './names.js'
+import { errorInWords } from './reasons.js'
 
 const NAMED_MAX = 3
 
@@ -53,7 +54,7 @@ const HqAway = ({ hq }) => html`<p class="note warning">
 </p>`
 
 export const Failure = ({ error, retry }) => html`<div class="failure" role="alert">
-  <h2>${said(error.message)}</h2>
+  <h2>${errorInWords(error)}</h2>
   <p>
     ${t(
       '页面每分钟自动重试。如问题持续，请将此错误编号提供给运维人员：',
@@ -105,7 +106,7 @@ export const Page = {
           error &&
           data &&
           html`<p class="note danger" role="alert">
-            <b>${said(error.message)}</b>${' '}
+            <b>${errorInWords(error)}</b>${' '}
             ${
               data.as_of
                 ? t(`以下数据截至 ${clock(data.as_of)}。`, `Showing data as of ${clock(data.as_of)}.`)

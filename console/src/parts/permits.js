@@ -112,6 +112,19 @@ function showPairingCode({ name, code, url, expires_at: ends }) {
   })
 }
 
+function showIntegration({ name, token, secret }) {
+  showResult({
+    title: () => (token ? t(`${name} 的令牌`, `Token of ${name}`) : t(`${name} 的签名密钥`, `Secret of ${name}`)),
+    content: () => html`<p class="note warning">
+        ${t(
+          '只显示这一次。请立即复制，并只交给对方系统的负责人。',
+          'It is shown only now. Copy it, and give it only to whoever runs the other system.',
+        )}
+      </p>
+      <${Secret} text=${token ?? secret} />`,
+  })
+}
+
 /* For the dialog of a change that needs a permit. */
 export const whenPermitted = (needsPermit = user.value.rules_need_approval) =>
   needsPermit
@@ -121,7 +134,16 @@ export const whenPermitted = (needsPermit = user.value.rules_need_approval) =>
       )
     : ''
 
-/* Makes a change of a user, a store or a region, and shows what it has returned. */
+/* The same on a page that does not list its proposals. */
+export const whenApproved = () =>
+  user.value.rules_need_approval
+    ? t(
+        '此操作须经审批。批准后，请在一天内到审批页面完成。',
+        ' This needs approval. Then finish it under Approvals within a day.',
+      )
+    : ''
+
+/* Makes a change that may need a permit, and shows what it has returned. */
 export async function submitChange(path, body, reload) {
   const answer = await post(path, body).finally(reload)
   if (answer.invitation) showInvitation(answer)
@@ -129,6 +151,7 @@ export async function submitChange(path, body, reload) {
   else if (answer.command) showCode(answer)
   else if (answer.staff && answer.code) showStaffCode(answer)
   else if (answer.state === 'unpaired') showPairingCode(answer)
+  else if (path.startsWith('/crm/') && (answer.token || answer.secret)) showIntegration(answer)
   else if (answer.state === 'stored') notifyWarning(said(answer.message))
   else if (answer.subject) notify(t('申请已提交，等待审批。', 'Submitted for approval.'))
   else notify(t('已保存。', 'Saved.'))
@@ -152,6 +175,8 @@ const CALLS = {
   'host accept_host': (p, code) => [`/stores/${code}/accept`, { host: p.host }],
   'host enroll_crm': () => ['/crm/enroll', {}],
   'host pair_reception': p => [`/crm/receptions/${p.store}`, pick(p, 'name')],
+  'integration add_reader': p => ['/crm/readers', pick(p, 'name')],
+  'integration add_webhook': p => ['/crm/webhooks', pick(p, 'name', 'url', 'types')],
   'relay enroll_relay': (p, region) => [`/regions/${region}/enroll`, pick(p, 'name')],
   'relay replace_relay': (p, region) => [`/regions/${region}/replace`, {}],
   'staff staff_code': p => [`/stores/${p.store}/staff/${p.staff}/code`, {}],

@@ -51,6 +51,20 @@ function accountFacts(p) {
   ]
 }
 
+/* A closing that has failed must not look like one that is to be paid. */
+function closingFacts(p) {
+  if (p.for_balance === undefined || p.outcome?.why) return []
+  return [
+    [t('余额应退', 'For the balance'), p.for_balance, money],
+    [t('次卡应退', 'For packages'), p.for_packages, money],
+    [t('付费会员应退', 'For memberships'), p.for_memberships, money],
+    [t('收回的赠送和优惠', 'Bonus and discounts lost'), p.voided_value, money],
+    [t('作废的积分', 'Points voided'), p.voided_points, count],
+    [t('作废的优惠券', 'Coupons voided'), p.voided_coupons, count],
+    [t('过期本金（恢复后才退）', 'Expired, paid only if revived'), p.expired_principal, money],
+  ].map(([name, n, show]) => [name, n > 0 && show(n)])
+}
+
 function monthFacts({ open_items: items }) {
   if (!items) return []
   const lines = items.map(item => html`<div>${said(item.text)}${t('：', ': ')}${count(item.count)}</div>`)
@@ -91,7 +105,16 @@ function listFacts({ action, stores }) {
 }
 
 export function ProposalFacts({ of: p }) {
-  const facts = [exceptionFacts, outcomeFacts, accountFacts, monthFacts, profileFacts, campaignFacts, listFacts]
+  const facts = [
+    exceptionFacts,
+    outcomeFacts,
+    accountFacts,
+    closingFacts,
+    monthFacts,
+    profileFacts,
+    campaignFacts,
+    listFacts,
+  ]
     .flatMap(factsOf => factsOf(p))
     .filter(([, value]) => value)
   const warnings = p.state === 'waiting' ? (p.warnings ?? []) : []

@@ -1,6 +1,6 @@
 // Shows a proposal that needs dual approval: its description, its outcome, and the buttons to decide it.
 import { ElButton, html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, post } from '../api.js'
 import { count, moment, money, signed } from '../format.js'
 import { isAdmin, may, mayApprove, user } from '../session.js'
@@ -10,55 +10,34 @@ import { entityName, regionName, storeName, userName } from './names.js'
 import { finish, mayFinish } from './permits.js'
 import { ProposalFacts } from './proposal-facts.js'
 import { describeQuotaChange } from './quota-words.js'
-import { reasonInWords } from './reasons.js'
+import { failureInWords } from './reasons.js'
 import { roleInWords } from './roles.js'
-import { tenderName } from './tenders.js'
 
-/* The ledger accounts that may bear a difference. */
-export const BEARERS = {
-  chain_loss: () => t('连锁承担的损失', 'Chain loss'),
-  receivable: () => t('应收款', 'Receivable'),
-  promotion_cost: () => t('促销费用', 'Promotion cost'),
-  rounding: () => t('尾差', 'Rounding'),
-  opening_balance: () => t('期初余额', 'Opening balance'),
-}
-
-/* The ways to end an exception: what each is called, and what it does. */
+/* The ways to end an exception, and what each does. */
 export const WAYS_OUT = {
-  judge_anew: () => [
-    t('重新审核', 'Recheck'),
+  judge_anew: () =>
     t(
       '问题排除后使用。系统按顺序重新入账，遇到仍未通过的流水即停止。可放心重试。',
       'Use this after the cause is fixed. Entries are booked in order, up to the first that still fails. ' +
         'It is safe to retry.',
     ),
-  ],
-  write_off: () => [
-    t('核销', 'Write off'),
+  write_off: () =>
     t(
       '按门店记的金额入账，差额记入所选科目。不能撤销。',
       'The entry is booked as the store made it, and the missing amount goes to a ledger account. ' +
         'This cannot be undone.',
     ),
-  ],
-  discard: () => [
-    t('作废', 'Void'),
+  discard: () =>
     t(
       '已吊销主机的这条流水不入账。不能撤销。',
       'This entry of a revoked host is left out of the books. This cannot be undone.',
     ),
-  ],
-  refund: () => [
-    t('退款', 'Refund'),
+  refund: () =>
     t(
       '从卡上扣回这笔充值，由总部把钱退给顾客。不能撤销。',
       'The top-up is taken off the card, and HQ pays the customer. This cannot be undone.',
     ),
-  ],
-  close: () => [
-    t('关闭', 'Close'),
-    t('不改动账目，仅标记为已核实。', 'Marks the exception as reviewed. No figures change.'),
-  ],
+  close: () => t('不改动账目，仅标记为已核实。', 'Marks the exception as reviewed. No figures change.'),
 }
 
 export const amounts = ({ principal, bonus, points }) =>
@@ -70,8 +49,7 @@ export const amounts = ({ principal, bonus, points }) =>
     .filter(Boolean)
     .join(t('，', ', '))
 
-const borne = p =>
-  p.ledger_account ? t('，记入', ', booked as ') + (BEARERS[p.ledger_account]?.() ?? p.ledger_account) : ''
+const borne = p => (p.ledger_account ? t('，记入', ', booked as ') + word('ledger_account', p.ledger_account) : '')
 const ofAccount = id => t(`，账户 ${id.slice(0, 8)}`, `, account ${id.slice(0, 8)}`)
 const storeOrAll = id => (id ? storeName(id) : t('所有门店', 'all stores'))
 const importBounds = p =>
@@ -146,7 +124,7 @@ function userChange(p, name) {
 
 function packageCancellation(p) {
   const cause = p.cause === 'merchant' ? t('商家原因', 'our cause') : t('顾客原因', 'the customer’s wish')
-  const [amount, tender] = [money(p.amount), tenderName(p.to)]
+  const [amount, tender] = [money(p.amount), word('tender', p.to)]
   const target =
     p.to === 'stored_value'
       ? t(`${amount} 退到卡内余额`, `${amount} onto the card`)
@@ -157,11 +135,19 @@ function packageCancellation(p) {
   )
 }
 
+function closing(p) {
+  const [cause, amount, tender] = [word('refund_cause', p.cause), money(p.amount), word('tender', p.to)]
+  return t(
+    `退卡销户（${cause}）：总部以${tender}支付 ${amount}`,
+    `Close the account (${cause}): HQ pays ${amount} (${tender})`,
+  )
+}
+
 /* [what is proposed, the address at which its subject can be seen] */
 const KINDS = {
   exception: (p, id) => [
     t(`异常 ${id}：`, `Exception ${id}: `) +
-      (WAYS_OUT[p.action]?.()[0] ?? p.action) +
+      word('action', p.action) +
       borne(p) +
       (p.through ? t(`，直到异常 ${p.through}`, `, through exception ${p.through}`) : ''),
     '/exceptions?id=' + id,
@@ -179,6 +165,7 @@ const KINDS = {
   ],
   pin: (p, id) => [t('重设卡密码', 'Reset PIN') + ofAccount(id), card(id)],
   package: (p, id) => [packageCancellation(p) + ofAccount(id), card(id)],
+  closing: (p, id) => [closing(p), card(id)],
   user: (p, id) => [userChange(p, id)],
   period: (p, id) => [t(`${id} 月结`, `Close month ${id}`), '/settlements?period=' + id],
   rules: (p, id) => [
@@ -237,6 +224,15 @@ const KINDS = {
       `Make single-use codes for “${id}”: ${count(p.count)}, from serial number ${p.first}`,
     ),
   ],
+  integration: ({ name, url, types }) => [
+    url
+      ? t(
+          `添加 Webhook ${name}，把事件 ${types.join('、')} 推送到 ${url}`,
+          `Add the webhook ${name}, which sends the events ${types.join(', ')} to ${url}`,
+        )
+      : t(`允许订阅方 ${name} 读取全连锁的事件`, `Let the reader ${name} read the whole chain’s events`),
+    '/integrations',
+  ],
   campaign: (p, id) => [t(`运行营销活动“${id}”`, `Run campaign “${id}”`)],
   way_back: (p, id) => [
     t(`把${storeName(id)}的卡转回旧系统`, `Send the cards of ${storeName(id)} back to the old system`),
@@ -257,7 +253,7 @@ export function proposalStatus(p) {
         : t('等待他人审批。', 'Awaiting approval by another user.'),
     ]
   if (p.state === 'expired' && p.outcome)
-    return ['quiet', t('总部已将其作废：', 'HQ has cancelled it: ') + reasonInWords(p.outcome.why)]
+    return ['quiet', t('总部已将其作废：', 'HQ has cancelled it: ') + failureInWords(p.outcome)]
   if (p.state === 'expired')
     return ['quiet', t('相关事项已处理，申请自动失效。', 'Expired: the matter has already been resolved.')]
   if (p.state !== 'approved')
@@ -274,10 +270,11 @@ export function proposalStatus(p) {
       'danger',
       approved +
         t(`，但异常 ${p.outcome.stopped_at} 仍未通过：`, `, but exception ${p.outcome.stopped_at} still fails: `) +
-        reasonInWords(p.outcome.why),
+        failureInWords(p.outcome),
     ]
+  const holder = aside([p.outcome.store && storeName(p.outcome.store)])
   if (p.outcome.why)
-    return ['danger', approved + t('，但未能执行：', ', but it failed: ') + reasonInWords(p.outcome.why)]
+    return ['danger', approved + t('，但未能执行：', ', but it failed: ') + failureInWords(p.outcome) + holder]
   if (p.permit_ends) {
     const [by, ends] = [userName(p.by), moment(p.permit_ends)]
     return ['good', approved + t(`。${by} 须在 ${ends} 之前完成操作。`, `. ${by} must finish it before ${ends}.`)]

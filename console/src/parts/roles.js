@@ -1,42 +1,29 @@
-// The roles that a user can have: each with its name, and what it may do.
-import { t } from '../language.js'
+// The roles that a user can have, and what each may do.
+import { t, word } from '../language.js'
 import { regionName } from './names.js'
 
 export const ROLES = {
-  finance: () => [
-    t('财务', 'finance'),
+  finance: () =>
     t(
       '查看账目、门店、异常和会员，可提交申请。',
       'Sees the books, stores, exceptions and members, and makes proposals.',
     ),
-  ],
-  operations: () => [
-    t('运营（可审批）', 'operations (may approve)'),
+  operations: () =>
     t(
       '拥有除用户管理外的全部权限，是唯一可以审批的角色。',
       'Does everything but manage users. Only this role approves.',
     ),
-  ],
-  rule_author: () => [
-    t('规则编辑', 'rule author'),
-    t('编写优惠规则，并申请发布。', 'Writes offers, and proposes them.'),
-  ],
-  support: () => [
-    t('客服', 'support'),
-    t('查找会员，办理挂失、补卡等业务。', 'Finds members, and changes their cards.'),
-  ],
-  regional_manager: () => [
-    t('区域经理', 'regional manager'),
-    t('只能查看所负责区域的门店。', 'Sees only the stores of their own regions.'),
-  ],
-  auditor: () => [t('审计', 'auditor'), t('可查看全部数据，不能更改。', 'Sees everything, and changes nothing.')],
+  rule_author: () => t('编写优惠规则，并申请发布。', 'Writes offers, and proposes them.'),
+  support: () => t('查找会员，办理挂失、补卡等业务。', 'Finds members, and changes their cards.'),
+  regional_manager: () => t('只能查看所负责区域的门店。', 'Sees only the stores of their own regions.'),
+  auditor: () => t('可查看全部数据，不能更改。', 'Sees everything, and changes nothing.'),
 }
 
 export const capitalized = text => text.replace(/^./, first => first.toUpperCase())
 
 /* The role of a user or a proposal, with the regions of a regional manager. It is in lower case. */
 export function roleInWords({ role, regions }) {
-  const name = ROLES[role]?.()[0] ?? role
+  const name = word('role', role).toLowerCase()
   const where = regions?.map(region => regionName(region)).join(t('、', ', '))
   return where ? t(`${name}（${where}）`, `${name} (${where})`) : name
 }

@@ -66,7 +66,9 @@ export function useChosenStore(list, path, code) {
   watch([code, () => list.data], async () => {
     const asked = code()
     if (!list.isLarge || !/^\w{1,15}$/.test(asked ?? '') || listed()) return
-    const answer = await get(`${path}&store=${asked}`, { isRefresh: true }).catch(notifyError)
+    const answer = await get(`${path}&store=${asked}`, { isRefresh: true }).catch(error => {
+      if (error.code !== 'not_found') notifyError(error)
+    })
     if (asked === code()) fetched.value = answer?.items?.[0]
   })
   return () => listed() ?? (code() && fetched.value?.store === code() ? fetched.value : undefined)

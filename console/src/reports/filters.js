@@ -1,7 +1,7 @@
 // The filters of a report: its days, its stores and its grouping. They are parameters of the page's address, with the
 // names that the API has for them.
 import { html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { local } from '../format.js'
 import { regionName } from '../parts/names.js'
 import { StorePicker } from '../parts/store-picker.js'
@@ -9,21 +9,7 @@ import { go, route } from '../route.js'
 
 const DAY_MS = 86_400_000
 
-export const GROUPINGS = {
-  day: () => t('日期', 'Day'),
-  week: () => t('周', 'Week'),
-  month: () => t('月份', 'Month'),
-  region: () => t('区域', 'Region'),
-  store: () => t('门店', 'Store'),
-  tender: () => t('支付方式', 'Tender'),
-  cashier: () => t('收银员', 'Cashier'),
-  staff: () => t('员工', 'Employee'),
-  category: () => t('品类', 'Category'),
-  sku: () => t('商品', 'SKU'),
-  rule: () => t('规则', 'Rule'),
-}
-
-export const groupedBy = by => t(`按${GROUPINGS[by]()}`, `By ${by === 'sku' ? 'SKU' : by}`)
+export const groupedBy = by => t(`按${word('grouping', by)}`, `By ${by === 'sku' ? 'SKU' : by}`)
 
 /* Leaves out the filters that are empty. */
 export const present = query => Object.fromEntries(Object.entries(query).filter(([, value]) => value))

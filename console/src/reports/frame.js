@@ -1,6 +1,6 @@
 // What all reports share: loading, the filters, what the figures lack, and the chart and the table of the groups.
 import { html, watch } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load } from '../api.js'
 import { change, count, day, local, money, percent } from '../format.js'
 import { Chart } from '../parts/charts.js'
@@ -8,11 +8,10 @@ import { DataTable } from '../parts/data-table.js'
 import { Metric, storeColumn } from '../parts/marks.js'
 import { regionName, storeName, withNames } from '../parts/names.js'
 import { Page } from '../parts/page.js'
-import { tenderName } from '../parts/tenders.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 import { TransactionsLink } from '../transactions/words.js'
-import { Filters, GROUPINGS, filterQuery, groupedBy, present } from './filters.js'
+import { Filters, filterQuery, groupedBy, present } from './filters.js'
 
 export const USUAL_GROUPINGS = ['day', 'week', 'month', 'region', 'store']
 const BARS_MAX = 20 // of a chart whose groups are no periods
@@ -28,7 +27,7 @@ function groupName(by, row) {
   if (isPeriod(by)) return dates(row)
   if (by === 'store') return storeName(row.store)
   if (by === 'region') return regionName(row.region, row.region_name)
-  if (by === 'tender') return tenderName(row.tender)
+  if (by === 'tender') return word('tender', row.tender)
   if (by === 'rule') return ruleName(row.rule)
   return row[by] ?? t('未提供', 'Not given')
 }
@@ -40,7 +39,7 @@ function barName(by, row) {
 
 /* The first columns of a table of groups. */
 export function groupColumns(by) {
-  const own = { title: GROUPINGS[by](), kind: 'text', value: row => groupName(by, row) }
+  const own = { title: word('grouping', by), kind: 'text', value: row => groupName(by, row) }
   const store = storeColumn(row => row.store)
   const staff = [column(t('姓名', 'Name'), 'text', 'staff_name'), { ...own, title: t('工号', 'Staff no.') }, store]
   return { store: [store], cashier: [own, store], staff }[by] ?? [own]

@@ -1,6 +1,6 @@
 // The report on loss prevention, and the list of its newest hits on Today.
 import { html } from '../libraries.js'
-import { said, t } from '../language.js'
+import { said, t, word, wordOptions } from '../language.js'
 import { count, day, money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { storeColumn } from '../parts/marks.js'
@@ -10,30 +10,21 @@ import { Compared, GroupChart, Groups, column, reportScreen } from './frame.js'
 
 const cashier = hit => hit.cashier ?? t('未提供', 'not given')
 
-/* The name of each kind of hit, and what has happened. */
+/* What has happened, for each kind of hit. */
 const KINDS = {
-  cashier_refunds: {
-    title: () => t('退款和撤销过多', 'Many refunds'),
-    words: hit =>
-      t(
-        `收银员 ${cashier(hit)}：退款和撤销 ${hit.count} 笔，共 ${money(hit.amount)}；当天消费 ${money(hit.sales)}`,
-        `Cashier ${cashier(hit)}: ${hit.count} refunds and cancellations of ${money(hit.amount)}, ` +
-          `with sales of ${money(hit.sales)}`,
-      ),
-  },
-  top_up_cancelled: {
-    title: () => t('充值超时撤销', 'Late cancellation'),
-    words: hit =>
-      t(
-        `充值单 ${hit.order_no}（${money(hit.amount)}）在 ${count(hit.minutes)} 分钟后被撤销，收银员 ${cashier(hit)}`,
-        `Top-up ${hit.order_no} of ${money(hit.amount)} was cancelled after ${count(hit.minutes)} minutes; ` +
-          `cashier ${cashier(hit)}`,
-      ),
-  },
-  account_sales: {
-    title: () => t('账户消费频繁', 'Many sales'),
-    words: hit => t(`同一账户一天内消费 ${hit.count} 笔`, `One account has ${hit.count} sales on one day`),
-  },
+  cashier_refunds: hit =>
+    t(
+      `收银员 ${cashier(hit)}：退款和撤销 ${hit.count} 笔，共 ${money(hit.amount)}；当天消费 ${money(hit.sales)}`,
+      `Cashier ${cashier(hit)}: ${hit.count} refunds and cancellations of ${money(hit.amount)}, ` +
+        `with sales of ${money(hit.sales)}`,
+    ),
+  top_up_cancelled: hit =>
+    t(
+      `充值单 ${hit.order_no}（${money(hit.amount)}）在 ${count(hit.minutes)} 分钟后被撤销，收银员 ${cashier(hit)}`,
+      `Top-up ${hit.order_no} of ${money(hit.amount)} was cancelled after ${count(hit.minutes)} minutes; ` +
+        `cashier ${cashier(hit)}`,
+    ),
+  account_sales: hit => t(`同一账户一天内消费 ${hit.count} 笔`, `One account has ${hit.count} sales on one day`),
 }
 
 /* Only a user who may see accounts gets the account of a hit. */
@@ -52,14 +43,14 @@ const hitColumns = () => [
   {
     title: t('预警', 'Hit'),
     kind: 'text',
-    value: hit => KINDS[hit.kind].words(hit),
+    value: hit => KINDS[hit.kind](hit),
     show: hit => html`<span>
-      ${KINDS[hit.kind].title()}
-      <small>${KINDS[hit.kind].words(hit)} <${Card} hit=${hit} /></small>
+      ${word('hit', hit.kind)}
+      <small>${KINDS[hit.kind](hit)} <${Card} hit=${hit} /></small>
       <${TransactionsLink} filters=${filtersOf(hit)} />
     </span>`,
     saved: [
-      { title: t('预警', 'Hit'), kind: 'text', value: hit => KINDS[hit.kind].title() },
+      { title: t('预警', 'Hit'), kind: 'text', value: hit => word('hit', hit.kind) },
       column(t('收银员', 'Cashier'), 'text', 'cashier'),
       column(t('订单号', 'Order'), 'text', 'order_no'),
       column(t('卡号', 'Card'), 'text', 'card_no_masked'),
@@ -91,7 +82,7 @@ const allHits = () => t('预警总数', 'All hits')
 
 const countColumns = () => [
   column(allHits(), 'count', 'hit_count', { total: true }),
-  ...Object.entries(KINDS).map(([kind, { title }]) => column(title(), 'count', kind, { total: true, minor: true })),
+  ...wordOptions('hit').map(([kind, title]) => column(title(), 'count', kind, { total: true, minor: true })),
 ]
 
 export const LossPrevention = reportScreen({
@@ -100,8 +91,8 @@ export const LossPrevention = reportScreen({
   Body: ({ report }) => html`
     <dl class="card metrics">
       <${Compared} title=${allHits()} kind="count" report=${report} of=${x => x.hit_count} />
-      ${Object.entries(KINDS).map(
-        ([kind, { title }]) => html`<${Compared} title=${title()} kind="count" report=${report} of=${x => x[kind]} />`,
+      ${wordOptions('hit').map(
+        ([kind, title]) => html`<${Compared} title=${title()} kind="count" report=${report} of=${x => x[kind]} />`,
       )}
     </dl>
     <${Hits} report=${report} />
@@ -120,7 +111,7 @@ export const RecentHits = ({ of: { hits, hit_count: all } }) =>
       ${hits.map(
         hit => html`<li>
           <b>${day(hit.day)} · ${said(hit.name)}</b>${' '}
-          ${KINDS[hit.kind].words(hit)} <${Card} hit=${hit} />
+          ${KINDS[hit.kind](hit)} <${Card} hit=${hit} />
         </li>`,
       )}
     </ul>

@@ -1,6 +1,6 @@
 // Stock: each store's levels with their value, and the deliveries, counts and write-offs that have changed them.
 import { html, watch } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word, wordOptions } from '../language.js'
 import { get, load } from '../api.js'
 import { count, local, money } from '../format.js'
 import { pieces, signedPieces } from '../numbers.js'
@@ -10,7 +10,6 @@ import { Metric, storeColumn } from '../parts/marks.js'
 import { withNames } from '../parts/names.js'
 import { notifyError } from '../parts/notify.js'
 import { More, Page } from '../parts/page.js'
-import { STOCK_ACTIONS } from '../parts/stock-actions.js'
 import { go, route } from '../route.js'
 import { Choice, Range, Scope, change, present } from './filters.js'
 import { column } from './frame.js'
@@ -154,7 +153,7 @@ const movementColumns = () => [
   { title: t('时间', 'Time'), kind: 'text', minor: true, value: row => local(row.at) },
   { title: t('商品', 'Article'), kind: 'text', value: articleName },
   { ...storeColumn(row => row.store), minor: true },
-  { title: t('类型', 'Type'), kind: 'text', value: row => STOCK_ACTIONS[row.action]() },
+  { title: t('类型', 'Type'), kind: 'text', value: row => word('stock_action', row.action) },
   column(t('变动数量', 'Change'), 'count', 'change', { show: row => signedPieces(row.change) }),
   column(t('实盘数量', 'Counted'), 'count', 'counted', { minor: true, show: row => pieces(row.counted) }),
   column(t('变动金额', 'Value'), 'money', 'value'),
@@ -165,7 +164,7 @@ const movementColumns = () => [
 /* The API lists sales, redemptions and returns only for one article. */
 const actionOptions = () => [
   ['', t('所有类型', 'All types')],
-  ...Object.entries(STOCK_ACTIONS)
+  ...wordOptions('stock_action')
     .filter(([action]) => route.query.sku || !OF_ORDERS.includes(action))
     .map(([action, name]) => [action, name()]),
 ]

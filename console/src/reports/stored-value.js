@@ -1,21 +1,16 @@
 // The report on stored value and points: from the opening balance to the closing balance.
 import { html } from '../libraries.js'
-import { t } from '../language.js'
+import { codesOf, t, word } from '../language.js'
 import { count, money } from '../format.js'
 import { SaveButtons } from '../parts/data-table.js'
 import { route } from '../route.js'
 import { Choice, change } from './filters.js'
 import { Compared, GroupChart, Groups, reportScreen } from './frame.js'
 
-const PARTS = {
-  principal: { title: () => t('本金', 'Principal'), kind: 'money' },
-  bonus: { title: () => t('赠送金', 'Bonus'), kind: 'money' },
-  package_principal: { title: () => t('其中次卡本金', 'Packages’ principal'), kind: 'money' },
-  package_bonus: { title: () => t('其中次卡赠送金', 'Packages’ bonus'), kind: 'money' },
-  points: { title: () => t('积分', 'Points'), kind: 'count' },
-}
+const kindOf = part => (part === 'points' ? 'count' : 'money')
+
 /* A chain that has never sold a package lacks their parts. */
-const partsOf = report => Object.entries(PARTS).filter(([part]) => part in report.total)
+const partsOf = report => codesOf('balance_part').filter(part => part in report.total)
 
 /* Only points have the steps `earned` and `debt`. */
 const STEPS = {
@@ -38,9 +33,9 @@ const unsigned = step => STEPS[step]().replace(/^\S /, '')
 
 /* Its lines have an order, so it is no table to sort. */
 function Statement({ report }) {
-  const columns = partsOf(report).map(([part, { title, kind }]) => ({
-    title: title(),
-    kind,
+  const columns = partsOf(report).map(part => ({
+    title: word('balance_part', part),
+    kind: kindOf(part),
     value: step => report.total[part][step],
   }))
   const item = { title: t('项目', 'Item'), kind: 'text', value: unsigned }
@@ -75,8 +70,8 @@ function Statement({ report }) {
 }
 
 function ByGroup({ report }) {
-  const part = partsOf(report).some(([name]) => name === route.query.part) ? route.query.part : 'principal'
-  const { kind } = PARTS[part]
+  const part = partsOf(report).includes(route.query.part) ? route.query.part : 'principal'
+  const kind = kindOf(part)
   const columns = Object.keys(STEPS)
     .filter(step => step in report.total[part])
     .map(step => ({
@@ -91,7 +86,7 @@ function ByGroup({ report }) {
       <${Choice}
         label=${t('余额类型', 'Balance')}
         value=${part}
-        options=${partsOf(report).map(([name, { title }]) => [name, title()])}
+        options=${partsOf(report).map(name => [name, word('balance_part', name)])}
         choose=${chosen => change({ part: chosen })}
       />
       <${GroupChart} report=${report} title=${STEPS.closing()} kind=${kind} of=${x => x[part].closing} />
@@ -113,7 +108,7 @@ export const StoredValue = reportScreen({
     <dl class="card metrics">
       ${METRICS.map(
         ([title, part, step]) =>
-          html`<${Compared} title=${title()} kind=${PARTS[part].kind} report=${report} of=${x => x[part][step]} />`,
+          html`<${Compared} title=${title()} kind=${kindOf(part)} report=${report} of=${x => x[part][step]} />`,
       )}
     </dl>
     <${Statement} report=${report} />

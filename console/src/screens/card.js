@@ -1,6 +1,6 @@
 // The page of one account: its balance, where the balance can be spent, its history, and the dialogs that change it.
 import { ElButton, html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load, post } from '../api.js'
 import { MemberRelations } from '../crm/member.js'
 import { count, lasting, local, money, signed } from '../format.js'
@@ -17,42 +17,11 @@ import { mayReadLog } from '../parts/log-words.js'
 import { Metric, State } from '../parts/marks.js'
 import { storeName, storeOf, withNames } from '../parts/names.js'
 import { More, Page } from '../parts/page.js'
-import { BEARERS, Proposal, notifyProposed, waitingFor, whenDone } from '../parts/proposal.js'
+import { Proposal, notifyProposed, waitingFor, whenDone } from '../parts/proposal.js'
 import { go } from '../route.js'
 import { may, user } from '../session.js'
 import { KINDS as ORDER_KINDS, TransactionsLink, cancellationName } from '../transactions/words.js'
 import { CardLog } from './card-log.js'
-
-const KINDS = {
-  account_opened: ['开卡', 'Opened'],
-  top_up: ['充值', 'Top-up'],
-  sale: ['消费', 'Sale'],
-  refund: ['退款', 'Refund'],
-  refund_top_up: ['退充值', 'Top-up refunded'],
-  points_redeemed: ['积分兑换', 'Points redeemed'],
-  expired: ['过期', 'Expired'],
-  order_cancelled: ['撤单', 'Order cancelled'],
-  reversal: ['冲正', 'Reversed'],
-  tier_changed: ['等级变更', 'Tier changed'],
-  repaired: ['核销', 'Written off'],
-  revived: ['恢复过期余额', 'Expired balance restored'],
-  booked_late: ['补记', 'Booked late'],
-  adjusted: ['余额调整', 'Adjusted'],
-  made_good: ['补偿', 'Compensation'],
-  issued: ['从旧系统转入', 'Imported'],
-  booked_out: ['转回旧系统', 'Returned to old system'],
-  rewarded: ['活动奖励', 'Campaign reward'],
-  coupon_issued: ['发放优惠券', 'Coupon issued'],
-  block: ['挂失', 'Blocked'],
-  unblock: ['解除挂失', 'Unblocked'],
-  replace: ['补卡', 'Replaced'],
-  link: ['绑定副卡', 'Linked'],
-  adjust: ['余额调整', 'Adjusted'],
-  cancel_package: ['退次卡', 'Package cancelled'],
-  merge: ['并户', 'Merged'],
-  pin: ['重设密码', 'PIN reset'],
-}
-export const kindWord = kind => (KINDS[kind] ? t(...KINDS[kind]) : kind)
 
 // ---- changes ----
 
@@ -144,7 +113,7 @@ function adjust(account, card, reload) {
       {
         name: 'bearer',
         label: () => t('入账科目', 'Ledger account'),
-        options: ['chain_loss', 'opening_balance'].map(name => [name, BEARERS[name]]),
+        options: ['chain_loss', 'opening_balance'].map(name => [name, () => word('ledger_account', name)]),
       },
     ],
     async submit({ principal, bonus, points, bearer, reason }) {
@@ -202,15 +171,22 @@ function changedBy({ store, lane, by }) {
   return [storeName(store), laneName, by].filter(Boolean).join(' · ')
 }
 
-const CardList = ({ data: { account, cards = [], changes = [] }, reload }) => html`<section class="card plastic">
+const CardList = ({
+  data: { account, status, cards = [], changes = [] },
+  reload,
+}) => html`<section class="card plastic">
   <h2>${t('卡片', 'Cards')}</h2>
   <ul>
     ${cards.map(
       card => html`<li>
-        <span>${card.card_no} <${CardState} of=${card.status} /><small class="hint">${since(card)}</small></span>
+        <span>
+          ${card.card_no} <${CardState} of=${status === 'closed' ? status : card.status} />
+          <small class="hint">${status !== 'closed' && since(card)}</small>
+        </span>
         <span class="buttons">
           ${
             may('change_cards') &&
+            status !== 'closed' &&
             CHANGES_OF[card.status]?.map(
               action =>
                 html`<${ElButton} key=${action} onClick=${() => changeCard(account, card, action, reload)}>
@@ -226,7 +202,7 @@ const CardList = ({ data: { account, cards = [], changes = [] }, reload }) => ht
     ${changes.map(
       step =>
         html`<li>
-          <time>${local(step.at)}</time> ${kindWord(step.action)} ·${' '}
+          <time>${local(step.at)}</time> ${word('card_change', step.action)} ·${' '}
           ${[changedBy(step), step.reason].filter(Boolean).join(t('：', ': '))}
         </li>`,
     )}
@@ -238,11 +214,11 @@ const booked = (item, ...units) =>
 
 /* A package is no part of the balance. Without this mark, its orders would look like orders of ¥0.00. */
 function activityName(item) {
-  const kind = item.cancelled_kind ? cancellationName(item.cancelled_kind) : kindWord(item.kind)
+  const kind = item.cancelled_kind ? cancellationName(item.cancelled_kind) : word('entry', item.kind)
   return item.package ? kind + t('（次卡）', ' (package)') : kind
 }
 
-const hasReceipt = item => !item.quarantined && (item.kind in ORDER_KINDS || item.kind === 'reversal')
+const hasReceipt = item => !item.quarantined && (ORDER_KINDS.includes(item.kind) || item.kind === 'reversal')
 
 const Activities = ({ account, items }) =>
   html`<${DataTable}
@@ -294,7 +270,11 @@ export const Card = {
     }
 
     const waiting = options =>
-      waitingFor(['account', 'merge', 'unblock', 'replace', 'link', 'pin', 'package'], props.account, options)
+      waitingFor(
+        ['account', 'merge', 'unblock', 'replace', 'link', 'pin', 'package', 'closing'],
+        props.account,
+        options,
+      )
     const ids = proposals => proposals.map(p => p.id).join()
 
     /* HQ logs each read of an account, and counts the read of its member against a quota. So the automatic reload
@@ -346,10 +326,12 @@ export const Card = {
                 ${[
                   data.account_type !== 'default' && data.account_type,
                   tierInWords(data),
+                  ...(data.other_tiers ?? []).map(tier => t(`同时享有 ${tier}`, `also ${tier}`)),
                   t(
                     `${local(data.opened_at).slice(0, 10)} 在${storeName(data.home_store)}开卡`,
                     `opened at ${storeName(data.home_store)}, ${local(data.opened_at).slice(0, 10)}`,
                   ),
+                  data.usual_store && t('常用门店：', 'usual store: ') + storeName(data.usual_store),
                 ]
                   .filter(Boolean)
                   .join(' · ')}

@@ -4,7 +4,7 @@ import { said, t } from '../language.js'
 import { count, day, local, weekday } from '../format.js'
 import { CareFilter } from '../parts/care-filter.js'
 import { DataTable } from '../parts/data-table.js'
-import { Store, State, dayState, storeColumn, symbol, tone, word } from '../parts/marks.js'
+import { State, Store, dayState, markName, storeColumn, symbol, tone } from '../parts/marks.js'
 import { storeName, storeOf, withNames } from '../parts/names.js'
 import { Page } from '../parts/page.js'
 import { MoreStores, StoreSearch, loadStores } from '../parts/store-pages.js'
@@ -36,7 +36,7 @@ const Row = {
         return !state
           ? html`<td></td>`
           : html`<td class=${`day ${tone(state)} is-${state}`}>
-              <button type="button" tabindex="-1" data-day=${date} aria-label=${`${name} ${date}: ${word(state)}`}>
+              <button type="button" tabindex="-1" data-day=${date} aria-label=${`${name} ${date}: ${markName(state)}`}>
                 ${symbol(state)}
               </button>
             </td>`
@@ -130,7 +130,7 @@ const OpenDays = ({ cells, isPartial }) => html`<section class="card open-days">
       {
         title: t('状态', 'Status'),
         kind: 'text',
-        value: cell => word(cell.state),
+        value: cell => markName(cell.state),
         show: cell => html`<${State} of=${cell.state} />`,
       },
       {

@@ -1,6 +1,6 @@
 // The Exceptions screen: what went wrong, the evidence, and the ways to resolve it by dual approval.
 import { ElButton, ElRadioButton, ElRadioGroup, html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { getPages, load, post } from '../api.js'
 import { day, lasting, moment } from '../format.js'
 import { openForm } from '../parts/form.js'
@@ -8,11 +8,10 @@ import { State } from '../parts/marks.js'
 import { storeName, withNames } from '../parts/names.js'
 import { More, Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
-import { BEARERS, Proposal, WAYS_OUT, notifyProposed, whenDone } from '../parts/proposal.js'
+import { Proposal, WAYS_OUT, notifyProposed, whenDone } from '../parts/proposal.js'
 import { shortfall } from '../parts/proposal-facts.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
-import { kindWord } from './card.js'
 import { evidenceInWords, story, title } from './exception-words.js'
 
 const PAGE_ITEMS = 100
@@ -44,7 +43,7 @@ const facts = e => [
     ? [
         [
           t('流水', 'Entry'),
-          [kindWord(e.entry.kind), e.entry.order_no?.split(' ')[0], day(e.entry.business_day)]
+          [word('entry', e.entry.kind), e.entry.order_no?.split(' ')[0], day(e.entry.business_day)]
             .filter(Boolean)
             .join(' · '),
         ],
@@ -66,8 +65,8 @@ const Detail = {
 
     const propose = action =>
       openForm({
-        title: () => t(`异常 ${props.id}：`, `Exception ${props.id}: `) + WAYS_OUT[action]()[0],
-        effect: () => WAYS_OUT[action]()[1] + whenDone(),
+        title: () => t(`异常 ${props.id}：`, `Exception ${props.id}: `) + word('action', action),
+        effect: () => WAYS_OUT[action]() + whenDone(),
         fields:
           action !== 'write_off'
             ? []
@@ -77,7 +76,7 @@ const Detail = {
                   label: () => t('入账科目', 'Ledger account'),
                   options: ['chain_loss', 'receivable', 'promotion_cost', 'rounding'].map(name => [
                     name,
-                    BEARERS[name],
+                    () => word('ledger_account', name),
                   ]),
                 },
               ],
@@ -127,11 +126,11 @@ const Detail = {
                   .filter(action => WAYS_OUT[action])
                   .map(
                     action => html`<div class="choice" key=${action}>
-                      <div><b>${WAYS_OUT[action]()[0]}</b><p>${WAYS_OUT[action]()[1]}</p></div>
+                      <div><b>${word('action', action)}</b><p>${WAYS_OUT[action]()}</p></div>
                       ${
                         may('propose') &&
                         html`<${ElButton}
-                          aria-label=${t('申请：', 'Propose: ') + WAYS_OUT[action]()[0]}
+                          aria-label=${t('申请：', 'Propose: ') + word('action', action)}
                           onClick=${() => propose(action)}
                         >
                           ${t('申请', 'Propose')}

@@ -1,6 +1,6 @@
 // The Offers screen: the current rules, what a new version would change, and which stores run which version.
 import { ElButton, html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load } from '../api.js'
 import { count, moment } from '../format.js'
 import { Budgets } from '../offers/budgets.js'
@@ -17,7 +17,7 @@ import { Store, State } from '../parts/marks.js'
 import { storeOf, withNames } from '../parts/names.js'
 import { Page } from '../parts/page.js'
 import { decide } from '../parts/proposal.js'
-import { reasonInWords } from '../parts/reasons.js'
+import { failureInWords } from '../parts/reasons.js'
 import { go, route } from '../route.js'
 import { may, mayApprove, user } from '../session.js'
 
@@ -28,29 +28,25 @@ const NOT_FOUND = { code: 'not_found', message: { zh: '没有这一版规则。'
 const FIRST_TEXT = '{"name": "first", "account_types": [{"name": "default"}]}'
 const NO_RULES = { text: FIRST_TEXT, file: JSON.parse(FIRST_TEXT), lists: {}, from: {} }
 
-/* For each state of a version or a proposal: the mark whose colour and shape it has, and its words. */
-const STATES = {
-  in_force: () => ['in_force', t('生效中', 'Active')],
-  replaced: () => ['resolved', t('已被取代', 'Replaced')],
-  waiting: () => ['open', t('待生效', 'Scheduled')],
-  on_its_way: () => ['proposed', t('下发中', 'Rolling out')],
-  too_old: () => [
-    'blocked',
-    t('门店程序版本过低，请运维人员升级', 'Store software too old: ask the sysadmin to upgrade it'),
-  ],
-  refused: () => ['blocked', t('门店无法使用，请联系运维人员', 'The store cannot use these rules: ask the sysadmin')],
-  proposed: () => ['proposed', t('待审批', 'Pending approval')],
-  rejected: () => ['blocked', t('已驳回', 'Rejected')],
-  withdrawn: () => ['resolved', t('已撤回', 'Withdrawn')],
-  expired: () => ['resolved', t('已过期', 'Expired')],
-  failed: () => ['blocked', t('已批准，但未能发布', 'Approved, but not published')],
+/* For each state of a version or a proposal: the mark whose colour and shape it has. */
+const MARKS = {
+  in_force: 'in_force',
+  replaced: 'resolved',
+  waiting: 'open',
+  on_its_way: 'proposed',
+  too_old: 'blocked',
+  refused: 'blocked',
+  proposed: 'proposed',
+  rejected: 'blocked',
+  withdrawn: 'resolved',
+  expired: 'resolved',
+  failed: 'blocked',
 }
-const look = state => STATES[state]?.() ?? [state, state]
-const Mark = ({ of }) => html`<${State} of=${look(of)[0]} as=${look(of)[1]} />`
+const Mark = ({ of }) => html`<${State} of=${MARKS[of] ?? of} as=${word('rules_state', of)} />`
 const stateColumn = () => ({
   title: t('状态', 'Status'),
   kind: 'text',
-  value: row => look(row.state)[1],
+  value: row => word('rules_state', row.state),
   show: row => html`<${Mark} of=${row.state} />`,
 })
 const storeTime = time => time?.replace('T', ' ') ?? t('立即', 'Immediately')
@@ -296,7 +292,7 @@ const reasonOf = ({ reason }) => (reason === 'the base rules' ? t('系统初始�
 const Story = ({ version, proposal, state }) => html`<section class="card">
   <dl class="facts wide">
     <dt>${t('状态', 'Status')}</dt>
-    <dd><${Mark} of=${state} />${state === 'failed' && ' ' + reasonInWords(proposal.outcome.why)}</dd>
+    <dd><${Mark} of=${state} />${state === 'failed' && ' ' + failureInWords(proposal.outcome)}</dd>
     <dt>${t('原因', 'Reason')}</dt>
     <dd>${reasonOf(version ?? proposal)}</dd>
     ${proposal && html`<dt>${t('申请', 'Proposed')}</dt><dd>${proposal.by} · ${moment(proposal.at)}</dd>`}

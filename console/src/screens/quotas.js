@@ -1,6 +1,6 @@
 // The Quotas screen: each limit with today's use, for the chain or for one store, and the form that changes a limit.
 import { html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { getAll, load, post } from '../api.js'
 import { readAmount } from '../parts/amounts.js'
 import { DataTable } from '../parts/data-table.js'
@@ -10,24 +10,12 @@ import { storeName, withNames } from '../parts/names.js'
 import { notify } from '../parts/notify.js'
 import { Page } from '../parts/page.js'
 import { notifyProposed } from '../parts/proposal.js'
-import { inUnit, limitInWords, quotaName, quotaSubject, untilInWords } from '../parts/quota-words.js'
+import { inUnit, limitInWords, quotaSubject, untilInWords } from '../parts/quota-words.js'
 import { StoreChoice } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 
-const PERIODS = {
-  day: ['每天', 'a day'],
-  hour: ['每小时', 'an hour'],
-  ten_minutes: ['每十分钟', 'in ten minutes'],
-  order: ['每笔订单', 'for an order'],
-}
-const BEYOND = {
-  report: ['列入防损报表', 'Listed in Loss prevention'],
-  refused: ['拒绝', 'Refused'],
-  approval: ['须经审批', 'Needs approval'],
-  alert: ['产生异常', 'Raises an exception'],
-}
-const period = row => t(...(PERIODS[row.period] ?? [row.period, row.period]))
+const period = row => word('quota_period', row.period)
 
 function fieldsOf(row) {
   const only = () =>
@@ -52,7 +40,7 @@ function fieldsOf(row) {
 
 const change = (row, reload) =>
   openForm({
-    title: () => quotaName(row.quota),
+    title: () => word('quota', row.quota),
     effect: () =>
       t(
         `${quotaSubject(row)}现在的限额：${period(row)} ${limitInWords(row.limit, row.unit)}。` +
@@ -94,8 +82,8 @@ const columns = () => [
   {
     title: t('项目', 'Quota'),
     kind: 'text',
-    value: row => quotaName(row.quota),
-    show: row => html`<span>${quotaName(row.quota)}<small>${quotaSubject(row)}</small></span>`,
+    value: row => word('quota', row.quota),
+    show: row => html`<span>${word('quota', row.quota)}<small>${quotaSubject(row)}</small></span>`,
   },
   {
     title: t('限额', 'Limit'),
@@ -109,7 +97,7 @@ const columns = () => [
     title: t('超出后', 'When exceeded'),
     kind: 'text',
     minor: true,
-    value: row => t(...(BEYOND[row.beyond] ?? BEYOND.refused)),
+    value: row => word('beyond_quota', row.beyond ?? 'refused'),
   },
 ]
 

@@ -1,13 +1,12 @@
 // A store's employees, in its details: their rights at the counter, and the forms that change them.
 import { ElButton, html, watch } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word, wordOptions } from '../language.js'
 import { load } from '../api.js'
 import { mistake, openForm } from '../parts/form.js'
 import { Part } from '../parts/part.js'
 import { submitChange, whenPermitted } from '../parts/permits.js'
 import { actionsColumn } from '../parts/row-actions.js'
 import { may } from '../session.js'
-import { RIGHTS } from '../parts/staff-rights.js'
 
 const nameOf = employee => `${employee.staff} ${employee.name}`
 const pathOf = (employee, verb) => `/stores/${employee.store}/staff/${employee.staff}/${verb}`
@@ -19,7 +18,7 @@ const fieldsOf = employee => [
     name: 'rights',
     label: () => t('权限', 'Rights'),
     isMultiple: true,
-    options: Object.entries(RIGHTS),
+    options: wordOptions('staff_right'),
     value: employee?.rights ?? ['sell'],
   },
 ]
@@ -88,7 +87,7 @@ function actionsOf(employee, reload) {
 
 function rightsInWords({ state, rights }) {
   if (state === 'disabled') return t('已停用', 'Disabled')
-  return rights.map(right => RIGHTS[right]?.() ?? right).join(t('、', ', ')) || t('无权限', 'No rights')
+  return rights.map(right => word('staff_right', right)).join(t('、', ', ')) || t('无权限', 'No rights')
 }
 
 const Employee = ({ employee, reload }) => html`<li class="choice">

@@ -1,13 +1,12 @@
 // The printable monthly statement of one legal entity or store. It has a line for each receipt and other store.
 import { ElButton, html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load } from '../api.js'
 import { count, money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { Metric, State, storeColumn } from '../parts/marks.js'
 import { entityName, storeName, withNames } from '../parts/names.js'
 import { Page } from '../parts/page.js'
-import { kindWord } from './card.js'
 
 const LINES_MAX = 5000 // about a hundred sheets of paper
 
@@ -73,7 +72,7 @@ const Lines = ({ lines, file }) => {
             minor: true,
             value: line => entityName(line.other_entity),
           },
-          { title: t('类型', 'Type'), kind: 'text', minor: true, value: line => kindWord(line.kind) },
+          { title: t('类型', 'Type'), kind: 'text', minor: true, value: line => word('entry', line.kind) },
           { title: t('订单号', 'Order no.'), kind: 'text', minor: true, value: line => line.order_no },
           { title: t('交易号', 'Transaction'), kind: 'text', minor: true, value: line => line.txn },
           {

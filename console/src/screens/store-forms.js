@@ -137,7 +137,7 @@ export function addStore(chain) {
         '门店编号只能含字母、数字和下划线，最多 15 位。',
         'A store code has up to 15 letters, digits or “_”.',
       )
-    const stores = chain.isLarge ? (await get(`/stores?store=${code}`)).items : chain.stores
+    const stores = chain.isLarge ? (await get(`/store-names?stores=${code}`)).items : chain.stores
     if (stores.some(({ store }) => store === code))
       throw mistake('该编号已被使用，请换一个。', 'Another store has this code. Choose a different one.')
     if (code === confirmedCode || !isUnusual(code)) return

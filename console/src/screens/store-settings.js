@@ -1,10 +1,10 @@
 // The screen of the stores' and regions' settings: their lists, and for one store its hosts and what can be done.
 import { ElButton, ElDrawer, html, ref, watch } from '../libraries.js'
-import { said, t } from '../language.js'
+import { said, t, word } from '../language.js'
 import { get, load } from '../api.js'
 import { count, money, timeOfDay } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
-import { State, storeColumn, word } from '../parts/marks.js'
+import { State, markName, storeColumn } from '../parts/marks.js'
 import { entityName, regionName, storeName, withNames } from '../parts/names.js'
 import { Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
@@ -28,19 +28,12 @@ import {
 import { addStores } from './store-list.js'
 import { stateWord } from './stores.js'
 
-const HOST_STATES = {
-  active: ['使用中', 'In use'],
-  ending: ['已停用', 'Deactivated'],
-  ended: ['已退役', 'Retired'],
-  revoked: ['已吊销', 'Revoked'],
-}
-
 const isStranded = host => host.state !== 'active' && (host.held > 0 || host.points > 0)
 
 const Host = ({ host, isNewest, store, chain }) => html`<li class="choice">
   <div>
     <b>${t(`第 ${host.incarnation} 代主机`, `Host ${host.incarnation}`)}</b>
-    ${' · ' + t(...(HOST_STATES[host.state] ?? [host.state, host.state]))}
+    ${' · ' + word('host_state', host.state)}
     <p>
       ${isStranded(host) ? t('冻结：', 'Frozen: ') : t('持有：', 'Holds: ')}
       ${t(`${money(host.held)}，${count(host.points)} 积分`, `${money(host.held)}, ${count(host.points)} points`)}
@@ -132,7 +125,7 @@ const regionColumns = chain =>
     {
       title: t('中继', 'Relay'),
       kind: 'text',
-      value: row => word(row.state),
+      value: row => markName(row.state),
       show: row => html`<${State} of=${row.state} />`,
     },
     may('approve') &&

@@ -1,11 +1,11 @@
 // The screen of the stores' status: which store is behind, since when, and what to do about it.
 import { ElDrawer, html, ref } from '../libraries.js'
-import { said, t } from '../language.js'
+import { said, t, word } from '../language.js'
 import { getAll } from '../api.js'
 import { atLeast, count, day, lasting, moment, money } from '../format.js'
 import { CareFilter } from '../parts/care-filter.js'
 import { DataTable } from '../parts/data-table.js'
-import { Store, State, word } from '../parts/marks.js'
+import { State, Store } from '../parts/marks.js'
 import { entityName, regionName } from '../parts/names.js'
 import { Page, relayOutage } from '../parts/page.js'
 import { MoreStores, StoreSearch, loadStores, useChosenStore } from '../parts/store-pages.js'
@@ -33,8 +33,8 @@ const TROUBLES = {
     ),
   journal_rolled_back: () =>
     t(
-      '主机曾被还原或复制，已停止记账。请立即联系运维人员。',
-      'The host was restored or copied, and has stopped recording orders. Contact the sysadmin immediately.',
+      '主机的流水已损坏，或曾被还原、复制，已停止记账。请立即联系运维人员。',
+      'The host was damaged, restored or copied, and has stopped recording orders. Contact the sysadmin immediately.',
     ),
   booking_stalled: () =>
     t(
@@ -82,7 +82,7 @@ function health(store) {
   }))
   if (offlineRelay(store)) {
     notes.unshift({ level: 'warning', text: t('因中继离线，状态未知。', 'Unknown while the relay is offline.') })
-  } else if (store.state === 'offline') {
+  } else if (store.state === 'offline' && !store.trouble?.includes('journal_rolled_back')) {
     notes.unshift({
       level: 'warning',
       text: t(
@@ -153,7 +153,7 @@ const stateColumn = now => ({
     />`,
 })
 
-export const stateWord = store => (store.state === 'closed' ? t('已闭店', 'Closed') : word(store.state))
+export const stateWord = store => word('store_state', store.state)
 
 const PATH = '/stores?with=today'
 
@@ -204,6 +204,41 @@ export function StoresToday({ today: { stores, next, sales, top_ups: topUps, ref
   />`
 }
 
+const reported = n => (n === null ? unknown() : count(n))
+const refused = store => (store.refused_for_value === null ? null : store.refused_for_value + store.refused_for_pin)
+
+function refusedColumn() {
+  const sales = { title: t('7 天拒绝消费', 'Refused, 7 days'), kind: 'count', value: refused }
+  const minutes = store => t(`离线 ${count(store.offline_min)} 分钟`, `${count(store.offline_min)} min offline`)
+  return {
+    ...sales,
+    minor: true,
+    show: store => [reported(refused(store)), store.offline_min !== null && html`<small>${minutes(store)}</small>`],
+    saved: [
+      sales,
+      { title: t('7 天离线（分钟）', 'Minutes offline, 7 days'), kind: 'count', value: store => store.offline_min },
+    ],
+  }
+}
+
+const Availability = ({ store }) => html`<section class="availability">
+  <h3>${t('近 7 天', 'Last 7 days')}</h3>
+  <dl class="facts">
+    <dt>${t('拒绝消费：余额调取不到', 'Sales refused: value out of reach')}</dt>
+    <dd>${reported(store.refused_for_value)}</dd>
+    <dt>${t('拒绝消费：密码无法验证', 'Sales refused: PIN out of reach')}</dt>
+    <dd>${reported(store.refused_for_pin)}</dd>
+    <dt>${t('离线（分钟）', 'Minutes offline')}</dt>
+    <dd>${reported(store.offline_min)}</dd>
+    <dt>${t('关机（分钟）', 'Minutes switched off')}</dt>
+    <dd>${reported(store.off_min)}</dd>
+  </dl>
+  ${
+    isOffline(store) &&
+    html`<p class="hint">${t('本次离线的数字将在恢复联网后补齐。', 'The present outage is added when the store reconnects.')}</p>`
+  }
+</section>`
+
 const Health = ({ store, now }) => html`<div class="details">
   <p>
     <${State} of=${store.state} as=${stateWord(store)} />
@@ -249,6 +284,7 @@ const Health = ({ store, now }) => html`<div class="details">
     <dt>${t('本店发行的储值余额', 'Liability issued by this store')}</dt>
     <dd>${store.liability === null ? unknown() : money(store.liability)}</dd>
   </dl>
+  <${Availability} store=${store} />
   ${may('approve') && html`<a href=${'#/store-settings?store=' + store.store}>${t('门店设置', 'Store settings')}</a>`}
   ${store.days_late !== null && html`<${Staff} key=${store.store} store=${store} />`}
   ${
@@ -335,8 +371,9 @@ export const Stores = {
                       kind: 'text',
                       minor: true,
                       value: firstNote,
-                      show: store => html`<span class="clip">${firstNote(store)}</span>`,
+                      show: store => html`<span class="clip short">${firstNote(store)}</span>`,
                     },
+                    refusedColumn(),
                     figure(t('今日消费', 'Sales today'), 'sales', all),
                   ]}
                 />

@@ -28,6 +28,10 @@ const TASKS = {
       : t(`${store}等 ${n} 家门店离线`, `${n} stores are offline, including ${store}`),
     t('门店可照常收银，今日数据暂不完整', 'Stores can keep selling; today’s figures are incomplete'),
   ],
+  host_off: (n, store) => [
+    t(`${store}的主机曾关机，请保持夜间开机`, `The host of ${store} was switched off: leave it on at night`),
+    t(`近 7 天，其他门店因此拒绝了 ${n} 笔消费`, `Sales that other stores refused its customers in 7 days: ${n}`),
+  ],
   day_late: (n, store) => [t(`${n} 个营业日未日结`, `Days not closed: ${n}`), t(`最早：${store}`, `Oldest: ${store}`)],
   day_differs: (n, store) => [
     t(`${n} 个营业日有差异`, `Days with differences: ${n}`),

@@ -1,6 +1,6 @@
 // The Upgrades screen: the rings with their targets, each host's version and failure, and the forms that change them.
 import { ElButton, html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, getPages, load, post } from '../api.js'
 import { moment } from '../format.js'
 import { MINOR, column, splitList, withoutEmpty } from '../crm/parts.js'
@@ -18,34 +18,22 @@ import { may } from '../session.js'
 const RINGS = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]
 const PAGE_SIZE = 200
 
-/* [the look of its mark, Chinese, English] */
-const STATES = {
-  failed: ['problem', '失败', 'Failed'],
-  retrying: ['warning', '重试中', 'Retrying'],
-  manual: ['warning', '须手动升级', 'Upgrade by hand'],
-  pending: ['queued', '待送达', 'Pending'],
-  scheduled: ['queued', '等待日切', 'Waits for the cut-off'],
-  requested: ['sending', '等待安装', 'Requested'],
-  trial: ['proposed', '试运行', 'On trial'],
-  upgraded: ['ok', '已升级', 'Upgraded'],
-  idle: ['skipped', '无升级任务', 'No target'],
-  unknown: ['new', '未上报', 'Not reported'],
-}
-const FAILURES = {
-  not_in_repository: ['软件源中没有该版本', 'the repository lacks this version'],
-  repository_unreachable: ['无法连接软件源', 'the repository is unreachable'],
-  bad_signature: ['软件源的签名不符', 'the repository has another signature'],
-  disk_full: ['磁盘已满', 'the disk is full'],
-  install_failed: ['安装失败', 'the installation failed'],
-  crashed: ['新版本崩溃', 'the new version crashed'],
-  not_ready: ['新版本未能就绪', 'the new version did not become ready'],
-  not_reconnected: ['新版本未能重新连接', 'the new version did not reconnect'],
+/* The mark whose look each state has. */
+const MARKS = {
+  failed: 'problem',
+  retrying: 'warning',
+  manual: 'warning',
+  pending: 'queued',
+  scheduled: 'queued',
+  requested: 'sending',
+  trial: 'proposed',
+  upgraded: 'ok',
+  idle: 'skipped',
+  unknown: 'new',
 }
 
 const ringName = ring => t(`批次 ${ring}`, `Ring ${ring}`)
-const stateName = state => (STATES[state] ? t(...STATES[state].slice(1)) : state)
-const failureName = failure => (FAILURES[failure] ? t(...FAILURES[failure]) : failure)
-const failureOf = row => (row.failure ? row.failed_version + t('：', ': ') + failureName(row.failure) : '')
+const failureOf = row => (row.failure ? row.failed_version + t('：', ': ') + word('upgrade_failure', row.failure) : '')
 
 function hostName(host) {
   const region = /^relay-(\d+)$/.exec(host)?.[1]
@@ -120,8 +108,8 @@ function stopCause({ cause, host, version, failure, user }) {
   if (cause === 'user') return t(`由 ${userName(user)} 停止。`, `${userName(user)} stopped it.`)
   if (cause === 'restore') return t('总部的数据库已从备份恢复。', 'HQ’s database was restored.')
   return t(
-    `版本 ${version} 在 ${hostName(host)} 上失败：${failureName(failure)}。`,
-    `Version ${version} failed on ${hostName(host)}: ${failureName(failure)}.`,
+    `版本 ${version} 在 ${hostName(host)} 上失败：${word('upgrade_failure', failure)}。`,
+    `Version ${version} failed on ${hostName(host)}: ${word('upgrade_failure', failure)}.`,
   )
 }
 
@@ -143,9 +131,9 @@ const hostColumns = () => [
   column(t('批次', 'Ring'), 'count', row => row.ring, MINOR),
   column(t('版本', 'Version'), 'text', row => row.version ?? '—'),
   column(t('目标版本', 'Target'), 'text', row => row.target ?? '—', MINOR),
-  column(t('状态', 'State'), 'text', row => stateName(row.state), {
+  column(t('状态', 'State'), 'text', row => word('upgrade_state', row.state), {
     show: row => html`<span>
-      <${State} of=${STATES[row.state]?.[0]} as=${stateName(row.state)} />
+      <${State} of=${MARKS[row.state]} as=${word('upgrade_state', row.state)} />
       ${row.failure && html`<small>${failureOf(row)}</small>`}
     </span>`,
   }),
@@ -161,7 +149,7 @@ const Filters = ({ ring, state }) => html`<div class="entries">
   />
   <${Choice}
     label=${t('状态', 'State')}
-    options=${[['', t('所有状态', 'All states')], ...Object.keys(STATES).map(one => [one, stateName(one)])]}
+    options=${[['', t('所有状态', 'All states')], ...Object.keys(MARKS).map(one => [one, word('upgrade_state', one)])]}
     value=${state}
     choose=${one => go('/upgrades', withoutEmpty({ ring, state: one }))}
   />

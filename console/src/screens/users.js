@@ -6,7 +6,7 @@ import { get, load } from '../api.js'
 import { local, moment } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { mistake, openForm } from '../parts/form.js'
-import { State, word } from '../parts/marks.js'
+import { State, markName } from '../parts/marks.js'
 import { allRegions, regionName, withNames } from '../parts/names.js'
 import { Page } from '../parts/page.js'
 import { submitChange, unfinishedProposals, userPath, whenPermitted } from '../parts/permits.js'
@@ -29,7 +29,7 @@ const roleFields = (present = {}) => [
       ['', () => t('请选择', 'Choose…')],
       ...Object.keys(ROLES).map(role => [role, () => capitalized(roleInWords({ role }))]),
     ],
-    hint: ({ role }) => ROLES[role]?.()[1],
+    hint: ({ role }) => ROLES[role]?.(),
   },
   {
     name: 'regions',
@@ -106,10 +106,10 @@ const change = ({ verb, label, effect, fields }, row, reload) =>
 /* [a state of marks.js, its word, a remark] */
 function status(row, now) {
   const isValid = ends => Date.parse(ends) > Date.parse(now)
-  if (isDisabled(row)) return ['disabled', word('disabled')]
-  if (row.has_password) return ['active', word('active')]
+  if (isDisabled(row)) return ['disabled', markName('disabled')]
+  if (row.has_password) return ['active', markName('active')]
   if (isValid(row.invitation_ends))
-    return ['invited', word('invited'), t('有效期至 ', 'until ') + moment(row.invitation_ends)]
+    return ['invited', markName('invited'), t('有效期至 ', 'until ') + moment(row.invitation_ends)]
   if (isValid(row.token_ends)) return ['active', t('仅有令牌', 'Token only')]
   return ['warning', t('无法登录', 'Cannot sign in'), t('请重置登录', 'Reset the sign-in')]
 }

@@ -1,7 +1,6 @@
 // The filters of the list of transactions. They are parameters of the page's address, with the names of the API.
 import { ElButton, html } from '../libraries.js'
-import { t } from '../language.js'
-import { allTenders, tenderName } from '../parts/tenders.js'
+import { codesOf, t, word } from '../language.js'
 import { Choice, Range, Scope, change, present } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
@@ -15,11 +14,16 @@ export const filterQuery = () =>
 
 const kindOptions = () => [
   ['', t('所有类型', 'All types')],
-  ...Object.entries(KINDS).map(([kind, words]) => [kind, t(...words)]),
+  ...KINDS.map(kind => [kind, word('entry', kind)]),
   ['cancellation', t('撤销', 'Cancellation')],
   ['sale,refund', t('消费及退款', 'Sales and their refunds')],
   ['walk_in', t('散客消费及退款', 'Walk-in sales and their refunds')],
   ['top_up,refund_top_up', t('充值及退款', 'Top-ups and their refunds')],
+]
+
+const tenderOptions = () => [
+  ['', t('所有支付方式', 'All tenders')],
+  ...codesOf('tender').map(tender => [tender, word('tender', tender)]),
 ]
 
 /* A search for a number drops the other filters, which could hide the order. */
@@ -82,7 +86,7 @@ export const Filters = ({ list }) => html`
       <${Choice}
         label=${t('支付方式', 'Tender')}
         value=${route.query.tender ?? ''}
-        options=${[['', t('所有支付方式', 'All tenders')], ...allTenders().map(tender => [tender, tenderName(tender)])]}
+        options=${tenderOptions()}
         choose=${tender => change({ tender })}
       />
       <${Field} name="cashier" label=${t('收银员', 'Cashier')} />

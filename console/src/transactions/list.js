@@ -1,6 +1,6 @@
 // The Transactions screen: the orders that pass the filters, newest first. A row opens its receipt.
 import { ElDrawer, html, watch } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load } from '../api.js'
 import { local } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
@@ -8,7 +8,6 @@ import { ExportButton } from '../parts/export-button.js'
 import { storeName, withNames } from '../parts/names.js'
 import { notifyError } from '../parts/notify.js'
 import { More, Page } from '../parts/page.js'
-import { tenderName } from '../parts/tenders.js'
 import { change } from '../reports/filters.js'
 import { column } from '../reports/frame.js'
 import { route } from '../route.js'
@@ -34,7 +33,7 @@ const columns = items =>
       title: t('支付方式', 'Tender'),
       kind: 'text',
       minor: true,
-      value: item => item.tenders.map(({ tender }) => tenderName(tender)).join(t('、', ', ')),
+      value: item => item.tenders.map(({ tender }) => word('tender', tender)).join(t('、', ', ')),
     },
     column(t('金额', 'Amount'), 'money', 'amount'),
   ].filter(Boolean)

@@ -1,12 +1,11 @@
 // One transaction as a receipt: its lines, discounts and tenders, and the other transactions of the same receipt.
 import { html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { load } from '../api.js'
 import { count, local, money, signed } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { storeName } from '../parts/names.js'
 import { Part } from '../parts/part.js'
-import { tenderName } from '../parts/tenders.js'
 import { change } from '../reports/filters.js'
 import { column, ruleName } from '../reports/frame.js'
 import { kindName } from './words.js'
@@ -57,7 +56,7 @@ const lineColumns = lines =>
   ].filter(Boolean)
 
 const tenderRow = ({ tender, amount, payment_ref: reference }) => [
-  html`${tenderName(tender)} <small>${reference}</small>`,
+  html`${word('tender', tender)} <small>${reference}</small>`,
   money(amount),
 ]
 

@@ -6,7 +6,7 @@ import { takePin } from '../parts/dialog.js'
 import { Icon } from '../parts/icons.js'
 import { TENDERS } from '../sell/payment.js'
 import { PAYMENT_CODE, isPaymentCode } from '../sell/search.js'
-import { html, nextTick, t, tenderName } from '../shared.js'
+import { html, nextTick, t, word } from '../shared.js'
 
 export const CARD_IN_USE = mistake(
   '这个卡号已有账户，不能发给顾客。请换一张新卡，把这张留存并告知店长。',
@@ -74,7 +74,7 @@ export const TenderChoices = ({ chosen, choose }) => html`<div class="tenders">
   ${TENDERS.map(
     ([type, key]) => html`<button type="button" aria-pressed=${chosen === type} onClick=${() => choose(type)}>
       <${Icon} of=${type} />
-      <span>${tenderName(type)}</span>
+      <span>${word('tender', type)}</span>
       ${key && html`<${Key} name=${key} />`}
     </button>`,
   )}

@@ -2,26 +2,27 @@
 import { clock } from '../api.js'
 import { Button } from '../parts/controls.js'
 import { warn } from '../parts/notice.js'
-import { count, go, html, money, t } from '../shared.js'
+import { codesOf, count, go, html, money, t, word } from '../shared.js'
 import { readHistory, shown } from './member.js'
 
 /* The kinds of entry that a cashier needs. Others only move value between stores. */
-const KINDS = {
-  account_opened: ['开卡', 'Account opened'],
-  top_up: ['充值', 'Top-up'],
-  sale: ['消费', 'Sale'],
-  refund: ['退款', 'Refund'],
-  refund_top_up: ['退充值', 'Top-up refunded'],
-  points_redeemed: ['积分兑换', 'Redemption'],
-  reversal: ['撤销', 'Cancelled'],
-  issued: ['总部发放', 'Issued by HQ'],
-  expired: ['过期', 'Expired'],
+const KINDS = [
+  'account_opened',
+  'top_up',
+  'sale',
+  'refund',
+  'refund_top_up',
+  'points_redeemed',
+  'reversal',
+  'issued',
+  'expired',
+]
+
+function kindName({ kind, cancels, package: id }) {
+  if (cancels || kind === 'reversal') return word('order_state', 'cancelled')
+  if (kind === 'issued') return t('总部发放', 'Issued by HQ') // a store cannot distinguish an import from an adjustment
+  return id && codesOf('package_entry').includes(kind) ? word('package_entry', kind) : word('entry', kind)
 }
-
-const PACKAGE_KINDS = { top_up: ['购买次卡', 'Package'], sale: ['扣次', 'Use'] }
-
-const kindName = ({ kind, cancels, package: id }) =>
-  t(...(cancels ? KINDS.reversal : (id && PACKAGE_KINDS[kind]) || KINDS[kind]))
 
 const signed = (n, format) => (n > 0 ? '+' : '') + format(n)
 
@@ -55,7 +56,7 @@ const readEarlier = () => readHistory(shown.cursor).catch(warn)
 export const History = () => html`<div class="history" tabindex="0" role="group" aria-label=${t('本店记录', 'History')}>
   <h2>${t('本店记录', 'History in this store')}</h2>
   <ul class="rows">
-    ${shown.activities.filter(({ kind }) => kind in KINDS).map(one => html`<${Row} key=${one.txn} of=${one} />`)}
+    ${shown.activities.filter(({ kind }) => KINDS.includes(kind)).map(one => html`<${Row} key=${one.txn} of=${one} />`)}
   </ul>
   ${shown.cursor && html`<${Button} text=${t('更早的记录', 'Earlier')} act=${readEarlier} />`}
   <p class="hint">${t('其他门店的记录须由总部查询。', 'HQ can look up what happened in other stores.')}</p>

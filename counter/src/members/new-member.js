@@ -101,8 +101,9 @@ async function open(form, idOf) {
   const body = { ...bodyOf(form), pin }
   const send = approval =>
     insist(options => call('POST', '/cards', { ...body, approval }, { ...options, key: idOf(body) }))
+  const about = () => t(`开卡：${typeName(form.type)}`, `Open a card: ${typeName(form.type)}`)
   try {
-    return { member: await withApproval(send), cardNo: body.card_no ?? null }
+    return { member: await withApproval(send, about), cardNo: body.card_no ?? null }
   } catch (error) {
     if (error.code !== 'card_exists' && error.param !== 'card_no') throw error
     form.card = ''

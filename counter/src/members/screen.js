@@ -134,7 +134,7 @@ function Cards() {
   </li>`
   return html`<div class="stack cards">
     ${news.value && html`<p class="banner online" role="status">${news.value()}</p>`}
-    ${status === 'closed' && html`<p class="banner down">${t('账户已注销。', 'This account is closed.')}</p>`}
+    ${status === 'closed' && html`<p class="banner down">${t('该账户已销户。', 'This account is closed.')}</p>`}
     <ul>
       ${cards.map(card)}
       ${type !== 'default' && html`<li>${typeName(type)}</li>`}

@@ -33,7 +33,7 @@ const chooseTender = tender => choose({ tender, reference: '' })
 
 /* What a top-up gives besides money. */
 function extras({ tier, points }) {
-  const kept = tier === shown.member?.tier
+  const kept = tier === shown.member?.tier || shown.member?.other_tiers?.includes(tier)
   const tierWords = tier && (kept ? t(`续${label(tier)}`, `Keeps ${label(tier)}`) : t(`升${label(tier)}`, label(tier)))
   return [tierWords, points > 0 && t(`${count(points)} 积分`, `${count(points)} points`)].filter(Boolean).join(' + ')
 }

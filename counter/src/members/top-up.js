@@ -9,7 +9,7 @@ import { warn } from '../parts/notice.js'
 import { isRepeatMeant, readReference, refuseCardNumber } from '../sell/checkout.js'
 import { readMember } from '../sell/sale.js'
 import { session } from '../session.js'
-import { go, nextTick, reactive, watch } from '../shared.js'
+import { go, money, nextTick, reactive, t, watch, word } from '../shared.js'
 import { showMember } from './member.js'
 
 const NO_TOP_UPS = mistake(
@@ -181,7 +181,8 @@ async function submit() {
   }
   const { account, received, staff } = slot.order.data
   const [{ type, amount: paid, payment_ref }] = received
-  await slot.submit({ account, paid, tender: type, payment_ref, staff: staff ?? undefined })
+  const about = () => `${t('充值', 'Top-up')} ${money(paid)} · ${word('tender', type)}`
+  await slot.submit({ account, paid, tender: type, payment_ref, staff: staff ?? undefined }, about)
 }
 
 /* Submits the top-up, for the first time or again. */

@@ -11,7 +11,7 @@ import { health, session } from '../session.js'
 import { go, html, money, t, watch } from '../shared.js'
 import { withShift } from '../shift/actions.js'
 import { Payout, isCashRounded, undoing } from './payout.js'
-import { askProof } from './proof.js'
+import { askProof, asksForPin, withProof } from './proof.js'
 import {
   choose,
   draft,
@@ -110,7 +110,7 @@ async function submit({ amount }) {
         requote()
         throw AMOUNT_CHANGED
       }
-      if (error.code !== 'pin_required' && (error.code !== 'pin_wrong' || error.locked_until)) throw error
+      if (!asksForPin(error)) throw error
       const pin = await askPin(error)
       proof = pin && { ...proof, pin }
     }
@@ -137,8 +137,8 @@ const askCancel = receipt =>
     </div>`,
   })
 
-const postCancel = ({ order_no: no, order_lane: lane, order_day: day, verb }, approval, options) =>
-  call('POST', `/orders/${encodeURIComponent(no)}/cancel`, { verb, lane, day, approval }, options)
+const postCancel = ({ order_no: no, order_lane: lane, order_day: day, verb }, fields, options) =>
+  call('POST', `/orders/${encodeURIComponent(no)}/cancel`, { verb, lane, day, ...fields }, options)
 
 /* Shows the result of the draft's cancel, if the order is cancelled by now. Any lane gets the first answer again, but
  * only the lane that has cancelled the order hands out the money. */
@@ -164,7 +164,8 @@ watch([awaitsCancel, () => health.value?.seq.stored], ([awaits]) => awaits && lo
 async function sendCancel(receipt) {
   const { order } = slot
   const about = subject(() => t('撤销', 'Cancel'), receipt.amount)
-  const send = approval => withShift(() => insist(options => postCancel(receipt, approval, options)))
+  const post = fields => withShift(() => insist(options => postCancel(receipt, fields, options)))
+  const send = approval => withProof(proof => post({ ...proof, approval }), opened.member ?? {})
   Object.assign(order.data, { txn: receipt.txn, isCancel: true })
   await slot.saveNow()
   if (slot.order !== order || order.phase !== 'open') return

@@ -2,7 +2,7 @@
 import { inCash } from '../catalog.js'
 import { Figure } from '../sell/cart.js'
 import { valueOf } from '../sell/sale.js'
-import { count, html, money, t, tenderName } from '../shared.js'
+import { count, html, money, t, word } from '../shared.js'
 
 /* Only the cash of sales and of their refunds is rounded (CT9). The refund of a top-up has a `cause`. */
 export const isCashRounded = ({ verb, cause }) => verb !== 'top_up' && !cause
@@ -20,7 +20,7 @@ export const figuresOf = rows =>
   rows.filter(Boolean).map(([name, value, kind]) => html`<${Figure} name=${name} value=${value} kind=${kind} />`)
 
 function tenderFigure({ tender, amount, payment_ref: reference }, isOut, isRounded) {
-  const name = tenderName(tender)
+  const name = word('tender', tender)
   if (tender !== 'cash') {
     const how = isOut ? t('请在收款终端上退款', 'Refund it on the terminal') : t('请重新收款', 'Collect it again')
     return [[name, html`<small>${how} ${reference}</small>`], money(amount), 'handed']

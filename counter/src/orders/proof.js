@@ -31,10 +31,29 @@ const askCard = ({ account, has_pin: hasPin }) =>
     submit: form => readCard(form.text),
   })
 
+/* Whether the customer may enter the PIN after this refusal. */
+export const asksForPin = error => error.code === 'pin_required' || (error.code === 'pin_wrong' && !error.locked_until)
+
 /* Resolves to `{card_no or account, pin?}`, or to undefined if the cashier goes back. Keep it only in memory (CT5). */
 export async function askProof(member) {
   const card = await askCard(member)
   if (!card || !member.has_pin) return card
   const pin = await askPin()
   return pin && { ...card, pin }
+}
+
+/* Calls `send(proof)`, at first without one: only the host knows whether a cancel needs it (IC3). Throws the host's
+ * refusal if the cashier goes back. */
+export async function withProof(send, member) {
+  let proof = {}
+  for (;;) {
+    try {
+      return await send(proof)
+    } catch (error) {
+      const pin = asksForPin(error) && (await askPin(error))
+      const lacksCard = error.code === 'missing_field' && error.param === 'card_no'
+      proof = lacksCard ? await askProof(member) : pin && { ...proof, pin }
+      if (!proof) throw error
+    }
+  }
 }

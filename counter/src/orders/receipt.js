@@ -4,7 +4,7 @@ import { articleName, articleOfSku } from '../catalog.js'
 import { Button, Key, once } from '../parts/controls.js'
 import { Refusal, warn } from '../parts/notice.js'
 import { health, staffName } from '../session.js'
-import { count, html, money, t } from '../shared.js'
+import { codesOf, count, html, money, t, word } from '../shared.js'
 import { canCancel, cancel, enterAmount, refund } from './actions.js'
 import { Payout, figuresOf } from './payout.js'
 import { reprint } from './printing.js'
@@ -27,8 +27,6 @@ import {
   unsettled,
 } from './refund.js'
 import { amountInWords, customerName, kindName, kindOf, subjectName, tenderWord } from './words.js'
-
-const CAUSES = { customer: ['顾客原因', "Customer's wish"], merchant: ['商家原因', "Store's fault"] }
 
 export const close = () => open(null).catch(warn)
 
@@ -152,9 +150,9 @@ const Toggle = ({ text, shortcut, isOn, act }) => html`<button type="button" ari
 function Choices() {
   const { isAll, amount, toCard, cause } = draft()
   const byCause = opened.quote?.by_cause
-  const causeButton = ([id, words]) =>
+  const causeButton = id =>
     html`<${Toggle}
-      text=${[t(...words), byCause && html`<b>${money(byCause[id])}</b>`]}
+      text=${[word('refund_cause', id), byCause && html`<b>${money(byCause[id])}</b>`]}
       shortcut=${id !== cause && 'F3'}
       isOn=${id === cause}
       act=${() => edit({ cause: id })}
@@ -167,7 +165,7 @@ function Choices() {
       ${takesAmount() && html`<${Toggle} shortcut="F2" ...${byAmount} />`}
       ${mayGoToCard() && html`<${Toggle} shortcut="F4" ...${ontoCard} />`}
     </div>
-    ${hasCause() && html`<div class="choices causes">${Object.entries(CAUSES).map(causeButton)}</div>`}
+    ${hasCause() && html`<div class="choices causes">${codesOf('refund_cause').map(causeButton)}</div>`}
   </div>`
 }
 
@@ -175,6 +173,12 @@ function Choices() {
 function consequence() {
   if (kind() === 'package') return t('已用次数所得的积分保留。', 'The points of the uses taken stay with the member.')
   if (kind() !== 'membership') return ''
+  if (opened.quote.membership_goes_on)
+    return t(
+      '按此金额退款属于补偿，须店长授权；会员权益和自动续费都不会终止。如需终止，请选“退付费会员”。',
+      'The membership goes on, and so does its renewal: this amount is a gesture, which needs a manager. ' +
+        'To end it, choose "Cancel the membership".',
+    )
   return t(
     '会员权益今天结束，其余积分保留。未另输金额时，只退尚未开始的天数，与原因无关。',
     'The membership ends today, and other points stay. Unless you enter an amount, the days that have not begun ' +
@@ -196,6 +200,7 @@ function Unsettled({ of }) {
 function Foot({ receipt }) {
   const quote = hasChoice() && outcome()
   const other = unsettled(receipt.txn)
+  const emphasis = quote?.membership_goes_on ? 'banner limited' : 'hint'
   const isStopped = !quote || opened.isBusy || isHostDown.value
   const confirm = html`<button type="button" class="button danger charge" disabled=${isStopped} onClick=${once(refund)}>
     <span>${kind() === 'use' ? t('退回次数', 'Undo') : t('退款', 'Refund')}</span>
@@ -207,7 +212,7 @@ function Foot({ receipt }) {
     ${other && html`<${Unsettled} of=${other} />`}
     ${mayRefund() && html`<${Choices} />`}
     ${quote && html`<${Payout} of=${quote} isRounded=${!isTopUp(receipt)} />`}
-    ${quote && consequence() && html`<p class="hint">${consequence()}</p>`}
+    ${quote && consequence() && html`<p class=${emphasis}>${consequence()}</p>`}
     <${Refusal} of=${opened.error} />
     ${hasChoice() && !other && confirm}
     ${!hasChoice() && !other && canCancel(receipt) && html`<${Button} ...${undo} />`}

@@ -1,26 +1,15 @@
 // What to call an order, its customer and its tenders. An order is a row of the day's list, or a receipt.
 import { articleName, articleOfSku, catalog } from '../catalog.js'
-import { count, money, t, tenderName } from '../shared.js'
+import { count, money, t, word } from '../shared.js'
 
-const KINDS = {
-  sale: ['消费', 'Sale'],
-  use: ['扣次', 'Use'],
-  membership: ['付费会员', 'Membership'],
-  top_up: ['充值', 'Top-up'],
-  package: ['次卡', 'Package'],
-  refund: ['退款', 'Refund'],
-  redemption: ['积分兑换', 'Redemption'],
-  cancel: ['撤销', 'Cancel'],
-}
-
-/* A key of KINDS. */
+/* A code of the kind `order` in api/words.json. */
 export function kindOf(order) {
   if (order.verb === 'sale' && order.package) return 'use'
   if (order.verb === 'top_up' && order.package) return 'package'
   return order.membership ? 'membership' : order.verb
 }
 
-export const kindName = order => t(...KINDS[kindOf(order)])
+export const kindName = order => word('order', kindOf(order))
 
 /* Whether the customer gets the amount. Undoing a refund brings money in again. */
 export const isMoneyOut = ({ verb, cancels }) => verb === 'refund' || (verb === 'cancel' && cancels !== 'refund')
@@ -35,7 +24,7 @@ export const customerName = ({ walk_in, name, card }) =>
 
 /* Uses of a package are stored value only in the books. */
 export const tenderWord = (order, type) =>
-  order.package && type === 'stored_value' ? t('次卡', 'Package') : tenderName(type)
+  order.package && type === 'stored_value' ? t('次卡', 'Package') : word('tender', type)
 
 export const paidBy = order => [...new Set(order.tenders.map(({ type }) => tenderWord(order, type)))].join(' + ')
 
@@ -48,7 +37,7 @@ export function subjectName({ package: sold, membership, item }) {
 }
 
 export function stateInWords({ state, refunded, amount, verb }) {
-  if (state === 'cancelled') return t('已撤销', 'Cancelled')
+  if (state === 'cancelled') return word('order_state', state)
   if (refunded === 0) return ''
   return verb === 'sale' && refunded < amount ? t('部分退款', 'Partly refunded') : t('已退款', 'Refunded')
 }

@@ -1,7 +1,7 @@
 // Lets a colleague approve one request for which the employee lacks a right (CT6).
 import { mistake } from '../api.js'
 import { may, session } from '../session.js'
-import { RIGHTS, html, t } from '../shared.js'
+import { html, t, word } from '../shared.js'
 import { PinPad, ask, takePin } from './dialog.js'
 
 /* A choice of employees for `form.staff`. */
@@ -22,7 +22,7 @@ export function StaffChoices({ form, staff }) {
 /* A request has one approver, who must have all the rights that the employee lacks. */
 function askApproval(rights, about, error, chosen) {
   const staff = session.value.staff.filter(one => one.has_pin && rights.every(right => one.rights.includes(right)))
-  const names = () => rights.map(right => `“${RIGHTS[right]()}”`).join(t('和', ' and '))
+  const names = () => rights.map(right => `“${word('staff_right', right)}”`).join(t('和', ' and '))
   if (staff.length === 0)
     throw mistake(
       '本店没有可以授权此操作的员工，请联系总部。',

@@ -1,6 +1,6 @@
 // Buttons with their keys, and fields for amounts and PINs with a keypad.
 import { mistake } from '../api.js'
-import { html, money, t, tenderName } from '../shared.js'
+import { html, money, t, word } from '../shared.js'
 import { Icon } from './icons.js'
 
 export const SCAN_REFUSED = mistake(
@@ -19,7 +19,7 @@ export function readYuan(text) {
 export const writeYuan = fen => (fen / 100).toFixed(2).replace(/\.00$/, '')
 
 export const tendersInWords = list =>
-  list.map(({ type, amount }) => `${tenderName(type)} ${money(amount)}`).join(t('、', ', '))
+  list.map(({ type, amount }) => `${word('tender', type)} ${money(amount)}`).join(t('、', ', '))
 
 /* The second tap of a double tap must not press the button that the first one has brought under the finger. */
 export const once = act => event => event.detail > 1 || act()

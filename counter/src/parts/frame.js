@@ -13,8 +13,8 @@ const WHYS = {
   ],
   clock_untrusted: ['主机时间不可信，收银已暂停。', "The host's clock cannot be trusted, so sales have stopped."],
   journal_rolled_back: [
-    '主机的流水比总部的旧，收银已暂停。请联系总部。',
-    "The host's journal is older than HQ's copy, so sales have stopped. Call HQ.",
+    '主机的流水已损坏或比总部的旧，收银已暂停。请联系总部。',
+    "The host's journal is damaged or older than HQ's copy, so sales have stopped. Call HQ.",
   ],
   down_fork: ['总部下发的消息前后不一致。请联系总部。', "HQ's messages to this store contradict each other. Call HQ."],
   relay_disagrees: [

@@ -2,7 +2,7 @@
 import { clock } from '../api.js'
 import { articleName, articleOfSku, catalog, inCash, label } from '../catalog.js'
 import { employee, health, session, staffName } from '../session.js'
-import { count, money, said, t, tenderName } from '../shared.js'
+import { count, money, said, t, word } from '../shared.js'
 
 const plain = fen => money(fen).replace('¥', '')
 const valueOf = ({ principal, bonus }) => principal + bonus
@@ -33,7 +33,7 @@ function tenderRows(tenders = [], unit, prefix = '') {
   return tenders.flatMap(({ type, tender = type, amount }) => {
     const rounding = tender === 'cash' ? inCash(amount, unit) - amount : 0
     return [
-      [prefix + tenderName(tender), plain(amount)],
+      [prefix + word('tender', tender), plain(amount)],
       rounding !== 0 && [t('抹零', 'Rounding'), plain(rounding), 'indented'],
     ]
   })

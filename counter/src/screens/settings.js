@@ -8,7 +8,7 @@ import { warn } from '../parts/notice.js'
 import { ReceptionSettings } from '../parts/reception.js'
 import { PrintSettings } from '../print/settings.js'
 import { employee, may, readSession, session } from '../session.js'
-import { RIGHTS, html, ref, t } from '../shared.js'
+import { html, ref, t, word } from '../shared.js'
 import { newPinLabel, takeNewPin } from './sign-in.js'
 
 const isMe = one => one.staff === employee.value.staff
@@ -37,7 +37,7 @@ async function setPin(one) {
 }
 
 function StaffRow({ one }) {
-  const rights = one.rights.map(right => RIGHTS[right]()).join(t('、', ', '))
+  const rights = one.rights.map(right => word('staff_right', right)).join(t('、', ', '))
   const maySet = isMe(one) || !one.rights.includes('manage')
   const text = one.has_pin ? t('修改密码', 'Change PIN') : t('设置密码', 'Set PIN')
   return html`<li>

@@ -82,7 +82,7 @@ export const Pair = {
       const pin = form.asksPin ? takeNewPin(form) : undefined
       if (form.asksPin && !pin) return
       await pair(code, pin).catch(error => {
-        form.asksPin = false
+        form.asksPin = error.param === 'pin'
         throw error.code === 'unauthorized' ? WRONG_CODE : error
       })
       props.back?.()

@@ -66,13 +66,14 @@ export function MemberCard({ member, balances, action, remove }) {
         [t('其中赠送', 'Of which bonus'), money(balance.bonus)],
       ]
   const name = memberName(member)
+  const tiers = member.tier ? [member.tier, ...(member.other_tiers ?? [])] : []
   return html`<div class="member">
     <div class="identity">
       <span class="initial" aria-hidden="true">
         ${member.member?.name ? [...name][0] : html`<${Icon} of="bank_card" />`}
       </span>
       <p>
-        <span><b>${name}</b>${member.tier && html`<span class="tier">${label(member.tier)}</span>`}</span>
+        <span><b>${name}</b>${tiers.map(tier => html`<span class="tier">${label(tier)}</span>`)}</span>
         <small>${member.member?.phone}</small>
       </p>
       ${action}

@@ -5,7 +5,7 @@ import { readDrafts } from '../drafts.js'
 import { readYuan, writeYuan } from '../parts/controls.js'
 import { PinPad, ask, askNumber, takePin } from '../parts/dialog.js'
 import { hostTime } from '../session.js'
-import { html, money, nextTick, reactive, t, watch } from '../shared.js'
+import { html, money, nextTick, reactive, t, watch, word } from '../shared.js'
 import { callOf, usesInWords } from './extras.js'
 import {
   cart,
@@ -16,6 +16,7 @@ import {
   maySpend,
   payingExtra,
   planned,
+  reachable,
   readMember,
   remainder,
   replan,
@@ -33,6 +34,10 @@ const ONE_TENDER = mistake(
   'A package is paid with one tender. Hand back what you have received first.',
 )
 const NO_CARD = mistake('请扫会员卡，才能扣次。', 'Scan the card to use its package.')
+const NO_PIN_CHECK = mistake(
+  '尚未扣款。暂时无法验证卡密码，此卡目前不能在本店支付，请选择其他支付方式。',
+  'Nothing was charged. The PIN cannot be checked now, so the card cannot pay here. Choose another tender.',
+)
 const NO_REFERENCE = mistake(
   '这是商品条码或会员卡号，不是支付流水号。',
   "This is an article's barcode or a card's number, not a payment's reference.",
@@ -229,13 +234,16 @@ function payment({ quote, stored }) {
   return { tenders, expected_payable: quote.payable }
 }
 
-/* What an approver must know: each changed price of a piece, and the total. */
+/* What an approver must know: each changed price of a piece, each payment that only they can check, and the total. */
 function changesInWords(quote) {
   const changes = (payingExtra() ? [] : draft().lines)
     .map(({ sku, price }) => ({ article: articleOfSku(sku), price }))
     .filter(({ article, price }) => price !== undefined && article.price !== undefined)
     .map(({ article, price }) => `${articleName(article)} ${money(article.price)} → ${money(price)}`)
-  return [...changes, t(`应收 ${money(quote.payable)}`, `Total ${money(quote.payable)}`)].join(' · ')
+  const unverifiable = draft()
+    .received.filter(({ type }) => type === 'other')
+    .map(({ type, amount }) => `${word('tender', type)} ${money(amount)}`)
+  return [...changes, ...unverifiable, t(`应收 ${money(quote.payable)}`, `Total ${money(quote.payable)}`)].join(' · ')
 }
 
 /* Submits the order, with as many tries at the PIN as the host allows. */
@@ -262,10 +270,25 @@ async function submit({ quote, stored }) {
   }
 }
 
+/* If no offline holder explains the refusal, HQ has not answered, and only what is here can pay. */
+function offerReachable({ total = 0, available_here: here = 0, held_elsewhere: holders = [] }, tried) {
+  const most = reachable(total, here, holders)
+  const stored = most < Math.min(tried, total) ? most : here
+  edit(data => (data.stored = stored))
+  return mistake(
+    `尚未扣款。此卡目前在本店可付 ${money(stored)}，余款请选择其他支付方式。`,
+    `Nothing was charged. The card can pay ${money(stored)} here now. Choose another tender for the rest.`,
+  )
+}
+
 /* After a refusal, Payment offers what the card can really pay, at the present price. */
-function recover(error) {
-  if (error.code === 'insufficient_here') edit(data => (data.stored = error.available_here ?? 0))
+function recover(error, plan) {
   readMember().then(replan)
+  if (error.code === 'insufficient_here' && plan.stored > 0) return offerReachable(error, plan.stored)
+  if (error.code === 'pin_unavailable' && !isPaying('use')) {
+    edit(data => Object.assign(data, { stored: 0, points: 0 }))
+    return NO_PIN_CHECK
+  }
   if (error.code !== 'payable_changed') return error
   return mistake(
     `应收金额已变为 ${money(error.payable)}，尚未扣款。请告知顾客后重新确认。`,
@@ -294,7 +317,7 @@ async function collect(isPart) {
   if (tender) edit(({ received }) => received.push({ ...tender, id: randomId() }))
   clearEntry()
   sale.tender = null
-  if (isWhole) await submit(plan).catch(error => Promise.reject(recover(refusal(error))))
+  if (isWhole) await submit(plan).catch(error => Promise.reject(recover(refusal(error), plan)))
 }
 
 /* Takes the entered tender, and submits the sale if nothing is due after it. Too little cash needs `isPart`. */

@@ -3,7 +3,7 @@ import { isHostDown } from '../api.js'
 import { Button, Field, Key, Keypad, writeYuan } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { Refusal } from '../parts/notice.js'
-import { count, html, money, t, tenderName } from '../shared.js'
+import { count, html, money, t, word } from '../shared.js'
 import {
   change,
   changeStored,
@@ -16,7 +16,7 @@ import {
   togglePoints,
 } from './checkout.js'
 import { kindInWords, usesInWords } from './extras.js'
-import { draft, edit, isPaying, isWalkIn, maySpend, payingExtra, sale, slot, spendable } from './sale.js'
+import { draft, edit, isCardLimited, isPaying, isWalkIn, maySpend, payingExtra, sale, slot, spendable } from './sale.js'
 import { shortMoney } from './tiles.js'
 
 export const TENDERS = [['cash', 'F1'], ['wechat', 'F2'], ['alipay', 'F3'], ['bank_card', 'F4'], ['other']]
@@ -64,7 +64,7 @@ const Link = ({ text, act }) => html`<${Button} text=${text} kind="link" disable
 
 const CardShare = () => html`<${Share}
   icon="stored_value"
-  name=${tenderName('stored_value')}
+  name=${word('tender', 'stored_value')}
   hint=${storedValueHint()}
   amount=${money(sale.plan.stored)}
   action=${spendable() > 0 && html`<${Link} text=${t('修改', 'Edit')} act=${changeStored} />`}
@@ -81,7 +81,7 @@ function UseShare() {
 function Shares() {
   const received = ({ type, amount, change }, at) => html`<${Share}
     icon=${type}
-    name=${tenderName(type)}
+    name=${word('tender', type)}
     hint=${change > 0 ? t(`已收，应找零 ${money(change)}`, `Received; change ${money(change)}`) : t('已收', 'Received')}
     amount=${money(amount)}
     action=${html`<${Link} text=${t('退还', 'Hand back')} act=${() => handBack(at)} />`}
@@ -100,7 +100,7 @@ function Tenders() {
     key,
   ]) => html`<button type="button" aria-pressed=${due > 0 && sale.tender === type} onClick=${() => chooseTender(type)}>
     <${Icon} of=${type} />
-    <span>${tenderName(type)}</span>
+    <span>${word('tender', type)}</span>
     ${key && html`<${Key} name=${key} />`}
   </button>`
   return html`<div class="stack">
@@ -160,6 +160,14 @@ const Terminal = () => html`<div class="stack">
   </p>
 </div>`
 
+const CardLimit = ({ plan: { stored, due } }) => html`<p class="banner limited" role="status">
+  ${t(
+    `此卡目前在本店可付 ${money(stored)}，其余余额暂时调取不到。还差 ${money(due)}，请选择其他支付方式。`,
+    `The card can pay ${money(stored)} here now; the rest of its balance is out of reach. ` +
+      `Choose another tender for ${money(due)}.`,
+  )}
+</p>`
+
 function Contents() {
   if (sale.searches.length > 0)
     return html`<p class="empty" aria-busy="true">${t('正在查找会员…', 'Looking for the member…')}</p>`
@@ -171,6 +179,7 @@ function Contents() {
     return html`<p class="empty" aria-busy=${!sale.error}>${sale.error ? '' : t('正在计价…', 'Pricing…')}</p>`
   return html`<div class="contents">
     <${Shares} />
+    ${isCardLimited() && !sale.tender && !entry.error && html`<${CardLimit} plan=${sale.plan} />`}
     ${(sale.plan.due > 0 || sale.plan.stored > 0) && html`<${Tenders} />`}
     ${
       sale.plan.due > 0 &&

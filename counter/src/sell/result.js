@@ -5,7 +5,7 @@ import { Button, tendersInWords } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { warn } from '../parts/notice.js'
 import { Reprint } from '../print/print.js'
-import { count, html, money, t, tenderName } from '../shared.js'
+import { count, html, money, t, word } from '../shared.js'
 import { Figure } from './cart.js'
 import { extraOf, usesInWords } from './extras.js'
 import { discard, handBackInWords } from './held.js'
@@ -63,7 +63,7 @@ export function Paid() {
   const isUse = extraOf(answer)?.kind === 'use'
   const tenders = isUse ? [] : answer.tenders
   const roundedOff = ({ type, amount }) => (type === 'cash' && !answer.gives ? amount - inCash(amount) : 0)
-  const nameOf = tender => tenderName(tender.type) + roundingInWords(roundedOff(tender))
+  const nameOf = tender => word('tender', tender.type) + roundingInWords(roundedOff(tender))
   const rest = remainder()
   const what = rest && (rest.extras[0]?.name ?? t('商品', 'articles'))
   const next = rest ? t(`继续：${what}`, `Go on: ${what}`) : t('下一单', 'Next sale')

@@ -177,12 +177,23 @@ export async function readMember() {
 /* Without the card, only the PIN shows that the customer owns the account. */
 export const maySpend = () => Boolean(sale.cardNo || sale.member?.has_pin)
 
+/* The part of a card's total that is here, or that HQ can fetch from its holders. */
+export function reachable(total, here, holders) {
+  const offline = sum(holders.filter(holder => holder.offline_since && holder.amount))
+  return isOffline() ? here : Math.max(here, total - offline)
+}
+
 /* The stored value that the host can get hold of now. */
 export function spendable() {
   if (!maySpend()) return 0
   const { balance, available_here: here, held_elsewhere: elsewhere } = sale.member
-  const offline = sum(elsewhere.filter(holder => holder.offline_since && holder.amount))
-  return isOffline() ? valueOf(here) : Math.max(valueOf(here), valueOf(balance) - offline)
+  return reachable(valueOf(balance), valueOf(here), elsewhere)
+}
+
+/* Whether another tender must pay what the card would pay if all of its value were within reach. */
+export function isCardLimited() {
+  if (!sale.isPaying || !sale.plan || !sale.member || !maySpend() || cart().package) return false
+  return sale.plan.due > 0 && sale.plan.stored === spendable() && spendable() < valueOf(sale.member.balance)
 }
 
 const goods = () => ({
@@ -289,6 +300,9 @@ watch(
   () => JSON.stringify(payingExtra() && fieldsOf(payingExtra())),
   () => (sale.plan = null),
 )
+
+// The host never gets the sale that it would refuse. It counts a quote with the order's number as that refusal.
+watch(isCardLimited, is => is && call('POST', '/quotes', { ...cart(), order_no: slot.order.no }).catch(refusal))
 
 // The PIN serves only the orders that the customer saw when entering it.
 watch(

@@ -5,7 +5,7 @@ import { Button, Field, Keypad, readYuan } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { callPrinter, canPrint, openDrawerFor, printing } from '../print/print.js'
 import { noteShift, readSession, session } from '../session.js'
-import { html, money, t } from '../shared.js'
+import { html, money, t, word } from '../shared.js'
 import { printShift } from './slip.js'
 
 const REASON_MAX = 60
@@ -15,17 +15,10 @@ const RECORDED = mistake(
   'The earlier attempt was recorded, and cannot be changed. Go back and check it.',
 )
 
-const ACTION_NAMES = {
-  open: ['开班', 'Open a shift'],
-  cash_in: ['存入现金', 'Put cash in'],
-  cash_out: ['取出现金', 'Take cash out'],
-  close: ['交班', 'Close the shift'],
-}
-
 /* The form keeps its key while the outcome is unknown, so a second try records nothing twice. */
 async function send(form, body) {
   const post = approval => call('POST', '/shifts', { ...body, approval }, { key: form.key })
-  const about = () => [t(...ACTION_NAMES[body.action]), money(body.amount), body.reason].filter(Boolean).join(' · ')
+  const about = () => [word('shift_action', body.action), money(body.amount), body.reason].filter(Boolean).join(' · ')
   form.key ??= randomId()
   try {
     const shift = await withApproval(post, about)
@@ -72,7 +65,7 @@ export function openShift(isForOrder = false) {
         )
       : t('请清点钱箱中现有的现金；没有则输入 0。', 'Count the cash that is in the drawer now. Enter 0 if it is empty.')
   return ask({
-    title: () => t(...ACTION_NAMES.open),
+    title: () => word('shift_action', 'open'),
     action: () => t('开班', 'Open'),
     fields: { amount: '' },
     keys: countKeys,
@@ -108,7 +101,7 @@ function readMovement(form) {
 function isMeantAgain({ movements }, action, amount) {
   const same = movements.filter(one => one.action === action && one.amount === amount).at(-1)
   if (!same) return true
-  const about = () => [clock(same.at), t(...ACTION_NAMES[action]), money(amount), same.reason].join(' · ')
+  const about = () => [clock(same.at), word('shift_action', action), money(amount), same.reason].join(' · ')
   return ask({
     title: () => t('再记一笔相同的金额？', 'Record the same amount again?'),
     action: () => t('再记一笔', 'Yes, record it again'),
@@ -139,7 +132,7 @@ async function sendMovement(form, shift, action) {
 /* `action` is `cash_in` or `cash_out`. */
 export const moveCash = (shift, action) =>
   ask({
-    title: () => t(...ACTION_NAMES[action]),
+    title: () => word('shift_action', action),
     action: () => t('确定', 'OK'),
     fields: { amount: '', reason: '' },
     body: form => html`<div class="pad">

@@ -5,7 +5,7 @@ import { Button } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
 import { Refusal, warn } from '../parts/notice.js'
 import { health, readSession, session, staffName } from '../session.js'
-import { count, html, money, ref, shallowRef, t, tenderName, watch } from '../shared.js'
+import { count, html, money, ref, shallowRef, t, watch, word } from '../shared.js'
 import { closeShift } from './actions.js'
 import { Slip, slipTitle, whoAndWhen } from './slip.js'
 
@@ -90,7 +90,7 @@ function Tables({ totals: { tenders, staff } }) {
   const [sales, topUps] = [t('消费', 'Sales'), t('充值', 'Top-ups')]
   const byTender = html`<${Table}
     heads=${[t('支付方式', 'Tender'), sales, topUps, t('退款', 'Refunds'), t('合计', 'Net')]}
-    rows=${tenders.map(one => [tenderName(one.tender), one.sales, one.top_ups, -one.refunds, one.net])}
+    rows=${tenders.map(one => [word('tender', one.tender), one.sales, one.top_ups, -one.refunds, one.net])}
   />`
   const byStaff = html`<${Table}
     heads=${[t('员工业绩', 'Staff'), t('服务与商品', 'Services and goods'), topUps]}

@@ -4,7 +4,7 @@ import { articleName, articleOfSku } from '../catalog.js'
 import { Button } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { warning } from '../parts/notice.js'
-import { STOCK_ACTIONS, html, pieces, signedPieces, t } from '../shared.js'
+import { html, pieces, signedPieces, t, word } from '../shared.js'
 import { levelOf } from './levels.js'
 import {
   PIECE,
@@ -66,8 +66,8 @@ export function Lines() {
   const isSending = slot.order.phase === 'sending'
   const others = slot.others().length
   const resume = t('取单', 'Resume') + (others > 0 ? ` (${others})` : '')
-  return html`<section class="cart unfolded" aria-label=${STOCK_ACTIONS[action]()} aria-busy=${isSending}>
-    <p class="member nobody"><b>${STOCK_ACTIONS[action]()}</b><small>${summary(lines)}</small></p>
+  return html`<section class="cart unfolded" aria-label=${word('stock_action', action)} aria-busy=${isSending}>
+    <p class="member nobody"><b>${word('stock_action', action)}</b><small>${summary(lines)}</small></p>
     <ul class="lines">
       ${lines.map(line => html`<${Line} key=${line.sku} line=${line} />`)}
       ${isEmpty && html`<li class="hint">${HINTS[action]()}</li>`}
@@ -103,7 +103,7 @@ export function Recorded() {
   )
   return html`<section class="panel outcome paid">
     <span class="mark"><${Icon} of="done" /></span>
-    <h2 role="status">${t(`${STOCK_ACTIONS[action]()}已记录`, `${STOCK_ACTIONS[action]()} recorded`)}</h2>
+    <h2 role="status">${t(`${word('stock_action', action)}已记录`, `${word('stock_action', action)} recorded`)}</h2>
     <p>${summary(lines)}<small>${txn}</small></p>
     ${text(lines) !== text(draft().lines) && html`<p class="banner down" role="alert">${earlier}</p>`}
     <${Button} text=${t('继续', 'Continue')} kind="primary" shortcut="Space" act=${dismiss} />

@@ -4,7 +4,7 @@ import { articleName, articleOfSku } from '../catalog.js'
 import { createSlot, readDrafts } from '../drafts.js'
 import { Button, Field, Keypad } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
-import { STOCK_ACTIONS, html, pieces, reactive, signedPieces, t } from '../shared.js'
+import { html, pieces, reactive, signedPieces, t, word } from '../shared.js'
 import { levelOf, readLevels } from './levels.js'
 
 export const PIECE = 1000
@@ -150,7 +150,7 @@ async function confirm(order) {
   const isWriteOff = action === 'write_off'
   const label = () => (isWriteOff ? t('报损原因', 'Reason') : t('备注（可不填）', 'Note (optional)'))
   const reason = await ask({
-    title: () => `${STOCK_ACTIONS[action]()} · ${summary(lines)}`,
+    title: () => `${word('stock_action', action)} · ${summary(lines)}`,
     action: () => t('确认提交', 'Yes, record'),
     isRisky: moved.length > 0,
     fields: { reason: '' },
@@ -191,7 +191,7 @@ export async function discard() {
 
 const HeldRecord = ({ of, choose }) => html`<button type="button" onClick=${() => choose(of)}>
   <span>
-    <b>${STOCK_ACTIONS[of.data.order.action]()} · ${summary(of.data.order.lines)}</b>
+    <b>${word('stock_action', of.data.order.action)} · ${summary(of.data.order.lines)}</b>
     <small>${of.saved_at.slice(5, 10)} ${clock(of.saved_at)} · ${t(`${of.lane} 号收银台`, `Lane ${of.lane}`)}</small>
   </span>
 </button>`

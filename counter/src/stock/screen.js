@@ -7,7 +7,6 @@ import { TopBar } from '../parts/frame.js'
 import { clearNotice, warn, warning } from '../parts/notice.js'
 import { SearchField, searchInput } from '../parts/search-field.js'
 import {
-  STOCK_ACTIONS,
   computed,
   count,
   html,
@@ -19,6 +18,7 @@ import {
   ref,
   t,
   watch,
+  word,
 } from '../shared.js'
 import { areLevelsStale, articlesWith, levelOf, levels, readLevels, saleState, showArticle } from './levels.js'
 import { Lines, Recorded, Unknown, dismiss } from './lines.js'
@@ -91,7 +91,7 @@ const Actions = () => html`<div class="chips">
       aria-pressed=${draft().action === action}
       onClick=${warning(() => setAction(action))}
     >
-      <span>${action ? STOCK_ACTIONS[action]() : t('查库存', 'Levels')}</span>
+      <span>${action ? word('stock_action', action) : t('查库存', 'Levels')}</span>
       <${Key} name=${key} />
     </button>`,
   )}

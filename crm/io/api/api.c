@@ -3,7 +3,6 @@
 #include <sodium.h>
 #include <string.h>
 
-#include "common/core/ids.h"
 #include "common/io/http/crm_headers.h"
 #include "common/io/log.h"
 #include "crm/io/api/errors.h"
@@ -51,18 +50,6 @@ void api_refuse(struct http_request *req, const char *error)
 	json_decref(en);
 }
 
-bool api_check_account(struct http_request *req, const char *text, char ret[ACCOUNT_HEX_BYTES])
-{
-	uint8_t id[ACCOUNT_ID_BYTES];
-
-	if (account_parse(text, id) < 0) {
-		api_reply_error(req, CODE_NOT_FOUND, "id", NULL);
-		return false;
-	}
-	sodium_bin2hex(ret, ACCOUNT_HEX_BYTES, id, sizeof(id));
-	return true;
-}
-
 void api_reply_failed(struct http_request *req, int err, const char *message)
 {
 	char first_line[LOG_VALUE_BYTES]; /* PostgreSQL's further lines may quote a row */
@@ -77,44 +64,14 @@ void api_reply_failed(struct http_request *req, int err, const char *message)
 		api_reply_error(req, CODE_INTERNAL, NULL, NULL);
 }
 
-bool api_check_written(struct http_request *req, int err, const PGresult *rows, const char *message)
+json_t *api_written(const PGresult *rows)
 {
-	if (err != 0)
-		api_reply_failed(req, err, message);
-	else if (PQntuples(rows) == 0)
-		api_reply_error(req, CODE_NOT_FOUND, "id", NULL);
-	else if (PQnfields(rows) > 1 && !pg_null(rows, 0, 1))
-		api_refuse(req, pg_text(rows, 0, 1));
-	else
-		return true;
-	return false;
-}
-
-void api_reply_written(void *req, int err, const PGresult *rows, const char *message)
-{
-	if (api_check_written(req, err, rows, message))
-		http_reply(req, 200, pg_text(rows, 0, 0), (size_t)PQgetlength(rows, 0, 0));
-}
-
-void api_answer(struct crmd *d, struct http_request *req, const char *sql, int n_params,
-		const char *const *values)
-{
-	db_query(d->reader, sql, n_params, values, api_reply_written, req);
+	return json_loads(pg_text(rows, 0, 0), 0, NULL);
 }
 
 static const char *header_or_empty(const struct http_request *req, const char *name)
 {
 	return http_header(req, name) != NULL ? http_header(req, name) : "";
-}
-
-const char *api_who(const struct http_request *req)
-{
-	return header_or_empty(req, CRM_USER_HEADER);
-}
-
-const char *api_regions(const struct http_request *req)
-{
-	return header_or_empty(req, CRM_REGIONS_HEADER);
 }
 
 static bool is_from_hq(const struct crmd *d, const struct http_request *req)
@@ -128,40 +85,49 @@ static bool is_from_hq(const struct crmd *d, const struct http_request *req)
 	       len == sizeof(key) && sodium_memcmp(key, d->credentials.key, sizeof(key)) == 0;
 }
 
-/* PostgreSQL would raise an error for an argument that is not UTF-8. */
-static bool is_match(const struct route *r, const struct http_request *req, struct http_match *ret)
+void via_reader(struct call *c, const struct bound_statement *s, db_callback done)
 {
-	bool matches;
+	db_query(c->d->reader, s->sql, s->n_values, s->values, done, c);
+}
 
-	memset(ret, 0, sizeof(*ret));
-	matches = strcmp(r->method, http_method(req)) == 0 &&
-		  http_path_match(http_path(req), r->pattern, ret);
-	for (size_t i = 0; matches && i < HTTP_MATCH_MAX; i++) {
-		json_t *text = json_string(ret->arg[i]);
+static void on_reply(struct http_request *req, int status, const char *body, size_t len)
+{
+	struct call *c = http_data(req);
 
-		matches = text != NULL;
-		json_decref(text);
-	}
-	return matches;
+	(void)status;
+	(void)body;
+	(void)len;
+	call_release(c, c->d->loop);
+}
+
+static void start_call(struct crmd *d, struct http_request *req, const struct route *r)
+{
+	static const struct call_errors own_errors = { api_reply_failed, api_refuse };
+	struct call *c = call_create(req, r, &own_errors, header_or_empty(req, CRM_USER_HEADER),
+				     header_or_empty(req, CRM_REGIONS_HEADER));
+
+	c->d = d;
+	http_set_data(req, c);
+	http_watch_reply(req, on_reply);
+	if (call_check(c))
+		r->handler(c);
 }
 
 void api_on_request(void *ctx, struct http_request *req)
 {
 	struct crmd *d = ctx;
-	const struct route *r = d->routes;
-	struct http_match m;
+	enum code why_not;
+	const struct route *r = route_find(d->routes, req, &why_not);
 
 	if (monitor_on_request(&d->monitor, req))
 		return;
-	while (r->method != NULL && !is_match(r, req, &m))
-		r++;
 	http_set_known(req, is_from_hq(d, req));
 	if (!is_from_hq(d, req))
 		api_reply_error(req, CODE_UNAUTHORIZED, NULL, NULL);
-	else if (r->method == NULL)
+	else if (r == NULL)
 		api_reply_error(req, CODE_NOT_FOUND, NULL, NULL);
-	else if (instance_trouble() != NULL && r->handler != api_examine)
+	else if (instance_trouble() != NULL && strcmp(r->pattern, "/v1/doctor") != 0)
 		api_refuse(req, "crm_unavailable");
 	else
-		r->handler(d, req, &m);
+		start_call(d, req, r);
 }

@@ -1,8 +1,9 @@
 -- name: show_calendar(store, now)
-SELECT crm.calendar_json(@store, @now::timestamptz), CASE WHEN NOT crm.has_premises(@store) THEN 'no_such_store' END
+SELECT crm.calendar_json(@store, @now::timestamptz),
+	CASE WHEN NOT crm.has_premises(@store) THEN 'no_such_store' END AS error
 
--- name: save_calendar(store, terms, now)
-SELECT answer, error FROM crm.save_calendar(@store, @terms::jsonb, @now::timestamptz)
+-- name: save_calendar(store, request_body, now)
+SELECT answer, error FROM crm.save_calendar(@store, @request_body::jsonb, @now::timestamptz)
 
 -- name: list_day(store, day, now)
 -- A store's appointments on a day, which is today if @day is null.
@@ -11,7 +12,7 @@ SELECT jsonb_build_object('items', ARRAY(
 	FROM coalesce(@day::date, @now::timestamptz::date) day
 	JOIN crm.appointment a ON a.store = @store AND a.starts_at >= day AND a.starts_at < day + 1
 	ORDER BY a.starts_at, a.id
-)), CASE WHEN @store NOT IN (SELECT store FROM book.store_status) THEN 'no_such_store' END
+))
 
 -- name: list_of_member(account)
 -- A member's latest 1,000 appointments, the latest first.
@@ -23,16 +24,16 @@ SELECT jsonb_build_object('items', ARRAY(
 	LIMIT 1000
 ))
 
--- name: book(account, wish, who, now)
-SELECT answer, error FROM crm.book(@account::uuid, @wish::jsonb, @who, @now::timestamptz)
+-- name: book_appointment(account, request_body, caller, now)
+SELECT answer, error FROM crm.book(@account::uuid, @request_body::jsonb, @caller, @now::timestamptz)
 
--- name: mark(id, state, note, who, now)
+-- name: mark(id, state, note, caller, now)
 SELECT answer, error
-FROM crm.mark(@id, @state, NULL, NULL, decode(@note, 'hex'), @who, @now::timestamptz)
+FROM crm.mark(@id, @state, NULL, NULL, decode(@note, 'hex'), @caller, @now::timestamptz)
 WHERE error IS DISTINCT FROM 'not_found'
 
--- name: lift_flag(account, who)
+-- name: lift_flag(account, caller)
 -- No row: the follower does not know the account.
 SELECT json_build_object('account', crm.format_account(m.account), 'has_no_show_flag', false)
-FROM crm.member m, crm.lift_flag(@account::uuid, @who)
+FROM crm.member m, crm.lift_flag(@account::uuid, @caller)
 WHERE m.account = (SELECT book.remaining_account(@account::uuid))

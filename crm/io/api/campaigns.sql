@@ -1,15 +1,14 @@
--- name: preview(terms, at)
+-- name: preview_campaign(request_body, id, segment, now)
 -- What the approver sees of a campaign whose terms HQ has checked, or the error that forbids it. A segment that was
 -- approved before is not checked again, so its campaign can be resumed after the rules have dropped a tier.
-SELECT CASE WHEN obstacle IS NULL THEN crm.preview_campaign(@terms::jsonb, book.day_of(@at::timestamptz)) END, obstacle
-FROM coalesce(crm.template_obstacle(@terms::jsonb), (
-	SELECT crm.segment_obstacle(@terms::jsonb->'segment')
-	WHERE NOT EXISTS (
-		SELECT FROM crm.campaign WHERE id = @terms::jsonb->>'id' AND terms->'segment' = @terms::jsonb->'segment'
-	)
-)) obstacle
+SELECT CASE WHEN error IS NULL THEN crm.preview_campaign(@request_body::jsonb, book.day_of(@now::timestamptz)) END,
+	error
+FROM coalesce(crm.template_obstacle(@request_body::jsonb), (
+	SELECT crm.segment_obstacle(@segment::jsonb)
+	WHERE NOT EXISTS (SELECT FROM crm.campaign WHERE id = @id AND terms->'segment' = @segment::jsonb)
+)) error
 
--- name: show_campaign(id, at)
+-- name: show_campaign(id, now)
 -- The answer to `GET /v1/crm/campaigns/{id}`.
 SELECT jsonb_build_object(
 	'id', c.id,
@@ -23,6 +22,7 @@ SELECT jsonb_build_object(
 	'searched_on', c.searched_on,
 	'candidate_count', e.candidates, 'waiting_count', e.waiting, 'unreachable_count', e.unreachable,
 	'control_count', e.control, 'treated_count', e.due + e.done, 'due_count', e.due, 'reward_count', c.rewards,
+	'undone_count', e.undone,
 	'refusals', (
 		SELECT coalesce(jsonb_agg(r ORDER BY reason), '[]')
 		FROM (
@@ -36,7 +36,7 @@ SELECT jsonb_build_object(
 		SELECT coalesce(jsonb_agg(m ORDER BY state, reason), '[]')
 		FROM (SELECT state, reason, count(*) FROM crm.outbox WHERE campaign = c.id GROUP BY state, reason) m
 	),
-	'effect', crm.campaign_effect(c.id, book.day_of(@at::timestamptz))
+	'effect', crm.campaign_effect(c.id, book.day_of(@now::timestamptz))
 )
 FROM crm.campaign c
 CROSS JOIN LATERAL (
@@ -44,7 +44,7 @@ CROSS JOIN LATERAL (
 		count(*) FILTER (WHERE state = 'waiting') AS waiting,
 		count(*) FILTER (WHERE state = 'unreachable') AS unreachable,
 		count(*) FILTER (WHERE state = 'control') AS control, count(*) FILTER (WHERE state = 'due') AS due,
-		count(*) FILTER (WHERE state = 'done') AS done
+		count(*) FILTER (WHERE state = 'done') AS done, count(*) FILTER (WHERE is_undone) AS undone
 	FROM crm.enrolment
 	WHERE campaign = c.id
 ) e

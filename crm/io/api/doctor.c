@@ -111,11 +111,11 @@ static void check_payments(json_t *f, const struct crmd *d)
 					(long long)(amount % 100)));
 }
 
-void api_examine(struct crmd *d, struct http_request *req, const struct http_match *m)
+void call_examine(struct call *c)
 {
+	const struct crmd *d = c->d;
 	json_t *f = json_array();
 
-	(void)m;
 	check_instance(f, instance_get());
 	check_standby(f);
 	check_messages(f, d);
@@ -127,7 +127,7 @@ void api_examine(struct crmd *d, struct http_request *req, const struct http_mat
 	check_payments(f, d);
 	renewal_monitor_examine(f);
 	(void)doctor_check_secrets(f, d->data_dir, daemon_crm.secrets);
-	api_reply(req, 200, json_pack("{s:o}", "findings", f));
+	call_reply(c, json_pack("{s:o}", "findings", f));
 }
 
 static size_t check(void *ctx, struct monitor_check ret[MONITOR_CHECKS_MAX])

@@ -15,6 +15,13 @@
 	X("no_such_tier", 400, \
 	  "最新的规则中没有这个等级，也没有会员属于该等级。", \
 	  "The newest rule set has no such tier, and no member has it.") \
+	X("resource_replaced", 409, \
+	  "被删除的员工或房间还有预约。如果只是改名，请使用“改名”（renamed）；否则请分两次保存，先添加再删除。", \
+	  "A removed employee or room has appointments. If only the name is new, use Rename (renamed). " \
+	  "Otherwise save twice: first add, then remove.") \
+	X("resource_overlaps", 409, \
+	  "新旧两个名称下有时间重叠的预约，请先取消其中一个。", \
+	  "The old name and the new one have appointments at the same time. Cancel one of them first.") \
 	X("no_such_store", 400, \
 	  "没有这个门店。tribctl store list 可列出门店编号。", \
 	  "There is no such store. tribctl store list shows the stores' codes.") \
@@ -35,9 +42,12 @@
 	  "This payment was not credited, so it cannot be refunded. Money that cannot be credited is refunded " \
 	  "automatically.") \
 	X("payment_too_old", 409, \
-	  "支付已超过 360 天，无法原路退回。请改为办理退卡或人工调整。", \
-	  "The gateways do not refund a payment that is more than 360 days old. Close the card, or adjust its " \
-	  "balance.") \
+	  "支付已超过 360 天，无法原路退回。可改由总部支付：退次卡、退卡销户，或使用 tribctl store refund。", \
+	  "The gateways do not refund a payment that is more than 360 days old. HQ can pay instead: cancel the " \
+	  "package, close the account, or use tribctl store refund.") \
+	X("account_closed", 409, \
+	  "该账户已销户，余额已由总部退还。", \
+	  "This account is closed, and HQ has paid its value out.") \
 	X("too_many_tags", 409, \
 	  "每位会员最多 20 个标签，请先移除一个。", \
 	  "A member can have at most 20 tags; remove one first.") \
@@ -89,7 +99,7 @@
 	  "A parameter cannot have a line break or another control character.") \
 	X("campaign_needs_marketing", 400, \
 	  "该活动须使用 marketing 类模板。只有不带奖励、回访和满意度调查的到期提醒、交易通知可以使用 service 类模板。", \
-	  "This campaign needs a marketing template. Only expiry, sale and top_up without a reward, follow-up or " \
+	  "This campaign needs a marketing template. Only expiry and orders without a reward, follow-up or " \
 	  "survey may use a service template.") \
 	X("campaign_lacks_parameter", 400, \
 	  "该活动无法提供模板的这个参数，请对照营销活动指南中的参数说明。", \

@@ -21,10 +21,10 @@ FROM (
 	LIMIT @limit::int4
 ) f
 
--- name: close_follow_up(id, who)
+-- name: close_follow_up(id, caller)
 -- A repeated call changes nothing. It returns no note, because HQ's log of this call does not name the account.
 UPDATE crm.follow_up
-SET closed_at = coalesce(closed_at, now()), closed_by = coalesce(closed_by, @who)
+SET closed_at = coalesce(closed_at, now()), closed_by = coalesce(closed_by, @caller)
 WHERE id = @id::int8
 RETURNING json_build_object('id', id, 'closed_by', closed_by)
 
@@ -35,7 +35,7 @@ SELECT jsonb_build_object('items', coalesce(jsonb_agg({FOLLOW_UP} ORDER BY f.clo
 FROM crm.follow_up f
 WHERE f.account = ANY ((SELECT book.kin(@account::uuid))::uuid[])
 
--- name: add_note(account, note, due_on, who, now)
+-- name: add_note(account, note, due_on, caller, now)
 -- No row: the follower does not know the account. A member's notes are listed at once, so there are at most 1,000.
 WITH member AS (
 	SELECT account, coalesce(last_store, home_store) AS store, book.is_forgotten(account) AS is_forgotten
@@ -44,13 +44,14 @@ WITH member AS (
 ),
 added AS (
 	INSERT INTO crm.follow_up AS f (account, store, opened_on, note, written_by, due_on, closed_at)
-	SELECT m.account, m.store, book.day_of(@now::timestamptz), decode(@note, 'hex'), @who, @due_on::date,
+	SELECT m.account, m.store, book.day_of(@now::timestamptz), decode(@note, 'hex'), @caller, @due_on::date,
 		CASE WHEN @due_on::date IS NULL THEN now() END
 	FROM member m
 	WHERE NOT m.is_forgotten
 		AND (SELECT count(*) FROM crm.follow_up WHERE account = m.account AND note IS NOT NULL) < 1000
 	RETURNING {FOLLOW_UP} AS answer
 )
-SELECT a.answer, CASE WHEN is_forgotten THEN 'member_forgotten' WHEN a.answer IS NULL THEN 'too_many_notes' END
+SELECT a.answer,
+	CASE WHEN is_forgotten THEN 'member_forgotten' WHEN a.answer IS NULL THEN 'too_many_notes' END AS error
 FROM member
 LEFT JOIN added a ON true

@@ -1,24 +1,18 @@
 /* API: the event feed with its readers, and webhook endpoints. */
 #include <sodium.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/core/ledger/kinds.h"
 #include "common/io/client/public_address.h"
+#include "common/io/http/body_member.h"
 #include "common/io/http/crm_headers.h"
 #include "common/io/rules/rule_file.h"
-#include "common/io/xalloc.h"
 #include "crm/io/api/routes.h"
 #include "crm/io/events/revoked.h"
 #include "crm/io/events/webhooks.h"
 #include "crm/io/api/integrations.sql.h"
 
-#define PAGE_MAX 1000
-#define TYPES_MAX 64
 #define TOKEN_BYTES 32
-#define NUMBER_BYTES 24
-
-static const struct body_text name_text = { 1, 40, BODY_NAME };
 
 #define X(NUMBER, name) "entry." #name,
 static const char *const event_types[] = { KINDS(X) "member.stage_changed",
@@ -33,22 +27,6 @@ static const char *const event_types[] = { KINDS(X) "member.stage_changed",
 					   NULL };
 #undef X
 
-/* A request that waits for the database. */
-struct call {
-	struct crmd *d;
-	struct http_request *req;
-	char token[2 * TOKEN_BYTES + 1]; /* of a new reader */
-};
-
-static struct call *call_create(struct crmd *d, struct http_request *req)
-{
-	struct call *c = xcalloc(1, sizeof(*c));
-
-	c->d = d;
-	c->req = req;
-	return c;
-}
-
 static bool is_among(const char *word, const char *const *words)
 {
 	while (*words != NULL && strcmp(*words, word) != 0)
@@ -56,117 +34,77 @@ static bool is_among(const char *word, const char *const *words)
 	return *words != NULL;
 }
 
-/* Write a query argument for a statement. False: it is invalid, and the request has been answered. */
-static bool read_number(struct http_request *req, const char *name, int64_t min, int64_t max,
-			int64_t fallback, char ret[NUMBER_BYTES])
+/* Answer with what the statement has written, and with a new reader's token, or the secret of the column `salt`. */
+static void on_changed(struct call *c, const PGresult *rows)
 {
-	int64_t n = api_query_number(req, name, min, max, fallback);
-
-	snprintf(ret, NUMBER_BYTES, "%lld", (long long)n);
-	if (n < 0)
-		api_reply_error(req, CODE_BAD_VALUE, name, NULL);
-	return n >= 0;
-}
-
-/* Answer with what the statement has written, and with the token, or the secret whose salt is the third column. */
-static void on_changed(void *ctx, int err, const PGresult *rows, const char *message)
-{
-	struct call *c = ctx;
+	json_t *answer = api_written(rows);
+	int salt = PQfnumber(rows, "salt");
 	char secret[WEBHOOK_SECRET_TEXT_BYTES];
 
-	if (api_check_written(c->req, err, rows, message)) {
-		json_t *answer = json_loads(pg_text(rows, 0, 0), 0, NULL);
-
-		if (c->token[0] != '\0')
-			(void)json_object_set_new(answer, "token", json_string(c->token));
-		if (PQnfields(rows) > 2) {
-			webhook_secret(pg_text(rows, 0, 2), secret);
-			(void)json_object_set_new(answer, "secret", json_string(secret));
-		}
-		api_reply(c->req, 200, answer);
+	if (call_has(c, "token"))
+		(void)json_object_set(answer, "token", call_json(c, "token"));
+	if (salt >= 0) {
+		webhook_secret(pg_text(rows, 0, salt), secret);
+		(void)json_object_set_new(answer, "secret", json_string(secret));
 	}
+	call_reply(c, answer);
+}
+
+static void wake_webhooks(struct call *c)
+{
 	webhooks_wake(c->d);
-	free(c);
+}
+
+static void change(struct call *c, struct statement s)
+{
+	c->after_query = wake_webhooks;
+	call_query_row(c, via_reader, s, on_changed);
 }
 
 /* The id is noted in the data folder before its row goes, so a crash in between leaves it revoked. */
-static void on_found(void *ctx, int err, const PGresult *rows, const char *message)
+static void on_found(struct call *c, const PGresult *rows)
 {
-	struct call *c = ctx;
-
-	if (!api_check_written(c->req, err, rows, message)) {
-		free(c);
-	} else if (revoked_add(c->d, pg_text(rows, 0, 0)) < 0) {
+	call_set_text(c, "id", pg_text(rows, 0, 0));
+	if (revoked_add(c->d, call_text(c, "id")) < 0)
 		api_reply_failed(c->req, ERR_IO, "the data folder cannot be written");
-		free(c);
-	} else {
-		db_query(c->d->reader, remove_integration_sql, 1,
-			 (const char *const[]){ pg_text(rows, 0, 0) }, on_changed, c);
-	}
-}
-
-static void remove_named(struct crmd *d, struct http_request *req, const char *sql,
-			 const char *name)
-{
-	struct json_body b;
-
-	api_open_body(req, &b);
-	if (api_check_body(req, &b))
-		db_query(d->reader, sql, 1, &name, on_found, call_create(d, req));
-	body_finish(&b);
+	else
+		change(c, STATEMENT(remove_integration));
 }
 
 /* ---- the feed ---- */
 
-void api_read_events(struct crmd *d, struct http_request *req, const struct http_match *m)
+static void via_feed(struct call *c, const struct bound_statement *s, db_callback done)
 {
-	const char *unknown =
-		http_query_unknown(req, (const char *const[]){ "after", "limit", NULL });
-	char after[NUMBER_BYTES], limit[NUMBER_BYTES];
-
-	(void)m;
-	if (unknown != NULL)
-		api_reply_error(req, CODE_UNKNOWN_FIELD, unknown, NULL);
-	else if (read_number(req, "after", 0, INT64_MAX, 0, after) &&
-		 read_number(req, "limit", 1, PAGE_MAX, PAGE_MAX, limit))
-		db_query(d->feed, read_events_sql, 4,
-			 (const char *const[]){ http_header(req, CRM_READER_HEADER), revoked_ids(),
-						strcmp(after, "0") != 0 ? after : NULL, limit },
-			 api_reply_written, req);
+	db_query(c->d->feed, s->sql, s->n_values, s->values, done, c);
 }
 
-void api_list_readers(struct crmd *d, struct http_request *req, const struct http_match *m)
+void call_read_events(struct call *c)
 {
-	(void)m;
-	api_answer(d, req, list_readers_sql, 1, (const char *const[]){ revoked_ids() });
+	call_set_text(c, "token", http_header(c->req, CRM_READER_HEADER));
+	call_set_text(c, "revoked", revoked_ids());
+	call_query_row(c, via_feed, STATEMENT(read_events), call_reply_row);
 }
 
-void api_add_reader(struct crmd *d, struct http_request *req, const struct http_match *m)
+void call_list_readers(struct call *c)
+{
+	call_set_text(c, "revoked", revoked_ids());
+	call_query_row(c, via_reader, STATEMENT(list_readers), call_reply_row);
+}
+
+void call_add_reader(struct call *c)
 {
 	uint8_t token[TOKEN_BYTES], hash[crypto_hash_sha256_BYTES];
-	char hex[2 * sizeof(hash) + 1];
-	struct json_body b;
-	const char *name;
 
-	(void)m;
-	api_open_body(req, &b);
-	name = body_text(&b.top, "name", BODY_REQUIRED, &name_text);
-	if (api_check_body(req, &b)) {
-		struct call *c = call_create(d, req);
-
-		randombytes_buf(token, sizeof(token));
-		sodium_bin2hex(c->token, sizeof(c->token), token, sizeof(token));
-		crypto_hash_sha256(hash, (const uint8_t *)c->token, strlen(c->token));
-		sodium_bin2hex(hex, sizeof(hex), hash, sizeof(hash));
-		db_query(d->reader, add_reader_sql, 3,
-			 (const char *const[]){ name, hex, api_who(req) }, on_changed, c);
-	}
-	body_finish(&b);
+	randombytes_buf(token, sizeof(token));
+	call_set_hex(c, "token", token, sizeof(token));
+	crypto_hash_sha256(hash, (const uint8_t *)call_text(c, "token"), 2 * sizeof(token));
+	call_set_hex(c, "token_hash", hash, sizeof(hash));
+	change(c, STATEMENT(add_reader));
 }
 
-void api_remove_reader(struct crmd *d, struct http_request *req, const struct http_match *m)
+void call_remove_reader(struct call *c)
 {
-	remove_named(d, req, find_reader_sql, m->arg[0]);
+	call_query_row(c, via_reader, STATEMENT(find_reader), on_found);
 }
 
 /* ---- webhooks ---- */
@@ -181,123 +119,79 @@ static bool has_part(CURLU *url, CURLUPart part, const char *value)
 	return has;
 }
 
-/* What a name resolves to is checked at each delivery (HC3). */
-static const char *read_url(const struct crmd *d, struct body_scope *s)
+/* What a name resolves to is checked at each delivery (HC3). False: the request has been answered. */
+static bool check_url(struct call *c)
 {
-	const char *text =
-		body_text(s, "url", BODY_REQUIRED, &(struct body_text){ 1, 500, BODY_PRINTABLE });
-	bool may_be_private = config_bool(d->config, "crm", "private_webhooks");
+	bool may_be_private = config_bool(c->d->config, "crm", "private_webhooks"),
+	     is_valid = false;
 	CURLU *url = curl_url();
 	char *host = NULL;
 
-	if (text != NULL && (curl_url_set(url, CURLUPART_URL, text, 0) != CURLUE_OK ||
-			     !(has_part(url, CURLUPART_SCHEME, "https") ||
-			       (may_be_private && has_part(url, CURLUPART_SCHEME, "http")))))
-		body_fail(s, "url", CODE_BAD_VALUE,
-			  "must be an address that begins with https://; "
-			  "http:// needs private_webhooks = yes in crm.conf");
-	else if (text != NULL && has_part(url, CURLUPART_USER, NULL))
-		body_fail(s, "url", CODE_BAD_VALUE,
-			  "must not have a user or a password; verify the signature instead");
+	if (curl_url_set(url, CURLUPART_URL, call_text(c, "url"), 0) != CURLUE_OK ||
+	    !(has_part(url, CURLUPART_SCHEME, "https") ||
+	      (may_be_private && has_part(url, CURLUPART_SCHEME, "http"))))
+		call_refuse(
+			c, CODE_BAD_VALUE, "url",
+			"须以 https:// 开头；使用 http:// 须在 crm.conf 中设置 private_webhooks = yes",
+			"must be an address that begins with https://; "
+			"http:// needs private_webhooks = yes in crm.conf");
+	else if (has_part(url, CURLUPART_USER, NULL))
+		call_refuse(c, CODE_BAD_VALUE, "url", "不能含有用户名或密码，请改为验证签名",
+			    "must not have a user or a password; verify the signature instead");
 	else if (!may_be_private && curl_url_get(url, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
 		 host_is_private(host))
-		body_fail(s, "url", CODE_BAD_VALUE,
-			  "must be on the public internet; "
-			  "a private address needs private_webhooks = yes in crm.conf");
+		call_refuse(c, CODE_BAD_VALUE, "url",
+			    "须为公网地址；使用内网地址须在 crm.conf 中设置 private_webhooks = yes",
+			    "must be on the public internet; "
+			    "a private address needs private_webhooks = yes in crm.conf");
+	else
+		is_valid = true;
 	curl_free(host);
 	curl_url_cleanup(url);
-	return text;
+	return is_valid;
 }
 
-/* Returns the list as JSON, which the caller frees. */
-static char *read_types(struct body_scope *s)
+static void check_types(struct body_scope *body)
 {
-	struct body_scope list;
-	size_t n = body_array(s, "types", BODY_REQUIRED, 1, TYPES_MAX, &list);
+	struct body_scope list = body_member(body, "types");
 
-	for (size_t i = 0; i < n; i++) {
-		const char *type =
-			body_item_text(&list, i, &(struct body_text){ 1, 64, BODY_PRINTABLE });
-
-		if (type != NULL && !is_among(type, event_types))
-			body_fail_item(
+	for (size_t i = 0; i < json_array_size(list.value); i++) {
+		if (!is_among(json_string_value(json_array_get(list.value, i)), event_types))
+			body_refuse_item(
 				&list, i, CODE_BAD_VALUE,
+				"须为事件类型（如 entry.sale），或 entry.*、member.*、*",
 				"must be a type of event such as entry.sale, or entry.*, member.* or *");
 	}
-	return n > 0 ? json_dumps(list.value, 0) : NULL;
 }
 
-void api_list_webhooks(struct crmd *d, struct http_request *req, const struct http_match *m)
+void call_list_webhooks(struct call *c)
 {
-	(void)m;
-	api_answer(d, req, list_webhooks_sql, 1, (const char *const[]){ revoked_ids() });
+	call_set_text(c, "revoked", revoked_ids());
+	call_query_row(c, via_reader, STATEMENT(list_webhooks), call_reply_row);
 }
 
-void api_add_webhook(struct crmd *d, struct http_request *req, const struct http_match *m)
+void call_add_webhook(struct call *c)
 {
-	struct json_body b;
-	const char *name, *url;
-	char *types;
-
-	(void)m;
-	api_open_body(req, &b);
-	name = body_text(&b.top, "name", BODY_REQUIRED, &name_text);
-	url = read_url(d, &b.top);
-	types = read_types(&b.top);
-	if (api_check_body(req, &b))
-		db_query(d->reader, add_webhook_sql, 4,
-			 (const char *const[]){ name, url, types, api_who(req) }, on_changed,
-			 call_create(d, req));
-	free(types);
-	body_finish(&b);
+	if (check_url(c) && call_check_with(c, check_types))
+		change(c, STATEMENT(add_webhook));
 }
 
-void api_remove_webhook(struct crmd *d, struct http_request *req, const struct http_match *m)
+void call_remove_webhook(struct call *c)
 {
-	remove_named(d, req, find_webhook_sql, m->arg[0]);
+	call_query_row(c, via_reader, STATEMENT(find_webhook), on_found);
 }
 
-void api_rotate_secret(struct crmd *d, struct http_request *req, const struct http_match *m)
+void call_rotate_secret(struct call *c)
 {
-	char hours[NUMBER_BYTES];
-	struct json_body b;
-
-	api_open_body(req, &b);
-	snprintf(hours, sizeof(hours), "%d",
-		 (int)body_int(&b.top, "overlap_hours", BODY_OPTIONAL, 0, 168, 24));
-	if (api_check_body(req, &b))
-		db_query(d->reader, rotate_secret_sql, 2, (const char *const[]){ m->arg[0], hours },
-			 on_changed, call_create(d, req));
-	body_finish(&b);
+	change(c, STATEMENT(rotate_secret));
 }
 
-void api_replay_webhook(struct crmd *d, struct http_request *req, const struct http_match *m)
+void call_replay_webhook(struct call *c)
 {
-	struct json_body b;
-	const char *from;
-
-	api_open_body(req, &b);
-	from = body_text(&b.top, "from", BODY_REQUIRED, &(struct body_text){ 1, 32, BODY_ANY });
-	if (from != NULL && rule_time_parse(from) < 0)
-		body_fail(&b.top, "from", CODE_BAD_VALUE,
-			  "must be a date such as 2026-12-01 or a time such as 2026-12-01T09:00");
-	if (api_check_body(req, &b))
-		db_query(d->reader, replay_webhook_sql, 2, (const char *const[]){ m->arg[0], from },
-			 on_changed, call_create(d, req));
-	body_finish(&b);
-}
-
-void api_list_deliveries(struct crmd *d, struct http_request *req, const struct http_match *m)
-{
-	const char *state = http_query(req, "state");
-	char limit[NUMBER_BYTES];
-
-	if (state != NULL &&
-	    !is_among(state, (const char *const[]){ "queued", "sending", "sent", "failed", NULL }))
-		api_reply_error(req, CODE_BAD_VALUE, "state",
-				json_pack("{s:s}", "detail",
-					  "must be queued, sending, sent or failed"));
-	else if (read_number(req, "limit", 1, PAGE_MAX, 50, limit))
-		api_answer(d, req, list_deliveries_sql, 3,
-			   (const char *const[]){ m->arg[0], state, limit });
+	if (rule_time_parse(call_text(c, "from")) < 0)
+		call_refuse(c, CODE_BAD_VALUE, "from",
+			    "须为日期（如 2026-12-01）或时间（如 2026-12-01T09:00）",
+			    "must be a date such as 2026-12-01 or a time such as 2026-12-01T09:00");
+	else
+		change(c, STATEMENT(replay_webhook));
 }

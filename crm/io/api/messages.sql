@@ -6,26 +6,29 @@ SELECT json_build_object('items', coalesce(json_agg(json_build_object(
 ) ORDER BY id COLLATE "C"), '[]'))
 FROM crm.template;
 
--- name: add_template(definition, who)
+-- name: show_template(template)
+SELECT definition FROM crm.template WHERE id = @template;
+
+-- name: add_template(request_body, caller)
 -- Adding the same template again is no error. The update changes nothing; it makes the statement return the old row.
 INSERT INTO crm.template AS t (id, class, definition, created_by)
-SELECT d->>'id', d->>'class', d, @who
-FROM CAST(@definition AS jsonb) d
+SELECT d->>'id', d->>'class', d, @caller
+FROM CAST(@request_body AS jsonb) d
 ON CONFLICT (id) DO UPDATE SET id = t.id
-RETURNING definition, CASE WHEN definition <> @definition::jsonb THEN 'template_exists' END;
+RETURNING definition, CASE WHEN definition <> @request_body::jsonb THEN 'template_exists' END AS error;
 
--- name: list_messages(account, campaign, state, before, most, now, policy)
+-- name: list_messages(account, campaign, state, cursor, limit, now, policy)
 -- A page of messages, the newest first. A null filter matches all. A message that waits for its hours is not updated
 -- for that, so its reason is computed here. A merge moves no message, so @account stands for its kin too.
 WITH page AS (
-	SELECT *, row_number() OVER (ORDER BY id DESC) > @most::integer AS is_beyond
+	SELECT *, row_number() OVER (ORDER BY id DESC) > @limit::integer AS is_beyond
 	FROM crm.outbox
-	WHERE account IS NOT NULL AND id < @before
+	WHERE account IS NOT NULL AND id < coalesce(nullif(@cursor::int8, 0), 1e18::int8)
 		AND (@account::uuid IS NULL OR account = ANY ((SELECT book.kin(@account))::uuid[]))
 		AND (@campaign::text IS NULL OR campaign = @campaign)
 		AND (@state::text IS NULL OR state = @state)
 	ORDER BY id DESC
-	LIMIT @most::integer + 1
+	LIMIT @limit::integer + 1
 )
 SELECT json_build_object(
 	'items', coalesce(json_agg(json_build_object(
@@ -42,6 +45,6 @@ SELECT json_build_object(
 )
 FROM page;
 
--- name: queue_test(who, account, template, channel, given, now)
+-- name: queue_test(caller, account, template, channel, parameters, now)
 SELECT json_build_object('id', message_id, 'state', 'queued'), error
-FROM crm.queue_test(@who, @account, @template, @channel, @given, @now);
+FROM crm.queue_test(@caller, @account, @template, @channel, @parameters, @now);

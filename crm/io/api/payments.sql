@@ -30,22 +30,23 @@ WHERE p.number = ANY (ARRAY(
 	LIMIT @limit::int4
 ))
 
--- name: begin_refund(account, number, cause, who, now)
+-- name: begin_refund(account, number, cause, caller, now)
 -- No row: the account has no such payment. A repeated call changes nothing. The gateways refund for a year; after that,
 -- the value would leave the card, and nothing would be paid.
 WITH begun AS (
 	UPDATE crm.payment p
 	SET state = 'refunding', step = 'refund', due_at = @now::timestamptz, waits_since = @now::timestamptz,
-		refunded_by = @who, cause = @cause, reason = NULL
+		refunded_by = @caller, cause = @cause, reason = NULL
 	WHERE number = @number AND account = ANY ((SELECT book.kin(@account::uuid))::uuid[]) AND state = 'credited'
-		AND created_at > @now::timestamptz - interval '360 days'
+		AND created_at > @now::timestamptz - interval '360 days' AND NOT book.is_closed(account)
 	RETURNING {PAYMENT} AS answer
 )
 SELECT coalesce((SELECT answer FROM begun), {PAYMENT}),
 	CASE
 		WHEN p.state IN ('created', 'paid', 'closed') THEN 'payment_not_credited'
+		WHEN p.state = 'credited' AND book.is_closed(p.account) THEN 'account_closed'
 		WHEN p.state = 'credited' AND p.created_at <= @now::timestamptz - interval '360 days'
 			THEN 'payment_too_old'
-	END
+	END AS error
 FROM crm.payment p
 WHERE number = @number AND account = ANY ((SELECT book.kin(@account::uuid))::uuid[])

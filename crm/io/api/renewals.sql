@@ -15,7 +15,7 @@ jsonb_build_object(
 	'attempted_at', crm.rfc3339(a.at), 'reason', coalesce(s.reason, p.reason, a.reason)
 )
 
--- name: list_renewals(account, view, cursor, most, now)
+-- name: list_renewals(account, view, cursor, limit, now)
 -- A page of subscriptions in the order of their ids, after the id @cursor. @account and @view may be null.
 WITH page AS (
 	SELECT s.id, {SUBSCRIPTION} AS item
@@ -32,11 +32,11 @@ WITH page AS (
 			ELSE true
 		END
 	ORDER BY s.id
-	LIMIT @most::integer
+	LIMIT @limit::integer
 )
 SELECT json_build_object(
 	'items', coalesce(json_agg(item ORDER BY id), '[]'),
-	'next', CASE WHEN count(*) = @most::integer THEN max(id) END
+	'next', CASE WHEN count(*) = @limit::integer THEN max(id) END
 )
 FROM page
 

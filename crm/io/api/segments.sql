@@ -2,7 +2,7 @@
 SELECT json_build_object(
 	'member_count', crm.count_segment(@conditions::jsonb, book.day_of(@now::timestamptz)),
 	'is_loading', is_loading
-), crm.segment_obstacle(@conditions::jsonb)
+), crm.segment_obstacle(@conditions::jsonb) AS error
 FROM crm.follower;
 
 -- name: list_segments(now)
@@ -12,7 +12,7 @@ SELECT json_build_object(
 )
 FROM crm.segment s;
 
--- name: save_segment(id, name, conditions, who, now)
+-- name: save_segment(id, name, conditions, caller, now)
 -- The list counts each segment, so there are at most 50.
 WITH checked AS (
 	SELECT CASE
@@ -22,14 +22,14 @@ WITH checked AS (
 ),
 saved AS (
 	INSERT INTO crm.segment AS s (id, name, conditions, saved_by)
-	SELECT @id::text, @name::text, @conditions::jsonb, @who::text
+	SELECT @id::text, coalesce(@name::text, @id), @conditions::jsonb, @caller::text
 	FROM checked
 	WHERE obstacle IS NULL
 	ON CONFLICT (id) DO UPDATE
 	SET name = excluded.name, conditions = excluded.conditions, saved_by = excluded.saved_by, saved_at = now()
 	RETURNING crm.segment_json(s, book.day_of(@now::timestamptz)) AS answer
 )
-SELECT (SELECT answer FROM saved), obstacle FROM checked;
+SELECT (SELECT answer FROM saved), obstacle AS error FROM checked;
 
--- name: remove_segment(id)
-DELETE FROM crm.segment WHERE id = @id::text RETURNING json_build_object('id', id);
+-- name: remove_segment(segment)
+DELETE FROM crm.segment WHERE id = @segment::text RETURNING json_build_object('id', id);

@@ -15,14 +15,16 @@ FROM crm.follower f;
 -- name: rebuild()
 SELECT json_build_object('is_loading', true) FROM crm.rebuild();
 
--- name: list_stages(regions)
+-- name: list_stages(caller_regions)
 -- Counts the members whose store is in the user's regions.
 WITH counts AS (
 	SELECT stage, count(*) AS members, count(*) FILTER (WHERE is_big) AS big,
 		count(*) FILTER (WHERE is_dormant) AS dormant
 	FROM crm.member
-	WHERE @regions::text = 'all' OR coalesce(last_store, home_store) IN (
-		SELECT store FROM book.store_status WHERE region::text = ANY (string_to_array(@regions::text, ','))
+	WHERE @caller_regions::text = 'all' OR coalesce(last_store, home_store) IN (
+		SELECT store
+		FROM book.store_status
+		WHERE region::text = ANY (string_to_array(@caller_regions::text, ','))
 	)
 	GROUP BY stage
 )
@@ -48,16 +50,16 @@ FROM (SELECT day, decile, members, risk, absent FROM crm.prediction ORDER BY day
 -- Shows the remaining account. No row: the follower does not know the account.
 SELECT crm.member_json(m) FROM crm.member m WHERE m.account = (SELECT book.remaining_account(@account::uuid));
 
--- name: change_tags(account, change)
--- `change` has the arrays `add` and `remove`. The lock comes first, so that two changes at once both count.
+-- name: change_tags(account, add, remove)
+-- Either list may be null. The lock comes first, so that two changes at once both count.
 WITH locked AS (
 	SELECT account, tags FROM crm.member WHERE account = (SELECT book.remaining_account(@account::uuid)) FOR UPDATE
 ),
 wanted AS (
 	SELECT account, cardinality(tags) AS had, ARRAY(
-		SELECT unnest(tags || crm.texts_of(@change::jsonb->'add'))
+		SELECT unnest(tags || crm.texts_of(@add::jsonb))
 		EXCEPT
-		SELECT unnest(crm.texts_of(@change::jsonb->'remove'))
+		SELECT unnest(crm.texts_of(@remove::jsonb))
 		ORDER BY 1
 	) AS tags
 	FROM locked
@@ -69,6 +71,6 @@ changed AS (
 	WHERE m.account = w.account AND cardinality(w.tags) <= greatest(20, w.had) -- a merge may bring more than 20
 	RETURNING crm.member_json(m) AS answer
 )
-SELECT c.answer, CASE WHEN c.answer IS NULL THEN 'too_many_tags' END
+SELECT c.answer, CASE WHEN c.answer IS NULL THEN 'too_many_tags' END AS error
 FROM wanted
 LEFT JOIN changed c ON true;

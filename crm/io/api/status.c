@@ -2,8 +2,8 @@
 #include "crm/io/api/routes.h"
 #include "crm/io/api/status.sql.h"
 
-void api_show_status(struct crmd *d, struct http_request *req, const struct http_match *m)
+void call_show_status(struct call *c)
 {
-	(void)m;
-	api_answer(d, req, show_status_sql, 1, (const char *const[]){ TRIB_VERSION });
+	call_set_text(c, "version", TRIB_VERSION);
+	call_query_row(c, via_reader, STATEMENT(show_status), call_reply_row);
 }

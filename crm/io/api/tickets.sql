@@ -1,5 +1,5 @@
 -- name: list_tickets(state, store, account, cursor, limit)
--- The next tickets before the id @cursor, the newest first. Each filter may be null.
+-- The next tickets before the id @cursor, the newest first. The first page has @cursor 0. Each filter may be null.
 SELECT jsonb_build_object(
 	'items', coalesce(jsonb_agg(crm.ticket_json(t) ORDER BY (t).id DESC), '[]'),
 	'next', CASE WHEN count(*) = @limit::int4 THEN min((t).id)::text END
@@ -7,7 +7,7 @@ SELECT jsonb_build_object(
 FROM (
 	SELECT x AS t
 	FROM crm.ticket x
-	WHERE x.id < @cursor::int8 AND (@state::text IS NULL OR x.state = @state)
+	WHERE x.id < coalesce(nullif(@cursor::int8, 0), 1e18::int8) AND (@state::text IS NULL OR x.state = @state)
 		AND (@store::text IS NULL OR x.store = @store)
 		AND (@account::uuid IS NULL OR x.account = ANY ((SELECT book.kin(@account))::uuid[]))
 	ORDER BY x.id DESC
@@ -17,22 +17,23 @@ FROM (
 -- name: show_ticket(id)
 SELECT crm.ticket_json(t) FROM crm.ticket t WHERE t.id = @id::int8
 
--- name: reply(id, who, sealed, digest, now)
+-- name: reply(id, caller, sealed, digest, now)
 -- No answer of a change has a text, because HQ's log of these calls does not name the account.
-SELECT json_build_object('id', id), crm.add_ticket_message(id, @who, decode(@sealed, 'hex'), @digest, @now)
+SELECT json_build_object('id', id),
+	crm.add_ticket_message(id, @caller, decode(@sealed, 'hex'), @digest, @now) AS error
 FROM crm.ticket
 WHERE id = @id::int8
 
--- name: take(id, who)
-UPDATE crm.ticket SET owner = @who WHERE id = @id::int8 RETURNING json_build_object('id', id, 'owner', owner)
+-- name: take_ticket(id, caller)
+UPDATE crm.ticket SET owner = @caller WHERE id = @id::int8 RETURNING json_build_object('id', id, 'owner', owner)
 
--- name: close_ticket(id, who)
+-- name: close_ticket(id, caller)
 UPDATE crm.ticket
-SET state = 'closed', waits_since = NULL, owner = coalesce(owner, @who)
+SET state = 'closed', waits_since = NULL, owner = coalesce(owner, @caller)
 WHERE id = @id::int8
 RETURNING json_build_object('id', id, 'owner', owner)
 
--- name: list_scores(regions, days, now)
+-- name: list_scores(caller_regions, days, now)
 -- The answers about the sales of the last days, for the stores in the user's regions.
 SELECT json_build_object('items', coalesce(json_agg(s ORDER BY s.store), '[]'))
 FROM (
@@ -40,10 +41,10 @@ FROM (
 		round(100.0 * count(*) FILTER (WHERE score >= 4) / count(*), 1) AS satisfied_percent
 	FROM crm.survey
 	WHERE score IS NOT NULL AND sold_at > @now::timestamptz - make_interval(days => @days::int4)
-		AND (@regions::text = 'all' OR store IN (
+		AND (@caller_regions::text = 'all' OR store IN (
 			SELECT store
 			FROM book.store_status
-			WHERE region::text = ANY (string_to_array(@regions::text, ','))
+			WHERE region::text = ANY (string_to_array(@caller_regions::text, ','))
 		))
 	GROUP BY store
 ) s

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "common/io/config/config.h"
+#include "common/io/http/http_proxies.h"
 #include "common/io/member/member_record.h"
 #include "crm/io/messages/send_records.h"
 #include "crm/io/providers/provider.h"
@@ -155,6 +156,7 @@ int public_listener_create(struct crmd *d, public_handler *serve, struct http_se
 	static struct endpoint at;
 	static char key[PEM_BYTES], certificate[PEM_BYTES];
 	bool has_tls = config_has(d->config, "crm", "public_certificate");
+	int r;
 
 	*ret = NULL;
 	if (!config_has(d->config, "crm", "public_listen"))
@@ -165,14 +167,18 @@ int public_listener_create(struct crmd *d, public_handler *serve, struct http_se
 	serve_others = serve;
 	config_endpoint(d->config, "crm", "public_listen", &at);
 	origins[0] = config_string(d->config, "crm", "public_url");
-	return http_server_create(
+	r = http_server_create(
 		d->loop,
 		&(struct http_server_options){ .host = at.host,
 					       .port = at.port,
 					       .tls_key = has_tls ? key : NULL,
 					       .tls_certificate = has_tls ? certificate : NULL,
-					       .connections_max = 1100,
+					       .connections_max = PUBLIC_CONNECTIONS_MAX,
 					       .is_any_host_allowed = true,
 					       .allowed_origins = origins },
 		&(struct http_handler){ .on_request = on_request, .ctx = d }, ret, err);
+	if (r == 0)
+		http_server_share_by_network(*ret,
+					     config_string(d->config, "crm", "trusted_proxies"));
+	return r;
 }

@@ -10,6 +10,8 @@
 #include "common/io/http/http_server.h"
 #include "crm/io/crmd.h"
 
+#define PUBLIC_CONNECTIONS_MAX 1500
+
 /* Answer a request, now or later, and return true; or return false for an unknown path. */
 typedef bool public_handler(struct crmd *d, struct http_request *req);
 

@@ -49,6 +49,21 @@ const char *recipient_address(const json_t *contact, const char *channel)
 	return NULL;
 }
 
+json_t *recipient_former_hashes(const json_t *answer)
+{
+	const json_t *former = json_object_get(answer, "former_contacts");
+	json_t *hashes = json_array();
+
+	for (size_t i = 0; i < json_array_size(former); i++) {
+		const char *address = json_string_value(json_array_get(former, i));
+
+		if (address != NULL)
+			json_array_append_new(hashes,
+					      json_sprintf("\\x%s", contact_hash(address).hex));
+	}
+	return hashes;
+}
+
 json_t *recipient_describe(const json_t *contact, int64_t message_id)
 {
 	json_t *hashes = json_array(), *reachable = json_array();
@@ -65,10 +80,10 @@ json_t *recipient_describe(const json_t *contact, int64_t message_id)
 		if (recipient_address(contact, channel) != NULL && channels_is_configured(channel))
 			json_array_append_new(reachable, json_string(channel));
 	}
-	return json_pack("{s:I, s:o, s:b, s:o, s:s, s:s+}", "id", (json_int_t)message_id, "hashes",
-			 hashes, "has_consent",
-			 json_is_true(json_object_get(contact, "has_consent")), "reachable",
-			 reachable, "lack", lack, "pair", "\\x",
+	return json_pack("{s:I, s:o, s:o, s:b, s:o, s:s, s:s+}", "id", (json_int_t)message_id,
+			 "hashes", hashes, "former", recipient_former_hashes(contact),
+			 "has_consent", json_is_true(json_object_get(contact, "has_consent")),
+			 "reachable", reachable, "lack", lack, "pair", "\\x",
 			 contact_pair_hash(provider_text(contact, "phone"),
 					   provider_text(contact, "account"))
 				 .hex);

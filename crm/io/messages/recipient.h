@@ -21,6 +21,9 @@ const char *recipient_address(const json_t *contact, const char *channel);
 /* A new item of the `contacts` of crm.claim_messages(). It has hashes, but no contact. */
 json_t *recipient_describe(const json_t *contact, int64_t message_id);
 
+/* The hashes of the `former_contacts` in an answer of HQ, as a new array of texts of a bytea. */
+json_t *recipient_former_hashes(const json_t *answer);
+
 /* The member's name as a parameter of at most `max` characters, or else 会员; a new string. */
 json_t *recipient_name(const json_t *contact, int64_t max);
 

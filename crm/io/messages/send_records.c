@@ -106,12 +106,14 @@ int send_records_note_opt_out(struct contact_hash contact, const char *class, co
 		 (unsigned)time(NULL),
 		 (unsigned)(records.opt_out_bytes / OPT_OUT_LINE_BYTES) & 0xfff);
 	for (size_t i = 0; i < RECENT_MAX; i++) {
-		if (memcmp(records.recent[i], line, strlen(contact.hex) + strlen(" marketing")) !=
-		    0)
+		const size_t n = strlen(contact.hex);
+
+		if (memcmp(records.recent[i] + n, line + n, strlen(" marketing")) != 0)
 			continue;
-		if (!is_lift)
+		if (is_lift) /* one for an account concerns contacts that we do not know here */
+			records.recent[i][0] = '\0';
+		else if (memcmp(records.recent[i], line, n) == 0)
 			return 0;
-		records.recent[i][0] = '\0';
 	}
 	r = write_durably(records.opt_outs_fd, "opt-outs", line, records.opt_out_bytes);
 	if (r < 0)

@@ -3,15 +3,13 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "common/io/http/body_member.h"
 #include "crm/io/providers/provider.h"
 
 #define PARAMETERS_MAX 16
 #define PARAMETER_MAX 200 /* characters */
 #define SMS_PARAMETER_MAX 35 /* Aliyun's limit */
-#define MAIL_TEXT_MAX 16384 /* bytes */
 #define OPT_OUT_TEXT "拒收请回复R"
-
-static const struct body_text provider_id = { 1, 128, BODY_NAME };
 
 static bool has_suffix(const char *text, const char *suffix)
 {
@@ -39,22 +37,25 @@ static void check_text(struct body_scope *s, const char *field, const char *text
 		const char *end = text_next_parameter(rest, name);
 
 		if (end == NULL || end != rest + strlen(name) + strlen("{}"))
-			body_fail(s, field, CODE_BAD_VALUE,
-				  "has a '{' that begins no parameter, such as {name}");
+			body_refuse(s, field, CODE_BAD_VALUE,
+				    "含有不属于参数的“{”，参数应写作 {name}",
+				    "has a '{' that begins no parameter, such as {name}");
 		else if (rest > text && rest[-1] == '$')
-			body_fail(s, field, CODE_BAD_VALUE,
-				  "has ${name}; write {name}, also for Aliyun");
+			body_refuse(s, field, CODE_BAD_VALUE,
+				    "含有 ${name}，请写作 {name}，阿里云也是如此",
+				    "has ${name}; write {name}, also for Aliyun");
 		else if (json_object_get(parameters, name) == NULL)
-			body_fail(s, field, CODE_BAD_VALUE,
-				  "uses a parameter that `parameters` lacks");
+			body_refuse(s, field, CODE_BAD_VALUE, "使用了 parameters 中没有的参数",
+				    "uses a parameter that `parameters` lacks");
 		else if (json_integer_value(json_object_get(parameters, name)) > max)
-			body_fail(
-				s, field, CODE_BAD_VALUE,
+			body_refuse(
+				s, field, CODE_BAD_VALUE, "短信的参数不能超过 35 个字符",
 				"uses a parameter of more than 35 characters, which an SMS cannot have");
 		else if (is_in_link(text, end) || has_suffix(name, "url") ||
 			 has_suffix(name, "link"))
-			body_fail(
+			body_refuse(
 				s, field, CODE_BAD_VALUE,
+				"参数不能作为链接或出现在链接中，链接须为固定文字",
 				"has a parameter as a link or in a link; a link must be fixed text");
 		rest = end;
 	}
@@ -62,87 +63,58 @@ static void check_text(struct body_scope *s, const char *field, const char *text
 
 static json_t *read_parameters(struct body_scope *top)
 {
-	json_t *parameters = body_raw(top, "parameters", BODY_OPTIONAL), *max;
-	bool is_valid = parameters == NULL || (json_is_object(parameters) &&
-					       json_object_size(parameters) <= PARAMETERS_MAX);
+	json_t *parameters = json_object_get(top->value, "parameters"), *max;
+	bool is_valid = json_object_size(parameters) <= PARAMETERS_MAX;
 	const char *name;
 
 	json_object_foreach(parameters, name, max) is_valid &=
 		json_integer_value(max) >= 1 && json_integer_value(max) <= PARAMETER_MAX;
 	if (!is_valid)
-		body_fail(
+		body_refuse(
 			top, "parameters", CODE_BAD_VALUE,
+			"最多 16 个参数，每个须注明最大字数（1 至 200）",
 			"must give at most 16 names, each with its most characters, from 1 to 200");
 	return parameters;
 }
 
-static void read_sms(struct body_scope *s, const json_t *parameters, bool is_marketing)
+static void check_wechat(struct body_scope *s, const json_t *parameters, bool is_marketing)
 {
-	const char *text =
-		body_text(s, "text", BODY_REQUIRED, &(struct body_text){ 1, 1500, BODY_ANY });
-
-	(void)body_text(s, "template", BODY_REQUIRED, &provider_id);
-	check_text(s, "text", text, parameters, SMS_PARAMETER_MAX);
-	if (is_marketing && text != NULL && !has_suffix(text, OPT_OUT_TEXT))
-		body_fail(s, "text", CODE_BAD_VALUE, "must end with " OPT_OUT_TEXT " in marketing");
-	body_end(s);
-}
-
-static void read_mail(struct body_scope *s, const json_t *parameters)
-{
-	const char *subject =
-		body_text(s, "subject", BODY_REQUIRED, &(struct body_text){ 1, 300, BODY_ANY });
-	const json_t *text = body_raw(s, "text", BODY_REQUIRED); /* it may have several lines */
-
-	if (json_string_length(text) == 0 || json_string_length(text) > MAIL_TEXT_MAX)
-		body_fail(s, "text", CODE_BAD_VALUE, "must be a text of at most 16384 bytes");
-	check_text(s, "subject", subject, parameters, PARAMETER_MAX);
-	check_text(s, "text", json_string_value(text), parameters, PARAMETER_MAX);
-	body_end(s);
-}
-
-static void read_wechat(struct body_scope *s, const json_t *parameters, bool is_marketing)
-{
-	json_t *data = body_raw(s, "data", BODY_REQUIRED), *text;
+	json_t *data = json_object_get(s->value, "data"), *text;
 	bool is_valid = json_object_size(data) >= 1 && json_object_size(data) <= PARAMETERS_MAX;
 	const char *field;
 
 	if (is_marketing)
-		body_fail(s, NULL, CODE_BAD_VALUE,
-			  "must be left out, because WeChat forbids marketing");
-	(void)body_text(s, "template", BODY_REQUIRED, &provider_id);
-	(void)body_bool(s, "subscription", BODY_OPTIONAL, false);
+		body_refuse(s, NULL, CODE_BAD_VALUE, "微信不允许发送营销消息，请去掉此项",
+			    "must be left out, because WeChat forbids marketing");
 	json_object_foreach(data, field, text)
 	{
 		is_valid &= json_string_length(text) >= 1 && json_string_length(text) <= 600;
 		check_text(s, "data", json_string_value(text), parameters, PARAMETER_MAX);
 	}
 	if (!is_valid)
-		body_fail(s, "data", CODE_BAD_VALUE,
-			  "must give a text of at most 600 bytes for 1 to 16 fields");
-	body_end(s);
+		body_refuse(s, "data", CODE_BAD_VALUE,
+			    "须有 1 至 16 个字段，每个字段的文字最多 600 字节",
+			    "must give a text of at most 600 bytes for 1 to 16 fields");
 }
 
-void template_read(struct body_scope *s)
+void template_check(struct body_scope *s)
 {
-	static const char *const classes[] = { "marketing", "service", "required", NULL };
-	bool is_marketing = body_word(s, "class", BODY_REQUIRED, classes) == 0, has_channel = false;
+	bool is_marketing = strcmp(provider_text(s->value, "class"), "marketing") == 0;
 	const json_t *parameters = read_parameters(s);
-	struct body_scope part;
+	struct body_scope sms = body_member(s, "sms"), mail = body_member(s, "mail");
+	struct body_scope wechat = body_member(s, "wechat");
+	const char *sms_text = provider_text(sms.value, "text");
 
-	(void)body_text(s, "id", BODY_REQUIRED, &(struct body_text){ 1, 64, BODY_NAME });
-	if (body_object(s, "sms", BODY_OPTIONAL, &part)) {
-		read_sms(&part, parameters, is_marketing);
-		has_channel = true;
-	}
-	if (body_object(s, "mail", BODY_OPTIONAL, &part)) {
-		read_mail(&part, parameters);
-		has_channel = true;
-	}
-	if (body_object(s, "wechat", BODY_OPTIONAL, &part)) {
-		read_wechat(&part, parameters, is_marketing);
-		has_channel = true;
-	}
-	if (!has_channel)
-		body_fail(s, "sms", CODE_MISSING_FIELD, "one of sms, mail and wechat is required");
+	check_text(&sms, "text", sms_text, parameters, SMS_PARAMETER_MAX);
+	if (is_marketing && sms.value != NULL && !has_suffix(sms_text, OPT_OUT_TEXT))
+		body_refuse(&sms, "text", CODE_BAD_VALUE, "营销短信须以“" OPT_OUT_TEXT "”结尾",
+			    "must end with " OPT_OUT_TEXT " in marketing");
+	check_text(&mail, "subject", provider_text(mail.value, "subject"), parameters,
+		   PARAMETER_MAX);
+	check_text(&mail, "text", provider_text(mail.value, "text"), parameters, PARAMETER_MAX);
+	if (wechat.value != NULL)
+		check_wechat(&wechat, parameters, is_marketing);
+	else if (sms.value == NULL && mail.value == NULL)
+		body_refuse(s, "sms", CODE_MISSING_FIELD, "短信、邮件和微信至少须有一项",
+			    "one of sms, mail and wechat is required");
 }

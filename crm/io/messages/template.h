@@ -11,7 +11,8 @@
 
 #include "common/io/http/json_body.h"
 
-/* Read all fields of a template. Errors are recorded in the body. */
-void template_read(struct body_scope *s);
+/* Check the parameters and the channels of a template that fits the contract's schema. Errors are recorded in the
+ * body. */
+void template_check(struct body_scope *s);
 
 #endif

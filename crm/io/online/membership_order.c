@@ -4,8 +4,9 @@ void membership_order_quote(struct crmd *d, const struct membership_order *o, ht
 			    void *ctx)
 {
 	till_client_call(d, "POST", "/v1/quotes", NULL,
-			 json_pack("{s:s, s:s, s:[{s:s}]}", "account", o->account, "membership",
-				   o->plan, "tenders", "type", o->tender),
+			 json_pack("{s:s, s:s, s:[{s:s}], s:O*}", "account", o->account,
+				   "membership", o->plan, "tenders", "type", o->tender,
+				   "expected_terms", o->terms),
 			 done, ctx);
 }
 
@@ -17,9 +18,10 @@ void membership_order_sell(struct crmd *d, const struct membership_order *o, htt
 				   (json_int_t)o->price, "payment_ref", o->payment_ref);
 
 	till_client_call(d, "POST", "/v1/sales", NULL,
-			 json_pack("{s:s, s:s, s:s, s:I, s:[o], s:s*}", "order_no", o->order_no,
-				   "account", o->account, "membership", o->plan, "expected_payable",
-				   (json_int_t)o->price, "tenders", tender, "pin", o->pin),
+			 json_pack("{s:s, s:s, s:s, s:I, s:[o], s:s*, s:O*}", "order_no",
+				   o->order_no, "account", o->account, "membership", o->plan,
+				   "expected_payable", (json_int_t)o->price, "tenders", tender,
+				   "pin", o->pin, "expected_terms", o->terms),
 			 done, ctx);
 }
 

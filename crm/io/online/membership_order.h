@@ -10,7 +10,7 @@
  *                         foresees only the first
  *   hq_unreachable        (503) HQ has not answered
  *   payable_changed       the plan's price is not `price`
- *   no_rule               the plan is not on sale
+ *   no_rule               the plan is not on sale, or not on these `terms`
  *   pin_required          the order has no PIN, and the renewal mandate (RN6) does not cover it
  *   order_conflict        another request has made a sale under this number
  *   card_blocked, pin_wrong, pin_locked, pin_not_set, order_cancelled, unknown_account */
@@ -22,6 +22,7 @@
 struct membership_order {
 	const char *account; /* in base32 */
 	const char *plan;
+	json_t *terms; /* to which the member has agreed, as a quote has them; NULL: any */
 	const char *tender; /* "wechat", "alipay" or "stored_value" */
 
 	/* Only a sale has these. */

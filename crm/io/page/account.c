@@ -29,7 +29,7 @@ static const char *rule_name(const struct page_request *r, const json_t *page, c
 static void add_balance(struct page_request *r, json_t *page)
 {
 	const char *tier = provider_text(page, "tier"), *until = provider_text(page, "tier_until");
-	json_t *card;
+	json_t *card, *other;
 	size_t i;
 
 	html(r, "<section><h2>%s</h2><strong>%s</strong>", tr(r, "余额", "Balance"),
@@ -47,6 +47,11 @@ static void add_balance(struct page_request *r, json_t *page)
 		html_row(r, tr(r, "等级", "Tier"), rule_name(r, page, "labels", tier));
 	if (tier[0] != '\0' && until[0] != '\0')
 		html_row(r, tr(r, "等级有效期至", "Tier valid until"), until);
+	json_array_foreach(json_object_get(page, "other_tiers"), i, other)
+	{
+		html_row(r, tr(r, "同时享有", "Also"),
+			 rule_name(r, page, "labels", json_string_value(other)));
+	}
 	json_array_foreach(json_object_get(page, "cards"), i, card)
 	{
 		if (page_is_digits(json_string_value(card), 4, 4))
@@ -123,6 +128,11 @@ static void add_item(struct page_request *r, const json_t *page, const json_t *i
 		     tr(r, "<time>%s</time> 至 <time>%s</time>",
 			"<time>%s</time> to <time>%s</time>"),
 		     provider_text(item, "first_day"), last_day);
+	else if (json_is_true(json_object_get(item, "is_over")))
+		html(r,
+		     tr(r, "已于 <time>%s</time> 到期，仍可申请退款",
+			"Past its last day, <time>%s</time>. You can still ask for a refund."),
+		     last_day);
 	else if (last_day[0] != '\0')
 		html(r, tr(r, "有效期至 <time>%s</time>", "Valid until <time>%s</time>"), last_day);
 	html(r, "</small></span>");

@@ -116,6 +116,12 @@ static void refuse(struct page_request *r, const struct http_result *result, con
 		page_set_error(
 			r, 409, "相关门店暂未联网，本次未退款。请稍后再试，或联系客服。",
 			"A store that is involved is offline, so we have cancelled nothing. Try again later.");
+	else if (strcmp(code, "limit_exceeded") == 0 ||
+		 strcmp(provider_text(error, "param"), "to") == 0)
+		page_set_error(
+			r, 409,
+			"这笔退款不能存入卡内余额，本次未退款。请到售卡门店办理，或联系客服。",
+			"This refund cannot go onto your card. Ask the store that sold it, or write to our support.");
 	else
 		page_set_error(r, 409, "无法在线办理，本次未退款。请联系客服。",
 			       "This cannot be cancelled online. Please write to our support.");

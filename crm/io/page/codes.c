@@ -1,6 +1,5 @@
 #include "crm/io/page/codes.h"
 
-#include <arpa/inet.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -29,6 +28,7 @@ static int64_t capped_ms; /* when the day's limit last held an SMS back */
 struct delivery {
 	struct crmd *d;
 	char phone[MEMBER_PHONE_MAX + 1], code[PAGE_CODE_BYTES];
+	struct page_hash browser;
 	bool is_member;
 };
 
@@ -40,24 +40,25 @@ static struct page_hash secret_of(const struct page_request *r, const char *code
 	return page_hash("code", text);
 }
 
-/* One IPv6 customer has a whole network of 64 bits. */
-static struct page_hash address_of(const struct page_request *r)
+static struct page_hash range_of(const struct page_request *r, enum http_range range)
 {
 	char text[HTTP_ADDRESS_BYTES];
-	struct in6_addr v6;
 
-	http_client_address(r->req, config_string(r->d->config, "crm", "trusted_proxies"), text);
-	text[strcspn(text, "]")] = '\0';
-	if (text[0] == '[' && inet_pton(AF_INET6, text + 1, &v6) == 1)
-		sodium_bin2hex(text, sizeof(text), v6.s6_addr, 8);
-	return page_hash("address", text);
+	return page_hash("address", page_client_range(r, range, text));
+}
+
+static struct page_hash browser_of(const struct page_request *r)
+{
+	return page_hash("browser", r->browser);
 }
 
 void code_add(struct page_request *r, const char *contact, page_rows_handler *next)
 {
 	snprintf(r->text, sizeof(r->text), "%06u", (unsigned)randombytes_uniform(1000000));
-	page_query_on(r->d->codes, r, "SELECT crm.add_code($1, $2, $3, $4)", 4,
-		      (const char *const[]){ page_hash("contact", contact).text, address_of(r).text,
+	page_query_on(r->d->codes, r, "SELECT crm.add_code($1, $2, $3, $4, $5, $6)", 6,
+		      (const char *const[]){ page_hash("contact", contact).text, browser_of(r).text,
+					     range_of(r, HTTP_RANGE_ADDRESS).text,
+					     range_of(r, HTTP_RANGE_NETWORK).text,
 					     secret_of(r, r->text).text, r->now },
 		      next);
 }
@@ -86,8 +87,8 @@ void code_try(struct page_request *r, const char *contact, page_rows_handler *ne
 	char code[PAGE_CODE_BYTES];
 
 	(void)page_field(r, "code", code, sizeof(code)); /* "" is a wrong code */
-	page_query_on(r->d->codes, r, "SELECT crm.try_code($1, $2, $3)", 3,
-		      (const char *const[]){ page_hash("contact", contact).text,
+	page_query_on(r->d->codes, r, "SELECT crm.try_code($1, $2, $3, $4)", 4,
+		      (const char *const[]){ page_hash("contact", contact).text, browser_of(r).text,
 					     secret_of(r, code).text, r->now },
 		      next);
 }
@@ -194,23 +195,24 @@ static void on_searched(void *ctx, const struct http_result *result)
 	char most[24], now[CRM_TIME_BYTES];
 	struct delivery *x = ctx;
 
-	x->is_member = json_array_size(json_object_get(answer, "items")) > 0;
+	x->is_member = json_is_true(json_object_get(answer, "is_member"));
 	json_decref(answer);
 	snprintf(most, sizeof(most), "%d", (int)config_int(x->d->config, "crm", "codes_per_day"));
-	db_query(x->d->codes, "SELECT crm.count_code($1, $2, $3, $4)", 4,
-		 (const char *const[]){ page_hash("contact", x->phone).text,
+	db_query(x->d->codes, "SELECT crm.count_code($1, $2, $3, $4, $5)", 5,
+		 (const char *const[]){ page_hash("contact", x->phone).text, x->browser.text,
 					x->is_member ? "t" : "f", most, crm_now(now) },
 		 on_counted, x);
 }
 
-void code_send_sms(struct crmd *d, const char *phone, const char *code)
+void code_send_sms(const struct page_request *r)
 {
 	struct delivery *x = xmalloc(sizeof(*x));
 
-	*x = (struct delivery){ .d = d };
-	snprintf(x->phone, sizeof(x->phone), "%s", phone);
-	snprintf(x->code, sizeof(x->code), "%s", code);
-	hq_client_call(d, "POST", "/v1/crm/member-searches", json_pack("{s:s}", "phone", phone),
+	*x = (struct delivery){ .d = r->d, .browser = browser_of(r) };
+	snprintf(x->phone, sizeof(x->phone), "%s", r->phone);
+	snprintf(x->code, sizeof(x->code), "%.*s", PAGE_CODE_BYTES - 1, r->text);
+	hq_client_call(r->d, "POST", "/v1/crm/member-searches",
+		       json_pack("{s:s, s:b}", "phone", r->phone, "without_accounts", true),
 		       on_searched, x);
 }
 

@@ -6,16 +6,16 @@
 
 #include "crm/io/page/request.h"
 
-/* Make a code for a contact, and keep it in r->text. It is valid only with this request's account, or with none.
- * `next` must call code_check_added(). */
+/* Make a code for a contact, and keep it in r->text. It is valid only in this browser, and with this request's account
+ * or with none. `next` must call code_check_added(). */
 void code_add(struct page_request *r, const char *contact, page_rows_handler *next);
 
 /* False: a limit forbids the code, and the request has its error. */
 bool code_check_added(struct page_request *r, const PGresult *rows);
 
-/* Send a code by SMS, if the day's limits allow it. This takes longer for a member, so the response must not wait for
- * it. Copies both texts. */
-void code_send_sms(struct crmd *d, const char *phone, const char *code);
+/* Send r->text to r->phone, if the day's limits allow it. This takes longer for a member, so the response must not wait
+ * for it, and the request may end. */
+void code_send_sms(const struct page_request *r);
 
 /* Send r->text to a mail address. False: the channel is paused. */
 bool code_send_mail(const struct page_request *r, const char *address);

@@ -1,7 +1,9 @@
 /* The member switches messages off, and on again (CR7). Switching off needs only the code, and works without HQ. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "crm/io/hq_client.h"
+#include "crm/io/messages/recipient.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/providers/provider.h"
@@ -55,15 +57,18 @@ static void on_opt_outs(struct page_request *r, const PGresult *rows)
 	page_reply(r, tr(r, "消息设置", "Messages"));
 }
 
-static void read_opt_outs(struct page_request *r)
+/* `answer` is HQ's about the member, or NULL. */
+static void read_opt_outs(struct page_request *r, const json_t *answer)
 {
 	const char *mail = provider_text(r->kept, "email");
+	char *former = provider_dump(recipient_former_hashes(answer));
 
-	page_query(r, opt_outs_sql, 2,
-		   (const char *const[]){ page_number_hash(r).text,
-					  mail[0] != '\0' ? page_hash("contact", mail).text :
-							    NULL },
+	page_query(r, opt_outs_sql, 4,
+		   (const char *const[]){
+			   answer != NULL ? r->account_hex : NULL, page_number_hash(r).text,
+			   mail[0] != '\0' ? page_hash("contact", mail).text : NULL, former },
 		   on_opt_outs);
+	free(former);
 }
 
 static void on_member(void *ctx, const struct http_result *result)
@@ -72,8 +77,8 @@ static void on_member(void *ctx, const struct http_result *result)
 	struct page_request *r = ctx;
 
 	r->kept = json_incref(json_object_get(answer, "member"));
+	read_opt_outs(r, answer);
 	json_decref(answer);
-	read_opt_outs(r);
 }
 
 void page_show_messages(struct page_request *r)
@@ -84,7 +89,7 @@ void page_show_messages(struct page_request *r)
 	if (r->access == ACCESS_ACCOUNT)
 		hq_client_call(r->d, "GET", path, NULL, on_member, r);
 	else
-		read_opt_outs(r);
+		read_opt_outs(r, NULL);
 }
 
 /* A link in a mail has switched the class off for the mail address too. */
@@ -93,7 +98,7 @@ static void lift(struct page_request *r, json_t *answer)
 	const char *class = page_has(r, "on", "marketing") ? "marketing" : "service",
 		   *mail = provider_text(json_object_get(answer, "member"), "email");
 
-	if (page_note_opt_out(r, r->phone, class, true) &&
+	if (page_lift_opt_outs(r, class) &&
 	    (mail[0] == '\0' || page_note_opt_out(r, mail, class, true)))
 		page_redirect_after_opt_outs(r, "/messages?saved");
 }

@@ -1,6 +1,8 @@
--- name: opt_outs(number, mail)
+-- name: opt_outs(account, number, mail, former)
 -- columns: marketing, service
--- Whether the number or the mail address has opted out of each class.
-SELECT coalesce(bool_or(class = 'marketing'), false), coalesce(bool_or(class = 'service'), false)
-FROM crm.opt_out
-WHERE recipient IN (@number, @mail)
+-- Whether the member has opted out of each class. @former is a JSON array. @account and @mail may be null.
+SELECT crm.has_opted_out(@account, hashes, former, 'marketing'), crm.has_opted_out(@account, hashes, former, 'service')
+FROM (
+	SELECT ARRAY[@number::bytea, @mail::bytea] AS hashes,
+		ARRAY(SELECT jsonb_array_elements_text(@former::jsonb)::bytea) AS former
+) contacts

@@ -7,6 +7,7 @@
 #include "common/io/xalloc.h"
 #include "crm/io/instance.h"
 #include "crm/io/messages/contact_key.h"
+#include "crm/io/page/admission.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
 
@@ -75,10 +76,26 @@ static bool has_csrf_token(const struct page_request *r)
 	       sodium_memcmp(given.hex, token.hex, sizeof(token.hex)) == 0;
 }
 
+/* Whoever has taken the card may know its PIN too. */
+static void on_block_read(struct page_request *r, const PGresult *rows)
+{
+	if (!pg_bool(rows, 0, 0)) {
+		r->route->handler(r);
+		return;
+	}
+	html(r, "<p><a href=/renewal>%s</a>", tr(r, "自动续费", "Automatic renewal"));
+	page_refuse(r, 409, "会员卡已挂失，请先到门店解挂或补卡。您仍可以取消自动续费。",
+		    "Your card is blocked. First have a store unblock or replace it. "
+		    "You can still cancel an automatic renewal.");
+}
+
 static void admit(struct page_request *r)
 {
 	http_set_known(r->req, r->access != ACCESS_NONE);
-	if (r->access < r->route->access)
+	if (r->access == ACCESS_ACCOUNT && r->route->access == ACCESS_ACCOUNT_UNBLOCKED)
+		page_query(r, "SELECT book.member_page($1, current_date)->>'is_blocked' = 'true'",
+			   1, (const char *const[]){ r->account_hex }, on_block_read);
+	else if (r->access < r->route->access)
 		page_redirect(r, "/");
 	else
 		r->route->handler(r);
@@ -102,29 +119,35 @@ static void on_session(struct page_request *r, const PGresult *rows)
 		admit(r);
 }
 
-static void begin(struct page_request *r)
+static void run(struct page_request *r)
 {
-	bool has_cookie;
-
 	crm_now(r->now);
-	read_language(r);
-	has_cookie = page_read_cookie(r);
-	if (is_post(r) && (!has_cookie || !has_csrf_token(r)))
-		page_refuse(
-			r, 403, "页面已过期，请返回首页重试。浏览器须允许 Cookie。",
-			"This page has expired. Please begin again. Your browser must accept cookies.");
-	else if (instance_trouble() != NULL || instance_get()->has_clock_jumped)
+	if (instance_trouble() != NULL || instance_get()->has_clock_jumped)
 		page_fail(r,
 			  instance_trouble() != NULL ? instance_trouble() : "the clock has jumped");
 	else if (r->route->access == ACCESS_RECEPTION)
 		page_admit_reception(r);
-	else if (r->phone[0] == '\0' || (is_post(r) && r->route->access == ACCESS_NONE))
+	else if (!r->has_entered_code || (is_post(r) && r->route->access == ACCESS_NONE))
 		admit(r);
 	else
 		page_query(r, "SELECT account, may_post FROM crm.use_session($1, $2, $3)", 3,
 			   (const char *const[]){ page_session_hash(r).text, is_post(r) ? "t" : "f",
 						  r->now },
 			   on_session);
+}
+
+static void begin(struct page_request *r)
+{
+	bool has_cookie;
+
+	read_language(r);
+	has_cookie = page_read_cookie(r);
+	if (is_post(r) && (!has_cookie || !has_csrf_token(r)))
+		page_refuse(
+			r, 403, "页面已过期，请返回首页重试。浏览器须允许 Cookie。",
+			"This page has expired. Please begin again. Your browser must accept cookies.");
+	else
+		admission_enter(r, run);
 }
 
 static void send_style(struct http_request *req)

@@ -1,6 +1,6 @@
 /* The member's page: admits each request, and passes it to its handler. docs/internals/crm/page.md has the design.
  *
- *   language ──> cookie ──> CSRF token of a POST ──> session ──> access ──> handler */
+ *   language ──> cookie ──> CSRF token of a POST ──> admission.h ──> session ──> access ──> handler */
 #ifndef TRIB_CRM_PAGE_H
 #define TRIB_CRM_PAGE_H
 

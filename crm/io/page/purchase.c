@@ -23,8 +23,8 @@
 static const struct {
 	const char *code, *zh, *en;
 } refusals[] = {
-	{ "no_rule", "此项目目前不在线上销售。本次未扣款。",
-	  "This is not on sale online now. You have paid nothing." },
+	{ "no_rule", "此项目目前不在线上销售，或内容已调整。本次未扣款。",
+	  "This is not on sale online now, or its terms have changed. You have paid nothing." },
 	{ "payable_changed", "价格已调整，请重新查看后再购买。本次未扣款。",
 	  "The price has changed. Please look at it again. You have paid nothing." },
 	{ "card_blocked", "会员卡已挂失，请到门店解挂或补卡。",
@@ -196,7 +196,8 @@ static bool read_order(struct page_request *r, const char *tender)
 		return false;
 	}
 	(void)page_field(r, "price", price, sizeof(price));
-	r->kept = json_pack("{s:s, s:s, s:I}", "plan", plan, "tender", tender, "paid",
+	r->kept = json_pack("{s:s, s:o*, s:s, s:I}", "plan", plan, "terms", top_up_read_terms(r),
+			    "tender", tender, "paid",
 			    (json_int_t)(page_is_digits(price, 1, 12) ? atoll(price) : 0));
 	return true;
 }
@@ -205,6 +206,7 @@ static struct membership_order order_of(const struct page_request *r)
 {
 	return (struct membership_order){ .account = r->account,
 					  .plan = provider_text(r->kept, "plan"),
+					  .terms = json_object_get(r->kept, "terms"),
 					  .tender = provider_text(r->kept, "tender"),
 					  .price = json_integer_value(
 						  json_object_get(r->kept, "paid")) };
@@ -236,6 +238,7 @@ static void begin_order(struct page_request *r, const char *path, const json_t *
 	html_begin_form(r, path);
 	html(r, "<input type=hidden name=plan value=\"%s\"><input type=hidden name=price value=%s>",
 	     provider_text(r->kept, "plan"), html_count(answer, "payable").text);
+	top_up_add_terms(r, answer);
 }
 
 /* ONLINE's daily limit stops only the gateways. */
@@ -286,7 +289,7 @@ static void on_last_quote(struct page_request *r, json_t *answer)
 	else if (!json_equal(json_object_get(answer, "payable"), json_object_get(r->kept, "paid")))
 		refuse(r, "payable_changed");
 	else
-		top_up_start_payment(r);
+		top_up_start_payment(r, answer);
 }
 
 void page_pay_membership(struct page_request *r)

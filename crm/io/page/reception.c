@@ -5,13 +5,14 @@
 
 #include <string.h>
 
+#include "common/io/words.h"
 #include "crm/io/events/revoked.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/note_key.h"
 #include "crm/io/page/html.h"
-#include "crm/io/providers/provider.h"
 #include "crm/io/page/reception.sql.h"
+#include "crm/io/providers/provider.h"
 
 #define TOKEN_BYTES 15 /* in hex, it fits a request's `text` */
 
@@ -161,19 +162,13 @@ void reception_add_names(struct page_request *r, const PGresult *rows, page_answ
 
 void reception_add_member(struct page_request *r, const json_t *item)
 {
-	static const char *const stages[][3] = {
-		{ "lost", "流失", "Lost" },   { "at_risk", "流失预警", "At risk" },
-		{ "loyal", "忠诚", "Loyal" }, { "returning", "回头", "Returning" },
-		{ "new", "新客", "New" },     { "none", "未到店", "No visit yet" },
-	};
+	const struct word *stage = word_find("stage", provider_text(item, "stage"));
 	const char *name = provider_text(item, "name"), *tags = provider_text(item, "tags");
 
 	html(r, "<p><a href=\"/reception/member?member=%s\">%s</a>", provider_text(item, "member"),
 	     name[0] != '\0' ? name : tr(r, "会员", "Member"));
-	for (size_t i = 0; i < sizeof(stages) / sizeof(stages[0]); i++) {
-		if (strcmp(stages[i][0], provider_text(item, "stage")) == 0)
-			html(r, " · %s", tr(r, stages[i][1], stages[i][2]));
-	}
+	if (stage != NULL)
+		html(r, " · %s", tr(r, stage->zh, stage->en));
 	html(r, "%s%s%s</p>",
 	     json_is_true(json_object_get(item, "has_flag")) ?
 		     tr(r, " · 爽约标记", " · No-show flag") :

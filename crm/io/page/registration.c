@@ -49,7 +49,7 @@ void page_show_registration(struct page_request *r)
 static void on_signed_in(struct page_request *r, const PGresult *rows)
 {
 	(void)rows;
-	if (!page_has(r, "consent", "yes") || page_note_opt_out(r, r->phone, "marketing", true))
+	if (!page_has(r, "consent", "yes") || page_lift_opt_outs(r, "marketing"))
 		page_redirect_after_opt_outs(r, "/");
 }
 
@@ -57,13 +57,14 @@ static void on_opened(void *ctx, const struct http_result *result)
 {
 	json_t *answer = json_loadb(result->body, result->len, 0, NULL);
 	const char *code = provider_text(json_object_get(answer, "error"), "code");
-	char hex[2 * ACCOUNT_ID_BYTES + 1], why[256];
+	char why[256];
 	uint8_t id[ACCOUNT_ID_BYTES];
 	struct page_request *r = ctx;
 
 	if (account_parse(provider_text(answer, "account"), id) == 0) {
 		FAULT_POINT("crm.page_after_opening");
-		page_sign_in(r, sodium_bin2hex(hex, sizeof(hex), id, sizeof(id)), on_signed_in);
+		sodium_bin2hex(r->account_hex, sizeof(r->account_hex), id, sizeof(id));
+		page_sign_in(r, r->account_hex, on_signed_in);
 	} else if (strcmp(code, "key_reused") == 0) {
 		page_refuse(
 			r, 409, "此手机号今天已经注册过，请稍后重新登录。",

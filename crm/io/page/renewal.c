@@ -34,14 +34,29 @@ static const struct method *find_method(const char *name)
 	return m;
 }
 
+/* The offer that select_offer() has selected, or NULL. */
 static const json_t *offer_of(const struct page_request *r)
 {
-	const json_t *offer = json_object_get(r->kept, "offer");
+	return json_object_get(r->kept, "offer");
+}
 
-	return json_is_object(offer) && r->access == ACCESS_ACCOUNT &&
-			       till_client_is_configured(r->d) ?
-		       offer :
-		       NULL;
+/* Each of the member's tiers may have an offer. False if there is none with this index. */
+static bool select_offer(struct page_request *r, size_t i)
+{
+	json_t *offer = json_array_get(json_object_get(r->kept, "offers"), i);
+
+	(void)json_object_del(r->kept, "offer");
+	return offer != NULL && r->access == ACCESS_ACCOUNT && till_client_is_configured(r->d) &&
+	       json_object_set(r->kept, "offer", offer) == 0;
+}
+
+static json_t *select_offer_of_plan(struct page_request *r, const char *plan)
+{
+	size_t i = 0;
+
+	while (select_offer(r, i) && !gateway_has(offer_of(r), "plan", plan))
+		i++;
+	return json_object_get(r->kept, "offer");
 }
 
 static json_int_t number_of(const json_t *object, const char *field)
@@ -91,6 +106,16 @@ static char *terms(const struct page_request *r)
 		(int)config_int(r->d->config, "crm", "renewal_notice_days"));
 }
 
+/* Two plans may have the same name and terms. */
+static struct contact_hash offer_token(const struct page_request *r, const char *its_terms)
+{
+	char *text = provider_format("%s %s", provider_text(offer_of(r), "plan"), its_terms);
+	struct contact_hash token = contact_key_hash("terms", text);
+
+	free(text);
+	return token;
+}
+
 /* ---- the page ---- */
 
 static void add_offer(struct page_request *r)
@@ -101,7 +126,7 @@ static void add_offer(struct page_request *r)
 	     text);
 	html_begin_form(r, "/renewal");
 	html(r, "<input type=hidden name=offer value=\"%s\"><fieldset><legend>%s</legend>",
-	     contact_key_hash("terms", text).hex, tr(r, "扣款方式", "Payment method"));
+	     offer_token(r, text).hex, tr(r, "扣款方式", "Payment method"));
 	for (const struct method *m = methods; m->name != NULL; m++) {
 		if (judge_method(r, m) == GATEWAY_OFFERED)
 			html(r,
@@ -131,7 +156,8 @@ static bool add_subscription(struct page_request *r, const json_t *s)
 {
 	const struct method *m = find_method(provider_text(s, "method"));
 	const json_t *offer = offer_of(r);
-	bool is_for_offer = gateway_has(s, "plan", provider_text(offer, "plan"));
+	bool is_on_sale = json_is_true(json_object_get(s, "is_on_sale")); /* with the agreed tier */
+	bool is_for_offer = is_on_sale && gateway_has(s, "plan", provider_text(offer, "plan"));
 	bool has_risen = is_for_offer && (number_of(offer, "price") > number_of(s, "price") ||
 					  number_of(offer, "months") != number_of(s, "months"));
 
@@ -139,10 +165,14 @@ static bool add_subscription(struct page_request *r, const json_t *s)
 	html_row(r, tr(r, "自动续费", "Renewal"), tr(r, "已开通", "switched on"));
 	html_row(r, tr(r, "约定价格", "Agreed price"), html_yuan(s, "price").text);
 	html_row(r, tr(r, "扣款方式", "Payment method"), tr(r, m->zh, m->en));
-	if (provider_text(s, "due_on")[0] != '\0' && !has_risen)
+	if (provider_text(s, "due_on")[0] != '\0' && !has_risen && is_on_sale)
 		html_row(r, tr(r, "下次扣款日", "Next charge"), provider_text(s, "due_on"));
 	html(r, "</dl>");
-	if (has_risen)
+	if (!is_on_sale)
+		html(r, "<p>%s</p>",
+		     tr(r, "您同意的方案目前已停售。恢复销售之前，我们不会扣款。",
+			"The plan to which you have agreed is not on sale. We charge nothing until it is again."));
+	else if (has_risen)
 		html(r, "<p>%s</p>",
 		     tr(r, "价格已上调，或续期时长有变化。在您重新同意之前，我们不会扣款。",
 			"The price has risen, or the period has changed. We charge nothing until you agree."));
@@ -176,26 +206,31 @@ static void add_none(struct page_request *r, const json_t *last)
 static void show(struct page_request *r)
 {
 	json_t *items = json_object_get(r->kept, "items"), *s;
-	bool has_any = false, has_offered = false;
+	bool has_any = false;
 	size_t i;
 
 	json_array_foreach(items, i, s)
 	{
 		if (gateway_has(s, "state", "active")) {
+			json_t *offer = select_offer_of_plan(r, provider_text(s, "plan"));
+
 			has_any = true;
-			has_offered |= add_subscription(r, s);
+			if (add_subscription(r, s))
+				(void)json_object_set_new(offer, "is_taken", json_true());
 		}
 	}
 	if (!has_any)
 		add_none(r, json_array_get(items, 0));
-	if (offer_of(r) != NULL && !has_offered)
-		add_offer(r);
+	for (i = 0; select_offer(r, i); i++) {
+		has_any = true;
+		if (json_object_get(offer_of(r), "is_taken") == NULL)
+			add_offer(r);
+	}
 	html(r, "<nav>");
 	if (r->access == ACCESS_ACCOUNT)
 		html(r, "<a href=/memberships>%s</a><a href=/cancellations>%s</a>",
-		     offer_of(r) != NULL || has_any ?
-			     tr(r, "购买付费会员", "Buy a membership") :
-			     tr(r, "请先购买付费会员", "Buy a membership first"),
+		     has_any ? tr(r, "购买付费会员", "Buy a membership") :
+			       tr(r, "请先购买付费会员", "Buy a membership first"),
 		     tr(r, "退订已付费的期限并退款", "Cancel the paid period for a refund"));
 	html(r, "<a href=/>%s</a></nav>", tr(r, "返回", "Back"));
 	page_reply(r, tr(r, "自动续费", "Automatic renewal"));
@@ -309,14 +344,27 @@ static void on_member(struct page_request *r, json_t *answer)
 }
 
 /* The form has a hash of the terms, so those that we record are those that the member has read. */
+static bool select_offer_of_form(struct page_request *r)
+{
+	bool is_found = false;
+
+	for (size_t i = 0; !is_found && select_offer(r, i); i++) {
+		char *text = terms(r);
+
+		is_found = page_has(r, "offer", offer_token(r, text).hex);
+		free(text);
+	}
+	return is_found;
+}
+
 static void subscribe(struct page_request *r)
 {
-	char *text = offer_of(r) != NULL ? terms(r) : NULL;
+	bool is_offered = select_offer_of_form(r);
 	enum gateway_offer verdict;
 
 	(void)page_field(r, "method", r->text, sizeof(r->text)); /* no method has the name "" */
 	verdict = judge_method(r, find_method(r->text));
-	if (text == NULL || !page_has(r, "offer", contact_key_hash("terms", text).hex))
+	if (!is_offered)
 		refuse_changed(r);
 	else if (verdict == GATEWAY_TOO_DEAR)
 		refuse(r, 400, "价格超出了这种扣款方式的单笔限额，请选择其他方式。",
@@ -331,7 +379,6 @@ static void subscribe(struct page_request *r)
 		record_consent(r);
 	else
 		page_call_member(r, "GET", "", NULL, on_member);
-	free(text);
 }
 
 /* ---- cancelling ---- */
@@ -382,17 +429,18 @@ static void on_own(struct page_request *r, const PGresult *rows)
 /* The columns are `known` and `unproved`. */
 static void on_accounts(struct page_request *r, const PGresult *rows)
 {
-	page_query(r, own_sql, 3,
+	page_query(r, own_sql, 4,
 		   (const char *const[]){ pg_null(rows, 0, 0) ? NULL : pg_text(rows, 0, 0),
 					  pg_null(rows, 0, 1) ? NULL : pg_text(rows, 0, 1),
-					  r->now },
+					  page_number_hash(r).text, r->now },
 		   on_own);
 }
 
 static void on_asked(struct page_request *r, const PGresult *rows)
 {
 	(void)rows;
-	page_query(r, own_sql, 3, (const char *const[]){ r->account_hex, NULL, r->now }, on_own);
+	page_query(r, own_sql, 4, (const char *const[]){ r->account_hex, NULL, NULL, r->now },
+		   on_own);
 }
 
 void page_serve_renewal(struct page_request *r)

@@ -1,20 +1,24 @@
--- name: own(account, others, now)
--- `offer` is what @account could subscribe to, with `today`. `items` are the subscriptions of @account and of @others
+-- name: own(account, others, number, now)
+-- `offers` are what @account can subscribe to, with `today`. `items` are the subscriptions of @account and of @others
 -- that have not ended, or else the last one. Each account may be null. The four templates switch offers on.
+-- `items` also has a subscription whose next charge was announced to @number, which may be null. A merge or an edit may
+-- have replaced that number since (RN5).
 SELECT jsonb_build_object(
 	'today', crm.day_number(@now::timestamptz::date),
-	'offer', CASE WHEN (
+	'offers', CASE WHEN (
 		SELECT count(*) = 4
 		FROM crm.template
 		WHERE id IN ('renewal-notice', 'renewal-paid', 'renewal-failed', 'renewal-ended')
 	)
-		THEN crm.renewal_offer(@account::uuid, @now::timestamptz::date)
+		THEN ARRAY(SELECT crm.renewal_offers(@account::uuid, @now::timestamptz::date))
 	END,
 	'notice', (SELECT definition FROM crm.template WHERE id = 'renewal-notice'),
 	'items', ARRAY(
 		SELECT jsonb_build_object(
 			'id', s.id, 'plan', s.plan, 'method', s.method, 'price', s.price, 'months', s.months,
 			'due_on', s.due_on,
+			'is_on_sale', (s.plan, s.tier)
+				IN (SELECT id, tier FROM book.membership_plans() WHERE price > 0),
 			'state', CASE WHEN crm.is_cancelled(s.id) THEN 'ended' ELSE s.state END, 'reason', s.reason,
 			'name', coalesce((SELECT name FROM book.membership_plans() WHERE id = s.plan), s.plan),
 			'failure', (
@@ -31,6 +35,11 @@ SELECT jsonb_build_object(
 			WHERE account = ANY (ARRAY(
 				SELECT unnest(book.kin(a))
 				FROM unnest(@others::uuid[] || @account::uuid) a WHERE a IS NOT NULL
+			)) OR id = ANY (ARRAY(
+				SELECT n.id
+				FROM crm.outbox o
+				JOIN crm.subscription n ON n.account = o.account AND n.notice = o.id
+				WHERE o.recipient = @number::bytea
 			))
 		) s
 		WHERE s.state <> 'ended' OR no = 1

@@ -8,6 +8,7 @@
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/send_records.h"
 #include "crm/io/online/till_client.h"
+#include "crm/io/page/admission.h"
 #include "crm/io/page/form.h"
 #include "crm/io/page/html.h"
 
@@ -15,6 +16,8 @@
 	"default-src 'none'; style-src 'self'; img-src data:; form-action 'self'; " \
 	"base-uri 'none'; frame-ancestors 'none'"
 #define COOKIE_PREFIX "page "
+#define COOKIE_BROWSER_AT sizeof(COOKIE_PREFIX)
+#define COOKIE_PHONE_AT (COOKIE_BROWSER_AT + PAGE_BROWSER_DIGITS)
 #define STORE_CALLS_PER_S 50 /* half of a lane's usual rate; one number gets 1 */
 #define STORE_CALLS_BURST 60
 #define FAILURE_LOG_US UINT64_C(10000000)
@@ -111,6 +114,14 @@ const char *page_client_address(const struct page_request *r, char ret[HTTP_ADDR
 	return ret + (ret[0] == '[');
 }
 
+const char *page_client_range(const struct page_request *r, enum http_range range,
+			      char ret[HTTP_ADDRESS_BYTES])
+{
+	http_client_range(r->req, config_string(r->d->config, "crm", "trusted_proxies"), range,
+			  ret);
+	return ret;
+}
+
 bool page_is_encrypted(const struct crmd *d)
 {
 	return strncmp(config_string(d->config, "crm", "public_url"), "https:", 6) == 0;
@@ -122,16 +133,33 @@ static const char *cookie_name(const struct page_request *r)
 	return page_is_encrypted(r->d) ? "__Host-member" : "member";
 }
 
-void page_set_cookie(struct page_request *r, const char *phone)
+/* The cookie's text is the prefix, 1 or 0 for `has_entered_code`, `browser`, and the number. */
+static void set_cookie(struct page_request *r, bool has_entered_code, const char *phone)
 {
-	char plain[sizeof(COOKIE_PREFIX) + MEMBER_PHONE_MAX], hex[NOTE_HEX_BYTES], header[256];
+	char plain[COOKIE_PHONE_AT + MEMBER_PHONE_MAX + 1], hex[NOTE_HEX_BYTES], header[256];
+	uint8_t random[PAGE_BROWSER_DIGITS / 2];
 
-	snprintf(plain, sizeof(plain), COOKIE_PREFIX "%s", phone);
+	if (has_entered_code || r->browser[0] == '\0') {
+		randombytes_buf(random, sizeof(random));
+		sodium_bin2hex(r->browser, sizeof(r->browser), random, sizeof(random));
+	}
+	snprintf(plain, sizeof(plain), COOKIE_PREFIX "%c%s%s", has_entered_code ? '1' : '0',
+		 r->browser, phone);
 	note_encrypt(plain, hex);
 	snprintf(r->cookie, sizeof(r->cookie), "%.*s", PAGE_COOKIE_BYTES - 1, hex);
 	snprintf(header, sizeof(header), "%s=%s; Path=/; Max-Age=2592000; HttpOnly; SameSite=Lax%s",
 		 cookie_name(r), r->cookie, page_is_encrypted(r->d) ? "; Secure" : "");
 	http_reply_header(r->req, "Set-Cookie", header);
+}
+
+void page_set_cookie(struct page_request *r, const char *phone)
+{
+	set_cookie(r, false, phone);
+}
+
+void page_set_session_cookie(struct page_request *r)
+{
+	set_cookie(r, true, r->phone);
 }
 
 bool page_read_cookie(struct page_request *r)
@@ -140,11 +168,14 @@ bool page_read_cookie(struct page_request *r)
 	json_t *plain =
 		cookie != NULL && strlen(cookie) < sizeof(r->cookie) ? note_decrypt(cookie) : NULL;
 	const char *text = json_string_value(plain);
-	bool is_valid = text != NULL && strncmp(text, COOKIE_PREFIX, strlen(COOKIE_PREFIX)) == 0;
+	bool is_valid = text != NULL && strlen(text) >= COOKIE_PHONE_AT &&
+			strncmp(text, COOKIE_PREFIX, strlen(COOKIE_PREFIX)) == 0;
 
 	if (is_valid) {
 		strcpy(r->cookie, cookie);
-		snprintf(r->phone, sizeof(r->phone), "%s", text + strlen(COOKIE_PREFIX));
+		r->has_entered_code = text[strlen(COOKIE_PREFIX)] == '1';
+		memcpy(r->browser, text + COOKIE_BROWSER_AT, PAGE_BROWSER_DIGITS);
+		snprintf(r->phone, sizeof(r->phone), "%s", text + COOKIE_PHONE_AT);
 	} else if (strcmp(http_method(r->req), "POST") != 0) {
 		/* Another site's form arrives without the cookie, and must not end the member's session. */
 		page_set_cookie(r, "");
@@ -166,6 +197,7 @@ void page_send(struct page_request *r, int status, const char *type, const char 
 	if (page_is_encrypted(r->d))
 		http_reply_header(r->req, "Strict-Transport-Security", "max-age=31536000");
 	http_reply(r->req, status, body, strlen(body));
+	admission_leave(r);
 	sqltext_finish(&r->html);
 	json_decref(r->kept);
 	sodium_memzero(r, sizeof(*r));
@@ -317,12 +349,25 @@ void page_call_store(struct page_request *r, const char *path, const char *idemp
 		json_decref(body);
 }
 
-bool page_note_opt_out(struct page_request *r, const char *contact, const char *class,
-		       bool is_lifted)
+static bool note_line(struct page_request *r, struct contact_hash recipient, const char *class,
+		      const char *source)
 {
-	if (send_records_note_opt_out(contact_hash(contact), class, is_lifted ? "lift" : "page") ==
-	    0)
+	if (send_records_note_opt_out(recipient, class, source) == 0)
 		return true;
 	page_fail(r, "the opt-out cannot be written");
 	return false;
+}
+
+bool page_note_opt_out(struct page_request *r, const char *contact, const char *class,
+		       bool is_lifted)
+{
+	return note_line(r, contact_hash(contact), class, is_lifted ? "lift" : "page");
+}
+
+bool page_lift_opt_outs(struct page_request *r, const char *class)
+{
+	struct contact_hash account;
+
+	snprintf(account.hex, sizeof(account.hex), "%s", r->account_hex);
+	return note_line(r, account, class, "lift") && page_note_opt_out(r, r->phone, class, true);
 }

@@ -16,11 +16,13 @@
 
 #define PAGE_COOKIE_BYTES 160
 #define PAGE_CODE_BYTES 7
+#define PAGE_BROWSER_DIGITS 16
 
 enum page_access {
 	ACCESS_NONE,
 	ACCESS_NUMBER, /* the browser has entered the right code for `phone` */
 	ACCESS_ACCOUNT, /* and is signed in to `account` */
+	ACCESS_ACCOUNT_UNBLOCKED, /* only of a route: and one of the account's cards is not blocked */
 	ACCESS_RECEPTION, /* only of a route: it is for a store's paired device, and no session counts */
 };
 
@@ -35,11 +37,14 @@ struct page_request {
 	struct crmd *d;
 	struct http_request *req;
 	const struct page_route *route;
+	struct admission *admission; /* while admission.c counts the request as running */
 	char now[CRM_TIME_BYTES];
 	bool is_english;
 
 	char cookie[PAGE_COOKIE_BYTES]; /* has the number, encrypted, so the database needs only its hash (CR6) */
 	char phone[MEMBER_PHONE_MAX + 1]; /* or ""; anybody's, unless `access` says otherwise */
+	char browser[PAGE_BROWSER_DIGITS + 1]; /* random; from the cookie */
+	bool has_entered_code; /* the cookie was made for a session, which may have ended */
 	enum page_access access;
 	char account[ACCOUNT_TEXT_BYTES], account_hex[2 * ACCOUNT_ID_BYTES + 1];
 
@@ -99,18 +104,26 @@ bool page_is_in_wechat(const struct page_request *r);
 /* The member's IP address, as the gateways take it. The result points into ret. */
 const char *page_client_address(const struct page_request *r, char ret[HTTP_ADDRESS_BYTES]);
 
+/* The same as http_client_range() writes it. Returns ret. */
+const char *page_client_range(const struct page_request *r, enum http_range range,
+			      char ret[HTTP_ADDRESS_BYTES]);
+
 /* Whether members reach the page by TLS. */
 bool page_is_encrypted(const struct crmd *d);
 
-/* Read the browser's cookie into `cookie` and `phone`. If it has no valid one, give it a new one, and return false. */
+/* Read the browser's cookie into the request. If it has no valid one, give it a new one, and return false. */
 bool page_read_cookie(struct page_request *r);
 
-/* Give the browser a new cookie for this number, or for "". No session has it yet. */
+/* Give the browser a new cookie for this number, or for "". No session has it. `browser` stays, so a code remains
+ * valid if the member asks twice, whichever response arrives. */
 void page_set_cookie(struct page_request *r, const char *phone);
+
+/* Give the browser the cookie for a new session of `phone`. */
+void page_set_session_cookie(struct page_request *r);
 
 /* ---- steps ---- */
 
-/* Run a statement on the page's connection. */
+/* Run a statement on the page's connection. If it waits for a lock or takes long, later ones overtake it (CR24). */
 void page_query(struct page_request *r, const char *sql, int n_params, const char *const *values,
 		page_rows_handler *next);
 
@@ -137,6 +150,10 @@ void page_call_store(struct page_request *r, const char *path, const char *idemp
 /* Write a line of send_records.h for a contact. False: the request has ended. */
 bool page_note_opt_out(struct page_request *r, const char *contact, const char *class,
 		       bool is_lifted);
+
+/* Lift a class's opt-outs for the request's number, and for the former contacts of its account's member.
+ * False: the request has ended. */
+bool page_lift_opt_outs(struct page_request *r, const char *class);
 
 /* ---- ends ---- */
 

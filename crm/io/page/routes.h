@@ -63,8 +63,8 @@ struct page_route {
 	X("GET", "/wechat", page_link_wechat, ACCESS_ACCOUNT) \
 	X("POST", "/remove", page_remove_contact, ACCESS_ACCOUNT) \
 	X("GET", "/cancellations", page_list_cancellations, ACCESS_ACCOUNT) \
-	X("GET", "/cancel", page_show_cancellation, ACCESS_ACCOUNT) \
-	X("POST", "/cancel", page_cancel, ACCESS_ACCOUNT) \
+	X("GET", "/cancel", page_show_cancellation, ACCESS_ACCOUNT_UNBLOCKED) \
+	X("POST", "/cancel", page_cancel, ACCESS_ACCOUNT_UNBLOCKED) \
 	X("GET", "/renewal", page_serve_renewal, ACCESS_NUMBER) \
 	X("POST", "/renewal", page_serve_renewal, ACCESS_ACCOUNT) \
 	X("POST", "/renewal/cancel", page_serve_renewal, ACCESS_NUMBER) \

@@ -58,7 +58,7 @@ static void on_code_added(struct page_request *r, const PGresult *rows)
 		page_show_code(r);
 		return;
 	}
-	code_send_sms(r->d, r->phone, r->text);
+	code_send_sms(r);
 	page_redirect(r, "/code");
 }
 
@@ -100,6 +100,10 @@ void page_show_code(struct page_request *r)
 	html_begin_form(r, "/code");
 	code_add_field(r);
 	html_end_form(r, tr(r, "登录", "Sign in"));
+	html(r, "<p><small>%s</small></p>",
+	     tr(r, "验证码只能在获取它的浏览器中使用。如果一直收不到，请换一个网络，或到门店办理。",
+		"A code works only in the browser that has asked for it. If none arrives, try another network, "
+		"or ask in a store."));
 	html(r, "</section><nav><a href=/>%s</a></nav>",
 	     tr(r, "没有收到？重新获取", "No code? Ask for a new one"));
 	page_reply(r, tr(r, "输入验证码", "Enter the code"));
@@ -112,7 +116,7 @@ static void on_code_tried(struct page_request *r, const PGresult *rows)
 		page_show_code(r);
 		return;
 	}
-	page_set_cookie(r, r->phone);
+	page_set_session_cookie(r);
 	page_query(r, open_session_sql, 3,
 		   (const char *const[]){ page_session_hash(r).text, page_number_hash(r).text,
 					  r->now },
@@ -254,12 +258,6 @@ void page_show_proof(struct page_request *r)
 	page_reply(r, tr(r, "确认身份", "Confirm that it is you"));
 }
 
-static void on_proved(struct page_request *r, const PGresult *rows)
-{
-	(void)rows;
-	page_redirect_after_opt_outs(r, "/");
-}
-
 static void on_not_compared(struct page_request *r, const PGresult *rows)
 {
 	(void)rows;
@@ -291,15 +289,17 @@ static void on_compared(void *ctx, const struct http_result *result)
 			   (const char *const[]){ r->text }, on_not_compared);
 	} else if (item == NULL) {
 		page_set_error(
-			r, 400, "卡号后四位或支付密码不正确。输错 5 次将锁定一天。",
-			"These digits or this PIN fit no account of this number. Five mistakes lock it for a day.");
+			r, 400,
+			"卡号后四位或支付密码不正确。输错 5 次将锁定一天。卡已挂失的，请输入支付密码。",
+			"These digits or this PIN fit no account of this number. Five mistakes lock it for a day. "
+			"If your card is blocked, enter your PIN.");
 		page_show_proof(r);
 	} else if (send_records_note_opt_out(contact_pair_hash(r->phone,
 							       provider_text(item, "account")),
 					     "account", "lift") < 0) {
 		page_fail(r, "the opt-out cannot be written");
 	} else {
-		sign_in(r, account_hex(item, hex), r->text, on_proved);
+		sign_in(r, account_hex(item, hex), r->text, go_home);
 	}
 	json_decref(answer);
 }

@@ -1,6 +1,7 @@
 -- name: open_session(cookie, number, at)
 -- A session that does not get an account ends after an hour.
-INSERT INTO crm.session (token, recipient, ends_at) VALUES (@cookie, @number, @at::timestamptz + interval '1 hour')
+INSERT INTO crm.session (token, recipient, ends_at, last_decision)
+VALUES (@cookie, @number, @at::timestamptz + interval '1 hour', book.last_card_decision())
 
 -- name: accounts(number, found, at)
 -- columns: known, unproved, pairs

@@ -70,8 +70,8 @@ static void refuse_order(struct page_request *r, const json_t *error)
 			"Your card is blocked, so you cannot top up. A store can unblock or replace it.");
 	else
 		page_refuse(
-			r, 400, "暂时无法在线办理，或商品价格已调整。本次未扣款。",
-			"This is not on sale online now, or its price has changed. You have paid nothing.");
+			r, 400, "暂时无法在线办理，或商品的价格、内容已调整。本次未扣款。",
+			"This is not on sale online now, or its price or terms have changed. You have paid nothing.");
 }
 
 static void on_store_answer(void *ctx, const struct http_result *result)
@@ -113,6 +113,22 @@ static void quote(struct page_request *r, json_t *order, const char *gateway,
 	call_store(r, "/v1/top-up-quotes", json_incref(order), next);
 }
 
+void top_up_add_terms(struct page_request *r, const json_t *quote)
+{
+	char *text = json_dumps(json_object_get(quote, "terms"), JSON_COMPACT);
+
+	if (text != NULL)
+		html(r, "<input type=hidden name=terms value=\"%s\">", text);
+	free(text);
+}
+
+json_t *top_up_read_terms(const struct page_request *r)
+{
+	char text[512];
+
+	return page_field(r, "terms", text, sizeof(text)) ? json_loads(text, 0, NULL) : NULL;
+}
+
 /* Quote the order of a form. */
 static void quote_form(struct page_request *r, const char *gateway, page_answer_handler *next)
 {
@@ -122,8 +138,9 @@ static void quote_form(struct page_request *r, const char *gateway, page_answer_
 
 	if (paid > 0 && page_field(r, "package", package, sizeof(package))) {
 		quote(r,
-		      json_pack("{s:I, s:s*}", "paid", (json_int_t)paid, "package",
-				package[0] != '\0' ? package : NULL),
+		      json_pack("{s:I, s:s*, s:o*}", "paid", (json_int_t)paid, "package",
+				package[0] != '\0' ? package : NULL, "expected_terms",
+				package[0] != '\0' ? top_up_read_terms(r) : NULL),
 		      gateway, next);
 		return;
 	}
@@ -264,17 +281,15 @@ static void on_quote(struct page_request *r, json_t *answer)
 	if (package[0] == '\0' && last_day[0] != '\0')
 		html(r, tr(r, "<p>赠送金有效期至 %s", "<p>The bonus is valid until %s"), last_day);
 	html(r, "<p><small>%s</small></p>",
-	     package[0] != '\0' ? tr(r, "如无法到账，款项将原路退回。",
-				     "We refund a payment that we cannot credit.") :
-				  tr(r, "赠送以到账时的规则为准。如无法到账，款项将原路退回。",
-				     "The rules at the time of crediting decide the bonus. "
-				     "We refund a payment that we cannot credit."));
+	     tr(r, "如无法按以上内容到账，款项将原路退回。",
+		"We refund a payment that we cannot credit on these terms."));
 	for (int is_alipay = 0; is_alipay < 2; is_alipay++) {
 		const struct gateway *g = find_gateway(r, is_alipay ? "alipay" : "wechat");
 
 		if (g == NULL)
 			continue;
 		begin_order(r, "/pay", answer, "paid", package);
+		top_up_add_terms(r, answer);
 		html(r, "<input type=hidden name=gateway value=\"%s\">", g->name);
 		html_end_form(r, is_alipay ? tr(r, "支付宝", "Alipay") :
 					     tr(r, "微信支付", "WeChat Pay"));
@@ -394,26 +409,46 @@ static void on_created(struct page_request *r, const PGresult *rows)
 			    "You have too many unfinished payments. Try again in 15 minutes.");
 }
 
-void top_up_start_payment(struct page_request *r)
+void top_up_start_payment(struct page_request *r, json_t *quote)
 {
+	char *terms = json_dumps(json_object_get(quote, "terms"), JSON_COMPACT);
 	char number[PAYMENT_NUMBER_BYTES];
 
 	snprintf(number, sizeof(number), "OL%.24s", gateway_client_stamp().nonce);
 	(void)json_object_set_new(r->kept, "order_no", json_string(number));
-	page_query(r,
-		   "SELECT crm.create_payment($1, $2, $3, $4, nullif($5, ''), $6, nullif($7, ''))",
-		   7,
-		   (const char *const[]){ number, provider_text(r->kept, "tender"), r->account_hex,
-					  html_count(r->kept, "paid").text,
-					  provider_text(r->kept, "package"), r->now,
-					  provider_text(r->kept, "plan") },
-		   on_created);
+	page_query(
+		r,
+		"SELECT crm.create_payment($1, $2, $3, $4, nullif($5, ''), $6, nullif($7, ''), $8)",
+		8,
+		(const char *const[]){ number, provider_text(r->kept, "tender"), r->account_hex,
+				       html_count(r->kept, "paid").text,
+				       provider_text(r->kept, "package"), r->now,
+				       provider_text(r->kept, "plan"), terms },
+		on_created);
+	free(terms);
 }
 
+static bool has_less(const json_t *terms, const json_t *shown, const char *field)
+{
+	return json_integer_value(json_object_get(terms, field)) <
+	       json_integer_value(json_object_get(shown, field));
+}
+
+/* The chosen gateway may have a lower bonus than the first one, so the member confirms again and is not refused. */
 static void on_last_quote(struct page_request *r, json_t *answer)
 {
-	(void)answer;
-	top_up_start_payment(r);
+	json_t *terms = json_object_get(answer, "terms"), *shown = top_up_read_terms(r);
+	bool is_less = has_less(terms, shown, "bonus") || has_less(terms, shown, "points");
+
+	json_decref(shown);
+	if (!is_less) {
+		top_up_start_payment(r, answer);
+		return;
+	}
+	page_set_error(
+		r, 409, "按现行规则和所选支付方式，赠送有所减少，请重新确认。本次未扣款。",
+		"This payment gives less than we have shown. Please confirm it again. You have paid nothing.");
+	on_quote(r, answer);
 }
 
 void page_pay(struct page_request *r)

@@ -11,8 +11,12 @@ bool top_up_has_gateway(const struct page_request *r, const char *name);
  * to `path` afterwards, and return true. */
 bool top_up_asks_for_payer(struct page_request *r, const char *path);
 
-/* Create the payment of r->kept, which has `paid`, `tender`, and perhaps `package` or `plan`. Then show the way to its
- * gateway, which the browser must be able to use. */
-void top_up_start_payment(struct page_request *r);
+/* Create the payment of r->kept, which has `paid`, `tender`, and perhaps `package` or `plan`. It records the quote's
+ * `terms`. Then show the way to its gateway, which the browser must be able to use. */
+void top_up_start_payment(struct page_request *r, json_t *quote);
+
+/* Add a quote's `terms` to the open form, and read them from the form that was sent: a new object, or NULL. */
+void top_up_add_terms(struct page_request *r, const json_t *quote);
+json_t *top_up_read_terms(const struct page_request *r);
 
 #endif

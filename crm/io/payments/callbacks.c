@@ -88,7 +88,8 @@ static void note(struct crmd *d, struct http_request *req, const struct gateway 
 	snprintf(amount, sizeof(amount), "%lld", (long long)n->amount);
 	http_set_known(req, true);
 	http_set_data(req, d);
-	db_query(d->db, "SELECT crm.note_callback($1, $2, $3, $4, nullif($5, ''), $6, $7)", 7,
+	db_query(d->callbacks, "SELECT crm.note_callback($1, $2, $3, $4, nullif($5, ''), $6, $7)",
+		 7,
 		 (const char *const[]){ n->number, g->name, account, amount, is_plan ? "" : id,
 					crm_now(now), is_plan ? id : NULL },
 		 on_noted, req);
@@ -103,7 +104,7 @@ static void note_renewal(struct crmd *d, struct http_request *req, const struct 
 	snprintf(amount, sizeof(amount), "%lld", (long long)n->amount);
 	http_set_known(req, true);
 	http_set_data(req, d);
-	db_query(d->db, "SELECT crm.note_renewal_callback($1, $2, $3, $4, $5)", 5,
+	db_query(d->callbacks, "SELECT crm.note_renewal_callback($1, $2, $3, $4, $5)", 5,
 		 (const char *const[]){ g->name, n->agreement, n->number, amount, crm_now(now) },
 		 on_noted, req);
 }

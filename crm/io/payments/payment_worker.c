@@ -219,12 +219,21 @@ static const char *order_no_of(const struct job *j)
 	return text_of(j, optional_of(j, "order_no") != NULL ? "order_no" : "number");
 }
 
+/* NULL: a plain top-up, or a payment that a callback has created again after a restore. */
+static json_t *terms_of(const struct job *j)
+{
+	json_t *terms = json_object_get(j->row, "expected_terms");
+
+	return json_is_object(terms) ? terms : NULL;
+}
+
 static void sell_membership(struct job *j)
 {
 	membership_order_sell(j->d,
 			      &(struct membership_order){ .account = text_of(j, "account"),
 							  .plan = text_of(j, "plan"),
 							  .tender = text_of(j, "gateway"),
+							  .terms = terms_of(j),
 							  .order_no = order_no_of(j),
 							  .price = number_of(j, "amount"),
 							  .payment_ref =
@@ -245,10 +254,11 @@ static void call_store(struct job *j)
 		return;
 	}
 	if (is_step(j, "credit")) {
-		body = json_pack("{s:s, s:s, s:I, s:s, s:s, s:s*}", "order_no", number, "account",
-				 text_of(j, "account"), "paid", number_of(j, "amount"), "tender",
-				 text_of(j, "gateway"), "payment_ref", text_of(j, "transaction"),
-				 "package", optional_of(j, "package"));
+		body = json_pack("{s:s, s:s, s:I, s:s, s:s, s:s*, s:O*}", "order_no", number,
+				 "account", text_of(j, "account"), "paid", number_of(j, "amount"),
+				 "tender", text_of(j, "gateway"), "payment_ref",
+				 text_of(j, "transaction"), "package", optional_of(j, "package"),
+				 "expected_terms", terms_of(j));
 	} else if (is_step(j, "cancel")) {
 		snprintf(cancel, sizeof(cancel), "/v1/orders/%s/cancel", number);
 		path = cancel;
@@ -304,6 +314,7 @@ static void begin_step(struct job *j)
 		membership_order_quote(j->d,
 				       &(struct membership_order){ .account = text_of(j, "account"),
 								   .plan = text_of(j, "plan"),
+								   .terms = terms_of(j),
 								   .tender =
 									   text_of(j, "gateway") },
 				       on_quote, j);

@@ -11,7 +11,7 @@ WITH waiting AS (
 ), retried AS (
 	SELECT count(*) AS n, mode() WITHIN GROUP (ORDER BY reason) AS reason
 	FROM crm.subscription
-	WHERE state = 'active' AND reason NOT IN ('price_raised', 'store_limit_reached')
+	WHERE state = 'active' AND reason NOT IN ('price_raised', 'plan_removed', 'store_limit_reached')
 		AND failures NOT BETWEEN 1 AND 4
 )
 SELECT CASE

@@ -31,7 +31,7 @@ from process import Process, read_json, write_json
 from programs import run_program, tail, whose
 from proxies import Proxy
 from text import ChainError, say, tr
-from web import call, wait_until
+from web import call, hq_ports, wait_until
 
 TOP = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
 LAUNCH = (sys.executable, os.path.join(TOP, "deploy/trial/launch.py"))
@@ -78,6 +78,12 @@ class Chain:
         self.file = os.path.join(self.dir, "chain.json")
         self.state = self._read_state()
         self.store_settings = {}  # more settings for new stores
+        if self.state and self.state.get("hq"):
+            self._note_port(self.state["hq"])
+
+    @staticmethod
+    def _note_port(hq):
+        hq_ports.add(int(hq["settings"]["http_listen"].rpartition(":")[2]))
 
     def _read_state(self):
         """What chain.json says, or None. Raises ChainError if we may not read it."""
@@ -477,6 +483,7 @@ class Chain:
                           "listen": f"tcp://{self._listen()}",
                           "enroll_listen": f"tcp://{self._listen()}",
                           "http_listen": self._listen(), "crm": self._listen()}
+        self._note_port(hq)
         return hq
 
     def _create_hq(self, postgres):

@@ -33,7 +33,7 @@ def uninterrupted():
 
 def identity(pid):
     """A text that no other process ever has, or None if none runs with this pid. A zombie counts
-    as none."""
+    as none, unless other threads are left: the last one closes the process's ports and files."""
     try:
         with open(f"/proc/{pid}/stat", encoding="utf-8", errors="replace") as stat:
             fields = stat.read().rsplit(")", 1)[1].split()
@@ -41,7 +41,7 @@ def identity(pid):
             boot_id = boot.read().strip()
     except (OSError, IndexError):
         return None
-    if fields[0] in "ZX":
+    if fields[0] in "ZX" and int(fields[17]) <= 1:
         return None
     return f"{boot_id}:{fields[19]}"
 

@@ -14,7 +14,7 @@ FIRST_RULES = os.path.join(TOP, "deploy/examples/rules/demo-first.json")
 SECOND_RULES = os.path.join(TOP, "deploy/examples/rules/demo-second.json")
 BOUND_SECONDS = 60  # to wait for what should happen soon
 CARD, REGULAR, VIP = "6001", "6002", "6003"
-PAID, FIRST, WANTED = 50000, 3000, 40000
+PAID, FIRST, WANTED = 50000, 3000, 30000
 BONUS = 5000  # for PAID, by FIRST_RULES
 TEA = {"sku": "TEA", "qty": 1000, "amount": 12000}
 UNITS = ("principal", "bonus", "points")
@@ -59,6 +59,14 @@ class Tills:
         self.counts["topup"] += 1
         self._note(card, answer["gives"], 1, 0)
         return answer
+
+    def is_known(self, store, card):
+        """Whether the store finds the card, by itself or at HQ."""
+        return bool(self._call(store, "cards/search", {"card_no": card})[2].get("accounts"))
+
+    def held(self, store, card):
+        """How much of the card's money the store holds."""
+        return self._call(store, "cards/search", {"card_no": card})[2]["accounts"][0]["available_here"]["principal"]
 
     def buy(self, store, card, amount):
         """Try to pay with the card. Returns None, or the error with which it was refused."""
@@ -114,6 +122,7 @@ class Story:
         self.asking = region[-1]
         self.holding = next((s for s in [*region, *stores] if s != self.asking), None)
         self.killed = region[0]  # a regular customer buys there, whatever happens
+        self.topping_up = next((s for s in stores if s != self.killed), self.killed)  # and tops up there
 
     def _pick_relay(self):
         """The last region with two stores, if there is one."""
@@ -140,9 +149,11 @@ class Story:
             f"{n} stores in {regions} regions are"
         self.report(f"{stores} open: customers top up, buy and return goods.",
                     f"{n} 家门店开门营业（{regions} 个区域）：顾客充值、消费、退款。")
+        self.tills.open(self.killed, REGULAR)
         self._pause(0.1)
         if self.holding:
             self.pay_elsewhere()
+        self.top_up_elsewhere()
         self._pause(0.2)
         before = self.cut()
         self._pause(0.34)
@@ -172,6 +183,14 @@ class Story:
                     f"顾客在 {self.holding} 充值 {money(PAID)} 元，到 {self.asking} 消费 {money(FIRST)} 元："
                     f"余额 {waited:.0f} 毫秒后到店。")
 
+    def top_up_elsewhere(self):
+        """The regular customer's money comes to their usual store before they do."""
+        self._expect(lambda: self.tills.is_known(self.topping_up, REGULAR),
+                     f"{self.topping_up} finds card {REGULAR}", f"{self.topping_up} 查到卡 {REGULAR}")
+        self.tills.top_up(self.topping_up, REGULAR, PAID)
+        self._expect(lambda: self.tills.held(self.killed, REGULAR),
+                     f"{self.killed} is refilled", f"余额补拨到 {self.killed}")
+
     def cut(self):
         """Break the region's link to HQ. Returns the region as it is then."""
         number = self.relay["region"]
@@ -186,9 +205,10 @@ class Story:
     def sell_on(self, before):
         """Check that the region has sold since it went offline, and keeps what it cannot send."""
         number = self.relay["region"]
-        self.tills.open(self.killed, REGULAR)
-        self.tills.top_up(self.killed, REGULAR, PAID)
         self.buy_here()
+        self.report(f"A regular of {self.killed} pays {money(FIRST)} there, offline, with money that was topped up in "
+                    f"{self.topping_up}.",
+                    f"{self.killed} 的常客离线消费 {money(FIRST)} 元，用的是在 {self.topping_up} 充的钱。", "good")
 
         def sold():
             now = Region(self.relay)

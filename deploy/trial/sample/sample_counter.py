@@ -14,7 +14,8 @@ class Counter(Till):
     def __init__(self, till, staff):
         """Pairs a browser with the store of that till."""
         super().__init__(till.chain, till.store.code, {"days": till.days, "lines": till.lines})
-        self.till, self.cookie, self.pin = till, "", f"{secrets.randbelow(10 ** 6):06}"
+        self.till, self.cookie = till, ""
+        self.pin = "".join(secrets.SystemRandom().sample("01235678", 6))  # these digits make no run of six
         code = staff.run(APPROVER, "staff", "code", self.store.code, MANAGER, reason=("A new tablet", "新购平板"))["code"]
         self.chain.wait_settings(self.store.code)
         self.lane = self.post("pair", code=code, pin=self.pin)["lane"]

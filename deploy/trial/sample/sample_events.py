@@ -236,9 +236,9 @@ class Events:
         """Support blocks a lost card while its store is offline, and the finder pays with it. That is an exception."""
         member, till = self.loser, self.tills[self.loser["home"]]
         store = self.chain.store(member["home"])
-        till.top_up(member, 30000, "alipay")
         wait_for(self.chain.is_booked, "HQ has not booked all entries", "总部仍有流水未入账")
         self.chain.cut(store, "reset")
+        till.top_up(member, 30000, "alipay")  # online, it might go to another usual store
         self.staff.run(SUPPORT, "card", "block", "--card-file", "FILE", file=member["card_no"].encode(),
                        reason=("The member has lost the card", "会员来电挂失"))
         self.chain.set_time(till.now + datetime.timedelta(minutes=9))

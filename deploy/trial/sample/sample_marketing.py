@@ -34,6 +34,8 @@ TEMPLATES = {
     "notice-new-pin": ("Your new PIN", "Your card has a new PIN. If that was not you, please call us."),
     "notice-refunded": ("Your refund", "We have refunded ¥{amount} of your online payment."),
     "notice-phone-changed": ("Your new number", "Your phone number was changed. If that was not you, please call us."),
+    "appointment-cancelled": ("Your appointment", "Your appointment at {store} on {last_day} at {time} is cancelled."),
+    "package-receipt": ("Your package", "You have used {uses} of {package} at {store}, and have {uses_left} left."),
     **dict.fromkeys(("renewal-notice", "renewal-paid", "renewal-failed", "renewal-ended")),  # these exist in English
 }
 
@@ -196,7 +198,7 @@ class Marketing:
         self.staff.run(SUPPORT, "segment", "tag", self._accounts()[regular["card_no"]], "--add",
                        tr("coffee-lover", "咖啡爱好者"))
         self._take_appointments(regular)
-        for name in ("sale-receipts", "top-up-receipts"):
+        for name in ("sale-receipts", "top-up-receipts", "package-receipts"):
             self._start({**example("campaigns", name), "channels": ["mail", "sms"]}, ("Send receipts", "发送交易通知"))
         self._start(example("campaigns", "birthday"), ("A bonus on each birthday", "生日礼金"))
         self._start(example("campaigns", "survey"), ("Ask how each store serves", "了解各门店的服务质量"))

@@ -208,7 +208,7 @@ class Till:
 
     def cancel(self, member, verb, order_no, stored_value=0):
         """Cancel an order of this store that no channel has paid. `stored_value` is what a sale took from the card."""
-        answer = self.post(f"orders/{order_no}/cancel", verb=verb, operator=self.cashier)
+        answer = self.post(f"orders/{order_no}/cancel", verb=verb, card_no=member["card_no"], operator=self.cashier)
         self._restore(member, answer)
         self.forget(answer, stored_value)
 

@@ -192,7 +192,7 @@ static int add_refund(struct refold *r, const Trib__V1__Entry *e,
 		return ERR_INVALID;
 	}
 	receipt->kind = c.kind;
-	if (e->body_case == TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER)
+	if (e->body_case == TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER || e->node == 0)
 		refold_receipt_moved(receipt, 0, booking);
 	receipt->refunded += c.amount;
 	if (receipt->refunded < 0) {

@@ -124,7 +124,7 @@ struct refold_decided {
 	int32_t store; /* that it was taken over from */
 	int64_t taken[3],
 		returned[3]; /* principal, bonus and points, since it was taken over last */
-	bool is_merged, is_taken_over, is_waiting, is_sent_back; /* the account */
+	bool is_merged, is_taken_over, is_waiting, is_sent_back, is_closed; /* the account */
 	bool is_card_taken;
 	uint64_t row_hash;
 	bool is_seen;

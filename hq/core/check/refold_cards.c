@@ -58,6 +58,8 @@ static void take_change(struct refold *r, const Trib__V1__Entry *e, const struct
 		set_state(r, e, e->card.data, CARD_REPLACED);
 	else if (c->action == TRIB__V1__CARD_ACTION__CARD_SEND_BACK)
 		decided_at(r, e->account.data)->is_sent_back = true;
+	else if (c->action == TRIB__V1__CARD_ACTION__CARD_CLOSE)
+		decided_at(r, e->account.data)->is_closed = true;
 	if (c->new_card_no != NULL) {
 		const ProtobufCBinaryData number = { strlen(c->new_card_no),
 						     (uint8_t *)c->new_card_no };

@@ -20,6 +20,16 @@ static const char *cashier_of(const struct adding *a)
 	return (order != NULL ? order : a->e)->operator_;
 }
 
+/* The cashier of the sale, if a refund counts for another store than its own (RR1); else `own`. */
+static const char *cashier_in_store(const struct adding *a, const char *own)
+{
+	const Trib__V1__Entry *sale = adding_receipt(a->x, TRIB__V1__ENTRY__BODY_SALE);
+
+	if (entry_refund(a->e) == NULL || a->store == a->e->node)
+		return own;
+	return sale != NULL ? sale->operator_ : NULL;
+}
+
 /* ---- promotions ---- */
 
 /* Add to a rule the order of `amount`, or its cancellation, or neither if `orders` is 0. */
@@ -306,7 +316,7 @@ static void add_refund(struct adding *a, const Trib__V1__Refund *b)
 	if (a->is_cancel && sale != NULL)
 		add_sale_uses(a, sale, -1, b->amount);
 	adding_add(a, topic_sales, NULL, taken_back(a, b->amount, off, 0, n));
-	adding_add(a, topic_cashier, cashier_of(a), n);
+	adding_add(a, topic_cashier, cashier_in_store(a, cashier_of(a)), n);
 	adding_add(a, topic_visit, NULL, NUMBERS(n[0], -a->sign * b->amount));
 	add_returned_tenders(a, sale);
 	add_returned_lines(a, b, of, off);
@@ -355,7 +365,8 @@ static void add_undone(struct adding *a)
 {
 	const char *who = a->is_cancel && a->e->operator_ != NULL ? a->e->operator_ : cashier_of(a);
 
-	adding_add(a, topic_undone, who, NUMBERS(a->sign, a->sign * entry_amount(a->e)));
+	adding_add(a, topic_undone, cashier_in_store(a, who),
+		   NUMBERS(a->sign, a->sign * entry_amount(a->e)));
 }
 
 bool report_orders_add(struct adding *a)
@@ -363,18 +374,21 @@ bool report_orders_add(struct adding *a)
 	const Trib__V1__Entry *e = a->e;
 	const Trib__V1__Refund *refund = entry_refund(e);
 	const Trib__V1__RefundTopUp *top_up_refund = entry_refund_top_up(e);
+	struct adding seller = *a;
 
+	if (refund != NULL && a->x->related[REPORT_RECEIPT] != NULL)
+		seller.store = entry_revenue_store(e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		add_sale(a);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
 		add_top_up(a);
 	else if (refund != NULL)
-		add_refund(a, refund);
+		add_refund(&seller, refund);
 	else if (top_up_refund != NULL)
 		add_top_up_refund(a, top_up_refund);
 	else
 		return false;
 	if ((refund != NULL || top_up_refund != NULL) && e->node != 0)
-		add_undone(a);
+		add_undone(a->x->is_online ? &seller : a);
 	return true;
 }

@@ -40,7 +40,9 @@
  *   merge          -         none: the account may have been merged
  *
  * Invariants
- *   RR1 A refund counts on its own day, in its own store.
+ *   RR1 A refund counts on its own day, in its own store. That of another store's service counts
+ *       for the store and the cashier of the sale. In the topic `undone` it does so only if the
+ *       member has ordered it, because then no other cashier answers for it.
  *   RR2 A cancellation is no refund. On its own day, it subtracts from the rows that its order
  *       added to. It subtracts one order, and only the amount that was not refunded before.
  *   RR3 The rows of each of the topics cashier, tender, category and sku add up to the same net
@@ -92,6 +94,7 @@ struct report_entry {
 	const Trib__V1__Entry *e;
 	const struct fold *fold; /* of e */
 	int32_t day; /* on which it counts */
+	bool is_online; /* e is of the store ONLINE */
 	const Trib__V1__Entry *related[REPORT_RELATIONS]; /* NULL: none, or not found */
 	const Trib__V1__RuleSet *rules; /* of report_rules_version(); NULL: none, or lost */
 };

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/http/api_error.h"
+#include "common/io/rules/rule_words.h"
 #include "hq/io/approvals/permits.h"
 #include "hq/io/down/rules.h"
 #include "hq/io/incarnations/incarnations.h"
@@ -18,13 +20,22 @@ static const char *text_of(const json_t *object, const char *name)
 
 /* ---- rules ---- */
 
+static json_t *rules_refused(const char *mistake)
+{
+	json_t *outcome = json_pack("{s:s}", "why", "rules_refused");
+	char zh[RULE_TEXT_BYTES];
+
+	(void)json_object_update_new(outcome, api_detail(rule_words_zh(mistake, zh), mistake));
+	return outcome;
+}
+
 static void on_published(void *ctx, const struct rules_result *r)
 {
 	(void)ctx;
 	if (r->err == 0)
 		proposals_end(json_pack("{s:I}", "version", (json_int_t)r->version));
 	else if (r->param != NULL || r->err == ERR_INVALID)
-		proposals_end(json_pack("{s:s}", "why", r->message));
+		proposals_end(rules_refused(r->message));
 	else
 		proposals_carried_out(NULL, r->err, NULL, r->message);
 }
@@ -123,7 +134,7 @@ static void carry_out_release(const struct proposal *p)
 		}
 	}
 	if (only == 0 && has_later)
-		proposals_end(json_pack("{s:s}", "why", "another host was deactivated meanwhile"));
+		proposals_end(json_pack("{s:s}", "why", "other_host_fenced"));
 	else
 		incarnations_release(p->h, node, (uint32_t)only, p->reason, on_released, NULL);
 }
@@ -155,7 +166,7 @@ static void carry_out_adjustment(const struct proposal *p)
 	if (account_parse(p->subject, r.account) < 0 ||
 	    json_unpack(p->terms, "{s:I, s:I, s:I, s:s}", "principal", &principal, "bonus", &bonus,
 			"points", &points, "ledger_account", &bearer) != 0) {
-		on_adjusted(0, "this version cannot read the proposal");
+		on_adjusted(0, "proposal_unreadable");
 		return;
 	}
 	r.change = (struct amounts){ principal, bonus, points };
@@ -225,6 +236,13 @@ const struct proposal_kind staff_proposals = {
 	.name = "staff",
 	.rights = RIGHT_STORES,
 	.actions = (const char *const[]){ "staff_code", NULL },
+	.carry_out = permits_grant,
+};
+
+const struct proposal_kind integration_proposals = {
+	.name = "integration",
+	.rights = RIGHT_BOOKS,
+	.actions = (const char *const[]){ "add_reader", "add_webhook", NULL },
 	.carry_out = permits_grant,
 };
 

@@ -42,6 +42,10 @@ extern const struct proposal_kind host_proposals, relay_proposals;
 /* Permits a manager's code (IC12). The subject is "STORE.NUMBER", and the terms are `store`, `staff` and `name`. */
 extern const struct proposal_kind staff_proposals;
 
+/* Permits a reader of the event feed, or a webhook (IC12). The subject is "reader.NAME" or "webhook.NAME". The terms
+ * are the `name`, and a webhook's `url` and `types`. */
+extern const struct proposal_kind integration_proposals;
+
 /* The subject is a user's name. Terms: the `role`, with its `regions`; and `enables`, if the user is
  * disabled. */
 extern const struct proposal_kind user_proposals;

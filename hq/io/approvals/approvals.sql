@@ -7,7 +7,7 @@ SELECT jsonb_build_object('changed', trib.change_quota(@terms::jsonb, @reason))
 -- somebody else took the number. There is no row if the version is still free.
 SELECT CASE
 	WHEN r.reason = p.reason AND r.published_at >= p.decided_at THEN jsonb_build_object('version', r.version)
-	ELSE jsonb_build_object('why', 'other rules were published meanwhile')
+	ELSE jsonb_build_object('why', 'other_rules_published')
 END
 FROM trib.rule_set r, trib.proposal p
 WHERE r.version = @version::int8 AND p.id = @proposal::int8

@@ -7,7 +7,7 @@
  * a pause. trib-crm reads them through the API. A campaign is never removed, so its `limit` counts for ever.
  *
  * The file has an object for each id, with these fields:
- *   campaign              the terms, as campaign_read() has checked them
+ *   campaign              the terms, as campaign_check() has checked them
  *   template              its template as the approver saw it, or null
  *   proposal, by          the proposal of these terms; who proposed and approved it
  *   started_ms            since when it has run without a pause

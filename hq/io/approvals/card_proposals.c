@@ -5,10 +5,22 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/date.h"
+#include "hq/io/cards/payouts.h"
 #include "hq/io/sealing.h"
 
 #define PURPOSE "trib.card-proposal.v1"
 #define SEALED_BYTES (SEALING_EXTRA_BYTES + CARD_NO_MAX)
+
+static const char *failure_of(enum card_outcome outcome)
+{
+	if (outcome == CARD_ACCOUNT_CLOSED)
+		return "account_closed";
+	if (outcome == CARD_IS_REPLACED)
+		return "card_replaced";
+	return outcome == CARD_TOO_MANY ? "too_many_cards" :
+					  code_name(card_refusal_of(outcome).code);
+}
 
 static void on_changed(void *ctx, const struct card_result *r)
 {
@@ -18,8 +30,7 @@ static void on_changed(void *ctx, const struct card_result *r)
 	if (r->err != 0) {
 		proposals_carried_out(ctx, r->err, NULL, r->message);
 	} else if (no.code != CODE_OK) {
-		proposals_end(json_pack("{s:s}", "why",
-					no.detail != NULL ? no.detail : code_name(no.code)));
+		proposals_end(json_pack("{s:s}", "why", failure_of(r->outcome)));
 	} else {
 		account_format(r->account, account);
 		proposals_end(json_pack("{s:s}", "account", account));
@@ -175,7 +186,7 @@ json_t *package_proposal_terms(const struct cancel_result *r)
 static void on_cancelled(void *ctx, const struct cancel_result *r)
 {
 	const struct cancel_terms *t = &r->request->terms;
-	const char *why = "the lot has changed meanwhile: propose it again";
+	const char *why = "lot_changed";
 	char account[ACCOUNT_TEXT_BYTES];
 
 	/* A recovery may wait for days, and all later proposals would wait behind this one. */
@@ -191,13 +202,13 @@ static void on_cancelled(void *ctx, const struct cancel_result *r)
 		return;
 	}
 	if (r->is_recovering)
-		why = "HQ is still recovering from a restore: propose it again later";
+		why = "hq_recovering";
 	else if (r->verdict == CANCEL_NOTHING_LEFT)
-		why = "nothing of the top-up is left";
+		why = "nothing_left";
 	else if (r->verdict == CANCEL_STRANDED)
-		why = "some uses are stranded: release them, and propose it again";
+		why = "uses_stranded";
 	else if (r->verdict == CANCEL_OFFLINE)
-		why = "an offline store holds some uses: propose it again later";
+		why = "uses_offline";
 	proposals_end(json_pack("{s:s}", "why", why));
 }
 
@@ -210,7 +221,7 @@ static void cancel_package(const struct proposal *p)
 	if (account_parse(p->subject, r.account) < 0 ||
 	    json_unpack(p->terms, "{s:s, s:s, s:I, s:s}", "lot", &lot, "cause", &cause, "amount",
 			&amount, "to", &to) != 0) {
-		proposals_end(json_pack("{s:s}", "why", "this version cannot read the proposal"));
+		proposals_end(json_pack("{s:s}", "why", "proposal_unreadable"));
 		return;
 	}
 	r.terms = (struct cancel_terms){ .lot = strtoll(lot, NULL, 10),
@@ -227,4 +238,55 @@ const struct proposal_kind package_proposals = {
 	.rights = RIGHT_CARDS,
 	.actions = (const char *const[]){ "cancel_package", NULL },
 	.carry_out = cancel_package,
+};
+
+/* ---- closing an account ---- */
+
+static void on_closed(void *terms, const struct payout_result *r)
+{
+	const char *why = r->verdict == PAYOUT_NOTHING_LEFT ? "account_closed" :
+							      cards_payout_failure(r->verdict);
+	bool has_holder = r->verdict == PAYOUT_OFFLINE || r->verdict == PAYOUT_STRANDED;
+	char account[ACCOUNT_TEXT_BYTES];
+
+	account_format(r->account, account);
+	if (r->err != 0)
+		proposals_carried_out(NULL, r->err, NULL, r->message);
+	else if (why != NULL)
+		proposals_end(json_pack("{s:s, s:s*}", "why", why, "store",
+					has_holder ? r->holder : NULL));
+	else
+		proposals_end(json_pack("{s:s, s:O}", "account", account, "amount",
+					json_object_get(terms, "amount")));
+}
+
+static void close_account(const struct proposal *p)
+{
+	struct payout_request r = { .tender = TRIB__V1__TENDER__INIT,
+				    .has_amount = true,
+				    .proposal = p->id,
+				    .reason = p->reason,
+				    .done = on_closed,
+				    .ctx = p->terms };
+	const char *cause, *day;
+	json_int_t amount;
+
+	if (account_parse(p->subject, r.account) < 0 ||
+	    json_unpack(p->terms, "{s:s, s:s, s:I, s:s}", "cause", &cause, "day", &day, "amount",
+			&amount, "to", &r.tender.type) != 0 ||
+	    date_parse(day, &r.day) < 0) {
+		proposals_end(json_pack("{s:s}", "why", "proposal_unreadable"));
+		return;
+	}
+	r.amount = amount;
+	r.is_by_merchant = strcmp(cause, "merchant") == 0;
+	snprintf(r.by, sizeof(r.by), "%s, %s", p->proposed_by, p->approved_by);
+	cards_pay_out(p->h, &r);
+}
+
+const struct proposal_kind closing_proposals = {
+	.name = "closing",
+	.rights = RIGHT_CARDS,
+	.actions = (const char *const[]){ "close_account", NULL },
+	.carry_out = close_account,
 };

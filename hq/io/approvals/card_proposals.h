@@ -28,4 +28,7 @@ extern const struct proposal_kind package_proposals;
  * `amount` and `to`. Returns a new reference. */
 json_t *package_proposal_terms(const struct cancel_result *r);
 
+/* The subject is the account. The terms are the preview of its closing, and the tender `to`. */
+extern const struct proposal_kind closing_proposals;
+
 #endif

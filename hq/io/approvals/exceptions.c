@@ -7,24 +7,6 @@ static const char *const actions[] = {
 	"judge_anew", "write_off", "discard", "refund", "close", NULL
 };
 
-/* The accounts that may bear a write-off. Others are compared with holdings, or with cash. */
-static const char *const bearers[] = { "chain_loss", "receivable", "promotion_cost", "rounding",
-				       NULL };
-
-static void read_terms(struct body_scope *s, const char *action, json_t *terms)
-{
-	int i = strcmp(action, "write_off") == 0 ?
-			body_word(s, "ledger_account", BODY_REQUIRED, bearers) :
-			-1;
-
-	if (i >= 0)
-		(void)json_object_set_new(terms, "ledger_account", json_string(bearers[i]));
-	if (strcmp(action, "close") != 0 && body_has(s, "through"))
-		(void)json_object_set_new(
-			terms, "through",
-			json_integer(body_int(s, "through", BODY_REQUIRED, 1, INT64_MAX, 0)));
-}
-
 /* The number of the ledger account that the proposal names; 0: none. */
 static uint32_t bearer_of(const struct proposal *p)
 {
@@ -53,7 +35,6 @@ const struct proposal_kind exception_proposals = {
 	.rights = RIGHT_EXCEPTIONS,
 	.needs_user = true,
 	.actions = actions,
-	.read_terms = read_terms,
 	.obstacle_sql = obstacle_sql,
 	.carry_out = carry_out,
 };

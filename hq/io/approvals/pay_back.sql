@@ -1,11 +1,9 @@
 -- name: top_up(exception)
--- columns: bytes, refunded, account
--- The top-up that an open exception `refund_claimed` names, and how much of it is refunded already. `account` has
--- its lot now, after all merges.
-SELECT j.bytes, r.refunded, trib.root(j.account)
+-- columns: bytes, account, is_by_merchant, is_online
+-- The top-up that an open exception `refund_claimed` names.
+SELECT j.bytes, j.account, e.evidence->>'cause' = 'merchant', trib.party_name(e.store) = 'ONLINE'
 FROM trib.exception e
 CROSS JOIN trib.entry_at(e.store, (e.evidence->>'incarnation')::int4, (e.evidence->>'seq')::int8) j
-LEFT JOIN trib.receipt r ON (r.store, r.incarnation, r.seq) = (j.store, j.incarnation, j.seq)
 WHERE e.id = @exception::int8 AND e.state = 'open'
 
 -- name: outcome(exception, why)

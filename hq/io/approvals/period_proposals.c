@@ -7,13 +7,6 @@
 
 static const struct proposal *at_hand; /* proposals are carried out one after the other */
 
-static void read_terms(struct body_scope *s, const char *action, json_t *terms)
-{
-	(void)s;
-	(void)action;
-	(void)terms;
-}
-
 static void on_obstacle(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	(void)ctx;
@@ -44,7 +37,7 @@ static void carry_out(const struct proposal *p)
 
 	at_hand = p;
 	if (strcmp(p->action, "close") != 0 || period_parse(p->subject, &first_day, &end_day) < 0)
-		proposals_end(json_pack("{s:s}", "why", "this version cannot read the proposal"));
+		proposals_end(json_pack("{s:s}", "why", "proposal_unreadable"));
 	else
 		periods_close(p->h, p->id, end_day, on_closed);
 }
@@ -54,7 +47,6 @@ const struct proposal_kind period_proposals = {
 	.rights = RIGHT_BOOKS,
 	.needs_user = true,
 	.actions = (const char *const[]){ "close", "reopen", NULL },
-	.read_terms = read_terms,
 	.obstacle_sql = obstacle_sql,
 	.carry_out = carry_out,
 };

@@ -26,7 +26,7 @@ WITH ended AS (
 	UPDATE trib.proposal p
 	SET state = CASE state WHEN 'approved' THEN state ELSE 'expired' END,
 		decided_at = coalesce(decided_at, now()),
-		outcome = '{"why": "it was written or changed directly in the database"}'
+		outcome = '{"why": "proposal_forged"}'
 	FROM {DURABLY}
 	WHERE id = @id::int8 AND mac IS NOT DISTINCT FROM @mac::text AND {IS_OPEN}
 	RETURNING id, kind, subject, action, proposed_by, decided_by

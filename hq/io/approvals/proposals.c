@@ -30,7 +30,8 @@ static const struct proposal_kind *const kinds[] = {
 	&link_proposals,      &pin_proposals,     &period_proposals,  &host_proposals,
 	&relay_proposals,     &user_proposals,    &unblock_proposals, &replace_proposals,
 	&staff_proposals,     &package_proposals, &coupon_proposals,  &coupon_code_proposals,
-	&campaign_proposals,  &upgrade_proposals, &ring_proposals,
+	&campaign_proposals,  &upgrade_proposals, &ring_proposals,    &integration_proposals,
+	&closing_proposals,
 };
 
 struct waiter {
@@ -262,7 +263,7 @@ void proposals_end(json_t *outcome)
 {
 	char *text = json_dumps(outcome, JSON_COMPACT);
 
-	record(text != NULL ? text : "{\"why\": \"it was refused\"}"); /* a reason was no UTF-8 */
+	record(text != NULL ? text : "{\"why\": \"refused\"}"); /* a reason was no UTF-8 */
 	free(text);
 	json_decref(outcome);
 }

@@ -11,7 +11,8 @@
 #ifndef TRIB_HQ_PROPOSALS_H
 #define TRIB_HQ_PROPOSALS_H
 
-#include "common/io/http/json_body.h"
+#include <jansson.h>
+
 #include "hq/io/hqd.h"
 #include "hq/io/users/rights.h"
 
@@ -31,10 +32,6 @@ struct proposal_kind {
 	 * Like all user management, it works while the books are unverified. */
 	bool is_about_user;
 	const char *const *actions; /* NULL ends them */
-
-	/* Read the action's further terms from a request into the object `terms`. NULL: the kind
-	 * has only one action, which is proposed by an API call of its own. */
-	void (*read_terms)(struct body_scope *s, const char *action, json_t *terms);
 
 	/* A query that checks whether the proposal may be made. $1 is the subject and $2 the
 	 * action; $3 to $6 are kind, terms, reason and proposer; $8 is true if the proposer decides

@@ -3,7 +3,7 @@
 -- name: withdraw_proposals(users)
 -- Ends the waiting proposals of disabled users. @users is a JSON array of their names.
 UPDATE trib.proposal
-SET state = 'expired', decided_at = now(), outcome = '{"why": "its proposer was disabled"}'
+SET state = 'expired', decided_at = now(), outcome = '{"why": "proposer_disabled"}'
 FROM {DURABLY}
 WHERE state = 'waiting' AND @users::jsonb ? proposed_by
 

@@ -355,12 +355,11 @@ static void on_read(void *ctx, int err, const PGresult *rows, const char *messag
 	entry_init(&x->entry, rows);
 	s = streams_find(x->p->h, x->entry.row.store, x->entry.row.incarnation);
 	if (s == NULL || pg_null(rows, 0, NEXT_BYTES)) {
-		end(x, "malformed", "the journal does not have this entry");
+		end(x, "malformed", "entry_missing");
 		return;
 	}
 	if (pg_int(rows, 0, NEXT_EXCEPTION) < strtoll(x->p->subject, NULL, 10)) {
-		end(x, pg_text(rows, 0, NEXT_REASON),
-		    "it comes before an entry that was to be decided");
+		end(x, pg_text(rows, 0, NEXT_REASON), "entry_out_of_order");
 		return;
 	}
 	x->entry.stream = s->index;

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "common/core/ledger/tier_status.h"
+
 #define EACH_RECEIPT(r)                                                                       \
 	for (size_t i_ = 0; i_ < g->receipts.n; i_++)                                         \
 		for (const struct receipt_sum *r = cells_sorted(&g->receipts, i_); r != NULL; \
@@ -78,21 +80,37 @@ bool book_fill_receipts(const struct ingest_group *g, struct pg_params *p)
 	return n > 0;
 }
 
+/* Append the row's tiers to the three columns unless these are NULL, and count them. */
+static size_t put_tiers(const struct tier_row *row, struct pg_buffer **columns)
+{
+	char *const *paid = NULL;
+	size_t n_paid = row->is_given ? 0 : entry_paid_tiers(row->entry, &paid);
+	size_t n = n_paid + (row->tier != NULL);
+
+	for (size_t i = 0; columns != NULL && i < n; i++) {
+		const char *tier = i < n_paid ? paid[i] : row->tier;
+
+		pg_field(columns[0], row->entry->account.data, ACCOUNT_ID_BYTES);
+		pg_field(columns[1], tier, strlen(tier));
+		pg_field_i32(columns[2], row->is_given ? row->entry->node : 0);
+	}
+	return n;
+}
+
 bool book_fill_tiers(const struct ingest_group *g, struct pg_params *p)
 {
-	struct pg_buffer *b;
+	struct pg_buffer *columns[3];
+	size_t n = 0;
 
-	if (g->n_tiers == 0)
+	for (size_t i = 0; i < g->n_tiers; i++)
+		n += put_tiers(&g->tiers[i], NULL);
+	if (n == 0)
 		return false;
-	b = pg_array(p, PG_UUID, g->n_tiers);
+	columns[0] = pg_array(p, PG_UUID, n);
+	columns[1] = pg_array(p, PG_TEXT, n);
+	columns[2] = pg_array(p, PG_INT4, n);
 	for (size_t i = 0; i < g->n_tiers; i++)
-		pg_field(b, g->tiers[i].entry->account.data, ACCOUNT_ID_BYTES);
-	b = pg_array(p, PG_TEXT, g->n_tiers);
-	for (size_t i = 0; i < g->n_tiers; i++)
-		pg_field(b, g->tiers[i].tier, strlen(g->tiers[i].tier));
-	b = pg_array(p, PG_INT4, g->n_tiers); /* the store that gives it, or 0 */
-	for (size_t i = 0; i < g->n_tiers; i++)
-		pg_field_i32(b, g->tiers[i].is_given ? g->tiers[i].entry->node : 0);
+		(void)put_tiers(&g->tiers[i], columns);
 	return true;
 }
 

@@ -72,6 +72,27 @@ bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 	return n > 0;
 }
 
+bool book_fill_services(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *columns[3];
+	size_t n = 0;
+
+	for (size_t i = 0; i < g->n_refunds; i++)
+		n += entry_revenue_store(g->refunds[i]) != g->refunds[i]->node;
+	if (n == 0)
+		return false;
+	begin_numbers(p, columns, 3, n);
+	for (size_t i = 0; i < g->n_refunds; i++) {
+		const Trib__V1__Refund *b = entry_refund(g->refunds[i]);
+
+		if (entry_revenue_store(g->refunds[i]) != g->refunds[i]->node)
+			put_numbers(columns, 3,
+				    (const int64_t[]){ b->of_node, b->of_incarnation,
+						       (int64_t)b->of_seq });
+	}
+	return true;
+}
+
 /* The refund of a top-up that e is or undoes, if its tender names another store; else NULL. */
 static const Trib__V1__RefundTopUp *paid_by_other(const Trib__V1__Entry *e)
 {

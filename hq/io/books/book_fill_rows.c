@@ -207,8 +207,8 @@ static const uint8_t *paid_with(const Trib__V1__Entry *e)
 	bool is_order = e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
 			e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED;
 
-	/* A payout always names the card that was shown. A cancel has none, and neither has the
-	 * payout of an older store. */
+	/* A payout always names the card that was shown. A lane's cancel of its own recent
+	 * top-up may have none. */
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
 		return is_named ? e->card.data : unknown;
 	for (size_t i = 0; is_order && i < e->n_effects; i++) {
@@ -385,7 +385,7 @@ bool book_fill_memberships(const struct ingest_group *g, struct pg_params *p)
 	accounts = pg_array(p, PG_UUID, n);
 	plans = pg_array(p, PG_TEXT, n);
 	tiers = pg_array(p, PG_TEXT, n);
-	numbers = pg_array(p, PG_INT8, 10 * n);
+	numbers = pg_array(p, PG_INT8, 12 * n);
 	for (size_t i = 0; i < g->n_of_accounts; i++) {
 		const Trib__V1__Entry *e = g->of_accounts[i];
 		const Trib__V1__Membership *m = entry_membership(e);
@@ -400,8 +400,9 @@ bool book_fill_memberships(const struct ingest_group *g, struct pg_params *p)
 			    (const int64_t[]){
 				    e->node, e->incarnation, (int64_t)e->seq, e->business_day,
 				    m->first_day, m->last_day, m->gives_tier, e->sale->payable,
-				    rate != NULL ? rate->num : 0, rate != NULL ? rate->den : 1 },
-			    10);
+				    rate != NULL ? rate->num : 0, rate != NULL ? rate->den : 1,
+				    m->not_before, m->ordinal },
+			    12);
 	}
 	return true;
 }
@@ -465,7 +466,7 @@ bool book_fill_membership_refunds(const struct ingest_group *g, struct pg_params
 
 	if (g->n_refunds == 0)
 		return false;
-	b = pg_array(p, PG_INT8, 10 * g->n_refunds);
+	b = pg_array(p, PG_INT8, 11 * g->n_refunds);
 	for (size_t i = 0; i < g->n_refunds; i++) {
 		const Trib__V1__Entry *e = g->refunds[i];
 		const Trib__V1__Refund *r = entry_refund(e);
@@ -477,8 +478,9 @@ bool book_fill_membership_refunds(const struct ingest_group *g, struct pg_params
 				    r->has_of_node ? r->of_node : e->node, r->of_incarnation,
 				    (int64_t)r->of_seq, is_undo ? -r->amount : r->amount,
 				    is_undo ? e->reversal->of_incarnation : e->incarnation,
-				    (int64_t)(is_undo ? e->reversal->of_seq : e->seq) },
-			    10);
+				    (int64_t)(is_undo ? e->reversal->of_seq : e->seq),
+				    r->has_days_used ? r->days_used : -1 },
+			    11);
 	}
 	return true;
 }

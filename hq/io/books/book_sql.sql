@@ -35,7 +35,7 @@ SELECT trib.expect('TB001', count(*), @expected::int8)
 FROM u
 
 -- name: transit(stores, incarnations, covered_seqs, expected)
--- Deletes the granted slices that have arrived. Facts become due for the home stores of their accounts.
+-- Deletes the granted slices that have arrived. Facts become due for the home and the usual stores of their accounts.
 WITH t AS (
 	DELETE FROM trib.transit t
 	USING unnest(@stores::int4[], @incarnations::int4[], @covered_seqs::int8[]) AS d(store, incarnation, seq)
@@ -43,11 +43,12 @@ WITH t AS (
 	RETURNING t.store, t.account
 ), f AS (
 	INSERT INTO trib.facts_due
-	SELECT DISTINCT a.home_store, t.account
+	SELECT DISTINCT s.store, t.account
 	FROM t
-	JOIN trib.account a USING (account)
-	WHERE a.home_store <> t.store
-	ON CONFLICT DO NOTHING
+	JOIN trib.account a USING (account), LATERAL (VALUES (a.home_store), (a.usual_store)) s(store)
+	WHERE s.store <> t.store
+	ON CONFLICT (store, account) DO UPDATE
+	SET turn = facts_due.turn + 1
 )
 SELECT trib.expect('TB006', count(*), @expected::int8)
 FROM t
@@ -240,8 +241,9 @@ WHERE fen <> 0
 
 -- name: holding_issue(holders, accounts, lots, units, principals, bonuses, issuers, expires, issued_at,
 --   issued_principals, issued_bonuses, principal_expires, hq_bears, issuer_bears, expected, is_opened)
--- Inserts new lots with their terms. Facts become due for the home of an account that has got a lot elsewhere. Returns
--- one row, and one more for each such account. TB003: an account is unknown. OFFSET 0 keeps the lookup by index.
+-- Inserts new lots with their terms. Facts become due for the home and the usual store of an account that has got a
+-- lot elsewhere. Returns one row, and one more for each such store and account. TB003: an account is unknown.
+-- OFFSET 0 keeps the lookup by index.
 WITH i AS (
 	INSERT INTO trib.holding ({TERMS_COLUMNS}, hq_bears, issuer_bears)
 	SELECT {TERMS_COLUMNS}, hq_bears, issuer_bears
@@ -253,9 +255,10 @@ WITH i AS (
 	RETURNING node, account
 ), f AS (
 	INSERT INTO trib.facts_due AS f (store, account)
-	SELECT DISTINCT a.home_store, i.account
-	FROM i, LATERAL (SELECT home_store FROM trib.account WHERE account = i.account OFFSET 0) a
-	WHERE a.home_store <> trib.store_of(i.node)
+	SELECT DISTINCT s.store, i.account
+	FROM i, LATERAL (SELECT home_store, usual_store FROM trib.account WHERE account = i.account OFFSET 0) a,
+		LATERAL (VALUES (a.home_store), (a.usual_store)) s(store)
+	WHERE s.store <> trib.store_of(i.node)
 	ON CONFLICT (store, account) DO UPDATE
 	SET turn = f.turn + 1
 	RETURNING 1
@@ -519,6 +522,23 @@ FROM (
 	) t
 WHERE coalesce(b.fen, 0) + d.max_fen > t.fen OR coalesce(b.principal, 0) + d.max_p > t.principal
 
+-- name: service(stores, incarnations, seqs)
+-- Fails if a refund reverses another store's revenue, unless that sale (36) has a membership (20), or an effect (15)
+-- whose unit (2) is value (1) and whose terms (5) have an item (9).
+SELECT trib.refuse('it refunds goods at the cost of the store that sold them')
+FROM unnest(@stores::int8[], @incarnations::int8[], @seqs::int8[]) AS d(store, incarnation, seq)
+WHERE NOT EXISTS (
+	SELECT
+	FROM trib.entry_at(d.store::int4, d.incarnation::int4, d.seq) j
+	WHERE trib.field_of(trib.field_of(j.bytes, 36), 20) IS NOT NULL
+		OR j.kind = 36 AND EXISTS (
+			SELECT
+			FROM trib.fields_of(j.bytes, 15) x
+			WHERE trib.int_of(x, 2) = 1 AND trib.field_of(trib.field_of(x, 5), 9) IS NOT NULL
+		)
+	OFFSET 0
+)
+
 -- name: received_by(stores, incarnations, seqs, receivers)
 -- Fails if a store pays back a receipt of its own from another store's merchant account, unless that receipt is store
 -- credit for a sale of the other store. Kind and field 37 are a refund, whose field 3 is the store that sold.
@@ -578,17 +598,18 @@ FROM (
 WHERE NOT EXISTS (SELECT FROM trib.tier_had o WHERE o.account = x.account AND o.tier = x.tier OFFSET 0)
 
 -- name: membership(accounts, plans, tiers, numbers)
--- Records sales of memberships. @numbers has ten for each: the table's columns from `store` to `rate_den`, without the
+-- Records sales of memberships. @numbers has 12 for each: the table's columns from `store` to `ordinal`, without the
 -- posting day. The rows of trib.tier_top_up make the tier review send new facts to all stores that know the account.
 WITH m AS (
 	INSERT INTO trib.membership (
 		account, plan, tier, store, incarnation, seq, business_day, posting_day, first_day, last_day,
-		gives_tier, paid, rate_num, rate_den
+		gives_tier, paid, rate_num, rate_den, not_before, ordinal
 	)
 	SELECT d.account, d.plan, d.tier, n[1], n[2], n[3], day, trib.posting_day(n[1]::int4, n[2]::int4, n[3], day),
-		date '1970-01-01' + n[5]::int4, date '1970-01-01' + n[6]::int4, n[7] = 1, n[8], n[9], n[10]
+		date '1970-01-01' + n[5]::int4, date '1970-01-01' + n[6]::int4, n[7] = 1, n[8], n[9], n[10],
+		date '1970-01-01' + nullif(n[11], 0)::int4, n[12]
 	FROM unnest(@accounts::uuid[], @plans::text[], @tiers::text[]) WITH ORDINALITY AS d(account, plan, tier, i),
-		LATERAL (SELECT (@numbers::int8[])[10 * i - 9 : 10 * i]) x(n),
+		LATERAL (SELECT (@numbers::int8[])[12 * i - 11 : 12 * i]) x(n),
 		LATERAL (SELECT date '1970-01-01' + n[4]::int4) y(day)
 	RETURNING account, store
 )
@@ -597,12 +618,12 @@ SELECT DISTINCT trib.root(account), store
 FROM m
 
 -- name: membership_refund(numbers)
--- Records those refunds and reversals whose sale is a membership. @numbers has ten for each: the table's columns,
+-- Records those refunds and reversals whose sale is a membership. @numbers has 11 for each: the table's columns,
 -- without the posting day.
 WITH d AS MATERIALIZED (
 	SELECT n, m.account, date '1970-01-01' + n[4]::int4 AS day
-	FROM generate_series(1, cardinality(@numbers::int8[]), 10) i,
-		LATERAL (SELECT (@numbers::int8[])[i : i + 9]) x(n),
+	FROM generate_series(1, cardinality(@numbers::int8[]), 11) i,
+		LATERAL (SELECT (@numbers::int8[])[i : i + 10]) x(n),
 		LATERAL (
 			SELECT account FROM trib.membership
 			WHERE (store, incarnation, seq) = (n[5], n[6], n[7]) OFFSET 0
@@ -610,10 +631,10 @@ WITH d AS MATERIALIZED (
 ), r AS (
 	INSERT INTO trib.membership_refund (
 		store, incarnation, seq, business_day, posting_day, of_store, of_incarnation, of_seq, amount,
-		refund_incarnation, refund_seq
+		refund_incarnation, refund_seq, days_used
 	)
 	SELECT n[1], n[2], n[3], day, trib.posting_day(n[1]::int4, n[2]::int4, n[3], day), n[5], n[6], n[7], n[8],
-		n[9], n[10]
+		n[9], n[10], nullif(n[11], -1)
 	FROM d
 )
 INSERT INTO trib.tier_top_up (account, store)
@@ -623,7 +644,7 @@ FROM d
 -- name: typed(holders, seqs, accounts, types)
 -- Fails if a top-up names a type that its account never had (G19). Offline stores may each have opened the account
 -- with a type of their own, so the types of all openings count.
-SELECT trib.refuse('the top-up names a type that its account does not have')
+SELECT trib.refuse('wrong_account_type')
 FROM unnest(@holders::int4[], @seqs::int8[], @accounts::uuid[], @types::text[]) AS d(holder, seq, account, type)
 WHERE CASE
 	WHEN EXISTS (SELECT FROM trib.account a WHERE a.account = d.account AND a.account_type = d.type OFFSET 0)

@@ -65,14 +65,14 @@ static bool recall(const PGresult *rows, const struct adjustment *a, struct card
 	return is_asked;
 }
 
-/* Returns why it is not done; "": it is. */
+/* Returns the code of why it is not done; "": it is. */
 static const char *adjust(const PGresult *rows, struct card_batch *b)
 {
 	static const char *const reasons[] = {
 		[ADJUSTMENT_READY] = "",
-		[ADJUSTMENT_RECALL] = "an offline store holds it; propose it again later",
-		[ADJUSTMENT_TOO_MUCH] = "the account has less than that",
-		[ADJUSTMENT_SCATTERED] = "it lies in too many lots; adjust it in smaller steps",
+		[ADJUSTMENT_RECALL] = "holder_offline",
+		[ADJUSTMENT_TOO_MUCH] = "balance_too_low",
+		[ADJUSTMENT_SCATTERED] = "too_many_lots",
 	};
 	Trib__V1__Adjusted body = TRIB__V1__ADJUSTED__INIT;
 	uint8_t account[ACCOUNT_ID_BYTES];
@@ -85,7 +85,7 @@ static const char *adjust(const PGresult *rows, struct card_batch *b)
 		return pg_text(rows, 0, WHY_NOT);
 	cards_begin_entry(b, account, &d, &e);
 	if (d.no > LOT_SEQ_MAX && now.r.change.principal + now.r.change.bonus > 0)
-		return "HQ has no numbers left for new lots; run tribctl doctor";
+		return "lot_numbers_used_up";
 	d.request = PQgetvalue(rows, 0, REQUEST);
 	d.by = now.r.by;
 	d.reason = (char *)(uintptr_t)now.r.reason;

@@ -62,8 +62,8 @@ static struct hq_stream *holder_at(const struct hqd *h, const PGresult *r, int r
 }
 
 /* If the account is in quarantine at a store, what that store returned would be too. */
-static enum cancel_reach reach_of(const struct hqd *h, const struct hq_stream *s,
-				  const uint8_t *account)
+enum cancel_reach cards_reach_of(const struct hqd *h, const struct hq_stream *s,
+				 const uint8_t *account)
 {
 	if (!s->is_active)
 		return CANCEL_IN_FENCED_HOST;
@@ -82,7 +82,7 @@ static void add_slice(struct cancelling *x, const PGresult *r, int row, struct c
 	enum cancel_reach where = is_in_pool ? CANCEL_IN_POOL : CANCEL_IN_REACH;
 
 	if (s != NULL)
-		where = reach_of(x->h, s, account);
+		where = cards_reach_of(x->h, s, account);
 	if (s != NULL && where >= c->farthest)
 		memcpy(x->result.holder, s->code, sizeof(s->code));
 	package_cancel_add_slice(c, where, pg_int(r, row, PACKAGE_PRINCIPAL),

@@ -57,6 +57,10 @@ void cards_change(struct hqd *h, const struct card_request *r);
 /* See hq_up. */
 void cards_on_ask(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w);
 void cards_do_due(struct hqd *h);
+void refills_wake(struct hqd *h);
+
+/* Call this after a booking that may change a usual store, or make a refill due. */
+void usual_stores_wake(struct hqd *h);
 
 /* The number of HQ's next decision. It grows with each one, also across a restore. A decision that
  * issues a lot needs a number of at most LOT_SEQ_MAX. */

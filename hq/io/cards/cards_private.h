@@ -3,6 +3,7 @@
 #ifndef TRIB_HQ_CARDS_PRIVATE_H
 #define TRIB_HQ_CARDS_PRIVATE_H
 
+#include "hq/core/package_cancel.h"
 #include "hq/io/cards/cards.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/io/down/own_entries.h"
@@ -60,8 +61,7 @@ void cards_begin_entry(const struct card_batch *b, const uint8_t *account, Trib_
 /* Add the entry. Returns its item, borrowed. If it cannot be folded, the whole job fails. */
 json_t *cards_add_entry(struct card_batch *b, Trib__V1__Entry *e);
 
-/* Ask the store to return all that it holds of the account's unit or, unless that is 0, of its lot. An
- * answer after ttl_ms is of no use. If the message cannot be added, the whole job fails. */
+/* As down_op_recall(). If the message cannot be added, the whole job fails. */
 void cards_recall(struct card_batch *b, struct hq_stream *s, const uint8_t *account,
 		  Trib__V1__Unit unit, int64_t lot, uint32_t ttl_ms);
 
@@ -75,9 +75,18 @@ static inline void cards_set_id(protobuf_c_boolean *has, ProtobufCBinaryData *to
 
 json_t *cards_item_of(const Trib__V1__Entry *e);
 
+/* The sale that the entry refunds, as trib.is_receipt_at_hq() takes it; or JSON's null. */
+json_t *cards_receipt_of(const Trib__V1__Entry *e);
+
 /* ---- notes.c ---- */
 
 int MUST_CHECK cards_add_notes(struct card_batch *b);
+
+/* ---- cancel.c ---- */
+
+/* Whether a recall can bring what the host holds of the account. */
+enum cancel_reach cards_reach_of(const struct hqd *h, const struct hq_stream *s,
+				 const uint8_t *account);
 
 /* ---- change.c ---- */
 
@@ -91,12 +100,6 @@ void cards_pass_pin(const struct hqd *h, const uint8_t *from, const PGresult *ro
 /* The keyed hash by which HQ recognises a card of the old system, even if its number was a phone number. All
  * ways to write a mobile number have the same. */
 void cards_old_key(const struct hqd *h, const char *card_no, uint8_t ret[ACCOUNT_ID_BYTES]);
-
-/* ---- prefunding.c ---- */
-
-/* Prefund some of the accounts that are due. Then done() runs, with ERR_NOT_FOUND if none could be
- * prefunded now. */
-void cards_prefund(struct hqd *h, void (*done)(void *ctx, int err, const char *message));
 
 /* The balance that decides whether an account is small (IC8): its value, and what its points are
  * worth by the rules in force. */

@@ -1,4 +1,4 @@
-/* Carries out one request about a card. Called by ask.c, hq/io/approvals and hq/io/api.
+/* Carries out one request about a card. Called by ask.c, hq/io/approvals and hq/api.
  *
  *   hash the new PIN ──> job ──┬──> done
  *                         ^    ├──> check the PIN ──right───┐
@@ -61,6 +61,7 @@ static struct card_side side_of(const struct change *x, const PGresult *r, int r
 		.is_known = pg_bool(r, row, READ_IS_KNOWN),
 		.state = (enum card_state)pg_int(r, row, READ_STATE),
 		.is_in_old_system = pg_bool(r, row, READ_IS_IN_OLD_SYSTEM),
+		.is_closed = pg_bool(r, row, READ_IS_CLOSED),
 		.n_cards = pg_int(r, row, READ_N_CARDS),
 		.has_pin = pg_bool(r, row, READ_HAS_PIN),
 		.needs_pin = !pg_bool(r, row, READ_HAS_PIN) && !pg_null(r, row, READ_PIN),

@@ -7,6 +7,7 @@
 #include "common/io/encode.h"
 #include "common/io/time_zone.h"
 #include "hq/io/clock.h"
+#include "hq/io/members/member_vault.h"
 #include "hq/io/sealing.h"
 
 #define DAY_S 86400
@@ -31,9 +32,10 @@ enum { /* the columns of trib.coupon_cases() */
 	IS_SAME,
 	N_OF_MEMBER,
 	N_ISSUED,
-	QUOTA_LEFT
+	QUOTA_LEFT,
+	MEMBER_NO
 };
-_Static_assert(QUOTA_LEFT + 1 == COUPON_COLUMNS, "rewards.c reads the columns after these");
+_Static_assert(MEMBER_NO + 1 == COUPON_COLUMNS, "rewards.c reads the columns after these");
 
 static int32_t day_of(const struct coupon_page *p)
 {
@@ -49,6 +51,11 @@ static const struct coupon_request *find_same_key(const struct coupon_page *p, s
 			return &p->items[k];
 	}
 	return NULL;
+}
+
+bool coupons_is_same_member(const PGresult *rows, int i, int k)
+{
+	return strcmp(pg_text(rows, i, MEMBER_NO), pg_text(rows, k, MEMBER_NO)) == 0;
 }
 
 /* Judge the i-th item. The n_new coupons that the page has issued before it count too. */
@@ -71,7 +78,7 @@ static void judge(struct coupon_page *p, const PGresult *rows, int i, int64_t n_
 		c.is_same_request = memcmp(same->account, x->account, ACCOUNT_ID_BYTES) == 0;
 	for (int k = 0; k < i && p->issue.per_member > 0; k++)
 		c.n_of_member += p->items[k].outcome == COUPON_ISSUED &&
-				 memcmp(p->items[k].account, x->account, ACCOUNT_ID_BYTES) == 0;
+				 coupons_is_same_member(rows, i, k);
 	x->outcome = coupon_judge(&c);
 	x->lot = pg_int(rows, i, LOT);
 	x->last_day = pg_null(rows, i, LAST_DAY) ? LOT_NEVER : (int32_t)pg_int(rows, i, LAST_DAY);
@@ -164,6 +171,7 @@ json_t *coupons_prepare(const struct hqd *h, struct coupon_page *p)
 	const struct rule_issue *issue = coupon_rule(coupons_book(h), p->rule);
 	int64_t now_ms = hq_wall_ms();
 	json_t *items = json_array(), *page;
+	char no_phone[MEMBER_HASH_TEXT_BYTES];
 
 	p->has_issue = issue != NULL;
 	p->issue = issue != NULL ? *issue : (struct rule_issue){ 0 };
@@ -175,6 +183,8 @@ json_t *coupons_prepare(const struct hqd *h, struct coupon_page *p)
 			 p->claim != NULL, "is_card",
 			 p->claim != NULL && p->claim->card_ask->card_no != NULL, "quota_of",
 			 p->may_exceed != NULL ? p->by : NULL);
+	member_vault_hash(h, "", no_phone);
+	sqljson_set(page, json_pack("{s:s}", "no_phone", no_phone));
 	if (p->issue.per_member > 0)
 		sqljson_set(page, json_pack("{s:i}", "since",
 					    budget_first_day(p->issue.every, day_of(p))));

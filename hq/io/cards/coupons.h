@@ -62,8 +62,11 @@ void coupons_issue(struct hqd *h, struct coupon_page *p);
 
 /* For a job that judges more than coupons do (rewards.c). coupons_prepare() returns the parameter of
  * trib.coupon_cases(), as a new object. The job's rows begin with that function's COUPON_COLUMNS columns. */
-#define COUPON_COLUMNS 8
+#define COUPON_COLUMNS 9
 json_t *coupons_prepare(const struct hqd *h, struct coupon_page *p);
+
+/* Whether two of these rows are of one member: they have the same account or the same phone number (IC21). */
+bool coupons_is_same_member(const PGresult *rows, int i, int k);
 
 /* Judge the page's i-th item, and issue its coupon as this reward if it may have one. n_new counts the coupons that
  * the page has issued. The page must have no key twice, and no item may be COUPON_ISSUED before it is judged. */

@@ -1,6 +1,6 @@
 /* The worker for the card tasks that the database records as due, so that they continue after a
  * restart. It first books the entries that a restore has lost, then handles the rows of
- * trib.card_due, and then prefunds imported cards. Called through hq_up. */
+ * trib.card_due, and then wakes the refills of imported cards. Called through hq_up. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -238,9 +238,9 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 					     .decide = add_dues,
 					     .done = on_done };
 		cards_submit(due.h, &due.job);
-	} else if (pg_bool(rows, 0, 2) && may_decide) {
-		cards_prefund(due.h, on_done);
 	} else {
+		if (pg_bool(rows, 0, 2))
+			refills_wake(due.h);
 		on_done(ctx, ERR_NOT_FOUND, NULL);
 	}
 }

@@ -143,6 +143,21 @@ static const char *tier_of(const struct hqd *h, const struct import_row *r, cons
 										       NULL;
 }
 
+/* Whether the row's tier is a paid membership: it has a last day, and the rules sell it, or nobody can earn it. */
+static bool is_membership(const struct hqd *h, const struct import_row *r, int32_t today)
+{
+	const Trib__V1__RuleSet *rules = tier_review_rules(h);
+	size_t rank = tier_rank(rules, r->tier);
+
+	if (rank == 0 || r->tier_until == IMPORT_NO_DAY || r->tier_until < today)
+		return false;
+	for (size_t i = 0; i < rules->n_memberships; i++) {
+		if (strcmp(rules->memberships[i]->tier, r->tier) == 0)
+			return true;
+	}
+	return rules->tiers[rank - 1]->reach == NULL;
+}
+
 static bool has_new_phone(const PGresult *rows, int i)
 {
 	return pg_bool(rows, i, HAS_NEW_PHONE) && !pg_bool(rows, i, IS_FORGOTTEN);
@@ -180,6 +195,7 @@ static void add_entry(struct import *m, const PGresult *rows, int i, bool has_mo
 		      struct card_batch *b)
 {
 	struct issue x = { .body = TRIB__V1__ISSUED__INIT };
+	Trib__V1__Membership paid = TRIB__V1__MEMBERSHIP__INIT;
 	int32_t today = hq_today();
 	struct card *c = &m->cards[i];
 	const struct import_row *r = c->row;
@@ -202,6 +218,13 @@ static void add_entry(struct import *m, const PGresult *rows, int i, bool has_mo
 		x.body.has_tier_until = 1;
 		x.body.tier_until = r->tier_until != IMPORT_NO_DAY ? r->tier_until :
 								     today + TIER_DAYS;
+	}
+	if (is_membership(b->h, r, today)) {
+		paid.plan = (char *)(uintptr_t)"";
+		paid.tier = (char *)(uintptr_t)r->tier;
+		paid.first_day = today;
+		paid.last_day = r->tier_until;
+		x.body.membership = &paid;
 	}
 	if (pg_null(rows, i, ACCOUNT))
 		open_account(b->h, c, &x);
@@ -305,7 +328,7 @@ static void put_first_pin(json_t *answer, const struct hqd *h, const struct card
 					      (json_int_t)card_change_amount(balance)));
 }
 
-/* trib.issue_accounts() deletes an earlier export's record when the money moves. If the row has no
+/* trib.issue_accounts() ends an earlier export's record when the money moves. If the row has no
  * member, an empty record makes the home store drop its copy. A row that moves no money adds its
  * record only if there is none, for example after a restore. */
 static void add_member(const struct card *c, bool replaces, struct card_batch *b)

@@ -11,7 +11,6 @@
 
 #define IMPORT_PAGE 250 /* rows; a till's want waits for one page at most */
 #define IMPORT_NO_DAY INT32_MIN
-#define IMPORT_REF_MAX 128 /* bytes */
 
 struct import_row { /* texts but card_no may be NULL; days count from 1970-01-01 */
 	const char *card_no, *store, *account_type, *tier;

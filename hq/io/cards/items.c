@@ -30,6 +30,27 @@ static void set_changed(json_t *item, const Trib__V1__CardChanged *c)
 		set_number(item, c->new_card_no);
 }
 
+json_t *cards_receipt_of(const Trib__V1__Entry *e)
+{
+	const Trib__V1__Refund *b = entry_refund(e);
+
+	if (b == NULL)
+		return json_null();
+	return json_pack("[i, I, I, I]", b->of_node, (json_int_t)b->of_incarnation,
+			 (json_int_t)b->of_seq, (json_int_t)(b->amount + b->rest));
+}
+
+static void set_refund(json_t *item, const Trib__V1__Entry *e)
+{
+	const Trib__V1__Refund *b = e->refund;
+
+	sqljson_set(item,
+		    json_pack("{s:s, s:o, s:I, s:I, s:i, s:o*}", "what", "pay_out", "receipt",
+			      cards_receipt_of(e), "amount", (json_int_t)b->amount, "seq",
+			      (json_int_t)e->seq, "business_day", e->business_day, "days_used",
+			      b->has_days_used ? json_integer(b->days_used) : NULL));
+}
+
 static void set_leaving(json_t *item, const Trib__V1__Entry *e)
 {
 	json_t *slices = json_array();
@@ -45,7 +66,11 @@ static void set_leaving(json_t *item, const Trib__V1__Entry *e)
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ADJUSTED)
 		sqljson_set(item, json_pack("{s:s}", "what", "adjust"));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)
-		sqljson_set(item, json_pack("{s:s}", "what", "cancel_package"));
+		sqljson_set(item,
+			    json_pack("{s:s}", "what",
+				      e->decision->request != NULL ? "pay_out" : "cancel_package"));
+	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
+		set_refund(item, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_MOVED)
 		sqljson_set(item,
 			    json_pack("{s:o, s:I, s:i}", "into_account", id_of(e->moved->into),
@@ -73,6 +98,10 @@ static void set_issued(json_t *item, const Trib__V1__Entry *e)
 				    x->opened != NULL ? x->opened->has_member : x->brings_member,
 				    "pin", x->needs_pin ? "" : NULL, "tier", x->tier, "tier_until",
 				    x->tier_until));
+	if (x->membership != NULL)
+		sqljson_set(item, json_pack("{s:s, s:i, s:i}", "paid_tier", x->membership->tier,
+					    "paid_from", x->membership->first_day, "paid_until",
+					    x->membership->last_day));
 	for (size_t i = 0; i < e->n_effects; i++)
 		sqljson_set(item, lot_of(e->effects[i]));
 	if (x->opened == NULL) {

@@ -2,7 +2,6 @@
  * group of ingest. */
 #include <stdlib.h>
 
-#include "common/core/money.h"
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "hq/io/cards/cards_private.h"
@@ -36,7 +35,8 @@ static struct {
 	PGresult *rows; /* owned */
 	bool has_entries; /* the job's transaction adds entries to HQ's journal */
 	bool has_merge; /* one of them merges accounts */
-	bool has_refund; /* one of them cancels a package, which may end a tier */
+	bool has_refund; /* one of them is a refund or a closing, which may end a tier */
+	bool has_tier; /* one of them imports a tier into an account that exists */
 } jobs; /* a process has one HQ */
 
 static uint64_t number_after(const struct hqd *h, uint64_t seq)
@@ -63,9 +63,9 @@ void cards_begin_entry(const struct card_batch *b, const uint8_t *account, Trib_
 
 json_t *cards_add_entry(struct card_batch *b, Trib__V1__Entry *e)
 {
-	json_t *item = cards_item_of(e);
 	struct log_value v;
 	const char *why;
+	json_t *item;
 
 	if (entry_check(e, &why) < 0 || own_entries_post(&b->own, e, &why) < 0) {
 		log_event(LOG_LEVEL_ERROR, "card_entry_refused", "why=%s", log_quote(&v, why));
@@ -73,9 +73,15 @@ json_t *cards_add_entry(struct card_batch *b, Trib__V1__Entry *e)
 	} else if (b->own.at.seq > LAST_NUMBERING_SEQ) {
 		b->h->counted_decisions++; /* if the job fails, the number stays unused */
 	}
+	jobs.has_tier |= e->body_case == TRIB__V1__ENTRY__BODY_ISSUED &&
+			 e->issued->opened == NULL &&
+			 (e->issued->tier != NULL || e->issued->membership != NULL);
 	jobs.has_merge |= e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED &&
 			  e->card_changed->has_into;
-	jobs.has_refund |= e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP;
+	jobs.has_refund |= entry_refund_top_up(e) != NULL || entry_refund(e) != NULL ||
+			   (e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED &&
+			    e->card_changed->action == TRIB__V1__CARD_ACTION__CARD_CLOSE);
+	item = cards_item_of(e); /* the entry has its position now */
 	sqljson_append(b->items, item);
 	return item;
 }
@@ -83,22 +89,8 @@ json_t *cards_add_entry(struct card_batch *b, Trib__V1__Entry *e)
 void cards_recall(struct card_batch *b, struct hq_stream *s, const uint8_t *account,
 		  Trib__V1__Unit unit, int64_t lot, uint32_t ttl_ms)
 {
-	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
-	Trib__V1__Recall r = TRIB__V1__RECALL__INIT;
-
-	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECALL;
-	m.recall = &r;
-	r.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, (uint8_t *)(uintptr_t)account };
-	r.unit = unit;
-	r.amount = AMOUNT_MAX;
-	r.has_lot = lot != 0;
-	r.lot = lot;
-	r.has_ttl_ms = r.has_asked_ms = 1;
-	r.ttl_ms = ttl_ms;
-	r.asked_ms = hq_steady_ms();
-	r.until_ms = hq_wall_ms() + ttl_ms;
 	if (b->err == 0)
-		b->err = down_op_add(b->op, s, &m);
+		b->err = down_op_recall(b->op, s, account, unit, lot, ttl_ms);
 }
 
 static int fill(void *ctx, struct down_op *op)
@@ -139,14 +131,15 @@ static void on_written(void *ctx, int err, const char *message)
 	if (err == 0 && jobs.has_entries) {
 		FAULT_POINT("hq.after_card_job");
 		facts_send_due(h);
+		usual_stores_wake(h);
 		h->up->pool_grew();
 	}
 	/* Both also after an error: only the commit's answer may be lost. */
-	if (jobs.has_merge || jobs.has_refund)
+	if (jobs.has_merge || jobs.has_refund || jobs.has_tier)
 		tier_review_start(h);
 	if (jobs.has_merge)
 		member_news_send(h);
-	jobs.has_merge = jobs.has_refund = false;
+	jobs.has_merge = jobs.has_refund = jobs.has_tier = false;
 	PQclear(jobs.rows);
 	jobs.rows = NULL;
 	free(jobs.param);

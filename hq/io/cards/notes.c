@@ -111,12 +111,12 @@ static void add_redo(ProtobufCBinaryData bytes, ProtobufCBinaryData old_key, jso
 		if (e->effects[i]->lot > 0 && e->effects[i]->principal + e->effects[i]->bonus < 0)
 			sqljson_append(lots, json_integer(e->effects[i]->lot));
 	}
-	sqljson_append(redo,
-		       json_pack("{s:o, s:I, s:o, s:o, s:o, s:o}", "old_key",
-				 sqljson_uuid(old_key.len > 0 ? old_key.data : NULL), "no",
-				 (json_int_t)e->decision->no, "account",
-				 sqljson_uuid(e->account.data), "accounts", accounts_of(e), "lots",
-				 lots, "bytes", sqljson_bytea(bytes.data, bytes.len)));
+	sqljson_append(redo, json_pack("{s:o, s:I, s:o, s:o, s:o, s:o, s:o}", "old_key",
+				       sqljson_uuid(old_key.len > 0 ? old_key.data : NULL), "no",
+				       (json_int_t)e->decision->no, "account",
+				       sqljson_uuid(e->account.data), "accounts", accounts_of(e),
+				       "lots", lots, "receipt", cards_receipt_of(e), "bytes",
+				       sqljson_bytea(bytes.data, bytes.len)));
 	trib__v1__entry__free_unpacked(e, NULL);
 }
 

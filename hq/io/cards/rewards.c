@@ -9,6 +9,7 @@ enum { /* the columns of trib.reward_cases() */
 	ACCOUNT = COUPON_COLUMNS,
 	IS_BLOCKED,
 	N_GIVEN,
+	PHONE_GIVEN_ON,
 	GIVEN_ON,
 	LAST_DAY,
 	BONUS,
@@ -42,6 +43,15 @@ static bool repeat_within_page(struct reward_page *p, int i)
 		same.is_new = false;
 		*x = same;
 		return true;
+	}
+	return false;
+}
+
+static bool is_member_in_page(const struct reward_page *p, const PGresult *rows, int i)
+{
+	for (int k = 0; k < i; k++) {
+		if (p->items[k].is_new && coupons_is_same_member(rows, i, k))
+			return true;
 	}
 	return false;
 }
@@ -95,12 +105,17 @@ static void judge(struct reward_page *p, const PGresult *rows, int i, int64_t n_
 		  struct card_batch *b)
 {
 	struct reward_request *x = &p->items[i];
-	const struct reward_case c = { .is_known = pg_uuid(rows, i, ACCOUNT, x->account) == 0,
-				       .is_blocked = pg_bool(rows, i, IS_BLOCKED),
-				       .has_had = !pg_null(rows, i, GIVEN_ON),
-				       .had_on = (int32_t)pg_int(rows, i, GIVEN_ON),
-				       .today = p->today,
-				       .n_given = p->n_given + n_new };
+	bool is_in_page = is_member_in_page(p, rows, i);
+	const struct reward_case c = {
+		.is_known = pg_uuid(rows, i, ACCOUNT, x->account) == 0,
+		.is_blocked = pg_bool(rows, i, IS_BLOCKED),
+		.has_had = !pg_null(rows, i, GIVEN_ON),
+		.had_on = (int32_t)pg_int(rows, i, GIVEN_ON),
+		.has_phone_had = is_in_page || !pg_null(rows, i, PHONE_GIVEN_ON),
+		.phone_had_on = is_in_page ? p->today : (int32_t)pg_int(rows, i, PHONE_GIVEN_ON),
+		.today = p->today,
+		.n_given = p->n_given + n_new
+	};
 	enum reward_outcome outcome = reward_judge(&p->terms, &c);
 
 	if (c.is_known && repeat_within_page(p, i))

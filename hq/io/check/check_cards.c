@@ -15,11 +15,11 @@ static const char *describe(struct check_run *c, const struct refold_decided *d,
 	uint8_t named[ACCOUNT_ID_BYTES];
 	int n = snprintf(
 		ret, TEXT_BYTES,
-		"state %d by decision %" PRIu64 ", names %s, part of %s, PIN by %" PRIu64,
+		"state %d by decision %" PRIu64 ", names %s, part of %s, PIN by %" PRIu64 "%s",
 		(int)d->state, d->no,
 		check_account_text(d->no != 0 ? refold_root(&c->refold, d->account, named) : root,
 				   of),
-		check_account_text(root, into), d->pin_no);
+		check_account_text(root, into), d->pin_no, d->is_closed ? ", closed" : "");
 
 	if (d->is_taken_over || d->is_card_taken || d->is_waiting || d->is_sent_back)
 		snprintf(ret + n, TEXT_BYTES - (size_t)n,
@@ -54,6 +54,7 @@ static void compare_row(struct check_run *c, const struct pgcursor *row)
 		.store = (int32_t)pgc_int(row, DECIDED_OLD_SYSTEM),
 		.is_waiting = pgc_int(row, DECIDED_OLD_SYSTEM) >= 0,
 		.is_sent_back = pgc_int(row, DECIDED_IS_SENT_BACK),
+		.is_closed = pgc_int(row, DECIDED_IS_CLOSED),
 		.is_card_taken = !pgc_null(row, DECIDED_PRINCIPAL),
 	};
 	size_t len;

@@ -15,7 +15,7 @@ SELECT {DIGEST(holding)},
 	{DIGEST(posting_run)},
 	{DIGEST(day_seal)},
 	{DIGEST(membership)} # {DIGEST(membership_refund)},
-	{DIGEST(taken_package)} # {DIGEST(package_back)},
+	{DIGEST(taken_package)} # {DIGEST(package_back)} # {DIGEST(membership_imported)},
 	{DIGEST(lot_terms)}
 
 -- name: books(proven_booking_no %lld)

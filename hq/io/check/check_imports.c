@@ -1,8 +1,9 @@
-/* Compares trib.taken_package and trib.package_back with HQ's entries. Called by check.c, and for each entry
- * by check_journal.c.
+/* Compares trib.taken_package, trib.package_back and trib.membership_imported with HQ's entries. Called by
+ * check.c, and for each entry by check_journal.c.
  *
  * A row of trib.taken_package counts for the digest when the entry that issues its lot is folded. Packages
- * seldom go back, so only a full proof compares trib.package_back. The digest verifies it until the next one. */
+ * seldom go back, so only a full proof compares trib.package_back. The digest verifies it until the next one.
+ * The same holds for trib.membership_imported, whose rows depend on earlier exports. */
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -13,6 +14,7 @@
 #include "hq/io/check/check_run.h"
 
 #define KEY_BYTES 16
+#define TEXT_BYTES 200
 
 struct taken_row {
 	uint8_t key[KEY_BYTES]; /* the hash of card and ref */
@@ -32,7 +34,20 @@ struct back_row {
 	uint64_t n_imports; /* of its account, when `expected` was last added to */
 };
 
-/* A card or an account. When it is imported again, the books delete its rows of both tables. */
+struct imported_period {
+	uint64_t no; /* of its decision; 0: there is none */
+	uint8_t account[ACCOUNT_ID_BYTES];
+	char tier[ACCOUNT_TYPE_MAX];
+	int32_t first_day, last_day;
+};
+
+struct period_row {
+	uint8_t card[ACCOUNT_ID_BYTES];
+	struct imported_period expected, found;
+	bool is_first_day_proven; /* by any export of the card with this tier */
+};
+
+/* A card or an account. When it is imported again, the books delete the rows of its packages. */
 struct owner {
 	uint8_t id[ACCOUNT_ID_BYTES];
 	uint64_t n_imports; /* since this row was made */
@@ -55,6 +70,27 @@ static struct back_row *back_at(struct check_imports *x, const uint8_t *account,
 	return growing_at(&x->back, &key);
 }
 
+static void load_periods(struct check_run *c)
+{
+	struct pgcursor rows;
+	size_t len;
+
+	pgcursor_open(&rows, c->conn, "membership_imported", periods_sql);
+	while (pgcursor_next(&rows)) {
+		struct period_row *row =
+			growing_at(&c->imports.periods, pgc_bytes(&rows, PERIODS_CARD, &len));
+		struct imported_period *p = &row->found;
+
+		p->no = (uint64_t)pgc_int(&rows, PERIODS_NO);
+		memcpy(p->account, pgc_bytes(&rows, PERIODS_ACCOUNT, &len), ACCOUNT_ID_BYTES);
+		snprintf(p->tier, sizeof(p->tier), "%s", pgc_text(&rows, PERIODS_TIER));
+		p->first_day = (int32_t)pgc_int(&rows, PERIODS_FIRST_DAY);
+		p->last_day = (int32_t)pgc_int(&rows, PERIODS_LAST_DAY);
+		c->proof.digests[TABLE_IMPORTS] ^= (uint64_t)pgc_int(&rows, PERIODS_HASH);
+	}
+	pgcursor_close(&rows);
+}
+
 void check_imports_load(struct check_run *c)
 {
 	struct check_imports *x = &c->imports;
@@ -65,6 +101,7 @@ void check_imports_load(struct check_run *c)
 	growing_init(&x->taken, c->refold.grower, sizeof(struct taken_row), KEY_BYTES);
 	growing_init(&x->back, c->refold.grower, sizeof(struct back_row), sizeof(struct back_key));
 	growing_init(&x->owners, c->refold.grower, sizeof(struct owner), ACCOUNT_ID_BYTES);
+	growing_init(&x->periods, c->refold.grower, sizeof(struct period_row), ACCOUNT_ID_BYTES);
 	x->is_checked = true;
 	pgcursor_open(&rows, c->conn, "taken_package", taken_sql);
 	while (pgcursor_next(&rows)) {
@@ -78,6 +115,7 @@ void check_imports_load(struct check_run *c)
 	pgcursor_close(&rows);
 	if (c->goes_on)
 		return;
+	load_periods(c);
 	pgcursor_open(&rows, c->conn, "package_back", back_sql);
 	while (pgcursor_next(&rows)) {
 		struct back_row *row =
@@ -123,6 +161,33 @@ static void take_card(struct check_imports *x, const Trib__V1__Entry *e)
 		account->n_imports++;
 }
 
+/* A card's last export replaces or removes its period, as in trib.import_memberships(). */
+static void take_period(struct check_run *c, const Trib__V1__Entry *e)
+{
+	const Trib__V1__Membership *m = e->issued->membership;
+	struct period_row *row = growing_find(&c->imports.periods, e->card.data);
+
+	if (m == NULL) {
+		if (row != NULL && row->expected.no < e->decision->no)
+			row->expected = (struct imported_period){ 0 };
+		return;
+	}
+	if (c->goes_on) {
+		c->full_proof_reason = "rows_changed";
+		return;
+	}
+	row = growing_at(&c->imports.periods, e->card.data);
+	row->is_first_day_proven |= m->first_day == row->found.first_day &&
+				    strcmp(m->tier, row->found.tier) == 0;
+	if (row->expected.no >= e->decision->no)
+		return;
+	row->expected.no = e->decision->no;
+	memcpy(row->expected.account, e->account.data, ACCOUNT_ID_BYTES);
+	snprintf(row->expected.tier, sizeof(row->expected.tier), "%s", m->tier);
+	row->expected.first_day = m->first_day;
+	row->expected.last_day = m->last_day;
+}
+
 /* Forget what went back before the account was last imported. */
 static void catch_up(struct check_imports *x, struct back_row *row)
 {
@@ -148,11 +213,11 @@ void check_imports(struct check_run *c, const Trib__V1__Entry *e)
 {
 	if (!c->imports.is_checked || e->node != 0 || e->decision == NULL)
 		return;
-	if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED) {
-		if (entry_package(e) != NULL)
-			take_package(c, e, entry_package(e)->lot);
-		else
-			take_card(&c->imports, e);
+	if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED && entry_package(e) != NULL) {
+		take_package(c, e, entry_package(e)->lot);
+	} else if (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED) {
+		take_card(&c->imports, e);
+		take_period(c, e);
 	} else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT && entry_package(e) != NULL) {
 		if (c->goes_on)
 			c->full_proof_reason = "rows_changed";
@@ -171,6 +236,32 @@ static void compare_back(struct check_run *c, struct back_row *row)
 	snprintf(found, sizeof(found), "%" PRId64 "/%" PRId64, row->found[0], row->found[1]);
 	if (strcmp(expected, found) != 0)
 		check_differ(c, "package_back", expected, found, "lot %" PRId64, row->key.lot);
+}
+
+static const char *describe_period(const struct imported_period *p, char ret[TEXT_BYTES])
+{
+	char days[2][16], account[ACCOUNT_TEXT_BYTES];
+
+	if (p->no == 0 && p->tier[0] == '\0')
+		return "nothing";
+	snprintf(ret, TEXT_BYTES, "%s from %s to %s, account %s, by decision %" PRIu64, p->tier,
+		 check_day_text(p->first_day, days[0]), check_day_text(p->last_day, days[1]),
+		 check_account_text(p->account, account), p->no);
+	return ret;
+}
+
+static void compare_period(struct check_run *c, struct period_row *row)
+{
+	char texts[2][TEXT_BYTES], card[ACCOUNT_TEXT_BYTES];
+	const char *expected, *found;
+
+	if (row->is_first_day_proven)
+		row->expected.first_day = row->found.first_day;
+	expected = describe_period(&row->expected, texts[0]);
+	found = describe_period(&row->found, texts[1]);
+	if (strcmp(expected, found) != 0)
+		check_differ(c, "membership", expected, found, "card %s",
+			     check_account_text(row->card, card));
 }
 
 void check_imports_end(struct check_run *c)
@@ -193,6 +284,8 @@ void check_imports_end(struct check_run *c)
 	}
 	for (size_t i = 0; i < growing_n(&x->back); i++)
 		compare_back(c, growing_row(&x->back, i));
+	for (size_t i = 0; i < growing_n(&x->periods); i++)
+		compare_period(c, growing_row(&x->periods, i));
 }
 
 void check_imports_finish(struct check_run *c)
@@ -201,5 +294,6 @@ void check_imports_finish(struct check_run *c)
 		return;
 	growing_finish(&c->imports.taken);
 	growing_finish(&c->imports.back);
+	growing_finish(&c->imports.periods);
 	growing_finish(&c->imports.owners);
 }

@@ -14,7 +14,7 @@
 #include "hq/io/check/check_memberships.sql.h"
 #include "hq/io/check/check_run.h"
 
-#define TEXT_BYTES 400
+#define TEXT_BYTES 480
 
 struct membership_row {
 	struct refold_position key; /* of its entry */
@@ -72,12 +72,13 @@ static void describe_sale(struct check_run *c, const Trib__V1__Entry *e, char re
 
 	snprintf(ret, TEXT_BYTES,
 		 "%s for %" PRId64 " on %s, posted %s: %s from %s to %s, at once: %d, "
-		 "points: %" PRId64 "/%" PRId64 ", account %s",
+		 "points: %" PRId64 "/%" PRId64 ", account %s, not before day %d, ordinal %d",
 		 m->plan, e->sale->payable, check_day_text(e->business_day, days[0]),
 		 check_day_text(refold_posting_day(&c->refold, e), days[1]), m->tier,
 		 check_day_text(m->first_day, days[2]), check_day_text(m->last_day, days[3]),
 		 m->gives_tier != 0, rate != NULL ? rate->num : 0, rate != NULL ? rate->den : 1,
-		 sodium_bin2hex(account, sizeof(account), e->account.data, ACCOUNT_ID_BYTES));
+		 sodium_bin2hex(account, sizeof(account), e->account.data, ACCOUNT_ID_BYTES),
+		 m->not_before, m->ordinal);
 }
 
 /* False: the entry neither refunds a membership, nor undoes such a refund. */
@@ -98,11 +99,11 @@ static bool describe_refund(struct check_run *c, const Trib__V1__Entry *e, char 
 		return false;
 	snprintf(ret, TEXT_BYTES,
 		 "%" PRId64 " back on %s, posted %s, of sale %d-%u-%" PRIu64
-		 ", by refund %u-%" PRIu64,
+		 ", by refund %u-%" PRIu64 ", days used: %d",
 		 is_undo ? -b->amount : b->amount, check_day_text(e->business_day, days[0]),
 		 check_day_text(refold_posting_day(&c->refold, e), days[1]), of.store,
 		 of.incarnation, of.seq, is_undo ? e->reversal->of_incarnation : e->incarnation,
-		 is_undo ? e->reversal->of_seq : e->seq);
+		 is_undo ? e->reversal->of_seq : e->seq, b->has_days_used ? b->days_used : -1);
 	return true;
 }
 

@@ -11,7 +11,8 @@ SELECT store, incarnation, seq, true,
 	CASE WHEN @sale_changed THEN concat(
 		plan, ' for ', paid, ' ', {DAYS}, ': ', tier, ' from ', to_char(first_day, 'YYYY-MM-DD'),
 		' to ', to_char(last_day, 'YYYY-MM-DD'), ', at once: ', gives_tier::integer,
-		', points: ', rate_num, '/', rate_den, ', account ', encode(uuid_send(account), 'hex')
+		', points: ', rate_num, '/', rate_den, ', account ', encode(uuid_send(account), 'hex'),
+		', not before day ', coalesce(not_before - date '1970-01-01', 0), ', ordinal ', ordinal
 	) END,
 	{ROW_HASH(m)}
 FROM trib.membership m
@@ -19,7 +20,7 @@ UNION ALL
 SELECT store, incarnation, seq, false,
 	CASE WHEN @refund_changed THEN concat(
 		amount, ' back ', {DAYS}, ', of sale ', of_store, '-', of_incarnation, '-', of_seq,
-		', by refund ', refund_incarnation, '-', refund_seq
+		', by refund ', refund_incarnation, '-', refund_seq, ', days used: ', coalesce(days_used, -1)
 	) END,
 	{ROW_HASH(r)}
 FROM trib.membership_refund r

@@ -78,7 +78,7 @@ struct check_stock {
 
 struct check_imports {
 	bool is_checked; /* false: the tables below do not exist */
-	struct growing taken, back; /* the rows of TABLE_IMPORTS */
+	struct growing taken, back, periods; /* the rows of TABLE_IMPORTS */
 	struct growing owners;
 };
 
@@ -94,7 +94,7 @@ enum check_table {
 	TABLE_RUN,
 	TABLE_SEAL,
 	TABLE_MEMBERSHIP, /* trib.membership and trib.membership_refund */
-	TABLE_IMPORTS, /* trib.taken_package and trib.package_back */
+	TABLE_IMPORTS, /* trib.taken_package, trib.package_back and trib.membership_imported */
 	TABLE_TERMS,
 	CHECK_TABLES
 };

@@ -9,4 +9,4 @@ hash_record_extended({row}, 0)
 
 -- fragment: IS_DECIDED
 -- Whether a row of trib.account shows a decision of HQ.
-(num_nonnulls(merged_into, pin_no, old_system) > 0 OR is_taken_over OR is_sent_back) IS TRUE
+(num_nonnulls(merged_into, pin_no, old_system) > 0 OR is_taken_over OR is_sent_back OR status = 'closed') IS TRUE

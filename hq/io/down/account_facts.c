@@ -202,10 +202,15 @@ void account_view_facts(const struct account_view *v, const struct hq_stream *to
 	(void)!pg_uuid(r, v->first, VIEW_ACCOUNT, ret->id); /* the column has that type */
 	m->account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, ret->id };
 	m->home_store = (char *)(uintptr_t)pg_text(r, v->first, VIEW_HOME_CODE);
+	if (!pg_null(r, v->first, VIEW_USUAL_CODE))
+		m->usual_store = PQgetvalue(r, v->first, VIEW_USUAL_CODE);
 	m->as_of_ms = hq_wall_ms();
 	m->has_bonus = m->has_points = m->has_status = m->has_has_pin = 1;
 	m->account_type = (char *)(uintptr_t)pg_text(r, v->first, VIEW_ACCOUNT_TYPE);
 	m->tier = (char *)(uintptr_t)pg_text(r, v->first, VIEW_TIER);
+	tier_list_parse(pg_text(r, v->first, VIEW_PAID_TIERS), &ret->paid_tiers);
+	m->n_paid_tiers = tier_list_borrow(&ret->paid_tiers, ret->paid_names);
+	m->paid_tiers = ret->paid_names;
 	m->has_tier_no = !pg_null(r, v->first, VIEW_TIER_NO);
 	m->tier_no = (uint64_t)pg_int(r, v->first, VIEW_TIER_NO);
 	m->has_has_bought = !pg_null(r, v->first, VIEW_HAS_BOUGHT);
@@ -221,8 +226,9 @@ void account_view_facts(const struct account_view *v, const struct hq_stream *to
 		m->booked_seq = (uint64_t)pg_int(r, v->first, VIEW_BOOKED_SEQ);
 		m->down_seq = (uint64_t)pg_int(r, v->first, VIEW_DOWN_SEQ);
 	}
-	m->has_pin_failures = m->has_pin_lock_ms = pg_bool(r, v->first, VIEW_IS_HOME) &&
-						   !pg_null(r, v->first, VIEW_PIN_FAILURES);
+	m->has_pin_failures = m->has_pin_lock_ms =
+		(pg_bool(r, v->first, VIEW_IS_HOME) || pg_bool(r, v->first, VIEW_IS_USUAL)) &&
+		!pg_null(r, v->first, VIEW_PIN_FAILURES);
 	m->pin_failures = (uint32_t)pg_int(r, v->first, VIEW_PIN_FAILURES);
 	m->pin_lock_ms = pg_int(r, v->first, VIEW_PIN_LOCK_MS);
 	all = gather(v, to, &n_all);

@@ -216,6 +216,8 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 	ret->has_pin = pg_bool(v->rows, v->first, VIEW_HAS_PIN);
 	ret->has_only_verifier = pg_null(v->rows, v->first, VIEW_PIN_SEALED) &&
 				 pg_bool(v->rows, v->first, VIEW_IS_HOME);
+	ret->is_usual = pg_bool(v->rows, v->first, VIEW_IS_USUAL) &&
+			!pg_null(v->rows, v->first, VIEW_USUAL_CODE);
 	ret->is_sweep_awaited = pg_bool(v->rows, v->first, VIEW_IS_SWEEP_AWAITED);
 	ret->away = (struct wants_away){ 0 };
 	read_quota(v, VIEW_FETCHED_LEFT, WANTS_FETCHED, &ret->away);

@@ -140,7 +140,9 @@ struct account_facts {
 	Trib__V1__LotFact lots[VIEW_MAX_LOTS];
 	struct card_facts cards;
 	uint8_t id[ACCOUNT_ID_BYTES];
-	struct item_facts items; /* last */
+	struct item_facts items; /* from here on, nothing is cleared */
+	struct tier_list paid_tiers;
+	char *paid_names[TIER_LIST_MAX];
 };
 
 /* Build the facts for `to`, the store for which the account was read. They always include that

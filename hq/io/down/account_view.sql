@@ -181,7 +181,8 @@ ELSE EXISTS (
 
 -- fragment: VIEW(else_has_sale, or_has_many_entries, union_lot_entries)
 -- The arguments are the parts that read the journal. A variant without them does not wait for a lock on the journal.
-SELECT w.n, a.account_type, a.tier,
+SELECT w.n, a.account_type, trib.earned_tier(a.tier, st.paid_tiers, st.earned_tier),
+	array_to_string(st.paid_tiers, chr(10)),
 	-- Null if a top-up at the reader gave a tier, and no tier review has seen that yet.
 	CASE
 		WHEN NOT EXISTS (
@@ -195,6 +196,8 @@ SELECT w.n, a.account_type, a.tier,
 	home.store = v.reader,
 	{KIN_HAS(has_member)}, -- null: not reported
 	home.store,
+	(SELECT code FROM trib.store WHERE store = a.usual_store),
+	coalesce(a.usual_store, home.store) = v.reader,
 	(
 		SELECT nullif(o.passed, 0)
 		FROM trib.points_debt o
@@ -253,6 +256,8 @@ CROSS JOIN LATERAL (
 		WHEN a.merged_into IS NULL AND (
 			st.given IS NOT NULL OR cardinality(kin.accounts) > 1
 			OR EXISTS (SELECT FROM trib.membership m WHERE m.account = a.account OFFSET 0)
+			OR a.is_taken_over
+				AND EXISTS (SELECT FROM trib.membership_imported m WHERE m.account = a.account OFFSET 0)
 		) THEN trib.memberships_of(a.account)
 	END AS memberships
 	OFFSET 0
@@ -296,9 +301,10 @@ LEFT JOIN LATERAL (SELECT * FROM trib.lot_terms i WHERE w.has_items AND i.lot = 
 ORDER BY w.n, x.node
 
 -- name: view(accounts, readers, needs_lots, units, lots, days, is_patient)
--- columns: n, account_type, tier, tier_no, has_bought, status, home_code, has_pin, pin_sealed, pin_failures,
---   pin_lock_ms, is_home, has_member, home_store, points_passed, account, cards, merged_into, pin_no, needs_pin,
---   old_system_code, is_sent_back, booked_seq, down_seq,
+-- columns: n, account_type, tier, paid_tiers,
+--   tier_no, has_bought, status, home_code, has_pin, pin_sealed, pin_failures,
+--   pin_lock_ms, is_home, has_member, home_store, usual_code, is_usual, points_passed, account, cards, merged_into,
+--   pin_no, needs_pin, old_system_code, is_sent_back, booked_seq, down_seq,
 --   node, lot, unit, principal, bonus, expires, issuer, issued_ms, issued_principal, issued_bonus, moved, entries,
 --   principal_expires, is_crowded, hq_bears, issuer_bears, own, fetched_left, fetched_own_left, fetched_points_left,
 --   is_sweep_awaited, memberships, item, per_use, last_day

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/core/ledger/entry.h"
+#include "common/core/money.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "common/io/xalloc.h"
@@ -225,6 +226,42 @@ int down_op_add(struct down_op *op, struct hq_stream *s, Trib__V1__DownMessage *
 	at = moved_at(op, s);
 	return down_rows_add(op->h, &op->rows, s->node, s->incarnation, &at->to, m,
 			     at->first.bytes == NULL ? &at->first : NULL);
+}
+
+int down_op_recall(struct down_op *op, struct hq_stream *s, const uint8_t *account,
+		   Trib__V1__Unit unit, int64_t lot, uint32_t ttl_ms)
+{
+	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
+	Trib__V1__Recall r = TRIB__V1__RECALL__INIT;
+
+	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECALL;
+	m.recall = &r;
+	r.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, (uint8_t *)(uintptr_t)account };
+	r.unit = unit;
+	r.amount = AMOUNT_MAX;
+	r.has_lot = lot != 0;
+	r.lot = lot;
+	r.has_ttl_ms = r.has_asked_ms = 1;
+	r.ttl_ms = ttl_ms;
+	r.asked_ms = hq_steady_ms();
+	r.until_ms = hq_wall_ms() + ttl_ms;
+	return down_op_add(op, s, &m);
+}
+
+int down_op_recall_receipt(struct down_op *op, struct hq_stream *s, Trib__V1__ReceiptName *name,
+			   uint32_t ttl_ms)
+{
+	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
+	Trib__V1__ReceiptRecall r = TRIB__V1__RECEIPT_RECALL__INIT;
+
+	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_RECALL;
+	m.receipt_recall = &r;
+	r.receipt = name;
+	r.has_ttl_ms = r.has_asked_ms = 1;
+	r.ttl_ms = ttl_ms;
+	r.asked_ms = hq_steady_ms();
+	r.until_ms = hq_wall_ms() + ttl_ms;
+	return down_op_add(op, s, &m);
 }
 
 int down_op_end_log(struct down_op *op, struct hq_stream *s)

@@ -51,6 +51,15 @@ struct down_op;
  * is unverified. */
 int MUST_CHECK down_op_add(struct down_op *op, struct hq_stream *s, Trib__V1__DownMessage *m);
 
+/* As down_op_add(), for a recall of all that the store holds of the account's unit or, unless that is 0,
+ * of its lot. An answer after ttl_ms is of no use. */
+int MUST_CHECK down_op_recall(struct down_op *op, struct hq_stream *s, const uint8_t *account,
+			      Trib__V1__Unit unit, int64_t lot, uint32_t ttl_ms);
+
+/* The same for a receipt, which the store hands over to HQ. */
+int MUST_CHECK down_op_recall_receipt(struct down_op *op, struct hq_stream *s,
+				      Trib__V1__ReceiptName *name, uint32_t ttl_ms);
+
 /* End the down log of s with `Ended`. If its end is unverified, only note that this is due. */
 int MUST_CHECK down_op_end_log(struct down_op *op, struct hq_stream *s);
 

@@ -59,7 +59,7 @@ WITH d AS (
 	ON CONFLICT DO NOTHING
 ), f AS (
 	INSERT INTO trib.facts_due
-	SELECT DISTINCT a.home_store, a.account
+	SELECT DISTINCT unnest(ARRAY[a.home_store, coalesce(a.usual_store, a.home_store)]), a.account
 	FROM d
 	JOIN trib.account a USING (account)
 	WHERE d.principal < d.had_p OR d.bonus < d.had_b

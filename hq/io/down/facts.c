@@ -2,7 +2,7 @@
  * run.c.
  *
  * Facts become due for a store that opened an account which already had a home elsewhere; for the
- * home, after another store was granted some of the account or has topped it up; and for all stores
+ * home and the usual store, after another store was granted some of the account or has topped it up; and for all stores
  * that know the account, after its tier status has changed.
  *
  *   rows of facts_due ──query──> the accounts ──query──> down messages, rows deleted, in one op */

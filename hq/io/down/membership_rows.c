@@ -18,20 +18,23 @@ static bool read_sold(json_t *row, Trib__V1__MembershipFact *f, Trib__V1__Member
 
 	trib__v1__membership_fact__init(f);
 	trib__v1__membership__init(m);
-	if (json_unpack(row, "[i, s, I, I, s, s, i, i, b, I, I, I, I, i, i]", &f->node, &f->store,
-			&incarnation, &seq, &m->plan, &m->tier, &m->first_day, &m->last_day,
-			&m->gives_tier, &paid, &num, &den, &refunded, &f->ended_on,
-			&f->sold_on) != 0)
+	if (json_unpack(row, "[i, s, I, I, s, s, i, i, b, I, I, I, I, i, i, i, i, i, b]", &f->node,
+			&f->store, &incarnation, &seq, &m->plan, &m->tier, &m->first_day,
+			&m->last_day, &m->gives_tier, &paid, &num, &den, &refunded, &f->ended_on,
+			&f->sold_on, &f->days_used, &m->not_before, &m->ordinal,
+			&f->forbids_top_ups) != 0)
 		return false;
 	f->incarnation = (uint32_t)incarnation;
 	f->seq = (uint64_t)seq;
-	f->has_sold_on = 1;
+	f->has_days_used = f->days_used >= 0;
+	m->has_not_before = m->not_before != 0;
+	m->has_ordinal = m->ordinal != 0;
+	f->has_forbids_top_ups = f->forbids_top_ups;
 	f->membership = m;
 	f->paid = paid;
 	f->rate_num = num;
 	f->rate_den = den;
 	f->refunded = refunded;
-	f->begins = m->first_day;
 	return true;
 }
 
@@ -60,4 +63,23 @@ Trib__V1__MembershipFacts *membership_rows_read(const char *text)
 	}
 	memberships_queue(f);
 	return f;
+}
+
+void membership_rows_write(const Trib__V1__MembershipFacts *f, int32_t today,
+			   struct sqltext *numbers)
+{
+	for (size_t i = 0; i < f->n_sold; i++) {
+		const Trib__V1__MembershipFact *m = f->sold[i];
+		const char *tier = m->membership->tier;
+		bool is_last = m == memberships_last(f, tier);
+
+		sqltext_item_int(numbers, m->node);
+		sqltext_item_int(numbers, m->incarnation);
+		sqltext_item_int(numbers, (int64_t)m->seq);
+		sqltext_item_int(numbers, m->begins);
+		sqltext_item_int(numbers, m->ends);
+		sqltext_item_int(numbers, is_last);
+		sqltext_item_int(numbers, is_last ? memberships_paid_until(f, tier, today) :
+						    MEMBERSHIP_NO_DAY);
+	}
 }

@@ -1,4 +1,4 @@
-/* Revives expired principal. Called by hq/io/api.
+/* Revives expired principal. Called by hq/api.
  *
  *   the account's entries ──revival_decide()──> HQ's entry `revived` ──one op──> the pool
  *
@@ -25,7 +25,7 @@ struct revive {
 	const char *user; /* borrowed; NULL: there is no quota */
 	uint8_t account[ACCOUNT_ID_BYTES];
 	char account_hex[2 * ACCOUNT_ID_BYTES + 1];
-	char reason[REASON_MAX + 1];
+	char reason[DECISION_REASON_MAX + 1];
 	int n_entries; /* from which the decision follows */
 	Trib__V1__Entry entry; /* in the arena */
 	const char *why;

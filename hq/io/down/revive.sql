@@ -48,7 +48,7 @@ WITH i AS (
 ), f AS (
 	-- This must write even if the row exists, so that its trigger queues the sweep of a merged account (B82).
 	INSERT INTO trib.facts_due AS f
-	SELECT home_store, account
+	SELECT DISTINCT unnest(ARRAY[home_store, coalesce(usual_store, home_store)]), account
 	FROM trib.account
 	WHERE account = @account::uuid
 	ON CONFLICT (store, account) DO UPDATE SET turn = f.turn + 1

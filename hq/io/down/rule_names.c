@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "common/core/till/catalog.h"
 #include "common/io/rules/rule_words.h"
@@ -109,6 +110,43 @@ static void add_coupons(json_t *all, const struct rule_file *f)
 	(void)json_array_append_new(all, json_pack("{s:s, s:o}", "key", "coupons", "names", names));
 }
 
+/* A bound of a rule's time as in a rule file, or NULL if there is none. */
+static json_t *time_json(int64_t s)
+{
+	char text[sizeof("2027-03-01T09:00")];
+	struct tm tm;
+
+	if (gmtime_r(&(time_t){ s }, &tm) == NULL ||
+	    strftime(text, sizeof(text), "%Y-%m-%dT%H:%M", &tm) == 0)
+		return NULL;
+	return json_string(text);
+}
+
+/* The plans as in a rule file, whose regions are numbers. */
+static void add_plans(json_t *all, const struct rule_file *f)
+{
+	json_t *plans = json_array();
+
+	for (size_t i = 0; i < f->set->n_memberships; i++) {
+		const Trib__V1__MembershipPlan *p = f->set->memberships[i];
+		const struct rule_def *def = &f->top_up_defs[f->set->n_top_ups + i];
+		const struct rule_list *stores = &def->names[NAMES_STORES],
+				       *regions = &def->names[NAMES_REGIONS];
+		json_t *numbers = regions->n > 0 ? json_array() : NULL;
+
+		for (size_t k = 0; k < regions->n; k++)
+			sqljson_append(numbers, json_integer(atoll(regions->names[k])));
+		sqljson_append(plans,
+			       json_pack("{s:s, s:s, s:i, s:I, s:o*, s:o*, s:o*, s:o*}", "id",
+					 p->id, "tier", p->tier, "months", p->months, "price",
+					 (json_int_t)p->price, "stores",
+					 stores->n > 0 ? first_names(stores, SIZE_MAX) : NULL,
+					 "regions", numbers, "starts_at", time_json(def->starts_s),
+					 "ends_at", time_json(def->ends_s)));
+	}
+	sqljson_append(all, json_pack("{s:o}", "plans", plans));
+}
+
 char *rule_names_list(const struct rule_file *f)
 {
 	char position[RULE_POSITION_BYTES], *text = NULL;
@@ -135,6 +173,7 @@ char *rule_names_list(const struct rule_file *f)
 	add_skus(all, f);
 	add_tiers(all, f->set);
 	add_coupons(all, f);
+	add_plans(all, f);
 	text = xcheck(json_dumps(all, JSON_COMPACT));
 	json_decref(all);
 	return text;
@@ -206,6 +245,19 @@ static bool voids_coupons(const PGresult *rows, int row)
 	return strcmp(pg_text(rows, row, UNKNOWN_NAMES_KEY), "issue") == 0;
 }
 
+static bool holds_renewals(const PGresult *rows, int row)
+{
+	return strcmp(pg_text(rows, row, UNKNOWN_NAMES_KEY), "id") == 0;
+}
+
+static const char *warning_code(const PGresult *rows, int row)
+{
+	if (holds_renewals(rows, row))
+		return "holds_renewals";
+	return voids_coupons(rows, row) ? "voids_coupons" : "never_sold";
+}
+
+/* No text has a colon: rule_words_zh() would take what precedes it for a position. */
 static void describe(const PGresult *rows, int row, char text[FINDING_BYTES])
 {
 	const char *first = pg_text(rows, row, UNKNOWN_NAMES_FIRST);
@@ -213,7 +265,13 @@ static void describe(const PGresult *rows, int row, char text[FINDING_BYTES])
 
 	if (voids_coupons(rows, row))
 		snprintf(text, FINDING_BYTES,
-			 "removing '%s' voids the coupons that members still have: %lld", first, n);
+			 "removing '%s' voids the coupons that members still have (%lld)", first,
+			 n);
+	else if (holds_renewals(rows, row))
+		snprintf(
+			text, FINDING_BYTES,
+			"'%s' is not sold online on the agreed terms, so its subscriptions are not charged (%lld)",
+			first, n);
 	else if (n == 1)
 		snprintf(text, FINDING_BYTES, "the SKU '%s' was never sold; check its spelling",
 			 first);
@@ -248,8 +306,7 @@ json_t *rule_names_warnings(const PGresult *rows)
 		describe(rows, i, en);
 		(void)json_array_append_new(
 			warnings,
-			json_pack("{s:s, s:{s:o, s:o}}", "code",
-				  voids_coupons(rows, i) ? "voids_coupons" : "never_sold", "text",
+			json_pack("{s:s, s:{s:o, s:o}}", "code", warning_code(rows, i), "text",
 				  "zh", json_sprintf("规则“%s”：%s", rule, rule_words_zh(en, zh)),
 				  "en", json_sprintf("Rule '%s': %s", rule, en)));
 	}

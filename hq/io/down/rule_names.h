@@ -29,8 +29,8 @@ bool rule_names_can_be_lost(const struct hqd *h);
  * the position in the file. */
 bool rule_names_find_mistake(const PGresult *rows, char *why);
 
-/* Pass a finding to the sink for each rule with SKUs that were never sold, and for each rule whose removal
- * voids coupons. */
+/* Pass a finding to the sink for each rule with SKUs that were never sold, for each rule whose removal
+ * voids coupons, and for each plan whose subscriptions would wait. */
 void rule_names_findings(const PGresult *rows, rule_finding_sink *sink, void *data);
 
 /* The first of these findings as a new array of the API's warnings. NULL: there is none. */

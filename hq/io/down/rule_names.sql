@@ -5,7 +5,7 @@
 -- that the file lacks is a mistake too while members have paid for it; `count` is their number.
 --
 -- @counted lists the rules in force that count coupons. If the file lacks one, a row with the key `issue` counts its
--- coupons that could still be used.
+-- coupons that could still be used. A row with the key `id` counts the subscriptions of a plan that would wait.
 --
 -- An SKU was sold if the reports have a row for it in any month; store -1 is the whole chain. `OFFSET 0` makes the
 -- planner search the index for each SKU and month, instead of reading the rows of all SKUs.
@@ -32,6 +32,10 @@ WHERE gone.rule NOT IN (SELECT name FROM named WHERE key = 'coupons')
 	AND NOT EXISTS (SELECT FROM trib.coupon_use u WHERE u.lot = c.lot AND NOT u.is_back)
 GROUP BY c.rule
 ORDER BY c.rule)
+UNION ALL
+(SELECT false, 'memberships', plan, 'id', plan, subscriptions
+FROM trib.held_renewals(jsonb_path_query_first(@names::jsonb, '$[*].plans'))
+ORDER BY plan)
 UNION ALL
 (SELECT key IN ('stores', 'regions'), named.position, rule, key, (array_agg(name ORDER BY n))[1], count(DISTINCT name)
 FROM named, months

@@ -11,8 +11,9 @@ WITH sent AS (
 	SELECT * FROM trib.budgets_of(@version::bigint, @parts::bytea)
 	ON CONFLICT DO NOTHING
 )
-INSERT INTO trib.rule_set (version, name, signed, source, reason, parts, starts_at, effective_at)
+INSERT INTO trib.rule_set (version, name, signed, source, reason, parts, coupon_rules, starts_at, effective_at)
 SELECT @version::bigint, @name::text, @signed::bytea, @source::text, @reason::text, @parts::bytea,
+	trib.coupon_rules_of(@parts::bytea),
 	to_timestamp(@starts_s::bigint) AT TIME ZONE 'UTC', to_timestamp(@effective_ms::bigint / 1000.0)
 -- This holds unless PostgreSQL has crashed since it stored the parts.
 WHERE @parts::bytea IS NULL OR trib.rule_source(@parts::bytea) IS NOT NULL

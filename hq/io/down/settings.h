@@ -17,9 +17,6 @@
 
 #include "hq/io/hqd.h"
 
-#define SETTINGS_ZONE_WRONG \
-	"must be a name of the time zone database, spelled exactly so: Asia/Shanghai"
-
 /* A StoreSettings with this HQ's kinds. Borrows the strings. `misses_limit` is the store's quota
  * `misses`, or -1 for no limit. */
 void settings_init(Trib__V1__StoreSettings *m, const char *code, const char *entity,

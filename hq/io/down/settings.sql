@@ -8,7 +8,7 @@ SELECT now() AT TIME ZONE coalesce(
 
 -- fragment: SETTINGS_SET_CONTACT
 -- Changes the names and the phone number of the store with the code @store. A parameter that is null changes nothing.
--- An empty @en or @phone removes that value.
+-- An empty @name_en or @phone removes that value.
 WITH s AS (
 	UPDATE trib.store
 	SET phone = nullif(coalesce(@phone, phone), '')
@@ -16,11 +16,11 @@ WITH s AS (
 	RETURNING store
 )
 INSERT INTO trib.store_name AS n (store, zh, en)
-SELECT store, @zh::text, nullif(@en::text, '')
+SELECT store, @name::text, nullif(@name_en::text, '')
 FROM s
-WHERE coalesce(@zh, @en) IS NOT NULL
+WHERE coalesce(@name, @name_en) IS NOT NULL
 ON CONFLICT (store) DO UPDATE
-SET zh = coalesce(@zh, n.zh), en = nullif(coalesce(@en, n.en), '')
+SET zh = coalesce(@name, n.zh), en = nullif(coalesce(@name_en, n.en), '')
 
 -- name: due(kinds)
 -- columns: store, incarnation, entity, time_zone, cutoff_min, misses_limit, staff, staff_hash, allows_top_ups,

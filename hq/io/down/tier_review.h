@@ -39,7 +39,8 @@ struct tier_award {
 	uint8_t account[ACCOUNT_ID_BYTES];
 	char tier[ACCOUNT_TYPE_MAX]; /* "": take back what was given */
 	int32_t until; /* its last day */
-	char reason[REASON_MAX + 1];
+	bool ends_imported; /* the imported memberships end too */
+	char reason[DECISION_REASON_MAX + 1];
 	/* Runs once, with the tier that the account has now and its last day. ERR_NOT_FOUND: no such
 	 * account. ERR_UNDERFLOW: `until` is over. Others as of book_op.done. */
 	void (*done)(void *ctx, int err, const char *message, const char *tier, int32_t until);

@@ -5,7 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/ledger/tier_status.h"
 #include "common/io/fault.h"
+#include "common/io/rules/rule_file.h"
 #include "common/io/xalloc.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/membership_rows.h"
@@ -14,6 +16,9 @@
 #include "hq/io/down/tier_review_run.sql.h"
 
 _Static_assert(TIER_REVIEW_AT_ONCE <= JOURNAL_ROW_MAX, "each account may get an entry");
+_Static_assert(RULE_FILE_MAX_TIERS <= TIER_LIST_MAX && TIER_LIST_MAX <= PRICING_MAX_PAID_TIERS &&
+		       TIER_LIST_MAX <= 64,
+	       "a member may have paid for each tier, and a decision has a bit for each");
 
 enum {
 	PUT_ACCOUNT,
@@ -25,6 +30,8 @@ enum {
 	PUT_TO,
 	PUT_HAS_BOUGHT,
 	PUT_TOP_UP_NO,
+	PUT_EARNED,
+	PUT_PAID,
 	KNOWN_ACCOUNT,
 	KNOWN_STORE,
 	KNOWN_SOLD,
@@ -41,9 +48,24 @@ static int64_t next_number(const char **list)
 	return n;
 }
 
-/* Decide by the history, by the best of the awards, and by the memberships. */
+/* Change the facts as the statement `end_imported` will change the books. */
+static void end_imported(Trib__V1__MembershipFacts *f, int32_t today)
+{
+	for (size_t i = 0; i < f->n_sold; i++) {
+		Trib__V1__MembershipFact *m = f->sold[i];
+
+		if (m->node != 0 || m->has_days_used)
+			continue;
+		m->has_days_used = 1;
+		m->days_used = membership_days_used(m, today);
+		m->ended_on = today;
+	}
+	memberships_queue(f);
+}
+
+/* Decide by the history, by the best of the awards, and by the memberships, which go to `periods`. */
 static struct tier_decision decide_with_awards(const struct tier_review_run *x, int row,
-					       struct tier_history h)
+					       struct tier_history h, struct sqltext *periods)
 {
 	const Trib__V1__RuleSet *rules = tier_review_rules(x->h);
 	int32_t today = (int32_t)pg_int(x->rows, row, READ_TODAY);
@@ -57,7 +79,10 @@ static struct tier_decision decide_with_awards(const struct tier_review_run *x, 
 		award.until = x->award->until;
 		f.awards = &only;
 		f.n_awards = 1;
+		if (x->award->ends_imported)
+			end_imported(&f, today);
 	}
+	membership_rows_write(&f, today, periods);
 	for (size_t i = 0; i < f.n_awards; i++) {
 		h.given = f.awards[i]->tier;
 		h.given_until = f.awards[i]->until;
@@ -94,7 +119,8 @@ static int64_t *read_receipts(const PGresult *rows, int row, size_t *ret_n)
 	return receipts;
 }
 
-static struct tier_decision decide(const struct tier_review_run *x, int row)
+static struct tier_decision decide(const struct tier_review_run *x, int row,
+				   struct sqltext *periods)
 {
 	size_t n;
 	int64_t *receipts = read_receipts(x->rows, row, &n);
@@ -103,20 +129,23 @@ static struct tier_decision decide(const struct tier_review_run *x, int row)
 	struct tier_decision decision;
 
 	h.n_days = tiers_sum_days(receipts, n, days);
-	decision = decide_with_awards(x, row, h);
+	decision = decide_with_awards(x, row, h, periods);
 	free(days);
 	free(receipts);
 	return decision;
 }
 
 static void add_entry(struct tier_review_run *x, uint8_t id[ACCOUNT_ID_BYTES], const char *was,
-		      struct own_entries *own)
+		      struct tier_list *others, struct own_entries *own)
 {
 	const Trib__V1__RuleSet *rules = tier_review_rules(x->h);
 	Trib__V1__TierChanged body = TRIB__V1__TIER_CHANGED__INIT;
 	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
+	char *names[TIER_LIST_MAX];
 
 	body.tier = x->tier;
+	body.n_other_tiers = tier_list_borrow(others, names);
+	body.other_tiers = names;
 	body.was = (char *)(uintptr_t)was;
 	body.has_until = x->until != TIER_FOR_EVER;
 	body.until = x->until;
@@ -153,19 +182,45 @@ static bool add_stores(const char *list, const uint8_t id[ACCOUNT_ID_BYTES],
 	return has_bought;
 }
 
+/* Add the earned tier and the paid ones, the highest first. True if the stores have others. */
+static bool add_tiers(const struct tier_review_run *x, int row, const struct tier_decision *d,
+		      struct sqltext *columns, struct tier_list *ret_others)
+{
+	const Trib__V1__RuleSet *rules = tier_review_rules(x->h);
+	const char *earned = d->paid != 0 ? d->earned : "";
+	char text[TIER_LIST_TEXT_BYTES];
+	struct tier_list paid = { 0 };
+
+	for (size_t i = TIER_LIST_MAX; i > 0; i--) {
+		if (d->paid >> (i - 1) & 1)
+			tier_list_add(&paid, rules->tiers[i - 1]->name);
+	}
+	(void)tier_highest(rules, earned, &paid, ret_others);
+	tier_list_format(&paid, text);
+	sqltext_item_bytes(&columns[PUT_EARNED], earned, strlen(earned));
+	sqltext_item_bytes(&columns[PUT_PAID], text, strlen(text));
+	return strcmp(earned, pg_text(x->rows, row, READ_EARNED_TIER)) != 0 ||
+	       strcmp(text, pg_text(x->rows, row, READ_PAID_TIERS)) != 0;
+}
+
 static void add_account(struct tier_review_run *x, int row, uint8_t id[ACCOUNT_ID_BYTES],
-			struct own_entries *own, struct sqltext *columns)
+			struct own_entries *own, struct sqltext *columns, struct sqltext *periods)
 {
 	const char *was = pg_text(x->rows, row, READ_TIER);
 	int64_t no = pg_int(x->rows, row, READ_TIER_NO),
 		top_up_no = pg_int(x->rows, row, READ_TOP_UP_NO);
-	struct tier_decision d = decide(x, row);
-	bool is_changed = x->award != NULL || strcmp(d.tier, was) != 0;
+	struct tier_decision d = decide(x, row, periods);
+	struct tier_list others, others_before;
+	bool is_changed = add_tiers(x, row, &d, columns, &others);
 
+	tier_list_parse(pg_text(x->rows, row, READ_OTHER_TIERS), &others_before);
 	snprintf(x->tier, sizeof(x->tier), "%s", d.tier);
 	x->until = d.until;
-	if (is_changed)
-		add_entry(x, id, was, own);
+	if (x->award != NULL || strcmp(d.tier, was) != 0 ||
+	    !tier_list_is_same(&others, &others_before)) {
+		add_entry(x, id, was, &others, own);
+		is_changed = true;
+	}
 	sqltext_item_uuid(&columns[PUT_ACCOUNT], id);
 	sqltext_item_bytes(&columns[PUT_TIER], d.tier, strlen(d.tier));
 	sqltext_item_int(&columns[PUT_WAS_NO], no);
@@ -195,10 +250,28 @@ static void state_award(const struct tier_award *award, const char *accounts, st
 	down_op_statement(op, &give);
 }
 
+static void state_end_of_imported(const PGresult *rows, struct down_op *op)
+{
+	struct book_statement end = { .sql = end_imported_sql, .n_params = 2, .want_rows = -1 };
+
+	end.values[0] = pg_text(rows, 0, READ_ACCOUNT);
+	end.values[1] = pg_text(rows, 0, READ_TODAY);
+	down_op_statement(op, &end);
+}
+
+static void state_periods(struct sqltext *periods, struct down_op *op)
+{
+	struct book_statement put = { .sql = put_periods_sql, .n_params = 1, .want_rows = -1 };
+
+	sqltext_array_end(periods);
+	put.values[0] = periods->data;
+	down_op_statement(op, &put);
+}
+
 static int fill(void *ctx, struct down_op *op)
 {
 	struct tier_review_run *x = ctx;
-	struct sqltext columns[N_COLUMNS] = { 0 };
+	struct sqltext columns[N_COLUMNS] = { 0 }, periods = { 0 };
 	struct book_statement put = { .sql = put_sql, .n_params = N_COLUMNS };
 	struct book_statement notify = { .sql = notify_sql, .n_params = 2, .want_rows = -1 };
 	struct own_entries own;
@@ -211,7 +284,7 @@ static int fill(void *ctx, struct down_op *op)
 		sqltext_item_uuid(&columns[DONE_ACCOUNT], id);
 		if (pg_null(x->rows, i, READ_TIER))
 			continue;
-		add_account(x, i, id, &own, columns);
+		add_account(x, i, id, &own, columns, &periods);
 		put.want_rows++;
 	}
 	for (int i = 0; i < N_COLUMNS; i++) {
@@ -222,10 +295,14 @@ static int fill(void *ctx, struct down_op *op)
 	notify.values[1] = tier_review_wants_purchases(x->h) ? "true" : "false";
 	own_entries_state(&own, op);
 	down_op_statement(op, &put);
+	state_periods(&periods, op);
 	down_op_statement(op, &notify);
 	if (x->award != NULL)
 		state_award(x->award, columns[PUT_ACCOUNT].data, op);
+	if (x->award != NULL && x->award->ends_imported)
+		state_end_of_imported(x->rows, op);
 	own_entries_finish(&own);
+	sqltext_finish(&periods);
 	for (int i = 0; i < N_COLUMNS; i++)
 		sqltext_finish(&columns[i]);
 	FAULT_POINT("hq.mid_tier_review");

@@ -4,7 +4,8 @@
 SELECT trib.update_tier_histories()
 
 -- name: read(limit, accounts, now_ms)
--- columns: account, tier, tier_no, memberships, today, top_up_no, receipts, stores
+-- columns: account, tier, tier_no, memberships, today, top_up_no, receipts, stores, earned_tier, paid_tiers,
+--   other_tiers
 -- A row for each account whose tier review is due, and for each of @accounts. `tier` is null if there is no such
 -- account. `today` is the day at its home store. The receipts, memberships and awards are those of all merged accounts.
 -- They count only for the remaining account, which also stands for a merged one in @accounts.
@@ -13,36 +14,43 @@ SELECT d.account, a.tier, s.tier_no,
 	(to_timestamp(@now_ms::int8 / 1000) AT TIME ZONE home.time_zone)::date - date '1970-01-01',
 	d.top_up_no,
 	CASE WHEN a.merged_into IS NULL THEN d.receipts END,
-	d.stores
+	d.stores, s.earned_tier, array_to_string(s.paid_tiers, chr(10)),
+	array_to_string(trib.tiers_beside(a.tier, s.paid_tiers, s.earned_tier), chr(10))
 FROM trib.read_tier_histories(@limit::int4, @accounts::uuid[]) d
 LEFT JOIN trib.account a ON a.account = d.account
 LEFT JOIN trib.tier_status s ON s.account = d.account
 LEFT JOIN trib.store home ON home.store = a.home_store
 
 -- fragment: NEW_STATUS
-(excluded.tier_no, excluded.tier_until, excluded.has_bought, excluded.holds_from, excluded.holds_to)
+(excluded.tier_no, excluded.tier_until, excluded.has_bought, excluded.holds_from, excluded.holds_to,
+	excluded.earned_tier, excluded.paid_tiers)
 
 -- name: put(accounts, tiers, old_tier_nos, tier_nos, until_days, from_days, to_days, has_bought, top_up_nos,
---   known_accounts, known_stores, known_sold, done_accounts)
+--   earned_tiers, paid_tiers, known_accounts, known_stores, known_sold, done_accounts)
 -- Writes the results of tier reviews, and which stores know each account. The largest and the smallest int4 stand for
 -- "no such day". Returns a row for each account, unless its tier status has changed since HQ read it. That happens by
 -- a commit whose answer HQ did not get.
 WITH d AS (
-	SELECT d.*, convert_from(d.name, 'UTF8') AS tier, home.time_zone
+	SELECT d.*, convert_from(d.name, 'UTF8') AS tier, home.time_zone, convert_from(d.earned, 'UTF8') AS earned_tier,
+		string_to_array(convert_from(d.paid, 'UTF8'), chr(10)) AS paid_tiers
 	FROM unnest(@accounts::uuid[], @tiers::bytea[], @old_tier_nos::int8[], @tier_nos::int8[], @until_days::int4[],
-		@from_days::int4[], @to_days::int4[], @has_bought::bool[], @top_up_nos::int8[])
-		AS d(account, name, was_no, tier_no, until, from_day, to_day, has_bought, top_up_no)
+		@from_days::int4[], @to_days::int4[], @has_bought::bool[], @top_up_nos::int8[],
+		@earned_tiers::bytea[], @paid_tiers::bytea[])
+		AS d(account, name, was_no, tier_no, until, from_day, to_day, has_bought, top_up_no, earned, paid)
 	JOIN trib.account a USING (account)
 	JOIN trib.store home ON home.store = a.home_store
 ), s AS (
-	INSERT INTO trib.tier_status AS s
-	SELECT account, tier_no, date '1970-01-01' + nullif(until, 2147483647), has_bought,
+	INSERT INTO trib.tier_status AS s (
+		account, earned_tier, paid_tiers, tier_no, tier_until, has_bought, holds_from, holds_to
+	)
+	SELECT account, earned_tier, paid_tiers, tier_no, date '1970-01-01' + nullif(until, 2147483647), has_bought,
 		(date '1970-01-01' + nullif(from_day, -2147483648))::timestamp AT TIME ZONE time_zone,
 		(date '1970-01-02' + nullif(to_day, 2147483647))::timestamp AT TIME ZONE time_zone -- that day's end
 	FROM d
 	ON CONFLICT (account) DO UPDATE
-	SET (tier_no, tier_until, has_bought, holds_from, holds_to) = {NEW_STATUS}
-	WHERE (s.tier_no, s.tier_until, s.has_bought, s.holds_from, s.holds_to) IS DISTINCT FROM {NEW_STATUS}
+	SET (tier_no, tier_until, has_bought, holds_from, holds_to, earned_tier, paid_tiers) = {NEW_STATUS}
+	WHERE (s.tier_no, s.tier_until, s.has_bought, s.holds_from, s.holds_to, s.earned_tier, s.paid_tiers)
+		IS DISTINCT FROM {NEW_STATUS}
 ), a AS (
 	UPDATE trib.account a
 	SET tier = d.tier
@@ -54,6 +62,9 @@ WITH d AS (
 	SELECT *
 	FROM a
 	WHERE tier <> ''
+	UNION
+	SELECT account, unnest(trib.tiers_beside(tier, paid_tiers, earned_tier))
+	FROM d
 	ON CONFLICT DO NOTHING
 ), t AS (
 	DELETE FROM trib.tier_top_up t
@@ -64,6 +75,15 @@ WITH d AS (
 	SELECT n.account, n.store, 0, CASE WHEN n.sold OR n.store = a.home_store THEN n.sold END
 	FROM unnest(@known_accounts::uuid[], @known_stores::int4[], @known_sold::bool[]) AS n(account, store, sold)
 	JOIN trib.account a USING (account)
+	UNION ALL (
+		-- The home of an imported account may know it without having written an entry.
+		SELECT account, a.home_store, 0, true
+		FROM d
+		JOIN trib.account a USING (account)
+		WHERE a.is_taken_over AND a.home_store <> 0 AND d.tier_no <> d.was_no
+		EXCEPT
+		SELECT n.*, 0, true FROM unnest(@known_accounts::uuid[], @known_stores::int4[]) n
+	)
 	ON CONFLICT (account, store) DO UPDATE
 	SET has_bought = true
 	WHERE excluded.has_bought AND k.has_bought IS NOT TRUE
@@ -74,6 +94,18 @@ WITH d AS (
 SELECT 1
 FROM d
 WHERE d.was_no = coalesce((SELECT o.tier_no FROM trib.tier_status o WHERE o.account = d.account), 0)
+
+-- name: put_periods(numbers)
+-- Writes the queues of memberships. @numbers has the table's seven columns for each period.
+INSERT INTO trib.membership_period AS p (store, incarnation, seq, first_day, last_day, is_last, paid_until)
+SELECT n[1], n[2], n[3], date '1970-01-01' + n[4]::int4, date '1970-01-01' + n[5]::int4, n[6] = 1,
+	date '1970-01-01' + nullif(n[7], -2147483648)::int4
+FROM generate_series(1, cardinality(@numbers::int8[]), 7) i,
+	LATERAL (SELECT (@numbers::int8[])[i : i + 6]) x(n)
+ON CONFLICT (store, incarnation, seq) DO UPDATE
+SET (first_day, last_day, is_last, paid_until)
+	= (excluded.first_day, excluded.last_day, excluded.is_last, excluded.paid_until)
+WHERE p IS DISTINCT FROM excluded
 
 -- name: notify(accounts, with_purchases)
 -- Facts become due for the stores that do not have an account's present tier status (B19). With @with_purchases, they
@@ -104,3 +136,9 @@ UPDATE trib.tier_status s
 SET given = @tier, given_until = date '1970-01-01' + @until_day::int4, given_reason = @reason,
 	given_by = (SELECT 'user' FROM trib.account a WHERE a.account = s.account AND a.is_taken_over)
 WHERE account = ANY (@accounts::uuid[])
+
+-- name: end_imported(account, today)
+-- Ends the imported memberships of an account, and of those merged into it.
+UPDATE trib.membership_imported
+SET ended_on = date '1970-01-01' + @today::int4
+WHERE account = ANY (trib.kin(@account::uuid)) AND ended_on IS NULL

@@ -9,7 +9,7 @@
 #include "common/io/doctor/doctor.h"
 #include "common/io/log.h"
 #include "common/io/pg/schema_check.h"
-#include "hq/io/api/action_writer.h"
+#include "hq/api/action_writer.h"
 #include "hq/io/approvals/approval_copy.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/members/member_opt_outs.h"

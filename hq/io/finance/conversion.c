@@ -9,11 +9,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/io/call/call.h"
 #include "common/io/formats/bill.h"
 #include "common/io/formats/text.h"
 #include "common/io/formats/till_list.h"
 #include "common/io/formats/voucher_file.h"
-#include "common/io/http/json_body.h"
 
 #define MEMORY_MAX_BYTES ((rlim_t)1 << 30)
 #define UNPACKED_MAX_BYTES ((rlim_t)256 << 20)
@@ -50,25 +50,20 @@ static void must(bool is_done)
 
 /* ---- the request ---- */
 
-static const char *read_string(struct conversion *c, const char *name, enum body_need need,
-			       size_t max)
+static const char *text_of(const struct conversion *c, const char *name)
 {
-	json_t *value = body_raw(&c->request.top, name, need);
-
-	if (value != NULL && (!json_is_string(value) || json_string_length(value) > max))
-		body_fail(&c->request.top, name, CODE_BAD_VALUE, "is no text, or is too long");
-	return json_string_value(value);
+	return json_string_value(json_object_get(c->request.root, name));
 }
 
-/* Read the field `file` into a file in memory, and end the request. False: the request is wrong. */
+/* Read the field `file` into a file in memory. False: the request is wrong. */
 static bool read_file(struct conversion *c)
 {
-	const char *text = read_string(c, "file", BODY_REQUIRED, SIZE_MAX);
+	const char *text = text_of(c, "file");
 	size_t len, text_len;
 	uint8_t *bytes;
 	int fd;
 
-	if (body_result(&c->request) != CODE_OK || c->path[0] != '\0')
+	if (c->request.code != CODE_OK || c->path[0] != '\0')
 		return c->request.code == CODE_OK;
 	text_len = strlen(text);
 	bytes = malloc(text_len + 1);
@@ -77,7 +72,8 @@ static bool read_file(struct conversion *c)
 	if (sodium_base642bin(bytes, text_len + 1, text, text_len, NULL, &len, NULL, BASE64) == 0)
 		must(write(fd, bytes, len) == (ssize_t)len);
 	else
-		body_fail(&c->request.top, "file", CODE_BAD_VALUE, "must be Base64");
+		body_refuse(&c->request.top, "file", CODE_BAD_VALUE, "须为 Base64 编码",
+			    "must be Base64");
 	free(bytes);
 	snprintf(c->path, sizeof(c->path), "/proc/self/fd/%d", fd);
 	return c->request.code == CODE_OK;
@@ -105,22 +101,18 @@ static json_t *bills_json(const struct bill_file *f, const char *channel)
 
 static json_t *convert_bills(struct conversion *c)
 {
-	static const struct body_text name = { 1, BILL_NAME_MAX, BODY_PRINTABLE };
-	struct body_scope *top = &c->request.top;
-	const char *channel = body_text(top, "channel", BODY_REQUIRED, &name);
-	bool is_wechat = channel != NULL && strcmp(channel, "wechat") == 0;
-	bool is_known = is_wechat || (channel != NULL && strcmp(channel, "alipay") == 0);
-	const char *mapping = read_string(c, "mapping", is_known ? BODY_OPTIONAL : BODY_REQUIRED,
-					  BILL_MAPPING_MAX_BYTES);
-	struct bill_file f = { .path = c->path };
+	const char *channel = text_of(c, "channel"), *mapping = text_of(c, "mapping");
+	bool is_wechat = strcmp(channel, "wechat") == 0;
+	struct bill_file f = { .path = c->path,
+			       .merchant = text_of(c, "merchant"),
+			       .day = text_of(c, "day") };
 	json_t *answer = NULL;
-	int32_t day;
 	bool is_read;
 
-	f.merchant = body_text(top, "merchant", BODY_OPTIONAL, &name);
-	f.day = body_text(top, "day", BODY_OPTIONAL, &name);
-	if (f.day != NULL && date_parse(f.day, &day) < 0)
-		body_fail(top, "day", CODE_BAD_VALUE, "must be a date such as 2027-01-31");
+	if (mapping == NULL && !is_wechat && strcmp(channel, "alipay") != 0)
+		body_refuse(&c->request.top, "mapping", CODE_MISSING_FIELD,
+			    "微信支付和支付宝以外的渠道需要映射文件",
+			    "is required for channels other than wechat and alipay");
 	if (!read_file(c))
 		return NULL;
 	is_read = mapping != NULL ? bill_read_mapped(&f, mapping, strlen(mapping)) :
@@ -166,15 +158,12 @@ static json_t *vouchers_json(const struct voucher_map *map, int64_t first, const
 
 static json_t *convert_vouchers(struct conversion *c)
 {
-	const char *mapping = read_string(c, "mapping", BODY_REQUIRED, VOUCHER_MAP_MAX_BYTES);
-	int64_t first = body_int(&c->request.top, "first", BODY_OPTIONAL, 1, VOUCHER_FIRST_MAX, 1);
-	json_t *vouchers, *lines, *answer = NULL;
+	const char *mapping = text_of(c, "mapping");
+	int64_t first = json_integer_value(json_object_get(c->request.root, "first"));
+	json_t *vouchers = json_loadb(c->more, c->more_len, 0, NULL);
+	json_t *lines = json_object_get(vouchers, "items"), *answer = NULL;
 	struct voucher_map map;
 
-	if (body_result(&c->request) != CODE_OK)
-		return NULL;
-	vouchers = json_loadb(c->more, c->more_len, 0, NULL);
-	lines = json_object_get(vouchers, "items");
 	must(lines != NULL);
 	c->is_mapping_wrong = true;
 	if (voucher_map_read(mapping, strlen(mapping), &map, &c->refusal) &&
@@ -237,11 +226,20 @@ static void confine(void)
 		set_limit(RLIMIT_AS, MEMORY_MAX_BYTES);
 }
 
-int conversion_main(const char *task)
+static const struct schema *body_schema(const struct route *r, const char *pattern)
 {
-	converter *convert = strcmp(task, "bills") == 0  ? convert_bills :
-			     strcmp(task, "orders") == 0 ? convert_orders :
-							   convert_vouchers;
+	while (r->method != NULL &&
+	       (strcmp(r->method, "POST") != 0 || strcmp(r->pattern, pattern) != 0))
+		r++;
+	must(r->method != NULL);
+	return r->body;
+}
+
+int conversion_main(const struct route *routes, const char *pattern)
+{
+	converter *convert = strcmp(pattern, "/v1/bill-files") == 0 ? convert_bills :
+			     strcmp(pattern, "/v1/till-lists") == 0 ? convert_orders :
+								      convert_vouchers;
 	static struct conversion c;
 	const char *input;
 	json_t *answer, *output;
@@ -249,7 +247,6 @@ int conversion_main(const char *task)
 	size_t len;
 
 	confine();
-	(void)setlocale(LC_CTYPE, "C.UTF-8");
 	must(sodium_init() >= 0 && fstat(STDIN_FILENO, &st) == 0);
 	input = mmap(NULL, (size_t)st.st_size, PROT_READ, MAP_PRIVATE, STDIN_FILENO, 0);
 	must(input != MAP_FAILED);
@@ -258,7 +255,9 @@ int conversion_main(const char *task)
 	must(c.more != NULL);
 	body_init(&c.request, input, (size_t)(c.more - input));
 	c.more_len = len - (size_t)(++c.more - input);
-	answer = convert(&c);
+	(void)validator_check(&c.request, body_schema(routes, pattern));
+	(void)setlocale(LC_CTYPE, "C.UTF-8");
+	answer = c.request.code == CODE_OK ? convert(&c) : NULL;
 	output = answer != NULL ? answer : explain(&c, convert);
 	must(json_dumpf(output, stdout, JSON_COMPACT) == 0);
 	putchar(answer != NULL ? CONVERSION_DONE : CONVERSION_REFUSED);

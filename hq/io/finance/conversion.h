@@ -5,7 +5,7 @@
 #ifndef TRIB_HQ_CONVERSION_H
 #define TRIB_HQ_CONVERSION_H
 
-#define CONVERSION_COMMAND "convert" /* trib-hq convert TASK */
+#define CONVERSION_COMMAND "convert" /* trib-hq convert PATTERN */
 
 /* The last byte of the child's output says what the JSON before it is. Without one of these, the
  * child did not finish. */
@@ -13,14 +13,16 @@
 #define CONVERSION_REFUSED \
 	'\t' /* {zh, en} about the file, or {code, param, facts} about the request */
 
-/* Read a request's body from stdin, which must be a file, and write the result to stdout. A NUL
- * follows the body. The tasks:
+struct route;
+
+/* Read a request's body from stdin, which must be a file, validate it against the route with this
+ * pattern, and write the result to stdout. A NUL follows the body. The patterns:
  *
- *   bills     POST /v1/bill-files
- *   orders    POST /v1/till-lists
- *   vouchers  POST /v1/periods/{}/voucher-file; the vouchers as JSON follow the NUL
+ *   /v1/bill-files
+ *   /v1/till-lists
+ *   /v1/periods/{}/voucher-file   the vouchers as JSON follow the NUL
  *
  * Returns the exit status. */
-int conversion_main(const char *task);
+int conversion_main(const struct route *routes, const char *pattern);
 
 #endif

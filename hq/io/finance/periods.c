@@ -33,8 +33,7 @@ int period_parse(const char *text, int32_t *ret_first_day, int32_t *ret_end_day)
 	char day[DATE_TEXT_BYTES];
 	int32_t first, end;
 
-	snprintf(day, sizeof(day), "%.7s-01", text);
-	if (strlen(text) != 7 || date_parse(day, &first) < 0 || strcmp(text, "9999") > 0)
+	if (month_parse(text, &first) < 0)
 		return ERR_INVALID;
 	end = first + 27;
 	do

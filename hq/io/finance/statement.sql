@@ -26,13 +26,16 @@ FROM trib.bonus_charges(@month::date, trib.month_after(@month::date)) c
 
 -- fragment: ENTRIES
 SELECT *, NULL::int4, NULL::int8
-FROM trib.statement_entries(@month::date, nodes, @after_node::int4, @after_incarnation::int4, @after_seq::int8)
+FROM trib.statement_entries(
+	@month::date, nodes,
+	split_part(@cursor, '.', 1)::int4, split_part(@cursor, '.', 2)::int4, split_part(@cursor, '.', 3)::int8
+)
 
 -- name: statement_charges(month, store, entity)
 -- columns: store, incarnation, seq, bytes, posting_day, is_carried, creditor, fen, stores
 -- The shares of the bonus that refunds of top-ups charged.
 {PAGE(CHARGES)}
 
--- name: statement_entries(month, store, entity, after_node, after_incarnation, after_seq)
--- The entries after a position. It has the same columns, but `creditor` and `fen` are null.
+-- name: statement_entries(month, store, entity, cursor)
+-- The entries after the position "node.incarnation.seq". It has the same columns, but `creditor` and `fen` are null.
 {PAGE(ENTRIES)}

@@ -1,4 +1,4 @@
-/* Fences an incarnation, and closes a store: see incarnations.h. Called by hq/io/api. */
+/* Fences an incarnation, and closes a store: see incarnations.h. Called by hq/api. */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* The worker that moves an incarnation's stranded value into the pool. A transaction moves only
- * some hundred slices, so that no till waits for long. Called by run.c and hq/io/api.
+ * some hundred slices, so that no till waits for long. Called by run.c and hq/api.
  *
  *   a due incarnation ──query──> its next slices ──one op──> an entry `released` for each account
  *                                  └── none: it is no longer due

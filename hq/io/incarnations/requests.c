@@ -79,7 +79,7 @@ static void answer(struct request *q, Trib__V1__IncarnationState state, Trib__V1
 static void query(struct request *q, const char *sql, struct sqltext *v, int n,
 		  void (*done)(void *ctx, int err, const PGresult *rows, const char *message))
 {
-	const char *values[8];
+	const char *values[9];
 
 	sqltext_addf(&v[0], "%d", q->s->node);
 	sqltext_addf(&v[1], "%u", q->s->incarnation);
@@ -200,19 +200,35 @@ static int64_t offline_ms(struct hqd *h, const struct hq_stream *s)
 	return r->heard_ms - (s->claimed_ms > r->up_ms ? s->claimed_ms : r->up_ms);
 }
 
-static enum succession judge(const struct request *q, const PGresult *rows)
+/* The facts that need no query. */
+static struct succession_facts facts_of(const struct request *q)
 {
+	const Trib__V1__Damage *d = q->m->damage;
+	const struct run run = run_read(q->m->run);
 	const struct hq_stream *s = q->s;
-	const struct succession_facts f = {
+
+	return (struct succession_facts){
 		.state = ingest_stream_at(q->h->ingest, s->index)->state,
-		.is_promised = pg_bool(rows, 0, LOOK_IS_PROMISED) || certified(q) != NULL,
-		.is_carrier = pg_bool(rows, 0, LOOK_IS_CARRIER),
-		.has_clone = pg_bool(rows, 0, LOOK_HAS_CLONE),
-		.is_same_machine = s->run.counter != 0 && s->run.machine == q->m->run->machine,
+		.is_same_machine = s->run.counter != 0 && s->run.machine == run.machine,
+		.is_run_old = run.counter == 0 || run_is_old(&run, &s->run),
+		.is_damaged = d != NULL,
+		.has_lost_entries = d != NULL &&
+				    (d->is_end_unknown || d->last_seq > s->up.durable.seq),
+		.is_relay_ahead = s->spooled_seq > s->up.durable.seq ||
+				  s->up.accepted.seq > s->up.durable.seq,
 		.offline_ms = offline_ms(q->h, s),
 		.quiet_ms = config_int(q->h->config, "hq", "clone_quiet_s") * 1000,
 	};
+}
 
+static enum succession judge(struct request *q, const PGresult *rows)
+{
+	struct succession_facts f = facts_of(q);
+
+	f.is_promised = pg_bool(rows, 0, LOOK_IS_PROMISED) || certified(q) != NULL;
+	f.is_carrier = pg_bool(rows, 0, LOOK_IS_CARRIER);
+	f.has_clone = pg_bool(rows, 0, LOOK_HAS_CLONE);
+	q->answer.has_may_end = q->answer.may_end = succession_may_end(&f);
 	return succession_judge(&f);
 }
 
@@ -233,7 +249,9 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 		answer(q, TRIB__V1__INCARNATION_STATE__INCARNATION_NEEDS_OPERATOR, NULL);
 		break;
 	case SUCCESSION_PROMISE:
-		promise(q, q->s, "its host reconnected with an old journal");
+		promise(q, q->s,
+			q->m->damage != NULL ? "its journal was damaged" :
+					       "its host reconnected with an old journal");
 		break;
 	case SUCCESSION_AGREED:
 		go_on(q);
@@ -244,7 +262,8 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 static void look(struct request *q)
 {
 	const struct hq_stream *s = q->s;
-	struct sqltext v[8] = { 0 };
+	const struct succession_facts f = facts_of(q);
+	struct sqltext v[9] = { 0 };
 
 	sqltext_add_hex(&v[2], q->m->sign_key.data, SIGN_KEY_BYTES);
 	sqltext_add_hex(&v[3], s->sign_key, SIGN_KEY_BYTES);
@@ -257,7 +276,50 @@ static void look(struct request *q)
 	else if (s->claimed_ms != 0) /* a Health takes some time to come here */
 		sqltext_addf(&v[7], "%lld",
 			     (long long)(hq_mono_ms() - s->claimed_ms + SUCCESSION_OFFLINE_MS));
-	query(q, look_sql, v, 8, on_looked);
+	sqltext_add(&v[8], succession_is_only_damaged(&f) ? "t" : "f");
+	query(q, look_sql, v, 9, on_looked);
+}
+
+static void on_damage_noted(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)rows;
+	(void)message;
+	if (err < 0)
+		refuse(ctx, "unavailable");
+	else
+		look(ctx);
+}
+
+/* A salvaged host sends no Health. Without this, it would be listed as offline and selling. */
+static void show_as_stopped(struct hq_stream *s)
+{
+	char mode[] = "degraded", why[] = "journal_rolled_back";
+	struct store_health stopped;
+
+	store_health_read(
+		&(Trib__V1__Health){ .mode = mode, .n_whys = 1, .whys = (char *[]){ why } },
+		&stopped);
+	s->health.mode = stopped.mode;
+	s->health.whys |= stopped.whys;
+}
+
+/* The exception comes first, so that no repair goes unreported. */
+static void note_damage(struct request *q)
+{
+	const Trib__V1__Damage *d = q->m->damage;
+	uint64_t booked_seq = q->s->up.durable.seq;
+	struct sqltext v[6] = { 0 };
+
+	show_as_stopped(q->s);
+	sqltext_add(&v[2], q->m->run->name);
+	if (d->last_seq > booked_seq)
+		sqltext_addf(&v[3], "%llu-%llu",
+			     (unsigned long long)(d->first_seq > booked_seq ? d->first_seq :
+									      booked_seq + 1),
+			     (unsigned long long)d->last_seq);
+	sqltext_add(&v[4], d->is_end_unknown ? "t" : "f");
+	sqltext_addf(&v[5], "%u", d->unread);
+	query(q, damage_sql, v, 6, on_damage_noted);
 }
 
 void incarnations_on_request(struct hqd *h, ProtobufCBinaryData bytes, incarnation_answered *done,
@@ -276,6 +338,8 @@ void incarnations_on_request(struct hqd *h, ProtobufCBinaryData bytes, incarnati
 		q->s = streams_find(h, q->m->node, q->m->incarnation);
 	if (q->s == NULL || verify_signed(m, SIGN_DOMAIN_INCARNATION, q->s->sign_key) < 0)
 		refuse(q, "signature");
+	else if (q->m->damage != NULL)
+		note_damage(q);
 	else
 		look(q);
 }

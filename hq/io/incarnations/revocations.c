@@ -1,5 +1,5 @@
 /* Stores the revocations that users order while HQ may not decide, and has the worker that carries
- * them out later. Called by hq/io/api and run.c.
+ * them out later. Called by hq/api and run.c.
  *
  * HQ's memory knows of a stored revocation only from the database (trib.recovery_incarnation). So each change
  * here is followed by a reload of the state. */

@@ -21,10 +21,12 @@ static int notify(struct down_op *op, int row)
 					   (uint32_t)pg_int(news.due, row, DUE_INCARNATION));
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	Trib__V1__MemberNews body = TRIB__V1__MEMBER_NEWS__INIT;
-	uint8_t account[ACCOUNT_ID_BYTES];
+	uint8_t account[ACCOUNT_ID_BYTES], outdated[ACCOUNT_ID_BYTES];
 
 	body.has_forgotten = pg_uuid(news.due, row, DUE_FORGOTTEN, account) == 0;
 	body.forgotten = (ProtobufCBinaryData){ sizeof(account), account };
+	body.has_outdated = pg_uuid(news.due, row, DUE_OUTDATED, outdated) == 0;
+	body.outdated = (ProtobufCBinaryData){ sizeof(outdated), outdated };
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_MEMBER_NEWS;
 	m.member_news = &body;
 	return s != NULL && s->is_active ? down_op_add(op, s, &m) : ERR_STATE;

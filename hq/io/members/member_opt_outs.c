@@ -145,13 +145,12 @@ static bool add(const struct opt_out *o, bool must_be_later)
 
 int member_opt_outs_note(const struct hqd *h, const PGresult *rows)
 {
-	struct opt_out o;
+	for (int i = 0; i < PQntuples(rows); i++) {
+		const struct opt_out o = opt_out_at(rows, i);
 
-	if (PQntuples(rows) == 0)
-		return 0;
-	o = opt_out_at(rows, 0);
-	(void)add(&o, false);
-	return write_file(h);
+		(void)add(&o, false);
+	}
+	return PQntuples(rows) > 0 ? write_file(h) : 0;
 }
 
 /* ---- another process's opt-outs ---- */

@@ -1,11 +1,12 @@
 -- name: record(account, is_erasure)
 -- columns: account, is_erasure, at_us
--- Records an opt-out. Its time is after all earlier changes of the member, even if the server's clock went backwards.
+-- Records an opt-out for each of the member's accounts, because a restore may lose their merge too.
+-- Its time is after all earlier changes of the member, even if the server's clock went backwards.
 INSERT INTO trib.member_opt_out AS o (account, is_erasure, at)
 SELECT a.account, @is_erasure::bool,
-	greatest(now(), (SELECT max(c.at) FROM trib.member_change c WHERE c.account = a.account))
+	greatest(now(), (SELECT max(c.at) FROM trib.member_change c WHERE c.account = trib.root(a.account)))
 FROM trib.account a
-WHERE a.account = @account::uuid
+WHERE a.account = ANY (trib.kin(@account::uuid))
 ON CONFLICT (account, is_erasure) DO UPDATE
 SET at = greatest(excluded.at, o.at + interval '1 microsecond')
 RETURNING account, is_erasure, (extract(epoch FROM at) * 1000000)::int8;

@@ -55,7 +55,7 @@ void member_vault_seal(const struct hqd *h, const uint8_t *account, const json_t
 
 	if (len == 0 || len > MEMBER_RECORD_MAX ||
 	    sodium_pad(&len, plain, len, BLOCK_BYTES, sizeof(plain)) != 0)
-		abort(); /* member_read() has bounded each field */
+		abort(); /* member_read() or api/hq.json has bounded each field */
 	derive(&h->keys, SUBKEY_SEAL, key);
 	randombytes_buf(sealed, NONCE_BYTES);
 	crypto_aead_xchacha20poly1305_ietf_encrypt(sealed + NONCE_BYTES, &n, plain, len, account,
@@ -65,19 +65,20 @@ void member_vault_seal(const struct hqd *h, const uint8_t *account, const json_t
 	sqltext_add_hex(ret, sealed, NONCE_BYTES + (size_t)n);
 }
 
-static json_t *open_change(const struct node_keys *keys, const uint8_t *account, const char *hex,
-			   size_t len)
+/* `hex` has the account, the nonce and the encrypted text. */
+static json_t *open_change(const struct node_keys *keys, const char *hex, size_t len)
 {
-	uint8_t key[KEY_BYTES], plain[PLAIN_MAX], sealed[SEALED_MAX];
+	uint8_t key[KEY_BYTES], plain[PLAIN_MAX], bytes[ACCOUNT_ID_BYTES + SEALED_MAX];
+	const size_t head_bytes = ACCOUNT_ID_BYTES + NONCE_BYTES;
 	unsigned long long n = 0;
 	json_t *change = NULL;
 
 	derive(keys, SUBKEY_SEAL, key);
-	if (sodium_hex2bin(sealed, sizeof(sealed), hex, len, NULL, &len, NULL) == 0 &&
-	    len > NONCE_BYTES &&
-	    crypto_aead_xchacha20poly1305_ietf_decrypt(plain, &n, NULL, sealed + NONCE_BYTES,
-						       len - NONCE_BYTES, account, ACCOUNT_ID_BYTES,
-						       sealed, key) == 0 &&
+	if (sodium_hex2bin(bytes, sizeof(bytes), hex, len, NULL, &len, NULL) == 0 &&
+	    len > head_bytes &&
+	    crypto_aead_xchacha20poly1305_ietf_decrypt(plain, &n, NULL, bytes + head_bytes,
+						       len - head_bytes, bytes, ACCOUNT_ID_BYTES,
+						       bytes + ACCOUNT_ID_BYTES, key) == 0 &&
 	    sodium_unpad(&len, plain, (size_t)n, BLOCK_BYTES) == 0)
 		change = json_loadb((const char *)plain, len, 0, NULL);
 	sodium_memzero(key, sizeof(key));
@@ -85,30 +86,86 @@ static json_t *open_change(const struct node_keys *keys, const uint8_t *account,
 	return change;
 }
 
-json_t *member_vault_open(const struct node_keys *keys, const uint8_t *account, const char *changes)
+/* Open the first change of a list, and move *changes to the next one. NULL: it is damaged. */
+static json_t *open_next(const struct node_keys *keys, const char **changes)
+{
+	const char *hex = *changes + strcspn(*changes, ":");
+	size_t len = strcspn(hex, ",");
+
+	*changes = hex + len + (hex[len] == ',');
+	return len > 0 ? open_change(keys, hex + 1, len - 1) : NULL;
+}
+
+json_t *member_vault_open(const struct node_keys *keys, const char *changes)
 {
 	json_t *record = xcheck(json_object());
+	int64_t consent_us = 0;
 
 	while (*changes != '\0') {
-		size_t len = strcspn(changes, ",");
+		bool is_replaced = changes[0] == '-';
+		int64_t at_us = atoll(changes);
+		json_t *change = open_next(keys, &changes);
 
-		if (json_object_update_new(record, open_change(keys, account, changes, len)) < 0) {
+		if (is_replaced)
+			json_object_clear(change);
+		else if (at_us < consent_us) /* B90 */
+			json_object_del(change, "consent");
+		else if (json_object_get(change, "consent") != NULL)
+			consent_us = at_us;
+		if (json_object_update_new(record, change) < 0) {
 			json_decref(record);
 			return NULL;
 		}
-		changes += len + (changes[len] == ',');
 	}
 	return record;
 }
 
-json_t *member_vault_read(const struct hqd *h, const uint8_t *account, const char *changes)
+json_t *member_vault_read(const struct hqd *h, const char *changes)
 {
-	json_t *record = member_vault_open(&h->keys, account, changes);
+	json_t *record = member_vault_open(&h->keys, changes);
+	const char *hex = strchr(changes, ':');
+	uint8_t account[ACCOUNT_ID_BYTES];
 	char name[ACCOUNT_TEXT_BYTES];
 
-	if (record == NULL) {
+	if (record == NULL && hex != NULL &&
+	    sodium_hex2bin(account, sizeof(account), hex + 1, 2 * sizeof(account), NULL, NULL,
+			   NULL) == 0) {
 		account_format(account, name);
 		log_event(LOG_LEVEL_ERROR, "member_unreadable", "account=%s", name);
 	}
 	return record;
+}
+
+json_t *member_vault_former(const struct hqd *h, const char *changes, const json_t *record,
+			    const char *field)
+{
+	json_t *former = xcheck(json_array());
+
+	while (*changes != '\0') {
+		json_t *change = open_next(&h->keys, &changes),
+		       *value = json_object_get(change, field);
+
+		for (size_t i = 0; i < json_array_size(former); i++) {
+			if (json_equal(value, json_array_get(former, i)))
+				json_array_remove(former, i);
+		}
+		if (json_is_string(value) && !json_equal(value, json_object_get(record, field)))
+			json_array_insert(former, 0, value);
+		json_array_remove(former, MEMBER_FORMER_MAX);
+		json_decref(change);
+	}
+	return former;
+}
+
+void member_vault_add_former_contacts(const struct hqd *h, const char *changes,
+				      const json_t *record, json_t *answer)
+{
+	json_t *contacts = member_vault_former(h, changes, record, "phone"),
+	       *mails = member_vault_former(h, changes, record, "email");
+
+	json_array_extend(contacts, mails);
+	if (json_array_size(contacts) > 0)
+		json_object_set(answer, "former_contacts", contacts);
+	json_decref(mails);
+	json_decref(contacts);
 }

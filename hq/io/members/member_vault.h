@@ -11,6 +11,7 @@
 
 #define MEMBER_HASH_TEXT_BYTES 35
 #define MEMBER_KEY_TEXT_BYTES 65
+#define MEMBER_FORMER_MAX 64 /* so that one member's edits cannot make an answer too long */
 
 /* The keyed hash of a phone number, of its last digits, or of a birthday's "mm-dd", as a bytea's text. */
 void member_vault_hash(const struct hqd *h, const char *text, char ret[MEMBER_HASH_TEXT_BYTES]);
@@ -24,10 +25,19 @@ void member_vault_seal(const struct hqd *h, const uint8_t *account, const json_t
 
 /* Apply the changes that trib.member_of() returns, in order, to a new object. NULL: a change is
  * damaged, which is logged. */
-json_t *member_vault_read(const struct hqd *h, const uint8_t *account, const char *changes);
+json_t *member_vault_read(const struct hqd *h, const char *changes);
 
 /* The same without the log, so any thread may call it. */
-json_t *member_vault_open(const struct node_keys *keys, const uint8_t *account,
-			  const char *changes);
+json_t *member_vault_open(const struct node_keys *keys, const char *changes);
+
+/* The other values that a field of `record` has had in its changes, as a new array. The one that was
+ * replaced last comes first. */
+json_t *member_vault_former(const struct hqd *h, const char *changes, const json_t *record,
+			    const char *field);
+
+/* Set `former_contacts` in an answer to trib-crm, if the member has had other phone numbers or mail
+ * addresses. Their opt-outs still hold (CR7). */
+void member_vault_add_former_contacts(const struct hqd *h, const char *changes,
+				      const json_t *record, json_t *answer);
 
 #endif

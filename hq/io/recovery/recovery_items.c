@@ -144,10 +144,14 @@ static json_t *rules_of(ProtobufCBinaryData bytes)
 static void add_facts(json_t *items, const Trib__V1__DownMessage *m,
 		      const Trib__V1__AccountFacts *f)
 {
-	if (f != NULL && f->tier_no != 0)
+	if (f != NULL && f->points_passed > 0)
+		add(items, "debt", m->node, m->incarnation,
+		    json_pack("{s:o}", "account", uuid(f->account)));
+	for (size_t i = 0; f != NULL && f->tier_no != 0 && i <= f->n_paid_tiers; i++)
 		add(items, "tier", m->node, m->incarnation,
-		    json_pack("{s:o, s:s?, s:I}", "account", uuid(f->account), "tier", f->tier,
-			      "tier_no", (json_int_t)f->tier_no));
+		    json_pack("{s:o, s:s?, s:I}", "account", uuid(f->account), "tier",
+			      i < f->n_paid_tiers ? f->paid_tiers[i] : f->tier, "tier_no",
+			      (json_int_t)f->tier_no));
 }
 
 static void add_grant(json_t *items, const Trib__V1__DownMessage *m)
@@ -163,9 +167,9 @@ static void add_grant(json_t *items, const Trib__V1__DownMessage *m)
 			abort();
 	}
 	add(items, "grant", m->node, m->incarnation,
-	    json_pack("{s:I, s:I, s:o, s:o}", "seq", (json_int_t)m->seq, "at_ms",
-		      (json_int_t)m->wall_ms, "account", uuid(m->grant->account), "slices",
-		      slices));
+	    json_pack("{s:b, s:I, s:I, s:o, s:o}", "is_refill", m->grant->is_refill, "seq",
+		      (json_int_t)m->seq, "at_ms", (json_int_t)m->wall_ms, "account",
+		      uuid(m->grant->account), "slices", slices));
 	add_facts(items, m, m->grant->facts);
 }
 

@@ -1,4 +1,4 @@
-/* Issues the codes with which stores and relays enrol. Called by hq/io/api. */
+/* Issues the codes with which stores and relays enrol. Called by hq/api. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>

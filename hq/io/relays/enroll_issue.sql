@@ -27,7 +27,7 @@ WHERE t.state = 'new' AND (
 	OR NOT EXISTS (SELECT FROM trib.posting p WHERE p.store = 0 AND p.party1 = t.store)
 )
 
--- name: set_contact(store, zh, en, phone)
+-- name: set_contact(store, name, name_en, phone)
 {SETTINGS_SET_CONTACT}
 
 -- name: add_region(region, name)

@@ -12,8 +12,6 @@
 
 #include "hq/io/hqd.h"
 
-#define FLEET_RING_MAX 9
-
 /* The states of a host, as the view trib.fleet names them. NULL ends the list. */
 extern const char *const fleet_states[];
 

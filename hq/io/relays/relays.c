@@ -186,6 +186,8 @@ static void on_present(struct hqd *h, struct hq_region *r, const Trib__V1__Prese
 	else
 		relays_former_presents(s, r, m->spooled->seq, m->down->seq);
 	relays_ask_presented(s, r, m);
+	if (streams_is_served_by(s, r))
+		s->spooled_seq = m->spooled->seq;
 	if (streams_is_served_by(s, r) && m->spooled->seq > s->relayed_seq)
 		s->relayed_seq = m->spooled->seq;
 	relays_flush();
@@ -248,6 +250,7 @@ static void on_heartbeat(struct hqd *h, struct hq_region *r, const Trib__V1__Hea
 {
 	streams_hear_relay_clock(h, r, m->clock_ms);
 	fleet_take_relay_report(h, r, m->upgrade);
+	relays_take_spool_damage(h, r, m);
 	relays_queue_health(h, r, m);
 }
 

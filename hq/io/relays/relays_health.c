@@ -101,15 +101,17 @@ static void apply(struct hqd *h, const struct health_report *x)
 	s->relayed_seq = p->relayed_seq;
 	s->rules_version = p->rules_version;
 	s->is_immovable = !p->follows_assignment;
-	if (!s->rules.has_format || s->has_missed_prefunding)
-		h->up->cards_due(h); /* imported value may wait for this host */
-	s->has_missed_prefunding = false;
+	if (!s->rules.has_format || s->has_missed_refills)
+		h->up->refills_due(h);
+	s->has_missed_refills = false;
 	s->rules.has_format = true;
 	s->rules.format = p->rules_format < INT32_MAX ? p->rules_format : INT32_MAX;
 	s->rules.ready = p->rules_ready;
 	s->rules.refused = p->rules_refused;
+	relays_take_damage(h, s, p);
 	on_faults(h, s, p->relay_faults);
 	relays_take_misses(h, s, p);
+	relays_take_availability(h, s, p->availability);
 	snprintf(s->software, sizeof(s->software), "%s", p->software);
 	fleet_take_store_report(h, s, p->upgrade);
 }

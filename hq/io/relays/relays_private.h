@@ -121,8 +121,15 @@ void relays_hear(struct hqd *h, struct hq_region *r);
 /* Write what stores and relays have reported of themselves since the last time. */
 void relays_write_status(struct hqd *h);
 
+/* relays_damage.c: open an exception for the damage that this message reports. */
+void relays_take_spool_damage(struct hqd *h, struct hq_region *r, const Trib__V1__Heartbeat *m);
+void relays_take_damage(struct hqd *h, struct hq_stream *s, const Trib__V1__Health *p);
+
 /* relays_misses.c: open an alert for each lane that this Health reports as refused. */
 void relays_take_misses(struct hqd *h, struct hq_stream *s, const Trib__V1__Health *p);
+
+/* relays_availability.c: record what the to-do list needs of a verified report. a may be NULL. */
+void relays_take_availability(struct hqd *h, struct hq_stream *s, const Trib__V1__Availability *a);
 
 /* relays_claims.c: this Health of the store has that run, which may be NULL. */
 void relays_take_claim(struct hqd *h, struct hq_stream *s, const Trib__V1__Run *claimed,

@@ -3,18 +3,18 @@
 #include <string.h>
 
 static const struct role roles[] = {
-	{ "finance", "财务", "Finance", (RIGHTS_TO_READ & ~RIGHT_RULES) | RIGHT_PROPOSE, false },
-	{ "operations", "运营（审批）", "Operations (approver)",
-	  RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE | RIGHT_CHANGE_CARDS, false },
-	{ "rule_author", "规则编辑", "Rule author", RIGHT_RULES | RIGHT_PROPOSE, false },
-	{ "support", "客服", "Support", RIGHT_CARDS | RIGHT_PROPOSE | RIGHT_CHANGE_CARDS, false },
-	{ "regional_manager", "区域经理", "Regional manager", RIGHT_STORES, true },
-	{ "auditor", "审计", "Auditor", RIGHTS_TO_READ, false },
+	{ "finance", (RIGHTS_TO_READ & ~RIGHT_RULES) | RIGHT_PROPOSE, false },
+	{ "operations", RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE | RIGHT_CHANGE_CARDS,
+	  false },
+	{ "rule_author", RIGHT_RULES | RIGHT_PROPOSE, false },
+	{ "support", RIGHT_CARDS | RIGHT_PROPOSE | RIGHT_CHANGE_CARDS, false },
+	{ "regional_manager", RIGHT_STORES, true },
+	{ "auditor", RIGHTS_TO_READ, false },
 };
 
-const struct role role_admin = { "admin", "管理员", "Administrator", RIGHTS_ALL, false };
-const struct role role_crm = { "crm", "客户关系服务", "trib-crm", RIGHT_CRM, false };
-const struct role role_unknown = { "unknown", "未知", "Unknown", 0, false };
+const struct role role_admin = { "admin", RIGHTS_ALL, false };
+const struct role role_crm = { "crm", RIGHT_CRM, false };
+const struct role role_unknown = { "unknown", 0, false };
 
 const struct role *role_find(const char *name)
 {

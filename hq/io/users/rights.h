@@ -29,7 +29,7 @@ enum right { /* the numbers are stored */
 	(RIGHTS_TO_READ | RIGHT_PROPOSE | RIGHT_APPROVE | RIGHT_USERS | RIGHT_CHANGE_CARDS)
 
 struct role {
-	const char *name, *zh, *en;
+	const char *name;
 	unsigned rights;
 	bool has_regions; /* its users see only their own regions */
 };

@@ -183,6 +183,7 @@ static int prepare(struct book_op *op)
 	c->rows_before = expected_rows();
 	c->rows_after = text_of(rows_json(&saved.h->keys, c->edit != NULL ? &c->after : NULL));
 	add_statement(op, report_users_sql, c->rows_before);
+	add_statement(op, report_credentials_sql, c->rows_after);
 	add_statement(op, delete_other_users_sql, c->rows_after);
 	add_statement(op, write_users_sql, c->rows_after);
 	if (c->exception != NULL)

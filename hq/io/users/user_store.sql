@@ -33,6 +33,28 @@ WHERE NOT EXISTS (
 )
 RETURNING evidence;
 
+-- name: report_credentials(rows)
+-- Opens an exception for each user whom the rows disable, if credentials that the user has added still work (IC12).
+WITH credentials(added_by, kind, name) AS (
+	SELECT added_by, 'readers', name FROM crm.reader
+	UNION ALL
+	SELECT added_by, 'webhooks', name FROM crm.webhook
+	UNION ALL
+	SELECT added_by, 'receptions', store || ' ' || name FROM crm.reception
+),
+lists AS (
+	SELECT c.added_by, c.kind, string_agg(c.name, ', ' ORDER BY c.name) AS names
+	FROM json_populate_recordset(NULL::trib.hq_user, @rows::json) wanted
+	JOIN trib.hq_user found ON found.name = wanted.name
+	JOIN credentials c ON c.added_by = wanted.name
+	WHERE wanted.is_disabled AND NOT found.is_disabled
+	GROUP BY c.added_by, c.kind
+)
+INSERT INTO trib.exception (kind, store, evidence)
+SELECT 'credentials_left', 0, jsonb_build_object('user', added_by) || jsonb_object_agg(kind, names)
+FROM lists
+GROUP BY added_by;
+
 -- name: delete_other_users(rows)
 DELETE FROM trib.hq_user
 WHERE name NOT IN (SELECT name FROM json_populate_recordset(NULL::trib.hq_user, @rows::json));

@@ -29,6 +29,7 @@ struct wants_write {
 	uint32_t want;
 	struct hq_stream *stream; /* whose down log */
 	Trib__V1__DownMessage *message; /* owned */
+	bool is_for_sale; /* GRANT: see usual_is_grant_for_sale() */
 	int32_t receipt_node; /* GRANT_RECEIPT: the store that sold */
 	uint8_t account[ACCOUNT_ID_BYTES]; /* of all but RECALL_RECEIPT */
 	int64_t asked_ms; /* GRANT, GRANT_RECEIPT: when the want came, by hq_mono_ms() */

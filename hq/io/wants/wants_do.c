@@ -7,6 +7,7 @@
 #include "common/io/config/config.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "hq/core/refill.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/exception.h"
 #include "hq/io/down/down.h"
@@ -145,6 +146,7 @@ static void do_grant(const struct wants_effect *e, const struct account_view *vi
 	struct wants_write w = { .kind = e->kind,
 				 .want = e->want,
 				 .stream = to,
+				 .is_for_sale = usual_is_grant_for_sale(e->asked),
 				 .asked_ms = hq_mono_ms() - e->waited_ms };
 	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
 	Trib__V1__Grant g = TRIB__V1__GRANT__INIT;

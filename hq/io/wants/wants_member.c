@@ -79,12 +79,10 @@ static bool describe(const struct question *q, size_t i, const struct account_vi
 		     Trib__V1__MemberFound *ret)
 {
 	static struct account_facts facts;
-	uint8_t id[ACCOUNT_ID_BYTES];
-	json_t *record, *shown;
+	json_t *record = member_vault_read(hq_wants.h, pg_text(q->rows, (int)i, RECORDS_CHANGES));
+	json_t *shown;
 
-	if (pg_uuid(q->rows, (int)i, RECORDS_SEALED_FOR_ACCOUNT, id) < 0 ||
-	    (record = member_vault_read(hq_wants.h, id,
-					pg_text(q->rows, (int)i, RECORDS_CHANGES))) == NULL)
+	if (record == NULL)
 		return false;
 	/* A store sends no messages. */
 	json_object_del(record, "consent");
@@ -232,7 +230,7 @@ static void search(struct question *q)
 	}
 	member_vault_hash(h, phone, q->hashes[0]);
 	q->op.statements[0] = (struct book_statement){
-		.sql = "SELECT trib.root(account), trib.member_of(account), account FROM "
+		.sql = "SELECT account, trib.member_of(account) FROM "
 		       "trib.search_phone($1, $2, $3, left($4, 64), $5) found LEFT JOIN "
 		       "unnest(found) account ON true WHERE found IS NOT NULL",
 		.n_params = 5,

@@ -56,6 +56,7 @@ static void add_granted(struct wants_rows *t, const struct wants_write *x)
 	e.n_effects = g->n_slices;
 	e.effects = list;
 	body.want = g->want;
+	body.has_is_for_sale = body.is_for_sale = x->is_for_sale;
 	own_entries_add(&t->own, &e);
 	free(effects);
 	free(list);

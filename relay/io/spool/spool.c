@@ -10,7 +10,7 @@
 #include "common/io/log.h"
 #include "common/io/sqlite/damage.h"
 #include "common/io/sqlite/schema.h"
-#include "common/io/sqlite/wal_vfs.h"
+#include "common/io/sqlite/wal_check.h"
 #include "common/io/xalloc.h"
 #include "relay/io/spool/spool_sql.h"
 
@@ -259,6 +259,7 @@ int spool_open(const char *dir, bool is_on_trial, struct spool **ret, char *why)
 
 	why[0] = '\0';
 	snprintf(path, sizeof(path), "%s/%s", dir, SPOOL_FILE);
+	(void)!wal_check(path, (struct wal_position){ 0 }); /* the stores send lost entries again */
 	if (wal_vfs_open(path, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX,
 			 &sp->db) != SQLITE_OK)
 		goto fail;
@@ -272,7 +273,7 @@ int spool_open(const char *dir, bool is_on_trial, struct spool **ret, char *why)
 				       &sp->statements[q], NULL) != SQLITE_OK)
 			goto fail;
 	}
-	damage_review(sp->db);
+	(void)damage_review(sp->db); /* the relay works until it needs the damaged page */
 	*ret = sp;
 	return 0;
 fail:
@@ -293,6 +294,27 @@ void spool_close(struct spool *sp)
 		sqlite3_finalize(sp->statements[q]);
 	sqlite3_close(sp->db);
 	free(sp);
+}
+
+int spool_compact(const char *dir, char *why)
+{
+	struct spool *sp;
+	int r = spool_open(dir, false, &sp, why);
+
+	if (r < 0)
+		return r;
+	if (sqlite3_exec(sp->db, "PRAGMA temp_store = FILE; VACUUM", NULL, NULL, NULL) !=
+	    SQLITE_OK) {
+		snprintf(why, SPOOL_WHY_BYTES, "%s: %s", SPOOL_FILE, sqlite3_errmsg(sp->db));
+		r = ERR_IO;
+	}
+	spool_close(sp);
+	return r;
+}
+
+sqlite3 *spool_database(struct spool *sp)
+{
+	return sp->db;
 }
 
 /* ---- stores ---- */

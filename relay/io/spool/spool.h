@@ -37,6 +37,12 @@ struct spool_stream {
 int MUST_CHECK spool_open(const char *dir, bool is_on_trial, struct spool **ret, char *why);
 void spool_close(struct spool *sp);
 
+/* Shrink dir/spool.db. Another program's VACUUM would write no checksums. Errors of spool_open(). */
+int MUST_CHECK spool_compact(const char *dir, char *why);
+
+/* For page_scan.h. */
+struct sqlite3 *spool_database(struct spool *sp);
+
 /* Something was written since the last commit. */
 bool spool_is_dirty(const struct spool *sp);
 

@@ -74,9 +74,9 @@ void answer_error(struct store *s, struct http_request *http, enum code c, const
 }
 
 void answer_error_detail(struct store *s, struct http_request *http, enum code c, const char *param,
-			 const char *detail)
+			 const char *zh, const char *en)
 {
-	answer_error(s, http, c, param, json_pack("{s:s}", "detail", detail));
+	answer_error(s, http, c, param, api_detail(zh, en));
 }
 
 void answer_text(struct store *s, struct http_request *http, int status,
@@ -343,8 +343,8 @@ static json_t *facts_json(struct store *s, const struct agent_answer *x, const s
 			set_time(o, "locked_until", x->pin_locked_until_ms);
 		break;
 	}
-	if (x->detail != NULL)
-		json_object_set_new(o, "detail", json_string(x->detail));
+	if (x->detail.en != NULL)
+		json_object_update_new(o, api_detail(x->detail.zh, x->detail.en));
 	if (code_status(x->code) == 422)
 		set_refused(s, o, x->command);
 	return o;
@@ -405,7 +405,7 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 	if (x->param != NULL && x->param == x->command->unlisted_staff)
 		explain_staff(json_object_get(error, "error"));
 	dump = xcheck(json_dumps(xcheck(error), JSON_COMPACT));
-	log_internal(x->code, trace_id, x->detail);
+	log_internal(x->code, trace_id, x->detail.en);
 	writer_clear(w);
 	writer_raw(w, dump);
 	free(dump);

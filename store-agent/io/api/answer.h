@@ -43,7 +43,7 @@ void answer_of_deleted_draft(const char *order_no, struct json_writer *w);
 void answer_txn(const struct store *s, uint64_t ref, char ret[TXN_TEXT_BYTES]);
 
 /* Write a quote into w (cleared first). */
-void answer_of_quote(const struct agent_answer *x, struct json_writer *w);
+void answer_of_quote(struct store *s, const struct agent_answer *x, struct json_writer *w);
 void answer_of_top_up_quote(const struct agent_answer *x, const struct account *a,
 			    struct json_writer *w);
 
@@ -58,9 +58,10 @@ void answer_of_account(struct store *s, const struct account *a, const char *new
 /* Append an account's object as it is now, with its member, has_pin and uplink. */
 void answer_put_account(struct store *s, const struct account *a, struct json_writer *w);
 
-/* The same with the JSON of a member that only HQ has; it may be NULL. */
-void answer_put_found(struct store *s, const struct account *a, const char *masked,
-		      struct json_writer *w);
+/* The same with the record that we keep under `record_id`, which may be a merged account. Without a
+ * record, the member is `masked`: JSON from HQ, or NULL. */
+void answer_put_found(struct store *s, const struct account *a, const uint8_t *record_id,
+		      const char *masked, struct json_writer *w);
 
 /* Put member and has_pin before the closing brace of the stored account object (*data)[0..*len),
  * which is malloc'ed and keeps space for ANSWER_TODAY_BYTES more. */
@@ -94,9 +95,13 @@ struct json_t;
 void answer_error(struct store *s, struct http_request *http, enum code c, const char *param,
 		  struct json_t *facts);
 
-/* The same with {"detail": detail}. */
+/* The same with the facts of api_detail(). */
 void answer_error_detail(struct store *s, struct http_request *http, enum code c, const char *param,
-			 const char *detail);
+			 const char *zh, const char *en);
+
+/* An error with this detail gets a message of its own, because a cashier can cause it. */
+#define ANSWER_NOT_WITH_PACKAGE \
+	"does not go with package: remove it, and sell goods in another order"
 
 /* Answer with w's text at once. */
 void answer_text(struct store *s, struct http_request *http, int status,

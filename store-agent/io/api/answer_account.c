@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/ledger/tier_status.h"
 #include "common/io/membership_json.h"
 #include "common/io/time_zone.h"
 #include "common/io/xalloc.h"
@@ -158,7 +159,26 @@ static void put_memberships(struct store *s, const Trib__V1__MembershipFacts *f,
 	json_decref(json);
 }
 
-static const char *status_name(int32_t status)
+void answer_put_tiers(struct store *s, const char *earned, const struct tier_list *paid,
+		      struct json_writer *w)
+{
+	const Trib__V1__RuleSet *rules = paid->n > 0 ? agent_rules_at(s->agent, store_time_ms(s)) :
+						       NULL;
+	struct tier_list others;
+
+	writer_key_string(w, "tier", tier_highest(rules, earned, paid, &others));
+	if (others.n == 0)
+		return;
+	writer_key(w, "other_tiers");
+	writer_raw(w, "[");
+	for (size_t i = 0; i < others.n; i++) {
+		writer_comma(w);
+		writer_string(w, others.names[i]);
+	}
+	writer_raw(w, "]");
+}
+
+static const char *status_name(int32_t status, bool has_card)
 {
 	switch (status) {
 	case ACCOUNT_BLOCKED:
@@ -166,7 +186,7 @@ static const char *status_name(int32_t status)
 	case ACCOUNT_CLOSED:
 		return "closed";
 	default:
-		return "active";
+		return has_card ? "active" : "blocked";
 	}
 }
 
@@ -191,8 +211,8 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	if (a->cards.old_system[0] != '\0')
 		writer_key_string(w, "in_old_system", a->cards.old_system);
 	writer_key_string(w, "account_type", a->type);
-	writer_key_string(w, "tier", a->tier[0] != '\0' ? a->tier : NULL);
-	writer_key_string(w, "status", status_name(has_card ? a->status : ACCOUNT_BLOCKED));
+	answer_put_tiers(s, a->tier, &a->paid_tiers, w);
+	writer_key_string(w, "status", status_name(a->status, has_card));
 	answer_put_balance(w, "balance", &total);
 	writer_key_int(w, "points_owed", a->points_owed);
 	answer_put_balance(w, "available_here", &here);
@@ -203,7 +223,8 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	put_lots(w, a);
 	n_lots = journal_read_lots(s->journal, a->id, lots, ACCOUNT_MAX_SLICES);
 	answer_put_packages(s, a, lots, n_lots, w);
-	answer_put_coupons(a, agent_calendar_day(wall_ms, offset), w);
+	answer_put_coupons(a, agent_book_at(s->agent, wall_ms), agent_calendar_day(wall_ms, offset),
+			   w);
 	put_expired(lots, n_lots, w);
 	put_memberships(s, new_card == NULL ? journal_read_memberships(s->journal, a->id) : NULL,
 			agent_entry_day(s->agent, wall_ms, offset), w);
@@ -237,26 +258,26 @@ static void put_member(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], cons
 	sodium_memzero(&m, sizeof(m));
 }
 
-static void put_owner(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], const char *masked,
-		      struct json_writer *w)
+static void put_owner(struct store *s, const uint8_t *id, const uint8_t *record_id,
+		      const char *masked, struct json_writer *w)
 {
 	struct journal_owner owner;
 
 	journal_read_owner(s->journal, id, &owner);
-	put_member(s, id, masked, w);
+	put_member(s, record_id, masked, w);
 	writer_key_bool(w, "has_pin", owner.has_pin);
 }
 
 void answer_put_account(struct store *s, const struct account *a, struct json_writer *w)
 {
-	answer_put_found(s, a, NULL, w);
+	answer_put_found(s, a, a->id, NULL, w);
 }
 
-void answer_put_found(struct store *s, const struct account *a, const char *masked,
-		      struct json_writer *w)
+void answer_put_found(struct store *s, const struct account *a, const uint8_t *record_id,
+		      const char *masked, struct json_writer *w)
 {
 	put_account(s, a, NULL, store_time_ms(s), w);
-	put_owner(s, a->id, masked, w);
+	put_owner(s, a->id, record_id, masked, w);
 	answer_put_uplink(s, w);
 	writer_raw(w, "}");
 }
@@ -267,7 +288,7 @@ void answer_add_owner(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], char 
 	char *whole;
 
 	writer_clear(w);
-	put_owner(s, id, NULL, w);
+	put_owner(s, id, id, NULL, w);
 	writer_raw(w, "}");
 	whole = xrealloc(*data, *len + w->len + ANSWER_TODAY_BYTES);
 	whole[*len - 1] = ',';

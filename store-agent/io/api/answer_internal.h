@@ -18,6 +18,10 @@ struct clock_text {
 /* clock_text.c: what is wrong with the host's clock, and what to do. */
 struct clock_text clock_text_of(enum agent_clock_why why);
 
+/* Append `tier`, which is the highest one or null, and `other_tiers` if there are any. */
+void answer_put_tiers(struct store *s, const char *earned, const struct tier_list *paid,
+		      struct json_writer *w);
+
 void answer_put_balance(struct json_writer *w, const char *name, const struct balance *b);
 
 /* Append "at" and, unless it is INT32_MIN, "business_day". */
@@ -58,8 +62,12 @@ void answer_put_top_up_refund(const struct agent_append *x, struct json_writer *
 /* Append "cause": why the top-up was paid back. */
 void answer_put_cause(const Trib__V1__RefundTopUp *b, struct json_writer *w);
 
+/* Append "terms" to the quote of a plan or a package. */
+void answer_put_terms(const struct till_facts *f, struct json_writer *w);
+
 /* Append "coupons": those of the account that can be used today. */
-void answer_put_coupons(const struct account *a, int32_t today, struct json_writer *w);
+void answer_put_coupons(const struct account *a, const struct rule_book *book, int32_t today,
+			struct json_writer *w);
 
 /* Append "coupon": the one that was claimed. */
 void answer_put_coupon(const struct slice *lot, struct json_writer *w);

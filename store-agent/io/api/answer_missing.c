@@ -63,13 +63,13 @@ void answer_explain_missing(const struct agent_answer *x, json_t *error)
 			error, "新主机还在从总部取回本店以前的订单，请确认网络正常后重试。",
 			"The new host is still getting this store's earlier orders from HQ. Make "
 			"sure that it is online, and try again.");
-	else if (x->held_store != NULL && x->detail != NULL &&
+	else if (x->held_store != NULL && x->detail.en != NULL &&
 		 strcmp(x->held_store, HOLDINGS_HQ) == 0)
 		set_message(
 			error, "这是旧主机的小票，需要向总部调取，请等网络恢复后再试。",
 			"This receipt is from the earlier host, and HQ has to hand it over. Try "
 			"again when the connection is back.");
-	else if (x->held_store != NULL && x->detail != NULL)
+	else if (x->held_store != NULL && x->detail.en != NULL)
 		explain_receipt(x, error);
 	else if (c->verb == AGENT_VERB_CANCEL && c->cancel == AGENT_VERB_TOP_UP)
 		explain_top_up(x, error);
@@ -81,7 +81,7 @@ void answer_explain_missing(const struct agent_answer *x, json_t *error)
 			"请等网络恢复后再试。",
 			"A part of this top-up or package may be elsewhere, and cannot be fetched "
 			"now. Nothing was refunded. Try again when the connection is back.");
-	else if (x->code == CODE_INSUFFICIENT_HERE && x->detail == NULL &&
+	else if (x->code == CODE_INSUFFICIENT_HERE && x->detail.en == NULL &&
 		 json_array_size(json_object_get(error, "held_elsewhere")) == 0 &&
 		 x->facts.total <= x->facts.available_here)
 		/* We know of nobody who holds more, so nobody must go and look for it. */

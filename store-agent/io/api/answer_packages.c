@@ -5,6 +5,7 @@
 
 #include "common/io/package_json.h"
 #include "common/io/xalloc.h"
+#include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/turn/store.h"
 
@@ -31,9 +32,10 @@ void answer_put_packages(struct store *s, const struct account *a, const struct 
 	put_json(w, "packages", packages_json(a, &by));
 }
 
-void answer_put_coupons(const struct account *a, int32_t today, struct json_writer *w)
+void answer_put_coupons(const struct account *a, const struct rule_book *book, int32_t today,
+			struct json_writer *w)
 {
-	put_json(w, "coupons", coupons_json(a, today));
+	put_json(w, "coupons", coupons_json(a, book, today));
 }
 
 void answer_put_coupon(const struct slice *lot, struct json_writer *w)
@@ -65,6 +67,21 @@ void answer_put_package(const struct agent_append *x, struct json_writer *w)
 	answer_put_uses(w, &lot, llabs(effect_uses(f)), sum.left);
 }
 
+void answer_put_terms(const struct till_facts *f, struct json_writer *w)
+{
+	const Trib__V1__MembershipPlan *plan = f->bought_plan;
+	const Trib__V1__Package *p = f->bought_package;
+
+	if (plan != NULL)
+		put_json(w, "terms",
+			 json_pack("{s:s, s:i}", "tier", plan->tier, "months", plan->months));
+	else if (p != NULL)
+		put_json(w, "terms",
+			 json_pack("{s:I, s:I, s:o*}", "uses", (json_int_t)p->uses, "list",
+				   (json_int_t)p->list, "valid_days",
+				   p->has_valid_days ? json_integer(p->valid_days) : NULL));
+}
+
 void answer_set_package(const struct agent_answer *x, json_t *error)
 {
 	const struct item_sum *lot = &x->facts.package;
@@ -91,7 +108,7 @@ json_t *answer_package_mistake(const char *param, const char *detail)
 			"en",
 			"The number of uses must be a whole number from 1 to the uses of the package. "
 			"Correct it, and try again.");
-	if (detail != NULL && strstr(detail, "does not go with package") != NULL)
+	if (detail != NULL && strcmp(detail, ANSWER_NOT_WITH_PACKAGE) == 0)
 		return json_pack(
 			"{s:s, s:s}", "zh",
 			"次卡核销须单独开单，不能同时带商品、金额、支付方式、优惠券或积分。商品请另开一单。",

@@ -7,6 +7,10 @@ static const struct payout_text {
 	[AGENT_PAYOUT_TOP_UP] = { "充值款和退到卡上的钱只能在店长收银机上退还。请顾客带卡到店长收银机办理。",
 				  "Only a manager's till pays back a top-up or store credit. Refund "
 				  "it there, with the customer's card." },
+	[AGENT_PAYOUT_GESTURE] = { "按此金额退款不会终止付费会员，属于补偿，须在店长收银机上办理。"
+				   "如需终止，请按剩余天数退款。",
+				   "The membership would go on after this amount, so only a manager's "
+				   "till may refund it. To end the membership, refund its days left." },
 	[AGENT_PAYOUT_OTHER_STORE] = { "这是其他门店的小票，本机不能退出款项。请在店长收银机上退款，或退到卡上。",
 				       "This till may not pay out money for another store's sale. "
 				       "Refund it at the manager's till, or onto the card." },
@@ -38,6 +42,12 @@ static const struct payout_text blocked_cancel = {
 	"the card at the manager's till."
 };
 
+static const struct payout_text cancel_without_card = {
+	"这一单已成功，仍然有效。取消须出示卡片：请读卡；卡有密码的，请顾客输入密码。",
+	"This order succeeded, and stands. To cancel it, read the customer's card, and ask for its "
+	"PIN if it has one."
+};
+
 void answer_explain_payout(const struct agent_answer *x, json_t *error)
 {
 	const struct payout_text *text = &texts[x->payout];
@@ -46,6 +56,8 @@ void answer_explain_payout(const struct agent_answer *x, json_t *error)
 		text = &blocked_refund;
 	if (x->code == CODE_CARD_BLOCKED && x->command->verb == AGENT_VERB_CANCEL)
 		text = &blocked_cancel;
+	if (x->payout == AGENT_PAYOUT_WITHOUT_CARD && x->command->verb == AGENT_VERB_CANCEL)
+		text = &cancel_without_card;
 	if (text->zh != NULL)
 		json_object_set_new(error, "message",
 				    json_pack("{s:s, s:s}", "zh", text->zh, "en", text->en));

@@ -138,16 +138,20 @@ static void put_membership(struct json_writer *w, const Trib__V1__Membership *m)
 }
 
 /* Append the members that the answers to quotes and sales share. */
-static void put_priced(const Trib__V1__Sale *b, int64_t rules_version, struct json_writer *w)
+static void put_priced(struct store *s, const Trib__V1__Sale *b, int64_t rules_version,
+		       struct json_writer *w)
 {
+	struct tier_list paid;
+
 	writer_key_int(w, "list_amount", b->list_amount);
 	put_discounts(w, b);
 	if (b->n_lines > 0)
 		put_lines(w, b);
 	if (b->membership != NULL)
 		put_membership(w, b->membership);
-	if (b->tier != NULL)
-		writer_key_string(w, "tier", b->tier);
+	tier_list_init(&paid, b->paid_tiers, b->n_paid_tiers);
+	if (b->tier != NULL || paid.n > 0)
+		answer_put_tiers(s, b->tier, &paid, w);
 	if (b->points_used > 0) {
 		writer_key_int(w, "points_used", b->points_used);
 		writer_key_int(w, "paid_by_points", b->paid_by_points);
@@ -175,7 +179,7 @@ void answer_of_sale(struct store *s, const struct agent_append *x, struct json_w
 	answer_sum_effects(x->entry, TRIB__V1__UNIT__UNIT_VALUE, &principal, &bonus);
 	writer_raw(w, "{");
 	answer_put_txn(s, x, w);
-	put_priced(b, (int64_t)x->entry->rules_version, w);
+	put_priced(s, b, (int64_t)x->entry->rules_version, w);
 	writer_key_bool(w, "approvable", true);
 	answer_put_moved(w, "paid_from", -principal, -bonus, b->points_used);
 	put_remaining(b, w);
@@ -184,15 +188,16 @@ void answer_of_sale(struct store *s, const struct agent_append *x, struct json_w
 	writer_raw(w, "}");
 }
 
-void answer_of_quote(const struct agent_answer *x, struct json_writer *w)
+void answer_of_quote(struct store *s, const struct agent_answer *x, struct json_writer *w)
 {
 	writer_clear(w);
 	writer_raw(w, "{");
-	put_priced(x->quote, (int64_t)x->quote_rules_version, w);
+	put_priced(s, x->quote, (int64_t)x->quote_rules_version, w);
 	writer_key_bool(w, "approvable", x->code == CODE_OK);
 	if (x->code != CODE_OK)
 		writer_key_string(w, "why", code_name(x->code));
 	put_remaining(x->quote, w);
+	answer_put_terms(&x->facts, w);
 	if (x->facts.package.terms != NULL)
 		answer_put_uses(w, x->facts.package.terms, x->command->sale.package.uses,
 				x->facts.package.left -

@@ -60,6 +60,24 @@ static void put_outcome(const Trib__V1__Entry *e, struct balance balance, struct
 	answer_put_balance(w, "balance_after", &balance);
 }
 
+/* Append the "terms" of a top-up that buys no package. */
+static void put_bonus_terms(const Trib__V1__TopUp *b, struct json_writer *w)
+{
+	int64_t bonus = 0, points = 0;
+
+	for (size_t i = 0; i < b->n_gives; i++) {
+		bonus += b->gives[i]->bonus;
+		points += b->gives[i]->points;
+	}
+	if (b->package != NULL || bonus + points == 0)
+		return;
+	writer_key(w, "terms");
+	writer_raw(w, "{");
+	writer_key_int(w, "bonus", bonus);
+	writer_key_int(w, "points", points);
+	writer_raw(w, "}");
+}
+
 void answer_of_top_up_quote(const struct agent_answer *x, const struct account *a,
 			    struct json_writer *w)
 {
@@ -74,8 +92,11 @@ void answer_of_top_up_quote(const struct agent_answer *x, const struct account *
 	writer_raw(w, "{");
 	writer_key_string(w, "account", id);
 	answer_put_balance(w, "balance", &total);
-	if (body_has(&command_reader_of(x->command)->body.top, "paid"))
+	if (body_has(&command_reader_of(x->command)->body.top, "paid")) {
 		put_outcome(e, total, w);
+		put_bonus_terms(e->top_up, w);
+	}
+	answer_put_terms(&x->facts, w);
 	writer_key(w, "steps");
 	writer_raw(w, "[");
 	for (size_t i = 0; i < x->n_steps; i++) {
@@ -124,6 +145,8 @@ void answer_of_refund_quote(const struct agent_answer *x, struct json_writer *w)
 		answer_put_top_up_refund(&unwritten, w);
 		put_causes(x, w);
 	}
+	if (x->payout == AGENT_PAYOUT_GESTURE)
+		writer_key_bool(w, "membership_goes_on", true);
 	if (package != NULL) {
 		writer_key_string(w, "package", package->terms->item);
 		writer_key_int(w, "uses", llabs(effect_uses(package)));

@@ -68,11 +68,13 @@ static void read_headers(struct command_reader *r)
 
 	c->key = filled_header(r, "Idempotency-Key");
 	if (c->key != NULL && !is_printable(c->key, KEY_MAX))
-		body_fail(&r->body.top, "Idempotency-Key", CODE_BAD_VALUE,
-			  "must be 1 to 64 printable ASCII characters");
+		body_refuse(&r->body.top, "Idempotency-Key", CODE_BAD_VALUE,
+			    "须为 1 至 64 个英文字母、数字或符号",
+			    "must be 1 to 64 printable ASCII characters");
 	if (witness != NULL && agent_witness_parse(witness, &c->witness) < 0)
-		body_fail(&r->body.top, "Trib-Witness", CODE_BAD_VALUE,
-			  "must be the unchanged Trib-Witness of an earlier answer");
+		body_refuse(&r->body.top, "Trib-Witness", CODE_BAD_VALUE,
+			    "必须是此前响应中的 Trib-Witness，不得改动",
+			    "must be the unchanged Trib-Witness of an earlier answer");
 	c->trace_id = read_trace(r);
 }
 
@@ -97,8 +99,8 @@ const char *call_operator(const struct call *call, struct body_scope *top)
 void call_check_order_no(struct body_scope *top, const char *text)
 {
 	if (!is_printable(text, ORDER_NO_MAX) || strchr(text, ' ') != NULL)
-		body_fail(top, "order_no", CODE_BAD_VALUE,
-			  "must be 1 to 64 printable ASCII characters");
+		body_refuse(top, "order_no", CODE_BAD_VALUE, "须为 1 至 64 个英文字母、数字或符号",
+			    "must be 1 to 64 printable ASCII characters");
 }
 
 enum agent_verb call_order_verb(struct body_scope *top)
@@ -146,8 +148,9 @@ struct command_reader *command_begin(struct call *call, enum agent_verb verb, an
 void command_require_key(struct command_reader *r)
 {
 	if (r->command.key == NULL)
-		body_fail(&r->body.top, "Idempotency-Key", CODE_MISSING_FIELD,
-			  "this call needs the header, with a new value for each new request");
+		body_refuse(&r->body.top, "Idempotency-Key", CODE_MISSING_FIELD,
+			    "此接口需要该请求头，且每个新请求须使用新值",
+			    "this call needs the header, with a new value for each new request");
 }
 
 void command_order_no(struct command_reader *r, enum body_need need)
@@ -232,14 +235,17 @@ static void read_card(struct command_reader *r, enum body_need need)
 		fingerprint_text(&r->print, NULL, "card_no", r->command.card_no, NULL);
 	}
 	if (r->command.is_for_online && r->command.card_no != NULL) /* CR1: it could try numbers */
-		body_fail(top, "card_no", CODE_BAD_VALUE, "a lane for online names the account");
+		body_refuse(top, "card_no", CODE_BAD_VALUE, "线上收银台须改用 account",
+			    "a lane for online names the account");
 	if (account == NULL)
 		return;
 	r->command.account = r->account;
 	if (r->command.card_no != NULL)
-		body_fail(top, "account", CODE_BAD_VALUE, "must not be sent together with card_no");
+		body_refuse(top, "account", CODE_BAD_VALUE, "不能与 card_no 同时填写",
+			    "must not be sent together with card_no");
 	else if (account_parse(account, r->account) < 0)
-		body_fail(top, "account", CODE_BAD_VALUE, "must be an account as a search gave it");
+		body_refuse(top, "account", CODE_BAD_VALUE, "必须是查询结果中的账户",
+			    "must be an account as a search gave it");
 }
 
 void command_card(struct command_reader *r)
@@ -291,11 +297,11 @@ int64_t call_query_int(struct call *call, const char *name, int64_t min, int64_t
 
 void call_query_refuse(struct call *call, const char *name, int64_t min, int64_t max)
 {
-	char detail[96];
+	char zh[BODY_DETAIL_BYTES], en[BODY_DETAIL_BYTES];
 
-	snprintf(detail, sizeof(detail), "must be a whole number from %" PRId64 " to %" PRId64, min,
-		 max);
-	answer_error_detail(call->store, call->http, CODE_BAD_VALUE, name, detail);
+	body_format(zh, "必须是 %" PRId64 " 至 %" PRId64 " 之间的整数", min, max);
+	body_format(en, "must be a whole number from %" PRId64 " to %" PRId64, min, max);
+	answer_error_detail(call->store, call->http, CODE_BAD_VALUE, name, zh, en);
 }
 
 /* Seal the PIN's verifier for the entry, which takes it to HQ. */

@@ -131,18 +131,12 @@ json_t *counter_right_facts(unsigned right)
 
 bool counter_check_right(struct call *call, unsigned right)
 {
-	if ((call->who.lacked_rights & right) == 0)
+	if (right == 0 || (~call->who.lacked_rights & right) != 0)
 		return true;
 	answer_error(call->store, call->http, CODE_APPROVAL_REQUIRED,
 		     call->who.approver[0] != '\0' ? "approval.staff" : NULL,
 		     counter_right_facts(right));
 	return false;
-}
-
-bool counter_check_serving(struct call *call)
-{
-	return (~call->who.lacked_rights & (STAFF_TOP_UP | STAFF_REFUND | STAFF_MANAGE)) != 0 ||
-	       counter_check_right(call, STAFF_SELL);
 }
 
 /* Give the call the rights of its lane's employee. False: there is none, and the call is answered. */

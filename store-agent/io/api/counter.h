@@ -19,6 +19,9 @@
 #include "store-agent/io/journal/journal_counter.h"
 #include "store-agent/io/settings.h"
 
+/* The rights to serve customers. Whoever only counts stock sees no members and none of their orders. */
+#define COUNTER_SERVING (STAFF_SELL | STAFF_TOP_UP | STAFF_REFUND | STAFF_MANAGE)
+
 struct counter {
 	bool is_on;
 	char console_dir[4096];
@@ -59,11 +62,9 @@ void counter_sign_out(struct store *s, uint32_t lane);
  * right, which may be 0. Otherwise answer it. With an approval, either happens later. */
 void counter_admit(struct call *call, unsigned right, void (*handle)(struct call *call));
 
-/* Whether an admitted request has the right. A till's request always has. False: it is answered. */
+/* Whether an admitted request has the right, or one of several. A till's request always has.
+ * False: it is answered. */
 bool counter_check_right(struct call *call, unsigned right);
-
-/* The same for any of the rights to serve customers. Whoever only counts stock sees no orders. */
-bool counter_check_serving(struct call *call);
 
 /* The facts of the refusal `approval_required`; a new reference. */
 json_t *counter_right_facts(unsigned right);
@@ -97,7 +98,7 @@ struct counter_job {
 /* Call `done` if the PIN is the employee's. Wrong PINs are counted, and lock it as they lock a card's. */
 void counter_check_pin(const struct counter_job *job, const char *staff, const char *pin);
 
-/* Call `done` with the verifier of a new PIN. */
+/* Call `done` with the verifier of a new PIN. A run or a repeat is refused. */
 void counter_hash_pin(const struct counter_job *job, const Trib__V1__Employee *e, const char *pin);
 
 /* Write the job's verifier as the employee's PIN, which ends a lock, and sign them out at all lanes but

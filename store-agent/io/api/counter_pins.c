@@ -26,6 +26,21 @@ const char *counter_read_pin(struct body_scope *scope, const char *name, enum bo
 			 &(struct body_text){ STAFF_PIN_DIGITS, STAFF_PIN_DIGITS, BODY_DIGITS });
 }
 
+/* Whether each digit is the one before it, or that plus `step`, modulo 10. */
+static bool is_run(const char *pin, int step)
+{
+	for (size_t i = 1; i < STAFF_PIN_DIGITS; i++) {
+		if (pin[i] != pin[i - 1] && (pin[i] - pin[i - 1] - step) % 10 != 0)
+			return false;
+	}
+	return true;
+}
+
+static bool is_repeat(const char *pin, size_t period)
+{
+	return memcmp(pin, pin + period, STAFF_PIN_DIGITS - period) == 0;
+}
+
 bool counter_has_pin(struct store *s, const Trib__V1__Employee *e, struct journal_staff_pin *ret)
 {
 	journal_staff_pin(s->journal, e->staff, ret);
@@ -190,8 +205,16 @@ static void on_hashed(void *ctx, const struct pin_result *result)
 
 void counter_hash_pin(const struct counter_job *job, const Trib__V1__Employee *e, const char *pin)
 {
-	struct counter_job *x = copy(job, e->staff);
+	struct counter_job *x;
 
+	if (is_run(pin, 1) || is_run(pin, -1) || is_repeat(pin, 2) || is_repeat(pin, 3)) {
+		answer_error_detail(
+			job->call.store, job->call.http, CODE_BAD_VALUE, "pin",
+			"密码过于简单，不能是 123456、121212 这样的连续或重复数字",
+			"is too easy to guess: choose no run or repeat, such as 123456 or 121212");
+		return;
+	}
+	x = copy(job, e->staff);
 	x->pin_no = e->pin_no;
 	if (pin_hash(x->call.store->api->counter.pins, x->call.who.lane, pin, on_hashed, x) == 0)
 		return;

@@ -199,13 +199,19 @@ static void check_journal(const struct store *s, json_t *f)
 	const struct agent *a = s->agent;
 	enum doctor_state state = DOCTOR_PROBLEM;
 	const char *code = "journal_ok";
+	bool needs_operator = s->uplink->next.state ==
+			      TRIB__V1__INCARNATION_STATE__INCARNATION_NEEDS_OPERATOR;
 
-	if (s->uplink->next.state == TRIB__V1__INCARNATION_STATE__INCARNATION_NEEDS_OPERATOR)
+	if (a->is_salvaged)
+		code = needs_operator ? "journal_salvage_needs_operator" : "journal_salvaged";
+	else if (needs_operator)
 		code = "journal_needs_operator";
 	else if (agent_needs_next_incarnation(a))
 		code = "journal_rolled_back";
 	else if (a->is_fenced)
 		code = "journal_fenced";
+	else if (s->scan.damaged_page != 0)
+		code = "journal_page_damaged";
 	else if (a->down.is_forked)
 		code = "journal_down_fork";
 	else if (a->is_degraded)

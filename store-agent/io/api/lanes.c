@@ -4,11 +4,13 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "common/io/encode.h"
 #include "common/io/keys.h"
 #include "common/io/log.h"
 
+#define ADMIN_TOKEN_MIN 16
 #define ADMIN_TOKEN_MAX 128
 #define REPORT_REFUSED_MS 60000
 #define TOKEN_RANDOM_BYTES 32
@@ -74,37 +76,50 @@ void lanes_load(struct lanes *l, struct journal *j)
 	journal_each_lane(j, add_lane, &loading);
 }
 
-static int create_admin_token(const char *path, char *token, char *err)
+static int read_admin_token(const char *path, char token[ADMIN_TOKEN_MAX], char *err)
 {
-	token_create(false, token);
-	strcat(token, "\n");
-	return key_file_write(path, token, strlen(token), err);
-}
-
-int lanes_init(struct lanes *l, const char *dir, struct journal *j, unsigned rate, char *err)
-{
-	char token[ADMIN_TOKEN_MAX], path[4200];
+	int r = key_file_read(path, token, ADMIN_TOKEN_MAX, err);
 	size_t len;
-	int r;
 
-	memset(l, 0, sizeof(*l));
-	l->rate = rate;
-	lanes_load(l, j);
-	snprintf(path, sizeof(path), "%s/%s", dir, ADMIN_TOKEN_FILE);
-	r = key_file_read(path, token, sizeof(token), err);
-	if (r == ERR_NOT_FOUND)
-		r = create_admin_token(path, token, err);
 	if (r < 0)
 		return r;
 	len = strlen(token);
 	while (len > 0 && isspace((unsigned char)token[len - 1]))
 		len--;
 	token[len] = '\0';
-	if (len < 16) {
-		snprintf(err, KEYS_WHY_BYTES, "%.300s holds no token; remove it to get a new one",
-			 path);
-		return ERR_INVALID;
-	}
+	return len < ADMIN_TOKEN_MIN ? ERR_INVALID : 0;
+}
+
+/* Selling does not need the token. If the file cannot be written, nobody knows the token, and the
+ * next start tries again. */
+static void create_admin_token(const char *path, char token[ADMIN_TOKEN_MAX])
+{
+	char line[ADMIN_TOKEN_MAX + 1], why[KEYS_WHY_BYTES];
+	struct log_value v;
+
+	if (unlink(path) == 0)
+		log_event(LOG_LEVEL_WARNING, "admin_token_replaced", NULL);
+	token_create(false, token);
+	snprintf(line, sizeof(line), "%s\n", token);
+	if (key_file_write(path, line, strlen(line), why) < 0)
+		log_event(LOG_LEVEL_WARNING, "no_admin_token", "why=%s", log_quote(&v, why));
+	sodium_memzero(line, sizeof(line));
+}
+
+int lanes_init(struct lanes *l, const char *dir, struct journal *j, unsigned rate, char *err)
+{
+	char token[ADMIN_TOKEN_MAX], path[4200];
+	int r;
+
+	memset(l, 0, sizeof(*l));
+	l->rate = rate;
+	lanes_load(l, j);
+	snprintf(path, sizeof(path), "%s/%s", dir, ADMIN_TOKEN_FILE);
+	r = read_admin_token(path, token, err);
+	if (r == ERR_DENIED)
+		return r;
+	if (r < 0)
+		create_admin_token(path, token);
 	hash(token, l->admin_hash);
 	sodium_memzero(token, sizeof(token));
 	return 0;

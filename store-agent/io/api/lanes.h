@@ -72,8 +72,8 @@ struct caller {
 	unsigned lacked_rights; /* enum staff_right: what neither of them has */
 };
 
-/* Read the lanes, and make the administrator's token at the first start. ERR_DENIED (its file is
- * open to others), ERR_INVALID, ERR_IO, with one line in err (KEYS_WHY_BYTES). */
+/* Read the lanes, and make the administrator's token if its file is missing or damaged. ERR_DENIED:
+ * that file is open to others, with one line in err (KEYS_WHY_BYTES). */
 int MUST_CHECK lanes_init(struct lanes *l, const char *dir, struct journal *j, unsigned rate,
 			  char *err);
 

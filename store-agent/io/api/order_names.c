@@ -18,7 +18,8 @@ static bool parse_day(struct body_scope *s, const char *text, int32_t *ret)
 		return false;
 	if (date_parse(text, ret) == 0)
 		return true;
-	body_fail(s, "day", CODE_BAD_VALUE, "must be a date such as 2027-01-31");
+	body_refuse(s, "day", CODE_BAD_VALUE, "必须是日期，例如 2027-01-31",
+		    "must be a date such as 2027-01-31");
 	return false;
 }
 
@@ -32,14 +33,10 @@ static int32_t day_at(const struct store *s, int64_t wall_ms)
 static void make_name(struct command_reader *r, struct body_scope *s, uint32_t lane, int32_t day,
 		      char ret[ORDER_NAME_BYTES])
 {
-	char text[80];
-
-	if (order_name_make(r->number, lane, day, ret) == 0)
-		return;
-	snprintf(text, sizeof(text),
-		 "must have at most %d characters where numbers start anew each day",
-		 ORDER_NUMBER_DAILY_MAX);
-	body_fail(s, "order_no", CODE_BAD_VALUE, text);
+	if (order_name_make(r->number, lane, day, ret) != 0)
+		BODY_REFUSEF(s, "order_no", CODE_BAD_VALUE, "每日重新编号的订单号最多 %d 个字符",
+			     "must have at most %d characters where numbers start anew each day",
+			     ORDER_NUMBER_DAILY_MAX);
 }
 
 void order_names_read(struct command_reader *r, bool has_lane)
@@ -59,12 +56,14 @@ void order_names_read(struct command_reader *r, bool has_lane)
 	if (r->number == NULL || r->body.code != CODE_OK)
 		return;
 	if (!has_day && lane != 0)
-		body_fail(top, "day", CODE_MISSING_FIELD, "lane and day name an order together");
+		body_refuse(top, "day", CODE_MISSING_FIELD, "lane 和 day 须同时填写",
+			    "lane and day name an order together");
 	else if (has_day && lane == 0 && !who->has_daily_numbers)
-		body_fail(top, has_lane ? "lane" : "day",
-			  has_lane ? CODE_MISSING_FIELD : CODE_BAD_VALUE,
-			  "this till's order numbers are unique; pair it with --numbers daily if "
-			  "they start anew each day");
+		body_refuse(top, has_lane ? "lane" : "day",
+			    has_lane ? CODE_MISSING_FIELD : CODE_BAD_VALUE,
+			    "该收银机的订单号不会重复；如果每日重新编号，请用 --numbers daily 配对",
+			    "this till's order numbers are unique; pair it with --numbers daily if "
+			    "they start anew each day");
 	if (!has_day && !who->has_daily_numbers)
 		return;
 	r->is_day_assumed = !has_day;
@@ -237,11 +236,11 @@ const char *order_names_of(struct command_reader *r, struct body_scope *of)
 	if (number == NULL || (!has_day && lane == 0))
 		return number;
 	if (!has_day || lane == 0)
-		body_fail(of, has_day ? "lane" : "day", CODE_MISSING_FIELD,
-			  "lane and day name an order together");
+		body_refuse(of, has_day ? "lane" : "day", CODE_MISSING_FIELD,
+			    "lane 和 day 须同时填写", "lane and day name an order together");
 	else if (order_name_make(number, lane, day, r->of_name) < 0)
-		body_fail(of, "order_no", CODE_BAD_VALUE,
-			  "no order number that starts anew each day is that long");
+		body_refuse(of, "order_no", CODE_BAD_VALUE, "超过了每日重新编号的订单号的长度上限",
+			    "no order number that starts anew each day is that long");
 	return r->of_name;
 }
 
@@ -313,6 +312,7 @@ bool order_names_find(struct call *call, char ret_name[ORDER_NAME_BYTES])
 	if (text != NULL ? date_parse(text, &day) < 0 || lane == 0 :
 			   http_query(call->http, "lane") != NULL) {
 		answer_error_detail(s, call->http, CODE_BAD_VALUE, "day",
+				    "必须是日期（如 2027-01-31），并与 lane 一起指定订单",
 				    "must be a date such as 2027-01-31, and name the order "
 				    "together with lane");
 		return false;
@@ -323,7 +323,8 @@ bool order_names_find(struct call *call, char ret_name[ORDER_NAME_BYTES])
 	else if (lane == 0 && strlen(number) < ORDER_NAME_BYTES)
 		memcpy(ret_name, number, strlen(number) + 1);
 	else if (lane != 0 && !find_by_number(s, number, (uint32_t)lane, ret_name)) {
-		answer_error_detail(s, call->http, CODE_BAD_VALUE, "day", AGENT_DAY_MISSING);
+		answer_error_detail(s, call->http, CODE_BAD_VALUE, "day", AGENT_DAY_MISSING.zh,
+				    AGENT_DAY_MISSING.en);
 		return false;
 	}
 	return true;

@@ -124,7 +124,8 @@ static void on_pin_learned(void *ctx, const struct pin_result *result)
 	const struct account *a = journal_read_account(s->journal, r->pin_account);
 
 	r->command.pin = AGENT_PIN_FAILED;
-	if (result->verifier != NULL && a != NULL && a->cards.pin_no == r->pin_no) {
+	if (result->verifier != NULL && a != NULL && account_is_home_or_usual(a) &&
+	    a->cards.pin_no == r->pin_no) {
 		snprintf(r->pin_verifier, sizeof(r->pin_verifier), "%s", result->verifier);
 		if (journal_set_pin(s->journal, r->pin_account, r->pin_verifier) == 0)
 			r->command.pin = AGENT_PIN_RIGHT;
@@ -358,6 +359,7 @@ void requests_answer(struct store *s, const struct agent_answer *x)
 	struct agent_answer approval;
 
 	misses_count_answer(s, x);
+	availability_count(s, x, l, command_reader_of(x->command)->number);
 	if (x->command->verb == AGENT_VERB_LOOK_UP) {
 		look_up(s, x, q);
 		return;
@@ -373,7 +375,7 @@ void requests_answer(struct store *s, const struct agent_answer *x)
 			answer_of_top_up_quote(x, l->account, w);
 		} else {
 			quotes_keep(&s->api->quotes, l->account, x->quote);
-			answer_of_quote(x, w);
+			answer_of_quote(s, x, w);
 		}
 		keep_answer(q, w->data, w->len);
 		q->status = 200;

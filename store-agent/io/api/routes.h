@@ -183,12 +183,14 @@ enum who {
 	WHO_TOP_UP, /* any lane, also for `online`; `top_up` */
 	WHO_REFUND, /* any lane, also for `online`; `refund` */
 	WHO_STOCK, /* any lane; `stock` */
-	WHO_CANCEL, /* any lane, also for `online`; an employee, whose rights the handler or the core judges */
+	WHO_CANCEL, /* any lane, also for `online`; an employee, whose rights the core judges */
 	WHO_CLOSE, /* any lane, also for `online`; `manage` */
 	WHO_MANAGER, /* a manager's lane; `manage` */
 	WHO_ADMIN,
 	WHO_PAIRER, /* the administrator; `manage` */
-	WHO_READER, /* lane or administrator; an employee */
+	WHO_READER, /* lane or administrator; a right to serve customers */
+	WHO_ORDER, /* lane or administrator; an employee, whose rights the handler judges */
+	WHO_REFUND_QUOTE, /* any lane, also for `online`; a right to serve customers */
 	WHO_OFFERS, /* lane, also for `online`, or administrator; an employee */
 	WHO_PAIRED, /* lane, also for `online`, or administrator; nothing */
 	WHO_COUNTER, /* only a counter's lane; nothing */
@@ -197,51 +199,51 @@ enum who {
 };
 
 /* Every call of the API: method, path, who may call it, and its handler. */
-#define ROUTES(X)                                                             \
-	X("POST", "/v1/sales", WHO_SELL, handle_sales)                        \
-	X("POST", "/v1/top-ups", WHO_TOP_UP, handle_top_ups)                  \
-	X("POST", "/v1/top-up-quotes", WHO_OFFERS, handle_top_up_quotes)      \
-	X("POST", "/v1/refunds", WHO_REFUND, handle_refunds)                  \
-	X("POST", "/v1/refund-quotes", WHO_CANCEL, handle_refund_quotes)      \
-	X("POST", "/v1/quotes", WHO_SELL, handle_quotes)                      \
-	X("POST", "/v1/cards", WHO_SELL, handle_cards)                        \
-	X("POST", "/v1/cards/search", WHO_READER, handle_search)              \
-	X("POST", "/v1/cards/block", WHO_MANAGER, handle_card_block)          \
-	X("POST", "/v1/cards/unblock", WHO_MANAGER, handle_card_unblock)      \
-	X("POST", "/v1/cards/replace", WHO_MANAGER, handle_card_replace)      \
-	X("POST", "/v1/cards/link", WHO_MANAGER, handle_card_link)            \
-	X("POST", "/v1/cards/merge", WHO_MANAGER, handle_card_merge)          \
-	X("POST", "/v1/cards/pin", WHO_MANAGER, handle_card_pin)              \
-	X("POST", "/v1/coupons/claim", WHO_SELL, handle_coupon_claim)         \
-	X("POST", "/v1/points/redemptions", WHO_LANE, handle_redemptions)     \
-	X("POST", "/v1/orders/{}/cancel", WHO_CANCEL, handle_cancel)          \
-	X("POST", "/v1/days/{}/close", WHO_CLOSE, handle_close_day)           \
-	X("GET", "/v1/accounts/{}", WHO_READER, handle_account)               \
-	X("GET", "/v1/accounts/{}/activities", WHO_READER, handle_activities) \
-	X("GET", "/v1/stock", WHO_STOCK, handle_stock_levels)                 \
-	X("POST", "/v1/stock", WHO_STOCK, handle_stock)                       \
-	X("GET", "/v1/catalog", WHO_OFFERS, handle_catalog)                   \
-	X("GET", "/v1/orders/{}", WHO_READER, handle_order)                   \
-	X("GET", "/v1/orders", WHO_READER, handle_orders)                     \
-	X("GET", "/v1/receipts/{}", WHO_READER, handle_receipt)               \
-	X("GET", "/v1/health", WHO_PAIRED, handle_health)                     \
-	X("GET", "/v1/doctor", WHO_ADMIN, handle_doctor)                      \
-	X("GET", "/v1/openapi.json", WHO_ANY, handle_openapi)                 \
-	X("POST", "/v1/pair", WHO_ANY, handle_pair)                           \
-	X("POST", "/v1/lanes/pair", WHO_PAIRER, handle_lanes_pair)            \
-	X("GET", "/v1/lanes", WHO_PAIRER, handle_lanes_list)                  \
-	X("DELETE", "/v1/lanes/{}", WHO_PAIRER, handle_lanes_revoke)          \
-	X("GET", "/v1/session", WHO_COUNTER, handle_session)                  \
-	X("POST", "/v1/session", WHO_COUNTER, handle_sign_in)                 \
-	X("DELETE", "/v1/session", WHO_COUNTER, handle_sign_out)              \
-	X("PUT", "/v1/staff/{}/pin", WHO_EMPLOYEE, handle_staff_pin)          \
-	X("POST", "/v1/shifts", WHO_EMPLOYEE, handle_shifts)                  \
-	X("GET", "/v1/days/{}", WHO_TOTALS, handle_day)                       \
-	X("GET", "/v1/drafts", WHO_EMPLOYEE, handle_drafts)                   \
-	X("PUT", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_save)            \
-	X("DELETE", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_delete)       \
-	X("POST", "/v1/print", WHO_EMPLOYEE, handle_print)                    \
-	X("GET", "/v1/journal", WHO_ADMIN, handle_journal)                    \
+#define ROUTES(X)                                                              \
+	X("POST", "/v1/sales", WHO_SELL, handle_sales)                         \
+	X("POST", "/v1/top-ups", WHO_TOP_UP, handle_top_ups)                   \
+	X("POST", "/v1/top-up-quotes", WHO_OFFERS, handle_top_up_quotes)       \
+	X("POST", "/v1/refunds", WHO_REFUND, handle_refunds)                   \
+	X("POST", "/v1/refund-quotes", WHO_REFUND_QUOTE, handle_refund_quotes) \
+	X("POST", "/v1/quotes", WHO_SELL, handle_quotes)                       \
+	X("POST", "/v1/cards", WHO_SELL, handle_cards)                         \
+	X("POST", "/v1/cards/search", WHO_READER, handle_search)               \
+	X("POST", "/v1/cards/block", WHO_MANAGER, handle_card_block)           \
+	X("POST", "/v1/cards/unblock", WHO_MANAGER, handle_card_unblock)       \
+	X("POST", "/v1/cards/replace", WHO_MANAGER, handle_card_replace)       \
+	X("POST", "/v1/cards/link", WHO_MANAGER, handle_card_link)             \
+	X("POST", "/v1/cards/merge", WHO_MANAGER, handle_card_merge)           \
+	X("POST", "/v1/cards/pin", WHO_MANAGER, handle_card_pin)               \
+	X("POST", "/v1/coupons/claim", WHO_SELL, handle_coupon_claim)          \
+	X("POST", "/v1/points/redemptions", WHO_LANE, handle_redemptions)      \
+	X("POST", "/v1/orders/{}/cancel", WHO_CANCEL, handle_cancel)           \
+	X("POST", "/v1/days/{}/close", WHO_CLOSE, handle_close_day)            \
+	X("GET", "/v1/accounts/{}", WHO_READER, handle_account)                \
+	X("GET", "/v1/accounts/{}/activities", WHO_READER, handle_activities)  \
+	X("GET", "/v1/stock", WHO_STOCK, handle_stock_levels)                  \
+	X("POST", "/v1/stock", WHO_STOCK, handle_stock)                        \
+	X("GET", "/v1/catalog", WHO_OFFERS, handle_catalog)                    \
+	X("GET", "/v1/orders/{}", WHO_ORDER, handle_order)                     \
+	X("GET", "/v1/orders", WHO_READER, handle_orders)                      \
+	X("GET", "/v1/receipts/{}", WHO_READER, handle_receipt)                \
+	X("GET", "/v1/health", WHO_PAIRED, handle_health)                      \
+	X("GET", "/v1/doctor", WHO_ADMIN, handle_doctor)                       \
+	X("GET", "/v1/openapi.json", WHO_ANY, handle_openapi)                  \
+	X("POST", "/v1/pair", WHO_ANY, handle_pair)                            \
+	X("POST", "/v1/lanes/pair", WHO_PAIRER, handle_lanes_pair)             \
+	X("GET", "/v1/lanes", WHO_PAIRER, handle_lanes_list)                   \
+	X("DELETE", "/v1/lanes/{}", WHO_PAIRER, handle_lanes_revoke)           \
+	X("GET", "/v1/session", WHO_COUNTER, handle_session)                   \
+	X("POST", "/v1/session", WHO_COUNTER, handle_sign_in)                  \
+	X("DELETE", "/v1/session", WHO_COUNTER, handle_sign_out)               \
+	X("PUT", "/v1/staff/{}/pin", WHO_EMPLOYEE, handle_staff_pin)           \
+	X("POST", "/v1/shifts", WHO_EMPLOYEE, handle_shifts)                   \
+	X("GET", "/v1/days/{}", WHO_TOTALS, handle_day)                        \
+	X("GET", "/v1/drafts", WHO_EMPLOYEE, handle_drafts)                    \
+	X("PUT", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_save)             \
+	X("DELETE", "/v1/drafts/{}", WHO_EMPLOYEE, handle_draft_delete)        \
+	X("POST", "/v1/print", WHO_EMPLOYEE, handle_print)                     \
+	X("GET", "/v1/journal", WHO_ADMIN, handle_journal)                     \
 	X("POST", "/v1/journal/verify", WHO_ADMIN, handle_journal_verify)
 
 #define X(method, pattern, who, handle) void handle(struct call *call);

@@ -1,5 +1,6 @@
 #include "store-agent/io/api/verify.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "common/io/http/api_error.h"
@@ -31,15 +32,29 @@ static void put_difference(void *ctx, const char *what, const char *where)
 	writer_raw(w, "}");
 }
 
+static bool is_damaged(const struct store *s)
+{
+	return s->scan.damaged_page != 0 || s->agent->is_salvaged;
+}
+
 static void conclude(struct store *s)
 {
 	struct verify *v = &s->api->verify;
 	struct json_writer w = { 0 };
 	struct json_writer list = { 0 };
-	uint64_t entries;
-	size_t n;
+	uint64_t entries = 0;
+	char where[32] = "the damaged journal";
+	size_t n = 1;
 
-	n = journal_verify_finish(v->run, VERIFY_MAX_DIFFERENCES, put_difference, &list, &entries);
+	if (is_damaged(s)) {
+		if (s->scan.damaged_page != 0)
+			snprintf(where, sizeof(where), "page %u", s->scan.damaged_page);
+		put_difference(&list, "page", where);
+		journal_verify_cancel(v->run);
+	} else {
+		n = journal_verify_finish(v->run, VERIFY_MAX_DIFFERENCES, put_difference, &list,
+					  &entries);
+	}
 	v->run = NULL;
 	writer_raw(&w, "{");
 	writer_key_int(&w, "entries", (int64_t)entries);
@@ -57,11 +72,14 @@ static void conclude(struct store *s)
 static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 {
 	struct store *s = w->data;
+	struct verify *v = &s->api->verify;
 	(void)revents;
 
 	if (journal_has_writes(s->journal)) /* steps need to be outside of a transaction */
 		turn_end(s);
-	if (journal_verify_step(s->api->verify.run, STEP_ENTRIES))
+	if (v->page != 0 && !page_scan_step(&s->scan, &v->page))
+		v->page = 0;
+	if (is_damaged(s) || (v->page == 0 && journal_verify_step(v->run, STEP_ENTRIES)))
 		conclude(s);
 	else
 		ev_timer_start(loop, w);
@@ -85,6 +103,7 @@ void verify_request(struct store *s, struct http_request *http)
 	if (v->run != NULL)
 		return;
 	turn_end(s);
+	v->page = 1;
 	v->run = journal_verify_start(s->journal, &s->identity.agent);
 	ev_timer_start(s->loop, &v->timer);
 }

@@ -1,8 +1,9 @@
 /* Serves POST /v1/journal/verify, which checks that the journal is consistent with itself.
  *
  * The check (journal_verify.h) runs in small steps between the turns of the loop, so that tills can
- * continue. It has two parts:
+ * continue. It has three parts:
  *
+ *   pages   each page has its checksum; otherwise the check ends here
  *   chain   every head is the hash of the head before it and the entry; the first is the
  *           certificate's
  *   folds   slices, points owed, receipts and order records are what the entries add up to
@@ -27,6 +28,7 @@ struct journal_verify;
 struct verify {
 	struct journal_verify *run; /* owned; NULL: none under way */
 	ev_timer timer;
+	uint32_t page; /* the next one to check; 0: all are checked */
 	size_t n_waiting;
 	struct http_request *waiting[VERIFY_MAX_WAITING];
 };

@@ -4,15 +4,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "common/io/log.h"
 #include "common/io/sqlite/damage.h"
+#include "common/io/sqlite/schema.h"
+#include "common/io/sqlite/wal_check.h"
 #include "store-agent/io/journal/journal_internal.h"
 #include "wire.pb-c.h"
 
-#define CURE                                                                                  \
-	"do not remove it, since it has sales that nobody else may have; copy the folder to " \
-	"another disk and call HQ"
 #define FORGET_BATCH 1000
 #define FORGET_BATCHES 16
 #define REFUSALS_KEPT_MS (INT64_C(90) * 24 * 3600 * 1000)
@@ -30,8 +30,10 @@ void journal_die(struct journal *j, const char *doing)
 	log_event(LOG_LEVEL_CRITICAL, "journal_failed", "doing=%s sqlite=%d error=%s", doing,
 		  sqlite3_extended_errcode(j->db), log_quote(&v, sqlite3_errmsg(j->db)));
 	if (damage_note(j->db))
-		log_event(LOG_LEVEL_CRITICAL, "journal_damaged", "file=%s hint=\"" CURE "\"",
+		log_event(LOG_LEVEL_CRITICAL, "journal_damaged",
+			  "file=%s hint=\"start the service again\"",
 			  sqlite3_db_filename(j->db, "main"));
+	end_file_close(&j->end_file);
 	_Exit(EXIT_FAILURE);
 }
 
@@ -186,7 +188,22 @@ int journal_commit(struct journal *j)
 		return r;
 	}
 	j->has_writes = false;
+	end_file_write(&j->end_file, &j->end, wal_vfs_position(j->db));
 	return 0;
+}
+
+void journal_record_run(struct journal *j)
+{
+	struct end_record *r = &j->end_file.record;
+
+	r->run_counter = (uint64_t)journal_get_int(j, "run_counter", 0);
+	r->run_id = (uint64_t)journal_get_int(j, "run_id", 0);
+	r->run_last_id = (uint64_t)journal_get_int(j, "run_last_id", 0);
+}
+
+sqlite3 *journal_database(struct journal *j)
+{
+	return j->db;
 }
 
 int journal_maintain(struct journal *j, int64_t wall_ms)
@@ -207,7 +224,8 @@ int journal_maintain(struct journal *j, int64_t wall_ms)
 			return ERR_FULL;
 		}
 	}
-	(void)sqlite3_wal_checkpoint_v2(j->db, NULL, SQLITE_CHECKPOINT_PASSIVE, NULL, NULL);
+	if (sqlite3_wal_checkpoint(j->db, NULL) == SQLITE_CORRUPT)
+		journal_die(j, "checkpoint");
 	return r;
 }
 
@@ -291,6 +309,59 @@ static int check_end(struct journal *j, enum journal_statement last, const char 
 	return ERR_CHAIN;
 }
 
+static int damaged(const char *how, char *err)
+{
+	snprintf(err, JOURNAL_ERROR_BYTES, "%s is damaged: %s", JOURNAL_FILE, how);
+	return ERR_DAMAGED;
+}
+
+/* Lock the journal, and check what SQLite would change by opening it. */
+static int check_files(struct journal *j, const char *dir, char *err)
+{
+	int r = end_file_open(&j->end_file, dir, j->seed_up, err);
+	char path[4200];
+
+	if (r < 0)
+		return r;
+	snprintf(path, sizeof(path), "%s/" JOURNAL_SALVAGED_FILE, dir);
+	if (access(path, F_OK) == 0)
+		return damaged("its salvage was interrupted", err);
+	snprintf(path, sizeof(path), "%s/" JOURNAL_FILE, dir);
+	r = wal_check(path, j->end_file.record.wal);
+	if (r == ERR_IO)
+		snprintf(err, JOURNAL_ERROR_BYTES, "cannot use %.400s-wal: %s", path,
+			 strerror(errno));
+	return r == ERR_DAMAGED ? damaged("its write-ahead log has lost a commit", err) : r;
+}
+
+/* Read the pages that each start needs, because a later failure would end the process. */
+static int check_pages(struct journal *j, char *err)
+{
+	if (!damage_review(j->db))
+		return damaged("a page cannot be read", err);
+	if (sqlite_read_int(j->db,
+			    "SELECT count(value), (SELECT max(seq) FROM entry), "
+			    "(SELECT max(seq) FROM down), (SELECT count(*) FROM lane) FROM meta") >=
+	    0)
+		return 0;
+	snprintf(err, JOURNAL_ERROR_BYTES, "%s", sqlite3_errmsg(j->db));
+	return ERR_IO;
+}
+
+static int read_ends(struct journal *j, char *err)
+{
+	int r;
+
+	read_end(j, JOURNAL_ENTRY_LAST, j->seed_up, &j->end);
+	read_end(j, JOURNAL_DOWN_LAST, j->seed_down, &j->down_end);
+	if (j->end.seq < j->end_file.record.end.seq)
+		return damaged("its last entries are missing", err);
+	journal_read_loss(j);
+	r = j->is_salvaged ? 0 : check_end(j, JOURNAL_ENTRY_LAST, "entry", journal_head_at, err);
+	return r < 0 ? r :
+		       check_end(j, JOURNAL_DOWN_LAST, "down message", journal_down_head_at, err);
+}
+
 static int open_journal(const char *dir, enum journal_opening how, const void *certificate,
 			size_t certificate_len, struct journal **ret, char *err)
 {
@@ -305,25 +376,25 @@ static int open_journal(const char *dir, enum journal_opening how, const void *c
 	arena_init(&j->arena, j->memory, JOURNAL_ARENA_BYTES);
 	chain_seed(TRIB__V1__DIRECTION__UP, certificate, certificate_len, j->seed_up);
 	chain_seed(TRIB__V1__DIRECTION__DOWN, certificate, certificate_len, j->seed_down);
-	r = journal_set_up(j, dir, how, err);
+	r = check_files(j, dir, err);
+	if (r == 0)
+		r = journal_set_up(j, dir, how, err);
 	if (r == 0)
 		r = prepare_all(j, err);
 	if (r == 0)
+		r = check_pages(j, err);
+	if (r == 0)
 		r = check_owner(j, how == JOURNAL_CREATES, certificate, certificate_len, err);
 	if (r == 0)
-		r = check_end(j, JOURNAL_ENTRY_LAST, "entry", journal_head_at, err);
-	if (r == 0)
-		r = check_end(j, JOURNAL_DOWN_LAST, "down message", journal_down_head_at, err);
+		r = read_ends(j, err);
 	if (r < 0) {
 		if (j->db != NULL && damage_note(j->db))
-			snprintf(err, JOURNAL_ERROR_BYTES, "%.300s/%s is damaged; " CURE, dir,
-				 JOURNAL_FILE);
+			r = damaged(sqlite3_errmsg(j->db), err);
 		journal_close(j);
 		return r;
 	}
-	damage_review(j->db);
-	read_end(j, JOURNAL_ENTRY_LAST, j->seed_up, &j->end);
-	read_end(j, JOURNAL_DOWN_LAST, j->seed_down, &j->down_end);
+	journal_record_run(j);
+	end_file_start(&j->end_file, &j->end);
 	*ret = j;
 	return 0;
 }
@@ -357,6 +428,7 @@ void journal_close(struct journal *j)
 	for (size_t i = 0; i < JOURNAL_N_STATEMENTS; i++)
 		sqlite3_finalize(j->statements[i]);
 	sqlite3_close(j->db);
+	end_file_close(&j->end_file);
 	free(j->memory);
 	free(j);
 }

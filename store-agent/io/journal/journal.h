@@ -41,6 +41,7 @@ int MUST_CHECK journal_create(const char *dir, const void *certificate, size_t c
  * ERR_NOT_FOUND: the journal is missing or empty; it is never made anew, since its sequence numbers
  * were used. ERR_EXISTS: another process uses it. ERR_DENIED: it belongs to another certificate.
  * ERR_CHAIN: its end is damaged. ERR_VERSION: it is no journal, or more than one version ahead.
+ * ERR_DAMAGED: it cannot be read, or has become shorter; see journal_salvage.h.
  * ERR_INVALID, ERR_IO. On failure err (JOURNAL_ERROR_BYTES) has one line. */
 int MUST_CHECK journal_open(const char *dir, const void *certificate, size_t certificate_len,
 			    struct journal **ret, char *err);
@@ -56,6 +57,12 @@ void journal_know(struct journal *j, const struct agent_identity *id);
 
 /* Close the journal and roll back what is not committed. */
 void journal_close(struct journal *j);
+
+/* For page_scan.h. */
+struct sqlite3 *journal_database(struct journal *j);
+
+/* Copy the committed run number to journal_end_file.h's record. */
+void journal_record_run(struct journal *j);
 
 /* ---- transactions ---- */
 
@@ -246,6 +253,21 @@ int MUST_CHECK journal_send_changes_again(struct journal *j);
 /* Delete an account's member and change. Older pages stay in the WAL until journal_empty_wal(). */
 int MUST_CHECK journal_forget_member(struct journal *j, const uint8_t *id);
 
+/* An account that HQ has found by a phone number, with its masked member. */
+struct journal_found {
+	uint8_t account[ACCOUNT_ID_BYTES], sealed[MEMBER_SEALED_BYTES];
+};
+
+int MUST_CHECK journal_put_found(struct journal *j, const uint8_t *phone_index,
+				 const struct journal_found *f);
+
+/* Read at most `max` that have this number, the latest customer first. Returns how many. */
+size_t journal_read_found(struct journal *j, const uint8_t *phone_index, struct journal_found *ret,
+			  size_t max);
+
+/* Delete those of an account, or all if id is NULL. */
+int MUST_CHECK journal_forget_found(struct journal *j, const uint8_t *id);
+
 /* Move SQLite's log into the file, and empty the log. False: a transaction or a reader prevents
  * it. */
 bool journal_empty_wal(struct journal *j);
@@ -297,6 +319,11 @@ int MUST_CHECK journal_put_rule_set(struct journal *j, uint64_t version, int64_t
  * made if the facts have its type; otherwise *ret_known is false and nothing is written. */
 int MUST_CHECK journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f,
 				 bool *ret_known);
+
+/* After a restore, HQ may find that it has passed on points debt that was paid. Give that up, unless our
+ * own entries have changed the debt. Only for facts that are a down message of their own: HQ sends these
+ * again if they were outdated. ERR_FULL. */
+int MUST_CHECK journal_lower_debt(struct journal *j, const Trib__V1__AccountFacts *f);
 
 /* Keep the holders that a relay named for a known account. A relay's other facts are not used. */
 int MUST_CHECK journal_put_holders(struct journal *j, const Trib__V1__AccountFacts *f);

@@ -203,7 +203,7 @@ int journal_put_account_cards(struct journal *j)
 	journal_bind_int(st, 4, x->needs_pin);
 	journal_bind_text(st, 5, x->old_system);
 	journal_bind_int(st, 6, x->is_sent_back);
-	journal_bind_int(st, 7, x->prefunded_ms);
+	journal_bind_int(st, 7, x->refilled_ms);
 	return journal_write(j, st);
 }
 

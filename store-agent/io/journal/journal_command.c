@@ -170,14 +170,14 @@ static void cards_read(sqlite3_stmt *st, int first, struct account_cards *ret)
 	ret->needs_pin = sqlite3_column_int(st, first + 2) != 0;
 	text_copy(ret->old_system, sizeof(ret->old_system), st, first + 3);
 	ret->is_sent_back = sqlite3_column_int(st, first + 4) != 0;
-	ret->prefunded_ms = sqlite3_column_int64(st, first + 5);
+	ret->refilled_ms = sqlite3_column_int64(st, first + 5);
 }
 
 bool journal_account_read(struct journal *j, const void *id)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_GET);
 	struct account *a = &j->account;
-	char type[ACCOUNT_TYPE_MAX];
+	char type[ACCOUNT_TYPE_MAX], paid_tiers[TIER_LIST_TEXT_BYTES];
 	bool has_item_lots;
 	size_t len;
 
@@ -210,6 +210,9 @@ bool journal_account_read(struct journal *j, const void *id)
 	}
 	cards_read(st, 18, &a->cards);
 	has_item_lots = sqlite3_column_int(st, 24) != 0;
+	a->usual_store = sqlite3_column_int(st, 25);
+	text_copy(paid_tiers, sizeof(paid_tiers), st, 26);
+	tier_list_parse(paid_tiers, &a->paid_tiers);
 	journal_reset(st);
 	slices_read(j, a);
 	if (has_item_lots)
@@ -304,6 +307,9 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 	if (c->verb == AGENT_VERB_REFUND || c->verb == AGENT_VERB_CANCEL) {
 		journal_follow_merges(j);
 		load_payout(j, c);
+		if (l->core.has_account && l->core.receipt != NULL &&
+		    entry_membership(l->core.receipt) != NULL)
+			j->account.memberships = journal_read_memberships(j, j->account.id);
 	}
 	if (c->is_counter)
 		journal_last_shift(j, c->verb == AGENT_VERB_SHIFT ? c->shift.lane : c->lane,

@@ -59,12 +59,14 @@ static int put_known(struct journal *j, bool had_item_lots)
 	journal_bind_int(st, 10, (int64_t)a->facts_down_seq);
 	journal_bind_int(st, 11, a->member);
 	journal_bind_int(st, 12, a->n_item_lots > 0);
+	journal_bind_int(st, 13, a->usual_store);
 	return journal_write(j, st);
 }
 
 int journal_put_tier_status(struct journal *j, const struct account *a)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_TIER_STATUS);
+	char paid_tiers[TIER_LIST_TEXT_BYTES];
 
 	journal_bind_blob(st, 1, a->id, ACCOUNT_ID_BYTES);
 	journal_bind_text(st, 2, a->tier);
@@ -72,6 +74,8 @@ int journal_put_tier_status(struct journal *j, const struct account *a)
 	journal_bind_int(st, 4, (int64_t)a->tier_seq);
 	if (a->has_bought || a->is_first_purchase)
 		journal_bind_int(st, 5, a->has_bought);
+	tier_list_format(&a->paid_tiers, paid_tiers);
+	journal_bind_text(st, 6, paid_tiers);
 	return journal_write(j, st);
 }
 
@@ -133,19 +137,24 @@ static int add_returned(struct journal *j, uint64_t booked_seq)
 
 /* Take over the points debt of earlier hosts. HQ reports the total that was ever passed on, so none
  * is added twice. */
-static int take_debt(struct journal *j, const Trib__V1__AccountFacts *f)
+static int take_debt(struct journal *j, const Trib__V1__AccountFacts *f, enum journal_statement how)
 {
-	sqlite3_stmt *st = journal_statement(j, JOURNAL_ACCOUNT_PASSED);
+	sqlite3_stmt *st = journal_statement(j, how);
 
 	journal_bind_blob(st, 1, f->account.data, f->account.len);
 	journal_bind_int(st, 2, f->points_passed);
 	return journal_write(j, st);
 }
 
+int journal_lower_debt(struct journal *j, const Trib__V1__AccountFacts *f)
+{
+	return take_debt(j, f, JOURNAL_ACCOUNT_PASSED_LESS);
+}
+
 int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *ret_known)
 {
 	sqlite3_stmt *st;
-	bool is_new, had_item_lots;
+	bool is_new, had_item_lots, was_usual;
 	int r = 0;
 
 	arena_reset(&j->arena);
@@ -155,12 +164,13 @@ int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *
 		*ret_known = true;
 	}
 	if (r == 0 && f->points_passed > 0)
-		r = take_debt(j, f);
+		r = take_debt(j, f, JOURNAL_ACCOUNT_PASSED);
 	if (r == 0 && *ret_known && tier_status_learn(&j->account, f, j->store))
 		r = journal_put_tier_status(j, &j->account);
 	if (r < 0 || !*ret_known)
 		return r;
 	had_item_lots = j->account.n_item_lots > 0;
+	was_usual = j->account.usual_store == ACCOUNT_USUAL_HERE;
 	is_new = holdings_learn(&j->account, f, j->store);
 	r = journal_put_card_facts(j, f, is_new);
 	if (r < 0 || !is_new)
@@ -178,7 +188,10 @@ int journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool *
 		r = add_returned(j, f->booked_seq);
 	if (r == 0)
 		r = put_known(j, had_item_lots);
-	return r == 0 ? journal_put_pin_facts(j, f) : r;
+	if (r == 0 && was_usual &&
+	    (j->account.usual_store != ACCOUNT_USUAL_HERE || j->account.cards.is_merged))
+		r = journal_forget_found(j, f->account.data); /* M6 */
+	return r == 0 ? journal_put_pin_facts(j, f, was_usual) : r;
 }
 
 int journal_look_again(struct journal *j, const uint8_t account[ACCOUNT_ID_BYTES],
@@ -209,8 +222,8 @@ int journal_take_grant(struct journal *j, const Trib__V1__Grant *g, bool *ret_ta
 	r = journal_put_slices(j, &j->account, g->slices, g->n_slices);
 	if (r == 0)
 		r = journal_put_granted_lots(j, g);
-	if (r == 0 && g->is_prefunded) {
-		j->account.cards.prefunded_ms = j->account.facts_as_of_ms;
+	if (r == 0 && g->is_refill) {
+		j->account.cards.refilled_ms = j->account.facts_as_of_ms;
 		r = journal_put_account_cards(j);
 	}
 	if (r < 0)

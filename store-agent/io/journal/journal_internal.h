@@ -9,7 +9,11 @@
 
 #include "common/core/arena.h"
 #include "store-agent/io/journal/journal.h"
+#include "store-agent/io/journal/journal_end_file.h"
 #include "store-agent/io/journal/journal_history.h"
+#include "store-agent/io/journal/journal_salvage.h"
+
+#define JOURNAL_SALVAGED_FILE "journal.salvaged"
 
 #define JOURNAL_ARENA_BYTES (2u * 1024 * 1024)
 
@@ -83,13 +87,14 @@
 		       "facts_as_of_ms, elsewhere_principal, elsewhere_bonus, elsewhere_points, "  \
 		       "pin_verifier, pin_failures, pin_locked_until_ms, facts_down_seq, "         \
 		       "has_member, tier_no, tier_seq, has_bought, merged_into, pin_no, "          \
-		       "needs_pin, old_system, is_sent_back, prefunded_ms, has_item_lots "         \
+		       "needs_pin, old_system, is_sent_back, refilled_ms, has_item_lots, "         \
+		       "usual_store, paid_tiers "                                                  \
 		       "FROM account LEFT JOIN account_cards USING (account) WHERE account = ?1")  \
 	X(ACCOUNT_OF_CARD, "SELECT account FROM card WHERE card_no = ?1")                          \
 	X(ACCOUNT_PUT, "INSERT INTO account (account, type, tier, status, points_owed, "           \
 		       "has_member, has_bought) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")              \
 	X(ACCOUNT_TIER_STATUS, "UPDATE account SET tier = ?2, tier_no = ?3, tier_seq = ?4, "       \
-			       "has_bought = ?5 WHERE account = ?1")                               \
+			       "has_bought = ?5, paid_tiers = ?6 WHERE account = ?1")              \
 	X(ACCOUNT_SET_PIN, "UPDATE account SET pin_verifier = ?2 WHERE account = ?1")              \
 	X(ACCOUNT_PIN,                                                                             \
 	  "UPDATE account SET pin_failures = ?2, pin_locked_until_ms = ?3, pin_seq = ?4 "          \
@@ -120,6 +125,12 @@
 		      "excluded.sealed, phone_index = excluded.phone_index, "                      \
 		      "last4_index = excluded.last4_index")                                        \
 	X(MEMBER_DROP, "DELETE FROM member WHERE account = ?1")                                    \
+	X(FOUND_PUT,                                                                               \
+	  "REPLACE INTO found_member (account, phone_index, sealed) VALUES (?1, ?2, ?3)")          \
+	X(FOUND_BY_PHONE,                                                                          \
+	  "SELECT account, sealed FROM found_member m WHERE phone_index = ?1 " JOURNAL_RECENT)     \
+	X(FOUND_DROP, "DELETE FROM found_member WHERE account = ?1")                               \
+	X(FOUND_DROP_ALL, "DELETE FROM found_member")                                              \
 	X(CHANGE_PUT, "REPLACE INTO member_change (account, sealed) VALUES (?1, ?2)")              \
 	X(CHANGE_NEXT, "SELECT account, sealed FROM member_change WHERE is_sent = 0 "              \
 		       "AND account > ?1 ORDER BY account LIMIT 1")                                \
@@ -133,12 +144,15 @@
 		     "LEFT JOIN member m ON m.account = a.account WHERE a.account = ?1")           \
 	X(ACCOUNT_PASSED, "UPDATE account SET points_owed = points_owed + ?2 - points_passed, "    \
 			  "points_passed = ?2 WHERE account = ?1 AND points_passed < ?2")          \
+	X(ACCOUNT_PASSED_LESS,                                                                     \
+	  "UPDATE account SET points_owed = ?2, points_passed = ?2 "                               \
+	  "WHERE account = ?1 AND points_passed > ?2 AND points_owed = points_passed")             \
 	X(ACCOUNT_OWED, "UPDATE account SET points_owed = ?2 WHERE account = ?1")                  \
 	X(ACCOUNT_FACTS,                                                                           \
 	  "UPDATE account SET type = ?2, tier = ?3, status = ?4, home_store = ?5, "                \
 	  "facts_as_of_ms = ?6, elsewhere_principal = ?7, elsewhere_bonus = ?8, "                  \
-	  "elsewhere_points = ?9, facts_down_seq = ?10, has_member = ?11, has_item_lots = ?12 "    \
-	  "WHERE account = ?1")                                                                    \
+	  "elsewhere_points = ?9, facts_down_seq = ?10, has_member = ?11, has_item_lots = ?12, "   \
+	  "usual_store = ?13 WHERE account = ?1")                                                  \
 	X(CARD_PUT, "INSERT INTO card (card_no, account) VALUES (?1, ?2)")                         \
 	X(CARD_STATE_GET,                                                                          \
 	  "SELECT account, " JOURNAL_CARD_STATE " FROM card_state WHERE card = ?1")                \
@@ -159,7 +173,7 @@
 		       "AND merged_into IS NOT NULL")                                              \
 	X(ACCOUNT_CARDS_PUT,                                                                       \
 	  "REPLACE INTO account_cards (account, merged_into, pin_no, needs_pin, old_system, "      \
-	  "is_sent_back, prefunded_ms) "                                                           \
+	  "is_sent_back, refilled_ms) "                                                            \
 	  "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")                                                   \
 	X(CARD_ALL, "SELECT card_no FROM card WHERE account = ?1 ORDER BY card_no")                \
 	X(SLICE_ALL, "SELECT " JOURNAL_SLICE_COLUMNS " FROM slice WHERE account = ?1")             \
@@ -347,6 +361,21 @@
 	X(SHIFT_ENTRY_PUT, "INSERT INTO shift_entry (shift, seq) VALUES (?1, ?2)")                 \
 	X(SHIFT_ENTRIES, "SELECT e.bytes FROM shift_entry s JOIN entry e ON e.seq = s.seq "        \
 			 "WHERE s.shift = ?1 ORDER BY s.seq")                                      \
+	X(REFUSED_PUT, "INSERT OR IGNORE INTO refused_sale (order_no, at_ms, is_for_pin, holder) " \
+		       "VALUES (?1, ?2, ?3, ?4)")                                                  \
+	X(REFUSED_SUM, "SELECT sum(NOT is_for_pin), sum(is_for_pin) FROM refused_sale "            \
+		       "WHERE at_ms BETWEEN ?1 AND ?2")                                            \
+	X(REFUSED_HOLDERS, "SELECT holder, count(*) FROM refused_sale "                            \
+			   "WHERE at_ms BETWEEN ?1 AND ?2 AND holder IS NOT NULL "                 \
+			   "GROUP BY holder HAVING max(at_ms) > ?3 ORDER BY 2 DESC, 1")            \
+	X(REFUSED_FORGET, "DELETE FROM refused_sale WHERE at_ms < ?1 "                             \
+			  "OR rowid <= (SELECT max(rowid) FROM refused_sale) - ?2")                \
+	X(UPTIME_ADD, "INSERT INTO uptime (hour_ms, running_ms, offline_ms) VALUES (?1, ?2, ?3) "  \
+		      "ON CONFLICT DO UPDATE SET running_ms = running_ms + ?2, "                   \
+		      "offline_ms = offline_ms + ?3")                                              \
+	X(UPTIME_SUM, "SELECT sum(running_ms), sum(offline_ms) FROM uptime "                       \
+		      "WHERE hour_ms BETWEEN ?1 AND ?2")                                           \
+	X(UPTIME_FORGET, "DELETE FROM uptime WHERE hour_ms < ?1")                                  \
 	X(STAFF_PIN_GET, "SELECT pin_no, verifier, failures, locked_until_ms, used_code "          \
 			 "FROM staff_pin WHERE staff = ?1")                                        \
 	X(STAFF_PIN_PUT, "INSERT OR REPLACE INTO staff_pin (staff, pin_no, verifier, failures, "   \
@@ -381,6 +410,9 @@ struct journal {
 	bool is_broken; /* a write found the disk full: only a rollback is possible */
 	uint8_t seed_up[HEAD_BYTES], seed_down[HEAD_BYTES];
 	struct position end, down_end;
+	struct end_file end_file;
+	bool is_salvaged;
+	struct journal_loss loss;
 	struct account account; /* of the last load */
 	struct journal_loaded loaded;
 	struct lot_record lots[ENTRY_MAX_EFFECTS + 1]; /* of the loaded receipt */
@@ -399,6 +431,9 @@ struct journal {
 /* Open j->db, make or upgrade its tables; creates: make the file too. Errors of journal_open. */
 int MUST_CHECK journal_set_up(struct journal *j, const char *dir, enum journal_opening how,
 			      char *err);
+
+/* journal_salvage.c: set j->is_salvaged and j->loss. */
+void journal_read_loss(struct journal *j);
 
 /* Say in err that there is no journal where one must be. Returns ERR_NOT_FOUND. */
 int journal_gone(char *err);
@@ -557,7 +592,8 @@ int MUST_CHECK journal_put_earlier_off_sale(struct journal *j, uint64_t ref,
 /* ---- journal_pin.c ---- */
 
 /* Take over what HQ reports about the PIN of the account that was just read. */
-int MUST_CHECK journal_put_pin_facts(struct journal *j, const Trib__V1__AccountFacts *f);
+int MUST_CHECK journal_put_pin_facts(struct journal *j, const Trib__V1__AccountFacts *f,
+				     bool was_usual);
 
 /* The column is_counter of `lane` and `pairing`. */
 enum journal_lane_use {

@@ -87,6 +87,36 @@ int journal_forget_member(struct journal *j, const uint8_t *id)
 	return r == 0 ? journal_write(j, about(j, JOURNAL_CHANGE_DROP, id)) : r;
 }
 
+int journal_put_found(struct journal *j, const uint8_t *phone_index, const struct journal_found *f)
+{
+	sqlite3_stmt *st = about(j, JOURNAL_FOUND_PUT, f->account);
+
+	journal_bind_blob(st, 2, phone_index, MEMBER_INDEX_BYTES);
+	journal_bind_blob(st, 3, f->sealed, MEMBER_SEALED_BYTES);
+	return journal_write(j, st);
+}
+
+size_t journal_read_found(struct journal *j, const uint8_t *phone_index, struct journal_found *ret,
+			  size_t max)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_FOUND_BY_PHONE);
+	size_t n = 0;
+
+	journal_bind_blob(st, 1, phone_index, MEMBER_INDEX_BYTES);
+	for (; n < max && journal_row(j, st); n++) {
+		memcpy(ret[n].account, sqlite3_column_blob(st, 0), ACCOUNT_ID_BYTES);
+		sealed_copy(st, 1, ret[n].sealed);
+	}
+	journal_reset(st);
+	return n;
+}
+
+int journal_forget_found(struct journal *j, const uint8_t *id)
+{
+	return journal_write(j, id != NULL ? about(j, JOURNAL_FOUND_DROP, id) :
+					     journal_statement(j, JOURNAL_FOUND_DROP_ALL));
+}
+
 bool journal_empty_wal(struct journal *j)
 {
 	return sqlite3_wal_checkpoint_v2(j->db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL) ==

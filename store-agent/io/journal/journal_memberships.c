@@ -35,7 +35,7 @@ int journal_put_membership_entry(struct journal *j, const Trib__V1__Entry *e)
 	const Trib__V1__Refund *refund = entry_refund(e);
 	sqlite3_stmt *st;
 
-	if (entry_membership(e) == NULL && (refund == NULL || !refund->ends_membership))
+	if (entry_membership(e) == NULL && (refund == NULL || !refund->is_of_membership))
 		return 0;
 	st = journal_statement(j, JOURNAL_MEMBERSHIP_ENTRY_PUT);
 	journal_bind_blob(st, 1, e->account.data, e->account.len);

@@ -4,84 +4,131 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "store-agent/core/branch.h"
 #include "store-agent/io/journal/journal_internal.h"
+#include "wire.pb-c.h"
 
-#define OF_MEMBERS "WHERE account IN (SELECT account FROM member)"
+#define OF_MEMBERS "WHERE account IN (SELECT account FROM member JOIN account USING (account))"
+#define UNREAD(what) TRIB__V1__UNREAD__UNREAD_##what
 
 /* An account comes without value and debt, which stay with the old incarnation. */
 static const struct table {
-	const char *name, *columns, *where;
+	const char *name;
+	Trib__V1__Unread unread;
+	const char *columns, *where;
 } tables[] = {
-	{ "lane", "*", "" },
-	{ "staff_pin", "*", "" },
-	{ "branch", "*", "" },
-	{ "account",
-	  "account, type, tier, status, 0 AS points_owed, home_store, pin_verifier, has_member",
+	{ "lane", UNREAD(LANES), "*", "" },
+	{ "staff_pin", UNREAD(STAFF_PINS), "*", "" },
+	{ "draft", UNREAD(DRAFTS), "*", "" },
+	{ "branch", UNREAD(OTHER), "*", "" },
+	{ "refused_sale", UNREAD(OTHER), "*", "" },
+	{ "uptime", UNREAD(OTHER), "*", "" },
+	{ "account", UNREAD(MEMBERS),
+	  "account, type, tier, paid_tiers, status, 0 AS points_owed, home_store, pin_verifier, "
+	  "has_member",
 	  OF_MEMBERS },
-	{ "card", "*", OF_MEMBERS },
-	{ "card_state", "card, account, " JOURNAL_CARD_STATE " AS state, no, masked", "" },
-	{ "account_cards", "*", OF_MEMBERS },
+	{ "card", UNREAD(MEMBERS), "*", OF_MEMBERS },
+	{ "card_state", UNREAD(CARD_BLOCKS),
+	  "card, account, " JOURNAL_CARD_STATE " AS state, no, masked", "" },
+	{ "account_cards", UNREAD(MEMBERS), "*", OF_MEMBERS },
 	/* HQ sends the others again. Of these it says which were forgotten after the image was taken. */
-	{ "member", "*", "WHERE account IN (SELECT account FROM member_change)" },
-	{ "member_change", "account, sealed", "" },
-	{ "meta", "*", "WHERE name GLOB 'confirmed_*'" }, /* see turn/formats.h */
+	{ "member", UNREAD(MEMBERS), "*",
+	  "WHERE account IN (SELECT account FROM member_change JOIN account USING (account))" },
+	{ "member_change", UNREAD(MEMBERS), "account, sealed", "" },
+	/* See turn/formats.h and api/lanes.c. */
+	{ "meta", UNREAD(OTHER), "*", "WHERE name GLOB 'confirmed_*' OR name = 'last_counter'" },
 };
 
-static sqlite3_stmt *prepare(struct journal *j, char *sql)
+/* Takes sql. NULL: the database is damaged. */
+static sqlite3_stmt *prepare(sqlite3 *db, char *sql)
 {
 	sqlite3_stmt *st = NULL;
 
-	if (sql == NULL || sqlite3_prepare_v2(j->db, sql, -1, &st, NULL) != SQLITE_OK)
-		abort(); /* both journals have this program's tables, so memory has run out */
+	(void)sqlite3_prepare_v2(db, xcheck(sql), -1, &st, NULL);
 	sqlite3_free(sql);
 	return st;
 }
 
-/* Prepare the query for a table's rows. After a rollback, j may have columns that `next` lacks. */
-static sqlite3_stmt *select_rows(struct journal *j, const struct table *t, struct journal *next)
+/* Prepare the query for a table's rows. After a rollback, `from` may have columns that `next` lacks. */
+static sqlite3_stmt *select_rows(sqlite3 *from, const struct table *t, struct journal *next)
 {
 	sqlite3_stmt *all;
 	sqlite3_str *sql;
 
 	if (strcmp(t->columns, "*") != 0)
-		return prepare(j, sqlite3_mprintf("SELECT %s FROM %s %s", t->columns, t->name,
-						  t->where));
-	all = prepare(next, sqlite3_mprintf("SELECT * FROM %s", t->name));
-	sql = sqlite3_str_new(j->db);
+		return prepare(from, sqlite3_mprintf("SELECT %s FROM %s %s", t->columns, t->name,
+						     t->where));
+	all = xcheck(prepare(next->db, sqlite3_mprintf("SELECT * FROM %s", t->name)));
+	sql = sqlite3_str_new(from);
 	for (int i = 0; i < sqlite3_column_count(all); i++)
 		sqlite3_str_appendf(sql, i == 0 ? "SELECT %s" : ", %s",
 				    sqlite3_column_name(all, i));
 	sqlite3_str_appendf(sql, " FROM %s %s", t->name, t->where);
 	sqlite3_finalize(all);
-	return prepare(j, sqlite3_str_finish(sql));
+	return prepare(from, sqlite3_str_finish(sql));
 }
 
-/* Each journal's connection locks its file, so one cannot attach the other. */
-static int copy_table(struct journal *j, const struct table *t, struct journal *next)
+/* Each journal's connection locks its file, so one cannot attach the other. False: a row could not
+ * be read. A full disk shows at the commit. */
+static bool copy_table(sqlite3 *from, const struct table *t, struct journal *next)
 {
-	sqlite3_stmt *put, *get = select_rows(j, t, next);
-	sqlite3_str *sql = sqlite3_str_new(next->db);
-	int n = sqlite3_column_count(get), r = 0;
+	sqlite3_stmt *put, *get = select_rows(from, t, next);
+	int n = sqlite3_column_count(get), step;
+	sqlite3_str *sql;
 
-	sqlite3_str_appendf(sql, "INSERT INTO %s", t->name);
+	if (get == NULL)
+		return false;
+	sql = sqlite3_str_new(next->db);
+	sqlite3_str_appendf(sql, "INSERT OR IGNORE INTO %s", t->name);
 	for (int i = 0; i < n; i++)
 		sqlite3_str_appendf(sql, i == 0 ? " (%s" : ", %s", sqlite3_column_name(get, i));
 	for (int i = 0; i < n; i++)
 		sqlite3_str_appendall(sql, i == 0 ? ") VALUES (?" : ", ?");
 	sqlite3_str_appendall(sql, ")");
-	put = prepare(next, sqlite3_str_finish(sql));
-	while (r == 0 && journal_row(j, get)) {
+	put = xcheck(prepare(next->db, sqlite3_str_finish(sql)));
+	while ((step = sqlite3_step(get)) == SQLITE_ROW) {
 		for (int i = 0; i < n; i++) {
 			if (sqlite3_bind_value(put, i + 1, sqlite3_column_value(get, i)) !=
 			    SQLITE_OK)
 				abort();
 		}
-		r = journal_write(next, put);
+		(void)!journal_write(next, put);
 	}
 	sqlite3_finalize(get);
 	sqlite3_finalize(put);
-	return r;
+	return step == SQLITE_DONE;
+}
+
+/* A scan ends at a damaged page, so a second one comes from the other end. */
+static bool save_table(sqlite3 *from, const char *name, struct journal *to)
+{
+	struct table t = { .name = name, .columns = "*", .where = "" };
+
+	if (copy_table(from, &t, to))
+		return true;
+	t.where = "ORDER BY rowid DESC";
+	(void)copy_table(from, &t, to);
+	t.where = "ORDER BY 1 DESC"; /* for a table WITHOUT ROWID */
+	(void)copy_table(from, &t, to);
+	return false;
+}
+
+uint32_t journal_save_tables(sqlite3 *from, struct journal *to)
+{
+	uint32_t unread = 0;
+
+	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++)
+		unread |= save_table(from, tables[i].name, to) ? 0 : tables[i].unread;
+	(void)save_table(from, "day_seal", to); /* only to date the last entry; HQ has the seals */
+	return unread;
+}
+
+/* An account that has lost its card's block or its need for a PIN must come from HQ again. */
+static bool is_left_out(const struct journal *j, const struct table *t)
+{
+	return (j->loss.unread & (UNREAD(MEMBERS) | UNREAD(CARD_BLOCKS))) != 0 &&
+	       t->unread == UNREAD(MEMBERS) && strcmp(t->name, "member_change") != 0;
 }
 
 struct walk {
@@ -115,11 +162,14 @@ static bool on_entry(void *ctx, const struct position *at, const uint8_t *bytes,
 	Trib__V1__Entry *e;
 	const char *why;
 
+	if (w->j->is_salvaged && len == 0)
+		return true;
 	arena_reset(&w->j->arena);
 	chain_next(w->head, bytes, len, w->head);
 	w->err = entry_unpack(bytes, len, w->j->node, w->j->incarnation, at->seq, &w->j->arena, &e,
 			      &why);
-	if (!head_equal(w->head, at->head))
+	/* In a salvaged journal, the head before may be lost. The pages' checksums were right. */
+	if (!head_equal(w->head, at->head) && !w->j->is_salvaged)
 		w->err = ERR_INVALID;
 	if (w->err < 0 || !branch_keeps(e))
 		return w->err == 0;
@@ -134,7 +184,7 @@ static bool on_entry(void *ctx, const struct position *at, const uint8_t *bytes,
 
 static int walk(struct walk *w, uint64_t common_seq)
 {
-	if (!journal_head_at(w->j, common_seq, w->head))
+	if (!journal_head_at(w->j, common_seq, w->head) && !w->j->is_salvaged)
 		return ERR_INVALID;
 	journal_each_entry(w->j, common_seq + 1, w->j->end.seq, on_entry, w);
 	return w->err;
@@ -161,7 +211,9 @@ int journal_fill_next(struct journal *j, uint64_t common_seq, struct journal *ne
 		r = journal_write(next, st);
 	}
 	free(seqs);
-	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]) && r == 0; i++)
-		r = copy_table(j, &tables[i], next);
+	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]) && r == 0; i++) {
+		if (!is_left_out(j, &tables[i]) && !copy_table(j->db, &tables[i], next))
+			journal_die(j, "read");
+	}
 	return r < 0 ? r : journal_commit(next);
 }

@@ -11,9 +11,13 @@
 bool journal_has_branch(struct journal *j, uint64_t common_seq);
 
 /* Fill the empty journal `next` of that incarnation, and commit it. It gets what only this host
- * knows: lanes, members, and the branch after common_seq. ERR_FULL. ERR_INVALID: an entry is
- * damaged. */
+ * knows: lanes, staff PINs, drafts, members, and the branch after common_seq. ERR_FULL.
+ * ERR_INVALID: an entry is damaged. */
 int MUST_CHECK journal_fill_next(struct journal *j, uint64_t common_seq, struct journal *next,
 				 uint32_t incarnation);
+
+/* Write into `to` the rows of those tables that can be read from a damaged database. Returns what
+ * could not be read, as a sum of the enum Unread. */
+uint32_t journal_save_tables(struct sqlite3 *from, struct journal *to);
 
 #endif

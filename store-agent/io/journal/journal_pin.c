@@ -1,7 +1,5 @@
 /* Keeps HQ's facts about PINs, but no verifier that this host did not make. Called by
  * journal_holdings.c. */
-#include <string.h>
-
 #include "store-agent/io/journal/journal_internal.h"
 
 /* HQ's count lacks our entries that it has not booked. HQ reports again if these lead to another
@@ -19,14 +17,17 @@ static int put_count(struct journal *j, const Trib__V1__AccountFacts *f)
 	return journal_write(j, st);
 }
 
-/* Only if this store is the account's home is its own verifier certain to be that of the account's
- * first PIN. */
-int journal_put_pin_facts(struct journal *j, const Trib__V1__AccountFacts *f)
+/* AV8 Only the home and the usual store keep a verifier. The home's is that of the account's first PIN.
+ *     Another store may have one from opening the card a second time, so it begins without any when it
+ *     becomes the usual store. Later ones are made only from a PIN that HQ has confirmed. */
+int journal_put_pin_facts(struct journal *j, const Trib__V1__AccountFacts *f, bool was_usual)
 {
 	const char *now = j->loaded.pin_verifier;
+	bool may_keep = j->account.home_store[0] == '\0' ||
+			(was_usual && j->account.usual_store == ACCOUNT_USUAL_HERE);
 	int r = 0;
 
-	if (f->has_pin && (now == NULL || (now[0] != '\0' && strcmp(f->home_store, j->store) != 0)))
+	if (f->has_pin && (now == NULL || (now[0] != '\0' && !may_keep)))
 		r = journal_set_pin(j, f->account.data, "");
 	return r == 0 && f->has_pin_failures ? put_count(j, f) : r;
 }

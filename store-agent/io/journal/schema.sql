@@ -133,6 +133,7 @@ CREATE TABLE account (
   status INTEGER NOT NULL,
   points_owed INTEGER NOT NULL CHECK (points_owed >= 0),
   home_store TEXT NOT NULL DEFAULT '',
+  usual_store INTEGER NOT NULL DEFAULT 0, -- enum account_usual
   facts_as_of_ms INTEGER NOT NULL DEFAULT 0,
   elsewhere_principal INTEGER NOT NULL DEFAULT 0, -- elsewhere_*: what other nodes hold of the account
   elsewhere_bonus INTEGER NOT NULL DEFAULT 0,
@@ -142,6 +143,7 @@ CREATE TABLE account (
   pin_locked_until_ms INTEGER NOT NULL DEFAULT 0, -- the lock that they lead to
   facts_down_seq INTEGER NOT NULL DEFAULT 0, -- how far the down log went when HQ gathered the facts kept here
   has_member INTEGER NOT NULL DEFAULT 0, -- enum account_member, for limits; of other stores, as HQ reports it
+  paid_tiers TEXT NOT NULL DEFAULT '', -- by tier_list_format()
   tier_no INTEGER NOT NULL DEFAULT 0, -- with tier_seq: as in struct account
   tier_seq INTEGER NOT NULL DEFAULT 0,
   has_bought INTEGER, -- null if we don't know
@@ -183,7 +185,7 @@ CREATE TABLE account_cards (
   needs_pin INTEGER NOT NULL DEFAULT 0,
   old_system TEXT,
   is_sent_back INTEGER NOT NULL DEFAULT 0,
-  prefunded_ms INTEGER NOT NULL DEFAULT 0
+  refilled_ms INTEGER NOT NULL DEFAULT 0
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX account_merged ON account_cards (merged_into) WHERE merged_into IS NOT NULL;
 
@@ -196,6 +198,15 @@ CREATE TABLE member (
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX member_phone ON member (phone_index) WHERE phone_index IS NOT NULL;
 CREATE INDEX member_last4 ON member (last4_index) WHERE last4_index IS NOT NULL;
+
+-- found_member: HQ's masked answers to our searches by phone, for accounts whose usual store this is (found_members.h).
+CREATE TABLE found_member (
+  account BLOB NOT NULL,
+  phone_index BLOB NOT NULL,
+  sealed BLOB NOT NULL,
+  PRIMARY KEY (account, phone_index)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX found_member_phone ON found_member (phone_index);
 
 -- member_change: what our tills recorded of a member, sealed for HQ. It stays after it was sent, in case HQ is
 -- restored.
@@ -440,6 +451,24 @@ CREATE TABLE off_sale (
   ref INTEGER NOT NULL,
   is_off_sale INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
+
+-- ---- availability ----
+
+-- refused_sale: the recent sales that were refused because value or PIN was out of reach. holder: the offline store
+-- that had the value, if this store was online.
+CREATE TABLE refused_sale (
+  order_no TEXT PRIMARY KEY,
+  at_ms INTEGER NOT NULL,
+  is_for_pin INTEGER NOT NULL,
+  holder TEXT
+) STRICT;
+
+-- uptime: how long the agent ran in each recent hour, and how much of that it did not reach HQ.
+CREATE TABLE uptime (
+  hour_ms INTEGER PRIMARY KEY,
+  running_ms INTEGER NOT NULL,
+  offline_ms INTEGER NOT NULL
+) STRICT;
 
 -- ---- the history ----
 

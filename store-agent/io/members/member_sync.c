@@ -162,13 +162,14 @@ void member_sync_wake(struct store *s, enum member_errand_kind kind)
 		wait_ms(e, SOON_MS);
 }
 
-/* HQ was restored, so send and fetch everything again. */
+/* HQ was restored, so send and fetch everything again. It may no longer know whom we have found (M7). */
 static int begin_epoch(struct store *s, uint32_t epoch)
 {
 	for (size_t i = 0; i < MEMBER_ERRANDS; i++)
 		s->members->sync.errands[i].is_overtaken = true;
 	drop_birthdays(&s->members->sync.birthdays, 0);
-	if (journal_send_changes_again(s->journal) < 0 || fetch_anew(s) < 0)
+	if (journal_send_changes_again(s->journal) < 0 || fetch_anew(s) < 0 ||
+	    found_members_forget(s, NULL) < 0)
 		return ERR_FULL;
 	return journal_put_int(s->journal, EPOCH, epoch);
 }
@@ -210,6 +211,7 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 	(void)loop;
 	(void)revents;
 	turn_end(s); /* only what is durable may go up */
+	found_members_keep(s);
 	if (journal_get_int(s->journal, IS_IN_WAL, 0) && journal_empty_wal(s->journal)) {
 		(void)!journal_put_int(s->journal, IS_IN_WAL, 0); /* or we do it once more */
 		(void)!turn_commit(s);
@@ -226,12 +228,17 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int revents)
 
 static int on_news(struct store *s, const Trib__V1__MemberNews *news)
 {
+	if (news->outdated.len == ACCOUNT_ID_BYTES)
+		return found_members_forget(s, news->outdated.data) < 0 ?
+			       ERR_FULL :
+			       journal_put_int(s->journal, IS_IN_WAL, 1);
 	s->members->sync.errands[MEMBER_FETCH].is_overtaken = true;
 	member_sync_wake(s, MEMBER_FETCH);
 	s->members->sync.errands[MEMBER_BIRTHDAYS].is_overtaken = true;
 	s->members->sync.birthdays.again_ms = 0;
 	if (news->forgotten.len == ACCOUNT_ID_BYTES &&
 	    (journal_forget_member(s->journal, news->forgotten.data) < 0 ||
+	     found_members_forget(s, news->forgotten.data) < 0 ||
 	     journal_put_int(s->journal, IS_IN_WAL, 1) < 0))
 		return ERR_FULL;
 	return journal_put_int(s->journal, IS_BEHIND, 1);

@@ -133,7 +133,7 @@ void members_load_birthday(struct store *s, struct account *a)
 	if (members_read(s, a->id, &m) && strlen(m.birthday) == MEMBER_BIRTHDAY_BYTES) {
 		a->birth_month = (uint8_t)atoi(m.birthday + strlen("yyyy-"));
 		a->birth_day = (uint8_t)atoi(m.birthday + strlen("yyyy-mm-"));
-	} else { /* another store has the record, or a merged account has the birthday */
+	} else { /* another store has the record */
 		load_todays(&s->members->sync.birthdays, a);
 	}
 	sodium_memzero(&m, sizeof(m));

@@ -8,6 +8,7 @@
 #include "common/core/ids.h"
 #include "common/core/ledger/account.h"
 #include "store-agent/io/member.h"
+#include "store-agent/io/members/found_members.h"
 #include "store-agent/io/members/member_sync.h"
 
 struct members {
@@ -15,6 +16,7 @@ struct members {
 	struct member_call *calls; /* that wait for HQ; borrowed */
 	size_t n_calls;
 	struct member_sync sync;
+	struct found_members found;
 };
 
 /* Store the member of an account. The members' key must be ready. ERR_FULL: the disk is full. */

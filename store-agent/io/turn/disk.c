@@ -13,6 +13,7 @@
 
 #define POLL_S 1.0
 #define STAT_BLOCK_BYTES 512
+#define SALVAGE_MAX_BYTES (1 << 30)
 #define BALLAST_PATH_BYTES (sizeof(((struct store *)0)->data_dir) + sizeof("/" BALLAST_FILE))
 
 static void ballast_path(const struct store *s, char ret[BALLAST_PATH_BYTES])
@@ -127,6 +128,20 @@ static int write_ballast(const char *path, uint64_t bytes)
 	if (code != 0)
 		(void)unlink(path);
 	return code;
+}
+
+/* A salvage writes its rows twice: into the log, and into the file. It saves only recent entries. */
+bool disk_fits_salvage(const struct store *s)
+{
+	char path[sizeof(s->data_dir) + sizeof("/" JOURNAL_FILE)];
+	struct statvfs disk;
+	struct stat file;
+
+	snprintf(path, sizeof(path), "%s/" JOURNAL_FILE, s->data_dir);
+	if (stat(path, &file) != 0 || statvfs(path, &disk) != 0)
+		return false;
+	return (uint64_t)disk.f_bavail * disk.f_frsize >
+	       2 * (uint64_t)(file.st_size < SALVAGE_MAX_BYTES ? file.st_size : SALVAGE_MAX_BYTES);
 }
 
 void disk_make_ballast(struct store *s, uint64_t bytes)

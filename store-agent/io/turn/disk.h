@@ -34,6 +34,9 @@ void disk_stop(struct store *s);
  * the write in the log. */
 void disk_saw_full(struct store *s, const char *doing);
 
+/* Whether a salvage of the journal would certainly fit onto the disk. */
+bool disk_fits_salvage(const struct store *s);
+
 /* Effects of the core. */
 void disk_make_ballast(struct store *s, uint64_t bytes);
 void disk_give_up_ballast(struct store *s);

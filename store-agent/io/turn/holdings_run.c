@@ -53,6 +53,19 @@ static bool answer_next(struct store *s)
 	return true;
 }
 
+void holdings_run_end(struct store *s)
+{
+	struct agent_command c = own_command(s, AGENT_VERB_ANSWER_HQ);
+	Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
+	Trib__V1__Ended ended = TRIB__V1__ENDED__INIT;
+
+	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_ENDED;
+	m.ended = &ended;
+	c.own.down = &m;
+	turn_judge(s, &c);
+	turn_end(s);
+}
+
 static int32_t today(const struct store *s)
 {
 	int64_t now = store_time_ms(s);
@@ -66,7 +79,7 @@ static bool is_idle(struct store *s, const struct account *a, uint64_t last)
 	const Trib__V1__RuleSet *rules = agent_rules_at(s->agent, store_time_ms(s));
 	int32_t since = today(s) - rules_account_type(rules, a->type)->idle_days;
 
-	return agent_calendar_day(a->cards.prefunded_ms, 0) < since &&
+	return agent_calendar_day(a->cards.refilled_ms, 0) < since &&
 	       last < journal_first_since(s->journal, since, today(s) + 1);
 }
 

@@ -44,4 +44,7 @@ bool holdings_run_look(struct store *s);
 /* The rules have changed, so the keep rules may have too: scan all accounts again. */
 void holdings_run_rules_changed(struct holdings_run *h);
 
+/* Commit the incarnation's last entry, in a salvaged journal, which gets no down messages. */
+void holdings_run_end(struct store *s);
+
 #endif

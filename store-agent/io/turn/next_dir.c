@@ -8,6 +8,7 @@
 
 #include "common/io/fault.h"
 #include "common/io/file.h"
+#include "store-agent/io/journal/journal_end_file.h"
 #include "store-agent/io/journal/journal_next.h"
 
 #define NEXT "next"
@@ -49,6 +50,7 @@ static void drop_journal(const char *dir)
 
 	(void)unlink(join(path, dir, NEXT "/" WAL_FILE));
 	(void)unlink(join(path, dir, NEXT "/" JOURNAL_FILE));
+	(void)unlink(join(path, dir, NEXT "/" JOURNAL_END_FILE));
 }
 
 void next_dir_drop(const char *dir)

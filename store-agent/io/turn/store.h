@@ -15,6 +15,7 @@
 #include <stdint.h>
 
 #include "common/io/fleet/upgrade_request.h"
+#include "common/io/sqlite/page_scan.h"
 #include "store-agent/core/agent.h"
 #include "store-agent/io/identity.h"
 #include "store-agent/io/journal/journal.h"
@@ -66,6 +67,7 @@ struct store {
 	struct rule_cache rules;
 	struct holdings_run holdings;
 	struct disk disk;
+	struct page_scan scan;
 	struct tally tally;
 	struct store_misses misses;
 	struct upgrade_request upgrade;

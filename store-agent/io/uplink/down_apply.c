@@ -135,10 +135,12 @@ static int apply_facts(struct store *s, uint64_t seq, const Trib__V1__AccountFac
 
 	if (!are_facts_sound(f))
 		return keep_unread(seq, "facts_unsound");
-	r = journal_put_facts(s->journal, f, &is_known);
+	r = journal_lower_debt(s->journal, f);
+	if (r == 0)
+		r = journal_put_facts(s->journal, f, &is_known);
 	if (r == 0 && !is_known)
 		return keep_unread(seq, "facts_of_an_unknown_account");
-	s->holdings.has_surplus = true; /* less may stay if another store is the home */
+	s->holdings.has_surplus = true; /* less may stay by the new balance or usual store */
 	return r == 0 ? journal_look_again(s->journal, f->account.data, 0) : r;
 }
 
@@ -168,7 +170,10 @@ static int apply_grant(struct store *s, uint64_t seq, Trib__V1__Grant *g)
 	if (r < 0)
 		return r;
 	if (is_taken) {
-		note_granted(s, g->want);
+		if (g->is_refill)
+			agent_note_refill(s->agent, g->account.data);
+		else
+			note_granted(s, g->want);
 		s->holdings.has_surplus = true;
 		return 0;
 	}

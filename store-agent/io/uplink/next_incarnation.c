@@ -5,6 +5,8 @@
 
 #include "common/io/log.h"
 #include "store-agent/io/journal/journal_next.h"
+#include "store-agent/io/journal/journal_orders.h"
+#include "store-agent/io/journal/journal_salvage.h"
 #include "store-agent/io/turn/next_dir.h"
 #include "store-agent/io/uplink/uplink_internal.h"
 
@@ -37,6 +39,21 @@ static bool get_keys(struct store *s, struct next_incarnation *n)
 	return true;
 }
 
+/* Returns `ret`, or NULL if the journal is not damaged. */
+static Trib__V1__Damage *describe_damage(const struct store *s, Trib__V1__Damage *ret)
+{
+	const struct journal_loss *loss = journal_loss(s->journal);
+
+	if (loss == NULL)
+		return NULL;
+	trib__v1__damage__init(ret);
+	ret->first_seq = loss->first_seq;
+	ret->last_seq = loss->last_seq;
+	ret->is_end_unknown = loss->is_end_unknown;
+	ret->unread = loss->unread;
+	return ret;
+}
+
 static void ask(struct store *s)
 {
 	struct next_incarnation *n = &s->uplink->next;
@@ -44,6 +61,7 @@ static void ask(struct store *s)
 	Trib__V1__Enroll m = TRIB__V1__ENROLL__INIT;
 	Trib__V1__Run run = run_message(&s->uplink->run);
 	uint8_t bytes[LINK_ENROLL_MAX_BYTES];
+	Trib__V1__Damage damage;
 	Trib__V1__Envelope e;
 
 	if (n->is_complete || !get_keys(s, n))
@@ -53,6 +71,7 @@ static void ask(struct store *s)
 	p.sign_key = uplink_bytes(n->sign_pub, sizeof(n->sign_pub));
 	p.curve_key = uplink_bytes(n->curve_pub, sizeof(n->curve_pub));
 	p.run = &run;
+	p.damage = describe_damage(s, &damage);
 	p.unbooked = s->agent->durable.seq - s->agent->booked_seq;
 	p.has_probe_seq = is_at(n, BRANCH_PROBE);
 	p.probe_seq = branch_probe(&n->search);
@@ -130,6 +149,13 @@ static struct agent_claim claim_of(struct store *s, const Trib__V1__Position *p,
 		return c;
 	c.at.seq = p->seq;
 	memcpy(c.at.head, p->head.data, HEAD_BYTES);
+	/* A lost entry counts as the one that HQ has. Otherwise booked entries could become a branch. */
+	if (s->agent->is_salvaged && p->seq <= s->agent->durable.seq &&
+	    !journal_head_at(s->journal, p->seq, storage)) {
+		(void)!journal_put_lost_head(s->journal, &c.at); /* or the next answer does it */
+		c.own_head = p->head.data;
+		return c;
+	}
 	c.own_head = journal_head_at(s->journal, p->seq, storage) ? storage : NULL;
 	return c;
 }
@@ -150,19 +176,37 @@ static void complete(struct store *s, const Trib__V1__Signed *m)
 			  c->incarnation, (unsigned long long)n->search.common);
 }
 
+static bool has_ended(struct store *s)
+{
+	const Trib__V1__Entry *last = NULL;
+
+	if (s->agent->durable.seq > journal_loss(s->journal)->last_seq)
+		last = journal_own_entry(s->journal, s->agent->id.incarnation,
+					 s->agent->durable.seq);
+	return last != NULL && last->body_case == TRIB__V1__ENTRY__BODY_INCARNATION_ENDED;
+}
+
 static void on_answer(struct store *s, const Trib__V1__IncarnationAnswer *a)
 {
 	struct next_incarnation *n = &s->uplink->next, was = *n;
 	uint8_t heads[2][HEAD_BYTES];
 	struct agent_claim booked = claim_of(s, a->booked, heads[0]);
 	struct agent_claim probed = claim_of(s, a->probed, heads[1]);
+	bool is_final = a->is_final ||
+			(s->agent->is_salvaged && booked.at.seq >= n->search.common &&
+			 !journal_continues(s->journal, &booked.at));
 
 	n->state = a->state;
 	if (a->state != TRIB__V1__INCARNATION_STATE__INCARNATION_AGREED) {
 		n->search = (struct branch_search){ 0 };
 		return;
 	}
-	n->step = branch_hear(&n->search, s->agent->durable.seq, &booked, &probed, a->is_final);
+	n->step = branch_hear(&n->search, s->agent->durable.seq, &booked, &probed, is_final);
+	if (s->agent->is_salvaged && a->may_end && !a->is_final &&
+	    branch_may_end(&n->search, s->agent->durable.seq) && !has_ended(s)) {
+		holdings_run_end(s);
+		n->step = BRANCH_SEND;
+	}
 	if (n->step == BRANCH_FOUND && a->certificate != NULL)
 		complete(s, a->certificate);
 	else if (n->step != BRANCH_SEND &&

@@ -1,6 +1,7 @@
 /* Asks HQ for the host's next incarnation, if the host cannot continue its journal.
  *
- * That is so if the journal was restored or cloned, or if it only carries a branch (branch.h).
+ * That is so if the journal was restored, cloned or salvaged (journal_salvage.h), or if it only
+ * carries a branch (branch.h).
  *
  *   ask ──> HQ waits, maybe for an operator ──> HQ fences this one ──> send, probe ──> certificate
  *

@@ -45,7 +45,10 @@ static bool keep(struct store *s, const struct run *r, bool is_welcomed)
 	(void)!journal_put_int(s->journal, "run_id", (int64_t)r->id);
 	(void)!journal_put_int(s->journal, "run_last_id", (int64_t)r->last_id);
 	(void)!journal_put_int(s->journal, "run_is_welcomed", is_welcomed);
-	return journal_commit(s->journal) == 0; /* it fails if a write has */
+	if (journal_commit(s->journal) < 0) /* it fails if a write has */
+		return false;
+	journal_record_run(s->journal);
+	return true;
 }
 
 static void draw(struct store *s, const char *clone, bool is_welcomed)

@@ -178,9 +178,9 @@ static void ask(struct store *s, uint64_t now_ms)
 						     .on_down = on_ended,
 						     .on_failed = on_ended,
 						     .ctx = s };
-	const struct link_client_config config = { .max_message_bytes = LINK_ENROLL_MAX_BYTES,
-						   .backoff_min_ms = PATIENCE_MS,
-						   .is_quiet = true };
+	struct link_client_config config = { .max_message_bytes = LINK_ENROLL_MAX_BYTES,
+					     .backoff_min_ms = PATIENCE_MS,
+					     .is_quiet = true };
 	Trib__V1__StoreSettings *settings = store_read_settings(s);
 	struct assignment *p = &s->uplink->assignment;
 	struct whereabouts w = p->known;
@@ -191,6 +191,7 @@ static void ask(struct store *s, uint64_t now_ms)
 	}
 	if (w.n_endpoints == 0)
 		return;
+	config.failed_attempts = (unsigned)(p->endpoint / w.n_endpoints);
 	randombytes_buf(p->nonce, sizeof(p->nonce));
 	p->until_ms = now_ms + PATIENCE_MS;
 	p->is_answered = false;

@@ -7,6 +7,7 @@
 
 #include "common/io/log.h"
 #include "common/io/sign.h"
+#include "common/io/sqlite/damage.h"
 #include "common/io/xalloc.h"
 #include "store-agent/io/clock.h"
 #include "store-agent/io/turn/store.h"
@@ -142,6 +143,7 @@ void uplink_heartbeat(struct store *s)
 	Trib__V1__UpgradeReport upgrade = upgrade_request_report(&s->upgrade);
 	char software[SOFTWARE_MAX + 1];
 	struct refused_lanes refused;
+	struct availability_report availability;
 	Trib__V1__Signed *health;
 	Trib__V1__Envelope e;
 
@@ -177,7 +179,12 @@ void uplink_heartbeat(struct store *s)
 	p.has_clock_offset_ms = store_clock_offset(s, &p.clock_offset_ms);
 	p.commit_us = tally_worst_us(&s->tally, metrics_now_us());
 	p.has_commit_us = p.commit_us > 0;
+	p.corrected_ms = damage_corrected_ms(s->data_dir, JOURNAL_FILE);
+	p.has_corrected_ms = p.corrected_ms != 0;
+	p.has_has_damaged_page = p.has_damaged_page = s->scan.damaged_page != 0;
 	put_refused_lanes(&s->misses, &refused, &p);
+	availability_report(s, &availability);
+	p.availability = &availability.message;
 	health = uplink_sign(s, SIGN_DOMAIN_HEALTH, &p.base);
 	b.clock_ms = p.clock_ms;
 	b.n_health = 1;
@@ -196,6 +203,8 @@ static bool collect(void *ctx, const struct position *at, const uint8_t *bytes, 
 {
 	struct uplink *u = ctx;
 
+	if (len == 0 || at->seq != u->send_first + u->n_items) /* a gap in a salvaged journal */
+		return false;
 	if (u->n_items == SYNC_BATCH_MAX_ITEMS ||
 	    (u->n_items > 0 && u->items_len + len > u->send_max_bytes))
 		return false;

@@ -12,6 +12,7 @@
 #include "common/io/link/envelope.h"
 #include "common/io/link/link.h"
 #include "store-agent/core/agent.h"
+#include "store-agent/io/uplink/availability.h"
 #include "store-agent/io/uplink/backfill.h"
 #include "store-agent/io/uplink/next_incarnation.h"
 #include "store-agent/io/uplink/own_run.h"
@@ -23,6 +24,7 @@ struct uplink {
 	struct link_context *context;
 	struct link_client *client;
 	struct assignment assignment;
+	struct availability availability;
 	struct backfill history;
 	/* Both are of members/, which this folder must not call. `verdict` may be NULL; true: the want was
 	 * one about members. The news are applied in the down log's transaction; ERR_FULL. */

@@ -34,7 +34,7 @@ class Adjust(RestoreCase):
     @pytest.mark.slow(seconds=22)
     def test_it_is_done_wholly_or_not_at_all(self):
         self.assertIn("all to add", self.propose("--principal", "1fen", "--points", -1))
-        self.assertIn("less than", self.approve(self.propose("--principal", "-1fen", "--bonus", "-1fen")))
+        self.assertEqual("balance_too_low", self.approve(self.propose("--principal", "-1fen", "--bonus", "-1fen")))
         proposal = self.propose("--principal", "-3000fen", "--points", -5)
         self.assertEqual(self.balance(), (8000, 0, 20))
         self.assertIsNone(self.approve(proposal))
@@ -45,7 +45,7 @@ class Adjust(RestoreCase):
         self.top_up(self.a, self.card_no, 100)
         self.chain.wait_booked()
         self.chain.kill(self.a)
-        self.assertIn("an offline store holds it", self.approve(self.propose("--principal", "-5600fen")))
+        self.assertEqual("holder_offline", self.approve(self.propose("--principal", "-5600fen")))
         self.chain.start(self.a)
         self.assertEqual(self.balance(), (5600, 700, 16))
         self.prove(loss=-2500)

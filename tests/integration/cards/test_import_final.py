@@ -64,6 +64,7 @@ class FinalExport(CardsCase):
         self.final(found, blocked=False)
         self.final(stolen, blocked=False)
 
+        self.booked_card(self.other, 1)  # a store's booking wakes the tier review
         self.chain.wait_at_rest(self.host)
         self.sell(self.host, found, 1)
         self.sell(self.host, stolen, 1, "card_blocked")
@@ -108,6 +109,16 @@ class FinalExport(CardsCase):
         self.assertNotIn("has_new_phone", item)
         self.assertEqual((self.member(account), self.tier(account)), (["吴陆", "13700130004", None], "silver"))
         self.assertEqual([self.found(self.other, f"1370013000{n}") for n in (3, 4, 5)], [[], [account], []])
+
+    def test_an_edit_stays_when_the_card_is_merged_and_exported_again(self):
+        card, member = self.number(), {"name": "冯八", "phone": "13700130011"}
+        account = self.final(card, member=member)["account"]
+        self.hq(f"accounts/{account}/member", phone="13700130012")
+        self.hq(f"accounts/{account}/merge", into=self.account(self.booked_card(self.host, 1)))
+
+        self.take({"card_no": card, "store": "0101", "principal": 500, "member": member})
+
+        self.assertEqual(self.member(account), ["冯八", "13700130012", None])
 
     def test_an_export_without_a_member_removes_the_earlier_one(self):
         card, account = self.earlier(member={"name": "郑七", "phone": "13700130006"})

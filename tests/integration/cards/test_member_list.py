@@ -134,8 +134,9 @@ class MemberList(HqCase):
 
     def test_wrong_filters_are_refused_by_name(self):
         for query, code, param in (
-                ("store=0999", "not_found", "store"), ("store=%ff", "not_found", "store"),
-                ("tier=%ff", "unknown_tier", None), ("status=merged", "bad_value", "status"),
+                ("store=0999", "not_found", "store"), ("store=%ff", "bad_value", "store"),
+                ("tier=iron", "unknown_tier", None), ("tier=%ff", "bad_value", "tier"),
+                ("status=merged", "bad_value", "status"),
                 ("min_balance=1.5", "bad_value", "min_balance"), ("max_balance=-1", "bad_value", "max_balance"),
                 ("opened_from=2026-02-30", "bad_value", "opened_from"), ("name=x", "unknown_field", "name")):
             for path in ("members", "members/count", "members/export"):

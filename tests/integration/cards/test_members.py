@@ -3,11 +3,11 @@
 import json
 import os
 import signal
-import sqlite3
 import stat
 import subprocess
 import unittest
 
+import outputs
 from harness import BUILD, http as call
 from store_case import Case, STORE, Store, replay_of
 from wire import entries
@@ -215,7 +215,7 @@ class Blocked(unittest.TestCase):
         self.addCleanup(store.close)
         issue(store, "62220001", MEMBER)
         store.stop()
-        with sqlite3.connect(os.path.join(store.data, "journal.db")) as db:
+        with outputs.database(os.path.join(store.data, "journal.db")) as db:
             db.execute("UPDATE account SET status = 2")
         db.close()
         store.start()
@@ -338,7 +338,7 @@ class AtRest(unittest.TestCase):
 
     def journal(self, sql):
         """Rows of the stopped store's journal."""
-        db = sqlite3.connect(os.path.join(self.store.data, "journal.db"))
+        db = outputs.database(os.path.join(self.store.data, "journal.db"))
         try:
             return db.execute(sql).fetchall()
         finally:
@@ -385,7 +385,7 @@ class AtRest(unittest.TestCase):
         for store, member in ((self.store, MEMBER), (other, {"phone": "13900000000"})):
             issue(store, "62220001", member)
             store.stop()
-            db = sqlite3.connect(os.path.join(store.data, "journal.db"))
+            db = outputs.database(os.path.join(store.data, "journal.db"))
             (entry,), = db.execute("SELECT bytes FROM entry").fetchall()
             db.close()
             prints.add(entries().Entry.FromString(entry).fingerprint)
@@ -484,7 +484,7 @@ class AtRest(unittest.TestCase):
     def test_an_erased_member_is_gone(self):
         account = self.issue()["account"]
         self.store.stop()
-        db = sqlite3.connect(os.path.join(self.store.data, "journal.db"))
+        db = outputs.database(os.path.join(self.store.data, "journal.db"))
         with db:
             db.execute("DELETE FROM member")
         db.close()

@@ -135,14 +135,77 @@ class InTheChain(Joining, IncarnationsCase):
         wait_until(lambda: (account, "欧阳大明") in self.own(self.host))
         self.assertIn(account, [x["account"] for x in self.chain.tribctl("member", "search", "--last4", "5678")])
 
-    def test_merged_accounts_are_found_as_one_and_forgotten_one_by_one(self):
-        (ends, phone), (stays, _) = self.joined(self.host), self.joined(self.other)
-        self.order(self.host, "top-ups", account=ends, paid=500, tender="cash")
-        self.wait_for(self.host)
+    def merge(self, ends, stays):
         self.chain.tribctl("card", "merge", ends, "--into", stays, *REASON)
-        wait_until(lambda: self.find(self.host, phone=phone) == ("chain", [(stays, "欧**")]))
-        self.assertEqual(self.member("forget", ends)["merged_with"], [stays])
-        self.assertEqual((self.at_hq(stays)["name"], self.find(self.other, phone=phone)), (NAME, ("chain", [])))
+
+    def test_merged_accounts_have_one_record_and_one_erasure(self):
+        stays, phone = self.joined(self.other, name="李静", consent={"text": "Offers"})
+        ends, old_phone = self.joined(self.host, birthday="1990-02-28")
+        last = self.call(self.host, "cards", card_no=f"last{phone[3:7]}")["account"]
+        self.member("edit", ends, "--clear", "consent")
+        self.wait_for(self.host)
+
+        self.merge(ends, stays)
+        self.merge(stays, last)
+
+        record = {"name": "李静", "phone": "138****5678", "birthday": "1990-02-28", "consent": None}
+        self.assertEqual([self.at_hq(account) for account in (ends, stays, last)], [record] * 3)
+        self.assertEqual([c["source"] for c in self.member("export", ends)["changes"]], ["0201", self.code, "HQ"])
+
+        def found(host, number):
+            return [a["account"] for a in self.call(host, "cards/search", 200, phone=number)["accounts"]]
+
+        wait_until(lambda: self.ask(self.host, "GET", f"accounts/{last}")[1].get("member"))
+        for host in (self.host, self.other):
+            self.assertEqual((found(host, phone), found(host, old_phone)), ([last], []))
+
+        self.member("forget", ends)
+
+        self.assertEqual([self.at_hq(account) for account in (ends, stays, last)], [None] * 3)
+        self.chain.wait_at_rest(self.host, self.other)
+        self.assertEqual((found(self.other, phone), self.kept_in(self.host)), ([], []))
+
+    def test_a_home_that_got_a_record_by_a_merge_follows_the_next_merge(self):
+        first, old_phone = self.joined(self.other)
+        last = self.joined(self.other, name="李静")[0]
+        between = self.call(self.host, "cards", card_no=f"between{old_phone[3:7]}")["account"]
+        self.wait_for(self.host)
+        self.merge(first, between)
+        wait_until(lambda: self.own(self.host))
+
+        self.merge(between, last)
+
+        wait_until(lambda: not self.call(self.host, "cards/search", 200, phone=old_phone)["accounts"])
+
+    def test_a_record_that_arrives_after_the_merge_only_fills_gaps_and_undoes_no_erasure(self):
+        stays, phone = self.joined(self.other, name="李静")
+        erased = self.joined(self.other)[0]
+        late, too_late = (self.joined(self.host, birthday="1990-02-28")[0] for _ in range(2))
+
+        with self.journal(self.host) as db:
+            db.execute("UPDATE member_change SET is_sent = 0")
+            for ends, into in ((late, stays), (too_late, erased)):
+                self.chain.sql(f"DELETE FROM trib.member_change WHERE account = trib.parse_account('{ends}')")
+                self.merge(ends, into)
+            self.member("forget", erased)
+
+        wait_until(lambda: [name for _, name in self.own(self.host)] == ["李静"])
+        self.assertEqual([self.member("export", account)["member"] for account in (stays, erased)],
+                         [{"name": "李静", "phone": phone, "birthday": "1990-02-28"}, None])
+
+    def test_a_host_cannot_overwrite_the_member_that_a_merge_gave_to_its_card(self):
+        victim, phone = self.joined(self.other)
+        stays = self.joined(self.host)[0]
+        its = f"WHERE account = trib.parse_account('{stays}')"
+        self.addCleanup(self.chain.sql, f"UPDATE trib.account SET has_member = true {its}")
+
+        with self.journal(self.host) as db:  # as if it had opened the card without a member, and now invented one
+            self.chain.sql(f"DELETE FROM trib.member_change {its}; UPDATE trib.account SET has_member = false {its}")
+            db.execute("UPDATE member_change SET is_sent = 0")
+            self.merge(victim, stays)
+        self.joined(self.host)
+
+        self.assertEqual(self.member("export", stays)["member"]["phone"], phone)
 
     def test_a_host_is_not_believed_about_a_card_that_it_has_not_opened(self):
         victim, phone = self.joined(self.other)

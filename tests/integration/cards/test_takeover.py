@@ -144,6 +144,7 @@ class Members(CardsCase):
         found, = self.call(self.other, "cards/search", 200, phone="13800135678")["accounts"]
         self.change(self.other, "pin", account=found["account"], new_pin="1234")
         self.order(self.other, "sales", account=first["account"], amount=500, pin="1234")
+        self.chain.wait_booked()  # HQ erases no member who has value, but no card
         self.chain.tribctl("member", "forget", first["account"], "--reason", "the member asked")
         self.assertEqual([(x["state"], x.get("account")) for x in self.take(row)], [("same", None)])
         self.assertNotEqual(self.call(self.host, "cards", card_no=row["card_no"])["account"], first["account"])

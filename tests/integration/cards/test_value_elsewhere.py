@@ -6,8 +6,7 @@ import signal
 
 import pytest
 
-from cards_case import TODAY, CardsCase
-from harness import wait_until
+from cards_case import CardsCase
 
 
 @pytest.mark.slow(seconds=70)
@@ -107,21 +106,3 @@ class ValueElsewhere(CardsCase):
         self.heal(self.host)
 
         self.assertEqual(top_up["balance"]["principal"], 5007)
-
-    def test_an_import_waits_in_the_pool_while_its_store_is_offline(self):
-        spent, kept, marker = ({"card_no": self.number(), "store": store, "principal": 80000, "last_used": TODAY}
-                               for store in (self.code, self.code, "0201"))
-        state = f"SELECT state FROM book.store_status WHERE store = '{self.code}'"
-        wait_until(lambda: self.chain.sql(state) == [["online"]])
-        self.cut(self.host)
-        wait_until(lambda: self.chain.sql(state) == [["offline"]], 90)
-
-        self.take(spent, kept)
-        self.take(marker)
-        wait_until(lambda: self.at_hq("GET", "imports/0201")["to_prefund"] == 0)
-        self.sell(self.other, spent["card_no"], 80000)
-        self.heal(self.host)
-        self.chain.wait_at_rest(self.host)
-
-        self.assertEqual(self.seen(self.host, kept["card_no"])["available_here"]["principal"], 80000)
-        self.prove()

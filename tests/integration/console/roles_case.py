@@ -1,7 +1,7 @@
 """Runs the rows of test_console_roles.py. Each role has a window of one Chromium, and stays signed in there.
 
-Steps are written in English. In Chinese, a button is found by the text that the console's source has beside the
-English one."""
+Steps are written in English. In Chinese, a button is found by the text that the console's source or api/words.json
+has beside the English one."""
 
 import collections
 import csv
@@ -16,7 +16,7 @@ import urllib.parse
 
 import sheets
 from console_case import CLICKABLE, DESKTOP, FIND, PHONE, ConsoleCase, Keys
-from harness import TOP, wait_until
+from harness import TOP, WORDS, wait_until
 
 # `calls` are what the page must send, such as "POST accounts/*/tier". `files` has a pattern for the contents of each
 # file that it saves, by the beginning of the file's name; `own` replaces patterns for the regional manager. A row
@@ -30,11 +30,11 @@ OTHER_REGIONS = r"\bE?0[13]\d\d\b|(Region|区域) [13]\b"
 VIEWS = [("en", DESKTOP), ("zh", PHONE), ("zh", DESKTOP), ("en", PHONE)]
 IS_FULL = bool(os.environ.get("TRIB_TEST_ALL_VIEWS"))
 HAN = "[\u4e00-\u9fff]"
-# log-words.js names all calls, also those that no page sends.
-SOURCE = "".join(path.read_text("utf-8") for path in pathlib.Path(TOP, "console/src").rglob("*.js")
-                 if path.name != "log-words.js")
+SOURCE = "".join(path.read_text("utf-8") for path in pathlib.Path(TOP, "console/src").rglob("*.js"))
 CHINESE = collections.defaultdict(set)
 for chinese, english in re.findall(rf"'([^'\n]*{HAN}[^'\n]*)',\s*'([^'\n]+)'", SOURCE):
+    CHINESE[english].add(chinese)
+for chinese, english in itertools.chain.from_iterable(codes.values() for codes in WORDS.values()):
     CHINESE[english].add(chinese)
 
 

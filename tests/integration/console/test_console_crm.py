@@ -68,8 +68,8 @@ class CrmActions(RolesCase):
         cls.till("0101", "cards", card_no="6000")
         cls.require_approval()
         cls.chain.sql("INSERT INTO crm.subscription (id, account, plan, method, price, terms, agreed_at, state,"
-                      " ended_at, months) VALUES (md5(''), gen_random_uuid(), 'old-plan', 'external', 1, '', now(),"
-                      " 'ended', now(), 1)")
+                      " ended_at, months, tier) VALUES (md5(''), gen_random_uuid(), 'old-plan', 'external', 1, '',"
+                      " now(), 'ended', now(), 1, 'gold')")
         wait_until(lambda: cls.chain.sql("SELECT 1 FROM crm.member, crm.follower WHERE NOT is_loading"))
 
     def call(self, call, body=None):
@@ -102,6 +102,15 @@ class CrmActions(RolesCase):
         self.click("Done")
         wait_until(lambda: secret not in self.page.driver.page_source)
         return secret
+
+    def take_permitted_secret(self, action):
+        """Have the waiting proposal approved, and finish it under Approvals."""
+        proposal, = (p for p in self.call("GET proposals?state=waiting")["items"] if p["action"] == action)
+        self.call(f"POST proposals/{proposal['id']}/approve", {})
+        self.page.move("/approvals?state=decided")
+        self.click("Finish")
+        self.click("Submit")
+        return self.take_secret()
 
     def enter_in_english(self):
         self.language, self.size = VIEWS[0]
@@ -185,10 +194,12 @@ class CrmActions(RolesCase):
         self.save(mon="09:00-12:00, 13:00-18:00", closed="2030-01-01", tier_days_ahead="")
         self.click("Add a service")
         self.save(name="Cut", minutes=45)
+        self.click("Rename")
+        self.save(to="Li Na")
 
         calendar = self.call("GET crm/calendars/0101")["calendar"]
         self.assertEqual((calendar["services"], calendar["resources"], calendar["hours"]["mon"], calendar["closed"]),
-                         ([{"name": "Cut", "minutes": 45}], ["Li", "Wang"], ["09:00-12:00", "13:00-18:00"],
+                         ([{"name": "Cut", "minutes": 45}], ["Li Na", "Wang"], ["09:00-12:00", "13:00-18:00"],
                           ["2030-01-01"]))
 
     def mark_and_lift(self):
@@ -215,13 +226,8 @@ class CrmActions(RolesCase):
         self.begin("/appointments?store=0101", "Pair a device")
         self.submit(name="tablet")
         self.assertEqual(self.call("GET crm/receptions")["items"], [])
-        proposal, = (p for p in self.call("GET proposals?state=waiting")["items"] if p["action"] == "pair_reception")
-        self.call(f"POST proposals/{proposal['id']}/approve", {})
 
-        self.page.move("/approvals?state=decided")
-        self.click("Finish")
-        self.click("Submit")
-        self.assertRegex(self.take_secret(), r"^\w{4}-\w{4}-\w{4}$")
+        self.assertRegex(self.take_permitted_secret("pair_reception"), r"^\w{4}-\w{4}-\w{4}$")
         self.page.move("/appointments?store=0101")
         self.click("Revoke")
         self.save()
@@ -230,10 +236,11 @@ class CrmActions(RolesCase):
 
     def keep_integrations(self):
         self.begin("/integrations?webhook=erp", "Add a webhook")
-        self.send(name="erp", url="ftp://erp.example")
+        self.send(name="erp", url="ftp://erp.example", reason="checked")
         self.page.see(self.words("Address")[0], ".change-form [role=alert]")
         self.save(url="https://erp.example/", types="member.forgotten")
-        first = self.take_secret()
+        first = self.take_permitted_secret("add_webhook")
+        self.page.move("/integrations?webhook=erp")
         self.page.see(self.words("Nothing has been sent yet.")[0])
         self.click("Rotate")
         self.save(hours=0)
@@ -246,8 +253,9 @@ class CrmActions(RolesCase):
         self.save()
 
         self.click("Add a reader")
-        self.save(name="warehouse")
-        self.tokens["reader"] = self.take_secret()
+        self.submit(name="warehouse")
+        self.tokens["reader"] = self.take_permitted_secret("add_reader")
+        self.page.move("/integrations")
         self.assertEqual(self.ask("reader", "GET events")[0], 200)
         self.click("Remove", row="warehouse")
         self.save()
@@ -274,8 +282,10 @@ class CrmActions(RolesCase):
         account, _ = self.member()
         code = f"{next(self.numbers):032}"
         self.chain.sql(f"""
-            INSERT INTO crm.subscription (id, account, plan, method, price, months, terms, agreed_at, state, due_at)
-            VALUES ('{code}', trib.parse_account('{account}'), 'gold', 'external', 2500, 1, '', now(), 'active', now());
+            INSERT INTO crm.subscription (id, account, plan, method, price, months, terms, agreed_at, state, due_at,
+                                          tier)
+            VALUES ('{code}', trib.parse_account('{account}'), 'gold', 'external', 2500, 1, '', now(), 'active', now(),
+                    'gold');
             INSERT INTO crm.renewal_attempt (subscription, paid_until, at, amount, notice, outcome, reason)
             VALUES ('{code}', current_date, now(), 2500, 0, 'failed', 'insufficient_balance')""")
 

@@ -144,7 +144,7 @@ class Pages(ConsoleCase):
         self.page.click("For the holidays")
         self.page.see("Spend ¥100, ¥19.90 off", ".added")
         self.assertEqual((len(self.page.texts(".added")), len(self.page.texts(".changed"))), (1, 1))
-        self.page.see("Kept for offline sales in the home store: ¥700", ".changes")
+        self.page.see("Kept for offline sales in the usual store: ¥700", ".changes")
         self.page.click("Approve and roll out…")
         self.page.submit()
 

@@ -18,8 +18,8 @@ import pytest
 import bill_files
 from clock_host import ahead
 from console_case import Keys, OneDayChain
-from harness import TOP, http, wait_until
-from hq_case import WHY, totp_code
+from harness import http, wait_until
+from hq_case import HQ, WHY, totp_code
 from roles_case import SOURCE, USERS, Action, RolesCase, calls_of, is_among
 from test_console_crm import ACTIONS as CRM_ACTIONS
 from tier_rules import publish
@@ -57,6 +57,7 @@ ACTIONS = {
     "adjust_balance": Action(VALUE, "POST accounts/*/adjust"),
     "award_tier": Action(VALUE, "POST accounts/*/tier"),
     "cancel_package": Action(VALUE, "POST accounts/*/packages/*/cancel"),
+    "close_account": Action(VALUE, "POST accounts/*/close"),
     "give_coupon": Action(VALUE, "POST coupons"),
     "years_later_revive": Action(VALUE, "POST accounts/*/revive"),
     "export_members": Action(SEES_CARDS, page="/cards", files={"members": BOTH}),
@@ -188,7 +189,8 @@ FIRST_RULES = {"name": "first", "tiers": [{"name": "gold"}],
 class Table(unittest.TestCase):
     def test_each_change_that_a_page_can_send_has_a_row(self):
         """Pages compose their paths, so a route counts if their source has the last word of its path."""
-        routes = re.findall(r'X\("(?!GET)(\w+)", "/v1/(.*?)"', pathlib.Path(TOP, "hq/io/api/routes.h").read_text())
+        routes = [(op.method, re.sub(r"{\w+}", "{}", op.path.removeprefix("/v1/")))
+                  for op in HQ.operations.values() if op.method != "GET"]
 
         named = [f"{method} {path}" for method, path in routes
                  if re.search(rf"[/'`]{re.findall('[a-z-]+', path)[-1]}[/'`?]", SOURCE)]
@@ -419,6 +421,14 @@ class Actions(RolesCase):
             self.page.see(text, ".change-form")
         self.submit(cause="merchant")
         self.assertEqual((self.balance(), self.view()["packages"]), (82500, []))
+
+    def close_account(self):
+        self.begin(self.open_account(), "Close account")
+        self.click("Next")
+        self.page.see("¥600.00", ".change-form .proposal-facts")
+        self.submit()
+        self.page.see("¥600.00", ".decision")
+        self.assertEqual((self.approve()["amount"], self.view()["status"]), (60000, "closed"))
 
     def give_coupon(self):
         self.begin(self.open_account(), "Give a coupon")

@@ -13,7 +13,7 @@ import pytest
 import console
 from harness import BUILD, TOP, Chain, wait_until
 from listeners import address_of, tls_context
-from web import call as http_call
+from web import call as http_call, record_hq_answer
 
 sys.path.insert(0, os.path.join(TOP, "tests/bench"))
 
@@ -50,6 +50,7 @@ class Server(unittest.TestCase):
                          {**({"Content-Type": "application/json"} if body else {}), **(headers or {})})
         answer = endpoint.getresponse()
         answer.text = answer.read().decode()
+        record_hq_answer(*call.split(), answer, answer.text)
         return answer
 
     def sign_in(self, name="finance1", scheme="http"):
@@ -172,6 +173,16 @@ class Server(unittest.TestCase):
                          ("index.html", "DENY", "nosniff"))
 
     @pytest.mark.quick
+    def test_the_names_of_codes_are_built_in_and_may_be_cached_until_they_change(self):
+        answer = self.send("GET /words.js")
+
+        self.assertIn('"bank_card": ["银行卡", "Bank card"]', answer.text)
+        self.assertIn('"POST /v1/bills/*/withdrawal": ["撤回账单", "Withdraw a bill"]', answer.text)
+        self.assertEqual(answer.headers["Cache-Control"], "no-cache")
+        for tag, status in (answer.headers["ETag"], 304), ('"older"', 200):
+            self.assertEqual(self.send("GET /words.js", {"If-None-Match": tag}).status, status)
+
+    @pytest.mark.quick
     def test_only_the_console_s_files_are_sent(self):
         answer = self.send("GET /vendor/a-1.js")
         self.assertEqual(answer.text, "vendor/a-1.js")
@@ -279,14 +290,23 @@ class NewChain(unittest.TestCase):
 
 
 class Reasons(unittest.TestCase):
-    def test_the_server_still_says_what_the_pages_translate(self):
-        patterns = ("hq/**/*.[ch]", "hq/**/*.sql", "common/**/*.[ch]", "schema/*.sql")
-        sources = "".join(path.read_text("utf-8") for pattern in patterns
-                          for path in pathlib.Path(TOP).glob(pattern) if path.name != "rule_words.c")
-        table = pathlib.Path(TOP, "console/src/parts/reasons.js").read_text("utf-8")
-        sentences = re.findall(r"^  '(.*)':\s+'", table, re.M)
-        self.assertGreater(len(sentences), 10)
-        self.assertEqual([sentence for sentence in sentences if sentence not in sources], [])
+    def test_the_server_and_the_names_have_the_same_codes_of_failures(self):
+        patterns = ("hq/**/*.[ch]", "hq/**/*.sql", "common/core/code.h", "schema/*.sql")
+        sources = "".join(path.read_text("utf-8") for pattern in patterns for path in pathlib.Path(TOP).glob(pattern))
+        names = json.loads(pathlib.Path(TOP, "api/words.json").read_text("utf-8"))["failure"]
+
+        stored = set(re.findall(r"""["']why["'][,:]\s+["']([^"']+)""", sources))
+
+        self.assertGreater(len(stored), 5)
+        self.assertEqual(stored - set(names), set())
+        self.assertEqual([code for code in names if f'"{code}"' not in sources and f"'{code}'" not in sources], [])
+
+    def test_each_kind_of_entry_has_a_name(self):
+        kinds = re.findall(r"\tX\(\w+, (\w+)\)", pathlib.Path(TOP, "common/core/ledger/kinds.h").read_text("utf-8"))
+        names = json.loads(pathlib.Path(TOP, "api/words.json").read_text("utf-8"))["entry"]
+
+        self.assertIn("sale", kinds)
+        self.assertEqual(set(kinds) - set(names), set())
 
 
 @pytest.mark.slow(seconds=17)

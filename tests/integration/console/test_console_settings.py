@@ -1,8 +1,7 @@
 """The pages of Settings, in a real browser and with dual approval: who sees them, what their forms refuse, and what
 they show. test_console_roles.py makes each of their changes."""
 
-import pathlib
-import re
+import runpy
 import unittest
 
 import pytest
@@ -24,14 +23,19 @@ import('/src/session.js').then(session => session.signIn(name, password)).then((
 
 
 class Words(unittest.TestCase):
-    def test_each_call_that_is_logged_has_its_words(self):
-        routes = re.findall(r'X\("(\w+)", "/v1/(.*?)",([^)]*)\)', pathlib.Path(TOP, "hq/io/api/routes.h").read_text())
-        words = pathlib.Path(TOP, "console/src/parts/log-words.js").read_text("utf-8")
+    source = staticmethod(runpy.run_path(f"{TOP}/api/words.py")["source"])
 
-        logged = [f"{method} {path.replace('{}', '*')}" for method, path, flags in routes
-                  if method != "GET" or "ROUTE_LOGGED" in flags]
+    def test_the_build_refuses_a_logged_call_without_a_title(self):
+        self.source("{}", {"paths": {"/v1/bills": {"get": {}}}})
 
-        self.assertEqual([call for call in logged if f"'{call}':" not in words], [])
+        for calls in {"post": {}}, {"get": {"x-flags": ["logged"]}}:
+            with self.assertRaisesRegex(SystemExit, "/v1/bills: x-title"):
+                self.source("{}", {"paths": {"/v1/bills": calls}})
+
+    def test_the_build_refuses_a_code_that_is_named_twice_or_in_one_language(self):
+        for codes in '"cash": ["现金", "Cash"], "cash": ["现款", "Cash"]', '"cash": ["现金"]', '"cash": ["Cash", "现金"]':
+            with self.assertRaisesRegex(SystemExit, "cash"):
+                self.source('{"tender": {%s}}' % codes, {"paths": {}})
 
 
 @pytest.mark.slow(seconds=40)

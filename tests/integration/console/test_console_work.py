@@ -5,13 +5,13 @@ import contextlib
 import datetime
 import json
 import pathlib
-import sqlite3
 
 import pytest
 
 import bill_files
+import outputs
 from console_case import DESKTOP, PHONE as PHONE_SIZE, ConsoleCase, yuan
-from harness import http, wait_until
+from harness import TOP, http, wait_until
 from incarnations_case import REASON
 
 STORES = {"0101": ("人民广场店", "People’s Square", "Nanxi"), "0102": ("静安寺店", "Jing’an Temple", "Nanxi"),
@@ -19,6 +19,7 @@ STORES = {"0101": ("人民广场店", "People’s Square", "Nanxi"), "0102": ("�
 RULES = {"name": "bonuses", "account_types": [{"name": "default"}],
          "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, "bonus": 10000}], "bearer": {"hq": 33, "issuer": 20}}]}
 CARD, NEW_CARD, PHONE = "6217003810026885", "6217003810071234", "13800135678"
+FAILURES = json.loads(pathlib.Path(TOP, "api/words.json").read_text("utf-8"))["failure"]
 WHY = {"reason": "a test"}
 ENTER, ESCAPE, RIGHT, DOWN = "\ue007", "\ue00c", "\ue014", "\ue015"
 
@@ -112,7 +113,7 @@ class Work(ConsoleCase):
         self.assertEqual([(row[1], row[2], row[-2]) for row in page.rows()], [
             ("Refund", "Wulinmen", "+¥6.00"), ("Sale", "Wulinmen", "−¥123.45"),
             ("Top-up", "People’s Square", "+¥600.00"),
-            ("Opened", "People’s Square", "¥0.00")])
+            ("Account opened", "People’s Square", "¥0.00")])
 
         page.click("Block")
         page.submit(f"lost, says {PHONE}", refused="Remove the phone or card number")
@@ -355,7 +356,7 @@ class Work(ConsoleCase):
         self.chain.wait_booked()
         self.chain.kill(host)
         self.expect_offline("0201")
-        with contextlib.closing(sqlite3.connect(host["data"] + "/journal.db")) as db, db:
+        with contextlib.closing(outputs.database(host["data"] + "/journal.db")) as db, db:
             db.execute("UPDATE slice SET principal = 9777 WHERE principal = 7777")
         self.chain.start(host)
         self.till("0201", "sales", order_no="S7", card_no="7001", amount=9777)
@@ -548,7 +549,7 @@ class Work(ConsoleCase):
                     {"subject": proposal["subject"], "action": proposal["action"], **WHY})
         outcome = self.approve()
         page.refresh()
-        page.see(outcome.get("why", "and completed"), "article")
+        page.see(FAILURES[outcome["why"]][1] if "why" in outcome else "and completed", "article")
         return outcome
 
     def test_what_a_revoked_host_wrote_is_judged_anew_or_discarded(self):

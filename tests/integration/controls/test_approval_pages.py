@@ -61,7 +61,7 @@ class ApprovalPages(ConsoleCase):
             "(blocked cards: 1, unblocked cards: 3, replaced phone numbers: 2)"
             "; package wash of 0101: 2 with 9 uses and ¥7.00 of principal, none with more than ¥4.00",
             "Add user wu: regional manager (Region 1). The administrator gets their invitation",
-            "Change the role of author1 to operations (may approve)",
+            "Change the role of author1 to operations (approver)",
             "Reset the sign-in of finance1: finance. The administrator gets their invitation",
             "Members exported, erased or given another phone, for user support1: no limit",
             f"Unblock card, account {lost[:8]}",

@@ -138,6 +138,25 @@ class Codes(ApprovalsCase):
         self.approve(proposal)
         self.assertIn("code", self.tribctl("zhao", *command))
 
+    def test_the_longest_chinese_reason_is_kept_whole(self):
+        reason = "𠮷" * 200  # four bytes each
+        store, why = self.store("zhao"), {"reason": reason}
+        file = {"name": "long", "account_types": [{"name": "default"}]}
+
+        self.permitted("zhao", f"POST stores/{store}/replace", {"yes": True, "stolen": True, **why})
+        self.permitted("zhao", "POST enrollments", {"stores": [{"store": "0888", "region": 1}], **why})
+        codes = self.chain.sql(f"SELECT count(*) FROM trib.enroll_code WHERE reason = '{reason}'")
+        self.expect(200, "zhao", "POST stores/0888/move", {"region": 2, **why})
+        self.expect(200, "zhao", "POST stores/0888/remove", why)
+        self.expect(200, "zhao", f"POST stores/{store}/close", why)
+        rules = self.expect(202, "zhao", "POST rules", {"rules": file, **why})
+        self.approve(rules)
+
+        self.assertEqual((codes, self.states(store)), ([["2"]], ["revoked"]))
+        self.assertEqual(self.chain.sql("SELECT reason FROM trib.removed_store WHERE code = '0888'"), [[reason]])
+        self.assertEqual(rules["reason"], reason)
+        wait_until(lambda: self.expect(200, "zhao", "GET rules")["items"][0]["reason"] == reason)
+
     def test_a_host_is_accepted_only_with_a_permit_for_its_key(self):
         store = self.store("zhao")
         request = (f"POST stores/{store}/accept", {"host": "clone", **WHY})

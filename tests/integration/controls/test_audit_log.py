@@ -92,6 +92,42 @@ class Subjects(HqCase):
             self.expect("bad_value", "wu", f"GET {path}")
         self.assertIn("--card-file", self.tribctl("wu", "log", "list", "--account", "6001", status=2))
 
+    def test_a_filter_takes_a_store_that_exists_or_that_the_log_names(self):
+        self.expect("forbidden", "chen", "POST stores/0777/remove", WHY)
+
+        self.assertEqual(self.logged("store=0777"), [("chen", "POST /v1/stores/0777/remove", 403)])
+        self.expect(200, "wu", "GET card-changes?store=HQ")
+        for path in ("log?store=0778", "card-changes?store=0778"):
+            self.expect("not_found", "wu", f"GET {path}")
+
+    def test_a_reason_of_200_characters_is_kept_whole(self):
+        account, why, why_so = self.card()[1], "𠮷" * 200, "核" * 200
+
+        number = self.expect(202, "qian", f"POST accounts/{account}/adjust", {"bonus": 1, "reason": why})["id"]
+        proposal = self.expect(200, "zhao", f"POST proposals/{number}/approve", {"reason": why_so})
+
+        self.assertEqual((proposal["reason"], proposal["decided_reason"]), (why, why_so))
+        self.assertTrue(proposal["outcome"]["adjusted"])
+        self.assertEqual([a["reason"] for a in self.tribctl("wu", "log", "list", "--account", account)], [why, why_so])
+
+    def test_a_permit_takes_a_reason_of_200_characters_and_no_more(self):
+        why = "𠮷" * 200
+        self.expect("bad_value", "admin", "POST users", {"name": "ji", "reason": why + "."})
+        proposal = self.expect(202, "admin", "POST users", {"name": "ji", "role": "support", "reason": why})
+        self.expect(200, "zhao", f"POST proposals/{proposal['id']}/approve", {})
+
+        user = self.tribctl("admin", "user", "add", "ji", "--role", "support", "--reason", why)
+
+        self.assertEqual((proposal["reason"], user["name"]), (why, "ji"))
+
+    def test_the_limit_of_a_logged_request_counts_characters(self):
+        packages = [{"store": "0333", "package": "洗" * 21, "count": 1, "uses": 1, "principal": 1, "largest": 1}] * 9
+        needs = {"store": "0333", "amount": 0, "points": 0, "cards": 1, "largest": 0, "packages": packages}
+
+        self.expect(202, "qian", "POST import-permits", {**needs, **WHY})
+
+        self.assertEqual([a["request"] for a in self.expect(200, "wu", "GET log?store=0333")["items"]], [needs])
+
     def test_the_system_log_gets_each_row_without_free_text(self):
         card, account, _ = self.card()
 

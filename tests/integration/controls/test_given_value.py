@@ -11,7 +11,7 @@ from harness import Chain, wait_until
 from hq_case import WHY, HqCase
 
 RULES = {"name": "r", "account_types": [{"name": "default", "principal_days": 1095}], "tiers": [{"name": "gold"}]}
-PAID = {"large": 400000, "first": 150000, "second": 50000, "third": 1}
+PAID = {"large": 400000, "first": 150000, "second": 50000, "third": 1, "reason": 100}
 
 
 @pytest.mark.slow(seconds=2)
@@ -78,6 +78,20 @@ class GivenValue(HqCase):
 
         self.assertEqual(self.alerts("lin"), [["revived", "200001"]])
         self.revive(200, "zhao", "third")
+
+    def test_entries_keep_a_reason_of_200_chinese_characters(self):
+        account, reason = self.accounts["reason"], "𠮷" * 200  # this character has four bytes
+        changes = ((f"accounts/{account}/revive", {}),
+                   (f"accounts/{account}/tier", {"tier": "gold", "until": "2099-01-01"}),
+                   (f"accounts/{account}/tier", {"tier": ""}), ("cards/block", {"account": account}))
+
+        answers = [self.expect(200, "qian", f"POST {path}", {**body, "reason": reason}) for path, body in changes]
+
+        self.assertEqual(answers[-1]["changes"][0]["reason"], reason)
+        self.assertEqual(self.chain.sql(f"SELECT count(*) FROM trib.entries_of_account(trib.parse_account('{account}'))"
+                                        f" WHERE position(decode('{reason.encode().hex()}', 'hex') IN bytes) > 0"),
+                         [[str(len(changes))]])
+        self.assertEqual(self.chain.sql("SELECT reason FROM trib.quarantine"), [])
 
     def test_a_user_gives_tiers_to_20_accounts_a_day_and_can_always_take_one_back(self):
         *tiers, last = (f"POST accounts/{self.chain.till('0101', 'POST', '/v1/cards', body)[2]['account']}/tier"

@@ -126,6 +126,22 @@ class Openings(CardsCase):
             self.assertEqual((kind, evidence["opened_in"], evidence["linked_in"]),
                              ("linked_card_opened", "0101", "0201"))
 
+    def test_IC11_opening_a_linked_card_adds_nothing_to_a_member_or_to_an_erased_account(self):
+        living, erased = (self.booked_card(self.other, 1, member={"name": "王小明"}) for _ in range(2))
+        linked = {card: self.number() for card in (living, erased)}
+        for card, second in linked.items():
+            self.change(self.other, "link", card_no=card, new_card_no=second)
+        self.wait_sent(self.other)
+        self.hq(f"accounts/{self.account(erased)}/member/forget")
+
+        with self.chain.offline(self.host):
+            for second in linked.values():
+                self.call(self.host, "cards", card_no=second, member=THIEF)
+        self.wait_sent(self.host)
+        wait_until(lambda: all(map(self.exceptions_of, linked)))  # HQ has merged the accounts
+
+        self.assertEqual([self.member_of(card) for card in linked], [{"name": "王小明"}, None])
+
     def test_IC11_a_number_that_was_claimed_before_its_import_is_reported_once(self):
         claims = ({"member": {"phone": "13900138888"}}, {"pin": "6666"}, {}, {})
         cards = [self.booked_card(self.host, 1, **claim) for claim in claims]

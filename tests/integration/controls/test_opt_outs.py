@@ -65,16 +65,17 @@ class OptOuts(OptOutCase):
 
     @pytest.mark.slow(seconds=10)
     def test_an_erasure_that_reached_no_relay_stays_and_a_member_who_joined_again_stays_too(self):
-        erased, again = self.join(), self.join()
+        erased, merged, again = self.join(), self.join(), self.join()
         self.hq(f"accounts/{again}/member/forget")
         self.hq(f"accounts/{again}/member", name="王大明")
         dump = self.dump_and_cut()
+        self.hq(f"accounts/{merged}/merge", into=erased)
         self.hq(f"accounts/{erased}/member/forget")
 
         self.restore(dump)
 
         wait_until(lambda: self.at_hq("GET", f"accounts/{erased}/member")["forgotten"])
-        self.assertEqual(self.member(again), {"name": "王大明"})
+        self.assertEqual((self.member(merged), self.member(again)), (None, {"name": "王大明"}))
 
     def test_the_file_has_one_line_for_an_account_and_no_personal_data(self):
         account = self.join()

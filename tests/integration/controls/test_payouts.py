@@ -144,7 +144,35 @@ class Cancels(OneStore):
         self.assert_error(refused, 403, "forbidden", retryable=False)
         self.assertEqual(self.orders(body["order_no"]), {"top_up": ("done", True, None)})
         self.assertTrue(self.lane.post("/v1/top-ups", body).is_replay)
-        self.assertTrue(self.cancel(body["order_no"], "top_up", "same key", self.manager).body["reversed"])
+        done = self.cancel(body["order_no"], "top_up", "same key", self.manager, card_no=card.no)
+        self.assertTrue(done.body["reversed"])
+
+    def test_a_manager_cancels_another_lane_s_top_up_only_with_the_customer(self):
+        card, own = self.card(pin=PIN), Card(self.lane, "the-manager-s")
+        order = card.top_up(1000)["order_no"]
+
+        refused = [self.cancel(order, "top_up", lane=self.manager, **proof) for proof in (
+            {}, {"card_no": own.no}, {"account": card.account}, {"card_no": card.no, "pin": WRONG})]
+        before = self.orders(order), card.held()[0]
+        paid = self.cancel(order, "top_up", lane=self.manager, account=card.account, pin=PIN)
+
+        self.assertEqual([one.code for one in refused], ["missing_field", "bad_value", "pin_required", "pin_wrong"])
+        self.assertIn("stands", refused[0].error["message"]["en"])
+        self.assertEqual(before, ({"top_up": ("done", True, None)}, 1000))
+        self.assertEqual((paid.body["paid_out"], card.held()[0]), ([{"tender": "cash", "amount": 1000}], 0))
+        self.assertTrue(self.cancel(order, "top_up").is_replay)
+
+    def test_another_lane_s_store_credit_is_cancelled_only_with_the_customer(self):
+        card, own = self.card(pin=PIN), Card(self.lane, "the-manager-s-second")
+        order = self.store_credit(card, 1000)[1]["order_no"]
+
+        refused = [self.cancel(order, "refund", lane=self.manager, **proof).code for proof in (
+            {}, {"card_no": own.no}, {"card_no": card.no}, {"card_no": card.no, "pin": WRONG})]
+        before = card.held()[0]
+        self.cancel(order, "refund", lane=self.colleague, card_no=card.no, pin=PIN)
+
+        self.assertEqual(refused, ["missing_field", "bad_value", "pin_required", "pin_wrong"])
+        self.assertEqual((before, card.held()[0]), (1000, 0))
 
     def test_any_lane_bars_a_top_up_that_has_not_arrived(self):
         card = self.card()
@@ -165,6 +193,7 @@ class Cancels(OneStore):
             for order, verb in orders:
                 for lane in (self.lane, self.manager):
                     self.assert_error(self.cancel(order["order_no"], verb, lane=lane), 422, "card_blocked")
+                self.assertEqual(self.cancel(order["order_no"], verb, card_no="another").code, "bad_value")
                 self.assertEqual(self.orders(order["order_no"]), {verb: ("done", True, None)})
         self.assertTrue(self.cancel(sale["order_no"], "sale", lane=self.colleague).body["reversed"])
 
@@ -199,11 +228,14 @@ class TenMinutes(unittest.TestCase):
 
         self.assertEqual(self.cancel("T1"), 200)
 
-    def test_after_ten_minutes_only_a_manager_does(self):
+    def test_after_ten_minutes_only_a_manager_does_and_only_with_the_card(self):
+        self.store.till("POST", "/v1/top-ups", {"order_no": "own", "card_no": "1", "paid": 100, "tender": "cash"})
         self.store.set_clock("+601")
 
         self.assertEqual(self.cancel("T1"), 403)
-        self.assertEqual(self.store.till("POST", "/v1/orders/T1/cancel", {"verb": "top_up"})[0], 200)
+        for order in ("T1", "own"):
+            self.assertEqual([self.store.till("POST", f"/v1/orders/{order}/cancel", {"verb": "top_up", **proof})[0]
+                              for proof in ({}, {"card_no": "1"})], [400, 200])
 
     def test_a_clock_that_goes_back_gives_no_more_time(self):
         self.store.set_clock("+7200")
@@ -222,11 +254,6 @@ class TenMinutes(unittest.TestCase):
 @pytest.mark.slow(seconds=2)
 class InAChain(CardsCase):
     """`self.host` and `self.other` are managers' lanes of two stores."""
-
-    def cashier(self, host):
-        """The host, with the token of a cashier's lane."""
-        code = self.chain.tribctl("lane", "pair", "--lane", "2", node=host)["code"]
-        return {**host, "token": http(f"{host['url']}/v1/pair", "POST", body={"code": code})[2]["token"]}
 
     def test_only_a_manager_pays_out_another_store_s_sale(self):
         """IC2."""
@@ -251,6 +278,23 @@ class InAChain(CardsCase):
         paid = self.refund(self.host, top_up, card_no=card, pin=PIN)
 
         self.assertEqual((wrong["error"]["tries_left"], paid["amount"]), (4, 1000))
+        self.prove()
+
+    def test_a_cancel_s_pin_is_checked_by_the_home_or_by_hq(self):
+        cashier = self.cashier(self.host)
+        for home in (self.host, self.other):
+            card = self.booked_card(home, 1, pin=PIN)
+            sale = self.sell(cashier, card, 1000, tenders=[{"type": "cash", "amount": 1000}])
+            orders = {"top_up": self.top_up(cashier, card, 1000),
+                      "refund": self.refund(cashier, sale, to="stored_value")}
+            for verb, order in orders.items():
+                path = f"orders/{order['order_no']}/cancel"
+                self.wait_for(self.host)
+
+                wrong = self.call(self.host, path, "pin_wrong", verb=verb, card_no=card, pin=WRONG)
+                paid = self.call(self.host, path, 200, verb=verb, card_no=card, pin=PIN)
+
+                self.assertEqual((wrong["error"]["tries_left"], paid["amount"]), (4, 1000))
         self.prove()
 
     def test_the_right_pin_of_a_refund_ends_the_chain_s_count(self):

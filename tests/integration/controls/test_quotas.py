@@ -10,7 +10,7 @@ import pytest
 
 from cards_case import CardsCase
 from console_case import ConsoleCase, OneDayChain
-from harness import TOP, wait_until
+from harness import TOP, WORDS, wait_until
 from hq_case import WHY, HqCase
 
 REASON = ("--reason", "a test")
@@ -92,7 +92,8 @@ class Approval(QuotaCase):
             "console/src/parts/quota-words.js", "docs/guides/quotas.md", "docs/guides/quotas.zh-CN.md"))
 
         for quota, unit in quotas.items():
-            self.assertRegex(words, rf"\n  {quota}: \[[^]]*'{unit}',?\s*\]")
+            self.assertIn(quota, WORDS["quota"])
+            self.assertEqual(f"\n  '{quota}'," in words, unit == "fen", quota)
             self.assertTrue(all(f"`{quota}`" in guide for guide in guides), quota)
 
 

@@ -17,10 +17,12 @@ from harness import http, wait_until
 from hostile import HostileCase
 from incarnations_case import IncarnationsCase
 
-RULES = {"name": "campaign", "account_types": [{"name": "default"}],
+RULES = {"name": "campaign", "account_types": [{"name": "default"}, {"name": "staff"}],
          "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, "bonus": 5000}], "bearer": {"hq": 100}}],
          "promotions": [{"id": "from-1000", "type": "fixed", "steps": [{"min": 100000, "value": 20000}],
-                         "bearer": {"hq": 100}}],
+                         "bearer": {"hq": 100}},
+                        {"id": "welcome", "group": "coupon", "type": "fixed", "value": 500,
+                         "issue": {"days": 30, "code": "WELCOME"}}],
          "points": [{"id": "base", "points": 1, "per": 100}]}
 
 
@@ -56,7 +58,7 @@ class Trade(Cards, IncarnationsCase):
         with open(rules, "w", encoding="ascii") as f:
             json.dump(RULES, f)
         cls.chain = cls.enterClassContext(
-            OneDayChain(stores=2, regions=2, rules=rules, default_quotas=True, online_wait_ms=8000))
+            OneDayChain(stores=2, regions=2, rules=rules, default_quotas=True, refills=True, online_wait_ms=8000))
         cls.chain.restart_with(cls.chain.hq(), "quota_check_s = 1")
 
     def alerts(self):
@@ -110,6 +112,18 @@ class Trade(Cards, IncarnationsCase):
         self.assertEqual(self.alerts(), [("issued", 101, 100)])
         self.assertEqual(alerts(self.chain, self.code)[0]["highest_used"], 1001)
 
+    def test_money_that_no_drawer_and_no_bill_shows_is_reported(self):
+        card = self.new_card(self.host)
+        self.cash_sale(card, 300)
+        top_up = self.order(self.host, "top-ups", card_no=card, paid=100000, tender="other")
+        self.refund(self.host, top_up, card_no=card, order_no="back")
+        self.call(self.host, "orders/back/cancel", 200, verb="refund")
+        self.assertEqual(self.alerts(), [])
+
+        self.sell(self.host, card, 1, tenders=[{"type": "other", "amount": 1}])
+
+        self.assertEqual(self.alerts(), [("unverifiable", 200001, 200000)])
+
     def test_bonus_counts_as_a_subsidy_where_it_is_spent(self):
         self.chain.set_quota("subsidies", 999, store=self.code)
         card = self.card(self.host, 50000)
@@ -139,12 +153,21 @@ class Trade(Cards, IncarnationsCase):
             self.top_up(home, card, 30000)
         self.wait_for(home)
 
-        cards = [self.new_card(self.host) for _ in range(20)]
+        cards = [self.new_card(self.host, member={"phone": f"139{n:08}"}) for n in range(20)]
         top_ups = [(card, self.top_up(self.host, card, 50000)) for card in cards * 2]
         for card, top_up in top_ups[-3:]:
             self.refund(self.host, top_up, card_no=card)
+        self.top_up(self.cashier(self.host), forgetful[0], 10000, order_no="mistaken")
+        self.call(self.host, "orders/mistaken/cancel", 200, verb="top_up", card_no=forgetful[0], pin="1234")
+        self.order(self.host, "top-ups", card_no=self.new_card(self.host, account_type="staff"), paid=30000,
+                   tender="other")
+        for card in cards[:10]:  # with the mall's prepaid cards
+            self.sell(self.host, card, 8000, tenders=[{"type": "other", "amount": 8000}])
         for card in (cards * 11)[:210] + visitors:
             self.sell(self.host, card, 4000)
+        self.wait_for(self.host)
+        for card in cards:
+            self.order(self.host, "coupons/claim", 200, card_no=card, code="WELCOME")
         for card in forgetful:
             self.change(self.host, "pin", card_no=card, new_pin="2580")
         with concurrent.futures.ThreadPoolExecutor(30) as pool:  # each waits in case HQ learns of the card (W3)
@@ -155,7 +178,8 @@ class Trade(Cards, IncarnationsCase):
         self.chain.wait_at_rest(self.host, home)
         day = used(self.chain, self.code)
         self.assertEqual([day[quota] for quota in ("issued", "paid_out", "points_debt", "small_changes")],
-                         [2000000, 150000, 0, 150000])
+                         [2040000, 160000, 0, 150000])
+        self.assertEqual((day["unverifiable"], day["rewards"]), (110000, 20))
         self.assertTrue(day["points_earned"] and day["subsidies"] and day["fetched"], day)
         self.assertEqual(self.chain.sql("SELECT kind, evidence FROM book.exception"
                                         f" WHERE store IN ('{self.code}', '{home['store']}')"), [])

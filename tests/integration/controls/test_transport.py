@@ -13,6 +13,7 @@ import pytest
 import console
 from harness import Chain, Numbered, wait_until
 from listeners import address_of, tls_context
+from web import record_hq_answer
 
 PAGE = ("Trib-Console", "click")
 PROXY, OTHER = "127.0.0.2", "127.0.0.1"
@@ -31,6 +32,8 @@ def send(node, call, *headers, body=None, scheme="http", source=OTHER):
         line.endheaders(data)
         answer = line.getresponse()
         answer.text = answer.read().decode()
+    if node["section"] == "hq":
+        record_hq_answer(*call.split(), answer, answer.text)
     return answer
 
 

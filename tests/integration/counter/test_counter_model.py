@@ -273,7 +273,8 @@ class RandomOperations(unittest.TestCase):
             one.rest if verb == "sale" else not one.refunds))
         if not order:
             return
-        request = lane, f"POST orders/{order.answer['order_no']}/cancel", {"verb": verb}
+        proof = {"card_no": order.card} if verb == "top_up" or order.is_onto_card else {}
+        request = lane, f"POST orders/{order.answer['order_no']}/cancel", {"verb": verb, **proof}
         if verb == "refund":
             tenders = [] if order.is_onto_card else order.tenders
             # A top-up's refund is final once the card's value has come back, since that may be of this top-up.

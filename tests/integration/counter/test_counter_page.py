@@ -189,6 +189,37 @@ class Page(PageCase):
         page.press("Escape")
         self.discard()
 
+    def test_a_scan_that_overtakes_the_change_of_screens_reaches_the_new_one(self):
+        page = self.page
+        page.click("Settings")
+        page.wait_for(".settings")
+        page.js("history.replaceState(null, '', '#/sell')")  # as after a click, before the event hashchange
+
+        page.scan(TEA)
+
+        page.see("Oolong tea", ".lines")
+        page.settle()
+        self.assertEqual(page.js("return document.querySelector('[type=search]').value"), "")
+        self.discard()
+
+    def test_a_scan_leaves_no_text_in_a_field_that_gets_the_focus_meanwhile(self):
+        page = self.page
+        page.click("Settings")
+        page.wait_for(".settings")
+        commands = list(page.scan_commands(TEA, "plain"))
+
+        for command in commands[:2]:
+            page.driver.execute_cdp_cmd(*command)
+        page.click("Sell")
+        page.wait_for("[type=search]:focus")
+        for command in commands[2:]:
+            page.driver.execute_cdp_cmd(*command)
+
+        page.see("Oolong tea", ".lines")
+        page.settle()
+        self.assertEqual(page.js("return document.querySelector('[type=search]').value"), "")
+        self.discard()
+
     def test_unknown_articles_are_named_and_an_order_can_be_held(self):
         page, card = self.page, self.member()
 

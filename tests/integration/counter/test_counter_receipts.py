@@ -93,11 +93,14 @@ class Receipts(PageCase):
         self.assertEqual(self.on_paper(name, 384)[1], [order["txn"]])
         return self.drawn()
 
-    def cancel(self, order, name):
+    def cancel(self, order, name, card=None):
         """Returns the texts of the order's reprint, of the cancel's receipt, and of that receipt's reprint."""
         before = self.reprint(order, f"{name}-before")
         self.page.press("Delete")
         self.page.click("Yes, cancel it")
+        if card:
+            self.page.see("shows the card", "dialog")
+            self.page.scan(card)
         job, [txn] = self.on_paper(f"{name}-cancel", 384)
         first = self.drawn()
         self.assertEqual(job.pulses, "Cash|" in first)
@@ -128,7 +131,7 @@ class Receipts(PageCase):
         for text in self.cancel(refund, "refund"):
             self.assertIn("Cash|10.05|Rounding|−0.05|0101", text)
         self.assertIn("* CANCELLED *|Refund|", self.reprint(refund, "void"))
-        for text in self.cancel(top_up, "top-up"):
+        for text in self.cancel(top_up, "top-up", card):
             self.assertRegex(text, r"Cash\|7\.05\|(?!Rounding)")
         for text in self.cancel(use, "use"):
             self.assertIn("Ten teas|Uses: 3", text)

@@ -4,10 +4,11 @@ import pathlib
 import re
 
 from counter_case import PIN, RIGHTS, WRONG, CounterCase, Device
-from harness import TOP
+from harness import TOP, http
 
 CATALOG = "sku,name,category,price_yuan,stocked,points\nTEA,乌龙茶,tea,20,yes,5\n"
-RULES = {"name": "rights", "account_types": [{"name": "default"}], "counter": {"catalog": "catalog.csv"},
+RULES = {"name": "rights", "account_types": [{"name": "default"}, {"name": "staff"}],
+         "counter": {"catalog": "catalog.csv"},
          "packages": [{"id": "cuts", "name": "十次剪发", "uses": 10, "list": 5000, "price": 40000,
                        "min_price": 30000}]}
 
@@ -29,31 +30,38 @@ TABLE = [
     ("POST sales", "change_price", {**ORDER, "lines": [{**TEA, "amount": 1}]}),
     ("POST sales", "change_price", {**ORDER, "lines": [{**TEA, "qty": 1}]}),
     ("POST sales", "change_price", {**ORDER, "amount": 1}),
+    ("POST sales", "manage", {**ORDER, "lines": [TEA],
+                              "tenders": [{"type": "wechat", "amount": 1}, {"type": "other", "amount": 1999}]}),
     ("POST quotes", "sell", {**ORDER, "lines": [TEA]}),
     ("POST top-ups", "top_up", {**ORDER, "paid": 100, "tender": "wechat"}),
     ("POST top-ups", "top_up", {**ORDER, "package": "cuts", "paid": 40000, "tender": "wechat"}),
     ("POST top-ups", "change_price", {**ORDER, "package": "cuts", "paid": 39999, "tender": "wechat"}),
+    ("POST top-ups", "manage", {**ORDER, "paid": 100, "tender": "other"}),
+    ("POST top-ups", "manage", {**ORDER, "package": "cuts", "paid": 40000, "tender": "other"}),
     ("POST top-up-quotes", SIGN_IN, {"card_no": CARD}),
     ("POST refunds", "refund", {**ORDER, **OF_SALE}),
     ("POST refunds", "refund", {**ORDER, **OF_TOP_UP}),
     ("POST refunds", "manage", {**ORDER, **OF_TOP_UP}),
     ("POST refund-quotes", SERVING, OF_SALE),
     ("POST cards", "sell", {"card_no": CARD + "9"}),
-    ("POST cards/search", SIGN_IN, {"card_no": CARD}),
+    ("POST cards", "manage", {"card_no": CARD + "9", "account_type": "staff"}),
+    ("POST cards/search", SERVING, {"card_no": CARD}),
     *((f"POST cards/{verb}", "manage", ORDER) for verb in ("block", "unblock", "replace", "link", "merge", "pin")),
     ("POST coupons/claim", "sell", {"card_no": CARD, "code": "SPRING"}),
     ("POST points/redemptions", "sell", {**ORDER, "item": "TEA"}),
     ("POST orders/{}/cancel", "refund", {"verb": "sale"}, "SALE"),
     ("POST orders/{}/cancel", "refund", {"verb": "top_up"}, "TOP-UP"),
     ("POST orders/{}/cancel", "manage", {"verb": "top_up"}, "TOP-UP"),
+    ("POST orders/{}/cancel", "manage", {"verb": "refund"}, "OTHER"),
     ("POST days/{}/close", "manage", {}, "2020-01-01"),
     ("GET days/{}", "manage", None, "2020-01-01"),
-    ("GET accounts/{}", SIGN_IN, None, "{account}"),
-    ("GET accounts/{}/activities", SIGN_IN, None, "{account}"),
+    ("GET accounts/{}", SERVING, None, "{account}"),
+    ("GET accounts/{}/activities", SERVING, None, "{account}"),
     ("GET stock", "stock", None),
     ("POST stock", "stock", {"order_no": "NEW", "action": "delivery", "lines": [TEA]}),
     ("GET catalog", SIGN_IN, None),
-    ("GET orders/{}", SIGN_IN, None, "SALE"),
+    ("GET orders/{}", SERVING, None, "SALE"),
+    ("GET orders/{}", SIGN_IN, None, "COUNT"),
     ("GET orders", SERVING, None),
     ("GET orders", "manage", None, "?day=2020-01-01"),
     ("GET receipts/{}", SERVING, None, "{txn}"),
@@ -84,7 +92,7 @@ TABLE = [
 
 
 class Rights(CounterCase):
-    """The card, its two orders and a draft are the manager's work."""
+    """The card, its orders and a draft are the manager's work."""
 
     @classmethod
     def setUpClass(cls):
@@ -95,6 +103,9 @@ class Rights(CounterCase):
         cls.manager.expect(201, "POST top-ups", {**ORDER, "order_no": "TOP-UP", "paid": 9000, "tender": "cash"})
         txn = cls.manager.expect(201, "POST sales", {**ORDER, "order_no": "SALE", "lines": [TEA]})["txn"]
         cls.manager.expect(201, "PUT drafts/OTHERS", {"rev": 0, "verb": "sale", "data": {}})
+        cls.manager.expect(201, "POST stock", {"order_no": "COUNT", "action": "count", "lines": [TEA]})
+        other = cls.manager.expect(201, "POST top-ups", {**ORDER, "order_no": "OTHER", "paid": 100, "tender": "other"})
+        cls.manager.expect(201, "POST refunds", {**ORDER, "order_no": "OTHER", "of": {"txn": other["txn"]}})
         cls.names = {"account": account, "txn": txn}
 
     def answers(self, device, *needs):
@@ -138,6 +149,17 @@ class Rights(CounterCase):
         self.assert_admitted(device, SIGN_IN)
 
         self.assertEqual(self.stored(), before)
+
+    def test_only_a_manager_opens_a_card_of_another_type(self):
+        code, url = self.chain.tribctl("lane", "pair", "--lane", "2", node=self.host)["code"], self.host["url"]
+        till, (_, cashier) = http(f"{url}/v1/pair", "POST", body={"code": code})[2]["token"], self.employee("sell")
+        card = {"card_no": self.number("6600"), "account_type": "staff"}
+
+        error = http(f"{url}/v1/cards", "POST", till, card)[2]["error"]
+        opened = cashier.expect(201, "POST cards", {**card, **self.approval})
+
+        self.assertEqual((error["code"], error["param"], opened["account_type"]),
+                         ("forbidden", "account_type", "staff"))
 
     def test_a_call_is_refused_before_the_pairing_and_the_sign_in(self):
         unpaired, locked, before = Device(self.host), self.device(), self.stored()

@@ -149,6 +149,20 @@ class Counter(CounterCase):
         self.assertIsNone(device.expect(200, "DELETE session")["employee"])
         device.sign_in(staff)
 
+    def test_a_new_pin_is_no_run_and_no_repeat(self):
+        staff, device = self.employee("sell")
+
+        for pin in ("000000", "123456", "654321", "789012", "112233", "272727", "805805"):
+            error = self.manager.expect("bad_value", f"PUT staff/{staff}/pin", {"pin": pin})
+            self.assertIn("too easy", error["detail"])
+        device.expect("bad_value", f"PUT staff/{staff}/pin", {"pin": "888888", "old_pin": PIN})
+        deputy = self.number()
+        self.chain.staff("add", "0101", deputy, "--name", "周杰", "--rights", "all")
+        code = self.chain.staff("code", "0101", deputy)["code"]
+        Device(self.host).expect("bad_value", "POST pair", {"code": code, "pin": "123456"})
+
+        device.sign_in(staff)
+
     def test_a_disabled_employee_s_session_ends(self):
         staff, device = self.employee("sell")
 
@@ -218,7 +232,7 @@ class Counter(CounterCase):
             self.skipTest("the console's libraries cannot be fetched")
         library = next(name for name in os.listdir(os.path.join(BUILD, "console/vendor")) if name.endswith(".js"))
 
-        for path in ("/", "/console/src/libraries.js", f"/vendor/{library}"):
+        for path in ("/", "/words.js", "/console/src/libraries.js", f"/vendor/{library}"):
             with urllib.request.urlopen(self.host["url"] + path) as answer:
                 self.assertIn("default-src 'none'", answer.headers["Content-Security-Policy"])
         for path in ("/meson.build", "/../console/index.html", "/console/src/../../counter/index.html"):

@@ -181,7 +181,7 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
         page.click("Yes, end it")
         self.assertEqual(self.printer.next_job().pulses, 1)
         self.manager.expect(200, f"POST orders/L-C-1-{self.account(card_no=last)['account'][:20]}/cancel",
-                            {"verb": "top_up"})
+                            {"verb": "top_up", "card_no": last})
         for amounts, words in (({first: 5, full: 7}, "put ¥10.00 onto the card of line 2 on 20"),
                                ({first: 10, last: 30}, "line 3 with this reference was cancelled")):
             self.begin_list(amounts, "C-1", "Enter")

@@ -121,6 +121,32 @@ class OrdersPage(PageCase):
         page.see("¥100.05", ".outcome .handed")  # not rounded
         self.dismiss("Refunded")
         self.assertEqual(self.manager.expect(200, "GET orders?verb=refund")["orders"][0]["approved_by"], MANAGER)
+
+        mistaken = self.order("top-ups", card_no=locked, paid=700, tender="cash")
+        self.open(mistaken)
+        page.press("Delete")
+        page.click("Yes, cancel it")
+        page.see("A manager approves", "dialog")
+        page.press(MANAGER_PIN, "Enter")
+        page.see("shows the card", "dialog")
+        page.scan(locked)
+        for words, pin in (("card's PIN", WRONG), ("Tries left: 4", PIN)):
+            page.see(words, "dialog")
+            page.press(pin, "Enter")
+        self.dismiss("¥7.00")
+        self.assertEqual(self.receipt(mistaken)["state"], "cancelled")
+
+        page.click("Sell", "a")
+        page.wait_for(".sell")
+        self.to_payment(card)
+        page.click("Other")
+        page.wait_for(".payment [name=reference]")
+        page.settle()
+        page.click("Complete")
+        page.see("Other ¥20.00", "dialog")
+        page.press(MANAGER_PIN, "Enter")
+        self.next_sale()
+        self.assertEqual(self.sales(card)[-1], [("other", 2000)])
         page.click("Lock")
         self.sign_in("周敏")
 
@@ -160,6 +186,8 @@ class OrdersPage(PageCase):
         page.tap("Done")
 
         self.open(year)
+        page.press("F2", "363", "Enter")
+        page.see("The membership goes on", ".receipt .banner")
         page.tap("Cancel the membership")
         page.see("¥364.0", ".charge")
         page.tap("Refund", ".charge span", times=2)

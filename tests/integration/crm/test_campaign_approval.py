@@ -58,12 +58,30 @@ class Approval(HqCase):
             SELECT n, lpad(to_hex(n), 32, '0')::uuid AS account FROM generate_series({first}, {last}) n;
             INSERT INTO trib.account (account, account_type, home_store, card_no_masked, opened_at)
             SELECT account, 'default', (SELECT store FROM trib.store WHERE code = '0101'), '****', now() FROM made;
-            INSERT INTO trib.member_change (account, source, at, sealed) SELECT account, 0, now(), '' FROM made;
+            INSERT INTO trib.member_change (account, entered_for, source, at, sealed)
+            SELECT account, account, 0, now(), '' FROM made;
             INSERT INTO crm.member (account, home_store, opened_on, tags, last_visit)
             SELECT account, '0101', current_date, '{{{tag}}}', current_date - CASE n % 4 WHEN 0 THEN 9 ELSE 99 END
             FROM made""")
 
     # Approval
+
+    def test_a_reader_or_webhook_needs_approval_and_is_named_when_its_user_is_disabled(self):
+        self.hire("qian", "operations")
+        hook = {"name": "erp", "url": "https://erp.example/", "types": ["entry.granted"]}  # never an event
+        self.approve(self.tribctl("qian", "reader", "add", "bi", status=6))
+        self.approve(self.expect(202, "qian", "POST crm/webhooks", hook))
+        self.expect(202, "qian", "POST crm/webhooks", {**hook, "url": "https://elsewhere.example/"})
+        token = self.tribctl("qian", "reader", "add", "bi")["token"]
+        self.expect(200, "qian", "POST crm/webhooks", hook)
+        self.addCleanup(self.ask, "boss", "POST crm/webhooks/erp/remove", {})
+
+        for _ in range(2):
+            self.expect(200, "admin", "POST users/qian/disable", WHY)
+
+        (evidence,), = self.chain.sql("SELECT evidence FROM book.exception WHERE kind = 'credentials_left'")
+        self.assertEqual(json.loads(evidence), {"user": "qian", "readers": "bi", "webhooks": "erp"})
+        self.expect(200, token, "GET events")
 
     def test_hq_gives_nothing_until_a_second_user_has_approved(self):
         terms, account = self.terms(), self.card()[1]
@@ -199,6 +217,7 @@ class Approval(HqCase):
                 ({"repeat_days": None, "trigger": "birthday"}, ("missing_field", "campaign.repeat_days")),
                 ({"repeat_days": None, "trigger": "sale"}, ("missing_field", "campaign.repeat_days")),
                 ({"trigger": "no_visit"}, ("bad_value", "campaign.trigger")),
+                ({"min_amount": 100}, ("unknown_field", "campaign.min_amount")),
                 ({"trigger": "expiry"}, ("missing_field", "campaign.days_before")),
                 ({"reward": {"principal": 5}}, ("unknown_field", "campaign.reward.principal")),
                 ({"reward": {"bonus": -5}}, ("bad_value", "campaign.reward.bonus")),
@@ -228,7 +247,7 @@ class Approval(HqCase):
         previews = [self.tribctl("author", "crm", "preview", path) for path in paths]
 
         self.assertEqual([preview["campaign"] for preview in previews], [json.loads(p.read_bytes()) for p in paths])
-        self.assertEqual(len(paths), 8)
+        self.assertEqual(len(paths), 9)
 
     def test_the_approver_sees_audience_text_cost_and_the_smallest_effect(self):
         self.add_members(20001, 22000, "seen")

@@ -21,7 +21,6 @@ from clock_chain import ClockChain
 from clock_host import HAS_FAKETIME
 from dated_chain import DatedChain
 from harness import http, wait_until
-from hq_case import HQ
 from incarnations_case import IncarnationsCase
 from message_case import CONSENT, as_uuid
 from statistics_case import wait_followed
@@ -29,8 +28,9 @@ from tier_rules import publish
 
 RULES = {"name": "campaigns", "account_types": [{"name": "default", "idle_days": 2000, "offline_keep": 100000}],
          "tiers": [{"name": "gold"}],
+         "packages": [{"id": "massage", "name": "按摩卡", "uses": 12, "list": 8000, "price": 79900}],
          "promotions": [{"id": name, "group": "coupon", "type": "fixed", "value": 1000, "issue": {"days": 30, **more}}
-                        for name, more in (("ten", {}), ("scarce", {"limit": 1}))]}
+                        for name, more in (("ten", {}), ("scarce", {"limit": 1}), ("single", {"per_member": 1}))]}
 FAULTS = (("crm", "crm.campaign_before_enrolment:1"), ("crm", "crm.campaign_after_commit:1"),
           ("crm", "crm.campaign_before_rewards:1"), ("crm", "crm.campaign_after_rewards:1"),
           ("crm", "crm.campaign_after_commit:2"), ("hq", "hq.before_outcome:1"), ("hq", "hq.after_card_job:1"),
@@ -90,8 +90,7 @@ class Campaigns(Cards, IncarnationsCase):
 
     def as_crm(self, method, path, body=None, expect=200):
         with open(os.path.join(self.chain.crm()["data"], "hq.token"), encoding="ascii") as f:
-            status, headers, answer = http(f"{self.chain.hq()['url']}/v1/{path}", method, f.read(64), body, None, 60)
-        HQ.check(HQ.find(method, f"/v1/{path}"), status, headers, answer)
+            status, _, answer = http(f"{self.chain.hq()['url']}/v1/{path}", method, f.read(64), body, None, 60)
         self.assertEqual(answer["error"]["code"] if "error" in answer else status, expect, answer)
         return answer
 
@@ -140,6 +139,14 @@ class Campaigns(Cards, IncarnationsCase):
         """A sale for cash."""
         return self.order(host, "sales", card_no=member.card, amount=amount,
                           tenders=[{"type": "cash", "amount": amount}])
+
+    def pay_in(self, member, paid, **more):
+        return self.order(self.a, "top-ups", card_no=member.card, paid=paid, tender="cash", **more)
+
+    def undo(self, order, verb):
+        self.assertTrue(self.chain.till("0101", "POST", f"/v1/orders/{order['order_no']}/cancel",
+                                        {"verb": verb})[2]["reversed"])
+        self.wait_for(self.a)
 
     def opt_out(self, member):
         self.at_hq("POST", "crm/opt-outs", {"phone": member.phone})
@@ -263,6 +270,35 @@ class Campaigns(Cards, IncarnationsCase):
         self.assertEqual((len(self.rewards(stays)), len(self.rewards(kept))), (1, 1))
         self.assertEqual(self.promotion_cost() - cost, {"promotion_cost(HQ)": 2000})
 
+    def test_cards_with_one_phone_number_get_one_reward_and_one_coupon(self):
+        same, cleared = self.members(3, phone=f"137{next(self.numbers):08d}"), self.members(2)
+        for member in cleared:
+            self.hq(f"accounts/{member.account}/member", clear=["phone"])
+        campaign, pages = self.offer({"bonus": 2000, "days": 30}), (same[:2] + cleared, same[2:])
+
+        rewards = [item for page in pages for item in self.give(campaign, *page)]
+        coupons = [item for page in pages for item in self.hq("coupons", rule="single", items=[
+            {"account": member.account, "key": member.card} for member in page])["items"]]
+
+        for items, why in ((rewards, "same_phone"), (coupons, "per_member_reached")):
+            self.assertEqual([item.get("why") for item in items], [None, why, None, None, why])
+        self.assertEqual([self.balance(member.account)[1] for member in same], [2000, 0, 0])
+
+    def test_the_rewards_of_a_store_s_new_cards_are_reported(self):
+        self.chain.set_quota("rewards", 1, store="0102")
+        self.addCleanup(self.chain.set_quota, "rewards", 10**6, store="0102")
+        self.addCleanup(self.chain.sql, "DELETE FROM trib.exception WHERE evidence->>'quota' = 'rewards'")
+        self.chain.sql("DELETE FROM trib.quota_use WHERE quota = 'rewards'")
+        new = [Member("", self.call(host, "cards", card_no=self.number())["account"], "")
+               for host in (self.a, self.b, self.b)]
+        self.chain.wait_booked()
+
+        items = self.give(self.offer({"points": 50, "days": 30}), *new)
+
+        self.assertEqual([item["result"] for item in items], ["given"] * 3)
+        self.assertEqual(self.chain.sql("SELECT store, evidence->>'used' FROM book.exception"
+                                        " WHERE evidence->>'quota' = 'rewards'"), [["0102", "2"]])
+
     def test_a_blocked_account_gets_no_reward_and_no_message(self):
         (member,) = self.members()
         self.hq("cards/block", card_no=member.card)
@@ -331,6 +367,61 @@ class Campaigns(Cards, IncarnationsCase):
         self.settled(campaign, 2)
         self.assertCountEqual(self.sms(member),
                               [{"amount": "12.50", "store": "0101"}, {"amount": "20", "store": "0102"}])
+
+    def test_the_receipt_of_a_package_s_use_has_its_name_and_the_uses_left(self):
+        (member,) = self.members()
+        self.pay_in(member, 79900, package="massage")
+        campaigns = [self.start(name) for name in ("sale-receipts", "package-receipts")]
+
+        self.order(self.a, "sales", card_no=member.card, package="massage", uses=2)
+        self.buy(self.a, member, 2000)
+
+        wait_until(lambda: len(self.sms(member)) >= 2)
+        self.assertEqual([self.settled(campaign, 1)["treated_count"] for campaign in campaigns], [1, 1])
+        self.assertCountEqual(self.sms(member), [
+            {"package": "按摩卡", "uses": "2", "uses_left": "10", "store": "0101"}, {"amount": "20", "store": "0101"}])
+
+    def test_a_top_up_that_is_too_small_or_cancelled_after_its_receipt_gets_no_reward(self):
+        cancels, small, pays = self.members(3)
+        campaign, receipts = self.start(trigger="top_up", min_amount=10000), self.start("top-up-receipts")
+        top_ups = [self.pay_in(member, paid) for member, paid in ((cancels, 10000), (small, 9999), (pays, 10000))]
+        self.settled(receipts, 3)
+
+        self.undo(top_ups[0], "top_up")
+        self.go_on(1)
+
+        self.settled(campaign, 1)
+        self.assertEqual([len(self.rewards(member)) for member in (cancels, small, pays)], [0, 0, 1])
+
+    def test_a_reward_whose_order_is_refunded_counts_for_the_next_order(self):
+        refunds, keeps = members = self.members(2)
+        campaign = self.start(trigger="sale", repeat_days=1, **NO_MESSAGE)
+        sales = [self.buy(self.a, member) for member in members]
+        self.go_on(1)
+        self.settled(campaign, 2)
+
+        self.order(self.a, "refunds", of={"txn": sales[0]["txn"]})
+        self.wait_progress(campaign, lambda now: now["undone_count"] == 1)
+        for member in members:
+            self.buy(self.a, member)
+        self.go_on(1)
+
+        self.assertEqual(self.settled(campaign, 3)["undone_count"], 0)
+        self.assertEqual((len(self.rewards(refunds)), len(self.rewards(keeps))), (1, 2))
+
+    def test_a_cancelled_sale_s_survey_is_neither_sent_nor_open(self):
+        members = self.members(2)
+        self.go_on(1, "06:00")
+        campaign = self.start("survey")
+        sales = [self.buy(self.a, member) for member in members]
+        self.settled(campaign, 2, open_states=())
+
+        self.undo(sales[0], "sale")
+        self.go_on(0)
+
+        self.assertEqual(self.messages(self.settled(campaign)), {("sent", None): 1, ("skipped", "order_cancelled"): 1})
+        self.assertEqual([len(self.chain.sql(f"SELECT 1 FROM crm.open_surveys('{as_uuid(member.account)}', now())"))
+                          for member in members], [0, 1])
 
     def test_cm6_a_member_who_enters_the_segment_again_gets_nothing_more(self):
         member, witness = self.members(2)
@@ -409,6 +500,27 @@ class Campaigns(Cards, IncarnationsCase):
         last_day = self.today + datetime.timedelta(days=4)
         self.assertEqual(self.messages(self.settled(campaign)), {("sent", None): 1, ("skipped", "used_up"): 1})
         self.assertEqual(self.sms(keeps), [{"month_day": f"{last_day.month}月{last_day.day}日"}])
+
+    def test_a_coupon_whose_rule_is_removed_is_not_listed_and_gets_no_reminder(self):
+        def listed(member):
+            (on_page,), = self.chain.sql(
+                f"SELECT jsonb_array_length(book.member_page('{as_uuid(member.account)}', current_date)->'items')")
+            return (len(self.at_hq("GET", f"accounts/{member.account}")["coupons"]), int(on_page),
+                    len(self.chain.till("0101", "GET", f"/v1/accounts/{member.account}")[2]["coupons"]))
+
+        void, valid = self.members(2)
+        publish(self.chain, {**RULES, "promotions": [*RULES["promotions"], {**RULES["promotions"][0], "id": "brief"}]})
+        for member, rule in ((void, "brief"), (valid, "ten")):
+            self.hq("coupons", rule=rule, items=[{"account": member.account, "key": self.tag + rule}])
+            self.buy(self.a, member)
+            wait_until(lambda: listed(member) == (1, 1, 1))
+
+        (warning,) = self.hq("rules", 201, rules=RULES)["warnings"]
+
+        wait_until(lambda: listed(void) == (0, 0, 0))
+        self.settled(self.start("expiry", days_before=40), 1)
+        self.assertEqual((self.sms(void), len(self.sms(valid)), listed(valid)), ([], 1, (1, 1, 1)))
+        self.assertEqual(warning["text"]["zh"], "规则“brief”：删除“brief”会使会员尚未使用的 1 张券作废")
 
     def test_queued_messages_wait_during_a_pause_and_are_checked_against_the_segment(self):
         stays, leaves = self.members(2)

@@ -197,6 +197,16 @@ class Members(Following, IncarnationsCase):
         self.assertEqual([(data["action"], data["merged"]) for _, data in self.events(stays, "entry.card_changed")],
                          [("merge", gone)])
 
+    def test_the_feed_reports_no_stage_of_a_forgotten_member(self):
+        card, account = self.new_member(self.host)
+        self.hq(f"accounts/{account}/member/forget")
+        wait_until(lambda: self.events(account, "member.forgotten"))
+
+        self.sell(self.host, card, 700)
+
+        self.assertEqual(self.member(account)["visit_count"], 1)
+        self.assertEqual([kind for kind, _ in self.events(account, "member.%")], ["member.forgotten"])
+
     def test_forgetting_a_member_deletes_tags_and_messages(self):
         _, account = self.new_member(self.host)
         self.tag(account, add=["红酒会"])

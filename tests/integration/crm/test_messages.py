@@ -252,6 +252,19 @@ class Sending(MessageCase):
 
         self.assertEqual(statuses, [400] * len(wrong) + [200] * len(whole))
 
+    def test_an_opt_out_holds_when_the_final_export_replaces_the_number(self):
+        def export(phone, **page):
+            row = {"card_no": "moved", "store": "0101", "member": {"phone": phone, "consent": {"text": "Offers"}}}
+            return self.call("POST", "/v1/imports", {"rows": [row], "reason": "a test", **page})[1]["items"][0]
+
+        earlier = export("13700000011", store="HQ")
+        self.reply([{"phone_number": "13700000011", "content": "R"}])
+
+        final = export("13700000012")
+
+        self.assertEqual((earlier["state"], final["has_new_phone"]), ("known", True))
+        self.assertEqual(self.send([final]), [("skipped", "opted_out")])
+
     def test_a_required_message_reaches_the_previous_number(self):
         member, unchanged = self.member(wechat="o-4"), self.member()
         self.edit(member, phone="13700000001")

@@ -120,6 +120,18 @@ class Notes(Numbered, unittest.TestCase):
         self.assertEqual([item["note"] for item in exported["follow_ups"]], [TEXT])
         wait_until(lambda: self.notes(stays) == [])
 
+    def test_an_erasure_does_not_reach_an_account_that_is_merged_afterwards(self):
+        erased, stays = self.member(), self.member()
+        self.write(erased)
+        self.write(stays)
+        kept = self.notes(stays)
+
+        self.call(f"accounts/{erased}/member/forget", WHY)
+        self.call(f"accounts/{erased}/merge", {"into": stays, **WHY})
+
+        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM crm.erasure WHERE account = trib.parse_account('{erased}')"))
+        self.assertEqual(self.notes(stays), kept)
+
     def test_a_member_s_messages_include_those_of_a_merged_account(self):
         gone, stays = self.member(), self.member()
         self.chain.sql("INSERT INTO crm.outbox (key, class, state, deadline, account)"

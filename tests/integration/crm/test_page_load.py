@@ -68,13 +68,14 @@ class Load(PageCase):
     async def ask(self, connection, path, cookie, due):
         """Returns the status, and the seconds since the request was due."""
         await asyncio.sleep(due - time.monotonic())
-        async with self.at_once, connection.lock:
+        async with self.in_session[cookie], self.at_once, connection.lock:
             status, body = await connection.get(path, cookie)
         self.assertTrue(status != 200 or path != "/" or "¥5.00".encode() in body, body)
         return status, time.monotonic() - due
 
     async def ask_all(self, cookies):
         self.at_once = asyncio.Semaphore(20)  # the time in this queue counts too
+        self.in_session = {cookie: asyncio.Semaphore(6) for cookie in cookies}  # as in a browser
         connections = [await Connection(self.public).open() for _ in range(CONNECTIONS)]
         began, requests = time.monotonic(), []
         for second in range(SECONDS):

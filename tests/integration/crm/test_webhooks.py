@@ -85,6 +85,16 @@ class Integrations(HqCase):
         self.assertLessEqual(txns, {e["data"].get("txn") for e in events if e["type"] == "entry.top_up"})
         self.assertEqual({e["data"]["txn"] for e in rest if e["type"] == "entry.top_up"}, later)
 
+    def test_a_delivery_ends_when_its_event_is_erased(self):
+        name = self.endpoint(500)[0]
+        (txn,) = self.top_ups()
+        wait_until(lambda: self.shown(name)["last_error"])
+
+        self.chain.sql(f"DELETE FROM crm.event WHERE data->>'txn' = '{txn}'")
+        self.hurry(name)
+
+        wait_until(lambda: self.shown(name)["queued"] == 0)
+
     def test_a_cursor_older_than_30_days_gets_410(self):
         token = self.reader()[1]
         now = int(self.chain.sql("SELECT (extract(epoch FROM now()) * 1e6)::bigint")[0][0])
@@ -250,5 +260,6 @@ class Integrations(HqCase):
         self.expect("name_taken", "boss", "POST crm/webhooks", {**good, "name": name})
         self.expect("bad_value", "boss", f"POST crm/webhooks/{name}/replay", {"from": "2026-02-30"})
         self.expect("replay_out_of_range", "boss", f"POST crm/webhooks/{name}/replay", {"from": "2999-01-01"})
-        for unknown in ("nobody", "%FF", "..%2Fstatus"):
+        self.expect("bad_value", "boss", "POST crm/webhooks/%FF/rotate", {})
+        for unknown in ("nobody", "..%2Fstatus"):
             self.expect("not_found", "boss", f"POST crm/webhooks/{unknown}/rotate", {})

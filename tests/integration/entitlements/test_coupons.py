@@ -175,7 +175,7 @@ class Coupons(CouponsCase):
 
         status, output = tribctl("publish", RULES["promotions"], "--reason", "the end")
 
-        self.assertTrue(status == 0 and "voids the coupons that members still have: 2" in output, output)
+        self.assertTrue(status == 0 and "voids the coupons that members still have (2)" in output, output)
         self.assertEqual(self.give(card, name="brief")[0]["why"], "rule_ended")
 
     def test_q1_two_tills_name_one_coupon_at_once(self):

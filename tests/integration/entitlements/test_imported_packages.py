@@ -353,7 +353,7 @@ class Kills(ImportCase):
 
         self.run_with_kills(("--packages", path), n)
         imported = time.monotonic()
-        wait_until(lambda: not self.chain.sql("(SELECT 1 FROM trib.prefund_due LIMIT 1)"
+        wait_until(lambda: not self.chain.sql("(SELECT 1 FROM trib.refill_due LIMIT 1)"
                                               " UNION ALL (SELECT 1 FROM trib.transit LIMIT 1)"), 900)
         print(f"{n} packages: cards {ready - began:.0f} s, import {imported - ready:.0f} s,"
               f" placed {time.monotonic() - imported:.0f} s later")

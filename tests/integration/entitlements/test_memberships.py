@@ -14,16 +14,20 @@ from dated_chain import DatedChain
 from harness import http, wait_until
 from hostile import DAY, HostileCase
 from incarnations_case import REASON, IncarnationsCase
-from tier_rules import TEA, publish
+from tier_rules import TEA, publish, wait_queued
 from wire import entries
 
 PRICES = {"gold-month": 2500, "gold-quarter": 7000, "gold-year": 120000, "platinum-month": 5000}
+TIERS = ("regular", "gold", "platinum")
 RULES = {
     "name": "memberships", "account_types": [{"name": "default", "idle_days": 2000}],
     "tiers": [{"name": "regular", "reach": {"purchase_days": 3, "days": 31}, "days": 60}, {"name": "gold"},
               {"name": "platinum"}],
     "points": [{"id": "points", "points": 1, "per": 100}],
-    "prices": [{"id": "gold", "tiers": ["gold"], "type": "percentage", "value": 10}],
+    "prices": [{"id": "gold", "tiers": ["gold"], "type": "percentage", "value": 10},
+               *({"id": f"{tier}-free", "tiers": [tier], "sku": [tier], "type": "percentage", "value": 100}
+                 for tier in TIERS)],
+    "top_ups": [{"id": "gold-bonus", "tiers": ["gold"], "steps": [{"paid": 90000, "bonus": 700}]}],
     "promotions": [{"id": "all", "type": "fixed", "value": 100},
                    {"id": "five", "group": "coupon", "type": "fixed", "value": 500}],
     "memberships": [
@@ -85,8 +89,27 @@ class MembershipsCase(Cards, IncarnationsCase):
 
         return wait_until(is_agreed, 30, f"all have {tier} and the same memberships, which")
 
+    def in_month(self, sale, month):
+        """[first day, last day, unearned] in the books."""
+        self.chain.wait_booked()
+        wait_queued(self.chain)
+        return self.chain.sql("SELECT first_day, last_day, unearned FROM book.membership"
+                              f" WHERE txn = '{sale['txn']}' AND period = '{month}'")[0]
+
     def tea(self, host, card):
         return self.call(host, "quotes", 200, card_no=card, lines=TEA)["payable"]
+
+    def free(self, host, card):
+        """The tiers whose own article costs nothing in a sale."""
+        lines = [{"sku": sku, "qty": 1000, "amount": 6000} for sku in (*TIERS, "towel")]
+        due = self.call(host, "quotes", 200, card_no=card, lines=lines)["payable"]
+        sale = self.order(host, "sales", card_no=card, lines=lines, tenders=[{"type": "cash", "amount": due}])
+        return [tier for tier in TIERS if {"rule": f"{tier}-free", "amount": 6000} in sale["discounts"]]
+
+    def revenue(self, *stores):
+        self.chain.wait_booked()
+        return [int(self.chain.sql("SELECT coalesce(sum(credit - debit), 0) FROM book.trial_balance"
+                                   f" WHERE ledger_account = 'revenue({store})'")[0][0]) for store in stores]
 
     def turn_to(self, day, clock="12:00", business_day=None, offline=()):
         """Daemons that start learn at once that all clocks agree. The cancel of an order that never arrived shows a
@@ -133,6 +156,73 @@ class OneDay(MembershipsCase):
         self.assertEqual((prices, offline), ([8900, 8900], {"gold": "2027-04-09"}))
         self.assertEqual(self.agreed(card, self.a, self.b, tier="gold")["paid_until"], {"gold": "2027-05-10"})
 
+    def test_each_paid_tier_holds_beside_the_given_one_until_its_own_refund(self):
+        card = self.new_card()
+        self.hq(f"accounts/{self.account(card)}/tier", tier="regular", until="2027-12-31")
+        self.agreed(card, self.a, self.b, tier="regular")
+
+        with self.chain.offline(self.a):
+            _, gold = (self.buy(self.a, card, plan) for plan in ("platinum-month", "gold-month"))
+            offline = self.free(self.a, card), self.top_up(self.a, card, 90000)["gives"]["bonus"]
+        wait_until(lambda: self.seen(self.b, card).get("other_tiers") == ["gold", "regular"])
+        elsewhere, account = self.free(self.b, card), self.agreed(card, self.a, self.b, tier="platinum")
+        listed = [self.chain.tribctl_status(*words, "-o", "json")[1]
+                  for words in (("member", "list", "--tier", "gold"), ("tier", "list", "gold"))]
+        shown = self.chain.tribctl_status("account", "show", account["account"], "--lang", "zh")[1]
+        self.refund(self.a, gold, amount=2500)
+        wait_until(lambda: self.seen(self.b, card).get("other_tiers") == ["regular"])
+
+        self.assertEqual((offline, elsewhere), (([*TIERS], 700), [*TIERS]))
+        self.assertEqual(account["other_tiers"], ["gold", "regular"])
+        self.assertRegex(shown, r"(?s)同时享有的等级 +gold、regular\n.*\ngold 已付费至 +2027-")
+        for text in listed:
+            self.assertIn(account["account"], text)
+        self.assertEqual(self.free(self.b, card), ["regular", "platinum"])
+
+    def test_an_import_brings_its_tier_to_a_member_who_has_paid_for_a_higher_one(self):
+        card = self.new_card()
+        self.buy(self.a, card, "platinum-month")
+        self.agreed(card, self.a, tier="platinum")
+
+        self.take({"card_no": card, "store": "0101", "principal": 100, "tier": "regular"})
+
+        wait_until(lambda: self.seen(self.a, card).get("other_tiers") == ["regular"])
+        self.assertEqual(self.free(self.a, card), ["regular", "platinum"])
+
+    def test_store_credit_in_another_store_takes_the_points_back_from_the_seller(self):
+        card = self.new_card()
+        sale = self.buy(self.a, card)
+        self.wait_for(self.a)
+
+        self.refund(self.b, sale, amount=1, to="stored_value")  # so b has the receipt already
+        self.refund(self.b, sale, amount=2499, to="stored_value")
+
+        self.chain.wait_booked()
+        self.assertEqual(self.seen(self.b, card)["points_owed"], 0)
+        wait_until(lambda: [self.at_books(card)[name] for name in ("principal", "points")] == [2500, 0])
+
+    def test_a_refund_in_another_store_reverses_the_sellers_revenue(self):
+        def figures():
+            """The revenue of a and b, what a owes b, and the net sales of a and b."""
+            revenue = self.revenue("0101", "0102")
+            self.at_hq("GET", "reports/sales")  # which starts the reports' worker
+            wait_until(lambda: not self.chain.sql("TABLE book.report_backlog"))
+            return revenue + [int(self.chain.sql(f"SELECT coalesce(sum(net), 0) FROM {rows}")[0][0]) for rows in (
+                "book.settlement WHERE (debtor, creditor) = ('0101', '0102')",
+                "book.sales_day WHERE store = '0101'", "book.sales_day WHERE store = '0102'")]
+        before, sale = figures(), self.buy(self.a, self.new_card())
+        self.wait_for(self.a)
+
+        refund = self.refund(self.b, sale)
+        refunded = figures()
+        self.call(self.b, f"orders/{refund['order_no']}/cancel", 200, verb="refund")
+
+        self.assertEqual([now - was for now, was in zip(refunded, before)], [80, 0, 2420, 80, 0])
+        self.assertEqual([now - was for now, was in zip(figures(), before)], [2500, 0, 0, 2500, 0])
+        self.assertGreaterEqual(int(self.chain.sql(
+            "SELECT total FROM trib.store, trib.quota_totals(store, '2027-03-10')"
+            " WHERE code = '0102' AND quota = 'paid_out'")[0][0]), 2420)
+
     def test_d9_a_month_follows_an_imported_tier(self):
         card = self.number()
         self.take({"card_no": card, "store": "0101", "principal": 100, "tier": "gold", "tier_until": "2027-06-30"})
@@ -141,6 +231,93 @@ class OneDay(MembershipsCase):
 
         self.assertEqual(period(sale), ("2027-07-01", "2027-07-31"))
         self.assertEqual(self.agreed(card, self.b, tier="gold")["paid_until"], {"gold": "2027-07-31"})
+
+    def test_imported_periods_outlast_an_award_and_add_up_in_a_merge(self):
+        stays, gone = self.number(), self.number()
+        for card, until in ((stays, "2027-06-30"), (gone, "2027-03-19")):
+            self.take({"card_no": card, "store": "0101", "principal": 100, "tier": "gold", "tier_until": until})
+
+        self.hq(f"accounts/{self.account(gone)}/merge", into=self.account(stays))
+        self.agreed(stays, self.a, tier="gold")
+        self.chain.tribctl("tier", "set", self.account(stays), "regular", "--until", "2027-03-17", *REASON)
+
+        account = self.agreed(stays, self.a, tier="gold")
+        self.assertEqual(account["paid_until"]["gold"], "2027-07-10")
+        self.assertEqual([(m.get("txn"), m["refund"]) for m in account["memberships"]], [(None, 0)] * 2)
+
+    def test_support_ends_an_imported_period_only_on_purpose_and_a_sold_one_moves_forward(self):
+        card = self.number()
+        self.take({"card_no": card, "store": "0101", "principal": 100, "tier": "gold", "tier_until": "2027-06-30"})
+        sale = self.buy(self.a, card)
+        revoke = ("tier", "set", self.account(card), "--revoke", *REASON)
+
+        self.chain.tribctl(*revoke)
+        kept = self.agreed(card, self.a, tier="gold")
+        self.chain.tribctl(*revoke, "--end-imported")
+
+        self.assertEqual(kept["paid_until"], {"gold": "2027-07-31"})
+        self.assertEqual(self.agreed(card, self.a, tier="gold")["paid_until"], {"gold": "2027-04-09"})
+        self.assertEqual(self.in_month(sale, "2027-03"), ["2027-03-10", "2027-04-09", "726"])
+
+    def test_a_month_waits_for_an_award_of_its_tier(self):
+        card = self.new_card()
+        self.chain.tribctl("tier", "set", self.account(card), "gold", "--until", "2027-03-31", *REASON)
+
+        self.assertEqual(self.in_month(self.buy(self.a, card), "2027-03"), ["2027-04-01", "2027-04-30", "2500"])
+
+    def test_a_period_moves_forward_after_a_cancel_also_offline(self):
+        card = self.new_card()
+        year, month = self.buy(self.a, card, "gold-year"), self.buy(self.a, card)
+
+        with self.chain.offline(self.a):
+            self.call(self.a, f"orders/{year['order_no']}/cancel", 200, verb="sale")
+            self.buy(self.a, card)
+            offline = self.seen(self.a, card)["memberships"]
+
+        self.assertEqual([(m["last_day"], m["refund"]) for m in offline], [("2027-04-09", 2420), ("2027-05-09", 2500)])
+        self.assertEqual(self.agreed(card, self.a, tier="gold")["memberships"], offline)
+        self.assertEqual(self.in_month(month, "2027-03"), ["2027-03-10", "2027-04-09", "726"])
+        self.assertEqual(self.refund(self.b, month)["amount"], 2420)
+
+    def test_a_gesture_ends_nothing_and_comes_off_a_later_refund(self):
+        card = self.new_card()
+        sale = self.buy(self.a, card, "gold-year")
+
+        self.refund(self.a, sale, amount=5000)
+
+        self.assertEqual(self.agreed(card, self.a, tier="gold")["paid_until"], {"gold": "2028-03-09"})
+        self.assertEqual(self.in_month(sale, "2027-03")[2], str(112787 - 5000))
+        self.assertEqual(self.refund(self.a, sale)["amount"], 119673 - 5000)
+        self.assertEqual(self.agreed(card, self.a, tier="gold")["paid_until"], {"gold": "2027-03-10"})
+
+    def test_a_cashier_can_end_a_membership_but_cannot_make_a_gesture(self):
+        code = self.chain.tribctl("lane", "pair", "--lane", "7", node=self.a)["code"]
+        cashier = {**self.a, "token": http(f"{self.a['url']}/v1/pair", "POST", None, {"code": code})[2]["token"]}
+        card = self.new_card()
+        sale = self.buy(self.a, card)
+
+        quotes = [self.call(cashier, "refund-quotes", 200, of={"txn": sale["txn"]}, amount=amount)
+                  for amount in (2419, 2420)]
+        refused = self.refund(cashier, sale, "forbidden", amount=2419)
+        self.refund(cashier, sale, "forbidden", amount=2419, to="stored_value")
+        self.refund(cashier, sale, amount=2420)
+
+        self.assertEqual([quote.get("membership_goes_on") for quote in quotes], [True, None])
+        self.assertIn("would go on", refused["error"]["message"]["en"])
+        self.assertEqual(self.agreed(card, self.a, tier="gold")["paid_until"], {"gold": "2027-03-10"})
+
+    def test_a_day_that_an_offline_store_has_counted_as_used_stays_in_the_queue(self):
+        card = self.new_card()
+        self.seen(self.b, card)
+
+        with self.chain.offline(self.b):
+            self.buy(self.a, card)
+            sale = self.buy(self.b, card)
+            first = self.refund(self.b, sale)
+
+        self.assertEqual(self.agreed(card, self.a, self.b, tier="gold")["paid_until"], {"gold": "2027-04-10"})
+        self.assertEqual((first["amount"], self.refund(self.b, sale)["amount"]), (2420, 80))
+        self.assertEqual(self.agreed(card, self.a, self.b, tier="gold")["paid_until"], {"gold": "2027-04-09"})
 
     def test_a_quote_and_a_sale_by_stored_value_cost_the_price_without_promotions(self):
         card = self.new_card(pin="481516")
@@ -207,7 +384,7 @@ class OneDay(MembershipsCase):
         plain = {"name": "plain", "account_types": [{"name": "default"}]}
 
         refusals = [self.publish(rules) for rules in (
-            {**RULES, "tiers": RULES["tiers"][:2]}, {**plain, "tiers": [{"name": "platinum"}]}, plain,
+            {**RULES, "tiers": RULES["tiers"][:2], "prices": []}, {**plain, "tiers": [{"name": "platinum"}]}, plain,
             {**plain, "tiers": [{"name": "gold", "reach": {"purchase_days": 9, "days": 7}}]})]
 
         for refusal, expected in zip(refusals, (
@@ -225,7 +402,8 @@ class OneDay(MembershipsCase):
         self.change(self.a, "merge", card_no=gone, into_card_no=stays)
 
         self.assertEqual(self.agreed(stays, self.a, tier="gold")["paid_until"], {"gold": "2027-05-10"})
-        self.refund(self.a, sale, amount=2500)
+        wait_until(lambda: self.in_month(sale, "2027-03") == ["2027-04-10", "2027-05-10", "2500"])
+        self.assertEqual(self.refund(self.b, sale)["amount"], 2500)
         self.assertEqual(self.agreed(stays, self.a, tier="gold")["paid_until"], {"gold": "2027-04-09"})
         export = self.hq(f"accounts/{self.account(stays)}/member/export")
         self.assertCountEqual([m["refunded"] for m in export["memberships"]], [0, 2500])
@@ -256,15 +434,19 @@ class Failures(MembershipsCase):
         card = self.new_card()
         refund = self.refund(self.a, self.buy(self.a, card))
         self.call(self.a, f"orders/{refund['order_no']}/cancel", 200, verb="refund")
+        self.take({"card_no": self.number(), "store": "0101", "principal": 100, "tier": "gold",
+                   "tier_until": "2027-06-30"})
         self.chain.wait_booked()
-        tables = ("membership", "membership_refund")
+        tables = ("membership", "membership_refund", "membership_imported")
         self.chain.sql("; ".join(f"CREATE TABLE trib.saved_{x} AS TABLE trib.{x}" for x in tables))
-        self.addCleanup(self.chain.sql, "DROP TABLE trib.saved_membership, trib.saved_membership_refund")
+        self.addCleanup(self.chain.sql, "; ".join(f"DROP TABLE trib.saved_{x}" for x in tables))
 
         for change in ("UPDATE trib.membership SET last_day = last_day + 365",
                        "UPDATE trib.membership SET posting_day = posting_day - 31",
                        "UPDATE trib.membership SET seq = seq + 1000",
                        "DELETE FROM trib.membership",
+                       "UPDATE trib.membership_imported SET first_day = first_day - 1",
+                       "DELETE FROM trib.membership_imported",
                        "UPDATE trib.membership_refund SET amount = 1 WHERE amount > 0",
                        "DELETE FROM trib.membership_refund WHERE amount < 0",
                        "INSERT INTO trib.membership_refund SELECT store, incarnation, seq + 1000, business_day,"
@@ -294,13 +476,36 @@ class Failures(MembershipsCase):
         first, _ = self.buy(self.a, card), self.buy(self.a, card)
         self.refund(self.b, first)
         before = self.agreed(card, self.a, self.b, tier="gold")
+        row = {"card_no": self.number(), "store": "0101", "principal": 100, "tier": "gold"}
+        self.take({**row, "tier_until": "2027-05-31"}, store="0102")
+        self.take({**row, "tier_until": "2027-06-30"})
+        self.sell(self.a, row["card_no"], 1)
+        self.chain.wait_booked()
 
         self.chain.restore(dump)
         self.chain.wait_books()
         self.chain.wait_in_books()
 
         self.assertEqual(self.agreed(card, self.a, self.b, tier="gold")["memberships"], before["memberships"])
-        self.assertEqual([m["last_day"] for m in before["memberships"]], ["2027-03-10", "2027-05-09"])
+        self.assertEqual([m["last_day"] for m in before["memberships"]], ["2027-03-10", "2027-04-09"])
+        self.assertEqual(self.agreed(row["card_no"], self.a, tier="gold")["paid_until"], {"gold": "2027-06-30"})
+
+    def test_a_lost_hosts_second_refund_costs_the_seller_nothing(self):
+        lost, (before,) = self.chain.add_store("9002", 1), self.revenue("0101")
+        sale = self.buy(self.a, self.new_card())
+        self.wait_for(self.a)
+        self.refund(lost, sale, amount=100)
+        self.cut(lost)
+        self.refund(lost, sale, amount=1000)
+        self.chain.replace("9002")
+        self.refund(self.a, sale, amount=1000)
+        self.wait_for(self.a)
+
+        self.chain.heal(lost)
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM book.trial_balance"
+                                          " WHERE ledger_account LIKE 'chain_loss%' AND debit = 1000"))
+
+        self.assertEqual(self.revenue("0101", "9002"), [before + 1400, 0])
 
     def test_a_lost_hosts_month_joins_the_queue_when_it_comes_back(self):
         old, card = self.chain.add_store("9001", 1), self.number()
@@ -333,7 +538,7 @@ class Calendar(MembershipsCase):
     def play(self, saw):
         a, b = self.a, self.b
         self.chain.tribctl("store", "set", "0102", "--cutoff", "02:00", *REASON)
-        card = {name: self.new_card() for name in "c4 d1 d2 d3 d4 d6 d7 d8 d10 often refunded".split()}
+        card = {name: self.new_card() for name in "c4 d1 d2 d3 d4 d6 d7 d8 d10 lower often refunded".split()}
         saw["d2"] = [period(self.buy(a, card["d2"], "gold-quarter")) for _ in range(2)]
         for membership in self.seen(a, card["d2"])["memberships"]:  # so that they are in no month's figures
             self.refund(a, membership, amount=7000)
@@ -357,6 +562,8 @@ class Calendar(MembershipsCase):
         self.turn_to("2027-03-10")
         sales = {name: self.buy(a, card[name]) for name in ("d6", "d7", "d8")}
         self.buy(a, card["d10"], "platinum-month")
+        self.buy(a, card["lower"])
+        self.hq(f"accounts/{self.account(card['lower'])}/tier", tier="platinum", until="2027-12-31")
         self.visit(card["often"], card["often"], card["often"], card["refunded"])
 
         self.turn_to("2027-03-20")
@@ -376,6 +583,7 @@ class Calendar(MembershipsCase):
         self.turn_to("2027-04-09")
         saw["d8"] = self.refund(a, sales["d8"], "refund_exceeds_sale")["error"]
         saw["d10"] = [self.agreed(card["d10"], a, tier="platinum")]
+        saw["lower"] = [self.agreed(card["lower"], a, tier="platinum")["other_tiers"], self.tea(a, card["lower"])]
         self.visit(card["refunded"], card["often"])
         saw["purchase_days"] += [self.agreed(card["often"], a, tier="regular")["tier"],
                                  self.agreed(card["refunded"], a, tier=None)["tier"]]
@@ -383,6 +591,8 @@ class Calendar(MembershipsCase):
         self.turn_to("2027-04-10")
         saw["d10"].append(self.agreed(card["d10"], a, tier="gold"))
         self.agreed(card["d8"], a, tier=None)
+        wait_until(lambda: "other_tiers" not in self.seen(a, card["lower"]))
+        saw["lower"].append(self.tea(a, card["lower"]))
         saw["c4"] = self.refund(a, year)
 
         self.turn_to("2028-02-29")
@@ -425,6 +635,9 @@ class Calendar(MembershipsCase):
     def test_d10_the_highest_paid_tier_holds(self):
         self.assertEqual([(account["tier"], account["tier_until"]) for account in self.saw["d10"]],
                          [("platinum", "2027-04-09"), ("gold", "2027-12-31")])
+
+    def test_a_paid_tier_below_a_given_one_holds_until_its_own_last_day(self):
+        self.assertEqual(self.saw["lower"], [["gold"], 8900, 9900])
 
     def test_d11_a_year_is_revenue_at_once_and_is_deferred(self):
         txn, (march,), today, (result, vouchers) = self.saw["d11"]
@@ -483,31 +696,41 @@ class ClosedMonth(MembershipsCase):
         late.append(self.buy(self.a, self.new_card(), "gold-quarter"))
         exception, = wait_until(lambda: self.chain.sql("SELECT id FROM book.exception WHERE kind = 'quarantined'"))[0]
         self.chain.sql("ALTER TABLE trib.membership DROP CONSTRAINT injected")
+        queued = self.new_card()
+        mistake, first, second = (self.buy(self.a, queued) for _ in range(3))
+        self.refund(self.a, mistake, amount=2500)
+        self.wait_for(self.a)
+        wait_queued(self.chain)
         self.turn_to("2027-04-03", offline=(away, lost))
         proposal = approvers.run("lin", "period", "close", "2027-03", *REASON)[1]
         self.assertEqual(approvers.run("zhao", "proposal", "approve", proposal["id"])[1]["outcome"],
                          {"period": "2027-03"})
         closed = self.march()
 
+        self.refund(self.a, first)  # moves the second period from 04-09 to 04-04
         approvers.decide(exception, "judge_anew")
         self.chain.replace("9002")
         for host in (away, lost):
             self.chain.heal(host)
         self.wait_for(away)
-        wait_until(lambda: self.chain.sql("SELECT count(*) FROM trib.membership") == [["4"]])
+        wait_until(lambda: self.chain.sql("SELECT count(*) FROM trib.membership") == [["7"]])
+        wait_queued(self.chain)
 
         self.assertEqual(self.march(), closed)
-        self.assertEqual(closed[1][0]["unearned"], 112787)  # 344 of 366 days
-        self.assertEqual(  # 0 of 31, 314 of 366, and 40 of 92 days
+        self.assertEqual(sum(x["unearned"] for x in closed[1]), 112787 + 667 + 2500)  # 344 of 366, and 8 of 30 days
+        self.assertEqual(  # 0 of 31, 314 of 366, 40 of 92, and 4 of 31 days
             dict(self.chain.sql("SELECT txn, unearned FROM book.membership WHERE period = '2027-04'")),
-            {early["txn"]: "0", late[0]["txn"]: "0", late[1]["txn"]: "102951", late[2]["txn"]: "3044"})
+            {early["txn"]: "0", late[0]["txn"]: "0", late[1]["txn"]: "102951", late[2]["txn"]: "3044",
+             mistake["txn"]: "0", first["txn"]: "0", second["txn"]: "323"})
         april = self.at_hq("GET", "reports/result?from=2027-04&to=2027-04")["total"]
         self.assertEqual((april["revenue"], april["deferred_revenue"]),
-                         (2500 + 120000 + 7000 - 119673, 102951 + 3044 - 112787))
+                         (2500 + 120000 + 7000 - 119673 - 417, 102951 + 3044 + 323 - 112787 - 667 - 2500))
 
 
 @pytest.mark.slow(seconds=3)
 class LyingHost(HostileCase):
+    n_stores = 3
+
     @classmethod
     def prepare(cls):
         cls.version = publish(cls.chain, {**RULES, "points": [], "memberships": RULES["memberships"][:4] + [
@@ -529,7 +752,39 @@ class LyingHost(HostileCase):
                 membership=m.Membership(**{**honest, **lie})))
         store.book(1)
 
-        self.assertEqual(self.chain.sql("SELECT reason FROM trib.quarantine ORDER BY seq"),
+        self.assertEqual(self.chain.sql(f"SELECT reason FROM trib.quarantine WHERE store = {store.node} ORDER BY seq"),
                          [["mispriced"]] * 4 + [["inconsistent"]] * 3)
-        self.assertEqual(self.chain.sql("SELECT DISTINCT txn FROM book.membership"), [["0101-1-2"]])
+        self.assertEqual(self.chain.sql("SELECT DISTINCT txn FROM book.membership WHERE store = '0101'"),
+                         [["0101-1-2"]])
         self.prove()
+
+    def test_paid_tiers_that_the_account_never_had_are_not_booked(self):
+        store, m = self.take("0102"), entries()
+        store.header = {"rules_version": self.version}
+
+        for n, tiers in enumerate(([], ["gold"], [""], ["gold"] * 65)):
+            store.open(f"7100{n}")
+            store.write(f"7100{n}", sale=m.Sale(list_amount=100, payable=100, paid_tiers=tiers,
+                                                tenders=[m.Tender(type="cash", amount=100)]))
+        store.book(1)
+
+        self.assertEqual(self.quarantined(store), [4, 6, 8])
+
+    def test_false_days_used_neither_take_paid_days_nor_give_refunded_ones(self):
+        store, m = self.take("0103"), entries()
+        store.header = {"rules_version": self.version}
+        first = datetime.date(datetime.date.today().year + 2, 3, 1).toordinal() - datetime.date(1970, 1, 1).toordinal()
+
+        for n, (amount, days_used) in enumerate([(1, 0), (2420, 31), (2500, 31), (2500, None)]):
+            store.open(f"7200{n}")
+            seq = store.write(f"7200{n}", sale=m.Sale(
+                list_amount=2500, payable=2500, tenders=[m.Tender(type="cash", amount=2500)],
+                membership=m.Membership(plan="gold-month", tier="gold", first_day=first, last_day=first + 30)))
+            store.write(f"7200{n}", refund=m.Refund(
+                of_incarnation=1, of_seq=seq, amount=amount, rest=2500 - amount, days_used=days_used,
+                paid_out=[m.Tender(type="cash", amount=amount)]))
+        store.book(1)
+        wait_queued(self.chain)
+
+        self.assertEqual(self.chain.sql("SELECT last_day - first_day + 1 FROM trib.membership_now WHERE refunded > 0"
+                                        " ORDER BY seq"), [["31"], ["1"], ["0"], ["0"]])

@@ -73,6 +73,22 @@ class AtTheSeller(CancelCase):
 
         self.assertEqual(self.debts_since(before), {("0101", "0102"): 1341})
 
+    def test_a_use_that_another_store_refunds_leaves_the_serving_store_neither_revenue_nor_cost(self):
+        def figures():
+            debts = self.debts()
+            return debts["0101", "0102"] - debts["0102", "0101"], self.chain.sql(
+                "SELECT entity, sum(revenue), sum(promotion_cost), sum(taxable) FROM book.result GROUP BY 1 ORDER BY 1")
+        card, sold, _ = self.after_k2()
+        before, use = figures(), self.use(self.b, card)
+        self.chain.wait_booked()
+
+        self.refund(self.a, use)
+        refunded = figures()
+        self.refund(self.a, sold, card_no=card, cause="customer")
+
+        self.assertEqual(refunded, before)
+        self.assertEqual(figures()[0] - before[0], 1341)  # the discount of the first use
+
     def test_k7_after_ten_uses_the_customer_gets_nothing_and_owes_nothing(self):
         for cause, amount in (("customer", 0), ("merchant", 13317)):
             (here, sold), (there, other) = self.bought(), self.bought()

@@ -6,6 +6,7 @@ import unittest
 
 import pytest
 
+from approvers import Approvers
 from cards_case import Cards
 from clock_host import HAS_FAKETIME
 from dated_chain import DatedChain
@@ -226,6 +227,19 @@ class OfflineAndBooks(PackagesCase):
 
         self.assertNotEqual(status, 0, output)
         self.assertIn(sold["lot"], output)
+
+    def test_the_bearer_of_a_packages_discount_owes_it_to_the_store_that_serves(self):
+        def owed_by_hq():
+            self.chain.wait_booked()
+            return int(self.chain.sql("SELECT coalesce(sum(bonus), 0) FROM book.settlement"
+                                      " WHERE (debtor, creditor) = ('HQ', '0101')")[0][0])
+
+        card, _ = self.bought(paid=120000, package="wash")
+        before = owed_by_hq()
+
+        self.use(self.a, card, package="wash")
+
+        self.assertEqual(owed_by_hq() - before, 3000)
 
     def test_an_account_with_a_large_package_is_not_small(self):
         card, _ = self.bought(paid=110000, package="wash")
@@ -520,7 +534,7 @@ class OtherHosts(WantsCase):
 
         money = self.b.verdict(self.b.want("7306", 8000, 500))
         self.b.want(receipt=name, ttl=60000)
-        recall = self.a.next_message("receipt_recall")
+        recall = self.a.next_message("receipt_recall", lambda body: body.receipt.seq == sale)
         self.a.apply()
         self.a.write("7306", receipt_handed_over=entries().ReceiptHandedOver(
             of_incarnation=1, of_seq=sale, refunded=0, recall_seq=recall.seq))
@@ -531,3 +545,28 @@ class OtherHosts(WantsCase):
         self.assertEqual((money.facts.principal, money.facts.bonus), (0, 0))
         self.assertEqual([m for m in self.b.messages if m.HasField("grant")], [])
         self.b.granted(self.b.want("7306", 8000, lot=lot))
+
+    def test_refunded_goods_cost_the_seller_nothing_if_a_host_calls_them_a_service(self):
+        m, store = entries(), self.c
+        self.a.header = store.header = {"rules_version": self.version}
+        self.a.open("7307")
+        sale = self.a.sale("7307", 500)
+        self.a.sync()
+        store.want(receipt=downs().ReceiptName(store="0101", incarnation=1, seq=sale), ttl=60000)
+        recall = self.a.next_message("receipt_recall", lambda body: body.receipt.seq == sale)
+        self.a.apply()
+        self.a.write("7307", receipt_handed_over=m.ReceiptHandedOver(
+            of_incarnation=1, of_seq=sale, refunded=0, recall_seq=recall.seq))
+        self.a.sync()
+        store.next_message("receipt_grant")
+        store.apply()
+        revenue = "SELECT sum(credit - debit) FROM book.trial_balance WHERE ledger_account = 'revenue(0101)'"
+        before = self.chain.sql(revenue)
+
+        store.write("7307", refund=m.Refund(of_node=self.a.node, of_incarnation=1, of_seq=sale, amount=500, rest=0,
+                                            is_service=True, paid_out=[m.Tender(type="cash", amount=500)]))
+        store.sync()
+        (exception,), = self.chain.sql("SELECT id FROM book.exception e WHERE e::text LIKE '%it refunds goods%'")
+        Approvers(self.chain).decide(exception, "write_off", "--to", "receivable")
+
+        self.assertEqual(self.chain.sql(revenue), before)

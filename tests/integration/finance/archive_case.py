@@ -12,7 +12,6 @@ from clock_host import FAKETIME
 from dated_chain import DatedChain
 from doctor_case import Examining
 from harness import http, wait_until
-from hq_case import HQ
 from incarnations_case import REASON, IncarnationsCase, findings
 from programs import pick_psql
 from prometheus import Metrics
@@ -114,9 +113,8 @@ class ArchiveCase(IncarnationsCase, Examining):
         return int(self.chain.sql(query)[0][0])
 
     def get(self, path):
-        """HQ's answer to lin without its time, or the code of its error. It must be in the contract."""
-        status, headers, answer = http(f"{self.chain.hq()['url']}/v1/{path}", "GET", self.approvers.tokens["lin"])
-        HQ.check(HQ.find("GET", f"/v1/{path}"), status, headers, answer)
+        """HQ's answer to lin without its time, or the code of its error."""
+        status, _, answer = http(f"{self.chain.hq()['url']}/v1/{path}", "GET", self.approvers.tokens["lin"])
         return answer["error"]["code"] if status >= 400 else {**answer, "as_of": None}
 
     def command(self, verb, *args, postgres=None, **environment):

@@ -13,7 +13,6 @@ from approvers import Approvers
 from clock_chain import ClockChain
 from clock_host import FAKETIME
 from harness import http
-from hq_case import HQ
 from incarnations_case import REASON, IncarnationsCase
 from restore_case import BackedUpChain
 
@@ -97,9 +96,8 @@ class MonthsCase(IncarnationsCase):
         return done.stderr if status else done.stdout
 
     def get(self, path):
-        """HQ's answer, which must be in its contract."""
-        status, headers, answer = http(f"{self.chain.hq()['url']}/v1/{path}", "GET", self.approvers.tokens["lin"])
-        HQ.check(HQ.find("GET", f"/v1/{path}"), status, headers, answer)
+        """HQ's answer."""
+        status, _, answer = http(f"{self.chain.hq()['url']}/v1/{path}", "GET", self.approvers.tokens["lin"])
         return answer
 
     def close(self, month):

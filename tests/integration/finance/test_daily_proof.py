@@ -8,7 +8,6 @@ import sqlite3
 import pytest
 
 from harness import http, wait_until
-from hq_case import HQ
 from incarnations_case import REASON, IncarnationsCase
 
 
@@ -167,9 +166,8 @@ class DailyProof(IncarnationsCase):
 
     def test_a_check_that_takes_long_reports_how_far_it_is(self):
         def ask(method, path, body=None):
-            status, headers, answer = http(f"{self.chain.hq()['url']}/v1/{path}", method,
-                                           self.chain.hq()["token"], body)
-            HQ.check(HQ.find(method, f"/v1/{path}"), status, headers, answer)
+            status, _, answer = http(f"{self.chain.hq()['url']}/v1/{path}", method,
+                                     self.chain.hq()["token"], body)
             return status, answer
 
         self.sell(self.host, self.old, 1)

@@ -3,13 +3,13 @@
 import concurrent.futures
 import contextlib
 import itertools
-import sqlite3
 import subprocess
 import unittest
 from unittest import mock
 
 import pytest
 
+import outputs
 from approvers import Approvers
 from harness import TOP, Chain, http, pick_psql, wait_until
 from hostile import NOW_MS, HostileCase
@@ -75,7 +75,7 @@ class Store(unittest.TestCase):
         with self.wrong_constraint(7000):
             self.post("sales", card_no="6001", amount=3000)
         chain.kill(host)
-        with contextlib.closing(sqlite3.connect(host["data"] + "/journal.db")) as db, db:
+        with contextlib.closing(outputs.database(host["data"] + "/journal.db")) as db, db:
             db.execute("update slice set principal = 9000 where principal = 7000")
         chain.start(host)
         self.post("sales", card_no="6001", amount=9000)

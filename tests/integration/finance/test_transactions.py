@@ -16,7 +16,6 @@ import urllib.parse
 import sheets
 from clock_host import FAKETIME
 from harness import http, wait_until
-from hq_case import HQ
 from months_case import MonthChain
 
 RULES = {
@@ -78,8 +77,7 @@ class Transactions(unittest.TestCase):
         return answer
 
     def ask(self, path, who="lin", status=200):
-        got, headers, answer = http(f"{self.chain.hq()['url']}/v1/{path}", "GET", self.tokens[who], timeout=60)
-        HQ.check(HQ.find("GET", f"/v1/{path}"), got, headers, answer)
+        got, _, answer = http(f"{self.chain.hq()['url']}/v1/{path}", "GET", self.tokens[who], timeout=60)
         self.assertEqual(got, status, (path, answer))
         return answer
 

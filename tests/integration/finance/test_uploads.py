@@ -69,6 +69,13 @@ class Uploads(BillCase):
         self.assertIn("The file, line 3: the mapping has its 交易类型 neither", errors[0]["message"]["en"])
         self.assertIn("文件第 3 行：此行的“交易类型”不在映射文件", errors[0]["message"]["zh"])
         self.assertIn("The mapping: ", errors[1]["message"]["en"])
+
+    def test_the_child_names_a_wrong_field_in_both_languages(self):
+        for field, wrong in (("file", "?"), ("day", "2026-02-30"), ("merchant", "1" * 65), ("channel", 7)):
+            status, answer = self.ask("bill-files", {"channel": "wechat", "file": "", field: wrong})
+
+            self.assertEqual((status, answer["error"]["param"]), (400, field))
+            self.assertEqual([answer["error"][name].isascii() for name in ("detail", "detail_zh")], [True, False])
         self.assertEqual(self.ask("till-lists", {"file": "?"})[1]["error"]["param"], "file")
 
     @pytest.mark.slow(seconds=6)

@@ -63,7 +63,8 @@ class Trade:
         return top_up
 
     def cancel_top_up(self, till, top_up):
-        answer = till[1](f"orders/{top_up.answer['order_no']}/cancel", verb="top_up", operator="boss")
+        answer = till[1](f"orders/{top_up.answer['order_no']}/cancel", verb="top_up", card_no=top_up.card,
+                         operator="boss")
         self.note("top_up", till[0], answer, tender=top_up.tender, orders=-1, amount=-top_up.paid,
                   bonus=-top_up.answer["gives"]["bonus"])
         self.value(top_up.card, answer, "top_ups", top_up.answer["gives"], -1)

@@ -101,6 +101,7 @@ class Contract:
                 if method in item:
                     op = Operation(self, path, method, item[method])
                     self.operations[op.name] = op
+        self._plain_first = sorted(self.operations.values(), key=lambda op: op.path.count("{"))
 
     def resolve(self, value):
         """The value itself, or what its $ref means."""
@@ -123,7 +124,7 @@ class Contract:
     def find(self, method, target):
         """The operation for a request's method and target; addresses without parameters first."""
         path = target.split("?")[0]
-        for op in sorted(self.operations.values(), key=lambda o: o.path.count("{")):
+        for op in self._plain_first:
             if op.method == method and op.pattern.fullmatch(path):
                 return op
         raise Broken(f"the contract has no {method} {path}")

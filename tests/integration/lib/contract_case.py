@@ -46,8 +46,14 @@ ELSEWHERE = {
     **{(operation, "hq_unreachable"): ("tests/integration/page/test_online_memberships.py",
                                        "test_each_refusal_has_its_code_and_leaves_the_order_number_free")
        for operation in ("sell", "quote")},
+    **{(operation, code): ("tests/integration/page/test_page_cancellations.py", test)
+       for operation in ("refund", "quoteRefund")
+       for code, test in (("limit_exceeded", "test_the_store_credit_must_fit_under_balance_max"),
+                          ("hq_unreachable", "test_online_makes_no_store_credit_without_hq"))},
     ("sell", "points_short"): ("tests/integration/rules/test_prices.py",
                                "test_points_that_pay_must_be_there_and_need_the_pin"),
+    ("openCard", "forbidden"): ("tests/integration/counter/test_counter_rights.py",
+                                "test_only_a_manager_opens_a_card_of_another_type"),
     "uses_short": ("tests/integration/entitlements/test_packages.py",
                    "test_k3_an_offline_store_serves_twelve_uses_pro_rata_and_no_more"),
     "package_expired": ("tests/integration/entitlements/test_packages.py",

@@ -34,11 +34,12 @@ text.is_quiet = True
 ChainError = text.ChainError  # for the tests, which import it from here
 BUILD = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build"))
 DATA = os.path.join(os.path.dirname(TOP), "shared/data")
+WORDS = json.loads(pathlib.Path(TOP, "api/words.json").read_text("utf-8"))  # {kind: {code: [Chinese, English]}}
 # A test does in seconds what a store does in days, and an alert may open long after its cause. So a test chain lifts
 # these quotas, unless it has `default_quotas`. The others stay in force.
 LIFTED_QUOTAS = ("fetched_own", "fetched_points", "issued", "paid_out", "points_earned", "points_debt", "subsidies",
                  "small_changes", "revived", "awards", "member_records", "member_lookups", "failed_sign_ins", "misses",
-                 "cancelled_packages", "online_refunds", "coupons")
+                 "cancelled_packages", "online_refunds", "coupons", "unverifiable", "rewards")
 # In one snapshot: the names of HQ's jobs that are due, and how far each active host's logs have come. Messages for a
 # store without a host are not due, because they wait for its next host.
 PROGRESS = """
@@ -48,7 +49,6 @@ PROGRESS = """
         SELECT 'settings' FROM active WHERE announced_kinds IS NULL
         UNION SELECT 'facts' FROM trib.facts_due JOIN active USING (store)
         UNION SELECT 'news of members' FROM trib.member_due JOIN active USING (store)
-        UNION SELECT 'prefunding' FROM trib.prefund_due JOIN active USING (store)
         UNION SELECT 'card decisions' FROM trib.card_due
         UNION SELECT 'recovered card decisions' FROM trib.card_redo_ready
         UNION SELECT 'tier review' FROM trib.tier_review WHERE asked <> '' AND (
@@ -57,6 +57,11 @@ PROGRESS = """
     )
     SELECT json_build_object(
         'due', ARRAY(TABLE due),
+        'are_usual_stores_due', (SELECT booking < (SELECT max(no) FROM trib.booking WHERE store > 0)
+                                 FROM trib.refill_cursor),
+        'refills', ARRAY(SELECT code FROM active WHERE EXISTS (
+            SELECT FROM trib.refill_due d
+            WHERE d.store = active.store AND (is_import OR (SELECT trib.refill_quota_left(active.store) > 0)))),
         'regions', ARRAY(SELECT region FROM trib.region WHERE enroll_endpoint IS NOT NULL),
         'hosts', (SELECT json_object_agg(code, ARRAY[booked_seq, down_seq, down_applied]) FROM active))"""
 
@@ -142,16 +147,27 @@ class Chain(cluster.Chain):
     """A chain in a folder of its own, which is stopped and removed at the end of the `with`.
 
     Its database is a copy of the run's template. With `own_cluster`, the chain runs `initdb` and the migrations.
-    With `default_quotas`, it does not lift LIFTED_QUOTAS."""
+    With `default_quotas`, it does not lift LIFTED_QUOTAS.
+
+    Most tests arrange who holds a card's value, and a job that moved it seconds later would make them depend on timing.
+    So HQ's job for usual stores waits a day, unless the chain has `refills`. That is the default outside the suite."""
 
     is_on_disk = False  # for a test that needs the true duration of fsync
 
-    def __init__(self, stores=3, regions=1, rules=None, own_cluster=False, default_quotas=False, **store_settings):
+    def __init__(self, stores=3, regions=1, rules=None, own_cluster=False, default_quotas=False, refills=None,
+                 **store_settings):
         super().__init__(scratch_dir(self.is_on_disk))
         self.store_settings = store_settings
         self.shape = (stores, regions, rules)
         self.own_cluster = own_cluster
         self.default_quotas = default_quotas
+        self.has_refills = "TRIB_TEST_RUN" not in os.environ if refills is None else refills
+
+    def _new_hq(self, name, postgres):
+        hq = super()._new_hq(name, postgres)
+        if not self.has_refills:
+            hq["settings"]["refill_delay_s"] = 86400
+        return hq
 
     def _start_postgres(self):
         if not self.own_cluster:
@@ -353,6 +369,8 @@ class Chain(cluster.Chain):
             yield f"HQ reports {hq}"
             return
         yield from (f"HQ's job is due: {job}" for job in progress["due"])
+        if self.has_refills and progress["are_usual_stores_due"]:
+            yield "HQ's job is due: usual stores"
         for relay in [self.relay(host["region"]) for host in hosts] or self.state["relays"]:
             if (self.health(relay) or {}).get("uplink") != "open" or relay["region"] not in progress["regions"]:
                 yield f"{relay['name']} has no link to HQ"
@@ -365,6 +383,8 @@ class Chain(cluster.Chain):
                 yield f"{name} reports {health['seq']}, and HQ has booked {booked} entries"
             elif not sent == applied == health["down_seq"]:
                 yield f"{name} has applied {health['down_seq']} of {sent} messages, and HQ has recorded {applied}"
+            elif host["store"] in progress["refills"]:
+                yield f"a refill of {name} is due"
             elif health["rules_version"] < hq["rules_version"]:
                 yield f"{name} runs version {health['rules_version']} of the rules"
         if with_reports and self.sql("SELECT 1 FROM trib.report_backlog"):

@@ -1,7 +1,8 @@
-"""An HQ with dual approval switched on. Each call is checked against api/hq.json."""
+"""HQ's contract, api/hq.json; and an HQ with dual approval switched on."""
 
 import json
 import os
+import re
 import subprocess
 import time
 import unittest
@@ -25,14 +26,24 @@ class HqContract(Contract):
 
     formats = None
 
-    def check(self, op, status, headers, value):
-        responses = self.closed["paths"][op.path][op.method.lower()]["responses"]
-        response = self.resolve(responses.get(str(status)) or responses[f"{status // 100}XX"])
-        if isinstance(value, bytes) and headers["Content-Type"] in response["content"]:
-            return
-        wrong = self.errors(response["content"]["application/json"]["schema"], value)
-        if wrong:
-            raise Broken(f"{op.name}: {status} {json.dumps(value)[:600]}\n" + "\n".join(wrong))
+    def answer_errors(self, method, target, status, content_type, text):
+        """The errors of an answer as web.record_hq_answer() keeps it: a set of lines. Items of a list have no index."""
+        try:
+            op = self.find(method, target)
+            name, responses = op.name, self.closed["paths"][op.path][method.lower()]["responses"]
+        except Broken:
+            name, responses = "an unknown call", {"4XX": {"$ref": "#/components/responses/Refused"}}
+        response = self.resolve(responses.get(str(status)) or responses.get(f"{status // 100}XX", {}))
+        if content_type not in response.get("content", {}):
+            return {f"{name}: the contract has no answer {status} of the type {content_type}"}
+        if text is None:
+            return set()
+        try:
+            value = json.loads(text)
+        except ValueError:
+            return {f"{name}: the answer is not JSON"}
+        return {f"{name}: " + re.sub(r"\.\d+(?=[.:])", "[]", line)[:600]
+                for line in self.errors(response["content"][content_type]["schema"], value)}
 
 
 HQ = HqContract(os.path.join(TOP, "api/hq.json"))
@@ -88,9 +99,8 @@ class HqCase(Numbered, unittest.TestCase):
     def ask(cls, who, call, body=None, headers=None):
         """Make a call such as "GET stores"; returns (status or an error's code, answer). who may be a token."""
         method, path = call.replace(" ", " /v1/").split()
-        status, got, answer = http(cls.chain.hq()["url"] + path, method, cls.tokens.get(who, who), body, headers, 120)
+        status, _, answer = http(cls.chain.hq()["url"] + path, method, cls.tokens.get(who, who), body, headers, 120)
         op = HQ.find(method, path)
-        HQ.check(op, status, got, answer)
         if status < 300 and body and HQ.request_errors(op, body):
             raise Broken(f"{op.name}: {HQ.request_errors(op, body)}")
         return answer["error"]["code"] if status >= 400 else status, answer
@@ -150,11 +160,12 @@ class HqCase(Numbered, unittest.TestCase):
         self.ask_and_approve(who, f"POST stores/{code}/enroll", {"region": 1, **WHY})
         return self.chain.add_store(code, 1)["store"]
 
-    def card(self, store="0101", paid=1000):
+    @classmethod
+    def card(cls, store="0101", paid=1000):
         """(number, account, its top-up's txn) of a new card, which is booked."""
-        card = f"6000{next(self.numbers):06d}"
-        account = self.chain.till(store, "POST", "/v1/cards", {"card_no": card})[2]["account"]
-        top_up = self.chain.till(store, "POST", "/v1/top-ups",
+        card = f"6000{next(cls.numbers):06d}"
+        account = cls.chain.till(store, "POST", "/v1/cards", {"card_no": card})[2]["account"]
+        top_up = cls.chain.till(store, "POST", "/v1/top-ups",
                                  {"card_no": card, "order_no": card, "paid": paid, "tender": "cash"})[2]
-        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM book.journal_entry WHERE order_no = '{card}'"))
+        wait_until(lambda: cls.chain.sql(f"SELECT 1 FROM book.journal_entry WHERE order_no = '{card}'"))
         return card, account, top_up["txn"]

@@ -2,10 +2,10 @@
 and ends with books that are proven and with exactly the exceptions that it expects."""
 
 import contextlib
-import sqlite3
 import time
 import unittest
 
+import outputs
 from contract_case import CONTRACT
 from harness import Chain, Numbered, http, wait_until
 
@@ -89,7 +89,7 @@ class IncarnationsCase(Numbered, unittest.TestCase):
     def journal(self, host):
         """The database of the host, which is stopped meanwhile."""
         self.chain.kill(host)
-        with contextlib.closing(sqlite3.connect(host["data"] + "/journal.db")) as db, db:
+        with contextlib.closing(outputs.database(host["data"] + "/journal.db")) as db, db:
             yield db
         self.chain.start(host)
 

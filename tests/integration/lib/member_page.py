@@ -45,12 +45,12 @@ class Page(collections.namedtuple("Page", "status path headers html")):
 
 class Visitor:
     """Keeps cookies and the last CSRF token, and follows redirects within the page. It reads English, and comes
-    through a proxy from an address of its own."""
+    through a proxy from a network of its own."""
 
     def __init__(self, url, **headers):
         n = next(ADDRESSES)
         self.url, self.cookies, self.csrf = url, {}, None
-        self.headers = {"Accept-Language": "en", "X-Forwarded-For": f"10.{n >> 16}.{n >> 8 & 255}.{n & 255}", **headers}
+        self.headers = {"Accept-Language": "en", "X-Forwarded-For": f"10.{n >> 8 & 255}.{n & 255}.1", **headers}
 
     def connect(self):
         return http.client.HTTPConnection(urllib.parse.urlsplit(self.url).netloc, timeout=120)

@@ -25,6 +25,13 @@ def publish(chain, rules):
     return version
 
 
+def wait_queued(chain):
+    """Wait until SQL has the queues of all booked memberships. wait_reviewed() may take a minute longer, because an
+    entry of HQ's own does not wake the tier review."""
+    wait_until(lambda: not chain.sql("SELECT 1 FROM trib.tier_top_up UNION SELECT 1 FROM trib.tier_review_due"),
+               60, "the memberships' tier review")
+
+
 def wait_reviewed(chain, bound=60):
     """Wait until the tier review has seen all that is booked."""
     wait_until(lambda: chain.sql(

@@ -42,9 +42,9 @@ class TillCase(Case):
             card.top_up(paid)
         return card
 
-    def cancel(self, order_no, verb, key=None, lane=None):
+    def cancel(self, order_no, verb, key=None, lane=None, **proof):
         """The answer to a cancel."""
-        return (lane or self.lane).post(f"/v1/orders/{order_no}/cancel", {"verb": verb}, key)
+        return (lane or self.lane).post(f"/v1/orders/{order_no}/cancel", {"verb": verb, **proof}, key)
 
     def cancelled(self, order_no, verb, key=None):
         """The body of a cancel that succeeds for the first time."""

@@ -24,7 +24,8 @@ exec "$@"
 
 
 class Names:
-    """Answers for the names in `hosts`, {name: address}, on a loopback address of its own."""
+    """Answers for the names in `hosts`, {name: address}, on a loopback address of its own. Spaces separate several
+    addresses of one family."""
 
     def __init__(self, case, folder, hosts):
         if os.geteuid() != 0:
@@ -90,10 +91,10 @@ class Names:
         family, kind = (socket.AF_INET6, AAAA) if ":" in (address or "") else (socket.AF_INET, A)
         has_one = address is not None and struct.unpack("!H", query[end - 4:end - 2])[0] == kind
         flags = 0x8180 | (0 if address else NO_SUCH_NAME)
-        data = socket.inet_pton(family, address or "0.0.0.0")
-        record = b"\xc0\x0c" + struct.pack("!HHIH", kind, 1, 0, len(data)) + data
-        self.socket.sendto(query[:2] + struct.pack("!HHHHH", flags, 1, has_one, 0, 0) +
-                           query[12:end] + (record if has_one else b""), sender)
+        found = [socket.inet_pton(family, one) for one in address.split()] if has_one else []
+        records = [b"\xc0\x0c" + struct.pack("!HHIH", kind, 1, 0, len(data)) + data for data in found]
+        self.socket.sendto(query[:2] + struct.pack("!HHHHH", flags, 1, len(records), 0, 0) +
+                           query[12:end] + b"".join(records), sender)
 
     def stop_answering(self):
         """Answer nothing until speak()."""

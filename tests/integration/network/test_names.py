@@ -1,9 +1,10 @@
-"""No daemon blocks while it looks up a host's name."""
+"""No daemon blocks while it looks up a host's name, and each address of a name is tried."""
 
 import os
 import random
 import shutil
 import signal
+import socket
 import subprocess
 import unittest
 
@@ -91,6 +92,19 @@ class Stores(unittest.TestCase):
         self.assertEqual(store.stop(), 0)  # within seconds; the look-up would take minutes
         store.start()
         self.assertEqual(store.verified(), 2)
+
+    def test_a_store_tries_the_second_address_if_the_first_is_down(self):
+        folder = scratch_dir()
+        self.addCleanup(shutil.rmtree, folder)
+        names = Names(self, folder, {"relay.test": "127.0.0.2 127.0.0.3"})
+        second = self.enterContext(socket.create_server(("127.0.0.3", 0)))
+        second.settimeout(60)
+
+        store = Store(f"relay = relay.test:{second.getsockname()[1]}\n", before=names.command([]))
+        self.addCleanup(store.close)
+
+        with second.accept()[0] as link:
+            self.assertEqual(link.recv(1), b"\xff")  # ZeroMQ's greeting
 
 
 class Uplink(RelayCase):

@@ -177,7 +177,7 @@ class Limits(Examining):
             self.assertEqual(self.post("stores/A/enroll", region=1), "chain_full")
             self.assertIn("node numbers", self.answer["error"]["message"]["en"])
             self.assertEqual(self.post(f"accounts/{account}/adjust", principal=100), 202)
-            wait_until(lambda: chain.sql("SELECT 1 FROM trib.proposal p WHERE p::text LIKE '%no numbers left%'"))
+            wait_until(lambda: chain.sql("SELECT 1 FROM trib.proposal p WHERE p::text LIKE '%lot_numbers_used_up%'"))
 
     def test_a_store_has_at_most_1023_hosts(self):
         with Chain(stores=1, regions=1) as self.chain:

@@ -3,11 +3,14 @@
 import glob
 import json
 import os
+import pathlib
 import re
 import shutil
+import signal
 import socket
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 import unittest
@@ -17,6 +20,7 @@ import pytest
 import harness
 from harness import TOP, processes_of, program, scratch_dir, wait_until
 from ports import keep_port
+from process import Process, end
 from proxies import Proxy
 
 CHAIN = os.path.join(TOP, "deploy/chain")
@@ -278,6 +282,25 @@ class Lifecycle(unittest.TestCase):
         os.rename(self.dir, away)
         self.run_chain("down")
         wait_until(lambda: processes_of(self.dir) == [], 60, "nothing runs on, which")
+
+
+class Processes(unittest.TestCase):
+    def test_a_process_runs_until_its_last_thread_has_ended(self):
+        """A killed daemon is in this state for a moment, and still has its ports."""
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        daemon = Process(f"{folder}/record")
+        pid = daemon.spawn([sys.executable, "-c", "import ctypes, signal, threading\n"
+                            "threading.Thread(target=signal.pause).start()\n"
+                            "signal.alarm(300)\n"
+                            "ctypes.CDLL(None).pthread_exit(None)"], f"{folder}/log")
+        self.addCleanup(end, [daemon], signal.SIGKILL, 60)
+
+        wait_until(lambda: ") Z " in pathlib.Path(f"/proc/{pid}/stat").read_text())
+
+        self.assertEqual(daemon.pid, pid)
+        os.kill(pid, signal.SIGKILL)
+        wait_until(lambda: daemon.pid is None)
+        daemon.reap()
 
 
 class Echo:

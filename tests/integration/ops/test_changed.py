@@ -58,7 +58,7 @@ class Chosen(unittest.TestCase):
         self.assertNotIn("test_store", integration)
 
     def test_sql_breaks_the_tests_that_run_it(self):
-        for file in ("hq/io/api/finance/days.sql", "hq/io/db/fragments.sql", "schema/10_base.sql"):
+        for file in ("hq/api/finance/days.sql", "hq/io/db/fragments.sql", "schema/10_base.sql"):
             with self.subTest(file=file):
                 self.assertLessEqual({"test_days", "test_statements"}, self.chosen(file)[1])
 

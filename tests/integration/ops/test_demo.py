@@ -32,7 +32,7 @@ class ForScripts(unittest.TestCase):
         texts = [text.text for text in xml.etree.ElementTree.fromstring(svg).iter(
             "{http://www.w3.org/2000/svg}text")]
         self.assertEqual(svg.count("://"), 1)  # the name space
-        self.assertEqual(texts.count("Tributary"), 17)
+        self.assertEqual(texts.count("Tributary"), 18)
         self.assertIn("down", texts)
         self.assertIn("offline", texts)
 
@@ -52,6 +52,7 @@ class ForScripts(unittest.TestCase):
         self.assertGreaterEqual(min(result["cuts"], result["kills"]), 1)
         self.assertEqual((result["difference"], result["seed"], result["seconds"]), (0, 7, 5))
         for reported in ("keep selling", "refuses. “The balance available in this store", "kill -9",
+                         "A regular of 0201 pays 30.00 there, offline, with money that was topped up in 0101",
                          "sells again", "is online again", "In use in 4 of 4 stores", "has 550.00",
                          "gold member", "member price 108.00, 20.00 off, and the till takes 88.00",
                          "member price 100.00, 30.00 off, and the till takes 70.00",

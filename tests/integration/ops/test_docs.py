@@ -22,6 +22,9 @@ import pages
 from harness import BUILD, TOP, cluster, processes_of, scratch_dir, wait_until
 from machine import Machine
 
+# Swagger UI renders only the visible part of a long list.
+SCROLL_TO = "return document.querySelector(arguments[0]) ?? window.scrollBy(0, 300)"
+
 # Commands that cannot run here unchanged, what runs instead, and why.
 STAND_INS = {
     "deploy/demo": ("deploy/demo --seconds 8", "the same story, but faster"),
@@ -162,8 +165,21 @@ class Site(unittest.TestCase):
         cls.site = cls.dir / "site"
         built = subprocess.run([os.path.join(TOP, "deploy/site"), "build", "-d", cls.site], capture_output=True,
                                text=True, stdin=subprocess.DEVNULL, check=False)
+        if "npm could not fetch" in built.stderr and not os.environ.get("CI"):
+            raise unittest.SkipTest("npm could not fetch the renderer of the reference pages")
         assert built.returncode == 0, built.stderr
         cls.html = {path: path.read_text("utf-8") for path in cls.site.rglob("*.html") if path.name != "404.html"}
+
+    def browse(self):
+        """Serve the site; returns (a browser, the site's address)."""
+        server = self.enterContext(http.server.ThreadingHTTPServer(
+            ("127.0.0.1", 0), functools.partial(http.server.SimpleHTTPRequestHandler, directory=self.site)))
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.shutdown)
+        driver = console_case.start_chromium(self.dir)
+        self.addCleanup(driver.quit)
+        driver.set_window_size(1366, 800)
+        return driver, f"http://127.0.0.1:{server.server_port}"
 
     def test_each_link_leads_to_a_file_and_a_heading_of_the_site(self):
         links = {(os.path.normpath(path.parent / target) if target else str(path), urllib.parse.unquote(anchor))
@@ -187,21 +203,37 @@ class Site(unittest.TestCase):
             self.assertNotRegex(html, r'<(script|link|img)[^>]*(src|href)="(https?:)?//', path)
 
     @unittest.skipIf(console_case.lacking(), console_case.lacking())
+    def test_the_indexes_lead_to_a_reference_page_of_each_contract(self):
+        driver, url = self.browse()
+
+        def shows(words):
+            return words in driver.execute_script("return document.querySelector('main').innerText")
+
+        for name, path, summary, field in (("hq", "/v1/doctor", "(rights: stores)", "findings"),
+                                           ("openapi", "/v1/doctor", "(token: admin)", "findings")):
+            with self.subTest(contract=name):
+                driver.get(f"{url}/api/{name}.html")
+                call = wait_until(lambda: driver.execute_script(SCROLL_TO, f'[data-path="{path}"]'), what=path)
+                driver.execute_script("arguments[0].scrollIntoView(); arguments[0].click()", call)
+
+                wait_until(lambda: shows(f'"{field}":') and shows(summary), 180, f"the description of {path}")
+                self.assertEqual(driver.get_log("browser"), [])
+                self.assertFalse(shows("Resolver error"))
+                self.assertEqual({url}, set(driver.execute_script(
+                    "return performance.getEntriesByType('resource').map(r => new URL(r.name).origin)")))
+                for index in ("index", "README.zh-CN"):
+                    self.assertIn(f'href="../api/{name}.html"', self.html[self.site / f"docs/{index}.html"])
+
+    @unittest.skipIf(console_case.lacking(), console_case.lacking())
     def test_the_search_finds_words_of_both_languages(self):
-        server = self.enterContext(http.server.ThreadingHTTPServer(
-            ("127.0.0.1", 0), functools.partial(http.server.SimpleHTTPRequestHandler, directory=self.site)))
-        threading.Thread(target=server.serve_forever).start()
-        self.addCleanup(server.shutdown)
-        driver = console_case.start_chromium(self.dir)
-        self.addCleanup(driver.quit)
-        driver.set_window_size(1366, 800)
+        driver, url = self.browse()
 
         # The Chinese word stands in the middle of a phrase there.
         for page, words, expected in (("index", "电子钱包", "README.zh-CN.html"),
                                       ("README.zh-CN", "电子钱包", "README.zh-CN.html"),
                                       ("README.zh-CN", "pngquant", "docs/internals/site.html")):
             with self.subTest(page=page, words=words):
-                driver.get(f"http://127.0.0.1:{server.server_port}/{page}.html")
+                driver.get(f"{url}/{page}.html")
                 driver.find_element("name", "query").send_keys(words)
 
                 wait_until(lambda: expected in driver.execute_script("""

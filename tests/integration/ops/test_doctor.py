@@ -19,7 +19,7 @@ import process
 from clock_host import HAS_FAKETIME, ClockHost
 from doctor_case import TRIBCTL, Examining, run_doctor
 from fake_service import Service
-from harness import BUILD, TOP, Chain, ChainError, scratch_dir, wait_until
+from harness import BUILD, TOP, WORDS, Chain, ChainError, scratch_dir, wait_until
 from store_case import Store
 from volume import KIB, MIB, Volume
 
@@ -42,15 +42,16 @@ class Words(unittest.TestCase):
         return text
 
     def test_no_word_or_heading_is_listed_twice(self):
-        for path in "common/io/doctor/finding_words.c", "ctl/output/columns.c":
-            keys = re.findall(r'(?m)^\t\{ "([^"]+)",', self.read(path))
+        headings = re.findall(r'(?m)^\t\{ "([^"]+)",', self.read("ctl/output/columns.c"))
+        words = [code for kind in ("finding_fact", "trouble", "link_refusal", "check") for code in WORDS[kind]]
+        for keys in headings, [*words, *WORDS["exception"]], [*words, *WORDS["upgrade_failure"]]:
             self.assertIn("stores", keys)
-            self.assertEqual({key for key in keys if keys.count(key) > 1}, set(), path)
+            self.assertEqual({key for key in keys if keys.count(key) > 1}, set())
 
     def test_each_code_has_its_texts_and_each_fact_in_them_is_reported(self):
         said = self.read("*/io/**/*doctor*.c", "*/io/doctor/daemons.c", "ctl/doctor/doctor_books.c",
                          "ctl/doctor/doctor_host.c", "ctl/commands/doctor.c", "crm/io/payments/renewal_monitor.c",
-                         "hq/io/failover/standby.c")
+                         "hq/io/failover/standby.c", "hq/api/**/*doctor*.c")
         literals = set(re.findall(r'"([a-z]+(?:_[a-z]+)*)"', said))
         texts = self.read("common/io/doctor/finding_texts_*.c")
         codes = re.findall(r'\{ "([a-z_]+)",', texts)
@@ -119,11 +120,12 @@ class Alone(Examining):
         link = self.wait_for("link_unknown_host", store)
         self.assertEqual(link["endpoint"], "tcp://no.such.host.invalid:5611")
 
-    def test_a_damaged_journal_is_named_and_not_to_be_removed(self):
+    def test_a_journal_that_cannot_be_salvaged_is_named_and_not_to_be_removed(self):
         store = Store()
         self.addCleanup(store.close)
         store.stop()
         spoil(os.path.join(store.data, "journal.db"))
+        os.makedirs(os.path.join(store.data, "salvage", "in-the-way"))
         with self.assertRaisesRegex(AssertionError, "journal.db is damaged; do not remove it"):
             store.start()
         found = self.examine("--config", store.config)

@@ -336,7 +336,7 @@ class Travels(unittest.TestCase):
     def check_books(self, chain, rows):
         """The books are proved, and hold on each card what the rows left."""
         chain.wait_booked()
-        booked = chain.sql("SELECT c.card_no, b.principal, b.points - b.points_owed "
+        booked = chain.sql("SELECT c.card_no, b.principal + b.in_transit, b.points - b.points_owed "
                            "FROM book.account_balance b JOIN book.card c ON c.account = b.account")
         expected = expected_accounts(rows)
         held = {card: (int(principal), int(points)) for card, principal, points in booked}
@@ -374,7 +374,7 @@ class Travels(unittest.TestCase):
 
     def test_every_store_serves_every_card(self):
         # The default online_wait_ms is for stores on machines of their own; here 12 share one.
-        with Chain(stores=12, regions=3, online_wait_ms=10000) as chain:
+        with Chain(stores=12, regions=3, refills=True, online_wait_ms=10000) as chain:
             chain.lift_limit()
             summary = chain.replay(TRAVELS, *self.options)
             self.report("all linked", summary)
@@ -382,7 +382,7 @@ class Travels(unittest.TestCase):
             self.check_books(chain, self.rows)
 
     def test_an_offline_region_refuses_what_it_cannot_cover_and_loses_nothing(self):
-        with Chain(stores=12, regions=3) as chain:
+        with Chain(stores=12, regions=3, refills=True) as chain:
             chain.lift_limit()
             running = chain.start_replay(TRAVELS, *self.options)
             victims = [chain.store(code) for code in ("0101", "0202", "0303")]

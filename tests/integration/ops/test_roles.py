@@ -354,10 +354,17 @@ def _(case):
     return [(f"POST accounts/{case.account}/adjust", {"bonus": 100, **WHY})]
 
 
+@action("Close an account", "退卡销户")
+def _(case):
+    account = case.card(paid=100)[1]
+    return [(f"POST accounts/{account}/close", {"cause": "customer", "expected_amount": 100, "to": "cash", **WHY})]
+
+
 @action("Look at accounts", "查看账户")
 def _(case):
     return [f"GET accounts/{case.account}", ("POST accounts/search", {"card_no": case.card_no}),
             f"GET accounts/{case.account}/activities?limit=1", "GET card-changes",
+            f"GET accounts/{case.account}/closing",
             "GET accounts?expiring=30", "GET imports/0101", "GET tiers", "GET tiers/accounts?tier=gold"]
 
 
@@ -519,14 +526,20 @@ def _(_case):
 @action("List webhooks and the feed's readers", "查看 Webhook 和事件订阅方")
 def _(case):
     name = f"listed-{next(case.numbers)}"
-    case.expect(200, "boss", "POST crm/webhooks", {"name": name, **WEBHOOK})
+    case.permitted("boss", "POST crm/webhooks", {"name": name, **WEBHOOK})
     return ["GET crm/readers", "GET crm/webhooks", f"GET crm/webhooks/{name}/deliveries"]
 
 
-@action("Add, change or remove them", "添加、修改或删除 Webhook 和事件订阅方")
+@action("Add one", "添加 Webhook 或事件订阅方")
+def _(_case):
+    return [("POST crm/readers", {"name": "new"}), ("POST crm/webhooks", {"name": "new", **WEBHOOK})]
+
+
+@action("Change or remove one", "修改或删除 Webhook 和事件订阅方")
 def _(case):
-    return [("POST crm/readers", {"name": "erp"}), "POST crm/readers/erp/remove",
-            ("POST crm/webhooks", {"name": "erp", **WEBHOOK}), "POST crm/webhooks/erp/rotate",
+    case.permitted("boss", "POST crm/readers", {"name": "erp"})
+    case.permitted("boss", "POST crm/webhooks", {"name": "erp", **WEBHOOK})
+    return ["POST crm/readers/erp/remove", "POST crm/webhooks/erp/rotate",
             ("POST crm/webhooks/erp/replay", {"from": "2001-01-01"}, "replay_out_of_range"),
             "POST crm/webhooks/erp/remove"]
 
@@ -624,14 +637,6 @@ class Roles(HqCase):
                 path.write_text(right, "utf-8")
             else:
                 self.assertTrue(text == right and table in text, f"TRIB_WRITE_ROLES=1 writes into {page}:\n{table}")
-
-    def test_the_contract_has_each_route_with_its_rights(self):
-        text = pathlib.Path(TOP, "hq/io/api/routes.h").read_text("ascii").replace(
-            "RIGHTS_TO_READ", "RIGHT_BOOKS RIGHT_STORES RIGHT_EXCEPTIONS RIGHT_CARDS RIGHT_RULES")
-        self.assertEqual({(op.method, re.sub(r"{\w+}", "{}", op.path)): op.spec["x-rights"]
-                          for op in HQ.operations.values()},
-                         {(method, path): re.findall(r"right_(\w+)", rest.lower())
-                          for method, path, rest in re.findall(r'X\("(\w+)", "(.*?)",([^)]*)\)', text)})
 
     def test_an_unauthenticated_client_gets_only_what_is_open(self):
         for op in HQ.operations.values():

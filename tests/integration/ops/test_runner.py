@@ -51,6 +51,7 @@ class Runner(unittest.TestCase):
     def assert_ends(self, running, status, last_line):
         output = running.communicate(timeout=120)[0]
         self.assertEqual((running.returncode, output.splitlines()[-1]), (status, last_line), output)
+        return output
 
     def has(self, name):
         return os.path.exists(os.path.join(self.dir, name))
@@ -70,6 +71,26 @@ class Runner(unittest.TestCase):
             """, "--quick")
 
         self.assert_ends(running, 0, "1 passed, 0 failed")
+
+    def test_an_answer_of_hq_that_does_not_fit_the_contract_fails_its_test_at_the_end(self):
+        running = self.start("""
+            def test_a_wrong_answer_in_a_thread(self):
+                thread = threading.Thread(target=web.call, args=[f"{URL}/v1/stores"])
+                thread.start()
+                thread.join()
+                note("went on")
+            def test_the_next_one(self):
+                pass
+            """, after=textwrap.dedent("""
+            import http.server, web
+            server = http.server.HTTPServer(("127.0.0.1", 0), http.server.BaseHTTPRequestHandler)
+            threading.Thread(target=server.serve_forever, daemon=True).start()
+            web.hq_ports.add(server.server_port)
+            URL = f"http://127.0.0.1:{server.server_port}"
+            """))
+
+        self.assertIn("no answer 501 of the type text/html", self.assert_ends(running, 1, "1 passed, 1 failed"))
+        self.assertTrue(self.has("went on"))
 
     def test_a_failure_in_a_subtest_or_a_class_cleanup_fails_the_run(self):
         running = self.start("""

@@ -180,6 +180,11 @@ class Sample(unittest.TestCase):
         self.assertEqual([(row["cashier"], row["approved_by"]) for row in changes], [("3", "1"), ("1", None)])
         self.assertEqual(self.column("SELECT DISTINCT name IS NOT NULL FROM book.staff_day"), ["t"])
 
+    def test_the_jumps_of_the_clock_do_not_count_as_switched_off(self):
+        wait_until(lambda: self.chain.tribctl("store", "show", "0101")["off_min"] is not None)
+
+        self.assertLess(self.chain.tribctl("store", "show", "0101")["off_min"], 60)
+
     def test_one_of_three_shifts_is_short(self):
         wait_until(lambda: [shift["difference"] for shift in self.chain.tribctl("shift", "list")] == [-250, 0, 0],
                    what="the shifts are summed, which")
@@ -201,7 +206,7 @@ class Sample(unittest.TestCase):
     def test_the_printed_card_has_money_and_the_printed_user_may_approve(self):
         printed = self.chain.state["sample"]
 
-        balance = self.column("SELECT b.principal + b.bonus FROM book.account_balance b JOIN book.card c"
+        balance = self.column("SELECT b.principal + b.bonus + b.in_transit FROM book.account_balance b JOIN book.card c"
                               f" ON c.account = b.account WHERE c.card_no = '{printed['card_no']}'")
 
         self.assertIn(f"{printed['user']} sees every page. Look up the card {printed['card_no']}", self.said)

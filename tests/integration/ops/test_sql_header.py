@@ -65,11 +65,12 @@ class Rules(Case):
 
     def test_the_header_has_constants_texts_and_columns(self):
         sql = self.read("-- fragment: MOST\n32\n-- fragment: WHO\n'me'\n"
-                        "-- name: list_days\n-- columns: store, day\nSELECT {MOST}, '\"\\??/'")
+                        "-- name: list_days(day)\n-- columns: store, day\nSELECT {MOST} + @day, '\"\\??/'")
 
         self.assertEqual(sql_header.header(sql).splitlines()[3:], [
             "#define MOST_IN_SQL 32", '#define WHO_IN_SQL "me"', "",
-            r'''static const char list_days_sql[] = "SELECT 32, '\"\\?\?/'";''',
+            r'''static const char list_days_sql[] = "SELECT 32 + $1, '\"\\?\?/'";''',
+            'static const char *const list_days_parameters[] = { "day", 0 };',
             "enum { LIST_DAYS_STORE, LIST_DAYS_DAY };"])
 
     def test_the_header_depends_on_included_files(self):

@@ -11,6 +11,7 @@ import tempfile
 import unittest
 
 from harness import TOP, Chain
+from hq_case import HQ
 
 sys.path.insert(0, f"{TOP}/common")
 import sql_header  # noqa: E402
@@ -19,6 +20,10 @@ PGRES_COMMAND_OK = 1
 TEXT_OID = 25
 # Names that PostgreSQL gives to computed columns, and that need not stand in the text: `::bigint` gives `int8`.
 UNNAMED = ("?column?", "case", "bool", "int2", "int4", "int8", "float8", "timestamptz")
+# The calls that name a statement in the contract, by the daemon's folder and that name.
+CALLED = {(folder, call[keyword]): call
+          for group in ("paths", "x-crm-paths") for calls in HQ.doc[group].values() for call in calls.values()
+          for folder, keyword in (("hq", "x-statement"), ("crm", "x-crm-statement")) if keyword in call}
 
 
 class Refused(Exception):
@@ -101,7 +106,7 @@ def sql_files(top):
 
 
 def unused_in(top):
-    """The names of the statements that no C file uses, and of the fragments that no .sql file includes."""
+    """The names of the statements that nothing uses, and of the fragments that no .sql file includes."""
     top = pathlib.Path(top)
     files = sql_files(top)
 
@@ -118,7 +123,8 @@ def unused_in(top):
     unused = []
     for path, sql in files.items():
         callers = " ".join(code(source) for source in sources if path.with_suffix(".sql.h") in headers(source))
-        unused += [s.name for s in sql.statements if not re.search(rf"\b{s.name}_sql\b", callers)]
+        unused += [s.name for s in sql.statements if (path.relative_to(top).parts[0], s.name) not in CALLED
+                   and not re.search(rf"\b{s.name}_sql\b|STATEMENT\({s.name}\)", callers)]
         includers = " ".join(code(other) for other in files if str(path) in files[other].paths)
         included = re.findall(r"\w+", " ".join(re.findall(r"\{.*?\}", includers)))
         unused += [name for name in re.findall(r"^-- fragment: (\w+)", path.read_text("utf-8"), re.MULTILINE)
@@ -144,6 +150,13 @@ class Prepared(unittest.TestCase):
 
         self.assertGreater(len(statements), 100)
         self.assertFalse(faults, "\n" + "\n".join(faults))
+
+    def test_a_statement_that_answers_a_call_names_its_second_column_error(self):
+        second = {s.name: self.database.describe(s.text, [0] * len(s.parameters))[1:2]
+                  for path, sql in sql_files(TOP).items() for s in sql.statements if "api" in path.parts
+                  if (call := CALLED.get((path.relative_to(TOP).parts[0], s.name))) and "x-answer" not in call}
+
+        self.assertEqual({name: found for name, found in second.items() if found not in ([], ["error"])}, {})
 
     def test_a_right_statement_has_no_fault(self):
         self.assertIsNone(self.fault("SELECT code, store + 1, lower(code) FROM trib.store", ["home_code", "a", "b"]))
@@ -173,7 +186,7 @@ class Used(unittest.TestCase):
     def test_every_error_of_the_api_is_named_in_c_or_in_sql(self):
         """The compiler cannot see a name in SQL. If an error is renamed and the SQL is not, nothing uses the error."""
         top = pathlib.Path(TOP)
-        errors = re.findall(r"X\(HQ_ERROR_(\w+),", (top / "hq/io/api/errors.h").read_text())
+        errors = re.findall(r"X\(HQ_ERROR_(\w+),", (top / "hq/api/errors.h").read_text())
         code = "".join(path.read_text() for pattern in ("hq/**/*.c", "hq/**/*.sql", "schema/**/*.sql")
                        for path in top.glob(pattern))
 

@@ -99,6 +99,21 @@ class StoreSet(unittest.TestCase):
         self.assertEqual((renamed["name"], names["regions"]), ("华东", [{"region": 1, "name": "华东"}]))
         self.assertNotEqual(self.chain.tribctl_status("region", "set", "9", "--name", "x", "--reason", "r")[0], 0)
 
+    def test_the_longest_chinese_names_are_kept_whole(self):
+        name, entity, region, why = "店" * 53, "司" * 21, "区" * 64, ("--reason", "因" * 200)
+
+        self.chain.tribctl("store", "enroll", "0151", "--region", "1", "--entity", entity, "--name", name, *why)
+        renamed = self.chain.tribctl("region", "set", "1", "--name", region, *why)
+        self.chain.tribctl("staff", "add", "0101", "7", "--name", name, "--rights", "sell", *why)
+        changed = self.set("--name", name)
+
+        enrolled = self.chain.tribctl("store", "show", "0151")
+        self.assertEqual((enrolled["name"]["zh"], enrolled["entity"]), (name, entity))
+        self.assertEqual((changed["name"]["zh"], renamed["name"]), (name, region))
+        self.assertEqual([employee["name"] for employee in self.chain.tribctl("staff", "list", "0101")], [name])
+        self.assertIn("53 Chinese characters",
+                      self.chain.tribctl_status("store", "set", "0101", "--name", name + "店", *why)[1])
+
     def test_what_cannot_be_set_is_refused(self):
         for args, said in ((["0101"], "--time-zone or --top-ups"),
                            (["0101", "--top-ups", "off"], "yes or no"),

@@ -3,7 +3,6 @@
 import os
 import random
 import signal
-import sqlite3
 import sys
 import unittest
 from contextlib import closing
@@ -13,6 +12,7 @@ import pytest
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "chaos"))
 
 import chaos_power  # noqa: E402
+import outputs
 from harness import BUILD  # noqa: E402
 from store_case import NEXT_STORE, Store  # noqa: E402
 
@@ -35,7 +35,7 @@ class Upgrade(unittest.TestCase):
 
     def database(self):
         """The stopped store's journal; closed at the end of the `with`."""
-        return closing(sqlite3.connect(os.path.join(self.store.data, "journal.db")))
+        return closing(outputs.database(os.path.join(self.store.data, "journal.db")))
 
     def version(self):
         with self.database() as db:

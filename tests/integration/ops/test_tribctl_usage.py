@@ -21,7 +21,7 @@ import zoneinfo
 import pytest
 
 from fake_service import Service, error
-from harness import BUILD, TOP, scratch_dir
+from harness import BUILD, TOP, WORDS, scratch_dir
 from tribctl_help import all_commands
 
 TRIBCTL = os.path.join(BUILD, "ctl", "tribctl")
@@ -260,6 +260,12 @@ class Rules(Tribctl):
              "when": {"weekdays": [5], "hours": ["22:00", "02:00"]}}])
         self.assertNotIn("promotions", said)
 
+    def test_a_full_width_colon_and_a_missing_file_are_explained_in_chinese(self):
+        path = self.write("colon.json", '{"name"："a"}')
+
+        for file, words in (path, "全角标点"), (f"{path}.none", "没有这个文件"):
+            self.assertIn(words, self.run_ctl("--lang", "zh", "rules", "check", file, status=FAILED)[1])
+
     def test_a_price_list_is_read_from_the_rules_folder(self):
         prices = {"prices": [{"id": "member", "list": "m.csv"}]}
         for text, says in [("\ufeffsku,price\r\na,100\r\n\"b,\"\"1\"\"\",200", None),
@@ -346,7 +352,8 @@ class Output(Tribctl):
 
     def test_chinese_tables_have_words_for_hq_defaults_and_each_kind_of_exception(self):
         with open(os.path.join(TOP, "console/src/screens/exception-words.js"), encoding="utf-8") as f:
-            kinds = re.findall(r"^  (\w+): \[", f.read().split("const REASONS")[0], re.M)
+            kinds = re.findall(r"^  (\w+): ", f.read().split("export function")[0], re.M)
+        self.assertCountEqual(kinds, WORDS["exception"])
         row = {"store": "HQ", "entity": "default", "account_type": "default", "ledger_account": "chain_loss",
                "by": "(admin)", "region_name": "region 12"}
         self.answers["GET", "/v1/exceptions?state=open&cursor=0"] = (200, [{**row, "kind": kind} for kind in kinds])
@@ -359,8 +366,7 @@ class Output(Tribctl):
         self.assertRegex(english, "chain_loss +HQ +region 12 +default +blocked_card_used")
 
     def test_chinese_tables_have_words_for_the_codes_of_trib_crm(self):
-        with open(os.path.join(TOP, "console/src/crm/words.js"), encoding="utf-8") as f:
-            reasons = re.findall(r"^  (\w+): \[", f.read().split("const reasonName")[1], re.M)
+        reasons = WORDS["message_reason"]
         row = {"id": 1, "channel": "wechat", "class": "service", "state": "skipped", "created_at": "-", "ended_at": "-"}
         for noun, verb, rows in (("crm", "messages", [{**row, "reason": reason} for reason in reasons]),
                                  ("crm", "channels", [{"channel": "sms", "state": "off"}]),

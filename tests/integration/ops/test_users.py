@@ -207,7 +207,7 @@ class HqAlone(HqCase):
     def test_no_secret_gets_into_the_log_by_a_mistake(self):
         self.new_user()
         self.expect("unknown_field", "admin", "POST users", {"name": "x", "password": PASSWORD})
-        self.expect("unknown_account", "he", "GET accounts/13800135678/member")
+        self.expect("not_found", "he", "GET accounts/13800135678/member")
         self.assertNotRegex(str(self.tribctl("wu", "log", "list")), f"{PASSWORD}|13800135678")
 
     def test_each_look_at_a_card_is_in_the_log_without_its_number(self):
@@ -215,7 +215,7 @@ class HqAlone(HqCase):
         account = self.expect(200, name, "POST accounts/search", {"card_no": card})["items"][0]["account"]
         self.expect(200, name, f"GET accounts/{account}")
         for number in ("6001", "6217003810026885" + "0" * 10):
-            self.expect("bad_value", name, f"GET accounts/{number}")
+            self.expect("not_found", name, f"GET accounts/{number}")
         self.expect(200, name, "GET accounts?expiring=30")
         self.expect("unknown_tier", name, "GET tiers/accounts?tier=none")
         expected = [("POST /v1/accounts/search", [account]), (f"GET /v1/accounts/{account}", [account]),

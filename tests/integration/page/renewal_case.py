@@ -14,18 +14,19 @@ from tier_rules import publish
 
 PRICE = 2500
 PLANS = {"gold-month": PRICE, "dearer": PRICE, "cheaper": PRICE, "gone": PRICE, "costly": 60000, "bare": PRICE,
-         "longer": PRICE}
+         "longer": PRICE, "yoga": PRICE, "lowered": PRICE}
 # What is due, or has not arrived in the books.
 WORK = """SELECT (SELECT count(*) FROM crm.subscription WHERE due_at <= now())
+    + (SELECT count(*) FROM trib.tier_top_up)
     + (SELECT count(*) FROM crm.payment WHERE due_at <= now())
     + (SELECT count(*) FROM crm.outbox WHERE state = 'sending' OR state = 'queued' AND due_at <= now()
         AND deadline > now())"""
 # Gives each card 6333… a subscription, with one of five `methods`.
 SUBSCRIBE = """
     INSERT INTO crm.subscription (id, account, plan, method, merchant, agreement_id, price, months, terms, agreed_at,
-                                  state, paid_until, due_at)
+                                  state, paid_until, due_at, tier)
     SELECT md5(card_no), account, 'gold-month', method, CASE method {merchants} END, md5(md5(card_no)), {price}, 1, '',
-        '2027-03-01 12:00+08', 'active', '2027-03-31', '2027-03-24 09:00+08'
+        '2027-03-01 12:00+08', 'active', '2027-03-31', '2027-03-24 09:00+08', 'gold'
     FROM book.card, LATERAL (SELECT (ARRAY{methods})[1 + card_no::bigint % 5]) m(method)
     WHERE card_no LIKE '6333%'
     RETURNING id, method"""
@@ -59,11 +60,11 @@ class RenewalCase(PaymentCase):
         """Tests move the clocks themselves."""
 
     @classmethod
-    def set_prices(cls, months=1, **prices):
-        """`months` are those of the plan `longer`."""
-        publish(cls.chain, {**RULES, "tiers": [{"name": "gold"}], "memberships": [
-            {"id": plan, "name": "金卡月卡", "tier": "gold", "months": months if plan == "longer" else 1,
-             "price": price}
+    def set_prices(cls, months=1, tier="gold", **prices):
+        """`months` are those of the plan `longer`, and `tier` is that of `lowered`."""
+        publish(cls.chain, {**RULES, "tiers": [{"name": "yoga"}, {"name": "gold"}], "memberships": [
+            {"id": plan, "name": "金卡月卡", "tier": {"yoga": "yoga", "lowered": tier}.get(plan, "gold"),
+             "months": months if plan == "longer" else 1, "price": price}
             for plan, price in prices.items()]})
 
     # Time

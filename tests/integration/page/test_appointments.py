@@ -1,6 +1,7 @@
 """Members book, move and cancel on their page, and support marks through HQ's API (CR21). trib-crm has a clock that
 each test sets."""
 
+import contextlib
 import datetime
 import json
 import pathlib
@@ -11,12 +12,26 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from appointment_case import CALENDAR, CUT, DYE, LI, WANG, AppointmentCase
-from harness import TOP, wait_until
+from harness import TOP, Chain, wait_until
 from message_case import as_uuid
+from page_attack import holding, read_status
 
 
 @pytest.mark.slow(seconds=17)
 class Appointments(AppointmentCase):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        for name in ("reminder", "cancelled"):
+            path = pathlib.Path(TOP, f"deploy/examples/crm/templates/appointment-{name}.json")
+            template = json.loads(path.read_bytes())
+            template["sms"]["template"] = f"SMS_{name}"
+            assert cls.call("POST", "/v1/crm/templates", template)[0] == 200
+
+    def sms(self, member, name):
+        self.let_sender_run()
+        return [sms["values"] for sms in self.providers.received(member["phone"]) if sms["template"] == f"SMS_{name}"]
+
     def visitor(self):
         (member,) = self.customers()
         return member, self.sign_in(member)
@@ -82,6 +97,18 @@ class Appointments(AppointmentCase):
         self.assertEqual(statuses, [200] + [409] * 49)
         self.assertEqual(self.chain.sql("SELECT count(*) FROM crm.appointment"), [["1"]])
 
+    def test_cr24_40_pages_wait_for_a_lock_and_none_fails(self):
+        with ThreadPoolExecutor(5) as pool:
+            other, *visitors = pool.map(self.sign_in, self.customers(21))
+
+        with contextlib.ExitStack() as stack:
+            with self.chain.locked("crm.appointment"):
+                connections = stack.enter_context(holding(visitors * 2, "pending"))
+                self.assertIn("My account", other.get("/").text)  # its statements run after theirs
+            statuses = list(map(read_status, connections))
+
+        self.assertEqual(statuses, [200] * 40)
+
     def test_cr21_the_database_refuses_an_overlap_without_an_extension(self):
         self.book(*self.customers())
 
@@ -94,7 +121,7 @@ class Appointments(AppointmentCase):
         self.assertEqual(added, [["01:00:00"]])
         self.assertEqual(self.chain.sql("SELECT 1 FROM pg_extension WHERE extname = 'btree_gist'"), [])
 
-    def test_any_resource_means_the_first_free_one_that_gives_the_service(self):
+    def test_any_resource_means_a_free_one_that_gives_the_service(self):
         first, second, third = self.customers(3)
 
         self.book(first, resource=None)
@@ -102,6 +129,40 @@ class Appointments(AppointmentCase):
         self.book(third, "13:00", service=DYE, resource=None)
 
         self.assertEqual([self.listed(member)[0][1] for member in (first, second, third)], [LI, WANG, WANG])
+
+    def test_any_resource_means_the_one_with_the_fewest_minutes_on_that_day(self):
+        (member,) = self.customers()
+        self.book(member, "09:00", service=DYE, resource=WANG)
+
+        for time in ("13:00", "14:00", "15:00"):
+            self.book(member, time, resource=None)
+
+        self.assertEqual([resource for _, resource, _ in self.listed(member)], [WANG, LI, LI, WANG])
+
+    def test_a_move_offers_the_same_resource_until_the_member_chooses_any(self):
+        member, visitor = self.visitor()
+        its_id = self.book(member, resource=WANG)
+
+        opened = visitor.get(f"/book?id={its_id}")
+        changed = visitor.get("/book?" + urllib.parse.urlencode(self.wish(id=its_id, resource="")))
+        visitor.post("/book", **self.wish("16:00", id=its_id, resource=opened.values("resource")[-1]))
+
+        self.assertEqual(self.listed(member), [("16:00", WANG, "booked")])
+        self.assertEqual([f'"{WANG}" selected' in page.html for page in (opened, changed)], [True, False])
+
+    def test_a_renamed_resource_keeps_its_appointments_and_is_not_booked_twice(self):
+        (member, other), (_, visitor) = self.customers(2), self.visitor()
+        self.book(member)
+        self.book(other, resource=WANG)
+
+        codes = [self.call("POST", "/v1/crm/calendars/0101", {**CALENDAR, **changes})[1]["error"]["code"]
+                 for changes in ({"resources": ["李娜", WANG]}, {"renamed": {"from": LI, "to": WANG}},
+                                 {"resources": [WANG], "renamed": {"from": LI, "to": WANG}})]
+        saved = self.save_calendar(resources=["李娜", WANG], renamed={"from": LI, "to": "李娜"})
+
+        self.assertEqual(codes, ["resource_replaced", "bad_value", "resource_overlaps"])
+        self.assertEqual((saved["conflicts"], self.listed(member)), ([], [("10:00", "李娜", "booked")]))
+        self.expect_refusal(visitor.post("/book", **self.wish(resource="李娜")), 409, "This time is taken")
 
     def test_a_wish_that_the_store_does_not_offer_is_refused(self):
         self.save_calendar(closed=[self.date(2)])
@@ -163,24 +224,56 @@ class Appointments(AppointmentCase):
         self.assertEqual(self.listed(owner), [("10:00", LI, "booked")])
 
     def test_the_reminder_comes_the_day_before_and_only_for_the_time_that_is_booked(self):
-        self.done("POST", "crm/templates",
-                  json.loads(pathlib.Path(TOP, "deploy/examples/crm/templates/appointment-reminder.json").read_bytes()))
         (member, visitor), (other,) = self.visitor(), self.customers()
         visitor.post("/book", **self.wish("15:00", 2, id=self.book(member, ahead=2)))
         self.mark(self.book(other, ahead=2), "cancelled")
 
-        def reminders(of):
-            self.let_sender_run()
-            return [sms["values"] for sms in self.providers.received(of["phone"]) if "time" in sms["values"]]
-
         self.next_day(9)
-        early = reminders(member)
+        early = self.sms(member, "reminder")
         self.set_time(10)
 
-        (reminder,) = wait_until(lambda: reminders(member))
+        (reminder,) = wait_until(lambda: self.sms(member, "reminder"))
         day = self.day + datetime.timedelta(1)
         self.assertEqual((reminder["month_day"], reminder["time"]), (f"{day.month}月{day.day}日", "15:00"))
-        self.assertEqual((early, reminders(other)), ([], []))
+        self.assertEqual((early, self.sms(other, "reminder")), ([], []))
+
+    def test_a_cancellation_by_staff_has_a_message_and_the_member_s_own_has_none(self):
+        member, visitor = self.visitor()
+
+        visitor.post("/appointments/cancel", id=self.book(member, "09:00"))
+        self.mark(self.book(member, "15:00"), "cancelled")
+
+        self.assertEqual([sms["time"] for sms in wait_until(lambda: self.sms(member, "cancelled"))], ["15:00"])
+
+    def test_no_reminder_comes_for_a_day_on_which_the_store_has_closed(self):
+        (member,) = self.customers()
+        self.book(member, ahead=2)
+
+        self.save_calendar(closed=[self.date(2)])
+        self.next_day(11)
+
+        self.assertEqual(wait_until(lambda: self.chain.sql(
+            f"SELECT state, reason FROM crm.outbox WHERE account = '{as_uuid(member['account'])}'"
+            " AND ended_at IS NOT NULL")), [["skipped", "store_closed"]])
+
+    def test_a_closed_store_s_appointments_are_cancelled_and_its_follow_ups_go_to_its_successor(self):
+        store, (member,) = Chain.add_store(self.chain, "0109", 1), self.customers()
+        self.save_calendar("0109")
+        missed = [self.book(member, f"{hour}:00", 0, store="0109") for hour in (13, 14, 15)]
+        self.book(member, ahead=5, store="0109")
+        self.set_time(17)
+        for its_id in missed:
+            self.mark(its_id, "no_show")
+
+        self.chain.tribctl("store", "close", "0109", "--home", "0101", "--yes", "--reason", "a test")
+        self.chain.kill(store)
+        self.chain.state["stores"].remove(store)
+        self.chain._save()
+
+        self.assertEqual([sms["time"] for sms in wait_until(lambda: self.sms(member, "cancelled"))], ["10:00"])
+        self.assertEqual([state for _, _, state in self.listed(member)], ["no_show"] * 3 + ["cancelled"])
+        self.assertIn(member["account"],
+                      [task["account"] for task in self.chain.tribctl("crm", "follow-ups", "--store", "0101")])
 
     def test_a_member_gets_at_most_5_reminders_for_one_day(self):
         (member,) = self.customers()
@@ -322,4 +415,6 @@ class Appointments(AppointmentCase):
 
         self.assertEqual([(a["id"], a["service"]) for a in exported["appointments"]], [(its_id, CUT)])
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM crm.appointment"))
+        self.assertEqual(self.chain.sql("SELECT type FROM crm.event WHERE type = 'appointment.changed'"
+                                        f" AND account = trib.parse_account('{member['account']}')"), [])
         self.assertEqual(self.call("POST", f"/v1/crm/accounts/{member['account']}/bookings", self.wish())[0], 404)

@@ -3,6 +3,7 @@
 The lane's tests call the agent with its token, as an intruder in trib-crm could. A membership gets older by a change of
 its days in HQ's table, from which HQ reports them."""
 
+import html
 import pathlib
 
 import pytest
@@ -12,7 +13,7 @@ from harness import TOP, http, wait_until
 from member_page import PIN
 from payment_case import GATEWAYS, RULES, WHY, PaymentCase
 from payment_gateways import MERCHANTS
-from tier_rules import publish
+from tier_rules import publish, wait_queued
 
 TILLS = Contract(f"{TOP}/api/openapi.json")
 PRICE = 2500
@@ -64,6 +65,7 @@ class Memberships(PaymentCase):
 
     def last(self, member):
         self.chain.wait_booked()
+        wait_queued(self.chain)
         return self.chain.sql("SELECT plan, is_refunded, paid_until FROM book.last_memberships("
                               f"ARRAY[trib.parse_account('{member['account']}')])")
 
@@ -98,25 +100,26 @@ class Memberships(PaymentCase):
 
         self.assertEqual((self.sell(member), self.principal(member)), ("store_limit_reached", 3000))
 
-    def test_the_mandate_needs_the_last_purchase_unrefunded_and_at_most_60_days_over(self):
-        other, refunded = self.due(), self.due()
-        self.buy_in_store(other, "silver", 300)
+    def test_the_mandate_needs_its_tier_s_last_purchase_unrefunded_and_at_most_60_days_over(self):
+        other, refunded, both = self.due(), self.due(), self.due()
+        self.buy_in_store(both, "silver", 300)
+        self.buy_in_store(other, "local", 100)
+        self.age(other, 0)
         self.till("/v1/refunds", {"of": {"txn": self.buy_in_store(refunded)}, "amount": PRICE})
         self.age(refunded, 5)
 
         codes = [self.sell(member) for member in (self.card(3000), self.due(days=-2), self.due(days=61), other,
-                                                  refunded, self.due(days=59))]
+                                                  refunded, self.due(days=59), both)]
 
-        self.assertEqual(codes, ["pin_required"] * 5 + ["ok"])
-        self.assertEqual([self.last(member)[0][:2] for member in (other, refunded)], [["silver", "f"], ["month", "t"]])
+        self.assertEqual(codes, ["pin_required"] * 5 + ["ok"] * 2)
+        self.assertEqual([self.last(member)[0][:2] for member in (other, refunded)], [["local", "f"], ["month", "t"]])
 
     def test_the_lane_cannot_forge_a_mandate_by_two_invented_payments_and_a_refund(self):
         member, first = self.card(3000), f"M{next(self.numbers)}"
 
         codes = [self.sell(member, tender={"type": "wechat", "payment_ref": order_no}, order_no=order_no)
                  for order_no in (first, f"{first}b")]
-        codes.append(self.lane("/v1/refunds", order_no=f"{first}r", of={"store": "ONLINE", "order_no": first},
-                               amount=1))
+        codes.append(self.lane("/v1/refunds", order_no=f"{first}r", of={"store": "ONLINE", "order_no": first}))
 
         self.assertEqual((codes, self.sell(member)), (["ok"] * 3, "pin_required"))
 
@@ -229,7 +232,7 @@ class Memberships(PaymentCase):
         member, visitor = self.visit()
         first, second, third, cheap = (self.start_purchase(visitor) for _ in range(4))
         self.chain.sql(f"UPDATE crm.payment SET order_no = 'R{first}' WHERE number IN {first, second, third};"
-                       f"UPDATE crm.payment SET plan = 'silver' WHERE number = '{cheap}'")
+                       f"UPDATE crm.payment SET plan = 'silver', expected_terms = NULL WHERE number = '{cheap}'")
         self.pay(first)
         self.wait_payment(first, state="credited")
 
@@ -242,6 +245,41 @@ class Memberships(PaymentCase):
         self.wait_payment(second, state="refunded", reason="order_conflict", paid_out=PRICE)
         self.wait_payment(cheap, state="refunded", reason="payable_changed", paid_out=PRICE)
         self.assertEqual((self.sales_of(member), self.last(member)[0][1], self.refunded(third)), (1, "f", PRICE))
+
+    def test_a_plan_or_package_whose_terms_change_during_its_purchase_is_not_sold(self):
+        member, visitor = self.visit(4000)
+        numbers = [self.start_purchase(visitor), self.start(visitor, "1200", package="wash")]
+        plan, package = (html.unescape(page.values("terms")[0]) for page in (
+            visitor.post("/membership", plan="month"), visitor.post("/top-up", amount="1200", package="wash")))
+        self.addCleanup(publish, self.chain, {**RULES, **PLANS})
+
+        publish(self.chain, {**RULES, **PLANS, "memberships": [{**PLANS["memberships"][0], "tier": "silver"}],
+                             "packages": [{**RULES["packages"][0], "uses": 9}]})
+        pages = [visitor.post("/membership/buy", plan="month", price=PRICE, pin=PIN, terms=plan),
+                 visitor.post("/pay", amount="1200", package="wash", gateway="wechat", terms=package)]
+        self.pay(*numbers)
+
+        for number, page in zip(numbers, pages):
+            self.wait_payment(number, state="refunded", reason="no_rule")
+            self.assertIn("terms have changed", page.error)
+        self.assertEqual((list(map(self.refunded, numbers)), self.sales_of(member), self.principal(member)),
+                         ([PRICE, 120000], 0, 4000))
+
+    def test_a_top_up_gets_at_least_the_bonus_that_was_shown_or_goes_back(self):
+        member, visitor = self.visit(4000)
+        lowered, raised = self.start(visitor, "500"), self.start(visitor, "600")
+        shown = html.unescape(visitor.post("/top-up", amount="500").values("terms")[0])
+        self.addCleanup(publish, self.chain, {**RULES, **PLANS})
+
+        publish(self.chain, {**RULES, **PLANS, "top_ups": [
+            {"id": "ladder", "steps": [{"paid": 50000, "bonus": 1000}, {"paid": 60000, "bonus": 6000}]}]})
+        again = visitor.post("/pay", amount="500", gateway="wechat", terms=shown)
+        self.pay(lowered, raised)
+
+        self.wait_payment(lowered, state="refunded", reason="no_rule")
+        self.wait_payment(raised, state="credited")
+        self.assertEqual((self.refunded(lowered), self.principal(member), again.status), (50000, 64000, 409))
+        self.assertIn("with a bonus of ¥10.00", again.text)
 
     def test_a_form_buys_once_from_the_balance_and_five_wrong_pins_lock_it(self):
         (member, visitor), (_, guesser) = self.visit(4000), self.visit(4000)

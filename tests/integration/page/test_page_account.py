@@ -49,6 +49,16 @@ class Account(PageCase):
                          f"Packages 洗车10次 Valid until {day} 9 left", f"Memberships 金卡年卡 {day} to {day}"):
             self.assertRegex(text, expected)
 
+    def test_a_package_after_its_last_day_is_still_listed(self):
+        member = self.buy(self.card())
+        self.chain.wait_booked()
+        age = ("UPDATE trib.lot_terms SET last_day = last_day + {}"
+               f" WHERE account = trib.parse_account('{member['account']}')")
+        self.chain.sql(age.format(-4000))
+        self.addCleanup(self.chain.sql, age.format(4000))
+
+        self.assertRegex(self.sign_in(member).get("/").text, "洗车10次 Past its last day.* 9 left")
+
     def test_the_account_names_an_offline_store_that_holds_value(self):
         member = self.card(5000)
         visitor, store = self.sign_in(member), self.chain.store("0101")
@@ -187,6 +197,22 @@ class Account(PageCase):
 
         self.assertEqual((unticked.status, off), (400, [("skipped", "opted_out")]))
         self.assertEqual(self.send([member], OFFER), [("sent", None)])
+
+    def test_an_opt_out_holds_after_a_new_number_or_a_merge_until_the_member_lifts_it(self):
+        moved, gone, stays = self.card(), self.card(), self.card()
+        self.reply([{"phone_number": member["phone"], "content": "R"} for member in (moved, gone)])
+
+        self.edit(moved, phone=self.new_phone())
+        self.chain.tribctl("card", "merge", gone["account"], "--into", stays["account"], "--reason", "a test")
+        new_owner = self.card(phone=moved["phone"])
+        self.sign_in(new_owner).post("/messages", on="marketing", consent="yes")
+
+        opted_out, sent = ("skipped", "opted_out"), ("sent", None)
+        visitor = self.sign_in(stays)
+        self.assertEqual(self.send([moved, stays, new_owner], OFFER), [opted_out, opted_out, sent])
+        self.assertIn("Offers They are switched off", visitor.get("/messages").text)
+        self.assertIn("Offers They are switched on", visitor.post("/messages", on="marketing", consent="yes").text)
+        self.assertEqual(self.send([stays, self.member(phone=gone["phone"])], OFFER), [sent, opted_out])
 
     def test_a_member_downloads_their_data_and_asks_to_be_forgotten(self):
         member = self.card(5000)

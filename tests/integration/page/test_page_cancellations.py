@@ -16,7 +16,7 @@ class Cancellations(PageCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        publish(cls.chain, RULES)
+        publish(cls.chain, {**RULES, "tiers": [*RULES["tiers"], {"name": "vip"}]})
 
     def setUp(self):
         super().setUp()
@@ -37,6 +37,19 @@ class Cancellations(PageCase):
 
     def check_books(self):
         self.assertEqual(self.chain.tribctl_status("books", "check")[0], 0)
+
+    def test_nothing_of_a_blocked_card_is_cancelled_even_with_its_pin(self):
+        offers = [self.offer(PACKAGE), self.offer(MEMBERSHIP)]
+        self.chain.tribctl("card", "block", self.member["account"], "--reason", "stolen")
+        self.set_time(13)
+        thief = self.prove_number(self.member["phone"])
+        thief.post("/proof", pin=PIN)
+
+        for offer in offers:
+            self.assertIn("Your card is blocked", self.confirm(offer, thief).error)
+
+        self.chain.wait_booked()
+        self.assertRegex(thief.get("/").text, f"Balance ¥0.00.*{PACKAGE}.*{MEMBERSHIP}")
 
     @pytest.mark.quick
     def test_a_package_is_cancelled_once_for_the_amount_shown(self):
@@ -69,6 +82,70 @@ class Cancellations(PageCase):
             before["principal"] + amount, before["points"] - points))
         self.assertNotIn(MEMBERSHIP, self.visitor.get("/cancellations").text)
         self.check_books()
+
+    def test_the_store_credit_is_the_sellers_debt_and_counts_for_its_cashier(self):
+        def debt():
+            self.chain.wait_booked()
+            return int(self.chain.sql("SELECT coalesce(sum(net), 0) FROM book.settlement"
+                                      " WHERE (debtor, creditor) = ('0101', 'ONLINE')")[0][0])
+        self.chain.set_quota("loss_refunds", 1)
+        txn = self.till("/v1/sales", {"card_no": self.member["card_no"], "membership": "gold-year", "operator": "77",
+                                      "tenders": [{"type": "bank_card", "amount": 36500}]})["txn"]
+        before = debt()
+
+        self.confirm(self.visitor.get(f"/cancel?id={txn}"))
+
+        self.assertEqual(debt(), before + 36500)
+        wait_until(lambda: self.chain.sql(  # `seen` is what the store has issued by itself
+            "SELECT sum(used - seen) FROM trib.quota_day JOIN trib.store USING (store)"
+            " WHERE (code, quota) = ('0101', 'issued')") == [[str(before + 36500)]], 60)
+        self.call("GET", "/v1/reports/loss-prevention")  # which starts the reports' worker
+        hits = wait_until(lambda: self.chain.sql("SELECT store, amount FROM book.loss_hit WHERE operator = '77'"))
+        self.assertEqual(hits, [["0101", "36500"]])
+
+    def test_a_store_without_top_ups_makes_no_balance_through_the_page(self):
+        def allow(word):
+            self.chain.tribctl("store", "set", "0101", "--top-ups", word, "--reason", "a test")
+            wait_until(lambda: (word == "yes") == (self.chain.till("0101", "POST", "/v1/top-up-quotes", {
+                "card_no": self.member["card_no"], "paid": 100, "tender": "cash"})[0] == 200))
+        offer = self.offer(MEMBERSHIP)
+        self.addCleanup(allow, "yes")
+        allow("no")
+
+        for page in self.confirm(offer), self.offer(MEMBERSHIP):
+            self.assertIn("cannot go onto your card", page.error)
+            self.assertIn("/tickets", page.link("Is it our fault"))
+        self.assertIn("Balance ¥0.00", self.visitor.get("/").text)
+
+    def test_the_store_credit_must_fit_under_balance_max(self):
+        offer = self.offer(MEMBERSHIP)
+        self.till("/v1/top-ups", {"card_no": self.member["card_no"], "paid": 470000, "tender": "cash"})
+        before = self.account()["principal"]
+
+        page = self.confirm(offer)
+
+        self.assertIn("cannot go onto your card", page.error)
+        self.assertEqual(self.account()["principal"], before)
+
+    def test_online_makes_no_store_credit_without_hq(self):
+        def ask(path, **more):
+            return http(f"{self.online['url']}/v1/{path}", "POST", self.online["online_token"],
+                        {"of": {"txn": txn}, "to": "stored_value", **more}, None, 60)[0]
+        txn = self.offer(MEMBERSHIP).values("id")[0]  # which brings the receipt to ONLINE
+
+        with self.chain.offline(self.online):
+            statuses = [ask("refund-quotes"), ask("refunds", order_no=f"X{next(self.numbers)}")]
+        wait_until(lambda: ask("refund-quotes") == 200)
+
+        self.assertEqual((statuses, self.account()["principal"]), ([503, 503], 0))
+
+    def test_the_page_and_the_members_figures_have_a_paid_tier_below_a_given_one(self):
+        path = f"/v1/accounts/{self.member['account']}/tier"
+
+        self.call("POST", path, {"tier": "vip", "until": "2090-01-01", "reason": "a test"})
+
+        self.assertRegex(self.visitor.get("/").text, "Tier vip .* Also gold")
+        wait_until(lambda: self.chain.sql("SELECT other_tiers FROM crm.member WHERE tier = 'vip'") == [["{gold}"]])
 
     def test_a_period_that_has_not_begun_costs_no_tier(self):
         txn = self.till("/v1/sales", {"card_no": self.member["card_no"], "membership": "gold-year",

@@ -120,6 +120,51 @@ class SignIn(PageCase):
         self.assertEqual(old.post("/code", code=codes[2]).error, ended)
         self.assertIn("Sign in", thief.get("/").text)  # the cookie from before the code is no session
 
+    def test_an_attacker_can_neither_use_nor_end_nor_replace_a_member_s_code(self):
+        phone, own, attacker = self.card()["phone"], Visitor(self.public), Visitor(self.public)
+        code = self.ask_code(own, phone)
+
+        attacker.post("/sign-in", phone=phone)
+        statuses = [attacker.post("/code", code=guess).status for guess in [code] + [other_than(code)] * 5]
+        self.later(minutes=2)
+        self.ask_code(attacker, phone)
+
+        self.assertEqual(statuses, [400] * 6)
+        self.assertIn("Confirm that it is you", own.post("/code", code=code).text)
+
+    def test_a_code_works_if_only_the_response_to_a_second_request_arrives(self):
+        phone, visitor = self.new_phone(), Visitor(self.public)
+        visitor.get("/")
+        before = dict(visitor.cookies), visitor.csrf
+        code = self.ask_code(visitor, phone)
+        visitor.cookies, visitor.csrf = before
+
+        second = visitor.post("/sign-in", phone=phone)
+
+        self.assertEqual((second.status, visitor.post("/code", code=code).error), (429, None))
+
+    def test_one_network_gets_a_tenth_of_the_codes_for_non_members_and_its_members_still_get_theirs(self):
+        share = FLOOD // 250
+        for network in ("2001:db8:7:{:x}::1", "198.51.100.{}"):
+            visitors = [Visitor(self.public, **{"X-Forwarded-For": network.format(n % 256)}) for n in range(share + 2)]
+            phones = [self.new_phone() for _ in visitors]
+
+            for visitor, phone in zip(visitors, phones):
+                visitor.post("/sign-in", phone=phone)
+            self.count_codes()
+
+            self.assertEqual(sum(len(self.codes(phone)) for phone in phones), share)
+            self.ask_code(visitors[0], self.card()["phone"])
+            self.ask_code(Visitor(self.public), self.new_phone())
+
+    def test_a_request_for_a_member_s_code_uses_no_quota(self):
+        phone, uses = self.card()["phone"], "FROM trib.quota_use WHERE quota = 'page_members'"
+        self.chain.sql(f"DELETE {uses}")  # card() has read the member
+
+        self.ask_code(Visitor(self.public), phone)
+
+        self.assertEqual(self.chain.sql(f"SELECT count(*) {uses}"), [["0"]])
+
     def test_a_number_gets_one_code_a_minute_five_an_hour_and_ten_a_day(self):
         phone, statuses = self.card()["phone"], []
 
@@ -219,6 +264,44 @@ class SignIn(PageCase):
         self.assertEqual(before, [False, False, False, True])
         self.assertNotIn("My account", visitors[3].get("/").text)
 
+    def change_card(self, member, change, **fields):
+        status, answer = self.call("POST", f"/v1/cards/{change}",
+                                   {"account": member["account"], "reason": "a test", **fields})
+        self.assertEqual(status, 200, answer)
+
+    def test_a_block_a_new_card_and_a_new_pin_each_end_the_sessions_and_the_90_days(self):
+        bystander = self.sign_in(self.card())
+        for change, fields in {"block": {}, "replace": {"new_card_no": "770012349999"},
+                               "pin": {"new_pin": "730158"}}.items():
+            with self.subTest(change):
+                member = self.card()
+                thief = self.sign_in(member)
+
+                self.change_card(member, change, **fields)
+                self.later(minutes=2)
+                own = self.prove_number(member["phone"])
+
+                self.assertIn("Confirm that it is you", own.get("/").text)
+                old = {"pin": PIN} if change == "pin" else {"card_last4": member["card_no"][-4:]}
+                self.assertEqual(own.post("/proof", **old).status, 400)
+                self.assertIn("My account", own.post("/proof", pin=fields.get("new_pin", PIN)).text)
+                self.assertIn("Send me a code", thief.post("/download").text)
+        self.assertIn("My account", bystander.get("/").text)
+
+    def test_a_store_s_block_ends_a_session_for_good_and_a_later_proof_needs_no_new_code(self):
+        member = self.card()
+        own = self.prove_number(member["phone"])
+        self.later(minutes=2)
+        thief = self.sign_in(member)
+
+        self.chain.till("0101", "POST", "/v1/cards/block", {"card_no": member["card_no"], "operator": "王"})
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM book.card_change"
+                                          f" WHERE account = trib.parse_account('{member['account']}')"))
+        self.change_card(member, "unblock")
+
+        self.assertIn("My account", own.post("/proof", pin=PIN).text)
+        self.assertIn("Send me a code", thief.get("/").text)
+
     def test_a_session_ends_with_a_merge_and_then_with_another_number(self):
         member, card_no = self.card(), f"6222{next(self.numbers):08d}"
         remaining = self.chain.till("0101", "POST", "/v1/cards", {"card_no": card_no})[2]["account"]
@@ -244,6 +327,21 @@ class SignIn(PageCase):
         page = visitor.post("/proof", pin=PIN)
 
         self.assertEqual(("My account" in page.text, self.chain.sql(when)), (True, before))
+
+    def test_a_short_card_number_is_proved_by_its_last_digits_until_it_is_replaced(self):
+        phone, why = self.new_phone(), {"reason": "a test"}
+        self.call("POST", "/v1/imports", {**why, "rows": [{"card_no": card_no, "member": {"phone": phone}}
+                                                          for card_no in ("80012345", "V88")]})
+
+        def is_proof(digits):
+            found = self.call("POST", "/v1/crm/member-searches", {"phone": phone, "card_last4": digits},
+                              self.crm_token())[1]["items"]
+            return any(item["is_proved"] for item in found)
+
+        self.assertIn("My account", self.prove_number(phone).post("/proof", card_last4="2345").text)
+        self.assertEqual([is_proof(digits) for digits in ("0088", "9945")], [True, False])
+        self.call("POST", "/v1/cards/replace", {"card_no": "80012345", "new_card_no": "80019945", **why})
+        self.assertEqual([is_proof(digits) for digits in ("2345", "9945")], [False, True])
 
     def test_not_my_account_stops_its_messages_and_allows_a_registration(self):
         member = self.card(5000)

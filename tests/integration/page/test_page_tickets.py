@@ -184,6 +184,7 @@ class Tickets(PageCase):
         self.assertEqual([event["score"] for event in self.events(member)], [2, 3, 4, 5])
         self.assertEqual(self.chain.tribctl("ticket", "scores"),
                          [{"store": "0101", "answer_count": 4, "satisfied_count": 2, "satisfied_percent": 50}])
+        self.chain.sql("UPDATE crm.outbox SET due_at = created_at WHERE template = 'rate-your-visit'")
         wait_until(lambda: any("store" in sms["values"] for sms in self.providers.received(member["phone"])))
 
     def test_a_survey_ends_seven_days_after_its_sale(self):

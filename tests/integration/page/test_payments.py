@@ -16,7 +16,8 @@ import pytest
 
 import console_case
 from harness import TOP, http as call_http, wait_until
-from member_page import PIN
+from member_page import PIN, Visitor
+from page_attack import STATES, count_answered, holding, read_status
 from payment_case import GATEWAYS, WHY, PaymentCase
 
 
@@ -309,6 +310,9 @@ class Payments(PaymentCase):
                 self.assertIn("above 0", visitor.post("/pay", amount=amount, gateway="wechat").error)
         self.assertEqual(visitor.get(f"/payment?number={number}").status, 404)
         self.chain.tribctl("card", "block", member["account"], *WHY)
+        self.pass_time(120)
+        visitor = self.prove_number(member["phone"])  # the block has ended the session
+        visitor.post("/proof", pin=PIN)
         self.assertIn("blocked", visitor.post("/pay", amount="1", gateway="wechat").error)
         self.assertIn("No payments yet", visitor.get("/payment").text)
 
@@ -317,6 +321,82 @@ class Payments(PaymentCase):
 
         self.assertIn(503, (greedy.get("/top-up").status for _ in range(1000)))
         wait_until(lambda: other.get("/top-up").status == 200)
+
+    def wait_for_lock(self, connection):
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM pg_stat_activity WHERE datname = current_database()"
+                                          f" AND application_name = '{connection}' AND wait_event_type = 'Lock'"))
+
+    def test_cr23_pages_and_callbacks_pass_while_a_session_holds_all_connections_and_a_statement_waits(self):
+        (_, greedy), (_, neighbour), (payer, other) = self.visit(), self.visit(700), self.visit()
+        neighbour.headers = greedy.headers  # the same address
+
+        for state in STATES:
+            with self.subTest(state), contextlib.ExitStack() as stack:
+                with self.chain.locked("crm.appointment"):
+                    stack.enter_context(holding([greedy] * 1510, state))  # the listener has 1,500
+                    (waiting,) = stack.enter_context(holding([other], "pending"))
+                    self.wait_for_lock("trib-crm slow page")
+
+                    self.assertIn("Balance ¥7.00", neighbour.get("/").text)
+                    self.pay(*(self.start(other, "1", gateway) for gateway in GATEWAYS))
+                    self.assertEqual(count_answered([waiting]), 0)
+                self.assertEqual(read_status(waiting), 200)
+        wait_until(lambda: self.principal(payer) == 100 * len(GATEWAYS) * len(STATES))
+
+    def test_cr23_a_browser_has_ten_requests_under_way(self):
+        _, visitor = self.visit()
+
+        with contextlib.ExitStack() as stack:
+            with self.chain.locked("crm.appointment"):
+                connections = stack.enter_context(holding([visitor] * 12, "pending"))
+                wait_until(lambda: count_answered(connections) == 2)
+            statuses = sorted(map(read_status, connections))
+
+        self.assertEqual(statuses, [200] * 10 + [429] * 2)
+
+    def test_cr23_new_cookies_share_their_address_s_limit_and_delay_no_session_there(self):
+        _, member = self.visit()
+        attackers = [Visitor(self.public, **member.headers) for _ in range(65)]
+        for attacker in attackers:
+            attacker.get("/")
+
+        with concurrent.futures.ThreadPoolExecutor(65) as pool, self.chain.locked("crm.code"):
+            guesses = [pool.submit(attacker.post, "/code", code="123456", follow=False) for attacker in attackers]
+            wait_until(lambda: any(guess.done() for guess in guesses))
+            page = member.get("/")
+
+        self.assertIn("My account", page.text)
+        self.assertEqual(sorted(guess.result().status for guess in guesses), [303] * 64 + [429])
+
+    def test_cr24_a_payment_whose_statements_time_out_is_created_and_credited_once(self):
+        member, visitor = self.visit()
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            with self.chain.locked("crm.payment"):
+                started = pool.submit(self.start, visitor, "9")
+                self.wait_for_lock("trib-crm slow page")
+            number = started.result()
+            with self.chain.locked("crm.payment"):
+                paid = pool.submit(self.pay, number)
+                wait_until(lambda: self.chain.sql(  # the callback's statement has been rolled back
+                    "SELECT 1 FROM pg_stat_activity a, pg_stat_activity locker"
+                    " WHERE a.application_name = 'trib-crm callbacks' AND a.state = 'idle'"
+                    " AND locker.application_name = 'psql' AND locker.state = 'idle in transaction'"
+                    " AND a.datname = current_database() AND locker.datname = a.datname"
+                    " AND a.query_start > locker.xact_start"))
+            paid.result()
+
+        wait_until(lambda: self.principal(member) == 900)
+        self.assertEqual(re.findall(r"OL\w+", visitor.get("/payment").text), [number])
+
+    def test_cr24_a_member_signs_in_and_pays_while_a_worker_waits_for_a_lock(self):
+        member = self.card()
+
+        with self.chain.locked("crm.outbox"):
+            self.wait_for_lock("trib-crm")
+            self.pay(self.start(self.sign_in(member), "3"))
+
+        wait_until(lambda: self.principal(member) == 300)
 
     def test_no_payment_starts_while_online_or_hq_is_down(self):
         member, visitor = self.visit()
@@ -335,7 +415,7 @@ class Payments(PaymentCase):
         wait_until(lambda: self.principal(member) == 700)
         self.assertEqual(len(self.chain.tribctl("crm", "payments", member["account"])), 1)
 
-    def test_the_export_has_the_payments_and_forgetting_deletes_them(self):
+    def test_the_export_has_the_payments_and_they_stay_refundable_after_an_erasure(self):
         member, visitor = self.visit()
         number = self.credited(visitor, "9")
 
@@ -343,7 +423,10 @@ class Payments(PaymentCase):
         self.chain.tribctl("member", "forget", member["account"], *WHY)
 
         self.assertEqual([(p["number"], p["amount"]) for p in data["online_payments"]], [(number, 900)])
-        wait_until(lambda: not self.payment(number))
+        wait_until(lambda: self.chain.sql(
+            f"SELECT 1 FROM crm.erasure WHERE account = trib.parse_account('{member['account']}')"))
+        self.refund(member, number)
+        self.wait_payment(number, state="refunded", paid_out=900)
 
     def test_the_lane_cannot_try_cards_take_cash_or_undo_another_lanes_top_up(self):
         member = self.card()

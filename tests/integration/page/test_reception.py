@@ -100,7 +100,7 @@ class Reception(AppointmentCase):
         printed = desk.get(f"/reception/print?day={self.date(40)}")
 
         self.assertEqual((offered.values("time")[0], set(offered.values("day"))), ("13:00", {self.date(0)}))
-        self.assertIn(f"10:00–11:00 · Booked Haircut · {LI} 王** · No visit yet · vip", day.text)
+        self.assertIn(f"10:00–11:00 · Booked Haircut · {LI} 王** · No visit · vip", day.text)
         self.assertIn(f"10:00–11:00 Haircut · {LI} 王**", printed.text)
         self.assertEqual((day.html.count("aria-current"), "/reception aria-current" in day.html), (1, True))
         self.assertNotRegex(day.html + printed.html, f"小明|{member['phone']}")
@@ -184,7 +184,7 @@ class Reception(AppointmentCase):
 
         self.sign_in(member).post("/tickets", kind="complaint", store="0101", text="<b>cold tea</b>")
 
-        self.assertIn("Waits for support 王** · No visit yet <b>cold tea</b>", desk.get("/reception/tickets").text)
+        self.assertIn("Waits for support 王** · No visit <b>cold tea</b>", desk.get("/reception/tickets").text)
         self.assertEqual(desk.get(f"/reception/member?member={self.key(member)}").status, 200)
         self.assertIn("There are none", other.get("/reception/tickets").text)
 

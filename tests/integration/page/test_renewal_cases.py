@@ -9,6 +9,7 @@ import pytest
 
 from harness import wait_until
 from message_case import as_uuid
+from payment_case import RULES
 from renewal_case import PLANS, PRICE, RenewalCase
 
 NOTICE = "03-24 renewal-notice"
@@ -37,13 +38,24 @@ class Spring(RenewalCase):
                  blocked=self.subscriber(), other=self.subscriber(), longer=self.subscriber(plan="longer"),
                  switched=self.subscriber("external", paid=3000), slow=self.subscriber(faults=["delay"]))
         self.providers.faults[m["n10"]["phone"]] = "refuse"
+        m.update(mistaken=self.subscriber(), two=self.subscriber("stored_value", paid=5000))
+        m["lowered"] = self.subscriber(plan="lowered")
+        self.buy_month(m["two"], "yoga")
+        self.chain.wait_booked()
+        self.consent(m["two"], "stored_value")
 
     def live(self, m):
         for day in ("03-08", "03-15", "03-20"):
             self.go_to(day)
-        self.set_prices(2, **{plan: price for plan, price in {**PLANS, "dearer": 3000, "cheaper": 2000}.items()
-                              if plan != "gone"})
+        prices = {**PLANS, "dearer": 3000, "cheaper": 2000}
+        self.set_prices(2, "yoga", **{plan: price for plan, price in prices.items() if plan != "gone"})
         self.buy_month(m["other"], "bare")
+        self.till("/v1/refunds", {"of": {"txn": m["mistaken"]["txn"]}, "amount": 100})
+        self.till("/v1/refunds", {"of": {"txn": self.buy_month(m["mistaken"], "bare")}})
+        sale = self.till("/v1/sales", {"card_no": m["mistaken"]["card_no"], "membership": "gold-month",
+                                       "tenders": [{"type": "cash", "amount": 2500}]})
+        self.chain.till("0101", "POST", f"/v1/orders/{sale['order_no']}/cancel", {"verb": "sale"})
+        self.settle()
         self.gateways.terminate(m["left"]["id"], calls_back=False)
         for day in ("03-23", "03-24", "03-26"):
             self.go_to(day)
@@ -84,6 +96,8 @@ class Spring(RenewalCase):
         Spring.events = self.chain.sql("SELECT data->>'order_no', data->>'plan', data->>'amount' FROM crm.event"
                                        " WHERE type = 'renewal.due'"
                                        f" AND account = '{as_uuid(m['external']['account'])}'")
+        m["gone"]["page"] = self.sign_in(m["gone"]).get("/renewal").text
+        self.set_prices(2, "yoga", **prices)
         m["dearer"]["visitor"] = self.sign_in(m["dearer"])
         m["agreed"] = copy.copy(m["dearer"])
         self.gateways.sign(code := self.open_signing(self.consent(m["agreed"], "wechat")))
@@ -103,6 +117,13 @@ class Spring(RenewalCase):
         self.assertEqual(self.principal(member), 500)
         self.assertIn({"amount": "25", "month_day": "3月31日", "method": "会员卡余额"},
                       [sms["values"] for sms in self.providers.received(member["phone"])])
+
+    def test_a_gesture_a_cancelled_order_and_a_refunded_mistake_leave_the_subscription(self):
+        self.expect("mistaken", attempts=["03-31 paid"], periods=["04-01 04-30 2500"])
+
+    def test_each_of_two_tiers_with_the_same_last_day_is_renewed(self):
+        member = self.expect("two", attempts=["03-31 paid"], periods=["04-01 04-30 2500"] * 2)
+        self.assertEqual(self.principal(member), 0)
 
     def test_n2_too_little_stored_value_is_never_taken_and_the_subscription_ends(self):
         member = self.expect("n2", attempts=["03-31 failed", "04-01 failed", "04-03 failed"], until="03-31",
@@ -157,9 +178,30 @@ class Spring(RenewalCase):
     def test_n18_a_refund_in_a_store_ends_the_subscription(self):
         self.expect("n18", charges=[], state="ended refunded")
 
-    def test_a_removed_plan_another_plan_and_a_termination_without_a_callback_end_it(self):
-        for name, reason in (("gone", "plan_removed"), ("other", "other_plan"), ("left", "terminated")):
+    def test_another_plan_and_a_termination_without_a_callback_end_it(self):
+        for name, reason in (("other", "other_plan"), ("left", "terminated")):
             self.expect(name, charges=[], state=f"ended {reason}")
+
+    def test_a_subscription_waits_while_its_plan_is_missing_and_then_goes_on(self):
+        member = self.expect("gone", charges=[], state="active plan_removed", messages=["03-24 renewal-failed"])
+        self.assertIn("is not on sale", member["page"])
+        self.assertEqual(len(self.periods(member)), 1)
+
+    def test_a_plan_that_now_gives_another_tier_is_not_charged(self):
+        self.expect("lowered", charges=[], periods=[], state="active plan_removed")
+
+    def test_publishing_counts_the_subscriptions_that_will_wait(self):
+        changes = {"gone": {"stores": ["0101"]}, "cheaper": {"ends_at": "2027-01-01"}, "gold-month": {"regions": [1]},
+                   "yoga": {"tier": "yoga"}, "lowered": {"tier": "yoga"}}
+        plans = [{"id": plan, "tier": "gold", "months": 1, "price": price, **changes.get(plan, {})}
+                 for plan, price in PLANS.items()]
+
+        _, answer = self.call("POST", "/v1/rules", {"reason": "a test", "rules": {
+            **RULES, "tiers": [{"name": "yoga"}, {"name": "gold"}], "memberships": plans}})
+
+        self.assertEqual([(warning["code"], warning["text"]["zh"]) for warning in answer["warnings"]], [
+            ("holds_renewals", f"规则“{plan}”：“{plan}”已不按会员同意的条件在线上销售，1 份自动续费将暂停扣款")
+            for plan in ("cheaper", "gone", "lowered")])
 
     def test_an_account_that_cannot_buy_fails_without_a_charge(self):
         self.expect("blocked", charges=[], state="ended payment_failed")
@@ -256,3 +298,5 @@ class Limit(Outage):
         self.wait_minutes(61)
 
         self.assertEqual((waiting, self.attempts(member)), ((["03-31 pending"], [NOTICE]), ["03-31 paid"]))
+        listed = self.call("GET", f"/v1/crm/payments?account={member['account']}")[1]["items"]
+        self.assertEqual({payment["gateway"] for payment in listed}, {"stored_value"})

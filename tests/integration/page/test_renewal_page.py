@@ -3,6 +3,7 @@
 import datetime
 import os
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -12,7 +13,8 @@ from harness import TOP, http, wait_until
 from member_page import PIN
 from page_browser import Phone
 from ports import free_port
-from renewal_case import PRICE, RenewalCase
+from programs import pick_psql
+from renewal_case import PLANS, PRICE, RenewalCase
 
 
 @pytest.mark.slow(seconds=10)
@@ -52,6 +54,23 @@ class BadInput(RenewalCase):
 
         self.assertEqual(member["visitor"].get("/renewal").values("offer"), [])
 
+    def test_a_plan_with_a_new_tier_is_offered_beside_the_subscription_of_its_old_one(self):
+        member = self.subscriber("stored_value", plan="lowered")
+        self.addCleanup(self.set_prices, **PLANS)
+        self.set_prices(tier="yoga", **PLANS)
+
+        self.buy_month(member, "lowered")
+
+        wait_until(lambda: member["visitor"].get("/renewal").values("offer"))
+
+    def test_a_refunded_period_is_listed_until_its_last_day_but_is_not_offered(self):
+        member = self.holder()
+
+        self.till("/v1/refunds", {"of": {"txn": member["txn"]}})
+
+        wait_until(lambda: "金卡月卡 2027-03-01 to 2027-03-01" in member["visitor"].get("/").text)
+        self.assertEqual(member["visitor"].get("/renewal").values("offer"), [])
+
     def test_a_second_subscription_is_refused(self):
         member = self.holder()
         (offer,) = member["visitor"].get("/renewal").values("offer")
@@ -78,6 +97,39 @@ class BadInput(RenewalCase):
         page = thief["visitor"].post("/renewal/cancel", id=member["id"])
 
         self.assertEqual((page.status, self.states(member)), (404, ["active"]))
+
+    def test_a_member_whose_card_is_blocked_cancels_with_the_code_alone(self):
+        member = self.subscriber("stored_value")
+        self.chain.tribctl("card", "block", member["account"], "--reason", "stolen")
+        self.chain.sql("DELETE FROM crm.code")  # or the next code would take a minute
+        visitor = self.prove_number(member["phone"])
+
+        (its_id,) = visitor.get(visitor.get("/").link("Automatic renewal")).values("id")
+        visitor.post("/renewal/cancel", id=its_id)
+
+        self.assertIn("Confirm that it is you", visitor.get("/").text)
+        self.assertEqual(self.states(member), ["ended"])
+
+    def test_a_withheld_charge_is_queried_also_if_its_callback_commits_meanwhile(self):
+        member, later = self.subscriber(), "now() + interval '50 minutes'"  # so that trib-crm leaves it alone
+        self.chain.sql(f"SELECT crm.add_attempt(s, 'R1', 'R1', {PRICE}, {later}) FROM crm.subscription s"
+                       f" WHERE id = '{member['id']}'")
+        self.addCleanup(self.chain.sql, "DELETE FROM crm.renewal_attempt WHERE number = 'R1';"
+                                        " DELETE FROM crm.payment WHERE number = 'R1'")
+
+        with ThreadPoolExecutor() as pool, subprocess.Popen(
+                [pick_psql(), "-XAtq", "-d", self.chain.hq()["postgres"]], stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE, text=True) as callback:
+            print(f"BEGIN; SELECT crm.note_renewal_callback('wechat', '', 'R1', {PRICE}, {later});",
+                  file=callback.stdin, flush=True)
+            callback.stdout.readline()
+            due = pool.submit(self.chain.sql, f"SELECT c->>'step' FROM crm.due_calls({later},"
+                                              """ '{"wechat": [99, true]}', '{}', 0) c WHERE c->>'number' = 'R1'""")
+            wait_until(lambda: self.chain.sql("SELECT 1 FROM pg_stat_activity WHERE datname = current_database()"
+                                              " AND wait_event_type = 'Lock' AND query LIKE '%R1%'"))
+            callback.communicate("COMMIT;")
+
+        self.assertEqual(due.result(), [["query"]])
 
     def test_a_member_who_leaves_the_signing_page_has_no_subscription_and_can_begin_again(self):
         member = self.holder()
@@ -132,6 +184,8 @@ class Month(RenewalCase):
     def test_a_wrong_clock_a_merge_a_wrong_setting_another_amount_and_the_example(self):
         external, wechat, older = self.subscriber("external"), self.subscriber(), self.subscriber()
         alipay, newer = self.subscriber("alipay"), self.subscriber()
+        notified, other, remaining = self.subscriber(), self.card(), self.card()
+        self.merge(wechat, remaining)
         self.merge(newer, older)
         url, output = self.start_example()
         for day in ("03-08", "03-15", "03-22", "03-24", "03-29"):
@@ -140,6 +194,16 @@ class Month(RenewalCase):
         with self.subTest("of two merged accounts' subscriptions, the newer stays"):
             self.assertEqual([self.row(member, "state, reason") for member in (older, newer)],
                              [("ended", "merged"), ("active", "")])
+
+        with self.subTest("the notice goes to the remaining account's number"):
+            self.assertEqual([any("month_day" in sms["values"] for sms in self.providers.received(member["phone"]))
+                              for member in (remaining, wechat)], [True, False])
+
+        with self.subTest("a number that has got the notice can cancel after a merge"):
+            self.merge(notified, other)
+            self.prove_number(notified["phone"]).post("/renewal/cancel", id=notified["id"])
+            self.assertEqual(self.row(notified, "state, reason"), ("ended", "cancelled"))
+            self.settle()
 
         others = (self.chain.relay(1), *self.chain.stores())  # they would share HQ's wrong clock
         with self.subTest("a clock that jumps a month ahead charges nobody"):

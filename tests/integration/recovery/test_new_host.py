@@ -37,8 +37,8 @@ class NewHost(IncarnationsCase):
     def wait_history(self, host, state):
         wait_until(lambda: self.chain.health(host)["history"] == state, what=f"a history that is {state}")
 
-    def cancel(self, host, answer, verb, expect=200):
-        return self.call(host, f"orders/{answer['order_no']}/cancel", expect, verb=verb)
+    def cancel(self, host, answer, verb, expect=200, **proof):
+        return self.call(host, f"orders/{answer['order_no']}/cancel", expect, verb=verb, **proof)
 
     def orders(self, host, order_no):
         answer = self.ask(host, "GET", f"orders/{order_no}")[1]
@@ -156,7 +156,7 @@ class NewHost(IncarnationsCase):
 
         self.refund(self.other, top_ups[0], "unknown_order")
         self.assertEqual(self.refund(new, top_ups[0], card_no=cards[0])["amount"], 500)
-        self.assertEqual(self.cancel(new, top_ups[1], "top_up")["amount"], 500)
+        self.assertEqual(self.cancel(new, top_ups[1], "top_up", card_no=cards[0])["amount"], 500)
         self.assertEqual(self.cancel(new, paid_back, "refund")["amount"], 500)
         self.cancel(new, self.refund(new, onto_card, card_no=cards[0]), "refund")
         self.cancel(new, refunds[0], "refund", "order_conflict")

@@ -1,5 +1,7 @@
 """What was decided about cards comes back after HQ's database was restored from an older backup."""
 
+import os
+
 import pytest
 
 from cards_case import TODAY, Cards
@@ -83,6 +85,53 @@ class Restored(Cards, RestoreCase):
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo"))
         self.assertEqual((self.take(row)[0]["state"], self.balance(account)), ("same", (700, 0, 0)))
         self.prove("books_restored", "audit_log_cut")
+
+    def test_a_closed_account_is_paid_once_despite_a_crash_and_a_restore(self):
+        chain, hq = self.chain, self.chain.hq()
+        publish(chain, {"name": "plans", "account_types": [{"name": "default"}], "tiers": [{"name": "gold"}],
+                        "memberships": [{"id": "year", "tier": "gold", "months": 12, "price": 100}]})
+        card = self.booked_card(self.a, 5000)
+        account, dump = self.account(card), self.night()
+        for tender in ("cash", "stored_value"):  # a day costs less than a fen, so midnight changes no amount
+            year = self.order(self.a, "sales", card_no=card, membership="year",
+                              tenders=[{"type": tender, "amount": 100}])
+        self.top_up(self.a, card, 1700)
+        sale = self.spend(self.a, card, 1000)
+        # This refusal moves the receipt to b. So HQ has it twice, and refunds it only the second time.
+        too_much = {"of": {"txn": year["txn"]}, "amount": 101}
+        wait_until(lambda: self.ask(self.b, "POST", "refunds", {"order_no": self.number(), **too_much})[1]
+                   ["error"]["code"] == "refund_exceeds_sale")
+        chain.wait_at_rest()
+        close = ("account", "close", account, "--expected-amount", "58.00", "--to", "cash", "--reason", "a test")
+
+        chain.kill(hq)
+        with chain.fault("hq.after_card_job:1"):
+            chain.start(hq)
+        wait_until(lambda: "58.00" in chain.tribctl_status(*close[:3])[1])
+        chain.tribctl_status(*close)
+        wait_until(lambda: chain.process("hq").pid is None)
+        chain.start(hq)
+        wait_until(lambda: chain.sql("SELECT outcome->>'amount' FROM trib.proposal WHERE kind = 'closing'")
+                   == [["5800"]])
+        before = self.books()
+        chain.kill(hq)
+        os.remove(os.path.join(hq["data"], "approvals"))  # it has the last proposal's number
+        chain.load(dump)
+        chain.start(hq)
+        chain.wait_books()
+        wait_until(lambda: not chain.sql("SELECT 1 FROM trib.card_redo UNION SELECT 1 FROM trib.card_due"))
+
+        self.assertEqual(self.books(), before)
+        self.assertIn("is closed", chain.tribctl_status(*close)[1])
+        paid = "SELECT sum(credit - debit) FROM book.trial_balance WHERE ledger_account LIKE 'tender_clearing(HQ%'"
+        self.assertEqual(chain.sql(paid), [["5800"]])
+        self.prove("books_restored", "audit_log_cut")
+
+        self.refund(self.a, sale)
+        wait_until(lambda: "10.00" in chain.tribctl_status(*close[:3])[1])
+        chain.tribctl_status(*close[:4], "10.00", *close[5:])  # its proposal gets the number of the lost one
+
+        wait_until(lambda: chain.sql(paid) == [["6800"]])
 
     def test_no_package_is_cancelled_while_an_offline_region_may_know_of_it(self):
         publish(self.chain, {"name": "packages", "account_types": [{"name": "default"}],

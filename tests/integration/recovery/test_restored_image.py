@@ -2,10 +2,10 @@
 
 import contextlib
 import os
-import sqlite3
 
 import pytest
 
+import outputs
 from approvers import Approvers
 from clones_case import ClonesCase
 from harness import http, wait_until
@@ -52,7 +52,7 @@ class Restored(RestoredCase):
 
     @pytest.mark.slow(seconds=10)
     def test_it_goes_on_also_if_the_journal_has_the_columns_of_the_next_release(self):
-        with contextlib.closing(sqlite3.connect(os.path.join(self.yesterday, "journal.db"))) as db:
+        with contextlib.closing(outputs.database(os.path.join(self.yesterday, "journal.db"))) as db:
             (version,), = db.execute("PRAGMA user_version")
             db.executescript(f"ALTER TABLE lane ADD COLUMN later TEXT; PRAGMA user_version = {version + 1}")
 
@@ -104,7 +104,7 @@ class Restored(RestoredCase):
         self.assertEqual(self.of_card(new), 0)
 
     def test_a_write_off_on_the_branch_first_takes_what_the_old_incarnation_holds(self):
-        with contextlib.closing(sqlite3.connect(os.path.join(self.yesterday, "journal.db"))) as journal:
+        with contextlib.closing(outputs.database(os.path.join(self.yesterday, "journal.db"))) as journal:
             journal.executescript("UPDATE slice SET principal = 5000, issued_principal = 5000 WHERE unit = 1")
         self.restore_without_line()
         self.sell(self.host, self.old, 5000)

@@ -5,7 +5,6 @@ import datetime
 import hashlib
 import json
 import os
-import sqlite3
 import subprocess
 import unittest
 from contextlib import closing
@@ -13,6 +12,7 @@ from contextlib import closing
 import pytest
 
 import wire
+import outputs
 from bad_relay import BadRelay
 from harness import TOP, Chain, http, wait_until
 from wire import downs, messages
@@ -185,7 +185,7 @@ class Delivery(unittest.TestCase):
         self.addCleanup(self.chain.start, store)
 
         def move_parts(by):
-            with closing(sqlite3.connect(os.path.join(store["data"], "journal.db"))) as db, db:
+            with closing(outputs.database(os.path.join(store["data"], "journal.db"))) as db, db:
                 db.execute("UPDATE rule_part SET down_seq = down_seq + ?", (by,))
 
         move_parts(10**6)

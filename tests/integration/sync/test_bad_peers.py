@@ -84,7 +84,7 @@ class Greedy(Reported, WantsCase):
         reasons = self.reasons(self.c)
         self.assertEqual(sorted(reasons), lies)
         self.assertEqual(reasons[lies[2]], "names a message from HQ that was never sent")
-        self.assertNotIn("an earlier entry is in quarantine", reasons.values())
+        self.assertNotIn("earlier_entry_quarantined", reasons.values())
         self.assertEqual(self.exceptions("quarantined"), {"0103"})
         self.assertEqual([self.held(card) for card in cards], [
             {"HQ": (3000, 0), "0101": (1000, 0), "0103": (400, 0)},

@@ -1,4 +1,4 @@
-"""Value that nobody uses for a month returns to HQ."""
+"""Value that nobody uses for half a year returns to HQ."""
 
 import unittest
 from unittest import mock
@@ -9,7 +9,7 @@ from clock_host import ahead
 from harness import Chain, wait_until
 from tills import Card, Lane
 
-IDLE_DAYS = 30  # unless the rules of an account type say otherwise
+IDLE_DAYS = 180  # unless the rules of an account type say otherwise
 
 
 @pytest.mark.slow(seconds=4)

@@ -8,7 +8,6 @@ import os
 import random
 import shutil
 import signal
-import sqlite3
 import subprocess
 import threading
 import unittest
@@ -16,6 +15,7 @@ import unittest
 import pytest
 
 import wire
+import outputs
 from harness import wait_until
 from region_case import TODAY, RegionCase, account_text
 from relay_case import REGION
@@ -239,7 +239,7 @@ class Crashes(RegionCase):
 
     def forget(self):
         """Delete the region view from the spool."""
-        db = sqlite3.connect(self.relay.data("spool.db"))
+        db = outputs.database(self.relay.data("spool.db"))
         with db:
             for table in ("region_view", "region_day", "region_holding", "region_seal"):
                 db.execute(f"DELETE FROM {table}")

@@ -289,6 +289,7 @@ class Calls(Case):
         self.assertEqual((error["param"], error["payable"], error["tendered"]),
                          ("tenders", 12000, 5000))
         self.assertIn("add up", error["detail"])
+        self.assertIn("金额之和", error["detail_zh"])
         self.refused(400, "bad_value", "/v1/sales", {
             **body, "order_no": self.order("S"), "tenders": [tenders[0], tenders[0]]})
         partial = self.done("/v1/sales", {"order_no": self.order("S"), "card_no": number,
@@ -493,6 +494,10 @@ class Calls(Case):
             got = self.at("0102", cancel(order), {"verb": "top_up"})
             self.assertEqual(got[:2], (422, "insufficient_here"), got)
         self.points_of_a_top_up_that_are_spent(cancel)
+        proof = {"verb": "top_up", "card_no": self.card(100, pin="482913")}
+        self.refused(422, "pin_required", cancel(f"T{self.number}"), proof)
+        for code in ["pin_wrong"] * 5 + ["pin_locked"]:
+            self.refused(422, code, cancel(f"T{self.number}"), {**proof, "pin": "1234"})
         self.expect(404, "not_found", "POST", cancel("a%"), {"verb": "sale"})
         error = self.refused(400, "bad_value", cancel("a%20b"), {"verb": "sale"})
         self.assertEqual(error["param"], "order_no")

@@ -109,6 +109,7 @@ class EveryEndpoint(Endpoints):
                     continue
                 self.assertError(got, 400, "bad_value", "Content-Type")
                 self.assertEqual(got[2]["error"]["detail"], "the charset must be UTF-8")
+                self.assertEqual(got[2]["error"]["detail_zh"], "字符集必须是 UTF-8")
 
     def test_a_whole_address_as_target_is_the_same_as_its_path(self):
         """HTTP/1.1 wants servers to take it, and some clients always send it."""

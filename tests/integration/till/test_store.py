@@ -13,6 +13,7 @@ import threading
 import unittest
 import urllib.parse
 
+import outputs
 from harness import http as call, wait_until
 from store_case import STORE, Case, Store, replay_of
 
@@ -417,6 +418,15 @@ class Process(unittest.TestCase):
         self.store.start()
         self.assertEqual(self.store.manage("GET", "/v1/health")[0], 200)
 
+    def test_an_empty_admin_token_is_replaced_and_the_store_sells(self):
+        self.assertEqual(self.store.stop(), 0)
+        os.truncate(os.path.join(self.store.data, "admin.token"), 0)
+
+        self.store.start()
+
+        self.store.fill("1", 1000)
+        self.assertEqual(self.store.manage("GET", "/v1/lanes")[0], 200)
+
     def test_a_journal_that_is_gone_is_reported_and_not_made_anew(self):
         self.store.fill("1", 1000)
         self.assertEqual(self.store.stop(), 0)
@@ -430,8 +440,7 @@ class Process(unittest.TestCase):
     def test_a_journal_with_a_damaged_end_is_refused(self):
         self.store.fill("1", 1000)
         self.assertEqual(self.store.stop(), 0)
-        import sqlite3  # pylint: disable=import-outside-toplevel
-        with sqlite3.connect(os.path.join(self.store.data, "journal.db")) as db:
+        with outputs.database(os.path.join(self.store.data, "journal.db")) as db:
             db.execute("UPDATE entry SET head = zeroblob(32) WHERE seq = 2")
         db.close()
         status, _, errors = self.run_store("--config", self.store.config)

@@ -93,7 +93,7 @@ class StoreCredit(unittest.TestCase):
         self.assertEqual(till.post("/v1/refunds", rest).status, 403)
         self.post(HOME, "/v1/refunds", rest)  # the manager's till
         self.assertTrue(till.post("/v1/refunds", rest).is_replay)
-        self.assertEqual(till.post("/v1/orders/M2/cancel", {"verb": "refund"}).status, 200)
+        self.assertEqual(till.post("/v1/orders/M2/cancel", {"verb": "refund", "card_no": card.no}).status, 200)
         self.assertEqual(card.now()["balance"]["principal"], 100000)
 
     def test_another_store_refunds_cancels_and_refunds_in_pieces(self):

@@ -340,7 +340,7 @@ class CancelOfAnything(TillCase):
                                       ({"verb": "cancel"}, "bad_value", "verb"),
                                       ({"verb": 1}, "bad_value", "verb"),
                                       ({"verb": "sale", "amount": 1}, "unknown_field", "amount"),
-                                      ({"verb": "sale", "pin": "1234"}, "unknown_field", "pin")):
+                                      ({"verb": "sale", "pin": "12"}, "bad_value", "pin")):
                 with self.subTest(body=body):
                     self.assert_error(self.lane.post("/v1/orders/x/cancel", body), 400, code,
                                       param=param)

@@ -3,10 +3,10 @@ lines and tenders. Cancels are in test_till_cancels.py, PINs in test_till_pins.p
 
 import os
 import signal
-import sqlite3
 import unittest
 
 import wire
+import outputs
 from harness import Chain, http as call
 from store_case import Store
 from till_case import TillCase
@@ -121,7 +121,7 @@ class Redemptions(TillCase):
         card = self.card(1000)
         sale = card.sell(900)
         self.store.stop()
-        with sqlite3.connect(os.path.join(self.store.data, "journal.db")) as db:
+        with outputs.database(os.path.join(self.store.data, "journal.db")) as db:
             db.execute("UPDATE account SET status = 2 WHERE account ="
                        " (SELECT account FROM card WHERE card_no = ?)", (card.no,))
         db.close()
@@ -211,7 +211,7 @@ class LinesAndTenders(TillCase):
         """The transaction's entry in the journal, from its signed bytes."""
         seq = int(txn.rsplit("-", 1)[1])
         self.store.stop()
-        with sqlite3.connect(os.path.join(self.store.data, "journal.db")) as db:
+        with outputs.database(os.path.join(self.store.data, "journal.db")) as db:
             row = db.execute("SELECT bytes FROM entry WHERE seq = ?", (seq,)).fetchone()
         db.close()
         self.restart(signal.SIGTERM)

@@ -82,8 +82,8 @@ def send(lane, asked):
 
 
 def identity(asked):
-    """What two equal requests have in common: all but key, PIN, operator, and the card of a refund."""
-    ignored = ("operator", "card_no") if asked.verb == "refund" else ("operator",)
+    """What two equal requests have in common: all but key, PIN, operator, and the card of a refund or cancel."""
+    ignored = ("operator", "card_no") if asked.verb in ("refund", "cancel") else ("operator",)
     body = {k: v for k, v in json.loads(asked.body).items() if k not in ignored}
     return asked._replace(key=None, pin=None, body=json.dumps(body, sort_keys=True))
 
@@ -376,6 +376,13 @@ def receipt_of(step):
     return None
 
 
+def judge_proof(step, card):
+    """None, or the refusal of a payout from the card."""
+    if step.body.get("card_no") != card:
+        return step.refuse("bad_value" if "card_no" in step.body else "missing_field")
+    return judge_pin(step, card)
+
+
 def decide_refund(step):
     """A refund of a sale or a top-up."""
     seq = receipt_of(step)
@@ -384,9 +391,7 @@ def decide_refund(step):
     receipt = step.get("receipt", seq)
     if receipt.verb == "sale":
         return refund_sale(step, seq, step.body.get("amount"))
-    if step.body.get("card_no") != receipt.card:
-        return step.refuse("bad_value" if "card_no" in step.body else "missing_field")
-    return judge_pin(step, receipt.card) or refund_top_up(step, seq, step.body.get("amount"))
+    return judge_proof(step, receipt.card) or refund_top_up(step, seq, step.body.get("amount"))
 
 
 def finish_refund(step, seq, kind, refund, facts):
@@ -451,8 +456,7 @@ def refund_top_up(step, seq, amount):
         return step.refuse("refund_exceeds_sale", rest=held)
     if amount is not None and amount < held:
         return step.refuse("bad_value")
-    if step.asked.verb == "refund":
-        step.put("pin", receipt.card, fact=0)
+    step.put("pin", receipt.card, fact=0)
     step.move_lot(receipt.card, seq, -held)
     refund = Refund(seq, receipt.card, held, None, 0, step.get("came_back", seq, default=0))
     return finish_refund(step, seq, "refund_top_up", refund, {
@@ -520,10 +524,13 @@ def cancel_sale(step, seq):
 
 
 def cancel_top_up(step, seq):
-    """Take back the whole top-up, or refuse."""
+    """Take back the whole top-up, or refuse. The request must name a card, because the model knows no lanes."""
     if is_all_back(step, seq):
         return end_empty(step, seq)
     receipt = step.get("receipt", seq)
+    refusal = judge_proof(step, receipt.card)
+    if refusal is not None:
+        return refusal
     if step.refunded(seq) > 0 or \
             step.held(receipt.card, seq) < receipt.payable:
         return lacks(step, receipt.card)

@@ -29,7 +29,9 @@ WRONG = "0000"
 class Calls:
     """Makes random calls, with few cards, orders and keys at a time, so that they often meet."""
 
-    def __init__(self, rng, store, today):
+    def __init__(self, rng, store, today, has_hq):
+        self.has_hq = has_hq
+        self.issued = set()
         self.rng = rng
         self.store = store
         self.today = datetime.date.fromisoformat(today)
@@ -63,6 +65,10 @@ class Calls:
                                                else self.made))
         else:
             asked = self.new()
+        # A store sends the PIN of an unknown card to HQ. If another lane opens the card meanwhile, HQ refuses a wrong
+        # PIN, counts it, and the store writes no entry. The model knows only the store's own count.
+        if self.has_hq and asked.pin == WRONG and json.loads(asked.body).get("card_no") not in self.issued:
+            asked = asked._replace(pin=PIN)
         if not asked.verb.startswith("look"):
             self.made.append(asked)
         return asked
@@ -73,6 +79,7 @@ class Calls:
                  request("top_up", {"order_no": f"first-{card}", "card_no": card, "paid": 600,
                                     "tender": "cash"}, f"first-{card}")]
         self.made += calls
+        self.issued.add(card)
         return calls
 
     def key(self):
@@ -163,9 +170,16 @@ class Calls:
             last = self.done[-12:]
             undone = [c for c in last if c.asked.verb in ("refund", "redemption")]
             asked = self.rng.choice(undone or last).asked
-            return {"order_no": asked.order, "verb": asked.verb}, None
-        return {"order_no": self.near("o", 6), "verb": self.rng.choice(VERBS)}, None
+            return self.cancel_body(asked.order, asked.verb)
+        return self.cancel_body(self.near("o", 6), self.rng.choice(VERBS))
 
+    def cancel_body(self, order, verb):
+        """A top-up's cancel names the card for which this till has sent that order, or else an unknown one."""
+        if verb != "top_up":
+            return {"order_no": order, "verb": verb}, None
+        sent = [*(call.asked for call in self.done), *self.made]
+        card = next((json.loads(one.body)["card_no"] for one in sent if (one.verb, one.order) == (verb, order)), "none")
+        return {"order_no": order, "verb": verb, "card_no": card}, PIN
 
     def close(self):
         how = self.rng.random()
@@ -201,7 +215,7 @@ class Run:
         except BaseException:  # the caller cannot close it yet
             self.close()
             raise
-        self.calls = Calls(self.rng, self.states[0].get("store"), self.states[0].get("today"))
+        self.calls = Calls(self.rng, self.states[0].get("store"), self.states[0].get("today"), self.has_hq)
 
     def first_states(self):
         """The state after one card is issued; its entry gives the business day."""
@@ -228,7 +242,9 @@ class Run:
     def __exit__(self, kind, value, trace):
         self.close()
         if isinstance(value, AssertionError):
-            print(f"seed {self.seed}: {value}", flush=True)
+            # An answer without a txn shows a wrong count of entries only at a later call.
+            before = (f"{call!r:.400}" for segment in self.segments[-4:] for call in segment)
+            print(f"seed {self.seed}: {value}", "the last calls:", *before, sep="\n", flush=True)
 
     def live(self):
         """All phases, and the end."""

@@ -70,7 +70,7 @@ class Changes:
                      rf"Stock note = {NOTE_KIND};\n\g<0>")
         self.replace("common/core/ledger/kinds.h", r"X\(CERTIFICATE_ISSUED,", r"X(NOTE, note) \g<0>")
         self.replace("common/core/ledger/stock.c", "const struct entry_kind kind_stock =",
-                     r'const struct entry_kind kind_note = { .zh = "备注", .is_from_store = true };\n\g<0>')
+                     r'const struct entry_kind kind_note = { .is_from_store = true };\n\g<0>')
         self.replace("common/core/ledger/kinds.c", "k == &kind_stock", r"\g<0> || k == &kind_note")
         self.replace("store-agent/core/agent_verbs.c", r"x->e->stock = x->c->stock;", r"""\g<0>
             if (x->c->stock->reason != NULL && strcmp(x->c->stock->reason, "note") == 0) {

@@ -9,6 +9,7 @@ import subprocess
 import sys
 import unittest
 
+import outputs
 from harness import BUILD, Chain
 from store_case import ENROL, Store
 
@@ -36,6 +37,7 @@ class Baselines(unittest.TestCase):
     def assert_refused(self, program, config, path):
         for statement, has_wal in STEPS:
             subprocess.run([sys.executable, "-c", CHANGE, path, statement, str(has_wal)], check=True)
+            outputs.write_trailers(path)
             before = contents(path.parent)
             self.assertEqual(f"{path.name}-wal" in before, has_wal)
 

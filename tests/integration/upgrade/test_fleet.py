@@ -93,7 +93,7 @@ class Approval(FleetCase):
         self.approve(self.fleet("move", "--ring", 0, "--stores", "0201", *REASON))
         self.approve(repeated)
 
-        self.assertIn("the ring has more hosts than were proposed", str(ended))
+        self.assertIn("ring_has_grown", str(ended))
         self.assertEqual((before[0], self.targets()[0]), (None, "0.0.2"))
 
     def test_an_unknown_host_moves_nobody(self):

@@ -6,7 +6,6 @@ import json
 import os
 import pathlib
 import shutil
-import sqlite3
 import subprocess
 import unittest
 from contextlib import closing
@@ -14,6 +13,7 @@ from contextlib import closing
 import pytest
 
 import next_release
+import outputs
 from harness import BUILD, TOP, Chain, ChainError, scratch_dir, wait_until
 from store_case import NEXT_STORE, Store
 
@@ -33,7 +33,7 @@ def write_status(path, state, version):
 
 def sql(path, statement):
     """The first column of a statement's rows. The file's daemon must not run."""
-    with closing(sqlite3.connect(path, isolation_level=None)) as db:
+    with closing(outputs.database(path, isolation_level=None)) as db:
         return [row[0] for row in db.execute(statement)]
 
 

@@ -94,6 +94,8 @@ static void start(struct hq *h)
 	h->op = h->ops = NULL;
 	h->ops_tail = &h->ops;
 	h->tick_ms = 0;
+	memset(h->usual_ms, 0, sizeof(h->usual_ms));
+	memset(h->refill_ms, 0, sizeof(h->refill_ms));
 	hq_recovery_start(h);
 }
 

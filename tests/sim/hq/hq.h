@@ -22,7 +22,8 @@ struct hq_link { /* what the process has in memory of a stream */
 	struct sync_in up;
 	struct sync_out down;
 	struct sim_relay *home; /* the relay that serves it */
-	uint64_t heard_ms;
+	uint64_t heard_ms; /* when its last known heartbeat reached the relay */
+	uint64_t linked_ms; /* when the relay last reported what it has applied */
 	struct sync_batch back; /* the last one that was handed back */
 };
 
@@ -45,6 +46,8 @@ enum op_kind {
 	OP_GRANT_RECEIPT,
 	OP_RECALL_RECEIPT,
 	OP_FACTS, /* from here on, no want waits for it */
+	OP_USUAL,
+	OP_REFILL, /* of `amount`, which may be 0 */
 	OP_COUPON, /* `to` is the rule; the stream keeps the note */
 	OP_MOVE, /* from here on, it is a decision: see hq_decide.c */
 	OP_COUPON_AGAIN,
@@ -65,13 +68,14 @@ struct hq_op { /* a transaction that is not a group of ingest */
 	struct wants_asked asked;
 	int64_t amount;
 	uint32_t ttl_ms;
-	size_t member; /* for OP_FACTS, OP_COUPON, OP_RELEASE and OP_REPAIR */
+	size_t member; /* for OP_FACTS to OP_COUPON, OP_RELEASE and OP_REPAIR */
 	uint8_t blocked[ACCOUNT_ID_BYTES]; /* OP_REPAIR: what the repaired entry has blocked */
 	size_t to; /* OP_MOVE: the region; OP_NEW_RELAY: the relay; OP_CLOSE: the successor store */
 	size_t n_moves;
 	struct holdings_move *moves; /* they point to copies of the slices */
+	bool stays_due; /* OP_REFILL */
 	bool is_written;
-	uint64_t down_seq; /* of its message, once it is written */
+	uint64_t down_seq; /* of its last message, once it is written */
 };
 
 struct hq {
@@ -96,6 +100,8 @@ struct hq {
 	struct hq_op *op; /* the op that is being written, or NULL */
 	struct hq_op *ops, **ops_tail; /* a queue of those that wait */
 	uint64_t tick_ms;
+	/* by member: when the jobs of hq_refills.c run next; 0: they are not waiting */
+	uint64_t usual_ms[WORLD_MAX_ACCOUNTS], refill_ms[WORLD_MAX_ACCOUNTS];
 	jmp_buf refused; /* hq_refuse() jumps here */
 	const char *refusal;
 
@@ -217,6 +223,7 @@ void hq_refuse(struct hq *h, const char *why, const uint8_t *account, int64_t lo
 
 /* hq_op.c: write what op asks for. False: it is not possible, and nothing was written. */
 bool hq_write_op(struct hq *h, struct hq_op *op);
+void hq_set_moves(struct hq *h, struct hq_op *op, const struct holdings_move *moves, size_t n);
 struct down_row *hq_put_bytes(struct hq *h, uint32_t stream, ProtobufCBinaryData bytes);
 void hq_put_own_entry(struct hq *h, Trib__V1__Entry *e); /* this fills in its position and time */
 void hq_put_transit(struct hq *h, uint32_t stream, const struct transit *t);
@@ -268,6 +275,22 @@ void hq_wants_on_op(struct hq *h, const struct hq_op *op, bool is_done);
 /* hq_read.c: answer the core's READ and LOCATE, some milliseconds later. */
 void hq_read_account(struct hq *h, const struct wants_effect *e);
 void hq_read_location(struct hq *h, const struct wants_effect *e);
+
+/* The same file: read the account at once. Its pool is valid until the next read is answered. */
+void hq_read_now(struct hq *h, const struct wants_asked *asked, struct wants_account *ret);
+
+/* hq_refills.c: parts of other transactions. The entry must stay valid; `except` is a node. */
+void hq_note_booking(struct hq *h, const Trib__V1__Entry *e);
+void hq_notify_home_and_usual(struct hq *h, struct hq_account *a, int32_t except);
+void hq_forget_usual_store(struct hq *h, size_t store);
+
+/* The same file: whether an OP_USUAL or OP_REFILL is to come; get one that must be written now. */
+bool hq_has_refill_work(const struct hq *h);
+bool hq_next_refill_op(struct hq *h, struct hq_op *ret);
+
+/* The same file: the transaction of OP_USUAL, and what OP_REFILL writes besides its messages. */
+void hq_write_usual_store(struct hq *h, size_t member);
+void hq_note_refilled(struct hq *h, const struct hq_op *op);
 
 /* hq_answers.c */
 void hq_wants_on_group(struct hq *h, const struct ingest_group *g);

@@ -62,7 +62,8 @@ void hq_wants_on_group(struct hq *h, const struct ingest_group *g)
 		if (read_answer(stream, e, &ev.answer)) {
 			if (!is_booked)
 				ev.answer.outcome = WANTS_RECALL_REFUSED;
-			mark(h->w, e);
+			if (!e->has_account || !world_is_nobody(e->account.data))
+				mark(h->w, e);
 			hq_want(h, &ev);
 		} else if (is_booked && e->has_account &&
 			   wants_is_waiting(h->wants, e->account.data)) {

@@ -5,6 +5,7 @@
 #include "common/core/ledger/holdings.h"
 #include "common/core/ledger/lot_records.h"
 #include "tests/sim/hq/hq.h"
+#include "tests/sim/setup.h"
 #include "tests/sim/store/host.h"
 
 #define MAX_LOTS 256
@@ -153,6 +154,8 @@ Trib__V1__AccountFacts *hq_facts(struct hq *h, size_t member, uint32_t reader)
 	trib__v1__account_facts__init(f);
 	f->account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, h->w->members[member].id };
 	f->home_store = h->w->stores[a->home]->id.store;
+	if (a->usual.store != 0)
+		f->usual_store = h->w->stores[setup_store_of(a->usual.store)]->id.store;
 	f->as_of_ms = world_wall_ms(h->w);
 	f->account_type = (char *)(uintptr_t)a->type;
 	f->has_status = 1;

@@ -226,7 +226,8 @@ static void check_order(struct hq *h, const struct journal_row *row)
 	uint32_t stream = hq_stream_of(h, row->store, row->incarnation);
 	const struct entry_row *first;
 
-	if (!row->entry->has_account || h->t->streams[stream].t->entries[row->seq].is_quarantined)
+	if (world_customer(h->w, row->entry) == WORLD_WALK_INS ||
+	    h->t->streams[stream].t->entries[row->seq].is_quarantined)
 		return;
 	first = hq_first_quarantined(h, stream, world_member(h->w, row->entry->account.data));
 	if (first != NULL && first->entry->seq < row->seq)
@@ -234,13 +235,24 @@ static void check_order(struct hq *h, const struct journal_row *row)
 			   h->t->streams[stream].host->line.name);
 }
 
+static void note_booking(struct hq *h, const struct journal_row *row)
+{
+	const struct entry_row *x =
+		&h->t->streams[hq_stream_of(h, row->store, row->incarnation)].t->entries[row->seq];
+
+	if (!x->is_quarantined)
+		hq_note_booking(h, x->entry);
+}
+
 bool hq_write_group(struct hq *h, const struct ingest_group *g)
 {
 	put_entries(h, g);
 	for (size_t i = 0; i < g->n_quarantined; i++)
 		hq_quarantine(h, &g->quarantined[i]);
-	for (size_t i = 0; i < g->n_rows && g->rows[i].store != 0; i++)
+	for (size_t i = 0; i < g->n_rows && g->rows[i].store != 0; i++) {
 		check_order(h, &g->rows[i]);
+		note_booking(h, &g->rows[i]);
+	}
 	for (size_t i = 0; i < g->n_cursors; i++)
 		hq_drop_transits(h, &g->cursors[i]);
 	return hq_write_sums(h, g);

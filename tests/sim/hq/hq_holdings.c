@@ -146,6 +146,8 @@ static void change_holding(struct hq *h, const struct holding_delta *d)
 			  d->key.node);
 	if (row == NULL)
 		row = add_lot(h, a, d);
+	if (d->is_issue)
+		hq_notify_home_and_usual(h, a, holder_node(d->key.node));
 	hq_check_item(h, row, d);
 	why = fault_of(row, d, cell);
 	if (why != NULL)
@@ -219,10 +221,13 @@ void hq_drop_transits(struct hq *h, const struct cursor_row *c)
 		return;
 	disk_touch(&h->disk, rows, h->t->n_transits * sizeof(*rows));
 	for (size_t i = 0; i < h->t->n_transits; i++) {
-		if (rows[i].stream == c->stream && rows[i].t.down_seq <= c->covered_seq)
-			n++;
-		else
+		if (rows[i].stream != c->stream || rows[i].t.down_seq > c->covered_seq) {
 			rows[kept++] = rows[i];
+			continue;
+		}
+		hq_notify_home_and_usual(h, &h->t->accounts[world_member(h->w, rows[i].t.account)],
+					 h->t->streams[c->stream].host->id.node);
+		n++;
 	}
 	DISK_SET(&h->disk, h->t->n_transits, kept);
 	if (n != c->n_covered)

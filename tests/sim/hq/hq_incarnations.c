@@ -73,6 +73,8 @@ void hq_end_incarnation(struct hq *h, uint32_t stream, bool is_revoked)
 		row->fenced_seq = row->t->n_entries;
 	row->state = is_revoked ? INCARNATION_REVOKED : INCARNATION_ENDING;
 	strand_transits(h, stream);
+	if (is_revoked && h->w->stores[row->host->store] == row->host) /* it has no new host */
+		hq_forget_usual_store(h, row->host->store);
 	for (size_t i = 0; i < h->w->n_members && is_revoked; i++)
 		fault_unverify(h->w, i);
 }
@@ -150,6 +152,7 @@ void hq_write_close(struct hq *h, size_t store, size_t successor_store)
 		DISK_SET(&h->disk, a->home, successor_store);
 		DISK_SET(&h->disk, a->are_facts_due[successor_store], true);
 	}
+	hq_forget_usual_store(h, store);
 }
 
 /* ---- release ---- */

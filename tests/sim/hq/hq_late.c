@@ -35,7 +35,7 @@ void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret
 	*ret = (struct late_facts){ .open_day = e->business_day };
 	if (receipt_change_of(e, &c))
 		read_receipt(h, &c.key, cell, ret);
-	if (!e->has_account)
+	if (world_customer(h->w, e) == WORLD_WALK_INS)
 		return;
 	a = &h->t->accounts[world_member(h->w, e->account.data)];
 	ret->points_owed = hq_debt_of(a, entry_holder(e))->owed;
@@ -132,7 +132,7 @@ void hq_write_late(struct hq *h, const struct ingest_group *g)
 		hq_raise_lot(h, &h->t->accounts[world_member(h->w, e->account.data)],
 			     e->effects[i]->lot, late_excess(e, g->verdict, i));
 	disk_touch(&h->disk, row, sizeof(*row));
-	if (e->has_account)
+	if (world_customer(h->w, e) != WORLD_WALK_INS)
 		note_missing(h, g->verdict, row);
 	row->points_forgiven = g->verdict->points_owed;
 	row->is_off_receipt = g->verdict->booked_late->is_receipt_gone;

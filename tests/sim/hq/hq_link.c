@@ -119,6 +119,8 @@ static void on_home_message(struct hq *h, const struct message *m)
 {
 	struct hq_link *l = &h->links[m->stream];
 
+	if (m->kind == MESSAGE_ACK && m->streams != 0)
+		l->linked_ms = h->w->now_ms;
 	if (m->kind == MESSAGE_ACK)
 		(void)sync_out_ack(&l->down, m->own.seq);
 	if (m->kind == MESSAGE_PULL && sync_out_pull(&l->down, m->own.seq))
@@ -143,9 +145,9 @@ void hq_on_message(struct world *w, struct sim_relay *s, const struct message *m
 		net_hang_up(w, &s->line, m->connection);
 		return;
 	}
-	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		if ((m->streams >> i & 1) != 0 && h->links[i].home == s)
-			h->links[i].heard_ms = w->now_ms;
+	for (uint32_t i = 0; i < h->t->n_streams && m->heard_ms != NULL; i++) {
+		if (m->heard_ms[i] > h->links[i].heard_ms && h->links[i].home == s)
+			h->links[i].heard_ms = m->heard_ms[i];
 	}
 	if (m->kind == MESSAGE_HELLO)
 		on_hello(h, s, m);

@@ -70,12 +70,24 @@ static void put_granted(struct hq *h, const struct hq_op *op, Trib__V1__Entry e)
 	body.incarnation = h->t->streams[op->stream].host->id.incarnation;
 	body.down_seq = op->down_seq;
 	body.want = op->asked.id;
+	body.has_is_for_sale = 1;
+	body.is_for_sale = op->kind == OP_GRANT && usual_is_grant_for_sale(&op->asked);
 	e.body_case = TRIB__V1__ENTRY__BODY_GRANTED;
-	e.granted = &body;
+	e.granted = heap_copy(&h->w->heap, &body, sizeof(body));
 	hq_put_own_entry(h, &e);
+	e.n_effects = 0; /* set_slices() changes them */
+	hq_note_booking(h, heap_copy(&h->w->heap, &e, sizeof(e)));
 }
 
 /* ---- grants of value ---- */
+
+void hq_set_moves(struct hq *h, struct hq_op *op, const struct holdings_move *moves, size_t n)
+{
+	op->n_moves = n;
+	op->moves = heap_copy(&h->w->heap, moves, n * sizeof(*op->moves));
+	for (size_t i = 0; i < op->n_moves; i++)
+		op->moves[i].slice = heap_copy(&h->w->heap, moves[i].slice, sizeof(struct slice));
+}
 
 static bool take_from_pool(struct hq *h, struct hq_account *a, const struct holdings_move *m)
 {
@@ -160,7 +172,8 @@ static bool write_grant(struct hq *h, struct hq_op *op)
 			return false;
 		}
 	}
-	check_grant(h, op);
+	if (op->kind == OP_GRANT)
+		check_grant(h, op);
 	world_say(h->w, "HQ grants %zu slices for %lld to %s", op->n_moves,
 		  (long long)op->asked.shortfall, h->t->streams[op->stream].host->id.store);
 	op->down_seq = h->t->streams[op->stream].t->n_down + 1;
@@ -175,6 +188,7 @@ static bool write_grant(struct hq *h, struct hq_op *op)
 	e.effects = d.effects;
 	put_granted(h, op, e);
 	g.want = op->asked.id;
+	g.has_is_refill = g.is_refill = op->kind == OP_REFILL;
 	g.account = e.account;
 	g.facts = hq_facts(h, member, op->stream);
 	set_slices(h, &d, &g);
@@ -204,6 +218,21 @@ static void write_recall(struct hq *h, struct hq_op *op)
 	m.body_case = TRIB__V1__DOWN_MESSAGE__BODY_RECALL;
 	m.recall = &r;
 	hq_put_message(h, op, &m);
+}
+
+/* The store answers the recall of nothing with an entry, which covers the grant. */
+static bool write_refill(struct hq *h, struct hq_op *op)
+{
+	struct hq_op recall = { .stream = op->stream, .asked.unit = op->asked.unit };
+
+	if (op->amount > 0) {
+		if (!write_grant(h, op))
+			return false;
+		write_recall(h, &recall);
+		op->down_seq = recall.down_seq;
+	}
+	hq_note_refilled(h, op);
+	return true;
 }
 
 static void write_facts(struct hq *h, struct hq_op *op)
@@ -301,6 +330,10 @@ bool hq_write_op(struct hq *h, struct hq_op *op)
 {
 	if (op->kind >= OP_MOVE)
 		return hq_write_decision(h, op);
+	if (op->kind == OP_USUAL) {
+		hq_write_usual_store(h, op->member);
+		return true;
+	}
 	if (hq_is_fenced(h, op->stream) || !hq_is_log_open(h, op->stream))
 		return false; /* its down log is closed */
 	switch ((int)op->kind) {
@@ -317,6 +350,8 @@ bool hq_write_op(struct hq *h, struct hq_op *op)
 	case OP_FACTS:
 		write_facts(h, op);
 		return true;
+	case OP_REFILL:
+		return write_refill(h, op);
 	case OP_COUPON:
 		return hq_write_coupon(h, op);
 	}

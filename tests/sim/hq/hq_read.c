@@ -108,9 +108,20 @@ static bool has_failed(const struct read *r)
 	return true;
 }
 
-static void on_read(struct world *w, void *subject, uint64_t n)
+static const struct account *pool_of(struct world *w, const struct read *r)
 {
 	static struct account pool;
+
+	account_init(&pool, w->members[0].id, "default");
+	for (size_t i = 0; i < r->n_slices; i++) {
+		if (account_put(&pool, &r->slices[i]) < 0)
+			world_fail(w, "the pool holds what no account can");
+	}
+	return &pool;
+}
+
+static void on_read(struct world *w, void *subject, uint64_t n)
+{
 	const struct read *r = subject;
 	struct wants_event ev = { .kind = WANTS_READ, .want = r->want };
 	struct wants_account account = r->account;
@@ -118,12 +129,7 @@ static void on_read(struct world *w, void *subject, uint64_t n)
 
 	if (!r->h->is_on || r->h->boot_no != r->boot_no || has_failed(r))
 		return;
-	account_init(&pool, w->members[0].id, "default");
-	for (size_t i = 0; i < r->n_slices; i++) {
-		if (account_put(&pool, &r->slices[i]) < 0)
-			world_fail(w, "the pool holds what no account can");
-	}
-	account.pool = &pool;
+	account.pool = pool_of(w, r);
 	ev.account = &account;
 	if (r->is_early)
 		r->h->early_wants[r->h->n_early_wants++ % HQ_EARLY_WANTS] = r->id;
@@ -153,35 +159,49 @@ static struct read *new_read(struct hq *h, uint32_t want)
 	return r;
 }
 
-void hq_read_account(struct hq *h, const struct wants_effect *e)
+static void read_account(struct hq *h, const struct wants_asked *asked, struct read *r)
 {
-	size_t member = world_member(h->w, e->asked->account);
+	size_t member = world_member(h->w, asked->account);
 	const struct hq_account *a = &h->t->accounts[member];
-	struct read *r = new_read(h, e->want);
 
 	r->account.is_known = a->is_known;
-	r->account.is_active = a->is_known &&
-			       !hq_is_blocked(h, e->asked->stream, e->asked->account);
-	r->account.has_item = e->asked->item[0] != '\0' &&
-			      hq_has_item(h, member, e->asked->stream, e->asked->item);
-	r->account.booked_seq = h->t->streams[e->asked->stream].t->n_entries;
-	read_pool(h, a, e->asked->stream, r);
+	r->account.is_active = a->is_known && !hq_is_blocked(h, asked->stream, asked->account);
+	r->account.has_item = asked->item[0] != '\0' &&
+			      hq_has_item(h, member, asked->stream, asked->item);
+	r->account.booked_seq = h->t->streams[asked->stream].t->n_entries;
+	read_pool(h, a, asked->stream, r);
 	for (size_t i = 0; i < h->w->n_stores; i++) {
 		const struct host *b = h->w->stores[i];
 		const struct wants_holder x = { .stream = b->stream,
-						.amount = held_by(h, member, b, e->asked),
+						.amount = held_by(h, member, b, asked),
 						.is_reachable = hq_is_reachable(h, b->stream) &&
 								!hq_is_blocked(h, b->stream,
-									       e->asked->account) };
+									       asked->account) };
 
 		if (x.amount > 0 && !host_is_replaced(b))
 			add_holder(&r->account, &x);
 	}
 	r->account.has_stranded = false;
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		if (hq_is_fenced(h, i) && held_by(h, member, h->t->streams[i].host, e->asked) > 0)
+		if (hq_is_fenced(h, i) && held_by(h, member, h->t->streams[i].host, asked) > 0)
 			r->account.has_stranded = true;
 	}
+}
+
+void hq_read_now(struct hq *h, const struct wants_asked *asked, struct wants_account *ret)
+{
+	struct read r = { 0 };
+
+	read_account(h, asked, &r);
+	*ret = r.account;
+	ret->pool = pool_of(h->w, &r);
+}
+
+void hq_read_account(struct hq *h, const struct wants_effect *e)
+{
+	struct read *r = new_read(h, e->want);
+
+	read_account(h, e->asked, r);
 	r->id = e->asked->id;
 	r->is_early = known_of(r, e->asked) < e->asked->shortfall;
 	world_after(h->w, some_ms(h, 20), on_read, r, 0);

@@ -32,6 +32,14 @@ static void take_note(struct hq *h, const Trib__V1__FenceNote *n)
 		DISK_SET(&h->disk, h->t->streams[stream].successor_store_due, n->successor_store);
 }
 
+static void take_facts(struct hq *h, size_t store, const Trib__V1__AccountFacts *f)
+{
+	struct hq_account *a = &h->t->accounts[world_member(h->w, f->account.data)];
+
+	if (a->is_known && f->points_passed > 0)
+		DISK_SET(&h->disk, a->are_facts_due[store], true);
+}
+
 static void take_batch(struct hq *h, uint32_t stream, const struct sync_batch *b)
 {
 	struct stream_row *of = &h->t->streams[stream];
@@ -50,6 +58,8 @@ static void take_batch(struct hq *h, uint32_t stream, const struct sync_batch *b
 			DISK_SET(&h->disk, h->t->n_notes_due, h->t->n_notes_due + 1);
 		if (m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_FENCE_NOTE)
 			take_note(h, m->fence_note);
+		if (m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_ACCOUNT_FACTS)
+			take_facts(h, of->host->store, m->account_facts);
 		if (m->body_case != TRIB__V1__DOWN_MESSAGE__BODY_ENDED)
 			continue;
 		hq_take_fence(h, stream, m->ended->seq);

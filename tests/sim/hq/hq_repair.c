@@ -11,8 +11,9 @@ void hq_quarantine(struct hq *h, const struct quarantine_row *q)
 {
 	struct stream_row *of = &h->t->streams[hq_stream_of(h, q->store, q->incarnation)];
 	struct entry_row *row = &of->t->entries[q->seq]; /* it is new */
-	bool has_key = q->has_account || q->is_walk_in;
-	size_t member = q->has_account ? world_member(h->w, q->account) : WORLD_WALK_INS;
+	bool has_account = q->has_account && !world_is_nobody(q->account);
+	bool has_key = has_account || q->is_walk_in;
+	size_t member = has_account ? world_member(h->w, q->account) : WORLD_WALK_INS;
 
 	if (!has_key && (of->state == INCARNATION_REVOKED || of->revoked_due != 0))
 		return; /* it moves nothing */

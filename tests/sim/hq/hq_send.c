@@ -1,4 +1,6 @@
 /* Sends relays what is due, like relays_send.c and relays_former.c. Called by HQ's other files. */
+#include <sys/param.h>
+
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
 #include "tests/sim/relay/sim_relay.h"
@@ -13,10 +15,10 @@ static bool has_presented(const struct hq *h, const struct sim_relay *s, uint32_
 bool hq_is_reachable(const struct hq *h, uint32_t stream)
 {
 	const struct hq_link *l = &h->links[stream];
-	uint64_t up_ms = h->relays[l->home->no].up_ms;
+	uint64_t up_ms = MAX(h->relays[l->home->no].up_ms, l->linked_ms);
 
 	return !hq_is_fenced(h, stream) && has_presented(h, l->home, stream) &&
-	       h->w->now_ms < (l->heard_ms > up_ms ? l->heard_ms : up_ms) + HQ_REACH_MS;
+	       h->w->now_ms < MAX(l->heard_ms, up_ms) + HQ_REACH_MS;
 }
 
 void hq_send_to(struct hq *h, struct sim_relay *s, const struct message *m)

@@ -5,6 +5,7 @@
  *   one transaction a group     journal rows, cursors, accounts, holdings, receipts, and transit
  *                               that arrived
  *   one for each grant, recall  HQ's own entry, pool, transit, down message
+ *   one for each refill         the same, with a recall of nothing, and the quota
  *   one for each coupon         HQ's own entry, pool, a note in one down log
  *
  * Here a lot has one row, with a cell for each holder. In the real table, each holder has its own
@@ -14,6 +15,7 @@
 
 #include "hq/core/ingest.h"
 #include "hq/core/recovery.h"
+#include "hq/core/refill.h"
 #include "tests/sim/store/host_tables.h"
 #include "tests/sim/world.h"
 
@@ -43,6 +45,16 @@ struct debt_row {
 	int64_t owed, passed, released;
 };
 
+struct booking_row { /* an entry after trib.refill_cursor */
+	struct booking_row *next;
+	const Trib__V1__Entry *entry;
+};
+
+struct quota_row {
+	int32_t day;
+	int64_t fen;
+};
+
 struct hq_account {
 	bool is_known;
 	size_t home; /* index of the store */
@@ -50,6 +62,9 @@ struct hq_account {
 	bool has_member;
 	struct debt_row debts[WORLD_MAX_STORES][WORLD_MAX_HOSTS + 1]; /* by store and incarnation */
 	bool are_facts_due[WORLD_MAX_STORES];
+	struct usual usual; /* `store` is 0 until HQ names one */
+	struct booking_row *first_unread, *last_unread;
+	bool is_refill_due;
 	size_t n_lots;
 	int64_t lots[HQ_MAX_LOTS]; /* their numbers */
 	struct lot_row rows[HQ_MAX_LOTS];
@@ -110,6 +125,7 @@ struct hq_tables {
 	uint64_t n_decisions; /* that move value without an entry or a message of a store */
 	const struct entry_row *last_booked; /* of those that were late or repaired */
 	size_t successor_store_of[WORLD_MAX_STORES]; /* itself, unless it is closed */
+	struct quota_row refilled[WORLD_MAX_STORES];
 	size_t region_of[WORLD_MAX_STORES];
 	struct sim_relay *relay_of[WORLD_REGIONS];
 	size_t n_streams, n_transits, n_receipts;

@@ -17,11 +17,7 @@ static void submit(struct hq *h, enum op_kind kind, const struct wants_effect *e
 	op->asked = *e->asked;
 	op->amount = e->amount;
 	op->ttl_ms = e->ttl_ms;
-	op->n_moves = e->n_moves;
-	op->moves = heap_copy(&h->w->heap, e->moves, e->n_moves * sizeof(*op->moves));
-	for (size_t i = 0; i < op->n_moves; i++)
-		op->moves[i].slice =
-			heap_copy(&h->w->heap, e->moves[i].slice, sizeof(struct slice));
+	hq_set_moves(h, op, e->moves, e->n_moves);
 	if (world_has_mutant(h->w, MUTANT_USE_SPLIT) && op->asked.is_part && op->n_moves > 0 &&
 	    op->moves[0].principal > 1)
 		op->moves[0].principal--;

@@ -80,10 +80,12 @@ static void on_op_done(struct hq *h)
 
 	h->op = NULL;
 	if (op->is_written && op->down_seq != 0) {
+		uint64_t grant_seq = op->down_seq - (op->kind == OP_REFILL);
+
 		for (size_t i = 0; i < h->t->n_transits; i++) {
 			const struct transit_row *row = &h->t->transits[i];
 
-			if (row->stream == op->stream && row->t.down_seq == op->down_seq &&
+			if (row->stream == op->stream && row->t.down_seq == grant_seq &&
 			    ingest_add_transit(h->ingest, row->stream, &row->t) < 0)
 				world_fail(h->w, "there is no room for what is under way");
 		}
@@ -189,10 +191,12 @@ static void queue_first(struct hq *h, const struct hq_op *op)
 	h->ops_tail = &h->ops->next;
 }
 
-/* Queue a recovered coupon, facts or a release that the database has as due. One at a time: it is due
- * until it is written. */
+/* Queue a recovered coupon, facts, a release or a refill that the database has as due. One at a time:
+ * it is due until it is written. */
 static void submit_due(struct hq *h)
 {
+	struct hq_op refill;
+
 	if (hq_next_note(h) != NULL) {
 		queue_first(h, &(struct hq_op){ .kind = OP_COUPON_AGAIN });
 		return;
@@ -216,6 +220,8 @@ static void submit_due(struct hq *h)
 			return;
 		}
 	}
+	if (hq_next_refill_op(h, &refill))
+		queue_first(h, &refill);
 }
 
 /* The mutant `MUTANT_ACK_EARLY`. */

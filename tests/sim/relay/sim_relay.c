@@ -66,7 +66,8 @@ static void switch_on(struct world *w, void *subject, uint64_t n)
 	s->core = relay_init(s->memory, &config);
 	s->is_committing = false;
 	memset(s->clones, 0, sizeof(s->clones));
-	s->tick_ms = s->heard = 0;
+	memset(s->heard_ms, 0, sizeof(s->heard_ms));
+	s->tick_ms = 0;
 	sim_relay_apply_roster(s, s->roster);
 	sim_relay_connect(s);
 }

@@ -51,7 +51,7 @@ struct sim_relay {
 	struct relay *core;
 	struct sim_relay_peer peers[WORLD_MAX_HOSTS];
 	struct clones clones[WORLD_MAX_HOSTS];
-	uint32_t heard; /* streams whose health HQ does not have yet */
+	uint64_t heard_ms[WORLD_MAX_HOSTS]; /* when each stream's last heartbeat came; 0: never */
 	bool is_committing;
 	uint64_t tick_ms;
 

@@ -83,7 +83,7 @@ void sim_relay_on_host_message(struct sim_relay *s, struct host *b, const struct
 		if (m->run != NULL && !sim_relay_takes_claim(s, b, m))
 			ev.kind = RELAY_STORE_GONE;
 		else
-			s->heard |= 1u << m->stream;
+			s->heard_ms[m->stream] = s->w->now_ms;
 		break;
 	}
 	sim_relay_step(s, &ev, m);

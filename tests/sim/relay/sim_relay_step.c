@@ -157,9 +157,8 @@ static void send_ack(struct sim_relay *s, const struct relay_effect *e, struct m
 
 static void send_heartbeat(struct sim_relay *s, enum relay_peer to, struct message *m)
 {
-	m->streams = s->heard;
 	if (to == RELAY_TO_HQ)
-		s->heard = 0;
+		m->heard_ms = heap_copy(&s->w->heap, s->heard_ms, sizeof(s->heard_ms));
 	notify(s, to, MESSAGE_HEARTBEAT, m);
 }
 

@@ -60,7 +60,7 @@ static bool learn(struct host *b, const Trib__V1__AccountFacts *f)
 	return true;
 }
 
-/* Let the keep rules look at the account again: if its home has changed, less may stay here. */
+/* Let the keep rules look at the account again: by new facts, less may stay here. */
 static void note_surplus(struct host *b, const uint8_t *id)
 {
 	struct account_row *row = &b->t->accounts[world_member(b->w, id)];
@@ -80,6 +80,18 @@ void host_learn(struct host *b, const Trib__V1__AccountFacts *f)
 	note_surplus(b, f->account.data);
 }
 
+/* As journal_lower_debt(). */
+static void lower_debt(struct host *b, const Trib__V1__AccountFacts *f)
+{
+	struct account_row *row = &b->t->accounts[world_member(b->w, f->account.data)];
+
+	if (row->points_passed <= f->points_passed ||
+	    row->account.points_owed != row->points_passed)
+		return;
+	DISK_SET(&b->disk, row->account.points_owed, f->points_passed);
+	DISK_SET(&b->disk, row->points_passed, f->points_passed);
+}
+
 /* A full card refuses a grant. Here no card gets full, so we refuse some grants at random. */
 static bool has_room(struct host *b)
 {
@@ -93,6 +105,13 @@ static bool take_grant(struct host *b, const Trib__V1__Grant *g)
 	host_put_account(b, &b->account);
 	note_surplus(b, g->account.data); /* it goes back if the order does not take it */
 	return true;
+}
+
+static void note_refill(struct host *b, const Trib__V1__Grant *g)
+{
+	DISK_SET(&b->disk, b->t->accounts[world_member(b->w, g->account.data)].used_day,
+		 world_today(b->w));
+	agent_note_refill(b->agent, g->account.data);
 }
 
 static void take_receipt(struct host *b, const Trib__V1__ReceiptGrant *g)
@@ -139,16 +158,19 @@ static void apply(struct host *b, struct down_row *row, struct granted *g)
 
 	switch ((int)m->body_case) {
 	case TRIB__V1__DOWN_MESSAGE__BODY_ACCOUNT_FACTS:
+		lower_debt(b, m->account_facts);
 		host_learn(b, m->account_facts);
 		break;
 	case TRIB__V1__DOWN_MESSAGE__BODY_GRANT:
-		if (take_grant(b, m->grant)) {
-			note_want(b, g, m->grant->want);
-		} else {
+		if (!take_grant(b, m->grant)) {
 			row->is_refused = true;
 			ask(b, row);
 			world_mark(b->w, MARK_GRANT_REFUSED);
 			world_trouble(b->w);
+		} else if (m->grant->is_refill) {
+			note_refill(b, m->grant);
+		} else {
+			note_want(b, g, m->grant->want);
 		}
 		break;
 	case TRIB__V1__DOWN_MESSAGE__BODY_RECALL:

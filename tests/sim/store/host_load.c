@@ -11,7 +11,7 @@ static bool load_account(struct host *b, const uint8_t *id)
 {
 	const struct account_row *row;
 
-	if (id == NULL) /* a walk-in sale */
+	if (id == NULL || world_is_nobody(id)) /* a walk-in sale, or a recall of nothing */
 		return false;
 	row = &b->t->accounts[world_member(b->w, id)];
 	if (row->is_known)
@@ -315,7 +315,7 @@ void host_load(struct host *b, const struct agent_command *c)
 		load_question(b, c->own.down);
 	else if (c->account != NULL)
 		l->has_account = load_account(b, c->account);
-	else if (c->card_no != NULL)
+	else if (c->card_no != NULL && c->verb != AGENT_VERB_CANCEL)
 		load_card(b, c);
 	else if (c->verb == AGENT_VERB_CANCEL && l->by_order.is_found && l->by_order.status == 201)
 		load_receipt(b, l->by_order.seq);

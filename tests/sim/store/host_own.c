@@ -1,10 +1,10 @@
 /* Runs the store's own commands, like holdings_run.c: one for each question of HQ, and one for each
  * surplus whose time has come. Called by host_settle(). */
 #include "common/core/ledger/expired.h"
+#include "common/core/till/rules.h"
 #include "tests/sim/store/host.h"
 
 #define LATER_MS 500
-#define IDLE_MS (UINT64_C(24) * 3600 * 1000)
 
 static struct agent_command own_command(const struct host *b, enum agent_verb verb)
 {
@@ -26,6 +26,12 @@ static void answer_questions(struct host *b)
 	}
 }
 
+static bool is_idle(const struct host *b, const struct account_row *row)
+{
+	return world_today(b->w) - row->used_day >
+	       rules_account_type(b->w->rules, row->account.type)->idle_days;
+}
+
 static void return_surplus(struct host *b)
 {
 	b->has_surplus = false;
@@ -38,7 +44,7 @@ static void return_surplus(struct host *b)
 			continue;
 		c.account = row->account.id;
 		c.own.after_seq = row->surplus.after_seq;
-		c.own.is_idle = row->surplus.is_idle;
+		c.own.is_idle = row->surplus.is_idle && is_idle(b, row);
 		if (world_has_mutant(b->w, MUTANT_PINS_IGNORED))
 			b->agent->wants.n = 0;
 		host_judge(b, &c);
@@ -91,8 +97,7 @@ void host_look_for_idle(struct host *b)
 
 		if (row->is_known)
 			expire(b, row);
-		if (!row->is_known || row->account.n_slices == 0 ||
-		    b->w->now_ms < row->used_ms + IDLE_MS)
+		if (!row->is_known || row->account.n_slices == 0 || !is_idle(b, row))
 			continue;
 		s.after_seq = b->t->n_entries;
 		DISK_SET(&b->disk, b->t->accounts[i].surplus, s);

@@ -76,7 +76,7 @@ struct surplus_row {
 
 struct account_row {
 	bool is_known;
-	uint64_t used_ms; /* when a till last used it */
+	int32_t used_day; /* when a till last used it, or HQ refilled it */
 	int64_t points_passed; /* debt that it has taken over from other incarnations */
 	struct surplus_row surplus;
 	/* HQ's last facts that include the records of the account's lots; or NULL */

@@ -231,8 +231,8 @@ void host_append(struct host *b, const struct agent_append *x)
 		host_put_account(b, x->account);
 		if (!is_own)
 			DISK_SET(&b->disk,
-				 b->t->accounts[world_member(b->w, x->account->id)].used_ms,
-				 b->w->now_ms);
+				 b->t->accounts[world_member(b->w, x->account->id)].used_day,
+				 world_today(b->w));
 	}
 	if (x->receipt.no != 0)
 		put_receipt(b, x);

@@ -229,7 +229,7 @@ static void play_cart(struct store *s)
 	const Trib__V1__Sale *b;
 	struct receipt of;
 
-	if (c == CODE_INSUFFICIENT_BALANCE && s->facts.detail != NULL)
+	if (c == CODE_INSUFFICIENT_BALANCE && s->facts.detail.en != NULL)
 		return; /* the price is for stored value alone, and there is too little of it */
 	if (c == CODE_BAD_VALUE && s->facts.is_qty_in_pieces)
 		return; /* amounts are rolled apart from quantities, so a price per piece may be far off */

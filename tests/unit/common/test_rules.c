@@ -134,7 +134,7 @@ static void an_unnamed_account_type_has_the_default_s_settings(void **state)
 			 TRIB__V1__CONSUMPTION__CONSUME_PRO_RATA);
 	assert_int_equal(rules_account_type(NULL, "gold")->clawback,
 			 TRIB__V1__CLAWBACK__CLAWBACK_DEBT);
-	assert_int_equal(rules_account_type(NULL, "gold")->idle_days, 30);
+	assert_int_equal(rules_account_type(NULL, "gold")->idle_days, 180);
 }
 
 static void points_have_one_floor_and_no_overflow(void **state)

@@ -124,7 +124,7 @@ static void tenders_must_add_up(void **state)
 		many[i] = (struct tender){ "cash", 10, NULL };
 	assert_int_equal(sell_with(s, 1000, 2, short_by_one), CODE_BAD_VALUE);
 	assert_string_equal(s->facts.param, "tenders");
-	assert_non_null(s->facts.detail);
+	assert_non_null(s->facts.detail.en);
 	assert_int_equal(s->facts.payable, 1000);
 	assert_int_equal(s->facts.tendered, 999);
 	assert_int_equal(sell_with(s, 1000, 2, negative), CODE_BAD_VALUE);
@@ -172,7 +172,7 @@ static void amounts_of_a_sale_are_bounded(void **state)
 	assert_int_equal(store_sell(s, AMOUNT_MAX + 1), CODE_BAD_VALUE);
 	assert_int_equal(store_sell(s, INT64_MAX), CODE_BAD_VALUE);
 	assert_int_equal(store_sell_command(s, &cmd), CODE_NO_RULE);
-	assert_string_equal(s->facts.detail, "points cannot pay for a sale: remove use_points");
+	assert_string_equal(s->facts.detail.en, "points cannot pay for a sale: remove use_points");
 	cmd.use_points = -1;
 	assert_int_equal(store_sell_command(s, &cmd), CODE_BAD_VALUE);
 }

@@ -68,7 +68,7 @@ static void goods_that_were_bought_come_off_what_is_paid_back(void **state)
 	assert_int_equal(s->facts.payable, 50000);
 	assert_int_equal(store_refund_top_up(s, &of, 37654), CODE_BAD_VALUE);
 	assert_string_equal(s->facts.param, "amount");
-	assert_string_equal(s->facts.detail,
+	assert_string_equal(s->facts.detail.en,
 			    "a top-up can be refunded only as a whole: remove amount");
 	assert_int_equal(store_refund_top_up(s, &of, -1), CODE_BAD_VALUE);
 	assert_int_equal(store_refund_top_up(s, &of, 37655), CODE_OK);

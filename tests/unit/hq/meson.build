@@ -2,8 +2,8 @@ wants_fixture = declare_dependency(
   link_with: static_library('wants_fixture', 'wants_fixture.c', 'refold_fixture.c', dependencies: [hq_core, cmocka]),
   dependencies: [hq_core, cmocka])
 
-foreach name : ['card_change', 'clock_vote', 'incarnation_end', 'refold', 'refold_moves', 'revival',
-    'reward', 'tiers', 'wants', 'wants_faults', 'wants_receipt']
+foreach name : ['card_change', 'clock_vote', 'incarnation_end', 'refill', 'refold', 'refold_moves', 'revival',
+    'reward', 'succession', 'tiers', 'wants', 'wants_faults', 'wants_receipt']
   test(name,
     executable('test_' + name, 'test_@0@.c'.format(name), dependencies: wants_fixture),
     suite: 'unit', protocol: 'tap', env: test_env)

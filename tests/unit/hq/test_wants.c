@@ -224,6 +224,20 @@ static void a_recall_that_fails_is_retried_after_the_other_holders(void **state)
 	assert_int_equal(d->fx.list[0].n_offline, 0);
 }
 
+static void a_store_that_had_nothing_for_a_waiting_want_is_asked_for_a_new_one(void **state)
+{
+	struct wants_fixture *d = *state;
+
+	add_holder(d, 3, 1000, true);
+	ask(d, value(1, 7, 1000));
+	read_it(d);
+	answer(d, 3, 1, WANTS_RECALL_REFUSED, 0);
+	read_it(d);
+	ask(d, value(2, 8, 500));
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_RECALL)->amount, 500);
+}
+
 static void a_want_ends_as_short_when_its_time_is_over(void **state)
 {
 	struct wants_fixture *d = *state;
@@ -421,6 +435,7 @@ int main(void)
 		TEST(nothing_is_recalled_that_a_quota_would_refuse),
 		TEST(a_refusal_raises_an_alarm_again_after_a_minute),
 		TEST(a_recall_that_fails_is_retried_after_the_other_holders),
+		TEST(a_store_that_had_nothing_for_a_waiting_want_is_asked_for_a_new_one),
 		TEST(a_want_ends_as_short_when_its_time_is_over),
 		TEST(nothing_is_recalled_for_a_want_that_cannot_be_met),
 		TEST(a_want_that_takes_less_gets_what_there_is_in_the_end),

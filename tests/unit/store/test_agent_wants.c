@@ -31,6 +31,26 @@ static void a_card_that_was_never_here_is_sold_with_what_hq_grants(void **state)
 	assert_int_equal(s->agent->wants.n, 0);
 }
 
+static void an_order_asks_for_less_when_a_refill_crosses_its_want(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_command c = fixture_sale(s, "o1", CARD, 50000);
+	struct fixture_answer *a;
+	struct grant_fixture g;
+
+	fixture_go_online(s);
+	a = fixture_take(s, &c);
+	grant_fixture_init(s, &g, 40000, 50000);
+	agent_note_refill(s->agent, g.account);
+	grant_fixture_give(s, &g, 0);
+	assert_int_equal(s->want.need.amount, 10000);
+	grant_fixture_init(s, &g, 50000, 0); /* HQ could still meet the first want */
+	grant_fixture_give(s, &g, s->want.id - 1);
+	assert_true(a->is_append);
+	fixture_commit(s);
+	assert_int_equal(a->code, CODE_OK);
+}
+
 static void a_short_card_is_refused_with_what_hq_reported(void **state)
 {
 	struct store_fixture *s = *state;
@@ -407,6 +427,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(a_card_that_was_never_here_is_sold_with_what_hq_grants),
+		TEST(an_order_asks_for_less_when_a_refill_crosses_its_want),
 		TEST(a_short_card_is_refused_with_what_hq_reported),
 		TEST(a_till_waits_no_longer_than_it_may),
 		TEST(an_opening_waits_a_third_as_long_and_then_opens_the_card),

@@ -5,7 +5,7 @@
 #include "store-agent/io/turn/store.h"
 #include "tests/unit/store/store_fixture.h"
 
-#define IDLE_MS (INT64_C(40) * 24 * 3600 * 1000) /* more than the default `idle_days` */
+#define IDLE_MS (INT64_C(190) * 24 * 3600 * 1000) /* more than the default `idle_days` */
 
 static const struct store_fixture *fixture;
 

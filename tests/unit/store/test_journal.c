@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "store-agent/io/journal/journal_availability.h"
 #include "store-agent/io/journal/journal_internal.h"
 #include "store-agent/io/journal/journal_verify.h"
 #include "tests/unit/store/store_fixture.h"
@@ -251,6 +252,50 @@ static void facts_reach_only_known_accounts(void **state)
 	assert_false(known);
 }
 
+static void a_debt_that_hq_no_longer_passes_on_is_given_up(void **state)
+{
+	struct store_fixture *s = *state;
+	uint8_t id[ACCOUNT_ID_BYTES];
+	Trib__V1__AccountFacts f = { .account = { sizeof(id), id },
+				     .home_store = s->id.store,
+				     .points_passed = 21 };
+	bool known;
+
+	fixture_fill(s, "4001", 1000);
+	memcpy(id, s->journal->account.id, sizeof(id));
+	assert_int_equal(journal_put_facts(s->journal, &f, &known), 0);
+	f.points_passed = 5;
+	assert_int_equal(journal_lower_debt(s->journal, &f), 0);
+	assert_int_equal(journal_commit(s->journal), 0);
+	assert_int_equal(journal_read_account(s->journal, id)->points_owed, 5);
+}
+
+static void availability_covers_seven_days_and_names_a_holder_for_three(void **state)
+{
+	const int64_t day = 86400000, start = 20000 * day;
+	const struct journal_uptime minute = { 60000, 15000 };
+	struct journal *j = ((struct store_fixture *)*state)->journal;
+	struct journal_availability a;
+
+	assert_int_equal(journal_put_refused_sale(j, "o1", start, false, "0102"), 0);
+	assert_int_equal(journal_commit(j), 0);
+	assert_int_equal(journal_add_uptime(j, start, true, minute), 0);
+	assert_int_equal(journal_add_uptime(j, start + 60000, true, minute), 0);
+	assert_int_equal(journal_add_uptime(j, start + 2 * day, true, minute), 0);
+	assert_int_equal(journal_add_uptime(j, start + 99 * day, false, minute),
+			 0); /* a wrong clock */
+
+	journal_read_availability(j, start + 2 * day, &a);
+	assert_int_equal(a.uptime.running_ms, 180000);
+	assert_string_equal(a.holders[0].store, "0102");
+	journal_read_availability(j, start + 4 * day, &a);
+	assert_int_equal(a.insufficient_here, 1);
+	assert_int_equal(a.n_holders, 0);
+	journal_read_availability(j, start + 8 * day, &a);
+	assert_int_equal(a.insufficient_here, 0);
+	assert_int_equal(a.uptime.offline_ms, 15000);
+}
+
 static void a_pairing_code_works_once_and_for_its_time(void **state)
 {
 	struct store_fixture *s = *state;
@@ -459,7 +504,9 @@ int main(void)
 		T(a_full_disk_refuses_the_turn_and_the_journal_goes_on),
 		T(a_sound_journal_has_no_differences),
 		cmocka_unit_test(each_tampering_is_found),
+		T(a_debt_that_hq_no_longer_passes_on_is_given_up),
 		T(facts_reach_only_known_accounts),
+		T(availability_covers_seven_days_and_names_a_holder_for_three),
 		T(a_pairing_code_works_once_and_for_its_time),
 		T(old_refusals_are_forgotten),
 		T(many_old_refusals_are_forgotten_in_bursts),

@@ -193,6 +193,7 @@ void handle_activities(struct call *call)
 		answer_error(s, call->http, CODE_UNKNOWN_FIELD, unknown, NULL);
 	else if (!is_first && !read_cursor(cursor, &from))
 		answer_error_detail(s, call->http, CODE_BAD_VALUE, "cursor",
+				    "必须是此前某一页的 next_cursor",
 				    "must be the next_cursor of an earlier page");
 	else if (limit < 0)
 		call_query_refuse(call, "limit", 1, LIMIT_MAX);

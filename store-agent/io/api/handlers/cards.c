@@ -18,8 +18,8 @@ static void read_member(struct command_reader *r)
 	r->command.open.has_member = true;
 	body_end(&s);
 	if (json_object_size(r->member) == (json_object_get(r->member, "consent") != NULL))
-		body_fail(&r->body.top, "member", CODE_BAD_VALUE,
-			  "must have a name, a phone or a birthday");
+		body_refuse(&r->body.top, "member", CODE_BAD_VALUE, "须有姓名、手机号或生日",
+			    "must have a name, a phone or a birthday");
 }
 
 /* A member without a card gets a number that nobody is ever shown. It begins with the store's node, so
@@ -39,14 +39,14 @@ static void check_without_card(struct command_reader *r)
 	struct body_scope *top = &r->body.top;
 
 	if (r->member == NULL)
-		body_fail(top, "card_no", CODE_MISSING_FIELD,
-			  "is needed, unless there is a member");
+		body_refuse(top, "card_no", CODE_MISSING_FIELD, "不登记会员时必须填写",
+			    "is needed, unless there is a member");
 	else if (member_text(r->member, "phone")[0] == '\0')
-		body_fail(top, "member.phone", CODE_MISSING_FIELD,
-			  "a member without card_no needs a phone number and a PIN");
+		body_refuse(top, "member.phone", CODE_MISSING_FIELD, "无卡会员须有手机号和密码",
+			    "a member without card_no needs a phone number and a PIN");
 	else if (r->pin[0] == '\0')
-		body_fail(top, "pin", CODE_MISSING_FIELD,
-			  "a member without card_no needs a phone number and a PIN");
+		body_refuse(top, "pin", CODE_MISSING_FIELD, "无卡会员须有手机号和密码",
+			    "a member without card_no needs a phone number and a PIN");
 }
 
 /* CR1. With a number of its choice, trib-crm would know that number, and could open an existing account a second time.
@@ -56,10 +56,11 @@ static void check_online(struct command_reader *r)
 	struct body_scope *top = &r->body.top;
 
 	if (r->command.card_no != NULL)
-		body_fail(top, "card_no", CODE_BAD_VALUE, "a lane for online may not choose it");
+		body_refuse(top, "card_no", CODE_BAD_VALUE, "线上收银台不能指定此项",
+			    "a lane for online may not choose it");
 	else if (r->command.open.account_type != NULL)
-		body_fail(top, "account_type", CODE_BAD_VALUE,
-			  "a lane for online may not choose it");
+		body_refuse(top, "account_type", CODE_BAD_VALUE, "线上收银台不能指定此项",
+			    "a lane for online may not choose it");
 	command_require_key(r);
 }
 
@@ -71,8 +72,9 @@ static void print_member(struct command_reader *r)
 	uint8_t id[ACCOUNT_ID_BYTES];
 
 	if (member_keys_need(&s->members->keys, s->data_dir) < 0) {
-		body_fail(&r->body.top, "member", CODE_INTERNAL,
-			  "the key that encrypts members' data cannot be read or created");
+		body_refuse(&r->body.top, "member", CODE_INTERNAL,
+			    "无法读取或创建用于加密会员资料的密钥",
+			    "the key that encrypts members' data cannot be read or created");
 		return;
 	}
 	if (r->command.card_no == NULL)

@@ -37,23 +37,22 @@ static void read_order(struct command_reader *r, struct body_scope *s, struct fi
 	if (lane == 0 && who->has_daily_numbers)
 		lane = who->lane;
 	if (date != NULL && date_parse(date, &day) < 0)
-		body_fail(s, "day", CODE_BAD_VALUE, "must be a date such as 2027-01-31");
+		body_refuse(s, "day", CODE_BAD_VALUE, "必须是日期，例如 2027-01-31",
+			    "must be a date such as 2027-01-31");
 	else if (date != NULL && lane == 0)
-		body_fail(s, "lane", CODE_MISSING_FIELD, "lane and day name an order together");
+		body_refuse(s, "lane", CODE_MISSING_FIELD, "lane 和 day 须同时填写",
+			    "lane and day name an order together");
 	else if (lane == 0)
 		snprintf(ret->name, sizeof(ret->name), "%s", number);
 	else if (order_name_make(number, (uint32_t)lane, day, ret->name) < 0)
-		body_fail(s, "order_no", CODE_BAD_VALUE,
-			  "is too long for a number that starts anew each day");
+		body_refuse(s, "order_no", CODE_BAD_VALUE, "超过了每日重新编号的订单号的长度上限",
+			    "is too long for a number that starts anew each day");
 }
 
 static void refuse_twice(struct body_scope *pos, const struct day_order *o)
 {
-	char detail[BODY_PARAM_BYTES];
-
-	snprintf(detail, sizeof(detail), "has the %s %s twice",
-		 agent_verb_name((enum agent_verb)o->verb), o->name);
-	body_fail(pos, "orders", CODE_BAD_VALUE, detail);
+	BODY_REFUSEF(pos, "orders", CODE_BAD_VALUE, "订单重复：%s %s", "has the %s %s twice",
+		     agent_verb_name((enum agent_verb)o->verb), o->name);
 }
 
 /* An empty list says that the till had no order. */
@@ -92,8 +91,8 @@ static void read_pos(struct command_reader *r)
 		return;
 	/* CR1: the answer to figures that differ would list the orders of other lanes. */
 	if (r->call.who.is_for_online)
-		body_fail(&r->body.top, "pos", CODE_BAD_VALUE,
-			  "a lane for online reports no figures");
+		body_refuse(&r->body.top, "pos", CODE_BAD_VALUE, "线上收银台不上报对账数据",
+			    "a lane for online reports no figures");
 	c->close.stored_value = command_int(r, &pos, "stored_value", BODY_OPTIONAL, -FIGURE_MAX,
 					    FIGURE_MAX, INT64_MIN);
 	c->close.has_stored_value = c->close.stored_value != INT64_MIN;
@@ -109,8 +108,9 @@ static void read_day(struct command_reader *r)
 
 	fingerprint_text(&r->print, NULL, "day", day, NULL);
 	if (date_parse(day, &r->command.close.day) < 0)
-		body_fail(&r->body.top, "day", CODE_BAD_VALUE,
-			  "must be a date from 1970-01-01 on, such as 2027-01-31");
+		body_refuse(&r->body.top, "day", CODE_BAD_VALUE,
+			    "必须是 1970-01-01 起的日期，例如 2027-01-31",
+			    "must be a date from 1970-01-01 on, such as 2027-01-31");
 }
 
 void handle_day(struct call *call)

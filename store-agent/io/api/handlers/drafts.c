@@ -185,10 +185,11 @@ static char *read_data(struct body_scope *top)
 	char *text = json_is_object(data) ? json_dumps(data, JSON_COMPACT) : NULL;
 
 	if (text == NULL || strlen(text) > DATA_MAX_BYTES)
-		body_fail(top, "data", CODE_BAD_VALUE, "must be an object of at most 48 KiB");
+		body_refuse(top, "data", CODE_BAD_VALUE, "必须是不超过 48 KiB 的对象",
+			    "must be an object of at most 48 KiB");
 	else if (has_private_field(data))
-		body_fail(top, "data", CODE_BAD_VALUE,
-			  "must hold no card number, PIN or phone number");
+		body_refuse(top, "data", CODE_BAD_VALUE, "不能含有卡号、密码或手机号",
+			    "must hold no card number, PIN or phone number");
 	return text;
 }
 
@@ -202,7 +203,7 @@ static void save(struct call *call, struct journal_draft *d)
 	if (d->rev != old.rev) {
 		refuse_with_draft(call, CODE_DRAFT_CHANGED);
 	} else if (old.rev > 0 && d->verb != old.verb) {
-		answer_error_detail(s, call->http, CODE_BAD_VALUE, "verb",
+		answer_error_detail(s, call->http, CODE_BAD_VALUE, "verb", "草稿的交易类型不能更改",
 				    "a draft keeps its verb");
 	} else if (old.rev == 0 && journal_count_drafts(s->journal) >= DRAFTS_MAX) {
 		answer_error(s, call->http, CODE_TOO_MANY_DRAFTS, NULL, NULL);

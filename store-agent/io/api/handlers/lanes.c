@@ -21,6 +21,7 @@ static void answer_failed(struct call *call, int r)
 		answer_error(call->store, call->http, CODE_NOT_FOUND, NULL, NULL);
 	else if (r == ERR_INVALID)
 		answer_error_detail(call->store, call->http, CODE_BAD_VALUE, "lane",
+				    "收银台数量已达上限，请先解除一个收银台的配对",
 				    "no more lanes can be paired; revoke one first");
 	else
 		answer_error(call->store, call->http, CODE_DISK_LOW, NULL, NULL);
@@ -69,21 +70,25 @@ static void read_use(struct call *call, struct body_scope *top, struct journal_l
 	lane->is_counter = use >= 0 ? use == USE_COUNTER : lane->is_counter || call->who.is_counter;
 	lane->is_for_online = use >= 0 ? use == USE_ONLINE : lane->is_for_online;
 	if (call->who.is_counter && (!lane->is_counter || (old != NULL && !old->is_counter)))
-		body_fail(top, "for", CODE_BAD_VALUE, "only the administrator pairs a till's lane");
+		body_refuse(top, "for", CODE_BAD_VALUE, "只有管理员可以配对收银机",
+			    "only the administrator pairs a till's lane");
 	else if (lane->is_counter && !call->store->api->counter.is_on)
-		body_fail(top, "for", CODE_BAD_VALUE,
-			  "needs counter = yes in the store's configuration");
+		body_refuse(top, "for", CODE_BAD_VALUE, "须在门店配置中设置 counter = yes",
+			    "needs counter = yes in the store's configuration");
 	else if (lane->is_counter && (lane->is_manager || lane->has_daily_numbers))
-		body_fail(
+		body_refuse(
 			top, "for", CODE_BAD_VALUE,
+			"收银端不能使用店长收银台或每日重新编号的收银台，请换一个",
 			"a counter's lane is no manager's and has unique numbers: take another lane");
 	else if (lane->is_for_online &&
 		 strcmp(call->store->agent->id.store, AGENT_ONLINE_STORE) != 0)
-		body_fail(top, "for", CODE_BAD_VALUE,
-			  "only the store " AGENT_ONLINE_STORE " has a lane for online");
+		body_refuse(top, "for", CODE_BAD_VALUE,
+			    "只有门店 " AGENT_ONLINE_STORE " 才有线上收银台",
+			    "only the store " AGENT_ONLINE_STORE " has a lane for online");
 	else if (lane->is_for_online && (lane->is_manager || lane->has_daily_numbers))
-		body_fail(
+		body_refuse(
 			top, "for", CODE_BAD_VALUE,
+			"线上收银台不能是店长收银台，也不能每日重新编号，请换一个",
 			"a lane for online is no manager's and has unique numbers: take another lane");
 }
 

@@ -5,6 +5,19 @@
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
 
+/* Whoever only counts stock must still be able to look up a record whose answer was lost. */
+static bool is_of_customer(struct store *s, const char *name)
+{
+	struct agent_record record;
+
+	for (enum agent_verb v = 0; v < AGENT_VERBS; v++) {
+		if (v != AGENT_VERB_STOCK && agent_verb_has_orders(v) &&
+		    journal_find_order(s->journal, v, name, &record))
+			return true;
+	}
+	return false;
+}
+
 void handle_order(struct call *call)
 {
 	struct store *s = call->store;
@@ -12,6 +25,9 @@ void handle_order(struct call *call)
 
 	turn_end(s); /* commit first: we may read what this turn wrote */
 	if (!order_names_find(call, name))
+		return;
+	if (call->who.is_counter && is_of_customer(s, name) &&
+	    !counter_check_right(call, COUNTER_SERVING))
 		return;
 	if (s->identity.fence.seq != 0)
 		look_up_order(call, name);

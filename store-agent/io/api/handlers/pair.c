@@ -18,11 +18,13 @@ static void answer_failed(struct call *call, int r)
 	journal_rollback(call->store->journal);
 	if (r == ERR_NOT_FOUND)
 		answer_error_detail(call->store, call->http, CODE_UNAUTHORIZED, "code",
+				    "配对码不存在、已使用或已过期",
 				    "the pairing code is unknown, used or expired");
 	else if (r == ERR_AGAIN)
 		answer_error(call->store, call->http, CODE_RATE_LIMITED, NULL, NULL);
 	else if (r == ERR_INVALID)
 		answer_error_detail(call->store, call->http, CODE_BAD_VALUE, "code",
+				    "收银台数量已达上限，请先解除一个收银台的配对",
 				    "no more lanes can be paired; revoke one first");
 	else
 		answer_error(call->store, call->http, CODE_DISK_LOW, NULL, NULL);
@@ -64,6 +66,7 @@ static void pair_lane(struct call *call, const char *code)
 	} else if (!lane.is_counter && console_is_caller(call->http)) {
 		journal_rollback(s->journal);
 		answer_error_detail(s, call->http, CODE_BAD_VALUE, "code",
+				    "这是收银机的配对码，请用 --for counter 重新生成",
 				    "this code is for a till; pair the lane with --for counter");
 	} else {
 		finish(call, &lane, token, NULL);
@@ -142,6 +145,7 @@ static void pair_manager(struct call *call, const char *code, const char *pin, c
 		guessers_count(guessers, http_peer(call->http), clock_monotonic_ms());
 		answer_error_detail(
 			s, call->http, CODE_UNAUTHORIZED, "code",
+			"店长码有误、已被新码取代，或尚未从总部下发到本机",
 			"the code is wrong or replaced, or has not reached this host from HQ");
 	} else if (is_code_used(s, e, job.code_hash)) {
 		answer_error(s, call->http, CODE_CODE_USED, "code", NULL);
@@ -149,6 +153,7 @@ static void pair_manager(struct call *call, const char *code, const char *pin, c
 		answer_error(s, call->http, CODE_CODE_EXPIRED, "code", NULL);
 	} else if (pin == NULL) {
 		answer_error_detail(s, call->http, CODE_MISSING_FIELD, "pin",
+				    "须同时设置店长的密码",
 				    "a manager's code also sets the manager's PIN");
 	} else {
 		snprintf(job.text, sizeof(job.text), "%s", label != NULL ? label : "");

@@ -62,8 +62,8 @@ static uint64_t read_drawer_for(const struct call *call, struct body_scope *top)
 		uint64_t seq;
 
 		if (txn == NULL || txn_parse(txn, store, &incarnation, &seq) < 0)
-			body_fail_item(&list, i, CODE_BAD_VALUE,
-				       "must be a txn, such as 0101-1-16");
+			body_refuse_item(&list, i, CODE_BAD_VALUE, "必须是交易号，例如 0101-1-16",
+					 "must be a txn, such as 0101-1-16");
 		else if (strcmp(store, s->agent->id.store) == 0 &&
 			 incarnation == s->agent->id.incarnation && seq > lane->drawer_seq &&
 			 seq <= s->agent->durable.seq)
@@ -98,7 +98,8 @@ static uint8_t *read_image(struct body_scope *top, enum body_need need, struct e
 	uint8_t *image;
 
 	if (width != ESCPOS_NARROW_DOTS && width != ESCPOS_WIDE_DOTS) {
-		body_fail(top, "width", CODE_BAD_VALUE, "must be 384 or 576");
+		body_refuse(top, "width", CODE_BAD_VALUE, "只能是 384 或 576",
+			    "must be 384 or 576");
 		return NULL;
 	}
 	if (text == NULL)
@@ -108,8 +109,9 @@ static uint8_t *read_image(struct body_scope *top, enum body_need need, struct e
 	if (sodium_base642bin(image, len, text, len, NULL, &len, NULL,
 			      sodium_base64_VARIANT_ORIGINAL) != 0 ||
 	    len % ret->row_bytes != 0 || len / ret->row_bytes > ROWS_MAX)
-		body_fail(top, "image", CODE_BAD_VALUE,
-			  "must be 1 to 16000 rows of width / 8 bytes, in Base64");
+		body_refuse(top, "image", CODE_BAD_VALUE,
+			    "须为 Base64 编码的 1 至 16000 行，每行 width / 8 字节",
+			    "must be 1 to 16000 rows of width / 8 bytes, in Base64");
 	else
 		ret->rows = len / ret->row_bytes;
 	return image;

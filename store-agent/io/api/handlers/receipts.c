@@ -274,12 +274,15 @@ static bool read_query(struct call *call, struct page *p)
 		answer_error(s, call->http, CODE_UNKNOWN_FIELD, unknown, NULL);
 	else if (day != NULL && date_parse(day, &p->day) < 0)
 		answer_error_detail(s, call->http, CODE_BAD_VALUE, "day",
+				    "必须是日期，例如 2027-01-31",
 				    "must be a date such as 2027-01-31");
 	else if (verb != NULL && !read_verb(verb, &p->verb))
 		answer_error_detail(s, call->http, CODE_BAD_VALUE, "verb",
+				    "只能是 sale、top_up、refund 或 redemption",
 				    "must be sale, top_up, refund or redemption");
 	else if (cursor != NULL && !read_cursor(s, cursor, &p->before))
 		answer_error_detail(s, call->http, CODE_BAD_VALUE, "cursor",
+				    "必须是此前某一页的 next_cursor",
 				    "must be the next_cursor of an earlier page");
 	else if (p->rows_left < 0)
 		call_query_refuse(call, "limit", 1, LIMIT_MAX);
@@ -297,7 +300,7 @@ void handle_orders(struct call *call)
 
 	turn_end(s); /* commit first: we may read what this turn wrote */
 	p.day = agent_entry_day(s->agent, now_ms, offset);
-	if (!counter_check_serving(call) || !read_query(call, &p))
+	if (!read_query(call, &p))
 		return;
 	/* After an early close, the day that the clock says is still the cashier's own. */
 	if (p.day < agent_business_day(now_ms, offset, s->agent->cutoff_min) &&
@@ -379,10 +382,9 @@ void handle_receipt(struct call *call)
 	uint64_t seq;
 
 	turn_end(s); /* as above */
-	if (!counter_check_serving(call))
-		return;
 	if (txn_parse(txn, store, &incarnation, &seq) < 0) {
 		answer_error_detail(s, call->http, CODE_BAD_VALUE, "txn",
+				    "必须是此前响应中的交易号",
 				    "must be a txn of an earlier answer");
 		return;
 	}

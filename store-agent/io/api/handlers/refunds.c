@@ -4,7 +4,6 @@
 
 #include "common/core/money.h"
 #include "common/io/xalloc.h"
-#include "store-agent/io/api/counter.h"
 #include "store-agent/io/api/order_names.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
@@ -24,12 +23,14 @@ static void read_of(struct command_reader *r)
 
 		if (text != NULL &&
 		    txn_parse(text, r->of_store, &c->refund.incarnation, &c->refund.seq) < 0)
-			body_fail(&of, "txn", CODE_BAD_VALUE, "must be a txn of an earlier answer");
+			body_refuse(&of, "txn", CODE_BAD_VALUE, "必须是此前响应中的交易号",
+				    "must be a txn of an earlier answer");
 		c->refund.store = r->of_store;
 	} else {
 		c->refund.store = command_text(r, &of, "store", BODY_REQUIRED, &code);
 		if (c->refund.store != NULL && !store_code_is_valid(c->refund.store))
-			body_fail(&of, "store", CODE_BAD_VALUE, "must be a store's code");
+			body_refuse(&of, "store", CODE_BAD_VALUE, "必须是门店编号",
+				    "must be a store's code");
 		c->refund.order_no = order_names_of(r, &of);
 	}
 	body_end(&of);
@@ -46,7 +47,8 @@ static void read_lines(struct command_reader *r, struct refund_command *how)
 	if (n == 0)
 		return;
 	if (how->has_amount)
-		body_fail(&r->body.top, "lines", CODE_BAD_VALUE, "send either lines or an amount");
+		body_refuse(&r->body.top, "lines", CODE_BAD_VALUE, "lines 和 amount 只能填写一项",
+			    "send either lines or an amount");
 	r->refund_lines = xcalloc(n, sizeof(*r->refund_lines));
 	fingerprint_array_init(&prints);
 	for (size_t i = 0; i < n && body_item(&lines, i, &item); i++) {
@@ -98,11 +100,14 @@ static void check_online(struct command_reader *r)
 	if (c->refund.store == NULL ||
 	    (is_by_txn ? !how->to_card || how->n_lines > 0 || how->is_by_merchant :
 			 strcmp(c->refund.store, AGENT_ONLINE_STORE) != 0))
-		body_fail(&r->body.top, "of", CODE_BAD_VALUE,
-			  "a lane for online refunds its own order by store and order_no, "
-			  "or a membership by txn and onto the card");
+		body_refuse(
+			&r->body.top, "of", CODE_BAD_VALUE,
+			"线上收银台只能凭 store 和 order_no 退自己的订单，或凭 txn 将会员费退到卡内",
+			"a lane for online refunds its own order by store and order_no, "
+			"or a membership by txn and onto the card");
 	else if (c->pin != AGENT_PIN_ABSENT)
-		body_fail(&r->body.top, "pin", CODE_BAD_VALUE, "a lane for online sends none");
+		body_refuse(&r->body.top, "pin", CODE_BAD_VALUE, "线上收银台不能填写此项",
+			    "a lane for online sends none");
 }
 
 void handle_refunds(struct call *call)
@@ -119,13 +124,9 @@ void handle_refunds(struct call *call)
 /* The body may be that of the refund itself, but its order number and key count for nothing. */
 void handle_refund_quotes(struct call *call)
 {
-	struct command_reader *r;
-	struct agent_command *c;
+	struct command_reader *r = command_begin(call, AGENT_VERB_REFUND, NULL);
+	struct agent_command *c = &r->command;
 
-	if (!counter_check_serving(call))
-		return;
-	r = command_begin(call, AGENT_VERB_REFUND, NULL);
-	c = &r->command;
 	(void)body_has(&r->body.top, "order_no");
 	(void)body_has(&r->body.top, "day");
 	read_refund(r);

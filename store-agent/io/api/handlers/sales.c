@@ -62,8 +62,9 @@ static void read_lines(struct command_reader *r, struct sale_command *c)
 	}
 	fingerprint_array_final(&prints, &r->print, "lines");
 	if ((sum < 1 && !c->is_by_catalog) || sum > SALE_SUM_MAX)
-		body_fail(&r->body.top, "lines", CODE_BAD_VALUE,
-			  "their amounts must add up to a sum from 1 to 9999999999");
+		body_refuse(&r->body.top, "lines", CODE_BAD_VALUE,
+			    "各行金额之和须在 1 至 9999999999 之间",
+			    "their amounts must add up to a sum from 1 to 9999999999");
 	c->n_lines = n;
 	c->lines = r->lines;
 	c->amount = sum;
@@ -128,14 +129,14 @@ static void read_tenders(struct command_reader *r, struct sale_command *c)
 			needs_amount = BODY_REQUIRED;
 		fingerprint_array_add(&prints, &print);
 		if (r->tenders[i].type == tender_words[0] && has_stored_value)
-			body_fail(&tender, "type", CODE_BAD_VALUE,
-				  "stored_value may appear only once");
+			body_refuse(&tender, "type", CODE_BAD_VALUE, "储值支付只能出现一次",
+				    "stored_value may appear only once");
 		has_stored_value |= r->tenders[i].type == tender_words[0];
 		/* Each is rounded down by itself (CT9), so many small ones would empty the drawer. */
 		n_cash += r->tenders[i].type != NULL && strcmp(r->tenders[i].type, "cash") == 0;
 		if (n_cash > 2 && r->command.is_counter)
-			body_fail(&tender, "type", CODE_BAD_VALUE,
-				  "cash may appear only twice at a counter");
+			body_refuse(&tender, "type", CODE_BAD_VALUE, "收银端的现金支付最多出现两次",
+				    "cash may appear only twice at a counter");
 		body_end(&tender);
 	}
 	fingerprint_array_final(&prints, &r->print, "tenders");
@@ -151,11 +152,25 @@ static void read_membership(struct command_reader *r, struct sale_command *c)
 
 	c->membership = command_text(r, top, "membership", BODY_OPTIONAL, &id);
 	if (c->membership != NULL && (body_has(top, "amount") || body_has(top, "lines")))
-		body_fail(top, "membership", CODE_BAD_VALUE,
-			  "stands in place of amount and lines: sell goods in another order");
+		body_refuse(top, "membership", CODE_BAD_VALUE,
+			    "不能与 amount、lines 同时填写，商品请另开一单",
+			    "stands in place of amount and lines: sell goods in another order");
 	else if (c->membership != NULL && c->use_points > 0)
-		body_fail(top, "membership", CODE_BAD_VALUE,
-			  "is paid by tenders alone: remove use_points");
+		body_refuse(top, "membership", CODE_BAD_VALUE, "不能用积分抵扣，请去掉 use_points",
+			    "is paid by tenders alone: remove use_points");
+}
+
+/* They are no part of the fingerprint: a repeat must get its answer also if the caller has lost them. */
+static void read_expected_terms(struct body_scope *top, struct sale_command *c)
+{
+	static const struct body_text tier = { 1, RULE_ID_MAX, BODY_ANY };
+	struct body_scope s;
+
+	if (c->membership == NULL || !body_object(top, "expected_terms", BODY_OPTIONAL, &s))
+		return;
+	c->expected.tier = body_text(&s, "tier", BODY_REQUIRED, &tier);
+	c->expected.months = body_int(&s, "months", BODY_REQUIRED, 1, AMOUNT_MAX, 0);
+	body_end(&s);
 }
 
 /* A lot's number is a string, because numbers above 2^53 lose digits in some tills. */
@@ -166,8 +181,8 @@ static int64_t read_lot(struct command_reader *r, struct body_scope *top)
 	int64_t lot = text != NULL ? strtoll(text, NULL, 10) : 0;
 
 	if (text != NULL && (lot < 1 || text[strspn(text, "0123456789")] != '\0'))
-		body_fail(top, "lot", CODE_BAD_VALUE,
-			  "must be the lot of one of the account's packages");
+		body_refuse(top, "lot", CODE_BAD_VALUE, "必须是该账户某张次卡的批次",
+			    "must be the lot of one of the account's packages");
 	return lot;
 }
 
@@ -190,9 +205,9 @@ static void read_package(struct command_reader *r, struct sale_command *c)
 	c->package.is_manager = r->command.is_manager;
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
 		if (body_has(top, others[i]))
-			body_fail(
-				top, others[i], CODE_BAD_VALUE,
-				"does not go with package: remove it, and sell goods in another order");
+			body_refuse(top, others[i], CODE_BAD_VALUE,
+				    "不能与 package 同时填写，请去掉此项，商品另开一单",
+				    ANSWER_NOT_WITH_PACKAGE);
 	}
 }
 
@@ -204,8 +219,8 @@ static void read_customer(struct command_reader *r, struct sale_command *c)
 	if (!c->is_walk_in)
 		command_card(r);
 	else if (body_has(top, "card_no") + body_has(top, "account") > 0)
-		body_fail(top, "walk_in", CODE_BAD_VALUE,
-			  "stands in place of card_no and account: send only one of them");
+		body_refuse(top, "walk_in", CODE_BAD_VALUE, "不能与 card_no、account 同时填写",
+			    "stands in place of card_no and account: send only one of them");
 }
 
 /* CR1: the lane sells nothing but memberships, and a gateway's bill must be able to show that a sale was invented. */
@@ -218,17 +233,19 @@ static void check_online(struct command_reader *r)
 
 	if (c->membership == NULL || c->is_walk_in || c->n_coupons > 0 || c->allow_partial ||
 	    c->staff != NULL)
-		body_fail(
+		body_refuse(
 			top, "membership", CODE_BAD_VALUE,
+			"线上收银台只能出售付费会员，且不能带 coupons、staff 或 allow_partial",
 			"a lane for online sells only a membership, without coupons, staff or allow_partial");
 	else if (strcmp(tender, TENDER_STORED_VALUE) == 0)
 		r->command.is_renewal = r->pin[0] == '\0';
 	else if (strcmp(tender, "wechat") != 0 && strcmp(tender, "alipay") != 0)
-		body_fail(top, "tenders", CODE_BAD_VALUE,
-			  "a lane for online takes one tender: stored_value, wechat or alipay");
+		body_refuse(top, "tenders", CODE_BAD_VALUE,
+			    "线上收银台只接受一种支付方式：stored_value、wechat 或 alipay",
+			    "a lane for online takes one tender: stored_value, wechat or alipay");
 	else if (c->tenders[0].payment_ref == NULL && !r->command.is_quote)
-		body_fail(top, "tenders[0].payment_ref", CODE_MISSING_FIELD,
-			  "a lane for online must send it");
+		body_refuse(top, "tenders[0].payment_ref", CODE_MISSING_FIELD,
+			    "线上收银台必须填写此项", "a lane for online must send it");
 }
 
 /* Read the fields that sales and quotes share. */
@@ -254,16 +271,19 @@ static void read_sale(struct command_reader *r)
 	if (c->n_lines == 0)
 		c->amount = amount;
 	else if (amount != 0 && c->is_by_catalog)
-		body_fail(top, "amount", CODE_BAD_VALUE,
-			  "does not go with lines at a counter: send expected_payable");
+		body_refuse(top, "amount", CODE_BAD_VALUE,
+			    "在收银端不能与 lines 同时填写，请改用 expected_payable",
+			    "does not go with lines at a counter: send expected_payable");
 	else if (amount != 0 && amount != c->amount)
-		body_fail(top, "amount", CODE_BAD_VALUE, "must be the sum of the lines");
+		body_refuse(top, "amount", CODE_BAD_VALUE, "须等于各行金额之和",
+			    "must be the sum of the lines");
 	c->prices_amount = r->call.who.has_chain_prices;
 	read_coupons(r, c);
 	read_tenders(r, c);
 	c->use_points = command_int(r, top, "use_points", BODY_OPTIONAL, 0, AMOUNT_MAX, 0);
 	c->allow_partial = command_bool(r, top, "allow_partial");
 	read_membership(r, c);
+	read_expected_terms(top, c);
 	c->expected_payable =
 		command_int(r, top, "expected_payable", BODY_OPTIONAL, 0, AMOUNT_MAX, -1);
 	c->has_expected_payable = c->expected_payable >= 0;
@@ -287,8 +307,8 @@ void handle_sales(struct call *call)
 	command_order_no(r, BODY_REQUIRED);
 	read_sale(r);
 	if (lacks_tenders(&r->command.sale))
-		body_fail(&r->body.top, "tenders", CODE_MISSING_FIELD,
-			  "a walk-in sale must say how it was paid");
+		body_refuse(&r->body.top, "tenders", CODE_MISSING_FIELD, "散客消费必须注明支付方式",
+			    "a walk-in sale must say how it was paid");
 	r->command.pin = r->pin[0] != '\0' ? AGENT_PIN_GIVEN : AGENT_PIN_ABSENT;
 	command_finish(r);
 }

@@ -1,4 +1,5 @@
 /* POST /v1/cards/search: finds accounts by card or phone number; routes.c calls it. */
+#include <sodium.h>
 #include <stdlib.h>
 
 #include "common/io/xalloc.h"
@@ -34,6 +35,7 @@ static size_t find(struct store *s, const struct member_search *x, uint8_t (*ret
 struct findings {
 	size_t n;
 	uint8_t ids[MEMBER_SEARCH_MAX + 1][ACCOUNT_ID_BYTES];
+	uint8_t found_as[MEMBER_SEARCH_MAX + 1][ACCOUNT_ID_BYTES]; /* may be a merged account */
 	const char *masked[MEMBER_SEARCH_MAX + 1]; /* the member as HQ shows it; borrowed, or NULL */
 	bool is_by_card, is_of_chain;
 };
@@ -50,6 +52,7 @@ static void add(struct store *s, const uint8_t *id, const char *masked, struct f
 	memcpy(f->ids[f->n], a->id, ACCOUNT_ID_BYTES);
 	while (memcmp(f->ids[at], a->id, ACCOUNT_ID_BYTES) != 0)
 		at++;
+	memcpy(f->found_as[at], id, ACCOUNT_ID_BYTES);
 	f->masked[at] = masked;
 	f->n += at == f->n;
 }
@@ -68,7 +71,7 @@ static void answer_found(struct store *s, struct http_request *http, const struc
 		if (f->is_of_chain && f->masked[i] == NULL && a->home_store[0] != '\0')
 			continue; /* only the home gets a changed number, so ours is outdated */
 		writer_comma(w);
-		answer_put_found(s, a, f->masked[i], w);
+		answer_put_found(s, a, f->found_as[i], f->masked[i], w);
 	}
 	writer_raw(w, "]");
 	if (f->n > MEMBER_SEARCH_MAX)
@@ -85,10 +88,13 @@ struct asking {
 	struct member_call call;
 	struct http_request *http;
 	struct findings found; /* our own members first: HQ may not know them yet */
+	char phone[MEMBER_PHONE_MAX + 1];
+	uint64_t n_forgotten; /* when we asked (M7) */
 };
 
-static int add_from_hq(struct store *s, const Trib__V1__MemberAnswer *a, struct findings *f)
+static int add_from_hq(struct store *s, const Trib__V1__MemberAnswer *a, struct asking *x)
 {
+	struct findings *f = &x->found;
 	int r = 0;
 
 	for (size_t i = 0; i < a->n_found && f->n <= MEMBER_SEARCH_MAX; i++) {
@@ -98,6 +104,8 @@ static int add_from_hq(struct store *s, const Trib__V1__MemberAnswer *a, struct 
 		if (r < 0)
 			break;
 		add(s, id, a->found[i]->record, f);
+		if (x->n_forgotten == s->members->found.n_forgotten)
+			found_members_note(s, x->phone, id, a->found[i]->record);
 	}
 	return turn_commit(s) < 0 ? ERR_FULL : r;
 }
@@ -105,10 +113,16 @@ static int add_from_hq(struct store *s, const Trib__V1__MemberAnswer *a, struct 
 static void on_answer(struct member_call *c, const Trib__V1__MemberAnswer *a)
 {
 	struct asking *x = (struct asking *)c;
+	struct found_member remembered[MEMBER_SEARCH_MAX];
+	size_t n;
 
 	turn_end(c->store); /* we must neither read what an order has not committed, nor fail it */
-	x->found.is_of_chain = a != NULL && add_from_hq(c->store, a, &x->found) == 0;
+	x->found.is_of_chain = a != NULL && add_from_hq(c->store, a, x) == 0;
+	n = x->found.is_of_chain ? 0 : found_members_find(c->store, x->phone, remembered);
+	for (size_t i = 0; i < n && x->found.n <= MEMBER_SEARCH_MAX; i++)
+		add(c->store, remembered[i].account, remembered[i].masked, &x->found);
 	answer_found(c->store, x->http, &x->found);
+	sodium_memzero(x->phone, sizeof(x->phone));
 	free(x);
 }
 
@@ -118,7 +132,11 @@ static void ask_hq(struct call *call, char *phone, const char *operator_name,
 	Trib__V1__MemberAsk ask = TRIB__V1__MEMBER_ASK__INIT;
 	struct asking *x = xmalloc(sizeof(*x));
 
-	*x = (struct asking){ { .done = on_answer, .store = call->store }, call->http, *own };
+	*x = (struct asking){ .call = { .done = on_answer, .store = call->store },
+			      .http = call->http,
+			      .found = *own,
+			      .n_forgotten = call->store->members->found.n_forgotten };
+	strcpy(x->phone, phone);
 	ask.phone = phone;
 	ask.has_lane = 1;
 	ask.lane = call->who.lane;
@@ -169,6 +187,7 @@ void handle_search(struct call *call)
 	else if (x.card_no == NULL && s->members->keys.state == MEMBER_KEY_LOST)
 		answer_error_detail(s, call->http, CODE_INTERNAL,
 				    x.last4 != NULL ? "phone_last4" : "phone",
+				    "查找会员所需的密钥已丢失",
 				    "the key that is needed to find members is lost");
 	else
 		search(call, &x, operator_name);

@@ -150,6 +150,7 @@ static void set_pin(struct call *call, const char *pin, const char *old_pin)
 	} else if (e->rights & STAFF_MANAGE) { /* CT13 */
 		answer_error_detail(
 			call->store, call->http, CODE_MISSING_FIELD, "old_pin",
+			"修改店长密码须输入原密码，或凭总部发放的店长码重设",
 			"a manager's PIN is changed with the old PIN, or set with a code from HQ");
 	} else if (counter_check_right(call, STAFF_MANAGE)) {
 		counter_hash_pin(&job, e, pin);

@@ -19,8 +19,8 @@ static uint64_t read_shift(struct command_reader *r)
 	if (txn == NULL)
 		return 0;
 	if (txn_parse(txn, store, &incarnation, &seq) < 0) {
-		body_fail(&r->body.top, "shift", CODE_BAD_VALUE,
-			  "must be the shift's number, such as 0101-1-57");
+		body_refuse(&r->body.top, "shift", CODE_BAD_VALUE, "必须是班次编号，例如 0101-1-57",
+			    "must be the shift's number, such as 0101-1-57");
 		return 0;
 	}
 	return strcmp(store, id->store) == 0 && incarnation == id->incarnation ? seq : UINT64_MAX;
@@ -47,9 +47,11 @@ void handle_shifts(struct call *call)
 	cmd->lane = (uint32_t)body_int(top, "lane", BODY_OPTIONAL, 1, LANE_MAX, call->who.lane);
 	fingerprint_int(&r->print, NULL, "lane", cmd->lane, 0);
 	if (cmd->lane != call->who.lane && cmd->action != TRIB__V1__SHIFT_ACTION__SHIFT_CLOSE)
-		body_fail(top, "lane", CODE_BAD_VALUE, "another lane's shift can only be closed");
+		body_refuse(top, "lane", CODE_BAD_VALUE, "对其他收银台的班次只能办理交班",
+			    "another lane's shift can only be closed");
 	cmd->seq = read_shift(r);
 	if (cmd->seq != 0 && cmd->action == TRIB__V1__SHIFT_ACTION__SHIFT_OPEN)
-		body_fail(top, "shift", CODE_BAD_VALUE, "a new shift has no number yet");
+		body_refuse(top, "shift", CODE_BAD_VALUE, "新班次还没有编号",
+			    "a new shift has no number yet");
 	command_finish(r);
 }

@@ -143,8 +143,9 @@ static void read_number(struct command_reader *r)
 	if (c->order_no != NULL)
 		return;
 	if (c->key == NULL) {
-		body_fail(&r->body.top, "Idempotency-Key", CODE_MISSING_FIELD,
-			  "send this header or order_no, so that a retry records nothing twice");
+		body_refuse(&r->body.top, "Idempotency-Key", CODE_MISSING_FIELD,
+			    "请提供该请求头或 order_no，以免重试时重复记录",
+			    "send this header or order_no, so that a retry records nothing twice");
 		return;
 	}
 	for (size_t i = 0; i < ORDER_NO_MAX && c->key[i] != '\0'; i++)
@@ -167,8 +168,8 @@ static void read_line(struct body_scope *item, Trib__V1__Stock *b, Trib__V1__Sto
 		return;
 	for (size_t i = 0; i < b->n_lines; i++) {
 		if (strcmp(b->lines[i]->sku, l->sku) == 0)
-			body_fail(item, "sku", CODE_BAD_VALUE,
-				  "an earlier line has this article: send one line with the sum");
+			body_refuse(item, "sku", CODE_BAD_VALUE, "前面已有此商品，请合并为一行",
+				    "an earlier line has this article: send one line with the sum");
 	}
 	b->lines[b->n_lines++] = l;
 }

@@ -6,6 +6,25 @@
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
 
+/* As in a sale, they are no part of the fingerprint. */
+static void read_expected_terms(struct body_scope *top, struct top_up_command *t)
+{
+	struct body_scope s;
+
+	if (!body_object(top, "expected_terms", BODY_OPTIONAL, &s))
+		return;
+	if (t->package != NULL) {
+		t->expected.uses = body_int(&s, "uses", BODY_REQUIRED, 1, AMOUNT_MAX, 0);
+		t->expected.list = body_int(&s, "list", BODY_REQUIRED, 1, AMOUNT_MAX, 0);
+		t->expected.valid_days =
+			body_int(&s, "valid_days", BODY_OPTIONAL, 1, AMOUNT_MAX, 0);
+	} else {
+		t->min_bonus = body_int(&s, "bonus", BODY_REQUIRED, 0, AMOUNT_MAX, 0);
+		t->min_points = body_int(&s, "points", BODY_REQUIRED, 0, AMOUNT_MAX, 0);
+	}
+	body_end(&s);
+}
+
 static void read_top_up(struct command_reader *r, enum body_need need)
 {
 	static const struct body_text payment_ref = { 1, 64, BODY_PRINTABLE };
@@ -28,9 +47,10 @@ static void read_top_up(struct command_reader *r, enum body_need need)
 	fingerprint_int(&r->print, NULL, "with_bonus", !t->without_bonus, true);
 	t->staff = command_staff(r, top, &r->print);
 	t->package = command_text(r, top, "package", BODY_OPTIONAL, &package);
+	read_expected_terms(top, t);
 	if (t->package != NULL && t->without_bonus)
-		body_fail(top, "with_bonus", CODE_BAD_VALUE,
-			  "has no effect on a package: remove it");
+		body_refuse(top, "with_bonus", CODE_BAD_VALUE, "对次卡不起作用，请去掉此项",
+			    "has no effect on a package: remove it");
 	t->reason = command_text(r, top, "reason", t->without_bonus ? BODY_REQUIRED : BODY_OPTIONAL,
 				 &reason);
 }
@@ -42,11 +62,12 @@ static void check_online(struct command_reader *r)
 
 	if (t->tender != NULL && strcmp(t->tender, "wechat") != 0 &&
 	    strcmp(t->tender, "alipay") != 0)
-		body_fail(&r->body.top, "tender", CODE_BAD_VALUE,
-			  "a lane for online takes only wechat and alipay");
+		body_refuse(&r->body.top, "tender", CODE_BAD_VALUE,
+			    "线上收银台只接受 wechat 和 alipay",
+			    "a lane for online takes only wechat and alipay");
 	else if (t->payment_ref == NULL)
-		body_fail(&r->body.top, "payment_ref", CODE_MISSING_FIELD,
-			  "a lane for online must send it");
+		body_refuse(&r->body.top, "payment_ref", CODE_MISSING_FIELD,
+			    "线上收银台必须填写此项", "a lane for online must send it");
 }
 
 void handle_top_ups(struct call *call)

@@ -31,12 +31,13 @@ foreach name : [
   'tls_cert',
   'upgrade_request',
   'upgrade_status',
+  'validator',
   'wal_vfs',
   'worker',
 ]
   fixture = fixtures.get(name.split('_')[0], [])
   test(name,
     executable('test_' + name, 'test_@0@.c'.format(name), fixture,
-      dependencies: [common_io, cmocka]),
+      dependencies: [name == 'validator' ? common_call : common_io, cmocka]),
     suite: ['unit', 'io'], protocol: 'tap', env: unit_io_env, timeout: 60)
 endforeach

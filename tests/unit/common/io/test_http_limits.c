@@ -3,11 +3,14 @@
 #include "tests/unit/common/io/http_fixture.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+#include "common/io/http/http_proxies.h"
 
 static void slow_clients_are_cut(void **state)
 {
@@ -262,6 +265,34 @@ static void till_is_served_through_a_flood_of_connections(void **state)
 	stop(f);
 }
 
+static void network_with_the_most_connections_makes_room_behind_a_proxy(void **state)
+{
+	struct fixture *f = start(&(struct http_server_options){ .connections_max = 4 });
+	int oldest, greedy[8];
+	char text[256];
+
+	(void)state;
+	http_server_share_by_network(f->server, "127.0.0.1");
+	oldest = accepted(f);
+	for (int i = 0; i < 8; i++) {
+		greedy[i] = connect_to(f);
+		snprintf(text, sizeof(text),
+			 "GET / HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer good\r\n"
+			 "X-Forwarded-For: 2001:db8:7:%d::1\r\n\r\n",
+			 i);
+		send_text(greedy[i], text);
+		expect_status(receive(f, greedy[i]), 201);
+	}
+	expect_served(f, oldest);
+	for (int i = 0; i < 8; i++) {
+		if (i < 5)
+			expect_closed(f, greedy[i]);
+		close(greedy[i]);
+	}
+	close(oldest);
+	stop(f);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -274,6 +305,7 @@ int main(void)
 		cmocka_unit_test(longest_idle_till_makes_room_where_no_unauthenticated_client_is),
 		cmocka_unit_test(requests_at_work_never_make_room),
 		cmocka_unit_test(till_is_served_through_a_flood_of_connections),
+		cmocka_unit_test(network_with_the_most_connections_makes_room_behind_a_proxy),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

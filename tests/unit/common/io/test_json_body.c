@@ -261,8 +261,8 @@ static void error_json_has_the_documented_shape(void **state)
 		text,
 		"{\"error\":{\"type\":\"refused\",\"code\":\"insufficient_here\","
 		"\"param\":\"amount\",\"message\":{\"zh\":"
-		"\"本店可用余额不足，其余金额在其他门店。\",\"en\":\"The balance available in "
-		"this store is too small; the rest is held by other stores.\"},"
+		"\"本店可用余额不足，其余金额在总部或其他门店。\",\"en\":\"The balance available in "
+		"this store is too small; the rest is held by HQ or other stores.\"},"
 		"\"retryable\":false,\"total\":5000,\"available_here\":1000,"
 		"\"trace_id\":\"abc\"}}");
 	free(text);

@@ -16,6 +16,7 @@
 
 #include <cmocka.h>
 
+#include "common/io/sqlite/wal_check.h"
 #include "common/io/sqlite/wal_vfs.h"
 
 #define OPEN (SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE)
@@ -79,10 +80,10 @@ static int64_t number(sqlite3 *db, const char *sql)
 
 static void remove_files(const char *path)
 {
-	static const char *const ends[] = { "", "-wal", "-shm", "-journal" };
+	static const char *const ends[] = { "", "-wal", "-shm", "-journal", "-corrected" };
 	char name[96];
 
-	for (size_t i = 0; i < 4; i++) {
+	for (size_t i = 0; i < 5; i++) {
 		snprintf(name, sizeof(name), "%s%s", path, ends[i]);
 		unlink(name);
 	}
@@ -99,6 +100,7 @@ static int setup(void **state)
 	snprintf(f->dir, sizeof(f->dir), "/tmp/trib.XXXXXX");
 	assert_non_null(mkdtemp(f->dir));
 	snprintf(f->path, sizeof(f->path), "%s/db", f->dir);
+	sqlite3_test_control(SQLITE_TESTCTRL_PRNG_SEED, 1, NULL); /* for the WAL's salt */
 	assert_int_equal(wal_vfs_open(f->path, OPEN, &f->db), SQLITE_OK);
 	run(f->db, "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;"
 		   "CREATE TABLE t(id INTEGER PRIMARY KEY, b BLOB)");
@@ -342,7 +344,7 @@ static void maybe_checkpoint(sqlite3 *db, uint32_t *seed)
 		(void)try_run(db, ways[way]);
 }
 
-/* A number that stands for the file's bytes. */
+/* A number that stands for a WAL's bytes, without the pages' trailers. */
 static uint64_t sum_of(const char *path, const char *end)
 {
 	char name[96];
@@ -353,8 +355,10 @@ static uint64_t sum_of(const char *path, const char *end)
 	snprintf(name, sizeof(name), "%s%s", path, end);
 	f = fopen(name, "rb");
 	assert_non_null(f);
-	while ((c = getc_unlocked(f)) != EOF)
-		sum = (sum ^ (uint64_t)c) * 1099511628211u;
+	for (long at = -WAL_HEADER_BYTES; (c = getc_unlocked(f)) != EOF; at++) {
+		if (at % WAL_FRAME_BYTES < WAL_FRAME_BYTES - PAGE_TRAILER_BYTES)
+			sum = (sum ^ (uint64_t)c) * 1099511628211u;
+	}
 	fclose(f);
 	return sum;
 }
@@ -387,6 +391,8 @@ static void files_are_as_without_the_layer(void **state)
 			assert_int_equal(i == 0 ? sqlite3_open_v2(path, &db, OPEN, NULL) :
 						  wal_vfs_open(path, OPEN, &db),
 					 SQLITE_OK);
+			sqlite3_file_control(db, "main", SQLITE_FCNTL_RESERVE_BYTES,
+					     &(int){ PAGE_TRAILER_BYTES });
 			run(db, "CREATE TABLE t(id INTEGER PRIMARY KEY, b BLOB)");
 			play(db, path, seed, i == 0 ? theirs : ours);
 			sqlite3_close(db);
@@ -462,6 +468,99 @@ static void kill_at_any_write_loses_no_commit(void **state)
 	munmap(done, sizeof(*done));
 }
 
+/* ---- damage ---- */
+
+static void one_wrong_bit_of_a_page_is_corrected_and_two_are_found(void **state)
+{
+	uint8_t right[PAGE_BYTES] = "mostly zeroes", page[PAGE_BYTES];
+	(void)state;
+
+	page_write_trailer(right);
+	for (unsigned bit = 0; bit < PAGE_BYTES * 8; bit += bit < PAGE_DATA_BYTES * 8 ? 85 : 1) {
+		memcpy(page, right, sizeof(page));
+		page[bit / 8] ^= (uint8_t)(1 << bit % 8);
+		assert_int_equal(page_verify(page), PAGE_CORRECTED);
+		assert_memory_equal(page, right, sizeof(page));
+		page[bit / 8 % PAGE_DATA_BYTES] ^= (uint8_t)(1 << bit % 8);
+		page[(bit / 8 + 8) % PAGE_DATA_BYTES] ^= (uint8_t)(1 << bit % 8);
+		assert_int_equal(page_verify(page), PAGE_DAMAGED);
+	}
+	memset(page, 0, sizeof(page));
+	assert_int_equal(page_verify(page), PAGE_DAMAGED);
+}
+
+/* Check a copy of the WAL, in which the byte at this offset has wrong bits. */
+static int check_changed(const struct fixture *f, uint64_t at, int bits, struct wal_position synced)
+{
+	char path[64], name[96];
+	FILE *file;
+	int r, byte;
+
+	snprintf(path, sizeof(path), "%s/copy", f->dir);
+	snprintf(name, sizeof(name), "%s-wal", path);
+	copy(f->path, path, "-wal");
+	file = fopen(name, "r+b");
+	assert_non_null(file);
+	assert_int_equal(fseek(file, (long)at, SEEK_SET), 0);
+	byte = getc(file);
+	assert_int_equal(fseek(file, (long)at, SEEK_SET), 0);
+	putc(byte ^ bits, file);
+	fclose(file);
+	r = wal_check(path, synced);
+	if (r == 0 && synced.n_frames > 0)
+		assert_true(sum_of(path, "-wal") == sum_of(f->path, "-wal"));
+	remove_files(path);
+	return r;
+}
+
+static void a_wrong_frame_is_damage_only_if_it_was_durable(void **state)
+{
+	const struct wal_position unknown = { 0 };
+	struct fixture *f = *state;
+	struct wal_position end;
+
+	run(f->db, "INSERT INTO t VALUES(1, 'a'); INSERT INTO t VALUES(2, 'b')");
+	end = wal_vfs_position(f->db);
+	assert_int_equal(check_changed(f, 1000, 3, unknown), ERR_DAMAGED);
+	assert_int_equal(check_changed(f, end.n_frames * WAL_FRAME_BYTES, 3, unknown), 0);
+	assert_int_equal(check_changed(f, end.n_frames * WAL_FRAME_BYTES, 3, end), ERR_DAMAGED);
+	assert_int_equal(check_changed(f, end.n_frames * WAL_FRAME_BYTES, 1, end), 0);
+}
+
+static void a_commit_that_lacks_only_its_last_trailer_is_dropped(void **state)
+{
+	struct fixture *f = *state;
+	char path[64], name[96];
+	sqlite3 *db;
+	off_t end;
+
+	run(f->db, "INSERT INTO t VALUES(1, 'a'); INSERT INTO t VALUES(2, 'b')");
+	end = (off_t)(WAL_HEADER_BYTES + wal_vfs_position(f->db).n_frames * WAL_FRAME_BYTES);
+	snprintf(path, sizeof(path), "%s/copy", f->dir);
+	snprintf(name, sizeof(name), "%s-wal", path);
+	copy(f->path, path, "");
+	copy(f->path, path, "-wal");
+	assert_int_equal(truncate(name, end - PAGE_TRAILER_BYTES), 0);
+	assert_int_equal(truncate(name, end), 0);
+	assert_int_equal(wal_check(path, (struct wal_position){ 0 }), 0);
+	assert_int_equal(wal_vfs_open(path, SQLITE_OPEN_READWRITE, &db), SQLITE_OK);
+	run(db, "DELETE FROM t");
+	assert_int_equal(sqlite3_changes(db), 1);
+	sqlite3_close(db);
+	remove_files(path);
+}
+
+static void a_wrong_bit_of_a_header_is_corrected_or_found(void **state)
+{
+	struct fixture *f = *state;
+	unsigned n_corrected = 0;
+
+	for (unsigned bit = 0; bit < 8 * (WAL_HEADER_BYTES + WAL_FRAME_HEADER_BYTES); bit++)
+		n_corrected += check_changed(f, bit / 8, 1 << bit % 8, wal_vfs_position(f->db)) ==
+			       0;
+	assert_in_range(n_corrected, 400, 448);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -474,6 +573,10 @@ int main(void)
 		TEST(full_disk_fails_the_commit_for_good),
 		TEST(full_disk_fails_a_statement_whose_pages_do_not_fit),
 		TEST(nobody_else_can_open_it),
+		TEST(one_wrong_bit_of_a_page_is_corrected_and_two_are_found),
+		TEST(a_wrong_frame_is_damage_only_if_it_was_durable),
+		TEST(a_commit_that_lacks_only_its_last_trailer_is_dropped),
+		TEST(a_wrong_bit_of_a_header_is_corrected_or_found),
 		TEST(files_are_as_without_the_layer),
 		TEST(any_failing_write_fails_its_transaction),
 		TEST(kill_at_any_write_loses_no_commit),

@@ -1,0 +1,79 @@
+#include "hq/api/action_subject.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "hq/io/db/sqljson.h"
+
+#define NAME_MAX_BYTES 64
+
+/* What the first argument of a path is. */
+static const struct {
+	const char *prefix, *kind;
+} paths[] = {
+	{ "/v1/accounts/{}", "account" },     { "/v1/stores/{}", "store" },
+	{ "/v1/days/{}", "store" },           { "/v1/imports/{}", "store" },
+	{ "/v1/journal/{}", "store" },        { "/v1/receipts/{}", "store" },
+	{ "/v1/proposals/{}", "proposal" },   { "/v1/exceptions/{}", "exception" },
+	{ "/v1/crm/calendars/{}", "store" },  { "/v1/crm/receptions/{}", "store" },
+	{ "/v1/crm/accounts/{}", "account" }, { "/v1/crm/members/{}", "account" },
+};
+
+/* A text that is NULL, too long or no UTF-8 names nothing, and is left out. */
+static void set_text(json_t *named, const char *field, const char *text)
+{
+	if (text != NULL && strlen(text) <= NAME_MAX_BYTES)
+		(void)json_object_set_new(named, field, json_string(text));
+}
+
+static const char *text_of(const json_t *object, const char *field)
+{
+	return json_string_value(json_object_get(object, field));
+}
+
+static void read_body(const struct hqd *h, const json_t *body, json_t *named)
+{
+	const json_t *subject = json_object_get(body, "subject"),
+		     *id = json_object_get(subject, "id");
+	const char *card_no = text_of(body, "card_no"), *txn = text_of(body, "txn");
+	char store[STORE_CODE_MAX], number[24];
+	uint8_t card[ACCOUNT_ID_BYTES];
+	uint32_t incarnation;
+	uint64_t seq;
+
+	snprintf(number, sizeof(number), "%lld", (long long)json_integer_value(id));
+	set_text(named, "kind", text_of(subject, "kind"));
+	set_text(named, "subject", json_is_integer(id) ? number : json_string_value(id));
+	set_text(named, "account", text_of(body, "account"));
+	set_text(named, "into", text_of(body, "into"));
+	set_text(named, "store", text_of(body, "store"));
+	if (card_no != NULL) {
+		account_id(h->account_key, card_no, strlen(card_no), card);
+		sqljson_set(named, json_pack("{s:o}", "card_hash", sqljson_uuid(card)));
+	}
+	if (txn != NULL && txn_parse_at_hq(txn, store, &incarnation, &seq) == 0 &&
+	    incarnation <= INT32_MAX && seq <= INT64_MAX)
+		sqljson_set(named, json_pack("{s:s, s:i, s:I}", "store", store, "txn_incarnation",
+					     (int)incarnation, "txn_seq", (json_int_t)seq));
+}
+
+char *action_subject_of(const struct hqd *h, const struct http_request *req,
+			const struct route *route)
+{
+	size_t len;
+	const char *text = http_body(req, &len);
+	json_t *body = json_loadb(text, len, 0, NULL), *named = json_object();
+	struct http_match m;
+
+	read_body(h, body, named);
+	json_decref(body);
+	for (size_t i = 0; route != NULL && i < sizeof(paths) / sizeof(paths[0]); i++) {
+		if (strncmp(route->pattern, paths[i].prefix, strlen(paths[i].prefix)) == 0 &&
+		    http_path_match(http_path(req), route->pattern, &m)) {
+			set_text(named, "kind", paths[i].kind);
+			(void)json_object_del(named, "subject");
+			set_text(named, "subject", m.arg[0]);
+		}
+	}
+	return sqljson_finish(named);
+}

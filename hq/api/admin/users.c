@@ -1,0 +1,178 @@
+/* Admin API: the administrator adds, resets and disables users, and changes their roles.
+ *
+ * With dual approval, all of these except disabling need a permit (IC12). The administrator then
+ * gets an invitation for the user, and never a token (IC13). In the console that always holds. */
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "hq/api/admin/user_request.h"
+#include "hq/io/approvals/approvals.h"
+#include "hq/io/streams.h"
+
+void call_list_users(struct call *c)
+{
+	json_t *items = json_array();
+
+	for (size_t i = 0; users_at(i) != NULL; i++) {
+		if (users_at(i)->role != &role_crm &&
+		    json_array_append_new(items, api_user_json(users_at(i))) < 0) {
+			json_decref(items);
+			items = NULL; /* fails the request, so that no user is left out silently */
+		}
+	}
+	call_reply(c, json_pack("{s:o, s:o}", "items", items, "as_of",
+				api_time(call_int(c, "now_ms"))));
+}
+
+/* False: the regions do not fit the role, or do not exist, and the request has been answered. */
+static bool read_role(struct call *c, struct user_request *x)
+{
+	const json_t *regions = call_json(c, "regions");
+	char param[BODY_PARAM_BYTES];
+
+	x->role = role_find(call_text(c, "role"));
+	if (x->role->has_regions != (regions != NULL)) {
+		call_refuse(c, CODE_BAD_VALUE, "regions", "区域经理必须指定区域，其他角色不能指定",
+			    "a regional manager needs them, and no other role has any");
+		return false;
+	}
+	strcpy(x->regions, "all");
+	for (size_t i = 0, len = 0; i < json_array_size(regions) && i < USER_MAX_REGIONS; i++) {
+		int32_t region = (int32_t)json_integer_value(json_array_get(regions, i));
+
+		if (streams_find_region(c->h, region) == NULL) {
+			snprintf(param, sizeof(param), "regions[%zu]", i);
+			call_refuse(c, CODE_BAD_VALUE, param, "没有这个区域",
+				    "there is no such region");
+			return false;
+		}
+		len += (size_t)snprintf(x->regions + len, sizeof(x->regions) - len, "%s%d",
+					i > 0 ? "," : "", region);
+	}
+	return true;
+}
+
+/* What an approver must know about a role, as a new object. */
+static json_t *role_terms(const struct user_request *x)
+{
+	struct user u = { .role = x->role };
+	json_t *terms = json_pack("{s:s}", "role", x->role->name);
+
+	strcpy(u.regions, x->regions);
+	if (x->role->has_regions)
+		(void)json_object_set_new(terms, "regions", users_regions_json(&u));
+	if (x->enables)
+		(void)json_object_set_new(terms, "enables", json_true());
+	return terms;
+}
+
+/* Make the change if it needs no permit or has one, and otherwise propose it. Takes terms. */
+static void submit_permitted(struct user_request *x, const char *action, json_t *terms,
+			     user_edit *edit)
+{
+	if (api_use_permit(x->call->req, &user_proposals, action, x->change.name, terms,
+			   call_text(x->call, "reason")))
+		user_request_submit(x, edit);
+}
+
+/* End all of the user's credentials, and give them an invitation, which the answer will show. */
+static void invite(struct user_request *x, struct user *u)
+{
+	char invitation[USER_TOKEN_BYTES];
+
+	users_clear_credentials(u);
+	users_make_invitation(invitation, &u->invitation);
+	(void)json_object_set_new(x->secrets, "invitation", json_string(invitation));
+	sodium_memzero(invitation, sizeof(invitation));
+}
+
+static enum hq_error add_user(struct user_request *x, struct user *u)
+{
+	users_set_role(u, x->role, x->regions);
+	if (api_may_see_credentials(x->call->req))
+		user_request_make_token(x, u);
+	else
+		invite(x, u);
+	return HQ_ERROR_NONE;
+}
+
+void call_add_user(struct call *c)
+{
+	struct user_request *x = user_request_create(c, call_text(c, "name"));
+
+	x->is_new = true;
+	if (!read_role(c, x))
+		return;
+	if (users_named(x->change.name) != NULL)
+		api_refuse(c->req, HQ_ERROR_USER_EXISTS);
+	else if (!api_may_see_credentials(c->req) && call_has(c, "days"))
+		api_refuse(c->req, HQ_ERROR_NOT_OWN_CREDENTIALS);
+	else
+		submit_permitted(x, "add", role_terms(x), add_user);
+}
+
+/* Enabling gives the administrator an invitation, so the permit must name it. Otherwise the
+ * administrator could get a harmless role approved, disable the user, and take the account over. */
+static enum hq_error set_role(struct user_request *x, struct user *u)
+{
+	bool has_dual_approval = api_has_dual_approval(x->call->h);
+
+	if (u->is_disabled && !x->enables)
+		return HQ_ERROR_USER_DISABLED;
+	if (u->is_disabled && !api_may_see_credentials(x->call->req))
+		invite(x, u);
+	/* A new approver's token may have been made without TOTP, or by the administrator. */
+	if (has_dual_approval && (x->role->rights & ~u->role->rights & RIGHT_APPROVE))
+		u->token = (struct user_token){ 0 };
+	users_set_role(u, x->role, x->regions);
+	u->is_disabled = false;
+	return HQ_ERROR_NONE;
+}
+
+void call_set_role(struct call *c)
+{
+	struct user_request *x = user_request_for(c);
+
+	if (x == NULL || !read_role(c, x))
+		return;
+	x->enables = users_named(x->change.name)->is_disabled;
+	submit_permitted(x, "role", role_terms(x), set_role);
+}
+
+static enum hq_error reset_user(struct user_request *x, struct user *u)
+{
+	if (u->is_disabled)
+		return HQ_ERROR_USER_DISABLED;
+	invite(x, u);
+	return HQ_ERROR_NONE;
+}
+
+void call_reset_user(struct call *c)
+{
+	struct user_request *x = user_request_for(c);
+	const struct user *u = users_named(call_text(c, "user"));
+
+	if (x == NULL)
+		return;
+	if (u->is_disabled)
+		api_refuse(c->req, HQ_ERROR_USER_DISABLED);
+	else
+		submit_permitted(x, "reset", json_pack("{s:s}", "role", u->role->name), reset_user);
+}
+
+static enum hq_error disable_user(struct user_request *x, struct user *u)
+{
+	(void)x;
+	u->is_disabled = true;
+	users_clear_credentials(u);
+	return HQ_ERROR_NONE;
+}
+
+void call_disable_user(struct call *c)
+{
+	struct user_request *x = user_request_for(c);
+
+	if (x != NULL)
+		user_request_submit(x, disable_user);
+}

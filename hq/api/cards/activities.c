@@ -1,0 +1,119 @@
+/* Admin API: what happened on an account, and on those that were merged with it. Called by gate.c.
+ *
+ * The running balance begins with the present one, and goes back in time entry by entry. The cursor
+ * carries it to the next page, so no page has to read the entries of another. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "common/io/xalloc.h"
+#include "hq/core/reports/transaction.h"
+#include "hq/api/cards/accounts.h"
+#include "hq/api/entry_change.h"
+#include "hq/api/routes.h"
+#include "hq/io/clock.h"
+#include "hq/io/db/sqljson.h"
+#include "hq/api/cards/activities.sql.h"
+
+#define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
+#define N_UNITS 3
+
+static const char *const units[N_UNITS] = { "principal", "bonus", "points" };
+
+struct page_start {
+	long long n; /* the page has the entries before this one; 0: it begins with the newest */
+	long long balance[N_UNITS]; /* after the page's first entry */
+};
+
+/* NULL: the entry is malformed. */
+static const Trib__V1__Entry *entry_of(const PGresult *r, int row, struct arena *a)
+{
+	Trib__V1__Entry *e = NULL;
+	uint8_t *bytes = NULL;
+	const char *why;
+	size_t len;
+
+	arena_reset(a);
+	if (pg_bytes_dup(r, row, ACTIVITIES_BYTES, &bytes, &len) < 0 ||
+	    entry_unpack(bytes, len, (int32_t)pg_int(r, row, ACTIVITIES_STORE),
+			 (uint32_t)pg_int(r, row, ACTIVITIES_INCARNATION),
+			 (uint64_t)pg_int(r, row, ACTIVITIES_SEQ), a, &e, &why) < 0)
+		e = NULL;
+	free(bytes);
+	return e;
+}
+
+/* Moves the balance of `at` to before the entry. */
+static json_t *activity_json(const PGresult *r, int row, struct arena *a, struct page_start *at)
+{
+	json_t *item = json_loads(pg_text(r, row, ACTIVITIES_ITEM), 0, NULL), *balance;
+	const Trib__V1__Entry *e = entry_of(r, row, a);
+	json_t *change = e != NULL ? api_entry_change(e) : json_null();
+	bool is_booked = json_is_null(json_object_get(item, "quarantined")), is_order;
+	char txn[TXN_TEXT_BYTES];
+	struct transaction t;
+
+	if (item == NULL) {
+		json_decref(change);
+		return NULL;
+	}
+	txn_format(pg_text(r, row, ACTIVITIES_CODE),
+		   (uint32_t)pg_int(r, row, ACTIVITIES_INCARNATION),
+		   (uint64_t)pg_int(r, row, ACTIVITIES_SEQ), txn);
+	if (e != NULL)
+		api_entry_set_package(item, e);
+	balance = json_object();
+	for (size_t i = 0; i < N_UNITS; i++) {
+		(void)json_object_set_new(balance, units[i], json_integer(at->balance[i]));
+		if (is_booked)
+			at->balance[i] -= json_integer_value(json_object_get(change, units[i]));
+	}
+	is_order = !json_is_null(change) && transaction_read(e, &t);
+	sqljson_set(item,
+		    json_pack("{s:s, s:o, s:o, s:s?}", "txn", txn, "change", change, "balance",
+			      balance, "cancelled_kind",
+			      is_order && t.is_cancellation ? entry_kind_name(t.kind) : NULL));
+	return item;
+}
+
+static void reply(struct call *c, const PGresult *rows)
+{
+	int n = pg_null(rows, 0, ACTIVITIES_N) ? 0 : PQntuples(rows);
+	void *memory = xmalloc(ARENA_BYTES);
+	json_t *items = json_array();
+	struct page_start at = { .balance = { pg_int(rows, 0, ACTIVITIES_PRINCIPAL),
+					      pg_int(rows, 0, ACTIVITIES_BONUS),
+					      pg_int(rows, 0, ACTIVITIES_POINTS) } };
+	struct arena a;
+	char next[96];
+
+	/* The cursor "0" leaves the present balance. The contract bounds the numbers of any other, so
+	 * that no page makes them overflow. */
+	(void)sscanf(call_text(c, "cursor"), "%lld_%lld_%lld_%lld", &at.n, &at.balance[0],
+		     &at.balance[1], &at.balance[2]);
+	arena_init(&a, memory, ARENA_BYTES);
+	for (int row = 0; row < n; row++) {
+		if (json_array_append_new(items, activity_json(rows, row, &a, &at)) < 0) {
+			json_decref(items);
+			items = NULL; /* fails the request */
+		}
+	}
+	free(memory);
+	at.n = n > 0 ? pg_int(rows, n - 1, ACTIVITIES_N) : 0;
+	snprintf(next, sizeof(next), "%lld_%lld_%lld_%lld", at.n, at.balance[0], at.balance[1],
+		 at.balance[2]);
+	call_reply(c, json_pack("{s:o, s:s?, s:o}", "items", items, "next", at.n > 1 ? next : NULL,
+				"as_of", api_time(hq_wall_ms())));
+}
+
+static void on_listed(struct call *c, const PGresult *rows)
+{
+	if (accounts_check_found(c, rows))
+		reply(c, rows);
+}
+
+/* The contract allows only short pages, because the loop unpacks each of their entries. */
+void call_list_activities(struct call *c)
+{
+	call_set_int(c, "before", strtoll(call_text(c, "cursor"), NULL, 10));
+	call_query(c, via_reader, STATEMENT(activities), on_listed);
+}

@@ -1,0 +1,53 @@
+-- name: activities(account, before, limit)
+-- columns: n, store, incarnation, seq, bytes, code, item, principal, bonus, points
+-- A page of the entries of an account and of those that were merged with it, newest first. @before counts from the
+-- oldest entry, so a new sale does not shift the later pages. An account without entries gives one row of nulls, and
+-- an unknown account gives no row. The last three columns are the present balance, with what is in transit. Units: 1 is
+-- value, 2 is points.
+SELECT p.*, b.principal, b.bonus, b.points
+FROM trib.account a
+CROSS JOIN LATERAL (
+	SELECT sum(principal) FILTER (WHERE unit = 1) AS principal, sum(bonus) AS bonus,
+		sum(principal) FILTER (WHERE unit = 2) AS points
+	FROM unnest(trib.kin(a.account)) kin, LATERAL (
+		SELECT * FROM trib.any_slice WHERE account = kin
+		OFFSET 0 -- as below
+	) h
+) b
+LEFT JOIN LATERAL (
+	SELECT n, store, incarnation, seq, e.bytes, s.code, json_build_object(
+		'at', trib.rfc3339(e.at),
+		'kind', trib.kind_name(e.kind),
+		'store', trib.party_name(store),
+		'order_no', split_part(e.order_no, ' ', 1),
+		'operator', e.operator,
+		'amount', e.amount,
+		'quarantined', q.reason
+	)
+	FROM (
+		SELECT *
+		FROM (
+			SELECT row_number() OVER (ORDER BY at, store, incarnation, seq) AS n, j.*
+			FROM unnest(trib.kin(a.account)) kin, LATERAL (
+				SELECT at, store, incarnation, seq
+				FROM trib.entries_of_account(kin)
+				-- These kinds only move value between holders, or concern a card or its PIN:
+				-- card_linked, card_blocked, slices_returned, receipt_handed_over, recall_refused,
+				-- pin_event, debt_returned, quarantined, granted, redated, card_changed, moved.
+				WHERE kind NOT IN (33, 34, 42, 43, 44, 50, 56, 101, 103, 115, 120, 121)
+				OFFSET 0 -- keeps the subquery apart, so that it is run for one account at a time
+			) j
+		) j
+		WHERE @before::int8 = 0 OR n < @before
+		ORDER BY n DESC
+		LIMIT @limit::int4
+	) j
+	JOIN trib.store s USING (store)
+	LEFT JOIN trib.quarantine q USING (store, incarnation, seq)
+	CROSS JOIN LATERAL (
+		SELECT bytes, at, kind, order_no, operator, amount
+		FROM trib.entry_at(j.store, j.incarnation, j.seq)
+	) e
+) p ON true
+WHERE a.account = @account::uuid
+ORDER BY n DESC;

@@ -1,0 +1,20 @@
+-- name: search(caller, phone_hash, card_last4, has_pin)
+-- columns: account, is_proved, pin_sealed, refusal
+SELECT account, is_proved, pin_sealed, refusal FROM trib.search_for_page(@caller, @phone_hash, @card_last4, @has_pin)
+
+-- name: is_member(phone_hash)
+-- Anybody can cause this search, so it must not use up a quota that members need.
+SELECT json_build_object(
+	'items', '[]'::json, 'is_member', EXISTS (SELECT FROM trib.member_change WHERE phone = @phone_hash::bytea)
+)
+
+-- name: uncount_guess(caller, account)
+-- A guess that was right does not count.
+DELETE FROM trib.quota_use
+WHERE ctid = (
+	SELECT ctid
+	FROM trib.quota_use
+	WHERE quota = 'page_guesses' AND scope = 'user' AND subject = @caller AND item = @account
+	ORDER BY at DESC
+	LIMIT 1
+)

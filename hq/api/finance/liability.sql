@@ -1,0 +1,85 @@
+-- These are figures for a month's end, so they are always computed now, and on the primary.
+
+-- name: liability_months(period)
+-- What each entity owes its customers in a month; without @period, in every month.
+SELECT jsonb_build_object(
+	'as_of', trib.rfc3339(now()),
+	'next', NULL,
+	'items', coalesce(jsonb_agg(
+		to_jsonb(m) - 'month' || jsonb_build_object('period', to_char(month, 'YYYY-MM'))
+		ORDER BY month, entity COLLATE "C"
+	), '[]')
+)
+FROM trib.liability_by_month m
+WHERE month = @period::date OR @period IS NULL;
+
+-- name: unearned(period)
+-- What each entity has not earned yet of its memberships at the end of a month; without @period, of the current one.
+SELECT jsonb_build_object(
+	'as_of', trib.rfc3339(now()),
+	'next', NULL,
+	'items', coalesce(jsonb_agg(e ORDER BY entity COLLATE "C"), '[]')
+)
+FROM (
+	SELECT to_char(m.month, 'YYYY-MM') AS period, entity, count(*) AS membership_count, sum(unearned) AS unearned
+	FROM coalesce(@period::date, trib.this_month()) first
+	JOIN trib.membership_month m ON m.month = first AND m.latest_day >= first
+	WHERE unearned > 0
+	GROUP BY 1, 2
+) e;
+
+-- name: custody(basis_day)
+-- The custody of each entity for the quarter that ends on @basis_day.
+SELECT jsonb_build_object(
+	'as_of', trib.rfc3339(now()),
+	'next', NULL,
+	'coverage', trib.coverage(),
+	'is_final', @basis_day::date < trib.first_open_day() IS TRUE,
+	'items', trib.custody(@basis_day)
+);
+
+-- name: custody_settings(basis_day)
+-- The settings that apply to the quarter, for each entity, even for one that has no customers' money yet.
+SELECT jsonb_build_object(
+	'as_of', trib.rfc3339(now()),
+	'next', NULL,
+	'items', jsonb_agg(s ORDER BY entity COLLATE "C")
+)
+FROM trib.custody_settings(@basis_day::date) s;
+
+-- name: custody_lines(basis_day, cursor, limit, entity)
+-- columns: no, item, account
+-- A page of the accounts that make up the basis of custody. Without @entity, it has those of all entities.
+SELECT no, jsonb_build_object(
+	'entity', entity,
+	'card_no_masked', card_no_masked,
+	'principal', principal, 'expired', expired, 'basis', basis,
+	'is_over_cap', is_over_cap
+), account
+FROM trib.custody_line
+WHERE basis_day = @basis_day AND no > @cursor::int8 AND (entity = @entity OR @entity IS NULL)
+ORDER BY no
+LIMIT @limit::int4;
+
+-- name: set_custody(basis_day, entity, request_body, caller, reason)
+-- Records an entity's settings for a quarter. It returns an error's name if no store belongs to that entity.
+WITH added AS (
+	INSERT INTO trib.custody_setting (basis_day, entity, settings, set_by, reason)
+	SELECT @basis_day::date, @entity, @request_body::jsonb - 'entity' - 'reason', @caller, @reason
+	WHERE EXISTS (SELECT FROM trib.store WHERE entity = @entity)
+	RETURNING 1
+)
+SELECT 'no_such_entity' AS error
+WHERE NOT EXISTS (SELECT FROM added);
+
+-- name: vouchers(month, entity, per)
+-- An entity's accounting vouchers for a month. Returns the answer, or an error's name.
+SELECT jsonb_build_object(
+	'as_of', trib.rfc3339(now()),
+	'next', NULL,
+	'state', trib.period_state(@month::date),
+	'items', (
+		SELECT coalesce(jsonb_agg(to_jsonb(v) - 'ordinality' ORDER BY ordinality), '[]')
+		FROM trib.vouchers(@month, @entity, @per::text = 'day') WITH ORDINALITY v
+	)
+), CASE WHEN NOT EXISTS (SELECT FROM trib.store WHERE entity = @entity) THEN 'no_such_entity' END AS error;

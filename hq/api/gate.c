@@ -1,0 +1,403 @@
+#include "hq/api/gate.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/config/config.h"
+#include "common/io/console/console.h"
+#include "common/io/http/http_proxies.h"
+#include "common/io/time_zone.h"
+#include "common/io/xalloc.h"
+#include "hq/io/approvals/permits.h"
+#include "hq/io/clock.h"
+#include "hq/io/reports/report_sums.h"
+#include "hq/io/streams.h"
+#include "hq/api/gate.sql.h"
+
+#define READS_MAX 64 /* that wait on each connection for users */
+#define LOOK_S 0.05
+#define LIST_MAX_BYTES (4 << 20) /* 20,000 orders with all fields at their longest */
+
+/* ---- who calls ---- */
+
+bool api_is_admin_token(const struct hqd *h, const char *token)
+{
+	uint8_t hash[sizeof(h->admin_token_hash)];
+
+	if (token == NULL)
+		return false;
+	crypto_generichash(hash, sizeof(hash), (const uint8_t *)token, strlen(token), NULL, 0);
+	return sodium_memcmp(hash, h->admin_token_hash, sizeof(hash)) == 0;
+}
+
+bool api_has_dual_approval(const struct hqd *h)
+{
+	return config_bool(h->config, "hq", "dual_approval");
+}
+
+unsigned api_admin_rights(const struct hqd *h)
+{
+	return api_has_dual_approval(h) && users_are_two() ? RIGHT_USERS : RIGHTS_ALL;
+}
+
+/* Whether the request has the administrator's token itself, and not a session of the console. */
+static bool has_admin_token(const struct caller *c)
+{
+	return c->kind == CALLER_ADMIN && !c->is_signed_in;
+}
+
+bool api_may_see_credentials(const struct http_request *req)
+{
+	const struct caller *c = api_caller(req);
+
+	return has_admin_token(c) && !api_has_dual_approval(c->h);
+}
+
+bool api_needs_totp(const struct hqd *h, const struct user *u)
+{
+	return api_has_dual_approval(h) && u != users_admin() &&
+	       (u->role->rights & RIGHT_APPROVE) && !users_has_totp(u);
+}
+
+struct user *api_find_user(const struct http_request *req, struct user_token **ret)
+{
+	char text[CONSOLE_TOKEN_BYTES];
+	bool is_cookie = http_bearer(req) == NULL;
+	struct user *u = users_find(is_cookie ? console_token(req, text) : http_bearer(req), ret);
+
+	/* A cookie holds only a session of the console, and such a session is no bearer token.
+	 * Otherwise somebody at an open browser could copy the cookie, and make a token with it. */
+	return u != NULL && ((*ret)->idle_ms != 0) == is_cookie ? u : NULL;
+}
+
+void api_keep_alive(const struct hqd *h, struct user_token *session)
+{
+	session->idle_ms = hq_mono_ms() + 1000 * config_int(h->config, "hq", "console_idle_s");
+}
+
+static void identify(struct caller *c, const struct http_request *req)
+{
+	struct user_token *token;
+	const struct user *u = api_find_user(req, &token);
+
+	c->rights = 0;
+	c->is_signed_in = false;
+	if (u != NULL && !users_has_ended(token)) {
+		if (token->idle_ms != 0 && console_is_active(req))
+			api_keep_alive(c->h, token);
+		c->is_signed_in = token != &u->token;
+	} else if (api_is_admin_token(c->h, http_bearer(req))) {
+		u = users_admin();
+	} else {
+		c->kind = u != NULL ? CALLER_LATE : CALLER_UNAUTHENTICATED;
+		return;
+	}
+	c->kind = u == users_admin() ? CALLER_ADMIN : CALLER_USER;
+	c->rights = u == users_admin() ? api_admin_rights(c->h) : u->role->rights;
+	strcpy(c->name, u->name);
+	strcpy(c->regions, u->regions);
+}
+
+static void on_reply(struct http_request *req, int status, const char *body, size_t len)
+{
+	struct caller *c = api_caller(req);
+
+	if (c->permit != NULL && status / 100 != 2)
+		permits_give_back(c->permit);
+	else
+		json_decref(c->permit);
+	if (c->action[0] != '\0')
+		action_log_end(req, status, body, len);
+	else if (status == 403)
+		action_log_note(req, c->name, status);
+	sqltext_finish(&c->found);
+	json_decref(c->details);
+	call_release(c->call, c->h->loop);
+	free(c);
+}
+
+static struct caller *caller_create(struct hqd *h, struct http_request *req)
+{
+	struct caller *c = xcalloc(1, sizeof(*c));
+
+	c->h = h;
+	http_client_address(req, config_string(h->config, "hq", "trusted_proxies"), c->address);
+	http_set_data(req, c);
+	http_watch_reply(req, on_reply);
+	http_reply_header(req, TIME_ZONE_HEADER, time_zone_name());
+	return c;
+}
+
+struct caller *api_caller(const struct http_request *req)
+{
+	return http_data(req);
+}
+
+const char *api_who(const struct http_request *req)
+{
+	return api_caller(req)->name;
+}
+
+/* Costly reports have the last connection to themselves. So no card's page waits behind them. */
+static struct db *reader_for(const struct caller *c)
+{
+	struct db *const *readers = c->h->user_readers, *freest = readers[0];
+
+	if (c->is_costly)
+		return readers[HQ_READERS - 1];
+	for (size_t i = 1; i < HQ_READERS - 1; i++) {
+		if (db_queued(readers[i]) < db_queued(freest))
+			freest = readers[i];
+	}
+	return freest;
+}
+
+static bool has_left(const void *req)
+{
+	return http_has_hung_up(req);
+}
+
+struct db *api_reader(struct hqd *h, const struct http_request *req)
+{
+	const struct caller *c = api_caller(req);
+
+	if (has_admin_token(c))
+		return h->patient;
+	return db_for_user(reader_for(c), &(struct db_user){ c->regions, has_left, req });
+}
+
+struct db *api_quick_reader(struct hqd *h, const struct http_request *req)
+{
+	return has_admin_token(api_caller(req)) ? h->db : api_reader(h, req);
+}
+
+/* ---- what the caller may do ---- */
+
+bool api_is_for_crm(const struct http_request *req)
+{
+	return api_caller(req)->route->rights == RIGHT_CRM;
+}
+
+bool api_needs_approval(const struct http_request *req)
+{
+	const struct caller *c = api_caller(req);
+
+	return c->kind == CALLER_USER && api_has_dual_approval(c->h) &&
+	       users_has_approver_for(c->name);
+}
+
+bool api_needs_permit(const struct http_request *req, const struct proposal_kind *kind)
+{
+	const struct caller *c = api_caller(req);
+
+	return (c->kind == CALLER_USER || kind->is_about_user) && api_has_dual_approval(c->h) &&
+	       users_has_approver_for(c->name);
+}
+
+bool api_check_rights(struct http_request *req, unsigned rights)
+{
+	const struct caller *c = api_caller(req);
+
+	if ((rights & ~c->rights) == 0)
+		return true;
+	if (c->kind == CALLER_ADMIN && !(rights & RIGHT_CRM))
+		api_refuse(req, HQ_ERROR_ADMIN_ONLY_MANAGES_USERS);
+	else if (rights & RIGHT_USERS)
+		api_refuse(req, HQ_ERROR_NEEDS_ADMIN);
+	else
+		api_refuse(req, HQ_ERROR_ROLE_LACKS_RIGHT);
+	return false;
+}
+
+/* Whether this is an approver's session that must set up TOTP first. */
+static bool waits_for_totp(const struct caller *c)
+{
+	return c->kind == CALLER_USER && c->is_signed_in &&
+	       api_needs_totp(c->h, users_named(c->name));
+}
+
+/* False: the request has been answered. */
+static bool check_route(struct http_request *req, const struct route *r)
+{
+	const struct caller *c = api_caller(req);
+
+	if ((r->flags & ROUTE_OPEN) || ((r->flags & ROUTE_ADMIN) && c->kind == CALLER_ADMIN))
+		return true;
+	if ((c->rights & RIGHT_CRM) && !(r->rights & RIGHT_CRM)) {
+		api_refuse(req, HQ_ERROR_ROLE_LACKS_RIGHT);
+		return false;
+	}
+	if (!(r->flags & ROUTE_BEFORE_TOTP) && waits_for_totp(c)) {
+		api_refuse(req, HQ_ERROR_NEEDS_TOTP);
+		return false;
+	}
+	if (!api_check_rights(req, r->rights))
+		return false;
+	if ((r->flags & ROUTE_REGIONAL) || strcmp(c->regions, "all") == 0)
+		return true;
+	api_refuse(req, HQ_ERROR_NEEDS_ALL_REGIONS);
+	return false;
+}
+
+/* ---- commands that decide ---- */
+
+struct put_off {
+	ev_timer timer;
+	struct hqd *h;
+	struct http_request *req;
+};
+
+static void on_look(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	struct put_off *p = w->data;
+
+	(void)loop;
+	(void)revents;
+	api_on_request(p->h, p->req);
+	free(p);
+}
+
+void api_put_off(struct hqd *h, struct http_request *req)
+{
+	struct put_off *p;
+
+	if (h->recovery->state != RECOVERY_ASKING || h->is_stopping ||
+	    (uint64_t)hq_mono_ms() > h->recovery->news_ms + RECOVERY_GRACE_MS + 1000) {
+		api_refuse(req, HQ_ERROR_BOOKS_UNVERIFIED);
+		return;
+	}
+	p = xmalloc(sizeof(*p));
+	*p = (struct put_off){ .h = h, .req = req };
+	ev_timer_init(&p->timer, on_look, LOOK_S, 0.);
+	p->timer.data = p;
+	ev_timer_start(h->loop, &p->timer);
+}
+
+/* ---- routing ---- */
+
+bool route_changes(const struct route *r)
+{
+	return strcmp(r->method, "GET") != 0 && !(r->flags & ROUTE_READS);
+}
+
+static void on_summed(void *req)
+{
+	api_caller(req)->has_waited = true;
+	api_on_request(api_caller(req)->h, req);
+}
+
+/* The server would accept as much as for an upload, which is too much to parse on the event loop. */
+static bool fits_list(const struct http_request *req)
+{
+	const char *length = http_header(req, "Content-Length");
+
+	return length != NULL && http_header(req, "Transfer-Encoding") == NULL &&
+	       strtoull(length, NULL, 10) <= LIST_MAX_BYTES;
+}
+
+bool api_may_be_large(void *ctx, const struct http_request *req)
+{
+	struct caller c = { .h = ctx };
+	enum code why_not;
+	const struct route *r = route_find(c.h->up->routes, req, &why_not);
+
+	if (r == NULL ||
+	    !((r->flags & ROUTE_UPLOAD) || ((r->flags & ROUTE_LIST) && fits_list(req))))
+		return false;
+	identify(&c, req);
+	return (r->rights & ~c.rights) == 0 && strcmp(c.regions, "all") == 0 && !waits_for_totp(&c);
+}
+
+uint64_t api_sender_of(void *ctx, const struct http_request *req)
+{
+	struct caller c = { .h = ctx };
+	uint64_t sender;
+
+	identify(&c, req);
+	crypto_shorthash((uint8_t *)&sender, (const uint8_t *)c.name, strlen(c.name),
+			 c.h->admin_token_hash);
+	return sender;
+}
+
+static void on_store_read(struct call *c, const PGresult *rows)
+{
+	if (PQntuples(rows) == 0) {
+		call_refuse(c, CODE_NOT_FOUND, c->route->store, "请核对门店编号",
+			    "check the store's code");
+		return;
+	}
+	/* Meanwhile the books may have closed, or the user may have lost a right. */
+	api_caller(c->req)->is_store_found = true;
+	api_on_request(c->h, c->req);
+}
+
+static void start_call(struct caller *who, struct http_request *req)
+{
+	static const struct call_errors errors = { api_reply_failed, api_refuse_by_name };
+	const struct route *r = who->route;
+	struct call *c;
+
+	call_release(who->call, who->h->loop); /* of a request that had to wait */
+	c = who->call = call_create(req, r, &errors, who->name, who->regions);
+	c->h = who->h;
+	if (!call_check(c))
+		return;
+	if (r->store == NULL || call_text(c, r->store) == NULL || who->is_store_found) {
+		r->handler(c);
+		return;
+	}
+	call_set_text(c, "named_store", call_text(c, r->store));
+	call_query(c, via_quick_reader, STATEMENT(find_store), on_store_read);
+}
+
+static void admit(struct hqd *h, struct http_request *req, const struct route *r)
+{
+	api_caller(req)->is_costly = (r->flags & ROUTE_COSTLY) != 0;
+	if (!(r->flags & ROUTE_WITHOUT_BOOKS) && h->is_standby)
+		api_refuse(req, HQ_ERROR_STANDBY);
+	else if (!(r->flags & ROUTE_WITHOUT_BOOKS) && !h->is_ready)
+		api_reply_failed(req, ERR_IO, "the books are not connected");
+	else if ((r->flags & ROUTE_SUMMED) && !api_caller(req)->has_waited &&
+		 report_sums_wait(on_summed, req))
+		return;
+	else if ((r->rights != 0 || (r->flags & ROUTE_COSTLY)) && !route_changes(r) &&
+		 !has_admin_token(api_caller(req)) &&
+		 db_queued(reader_for(api_caller(req))) >= READS_MAX)
+		api_reply_failed(req, ERR_AGAIN, "too many users' reads are waiting");
+	else if (route_changes(r) && !(r->flags & ROUTE_UNVERIFIED) && !streams_may_decide(h))
+		api_put_off(h, req);
+	else if ((route_changes(r) || (r->flags & ROUTE_LOGGED)) &&
+		 api_caller(req)->action[0] == '\0')
+		action_log_begin(req, r);
+	else
+		start_call(api_caller(req), req);
+}
+
+/* A request that had to wait comes here again, and is judged anew. */
+void api_on_request(void *ctx, struct http_request *req)
+{
+	struct hqd *h = ctx;
+	struct caller *c = api_caller(req);
+	enum code why_not;
+	const struct route *r = route_find(h->up->routes, req, &why_not);
+	bool is_open = r != NULL && (r->flags & ROUTE_OPEN);
+
+	if (monitor_on_request(&h->monitor, req))
+		return;
+	if (c == NULL && console_serve(config_string(h->config, "hq", "console_dir"), req))
+		return;
+	if (c == NULL)
+		c = caller_create(h, req);
+	c->route = r;
+	identify(c, req);
+	http_set_known(req, c->kind == CALLER_ADMIN || c->kind == CALLER_USER);
+	if (!is_open && c->kind == CALLER_UNAUTHENTICATED)
+		api_reply_error(req, CODE_UNAUTHORIZED, NULL, NULL);
+	else if (!is_open && c->kind == CALLER_LATE)
+		api_refuse(req, HQ_ERROR_TOKEN_ENDED);
+	else if (r == NULL)
+		api_reply_error(req, why_not, NULL, NULL);
+	else if (check_route(req, r))
+		admit(h, req, r);
+}

@@ -1,0 +1,17 @@
+/* Admin API: the reports that depend on the caller's rights. Called by gate.c. The contract names the
+ * same statement for the others, and schema/86_reports.sql computes them all. */
+#include "hq/api/gate.h"
+#include "hq/api/reports/reports.sql.h"
+
+void call_show_loss_prevention(struct call *c)
+{
+	call_set(c, "sees_accounts", json_boolean(api_caller(c->req)->rights & RIGHT_CARDS));
+	call_query_row(c, via_replica, STATEMENT(report), call_reply_row);
+}
+
+/* Rule authors see this report too. */
+void call_show_promotions(struct call *c)
+{
+	if ((api_caller(c->req)->rights & RIGHT_RULES) || api_check_rights(c->req, RIGHT_STORES))
+		call_query_row(c, via_replica, STATEMENT(report), call_reply_row);
+}

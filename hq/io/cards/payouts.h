@@ -1,0 +1,63 @@
+/* Closes an account and pays its value out, or pays out one of its lots. hq/core/payout.h builds the entries.
+ *
+ *   read ──┬──> HQ has all slices and receipts ──> all entries, in one transaction
+ *    ^     ├──> done before, refused, or only a preview
+ *    │     └──> online stores hold some: recall ──┐
+ *    └────────────────────────────────────────────┘ */
+#ifndef TRIB_HQ_PAYOUTS_H
+#define TRIB_HQ_PAYOUTS_H
+
+#include "hq/core/payout.h"
+#include "hq/io/hqd.h"
+
+enum payout_verdict {
+	PAYOUT_READY, /* it is done now, or a preview has found no obstacle */
+	PAYOUT_REPEATED, /* this proposal has closed the account before */
+	PAYOUT_UNKNOWN_ACCOUNT,
+	PAYOUT_RECOVERING,
+	PAYOUT_IN_OLD_SYSTEM,
+	PAYOUT_NOTHING_LEFT, /* of the lot, or on an account that is closed already */
+	PAYOUT_TOO_MANY_LOTS,
+	PAYOUT_BOOKS_DIFFER, /* the slices do not fit their lots' terms and records */
+	PAYOUT_STRANDED,
+	PAYOUT_OFFLINE,
+	PAYOUT_AMOUNT_DIFFERS,
+};
+
+struct payout_result {
+	int err; /* and message: as of book_op.done. The rest is set if it is 0 */
+	const char *message;
+	enum payout_verdict verdict;
+	uint8_t account[ACCOUNT_ID_BYTES]; /* that remains after merges */
+	struct payout_sums sums; /* with PAYOUT_READY */
+	char holder[STORE_CODE_MAX]; /* the store that is offline, or whose host is fenced */
+};
+
+/* Its pointers are borrowed until done(). */
+struct payout_request {
+	uint8_t account[ACCOUNT_ID_BYTES];
+	int32_t day; /* only of a closing. This and the next two are as in struct payout */
+	bool is_by_merchant;
+	Trib__V1__Tender tender;
+	bool has_amount;
+	int64_t amount; /* that the users expect, in fen */
+
+	/* 0 closes the account. Otherwise only this lot is paid, and its exception `refund_claimed` ends. */
+	int64_t lot;
+	const char *exception;
+
+	const char *proposal; /* the id of the approved one. NULL: a preview, which changes nothing */
+	const char *reason;
+	char by[256];
+	void (*done)(void *ctx, const struct payout_result *r); /* runs once */
+	void *ctx;
+};
+
+/* Decide the request, and carry it out. Copies it. HQ recalls nothing unless all holders are online. If one of
+ * them then does not answer, what the others have returned stays in the pool. */
+void cards_pay_out(struct hqd *h, const struct payout_request *r);
+
+/* The `why` of a proposal's outcome, as static text. NULL: the verdict is no failure. */
+const char *cards_payout_failure(enum payout_verdict verdict);
+
+#endif

@@ -1,0 +1,75 @@
+-- name: next_entries()
+-- columns: last_booking, has_more, account, bytes, is_folded, account_type, named_store, usual_store, last_seller,
+--   last_granted, balance, held, has_pooled
+-- The entries of the next bookings, about 2,000, by their remaining account and in the order of booking. There is one
+-- row without an account if none of them matters, and no row if there are no new bookings. `is_folded`: the entry is
+-- one for usual_fold(). `held` is the usual store's part of the balance. Each OFFSET 0 keeps a lookup by index.
+WITH bookings AS MATERIALIZED (
+	SELECT *
+	FROM (
+		SELECT *, sum(to_seq - from_seq + 1) OVER (ORDER BY no) - (to_seq - from_seq + 1) AS before
+		FROM trib.booking
+		WHERE no > (SELECT booking FROM trib.refill_cursor)
+		ORDER BY no
+		LIMIT 2000
+	) b
+	WHERE before < 2000
+), entries AS MATERIALIZED (
+	SELECT coalesce(a.merged_into, a.account) AS account, b.no, j.first_seq + e.n AS position, e.bytes,
+		-- The card and the PIN of a merged account say nothing about the remaining one. 120 is card_changed.
+		(a.merged_into IS NULL OR e.kind = 120) AND s.is_folded AS is_folded
+	FROM bookings b,
+		LATERAL (
+			SELECT code <> 'ONLINE' AND i.state = 'active' AS is_folded
+			FROM trib.incarnation i
+			JOIN trib.store USING (store)
+			WHERE i.store = b.store AND i.incarnation = b.incarnation
+			OFFSET 0
+		) s,
+		LATERAL (
+			SELECT first_seq, kind, account, bytes
+			FROM trib.journal
+			WHERE store = b.store AND incarnation = b.incarnation AND last_seq >= b.from_seq
+				AND first_seq BETWEEN b.from_seq - 511 AND b.to_seq
+			OFFSET 0
+		) j,
+		unnest(j.kind, j.account, j.bytes) WITH ORDINALITY e(kind, account, bytes, n),
+		LATERAL (SELECT account, merged_into FROM trib.account WHERE account = e.account OFFSET 0) a
+	WHERE j.first_seq + e.n - 1 BETWEEN b.from_seq AND b.to_seq AND e.bytes IS NOT NULL
+		AND NOT EXISTS (
+			SELECT FROM trib.quarantine q
+			WHERE (q.store, q.incarnation, q.seq) = (b.store, b.incarnation, j.first_seq + e.n - 1)
+			OFFSET 0
+		)
+), accounts AS (
+	SELECT e.*, a.account_type, a.usual_store, u.store, a.last_seller, a.last_granted, v.*
+	FROM (
+		SELECT account, array_agg(bytes ORDER BY no, position) AS bytes,
+			array_agg(is_folded ORDER BY no, position) AS is_folded
+		FROM entries
+		GROUP BY account
+	) e,
+		LATERAL (SELECT * FROM trib.account WHERE account = e.account OFFSET 0) a,
+		LATERAL (
+			SELECT max(store) AS store, max(trib.holder_of(store, i.incarnation)) AS holder
+			FROM trib.store s
+			LEFT JOIN (SELECT * FROM trib.incarnation WHERE state = 'active') i USING (store)
+			WHERE store = coalesce(a.usual_store, a.home_store) AND s.code <> 'ONLINE'
+		) u,
+		LATERAL (
+			-- Without value in transit: the entry that covers a grant for a sale is that sale.
+			SELECT least(coalesce(sum(principal + bonus), 0), 1e15)::int8 AS balance,
+				least(coalesce(sum(principal + bonus) FILTER (WHERE node = u.holder), 0), 1e15)::int8
+					AS held,
+				bool_or(node = 0) AS has_pooled
+			FROM trib.holding h
+			WHERE account = e.account AND unit = 1 AND principal + bonus > 0 -- unit 1 value
+				AND NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot OFFSET 0)
+		) v
+)
+SELECT b.last, b.n >= 2000, a.account, e.bytes, e.is_folded, a.account_type, a.usual_store AS named_store,
+	a.store AS usual_store, a.last_seller, a.last_granted, a.balance, a.held, a.has_pooled
+FROM (SELECT max(no) AS last, sum(to_seq - from_seq + 1) AS n FROM bookings HAVING count(*) > 0) b
+LEFT JOIN accounts a ON true
+LEFT JOIN LATERAL unnest(a.bytes, a.is_folded) WITH ORDINALITY e(bytes, is_folded, n) ON true
+ORDER BY a.account, e.n

@@ -1,0 +1,65 @@
+"""Shows that api/routes.py makes a route of the recipe's example, and that it refuses a contract with a mistake."""
+
+import json
+import pathlib
+import re
+import sys
+import tempfile
+import unittest
+
+from harness import TOP
+
+sys.path.insert(0, f"{TOP}/api")
+import routes  # noqa: E402
+
+RECIPE = pathlib.Path(TOP, "docs/internals/hq-api.md").read_text("utf-8").partition("## Adding a call")[2]
+EXAMPLE = dict(re.findall(r"```(\w+)\n(.*?)```", RECIPE, re.DOTALL))
+CALL = json.loads("{" + EXAMPLE["json"] + "}") | {"responses": {"200": {}}}
+
+
+def with_filter(name, **schema):
+    return CALL | {"parameters": [*CALL["parameters"], {"name": name, "in": "query", "schema": schema}]}
+
+
+class Generator(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        path = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()), "example.sql")
+        path.write_text(EXAMPLE["sql"])
+        cls.statements = routes.SqlFile(str(path)).statements
+        cls.contract = json.loads(pathlib.Path(TOP, "api/hq.json").read_text("utf-8"))
+
+    def source(self, call):
+        return routes.Table(self.contract | {"paths": {"/v1/codes": {"get": call}}}, "hq", self.statements).source()
+
+    def test_a_list_needs_only_the_contract_and_a_statement(self):
+        self.assertRegex(self.source(CALL), r'"/v1/codes".*RIGHT_STORES.*call_run_for_page.*via_reader.*LIMIT \$3')
+
+    def test_each_mistake_is_named_with_its_call(self):
+        mistakes = {
+            "no x-rights": {k: v for k, v in CALL.items() if k != "x-rights"},
+            "unknown keyword x-flag": CALL | {"x-flag": []},
+            "0 statements named nothing": CALL | {"x-statement": "nothing"},
+            "nothing supplies region": CALL | {"parameters": CALL["parameters"][1:]},
+            "hides other regions": CALL | {"x-connection": "finance"},
+            "a string needs maxLength": with_filter("a", type="string"),
+            "an integer needs a minimum": with_filter("a", type="integer", maximum=1),
+            "a list needs items and maxItems": with_filter("a", type="array", items={"type": "boolean"}),
+            "additionalProperties": with_filter("a", type="object"),
+            "unknown keyword multipleOf": with_filter("a", type="integer", minimum=0, maximum=4, multipleOf=2),
+            "without a backslash": with_filter("a", type="string", maxLength=1, pattern=r"^\d$"),
+            "needs x-hint": with_filter("a", type="string", maxLength=1, pattern="^a$"),
+            "caller is reserved": with_filter("caller", type="boolean"),
+        }
+
+        for words, call in mistakes.items():
+            with self.assertRaisesRegex(routes.ContractError, f"^GET /v1/codes.*{words}", msg=words):
+                self.source(call)
+
+    def test_a_call_gives_no_more_coupons_than_one_transaction_can_hold(self):
+        most = re.search(r"#define COUPON_PAGE (\d+)", pathlib.Path(TOP, "hq/io/cards/coupons.h").read_text("utf-8"))
+        table = routes.Table(self.contract, "hq", [])
+
+        body = table.parts("/v1/coupons", self.contract["paths"]["/v1/coupons"]["post"], "")["body"]
+
+        self.assertEqual({p["maxItems"] for p in body["properties"].values() if "items" in p}, {int(most[1])})

@@ -1,0 +1,307 @@
+"""The actions by which a member gets and uses what the table's rows name, and what the passing of days does to it."""
+
+import re
+
+from harness import wait_until
+from member_page import PIN
+from message_case import CONSENT, as_uuid
+from table_chain import CALENDAR, COUPON, TIERS, WHY, refusal
+from table_model import (DAY, ONLINE, Appointment, Card, Lot, Member, Payment, Period, Sale, Session, Subscription,
+                         expect)
+from table_money import stored_part
+from table_seed import action
+
+TENDERS, GATEWAYS = ("cash", "bank_card"), ("wechat", "alipay")
+BALANCE_MAX = 60000  # for a top-up. It keeps the members far below the legal limits
+
+
+def can_pay(_, m):
+    return m.status == "active" and bool(m.card_number() or m.phone)
+
+
+def is_on_page(_, m):
+    return m.status == "active" and bool(m.session)
+
+
+def card_of(m):
+    return {"card_no": m.card_number()} if m.card_number() else {"account": m.account}
+
+
+def proof_of(m):
+    return {**card_of(m), **({"pin": m.pin} if m.pin else {})}
+
+
+def submit(m, path, **fields):
+    page = m.session.visitor.post(path, **fields)
+    expect(f"the page {path}", (page.status, page.error), (200, None))
+    return page
+
+
+# Members
+
+def join(s):
+    """A new member: of a store, from an old system with paid days, or of the page without a card."""
+    how = s.random.choice(["store"] * 4 + ["import", "page"])
+    record, card, store = {"name": s.unique("Wang"), "phone": s.unique("137")}, Card(s.unique("6555")), s.any_store()
+    pin = PIN if how == "page" or how == "store" and s.random.random() < 0.3 else None
+    m = Member(f"m{s.counts['join']}", None, card, **record, pin=pin)
+    s.begin("join", m)
+    if how == "store":
+        answer = s.case.at(store, "cards", **proof_of(m), member={**record, "consent": {"text": CONSENT["text"]}})
+    elif how == "import":
+        m.periods.append(Period("gold", None, s.today, (0, (0, 0, next(s.serials))), 20))
+        (answer,) = s.case.hq("imports", **WHY, rows=[{
+            "card_no": card.number, "store": store, "tier": "gold", "tier_until": str(s.today + 19 * DAY),
+            "member": {**record, "consent": CONSENT}}])["items"]
+    else:
+        card.number, m.needs_proof = None, False
+        m.session = Session(s.case.prove_number(m.phone), s.today, s.case.step)
+        submit(m, "/register", name=m.name, pin=PIN, pin_again=PIN, consent="yes")
+        m.agreed_at = s.case.step
+        (answer,) = wait_until(lambda: s.case.hq("cards/search", phone=m.phone)["items"])
+        card.id = s.case.hq(f"accounts/{answer['account']}")["cards"][0]["card_id"]
+    m.kin = [answer["account"]]
+    s.members.append(m)
+    s.note(f"{how} {store} {m.account} {m.phone}")
+
+
+# Balance, points, packages and coupons
+
+def new_lot(s, txn, paid, rule, **more):
+    """`rule` is that of a package, or of the top-ups' bonus."""
+    lot = Lot(s.case.lot_of(txn), txn.split("-")[0], paid, **more)
+    if "uses" in rule:
+        lot.issued_bonus, lot.per_use = rule["uses"] * rule["list"] - paid, rule["list"]
+        lot.last_day = s.today + DAY * rule["valid_days"]
+    elif paid >= rule["steps"][0]["paid"]:
+        lot.issued_bonus = rule["steps"][0]["bonus"]
+    return lot
+
+
+def add_sale(s, m, kind, order, paid, stored, tender, **more):
+    """The model takes from the entry which lots have paid, because that depends on which store held them."""
+    taken = [(m.lots[lot], *parts) for lot, *parts in s.case.taken_by(order["txn"])] if stored else []
+    sale = Sale(kind, order["txn"].split("-")[0], order["txn"], order.get("order_no"), paid, tender, taken, **more)
+    expect("stored value taken", stored_part(sale), stored)
+    expect("packages taken", [bool(lot.per_use) for lot, _, _ in taken], [kind == "use"] * len(taken))
+    return s.books.sell(m, sale)
+
+
+def sell(s, m, store, kind, price, body, **more):
+    stored, tender = s.random.choice([0, min(m.balance(), price)]), s.random.choice(TENDERS)
+    tenders = [{"type": t, "amount": x} for t, x in (("stored_value", stored), (tender, price - stored)) if x]
+    order = s.order(store, "sales", **proof_of(m), **body, tenders=tenders)
+    return add_sale(s, m, kind, order, price, stored, tender, **more)
+
+
+def pay_in(s, m, paid, rule, **body):
+    tender = s.random.choice(TENDERS)
+    order = s.order(s.any_store(), "top-ups", **card_of(m), paid=paid, tender=tender, **body)
+    s.books.top_up(m, new_lot(s, order["txn"], paid, rule, tender=tender, order=order))
+
+
+@action(5, lambda s, m: can_pay(s, m) and m.balance() < BALANCE_MAX and [3000, 10000, 12345])
+def top_up(s, m, paid):
+    pay_in(s, m, paid, s.case.rule("top_ups", "bonus"))
+
+
+@action(3, lambda s, m: can_pay(s, m) and s.case.rules["packages"])
+def buy_package(s, m, rule):
+    pay_in(s, m, rule["price"], rule, package=rule["id"])
+
+
+@action(5, can_pay)
+def buy_goods(s, m, _):
+    store, amount = s.any_store(), s.random.choice([1000, 2000])
+    has_coupon = bool(m.coupons and s.case.rule("promotions", "ten")) and s.random.random() < 0.6
+    discount = len(m.tiers(s.today)) * amount // 10 + COUPON * has_coupon
+    s.case.at(store, f"accounts/{m.account}")  # the cashier looks the member up
+    body = {"lines": [{"sku": tier, "qty": 1000, "amount": amount} for tier in TIERS], "coupons": ["ten"] * has_coupon}
+    sell(s, m, store, "goods", len(TIERS) * amount - discount, body, discount=discount, has_coupon=has_coupon)
+
+
+@action(5, lambda s, m: can_pay(s, m) and [lot for lot in m.packages() if s.today <= lot.last_day])
+def use_package(s, m, _):
+    order = s.order(s.any_store(), "sales", **proof_of(m), package="massage", uses=1)
+    price = m.lots[int(order["lot"])].per_use
+    add_sale(s, m, "use", order, price, price, None)
+
+
+@action(3, lambda s, m: can_pay(s, m) and s.case.rules["promotions"])
+def get_coupon(s, m, rule):
+    answer = s.case.hq("coupons", rule=rule["id"], items=[{"account": m.account, "key": s.unique("K")}], **WHY)
+    expect("the coupon", answer["items"][0]["result"], "issued")
+    m.coupons += 1
+
+
+@action(2, lambda s, m: m.status != "active" and [card.number for card in m.cards if card.number])
+def pay_in_vain(s, m, number):
+    code = refusal(s.order, s.any_store(), "sales", card_no=number, amount=100, **({"pin": m.pin} if m.pin else {}))
+    expect("a sale", code, "card_blocked")
+
+
+# Memberships and subscriptions
+
+def wants_days(s, m):
+    """A subscriber seldom buys more, or few renewals would become due."""
+    return can_pay(s, m) and len(m.unfinished(s.today)) < 4 and (not m.active_subscriptions() or s.case.step % 4 == 0)
+
+
+@action(9, wants_days)
+def buy_membership(s, m, _):
+    plans = s.case.rules["memberships"]
+    (plan,) = s.random.choices(plans, [3 if plan["months"] == 1 else 1 for plan in plans])
+    sale = sell(s, m, s.any_store(), "membership", plan["price"], {"membership": plan["id"]})
+    m.add_period(plan, sale, s.today, s.case.entry(sale.txn))
+
+
+def add_online_period(s, m, plan, txn, tender):
+    sale = add_sale(s, m, "membership", {"txn": txn}, plan["price"], plan["price"] * (tender == "stored_value"), tender)
+    m.add_period(plan, sale, s.today, s.case.entry(txn))
+    return sale
+
+
+@action(1, can_pay)
+def get_award(s, m, _):
+    m.awarded_until = s.today + 8 * DAY
+    s.case.hq(f"accounts/{m.account}/tier", tier="platinum", until=str(m.awarded_until), **WHY)
+
+
+def plans_to_renew(s, m):
+    taken = [x.plan["tier"] for x in m.active_subscriptions()]
+    return [plan for plan in s.case.rules["memberships"] if plan["months"] == 1 and plan["tier"] not in taken
+            and m.renewable_plan(plan["tier"]) == plan["id"] and m.paid_until(plan["tier"]) >= s.today]
+
+
+@action(20, lambda s, m: is_on_page(s, m) and plans_to_renew(s, m))
+def subscribe(s, m, plan):
+    method, page = s.random.choice(["stored_value", *GATEWAYS]), m.session.visitor.get("/renewal")
+    s.note(f"{plan['id']} {method}")
+    offers = re.findall(f'We renew “{plan["id"]}”.*?name=offer value="(\\w+)"', page.html)
+    expect(f"offers in '{page.text}'", len(offers), 1)
+    signing = submit(m, "/renewal", offer=offers[0], method=method, agree="yes")
+    if method in GATEWAYS:
+        s.case.gateways.sign(s.case.open_signing(signing))
+    (its_id,) = wait_until(lambda: set(m.session.visitor.get("/renewal").values("id")) - set(page.values("id")))
+    m.subscriptions.append(Subscription(its_id, plan, method, s.case.step))
+
+
+@action(0.5, lambda s, m: m.session and m.active_subscriptions())
+def unsubscribe(s, m, subscription):
+    submit(m, "/renewal/cancel", id=subscription.id)
+    subscription.is_active = False
+
+
+def has_ended(m, subscription, day):
+    tier = subscription.plan["tier"]
+    return (m.renewable_plan(tier) != subscription.plan["id"] or (day - m.paid_until(tier)).days > 60
+            or any(x.plan["tier"] == tier and x.step > subscription.step for x in m.active_subscriptions()))
+
+
+def is_due(s, m, subscription):
+    """Whether the paid days end, and the plan is on sale as agreed or cheaper."""
+    agreed, plan = subscription.plan, s.case.rule("memberships", subscription.plan["id"])
+    return (plan and plan["price"] <= agreed["price"] and {**plan, "price": 0} == {**agreed, "price": 0}
+            and m.paid_until(plan["tier"]) <= s.today)
+
+
+def follow_renewals(s, m):
+    """The day of a charge depends on notices and on the gateway, which other tests cover. The model takes the charges
+    from the books. Each must be due and announced, and one that is due must come by the fourth morning."""
+    for subscription in [x for x in m.active_subscriptions() if has_ended(m, x, s.today)]:
+        subscription.is_active = False
+    due = {x.plan["id"]: x for x in m.active_subscriptions() if is_due(s, m, x)}
+    for txn, plan in m.subscriptions and s.case.chain.sql(
+            f"SELECT concat_ws('-', '{ONLINE}', incarnation, seq), plan FROM trib.membership"
+            f" WHERE account = ANY (trib.kin('{as_uuid(m.account)}')) AND business_day = '{s.today}' ORDER BY seq"):
+        s.begin("renewal", m)
+        s.note(f"{plan} {txn}")
+        expect(f"a charge for {plan} is allowed", plan in due and m.status == "active", True)
+        expect("the member has got a notice", any("month_day" in sms["values"] for phone in [m.phone, *m.former_phones]
+                                                  for sms in s.case.providers.received(phone)), True)
+        add_online_period(s, m, s.case.rule("memberships", plan), txn, due.pop(plan).method)
+
+    for x in m.active_subscriptions():
+        if x not in due.values():
+            x.mornings_due = 0
+        elif m.status == "active" and (x.method in GATEWAYS or m.balance() >= x.plan["price"]):
+            x.mornings_due += 1
+            expect(f"{x.plan['id']} is charged in time", x.mornings_due < 4, True)
+        else:
+            x.mornings_due, x.mornings_unable = 0, x.mornings_unable + 1
+            x.is_active = x.mornings_unable < 3 or s.case.hq(f"crm/renewals/{x.id}")["reason"] != "payment_failed"
+
+
+# Online payments
+
+@action(6, lambda s, m: is_on_page(s, m) and not m.open_payments() and m.balance() < BALANCE_MAX
+        and ["top_ups", "packages", "memberships"])
+def start_payment(s, m, kind):
+    rule, gateway = s.random.choice(s.case.rules[kind]), s.random.choice(GATEWAYS)
+    amount = rule.get("price", 10000)
+    s.note(f"{rule['id']} {gateway}")
+    if kind == "memberships":
+        page = submit(m, "/membership/pay", plan=rule["id"], price=amount, gateway=gateway)
+    else:
+        page = submit(m, "/pay", amount=amount // 100, package=rule["id"] * (kind == "packages"), gateway=gateway)
+    m.payments.append(Payment(s.case.follow(page), gateway, amount, kind, rule, s.case.step))
+
+
+def finish_payment(s, m, payment):
+    """The member gets what they have seen or a higher bonus, or the money goes back."""
+    s.begin("finish_payment", m)
+    s.case.pay(payment.number)
+    wait_until(lambda: s.case.payment(payment.number).get("state") not in ("created", "paid", "refunding"))
+    now = s.case.rule(payment.kind, payment.terms["id"])
+    if payment.kind == "top_ups" and now["steps"][0]["bonus"] > payment.terms["steps"][0]["bonus"]:
+        payment.terms = now
+    if m.status != "active" or payment.terms != now:
+        payment.state, payment.paid_out = "refunded", payment.amount
+        return
+    expect("paid back", s.case.refunded(payment.number), 0)
+    payment.state, txn = "credited", s.case.online_txn(payment.number)
+    s.note(txn)
+    if payment.kind == "memberships":
+        payment.bought = add_online_period(s, m, payment.terms, txn, payment.gateway)
+    else:
+        payment.bought = s.books.top_up(m, new_lot(s, txn, payment.amount, payment.terms))
+
+
+# Appointments, tickets and consent
+
+@action(3, lambda s, m: m.phone and not m.is_closed)
+def book_appointment(s, m, _):
+    """Any 400 seeds in a row have their own chairs and hours."""
+    store, day = s.any_store(), s.today + 15 * DAY
+    turn, chair = divmod(s.number % 400, len(CALENDAR["resources"]))
+    hour, quarter = divmod(turn * 11 + s.counts["book_appointment"] % 11, 4)
+    s.note(store)
+    answer = s.case.hq(f"crm/accounts/{m.account}/bookings", store=store, service="cut", day=str(day),
+                       time=f"{hour:02}:{15 * quarter:02}", resource=CALENDAR["resources"][chair])
+    m.appointments.append(Appointment(answer["id"], store, day))
+
+
+@action(2, lambda s, m: m.session and len(m.tickets) < 2)
+def open_ticket(s, m, _):
+    page = submit(m, "/tickets", kind="complaint", store=s.any_store(), text=s.unique(f"{m.name} complains "))
+    m.tickets += page.values("id")
+
+
+@action(2, lambda s, m: bool(m.session))
+def switch_offers(s, m, _):
+    if m.refuses_offers:
+        submit(m, "/messages", on="marketing", consent="yes")
+        m.refusals, m.agreed_at = {}, s.case.step
+    else:
+        submit(m, "/messages", off="marketing")
+        m.refusals[m.phone] = s.case.step
+
+
+def follow_morning(s):
+    s.begin("morning")
+    for m in s.members:
+        for payment in m.open_payments():
+            payment.state = "closed"
+        if m.session and (s.today - m.session.began_on).days > 30:
+            m.session = None
+        follow_renewals(s, m)

@@ -1,0 +1,282 @@
+"""What a member must have, by the table of docs/internals/crm/features-and-events.md. FEATURES has the table's rows.
+
+This module calls no program. Amounts are fen, and a party is a store's code or HQ."""
+
+import calendar
+import collections
+import dataclasses
+import datetime
+
+HQ, ONLINE = "HQ", "ONLINE"
+DAY = datetime.timedelta(days=1)
+CREDIT_BIT = 1 << 62  # in the number of a credit lot
+entity = dataclasses.dataclass(eq=False)
+
+# {row: whether the member has it on that day}
+FEATURES = {
+    "balance": lambda m, day: m.balance(),
+    "points": lambda m, day: m.points,
+    "package": lambda m, day: m.packages(),
+    "membership": lambda m, day: m.unfinished(day),
+    "subscription": lambda m, day: m.active_subscriptions(),
+    "coupon": lambda m, day: m.coupons,
+    "appointment": lambda m, day: m.coming_appointments(day),
+    "ticket": lambda m, day: m.tickets,
+    "open payment": lambda m, day: m.open_payments(),
+    "page session": lambda m, day: m.session,
+    "consent": lambda m, day: m.phone and m.refuses_offers,
+}
+
+
+class Mismatch(AssertionError):
+    """The product differs from the model."""
+
+
+def expect(what, got, expected):
+    if got != expected:
+        raise Mismatch(f"{what}: got {got}, expected {expected}")
+
+
+def days_of(first_day, months):
+    """The length of a period: until the day before the same date, or the end of a month that lacks this date."""
+    year, month = divmod(first_day.year * 12 + first_day.month - 1 + months, 12)
+    length = calendar.monthrange(year, month + 1)[1]
+    return (datetime.date(year, month + 1, 1) - first_day).days + min(first_day.day - 1, length)
+
+
+@entity
+class Card:
+    number: str  # None if nobody holds it
+    id: str = None  # of one that nobody holds
+    is_blocked: bool = False
+
+
+@entity
+class Lot:
+    id: int
+    issuer: str
+    paid: int
+    issued_bonus: int = 0
+    per_use: int = 0  # of a package
+    last_day: datetime.date = None
+    tender: str = None  # of a top-up
+    order: dict = None  # the till's answer
+    principal: int = 0
+    bonus: int = 0
+    # After its refund:
+    is_closed: bool = False
+    is_by_merchant: bool = False
+    used: int = 0
+    given: int = 0
+
+    @property
+    def value(self):
+        return self.principal + self.bonus
+
+    @property
+    def bearer(self):
+        """Of its bonus, as the test's rules say."""
+        return self.issuer if self.per_use else HQ
+
+    def due(self, is_by_merchant):
+        """What its refund pays now."""
+        whole = self.paid + self.issued_bonus
+        used = self.used if self.is_closed else whole - self.value
+        total = -(-self.paid * (whole - used) // whole) if is_by_merchant else self.paid - used
+        return max(total - self.given, 0)
+
+
+@entity
+class Sale:
+    kind: str  # goods, use or membership
+    store: str
+    txn: str
+    order_no: str
+    paid: int
+    tender: str  # of what stored value has not paid
+    taken: list  # (lot, principal, bonus)
+    discount: int = 0
+    has_coupon: bool = False
+    refunded: int = 0
+    period: "Period" = None
+    last_refund: object = None
+
+    @property
+    def rest(self):
+        return self.paid - self.refunded
+
+
+@entity
+class Period:
+    tier: str
+    plan: str  # None for an imported one, which has no sale either
+    sold_on: datetime.date
+    position: tuple  # among those of that day
+    days: int
+    sale: Sale = None
+    days_kept: int = None  # after a refund has ended it
+    is_cancelled: bool = False
+    first_day: datetime.date = None  # Member.queue() sets these two
+    last_day: datetime.date = None
+
+    def days_begun(self, day):
+        return min(max((day - self.first_day).days + 1, 0), self.days)
+
+    def due(self, day):
+        """Both its refund and its unearned amount."""
+        if self.sale is None:
+            return 0
+        return max(self.sale.rest - self.sale.paid * self.days_begun(day) // self.days, 0)
+
+
+@entity
+class Subscription:
+    id: str
+    plan: dict  # as the member has agreed to it
+    method: str
+    step: int  # at which it began
+    is_active: bool = True
+    mornings_due: int = 0  # in a row, on which it could have been charged
+    mornings_unable: int = 0  # on which the member could not pay
+
+
+@entity
+class Payment:
+    number: str
+    gateway: str
+    amount: int
+    kind: str  # top_ups, packages or memberships
+    terms: dict  # the rule that the member has seen
+    step: int
+    state: str = "created"
+    paid_out: int = 0
+    bought: object = None  # its lot or sale
+
+
+@entity
+class Appointment:
+    id: int
+    store: str
+    day: datetime.date
+    state: str = "booked"
+
+
+Session = collections.namedtuple("Session", "visitor began_on step")
+
+
+class Member:
+    """A remaining account, with all its kin."""
+
+    def __init__(self, label, account, card, name, phone, pin):
+        self.label, self.kin, self.cards, self.pin = label, [account], [card], pin
+        self.name, self.phone = name, phone  # None after an erasure
+        self.former_phones = []
+        self.lots = {}
+        self.points = self.coupons = 0  # a points debt is negative
+        self.sales, self.periods, self.subscriptions, self.payments = [], [], [], []
+        self.appointments, self.tickets = [], []
+        self.awarded_until = None  # the last day of the tier `platinum`
+        self.session, self.ended_sessions, self.needs_proof = None, [], True
+        self.regained_at = 0  # the last step that has ended the sessions of all kin
+        self.refusals, self.agreed_at = {}, 0  # the steps at which each number has refused offers, and any has agreed
+        self.is_closed = False
+
+    @property
+    def account(self):
+        return self.kin[0]
+
+    @property
+    def status(self):
+        if self.is_closed:
+            return "closed"
+        return "blocked" if all(card.is_blocked for card in self.cards) else "active"
+
+    @property
+    def refuses_offers(self):
+        return self.phone in self.refusals or any(step > self.agreed_at for step in self.refusals.values())
+
+    def card_number(self):
+        """Of a card that pays, or None."""
+        return next((card.number for card in self.cards if card.number and not card.is_blocked), None)
+
+    def balance(self, part="value"):
+        return sum(getattr(lot, part) for lot in self.lots.values() if not lot.per_use)
+
+    def packages(self):
+        return [lot for lot in self.lots.values() if lot.per_use and lot.value]
+
+    def credit_lot(self, lot):
+        return self.lots.setdefault(lot.id | CREDIT_BIT, Lot(lot.id | CREDIT_BIT, lot.issuer, 0))
+
+    def active_subscriptions(self):
+        return [s for s in self.subscriptions if s.is_active]
+
+    def open_payments(self):
+        return [p for p in self.payments if p.state == "created"]
+
+    def coming_appointments(self, day):
+        return [a for a in self.appointments if a.state == "booked" and a.day > day]
+
+    # Paid days
+
+    def queue(self):
+        """Give each period its days. Returns those that have any."""
+        ends = {}
+        self.periods.sort(key=lambda p: (p.sold_on, p.position))
+        for p in self.periods:
+            p.first_day = max(p.sold_on, ends.get(p.tier, datetime.date.min) + DAY)
+            p.last_day = p.first_day + DAY * ((p.days if p.days_kept is None else p.days_kept) - 1)
+            if p.last_day >= p.first_day:
+                ends[p.tier] = p.last_day
+        return [p for p in self.periods if p.last_day >= p.first_day]
+
+    def unfinished(self, day):
+        return [p for p in self.queue() if p.last_day >= day]
+
+    def paid_until(self, tier):
+        return max((p.last_day for p in self.queue() if p.tier == tier), default=datetime.date.min)
+
+    def tiers(self, day):
+        awarded = {"platinum"} if self.awarded_until and day <= self.awarded_until else set()
+        return awarded | {p.tier for p in self.unfinished(day) if p.first_day <= day}
+
+    def add_period(self, plan, sale, day, entry):
+        """`entry` orders the sales that merged accounts have made on one day."""
+        nth = max((p.position[0] + 1 for p in self.periods if p.sold_on == day), default=0)
+        days = days_of(max(day, self.paid_until(plan["tier"]) + DAY), plan["months"])
+        sale.period = Period(plan["tier"], plan["id"], day, (nth, entry), days, sale)
+        self.periods.append(sale.period)
+
+    def renewable_plan(self, tier):
+        """The plan that was bought last, unless a refund has ended it. A cancelled order does not count. Neither does
+        a refunded sale beside one of the same day, or one of another plan that was refunded unused."""
+        last = None
+        self.queue()
+        for p in self.periods:
+            is_mistake = last and last.days_kept is None and p.days_kept is not None and (
+                p.sold_on == last.sold_on or p.days_kept == 0 and p.plan != last.plan)
+            if p.tier == tier and p.sale and not p.is_cancelled and not is_mistake:
+                last = p
+        return last.plan if last and last.days_kept is None else None
+
+    # What several events do
+
+    def end_session(self, step=0):
+        self.regained_at = max(self.regained_at, step)
+        self.ended_sessions += filter(None, [self.session])
+        self.session, self.needs_proof = None, True
+
+    def keep_refunds(self):
+        """Value has moved, so the cancel of an earlier refund onto the card may be refused."""
+        for sale in self.sales:
+            if sale.last_refund and sale.last_refund.lots:
+                sale.last_refund = None
+
+    def end_subscriptions(self):
+        for subscription in self.subscriptions:
+            subscription.is_active = False
+
+    def change_phone(self, phone, step=0):
+        self.former_phones += filter(None, [self.phone])
+        self.phone = phone
+        self.end_session(step)

@@ -1,0 +1,256 @@
+"""Compares the model with what tills, the console's API, the member's page and the views of `book` show."""
+
+import calendar
+import collections
+import json
+import re
+
+from message_case import as_uuid
+from table_chain import TIERS
+from table_model import HQ, ONLINE, Session, expect
+
+# The tables of trib-crm that may name an erased account. They have what follows from the books, and money's way back.
+KEPT_AFTER_ERASURE = ("erasure", "event", "member", "payment", "prediction", "visit")
+EVENTS_AFTER_ERASURE = r"^(entry\.|member\.forgotten)"
+# (account, what, its figures) for these accounts. It is one statement for all seeds, because planning it takes long.
+BOOK = """
+    SELECT * FROM (
+        SELECT account, 'account', json_build_object('status', status, 'principal', principal, 'bonus', bonus,
+                                                     'points', points, 'points owed', points_owed,
+                                                     'tier', coalesce(tier, ''))
+        FROM book.account_balance
+        UNION ALL
+        SELECT account, 'lots', json_build_array(lot, sum(principal), sum(bonus))
+        FROM book.liability GROUP BY account, lot
+        UNION ALL
+        SELECT account, 'packages', json_build_array(last_day, uses_left) FROM book.package WHERE uses_left > 0
+        UNION ALL
+        SELECT account, 'coupons', to_json(principal) FROM book.holding WHERE unit = 'uses'
+        UNION ALL
+        SELECT account, 'unearned', json_build_array(txn, unearned)
+        FROM book.membership WHERE period = '{day:%Y-%m}' AND unearned > 0
+    ) x
+    WHERE account = ANY ({accounts})"""
+FIGURES = r"""
+    SELECT substring(ledger_account FROM '\((\w+),'), 'cash', sum(debit - credit)
+    FROM book.trial_balance WHERE ledger_account LIKE 'tender_clearing%' GROUP BY 1
+    UNION ALL
+    SELECT entity, 'liability', sum(principal) FROM book.liability GROUP BY 1
+    UNION ALL
+    SELECT entity, name, sum(fen)
+    FROM book.result, LATERAL (VALUES ('revenue', revenue + breakage), ('cost', promotion_cost + losses)) x(name, fen)
+    GROUP BY 1, 2
+    UNION ALL
+    SELECT entity, 'settlement', sum(fen)
+    FROM book.settlement, LATERAL (VALUES (creditor_entity, net), (debtor_entity, -net)) x(entity, fen)
+    GROUP BY 1"""
+
+
+def kin_of(*members):
+    return "'{%s}'::uuid[]" % ",".join(as_uuid(account) for m in members for account in m.kin)
+
+
+def expected(s, m):
+    """All that some view shows. Each view returns the keys that it has."""
+    day, periods = s.today, m.unfinished(s.today)
+    month_end = day.replace(day=calendar.monthrange(day.year, day.month)[1])
+    return {
+        "status": m.status, "principal": m.balance("principal"), "bonus": m.balance("bonus"),
+        "points": max(m.points, 0), "points owed": max(-m.points, 0),
+        "lots": sorted([lot.id, lot.principal, lot.bonus] for lot in m.lots.values() if lot.value),
+        "packages": sorted([str(lot.last_day), lot.value // lot.per_use] for lot in m.packages()),
+        "uses": collections.Counter(str(lot.last_day) for lot in m.packages() for _ in range(lot.value // lot.per_use)),
+        "refunds of packages": {lot.id: [lot.due(False), lot.due(True)] for lot in m.packages()},
+        "coupons": m.coupons if s.case.rule("promotions", "ten") else 0, "coupons, also void ones": m.coupons,
+        "tier": max(m.tiers(day), key=TIERS.index, default=""), "tiers": m.tiers(day),
+        "periods": sorted((str(p.first_day), str(p.last_day)) for p in periods),
+        "paid until": {p.tier: str(p.last_day) for p in periods},
+        "refunds of periods": {p.sale.txn: p.due(day) for p in periods if p.due(day)},
+        "unearned": {p.sale.txn: p.due(month_end) for p in periods if p.due(month_end)},
+        "name": m.name, "refuses offers": m.refuses_offers,
+        "subscriptions": {x.id for x in m.active_subscriptions()},
+        "agreements": {x.id for x in m.active_subscriptions() if x.method != "stored_value"},
+        "appointments": {a.id: a.state for a in m.appointments},
+        "coming appointments": {a.id for a in m.coming_appointments(day)},
+        "tickets": set(m.tickets),
+        "unfinished payments": {p.number: p.state for p in m.payments if p.state in ("created", "credited")},
+        "paid back": [p.paid_out for p in m.payments],
+    }
+
+
+def read_account(s, answer):
+    """Tills and the console get an account in the same form."""
+    periods = [p for p in answer.get("memberships", []) if p["last_day"] >= str(s.today)]
+    packages, balance = answer.get("packages", []), answer["balance"]
+    return {
+        "status": answer["status"], "principal": balance["principal"], "bonus": balance["bonus"],
+        "points": balance["points"],
+        "packages": sorted([p["last_day"], p["uses_left"]] for p in packages),
+        "refunds of packages": {int(p["lot"]): [p["refund"]["customer"], p["refund"]["merchant"]] for p in packages},
+        "coupons": len(answer.get("coupons", [])),
+        "tier": answer.get("tier") or "", "tiers": {answer.get("tier"), *answer.get("other_tiers", [])} - {None, ""},
+        "periods": sorted((p["first_day"], p["last_day"]) for p in periods),
+        "paid until": {tier: day for tier, day in answer.get("paid_until", {}).items()
+                       if day >= str(s.today) and tier != "platinum"},
+        "refunds of periods": {p["txn"]: p["refund"] for p in periods if p["refund"]},
+    }
+
+
+def store_in_turn(s):
+    """A look makes a store ask HQ. Only one store looks after a step, so the others go on with what HQ sends them."""
+    return s.case.stores[len(s.history) % len(s.case.stores)]
+
+
+def till(s, m):
+    return read_account(s, s.case.at(store_in_turn(s), f"accounts/{m.account}"))
+
+
+def console(s, m):
+    def items(name):
+        return s.case.hq(f"crm/{name}?account={m.account}")["items"]
+
+    seen = read_account(s, s.case.hq(f"accounts/{m.account}"))
+    seen["name"] = (s.case.hq(f"accounts/{m.account}/member")["member"] or {}).get("name")
+    if m.subscriptions:
+        seen["subscriptions"] = {x["id"] for x in items("renewals") if x["state"] != "ended"}
+    if m.appointments:
+        seen["appointments"] = {x["id"]: x["state"] for x in items("appointments")}
+    if m.tickets:
+        seen["tickets"] = {str(x["id"]) for x in items("tickets")}
+    if m.payments:
+        seen["unfinished payments"] = {x["number"]: x["state"] for x in items("payments")
+                                       if x["state"] not in ("refunded", "closed") and x["number"].startswith("OL")}
+    return seen
+
+
+def read_book(case, members):
+    """{(account, what): rows}, which book() finds in `case.book_rows`."""
+    rows = collections.defaultdict(list)
+    for account, what, row in case.chain.sql(BOOK.format(accounts=kin_of(*members), day=case.today)):
+        rows[account, what].append(json.loads(row))
+    return rows
+
+
+def book(s, m):
+    def rows(what):
+        return [row for account in m.kin for row in s.case.book_rows[as_uuid(account), what]]
+
+    expect(f"{m.label}, accounts in the books", len(rows("account")), len(m.kin))
+    return {**rows("account")[0], "lots": sorted(rows("lots")), "packages": sorted(rows("packages")),
+            "coupons, also void ones": sum(rows("coupons")), "unearned": dict(rows("unearned"))}
+
+
+def gateways(s, m):
+    known = s.case.gateways.agreements
+    return {"agreements": {x.id for x in m.subscriptions if known.get(x.id, {}).get("state") == "signed"},
+            "paid back": [s.case.refunded(p.number) for p in m.payments]}
+
+
+def page(s, m):
+    if not m.session:
+        return {}
+    first = m.session.visitor.get("/")
+    expect(f"signed in, at '{first.text[:200]}'", "Paid in" in first.text, True)
+    sections = collections.defaultdict(str, re.findall("<section><h2>(.*?)</h2>(.*?)</section>", first.html))
+
+    def figure(label):
+        found = re.search(label + r" ¥?([\d,.]+)", first.text)
+        return int(re.sub(r"\D", "", found[1])) if found else 0
+
+    return {
+        "status": "blocked" if "Your card is blocked" in first.text else "active",
+        "principal": figure("Paid in"), "bonus": figure("Bonus"), "points": figure("Points"),
+        "tier": next(iter(re.findall(r"Tier (\w+)", first.text)), ""),
+        "uses": {day: int(n) for day, n in re.findall(r"<time>(.*?)<.*?(\d+) left", sections["Packages"])},
+        "coupons": sum(map(int, re.findall(r"× (\d+)", sections["Coupons"]))),
+        "periods": sorted(re.findall("<time>(.*?)</time> to <time>(.*?)</time>", sections["Memberships"])),
+    }
+
+
+def further_pages(s, m):
+    if not m.session:
+        return {}
+    get = m.session.visitor.get
+    seen = {"refuses offers": "Send me offers" in get("/messages").text}
+    if m.subscriptions:
+        seen["subscriptions"] = set(get("/renewal").values("id"))
+    if m.appointments:
+        seen["coming appointments"] = set(map(int, get("/appointments").values("id")))
+    if m.tickets:
+        seen["tickets"] = set(re.findall(r"/ticket\?id=(\d+)", get("/tickets").html))
+    return seen
+
+
+BOOK_VIEWS = (book, gateways)
+STEP_VIEWS = (*BOOK_VIEWS, till, page)
+ALL_VIEWS = (*STEP_VIEWS, console, further_pages)
+
+
+def compare(s, m, views):
+    model = expected(s, m)
+    for view in views:
+        for key, value in view(s, m).items():
+            expect(f"{m.label}, {view.__name__}, {key}", value, model[key])
+
+
+def check_access(s, m):
+    """Ended sessions show nothing, only the member's present number finds the account, and an erasure is complete."""
+    for session in m.ended_sessions:
+        expect(f"{m.label}, an ended session shows the account", "Paid in" in session.visitor.get("/").text, False)
+    phones = [*m.former_phones, *filter(None, [m.phone])]
+    if s.searched.get(m) != (m.phone, phones):
+        had, known = s.searched.get(m, (None, []))
+        for phone in [phone for phone in phones if phone == had or phone not in known]:
+            for store in [store_in_turn(s)] if phone == m.phone else s.case.stores:
+                found = [x["account"] for x in s.case.at(store, "cards/search", phone=phone)["accounts"]]
+                expect(f"{m.label}, {store} finds by {phone}", found, [m.account] * (phone == m.phone))
+        if not m.phone:
+            check_erased(s, m)
+    m.ended_sessions, s.searched[m] = [], (m.phone, phones)
+
+
+def sign_in(s, m):
+    """Give a member a new session, if they can have one. The code alone must show what they are charged for."""
+    if m.session or not m.phone or m.is_closed:
+        return
+    visitor = s.case.prove_number(m.phone)
+    expect(f"{m.label}, subscriptions by the code alone", set(visitor.get("/renewal").values("id")),
+           {x.id for x in m.active_subscriptions()})
+    if "Paid in" in visitor.get("/").text:
+        expect(f"{m.label}, the code alone is enough", True, not m.needs_proof)
+    elif m.card_number():
+        visitor.post("/proof", card_last4=m.card_number()[-4:])
+    elif m.pin:
+        visitor.post("/proof", pin=m.pin)
+    else:
+        return
+    m.session, m.needs_proof = Session(visitor, s.today, s.case.step), False
+    compare(s, m, [page])
+
+
+def check_erased(s, m):
+    """A new table of trib-crm with a column `account` is checked without any change here."""
+    tables = [row[0] for row in s.case.chain.sql(
+        "SELECT c.oid::regclass FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid AND attname = 'account'"
+        f" WHERE relnamespace = 'crm'::regnamespace AND relkind = 'r' AND relname NOT IN {KEPT_AFTER_ERASURE}")]
+    rows = [f"SELECT '{table}' FROM {table} WHERE account = ANY ({kin_of(m)})"
+            for table in [*tables, "trib.member_change", "trib.member_locked"]]
+    rows += [f"SELECT type FROM crm.event WHERE account = ANY ({kin_of(m)}) AND type !~ '{EVENTS_AFTER_ERASURE}'"]
+    expect(f"{m.label}, tables after the erasure", s.case.chain.sql(" UNION ".join(rows)), [])
+    for store in s.case.stores:
+        for account in m.kin:
+            answer = s.case.chain.till(store, "GET", f"/v1/accounts/{account}")[2]
+            expect(f"{m.label}, the member at {store}", answer.get("member"), None)
+
+
+def money_differences(case, seeds):
+    """{(entity, figure): by how much the books exceed the model}. The model's settlement is what makes each entity's
+    cash and settlement equal its revenue and liability less its costs."""
+    model = collections.Counter()
+    for s in seeds:
+        model.update(s.books.figures)
+    for x in {HQ, ONLINE, *(party for party, _ in model)}:
+        model[x, "settlement"] = model[x, "revenue"] + model[x, "liability"] - model[x, "cost"] - model[x, "cash"]
+    books = collections.Counter({(entity, name): int(fen) for entity, name, fen in case.chain.sql(FIGURES)})
+    books.subtract(model)
+    return {key: fen for key, fen in sorted(books.items()) if fen}
