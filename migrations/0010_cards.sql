@@ -38,6 +38,14 @@ CREATE INDEX ON trib.card_decision (account);
 CREATE INDEX ON trib.card_decision (request, store) WHERE request IS NOT NULL;
 CREATE INDEX ON trib.card_decision (store, at) WHERE store IS NOT NULL;
 
+-- Each merge, in the order in which it was booked. Neither account had been merged into another one then.
+CREATE TABLE trib.account_merge (
+	gone uuid PRIMARY KEY,
+	stays uuid NOT NULL,
+	merged_on date NOT NULL,       -- in the chain's time zone
+	position bigint GENERATED ALWAYS AS IDENTITY
+);
+
 -- Entries that trib-hq has to write by itself.
 CREATE TABLE trib.card_due (
 	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,

@@ -72,16 +72,18 @@ CREATE TABLE trib.membership_period (
 	last_day date NOT NULL,        -- before first_day: it has no days
 	is_last boolean NOT NULL,      -- a renewal of its tier would repeat this sale
 	paid_until date,               -- of its tier, if is_last; null if the tier has no days
+	pause daterange NOT NULL,      -- the days on which it waits after a merge; usually empty
 	PRIMARY KEY (store, incarnation, seq)
 );
 
--- The first day that a period had in the queue when a month was closed, if that was not the day on its receipt.
+-- The days that a period had in the queue when a month was closed, if these were not the days on its receipt.
 CREATE TABLE trib.membership_closed (
 	store integer,
 	incarnation integer,
 	seq bigint,
 	month date,
 	first_day date NOT NULL,
+	pause daterange NOT NULL,
 	PRIMARY KEY (store, incarnation, seq, month)
 );
 

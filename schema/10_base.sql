@@ -121,6 +121,10 @@ CREATE OR REPLACE FUNCTION trib.chain_day(at timestamptz) RETURNS date LANGUAGE 
 CREATE OR REPLACE FUNCTION trib.chain_today() RETURNS date LANGUAGE sql STABLE PARALLEL SAFE
 	RETURN trib.chain_day(now());
 
+-- Returns the number of days in a range; 0 for null.
+CREATE OR REPLACE FUNCTION trib.count_days(days daterange) RETURNS integer LANGUAGE sql IMMUTABLE
+	RETURN coalesce(upper(days) - lower(days), 0);
+
 -- The names that reports show for stored numbers.
 --
 -- trib.write_names() generates trib.kind_name(), trib.total_kind_name() and trib.ledger_account_name() from the tables

@@ -616,7 +616,8 @@ $$;
 
 -- Merges the account `gone` into `stays`, and queues the sweep and the notifications. The tier review finds the merge
 -- by its entry.
-CREATE OR REPLACE FUNCTION trib.merge_accounts(gone uuid, stays uuid) RETURNS void LANGUAGE sql AS $$
+CREATE OR REPLACE FUNCTION trib.merge_accounts(gone uuid, stays uuid, day date) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.account_merge (gone, stays, merged_on) VALUES (gone, stays, day) ON CONFLICT DO NOTHING;
 	UPDATE trib.account SET merged_into = stays WHERE account = ANY (trib.kin(gone));
 	UPDATE trib.card SET account = stays, hash = coalesce(hash, gone) WHERE account = gone;
 	INSERT INTO trib.card_state VALUES (stays, stays) ON CONFLICT DO NOTHING;
@@ -669,7 +670,9 @@ BEGIN
 	JOIN trib.card_state c ON c.card = a.account
 	WHERE i.what = 'merge' AND a.account = i.account AND c.account <> c.card AND a.merged_into IS NULL;
 
-	PERFORM trib.merge_accounts(trib.root(i.account), trib.root(stays))
+	PERFORM trib.merge_accounts(
+		trib.root(i.account), trib.root(stays), trib.chain_day(to_timestamp(i.at_ms / 1000.0))
+	)
 	WHERE trib.root(i.account) <> trib.root(stays);
 
 	IF i.pin IS NOT NULL THEN

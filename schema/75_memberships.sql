@@ -6,10 +6,16 @@
 --           └──> trib.membership_month ──> book.membership, trib.deferrals()
 
 -- Returns the price of a period's days after `day`, rounded up, less its refunds. A refund on that day pays as much.
-CREATE OR REPLACE FUNCTION trib.unearned(paid bigint, refunded bigint, first_day date, days integer, day date)
-RETURNS bigint
+CREATE OR REPLACE FUNCTION trib.unearned(
+	paid bigint, refunded bigint, first_day date, days integer, pause daterange, day date
+) RETURNS bigint
 LANGUAGE sql IMMUTABLE
-	RETURN greatest(paid - paid * least(greatest(day - first_day + 1, 0), days) / days - refunded, 0);
+	RETURN greatest(
+		paid - refunded - paid * least(
+			greatest(day - first_day + 1 - trib.count_days(pause * daterange(NULL, day, '[]')), 0), days
+		) / days,
+		0
+	);
 
 -- Replaces the imported periods of cards that are taken over, and makes their tier reviews due. A period of the same
 -- tier keeps its first day, and thus its place in the queue. After a restore, `items` may have several exports.
@@ -59,7 +65,7 @@ CREATE OR REPLACE VIEW trib.membership_end AS
 CREATE OR REPLACE VIEW trib.membership_now AS
 	SELECT m.account, m.plan, m.tier, store, incarnation, seq, m.business_day, m.ordinal, m.not_before,
 		m.gives_tier, m.paid, m.rate_num, m.rate_den, m.first_day AS receipt_first_day,
-		m.last_day - m.first_day + 1 AS days,
+		m.last_day - m.first_day + 1 AS days, p.pause,
 		coalesce(p.first_day, m.first_day) AS first_day, coalesce(p.last_day, m.last_day) AS last_day,
 		coalesce(p.is_last, store <> 0 AND e.ended_on IS NULL) AS is_last,
 		CASE WHEN p.is_last IS NULL THEN m.last_day ELSE p.paid_until END AS paid_until,
@@ -85,8 +91,9 @@ CREATE OR REPLACE VIEW trib.membership_now AS
 		WHERE (of_store, of_incarnation, of_seq) = (m.store, m.incarnation, m.seq) AND undone_on = 'infinity'
 	) e;
 
--- Returns the newest 1024 memberships and the awards of an account and of those merged with it, as JSON for
--- hq/io/down/membership_rows.c. Days count from 1970-01-01. Returns null if there are none.
+-- Returns the newest 1024 memberships, the awards and the merges of an account and of those merged with it, as JSON for
+-- hq/io/down/membership_rows.c. Days count from 1970-01-01, and an account is its position among the kin. Returns null
+-- if there is neither a membership nor an award.
 CREATE OR REPLACE FUNCTION trib.memberships_of(of uuid) RETURNS json LANGUAGE plpgsql STABLE AS $$
 DECLARE
 	kin uuid[] := trib.kin(of);
@@ -98,7 +105,8 @@ DECLARE
 				receipt_first_day + days - 1 - epoch, gives_tier, paid, rate_num, rate_den, refunded,
 				coalesce(ended_on - epoch, 0), business_day - epoch, coalesce(days_used, -1),
 				coalesce(not_before - epoch, 0), ordinal,
-				(SELECT NOT s.allows_top_ups FROM trib.store s WHERE s.store = m.store)
+				(SELECT NOT s.allows_top_ups FROM trib.store s WHERE s.store = m.store),
+				array_position(kin, account)
 			) ORDER BY business_day, ordinal
 		)
 		FROM (
@@ -113,20 +121,33 @@ DECLARE
 		FROM unnest(kin) k, LATERAL (SELECT * FROM trib.tier_status WHERE account = k OFFSET 0) g
 		WHERE g.given IS NOT NULL
 	);
+	merges json;
 BEGIN
-	RETURN CASE WHEN coalesce(sold, awards) IS NOT NULL THEN json_build_object('sold', sold, 'awards', awards) END;
+	IF coalesce(sold, awards) IS NULL THEN
+		RETURN NULL;
+	END IF;
+	IF cardinality(kin) > 1 THEN
+		SELECT json_agg(
+			json_build_array(array_position(kin, gone), array_position(kin, stays), merged_on - epoch)
+			ORDER BY position
+		)
+		INTO merges
+		FROM trib.account_merge
+		WHERE gone = ANY (kin);
+	END IF;
+	RETURN json_build_object('sold', sold, 'awards', awards, 'merges', merges);
 END
 $$;
 
 -- Returns what refunds of the memberships of an account, and of those merged with it, would pay today.
 CREATE OR REPLACE FUNCTION trib.refundable_memberships(of uuid) RETURNS numeric LANGUAGE sql STABLE AS $$
-	SELECT coalesce(sum(trib.unearned(paid, refunded, first_day, days, trib.chain_today())), 0)
+	SELECT coalesce(sum(trib.unearned(paid, refunded, first_day, days, pause, trib.chain_today())), 0)
 	FROM unnest(trib.kin(of)) k, LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
 $$;
 
 -- Returns what is not earned yet of all memberships, at the end of today.
 CREATE OR REPLACE FUNCTION trib.unearned_now() RETURNS numeric LANGUAGE sql STABLE AS $$
-	SELECT coalesce(sum(trib.unearned(paid, refunded, first_day, days, today)), 0)
+	SELECT coalesce(sum(trib.unearned(paid, refunded, first_day, days, pause, today)), 0)
 	FROM trib.chain_today() today
 	JOIN trib.membership_now ON last_day > today
 $$;
@@ -145,18 +166,21 @@ $$;
 -- membership has a last day after `latest_day`; a condition on that column skips old memberships early.
 CREATE OR REPLACE VIEW trib.membership_month AS
 	SELECT m.account, m.plan, m.tier, m.store, m.incarnation, m.seq, m.business_day, m.posting_day, m.paid,
-		s.code, s.entity, t.month::date AS month, x.first_day, x.first_day + n.days - 1 AS last_day,
+		s.code, s.entity, t.month::date AS month, x.first_day, z.last_day,
 		n.latest_day, e.refunded, e.ended_on,
-		trib.unearned(m.paid, e.refunded, x.first_day, n.days, x.day) AS unearned
+		trib.unearned(m.paid, e.refunded, x.first_day, n.days, x.pause, x.day) AS unearned
 	FROM trib.membership m
 	LEFT JOIN trib.membership_period p USING (store, incarnation, seq)
 	LEFT JOIN (
-		SELECT store, incarnation, seq, max(first_day) AS first_day FROM trib.membership_closed GROUP BY 1, 2, 3
+		SELECT store, incarnation, seq, max(first_day + trib.count_days(pause)) AS first_day
+		FROM trib.membership_closed
+		GROUP BY 1, 2, 3
 	) latest USING (store, incarnation, seq)
 	JOIN trib.store s USING (store)
 	CROSS JOIN LATERAL (
 		SELECT m.last_day - m.first_day + 1,
-			greatest(m.first_day, p.first_day, latest.first_day) + (m.last_day - m.first_day)
+			greatest(m.first_day, p.first_day + trib.count_days(p.pause), latest.first_day)
+				+ (m.last_day - m.first_day)
 	) n(days, latest_day)
 	CROSS JOIN generate_series(
 		date_trunc('month', m.posting_day::timestamp),
@@ -167,8 +191,10 @@ CREATE OR REPLACE VIEW trib.membership_month AS
 	CROSS JOIN (SELECT max(month) FROM trib.period WHERE hash IS NOT NULL) closed(month)
 	CROSS JOIN LATERAL (
 		SELECT (t.month + interval '1 month')::date - 1,
-			coalesce(CASE WHEN t.month <= closed.month THEN c.first_day ELSE p.first_day END, m.first_day)
-	) x(day, first_day)
+			coalesce(CASE WHEN t.month <= closed.month THEN c.first_day ELSE p.first_day END, m.first_day),
+			CASE WHEN t.month <= closed.month THEN c.pause ELSE p.pause END
+	) x(day, first_day, pause)
+	CROSS JOIN LATERAL (SELECT x.first_day + n.days - 1 + trib.count_days(x.pause)) z(last_day)
 	CROSS JOIN LATERAL (
 		SELECT least(coalesce(sum(amount), 0), m.paid)::bigint AS refunded, coalesce(
 			min(business_day) FILTER (WHERE days_used IS NOT NULL),
@@ -178,7 +204,7 @@ CREATE OR REPLACE VIEW trib.membership_month AS
 		WHERE (of_store, of_incarnation, of_seq) = (m.store, m.incarnation, m.seq)
 			AND posting_day <= x.day AND undone_on > x.day
 	) e
-	WHERE t.month <= greatest(m.posting_day, x.first_day + n.days - 1);
+	WHERE t.month <= greatest(m.posting_day, z.last_day);
 
 CREATE OR REPLACE VIEW book.membership AS
 	SELECT to_char(month, 'YYYY-MM') AS period, entity, code AS store,

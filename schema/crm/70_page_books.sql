@@ -211,7 +211,7 @@ BEGIN
 				FROM unnest(kin) k
 				CROSS JOIN LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
 				WHERE m.last_day >= greatest(today, m.first_day)
-					OR trib.unearned(m.paid, m.refunded, m.first_day, m.days, today) > 0
+					OR trib.unearned(m.paid, m.refunded, m.first_day, m.days, m.pause, today) > 0
 				ORDER BY m.first_day
 				LIMIT 24
 			),

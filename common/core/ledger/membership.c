@@ -31,7 +31,11 @@ static int64_t days_sold(const Trib__V1__MembershipFact *m)
 
 int32_t membership_days_used(const Trib__V1__MembershipFact *m, int32_t day)
 {
-	return (int32_t)least(most((int64_t)day - m->begins + 1, 0), days_sold(m));
+	int64_t begun = (int64_t)day - m->begins + 1;
+
+	if (begun > m->days_before_merge)
+		begun = most(begun - m->days_paused, m->days_before_merge);
+	return (int32_t)least(most(begun, 0), days_sold(m));
 }
 
 int64_t membership_refund(const Trib__V1__MembershipFact *m, int32_t day)
@@ -113,20 +117,35 @@ static int64_t days_kept(const Trib__V1__MembershipFact *m)
 		    days - mul_div_down(days, m->refunded, m->paid));
 }
 
-/* Give f->sold[i] its period. Those before it have theirs. */
-static void enqueue(Trib__V1__MembershipFacts *f, size_t i)
+/* The first day that f->sold[i] can have in the queue. Those before it have their days. */
+static int32_t first_free_day(const Trib__V1__MembershipFacts *f, size_t i)
 {
-	Trib__V1__MembershipFact *m = f->sold[i];
-	int64_t begins = most(m->sold_on, m->membership->not_before);
+	const Trib__V1__MembershipFact *m = f->sold[i];
+	int64_t day = most(m->sold_on, m->membership->not_before);
 
-	while (i > 0 && !has_tier(f->sold[i - 1], m->membership->tier))
-		i--;
-	if (i > 0)
-		begins = most(begins, f->sold[i - 1]->ends + 1);
 	if (m->has_follows)
-		begins = most(begins, (int64_t)m->follows + 1);
-	m->begins = (int32_t)least(begins, MEMBERSHIP_LAST_DAY);
-	m->ends = (int32_t)least(m->begins + days_kept(m) - 1, MEMBERSHIP_LAST_DAY);
+		day = most(day, (int64_t)m->follows + 1);
+	while (i-- > 0) {
+		if (f->sold[i]->ends >= day && has_tier(f->sold[i], m->membership->tier))
+			day = (int64_t)f->sold[i]->ends + 1;
+	}
+	return (int32_t)least(day, MEMBERSHIP_LAST_DAY);
+}
+
+/* Give m its days, from `day` on. */
+static void enqueue(Trib__V1__MembershipFact *m, int32_t day)
+{
+	int64_t days;
+
+	if (m->days_before_merge == 0)
+		m->begins = day;
+	else if (m->days_before_merge < days_sold(m))
+		m->days_paused = (int32_t)most((int64_t)day - m->begins - m->days_before_merge, 0);
+	m->has_days_paused = m->days_paused != 0;
+	days = days_kept(m);
+	if (days > m->days_before_merge || days == days_sold(m))
+		days += m->days_paused;
+	m->ends = (int32_t)least(m->begins + days - 1, MEMBERSHIP_LAST_DAY);
 }
 
 void memberships_queue(Trib__V1__MembershipFacts *f)
@@ -140,7 +159,26 @@ void memberships_queue(Trib__V1__MembershipFacts *f)
 		f->sold[k] = m;
 	}
 	for (size_t i = 0; i < f->n_sold; i++)
-		enqueue(f, i);
+		enqueue(f->sold[i], first_free_day(f, i));
+}
+
+void memberships_prepare_merge(Trib__V1__MembershipFacts *f, int32_t day)
+{
+	memberships_queue(f);
+	for (size_t i = 0; i < f->n_sold; i++) {
+		Trib__V1__MembershipFact *m = f->sold[i];
+		int64_t used;
+
+		if (m->sold_on >= day || !membership_has_days(m))
+			continue;
+		used = membership_days_used(m, day - 1);
+		if (m->has_days_used && m->ended_on == day) /* its refund may have come first */
+			used = most(used, least(m->days_used, membership_days_used(m, day)));
+		/* After a restore, an earlier merge may be booked later. */
+		m->days_before_merge = (int32_t)most(m->days_before_merge, used);
+		m->has_days_before_merge = m->has_follows = 1;
+		m->follows = (int32_t)most(m->follows, day - 1);
+	}
 }
 
 static Trib__V1__MembershipFact fact_of_sale(const Trib__V1__Entry *e)
@@ -279,6 +317,13 @@ static bool is_mistake(const Trib__V1__MembershipFact *m, const Trib__V1__Member
 		strcmp(m->membership->plan, last->membership->plan) != 0);
 }
 
+/* Whether m was over before a merge, while the earlier sale `last` ran longer. */
+static bool is_outlasted(const Trib__V1__MembershipFact *m, const Trib__V1__MembershipFact *last)
+{
+	return last != NULL && m->has_days_before_merge && m->ends < m->follows &&
+	       m->ends < last->ends;
+}
+
 const Trib__V1__MembershipFact *memberships_last(const Trib__V1__MembershipFacts *f,
 						 const char *tier)
 {
@@ -287,7 +332,8 @@ const Trib__V1__MembershipFact *memberships_last(const Trib__V1__MembershipFacts
 	for (size_t i = 0; f != NULL && i < f->n_sold; i++) {
 		const Trib__V1__MembershipFact *m = f->sold[i];
 
-		if (m->node != 0 && is_of_tier(m, tier) && !is_cancelled(m) && !is_mistake(m, last))
+		if (m->node != 0 && is_of_tier(m, tier) && !is_cancelled(m) &&
+		    !is_mistake(m, last) && !is_outlasted(m, last))
 			last = m;
 	}
 	return last;
@@ -297,8 +343,8 @@ bool memberships_is_listed(const Trib__V1__MembershipFacts *f, size_t i, int32_t
 {
 	const Trib__V1__MembershipFact *m = f->sold[i];
 
-	for (size_t k = i + 1; m->ends < today && k < f->n_sold; k++) {
-		if (has_tier(f->sold[k], m->membership->tier))
+	for (size_t k = 0; m->ends < today && k < f->n_sold; k++) {
+		if (f->sold[k]->ends > m->ends && has_tier(f->sold[k], m->membership->tier))
 			return false;
 	}
 	return membership_has_days(m);
@@ -310,8 +356,9 @@ static bool is_needed(const Trib__V1__MembershipFacts *f, size_t i, int32_t toda
 {
 	const Trib__V1__MembershipFact *m = f->sold[i];
 
-	return m->begins + days_sold(m) > today || m->membership->last_day >= today ||
-	       memberships_is_listed(f, i, today) || m == memberships_last(f, m->membership->tier);
+	return m->begins + days_sold(m) + m->days_paused > today ||
+	       m->membership->last_day >= today || memberships_is_listed(f, i, today) ||
+	       m == memberships_last(f, m->membership->tier);
 }
 
 /* Remove f->sold[i], so that queuing the rest again gives the same days. */

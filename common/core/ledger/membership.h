@@ -17,6 +17,13 @@
  *        days used. Whatever it records, the period keeps each day that is still paid, and no unpaid day
  *        after the refund. A cancelled order has no days.
  *
+ * Two accounts have a queue each until they are merged. A day that has begun by then stays used, and a
+ * running period is paused while the other account's earlier ones run:
+ *
+ *                  merge
+ *   A: ──────────────┼──────────
+ *   B:        ───────┼ · paused ·────────────────
+ *
  * Days count from 1970-01-01.
  */
 #ifndef TRIB_CORE_MEMBERSHIP_H
@@ -57,6 +64,10 @@ static inline bool membership_has_days(const Trib__V1__MembershipFact *m)
 /* Sort f->sold by their sales, and give each its days (EN4, EN5). */
 void memberships_queue(Trib__V1__MembershipFacts *f);
 
+/* Queue the periods of one account, and record what they have used before it is merged on `day`. Later
+ * calls of memberships_queue() move only the other days. */
+void memberships_prepare_merge(Trib__V1__MembershipFacts *f, int32_t day);
+
 /* Apply one of this store's entries: the sale of a membership, its refund, or the reversal of that.
  * `store` is the store's code. Call memberships_queue() after the last entry. ERR_FULL: the arena is. */
 int MUST_CHECK memberships_fold(Trib__V1__MembershipFacts *f, const Trib__V1__Entry *e,
@@ -79,7 +90,8 @@ void memberships_position(const Trib__V1__MembershipFacts *f, int32_t today,
 
 /* The sale that a renewal of this tier would repeat, or NULL: the last one, apart from mistakes. These are
  * a cancelled order, a sale of another plan that was refunded unused, and a refunded sale beside one of
- * the same day that stands. f may be NULL. */
+ * the same day that stands. Nor does a merged account's period count that an earlier sale has outlasted.
+ * f may be NULL. */
 const Trib__V1__MembershipFact *memberships_last(const Trib__V1__MembershipFacts *f,
 						 const char *tier);
 

@@ -343,8 +343,8 @@ bool entitlement_facts_are_sound(const Trib__V1__AccountFacts *f)
 		const Trib__V1__MembershipFact *m = all->sold[i];
 
 		if (!is_text(m->store, STORE_CODE_MAX - 1) || !money_is_amount(m->paid, 0) ||
-		    !money_is_amount(m->refunded, 0) ||
-		    !text_is_valid(m->membership->plan, RULE_ID_MAX) ||
+		    !money_is_amount(m->refunded, 0) || m->days_before_merge < 0 ||
+		    m->days_paused < 0 || !text_is_valid(m->membership->plan, RULE_ID_MAX) ||
 		    !is_text(m->membership->tier, ACCOUNT_TYPE_MAX - 1))
 			return false;
 	}

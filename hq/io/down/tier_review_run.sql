@@ -96,15 +96,18 @@ FROM d
 WHERE d.was_no = coalesce((SELECT o.tier_no FROM trib.tier_status o WHERE o.account = d.account), 0)
 
 -- name: put_periods(numbers)
--- Writes the queues of memberships. @numbers has the table's seven columns for each period.
-INSERT INTO trib.membership_period AS p (store, incarnation, seq, first_day, last_day, is_last, paid_until)
-SELECT n[1], n[2], n[3], date '1970-01-01' + n[4]::int4, date '1970-01-01' + n[5]::int4, n[6] = 1,
-	date '1970-01-01' + nullif(n[7], -2147483648)::int4
-FROM generate_series(1, cardinality(@numbers::int8[]), 7) i,
-	LATERAL (SELECT (@numbers::int8[])[i : i + 6]) x(n)
+-- Writes the queues of memberships. @numbers has nine numbers for each period: the table's first seven columns, the
+-- days before the pause, and its length.
+INSERT INTO trib.membership_period AS p (store, incarnation, seq, first_day, last_day, is_last, paid_until, pause)
+SELECT n[1], n[2], n[3], first_day, date '1970-01-01' + n[5]::int4, n[6] = 1,
+	date '1970-01-01' + nullif(n[7], -2147483648)::int4,
+	daterange(first_day + n[8]::int4, first_day + (n[8] + n[9])::int4)
+FROM generate_series(1, cardinality(@numbers::int8[]), 9) i,
+	LATERAL (SELECT (@numbers::int8[])[i : i + 8]) x(n),
+	LATERAL (SELECT date '1970-01-01' + n[4]::int4) d(first_day)
 ON CONFLICT (store, incarnation, seq) DO UPDATE
-SET (first_day, last_day, is_last, paid_until)
-	= (excluded.first_day, excluded.last_day, excluded.is_last, excluded.paid_until)
+SET (first_day, last_day, is_last, paid_until, pause)
+	= (excluded.first_day, excluded.last_day, excluded.is_last, excluded.paid_until, excluded.pause)
 WHERE p IS DISTINCT FROM excluded
 
 -- name: notify(accounts, with_purchases)

@@ -674,6 +674,55 @@ class Calendar(MembershipsCase):
         self.assertEqual((group["category"], group["net"]), ("membership", -87124))
 
 
+@pytest.mark.slow(seconds=15)
+class LateMerges(MembershipsCase):
+    def test_days_that_were_used_side_by_side_stay_used(self):
+        stays, gone, third, expired, also_expired = (self.new_card() for _ in range(5))
+        first, second, short = self.buy(self.a, stays, "gold-year"), self.buy(self.a, gone, "gold-year"), \
+            self.buy(self.a, third, "gold-quarter")
+        old = [self.buy(self.a, card) for card in (expired, also_expired)]
+        yearly, monthly, leaving = (self.new_card() for _ in range(3))
+        self.buy(self.a, yearly, "gold-year")
+        self.buy(self.b, monthly)
+        duplicate = self.buy(self.b, leaving, "gold-year")
+
+        self.turn_to("2027-04-19")  # 40 days of each period are over
+        self.change(self.a, "merge", card_no=monthly, into_card_no=yearly)
+        self.agreed(yearly, self.a, tier="gold")
+        wait_queued(self.chain)
+        renewed = self.chain.sql("SELECT plan, is_refunded FROM book.last_memberships("
+                                 f"ARRAY[trib.parse_account('{self.account(yearly)}')])")
+        self.refund(self.b, duplicate)
+        self.wait_for(self.b)
+        self.change(self.a, "merge", card_no=leaving, into_card_no=yearly)
+        kept = self.agreed(yearly, self.a, tier="gold")
+        self.change(self.a, "merge", card_no=expired, into_card_no=also_expired)
+        self.change(self.a, "merge", card_no=gone, into_card_no=stays)
+        merged = self.agreed(stays, self.a, tier="gold")
+        months = [self.in_month(second, month) for month in ("2027-03", "2027-04", "2028-03")]
+        self.turn_to("2027-05-09")  # 60 days of `first` and `short`
+        self.change(self.a, "merge", card_no=stays, into_card_no=third)
+        merged_again = self.agreed(third, self.a, tier="gold")
+        self.chain.wait_at_rest()  # the store also has the facts of the merged accounts
+        with self.chain.offline(self.a):
+            refunds = [self.refund(self.a, first)["amount"]]
+            offline = self.seen(self.a, third)["paid_until"]
+        refunded = self.agreed(third, self.a, tier="gold")
+        refunds += [self.refund(self.b, sale)["amount"] for sale in (second, short)]
+
+        self.assertEqual(self.agreed(also_expired, self.a, tier=None)["paid_until"], {"gold": "2027-04-09"})
+        for sale in old:
+            self.refund(self.b, sale, "refund_exceeds_sale")
+        self.assertEqual([(m["first_day"], m["last_day"], m["refund"]) for m in merged["memberships"]],
+                         [("2027-03-10", "2028-03-09", 106558), ("2027-03-10", "2029-01-29", 106886)])
+        self.assertEqual([unearned for _, _, unearned in months], ["112787", "106886", "99673"])  # 22, 40, 62 days
+        self.assertEqual(merged_again["paid_until"], {"gold": "2029-03-02"})  # 32 more days
+        self.assertEqual([offline, refunded["paid_until"]], [{"gold": "2028-05-01"}] * 2)
+        self.assertEqual(refunds, [100000, 106886, 2435])
+        self.assertEqual(kept["paid_until"], {"gold": "2028-03-09"})
+        self.assertEqual(renewed, [["gold-year", "f"]])
+
+
 @pytest.mark.slow(seconds=12)
 class ClosedMonth(MembershipsCase):
     def march(self):

@@ -191,6 +191,7 @@ def merge(s, gone, m):
     s.touched.remove(gone)
     s.touch(m)
 
+    m.merges += [*gone.merges, (s.today, list(m.periods)), (s.today, list(gone.periods))]
     gone.end_session()
     if m.session and m.session.step < gone.regained_at:
         m.ended_sessions.append(m.session)

@@ -115,18 +115,39 @@ class Period:
     days: int
     sale: Sale = None
     days_kept: int = None  # after a refund has ended it
+    ended_on: datetime.date = datetime.date.min  # the day of that refund
     is_cancelled: bool = False
     first_day: datetime.date = None  # Member.queue() sets these two
     last_day: datetime.date = None
+    merged_on: datetime.date = datetime.date.min  # the last merge of its account
+    days_before_merge: tuple = ()  # the dates that had begun by then
+    resumes_on: datetime.date = None  # the first of its other days
+
+    def dates(self):
+        return [*self.days_before_merge,
+                *(self.resumes_on + DAY * n for n in range(self.days - len(self.days_before_merge)))]
 
     def days_begun(self, day):
-        return min(max((day - self.first_day).days + 1, 0), self.days)
+        return sum(date <= day for date in self.dates())
 
     def due(self, day):
         """Both its refund and its unearned amount."""
         if self.sale is None:
             return 0
         return max(self.sale.rest - self.sale.paid * self.days_begun(day) // self.days, 0)
+
+
+def enqueue(periods):
+    """Give the periods of one account their days. Returns those that have any."""
+    ends = {}
+    for p in periods:
+        p.resumes_on = max(p.sold_on, p.merged_on, *(day + DAY for day in p.days_before_merge[-1:]),
+                           ends.get(p.tier, datetime.date.min) + DAY)
+        dates = p.dates()
+        p.first_day, p.last_day = dates[0], max(dates[:p.days_kept], default=dates[0] - DAY)
+        if p.last_day >= p.first_day:
+            ends[p.tier] = max(p.last_day, ends.get(p.tier, p.last_day))
+    return [p for p in periods if p.last_day >= p.first_day]
 
 
 @entity
@@ -175,6 +196,7 @@ class Member:
         self.points = self.coupons = 0  # a points debt is negative
         self.sales, self.periods, self.subscriptions, self.payments = [], [], [], []
         self.appointments, self.tickets = [], []
+        self.merges = []  # (day, the periods that one of the two accounts had)
         self.awarded_until = None  # the last day of the tier `platinum`
         self.session, self.ended_sessions, self.needs_proof = None, [], True
         self.regained_at = 0  # the last step that has ended the sessions of all kin
@@ -220,15 +242,15 @@ class Member:
     # Paid days
 
     def queue(self):
-        """Give each period its days. Returns those that have any."""
-        ends = {}
+        """Give each period its days, by replaying the merges. Returns those that have any."""
         self.periods.sort(key=lambda p: (p.sold_on, p.position))
         for p in self.periods:
-            p.first_day = max(p.sold_on, ends.get(p.tier, datetime.date.min) + DAY)
-            p.last_day = p.first_day + DAY * ((p.days if p.days_kept is None else p.days_kept) - 1)
-            if p.last_day >= p.first_day:
-                ends[p.tier] = p.last_day
-        return [p for p in self.periods if p.last_day >= p.first_day]
+            p.merged_on, p.days_before_merge = datetime.date.min, ()
+        for day, periods in self.merges:
+            for p in enqueue([p for p in self.periods if p in periods]):
+                begun = max(p.days_begun(day - DAY), p.sold_on < p.ended_on == day and p.days_kept or 0)
+                p.days_before_merge, p.merged_on = tuple(date for date in p.dates()[:begun] if date <= day), day
+        return enqueue(self.periods)
 
     def unfinished(self, day):
         return [p for p in self.queue() if p.last_day >= day]
@@ -249,13 +271,15 @@ class Member:
 
     def renewable_plan(self, tier):
         """The plan that was bought last, unless a refund has ended it. A cancelled order does not count. Neither does
-        a refunded sale beside one of the same day, or one of another plan that was refunded unused."""
+        a refunded sale beside one of the same day, or one of another plan that was refunded unused, or one
+        that was over before a merge while an earlier one ran longer."""
         last = None
         self.queue()
         for p in self.periods:
             is_mistake = last and last.days_kept is None and p.days_kept is not None and (
                 p.sold_on == last.sold_on or p.days_kept == 0 and p.plan != last.plan)
-            if p.tier == tier and p.sale and not p.is_cancelled and not is_mistake:
+            is_outlasted = last and p.days_before_merge and p.last_day < min(p.merged_on - DAY, last.last_day)
+            if p.tier == tier and p.sale and not p.is_cancelled and not is_mistake and not is_outlasted:
                 last = p
         return last.plan if last and last.days_kept is None else None
 

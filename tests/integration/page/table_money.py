@@ -88,7 +88,7 @@ class Books:
                                   sale.period and sale.period.days_kept)
         m.queue()
         if sale.period and 0 < sale.period.due(day) <= amount:  # less is a gesture
-            sale.period.days_kept = sale.period.days_begun(day)
+            sale.period.days_kept, sale.period.ended_on = sale.period.days_begun(day), day
         self._count_refunded(m, sale, amount)
         m.coupons += sale.has_coupon
         return to_others

@@ -64,7 +64,7 @@ def expected(s, m):
         "coupons": m.coupons if s.case.rule("promotions", "ten") else 0, "coupons, also void ones": m.coupons,
         "tier": max(m.tiers(day), key=TIERS.index, default=""), "tiers": m.tiers(day),
         "periods": sorted((str(p.first_day), str(p.last_day)) for p in periods),
-        "paid until": {p.tier: str(p.last_day) for p in periods},
+        "paid until": {p.tier: str(m.paid_until(p.tier)) for p in periods},
         "refunds of periods": {p.sale.txn: p.due(day) for p in periods if p.due(day)},
         "unearned": {p.sale.txn: p.due(month_end) for p in periods if p.due(month_end)},
         "name": m.name, "refuses offers": m.refuses_offers,
