@@ -318,8 +318,9 @@ enum agent_outcome {
 /* Which payout was refused, if the code alone does not say what to do (agent_payout.c). */
 enum agent_payout {
 	AGENT_PAYOUT_NONE,
-	AGENT_PAYOUT_TOP_UP, /* these five need a manager's lane */
+	AGENT_PAYOUT_TOP_UP, /* these six need a manager's lane */
 	AGENT_PAYOUT_GESTURE, /* a quote reports this one too */
+	AGENT_PAYOUT_USED_DAYS,
 	AGENT_PAYOUT_OTHER_STORE,
 	AGENT_PAYOUT_CANCELLED_CREDIT,
 	AGENT_PAYOUT_CANCEL,

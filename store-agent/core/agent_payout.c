@@ -8,6 +8,7 @@
  *       if another store sold it                 IC2   a manager's lane
  *       if its store credit was cancelled        IC1   a manager's lane
  *   refund of a membership that goes on          EN5   a manager's lane
+ *   refund or cancel of its days that are over   EN5   a manager's lane
  *   cancel of a top-up                           IC3   for ten minutes its own lane, at a counter with
  *                                                      `manage`; otherwise the same as its refund
  *   cancel of store credit                       IC3   for ten minutes its own lane; otherwise the card
@@ -109,22 +110,6 @@ bool agent_is_gesture(const struct agent_case *x)
 	return !m.has_days_used && m.ends >= x->t->business_day;
 }
 
-enum code agent_judge_sale_refund(const struct agent_case *x)
-{
-	if (!x->c->is_manager && agent_is_gesture(x)) {
-		if (agent_want_memberships(x->a, x->c, x->l, x->out)) /* its days may have moved */
-			return CODE_FORBIDDEN;
-		return refuse_lane(x->c, AGENT_PAYOUT_GESTURE, x->out);
-	}
-	if (x->c->is_manager || x->e->refund->n_paid_out == 0)
-		return CODE_OK;
-	if (x->l->receipt->node != x->a->id.node)
-		return refuse_lane(x->c, AGENT_PAYOUT_OTHER_STORE, x->out);
-	if (x->l->is_credit_cancelled)
-		return refuse_lane(x->c, AGENT_PAYOUT_CANCELLED_CREDIT, x->out);
-	return CODE_OK;
-}
-
 /* Whether the command's lane made the order on this host, at most ten minutes ago.
  *
  * While the clock is untrusted, the time continues from the last entry, and lacks the time for
@@ -141,6 +126,37 @@ static bool is_own_and_recent(const struct agent_case *x)
 		return false;
 	return of->wall_ms >= x->t->wall_ms - OWN_CANCEL_MS &&
 	       of->wall_ms <= x->t->wall_ms + AGENT_CLOCK_TOLERANCE_MS;
+}
+
+/* Whether the entry pays back days of a membership that are over. A till can still cancel a sale whose
+ * answer it has lost just before the day changed. */
+static bool pays_used_days(const struct agent_case *x)
+{
+	const struct agent_loaded *l = x->l;
+	Trib__V1__MembershipFact m;
+
+	if (!x->e->refund->is_of_membership || x->c->is_for_online || is_own_and_recent(x))
+		return false;
+	m = memberships_find(l->account->memberships, l->receipt, l->receipt_refunded);
+	return x->e->refund->amount > membership_refund(&m, x->t->business_day - 1);
+}
+
+enum code agent_judge_sale_refund(const struct agent_case *x)
+{
+	if (!x->c->is_manager && (agent_is_gesture(x) || pays_used_days(x))) {
+		if (agent_want_memberships(x->a, x->c, x->l, x->out)) /* its days may have moved */
+			return CODE_FORBIDDEN;
+		return refuse_lane(
+			x->c, agent_is_gesture(x) ? AGENT_PAYOUT_GESTURE : AGENT_PAYOUT_USED_DAYS,
+			x->out);
+	}
+	if (x->c->is_manager || x->e->refund->n_paid_out == 0)
+		return CODE_OK;
+	if (x->l->receipt->node != x->a->id.node)
+		return refuse_lane(x->c, AGENT_PAYOUT_OTHER_STORE, x->out);
+	if (x->l->is_credit_cancelled)
+		return refuse_lane(x->c, AGENT_PAYOUT_CANCELLED_CREDIT, x->out);
+	return CODE_OK;
 }
 
 enum code agent_judge_right(const struct agent_case *x, enum staff_right right)

@@ -72,6 +72,10 @@ class MembershipsCase(Cards, IncarnationsCase):
         return self.order(host, "sales", card_no=card, membership=plan,
                           tenders=[{"type": "cash", "amount": PRICES[plan]}], **more)
 
+    def cashier(self, host):
+        code = self.chain.tribctl("lane", "pair", "--lane", "7", node=host)["code"]
+        return {**host, "token": http(f"{host['url']}/v1/pair", "POST", None, {"code": code})[2]["token"]}
+
     def at_books(self, card):
         return self.at_hq("GET", f"accounts/{self.account(card)}")
 
@@ -291,9 +295,7 @@ class OneDay(MembershipsCase):
         self.assertEqual(self.agreed(card, self.a, tier="gold")["paid_until"], {"gold": "2027-03-10"})
 
     def test_a_cashier_can_end_a_membership_but_cannot_make_a_gesture(self):
-        code = self.chain.tribctl("lane", "pair", "--lane", "7", node=self.a)["code"]
-        cashier = {**self.a, "token": http(f"{self.a['url']}/v1/pair", "POST", None, {"code": code})[2]["token"]}
-        card = self.new_card()
+        cashier, card = self.cashier(self.a), self.new_card()
         sale = self.buy(self.a, card)
 
         quotes = [self.call(cashier, "refund-quotes", 200, of={"txn": sale["txn"]}, amount=amount)
@@ -721,6 +723,23 @@ class LateMerges(MembershipsCase):
         self.assertEqual(refunds, [100000, 106886, 2435])
         self.assertEqual(kept["paid_until"], {"gold": "2028-03-09"})
         self.assertEqual(renewed, [["gold-year", "f"]])
+
+
+@pytest.mark.slow(seconds=8)
+class UsedDays(MembershipsCase):
+    def test_only_a_manager_pays_back_days_that_are_over(self):
+        here, elsewhere, card = self.cashier(self.a), self.cashier(self.b), self.new_card()
+        year = self.buy(here, card, "gold-year")
+        self.turn_to("2027-04-19")  # 40 of 366 days are over
+
+        refused = self.refund(elsewhere, year, "forbidden", amount=106887, to="stored_value")
+        self.refund(here, year, "forbidden", amount=120000)
+        self.call(here, f"orders/{year['order_no']}/cancel", "forbidden", verb="sale")
+        self.refund(here, year, amount=106886)
+        self.refund(here, year, "forbidden", amount=1)
+
+        self.assertIn("days of the membership that are over", refused["error"]["message"]["en"])
+        self.assertEqual(self.refund(self.a, year, amount=13114)["amount"], 13114)
 
 
 @pytest.mark.slow(seconds=12)
