@@ -50,6 +50,7 @@ CREATE TABLE trib.membership_refund (
 	days_used integer,             -- null: a gesture, or the cancel of the order
 	PRIMARY KEY (of_store, of_incarnation, of_seq, store, incarnation, seq)
 );
+CREATE INDEX ON trib.membership_refund (store, business_day); -- for the quota `paid_out`
 
 -- The paid days that each card has brought from the old system, by its last export.
 CREATE TABLE trib.membership_imported (

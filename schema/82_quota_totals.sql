@@ -23,6 +23,12 @@ LANGUAGE sql STABLE AS $$
 		FROM trib.posting p
 		WHERE p.ledger_account = 7 AND p.party1 <> p.store
 			AND (SELECT code FROM trib.store WHERE store = node) <> 'ONLINE'
+		UNION ALL
+		-- So does the refund or cancel of an own membership, which needs neither the card nor any goods.
+		SELECT r.store, r.business_day, 5::smallint, 1::smallint, r.amount
+		FROM trib.membership_refund r
+		WHERE r.of_store = r.store AND r.amount > 0
+			AND (SELECT code FROM trib.store WHERE store = node) <> 'ONLINE'
 	) t
 	JOIN (
 		VALUES ('issued', 2, 1), ('issued', 20, 1), ('issued', 22, 1),

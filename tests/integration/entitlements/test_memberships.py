@@ -294,6 +294,19 @@ class OneDay(MembershipsCase):
         self.assertEqual(self.refund(self.a, sale)["amount"], 119673 - 5000)
         self.assertEqual(self.agreed(card, self.a, tier="gold")["paid_until"], {"gold": "2027-03-10"})
 
+    def test_gestures_and_cancels_in_the_selling_store_count_as_paid_out(self):
+        def paid_out():
+            self.chain.wait_booked()
+            return int(self.chain.sql("SELECT coalesce(sum(total), 0) FROM trib.store, trib.quota_totals(store,"
+                                      " '2027-03-10') WHERE code = '0101' AND quota = 'paid_out'")[0][0])
+        card = self.new_card()
+        before, year, month = paid_out(), self.buy(self.a, card, "gold-year"), self.buy(self.a, card)
+
+        self.refund(self.a, year, amount=110000)
+        self.call(self.a, f"orders/{month['order_no']}/cancel", 200, verb="sale")
+
+        self.assertEqual(paid_out() - before, 112500)
+
     def test_a_cashier_can_end_a_membership_but_cannot_make_a_gesture(self):
         cashier, card = self.cashier(self.a), self.new_card()
         sale = self.buy(self.a, card)
