@@ -7,6 +7,7 @@
 
 #include "common/io/date.h"
 #include "hq/io/cards/payouts.h"
+#include "hq/io/clock.h"
 #include "hq/io/sealing.h"
 
 #define PURPOSE "trib.card-proposal.v1"
@@ -242,6 +243,8 @@ const struct proposal_kind package_proposals = {
 
 /* ---- closing an account ---- */
 
+#define CLOSING_PRICE_DAYS 7 /* for so long, the proposal's day prices its memberships */
+
 static void on_closed(void *terms, const struct payout_result *r)
 {
 	const char *why = r->verdict == PAYOUT_NOTHING_LEFT ? "account_closed" :
@@ -278,6 +281,8 @@ static void close_account(const struct proposal *p)
 		proposals_end(json_pack("{s:s}", "why", "proposal_unreadable"));
 		return;
 	}
+	if (hq_today() > r.day + CLOSING_PRICE_DAYS)
+		r.day = hq_today();
 	r.amount = amount;
 	r.is_by_merchant = strcmp(cause, "merchant") == 0;
 	snprintf(r.by, sizeof(r.by), "%s, %s", p->proposed_by, p->approved_by);

@@ -755,6 +755,29 @@ class UsedDays(MembershipsCase):
         self.assertEqual(self.refund(self.a, year, amount=13114)["amount"], 13114)
 
 
+@pytest.mark.slow(seconds=8)
+class WaitingClosings(MembershipsCase):
+    def test_a_proposal_s_day_prices_a_membership_for_seven_days(self):
+        def propose(card):
+            return approvers.run("lin", "account", "close", self.account(card), "--expected-amount", "1196.73",
+                                 "--to", "bank_card", *REASON)[1]["id"]
+
+        def approve(proposal):
+            approvers.run("zhao", "proposal", "approve", proposal)
+            return wait_until(lambda: self.at_hq("GET", f"proposals/{proposal}").get("outcome"))
+        approvers, cards = Approvers(self.chain), [self.new_card(), self.new_card()]
+        for card in cards:
+            self.buy(self.a, card, "gold-year")
+        self.wait_for(self.a)
+        timely, late = map(propose, cards)
+
+        self.turn_to("2027-03-17")
+        paid = approve(timely)
+        self.turn_to("2027-03-18")
+
+        self.assertEqual((paid["amount"], approve(late)), (119673, {"why": "amount_differs"}))
+
+
 @pytest.mark.slow(seconds=12)
 class ClosedMonth(MembershipsCase):
     def march(self):
