@@ -275,6 +275,7 @@ static const struct {
 	{ "voided_value", "BONUS AND DISCOUNTS LOST", "收回的赠送和优惠", 0, MONEY },
 	{ "voided_points", "POINTS VOIDED", "作废的积分", 0, OTHER },
 	{ "voided_coupons", "COUPONS VOIDED", "作废的优惠券", 0, OTHER },
+	{ "voided_days", "IMPORTED DAYS VOIDED", "作废的导入会员天数", 0, OTHER },
 	{ "expired_principal", "EXPIRED PRINCIPAL", "已过期的本金", 0, MONEY },
 	{ "payout_store", "PAID OUT BY", "可领取退款的门店", 7, OTHER },
 	{ "payout_txn", "BY A REFUND OF", "退款时的原交易号", 0, OTHER },

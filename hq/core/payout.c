@@ -3,6 +3,7 @@
 #include "common/core/ledger/draft.h"
 #include "common/core/ledger/fold.h"
 #include "common/core/ledger/items.h"
+#include "common/core/ledger/membership.h"
 #include "common/core/till/issued_lot.h"
 
 static const struct slice *value_slice(const struct account *pool, int64_t lot)
@@ -151,6 +152,19 @@ int payout_add_lots(struct payout *p)
 	return r;
 }
 
+static int64_t imported_days_after(const Trib__V1__MembershipFacts *f, int32_t day)
+{
+	int64_t days = 0;
+
+	for (size_t i = 0; f != NULL && i < f->n_sold; i++) {
+		const Trib__V1__MembershipFact *m = f->sold[i];
+
+		if (m->node == 0 && m->ends > day)
+			days += membership_days_used(m, m->ends) - membership_days_used(m, day);
+	}
+	return days;
+}
+
 int payout_void_rest(struct payout *p)
 {
 	static const struct till_context hq;
@@ -158,6 +172,7 @@ int payout_void_rest(struct payout *p)
 	struct draft d;
 	int r = draft_init(&d, &p->arena, PAYOUT_MAX_ENTRIES);
 
+	p->sums.voided_days = imported_days_after(p->pool.memberships, p->day);
 	for (uint32_t i = 0; i < p->pool.n_slices && r == 0; i++) {
 		const struct slice *s = &p->pool.slices[i];
 

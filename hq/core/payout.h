@@ -19,6 +19,7 @@ struct payout_sums {
 	int64_t for_balance, for_packages, for_memberships; /* in fen */
 	int64_t voided_value; /* fen that leave the account, but are not paid */
 	int64_t voided_points, voided_coupons;
+	int64_t voided_days; /* of imported memberships, whose price is not known */
 	int64_t expired_principal; /* not paid, unless a user revives it first */
 };
 
@@ -51,7 +52,8 @@ int MUST_CHECK payout_add_membership(struct payout *p, Trib__V1__Entry *sale, in
 /* Refund each lot that has something left, together with its credit lot. */
 int MUST_CHECK payout_add_lots(struct payout *p);
 
-/* Remove the bonus, points and coupons that are left. It never removes principal. */
+/* Remove the bonus, points and coupons that are left. It never removes principal. It also counts the
+ * days of imported memberships, which end with the account. */
 int MUST_CHECK payout_void_rest(struct payout *p);
 
 /* Give *ret_entry the refund of the record's lot, as its issuer would decide it if it held `pool`. The

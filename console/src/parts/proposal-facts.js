@@ -61,6 +61,7 @@ function closingFacts(p) {
     [t('收回的赠送和优惠', 'Bonus and discounts lost'), p.voided_value, money],
     [t('作废的积分', 'Points voided'), p.voided_points, count],
     [t('作废的优惠券', 'Coupons voided'), p.voided_coupons, count],
+    [t('作废的导入会员天数', 'Days of imported memberships lost'), p.voided_days, count],
     [t('过期本金（恢复后才退）', 'Expired, paid only if revived'), p.expired_principal, money],
   ].map(([name, n, show]) => [name, n > 0 && show(n)])
 }

@@ -13,16 +13,15 @@ static void answer(struct call *c, const struct payout_result *r)
 {
 	const struct payout_sums *s = &r->sums;
 	char account[ACCOUNT_TEXT_BYTES];
-	json_t *terms = json_pack("{s:s, s:s, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:I}", "cause",
-				  call_text(c, "cause"), "day", call_text(c, "day"), "amount",
-				  (json_int_t)payout_amount(s), "for_balance",
-				  (json_int_t)s->for_balance, "for_packages",
-				  (json_int_t)s->for_packages, "for_memberships",
-				  (json_int_t)s->for_memberships, "voided_value",
-				  (json_int_t)s->voided_value, "voided_points",
-				  (json_int_t)s->voided_points, "voided_coupons",
-				  (json_int_t)s->voided_coupons, "expired_principal",
-				  (json_int_t)s->expired_principal);
+	json_t *terms = json_pack(
+		"{s:s, s:s, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:I}", "cause",
+		call_text(c, "cause"), "day", call_text(c, "day"), "amount",
+		(json_int_t)payout_amount(s), "for_balance", (json_int_t)s->for_balance,
+		"for_packages", (json_int_t)s->for_packages, "for_memberships",
+		(json_int_t)s->for_memberships, "voided_value", (json_int_t)s->voided_value,
+		"voided_points", (json_int_t)s->voided_points, "voided_coupons",
+		(json_int_t)s->voided_coupons, "voided_days", (json_int_t)s->voided_days,
+		"expired_principal", (json_int_t)s->expired_principal);
 
 	account_format(r->account, account);
 	if (call_has(c, "expected_amount")) {

@@ -176,8 +176,10 @@ class Closing(RenewalCase):
             "tier_until": "2027-12-31"}]})[1]["items"]
 
         with self.costing({B: 8000, "HQ": -8000}):
+            preview = self.at_hq(member, "/closing")
             self.close(member, 8000)
 
+        self.assertEqual(preview["voided_days"], 305)
         self.assertEqual(self.left(member), ("closed", 0))
         wait_until(lambda: self.at_hq(member)["tier_until"] == "2027-03-01")
 
