@@ -162,8 +162,11 @@ FROM trib.account a
 WHERE a.account = @account;
 
 -- name: erasure_obstacle(account)
--- Only the record leads to an account without a card, whose number ends in NONE. State 2 is `replaced`.
+-- Only the record leads to an account that is closed, or has no card: its number ends in NONE. State 2 is `replaced`.
 SELECT 'value_without_card' AS error
-WHERE NOT EXISTS (SELECT FROM trib.cards_of(@account::uuid) WHERE state <> 2 AND masked NOT LIKE '%NONE')
+WHERE (
+		NOT EXISTS (SELECT FROM trib.cards_of(@account::uuid) WHERE state <> 2 AND masked NOT LIKE '%NONE')
+		OR (SELECT status = 'closed' FROM trib.account WHERE account = trib.root(@account::uuid))
+	)
 	AND EXISTS (SELECT FROM trib.member_change WHERE account = trib.root(@account::uuid))
 	AND trib.value_left(@account::uuid) > 0;

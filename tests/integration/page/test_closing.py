@@ -220,6 +220,7 @@ class Closing(RenewalCase):
         wait_until(lambda: self.late_values(member) == [700])
         self.order(member, "refunds", of={"txn": sale["txn"]})
         wait_until(lambda: self.late_values(member) == [1700] and "amount" in self.at_hq(member, "/closing"))
+        self.assertEqual(self.at_hq(member, "/member/forget", reason="a test")["error"]["code"], "value_without_card")
 
         with self.costing({A: 1000, B: 700, "HQ": -1700}):
             self.close(member, 1700)
