@@ -247,8 +247,8 @@ BEGIN
 		'agreed_price', CASE WHEN s.months = p.months THEN s.price END,
 		'checked_s', crm.local_seconds(s.checked_at), 'is_doubted', s.is_doubted,
 		'next_day', crm.day_number(s.next_date), 'price', p.price,
-		-- A cashier may still cancel today's sale.
-		'has_other_plan', b.plan <> s.plan AND b.sold_on < at::date,
+		-- A store may still cancel the sale, or be offline with its cancel. No charge is due that soon.
+		'has_other_plan', b.plan <> s.plan AND b.sold_on <= at::date - 7,
 		'is_refunded', b.is_refunded IS NOT FALSE OR b.paid_until IS NULL,
 		'paid_until', crm.day_number(b.paid_until),
 		'is_pending', kin.is_pending, 'is_paid', kin.is_paid, 'n_failures', failed.n,
@@ -270,7 +270,7 @@ BEGIN
 		WHERE a.subscription = s.id AND a.paid_until = b.paid_until AND a.outcome IN ('failed', 'refunded')
 	) failed(n, first, last)
 	CROSS JOIN LATERAL (
-		SELECT bool_or(k.state = 'active' AND (k.agreed_at, k.id) > (s.agreed_at, s.id)),
+		SELECT bool_or(k.state = 'active' AND k.plan = b.plan AND (k.agreed_at, k.id) > (s.agreed_at, s.id)),
 			bool_or(a.outcome = 'pending'),
 			bool_or(a.paid_until = b.paid_until AND k.plan = s.plan AND (
 				a.outcome = 'paid'

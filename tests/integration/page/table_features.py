@@ -195,7 +195,8 @@ def unsubscribe(s, m, subscription):
 def has_ended(m, subscription, day):
     tier = subscription.plan["tier"]
     return (m.renewable_plan(tier) != subscription.plan["id"] or (day - m.paid_until(tier)).days > 60
-            or any(x.plan["tier"] == tier and x.step > subscription.step for x in m.active_subscriptions()))
+            or any(x.plan["id"] == subscription.plan["id"] and x.step > subscription.step
+                   for x in m.active_subscriptions()))
 
 
 def is_due(s, m, subscription):

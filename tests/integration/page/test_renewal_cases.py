@@ -8,6 +8,7 @@ import copy
 import pytest
 
 from harness import wait_until
+from member_page import PIN
 from message_case import as_uuid
 from payment_case import RULES
 from renewal_case import PLANS, PRICE, RenewalCase
@@ -40,6 +41,7 @@ class Spring(RenewalCase):
         self.providers.faults[m["n10"]["phone"]] = "refuse"
         m.update(mistaken=self.subscriber(), two=self.subscriber("stored_value", paid=5000))
         m["lowered"] = self.subscriber(plan="lowered")
+        m.update(corrected=self.subscriber(), first=self.subscriber(), second=self.subscriber(plan="bare"))
         self.buy_month(m["two"], "yoga")
         self.chain.wait_booked()
         self.consent(m["two"], "stored_value")
@@ -55,9 +57,17 @@ class Spring(RenewalCase):
         sale = self.till("/v1/sales", {"card_no": m["mistaken"]["card_no"], "membership": "gold-month",
                                        "tenders": [{"type": "cash", "amount": 2500}]})
         self.chain.till("0101", "POST", f"/v1/orders/{sale['order_no']}/cancel", {"verb": "sale"})
+        wrong = self.till("/v1/sales", {"card_no": m["corrected"]["card_no"], "membership": "bare",
+                                        "tenders": [{"type": "cash", "amount": PLANS["bare"]}]})
+        self.buy_month(m["first"])
+        self.till("/v1/cards/merge", {"card_no": m["second"]["card_no"], "pin": PIN, "operator": "王",
+                                      "into_card_no": m["first"]["card_no"], "into_pin": PIN})
         self.settle()
         self.gateways.terminate(m["left"]["id"], calls_back=False)
-        for day in ("03-23", "03-24", "03-26"):
+        self.go_to("03-23")
+        self.chain.till("0101", "POST", f"/v1/orders/{wrong['order_no']}/cancel", {"verb": "sale"})
+        self.settle()
+        for day in ("03-24", "03-26"):
             self.go_to(day)
         self.till("/v1/refunds", {"of": {"txn": m["n18"]["txn"]}})
         self.chain.till("0101", "POST", "/v1/cards/block", {"card_no": m["blocked"]["card_no"], "operator": "王"})
@@ -120,6 +130,12 @@ class Spring(RenewalCase):
 
     def test_a_gesture_a_cancelled_order_and_a_refunded_mistake_leave_the_subscription(self):
         self.expect("mistaken", attempts=["03-31 paid"], periods=["04-01 04-30 2500"])
+
+    def test_a_wrong_plan_that_is_cancelled_days_later_leaves_the_subscription(self):
+        self.expect("corrected", attempts=["03-31 paid"], state="active 04-30")
+
+    def test_a_merge_keeps_the_subscription_of_the_plan_that_was_bought_last(self):
+        self.assertEqual([self.members[name]["state"].split()[0] for name in ("first", "second")], ["active", "ended"])
 
     def test_each_of_two_tiers_with_the_same_last_day_is_renewed(self):
         member = self.expect("two", attempts=["03-31 paid"], periods=["04-01 04-30 2500"] * 2)
