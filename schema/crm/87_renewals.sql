@@ -378,13 +378,17 @@ BEGIN
 			s.notice := crm.notify_subscriber(s, 'renewal-notice', s.version::text, d.amount, day, at);
 			s.notice_price := d.amount;
 		WHEN 'warn' THEN
+			-- A cycle has one warning of a hold, which has no day, and one of failed attempts.
 			PERFORM crm.notify_subscriber(
-				s, 'renewal-failed', s.paid_until::text, d.amount, s.paid_until, at
+				s, 'renewal-failed', s.paid_until || CASE WHEN day IS NULL THEN ' held' ELSE '' END,
+				d.amount, s.paid_until, at
 			);
 			s.is_warned := true;
 		WHEN 'charge' THEN
 			PERFORM crm.begin_attempt(s, d.amount, at);
-			s.quoted_at := NULL;
+			SELECT NULL, false INTO s.quoted_at, s.is_warned;
+		WHEN 'quote' THEN
+			SELECT d.action, false INTO s.step, s.is_warned;
 		WHEN 'hand_over' THEN
 			INSERT INTO crm.renewal_attempt (subscription, paid_until, at, amount, notice, number, outcome)
 			VALUES (s.id, s.paid_until, at, d.amount, s.notice, crm.renewal_order(s), 'handed_over');

@@ -14,7 +14,7 @@ from tier_rules import publish
 
 PRICE = 2500
 PLANS = {"gold-month": PRICE, "dearer": PRICE, "cheaper": PRICE, "gone": PRICE, "costly": 60000, "bare": PRICE,
-         "longer": PRICE, "yoga": PRICE, "lowered": PRICE}
+         "longer": PRICE, "yoga": PRICE, "lowered": PRICE, "back": PRICE}
 # What is due, or has not arrived in the books.
 WORK = """SELECT (SELECT count(*) FROM crm.subscription WHERE due_at <= now())
     + (SELECT count(*) FROM trib.tier_top_up)

@@ -40,8 +40,8 @@ class Spring(RenewalCase):
                  switched=self.subscriber("external", paid=3000), slow=self.subscriber(faults=["delay"]))
         self.providers.faults[m["n10"]["phone"]] = "refuse"
         m.update(mistaken=self.subscriber(), two=self.subscriber("stored_value", paid=5000))
-        m["lowered"] = self.subscriber(plan="lowered")
-        m.update(corrected=self.subscriber(), first=self.subscriber(), second=self.subscriber(plan="bare"))
+        m.update(lowered=self.subscriber(plan="lowered"), back=self.subscriber("stored_value", plan="back"))
+        m.update(corrected=self.subscriber(), first=self.subscriber(), second=self.subscriber(plan="cheaper"))
         self.buy_month(m["two"], "yoga")
         self.chain.wait_booked()
         self.consent(m["two"], "stored_value")
@@ -50,7 +50,7 @@ class Spring(RenewalCase):
         for day in ("03-08", "03-15", "03-20"):
             self.go_to(day)
         prices = {**PLANS, "dearer": 3000, "cheaper": 2000}
-        self.set_prices(2, "yoga", **{plan: price for plan, price in prices.items() if plan != "gone"})
+        self.set_prices(2, "yoga", **{plan: price for plan, price in prices.items() if plan not in ("gone", "back")})
         self.buy_month(m["other"], "bare")
         self.till("/v1/refunds", {"of": {"txn": m["mistaken"]["txn"]}, "amount": 100})
         self.till("/v1/refunds", {"of": {"txn": self.buy_month(m["mistaken"], "bare")}})
@@ -67,8 +67,9 @@ class Spring(RenewalCase):
         self.go_to("03-23")
         self.chain.till("0101", "POST", f"/v1/orders/{wrong['order_no']}/cancel", {"verb": "sale"})
         self.settle()
-        for day in ("03-24", "03-26"):
-            self.go_to(day)
+        self.go_to("03-24")
+        self.set_prices(2, "yoga", **{plan: price for plan, price in prices.items() if plan != "gone"})
+        self.go_to("03-26")
         self.till("/v1/refunds", {"of": {"txn": m["n18"]["txn"]}})
         self.chain.till("0101", "POST", "/v1/cards/block", {"card_no": m["blocked"]["card_no"], "operator": "王"})
         self.go_to("03-28")
@@ -202,6 +203,10 @@ class Spring(RenewalCase):
         member = self.expect("gone", charges=[], state="active plan_removed", messages=["03-24 renewal-failed"])
         self.assertIn("is not on sale", member["page"])
         self.assertEqual(len(self.periods(member)), 1)
+
+    def test_a_failed_charge_is_reported_although_a_hold_was_reported_before(self):
+        self.assertEqual([text.split()[1] for text in self.members["back"]["messages"][:3]],
+                         ["renewal-failed", "renewal-notice", "renewal-failed"])
 
     def test_a_plan_that_now_gives_another_tier_is_not_charged(self):
         self.expect("lowered", charges=[], periods=[], state="active plan_removed")
