@@ -395,7 +395,10 @@ BEGIN
 			events := events || (
 				crm.event_id(concat('renewal ', s.id, crm.renewal_order(s))),
 				'renewal.due', at, s.account,
-				jsonb_build_object('plan', s.plan, 'amount', d.amount, 'order_no', crm.renewal_order(s))
+				jsonb_build_object(
+					'plan', s.plan, 'amount', d.amount, 'order_no', crm.renewal_order(s),
+					'expected_terms', crm.expected_terms(s)
+				)
 			)::crm.new_event;
 		ELSE
 			s.step := d.action;

@@ -36,7 +36,7 @@ def is_signed(headers, body):
 def sell(account, due):
     """The order's number makes the store answer a repeat with the first sale."""
     sale = {"order_no": due["order_no"], "account": account, "membership": due["plan"],
-            "tenders": [{"type": "bank_card", "amount": due["amount"]}]}
+            "expected_terms": due["expected_terms"], "tenders": [{"type": "bank_card", "amount": due["amount"]}]}
     request = urllib.request.Request(f"{STORE}/v1/sales", json.dumps(sale).encode(),
                                      {"Authorization": f"Bearer {TOKEN}", "Content-Type": "application/json"})
     try:

@@ -104,8 +104,8 @@ class Spring(RenewalCase):
             member.update(charges=self.charges(member), periods=self.periods(member), messages=self.messages(member),
                           attempts=self.attempts(member), until=self.paid_until(member),
                           state=" ".join(self.row(member, "state, coalesce(reason, to_char(due_on, 'MM-DD'))")))
-        Spring.events = self.chain.sql("SELECT data->>'order_no', data->>'plan', data->>'amount' FROM crm.event"
-                                       " WHERE type = 'renewal.due'"
+        Spring.events = self.chain.sql("SELECT data->>'order_no', data->>'plan', data->>'amount',"
+                                       " data->>'expected_terms' FROM crm.event WHERE type = 'renewal.due'"
                                        f" AND account = '{as_uuid(m['external']['account'])}'")
         m["gone"]["page"] = self.sign_in(m["gone"]).get("/renewal").text
         self.set_prices(2, "yoga", **prices)
@@ -242,7 +242,8 @@ class Spring(RenewalCase):
 
     def test_external_gets_one_event(self):
         member = self.expect("external", attempts=["03-31 handed_over"], periods=[])
-        self.assertEqual(self.events, [[f"R{member['account'][:20]}20270331", "gold-month", str(PRICE)]])
+        self.assertEqual(self.events, [[f"R{member['account'][:20]}20270331", "gold-month", str(PRICE),
+                                        '{"tier": "gold", "months": 1}']])
 
     def test_no_rule_of_a_gateway_was_broken_and_the_books_are_right(self):
         self.assertEqual((self.gateways.violations, self.chain.tribctl("books", "check")["differences"]), ([], []))
