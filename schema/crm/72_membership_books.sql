@@ -1,20 +1,21 @@
 -- What trib-crm reads of paid memberships. Each function of `book` is SECURITY DEFINER, and returns nothing unless the
 -- login sees the whole chain (B12).
 
--- Returns those of a rule file's `memberships` that are on sale at the store ONLINE now.
+-- Returns those of a rule file's `memberships` that are for the store ONLINE, and when they are on sale there, in the
+-- chain's time zone.
 CREATE OR REPLACE FUNCTION trib.online_plans(plans jsonb)
-RETURNS TABLE (id text, name text, tier text, months integer, price bigint)
+RETURNS TABLE (id text, name text, tier text, months integer, price bigint, on_sale tsrange)
 LANGUAGE sql STABLE AS $$
-	SELECT p->>'id', coalesce(p->>'name', p->>'id'), p->>'tier', (p->>'months')::integer, (p->>'price')::bigint
+	SELECT p->>'id', coalesce(p->>'name', p->>'id'), p->>'tier', (p->>'months')::integer, (p->>'price')::bigint,
+		tsrange(
+			(p->>'starts_at')::timestamp,
+			-- An end without a time includes its day.
+			(p->>'ends_at')::timestamp + (length(p->>'ends_at') = 10)::integer * interval '1 day'
+		)
 	FROM jsonb_path_query(plans, '$[*]') p
 	JOIN trib.store s ON s.code = 'ONLINE'
 	WHERE coalesce(nullif(p->'stores', 'null') ? s.code, true)
 		AND coalesce(nullif(p->'regions', 'null') @> to_jsonb(s.region), true)
-		AND tsrange(
-			(p->>'starts_at')::timestamp,
-			-- An end without a time includes its day.
-			(p->>'ends_at')::timestamp + (length(p->>'ends_at') = 10)::integer * interval '1 day'
-		) @> (now() AT TIME ZONE trib.chain_zone())
 $$;
 
 -- Returns the plans that the rule set in force has on sale at the store ONLINE, by the database's clock. It parses the
@@ -29,7 +30,10 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET c
 		ORDER BY version DESC
 		LIMIT 1
 	)
-	SELECT p.* FROM in_force CROSS JOIN trib.online_plans(trib.rule_file(parts)->'memberships') p
+	SELECT p.id, p.name, p.tier, p.months, p.price
+	FROM in_force
+	CROSS JOIN trib.online_plans(trib.rule_file(parts)->'memberships') p
+	WHERE p.on_sale @> (now() AT TIME ZONE trib.chain_zone())
 $$;
 
 -- Returns a row for each of these accounts and each tier that it has bought: the sale that a renewal would repeat,

@@ -188,8 +188,8 @@ $$;
 
 -- ---- decisions ----
 
--- Returns how many subscriptions of each plan would not be charged with these `memberships` of a rule file. HQ reads
--- for its users with a role that has no right on `crm`.
+-- Returns how many subscriptions of each plan would miss their next charge with these `memberships` of a rule file.
+-- HQ reads for its users with a role that has no right on `crm`.
 CREATE OR REPLACE FUNCTION trib.held_renewals(plans jsonb)
 RETURNS TABLE (plan text, subscriptions bigint)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -197,6 +197,11 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 	SELECT s.plan, count(*)
 	FROM crm.subscription s
 	LEFT JOIN offered p ON (p.id, p.tier, p.months) = (s.plan, s.tier, s.months)
+		-- It must be on sale from the usual day of the notice until the charge.
+		AND p.on_sale @> tsrange(
+			greatest(now() AT TIME ZONE trib.chain_zone(), s.paid_until - 7 + time '09:00'),
+			greatest(now() AT TIME ZONE trib.chain_zone(), s.paid_until + time '09:00'), '[]'
+		)
 	WHERE s.state = 'active' AND (p.price BETWEEN 1 AND s.price) IS NOT TRUE
 	GROUP BY s.plan
 $$;

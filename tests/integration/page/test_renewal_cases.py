@@ -212,7 +212,7 @@ class Spring(RenewalCase):
         self.expect("lowered", charges=[], periods=[], state="active plan_removed")
 
     def test_publishing_counts_the_subscriptions_that_will_wait(self):
-        changes = {"gone": {"stores": ["0101"]}, "cheaper": {"ends_at": "2027-01-01"}, "gold-month": {"regions": [1]},
+        changes = {"gone": {"stores": ["0101"]}, "cheaper": {"ends_at": "2027-05-05"}, "gold-month": {"regions": [1]},
                    "yoga": {"tier": "yoga"}, "lowered": {"tier": "yoga"}}
         plans = [{"id": plan, "tier": "gold", "months": 1, "price": price, **changes.get(plan, {})}
                  for plan, price in PLANS.items()]
