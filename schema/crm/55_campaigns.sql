@@ -49,6 +49,10 @@ CREATE OR REPLACE FUNCTION crm.cancel_wait(terms jsonb) RETURNS interval LANGUAG
 		mins => CASE WHEN terms->>'trigger' = 'top_up' THEN 10 WHEN crm.is_on_orders(terms) THEN 1 ELSE 0 END
 	);
 
+-- Returns whether the enrolment itself waits so long, because neither a reward nor a follow-up is taken back.
+CREATE OR REPLACE FUNCTION crm.enrols_late(terms jsonb) RETURNS boolean LANGUAGE sql IMMUTABLE
+	RETURN crm.is_on_orders(terms) AND (terms ? 'reward' OR (terms->>'follow_up')::boolean IS TRUE);
+
 -- Returns whether the order of an event no longer counts for a campaign with these terms. The books decide, because
 -- the feed may not have the cancellation yet.
 CREATE OR REPLACE FUNCTION crm.is_undone(its_id text, terms jsonb) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
@@ -238,9 +242,9 @@ DECLARE
 BEGIN
 	FOR e IN SELECT * FROM crm.event WHERE no > c.events_after ORDER BY no LIMIT 5000 LOOP
 		IF e.type = its_type AND e.at >= c.started_at AND e.at + lifetime > at THEN
-			-- A reward cannot be taken back, so the search stops at an order that is too new. `no` is when
-			-- the event arrived. That and the upper bound keep a wrong clock from stopping it for long.
-			EXIT WHEN c.terms ? 'reward' AND crm.is_on_orders(c.terms)
+			-- The search stops at an order that is too new. `no` is when the event arrived. That and the
+			-- upper bound keep a wrong clock from stopping it for long.
+			EXIT WHEN crm.enrols_late(c.terms)
 				AND least(e.at, to_timestamp(e.no / 1e6))
 					BETWEEN at - crm.cancel_wait(c.terms) AND at + interval '1 hour';
 			given := crm.event_parameters(c, e);
@@ -393,7 +397,7 @@ BEGIN
 		key, class, created_at, due_at, deadline, account, template, parameters, channels, campaign, at_any_hour
 	)
 	SELECT concat_ws(':', 'campaign', c.id, e.account, e.occurrence), c.template->>'class', at,
-		CASE WHEN crm.is_receipt(c) OR c.terms ? 'reward' THEN at ELSE at + crm.cancel_wait(c.terms) END,
+		CASE WHEN crm.is_receipt(c) OR crm.enrols_late(c.terms) THEN at ELSE at + crm.cancel_wait(c.terms) END,
 		least(at + interval '3 days', CASE WHEN c.terms->>'trigger' <> 'daily' THEN e.deadline END),
 		e.account, c.terms->>'template',
 		(

@@ -393,6 +393,19 @@ class Campaigns(Cards, IncarnationsCase):
         self.settled(campaign, 1)
         self.assertEqual([len(self.rewards(member)) for member in (cancels, small, pays)], [0, 0, 1])
 
+    def test_a_top_up_that_is_cancelled_after_its_receipt_opens_no_follow_up(self):
+        members = self.members(2)
+        campaign, receipts = self.start("dormant", trigger="top_up", **NO_MESSAGE), self.start("top-up-receipts")
+        top_ups = [self.pay_in(member, 10000) for member in members]
+        self.settled(receipts, 2)
+
+        self.undo(top_ups[0], "top_up")
+        self.go_on(1)
+
+        self.settled(campaign, 1)
+        self.assertEqual(self.chain.sql(f"SELECT trib.format_account(account) FROM crm.follow_up"
+                                        f" WHERE campaign = '{campaign}'"), [[members[1].account]])
+
     def test_a_reward_whose_order_is_refunded_counts_for_the_next_order(self):
         refunds, keeps = members = self.members(2)
         campaign = self.start(trigger="sale", repeat_days=1, **NO_MESSAGE)
