@@ -281,8 +281,8 @@ static void on_quote(struct page_request *r, json_t *answer)
 	if (package[0] == '\0' && last_day[0] != '\0')
 		html(r, tr(r, "<p>赠送金有效期至 %s", "<p>The bonus is valid until %s"), last_day);
 	html(r, "<p><small>%s</small></p>",
-	     tr(r, "如无法按以上内容到账，款项将原路退回。",
-		"We refund a payment that we cannot credit on these terms."));
+	     tr(r, "如无法按以上金额和数量到账，款项将原路退回。",
+		"We refund the payment if we cannot credit these amounts."));
 	for (int is_alipay = 0; is_alipay < 2; is_alipay++) {
 		const struct gateway *g = find_gateway(r, is_alipay ? "alipay" : "wechat");
 
