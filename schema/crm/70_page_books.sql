@@ -53,7 +53,14 @@ BEGIN
 				is_proved := EXISTS ( -- state 0 is `active`: a thief can read a blocked card
 					SELECT
 					FROM trib.cards_of(a.account) c
-					WHERE c.state = 0 AND trib.last_digits(c) = last4
+					WHERE c.state = 0 AND trib.last_digits(c) = last4 AND NOT EXISTS (
+						-- An earlier session has seen the digits of all cards. The PIN remains.
+						SELECT
+						FROM trib.card_decision d
+						WHERE d.account = ANY (trib.kin(a.account)) AND a.pin_sealed <> ''
+							AND d.action IN ('block', 'replace', 'pin')
+							AND d.no + 0 > coalesce(c.no, 0)
+					)
 				);
 			END IF;
 		END IF;

@@ -218,7 +218,7 @@ def sign_in(s, m):
            {x.id for x in m.active_subscriptions()})
     if "Paid in" in visitor.get("/").text:
         expect(f"{m.label}, the code alone is enough", True, not m.needs_proof)
-    elif m.card_number():
+    elif m.card_number() and not (m.pin and m.regained_at):
         visitor.post("/proof", card_last4=m.card_number()[-4:])
     elif m.pin:
         visitor.post("/proof", pin=m.pin)

@@ -288,6 +288,15 @@ class SignIn(PageCase):
                 self.assertIn("Send me a code", thief.post("/download").text)
         self.assertIn("My account", bystander.get("/").text)
 
+    def test_after_a_replacement_only_the_new_card_s_digits_are_a_proof(self):
+        member = self.card()
+        self.change_card(member, "link", new_card_no="770012347777")
+        self.change_card(member, "replace", card_last4=member["card_no"][-4:], new_card_no="770012348888")
+        visitor = self.prove_number(member["phone"])
+
+        self.assertEqual(visitor.post("/proof", card_last4="7777").status, 400)
+        self.assertIn("My account", visitor.post("/proof", card_last4="8888").text)
+
     def test_a_store_s_block_ends_a_session_for_good_and_a_later_proof_needs_no_new_code(self):
         member = self.card()
         own = self.prove_number(member["phone"])
