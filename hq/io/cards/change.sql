@@ -34,7 +34,8 @@ LATERAL (
 	FROM (
 		SELECT *, CASE
 			WHEN q.is_card THEN card = q.id
-			ELSE right(masked, length(q.last4)) = q.last4
+			-- The mask of a short number shows fewer than four characters.
+			ELSE q.last4 LIKE translate(right(masked, length(q.last4)), '*', '_')
 				AND state <> 2 -- CARD_REPLACED
 				AND card <> q.other AND q.card_id IN ('', replace(card::text, '-', ''))
 		END AS fits

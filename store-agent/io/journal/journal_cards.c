@@ -106,13 +106,23 @@ struct choice {
 	struct agent_card *card;
 };
 
+/* The mask of a short number shows fewer than four characters. */
+static bool can_end_with(const char *masked, const char *last)
+{
+	size_t len = strlen(masked), n = strlen(last);
+
+	for (size_t i = 1; i <= n && n <= len; i++) {
+		if (masked[len - i] != '*' && masked[len - i] != last[n - i])
+			return false;
+	}
+	return true;
+}
+
 static void choose(void *ctx, const uint8_t *card, const char *masked, enum card_state state)
 {
 	const struct choice *x = ctx;
-	size_t len = strlen(masked), n = x->last4 != NULL ? strlen(x->last4) : 0;
 
-	if (state == CARD_REPLACED ||
-	    (n > 0 && len >= n && strcmp(masked + len - n, x->last4) != 0))
+	if (state == CARD_REPLACED || (x->last4 != NULL && !can_end_with(masked, x->last4)))
 		return;
 	x->card->n++;
 	x->card->state = state;

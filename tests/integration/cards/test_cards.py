@@ -34,6 +34,19 @@ class Blocks(CardsCase):
         self.prove()
         self.assert_noticed("card_state", "state = state + 1 WHERE no > 0", "state = state - 1 WHERE no > 0")
 
+    def test_the_last_four_digits_choose_a_card_with_a_short_number(self):
+        first = self.booked_card(self.host, 5000)
+        for short in ("60012345", "60012367"):
+            self.change(self.host, "link", card_no=first, new_card_no=short)
+
+        self.hq("cards/block", account=self.account(first), card_last4="2345")
+        self.call(self.host, "cards/block", 200, account=self.account(first), card_last4="2367", operator="王")
+
+        self.chain.wait_at_rest(self.host)
+        for short in ("60012345", "60012367"):
+            self.sell(self.host, short, 1, "card_blocked")
+        self.sell(self.host, first, 1)
+
     def test_only_the_blocked_card_s_sale_in_an_offline_store_is_an_exception(self):
         first, second = self.booked_card(self.host, 5000), self.number()
         self.change(self.host, "link", card_no=first, new_card_no=second)
