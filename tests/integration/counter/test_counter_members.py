@@ -130,8 +130,8 @@ class Members(CounterCase):
 
         self.assertEqual(error["top_up_max"], 400000)
 
-    def test_each_call_needs_its_right_and_a_quote_only_an_employee(self):
-        card, (_, device) = self.member(), self.employee()
+    def test_each_call_needs_its_right_and_a_quote_any_right_to_serve(self):
+        card, (_, device) = self.member(), self.employee("refund")
         order = {"order_no": self.number("R"), "card_no": card}
 
         device.expect(200, "POST top-up-quotes", {"card_no": card, "paid": 100})

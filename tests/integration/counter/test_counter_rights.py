@@ -38,7 +38,7 @@ TABLE = [
     ("POST top-ups", "change_price", {**ORDER, "package": "cuts", "paid": 39999, "tender": "wechat"}),
     ("POST top-ups", "manage", {**ORDER, "paid": 100, "tender": "other"}),
     ("POST top-ups", "manage", {**ORDER, "package": "cuts", "paid": 40000, "tender": "other"}),
-    ("POST top-up-quotes", SIGN_IN, {"card_no": CARD}),
+    ("POST top-up-quotes", SERVING, {"card_no": CARD}),
     ("POST refunds", "refund", {**ORDER, **OF_SALE}),
     ("POST refunds", "refund", {**ORDER, **OF_TOP_UP}),
     ("POST refunds", "manage", {**ORDER, **OF_TOP_UP}),

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/core/money.h"
+#include "store-agent/io/api/counter.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
 
@@ -83,9 +84,13 @@ void handle_top_ups(struct call *call)
 /* A quote without an amount is judged as the least top-up, so it gets the refusals of every amount. */
 void handle_top_up_quotes(struct call *call)
 {
-	struct command_reader *r = command_begin(call, AGENT_VERB_TOP_UP, NULL);
-	struct agent_command *c = &r->command;
+	struct command_reader *r;
+	struct agent_command *c;
 
+	if (call->who.is_counter && !counter_check_right(call, COUNTER_SERVING))
+		return; /* the answer has the balance */
+	r = command_begin(call, AGENT_VERB_TOP_UP, NULL);
+	c = &r->command;
 	read_top_up(r, BODY_OPTIONAL);
 	if (c->top_up.paid == 0)
 		c->top_up.paid = 1;
