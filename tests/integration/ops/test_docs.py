@@ -295,6 +295,11 @@ class Judgement(unittest.TestCase):
 class Commands(unittest.TestCase):
     """A test for each page; see the end of this file."""
 
+    @classmethod
+    def setUpClass(cls):
+        """A reader has a new home without npm's cache, and the first one would have to download the libraries."""
+        subprocess.run([os.path.join(TOP, "deploy/console.sh"), BUILD], stdin=subprocess.DEVNULL, check=False)
+
     def reader_of(self, path, home, locale):
         """The reader of a page. If the page installs things they get a machine of their own; else they work here, with
         the programs that were built."""
