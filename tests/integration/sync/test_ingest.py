@@ -106,8 +106,11 @@ class FullSpool(unittest.TestCase):
 
     def test_a_group_whose_copy_ends_late_has_the_next_one_copied_too(self):
         """Group n waits for lock n before its holdings, and the second also for lock 9 before its copy.
-        The entries are new: old rows would be packed, and no group is built ahead while that waits."""
+        No group is built ahead while a job waits to write. So the entries are new, because old rows would be packed,
+        and the job for usual stores is put off."""
         self.hq.stop()
+        with open(os.path.join(self.hq.dir, "hq.conf"), "a", encoding="ascii") as f:
+            f.write("refill_delay_s = 600\n")
         self.journals = self.hq.write_journals(STORES, ENTRIES, BATCH, first=2001, last_ms=int(time.time() * 1000))
         self.hq.start()
         self.hq.sql(
