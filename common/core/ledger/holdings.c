@@ -209,10 +209,10 @@ bool holdings_learn(struct account *a, const Trib__V1__AccountFacts *f, const ch
 	return true;
 }
 
-void holdings_add_returned(struct balance *to, const Trib__V1__Entry *e)
+static void subtract_effects(struct balance *to, Trib__V1__SliceEffect *const *effects, size_t n)
 {
-	for (size_t i = 0; i < e->n_effects; i++) {
-		const Trib__V1__SliceEffect *f = e->effects[i];
+	for (size_t i = 0; i < n; i++) {
+		const Trib__V1__SliceEffect *f = effects[i];
 
 		if (f->unit == TRIB__V1__UNIT__UNIT_POINTS) {
 			to->points -= f->principal;
@@ -221,4 +221,14 @@ void holdings_add_returned(struct balance *to, const Trib__V1__Entry *e)
 			to->bonus -= f->bonus;
 		}
 	}
+}
+
+void holdings_add_returned(struct balance *to, const Trib__V1__Entry *e)
+{
+	subtract_effects(to, e->effects, e->n_effects);
+}
+
+void holdings_subtract_grant(struct balance *from, const Trib__V1__Grant *g)
+{
+	subtract_effects(from, g->slices, g->n_slices);
 }

@@ -74,4 +74,7 @@ bool holdings_learn(struct account *a, const Trib__V1__AccountFacts *f, const ch
  * item are left to items_add_returned(). */
 void holdings_add_returned(struct balance *to, const Trib__V1__Entry *e);
 
+/* Subtract the grant's value and points from *from, except for lots with an item. */
+void holdings_subtract_grant(struct balance *from, const Trib__V1__Grant *g);
+
 #endif

@@ -57,6 +57,13 @@ static bool may_get_grants(const struct hqd *h, const struct hq_stream *s)
 	       ingest_transit_room(h->ingest) > INGEST_MAX_TRANSITS / 2;
 }
 
+/* A want's grant that was written after the view was read makes the view too old for a refill. */
+static bool meets_want(const struct account_view *v, const uint8_t *id)
+{
+	return wants_is_waiting(hq_wants.table, id) ||
+	       refills.stream->granted_seq > (uint64_t)pg_int(v->rows, v->first, VIEW_DOWN_SEQ);
+}
+
 /* Decide the refill of the balance that row i is about. */
 static struct refill_decision decide(const struct account_view *v, int i, struct wants_account *a)
 {
@@ -75,14 +82,14 @@ static struct refill_decision decide(const struct account_view *v, int i, struct
 		.stream = s->index,
 		.today = v->today,
 		.is_online = may_get_grants(v->h, s),
-		.has_open_want = wants_is_waiting(hq_wants.table, id),
+		.has_open_want = meets_want(v, id),
 		.quota_left = pg_bool(refills.due, i, DUE_IS_IMPORT) ? HELD_MAX : left });
 }
 
 /* The same for a package, also of a blocked card, as if the store had sold it: the facts have the block. */
 static struct refill_decision decide_package(const struct account_view *v, const uint8_t *id)
 {
-	if (!may_get_grants(v->h, refills.stream) || wants_is_waiting(hq_wants.table, id))
+	if (!may_get_grants(v->h, refills.stream) || meets_want(v, id))
 		return (struct refill_decision){ .stays_due = true };
 	return (struct refill_decision){ .amount = account_view_serves(v, id, NULL) ? HELD_MAX :
 										      0 };

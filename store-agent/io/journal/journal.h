@@ -328,9 +328,10 @@ int MUST_CHECK journal_lower_debt(struct journal *j, const Trib__V1__AccountFact
 /* Keep the holders that a relay named for a known account. A relay's other facts are not used. */
 int MUST_CHECK journal_put_holders(struct journal *j, const Trib__V1__AccountFacts *f);
 
-/* Take in a grant's facts and value. *ret_taken is false if the account is not known, has no space
- * for the value or contradicts it: then no value was taken in. */
-int MUST_CHECK journal_take_grant(struct journal *j, const Trib__V1__Grant *g, bool *ret_taken);
+/* Take in the facts and value of the grant that is the down message `seq`. *ret_taken is false if the
+ * account is not known, has no space for the value or contradicts it: then no value was taken in. */
+int MUST_CHECK journal_take_grant(struct journal *j, uint64_t seq, const Trib__V1__Grant *g,
+				  bool *ret_taken);
 
 /* Take in a receipt that HQ granted: another store's, an earlier incarnation's, or an own one that
  * comes back. ERR_INVALID: it cannot be read. ERR_FULL. */

@@ -4,6 +4,7 @@
 
 #include "common/core/ledger/holdings.h"
 #include "common/core/ledger/tier_status.h"
+#include "common/core/pricing/share.h"
 #include "store-agent/io/journal/journal_internal.h"
 
 /* ---- facts ---- */
@@ -97,7 +98,7 @@ static int make_account(struct journal *j, const Trib__V1__AccountFacts *f)
 	return journal_write(j, st);
 }
 
-/* Add value of j->account to what HQ's pool holds, in the list of holders. */
+/* Add value of j->account to what HQ's pool holds, in the list of holders. It never goes below 0. */
 static int add_to_pool(struct journal *j, const struct balance *more)
 {
 	sqlite3_stmt *st = journal_statement(j, JOURNAL_HOLDER_ADD);
@@ -205,14 +206,54 @@ int journal_look_again(struct journal *j, const uint8_t account[ACCOUNT_ID_BYTES
 
 /* ---- grants ---- */
 
-int journal_take_grant(struct journal *j, const Trib__V1__Grant *g, bool *ret_taken)
+/* Subtract the grants of j->account among these down messages from what is elsewhere. */
+static int subtract_grants(struct journal *j, uint64_t first_seq, uint64_t last_seq)
+{
+	struct balance less = { 0 }, *elsewhere = &j->account.elsewhere;
+	int r;
+
+	for (uint64_t seq = first_seq; seq <= last_seq; seq++) {
+		Trib__V1__DownMessage *m = journal_down_message(j, seq);
+
+		if (m != NULL && m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_GRANT &&
+		    m->grant->account.len == ACCOUNT_ID_BYTES &&
+		    memcmp(m->grant->account.data, j->account.id, ACCOUNT_ID_BYTES) == 0)
+			holdings_subtract_grant(&less, m->grant);
+		trib__v1__down_message__free_unpacked(m, NULL);
+	}
+	elsewhere->principal = most(elsewhere->principal + less.principal, 0);
+	elsewhere->bonus = most(elsewhere->bonus + less.bonus, 0);
+	elsewhere->points = most(elsewhere->points + less.points, 0);
+	r = add_to_pool(j, &less);
+	return r == 0 ? put_known(j, j->account.n_item_lots > 0) : r;
+}
+
+/* A grant's facts include that grant, but HQ has read them earlier, at their `down_seq`. So they lack a
+ * grant that HQ has written meanwhile, as when a refill crosses a want (N8). */
+static int put_grants_facts(struct journal *j, uint64_t seq, const Trib__V1__AccountFacts *read,
+			    bool *ret_known)
+{
+	const struct account *had = journal_read_account(j, read->account.data);
+	uint64_t had_seq = had != NULL ? had->facts_down_seq : 0;
+	Trib__V1__AccountFacts f = *read;
+	int r;
+
+	if (f.has_down_seq)
+		f.down_seq = seq;
+	r = journal_put_facts(j, &f, ret_known);
+	if (r == 0 && f.has_down_seq && read->down_seq < had_seq && had_seq <= seq)
+		r = subtract_grants(j, read->down_seq + 1, had_seq < seq ? had_seq : seq - 1);
+	return r;
+}
+
+int journal_take_grant(struct journal *j, uint64_t seq, const Trib__V1__Grant *g, bool *ret_taken)
 {
 	bool is_known = false;
 	int r = 0;
 
 	*ret_taken = false;
 	if (g->facts != NULL)
-		r = journal_put_facts(j, g->facts, &is_known);
+		r = put_grants_facts(j, seq, g->facts, &is_known);
 	if (r < 0)
 		return r;
 	if (!is_known && !journal_account_read(j, g->account.data))

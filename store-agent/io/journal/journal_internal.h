@@ -199,9 +199,10 @@
 		      "DO UPDATE SET principal = excluded.principal, bonus = excluded.bonus, "     \
 		      "offline_since_ms = excluded.offline_since_ms, points = excluded.points")    \
 	X(HOLDER_ADD, "INSERT INTO holder (account, store, principal, bonus, points) "             \
-		      "VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (account, store) DO UPDATE "        \
-		      "SET principal = principal + excluded.principal, "                           \
-		      "bonus = bonus + excluded.bonus, points = points + excluded.points")         \
+		      "VALUES (?1, ?2, max(?3, 0), max(?4, 0), max(?5, 0)) "                       \
+		      "ON CONFLICT (account, store) DO UPDATE "                                    \
+		      "SET principal = max(principal + ?3, 0), bonus = max(bonus + ?4, 0), "       \
+		      "points = max(points + ?5, 0)")                                              \
 	X(LOT_CHANGE_PUT, "INSERT INTO lot_change (account, seq) VALUES (?1, ?2)")                 \
 	X(LOT_CHANGES, "SELECT e.bytes FROM lot_change c JOIN entry e ON e.seq = c.seq "           \
 		       "WHERE c.account IN " JOURNAL_KIN " ORDER BY c.seq")                        \

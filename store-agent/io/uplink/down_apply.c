@@ -164,9 +164,7 @@ static int apply_grant(struct store *s, uint64_t seq, Trib__V1__Grant *g)
 		return keep_unread(seq, "grant_unsound");
 	if (g->facts != NULL && !are_facts_sound(g->facts))
 		g->facts = NULL;
-	if (g->facts != NULL && g->facts->has_down_seq)
-		g->facts->down_seq = seq; /* they already include this grant */
-	r = journal_take_grant(s->journal, g, &is_taken);
+	r = journal_take_grant(s->journal, seq, g, &is_taken);
 	if (r < 0)
 		return r;
 	if (is_taken) {

@@ -48,7 +48,8 @@ void grant_fixture_give(struct store_fixture *s, struct grant_fixture *g, uint64
 				  .granted = { .n = 1, .wants = &want } };
 	bool is_taken;
 
-	assert_int_equal(journal_take_grant(s->journal, &g->grant, &is_taken), 0);
+	assert_int_equal(journal_take_grant(s->journal, g->facts.down_seq, &g->grant, &is_taken),
+			 0);
 	assert_true(is_taken);
 	assert_int_equal(fixture_step(s, &ev), 0);
 	assert_int_equal(journal_commit(s->journal), 0);

@@ -422,6 +422,56 @@ static void openings_in_bulk_leave_the_relay_room_for_other_wants(void **state)
 	assert_false(fixture_take(s, &c)->is_decided);
 }
 
+/* Apply a grant as the next down message. HQ has read its facts at `read_seq`, and left `rest` in the pool. */
+static const struct account *apply_grant(struct store_fixture *s, int64_t principal, int64_t rest,
+					 uint64_t read_seq)
+{
+	struct grant_fixture g;
+	struct position at;
+	uint8_t bytes[512];
+	bool is_taken;
+
+	grant_fixture_init(s, &g, principal, rest);
+	g.holder.store = (char *)(uintptr_t)HOLDINGS_HQ;
+	g.facts.has_down_seq = 1;
+	g.facts.down_seq = read_seq;
+	g.message.body_case = TRIB__V1__DOWN_MESSAGE__BODY_GRANT;
+	g.message.grant = &g.grant;
+	journal_down_end(s->journal, &at);
+	at.seq++;
+	assert_int_equal(journal_down_append(s->journal, &at, bytes,
+					     trib__v1__down_message__pack(&g.message, bytes)),
+			 0);
+	assert_int_equal(journal_take_grant(s->journal, at.seq, &g.grant, &is_taken), 0);
+	assert_true(is_taken);
+	return journal_read_account(s->journal, g.account);
+}
+
+static void keep_pools_principal(void *ret, const struct journal_holder *h)
+{
+	if (strcmp(h->store, HOLDINGS_HQ) == 0)
+		*(int64_t *)ret = h->principal;
+}
+
+static void a_grant_that_crosses_another_does_not_count_its_value_twice(void **state)
+{
+	struct store_fixture *s = *state;
+	uint8_t id[ACCOUNT_ID_BYTES];
+	struct position end;
+	int64_t pool = 0;
+
+	journal_down_end(s->journal, &end);
+	grant_fixture_name_account(s, id);
+
+	assert_int_equal(apply_grant(s, 1000, 9000, end.seq)->elsewhere.principal, 9000);
+	assert_int_equal(apply_grant(s, 4000, 6000, end.seq)->elsewhere.principal, 5000);
+	journal_each_holder(s->journal, id, keep_pools_principal, &pool);
+	assert_int_equal(pool, 5000);
+	assert_int_equal(apply_grant(s, 500, 4500, end.seq + 2)->elsewhere.principal, 4500);
+	assert_int_equal(grant_fixture_held(s), 5500);
+	journal_rollback(s->journal);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
@@ -444,6 +494,7 @@ int main(void)
 		TEST(a_top_up_above_the_limit_is_refused_by_what_hq_reports_now),
 		TEST(look_ups_beyond_their_rate_are_answered_without_hq),
 		TEST(a_quote_counts_on_what_is_elsewhere_while_online),
+		TEST(a_grant_that_crosses_another_does_not_count_its_value_twice),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
