@@ -193,6 +193,10 @@ void answer_tidy_proposal(const struct ctl *ctl, json_t *p)
 		tidy_open_items(p);
 	campaign_tidy(ctl, p);
 	tidy_outcome(ctl, json_object_get(p, "outcome"));
+	if (ctl->format == FORMAT_TABLE && strcmp(answer_text(p, "state"), "approved") == 0 &&
+	    json_object_get(json_object_get(p, "outcome"), "why") != NULL)
+		(void)json_object_set_new(p, "state",
+					  json_string("failed")); /* nobody may pay it */
 	answer_retitle(ctl, p, "id", "proposal");
 	answer_retitle(ctl, p, "state", "decision");
 	answer_retitle(ctl, p, "from", "address");

@@ -56,6 +56,7 @@ static const struct {
 	{ "subject.kind", "ABOUT", "事项", 0, OTHER },
 	{ "subject.id", "OF", "对象", 0, OTHER },
 	{ "action", "ACTION", "处理办法", 0, OTHER },
+	{ "change.action", "ACTION", "变更", 0, OTHER },
 	{ "ledger_account", "TO", "核销科目", 0, OTHER },
 	{ "hq_version", "HQ VERSION", "总部版本", 0, OTHER },
 	{ "fleet.host", "HOST", "主机", 0, OTHER },

@@ -28,7 +28,7 @@ static const struct {
 	{ "built_in_rule", FIELDS("rule") },
 	{ "campaign_effect", FIELDS("effect_return.verdict", "effect_spend.verdict") },
 	{ "campaign_state", FIELDS("campaign_state") },
-	{ "card_change", FIELDS("action") },
+	{ "card_change", FIELDS("action", "change.action") },
 	{ "card_status", FIELDS("status") },
 	{ "channel_state", FIELDS("channel_state") },
 	{ "closed_by", FIELDS("closed_by") },

@@ -54,16 +54,22 @@ function accountFacts(p) {
 /* A closing that has failed must not look like one that is to be paid. */
 function closingFacts(p) {
   if (p.for_balance === undefined || p.outcome?.why) return []
-  return [
-    [t('余额应退', 'For the balance'), p.for_balance, money],
-    [t('次卡应退', 'For packages'), p.for_packages, money],
-    [t('付费会员应退', 'For memberships'), p.for_memberships, money],
+  const balance =
+    p.for_balance > p.account_balance
+      ? t('余额应退（含以储值支付的付费会员）', 'Refund of the balance, and of memberships that it paid')
+      : t('余额应退', 'Refund of the balance')
+  const card = p.account_balance === undefined ? [[t('卡号', 'Card'), p.account_card]] : []
+  const sums = [
+    [balance, p.for_balance, money],
+    [t('次卡应退', 'Refund of packages'), p.for_packages, money],
+    [t('付费会员应退', 'Refund of memberships'), p.for_memberships, money],
     [t('收回的赠送和优惠', 'Bonus and discounts lost'), p.voided_value, money],
     [t('作废的积分', 'Points voided'), p.voided_points, count],
     [t('作废的优惠券', 'Coupons voided'), p.voided_coupons, count],
     [t('作废的导入会员天数', 'Days of imported memberships lost'), p.voided_days, count],
     [t('过期本金（恢复后才退）', 'Expired, paid only if revived'), p.expired_principal, money],
   ].map(([name, n, show]) => [name, n > 0 && show(n)])
+  return [...card, ...sums]
 }
 
 function monthFacts({ open_items: items }) {
@@ -73,7 +79,7 @@ function monthFacts({ open_items: items }) {
 }
 
 function changeInWords({ at, store, sets_phone }) {
-  const what = sets_phone ? t('修改了手机号', 'phone number set') : t('修改了资料', 'profile changed')
+  const what = sets_phone ? t('登记或修改了手机号', 'phone number set') : t('修改了资料', 'profile changed')
   return `${moment(at)} · ${storeName(store)} · ${what}`
 }
 

@@ -137,6 +137,8 @@ function packageCancellation(p) {
 
 function closing(p) {
   const [cause, amount, tender] = [word('refund_cause', p.cause), money(p.amount), word('tender', p.to)]
+  if (p.outcome?.why)
+    return t(`退卡销户（${cause}）：未执行，请勿付款`, `Close the account (${cause}): not done, do not pay`)
   return t(
     `退卡销户（${cause}）：总部以${tender}支付 ${amount}`,
     `Close the account (${cause}): HQ pays ${amount} (${tender})`,

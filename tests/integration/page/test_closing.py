@@ -100,6 +100,9 @@ class Closing(RenewalCase):
             self.chain.heal(host)
             self.chain.wait_healed(host)
 
+    def in_chinese(self, *command):
+        return self.chain.tribctl_status("--lang", "zh", *map(str, command))[1]
+
     def late_values(self, member):
         return [int(fen) for fen, in self.chain.sql(
             "SELECT evidence->>'value' FROM trib.exception WHERE kind = 'value_after_closing' AND state = 'open'"
@@ -143,6 +146,9 @@ class Closing(RenewalCase):
                           self.propose(member, 524000)["error"]["code"]],
                          ["card_blocked", "bad_value", "refund_exceeds_sale", "card_blocked"] + 2 * ["account_closed"])
         self.assertIn(("close", "lin, zhao"), [(c["action"], c["by"]) for c in self.at_hq(member)["changes"]])
+        self.assertIn("退卡销户", self.in_chinese("account", "show", member["account"]))
+        self.assertEqual(self.call("GET", f"/v1/proposals/{proposal['id']}")[1]["account_card"][-4:],
+                         member["card_no"][-4:])
         self.assertIn("/close'", str(self.call("GET", f"/v1/log?account={member['account']}")[1]))
         listed = self.call("GET", f"/v1/transactions?account={member['account']}")[1]["items"]
         self.assertEqual(sum(x["order_no"].startswith("closing-") for x in listed), 3)
@@ -200,6 +206,7 @@ class Closing(RenewalCase):
         proposal = self.propose(member, 368000)
         self.order(member, "sales", amount=100, pin=PIN)
         self.assertEqual((self.approve(proposal), self.at_hq(member)["status"]), ({"why": "amount_differs"}, "active"))
+        self.assertRegex(self.in_chinese("proposal", "show", proposal["id"]), "状态 +未能执行")
 
     def test_an_account_that_it_was_merged_into_meanwhile_is_not_closed(self):
         gone, stays = self.card(3000), self.card()
