@@ -139,11 +139,11 @@ static void enqueue(Trib__V1__MembershipFact *m, int32_t day)
 
 	if (m->days_before_merge == 0)
 		m->begins = day;
-	else if (m->days_before_merge < days_sold(m))
+	else
 		m->days_paused = (int32_t)most((int64_t)day - m->begins - m->days_before_merge, 0);
 	m->has_days_paused = m->days_paused != 0;
 	days = days_kept(m);
-	if (days > m->days_before_merge || days == days_sold(m))
+	if (days > m->days_before_merge)
 		days += m->days_paused;
 	m->ends = (int32_t)least(m->begins + days - 1, MEMBERSHIP_LAST_DAY);
 }
@@ -158,8 +158,17 @@ void memberships_queue(Trib__V1__MembershipFacts *f)
 			f->sold[k] = f->sold[k - 1];
 		f->sold[k] = m;
 	}
-	for (size_t i = 0; i < f->n_sold; i++)
-		enqueue(f->sold[i], first_free_day(f, i));
+	for (size_t i = 0; i < f->n_sold; i++) {
+		if (!f->sold[i]->is_over)
+			enqueue(f->sold[i], first_free_day(f, i));
+	}
+}
+
+/* Whether a merge on `day` finds no day left to move. A refund of that day may have come before it. */
+static bool has_ended_by(const Trib__V1__MembershipFact *m, int32_t day)
+{
+	return membership_days_used(m, day - 1) == days_sold(m) ||
+	       (m->has_days_used && m->ended_on <= day && m->ends <= day);
 }
 
 void memberships_prepare_merge(Trib__V1__MembershipFacts *f, int32_t day)
@@ -167,15 +176,16 @@ void memberships_prepare_merge(Trib__V1__MembershipFacts *f, int32_t day)
 	memberships_queue(f);
 	for (size_t i = 0; i < f->n_sold; i++) {
 		Trib__V1__MembershipFact *m = f->sold[i];
-		int64_t used;
 
-		if (m->sold_on >= day || !membership_has_days(m))
+		if (m->sold_on >= day || m->is_over || (!membership_has_days(m) && m->begins < day))
 			continue;
-		used = membership_days_used(m, day - 1);
-		if (m->has_days_used && m->ended_on == day) /* its refund may have come first */
-			used = most(used, least(m->days_used, membership_days_used(m, day)));
+		if (membership_has_days(m) && has_ended_by(m, day)) {
+			m->has_is_over = m->is_over = 1;
+			continue;
+		}
 		/* After a restore, an earlier merge may be booked later. */
-		m->days_before_merge = (int32_t)most(m->days_before_merge, used);
+		m->days_before_merge =
+			(int32_t)most(m->days_before_merge, membership_days_used(m, day - 1));
 		m->has_days_before_merge = m->has_follows = 1;
 		m->follows = (int32_t)most(m->follows, day - 1);
 	}
@@ -320,8 +330,7 @@ static bool is_mistake(const Trib__V1__MembershipFact *m, const Trib__V1__Member
 /* Whether m was over before a merge, while the earlier sale `last` ran longer. */
 static bool is_outlasted(const Trib__V1__MembershipFact *m, const Trib__V1__MembershipFact *last)
 {
-	return last != NULL && m->has_days_before_merge && m->ends < m->follows &&
-	       m->ends < last->ends;
+	return last != NULL && m->is_over && m->ends < last->ends;
 }
 
 const Trib__V1__MembershipFact *memberships_last(const Trib__V1__MembershipFacts *f,

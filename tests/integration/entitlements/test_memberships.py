@@ -739,6 +739,24 @@ class LateMerges(MembershipsCase):
 
 
 @pytest.mark.slow(seconds=8)
+class RefundAndMerge(MembershipsCase):
+    def test_a_period_that_was_paused_before_keeps_the_day_of_its_refund(self):
+        first, second, third = (self.new_card() for _ in range(3))
+        self.buy(self.a, first)
+        year = self.buy(self.b, second, "gold-year")
+        self.turn_to("2027-03-20")
+        self.change(self.a, "merge", card_no=second, into_card_no=first)
+        self.turn_to("2027-04-19")  # the year has run for 10 days before its pause, and for 10 since
+
+        refund = self.refund(self.b, year)
+        self.wait_for(self.b)
+        self.change(self.a, "merge", card_no=first, into_card_no=third)
+
+        self.assertEqual(refund["amount"], 113443)
+        self.assertEqual(self.agreed(third, self.a, tier="gold")["paid_until"], {"gold": "2027-04-19"})
+
+
+@pytest.mark.slow(seconds=8)
 class UsedDays(MembershipsCase):
     def test_only_a_manager_pays_back_days_that_are_over(self):
         here, elsewhere, card = self.cashier(self.a), self.cashier(self.b), self.new_card()

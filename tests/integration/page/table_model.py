@@ -121,6 +121,7 @@ class Period:
     last_day: datetime.date = None
     merged_on: datetime.date = datetime.date.min  # the last merge of its account
     days_before_merge: tuple = ()  # the dates that had begun by then
+    is_over: bool = False  # it had ended by a merge
     resumes_on: datetime.date = None  # the first of its other days
 
     def dates(self):
@@ -245,9 +246,11 @@ class Member:
         """Give each period its days, by replaying the merges. Returns those that have any."""
         self.periods.sort(key=lambda p: (p.sold_on, p.position))
         for p in self.periods:
-            p.merged_on, p.days_before_merge = datetime.date.min, ()
+            p.merged_on, p.days_before_merge, p.is_over = datetime.date.min, (), False
         for day, periods in self.merges:
             for p in enqueue([p for p in self.periods if p in periods]):
+                is_refunded = p.days_kept is not None and max(p.ended_on, p.last_day) <= day
+                p.is_over |= p.sold_on < day and (is_refunded or p.days_begun(day - DAY) == p.days)
                 begun = max(p.days_begun(day - DAY), p.sold_on < p.ended_on == day and p.days_kept or 0)
                 p.days_before_merge, p.merged_on = tuple(date for date in p.dates()[:begun] if date <= day), day
         return enqueue(self.periods)
@@ -278,7 +281,7 @@ class Member:
         for p in self.periods:
             is_mistake = last and last.days_kept is None and p.days_kept is not None and (
                 p.sold_on == last.sold_on or p.days_kept == 0 and p.plan != last.plan)
-            is_outlasted = last and p.days_before_merge and p.last_day < min(p.merged_on - DAY, last.last_day)
+            is_outlasted = last and p.is_over and p.last_day < last.last_day
             if p.tier == tier and p.sale and not p.is_cancelled and not is_mistake and not is_outlasted:
                 last = p
         return last.plan if last and last.days_kept is None else None
