@@ -718,6 +718,8 @@ class LateMerges(MembershipsCase):
         self.turn_to("2027-05-09")  # 60 days of `first` and `short`
         self.change(self.a, "merge", card_no=stays, into_card_no=third)
         merged_again = self.agreed(third, self.a, tier="gold")
+        wait_until(lambda: not self.chain.sql("TABLE trib.card_due"))
+        self.new_card()  # only a store's entry wakes the tier review at once
         self.chain.wait_at_rest()  # the store also has the facts of the merged accounts
         with self.chain.offline(self.a):
             refunds = [self.refund(self.a, first)["amount"]]
