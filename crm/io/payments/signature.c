@@ -8,6 +8,7 @@
 #include "common/io/xalloc.h"
 
 #define BASE64 sodium_base64_VARIANT_ORIGINAL
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 #define DECODED_BYTES 8192
 #define NONCE_BYTES 12
 #define TAG_BYTES 16
@@ -28,33 +29,56 @@ static size_t decode(const char *base64, uint8_t ret[DECODED_BYTES])
 		       0;
 }
 
-gnutls_privkey_t signature_read_private_key(const char *pem)
+/* Decode the first PEM block, whatever its label, or else the whole text. Returns as decode(). */
+static size_t decode_key(const char *text, uint8_t ret[DECODED_BYTES])
 {
-	gnutls_datum_t text = datum(pem, strlen(pem));
+	const char *begin = strstr(text, "-----BEGIN");
+	size_t len;
+
+	if (begin != NULL) {
+		text = begin + strlen("-----BEGIN");
+		text += strcspn(text, "-");
+		text += strspn(text, "-");
+	} else if (strncmp(text, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0) {
+		text += strlen(BYTE_ORDER_MARK);
+	}
+	return sodium_base642bin(ret, DECODED_BYTES, text, strcspn(text, "-"), " \t\r\n", &len,
+				 NULL, BASE64) == 0 ?
+		       len :
+		       0;
+}
+
+gnutls_privkey_t signature_read_private_key(const char *text)
+{
+	uint8_t bytes[DECODED_BYTES];
+	gnutls_datum_t der = datum(bytes, decode_key(text, bytes));
 	gnutls_privkey_t key;
 	unsigned bits = 0;
+	bool is_read;
 
 	if (gnutls_privkey_init(&key) < 0)
 		abort();
-	if (gnutls_privkey_import_x509_raw(key, &text, GNUTLS_X509_FMT_PEM, NULL, 0) == 0 &&
-	    gnutls_privkey_get_pk_algorithm(key, &bits) == GNUTLS_PK_RSA && bits >= 2048)
+	is_read = der.size > 0 &&
+		  gnutls_privkey_import_x509_raw(key, &der, GNUTLS_X509_FMT_DER, NULL, 0) == 0;
+	sodium_memzero(bytes, sizeof(bytes));
+	if (is_read && gnutls_privkey_get_pk_algorithm(key, &bits) == GNUTLS_PK_RSA && bits >= 2048)
 		return key;
 	gnutls_privkey_deinit(key);
 	return NULL;
 }
 
-gnutls_pubkey_t signature_read_public_key(const char *pem)
+gnutls_pubkey_t signature_read_public_key(const char *text)
 {
-	gnutls_datum_t text = datum(pem, strlen(pem));
+	uint8_t bytes[DECODED_BYTES];
+	gnutls_datum_t der = datum(bytes, decode_key(text, bytes));
 	gnutls_pubkey_t key;
-	int r;
 
 	if (gnutls_pubkey_init(&key) < 0)
 		abort();
-	r = strstr(pem, "BEGIN CERTIFICATE") != NULL ?
-		    gnutls_pubkey_import_x509_raw(key, &text, GNUTLS_X509_FMT_PEM, 0) :
-		    gnutls_pubkey_import(key, &text, GNUTLS_X509_FMT_PEM);
-	if (r == 0 && gnutls_pubkey_get_pk_algorithm(key, NULL) == GNUTLS_PK_RSA)
+	if (der.size > 0 &&
+	    (gnutls_pubkey_import(key, &der, GNUTLS_X509_FMT_DER) == 0 ||
+	     gnutls_pubkey_import_x509_raw(key, &der, GNUTLS_X509_FMT_DER, 0) == 0) &&
+	    gnutls_pubkey_get_pk_algorithm(key, NULL) == GNUTLS_PK_RSA)
 		return key;
 	gnutls_pubkey_deinit(key);
 	return NULL;
@@ -83,6 +107,15 @@ bool signature_is_valid(gnutls_pubkey_t key, const char *bytes, size_t len, cons
 
 	return signature.size > 0 &&
 	       gnutls_pubkey_verify_data2(key, GNUTLS_SIGN_RSA_SHA256, 0, &data, &signature) >= 0;
+}
+
+bool signature_is_pair(gnutls_privkey_t private_key, gnutls_pubkey_t public_key)
+{
+	char *signature = signature_create(private_key, "pair");
+	bool is_pair = signature_is_valid(public_key, "pair", strlen("pair"), signature);
+
+	free(signature);
+	return is_pair;
 }
 
 char *signature_decrypt(const char key[SIGNATURE_AES_KEY_BYTES], const char *nonce,
