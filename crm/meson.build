@@ -83,6 +83,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/payments/payment_worker.c',
   'io/payments/renewal_monitor.c',
   'io/payments/renewal_worker.c',
+  'io/saved_settings.c',
   'io/statistics/follower.c',
   'main.c',
   'run.c',

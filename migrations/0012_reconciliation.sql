@@ -61,6 +61,8 @@ CREATE TABLE trib.merchant (
 	entity text,                   -- whose stores use it; null: all do
 	top_ups text,                  -- the order numbers of top-ups, with * and ?
 	last_day date,                 -- after which no bill is expected
+	-- The legal entities whose stores take store payments with it. Unlike `entity`, this changes only by approval.
+	collects_for text[] NOT NULL DEFAULT '{}',
 	UNIQUE (channel, merchant)
 );
 

@@ -9,6 +9,7 @@
 
 #include "common/io/config/config_value.h"
 #include "common/io/nearest.h"
+#include "common/io/xalloc.h"
 
 #define FILE_MAX_BYTES (1024 * 1024)
 
@@ -329,6 +330,41 @@ static size_t declared(const struct config *c, const char *section, const char *
 
 	assert(i < c->n_keys);
 	return i;
+}
+
+struct config *config_copy(const struct config *c)
+{
+	struct config *copy = xmalloc(sizeof(*copy));
+
+	*copy = *c;
+	copy->name = xstrdup(c->name);
+	copy->entries = xcalloc(c->n_keys, sizeof(*c->entries));
+	for (size_t i = 0; i < c->n_keys; i++) {
+		copy->entries[i] = c->entries[i];
+		copy->entries[i].text = xstrdup_or_null(c->entries[i].text);
+	}
+	return copy;
+}
+
+int config_set(struct config *c, const char *section, const char *key, const char *value, char *err)
+{
+	struct parse p = { .config = c, .name = c->name, .err = err };
+	size_t i = declared(c, section, key);
+
+	if (value == NULL)
+		value = c->keys[i].fallback;
+	if (value != NULL) {
+		store_value(&p, i, value);
+		return p.failed ? ERR_INVALID : 0;
+	}
+	free(c->entries[i].text);
+	c->entries[i] = (struct config_entry){ 0 };
+	return 0;
+}
+
+const char *config_text(const struct config *c, const char *section, const char *key)
+{
+	return c->entries[declared(c, section, key)].text;
 }
 
 int config_refuse(const struct config *c, const char *section, const char *key, char *err,

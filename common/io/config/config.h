@@ -57,6 +57,16 @@ int MUST_CHECK config_parse(const char *name, const char *text, size_t len,
 
 void config_destroy(struct config *c);
 
+/* Return a copy, which config_set() may change. Aborts when out of memory. */
+struct config *config_copy(const struct config *c);
+
+/* Give a declared key a value, as a line of the file would; NULL gives it its fallback. ERR_INVALID. */
+int MUST_CHECK config_set(struct config *c, const char *section, const char *key, const char *value,
+			  char *err);
+
+/* The value of a declared key of any type as text, or NULL. */
+const char *config_text(const struct config *c, const char *section, const char *key);
+
 /* Whether the key has a value, from the file or as its fallback. */
 bool config_has(const struct config *c, const char *section, const char *key);
 

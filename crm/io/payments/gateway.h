@@ -13,12 +13,15 @@
 #define WECHAT_V2_KEY_BYTES 32
 #define WECHAT_TEMPLATE_BYTES 29
 
-/* The chain's account with a gateway. The texts are borrowed from the configuration. */
+/* A merchant's account with a gateway. The texts are borrowed from the settings. */
 struct gateway {
 	const char *name; /* also the tender: "wechat" or "alipay" */
 	const struct gateway_protocol *protocol;
 	const char *url; /* scheme, host and port, without a path */
 	const char *merchant, *app_id;
+	const char *
+		partner; /* of a sub-merchant: the merchant whose keys and app it uses; else NULL */
+	const char *auth_token; /* of a sub-merchant at Alipay: its app_auth_token; else NULL */
 	const char *serial, *key_id; /* WeChat Pay: the names of our key and of theirs */
 	gnutls_privkey_t own_key;
 	gnutls_pubkey_t their_key;

@@ -10,28 +10,44 @@
 #include "crm/io/clock.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/payments/callbacks.h"
+#include "crm/io/saved_settings.h"
 
 #define PEM_BYTES 8192
 
-static struct account {
+struct account {
+	struct gateway gateway; /* first, so that a gateway's address is its account's */
 	const char *prefix; /* of its configuration's keys and of its files */
-	struct gateway gateway;
+	const json_t *
+		saved; /* borrowed: its form's values. NULL: the configuration and the key files have them. */
+	const struct gateway *partner; /* of a sub-merchant: owns the keys */
 	bool has_keys;
-} accounts[] = {
+	struct account *next;
+};
+
+static const struct account kinds[] = {
 	{ .prefix = "wechat_pay",
 	  .gateway = { .name = "wechat", .protocol = &wechat_pay_protocol } },
 	{ .prefix = "alipay", .gateway = { .name = "alipay", .protocol = &alipay_protocol } },
 };
-#define N_ACCOUNTS (sizeof(accounts) / sizeof(accounts[0]))
+#define N_KINDS (sizeof(kinds) / sizeof(kinds[0]))
 
+static struct account *accounts; /* owned: all that were ever in use */
 static char why[KEYS_WHY_BYTES];
+
+static const char *saved_value(const struct account *a, const char *name)
+{
+	char key[64];
+
+	snprintf(key, sizeof(key), "%s_%s", a->prefix, name);
+	return json_string_value(json_object_get(a->saved, key));
+}
 
 static const char *setting(const struct config *c, const struct account *a, const char *name)
 {
 	char key[64];
 
 	snprintf(key, sizeof(key), "%s_%s", a->prefix, name);
-	return config_string(c, "crm", key);
+	return a->saved != NULL ? saved_value(a, name) : config_string(c, "crm", key);
 }
 
 static bool is_wechat(const struct account *a)
@@ -47,7 +63,7 @@ int gateway_client_check(const struct config *c, char *err)
 		return config_refuse(
 			c, "crm", "wechat_pay_templates", err,
 			"must be plans with their templates' ids, such as gold-month=12535, gold-year=12536");
-	for (const struct account *a = accounts; a < accounts + N_ACCOUNTS; a++) {
+	for (const struct account *a = kinds; a < kinds + N_KINDS; a++) {
 		const char *key = is_wechat(a) ? "wechat_pay_merchant" : "alipay_merchant",
 			   *url = setting(c, a, "url");
 
@@ -75,12 +91,18 @@ bool gateway_client_is_on(const struct crmd *d)
 		config_has(d->config, "crm", "alipay_merchant"));
 }
 
-/* Read a file. `why` then has the text for the case that its content is not `what`. */
-static bool read_file(const struct crmd *d, const struct account *a, const char *ending,
-		      const char *what, char ret[PEM_BYTES])
+/* Read a key from its field or file. `why` then has the text for the case that its content is not `what`. */
+static bool read_key(const struct crmd *d, const struct account *a, const char *field,
+		     const char *ending, const char *what, char ret[PEM_BYTES])
 {
+	const char *saved = saved_value(a, field);
 	char path[4200];
 
+	if (a->saved != NULL) {
+		snprintf(why, sizeof(why), "the console's settings of %s lack %s", a->prefix, what);
+		snprintf(ret, PEM_BYTES, "%s", saved != NULL ? saved : "");
+		return saved != NULL;
+	}
 	snprintf(path, sizeof(path), "%s/%s%s", d->data_dir, a->prefix, ending);
 	if (key_file_read(path, ret, PEM_BYTES, why) < 0)
 		return false;
@@ -93,16 +115,16 @@ static bool read_keys(const struct crmd *d, struct account *a, char text[PEM_BYT
 	struct gateway *g = &a->gateway;
 
 	if (g->own_key == NULL &&
-	    read_file(d, a, ".key", "a private RSA key of 2048 bits in PEM", text))
+	    read_key(d, a, "private_key", ".key", "a private RSA key of 2048 bits in PEM", text))
 		g->own_key = signature_read_private_key(text);
 	if (g->own_key == NULL)
 		return false;
 	if (g->their_key == NULL &&
-	    read_file(d, a, ".pub", "the gateway's public key in PEM", text))
+	    read_key(d, a, "public_key", ".pub", "the gateway's public key in PEM", text))
 		g->their_key = signature_read_public_key(text);
 	if (g->their_key == NULL || !is_wechat(a))
 		return g->their_key != NULL;
-	if (!read_file(d, a, "_v3.key", "the 32 characters of the APIv3 key", text) ||
+	if (!read_key(d, a, "v3_key", "_v3.key", "the 32 characters of the APIv3 key", text) ||
 	    strcspn(text, " \r\n") != SIGNATURE_AES_KEY_BYTES)
 		return false;
 	memcpy(g->api_key, text, SIGNATURE_AES_KEY_BYTES);
@@ -118,25 +140,39 @@ static bool read_v2_key(const struct crmd *d, struct account *a)
 
 	if (!is_wechat(a) || a->gateway.v2_key[0] != '\0')
 		return true;
-	if (read_file(d, a, "_v2.key", "the 32 characters of the APIv2 key", text) &&
+	if (read_key(d, a, "v2_key", "_v2.key", "the 32 characters of the APIv2 key", text) &&
 	    strcspn(text, " \r\n") == WECHAT_V2_KEY_BYTES)
 		memcpy(a->gateway.v2_key, text, WECHAT_V2_KEY_BYTES);
 	sodium_memzero(text, sizeof(text));
 	return a->gateway.v2_key[0] != '\0';
 }
 
+static bool open_sub_merchant(struct account *a)
+{
+	if (a->partner == NULL)
+		return false;
+	a->gateway = *a->partner;
+	a->gateway.partner = a->partner->merchant;
+	a->gateway.merchant = saved_value(a, "merchant");
+	a->gateway.auth_token = saved_value(a, "auth_token");
+	a->has_keys = true;
+	return true;
+}
+
 static bool open_account(const struct crmd *d, struct account *a)
 {
 	char text[PEM_BYTES];
 
+	if (is_wechat(a))
+		a->gateway.templates = config_string(d->config, "crm", "wechat_pay_templates");
 	if (a->has_keys)
 		return true;
+	if (saved_value(a, "partner") != NULL)
+		return open_sub_merchant(a);
 	a->gateway.url = setting(d->config, a, "url");
 	a->gateway.merchant = setting(d->config, a, "merchant");
 	a->gateway.app_id = setting(d->config, a, "app_id");
-	if (is_wechat(a)) {
-		a->gateway.templates = setting(d->config, a, "templates");
-	} else {
+	if (!is_wechat(a)) {
 		a->gateway.product_code = setting(d->config, a, "product_code");
 		a->gateway.sign_scene = setting(d->config, a, "sign_scene");
 	}
@@ -145,21 +181,142 @@ static bool open_account(const struct crmd *d, struct account *a)
 	return a->has_keys;
 }
 
+/* ---- finding a merchant ---- */
+
+/* Return an account that is not open yet, with the saved values of a merchant; that of the chain for NULL. Its prefix
+ * is NULL if there is no such merchant. */
+static struct account describe(const struct crmd *d, const char *name, const char *merchant)
+{
+	struct account a = kinds[strcmp(name, kinds[0].gateway.name) != 0];
+	char record[SETTINGS_NAME_BYTES];
+	const char *own;
+
+	if (strcmp(name, a.gateway.name) != 0)
+		return (struct account){ 0 };
+	a.saved = saved_settings_values(a.prefix);
+	own = setting(d->config, &a, "merchant");
+	if (merchant == NULL || (own != NULL && strcmp(merchant, own) == 0))
+		return a;
+	snprintf(record, sizeof(record), "%s-%s", a.prefix, merchant);
+	if (saved_settings_values(record) == NULL)
+		(void)saved_settings_load(d->data_dir);
+	a.saved = saved_settings_values(record);
+	return a.saved != NULL ? a : (struct account){ 0 };
+}
+
+/* NULL if it is no sub-merchant, or if its partner has no keys of its own. */
+static const struct gateway *partner_of(const struct crmd *d, const struct account *a)
+{
+	const char *number = saved_value(a, "partner");
+	struct account partner = describe(d, a->gateway.name, number);
+
+	if (number == NULL || partner.prefix == NULL || saved_value(&partner, "partner") != NULL)
+		return NULL;
+	return gateway_client_of(d, a->gateway.name, number);
+}
+
+static struct account *find_account(const struct crmd *d, const char *name, const char *merchant)
+{
+	struct account wanted = describe(d, name, merchant);
+
+	if (wanted.prefix == NULL)
+		return NULL;
+	wanted.partner = partner_of(d, &wanted);
+	for (struct account *a = accounts; a != NULL; a = a->next) {
+		if (a->prefix == wanted.prefix && a->saved == wanted.saved &&
+		    a->partner == wanted.partner)
+			return a;
+	}
+	wanted.next = accounts;
+	accounts = xmalloc(sizeof(*accounts));
+	*accounts = wanted;
+	return accounts;
+}
+
+const struct gateway *gateway_client_of(const struct crmd *d, const char *name,
+					const char *merchant)
+{
+	struct account *a = find_account(d, name, merchant);
+
+	if (a == NULL || !open_account(d, a))
+		return NULL;
+	(void)read_v2_key(d, a);
+	return &a->gateway;
+}
+
 const struct gateway *gateway_client_find(const struct crmd *d, const char *name)
 {
-	for (struct account *a = accounts; a < accounts + N_ACCOUNTS; a++) {
-		if (strcmp(a->gateway.name, name) == 0 && till_client_is_configured(d) &&
-		    open_account(d, a)) {
-			(void)read_v2_key(d, a);
-			return &a->gateway;
-		}
+	return till_client_is_configured(d) ? gateway_client_of(d, name, NULL) : NULL;
+}
+
+/* Return a gateway's merchant with the lowest number above `after`. */
+static const struct gateway *next_of(const struct crmd *d, const struct account *kind,
+				     const char *after)
+{
+	const struct gateway *best = gateway_client_of(d, kind->gateway.name, NULL), *g;
+	size_t len = strlen(kind->prefix);
+	const char *name;
+	json_t *record;
+
+	if (best != NULL && strcmp(best->merchant, after) <= 0)
+		best = NULL;
+	json_object_foreach(saved_settings_all(), name, record)
+	{
+		if (strncmp(name, kind->prefix, len) != 0 || name[len] != '-' ||
+		    strcmp(name + len + 1, after) <= 0 ||
+		    (best != NULL && strcmp(name + len + 1, best->merchant) >= 0))
+			continue;
+		g = gateway_client_of(d, kind->gateway.name, name + len + 1);
+		if (g != NULL)
+			best = g;
 	}
-	return NULL;
+	return best;
+}
+
+const struct gateway *gateway_client_next(const struct crmd *d, const struct gateway *after)
+{
+	const struct gateway *g;
+
+	if (after == NULL)
+		(void)saved_settings_load(d->data_dir);
+	else if (after->protocol == kinds[1].gateway.protocol)
+		return next_of(d, &kinds[1], after->merchant);
+	g = next_of(d, &kinds[0], after != NULL ? after->merchant : "");
+	return g != NULL ? g : next_of(d, &kinds[1], "");
+}
+
+struct gateway *gateway_client_create(const struct crmd *d, const char *name, const json_t *values)
+{
+	struct account *a = xmalloc(sizeof(*a));
+
+	*a = describe(d, name, NULL);
+	a->saved = values;
+	a->partner = partner_of(d, a);
+	if (!open_account(d, a)) {
+		gateway_client_destroy(&a->gateway);
+		return NULL;
+	}
+	(void)read_v2_key(d, a);
+	return &a->gateway;
+}
+
+void gateway_client_destroy(struct gateway *g)
+{
+	if (g == NULL)
+		return;
+	if (g->partner == NULL) {
+		gnutls_privkey_deinit(g->own_key);
+		gnutls_pubkey_deinit(g->their_key);
+	}
+	sodium_memzero(g, sizeof(*g));
+	free(g);
 }
 
 const char *gateway_client_trouble(const struct crmd *d)
 {
-	for (struct account *a = accounts; a < accounts + N_ACCOUNTS; a++) {
+	for (const struct account *kind = kinds; kind < kinds + N_KINDS; kind++) {
+		struct account *a = find_account(d, kind->gateway.name, NULL);
+
 		if (!open_account(d, a) && a->gateway.merchant != NULL)
 			return why;
 		if (a->has_keys && a->gateway.templates != NULL && !read_v2_key(d, a))
@@ -167,6 +324,8 @@ const char *gateway_client_trouble(const struct crmd *d)
 	}
 	return NULL;
 }
+
+/* ---- calls ---- */
 
 enum gateway_offer gateway_client_offers(const struct crmd *d, const char *name, const char *plan,
 					 int64_t price)

@@ -1,4 +1,4 @@
-/* The gateways that the configuration names: their keys, and the calls to them. */
+/* The merchants that the settings name: their keys, and the calls to them. */
 #ifndef TRIB_CRM_GATEWAY_CLIENT_H
 #define TRIB_CRM_GATEWAY_CLIENT_H
 
@@ -11,9 +11,22 @@ int MUST_CHECK gateway_client_check(const struct config *c, char *err);
 /* Whether ONLINE and a gateway are configured. */
 bool gateway_client_is_on(const struct crmd *d);
 
-/* Return the gateway "wechat" or "alipay"; NULL if it or ONLINE is not configured, or its keys cannot be read.
- * Keys that were read stay until the process ends. */
+/* Return the chain's merchant at "wechat" or "alipay", for the member's page; NULL if it or ONLINE is not configured,
+ * or its keys cannot be read. A gateway stays valid until the process ends, and new settings make a new one. */
 const struct gateway *gateway_client_find(const struct crmd *d, const char *name);
+
+/* Return any merchant that has keys, also one that no longer collects; else NULL. A `merchant` of NULL is the chain's
+ * present one. This needs no ONLINE. */
+const struct gateway *gateway_client_of(const struct crmd *d, const char *name,
+					const char *merchant);
+
+/* Return the first merchant that has keys if `after` is NULL, or else the next one; NULL after the last. */
+const struct gateway *gateway_client_next(const struct crmd *d, const struct gateway *after);
+
+/* Make a gateway of a form's values, which need not be saved, and which it borrows. NULL: a key is missing or
+ * malformed. */
+struct gateway *gateway_client_create(const struct crmd *d, const char *name, const json_t *values);
+void gateway_client_destroy(struct gateway *g);
 
 /* Why the keys of a configured gateway cannot be read, in English; or NULL. Valid until the next call here. */
 const char *gateway_client_trouble(const struct crmd *d);

@@ -1,0 +1,37 @@
+-- Which merchant gets a store's takings.
+
+-- Returns the number of the merchant with which a store takes payments of 'wechat' or 'alipay', or null. A store never
+-- falls back to a merchant that does not name its legal entity, because that would be another company's bank account.
+CREATE OR REPLACE FUNCTION trib.store_merchant(store integer, channel text) RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT min(m.merchant)
+	FROM trib.store s
+	JOIN trib.merchant m ON s.entity = ANY (m.collects_for)
+	WHERE s.store = $1 AND m.channel = $2
+$$;
+
+-- Returns the same to a login that sees the whole chain (B12).
+CREATE OR REPLACE FUNCTION book.store_merchant(store integer, channel text) RETURNS text
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	SELECT trib.store_merchant($1, $2) WHERE trib.sees_chain()
+$$;
+
+-- Makes a merchant the one of exactly these legal entities, and takes them from the channel's other merchants. Adds the
+-- merchant if it is new. The bills of a merchant that serves one entity, and not the member's page, are matched with
+-- that entity's payments.
+CREATE OR REPLACE FUNCTION trib.set_collecting(its_channel text, its_merchant text, entities text[], is_online boolean)
+RETURNS void LANGUAGE sql AS $$
+	UPDATE trib.merchant
+	SET collects_for = ARRAY(SELECT e FROM unnest(collects_for) e WHERE e <> ALL (entities))
+	WHERE channel = its_channel AND collects_for && entities;
+
+	INSERT INTO trib.merchant AS m (channel, merchant, tenders, entity, collects_for)
+	VALUES (
+		its_channel, its_merchant, ARRAY[its_channel],
+		CASE WHEN cardinality(entities) = 1 AND NOT is_online THEN entities[1] END, entities
+	)
+	ON CONFLICT (channel, merchant) DO UPDATE
+	SET collects_for = entities,
+		entity = CASE WHEN m.entity = ALL (entities) THEN m.entity END,
+		tenders = CASE WHEN its_channel = ANY (m.tenders) THEN m.tenders ELSE m.tenders || its_channel END,
+		last_day = CASE WHEN entities = '{}' THEN m.last_day END;
+$$;
