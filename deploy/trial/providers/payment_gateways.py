@@ -7,7 +7,7 @@ orders. /bills/wechat/DAY and /bills/alipay/DAY are the bills. `faults` makes th
     merchant  WeChat Pay names another merchant     process  WeChat Pay accepts a refund, but does not finish it
     refuse    a refund fails for lack of money
 
-gateway_agreements.py has the agreements and their charges.
+gateway_agreements.py has the agreements and their charges, and gateway_codes.py the payment codes.
 """
 
 import base64
@@ -32,6 +32,7 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 import bill_files
 from gateway_agreements import ALIPAY_CALLS, WECHAT_CALLS, Agreements, Lost, Refusal
+from gateway_codes import PaymentCodes, alipay_merchant
 from gateway_formats import ALIPAY_APP, CHINA, MERCHANTS, RSA2, XML, alipay_callback, fen, joined, read_xml, sign_rsa
 from message_providers import KEY_ID, Server
 from ports import free_port
@@ -72,7 +73,7 @@ class _Http(http.server.BaseHTTPRequestHandler):
     do_GET = do_POST
 
 
-class Gateways(Agreements):
+class Gateways(PaymentCodes, Agreements):
     """Both gateways. They run from start() to stop()."""
 
     def __init__(self, identity=None):
@@ -214,13 +215,15 @@ class Gateways(Agreements):
 
     def _wechat(self, method, target, headers, body):
         given = dict(re.findall(r'(\w+)="([^"]*)"', headers.get("Authorization", "")))
-        if (given.get("mchid"), given.get("serial_no")) != (MERCHANTS["wechat"], SERIAL) or not self.is_signed(
+        if not given.get("mchid", "").startswith("19") or given.get("serial_no") != SERIAL or not self.is_signed(
                 f"{method}\n{target}\n{given['timestamp']}\n{given['nonce_str']}\n{body}\n", given["signature"]):
             return 401, {}, '{"code": "SIGN_ERROR"}'
         path, sent = target.partition("?")[0], json.loads(body or "{}")
-        number = sent.get("out_trade_no") or path.split("/")[5]
+        number = sent.get("out_trade_no") or path.replace("/partner/", "/").split("/")[5]
+        sent.update(urllib.parse.parse_qsl(target.partition("?")[2]))
         with self._lock:
-            status, answer = self._wechat_call(path, number, sent)
+            status, answer = self._wechat_code_call(given["mchid"], path, number, sent) or \
+                self._wechat_call(path, number, sent)
         text = json.dumps(answer) if answer else ""
         return status, self._wechat_headers(text, self._key_for(number), self.now()), text
 
@@ -248,7 +251,7 @@ class Gateways(Agreements):
                 **({"refund_fee": bill_files.yuan(self.refunded(order))} if call == "refund" else {})}
 
     def _alipay(self, fields):
-        if fields.get("app_id") != ALIPAY_APP or not self.is_signed(joined(fields, "sign"), fields["sign"]):
+        if not alipay_merchant(fields) or not self.is_signed(joined(fields, "sign"), fields["sign"]):
             return 200, {}, '{"error_response": {"code": "40002", "sub_code": "isv.invalid-signature"}}'
         call, sent = fields["method"].removeprefix("alipay."), json.loads(fields["biz_content"])
         number = sent.get("out_trade_no") or sent.get("external_agreement_no") or self._codes.get(sent["agreement_no"])
@@ -262,9 +265,10 @@ class Gateways(Agreements):
                     return self._cashier(number, fields["return_url"])
                 if call == "user.agreement.page.sign":
                     return self._alipay_signing(fields, sent)
-                if call in ALIPAY_CALLS:
+                answer = self._alipay_code_call(alipay_merchant(fields), call, sent)
+                if answer is None and call in ALIPAY_CALLS:
                     answer = self._losing(name, self._alipay_agreement_call, name, fields, sent)
-                else:
+                elif answer is None:
                     answer = self._losing(name, self._alipay_call, name, sent)
         except Refusal as refusal:
             answer = {"code": "10003"} if str(refusal) == "10003" else {"code": "40004", "sub_code": str(refusal)}
@@ -358,7 +362,7 @@ class Gateways(Agreements):
                         for gateway, merchant in MERCHANTS.items() for day in self.bill_days(gateway))
         orders = "".join(f"<li>{o['number']} {o['gateway']} ¥{bill_files.yuan(o['amount'])} {o['state']}, 已退 refunded "
                          f"¥{bill_files.yuan(self.refunded(o))}" for o in list(self.orders.values())[:-201:-1])
-        return self._page(f"<ul>{bills}</ul><ul>{self._list_agreements()}</ul><ul>{orders}</ul>")
+        return self._page(f"{self._list_codes()}<ul>{bills}</ul><ul>{self._list_agreements()}</ul><ul>{orders}</ul>")
 
     def serve(self, method, target, headers, body):
         """Returns (status, headers, body)."""
@@ -378,6 +382,6 @@ class Gateways(Agreements):
             return self._overview()
         if method == "GET":
             return self._cashier(rest[0], fields.get("redirect_url", "/"))
-        if self.pay(rest[0]):
+        if self.pay(rest[0]) and not self._is_scanned(rest[0]):
             self.call_back(rest[0])
         return 303, {"Location": fields["redirect_url"]}, ""
