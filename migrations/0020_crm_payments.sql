@@ -1,17 +1,23 @@
--- Online payments, and automatic renewals. schema/crm/85_payments.sql has the states and functions of payments.
+-- Online payments, store payments and automatic renewals. schema/crm/85_payments.sql and 86_store_payments.sql have the
+-- states and functions of payments.
 
 CREATE TABLE crm.payment (
-	number text PRIMARY KEY,       -- "OL…": the order's number at the gateway and at ONLINE
-	account uuid NOT NULL,
+	number text PRIMARY KEY,       -- "OL…": the order's number at the gateway and at ONLINE; "SP…" in a store
+	account uuid CHECK ((account IS NULL) = (node IS NOT NULL)),
 	gateway text NOT NULL,
 	amount bigint NOT NULL CHECK (amount > 0),
 	package text,
 	created_at timestamptz NOT NULL,
 	state text NOT NULL DEFAULT 'created'
-		CHECK (state IN ('created', 'paid', 'credited', 'refunding', 'refunded', 'closed')),
-	step text DEFAULT 'query' CHECK (step IN ('charge', 'query', 'close', 'credit', 'cancel', 'refund', 'pay_out')),
+		CHECK (state IN ('created', 'paid', 'credited', 'refunding', 'refunded', 'failed', 'closed')),
+	step text DEFAULT 'query'
+		CHECK (step IN ('charge', 'query', 'close', 'reverse', 'credit', 'cancel', 'refund', 'pay_out')),
 	peer text GENERATED ALWAYS AS (
-		CASE WHEN step IN ('credit', 'cancel', 'refund') THEN 'online' ELSE gateway END
+		CASE
+			WHEN node IS NOT NULL THEN 'store ' || gateway
+			WHEN step IN ('credit', 'cancel', 'refund') THEN 'online'
+			ELSE gateway
+		END
 	) STORED,
 	due_at timestamptz,
 	failures integer NOT NULL DEFAULT 0, -- in a row
@@ -19,7 +25,7 @@ CREATE TABLE crm.payment (
 	waits_since timestamptz,       -- since when money may have been neither credited nor refunded
 	reason text,                   -- the code of the last failure or refusal
 	transaction text,              -- the gateway's number
-	txn text,                      -- of the top-up
+	txn text,                      -- of the top-up, or of the entry that uses a store payment
 	-- It is derived, so a refund that a restore has lost cannot be paid again.
 	refund_number text GENERATED ALWAYS AS ('RF' || substr(number, 3)) STORED,
 	refunded_by text,              -- the user; null if ONLINE has refused the top-up
@@ -32,13 +38,24 @@ CREATE TABLE crm.payment (
 	subscription text,             -- of a renewal. A payment that is under way outlasts a forgotten member's row.
 	merchant text,                 -- likewise
 	is_unused boolean NOT NULL DEFAULT false, -- the gateway or ONLINE has no order with its number
-	CHECK ((step IS NULL) = (due_at IS NULL) AND (step IS NULL) = (state IN ('credited', 'refunded', 'closed'))),
+
+	-- Only in a store payment
+	node integer,                  -- the store; 0: a merchant check
+	incarnation integer,           -- of the host that has asked for it, or voided it
+	store text,                    -- its code
+	pay_by timestamptz,            -- a query from then on that finds it unpaid makes it fail (SP4)
+	failed_at timestamptz,
+	voided_at timestamptz,
+	void_seq bigint,               -- the refund waits until the host's journal is booked up to here (SP6)
+	CHECK ((step IS NULL) = (due_at IS NULL)),
+	CHECK (node IS NOT NULL OR (step IS NULL) = (state IN ('credited', 'refunded', 'closed'))),
 	CHECK (plan IS NULL OR package IS NULL),
 	CHECK (gateway IN ('wechat', 'alipay') OR gateway = 'stored_value' AND subscription IS NOT NULL)
 );
 CREATE INDEX ON crm.payment (account);
 CREATE INDEX ON crm.payment (created_at, number);
 CREATE INDEX ON crm.payment (transaction);
+CREATE INDEX ON crm.payment (voided_at) WHERE node IS NOT NULL AND state IN ('paid', 'refunding');
 CREATE INDEX ON crm.payment (peer, (subscription IS NULL), due_at) WHERE due_at IS NOT NULL;
 
 -- One row: how much of trib-crm's file payments the database has had (CR25).
