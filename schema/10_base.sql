@@ -196,3 +196,8 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 		ELSE coalesce((SELECT code FROM trib.store s WHERE s.store = node), node::text)
 	END
 $$;
+
+-- Whether a `payment_ref` has the form of a store payment's number: see common/core/till/store_payment.h.
+CREATE OR REPLACE FUNCTION trib.is_store_payment(ref text) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$
+	SELECT coalesce(ref ~ '^SP[0-9]{7}[0-9A-F]{20}$', false)
+$$;

@@ -35,6 +35,10 @@
 	X(DRAFT_CHANGED, "draft_changed", 409)               \
 	X(DRAFT_PAID, "draft_paid", 409)                     \
 	X(TOO_MANY_DRAFTS, "too_many_drafts", 409)           \
+	X(PAYMENT_UNUSED, "payment_unused", 409)             \
+	X(PAYMENT_PENDING, "payment_pending", 409)           \
+	X(PAYMENT_VOIDED, "payment_voided", 409)             \
+	X(PAYMENT_USED, "payment_used", 409)                 \
 	X(TOO_LARGE, "too_large", 413)                       \
 	X(CARD_BLOCKED, "card_blocked", 422)                 \
 	X(IN_OLD_SYSTEM, "in_old_system", 422)               \
@@ -42,6 +46,7 @@
 	X(PIN_NOT_SET, "pin_not_set", 422)                   \
 	X(INSUFFICIENT_BALANCE, "insufficient_balance", 422) \
 	X(INSUFFICIENT_HERE, "insufficient_here", 422)       \
+	X(NO_MERCHANT, "no_merchant", 422)                   \
 	X(NO_PRINTER, "no_printer", 422)                     \
 	X(NO_RULE, "no_rule", 422)                           \
 	X(PAYABLE_CHANGED, "payable_changed", 422)           \
@@ -69,6 +74,7 @@
 	X(CLOCK_UNTRUSTED, "clock_untrusted", 503)           \
 	X(DISK_LOW, "disk_low", 503)                         \
 	X(HQ_UNREACHABLE, "hq_unreachable", 503)             \
+	X(PAYMENTS_UNAVAILABLE, "payments_unavailable", 503) \
 	X(PRINTER_UNAVAILABLE, "printer_unavailable", 503)   \
 	X(JOURNAL_ROLLED_BACK, "journal_rolled_back", 503)   \
 	X(STORE_FENCED, "store_fenced", 503)                 \

@@ -67,6 +67,7 @@ common_core_sources = files(
   'till/sale_price.c',
   'till/scale_label.c',
   'till/sold_names.c',
+  'till/store_payment.c',
   'till/top_up.c',
   'till/top_up_limits.c',
   'till/top_up_refund.c',

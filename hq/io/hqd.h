@@ -145,6 +145,7 @@ struct hq_stream {
 	bool is_immovable; /* its Health says that its program cannot find another relay */
 	struct hq_former_relay *former_relays; /* owned */
 	unsigned n_member_asks; /* that are not answered yet */
+	unsigned n_payment_asks; /* the same */
 	const struct hq_stream *branch_of; /* as its certificate says; or NULL */
 	struct run run; /* the newest that a host of it has claimed */
 	ProtobufCBinaryData claim; /* a Signed Health with that; owned */
@@ -267,6 +268,9 @@ struct hq_up {
 
 	/* A verified want has a CardAsk. */
 	void (*card_asked)(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w);
+
+	/* The same with `payment_ask`. */
+	void (*payment_asked)(struct hqd *h, struct hq_stream *s, const Trib__V1__Want *w);
 
 	/* Stranded value was released: wants that wait may be served now. */
 	void (*pool_grew)(void);

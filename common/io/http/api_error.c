@@ -139,6 +139,43 @@ static struct text text_of(enum code c)
 			CONFLICT, "本店未完成的单已达 200 张。请先结清或放弃一些挂单。",
 			"The store has 200 drafts. Finish or discard some held orders first.", false
 		};
+	case CODE_PAYMENT_UNUSED:
+		return (struct text){
+			CONFLICT, "这张单已有一笔扫码收款。请先使用或撤销那一笔，以免重复收款。",
+			"This order already has a payment. "
+			"Use it or void it first, so that the customer does not pay twice.",
+			false
+		};
+	case CODE_PAYMENT_PENDING:
+		return (struct text){
+			CONFLICT, "这笔扫码收款还没有结果。请稍候，或撤销后改用其他方式。",
+			"This payment has no result yet. Wait, or void it and take another tender.",
+			true
+		};
+	case CODE_PAYMENT_VOIDED:
+		return (struct text){ CONFLICT, "这笔扫码收款已撤销，请重新收款。",
+				      "This payment was voided. Collect the amount again.", false };
+	case CODE_PAYMENT_USED:
+		return (struct text){
+			CONFLICT, "这笔扫码收款已用于订单，不能撤销。请办理退款。",
+			"An order has used this payment, so it cannot be voided. Refund the order.",
+			false
+		};
+	case CODE_NO_MERCHANT:
+		return (struct text){
+			REFUSED, "本店尚未开通这种付款码的收款。请用收款码牌收款，再登记支付方式。",
+			"This store has no merchant for this wallet. "
+			"Use the QR stand, and record the tender.",
+			false
+		};
+	case CODE_PAYMENTS_UNAVAILABLE:
+		return (struct text){
+			UNAVAILABLE,
+			"暂时连不上总部，无法扫码收款。请用收款码牌收款，再登记支付方式。",
+			"HQ is out of reach, so no payment code can be charged. "
+			"Use the QR stand, and record the tender.",
+			true
+		};
 	case CODE_TOO_LARGE:
 		return (struct text){ INVALID_REQUEST, "请求内容过大。",
 				      "The request is too large.", false };
