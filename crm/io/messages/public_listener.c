@@ -150,6 +150,7 @@ int public_listener_create(struct crmd *d, public_handler *serve, struct http_se
 					       .port = at.port,
 					       .connections_max = PUBLIC_CONNECTIONS_MAX,
 					       .is_any_host_allowed = true,
+					       .any_charset_path = "/callbacks/alipay",
 					       .allowed_origins = origins,
 					       .origins_key = "public_url" },
 		&(struct http_handler){ .on_request = on_request, .ctx = d }, ret, err);
