@@ -84,6 +84,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/payments/renewal_monitor.c',
   'io/payments/renewal_worker.c',
   'io/saved_settings.c',
+  'io/refusals.c',
   'io/statistics/follower.c',
   'main.c',
   'run.c',

@@ -63,6 +63,27 @@ static void finish(struct transfer *t, CURLcode code)
 	free(t);
 }
 
+const char *http_result_cause(const struct http_result *r)
+{
+	static const struct {
+		CURLcode code;
+		const char *cause;
+	} causes[] = {
+		{ CURLE_PEER_FAILED_VERIFICATION, "certificate_untrusted" },
+		{ CURLE_SSL_CACERT_BADFILE, "certificate_untrusted" },
+		{ CURLE_USE_SSL_FAILED, "tls_not_offered" },
+		{ CURLE_SSL_CONNECT_ERROR, "tls_failed" },
+		{ CURLE_COULDNT_RESOLVE_HOST, "host_unknown" },
+		{ CURLE_OPERATION_TIMEDOUT, "timeout" },
+	};
+
+	for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++) {
+		if (causes[i].code == r->code)
+			return causes[i].cause;
+	}
+	return "unreachable";
+}
+
 /* ---- libcurl on the loop ---- */
 
 static void act(struct pool *p, curl_socket_t fd, int events)

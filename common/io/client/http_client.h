@@ -56,6 +56,10 @@ struct http_result { /* borrowed until the callback returns */
 
 typedef void http_done(void *ctx, const struct http_result *r);
 
+/* Return why a call has no answer, as a code: certificate_untrusted, tls_not_offered, tls_failed, host_unknown, timeout
+ * or unreachable. */
+const char *http_result_cause(const struct http_result *r);
+
 /* ERR_FULL. */
 int MUST_CHECK http_client_create(struct ev_loop *loop, struct http_client **ret);
 

@@ -182,6 +182,16 @@ const struct finding_text finding_texts_crm[] = {
 	  "Look the code up at the provider, and check the balance and {dir}/{channel}.key (two lines, mode 0600). "
 	  "The channel resumes when a message gets through.",
 	  "请向服务商查询该错误码，并检查账户余额和 {dir}/{channel}.key（两行，权限 0600）。有一条消息发送成功后，渠道自动恢复。" },
+	{ "crm_refusals",
+	  "{provider}, {subject}: refused {count} times in a row with {reason} {detail}",
+	  "{provider}“{subject}”连续 {count} 次被拒绝：{reason} {detail}",
+	  "The same refusal again and again comes from the chain's set-up: a wrong template code, a sender that is "
+	  "not registered, or a product that is not approved. After 20 refusals, a template's messages wait.",
+	  "反复出现同一个错误，通常是设置有误：模板编号填错、发送方未报备，或产品权限未开通。"
+	  "同一模板连续被拒绝 20 次后，其消息暂缓发送。",
+	  "Look the code up at the provider. Correct the cause there, or the setting or the template's code in the "
+	  "console. This finding ends with the next success.",
+	  "请向服务商查询该错误码并处理，或在管理后台更正设置、模板编号。成功一次后，此提示自动消失。" },
 	{ "crm_messages_held", "messages to members are held back: {reason}",
 	  "会员消息暂缓发送：{reason}",
 	  "trib-crm cannot use HQ, the database or its disk, a clock shows a wrong year, "

@@ -15,6 +15,7 @@
 #include "crm/io/payments/payment_worker.h"
 #include "crm/io/payments/renewal_monitor.h"
 #include "crm/io/failover/record_exchange.h"
+#include "crm/io/refusals.h"
 #include "crm/io/statistics/follower.h"
 
 static void check_instance(json_t *f, const struct crmd *d, const struct instance *i)
@@ -123,6 +124,7 @@ void call_examine(struct call *c)
 	check_instance(f, d, instance_get());
 	check_standby(f);
 	check_messages(f, d);
+	refusals_examine(f);
 	if (instance_trouble() == NULL && follower_trouble() != NULL)
 		doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_not_following", "{s:o?}", "detail",
 			   json_string(follower_trouble()));
@@ -152,6 +154,7 @@ static void measure(void *ctx, struct metrics *m)
 		      "1 while HQ, the database, the clock or a quota holds messages back.",
 		      sender_obstacle() != NULL, 0);
 	channels_measure(m);
+	refusals_measure(m);
 	codes_measure(m);
 	follower_measure(m);
 	webhooks_measure(m);
