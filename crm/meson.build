@@ -79,6 +79,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/page/top_up.c',
   'io/payments/callbacks.c',
   'io/payments/gateway_client.c',
+  'io/payments/gateway_probe.c',
   'io/payments/payment_records.c',
   'io/payments/payment_worker.c',
   'io/payments/renewal_monitor.c',

@@ -28,6 +28,7 @@
 #include "crm/io/online/day_closer.h"
 #include "crm/io/page/page.h"
 #include "crm/io/payments/callbacks.h"
+#include "crm/io/payments/gateway_probe.h"
 #include "crm/io/payments/payment_records.h"
 #include "crm/io/payments/payment_worker.h"
 #include "crm/io/payments/renewal_monitor.h"
@@ -55,6 +56,7 @@ static void on_ready(struct crmd *d)
 	campaigner_start(d);
 	day_closer_start(d);
 	follower_wake(d);
+	gateway_probe_start(d);
 	page_start(d);
 	payment_worker_wake(d);
 	renewal_worker_wake(d);

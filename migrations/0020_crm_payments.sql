@@ -22,6 +22,7 @@ CREATE TABLE crm.payment (
 	due_at timestamptz,
 	failures integer NOT NULL DEFAULT 0, -- in a row
 	callbacks integer NOT NULL DEFAULT 0,
+	asked_at timestamptz,          -- for when the result page has last made its query due
 	waits_since timestamptz,       -- since when money may have been neither credited nor refunded
 	reason text,                   -- the code of the last failure or refusal
 	transaction text,              -- the gateway's number
@@ -99,6 +100,7 @@ CREATE TABLE crm.subscription (
 	quoted_at timestamptz,
 	quoted_price bigint,
 	is_warned boolean NOT NULL DEFAULT false,
+	rejections integer NOT NULL DEFAULT 0, -- of charges with an unknown code, since the last attempt that counted
 
 	-- The work: a call or else a decision is due. Neither is, once it has ended and its agreement is terminated.
 	due_at timestamptz CHECK (due_at IS NOT NULL OR state = 'ended'),

@@ -597,8 +597,11 @@ BEGIN
 		SELECT 'query', at + interval '1 minute', outcome = 'refused' INTO p.step, p.due_at, p.is_unused;
 		p.reason := CASE
 			WHEN outcome = 'refused' OR value = 'gateway_unreachable' THEN value
-			WHEN outcome = 'failed' THEN 'rejected: ' || value -- an error of the merchant (RN7)
+			WHEN outcome = 'failed' THEN 'rejected: ' || value -- perhaps an error of the merchant (RN7)
+			WHEN value IN ('ORDERCLOSED', 'ACQ.TRADE_HAS_CLOSE') THEN 'rejected: ORDERCLOSED'
 		END;
+	ELSIF (p.step, outcome, p.reason) = ('query', 'unknown', 'rejected: ORDERCLOSED') THEN
+		SELECT 'closed', NULL, false INTO p.state, p.step, p.is_unused; -- the number is used up (RN4)
 	ELSIF p.step IN ('query', 'close') AND outcome = 'unknown' AND p.created_at < at - interval '28 days' THEN
 		SELECT 'query', next_hour, 'too_old' INTO p.step, p.due_at, p.reason; -- WeChat Pay has forgotten it
 	ELSIF (p.step, outcome, p.is_unused) = ('query', 'unknown', false)
@@ -645,8 +648,15 @@ BEGIN
 END
 $$;
 
+-- Returns whether a charge's error is known to be ours, the merchant's or the gateway's. Our own codes and those of
+-- Alipay's platform begin in lower case.
+CREATE OR REPLACE FUNCTION crm.is_merchant_error(code text) RETURNS boolean LANGUAGE sql IMMUTABLE
+	RETURN code ~ '^[a-z]|SELLER|MERCHANT|PARTNER|MCH_?ID|APPID|NO_?AUTH|ACCESS_FORBIDDEN|SIGN_?ERROR|PARAM'
+		OR code ~ 'SYSTEM_?ERROR|FREQUENCY';
+
 -- Records the end of a renewal's payment in its attempt. An attempt that has failed through our own fault is deleted,
--- and made again after ten minutes (RN7). Locks the subscription.
+-- and made again after ten minutes (RN7). An unknown code may be the payer's, so its third time counts, and the member
+-- gets the notice. Locks the subscription.
 CREATE OR REPLACE FUNCTION crm.end_attempt(p crm.payment, at timestamptz)
 RETURNS void
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
@@ -655,6 +665,7 @@ DECLARE
 	a crm.renewal_attempt;
 	s crm.subscription;
 	is_void boolean;
+	is_unknown boolean := coalesce(NOT crm.is_merchant_error(substring(p.reason FROM '^rejected: (.*)')), false);
 BEGIN
 	SELECT * INTO s FROM crm.subscription WHERE id = p.subscription FOR UPDATE;
 	SELECT * INTO a FROM (SELECT * FROM crm.renewal_attempt WHERE number = p.number OFFSET 0) x
@@ -664,7 +675,7 @@ BEGIN
 	END IF;
 	is_void := p.state = 'closed' AND (
 		a.reason IS NOT DISTINCT FROM 'withheld' AND p.is_unused
-		OR p.reason LIKE 'rejected: %'
+		OR p.reason LIKE 'rejected: %' AND NOT (is_unknown AND s.rejections >= 2)
 		OR p.reason IN ('payable_changed', 'pin_required', 'no_rule', 'order_conflict', 'order_cancelled')
 	);
 
@@ -675,6 +686,7 @@ BEGIN
 	WHERE id = a.id;
 	UPDATE crm.subscription
 	SET version = version + 1, step = NULL, failures = 0, reason = CASE WHEN is_void THEN p.reason END,
+		rejections = CASE WHEN is_void THEN s.rejections + is_unknown::integer ELSE 0 END,
 		due_at = at + CASE
 			WHEN is_void THEN interval '10 minutes'
 			WHEN p.state = 'credited' THEN '1 minute'

@@ -12,6 +12,7 @@
 #include "crm/io/page/codes.h"
 #include "crm/io/payments/callbacks.h"
 #include "crm/io/payments/gateway_client.h"
+#include "crm/io/payments/gateway_probe.h"
 #include "crm/io/payments/payment_worker.h"
 #include "crm/io/payments/renewal_monitor.h"
 #include "crm/io/failover/record_exchange.h"
@@ -131,6 +132,7 @@ void call_examine(struct call *c)
 	check_webhooks(f);
 	check_online(f, d);
 	check_payments(f, d);
+	gateway_probe_examine(d, f);
 	renewal_monitor_examine(f);
 	if (data_keys_are_saved()) /* the first start writes them when it becomes active */
 		(void)doctor_check_secrets(f, d->data_dir, daemon_crm.secrets);

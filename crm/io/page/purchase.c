@@ -272,6 +272,7 @@ static void on_quote(struct page_request *r, json_t *answer)
 		html_end_form(r, is_alipay ? tr(r, "支付宝", "Alipay") :
 					     tr(r, "微信支付", "WeChat Pay"));
 	}
+	top_up_add_phone_hint(r);
 	begin_order(r, "/membership/buy", answer);
 	add_nonce(r);
 	html_field(

@@ -9,6 +9,7 @@
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
+#include "crm/io/page/top_up.h"
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/payments/renewal_worker.h"
 #include "crm/io/messages/contact_key.h"
@@ -69,7 +70,8 @@ static enum gateway_offer judge_method(const struct page_request *r, const struc
 {
 	const json_t *offer = offer_of(r);
 
-	if (m->name == NULL || (strcmp(m->name, "alipay") == 0 && page_is_in_wechat(r)) ||
+	if (m->name == NULL || top_up_needs_phone(r, m->name) ||
+	    (strcmp(m->name, "alipay") == 0 && page_is_in_wechat(r)) ||
 	    (strcmp(m->name, "external") == 0 &&
 	     !config_bool(r->d->config, "crm", "external_renewals")))
 		return GATEWAY_NOT_SET_UP;
@@ -133,6 +135,7 @@ static void add_offer(struct page_request *r)
 			     "<label class=choice><input type=radio name=method value=\"%s\" required>%s</label>",
 			     m->name, tr(r, m->zh, m->en));
 	}
+	top_up_add_phone_hint(r);
 	html(r,
 	     "</fieldset><label class=choice><input type=checkbox name=agree value=yes required>%s</label>",
 	     tr(r, "我已阅读并同意以上内容。", "I have read this, and agree."));

@@ -17,12 +17,16 @@
 #include "crm/io/page/routes.h"
 #include "crm/io/payments/callbacks.h"
 #include "crm/io/payments/gateway_client.h"
+#include "crm/io/payments/gateway_probe.h"
 #include "crm/io/payments/payment_records.h"
 #include "crm/io/payments/payment_worker.h"
 #include "crm/io/page/top_up.sql.h"
 
 #define OPENID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-"
+#define USE_PHONE_ZH "如需使用微信支付，请在手机上打开本页面。"
+#define USE_PHONE_EN "To use WeChat Pay, open this page on your phone."
 #define PACKAGES_MAX 50
+#define RESULT_WAIT_S 1. /* for the query and the credit */
 
 static bool is_openid(const char *text)
 {
@@ -30,13 +34,34 @@ static bool is_openid(const char *text)
 	       text[strspn(text, OPENID_CHARACTERS)] == '\0';
 }
 
+bool top_up_needs_phone(const struct page_request *r, const char *name)
+{
+	const char *agent = http_header(r->req, "User-Agent");
+
+	return strcmp(name, "wechat") == 0 && agent != NULL && !page_is_in_wechat(r) &&
+	       strstr(agent, "Mobile") == NULL &&
+	       (strstr(agent, "Windows NT") != NULL || strstr(agent, "Macintosh") != NULL ||
+		strstr(agent, "X11") != NULL) &&
+	       gateway_client_find(r->d, name) != NULL;
+}
+
+void top_up_add_phone_hint(struct page_request *r)
+{
+	if (top_up_needs_phone(r, "wechat"))
+		html(r, "<p><small>%s</small></p>", tr(r, USE_PHONE_ZH, USE_PHONE_EN));
+}
+
 /* A gateway that this browser can use. WeChat opens neither Alipay nor its own H5 payment. */
 static const struct gateway *find_gateway(const struct page_request *r, const char *name)
 {
+	const struct gateway *g = gateway_client_find(r->d, name);
+
+	if (g == NULL || gateway_probe_failure(g) != NULL || top_up_needs_phone(r, name))
+		return NULL;
 	if (page_is_in_wechat(r) &&
 	    (strcmp(name, "wechat") != 0 || !is_openid(http_cookie(r->req, "payer"))))
 		return NULL;
-	return gateway_client_find(r->d, name);
+	return g;
 }
 
 bool top_up_has_gateway(const struct page_request *r, const char *name)
@@ -50,6 +75,8 @@ static void refuse_browser(struct page_request *r)
 		page_refuse(
 			r, 400, "暂时无法在微信内支付，请点击右上角，选择在浏览器中打开。",
 			"You cannot pay inside WeChat now. Please open this page in a browser.");
+	else if (top_up_needs_phone(r, "wechat"))
+		page_refuse(r, 400, USE_PHONE_ZH, USE_PHONE_EN);
 	else
 		page_refuse(r, 404, "暂不支持在线充值，请到门店办理。",
 			    "You cannot top up online now. Please visit a store.");
@@ -295,6 +322,7 @@ static void on_quote(struct page_request *r, json_t *answer)
 		html_end_form(r, is_alipay ? tr(r, "支付宝", "Alipay") :
 					     tr(r, "微信支付", "WeChat Pay"));
 	}
+	top_up_add_phone_hint(r);
 	html(r, "</section><nav><a href=/top-up>%s</a></nav>", tr(r, "返回", "Back"));
 	page_reply(r, tr(r, "确认支付", "Confirm and pay"));
 }
@@ -310,9 +338,11 @@ void page_quote_top_up(struct page_request *r)
 static void show_start(struct page_request *r, const char *url, const char *arguments)
 {
 	const char *go = tr(r, "去支付", "Pay now"), *number = provider_text(r->kept, "order_no");
+	bool is_h5 = url != NULL && gateway_has(r->kept, "tender", "wechat");
 
 	html(r, "<section><strong>%s</strong><p>%s</p>", html_yuan(r->kept, "paid").text,
-	     tr(r, "请在 15 分钟内完成支付。", "Please pay within 15 minutes."));
+	     is_h5 ? tr(r, "请在 5 分钟内完成支付。", "Please pay within 5 minutes.") :
+		     tr(r, "请在 15 分钟内完成支付。", "Please pay within 15 minutes."));
 	if (url != NULL)
 		html(r, "<a class=button referrerpolicy=origin href=\"%s\">%s</a>", url, go);
 	else
@@ -347,7 +377,7 @@ static char *result_url(const struct page_request *r)
 static void on_wechat_order(void *ctx, const struct http_result *answer)
 {
 	struct page_request *r = ctx;
-	const struct gateway *g = find_gateway(r, "wechat");
+	const struct gateway *g = gateway_client_find(r->d, "wechat");
 	struct gateway_result result = gateway_client_read(g, GATEWAY_CREATE, NULL, answer);
 	struct gateway_stamp stamp = gateway_client_stamp();
 	char *back = result_url(r), *escaped = curl_easy_escape(NULL, back, 0), *text = NULL;
@@ -409,7 +439,7 @@ static void on_created(struct page_request *r, const PGresult *rows)
 	else if (payment_records_note(json_loads(pg_text(rows, 0, 0), 0, NULL)) < 0)
 		page_fail(r, "the payment cannot be written to the data folder");
 	else
-		create_order(r, find_gateway(r, provider_text(r->kept, "tender")));
+		create_order(r, gateway_client_find(r->d, provider_text(r->kept, "tender")));
 }
 
 void top_up_start_payment(struct page_request *r, json_t *quote)
@@ -506,13 +536,36 @@ static void on_payments(struct page_request *r, const PGresult *rows)
 	page_reply(r, tr(r, "支付记录", "My payments"));
 }
 
-void page_show_payments(struct page_request *r)
+static void query_payments(struct page_request *r, const char *sql, int n_values,
+			   page_rows_handler *next)
 {
 	const char *number = http_query(r->req, "number");
 
-	page_query(r, list_own_payments_sql, 2,
+	page_query(r, sql, n_values,
 		   (const char *const[]){ r->account_hex,
-					  number == NULL || payment_is_number(number) ? number :
-											"" },
-		   on_payments);
+					  number == NULL || payment_is_number(number) ? number : "",
+					  r->now },
+		   next);
+}
+
+static void on_waited(int revents, void *r)
+{
+	(void)revents;
+	query_payments(r, list_own_payments_sql, 2, on_payments);
+}
+
+static void on_asked(struct page_request *r, const PGresult *rows)
+{
+	if (PQntuples(rows) == 0) {
+		on_waited(0, r);
+		return;
+	}
+	payment_worker_wake(r->d);
+	ev_once(r->d->loop, -1, 0, RESULT_WAIT_S, on_waited, r);
+}
+
+/* The callback may be lost or rejected, so the member's return causes a query too. */
+void page_show_payments(struct page_request *r)
+{
+	query_payments(r, ask_for_payments_sql, 3, on_asked);
 }

@@ -7,6 +7,12 @@
 /* Whether the request's browser can pay at the gateway "wechat" or "alipay". */
 bool top_up_has_gateway(const struct page_request *r, const char *name);
 
+/* Whether this gateway is set up, but only for phones, and the browser is a desktop's. */
+bool top_up_needs_phone(const struct page_request *r, const char *name);
+
+/* Say so, if that holds for WeChat Pay. */
+void top_up_add_phone_hint(struct page_request *r);
+
 /* Inside WeChat, a payment needs the payer's openid. If that can be asked for, take the request, let the browser return
  * to `path` afterwards, and return true. */
 bool top_up_asks_for_payer(struct page_request *r, const char *path);

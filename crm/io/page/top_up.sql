@@ -8,4 +8,19 @@ FROM crm.payment
 WHERE account = ANY ((SELECT book.kin(@account::uuid))::uuid[]) AND number = coalesce(@number, number)
 	AND (subscription IS NULL OR state NOT IN ('created', 'closed'))
 ORDER BY created_at DESC
-LIMIT 30
+LIMIT 30;
+
+-- name: ask_for_payments(account, number, now)
+-- Makes the queries of these payments due as a callback does, but three seconds apart. Returns a row for each.
+UPDATE crm.payment p
+SET due_at = least(p.due_at, x.at), asked_at = x.at, callbacks = p.callbacks + 1
+FROM (
+	SELECT number, greatest(@now::timestamptz, asked_at + interval '3 seconds') AS at
+	FROM crm.payment
+	WHERE account = ANY ((SELECT book.kin(@account::uuid))::uuid[]) AND number = coalesce(@number, number)
+		AND state = 'created' AND step = 'query' AND subscription IS NULL
+		AND coalesce(asked_at <= @now::timestamptz, true)
+	FOR UPDATE SKIP LOCKED
+) x
+WHERE p.number = x.number
+RETURNING p.number

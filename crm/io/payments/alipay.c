@@ -1,11 +1,13 @@
 /* Alipay's open platform with RSA2 signatures; see gateway.h. */
 #include <curl/curl.h>
+#include <iconv.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/io/xalloc.h"
 #include "crm/io/payments/gateway.h"
 
+#define GBK "GB18030" /* its superset */
 #define FRESH_S (26 * 3600) /* Alipay repeats a callback for 25 hours */
 
 char *alipay_sign(const struct gateway *g, json_t *fields, int64_t now_s)
@@ -26,24 +28,52 @@ char *alipay_sign(const struct gateway *g, json_t *fields, int64_t now_s)
 	return text;
 }
 
-/* The signature covers the bytes of the content, so we parse exactly these bytes. */
+/* Return bytes in another encoding, or NULL if they are not valid. The caller frees the result. */
+static char *recode(const char *bytes, size_t len, const char *from, const char *to)
+{
+	char *in = (char *)(uintptr_t)bytes, *text, *out;
+	iconv_t code = iconv_open(to, from);
+	size_t room = 4 * len;
+
+	if (code == (iconv_t)-1)
+		return NULL;
+	out = text = xmalloc(room + 1);
+	if (iconv(code, &in, &len, &out, &room) == (size_t)-1) {
+		free(text);
+		text = NULL;
+	} else {
+		*out = '\0';
+	}
+	iconv_close(code);
+	return text;
+}
+
+/* The signature covers the bytes of the content, so we parse exactly these bytes. In GBK, the second byte of a
+ * character may look like a brace. So the content's end is found in UTF-8, and the content is encoded again. */
 json_t *alipay_open_response(const struct gateway *g, const struct gateway_message *m,
 			     bool *ret_is_signed)
 {
-	const char *name = strstr(m->body, "_response\""),
+	json_t *whole = json_loadb(m->body, m->len, 0, NULL);
+	char *decoded = whole == NULL ? recode(m->body, m->len, GBK, "UTF-8") : NULL, *sent = NULL;
+	const char *name = strstr(decoded != NULL ? decoded : m->body, "_response\""),
 		   *start = name != NULL ? strchr(name, '{') : NULL;
 	json_error_t end;
-	json_t *whole = json_loadb(m->body, m->len, 0, NULL);
 	json_t *content = start != NULL ? json_loads(start, JSON_DISABLE_EOF_CHECK, &end) : NULL;
 
-	*ret_is_signed = content != NULL &&
-			 signature_is_valid(g->their_key, start, (size_t)end.position,
-					    provider_text(whole, "sign"));
+	if (decoded != NULL)
+		whole = json_loads(decoded, 0, NULL);
+	if (content != NULL)
+		sent = decoded != NULL ? recode(start, (size_t)end.position, "UTF-8", GBK) :
+					 strndup(start, (size_t)end.position);
+	*ret_is_signed = sent != NULL && signature_is_valid(g->their_key, sent, strlen(sent),
+							    provider_text(whole, "sign"));
+	free(sent);
+	free(decoded);
 	json_decref(whole);
 	return content;
 }
 
-/* Decode "name=value" in place, and add it. False: it is no new field of UTF-8. */
+/* Decode "name=value" in place, and add the value's bytes. False: it is no new field. */
 static bool add_field(json_t *fields, char *name)
 {
 	char *equals = strchr(name, '='), *value;
@@ -58,9 +88,29 @@ static bool add_field(json_t *fields, char *name)
 	value = curl_easy_unescape(NULL, equals + 1, 0, &len);
 	is_added = value != NULL && strlen(value) == (size_t)len &&
 		   json_object_get(fields, name) == NULL &&
-		   json_object_set_new(fields, name, json_string(value)) == 0;
+		   json_object_set_new(fields, name, json_string_nocheck(value)) == 0;
 	curl_free(value);
 	return is_added;
+}
+
+/* Turn the fields' bytes into UTF-8. False: they are not in the charset that they name. */
+static bool decode_fields(json_t *fields)
+{
+	const char *from = strncasecmp(provider_text(fields, "charset"), "GB", 2) == 0 ? GBK :
+											 "UTF-8";
+	bool is_valid = true;
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(fields, name, value)
+	{
+		char *text =
+			recode(json_string_value(value), json_string_length(value), from, "UTF-8");
+
+		is_valid = is_valid && json_string_set(value, text) == 0;
+		free(text);
+	}
+	return is_valid;
 }
 
 json_t *alipay_open_callback(const struct gateway *g, const struct gateway_message *m)
@@ -79,7 +129,7 @@ json_t *alipay_open_callback(const struct gateway *g, const struct gateway_messa
 	free(text);
 	free(signature);
 	free(copy);
-	if (is_valid)
+	if (is_valid && decode_fields(fields))
 		return fields;
 	json_decref(fields);
 	return NULL;

@@ -11,20 +11,14 @@
 static const char *const no_agreement[] = { "USER_AGREEMENT_NOT_EXIST", "AGREEMENT_NOT_EXIST",
 					    "AGREEMENT_HAS_UNSIGNED", NULL };
 
-/* Answers to a charge. A code that is in neither list says nothing about the order. */
+/* Answers to a charge. Any other code, except a decline, says nothing about the order. */
 static const char *const order_may_exist[] = { "ACQ.SYSTEM_ERROR", "ACQ.TRADE_HAS_SUCCESS",
 					       "ACQ.TRADE_HAS_CLOSE", NULL };
-static const char *const not_accepted[] = { "ACQ.AGREEMENT_NOT_EXIST",
-					    "ACQ.AGREEMENT_INVALID",
-					    "ACQ.AGREEMENT_STATUS_NOT_NORMAL",
-					    "ACQ.BUYER_BALANCE_NOT_ENOUGH",
-					    "ACQ.BUYER_BANKCARD_BALANCE_NOT_ENOUGH",
-					    "ACQ.BUYER_ENABLE_STATUS_FORBID",
-					    "ACQ.NO_PAYMENT_INSTRUMENTS_AVAILABLE",
-					    "ACQ.CYCLE_PAY_DATE_NOT_MATCH",
-					    "ACQ.CYCLE_PAY_SINGLE_FEE_EXCEED",
-					    "ACQ.TOTAL_FEE_EXCEED",
-					    NULL };
+static const char *const not_accepted[] = {
+	"ACQ.AGREEMENT_INVALID",        "ACQ.AGREEMENT_STATUS_NOT_NORMAL",
+	"ACQ.CYCLE_PAY_DATE_NOT_MATCH", "ACQ.CYCLE_PAY_SINGLE_FEE_EXCEED",
+	"ACQ.TOTAL_FEE_EXCEED",         NULL
+};
 
 static json_t *date_of(int32_t day)
 {
@@ -146,7 +140,7 @@ static struct gateway_result read_error(enum gateway_call call, const struct gat
 	if (call == GATEWAY_CHARGE) {
 		if (gateway_is_among(code, order_may_exist))
 			outcome = GATEWAY_OPEN;
-		else if (gateway_is_among(code, not_accepted))
+		else if (gateway_is_decline(code) || gateway_is_among(code, not_accepted))
 			outcome = GATEWAY_REFUSED;
 	} else if (call == GATEWAY_QUERY || call == GATEWAY_CLOSE) {
 		if (strcmp(code, "ACQ.TRADE_NOT_EXIST") == 0)

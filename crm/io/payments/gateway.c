@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/io/utf8.h"
 #include "common/io/xalloc.h"
 
 #define DIGITS "0123456789"
@@ -76,6 +77,54 @@ bool gateway_is_among(const char *code, const char *const *codes)
 	while (*codes != NULL && strcmp(*codes, code) != 0)
 		codes++;
 	return *codes != NULL;
+}
+
+bool gateway_is_decline(const char *code)
+{
+	static const char *const beginnings[] = {
+		"ACQ.BUYER_",
+		"ACQ.PAYMENT_FAIL",
+		"ACQ.PAYMENT_REQUEST_HAS_RISK",
+		"ACQ.PAYMENT_AUTH_CODE_",
+		"ACQ.NO_PAYMENT_INSTRUMENTS_",
+		"ACQ.ERROR_BALANCE_PAYMENT_",
+		"ACQ.ERROR_BUYER_",
+		"ACQ.USER_FACE_PAYMENT_",
+		"ACQ.MOBILE_PAYMENT_",
+		"ACQ.AGREEMENT_NOT_EXIST",
+		"CONTRACT_NOT_EXIST",
+		"NOTENOUGH",
+		"TRADE_ERROR",
+		"USER_ACCOUNT_ABNORMAL",
+	};
+
+	for (size_t i = 0; i < sizeof(beginnings) / sizeof(beginnings[0]); i++) {
+		if (strncmp(code, beginnings[i], strlen(beginnings[i])) == 0)
+			return true;
+	}
+	return false;
+}
+
+void gateway_explain(const struct gateway *g, const struct gateway_message *m,
+		     struct gateway_result *result)
+{
+	static const char *const names[] = { "sub_msg", "message", "err_code_des", "return_msg" };
+	const char *text = "";
+	bool is_signed;
+	json_t *body;
+	size_t len;
+
+	if (g->protocol == &alipay_protocol)
+		body = alipay_open_response(g, m, &is_signed);
+	else
+		body = wechat_v2_is_xml(m) ? wechat_v2_parse(m) :
+					     json_loadb(m->body, m->len, 0, NULL);
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]) && text[0] == '\0'; i++)
+		text = provider_text(body, names[i]);
+	len = utf8_cut(text, strnlen(text, sizeof(result->message) - 1));
+	memcpy(result->message, text, len);
+	result->message[len] = '\0';
+	json_decref(body);
 }
 
 struct gateway_result gateway_missing_agreement(enum gateway_call call,

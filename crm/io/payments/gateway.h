@@ -109,6 +109,7 @@ struct gateway_result {
 	 * A check that is done: the agreement's id. Otherwise a code. */
 	char text[GATEWAY_TEXT_BYTES];
 	int32_t next_day; /* a check at Alipay that is done: the next date, in days since 1970; else 0 */
+	char message[256]; /* an error in the gateway's own words, or in libcurl's; or "" */
 };
 
 /* What a verified callback says about an order or an agreement of our merchant. */
@@ -192,7 +193,7 @@ json_t *alipay_yuan(int64_t fen);
  * the result. */
 char *alipay_sign(const struct gateway *g, json_t *fields, int64_t now_s);
 
-/* Return the content of a response, or NULL if it has none. */
+/* Return the content of a response in UTF-8 or GBK, or NULL if it has none. */
 json_t *alipay_open_response(const struct gateway *g, const struct gateway_message *m,
 			     bool *ret_is_signed);
 
@@ -212,6 +213,13 @@ char *gateway_join(json_t *fields, bool is_encoded);
 
 /* Whether a call goes to a protocol for agreements. `o` may be NULL. */
 bool gateway_is_recurring(enum gateway_call call, const struct gateway_order *o);
+
+/* Whether a gateway's code says that the payer cannot or will not pay. */
+bool gateway_is_decline(const char *code);
+
+/* Copy the text with which a response explains its error into the result. */
+void gateway_explain(const struct gateway *g, const struct gateway_message *m,
+		     struct gateway_result *result);
 
 /* Whether a list that ends in NULL has this code. */
 bool gateway_is_among(const char *code, const char *const *codes);

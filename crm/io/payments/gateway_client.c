@@ -10,6 +10,7 @@
 #include "crm/io/clock.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/payments/callbacks.h"
+#include "crm/io/payments/gateway_probe.h"
 #include "crm/io/saved_settings.h"
 
 #define PEM_BYTES 8192
@@ -115,12 +116,12 @@ static bool read_keys(const struct crmd *d, struct account *a, char text[PEM_BYT
 	struct gateway *g = &a->gateway;
 
 	if (g->own_key == NULL &&
-	    read_key(d, a, "private_key", ".key", "a private RSA key of 2048 bits in PEM", text))
+	    read_key(d, a, "private_key", ".key", "a private RSA key of 2048 bits", text))
 		g->own_key = signature_read_private_key(text);
 	if (g->own_key == NULL)
 		return false;
 	if (g->their_key == NULL &&
-	    read_key(d, a, "public_key", ".pub", "the gateway's public key in PEM", text))
+	    read_key(d, a, "public_key", ".pub", "the gateway's public key", text))
 		g->their_key = signature_read_public_key(text);
 	if (g->their_key == NULL || !is_wechat(a))
 		return g->their_key != NULL;
@@ -334,7 +335,8 @@ enum gateway_offer gateway_client_offers(const struct crmd *d, const char *name,
 	bool is_alipay = g != NULL && g->protocol == &alipay_protocol;
 	char template[WECHAT_TEMPLATE_BYTES];
 
-	if (g == NULL || (is_alipay ? g->sign_scene == NULL : g->v2_key[0] == '\0'))
+	if (g == NULL || gateway_probe_failure(g) != NULL ||
+	    (is_alipay ? g->sign_scene == NULL : g->v2_key[0] == '\0'))
 		return GATEWAY_NOT_SET_UP;
 	if (!is_alipay && wechat_find_template(g->templates, plan, template) != 1)
 		return GATEWAY_NO_TEMPLATE;
@@ -437,19 +439,36 @@ static const char *header_of(const struct http_result *r, const char *name, char
 	return ret;
 }
 
+struct gateway_message gateway_client_message(const struct http_result *r,
+					      struct gateway_headers *h)
+{
+	return (struct gateway_message){
+		.status = r->status,
+		.body = r->body,
+		.len = r->len,
+		.timestamp =
+			header_of(r, "Wechatpay-Timestamp", h->timestamp, sizeof(h->timestamp)),
+		.nonce = header_of(r, "Wechatpay-Nonce", h->nonce, sizeof(h->nonce)),
+		.signature =
+			header_of(r, "Wechatpay-Signature", h->signature, sizeof(h->signature)),
+		.now_s = crm_wall_ms() / 1000,
+	};
+}
+
 struct gateway_result gateway_client_read(const struct gateway *g, enum gateway_call call,
 					  const struct gateway_order *o,
 					  const struct http_result *r)
 {
-	struct gateway_message m = {
-		.status = r->status, .body = r->body, .len = r->len, .now_s = crm_wall_ms() / 1000
-	};
-	char timestamp[24], nonce[128], signature[1024];
+	struct gateway_result result = gateway_result(GATEWAY_FAILED, "gateway_unreachable");
+	struct gateway_headers headers;
+	struct gateway_message m = gateway_client_message(r, &headers);
 
+	if (r->outcome == HTTP_ANSWERED)
+		result = g->protocol->read(g, call, o, &m);
 	if (r->outcome != HTTP_ANSWERED)
-		return gateway_result(GATEWAY_FAILED, "gateway_unreachable");
-	m.timestamp = header_of(r, "Wechatpay-Timestamp", timestamp, sizeof(timestamp));
-	m.nonce = header_of(r, "Wechatpay-Nonce", nonce, sizeof(nonce));
-	m.signature = header_of(r, "Wechatpay-Signature", signature, sizeof(signature));
-	return g->protocol->read(g, call, o, &m);
+		snprintf(result.message, sizeof(result.message), "%s", r->error);
+	else if (result.outcome != GATEWAY_DONE)
+		gateway_explain(g, &m, &result);
+	gateway_probe_note(g, call, &result);
+	return result;
 }

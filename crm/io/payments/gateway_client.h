@@ -57,7 +57,15 @@ typedef void gateway_url_done(void *ctx, const char *url);
 void gateway_client_sign_url(struct crmd *d, const struct gateway *g, const struct gateway_order *o,
 			     gateway_url_done *done, void *ctx);
 
-/* Verify and read the result of gateway_client_call(). */
+struct gateway_headers {
+	char timestamp[24], nonce[128], signature[1024];
+};
+
+/* Return an answer as the protocols read it. It borrows `r`, and `h`, which this fills in. */
+struct gateway_message gateway_client_message(const struct http_result *r,
+					      struct gateway_headers *h);
+
+/* Verify and read the result of gateway_client_call(), and pass it to gateway_probe_note(). */
 struct gateway_result gateway_client_read(const struct gateway *g, enum gateway_call call,
 					  const struct gateway_order *o,
 					  const struct http_result *r);

@@ -10,6 +10,7 @@
 #include "crm/io/messages/send_records.h"
 #include "crm/io/online/membership_order.h"
 #include "crm/io/payments/gateway_client.h"
+#include "crm/io/payments/gateway_probe.h"
 #include "crm/io/payments/payment_records.h"
 #include "crm/io/payments/renewal_worker.h"
 #include "crm/io/payments/payment_worker.sql.h"
@@ -170,6 +171,8 @@ static void call_gateway(struct job *j, enum gateway_call call)
 		 !gateway_has(j->row, "merchant", j->gateway->merchant))
 		end_step(j, GATEWAY_FAILED,
 			 "other_merchant"); /* which could charge the same number again */
+	else if (call == GATEWAY_CHARGE && gateway_probe_failure(j->gateway) != NULL)
+		end_step(j, GATEWAY_FAILED, "keys_refused");
 	else
 		gateway_client_call(j->d, j->gateway, call, &order, on_gateway_answer, j);
 }

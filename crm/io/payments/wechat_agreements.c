@@ -11,12 +11,10 @@
 static const char *const no_agreement[] = { "-25", "RESULT NULL", "RESULT_NULL",
 					    "CONTRACT_NOT_EXIST", NULL };
 
-/* Answers to a charge. A code that is in neither list says nothing about the order. */
+/* Answers to a charge. Any other code, except a decline, says nothing about the order. */
 static const char *const order_exists[] = { "ORDER_ACCEPTED", "ORDERPAID", "ORDERCLOSED", NULL };
-static const char *const not_accepted[] = {
-	"CONTRACT_NOT_EXIST", "CONTRACTERROR",         "NOTENOUGH",       "RULELIMIT", "RULE_LIMIT",
-	"TRADE_ERROR",        "USER_ACCOUNT_ABNORMAL", "INVALID_REQUEST", NULL
-};
+static const char *const not_accepted[] = { "CONTRACTERROR", "RULELIMIT", "RULE_LIMIT",
+					    "INVALID_REQUEST", NULL };
 
 int wechat_find_template(const char *templates, const char *plan, char ret[WECHAT_TEMPLATE_BYTES])
 {
@@ -119,8 +117,7 @@ static struct provider_request build(const struct gateway *g, enum gateway_call 
 	add(fields, "out_trade_no", o->number);
 	if (call != GATEWAY_CHARGE)
 		return wechat_v2_post(
-			g, call == GATEWAY_QUERY ? "/pay/paporderquery" : "/pay/closeorder",
-			fields);
+			g, call == GATEWAY_QUERY ? "/pay/orderquery" : "/pay/closeorder", fields);
 	add(fields, "body", o->subject);
 	add_number(fields, "total_fee", o->amount);
 	add(fields, "notify_url", o->notify_url);
@@ -142,7 +139,7 @@ static int64_t total_of(const json_t *fields)
 static struct gateway_result read_query(const struct gateway_order *o, const json_t *fields)
 {
 	static const char *const paid[] = { "SUCCESS", "REFUND", NULL };
-	static const char *const failed[] = { "PAY_FAIL", "CLOSED", NULL };
+	static const char *const failed[] = { "PAYERROR", "PAY_FAIL", "CLOSED", NULL };
 	const char *state = provider_text(fields, "trade_state");
 
 	if (!gateway_has(fields, "out_trade_no", o->number))
@@ -180,7 +177,7 @@ static struct gateway_result read_error(enum gateway_call call, const struct gat
 	} else if (call == GATEWAY_CHARGE) {
 		if (gateway_is_among(code, order_exists))
 			outcome = GATEWAY_OPEN;
-		else if (gateway_is_among(code, not_accepted))
+		else if (gateway_is_decline(code) || gateway_is_among(code, not_accepted))
 			outcome = GATEWAY_REFUSED;
 	} else if (strcmp(code, "ORDERNOTEXIST") == 0) {
 		outcome = GATEWAY_UNKNOWN;

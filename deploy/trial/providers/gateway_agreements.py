@@ -9,6 +9,8 @@ A charge succeeds at once and calls back once, unless it meets faults. Several f
     twice         two callbacks                      ten_times    ten callbacks
     never         no callback                        forged       a callback with a wrong signature
     delay         it gets no answer, and takes effect at deliver_delayed(), without a callback
+    forget        with decline: no query finds the closed order
+    risk          Alipay declines without an order   novel        the same, with a code that is documented nowhere
 """
 
 import collections
@@ -24,10 +26,11 @@ from gateway_formats import ALIPAY_APP, MERCHANTS, XML, alipay_callback, fen, re
 from message_providers import KEY_ID
 
 FAULTS = set("lose_request lose_answer decline vanish pending late twice ten_times never forged delay".split())
+FAULTS |= {"forget", "risk", "novel"}
 SIGN_SCENE, PRODUCT = "INDUSTRY|DIGITAL_MEDIA", "GENERAL_WITHHOLDING"
 WECHAT_HOURS, WECHAT_DAYS, ALIPAY_DAYS_EARLY = range(7, 22), range(2, 9), range(6)
 WECHAT_CALLS = {"/papay/querycontract": "check", "/papay/deletecontract": "terminate", "/pay/pappayapply": "charge",
-                "/pay/paporderquery": "query", "/pay/closeorder": "close"}
+                "/pay/orderquery": "query", "/pay/closeorder": "close"}
 ALIPAY_CALLS = {"user.agreement.query": "check", "user.agreement.unsign": "terminate", "trade.pay": "charge",
                 "user.agreement.executionplan.modify": "move"}
 
@@ -176,7 +179,7 @@ class Agreements:
         if order["state"] == "SUCCESS":
             return
         if not is_paid:
-            self.save({**order, "state": "PAY_FAIL" if order["gateway"] == "wechat" else "CLOSED"})
+            self.save({**order, "state": "PAYERROR" if order["gateway"] == "wechat" else "CLOSED"})
             return
         self._succeed(order)
         if order["gateway"] == "wechat" and order["period"] == agreement["notice"]:
@@ -212,6 +215,8 @@ class Agreements:
         if agreement["state"] != "signed":
             raise Refusal(gone)
         period = (self._check_wechat_rules if is_wechat else self._check_alipay_rules)(agreement, terms["amount"])
+        if "risk" in faults or "novel" in faults:
+            raise Refusal("ACQ.PAYMENT_REQUEST_HAS_RISK" if "risk" in faults else "ACQ.NEW_LIMIT")
         if "vanish" in faults:
             return "VANISHED"
         self._create(gateway, number, agreement=agreement["code"], period=period, faults=faults, attachment="",
@@ -289,7 +294,7 @@ class Agreements:
 
     def _v2_order_call(self, call, sent):
         order = self.orders.get(sent["out_trade_no"])
-        if order is None or order["gateway"] != "wechat" or "agreement" not in order:
+        if order is None or order["gateway"] != "wechat" or "agreement" not in order or "forget" in order["faults"]:
             raise Refusal("ORDERNOTEXIST")
         order["calls"].append(call)
         age_s, agreement = self.now().timestamp() - order["charged_s"], self.agreements[order["agreement"]]
@@ -415,6 +420,7 @@ class Agreements:
                                           "operate_time": now, **fields}, is_forged)
         return alipay_callback(self.merchant_key if is_forged else self.key, {
             "notify_type": "dut_user_sign" if is_signed else "dut_user_unsign", "notify_time": now,
+            "charset": "UTF-8" if is_signed else "GBK", "external_logon_id": "会员",
             "app_id": ALIPAY_APP, "external_agreement_no": code, "agreement_no": agreement["id"],
             "status": "NORMAL" if is_signed else "UNSIGN", "single_quota": bill_files.yuan(agreement["amount"]),
             **fields})

@@ -18,8 +18,8 @@ RSA2 = (padding.PKCS1v15(), hashes.SHA256())
 XML = {"Content-Type": "text/xml"}
 
 
-def sign_rsa(key, text):
-    return base64.b64encode(key.sign(text.encode(), *RSA2)).decode()
+def sign_rsa(key, text, charset="utf-8"):
+    return base64.b64encode(key.sign(text.encode(charset), *RSA2)).decode()
 
 
 def joined(fields, *left_out):
@@ -32,8 +32,10 @@ def fen(yuan):
 
 def alipay_callback(key, fields):
     """Returns (headers, body)."""
-    return ({"Content-Type": "application/x-www-form-urlencoded; charset=utf-8"},
-            urllib.parse.urlencode({**fields, "sign_type": "RSA2", "sign": sign_rsa(key, joined(fields))}))
+    charset = fields.get("charset", "utf-8")
+    signed = {**fields, "sign_type": "RSA2", "sign": sign_rsa(key, joined(fields), charset)}
+    return ({"Content-Type": f"application/x-www-form-urlencoded; charset={charset}"},
+            urllib.parse.urlencode(signed, encoding=charset))
 
 
 def sign_v2(key, fields, is_hmac=False):

@@ -85,6 +85,7 @@ class Gateways(PaymentCodes, Agreements):
         self.key, self.merchant_key = (serialization.load_pem_private_key(pem.encode(), None) for pem in pems)
         self.url = f"http://127.0.0.1:{self.port}"
         self.orders, self.faults = {}, {}  # by the merchant's number
+        self.refusals = {}  # by a part of WeChat Pay's path or of Alipay's method: (code, message) for each such call
         self.ahead_s = 0  # of the true time
         self.bill_clock = time.time  # of the books
         self.answers = []  # (number or code, answer) for each callback that they have sent in the background
@@ -111,7 +112,7 @@ class Gateways(PaymentCodes, Agreements):
                                                     serialization.PublicFormat.SubjectPublicKeyInfo).decode()
         for name, text in {"wechat_pay_v3.key": self.api_key, "wechat_pay.pub": public, "wechat_pay.key": own,
                            "alipay.pub": public, "alipay.key": own, "wechat_pay_v2.key": self.v2_key}.items():
-            with open(os.open(os.path.join(data_dir, name), os.O_WRONLY | os.O_CREAT, 0o600), "wb") as f:
+            with open(os.open(os.path.join(data_dir, name), os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as f:
                 f.write(text.encode())
 
     def now(self):
@@ -168,6 +169,9 @@ class Gateways(PaymentCodes, Agreements):
         return {**order, "amount": order["amount"] - (fault == "amount"),
                 **({"merchant": "1900000110"} if fault == "merchant" else {})}
 
+    def _refusal(self, call):
+        return next((refusal for part, refusal in self.refusals.copy().items() if part in call), None)
+
     def _key_for(self, number):
         return self.merchant_key if self.faults.get(number) == "forge" else self.key
 
@@ -218,6 +222,8 @@ class Gateways(PaymentCodes, Agreements):
         if not given.get("mchid", "").startswith("19") or given.get("serial_no") != SERIAL or not self.is_signed(
                 f"{method}\n{target}\n{given['timestamp']}\n{given['nonce_str']}\n{body}\n", given["signature"]):
             return 401, {}, '{"code": "SIGN_ERROR"}'
+        if refusal := self._refusal(target):
+            return 403, {}, json.dumps({"code": refusal[0], "message": refusal[1]}, ensure_ascii=False)
         path, sent = target.partition("?")[0], json.loads(body or "{}")
         number = sent.get("out_trade_no") or path.replace("/partner/", "/").split("/")[5]
         sent.update(urllib.parse.parse_qsl(target.partition("?")[2]))
@@ -250,10 +256,23 @@ class Gateways(PaymentCodes, Agreements):
         return {"code": "10000", **self._trade(self._reported(order)),
                 **({"refund_fee": bill_files.yuan(self.refunded(order))} if call == "refund" else {})}
 
+    def _alipay_response(self, call, answer, key, charset="utf-8"):
+        text = json.dumps(answer, ensure_ascii=False)
+        body = f'{{"alipay_{call.replace(".", "_")}_response":{text},"sign":"{sign_rsa(key, text, charset)}"}}'
+        return 200, {"Content-Type": f"text/html; charset={charset}"}, body.encode(charset)
+
+    def _alipay_error(self, call, code, sub_code, message):
+        """In Alipay's default charset."""
+        return self._alipay_response(call, {"code": code, "sub_code": sub_code, "sub_msg": message}, self.key, "GBK")
+
     def _alipay(self, fields):
         if not alipay_merchant(fields) or not self.is_signed(joined(fields, "sign"), fields["sign"]):
             return 200, {}, '{"error_response": {"code": "40002", "sub_code": "isv.invalid-signature"}}'
         call, sent = fields["method"].removeprefix("alipay."), json.loads(fields["biz_content"])
+        if refusal := self._refusal(fields["method"]):
+            return self._alipay_error(call, "40006", *refusal)
+        if sent.get("out_trade_no", "").startswith("PROBE"):  # it must not use up a loss that a test has planned
+            return self._alipay_error(call, "40004", "ACQ.TRADE_NOT_EXIST", "交易不存在")
         number = sent.get("out_trade_no") or sent.get("external_agreement_no") or self._codes.get(sent["agreement_no"])
         name = ALIPAY_CALLS.get(call) or call.removeprefix("trade.")
         try:
@@ -272,9 +291,7 @@ class Gateways(PaymentCodes, Agreements):
                     answer = self._losing(name, self._alipay_call, name, sent)
         except Refusal as refusal:
             answer = {"code": "10003"} if str(refusal) == "10003" else {"code": "40004", "sub_code": str(refusal)}
-        text = json.dumps(answer, ensure_ascii=False)
-        return 200, {}, (f'{{"alipay_{call.replace(".", "_")}_response":{text},'
-                         f'"sign":"{sign_rsa(self._key_for(number), text)}"}}')
+        return self._alipay_response(call, answer, self._key_for(number))
 
     # Callbacks
 

@@ -10,6 +10,7 @@ from console_case import start_chromium
 from harness import wait_until
 
 SCREEN = {"width": 360, "height": 740, "deviceScaleFactor": 1, "mobile": True}
+AGENT = {"userAgent": "Mozilla/5.0 (Linux; Android 14) Chrome/130.0 Mobile Safari/537.36"}
 AXE = """const done = arguments[0]
 axe.run({ resultTypes: ['violations'] }).then(all => done(all.violations.map(v =>
   `${v.id}: ${v.nodes[0].html.slice(0, 200)} ${v.nodes[0].failureSummary}`)))"""
@@ -29,6 +30,7 @@ class Phone:
         self.driver = start_chromium(folder)
         self.driver.set_script_timeout(120)
         self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", SCREEN)
+        self.driver.execute_cdp_cmd("Emulation.setUserAgentOverride", AGENT)
 
     def begin(self, url, language):
         """Open a page without cookies."""

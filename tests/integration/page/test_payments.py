@@ -1,6 +1,7 @@
 """Online top-ups and packages: from the member's page through the test gateways and ONLINE into the books, and back
 (CR18, CR19). The tests move trib-crm's clock instead of waiting for its timers."""
 
+import base64
 import concurrent.futures
 import contextlib
 import html
@@ -13,11 +14,14 @@ import tempfile
 import unittest
 
 import pytest
+from cryptography.hazmat.primitives.asymmetric import rsa
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, PublicFormat
 
 import console_case
 from harness import TOP, http as call_http, wait_until
 from member_page import PIN, Visitor
 from page_attack import STATES, count_answered, holding, read_status
+from page_browser import AGENT
 from payment_case import GATEWAYS, WHY, PaymentCase
 
 
@@ -472,6 +476,93 @@ class Payments(PaymentCase):
 
         self.assertIn("alipay.pub must hold", self.findings()["crm_gateway_keys"]["found"])
 
+    def restart_with_keys(self, **texts):
+        """Replace Alipay's files by these endings."""
+        self.chain.kill(self.chain.crm())
+        self.gateways.write_keys(self.chain.crm()["data"])
+        for ending, text in texts.items():
+            pathlib.Path(self.chain.crm()["data"], f"alipay.{ending}").write_bytes(text)
+        self.chain.start(self.chain.crm())
+        wait_until(lambda: Visitor(self.public).get("/").status == 200)
+
+    def test_bare_keys_work_and_a_gateway_whose_answers_fail_the_check_is_not_offered(self):
+        def bare(key):
+            return base64.b64encode(key.public_key().public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo))
+
+        _, visitor = self.visit()
+        self.addCleanup(self.restart_with_keys)
+
+        for wrong in (self.gateways.merchant_key, rsa.generate_private_key(65537, 2048)):
+            self.restart_with_keys(pub=bare(wrong))
+
+            self.assertIn("Alipay is off", wait_until(lambda: self.findings().get("crm_gateway_signature"))["found"])
+            self.assertEqual(visitor.post("/top-up", amount="1").values("gateway"), ["wechat"])
+            self.assertEqual(visitor.post("/pay", amount="1", gateway="alipay").status, 404)
+        self.restart_with_keys(pub=bare(self.gateways.key), key=base64.b64encode(
+            self.gateways.merchant_key.private_bytes(Encoding.DER, PrivateFormat.TraditionalOpenSSL, NoEncryption())))
+        self.credited(visitor, "1", "alipay")
+
+    def test_a_gateway_is_not_offered_while_it_refuses_the_merchant(self):
+        _, visitor = self.visit()
+        number = self.start(visitor, "1", "alipay")
+        self.addCleanup(self.gateways.refusals.clear)
+
+        self.gateways.refusals["alipay."] = ("isv.insufficient-isv-permissions", "权限不足衆")  # GBK ends in a backslash
+        self.pay(number)
+
+        self.assertIn("权限不足衆", wait_until(lambda: self.findings().get("crm_gateway_refuses"))["found"])
+        self.assertEqual(visitor.post("/top-up", amount="1").values("gateway"), ["wechat"])
+        self.gateways.refusals.clear()
+        wait_until(lambda: "crm_gateway_refuses" not in self.findings())
+        self.pass_time(60)
+        self.wait_payment(number, state="credited")
+        self.assertEqual(visitor.post("/top-up", amount="1").values("gateway"), list(GATEWAYS))
+
+    def test_the_doctor_quotes_a_gateway_that_refuses_each_order(self):
+        _, visitor = self.visit()
+        self.addCleanup(self.gateways.refusals.clear)
+        self.gateways.refusals["/h5"] = ("NO_AUTH", "商户号该产品权限未开通")
+
+        for _ in range(5):
+            visitor.post("/pay", amount="1", gateway="wechat")
+
+        self.assertRegex(str(self.call("GET", "/v1/doctor")[1]), "Creating an order.*NO_AUTH.*商户号该产品权限未开通")
+        self.gateways.refusals.clear()
+        self.start(visitor, "1")
+        self.assertNotIn("NO_AUTH", str(self.call("GET", "/v1/doctor")[1]))
+
+    def test_the_result_page_credits_a_payment_whose_callback_was_rejected(self):
+        member, visitor = self.visit()
+        number = self.start(visitor, "3")
+        self.pass_time(300)
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM crm.payment WHERE due_at = created_at + interval '15 minutes'"
+                                          f" AND number = '{number}'"))
+        self.gateways.pay(number)
+        self.assertEqual(self.gateways.call_back(number, is_forged=True), "bad_signature")
+
+        visitor.get(f"/payment?number={number}")
+
+        wait_until(lambda: self.principal(member) == 300)
+
+    def test_wechat_pays_link_is_for_five_minutes_and_for_phones(self):
+        _, visitor = self.visit()
+        self.assertIn("within 5 minutes", visitor.post("/pay", amount="1", gateway="wechat").text)
+
+        visitor.headers["User-Agent"] = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) Chrome/130.0"
+        quote = visitor.post("/top-up", amount="1")
+
+        self.assertEqual(quote.values("gateway"), ["alipay"])
+        self.assertIn("on your phone", quote.text)
+        self.assertIn("on your phone", visitor.post("/pay", amount="1", gateway="wechat").error)
+
+    def test_a_callback_in_gbk_is_verified_as_bytes(self):
+        code = "a" * 32
+        self.gateways.add_agreement("alipay", code, f"{self.public}/callbacks/alipay", state="terminated")
+
+        answers = [self.gateways.call_back_agreement(code, is_forged=is_forged) for is_forged in (False, True)]
+
+        self.assertEqual(answers, ["success", "bad_signature"])
+
     def open_browser(self, visitor):
         """Returns a Chromium of 360 px with the visitor's session."""
         if subprocess.call([f"{TOP}/deploy/console.sh", self.chain.programs]) != 0:
@@ -481,6 +572,7 @@ class Payments(PaymentCase):
         driver.set_script_timeout(120)
         driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride",
                                {"width": 360, "height": 740, "deviceScaleFactor": 1, "mobile": False})
+        driver.execute_cdp_cmd("Emulation.setUserAgentOverride", AGENT)
         driver.get(self.public)
         driver.add_cookie({"name": "member", "value": visitor.cookies["member"]})
         return driver

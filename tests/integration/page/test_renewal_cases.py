@@ -42,6 +42,8 @@ class Spring(RenewalCase):
         m.update(mistaken=self.subscriber(), two=self.subscriber("stored_value", paid=5000))
         m.update(lowered=self.subscriber(plan="lowered"), back=self.subscriber("stored_value", plan="back"))
         m.update(corrected=self.subscriber(), first=self.subscriber(), second=self.subscriber(plan="cheaper"))
+        m.update(forgotten=self.subscriber(faults=["decline forget"]), risky=self.subscriber("alipay", faults=["risk"]),
+                 novel=self.subscriber("alipay", faults=["novel"] * 3))
         self.buy_month(m["two"], "yoga")
         self.chain.wait_booked()
         self.consent(m["two"], "stored_value")
@@ -149,9 +151,20 @@ class Spring(RenewalCase):
         self.assertEqual((self.principal(member), len(self.attempts(member))), (2000, 3))
 
     def test_n3_the_third_attempt_pays_from_its_day_on(self):
-        member = self.expect("n3", charges=["03-31 0 PAY_FAIL", "04-01 1 PAY_FAIL", "04-03 2 SUCCESS"],
+        member = self.expect("n3", charges=["03-31 0 PAYERROR", "04-01 1 PAYERROR", "04-03 2 SUCCESS"],
                              periods=["04-03 05-02 2500"], state="active 05-02")
         self.assertEqual([f"{n.at:%m-%d}" for n in self.gateways.notices if n.code == member["id"]], ["03-29", "04-30"])
+
+    def test_a_closed_order_that_no_query_finds_uses_its_number_up(self):
+        self.assertEqual([charge[6:] for charge in self.members["forgotten"]["charges"]],
+                         ["0 PAYERROR", "0 ORDERCLOSED", "1 SUCCESS"])
+        self.assertEqual([attempt[6:] for attempt in self.members["forgotten"]["attempts"]], ["failed", "paid"])
+
+    def test_a_payers_code_fails_an_attempt_at_once_and_an_unknown_code_at_its_third_time(self):
+        self.expect("risky", attempts=["03-31 failed", "04-01 paid"])
+        self.assertIn("03-31 renewal-failed", self.members["risky"]["messages"])
+        self.assertEqual([attempt[6:] for attempt in self.members["novel"]["attempts"]].count("failed"), 1)
+        self.assertIn("renewal-failed", str(self.members["novel"]["messages"]))
 
     def test_n4_a_lost_answer_is_one_charge_and_one_sale(self):
         self.expect("n4", charges=["03-31 0 SUCCESS"], periods=["04-01 04-30 2500"])
