@@ -43,7 +43,10 @@ class Examining(unittest.TestCase):
                 self.assertLessEqual({"service", "name", "at", "check", "state", "code", "found"},
                                      set(f))
                 self.assertEqual("cause" in f and "fix" in f, f["state"] != "ok", f)
-                for text in (f["found"], f.get("cause", ""), f.get("fix", "")):
+                # These end with a provider's own message, in its language.
+                is_quoting = f["code"] in ("crm_refusals", "crm_gateway_refuses")
+                for text in (f["found"].partition(": ")[0] if is_quoting else f["found"],
+                             f.get("cause", ""), f.get("fix", "")):
                     self.assertNotRegex(text, r"[{}]|\?$|unknown to this|不认识：")
                     self.assertEqual(any("一" <= c <= "鿿" for c in text),
                                      lang == "zh" and text != "", text)
