@@ -103,6 +103,7 @@ hq_sources = hq_book_statements + hq_totp + files(
   'api/crm/enrolment.c',
   'api/crm/member_search.c',
   'api/crm/online_refunds.c',
+  'api/crm/payment_questions.c',
   'api/crm/rewards.c',
   'api/connections.c',
   'api/crm_client.c',

@@ -159,6 +159,7 @@ CREATE TABLE trib.incarnation (
 	-- The limit of `misses` in the last settings that HQ has sent to the incarnation. Null: no limit.
 	announced_misses bigint DEFAULT 100,
 	announced_queue bigint[] NOT NULL DEFAULT '{0, 0}', -- see trib.queue_limits()
+	announced_wallets integer DEFAULT 0, -- see trib.store_wallets(); null: not known after a restore
 	-- The unpaid queued orders that the host has reported last, and how many of them wait for a manager.
 	queued_count bigint NOT NULL DEFAULT 0,
 	queued_amount bigint NOT NULL DEFAULT 0,

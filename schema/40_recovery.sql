@@ -198,7 +198,7 @@ CREATE OR REPLACE FUNCTION trib.take_settings(b trib.back) RETURNS void LANGUAGE
 		AND b.incarnation = (SELECT max(incarnation) FROM trib.incarnation WHERE store = b.store);
 
 	UPDATE trib.incarnation
-	SET announced_queue = b.queue_limits
+	SET announced_queue = b.queue_limits, announced_wallets = CASE WHEN announced_wallets = 0 THEN 0 END
 	WHERE store = b.store AND incarnation = b.incarnation AND b.queue_limits IS NOT NULL;
 
 	UPDATE trib.incarnation

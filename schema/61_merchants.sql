@@ -35,3 +35,9 @@ RETURNS void LANGUAGE sql AS $$
 		tenders = CASE WHEN its_channel = ANY (m.tenders) THEN m.tenders ELSE m.tenders || its_channel END,
 		last_day = CASE WHEN entities = '{}' THEN m.last_day END;
 $$;
+
+-- Returns the wallets for which a store has a merchant, as StoreSettings.wallets: 1 for WeChat Pay, plus 2 for Alipay.
+CREATE OR REPLACE FUNCTION trib.store_wallets(store integer) RETURNS integer LANGUAGE sql STABLE AS $$
+	SELECT (trib.store_merchant($1, 'wechat') IS NOT NULL)::int
+		+ 2 * (trib.store_merchant($1, 'alipay') IS NOT NULL)::int
+$$;

@@ -178,6 +178,8 @@ static int add_message(struct down_op *op, struct hq_stream *s, const PGresult *
 	body.queued_limit = pg_int(r, row, DUE_QUEUED_LIMIT);
 	body.queued_per_card_limit = pg_int(r, row, DUE_QUEUED_PER_CARD_LIMIT);
 	body.has_queued_limit = body.has_queued_per_card_limit = 1;
+	body.wallets = (uint32_t)pg_int(r, row, DUE_WALLETS);
+	body.has_wallets = body.wallets != 0;
 	settings_set_region(announcement.h, &body, s->region);
 	body.upgrade =
 		settings_upgrade_target(pg_int(r, row, DUE_UPGRADE), pg_text(r, row, DUE_TARGET));
@@ -200,10 +202,10 @@ static int fill(void *ctx, struct down_op *op)
 	struct announcement *a = ctx;
 	struct sqltext stores = { 0 }, incarnations = { 0 }, zones = { 0 }, cutoffs = { 0 };
 	struct sqltext misses = { 0 }, staff = { 0 }, top_ups = { 0 }, upgrades = { 0 };
-	struct sqltext queued = { 0 }, per_card = { 0 };
+	struct sqltext queued = { 0 }, per_card = { 0 }, wallets = { 0 };
 	struct book_statement record = {
 		.sql = record_sql,
-		.n_params = 11,
+		.n_params = 12,
 	};
 	int ret = 0;
 
@@ -226,6 +228,7 @@ static int fill(void *ctx, struct down_op *op)
 		sqltext_item_int(&upgrades, pg_int(a->rows, i, DUE_UPGRADE));
 		sqltext_item_int(&queued, pg_int(a->rows, i, DUE_QUEUED_LIMIT));
 		sqltext_item_int(&per_card, pg_int(a->rows, i, DUE_QUEUED_PER_CARD_LIMIT));
+		sqltext_item_int(&wallets, pg_int(a->rows, i, DUE_WALLETS));
 		a->reported[a->n_reported++] = s;
 	}
 	sqltext_array_end(&stores);
@@ -238,6 +241,7 @@ static int fill(void *ctx, struct down_op *op)
 	sqltext_array_end(&upgrades);
 	sqltext_array_end(&queued);
 	sqltext_array_end(&per_card);
+	sqltext_array_end(&wallets);
 	record.values[0] = stores.data;
 	record.values[1] = incarnations.data;
 	record.values[2] = settings_kinds();
@@ -249,6 +253,7 @@ static int fill(void *ctx, struct down_op *op)
 	record.values[8] = upgrades.data;
 	record.values[9] = queued.data;
 	record.values[10] = per_card.data;
+	record.values[11] = wallets.data;
 	record.want_rows = (int)a->n_reported;
 	down_op_statement(op, &record);
 	sqltext_finish(&stores);
@@ -261,6 +266,7 @@ static int fill(void *ctx, struct down_op *op)
 	sqltext_finish(&upgrades);
 	sqltext_finish(&queued);
 	sqltext_finish(&per_card);
+	sqltext_finish(&wallets);
 	return ret;
 }
 

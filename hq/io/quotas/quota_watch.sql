@@ -11,14 +11,14 @@ WHERE q.quota = c.quota AND q.default_limit <> c.most
 
 -- name: outdate_settings(kinds)
 -- columns: code
--- Marks the settings of each store as due whose quotas are not those that it was sent, and returns these
+-- Marks the settings of each store as due whose quotas or wallets are not those that it was sent, and returns these
 -- stores. Waiting for a row that ingest has locked could cause a deadlock, so such a store waits for the next run.
 WITH outdated AS (
 	SELECT store, incarnation
 	FROM trib.incarnation
 	WHERE state = 'active' AND store > 0 AND announced_kinds = @kinds::int[]
-		AND (announced_misses, announced_queue)
-			IS DISTINCT FROM (trib.store_quota('misses', store), trib.queue_limits(store))
+		AND (announced_misses, announced_queue, announced_wallets) IS DISTINCT FROM
+			(trib.store_quota('misses', store), trib.queue_limits(store), trib.store_wallets(store))
 	FOR NO KEY UPDATE SKIP LOCKED
 )
 UPDATE trib.incarnation i

@@ -176,6 +176,10 @@ void hq_wants_on_message(struct hq_region *r, const Trib__V1__Signed *m, struct 
 		hq_wants_send_members(s, w);
 		return;
 	}
+	if (w->has_payment_ask) {
+		h->up->payment_asked(h, s, w);
+		return;
+	}
 	if (w->card_ask != NULL) {
 		h->up->card_asked(h, s, w);
 		return;
