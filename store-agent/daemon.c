@@ -378,6 +378,7 @@ int daemon_open(struct daemon *d, struct ev_loop *loop, const struct settings *s
 	disk_start(s);
 	page_scan_start(&s->scan, loop, journal_database(s->journal), false);
 	member_sync_start(s);
+	payment_sender_start(s);
 	log_event(LOG_LEVEL_NOTICE, "started", "store=%s incarnation=%u seq=%llu port=%u",
 		  s->identity.agent.store, s->identity.agent.incarnation,
 		  (unsigned long long)s->agent->durable.seq,
@@ -395,6 +396,7 @@ void daemon_close(struct daemon *d)
 			keep_acks(s);
 	}
 	member_sync_stop(s);
+	payment_sender_stop(s);
 	verify_finish(s);
 	ev_timer_stop(s->loop, &d->api.stock.timer);
 	day_close_finish(s);

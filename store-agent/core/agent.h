@@ -298,6 +298,8 @@ struct agent_append {
 	struct agent_receipt_change receipt;
 	const struct shift *shift; /* with the entry folded in; NULL: the entry is in none */
 	int64_t receipt_refunded; /* the receipt's new sum of refunds */
+	size_t n_payments;
+	const struct store_payment *payments; /* of the entry's order, in their new states (SP2) */
 	bool sets_pin;
 	struct agent_pin pin; /* its new state */
 	bool is_reversing; /* cancel: the entry undoes something */

@@ -55,6 +55,7 @@ enum agent_pin_word {
 };
 
 struct day_sum;
+struct store_payment;
 
 /* Where the entries of a business day lie. Entries of other days may lie between them, if the clock
  * was days ahead once. */
@@ -95,6 +96,11 @@ struct shift_command {
 	       "there is no such order today, but one of the business day before has this number: " \
 	       "add its day, or today's")
 
+/* Says that no new order can be made for its "day". */
+#define AGENT_OTHER_DAY                                    \
+	DETAIL("必须是门店时钟所在的营业日，或其前后一天", \
+	       "must be the business day that the store's clock says, or the one before or after it")
+
 /* The core borrows it from COMMAND until the request is released or refused. Whoever read the
  * request has already checked the form of every field. */
 struct agent_command {
@@ -120,6 +126,7 @@ struct agent_command {
 	bool is_day_missing; /* CANCEL: the number may mean an order of the day before */
 	bool is_quote; /* only return what the order would do; order_no and key are NULL */
 	enum queue_role queue; /* SALE */
+	bool accepts_pending; /* SALE: it may use a store payment that has no result yet */
 	/* NULL: CANCEL, CLOSE_DAY, a walk-in sale, or if account is set; REFUND may lack both */
 	const char *card_no;
 	const uint8_t *account; /* in place of a card, and in RETURN and EXPIRE; else NULL */
@@ -259,6 +266,8 @@ struct agent_loaded {
 	const struct lot_record *lots;
 	struct queued_order
 		queued; /* of a sale or its cancel. The core sets it when it queues the sale */
+	size_t n_payments;
+	struct store_payment *payments; /* of the order. The core uses or voids them with its entry */
 	struct queue_sums queue_sums; /* QUEUE_ROLE_OFFER */
 	struct queue_card queue_card; /* any role, and RETURN */
 	struct budget_uses budgets; /* SALE, if the rules have budgets */

@@ -12,6 +12,7 @@
 #include "common/core/till/top_up_limits.h"
 #include "store-agent/core/agent_internal.h"
 #include "store-agent/core/agent_verbs.h"
+#include "store-agent/core/payment.h"
 
 /* Refund a top-up, or store credit that `of` presents as one. */
 static enum code refund_top_up(const struct agent_case *x, const struct receipt *of,
@@ -272,6 +273,8 @@ static enum code verb_decide(const struct agent_case *x)
 	if (v->needs_account && !agent_has_customer(x->l))
 		return CODE_UNKNOWN_CARD;
 	code = v->decide != NULL ? v->decide(x) : CODE_INTERNAL;
+	if (code == CODE_OK)
+		code = payment_judge_order(x->c, x->l, x->e, x->facts);
 	return code == CODE_OK ? agent_judge_tenders(x) : code;
 }
 
@@ -368,6 +371,9 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 	x->is_reversing = c->verb == AGENT_VERB_CANCEL &&
 			  e->body_case != TRIB__V1__ENTRY__BODY_ORDER_CANCELLED;
 	agent_online_count(a, e);
+	payment_end_order(c, l);
+	x->n_payments = l->n_payments;
+	x->payments = l->payments;
 	append_pin(c, l, x);
 	x->notes = facts->notes;
 	x->book = facts->book;
@@ -505,9 +511,7 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 			"another store, or the host runs on an old copy of its disk");
 	if (code == CODE_OK && c->is_of_other_day) {
 		facts.param = "day";
-		facts.detail = DETAIL(
-			"必须是门店时钟所在的营业日，或其前后一天",
-			"must be the business day that the store's clock says, or the one before or after it");
+		facts.detail = AGENT_OTHER_DAY;
 		code = CODE_BAD_VALUE;
 	}
 	if (code == CODE_OK && c->is_day_missing) {
@@ -515,6 +519,8 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 		facts.detail = AGENT_DAY_MISSING;
 		code = CODE_MISSING_FIELD;
 	}
+	if (code == CODE_OK)
+		code = payment_judge_order(c, l, NULL, &facts);
 	if (code == CODE_OK) {
 		code = verb_decide(&(struct agent_case){ a, c, l, &t, e, &facts, out });
 		if (out->n == 0 && agent_want_more(a, c, l, &t, code, &facts, out))

@@ -326,6 +326,11 @@ static json_t *facts_json(struct store *s, const struct agent_answer *x, const s
 		if (x->cancel_seq != 0)
 			set_txn(s, o, "txn", x->cancel_seq);
 		break;
+	case CODE_PAYMENT_UNUSED:
+	case CODE_PAYMENT_PENDING:
+	case CODE_PAYMENT_VOIDED:
+		answer_set_payments(s, x->command->order_no, o);
+		break;
 	case CODE_DAY_CLOSED:
 		set_txn(s, o, "txn", x->seal_seq);
 		break;

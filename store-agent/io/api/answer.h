@@ -119,4 +119,11 @@ const char *answer_manual_field(enum manual_kind kind);
 /* Append `unit` for a weighed line, and `option` for an option. */
 void answer_put_line_kind(struct json_writer *w, const Trib__V1__SaleLine *l);
 
+/* Answer the request with a store payment. */
+void answer_payment(struct store *s, struct http_request *http, const struct store_payment *p);
+
+/* Append the list `key`: all payments of the order with that name, or with NULL the store's unused ones. */
+void answer_put_payments(struct store *s, const char *key, const char *order_no,
+			 struct json_writer *w);
+
 #endif

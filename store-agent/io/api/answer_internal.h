@@ -148,4 +148,7 @@ void answer_put_priced(struct store *s, const Trib__V1__Sale *b, int64_t rules_v
 /* Give the error its own message, if it has an enum queue_refusal. */
 void answer_explain_queue(const struct agent_answer *x, json_t *error);
 
+/* Set the order's "payments" in a refusal's facts. */
+void answer_set_payments(struct store *s, const char *order_no, json_t *facts);
+
 #endif

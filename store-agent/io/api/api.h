@@ -8,6 +8,7 @@
 #include "store-agent/io/api/counter.h"
 #include "store-agent/io/api/day_close.h"
 #include "store-agent/io/api/lanes.h"
+#include "store-agent/io/api/payment_sender.h"
 #include "store-agent/io/api/queue_sender.h"
 #include "store-agent/io/api/quotes.h"
 #include "store-agent/io/api/requests.h"
@@ -35,6 +36,7 @@ struct api {
 	struct requests requests;
 	struct quotes quotes;
 	struct queue_sender sender;
+	struct payment_sender payments;
 	struct day_close day_close;
 	struct unanswered unanswered;
 	struct verify verify;

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/till/store_payment.h"
 #include "common/io/time_zone.h"
 #include "common/io/xalloc.h"
 #include "store-agent/io/api/answer.h"
@@ -220,6 +221,30 @@ const char *command_staff(struct command_reader *r, struct body_scope *s, struct
 	snprintf(r->unlisted_staff, sizeof(r->unlisted_staff), "lines[%zu].staff", s->index);
 	r->command.unlisted_staff = s->parent != NULL ? r->unlisted_staff : "staff";
 	return staff;
+}
+
+/* Many tills begin their own numbers with the date as YYMMDD. From 2025 to 2030, these look like Alipay's codes. */
+static bool begins_with_date(const char *digits)
+{
+	char date[DATE_TEXT_BYTES];
+	int32_t day;
+
+	snprintf(date, sizeof(date), "20%.2s-%.2s-%.2s", digits, digits + 2, digits + 4);
+	return digits[0] != '1' && date_parse(date, &day) == 0;
+}
+
+const char *command_payment_ref(struct body_scope *s, struct fingerprint *print)
+{
+	static const struct body_text bounds = { 1, 64, BODY_PRINTABLE };
+	const char *ref = body_text(s, "payment_ref", BODY_OPTIONAL, &bounds);
+
+	fingerprint_text(print, NULL, "payment_ref", ref, NULL);
+	if (store_payment_tender_of_code(ref) != NULL && !begins_with_date(ref))
+		body_refuse(
+			s, "payment_ref", CODE_BAD_VALUE,
+			"这是顾客的付款码，不能保存，请填写支付平台的交易单号",
+			"looks like a customer's payment code: send the gateway's transaction number");
+	return ref;
 }
 
 static void read_card(struct command_reader *r, enum body_need need)

@@ -6,6 +6,7 @@
 
 #include "common/io/time_zone.h"
 #include "store-agent/io/journal/journal_history.h"
+#include "store-agent/io/journal/journal_payments.h"
 #include "store-agent/io/journal/journal_queue.h"
 #include "store-agent/io/turn/store.h"
 
@@ -142,6 +143,25 @@ static bool is_recently_queued(struct store *s, const char *name, struct queued_
 	       ret->at_ms >= store_time_ms(s) - ORDER_PATIENCE_MS;
 }
 
+static void note_payment(void *last_ms, const struct store_payment *p)
+{
+	*(int64_t *)last_ms = p->at_ms;
+}
+
+/* When a payment code was last scanned for an order of that name; 0: never. */
+static int64_t last_scan_ms(struct store *s, const char *name)
+{
+	int64_t ms = 0;
+
+	journal_each_payment(s->journal, name, note_payment, &ms);
+	return ms;
+}
+
+static bool is_recently_scanned(struct store *s, const char *name)
+{
+	return last_scan_ms(s, name) >= store_time_ms(s) - ORDER_PATIENCE_MS;
+}
+
 /* Whether the last business day before today has an order of the same number that was not cancelled.
  * After an early close, an order's entry is of a later day than its number. */
 static bool stands_before(struct store *s, enum agent_verb verb, const char *name)
@@ -221,8 +241,9 @@ static bool is_about_recent(const struct command_reader *r, enum agent_verb verb
 	struct queued_order queued;
 
 	if (!journal_find_order(s->journal, verb, name, &record))
-		return is_recently_queued(s, name, &queued) &&
-		       is_about(r, AGENT_VERB_SALE, queued.fingerprint);
+		return is_recently_scanned(s, name) ||
+		       (is_recently_queued(s, name, &queued) &&
+			is_about(r, AGENT_VERB_SALE, queued.fingerprint));
 	/* An order that was cancelled before it arrived has no fingerprint. */
 	return is_recent(s, &record) &&
 	       (record.status != 201 || is_about(r, verb, record.fingerprint));
@@ -249,6 +270,7 @@ void order_names_give(struct command_reader *r)
 		return;
 	}
 	if (journal_find_order(s->journal, verb, r->order_name, &record) ||
+	    last_scan_ms(s, r->order_name) != 0 ||
 	    (verb == AGENT_VERB_SALE && journal_read_queued(s->journal, r->order_name, &queued)))
 		return;
 	today = day_at(s, store_time_ms(s));
@@ -295,7 +317,7 @@ static bool has_recent(struct store *s, const char *name)
 		    is_recent(s, &record))
 			return true;
 	}
-	return is_recently_queued(s, name, &queued);
+	return is_recently_queued(s, name, &queued) || is_recently_scanned(s, name);
 }
 
 static void note_order(void *ctx, const struct journal_order *o)
@@ -316,7 +338,7 @@ static bool find_by_number(struct store *s, const char *number, uint32_t lane,
 
 	if (order_name_make(number, lane, today, ret) < 0)
 		return true;
-	is_there = journal_read_queued(s->journal, ret, &queued);
+	is_there = journal_read_queued(s->journal, ret, &queued) || last_scan_ms(s, ret) != 0;
 	journal_each_order(s->journal, ret, note_order, &is_there);
 	for (size_t i = 0; i < N_NEAR && !is_there; i++) {
 		is_there = order_name_make(number, lane, today + near_days[i], near) == 0 &&
@@ -332,11 +354,10 @@ static bool find_by_number(struct store *s, const char *number, uint32_t lane,
 	return true;
 }
 
-bool order_names_find(struct call *call, char ret_name[ORDER_NAME_BYTES])
+bool order_names_find(struct call *call, const char *number, const char *const *known,
+		      char ret_name[ORDER_NAME_BYTES])
 {
-	static const char *const known[] = { "lane", "day", NULL };
 	struct store *s = call->store;
-	const char *number = call->match.arg[0];
 	const char *unknown = http_query_unknown(call->http, known);
 	const char *text = http_query(call->http, "day");
 	int64_t lane = call_query_int(call, "lane", 1, LANE_MAX, 0);

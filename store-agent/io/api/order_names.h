@@ -11,7 +11,7 @@
  * In the last case, the day may have changed since the till first sent the order. A retry after the
  * cutoff would then be a second sale. So for ORDER_PATIENCE_MS, a number may still mean the order
  * that had it on the day before: if the request is the same, or if it cancels or looks up that
- * order.
+ * order, or if a payment code was scanned for that order, which has not arrived yet.
  *
  * Later retries need "day" or an Idempotency-Key. The agent refuses a later cancel or look-up if it
  * may mean that order, because a cancel of today's number would not undo the sale. */
@@ -36,8 +36,9 @@ void order_names_give(struct command_reader *r);
  * order number. r keeps the name. */
 const char *order_names_of(struct command_reader *r, struct body_scope *of);
 
-/* Name the order that is looked up: the number in the path, and perhaps lane and day in the query.
- * False: the query is wrong, and the request was answered. */
-bool order_names_find(struct call *call, char ret_name[ORDER_NAME_BYTES]);
+/* Name the order that is looked up: the number, and perhaps lane and day in the query. `known` lists the
+ * query's parameters. False: the query is wrong, and the request was answered. */
+bool order_names_find(struct call *call, const char *number, const char *const *known,
+		      char ret_name[ORDER_NAME_BYTES]);
 
 #endif

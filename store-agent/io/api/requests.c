@@ -8,6 +8,7 @@
 #include "common/io/http/api_error.h"
 #include "common/io/http/http_server.h"
 #include "common/io/log.h"
+#include "store-agent/core/payment.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/day_close.h"
@@ -232,6 +233,17 @@ static int keep_new_account(struct store *s, const struct agent_append *x)
 	return err;
 }
 
+static int save_payments(struct store *s, const struct agent_append *x)
+{
+	int err = 0;
+
+	for (size_t i = 0; i < x->n_payments && err == 0; i++) {
+		err = payment_sender_save(s, &x->payments[i]);
+		FAULT_POINT("store.payment_with_entry");
+	}
+	return err;
+}
+
 /* CT4: the entry has barred the order of a draft, which goes in the same transaction. */
 static void discard_draft(struct store *s, const struct agent_command *c, struct request *q)
 {
@@ -254,7 +266,7 @@ void requests_append(struct store *s, const struct agent_append *x)
 	writer_clear(w);
 	if (x->keeps != AGENT_KEEPS_NOTHING)
 		command_reader_of(x->command)->answer(s, x, w);
-	if (journal_append(s->journal, x, w->data, w->len) < 0 ||
+	if (journal_append(s->journal, x, w->data, w->len) < 0 || save_payments(s, x) < 0 ||
 	    (x->is_new_account && keep_new_account(s, x) < 0)) {
 		s->is_turn_broken = true;
 		return;

@@ -133,6 +133,9 @@ bool command_bool(struct command_reader *r, struct body_scope *s, const char *na
 const char *command_staff(struct command_reader *r, struct body_scope *s,
 			  struct fingerprint *print);
 
+/* Read "payment_ref" of the request or of one of its tenders. It must not be a customer's payment code. */
+const char *command_payment_ref(struct body_scope *s, struct fingerprint *print);
+
 /* A sale's tenders, for body_word(). The first is stored value. */
 extern const char *const sale_tender_words[];
 
@@ -185,6 +188,7 @@ enum who {
 	WHO_SELL, /* any lane, also for `online`; `sell` */
 	WHO_TOP_UP, /* any lane, also for `online`; `top_up` */
 	WHO_REFUND, /* any lane, also for `online`; `refund` */
+	WHO_PAYMENT, /* any lane; an employee, whose rights the handler judges */
 	WHO_STOCK, /* any lane; `stock` */
 	WHO_CANCEL, /* any lane, also for `online`; an employee, whose rights the core judges */
 	WHO_CLOSE, /* any lane, also for `online`; `manage` */
@@ -209,6 +213,9 @@ enum who {
 	X("POST", "/v1/refunds", WHO_REFUND, handle_refunds)                   \
 	X("POST", "/v1/refund-quotes", WHO_REFUND_QUOTE, handle_refund_quotes) \
 	X("POST", "/v1/quotes", WHO_SELL, handle_quotes)                       \
+	X("POST", "/v1/payments", WHO_PAYMENT, handle_payment_charge)          \
+	X("GET", "/v1/payments", WHO_READER, handle_payments)                  \
+	X("POST", "/v1/payments/{}/void", WHO_PAYMENT, handle_payment_void)    \
 	X("POST", "/v1/cards", WHO_SELL, handle_cards)                         \
 	X("POST", "/v1/cards/search", WHO_READER, handle_search)               \
 	X("POST", "/v1/cards/block", WHO_MANAGER, handle_card_block)           \

@@ -122,5 +122,6 @@ void answer_of_shift(struct store *s, const struct agent_append *x, struct json_
 	writer_raw(w, "{");
 	writer_key_string(w, "txn", txn);
 	put_members(s, x->shift, x->entry, w);
+	answer_put_payments(s, "unused_payments", NULL, w);
 	writer_raw(w, "}");
 }

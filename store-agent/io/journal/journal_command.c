@@ -295,6 +295,7 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
 		journal_history_order(j, verb, c->order_no, &l->core.by_order);
 		if (verb == AGENT_VERB_SALE)
 			(void)journal_load_queued(j, c->order_no, &l->core.queued);
+		journal_load_payments(j, verb, c->order_no);
 	}
 	if (c->verb == AGENT_VERB_CLOSE_DAY)
 		journal_load_day(j, c);

@@ -21,6 +21,9 @@
 	"order_no, fingerprint, lane, at_ms, operator, approved_by, card, masked, pin_sealed, " \
 	"sale, rules_version"
 
+#define JOURNAL_PAYMENT_FIELDS "ref, verb, order_no, tender, amount, lane, operator, at_ms, reason"
+#define JOURNAL_PAYMENT_COLUMNS JOURNAL_PAYMENT_FIELDS ", state"
+
 /* A card's state, with our own block. */
 #define JOURNAL_CARD_STATE "max(state, blocked_seq IS NOT NULL)"
 
@@ -419,6 +422,14 @@
 	X(DRAFT_PUT, "INSERT OR REPLACE INTO draft (order_no, rev, verb, lane, staff, is_sent, "   \
 		     "is_held, saved_ms, data) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)")       \
 	X(DRAFT_DROP, "DELETE FROM draft WHERE order_no = ?1")                                     \
+	X(PAYMENT_GET, "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment WHERE ref = ?1")           \
+	X(PAYMENT_OF_ORDER,                                                                        \
+	  "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment WHERE order_no = ?1 ORDER BY rowid")    \
+	X(PAYMENT_OPEN,                                                                            \
+	  "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment WHERE state <= 2 ORDER BY at_ms")       \
+	X(PAYMENT_PUT, "INSERT INTO payment (" JOURNAL_PAYMENT_COLUMNS ") "                        \
+		       "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10) "                         \
+		       "ON CONFLICT (ref) DO UPDATE SET reason = ?9, state = ?10")                 \
 	X(META_PUT, "INSERT INTO meta (name, value) VALUES (?1, ?2) "                              \
 		    "ON CONFLICT (name) DO UPDATE SET value = excluded.value")                     \
 	X(META_GET, "SELECT value FROM meta WHERE name = ?1")
@@ -634,6 +645,9 @@ enum journal_lane_use {
 	JOURNAL_FOR_COUNTER,
 	JOURNAL_FOR_ONLINE,
 };
+
+/* journal_payments.c: load the order's store payments. */
+void journal_load_payments(struct journal *j, enum agent_verb verb, const char *order_no);
 
 /* journal_queue.c: as journal_read_queued(), but what is loaded stays. */
 bool journal_load_queued(struct journal *j, const char *order_no, struct queued_order *ret);

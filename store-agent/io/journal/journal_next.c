@@ -22,6 +22,9 @@ static const struct table {
 	{ "staff_pin", UNREAD(STAFF_PINS), "*", "" },
 	{ "draft", UNREAD(DRAFTS), "*", "" },
 	{ "queued_order", UNREAD(DRAFTS), "*", "" },
+	/* A paid payment becomes pending: it may have been used or voided since, which trib-crm knows. */
+	{ "payment", UNREAD(DRAFTS), JOURNAL_PAYMENT_FIELDS ", iif(state = 1, 0, state) AS state",
+	  "WHERE state <= 2" },
 	{ "branch", UNREAD(OTHER), "*", "" },
 	{ "refused_sale", UNREAD(OTHER), "*", "" },
 	{ "uptime", UNREAD(OTHER), "*", "" },

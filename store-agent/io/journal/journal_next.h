@@ -11,7 +11,7 @@
 bool journal_has_branch(struct journal *j, uint64_t common_seq);
 
 /* Fill the empty journal `next` of that incarnation, and commit it. It gets what only this host
- * knows: lanes, staff PINs, drafts, members, and the branch after common_seq. ERR_FULL.
+ * knows: lanes, staff PINs, drafts, open payments, members, and the branch after common_seq. ERR_FULL.
  * ERR_INVALID: an entry is damaged. */
 int MUST_CHECK journal_fill_next(struct journal *j, uint64_t common_seq, struct journal *next,
 				 uint32_t incarnation);

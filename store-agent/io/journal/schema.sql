@@ -410,6 +410,22 @@ CREATE TABLE draft (
   data TEXT NOT NULL
 ) STRICT;
 
+-- payment: as in struct store_payment (core/payment.h). States 0 to 2 are pending, paid and voided.
+CREATE TABLE payment (
+  ref TEXT NOT NULL UNIQUE,
+  verb INTEGER NOT NULL,
+  order_no TEXT NOT NULL,
+  tender TEXT NOT NULL,
+  amount INTEGER NOT NULL,
+  lane INTEGER NOT NULL,
+  operator TEXT NOT NULL,
+  at_ms INTEGER NOT NULL,
+  reason TEXT NOT NULL,
+  state INTEGER NOT NULL CHECK (state BETWEEN 0 AND 4)
+) STRICT;
+CREATE INDEX payment_of_order ON payment (order_no);
+CREATE INDEX payment_open ON payment (at_ms) WHERE state <= 2;
+
 -- shift: as in struct shift (shift.h).
 CREATE TABLE shift (
   seq INTEGER PRIMARY KEY REFERENCES entry (seq),

@@ -108,6 +108,7 @@ void store_load_settings(struct store *s)
 		snprintf(s->unknown_zone, sizeof(s->unknown_zone), "%s", zone);
 	}
 	s->misses.limit = misses >= 0 && misses <= UINT32_MAX ? misses : -1;
+	s->wallets = m != NULL ? m->wallets : 0;
 	ev.settings.region = m != NULL ? m->region : 0;
 	ev.settings.is_fenced = is_fenced(s->journal);
 	s->holdings.has_questions |= ev.settings.is_fenced; /* the last entry waits for this */

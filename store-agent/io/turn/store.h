@@ -70,6 +70,7 @@ struct store {
 	struct page_scan scan;
 	struct tally tally;
 	struct store_misses misses;
+	uint32_t wallets; /* as in StoreSettings */
 	struct upgrade_request upgrade;
 	char unknown_zone[64]; /* the store's time zone if this machine doesn't know it; or "" */
 	struct uplink *uplink; /* these three are for the folders above; turn/ does not use them */

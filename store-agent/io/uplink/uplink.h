@@ -30,6 +30,7 @@ struct uplink {
 	 * one about members. The news are applied in the down log's transaction; ERR_FULL. */
 	bool (*on_member_answer)(struct store *s, uint64_t want, const Trib__V1__Verdict *verdict);
 	int (*on_member_news)(struct store *s, const Trib__V1__MemberNews *news);
+	void (*on_payment_answer)(struct store *s, const Trib__V1__Verdict *verdict); /* of api/ */
 	struct run run;
 	struct next_incarnation next;
 	struct envelope_reader reader;

@@ -220,6 +220,10 @@ bool uplink_on_want_end(struct store *s, const Trib__V1__WantEnd *w)
 		return false;
 	if (w->verdict != NULL && (v = read_verdict(s, w)) == NULL)
 		return false;
+	if (v != NULL && v->payment != NULL) {
+		s->uplink->on_payment_answer(s, v);
+		return true;
+	}
 	if (s->uplink->on_member_answer(s, w->want, v))
 		return true;
 	if (v != NULL) {

@@ -54,6 +54,10 @@ TABLE = [
     ("POST orders/{}/cancel", "manage", {"verb": "refund"}, "OTHER"),
     ("POST days/{}/close", "manage", {}, "2020-01-01"),
     ("GET days/{}", "manage", None, "2020-01-01"),
+    *(("POST payments", right, {"order_no": "NEW", "verb": verb, "amount": 100, "code": "13" + "0" * 16})
+      for verb, right in (("sale", "sell"), ("top_up", "top_up"))),
+    ("GET payments", SERVING, None),
+    ("POST payments/{}/void", "sell", {}, "SP0"),
     ("GET queued-orders", SERVING, None),
     ("POST queued-orders/{}/settle", "manage", {"write_off": True}, "NEW"),
     ("GET accounts/{}", SERVING, None, "{account}"),

@@ -70,6 +70,10 @@ ELSEWHERE = {
     **{answer: ("tests/integration/till/test_queued_orders.py", "test_bad_input_has_its_message_and_changes_nothing")
        for answer in ("not_queued", ("sell", "forbidden"))},
     ("sell", 202): ("tests/integration/till/test_queued_orders.py", "test_150_and_then_60_on_one_card"),
+    **{code: ("tests/integration/payments/test_till_payments.py", test) for code, test in (
+        ("payment_unused", "test_case_20_an_unnoticed_payment_refuses_a_new_code_and_cash"),
+        ("payment_pending", "test_case_10_a_manager_sells_with_a_pending_payment_but_tops_up_nothing"),
+        ("payment_voided", "test_case_07_a_refused_order_leaves_its_payment_to_use_or_to_void"))},
     "in_old_system": ("tests/integration/cards/test_takeover.py", "test_money_is_in_one_system_at_a_time"),
     "pin_not_set": ("tests/integration/cards/test_takeover.py", "test_a_card_that_had_a_password_needs_a_new_pin"),
     "support_needed": ("tests/integration/cards/test_cards.py", "test_a_store_changes_only_so_many_cards_a_day"),

@@ -616,6 +616,26 @@ class Calls(Case):
         self.outsiders(op, target)
         self.too_often(op, target)
 
+    def test_chargePayment(self):
+        """A store without HQ has no merchant, so test_till_payments.py has the other answers of these three calls."""
+        op, target = CONTRACT.operations["chargePayment"], "/v1/payments"
+        self.refused(422, "no_merchant", target, op.example())
+        self.later_witness(target, op.example())
+        self.outsiders(op, target)
+        self.too_often(op, target)
+
+    def test_listPayments(self):
+        self.assertEqual(self.expect(200, None, "GET", "/v1/payments"),
+                         {"wallets": [], "online": False, "payments": []})
+        self.expect(400, "unknown_field", "GET", "/v1/payments?order=1")
+        self.expect(400, "bad_value", "GET", "/v1/payments?order_no=1&day=today")
+        self.outsiders(CONTRACT.operations["listPayments"], "/v1/payments")
+
+    def test_voidPayment(self):
+        self.refused(404, "not_found", "/v1/payments/SP0/void", None)
+        self.refused(400, "unknown_field", "/v1/payments/SP0/void", {"amount": 1})
+        self.outsiders(CONTRACT.operations["voidPayment"], "/v1/payments/SP0/void")
+
     def test_listLanes(self):
         got = self.expect(200, None, "GET", "/v1/lanes", token="admin")
         self.assertIn({"lane": 1, "label": "", "numbers": "unique", "manager": True,

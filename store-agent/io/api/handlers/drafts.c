@@ -9,6 +9,7 @@
  *   CT2  A change needs the draft's present `rev`. A draft that was marked `sent` stays so.
  *   CT3  A draft whose order has succeeded or is queued is deleted only by a request that says it knows that.
  *   CT4  A sent draft whose order has not arrived is deleted in the transaction that bars the order.
+ *        So is a draft with an unused store payment, which that cancel voids.
  *   CT5  A draft's data has no field for a card number, a PIN or a phone number.
  *   CT15 Changing or deleting a colleague's draft needs the right `sell`, or that of the draft's verb. */
 #include <stdio.h>
@@ -19,6 +20,7 @@
 #include "common/io/time_zone.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/counter.h"
+#include "store-agent/io/journal/journal_payments.h"
 #include "store-agent/io/journal/journal_queue.h"
 #include "store-agent/io/turn/store.h"
 
@@ -80,6 +82,7 @@ static void put_draft(void *ctx, const struct journal_draft *d)
 		answer_txn(s, state.seq, txn);
 		writer_key_string(w, "txn", txn);
 	}
+	answer_put_payments(s, "payments", d->order_no, w);
 	writer_key(w, "data");
 	writer_raw(w, d->data);
 	writer_raw(w, "}");
@@ -257,17 +260,24 @@ static void bar_order(struct call *call, enum agent_verb verb)
 	command_finish(r);
 }
 
+static void note_unused(void *has_unused, const struct store_payment *p)
+{
+	*(bool *)has_unused |= payment_is_unused(p);
+}
+
 static void delete_draft(struct call *call, const struct found_draft *d, bool has_order)
 {
 	struct store *s = call->store;
 	const char *order_no = call->match.arg[0];
+	bool has_unused = false;
 
+	journal_each_payment(s->journal, order_no, note_unused, &has_unused);
 	/* The draft may be the only record of money that the colleague has collected. */
 	if (!has_order && strcmp(d->staff, call->who.staff) != 0)
 		log_event(LOG_LEVEL_INFO, "draft_discarded",
 			  "lane=%u staff=%s saved_by=%s order_no=%s", (unsigned)call->who.lane,
 			  call->who.staff, d->staff, order_no);
-	if (!has_order && d->is_sent) {
+	if (!has_order && (d->is_sent || has_unused)) {
 		bar_order(call, d->verb);
 	} else if (call_commit_write(call, journal_drop_draft(s->journal, order_no))) {
 		answer_of_deleted_draft(order_no, &s->api->text);

@@ -22,11 +22,12 @@ static bool is_of_customer(struct store *s, const char *name)
 
 void handle_order(struct call *call)
 {
+	static const char *const known[] = { "lane", "day", NULL };
 	struct store *s = call->store;
 	char name[ORDER_NAME_BYTES];
 
 	turn_end(s); /* commit first: we may read what this turn wrote */
-	if (!order_names_find(call, name))
+	if (!order_names_find(call, call->match.arg[0], known, name))
 		return;
 	if (call->who.is_counter && is_of_customer(s, name) &&
 	    !counter_check_right(call, COUNTER_SERVING))

@@ -35,7 +35,6 @@ void handle_queued_orders(struct call *call)
 /* Any tender but the card's makes a walk-in sale, because that card may be unknown, blocked or stolen. */
 static void read_tender(struct command_reader *r)
 {
-	static const struct body_text payment_ref = { 1, 64, BODY_PRINTABLE };
 	struct sale_command *c = &r->command.sale;
 	struct body_scope *top = &r->body.top;
 	struct tender *t = &r->tenders[0];
@@ -49,7 +48,7 @@ static void read_tender(struct command_reader *r)
 		r->command.pin = r->pin[0] != '\0' ? AGENT_PIN_GIVEN : AGENT_PIN_ABSENT;
 		return;
 	}
-	t->payment_ref = command_text(r, top, "payment_ref", BODY_OPTIONAL, &payment_ref);
+	t->payment_ref = command_payment_ref(top, &r->print);
 	c->expected_payable = command_int(r, top, "amount", BODY_REQUIRED, 0, AMOUNT_MAX, -1);
 	c->rounds_cash = command_bool(r, top, "round_cash");
 	c->is_walk_in = c->has_expected_payable = true;

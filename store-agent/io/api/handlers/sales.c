@@ -124,15 +124,13 @@ static void read_coupons(struct command_reader *r, struct sale_command *c)
 static void read_tender(struct body_scope *s, enum body_need needs_amount, int64_t least,
 			struct fingerprint *print, struct tender *ret)
 {
-	static const struct body_text payment_ref = { 1, 64, BODY_PRINTABLE };
 	int word = body_word(s, "type", BODY_REQUIRED, sale_tender_words);
 
 	ret->type = word >= 0 ? sale_tender_words[word] : NULL;
 	ret->amount = body_int(s, "amount", needs_amount, least, AMOUNT_MAX, TENDER_REST);
-	ret->payment_ref = body_text(s, "payment_ref", BODY_OPTIONAL, &payment_ref);
 	fingerprint_text(print, NULL, "type", ret->type, NULL);
 	fingerprint_int(print, NULL, "amount", ret->amount, 0);
-	fingerprint_text(print, NULL, "payment_ref", ret->payment_ref, NULL);
+	ret->payment_ref = command_payment_ref(s, print);
 }
 
 /* A price may depend on the tenders, so one of a quote need not know its amount yet. A single tender
@@ -335,7 +333,8 @@ static void read_sale(struct command_reader *r)
 	c->has_expected_payable = c->expected_payable >= 0;
 	c->staff = command_staff(r, top, &r->print);
 	command_pin(r);
-	/* It is no part of the fingerprint, so a repeat finds its order with or without it. */
+	/* These are no part of the fingerprint, so a repeat finds its order with or without them. */
+	r->command.accepts_pending = body_bool(top, "accept_pending", BODY_OPTIONAL, false);
 	if (body_bool(top, "queue", BODY_OPTIONAL, false))
 		r->command.queue = QUEUE_ROLE_OFFER;
 	if (r->command.is_for_online)

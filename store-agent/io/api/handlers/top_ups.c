@@ -28,7 +28,6 @@ static void read_expected_terms(struct body_scope *top, struct top_up_command *t
 
 static void read_top_up(struct command_reader *r, enum body_need need)
 {
-	static const struct body_text payment_ref = { 1, 64, BODY_PRINTABLE };
 	static const struct body_text reason = { 1, REASON_MAX, BODY_ANY };
 	static const struct body_text package = { 1, RULE_ID_MAX, BODY_ANY };
 	static const char *const tenders[] = { "cash",     "bank_card", "alipay", "wechat",
@@ -43,7 +42,7 @@ static void read_top_up(struct command_reader *r, enum body_need need)
 	tender = body_word(top, "tender", need, tenders);
 	t->tender = tender >= 0 ? tenders[tender] : NULL;
 	fingerprint_text(&r->print, NULL, "tender", t->tender, NULL);
-	t->payment_ref = command_text(r, top, "payment_ref", BODY_OPTIONAL, &payment_ref);
+	t->payment_ref = command_payment_ref(top, &r->print);
 	t->without_bonus = !body_bool(top, "with_bonus", BODY_OPTIONAL, true);
 	fingerprint_int(&r->print, NULL, "with_bonus", !t->without_bonus, true);
 	t->staff = command_staff(r, top, &r->print);
