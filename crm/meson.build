@@ -23,6 +23,7 @@ crm_gateways_need = [common_client, dependency('expat')]
 crm_sources = crm_providers + crm_gateways + files(
   'io/api/api.c',
   'io/api/appointments.c',
+  'io/api/bills.c',
   'io/api/doctor.c',
   'io/api/follow_ups.c',
   'io/api/messages.c',
@@ -77,6 +78,8 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/page/survey.c',
   'io/page/tickets.c',
   'io/page/top_up.c',
+  'io/payments/bill_calls.c',
+  'io/payments/bill_fetcher.c',
   'io/payments/callbacks.c',
   'io/payments/gateway_client.c',
   'io/payments/gateway_probe.c',
@@ -93,6 +96,7 @@ crm_sources = crm_providers + crm_gateways + files(
 
 crm_sql = sql_header.process(
   'io/api/appointments.sql',
+  'io/api/bills.sql',
   'io/api/follow_ups.sql',
   'io/api/messages.sql',
   'io/api/payments.sql',
@@ -129,4 +133,4 @@ crm_routes = custom_target('crm_routes', output: ['routes.c', 'handlers.h'], dep
   command: [make_routes, 'crm', '@OUTPUT@', '@DEPFILE@'], depend_files: routes_inputs)
 
 trib_crm = executable('trib-crm', crm_sources, crm_sql, crm_routes, schema_known,
-  dependencies: [crm_gateways_need, common_call], link_with: crm_core_lib, install: true)
+  dependencies: [crm_gateways_need, common_call, common_formats], link_with: crm_core_lib, install: true)

@@ -27,6 +27,7 @@
 #include "crm/io/messages/sender.h"
 #include "crm/io/online/day_closer.h"
 #include "crm/io/page/page.h"
+#include "crm/io/payments/bill_fetcher.h"
 #include "crm/io/payments/callbacks.h"
 #include "crm/io/payments/gateway_probe.h"
 #include "crm/io/payments/payment_records.h"
@@ -53,6 +54,7 @@ static struct http_server *public_listener;
 static void on_ready(struct crmd *d)
 {
 	sender_wake(d);
+	bill_fetcher_wake(d);
 	campaigner_start(d);
 	day_closer_start(d);
 	follower_wake(d);

@@ -61,6 +61,7 @@ CREATE TABLE trib.merchant (
 	entity text,                   -- whose stores use it; null: all do
 	top_ups text,                  -- the order numbers of top-ups, with * and ?
 	last_day date,                 -- after which no bill is expected
+	added_on date NOT NULL DEFAULT (now() AT TIME ZONE interval '8 hours')::date, -- the first day to fetch
 	-- The legal entities whose stores take store payments with it. Unlike `entity`, this changes only by approval.
 	collects_for text[] NOT NULL DEFAULT '{}',
 	UNIQUE (channel, merchant)
@@ -79,8 +80,11 @@ CREATE TABLE trib.bill (
 	given_at timestamptz NOT NULL DEFAULT now(),
 	day_ends time NOT NULL DEFAULT '24:00', -- it has the 24 hours before this time of its day
 	has_total boolean NOT NULL DEFAULT false, -- its file states a total, which confirms equal lines
-	UNIQUE (merchant, day)
+	is_fetched boolean NOT NULL DEFAULT false, -- by trib-crm; otherwise a user has uploaded it
+	difference jsonb,              -- from the fetched bill that it has replaced: see trib.replace_fetched_bill()
+	UNIQUE (merchant, day, is_fetched)
 );
+CREATE UNIQUE INDEX ON trib.bill (merchant, day) WHERE is_whole;
 
 CREATE TABLE trib.bill_line (
 	bill integer NOT NULL,

@@ -67,6 +67,19 @@ CREATE TABLE crm.payment_file (
 );
 INSERT INTO crm.payment_file DEFAULT VALUES;
 
+-- The bills that HQ lacks and trib-crm tries to fetch. See schema/crm/89_bills.sql.
+CREATE TABLE crm.bill_fetch (
+	gateway text NOT NULL,
+	merchant text NOT NULL,
+	day date NOT NULL CHECK (day BETWEEN '2020-01-01' AND '2099-12-31'),
+	due_at timestamptz NOT NULL DEFAULT now(),
+	attempts integer NOT NULL DEFAULT 0,
+	reason text NOT NULL DEFAULT 'not_fetched'
+		CHECK (reason IN ('not_fetched', 'not_ready', 'gateway_refuses', 'gateway_unreachable', 'file_damaged')),
+	detail text CHECK (length(detail) <= 300), -- the gateway's code and message, or what is wrong with the file
+	PRIMARY KEY (gateway, merchant, day)
+);
+
 -- Memberships that renew automatically. schema/crm/87_renewals.sql has their states and functions.
 CREATE TABLE crm.subscription (
 	id text PRIMARY KEY CHECK (id ~ '^[0-9a-f]{32}$'), -- random; also the agreement's code at the gateway

@@ -16,7 +16,7 @@
 --
 -- Invariants
 --   B102 A merchant has one bill for a day. Once the bill is complete, its lines never change. It can only be
---        withdrawn as a whole, while its month is open.
+--        withdrawn as a whole, while its month is open. An upload replaces a fetched bill, and never the reverse.
 --   B103 A payment is matched with at most one line, and a line with at most one payment. Top-ups of one store with
 --        the same `payment_ref` also count as one payment of their sum.
 --   B104 A bill is matched again when the books, the tills' lists or its merchant's settings have changed.
@@ -42,10 +42,11 @@ CREATE OR REPLACE FUNCTION trib.bill_day_with(at timestamptz, day_ends time) RET
 	RETURN trib.bill_day(at) + (at >= trib.bill_end(trib.bill_day(at), day_ends))::integer;
 
 -- Begins the upload of a bill with `n` lines, and drops what is left of an earlier upload that was not completed.
--- `answer` has the bill's id, and whether it is complete already. `refusal` is an error code, or null.
+-- `answer` has the bill's id, and whether it is complete already. `refusal` is an error code, or null. A fetched bill
+-- never makes an upload needless, because its digest comes from trib-crm.
 CREATE OR REPLACE FUNCTION trib.begin_bill(
 	its_channel text, its_merchant text, its_day date, its_digest text, n integer, total bigint, who text,
-	its_day_ends time, its_has_total boolean, OUT answer json, OUT refusal text
+	its_day_ends time, its_has_total boolean, fetched boolean, OUT answer json, OUT refusal text
 )
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -56,18 +57,20 @@ DECLARE
 	);
 	b trib.bill;
 BEGIN
-	SELECT * INTO b FROM trib.bill WHERE merchant = m AND day = its_day;
+	SELECT * INTO b FROM trib.bill
+	WHERE merchant = m AND day = its_day AND (is_fetched = fetched OR fetched AND is_whole);
 	refusal := CASE
 		WHEN m IS NULL THEN 'other_merchant'
 		WHEN its_day > trib.bill_day_with(now(), its_day_ends) THEN 'bill_ahead'
-		WHEN b.is_whole AND b.digest <> its_digest THEN 'other_bill'
+		WHEN fetched AND its_day < trib.first_open_day() THEN 'bill_closed'
+		WHEN NOT fetched AND b.is_whole AND b.digest <> its_digest THEN 'other_bill'
 	END;
 
 	IF refusal IS NULL AND b.is_whole IS NOT TRUE THEN
 		DELETE FROM trib.bill_line WHERE bill = b.id;
 		DELETE FROM trib.bill WHERE id = b.id;
-		INSERT INTO trib.bill (merchant, day, digest, n_lines, amount, given_by, day_ends, has_total)
-		VALUES (m, its_day, its_digest, n, total, who, its_day_ends, its_has_total)
+		INSERT INTO trib.bill (merchant, day, digest, n_lines, amount, given_by, day_ends, has_total, is_fetched)
+		VALUES (m, its_day, its_digest, n, total, who, its_day_ends, its_has_total, fetched)
 		RETURNING *
 		INTO b;
 	END IF;
@@ -492,9 +495,16 @@ CREATE OR REPLACE FUNCTION trib.find_unbooked_lines(b trib.bill, m trib.merchant
 		FROM l
 		WHERE l.is_order AND l.key LIKE translate(regexp_replace(m.top_ups, '[\\%_]', '\\\&', 'g'), '*?', '%_')
 		UNION ALL
-		SELECT l.line, l.store, 5, CASE WHEN l.amount < 0 THEN 'refund_not_booked' ELSE 'renewal_number' END
-		FROM l
-		WHERE l.is_order AND l.key ~ '^R[a-z2-7]{20}[0-9]{9}$' -- RN2
+		SELECT l.line, l.store, 5, CASE WHEN l.amount < 0 THEN 'refund_not_booked' ELSE own.because END
+		FROM l,
+			LATERAL (
+				SELECT CASE
+					WHEN trib.is_store_payment(l.key) THEN 'store_payment'
+					WHEN l.key ~ '^OL[0-9a-f]{24}$' THEN 'top_up_number'
+					WHEN l.key ~ '^R[a-z2-7]{20}[0-9]{9}$' THEN 'renewal_number' -- RN2
+				END
+			) own(because)
+		WHERE l.is_order AND own.because IS NOT NULL
 	) x
 	ORDER BY line, rank, store
 $$;
@@ -620,6 +630,50 @@ CREATE OR REPLACE FUNCTION trib.check_bill(b trib.bill) RETURNS text LANGUAGE sq
 	) x
 $$;
 
+-- Deletes the fetched bill of an upload's merchant and day (B102). Lines that both have keep their explanations. If the
+-- two differ, the upload records how many lines only one of them has, the first of these, and its surplus in fen.
+CREATE OR REPLACE FUNCTION trib.replace_fetched_bill(upload trib.bill)
+RETURNS void
+LANGUAGE plpgsql SET work_mem = '64MB' AS $$
+DECLARE
+	fetched trib.bill;
+BEGIN
+	SELECT * INTO fetched FROM trib.bill WHERE merchant = upload.merchant AND day = upload.day AND is_fetched;
+	IF NOT FOUND THEN
+		RETURN;
+	END IF;
+
+	WITH compared AS MATERIALIZED (
+		SELECT at, channel_no, merchant_no,
+			abs(sum(CASE bill WHEN upload.id THEN 1 ELSE -1 END)) AS n_alone,
+			min(line) FILTER (WHERE bill = fetched.id) AS old_line,
+			min(line) FILTER (WHERE bill = upload.id) AS new_line
+		FROM trib.bill_line
+		WHERE bill IN (upload.id, fetched.id) AND fetched.is_whole
+		GROUP BY at, amount, discount, fee, store_code, channel_no, merchant_no, refund_no
+	),
+	moved AS (
+		UPDATE trib.bill_explanation x
+		SET item = upload.id || '-' || c.new_line
+		FROM compared c
+		WHERE x.item = fetched.id || '-' || c.old_line AND c.n_alone = 0
+	)
+	UPDATE trib.bill
+	SET difference = (
+		SELECT jsonb_build_object(
+			'lines', sum(n_alone) OVER (), 'surplus', upload.amount - fetched.amount,
+			'at', at, 'merchant_no', merchant_no, 'channel_no', channel_no
+		)
+		FROM compared
+		WHERE n_alone > 0
+		ORDER BY at, channel_no
+		LIMIT 1
+	)
+	WHERE id = upload.id;
+	PERFORM trib.withdraw_bill(fetched);
+END
+$$;
+
 -- Ends the upload of a file's bills, whose ids are distinct, and matches them (B105). Returns null, or an error code;
 -- all of them that were not complete before are then deleted. A bill is missing if another upload has replaced it.
 CREATE OR REPLACE FUNCTION trib.end_bills(bills bigint[]) RETURNS text LANGUAGE plpgsql AS $$
@@ -644,6 +698,7 @@ BEGIN
 
 	PERFORM set_config('synchronous_commit', 'on', true);
 	PERFORM trib.read_payments(min(day) - 100, max(day) + 100) FROM trib.bill WHERE id = ANY (bills);
+	PERFORM trib.replace_fetched_bill(b) FROM trib.bill b WHERE b.id = ANY (fresh) AND NOT b.is_fetched;
 	UPDATE trib.bill SET is_whole = true WHERE id = ANY (fresh);
 	FOR one IN
 		SELECT id
@@ -717,17 +772,72 @@ CREATE OR REPLACE FUNCTION trib.is_given_back(b trib.bill, l trib.bill_line) RET
 	)
 $$;
 
+-- Returns what trib-crm is fetching. HQ reads for its users with a role that has no right on `crm`.
+CREATE OR REPLACE FUNCTION trib.bill_fetches()
+RETURNS TABLE (channel text, merchant text, day date, reason text, detail text)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+	SELECT gateway, merchant, day, reason, detail FROM crm.bill_fetch
+$$;
+
+-- Returns the past days for which a merchant lacks a bill, from its first bill on. If trib-crm fetches its bills, they
+-- are expected since it was added, as far as the gateways keep them (90 days), and `because` says why one is missing.
+-- `with_keys` names further such merchants, as "channel number".
+CREATE OR REPLACE FUNCTION trib.missing_bills(from_day date, to_day date, with_keys text[] DEFAULT '{}')
+RETURNS TABLE (item text, day date, channel text, merchant text, because text, detail text)
+LANGUAGE sql STABLE AS $$
+	WITH f AS MATERIALIZED (
+		SELECT * FROM trib.bill_fetches()
+	),
+	m AS MATERIALIZED (
+		SELECT m.*, x.is_fetched,
+			least(
+				b.day, tried.day,
+				CASE WHEN x.is_fetched THEN greatest(m.added_on, trib.bill_day(now()) - 89) END
+			) AS first_day
+		FROM trib.merchant m
+		LEFT JOIN (SELECT channel, merchant, min(day) AS day FROM f GROUP BY 1, 2) tried USING (channel, merchant)
+		CROSS JOIN LATERAL (SELECT min(b.day) AS day FROM trib.bill b WHERE b.merchant = m.id AND b.is_whole) b
+		CROSS JOIN LATERAL (
+			SELECT m.collects_for <> '{}' OR tried.day IS NOT NULL
+				OR m.channel || ' ' || m.merchant = ANY (with_keys)
+				OR EXISTS (SELECT FROM trib.bill b WHERE b.merchant = m.id AND b.is_fetched)
+		) x(is_fetched)
+	)
+	SELECT 'M' || m.id || to_char(d.day, '-YYYYMMDD'), d.day, m.channel, m.merchant,
+		CASE WHEN m.is_fetched THEN coalesce(f.reason, 'not_fetched') END, f.detail
+	FROM m
+	CROSS JOIN LATERAL (
+		SELECT first + n AS day
+		FROM greatest(from_day, m.first_day) first,
+			generate_series(0, least(to_day, m.last_day, trib.bill_day(now()) - 1) - first) n
+		WHERE m.first_day IS NOT NULL
+	) d
+	LEFT JOIN f ON (f.channel, f.merchant, f.day) = (m.channel, m.merchant, d.day)
+	WHERE NOT EXISTS (SELECT FROM trib.bill b WHERE b.merchant = m.id AND b.day = d.day AND b.is_whole)
+$$;
+
+-- Returns those of the last 90 days that trib-crm should fetch, and that nobody has explained. The gateways have a bill
+-- by 10:00 on the next day, so it is late from noon on, or after an error.
+CREATE OR REPLACE FUNCTION trib.unfetched_bills()
+RETURNS TABLE (item text, day date, channel text, merchant text, because text, is_late boolean)
+LANGUAGE sql STABLE AS $$
+	SELECT item, day, channel, merchant, because,
+		because NOT IN ('not_fetched', 'not_ready') OR now() >= trib.bill_end(day + 1, '12:00')
+	FROM trib.missing_bills(trib.bill_day(now()) - 90, 'infinity') m
+	WHERE because IS NOT NULL AND NOT EXISTS (SELECT FROM trib.bill_explanation x WHERE x.item = m.item)
+$$;
+
 -- Returns everything that needs an explanation, by the day of its bill, with the explanation if there is one. `item`
 -- is its name for users: BILL-LINE for a line, P and an id for a payment, and M, a merchant and a day for a missing
 -- bill. A payment that was given back under its own order number, as by a cancel, need not be in a bill at all.
 -- Neither need the books have a payment that the channel gave back in full. Top-ups that were paid together are one
 -- item, which has the id of the last of them. If their line has another amount, its item stands for them, except for
--- those that came after its explanation.
+-- those that came after its explanation. BILL-F says that an upload differs from the fetched bill.
 CREATE OR REPLACE FUNCTION trib.bill_findings(from_day date, to_day date)
 RETURNS TABLE (
 	item text, day date, channel text, merchant text, result text, because text, store integer, code text,
 	at timestamptz, order_no text, channel_no text, billed bigint, booked bigint, like_line text, explanation text,
-	explained_by text
+	explained_by text, detail text
 )
 LANGUAGE sql STABLE AS $$
 	WITH unpaid AS MATERIALIZED (
@@ -750,11 +860,11 @@ LANGUAGE sql STABLE AS $$
 			))
 	)
 	SELECT f.item, f.day, f.channel, f.merchant, f.result, f.because, f.store, s.code, f.at, f.order_no,
-		f.channel_no, f.billed, f.booked, f.like_line, x.text, x.given_by
+		f.channel_no, f.billed, f.booked, f.like_line, x.text, x.given_by, f.detail
 	FROM (
 		SELECT b.id || '-' || r.line, b.day, m.channel, m.merchant, r.result, r.because, r.store, l.at,
 			coalesce(p.order_no, l.merchant_no), l.channel_no, l.amount,
-			coalesce(p.joint_amount, p.amount), NULL
+			coalesce(p.joint_amount, p.amount), NULL, NULL
 		FROM trib.bill b
 		JOIN trib.merchant m ON m.id = b.merchant
 		JOIN trib.bill_result r ON r.bill = b.id
@@ -766,7 +876,7 @@ LANGUAGE sql STABLE AS $$
 			AND (r.result = 'other_amount' OR NOT trib.is_given_back(b, l.whole))
 		UNION ALL
 		SELECT 'P' || p.id, m.day, m.channel, m.merchant, 'booked_not_paid', NULL, s.store, p.at, p.order_no,
-			p.payment_ref, NULL, p.total::bigint, p.like_line
+			p.payment_ref, NULL, p.total::bigint, p.like_line, NULL
 		FROM (
 			SELECT DISTINCT ON (coalesce(joint_with, id)) *,
 				sum(amount) OVER (PARTITION BY coalesce(joint_with, id)) AS total
@@ -783,30 +893,38 @@ LANGUAGE sql STABLE AS $$
 			FROM trib.merchant m
 			JOIN trib.bill b ON b.merchant = m.id AND b.day BETWEEN p.day AND p.day + 1 AND b.is_whole
 			WHERE p.tender = ANY (m.tenders)
-				AND s.entity = coalesce(m.entity, s.entity)
+				-- A store payment waits for the bill of the merchant that has collected it.
+				AND coalesce(
+					m.id = (
+						SELECT min(c.id)
+						FROM trib.merchant c
+						WHERE trib.is_store_payment(p.payment_ref) AND c.channel = p.tender
+							AND s.entity = ANY (c.collects_for)
+							AND p.tender = ANY (c.tenders)
+							AND p.day BETWEEN c.added_on AND coalesce(c.last_day, p.day)
+					),
+					s.entity = coalesce(m.entity, s.entity)
+				)
 				AND b.day = trib.bill_day_with(p.at, b.day_ends)
 			ORDER BY m.id, b.day
 			LIMIT 1
 		) m
 		WHERE m.day BETWEEN from_day AND to_day
 		UNION ALL
-		SELECT 'M' || m.id || to_char(d.day, '-YYYYMMDD'),
-			d.day, m.channel, m.merchant, 'no_bill', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL
-		FROM trib.merchant m,
-			LATERAL (
-				SELECT greatest(from_day, min(b.day)) AS day
-				FROM trib.bill b
-				WHERE b.merchant = m.id AND b.is_whole
-				HAVING count(*) > 0
-			) first,
-			LATERAL (
-				SELECT first.day + n AS day
-				FROM generate_series(
-					0, least(to_day, m.last_day, trib.bill_day(now()) - 1) - first.day
-				) n
-			) d
-		WHERE NOT EXISTS (SELECT FROM trib.bill b WHERE b.merchant = m.id AND b.day = d.day AND b.is_whole)
-	) f(item, day, channel, merchant, result, because, store, at, order_no, channel_no, billed, booked, like_line)
+		SELECT item, day, channel, merchant, 'no_bill', because, NULL, NULL, NULL, NULL, NULL, NULL, NULL, detail
+		FROM trib.missing_bills(from_day, to_day)
+		UNION ALL
+		SELECT b.id || '-F', b.day, m.channel, m.merchant, 'fetched_differs', NULL, NULL, d.at, d.merchant_no,
+			d.channel_no, d.surplus, NULL, NULL, d.lines
+		FROM trib.bill b
+		JOIN trib.merchant m ON m.id = b.merchant,
+			jsonb_to_record(b.difference)
+				d(lines text, surplus bigint, at timestamptz, merchant_no text, channel_no text)
+		WHERE b.day BETWEEN from_day AND to_day AND b.difference IS NOT NULL
+	) f(
+		item, day, channel, merchant, result, because, store, at, order_no, channel_no, billed, booked,
+		like_line, detail
+	)
 	LEFT JOIN trib.store s USING (store)
 	LEFT JOIN LATERAL (
 		SELECT * FROM trib.bill_explanation x
@@ -833,6 +951,7 @@ CREATE OR REPLACE FUNCTION trib.bill_findings_basis() RETURNS text LANGUAGE sql 
 			trib.bill_day(now()),
 			(SELECT string_agg(m::text, '' ORDER BY m.id) FROM trib.merchant m),
 			(SELECT string_agg((id, xmin)::text, '' ORDER BY id) FROM trib.bill WHERE is_whole),
+			(SELECT (count(*), min(day))::text FROM trib.bill_fetches()),
 			(SELECT max(id) FROM trib.payment WHERE day <= (SELECT max(day) FROM trib.bill))
 		)::text
 	)
@@ -853,17 +972,22 @@ CREATE OR REPLACE FUNCTION trib.cache_open_bills() RETURNS void LANGUAGE sql AS 
 $$;
 
 -- Returns the day of each open item of all bills: from the cache while that is current, or else from the bills.
+-- It leaves out trib.unfetched_bills(), which have a task of their own.
 CREATE OR REPLACE FUNCTION trib.open_bill_days() RETURNS SETOF date LANGUAGE sql STABLE AS $$
 	WITH cache AS MATERIALIZED (
 		SELECT items FROM trib.open_bill_cache WHERE basis = (SELECT trib.bill_findings_basis())
+	),
+	unfetched AS MATERIALIZED (
+		SELECT item FROM trib.unfetched_bills()
 	)
 	SELECT f.day
 	FROM cache, jsonb_to_recordset(cache.items) f(item text, day date, result text)
 	WHERE NOT EXISTS (SELECT FROM trib.bill_explanation x WHERE x.item = f.item AND x.result = f.result)
+		AND f.item NOT IN (TABLE unfetched)
 	UNION ALL
 	SELECT day
 	FROM trib.open_bill_lines('1970-01-01', '9999-12-31')
-	WHERE NOT EXISTS (SELECT FROM cache)
+	WHERE NOT EXISTS (SELECT FROM cache) AND item NOT IN (TABLE unfetched)
 $$;
 
 -- Returns the day on which trib.bill_findings() would have this item, or null. A payment may also be in the next

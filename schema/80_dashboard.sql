@@ -331,6 +331,13 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 		FROM trib.open_bill_days() day
 		WHERE rights @> '{books, propose}'
 		UNION ALL
+		SELECT 3, 'bill_missing', count(*), trib.bill_end(min(day), '24:00'), 'warning',
+			'/bills?channel=' || channel || '&because=' || because,
+			jsonb_build_object('zh', min(merchant), 'en', min(merchant))
+		FROM trib.unfetched_bills()
+		WHERE is_late AND rights @> '{books, propose}'
+		GROUP BY channel, because
+		UNION ALL
 		SELECT 3, 'ticket_late', count(*), min(since), 'warning', '/tickets?state=open', NULL
 		FROM trib.late_tickets() since
 		WHERE rights @> '{cards}'

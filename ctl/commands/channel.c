@@ -66,6 +66,18 @@ static int channel_bills(struct ctl *ctl, const struct args *args)
 	return options_add_range(args, path) ? list(ctl, path) : EXIT_USAGE;
 }
 
+static int channel_fetch(struct ctl *ctl, const struct args *args)
+{
+	const char *day = args_value(args, "from");
+	json_t *answer = NULL;
+	int r;
+
+	if (day != NULL && !options_check_day(args, "--from", day))
+		return EXIT_USAGE;
+	r = post(ctl, "/v1/crm/bill-fetches", json_pack("{s:s*}", "day", day), &answer);
+	return answer_finish(ctl, r, answer);
+}
+
 static int channel_fees(struct ctl *ctl, const struct args *args)
 {
 	char path[PATH_BYTES] = "/v1/bill-fees?limit=1000";
@@ -299,6 +311,11 @@ const struct command channel_commands[] = {
 	  .more_zh = "FILE 为下载的原始账单，无须解压。重复导入同一份账单不会改变任何数据。\n"
 		     "文件按商户和日期拆成多份账单，要么全部导入，要么都不导入。\n"
 		     "有待处理的差异时退出码为 5。" },
+	{ .verb = { "fetch", channel_fetch },
+	  .options = { { "from", "DAY", false, "also earlier bills, from this day on",
+			 "同时获取自该日起的历史账单" } },
+	  .en = "Have the missing bills fetched from WeChat Pay and Alipay now",
+	  .zh = "立即从微信支付和支付宝获取缺少的账单" },
 	{ .verb = { "bills", channel_bills },
 	  .options = { FROM, TO },
 	  .en = "List the bills, with their fees and discounts",

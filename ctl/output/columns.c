@@ -437,6 +437,8 @@ static const struct {
 	{ "open", "OPEN", "待处理", 0, OTHER },
 	{ "results", "RESULTS", "核对结果", 0, OTHER },
 	{ "channel_no", "CHANNEL'S NUMBER", "渠道交易号", 8, OTHER },
+	{ "is_fetched", "FETCHED", "自动获取", 5, OTHER },
+	{ "detail", "DETAIL", "详情", 5, OTHER },
 	{ "perhaps", "PERHAPS", "疑似对应", 5, OTHER },
 	{ "top_up_numbers", "TOP-UPS", "充值单号格式", 0, OTHER },
 	{ "partial", "PARTIAL", "数据不全", 0, OTHER },

@@ -13,8 +13,30 @@ import { may } from '../session.js'
 
 const LISTED_MAX = 200
 
-const remark = item =>
-  item.reason ? `${item.by}${t('：', ': ')}${item.reason}` : item.because && word('bill_evidence', item.because)
+function remark(item) {
+  if (item.reason) return `${item.by}${t('：', ': ')}${item.reason}`
+  if (item.result === 'fetched_differs')
+    return t(`${item.merchant} · ${item.detail} 行不同`, `${item.merchant} · Lines that differ: ${item.detail}`)
+  return [item.result === 'no_bill' && item.merchant, item.because && word('bill_evidence', item.because), item.detail]
+    .filter(Boolean)
+    .join(' · ')
+}
+
+const Unused = () => html`<p class="note">
+  ${t(
+    '说明不会退款给顾客。请让门店在收银端完成这笔订单，或撤销这笔收款；退款出现在账单中后，这条差异会自动消除。',
+    'An explanation refunds nothing. Have the store complete the order at its counter, or void the payment. ' +
+      'This item closes by itself when the sale is booked, or a bill has the refund.',
+  )}
+</p>`
+
+const Differs = () => html`<p class="note">
+  ${t(
+    '现已按上传的账单核对。如果它确是从商户平台下载的完整原件，客户关系服务可能已被入侵，请立即告知系统管理员。',
+    'The uploaded bill now counts. If it is the whole, unchanged file from the merchant portal, somebody may ' +
+      'control trib-crm. Tell your administrator at once.',
+  )}
+</p>`
 
 /* An explanation only closes the item, so the dialog says how the customer gets the money. */
 const Remedy = ({ amount }) => html`<div class="note">
@@ -30,6 +52,12 @@ const Remedy = ({ amount }) => html`<div class="note">
     )}
   </p>
 </div>`
+
+function advice(item) {
+  if (item.result === 'fetched_differs') return html`<${Differs} />`
+  if (item.because === 'store_payment') return html`<${Unused} />`
+  return item.result === 'paid_not_booked' && item.billed > 0 && html`<${Remedy} amount=${item.billed} />`
+}
 
 export const BillItems = {
   setup() {
@@ -53,8 +81,7 @@ export const BillItems = {
           ]
             .filter(Boolean)
             .join(' · '),
-        details: () =>
-          item.result === 'paid_not_booked' && item.billed > 0 && html`<${Remedy} amount=${item.billed} />`,
+        details: () => advice(item),
         async submit({ reason }) {
           await post(`/bill-items/${encodeURIComponent(item.item)}/explanation`, { reason }).finally(state.reload)
           notify(t('说明已保存。', 'Explanation saved.'))

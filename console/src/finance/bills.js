@@ -1,22 +1,24 @@
 // The Bills screen: uploads the payment channels' bills, and lists them with their open items and fees.
-import { html, ref } from '../libraries.js'
+import { ElButton, html, ref } from '../libraries.js'
 import { t, word } from '../language.js'
 import { getAll, getPages, load, post } from '../api.js'
 import { day, money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
-import { openForm } from '../parts/form.js'
+import { mistake, openForm } from '../parts/form.js'
 import { storeColumn } from '../parts/marks.js'
 import { withNames } from '../parts/names.js'
 import { notify } from '../parts/notify.js'
 import { More, Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
 import { go, route } from '../route.js'
+import { user } from '../session.js'
 import { BillItems } from './bill-items.js'
 import { BillUpload } from './bill-upload.js'
 import { DayField } from './inputs.js'
 import { mayChangeBooks, today } from './words.js'
 
 const USUAL_DAYS = 31
+const KEPT_DAYS = 89 // by the gateways
 const FIRST_ROWS = 12
 const DAY_MS = 86_400_000
 
@@ -73,6 +75,48 @@ const withdrawColumn = done => ({
     </button>`,
 })
 
+const sourceColumn = () => ({
+  title: t('来源', 'Source'),
+  kind: 'text',
+  minor: true,
+  value: bill => (bill.is_fetched ? t('自动获取', 'Fetched') : t('人工上传', 'Uploaded')),
+})
+
+const FetchHint = () => html`<p class="hint">
+  ${t(
+    '已设置密钥的微信支付和支付宝商户号，账单在次日 10 点后自动获取。请每月再从商户平台下载账单并上传，以验证自动获取的账单。',
+    'The bills of WeChat Pay and Alipay are fetched after 10:00 on the next day, if the merchant has keys here. ' +
+      'Once a month, upload them from the merchant portal too: that verifies the fetched ones.',
+  )}
+</p>`
+
+const fetchBills = done =>
+  openForm({
+    title: () => t('立即获取账单', 'Fetch bills now'),
+    effect: () =>
+      t('向微信支付和支付宝重新获取所有缺少的账单。', 'Asks WeChat Pay and Alipay again for all missing bills.'),
+    hasNoReason: true,
+    fields: [
+      {
+        name: 'day',
+        type: 'date',
+        label: () => t('同时获取自该日起的历史账单（选填）', 'Also earlier bills, from this day on (optional)'),
+      },
+    ],
+    async submit(values) {
+      const age = (Date.parse(today()) - Date.parse(values.day)) / DAY_MS
+      if (age < 1 || age > KEPT_DAYS)
+        throw mistake(`请选择今天之前 ${KEPT_DAYS} 天内的日期。`, `Choose one of the ${KEPT_DAYS} days before today.`)
+      const { count } = await post('/crm/bill-fetches', values.day ? { day: values.day } : {})
+      notify(
+        count > 0
+          ? t('正在获取账单，请稍后刷新。', 'The bills are being fetched. Reload in a moment.')
+          : t('没有可以获取的账单。', 'There is no bill to fetch.'),
+      )
+      done()
+    },
+  })
+
 const BillList = {
   props: ['range', 'done'],
   setup(props) {
@@ -95,6 +139,7 @@ const BillList = {
               { title: t('日期', 'Date'), kind: 'text', value: bill => bill.day, show: bill => day(bill.day) },
               merchantColumn(),
               ...sumColumns(!next, 'paid'),
+              sourceColumn(),
               ...(mayChangeBooks() ? [withdrawColumn(props.done)] : []),
             ]}
           />
@@ -162,15 +207,21 @@ export const Bills = {
       const days = chosenDays()
       const range = new URLSearchParams(days).toString()
       const choose = name => value => go('/bills', { ...days, [name]: value })
+      const isFetching = user.value.has_crm && merchants.data?.items.some(row => ['wechat', 'alipay'].includes(row.channel))
       const upload = items =>
         items.length > 0 ? html`<${BillUpload} merchants=${items} done=${done} />` : html`<${NoMerchants} />`
       return html`<${Page} title=${t('渠道对账', 'Bills')} of=${merchants}>
         ${{
+          actions: () =>
+            isFetching &&
+            mayChangeBooks() &&
+            html`<${ElButton} onClick=${() => fetchBills(done)}>${t('立即获取账单', 'Fetch bills now')}<//>`,
           default: ({ items }) => html`
             ${mayChangeBooks() && upload(items)}
             <${BillItems} key=${'items' + changes.value} />
             <section class="card bills">
-              <h2>${t('已导入的账单', 'Uploaded bills')}</h2>
+              <h2>${t('已导入的账单', 'Bills received')}</h2>
+              ${isFetching && html`<${FetchHint} />`}
               <div class="entries">
                 <${DayField} label=${t('起始日期', 'From')} value=${days.from} choose=${choose('from')} />
                 <${DayField} label=${t('截止日期', 'To')} value=${days.to} choose=${choose('to')} />

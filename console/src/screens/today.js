@@ -51,6 +51,13 @@ const TASKS = {
     t(`${n} 笔渠道账单差异待处理`, `Open bill items: ${n}`),
     t('支付渠道的账单与账面不符，或缺少账单', 'A payment channel’s bill differs from the books, or is missing'),
   ],
+  bill_missing(n, merchant, link) {
+    const query = new URLSearchParams(link.split('?')[1])
+    return [
+      t(`${n} 份渠道账单未能自动获取`, `Bills that were not fetched: ${n}`),
+      `${word('tender', query.get('channel'))} ${merchant} · ${word('bill_evidence', query.get('because'))}`,
+    ]
+  },
   ticket_late: n => [
     t(`${n} 个工单超过 48 小时未回复`, `Tickets without a reply for 48 hours: ${n}`),
     t('会员正在等待回复', 'Members are waiting'),

@@ -1,5 +1,5 @@
 """Writes daily bills as payment channels do. Amounts are in fen; a refund's are below 0. A line may have a day
-or a merchant of its own: in WeChat Pay's bill, that is a sub-merchant."""
+or a merchant of its own: in WeChat Pay's bill, that is a sub-merchant. A reversal has the `refund_no` REVERSED."""
 
 import collections
 import io
@@ -8,6 +8,7 @@ import zipfile
 Line = collections.namedtuple("Line", "time store channel_no merchant_no amount discount fee refund_no day merchant",
                               defaults=(0, 0, "", None, None))
 
+REVERSED = "0"
 WECHAT = ("交易时间,公众账号ID,商户号,特约商户号,设备号,微信订单号,商户订单号,用户标识,交易类型,交易状态,付款银行,货币种类,应结订单金额,"
           "代金券金额,微信退款单号,商户退款单号,退款金额,充值券退款金额,退款类型,退款状态,商品名称,商户数据包,手续费,费率,订单金额,"
           "申请退款金额,费率备注\r\n")
@@ -32,7 +33,8 @@ def wechat(merchant, day, lines):
                         f'`{yuan(discount)},`0,`0,`0.00,`0.00,`,`,'
                         f'`蛋糕,"8寸,`,`{yuan(fee)}000,`0.60%,`{yuan(amount)},`0.00,`\r\n')
         else:
-            rows.append(f"{head},`REFUND,`OTHERS,`CNY,`0.00,`0.00,`50{channel_no},`{refund_no},"
+            state = "REVOKED" if refund_no == REVERSED else "REFUND"
+            rows.append(f"{head},`{state},`OTHERS,`CNY,`0.00,`0.00,`50{channel_no},`{refund_no},"
                         f"`{yuan(discount - amount)},"
                         f"`0.00,`ORIGINAL,`PROCESSING,`蛋糕,`,`{yuan(fee)}000,`0.60%,`0.00,`{yuan(-amount)},`\r\n")
     paid, back = [x for x in lines if x.amount >= 0], [x for x in lines if x.amount < 0]

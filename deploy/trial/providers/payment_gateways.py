@@ -32,6 +32,7 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 import bill_files
 from gateway_agreements import ALIPAY_CALLS, WECHAT_CALLS, Agreements, Lost, Refusal
+from gateway_bills import ALIPAY_BILL, Bills
 from gateway_codes import PaymentCodes, alipay_merchant
 from gateway_formats import ALIPAY_APP, CHINA, MERCHANTS, RSA2, XML, alipay_callback, fen, joined, read_xml, sign_rsa
 from message_providers import KEY_ID, Server
@@ -73,7 +74,7 @@ class _Http(http.server.BaseHTTPRequestHandler):
     do_GET = do_POST
 
 
-class Gateways(PaymentCodes, Agreements):
+class Gateways(Bills, PaymentCodes, Agreements):
     """Both gateways. They run from start() to stop()."""
 
     def __init__(self, identity=None):
@@ -224,6 +225,8 @@ class Gateways(PaymentCodes, Agreements):
             return 401, {}, '{"code": "SIGN_ERROR"}'
         if refusal := self._refusal(target):
             return 403, {}, json.dumps({"code": refusal[0], "message": refusal[1]}, ensure_ascii=False)
+        if target.startswith("/v3/bill"):
+            return self._wechat_bill(given["mchid"], target)
         path, sent = target.partition("?")[0], json.loads(body or "{}")
         number = sent.get("out_trade_no") or path.replace("/partner/", "/").split("/")[5]
         sent.update(urllib.parse.parse_qsl(target.partition("?")[2]))
@@ -271,6 +274,8 @@ class Gateways(PaymentCodes, Agreements):
         call, sent = fields["method"].removeprefix("alipay."), json.loads(fields["biz_content"])
         if refusal := self._refusal(fields["method"]):
             return self._alipay_error(call, "40006", *refusal)
+        if call == ALIPAY_BILL:
+            return self._alipay_bill(alipay_merchant(fields), sent)
         if sent.get("out_trade_no", "").startswith("PROBE"):  # it must not use up a loss that a test has planned
             return self._alipay_error(call, "40004", "ACQ.TRADE_NOT_EXIST", "交易不存在")
         number = sent.get("out_trade_no") or sent.get("external_agreement_no") or self._codes.get(sent["agreement_no"])
@@ -341,27 +346,7 @@ class Gateways(PaymentCodes, Agreements):
         """Wait for the callbacks that the calls so far have caused."""
         concurrent.futures.wait(self._sending.copy())
 
-    # Pages and bills
-
-    def _lines(self, gateway):
-        """Yields (day, line). The times are the true ones, which the books have too."""
-        for order in list(self.orders.values()):
-            if order["gateway"] != gateway or order["state"] != "SUCCESS":
-                continue
-            moves = [("", order["amount"], order["paid_at"]),
-                     *((number, -amount, at) for number, (amount, at) in order["refunds"].items())]
-            for refund_no, amount, at in moves:
-                day, clock = datetime.datetime.fromtimestamp(at, CHINA).strftime("%F %T").split()
-                yield day, bill_files.Line(clock, order["store"], order["transaction"], order["number"], amount,
-                                           0 if refund_no else order["coupon"], 0, refund_no)
-
-    def bill_days(self, gateway):
-        return sorted({day for day, _ in self._lines(gateway)})
-
-    def bill(self, gateway, day):
-        """The file that the merchant downloads."""
-        text = getattr(bill_files, gateway)(MERCHANTS[gateway], day, [x for of, x in self._lines(gateway) if of == day])
-        return bill_files.alipay_zip(text) if gateway == "alipay" else text.encode()
+    # Pages
 
     @staticmethod
     def _page(content):
@@ -391,6 +376,8 @@ class Gateways(PaymentCodes, Agreements):
         fields, (_, kind, *rest) = dict(urllib.parse.parse_qsl(f"{query}&{body}")), path.split("/")
         if kind == "gateway.do":
             return self._alipay(fields)
+        if kind == "downloadBillFile.resource":
+            return self._download(fields.get("token"))
         if kind == "bills" and len(rest) == 2 and rest[0] in MERCHANTS:
             return 200, {"Content-Type": "application/octet-stream"}, self.bill(*rest)
         if kind in ("sign", "terminate") and len(rest) == 1 and rest[0] in self.agreements:

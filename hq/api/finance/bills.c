@@ -100,6 +100,18 @@ static void on_matched(struct call *c, const PGresult *rows)
 	call_query_row(c, via_reader, STATEMENT(matched_bills), call_reply_row);
 }
 
+static void on_fetched_matched(struct call *c, const PGresult *rows)
+{
+	(void)rows;
+	call_reply(c, json_object());
+}
+
+void call_match_fetched_bill(struct call *c)
+{
+	call_set(c, "with", NULL);
+	call_query_row(c, via_finance_long, STATEMENT(end_bills), on_fetched_matched);
+}
+
 void call_match_bill(struct call *c)
 {
 	call_query_row(c, via_finance_long, STATEMENT(end_bills), on_matched);

@@ -55,6 +55,7 @@ WHERE new_tenders IS NOT NULL;
 -- A row of BILL_FROM, as arguments of json_build_object().
 'id', b.id,
 'channel', m.channel, 'merchant', m.merchant, 'day', b.day,
+'is_fetched', b.is_fetched,
 'count', b.n_lines,
 'amount', b.amount, 'discount', t.discount, 'fee', t.fee,
 'paid', b.amount - t.discount - t.fee
@@ -69,18 +70,18 @@ LATERAL (
 	WHERE bill = b.id
 ) t
 
--- name: begin_bill(channel, merchant, day, digest, count, amount, caller, day_ends, has_total)
+-- name: begin_bill(channel, merchant, day, digest, count, amount, caller, day_ends, has_total, is_fetched)
 -- Begins the upload of a bill. Returns the answer, or an error's name.
 SELECT answer, refusal AS error
-FROM trib.begin_bill(@channel, @merchant, @day, @digest, @count, @amount, @caller, @day_ends, @has_total);
+FROM trib.begin_bill(@channel, @merchant, @day, @digest, @count, @amount, @caller, @day_ends, @has_total, @is_fetched);
 
--- name: add_bill_lines(bill, lines)
--- No row: the bill is unknown.
+-- name: add_bill_lines(bill, lines, is_fetched)
+-- No row: the bill is unknown. Neither trib-crm nor a user can reach the other's bill.
 SELECT json_build_object('id', b.id)
 FROM trib.bill b, trib.add_bill_lines(b, @lines)
-WHERE b.id = @bill::int8;
+WHERE b.id = @bill::int8 AND b.is_fetched = @is_fetched::bool;
 
--- name: end_bills(bill, with)
+-- name: end_bills(bill, with, is_fetched)
 -- columns: bills, error
 -- Ends the upload of a file's bills, and matches them. @with is a JSON array of ids, or null. No row: @bill is unknown.
 SELECT x.bills, trib.end_bills(x.bills) AS error
@@ -89,7 +90,7 @@ LATERAL (
 	SELECT array_agg(id) AS bills
 	FROM (SELECT b.id::int8 UNION SELECT value::int8 FROM jsonb_array_elements(@with::jsonb)) i(id)
 ) x
-WHERE b.id = @bill::int8;
+WHERE b.id = @bill::int8 AND (b.is_fetched OR NOT @is_fetched::bool);
 
 -- name: matched_bills(bills)
 -- The sums of a file's bills, with the count and amount of each result of their matching. The answer names a single
@@ -178,7 +179,7 @@ LIMIT @limit::int4;
 -- The row `f` of trib.bill_findings(), as arguments of json_build_object().
 'item', f.item,
 'day', f.day, 'channel', f.channel, 'merchant', f.merchant,
-'result', f.result, 'because', f.because,
+'result', f.result, 'because', f.because, 'detail', f.detail,
 'store', f.code,
 'at', trib.rfc3339(f.at),
 'order_no', f.order_no, 'channel_no', f.channel_no,

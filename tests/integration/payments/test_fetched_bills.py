@@ -1,0 +1,142 @@
+"""trib-crm fetches the test gateways' bills, and HQ matches them. A test of past days has sub-merchants of its own,
+which it backdates. It leaves out yesterday, whose bill is due only from a certain hour."""
+
+import datetime
+import pathlib
+
+import pytest
+
+from bill_files import Line
+from gateway_formats import CHINA, MERCHANTS
+from harness import wait_until
+from merchants import collect_in_stores
+from store_payment_case import PRICE, WALLETS, StorePaymentCase
+
+WHY = ("--reason", "a test")
+TODAY = datetime.datetime.now(CHINA).date()
+
+
+def ago(days):
+    return str(TODAY - datetime.timedelta(days))
+
+
+def line(n, days_ago, amount=100, number=None):
+    return Line("09:00:00", "0101", f"42{n}", number or f"X{n}", amount, day=ago(days_ago))
+
+
+@pytest.mark.slow(seconds=30)
+class FetchedBills(StorePaymentCase):
+    stores = 2
+
+    def merchant(self, gateway, lines, days_ago=2):
+        """Add a sub-merchant whose bills are missing from that day to the day before yesterday. Returns its number."""
+        number = MERCHANTS[gateway][:-5] + f"5{next(self.numbers) % 10000:04d}"
+        self.gateways.other_lines[gateway, number] = lines
+        collect_in_stores(self.chain, self.gateways, [], {gateway: number}, is_sub=True)
+        self.chain.sql(f"UPDATE trib.merchant SET added_on = '{ago(days_ago)}', last_day = '{ago(2)}'"
+                       f" WHERE merchant = '{number}'")
+        self.chain.tribctl("channel", "fetch")
+        return number
+
+    def listed(self, what, *merchants):
+        return [x for x in self.call("GET", f"/v1/{what}?limit=1000")[1]["items"] if x["merchant"] in merchants]
+
+    def wait_bills(self, merchant, count=1):
+        wait_until(lambda: len(self.listed("bills", merchant)) == count, what="the bills are fetched, which")
+        return self.listed("bills", merchant)
+
+    def upload(self, merchant):
+        path = pathlib.Path(self.chain.dir, "bill.csv")
+        path.write_bytes(self.gateways.bill("wechat", ago(2), merchant))
+        self.chain.tribctl("channel", "match", "wechat", str(path), statuses=(0, 5))
+
+    def as_crm(self, path, body=None):
+        token = pathlib.Path(self.chain.crm()["data"], "hq.token").read_text("ascii")[:64]
+        return self.call("POST", f"/v1/crm/bills{path}", body, token)
+
+    @pytest.mark.quick
+    def test_missed_days_are_fetched_also_a_large_one_and_one_without_trade(self):
+        lines = [*(line(n, 4) for n in range(7000)), line(7000, 2, 250)]  # more than one call of HQ takes
+
+        merchants = [self.merchant(gateway, lines, 4) for gateway in WALLETS]
+
+        for merchant in merchants:
+            self.assertCountEqual([(b["day"], b["amount"], b["is_fetched"]) for b in self.wait_bills(merchant, 3)],
+                                  [(ago(4), 700000, True), (ago(3), 0, True), (ago(2), 250, True)])
+        self.assertEqual(self.listed("bill-items", *merchants), [])
+
+    def test_a_missing_bill_is_on_today_with_its_reason_until_it_comes(self):
+        def reasons():
+            return [(i["because"], i["detail"]) for i in self.listed("bill-items", *merchants)]
+
+        def tasks():
+            return {(t["link"], t["count"]) for t in self.call("GET", "/v1/today")[1]["tasks"]
+                    if t["kind"] == "bill_missing"}
+
+        self.addCleanup(self.gateways.bill_faults.clear)
+        self.addCleanup(self.gateways.refusals.clear)
+        self.gateways.bill_faults.update(
+            {("wechat", ago(n)): fault for n, fault in ((4, "creating"), (3, "changed"), (2, "cut"))})
+        self.gateways.refusals["bill.downloadurl"] = ("isv.insufficient-isv-permissions", "权限不足")
+
+        merchants = self.merchant("wechat", [line(n, n) for n in (2, 3, 4)], 4), self.merchant("alipay", [line(1, 2)])
+
+        wait_until(lambda: "not_fetched" not in dict(reasons()))
+        self.assertCountEqual(reasons(), [
+            ("not_ready", "STATEMENT_CREATING 账单生成中"), ("gateway_refuses", "isv.insufficient-isv-permissions 权限不足"),
+            *[("file_damaged", "its SHA-1 is not the one that WeChat Pay has signed")] * 2])
+        self.assertEqual(tasks(), {("/bills?channel=wechat&because=not_ready", 1),
+                                   ("/bills?channel=wechat&because=file_damaged", 2),
+                                   ("/bills?channel=alipay&because=gateway_refuses", 1)})
+        self.doCleanups()
+        self.chain.tribctl("channel", "fetch")
+        wait_until(lambda: not reasons())
+        self.assertEqual(tasks(), set())
+
+    def test_no_such_bill_is_no_empty_bill_if_a_payment_of_that_day_is_known(self):
+        merchant = self.merchant("alipay", [])
+        (empty,) = self.wait_bills(merchant)
+        self.chain.sql("INSERT INTO crm.payment (number, account, gateway, merchant, amount, created_at, state, step,"
+                       f" transaction) VALUES ('OL1', gen_random_uuid(), 'alipay', '{merchant}', 1,"
+                       f" '{ago(2)} 12:00+08', 'credited', NULL, '1')")
+
+        self.chain.tribctl("channel", "withdraw", str(empty["id"]), *WHY)
+        self.chain.tribctl("channel", "fetch")
+
+        (item,) = wait_until(lambda: [i for i in self.listed("bill-items", merchant) if i["because"] == "not_ready"])
+        self.chain.tribctl("channel", "explain", item["item"], *WHY)
+
+    def test_an_equal_upload_replaces_a_fetched_bill_and_keeps_its_explanations(self):
+        lines = [line(1, 2, number="OL" + "a" * 24), line(2, 2)]
+        merchant = self.merchant("wechat", lines)
+        self.wait_bills(merchant)
+        self.chain.tribctl("channel", "explain", self.listed("bill-items", merchant)[0]["item"], *WHY)
+        lines.reverse()
+
+        self.upload(merchant)
+
+        self.assertEqual([bill["is_fetched"] for bill in self.listed("bills", merchant)], [False])
+        self.assertEqual(self.listed("bill-items", merchant), [])
+
+    def test_an_upload_exposes_a_forged_bill_with_the_right_digest_and_trib_crm_cannot_undo_that(self):
+        self.addCleanup(self.gateways.bill_faults.clear)
+        self.gateways.bill_faults["wechat", ago(2)] = "creating"
+        merchant = self.merchant("wechat", [line(1, 2), line(1, 2, -40)._replace(refund_no="R1")])
+        self.upload(merchant)
+        (true,) = self.listed("bills", merchant)
+        forged = {"channel": "wechat", "merchant": merchant, "day": ago(2), "count": 1, "amount": 100,
+                  "digest": self.chain.sql(f"SELECT digest FROM trib.bill WHERE id = {true['id']}")[0][0]}
+        lines = {"lines": "2\t09:00:00\t100\t0\t0\t0101\t421\tX1\t\n"}
+        self.chain.tribctl("channel", "withdraw", str(true["id"]), *WHY)
+        bill = self.as_crm("", forged)[1]["id"]
+        self.assertEqual([self.as_crm(f"/{bill}/lines", lines)[0], self.as_crm(f"/{bill}/match")[0]], [200, 200])
+
+        self.upload(merchant)
+
+        again = self.as_crm("", forged)[1]
+        self.assertEqual((again["known"], self.as_crm(f"/{again['id']}/lines", lines)[0]), (True, 404))
+        self.assertEqual([(b["amount"], b["is_fetched"]) for b in self.listed("bills", merchant)], [(60, False)])
+        (item,) = self.listed("bill-items", merchant)
+        self.assertEqual([item[key] for key in ("result", "detail", "billed", "order_no")],
+                         ["fetched_differs", "1", -40, "X1"])
+        self.chain.tribctl("channel", "explain", item["item"], *WHY)
