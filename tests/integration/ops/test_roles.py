@@ -296,7 +296,8 @@ def _(case):
             (f"POST bills/{number}/match", {}), (f"POST bill-items/{number}-2/explanation", WHY), ("POST bills", bill),
             ("POST bill-files", {"channel": "wechat", "day": today(case), "merchant": "19",
                                  "file": encoded(bill_files.wechat("19", today(case), []))}),
-            ("POST merchants", {**ours, **WHY}), (f"POST bills/{number}/withdrawal", WHY)]
+            ("POST merchants", {**ours, **WHY}), (f"POST bills/{number}/withdrawal", WHY),
+            ("POST crm/bill-fetches", {})]
 
 
 @action("Look at months and the settlement", "查看月结和跨店结算")
