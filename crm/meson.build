@@ -13,6 +13,7 @@ crm_gateways = files(
   'io/payments/alipay.c',
   'io/payments/alipay_agreements.c',
   'io/payments/gateway.c',
+  'io/payments/payment_codes.c',
   'io/payments/signature.c',
   'io/payments/wechat_agreements.c',
   'io/payments/wechat_pay.c',
@@ -34,6 +35,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/api/statistics.c',
   'io/api/integrations.c',
   'io/api/status.c',
+  'io/api/store_payments.c',
   'io/api/tickets.c',
   'io/campaigns/campaigner.c',
   'io/clock.c',
@@ -87,6 +89,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/payments/payment_worker.c',
   'io/payments/renewal_monitor.c',
   'io/payments/renewal_worker.c',
+  'io/payments/store_payments.c',
   'io/saved_settings.c',
   'io/refusals.c',
   'io/statistics/follower.c',
@@ -126,6 +129,7 @@ crm_sql = sql_header.process(
   'io/page/top_up.sql',
   'io/payments/payment_worker.sql',
   'io/payments/renewal_monitor.sql',
+  'io/payments/store_payments.sql',
   'io/statistics/follower.sql',
   preserve_path_from: meson.project_source_root())
 

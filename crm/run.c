@@ -34,6 +34,7 @@
 #include "crm/io/payments/payment_worker.h"
 #include "crm/io/payments/renewal_monitor.h"
 #include "crm/io/payments/renewal_worker.h"
+#include "crm/io/payments/store_payments.h"
 #include "crm/io/failover/record_exchange.h"
 #include "crm/io/saved_settings.h"
 #include "crm/io/statistics/follower.h"
@@ -63,6 +64,7 @@ static void on_ready(struct crmd *d)
 	payment_worker_wake(d);
 	renewal_worker_wake(d);
 	renewal_monitor_start(d);
+	store_payments_wake(d);
 	webhooks_wake(d);
 }
 
@@ -253,6 +255,7 @@ int crmd_run(const struct config *c)
 	    db_create_with(crm.loop, postgres, "trib-crm batch", BATCH_SESSION, &crm.batch) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm reads", SESSION, &crm.reader) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm feed", SESSION, &crm.feed) < 0 ||
+	    db_create_with(crm.loop, postgres, "trib-crm stores", SESSION, &crm.stores) < 0 ||
 	    create_public_connections(postgres) < 0 || follower_create(&crm) < 0 ||
 	    record_exchange_start(&crm) < 0 || instance_start(&crm, on_ready) < 0)
 		return 1;
@@ -274,6 +277,7 @@ int crmd_run(const struct config *c)
 	db_destroy(crm.page);
 	db_destroy(crm.slow_page);
 	db_destroy(crm.callbacks);
+	db_destroy(crm.stores);
 	db_destroy(crm.feed);
 	db_destroy(crm.reader);
 	db_destroy(crm.batch);

@@ -77,6 +77,8 @@ CREATE INDEX ON trib.exception (closed_by) WHERE closed_by IS NOT NULL;
 CREATE INDEX ON trib.exception (store, ((evidence->>'seq')::bigint)) WHERE kind = 'quarantined';
 CREATE INDEX ON trib.exception (store, (evidence->>'day')) WHERE kind = 'day_not_closed';
 CREATE INDEX ON trib.exception ((evidence->>'quota'), store) WHERE kind = 'quota_exceeded';
+CREATE UNIQUE INDEX ON trib.exception (kind, (evidence->>'payment_ref'), (evidence->>'txn'))
+	WHERE kind IN ('booked_not_paid', 'used_payment_voided');
 
 -- The audit log. It names what each call touched (IC16).
 CREATE TABLE trib.action (

@@ -45,6 +45,7 @@ CREATE TABLE crm.payment (
 	incarnation integer,           -- of the host that has asked for it, or voided it
 	store text,                    -- its code
 	pay_by timestamptz,            -- a query from then on that finds it unpaid makes it fail (SP4)
+	refusal text,                  -- why it fails, in a word for cashiers
 	failed_at timestamptz,
 	voided_at timestamptz,
 	void_seq bigint,               -- the refund waits until the host's journal is booked up to here (SP6)
@@ -56,7 +57,7 @@ CREATE TABLE crm.payment (
 CREATE INDEX ON crm.payment (account);
 CREATE INDEX ON crm.payment (created_at, number);
 CREATE INDEX ON crm.payment (transaction);
-CREATE INDEX ON crm.payment (voided_at) WHERE node IS NOT NULL AND state IN ('paid', 'refunding');
+CREATE INDEX ON crm.payment (voided_at) WHERE node IS NOT NULL AND state = 'paid';
 CREATE INDEX ON crm.payment (peer, (subscription IS NULL), due_at) WHERE due_at IS NOT NULL;
 
 -- One row: how much of trib-crm's file payments the database has had (CR25).

@@ -36,6 +36,7 @@ struct crmd {
 	struct db *feed; /* for the feed, which anybody can call */
 	struct db *page; /* for the member's page */
 	struct db *slow_page; /* for its statements that wait for a lock or take long (CR24) */
+	struct db *stores; /* for store payments, since a cashier waits for them */
 	struct db *callbacks; /* for the gateways' callbacks */
 	struct db *
 		codes; /* for its sign-in codes, so that a flood of requests for codes delays no page */

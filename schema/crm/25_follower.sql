@@ -21,14 +21,16 @@
 --        leaves its cursor alone.
 
 -- Returns at most `most` new entries and `most` repaired ones, and moves the reader's cursor past them. Short backlogs
--- come first, so that one long journal delays no other store. `has_more` says that the call has left entries.
+-- come first, so that one long journal delays no other store. `has_more` says that the call has left entries. `ranges`
+-- names all that it has taken, also the entries without an account.
 --
 -- The reader `visits` takes only what the reader `events` has taken. HQ may commit between the two calls of one step,
 -- and a member's new stage would then appear in the feed before the sale that caused it.
-CREATE OR REPLACE FUNCTION crm.take_entries(of_reader text, most integer, OUT entries crm.entry[], OUT has_more boolean)
+CREATE OR REPLACE FUNCTION crm.take_entries(
+	of_reader text, most integer, OUT entries crm.entry[], OUT has_more boolean, OUT ranges crm.range[]
+)
 LANGUAGE plpgsql AS $$
 DECLARE
-	ranges crm.range[];
 	repaired crm.range[];
 BEGIN
 	SELECT array_agg((node, incarnation, after + 1, after + least(n, most - before))::crm.range)
@@ -83,6 +85,8 @@ BEGIN
 	SELECT of_reader, node, incarnation, seq
 	FROM unnest(entries)
 	WHERE is_quarantined;
+
+	ranges := repaired || ranges;
 END
 $$;
 
@@ -236,6 +240,7 @@ DECLARE
 	today date := book.day_of(now);
 	f crm.follower;
 	taken record;
+	ranges crm.range[];
 	accounts uuid[];
 	events crm.new_event[];
 BEGIN
@@ -264,6 +269,7 @@ BEGIN
 	-- The visits are taken after the events, so an event's member is normally up to date when the event appears.
 	taken := crm.take_entries('events', 2000);
 	has_more := taken.has_more;
+	ranges := taken.ranges;
 	events := ARRAY(
 		SELECT (event_id, 'entry.' || kind, at, account, data)::crm.new_event
 		FROM unnest(taken.entries)
@@ -320,6 +326,8 @@ BEGIN
 	END IF;
 
 	PERFORM crm.emit_events(events);
+	-- This comes last, because a cashier's question may wait for the payments that it locks.
+	PERFORM crm.follow_store_payments(ranges, now);
 	n_events := cardinality(events);
 	state := (SELECT x.state FROM crm.follower x);
 	has_more := has_more OR state NOT IN ('following', 'fitting');

@@ -42,6 +42,14 @@
 	  "这笔支付尚未到账，不能退款。已付款但无法入账的支付会自动退回。", \
 	  "This payment was not credited, so it cannot be refunded. Money that cannot be credited is refunded " \
 	  "automatically.") \
+	X("payment_not_unused", 409, "只有已付款且未被订单使用的收款才能撤销。", \
+	  "Only a payment that is paid, and that no order uses, can be voided.") \
+	X("host_not_fenced", 409, "该门店的主机仍在使用，可能已离线用掉这笔收款。请由门店在前台撤销。", \
+	  "The store's host is still in use, and may have used this payment offline. The store can void it.") \
+	X("no_payment_code", 400, "这不是微信或支付宝的付款码。请输入条形码下方的数字。", \
+	  "This is no payment code of WeChat Pay or Alipay. Enter the digits below the barcode.") \
+	X("no_merchant_for_code", 409, "该商户没有这种付款码对应的密钥。请换用另一种付款码，或先完成商户设置。", \
+	  "This merchant has no keys for that code's wallet. Use the other wallet, or set the merchant up first.") \
 	X("payment_too_old", 409, \
 	  "支付已超过 360 天，无法原路退回。可改由总部支付：退次卡、退卡销户，或使用 tribctl store refund。", \
 	  "The gateways do not refund a payment that is more than 360 days old. HQ can pay instead: cancel the " \

@@ -161,11 +161,12 @@ struct provider_request alipay_request(const struct gateway *g, const char *meth
 	char *text = provider_dump(content);
 	struct provider_request r = { 0 };
 
-	r.body = alipay_sign(g,
-			     json_pack("{s:s+, s:s, s:s*, s:s*}", "method", "alipay.", method,
-				       "biz_content", text, "notify_url", o->notify_url,
-				       "return_url", o->return_url),
-			     now_s);
+	r.body =
+		alipay_sign(g,
+			    json_pack("{s:s+, s:s, s:s*, s:s*, s:s*}", "method", "alipay.", method,
+				      "biz_content", text, "notify_url", o->notify_url,
+				      "return_url", o->return_url, "app_auth_token", g->auth_token),
+			    now_s);
 	r.url = provider_format("%s/gateway.do?%s", g->url,
 				is_for_browser ? r.body : "charset=utf-8");
 	r.headers[0] =
@@ -183,6 +184,8 @@ static struct provider_request build(const struct gateway *g, enum gateway_call 
 					       [GATEWAY_REFUND] = "trade.refund" };
 	json_t *content;
 
+	if (o->store != NULL)
+		return alipay_code_protocol.build(g, call, o, s);
 	if (gateway_is_recurring(call, o))
 		return alipay_agreement_protocol.build(g, call, o, s);
 	content = call == GATEWAY_CREATE ? describe(o) : json_object();
@@ -255,6 +258,8 @@ static struct gateway_result read_any(const struct gateway *g, enum gateway_call
 				      const struct gateway_order *o,
 				      const struct gateway_message *m)
 {
+	if (o != NULL && o->store != NULL)
+		return alipay_code_protocol.read(g, call, o, m);
 	return gateway_is_recurring(call, o) ? alipay_agreement_protocol.read(g, call, o, m) :
 					       read_response(g, call, o, m);
 }

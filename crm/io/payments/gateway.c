@@ -137,6 +137,17 @@ struct gateway_result gateway_missing_agreement(enum gateway_call call,
 			      code);
 }
 
+const char *gateway_outcome_name(enum gateway_outcome outcome)
+{
+	static const char *const names[] = { [GATEWAY_DONE] = "done",
+					     [GATEWAY_OPEN] = "open",
+					     [GATEWAY_REFUSED] = "refused",
+					     [GATEWAY_FAILED] = "failed",
+					     [GATEWAY_UNKNOWN] = "unknown" };
+
+	return names[outcome];
+}
+
 bool gateway_has(const json_t *object, const char *field, const char *value)
 {
 	return strcmp(provider_text(object, field), value) == 0;

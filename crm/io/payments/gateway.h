@@ -53,6 +53,10 @@ enum gateway_call {
 	GATEWAY_CLOSE,
 	GATEWAY_REFUND,
 
+	/* These need a store. */
+	GATEWAY_PAY, /* charge a payment code. OPEN: the payer must confirm. REFUSED: for a reason of the payer */
+	GATEWAY_REVERSE, /* close the order, and return its money if it has just been paid */
+
 	/* These need an agreement. Each may also end as FAILED. */
 	GATEWAY_SIGN, /* see gateway_client_sign_url() */
 	GATEWAY_CHECK, /* DONE: in force. UNKNOWN: never signed. REFUSED: terminated */
@@ -81,6 +85,10 @@ struct gateway_order {
 	 * paid stays DONE after its refund. */
 	const struct gateway_agreement *agreement;
 
+	/* The store's code in a store payment, whose query may end as UNKNOWN; otherwise NULL. */
+	const char *store;
+	const char *code; /* GATEWAY_PAY, which also needs `subject` */
+
 	/* GATEWAY_CREATE. Signing uses the URLs, `address` and `openid`; a charge `subject` and `notify_url`. */
 	const char *subject, *attachment; /* callbacks return the latter */
 	const char *notify_url, *return_url;
@@ -108,6 +116,7 @@ struct gateway_result {
 	/* A query that is done: the gateway's transaction number. A creation: WeChat's prepay_id or h5_url.
 	 * A check that is done: the agreement's id. Otherwise a code. */
 	char text[GATEWAY_TEXT_BYTES];
+	bool has_refunds; /* a store payment's query that is done: some or all of the money has gone back */
 	int32_t next_day; /* a check at Alipay that is done: the next date, in days since 1970; else 0 */
 	char message[256]; /* an error in the gateway's own words, or in libcurl's; or "" */
 };
@@ -142,6 +151,10 @@ extern const struct gateway_protocol wechat_pay_protocol, alipay_protocol;
 /* Sign a POST, or a GET if `body` is NULL. Takes path and body. */
 struct provider_request wechat_pay_sign(const struct gateway *g, char *path, json_t *body,
 					const struct gateway_stamp *s);
+
+/* Sign the query of an order, also for a sub-merchant. */
+struct provider_request wechat_pay_query(const struct gateway *g, const char *number,
+					 const struct gateway_stamp *s);
 
 /* Whether WeChat Pay has signed these bytes within five minutes. */
 bool wechat_pay_is_signed(const struct gateway *g, const struct gateway_message *m);
@@ -200,6 +213,15 @@ json_t *alipay_open_response(const struct gateway *g, const struct gateway_messa
 /* Return the fields of a callback, or NULL unless Alipay has signed them. */
 json_t *alipay_open_callback(const struct gateway *g, const struct gateway_message *m);
 
+/* ---- payment codes ---- */
+
+/* The parts of the two protocols for an order with a store. They make no refunds, and read no callbacks. */
+extern const struct gateway_protocol wechat_code_protocol, alipay_code_protocol;
+
+/* Return a static word for why a charge with this error code was refused; NULL if it may still succeed. A wrong guess
+ * costs no money, because a query follows (SP4). */
+const char *payment_code_refusal(const char *code);
+
 /* ---- for both ---- */
 
 /* Read yuan with at most two decimals, such as "12.5". Returns fen, or -1. */
@@ -228,6 +250,9 @@ bool gateway_is_among(const char *code, const char *const *codes);
 struct gateway_result gateway_missing_agreement(enum gateway_call call,
 						const struct gateway_agreement *a,
 						const char *code);
+
+/* The word for an outcome in SQL, such as "done". */
+const char *gateway_outcome_name(enum gateway_outcome outcome);
 
 /* Whether an object's field is this string. */
 bool gateway_has(const json_t *object, const char *field, const char *value);

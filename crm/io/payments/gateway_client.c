@@ -385,7 +385,8 @@ void gateway_client_call(struct crmd *d, const struct gateway *g, enum gateway_c
 					      .headers = (const char *const *)r.headers,
 					      .body = r.body,
 					      .body_len = r.body != NULL ? strlen(r.body) : 0,
-					      .is_once = call == GATEWAY_CHARGE,
+					      .is_once = call == GATEWAY_CHARGE ||
+							 call == GATEWAY_PAY,
 					      .is_local = strncmp(g->url, "http:", 5) == 0 },
 			 done, ctx);
 	provider_request_finish(&r);

@@ -28,7 +28,8 @@ struct provider_request wechat_pay_sign(const struct gateway *g, char *path, jso
 	r.headers[0] = provider_format(
 		"Authorization: WECHATPAY2-SHA256-RSA2048 mchid=\"%s\",nonce_str=\"%s\","
 		"timestamp=\"%lld\",serial_no=\"%s\",signature=\"%s\"",
-		g->merchant, s->nonce, (long long)s->now_s, g->serial, signature);
+		g->partner != NULL ? g->partner : g->merchant, s->nonce, (long long)s->now_s,
+		g->serial, signature);
 	r.headers[1] = provider_format("Wechatpay-Serial: %s", g->key_id);
 	r.headers[2] = provider_format("Content-Type: application/json");
 	r.headers[3] = provider_format("Accept: application/json");
@@ -36,6 +37,21 @@ struct provider_request wechat_pay_sign(const struct gateway *g, char *path, jso
 	free(signature);
 	free(path);
 	return r;
+}
+
+struct provider_request wechat_pay_query(const struct gateway *g, const char *number,
+					 const struct gateway_stamp *s)
+{
+	char *path;
+
+	if (g->partner != NULL)
+		path = provider_format(
+			"/v3/pay/partner/transactions/out-trade-no/%s?sp_mchid=%s&sub_mchid=%s",
+			number, g->partner, g->merchant);
+	else
+		path = provider_format("/v3/pay/transactions/out-trade-no/%s?mchid=%s", number,
+				       g->merchant);
+	return wechat_pay_sign(g, path, NULL, s);
 }
 
 static bool is_fresh(const struct gateway_message *m)
@@ -88,6 +104,8 @@ static json_t *describe(const struct gateway *g, const struct gateway_order *o)
 static struct provider_request build(const struct gateway *g, enum gateway_call call,
 				     const struct gateway_order *o, const struct gateway_stamp *s)
 {
+	if (o->store != NULL)
+		return wechat_code_protocol.build(g, call, o, s);
 	if (gateway_is_recurring(call, o))
 		return wechat_agreement_protocol.build(g, call, o, s);
 	if (call == GATEWAY_CREATE)
@@ -96,11 +114,7 @@ static struct provider_request build(const struct gateway *g, enum gateway_call 
 						       o->openid != NULL ? "jsapi" : "h5"),
 				       describe(g, o), s);
 	if (call == GATEWAY_QUERY)
-		return wechat_pay_sign(
-			g,
-			provider_format("/v3/pay/transactions/out-trade-no/%s?mchid=%s", o->number,
-					g->merchant),
-			NULL, s);
+		return wechat_pay_query(g, o->number, s);
 	if (call == GATEWAY_CLOSE)
 		return wechat_pay_sign(
 			g, provider_format("/v3/pay/transactions/out-trade-no/%s/close", o->number),
@@ -182,6 +196,8 @@ static struct gateway_result read_any(const struct gateway *g, enum gateway_call
 				      const struct gateway_order *o,
 				      const struct gateway_message *m)
 {
+	if (o != NULL && o->store != NULL)
+		return wechat_code_protocol.read(g, call, o, m);
 	return gateway_is_recurring(call, o) ? wechat_agreement_protocol.read(g, call, o, m) :
 					       read_response(g, call, o, m);
 }

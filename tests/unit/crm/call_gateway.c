@@ -11,11 +11,18 @@
 #include "crm/io/payments/gateway.h"
 
 static const char *const calls[] = {
-	[GATEWAY_CREATE] = "create",       [GATEWAY_QUERY] = "query",
-	[GATEWAY_CLOSE] = "close",         [GATEWAY_REFUND] = "refund",
-	[GATEWAY_SIGN] = "sign",           [GATEWAY_CHECK] = "check",
-	[GATEWAY_TERMINATE] = "terminate", [GATEWAY_ANNOUNCE] = "announce",
-	[GATEWAY_MOVE] = "move",           [GATEWAY_CHARGE] = "charge",
+	[GATEWAY_CREATE] = "create",
+	[GATEWAY_QUERY] = "query",
+	[GATEWAY_CLOSE] = "close",
+	[GATEWAY_REFUND] = "refund",
+	[GATEWAY_PAY] = "pay",
+	[GATEWAY_REVERSE] = "reverse",
+	[GATEWAY_SIGN] = "sign",
+	[GATEWAY_CHECK] = "check",
+	[GATEWAY_TERMINATE] = "terminate",
+	[GATEWAY_ANNOUNCE] = "announce",
+	[GATEWAY_MOVE] = "move",
+	[GATEWAY_CHARGE] = "charge",
 };
 static const char *const outcomes[] = { [GATEWAY_DONE] = "done",
 					[GATEWAY_OPEN] = "open",
@@ -93,6 +100,8 @@ static json_t *make_call(const struct gateway *g)
 	const struct gateway_order order = { .number = text("number"),
 					     .amount = number("amount"),
 					     .agreement = &agreement,
+					     .store = text("store"),
+					     .code = text("payment_code"),
 					     .subject = "金卡 <月卡> & 续费",
 					     .notify_url = text("notify_url"),
 					     .address = "127.0.0.1",
@@ -113,9 +122,9 @@ static json_t *make_call(const struct gateway *g)
 	result = call == GATEWAY_SIGN && (g->protocol == &alipay_protocol || order.openid != NULL) ?
 			 gateway_result(GATEWAY_DONE, "for_the_browser") :
 			 send_request(g, call, &order, &r);
-	output = json_pack("{s:s, s:s, s:i, s:s, s:s*}", "outcome", outcomes[result.outcome],
+	output = json_pack("{s:s, s:s, s:i, s:s, s:s*, s:s*}", "outcome", outcomes[result.outcome],
 			   "text", result.text, "next_day", result.next_day, "url", r.url, "body",
-			   r.body);
+			   r.body, "header", r.headers[0]);
 	provider_request_finish(&r);
 	return output;
 }
@@ -143,6 +152,8 @@ int main(void)
 									      &alipay_protocol,
 			.url = text("url"),
 			.merchant = text("merchant"),
+			.partner = text("partner"),
+			.auth_token = text("auth_token"),
 			.app_id = text("app_id"),
 			.serial = text("serial"),
 			.key_id = text("key_id"),

@@ -1,0 +1,26 @@
+/* Charges payment codes, and queries and reverses these payments. schema/crm/86_store_payments.sql decides each step.
+ *
+ *   question ──> the row commits ──> charge ──> its outcome commits ──> answer
+ *   worker ──> due rows ──> query or reverse ──> its outcome commits
+ *
+ * A cashier waits for all of this, so it has its own connection and jobs. A payment has one job at a time. */
+#ifndef TRIB_CRM_STORE_PAYMENTS_H
+#define TRIB_CRM_STORE_PAYMENTS_H
+
+#include "common/io/call/call.h"
+#include "crm/io/crmd.h"
+
+/* Must answer the call. `answer` has `state` and `reason`; `message` has the gateway's own words about the charge, or
+ * is empty. Both are borrowed. */
+typedef void store_payment_reply(struct call *c, json_t *answer, const char *message);
+
+/* Commit a question, which has columns of crm.payment, and charge the call's argument `code` if the payment is new
+ * (SP1). Takes the question. reply() runs once, at the latest `wait_s` after the commit; unless the database fails,
+ * which is answered here. */
+void store_payments_ask(struct call *c, json_t *question, double wait_s,
+			store_payment_reply *reply);
+
+/* Look for due payments now, and from then on periodically. */
+void store_payments_wake(struct crmd *d);
+
+#endif
