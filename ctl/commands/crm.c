@@ -5,6 +5,7 @@
 #include "ctl/client.h"
 #include "ctl/commands/account_calls.h"
 #include "ctl/commands/options.h"
+#include "ctl/commands/store_payments.h"
 #include "ctl/input.h"
 #include "ctl/output/answer.h"
 #include "ctl/output/campaign.h"
@@ -352,7 +353,8 @@ static int crm_payments(struct ctl *ctl, const struct args *args)
 		return r;
 	options_add_filter(path, "account", has_account ? account : NULL);
 	options_add_filter(path, "number", args_value(args, "number"));
-	options_add_filter(path, "only", args_has(args, "waiting") ? "waiting" : NULL);
+	options_add_filter(path, "only",
+			   args_has(args, "waiting") ? "waiting" : args_value(args, "only"));
 	options_add_filter(path, "cursor", args_value(args, "after"));
 	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
 	answer_retitle_all(ctl, json_object_get(answer, "items"), "package", "payment.package");
@@ -377,6 +379,10 @@ static int crm_refund(struct ctl *ctl, const struct args *args)
 	if (r == EXIT_OK && payment == NULL) {
 		say(T("there is no such payment; tribctl crm payments lists them",
 		      "没有这笔支付，可用 tribctl crm payments 查看"));
+		r = EXIT_FAILED;
+	} else if (r == EXIT_OK && answer_text(payment, "account")[0] == '\0') {
+		say(T("this is a store payment; refund its receipt instead",
+		      "这是门店的扫码收款，请对它的小票退款"));
 		r = EXIT_FAILED;
 	} else if (r == EXIT_OK) {
 		if (strncmp(answer_text(payment, "state"), "refund", 6) == 0)
@@ -495,10 +501,24 @@ const struct command crm_commands[] = {
 		       { "waiting", NULL, false,
 			 "only those that are neither credited nor refunded yet",
 			 "只列出尚未入账也尚未退款的" },
+		       { "only", "KIND", false,
+			 "online, store, or unused: paid in a store, but in no order",
+			 "online（在线支付）、store（扫码收款）或 unused（已收款，未用于订单）" },
 		       { "after", "NUMBER", false, "go on after this payment",
 			 "从这笔支付之后继续" } },
-	  .en = "List the newest online payments",
-	  .zh = "列出最近的在线支付" },
+	  .en = "List the newest online payments and store payments",
+	  .zh = "列出最近的在线支付和扫码收款" },
+	{ .verb = { "void-payment", crm_void_payment },
+	  .positions = { { "NUMBER", true } },
+	  .options = { REASON },
+	  .en = "Return an unused store payment of a fenced host to its payer",
+	  .zh = "撤销已停用主机上未使用的扫码收款，原路退回" },
+	{ .verb = { "check-merchant", crm_check_merchant },
+	  .options = { { "merchant", "NUMBER", false,
+			 "its number at the gateway; default: the chain's",
+			 "商户号，默认为连锁自己的商户" } },
+	  .en = "Charge 0.01 yuan from the payment code on stdin, query and refund it",
+	  .zh = "一分钱测试：从标准输入读取付款码，扣款、查询并退回" },
 	{ .verb = { "refund", crm_refund },
 	  .positions = { { "NUMBER", true } },
 	  .options = { { "cause", "CAUSE", true,

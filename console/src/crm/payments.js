@@ -1,11 +1,12 @@
-// Online payments 在线支付: their screen, the list of one member's, and the dialog that refunds one.
-import { html } from '../libraries.js'
+// Payments 支付记录: the screen of online and store payments, the list of one member's, and their dialogs.
+import { ElButton, html } from '../libraries.js'
 import { nameIn, t, word } from '../language.js'
 import { get } from '../api.js'
 import { money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
-import { mistake, openForm } from '../parts/form.js'
+import { mistake, openForm, plain } from '../parts/form.js'
 import { State } from '../parts/marks.js'
+import { storeName } from '../parts/names.js'
 import { notifyError } from '../parts/notify.js'
 import { Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
@@ -13,6 +14,7 @@ import { actionsColumn } from '../parts/row-actions.js'
 import { Choice } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
+import { checkMerchant, checkTitle } from './merchant-check.js'
 import { MINOR, NO_DATA, accountColumn, change, column, loadList, timeColumn, withoutEmpty } from './parts.js'
 
 /* The mark of each state. */
@@ -20,6 +22,9 @@ const MARKS = {
   created: 'open',
   paid: 'open',
   credited: 'ok',
+  unused: 'warning',
+  used: 'ok',
+  reversing: 'open',
   refunding: 'open',
   refunded: 'ok',
   closed: 'not_compared',
@@ -27,10 +32,14 @@ const MARKS = {
 
 const stateName = ({ state }) => word('payment_state', state)
 
+/* A store payment has its reason in words. Its code matters only if the merchant must act. */
+const showsCode = row => row.reason && (row.account || row.is_overdue || row.refusal === 'merchant_refused')
+
 const Status = ({ of: row }) => html`<span>
   <${State} of=${row.is_overdue ? 'problem' : MARKS[row.state]} as=${stateName(row)} />
   ${row.paid_out !== null && html`<small>${t('退回', 'Paid out')} ${money(row.paid_out)}</small>`}
-  ${row.reason && html`<small>${word('payment_reason', row.reason)}</small>`}
+  ${row.refusal && html`<small>${word('payment_refusal', row.refusal)}</small>`}
+  ${showsCode(row) && html`<small>${word('payment_reason', row.reason)}</small>`}
 </span>`
 
 /* What would go back for each cause. A membership's refund does not depend on it. */
@@ -80,22 +89,47 @@ const confirmRefund = (row, { customer, merchant }, reload) =>
 
 const refund = (row, reload) => refundsOf(row).then(sums => confirmRefund(row, sums, reload), notifyError)
 
+const voidPayment = (row, reload) =>
+  openForm({
+    title: () => t('撤销扫码收款', 'Void the store payment'),
+    effect: () =>
+      t(
+        `${money(row.amount)} 将原路退回，不能恢复。订单可能随旧主机一起丢失，请先向${storeName(row.store)}核实顾客没有拿走商品。`,
+        `${money(row.amount)} return to the payer for good. Its order may have been lost with the old host, ` +
+          `so first ask ${storeName(row.store)} whether the customer has got the goods.`,
+      ),
+    submit: values => change(`/crm/payments/${encodeURIComponent(row.number)}/void`, values, reload),
+  })
+
+const isFinance = () => may('books') && may('propose')
+
+function originColumn() {
+  const member = accountColumn()
+  const place = row => (row.store ? storeName(row.store) : checkTitle())
+  return column(t('会员或门店', 'Member or store'), 'text', row => (row.account ? member.value(row) : place(row)), {
+    show: row => (row.account ? member.show(row) : place(row)),
+  })
+}
+
 function columns(hasAccount, reload) {
-  const actions = row => [row.state === 'credited' && [t('退款', 'Refund'), () => refund(row, reload)]]
+  const actions = row => [
+    may('change_cards') && row.state === 'credited' && [t('退款', 'Refund'), () => refund(row, reload)],
+    isFinance() && row.may_void && [t('撤销收款', 'Void the payment'), () => voidPayment(row, reload)],
+  ]
   return [
     timeColumn(t('时间', 'Time'), row => row.at),
-    hasAccount && accountColumn(),
+    hasAccount && originColumn(),
     column(t('商户单号', 'Number'), 'text', row => row.number, MINOR),
     column(t('支付方式', 'Gateway'), 'text', row => word('renewal_method', row.gateway), MINOR),
     column(
-      t('次卡或方案', 'Package or plan'),
+      t('订单、次卡或方案', 'Order, package or plan'),
       'text',
-      row => nameIn(row, 'package') || nameIn(row, 'plan') || '—',
+      row => row.order_no || nameIn(row, 'package') || nameIn(row, 'plan') || '—',
       MINOR,
     ),
     column(t('金额', 'Amount'), 'money', row => row.amount),
     column(t('状态', 'State'), 'text', stateName, { show: row => html`<${Status} of=${row} />` }),
-    may('change_cards') && actionsColumn(row => row.number, actions),
+    (may('change_cards') || (hasAccount && isFinance())) && actionsColumn(row => row.number, actions),
   ].filter(Boolean)
 }
 
@@ -109,7 +143,7 @@ export const PaymentList = {
         rows=${items}
         isPartial=${Boolean(next)}
         columns=${columns(!filters.account, state.reload)}
-        empty=${t('暂无在线支付。', 'No online payments.')}
+        empty=${t('暂无支付记录。', 'No payments.')}
       />
       ${more()}
     `
@@ -119,21 +153,34 @@ export const PaymentList = {
 }
 
 export function Payments() {
-  const { only } = route.query
+  const { only, number } = route.query
   const filters = () => html`<div class="entries">
     <${Choice}
       label=${t('显示', 'Show')}
       options=${[
         ['', t('全部支付', 'All payments')],
+        ['online', t('在线支付', 'Online payments')],
+        ['store', t('门店扫码收款', 'Store payments')],
+        ['unused', word('payment_state', 'unused')],
         ['waiting', t('尚未入账或退款', 'Not yet credited or refunded')],
       ]}
       value=${only}
       choose=${one => go('/payments', withoutEmpty({ only: one }))}
     />
+    <input
+      type="search"
+      class="choose"
+      maxlength="64"
+      aria-label=${t('商户单号或交易单号', 'Our number, or the gateway’s')}
+      placeholder=${t('商户单号或交易单号', 'Our number, or the gateway’s')}
+      value=${number}
+      onChange=${event => go('/payments', withoutEmpty({ number: plain(event.target.value).trim() }))}
+    />
+    ${isFinance() && html`<${ElButton} onClick=${checkMerchant}>${checkTitle}<//>`}
   </div>`
   const list = () => html`<section class="card crm">
-    <${PaymentList} key=${only} filters=${{ only }} />
+    <${PaymentList} key=${`${only} ${number}`} filters=${{ only, number }} />
   </section>`
 
-  return html`<${Page} title=${t('在线支付', 'Online payments')} of=${NO_DATA}>${{ filters, default: list }}<//>`
+  return html`<${Page} title=${t('支付记录', 'Payments')} of=${NO_DATA}>${{ filters, default: list }}<//>`
 }

@@ -114,6 +114,15 @@ const ADVICE = {
     '流水已记在到达当天。请校准门店主机的时钟。',
     'They were posted on the day they arrived. Have the host’s clock corrected.',
   ],
+  booked_not_paid: [
+    '请在“支付记录”中查看这笔收款的最新状态。如果确实没有收到钱，请门店向顾客补收。',
+    'Look up its present state under Payments. If the money has not arrived, have the store ask the customer for it.',
+  ],
+  used_payment_voided: [
+    '这笔钱没有退回。主机可能从备份恢复过。请向门店核实：如果顾客又付了一次，请对这张小票退款。',
+    'Nothing was refunded. The host may have been restored from a backup. ' +
+      'Ask the store: if the customer has paid again, refund this receipt.',
+  ],
   day_not_closed: [
     '请提醒门店日结，之后此异常会自动关闭。',
     'Ask the store to close the day. This exception then closes automatically.',

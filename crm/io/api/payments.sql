@@ -10,6 +10,7 @@ json_build_object(
 	'plan', p.plan, 'store', CASE WHEN p.node > 0 THEN p.store END,
 	'order_no', CASE WHEN p.node > 0 THEN split_part(p.order_no, ' ', 1) END,
 	'state', CASE
+		WHEN p.state = 'failed' THEN 'reversing'
 		WHEN p.node IS NULL OR p.state NOT IN ('paid', 'credited') THEN p.state
 		WHEN p.state = 'credited' THEN 'used'
 		WHEN p.voided_at IS NULL THEN 'unused'
