@@ -27,17 +27,11 @@ static const struct {
 	{ "NOTENOUGH", "insufficient_funds" },
 	{ "ACQ.BUYER_BALANCE", "insufficient_funds" },
 	{ "ACQ.BUYER_BANKCARD_BALANCE", "insufficient_funds" },
-	{ "TRADE_ERROR", "declined" },
 	{ "PAYERROR", "declined" },
 	{ "RULE", "declined" },
 	{ "ACCOUNT", "declined" },
 	{ "BUYER", "declined" },
 	{ "NOTSUPORTCARD", "declined" },
-	{ "ACQ.BUYER", "declined" },
-	{ "ACQ.PAYMENT", "declined" },
-	{ "ACQ.NO_PAYMENT", "declined" },
-	{ "ACQ.ERROR_B", "declined" },
-	{ "ACQ.MOBILE_PAYMENT", "declined" },
 	{ "ACQ.PULL_MOBILE_CASHIER", "declined" },
 };
 
@@ -47,6 +41,8 @@ const char *payment_code_refusal(const char *code)
 		if (strncmp(code, refusals[i].prefix, strlen(refusals[i].prefix)) == 0)
 			return refusals[i].word;
 	}
+	if (gateway_is_decline(code))
+		return "declined";
 	/* Our own codes, such as `bad_signature`, have only these characters. */
 	return code[strspn(code, "abcdefghijklmnopqrstuvwxyz_")] == '\0' ? NULL :
 									   "merchant_refused";

@@ -10,6 +10,7 @@
 #include "crm/io/clock.h"
 #include "crm/io/instance.h"
 #include "crm/io/payments/gateway_client.h"
+#include "crm/io/payments/gateway_probe.h"
 #include "crm/io/payments/store_payments.sql.h"
 
 #define POLL_S 0.5
@@ -201,7 +202,7 @@ static void on_asked(void *ctx, int err, const PGresult *rows, const char *messa
 static void add_refusal(const struct crmd *d, json_t *question)
 {
 	const struct gateway *g = gateway_of(d, question);
-	const char *why = g != NULL ? NULL : "no_keys";
+	const char *why = g != NULL ? gateway_probe_failure(g) : "no_keys";
 
 	if (why != NULL)
 		(void)json_object_update_new(question,
