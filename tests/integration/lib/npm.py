@@ -1,7 +1,7 @@
 """Installs the npm packages that the tests need into a cache, and runs them. Redocly lints the tills'
 contract and plays a till's day. openapi-typescript and the TypeScript compiler generate a client from
 the contract. Prettier formats the console, standardwebhooks verifies webhooks, and alipay-sdk
-checks our signatures for Alipay.
+and wechatpay-axios-plugin check our signatures for the gateways.
 
 npm installs exactly what tests/contract/package-lock.json names, by hashes, and runs no script of a
 package. The cache is in $XDG_CACHE_HOME/tributary (else ~/.cache/tributary). Its name is made from

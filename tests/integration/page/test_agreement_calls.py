@@ -1,10 +1,11 @@
 """The calls about agreements and their charges. `call-gateway` makes them with trib-crm's protocols, and the test
-gateways answer by their own rules. Alipay's SDK checks the signatures of both sides."""
+gateways answer by their own rules. SDKs check the signatures, also those of the calls about payment codes."""
 
 import datetime
 import json
 import os
 import pathlib
+import re
 import secrets
 import subprocess
 import tempfile
@@ -198,21 +199,47 @@ class AgreementCalls(unittest.TestCase):
                 ["other_merchant"]])
             self.assertEqual([subject for subject, _ in self.gateways.answers].count(self.number()), 2)
 
-    def test_alipays_sdk_agrees_with_the_signatures_of_requests_and_callbacks(self):
+    def run_sdk(self, script, **content):
         try:
             packages = npm.prepare()
         except npm.Unavailable as error:
             self.skipTest(str(error))
+        file = self.folder / "signed.json"
+        file.write_text(json.dumps({**self.keys, **content}), "ascii")
+        status, output = npm.run(packages, os.path.join(npm.HOME, script), packages, str(file))
+        self.assertEqual(status, 0, output)
+        return json.loads(output)
+
+    def store_requests(self, gateway):
+        """Make each call about a store payment, for a merchant and for a sub-merchant."""
+        self.gateways.reverse_after_s = 0
+        sub = {"partner": MERCHANTS[gateway], "merchant": "1900000222", "auth_token": "token-1900000222"}
+        sent = [self.send(call, digit, store="0101", payment_code=self.gateways.payment_code(gateway), **merchant)
+                for digit, merchant in ((1, {}), (2, sub)) for call in ("pay", "query", "reverse")]
+        self.assertEqual([request["outcome"] for request in sent], ["done"] * 6)
+        return sent + [self.send("refund", 2, **sub)]
+
+    def test_a_wechat_pay_sdk_agrees_with_the_signatures_of_store_payments(self):
+        def fields(header):
+            return dict(re.findall(r'(\w+)="([^"]*)"', header))
+
+        self.new("wechat")
+        sent = self.store_requests("wechat")
+
+        headers = self.run_sdk("verify_wechat_pay.cjs", merchant=MERCHANTS["wechat"], serial=self.terms["serial"],
+                               requests=[{**request, **fields(request["header"])} for request in sent])
+
+        self.assertEqual(list(map(fields, headers)), [fields(request["header"]) for request in sent])
+
+    def test_alipays_sdk_agrees_with_the_signatures_of_requests_and_callbacks(self):
         self.due("alipay")
         requests = [dict(urllib.parse.parse_qsl(self.send(call)["body"]))
                     for call in ("sign", "check", "move", "charge", "query", "close", "refund", "terminate")]
+        requests += [dict(urllib.parse.parse_qsl(request["body"])) for request in self.store_requests("alipay")]
         callbacks = [dict(urllib.parse.parse_qsl(body)) for _, body in (
             self.gateways.callback(self.number()), self.gateways.agreement_callback(self.code),
             self.gateways.agreement_callback(self.code, is_forged=True))]
-        file = self.folder / "alipay.json"
-        file.write_text(json.dumps({**self.keys, "requests": requests, "callbacks": callbacks}), "ascii")
 
-        status, output = npm.run(packages, os.path.join(npm.HOME, "verify_alipay.cjs"), packages, str(file))
+        verdicts = self.run_sdk("verify_alipay.cjs", requests=requests, callbacks=callbacks)
 
-        self.assertEqual(status, 0, output)
-        self.assertEqual(json.loads(output), [[request["sign"] for request in requests], [True, True, False]])
+        self.assertEqual(verdicts, [[request["sign"] for request in requests], [True, True, False]])
