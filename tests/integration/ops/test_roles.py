@@ -584,6 +584,13 @@ def _(_case):
     return ["GET crm/payments"]
 
 
+@action("Void a fenced host's store payment; check a merchant", "撤销已停用主机的扫码收款；一分钱测试")
+def _(_case):
+    return [("POST crm/payments/SP0/void", {"reason": "a test"}, "not_found"),
+            ("POST crm/merchant-checks", {"code": "1"}, "no_payment_code"),
+            ("GET crm/merchant-checks/SP0", None, "not_found")]
+
+
 @action("Refund an online payment", "退回在线支付")
 def _(case):
     return [(f"POST crm/accounts/{case.account}/payments/OL0/refund", {"cause": "customer", "reason": "a test"},
