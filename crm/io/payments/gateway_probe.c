@@ -203,11 +203,18 @@ void gateway_probe_start(struct crmd *d)
 static const char *name_of(enum gateway_call call)
 {
 	static const char *const names[] = {
-		[GATEWAY_CREATE] = "gateway_create",       [GATEWAY_QUERY] = "gateway_query",
-		[GATEWAY_CLOSE] = "gateway_close",         [GATEWAY_REFUND] = "gateway_refund",
-		[GATEWAY_SIGN] = "gateway_sign",           [GATEWAY_CHECK] = "gateway_check",
-		[GATEWAY_TERMINATE] = "gateway_terminate", [GATEWAY_ANNOUNCE] = "gateway_announce",
-		[GATEWAY_MOVE] = "gateway_move",           [GATEWAY_CHARGE] = "gateway_charge",
+		[GATEWAY_CREATE] = "gateway_create",
+		[GATEWAY_QUERY] = "gateway_query",
+		[GATEWAY_CLOSE] = "gateway_close",
+		[GATEWAY_REFUND] = "gateway_refund",
+		[GATEWAY_SIGN] = "gateway_sign",
+		[GATEWAY_CHECK] = "gateway_check",
+		[GATEWAY_TERMINATE] = "gateway_terminate",
+		[GATEWAY_ANNOUNCE] = "gateway_announce",
+		[GATEWAY_MOVE] = "gateway_move",
+		[GATEWAY_CHARGE] = "gateway_charge",
+		[GATEWAY_PAY] = "gateway_pay",
+		[GATEWAY_REVERSE] = "gateway_reverse",
 	};
 
 	return (size_t)call < sizeof(names) / sizeof(names[0]) && names[call] != NULL ?
