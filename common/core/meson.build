@@ -60,6 +60,7 @@ common_core_sources = files(
   'till/refund.c',
   'till/refund_lines.c',
   'till/refund_to_card.c',
+  'till/refund_to_payer.c',
   'till/reprice.c',
   'till/reversal.c',
   'till/rules.c',

@@ -2,6 +2,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/till/refund_to_card.h"
+#include "common/core/till/refund_to_payer.h"
 
 static void add_effect(const Trib__V1__SliceEffect *f, struct sale_refund_sums *sums)
 {
@@ -27,7 +28,8 @@ enum code sale_refund_decide(const struct account *pool, const struct sale_refun
 					     .business_day = how->day };
 	const struct refund_command command = { .has_amount = how->amount > 0,
 						.amount = how->amount,
-						.to_card = true };
+						.to_card = true,
+						.spares_payers = true };
 	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
 	struct till_facts facts;
 	enum code code = refund_decide(&seller, pool, &how->of, &command, a, &e, &facts);
@@ -41,12 +43,16 @@ enum code sale_refund_decide(const struct account *pool, const struct sale_refun
 	/* No goods come back to HQ, so the seller loses the revenue, as for a service. */
 	e.refund->has_of_node = e.refund->has_is_service = e.refund->is_service = 1;
 	e.refund->of_node = seller.node;
+	for (size_t i = 0; i < e.refund->n_paid_out; i++)
+		draft_name_receiver(&(struct till_context){ .node = 0 }, &how->of,
+				    e.refund->paid_out[i]);
 	ret_sums->points_waived = e.points_owed;
 	e.refund->points_clawed_back -= e.points_owed;
 	e.has_points_owed = 0;
 	e.points_owed = 0;
 	ret_sums->amount = e.refund->amount;
 	ret_sums->credited = refund_credited(e.refund);
+	ret_sums->to_payer = refund_to_payer_sum(&e);
 	for (size_t i = 0; i < e.n_effects; i++)
 		add_effect(e.effects[i], ret_sums);
 	*ret_entry = e;

@@ -3,6 +3,7 @@
  *   what stored value paid ──> back into its lots     ┐
  *   what other tenders paid ─> a new lot of the seller ├──> HQ's pool
  *   points, uses and coupons ─> as at a till          ┘
+ *   a store payment ──────────> its payer, from the seller's merchant
  *
  * The store that sold loses the revenue. It has kept the other tenders' money, so it issues the new lot. The pool
  * collects no points debt, so HQ waives the points that it cannot take back. */
@@ -24,6 +25,7 @@ struct sale_refund_sums {
 	int64_t refundable, amount; /* fen that were left of the receipt, and that it refunds */
 	int64_t to_balance; /* fen; less than the amount if bonus has expired, or a package gets the value */
 	int64_t credited; /* the part of that which other tenders had paid */
+	int64_t to_payer; /* fen of store payments */
 	int64_t uses, coupons;
 	int64_t points; /* their change */
 	int64_t points_waived;

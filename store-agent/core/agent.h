@@ -331,6 +331,7 @@ enum agent_payout {
 	AGENT_PAYOUT_CANCEL,
 	AGENT_PAYOUT_WITHOUT_CARD,
 	AGENT_PAYOUT_OTHER_CARD,
+	AGENT_PAYOUT_TO_PAYER, /* it cannot be cancelled */
 };
 
 struct agent_answer {

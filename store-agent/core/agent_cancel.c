@@ -1,5 +1,6 @@
 /* Decides what a till's cancel of an order does; called by agent_verbs.c. */
 #include "common/core/ledger/sold.h"
+#include "common/core/till/refund_to_payer.h"
 #include "store-agent/core/agent_internal.h"
 
 /* What a cancel does depends on the order:
@@ -10,7 +11,8 @@
  *       sale                    a refund of what is left of it; refused on a lane for `online`
  *       top-up                  a refund of all of it; refused if a part was spent
  *       refund, redemption      a reversal; refused if a later refund of the same receipt stands,
- *                               or if goods came back since their top-up was refunded
+ *                               or if goods came back since their top-up was refunded, or if money
+ *                               went back to a payer (SP7)
  *       stock                   always refused
  *   nothing is left of it  ─> entry "order cancelled", which names the order's entry
  *   it is a refund of a    ─> the same. Without the refund, the other cancel would have given back
@@ -64,6 +66,10 @@ static enum code reverse(const struct agent_case *x)
 	struct agent_answer *answer;
 	enum code code;
 
+	if (refund_to_payer_sum(l->receipt) > 0) {
+		agent_refuse(x->out, c, CODE_ORDER_CONFLICT)->payout = AGENT_PAYOUT_TO_PAYER;
+		return CODE_ORDER_CONFLICT;
+	}
 	if (c->cancel == AGENT_VERB_REFUND && l->is_receipt_cancelled && !l->is_receipt_refund)
 		return end_order(x->a, c, l, x->e);
 	if (c->cancel == AGENT_VERB_REFUND && l->is_receipt_away)

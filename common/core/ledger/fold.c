@@ -66,6 +66,8 @@ int fold_tender_out(struct folding *f, const Trib__V1__Tender *paid_out)
 
 	if (paid_out->has_received_by && (kind == TENDER_CASH || store < 1 || store > NODE_MAX))
 		return fold_refuse(f, "the tender cannot be refunded from that store's account");
+	if (paid_out->is_to_payer && f->is_undo) /* SP7 */
+		return fold_refuse(f, "a refund to the payer cannot be undone");
 	return fold_credit(f, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, store, (int32_t)kind,
 			   paid_out->amount);
 }

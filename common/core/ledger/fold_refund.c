@@ -267,7 +267,7 @@ static int fold_credited(struct folding *f, const Trib__V1__Refund *b, int64_t *
 
 	if (b->n_credited == 0)
 		return 0;
-	if (b->n_paid_out > 0)
+	if (b->n_paid_out > 0 && f->e->node != 0)
 		return fold_refuse(f, "the refund both pays out and puts onto the card");
 	if (b->n_credited > SALE_MAX_TENDERS)
 		return fold_refuse(f, "too many tenders");

@@ -10,6 +10,7 @@
 #include "common/core/till/coupon.h"
 #include "common/core/till/refund_lines.h"
 #include "common/core/till/refund_to_card.h"
+#include "common/core/till/refund_to_payer.h"
 
 /* What is refunded of a receipt, over all tenders, before and after this refund. */
 struct progress {
@@ -35,9 +36,10 @@ static int64_t part_of(const struct progress *p, int64_t offset, int64_t amount)
 }
 
 /* Add what goes back to the tenders other than stored value. *ret_others is all that these paid. */
-static int pay_out(const Trib__V1__Sale *sale, const struct progress *p, struct arena *a,
+static int pay_out(const struct receipt *of, int32_t day, const struct progress *p, struct arena *a,
 		   Trib__V1__Refund *body, int64_t *ret_others)
 {
+	const Trib__V1__Sale *sale = of->entry->sale;
 	int64_t offset = 0;
 
 	body->paid_out = arena_alloc(a, sale->n_tenders * sizeof(Trib__V1__Tender *));
@@ -57,6 +59,7 @@ static int pay_out(const Trib__V1__Sale *sale, const struct progress *p, struct 
 		t = draft_tender(a, from->type, part, from->payment_ref);
 		if (t == NULL)
 			return ERR_FULL;
+		refund_to_payer_mark(of, day, t);
 		body->paid_out[body->n_paid_out++] = t;
 	}
 	*ret_others = offset;
@@ -261,9 +264,9 @@ enum code refund_decide(const struct till_context *t, const struct account *acc,
 
 	p = (struct progress){ of->refunded, of->refunded + e.refund->amount };
 	if (draft_init(&d, a, of->entry->n_effects + (size_t)acc->n_slices + 1) < 0 ||
-	    pay_out(of->entry->sale, &p, a, e.refund, &others) < 0 ||
+	    pay_out(of, t->business_day, &p, a, e.refund, &others) < 0 ||
 	    put_back(of, &p, others, t->today, &d, e.refund) < 0 ||
-	    (cmd->to_card && refund_to_card(t, &d, e.refund) < 0) ||
+	    (cmd->to_card && refund_to_card(t, of, cmd->spares_payers, &d, e.refund) < 0) ||
 	    draft_undo_points(&d, t, acc, of->entry, e.refund->points_returned,
 			      e.refund->points_clawed_back) < 0 ||
 	    coupons_put_back(acc, of, e.refund, &d) < 0)

@@ -1,6 +1,7 @@
 #include "common/core/till/refund_to_card.h"
 
 #include "common/core/ids.h"
+#include "common/core/till/store_payment.h"
 
 int64_t refund_credited(const Trib__V1__Refund *b)
 {
@@ -11,7 +12,32 @@ int64_t refund_credited(const Trib__V1__Refund *b)
 	return sum;
 }
 
-int refund_to_card(const struct till_context *t, struct draft *d, Trib__V1__Refund *body)
+static int move_tenders(const struct receipt *of, bool spares_payers, struct arena *a,
+			Trib__V1__Refund *body)
+{
+	size_t n = body->n_paid_out;
+
+	body->credited = arena_alloc(a, n * sizeof(Trib__V1__Tender *));
+	if (body->credited == NULL)
+		return ERR_FULL;
+	body->n_paid_out = 0;
+	for (size_t i = 0; i < n; i++) {
+		Trib__V1__Tender *tender = body->paid_out[i];
+
+		if (spares_payers && tender->is_to_payer) {
+			body->paid_out[body->n_paid_out++] = tender;
+			continue;
+		}
+		tender->has_is_to_payer = tender->is_to_payer = 0;
+		tender->has_paid_on = store_payment_is_ref(tender->payment_ref);
+		tender->paid_on = tender->has_paid_on ? of->entry->business_day : 0;
+		body->credited[body->n_credited++] = tender;
+	}
+	return 0;
+}
+
+int refund_to_card(const struct till_context *t, const struct receipt *of, bool spares_payers,
+		   struct draft *d, Trib__V1__Refund *body)
 {
 	struct slice lot = {
 		.lot = lot_id(t->node, t->incarnation, t->seq),
@@ -21,12 +47,10 @@ int refund_to_card(const struct till_context *t, struct draft *d, Trib__V1__Refu
 	};
 	Trib__V1__LotTerms *terms;
 
-	if (body->n_paid_out == 0)
+	if (body->n_paid_out > 0 && move_tenders(of, spares_payers, d->arena, body) < 0)
+		return ERR_FULL;
+	if (body->n_credited == 0)
 		return 0;
-	body->n_credited = body->n_paid_out;
-	body->credited = body->paid_out;
-	body->n_paid_out = 0;
-	body->paid_out = NULL;
 	lot.issued_principal = refund_credited(body);
 	terms = draft_terms(d, &lot);
 	if (terms == NULL)
@@ -55,5 +79,6 @@ int refund_as_top_up(struct receipt *of, struct arena *a)
 	e->top_up = body;
 	of->entry = e;
 	of->received_by = b->has_of_node ? b->of_node : 0;
+	of->paid_on = b->credited[0]->paid_on;
 	return 0;
 }

@@ -13,16 +13,16 @@
 
 #include "common/core/ledger/draft.h"
 
-/* If the refund would pay money out to other tenders, credit that money to the card instead.
- * ERR_FULL. */
-int MUST_CHECK refund_to_card(const struct till_context *t, struct draft *d,
-			      Trib__V1__Refund *body);
+/* If the refund would pay money out to other tenders, credit that money to the card instead. With
+ * `spares_payers`, what goes back to a payer stays a payout. ERR_FULL. */
+int MUST_CHECK refund_to_card(const struct till_context *t, const struct receipt *of,
+			      bool spares_payers, struct draft *d, Trib__V1__Refund *body);
 
 /* How much of other tenders' money the refund put onto the card. */
 int64_t refund_credited(const Trib__V1__Refund *b);
 
 /* If the receipt is a refund that has `credited`, replace its entry by the top-up that would have
- * issued the same lot, and set `received_by`. Any other receipt stays as it is. The top-up's tender
+ * issued the same lot, and set `received_by` and `paid_on`. Any other receipt stays as it is. The top-up's tender
  * is the one that was credited. If several were, it is cash, because no single payment could take
  * the whole amount back. The new entry is in arena memory, but borrows from the refund. ERR_FULL. */
 int MUST_CHECK refund_as_top_up(struct receipt *of, struct arena *a);

@@ -182,6 +182,7 @@ struct redemption_command {
 struct receipt {
 	const Trib__V1__Entry *entry; /* body: sale or top-up */
 	int32_t received_by; /* of store credit: the other store that made its sale; else 0 */
+	int32_t paid_on; /* of store credit from a store payment: the business day of its sale; else 0 */
 	int64_t refunded; /* sum over all tenders, fen */
 	const Trib__V1__Returned *returned; /* as its last refund left it; or NULL */
 	/* What became of the sale's lots, or of the top-up's, as far as this node knows. */
@@ -202,6 +203,7 @@ struct refund_command {
 	const char *reason; /* or NULL */
 	bool is_by_merchant; /* the merchant is the cause, not the customer's wish */
 	bool to_card; /* of a sale: no other tender gets money back (refund_to_card.h) */
+	bool spares_payers; /* with to_card: a store payment still goes back to its payer */
 	bool is_not_restocked; /* of a sale: the goods are spoiled, or the customer keeps them */
 	/* The refund cancels the order. Of a sale: points that the member lacks become a debt,
 	 * whatever the account type's policy is. Of a top-up: refused if any of it was spent. */

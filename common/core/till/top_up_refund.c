@@ -5,6 +5,7 @@
 #include "common/core/ledger/draft.h"
 #include "common/core/ledger/fold.h"
 #include "common/core/money.h"
+#include "common/core/till/refund_to_payer.h"
 
 /* A top-up's lot, and what its refund does now. */
 struct issue {
@@ -211,6 +212,7 @@ enum code top_up_refund_decide(const struct till_context *t, const struct accoun
 	    draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
 	draft_name_receiver(t, of, e.refund_top_up->paid_out);
+	refund_to_payer_mark(of, t->business_day, e.refund_top_up->paid_out);
 	*ret_entry = e;
 	return CODE_OK;
 }

@@ -21,6 +21,9 @@ static void answer(struct call *c, const struct payout_result *r)
 				  (json_int_t)s->points, "points_waived",
 				  (json_int_t)s->points_waived);
 
+	if (s->to_payer > 0)
+		sqljson_set(terms,
+			    json_pack("{s:I}", "refunded_to_payer", (json_int_t)s->to_payer));
 	account_format(r->account, account);
 	if (call_has(c, "reason")) {
 		api_propose_instead(c->req, &refund_proposals, account, terms,

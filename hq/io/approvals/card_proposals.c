@@ -330,6 +330,7 @@ static void refund_sale(const struct proposal *p)
 	r.amount = amount;
 	r.sale.refundable = refundable;
 	r.sale.points_waived = waived;
+	r.sale.to_payer = json_integer_value(json_object_get(p->terms, "refunded_to_payer"));
 	snprintf(r.by, sizeof(r.by), "%s, %s", p->proposed_by, p->approved_by);
 	cards_pay_out(p->h, &r);
 }

@@ -7,10 +7,12 @@
 
 #include "common/core/ledger/draft.h"
 #include "common/core/till/refund_to_card.h"
+#include "common/core/till/refund_to_payer.h"
 #include "common/io/xalloc.h"
 #include "hq/io/approvals/exceptions.h"
 #include "hq/io/approvals/pay_back.sql.h"
 #include "hq/io/cards/payouts.h"
+#include "hq/io/clock.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
 
@@ -43,7 +45,9 @@ static Trib__V1__Tender tender_of(const struct receipt *of, bool is_online)
 	t.type = is_online ? bank_card : of->entry->top_up->tender;
 	if (!is_online) {
 		t.payment_ref = of->entry->top_up->payment_ref;
+		t.amount = of->entry->top_up->paid; /* at most */
 		draft_name_receiver(&hq, of, &t);
+		refund_to_payer_mark(of, hq_today(), &t);
 	}
 	return t;
 }

@@ -11,6 +11,7 @@ WHERE e.id = @exception::int8 AND e.state = 'open'
 SELECT jsonb_strip_nulls(jsonb_build_object(
 	'closed', (state <> 'open')::int4,
 	'amount', evidence->'amount',
+	'refunded_to_payer', evidence->'refunded_to_payer',
 	'stopped_at', CASE state WHEN 'open' THEN id END,
 	'why', @why::text
 ))

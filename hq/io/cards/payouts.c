@@ -286,6 +286,8 @@ static enum payout_verdict judge_sale(struct paying *x, const PGresult *rows, js
 		return PAYOUT_AMOUNT_DIFFERS;
 	if (code != CODE_OK)
 		return PAYOUT_NOTHING_LEFT;
+	if (!is_preview && sums->to_payer != x->r.sale.to_payer)
+		return PAYOUT_AMOUNT_DIFFERS;
 	if (sums->credited > 0 && !json_is_true(json_object_get(row, "allows_top_ups")))
 		return PAYOUT_NO_TOP_UPS;
 	r = read_list(x, rows, HOLDINGS_POINTS, read_points);
@@ -410,8 +412,9 @@ static void end_claim(const struct paying *x, struct card_batch *b)
 {
 	char amount[24];
 	const struct book_statement s = { .sql = end_claim_sql,
-					  .n_params = 3,
-					  .values = { x->r.exception, x->r.proposal, amount },
+					  .n_params = 4,
+					  .values = { x->r.exception, x->r.proposal, amount,
+						      x->r.tender.is_to_payer ? amount : NULL },
 					  .want_rows = 1 };
 
 	snprintf(amount, sizeof(amount), "%lld", (long long)payout_amount(&x->payout.sums));

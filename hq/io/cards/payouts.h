@@ -49,6 +49,7 @@ struct payout_sale {
 	/* What the users have seen. HQ refuses if another amount is left, or it would waive more points. A
 	 * preview ignores both. */
 	int64_t refundable, points_waived;
+	int64_t to_payer; /* likewise: the last day for that may pass before the approval */
 };
 
 /* Its pointers are borrowed until done(). */

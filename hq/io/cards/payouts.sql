@@ -132,11 +132,12 @@ SELECT a.account, a.home_store, a.status = 'closed', a.old_system IS NOT NULL,
 FROM asked
 JOIN trib.account a ON a.account = asked.root
 
--- name: end_claim(exception, proposal, amount)
+-- name: end_claim(exception, proposal, amount, to_payer)
 -- Records what HQ pays for an exception `refund_claimed`, and closes it. There is no row if it is closed already.
 WITH paid AS (
 	UPDATE trib.exception
-	SET evidence = evidence || jsonb_build_object('amount', @amount::int8)
+	SET evidence = evidence
+		|| jsonb_strip_nulls(jsonb_build_object('amount', @amount::int8, 'refunded_to_payer', @to_payer::int8))
 	WHERE id = @exception::int8 AND state = 'open'
 	RETURNING id
 )

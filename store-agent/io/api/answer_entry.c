@@ -85,6 +85,23 @@ void answer_put_tenders(struct json_writer *w, const char *name, const char *wha
 	writer_raw(w, "]");
 }
 
+/* A till hands over what `paid_out` lists, so that must not have what trib-crm refunds. */
+static void put_payouts(struct json_writer *w, Trib__V1__Tender **list, size_t n)
+{
+	Trib__V1__Tender *by_hand[SALE_MAX_TENDERS] = { 0 }, *to_payer[SALE_MAX_TENDERS];
+	size_t n_by_hand = 0, n_to_payer = 0;
+
+	for (size_t i = 0; i < n && i < SALE_MAX_TENDERS; i++) {
+		if (list[i]->is_to_payer)
+			to_payer[n_to_payer++] = list[i];
+		else
+			by_hand[n_by_hand++] = list[i];
+	}
+	answer_put_tenders(w, "paid_out", "tender", by_hand, n_by_hand);
+	if (n_to_payer > 0)
+		answer_put_tenders(w, "refunded_to_payer", "tender", to_payer, n_to_payer);
+}
+
 void answer_put_moved(struct json_writer *w, const char *name, int64_t principal, int64_t bonus,
 		      int64_t points)
 {
@@ -126,7 +143,7 @@ void answer_put_refund(const struct agent_append *x, struct json_writer *w)
 		expired -= b->paid_out[i]->amount;
 	writer_key_int(w, "amount", b->amount);
 	answer_put_moved(w, "restored", principal, bonus, b->points_returned);
-	answer_put_tenders(w, "paid_out", "tender", b->paid_out, b->n_paid_out);
+	put_payouts(w, b->paid_out, b->n_paid_out);
 	if (expired > 0)
 		writer_key_int(w, "expired_bonus", expired);
 	writer_key_int(w, "points_clawed_back", b->points_clawed_back);
@@ -156,7 +173,7 @@ void answer_put_top_up_refund(const struct agent_append *x, struct json_writer *
 	writer_key_int(w, "used", b->used);
 	answer_put_moved(w, "restored", 0, 0, 0);
 	answer_put_moved(w, "taken", -principal, -bonus, 0);
-	answer_put_tenders(w, "paid_out", "tender", &b->paid_out, b->amount > 0);
+	put_payouts(w, &b->paid_out, b->amount > 0);
 	writer_key_int(w, "points_clawed_back", b->points_clawed_back);
 	/* The entry's rest is what was not paid back. None of it can be refunded now. */
 	writer_key_int(w, "rest", 0);

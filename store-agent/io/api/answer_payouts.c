@@ -32,6 +32,9 @@ static const struct payout_text {
 	[AGENT_PAYOUT_OTHER_CARD] = { "这笔钱不在这张卡上。请顾客出示当时入账的那张卡。",
 				      "This money was not put onto this card. Ask for the card that "
 				      "received it." },
+	[AGENT_PAYOUT_TO_PAYER] = { "这笔退款会原路退回顾客的微信或支付宝，不能取消，也不要另付现金。如果退错了，请重新开单收款。",
+				    "This refund goes back to the payer's WeChat Pay or Alipay, so it "
+				    "stands. Do not pay it in cash too. If it was a mistake, make a new order." },
 };
 
 static const struct payout_text blocked_refund = {

@@ -31,7 +31,8 @@ static enum agent_verb verb_of(const Trib__V1__Entry *e)
 	return (enum agent_verb)(verb <= ORDER_REDEMPTION ? verb : ORDER_NONE);
 }
 
-static void put_tender(struct json_writer *w, const char *type, int64_t amount, const char *ref)
+static void put_tender(struct json_writer *w, const char *type, int64_t amount, const char *ref,
+		       bool is_to_payer)
 {
 	if (amount == 0)
 		return;
@@ -41,13 +42,16 @@ static void put_tender(struct json_writer *w, const char *type, int64_t amount, 
 	writer_key_int(w, "amount", amount);
 	if (ref != NULL)
 		writer_key_string(w, "payment_ref", ref);
+	if (is_to_payer)
+		writer_key_bool(w, "refunded_to_payer", true);
 	writer_raw(w, "}");
 }
 
 static void put_each_tender(struct json_writer *w, Trib__V1__Tender *const *list, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		put_tender(w, list[i]->type, list[i]->amount, list[i]->payment_ref);
+		put_tender(w, list[i]->type, list[i]->amount, list[i]->payment_ref,
+			   list[i]->is_to_payer);
 }
 
 /* How the money came in or went out. */
@@ -61,10 +65,10 @@ static void put_tenders(const Trib__V1__Entry *e, struct json_writer *w)
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE) {
 		put_each_tender(w, e->sale->tenders, e->sale->n_tenders);
 	} else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP) {
-		put_tender(w, e->top_up->tender, e->top_up->paid, e->top_up->payment_ref);
+		put_tender(w, e->top_up->tender, e->top_up->paid, e->top_up->payment_ref, false);
 	} else if (refund != NULL) {
 		answer_sum_effects(e, TRIB__V1__UNIT__UNIT_VALUE, &principal, &bonus);
-		put_tender(w, TENDER_STORED_VALUE, llabs(principal + bonus), NULL);
+		put_tender(w, TENDER_STORED_VALUE, llabs(principal + bonus), NULL, false);
 		put_each_tender(w, refund->paid_out, refund->n_paid_out);
 	} else if (entry_refund_top_up(e) != NULL) {
 		put_each_tender(w, &entry_refund_top_up(e)->paid_out, 1);
