@@ -32,6 +32,7 @@
 #include "crm/io/payments/gateway_probe.h"
 #include "crm/io/payments/payment_records.h"
 #include "crm/io/payments/payment_worker.h"
+#include "crm/io/payments/refund_worker.h"
 #include "crm/io/payments/renewal_monitor.h"
 #include "crm/io/payments/renewal_worker.h"
 #include "crm/io/payments/store_payments.h"
@@ -62,6 +63,7 @@ static void on_ready(struct crmd *d)
 	gateway_probe_start(d);
 	page_start(d);
 	payment_worker_wake(d);
+	refund_worker_wake(d);
 	renewal_worker_wake(d);
 	renewal_monitor_start(d);
 	store_payments_wake(d);

@@ -60,6 +60,38 @@ CREATE INDEX ON crm.payment (transaction);
 CREATE INDEX ON crm.payment (voided_at) WHERE node IS NOT NULL AND state = 'paid';
 CREATE INDEX ON crm.payment (peer, (subscription IS NULL), due_at) WHERE due_at IS NOT NULL;
 
+-- Money that a gateway returns to a payer. schema/crm/89_refunds.sql has the states and functions.
+CREATE TABLE crm.refund (
+	id text PRIMARY KEY,           -- "RF…". It is derived, so a refund that a restore has lost is not paid again.
+	attempt integer NOT NULL DEFAULT 1, -- the gateway has closed the earlier ones
+	number text GENERATED ALWAYS AS (CASE attempt WHEN 1 THEN id ELSE id || 'N' || attempt::text END) STORED,
+	kind text NOT NULL CHECK (kind IN ('online', 'void', 'payout')),
+	payment text NOT NULL,         -- after a restore, its row may come back later
+	gateway text NOT NULL,
+	amount bigint NOT NULL CHECK (amount > 0),
+	store text,                    -- the code of the store that has refunded or voided; null: HQ or trib-crm
+	txn text,                      -- of a payout
+	receipt text,                  -- the txn of the sale or top-up that it refunds, if that names the payment
+	created_at timestamptz NOT NULL,
+	state text NOT NULL DEFAULT 'new' CHECK (state IN (
+		'new', 'invalid', 'held', 'requested', 'refused', 'accepted', 'abnormal',
+		'refunded', 'paid_by_hand', 'declined'
+	)),
+	step text CHECK (step IN ('check', 'query', 'request', 'end')),
+	due_at timestamptz CHECK ((step IS NULL) = (due_at IS NULL)),
+	hold text,                     -- why it needs finance before a request; with 'quota', only beyond the quota
+	requested_at timestamptz,
+	refusal text,                  -- the code with which the gateway has refused the last request
+	failures integer NOT NULL DEFAULT 0, -- since the last progress
+	reason text,                   -- why it has not ended
+	decided_by text,               -- the user who has released or ended it
+	note text                      -- their reason
+);
+CREATE INDEX ON crm.refund (payment);
+CREATE INDEX ON crm.refund (created_at, id);
+CREATE INDEX ON crm.refund (gateway, due_at) WHERE due_at IS NOT NULL;
+CREATE INDEX ON crm.refund (created_at) WHERE state NOT IN ('refunded', 'paid_by_hand', 'declined');
+
 -- One row: how much of trib-crm's file payments the database has had (CR25).
 CREATE TABLE crm.payment_file (
 	is_only_row boolean PRIMARY KEY DEFAULT true CHECK (is_only_row),

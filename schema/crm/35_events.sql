@@ -47,8 +47,12 @@ BEGIN
 	DELETE FROM crm.ticket WHERE account = ANY (accounts);
 	DELETE FROM crm.survey WHERE account = ANY (accounts);
 	-- Money under way must still arrive, and credited money must stay refundable.
-	DELETE FROM crm.payment
-	WHERE account = ANY (accounts) AND step IS NULL AND (state <> 'credited' OR book.is_closed(account));
+	WITH ended AS (
+		DELETE FROM crm.payment
+		WHERE account = ANY (accounts) AND step IS NULL AND (state <> 'credited' OR book.is_closed(account))
+		RETURNING number
+	)
+	DELETE FROM crm.refund WHERE payment = ANY (ARRAY(SELECT number FROM ended));
 	DELETE FROM crm.session WHERE account = ANY (accounts);
 	DELETE FROM crm.sign_in WHERE account = ANY (accounts);
 	DELETE FROM crm.birthday_change WHERE account = ANY (accounts);

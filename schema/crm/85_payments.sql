@@ -49,7 +49,9 @@ BEGIN
 	FOR line IN SELECT * FROM jsonb_array_elements(lines) LOOP
 		BEGIN
 			l := jsonb_populate_record(NULL::crm.payment, line);
-			IF l.subscription IS NOT NULL THEN
+			IF line ? 'refund' THEN
+				PERFORM WHERE crm.copy_refund(line->'refund', at);
+			ELSIF l.subscription IS NOT NULL THEN
 				PERFORM crm.note_renewal_callback(l.gateway, '', l.number, l.amount, at)
 				WHERE NOT EXISTS (SELECT FROM crm.payment WHERE number = l.number);
 			ELSIF l.cause IS NULL THEN
@@ -183,9 +185,11 @@ BEGIN
 			INTO p.state, p.step, p.reason, p.refunded_by, p.cause;
 		END IF;
 	WHEN 'pay_out open' THEN
-		SELECT at + least(2 ^ least(p.failures, 12), 3600) * interval '1 second', value INTO p.due_at, p.reason;
+		-- The end of this refund ends the step.
+		PERFORM crm.add_refund(p, 'online', NULL, at);
+		p.due_at := 'infinity';
 	WHEN 'pay_out done' THEN
-		SELECT 'refunded', NULL, nullif(p.reason, 'PROCESSING') INTO p.state, p.step, p.reason;
+		SELECT 'refunded', NULL INTO p.state, p.step;
 	END CASE;
 
 	UPDATE crm.payment
@@ -193,7 +197,7 @@ BEGIN
 		refunded_by = p.refunded_by, cause = p.cause, paid_out = p.paid_out, is_unused = p.is_unused,
 		due_at = CASE WHEN p.step IS NOT NULL THEN p.due_at END,
 		failures = CASE
-			WHEN outcome = 'failed' OR p.reason IN ('PROCESSING', 'order_conflict') THEN failures + 1
+			WHEN outcome = 'failed' OR p.reason = 'order_conflict' THEN failures + 1
 			WHEN p.step = 'close' THEN failures
 			ELSE 0
 		END,
@@ -222,9 +226,10 @@ $$;
 
 -- Returns whether a payment has waited for too long. WeChat Pay may need days for a refund that it has accepted.
 CREATE OR REPLACE FUNCTION crm.is_overdue(p crm.payment, at timestamptz) RETURNS boolean LANGUAGE sql STABLE AS $$
-	SELECT coalesce(
-		p.waits_since < at - CASE p.reason WHEN 'PROCESSING' THEN interval '3 days' ELSE '10 minutes' END, false
-	)
+	SELECT coalesce(p.waits_since < at - CASE
+		WHEN EXISTS (SELECT FROM crm.refund WHERE id = p.refund_number AND state = 'accepted') THEN '3 days'
+		ELSE interval '10 minutes'
+	END, false)
 $$;
 
 -- Returns a member's payments, for their export. HQ reads for its users with a role that has no right on `crm`.

@@ -58,7 +58,7 @@ static void read_with_agreement(const struct gateway *g, const struct gateway_me
 	for (enum gateway_call call = GATEWAY_QUERY; call <= GATEWAY_CHARGE; call++) {
 		struct gateway_result r;
 
-		if (call == GATEWAY_REFUND)
+		if (gateway_is_refund(call))
 			continue;
 		r = g->protocol->read(g, call, &order, m);
 		assert(r.text[0] != '\0' && strpbrk(r.text, " \n") == NULL);
@@ -84,7 +84,7 @@ static void read_as(const struct gateway *g, const struct gateway_message *m)
 		struct gateway_result r = g->protocol->read(g, call, &order, m);
 
 		assert(r.text[0] != '\0' && strpbrk(r.text, " \n") == NULL);
-		assert(r.outcome != GATEWAY_REFUSED ||
+		assert(r.outcome != GATEWAY_REFUSED || gateway_is_refund(call) ||
 		       call == GATEWAY_QUERY); /* no other step has that outcome */
 	}
 }

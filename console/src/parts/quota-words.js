@@ -13,6 +13,7 @@ const IN_FEN = [
   'issued',
   'unverifiable',
   'paid_out',
+  'gateway_refunds',
   'subsidies',
   'small_changes',
   'revived',

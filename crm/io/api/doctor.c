@@ -14,6 +14,7 @@
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/payments/gateway_probe.h"
 #include "crm/io/payments/payment_worker.h"
+#include "crm/io/payments/refund_worker.h"
 #include "crm/io/payments/renewal_monitor.h"
 #include "crm/io/failover/record_exchange.h"
 #include "crm/io/refusals.h"
@@ -161,6 +162,7 @@ static void measure(void *ctx, struct metrics *m)
 	follower_measure(m);
 	webhooks_measure(m);
 	payment_worker_measure(m);
+	refund_worker_measure(m);
 	renewal_monitor_measure(m);
 	callbacks_measure(m);
 	http_server_measure(&d->http, 1, m);

@@ -17,7 +17,8 @@ json_build_object(
 		ELSE 'refunding'
 	END,
 	'refusal', CASE WHEN p.node IS NOT NULL THEN crm.store_payment_reason(p) END, 'may_void', {MAY_VOID} IS TRUE,
-	'paid_out', p.paid_out, 'reason', p.reason,
+	'paid_out', p.paid_out,
+	'reason', coalesce((SELECT r.reason FROM crm.refund r WHERE r.id = p.refund_number), p.reason),
 	'is_overdue', crm.is_overdue(p, @now::timestamptz), 'transaction', p.transaction,
 	'refunded_by', p.refunded_by, 'package_name', book.display_name('rule', p.package),
 	'plan_name', book.display_name('rule', p.plan)

@@ -180,21 +180,17 @@ static struct provider_request build(const struct gateway *g, enum gateway_call 
 {
 	static const char *const methods[] = { [GATEWAY_CREATE] = "trade.wap.pay",
 					       [GATEWAY_QUERY] = "trade.query",
-					       [GATEWAY_CLOSE] = "trade.close",
-					       [GATEWAY_REFUND] = "trade.refund" };
+					       [GATEWAY_CLOSE] = "trade.close" };
 	json_t *content;
 
 	if (o->store != NULL)
 		return alipay_code_protocol.build(g, call, o, s);
+	if (gateway_is_refund(call))
+		return alipay_refund_protocol.build(g, call, o, s);
 	if (gateway_is_recurring(call, o))
 		return alipay_agreement_protocol.build(g, call, o, s);
 	content = call == GATEWAY_CREATE ? describe(o) : json_object();
 	(void)json_object_set_new(content, "out_trade_no", json_string(o->number));
-	if (call == GATEWAY_REFUND)
-		(void)json_object_update_new(content,
-					     json_pack("{s:o, s:s}", "refund_amount",
-						       alipay_yuan(o->refund_amount),
-						       "out_request_no", o->refund_number));
 	return alipay_request(g, methods[call], content, o, call == GATEWAY_CREATE, s->now_s);
 }
 
@@ -210,9 +206,6 @@ static struct gateway_result read_success(enum gateway_call call, const struct g
 {
 	if (!gateway_has(trade, "out_trade_no", o->number))
 		return gateway_result(GATEWAY_FAILED, "other_order");
-	if (call == GATEWAY_REFUND &&
-	    gateway_read_yuan(provider_text(trade, "refund_fee")) < o->refund_amount)
-		return gateway_result(GATEWAY_FAILED, "other_amount");
 	if (call != GATEWAY_QUERY)
 		return gateway_result(GATEWAY_DONE, "10000");
 	if (!is_paid(trade))
@@ -260,6 +253,8 @@ static struct gateway_result read_any(const struct gateway *g, enum gateway_call
 {
 	if (o != NULL && o->store != NULL)
 		return alipay_code_protocol.read(g, call, o, m);
+	if (gateway_is_refund(call))
+		return alipay_refund_protocol.read(g, call, o, m);
 	return gateway_is_recurring(call, o) ? alipay_agreement_protocol.read(g, call, o, m) :
 					       read_response(g, call, o, m);
 }

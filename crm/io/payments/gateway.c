@@ -69,7 +69,7 @@ bool gateway_is_recurring(enum gateway_call call, const struct gateway_order *o)
 	bool has_agreement = o != NULL && o->agreement != NULL;
 
 	assert(has_agreement || call <= GATEWAY_REFUND);
-	return has_agreement && call != GATEWAY_CREATE && call != GATEWAY_REFUND;
+	return has_agreement && call != GATEWAY_CREATE && !gateway_is_refund(call);
 }
 
 bool gateway_is_among(const char *code, const char *const *codes)

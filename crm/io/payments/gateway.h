@@ -51,7 +51,8 @@ enum gateway_call {
 	GATEWAY_CREATE,
 	GATEWAY_QUERY,
 	GATEWAY_CLOSE,
-	GATEWAY_REFUND,
+	GATEWAY_QUERY_REFUND, /* OPEN: PROCESSING or ABNORMAL. REFUSED: closed. UNKNOWN: never accepted */
+	GATEWAY_REFUND, /* DONE, OPEN, or REFUSED with the gateway's code */
 
 	/* These need a store. */
 	GATEWAY_PAY, /* charge a payment code. OPEN: the payer must confirm. REFUSED: for a reason of the payer */
@@ -96,7 +97,7 @@ struct gateway_order {
 	const char *openid; /* inside WeChat; otherwise NULL */
 	int64_t ends_s;
 
-	/* GATEWAY_REFUND. A repeat with the same number pays nothing more. */
+	/* GATEWAY_REFUND and its query. A repeat with the same number pays nothing more. */
 	const char *refund_number;
 	int64_t refund_amount;
 };
@@ -242,6 +243,10 @@ bool gateway_is_decline(const char *code);
 /* Copy the text with which a response explains its error into the result. */
 void gateway_explain(const struct gateway *g, const struct gateway_message *m,
 		     struct gateway_result *result);
+
+/* Whether a call goes to one of these parts of the protocols, which read no callbacks. */
+bool gateway_is_refund(enum gateway_call call);
+extern const struct gateway_protocol wechat_refund_protocol, alipay_refund_protocol;
 
 /* Whether a list that ends in NULL has this code. */
 bool gateway_is_among(const char *code, const char *const *codes);

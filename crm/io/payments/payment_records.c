@@ -21,6 +21,7 @@ static struct {
 	struct crmd *d;
 	int fd;
 	int64_t bytes;
+	int64_t refund_bytes; /* no line of a refund ends behind these */
 	bool is_torn; /* the file may end inside a line */
 	bool is_copying;
 } records; /* a process has one trib-crm */
@@ -39,6 +40,7 @@ int payment_records_open(struct crmd *d)
 		return ERR_IO;
 	}
 	records.is_torn = last != '\n';
+	records.refund_bytes = records.bytes;
 	return 0;
 }
 
@@ -59,6 +61,19 @@ int payment_records_note(json_t *columns)
 	free(line);
 	free(text);
 	return is_written ? 0 : ERR_IO;
+}
+
+int payment_records_note_refund(json_t *row)
+{
+	int r = payment_records_note(json_pack("{s:O}", "refund", row));
+
+	records.refund_bytes = records.bytes;
+	return r;
+}
+
+int64_t payment_records_refund_bytes(void)
+{
+	return records.refund_bytes;
 }
 
 /* Write a hash of the bytes before a position; "" if the file is shorter. It shows whether the database's position is

@@ -18,6 +18,12 @@ int MUST_CHECK payment_records_open(struct crmd *d);
  * `cause` and `refunds` of a refund. ERR_IO, which is logged. */
 int MUST_CHECK payment_records_note(json_t *columns);
 
+/* The same for the row of crm.refund that finance has ended, which it borrows. */
+int MUST_CHECK payment_records_note_refund(json_t *row);
+
+/* How much of the file the database must have had, so that it knows all those refunds. */
+int64_t payment_records_refund_bytes(void);
+
 /* Begin to pass the lines that the database has not had to it, unless that is under way. The next call repeats a copy
  * that has failed. */
 void payment_records_copy(void);

@@ -12,6 +12,7 @@
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/payments/gateway_probe.h"
 #include "crm/io/payments/payment_records.h"
+#include "crm/io/payments/refund_worker.h"
 #include "crm/io/payments/renewal_worker.h"
 #include "crm/io/payments/payment_worker.sql.h"
 
@@ -44,7 +45,7 @@ static struct peer peers[PEERS] = { { .name = "online" },
 				    { .name = "wechat" },
 				    { .name = "alipay" } };
 static int64_t n_waiting, n_overdue, overdue_amount;
-static uint64_t n_credited, n_refunded, n_failures;
+static uint64_t n_credited, n_failures;
 
 bool payment_is_number(const char *text)
 {
@@ -85,6 +86,8 @@ static void on_committed(void *ctx, int err, const PGresult *rows, const char *m
 	FAULT_POINT("crm.payment_after_commit");
 	if (optional_of(j, "subscription") != NULL)
 		renewal_worker_wake(j->d);
+	if (is_step(j, "pay_out"))
+		refund_worker_wake(j->d);
 	json_decref(j->row);
 	j->row = NULL;
 	if (err != 0) {
@@ -92,17 +95,11 @@ static void on_committed(void *ctx, int err, const PGresult *rows, const char *m
 		return;
 	}
 	n_credited += strcmp(pg_text(rows, 0, 0), "credited") == 0;
-	n_refunded += strcmp(pg_text(rows, 0, 0), "refunded") == 0;
 	payment_worker_wake(j->d);
 }
 
 static void end_step(struct job *j, enum gateway_outcome outcome, const char *value)
 {
-	static const char *const words[] = { [GATEWAY_DONE] = "done",
-					     [GATEWAY_OPEN] = "open",
-					     [GATEWAY_REFUSED] = "refused",
-					     [GATEWAY_FAILED] = "failed",
-					     [GATEWAY_UNKNOWN] = "unknown" };
 	char now[CRM_TIME_BYTES], figure[24], *seen = provider_dump(json_incref(j->row));
 	struct log_value v;
 
@@ -113,11 +110,13 @@ static void end_step(struct job *j, enum gateway_outcome outcome, const char *va
 	snprintf(figure, sizeof(figure), "%lld", (long long)j->figure);
 	if (optional_of(j, "id") != NULL)
 		db_query(j->d->db, "SELECT crm.end_subscription_step($1, $2, $3, $4, $5)", 5,
-			 (const char *const[]){ seen, words[outcome], value, figure, crm_now(now) },
+			 (const char *const[]){ seen, gateway_outcome_name(outcome), value, figure,
+						crm_now(now) },
 			 on_committed, j);
 	else
 		db_query(j->d->db, "SELECT crm.end_payment_step($1, $2, $3, $4)", 4,
-			 (const char *const[]){ seen, words[outcome], value, crm_now(now) },
+			 (const char *const[]){ seen, gateway_outcome_name(outcome), value,
+						crm_now(now) },
 			 on_committed, j);
 	free(seen);
 }
@@ -134,9 +133,7 @@ static struct gateway_order order_of(const struct job *j, struct gateway_agreeme
 	return (struct gateway_order){ .number = text_of(j, "number"),
 				       .amount = number_of(j, "amount"),
 				       .agreement = ret_agreement->code[0] != '\0' ? ret_agreement :
-										     NULL,
-				       .refund_number = text_of(j, "refund_number"),
-				       .refund_amount = number_of(j, "paid_out") };
+										     NULL };
 }
 
 static void on_gateway_answer(void *ctx, const struct http_result *r)
@@ -146,9 +143,7 @@ static void on_gateway_answer(void *ctx, const struct http_result *r)
 	struct gateway_order order = order_of(j, &agreement);
 	struct gateway_result result = gateway_client_read(j->gateway, j->call, &order, r);
 
-	if (j->call == GATEWAY_REFUND)
-		FAULT_POINT("crm.payment_after_pay_out");
-	else if (j->call == GATEWAY_CHARGE)
+	if (j->call == GATEWAY_CHARGE)
 		FAULT_POINT("crm.renewal_after_charge");
 	else if (j->call == GATEWAY_ANNOUNCE)
 		FAULT_POINT("crm.renewal_after_announce");
@@ -323,10 +318,10 @@ static bool note_step(const struct job *j)
 static void begin_step(struct job *j)
 {
 	static const char *const calls[] = {
-		[GATEWAY_QUERY] = "query",         [GATEWAY_CLOSE] = "close",
-		[GATEWAY_REFUND] = "pay_out",      [GATEWAY_CHECK] = "check",
-		[GATEWAY_TERMINATE] = "terminate", [GATEWAY_ANNOUNCE] = "announce",
-		[GATEWAY_MOVE] = "move",           [GATEWAY_CHARGE] = "charge",
+		[GATEWAY_QUERY] = "query",       [GATEWAY_CLOSE] = "close",
+		[GATEWAY_CHECK] = "check",       [GATEWAY_TERMINATE] = "terminate",
+		[GATEWAY_ANNOUNCE] = "announce", [GATEWAY_MOVE] = "move",
+		[GATEWAY_CHARGE] = "charge",
 	};
 
 	if (!note_step(j)) {
@@ -339,7 +334,9 @@ static void begin_step(struct job *j)
 			return;
 		}
 	}
-	if (is_step(j, "quote"))
+	if (is_step(j, "pay_out")) /* this creates its refund */
+		end_step(j, GATEWAY_OPEN, "");
+	else if (is_step(j, "quote"))
 		membership_order_quote(j->d,
 				       &(struct membership_order){ .account = text_of(j, "account"),
 								   .plan = text_of(j, "plan"),
@@ -474,8 +471,6 @@ void payment_worker_measure(struct metrics *m)
 {
 	metrics_counter(m, "tributary_crm_payments_credited_total",
 			"Online payments that were credited.", n_credited);
-	metrics_counter(m, "tributary_crm_payments_refunded_total",
-			"Online payments that were refunded.", n_refunded);
 	metrics_counter(m, "tributary_crm_payment_failures_total",
 			"Calls to a gateway or to ONLINE that must be repeated.", n_failures);
 	metrics_gauge(m, "tributary_crm_payments_waiting",

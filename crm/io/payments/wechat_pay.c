@@ -106,6 +106,8 @@ static struct provider_request build(const struct gateway *g, enum gateway_call 
 {
 	if (o->store != NULL)
 		return wechat_code_protocol.build(g, call, o, s);
+	if (gateway_is_refund(call))
+		return wechat_refund_protocol.build(g, call, o, s);
 	if (gateway_is_recurring(call, o))
 		return wechat_agreement_protocol.build(g, call, o, s);
 	if (call == GATEWAY_CREATE)
@@ -115,16 +117,9 @@ static struct provider_request build(const struct gateway *g, enum gateway_call 
 				       describe(g, o), s);
 	if (call == GATEWAY_QUERY)
 		return wechat_pay_query(g, o->number, s);
-	if (call == GATEWAY_CLOSE)
-		return wechat_pay_sign(
-			g, provider_format("/v3/pay/transactions/out-trade-no/%s/close", o->number),
-			json_pack("{s:s}", "mchid", g->merchant), s);
-	return wechat_pay_sign(g, provider_format("/v3/refund/domestic/refunds"),
-			       json_pack("{s:s, s:s, s:{s:I, s:I, s:s}}", "out_trade_no", o->number,
-					 "out_refund_no", o->refund_number, "amount", "refund",
-					 (json_int_t)o->refund_amount, "total",
-					 (json_int_t)o->amount, "currency", "CNY"),
-			       s);
+	return wechat_pay_sign(
+		g, provider_format("/v3/pay/transactions/out-trade-no/%s/close", o->number),
+		json_pack("{s:s}", "mchid", g->merchant), s);
 }
 
 /* The order's amount. `payer_total` lacks what a coupon has paid (CM16). */
@@ -159,15 +154,7 @@ static struct gateway_result read_success(const struct gateway *g, enum gateway_
 								  "prepay_id"));
 	if (call == GATEWAY_QUERY)
 		return read_query(g, o, body);
-	if (call == GATEWAY_CLOSE)
-		return gateway_result(GATEWAY_DONE, "CLOSED");
-	if (!gateway_has(body, "out_refund_no", o->refund_number))
-		return gateway_result(GATEWAY_FAILED, "other_refund");
-	if (gateway_has(body, "status", "SUCCESS"))
-		return gateway_result(GATEWAY_DONE, "SUCCESS");
-	return gateway_result(gateway_has(body, "status", "PROCESSING") ? GATEWAY_OPEN :
-									  GATEWAY_FAILED,
-			      provider_text(body, "status"));
+	return gateway_result(GATEWAY_DONE, "CLOSED");
 }
 
 /* WeChat Pay does not sign every error. An error moves no money, and a callback reopens a closed payment. */
@@ -198,6 +185,8 @@ static struct gateway_result read_any(const struct gateway *g, enum gateway_call
 {
 	if (o != NULL && o->store != NULL)
 		return wechat_code_protocol.read(g, call, o, m);
+	if (gateway_is_refund(call))
+		return wechat_refund_protocol.read(g, call, o, m);
 	return gateway_is_recurring(call, o) ? wechat_agreement_protocol.read(g, call, o, m) :
 					       read_response(g, call, o, m);
 }

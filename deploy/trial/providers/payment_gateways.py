@@ -4,10 +4,10 @@ They verify each signature, and sign their responses and callbacks. A browser pa
 orders. /bills/wechat/DAY and /bills/alipay/DAY are the bills. `faults` makes them misbehave for an order:
 
     amount    a query reports one fen less          forge    responses are signed with a wrong key
-    merchant  WeChat Pay names another merchant     process  WeChat Pay accepts a refund, but does not finish it
-    refuse    a refund fails for lack of money
+    merchant  WeChat Pay names another merchant
 
 gateway_agreements.py has the agreements and their charges, and gateway_codes.py the payment codes.
+gateway_refunds.py has the refunds, and their faults.
 """
 
 import base64
@@ -35,6 +35,7 @@ from gateway_agreements import ALIPAY_CALLS, WECHAT_CALLS, Agreements, Lost, Ref
 from gateway_bills import ALIPAY_BILL, Bills
 from gateway_codes import PaymentCodes, alipay_merchant
 from gateway_formats import ALIPAY_APP, CHINA, MERCHANTS, RSA2, XML, alipay_callback, fen, joined, read_xml, sign_rsa
+from gateway_refunds import ALIPAY_REFUND_CALLS, WECHAT_REFUNDS, Refunds
 from message_providers import KEY_ID, Server
 from ports import free_port
 
@@ -74,7 +75,7 @@ class _Http(http.server.BaseHTTPRequestHandler):
     do_GET = do_POST
 
 
-class Gateways(Bills, PaymentCodes, Agreements):
+class Gateways(Bills, PaymentCodes, Refunds, Agreements):
     """Both gateways. They run from start() to stop()."""
 
     def __init__(self, identity=None):
@@ -153,18 +154,6 @@ class Gateways(Bills, PaymentCodes, Agreements):
             self._after_closing(order)
         return order["state"] != "SUCCESS"
 
-    def _refund(self, order, number, amount):
-        """Returns whether that refund exists now."""
-        if number not in order["refunds"] and order["state"] == "SUCCESS" and \
-                self.faults.get(order["number"]) != "refuse" and 0 < amount <= order["amount"] - self.refunded(order):
-            order["refunds"][number] = (amount, self.bill_clock())
-            self.save(order)
-        return order["refunds"].get(number, [None])[0] == amount
-
-    @staticmethod
-    def refunded(order):
-        return sum(amount for amount, _ in order["refunds"].values())
-
     def _reported(self, order):
         fault = self.faults.get(order["number"])
         return {**order, "amount": order["amount"] - (fault == "amount"),
@@ -207,16 +196,10 @@ class Gateways(Bills, PaymentCodes, Agreements):
             return 200, {"h5_url": f"{self.url}/pay/{number}?package=1"} if is_h5 else {"prepay_id": f"wx{number}"}
         if order is None:
             return 404, {"code": "ORDER_NOT_EXIST"}
-        order["calls"].append(re.search("close|refund|$", path)[0] or "query")
+        order["calls"].append("close" if path.endswith("/close") else "query")
         if path.endswith("/close"):
             return (204, None) if self._close(order) else (400, {"code": "ORDERPAID"})
-        if path != "/v3/refund/domestic/refunds":
-            return 200, self._transaction(self._reported(order))
-        if sent["amount"]["total"] != order["amount"] or \
-                not self._refund(order, sent["out_refund_no"], sent["amount"]["refund"]):
-            return 403, {"code": "NOT_ENOUGH"}
-        return 200, {"out_refund_no": sent["out_refund_no"],
-                     "status": "PROCESSING" if self.faults.get(number) == "process" else "SUCCESS"}
+        return 200, self._transaction(self._reported(order))
 
     def _wechat(self, method, target, headers, body):
         given = dict(re.findall(r'(\w+)="([^"]*)"', headers.get("Authorization", "")))
@@ -231,8 +214,11 @@ class Gateways(Bills, PaymentCodes, Agreements):
         number = sent.get("out_trade_no") or path.replace("/partner/", "/").split("/")[5]
         sent.update(urllib.parse.parse_qsl(target.partition("?")[2]))
         with self._lock:
-            status, answer = self._wechat_code_call(given["mchid"], path, number, sent) or \
-                self._wechat_call(path, number, sent)
+            if path.startswith(WECHAT_REFUNDS):
+                status, answer = self._wechat_refund_call(given["mchid"], path, sent)
+            else:
+                status, answer = self._wechat_code_call(given["mchid"], path, number, sent) or \
+                    self._wechat_call(path, number, sent)
         text = json.dumps(answer) if answer else ""
         return status, self._wechat_headers(text, self._key_for(number), self.now()), text
 
@@ -254,10 +240,7 @@ class Gateways(Bills, PaymentCodes, Agreements):
         order["calls"].append(call)
         if call == "close" and not self._close(order):
             return {"code": "40004", "sub_code": "ACQ.TRADE_STATUS_ERROR"}
-        if call == "refund" and not self._refund(order, sent["out_request_no"], fen(sent["refund_amount"])):
-            return {"code": "40004", "sub_code": "ACQ.SELLER_BALANCE_NOT_ENOUGH"}
-        return {"code": "10000", **self._trade(self._reported(order)),
-                **({"refund_fee": bill_files.yuan(self.refunded(order))} if call == "refund" else {})}
+        return {"code": "10000", **self._trade(self._reported(order))}
 
     def _alipay_response(self, call, answer, key, charset="utf-8"):
         text = json.dumps(answer, ensure_ascii=False)
@@ -290,7 +273,9 @@ class Gateways(Bills, PaymentCodes, Agreements):
                 if call == "user.agreement.page.sign":
                     return self._alipay_signing(fields, sent)
                 answer = self._alipay_code_call(alipay_merchant(fields), call, sent)
-                if answer is None and call in ALIPAY_CALLS:
+                if call in ALIPAY_REFUND_CALLS:
+                    answer = self._losing(name, self._alipay_refund_call, alipay_merchant(fields), call, sent)
+                elif answer is None and call in ALIPAY_CALLS:
                     answer = self._losing(name, self._alipay_agreement_call, name, fields, sent)
                 elif answer is None:
                     answer = self._losing(name, self._alipay_call, name, sent)

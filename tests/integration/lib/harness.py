@@ -39,7 +39,7 @@ WORDS = json.loads(pathlib.Path(TOP, "api/words.json").read_text("utf-8"))  # {k
 # these quotas, unless it has `default_quotas`. The others stay in force.
 LIFTED_QUOTAS = ("fetched_own", "fetched_points", "issued", "paid_out", "points_earned", "points_debt", "subsidies",
                  "small_changes", "revived", "awards", "member_records", "member_lookups", "failed_sign_ins", "misses",
-                 "cancelled_packages", "online_refunds", "coupons", "unverifiable", "rewards")
+                 "cancelled_packages", "online_refunds", "coupons", "unverifiable", "rewards", "gateway_refunds")
 # In one snapshot: the names of HQ's jobs that are due, and how far each active host's logs have come. Messages for a
 # store without a host are not due, because they wait for its next host.
 PROGRESS = """

@@ -19,6 +19,7 @@ PLANS = {"gold-month": PRICE, "dearer": PRICE, "cheaper": PRICE, "gone": PRICE, 
 WORK = """SELECT (SELECT count(*) FROM crm.subscription WHERE due_at <= now())
     + (SELECT count(*) FROM trib.tier_top_up)
     + (SELECT count(*) FROM crm.payment WHERE due_at <= now())
+    + (SELECT count(*) FROM crm.refund WHERE due_at <= now())
     + (SELECT count(*) FROM crm.outbox WHERE state = 'sending' OR state = 'queued' AND due_at <= now()
         AND deadline > now())"""
 # Gives each card 6333… a subscription, with one of five `methods`.

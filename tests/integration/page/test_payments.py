@@ -231,6 +231,7 @@ class Payments(PaymentCase):
         self.gateways.faults[number] = "refuse"
         self.refund(member, number)
         self.wait_payment(number, reason="NOT_ENOUGH")
+        self.chain.sql(f"DELETE FROM crm.refund WHERE payment = '{number}'")
         self.chain.sql("UPDATE crm.payment SET state = 'credited', step = NULL, due_at = NULL, paid_out = NULL"
                        f" WHERE number = '{number}'")
         del self.gateways.faults[number]

@@ -17,6 +17,7 @@ static const char *const calls[] = {
 	[GATEWAY_REFUND] = "refund",
 	[GATEWAY_PAY] = "pay",
 	[GATEWAY_REVERSE] = "reverse",
+	[GATEWAY_QUERY_REFUND] = "query_refund",
 	[GATEWAY_SIGN] = "sign",
 	[GATEWAY_CHECK] = "check",
 	[GATEWAY_TERMINATE] = "terminate",

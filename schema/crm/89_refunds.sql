@@ -1,0 +1,341 @@
+-- Gateway refunds: of online payments, of voided store payments, and of the payouts that the books have of store
+-- payments. docs/internals/crm/refunds.md has the design.
+--
+--   invalid <── new ──> requested ──> accepted ──> refunded
+--              │ ^ ^      │  ^          │  │          ^
+--              v │ │      v  │          │  └──> abnormal
+--             held │    refused         │
+--                  └─ closed by the gateway: the next number
+--
+-- Finance ends one that is invalid, held, refused or abnormal: it becomes `paid_by_hand` or `declined`.
+--
+-- Invariants
+--   SP7  A payout's payment must be the one that its booked receipt has used. A refund's number comes from the payout's
+--        txn, and changes only after the gateway has closed it. Refunds never exceed the payment.
+--   SP8  Beyond the quota `gateway_refunds`, and for late entries, a refund waits for finance.
+--   SP10 A refund is requested, held or refused only after a query has not found its number. A request is committed
+--        before it is sent. So neither trib-crm nor finance pays what the gateway has paid, even after a restore.
+
+-- Returns the txn of the sale or top-up that has taken the money which a payout returns. It is null unless that entry
+-- names the payment. The kinds are 35 top_up, 36 sale, 37 refund and 38 refund_top_up. The last may pay back store
+-- credit, whose refund then leads to the sale. A store pays back only its own lots, whichever node its entry names.
+CREATE OR REPLACE FUNCTION trib.receipt_of_payout(node integer, kind integer, bytes bytea, ref text)
+RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	origin bigint[] := trib.origin_of(ARRAY[node::bigint], kind, bytes);
+	e record;
+BEGIN
+	IF kind = 38 AND node <> 0 THEN
+		origin[1] := node;
+	END IF;
+	IF NOT (origin[1] BETWEEN 1 AND 1048575 AND origin[2] BETWEEN 1 AND 1048575 AND origin[3] > 0) THEN
+		RETURN NULL;
+	END IF;
+	SELECT x.store, x.kind, x.bytes INTO e FROM trib.entry_at(origin[1]::integer, origin[2]::integer, origin[3]) x;
+	IF kind = 38 AND e.kind = 37 THEN
+		RETURN trib.receipt_of_payout(e.store, e.kind, e.bytes, ref);
+	END IF;
+	RETURN (
+		SELECT DISTINCT concat_ws('-', trib.party_name(e.store), origin[2], origin[3])
+		FROM trib.tenders_of(e.bytes, e.kind) t
+		WHERE e.kind IN (35, 36) AND t.payment_ref = ref
+	);
+END
+$$;
+
+-- Returns what the booked entries of these ranges refund to payers. `key` identifies the entry also after a restore,
+-- when HQ writes its own entries again at other positions, with the same Decision (27). An entry counts as late if it
+-- has late_of (20), or if its host is fenced by now.
+--
+-- The tenders are field 6 of a refund (37), and field 5 of a refund_top_up (38). Each has type (1), amount (2),
+-- payment_ref (3) and is_to_payer (5). Each OFFSET 0 keeps the lookup by index, and the slow parsing for the end.
+CREATE OR REPLACE FUNCTION book.payouts_to_payers(ranges crm.range[])
+RETURNS TABLE (key text, store text, txn text, receipt text, payment text, gateway text, amount bigint, is_late boolean)
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET jit = off AS $$
+BEGIN
+	RETURN QUERY
+	WITH refunds AS MATERIALIZED (
+		SELECT r.node, r.incarnation, e.kind, e.bytes,
+			concat_ws('-', trib.party_name(r.node), r.incarnation, j.first_seq + e.n - 1) AS name
+		FROM unnest(ranges) r
+		CROSS JOIN LATERAL (
+			SELECT j.first_seq, j.kind, j.bytes
+			FROM trib.whole_journal j
+			WHERE j.store = r.node AND j.incarnation = r.incarnation AND j.kind && '{37, 38}'
+				AND j.first_seq BETWEEN r.from_seq - 511 AND r.to_seq AND j.last_seq >= r.from_seq
+			OFFSET 0
+		) j
+		CROSS JOIN LATERAL unnest(j.kind, j.bytes) WITH ORDINALITY e(kind, bytes, n)
+		WHERE j.first_seq + e.n - 1 BETWEEN r.from_seq AND r.to_seq AND e.kind IN (37, 38)
+			AND position('SP' IN e.bytes) > 0 AND (SELECT trib.sees_chain())
+			AND trib.is_booked(r.node, r.incarnation, j.first_seq + e.n - 1)
+	)
+	SELECT CASE e.node WHEN 0 THEN encode(trib.field_of(e.bytes, 27), 'hex') ELSE e.name END,
+		CASE WHEN e.node <> 0 THEN trib.party_name(e.node) END,
+		e.name, trib.receipt_of_payout(e.node, e.kind, e.bytes, t.ref), t.ref, t.type, t.fen,
+		i.state <> 'active' OR i.fence_due IS NOT NULL OR trib.field_of(e.bytes, 20) IS NOT NULL
+	FROM refunds e
+	JOIN trib.incarnation i ON i.store = e.node AND i.incarnation = e.incarnation
+	CROSS JOIN LATERAL (
+		SELECT trib.ascii_of(trib.field_of(x, 1)) AS type, trib.int_of(x, 2) AS fen,
+			trib.ascii_of(trib.field_of(x, 3)) AS ref
+		FROM trib.fields_of(trib.field_of(e.bytes, e.kind), CASE e.kind WHEN 37 THEN 6 ELSE 5 END) x
+		WHERE trib.int_of(x, 5) <> 0
+		OFFSET 0
+	) t
+	WHERE t.fen > 0 AND t.type IN ('wechat', 'alipay') AND trib.is_store_payment(t.ref);
+END
+$$;
+
+-- Creates the refunds of the payouts in these ranges. A repeat changes nothing. Two users have approved HQ's own
+-- payouts, so nothing holds those.
+CREATE OR REPLACE FUNCTION crm.follow_payouts(ranges crm.range[], at timestamptz) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO crm.refund (id, kind, payment, gateway, amount, store, txn, receipt, hold, created_at, step, due_at)
+	SELECT 'RF' || upper(left(encode(sha256(convert_to(key || ' ' || payment, 'UTF8')), 'hex'), 24)),
+		'payout', payment, gateway, amount, store, txn, receipt,
+		CASE WHEN store IS NULL THEN NULL WHEN is_late THEN 'late_entry' ELSE 'quota' END, at, 'check', at
+	FROM book.payouts_to_payers(ranges)
+	ON CONFLICT (id) DO NOTHING;
+END
+$$;
+
+-- Creates the refund for which a payment's step `pay_out` waits. After a restore, finance's decision may have come back
+-- first. That refund then ends again, and with it the payment.
+CREATE OR REPLACE FUNCTION crm.add_refund(p crm.payment, its_kind text, its_store text, at timestamptz)
+RETURNS void
+LANGUAGE sql AS $$
+	INSERT INTO crm.refund AS r (id, kind, payment, gateway, amount, store, hold, created_at, step, due_at)
+	VALUES (
+		p.refund_number, its_kind, p.number, p.gateway, p.paid_out, its_store,
+		CASE WHEN its_store IS NOT NULL THEN 'quota' END, at, 'query', at
+	)
+	ON CONFLICT (id) DO UPDATE
+	SET step = 'end', due_at = at
+	WHERE r.state IN ('refunded', 'paid_by_hand', 'declined')
+$$;
+
+-- Begins to return all of a voided store payment. A merchant check has no store, and so no quota.
+CREATE OR REPLACE FUNCTION crm.begin_void_refund(p crm.payment, at timestamptz) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	UPDATE crm.payment
+	SET state = 'refunding', step = 'pay_out', due_at = 'infinity', paid_out = amount, waits_since = NULL
+	WHERE number = p.number
+	RETURNING * INTO p;
+	PERFORM crm.add_refund(p, 'void', CASE WHEN p.node <> 0 THEN p.store END, at);
+END
+$$;
+
+-- Deletes the refund of a void, because the books use its payment (SP6). Returns false if money may have left.
+CREATE OR REPLACE FUNCTION crm.drop_void_refund(of_payment text) RETURNS boolean LANGUAGE sql AS $$
+	DELETE FROM crm.refund
+	WHERE payment = of_payment AND kind = 'void' AND state IN ('new', 'held', 'refused', 'declined');
+
+	SELECT NOT EXISTS (SELECT FROM crm.refund WHERE payment = of_payment AND kind = 'void');
+$$;
+
+-- Counts a refund against a store's quota, as trib.quota_take() does. Of `trib`, it writes only that count and its alert.
+CREATE OR REPLACE FUNCTION crm.take_refund_quota(of_store text, amount bigint, id text)
+RETURNS boolean
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+	SELECT trib.quota_take('gateway_refunds', 'store', code, amount, id) FROM trib.store WHERE code = of_store
+$$;
+
+-- Returns why a payout must not be refunded (SP7), or null. 'unconfirmed' may pass: the gateway has not answered yet,
+-- or the follower has read the payout before another store's receipt.
+CREATE OR REPLACE FUNCTION crm.payout_obstacle(r crm.refund, p crm.payment) RETURNS text LANGUAGE sql STABLE AS $$
+	SELECT CASE
+		WHEN r.receipt IS NULL OR r.receipt <> p.txn OR r.gateway <> p.gateway THEN 'other_order'
+		WHEN p.state = 'closed' THEN 'not_paid'
+		WHEN p.state IN ('refunding', 'refunded') THEN 'exceeds_payment'
+		WHEN p.state IS DISTINCT FROM 'credited' THEN 'unconfirmed'
+		WHEN p.amount - r.amount < (
+			SELECT coalesce(sum(o.amount), 0)
+			FROM crm.refund o
+			WHERE o.payment = r.payment AND o.receipt = r.receipt AND o.state NOT IN ('invalid', 'declined')
+				AND o.step IS DISTINCT FROM 'check'
+		) THEN 'exceeds_payment'
+	END
+$$;
+
+-- Returns what finance may do with a refund; none if it needs nobody. 60 failures in a row take about an hour. A request
+-- that may be on its way excludes each decision. An online payment's value has left the card, so it must be paid.
+CREATE OR REPLACE FUNCTION crm.refund_actions(r crm.refund, at timestamptz) RETURNS text[] LANGUAGE sql STABLE AS $$
+	SELECT array_remove(CASE
+		WHEN r.state IN ('held', 'refused') THEN '{release, pay_by_hand, decline}'::text[]
+		WHEN r.state IN ('invalid', 'abnormal') THEN '{pay_by_hand, decline}'
+		WHEN r.failures >= 60 AND (r.state IN ('new', 'accepted') OR r.state = 'requested' AND r.due_at > at)
+			THEN '{pay_by_hand, decline}'
+		ELSE '{}'
+	END, CASE r.kind WHEN 'online' THEN 'decline' END)
+$$;
+
+-- Ends the payment that has waited for a refund. A payout's payment stays as it is.
+CREATE OR REPLACE FUNCTION crm.end_refunded_payment(r crm.refund, at timestamptz) RETURNS void LANGUAGE sql AS $$
+	SELECT crm.end_payment_step(to_jsonb(p), 'done', NULL, at)
+	FROM crm.payment p
+	WHERE r.kind = 'online' AND p.number = r.payment AND p.step = 'pay_out';
+
+	UPDATE crm.payment
+	SET state = 'refunded', step = NULL, due_at = NULL, waits_since = NULL,
+		paid_out = CASE r.state WHEN 'declined' THEN 0 ELSE r.amount END
+	WHERE r.kind = 'void' AND number = r.payment AND state = 'refunding';
+$$;
+
+-- Records the outcome of a step, as in gateway.h. `seen` is the row with which the step began, and `value` is a state
+-- or an error's code. Returns whether the gateway has paid the refund now. Locks the refund, and then its payment.
+CREATE OR REPLACE FUNCTION crm.end_refund_step(seen jsonb, outcome text, value text, at timestamptz)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
+DECLARE
+	r crm.refund;
+	its_step text := seen->>'step';
+BEGIN
+	SELECT * INTO r
+	FROM crm.refund
+	WHERE id = seen->>'id' AND number = seen->>'number' AND state = seen->>'state'
+	FOR UPDATE;
+	IF NOT FOUND THEN
+		RETURN false;
+	END IF;
+	r.due_at := at;
+
+	CASE
+	WHEN outcome = 'failed' THEN
+		r.due_at := at + least(2 ^ least(r.failures, 6), 60) * interval '1 second';
+		SELECT r.failures + 1, value INTO r.failures, r.reason;
+	WHEN its_step = 'end' THEN
+		r.step := NULL;
+	WHEN its_step = 'check' AND outcome = 'done' THEN
+		SELECT 'query', NULL, 0 INTO r.step, r.reason, r.failures;
+	WHEN its_step = 'check' THEN
+		SELECT 'invalid', NULL, value INTO r.state, r.step, r.reason;
+	WHEN outcome = 'done' THEN
+		SELECT 'refunded', NULL, NULL, 0 INTO r.state, r.step, r.reason, r.failures;
+	WHEN outcome = 'open' THEN
+		-- The merchant can also finish an abnormal refund at the gateway, so the queries go on.
+		r.state := CASE value WHEN 'ABNORMAL' THEN 'abnormal' ELSE 'accepted' END;
+		r.due_at := at + least(greatest(at - coalesce(r.requested_at, r.created_at), '2 seconds'), '1 hour');
+		SELECT value, NULL, NULL, 0 INTO r.reason, r.refusal, r.hold, r.failures;
+	WHEN its_step = 'request' THEN
+		SELECT value, value, 0 INTO r.refusal, r.reason, r.failures; -- A query must confirm the refusal.
+	WHEN outcome = 'refused' THEN
+		-- The gateway has closed it. A payment has only 50 refunds, so finance looks at each third one.
+		r.hold := CASE WHEN r.attempt % 3 = 0 THEN value END;
+		SELECT 'new', r.attempt + 1, value, NULL, 0 INTO r.state, r.attempt, r.reason, r.refusal, r.failures;
+	WHEN r.refusal IS NOT NULL THEN
+		r.due_at := at + least(greatest(at - r.created_at, '1 minute'), '1 hour');
+		SELECT 'refused', 'request', r.refusal, 0 INTO r.state, r.step, r.reason, r.failures;
+		r.requested_at := NULL; -- It delays no other part.
+	WHEN (CASE r.hold WHEN 'quota' THEN crm.take_refund_quota(r.store, r.amount, r.id) ELSE r.hold IS NULL END) THEN
+		SELECT 'request', NULL INTO r.step, r.hold;
+	ELSE
+		SELECT 'held', NULL, r.hold, 0 INTO r.state, r.step, r.reason, r.failures;
+	END CASE;
+
+	UPDATE crm.refund
+	SET state = r.state, step = r.step, due_at = CASE WHEN r.step IS NOT NULL THEN r.due_at END, hold = r.hold,
+		attempt = r.attempt, failures = r.failures, reason = r.reason, refusal = r.refusal,
+		requested_at = r.requested_at
+	WHERE id = r.id;
+
+	IF r.step IS NULL AND r.state IN ('refunded', 'paid_by_hand', 'declined') THEN
+		PERFORM crm.end_refunded_payment(r, at);
+	END IF;
+	RETURN r.state = 'refunded' AND its_step <> 'end';
+END
+$$;
+
+-- Returns the steps that are due, and does those that need no call. `room` says how many each gateway can take, and
+-- `busy` has the ids whose calls are under way. Nothing is due until the database has had `noted_bytes` of the file
+-- payments, since a restore may have lost finance's decisions. Locks the refunds.
+CREATE OR REPLACE FUNCTION crm.due_refunds(at timestamptz, room jsonb, busy jsonb, noted_bytes bigint)
+RETURNS SETOF jsonb
+LANGUAGE plpgsql SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+	r crm.refund;
+	p crm.payment;
+	obstacle text;
+	free_at timestamptz;
+BEGIN
+	FOR r IN
+		SELECT x.*
+		FROM jsonb_each_text(room) g
+		CROSS JOIN LATERAL (
+			SELECT *
+			FROM crm.refund
+			WHERE gateway = g.key AND due_at <= at AND NOT busy ? id
+			ORDER BY due_at
+			LIMIT g.value::integer
+			FOR UPDATE SKIP LOCKED
+		) x
+		WHERE (SELECT bytes FROM crm.payment_file) >= noted_bytes
+	LOOP
+		SELECT * INTO p FROM crm.payment WHERE number = r.payment;
+		IF r.step = 'check' THEN
+			obstacle := crm.payout_obstacle(r, p);
+			PERFORM crm.end_refund_step(to_jsonb(r), CASE
+				WHEN obstacle IS NULL THEN 'done'
+				WHEN obstacle = 'unconfirmed' THEN 'failed'
+				ELSE 'refused'
+			END, obstacle, at);
+			CONTINUE WHEN obstacle IS NOT NULL;
+			r.step := 'query';
+		ELSIF r.step = 'request' THEN
+			-- The gateways refuse a payment's next refund if it comes sooner than this.
+			SELECT max(requested_at) + CASE r.gateway WHEN 'wechat' THEN interval '63 s' ELSE '4 s' END
+			INTO free_at
+			FROM crm.refund
+			WHERE payment = r.payment AND (id <> r.id OR r.state = 'new') AND requested_at <= at;
+			IF free_at > at THEN
+				UPDATE crm.refund SET due_at = free_at WHERE id = r.id;
+				CONTINUE;
+			END IF;
+			r.state := 'requested';
+			UPDATE crm.refund
+			SET state = r.state, step = 'query', requested_at = at, refusal = NULL
+			WHERE id = r.id;
+		END IF;
+		RETURN NEXT to_jsonb(r) || jsonb_build_object('merchant', p.merchant, 'total', p.amount);
+	END LOOP;
+END
+$$;
+
+-- Takes the line of a refund that finance has ended, from the file payments. Returns whether a restore had lost that.
+CREATE OR REPLACE FUNCTION crm.copy_refund(line jsonb, at timestamptz) RETURNS boolean LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO crm.refund AS r (
+		id, kind, payment, gateway, amount, store, txn, receipt, created_at, state, decided_by
+	)
+	SELECT id, kind, payment, gateway, amount, store, txn, receipt, created_at, state, decided_by
+	FROM jsonb_populate_record(NULL::crm.refund, line)
+	ON CONFLICT (id) DO UPDATE
+	SET state = excluded.state, decided_by = excluded.decided_by, step = 'end', due_at = at, failures = 0
+	WHERE r.state NOT IN ('refunded', 'paid_by_hand', 'declined');
+	RETURN FOUND;
+END
+$$;
+
+-- Carries out one of crm.refund_actions() for all these refunds, or for none. Returns null, or the name of the API's
+-- error. Locks the refunds.
+CREATE OR REPLACE FUNCTION crm.decide_refunds(ids text[], action text, who text, why text, at timestamptz)
+RETURNS text
+LANGUAGE plpgsql AS $$
+BEGIN
+	PERFORM FROM crm.refund WHERE id = ANY (ids) ORDER BY id FOR UPDATE;
+	IF EXISTS (SELECT unnest(ids) EXCEPT SELECT id FROM crm.refund WHERE id = ANY (ids)) THEN
+		RETURN 'no_such_refund';
+	ELSIF EXISTS (SELECT FROM crm.refund r WHERE id = ANY (ids) AND action <> ALL (crm.refund_actions(r, at))) THEN
+		RETURN 'refund_not_waiting';
+	END IF;
+
+	UPDATE crm.refund
+	SET state = CASE action WHEN 'release' THEN 'new' WHEN 'decline' THEN 'declined' ELSE 'paid_by_hand' END,
+		step = CASE action WHEN 'release' THEN 'query' ELSE 'end' END,
+		due_at = at, hold = NULL, refusal = NULL, reason = NULL, failures = 0, decided_by = who, note = why
+	WHERE id = ANY (ids);
+	RETURN NULL;
+END
+$$;
