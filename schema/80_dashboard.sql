@@ -246,6 +246,18 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 	SELECT waits_since FROM crm.ticket WHERE state = 'open' AND waits_since < now() - interval '48 hours'
 $$;
 
+-- Returns when each gateway refund that needs finance was made. See trib.late_tickets() for the role.
+CREATE OR REPLACE FUNCTION trib.waiting_refunds()
+RETURNS SETOF timestamptz
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+	RETURN QUERY
+	SELECT created_at
+	FROM crm.refund r
+	WHERE state NOT IN ('refunded', 'paid_by_hand', 'declined') AND crm.refund_actions(r, now()) <> '{}';
+END
+$$;
+
 -- Returns the stores whose hosts were switched off, each with the number of sales that other stores refused because it
 -- held the value. Both sides must report it, so no store can put another one on the list alone.
 CREATE OR REPLACE FUNCTION trib.hosts_off() RETURNS TABLE (store integer, refused bigint) LANGUAGE sql STABLE AS $$
@@ -337,6 +349,10 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 		FROM trib.unfetched_bills()
 		WHERE is_late AND rights @> '{books, propose}'
 		GROUP BY channel, because
+		UNION ALL
+		SELECT 3, 'refund_waiting', count(*), min(since), 'warning', '/refunds?only=waiting', NULL
+		FROM trib.waiting_refunds() since
+		WHERE rights @> '{books, propose}'
 		UNION ALL
 		SELECT 3, 'ticket_late', count(*), min(since), 'warning', '/tickets?state=open', NULL
 		FROM trib.late_tickets() since

@@ -197,7 +197,7 @@ const struct command transaction_commands[] = {
 	  .options = { { "amount", "AMOUNT", false, "how much of the sale", "退款金额" },
 		       { "reason", "TEXT", false, "why; without it, nothing is proposed",
 			 "退款原因；不给出则只试算" } },
-	  .en = "Propose to refund a sale onto its own card",
-	  .zh = "申请把一笔消费退款到原卡" },
+	  .en = "Propose to refund a sale onto its card, or to its payer",
+	  .zh = "申请把一笔消费退款到原卡或原路退回" },
 	{ 0 },
 };

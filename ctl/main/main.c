@@ -18,10 +18,10 @@ extern const struct command account_commands[], alert_commands[], appointment_co
 	import_commands[], journal_commands[], lane_commands[], liability_commands[],
 	log_commands[], member_commands[], package_commands[], period_commands[],
 	proposal_commands[], quota_commands[], reader_commands[], reception_commands[],
-	region_commands[], renewal_commands[], report_commands[], rules_commands[],
-	segment_commands[], settlement_commands[], shift_commands[], staff_commands[],
-	stock_commands[], store_commands[], support_bundle_commands[], ticket_commands[],
-	tier_commands[], transaction_commands[], user_commands[], vat_commands[],
+	refund_commands[], region_commands[], renewal_commands[], report_commands[],
+	rules_commands[], segment_commands[], settlement_commands[], shift_commands[],
+	staff_commands[], stock_commands[], store_commands[], support_bundle_commands[],
+	ticket_commands[], tier_commands[], transaction_commands[], user_commands[], vat_commands[],
 	version_commands[], voucher_commands[], webhook_commands[];
 
 /* In the order of the help. */
@@ -65,6 +65,8 @@ static const struct noun nouns[] = {
 	{ "day", day_commands, GROUP_FINANCE, "The stores' day close", "门店日结" },
 	{ "channel", channel_commands, GROUP_FINANCE, "Match the bills of payment channels",
 	  "支付渠道对账" },
+	{ "refund", refund_commands, GROUP_FINANCE, "Refunds to payers by WeChat Pay and Alipay",
+	  "微信和支付宝原路退款" },
 	{ "period", period_commands, GROUP_FINANCE, "The month close", "月结" },
 	{ "settlement", settlement_commands, GROUP_FINANCE, "Settlement between legal entities",
 	  "跨店结算" },

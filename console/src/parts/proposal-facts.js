@@ -87,6 +87,12 @@ function refundFacts(p) {
   ].map(([name, n, show]) => [name, n !== 0 && show(n)])
 }
 
+function payerFacts(p) {
+  const amount = p.refunded_to_payer ?? p.outcome?.refunded_to_payer
+  if (!amount || p.outcome?.why) return []
+  return [[t('系统原路退回，请勿另行支付', 'Refunded to the payer: do not pay it again'), money(amount)]]
+}
+
 function monthFacts({ open_items: items }) {
   if (!items) return []
   const lines = items.map(item => html`<div>${said(item.text)}${t('：', ': ')}${count(item.count)}</div>`)
@@ -133,6 +139,7 @@ export function ProposalFacts({ of: p }) {
     accountFacts,
     closingFacts,
     refundFacts,
+    payerFacts,
     monthFacts,
     profileFacts,
     campaignFacts,

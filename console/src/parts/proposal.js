@@ -179,9 +179,9 @@ const KINDS = {
   closing: (p, id) => [closing(p), card(id)],
   refund: p => [
     t(
-      `${storeName(p.store)}的小票 ${p.txn}：退款 ${money(p.amount)} 到卡`,
-      `Refund ${money(p.amount)} of receipt ${p.txn} (${storeName(p.store)}) onto the card`,
-    ),
+      `${storeName(p.store)}的小票 ${p.txn}：退款 ${money(p.amount)}`,
+      `Refund ${money(p.amount)} of receipt ${p.txn} (${storeName(p.store)})`,
+    ) + (p.refunded_to_payer ? '' : t(' 到卡', ' onto the card')),
     '/transactions?' + new URLSearchParams({ number: p.txn, txn: p.txn }),
   ],
   user: (p, id) => [userChange(p, id)],

@@ -58,6 +58,10 @@ const TASKS = {
       `${word('tender', query.get('channel'))} ${merchant} · ${word('bill_evidence', query.get('because'))}`,
     ]
   },
+  refund_waiting: n => [
+    t(`${n} 笔原路退款待处理`, `Refunds that wait for finance: ${n}`),
+    t('顾客还没有收到这些钱', 'The payers have not received this money'),
+  ],
   ticket_late: n => [
     t(`${n} 个工单超过 48 小时未回复`, `Tickets without a reply for 48 hours: ${n}`),
     t('会员正在等待回复', 'Members are waiting'),

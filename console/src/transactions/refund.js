@@ -1,4 +1,4 @@
-// The button and the dialog by which support refunds a sale onto its card.
+// The button and the dialog by which support refunds a sale onto its card, or to its payer.
 import { ElButton, html } from '../libraries.js'
 import { t } from '../language.js'
 import { get, post } from '../api.js'
@@ -11,15 +11,22 @@ import { may } from '../session.js'
 
 async function refund(txn, reload) {
   const path = `/transactions/${encodeURIComponent(txn)}/refund`
-  const { amount: due, refundable } = await get(path)
+  const { amount: due, refundable, refunded_to_payer: toPayer } = await get(path)
   const most = () => t(`最多可退 ${money(refundable)}。`, `At most ${money(refundable)} can be refunded.`)
+  const destination = () =>
+    toPayer
+      ? t(
+          `扫付款码收的款（最多 ${money(toPayer)}）原路退回，其余退到会员卡，`,
+          `Up to ${money(toPayer)} return to the payer’s WeChat Pay or Alipay, the rest goes onto the card, `,
+        )
+      : t('钱退到这张小票的会员卡，', 'The money goes onto this receipt’s card, ')
   openForm({
-    title: () => t(`退款到卡：小票 ${txn}`, `Refund receipt ${txn} onto the card`),
+    title: () =>
+      toPayer ? t(`退款：小票 ${txn}`, `Refund receipt ${txn}`) : t(`退款到卡：小票 ${txn}`, `Refund receipt ${txn} onto the card`),
     effect: () =>
-      t(
-        '钱退到这张小票的会员卡，从售出门店的收入中扣除，所得积分按比例扣回。不能撤销。',
-        'The money goes onto this receipt’s card, and the store that sold loses the revenue. ' +
-          'Points are taken back pro rata. This cannot be undone.',
+      destination() + t(
+        '从售出门店的收入中扣除，所得积分按比例扣回。不能撤销。',
+        'and the store that sold loses the revenue. Points are taken back pro rata. This cannot be undone.',
       ) + whenDone(),
     fields: [
       { name: 'amount', label: () => t('退款金额（元）', 'Amount (yuan)'), value: (due / 100).toFixed(2), hint: most },
@@ -36,6 +43,8 @@ async function refund(txn, reload) {
 /* What the receipt's refunds and cancellations have left of it. */
 const isLeft = ({ amount, related }) => related.reduce((left, other) => left + other.amount, amount) > 0
 
+const hasStorePayment = ({ tenders }) => tenders.some(tender => tender.payment_ref?.startsWith('SP'))
+
 export function RefundButton({ receipt, reload }) {
   if (receipt.kind !== 'sale' || receipt.is_cancellation || !may('change_cards') || !isLeft(receipt)) return null
   if (receipt.walk_in)
@@ -44,7 +53,7 @@ export function RefundButton({ receipt, reload }) {
     </p>`
   return html`<p>
     <${ElButton} type="primary" onClick=${() => refund(receipt.txn, reload).catch(notifyError)}>
-      ${t('退款到卡', 'Refund onto the card')}
+      ${hasStorePayment(receipt) ? t('退款', 'Refund') : t('退款到卡', 'Refund onto the card')}
     <//>
   </p>`
 }

@@ -24,6 +24,7 @@ ACTIONS = {
     "keep_calendar": Action(RULES, "POST crm/calendars/*"),
     "mark_and_lift": Action(CARDS, "POST crm/appointments/*/mark, POST crm/accounts/*/lift-flag"),
     "refund_payment": Action(CARDS, "POST crm/accounts/*/payments/*/refund"),
+    "decide_refund": Action("finance operations", "POST crm/refunds/decide"),
     "cancel_renewal": Action(CARDS, "POST crm/accounts/*/renewals/*/cancel"),
     "export_renewals": Action(f"{CARDS} finance auditor", page="/renewals?view=cancelled",
                               files={"renewals-": "old-plan"}),
@@ -291,6 +292,19 @@ class CrmActions(RolesCase):
 
         self.assertEqual([row["refunded_by"] for row in self.call(f"GET crm/payments?number={number}")["items"]],
                          [self.user])
+
+    def decide_refund(self):
+        """This chain has no gateway. test_refunds.py shows how a refund comes to be held."""
+        number = f"{next(self.numbers):027}"
+        self.chain.sql("INSERT INTO crm.refund (id, kind, payment, gateway, amount, store, created_at, state, reason)"
+                       f" VALUES ('RF{number}', 'void', 'SP{number}', 'wechat', 12345, '0101', now(), 'held', 'quota')")
+
+        self.begin("/refunds?only=waiting", "Mark as paid by hand")
+        self.page.see("¥123.45", ".change-form")
+        self.submit()
+
+        (refund,) = self.call(f"GET crm/refunds?number=SP{number}")["items"]
+        self.assertEqual((refund["state"], refund["decided_by"]), ("paid_by_hand", self.user))
 
     def cancel_renewal(self):
         """This chain has no ONLINE, so no worker touches the rows."""

@@ -579,6 +579,16 @@ def _(_case):
     return ["GET crm/survey-scores"]
 
 
+@action("List refunds to payers", "查看原路退款")
+def _(_case):
+    return ["GET crm/refunds"]
+
+
+@action("Decide about a refund to a payer", "处理原路退款")
+def _(_case):
+    return [("POST crm/refunds/decide", {"ids": ["RF0"], "action": "release", "reason": "a test"}, "no_such_refund")]
+
+
 @action("List online payments", "查看在线支付")
 def _(_case):
     return ["GET crm/payments"]
