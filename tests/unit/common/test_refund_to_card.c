@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/core/till/refund_to_payer.h"
 #include "tests/unit/common/mutate.h"
 #include "tests/unit/common/till_fixture.h"
 
@@ -190,6 +191,56 @@ static void assert_refused(struct store *s, const char *reason)
 		field = kept_;                    \
 	} while (0)
 
+static struct receipt sell_by_code(struct store *s)
+{
+	const struct tender tender = { "wechat", 7000, "SP00000010123456789ABCDEF0123" };
+	const struct sale_command cmd = { .amount = 7000, .n_tenders = 1, .tenders = &tender };
+
+	assert_int_equal(store_sell_command(s, &cmd), CODE_OK);
+	return store_keep_receipt(s);
+}
+
+static void a_store_payment_returns_to_its_payer_for_360_days(void **state)
+{
+	struct store *s = *state;
+	struct receipt sale = sell_by_code(s), recorded = sell(s, 0, 0, 7000);
+
+	s->t.business_day += 360;
+	assert_int_equal(store_refund(s, &recorded, 0), CODE_OK);
+	assert_int_equal(refund_to_payer_sum(s->entry), 0);
+	assert_int_equal(store_refund(s, &sale, 3000), CODE_OK);
+	assert_int_equal(refund_to_payer_sum(s->entry), 3000);
+	s->t.business_day++;
+	assert_int_equal(store_refund(s, &sale, 0), CODE_OK);
+	assert_int_equal(refund_to_payer_sum(s->entry), 0);
+	assert_int_equal(s->entry->refund->paid_out[0]->amount, 4000);
+}
+
+static void store_credit_counts_these_days_from_its_sale(void **state)
+{
+	struct store *s = *state;
+
+	for (int32_t days = 360; days <= 361; days++) {
+		struct receipt sale = sell_by_code(s), like;
+
+		s->t.business_day += days;
+		like = credit(s, &sale);
+		assert_int_equal(store_refund_top_up(s, &like, 0), CODE_OK);
+		assert_int_equal(refund_to_payer_sum(s->entry), days == 360 ? 6000 : 0);
+	}
+}
+
+static void no_entry_undoes_a_refund_to_the_payer(void **state)
+{
+	struct store *s = *state;
+	struct receipt sale = sell(s, 0, 0, 7000);
+
+	assert_int_equal(store_refund(s, &sale, 0), CODE_OK);
+	assert_int_equal(store_reverse(s, store_keep_receipt(s).entry, &sale), CODE_OK);
+	ASSERT_REFUSED(s, s->entry->reversal->refund->paid_out[0]->is_to_payer, 1,
+		       "a refund to the payer cannot be undone");
+}
+
 static void a_lying_entry_creates_no_money(void **state)
 {
 	static char stored[] = "stored_value";
@@ -231,6 +282,9 @@ int main(void)
 		TEST(a_refund_is_undone_while_its_money_is_there),
 		TEST(its_money_can_be_paid_out_later),
 		TEST(money_of_several_tenders_is_paid_out_in_cash),
+		TEST(a_store_payment_returns_to_its_payer_for_360_days),
+		TEST(store_credit_counts_these_days_from_its_sale),
+		TEST(no_entry_undoes_a_refund_to_the_payer),
 		TEST(a_lying_entry_creates_no_money),
 	};
 
