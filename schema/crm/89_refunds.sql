@@ -136,7 +136,7 @@ CREATE OR REPLACE FUNCTION crm.drop_void_refund(of_payment text) RETURNS boolean
 	SELECT NOT EXISTS (SELECT FROM crm.refund WHERE payment = of_payment AND kind = 'void');
 $$;
 
--- Counts a refund against a store's quota, as trib.quota_take() does. Of `trib`, it writes only that count and its alert.
+-- Counts a refund against a store's quota, as trib.quota_take() does. It writes nothing else of `trib`.
 CREATE OR REPLACE FUNCTION crm.take_refund_quota(of_store text, amount bigint, id text)
 RETURNS boolean
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -160,7 +160,7 @@ CREATE OR REPLACE FUNCTION crm.payout_obstacle(r crm.refund, p crm.payment) RETU
 	END
 $$;
 
--- Returns what finance may do with a refund; none if it needs nobody. 60 failures in a row take about an hour. A request
+-- Returns what finance may do with a refund; none if it needs nobody. 60 failures in a row take an hour. A request
 -- that may be on its way excludes each decision. An online payment's value has left the card, so it must be paid.
 CREATE OR REPLACE FUNCTION crm.refund_actions(r crm.refund, at timestamptz) RETURNS text[] LANGUAGE sql STABLE AS $$
 	SELECT array_remove(CASE

@@ -57,7 +57,11 @@ const ADVICE = {
     '收银机在新主机上撤销了订单，旧主机却已记账。请办理退款。',
     'A till cancelled it at the new host, but the old host has booked it. Refund it.',
   ],
-  refund_claimed: ['请核实是否为顾客本人。360 天内扫付款码收的款由系统原路退回，请勿另行支付。', 'Verify that the top-up belongs to this customer. If a payment code has paid it within 360 days, ' + 'Tributary refunds the payer: do not pay it too.'],
+  refund_claimed: [
+    '请核实是否为顾客本人。360 天内扫付款码收的款由系统原路退回，请勿另行支付。',
+    'Verify that the top-up belongs to this customer. If a payment code has paid it within 360 days, ' +
+      'Tributary refunds the payer: do not pay it too.',
+  ],
   collected_twice: ['请补偿会员的积分。', 'Give the member the points back.'],
   rules_unknown: [
     '流水已入账，但未经复算。请运维人员恢复该版规则。',

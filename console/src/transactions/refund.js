@@ -22,12 +22,16 @@ async function refund(txn, reload) {
       : t('钱退到这张小票的会员卡，', 'The money goes onto this receipt’s card, ')
   openForm({
     title: () =>
-      toPayer ? t(`退款：小票 ${txn}`, `Refund receipt ${txn}`) : t(`退款到卡：小票 ${txn}`, `Refund receipt ${txn} onto the card`),
+      toPayer
+        ? t(`退款：小票 ${txn}`, `Refund receipt ${txn}`)
+        : t(`退款到卡：小票 ${txn}`, `Refund receipt ${txn} onto the card`),
     effect: () =>
-      destination() + t(
+      destination() +
+      t(
         '从售出门店的收入中扣除，所得积分按比例扣回。不能撤销。',
         'and the store that sold loses the revenue. Points are taken back pro rata. This cannot be undone.',
-      ) + whenDone(),
+      ) +
+      whenDone(),
     fields: [
       { name: 'amount', label: () => t('退款金额（元）', 'Amount (yuan)'), value: (due / 100).toFixed(2), hint: most },
     ],

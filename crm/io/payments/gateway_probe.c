@@ -207,6 +207,7 @@ static const char *name_of(enum gateway_call call)
 		[GATEWAY_QUERY] = "gateway_query",
 		[GATEWAY_CLOSE] = "gateway_close",
 		[GATEWAY_REFUND] = "gateway_refund",
+		[GATEWAY_QUERY_REFUND] = "gateway_query_refund",
 		[GATEWAY_SIGN] = "gateway_sign",
 		[GATEWAY_CHECK] = "gateway_check",
 		[GATEWAY_TERMINATE] = "gateway_terminate",
