@@ -46,7 +46,7 @@ CREATE TABLE crm.webhook (
 -- The outcome of an attempt. `status` is that of HTTP, or 0.
 CREATE TYPE crm.attempt AS (id bigint, status integer, error text);
 
--- A template never changes, because an approved campaign names it. `definition` is the JSON that the API has accepted.
+-- `definition` is the JSON that the API has accepted. crm.save_template() says what may change.
 CREATE TABLE crm.template (
 	id text PRIMARY KEY,
 	class text NOT NULL CHECK (class IN ('marketing', 'service', 'required')),
@@ -85,6 +85,7 @@ CREATE TABLE crm.outbox (
 	channel text,                  -- of the last attempt or the next one; null: the first of `channels`
 	recipient bytea,               -- the keyed hash of the number, or of another contact if there is no number
 	sent_at timestamptz,           -- when the last attempt began
+	serial_no text,                -- of an SMS that Tencent Cloud has accepted
 	webhook uuid REFERENCES crm.webhook (id) ON DELETE CASCADE,
 	event_no bigint
 );

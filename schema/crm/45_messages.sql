@@ -7,6 +7,7 @@
 --     └──> skipped
 --
 -- `policy` has the hours and caps: {"marketing": [9, 20], "service": [8, 21], "per_day": 1, "per_30_days": 4}.
+-- Its `held` has the templates that a channel keeps refusing, and whether one message may try: {"sms": {"ID": false}}.
 -- `capacity` says how many more messages each channel may begin: {"sms": 100, "mail": 8, "wechat": 0}.
 --
 -- A campaign fills the outbox faster than PostgreSQL renews its statistics, so enable_seqscan is off where a plan for a
@@ -41,6 +42,33 @@ BEGIN
 		END || ' ' || key)
 		FROM jsonb_each(definition->'parameters')
 	);
+END
+$$;
+
+-- Returns a template without its name, and without what providers assign: its codes, and the names of WeChat's fields.
+CREATE OR REPLACE FUNCTION crm.template_wording(definition jsonb) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN (definition - 'name' - 'wechat' #- '{sms, template}') || jsonb_build_object(
+		'parameters', coalesce(definition->'parameters', '{}'),
+		'wechat', ARRAY(SELECT value FROM jsonb_each_text(definition->'wechat'->'data') ORDER BY value)
+	);
+END
+$$;
+
+-- Adds or replaces a template. Returns null, or the name of an error. Queued messages have its class, so that stays.
+-- So does a wording that was approved with a campaign, until that campaign has ended.
+CREATE OR REPLACE FUNCTION crm.save_template(given jsonb, who text) RETURNS text LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO crm.template AS t (id, class, definition, created_by)
+	VALUES (given->>'id', given->>'class', given, who)
+	ON CONFLICT (id) DO UPDATE SET definition = given, created_by = who, created_at = now()
+	WHERE t.class = excluded.class AND (
+		crm.template_wording(given) = crm.template_wording(t.definition) OR NOT EXISTS (
+			SELECT FROM crm.campaign c
+			WHERE c.terms->>'template' = t.id AND NOT c.has_ended AND crm.has_approved_text(c)
+		)
+	);
+	RETURN CASE WHEN NOT FOUND THEN 'template_exists' END;
 END
 $$;
 
@@ -149,6 +177,10 @@ LANGUAGE sql SET enable_seqscan = off SET enable_hashjoin = off SET enable_merge
 	UPDATE crm.outbox o
 	SET state = j.state,
 		reason = CASE WHEN j.state <> 'sent' THEN j.code END,
+		serial_no = CASE
+			WHEN j.state = 'sent' AND o.channel = 'sms' THEN nullif(j.code, 'OK')
+			ELSE o.serial_no
+		END,
 		channel = coalesce(j.next_channel, o.channel),
 		attempts = o.attempts - (j.outcome = 'blocked')::integer,
 		due_at = CASE
@@ -160,6 +192,37 @@ LANGUAGE sql SET enable_seqscan = off SET enable_hashjoin = off SET enable_merge
 	FROM judged j
 	WHERE o.id = j.id
 		AND (o.state = 'sending' OR (j.state = 'sent' AND o.reason = 'interrupted'))
+$$;
+
+-- Applies delivery reports: [{"recipient", "reference", "code"}], where a delivered SMS has no code. An undelivered one
+-- counts as refused. Returns a row for each report that is no repeat, without a template if the outbox lacks the
+-- message. `is_early` says that the attempt's own outcome is not committed yet, so the report must come again.
+CREATE OR REPLACE FUNCTION crm.take_delivery_reports(reports jsonb, at timestamptz)
+RETURNS TABLE (template_id text, code text, is_early boolean)
+LANGUAGE plpgsql SET enable_seqscan = off AS $$
+DECLARE
+	r record;
+	m crm.outbox;
+BEGIN
+	FOR r IN SELECT * FROM jsonb_to_recordset(reports) x(recipient text, reference text, code text) LOOP
+		SELECT * INTO m
+		FROM crm.outbox
+		WHERE recipient = decode(r.recipient, 'hex')
+			AND (r.reference IN (md5(key), serial_no) OR (state, channel) = ('sending', 'sms'))
+		ORDER BY state = 'sending'
+		LIMIT 1;
+		CONTINUE WHEN m.channel <> 'sms' OR m.state NOT IN ('sending', 'sent', 'unknown');
+
+		IF r.code IS NOT NULL AND m.state <> 'sending' THEN
+			UPDATE crm.outbox SET state = 'sending' WHERE id = m.id;
+			PERFORM crm.finish_messages(
+				jsonb_build_array(jsonb_build_object('id', m.id, 'outcome', 'refused', 'code', r.code)),
+				at
+			);
+		END IF;
+		RETURN QUERY SELECT m.template, r.code, (r.code IS NOT NULL AND m.state = 'sending') IS TRUE;
+	END LOOP;
+END
 $$;
 
 -- Begins a run of the sender: notices a restore, and ends messages that are overdue. `is_idle` says that the daemon has
@@ -200,6 +263,8 @@ END
 $$;
 
 -- Returns the next messages to send, all of the most urgent class that has any. It changes nothing.
+-- Of a held template it returns the tests, and each required message once, because the claim may find another channel
+-- for it. If a message may try, that is the newest, so that a run of bad recipients does not hold up those after it.
 CREATE OR REPLACE FUNCTION crm.due_messages(at timestamptz, policy jsonb, capacity jsonb, classes text[])
 RETURNS TABLE (id bigint, account uuid, class text, to_previous boolean)
 LANGUAGE plpgsql STABLE SET enable_seqscan = off AS $$
@@ -214,14 +279,25 @@ BEGIN
 			SELECT due.*
 			FROM (VALUES (true), (false)) h(at_any_hour)
 			CROSS JOIN LATERAL (
-				SELECT o.id, o.account, o.class, o.to_previous
-				FROM crm.outbox o
-				WHERE o.state = 'queued' AND o.account IS NOT NULL
-					AND coalesce(o.channel, o.channels[1]) = c.key
-					AND o.class = its_class AND o.at_any_hour = h.at_any_hour
-					AND o.due_at <= at AND o.deadline > at
-				ORDER BY o.due_at
-				LIMIT c.value::integer
+				WITH ready AS NOT MATERIALIZED (
+					SELECT o.*, policy->'held'->c.key ? o.template AND o.tested_by IS NULL
+						AND (o.class <> 'required' OR o.reason = 'template_held') AS is_held
+					FROM crm.outbox o
+					WHERE o.state = 'queued' AND o.account IS NOT NULL
+						AND coalesce(o.channel, o.channels[1]) = c.key
+						AND o.class = its_class AND o.at_any_hour = h.at_any_hour
+						AND o.due_at <= at AND o.deadline > at
+				)
+				SELECT newest.*
+				FROM jsonb_each(policy->'held'->c.key) t
+				CROSS JOIN LATERAL (
+					SELECT * FROM ready r WHERE r.is_held AND r.template = t.key
+					ORDER BY r.id + 0 DESC -- the sum keeps the planner off the primary key
+					LIMIT 1
+				) newest
+				WHERE t.value = 'true'
+				UNION ALL
+				(SELECT * FROM ready WHERE is_held IS NOT TRUE ORDER BY due_at LIMIT c.value::integer)
 			) due
 			WHERE h.at_any_hour OR crm.is_in_hours(its_class, at, policy)
 			LIMIT c.value::integer
@@ -327,7 +403,8 @@ CREATE OR REPLACE FUNCTION crm.claim_messages(
 	at timestamptz, policy jsonb, capacity jsonb, contacts jsonb, noted_send_us bigint, noted_bytes bigint
 )
 RETURNS TABLE (
-	message_id bigint, its_channel text, reference text, form jsonb, given jsonb, name_max integer, send_us bigint
+	message_id bigint, its_channel text, reference text, form jsonb, given jsonb, name_max integer, send_us bigint,
+	template_id text, template_name text
 )
 LANGUAGE plpgsql SET enable_seqscan = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
@@ -336,6 +413,7 @@ DECLARE
 	t crm.template;
 	obstacle text;
 	until timestamptz;
+	held jsonb := policy->'held';
 	has_claimed boolean := false;
 BEGIN
 	SELECT greatest(last_send_us + 1, extract(epoch FROM at) * 1e6)
@@ -369,7 +447,7 @@ BEGIN
 		SELECT x INTO its_channel
 		FROM unnest(m.channels[coalesce(array_position(m.channels, m.channel), 1):]) WITH ORDINALITY u(x, no)
 		WHERE x = ANY (c.reachable) AND t.definition ? x
-		ORDER BY no
+		ORDER BY (m.class = 'required' AND held->x->t.id = 'false') IS TRUE, no
 		LIMIT 1;
 		obstacle := coalesce(
 			crm.message_obstacle(m, t, c.hashes, c.former, c.has_consent), crm.campaign_obstacle(m, at),
@@ -392,6 +470,8 @@ BEGIN
 			WHERE id = m.id;
 		ELSIF until IS NOT NULL THEN
 			UPDATE crm.outbox SET reason = 'capped', due_at = until WHERE id = m.id;
+		ELSIF held->its_channel->t.id = 'false' AND m.tested_by IS NULL THEN
+			UPDATE crm.outbox SET channel = its_channel, reason = 'template_held' WHERE id = m.id;
 		ELSIF (capacity->its_channel)::integer <= 0 THEN
 			UPDATE crm.outbox SET channel = its_channel WHERE id = m.id;
 		ELSE
@@ -400,9 +480,12 @@ BEGIN
 				recipient = c.hashes[1], sent_at = at
 			WHERE id = m.id;
 			capacity := capacity || jsonb_build_object(its_channel, (capacity->its_channel)::integer - 1);
+			held := jsonb_set(held, ARRAY[its_channel, t.id], 'false', create_if_missing => false);
 			has_claimed := true;
 
 			message_id := m.id;
+			template_id := t.id;
+			template_name := t.definition->>'name';
 			reference := md5(m.key);
 			form := t.definition->its_channel;
 			name_max := t.definition->'parameters'->>'name';

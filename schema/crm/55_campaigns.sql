@@ -86,9 +86,11 @@ CREATE OR REPLACE FUNCTION crm.campaign_name(of_campaign text) RETURNS text LANG
 CREATE OR REPLACE FUNCTION crm.room_of(c crm.campaign) RETURNS bigint LANGUAGE sql IMMUTABLE
 	RETURN (c.terms->>'limit')::bigint - greatest(c.treated, c.rewards);
 
--- Returns whether the template is still the one that the approver saw.
+-- Returns whether the template still has the wording that the approver saw.
 CREATE OR REPLACE FUNCTION crm.has_approved_text(c crm.campaign) RETURNS boolean LANGUAGE sql STABLE
-	RETURN c.template IS NOT DISTINCT FROM (SELECT definition FROM crm.template WHERE id = c.terms->>'template');
+	RETURN crm.template_wording(c.template) IS NOT DISTINCT FROM (
+		SELECT crm.template_wording(definition) FROM crm.template WHERE id = c.terms->>'template'
+	);
 
 -- Returns for how many days an enrolment rules out the next one (CR11). 100,000 stands for ever.
 CREATE OR REPLACE FUNCTION crm.repeat_days(terms jsonb) RETURNS integer LANGUAGE sql IMMUTABLE

@@ -496,6 +496,7 @@ BEGIN
 		FROM crm.renewal_attempt a
 		JOIN crm.outbox o ON o.id = a.notice
 		WHERE a.number = p.number AND a.outcome = 'pending' AND may_charge.at::date <= o.ended_at::date + 14
+			AND o.state = 'sent' AND o.ended_at <= a.at -- a delivery report may have come since
 			AND (p.gateway = 'stored_value' OR (
 				crm.charging_time(may_charge.at)::date = a.at::date
 				AND EXISTS (

@@ -1,4 +1,4 @@
-// Message templates: their list, and the dialogs that show one, add one, and send it as a test.
+// Message templates: their list, and the dialogs that show one, add or change one, and send it as a test.
 import { html } from '../libraries.js'
 import { t, word, wordOptions } from '../language.js'
 import { get, load, post } from '../api.js'
@@ -10,6 +10,7 @@ import { notify, notifyError } from '../parts/notify.js'
 import { Part } from '../parts/part.js'
 import { actionsColumn } from '../parts/row-actions.js'
 import { MINOR, change, column, mayPlan, openCrmForm, readExample, section, splitList } from './parts.js'
+import { chooseGroup, namesWithoutCode, realCode } from './template-codes.js'
 import { listInWords, templateName, templateTexts } from './words.js'
 
 const PARAMETER_LENGTH = 20
@@ -32,7 +33,7 @@ const pairsInText = (object, separator) =>
 
 const readPairs = items => Object.fromEntries(items.map(item => item.split(/=(.*)/, 2).map(part => part.trim())))
 
-function fieldsOf({ id, class: kind, parameters, sms, mail, wechat }) {
+function fieldsOf({ id, name: itsName, class: kind, parameters, sms, mail, wechat }) {
   const part = (name, label, value, more) => ({
     name,
     param: name.replace('_', '.'),
@@ -48,7 +49,7 @@ function fieldsOf({ id, class: kind, parameters, sms, mail, wechat }) {
     {
       name: 'name',
       label: () => t('名称', 'Name'),
-      value: id && templateName({ id }),
+      value: id && templateName({ id, name: itsName }),
       isRequired: true,
       isVerbatim: true,
     },
@@ -61,7 +62,7 @@ function fieldsOf({ id, class: kind, parameters, sms, mail, wechat }) {
       isMultiple: true,
       isRequired: true,
     },
-    part('sms_template', () => t('短信服务商的模板编号', 'The SMS provider’s template code'), ''),
+    part('sms_template', () => t('短信服务商的模板编号', 'The SMS provider’s template code'), realCode(sms?.template)),
     part('sms_text', () => t('短信内容', 'Text of the SMS'), sms?.text, {
       type: 'textarea',
       maxLength: 500,
@@ -73,7 +74,7 @@ function fieldsOf({ id, class: kind, parameters, sms, mail, wechat }) {
     }),
     part('mail_subject', () => t('邮件主题', 'Subject of the email'), mail?.subject),
     part('mail_text', () => t('邮件正文', 'Text of the email'), mail?.text, lines),
-    part('wechat_template', () => t('微信模板 ID', 'WeChat’s template ID'), ''),
+    part('wechat_template', () => t('微信模板 ID', 'WeChat’s template ID'), wechat?.template),
     part('wechat_data', () => t('微信模板的字段', 'Fields of WeChat’s template'), pairsInText(wechat?.data, '\n'), {
       ...lines,
       hint: () => t('每行一个，如 thing1={name}', 'One a line, such as thing1={name}'),
@@ -119,11 +120,23 @@ export async function addTemplate(example, reload) {
   const id = isFirst ? example : newId('template')
   openCrmForm({
     title: () => t('添加模板', 'Add a template'),
-    effect: () => t('模板添加后不能修改或删除。', 'A template cannot be changed or removed afterwards.'),
+    effect: () => t('模板添加后不能删除，类别也不能修改。', 'A template cannot be removed, and keeps its class.'),
     fields: fieldsOf(model),
     submit: values => change('/crm/templates', templateOf(id, values), reload),
   })
 }
+
+const changeTemplate = (template, reload) =>
+  openCrmForm({
+    title: () => t('修改模板', 'Change the template'),
+    effect: () =>
+      t(
+        '已获批的活动正在使用的模板，只能修改名称和服务商的模板编号。',
+        'While an approved campaign uses the template, only its name and the providers’ codes can change.',
+      ),
+    fields: fieldsOf(template).filter(field => field.name !== 'class'),
+    submit: values => change('/crm/templates', templateOf(template.id, { ...values, class: template.class }), reload),
+  })
 
 const chooseExample = reload =>
   openForm({
@@ -186,7 +199,7 @@ function sendTest(template, onSent) {
 
 const withTemplate = ({ id }, use) => get('/crm/templates/' + encodeURIComponent(id)).then(use, notifyError)
 
-const columns = onSent => [
+const columns = (onSent, reload) => [
   column(t('名称', 'Name'), 'text', templateName),
   column(t('类别', 'Class'), 'text', row => word('message_class', row.class)),
   column(
@@ -199,27 +212,35 @@ const columns = onSent => [
   actionsColumn(templateName, row => [
     [t('查看', 'View'), () => withTemplate(row, show)],
     mayPlan() && [t('测试', 'Test'), () => withTemplate(row, template => sendTest(template, onSent))],
+    mayPlan() && [t('修改', 'Change'), () => withTemplate(row, template => changeTemplate(template, reload))],
   ]),
 ]
+
+function missingNotices(items) {
+  const names = listInWords(namesWithoutCode('notices', items))
+  const text = t(`以下通知还没有模板编号，会员收不到：${names}`, `Members do not get these until they have codes: ${names}`)
+  return names && html`<p class="hint">${text}</p>`
+}
 
 /* onSent() is called when a test message is queued. */
 export const Templates = {
   props: ['onSent'],
   setup(props) {
     const state = load('/crm/templates')
-    const table = ({ items }) =>
+    const table = ({ items }) => [
       html`<${DataTable}
         id=${row => row.id}
         rows=${items}
-        columns=${columns(props.onSent)}
+        columns=${columns(props.onSent, state.reload)}
         firstRows=${5}
         empty=${t('暂无模板。每条消息都需要一个模板。', 'No templates yet. Each message needs one.')}
-      />`
+      />`,
+ missingNotices(items)]
 
     return () =>
       section(
         t('模板', 'Templates'),
-        [mayPlan() && [t('添加模板', 'Add a template'), () => chooseExample(state.reload)]],
+        [mayPlan() && [t('填写模板编号', 'Enter template codes'), () => chooseGroup(state.reload)], mayPlan() && [t('添加模板', 'Add a template'), () => chooseExample(state.reload)]],
         html`<${Part} of=${state}>${{ default: table }}<//>`,
       )
   },

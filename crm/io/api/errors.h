@@ -89,8 +89,8 @@
 	  "客户关系服务 trib-crm 暂时不可用，请稍后重试。tribctl doctor 会说明原因。", \
 	  "trib-crm is not available; try again in a moment. tribctl doctor says why.") \
 	X("template_exists", 409, \
-	  "该编号已有另一个模板。模板不能修改，请换一个编号。", \
-	  "Another template has this id. A template cannot be changed; choose a new id.") \
+	  "模板的类别不能修改；已获批的活动正在使用的模板，只能修改服务商的模板编号。请另建一个模板。", \
+	  "A template keeps its class, and its texts while an approved campaign uses it. Add another template.") \
 	X("no_such_template", 404, \
 	  "没有这个模板。tribctl crm templates 可列出全部模板。", \
 	  "There is no such template. tribctl crm templates lists them.") \

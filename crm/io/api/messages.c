@@ -7,6 +7,7 @@
 #include "crm/io/messages/send_records.h"
 #include "crm/io/messages/sender.h"
 #include "crm/io/messages/template.h"
+#include "crm/io/refusals.h"
 #include "crm/io/api/messages.sql.h"
 
 void call_list_channels(struct call *c)
@@ -24,10 +25,17 @@ void call_list_channels(struct call *c)
 			     config_has(c->d->config, "crm", "sign_in_template") ? origin : NULL));
 }
 
+/* The new code may end the refusals, so the messages that wait need not wait for the next try. */
+static void on_template_saved(struct call *c, const PGresult *rows)
+{
+	refusals_clear(NULL, call_text(c, "id"));
+	call_reply_row(c, rows);
+}
+
 void call_add_template(struct call *c)
 {
 	if (call_check_with(c, template_check))
-		call_query_row(c, via_reader, STATEMENT(add_template), call_reply_row);
+		call_query_row(c, via_reader, STATEMENT(add_template), on_template_saved);
 }
 
 void call_list_messages(struct call *c)

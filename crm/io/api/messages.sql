@@ -2,6 +2,7 @@
 SELECT json_build_object('items', coalesce(json_agg(json_build_object(
 	'id', id, 'name', definition->'name', 'class', class,
 	'channels', ARRAY(SELECT c FROM unnest('{sms, mail, wechat}'::text[]) c WHERE definition ? c),
+	'sms_template', definition->'sms'->'template',
 	'created_by', created_by, 'created_at', crm.rfc3339(created_at)
 ) ORDER BY id COLLATE "C"), '[]'))
 FROM crm.template;
@@ -10,12 +11,7 @@ FROM crm.template;
 SELECT definition FROM crm.template WHERE id = @template;
 
 -- name: add_template(request_body, caller)
--- Adding the same template again is no error. The update changes nothing; it makes the statement return the old row.
-INSERT INTO crm.template AS t (id, class, definition, created_by)
-SELECT d->>'id', d->>'class', d, @caller
-FROM CAST(@request_body AS jsonb) d
-ON CONFLICT (id) DO UPDATE SET id = t.id
-RETURNING definition, CASE WHEN definition <> @request_body::jsonb THEN 'template_exists' END AS error;
+SELECT @request_body::jsonb, crm.save_template(@request_body::jsonb, @caller) AS error;
 
 -- name: list_messages(account, campaign, state, cursor, limit, now, policy)
 -- A page of messages, the newest first. A null filter matches all. A message that waits for its hours is not updated
@@ -40,6 +36,8 @@ SELECT json_build_object(
 		'reason', CASE
 			WHEN state = 'queued' AND due_at <= @now AND NOT at_any_hour
 				AND NOT crm.is_in_hours(class, @now, @policy) THEN 'hours'
+			WHEN state = 'queued' AND @policy::jsonb->'held'->coalesce(channel, channels[1]) ? template
+				THEN 'template_held'
 			ELSE reason
 		END,
 		'ended_at', crm.rfc3339(ended_at)

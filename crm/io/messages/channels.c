@@ -12,6 +12,7 @@
 #include "common/io/member/member_record.h"
 #include "common/io/xalloc.h"
 #include "crm/io/messages/smtp.h"
+#include "crm/io/refusals.h"
 
 #define SECOND_US UINT64_C(1000000)
 #define PAUSE_MAX_US (60 * SECOND_US)
@@ -43,6 +44,8 @@ struct attempt {
 	struct channel *channel;
 	void (*done)(int64_t id, const char *outcome, const char *code);
 	int64_t id;
+	char template[72], template_name[256];
+	bool is_try; /* its template was already held when it began */
 };
 
 static const char *const outcomes[] = { "accepted", "refused", "deferred", "blocked", "unknown" };
@@ -241,7 +244,9 @@ static void on_token(void *ctx, const struct http_result *result)
 
 	ch->n_open--;
 	if (token[0] == '\0' || strlen(token) >= PROVIDER_TOKEN_BYTES || valid_s < 1) {
-		pause_channel(ch, body != NULL ? wechat_classify(body).code : "unreachable", false);
+		pause_channel(ch,
+			      body != NULL ? wechat_classify(body).code : http_result_cause(result),
+			      false);
 	} else {
 		strcpy(ch->provider.token, token);
 		/* WeChat gives out a new token only in the last five minutes of the old one. */
@@ -297,7 +302,47 @@ const struct provider *channels_provider(const char *name)
 	return &ch->provider;
 }
 
+const struct provider *channels_official_account(void)
+{
+	static struct channel copy; /* a pause erases the channel's own secret */
+
+	copy = channels[WECHAT];
+	return copy.provider.url != NULL && read_key(&copy) == NULL ? &copy.provider : NULL;
+}
+
 /* ---- attempts ---- */
+
+json_t *channels_held_templates(void)
+{
+	json_t *held = json_object();
+
+	for (const struct channel *ch = channels; ch < channels + N_CHANNELS; ch++) {
+		json_t *templates = json_object();
+
+		if (ch == &channels[SMS])
+			refusals_list_held(SMS_CARRIER, templates);
+		refusals_list_held(ch->name, templates);
+		json_object_set_new(held, ch->name, templates);
+	}
+	return held;
+}
+
+/* Returns the message's outcome. One that was under way when the hold began waits like the others. */
+static enum outcome count_outcome(const struct attempt *a, const struct provider_response *r)
+{
+	const char *channel = a->channel->name;
+	bool was_held = refusals_is_held(channel, a->template);
+
+	if (r->outcome == OUTCOME_ACCEPTED)
+		refusals_clear(channel, a->template);
+	if ((r->outcome != OUTCOME_REFUSED && r->outcome != OUTCOME_DEFERRED) ||
+	    a->template[0] == '\0' || provider_blames_recipient(r->code))
+		return r->outcome;
+	refusals_count(channel, a->template, r->code, NULL);
+	if (a->template_name[0] != '\0')
+		refusals_name(channel, a->template, a->template_name);
+	return was_held && !a->is_try ? OUTCOME_BLOCKED : r->outcome;
+}
 
 static void on_outcome(void *ctx, struct provider_response r)
 {
@@ -311,7 +356,7 @@ static void on_outcome(void *ctx, struct provider_response r)
 		pause_channel(ch, r.code, true);
 	else if (r.outcome != OUTCOME_UNKNOWN)
 		resume_channel(ch);
-	a->done(a->id, outcomes[r.outcome], r.code);
+	a->done(a->id, outcomes[count_outcome(a, &r)], r.code);
 	free(a);
 }
 
@@ -321,9 +366,11 @@ static void on_response(void *ctx, const struct http_result *result)
 	json_t *body = parse(result);
 
 	if (result->outcome == HTTP_NOT_SENT)
-		on_outcome(ctx, (struct provider_response){ OUTCOME_BLOCKED, "unreachable" });
+		on_outcome(ctx, provider_response_of(OUTCOME_BLOCKED, http_result_cause(result),
+						     result->error));
 	else if (result->outcome == HTTP_UNKNOWN)
-		on_outcome(ctx, (struct provider_response){ OUTCOME_UNKNOWN, "no_response" });
+		on_outcome(ctx,
+			   provider_response_of(OUTCOME_UNKNOWN, "no_response", result->error));
 	else
 		on_outcome(ctx, a->channel->classify(body));
 	json_decref(body);
@@ -335,12 +382,21 @@ void channels_send(const char *name, const struct message *m,
 	struct attempt *a = xmalloc(sizeof(*a));
 	struct channel *ch = find(name);
 
-	*a = (struct attempt){ ch, done, id };
+	*a = (struct attempt){ .channel = ch, .done = done, .id = id };
 	if (ch->provider.secret[0] == '\0') { /* it was paused while the claim was committed */
 		free(a);
 		done(id, outcomes[OUTCOME_BLOCKED], ch->reason);
 		return;
 	}
+	if (m->template != NULL)
+		snprintf(a->template, sizeof(a->template), "%s", m->template);
+	if (m->template_name != NULL)
+		snprintf(a->template_name, sizeof(a->template_name), "%s", m->template_name);
+	a->is_try = refusals_is_held(name, a->template);
+	refusals_note_try(name, a->template);
+	if (ch == &channels[SMS])
+		refusals_note_try(SMS_CARRIER, a->template);
+
 	ch->n_open++;
 	if (ch->build != NULL)
 		post(ch->build(&ch->provider, m), on_response, a);

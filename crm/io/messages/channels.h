@@ -12,6 +12,10 @@
 #include "crm/io/crmd.h"
 #include "crm/io/providers/provider.h"
 
+/* Two names for crm/io/refusals.h: the service of delivery reports, and the subject of codes. */
+#define SMS_CARRIER "carrier"
+#define CODE_TEMPLATE "sign_in_code"
+
 /* Check the channels' keys in the configuration. ERR_INVALID, with a line in err (CONFIG_ERROR_BYTES). */
 int MUST_CHECK channels_check(const struct config *c, char *err);
 
@@ -26,6 +30,12 @@ json_t *channels_capacity(void);
 /* The account with a channel's provider, including its key. NULL: the channel is off or paused, so nothing may begin.
  * A channel that is only busy returns its account, because sign-in codes must not wait for a campaign. */
 const struct provider *channels_provider(const char *name);
+
+/* The official account with its AppID and secret, also while its messages are paused. NULL: there is none. */
+const struct provider *channels_official_account(void);
+
+/* Return a new object with each channel's held templates, and whether one message of each may try now. */
+json_t *channels_held_templates(void);
 
 /* Begin an attempt. Borrows m for the call. `done` runs once, possibly before this returns. */
 void channels_send(const char *name, const struct message *m,

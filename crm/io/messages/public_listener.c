@@ -8,6 +8,7 @@
 #include "common/io/config/config.h"
 #include "common/io/http/http_proxies.h"
 #include "common/io/member/member_record.h"
+#include "crm/io/messages/delivery_reports.h"
 #include "crm/io/messages/send_records.h"
 #include "crm/io/providers/provider.h"
 
@@ -86,10 +87,20 @@ static int take_reply(const json_t *reply, const char *number_field, const char 
 	return send_records_note_opt_out(contact_hash(phone), "marketing", "reply");
 }
 
-/* Aliyun posts an array of replies, and Tencent Cloud a single one. Each reads its fields of our answer. */
-static void take_replies(struct http_request *req)
+/* Each provider reads its own fields of the answer. */
+static void on_taken(void *req, bool is_taken)
 {
 	static const char answer[] = "{\"code\":0,\"msg\":\"OK\",\"result\":0,\"errmsg\":\"OK\"}";
+
+	if (is_taken)
+		http_reply(req, 200, answer, strlen(answer));
+	else
+		reply_later(req);
+}
+
+/* Aliyun posts an array of replies, and Tencent Cloud a single one. Both post arrays of delivery reports. */
+static void take_replies(struct crmd *d, struct http_request *req)
+{
 	size_t len;
 	const char *text = http_body(req, &len);
 	json_t *body = json_loadb(text, len, JSON_ALLOW_NUL, NULL);
@@ -102,16 +113,46 @@ static void take_replies(struct http_request *req)
 	else if (r < 0)
 		reply_later(req);
 	else
-		http_reply(req, 200, answer, strlen(answer));
+		delivery_reports_take(d, body, on_taken, req);
 	json_decref(body);
 }
 
-static bool is_reply_secret(const char *text)
+/* Such a request may be large, because it may have a whole campaign's reports. */
+static bool is_from_provider(void *ctx, const struct http_request *req)
 {
-	struct contact_hash secret = contact_key_reply_secret();
+	struct contact_hash secret;
+	struct http_match m;
 
-	return strlen(text) == strlen(secret.hex) &&
-	       sodium_memcmp(text, secret.hex, strlen(secret.hex)) == 0;
+	(void)ctx;
+	if (!contact_key_is_known() || !http_path_match(http_path(req), "/replies/{}", &m))
+		return false;
+	secret = contact_key_reply_secret();
+	return strlen(m.arg[0]) == strlen(secret.hex) &&
+	       sodium_memcmp(m.arg[0], secret.hex, strlen(secret.hex)) == 0;
+}
+
+/* WeChat accepts a domain only after it has fetched such a file from it. */
+static bool is_verification_path(const char *path)
+{
+	int len = 0;
+
+	(void)sscanf(path, "/MP_verify_%*64[A-Za-z0-9].txt%n", &len);
+	return len > 0 && path[len] == '\0';
+}
+
+static void serve_verification(const struct crmd *d, struct http_request *req)
+{
+	char *path = provider_format("%s%s", d->data_dir, http_path(req)), content[256];
+	FILE *f = fopen(path, "re");
+
+	free(path);
+	if (f == NULL) {
+		reply_unknown(req);
+		return;
+	}
+	http_reply_header(req, "Content-Type", "text/plain");
+	http_reply(req, 200, content, fread(content, 1, sizeof(content), f));
+	fclose(f);
 }
 
 static void on_request(void *ctx, struct http_request *req)
@@ -123,9 +164,10 @@ static void on_request(void *ctx, struct http_request *req)
 		reply_later(req);
 	else if (http_path_match(http_path(req), "/unsubscribe/{}", &m))
 		unsubscribe(req, m.arg[0], is_post);
-	else if (is_post && http_path_match(http_path(req), "/replies/{}", &m) &&
-		 is_reply_secret(m.arg[0]))
-		take_replies(req);
+	else if (is_post && is_from_provider(ctx, req))
+		take_replies(ctx, req);
+	else if (is_verification_path(http_path(req)))
+		serve_verification(ctx, req);
 	else if (!serve_others(ctx, req))
 		reply_unknown(req);
 }
@@ -153,7 +195,9 @@ int public_listener_create(struct crmd *d, public_handler *serve, struct http_se
 					       .any_charset_path = "/callbacks/alipay",
 					       .allowed_origins = origins,
 					       .origins_key = "public_url" },
-		&(struct http_handler){ .on_request = on_request, .ctx = d }, ret, err);
+		&(struct http_handler){
+			.on_request = on_request, .may_be_large = is_from_provider, .ctx = d },
+		ret, err);
 	if (r == 0)
 		http_server_share_by_network(*ret,
 					     config_string(d->config, "crm", "trusted_proxies"));

@@ -49,17 +49,18 @@ static struct number number(int64_t value)
 
 const char *sender_policy(const struct crmd *d)
 {
-	static char policy[160];
+	static char *policy;
 	const struct config *c = d->config;
 
-	snprintf(policy, sizeof(policy),
-		 "{\"marketing\":[%d,%d],\"service\":[%d,%d],\"per_day\":%d,\"per_30_days\":%d}",
-		 (int)config_int(c, "crm", "marketing_from_hour"),
-		 (int)config_int(c, "crm", "marketing_until_hour"),
-		 (int)config_int(c, "crm", "service_from_hour"),
-		 (int)config_int(c, "crm", "service_until_hour"),
-		 (int)config_int(c, "crm", "marketing_per_day"),
-		 (int)config_int(c, "crm", "marketing_per_month"));
+	free(policy);
+	policy = provider_dump(
+		json_pack("{s:o, s:[i, i], s:[i, i], s:i, s:i}", "held", channels_held_templates(),
+			  "marketing", (int)config_int(c, "crm", "marketing_from_hour"),
+			  (int)config_int(c, "crm", "marketing_until_hour"), "service",
+			  (int)config_int(c, "crm", "service_from_hour"),
+			  (int)config_int(c, "crm", "service_until_hour"), "per_day",
+			  (int)config_int(c, "crm", "marketing_per_day"), "per_30_days",
+			  (int)config_int(c, "crm", "marketing_per_month")));
 	return policy;
 }
 
@@ -153,6 +154,8 @@ static void send_one(const PGresult *rows, int row, const json_t *contact)
 		      &(struct message){
 			      .reference = pg_text(rows, row, CLAIM_REFERENCE),
 			      .to = recipient_address(contact, channel),
+			      .template = pg_text(rows, row, CLAIM_TEMPLATE_ID),
+			      .template_name = pg_text(rows, row, CLAIM_TEMPLATE_NAME),
 			      .form = form,
 			      .values = values,
 			      .unsubscribe_url = url,

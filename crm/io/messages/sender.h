@@ -17,7 +17,8 @@ void sender_wake(struct crmd *d);
 /* Whether every attempt's outcome is committed. A daemon that stops earlier leaves messages `unknown`. */
 bool sender_is_idle(void);
 
-/* The hours and caps of the configuration, as JSON for the SQL functions. */
+/* The hours and caps of the configuration, and the held templates, as JSON for the SQL functions. It is valid until
+ * the next call. */
 const char *sender_policy(const struct crmd *d);
 
 /* Why messages are held now, as a word or an error code of HQ; NULL if they are not. */

@@ -13,6 +13,7 @@ struct mail {
 	FILE *unsent; /* reads text */
 	struct curl_slist *recipients;
 	struct mail_dialogue dialogue;
+	char reply[256]; /* the line of the dialogue's refusal */
 	void (*done)(void *ctx, struct provider_response r);
 	void *ctx;
 };
@@ -20,7 +21,8 @@ struct mail {
 /* libcurl's result does not say which command was refused, so we follow the dialogue. */
 static int on_traffic(CURL *easy, curl_infotype type, char *data, size_t len, void *ctx)
 {
-	struct mail_dialogue *d = &((struct mail *)ctx)->dialogue;
+	struct mail *mail = ctx;
+	struct mail_dialogue *d = &mail->dialogue;
 
 	(void)easy;
 	if (d->refusal != 0 || len < 4)
@@ -33,19 +35,38 @@ static int on_traffic(CURL *easy, curl_infotype type, char *data, size_t len, vo
 		d->is_complete = true;
 	else if (type == CURLINFO_HEADER_IN && (data[0] == '4' || data[0] == '5'))
 		d->refusal = atoi((char[]){ data[0], data[1], data[2], '\0' });
+	if (d->refusal != 0)
+		snprintf(mail->reply, sizeof(mail->reply), "%.*s", (int)len - 2, data);
 	return 0;
 }
 
 static void on_performed(void *ctx, const struct http_result *result)
 {
 	struct mail *mail = ctx;
+	struct provider_response r = mail_classify(&mail->dialogue);
 
-	(void)result;
-	mail->done(mail->ctx, mail_classify(&mail->dialogue));
+	mail->done(mail->ctx,
+		   provider_response_of(
+			   r.outcome,
+			   strcmp(r.code, "unreachable") == 0 ? http_result_cause(result) : r.code,
+			   mail->dialogue.refusal != 0 ? mail->reply : result->error));
 	curl_slist_free_all(mail->recipients);
 	fclose(mail->unsent);
 	free(mail->text);
 	free(mail);
+}
+
+/* libcurl greets with the URL's path. Without one it uses this machine's short name, which strict servers refuse. */
+static void set_url(CURL *easy, const struct provider *p, const char *public_url)
+{
+	const char *host = public_url != NULL ? strrchr(public_url, '/') + 1 : "";
+	char *url;
+
+	if (host[0] == '[' || host[strspn(host, "0123456789.:")] == '\0') /* it has no name */
+		host = strchr(p->from, '@') + 1;
+	url = provider_format("%s/%.*s", p->url, (int)strcspn(host, ":"), host);
+	curl_easy_setopt(easy, CURLOPT_URL, url);
+	free(url);
 }
 
 void smtp_send(struct crmd *d, const struct provider *p, const struct message *m, long timeout_ms,
@@ -55,12 +76,14 @@ void smtp_send(struct crmd *d, const struct provider *p, const struct message *m
 	struct mail *mail = xmalloc(sizeof(*mail));
 	CURL *easy = xcheck(curl_easy_init());
 
-	*mail = (struct mail){ .text = mail_build(p, m),
+	*mail = (struct mail){ .text = mail_build(p, d->chain_name, m),
 			       .recipients = xcheck(curl_slist_append(NULL, m->to)),
 			       .done = done,
 			       .ctx = ctx };
 	mail->unsent = xcheck(fmemopen(mail->text, strlen(mail->text), "r"));
-	curl_easy_setopt(easy, CURLOPT_URL, p->url);
+	set_url(easy, p, config_string(d->config, "crm", "public_url"));
+	/* A server ends an idle connection with a reply, which libcurl would take for that to the next mail. */
+	curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
 	curl_easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL);
 	if (ca_file != NULL)
 		curl_easy_setopt(easy, CURLOPT_CAINFO, ca_file);

@@ -137,6 +137,7 @@ static bool send_code(const char *channel, const char *to, json_t *form, json_t 
 		channels_send(channel,
 			      &(struct message){ .reference = nonce,
 						 .to = to,
+						 .template = CODE_TEMPLATE,
 						 .form = form,
 						 .values = values,
 						 .nonce = nonce,

@@ -61,7 +61,7 @@ static void add_mail(struct page_request *r, const char *address)
 /* `state` ties WeChat's code to this session. */
 char *profile_wechat_url(const struct page_request *r, const char *page)
 {
-	const struct provider *wechat = channels_provider("wechat");
+	const struct provider *wechat = channels_official_account();
 	char *back, *url;
 
 	if (wechat == NULL)
@@ -86,7 +86,7 @@ static void add_wechat_link(struct page_request *r)
 
 static void add_wechat(struct page_request *r, bool is_linked)
 {
-	const struct provider *wechat = channels_provider("wechat");
+	const struct provider *wechat = channels_official_account();
 
 	if (wechat == NULL && !is_linked)
 		return;
@@ -281,7 +281,7 @@ static bool is_wechat_return(const struct page_request *r, const char *code, con
 
 void profile_read_openid(struct page_request *r, page_answer_handler *next)
 {
-	const struct provider *wechat = channels_provider("wechat");
+	const struct provider *wechat = channels_official_account();
 	const char *code = http_query(r->req, "code");
 	char *escaped, *url;
 

@@ -105,5 +105,6 @@ struct provider_response aliyun_classify(const json_t *body)
 		{ NULL, OUTCOME_UNKNOWN }, /* such as isp.SYSTEM_ERROR and InternalError */
 	};
 
-	return provider_classify(provider_text(body, "Code"), codes);
+	return provider_classify(provider_text(body, "Code"), provider_text(body, "Message"),
+				 codes);
 }

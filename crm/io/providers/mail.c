@@ -55,7 +55,7 @@ static char *content_of(const struct message *m)
 	return content;
 }
 
-char *mail_build(const struct provider *p, const struct message *m)
+char *mail_build(const struct provider *p, const char *sender_name, const struct message *m)
 {
 	char *subject = text_fill(provider_text(m->form, "subject"), m->values),
 	     *content = content_of(m);
@@ -65,8 +65,10 @@ char *mail_build(const struct provider *p, const struct message *m)
 
 	strftime(date, sizeof(date), "%a, %d %b %Y %T +0000",
 		 gmtime_r(&(time_t){ m->now_s }, &(struct tm){ 0 }));
-	fprintf(f, "Date: %s\r\nFrom: <%s>\r\nTo: <%s>\r\nMessage-ID: <%s%s>\r\nSubject:", date,
-		p->from, m->to, m->reference, strchr(p->from, '@'));
+	fprintf(f, "Date: %s\r\nFrom:", date);
+	write_pieces(f, sender_name, WORD_BYTES, " =?UTF-8?B?", "?=");
+	fprintf(f, " <%s>\r\nTo: <%s>\r\nMessage-ID: <%s%s>\r\nSubject:", p->from, m->to,
+		m->reference, strchr(p->from, '@'));
 	write_pieces(f, subject[0] != '\0' ? subject : " ", WORD_BYTES, " =?UTF-8?B?", "?=");
 	if (m->unsubscribe_url != NULL)
 		fprintf(f,
@@ -85,17 +87,17 @@ char *mail_build(const struct provider *p, const struct message *m)
 
 struct provider_response mail_classify(const struct mail_dialogue *d)
 {
-	struct provider_response r = { OUTCOME_BLOCKED, "" };
+	struct provider_response r = { OUTCOME_BLOCKED, "", "" };
 
 	if (d->is_complete)
-		return (struct provider_response){ OUTCOME_ACCEPTED, "" };
+		return (struct provider_response){ OUTCOME_ACCEPTED, "", "" };
 	if (d->refusal == 0 && d->stage == MAIL_CONTENT)
-		return (struct provider_response){ OUTCOME_UNKNOWN, "no_response" };
+		return (struct provider_response){ OUTCOME_UNKNOWN, "no_response", "" };
 	/* It may be this address that makes the server stall or hang up, so it must not pause the channel (CR15). */
 	if (d->stage == MAIL_RECIPIENT && (d->refusal == 0 || d->refusal == 421))
-		return (struct provider_response){ OUTCOME_DEFERRED, "no_response" };
+		return (struct provider_response){ OUTCOME_DEFERRED, "no_response", "" };
 	if (d->refusal == 0)
-		return (struct provider_response){ OUTCOME_BLOCKED, "unreachable" };
+		return (struct provider_response){ OUTCOME_BLOCKED, "unreachable", "" };
 	/* 421 says that the server shuts down, and 530 that it wants us to sign in. */
 	if (d->stage != MAIL_GREETING && d->refusal != 421 && d->refusal != 530)
 		r.outcome = d->refusal < 500 ? OUTCOME_DEFERRED : OUTCOME_REFUSED;

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/utf8.h"
 #include "common/io/xalloc.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789_"
@@ -48,10 +49,24 @@ char *text_fill(const char *text, const json_t *values)
 	return filled;
 }
 
-struct provider_response provider_classify(const char *code, const struct provider_code *table)
+struct provider_response provider_response_of(enum outcome outcome, const char *code,
+					      const char *message)
 {
-	struct provider_response r = { OUTCOME_UNKNOWN, "bad_response" };
-	size_t len = strspn(code, NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ.-");
+	struct provider_response r = { .outcome = outcome };
+	json_t *valid =
+		json_stringn(message, utf8_cut(message, strnlen(message, sizeof(r.message) - 1)));
+
+	snprintf(r.code, sizeof(r.code), "%s", code);
+	memcpy(r.message, message, json_string_length(valid));
+	json_decref(valid);
+	return r;
+}
+
+struct provider_response provider_classify(const char *code, const char *message,
+					   const struct provider_code *table)
+{
+	struct provider_response r = provider_response_of(OUTCOME_UNKNOWN, "bad_response", message);
+	size_t len = strspn(code, NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ.:-");
 
 	if (len == 0)
 		return r;
@@ -60,6 +75,23 @@ struct provider_response provider_classify(const char *code, const struct provid
 	r.outcome = table->outcome;
 	snprintf(r.code, sizeof(r.code), "%.*s", (int)len, code);
 	return r;
+}
+
+bool provider_blames_recipient(const char *code)
+{
+	static const char *const codes[] = {
+		"isv.MOBILE_NUMBER_ILLEGAL",
+		"InvalidParameterValue.IncorrectPhoneNumber",
+		"FailedOperation.PhoneNumberInBlacklist",
+		"43004", /* no follower */
+		"43101", /* not subscribed */
+	};
+
+	for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
+		if (strcmp(code, codes[i]) == 0)
+			return true;
+	}
+	return false;
 }
 
 const char *provider_text(const json_t *object, const char *field)

@@ -28,6 +28,8 @@ struct provider {
 struct message {
 	const char *reference; /* 32 hex digits; the same for each attempt */
 	const char *to; /* a mainland mobile number, a mail address or an openid */
+	const char *template,
+		*template_name; /* under which refusals are counted; each may be NULL */
 	const json_t *form; /* the template's part for this channel */
 	const json_t *values; /* a string for each parameter of the template */
 	const char *unsubscribe_url; /* mail; NULL: the member cannot switch this class off */
@@ -50,10 +52,14 @@ enum outcome {
 
 struct provider_response {
 	enum outcome outcome;
-	char code[64]; /* the provider's code. Its prose is dropped, since that may quote the number. */
+	char code[64]; /* the provider's code; for an SMS that Tencent Cloud has accepted, its serial number */
+	char message[256]; /* its prose. It may quote the recipient, so it is neither stored nor logged. */
 };
 
 void provider_request_finish(struct provider_request *r);
+
+/* Whether a refusal can only be about its recipient. An imported list may have hundreds of these in a row. */
+bool provider_blames_recipient(const char *code);
 
 /* ---- Aliyun: SendSms 2017-05-25 ---- */
 
@@ -93,7 +99,7 @@ struct mail_dialogue {
 };
 
 /* Return the message in the format of RFC 5322. The caller frees it. */
-char *mail_build(const struct provider *p, const struct message *m);
+char *mail_build(const struct provider *p, const char *sender_name, const struct message *m);
 struct provider_response mail_classify(const struct mail_dialogue *d);
 
 /* ---- texts with parameters: "{name}, your bonus ends on {day}" ---- */
@@ -111,8 +117,13 @@ struct provider_code {
 	enum outcome outcome;
 };
 
+/* Make a response. A message that is not UTF-8 is left out. */
+struct provider_response provider_response_of(enum outcome outcome, const char *code,
+					      const char *message);
+
 /* Classify a code by the first row with which it begins. The last row has the default. */
-struct provider_response provider_classify(const char *code, const struct provider_code *table);
+struct provider_response provider_classify(const char *code, const char *message,
+					   const struct provider_code *table);
 
 /* The string of an object's field, borrowed; "" if there is none. */
 const char *provider_text(const json_t *object, const char *field);

@@ -91,9 +91,16 @@ struct provider_response tencent_classify(const json_t *body)
 	};
 	const json_t *response = json_object_get(body, "Response");
 	const json_t *status = json_object_get(response, "Error");
+	struct provider_response r;
 
 	/* A response without an error may still refuse the number. */
 	if (status == NULL)
 		status = json_array_get(json_object_get(response, "SendStatusSet"), 0);
-	return provider_classify(provider_text(status, "Code"), codes);
+	r = provider_classify(provider_text(status, "Code"), provider_text(status, "Message"),
+			      codes);
+	/* A delivery report has this number. It has our reference only if the account has applied for that. */
+	if (r.outcome == OUTCOME_ACCEPTED)
+		strcpy(r.code,
+		       provider_classify(provider_text(status, "SerialNo"), "", codes).code);
+	return r;
 }

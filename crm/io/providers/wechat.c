@@ -62,5 +62,5 @@ struct provider_response wechat_classify(const json_t *body)
 
 	if (json_is_integer(number))
 		snprintf(code, sizeof(code), "%lld", json_integer_value(number));
-	return provider_classify(code, codes);
+	return provider_classify(code, provider_text(body, "errmsg"), codes);
 }

@@ -5,6 +5,8 @@ browser shows at `url`. `faults` makes them misbehave for a recipient:
 
     refuse  a definite refusal            stall  accept, but respond only after release()
     defer   a refusal for the moment      lose   accept, and close the connection without a response
+
+`unknown_templates`, `sender`, `allows_address` and `tls` make them behave as with a mistake in the chain's set-up.
 """
 
 import base64
@@ -32,10 +34,11 @@ from programs import run_program
 KEY_ID, SIGN_NAME, APP_ID, SENDER = "test-key", "百川", "1400000000", "store@example.com"
 CODES = {  # by provider and fault
     "aliyun": {"key": "InvalidAccessKeyId.Inactive", "refuse": "isv.MOBILE_NUMBER_ILLEGAL",
-               "defer": "isv.BUSINESS_LIMIT_CONTROL"},
+               "defer": "isv.BUSINESS_LIMIT_CONTROL", "template": "isv.SMS_TEMPLATE_ILLEGAL"},
     "tencent": {"key": "AuthFailure.SignatureFailure", "refuse": "FailedOperation.PhoneNumberInBlacklist",
-                "defer": "LimitExceeded.PhoneNumberOneHourLimit"},
-    "wechat": {"key": 40001, "refuse": 43004, "defer": 45011},
+                "defer": "LimitExceeded.PhoneNumberOneHourLimit",
+                "template": "FailedOperation.TemplateIncorrectOrUnapproved"},
+    "wechat": {"key": 40001, "refuse": 43004, "defer": 45011, "template": 40037},
 }
 
 
@@ -150,15 +153,17 @@ class _Http(http.server.BaseHTTPRequestHandler):
                 f"TC3-HMAC-SHA256 Credential={KEY_ID}/{'/'.join(scope)}, SignedHeaders=content-type;host, "
                 f"Signature={key.hex()}", "2021-01-11", APP_ID):
             return "key", {"Response": {"Error": {"Code": CODES["tencent"]["key"]}}}
-        (number,) = sent["PhoneNumberSet"]
+        (number,), serial_no = sent["PhoneNumberSet"], f"5000:{secrets.randbits(90)}"
         fault = providers.take("sms", re.fullmatch(r"\+86(\d{11})", number)[1], template=sent["TemplateId"],
                                values=sent["TemplateParamSet"], sign_name=sent["SignName"],
-                               reference=sent["SessionContext"])
-        status = {"Code": CODES["tencent"].get(fault, "Ok"), "PhoneNumber": number}
+                               reference=sent["SessionContext"], serial_no=serial_no)
+        status = {"Code": CODES["tencent"].get(fault, "Ok"), "PhoneNumber": number, "SerialNo": serial_no}
         return fault, {"Response": {"SendStatusSet": [status]}}
 
     def wechat(self, path, query, sent):
         providers = self.server.providers
+        if not providers.allows_address:
+            return "key", {"errcode": 40164, "errmsg": "invalid ip 127.0.0.1, not in whitelist"}
         if path == "/cgi-bin/stable_token":
             if sent != {"grant_type": "client_credential", "appid": KEY_ID, "secret": providers.secret}:
                 return "key", {"errcode": 40125}
@@ -170,13 +175,14 @@ class _Http(http.server.BaseHTTPRequestHandler):
 
 
 class _Smtp(socketserver.BaseRequestHandler):
-    """Offers STARTTLS, and takes a password and mail only after it."""
+    """Offers STARTTLS, and takes a password and mail only after it. Like a strict Postfix, it refuses a short host name
+    or a foreign sender only at RCPT. A connection counts as idle for too long once it has carried a mail."""
 
     def handle(self):
         self.request.sendall(b"220 localhost\r\n")
         with self.request.makefile("rb") as plain:
             plain.readline()
-            self.request.sendall(b"250-localhost\r\n250 STARTTLS\r\n")
+            self.request.sendall(b"250-localhost\r\n250 %s\r\n" % (b"STARTTLS" if self.server.providers.tls else b"HELP"))
             if plain.readline() != b"STARTTLS\r\n":
                 return
         self.request.sendall(b"220 go on\r\n")
@@ -187,9 +193,11 @@ class _Smtp(socketserver.BaseRequestHandler):
 
     def replies(self, lines):
         providers, is_signed_in, to = self.server.providers, False, None
+        host = sender = ""
         for line in lines:
             verb = line[:4].decode().upper()
             if verb == "EHLO":
+                host = line[4:].decode().strip()
                 yield "250-localhost\r\n250 AUTH PLAIN"
             elif verb == "AUTH":
                 yield "334 "
@@ -200,6 +208,16 @@ class _Smtp(socketserver.BaseRequestHandler):
                 return
             elif not is_signed_in:
                 yield "530 sign in first"
+            elif verb == "MAIL" and to:
+                yield "421 4.4.2 idle for too long"
+                return
+            elif verb == "MAIL":
+                sender = re.search("<(.*)>", line.decode())[1]
+                yield "250 ok"
+            elif verb == "RCPT" and not re.search(r"\.[a-z]+$", host):
+                yield "504 5.5.2 Helo command rejected: need fully-qualified hostname"
+            elif verb == "RCPT" and sender != providers.sender:
+                yield "553 5.7.1 Sender address rejected"
             elif verb == "RCPT":
                 to = re.search("<(.*)>", line.decode())[1]
                 yield {"refuse": f"550 no {to}", "defer": "450 later"}.get(providers.faults.get(to), "250 ok")
@@ -208,7 +226,7 @@ class _Smtp(socketserver.BaseRequestHandler):
                 content = b"".join(iter(lambda: next(lines, b".\r\n"), b".\r\n"))
                 mail = email.message_from_bytes(content, policy=email.policy.default)
                 headers = {name: str(value) for name, value in mail.items()}
-                if providers.take("mail", to, headers=headers, text=mail.get_content()) == "lose":
+                if providers.take("mail", to, host=host, headers=headers, text=mail.get_content()) == "lose":
                     return
                 yield "250 queued"
             else:
@@ -222,6 +240,9 @@ class Providers:
         """With the `identity` of earlier providers in this directory, these have their ports, keys and certificate."""
         self.inbox = []  # a dictionary for each accepted message, with `channel` and `to`
         self.faults = {}
+        self.unknown_templates = set()  # codes that were not approved
+        self.sender = SENDER  # the only one that the mail server accepts
+        self.allows_address = True  # whether the official account's IP白名单 has this machine
         self.openids = {}  # by the OAuth codes that were not used yet
         self.identity = identity or [secrets.token_hex(16), secrets.token_hex(16), free_port(), free_port()]
         self.secret, self.token, self.http_port, self.smtp_port = self.identity
@@ -264,6 +285,8 @@ class Providers:
 
     def take(self, channel, to, **message):
         """Accept a message, unless its recipient's fault is a refusal. Returns that fault, or None."""
+        if message.get("template") in self.unknown_templates:
+            return "template"
         fault, released = self.faults.get(to), self._released
         if fault not in ("refuse", "defer"):
             self.inbox.append({"channel": channel, "to": to, **message})
@@ -273,6 +296,15 @@ class Providers:
 
     def received(self, to):
         return [message for message in self.inbox if message["to"] == to]
+
+    def report(self, phone, failure=None):
+        """The delivery report of the number's last SMS, in its provider's format. `failure` is the carrier's code."""
+        sms = self.received(phone)[-1]
+        if "serial_no" in sms:
+            return {"nationcode": "86", "mobile": phone, "report_status": "FAIL" if failure else "SUCCESS",
+                    "errmsg": failure or "DELIVRD", "description": "", "sid": sms["serial_no"]}
+        return {"phone_number": phone, "success": not failure, "err_code": failure or "DELIVERED", "err_msg": "",
+                "sms_size": "1", "biz_id": "900619746936498440^0", "out_id": sms["reference"]}
 
     def page(self):
         """The newest 500 messages as HTML."""

@@ -137,13 +137,27 @@ class Approval(HqCase):
         wait_until(lambda: self.chain.sql(f"SELECT terms->'limit' FROM crm.campaign WHERE id = '{terms['id']}'")
                    == [["2"]])
 
+    def test_an_approved_campaigns_template_can_get_another_code_but_no_other_text(self):
+        offer = {**next(template for template in templates() if template["id"] == "balance-waiting"), "id": "kept"}
+        other_text = {**offer, "sms": {**offer["sms"], "text": "改了。拒收请回复R"}}
+        for template in other_text, offer:
+            self.permitted("author", "POST crm/templates", template)
+        terms = self.running(template="kept", at="00:00")
+        wait_until(lambda: self.progress(terms)["searched_on"])
+
+        self.permitted("author", "POST crm/templates", {**offer, "sms": {**offer["sms"], "template": "SMS_9"}})
+
+        self.assertNotEqual(self.progress(terms)["reason"], "template_changed")
+        with self.assertRaisesRegex(AssertionError, "template_exists"):
+            self.permitted("author", "POST crm/templates", other_text)
+
     def test_a_campaign_stops_if_its_text_is_not_the_approved_one(self):
         offer = next(template for template in templates() if template["id"] == "balance-waiting")
         self.permitted("author", "POST crm/templates", {**offer, "id": "changed"})
         terms = self.running(template="changed", at="00:00")
         wait_until(lambda: self.progress(terms)["searched_on"])
 
-        self.chain.sql("""UPDATE crm.template SET definition = jsonb_set(definition, '{sms,template}', '"SMS_9"')
+        self.chain.sql("""UPDATE crm.template SET definition = jsonb_set(definition, '{sms,text}', '"改了"')
                           WHERE id = 'changed'""")
         self.chain.sql(f"UPDATE crm.campaign SET searched_on = NULL, served_at = DEFAULT WHERE id = '{terms['id']}'")
 

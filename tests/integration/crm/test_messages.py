@@ -8,6 +8,7 @@ import glob
 import json
 import os
 import pathlib
+import re
 import secrets
 import signal
 import subprocess
@@ -194,6 +195,17 @@ class Sending(MessageCase):
 
         self.assertEqual([m["call"] for m in self.providers.received("o-3")], ["template/send", "subscribe/bizsend"])
 
+    def test_each_mail_has_a_new_connection_and_names_the_public_host_and_the_chain(self):
+        member, blocked = self.member(email="twice@example.com"), r'channel="mail",outcome="blocked"\} \d+'
+        before = re.search(blocked, self.metrics())[0]
+
+        states = [self.send([member], NOTE, channels=["mail"]) for _ in range(2)]
+
+        mail = self.providers.received("twice@example.com")[1]
+        self.assertEqual((states, re.search(blocked, self.metrics())[0]), ([[SENT]] * 2, before))
+        self.assertEqual(mail["host"], "m.example.com")
+        self.assertRegex(mail["headers"]["From"], r"\w.* <store@example.com>")
+
     def test_a_mail_without_a_response_is_unknown(self):
         member = self.member(email="lost@example.com")
         self.providers.faults[member["email"]] = "lose"
@@ -332,8 +344,8 @@ class Sending(MessageCase):
                 self.assertEqual((status, answer["error"]["param"]), (400, param), answer)
                 self.assertIn(detail, answer["error"].get("detail", ""))
 
-    def test_a_template_cannot_be_changed(self):
-        status, answer = self.call("POST", "/v1/crm/templates", {**OFFER, "sms": sms("改了。拒收请回复R")})
+    def test_a_template_keeps_its_class(self):
+        status, answer = self.call("POST", "/v1/crm/templates", {**OFFER, "class": "service"})
 
         self.assertEqual((status, answer["error"]["code"]), (409, "template_exists"))
         self.tribctl("crm", "add-template", "-", text=json.dumps(OFFER))  # the same again is no change
@@ -468,6 +480,16 @@ class Crashes(MessageCase):
         self.assertEqual(states, [SENT, ("failed", "FailedOperation.PhoneNumberInBlacklist")])
         self.assertEqual([m["values"] for m in self.providers.received(sent["phone"])], [["20", "李四"]])
 
+    def test_tencents_report_of_an_undelivered_sms_fails_that_message_only(self):
+        member = self.member()
+        self.wait_states(first := self.queue([member], NOTICE), SENT)
+        report = self.providers.report(member["phone"], "MK:0012")
+        self.wait_states(second := self.queue([member], NOTICE), SENT)
+
+        self.reply([report, self.providers.report(member["phone"])])
+
+        self.assertEqual(self.states(first) + self.states(second), [("failed", "MK:0012"), SENT])
+
     def test_a_key_file_that_others_can_read_is_not_used(self):
         member, crm = self.member(), self.chain.crm()
         self.addCleanup(self.providers.write_keys, crm["data"])
@@ -490,7 +512,7 @@ class Crashes(MessageCase):
 
         campaign = self.queue([member], channels=["mail"])
 
-        self.wait_states(campaign, ("queued", "unreachable"))
+        self.wait_states(campaign, ("queued", "certificate_untrusted"))
         self.assertEqual(self.providers.received(member["email"]), [])
         self.providers.tls = trusted
         self.wait_states(campaign, SENT)

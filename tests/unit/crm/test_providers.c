@@ -92,10 +92,10 @@ static void a_name_with_cr_lf_adds_no_mail_header(void **state)
 	json_t *form = json_pack("{s:s, s:s}", "subject",
 				 "{name}，这个主题长得一行放不下，所以要折行", "text", "{name}");
 	json_t *values = json_pack("{s:s}", "name", "x\r\nBcc: a@b.cn\r\n.\r\n");
-	char *mail = mail_build(&p, &(struct message){ .reference = "ab",
-						       .to = "m@example.com",
-						       .form = form,
-						       .values = values });
+	char *mail = mail_build(
+		&p, "百川\r\nBcc: x@example.com",
+		&(struct message){
+			.reference = "ab", .to = "m@example.com", .form = form, .values = values });
 
 	(void)state;
 	assert_null(strstr(mail, "Bcc"));

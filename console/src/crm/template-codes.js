@@ -1,0 +1,96 @@
+// The shipped templates need only the SMS provider's codes. This dialog shows each text as the provider wants it for
+// its review, and adds the templates whose codes the user enters.
+import { t, word, wordOptions } from '../language.js'
+import { get, post } from '../api.js'
+import { mistake, openForm } from '../parts/form.js'
+import { notify } from '../parts/notify.js'
+import { openCrmForm, readExample } from './parts.js'
+
+const PLACEHOLDER = 'SMS_000000'
+
+/* A template belongs to the first group whose pattern its id matches. */
+const GROUPS = [
+  ['notices', () => t('账户安全与退款通知', 'Notices about cards and refunds'), /^notice-/],
+  ['renewals', () => t('自动续费', 'Renewals'), /^renewal-/],
+  ['service', () => t('消费、预约与反馈', 'Receipts, appointments and feedback'), /-receipt$|^(appointment|ticket|rate)-/],
+  ['campaigns', () => t('营销活动', 'Campaigns'), /./],
+]
+
+const idsOf = group =>
+  wordOptions('example_template')
+    .map(([id]) => id)
+    .filter(id => GROUPS.find(([, , pattern]) => pattern.test(id))[0] === group)
+
+export const realCode = code => (code === PLACEHOLDER ? '' : (code ?? ''))
+
+/* The names of a group's templates that the list of templates lacks, or has without a code. */
+export const namesWithoutCode = (group, items) =>
+  idsOf(group)
+    .filter(id => !items.some(item => item.id === id && item.sms_template !== PLACEHOLDER))
+    .map(id => word('example_template', id))
+
+function textForProvider(text, provider) {
+  let n = 0
+  return text.replace(/{\w+}/g, name => (provider === 'tencent' ? `{${++n}}` : '$' + name))
+}
+
+async function readTemplates(group) {
+  const { items } = await get('/crm/templates')
+  const read = id => (items.some(item => item.id === id) ? get('/crm/templates/' + id) : readExample('templates/' + id))
+  return (await Promise.all(idsOf(group).map(read))).filter(template => template.sms)
+}
+
+function checkCode({ id }, code) {
+  const name = word('example_template', id)
+  if (!/^(SMS_)?\d{1,30}$/.test(realCode(code)))
+    throw mistake(
+      `“${name}”的模板编号不正确。阿里云的形如 SMS_123456789，腾讯云的是一串数字。`,
+      `The code of “${name}” is not valid. Aliyun’s look like SMS_123456789, and Tencent Cloud’s are numbers.`,
+    )
+}
+
+export async function enterCodes(group, reload) {
+  const templates = await readTemplates(group)
+  openCrmForm({
+    title: () => t('填写模板编号', 'Enter template codes'),
+    effect: () =>
+      t(
+        '请在短信服务商控制台的“模板管理”中提交下列内容，审核通过后把编号填在这里。暂时没有的可以留空，填错了可以再改。',
+        'Submit each text under 模板管理 at your SMS provider, and enter its code once it is approved. ' +
+          'You can leave a code out, and correct it later.',
+      ),
+    fields: [
+      {
+        name: 'provider',
+        label: () => t('按哪家服务商的格式显示', 'Show the texts for'),
+        options: [
+          ['aliyun', () => t('阿里云', 'Aliyun')],
+          ['tencent', () => t('腾讯云', 'Tencent Cloud')],
+        ],
+      },
+      ...templates.map(({ id, sms }) => ({
+        name: id,
+        label: () => word('example_template', id),
+        value: realCode(sms.template),
+        hint: values => textForProvider(sms.text, values.provider),
+      })),
+    ],
+    async submit(codes) {
+      const changed = templates.filter(({ id, sms }) => codes[id] && codes[id] !== realCode(sms.template))
+      changed.forEach(template => checkCode(template, codes[template.id]))
+      for (const template of changed)
+        await post('/crm/templates', { ...template, sms: { ...template.sms, template: codes[template.id] } })
+      await reload()
+      notify(t('已保存。', 'Saved.'))
+    },
+  })
+}
+
+export const chooseGroup = reload =>
+  openForm({
+    title: () => t('填写模板编号', 'Enter template codes'),
+    effect: () => t('系统自带各种消息的内容，只需填写短信服务商的模板编号。', 'The texts are ready. They need only their codes.'),
+    isStep: true,
+    fields: [{ name: 'group', label: () => t('用途', 'Used for'), options: GROUPS }],
+    submit: ({ group }) => enterCodes(group, reload),
+  })

@@ -1,0 +1,121 @@
+"""Usual mistakes in the set-up of providers are reported, and cost few messages. The test providers behave as the real
+ones do with such a mistake."""
+
+import pathlib
+import urllib.request
+
+import pytest
+
+from harness import wait_until
+from member_page import Visitor
+from message_case import NOTE, NOTICE
+from message_providers import SENDER
+from payment_case import PaymentCase
+
+SENT = ("sent", None)
+
+
+@pytest.mark.slow(seconds=15)
+class ProviderFaults(PaymentCase):
+    def break_providers(self, name, value):
+        self.addCleanup(setattr, self.providers, name, getattr(self.providers, name))
+        setattr(self.providers, name, value)
+
+    def add_template(self, model, its_id, code):
+        template = {**model, "id": its_id, "name": f"The {its_id}", "sms": {**model["sms"], "template": code}}
+        self.assertEqual(self.call("POST", "/v1/crm/templates", template)[0], 200)
+        return template
+
+    def refusals(self, subject):
+        """What the doctor says about a template."""
+        findings = self.call("GET", "/v1/doctor?with=texts")[1]["findings"]
+        return "".join(f["texts"]["found"]["en"] for f in findings
+                       if f["code"] == "crm_refusals" and f["where"] == subject)
+
+    def test_a_template_with_a_wrong_code_is_held_until_it_is_corrected(self):
+        self.break_providers("unknown_templates", {"SMS_404"})
+        members = self.members([{}] * 45)
+        campaign = self.queue(members, self.add_template(NOTE, "typo", "SMS_404"))
+        wait_until(lambda: ("queued", "template_held") in self.states(campaign))
+        self.assertRegex(self.refusals("typo"), "SMS, The typo: .* isv.SMS_TEMPLATE_ILLEGAL")
+        self.assertEqual(self.send([self.member()], NOTE), [SENT])
+
+        self.add_template(NOTE, "typo", "SMS_200")
+
+        self.wait_ended(campaign)
+        n_sent = self.states(campaign).count(SENT)
+        self.assertGreaterEqual(n_sent, 15)  # 20 show the fault, and a few more have tried
+        self.assertEqual((sum(map(self.count, members)), self.refusals("typo")), (n_sent, ""))
+
+    def test_a_held_notice_takes_its_next_channel(self):
+        self.break_providers("unknown_templates", {"SMS_404"})
+        template = self.add_template(NOTICE, "urgent", "SMS_404")
+        self.send(self.members([{}] * 20), template)
+        members = [self.member(wechat=f"o-held-{n}") for n in range(3)]
+
+        self.assertEqual(self.send(members, template, channels=["sms", "wechat"]), [SENT] * 3)
+        self.assertEqual([len(self.providers.received(member["wechat"])) for member in members], [1] * 3)
+
+    def test_mails_wait_while_the_sender_is_refused_and_go_on_by_themselves(self):
+        self.break_providers("sender", "other@example.com")
+        member, template = self.member(email="held@example.com"), self.add_template(NOTE, "mailing", "SMS_2")
+        campaigns = [self.queue([member], template, channels=["mail"]) for _ in range(36)]
+        self.wait_states(campaigns[28], ("queued", "template_held"))
+        self.assertIn("553", self.refusals("mailing"))
+
+        self.providers.sender = SENDER
+
+        wait_until(lambda: len(self.providers.received("held@example.com")) >= 4)
+        self.assertEqual(self.refusals("mailing"), "")
+
+    def test_refused_sign_in_codes_are_reported(self):
+        self.sign_in(self.card())
+        self.break_providers("unknown_templates", {self.providers.inbox[-1]["template"]})
+
+        for member in self.members([{}] * 5):
+            Visitor(self.public).post("/sign-in", phone=member["phone"])
+
+        wait_until(lambda: "isv.SMS_TEMPLATE_ILLEGAL" in self.refusals("sign_in_code"))
+
+    def test_an_undelivered_sms_takes_the_next_channel_once(self):
+        reached, follower, *others = members = [self.member(), self.member(wechat="o-next"), *self.members([{}] * 4)]
+        campaign = self.queue(members, self.add_template(NOTICE, "lost", "SMS_3"), channels=["sms", "wechat"])
+        self.wait_ended(campaign)
+        reports = [self.providers.report(reached["phone"])] * 400  # more than a usual request may have
+        reports += [self.providers.report(member["phone"], "PORT_NOT_REGISTERED") for member in (follower, *others)]
+
+        for body in reports, reports[-5:]:
+            self.reply(body)
+            self.wait_ended(campaign)
+
+        self.assertEqual(self.states(campaign), [SENT] * 2 + [("failed", "PORT_NOT_REGISTERED")] * 4)
+        self.assertEqual(len(self.providers.received("o-next")), 1)
+        self.assertIn("5 times in a row with PORT_NOT_REGISTERED", self.refusals("lost"))
+
+    def test_a_member_pays_inside_wechat_while_its_messages_are_paused(self):
+        visitor = self.sign_in(self.card())
+        visitor.headers["User-Agent"] = "Mozilla/5.0 (iPhone) Mobile MicroMessenger/8.0"
+        self.break_providers("allows_address", False)
+        self.queue([self.member(wechat="o-paused")], NOTE, channels=["wechat"])
+        wait_until(lambda: self.channel("wechat") == ("paused", "40164"))
+
+        to_wechat = visitor.get("/top-up").headers["Location"]
+        back = Visitor(self.providers.url).get(to_wechat.removeprefix(self.providers.url).split("#")[0])
+        visitor.get(back.headers["Location"].removeprefix(self.public))
+
+        self.assertIn("data-arguments", visitor.post("/pay", amount="10", gateway="wechat").html)
+
+    def test_a_mail_server_without_starttls_is_named_as_the_cause(self):
+        self.break_providers("tls", None)
+
+        self.queue([self.member(email="plain@example.com")], NOTE, channels=["mail"])
+
+        wait_until(lambda: self.channel("mail") == ("paused", "tls_not_offered"))
+
+    def test_wechat_can_fetch_its_verification_file_and_no_other(self):
+        pathlib.Path(self.chain.crm()["data"], "MP_verify_aB3.txt").write_text("aB3", "ascii")
+
+        with urllib.request.urlopen(f"{self.public}/MP_verify_aB3.txt") as answer:
+            self.assertEqual(answer.read(), b"aB3")
+        for path in "/MP_verify_other.txt", "/MP_verify_aB3.txt/../sms.key", "/sms.key":
+            self.assertIn(Visitor(self.public).get(path).status, (400, 404))
