@@ -100,7 +100,7 @@ CREATE TABLE crm.payment_file (
 );
 INSERT INTO crm.payment_file DEFAULT VALUES;
 
--- The bills that HQ lacks and trib-crm tries to fetch. See schema/crm/89_bills.sql.
+-- The bills that HQ lacks and trib-crm tries to fetch. See schema/crm/92_bills.sql.
 CREATE TABLE crm.bill_fetch (
 	gateway text NOT NULL,
 	merchant text NOT NULL,
