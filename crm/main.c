@@ -8,9 +8,7 @@
 #include "common/io/config/daemon_paths.h"
 #include "common/io/config/data_dir.h"
 #include "common/io/pg/connect.h"
-#include "crm/io/messages/channels.h"
-#include "crm/io/page/page.h"
-#include "crm/io/payments/gateway_client.h"
+#include "crm/io/settings/settings.h"
 #include "crm/run.h"
 
 static const struct config_key keys[] = {
@@ -177,11 +175,7 @@ static int read_config(const char *path, struct config **ret)
 	if (r == 0)
 		r = check_failover(c, err);
 	if (r == 0)
-		r = channels_check(c, err);
-	if (r == 0)
-		r = page_check(c, err);
-	if (r == 0)
-		r = gateway_client_check(c, err);
+		r = settings_check_config(c, err);
 	if (r == 0) {
 		*ret = c;
 		return 0;

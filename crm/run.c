@@ -37,7 +37,8 @@
 #include "crm/io/payments/renewal_worker.h"
 #include "crm/io/payments/store_payments.h"
 #include "crm/io/failover/record_exchange.h"
-#include "crm/io/saved_settings.h"
+#include "crm/io/settings/sealed_settings.h"
+#include "crm/io/settings/settings.h"
 #include "crm/io/statistics/follower.h"
 
 #define PATH_BYTES 4200
@@ -55,6 +56,7 @@ static struct http_server *public_listener;
 /* Start the workers. */
 static void on_ready(struct crmd *d)
 {
+	sealed_settings_start(d);
 	sender_wake(d);
 	bill_fetcher_wake(d);
 	campaigner_start(d);
@@ -250,9 +252,8 @@ int crmd_run(const struct config *c)
 
 	service_raise_file_limit();
 	if (begin(c) < 0 || lock_data_dir() < 0 || read_credentials() < 0 ||
-	    data_keys_load(crm.data_dir) < 0 || saved_settings_load(crm.data_dir) < 0 ||
-	    start_messages() < 0 || revoked_load(&crm) < 0 || payment_records_open(&crm) < 0 ||
-	    start_http(c) < 0 ||
+	    data_keys_load(crm.data_dir) < 0 || settings_load(&crm) < 0 || start_messages() < 0 ||
+	    revoked_load(&crm) < 0 || payment_records_open(&crm) < 0 || start_http(c) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm", SESSION, &crm.db) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm batch", BATCH_SESSION, &crm.batch) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm reads", SESSION, &crm.reader) < 0 ||

@@ -25,6 +25,7 @@
 #include "hq/api/finance/liability_report.h"
 #include "hq/api/repository.h"
 #include "hq/api/routes.h"
+#include "hq/api/crm_client.h"
 #include "hq/io/archive/archive.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/backup.h"
@@ -45,6 +46,7 @@
 #include "hq/io/approvals/approval_copy.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/approvals/proposals.h"
+#include "hq/io/approvals/provider_settings.h"
 #include "hq/io/relays/fleet.h"
 #include "hq/io/relays/relays.h"
 #include "hq/io/reports/report_sums.h"
@@ -166,6 +168,7 @@ static int start_http(const struct config *c, const struct hqd_http *at)
 	repository_start(&hq);
 	hq.http_listen = at->plain.host;
 	http_format_url(hq.crm_url, sizeof(hq.crm_url), "http", at->crm.host, at->crm.port);
+	provider_settings_start(crm_send_settings);
 	if (config_has(c, "hq", "metrics_listen")) {
 		config_endpoint(c, "hq", "metrics_listen", &metrics);
 		monitor_listen(&hq.monitor, hq.loop, &metrics);

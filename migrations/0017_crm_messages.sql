@@ -15,6 +15,12 @@ CREATE TABLE crm.data_key (
 	fingerprint text NOT NULL
 );
 
+-- A copy of each file in trib-crm's folder `settings`, which only trib-crm can open (PV1).
+CREATE TABLE crm.settings_copy (
+	name text PRIMARY KEY,
+	sealed text NOT NULL
+);
+
 -- Readers of the event feed, and webhook endpoints. docs/internals/crm/events.md has the design.
 CREATE TABLE crm.reader (
 	name text PRIMARY KEY,

@@ -1,7 +1,7 @@
 /* Holds the settings that users have saved in the console. Each form, and each further merchant, is one file of the
  * folder `settings`, so that an address and its secret change together:
  *
- *   {"version": 3, "saved_by": "li", "values": {"mail_url": "smtps://…", "mail_password": "…"}}
+ *   {"version": 3, "replaces": 2, "values": {"mail_url": "smtps://…", "mail_secret": "…"}}
  *
  * A record never changes, and stays in memory until the process ends, because calls under way borrow its texts. */
 #ifndef TRIB_CRM_SAVED_SETTINGS_H

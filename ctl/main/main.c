@@ -17,12 +17,12 @@ extern const struct command account_commands[], alert_commands[], appointment_co
 	doctor_commands[], exception_commands[], expense_commands[], fleet_commands[],
 	import_commands[], journal_commands[], lane_commands[], liability_commands[],
 	log_commands[], member_commands[], package_commands[], period_commands[],
-	proposal_commands[], quota_commands[], reader_commands[], reception_commands[],
-	refund_commands[], region_commands[], renewal_commands[], report_commands[],
-	rules_commands[], segment_commands[], settlement_commands[], shift_commands[],
-	staff_commands[], stock_commands[], store_commands[], support_bundle_commands[],
-	ticket_commands[], tier_commands[], transaction_commands[], user_commands[], vat_commands[],
-	version_commands[], voucher_commands[], webhook_commands[];
+	proposal_commands[], provider_commands[], quota_commands[], reader_commands[],
+	reception_commands[], refund_commands[], region_commands[], renewal_commands[],
+	report_commands[], rules_commands[], segment_commands[], settlement_commands[],
+	shift_commands[], staff_commands[], stock_commands[], store_commands[],
+	support_bundle_commands[], ticket_commands[], tier_commands[], transaction_commands[],
+	user_commands[], vat_commands[], version_commands[], voucher_commands[], webhook_commands[];
 
 /* In the order of the help. */
 static const struct noun nouns[] = {
@@ -101,6 +101,8 @@ static const struct noun nouns[] = {
 	{ "db", db_commands, GROUP_OPERATION, "HQ's database", "总部数据库" },
 	{ "archive", archive_commands, GROUP_OPERATION, "The archive for old months",
 	  "存放早期月份的归档库" },
+	{ "provider", provider_commands, GROUP_OPERATION,
+	  "SMS, mail, WeChat and the payment gateways", "短信、邮件、公众号和支付接入" },
 	{ "alert", alert_commands, GROUP_OPERATION, "Who gets a message when something fails",
 	  "故障告警的接收方" },
 	{ "doctor", doctor_commands, GROUP_OPERATION,

@@ -211,6 +211,10 @@ void answer_tidy_proposal(const struct ctl *ctl, json_t *p)
 	    json_object_get(json_object_get(p, "outcome"), "why") != NULL)
 		(void)json_object_set_new(p, "state",
 					  json_string("failed")); /* nobody may pay it */
+	answer_retitle_all(ctl, json_object_get(p, "changes"), "from", "setting_before");
+	answer_retitle_all(ctl, json_object_get(p, "changes"), "to", "setting_value");
+	answer_retitle_all(ctl, json_object_get(p, "changes"), "secret", "setting_secret");
+	answer_retitle(ctl, p, "changes", "setting_changes");
 	answer_retitle(ctl, p, "id", "proposal");
 	answer_retitle(ctl, p, "state", "decision");
 	answer_retitle(ctl, p, "from", "address");

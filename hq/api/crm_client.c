@@ -8,6 +8,7 @@
 #include "common/io/http/crm_headers.h"
 #include "common/io/log.h"
 #include "hq/api/gate.h"
+#include "hq/io/approvals/provider_settings.h"
 
 #define OWN_TIMEOUT_MS 5000 /* of HQ's own calls without a body, which only look something up */
 #define FORWARD_TIMEOUT_MS 70000 /* longer than trib-crm's statements may take */
@@ -70,6 +71,29 @@ void crm_call(struct hqd *h, const char *method, const char *path, const char *b
 								   OWN_TIMEOUT_MS },
 		  (const char *const[3]){ CRM_USER_HEADER ": (hq)", CRM_REGIONS_HEADER ": all" },
 		  done, ctx);
+}
+
+static void on_settings_sent(void *ctx, const struct http_result *r)
+{
+	(void)ctx;
+	provider_settings_on_saved(r->outcome == HTTP_ANSWERED ? r->status : 0);
+}
+
+/* Other proposals wait for this call, so it has the short time limit. */
+void crm_send_settings(struct hqd *h, const char *body)
+{
+	if (!crm_is_enrolled() || h->is_stopping) {
+		provider_settings_on_saved(0);
+		return;
+	}
+	send_call(h,
+		  (struct http_call){ .method = "POST",
+				      .url = "/v1/crm/approved-settings",
+				      .body = body,
+				      .body_len = strlen(body),
+				      .timeout_ms = OWN_TIMEOUT_MS },
+		  (const char *const[3]){ CRM_USER_HEADER ": (hq)", CRM_REGIONS_HEADER ": all" },
+		  on_settings_sent, NULL);
 }
 
 /* ---- forwarding ---- */

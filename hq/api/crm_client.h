@@ -17,4 +17,7 @@ void crm_key(const struct hqd *h, const struct user *u, char ret[CRM_KEY_TEXT_BY
 void crm_call(struct hqd *h, const char *method, const char *path, const char *body,
 	      http_done *done, void *ctx);
 
+/* The `settings_sender` of provider_settings.h. */
+void crm_send_settings(struct hqd *h, const char *body);
+
 #endif

@@ -230,8 +230,8 @@ static void print_console(const json_t *r)
 			 "请在管理后台选择“我有邀请码”。邀请码 72 小时内有效，只能使用一次。\n"),
 		       services_text(r, "invitation"));
 	if (has(r, "page"))
-		printf(T("\nMember's page   %s  (it opens once crm.conf has an SMS provider and sign_in_template)\n",
-			 "\n会员中心  %s（在 crm.conf 中配置短信服务商和 sign_in_template 后开放）\n"),
+		printf(T("\nMember's page   %s  (it opens once you have set SMS up in the console)\n",
+			 "\n会员中心  %s（在控制台中设置短信后开放）\n"),
 		       services_text(r, "page"));
 }
 

@@ -129,10 +129,8 @@ const struct finding_text finding_texts_crm[] = {
 	  "trib-crm 无法使用支付网关：{detail}",
 	  "A key's file is missing, can be read by others, or has another content.",
 	  "密钥文件不存在、权限过宽或内容不对。",
-	  "Install it with mode 0600, as " DOCS
-	  "guides/page/online-payments.md shows. That needs no restart.",
-	  "请按 " DOCS
-	  "guides/page/online-payments.zh-CN.md 安装密钥文件（权限 0600），不必重启。" },
+	  "Enter the key in the console, under Settings › Providers. That needs no restart.",
+	  "请在管理后台的“设置 › 短信与支付”中填写密钥，不必重启。" },
 	{ "crm_payments_overdue",
 	  "online payments are neither credited nor refunded after 10 minutes: {count}, for {yuan} yuan",
 	  "有 {count} 笔在线支付（共 {yuan} 元）超过 10 分钟仍未入账或退款",
@@ -192,9 +190,9 @@ const struct finding_text finding_texts_crm[] = {
 	  "消息渠道 {channel} 已暂停：{reason}",
 	  "Its provider cannot be reached or refuses the whole account, or the key's file is unusable.",
 	  "连不上服务商、服务商拒绝了整个账号，或密钥文件不可用。",
-	  "Look the code up at the provider, and check the balance and {dir}/{channel}.key (two lines, mode 0600). "
+	  "Look the code up at the provider, check the balance, and run the test under Settings › Providers. "
 	  "The channel resumes when a message gets through.",
-	  "请向服务商查询该错误码，并检查账户余额和 {dir}/{channel}.key（两行，权限 0600）。有一条消息发送成功后，渠道自动恢复。" },
+	  "请向服务商查询该错误码，检查账户余额，并在“设置 › 短信与支付”中测试。有一条消息发送成功后，渠道自动恢复。" },
 	{ "crm_refusals",
 	  "{provider}, {subject}: refused {count} times in a row with {reason} {detail}",
 	  "{provider}“{subject}”连续 {count} 次被拒绝：{reason} {detail}",

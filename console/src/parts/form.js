@@ -42,7 +42,7 @@ function initialValue(field) {
  * details() gives markup to show below the effect. With `isReasonOptional`, the user may leave the reason empty.
  * submit(values) gets the fields and `reason`; what it throws as an error of the API is shown. A form that `isStep`
  * changes nothing and asks for no reason; its submit() opens the next form. One that `hasNoReason` is for a call that
- * takes none. */
+ * takes none. With test(values) it has a button that tries the values; that returns a function for its result. */
 export function openForm(form) {
   const { title, effect, details, isReasonOptional, isStep, hasNoReason, fields = [], reason = '', submit } = form
   const values = Object.fromEntries(fields.map(field => [field.name, initialValue(field)]))
@@ -55,6 +55,8 @@ export function openForm(form) {
     isStep,
     hasNoReason,
     submit,
+    test: form.test,
+    tested: null,
     values: { ...values, reason },
     error: null,
     isBusy: false,
@@ -86,14 +88,18 @@ function cleanValue({ options, isMultiple, isVerbatim, hasLines }, value) {
   return (isVerbatim ? value : plain(value)).replace(/\s+/g, ' ').trim()
 }
 
-async function send(form) {
+async function send(form, isTest) {
   if (form.isBusy) return
   const fields = shownFields(form)
   const values = Object.fromEntries(fields.map(field => [field.name, cleanValue(field, form.values[field.name])]))
   const empty = fields.find(field => field.isRequired && values[field.name].length === 0)
-  Object.assign(form, { isBusy: true, error: null })
+  Object.assign(form, { isBusy: true, error: null, tested: null })
   try {
     if (empty) throw mistake(`请填写“${empty.label()}”。`, `Please fill in “${empty.label()}”.`)
+    if (isTest) {
+      form.tested = await form.test(values)
+      return
+    }
     if (values.reason === '' && !form.isReasonOptional) throw mistake('请填写原因。', 'Please give a reason.')
     if (NUMBER.test(plain(values.reason ?? '')))
       throw mistake('请从原因中删去手机号或卡号。', 'Remove the phone or card number from the reason.')
@@ -149,6 +155,7 @@ const Field = ({
           type=${type ?? 'text'}
           maxlength=${maxLength ?? REASON_MAX}
           autocomplete=${type === 'password' ? 'new-password' : 'off'}
+          spellcheck=${form.test ? false : undefined}
           list=${suggestions && 'suggestions-' + name}
           modelValue=${form.values[name]}
           onInput=${value => {
@@ -227,8 +234,13 @@ const Fields = ({ form, close }) => html`<form
     </p>`
   }
   ${form.error && html`<p class="note danger" role="alert">${errorInWords(form.error, form.fields)}</p>`}
+  ${form.tested?.()}
   <div class="buttons">
     <${ElButton} onClick=${close}>${t('取消', 'Cancel')}<//>
+    ${
+      form.test &&
+      html`<${ElButton} aria-disabled=${form.isBusy} onClick=${() => send(form, true)}>${t('测试', 'Test')}<//>`
+    }
     <${ElButton} type="primary" native-type="submit" aria-disabled=${form.isBusy}>
       ${form.isStep ? t('下一步', 'Next') : t('提交', 'Submit')}
     <//>

@@ -33,6 +33,7 @@ const GUIDES = {
   import: '/import',
   quotas: '/quotas',
   'install/upgrades': '/upgrades',
+  'payments/providers': '/providers',
   alerts: '/alerts',
 }
 

@@ -3,6 +3,7 @@
 import { html } from '../libraries.js'
 import { said, t } from '../language.js'
 import { campaignFacts } from '../crm/campaign-words.js'
+import { settingsFacts } from '../crm/provider-words.js'
 import { count, moment, money, timeOfDay } from '../format.js'
 import { cardName, isNoCard } from '../members/marks.js'
 import { title } from '../screens/exception-words.js'
@@ -144,6 +145,7 @@ export function ProposalFacts({ of: p }) {
     profileFacts,
     campaignFacts,
     listFacts,
+    settingsFacts,
   ]
     .flatMap(factsOf => factsOf(p))
     .filter(([, value]) => value)

@@ -2,6 +2,7 @@
 import { ElButton, html } from '../libraries.js'
 import { t, word } from '../language.js'
 import { get, post } from '../api.js'
+import { describeSettings } from '../crm/provider-words.js'
 import { count, moment, money, signed } from '../format.js'
 import { isAdmin, may, mayApprove, user } from '../session.js'
 import { notify } from './notify.js'
@@ -251,6 +252,7 @@ const KINDS = {
       : t(`允许订阅方 ${name} 读取全连锁的事件`, `Let the reader ${name} read the whole chain’s events`),
     '/integrations',
   ],
+  settings: (p, name) => [describeSettings(p, name), '/providers'],
   recipient: p => [recipientChange(p), '/alerts'],
   campaign: ({ campaign: { id, name = id } }) => [t(`运行营销活动“${name}”`, `Run campaign “${name}”`)],
   way_back: (p, id) => [

@@ -111,7 +111,8 @@ export const FirstSteps = {
         ${!done.articles && !done.offers && html`<${Examples} />`}
         ${
           user.value.has_crm &&
-          html`<p><a href="#/member-page">${t('打印会员中心的二维码', 'Print the QR code of the member’s page')}</a></p>`
+          html`<p><a href="#/providers">${t('接入微信支付、支付宝和短信', 'Set up WeChat Pay, Alipay and SMS')}</a></p>
+            <p><a href="#/member-page">${t('打印会员中心的二维码', 'Print the QR code of the member’s page')}</a></p>`
         }
       </section>`
     }

@@ -9,6 +9,7 @@ import { Integrations } from '../crm/integrations.js'
 import { MemberPage } from '../crm/member-page.js'
 import { Messages } from '../crm/messages.js'
 import { needingCrm } from '../crm/parts.js'
+import { Providers, providersTitle } from '../crm/providers.js'
 import { Renewals } from '../crm/renewals.js'
 import { Stages } from '../crm/stages.js'
 import { Tickets } from '../crm/tickets.js'
@@ -222,6 +223,7 @@ const MENU = [
         title: () => t('升级', 'Upgrades'),
         screen: Upgrades,
       },
+      crmPage('/providers', ['books'], providersTitle, Providers),
       { path: '/log', isShown: mayReadLog, title: () => t('操作日志', 'Audit log'), screen: AuditLog },
       { path: '/alerts', isShown: mayExamine, title: () => t('告警', 'Alerts'), screen: Alerts },
       { path: '/doctor', isShown: mayExamine, title: () => t('诊断', 'Diagnostics'), screen: Doctor },

@@ -77,8 +77,8 @@
 	  "该名称已被使用，请换一个名称，或先删除原有的。", \
 	  "This name is in use. Choose another one, or remove the old one first.") \
 	X("page_not_served", 409, \
-	  "trib-crm 尚未启用会员页面，前台页面也无法使用。请先设置 sign_in_template。", \
-	  "trib-crm does not serve the member's page, and so no reception page. Set sign_in_template first.") \
+	  "trib-crm 尚未启用会员页面，前台页面也无法使用。请先在短信设置中填写验证码模板。", \
+	  "trib-crm does not serve the member's page, and so no reception page. Set SMS up first.") \
 	X("too_many_webhooks", 409, \
 	  "最多只能有 20 个 Webhook 地址，请先删除一个。", \
 	  "A chain may have 20 webhook endpoints. Remove one first.") \
@@ -119,6 +119,15 @@
 	X("campaign_lacks_parameter", 400, \
 	  "该活动无法提供模板的这个参数，参数说明见 " DOCS "guides/campaigns.zh-CN.md。", \
 	  "The campaign cannot supply this parameter of the template. See " DOCS "guides/campaigns.md.") \
+	X("settings_changed", 409, \
+	  "申请提交后设置已有变动，请重新申请。", \
+	  "The settings have changed since this proposal. Propose it again.") \
+	X("merchant_busy", 409, \
+	  "该商户还有未完成的支付、退款或自动续费协议，暂不能删除。", \
+	  "This merchant cannot be removed yet: it has payments or refunds under way, or agreements.") \
+	X("too_many_settings_tests", 409, \
+	  "每个用户每小时最多测试 30 次。", \
+	  "A user may test settings 30 times an hour.") \
 	X("too_many_tests", 409, \
 	  "每个用户 24 小时内最多发送 20 条测试消息。", \
 	  "A user may send 20 test messages in 24 hours.")

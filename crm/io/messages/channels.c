@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <regex.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -11,8 +12,10 @@
 #include "common/io/log.h"
 #include "common/io/member/member_record.h"
 #include "common/io/xalloc.h"
+#include "crm/io/clock.h"
 #include "crm/io/messages/smtp.h"
 #include "crm/io/refusals.h"
+#include "crm/io/saved_settings.h"
 
 #define SECOND_US UINT64_C(1000000)
 #define PAUSE_MAX_US (60 * SECOND_US)
@@ -33,6 +36,7 @@ struct channel {
 	struct provider_request (*build)(const struct provider *p, const struct message *m);
 	struct provider_response (*classify)(const json_t *body);
 	uint64_t token_until_us;
+	bool is_token_stale; /* the settings have changed since it was requested */
 	uint64_t pause_us, resume_us; /* pause_us is 0 while the channel is open */
 	char reason[64]; /* of the pause */
 	bool needs_try; /* only a message can show that the pause's cause is gone */
@@ -42,6 +46,8 @@ struct channel {
 
 struct attempt {
 	struct channel *channel;
+	/* The channel may get another provider before the response. */
+	struct provider_response (*classify)(const json_t *body);
 	void (*done)(int64_t id, const char *outcome, const char *code);
 	int64_t id;
 	char template[72], template_name[256];
@@ -114,33 +120,76 @@ int channels_check(const struct config *c, char *err)
 	return 0;
 }
 
-static const char *setting(const char *key)
+/* `values` are those of the channel's form; NULL: the configuration has them. */
+static const char *setting(const json_t *values, const char *key)
 {
-	return config_string(crmd->config, "crm", key);
+	return values != NULL ? json_string_value(json_object_get(values, key)) :
+				config_string(crmd->config, "crm", key);
+}
+
+static void copy_key(struct channel *ch, const json_t *values)
+{
+	char key[32];
+
+	snprintf(key, sizeof(key), "%s_key_id", ch->name);
+	snprintf(ch->provider.key_id, sizeof(ch->provider.key_id), "%s",
+		 provider_text(values, key));
+	snprintf(key, sizeof(key), "%s_secret", ch->name);
+	snprintf(ch->provider.secret, sizeof(ch->provider.secret), "%s",
+		 provider_text(values, key));
+}
+
+static void configure(struct channel *ch, const json_t *values)
+{
+	const char *sms = setting(values, "sms_provider");
+	bool is_tencent = sms != NULL && strcmp(sms, "tencent") == 0;
+	char key[32];
+
+	snprintf(key, sizeof(key), "%s_url", ch->name);
+	ch->provider = (struct provider){ .url = setting(values, key),
+					  .sign_name = setting(values, "sms_sign_name"),
+					  .app_id = setting(values, "sms_app_id"),
+					  .region = setting(values, "sms_region"),
+					  .from = setting(values, "mail_from") };
+	copy_key(ch, values);
+	if (ch->name != channels[SMS].name || sms == NULL)
+		return;
+	if (ch->provider.url == NULL)
+		ch->provider.url = is_tencent ? "https://sms.tencentcloudapi.com" :
+						"https://dysmsapi.aliyuncs.com";
+	ch->build = is_tencent ? tencent_build : aliyun_build;
+	ch->classify = is_tencent ? tencent_classify : aliyun_classify;
 }
 
 void channels_start(struct crmd *d)
 {
-	struct channel *sms = &channels[SMS];
-	bool is_tencent;
-
 	crmd = d;
-	is_tencent = setting("sms_provider") != NULL &&
-		     strcmp(setting("sms_provider"), "tencent") == 0;
-	sms->provider = (struct provider){ .url = setting("sms_url"),
-					   .sign_name = setting("sms_sign_name"),
-					   .app_id = setting("sms_app_id"),
-					   .region = setting("sms_region") };
-	if (sms->provider.url == NULL && setting("sms_provider") != NULL)
-		sms->provider.url = is_tencent ? "https://sms.tencentcloudapi.com" :
-						 "https://dysmsapi.aliyuncs.com";
-	if (is_tencent) {
-		sms->build = tencent_build;
-		sms->classify = tencent_classify;
+	for (struct channel *ch = channels; ch < channels + N_CHANNELS; ch++)
+		configure(ch, saved_settings_values(ch->name));
+}
+
+void channels_restart(const char *name)
+{
+	for (struct channel *ch = channels; ch < channels + N_CHANNELS; ch++) {
+		if (strcmp(ch->name, name) != 0)
+			continue;
+		configure(ch, saved_settings_values(name));
+		ch->token_until_us = ch->pause_us = ch->resume_us = 0;
+		ch->needs_try = false;
+		ch->is_token_stale = true;
+		refusals_clear(name, NULL);
+		if (ch == &channels[SMS])
+			refusals_clear(SMS_CARRIER, NULL);
 	}
-	channels[MAIL].provider =
-		(struct provider){ .url = setting("mail_url"), .from = setting("mail_from") };
-	channels[WECHAT].provider.url = setting("wechat_url");
+}
+
+const char *channels_pause_reason(const char *name)
+{
+	for (const struct channel *ch = channels; ch < channels + N_CHANNELS; ch++) {
+		if (strcmp(ch->name, name) == 0 && ch->pause_us > 0)
+			return ch->reason;
+	}
+	return NULL;
 }
 
 static struct channel *find(const char *name)
@@ -194,7 +243,7 @@ static void resume_channel(struct channel *ch)
 /* ---- keys and tokens ---- */
 
 /* The file CHANNEL.key has the key's id and its secret, each on a line. Returns what is wrong, or NULL. */
-static const char *read_key(struct channel *ch)
+static const char *read_key_file(struct channel *ch)
 {
 	char *path = provider_format("%s/%s.key", crmd->data_dir, ch->name);
 	const char *fault = NULL;
@@ -210,6 +259,14 @@ static const char *read_key(struct channel *ch)
 		fault = "key_file_malformed";
 	fclose(f);
 	return fault;
+}
+
+static const char *read_key(struct channel *ch)
+{
+	if (saved_settings_values(ch->name) == NULL)
+		return read_key_file(ch);
+	copy_key(ch, saved_settings_values(ch->name));
+	return NULL;
 }
 
 /* Takes r. */
@@ -243,7 +300,9 @@ static void on_token(void *ctx, const struct http_result *result)
 	json_int_t valid_s = json_integer_value(json_object_get(body, "expires_in"));
 
 	ch->n_open--;
-	if (token[0] == '\0' || strlen(token) >= PROVIDER_TOKEN_BYTES || valid_s < 1) {
+	if (ch->is_token_stale) {
+		ch->token_until_us = 0;
+	} else if (token[0] == '\0' || strlen(token) >= PROVIDER_TOKEN_BYTES || valid_s < 1) {
 		pause_channel(ch,
 			      body != NULL ? wechat_classify(body).code : http_result_cause(result),
 			      false);
@@ -270,6 +329,7 @@ static int capacity_of(struct channel *ch)
 	if (ch == &channels[WECHAT] && metrics_now_us() >= ch->token_until_us) {
 		if (ch->n_open == 0) {
 			ch->n_open++;
+			ch->is_token_stale = false;
 			post(wechat_build_token(&ch->provider), on_token, ch);
 		}
 		return 0;
@@ -372,7 +432,7 @@ static void on_response(void *ctx, const struct http_result *result)
 		on_outcome(ctx,
 			   provider_response_of(OUTCOME_UNKNOWN, "no_response", result->error));
 	else
-		on_outcome(ctx, a->channel->classify(body));
+		on_outcome(ctx, a->classify(body));
 	json_decref(body);
 }
 
@@ -398,11 +458,79 @@ void channels_send(const char *name, const struct message *m,
 		refusals_note_try(SMS_CARRIER, a->template);
 
 	ch->n_open++;
+	a->classify = ch->classify;
 	if (ch->build != NULL)
 		post(ch->build(&ch->provider, m), on_response, a);
 	else
 		smtp_send(crmd, &ch->provider, m,
 			  config_int(crmd->config, "crm", "provider_timeout_ms"), on_outcome, a);
+}
+
+/* ---- tests of a form ---- */
+
+struct test {
+	struct channel channel;
+	void (*done)(void *ctx, struct provider_response r);
+	void *ctx;
+};
+
+static void end_test(void *ctx, struct provider_response r)
+{
+	struct test *t = ctx;
+
+	t->done(t->ctx, r);
+	sodium_memzero(t, sizeof(*t));
+	free(t);
+}
+
+static void on_test_response(void *ctx, const struct http_result *result)
+{
+	struct test *t = ctx;
+	json_t *body = parse(result);
+
+	if (result->outcome != HTTP_ANSWERED)
+		end_test(t, provider_response_of(OUTCOME_UNKNOWN, http_result_cause(result),
+						 result->error));
+	else if (provider_text(body, "access_token")[0] != '\0')
+		end_test(t, provider_response_of(OUTCOME_ACCEPTED, "", ""));
+	else
+		end_test(t, t->channel.classify(body));
+	json_decref(body);
+}
+
+void channels_test(const char *name, const json_t *values, const char *to,
+		   void (*done)(void *ctx, struct provider_response r), void *ctx)
+{
+	const struct channel *ch = find(name);
+	json_t *form = ch == &channels[SMS] ?
+			       json_pack("{s:s, s:s}", "template",
+					 setting(values, "sign_in_template"), "text", "{code}") :
+			       json_pack("{s:s, s:s}", "subject", "测试邮件 Test", "text",
+					 "邮件设置正确。The mail settings work."),
+	       *code = json_pack("{s:s}", "code", "000000");
+	struct test *t = xmalloc(sizeof(*t));
+	uint8_t random[16];
+	char nonce[33];
+	struct message m = { .reference = nonce,
+			     .to = to,
+			     .form = form,
+			     .values = code,
+			     .nonce = nonce,
+			     .now_s = crm_wall_ms() / 1000 };
+
+	randombytes_buf(random, sizeof(random));
+	sodium_bin2hex(nonce, sizeof(nonce), random, sizeof(random));
+	*t = (struct test){ *ch, done, ctx };
+	configure(&t->channel, values);
+	if (ch == &channels[SMS])
+		post(t->channel.build(&t->channel.provider, &m), on_test_response, t);
+	else if (ch == &channels[WECHAT])
+		post(wechat_build_token(&t->channel.provider), on_test_response, t);
+	else
+		smtp_send(crmd, &t->channel.provider, &m,
+			  config_int(crmd->config, "crm", "provider_timeout_ms"), end_test, t);
+	json_decref(form);
+	json_decref(code);
 }
 
 /* ---- reports ---- */

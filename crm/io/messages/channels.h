@@ -21,6 +21,17 @@ int MUST_CHECK channels_check(const struct config *c, char *err);
 
 void channels_start(struct crmd *d);
 
+/* Use the new settings of a channel, and end its pause. Any other name has no effect. */
+void channels_restart(const char *name);
+
+/* Why a channel is paused; NULL if it is not, and for any other name. */
+const char *channels_pause_reason(const char *name);
+
+/* Try a form's values, which must live until done(): send an SMS or a mail to `to`, or fetch WeChat's token. The
+ * channel itself is not affected. */
+void channels_test(const char *name, const json_t *values, const char *to,
+		   void (*done)(void *ctx, struct provider_response r), void *ctx);
+
 bool channels_is_configured(const char *name);
 
 /* Return a new object that says how many more messages each channel may begin. For a channel whose pause

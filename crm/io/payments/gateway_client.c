@@ -70,9 +70,8 @@ int gateway_client_check(const struct config *c, char *err)
 
 		if (!config_has(c, "crm", key))
 			continue;
-		if (!config_has(c, "crm", "public_url") || setting(c, a, "app_id") == NULL)
-			return config_refuse(c, "crm", key, err,
-					     "needs 'public_url' and '%s_app_id'", a->prefix);
+		if (setting(c, a, "app_id") == NULL)
+			return config_refuse(c, "crm", key, err, "needs '%s_app_id'", a->prefix);
 		if (is_wechat(a) &&
 		    (setting(c, a, "serial") == NULL || setting(c, a, "key_id") == NULL))
 			return config_refuse(c, "crm", key, err,
@@ -359,8 +358,9 @@ struct gateway_stamp gateway_client_stamp(void)
 static struct provider_request build(const struct crmd *d, const struct gateway *g,
 				     enum gateway_call call, const struct gateway_order *o)
 {
-	char *notify_url = provider_format("%s" CALLBACK_PATH "%s",
-					   config_string(d->config, "crm", "public_url"), g->name);
+	const char *origin = config_string(d->config, "crm", "public_url");
+	char *notify_url =
+		provider_format("%s" CALLBACK_PATH "%s", origin != NULL ? origin : "", g->name);
 	struct gateway_stamp stamp = gateway_client_stamp();
 	struct gateway_order order = *o;
 	struct provider_request r;

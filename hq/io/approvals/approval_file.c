@@ -22,6 +22,7 @@ static void release(struct approval_file *f)
 	json_decref(f->permits);
 	json_decref(f->campaigns);
 	json_decref(f->recipients);
+	json_decref(f->merchants);
 }
 
 /* Takes `all`, which may be NULL. */
@@ -29,14 +30,16 @@ static int unpack(json_t *all, struct approval_file *ret)
 {
 	struct approval_file f = { 0 };
 	int is_complete = 0;
-	int r = json_unpack(all, "{s:b, s:I, s:O, s:O, s:O, s:O, s:I}", "is_complete", &is_complete,
-			    "last_proposal", &f.last_proposal, "approved", &f.approved, "permits",
-			    &f.permits, "campaigns", &f.campaigns, "recipients", &f.recipients,
-			    "version", &f.version);
+	int r = json_unpack(all, "{s:b, s:I, s:O, s:O, s:O, s:O, s:O, s:I}", "is_complete",
+			    &is_complete, "last_proposal", &f.last_proposal, "approved",
+			    &f.approved, "permits", &f.permits, "campaigns", &f.campaigns,
+			    "recipients", &f.recipients, "merchants", &f.merchants, "version",
+			    &f.version);
 
 	json_decref(all);
 	if (r != 0 || !json_is_object(f.approved) || !json_is_object(f.permits) ||
-	    !json_is_object(f.campaigns) || !json_is_object(f.recipients)) {
+	    !json_is_object(f.campaigns) || !json_is_object(f.recipients) ||
+	    !json_is_object(f.merchants)) {
 		release(&f);
 		return ERR_INVALID;
 	}
@@ -56,6 +59,7 @@ int approval_file_load(const char *data_dir)
 		contents.permits = json_object();
 		contents.campaigns = json_object();
 		contents.recipients = json_object();
+		contents.merchants = json_object();
 		return 0;
 	}
 	if (unpack(json_load_file(path, 0, NULL), &contents) < 0) {
@@ -75,11 +79,11 @@ struct approval_file *approval_file(void)
 
 char *approval_file_dump(void)
 {
-	json_t *all = json_pack("{s:b, s:I, s:O, s:O, s:O, s:O, s:I}", "is_complete",
+	json_t *all = json_pack("{s:b, s:I, s:O, s:O, s:O, s:O, s:O, s:I}", "is_complete",
 				contents.is_complete, "last_proposal", contents.last_proposal,
 				"approved", contents.approved, "permits", contents.permits,
 				"campaigns", contents.campaigns, "recipients", contents.recipients,
-				"version", contents.version);
+				"merchants", contents.merchants, "version", contents.version);
 	char *text = xcheck(json_dumps(all, JSON_INDENT(1)));
 
 	json_decref(all);

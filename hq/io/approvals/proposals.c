@@ -16,6 +16,7 @@
 #include "hq/io/approvals/period_proposals.h"
 #include "hq/io/approvals/permits.h"
 #include "hq/io/approvals/proposal_mac.h"
+#include "hq/io/approvals/provider_settings.h"
 #include "hq/io/approvals/recipients.h"
 #include "hq/io/streams.h"
 #include "hq/io/users/users.h"
@@ -32,7 +33,7 @@ static const struct proposal_kind *const kinds[] = {
 	&relay_proposals,     &user_proposals,    &unblock_proposals,   &replace_proposals,
 	&staff_proposals,     &package_proposals, &coupon_proposals,    &coupon_code_proposals,
 	&campaign_proposals,  &upgrade_proposals, &ring_proposals,      &integration_proposals,
-	&closing_proposals,   &refund_proposals,  &recipient_proposals,
+	&closing_proposals,   &refund_proposals,  &recipient_proposals, &settings_proposals,
 };
 
 struct waiter {
@@ -45,7 +46,7 @@ static struct {
 	json_t *contents; /* owned; `now` points into it */
 	struct proposal now;
 	struct sqltext skipped; /* the ids that this run does not read again */
-	bool is_archive_awaited; /* by one of those */
+	bool is_peer_awaited; /* by one of those */
 	struct waiter *waiters;
 } run; /* a process has one HQ */
 
@@ -184,7 +185,7 @@ static void on_read(void *ctx, int err, const PGresult *rows, const char *messag
 	} else if (worker_take_wake(&worker)) { /* a proposal was approved meanwhile */
 		look(run.now.h);
 	} else {
-		worker_done(&worker, run.is_archive_awaited ? RETRY_S : POLL_S);
+		worker_done(&worker, run.is_peer_awaited ? RETRY_S : POLL_S);
 		notify_waiters();
 	}
 }
@@ -235,16 +236,33 @@ static void on_recovered(const char *failure)
 		withdraw(run.now.h);
 }
 
+static void on_merchants_followed(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)rows;
+	if (err != 0)
+		fail(message);
+	else
+		withdraw(ctx);
+}
+
 static void look(void *ctx)
 {
 	run.now.h = ctx;
 	sqltext_finish(&run.skipped);
 	run.skipped = (struct sqltext){ 0 };
-	run.is_archive_awaited = false;
-	if (approval_file()->is_complete)
-		withdraw(run.now.h);
-	else
+	run.is_peer_awaited = false;
+	if (!approval_file()->is_complete)
 		proposal_mac_recover_approvals(run.now.h, on_recovered);
+	else if (json_object_size(approval_file()->merchants) > 0)
+		provider_settings_follow(run.now.h, on_merchants_followed, run.now.h);
+	else
+		withdraw(run.now.h);
+}
+
+void proposals_put_off(void)
+{
+	run.is_peer_awaited = true;
+	skip(run.now.id);
 }
 
 void proposals_carried_out(void *unused, int err, const PGresult *rows, const char *message)
@@ -253,8 +271,7 @@ void proposals_carried_out(void *unused, int err, const PGresult *rows, const ch
 	if (err == 0) {
 		record(pg_text(rows, 0, 0));
 	} else if (message != NULL && strstr(message, ARCHIVE_FAILED) != NULL) {
-		run.is_archive_awaited = true; /* later proposals must not wait for it too */
-		skip(run.now.id);
+		proposals_put_off();
 	} else {
 		fail(message);
 	}

@@ -64,7 +64,10 @@ void proposals_await(struct hqd *h, void (*done)(void *ctx), void *ctx);
 /* Finish a carry_out(). Use it as the callback of a query that returns the outcome as JSON. */
 void proposals_carried_out(void *unused, int err, const PGresult *rows, const char *message);
 
-/* The same, but takes the outcome itself. An outcome with the field "why" means that nothing could
+/* Finish a carry_out() whose peer does not answer. It is called again soon, and later proposals do not wait for it. */
+void proposals_put_off(void);
+
+/* Finish a carry_out() with the outcome, which this takes. One with the field "why" means that nothing could
  * be done. */
 void proposals_end(json_t *outcome);
 

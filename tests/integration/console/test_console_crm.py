@@ -8,7 +8,9 @@ import pytest
 
 from console_case import OneDayChain
 from harness import TOP, http, wait_until
+from merchants import form_values
 from message_providers import Providers
+from payment_gateways import Gateways
 from ports import free_port
 from roles_case import VIEWS, Action, RolesCase
 
@@ -32,6 +34,8 @@ ACTIONS = {
     "keep_segments": Action(RULES, "POST crm/segments, POST crm/segments/*/remove"),
     "export_segment": Action(f"{CARDS} finance auditor", page=WITHOUT_VISIT, files={"members": "No visit|未消费"}),
     "add_and_test_template": Action(RULES, "POST crm/templates, POST crm/test-messages"),
+    "keep_merchant": Action("finance operations", "POST crm/settings/*, POST crm/settings/*/test, "
+                                                  "POST merchants/*/*/stop"),
     "record_opt_out": Action(CARDS, "POST crm/opt-outs"),
     "run_campaign": Action(RULES, "POST crm/segment-counts, POST campaigns, POST campaigns/*/pause, "
                                   "POST campaigns/*/resume"),
@@ -409,6 +413,35 @@ class CrmActions(RolesCase):
         added, = [item["id"] for item in self.call("GET crm/templates")["items"] if item["name"] == name]
         self.assertEqual(self.call(f"GET crm/templates/{added}"), {**shipped, "id": added, "name": name})
         wait_until(lambda: self.providers.received(phone))
+
+    def keep_merchant(self):
+        """It is a sub-merchant, whose partner's gateway does not run."""
+        def approve():
+            proposal, = self.call("GET proposals?state=waiting&kind=settings")["items"]
+            self.call(f"POST proposals/{proposal['id']}/approve", {})
+
+        def entities():
+            return self.chain.sql(f"SELECT cardinality(collects_for) FROM trib.merchant WHERE merchant = '{number}'")
+
+        number, partner = f"1800{next(self.numbers):06}", "1900000109"
+        self.ask("finance1", f"POST crm/settings/wechat_pay-{partner}",
+                 {"values": form_values(Gateways(), "wechat"), "reason": "a test"})
+        approve()
+
+        self.begin("/providers", "Add a merchant")
+        self.click("Next")
+        self.page.click(None, ".form-choices input")
+        self.send("Test", wechat_pay_merchant=number, wechat_pay_partner=partner)
+        self.page.see("127.0.0.1", ".test-result.danger")
+        self.submit()
+        self.page.see(partner, ".proposal-facts")
+        approve()
+        approved = entities()
+        self.page.move("/providers")
+        self.click("Stop store payments", row=number)
+        self.submit()
+
+        self.assertEqual((approved, entities()), ([["1"]], [["0"]]))
 
     def record_opt_out(self):
         account, phone = self.member()

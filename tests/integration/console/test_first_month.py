@@ -1,7 +1,7 @@
 """A chain's first month in Chromium: in Chinese, from an empty chain with dual approval, and without tribctl.
 
-The installer has set up HQ, a relay and trib-crm, and connects each store's host with the code from the console. Users
-do everything else on pages. Each page that they see must have names and no ids, and no English."""
+The installer has set up HQ, a relay, trib-crm and ONLINE, and connects each store's host with the code from the
+console. Users do everything else on pages. Each page that they see must have names and no ids, and no English."""
 
 import datetime
 import pathlib
@@ -20,6 +20,10 @@ from console_case import FIND, Browser, allow_downloads, open_browser
 from counter_page import CounterPage
 from harness import http, wait_until
 from hq_case import PASSWORD, WHY, totp_code
+from merchants import form_values
+from message_providers import KEY_ID, SIGN_NAME, Providers
+from payment_gateways import MERCHANTS, Gateways
+from ports import free_port
 
 OWNER, MANAGER, SUPPORT = "林总", "赵经理", "小周"
 STORES = {"0101": ("西湖店", "青禾（杭州）"), "0102": ("观前街店", "青禾加盟（苏州）")}
@@ -102,7 +106,14 @@ class FirstMonth(unittest.TestCase):
 
     def setUp(self):
         self.chain = self.enterContext(EmptyChain())
-        self.chain.add_crm()
+        self.providers, self.gateways = Providers(self.chain.dir), Gateways()
+        self.gateways.ahead_s = self.chain.offset
+        for service in (self.providers, self.gateways):
+            service.start()
+            self.addCleanup(service.stop)
+        public = f"127.0.0.1:{free_port()}"
+        self.chain.add_online()
+        self.chain.add_crm(public_listen=public, public_url=f"http://{public}")
         self.chain.restart_with(self.chain.hq(), "dual_approval = yes")
         self.page = open_browser(self.chain, self.addCleanup, Browser, has_users=False)
         self.counter = open_browser(self.chain, self.addCleanup, CounterPage, has_users=False)
@@ -264,6 +275,35 @@ class FirstMonth(unittest.TestCase):
         self.submit()
         page.see("已导入 2 张卡")
 
+    def set_provider_up(self, name, values, choices=()):
+        """Keys are pasted. Only a test provider needs the advanced setting of its address."""
+        page = self.page
+        page.click("开始设置", row=name)
+        for choice in (*choices, "显示高级设置"):
+            page.click(choice, ".form-choices label")
+        for label, text in values.items():
+            page.js("arguments[0].select()", wait_until(lambda label=label: page.js(FIND, "input, textarea", label)))
+            page.driver.execute_cdp_cmd("Input.insertText", {"text": text})
+        page.click("测试", ".change-form button")
+        page.see("测试通过")
+        self.submit()
+        self.approve()
+
+    def set_sms_and_alipay_up(self):
+        alipay = form_values(self.gateways, "alipay")
+        own, theirs = ("".join(alipay[f"alipay_{key}_key"].splitlines()[1:-1]) for key in ("private", "public"))
+        self.open(OWNER, "/today")
+        self.page.click("接入微信支付、支付宝和短信")
+        self.set_provider_up("短信", {"密钥 ID": KEY_ID, "密钥": self.providers.secret, "短信签名": SIGN_NAME,
+                                    "验证码模板编号（选填）": "SMS_1", "接口地址": self.providers.url,
+                                    "接收测试短信的手机号": PHONE})
+        self.open(OWNER, "/providers")
+        self.set_provider_up("支付宝", {"商户号": MERCHANTS["alipay"], "应用 APPID": alipay["alipay_app_id"],
+                                     "应用私钥": own, "支付宝公钥": theirs, "接口地址": self.gateways.url},
+                             [STORES["0101"][1]])
+        wait_until(lambda: [self.chain.till(code, "GET", "/v1/payments")[2]["wallets"] for code in STORES] ==
+                   [["alipay"], []], what="a merchant for the chain's own store only, which")
+
     def sell(self, code, staff_code, sku, payable, top_up=False):
         """The store's manager pairs the counter, and sells to the member. Returns the printed receipt's number."""
         page = self.counter
@@ -376,6 +416,7 @@ class FirstMonth(unittest.TestCase):
         self.add_articles()
         self.add_offers()
         self.import_members()
+        self.set_sms_and_alipay_up()
         receipt = self.sell("0101", staff_codes["0101"], "100001", "24.00", top_up=True)
         self.sell("0102", staff_codes["0102"], "100002", "178.00")
         self.refund(receipt)

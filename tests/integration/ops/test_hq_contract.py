@@ -110,6 +110,8 @@ class Calls(HqCase):
             "POST users$": {"name": "sun"},
             "POST rules$": {"rules": json.loads(rules)},
             "POST rule-(trials|drafts)": {"file": rules},
+            "POST crm/settings": {"name": "wechat", "values": {"wechat_url": "http://127.0.0.1:1",
+                                                               "wechat_key_id": "a", "wechat_secret": "b"}},
             "POST crm/webhooks$": {"url": "https://erp.example/", "types": ["entry.granted"]},  # never an event
             "POST crm/webhooks/.*/replay": {"from": cls.today},
             "POST crm/templates": {"sms": {"template": "SMS_1", "text": "a"}, "class": "service"},

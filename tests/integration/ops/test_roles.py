@@ -627,6 +627,21 @@ def _(_case):
     return ["GET crm/messages"]
 
 
+@action("See the settings of providers and merchants", "查看服务商和商户的设置")
+def _(_case):
+    return ["GET crm/settings"]
+
+
+@action("Change these settings", "更改服务商和商户的设置")
+def _(_case):
+    return [("POST crm/settings/member_page", {"values": {"privacy_url": "https://a.example/"}, **WHY})]
+
+
+@action("Test them, or stop a merchant's store payments", "测试这些设置，或停止商户的门店收款")
+def _(_case):
+    return [("POST crm/settings/sms/test", {}, "bad_value"), ("POST merchants/alipay/404/stop", WHY, "not_found")]
+
+
 @action("Record an opt-out", "登记退订")
 def _(_case):
     return [("POST crm/opt-outs", {"phone": "13800135678"})]

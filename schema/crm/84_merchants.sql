@@ -24,10 +24,11 @@ RETURNS void LANGUAGE sql AS $$
 	SET collects_for = ARRAY(SELECT e FROM unnest(collects_for) e WHERE e <> ALL (entities))
 	WHERE channel = its_channel AND collects_for && entities;
 
-	INSERT INTO trib.merchant AS m (channel, merchant, tenders, entity, collects_for)
+	INSERT INTO trib.merchant AS m (channel, merchant, tenders, entity, collects_for, top_ups)
 	VALUES (
 		its_channel, its_merchant, ARRAY[its_channel],
-		CASE WHEN cardinality(entities) = 1 AND NOT is_online THEN entities[1] END, entities
+		CASE WHEN cardinality(entities) = 1 AND NOT is_online THEN entities[1] END, entities,
+		CASE WHEN is_online THEN 'OL*' END
 	)
 	ON CONFLICT (channel, merchant) DO UPDATE
 	SET collects_for = entities,
@@ -40,4 +41,21 @@ $$;
 CREATE OR REPLACE FUNCTION trib.store_wallets(store integer) RETURNS integer LANGUAGE sql STABLE AS $$
 	SELECT (trib.store_merchant($1, 'wechat') IS NOT NULL)::int
 		+ 2 * (trib.store_merchant($1, 'alipay') IS NOT NULL)::int
+$$;
+
+-- Applies the merchants of HQ's approval file where trib.merchant differs from them (PV4).
+CREATE OR REPLACE FUNCTION trib.follow_merchants(approved jsonb) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	PERFORM trib.set_collecting(a.gateway, a.merchant, a.entities, a.is_online)
+	FROM jsonb_each(approved) e
+	CROSS JOIN jsonb_to_record(e.value) a(gateway text, merchant text, entities text[], is_online boolean)
+	LEFT JOIN trib.merchant m ON m.channel = a.gateway AND m.merchant = a.merchant
+	WHERE m.collects_for IS DISTINCT FROM a.entities;
+END
+$$;
+
+-- Returns the merchants with which stores collect, to a login that sees the whole chain (B12).
+CREATE OR REPLACE FUNCTION book.collecting_merchants() RETURNS TABLE (channel text, merchant text, entities text[])
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	SELECT channel, merchant, collects_for FROM trib.merchant WHERE collects_for <> '{}' AND trib.sees_chain()
 $$;

@@ -1,0 +1,50 @@
+// Puts the settings of providers and merchants into words, for their page and for proposals.
+import { t, word } from '../language.js'
+import { money } from '../format.js'
+import { entityName } from '../parts/names.js'
+
+/* "alipay-2088…" → "Alipay 2088…" */
+export function settingsTitle(name) {
+  const [form, number] = name.split('-')
+  return [word('settings_form', form), number].filter(Boolean).join(' ')
+}
+
+export const entityList = entities => entities?.map(entityName).join(t('、', ', ')) || t('无', 'None')
+
+export function describeSettings(p, name) {
+  const title = settingsTitle(name)
+  return p.action === 'remove_settings'
+    ? t(`删除设置：${title}`, `Remove the settings: ${title}`)
+    : t(`更改设置：${title}`, `Change the settings: ${title}`)
+}
+
+function valueInWords(setting, value) {
+  if (value === undefined) return t('无', 'None')
+  if (setting.endsWith('_amount')) return money(Number(value))
+  return setting === 'sms_provider' ? word('sms_provider', value) : value
+}
+
+function changeInWords({ setting, from, to, secret }) {
+  if (secret) return word('secret_change', secret)
+  return (from === undefined ? '' : `${valueInWords(setting, from)} → `) + valueInWords(setting, to)
+}
+
+function collectingFacts(p) {
+  const [before, after] = [entityList(p.former_entities), entityList(p.entities)]
+  const advice = t(
+    `顾客的付款将进入商户号 ${p.merchant}。请登录支付平台，确认它属于应当收款的公司。`,
+    `Customers’ money will go to merchant ${p.merchant}. Confirm at the gateway that it belongs to the right company.`,
+  )
+  return [
+    [t('门店扫码收款', 'Store payments of'), before === after ? after : `${before} → ${after}`],
+    [t('原收款商户号', 'Taken from merchant'), p.taken_from.join(t('、', ', '))],
+    [t('请核实', 'Verify'), p.state === 'waiting' && p.merchant && advice],
+  ]
+}
+
+/* The [name, value] of what a proposal changes. */
+export function settingsFacts(p) {
+  if (p.subject?.kind !== 'settings') return []
+  const changes = p.changes.map(change => [word('setting', change.setting), changeInWords(change)])
+  return p.gateway ? [...changes, ...collectingFacts(p)] : changes
+}

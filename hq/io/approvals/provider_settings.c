@@ -1,0 +1,115 @@
+#include "hq/io/approvals/provider_settings.h"
+
+#include <stdio.h>
+
+#include "common/io/xalloc.h"
+#include "hq/io/approvals/approval_file.h"
+#include "hq/io/quotas/quota_watch.h"
+
+static settings_sender *sender;
+static const struct proposal *current; /* borrowed until it ends */
+
+void provider_settings_start(settings_sender *send)
+{
+	sender = send;
+}
+
+static const char *text_of(const json_t *object, const char *name)
+{
+	return json_string_value(json_object_get(object, name));
+}
+
+static void remove_all(json_t *list, const json_t *unwanted)
+{
+	for (size_t i = 0; i < json_array_size(unwanted); i++) {
+		for (size_t j = json_array_size(list); j-- > 0;) {
+			if (json_equal(json_array_get(list, j), json_array_get(unwanted, i)))
+				(void)json_array_remove(list, j);
+		}
+	}
+}
+
+/* An entity has one merchant at each gateway. `entities` may be NULL. */
+static void assign(const char *gateway, const char *merchant, const json_t *entities,
+		   bool is_online)
+{
+	const char *name;
+	json_t *other;
+	char key[96];
+
+	json_object_foreach(approval_file()->merchants, name, other)
+	{
+		if (strncmp(name, gateway, strlen(gateway)) == 0)
+			remove_all(json_object_get(other, "entities"), entities);
+	}
+	snprintf(key, sizeof(key), "%s %s", gateway, merchant);
+	(void)json_object_set_new(
+		approval_file()->merchants, key,
+		json_pack("{s:s, s:s, s:o, s:b}", "gateway", gateway, "merchant", merchant,
+			  "entities", entities != NULL ? json_deep_copy(entities) : json_array(),
+			  "is_online", is_online));
+}
+
+bool provider_settings_stop(const char *gateway, const char *merchant)
+{
+	assign(gateway, merchant, NULL, false);
+	return approval_file_save();
+}
+
+void provider_settings_follow(struct hqd *h, db_callback done, void *ctx)
+{
+	char *text = xcheck(json_dumps(approval_file()->merchants, JSON_COMPACT));
+
+	db_query(h->decisions, "SELECT '{\"changed\": 1}' FROM trib.follow_merchants($1)", 1,
+		 (const char *const[]){ text }, done, ctx);
+	free(text);
+}
+
+static void on_followed(void *h, int err, const PGresult *rows, const char *message)
+{
+	quota_watch_wake(h); /* which sends the hosts their wallets */
+	proposals_carried_out(NULL, err, rows, message);
+}
+
+/* The approval file is saved together with the outcome. */
+void provider_settings_on_saved(long status)
+{
+	const struct proposal *p = current;
+	const char *gateway = text_of(p->terms, "gateway"),
+		   *merchant = text_of(p->terms, "merchant"),
+		   *former = text_of(p->terms, "former_merchant");
+
+	if (p->h->is_stopping) {
+		proposals_carried_out(NULL, ERR_IO, NULL, "HQ stops");
+	} else if (status == 400 || status == 409) {
+		proposals_end(json_pack("{s:s}", "why", "settings_changed"));
+	} else if (status != 200) {
+		proposals_put_off();
+	} else {
+		if (former != NULL)
+			assign(gateway, former, NULL, false);
+		if (merchant != NULL)
+			assign(gateway, merchant, json_object_get(p->terms, "entities"),
+			       strchr(p->subject, '-') == NULL);
+		provider_settings_follow(p->h, on_followed, p->h);
+	}
+}
+
+static void carry_out(const struct proposal *p)
+{
+	json_t *body = json_pack("{s:s, s:O}", "name", p->subject, "sealed",
+				 json_object_get(p->terms, "sealed"));
+	char *text = xcheck(json_dumps(body, JSON_COMPACT));
+
+	current = p;
+	sender(p->h, text);
+	free(text);
+	json_decref(body);
+}
+
+const struct proposal_kind settings_proposals = {
+	.name = "settings",
+	.rights = RIGHT_BOOKS,
+	.actions = (const char *const[]){ "save_settings", "remove_settings", NULL },
+	.carry_out = carry_out,
+};
