@@ -496,7 +496,7 @@ class Payments(PaymentCase):
         for wrong in (self.gateways.merchant_key, rsa.generate_private_key(65537, 2048)):
             self.restart_with_keys(pub=bare(wrong))
 
-            self.assertIn("Alipay is off", wait_until(lambda: self.findings().get("crm_gateway_signature"))["found"])
+            self.assertIn("支付宝", wait_until(lambda: self.findings().get("crm_gateway_signature"))["found"])
             self.assertEqual(visitor.post("/top-up", amount="1").values("gateway"), ["wechat"])
             self.assertEqual(visitor.post("/pay", amount="1", gateway="alipay").status, 404)
         self.restart_with_keys(pub=bare(self.gateways.key), key=base64.b64encode(

@@ -10,7 +10,7 @@ from bill_files import Line
 from gateway_formats import CHINA, MERCHANTS
 from harness import wait_until
 from merchants import collect_in_stores
-from store_payment_case import PRICE, WALLETS, StorePaymentCase
+from store_payment_case import PIN, PRICE, WALLETS, StorePaymentCase, wait_wallets
 
 WHY = ("--reason", "a test")
 TODAY = datetime.datetime.now(CHINA).date()
@@ -140,3 +140,72 @@ class FetchedBills(StorePaymentCase):
         self.assertEqual([item[key] for key in ("result", "detail", "billed", "order_no")],
                          ["fetched_differs", "1", -40, "X1"])
         self.chain.tribctl("channel", "explain", item["item"], *WHY)
+
+    # Store payments
+
+    def match(self, *payments):
+        """Fetch the bills of these payments anew. Returns each one's lines, and the open items about any of them."""
+        numbers = [payment["payment_ref"] for payment in payments]
+        merchants = {(order["gateway"], order["merchant"]) for order in map(self.gateways.orders.get, numbers)}
+        self.chain.wait_booked()
+        for gateway, merchant in merchants:
+            for bill in self.listed("bills", merchant):
+                self.chain.tribctl("channel", "withdraw", str(bill["id"]), *WHY)
+            for day in self.gateways.bill_days(gateway, merchant):
+                self.chain.tribctl("channel", "fetch", "--from", day)
+                wait_until(lambda: day in [bill["day"] for bill in self.listed("bills", merchant)])
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM crm.bill_fetch WHERE reason = 'not_fetched'"))
+        lines = [[" ".join(row) for row in self.chain.sql(
+            f"SELECT result, amount FROM book.bill_line WHERE merchant_no = '{number}' ORDER BY amount DESC")]
+            for number in numbers]
+        return lines, [(item["result"], item["because"], item["order_no"])
+                       for item in self.chain.tribctl("channel", "list")
+                       if {item["order_no"], item["channel_no"]} & set(numbers)]
+
+    def test_case_1_three_scans_and_a_coupon_are_one_charge_which_the_bill_matches(self):
+        payments = []
+        for wallet in WALLETS:
+            scan = {"order_no": self.order_no(), "code": self.gateways.payment_code(wallet, coupon=500)}
+            payments += [self.paid(wallet, **scan) for _ in range(3)][-1:]
+            self.sell(payments[-1])
+
+        self.assertEqual(self.match(*payments), ([[f"matched {PRICE}"]] * 2, []))
+        self.assertEqual([self.gateways.scans.count(payment["payment_ref"]) for payment in payments], [1, 1])
+        self.assertEqual(sum(bill["discount"] for bill in self.listed("bills", *MERCHANTS.values())), 1000)
+
+    def test_case_19_an_unused_payment_is_not_paired_with_a_recorded_tender_by_time(self):
+        unused = self.paid()
+        recorded = self.till(201, "POST sales", {"order_no": self.order_no(), "walk_in": True, "amount": PRICE,
+                                                 "tenders": [{"type": "wechat", "amount": PRICE}]})
+        self.sell(self.paid())  # so that the recorded tender's day has a bill, also at midnight
+
+        self.assertEqual(self.match(unused), ([[f"paid_not_booked {PRICE}"]],
+                                              [("paid_not_booked", "store_payment", unused["payment_ref"])]))
+        self.assertIn(("booked_not_paid", recorded["order_no"]),
+                      [(item["result"], item["order_no"]) for item in self.chain.tribctl("channel", "list")])
+
+    def test_voids_reversals_and_refunds_by_another_entity_leave_a_sub_merchant_nothing_open(self):
+        store, payments = self.chain.stores()[1]["store"], []
+        self.chain.sql(f"UPDATE trib.store SET entity = 'franchisee' WHERE code = '{store}'")
+        collect_in_stores(self.chain, self.gateways, ["franchisee"],
+                          {wallet: MERCHANTS[wallet][:-3] + "777" for wallet in WALLETS}, is_sub=True)
+        wait_wallets(self.chain, self.chain.stores())
+        card_no = self.card(store=store)
+
+        for wallet in WALLETS:
+            sold, voided, late = self.paid(wallet, store), self.paid(wallet, store), self.scan(wallet, "late", store)
+            sale = self.sell(sold, store=store, card_no=card_no)
+            wait_until(lambda: late["payment_ref"] in self.gateways.orders)
+            self.void(voided, store=store)
+            self.void(late, store=store)
+            for amount, where in ((3000, store), (7000, "0101")):
+                self.chain.wait_booked()
+                self.till(201, "POST refunds", {"order_no": self.order_no(), "of": {"txn": sale["txn"]},
+                                                "amount": amount, "card_no": card_no, "pin": PIN}, where)
+            self.wait_payment(late, store, ended=True)
+            payments += [sold, voided, late]
+        wait_until(lambda: self.pass_time(2) or not any(map(self.kept, payments)))  # refunds are a minute apart
+
+        returned = [f"paid_not_booked {PRICE}", f"paid_not_booked {-PRICE}"]
+        self.assertEqual(self.match(*payments),
+                         ([[f"matched {PRICE}", "refund -3000", "refund -7000"], returned, returned] * 2, []))
