@@ -107,8 +107,9 @@ CREATE TABLE crm.bill_fetch (
 	day date NOT NULL CHECK (day BETWEEN '2020-01-01' AND '2099-12-31'),
 	due_at timestamptz NOT NULL DEFAULT now(),
 	attempts integer NOT NULL DEFAULT 0,
-	reason text NOT NULL DEFAULT 'not_fetched'
-		CHECK (reason IN ('not_fetched', 'not_ready', 'gateway_refuses', 'gateway_unreachable', 'file_damaged')),
+	reason text NOT NULL DEFAULT 'not_fetched' CHECK (
+		reason IN ('not_fetched', 'not_ready', 'gateway_refuses', 'gateway_unreachable', 'file_damaged')
+	),
 	detail text CHECK (length(detail) <= 300), -- the gateway's code and message, or what is wrong with the file
 	PRIMARY KEY (gateway, merchant, day)
 );

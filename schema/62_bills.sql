@@ -69,7 +69,9 @@ BEGIN
 	IF refusal IS NULL AND b.is_whole IS NOT TRUE THEN
 		DELETE FROM trib.bill_line WHERE bill = b.id;
 		DELETE FROM trib.bill WHERE id = b.id;
-		INSERT INTO trib.bill (merchant, day, digest, n_lines, amount, given_by, day_ends, has_total, is_fetched)
+		INSERT INTO trib.bill (
+			merchant, day, digest, n_lines, amount, given_by, day_ends, has_total, is_fetched
+		)
 		VALUES (m, its_day, its_digest, n, total, who, its_day_ends, its_has_total, fetched)
 		RETURNING *
 		INTO b;
@@ -795,7 +797,8 @@ LANGUAGE sql STABLE AS $$
 				CASE WHEN x.is_fetched THEN greatest(m.added_on, trib.bill_day(now()) - 89) END
 			) AS first_day
 		FROM trib.merchant m
-		LEFT JOIN (SELECT channel, merchant, min(day) AS day FROM f GROUP BY 1, 2) tried USING (channel, merchant)
+		LEFT JOIN (SELECT channel, merchant, min(day) AS day FROM f GROUP BY 1, 2) tried
+			USING (channel, merchant)
 		CROSS JOIN LATERAL (SELECT min(b.day) AS day FROM trib.bill b WHERE b.merchant = m.id AND b.is_whole) b
 		CROSS JOIN LATERAL (
 			SELECT m.collects_for <> '{}' OR tried.day IS NOT NULL
@@ -911,7 +914,8 @@ LANGUAGE sql STABLE AS $$
 		) m
 		WHERE m.day BETWEEN from_day AND to_day
 		UNION ALL
-		SELECT item, day, channel, merchant, 'no_bill', because, NULL, NULL, NULL, NULL, NULL, NULL, NULL, detail
+		SELECT item, day, channel, merchant, 'no_bill', because,
+			NULL, NULL, NULL, NULL, NULL, NULL, NULL, detail
 		FROM trib.missing_bills(from_day, to_day)
 		UNION ALL
 		SELECT b.id || '-F', b.day, m.channel, m.merchant, 'fetched_differs', NULL, NULL, d.at, d.merchant_no,

@@ -207,7 +207,8 @@ export const Bills = {
       const days = chosenDays()
       const range = new URLSearchParams(days).toString()
       const choose = name => value => go('/bills', { ...days, [name]: value })
-      const isFetching = user.value.has_crm && merchants.data?.items.some(row => ['wechat', 'alipay'].includes(row.channel))
+      const isFetching =
+        user.value.has_crm && merchants.data?.items.some(row => ['wechat', 'alipay'].includes(row.channel))
       const upload = items =>
         items.length > 0 ? html`<${BillUpload} merchants=${items} done=${done} />` : html`<${NoMerchants} />`
       return html`<${Page} title=${t('渠道对账', 'Bills')} of=${merchants}>
