@@ -160,6 +160,9 @@ struct provider_request wechat_pay_query(const struct gateway *g, const char *nu
 /* Whether WeChat Pay has signed these bytes within five minutes. */
 bool wechat_pay_is_signed(const struct gateway *g, const struct gateway_message *m);
 
+/* WeChat Pay signs an answer wrongly now and then, to see whether merchants check. That says nothing about keys. */
+bool wechat_pay_is_signature_test(const struct gateway_message *m);
+
 /* Return the arguments of the browser's call getBrandWCPayRequest, as JSON. The caller frees them. */
 char *wechat_pay_sign_jsapi(const struct gateway *g, const char *prepay_id,
 			    const struct gateway_stamp *s);

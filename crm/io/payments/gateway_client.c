@@ -470,6 +470,7 @@ struct gateway_result gateway_client_read(const struct gateway *g, enum gateway_
 		snprintf(result.message, sizeof(result.message), "%s", r->error);
 	else if (result.outcome != GATEWAY_DONE)
 		gateway_explain(g, &m, &result);
-	gateway_probe_note(g, call, &result);
+	if (!wechat_pay_is_signature_test(&m))
+		gateway_probe_note(g, call, &result);
 	return result;
 }

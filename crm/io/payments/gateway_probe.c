@@ -52,8 +52,7 @@ static struct gateway_result judge_wechat(const struct gateway *g, struct gatewa
 		return r;
 	if (m.signature[0] == '\0')
 		return gateway_result(GATEWAY_DONE, "unsigned");
-	/* WeChat Pay sends such a wrong signature now and then, to see whether merchants check it. */
-	if (strncmp(m.signature, "WECHATPAY/SIGNTEST/", strlen("WECHATPAY/SIGNTEST/")) == 0)
+	if (wechat_pay_is_signature_test(&m))
 		return gateway_result(GATEWAY_FAILED, "signature_test");
 	m.now_s = (uint32_t)strtoul(m.timestamp, NULL, 10);
 	return wechat_pay_is_signed(g, &m) ? gateway_result(GATEWAY_DONE, r.text) :

@@ -71,6 +71,11 @@ bool wechat_pay_is_signed(const struct gateway *g, const struct gateway_message 
 	return is_signed;
 }
 
+bool wechat_pay_is_signature_test(const struct gateway_message *m)
+{
+	return strncmp(m->signature, "WECHATPAY/SIGNTEST/", strlen("WECHATPAY/SIGNTEST/")) == 0;
+}
+
 char *wechat_pay_sign_jsapi(const struct gateway *g, const char *prepay_id,
 			    const struct gateway_stamp *s)
 {
