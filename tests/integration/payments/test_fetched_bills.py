@@ -209,3 +209,11 @@ class FetchedBills(StorePaymentCase):
         returned = [f"paid_not_booked {PRICE}", f"paid_not_booked {-PRICE}"]
         self.assertEqual(self.match(*payments),
                          ([[f"matched {PRICE}", "refund -3000", "refund -7000"], returned, returned] * 2, []))
+
+    def test_a_merchant_check_leaves_nothing_open(self):
+        self.call("POST", "/v1/crm/merchant-checks", {"code": self.gateways.payment_code("wechat")})
+
+        (number,) = wait_until(lambda: [order["number"] for order in list(self.gateways.orders.values())
+                                        if self.gateways.refunded(order) == 1])
+
+        self.assertEqual(self.match({"payment_ref": number}), ([["paid_not_booked 1", "paid_not_booked -1"]], []))
