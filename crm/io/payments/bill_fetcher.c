@@ -165,8 +165,9 @@ static void read_file(void *job)
 	struct fetch *f = job;
 
 	f->file = (struct bill_file){ .path = f->path, .day = f->bill.day };
-	if (f->gateway->protocol == &alipay_protocol) {
+	if (f->gateway->protocol == &alipay_protocol || f->gateway->partner != NULL)
 		f->file.merchant = f->bill.merchant;
+	if (f->gateway->protocol == &alipay_protocol) {
 		(void)bill_read_alipay(&f->file);
 	} else if (has_hash(f->path, f->link.sha1)) {
 		(void)bill_read_wechat(&f->file);

@@ -48,6 +48,8 @@ class Bills:
         """The file that the merchant downloads."""
         merchant = merchant or MERCHANTS[gateway]
         lines = [line for line in self._lines(gateway, merchant) if line.day == day]
+        if partner not in (None, merchant):
+            lines = [line._replace(merchant=merchant) for line in lines]
         text = getattr(bill_files, gateway)(partner or merchant, day, lines)
         return bill_files.alipay_zip(text) if gateway == "alipay" else text.encode()
 
