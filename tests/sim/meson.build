@@ -70,10 +70,12 @@ executable('trib-sim', 'main.c', dependencies: sim)
 
 # Under sanitizers a chain takes much longer.
 n_seeds = get_option('b_sanitize') == 'none' ? '1000' : '300'
-test('sim_seeds',
-  executable('test_sim_seeds', 'test_seeds.c', dependencies: [sim, cmocka]),
-  args: n_seeds, suite: 'sim', protocol: 'tap', env: test_env, timeout: 300,
-  priority: 1) # the longest test starts first
+test_seeds = executable('test_sim_seeds', 'test_seeds.c', dependencies: [sim, cmocka])
+# These are the longest tests, so they start first, and each has a core.
+foreach name, pattern : {'sim_seeds': '*_seed_*', 'sim_mutants': '*_mutant_*'}
+  test(name, test_seeds, args: [n_seeds, pattern], suite: 'sim', protocol: 'tap', env: test_env,
+    timeout: 300, priority: 1)
+endforeach
 test('sim_scenes',
   executable('test_sim_scenes', 'test_scenes.c', 'scene.c', dependencies: [sim, cmocka]),
   suite: 'sim', protocol: 'tap', env: test_env)

@@ -1,7 +1,8 @@
 /* Many chains, each from its seed. None may break an invariant; all together must meet every fault
  * and every recovery; and every mutant must be found.
  *
- *   test_sim_seeds N    seeds 1 to N (1000); TRIB_SIM_SEEDS overrides N */
+ *   test_sim_seeds N [PATTERN]    seeds 1 to N (1000); TRIB_SIM_SEEDS overrides N.
+ *                                 PATTERN selects tests by their names. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdio.h>
@@ -98,5 +99,7 @@ int main(int argc, char **argv)
 
 	if (n != NULL || argc > 1)
 		n_seeds = strtoull(n != NULL ? n : argv[1], NULL, 10);
+	if (argc > 2)
+		cmocka_set_test_filter(argv[2]);
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
