@@ -11,9 +11,12 @@ import { withApproval } from './parts/approval.js'
 import { tendersInWords } from './parts/controls.js'
 import { ask } from './parts/dialog.js'
 import { warn } from './parts/notice.js'
+import { reportVoid } from './payments/slip.js'
+import { sendVoid } from './payments/unused.js'
+import { asTender, isRecorded, isUnused } from './payments/wallets.js'
 import { isQueued } from './queued/words.js'
 import { session } from './session.js'
-import { go, html, reactive, said, shallowReactive, shallowRef, t } from './shared.js'
+import { go, html, money, reactive, said, shallowReactive, shallowRef, t } from './shared.js'
 import { withShift } from './shift/actions.js'
 
 const RETRY_FOR_MS = 8000
@@ -67,6 +70,9 @@ export function showOwnDraft() {
   const first = restored.find(slot => slot.order.sent) ?? restored[0]
   if (first) go(first.screen())
 }
+
+/* Whether the screen with this path shows the order. */
+export const isPresentOrder = (no, path) => slots.some(slot => slot.order.no === no && slot.screen() === path)
 
 /* The drafts of all lanes that have something in them. */
 export const unfinishedDrafts = () => drafts.value.filter(draft => !slots.some(slot => slot.isEmpty(draft)))
@@ -129,6 +135,7 @@ const isCashMoved = (inWords, lane) =>
 
 /* A slot has this lane's present order of one kind, as `slot.order`: `{no, phase, data, result}`. A screen changes
  * `data` and then calls `save()`. `data` goes to the host, so it must hold no card number, PIN, name or phone (CT5).
+ * The order's `payments` are its store payments. The slot keeps the paid ones among the collected tenders.
  *
  *   verb, path       the order's verb, and the call that makes it
  *   callOf(data)     returns `{verb, path}` instead, if they depend on the data. `verb` then only names the slot.
@@ -137,6 +144,7 @@ const isCashMoved = (inWords, lane) =>
  *   isBlank(data)    whether that data is not worth a draft
  *   collected(data)  returns the data's list of confirmed tenders, each `{id, type, amount}`, if it has one
  *   carried(data)    returns those of them that are for later orders than the draft's own
+ *   ownFields(data)  returns the fields that mark a tender as one for the draft's own order
  *   isCashList(data) whether cash has paid for a list of orders, of which the draft does not say which are booked */
 export function createSlot({
   verb,
@@ -147,6 +155,7 @@ export function createSlot({
   isBlank,
   collected = () => [],
   carried = () => [],
+  ownFields = () => ({}),
   isCashList = () => false,
 }) {
   const fresh = (no = randomId()) =>
@@ -158,11 +167,13 @@ export function createSlot({
       phase: 'open',
       data: blank(),
       result: null,
+      payments: [],
       isUnsaved: false,
       savedIds: [],
     })
   const idsOf = data => collected(data).map(({ id }) => id)
-  const unsavedTenders = order => collected(order.data).filter(({ id }) => !order.savedIds.includes(id))
+  const unsavedTenders = order =>
+    collected(order.data).filter(one => isRecorded(one) && !order.savedIds.includes(one.id))
   const slot = shallowReactive({ order: fresh() })
   const isOfSlot = draft => (draft.data.slot ?? draft.verb) === verb
   const isMine = draft => draft.lane === session.value?.lane && !draft.held
@@ -213,6 +224,17 @@ export function createSlot({
     Object.assign(order, { data: theirs, phase: data.isPending ? 'unknown' : 'open', isUnsaved: added.length > 0 })
   }
 
+  /* Only the host knows what is paid. The draft's data may be older, since a page can die after any call. */
+  function takePayments(order, payments = []) {
+    const tenders = collected(order.data)
+    for (const payment of payments) {
+      const at = tenders.findIndex(({ id }) => id === payment.payment_ref)
+      if (at >= 0 && payment.state === 'voided') tenders.splice(at, 1)
+      if (at < 0 && payment.state === 'paid') tenders.push({ ...asTender(payment), ...ownFields(order.data) })
+    }
+    order.payments = [...new Map([...order.payments, ...payments].map(one => [one.payment_ref, one])).values()]
+  }
+
   /* Makes the order agree with the host's draft, which is null if it was deleted. */
   async function adopt(order, draft) {
     if (!draft) {
@@ -237,6 +259,7 @@ export function createSlot({
     // An attempt that has lost keeps its data, which says what the cashier has collected for it.
     if (isForeign && !(result && order.phase === 'sending')) replaceData(order, draft)
     Object.assign(order, { rev: draft.rev, sent: draft.sent })
+    takePayments(order, draft.payments)
     if (result) finish(order, result)
   }
 
@@ -274,13 +297,14 @@ export function createSlot({
     drafts.value = drafts.value.filter(draft => draft.order_no !== order.no) // or `others()` would offer it
   }
 
-  /* Deletes the draft, which bars its order. Returns false if that has succeeded, and is now the result. */
+  /* Deletes the draft, which bars its order and voids its payments. Returns false if the order has succeeded. */
   async function abandon(order) {
     await remove(order, false)
     // Another tab may have dismissed the result, and deleted the draft with it.
     const found = order.rev > 0 && (await lookUp(order))
     order.rev = 0
     if (hasSucceeded(found)) finish(order, found)
+    else order.payments.splice(0).filter(isUnused).forEach(reportVoid)
     return order.phase !== 'done'
   }
 
@@ -330,11 +354,48 @@ export function createSlot({
           order.phase = 'unknown'
           return
         }
+        takePayments(order, error.payments)
         if (order.phase === 'sending') slot.reopen(order)
         throw error
       }
     })
     if (order.phase === 'unknown') readDrafts().catch(refusal)
+  }
+
+  /* Charges a payment code for the open order, and resolves to the payment. The draft is saved first, so that any lane
+   * can find the payment. It is marked as sent, so that a discard bars a charge that arrives late (CT4). */
+  slot.pay = (code, amount) => {
+    const { order } = slot
+    const after = order.payments.filter(({ state }) => state === 'paid').map(one => one.payment_ref)
+    const body = approval => ({ order_no: order.no, verb: order.verb, amount, code, after, approval })
+    const send = approval => insist(options => call('POST', '/payments', body(approval), options))
+    const { data } = order
+    return inTurn(async () => {
+      if (slot.order !== order || order.data !== data) throw CHANGED
+      order.sent = true
+      await insist(options => put(order, options))
+      if (slot.order !== order || order.phase !== 'open') return undefined
+      try {
+        const payment = await withApproval(send, () => `${t('扫码收款', 'Collect')} ${money(amount)}`)
+        takePayments(order, [payment])
+        return payment
+      } catch (error) {
+        takePayments(order, error.payments)
+        throw error
+      }
+    })
+  }
+
+  /* Voids a payment of the order, which returns its money to the payer. */
+  slot.voidPayment = ({ payment_ref: number }) => {
+    const { order } = slot
+    return inTurn(async () => {
+      const unused = order.payments.find(one => one.payment_ref === number && isUnused(one))
+      if (!unused) return
+      const voided = await sendVoid(unused)
+      takePayments(order, [voided])
+      reportVoid(voided)
+    })
   }
 
   /* Lets the cashier pay an order again whose result is unknown. It keeps its number (CT1). */
@@ -428,17 +489,18 @@ export function createSlot({
   slot.others = () =>
     drafts.value.filter(draft => isOfSlot(draft) && draft.order_no !== slot.order.no && !slot.isEmpty(draft))
 
-  /* The tenders of a draft that are in no entry yet, and have not moved to the next draft. */
+  /* The recorded tenders of a draft that are in no entry yet, and have not moved to the next draft. */
   slot.unbooked = draft => {
     if (!isOfSlot(draft)) return []
     const data = { ...blank(), ...draft.data.order }
-    if (draft.state === 'open') return collected(data)
+    if (draft.state === 'open') return collected(data).filter(isRecorded)
     return drafts.value.some(next => next.order_no === numberAfter(draft.order_no)) ? [] : carried(data)
   }
 
   slot.isCashList = draft => isOfSlot(draft) && isCashList({ ...blank(), ...draft.data.order })
 
-  slot.isEmpty = draft => isOfSlot(draft) && isBlank({ ...blank(), ...draft.data.order })
+  slot.isEmpty = draft =>
+    isOfSlot(draft) && !draft.payments?.some(isUnused) && isBlank({ ...blank(), ...draft.data.order })
 
   /* Returns a function that applies a list of drafts, unless the slot has made a call since the list was asked for. */
   slot.follower = () => {

@@ -5,6 +5,7 @@ import { forgetOrders, readDrafts, showOwnDraft } from './drafts.js'
 import { Dialogs, closeDialogs } from './parts/dialog.js'
 import { Banners, Menu } from './parts/frame.js'
 import { Notice, clearNotice } from './parts/notice.js'
+import { readPayments } from './payments/wallets.js'
 import { currentScreen, visibleScreens } from './screens/menu.js'
 import { Pair, SignIn } from './screens/sign-in.js'
 import { employee, health, readSession, session } from './session.js'
@@ -21,7 +22,7 @@ async function readWork() {
   try {
     if (!catalog.value) await readCatalog(health.value) // a draft's result prints at once, which needs the articles
     if (!catalog.value) return
-    await Promise.all([readCatalog(health.value), readDrafts({ isPoll: true })])
+    await Promise.all([readCatalog(health.value), readDrafts({ isPoll: true }), readPayments()])
     isReady.value = who === employee.value?.staff
   } catch (error) {
     refusal(error)

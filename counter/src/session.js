@@ -13,6 +13,9 @@ export const session = ref(undefined)
 export const health = ref(null)
 export const employee = computed(() => session.value?.employee ?? null)
 
+/* The rights with which an employee serves customers. */
+export const SERVING = ['sell', 'top_up', 'refund', 'manage']
+
 export const may = right => employee.value?.rights.includes(right) ?? false
 
 /* A till's operator, or an employee who was disabled, has only a number. */

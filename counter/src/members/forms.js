@@ -4,8 +4,8 @@ import { articleOfCode, nameOf } from '../catalog.js'
 import { Field, Key } from '../parts/controls.js'
 import { takePin } from '../parts/dialog.js'
 import { Icon } from '../parts/icons.js'
+import { PAYMENT_CODE, isPaymentCode } from '../payments/wallets.js'
 import { TENDERS } from '../sell/payment.js'
-import { PAYMENT_CODE, isPaymentCode } from '../sell/search.js'
 import { html, nextTick, t, word } from '../shared.js'
 
 export const CARD_IN_USE = mistake(

@@ -3,9 +3,12 @@ import { isHostDown } from '../api.js'
 import { nameOf } from '../catalog.js'
 import { Button, Field, Key, Keypad, tendersInWords } from '../parts/controls.js'
 import { Refusal, warn } from '../parts/notice.js'
+import { LastPayment, ScanHint, Waiting, voidPending } from '../payments/state.js'
+import { pendingOf } from '../payments/wallets.js'
 import { printOrder } from '../print/print.js'
 import { Figure } from '../sell/cart.js'
 import { handBackInWords } from '../sell/held.js'
+import { referenceLabel } from '../sell/payment.js'
 import { valueOf } from '../sell/sale.js'
 import { shortMoney } from '../sell/tiles.js'
 import { session } from '../session.js'
@@ -22,11 +25,13 @@ import {
   dismiss,
   entry,
   isConfirmed,
+  isUnused,
   leave,
   moveStep,
   outcome,
   slot,
   takeScan,
+  tenders,
   toggleDeposit,
 } from './top-up.js'
 
@@ -105,7 +110,7 @@ function Sum() {
 function Form() {
   const paid = money(amount())
   const text = amount() ? t(`已收到 ${paid}，确认充值`, `${paid} received: top up`) : t('确认充值', 'Top up')
-  const reference = t('支付流水号（可扫码，可不填）', 'Reference (scan it, or leave it empty)')
+  const reference = referenceLabel(entry.tender)
   const hasReference = entry.tender && entry.tender !== 'cash'
   return html`<section class="panel payment top-up" aria-busy=${entry.isBusy || !entry.steps}>
     <header>
@@ -113,11 +118,13 @@ function Form() {
       <${Deposit} />
       <${Button} text=${t('返回', 'Back')} kind="link" shortcut="Esc" act=${() => leave().catch(warn)} />
     </header>
+    ${!entry.isBusy && html`<${LastPayment} order=${slot.order} />`}
     <div class="contents">
       <${Amounts} />
       <div class="stack">
         <p class="due">${t('收款方式', 'Paid by')}</p>
         <${TenderChoices} chosen=${entry.tender} choose=${chooseTender} />
+        <${ScanHint} />
         ${hasReference && html`<${TextField} form=${entry} name="reference" label=${reference} />`}
       </div>
       <${Staff} />
@@ -129,13 +136,13 @@ function Form() {
 }
 
 /* A second tab may have confirmed other money for the same order. */
-const booked = () => slot.order.data.received.find(one => one.amount === slot.order.result.gives.principal)
+const booked = () => tenders().find(one => one.amount === slot.order.result.gives.principal)
 
 function print(options) {
   const { result, data } = slot.order
   const member = shown.member?.account === data.account ? shown.member : undefined
-  const tenders = booked() ? [booked()] : []
-  return printOrder({ ...result, tenders, staff: data.staff ?? undefined }, { ...options, member })
+  const paid = booked() ? [booked()] : []
+  return printOrder({ ...result, tenders: paid, staff: data.staff ?? undefined }, { ...options, member })
 }
 watch(
   () => slot.order.result,
@@ -172,6 +179,7 @@ async function discard() {
 function View() {
   const { order } = slot
   if (order.phase === 'done') return html`<${Paid} />`
+  if (pendingOf(order)) return html`<${Waiting} of=${slot} />`
   if (!isConfirmed()) return html`<${Form} />`
   return html`<${Unfinished}
     order=${order}
@@ -187,6 +195,7 @@ function View() {
 
 function keys() {
   if (slot.order.phase === 'done') return doneKeys(dismiss, print)
+  if (pendingOf(slot.order)) return { Escape: () => voidPending(slot) }
   if (isConfirmed()) return {}
   const isWriting = document.activeElement.name === 'reference'
   return {
@@ -203,7 +212,7 @@ export const topUpPanel = {
   slot,
   view: View,
   keys,
-  isUnused: () => !isConfirmed(),
+  isUnused,
   scan: takeScan,
   field: amountField,
   name: ({ payable }) => `${t('充值', 'Top-up')} ${payable ? money(payable) : ''}`,

@@ -4,20 +4,26 @@
 // attempts under one order number are the same, and it does not matter which of them succeeds.
 import { call, isHostDown, mistake, randomId, refusal } from '../api.js'
 import { createSlot } from '../drafts.js'
+import { beep } from '../keys.js'
 import { readYuan, writeYuan } from '../parts/controls.js'
 import { warn } from '../parts/notice.js'
-import { hasArrived, isRepeatMeant, readReference, refuseCardNumber } from '../sell/checkout.js'
+import { charge, isPaidInTheEnd, isSpent, refuseSpent } from '../payments/collect.js'
+import { canCollect, isStorePayment, mayBePaymentCode, pendingOf, walletOf } from '../payments/wallets.js'
+import { hasArrived, isRepeatMeant, readReference, refuseCardNumber, withoutSpaces } from '../sell/checkout.js'
 import { readMember } from '../sell/sale.js'
-import { mayBePaymentCode } from '../sell/search.js'
 import { session } from '../session.js'
 import { go, money, nextTick, reactive, t, watch, word } from '../shared.js'
-import { showMember } from './member.js'
+import { showMember, shown } from './member.js'
 
 const NO_TOP_UPS = mistake(
   '本店不办理充值，请顾客到其他门店充值。',
   'This store sells no top-ups. The customer can top up in another store.',
 )
 const FINISH_FIRST = mistake('请先处理完这笔充值。', 'Finish this top-up first.')
+const OTHER_BONUS = mistake(
+  '没有扣款。赠送内容有变化，请告知顾客，再扫一次付款码。',
+  'Nothing was charged. What the top-up gives has changed. Tell the customer, and scan again.',
+)
 
 /* A top-up's draft has:
  *
@@ -53,9 +59,17 @@ const unsaved = () => ({
 /* What the cashier has entered, and the host's `steps` and `quote` for that. */
 export const entry = reactive(unsaved())
 
+/* The payment code that is being charged. */
+let charging = null
+
+export const isUnused = () => !isConfirmed() && !charging
+
 export const allowsTopUps = () => session.value.allows_top_ups !== false
 
-export const isConfirmed = () => slot.order.data.received.length > 0
+export const isConfirmed = () => slot.order.data.received.length > 0 || Boolean(pendingOf(slot.order))
+
+/* The received tenders, of which the top-up uses the first. It must not leave a store payment out (SP2). */
+export const tenders = () => [...slot.order.data.received].sort((a, b) => isStorePayment(b) - isStorePayment(a))
 
 export const amountField = () => document.querySelector('.top-up [name=amount]')
 
@@ -74,7 +88,7 @@ export const outcome = () => amount() && [entry.quote, ...(entry.steps ?? [])].f
 /* Opens a top-up for the member. One that was not yet confirmed gives way. */
 export async function beginTopUp(member, cardNo, isInSale = false) {
   if (!allowsTopUps()) throw NO_TOP_UPS
-  if (isConfirmed()) {
+  if (isConfirmed() || charging) {
     go('/members')
     throw FINISH_FIRST
   }
@@ -127,7 +141,10 @@ watch(
   () => Object.assign(entry, unsaved()),
   { flush: 'sync' },
 )
-watch([() => slot.order, () => slot.order.data.account, amount, () => entry.tender, () => entry.isDeposit], requote)
+watch(
+  [() => slot.order, () => slot.order.data.account, amount, () => entry.tender, () => entry.isDeposit, isConfirmed],
+  requote,
+)
 watch(
   () => slot.order.result,
   result => result && readMember(),
@@ -158,7 +175,9 @@ export function moveStep(by) {
 }
 
 export async function takeScan(text) {
+  if (text === charging || (isConfirmed() && isSpent(text))) return
   if (isConfirmed() || entry.isBusy) throw FINISH_FIRST
+  if (canCollect(text) && text !== shown.cardNo) return payByCode(text)
   entry.hasPaymentCode ||= mayBePaymentCode(text)
   const reference = readReference(text)
   if (!entry.tender || entry.tender === 'cash')
@@ -167,8 +186,9 @@ export async function takeScan(text) {
   Object.assign(entry, { reference, hasPaymentCode: false })
 }
 
-/* Returns the money that the cashier confirms, or undefined if they have to look again. */
-async function readReceived() {
+/* Returns the money that the cashier confirms, or undefined if they have to look again. With `isByCode`, a payment
+ * code is going to pay it. */
+async function readReceived(isByCode = false) {
   const { order } = slot
   const entered = () => JSON.stringify([amount(), entry.tender, outcome()?.gives])
   const seen = entered()
@@ -181,8 +201,10 @@ async function readReceived() {
   requote() // the rules may have changed while the customer was deciding
   await quoting
   // The cashier confirms only a bonus that was on the screen.
+  if (isByCode && entry.quote && entered() !== seen) throw OTHER_BONUS
   if (!entry.quote || entered() !== seen) return undefined
-  if (entry.hasPaymentCode && !(await hasArrived({ type: entry.tender, amount: amount() }))) return undefined
+  if (entry.hasPaymentCode && !isByCode && !(await hasArrived({ type: entry.tender, amount: amount() })))
+    return undefined
   const isSame = one => one.kind === 'top_up' && !one.package && one.amount === amount()
   if (!(await isRepeatMeant(slot, amount(), isSame))) return undefined
   if (slot.order !== order || isConfirmed() || entered() !== seen) return undefined
@@ -196,20 +218,45 @@ async function submit() {
     const { staff, isDeposit } = entry
     Object.assign(slot.order.data, { received: [received], payable: received.amount, staff, isDeposit })
   }
-  const { account, received, staff } = slot.order.data
-  const [{ type, amount: paid, payment_ref }] = received
+  const { account, staff } = slot.order.data
+  const [{ type, amount: paid, payment_ref }] = tenders()
   const about = () => `${t('充值', 'Top-up')} ${money(paid)} · ${word('tender', type)}`
   const terms = termsOf(slot.order.data)
   await slot.submit({ account, paid, tender: type, payment_ref, staff: staff ?? undefined, ...terms }, about)
 }
 
+/* The draft gets the terms before the charge, so that any lane can finish the top-up. */
+async function beginPayment(code) {
+  refuseSpent(code)
+  await nextTick()
+  await quoting
+  Object.assign(entry, { tender: walletOf(code), reference: '', hasPaymentCode: true })
+  const due = await readReceived(true)
+  if (!due) return undefined
+  Object.assign(slot.order.data, { payable: due.amount, staff: entry.staff, isDeposit: entry.isDeposit })
+  return charge(slot, code, due.amount)
+}
+
+async function payByCode(code) {
+  charging = code
+  const payment = await attempt(() => beginPayment(code)).finally(() => (charging = null))
+  if (!payment) beep()
+  else if (await isPaidInTheEnd(slot, payment)) await attempt(submit)
+}
+
 /* Submits the top-up, for the first time or again. */
-export async function confirm() {
+export function confirm() {
+  const typed = withoutSpaces(entry.reference)
+  return canCollect(typed) && isUnused() ? payByCode(typed) : attempt(submit)
+}
+
+/* Runs one step at a time. Resolves to its result, or shows its refusal. */
+async function attempt(step) {
   const { order } = slot
   if (entry.isBusy || isHostDown.value || order.phase === 'done') return
   Object.assign(entry, { isBusy: true, error: null })
   try {
-    await submit()
+    return await step()
   } catch (error) {
     if (slot.order === order) entry.error = refusal(error)
     else warn(error)

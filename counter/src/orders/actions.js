@@ -125,7 +125,8 @@ async function submit({ amount }) {
 export const refund = () => opened.quote && !unsettled(opened.txn) && act(() => submit(outcome()))
 
 /* A cancel corrects a mistake of the day. Later, a sale or top-up is refunded; nothing else undoes the other orders. */
-export function canCancel({ txn, verb, state, refunded, business_day: day, order_no: no }) {
+export function canCancel({ txn, verb, state, refunded, business_day: day, order_no: no, tenders }) {
+  if (tenders.some(one => one.refunded_to_payer)) return false // SP7
   if (!no || !isOwn(txn) || verb === 'cancel' || state !== 'done' || refunded > 0) return false
   return ['refund', 'redemption'].includes(verb) || day === health.value.business_day
 }

@@ -1,7 +1,8 @@
 // Finds a receipt by its member, for a customer who has none in hand. That is how packages and memberships are found.
 import { call, clock, mistake } from '../api.js'
 import { ask } from '../parts/dialog.js'
-import { PAYMENT_CODE, isPaymentCode, isPhone, memberName, search } from '../sell/search.js'
+import { PAYMENT_CODE, isPaymentCode } from '../payments/wallets.js'
+import { isPhone, memberName, search } from '../sell/search.js'
 import { html, money, t } from '../shared.js'
 import { kindName, subjectName } from './words.js'
 

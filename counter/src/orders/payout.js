@@ -1,4 +1,5 @@
 // Shows where the money of a refund or a cancel goes. The host has computed the amounts.
+import { isRecorded, isStorePayment } from '../payments/wallets.js'
 import { Figure } from '../sell/cart.js'
 import { valueOf } from '../sell/sale.js'
 import { count, html, money, t, word } from '../shared.js'
@@ -8,7 +9,8 @@ export function undoing({ verb, tenders, points, package: sold, uses }) {
   const others = tenders.filter(one => one.type !== 'stored_value').map(one => ({ ...one, tender: one.type }))
   const stored = tenders.find(one => one.type === 'stored_value')?.amount ?? 0
   const restored = { principal: verb === 'refund' ? -stored : stored, bonus: 0, points: points ?? 0 }
-  return { [verb === 'refund' ? 'collect' : 'paid_out']: others, restored, package: sold, uses }
+  const back = { paid_out: others.filter(isRecorded), refunded_to_payer: others.filter(isStorePayment) }
+  return { ...(verb === 'refund' ? { collect: others } : back), restored, package: sold, uses }
 }
 
 /* Each row is `[name, value, class?]`, or false if it does not apply. */
@@ -23,6 +25,11 @@ function tenderFigure({ tender, amount, payment_ref: reference }, isOut) {
   }
   const words = isOut ? t('退还现金', 'Hand out in cash') : t('收回现金', 'Collect in cash')
   return [words, money(amount), 'handed']
+}
+
+function toPayerFigure({ tender, amount }) {
+  const how = t('自动原路退回，请勿另行退钱', 'Goes back to the payer by itself. Do not pay it out.')
+  return [[word('tender', tender), html`<small>${how}</small>`], money(amount), 'to-payer']
 }
 
 function cardFigures({ restored, taken, package: sold, uses, expired_bonus: expired }) {
@@ -41,9 +48,10 @@ function cardFigures({ restored, taken, package: sold, uses, expired_bonus: expi
 
 /* `of` is the quote or the answer of a refund, or the answer of a cancel. */
 export function Payout({ of }) {
-  const { paid_out: out = [], collect = [], restored, points_clawed_back: points } = of
+  const { paid_out: out = [], refunded_to_payer: toPayer = [], collect = [], restored, points_clawed_back: points } = of
   const figures = [
     ...out.map(one => tenderFigure(one, true)),
+    ...toPayer.map(toPayerFigure),
     ...collect.filter(one => one.amount > 0).map(one => tenderFigure(one, false)),
     ...cardFigures(of),
     restored.points > 0 && [t('退回积分', 'Points given back'), count(restored.points)],

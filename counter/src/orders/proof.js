@@ -2,8 +2,8 @@
 import { mistake } from '../api.js'
 import { Button, Field, Keypad } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
+import { PAYMENT_CODE, isPaymentCode } from '../payments/wallets.js'
 import { askPin } from '../sell/checkout.js'
-import { PAYMENT_CODE, isPaymentCode } from '../sell/search.js'
 import { html, t } from '../shared.js'
 
 function readCard(text) {

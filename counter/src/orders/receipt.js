@@ -50,7 +50,9 @@ const mayRefund = () => isLeft(opened.receipt) && !unsettled(opened.txn)
 const takesAmount = () => mayRefund() && ['sale', 'membership'].includes(kind())
 const hasCause = () => hasChoice() && !['sale', 'use'].includes(kind())
 const mayGoToCard = () =>
-  !isTopUp(opened.receipt) && opened.receipt.account && (draft().toCard || opened.quote?.paid_out.length > 0)
+  !isTopUp(opened.receipt) &&
+  opened.receipt.account &&
+  (draft().toCard || opened.quote?.paid_out.length > 0 || opened.quote?.refunded_to_payer)
 
 const chooseAll = () => choose({ isAll: !draft().isAll })
 const toggleCard = () => edit({ toCard: !draft().toCard })
@@ -124,12 +126,14 @@ function Line({ line, at }) {
 
 const link = txn => html`<${Button} text=${txn} kind="link" act=${() => open(txn).catch(warn)} />`
 
+const wayOf = tender => (tender.refunded_to_payer ? t('（原路退回）', ' (back to the payer)') : '')
+
 function Facts({ receipt }) {
   const { name = subjectName(receipt), uses, uses_left: left, first_day: first, last_day: last } = held() ?? {}
   const taken = opened.quote?.uses_taken ?? uses - left
   const figures = [
     [name ?? kindName(receipt), amountInWords(receipt), 'handed'],
-    ...receipt.tenders.map(({ type, amount }) => [tenderWord(receipt, type), money(amount)]),
+    ...receipt.tenders.map(one => [tenderWord(receipt, one.type) + wayOf(one), money(one.amount)]),
     taken >= 0 && [t('已用次数', 'Uses taken'), `${count(taken)} / ${count(uses ?? receipt.uses)}`],
     receipt.staff && !receipt.lines?.length && [t('员工', 'Employee'), staffName(receipt.staff)],
     receipt.restock === false && [t('商品', 'Goods'), t('未退回库存', 'Not restocked')],

@@ -4,6 +4,7 @@ import { lineName } from '../catalog.js'
 import { createSlot } from '../drafts.js'
 import { withApproval } from '../parts/approval.js'
 import { askWeight, readWeight } from '../parts/weight.js'
+import { isStorePayment } from '../payments/wallets.js'
 import { employee, session } from '../session.js'
 import { pieces, reactive, t, watch } from '../shared.js'
 import { askProof } from './proof.js'
@@ -124,7 +125,8 @@ export function outcome() {
   if (!quote?.by_cause) return quote
   const amount = quote.by_cause[draft().cause]
   const tender = quote.paid_out[0]?.tender ?? receipt.tenders.at(-1)?.type ?? 'cash'
-  return { ...quote, amount, paid_out: amount > 0 ? [{ tender, amount }] : [] }
+  const isToPayer = quote.refunded_to_payer || (quote.paid_out.length === 0 && receipt.tenders.some(isStorePayment))
+  return { ...quote, amount, [isToPayer ? 'refunded_to_payer' : 'paid_out']: amount > 0 ? [{ tender, amount }] : [] }
 }
 
 async function askQuote(body) {

@@ -1,5 +1,6 @@
 // What surrounds each screen: the menu, the top bar, and the banners about the connection.
 import { clock, isHostDown } from '../api.js'
+import { UnusedBanner } from '../payments/unused.js'
 import { QueueBanner } from '../queued/list.js'
 import { employee, health, isOffline, session, signOut } from '../session.js'
 import { count, html, language, said, speak, t } from '../shared.js'
@@ -95,6 +96,7 @@ export function Banners() {
     ${mode !== 'normal' && html`<${Banner} kind="limited" head=${t(...reason)} rest=${said(time.message)} />`}
     ${isOffline() && html`<${OfflineBanner} />`}
     <${QueueBanner} />
+    <${UnusedBanner} />
     ${session.value?.closed_day && html`<${ClosedBanner} />`}
   </div>`
 }

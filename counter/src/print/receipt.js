@@ -78,6 +78,7 @@ function topUpRows(topUp) {
 /* A cancel's answer is that of a refund, or says what came back and what the cashier must collect. */
 function refundRows(refund) {
   const { reversed, amount, lines = [], restored, taken, paid_out: paidOut = [], collect = [] } = refund
+  const toPayer = refund.refunded_to_payer ?? []
   const head = [
     heading(reversed ? t('撤销', 'Cancellation') : t('退款', 'Refund')),
     refund.of_txn && [t('原小票', 'Of receipt'), refund.of_txn],
@@ -85,7 +86,7 @@ function refundRows(refund) {
     ...packageRows(refund),
   ]
   // An undone use changes only the package, although the books give it a value.
-  if (refund.package && !refund.cause && paidOut.length + collect.length === 0) return head
+  if (refund.package && !refund.cause && paidOut.length + toPayer.length + collect.length === 0) return head
   return [
     ...head,
     null,
@@ -94,6 +95,7 @@ function refundRows(refund) {
     taken && [t('卡内扣回', 'From the card'), plain(valueOf(taken))],
     refund.expired_bonus > 0 && [t('赠送金已失效', 'Expired bonus'), plain(refund.expired_bonus)],
     ...tenderRows(paidOut),
+    ...tenderRows(toPayer, t('原路退回：', 'Back to the payer: ')),
     ...tenderRows(collect, t('收回：', 'Collected: ')),
   ]
 }

@@ -141,9 +141,13 @@ function cancel(order) {
   )
   return giveUp(order, what, effect, async () => {
     const answer = await send(order, `/orders/${encodeURIComponent(order.order_no)}/cancel`, { verb: 'sale' }, what)
-    if (answer.paid_out?.length > 0) {
+    const back = [...(answer.paid_out ?? []), ...(answer.refunded_to_payer ?? [])].map(one => ({
+      type: one.tender,
+      ...one,
+    }))
+    if (back.length > 0) {
       printOrder(answer)
-      await report(t('这一单此前已收款', 'This order had been paid'), handBackInWords(answer.paid_out))
+      await report(t('这一单此前已收款', 'This order had been paid'), handBackInWords(back))
     }
     return true
   })

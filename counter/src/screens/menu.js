@@ -3,13 +3,11 @@
 import { Members } from '../members/screen.js'
 import { Orders } from '../orders/screen.js'
 import { Sell } from '../sell/screen.js'
-import { may } from '../session.js'
+import { SERVING, may } from '../session.js'
 import { route, t } from '../shared.js'
 import { Shift } from '../shift/screen.js'
 import { Stock } from '../stock/screen.js'
 import { Settings } from './settings.js'
-
-const SERVING = ['sell', 'top_up', 'refund', 'manage']
 
 const SCREENS = [
   { path: '/sell', icon: 'sell', title: () => t('收银', 'Sell'), right: 'sell', view: Sell },

@@ -6,8 +6,11 @@ import { readDrafts } from '../drafts.js'
 import { readYuan, tendersInWords, writeYuan } from '../parts/controls.js'
 import { PinPad, ask, askNumber, takePin } from '../parts/dialog.js'
 import { mayBeLabel, readLabel } from '../parts/weight.js'
+import { askVoid } from '../payments/slip.js'
+import { PAYMENT_CODE, canCollect, isPaymentCode, isRecorded, mayBePaymentCode } from '../payments/wallets.js'
 import { hostTime } from '../session.js'
 import { html, money, nextTick, reactive, t, watch, word } from '../shared.js'
+import { payByCode } from './code-payment.js'
 import { offBy } from './discount.js'
 import { callOf, usesInWords } from './extras.js'
 import { priceChange } from './line.js'
@@ -25,7 +28,7 @@ import {
   spendable,
   sum,
 } from './sale.js'
-import { PAYMENT_CODE, findMember, isCardNumber, isPaymentCode, mayBePaymentCode } from './search.js'
+import { findMember, isCardNumber } from './search.js'
 
 const SAME_AMOUNT_MS = 120_000
 const MAX_RECEIVED = 14
@@ -34,7 +37,8 @@ const ONE_TENDER = mistake(
   '次卡只能用一种方式付清。请先退还已收的钱。',
   'A package is paid with one tender. Hand back what you have received first.',
 )
-const NEW_TOTAL = mistake(
+export const LABEL = mistake('这是秤码。要加商品，请先返回。', 'This is a label. Go back to add it.')
+export const NEW_TOTAL = mistake(
   '尚未入账。请告知顾客，并确认新的金额。',
   'Nothing is booked yet. Tell the customer, and confirm the new total.',
 )
@@ -57,7 +61,7 @@ export const entry = reactive({ amount: '', reference: '', error: null, isBusy: 
 
 export const amountField = () => document.querySelector('.payment [name=amount]')
 
-function clearEntry() {
+export function clearEntry() {
   Object.assign(entry, { amount: '', reference: '', error: null })
 }
 watch([() => slot.order, () => sale.isPaying], clearEntry)
@@ -68,10 +72,14 @@ watch(
 )
 
 /* If the card can pay everything, or is refused, another tender means that it shall not. */
-export function chooseTender(type) {
-  if (entry.isBusy || sale.searches.length > 0) return
+export function setTender(type) {
   if (sale.plan?.stored > 0 && (sale.plan.due === 0 || sale.plan.refusal)) edit(data => (data.stored = 0))
   sale.tender = type
+}
+
+export function chooseTender(type) {
+  if (entry.isBusy || sale.searches.length > 0) return
+  setTender(type)
   clearEntry()
   nextTick(() => amountField()?.focus())
 }
@@ -95,12 +103,27 @@ export function togglePoints() {
   if (!entry.isBusy) edit(data => (data.points = data.points > 0 ? 0 : (sale.plan?.points?.points_used ?? 0)))
 }
 
-export const handBack = at => edit(data => data.received.splice(at, 1))
+export function handBack(at) {
+  const tender = draft().received[at]
+  if (isRecorded(tender)) return edit(data => data.received.splice(at, 1))
+  return attempt(async () => {
+    if (!(await askVoid(tender))) return
+    await slot.voidPayment(tender)
+    sale.edits++
+  })
+}
+
+export const withoutSpaces = typed => typed.normalize('NFKC').replace(/\s/g, '')
 
 export function readReference(typed) {
-  const text = typed.normalize('NFKC').replace(/\s/g, '')
+  const text = withoutSpaces(typed)
   if (articleOfCode(text) || text === sale.cardNo) throw NO_REFERENCE
   if (mayBePaymentCode(text)) throw PAYMENT_CODE
+  if (!isRecorded({ payment_ref: text }))
+    throw mistake(
+      '这是扫码付款的商户单号，只能用于它原来的那一单。',
+      'This is the number of a scanned payment, which pays only its own order.',
+    )
   if (!/^[!-~]{0,64}$/.test(text))
     throw mistake(
       '支付流水号最多 64 位，只能是字母、数字和符号。',
@@ -126,7 +149,7 @@ async function takeReference(text) {
   sale.hasPaymentCode = false
 }
 
-/* Other tills charge a payment code when it is scanned. So after such a scan, Enter alone confirms no tender. */
+/* A cashier may think that each scan of a payment code has charged it. If not, Enter alone confirms no tender. */
 export const hasArrived = tender =>
   ask({
     title: () => t('款项已到账？', 'Has the money arrived?'),
@@ -135,8 +158,8 @@ export const hasArrived = tender =>
     body: () => html`<div class="stack">
       <p>
         ${t(
-          '在这里扫付款码不会扣款。请在收款终端或收款码上收款，并核对到账：',
-          'Scanning a payment code here charges nothing. Collect on the terminal or QR stand, and check that you have:',
+          '刚才扫的付款码没有扣款。请在收款终端或收款码上收款，并核对到账：',
+          'The payment code has charged nothing. Collect on the terminal or QR stand, and check that you have:',
         )}
       </p>
       <p class="banner limited"><b>${tendersInWords([tender])}</b></p>
@@ -157,7 +180,9 @@ const isCardMeant = stored =>
     </p>`,
   })
 
+/* Cash that is chosen after a payment has failed is no mistake. */
 function isMeantAfterCode(tenders, { stored }) {
+  if (sale.tender === 'cash' && slot.order.payments.length > 0) return true
   if (tenders.length > 0) return hasArrived({ ...tenders[0], amount: sum(tenders) })
   return stored === 0 || isCardMeant(stored)
 }
@@ -165,8 +190,7 @@ function isMeantAfterCode(tenders, { stored }) {
 /* At Payment, a scan can be a payment's reference, or the card if that is still missing. */
 export async function takePaymentScan(text) {
   entry.error = null
-  if (mayBeLabel(text) && (await readLabel(text).catch(() => null)))
-    throw mistake('这是秤码。要加商品，请先返回。', 'This is a label. Go back to add it.')
+  if (mayBeLabel(text) && (await readLabel(text).catch(() => null))) throw LABEL
   const isLikeCard = !sale.cardNo && sale.member?.cards.some(masked => masked.slice(-4) === text.slice(-4))
   if ((sale.member || isWalkIn()) && sale.tender && sale.tender !== 'cash' && !isLikeCard) await takeReference(text)
   else if (!sale.cardNo && !articleOfCode(text)) await findMember(text)
@@ -211,7 +235,7 @@ export function change() {
 const tooLittle = fen => mistake(`实收不足，还差 ${money(fen)}。`, `Too little: ${money(fen)} is missing.`)
 
 /* The tender with which `given` fen pay an order, or a part of it. */
-function tenderFor(order, given) {
+export function tenderFor(order, given) {
   const [{ key, kind, due, received }, type] = [order, sale.tender]
   const asked = type === 'cash' ? cashFor(order) : due
   if (kind === 'package' && received.length > 0) throw ONE_TENDER
@@ -282,7 +306,7 @@ export async function isRepeatMeant(slot, payable, isSame, inWords = () => money
   })
 }
 
-async function areMeantAgain(orders) {
+export async function areMeantAgain(orders) {
   for (const order of isWalkIn() ? [] : orders) {
     const [{ payable }, isUse] = [order.quote, order.kind === 'use']
     const isSame = ({ kind, amount, package: id }) =>
@@ -314,7 +338,7 @@ function payment({ kind, quote, stored, received }) {
 }
 
 /* What an approver must know: changed prices, the order discount, payments that only they can check, and the total. */
-export function changesInWords({ name, lines = [], received, quote }) {
+export function changesInWords({ name, lines = [], received, quote, body }) {
   const changes = lines
     .filter(priceChange)
     .map(line => [articleName(articleOfSku(line.sku)), ...priceChange(line)])
@@ -328,24 +352,27 @@ export function changesInWords({ name, lines = [], received, quote }) {
     ...(name ? [name] : []),
     ...changes,
     ...unverifiable,
+    ...(body?.accept_pending ? [t('付款结果未知，风险由本店承担', 'Paid without a result, at this store’s risk')] : []),
     t(`应收 ${money(quote.payable)}`, `Total ${money(quote.payable)}`),
   ].join(' · ')
 }
+
+export const needsPinFor = ({ kind, quote, stored }) =>
+  sale.member?.has_pin && (stored > 0 || quote.points_used > 0 || kind === 'use')
 
 /* Submits the draft's own order, with as many tries at the PIN as the host allows. `proof.pin` is the PIN that the
  * customer has entered for the visit. */
 async function submit(head, proof) {
   const { order } = slot
-  const { kind, quote, stored } = head
   const body = { ...head.body, ...payment(head) }
   const { data } = order
-  let needsPin = sale.member?.has_pin && (stored > 0 || quote.points_used > 0 || kind === 'use')
+  let needsPin = needsPinFor(head)
   let wrong
   for (;;) {
     if (needsPin) proof.pin ??= await askPin(wrong)
     const pin = needsPin ? proof.pin : undefined
     if ((needsPin && !pin) || slot.order !== order || order.phase !== 'open' || order.data !== data) return
-    data.payable = quote.payable
+    data.payable = head.quote.payable
     try {
       return await slot.submit({ ...body, pin }, () => changesInWords(head))
     } catch (error) {
@@ -383,14 +410,15 @@ function recover(error, { kind, stored }) {
 }
 
 /* Submits the orders in turn, each at its confirmed amounts. It stops at a refusal, and at a result that was looked
- * up, since that may be an earlier attempt's (CT1). The rest of the visit then stays in the draft. */
-async function book(orders) {
-  const proof = {}
+ * up, since that may be an earlier attempt's (CT1). The rest of the visit then stays in the draft. It also stops
+ * before an order for which something is due, and only then resolves to true. */
+export async function book(orders, proof = {}) {
   sale.isBooking = true
   try {
     for (const [at, head] of orders.entries()) {
       const { order } = slot
       sale.plan = planOf(orders.slice(at))
+      if (head.due !== 0) return true
       await submit(head, proof).catch(error => Promise.reject(recover(refusal(error), head)))
       const rest = slot.order === order && order.result && !order.result.state && remainder()
       if (!rest || !(await slot.goOn(rest))) return
@@ -401,7 +429,7 @@ async function book(orders) {
   }
 }
 
-function withTenders(order, tenders) {
+export function withTenders(order, tenders) {
   const own = tenders.filter(({ key }) => key === order.key)
   const isRounded = own[0]?.type === 'cash' && sum(own) === order.inCash?.due
   const priced = isRounded ? { ...order, ...order.inCash } : order
@@ -410,7 +438,7 @@ function withTenders(order, tenders) {
 
 /* Throws unless the plan can be paid. A single sale that needs no other tender goes to the host even if its quote was
  * refused. Nothing was collected for it, and the host's answer says more. */
-function check({ orders, due, taken, refusal: refused }) {
+export function check({ orders, due, taken, refusal: refused }) {
   if (taken !== sum(draft().received) || orders.some(order => order.due < 0))
     throw mistake('已收金额超过应收，请先退还。', 'More was received than the total. Hand it back first.')
   if (refused && (due > 0 || orders.length > 1 || refused.code === 'bad_value')) throw refused
@@ -446,17 +474,24 @@ async function collect(isPart) {
   if (isWhole) await book(orders)
 }
 
-/* Takes the entered tender, and books the visit if nothing is due after it. Too little cash needs `isPart`. */
-export async function confirm(isPart = false) {
-  if (entry.isBusy || isHostDown.value || sale.searches.length > 0) return
+/* Runs one step of Payment at a time. Resolves to its result, or shows its refusal. */
+export async function attempt(step) {
+  if (entry.isBusy) return undefined
   Object.assign(entry, { isBusy: true, error: null })
   try {
-    await collect(isPart)
+    return await step()
   } catch (error) {
     entry.error = refusal(error)
   } finally {
     entry.isBusy = false
   }
+}
+
+/* Takes the entered tender, and books the visit if nothing is due after it. Too little cash needs `isPart`. */
+export async function confirm(isPart = false) {
+  const typed = withoutSpaces(entry.reference)
+  if (entry.isBusy || isHostDown.value || sale.searches.length > 0) return
+  await (canCollect(typed) ? payByCode(typed) : attempt(() => collect(isPart)))
 }
 
 /* Why stored value pays what it does. */

@@ -47,7 +47,7 @@ export const isAnswerTo = (answer, extra) => extra.kind === extraOf(answer)?.kin
 export function asSale(answer, received) {
   if (!answer.gives) return answer
   const { principal: amount, points } = answer.gives
-  const tenders = received.slice(0, 1).map(({ type }) => ({ type, amount }))
+  const tenders = received.slice(0, 1).map(({ type, payment_ref }) => ({ type, amount, payment_ref }))
   return { list_amount: amount, payable: amount, discounts: [], points_earned: points, tenders, ...answer }
 }
 

@@ -3,6 +3,8 @@ import { call, clock, mistake, refusal } from '../api.js'
 import { readDrafts } from '../drafts.js'
 import { Field, tendersInWords } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
+import { goesBackInWords } from '../payments/slip.js'
+import { asTender, isRecorded, isStorePayment, pendingOf } from '../payments/wallets.js'
 import { printOrder } from '../print/print.js'
 import { staffName } from '../session.js'
 import { html, money, reactive, t } from '../shared.js'
@@ -22,12 +24,20 @@ const HAS_MONEY = mistake(
 
 export const hasContents = () => hasItems() || draft().received.length > 0 || draft().earlier.length > 0
 
-export const handBackInWords = list => t('请退还顾客：', 'Hand back: ') + tendersInWords(list)
+export function handBackInWords(list) {
+  const [byHand, toPayer] = [list.filter(isRecorded), list.filter(isStorePayment)]
+  const parts = [
+    byHand.length > 0 && t('请退还顾客：', 'Hand back: ') + tendersInWords(byHand),
+    toPayer.length > 0 && goesBackInWords(toPayer),
+  ]
+  return parts.filter(Boolean).join(t('。', '. '))
+}
 
-export function stateInWords({ state, held, lane, data }) {
+export function stateInWords({ state, held, lane, data, payments = [] }) {
   if (state === 'queued') return t(`已离线收单 · ${lane} 号收银台`, `Queued · lane ${lane}`)
   if (state === 'done') return t(`已收款 · ${lane} 号收银台`, `Paid · lane ${lane}`)
-  if (data.isPending) return t(`结果未知 · ${lane} 号收银台`, `Result unknown · lane ${lane}`)
+  if (data.isPending || pendingOf({ payments }))
+    return t(`结果未知 · ${lane} 号收银台`, `Result unknown · lane ${lane}`)
   return held ? t('挂单', 'Held') : t(`进行中 · ${lane} 号收银台`, `In progress · lane ${lane}`)
 }
 
@@ -65,7 +75,9 @@ async function readMembers(list, members, isWanted) {
 }
 
 function HeldOrder({ of, members, choose }) {
-  const { account, note, lines, extras = [], received = [], earlier = [] } = of.data.order
+  const { account, note, lines, extras = [], received: saved = [], earlier = [] } = of.data.order
+  const paid = (of.payments ?? []).filter(({ state }) => state === 'paid')
+  const received = [...saved.filter(isRecorded), ...paid.map(asTender)]
   const member = account && (members[account] ? memberName(members[account]) : t('会员', 'Member'))
   const staff = [...new Set([...lines, ...extras].map(one => one.staff))].filter(Boolean).map(staffName)
   const label = [member, note].filter(Boolean).join(' · ')

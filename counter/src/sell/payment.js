@@ -3,6 +3,8 @@ import { isHostDown } from '../api.js'
 import { Button, Field, Key, Keypad, writeYuan } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { Refusal } from '../parts/notice.js'
+import { LastPayment, ScanHint } from '../payments/state.js'
+import { wallets } from '../payments/wallets.js'
 import { staffName } from '../session.js'
 import { QueueOffer, queueSale } from '../queued/offer.js'
 import { count, html, money, t, word } from '../shared.js'
@@ -21,7 +23,7 @@ import {
 } from './checkout.js'
 import { isUse, kindInWords, moneyOf, usesInWords } from './extras.js'
 import { isCardLimited } from './plan.js'
-import { draft, edit, isWalkIn, sale, spendable } from './sale.js'
+import { draft, edit, isWalkIn, sale, slot, spendable } from './sale.js'
 import { shortMoney } from './tiles.js'
 
 export const TENDERS = [['cash', 'F1'], ['wechat', 'F2'], ['alipay', 'F3'], ['bank_card', 'F4'], ['other']]
@@ -150,6 +152,7 @@ function Tenders() {
       ${due > 0 && html`<b>${money(due)}</b>`}
     </p>
     <div class="tenders">${TENDERS.map(tender)}</div>
+    <${ScanHint} />
   </div>`
 }
 
@@ -190,6 +193,19 @@ function Cash() {
 const amountLabel = order =>
   hasOnlyGoods() ? t('金额', 'Amount') : t(`本笔金额：${titleOf(order)}`, `Amount for: ${titleOf(order)}`)
 
+export const referenceLabel = tender =>
+  wallets().includes(tender)
+    ? t('付款码，或支付流水号', 'Payment code, or reference')
+    : t('支付流水号（可扫码，可不填）', 'Reference (scan it, or leave it empty)')
+
+const terminalHint = () =>
+  wallets().includes(sale.tender)
+    ? t('不扫付款码而直接确认，只记账，不扣款。', 'Without a payment code, confirming only records the money.')
+    : t(
+        '请先在收款终端或收款码上收款，到账后再确认。',
+        'Collect on the terminal or QR stand first. Confirm when the money has arrived.',
+      )
+
 const Terminal = ({ order }) => html`<div class="stack">
   <${Field} form=${entry} name="amount" label=${amountLabel(order)} placeholder=${writeYuan(order.due)} />
   <${Field}
@@ -197,11 +213,9 @@ const Terminal = ({ order }) => html`<div class="stack">
     name="reference"
     kind=""
     inputmode="text"
-    label=${t('支付流水号（可扫码，可不填）', 'Reference (scan it, or leave it empty)')}
+    label=${referenceLabel(sale.tender)}
   />
-  <p class="hint">
-    ${t('请先在收款终端或收款码上收款，到账后再确认。', 'Collect on the terminal or QR stand first. Confirm when the money has arrived.')}
-  </p>
+  <p class="hint">${terminalHint()}</p>
 </div>`
 
 const CardLimit = ({ plan: { stored, due } }) => html`<p class="banner limited" role="status">
@@ -295,6 +309,7 @@ export function Payment() {
     ${isWalkIn() && html`<p class="turn">${t('散客消费', 'Walk-in sale')}</p>`}
     ${isWalkIn() && sale.hasFailedSearch && !sale.tender && html`<${NoMember} />`}
     ${shown && plan && html`<${NewTotal} shown=${shown} plan=${plan} />`}
+    ${!entry.isBusy && html`<${LastPayment} order=${slot.order} />`}
     <${Contents} />
     <${QueueOffer} />
     <${Refusal} of=${entry.error ?? sale.error ?? plan?.refusal} />

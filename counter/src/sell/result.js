@@ -3,6 +3,8 @@ import { isHostDown } from '../api.js'
 import { Button, tendersInWords } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { warn } from '../parts/notice.js'
+import { LastPayment } from '../payments/state.js'
+import { isRecorded, isUnused } from '../payments/wallets.js'
 import { Reprint } from '../print/print.js'
 import { chargedLater, isQueued } from '../queued/words.js'
 import { count, html, money, t, word } from '../shared.js'
@@ -17,8 +19,8 @@ import { ordersOf } from './visit.js'
 
 /* By tender, how much more the cashier has received than the sale has. It differs if an earlier attempt won (CT1). */
 function differences() {
-  const paid = outcome().tenders.filter(({ type }) => type !== 'stored_value')
-  const { received } = outcome()
+  const paid = outcome().tenders.filter(one => one.type !== 'stored_value' && isRecorded(one))
+  const received = outcome().received.filter(isRecorded)
   const of = (list, type) => sum(list.filter(one => one.type === type))
   return [...new Set([...received, ...paid].map(({ type }) => type))]
     .map(type => ({ type, amount: of(received, type) - of(paid, type) }))
@@ -118,6 +120,8 @@ function payAgain() {
   sale.isPaying = true
 }
 
+const hasPayment = () => slot.order.payments.some(isUnused)
+
 const Advice = () => html`<ol class="advice">
   <li>${t('检查主机的电源和网线，以及本机的 Wi-Fi。', "Check the host's power and cable, and this device's Wi-Fi.")}</li>
   <li>
@@ -126,7 +130,7 @@ const Advice = () => html`<ol class="advice">
       'The result appears by itself. Reloading, or resuming the order on another device, cannot charge twice.',
     )}
   </li>
-  <li>
+  <li hidden=${hasPayment()}>
     ${t(
       '顾客不能等待时，可先收现金并记下。如果随后显示已扣款，请退还现金。',
       'If the customer cannot wait, take cash and note it. Hand it back if the card turns out to be charged.',
@@ -159,6 +163,7 @@ export const Unknown = () => html`<section class="panel outcome unknown">
   <p class="refusal">
     ${doNotRepeat()}
   </p>
+  ${hasPayment() && html`<${LastPayment} order=${slot.order} />`}
   <${isHostDown.value ? Advice : Choices} />
   <p class="hint">${t('每 2 秒向主机查询一次', 'Asking the host every 2 seconds')}</p>
 </section>`

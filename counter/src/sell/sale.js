@@ -2,6 +2,7 @@
 import { call, isHostDown, mistake, refusal } from '../api.js'
 import { createSlot } from '../drafts.js'
 import { warn } from '../parts/notice.js'
+import { isUnused, pendingOf } from '../payments/wallets.js'
 import { isOffline } from '../session.js'
 import { reactive, watch } from '../shared.js'
 import { discountFields } from './discount.js'
@@ -61,6 +62,7 @@ export const slot = createSlot({
   isBlank: data => [data.lines, data.extras, data.earlier, data.received].every(list => list.length === 0),
   collected: data => data.received,
   carried: data => data.received.filter(({ key }) => key !== data.extras[0]?.key),
+  ownFields: data => ({ key: data.extras[0]?.key }),
 })
 
 const unsaved = () => ({
@@ -255,6 +257,19 @@ watch(
     const { member, cardNo, isBooking } = sale
     Object.assign(sale, unsaved(), isNext && { member, cardNo, isBooking, isPaying: true })
   },
+  { flush: 'sync' },
+)
+
+// Payment shows each store payment that appears, also that of a resumed draft.
+watch(
+  () => slot.order.payments.findLast(isUnused)?.payment_ref,
+  number => number && (sale.isPaying = true),
+)
+
+// The cashier has waited for this result, so what it leaves due needs no confirmation (plan.js).
+watch(
+  () => Boolean(pendingOf(slot.order)),
+  () => sale.edits++,
   { flush: 'sync' },
 )
 

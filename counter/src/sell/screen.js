@@ -4,12 +4,16 @@ import { beep, useKeys } from '../keys.js'
 import { addMemberToSale, topUpInSale } from '../members/in-sale.js'
 import { TopBar } from '../parts/frame.js'
 import { Missed, missedKeys, noteUnlessPin, noteMissed } from '../parts/missed.js'
-import { clearNotice, warn, warning } from '../parts/notice.js'
+import { clearNotice, warn, warnOfScan, warning } from '../parts/notice.js'
 import { SearchField, searchInput } from '../parts/search-field.js'
 import { mayBeLabel } from '../parts/weight.js'
+import { ALREADY_PAID, IN_PROGRESS, isSpent } from '../payments/collect.js'
+import { Waiting, voidPending } from '../payments/state.js'
+import { isPaymentCode, mayBePaymentCode, pendingOf } from '../payments/wallets.js'
 import { html, money, nextTick, onMounted, reactive, ref, t, watch } from '../shared.js'
 import { Cart, changeStaff } from './cart.js'
-import { amountField, entry, takePaymentScan } from './checkout.js'
+import { amountField, entry, takePaymentScan, withoutSpaces } from './checkout.js'
+import { acceptPending, isCodeToCollect, mayAcceptPending, payByCode } from './code-payment.js'
 import { changeDiscount } from './discount-dialog.js'
 import { changeExtra, chooseEntitlement, stepExtra } from './entitlements.js'
 import { moneyOf } from './extras.js'
@@ -20,16 +24,7 @@ import { Payment, paymentKeys } from './payment.js'
 import { printSale } from './receipt.js'
 import { Paid, Unknown, hasDifferences } from './result.js'
 import { draft, goOn, hasItems, isWalkIn, outcomes, remainder, sale, setPieces, slot } from './sale.js'
-import {
-  addArticle,
-  isPaymentCode,
-  isPhone,
-  labelsInProgress,
-  mayBePaymentCode,
-  namedBy,
-  takeScan,
-  takeText,
-} from './search.js'
+import { addArticle, isPhone, labelsInProgress, namedBy, takeScan, takeText } from './search.js'
 import { Tiles } from './tiles.js'
 import { listedExtras, marksOf, unmarkedUses } from './visit.js'
 
@@ -54,6 +49,7 @@ function step() {
   const { phase } = slot.order
   if (phase === 'done' && sale.isBooking && remainder()) return 'payment'
   if (['done', 'unknown'].includes(phase)) return phase
+  if (pendingOf(slot.order)) return 'waiting'
   return sale.isPaying ? 'payment' : 'cart'
 }
 
@@ -66,7 +62,7 @@ function pay() {
 }
 
 function noteRefusedScan(text) {
-  if (mayBePaymentCode(text)) sale.hasPaymentCode = true
+  if (mayBePaymentCode(text) && !isSpent(text)) sale.hasPaymentCode = true
   if (isPaymentCode(text) && !mayBeLabel(text)) beep()
   else noteMissed(slot, text)
 }
@@ -78,8 +74,23 @@ function refuseText(text, error) {
   else beep()
 }
 
+/* The code that this screen is charging. */
+let charging = null
+
+/* A repeated scan does nothing, and no payment code dismisses a result. */
+async function takeCode(code) {
+  if (code === charging || (step() === 'done' && isSpent(code))) return
+  if (step() === 'done') return warnOfScan(remainder() ? FINISH_FIRST : ALREADY_PAID)
+  if (entry.isBusy || !['cart', 'payment'].includes(step())) return warnOfScan(IN_PROGRESS)
+  charging = code
+  await payByCode(code).finally(() => (charging = null))
+}
+
 async function scan(text) {
   clearNotice()
+  const isNextLabel = step() === 'done' && mayBeLabel(text) && !isSpent(text)
+  if (isCodeToCollect(text) && !isNextLabel) return takeCode(text)
+  if (isSpent(text) && !hasItems()) return
   if (step() === 'done' && !hasDifferences() && !remainder()) {
     const { missed } = draft() // they may be the next customer's first articles
     slot.dismiss()
@@ -139,9 +150,13 @@ const KEYS = {
   cart: cartKeys,
   payment: () => ({ ...paymentKeys(), F6: () => entry.isBusy || topUpInSale() }),
   done: () => ({ Space: () => goOn().catch(warn), F10: () => remainder() || printSale({ isReprint: true }) }),
+  waiting: () => ({ Escape: () => voidPending(slot), F8: mayAcceptPending() && acceptPending }),
   unknown: () => ({}),
 }
-const VIEWS = { payment: Payment, done: Paid, unknown: Unknown }
+
+const Pending = () => html`<${Waiting} of=${slot} error=${entry.error} accept=${mayAcceptPending() && acceptPending} />`
+
+const VIEWS = { payment: Payment, waiting: Pending, done: Paid, unknown: Unknown }
 
 const searchHint = () => t('扫码，或输入商品名、首字母、手机号、卡号', 'Scan, or type an article, phone or card')
 
@@ -177,7 +192,8 @@ export const Sell = {
         return
       }
       clear()
-      takeText(text).catch(error => refuseText(text, error))
+      if (isCodeToCollect(withoutSpaces(text))) takeCode(withoutSpaces(text))
+      else takeText(text).catch(error => refuseText(text, error))
     }
 
     let timer

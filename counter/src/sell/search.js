@@ -5,23 +5,13 @@ import { readYuan } from '../parts/controls.js'
 import { ask, askNumber } from '../parts/dialog.js'
 import { isTxn } from '../parts/search-field.js'
 import { askWeight, mayBeLabel, readLabel, readNewWeight } from '../parts/weight.js'
+import { PAYMENT_CODE, canCollect, isPaymentCode } from '../payments/wallets.js'
 import { isOffline } from '../session.js'
 import { go, html, money, t } from '../shared.js'
 import { addOption } from './options.js'
 import { addLine, isWalkIn, sale, setMember, slot, valueOf } from './sale.js'
 
-/* What WeChat Pay and Alipay show on a customer's phone. Whoever has it can take the customer's money. */
-export const isPaymentCode = text => /^(1[0-5]\d{16}|(2[5-9]|30)\d{14,22})$/.test(text)
-
-/* UnionPay's codes begin with 62, as a member's card may. */
-export const mayBePaymentCode = text => isPaymentCode(text) || /^62\d{17}$/.test(text)
-
 export const isPhone = text => /^(\+\d{5,15}|1\d{10}|0\d{9,14})$/.test(text)
-
-export const PAYMENT_CODE = mistake(
-  '这是顾客的付款码，不会保存。请在收款终端上扫码收款。',
-  "This is the customer's payment code, which is never stored. Scan it with the payment terminal.",
-)
 
 const BLOCKED = mistake('这张卡已挂失或停用，不能消费。', 'This card is blocked or closed, and cannot pay.')
 
@@ -56,9 +46,10 @@ async function addLabel(code) {
     if (error.param !== 'lines[0].label') throw error
     if (await isCardNumber(code).catch(() => false)) return findMember(code)
     if (!isPaymentCode(code)) throw error
+    const [zh, en] = canCollect(code) ? ['收款页', 'at Payment'] : ['收款终端', 'with the payment terminal']
     throw mistake(
-      `${error.message.zh}如果这是顾客的付款码，请在收款终端上扫码。`,
-      `${error.message.en} If this is the customer's payment code, scan it with the payment terminal.`,
+      `${error.message.zh}如果这是顾客的付款码，请在${zh}上扫码。`,
+      `${error.message.en} If this is the customer's payment code, scan it ${en}.`,
     )
   }
   if (slot.order !== order || order.phase !== 'open')

@@ -4,6 +4,7 @@ import { refuseUnbooked } from '../drafts.js'
 import { withApproval } from '../parts/approval.js'
 import { Button, Field, Keypad, readYuan } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
+import { UnusedBanner } from '../payments/unused.js'
 import { callPrinter, canPrint, openDrawerFor, printing } from '../print/print.js'
 import { noteShift, readSession, session } from '../session.js'
 import { html, money, t, word } from '../shared.js'
@@ -158,7 +159,10 @@ export function closeShift({ shift, lane }) {
     action: () => t('确认交班', 'Close the shift'),
     fields: { amount: '' },
     keys,
-    body: form => html`<${Amount} form=${form} label=${label()} hint=${hint()} keys=${keys} />`,
+    body: form => html`<div class="stack">
+      <${UnusedBanner} hasAll />
+      <${Amount} form=${form} label=${label()} hint=${hint()} keys=${keys} />
+    </div>`,
     async submit(form) {
       const amount = readYuan(form.amount)
       await refuseUnbooked(lane)

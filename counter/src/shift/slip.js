@@ -1,5 +1,6 @@
 // A shift's slip, on the screen and on paper. The host sends the expected amount only after the count (CT16).
 import { clock } from '../api.js'
+import { unusedTitle } from '../payments/unused.js'
 import { printSlip } from '../print/print.js'
 import { health, staffName } from '../session.js'
 import { html, money, t, word } from '../shared.js'
@@ -60,6 +61,11 @@ export const tenderRows = tenders =>
 const cashlessRows = ({ tenders = [] }) => tenderRows(tenders.filter(({ tender }) => tender !== 'cash'))
 const cashlessTitle = () => t('非现金收款（自上次交班起）', 'Other tenders since the last close')
 
+const unusedRows = ({ unused_payments: payments = [] }) =>
+  payments.map(({ tender, amount, created_at: at }) => [`${word('tender', tender)} ${moment(at)}`, amount])
+
+const section = (title, rows) => (rows.length > 0 ? [null, [title], ...inYuan(rows)] : [])
+
 export const inYuan = rows => rows.map(([name, fen, style]) => [name, money(fen), style])
 
 function differenceName({ difference }) {
@@ -69,14 +75,14 @@ function differenceName({ difference }) {
 
 /* Prints a closed shift's slip. */
 export function printShift(shift, options) {
-  const cashless = inYuan(cashlessRows(shift))
   const rows = [
     [whoAndWhen(shift, time => `${time.slice(0, 10)} ${clock(time)}`)],
     null,
     ...inYuan(partRows(shift)),
     null,
     ...inYuan([...countRows(shift), [differenceName(shift), shift.difference]]),
-    ...(cashless.length > 0 ? [null, [cashlessTitle()], ...cashless] : []),
+    ...section(cashlessTitle(), cashlessRows(shift)),
+    ...section(unusedTitle(), unusedRows(shift)),
   ]
   printSlip({ title: slipTitle(shift), rows, txn: shift.txn }, options)
 }
