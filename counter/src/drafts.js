@@ -13,7 +13,7 @@ import { ask } from './parts/dialog.js'
 import { warn } from './parts/notice.js'
 import { reportVoid } from './payments/slip.js'
 import { sendVoid } from './payments/unused.js'
-import { asTender, isRecorded, isUnused } from './payments/wallets.js'
+import { asTender, isRecorded, isUnused, readPayments, storePayments } from './payments/wallets.js'
 import { isQueued } from './queued/words.js'
 import { session } from './session.js'
 import { go, html, money, reactive, said, shallowReactive, shallowRef, t } from './shared.js'
@@ -204,6 +204,7 @@ export function createSlot({
   function finish(order, answer) {
     const result = isQueued(answer) ? { ...answer, at: answer.queued_at } : answer
     Object.assign(order, { result, phase: 'done', isUnsaved: false })
+    if (storePayments.value.payments.some(one => one.order_no === order.no)) readPayments() // they are used now
   }
 
   /* Returns the order as the host has it, or undefined. */

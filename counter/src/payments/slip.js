@@ -4,7 +4,7 @@ import { ask } from '../parts/dialog.js'
 import { Reprint, canPrint, printSlip } from '../print/print.js'
 import { session } from '../session.js'
 import { html, money, t, word } from '../shared.js'
-import { asTender } from './wallets.js'
+import { asTender, readPayments } from './wallets.js'
 
 export const paymentInWords = payment => tendersInWords([asTender(payment)])
 
@@ -35,6 +35,7 @@ function printVoid({ tender, amount, payment_ref: number }, options) {
 
 export function reportVoid(payment) {
   const print = options => printVoid(payment, options)
+  readPayments()
   if (canPrint() && !payment.ended) print()
   ask({
     title: () => t('付款已撤销', 'The payment is voided'),

@@ -9,7 +9,7 @@ import { SERVING, may, staffName } from '../session.js'
 import { html, money, route, t, word } from '../shared.js'
 import { askVoid, paymentInWords, reportVoid } from './slip.js'
 import { isOutOfReach } from './state.js'
-import { asTender, readPayments, storePayments } from './wallets.js'
+import { asTender, storePayments } from './wallets.js'
 
 /* Each payment is unused for a moment. So a paid one counts when two polls have found it paid. */
 function isLeftOver(payment) {
@@ -65,7 +65,7 @@ async function showUnused(payments) {
   })
   if (!payment || !(await askVoid(asTender(payment), () => adviceFor(payment)))) return
   reportVoid(await sendVoid(payment))
-  await Promise.all([readPayments(), readDrafts()])
+  await readDrafts()
 }
 
 /* Without `hasAll`, it leaves out the payments in progress, and those of the order that is on the screen. */
