@@ -7,11 +7,13 @@ import os
 import time
 
 import console
+import inbox
 import process
 import sample_company as company
 import sample_trade
 from cluster import LAUNCH, ONLINE_STORE
 from fake_time import FakeTimeChain
+from merchants import collect_in_stores
 from sample_company import REGIONS, STORE_OF, STORES
 from sample_events import Events
 from sample_staff import APPROVER, Staff, wait_for
@@ -128,6 +130,8 @@ class SampleChain(FakeTimeChain):
                                 "language": tr("en", "zh"), "days": self.days, "weeks": self.weeks,
                                 "members": self.members, "seed": self.seed}
         self.add_online()
+        # Not with the entities' own merchants: the sample makes up their bills, which fetched ones would replace.
+        collect_in_stores(self, inbox.KeptGateways(self))
         events.marketing.subscribe(events.subscribers)
 
     def _stop_all(self):
@@ -218,7 +222,9 @@ def words(chain):
     user, card_no, phone = (chain.state["sample"][key] for key in ("user", "card_no", "phone"))
     return (f"sample: {user} sees every page. Look up the card {card_no} under Members.\n"
             f"        On the member's page, sign in as {phone}; that card ends in {card_no[-4:]}.\n"
+            "        At the counter, pay with a payment code from the page of the test gateways.\n"
             f"        The stores keep selling until: deploy/chain down --dir {chain.dir}",
             f"示例：{user} 可查看所有页面；可在“会员”中查询卡号 {card_no}。\n"
             f"      会员中心可用手机号 {phone} 登录，卡号后四位是 {card_no[-4:]}。\n"
+            "      在收银端，可用测试支付网关页面上的付款码付款。\n"
             f"      门店会持续营业，结束请执行：deploy/chain down --dir {chain.dir}")

@@ -165,6 +165,16 @@ class Sample(unittest.TestCase):
             ("active", "alipay"), ("active", "stored_value"), ("ended", "stored_value"), ("pending", "wechat")])
         self.assertEqual(self.chain.tribctl("renewal", "check")["differences"], [])
 
+    def test_a_store_collects_a_code_that_the_test_gateways_show(self):
+        with urllib.request.urlopen(self.chain.state["providers"]["gateways"]) as page:
+            code = re.search(r"id=wechat-instant[^>]*>(\d+)", page.read().decode())[1]
+        store, body = self.chain.store("0201"), {"order_no": "scanned", "verb": "sale", "amount": 100, "code": code}
+
+        def pay():
+            return http(f"{store['url']}/v1/payments", "POST", store["token"], body)[2]
+
+        wait_until(lambda: pay().get("state") == "paid", what="the code pays, which")
+
     def test_no_till_was_refused_and_the_books_are_proved(self):
         proof = self.chain.tribctl("books", "check", "--full")
 
