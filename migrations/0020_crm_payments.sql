@@ -37,7 +37,7 @@ CREATE TABLE crm.payment (
 	expected_terms jsonb,          -- of the plan, package or bonus, to which the member has agreed
 	order_no text,                 -- the order's number at ONLINE; null: `number`
 	subscription text,             -- of a renewal. A payment that is under way outlasts a forgotten member's row.
-	merchant text,                 -- likewise
+	merchant text,                 -- its number at the gateway, which stays if the chain changes its merchant
 	is_unused boolean NOT NULL DEFAULT false, -- the gateway or ONLINE has no order with its number
 
 	-- Only in a store payment

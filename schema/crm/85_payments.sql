@@ -15,20 +15,22 @@
 -- Creates a payment, and returns its line for the file payments. Returns null if the account has ten unpaid ones.
 CREATE OR REPLACE FUNCTION crm.create_payment(
 	its_number text, its_gateway text, its_account uuid, its_amount bigint, its_package text, at timestamptz,
-	its_plan text, its_terms jsonb
+	its_plan text, its_terms jsonb, its_merchant text
 )
 RETURNS json
 LANGUAGE plpgsql AS $$
 DECLARE
 	line json;
 BEGIN
-	INSERT INTO crm.payment (number, gateway, account, amount, package, plan, expected_terms, created_at, due_at)
-	SELECT its_number, its_gateway, its_account, its_amount, its_package, its_plan, its_terms, at,
+	INSERT INTO crm.payment (
+		number, gateway, merchant, account, amount, package, plan, expected_terms, created_at, due_at
+	)
+	SELECT its_number, its_gateway, its_merchant, its_account, its_amount, its_package, its_plan, its_terms, at,
 		at + interval '10 seconds'
 	WHERE (SELECT count(*) FROM crm.payment WHERE account = its_account AND state = 'created') < 10
 	RETURNING json_strip_nulls(json_build_object(
 		'number', number, 'gateway', gateway, 'account', account, 'amount', amount, 'package', package,
-		'plan', plan, 'expected_terms', expected_terms, 'created_at', created_at
+		'plan', plan, 'expected_terms', expected_terms, 'created_at', created_at, 'merchant', merchant
 	))
 	INTO line;
 	RETURN line;
@@ -62,11 +64,11 @@ BEGIN
 				);
 				INSERT INTO crm.payment (
 					number, gateway, account, amount, package, plan, expected_terms, created_at,
-					due_at
+					due_at, merchant
 				)
 				VALUES (
 					l.number, l.gateway, l.account, l.amount, l.package, l.plan, l.expected_terms,
-					l.created_at, at
+					l.created_at, at, l.merchant
 				)
 				ON CONFLICT (number) DO NOTHING;
 			ELSE
@@ -93,12 +95,14 @@ $$;
 -- restore has lost. Returns false, and changes nothing, if the payment has another gateway or amount.
 CREATE OR REPLACE FUNCTION crm.note_callback(
 	its_number text, its_gateway text, its_account uuid, its_amount bigint, its_package text, at timestamptz,
-	its_plan text DEFAULT NULL
+	its_plan text, its_merchant text
 )
 RETURNS boolean
 LANGUAGE sql AS $$
-	INSERT INTO crm.payment AS p (number, gateway, account, amount, package, plan, created_at, due_at, waits_since)
-	VALUES (its_number, its_gateway, its_account, its_amount, its_package, its_plan, at, at, at)
+	INSERT INTO crm.payment AS p (
+		number, gateway, merchant, account, amount, package, plan, created_at, due_at, waits_since
+	)
+	VALUES (its_number, its_gateway, its_merchant, its_account, its_amount, its_package, its_plan, at, at, at)
 	ON CONFLICT (number) DO UPDATE
 	SET state = 'created', step = 'query', due_at = at, callbacks = p.callbacks + 1,
 		waits_since = coalesce(p.waits_since, at)

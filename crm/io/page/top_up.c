@@ -445,18 +445,19 @@ static void on_created(struct page_request *r, const PGresult *rows)
 void top_up_start_payment(struct page_request *r, json_t *quote)
 {
 	char *terms = json_dumps(json_object_get(quote, "terms"), JSON_COMPACT);
+	const struct gateway *g = gateway_client_find(r->d, provider_text(r->kept, "tender"));
 	char number[PAYMENT_NUMBER_BYTES];
 
 	snprintf(number, sizeof(number), "OL%.24s", gateway_client_stamp().nonce);
 	(void)json_object_set_new(r->kept, "order_no", json_string(number));
 	page_query(
 		r,
-		"SELECT crm.create_payment($1, $2, $3, $4, nullif($5, ''), $6, nullif($7, ''), $8)",
-		8,
-		(const char *const[]){ number, provider_text(r->kept, "tender"), r->account_hex,
-				       html_count(r->kept, "paid").text,
-				       provider_text(r->kept, "package"), r->now,
-				       provider_text(r->kept, "plan"), terms },
+		"SELECT crm.create_payment($1, $2, $3, $4, nullif($5, ''), $6, nullif($7, ''), $8, $9)",
+		9,
+		(const char *const[]){
+			number, provider_text(r->kept, "tender"), r->account_hex,
+			html_count(r->kept, "paid").text, provider_text(r->kept, "package"), r->now,
+			provider_text(r->kept, "plan"), terms, g != NULL ? g->merchant : NULL },
 		on_created);
 	free(terms);
 }

@@ -88,10 +88,10 @@ static void note(struct crmd *d, struct http_request *req, const struct gateway 
 	snprintf(amount, sizeof(amount), "%lld", (long long)n->amount);
 	http_set_known(req, true);
 	http_set_data(req, d);
-	db_query(d->callbacks, "SELECT crm.note_callback($1, $2, $3, $4, nullif($5, ''), $6, $7)",
-		 7,
+	db_query(d->callbacks,
+		 "SELECT crm.note_callback($1, $2, $3, $4, nullif($5, ''), $6, $7, $8)", 8,
 		 (const char *const[]){ n->number, g->name, account, amount, is_plan ? "" : id,
-					crm_now(now), is_plan ? id : NULL },
+					crm_now(now), is_plan ? id : NULL, g->merchant },
 		 on_noted, req);
 }
 

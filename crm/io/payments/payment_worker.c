@@ -159,7 +159,8 @@ static void call_gateway(struct job *j, enum gateway_call call)
 	struct gateway_order order = order_of(j, &agreement);
 
 	j->call = call;
-	j->gateway = gateway_client_find(j->d, text_of(j, "gateway"));
+	j->gateway = gateway_client_of(j->d, text_of(j, "gateway"),
+				       order.agreement == NULL ? optional_of(j, "merchant") : NULL);
 	if (j->gateway == NULL)
 		end_step(j, GATEWAY_FAILED, "no_keys");
 	else if (optional_of(j, "merchant") != NULL &&
