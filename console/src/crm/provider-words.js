@@ -3,6 +3,8 @@ import { t, word } from '../language.js'
 import { money } from '../format.js'
 import { entityName } from '../parts/names.js'
 
+const GATEWAY_URL = /^https:\/\/(api2?\.mch\.weixin\.qq|openapi\.alipay)\.com$/
+
 /* "alipay-2088…" → "Alipay 2088…" */
 export function settingsTitle(name) {
   const [form, number] = name.split('-')
@@ -35,10 +37,20 @@ function collectingFacts(p) {
     `顾客的付款将进入商户号 ${p.merchant}。请登录支付平台，确认它属于应当收款的公司。`,
     `Customers’ money will go to merchant ${p.merchant}. Confirm at the gateway that it belongs to the right company.`,
   )
+  const ofAlipay = t(
+    '应用 APPID 和授权令牌也须属于该商户。',
+    ' The APPID and the authorisation token must be its own too.',
+  )
+  const isMoved = p.changes.some(({ setting, to }) => setting.endsWith('_url') && to && !GATEWAY_URL.test(to))
+  const warning = t(
+    '接口地址不属于支付平台。控制该地址的人可以谎报已付款。',
+    'The API address is not the gateway’s. Whoever controls it can report payments that nobody has made.',
+  )
   return [
     [t('门店扫码收款', 'Store payments of'), before === after ? after : `${before} → ${after}`],
     [t('原收款商户号', 'Taken from merchant'), p.taken_from.join(t('、', ', '))],
-    [t('请核实', 'Verify'), p.state === 'waiting' && p.merchant && advice],
+    [t('请核实', 'Verify'), p.state === 'waiting' && p.merchant && advice + (p.gateway === 'alipay' ? ofAlipay : '')],
+    [t('注意', 'Warning'), isMoved && warning],
   ]
 }
 

@@ -289,7 +289,7 @@ static void sign(struct page_request *r)
 						     .day = renewal_alipay_day(first_day(r)) };
 
 	snprintf(name, sizeof(name), "%.3s****%s", r->phone, r->phone + 7);
-	gateway_client_sign_url(r->d, gateway_client_find(r->d, r->text),
+	gateway_client_sign_url(r->d, r->gateway,
 				&(struct gateway_order){ .amount = number_of(offer, "price"),
 							 .agreement = &agreement,
 							 .return_url = back,
@@ -323,12 +323,11 @@ static void record_consent(struct page_request *r)
 	gateway_format_time(first_day(r) * INT64_C(86400), false, day);
 	(void)json_object_set_new(r->kept, "id", json_string(gateway_client_stamp().nonce));
 	page_query_on(r->d->db, r, "SELECT crm.subscribe($1, $2, $3, $4, $5, $6, $7, $8, $9)", 9,
-		      (const char *const[]){ provider_text(r->kept, "id"), r->account_hex,
-					     provider_text(offer, "plan"), r->text,
-					     find_method(r->text)->is_gateway ?
-						     gateway_client_find(r->d, r->text)->merchant :
-						     NULL,
-					     html_count(offer, "price").text, text, day, r->now },
+		      (const char *const[]){
+			      provider_text(r->kept, "id"), r->account_hex,
+			      provider_text(offer, "plan"), r->text,
+			      find_method(r->text)->is_gateway ? r->gateway->merchant : NULL,
+			      html_count(offer, "price").text, text, day, r->now },
 		      on_subscribed);
 	free(text);
 }
@@ -371,6 +370,7 @@ static void subscribe(struct page_request *r)
 
 	(void)page_field(r, "method", r->text, sizeof(r->text)); /* no method has the name "" */
 	verdict = judge_method(r, find_method(r->text));
+	r->gateway = gateway_client_find(r->d, r->text);
 	if (!is_offered)
 		refuse_changed(r);
 	else if (verdict == GATEWAY_TOO_DEAR)

@@ -56,6 +56,7 @@ struct page_request {
 	/* The handlers' own. */
 	json_t *kept; /* owned, or NULL */
 	char text[32];
+	const struct gateway *gateway; /* the chain may get another merchant between two steps */
 
 	/* The step that is under way. */
 	page_rows_handler *on_rows;

@@ -377,7 +377,7 @@ static char *result_url(const struct page_request *r)
 static void on_wechat_order(void *ctx, const struct http_result *answer)
 {
 	struct page_request *r = ctx;
-	const struct gateway *g = gateway_client_find(r->d, "wechat");
+	const struct gateway *g = r->gateway;
 	struct gateway_result result = gateway_client_read(g, GATEWAY_CREATE, NULL, answer);
 	struct gateway_stamp stamp = gateway_client_stamp();
 	char *back = result_url(r), *escaped = curl_easy_escape(NULL, back, 0), *text = NULL;
@@ -439,15 +439,19 @@ static void on_created(struct page_request *r, const PGresult *rows)
 	else if (payment_records_note(json_loads(pg_text(rows, 0, 0), 0, NULL)) < 0)
 		page_fail(r, "the payment cannot be written to the data folder");
 	else
-		create_order(r, gateway_client_find(r->d, provider_text(r->kept, "tender")));
+		create_order(r, r->gateway);
 }
 
 void top_up_start_payment(struct page_request *r, json_t *quote)
 {
-	char *terms = json_dumps(json_object_get(quote, "terms"), JSON_COMPACT);
-	const struct gateway *g = gateway_client_find(r->d, provider_text(r->kept, "tender"));
-	char number[PAYMENT_NUMBER_BYTES];
+	char number[PAYMENT_NUMBER_BYTES], *terms;
 
+	r->gateway = gateway_client_find(r->d, provider_text(r->kept, "tender"));
+	if (r->gateway == NULL) {
+		page_fail(r, "the gateway has just been removed");
+		return;
+	}
+	terms = json_dumps(json_object_get(quote, "terms"), JSON_COMPACT);
 	snprintf(number, sizeof(number), "OL%.24s", gateway_client_stamp().nonce);
 	(void)json_object_set_new(r->kept, "order_no", json_string(number));
 	page_query(
@@ -457,7 +461,7 @@ void top_up_start_payment(struct page_request *r, json_t *quote)
 		(const char *const[]){
 			number, provider_text(r->kept, "tender"), r->account_hex,
 			html_count(r->kept, "paid").text, provider_text(r->kept, "package"), r->now,
-			provider_text(r->kept, "plan"), terms, g != NULL ? g->merchant : NULL },
+			provider_text(r->kept, "plan"), terms, r->gateway->merchant },
 		on_created);
 	free(terms);
 }

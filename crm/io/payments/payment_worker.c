@@ -159,16 +159,9 @@ static void call_gateway(struct job *j, enum gateway_call call)
 	struct gateway_order order = order_of(j, &agreement);
 
 	j->call = call;
-	j->gateway = gateway_client_of(j->d, text_of(j, "gateway"),
-				       order.agreement == NULL ? optional_of(j, "merchant") : NULL);
+	j->gateway = gateway_client_of(j->d, text_of(j, "gateway"), optional_of(j, "merchant"));
 	if (j->gateway == NULL)
 		end_step(j, GATEWAY_FAILED, "no_keys");
-	else if (optional_of(j, "merchant") != NULL &&
-		 !gateway_has(j->row, "merchant", j->gateway->merchant))
-		end_step(j, GATEWAY_FAILED,
-			 "other_merchant"); /* which could charge the same number again */
-	else if (call == GATEWAY_CHARGE && gateway_probe_failure(j->gateway) != NULL)
-		end_step(j, GATEWAY_FAILED, "keys_refused");
 	else
 		gateway_client_call(j->d, j->gateway, call, &order, on_gateway_answer, j);
 }

@@ -430,9 +430,9 @@ class CrmActions(RolesCase):
 
         self.begin("/providers", "Add a merchant")
         self.click("Next")
-        self.page.click(None, ".form-choices input")
+        self.click("Default entity", ".form-choices label")
         self.send("Test", wechat_pay_merchant=number, wechat_pay_partner=partner)
-        self.page.see("127.0.0.1", ".test-result.danger")
+        self.page.see("connect", ".test-result.danger")
         self.submit()
         self.page.see(partner, ".proposal-facts")
         approve()

@@ -11,6 +11,7 @@ from console_case import open_browser
 from gateway_formats import XML
 from harness import TOP, http, wait_until
 from member_page import PIN
+from merchants import form_values
 from page_browser import Phone
 from ports import free_port
 from programs import pick_psql
@@ -144,6 +145,18 @@ class BadInput(RenewalCase):
 
         wait_until(lambda: self.gateways.agreements[code]["state"] == "terminated")
         self.assertEqual(self.states(member), ["active", "ended"])
+
+    def test_an_agreement_stays_with_its_merchant_after_the_chain_has_removed_that(self):
+        member, path = self.subscriber("alipay"), "/v1/crm/settings/alipay"
+        values = {**form_values(self.gateways, "alipay"),
+                  "alipay_sign_scene": self.gateways.settings()["alipay_sign_scene"]}
+        self.addCleanup(self.call, "POST", path, {"values": values, "reason": "a test"})
+
+        removal = self.call("POST", path, {"remove": True, "reason": "a test"})[1]
+        member["visitor"].post("/renewal/cancel", id=member["id"])
+
+        self.assertEqual(removal["outcome"], {"changed": 1})
+        wait_until(lambda: self.gateways.agreements[member["id"]]["state"] == "terminated")
 
     def test_each_bad_callback_has_its_own_answer(self):
         code = self.subscriber()["id"]
