@@ -10,7 +10,8 @@ const { key, pub, requests, callbacks } = require(file)
 const sdk = new AlipaySdk({ appId: requests[0].app_id, privateKey: key, keyType: 'PKCS8', alipayPublicKey: pub })
 
 function signature({ method, biz_content, timestamp, notify_url, app_auth_token }) {
-  const query = sdk.sdkExecute(method, { bizContent: JSON.parse(biz_content), timestamp, notify_url, app_auth_token })
+  const token = app_auth_token && { app_auth_token }
+  const query = sdk.sdkExecute(method, { bizContent: JSON.parse(biz_content), timestamp, notify_url, ...token })
   return new URLSearchParams(query).get('sign')
 }
 
