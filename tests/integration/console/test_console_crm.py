@@ -8,7 +8,7 @@ import pytest
 
 from console_case import OneDayChain
 from harness import TOP, http, wait_until
-from merchants import form_values
+from merchants import collect_in_stores, form_values
 from message_providers import Providers
 from payment_gateways import Gateways
 from ports import free_port
@@ -41,6 +41,8 @@ ACTIONS = {
                                   "POST campaigns/*/resume"),
     "finish_enrolment": Action("operations", "POST crm/enroll"),
     "answer_ticket": Action(CARDS, "POST crm/tickets/*/take, POST crm/tickets/*/replies, POST crm/tickets/*/close"),
+    "void_payment": Action("finance operations", "POST crm/payments/*/void"),
+    "check_merchant": Action("finance operations", "POST crm/merchant-checks"),
 }
 CONSENT = {"text": "Offers", "given_on": "2020-01-01"}
 
@@ -73,6 +75,8 @@ class CrmActions(RolesCase):
         http(f"{cls.chain.hq()['url']}/v1/users/auditor1/password", "POST", cls.tokens["admin"],
              {"password": cls.password})
         cls.till("0101", "cards", card_no="6000")
+        cls.chain.kill(cls.chain.store("0201"))
+        cls.chain.replace("0201")
         cls.require_approval()
         cls.chain.sql("INSERT INTO crm.subscription (id, account, plan, method, price, terms, agreed_at, state,"
                       " ended_at, months, tier) VALUES (md5(''), gen_random_uuid(), 'old-plan', 'external', 1, '',"
@@ -309,6 +313,33 @@ class CrmActions(RolesCase):
 
         (refund,) = self.call(f"GET crm/refunds?number=SP{number}")["items"]
         self.assertEqual((refund["state"], refund["decided_by"]), ("paid_by_hand", self.user))
+
+    def void_payment(self):
+        number = f"SP{next(self.numbers):027}"
+        self.chain.sql("INSERT INTO crm.payment (number, node, incarnation, store, order_no, gateway, amount,"
+                       f" created_at, state, step) SELECT '{number}', store, 1, code, 'S1', 'wechat', 12345, now(),"
+                       " 'paid', NULL FROM trib.store WHERE code = '0201'")
+
+        self.begin(f"/payments?number={number}", "Void the payment")
+        self.page.see("¥123.45", ".change-form")
+        self.submit()
+
+        self.page.see(self.words("Being refunded")[0], "tbody")
+        self.assertEqual(self.call(f"GET crm/payments?number={number}")["items"][0]["refunded_by"], self.user)
+
+    def check_merchant(self):
+        gateways, merchant = Gateways(), f"19{next(self.numbers):08}"
+        gateways.start()
+        self.addClassCleanup(gateways.stop)
+        collect_in_stores(self.chain, gateways, [], {"wechat": merchant})
+
+        self.begin("/payments", "Check a merchant")
+        self.fill(merchant=merchant, code=gateways.payment_code("wechat"))
+        self.click("Submit")
+
+        wait_until(lambda: "".join(self.page.texts(".merchant-check")).count("✓") == 3, what="three steps pass, which")
+        self.assertEqual([(order["merchant"], gateways.refunded(order)) for order in gateways.orders.values()],
+                         [(merchant, 1)])
 
     def cancel_renewal(self):
         """This chain has no ONLINE, so no worker touches the rows."""
