@@ -5,7 +5,7 @@
 #include "ctl/client.h"
 #include "ctl/commands/account_calls.h"
 #include "ctl/commands/options.h"
-#include "ctl/commands/store_payments.h"
+#include "ctl/finance/merchant_check.h"
 #include "ctl/input.h"
 #include "ctl/output/answer.h"
 #include "ctl/output/campaign.h"
@@ -398,6 +398,20 @@ static int crm_refund(struct ctl *ctl, const struct args *args)
 	}
 	json_decref(answer);
 	return r;
+}
+
+static int crm_void_payment(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES];
+
+	return answer_print(ctl, TARGET_HQ, "POST",
+			    client_path("/v1/crm/payments", args->positions[0], "/void", path),
+			    json_pack("{s:s}", "reason", args_value(args, "reason")));
+}
+
+static int crm_check_merchant(struct ctl *ctl, const struct args *args)
+{
+	return merchant_check_run(ctl, args_value(args, "merchant"));
 }
 
 const struct command crm_commands[] = {

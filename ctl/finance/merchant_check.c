@@ -1,4 +1,4 @@
-#include "ctl/commands/store_payments.h"
+#include "ctl/finance/merchant_check.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -10,15 +10,6 @@
 
 #define POLL_US 500000
 #define POLLS_MAX 240
-
-int crm_void_payment(struct ctl *ctl, const struct args *args)
-{
-	char path[PATH_BYTES];
-
-	return answer_print(ctl, TARGET_HQ, "POST",
-			    client_path("/v1/crm/payments", args->positions[0], "/void", path),
-			    json_pack("{s:s}", "reason", args_value(args, "reason")));
-}
 
 /* The refund is the last step, and is skipped if another one has failed. */
 static bool is_refund(const json_t *check, const char *result)
@@ -60,7 +51,7 @@ static int follow_check(struct ctl *ctl, const char *number)
 }
 
 /* The code comes from the input, because a shell would save an argument in its history (SP1). */
-int crm_check_merchant(struct ctl *ctl, const struct args *args)
+int merchant_check_run(struct ctl *ctl, const char *merchant)
 {
 	json_t *begun = NULL;
 	char code[64] = "";
@@ -75,9 +66,7 @@ int crm_check_merchant(struct ctl *ctl, const struct args *args)
 			code[len++] = c <= '~' ? (char)c : '?';
 	}
 	r = client_ask(ctl, TARGET_HQ, "POST", "/v1/crm/merchant-checks",
-		       json_pack("{s:s, s:s*}", "code", code, "merchant",
-				 args_value(args, "merchant")),
-		       &begun);
+		       json_pack("{s:s, s:s*}", "code", code, "merchant", merchant), &begun);
 	if (answer_text(begun, "message")[0] != '\0')
 		say(T("the gateway's answer: %s", "支付网关的答复：%s"),
 		    answer_text(begun, "message"));
