@@ -446,13 +446,15 @@ static void run(void *ctx)
 		db_query(d->db, count_waiting_sql, 1, values, on_counted, NULL);
 		payment_records_copy();
 	}
-	read_due(d, now);
+	if (till_client_is_configured(d))
+		read_due(d, now);
+	else /* the count includes store payments, which need no ONLINE */
+		worker_done(&worker, POLL_S);
 }
 
 void payment_worker_wake(struct crmd *d)
 {
-	if (till_client_is_configured(d))
-		worker_wake(&worker, &d->workers, 0.);
+	worker_wake(&worker, &d->workers, 0.);
 }
 
 int64_t payment_worker_overdue(int64_t *ret_amount)

@@ -154,6 +154,18 @@ class Charges(ChargeCase):
             self.wait_listed(payment, state="created", reason=code, refusal="gateway_unreachable")
             del self.gateways.faults[payment["payment_ref"]]
 
+    def test_the_doctor_reports_a_payment_that_no_query_can_decide(self):
+        payment = self.unasked()
+        self.gateways.faults[payment["payment_ref"]] = "amount"
+        self.addCleanup(self.gateways.faults.clear)
+        self.ask(payment, code=self.gateways.payment_code("wechat"))
+        self.wait_listed(payment, refusal="gateway_unreachable")
+
+        self.pass_time(601)
+
+        wait_until(lambda: "crm_payments_overdue" in str(self.call("GET", "/v1/doctor")))
+        self.assertEqual(self.ask(payment), "pending")
+
     def test_the_refund_of_a_void_waits_until_its_seq_is_booked(self):
         waiting, other = self.paid(), self.paid()
         self.ask(waiting, void_seq=self.chain.health(self.host)["seq"]["stored"] + 1)
