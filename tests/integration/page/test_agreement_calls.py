@@ -237,8 +237,8 @@ class AgreementCalls(unittest.TestCase):
                     for call in ("sign", "check", "move", "charge", "query", "close", "refund", "terminate")]
         requests += [dict(urllib.parse.parse_qsl(request["body"])) for request in self.store_requests("alipay")]
         callbacks = [dict(urllib.parse.parse_qsl(body)) for _, body in (
-            self.gateways.callback(self.number()), self.gateways.agreement_callback(self.code),
-            self.gateways.agreement_callback(self.code, is_forged=True))]
+            self.gateways.callback(self.number()), self.gateways.agreement_callback(self.code, charset="UTF-8"),
+            self.gateways.agreement_callback(self.code, is_forged=True, charset="UTF-8"))]
 
         verdicts = self.run_sdk("verify_alipay.cjs", requests=requests, callbacks=callbacks)
 
