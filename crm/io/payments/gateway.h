@@ -163,6 +163,9 @@ bool wechat_pay_is_signed(const struct gateway *g, const struct gateway_message 
 /* WeChat Pay signs an answer wrongly now and then, to see whether merchants check. That says nothing about keys. */
 bool wechat_pay_is_signature_test(const struct gateway_message *m);
 
+/* The code for a response that wechat_pay_is_signed() has rejected. Only "bad_signature" points to a wrong key. */
+const char *wechat_pay_why_unsigned(const struct gateway_message *m);
+
 /* Return the arguments of the browser's call getBrandWCPayRequest, as JSON. The caller frees them. */
 char *wechat_pay_sign_jsapi(const struct gateway *g, const char *prepay_id,
 			    const struct gateway_stamp *s);

@@ -136,7 +136,7 @@ static struct gateway_result read_wechat(const struct gateway *g, enum gateway_c
 	else if (m->status / 100 != 2)
 		r = read_error(call, provider_text(body, "code"));
 	else if (!wechat_pay_is_signed(g, m))
-		r = gateway_result(GATEWAY_FAILED, "bad_signature");
+		r = gateway_result(GATEWAY_FAILED, wechat_pay_why_unsigned(m));
 	else if (call == GATEWAY_REVERSE)
 		r = gateway_result(GATEWAY_DONE, "REVOKED");
 	else

@@ -76,6 +76,13 @@ bool wechat_pay_is_signature_test(const struct gateway_message *m)
 	return strncmp(m->signature, "WECHATPAY/SIGNTEST/", strlen("WECHATPAY/SIGNTEST/")) == 0;
 }
 
+const char *wechat_pay_why_unsigned(const struct gateway_message *m)
+{
+	if (wechat_pay_is_signature_test(m))
+		return "signature_test";
+	return is_fresh(m) ? "bad_signature" : "stale";
+}
+
 char *wechat_pay_sign_jsapi(const struct gateway *g, const char *prepay_id,
 			    const struct gateway_stamp *s)
 {
@@ -175,7 +182,7 @@ static struct gateway_result read_response(const struct gateway *g, enum gateway
 	if (m->status / 100 == 2)
 		r = wechat_pay_is_signed(g, m) ?
 			    read_success(g, call, o, body) :
-			    gateway_result(GATEWAY_FAILED, is_fresh(m) ? "bad_signature" : "stale");
+			    gateway_result(GATEWAY_FAILED, wechat_pay_why_unsigned(m));
 	else if (is_missing && call == GATEWAY_QUERY)
 		r.outcome = GATEWAY_OPEN;
 	else if (is_missing && call == GATEWAY_CLOSE)
