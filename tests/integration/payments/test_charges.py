@@ -4,6 +4,7 @@ Tills scan the codes. Where a test needs questions in an order that it cannot fo
 does. All waiting times are ten times their defaults, so that only the test's clock ends them."""
 
 import json
+import os
 import pathlib
 import shutil
 import subprocess
@@ -11,11 +12,11 @@ import subprocess
 import pytest
 
 from gateway_formats import MERCHANTS
-from harness import BUILD, http, wait_until
+from harness import http, wait_until
 from merchants import collect_in_stores
 from message_case import MessageChain
 from restore_case import BackedUpChain
-from store_payment_case import PRICE, WALLETS, StorePaymentCase, wait_wallets
+from store_payment_case import PRICE, WALLETS, StorePaymentCase
 
 CONFIRM_S, REVERSE_S = 450, 150
 WHY = {"reason": "a test"}
@@ -206,10 +207,12 @@ class Charges(ChargeCase):
             order = self.gateways.orders[payment["payment_ref"]]
             self.assertEqual((order["merchant"], self.kept(payment)), (numbers[payment["tender"]], 0))
 
-    def check(self, code, *options):
+    def check(self, code):
         """Returns the exit status of the merchant check, its output, and its errors."""
-        done = subprocess.run([f"{BUILD}/ctl/tribctl", "--config", self.chain.hq()["config"], "--json", "crm",
-                               "check-merchant", *options], input=code, capture_output=True, text=True, check=False)
+        hq = self.chain.hq()
+        done = subprocess.run([self.chain.program("tribctl"), "--hq", hq["url"], "-o", "json", "crm", "check-merchant"],
+                              env={**os.environ, "TRIB_TOKEN": hq["token"]}, input=code, capture_output=True,
+                              encoding="utf-8", check=False)
         return done.returncode, json.loads(done.stdout or "null"), done.stderr
 
     def test_a_merchant_check_takes_one_fen_once_and_returns_it(self):
@@ -281,8 +284,9 @@ class Restores(ChargeCase):
         self.sell(payment, store="0102")
         self.wait_listed(payment, state="used")
         self.chain.kill(host)
-        shutil.copytree(host["data"] + ".night", host["data"], dirs_exist_ok=True)
-        self.chain.cut(host, "refuse")
+        shutil.rmtree(host["data"])
+        os.rename(host["data"] + ".night", host["data"])
+        self.chain.cut(host, "reset")
         self.chain.start(host)
 
         self.void(payment, store="0102")
@@ -295,7 +299,6 @@ class Restores(ChargeCase):
         def refusal(payment):
             return self.call("POST", f"/v1/crm/payments/{payment['payment_ref']}/void", WHY)[1]["error"]["code"]
 
-        wait_wallets(self.chain, [self.chain.store("0103")])
         used, unused = self.paid(store="0103"), self.paid(store="0103")
         self.sell(used, store="0103")
         self.wait_listed(used, state="used")
