@@ -79,6 +79,8 @@ CREATE INDEX ON trib.exception (store, (evidence->>'day')) WHERE kind = 'day_not
 CREATE INDEX ON trib.exception ((evidence->>'quota'), store) WHERE kind = 'quota_exceeded';
 CREATE UNIQUE INDEX ON trib.exception (kind, (evidence->>'payment_ref'), (evidence->>'txn'))
 	WHERE kind IN ('booked_not_paid', 'used_payment_voided');
+CREATE UNIQUE INDEX ON trib.exception ((evidence->>'payment_ref'), (evidence->>'incarnation'))
+	WHERE kind = 'payment_left';
 
 -- The audit log. It names what each call touched (IC16).
 CREATE TABLE trib.action (

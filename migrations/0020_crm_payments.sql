@@ -14,6 +14,7 @@ CREATE TABLE crm.payment (
 		CHECK (step IN ('charge', 'query', 'close', 'reverse', 'credit', 'cancel', 'refund', 'pay_out')),
 	peer text GENERATED ALWAYS AS (
 		CASE
+			WHEN node IS NOT NULL AND txn IS NOT NULL THEN 'books ' || gateway
 			WHEN node IS NOT NULL THEN 'store ' || gateway
 			WHEN step IN ('credit', 'cancel', 'refund') THEN 'online'
 			ELSE gateway
@@ -42,8 +43,9 @@ CREATE TABLE crm.payment (
 
 	-- Only in a store payment
 	node integer,                  -- the store; 0: a merchant check
-	incarnation integer,           -- of the host that has asked for it, or voided it
+	incarnation integer,           -- of the last host that has asked about it
 	store text,                    -- its code
+	is_merchant_guessed boolean NOT NULL DEFAULT false, -- a restore may have lost its charge (SP9)
 	pay_by timestamptz,            -- a query from then on that finds it unpaid makes it fail (SP4)
 	refusal text,                  -- why it fails, in a word for cashiers
 	failed_at timestamptz,
@@ -56,7 +58,9 @@ CREATE TABLE crm.payment (
 );
 CREATE INDEX ON crm.payment (account);
 CREATE INDEX ON crm.payment (created_at, number);
+CREATE INDEX ON crm.payment (created_at, number) WHERE node IS NULL;
 CREATE INDEX ON crm.payment (transaction);
+CREATE INDEX ON crm.payment (node) WHERE state IN ('created', 'failed') AND txn IS NULL;
 CREATE INDEX ON crm.payment (voided_at) WHERE node IS NOT NULL AND state = 'paid';
 CREATE INDEX ON crm.payment (peer, (subscription IS NULL), due_at) WHERE due_at IS NOT NULL;
 

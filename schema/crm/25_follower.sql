@@ -328,6 +328,7 @@ BEGIN
 	PERFORM crm.emit_events(events);
 	-- This comes last, because a cashier's question may wait for the payments that it locks.
 	PERFORM crm.follow_store_payments(ranges, now);
+	PERFORM crm.report_left_payments() WHERE with_chores;
 	PERFORM crm.follow_payouts(ranges, now) WHERE ranges IS NOT NULL;
 	n_events := cardinality(events);
 	state := (SELECT x.state FROM crm.follower x);

@@ -230,7 +230,7 @@ $$;
 
 -- Returns whether a payment has waited for too long. WeChat Pay may need days for a refund that it has accepted.
 CREATE OR REPLACE FUNCTION crm.is_overdue(p crm.payment, at timestamptz) RETURNS boolean LANGUAGE sql STABLE AS $$
-	SELECT coalesce(p.waits_since < at - CASE
+	SELECT coalesce(coalesce(p.waits_since, CASE p.state WHEN 'paid' THEN p.voided_at END) < at - CASE
 		WHEN EXISTS (SELECT FROM crm.refund WHERE id = p.refund_number AND state = 'accepted') THEN '3 days'
 		ELSE interval '10 minutes'
 	END, false)

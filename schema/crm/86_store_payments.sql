@@ -56,8 +56,11 @@ CREATE OR REPLACE FUNCTION book.is_fenced(node integer, incarnation integer)
 RETURNS boolean
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 	SELECT EXISTS (
-		SELECT FROM trib.incarnation i
-		WHERE (i.store, i.incarnation) = ($1, $2) AND (i.state <> 'active' OR i.fence_due IS NOT NULL)
+		SELECT
+		FROM trib.incarnation i
+		JOIN trib.store s ON s.store = i.store
+		WHERE (i.store, i.incarnation) = ($1, $2)
+			AND (i.state <> 'active' OR i.fence_due IS NOT NULL OR s.state = 'closed')
 	) AND trib.sees_chain()
 $$;
 
@@ -72,6 +75,51 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_m
 	FROM trib.store s
 	WHERE s.store = p.node AND its_kind IN ('booked_not_paid', 'used_payment_voided')
 	ON CONFLICT DO NOTHING
+$$;
+
+-- Opens the exception `payment_left` for each unused payment of a fenced host, and closes it when that payment is used,
+-- is being refunded, or has a new host. Of `trib`, it writes nothing else.
+CREATE OR REPLACE FUNCTION crm.report_left_payments()
+RETURNS void
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	WITH unused AS MATERIALIZED (
+		SELECT number, node, incarnation, gateway, amount
+		FROM crm.payment
+		WHERE node > 0 AND state = 'paid' AND book.is_fenced(node, incarnation)
+	), closed AS (
+		UPDATE trib.exception
+		SET state = 'closed', closed_at = now()
+		WHERE kind = 'payment_left' AND state = 'open'
+			AND evidence->>'payment_ref' NOT IN (SELECT number FROM unused)
+	)
+	INSERT INTO trib.exception (kind, store, evidence)
+	SELECT 'payment_left', node,
+		jsonb_build_object(
+			'payment_ref', number, 'incarnation', incarnation, 'tender', gateway, 'amount', amount
+		)
+	FROM unused u
+	WHERE NOT EXISTS (
+		SELECT FROM trib.exception e
+		WHERE e.kind = 'payment_left' AND e.evidence->>'payment_ref' = u.number
+			AND e.evidence->>'incarnation' = u.incarnation::text
+	)
+$$;
+
+-- Returns whether a store has 2,000 unpaid payments that still need queries, and then opens the exception
+-- `wants_flood`. Only a host that invents numbers gets that far.
+CREATE OR REPLACE FUNCTION crm.check_payment_flood(of_node integer)
+RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+BEGIN
+	PERFORM FROM crm.payment WHERE node = of_node AND state IN ('created', 'failed') AND txn IS NULL OFFSET 1999;
+	IF NOT FOUND THEN
+		RETURN false;
+	END IF;
+	INSERT INTO trib.exception (kind, store, evidence)
+	SELECT 'wants_flood', of_node, '{}'
+	WHERE NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'wants_flood' AND store = of_node AND state = 'open');
+	RETURN true;
+END
 $$;
 
 -- Returns why a payment waits or has failed, in a word for cashiers; or null. `reason` has the gateway's own code.
@@ -114,20 +162,23 @@ DECLARE
 BEGIN
 	SELECT * INTO p FROM crm.payment WHERE number = q.number;
 	IF NOT FOUND THEN
+		IF crm.check_payment_flood(q.node) THEN
+			RETURN '{"answer": {"state": "busy"}}';
+		END IF;
 		SELECT 'created', 'query', at INTO q.state, q.step, q.due_at;
-		IF q.merchant IS NULL THEN
+		IF q.merchant IS NULL AND NOT q.is_merchant_guessed THEN
 			SELECT 'closed', NULL, NULL, 'no_merchant' INTO q.state, q.step, q.due_at, q.refusal;
 		ELSIF q.refusal IS NOT NULL THEN
 			SELECT 'failed', at INTO q.state, q.failed_at;
 		END IF;
 		INSERT INTO crm.payment (
 			number, node, incarnation, store, order_no, gateway, merchant, amount, created_at, pay_by,
-			state, step, due_at, refusal, reason, failed_at
+			state, step, due_at, refusal, reason, failed_at, is_merchant_guessed
 		)
 		VALUES (
 			q.number, q.node, q.incarnation, q.store, q.order_no, q.gateway, q.merchant, q.amount, at,
 			at + confirm_s * interval '1 second', q.state, q.step, q.due_at, q.refusal, q.reason,
-			q.failed_at
+			q.failed_at, q.is_merchant_guessed
 		)
 		RETURNING * INTO p;
 		is_new := p.state = 'created' AND q.void_seq IS NULL;
@@ -135,6 +186,14 @@ BEGIN
 		RETURN '{"answer": {"state": "ended", "reason": "conflict"}}';
 	END IF;
 
+	-- A host keeps its payments in its next incarnation. The old journal may end before the seq of an earlier void.
+	IF q.incarnation > p.incarnation THEN
+		UPDATE crm.payment
+		SET incarnation = q.incarnation,
+			void_seq = CASE WHEN voided_at IS NOT NULL THEN coalesce(q.void_seq, 0) END
+		WHERE number = p.number
+		RETURNING * INTO p;
+	END IF;
 	IF q.void_seq IS NOT NULL AND p.voided_at IS NULL THEN
 		UPDATE crm.payment
 		SET voided_at = at, void_seq = q.void_seq, incarnation = q.incarnation, pay_by = least(pay_by, at),
@@ -154,9 +213,10 @@ CREATE OR REPLACE FUNCTION crm.after_unpaid(
 RETURNS crm.payment
 LANGUAGE plpgsql AS $$
 DECLARE
-	is_declined boolean := outcome = 'refused' OR code = 'PAYERROR';
+	is_declined boolean := outcome = 'refused' OR code = 'PAYERROR' OR p.merchant IS NULL;
 	-- The gateways reverse for a week. A payment that the books use is never reversed.
 	may_reverse boolean := outcome = 'open' AND p.txn IS NULL AND at < p.created_at + interval '7 days';
+	reverse_at timestamptz := p.created_at + reverse_after_s * interval '1 second';
 BEGIN
 	IF p.state = 'created' AND NOT (is_last OR is_declined) THEN
 		p.due_at := least(at + interval '2 seconds', p.pay_by);
@@ -166,18 +226,18 @@ BEGIN
 		SELECT 'failed', at INTO p.state, p.failed_at;
 		p.refusal := coalesce(p.refusal, CASE
 			WHEN p.voided_at IS NOT NULL THEN 'voided'
+			WHEN p.merchant IS NULL THEN 'no_merchant'
 			WHEN is_declined THEN 'declined'
 			ELSE 'not_confirmed'
 		END);
 		PERFORM crm.report_payment('booked_not_paid', p) WHERE p.txn IS NOT NULL;
 	END IF;
 
-	IF may_reverse THEN
-		p.step := 'reverse';
-		p.due_at := greatest(at, p.created_at + CASE p.gateway
-			WHEN 'wechat' THEN reverse_after_s * interval '1 second'
-		END);
-	ELSIF outcome = 'refused' OR at >= p.created_at + interval '1 hour' THEN
+	IF may_reverse AND p.gateway = 'wechat' AND at < reverse_at THEN
+		p.due_at := reverse_at;
+	ELSIF may_reverse THEN
+		SELECT 'reverse', at INTO p.step, p.due_at;
+	ELSIF outcome = 'refused' OR p.merchant IS NULL OR at >= p.created_at + interval '1 hour' THEN
 		SELECT 'closed', NULL INTO p.state, p.step;
 	ELSE -- the charge may still arrive; each pause doubles the payment's age
 		p.due_at := least(at + greatest(at - p.created_at, '2 seconds'), p.created_at + interval '1 hour');
@@ -203,6 +263,10 @@ BEGIN
 	IF p.state <> seen->>'state' THEN
 		RETURN crm.store_payment_row(p);
 	END IF;
+	p.step := 'query';
+	IF p.is_merchant_guessed AND NOT has_failed THEN -- the worker has asked all merchants, if it had to
+		SELECT seen->>'merchant', false INTO p.merchant, p.is_merchant_guessed;
+	END IF;
 	IF outcome NOT IN ('done', 'returned') AND (p.refusal IS NULL OR has_failed AND p.node <> 0) THEN
 		p.reason := value;
 	END IF;
@@ -215,7 +279,6 @@ BEGIN
 	END IF;
 
 	IF has_failed THEN
-		p.step := 'query';
 		p.due_at := at + CASE
 			WHEN at < p.pay_by THEN interval '2 seconds'
 			ELSE least(greatest((at - p.pay_by) / 4, '2 seconds'), '10 minutes')
@@ -240,6 +303,7 @@ BEGIN
 
 	UPDATE crm.payment
 	SET state = p.state, step = p.step, reason = p.reason, refusal = p.refusal, transaction = p.transaction,
+		merchant = p.merchant, is_merchant_guessed = p.is_merchant_guessed,
 		pay_by = p.pay_by, failed_at = p.failed_at, voided_at = p.voided_at, void_seq = p.void_seq,
 		due_at = CASE WHEN p.step IS NOT NULL THEN p.due_at END,
 		failures = CASE WHEN has_failed THEN failures + 1 ELSE 0 END,
@@ -267,12 +331,13 @@ BEGIN
 		RETURN;
 	END IF;
 
-	p.merchant := coalesce(p.merchant, book.store_merchant(p.node, p.gateway));
-	IF p.state = 'closed' AND p.failed_at IS NULL AND p.merchant IS NOT NULL THEN -- no query has found it unpaid
+	IF p.state = 'closed' AND p.failed_at IS NULL THEN -- no query has found it unpaid
+		p.is_merchant_guessed := p.merchant IS NULL;
+		p.merchant := coalesce(p.merchant, book.store_merchant(p.node, p.gateway));
 		SELECT 'created', 'query', at, at, NULL INTO p.state, p.step, p.due_at, p.pay_by, p.refusal;
 	ELSIF p.state = 'paid' THEN
 		p.state := 'credited';
-	ELSIF p.state = 'refunding' THEN
+	ELSIF p.state IN ('refunding', 'refunded') THEN -- finance may have declined the refund
 		IF crm.drop_void_refund(p.number) THEN
 			SELECT 'credited', NULL, NULL, NULL, NULL
 			INTO p.state, p.step, p.due_at, p.paid_out, p.waits_since;
@@ -280,9 +345,9 @@ BEGIN
 	END IF;
 
 	UPDATE crm.payment
-	SET txn = u.txn, merchant = p.merchant, state = p.state, step = replace(p.step, 'reverse', 'query'),
+	SET txn = u.txn, merchant = p.merchant, state = p.state, step = p.step,
 		due_at = p.due_at, pay_by = p.pay_by, refusal = p.refusal, paid_out = p.paid_out,
-		waits_since = p.waits_since
+		waits_since = p.waits_since, is_merchant_guessed = p.is_merchant_guessed
 	WHERE number = p.number;
 	IF p.state NOT IN ('created', 'credited') THEN
 		PERFORM crm.report_payment('booked_not_paid', u);

@@ -68,7 +68,7 @@ LANGUAGE sql STABLE AS $$
 		SELECT due_at
 		FROM crm.subscription
 		WHERE step IS NOT NULL AND due_at < at - interval '15 minutes'
-			AND NOT EXISTS (SELECT FROM crm.payment WHERE due_at <= at)
+			AND NOT EXISTS (SELECT FROM crm.payment WHERE due_at <= at AND node IS NULL)
 	) overdue
 $$;
 
@@ -117,7 +117,7 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 			s.is_refunded
 		FROM crm.payment p
 		LEFT JOIN sale s ON s.order_no = p.order_no
-		WHERE p.subscription IS NOT NULL AND p.created_at >= since AND p.step IS NULL
+		WHERE p.node IS NULL AND p.subscription IS NOT NULL AND p.created_at >= since AND p.step IS NULL
 			AND (p.state = 'credited' OR p.transaction IS NOT NULL AND coalesce(p.paid_out, 0) < p.amount)
 	),
 	unpaid AS MATERIALIZED (
@@ -128,7 +128,7 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 			AND NOT EXISTS (
 				SELECT
 				FROM crm.payment p
-				WHERE p.order_no = s.order_no AND (
+				WHERE p.node IS NULL AND p.order_no = s.order_no AND (
 					p.state = 'credited' OR p.step IS NOT NULL
 					-- ONLINE has taken the sale back, and that entry may not be booked yet.
 					OR p.state = 'refunded' AND p.txn IS NOT NULL
@@ -187,7 +187,7 @@ LANGUAGE sql STABLE SET work_mem = '64MB' AS $$
 	SELECT 'payment_without_attempt', p.account, p.subscription, p.number, p.txn
 	FROM crm.payment p
 	JOIN known s ON s.id = p.subscription
-	WHERE p.created_at >= since AND p.state = 'credited'
+	WHERE p.node IS NULL AND p.created_at >= since AND p.state = 'credited'
 		AND NOT EXISTS (SELECT FROM crm.renewal_attempt a WHERE a.number = p.number AND a.outcome = 'paid')
 $$;
 

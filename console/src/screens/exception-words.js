@@ -122,6 +122,11 @@ const ADVICE = {
     '请在“支付记录”中查看这笔收款的最新状态。如果确实没有收到钱，请门店向顾客补收。',
     'Look up its present state under Payments. If the money has not arrived, have the store ask the customer for it.',
   ],
+  payment_left: [
+    '请向门店核实顾客是否拿到了商品。如果没有，请在“支付记录”中撤销这笔收款，之后此异常会自动关闭。',
+    'Ask the store whether the customer has got the goods. If not, void the payment under Payments. ' +
+      'This exception then closes automatically.',
+  ],
   used_payment_voided: [
     '这笔钱没有退回。主机可能从备份恢复过。请向门店核实：如果顾客又付了一次，请对这张小票退款。',
     'Nothing was refunded. The host may have been restored from a backup. ' +

@@ -39,6 +39,7 @@ WHERE p.number = ANY (ARRAY(
 		AND (@number::text IS NULL OR number = @number OR transaction = @number)
 		AND CASE @only::text
 			WHEN 'waiting' THEN due_at IS NOT NULL AND waits_since IS NOT NULL
+				OR node IS NOT NULL AND state = 'paid' AND voided_at IS NOT NULL
 			WHEN 'online' THEN node IS NULL
 			WHEN 'store' THEN node IS NOT NULL
 			WHEN 'unused' THEN node IS NOT NULL AND state = 'paid'

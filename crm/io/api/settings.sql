@@ -8,7 +8,8 @@ FROM book.collecting_merchants();
 SELECT CASE WHEN EXISTS (
 	SELECT
 	FROM crm.payment
-	WHERE gateway = @gateway AND merchant = @merchant AND state NOT IN ('credited', 'closed', 'refunded')
+	WHERE gateway = @gateway AND merchant = @merchant
+		AND (due_at IS NOT NULL OR node IS NOT NULL AND state = 'paid')
 ) OR EXISTS (
 	SELECT
 	FROM crm.refund r

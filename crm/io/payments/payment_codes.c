@@ -159,10 +159,10 @@ static struct provider_request build_alipay(const struct gateway *g, enum gatewa
 	if (call == GATEWAY_PAY) {
 		method = "trade.pay";
 		(void)json_object_update_new(
-			content,
-			json_pack("{s:s, s:s, s:s, s:o, s:s}", "scene", "bar_code", "auth_code",
-				  o->code, "subject", o->subject, "total_amount",
-				  alipay_yuan(o->amount), "store_id", o->store));
+			content, json_pack("{s:s, s:s, s:s, s:o, s:s, s:s}", "scene", "bar_code",
+					   "auth_code", o->code, "subject", o->subject,
+					   "total_amount", alipay_yuan(o->amount), "seller_id",
+					   g->merchant, "store_id", o->store));
 	}
 	return alipay_request(g, method, content, o, false, s->now_s);
 }

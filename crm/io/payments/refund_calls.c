@@ -75,7 +75,7 @@ static struct gateway_result read_wechat(const struct gateway *g, enum gateway_c
 					 const struct gateway_message *m)
 {
 	json_t *body = json_loadb(m->body, m->len, 0, NULL);
-	struct gateway_result r = gateway_result(GATEWAY_FAILED, "bad_signature");
+	struct gateway_result r = gateway_result(GATEWAY_FAILED, wechat_pay_why_unsigned(m));
 
 	if (m->status / 100 != 2)
 		r = read_error(call, provider_text(body, "code"));

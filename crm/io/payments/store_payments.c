@@ -14,7 +14,7 @@
 #include "crm/io/payments/store_payments.sql.h"
 
 #define POLL_S 0.5
-#define JOBS_PER_GATEWAY 32 /* of the worker; a charge needs no free job */
+#define JOBS_PER_PEER 32 /* of the worker; a charge needs no free job */
 #define CHAIN_NAME_MAX_BYTES 90 /* WeChat Pay's description has at most 127 */
 
 /* The work on one payment. */
@@ -24,6 +24,9 @@ struct job {
 	const struct gateway *gateway;
 	enum gateway_call call;
 	struct gateway_result charge;
+	const struct gateway
+		*searched; /* the last of the other merchants that search() has asked; or NULL */
+	struct gateway_result not_found; /* what that search has shown so far */
 
 	struct call *asker; /* NULL in the worker's jobs, and after the answer */
 	store_payment_reply *reply;
@@ -33,6 +36,7 @@ struct job {
 
 static void run(void *ctx);
 static void call_gateway(struct job *j, enum gateway_call call);
+static void send_call(struct job *j);
 
 static struct worker worker = { .run = run };
 static struct job *jobs; /* owned */
@@ -75,7 +79,8 @@ static const char *setting_of(const struct crmd *d, const char *key, char ret[24
 /* ---- calls ---- */
 
 /* After a failure the row is still due. A charge that was refused or has no answer is queried at once, so that the
- * cashier gets the result with the first answer. */
+ * cashier gets the result with the first answer. A reversing call directly follows its query: after a pause, the
+ * customer may have paid, and the store may have used the payment. */
 static void on_committed(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct job *j = ctx;
@@ -94,6 +99,11 @@ static void on_committed(void *ctx, int err, const PGresult *rows, const char *m
 		call_gateway(j, GATEWAY_QUERY);
 		return;
 	}
+	if (gateway_has(j->row, "step", "reverse") && !j->d->workers.is_stopped) {
+		answer(j);
+		call_gateway(j, GATEWAY_REVERSE);
+		return;
+	}
 	if (j->call != GATEWAY_PAY)
 		store_payments_wake(j->d);
 	end_job(j);
@@ -101,7 +111,10 @@ static void on_committed(void *ctx, int err, const PGresult *rows, const char *m
 
 static void commit(struct job *j, const struct gateway_result *r)
 {
-	const char *call = j->call == GATEWAY_PAY ? "charge" : provider_text(j->row, "step");
+	static const char *const calls[] = {
+		[GATEWAY_PAY] = "charge", [GATEWAY_QUERY] = "query", [GATEWAY_REVERSE] = "reverse"
+	};
+	const char *call = calls[j->call];
 	const char *outcome = r->has_refunds ? "returned" : gateway_outcome_name(r->outcome);
 	char now[CRM_TIME_BYTES], after_s[24], *seen = provider_dump(json_incref(j->row));
 
@@ -126,6 +139,38 @@ static struct gateway_order order_of(const struct job *j)
 	};
 }
 
+static bool is_guessed(const struct job *j)
+{
+	return json_is_true(json_object_get(j->row, "is_merchant_guessed"));
+}
+
+/* A row that has come back after a restore has its store's present merchant. If that one has no such order, the other
+ * merchants are queried in turn. `r` is the last result. "No such order" counts only if each of them has said so. */
+static void search(struct job *j, const struct gateway_result *r)
+{
+	if (r->outcome != GATEWAY_UNKNOWN && r->outcome != GATEWAY_FAILED) {
+		(void)json_object_set_new(j->row, "merchant", json_string(j->gateway->merchant));
+		commit(j, r);
+		return;
+	}
+	if (j->searched == NULL || r->outcome == GATEWAY_FAILED)
+		j->not_found = *r;
+	while (!j->d->workers.is_stopped &&
+	       (j->searched = gateway_client_next(j->d, j->searched)) != NULL) {
+		if (gateway_has(j->row, "gateway", j->searched->name) &&
+		    !gateway_has(j->row, "merchant", j->searched->merchant) &&
+		    gateway_probe_failure(j->searched) == NULL) {
+			j->gateway = j->searched;
+			send_call(j);
+			return;
+		}
+	}
+	if (j->d->workers.is_stopped)
+		end_job(j);
+	else
+		commit(j, &j->not_found);
+}
+
 static void on_gateway_answer(void *ctx, const struct http_result *r)
 {
 	struct job *j = ctx;
@@ -140,7 +185,10 @@ static void on_gateway_answer(void *ctx, const struct http_result *r)
 	} else {
 		FAULT_POINT("crm.store_payment_after_reverse");
 	}
-	commit(j, &result);
+	if (is_guessed(j) && (result.outcome == GATEWAY_UNKNOWN || j->searched != NULL))
+		search(j, &result);
+	else
+		commit(j, &result);
 }
 
 static const struct gateway *gateway_of(const struct crmd *d, const json_t *payment)
@@ -149,24 +197,30 @@ static const struct gateway *gateway_of(const struct crmd *d, const json_t *paym
 				 provider_text(payment, "merchant"));
 }
 
-static void call_gateway(struct job *j, enum gateway_call call)
+static void send_call(struct job *j)
 {
 	const char *chain = j->d->chain_name;
 	struct gateway_order order = order_of(j);
-	char *subject;
+	char *subject = provider_format(
+		"%s-%s", strlen(chain) <= CHAIN_NAME_MAX_BYTES ? chain : "门店", order.store);
 
+	order.subject = subject;
+	order.code = j->call == GATEWAY_PAY ? call_text(j->asker, "code") : NULL;
+	gateway_client_call(j->d, j->gateway, j->call, &order, on_gateway_answer, j);
+	free(subject);
+}
+
+static void call_gateway(struct job *j, enum gateway_call call)
+{
 	j->call = call;
 	j->gateway = gateway_of(j->d, j->row);
-	if (j->gateway == NULL) {
+	if (j->gateway != NULL)
+		send_call(j);
+	else if (is_guessed(j) && gateway_has(j->row, "merchant", ""))
+		search(j, &(struct gateway_result){ .outcome = GATEWAY_UNKNOWN,
+						    .text = "no_merchant" });
+	else
 		commit(j, &(struct gateway_result){ .outcome = GATEWAY_FAILED, .text = "no_keys" });
-		return;
-	}
-	subject = provider_format("%s-%s", strlen(chain) <= CHAIN_NAME_MAX_BYTES ? chain : "门店",
-				  order.store);
-	order.subject = subject;
-	order.code = call == GATEWAY_PAY ? call_text(j->asker, "code") : NULL;
-	gateway_client_call(j->d, j->gateway, call, &order, on_gateway_answer, j);
-	free(subject);
 }
 
 /* ---- questions ---- */
@@ -227,6 +281,8 @@ void store_payments_ask(struct call *c, json_t *question, double wait_s, store_p
 	j->timer.data = j;
 	if (call_has(c, "code"))
 		add_refusal(c->d, question);
+	(void)json_object_set_new(question, "is_merchant_guessed",
+				  json_boolean(!call_has(c, "code")));
 	text = provider_dump(question);
 	db_query(c->d->stores, "SELECT crm.ask_store_payment($1, $2, $3)", 3,
 		 (const char *const[]){ text, setting_of(c->d, "confirm_seconds", confirm_s),
@@ -247,7 +303,7 @@ static bool can_begin(const json_t *row)
 			return false;
 		n += j->reply == NULL && gateway_has(j->row, "peer", provider_text(row, "peer"));
 	}
-	return n < JOBS_PER_GATEWAY;
+	return n < JOBS_PER_PEER;
 }
 
 /* The connection runs its statements in order, so a row is never older than the outcome of a job that has ended. */
@@ -260,11 +316,9 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 			  log_quote(&(struct log_value){ 0 }, message));
 	for (int i = 0; err == 0 && !d->workers.is_stopped && i < PQntuples(rows); i++) {
 		json_t *row = json_loads(pg_text(rows, i, 0), 0, NULL);
-		bool is_query = gateway_has(row, "step", "query");
 
 		if (can_begin(row))
-			call_gateway(create_job(d, row),
-				     is_query ? GATEWAY_QUERY : GATEWAY_REVERSE);
+			call_gateway(create_job(d, row), GATEWAY_QUERY);
 		else
 			json_decref(row);
 	}
@@ -285,7 +339,7 @@ static void run(void *ctx)
 	for (const struct job *j = jobs; j != NULL; j = j->next)
 		(void)json_array_append(busy, json_object_get(j->row, "number"));
 	text = provider_dump(busy);
-	snprintf(most, sizeof(most), "%d", JOBS_PER_GATEWAY);
+	snprintf(most, sizeof(most), "%d", JOBS_PER_PEER);
 	db_query(d->stores, list_due_sql, 3, (const char *const[]){ crm_now(now), text, most },
 		 on_due, d);
 	free(text);

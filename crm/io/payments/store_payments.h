@@ -1,7 +1,7 @@
 /* Charges payment codes, and queries and reverses these payments. schema/crm/86_store_payments.sql decides each step.
  *
  *   question ──> the row commits ──> charge ──> its outcome commits ──> answer
- *   worker ──> due rows ──> query or reverse ──> its outcome commits
+ *   worker ──> due rows ──> query ──> its outcome commits ──> if it has failed: reverse ──> its outcome commits
  *
  * A cashier waits for all of this, so it has its own connection and jobs. A payment has one job at a time. */
 #ifndef TRIB_CRM_STORE_PAYMENTS_H

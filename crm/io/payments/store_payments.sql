@@ -1,12 +1,18 @@
 -- name: list_due(now, busy, most)
--- The payments whose next call is due, for each gateway. Those for which a cashier may wait come first.
-SELECT to_jsonb(p)
-FROM unnest('{store wechat, store alipay}'::text[]) g(peer)
+-- The payments whose next query is due, for each peer. The stores take turns, so that a stolen host delays no other
+-- store: it has at most 2,000 of these 5,000 rows. Within a store, those for which a cashier may wait come first.
+SELECT (SELECT to_jsonb(p) FROM crm.payment p WHERE p.number = chosen.number)
+FROM unnest('{store wechat, store alipay, books wechat, books alipay}'::text[]) g(peer)
 CROSS JOIN LATERAL (
-	SELECT *
-	FROM crm.payment
-	WHERE peer = g.peer AND due_at <= @now::timestamptz AND step IN ('query', 'reverse')
-		AND NOT @busy::jsonb ? number
-	ORDER BY state <> 'created' OR voided_at IS NOT NULL OR txn IS NOT NULL, due_at
+	SELECT number
+	FROM (
+		SELECT number, node, state, due_at
+		FROM crm.payment
+		WHERE peer = g.peer AND (subscription IS NULL) = true AND due_at <= @now::timestamptz
+			AND step IN ('query', 'reverse') AND NOT @busy::jsonb ? number
+		ORDER BY due_at
+		LIMIT 5000
+	) due
+	ORDER BY row_number() OVER (PARTITION BY node ORDER BY state <> 'created', due_at), due_at
 	LIMIT @most::int4
-) p
+) chosen

@@ -67,8 +67,8 @@ class ChargeCase(StorePaymentCase):
         return [self.wait_payment(self.scan(wallet, behaviour), reason="confirming") for wallet in WALLETS]
 
     def exceptions(self, payment):
-        return [kind for kind, in self.chain.sql(
-            f"SELECT kind FROM trib.exception WHERE evidence->>'payment_ref' = '{payment['payment_ref']}'")]
+        return [kind for kind, in self.chain.sql("SELECT kind FROM trib.exception WHERE state = 'open'"
+                                                f" AND evidence->>'payment_ref' = '{payment['payment_ref']}'")]
 
 
 @pytest.mark.slow(seconds=40)
@@ -166,6 +166,63 @@ class Charges(ChargeCase):
 
         wait_until(lambda: "crm_payments_overdue" in str(self.call("GET", "/v1/doctor")))
         self.assertEqual(self.ask(payment), "pending")
+
+    def test_a_void_whose_seq_is_never_booked_becomes_overdue(self):
+        payment = self.paid()
+        self.ask(payment, void_seq=10 ** 6)
+
+        self.pass_time(601)
+
+        self.wait_listed(payment, state="refunding", is_overdue=True)
+        self.sell(payment)
+        self.wait_listed(payment, state="used", is_overdue=False)
+
+    def test_a_lost_row_is_found_at_the_stores_former_merchant(self):
+        collect_in_stores(self.chain, self.gateways, [], {"wechat": "1900000333"})
+        for present in (MERCHANTS["wechat"], None):
+            payment = self.unasked()
+            self.ask(payment, merchant="1900000333", code=self.gateways.payment_code("wechat"))
+            self.wait_listed(payment, state="unused")
+            self.chain.sql(f"DELETE FROM crm.payment WHERE number = '{payment['payment_ref']}'")
+
+            wait_until(lambda: self.ask(payment, merchant=present, void_seq=0) == "ended")
+
+            self.assertEqual(self.kept(payment), 0)
+
+    def test_an_order_still_uses_a_payment_whose_refund_finance_has_declined(self):
+        payment = self.paid()
+        self.gateways.faults[payment["payment_ref"]] = "refuse"
+        self.ask(payment, void_seq=0)
+        ((number,),) = wait_until(lambda: self.chain.sql("SELECT id FROM crm.refund WHERE state = 'refused'"))
+        self.chain.tribctl("refund", "decline", number, "--reason", "the sale was real")
+        self.wait_listed(payment, state="refunded", paid_out=0)
+
+        self.sell(payment)
+
+        self.wait_listed(payment, state="used")
+        self.assertEqual(self.exceptions(payment), ["used_payment_voided"])
+
+    def test_a_payment_that_is_confirmed_while_its_reversal_waits_is_not_reversed(self):
+        payment = self.unasked()
+        self.ask(payment, code=self.gateways.payment_code("wechat", "confirm"))
+        self.ask(payment, void_seq=0)
+        self.wait_listed(payment, state="reversing")
+
+        self.gateways.pay(payment["payment_ref"])
+        self.pass_time(REVERSE_S)
+
+        self.wait_listed(payment, state="refunded")
+        self.assertNotIn("reverse", self.calls(payment))
+
+    def test_a_host_that_invents_numbers_gets_no_further_rows(self):
+        self.chain.sql("INSERT INTO crm.payment (number, node, gateway, amount, created_at, due_at) SELECT 'X' || n,"
+                       f" {self.node()}, 'wechat', 1, now(), 'infinity' FROM generate_series(1, 2000) n")
+        self.addCleanup(self.chain.sql, "DELETE FROM crm.payment WHERE number LIKE 'X%'")
+        payment = self.unasked()
+
+        self.assertEqual([self.ask(payment), self.ask(payment), self.listed(payment)], ["busy", "busy", {}])
+
+        self.assertEqual(self.chain.sql("SELECT count(*) FROM trib.exception WHERE kind = 'wants_flood'"), [["1"]])
 
     def test_the_refund_of_a_void_waits_until_its_seq_is_booked(self):
         waiting, other = self.paid(), self.paid()
@@ -291,6 +348,8 @@ class Restores(ChargeCase):
 
         self.void(payment, store="0102")
         self.chain.heal(host)
+        ((name,),) = wait_until(lambda: self.chain.sql("SELECT host FROM trib.incarnation_request"))
+        self.chain.tribctl("store", "accept", "0102", name, "--reason", "it was restored")
 
         self.assertEqual(wait_until(lambda: self.exceptions(payment)), ["used_payment_voided"])
         self.assertEqual((self.listed(payment)["state"], self.kept(payment)), ("used", PRICE))
@@ -299,16 +358,22 @@ class Restores(ChargeCase):
         def refusal(payment):
             return self.call("POST", f"/v1/crm/payments/{payment['payment_ref']}/void", WHY)[1]["error"]["code"]
 
-        used, unused = self.paid(store="0103"), self.paid(store="0103")
+        used, unused, taken, voided = (self.paid(store="0103") for _ in range(4))
+        self.ask(voided, void_seq=900)
         self.sell(used, store="0103")
         self.wait_listed(used, state="used")
         self.assertEqual(refusal(unused), "host_not_fenced")
         self.chain.kill(self.chain.store("0103"))
         self.chain.replace("0103")
+        wait_until(lambda: self.exceptions(unused) == self.exceptions(taken) == ["payment_left"])
+        self.assertEqual([self.ask(taken, incarnation=2), refusal(taken)], ["paid", "host_not_fenced"])
 
-        (listed,) = (p for p in self.chain.tribctl("crm", "payments", "--only", "unused") if p["store"] == "0103")
+        self.ask(voided, incarnation=2, void_seq=0)
+        (listed,) = (p for p in self.chain.tribctl("crm", "payments", "--only", "unused") if p["may_void"])
         for _ in range(2):
             self.chain.tribctl("crm", "void-payment", listed["number"], "--reason", "the host is lost")
 
         self.wait_listed(unused, state="refunded", refunded_by="(admin)")
+        self.wait_listed(voided, state="refunded")
+        wait_until(lambda: self.exceptions(unused) == self.exceptions(taken) == [])
         self.assertEqual([refusal(used), self.kept(used), self.kept(unused)], ["payment_not_unused", PRICE, 0])
