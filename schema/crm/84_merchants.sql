@@ -43,14 +43,22 @@ CREATE OR REPLACE FUNCTION trib.store_wallets(store integer) RETURNS integer LAN
 		+ 2 * (trib.store_merchant($1, 'alipay') IS NOT NULL)::int
 $$;
 
--- Applies the merchants of HQ's approval file where trib.merchant differs from them (PV4).
-CREATE OR REPLACE FUNCTION trib.follow_merchants(approved jsonb) RETURNS void LANGUAGE plpgsql AS $$
+-- Applies the merchants of HQ's approval file where trib.merchant differs from them (PV4). `removed` is the key of
+-- one that has just lost its keys, so no later bill is expected. `online` is that of one that has just become the
+-- chain's, so its bills also have ONLINE's payments. Each may be null.
+CREATE OR REPLACE FUNCTION trib.follow_merchants(approved jsonb, removed text, online text) RETURNS void
+LANGUAGE plpgsql AS $$
 BEGIN
 	PERFORM trib.set_collecting(a.gateway, a.merchant, a.entities, a.is_online)
 	FROM jsonb_each(approved) e
 	CROSS JOIN jsonb_to_record(e.value) a(gateway text, merchant text, entities text[], is_online boolean)
 	LEFT JOIN trib.merchant m ON m.channel = a.gateway AND m.merchant = a.merchant
 	WHERE m.collects_for IS DISTINCT FROM a.entities;
+
+	UPDATE trib.merchant SET last_day = trib.bill_day(now()) WHERE channel || ' ' || merchant = removed;
+	UPDATE trib.merchant
+	SET entity = NULL, last_day = NULL, top_ups = coalesce(top_ups, 'OL*')
+	WHERE channel || ' ' || merchant = online;
 END
 $$;
 

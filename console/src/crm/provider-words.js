@@ -54,9 +54,19 @@ function collectingFacts(p) {
   ]
 }
 
+function channelFacts({ state, changes }) {
+  const isMoved = changes.some(({ setting, to }) => to && /^(sms|mail|wechat)_(url|key_id)$/.test(setting))
+  const advice = t(
+    '该账号和地址的持有人能看到发给会员的消息，包括登录验证码。请确认它们属于本公司或其服务商。',
+    'Whoever has this account or address sees members’ messages, including their sign-in codes. ' +
+      'Confirm that both are the chain’s, or its provider’s.',
+  )
+  return [[t('请核实', 'Verify'), state === 'waiting' && isMoved && advice]]
+}
+
 /* The [name, value] of what a proposal changes. */
 export function settingsFacts(p) {
   if (p.subject?.kind !== 'settings') return []
   const changes = p.changes.map(change => [word('setting', change.setting), changeInWords(change)])
-  return p.gateway ? [...changes, ...collectingFacts(p)] : changes
+  return [...changes, ...(p.gateway ? collectingFacts(p) : channelFacts(p))]
 }

@@ -123,8 +123,8 @@
 	  "申请提交后设置已有变动，请重新申请。", \
 	  "The settings have changed since this proposal. Propose it again.") \
 	X("merchant_busy", 409, \
-	  "该商户还有未完成的支付、退款或自动续费协议，暂不能删除。", \
-	  "This merchant cannot be removed yet: it has payments or refunds under way, or agreements.") \
+	  "该商户仍在使用。请先停止门店收款，待其支付、退款和自动续费协议全部结束后再删除。", \
+	  "First stop this merchant's store payments, and wait until its payments, refunds and agreements end.") \
 	X("too_many_settings_tests", 409, \
 	  "每个用户每小时最多测试 30 次。", \
 	  "A user may test settings 30 times an hour.") \

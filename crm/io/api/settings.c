@@ -156,19 +156,24 @@ static void seal(struct call *c, const PGresult *unused)
 				"former_merchant", form_value(f, present, "merchant")));
 }
 
-void call_seal_settings(struct call *c)
+/* Continue with `next`, unless `values` remove a merchant that is still needed (PV3). */
+static void check_removal(struct call *c, const json_t *values, call_step *next)
 {
 	const char *name = call_text(c, "name");
 
-	c->state = read_values(c, false);
-	if (c->state == NULL)
-		return;
 	call_set_text(c, "gateway", form_find(name)->gateway);
 	call_set_text(c, "merchant", form_further_number(name));
-	if (call_bool(c, "remove") && form_further_number(name) != NULL)
-		call_query(c, via_reader, STATEMENT(check_merchant_idle), seal);
+	if (json_object_size(values) == 0 && form_further_number(name) != NULL)
+		call_query(c, via_reader, STATEMENT(check_merchant_idle), next);
 	else
-		seal(c, NULL);
+		next(c, NULL);
+}
+
+void call_seal_settings(struct call *c)
+{
+	c->state = read_values(c, false);
+	if (c->state != NULL)
+		check_removal(c, c->state, seal);
 }
 
 static void on_copied(void *ctx, int err, const PGresult *rows, const char *message)
@@ -182,25 +187,43 @@ static void on_copied(void *ctx, int err, const PGresult *rows, const char *mess
 		call_reply(c, json_object());
 }
 
-/* HQ repeats this call until it has succeeded, so it answers only when a standby would find the copy. */
-void call_save_settings(struct call *c)
+static bool is_saved(const struct call *c)
+{
+	return json_equal(c->state, json_object_get(saved_settings_all(), call_text(c, "name")));
+}
+
+static void save(struct call *c, const PGresult *unused)
 {
 	const char *name = call_text(c, "name");
-	json_t *record =
-		call_own_json(c, sealed_settings_open(SEAL_PROPOSAL, name, call_text(c, "sealed")));
-	bool is_repeat = json_equal(record, json_object_get(saved_settings_all(), name));
+	json_t *record = c->state;
 
-	if (!is_repeat &&
-	    (record == NULL ||
-	     json_integer_value(json_object_get(record, "replaces")) != settings_version(name) ||
-	     settings_check(c->d, name, json_object_get(record, "values"), false).en != NULL)) {
+	(void)unused;
+	if (is_saved(c)) {
+		sealed_settings_copy(c->d, on_copied, c);
+	} else if (json_integer_value(json_object_get(record, "replaces")) !=
+			   settings_version(name) ||
+		   settings_check(c->d, name, json_object_get(record, "values"), false).en !=
+			   NULL) {
 		api_refuse(c->req, "settings_changed");
-	} else if (!is_repeat && settings_save(c->d, name, record) < 0) {
+	} else if (settings_save(c->d, name, record) < 0) {
 		api_refuse(c->req, "crm_unavailable");
 	} else {
 		FAULT_POINT("crm.settings_after_save");
 		sealed_settings_copy(c->d, on_copied, c);
 	}
+}
+
+/* HQ repeats this call until it has succeeded, so it answers only when a standby would find the copy. */
+void call_save_settings(struct call *c)
+{
+	c->state = call_own_json(c, sealed_settings_open(SEAL_PROPOSAL, call_text(c, "name"),
+							 call_text(c, "sealed")));
+	if (c->state == NULL)
+		api_refuse(c->req, "settings_changed");
+	else if (is_saved(c))
+		save(c, NULL);
+	else
+		check_removal(c, json_object_get(c->state, "values"), save);
 }
 
 /* ---- tests ---- */

@@ -4,8 +4,10 @@ SELECT coalesce(json_object_agg(channel || ' ' || merchant, entities), '{}')
 FROM book.collecting_merchants();
 
 -- name: check_merchant_idle(gateway, merchant)
--- A merchant's keys must stay while a payment, a refund or an agreement needs them (PV3).
+-- A merchant's keys must stay while a store, a payment, a refund or an agreement needs them (PV3).
 SELECT CASE WHEN EXISTS (
+	SELECT FROM book.collecting_merchants() WHERE channel = @gateway AND merchant = @merchant
+) OR EXISTS (
 	SELECT
 	FROM crm.payment
 	WHERE gateway = @gateway AND merchant = @merchant

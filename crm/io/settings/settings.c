@@ -122,13 +122,31 @@ bool settings_is_chains_merchant(const struct crmd *d, const char *name)
 	return number != NULL && own != NULL && strcmp(number, own) == 0;
 }
 
-static bool has_sub_merchants(const struct crmd *d, const char *merchant)
+static bool has_sub_merchants(const struct settings_form *f, const char *merchant)
 {
-	for (const struct gateway *other = NULL; (other = gateway_client_next(d, other)) != NULL;) {
-		if (other->partner != NULL && strcmp(other->partner, merchant) == 0)
+	const char *name, *partner;
+	json_t *record;
+
+	json_object_foreach(saved_settings_all(), name, record)
+	{
+		partner = form_value(f, json_object_get(record, "values"), "partner");
+		if (partner != NULL && strcmp(partner, merchant) == 0)
 			return true;
 	}
 	return false;
+}
+
+/* PV2 Sub-merchants use their partner's address, and have stored tokens. */
+static bool moves_sub_merchants(const struct crmd *d, const struct settings_form *f,
+				const struct gateway *g)
+{
+	const struct gateway *present = gateway_client_of(d, g->name, g->merchant);
+	json_t *own = settings_present(d, f->name);
+	bool is_moved =
+		strcmp(g->url, present != NULL ? present->url : form_value(f, own, "url")) != 0;
+
+	json_decref(own);
+	return is_moved && has_sub_merchants(f, g->merchant);
 }
 
 static struct form_mistake check_merchant(const struct crmd *d, const char *name,
@@ -148,10 +166,16 @@ static struct form_mistake check_merchant(const struct crmd *d, const char *name
 	else if (g == NULL || (g->partner != NULL && strcmp(g->partner, g->merchant) == 0))
 		m = (struct form_mistake){ partner, "须为另一个已保存密钥的商户",
 					   "must be another merchant whose own keys are saved" };
-	else if (g->partner != NULL && has_sub_merchants(d, g->merchant))
+	else if (g->partner != NULL && has_sub_merchants(f, g->merchant))
 		m = (struct form_mistake){
 			partner, "其他商户正在使用本商户的密钥，此项须留空",
 			"must be empty, because other merchants use this one's keys"
+		};
+	else if (moves_sub_merchants(d, f, g))
+		m = (struct form_mistake){
+			is_alipay ? "alipay_url" : "wechat_pay_url",
+			"其他商户正在使用本商户的密钥，不能更改",
+			"cannot change, because other merchants use this one's keys"
 		};
 	else if (g->partner == NULL && signature_is_pair(g->own_key, g->their_key))
 		m = (struct form_mistake){
@@ -196,7 +220,7 @@ struct form_mistake settings_check(const struct crmd *d, const char *name, const
 	if (form_find(name)->gateway != NULL && json_object_size(values) > 0)
 		m = check_merchant(d, name, values);
 	else if (form_further_number(name) != NULL &&
-		 (has_sub_merchants(d, form_further_number(name)) ||
+		 (has_sub_merchants(form_find(name), form_further_number(name)) ||
 		  settings_is_chains_merchant(d, name)))
 		m = (struct form_mistake){
 			NULL, "该商户的密钥仍在使用，不能删除",

@@ -6,6 +6,8 @@
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/quotas/quota_watch.h"
 
+#define KEY_BYTES 96
+
 static settings_sender *sender;
 static const struct proposal *current; /* borrowed until it ends */
 
@@ -29,22 +31,55 @@ static void remove_all(json_t *list, const json_t *unwanted)
 	}
 }
 
+static const char *key_of(const char *gateway, const char *merchant, char ret[KEY_BYTES])
+{
+	snprintf(ret, KEY_BYTES, "%s %s", gateway, merchant != NULL ? merchant : "");
+	return ret;
+}
+
+/* NULL: the approval file does not have this merchant. */
+static const json_t *entities_of(const char *gateway, const char *merchant)
+{
+	char key[KEY_BYTES];
+
+	return json_object_get(json_object_get(approval_file()->merchants,
+					       key_of(gateway, merchant, key)),
+			       "entities");
+}
+
+/* Return a new list of a proposal's entities, without those that its merchant has lost while it waited. The approver
+ * has seen them as unchanged, so the approval must undo neither a stop nor a move. */
+static json_t *remaining_entities(const json_t *terms)
+{
+	const char *gateway = text_of(terms, "gateway");
+	const json_t *own = entities_of(gateway, text_of(terms, "merchant")),
+		     *former = entities_of(gateway, text_of(terms, "former_merchant"));
+	json_t *entities = json_deep_copy(json_object_get(terms, "entities")),
+	       *lost = json_deep_copy(json_object_get(terms, "former_entities"));
+
+	remove_all(lost, own);
+	remove_all(lost, former);
+	if (own != NULL || former != NULL)
+		remove_all(entities, lost);
+	json_decref(lost);
+	return entities;
+}
+
 /* An entity has one merchant at each gateway. `entities` may be NULL. */
 static void assign(const char *gateway, const char *merchant, const json_t *entities,
 		   bool is_online)
 {
 	const char *name;
 	json_t *other;
-	char key[96];
+	char key[KEY_BYTES];
 
 	json_object_foreach(approval_file()->merchants, name, other)
 	{
 		if (strncmp(name, gateway, strlen(gateway)) == 0)
 			remove_all(json_object_get(other, "entities"), entities);
 	}
-	snprintf(key, sizeof(key), "%s %s", gateway, merchant);
 	(void)json_object_set_new(
-		approval_file()->merchants, key,
+		approval_file()->merchants, key_of(gateway, merchant, key),
 		json_pack("{s:s, s:s, s:o, s:b}", "gateway", gateway, "merchant", merchant,
 			  "entities", entities != NULL ? json_deep_copy(entities) : json_array(),
 			  "is_online", is_online));
@@ -56,13 +91,20 @@ bool provider_settings_stop(const char *gateway, const char *merchant)
 	return approval_file_save();
 }
 
-void provider_settings_follow(struct hqd *h, db_callback done, void *ctx)
+/* `removed` and `online` are keys of the approval file's merchants, or NULL. */
+static void follow(struct hqd *h, const char *removed, const char *online, db_callback done,
+		   void *ctx)
 {
 	char *text = xcheck(json_dumps(approval_file()->merchants, JSON_COMPACT));
 
-	db_query(h->decisions, "SELECT '{\"changed\": 1}' FROM trib.follow_merchants($1)", 1,
-		 (const char *const[]){ text }, done, ctx);
+	db_query(h->decisions, "SELECT '{\"changed\": 1}' FROM trib.follow_merchants($1, $2, $3)",
+		 3, (const char *const[]){ text, removed, online }, done, ctx);
 	free(text);
+}
+
+void provider_settings_follow(struct hqd *h, db_callback done, void *ctx)
+{
+	follow(h, NULL, NULL, done, ctx);
 }
 
 static void on_followed(void *h, int err, const PGresult *rows, const char *message)
@@ -72,12 +114,29 @@ static void on_followed(void *h, int err, const PGresult *rows, const char *mess
 }
 
 /* The approval file is saved together with the outcome. */
-void provider_settings_on_saved(long status)
+static void apply_merchant(const struct proposal *p)
 {
-	const struct proposal *p = current;
 	const char *gateway = text_of(p->terms, "gateway"),
 		   *merchant = text_of(p->terms, "merchant"),
 		   *former = text_of(p->terms, "former_merchant");
+	bool is_own = strchr(p->subject, '-') == NULL,
+	     is_new = merchant != NULL && (former == NULL || strcmp(merchant, former) != 0);
+	json_t *entities = remaining_entities(p->terms);
+	char key[KEY_BYTES];
+
+	if (former != NULL)
+		assign(gateway, former, NULL, false);
+	if (merchant != NULL)
+		assign(gateway, merchant, entities, is_own);
+	json_decref(entities);
+	(void)key_of(gateway, merchant != NULL ? merchant : former, key);
+	follow(p->h, !is_own && merchant == NULL ? key : NULL, is_own && is_new ? key : NULL,
+	       on_followed, p->h);
+}
+
+void provider_settings_on_saved(long status)
+{
+	const struct proposal *p = current;
 
 	if (p->h->is_stopping) {
 		proposals_carried_out(NULL, ERR_IO, NULL, "HQ stops");
@@ -85,12 +144,9 @@ void provider_settings_on_saved(long status)
 		proposals_end(json_pack("{s:s}", "why", "settings_changed"));
 	} else if (status != 200) {
 		proposals_put_off();
+	} else if (text_of(p->terms, "gateway") != NULL) {
+		apply_merchant(p);
 	} else {
-		if (former != NULL)
-			assign(gateway, former, NULL, false);
-		if (merchant != NULL)
-			assign(gateway, merchant, json_object_get(p->terms, "entities"),
-			       strchr(p->subject, '-') == NULL);
 		provider_settings_follow(p->h, on_followed, p->h);
 	}
 }

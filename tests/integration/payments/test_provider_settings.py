@@ -154,21 +154,52 @@ class ProviderSettings(PaymentCase):
         self.approve(proposal)
         seen.append(self.merchants("alipay"))
         tested = self.users.run("lin", "provider", "test", f"alipay-{number}")
+        moved = self.post("crm/settings/alipay", reason="a test",
+                          values={**form_values(self.gateways, "alipay"), "alipay_url": "https://thief.example"})
         self.users.run("lin", "provider", "stop", "alipay", number, *WHY)
         seen.append(self.merchants("alipay"))
         self.approve(self.users.run("lin", "provider", "remove", f"alipay-{number}", *WHY)[1])
 
         self.assertEqual(seen, [[own, "-"], [own, number], [own, "-"]])
         self.assertEqual(tested[0], 0, tested)
+        self.assertEqual(moved[1]["error"]["param"], "values.alipay_url")
         self.assertIsNone(self.listed(f"alipay-{number}"))
+        self.assertEqual(self.chain.sql(f"SELECT count(last_day) FROM trib.merchant WHERE merchant = '{number}'"),
+                         [["1"]])
+
+    def test_an_older_proposal_does_not_take_back_an_entity_that_has_moved(self):
+        first, second = "1900000161", "1900000162"
+        self.save(f"wechat_pay-{first}", values=sub_merchant_values("wechat", first),
+                  entities=[self.entity, "franchisee"])
+        older = self.propose(f"wechat_pay-{first}")
+
+        self.save(f"wechat_pay-{second}", values=sub_merchant_values("wechat", second), entities=["franchisee"])
+        self.approve(older)
+
+        self.assertEqual(self.merchants("wechat"), [first, second])
+
+    def test_a_merchant_that_is_in_use_at_the_proposal_or_at_the_approval_keeps_its_keys(self):
+        name, number = "wechat_pay-1900000170", "1900000170"
+        self.save(name, values=sub_merchant_values("wechat", number), entities=["franchisee"])
+
+        early = self.post(f"crm/settings/{name}", remove=True, reason="a test")
+        self.post(f"merchants/wechat/{number}/stop", reason="a test")
+        proposal = self.propose(name, remove=True)
+        self.chain.sql("INSERT INTO crm.payment (number, gateway, merchant, account, amount, created_at, due_at)"
+                       f" VALUES ('OL{'0' * 24}', 'wechat', '{number}', gen_random_uuid(), 1, now(), '2999-01-01')")
+        self.post(f"proposals/{proposal['id']}/approve", "zhao")
+
+        self.assertEqual(early[1]["error"]["code"], "merchant_busy")
+        self.assertEqual((self.outcome(proposal), self.listed(name)["is_on"]), ({"why": "settings_changed"}, True))
 
     def test_a_payment_under_way_stays_with_a_replaced_merchant(self):
         member = self.card()
         number = self.start(self.sign_in(member), 100)
         self.addCleanup(self.save, "wechat_pay", values=form_values(self.gateways, "wechat"))
+        values = form_values(self.gateways, "wechat", "1900000130")
+        self.save("wechat_pay-1900000130", values=values, entities=["franchisee"])
 
-        self.save("wechat_pay", values=form_values(self.gateways, "wechat", "1900000130"))
-        removal = self.post(f"crm/settings/wechat_pay-{MERCHANTS['wechat']}", remove=True, reason="a test")
+        self.save("wechat_pay", values=values)
         self.gateways.pay(number)
         self.pass_time(600)
         self.wait_payment(number, state="credited")
@@ -176,7 +207,7 @@ class ProviderSettings(PaymentCase):
         self.refund(member, number)
         self.wait_payment(number, state="refunded")
 
-        self.assertEqual(removal[1]["error"]["code"], "merchant_busy")
+        self.assertEqual(self.chain.sql("SELECT entity FROM trib.merchant WHERE merchant = '1900000130'"), [[""]])
         self.assertEqual((credited, self.refunded(number)), (10000, 10000))
 
     def test_an_approval_outlasts_a_crash_and_a_data_folder_that_lacks_it(self):
