@@ -251,10 +251,7 @@ CREATE OR REPLACE FUNCTION trib.waiting_refunds()
 RETURNS SETOF timestamptz
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-	RETURN QUERY
-	SELECT created_at
-	FROM crm.refund r
-	WHERE state NOT IN ('refunded', 'paid_by_hand', 'declined') AND crm.refund_actions(r, now()) <> '{}';
+	RETURN QUERY SELECT created_at FROM crm.refund WHERE crm.needs_finance(state, failures);
 END
 $$;
 

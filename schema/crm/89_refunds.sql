@@ -160,17 +160,23 @@ CREATE OR REPLACE FUNCTION crm.payout_obstacle(r crm.refund, p crm.payment) RETU
 	END
 $$;
 
--- Returns what finance may do with a refund; none if it needs nobody. 60 failures in a row take an hour. A request
--- that may be on its way excludes each decision. An online payment's value has left the card, so it must be paid.
+-- Returns what finance may do with a refund. While calls fail, nobody knows whether the gateway has paid. So a decision
+-- then needs 10,000 failures, which take a week, as with a merchant that was closed. It is never possible while a
+-- request is on its way or accepted. An online payment's value has left the card, so it must be paid.
 CREATE OR REPLACE FUNCTION crm.refund_actions(r crm.refund, at timestamptz) RETURNS text[] LANGUAGE sql STABLE AS $$
 	SELECT array_remove(CASE
 		WHEN r.state IN ('held', 'refused') THEN '{release, pay_by_hand, decline}'::text[]
 		WHEN r.state IN ('invalid', 'abnormal') THEN '{pay_by_hand, decline}'
-		WHEN r.failures >= 60 AND (r.state IN ('new', 'accepted') OR r.state = 'requested' AND r.due_at > at)
+		WHEN r.failures >= 10000 AND (r.state = 'new' OR r.state = 'requested' AND r.due_at > at)
 			THEN '{pay_by_hand, decline}'
 		ELSE '{}'
 	END, CASE r.kind WHEN 'online' THEN 'decline' END)
 $$;
+
+-- Returns whether a refund is on finance's list. 60 failures in a row take an hour. The first condition is an index's.
+CREATE OR REPLACE FUNCTION crm.needs_finance(state text, failures integer) RETURNS boolean LANGUAGE sql IMMUTABLE
+	RETURN state NOT IN ('refunded', 'paid_by_hand', 'declined')
+		AND (state IN ('invalid', 'held', 'refused', 'abnormal') OR failures >= 60);
 
 -- Ends the payment that has waited for a refund. A payout's payment stays as it is.
 CREATE OR REPLACE FUNCTION crm.end_refunded_payment(r crm.refund, at timestamptz) RETURNS void LANGUAGE sql AS $$

@@ -34,6 +34,7 @@ const GUIDES = {
   quotas: '/quotas',
   'install/upgrades': '/upgrades',
   'payments/providers': '/providers',
+  'payments/refunds': '/refunds',
   alerts: '/alerts',
 }
 

@@ -12,7 +12,7 @@ SELECT json_build_object(
 FROM (
 	SELECT r.*, actions
 	FROM crm.refund r, crm.refund_actions(r, @now::timestamptz) actions
-	WHERE (@only::text IS NULL OR state NOT IN ('refunded', 'paid_by_hand', 'declined') AND actions <> '{}')
+	WHERE (@only::text IS NULL OR crm.needs_finance(state, failures))
 		AND (@store::text IS NULL OR store = @store)
 		AND (@number::text IS NULL OR @number IN (payment, id, number, txn, receipt))
 		AND (

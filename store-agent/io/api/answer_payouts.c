@@ -32,9 +32,10 @@ static const struct payout_text {
 	[AGENT_PAYOUT_OTHER_CARD] = { "这笔钱不在这张卡上。请顾客出示当时入账的那张卡。",
 				      "This money was not put onto this card. Ask for the card that "
 				      "received it." },
-	[AGENT_PAYOUT_TO_PAYER] = { "这笔退款会原路退回顾客的微信或支付宝，不能取消，也不要另付现金。如果退错了，请重新开单收款。",
-				    "This refund goes back to the payer's WeChat Pay or Alipay, so it "
-				    "stands. Do not pay it in cash too. If it was a mistake, make a new order." },
+	[AGENT_PAYOUT_TO_PAYER] = { "这笔退款仍然有效，不能取消：其"
+				    "中扫付款码收的款会原路退回，请勿另付；现金等其余部分照常退给顾客。",
+				    "This refund stands. What a payment code has paid goes back to the payer: "
+				    "do not pay that too. Hand over any other tenders as usual." },
 };
 
 static const struct payout_text blocked_refund = {

@@ -4,6 +4,7 @@ payer has got. Each store is a legal entity of its own: 0102 has sub-merchants, 
 import collections
 import contextlib
 import pathlib
+from unittest import mock
 
 import pytest
 
@@ -200,7 +201,7 @@ class Refunds(RefundCase):
         error = self.till("order_conflict", f"POST orders/{refund['order_no']}/cancel", {"verb": "refund"})
 
         self.assert_to_payer(refund, payment, PRICE, [{"tender": "cash", "amount": 500}])
-        self.assertIn("原路退回", error["message"]["zh"])
+        self.assertIn("Hand over any other tenders", error["message"]["en"])
         self.wait_refunds(payment, "refunded")
 
     def test_support_refunds_the_payer_from_the_seller_s_merchant_and_cash_onto_the_card(self):
@@ -218,9 +219,9 @@ class Refunds(RefundCase):
         self.assertEqual(self.billed(payment), ["matched", "refund"])
         self.assertEqual(self.chain.tribctl("books", "check", "--full")["differences"], [])
 
-    def test_hq_refunds_the_top_up_of_a_closed_store_to_its_payer(self):
+    def test_hq_refunds_a_package_of_a_closed_store_to_its_payer(self):
         payment = self.paid(store="0103", verb="top_up")
-        top_up = self.top_up(payment, self.card(store="0103"), store="0103")
+        top_up = self.top_up(payment, self.card(store="0103"), store="0103", package="wash")
         self.chain.wait_at_rest()
         self.chain.tribctl("store", "close", "0103", "--yes", "--home", "0101", *WHY)
         wait_until(lambda: self.chain.sql("SELECT state, is_stranded FROM trib.incarnation"
@@ -232,6 +233,22 @@ class Refunds(RefundCase):
         self.wait_refunds(payment, "refunded")
 
         self.assertEqual((done["outcome"]["refunded_to_payer"], self.kept(payment)), (PRICE, 0))
+
+    def test_finance_sees_but_cannot_pay_a_refund_whose_result_an_outage_hides(self):
+        payment = self.sold()
+        self.gateways.faults[payment["payment_ref"]] = "process"
+        self.refund(payment)
+        (refund,) = self.wait_refunds(payment, "accepted")
+
+        with mock.patch.dict(self.gateways.refusals, {"/v3/refund/": ("SYSTEM_ERROR", "an outage")}):
+            wait_until(lambda: self.refunds(payment)[0]["reason"] == "SYSTEM_ERROR")
+            self.chain.sql(f"UPDATE crm.refund SET failures = 60 WHERE id = '{refund['id']}'")  # as after an hour
+            wait_until(lambda: self.tasks() == 1)
+            refusal = self.decide("pay_by_hand", refund)
+        self.gateways.faults.clear()
+        self.wait_refunds(payment, "refunded", step_s=70)
+
+        self.assertEqual((refusal, self.kept(payment), self.requests(payment)), ("refund_not_waiting", 0, 1))
 
     def test_an_accepted_refund_is_only_queried_and_a_closed_one_gets_a_new_number_three_times(self):
         payment = self.sold()
