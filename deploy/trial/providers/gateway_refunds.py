@@ -1,7 +1,7 @@
 """The refunds of the test gateways. `faults` of payment_gateways.py makes them misbehave for an order:
 
     refuse    the merchant lacks the money          process   WeChat Pay accepts a refund, but does not finish it
-    silent    it is paid, but the answer is lost    close     WeChat Pay closes a refund that it has accepted
+    lose      it is paid, but the answer is lost    close     WeChat Pay closes a refund that it has accepted
                                                     abnormal  WeChat Pay cannot pay a refund that it has accepted
 
 An order's `refunds` are those that were paid, and its `refund_requests` all that were accepted.
@@ -62,7 +62,7 @@ class Refunds:
         accepted[number] = {"amount": amount, "at": now, "status": "PROCESSING"}
         self._refunded_orders[number] = order["number"]
         self._advance_refund(order, number)
-        if self.faults.get(order["number"]) == "silent":
+        if self.faults.get(order["number"]) == "lose":
             raise Lost("refund")
         return None
 

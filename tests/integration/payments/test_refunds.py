@@ -179,7 +179,7 @@ class Refunds(RefundCase):
         top_up, package = (self.paid(wallet, store, verb="top_up") for wallet in WALLETS)
         membership, credited = self.paid("alipay", store), self.sold(store=store, card_no=card)
         payments = (top_up, package, membership, credited)
-        self.gateways.faults.update({payment["payment_ref"]: "silent" for payment in payments[:2]})
+        self.gateways.faults.update({payment["payment_ref"]: "lose" for payment in payments[:2]})
         self.sell(membership, store=store, card_no=card, membership="year", amount=None)
 
         answers = [self.refund(self.top_up(top_up, card, store=store), store, **proof),
