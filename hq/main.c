@@ -52,7 +52,7 @@ static const struct config_key keys[] = {
 	{ "hq", "dual_approval", CONFIG_BOOL, "yes", false, 0, 0,
 	  "no: the admin token may always do everything, and rules, limits, releases and codes need no approval" },
 	{ "hq", "renewal_store", CONFIG_STRING, NULL, false, 0, 0,
-	  "code of the one store that gets stored value without the member's PIN, to renew memberships: ONLINE" },
+	  "ONLINE: it gets stored value for renewals without the member's PIN, even if the console has that off" },
 	{ "hq", "listen", CONFIG_ENDPOINT, "tcp://*:7401", false, 0, 0, "where relays connect" },
 	{ "hq", "enroll_listen", CONFIG_ENDPOINT, "tcp://*:7402", false, 0, 0,
 	  "where new relays enrol" },

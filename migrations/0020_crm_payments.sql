@@ -130,6 +130,7 @@ CREATE TABLE crm.subscription (
 	price bigint NOT NULL CHECK (price > 0),
 	months integer NOT NULL,       -- that this price buys
 	terms text NOT NULL,           -- the text to which the member has agreed
+	notice_days integer NOT NULL DEFAULT 0, -- that the terms promise
 	agreed_at timestamptz NOT NULL,
 	state text NOT NULL CHECK (state IN ('pending', 'active', 'ended')),
 	ended_at timestamptz CHECK ((ended_at IS NOT NULL) = (state = 'ended')),

@@ -187,7 +187,8 @@ static struct renewal_decision renew(const struct renewal *r, const struct momen
 
 struct renewal_decision renewal_decide(const struct renewal *r, int32_t notice_days, int64_t now_s)
 {
-	const struct moment m = { now_s, (int32_t)(now_s / DAY_S), notice_days };
+	const struct moment m = { now_s, (int32_t)(now_s / DAY_S),
+				  later(notice_days, r->agreed_notice_days) };
 	const char *reason = why_ended(r, &m);
 
 	if (r->is_ended)

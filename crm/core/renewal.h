@@ -41,6 +41,7 @@ enum renewal_method {
 	X(bool, is_cancelled) \
 	X(bool, is_superseded) /* an account that was merged with this one has a newer subscription */ \
 	X(int64_t, agreed_s) \
+	X(int32_t, agreed_notice_days) /* a shorter setting does not apply */ \
 	X(int64_t, agreed_price) \
 	X(int64_t, checked_s) /* when the gateway was last asked about the agreement */ \
 	X(bool, is_doubted) /* something has suggested since then that the agreement has changed */ \

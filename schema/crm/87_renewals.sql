@@ -59,6 +59,14 @@ CREATE OR REPLACE FUNCTION crm.renewal_order(s crm.subscription) RETURNS text LA
 CREATE OR REPLACE FUNCTION crm.expected_terms(s crm.subscription) RETURNS jsonb LANGUAGE sql STABLE
 	RETURN jsonb_build_object('tier', s.tier, 'months', s.months);
 
+-- Returns the ids of those templates for subscribers that the chain has not added.
+CREATE OR REPLACE FUNCTION crm.missing_renewal_templates() RETURNS text[] LANGUAGE sql STABLE
+	RETURN ARRAY(
+		SELECT needed
+		FROM unnest('{renewal-notice, renewal-paid, renewal-failed, renewal-ended}'::text[]) needed
+		WHERE needed NOT IN (SELECT id FROM crm.template)
+	);
+
 -- Queues a required message about a subscription, once for each `occasion`. Returns its id.
 CREATE OR REPLACE FUNCTION crm.notify_subscriber(
 	s crm.subscription, its_template text, occasion text, amount bigint, day date, at timestamptz
@@ -144,7 +152,7 @@ $$;
 -- another period or a lower price. Returns null, or the name of an error. Locks the account's subscription.
 CREATE OR REPLACE FUNCTION crm.subscribe(
 	its_id text, of uuid, its_plan text, its_method text, its_merchant text, its_price bigint, its_terms text,
-	first_day date, at timestamptz
+	first_day date, its_notice_days integer, at timestamptz
 )
 RETURNS text
 LANGUAGE plpgsql AS $$
@@ -167,13 +175,13 @@ BEGIN
 
 	INSERT INTO crm.subscription (
 		id, account, plan, method, merchant, price, months, terms, agreed_at, state, paid_until, due_at, due_on,
-		tier, order_key
+		notice_days, tier, order_key
 	)
 	VALUES (
 		its_id, of, its_plan, its_method, its_merchant, its_price, its_months, its_terms, at,
 		CASE WHEN its_merchant IS NULL THEN 'active' ELSE 'pending' END, (offer->>'paid_until')::date, at,
 		CASE WHEN its_merchant IS NULL THEN first_day END,
-		its_tier, (
+		its_notice_days, its_tier, (
 			-- Two tiers may be paid until the same day, and their orders need different numbers.
 			SELECT md5(of || its_tier)::uuid
 			FROM crm.subscription
@@ -244,7 +252,7 @@ BEGIN
 	WITH plan AS MATERIALIZED (SELECT * FROM book.membership_plans()),
 		bought AS MATERIALIZED (SELECT * FROM book.last_memberships(accounts))
 	SELECT jsonb_build_object(
-		'id', s.id, 'version', s.version,
+		'id', s.id, 'version', s.version, 'agreed_notice_days', s.notice_days,
 		'method', array_position('{stored_value, wechat, alipay, external}', s.method) - 1,
 		'is_unsigned', s.state = 'pending', 'is_ended', s.state = 'ended',
 		'is_cancelled', crm.is_cancelled(s.id),

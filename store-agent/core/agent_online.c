@@ -121,8 +121,8 @@ enum code agent_online_judge_shortage(const struct agent_case *x, enum code code
 	if (code == CODE_INSUFFICIENT_HERE && x->c->is_renewal && w->need.amount > 0 &&
 	    w->verdict == AGENT_VERDICT_ANSWERED && w->is_total_known) {
 		x->facts->detail =
-			DETAIL("没有密码时总部不予调拨，请在 hq.conf 中设置 renewal_store",
-			       "HQ grants nothing without a PIN: set renewal_store in hq.conf");
+			DETAIL("没有密码时总部不予调拨，请在管理后台开通余额自动续费",
+			       "HQ grants nothing without a PIN: allow renewals from the balance");
 		return CODE_STORE_LIMIT_REACHED;
 	}
 	return code;

@@ -175,9 +175,9 @@ const struct finding_text finding_texts_crm[] = {
 	  "ONLINE's limit is too low for renewals: {count} wait; {yuan} yuan are due on {day}, and it is {most}",
 	  "线上商城的限额不够自动续费使用：{count} 笔正在等待；{day} 应扣 {yuan} 元，限额为 {most} 元",
 	  "A renewal from stored value counts against ONLINE's quota fetched. One hour may use half of it. "
-	  "Without renewal_store = ONLINE in hq.conf, all of them wait.",
+	  "All of them wait while the balance is no method under CRM › Renewals.",
 	  "用余额续费会占用线上商城的 fetched 限额，每小时最多可用一半。"
-	  "如果 hq.conf 中没有 renewal_store = ONLINE，则全部都会等待。",
+	  "如果“客户关系 › 自动续费”中没有选用余额方式，则全部都会等待。",
 	  "Raise it with tribctl quota set fetched AMOUNT --store ONLINE. Renewals that wait are retried each hour.",
 	  "请用 tribctl quota set fetched AMOUNT --store ONLINE 提高限额。等待中的续费每小时自动重试。" },
 	{ "crm_strong_login", "trib-crm's database login can read card numbers",

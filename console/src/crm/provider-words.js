@@ -1,5 +1,7 @@
 // Puts the settings of providers and merchants into words, for their page and for proposals.
+import { html } from '../libraries.js'
 import { t, word } from '../language.js'
+import { load } from '../api.js'
 import { money } from '../format.js'
 import { entityName } from '../parts/names.js'
 
@@ -22,12 +24,38 @@ export function describeSettings(p, name) {
 
 function valueInWords(setting, value) {
   if (value === undefined) return t('无', 'None')
+  if (setting === 'renewal_methods') return itemsInWords(value, methodInWords)
   if (setting.endsWith('_amount')) return money(Number(value))
   return setting === 'sms_provider' ? word('sms_provider', value) : value
 }
 
+/* "a, b=12" → "A, B 12" */
+const itemsInWords = (list, nameOf) =>
+  list
+    ?.split(/, */)
+    .map(item => item.replace(/^[^=]*/, nameOf).replace('=', ' '))
+    .join(t('、', ', '))
+
+/* A change of a list of plans. It reads their names. */
+const PlansChange = {
+  props: ['of'],
+  setup(props) {
+    const state = load('/crm/renewal-setup', { isCostly: true })
+    const nameOf = id => state.data?.plans.find(plan => plan.id === id)?.name ?? id
+    const inWords = list =>
+      itemsInWords(list, nameOf) ?? (props.of.setting === 'renewal_plans' ? t('全部', 'All') : t('无', 'None'))
+
+    return () => (state.data || state.error) && `${inWords(props.of.from)} → ${inWords(props.of.to)}`
+  },
+}
+
+const methodInWords = method =>
+  word('renewal_method', method) + (method === 'stored_value' ? t('（无需支付密码）', ' (without the PIN)') : '')
+
 function changeInWords({ setting, from, to, secret }) {
   if (secret) return word('secret_change', secret)
+  if (['renewal_plans', 'wechat_pay_templates'].includes(setting))
+    return html`<${PlansChange} of=${{ setting, from, to }} />`
   return (from === undefined ? '' : `${valueInWords(setting, from)} → `) + valueInWords(setting, to)
 }
 

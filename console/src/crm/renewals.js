@@ -22,6 +22,7 @@ import {
   timeColumn,
   withoutEmpty,
 } from './parts.js'
+import { RenewalSetup } from './renewal-setup.js'
 
 const outcomeOf = row => (row.outcome ? word('renewal_outcome', row.outcome) : '—')
 const reasonOf = row => (row.reason ? word('renewal_reason', row.reason) : '—')
@@ -61,7 +62,7 @@ const RenewalList = {
 
 export function Renewals() {
   const { view } = route.query
-  const filters = () => html`<div class="entries">
+  const filters = html`<div class="entries">
     <${Choice}
       label=${t('显示', 'Show')}
       options=${[
@@ -76,11 +77,13 @@ export function Renewals() {
       choose=${one => go('/renewals', withoutEmpty({ view: one }))}
     />
   </div>`
-  const list = () => html`<section class="card crm">
+  const list = () => html`<${RenewalSetup} />
+  <section class="card crm">
+    ${filters}
     <${RenewalList} key=${view} view=${view} />
   </section>`
 
-  return html`<${Page} title=${t('自动续费', 'Renewals')} of=${NO_DATA}>${{ filters, default: list }}<//>`
+  return html`<${Page} title=${t('自动续费', 'Renewals')} of=${NO_DATA}>${{ default: list }}<//>`
 }
 
 const cancel = ({ account, id }, reload) =>

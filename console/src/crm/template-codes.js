@@ -1,5 +1,6 @@
 // The shipped templates need only the SMS provider's codes. This dialog shows each text as the provider wants it for
 // its review, and adds the templates whose codes the user enters.
+import { html } from '../libraries.js'
 import { t, word, wordOptions } from '../language.js'
 import { get, post } from '../api.js'
 import { mistake, openForm } from '../parts/form.js'
@@ -12,7 +13,11 @@ const PLACEHOLDER = 'SMS_000000'
 const GROUPS = [
   ['notices', () => t('账户安全与退款通知', 'Notices about cards and refunds'), /^notice-/],
   ['renewals', () => t('自动续费', 'Renewals'), /^renewal-/],
-  ['service', () => t('消费、预约与反馈', 'Receipts, appointments and feedback'), /-receipt$|^(appointment|ticket|rate)-/],
+  [
+    'service',
+    () => t('消费、预约与反馈', 'Receipts, appointments and feedback'),
+    /-receipt$|^(appointment|ticket|rate)-/,
+  ],
   ['campaigns', () => t('营销活动', 'Campaigns'), /./],
 ]
 
@@ -72,7 +77,7 @@ export async function enterCodes(group, reload) {
         name: id,
         label: () => word('example_template', id),
         value: realCode(sms.template),
-        hint: values => textForProvider(sms.text, values.provider),
+        hint: values => html`<code>${textForProvider(sms.text, values.provider)}</code>`,
       })),
     ],
     async submit(codes) {
@@ -89,7 +94,8 @@ export async function enterCodes(group, reload) {
 export const chooseGroup = reload =>
   openForm({
     title: () => t('填写模板编号', 'Enter template codes'),
-    effect: () => t('系统自带各种消息的内容，只需填写短信服务商的模板编号。', 'The texts are ready. They need only their codes.'),
+    effect: () =>
+      t('系统自带各种消息的内容，只需填写短信服务商的模板编号。', 'The texts are ready. They need only their codes.'),
     isStep: true,
     fields: [{ name: 'group', label: () => t('用途', 'Used for'), options: GROUPS }],
     submit: ({ group }) => enterCodes(group, reload),

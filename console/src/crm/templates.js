@@ -218,7 +218,10 @@ const columns = (onSent, reload) => [
 
 function missingNotices(items) {
   const names = listInWords(namesWithoutCode('notices', items))
-  const text = t(`以下通知还没有模板编号，会员收不到：${names}`, `Members do not get these until they have codes: ${names}`)
+  const text = t(
+    `以下通知还没有模板编号，会员收不到：${names}`,
+    `Members do not get these until they have codes: ${names}`,
+  )
   return names && html`<p class="hint">${text}</p>`
 }
 
@@ -235,12 +238,16 @@ export const Templates = {
         firstRows=${5}
         empty=${t('暂无模板。每条消息都需要一个模板。', 'No templates yet. Each message needs one.')}
       />`,
- missingNotices(items)]
+      missingNotices(items),
+    ]
 
     return () =>
       section(
         t('模板', 'Templates'),
-        [mayPlan() && [t('填写模板编号', 'Enter template codes'), () => chooseGroup(state.reload)], mayPlan() && [t('添加模板', 'Add a template'), () => chooseExample(state.reload)]],
+        [
+          mayPlan() && [t('填写模板编号', 'Enter template codes'), () => chooseGroup(state.reload)],
+          mayPlan() && [t('添加模板', 'Add a template'), () => chooseExample(state.reload)],
+        ],
         html`<${Part} of=${state}>${{ default: table }}<//>`,
       )
   },

@@ -252,7 +252,7 @@ const KINDS = {
       : t(`允许订阅方 ${name} 读取全连锁的事件`, `Let the reader ${name} read the whole chain’s events`),
     '/integrations',
   ],
-  settings: (p, name) => [describeSettings(p, name), '/providers'],
+  settings: (p, name) => [describeSettings(p, name), name === 'renewals' ? '/renewals' : '/providers'],
   recipient: p => [recipientChange(p), '/alerts'],
   campaign: ({ campaign: { id, name = id } }) => [t(`运行营销活动“${name}”`, `Run campaign “${name}”`)],
   way_back: (p, id) => [

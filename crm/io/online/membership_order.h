@@ -6,7 +6,7 @@
  *
  *   insufficient_balance  the account has too little
  *   insufficient_here     an offline store holds the value; a quote cannot foresee this
- *   store_limit_reached   ONLINE's daily limit, or its quota `fetched`, or hq.conf lacks `renewal_store`; a quote
+ *   store_limit_reached   ONLINE's daily limit, or its quota `fetched`, or HQ allows no such renewal; a quote
  *                         foresees only the first
  *   hq_unreachable        (503) HQ has not answered
  *   tier_earned           the member has the plan's tier for ever

@@ -10,7 +10,7 @@
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/page/top_up.h"
-#include "crm/io/payments/gateway_client.h"
+#include "crm/io/payments/renewal_settings.h"
 #include "crm/io/payments/renewal_worker.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/page/renewal.sql.h"
@@ -71,14 +71,19 @@ static enum gateway_offer judge_method(const struct page_request *r, const struc
 	const json_t *offer = offer_of(r);
 
 	if (m->name == NULL || top_up_needs_phone(r, m->name) ||
-	    (strcmp(m->name, "alipay") == 0 && page_is_in_wechat(r)) ||
-	    (strcmp(m->name, "external") == 0 &&
-	     !config_bool(r->d->config, "crm", "external_renewals")))
+	    (strcmp(m->name, "alipay") == 0 && page_is_in_wechat(r)))
 		return GATEWAY_NOT_SET_UP;
-	if (!m->is_gateway)
-		return GATEWAY_OFFERED;
-	return gateway_client_offers(r->d, m->name, provider_text(offer, "plan"),
-				     number_of(offer, "price"));
+	return renewal_settings_offers(r->d, m->name, provider_text(offer, "plan"),
+				       number_of(offer, "price"));
+}
+
+static bool has_method(const struct page_request *r)
+{
+	const struct method *m = methods;
+
+	while (m->name != NULL && judge_method(r, m) != GATEWAY_OFFERED)
+		m++;
+	return m->name != NULL;
 }
 
 static int32_t first_day(const struct page_request *r)
@@ -230,7 +235,7 @@ static void show(struct page_request *r)
 		add_none(r, json_array_get(items, 0));
 	for (i = 0; select_offer(r, i); i++) {
 		has_any = true;
-		if (json_object_get(offer_of(r), "is_taken") == NULL)
+		if (json_object_get(offer_of(r), "is_taken") == NULL && has_method(r))
 			add_offer(r);
 	}
 	html(r, "<nav>");
@@ -322,13 +327,14 @@ static void record_consent(struct page_request *r)
 
 	gateway_format_time(first_day(r) * INT64_C(86400), false, day);
 	(void)json_object_set_new(r->kept, "id", json_string(gateway_client_stamp().nonce));
-	page_query_on(r->d->db, r, "SELECT crm.subscribe($1, $2, $3, $4, $5, $6, $7, $8, $9)", 9,
-		      (const char *const[]){
-			      provider_text(r->kept, "id"), r->account_hex,
-			      provider_text(offer, "plan"), r->text,
-			      find_method(r->text)->is_gateway ? r->gateway->merchant : NULL,
-			      html_count(offer, "price").text, text, day, r->now },
-		      on_subscribed);
+	page_query_on(
+		r->d->db, r, "SELECT crm.subscribe($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)", 10,
+		(const char *const[]){
+			provider_text(r->kept, "id"), r->account_hex, provider_text(offer, "plan"),
+			r->text, find_method(r->text)->is_gateway ? r->gateway->merchant : NULL,
+			html_count(offer, "price").text, text, day,
+			config_text(r->d->config, "crm", "renewal_notice_days"), r->now },
+		on_subscribed);
 	free(text);
 }
 

@@ -1,15 +1,11 @@
 -- name: own(account, others, number, now)
 -- `offers` are what @account can subscribe to, with `today`. `items` are the subscriptions of @account and of @others
--- that have not ended, or else the last one. Each account may be null. The four templates switch offers on.
+-- that have not ended, or else the last one. Each account may be null. Offers need the four templates.
 -- `items` also has a subscription whose next charge was announced to @number, which may be null. A merge or an edit may
 -- have replaced that number since (RN5).
 SELECT jsonb_build_object(
 	'today', crm.day_number(@now::timestamptz::date),
-	'offers', CASE WHEN (
-		SELECT count(*) = 4
-		FROM crm.template
-		WHERE id IN ('renewal-notice', 'renewal-paid', 'renewal-failed', 'renewal-ended')
-	)
+	'offers', CASE WHEN crm.missing_renewal_templates() = '{}'
 		THEN ARRAY(SELECT crm.renewal_offers(@account::uuid, @now::timestamptz::date))
 	END,
 	'notice', (SELECT definition FROM crm.template WHERE id = 'renewal-notice'),

@@ -1,5 +1,6 @@
 /* The fields of each form; see forms.h. */
 #include "common/io/member/member_record.h"
+#include "crm/io/payments/renewal_settings.h"
 #include "crm/io/payments/signature.h"
 #include "crm/io/settings/forms.h"
 
@@ -75,6 +76,19 @@ static const struct field_type private_key = {
 static const struct field_type public_key = {
 	"key", NULL, is_public_key,
 	"须为完整的 RSA 公钥", "must be a whole public RSA key" };
+static const struct field_type methods = {
+	"list", NULL, renewal_settings_are_methods,
+	"只能是 stored_value、wechat、alipay 或 external，以逗号分隔",
+	"must be any of stored_value, wechat, alipay and external, with commas" };
+static const struct field_type plans = {
+	"list", "^[^[:cntrl:]]+$", NULL,
+	"须为方案的 ID，以逗号分隔", "must be the ids of plans, with commas" };
+static const struct field_type plan_templates = {
+	"list", "^[^=,]+=[0-9]{1,18}(,[^=,]+=[0-9]{1,18})*$", NULL,
+	"每个方案的模板编号须为 1 至 18 位数字", "must give each plan a number of 1 to 18 digits" };
+static const struct field_type notice_days = {
+	"text", "^([5-9]|1[0-2])$", NULL,
+	"须为 5 至 12 天", "must be from 5 to 12" };
 
 static const struct field sms[] = {
 	{ "sms_provider", &sms_provider, .flags = FIELD_REQUIRED | FIELD_CONFIG | FIELD_ADDRESS,
@@ -245,6 +259,23 @@ static const struct field alipay[] = {
 	{ 0 },
 };
 
+static const struct field renewals[] = {
+	{ "renewal_methods", &methods, .flags = FIELD_CONFIG,
+	  "stored_value、wechat、alipay、external 中的一项或多项。留空则会员不能开通。",
+	  "Any of stored_value, wechat, alipay and external. If it is empty, nobody can subscribe." },
+	{ "renewal_plans", &plans, .flags = FIELD_CONFIG,
+	  "如 gold-month, gold-year。留空则为全部方案。",
+	  "Such as gold-month, gold-year. If it is empty, all plans." },
+	{ "renewal_notice_days", &notice_days, .flags = FIELD_CONFIG,
+	  "每次扣款前至少提前这么多天通知会员。",
+	  "A member gets a notice at least so many days before each charge.",
+	  .fallback = "5" },
+	{ "wechat_pay_templates", &plan_templates, .flags = FIELD_CONFIG,
+	  "各方案的委托代扣模板，如 gold-month=12535, gold-year=12536。",
+	  "Each plan's template of 委托代扣, such as gold-month=12535, gold-year=12536." },
+	{ 0 },
+};
+
 const struct settings_form settings_forms[] = {
 	{ "sms", NULL, sms },
 	{ "mail", NULL, mail },
@@ -252,6 +283,7 @@ const struct settings_form settings_forms[] = {
 	{ "member_page", NULL, member_page },
 	{ "wechat_pay", "wechat", wechat_pay },
 	{ "alipay", "alipay", alipay },
+	{ "renewals", NULL, renewals },
 	{ 0 },
 };
 /* clang-format on */

@@ -39,7 +39,7 @@ static bool is_valid(const struct field_type *type, const char *text)
 	regex_t regex;
 	bool is_found;
 
-	if (strlen(text) > (strcmp(type->input, "key") == 0 ? KEY_MAX_BYTES : TEXT_MAX_BYTES))
+	if (strlen(text) > (strcmp(type->input, "text") == 0 ? TEXT_MAX_BYTES : KEY_MAX_BYTES))
 		return false;
 	if (type->pattern == NULL)
 		return type->is_valid(text);

@@ -9,6 +9,7 @@
 #include "crm/io/messages/channels.h"
 #include "crm/io/page/page.h"
 #include "crm/io/payments/gateway_client.h"
+#include "crm/io/payments/renewal_settings.h"
 #include "crm/io/saved_settings.h"
 
 /* Calls under way borrow texts of the configuration that was in force at their start, so none is freed. */
@@ -21,6 +22,9 @@ int settings_check_config(const struct config *c, char *err)
 
 	if (r == 0)
 		r = page_check(c, err);
+	if (r == 0 && !renewal_settings_are_methods(config_string(c, "crm", "renewal_methods")))
+		r = config_refuse(c, "crm", "renewal_methods", err,
+				  "must be any of stored_value, wechat, alipay, external");
 	return r == 0 ? gateway_client_check(c, err) : r;
 }
 

@@ -74,6 +74,7 @@ class Agreements:
 
     def agreement_settings(self):
         return {"wechat_pay_templates": ", ".join(f"{plan}={number}" for plan, number in self.templates.items()),
+                "renewal_methods": "stored_value, wechat, alipay",
                 "alipay_sign_scene": SIGN_SCENE}
 
     def set_random_faults(self, seed, **shares):

@@ -29,12 +29,12 @@ static void release(struct approval_file *f)
 static int unpack(json_t *all, struct approval_file *ret)
 {
 	struct approval_file f = { 0 };
-	int is_complete = 0;
-	int r = json_unpack(all, "{s:b, s:I, s:O, s:O, s:O, s:O, s:O, s:I}", "is_complete",
+	int is_complete = 0, renews = 0;
+	int r = json_unpack(all, "{s:b, s:I, s:O, s:O, s:O, s:O, s:O, s:I, s:b}", "is_complete",
 			    &is_complete, "last_proposal", &f.last_proposal, "approved",
 			    &f.approved, "permits", &f.permits, "campaigns", &f.campaigns,
 			    "recipients", &f.recipients, "merchants", &f.merchants, "version",
-			    &f.version);
+			    &f.version, "renews_from_balance", &renews);
 
 	json_decref(all);
 	if (r != 0 || !json_is_object(f.approved) || !json_is_object(f.permits) ||
@@ -43,6 +43,7 @@ static int unpack(json_t *all, struct approval_file *ret)
 		release(&f);
 		return ERR_INVALID;
 	}
+	f.renews_from_balance = renews != 0;
 	f.is_complete = is_complete != 0;
 	*ret = f;
 	return 0;
@@ -79,11 +80,12 @@ struct approval_file *approval_file(void)
 
 char *approval_file_dump(void)
 {
-	json_t *all = json_pack("{s:b, s:I, s:O, s:O, s:O, s:O, s:O, s:I}", "is_complete",
+	json_t *all = json_pack("{s:b, s:I, s:O, s:O, s:O, s:O, s:O, s:I, s:b}", "is_complete",
 				contents.is_complete, "last_proposal", contents.last_proposal,
 				"approved", contents.approved, "permits", contents.permits,
 				"campaigns", contents.campaigns, "recipients", contents.recipients,
-				"merchants", contents.merchants, "version", contents.version);
+				"merchants", contents.merchants, "version", contents.version,
+				"renews_from_balance", contents.renews_from_balance);
 	char *text = xcheck(json_dumps(all, JSON_INDENT(1)));
 
 	json_decref(all);

@@ -22,6 +22,7 @@ struct approval_file {
 	json_t *campaigns; /* see campaigns.h */
 	json_t *recipients; /* see recipients.h; trib-alerts reads them from the file */
 	json_t *merchants; /* see provider_settings.h */
+	bool renews_from_balance; /* ONLINE gets value without the member's PIN */
 
 	json_int_t version; /* each save raises it; 0: there is no file */
 	void (*on_saved)(void); /* runs after each save; or NULL */

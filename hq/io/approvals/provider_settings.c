@@ -5,15 +5,22 @@
 #include "common/io/xalloc.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/quotas/quota_watch.h"
+#include "hq/io/wants/hq_wants.h"
 
 #define KEY_BYTES 96
 
 static settings_sender *sender;
 static const struct proposal *current; /* borrowed until it ends */
 
+static bool renews_from_balance(void)
+{
+	return approval_file()->renews_from_balance;
+}
+
 void provider_settings_start(settings_sender *send)
 {
 	sender = send;
+	hq_wants_allow_renewals_if(renews_from_balance);
 }
 
 static const char *text_of(const json_t *object, const char *name)
@@ -107,6 +114,19 @@ void provider_settings_follow(struct hqd *h, db_callback done, void *ctx)
 	follow(h, NULL, NULL, done, ctx);
 }
 
+/* trib-crm may lie about its settings, so only the change that the approver has seen counts (CR1). */
+static void follow_renewal_methods(const json_t *changes)
+{
+	for (size_t i = 0; i < json_array_size(changes); i++) {
+		const json_t *change = json_array_get(changes, i);
+		const char *to = text_of(change, "secret") == NULL ? text_of(change, "to") : NULL;
+
+		if (strcmp(text_of(change, "setting"), "renewal_methods") == 0)
+			approval_file()->renews_from_balance = to != NULL &&
+							       strstr(to, "stored_value") != NULL;
+	}
+}
+
 static void on_followed(void *h, int err, const PGresult *rows, const char *message)
 {
 	quota_watch_wake(h); /* which sends the hosts their wallets */
@@ -144,6 +164,9 @@ void provider_settings_on_saved(long status)
 		proposals_end(json_pack("{s:s}", "why", "settings_changed"));
 	} else if (status != 200) {
 		proposals_put_off();
+	} else if (strcmp(p->subject, "renewals") == 0) {
+		follow_renewal_methods(json_object_get(p->terms, "changes"));
+		provider_settings_follow(p->h, on_followed, p->h);
 	} else if (text_of(p->terms, "gateway") != NULL) {
 		apply_merchant(p);
 	} else {

@@ -16,6 +16,9 @@
 void hq_wants_create(struct hqd *h);
 void hq_wants_destroy(void);
 
+/* While `is_approved` returns true, the store ONLINE gets value without a PIN, as `renewal_store` does. */
+void hq_wants_allow_renewals_if(bool (*is_approved)(void));
+
 /* See hq_up.streams_grew. */
 void hq_wants_grow(const struct hqd *h);
 

@@ -76,9 +76,25 @@ static void copy_receipt(const Trib__V1__ReceiptName *from, struct wants_receipt
 	to->seq = from->seq;
 }
 
+static bool (*are_renewals_approved)(void);
+
+void hq_wants_allow_renewals_if(bool (*is_approved)(void))
+{
+	are_renewals_approved = is_approved;
+}
+
+static bool may_renew(const char *store)
+{
+	const char *configured = config_string(hq_wants.h->config, "hq", "renewal_store");
+
+	if (configured != NULL && strcmp(store, configured) == 0)
+		return true;
+	return strcmp(store, "ONLINE") == 0 && are_renewals_approved != NULL &&
+	       are_renewals_approved();
+}
+
 static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 {
-	const char *renews = config_string(hq_wants.h->config, "hq", "renewal_store");
 	struct wants_event ev = { .kind = WANTS_ASKED };
 	struct wants_asked *a = &ev.asked;
 
@@ -97,8 +113,7 @@ static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 				   .takes_less = w->takes_less,
 				   .is_pin_open = w->is_pin_open,
 				   .queued_amount = w->queued_amount,
-				   .is_renewal = w->lot == 0 && renews != NULL &&
-						 strcmp(renews, s->code) == 0,
+				   .is_renewal = w->lot == 0 && may_renew(s->code),
 				   .is_own_lot = w->lot > 0 && !w->is_part &&
 						 holder_node(lot_holder(w->lot)) == s->node,
 				   .has_pin = w->pin.len == WANTS_PIN_BYTES };

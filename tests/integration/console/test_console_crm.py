@@ -437,7 +437,9 @@ class CrmActions(RolesCase):
 
         self.begin("/messages", "Add a template")
         self.send("Next")
-        self.save(name=name, sms_template=shipped["sms"]["template"])
+        self.save(name=name, sms_template="SMS_404")
+        self.click("Change", row=name)
+        self.save(sms_template=shipped["sms"]["template"])
         self.click("Test", row=name)
         self.save(account=account, **{"value-bonus": "20", "value-month_day": "6月30日"})
 

@@ -258,6 +258,10 @@ class FirstMonth(unittest.TestCase):
             page.click(kind)
             page.type(label, text)
             self.read()
+        for kind in "付费或人工授予的等级", "月卡":
+            self.open(OWNER, "/offers")
+            page.click("新建优惠")
+            page.click(kind)
         self.publish()
 
     def import_members(self):
@@ -303,6 +307,28 @@ class FirstMonth(unittest.TestCase):
                              [STORES["0101"][1]])
         wait_until(lambda: [self.chain.till(code, "GET", "/v1/payments")[2]["wallets"] for code in STORES] ==
                    [["alipay"], []], what="a merchant for the chain's own store only, which")
+
+    def switch_renewals_on(self):
+        page = self.page
+        self.open(OWNER, "/renewals")
+        page.see("自动续费尚未开通")
+        page.see("续费失败通知", ".needs")
+        page.click("填写模板编号", "button")
+        for n, name in enumerate(("自动续费提醒", "续费成功通知", "续费失败通知", "自动续费终止通知"), 2):
+            page.type(name, f"SMS_{n}")
+        self.read()
+        page.click("提交")
+        page._until_done(lambda: not page.texts(".change-form"), "a form that is done")
+        page.click("设置自动续费", "button")
+        for method in "会员卡余额", "微信支付":
+            page.click(method, ".form-choices label")
+        page.choose("提前通知天数", "7 天")
+        self.submit()
+        page.see("月卡", ".proposal-facts")
+        self.approve()
+        self.open(OWNER, "/renewals")
+        page.see("自动续费已开通")
+        self.assertEqual(page.texts(".needs li"), ["设置并测试微信支付，包括 APIv2 密钥"])
 
     def sell(self, code, staff_code, sku, payable, top_up=False):
         """The store's manager pairs the counter, and sells to the member. Returns the printed receipt's number."""
@@ -417,6 +443,7 @@ class FirstMonth(unittest.TestCase):
         self.add_offers()
         self.import_members()
         self.set_sms_and_alipay_up()
+        self.switch_renewals_on()
         receipt = self.sell("0101", staff_codes["0101"], "100001", "24.00", top_up=True)
         self.sell("0102", staff_codes["0102"], "100002", "178.00")
         self.refund(receipt)

@@ -609,7 +609,8 @@ def _(case):
 
 @action("List and check renewals", "查看和核对自动续费")
 def _(_case):
-    return ["GET crm/renewals", (f"GET crm/renewals/{'0' * 32}", None, "not_found"), "GET crm/renewal-check"]
+    return ["GET crm/renewals", (f"GET crm/renewals/{'0' * 32}", None, "not_found"), "GET crm/renewal-check",
+            "GET crm/renewal-setup"]
 
 
 @action("Cancel a renewal", "取消自动续费")

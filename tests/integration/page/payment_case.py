@@ -30,6 +30,13 @@ class PaymentCase(PageCase):
         cls.chain.publish_rules(rules)
         return {**super().prepare_crm(), **cls.gateways.settings()}
 
+    def set_renewals(self, **values):
+        """Save the console's form, in a chain without dual approval."""
+        status, proposal = self.call("POST", "/v1/crm/settings/renewals", {"values": values, "reason": "a test"})
+        self.assertEqual(status, 202, proposal)
+        self.assertEqual(wait_until(lambda: self.call("GET", f"/v1/proposals/{proposal['id']}")[1].get("outcome")),
+                         {"changed": 1})
+
     @classmethod
     def setUpClass(cls):
         super().setUpClass()

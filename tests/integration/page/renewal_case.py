@@ -47,7 +47,8 @@ class RenewalCase(PaymentCase):
         settings = super().prepare_crm()
         cls.gateways.templates = {plan: str(n) for n, plan in enumerate(PLANS, 1) if plan != "bare"}
         cls.gateways.bill_clock = lambda: cls.gateways.now().timestamp()
-        return {**settings, **cls.gateways.settings(), "external_renewals": "yes", "renewal_calls_per_second": 100000}
+        return {**settings, **cls.gateways.settings(), "renewal_methods": "stored_value, wechat, alipay, external",
+                "renewal_calls_per_second": 100000}
 
     @classmethod
     def setUpClass(cls):

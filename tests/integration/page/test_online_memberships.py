@@ -100,6 +100,19 @@ class Memberships(PaymentCase):
 
         self.assertEqual((self.sell(member), self.principal(member)), ("store_limit_reached", 3000))
 
+    def test_the_console_s_form_allows_and_ends_renewals_without_the_pin(self):
+        first, second = self.due(), self.due()
+        self.set_renewals(renewal_methods="")
+        self.set_renewals(renewal_methods="stored_value")
+        self.addCleanup(self.restart, self.chain.hq(), "renewal_store = ONLINE")
+        self.restart(self.chain.hq(), "renewal_store = 0101")
+        wait_until(lambda: self.sell(first, path="/v1/quotes") == "ok", what="HQ answers ONLINE, which")
+
+        allowed = self.sell(first)
+        self.set_renewals(renewal_methods="wechat")
+
+        self.assertEqual((allowed, self.sell(second)), ("ok", "store_limit_reached"))
+
     def test_the_mandate_needs_its_tier_s_last_purchase_unrefunded_and_at_most_60_days_over(self):
         other, refunded, both = self.due(), self.due(), self.due()
         self.buy_in_store(both, "silver", 300)

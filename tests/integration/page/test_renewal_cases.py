@@ -44,6 +44,7 @@ class Spring(RenewalCase):
         m.update(corrected=self.subscriber(), first=self.subscriber(), second=self.subscriber(plan="cheaper"))
         m.update(forgotten=self.subscriber(faults=["decline forget"]), risky=self.subscriber("alipay", faults=["risk"]),
                  novel=self.subscriber("alipay", faults=["novel"] * 3))
+        m.update(unreached=self.subscriber("stored_value", paid=3000))
         self.buy_month(m["two"], "yoga")
         self.chain.wait_booked()
         self.consent(m["two"], "stored_value")
@@ -74,6 +75,8 @@ class Spring(RenewalCase):
         self.go_to("03-26")
         self.till("/v1/refunds", {"of": {"txn": m["n18"]["txn"]}})
         self.chain.till("0101", "POST", "/v1/cards/block", {"card_no": m["blocked"]["card_no"], "operator": "王"})
+        self.reply([self.providers.report(m["unreached"]["phone"], "PORT_NOT_REGISTERED")])
+        self.settle()
         self.go_to("03-28")
         self.buy_month(m["n14"])
         del self.providers.faults[m["n10"]["phone"]]
@@ -189,6 +192,9 @@ class Spring(RenewalCase):
 
     def test_n10_a_late_notice_delays_the_charge(self):
         self.expect("n10", charges=["04-03 0 SUCCESS"], messages=["03-29 renewal-notice", "04-03 renewal-paid"])
+
+    def test_an_undelivered_notice_allows_no_charge_and_is_sent_again(self):
+        self.expect("unreached", attempts=["04-02 paid"], messages=["03-28 renewal-notice", "04-02 renewal-paid"])
 
     def test_n12_ten_callbacks_make_one_sale_and_a_forged_one_is_refused_and_counted(self):
         member = self.expect("n12", periods=["04-01 04-30 2500"])

@@ -48,6 +48,25 @@ class BadInput(RenewalCase):
         self.assert_refused(self.consent(costly, "alipay"), 400, "above what this method may charge")
         self.assert_refused(self.consent(bare, "wechat"), 400, "cannot renew this plan")
 
+    def test_only_the_chosen_plans_and_methods_are_offered_and_their_needs_are_listed(self):
+        chosen, other = self.holder(plan="bare"), self.holder()
+        self.addCleanup(self.set_renewals, renewal_methods="stored_value, wechat, alipay, external", renewal_plans="",
+                        renewal_notice_days="")
+
+        self.set_renewals(renewal_methods="wechat, alipay", renewal_plans="bare, costly", renewal_notice_days="9")
+
+        self.assertEqual([m["visitor"].get("/renewal").values("method") for m in (chosen, other)], [["alipay"], []])
+        self.assertEqual(self.consent(chosen, "stored_value").status, 400)
+        self.assertEqual(self.row(self.subscribe(chosen, "alipay"), "notice_days"), ("9",))
+        self.assertCountEqual([(m["need"], m["plan"]) for m in self.call("GET", "/v1/crm/renewal-setup")[1]["missing"]],
+                              [("wechat_template", "bare"), ("wechat_limit", "costly"), ("alipay_limit", "costly")])
+
+    def test_bad_settings_are_refused(self):
+        for name, value in ("renewal_methods", "cash"), ("renewal_notice_days", "4"), ("wechat_pay_templates", "a=x"):
+            status, answer = self.call("POST", "/v1/crm/settings/renewals", {"values": {name: value}, "reason": "test"})
+
+            self.assertEqual((status, answer["error"]["param"]), (400, f"values.{name}"))
+
     def test_nothing_is_offered_while_a_template_is_missing(self):
         member, rename = self.holder(), "UPDATE crm.template SET id = '{}' WHERE id = '{}'"
         self.chain.sql(rename.format("other", "renewal-failed"))

@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from approvers import Approvers
 from harness import wait_until
 from merchants import form_values, sub_merchant_values
-from message_providers import APP_ID, KEY_ID, Providers
+from message_providers import APP_ID, KEY_ID, Providers, Server
 from payment_case import MERCHANTS, WHY, PaymentCase
 
 RECIPIENTS = {"sms": "13800135678", "mail": "it@example.cn", "wechat": None}
@@ -100,6 +100,15 @@ class ProviderSettings(PaymentCase):
                 self.assertEqual((wrong["is_ok"], stored["is_ok"]), (False, True))
                 self.assertRegex(wrong["provider_code"], r"^(InvalidAccessKeyId.*|535|40\d+)$")
                 self.assertEqual(len(self.providers.received(to)), int(to is not None))
+
+    def test_a_gateways_untrusted_certificate_is_named_as_the_cause(self):
+        server = Server(None, 0, lambda peer, *_: self.providers.tls.wrap_socket(peer.dup(), server_side=True).close())
+        self.addCleanup(server.close)
+        values = {**form_values(self.gateways, "alipay"), "alipay_url": f"https://127.0.0.1:{server.server_address[1]}"}
+
+        answer = self.post("crm/settings/alipay/test", values=values)[1]
+
+        self.assertEqual((answer["is_ok"], answer["provider_code"]), (False, "certificate_untrusted"))
 
     def test_a_test_of_a_gateway_takes_bare_keys_and_finds_a_wrong_one(self):
         values = form_values(self.gateways, "alipay")

@@ -244,11 +244,23 @@ static void a_check_does_not_expire_while_its_quote_waits_in_a_queue(void **stat
 	assert_int_equal(action_at(r, 20001, 12 * HOUR_S), RENEWAL_CHECK);
 }
 
+static void a_member_keeps_the_days_of_notice_to_which_they_have_agreed(void **state)
+{
+	struct renewal r = due();
+
+	(void)state;
+	r.agreed_notice_days = 10;
+	r.notice_day = 19993;
+	assert_int_equal(action_at(r, 20002, 12 * HOUR_S), RENEWAL_WAIT);
+	assert_int_equal(action_at(r, 20003, 12 * HOUR_S), RENEWAL_CHARGE);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(no_attempt_falls_outside_a_window_for_any_start_day_of_four_years),
 		cmocka_unit_test(alipay_gets_the_day_itself_or_the_next_first),
+		cmocka_unit_test(a_member_keeps_the_days_of_notice_to_which_they_have_agreed),
 		cmocka_unit_test(rn1_holds_at_its_bounds),
 		cmocka_unit_test(a_check_does_not_expire_while_its_quote_waits_in_a_queue),
 		cmocka_unit_test(a_subscription_expires_after_60_days_unless_an_attempt_is_pending),
