@@ -93,7 +93,7 @@ static const struct config_key keys[] = {
 	{ "crm", "renewal_calls_per_second", CONFIG_INT, "40", false, 1, 100000,
 	  "the most calls for renewals to ONLINE, and to each gateway; keep it below half of ONLINE's lane_rate" },
 	{ "crm", "renewal_methods", CONFIG_STRING, NULL, false, 0, 0,
-	  "switches renewals on, as the console does: any of stored_value, wechat, alipay, external" },
+	  "switches renewals on: any of wechat, alipay, external, and stored_value with renewal_store in hq.conf" },
 	{ "crm", "renewal_plans", CONFIG_STRING, NULL, false, 0, 0,
 	  "the plans to which members may subscribe: gold-month, gold-year; by default all" },
 	{ "crm", "confirm_seconds", CONFIG_INT, "45", false, 1, 600,

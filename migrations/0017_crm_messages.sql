@@ -57,6 +57,7 @@ CREATE TABLE crm.template (
 	id text PRIMARY KEY,
 	class text NOT NULL CHECK (class IN ('marketing', 'service', 'required')),
 	definition jsonb NOT NULL,
+	delivered_until timestamptz NOT NULL DEFAULT '-infinity', -- when the newest delivered SMS was sent
 	created_by text NOT NULL DEFAULT '',
 	created_at timestamptz NOT NULL DEFAULT now()
 );

@@ -55,14 +55,26 @@ BEGIN
 END
 $$;
 
+-- Returns a template's channels, and the parameters that each of them uses.
+CREATE OR REPLACE FUNCTION crm.template_uses(definition jsonb) RETURNS text[] LANGUAGE sql STABLE
+	RETURN ARRAY(
+		SELECT channel || part[1]
+		FROM unnest('{sms, mail, wechat}'::text[]) channel,
+			regexp_matches(((definition->channel) - 'template')::text, '^|\{\w+\}', 'g') part
+	);
+
 -- Adds or replaces a template. Returns null, or the name of an error. Queued messages have its class, so that stays.
--- So does a wording that was approved with a campaign, until that campaign has ended.
+-- So does a wording that was approved with a campaign, until that campaign has ended. A required notice keeps its
+-- parameters and channels, because one user could otherwise have it skipped, or leave its amount out.
 CREATE OR REPLACE FUNCTION crm.save_template(given jsonb, who text) RETURNS text LANGUAGE plpgsql AS $$
 BEGIN
 	INSERT INTO crm.template AS t (id, class, definition, created_by)
 	VALUES (given->>'id', given->>'class', given, who)
 	ON CONFLICT (id) DO UPDATE SET definition = given, created_by = who, created_at = now()
 	WHERE t.class = excluded.class AND (
+		t.class <> 'required' OR crm.template_uses(given) @> crm.template_uses(t.definition)
+			AND coalesce(given->'parameters', '{}') = coalesce(t.definition->'parameters', '{}')
+	) AND (
 		crm.template_wording(given) = crm.template_wording(t.definition) OR NOT EXISTS (
 			SELECT FROM crm.campaign c
 			WHERE c.terms->>'template' = t.id AND NOT c.has_ended AND crm.has_approved_text(c)
@@ -197,6 +209,7 @@ $$;
 -- Applies delivery reports: [{"recipient", "reference", "code"}], where a delivered SMS has no code. An undelivered one
 -- counts as refused. Returns a row for each report that is no repeat, without a template if the outbox lacks the
 -- message. `is_early` says that the attempt's own outcome is not committed yet, so the report must come again.
+-- Failures of single phones are reported last, and so in a row. They get no row if an SMS as new was delivered.
 CREATE OR REPLACE FUNCTION crm.take_delivery_reports(reports jsonb, at timestamptz)
 RETURNS TABLE (template_id text, code text, is_early boolean)
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
@@ -219,6 +232,10 @@ BEGIN
 				jsonb_build_array(jsonb_build_object('id', m.id, 'outcome', 'refused', 'code', r.code)),
 				at
 			);
+			CONTINUE WHEN m.sent_at <= (SELECT delivered_until FROM crm.template WHERE id = m.template);
+		ELSIF r.code IS NULL THEN
+			UPDATE crm.template SET delivered_until = m.sent_at
+			WHERE id = m.template AND delivered_until < m.sent_at;
 		END IF;
 		RETURN QUERY SELECT m.template, r.code, (r.code IS NOT NULL AND m.state = 'sending') IS TRUE;
 	END LOOP;
@@ -404,7 +421,7 @@ CREATE OR REPLACE FUNCTION crm.claim_messages(
 )
 RETURNS TABLE (
 	message_id bigint, its_channel text, reference text, form jsonb, given jsonb, name_max integer, send_us bigint,
-	template_id text, template_name text
+	template_id text, template_name text, is_retry boolean
 )
 LANGUAGE plpgsql SET enable_seqscan = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
@@ -484,6 +501,7 @@ BEGIN
 			has_claimed := true;
 
 			message_id := m.id;
+			is_retry := m.attempts > 0;
 			template_id := t.id;
 			template_name := t.definition->>'name';
 			reference := md5(m.key);

@@ -56,7 +56,7 @@ function changeInWords({ setting, from, to, secret }) {
   if (secret) return word('secret_change', secret)
   if (['renewal_plans', 'wechat_pay_templates'].includes(setting))
     return html`<${PlansChange} of=${{ setting, from, to }} />`
-  return (from === undefined ? '' : `${valueInWords(setting, from)} → `) + valueInWords(setting, to)
+  return (from === undefined || from === to ? '' : `${valueInWords(setting, from)} → `) + valueInWords(setting, to)
 }
 
 function collectingFacts(p) {
@@ -96,5 +96,11 @@ function channelFacts({ state, changes }) {
 export function settingsFacts(p) {
   if (p.subject?.kind !== 'settings') return []
   const changes = p.changes.map(change => [word('setting', change.setting), changeInWords(change)])
+  const { from, to } = p.changes.find(change => change.setting === 'renewal_methods') ?? {}
+  if (from?.includes('stored_value') && !to?.includes('stored_value'))
+    changes.push([
+      t('注意', 'Note'),
+      t('已开通的余额续费将暂停扣款。', 'Existing renewals from the balance will wait.'),
+    ])
   return [...changes, ...(p.gateway ? collectingFacts(p) : channelFacts(p))]
 }

@@ -89,8 +89,9 @@
 	  "客户关系服务 trib-crm 暂时不可用，请稍后重试。tribctl doctor 会说明原因。", \
 	  "trib-crm is not available; try again in a moment. tribctl doctor says why.") \
 	X("template_exists", 409, \
-	  "模板的类别不能修改；已获批的活动正在使用的模板，只能修改服务商的模板编号。请另建一个模板。", \
-	  "A template keeps its class, and its texts while an approved campaign uses it. Add another template.") \
+	  "模板的类别不能修改，必要通知须保留原有的参数和渠道，已获批的活动所用的模板不能改内容。", \
+	  "A template keeps its class, and its texts while an approved campaign uses it. " \
+	  "A required notice keeps its parameters and channels.") \
 	X("no_such_template", 404, \
 	  "没有这个模板。tribctl crm templates 可列出全部模板。", \
 	  "There is no such template. tribctl crm templates lists them.") \

@@ -81,6 +81,9 @@ static void on_read(struct call *c, const PGresult *rows)
 
 	check_basics(c->d, setup, missing);
 	has_basics = json_array_size(missing) == 0;
+	if (json_is_true(json_object_get(setup, "needs_balance")) &&
+	    !renewal_settings_has_method(c->d, "stored_value"))
+		add_need(missing, "balance", "", NULL);
 	for (const char *const *method = renewal_methods; *method != NULL; method++) {
 		if (renewal_settings_has_method(c->d, *method)) {
 			(void)json_array_append_new(methods, json_string(*method));

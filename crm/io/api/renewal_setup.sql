@@ -7,6 +7,7 @@ SELECT json_build_object(
 		WHERE price > 0
 	),
 	'templates', crm.missing_renewal_templates(),
+	'needs_balance', EXISTS (SELECT FROM crm.subscription WHERE state = 'active' AND method = 'stored_value'),
 	'has_webhook', EXISTS (
 		SELECT FROM crm.webhook w, unnest(w.types) t
 		WHERE w.state = 'enabled' AND 'renewal.due' LIKE replace(t, '*', '%')

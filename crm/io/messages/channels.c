@@ -51,6 +51,7 @@ struct attempt {
 	void (*done)(int64_t id, const char *outcome, const char *code);
 	int64_t id;
 	char template[72], template_name[256];
+	bool is_retry; /* of its message; a full mailbox must count only once */
 	bool is_try; /* its template was already held when it began */
 };
 
@@ -395,7 +396,7 @@ static enum outcome count_outcome(const struct attempt *a, const struct provider
 
 	if (r->outcome == OUTCOME_ACCEPTED)
 		refusals_clear(channel, a->template);
-	if ((r->outcome != OUTCOME_REFUSED && r->outcome != OUTCOME_DEFERRED) ||
+	if ((r->outcome != OUTCOME_REFUSED && (r->outcome != OUTCOME_DEFERRED || a->is_retry)) ||
 	    a->template[0] == '\0' || provider_blames_recipient(r->code))
 		return r->outcome;
 	refusals_count(channel, a->template, r->code, NULL);
@@ -452,6 +453,7 @@ void channels_send(const char *name, const struct message *m,
 		snprintf(a->template, sizeof(a->template), "%s", m->template);
 	if (m->template_name != NULL)
 		snprintf(a->template_name, sizeof(a->template_name), "%s", m->template_name);
+	a->is_retry = m->is_retry;
 	a->is_try = refusals_is_held(name, a->template);
 	refusals_note_try(name, a->template);
 	if (ch == &channels[SMS])

@@ -60,12 +60,11 @@ static void on_taken(void *ctx, int err, const PGresult *rows, const char *messa
 	bool is_taken = err == 0;
 
 	(void)message;
-	for (int row = 0; err == 0 && row < PQntuples(rows); row++) {
-		if (pg_bool(rows, row, TAKE_REPORTS_IS_EARLY))
-			is_taken = false;
-		else
-			count_report(rows, row);
-	}
+	for (int row = 0; err == 0 && row < PQntuples(rows); row++)
+		is_taken &= !pg_bool(rows, row, TAKE_REPORTS_IS_EARLY);
+	/* Nothing would show that a code's report is a repeat. */
+	for (int row = 0; is_taken && row < PQntuples(rows); row++)
+		count_report(rows, row);
 	r->done(r->ctx, is_taken);
 	free(r);
 }

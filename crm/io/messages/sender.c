@@ -156,6 +156,7 @@ static void send_one(const PGresult *rows, int row, const json_t *contact)
 			      .to = recipient_address(contact, channel),
 			      .template = pg_text(rows, row, CLAIM_TEMPLATE_ID),
 			      .template_name = pg_text(rows, row, CLAIM_TEMPLATE_NAME),
+			      .is_retry = pg_bool(rows, row, CLAIM_IS_RETRY),
 			      .form = form,
 			      .values = values,
 			      .unsubscribe_url = url,

@@ -11,6 +11,6 @@ ORDER BY id
 LIMIT 500;
 
 -- name: claim(now, policy, capacity, contacts, noted_send_us, noted_bytes)
--- columns: message_id, its_channel, reference, form, given, name_max, send_us, template_id, template_name
-SELECT message_id, its_channel, reference, form, given, name_max, send_us, template_id, template_name
+-- columns: message_id, its_channel, reference, form, given, name_max, send_us, template_id, template_name, is_retry
+SELECT message_id, its_channel, reference, form, given, name_max, send_us, template_id, template_name, is_retry
 FROM crm.claim_messages(@now, @policy, @capacity, @contacts, @noted_send_us, @noted_bytes);

@@ -1,4 +1,5 @@
-/* Says for which plans, and by which methods, members may subscribe. Subscriptions that exist do not depend on it. */
+/* Says for which plans, and by which methods, members may subscribe. Subscriptions that exist go on, but HQ grants no
+ * stored value for them while that method is off. */
 #ifndef TRIB_CRM_RENEWAL_SETTINGS_H
 #define TRIB_CRM_RENEWAL_SETTINGS_H
 

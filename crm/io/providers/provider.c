@@ -81,6 +81,8 @@ bool provider_blames_recipient(const char *code)
 {
 	static const char *const codes[] = {
 		"isv.MOBILE_NUMBER_ILLEGAL",
+		"isv.BUSINESS_LIMIT_CONTROL",
+		"LimitExceeded.PhoneNumber",
 		"InvalidParameterValue.IncorrectPhoneNumber",
 		"FailedOperation.PhoneNumberInBlacklist",
 		"43004", /* no follower */
@@ -88,7 +90,7 @@ bool provider_blames_recipient(const char *code)
 	};
 
 	for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
-		if (strcmp(code, codes[i]) == 0)
+		if (strncmp(code, codes[i], strlen(codes[i])) == 0)
 			return true;
 	}
 	return false;

@@ -30,6 +30,7 @@ struct message {
 	const char *to; /* a mainland mobile number, a mail address or an openid */
 	const char *template,
 		*template_name; /* under which refusals are counted; each may be NULL */
+	bool is_retry;
 	const json_t *form; /* the template's part for this channel */
 	const json_t *values; /* a string for each parameter of the template */
 	const char *unsubscribe_url; /* mail; NULL: the member cannot switch this class off */

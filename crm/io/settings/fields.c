@@ -260,9 +260,9 @@ static const struct field alipay[] = {
 };
 
 static const struct field renewals[] = {
-	{ "renewal_methods", &methods, .flags = FIELD_CONFIG,
-	  "stored_value、wechat、alipay、external 中的一项或多项。留空则会员不能开通。",
-	  "Any of stored_value, wechat, alipay and external. If it is empty, nobody can subscribe." },
+	{ "renewal_methods", &methods, .flags = FIELD_CONFIG | FIELD_FOR_HQ,
+	  "stored_value、wechat、alipay、external 中的一项或多项。没有 stored_value 时，已有的余额续费会暂停。",
+	  "Any of stored_value, wechat, alipay and external. Without stored_value, such renewals wait." },
 	{ "renewal_plans", &plans, .flags = FIELD_CONFIG,
 	  "如 gold-month, gold-year。留空则为全部方案。",
 	  "Such as gold-month, gold-year. If it is empty, all plans." },

@@ -150,7 +150,7 @@ json_t *form_changes(const struct settings_form *f, const json_t *present, const
 		       *to = json_object_get(values, x->name), *change = NULL;
 		bool is_secret = (x->flags & FIELD_SECRET) != 0;
 
-		if (!is_secret && !is_same(x, present, values))
+		if (!is_secret && ((x->flags & FIELD_FOR_HQ) != 0 || !is_same(x, present, values)))
 			change = json_pack("{s:s, s:O*, s:O*}", "setting", x->name, "from", from,
 					   "to", to);
 		else if (is_secret && (to != NULL ? json_object_get(given, x->name) : from) != NULL)

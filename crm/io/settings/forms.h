@@ -14,6 +14,7 @@ enum field_flag {
 	FIELD_PUBLIC_URL = 1 << 5, /* it needs `public_url` */
 	FIELD_CHAIN = 1 << 6, /* only the chain's merchant has it, */
 	FIELD_FURTHER = 1 << 7, /* or only a further one */
+	FIELD_FOR_HQ = 1 << 8, /* HQ follows it, so each proposal lists it */
 };
 
 enum field_condition {

@@ -182,7 +182,8 @@ class _Smtp(socketserver.BaseRequestHandler):
         self.request.sendall(b"220 localhost\r\n")
         with self.request.makefile("rb") as plain:
             plain.readline()
-            self.request.sendall(b"250-localhost\r\n250 %s\r\n" % (b"STARTTLS" if self.server.providers.tls else b"HELP"))
+            offer = b"STARTTLS" if self.server.providers.tls else b"HELP"
+            self.request.sendall(b"250-localhost\r\n250 %s\r\n" % offer)
             if plain.readline() != b"STARTTLS\r\n":
                 return
         self.request.sendall(b"220 go on\r\n")

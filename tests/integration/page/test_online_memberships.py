@@ -102,8 +102,7 @@ class Memberships(PaymentCase):
 
     def test_the_console_s_form_allows_and_ends_renewals_without_the_pin(self):
         first, second = self.due(), self.due()
-        self.set_renewals(renewal_methods="")
-        self.set_renewals(renewal_methods="stored_value")
+        self.set_renewals()  # with the methods of crm.conf
         self.addCleanup(self.restart, self.chain.hq(), "renewal_store = ONLINE")
         self.restart(self.chain.hq(), "renewal_store = 0101")
         wait_until(lambda: self.sell(first, path="/v1/quotes") == "ok", what="HQ answers ONLINE, which")

@@ -69,8 +69,8 @@ class ProviderFaults(PaymentCase):
         self.assertEqual(self.refusals("mailing"), "")
 
     def test_refused_sign_in_codes_are_reported(self):
-        self.sign_in(self.card())
-        self.break_providers("unknown_templates", {self.providers.inbox[-1]["template"]})
+        self.sign_in(first := self.card())
+        self.break_providers("unknown_templates", {self.providers.received(first["phone"])[-1]["template"]})
 
         for member in self.members([{}] * 5):
             Visitor(self.public).post("/sign-in", phone=member["phone"])
@@ -78,19 +78,47 @@ class ProviderFaults(PaymentCase):
         wait_until(lambda: "isv.SMS_TEMPLATE_ILLEGAL" in self.refusals("sign_in_code"))
 
     def test_an_undelivered_sms_takes_the_next_channel_once(self):
-        reached, follower, *others = members = [self.member(), self.member(wechat="o-next"), *self.members([{}] * 4)]
+        members = [self.member(wechat="o-next"), *self.members([{}] * 4)]
         campaign = self.queue(members, self.add_template(NOTICE, "lost", "SMS_3"), channels=["sms", "wechat"])
         self.wait_ended(campaign)
-        reports = [self.providers.report(reached["phone"])] * 400  # more than a usual request may have
-        reports += [self.providers.report(member["phone"], "PORT_NOT_REGISTERED") for member in (follower, *others)]
+        reports = [self.providers.report(member["phone"], "PORT_NOT_REGISTERED") for member in members]
 
-        for body in reports, reports[-5:]:
+        for body in reports, reports * 80:  # the repeat is larger than other requests may be
             self.reply(body)
             self.wait_ended(campaign)
 
-        self.assertEqual(self.states(campaign), [SENT] * 2 + [("failed", "PORT_NOT_REGISTERED")] * 4)
+        self.assertEqual(self.states(campaign), [SENT] + [("failed", "PORT_NOT_REGISTERED")] * 4)
         self.assertEqual(len(self.providers.received("o-next")), 1)
         self.assertIn("5 times in a row with PORT_NOT_REGISTERED", self.refusals("lost"))
+
+    def test_phones_that_are_off_are_no_fault_of_a_template_that_has_reached_others(self):
+        *off, reached = self.members([{}] * 6)
+        template = self.add_template(NOTICE, "honest", "SMS_3")
+        for members in off, [reached]:
+            self.send(members, template)
+
+        self.reply([self.providers.report(reached["phone"]), *(self.providers.report(m["phone"], "OFF") for m in off)])
+
+        self.assertEqual(self.refusals("honest"), "")
+
+    def test_the_retries_of_one_deferred_mail_are_no_series(self):
+        member = self.member(email="full@example.com")
+        self.providers.faults[member["email"]] = "defer"
+        campaign = self.queue([member], self.add_template(NOTE, "quiet", "SMS_2"), channels=["mail"])
+
+        wait_until(lambda: self.chain.sql(f"UPDATE crm.outbox SET due_at = created_at WHERE campaign = '{campaign}'"
+                                          " RETURNING attempts > 5") == [["t"]])
+
+        self.assertEqual(self.refusals("quiet"), "")
+
+    def test_a_required_notice_keeps_its_parameters_and_channels(self):
+        notice = self.add_template({**NOTE, "class": "required"}, "kept", "SMS_2")
+        changes = [{"parameters": {"bonus": 20, "x": 1}}, {"mail": None},
+                   *({"sms": {"template": "SMS_5", "text": text}} for text in ("即将到期", "您的{bonus}元即将到期"))]
+
+        templates = [{key: value for key, value in {**notice, **change}.items() if value} for change in changes]
+
+        self.assertEqual([self.call("POST", "/v1/crm/templates", one)[0] for one in templates], [409, 409, 409, 200])
 
     def test_a_member_pays_inside_wechat_while_its_messages_are_paused(self):
         visitor = self.sign_in(self.card())

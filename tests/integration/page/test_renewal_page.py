@@ -50,6 +50,7 @@ class BadInput(RenewalCase):
 
     def test_only_the_chosen_plans_and_methods_are_offered_and_their_needs_are_listed(self):
         chosen, other = self.holder(plan="bare"), self.holder()
+        self.subscriber("stored_value")
         self.addCleanup(self.set_renewals, renewal_methods="stored_value, wechat, alipay, external", renewal_plans="",
                         renewal_notice_days="")
 
@@ -58,8 +59,8 @@ class BadInput(RenewalCase):
         self.assertEqual([m["visitor"].get("/renewal").values("method") for m in (chosen, other)], [["alipay"], []])
         self.assertEqual(self.consent(chosen, "stored_value").status, 400)
         self.assertEqual(self.row(self.subscribe(chosen, "alipay"), "notice_days"), ("9",))
-        self.assertCountEqual([(m["need"], m["plan"]) for m in self.call("GET", "/v1/crm/renewal-setup")[1]["missing"]],
-                              [("wechat_template", "bare"), ("wechat_limit", "costly"), ("alipay_limit", "costly")])
+        self.assertCountEqual([" ".join(m.values()) for m in self.call("GET", "/v1/crm/renewal-setup")[1]["missing"]],
+                              ["balance", "wechat_template bare", "wechat_limit costly", "alipay_limit costly"])
 
     def test_bad_settings_are_refused(self):
         for name, value in ("renewal_methods", "cash"), ("renewal_notice_days", "4"), ("wechat_pay_templates", "a=x"):
