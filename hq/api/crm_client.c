@@ -11,6 +11,7 @@
 #include "hq/io/approvals/provider_settings.h"
 
 #define OWN_TIMEOUT_MS 5000 /* of HQ's own calls without a body, which only look something up */
+#define SETTINGS_TIMEOUT_MS 15000
 #define FORWARD_TIMEOUT_MS 70000 /* longer than trib-crm's statements may take */
 #define FORWARD_MAX_BYTES (64 << 20)
 #define OWN_MAX_BYTES \
@@ -79,7 +80,7 @@ static void on_settings_sent(void *ctx, const struct http_result *r)
 	provider_settings_on_saved(r->outcome == HTTP_ANSWERED ? r->status : 0);
 }
 
-/* Other proposals wait for this call, so it has the short time limit. */
+/* Other proposals wait for this call, so it has a short time limit. */
 void crm_send_settings(struct hqd *h, const char *body)
 {
 	if (!crm_is_enrolled() || h->is_stopping) {
@@ -91,7 +92,7 @@ void crm_send_settings(struct hqd *h, const char *body)
 				      .url = "/v1/crm/approved-settings",
 				      .body = body,
 				      .body_len = strlen(body),
-				      .timeout_ms = OWN_TIMEOUT_MS },
+				      .timeout_ms = SETTINGS_TIMEOUT_MS },
 		  (const char *const[3]){ CRM_USER_HEADER ": (hq)", CRM_REGIONS_HEADER ": all" },
 		  on_settings_sent, NULL);
 }
