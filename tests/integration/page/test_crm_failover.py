@@ -186,6 +186,8 @@ class Day:
         for _, crm in self.pairs:
             self.chain.restart_with(crm, "renewal_calls_per_second = 1")
         self.begin_day("03-31")
+        wait_until(lambda: http(f"{self.active()[0]['url']}/v1/crm/settings/sms", "POST", self.chain.hq()["token"],
+                                {"reason": "The standby must get this form."})[2].get("outcome") == {"changed": 1})
 
         self.start_work("first", 0)
         self.fail_without_crm()
@@ -194,6 +196,7 @@ class Day:
         self.chain.restart_with(last[1], "renewal_calls_per_second = 100000")
         self.fail_with_crm(*lost)
         wait_until(lambda: self.chain.is_ready(last[1]), 120)
+        wait_until(lambda: all(pathlib.Path(crm["data"], "settings/sms").exists() for _, crm in self.pairs))
         wait_until(lambda: self.chain.sql("SELECT count(*) FROM crm.outbox WHERE campaign IS NOT NULL") ==
                    [[str(SUBSCRIBERS + 2)]], 120)
         self.settle()
