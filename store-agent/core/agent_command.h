@@ -96,11 +96,6 @@ struct shift_command {
 	       "there is no such order today, but one of the business day before has this number: " \
 	       "add its day, or today's")
 
-/* Says that no new order can be made for its "day". */
-#define AGENT_OTHER_DAY                                    \
-	DETAIL("必须是门店时钟所在的营业日，或其前后一天", \
-	       "must be the business day that the store's clock says, or the one before or after it")
-
 /* The core borrows it from COMMAND until the request is released or refused. Whoever read the
  * request has already checked the form of every field. */
 struct agent_command {

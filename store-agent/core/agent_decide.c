@@ -503,22 +503,7 @@ void agent_decide(struct agent *a, const struct agent_command *c, struct agent_l
 	assert(e != NULL);
 	agent_header_fill(a, c, &t, e);
 	agent_name_card(c, l, e);
-	code = agent_gate(a, c, l);
-	if (code == CODE_JOURNAL_ROLLED_BACK && !a->is_rolled_back)
-		facts.detail = DETAIL(
-			"Trib-Witness 超前于本店流水：它来自其他门店，或主机使用了旧的磁盘副本",
-			"the Trib-Witness is ahead of this store's journal: it is from "
-			"another store, or the host runs on an old copy of its disk");
-	if (code == CODE_OK && c->is_of_other_day) {
-		facts.param = "day";
-		facts.detail = AGENT_OTHER_DAY;
-		code = CODE_BAD_VALUE;
-	}
-	if (code == CODE_OK && c->is_day_missing) {
-		facts.param = "day";
-		facts.detail = AGENT_DAY_MISSING;
-		code = CODE_MISSING_FIELD;
-	}
+	code = agent_admit(a, c, l, &facts);
 	if (code == CODE_OK)
 		code = payment_judge_order(c, l, NULL, &facts);
 	if (code == CODE_OK) {

@@ -62,3 +62,28 @@ enum code agent_gate(const struct agent *a, const struct agent_command *c,
 		return CODE_CLOCK_UNTRUSTED;
 	return judge_witness(a, c, l);
 }
+
+enum code agent_admit(const struct agent *a, const struct agent_command *c,
+		      const struct agent_loaded *l, struct till_facts *facts)
+{
+	enum code code = agent_gate(a, c, l);
+
+	if (code == CODE_JOURNAL_ROLLED_BACK && !a->is_rolled_back)
+		facts->detail = DETAIL(
+			"Trib-Witness 超前于本店流水：它来自其他门店，或主机使用了旧的磁盘副本",
+			"the Trib-Witness is ahead of this store's journal: it is from "
+			"another store, or the host runs on an old copy of its disk");
+	if (code == CODE_OK && c->is_of_other_day) {
+		facts->param = "day";
+		facts->detail = DETAIL(
+			"必须是门店时钟所在的营业日，或其前后一天",
+			"must be the business day that the store's clock says, or the one before or after it");
+		code = CODE_BAD_VALUE;
+	}
+	if (code == CODE_OK && c->is_day_missing) {
+		facts->param = "day";
+		facts->detail = AGENT_DAY_MISSING;
+		code = CODE_MISSING_FIELD;
+	}
+	return code;
+}

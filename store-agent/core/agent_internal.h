@@ -32,6 +32,10 @@ void agent_refuse_value(struct agent_effects *out, const struct agent_command *c
 enum code agent_gate(const struct agent *a, const struct agent_command *c,
 		     const struct agent_loaded *l);
 
+/* The same for a till's command, whose day must be right too. A refusal may set facts->param and facts->detail. */
+enum code agent_admit(const struct agent *a, const struct agent_command *c,
+		      const struct agent_loaded *l, struct till_facts *facts);
+
 /* agent_open.c: the entry that opens a card; returns as agent_verb_row.decide. */
 enum code agent_open_card(struct agent *a, const struct agent_command *c,
 			  const struct agent_loaded *l, const struct till_context *t,

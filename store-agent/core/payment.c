@@ -82,7 +82,7 @@ enum code payment_judge_scan(const struct agent *a, const struct agent_command *
 			     struct till_facts *facts)
 {
 	const struct store_payment *same = payment_find(l, scan->payment.ref);
-	enum code code = agent_gate(a, c, l);
+	enum code code;
 
 	if (same != NULL && same->amount != scan->payment.amount)
 		return refuse(facts, CODE_ORDER_CONFLICT, "amount",
@@ -102,10 +102,9 @@ enum code payment_judge_scan(const struct agent *a, const struct agent_command *
 		return refuse(facts, CODE_BAD_VALUE, "order_no",
 			      DETAIL("该订单扫码次数过多，请重新开单",
 				     "the order has had too many payments: begin a new one"));
+	code = agent_admit(a, c, l, facts);
 	if (code != CODE_OK) /* the host would refuse the order too */
 		return code;
-	if (c->is_of_other_day)
-		return refuse(facts, CODE_BAD_VALUE, "day", AGENT_OTHER_DAY);
 	if (!scan->has_merchant)
 		return CODE_NO_MERCHANT;
 	return scan->reaches_hq ? CODE_OK : CODE_PAYMENTS_UNAVAILABLE;

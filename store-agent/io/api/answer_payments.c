@@ -7,7 +7,7 @@
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/journal/journal_payments.h"
 
-#define LISTED_MAX 200
+#define LISTED_MAX 500
 
 static const char *const state_words[] = {
 	[PAYMENT_PENDING] = "pending", [PAYMENT_PAID] = "paid", [PAYMENT_VOIDED] = "voided",
