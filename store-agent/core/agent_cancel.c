@@ -2,6 +2,7 @@
 #include "common/core/ledger/sold.h"
 #include "common/core/till/refund_to_payer.h"
 #include "store-agent/core/agent_internal.h"
+#include "store-agent/core/payment.h"
 
 /* What a cancel does depends on the order:
  *
@@ -108,6 +109,10 @@ enum code agent_cancel(const struct agent_case *x)
 
 	x->e->has_cancels = 1;
 	x->e->cancels = (uint32_t)x->c->cancel;
+	for (size_t i = 0; i < l->n_payments; i++) {
+		if (!x->c->may_void_payments && !payment_may_void(x->c, &l->payments[i]))
+			return agent_judge_right(x, STAFF_REFUND);
+	}
 	if (!l->by_order.is_found) {
 		code = end_order(x->a, x->c, l, x->e);
 		return code == CODE_OK && l->queued.order_no != NULL ? agent_queue_cancel(x) : code;

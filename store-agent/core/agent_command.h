@@ -121,6 +121,7 @@ struct agent_command {
 	bool is_day_missing; /* CANCEL: the number may mean an order of the day before */
 	bool is_quote; /* only return what the order would do; order_no and key are NULL */
 	enum queue_role queue; /* SALE */
+	bool may_void_payments; /* CANCEL of a draft, which has no rights: its employee has STAFF_REFUND */
 	bool accepts_pending; /* SALE: it may use a store payment that has no result yet */
 	/* NULL: CANCEL, CLOSE_DAY, a walk-in sale, or if account is set; REFUND may lack both */
 	const char *card_no;

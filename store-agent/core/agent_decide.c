@@ -371,7 +371,7 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 	x->is_reversing = c->verb == AGENT_VERB_CANCEL &&
 			  e->body_case != TRIB__V1__ENTRY__BODY_ORDER_CANCELLED;
 	agent_online_count(a, e);
-	payment_end_order(c, l);
+	payment_end_order(a, c, l);
 	x->n_payments = l->n_payments;
 	x->payments = l->payments;
 	append_pin(c, l, x);

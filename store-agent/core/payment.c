@@ -20,6 +20,12 @@ static const unsigned moves[] = {
 	[PAYMENT_USED] = 0,
 };
 
+static void set_text(char *to, size_t cap, const char *text)
+{
+	memset(to, 0, cap);
+	memcpy(to, text, strnlen(text, cap - 1));
+}
+
 /* A reason of NULL keeps the present one. False: the state has no such move, or nothing changes. */
 static bool move(struct store_payment *p, enum payment_state to, const char *reason)
 {
@@ -27,10 +33,8 @@ static bool move(struct store_payment *p, enum payment_state to, const char *rea
 	    (p->state == to && (reason == NULL || strcmp(p->reason, reason) == 0)))
 		return false;
 	p->state = to;
-	if (reason != NULL) {
-		memset(p->reason, 0, sizeof(p->reason));
-		memcpy(p->reason, reason, strnlen(reason, sizeof(p->reason) - 1));
-	}
+	if (reason != NULL)
+		set_text(p->reason, sizeof(p->reason), reason);
 	return true;
 }
 
@@ -189,19 +193,34 @@ enum code payment_judge_order(const struct agent_command *c, const struct agent_
 	return CODE_OK;
 }
 
-void payment_end_order(const struct agent_command *c, struct agent_loaded *l)
+void payment_end_order(const struct agent *a, const struct agent_command *c, struct agent_loaded *l)
 {
 	for (size_t i = 0; i < l->n_payments; i++) {
 		if (c->verb == AGENT_VERB_CANCEL)
-			(void)payment_void(&l->payments[i], "order_cancelled");
+			(void)payment_void(a, c, &l->payments[i], "order_cancelled");
 		else if (payment_is_unused(&l->payments[i]))
 			(void)move(&l->payments[i], PAYMENT_USED, "");
 	}
 }
 
-enum code payment_void(struct store_payment *p, const char *reason)
+bool payment_may_void(const struct agent_command *c, const struct store_payment *p)
 {
-	(void)move(p, PAYMENT_VOIDED, reason);
+	if (!payment_is_unused(p) || (c->lacked_rights & STAFF_REFUND) == 0)
+		return true;
+	return p->lane == c->lane && c->operator_name != NULL &&
+	       strcmp(p->operator_name, c->operator_name) == 0 &&
+	       agent_is_recent(p->at_ms, c->wall_ms);
+}
+
+enum code payment_void(const struct agent *a, const struct agent_command *c,
+		       struct store_payment *p, const char *reason)
+{
+	if (move(p, PAYMENT_VOIDED, reason)) {
+		p->voided_lane = c->lane;
+		p->voided_seq = a->head.seq;
+		set_text(p->voided_by, sizeof(p->voided_by),
+			 c->operator_name != NULL ? c->operator_name : "");
+	}
 	return p->state == PAYMENT_USED ? CODE_PAYMENT_USED : CODE_OK;
 }
 

@@ -48,6 +48,9 @@ struct store_payment {
 	uint32_t lane;
 	char operator_name[4 * OPERATOR_MAX + 1]; /* or "" */
 	int64_t at_ms;
+	uint32_t voided_lane; /* 0: no lane has voided it */
+	char voided_by[4 * OPERATOR_MAX + 1]; /* or "" */
+	uint64_t voided_seq; /* where the journal ended then */
 };
 
 /* A till's request for a payment. */
@@ -78,10 +81,16 @@ enum code payment_judge_order(const struct agent_command *c, const struct agent_
 			      const Trib__V1__Entry *e, struct till_facts *facts);
 
 /* The command has made its order's entry: use the unused payments in l, or void them after a cancel. */
-void payment_end_order(const struct agent_command *c, struct agent_loaded *l);
+void payment_end_order(const struct agent *a, const struct agent_command *c,
+		       struct agent_loaded *l);
 
-/* Void the payment, unless it was voided before. CODE_PAYMENT_USED changes nothing. */
-enum code payment_void(struct store_payment *p, const char *reason);
+/* Whether c's employee may void p. That pays money out, so it needs the right `refund`, unless they have scanned
+ * the code at this lane a moment ago. */
+bool payment_may_void(const struct agent_command *c, const struct store_payment *p);
+
+/* Void the payment for c's lane, unless it was voided before. CODE_PAYMENT_USED changes nothing. */
+enum code payment_void(const struct agent *a, const struct agent_command *c,
+		       struct store_payment *p, const char *reason);
 
 /* Apply HQ's answer. was_never_sent: no question about p has reached trib-crm. True: p has changed. */
 bool payment_on_answer(struct store_payment *p, const Trib__V1__PaymentAnswer *answer,

@@ -61,7 +61,7 @@ export const tenderRows = tenders =>
 const cashlessRows = ({ tenders = [] }) => tenderRows(tenders.filter(({ tender }) => tender !== 'cash'))
 const cashlessTitle = () => t('非现金收款（自上次交班起）', 'Other tenders since the last close')
 
-const unusedRows = ({ unused_payments: payments = [] }) =>
+const paymentRows = (payments = []) =>
   payments.map(({ tender, amount, created_at: at }) => [`${word('tender', tender)} ${moment(at)}`, amount])
 
 const section = (title, rows) => (rows.length > 0 ? [null, [title], ...inYuan(rows)] : [])
@@ -82,7 +82,8 @@ export function printShift(shift, options) {
     null,
     ...inYuan([...countRows(shift), [differenceName(shift), shift.difference]]),
     ...section(cashlessTitle(), cashlessRows(shift)),
-    ...section(unusedTitle(), unusedRows(shift)),
+    ...section(unusedTitle(), paymentRows(shift.unused_payments)),
+    ...section(t('已撤销的扫码付款', 'Voided payments'), paymentRows(shift.voided_payments)),
   ]
   printSlip({ title: slipTitle(shift), rows, txn: shift.txn }, options)
 }

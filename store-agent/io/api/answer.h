@@ -126,4 +126,7 @@ void answer_payment(struct store *s, struct http_request *http, const struct sto
 void answer_put_payments(struct store *s, const char *key, const char *order_no,
 			 struct json_writer *w);
 
+/* Append "voided_payments": see journal_each_voided_payment(). */
+void answer_put_voided_payments(struct store *s, uint32_t lane, struct json_writer *w);
+
 #endif

@@ -75,6 +75,10 @@ static void put_payment(struct store *s, const struct store_payment *p, struct j
 	writer_key_string(w, "tender", p->tender);
 	writer_key_string(w, "state", state_words[p->state]);
 	put_reason(p, w);
+	if (p->voided_lane != 0)
+		writer_key_int(w, "voided_lane", p->voided_lane);
+	if (p->voided_by[0] != '\0')
+		writer_key_string(w, "voided_by", p->voided_by);
 	writer_key_bool(w, "ended", p->state == PAYMENT_ENDED);
 	writer_key_int(w, "lane", p->lane);
 	writer_key_string(w, "operator", p->operator_name[0] != '\0' ? p->operator_name : NULL);
@@ -97,7 +101,7 @@ void answer_payment(struct store *s, struct http_request *http, const struct sto
 struct listing {
 	struct store *store;
 	struct json_writer *w;
-	bool is_of_order;
+	bool has_all_states;
 	size_t n;
 };
 
@@ -105,18 +109,28 @@ static void put_listed(void *ctx, const struct store_payment *p)
 {
 	struct listing *x = ctx;
 
-	if ((x->is_of_order || payment_is_unused(p)) && x->n++ < LISTED_MAX)
+	if ((x->has_all_states || payment_is_unused(p)) && x->n++ < LISTED_MAX)
 		put_payment(x->store, p, x->w);
 }
 
 void answer_put_payments(struct store *s, const char *key, const char *order_no,
 			 struct json_writer *w)
 {
-	struct listing x = { .store = s, .w = w, .is_of_order = order_no != NULL };
+	struct listing x = { .store = s, .w = w, .has_all_states = order_no != NULL };
 
 	writer_key(w, key);
 	writer_raw(w, "[");
 	journal_each_payment(s->journal, order_no, put_listed, &x);
+	writer_raw(w, "]");
+}
+
+void answer_put_voided_payments(struct store *s, uint32_t lane, struct json_writer *w)
+{
+	struct listing x = { .store = s, .w = w, .has_all_states = true };
+
+	writer_key(w, "voided_payments");
+	writer_raw(w, "[");
+	journal_each_voided_payment(s->journal, lane, put_listed, &x);
 	writer_raw(w, "]");
 }
 

@@ -233,13 +233,15 @@ static bool begins_with_date(const char *digits)
 	return digits[0] != '1' && date_parse(date, &day) == 0;
 }
 
-const char *command_payment_ref(struct body_scope *s, struct fingerprint *print)
+const char *command_payment_ref(struct body_scope *s, const char *tender, struct fingerprint *print)
 {
 	static const struct body_text bounds = { 1, 64, BODY_PRINTABLE };
 	const char *ref = body_text(s, "payment_ref", BODY_OPTIONAL, &bounds);
+	const char *wallet = store_payment_tender_of_code(ref);
 
 	fingerprint_text(print, NULL, "payment_ref", ref, NULL);
-	if (store_payment_tender_of_code(ref) != NULL && !begins_with_date(ref))
+	if (wallet != NULL && tender != NULL && strcmp(wallet, tender) == 0 &&
+	    !begins_with_date(ref))
 		body_refuse(
 			s, "payment_ref", CODE_BAD_VALUE,
 			"这是顾客的付款码，不能保存，请填写支付平台的交易单号",

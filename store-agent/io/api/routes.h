@@ -133,8 +133,10 @@ bool command_bool(struct command_reader *r, struct body_scope *s, const char *na
 const char *command_staff(struct command_reader *r, struct body_scope *s,
 			  struct fingerprint *print);
 
-/* Read "payment_ref" of the request or of one of its tenders. It must not be a customer's payment code. */
-const char *command_payment_ref(struct body_scope *s, struct fingerprint *print);
+/* Read "payment_ref" of the request or of one of its tenders. It must not be a payment code of the
+ * wallet `tender`, which may be NULL. */
+const char *command_payment_ref(struct body_scope *s, const char *tender,
+				struct fingerprint *print);
 
 /* A sale's tenders, for body_word(). The first is stored value. */
 extern const char *const sale_tender_words[];

@@ -123,5 +123,7 @@ void answer_of_shift(struct store *s, const struct agent_append *x, struct json_
 	writer_key_string(w, "txn", txn);
 	put_members(s, x->shift, x->entry, w);
 	answer_put_payments(s, "unused_payments", NULL, w);
+	if (!x->shift->is_open) /* the journal does not have this close yet */
+		answer_put_voided_payments(s, x->shift->lane, w);
 	writer_raw(w, "}");
 }

@@ -22,7 +22,7 @@
 	"sale, rules_version"
 
 #define JOURNAL_PAYMENT_FIELDS "ref, verb, order_no, tender, amount, lane, operator, at_ms, reason"
-#define JOURNAL_PAYMENT_COLUMNS JOURNAL_PAYMENT_FIELDS ", state"
+#define JOURNAL_PAYMENT_COLUMNS JOURNAL_PAYMENT_FIELDS ", state, voided_lane, voided_by, voided_seq"
 
 /* A card's state, with our own block. */
 #define JOURNAL_CARD_STATE "max(state, blocked_seq IS NOT NULL)"
@@ -427,9 +427,15 @@
 	  "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment WHERE order_no = ?1 ORDER BY rowid")    \
 	X(PAYMENT_OPEN,                                                                            \
 	  "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment WHERE state <= 2 ORDER BY at_ms")       \
+	X(PAYMENT_VOIDED, "SELECT " JOURNAL_PAYMENT_COLUMNS " FROM payment "                       \
+			  "WHERE voided_lane > 0 AND voided_lane = ?1 AND voided_seq >= "          \
+			  "(SELECT coalesce(max(seq), 0) FROM shift_entry WHERE shift = "          \
+			  "(SELECT max(seq) FROM shift WHERE lane = ?1 AND NOT is_open)) "         \
+			  "ORDER BY voided_seq")                                                   \
 	X(PAYMENT_PUT, "INSERT INTO payment (" JOURNAL_PAYMENT_COLUMNS ") "                        \
-		       "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10) "                         \
-		       "ON CONFLICT (ref) DO UPDATE SET reason = ?9, state = ?10")                 \
+		       "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13) "          \
+		       "ON CONFLICT (ref) DO UPDATE SET reason = ?9, state = ?10, "                \
+		       "voided_lane = ?11, voided_by = ?12, voided_seq = ?13")                     \
 	X(META_PUT, "INSERT INTO meta (name, value) VALUES (?1, ?2) "                              \
 		    "ON CONFLICT (name) DO UPDATE SET value = excluded.value")                     \
 	X(META_GET, "SELECT value FROM meta WHERE name = ?1")

@@ -22,6 +22,9 @@ static bool read_payment(struct journal *j, sqlite3_stmt *st, struct store_payme
 	ret->at_ms = sqlite3_column_int64(st, 7);
 	READ_TEXT(ret->reason, st, 8);
 	ret->state = (enum payment_state)sqlite3_column_int(st, 9);
+	ret->voided_lane = (uint32_t)sqlite3_column_int64(st, 10);
+	READ_TEXT(ret->voided_by, st, 11);
+	ret->voided_seq = (uint64_t)sqlite3_column_int64(st, 12);
 	return true;
 }
 
@@ -45,6 +48,17 @@ void journal_each_payment(struct journal *j, const char *order_no, journal_payme
 
 	if (order_no != NULL)
 		journal_bind_text(st, 1, order_no);
+	while (read_payment(j, st, &p))
+		visit(ctx, &p);
+}
+
+void journal_each_voided_payment(struct journal *j, uint32_t lane, journal_payment_visitor *visit,
+				 void *ctx)
+{
+	sqlite3_stmt *st = journal_statement(j, JOURNAL_PAYMENT_VOIDED);
+	struct store_payment p;
+
+	journal_bind_int(st, 1, lane);
 	while (read_payment(j, st, &p))
 		visit(ctx, &p);
 }
@@ -81,5 +95,8 @@ int journal_put_payment(struct journal *j, const struct store_payment *p)
 	journal_bind_int(st, 8, p->at_ms);
 	journal_bind_text(st, 9, p->reason);
 	journal_bind_int(st, 10, p->state);
+	journal_bind_int(st, 11, p->voided_lane);
+	journal_bind_text(st, 12, p->voided_by);
+	journal_bind_int(st, 13, (int64_t)p->voided_seq);
 	return journal_write(j, st);
 }

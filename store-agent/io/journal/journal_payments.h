@@ -16,7 +16,11 @@ bool journal_read_payment(struct journal *j, const char *ref, struct store_payme
 void journal_each_payment(struct journal *j, const char *order_no, journal_payment_visitor *visit,
 			  void *ctx);
 
-/* Write a new payment, or the state and reason of a known one. */
+/* Visit the payments that the lane has voided since it last closed a shift. */
+void journal_each_voided_payment(struct journal *j, uint32_t lane, journal_payment_visitor *visit,
+				 void *ctx);
+
+/* Write a new payment, or what has changed of a known one. */
 int MUST_CHECK journal_put_payment(struct journal *j, const struct store_payment *p);
 
 #endif

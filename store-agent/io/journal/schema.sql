@@ -421,10 +421,14 @@ CREATE TABLE payment (
   operator TEXT NOT NULL,
   at_ms INTEGER NOT NULL,
   reason TEXT NOT NULL,
-  state INTEGER NOT NULL CHECK (state BETWEEN 0 AND 4)
+  state INTEGER NOT NULL CHECK (state BETWEEN 0 AND 4),
+  voided_lane INTEGER NOT NULL DEFAULT 0,
+  voided_by TEXT NOT NULL DEFAULT '',
+  voided_seq INTEGER NOT NULL DEFAULT 0
 ) STRICT;
 CREATE INDEX payment_of_order ON payment (order_no);
 CREATE INDEX payment_open ON payment (at_ms) WHERE state <= 2;
+CREATE INDEX payment_voided ON payment (voided_lane, voided_seq) WHERE voided_lane > 0;
 
 -- shift: as in struct shift (shift.h).
 CREATE TABLE shift (

@@ -57,7 +57,7 @@ TABLE = [
     *(("POST payments", right, {"order_no": "NEW", "verb": verb, "amount": 100, "code": "13" + "0" * 16})
       for verb, right in (("sale", "sell"), ("top_up", "top_up"))),
     ("GET payments", SERVING, None),
-    ("POST payments/{}/void", "sell", {}, "SP0"),
+    ("POST payments/{}/void", SERVING, {}, "SP0"),
     ("GET queued-orders", SERVING, None),
     ("POST queued-orders/{}/settle", "manage", {"write_off": True}, "NEW"),
     ("GET accounts/{}", SERVING, None, "{account}"),

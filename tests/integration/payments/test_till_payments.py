@@ -10,7 +10,7 @@ import time
 import pytest
 
 import wire
-from counter_case import MANAGER, MANAGER_PIN, CounterChain, Device
+from counter_case import MANAGER_PIN, CounterChain, Device
 from harness import http, wait_until
 from hostile import FakeRelay, HostileStore
 from merchants import collect_in_stores
@@ -277,20 +277,49 @@ class Payments(StorePaymentCase):
         self.scan(order_no=payment["order_no"], expected="order_cancelled")
         self.assert_returned(payment)
 
-    def test_a_draft_and_a_shift_show_a_payment_and_discarding_voids_it(self):
-        device, order_no = Device(self.host), self.order_no()
-        self.chain.staff("add", "0101", MANAGER, "--name", "王芳", "--rights", "all")
-        device.expect(201, "POST pair", {"code": self.chain.staff("code", "0101", MANAGER)["code"], "pin": MANAGER_PIN})
+    def employee(self, rights):
+        """A browser at which a new employee has opened a shift."""
+        device = Device(self.host)
+        device.staff = str(next(self.numbers))
+        self.chain.staff("add", "0101", device.staff, "--name", "王芳", "--rights", "all")
+        code = self.chain.staff("code", "0101", device.staff)["code"]
+        device.expect(201, "POST pair", {"code": code, "pin": MANAGER_PIN})
+        self.chain.staff("set", "0101", device.staff, "--rights", rights)
         device.open_shift()
+        return device
+
+    def paid_draft(self, device):
+        order_no = self.order_no()
         device.expect(201, f"PUT drafts/{order_no}", {"rev": 0, "verb": "sale", "data": {}})
         scan = {"order_no": order_no, "verb": "sale", "amount": PRICE, "code": self.gateways.payment_code("wechat")}
-        payment = self.wait_payment(device.expect(200, "POST payments", scan), state="paid", operator=MANAGER)
+        return self.wait_payment(device.expect(200, "POST payments", scan), state="paid", operator=device.staff)
 
-        self.assertEqual(device.expect(200, "GET drafts")["drafts"][0]["payments"], [payment])
+    def test_a_draft_and_a_shift_show_a_payment_and_discarding_voids_it(self):
+        device = self.employee("sell")
+        payment = self.paid_draft(device)
+
+        self.assertIn([payment], [draft["payments"] for draft in device.expect(200, "GET drafts")["drafts"]])
         self.assertIn(payment, device.shift(201, "close", 0)["unused_payments"])
-        device.expect(200, f"DELETE drafts/{order_no}?rev=1")
+        device.expect(200, f"DELETE drafts/{payment['order_no']}?rev=1")
 
         self.assert_returned(payment)
+        for voided in [payment["payment_ref"]], []:
+            device.open_shift()
+            self.assertEqual([p["payment_ref"] for p in device.shift(201, "close", 0)["voided_payments"]], voided)
+
+    def test_voiding_a_colleagues_payment_needs_the_right_to_refund_and_names_who_did_it(self):
+        colleague, cashier = self.employee("sell,refund"), self.employee("sell")
+        approval = {"approval": {"staff": colleague.staff, "pin": MANAGER_PIN}}
+
+        for call, body in (("POST payments/{payment_ref}/void", {}), ("DELETE drafts/{order_no}?rev=1", {}),
+                           ("POST orders/{order_no}/cancel", {"verb": "sale"})):
+            payment = self.paid_draft(colleague)
+            self.assertEqual(cashier.expect("approval_required", call.format(**payment), body)["right"], "refund")
+            self.assertEqual(self.read(payment), payment)
+            cashier.expect(200, call.format(**payment), {**body, **approval})
+
+        self.assertEqual([(p["operator"], p["voided_by"]) for p in cashier.shift(201, "close", 0)["voided_payments"]],
+                         [(colleague.staff, cashier.staff)] * 3)
 
     def test_an_order_with_a_payment_is_not_queued_and_a_code_settles_a_queued_one(self):
         self.chain.tribctl("quota", "set", "queued", "2000.00", "--store", "0101", *WHY)
@@ -316,13 +345,15 @@ class Payments(StorePaymentCase):
         for param, value in (("code", "62" + "1" * 17), ("code", code[:-1]), ("code", "https://pay.example/1"),
                              ("amount", 0), ("verb", "refund")):
             self.assertEqual(self.scan(order_no=order_no, expected="bad_value", **{param: value})["param"], param)
-        recorded = {"order_no": order_no, "tender": "wechat", "amount": PRICE}
-        for ref in code, "289912345678901234":
+        recorded = {"order_no": order_no, "amount": PRICE}
+        for wallet, ref in zip(WALLETS, (code, "289912345678901234")):
+            recorded["tender"] = wallet
             self.sell({**recorded, "payment_ref": ref}, "bad_value")
             self.top_up({**recorded, "payment_ref": ref}, card, "bad_value")
 
         self.assertEqual(self.payments(order_no) + self.payments(order_no, "0901"), [])
         self.sell({**recorded, "payment_ref": "261122183005000481"})
+        self.sell({**recorded, "order_no": self.order_no(), "tender": "bank_card", "payment_ref": "13" + "0" * 16})
 
     def test_a_code_charges_once_whatever_order_and_amount_it_comes_with(self):
         code = self.gateways.payment_code("alipay")

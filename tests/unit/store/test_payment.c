@@ -58,8 +58,21 @@ static void a_queued_order_waits_while_its_customer_pays_by_code(void **state)
 
 	(void)state;
 	assert_int_equal(payment_judge_order(&c, &l, NULL, &facts), CODE_ORDER_IN_PROGRESS);
-	assert_int_equal(payment_void(&p, "voided"), CODE_OK);
+	p.state = PAYMENT_VOIDED;
 	assert_int_equal(payment_judge_order(&c, &l, NULL, &facts), CODE_OK);
+}
+
+static void a_cashier_voids_their_own_payment_for_ten_minutes(void **state)
+{
+	struct agent_command c = {
+		.lane = 1, .operator_name = "7", .lacked_rights = STAFF_REFUND, .wall_ms = 600000
+	};
+	const struct store_payment p = { .state = PAYMENT_PAID, .lane = 1, .operator_name = "7" };
+
+	(void)state;
+	assert_true(payment_may_void(&c, &p));
+	c.wall_ms++;
+	assert_false(payment_may_void(&c, &p));
 }
 
 static void a_number_has_its_node_and_keeps_order_and_code_apart(void **state)
@@ -83,6 +96,7 @@ int main(void)
 		cmocka_unit_test(an_outage_voids_only_what_was_never_sent),
 		cmocka_unit_test(a_failed_payment_is_voided_until_it_has_ended),
 		cmocka_unit_test(a_queued_order_waits_while_its_customer_pays_by_code),
+		cmocka_unit_test(a_cashier_voids_their_own_payment_for_ten_minutes),
 		cmocka_unit_test(a_number_has_its_node_and_keeps_order_and_code_apart),
 	};
 

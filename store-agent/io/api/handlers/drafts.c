@@ -253,6 +253,7 @@ static void bar_order(struct call *call, enum agent_verb verb)
 	r->command.order_no = r->number = r->call.match.arg[0];
 	r->command.cancel = verb;
 	r->command.key = NULL;
+	r->command.may_void_payments = (r->command.lacked_rights & STAFF_REFUND) == 0;
 	r->command.lacked_rights = ~0u;
 	r->discards_draft = true;
 	fingerprint_text(&r->print, NULL, "order_no", r->number, NULL);

@@ -4,7 +4,6 @@
 
 #include "common/core/money.h"
 #include "common/io/fault.h"
-#include "common/io/log.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/order_names.h"
 #include "store-agent/io/journal/journal_payments.h"
@@ -148,9 +147,18 @@ static void void_payment(struct call *call, struct store_payment *p)
 {
 	struct store *s = call->store;
 	bool was_unused = payment_is_unused(p);
-	/* HQ takes no question of a fenced host, so the money would not go back. */
-	enum code code = s->agent->is_fenced ? CODE_STORE_FENCED : payment_void(p, "voided");
+	const struct agent_command c = {
+		.wall_ms = store_time_ms(s),
+		.lane = call->who.lane,
+		.lacked_rights = call->who.lacked_rights,
+		.operator_name = call->who.is_counter ? call->who.staff : NULL,
+	};
+	enum code code;
 
+	if (!counter_check_right(call, payment_may_void(&c, p) ? 0 : STAFF_REFUND))
+		return;
+	/* HQ takes no question of a fenced host, so the money would not go back. */
+	code = s->agent->is_fenced ? CODE_STORE_FENCED : payment_void(s->agent, &c, p, "voided");
 	if (code != CODE_OK) {
 		answer_error(s, call->http, code, NULL, NULL);
 		return;
@@ -159,9 +167,6 @@ static void void_payment(struct call *call, struct store_payment *p)
 		if (!call_commit_write(call, payment_sender_save(s, p)))
 			return;
 		FAULT_POINT("store.payment_voided");
-		log_event(LOG_LEVEL_INFO, "payment_voided", "lane=%u staff=%s payment_ref=%s",
-			  (unsigned)call->who.lane, call->who.is_counter ? call->who.staff : "-",
-			  p->ref);
 	}
 	answer_payment(s, call->http, p);
 }
@@ -170,18 +175,15 @@ void handle_payment_void(struct call *call)
 {
 	struct store_payment p;
 	struct json_body b;
-	bool is_refused, is_found;
+	bool is_refused;
 
 	call_open_body(call, &b);
 	is_refused = call_body_failed(call, &b);
 	body_finish(&b);
-	if (is_refused)
+	if (is_refused || !counter_check_right(call, COUNTER_SERVING))
 		return;
 	turn_end(call->store);
-	is_found = journal_read_payment(call->store->journal, call->match.arg[0], &p);
-	if (!counter_check_right(call, STAFF_SELL | (is_found ? right_of_verb(p.verb) : 0)))
-		return;
-	if (is_found)
+	if (journal_read_payment(call->store->journal, call->match.arg[0], &p))
 		void_payment(call, &p);
 	else
 		answer_error(call->store, call->http, CODE_NOT_FOUND, NULL, NULL);

@@ -48,7 +48,7 @@ static void read_tender(struct command_reader *r)
 		r->command.pin = r->pin[0] != '\0' ? AGENT_PIN_GIVEN : AGENT_PIN_ABSENT;
 		return;
 	}
-	t->payment_ref = command_payment_ref(top, &r->print);
+	t->payment_ref = command_payment_ref(top, t->type, &r->print);
 	c->expected_payable = command_int(r, top, "amount", BODY_REQUIRED, 0, AMOUNT_MAX, -1);
 	c->rounds_cash = command_bool(r, top, "round_cash");
 	c->is_walk_in = c->has_expected_payable = true;

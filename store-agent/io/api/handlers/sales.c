@@ -130,7 +130,7 @@ static void read_tender(struct body_scope *s, enum body_need needs_amount, int64
 	ret->amount = body_int(s, "amount", needs_amount, least, AMOUNT_MAX, TENDER_REST);
 	fingerprint_text(print, NULL, "type", ret->type, NULL);
 	fingerprint_int(print, NULL, "amount", ret->amount, 0);
-	ret->payment_ref = command_payment_ref(s, print);
+	ret->payment_ref = command_payment_ref(s, ret->type, print);
 }
 
 /* A price may depend on the tenders, so one of a quote need not know its amount yet. A single tender

@@ -42,7 +42,7 @@ static void read_top_up(struct command_reader *r, enum body_need need)
 	tender = body_word(top, "tender", need, tenders);
 	t->tender = tender >= 0 ? tenders[tender] : NULL;
 	fingerprint_text(&r->print, NULL, "tender", t->tender, NULL);
-	t->payment_ref = command_payment_ref(top, &r->print);
+	t->payment_ref = command_payment_ref(top, t->tender, &r->print);
 	t->without_bonus = !body_bool(top, "with_bonus", BODY_OPTIONAL, true);
 	fingerprint_int(&r->print, NULL, "with_bonus", !t->without_bonus, true);
 	t->staff = command_staff(r, top, &r->print);
