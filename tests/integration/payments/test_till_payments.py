@@ -47,13 +47,17 @@ class Payments(StorePaymentCase):
 
     def new_store(self, code, wallets=WALLETS):
         self.chain.add_store(code, 1)
-        self.addCleanup(lambda: self.chain.kill(self.chain.store(code)))
+        self.addCleanup(self.stop_store, code)
         if wallets:
             collect_in_stores(self.chain, self.gateways)
         else:
             self.chain.sql(f"UPDATE trib.store SET entity = 'franchisee' WHERE code = '{code}'")
         wait_wallets(self.chain, [self.chain.store(code)], wallets)
         return self.chain.store(code)
+
+    def stop_store(self, code):
+        if self.chain.process(self.chain.store(code)["name"]).pid:
+            self.chain.kill(self.chain.store(code))
 
     def lane(self, host, *options):
         """The token of a lane that is no manager's."""
@@ -374,8 +378,9 @@ class Payments(StorePaymentCase):
         self.sell(payment, tenders=CASH)
 
     def test_a_restored_host_cannot_use_a_payment_that_it_had_voided(self):
+        self.chain.restart_with(self.chain.hq(), "clone_quiet_s = 1")
         host = self.new_store("0902")
-        sold, voided, open_one = (self.paid(store="0902") for _ in range(3))
+        sold, voided, open_one, voided_later = (self.paid(store="0902") for _ in range(4))
         with self.chain.frozen(host):
             image = shutil.copytree(host["data"], host["data"] + ".image")
         self.sell(sold, store="0902")
@@ -384,7 +389,10 @@ class Payments(StorePaymentCase):
         self.chain.kill(host)
         shutil.rmtree(host["data"])
         shutil.move(image, host["data"])
+        self.chain.cut(host, "reset")
         self.chain.start(host)
+        self.void(voided_later, store="0902")
+        self.chain.heal(host)
         wait_until(lambda: (self.chain.health(host) or {}).get("incarnation") == 2)
         self.wait_online("0902")
 
@@ -392,6 +400,7 @@ class Payments(StorePaymentCase):
         self.sell(self.wait_payment(voided, "0902", state="voided"), "payment_voided", "0902")
         self.sell(self.wait_payment(open_one, "0902", state="paid"), store="0902")
         self.assert_booked(sold, open_one)
+        self.assert_returned(voided_later, store="0902")
 
     def test_a_new_host_finds_a_payment_by_its_code_and_the_fenced_one_charges_none(self):
         old, code = self.new_store("0904"), self.gateways.payment_code("wechat")
