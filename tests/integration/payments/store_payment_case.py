@@ -106,7 +106,7 @@ class StorePaymentCase(Numbered, unittest.TestCase):
     def wait_payment(self, payment, store="0101", **fields):
         """Returns the payment when the store reports these fields."""
         try:
-            wait_until(lambda: fields.items() <= self.read(payment, store).items())
+            wait_until(lambda: fields.items() <= self.read(payment, store).items(), 180)  # a host may pause for 60 s
         except AssertionError:
             self.fail(f"{self.read(payment, store)} lacks {fields}")
         return self.read(payment, store)

@@ -30,6 +30,11 @@ BOOKED = """
     FROM trib.whole_journal j, unnest(j.kind, j.bytes) e(kind, bytes), trib.tenders_of(e.bytes, e.kind) t
     WHERE t.payment_ref LIKE 'SP%'
     GROUP BY 1"""
+NOT_FOLLOWED = """
+    SELECT 1
+    FROM trib.incarnation i
+    LEFT JOIN crm.cursor c ON (c.reader, c.node, c.incarnation) = ('events', i.store, i.incarnation)
+    WHERE i.store > 0 AND i.booked_seq > coalesce(c.seq, 0)"""
 
 
 def fault_points(folder, names):
@@ -209,6 +214,7 @@ class Faults(StorePaymentCase):
             self.chain.kill(host)
             self.chain.start(host)
         self.chain.wait_at_rest()
+        wait_until(lambda: not self.chain.sql(NOT_FOLLOWED), BOUND_S, "trib-crm has read the books, which")
         wait_until(is_settled, BOUND_S, "all voids and refunds have ended, which", 0.25)
 
     def assert_money_adds_up(self):

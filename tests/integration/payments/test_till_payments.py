@@ -52,6 +52,9 @@ class Payments(StorePaymentCase):
             collect_in_stores(self.chain, self.gateways)
         else:
             self.chain.sql(f"UPDATE trib.store SET entity = 'franchisee' WHERE code = '{code}'")
+            wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.incarnation JOIN trib.store USING (store)"
+                                              f" WHERE code = '{code}' AND announced_wallets = 0"))
+            self.wait_online(code)
         wait_wallets(self.chain, [self.chain.store(code)], wallets)
         return self.chain.store(code)
 
