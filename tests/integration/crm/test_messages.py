@@ -197,6 +197,7 @@ class Sending(MessageCase):
 
     def test_each_mail_has_a_new_connection_and_names_the_public_host_and_the_chain(self):
         member, blocked = self.member(email="twice@example.com"), r'channel="mail",outcome="blocked"\} \d+'
+        self.send([member], NOTE, channels=["mail"])  # the daemon may first try a password that a test has replaced
         before = re.search(blocked, self.metrics())[0]
 
         states = [self.send([member], NOTE, channels=["mail"]) for _ in range(2)]
