@@ -950,6 +950,7 @@ static const struct {
 	{ "outcome.closed", "CLOSED", "已处理异常数", 6, OTHER },
 	{ "outcome.written_off", "WRITTEN OFF", "核销金额", 6, MONEY },
 	{ "outcome.amount", "TO PAY BACK", "应退还", 5, MONEY },
+	{ "outcome.refunded_to_payer", "REFUNDED TO PAYER", "系统原路退回", 0, MONEY },
 	{ "outcome.stopped_at", "STOPPED AT", "未通过的异常", 6, OTHER },
 	{ "outcome.why", "BECAUSE", "未通过原因", 9, OTHER },
 	{ "outcome.store", "HELD BY", "涉及门店", 9, OTHER },
