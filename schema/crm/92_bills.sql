@@ -30,16 +30,20 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET c
 $$;
 
 -- Brings crm.bill_fetch up to date, and returns the next bill to fetch, if one is due. Its next attempt is set now, so
--- a file that kills the process is not fetched again at once.
+-- a file that kills the process is not fetched again at once. Locks the table.
 CREATE OR REPLACE FUNCTION crm.take_bill(merchants jsonb)
 RETURNS TABLE (gateway text, merchant text, day date)
-LANGUAGE sql AS $$
+LANGUAGE plpgsql AS $$
+#variable_conflict use_column
+BEGIN
+	LOCK crm.bill_fetch IN EXCLUSIVE MODE;
 	DELETE FROM crm.bill_fetch WHERE NOT book.wants_bill(gateway, merchant, day);
 
 	INSERT INTO crm.bill_fetch (gateway, merchant, day)
 	SELECT * FROM book.due_bills(merchants)
 	ON CONFLICT DO NOTHING;
 
+	RETURN QUERY
 	UPDATE crm.bill_fetch
 	SET attempts = attempts + 1, due_at = now() + least(attempts + 1, 12) * interval '5 minutes'
 	WHERE (gateway, merchant, day) = (
@@ -50,27 +54,31 @@ LANGUAGE sql AS $$
 		LIMIT 1
 	)
 	RETURNING gateway, merchant, day;
+END
 $$;
 
--- Makes all missing bills due now, and those of `its_day` unless that is null. Returns how many they are.
-CREATE OR REPLACE FUNCTION crm.ask_for_bills(merchants jsonb, its_day date) RETURNS bigint LANGUAGE sql AS $$
-	WITH due AS (
-		INSERT INTO crm.bill_fetch (gateway, merchant, day)
-		SELECT *
-		FROM (
-			SELECT * FROM book.due_bills(merchants)
-			UNION
-			SELECT gateway, merchant, day FROM crm.bill_fetch
-			UNION
-			SELECT split_part(m, ' ', 1), split_part(m, ' ', 2), its_day
-			FROM jsonb_array_elements_text(merchants) m
-		) x
-		WHERE book.wants_bill(gateway, merchant, day)
-		ON CONFLICT (gateway, merchant, day) DO UPDATE
-		SET due_at = now()
-		RETURNING 1
-	)
-	SELECT count(*) FROM due
+-- Makes all missing bills due now, and those of `its_day` unless that is null. Returns how many they are. Locks the
+-- table, because it could otherwise deadlock with crm.take_bill().
+CREATE OR REPLACE FUNCTION crm.ask_for_bills(merchants jsonb, its_day date) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+	n bigint;
+BEGIN
+	LOCK crm.bill_fetch IN EXCLUSIVE MODE;
+	INSERT INTO crm.bill_fetch (gateway, merchant, day)
+	SELECT *
+	FROM (
+		SELECT * FROM book.due_bills(merchants)
+		UNION
+		SELECT gateway, merchant, day FROM crm.bill_fetch
+		UNION
+		SELECT split_part(m, ' ', 1), split_part(m, ' ', 2), its_day FROM jsonb_array_elements_text(merchants) m
+	) x
+	WHERE book.wants_bill(gateway, merchant, day)
+	ON CONFLICT (gateway, merchant, day) DO UPDATE
+	SET due_at = now();
+	GET DIAGNOSTICS n = ROW_COUNT;
+	RETURN n;
+END
 $$;
 
 -- Returns whether a gateway's answer "no such bill" shows a day without trade. A bill that is delayed gets that answer
