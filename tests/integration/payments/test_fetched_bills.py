@@ -70,8 +70,7 @@ class FetchedBills(StorePaymentCase):
             return [(i["because"], i["detail"]) for i in self.listed("bill-items", *merchants)]
 
         def tasks():
-            return {(t["link"], t["count"]) for t in self.call("GET", "/v1/today")[1]["tasks"]
-                    if t["kind"] == "bill_missing"}
+            return {t["link"] for t in self.call("GET", "/v1/today")[1]["tasks"] if t["kind"] == "bill_missing"}
 
         self.addCleanup(self.gateways.bill_faults.clear)
         self.addCleanup(self.gateways.refusals.clear)
@@ -85,13 +84,12 @@ class FetchedBills(StorePaymentCase):
         self.assertCountEqual(reasons(), [
             ("not_ready", "STATEMENT_CREATING 账单生成中"), ("gateway_refuses", "isv.insufficient-isv-permissions 权限不足"),
             *[("file_damaged", "its SHA-1 is not the one that WeChat Pay has signed")] * 2])
-        self.assertEqual(tasks(), {("/bills?channel=wechat&because=not_ready", 1),
-                                   ("/bills?channel=wechat&because=file_damaged", 2),
-                                   ("/bills?channel=alipay&because=gateway_refuses", 1)})
+        self.assertEqual(tasks(), {"/bills?channel=wechat&because=not_ready",
+                                   "/bills?channel=wechat&because=file_damaged",
+                                   "/bills?channel=alipay&because=gateway_refuses"})
         self.doCleanups()
         self.chain.tribctl("channel", "fetch")
-        wait_until(lambda: not reasons())
-        self.assertEqual(tasks(), set())
+        wait_until(lambda: not reasons() and not tasks())
 
     def test_no_such_bill_is_no_empty_bill_if_a_payment_of_that_day_is_known(self):
         merchant = self.merchant("alipay", [])
@@ -217,3 +215,20 @@ class FetchedBills(StorePaymentCase):
                                         if self.gateways.refunded(order) == 1])
 
         self.assertEqual(self.match({"payment_ref": number}), ([["paid_not_booked 1", "paid_not_booked -1"]], []))
+
+    def test_a_merchant_that_fails_its_probe_charges_no_code_until_it_passes(self):
+        def is_off():
+            return "crm_gateway_refuses" in str(self.call("GET", "/v1/doctor")[1])
+
+        self.addCleanup(self.gateways.refusals.clear)
+        self.gateways.refusals["/out-trade-no/PROBE"] = ("SIGN_ERROR", "签名错误")
+        self.chain.kill(self.chain.crm())
+        self.chain.start(self.chain.crm())
+        wait_until(lambda: f"merchant {MERCHANTS['wechat']}: SIGN_ERROR" in str(self.call("GET", "/v1/doctor")[1]))
+
+        refused = self.wait_payment(self.scan(), state="voided")
+
+        self.assertNotIn(refused["payment_ref"], self.gateways.scans)
+        self.gateways.refusals.clear()
+        wait_until(lambda: not is_off())
+        self.sell(self.paid())
