@@ -66,6 +66,10 @@ BEGIN
 		WHEN NOT fetched AND b.is_whole AND b.digest <> its_digest THEN 'other_bill'
 	END;
 
+	IF refusal IS NULL AND b.is_fetched AND b.n_lines = 0 AND n > 0 THEN -- it was only delayed
+		PERFORM trib.withdraw_bill(b);
+		b := NULL;
+	END IF;
 	IF refusal IS NULL AND b.is_whole IS NOT TRUE THEN
 		DELETE FROM trib.bill_line WHERE bill = b.id;
 		DELETE FROM trib.bill WHERE id = b.id;
@@ -781,6 +785,11 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 	SELECT gateway, merchant, day, reason, detail FROM crm.bill_fetch
 $$;
 
+-- Returns the day after which a merchant has no bills, or null. A merchant with which stores collect has none: a single
+-- user sets that day, and could otherwise stop its bills.
+CREATE OR REPLACE FUNCTION trib.last_bill_day(m trib.merchant) RETURNS date LANGUAGE sql IMMUTABLE
+	RETURN CASE WHEN m.collects_for = '{}' THEN m.last_day END;
+
 -- Returns the past days for which a merchant lacks a bill, from its first bill on. If trib-crm fetches its bills, they
 -- are expected since it was added, as far as the gateways keep them (90 days), and `because` says why one is missing.
 -- `with_keys` names further such merchants, as "channel number".
@@ -791,7 +800,7 @@ LANGUAGE sql STABLE AS $$
 		SELECT * FROM trib.bill_fetches()
 	),
 	m AS MATERIALIZED (
-		SELECT m.*, x.is_fetched,
+		SELECT m.*, x.is_fetched, trib.last_bill_day(m) AS until,
 			least(
 				b.day, tried.day,
 				CASE WHEN x.is_fetched THEN greatest(m.added_on, trib.bill_day(now()) - 89) END
@@ -812,7 +821,7 @@ LANGUAGE sql STABLE AS $$
 	CROSS JOIN LATERAL (
 		SELECT first + n AS day
 		FROM greatest(from_day, m.first_day) first,
-			generate_series(0, least(to_day, m.last_day, trib.bill_day(now()) - 1) - first) n
+			generate_series(0, least(to_day, m.until, trib.bill_day(now()) - 1) - first) n
 		WHERE m.first_day IS NOT NULL
 	) d
 	LEFT JOIN f ON (f.channel, f.merchant, f.day) = (m.channel, m.merchant, d.day)
@@ -904,7 +913,7 @@ LANGUAGE sql STABLE AS $$
 						WHERE trib.is_store_payment(p.payment_ref) AND c.channel = p.tender
 							AND s.entity = ANY (c.collects_for)
 							AND p.tender = ANY (c.tenders)
-							AND p.day BETWEEN c.added_on AND coalesce(c.last_day, p.day)
+							AND p.day >= c.added_on
 					),
 					s.entity = coalesce(m.entity, s.entity)
 				)

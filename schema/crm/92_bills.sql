@@ -17,16 +17,29 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET c
 	WHERE merchants ? (channel || ' ' || merchant) AND trib.sees_chain()
 $$;
 
--- Returns whether HQ lacks this bill, and would take it.
+-- Returns whether HQ lacks this bill, and would take it. An empty fetched bill of the last four days may be a delayed
+-- one, so HQ still wants that.
 CREATE OR REPLACE FUNCTION book.wants_bill(gateway text, merchant text, day date) RETURNS boolean
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 	SELECT trib.sees_chain() AND EXISTS (
 		SELECT FROM trib.merchant m
 		WHERE m.channel = $1 AND m.merchant = $2
 			AND $3 >= greatest(trib.bill_day(now()) - 89, trib.first_open_day())
-			AND $3 <= least(trib.bill_day(now()), m.last_day)
-			AND NOT EXISTS (SELECT FROM trib.bill b WHERE b.merchant = m.id AND b.day = $3 AND b.is_whole)
+			AND $3 <= least(trib.bill_day(now()), trib.last_bill_day(m))
+			AND NOT EXISTS (
+				SELECT FROM trib.bill b
+				WHERE b.merchant = m.id AND b.day = $3 AND b.is_whole
+					AND NOT (b.is_fetched AND b.n_lines = 0 AND b.day >= trib.bill_day(now()) - 4)
+			)
 	)
+$$;
+
+-- Returns the numbers of those merchants that finance has not added, or ''.
+CREATE OR REPLACE FUNCTION book.unknown_merchants(merchants jsonb) RETURNS text
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	SELECT coalesce(string_agg(split_part(name, ' ', 2), ', '), '')
+	FROM jsonb_array_elements_text(merchants) name
+	WHERE name NOT IN (SELECT channel || ' ' || merchant FROM trib.merchant) AND trib.sees_chain()
 $$;
 
 -- Brings crm.bill_fetch up to date, and returns the next bill to fetch, if one is due. Its next attempt is set now, so

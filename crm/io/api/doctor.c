@@ -10,6 +10,7 @@
 #include "crm/io/messages/sender.h"
 #include "crm/io/online/day_closer.h"
 #include "crm/io/page/codes.h"
+#include "crm/io/payments/bill_fetcher.h"
 #include "crm/io/payments/callbacks.h"
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/payments/gateway_probe.h"
@@ -111,6 +112,9 @@ static void check_payments(json_t *f, const struct crmd *d)
 	if (trouble != NULL)
 		doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_gateway_keys", "{s:o?}", "detail",
 			   json_string(trouble));
+	if (*bill_fetcher_unknown() != '\0')
+		doctor_add(f, DOCTOR_WARNING, "crm", "crm_merchant_unknown", "{s:o?}", "merchant",
+			   json_string(bill_fetcher_unknown()));
 	if (n > 0)
 		doctor_add(f, DOCTOR_PROBLEM, "crm", "crm_payments_overdue", "{s:I, s:o}", "count",
 			   (json_int_t)n, "yuan",

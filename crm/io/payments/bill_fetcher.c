@@ -27,6 +27,7 @@
 static void run(void *ctx);
 
 static struct worker worker = { .run = run };
+static char unknown[256];
 
 /* The bill at hand (WK1). While the thread reads its file, the loop does not touch it. */
 static struct fetch {
@@ -254,7 +255,7 @@ static void on_trade_known(void *ctx, int err, const PGresult *rows, const char 
 	(void)ctx, (void)message;
 	if (has_stopped())
 		return;
-	if (err == 0 && pg_bool(rows, 0, 0))
+	if (err == 0 && PQntuples(rows) > 0)
 		begin();
 	else
 		fail("not_ready", fetch.answer.text, fetch.answer.message);
@@ -275,10 +276,14 @@ static void on_link(void *ctx, const struct http_result *r)
 		call_gateway(bill_calls_download(fetch.gateway, &fetch.link, &stamp), true,
 			     on_download);
 	else if (fetch.answer.outcome == GATEWAY_UNKNOWN)
-		db_query(fetch.d->batch, "SELECT crm.may_lack_trade($1, $2, $3)", 3,
-			 (const char *const[]){ fetch.gateway->name, fetch.bill.merchant,
-						fetch.bill.day },
-			 on_trade_known, ctx);
+		db_query(
+			fetch.d->batch,
+			"UPDATE crm.bill_fetch SET due_at = now() + interval '8 hours', reason = 'not_ready'"
+			" WHERE (gateway, merchant, day) = ($1, $2, $3) AND crm.may_lack_trade($1, $2, $3) RETURNING 1",
+			3,
+			(const char *const[]){ fetch.gateway->name, fetch.bill.merchant,
+					       fetch.bill.day },
+			on_trade_known, ctx);
 	else
 		fail(fetch.answer.outcome == GATEWAY_OPEN ? "not_ready" : "gateway_refuses",
 		     fetch.answer.text, fetch.answer.message);
@@ -314,6 +319,18 @@ char *bill_fetcher_merchants(const struct crmd *d)
 	return provider_dump(names);
 }
 
+static void on_unknown(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)ctx, (void)message;
+	if (err == 0)
+		snprintf(unknown, sizeof(unknown), "%s", pg_text(rows, 0, 0));
+}
+
+const char *bill_fetcher_unknown(void)
+{
+	return unknown;
+}
+
 static void run(void *ctx)
 {
 	struct crmd *d = ctx;
@@ -324,6 +341,8 @@ static void run(void *ctx)
 		return;
 	}
 	merchants = bill_fetcher_merchants(d);
+	db_query(d->batch, "SELECT book.unknown_merchants($1)", 1,
+		 (const char *const[]){ merchants }, on_unknown, NULL);
 	db_query(d->batch,
 		 "SELECT gateway, merchant, to_char(day, 'YYYY-MM-DD') FROM crm.take_bill($1)", 1,
 		 (const char *const[]){ merchants }, on_taken, d);

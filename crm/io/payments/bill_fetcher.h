@@ -12,6 +12,9 @@
 /* Look for missing bills now. After the first call, the worker also does that each minute. */
 void bill_fetcher_wake(struct crmd *d);
 
+/* The numbers of merchants that have keys, but whose bills HQ would refuse, as of the last run; or "". */
+const char *bill_fetcher_unknown(void);
+
 /* Return the argument `merchants` of the SQL functions. The caller frees it. */
 char *bill_fetcher_merchants(const struct crmd *d);
 

@@ -470,7 +470,6 @@ struct gateway_result gateway_client_read(const struct gateway *g, enum gateway_
 		snprintf(result.message, sizeof(result.message), "%s", r->error);
 	else if (result.outcome != GATEWAY_DONE)
 		gateway_explain(g, &m, &result);
-	if (!wechat_pay_is_signature_test(&m))
-		gateway_probe_note(g, call, &result);
+	gateway_probe_note(g, call, &m, &result);
 	return result;
 }

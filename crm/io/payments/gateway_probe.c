@@ -21,7 +21,7 @@ struct health {
 	const struct gateway *gateway;
 	struct gateway_result failure; /* its text is "" if there is none */
 	bool is_probing;
-	bool is_verified; /* the last probe's answer had a valid signature */
+	bool is_unsigned; /* the last probe's answer was, so other answers count in its place */
 	uint64_t due_us, pause_us;
 	struct health *next;
 };
@@ -39,7 +39,17 @@ static struct health *healths; /* owned until the process ends, like their gatew
 
 /* ---- one probe ---- */
 
-/* WeChat Pay does not sign every error. The answer's age says nothing about the keys. */
+/* What an answer shows about WeChat Pay's public key. WeChat Pay does not sign every error, and now and then it signs
+ * wrongly, to see whether merchants check. The answer's age says nothing about the key. */
+static struct gateway_result judge_signature(const struct gateway *g, struct gateway_message m)
+{
+	if (m.signature[0] == '\0' || wechat_pay_is_signature_test(&m))
+		return gateway_result(GATEWAY_DONE, "unsigned");
+	m.now_s = (uint32_t)strtoul(m.timestamp, NULL, 10);
+	return wechat_pay_is_signed(g, &m) ? gateway_result(GATEWAY_DONE, "ORDER_NOT_EXIST") :
+					     gateway_result(GATEWAY_REFUSED, "bad_signature");
+}
+
 static struct gateway_result judge_wechat(const struct gateway *g, struct gateway_message m)
 {
 	json_t *body = json_loadb(m.body, m.len, 0, NULL);
@@ -50,13 +60,7 @@ static struct gateway_result judge_wechat(const struct gateway *g, struct gatewa
 	json_decref(body);
 	if (strcmp(r.text, "ORDER_NOT_EXIST") != 0 && strcmp(r.text, "ORDERNOTEXIST") != 0)
 		return r;
-	if (m.signature[0] == '\0')
-		return gateway_result(GATEWAY_DONE, "unsigned");
-	if (wechat_pay_is_signature_test(&m))
-		return gateway_result(GATEWAY_FAILED, "signature_test");
-	m.now_s = (uint32_t)strtoul(m.timestamp, NULL, 10);
-	return wechat_pay_is_signed(g, &m) ? gateway_result(GATEWAY_DONE, r.text) :
-					     gateway_result(GATEWAY_REFUSED, "bad_signature");
+	return judge_signature(g, m);
 }
 
 static struct gateway_result judge_alipay(const struct gateway *g, const struct gateway_message *m)
@@ -153,18 +157,28 @@ static void count(const struct gateway *g, const char *call, const struct gatewa
 	refusals_name(service, subject, call);
 }
 
-static void on_probed(void *ctx, const struct gateway_result *r)
+/* An unsigned answer cannot show that the public key is right after all. */
+static void record(struct health *h, const struct gateway_result *r)
 {
-	struct health *h = ctx;
+	bool is_signed = strcmp(r->text, "unsigned") != 0;
 
 	if (r->outcome == GATEWAY_REFUSED && strcmp(r->text, h->failure.text) != 0)
 		log_event(LOG_LEVEL_WARNING, "gateway_probe_failed", "gateway=%s why=%s",
 			  h->gateway->name, r->text);
 	if (r->outcome == GATEWAY_REFUSED)
 		h->failure = *r;
-	if (r->outcome == GATEWAY_DONE) {
+	if (r->outcome == GATEWAY_DONE &&
+	    (is_signed || strcmp(h->failure.text, "bad_signature") != 0))
 		h->failure.text[0] = '\0';
-		h->is_verified = strcmp(r->text, "unsigned") != 0;
+}
+
+static void on_probed(void *ctx, const struct gateway_result *r)
+{
+	struct health *h = ctx;
+
+	record(h, r);
+	if (r->outcome == GATEWAY_DONE) {
+		h->is_unsigned = strcmp(r->text, "unsigned") == 0;
 		h->pause_us = 0;
 	} else if (h->pause_us < RETRY_MAX_US) {
 		h->pause_us += SECOND_US;
@@ -231,19 +245,17 @@ static bool is_refusal(enum gateway_call call, const struct gateway_result *r)
 }
 
 void gateway_probe_note(const struct gateway *g, enum gateway_call call,
-			const struct gateway_result *r)
+			const struct gateway_message *m, const struct gateway_result *r)
 {
 	struct health *h = health_of(g);
 
 	count(g, name_of(call), is_refusal(call, r) ? r : NULL);
-	if (!is_refusal(call, r) || h->pause_us > 0 || h->due_us == 0)
-		return;
-	if (!h->is_verified && strcmp(r->text, "bad_signature") == 0) {
-		/* An unsigned answer to a probe cannot show a wrong public key, so this answer counts in its place. */
-		h->failure = *r;
-		h->due_us = metrics_now_us() + RETRY_MAX_US;
-	} else {
+	if (is_refusal(call, r) && h->pause_us == 0)
 		h->due_us = 0;
+	if (h->is_unsigned && m->status / 100 == 2) {
+		struct gateway_result verdict = judge_signature(g, *m);
+
+		record(h, &verdict);
 	}
 }
 

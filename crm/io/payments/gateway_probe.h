@@ -24,7 +24,7 @@ const char *gateway_probe_failure(const struct gateway *g);
 
 /* Record the result of another call: count a refusal (refusals.h), and let it cause a probe. */
 void gateway_probe_note(const struct gateway *g, enum gateway_call call,
-			const struct gateway_result *r);
+			const struct gateway_message *m, const struct gateway_result *r);
 
 /* Append the doctor's findings to a JSON array. */
 void gateway_probe_examine(const struct crmd *d, json_t *findings);

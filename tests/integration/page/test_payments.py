@@ -12,6 +12,7 @@ import re
 import subprocess
 import tempfile
 import unittest
+import unittest.mock
 
 import pytest
 from cryptography.hazmat.primitives.asymmetric import rsa
@@ -518,6 +519,30 @@ class Payments(PaymentCase):
         self.pass_time(60)
         self.wait_payment(number, state="credited")
         self.assertEqual(visitor.post("/top-up", amount="1").values("gateway"), list(GATEWAYS))
+
+    def test_an_unsigned_probe_does_not_clear_a_wrong_signature_of_wechat_pay(self):
+        _, visitor = self.visit()
+        self.addCleanup(self.restart_with_keys)
+        self.addCleanup(self.gateways.refusals.clear)
+        self.gateways.refusals["/PROBE"] = ("ORDER_NOT_EXIST", "订单不存在")  # without a signature
+        self.chain.sql("UPDATE crm.payment SET due_at = '2099-01-01' WHERE state = 'created'")  # no signed answers
+        self.restart_with_keys()
+        number = self.start(visitor, "1")
+        self.gateways.faults[number] = "forge"
+        self.pay(number)
+        wait_until(lambda: "crm_gateway_signature" in str(self.call("GET", "/v1/doctor")[1]))
+        self.gateways.refusals["/OL"] = ("SYSTEM_ERROR", "")  # each failed query causes a probe
+        with unittest.mock.patch.object(self.gateways, "serve", wraps=self.gateways.serve) as serve:
+            wait_until(lambda: self.pass_time(1) or str(serve.call_args_list).count("/PROBE") >= 2)
+
+        self.assertEqual(visitor.post("/top-up", amount="1").values("gateway"), ["alipay"])
+        del self.gateways.faults[number], self.gateways.refusals["/OL"]
+        self.pass_time(60)
+        self.wait_payment(number, state="credited")
+        self.assertEqual(visitor.post("/top-up", amount="1").values("gateway"), list(GATEWAYS))
+
+    def test_the_doctor_names_merchants_whose_bills_nobody_expects(self):
+        self.assertIn("1900000109", wait_until(lambda: self.findings().get("crm_merchant_unknown"))["found"])
 
     def test_the_doctor_quotes_a_gateway_that_refuses_each_order(self):
         _, visitor = self.visit()

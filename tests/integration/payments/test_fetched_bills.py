@@ -101,8 +101,19 @@ class FetchedBills(StorePaymentCase):
         self.chain.tribctl("channel", "withdraw", str(empty["id"]), *WHY)
         self.chain.tribctl("channel", "fetch")
 
-        (item,) = wait_until(lambda: [i for i in self.listed("bill-items", merchant) if i["because"] == "not_ready"])
+        (item,) = wait_until(lambda: [i for i in self.listed("bill-items", merchant) if i["detail"]])
         self.chain.tribctl("channel", "explain", item["item"], *WHY)
+
+    def test_a_delayed_bill_replaces_the_empty_one(self):
+        self.addCleanup(self.gateways.bill_faults.clear)
+        self.gateways.bill_faults["wechat", ago(2)] = "absent"
+        merchant = self.merchant("wechat", [line(1, 2)])
+        self.assertEqual(self.wait_bills(merchant)[0]["count"], 0)
+
+        self.gateways.bill_faults.clear()
+        self.chain.tribctl("channel", "fetch")
+
+        wait_until(lambda: [bill["count"] for bill in self.listed("bills", merchant)] == [1])
 
     def test_an_equal_upload_replaces_a_fetched_bill_and_keeps_its_explanations(self):
         lines = [line(1, 2, number="OL" + "a" * 24), line(2, 2)]
@@ -188,6 +199,8 @@ class FetchedBills(StorePaymentCase):
         collect_in_stores(self.chain, self.gateways, ["franchisee"],
                           {wallet: MERCHANTS[wallet][:-3] + "777" for wallet in WALLETS}, is_sub=True)
         wait_wallets(self.chain, self.chain.stores())
+        # A last day does not stop the bills of a merchant that still collects.
+        self.chain.tribctl("channel", "set", "wechat", MERCHANTS["wechat"][:-3] + "777", "--until", ago(2), *WHY)
         card_no = self.card(store=store)
 
         for wallet in WALLETS:
@@ -218,13 +231,14 @@ class FetchedBills(StorePaymentCase):
 
     def test_a_merchant_that_fails_its_probe_charges_no_code_until_it_passes(self):
         def is_off():
-            return "crm_gateway_refuses" in str(self.call("GET", "/v1/doctor")[1])
+            return any("crm_gateway_refuses" in finding and MERCHANTS["wechat"] in finding
+                       for finding in map(str, self.call("GET", "/v1/doctor")[1]["findings"]))
 
         self.addCleanup(self.gateways.refusals.clear)
         self.gateways.refusals["/out-trade-no/PROBE"] = ("SIGN_ERROR", "签名错误")
         self.chain.kill(self.chain.crm())
         self.chain.start(self.chain.crm())
-        wait_until(lambda: f"merchant {MERCHANTS['wechat']}: SIGN_ERROR" in str(self.call("GET", "/v1/doctor")[1]))
+        wait_until(is_off)
 
         refused = self.wait_payment(self.scan(), state="voided")
 
