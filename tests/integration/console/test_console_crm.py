@@ -42,6 +42,7 @@ ACTIONS = {
     "finish_enrolment": Action("operations", "POST crm/enroll"),
     "answer_ticket": Action(CARDS, "POST crm/tickets/*/take, POST crm/tickets/*/replies, POST crm/tickets/*/close"),
     "void_payment": Action("finance operations", "POST crm/payments/*/void"),
+    "fetch_bills": Action("finance operations", "POST crm/bill-fetches"),
     "check_merchant": Action("finance operations", "POST crm/merchant-checks"),
 }
 CONSENT = {"text": "Offers", "given_on": "2020-01-01"}
@@ -326,6 +327,18 @@ class CrmActions(RolesCase):
 
         self.page.see(self.words("Being refunded")[0], "tbody")
         self.assertEqual(self.call(f"GET crm/payments?number={number}")["items"][0]["refunded_by"], self.user)
+
+    def fetch_bills(self):
+        gateways, merchant = Gateways(), f"19{next(self.numbers):08}"
+        gateways.start()
+        self.addClassCleanup(gateways.stop)
+        collect_in_stores(self.chain, gateways, [], {"wechat": merchant})
+
+        self.begin("/bills", "Fetch bills now")
+        self.fill(day=self.chain.sql("SELECT trib.bill_day(now()) - 2")[0][0])
+        self.click("Submit")
+
+        wait_until(lambda: merchant in [bill["merchant"] for bill in self.call("GET bills")["items"]])
 
     def check_merchant(self):
         gateways, merchant = Gateways(), f"19{next(self.numbers):08}"
