@@ -174,7 +174,7 @@ const Fees = {
             rows=${items}
             firstRows=${2 * FIRST_ROWS}
             file="fees"
-            empty=${t('上传账单后，这里会显示手续费。', 'Fees appear here when bills are uploaded.')}
+            empty=${t('账单有交易后，这里会显示手续费。', 'Fees appear here once a bill has trade.')}
             columns=${[feeStoreColumn(), merchantColumn(), ...sumColumns(true, 'fee')]}
           />`,
         }}

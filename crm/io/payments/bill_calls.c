@@ -72,6 +72,8 @@ struct gateway_result bill_calls_read(const struct gateway *g, const struct gate
 				      ret);
 		else
 			r = read_error(provider_text(body, "sub_code"));
+		if (r.outcome == GATEWAY_UNKNOWN && !is_signed)
+			r = gateway_result(GATEWAY_FAILED, "bad_signature");
 	} else {
 		body = json_loadb(m->body, m->len, 0, NULL);
 		if (m->status == 200)

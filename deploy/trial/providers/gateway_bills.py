@@ -3,6 +3,7 @@ this. Unlike the real ones, they also hand out the bill of a day that is not ove
 
     creating  the bill is being made         cut      the download lacks its end
     absent    "no such bill", despite trade  changed  WeChat Pay's file is not the one whose hash it has signed
+    forge     Alipay's "no such bill", signed with a wrong key
 """
 
 import datetime
@@ -85,6 +86,8 @@ class Bills:
     def _alipay_bill(self, merchant, sent):
         day = sent["bill_date"]
         fault = self.bill_faults.get(("alipay", day))
+        if fault == "forge":
+            return self._alipay_response(ALIPAY_BILL, {"code": "40004", "sub_code": "NO_BILL_DATA"}, self.merchant_key)
         if fault in ("creating", "absent") or day not in self.bill_days("alipay", merchant):
             return self._alipay_error(ALIPAY_BILL, "40004", "isp.bill_not_exist", "账单不存在")
         token = self._offer_download(self.bill("alipay", day, merchant), fault)

@@ -115,6 +115,15 @@ class FetchedBills(StorePaymentCase):
 
         wait_until(lambda: [bill["count"] for bill in self.listed("bills", merchant)] == [1])
 
+    def test_no_such_bill_needs_alipays_signature(self):
+        self.addCleanup(self.gateways.bill_faults.clear)
+        self.gateways.bill_faults["alipay", ago(2)] = "forge"
+
+        merchant = self.merchant("alipay", [])
+
+        (item,) = wait_until(lambda: [i for i in self.listed("bill-items", merchant) if i["detail"] == "bad_signature"])
+        self.chain.tribctl("channel", "explain", item["item"], *WHY)
+
     def test_an_equal_upload_replaces_a_fetched_bill_and_keeps_its_explanations(self):
         lines = [line(1, 2, number="OL" + "a" * 24), line(2, 2)]
         merchant = self.merchant("wechat", lines)
