@@ -298,6 +298,15 @@ export function createSlot({
     drafts.value = drafts.value.filter(draft => draft.order_no !== order.no) // or `others()` would offer it
   }
 
+  /* A discard also voids a payment that this page has not seen yet. */
+  async function reportVoids(order) {
+    const known = order.payments.splice(0).filter(isUnused)
+    const mayHaveMore = order.sent && storePayments.value.wallets.length > 0
+    const { payments } = mayHaveMore ? await call('GET', `/payments?order_no=${order.no}`).catch(refusal) : {}
+    const voided = payments?.filter(({ reason }) => reason === 'order_cancelled') ?? known
+    voided.forEach(reportVoid)
+  }
+
   /* Deletes the draft, which bars its order and voids its payments. Returns false if the order has succeeded. */
   async function abandon(order) {
     await remove(order, false)
@@ -305,7 +314,7 @@ export function createSlot({
     const found = order.rev > 0 && (await lookUp(order))
     order.rev = 0
     if (hasSucceeded(found)) finish(order, found)
-    else order.payments.splice(0).filter(isUnused).forEach(reportVoid)
+    else await reportVoids(order)
     return order.phase !== 'done'
   }
 

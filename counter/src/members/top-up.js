@@ -6,13 +6,15 @@ import { call, isHostDown, mistake, randomId, refusal } from '../api.js'
 import { createSlot } from '../drafts.js'
 import { beep } from '../keys.js'
 import { readYuan, writeYuan } from '../parts/controls.js'
+import { ask } from '../parts/dialog.js'
 import { warn } from '../parts/notice.js'
 import { charge, isPaidInTheEnd, isSpent, refuseSpent } from '../payments/collect.js'
+import { isPaidAgain, mayBeReturned } from '../payments/slip.js'
 import { canCollect, isStorePayment, mayBePaymentCode, pendingOf, walletOf } from '../payments/wallets.js'
 import { hasArrived, isRepeatMeant, readReference, refuseCardNumber, withoutSpaces } from '../sell/checkout.js'
 import { readMember } from '../sell/sale.js'
 import { session } from '../session.js'
-import { go, money, nextTick, reactive, t, watch, word } from '../shared.js'
+import { go, html, money, nextTick, reactive, t, watch, word } from '../shared.js'
 import { showMember, shown } from './member.js'
 
 const NO_TOP_UPS = mistake(
@@ -49,11 +51,13 @@ const unsaved = () => ({
   staff: null,
   isDeposit: false,
   hasPaymentCode: false,
+  refusedCode: null,
   hasKeypad: false,
   steps: null,
   quote: null,
   error: null,
   isBusy: false,
+  isCharging: false,
 })
 
 /* What the cashier has entered, and the host's `steps` and `quote` for that. */
@@ -186,14 +190,23 @@ export async function takeScan(text) {
   Object.assign(entry, { reference, hasPaymentCode: false })
 }
 
+function checkAmount() {
+  if (!entry.amount) throw mistake('请选择或输入充值金额。', 'Choose or enter an amount.')
+  if (readYuan(entry.amount) === 0) throw mistake('充值金额须大于 0。', 'The amount must be more than 0.')
+}
+
+function isReceived(tender) {
+  if (mayBeReturned(slot.order, tender.type)) return isPaidAgain(tender)
+  return !entry.hasPaymentCode || hasArrived(tender)
+}
+
 /* Returns the money that the cashier confirms, or undefined if they have to look again. With `isByCode`, a payment
  * code is going to pay it. */
 async function readReceived(isByCode = false) {
   const { order } = slot
   const entered = () => JSON.stringify([amount(), entry.tender, outcome()?.gives])
   const seen = entered()
-  if (!entry.amount) throw mistake('请选择或输入充值金额。', 'Choose or enter an amount.')
-  if (readYuan(entry.amount) === 0) throw mistake('充值金额须大于 0。', 'The amount must be more than 0.')
+  checkAmount()
   if (!entry.tender) throw mistake('请选择收款方式。', 'Choose how the customer pays.')
   const reference = entry.tender === 'cash' ? '' : readReference(entry.reference)
   await refuseCardNumber(reference)
@@ -203,8 +216,7 @@ async function readReceived(isByCode = false) {
   // The cashier confirms only a bonus that was on the screen.
   if (isByCode && entry.quote && entered() !== seen) throw OTHER_BONUS
   if (!entry.quote || entered() !== seen) return undefined
-  if (entry.hasPaymentCode && !isByCode && !(await hasArrived({ type: entry.tender, amount: amount() })))
-    return undefined
+  if (!isByCode && !(await isReceived({ type: entry.tender, amount: amount() }))) return undefined
   const isSame = one => one.kind === 'top_up' && !one.package && one.amount === amount()
   if (!(await isRepeatMeant(slot, amount(), isSame))) return undefined
   if (slot.order !== order || isConfirmed() || entered() !== seen) return undefined
@@ -225,21 +237,35 @@ async function submit() {
   await slot.submit({ account, paid, tender: type, payment_ref, staff: staff ?? undefined, ...terms }, about)
 }
 
+/* A scanner may repeat a refused code by itself, while the cashier is still reading or typing. */
+const isChargeMeant = ({ paid, gives }) =>
+  ask({
+    title: () => t(`扫码收款 ${money(paid)}？`, `Charge ${money(paid)}?`),
+    action: () => t('确认扣款', 'Charge the code'),
+    body: () => html`<p>${t('赠送', 'Bonus')} <b>${money(gives.bonus)}</b></p>`,
+  })
+
 /* The draft gets the terms before the charge, so that any lane can finish the top-up. */
 async function beginPayment(code) {
-  refuseSpent(code)
+  entry.hasPaymentCode = true
   await nextTick()
-  await quoting
-  Object.assign(entry, { tender: walletOf(code), reference: '', hasPaymentCode: true })
+  await quoting // its answer would clear a refusal
+  refuseSpent(code)
+  checkAmount()
+  Object.assign(entry, { tender: walletOf(code), reference: '' })
   const due = await readReceived(true)
-  if (!due) return undefined
+  const { order } = slot
+  if (!due || (code === entry.refusedCode && !(await isChargeMeant(outcome())))) return undefined
+  if (slot.order !== order || isConfirmed()) return undefined
   Object.assign(slot.order.data, { payable: due.amount, staff: entry.staff, isDeposit: entry.isDeposit })
   return charge(slot, code, due.amount)
 }
 
 async function payByCode(code) {
   charging = code
+  entry.isCharging = true
   const payment = await attempt(() => beginPayment(code)).finally(() => (charging = null))
+  Object.assign(entry, { isCharging: false, refusedCode: payment ? null : code })
   if (!payment) beep()
   else if (await isPaidInTheEnd(slot, payment)) await attempt(submit)
 }

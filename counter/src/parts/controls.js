@@ -33,7 +33,8 @@ export const Button = ({ text, act, kind = '', shortcut, disabled = false }) =>
     ${shortcut && html`<${Key} name=${shortcut} />`}
   </button>`
 
-/* An input for `form[name]`. By default it opens no keyboard on a touch screen, because it has a keypad. */
+/* An input for `form[name]`. By default it opens no keyboard on a touch screen, because it has a keypad.
+ * While `form.isCharging`, it takes no keys: the first digits of a repeated scan would become the amount. */
 export function Field({ form, name, label, type = 'text', inputmode = 'none', placeholder, kind = 'large' }) {
   return html`<label class=${`field ${kind}`}>
     <span>${label}</span>
@@ -44,6 +45,7 @@ export function Field({ form, name, label, type = 'text', inputmode = 'none', pl
       autocomplete=${type === 'password' ? 'one-time-code' : 'off'}
       spellcheck="false"
       placeholder=${placeholder}
+      readonly=${form.isCharging}
       value=${form[name]}
       onInput=${event => (form[name] = event.target.value)}
     />

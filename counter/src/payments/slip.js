@@ -4,7 +4,7 @@ import { ask } from '../parts/dialog.js'
 import { Reprint, canPrint, printSlip } from '../print/print.js'
 import { session } from '../session.js'
 import { html, money, t, word } from '../shared.js'
-import { asTender, readPayments } from './wallets.js'
+import { asTender, isReturned, readPayments } from './wallets.js'
 
 export const paymentInWords = payment => tendersInWords([asTender(payment)])
 
@@ -49,6 +49,25 @@ export function reportVoid(payment) {
     </div>`,
   })
 }
+
+/* Whether the cashier may be about to record a payment of this order that goes back to its payer. */
+export const mayBeReturned = (order, type) => type !== 'cash' && order.payments.some(isReturned)
+
+export const isPaidAgain = tender =>
+  ask({
+    title: () => t('顾客又付了一次？', 'Has the customer paid again?'),
+    action: () => t('是，另付的一笔已到账', 'Yes, a new payment has arrived'),
+    isRisky: true,
+    body: () => html`<div class="stack">
+      <p class="banner down">
+        ${t(
+          '刚才扫码的那笔已撤销。即使顾客手机显示已付款，钱也会退回，不能算作收款。',
+          'The scanned payment is voided. It goes back even if their phone shows it as paid, so it does not count.',
+        )}
+      </p>
+      <p>${t('请核对另外收到了：', 'Check that you have also received: ')}<b>${tendersInWords([tender])}</b></p>
+    </div>`,
+  })
 
 /* Resolves to true if the cashier confirms. `advice()` says what else they could do. */
 export const askVoid = (tender, advice) =>

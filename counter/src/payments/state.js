@@ -6,8 +6,8 @@ import { Icon } from '../parts/icons.js'
 import { Refusal, warn } from '../parts/notice.js'
 import { hostTime, isOffline } from '../session.js'
 import { html, money, onUnmounted, said, t, word } from '../shared.js'
-import { paymentInWords } from './slip.js'
-import { pendingOf, wallets } from './wallets.js'
+import { paymentInWords, reportVoid } from './slip.js'
+import { isReturned, pendingOf, wallets } from './wallets.js'
 
 const POLL_MS = 400
 const OVERDUE_MS = 60_000 // trib-crm gives a customer 45 seconds
@@ -74,9 +74,10 @@ export function LastPayment({ order }) {
   if (!payment || payment.state === 'pending') return null
   const what = paymentInWords(payment)
   if (payment.state === 'voided')
-    return html`<p class="banner down last-payment" role="alert">
-      <span><b>${t(`${what} 未收到。`, `${what} was not collected.`)}</b> ${said(payment.message)}</span>
-    </p>`
+    return html`<div class="banner down with-action last-payment" role="alert">
+      <p><b>${t(`${what} 未收到。`, `${what} was not collected.`)}</b> ${said(payment.message)}</p>
+      ${isReturned(payment) && html`<${Button} text=${t('凭条', 'Slip')} kind="link" act=${() => reportVoid(payment)} />`}
+    </div>`
   return html`<p class="banner online last-payment" role="status">
     ${t(`顾客已扫码支付：${what}，请勿重复收取。`, `The customer has paid ${what}. Do not collect it again.`)}
   </p>`

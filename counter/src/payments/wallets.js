@@ -19,6 +19,11 @@ export const isRecorded = tender => !isStorePayment(tender)
 
 export const isUnused = ({ state }) => state === 'pending' || state === 'paid'
 
+const REFUSALS = ['declined', 'insufficient_funds', 'code_invalid', 'no_merchant']
+
+/* Whether a payment is voided, although the customer's phone may show it as paid. */
+export const isReturned = ({ state, reason }) => state === 'voided' && !REFUSALS.includes(reason)
+
 export const asTender = ({ payment_ref, tender, amount }) => ({ id: payment_ref, type: tender, amount, payment_ref })
 
 export const pendingOf = order => order.payments.find(({ state }) => state === 'pending')

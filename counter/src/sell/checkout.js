@@ -6,8 +6,8 @@ import { readDrafts } from '../drafts.js'
 import { readYuan, tendersInWords, writeYuan } from '../parts/controls.js'
 import { PinPad, ask, askNumber, takePin } from '../parts/dialog.js'
 import { mayBeLabel, readLabel } from '../parts/weight.js'
-import { askVoid } from '../payments/slip.js'
-import { PAYMENT_CODE, canCollect, isPaymentCode, isRecorded, mayBePaymentCode } from '../payments/wallets.js'
+import { askVoid, isPaidAgain, mayBeReturned } from '../payments/slip.js'
+import { PAYMENT_CODE, canCollect, isPaymentCode, isRecorded, isUnused, mayBePaymentCode } from '../payments/wallets.js'
 import { hostTime } from '../session.js'
 import { html, money, nextTick, reactive, t, watch, word } from '../shared.js'
 import { payByCode } from './code-payment.js'
@@ -57,7 +57,7 @@ const NO_REFERENCE = mistake(
 )
 
 /* What the cashier has entered for the chosen tender, and why the last step was refused. */
-export const entry = reactive({ amount: '', reference: '', error: null, isBusy: false })
+export const entry = reactive({ amount: '', reference: '', error: null, isBusy: false, isCharging: false })
 
 export const amountField = () => document.querySelector('.payment [name=amount]')
 
@@ -182,7 +182,8 @@ const isCardMeant = stored =>
 
 /* Cash that is chosen after a payment has failed is no mistake. */
 function isMeantAfterCode(tenders, { stored }) {
-  if (sale.tender === 'cash' && slot.order.payments.length > 0) return true
+  if (tenders.length > 0 && mayBeReturned(slot.order, tenders[0].type)) return isPaidAgain(tenders[0])
+  if (!sale.hasPaymentCode || (sale.tender === 'cash' && slot.order.payments.length > 0)) return true
   if (tenders.length > 0) return hasArrived({ ...tenders[0], amount: sum(tenders) })
   return stored === 0 || isCardMeant(stored)
 }
@@ -277,17 +278,17 @@ export async function isRepeatMeant(slot, payable, isSame, inWords = () => money
   const paid = activities.find(
     one => isSame(one) && hostTime() - Date.parse(one.at) < SAME_AMOUNT_MS && !known.includes(one.order_no),
   )
-  const what = inWords(paid)
   const pending = slot
     .others()
     .find(
-      ({ state, data }) =>
+      ({ state, data, payments = [] }) =>
         state === 'open' &&
-        data.isPending &&
         data.order.account === account &&
-        isSameAmount(data.order.payable, payable),
+        (payments.some(isUnused) || (data.isPending && isSameAmount(data.order.payable, payable))),
     )
   if (!paid && !pending) return true
+  const unused = !paid && pending.payments?.find(isUnused)
+  const what = unused ? money(unused.amount) : inWords(paid)
   const words = () =>
     paid
       ? t(
@@ -462,7 +463,7 @@ async function collect(isPart) {
   const orders = plan.orders.map(one => withTenders(one, tenders))
   const isWhole = !shown && orders.every(({ due }) => due === 0)
   await refuseCardNumber(tenders[0]?.payment_ref)
-  if (sale.hasPaymentCode && !(await isMeantAfterCode(tenders, plan))) return
+  if (!(await isMeantAfterCode(tenders, plan))) return
   if ((isWhole && !(await areMeantAgain(orders))) || isStale()) return
   // If the result showed this change, the cashier might give all of it after taking the difference out of it.
   const changeNow = sale.shown && tenders.at(-1)?.change

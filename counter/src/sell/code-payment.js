@@ -28,7 +28,7 @@ import {
   tenderFor,
   withTenders,
 } from './checkout.js'
-import { planned } from './plan.js'
+import { planned, replan } from './plan.js'
 import { draft, hasItems, sale, slot } from './sale.js'
 import { findMember, isCardNumber, labelsInProgress } from './search.js'
 
@@ -81,6 +81,7 @@ async function planWith(code) {
   if (before.due === 0 && (before.stored === 0 || draft().received.length > 0)) throw ALREADY_PAID
   if (sale.tender === 'cash' && entry.amount) throw CASH_FIRST
   refuseSpent(code)
+  if (sale.tender === walletOf(code)) replan() // an offer may have begun or ended by the clock
   setTender(walletOf(code))
   entry.reference = ''
   const plan = await presentPlan()
@@ -136,7 +137,8 @@ async function tryAsCard(text) {
 
 export async function payByCode(code) {
   const proof = {}
-  const payment = await attempt(() => begin(code, proof))
+  entry.isCharging = true
+  const payment = await attempt(() => begin(code, proof)).finally(() => (entry.isCharging = false))
   if (!slot.order.payments.some(isUnused) || sale.plan?.due !== 0) sale.hasPaymentCode = true
   if (!payment) return beep()
   if (payment.reason === 'code_invalid' && !sale.cardNo) tryAsCard(code).catch(refusal)

@@ -15,7 +15,7 @@ from store_payment_case import add_collecting
 POT, CARD_PIN, PAYMENTS = "6900000000109", "4826", "POST /v1/payments"
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.slow(seconds=50)
 class CounterPayments(PageCase):
     catalog = CATALOG + f"POT,紫砂壶,Teapot,ware,100,{POT},\n"
     rules = {**RULES, "tiers": [{"name": "gold"}],
@@ -218,6 +218,55 @@ class CounterPayments(PageCase):
         self.page.press(" ")
         self.end_top_up()
 
+    def test_a_top_up_asks_before_it_charges_a_code_that_it_has_refused(self):
+        self.begin_top_up(self.member(100))
+        self.step("Backspace")
+        code = self.scan_code()
+        self.page.see("Choose or enter an amount", ".refusal")
+
+        self.step("3")
+        self.page.scan(code)
+
+        self.page.see("Charge ¥3.00?", "dialog")
+        self.step("Escape", "Escape")
+        self.end_top_up()
+        self.assertEqual(self.charges(), [])
+
+    def test_a_scan_gets_a_new_quote_and_the_first_digits_of_its_repeat_are_no_amount(self):
+        self.page.scan(POT)
+        self.step(" ", "F2")
+        self.page.settle()
+        self.page.lose("POST /v1/quotes", "slow")
+
+        self.scan_code()
+
+        self.page.wait_for_answer("return network.hits")
+        self.assertEqual(self.charges(), [])
+        self.page.press("13")
+        self.page.js("network.deliver()")
+        self.next_sale()
+        self.assertEqual(self.kept(), [10000])
+
+    def test_case_6_another_lane_warns_of_the_members_paid_draft_and_resumes_it(self):
+        page, card, no = self.page, self.member(), self.number("D")
+        account = self.till("POST cards/search", {"card_no": card})["accounts"][0]["account"]
+        self.manager.ask(f"PUT drafts/{no}", {"rev": 0, "verb": "sale", "sent": True, "data": {
+            "order": {"account": account, "lines": [{"sku": "POT", "pieces": 1}]}}})
+        self.pay_elsewhere(no)
+
+        self.ring_up(card, POT)
+        self.scan_code()
+        page.see("Resume it first", "dialog")
+        self.step("Escape", "Escape")
+        self.discard()
+        page.press("F8")
+        page.click("Teapot", "dialog b")
+        page.see("The customer has paid WeChat Pay ¥100.00")
+        self.step("Enter")
+
+        self.assertEqual((self.booked(), self.kept()), ([("wechat", 10000, *self.charges())], [10000]))
+        self.next_sale()
+
     def test_case_6_the_browser_dies_at_each_step_and_the_resumed_draft_shows_the_payment(self):
         page = self.page
         page.scan(POT)
@@ -295,7 +344,11 @@ class CounterPayments(PageCase):
             self.assertIn(number, self.paper_with("Payment voided").replace(" ", ""))
             self.look("voided")
             self.confirm_void()
-            self.step("F1", "Enter")
+            page.click("Slip")
+            self.confirm_void()
+            self.step("F2", "Enter")
+            page.see("Has the customer paid again?")
+            self.step("Escape", "F1", "Enter")
 
             self.assertEqual((self.booked(), self.kept()), ([("cash", 10000, None)], [10000]))
             self.next_sale()
@@ -391,6 +444,20 @@ class CounterPayments(PageCase):
 
         self.assertEqual((self.booked(), self.kept()), ([("wechat", 10000, *self.charges())], [10000]))
         self.next_sale()
+
+    def test_a_discard_reports_the_void_of_an_unnoticed_payment(self):
+        self.page.scan(POT)
+        self.scan_code(behaviour="poor")
+        self.page.see("was not collected")
+        self.step("Escape")
+        self.pay_unnoticed()
+
+        self.step("Escape")
+        self.discard()
+
+        self.page.js("network.deliver()")
+        self.confirm_void()
+        self.wait_kept(0, 0)
 
     def test_another_lanes_unused_payment_is_shown_at_the_close_and_can_be_voided(self):
         page = self.page
