@@ -30,7 +30,7 @@ function printVoid({ tender, amount, payment_ref: number }, options) {
     [promise()],
     Boolean(phone) && { centred: `${t('电话', 'Phone')} ${phone}` },
   ]
-  printSlip({ title: t('付款撤销凭条', 'Payment voided'), rows }, options)
+  printSlip({ title: t('撤销收款凭条', 'Payment voided'), rows }, options)
 }
 
 export function reportVoid(payment) {
@@ -38,7 +38,7 @@ export function reportVoid(payment) {
   readPayments()
   if (canPrint() && !payment.ended) print()
   ask({
-    title: () => t('付款已撤销', 'The payment is voided'),
+    title: () => t('收款已撤销', 'The payment is voided'),
     action: () => t('知道了', 'OK'),
     keys: () => ({ F10: canPrint() && (() => print({ isReprint: true })) }),
     body: () => html`<div class="stack">
@@ -72,7 +72,7 @@ export const isPaidAgain = tender =>
 /* Resolves to true if the cashier confirms. `advice()` says what else they could do. */
 export const askVoid = (tender, advice) =>
   ask({
-    title: () => t('撤销这笔付款？', 'Void this payment?'),
+    title: () => t('撤销这笔收款？', 'Void this payment?'),
     action: () => t('确认撤销', 'Yes, void it'),
     isRisky: true,
     body: () => html`<div class="stack">

@@ -51,7 +51,7 @@ export const Waiting = {
       const [heading, advice] = wordsOf(payment)
       const disabled = isHostDown.value || slot.order.phase !== 'open'
       const accepting = { text: t('顾客手机显示已付款', 'Their phone shows it as paid'), act: accept, disabled }
-      const voiding = { text: t('撤销付款', 'Void the payment'), act: () => voidPending(slot), disabled }
+      const voiding = { text: t('撤销收款', 'Void the payment'), act: () => voidPending(slot), disabled }
       return html`<section class="panel outcome waiting">
         <span class="mark"><${Icon} of=${payment.tender} /></span>
         <h2 role="status">${heading}</h2>

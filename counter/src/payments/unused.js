@@ -53,7 +53,7 @@ export const unusedTitle = () => t('未入账的付款', 'Unused payments')
 export const sendVoid = payment =>
   withApproval(
     approval => insist(options => call('POST', `/payments/${payment.payment_ref}/void`, { approval }, options)),
-    () => `${t('撤销付款', 'Void')} ${paymentInWords(payment)}`,
+    () => `${t('撤销收款', 'Void')} ${paymentInWords(payment)}`,
   )
 
 async function showUnused(payments) {

@@ -52,8 +52,8 @@ const OFFLINE = {
   en: 'The store is offline, so a payment code charges nothing. Collect on the QR stand or terminal, and record that.',
 }
 const NOT_HERE = {
-  zh: '这是顾客的付款码，没有扣款。此处不能用它收款，或本店未开通这种支付方式。',
-  en: 'This payment code has charged nothing. It cannot pay at this step, or the store has no merchant for its wallet.',
+  zh: '这是顾客的付款码，没有扣款。请在收款页扫码；收款页未提示可扫码的支付方式，请用收款终端收款。',
+  en: 'This payment code has charged nothing. Scan it at Payment if that names its wallet; otherwise use the terminal.',
 }
 
 /* The refusal of a payment code that is not collected. */

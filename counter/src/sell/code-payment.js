@@ -41,7 +41,7 @@ const CHANGED = mistake(
   'The order has just changed, and nothing was charged. Check it, and scan again.',
 )
 const NOT_ALL = mistake(
-  '这笔付款与本单还需支付的金额不一致。请等待结果，或撤销付款。',
+  '这笔付款与本单还需支付的金额不一致。请等待结果，或撤销收款。',
   'This payment is not what is due for the order. Wait for its result, or void it.',
 )
 
