@@ -56,9 +56,15 @@ const RECIPIENTS = {
   mail: () => t('接收测试邮件的邮箱', 'Address for the test'),
 }
 
+const testHint = () => t('测试须先填写验证码模板编号。', 'The test needs the template of sign-in codes.')
+
 const entitiesField = (item, entities) => ({
   name: 'entities',
-  label: () => t('哪些法人主体的门店用它扫码收款', 'Legal entities whose stores take payments with it'),
+  label: () =>
+    t(
+      '哪些法人主体的门店用它扫码收款（不勾选则门店不启用）',
+      'Legal entities whose stores take payments with it (none unless ticked)',
+    ),
   isMultiple: true,
   value: item.entities,
   options: [...new Set([...entities, ...(item.entities ?? [])])].map(entity => [entity, () => entityName(entity)]),
@@ -71,18 +77,23 @@ function dialogFields(fields, item, entities) {
     item.gateway && entitiesField(item, entities),
     rare.length > 0 && ADVANCED,
     ...rare,
-    RECIPIENTS[item.form] && { name: 'to', label: RECIPIENTS[item.form] },
+    RECIPIENTS[item.form] && { name: 'to', label: RECIPIENTS[item.form], hint: item.form === 'sms' && testHint },
   ].filter(Boolean)
 }
 
 const inFen = yuan => (/^\d+(\.\d\d?)?$/.test(yuan) ? String(Math.round(yuan * 100)) : yuan)
+
+function sentValue(setting, input, text) {
+  if (setting === 'sms_sign_name') return text.replace(/[【】]/g, '')
+  return input === 'amount' ? inFen(text) : text
+}
 
 /* An empty secret stays as it is. */
 const valuesOf = (fields, typed) =>
   Object.fromEntries(
     fields
       .filter(({ setting, is_secret: isSecret }) => (isSecret ? typed[setting] : setting in typed))
-      .map(({ setting, input }) => [setting, input === 'amount' ? inFen(typed[setting]) : typed[setting]]),
+      .map(({ setting, input }) => [setting, sentValue(setting, input, typed[setting])]),
   )
 
 function pathOf({ name, form }, typed) {
@@ -99,8 +110,9 @@ function successInWords({ form, gateway }, code) {
     )
   if (gateway)
     return t(
-      '支付平台接受了这些密钥。测试查询的是一笔不存在的订单。',
-      'The gateway accepts these keys. The test has queried an order that does not exist.',
+      '支付平台接受了这些密钥。测试查询的是一笔不存在的订单，查不出所有错误，生效后请再做一分钱测试。',
+      'The gateway accepts these keys. The test has queried an order that does not exist, so it cannot find every ' +
+        'mistake. Run the merchant check once the settings are in force.',
     )
   if (form === 'wechat') return t('微信接受了 AppID 和密钥。', 'WeChat accepts the AppID and the secret.')
   return t('服务商已受理，请确认是否收到。', 'The provider has accepted the message. Check that it arrives.')
@@ -114,6 +126,13 @@ export function failureOf(code) {
   return codesOf('message_reason').includes(code) ? word('message_reason', code) : html`<code>${code}</code>`
 }
 
+const KEY_REFUSAL = /^(SIGN_ERROR|isv.invalid-(signature|app-id)|InvalidAccessKey|SignatureDoes|AuthFailure|535|40125)/
+const keyAdvice = () =>
+  t(
+    '请核对密钥或私钥，以及与之配套的 ID 或证书序列号。',
+    'Check the secret or private key, and its ID or serial number.',
+  )
+
 function TestResult({ item, of: { is_ok: isOk, provider_code: code, provider_message: message } }) {
   const failure = code
     ? failureOf(code)
@@ -121,6 +140,7 @@ function TestResult({ item, of: { is_ok: isOk, provider_code: code, provider_mes
   return html`<div class=${['note test-result', isOk ? 'good' : 'danger']} role="status">
     <b>${isOk ? t('测试通过。', 'The test has passed. ') : t('测试未通过：', 'The test has failed: ')}</b>
     ${isOk ? successInWords(item, code) : failure}
+    ${!isOk && KEY_REFUSAL.test(code) && html`<p>${keyAdvice()}</p>`}
     ${message && html`<p>${t('答复原文：', 'The answer: ')}<code>${message}</code></p>`}
   </div>`
 }
@@ -148,7 +168,9 @@ export function openSettings(item, { forms, entities, public_url: url }, reload)
   }
   openForm({
     title: () => settingsTitle(item.name ?? item.form),
-    effect: () => (hasSecrets ? t('密钥保存后不再显示。', 'Secrets are never shown again.') : '') + whenDone(),
+    effect: () =>
+      (hasSecrets ? t('密钥保存后不再显示。', 'This change saves secrets that are never shown again.') : '') +
+      whenDone(),
     details: () => stepsAtProvider(item, url) && html`<p class="hint">${stepsAtProvider(item, url)}</p>`,
     fields: dialogFields(fields, item, entities),
     test: hasSecrets && test,
