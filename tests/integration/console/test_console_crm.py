@@ -471,7 +471,8 @@ class CrmActions(RolesCase):
 
         number, partner = f"1800{next(self.numbers):06}", "1900000109"
         self.ask("finance1", f"POST crm/settings/wechat_pay-{partner}",
-                 {"values": form_values(Gateways(), "wechat"), "reason": "a test"})
+                 {"values": {**form_values(Gateways(), "wechat"), "wechat_pay_url": "http://127.0.0.1:1"},
+                  "reason": "a test"})
         approve()
 
         self.begin("/providers", "Add a merchant")
