@@ -51,7 +51,7 @@ class Words(unittest.TestCase):
     def test_each_code_has_its_texts_and_each_fact_in_them_is_reported(self):
         said = self.read("*/io/**/*doctor*.c", "*/io/doctor/daemons.c", "ctl/doctor/doctor_books.c",
                          "ctl/doctor/doctor_host.c", "ctl/doctor/doctor_domains.c", "ctl/commands/doctor.c",
-                         "crm/io/refusals.c",
+                         "crm/io/refusals.c", "crm/io/payments/gateway_probe.c",
                          "crm/io/payments/renewal_monitor.c", "hq/io/failover/standby.c", "hq/api/**/*doctor*.c")
         literals = set(re.findall(r'"([a-z]+(?:_[a-z]+)*)"', said))
         texts = self.read("common/io/doctor/finding_texts_*.c")
