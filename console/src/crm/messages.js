@@ -141,8 +141,8 @@ const Channels = {
       />`,
       html`<p class="hint">
         ${t(
-          '渠道由运维人员配置。暂停的渠道每分钟自动重试，其消息会继续等待。',
-          'Your system administrator sets channels up. A paused channel is retried each minute, and its messages wait.',
+          '渠道在“设置 › 短信与支付”中配置。暂停的渠道每分钟自动重试，其消息会继续等待。',
+          'Settings › Providers sets channels up. A paused channel is retried each minute, and its messages wait.',
         )}
       </p>`,
     ]

@@ -45,12 +45,16 @@ async function readTemplates(group) {
   return (await Promise.all(idsOf(group).map(read))).filter(template => template.sms)
 }
 
-function checkCode({ id }, code) {
+function checkCode({ id }, codes) {
+  const code = codes[id]
   const name = word('example_template', id)
-  if (!/^(SMS_)?\d{1,30}$/.test(realCode(code)))
+  const pattern = codes.provider === 'tencent' ? /^\d{1,30}$/ : /^SMS_\d{1,30}$/
+  if (Object.values(codes).filter(other => other === code).length > 1)
+    throw mistake(`“${name}”的编号与另一个模板重复。`, `“${name}” has the same code as another template.`)
+  if (!pattern.test(realCode(code)))
     throw mistake(
-      `“${name}”的模板编号不正确。阿里云的形如 SMS_123456789，腾讯云的是一串数字。`,
-      `The code of “${name}” is not valid. Aliyun’s look like SMS_123456789, and Tencent Cloud’s are numbers.`,
+      `“${name}”的编号与所选服务商不符。阿里云的形如 SMS_123456789，腾讯云的是一串数字。`,
+      `The code of “${name}” is none of this provider. Aliyun’s begin with SMS_, and Tencent Cloud’s are numbers.`,
     )
 }
 
@@ -67,7 +71,7 @@ export async function enterCodes(group, reload) {
     fields: [
       {
         name: 'provider',
-        label: () => t('按哪家服务商的格式显示', 'Show the texts for'),
+        label: () => t('短信服务商', 'SMS provider'),
         options: [
           ['aliyun', () => t('阿里云', 'Aliyun')],
           ['tencent', () => t('腾讯云', 'Tencent Cloud')],
@@ -82,7 +86,7 @@ export async function enterCodes(group, reload) {
     ],
     async submit(codes) {
       const changed = templates.filter(({ id, sms }) => codes[id] && codes[id] !== realCode(sms.template))
-      changed.forEach(template => checkCode(template, codes[template.id]))
+      changed.forEach(template => checkCode(template, codes))
       for (const template of changed)
         await post('/crm/templates', { ...template, sms: { ...template.sms, template: codes[template.id] } })
       await reload()
