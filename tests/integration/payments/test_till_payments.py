@@ -26,6 +26,15 @@ class PaymentChain(CounterChain, MessageChain):
 
     add_store = CounterChain.add_store
 
+    def _pending(self, hosts, with_reports):
+        """The review of tiers comes up to a minute after a booking, and no payment needs it."""
+        return (what for what in super()._pending(hosts, with_reports) if "tier review" not in what)
+
+    def _new_hq(self, name, postgres):
+        hq = super()._new_hq(name, postgres)
+        hq["settings"].update(clone_quiet_s=1, quota_check_s=1)
+        return hq
+
 
 @pytest.mark.slow(seconds=60)
 class Payments(StorePaymentCase):
@@ -381,7 +390,6 @@ class Payments(StorePaymentCase):
         self.sell(payment, tenders=CASH)
 
     def test_a_restored_host_cannot_use_a_payment_that_it_had_voided(self):
-        self.chain.restart_with(self.chain.hq(), "clone_quiet_s = 1")
         host = self.new_store("0902")
         sold, voided, open_one, voided_later = (self.paid(store="0902") for _ in range(4))
         with self.chain.frozen(host):
