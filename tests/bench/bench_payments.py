@@ -19,6 +19,9 @@ CAMPAIGN = {"id": "all", "name": "All members", "trigger": "once", "limit": 100_
             "control_percent": 0, "template": "news", "channels": ["sms"]}
 NEWS = {"id": "news", "class": "marketing", "sms": {"template": "SMS_9", "text": "新品上市。拒收请回复R"}}
 SENT = "SELECT count(*) FROM crm.outbox WHERE template = 'news' AND state = 'sent'"
+CHARGE_MS = """const calls = performance.getEntriesByType('resource').filter(call => call.name.endsWith('/v1/payments'))
+performance.clearResourceTimings()
+return Math.max(...calls.map(call => call.responseStart - call.requestStart))"""
 
 
 def make_case():
@@ -95,9 +98,10 @@ def make_case():
 
 
 def time_scans(case, rounds, does_count=lambda: True):
-    """The times in ms of so many walk-in sales, or of those until one does not count."""
+    """For so many walk-in sales, or until one does not count: the ms to the result, and the charge's part of them."""
     page, times = case.page, []
     page.wait_for_answer("return import('/src/payments/wallets.js').then(m => m.wallets().length === 2)")
+    page.js("performance.clearResourceTimings()")
     for n in range(rounds):
         code = case.gateways.payment_code(WALLETS[n % 2])
         page.wait_for(".tiles")
@@ -106,7 +110,7 @@ def time_scans(case, rounds, does_count=lambda: True):
         page.press(" ")
         if not does_count():
             break
-        times.append(ms)
+        times.append((ms, page.js(CHARGE_MS)))
     if len(times) < 2:
         raise BenchError("payments: the campaign or the renewals ended before the scans")
     return times
@@ -139,9 +143,11 @@ def run(programs, _directory, quick):
         case.doClassCleanups()
 
     result = Result("payments", "ms from the scan of a payment code to the result",
-                    ("trib-crm", "scans", "median", "p95", "longest", "messages meanwhile", "renewals meanwhile"))
-    for what, ms, work in (("idle", idle, (0, 0)), ("busy", busy, meanwhile)):
-        p95 = statistics.quantiles(ms, n=20, method="inclusive")[-1]
-        result.row(what, len(ms), median(ms), p95, max(ms), *work)
+                    ("trib-crm", "scans", "median", "p95", "longest", "charge's p95", "messages meanwhile",
+                     "renewals meanwhile"))
+    for what, times, work in (("idle", idle, (0, 0)), ("busy", busy, meanwhile)):
+        ms, charges = zip(*times)
+        p95, charge_p95 = (statistics.quantiles(x, n=20, method="inclusive")[-1] for x in (ms, charges))
+        result.row(what, len(ms), median(ms), p95, max(ms), charge_p95, *work)
         result.target(f"{what}, p95", p95, " ms", TARGET_MS, TARGET_MS)
     return [result]
