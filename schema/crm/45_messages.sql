@@ -63,11 +63,29 @@ CREATE OR REPLACE FUNCTION crm.template_uses(definition jsonb) RETURNS text[] LA
 			regexp_matches(((definition->channel) - 'template')::text, '^|\{\w+\}', 'g') part
 	);
 
+-- Opens the exception `notice_changed` for each channel in which two versions of a required notice differ. Closing it
+-- needs approval, so a second user sees the change even if it was undone. Of `trib`, it writes nothing else (CR1).
+CREATE OR REPLACE FUNCTION crm.report_changed_notice(former jsonb, given jsonb, who text)
+RETURNS void
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	INSERT INTO trib.exception (kind, store, evidence)
+	SELECT 'notice_changed', 0, jsonb_build_object(
+		'user', who, 'notice', given->>'id', 'sent_by', channel,
+		'old_notice', former->channel, 'changed_notice', given->channel
+	)
+	FROM unnest('{sms, mail, wechat}'::text[]) channel
+	WHERE former->channel IS DISTINCT FROM given->channel
+$$;
+
 -- Adds or replaces a template. Returns null, or the name of an error. Queued messages have its class, so that stays.
 -- So does a wording that was approved with a campaign, until that campaign has ended. A required notice keeps its
--- parameters and channels, because one user could otherwise have it skipped, or leave its amount out.
+-- parameters and channels, because one user could otherwise have it skipped, or leave its amount out. A wrong
+-- code has the same effect, but must be correctable at once, so other changes open an exception. Locks the template.
 CREATE OR REPLACE FUNCTION crm.save_template(given jsonb, who text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+	former jsonb;
 BEGIN
+	SELECT definition INTO former FROM crm.template WHERE id = given->>'id' FOR NO KEY UPDATE;
 	INSERT INTO crm.template AS t (id, class, definition, created_by)
 	VALUES (given->>'id', given->>'class', given, who)
 	ON CONFLICT (id) DO UPDATE SET definition = given, created_by = who, created_at = now()
@@ -80,7 +98,11 @@ BEGIN
 			WHERE c.terms->>'template' = t.id AND NOT c.has_ended AND crm.has_approved_text(c)
 		)
 	);
-	RETURN CASE WHEN NOT FOUND THEN 'template_exists' END;
+	IF NOT FOUND THEN
+		RETURN 'template_exists';
+	END IF;
+	PERFORM crm.report_changed_notice(former, given, who) WHERE former->>'class' = 'required';
+	RETURN NULL;
 END
 $$;
 

@@ -34,6 +34,15 @@ export const namesWithoutCode = (group, items) =>
     .filter(id => !items.some(item => item.id === id && item.sms_template !== PLACEHOLDER))
     .map(id => word('example_template', id))
 
+export const exceptionHint = templates =>
+  templates.some(template => template.class === 'required') &&
+  html`<p class="hint">
+    ${t(
+      '修改已保存的必要通知会立即生效，并产生一条异常，供他人复核。',
+      'A change of a saved required notice takes effect at once, and opens an exception for another user to review.',
+    )}
+  </p>`
+
 function textForProvider(text, provider) {
   let n = 0
   return text.replace(/{\w+}/g, name => (provider === 'tencent' ? `{${++n}}` : '$' + name))
@@ -68,6 +77,7 @@ export async function enterCodes(group, reload) {
         'Submit each text under 模板管理 at your SMS provider, and enter its code once it is approved. ' +
           'You can leave a code out, and correct it later.',
       ),
+    details: () => exceptionHint(templates),
     fields: [
       {
         name: 'provider',

@@ -10,7 +10,7 @@ import { notify, notifyError } from '../parts/notify.js'
 import { Part } from '../parts/part.js'
 import { actionsColumn } from '../parts/row-actions.js'
 import { MINOR, change, column, mayPlan, openCrmForm, readExample, section, splitList } from './parts.js'
-import { chooseGroup, namesWithoutCode, realCode } from './template-codes.js'
+import { chooseGroup, namesWithoutCode, realCode, exceptionHint } from './template-codes.js'
 import { listInWords, templateName, templateTexts } from './words.js'
 
 const PARAMETER_LENGTH = 20
@@ -134,6 +134,7 @@ const changeTemplate = (template, reload) =>
         '已获批的活动正在使用的模板，只能修改名称和服务商的模板编号。',
         'While an approved campaign uses the template, only its name and the providers’ codes can change.',
       ),
+    details: () => exceptionHint([template]),
     fields: fieldsOf(template).filter(field => field.name !== 'class'),
     submit: values => change('/crm/templates', templateOf(template.id, { ...values, class: template.class }), reload),
   })

@@ -132,6 +132,11 @@ const ADVICE = {
     'Nothing was refunded. The host may have been restored from a backup. ' +
       'Ask the store: if the customer has paid again, refund this receipt.',
   ],
+  notice_changed: [
+    '修改已生效，未经审批。编号或内容有误时，会员收不到应有的通知。请到服务商处核对，并查看此后的发送记录和该用户的操作。',
+    'The change is in force without approval. With a wrong code or text, members miss this notice. ' +
+      'Compare it with the provider’s template, and check the messages and this user’s actions since then.',
+  ],
   day_not_closed: [
     '请提醒门店日结，之后此异常会自动关闭。',
     'Ask the store to close the day. This exception then closes automatically.',
@@ -210,11 +215,27 @@ const unread = text =>
     .map(code => word('unread_data', codesOf('unread_data').includes(code) ? code : 'other'))
     .join(t('、', ', '))
 
+/* One channel's part of a template. trib-crm reports it, so it may be no JSON. */
+function notice(json) {
+  try {
+    const { template, subject, text, data, subscription } = JSON.parse(json)
+    const fields = Object.entries(data ?? {}).map(pair => pair.join('='))
+    const kind = subscription && word('wechat_message', 'subscription')
+    return [template, kind, subject, text, ...fields].filter(Boolean).join(' · ')
+  } catch {
+    return json
+  }
+}
+
 /* How the values of the evidence are written, unless they are plain text. */
 const FORMATS = {
   has_lost_entries: yesOrNo,
   is_end_unknown: yesOrNo,
   unread,
+  notice: id => (codesOf('example_template').includes(id) ? word('example_template', id) : id),
+  sent_by: code => word('message_channel', code),
+  old_notice: notice,
+  changed_notice: notice,
   reason: code => word('quarantine_reason', code),
   detail: reasonInWords,
   amount: fen,

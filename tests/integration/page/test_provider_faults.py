@@ -120,6 +120,16 @@ class ProviderFaults(PaymentCase):
 
         self.assertEqual([self.call("POST", "/v1/crm/templates", one)[0] for one in templates], [409, 409, 409, 200])
 
+    def test_each_change_of_a_required_notice_opens_an_exception_even_if_it_is_undone(self):
+        for code in ("SMS_3", "SMS_3", "SMS_4", "SMS_3"):
+            self.add_template(NOTICE, "watched", code)
+            self.add_template(NOTE, "unwatched", code)
+
+        self.assertEqual(self.chain.sql(
+            "SELECT evidence->>'user', evidence#>>'{old_notice, template}', evidence#>>'{changed_notice, template}'"
+            " FROM book.exception WHERE kind = 'notice_changed' AND state = 'open' AND evidence->>'notice' ~ 'watched'"
+            " ORDER BY id"), [["(admin)", "SMS_3", "SMS_4"], ["(admin)", "SMS_4", "SMS_3"]])
+
     def test_a_member_pays_inside_wechat_while_its_messages_are_paused(self):
         visitor = self.sign_in(self.card())
         visitor.headers["User-Agent"] = "Mozilla/5.0 (iPhone) Mobile MicroMessenger/8.0"
