@@ -4,14 +4,17 @@ import { t, word } from '../language.js'
 import { load } from '../api.js'
 import { Choice } from '../finance/inputs.js'
 import { DataTable } from '../parts/data-table.js'
+import { showResult } from '../parts/form.js'
 import { State, markName } from '../parts/marks.js'
 import { Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
+import { Secret } from '../parts/secret.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 import {
   MINOR,
   NO_DATA,
+  ProvidersLink,
   accountColumn,
   change,
   column,
@@ -130,10 +133,37 @@ function Sent({ version }) {
   )
 }
 
+const repliesTitle = () => t('上行短信与状态报告地址', 'Address for SMS replies and reports')
+
+const showReplies = url =>
+  showResult({
+    title: repliesTitle,
+    content: () => html`<p>
+        ${t(
+          '请在短信服务商的控制台中，把它同时设为上行短信和状态报告的接收地址。知道该地址的人可以替任何号码退订，请勿外泄。',
+          'At your SMS provider, enter it both for replies 上行短信 and for delivery reports 状态报告. ' +
+            'Keep it secret: whoever has it can opt any number out.',
+        )}
+      </p>
+      <${Secret} text=${url} />`,
+  })
+
+/* Only an approver gets the address. */
+function Replies({ url }) {
+  if (url) return html`<p><${ElButton} onClick=${() => showReplies(url)}>${repliesTitle()}<//></p>`
+  const text = may('approve')
+    ? t(
+        '接收上行短信和状态报告，须先由运维人员配置公网地址。',
+        'SMS replies and reports need a public address. Ask your sysadmin.',
+      )
+    : t('审批人可在此查看上行短信与状态报告地址。', 'An approver sees the address for SMS replies and reports here.')
+  return html`<p class="hint">${text}</p>`
+}
+
 const Channels = {
   setup() {
     const state = load('/crm/channels')
-    const table = ({ items }) => [
+    const table = ({ items, replies_url: url }) => [
       html`<${DataTable}
         id=${row => row.channel}
         rows=${items}
@@ -141,10 +171,12 @@ const Channels = {
       />`,
       html`<p class="hint">
         ${t(
-          '渠道在“设置 › 短信与支付”中配置。暂停的渠道每分钟自动重试，其消息会继续等待。',
-          'Settings › Providers sets channels up. A paused channel is retried each minute, and its messages wait.',
+          '暂停的渠道每分钟自动重试，其消息会继续等待。配置渠道：',
+          'A paused channel is retried each minute, and its messages wait. To set one up: ',
         )}
+        <${ProvidersLink} />
       </p>`,
+      html`<${Replies} url=${url} />`,
     ]
 
     return () => section(t('渠道', 'Channels'), [], html`<${Part} of=${state}>${{ default: table }}<//>`)

@@ -83,6 +83,11 @@ export const withoutEmpty = filters => Object.fromEntries(Object.entries(filters
 
 export const freeText = text => html`<span class="free-text">${text}</span>`
 
+export function ProvidersLink() {
+  const name = t('设置 › 短信与支付', 'Settings › Providers')
+  return may('books') ? html`<a href="#/providers">${name}</a>` : name
+}
+
 export const today = () => local(new Date().toISOString()).slice(0, 10)
 
 /* "a, b" or "a，b" → ["a", "b"] */

@@ -44,6 +44,7 @@ ACTIONS = {
     "void_payment": Action("finance operations", "POST crm/payments/*/void"),
     "fetch_bills": Action("finance operations", "POST crm/bill-fetches"),
     "check_merchant": Action("finance operations", "POST crm/merchant-checks"),
+    "show_address_for_replies": Action("operations"),
 }
 CONSENT = {"text": "Offers", "given_on": "2020-01-01"}
 
@@ -489,6 +490,13 @@ class CrmActions(RolesCase):
         self.submit()
 
         self.assertEqual((approved, entities()), ([["1"]], [["0"]]))
+
+    def show_address_for_replies(self):
+        url = wait_until(lambda: self.call("GET crm/channels")["replies_url"])
+
+        self.begin("/messages", "Address for SMS replies and reports")
+
+        self.assertEqual(self.take_secret(), url)
 
     def record_opt_out(self):
         account, phone = self.member()
