@@ -1,10 +1,10 @@
 // What the pages of trib-crm share: their frame, their dialog, and the columns of their tables.
 import { ElButton, html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { getPages, load, post } from '../api.js'
 import { local } from '../format.js'
 import { accountName, readNames } from '../members/marks.js'
-import { mistake, openForm } from '../parts/form.js'
+import { mistake, openForm, plain } from '../parts/form.js'
 import { withNames } from '../parts/names.js'
 import { notify } from '../parts/notify.js'
 import { More, Page } from '../parts/page.js'
@@ -83,9 +83,30 @@ export const withoutEmpty = filters => Object.fromEntries(Object.entries(filters
 
 export const freeText = text => html`<span class="free-text">${text}</span>`
 
+export const receiptLink = (txn, text = txn) =>
+  html`<a class="unbroken" href=${'#/transactions?' + new URLSearchParams({ number: txn, txn })}>${text}</a>`
+
+/* A payment's number, below its gateway. It may break, so that the columns after it stay in view. */
+export const paymentColumn = numberOf =>
+  column(t('支付方式与商户单号', 'Gateway and number'), 'text', numberOf, {
+    ...MINOR,
+    show: row => html`${word('renewal_method', row.gateway)}<small class="free-text">${numberOf(row)}</small>`,
+  })
+
+export const NumberSearch = ({ label, value, choose }) => html`<input
+  type="search"
+  class="choose"
+  size="30"
+  maxlength="64"
+  aria-label=${label}
+  placeholder=${label}
+  value=${value}
+  onChange=${event => choose(plain(event.target.value).trim())}
+/>`
+
 export function ProvidersLink() {
   const name = t('设置 › 短信与支付', 'Settings › Providers')
-  return may('books') ? html`<a href="#/providers">${name}</a>` : name
+  return may('books') ? html`<a class="inline" href="#/providers">${name}</a>` : name
 }
 
 export const today = () => local(new Date().toISOString()).slice(0, 10)

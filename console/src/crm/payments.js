@@ -4,7 +4,7 @@ import { nameIn, t, word } from '../language.js'
 import { get } from '../api.js'
 import { money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
-import { mistake, openForm, plain } from '../parts/form.js'
+import { mistake, openForm } from '../parts/form.js'
 import { State } from '../parts/marks.js'
 import { storeName } from '../parts/names.js'
 import { notifyError } from '../parts/notify.js'
@@ -15,7 +15,19 @@ import { Choice } from '../reports/filters.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 import { checkMerchant, checkTitle } from './merchant-check.js'
-import { MINOR, NO_DATA, accountColumn, change, column, loadList, timeColumn, withoutEmpty } from './parts.js'
+import {
+  MINOR,
+  NO_DATA,
+  NumberSearch,
+  accountColumn,
+  change,
+  column,
+  loadList,
+  paymentColumn,
+  receiptLink,
+  timeColumn,
+  withoutEmpty,
+} from './parts.js'
 
 /* The mark of each state. */
 const MARKS = {
@@ -30,16 +42,24 @@ const MARKS = {
   closed: 'not_compared',
 }
 
-const stateName = ({ state }) => word('payment_state', state)
+/* A void ends without money if finance declines its refund. */
+const isDeclined = row => !row.account && row.state === 'refunded' && row.paid_out === 0
+
+const stateName = row => (isDeclined(row) ? t('退款已驳回', 'Refund declined') : word('payment_state', row.state))
+const markOf = row => MARKS[isDeclined(row) ? 'closed' : row.state]
 
 /* A store payment has its reason in words. Its code matters only if the merchant must act. */
 const showsCode = row => row.reason && (row.account || row.is_overdue || row.refusal === 'merchant_refused')
 
+/* A merchant check voids its own payment, which is no failure. */
+const showsRefusal = row => row.refusal && (row.store || row.refusal !== 'voided')
+
 const Status = ({ of: row }) => html`<span>
-  <${State} of=${row.is_overdue ? 'problem' : MARKS[row.state]} as=${stateName(row)} />
+  <${State} of=${row.is_overdue ? 'problem' : markOf(row)} as=${stateName(row)} />
   ${row.paid_out !== null && html`<small>${t('退回', 'Paid out')} ${money(row.paid_out)}</small>`}
-  ${row.refusal && html`<small>${word('payment_refusal', row.refusal)}</small>`}
+  ${showsRefusal(row) && html`<small>${word('payment_refusal', row.refusal)}</small>`}
   ${showsCode(row) && html`<small>${word('payment_reason', row.reason)}</small>`}
+  ${row.txn && html`<small class="phone-only">${receiptLink(row.txn)}</small>`}
 </span>`
 
 /* What would go back for each cause. A membership's refund does not depend on it. */
@@ -105,11 +125,13 @@ const isFinance = () => may('books') && may('propose')
 
 function originColumn() {
   const member = accountColumn()
-  const place = row => (row.store ? storeName(row.store) : checkTitle())
+  const place = row => (row.store ? storeName(row.store) : word('refund_kind', 'check'))
   return column(t('会员或门店', 'Member or store'), 'text', row => (row.account ? member.value(row) : place(row)), {
     show: row => (row.account ? member.show(row) : place(row)),
   })
 }
+
+const purchase = row => row.txn || nameIn(row, 'package') || nameIn(row, 'plan') || '—'
 
 function columns(hasAccount, reload) {
   const actions = row => [
@@ -119,14 +141,11 @@ function columns(hasAccount, reload) {
   return [
     timeColumn(t('时间', 'Time'), row => row.at),
     hasAccount && originColumn(),
-    column(t('商户单号', 'Number'), 'text', row => row.number, MINOR),
-    column(t('支付方式', 'Gateway'), 'text', row => word('renewal_method', row.gateway), MINOR),
-    column(
-      t('订单、次卡或方案', 'Order, package or plan'),
-      'text',
-      row => row.order_no || nameIn(row, 'package') || nameIn(row, 'plan') || '—',
-      MINOR,
-    ),
+    paymentColumn(row => row.number),
+    column(t('小票、次卡或方案', 'Purchase'), 'text', purchase, {
+      ...MINOR,
+      show: row => (row.txn ? receiptLink(row.txn) : purchase(row)),
+    }),
     column(t('金额', 'Amount'), 'money', row => row.amount),
     column(t('状态', 'State'), 'text', stateName, { show: row => html`<${Status} of=${row} />` }),
     (may('change_cards') || (hasAccount && isFinance())) && actionsColumn(row => row.number, actions),
@@ -167,14 +186,10 @@ export function Payments() {
       value=${only}
       choose=${one => go('/payments', withoutEmpty({ only: one }))}
     />
-    <input
-      type="search"
-      class="choose"
-      maxlength="64"
-      aria-label=${t('商户单号或交易单号', 'Our number, or the gateway’s')}
-      placeholder=${t('商户单号或交易单号', 'Our number, or the gateway’s')}
+    <${NumberSearch}
+      label=${t('商户单号或交易单号', 'Our number, or the gateway’s')}
       value=${number}
-      onChange=${event => go('/payments', withoutEmpty({ number: plain(event.target.value).trim() }))}
+      choose=${one => go('/payments', withoutEmpty({ number: one }))}
     />
     ${isFinance() && html`<${ElButton} onClick=${checkMerchant}>${checkTitle}<//>`}
   </div>`

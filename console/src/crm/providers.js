@@ -10,6 +10,7 @@ import { submitChange, unfinishedProposals } from '../parts/permits.js'
 import { Proposals, notifyProposed, whenDone } from '../parts/proposal.js'
 import { actionsColumn } from '../parts/row-actions.js'
 import { may } from '../session.js'
+import { canBeChecked, checkTitle, openCheck } from './merchant-check.js'
 import { column, section } from './parts.js'
 import { failureOf, openSettings } from './provider-form.js'
 import { entityList, settingsTitle } from './provider-words.js'
@@ -95,6 +96,7 @@ function List({ rows, data, reload }) {
       item.is_on ? t('更改或测试', 'Change or test') : t('开始设置', 'Set it up'),
       () => openSettings(item, data, reload),
     ],
+    canBeChecked(item) && [checkTitle(), () => openCheck([item])],
     item.entities && [t('停止门店收款', 'Stop store payments'), () => stop(item, reload)],
     item.is_on && [t('删除', 'Remove'), () => remove(item, reload)],
   ]

@@ -1,8 +1,21 @@
 // Refunds to payers 原路退款: their list, and the dialogs by which finance ends those that wait.
 import { html } from '../libraries.js'
 import { t, word } from '../language.js'
-import { MINOR, NO_DATA, change, column, freeText, loadList, section, timeColumn, withoutEmpty } from '../crm/parts.js'
-import { money } from '../format.js'
+import {
+  MINOR,
+  NO_DATA,
+  NumberSearch,
+  change,
+  column,
+  freeText,
+  loadList,
+  paymentColumn,
+  receiptLink,
+  section,
+  timeColumn,
+  withoutEmpty,
+} from '../crm/parts.js'
+import { local, money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { openForm } from '../parts/form.js'
 import { State } from '../parts/marks.js'
@@ -65,15 +78,19 @@ function Status({ of: row, reload }) {
 
 function Origin({ txn, kind }) {
   const name = word('refund_kind', kind)
-  return txn ? html`<a href=${'#/transactions?' + new URLSearchParams({ number: txn, txn })}>${name}</a>` : name
+  return txn ? receiptLink(txn, name) : name
 }
+
+const Store = row => html`${storeOf(row)}
+  <small class="phone-only">${local(row.at)}</small>
+  <small class="phone-only">${Origin(row)}</small>
+  <small class="phone-only">…${row.payment_ref.slice(-6)}</small>`
 
 const columns = reload => [
   timeColumn(t('时间', 'Time'), row => row.at, MINOR),
-  column(t('门店', 'Store'), 'text', storeOf),
+  column(t('门店', 'Store'), 'text', storeOf, { show: Store }),
   column(t('来源', 'Origin'), 'text', row => word('refund_kind', row.kind), { ...MINOR, show: Origin }),
-  column(t('支付方式', 'Gateway'), 'text', row => word('tender', row.gateway), MINOR),
-  column(t('商户单号', 'Number'), 'text', row => row.payment_ref, MINOR),
+  paymentColumn(row => row.payment_ref),
   column(t('金额', 'Amount'), 'money', row => row.amount),
   column(t('状态', 'State'), 'text', stateName, { show: row => html`<${Status} of=${row} reload=${reload} />` }),
 ]
@@ -126,6 +143,11 @@ export function Refunds() {
       others=${[['', t('全部门店', 'All stores')]]}
       value=${store ?? ''}
       choose=${one => choose({ store: one })}
+    />
+    <${NumberSearch}
+      label=${t('商户单号或小票号', 'Payment or receipt number')}
+      value=${number}
+      choose=${one => go('/refunds', withoutEmpty({ number: one }))}
     />
   </div>`
   const list = () => html`<${RefundList} key=${JSON.stringify(chosen)} filters=${chosen} />`

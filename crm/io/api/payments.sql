@@ -9,6 +9,7 @@ json_build_object(
 	'account', crm.format_account(p.account), 'gateway', p.gateway, 'amount', p.amount, 'package', p.package,
 	'plan', p.plan, 'store', CASE WHEN p.node > 0 THEN p.store END,
 	'order_no', CASE WHEN p.node > 0 THEN split_part(p.order_no, ' ', 1) END,
+	'txn', CASE WHEN p.node > 0 THEN p.txn END,
 	'state', CASE
 		WHEN p.state = 'failed' THEN 'reversing'
 		WHEN p.node IS NULL OR p.state NOT IN ('paid', 'credited') THEN p.state
@@ -17,7 +18,11 @@ json_build_object(
 		ELSE 'refunding'
 	END,
 	'refusal', CASE WHEN p.node IS NOT NULL THEN crm.store_payment_reason(p) END, 'may_void', {MAY_VOID} IS TRUE,
-	'paid_out', p.paid_out,
+	'paid_out', coalesce(p.paid_out, (
+		SELECT sum(r.amount)
+		FROM crm.refund r
+		WHERE r.payment = p.number AND r.kind = 'payout' AND r.state IN ('refunded', 'paid_by_hand')
+	)),
 	'reason', coalesce((SELECT r.reason FROM crm.refund r WHERE r.id = p.refund_number), p.reason),
 	'is_overdue', crm.is_overdue(p, @now::timestamptz), 'transaction', p.transaction,
 	'refunded_by', p.refunded_by, 'package_name', book.display_name('rule', p.package),

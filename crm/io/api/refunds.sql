@@ -3,7 +3,8 @@
 -- payment, a refund or a receipt. Unless @only is null, they are only those that need finance.
 SELECT json_build_object(
 	'items', coalesce(json_agg(json_build_object(
-		'id', id, 'at', to_char(created_at, 'YYYY-MM-DD"T"HH24:MI:SS.MSTZH:TZM'), 'kind', kind, 'store', store,
+		'id', id, 'at', to_char(created_at, 'YYYY-MM-DD"T"HH24:MI:SS.MSTZH:TZM'), 'store', store,
+		'kind', CASE WHEN kind = 'void' AND store IS NULL THEN 'check' ELSE kind END,
 		'gateway', gateway, 'amount', amount, 'state', state, 'reason', reason, 'payment_ref', payment,
 		'number', number, 'txn', txn, 'decided_by', decided_by, 'note', note, 'actions', actions
 	) ORDER BY created_at DESC, id DESC), '[]'),

@@ -130,6 +130,28 @@ class CrmActions(RolesCase):
         self.enter("operations")
         self.page.settle()
 
+    def test_a_store_payment_shows_its_receipt_and_its_paid_refunds_in_a_small_window(self):
+        number = f"SP{next(self.numbers):027}"
+        self.chain.sql("INSERT INTO crm.payment (number, node, incarnation, store, order_no, txn, gateway, amount,"
+                       f" created_at, state, step) SELECT '{number}', store, 1, code, md5(''), '0101-1-777', 'wechat',"
+                       " 5000, now(), 'credited', NULL FROM trib.store WHERE code = '0101';"
+                       "INSERT INTO crm.refund (id, kind, payment, receipt, gateway, amount, store, created_at, state)"
+                       f" SELECT state, 'payout', '{number}', '0101-1-777', 'wechat', 2000, '0101', now(), state"
+                       " FROM unnest('{refunded, declined}'::text[]) state")
+        self.enter_in_english()
+        self.page.resize((1100, 900))
+
+        self.page.move(f"/payments?number={number}")
+        (row,) = self.page.rows()
+        right = self.page.js("return document.querySelector('tbody tr').getBoundingClientRect().right")
+        self.page.move("/refunds?number=none")
+        self.type("Payment or receipt number", row[3] + "\n")
+
+        self.assertEqual(row[3], "0101-1-777")
+        self.assertIn("Paid out ¥20.00", row[5])
+        self.assertLess(right, 1050)
+        wait_until(lambda: self.page.text("tbody").count(number) == 2)
+
     def run_script(self, script, *args):
         """Returns the result of a function's body, which has `api` and `args`. It may replace `fetch`."""
         self.enter_in_english()
@@ -345,15 +367,24 @@ class CrmActions(RolesCase):
         gateways, merchant = Gateways(), f"19{next(self.numbers):08}"
         gateways.start()
         self.addClassCleanup(gateways.stop)
-        collect_in_stores(self.chain, gateways, [], {"wechat": merchant})
+        _, proposal = self.ask("finance1", f"POST crm/settings/wechat_pay-{merchant}",
+                               {"values": form_values(gateways, "wechat", merchant), "reason": "a test"})
+        self.call(f"POST proposals/{proposal['id']}/approve", {})
+        wait_until(lambda: merchant in [item.get("merchant") for item in self.call("GET crm/settings")["items"]])
 
-        self.begin("/payments", "Check a merchant")
-        self.fill(merchant=merchant, code=gateways.payment_code("wechat"))
+        if self.is_first:
+            self.begin("/payments", "Check a merchant")
+            self.fill(merchant=merchant)
+        else:
+            self.begin("/providers", "Check a merchant", row=merchant)
+        self.fill(code=gateways.payment_code("wechat"))
         self.click("Submit")
 
         wait_until(lambda: "".join(self.page.texts(".merchant-check")).count("✓") == 3, what="three steps pass, which")
         self.assertEqual([(order["merchant"], gateways.refunded(order)) for order in gateways.orders.values()],
                          [(merchant, 1)])
+        (number,) = gateways.orders
+        self.assertEqual([row["kind"] for row in self.call(f"GET crm/refunds?number={number}")["items"]], ["check"])
 
     def cancel_renewal(self):
         """This chain has no ONLINE, so no worker touches the rows."""

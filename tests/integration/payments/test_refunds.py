@@ -130,6 +130,8 @@ class Refunds(RefundCase):
 
         self.assert_to_payer(first, payment, 3000)
         self.assert_to_payer(second, payment, 7000)
+        (listed,) = self.call("GET", f"/v1/crm/payments?number={payment['payment_ref']}")[1]["items"]
+        self.assertEqual((listed["txn"], listed["paid_out"]), (payment["txn"], PRICE))
         self.assertEqual((self.kept(payment), self.requests(payment)), (0, 2))
         self.assertEqual(self.gateways.orders[payment["payment_ref"]]["merchant"], MERCHANTS["wechat"])
         self.assertEqual((self.debts() - before, before - self.debts()), ({"0102": 7000}, {"0101": 7000}))
