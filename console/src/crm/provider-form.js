@@ -162,8 +162,10 @@ function stepsAtProvider(item, url) {
 export function openSettings(item, { forms, entities, public_url: url }, reload) {
   const fields = forms[item.form].filter(field => (isFurther(item) ? field.is_for_further : field.is_for_chain))
   const hasSecrets = fields.some(field => field.is_secret)
+  let failedValues = null
   async function test(typed) {
     const result = await post(pathOf(item, typed) + '/test', { values: valuesOf(fields, typed), to: typed.to || null })
+    failedValues = result.is_ok ? null : JSON.stringify(valuesOf(fields, typed))
     return () => html`<${TestResult} item=${item} of=${result} />`
   }
   openForm({
@@ -176,6 +178,13 @@ export function openSettings(item, { forms, entities, public_url: url }, reload)
     test: hasSecrets && test,
     async submit(typed) {
       const body = { values: valuesOf(fields, typed), entities: typed.entities, reason: typed.reason }
+      if (JSON.stringify(body.values) === failedValues) {
+        failedValues = null
+        throw mistake(
+          '这些设置未通过测试。如仍要保存，请再点一次“提交”。',
+          'These settings have failed the test. Submit again to save them anyway.',
+        )
+      }
       notifyProposed(await post(pathOf(item, typed), body).finally(reload))
     },
   })

@@ -512,6 +512,8 @@ class CrmActions(RolesCase):
         self.click("Default entity", ".form-choices label")
         self.send("Test", wechat_pay_merchant=number, wechat_pay_partner=partner)
         self.page.see("connect", ".test-result.danger")
+        self.send(reason="checked")
+        self.page.see(self.words("These settings have failed the test. Submit again to save them anyway.")[0])
         self.submit()
         self.page.see(partner, ".proposal-facts")
         approve()
