@@ -110,7 +110,7 @@ function successInWords({ form, gateway }, code) {
     )
   if (gateway)
     return t(
-      '支付平台接受了这些密钥。测试查询的是一笔不存在的订单，查不出所有错误，生效后请再做一分钱测试。',
+      '支付网关接受了这些密钥。测试查询的是一笔不存在的订单，查不出所有错误，生效后请再做一分钱测试。',
       'The gateway accepts these keys. The test has queried an order that does not exist, so it cannot find every ' +
         'mistake. Run the merchant check once the settings are in force.',
     )
@@ -121,7 +121,7 @@ function successInWords({ form, gateway }, code) {
 /* Our own codes have words. Those of a provider are shown as they are, so that the user can look them up. */
 export function failureOf(code) {
   if (code === 'bad_signature')
-    return t('答复的签名不符，请核对支付平台的公钥', 'The answer’s signature fails; check the gateway’s public key')
+    return t('答复的签名不符，请核对支付网关的公钥', 'The answer’s signature fails; check the gateway’s public key')
   if (code === 'no_keys') return t('缺少密钥', 'A key is missing')
   return codesOf('message_reason').includes(code) ? word('message_reason', code) : html`<code>${code}</code>`
 }

@@ -62,7 +62,7 @@ function changeInWords({ setting, from, to, secret }) {
 function collectingFacts(p) {
   const [before, after] = [entityList(p.former_entities), entityList(p.entities)]
   const advice = t(
-    `顾客的付款将进入商户号 ${p.merchant}。请登录支付平台，确认它属于应当收款的公司。`,
+    `顾客的付款将进入商户号 ${p.merchant}。请登录商户平台，确认它属于应当收款的公司。`,
     `Customers’ money will go to merchant ${p.merchant}. Confirm at the gateway that it belongs to the right company.`,
   )
   const ofAlipay = t(
@@ -71,7 +71,7 @@ function collectingFacts(p) {
   )
   const isMoved = p.changes.some(({ setting, to }) => setting.endsWith('_url') && to && !GATEWAY_URL.test(to))
   const warning = t(
-    '接口地址不属于支付平台。控制该地址的人可以谎报已付款。',
+    '接口地址不属于支付网关。控制该地址的人可以谎报已付款。',
     'The API address is not the gateway’s. Whoever controls it can report payments that nobody has made.',
   )
   return [

@@ -64,7 +64,7 @@ const addMerchant = (data, reload) =>
     fields: [
       {
         name: 'form',
-        label: () => t('支付平台', 'Gateway'),
+        label: () => t('支付网关', 'Gateway'),
         options: ['wechat_pay', 'alipay'].map(form => [form, () => word('settings_form', form)]),
       },
     ],

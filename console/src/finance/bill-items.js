@@ -9,15 +9,26 @@ import { DataTable } from '../parts/data-table.js'
 import { openForm } from '../parts/form.js'
 import { storeName } from '../parts/names.js'
 import { Part } from '../parts/part.js'
+import { reasonInWords } from '../parts/reasons.js'
 import { may } from '../session.js'
 
 const LISTED_MAX = 200
+
+/* What is wrong with a fetched file is a technical text, so finance gets the next step first. */
+function detailOf({ because, detail }) {
+  if (because !== 'file_damaged' || !detail) return detail
+  return t('请从商户平台下载该账单并上传。', 'Upload it from the merchant portal. Cause: ') + reasonInWords(detail)
+}
 
 function remark(item) {
   if (item.reason) return `${item.by}${t('：', ': ')}${item.reason}`
   if (item.result === 'fetched_differs')
     return t(`${item.merchant} · ${item.detail} 行不同`, `${item.merchant} · Lines that differ: ${item.detail}`)
-  return [item.result === 'no_bill' && item.merchant, item.because && word('bill_evidence', item.because), item.detail]
+  return [
+    item.result === 'no_bill' && item.merchant,
+    item.because && word('bill_evidence', item.because),
+    detailOf(item),
+  ]
     .filter(Boolean)
     .join(' · ')
 }

@@ -33,7 +33,7 @@ const MARKS = { refunded: 'ok', paid_by_hand: 'ok', declined: 'not_compared' }
 const EFFECTS = {
   release: () =>
     t(
-      '立即提交支付平台，把钱退给付款人，不能撤销。请先向门店核实。',
+      '立即提交支付网关，把钱退给付款人，不能撤销。请先向门店核实。',
       'The gateway is asked to pay the payer now. This cannot be undone, so check with the store first.',
     ),
   pay_by_hand: () =>

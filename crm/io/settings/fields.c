@@ -209,7 +209,7 @@ static const struct field wechat_pay[] = {
 	  .when = WHEN_OWN_KEYS, .file = "wechat_pay_v2.key" },
 	{ "wechat_pay_max_amount", &amount, .flags = FIELD_CONFIG | FIELD_CHAIN | FIELD_RARE,
 	  "见委托代扣模板。",
-	  "See your template of 委托代扣.",
+	  "It is in your renewal template (委托代扣模板) at WeChat Pay.",
 	  .fallback = "50000" },
 	{ "wechat_pay_url", &origin, .flags = FIELD_CONFIG | FIELD_ADDRESS | FIELD_RARE,
 	  "一般无需更改。",

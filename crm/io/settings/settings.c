@@ -184,7 +184,7 @@ static struct form_mistake check_merchant(const struct crmd *d, const char *name
 	else if (g->partner == NULL && signature_is_pair(g->own_key, g->their_key))
 		m = (struct form_mistake){
 			is_alipay ? "alipay_public_key" : "wechat_pay_public_key",
-			"这是您自己的公钥（应用公钥或商户证书），请改填支付平台的公钥",
+			"这是您自己的公钥（应用公钥或商户证书），请改填支付网关的公钥",
 			"is your own public key; enter the gateway's instead"
 		};
 	gateway_client_destroy(g);

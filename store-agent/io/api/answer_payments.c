@@ -27,7 +27,7 @@ static const struct reason {
 	  "The code has expired or was used. Ask the customer to refresh it, and scan again." },
 	{ "not_confirmed", "顾客未及时确认，收款已撤销。如已扣款，将原路退回。",
 	  "The customer did not confirm in time. If they were charged, the money goes back." },
-	{ "merchant_refused", "支付平台拒绝了本店的商户号。请用收款码牌收款，并告知总部。",
+	{ "merchant_refused", "支付网关拒绝了本店的商户号。请用收款码牌收款，并告知总部。",
 	  "The gateway refuses this store's merchant. Use the QR stand, and inform HQ." },
 	{ "no_merchant", "本店尚未开通这种付款码的收款，请用收款码牌收款。",
 	  "This store has no merchant for this wallet. Use the QR stand." },

@@ -244,7 +244,7 @@ const char *command_payment_ref(struct body_scope *s, const char *tender, struct
 	    !begins_with_date(ref))
 		body_refuse(
 			s, "payment_ref", CODE_BAD_VALUE,
-			"这是顾客的付款码，不能保存，请填写支付平台的交易单号",
+			"这是顾客的付款码，不能保存，请填写支付网关的交易单号",
 			"looks like a customer's payment code: send the gateway's transaction number");
 	return ref;
 }
