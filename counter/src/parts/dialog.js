@@ -16,7 +16,8 @@ let opened = 0
  *   scan(form, text)   does the same for a scan. Without it, the dialog refuses scans.
  *   keys(form)      returns more actions by key
  *   fields, error   the form's first values, and a refusal to show at first
- *   isRisky         Enter does not press the main button, since it may be a repeated Enter */
+ *   isRisky         Enter does not press the main button, since it may be a repeated Enter
+ *   isNotice        there is nothing to decide, so it has only the main button */
 export function ask(question) {
   return new Promise(resolve => {
     const entry = { ...question, id: ++opened }
@@ -94,7 +95,7 @@ const Dialog = {
       ${entry.body(form, answer)}
       <${Refusal} of=${form.error} />
       <div class="actions">
-        <${Button} text=${t('返回', 'Back')} shortcut="Esc" act=${() => answer()} />
+        ${!entry.isNotice && html`<${Button} text=${t('返回', 'Back')} shortcut="Esc" act=${() => answer()} />`}
         ${entry.action && html`<${Button} text=${entry.action()} ...${look} act=${submit} />`}
       </div>
     </dialog>`

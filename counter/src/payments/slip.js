@@ -40,6 +40,7 @@ export function reportVoid(payment) {
   ask({
     title: () => t('收款已撤销', 'The payment is voided'),
     action: () => t('知道了', 'OK'),
+    isNotice: true,
     keys: () => ({ F10: canPrint() && (() => print({ isReprint: true })) }),
     body: () => html`<div class="stack">
       <p><b>${paymentInWords(payment)}</b></p>

@@ -5,7 +5,7 @@ import { readYuan } from '../parts/controls.js'
 import { ask, askNumber } from '../parts/dialog.js'
 import { isTxn } from '../parts/search-field.js'
 import { askWeight, mayBeLabel, readLabel, readNewWeight } from '../parts/weight.js'
-import { PAYMENT_CODE, canCollect, isPaymentCode } from '../payments/wallets.js'
+import { PAYMENT_CODE, canCollect, isPaymentCode, mayBePaymentCode, wallets } from '../payments/wallets.js'
 import { isOffline } from '../session.js'
 import { go, html, money, t } from '../shared.js'
 import { addOption } from './options.js'
@@ -70,6 +70,11 @@ function notFound(text) {
     return mistake(
       `本店没有找到商品或会员（…${end}）。离线时查不到其他门店的会员。`,
       `No article or member found (…${end}). While offline, other stores' members cannot be found.`,
+    )
+  if (mayBePaymentCode(text) && wallets().length > 0)
+    return mistake(
+      `没有找到商品或会员（…${end}）。如果这是云闪付付款码：没有扣款，请用收款终端收款。`,
+      `No article or member found (…${end}). If this is a UnionPay code, nothing was charged: use the terminal.`,
     )
   return mistake(`没有找到商品或会员（…${end}）。`, `No article or member found (…${end}).`)
 }

@@ -96,6 +96,7 @@ class CounterPayments(PageCase):
 
     def confirm_void(self):
         self.page.see("Do not pay it out", "dialog")
+        self.assertEqual(len(self.page.texts("dialog .actions button")), 1)
         self.page.click("OK")
 
     def paper_with(self, words):
@@ -134,6 +135,17 @@ class CounterPayments(PageCase):
         self.gateways.pay(number)
 
         self.assertEqual((self.booked(), self.kept()), ([("wechat", 10000, number)], [0, 10000]))
+        self.next_sale()
+
+    def test_a_unionpay_code_is_sent_to_the_terminal_and_another_wallet_still_pays(self):
+        self.page.scan(POT)
+        self.page.settle()
+
+        self.page.scan("6212345678901234567")
+        self.page.see("If this is a UnionPay code, nothing was charged")
+        self.scan_code()
+
+        self.assertEqual(self.booked(), [("wechat", 10000, *self.charges())])
         self.next_sale()
 
     def test_a_price_that_depends_on_the_wallet_is_confirmed_before_the_charge(self):
