@@ -91,6 +91,9 @@ const openSetup = (setup, reload) =>
         'Members can subscribe with these plans and methods; without a method, nobody can. ' +
           'Existing subscriptions go on, but those from the balance wait while that method is off.',
       ) + whenDone(),
+    details: () =>
+      setup.plans.length === 0 &&
+      html`<p class="note warning">${t('还需要：', 'Still to do: ')}${word('renewal_need', 'plan')}</p>`,
     fields: fieldsOf(setup),
     async submit(typed) {
       const body = { values: valuesOf(setup, typed), reason: typed.reason }
