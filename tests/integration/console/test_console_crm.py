@@ -152,6 +152,16 @@ class CrmActions(RolesCase):
         self.assertLess(right, 1050)
         wait_until(lambda: self.page.text("tbody").count(number) == 2)
 
+    def test_the_merchant_check_leads_to_the_providers_if_there_is_no_merchant(self):
+        self.run_script("""const { checkMerchant } = await import('/src/crm/merchant-check.js')
+            window.fetch = async (url, ...more) =>
+                String(url).endsWith('/crm/settings') ? Response.json({ items: [] }) : real(url, ...more)
+            await checkMerchant()""")
+
+        self.click("Settings › Providers", ".change-result a")
+
+        self.page.see("Add a merchant", "main")
+
     def run_script(self, script, *args):
         """Returns the result of a function's body, which has `api` and `args`. It may replace `fetch`."""
         self.enter_in_english()
