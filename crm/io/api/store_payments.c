@@ -9,10 +9,14 @@
 #define HOST_WAIT_S 1.5
 #define USER_WAIT_S 25.
 
-static void reply_to_host(struct call *c, json_t *answer, const char *message)
+static void reply_to_host(void *ctx, int err, json_t *answer, const char *message)
 {
-	(void)message;
-	call_reply(c, json_incref(answer));
+	struct call *c = ctx;
+
+	if (err != 0)
+		api_reply_failed(c->req, err, message);
+	else
+		call_reply(c, json_incref(answer));
 }
 
 void call_ask_store_payment(struct call *c)
@@ -20,14 +24,19 @@ void call_ask_store_payment(struct call *c)
 	json_t *question = json_copy(c->body);
 
 	(void)json_object_del(question, "code"); /* SP1 */
-	store_payments_ask(c, question, HOST_WAIT_S, reply_to_host);
+	store_payments_ask(c->d, question, call_text(c, "code"), HOST_WAIT_S, reply_to_host, c);
 }
 
-static void reply_to_user(struct call *c, json_t *answer, const char *message)
+static void reply_to_user(void *ctx, int err, json_t *answer, const char *message)
 {
+	struct call *c = ctx;
+
 	(void)answer;
-	call_reply(c, json_pack("{s:O, s:o?}", "number", call_json(c, "number"), "message",
-				message[0] != '\0' ? json_string(message) : NULL));
+	if (err != 0)
+		api_reply_failed(c->req, err, message);
+	else
+		call_reply(c, json_pack("{s:O, s:o?}", "number", call_json(c, "number"), "message",
+					message[0] != '\0' ? json_string(message) : NULL));
 }
 
 /* The number comes from the code, as a host's does, so a repeated call finds the same check. */
@@ -47,9 +56,9 @@ void call_check_merchant(struct call *c)
 	store_payment_make_ref(key, 0, "check", g->merchant, call_text(c, "code"), number);
 	sodium_memzero(key, sizeof(key));
 	call_set_text(c, "number", number);
-	store_payments_ask(c,
+	store_payments_ask(c->d,
 			   json_pack("{s:s, s:i, s:s, s:s, s:s, s:i}", "number", number, "node", 0,
 				     "store", "HQ", "gateway", name, "merchant", g->merchant,
 				     "amount", 1),
-			   USER_WAIT_S, reply_to_user);
+			   call_text(c, "code"), USER_WAIT_S, reply_to_user, c);
 }

@@ -6,7 +6,6 @@
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "common/io/xalloc.h"
-#include "crm/io/api/api.h"
 #include "crm/io/clock.h"
 #include "crm/io/instance.h"
 #include "crm/io/payments/gateway_client.h"
@@ -28,7 +27,8 @@ struct job {
 		*searched; /* the last of the other merchants that search() has asked; or NULL */
 	struct gateway_result not_found; /* what that search has shown so far */
 
-	struct call *asker; /* NULL in the worker's jobs, and after the answer */
+	const char *code; /* the asker's; or NULL */
+	void *asker; /* NULL in the worker's jobs, and after the answer */
 	store_payment_reply *reply;
 	ev_timer timer; /* until the asker gets an answer without the gateway's */
 	struct job *next;
@@ -54,7 +54,7 @@ static void answer(struct job *j)
 {
 	ev_timer_stop(j->d->loop, &j->timer);
 	if (j->asker != NULL)
-		j->reply(j->asker, json_object_get(j->row, "answer"), j->charge.message);
+		j->reply(j->asker, 0, json_object_get(j->row, "answer"), j->charge.message);
 	j->asker = NULL;
 }
 
@@ -93,7 +93,7 @@ static void on_committed(void *ctx, int err, const PGresult *rows, const char *m
 		return;
 	}
 	json_decref(j->row);
-	j->row = api_written(rows);
+	j->row = json_loads(pg_text(rows, 0, 0), 0, NULL);
 	if (j->call == GATEWAY_PAY && j->charge.outcome != GATEWAY_OPEN &&
 	    gateway_has(j->row, "state", "created") && !j->d->workers.is_stopped) {
 		call_gateway(j, GATEWAY_QUERY);
@@ -205,7 +205,7 @@ static void send_call(struct job *j)
 		"%s-%s", strlen(chain) <= CHAIN_NAME_MAX_BYTES ? chain : "门店", order.store);
 
 	order.subject = subject;
-	order.code = j->call == GATEWAY_PAY ? call_text(j->asker, "code") : NULL;
+	order.code = j->call == GATEWAY_PAY ? j->code : NULL;
 	gateway_client_call(j->d, j->gateway, j->call, &order, on_gateway_answer, j);
 	free(subject);
 }
@@ -236,13 +236,13 @@ static void on_asked(void *ctx, int err, const PGresult *rows, const char *messa
 	struct job *j = ctx;
 
 	if (err != 0) {
-		api_reply_failed(j->asker->req, err, message);
+		j->reply(j->asker, err, NULL, message);
 		j->asker = NULL;
 		end_job(j);
 		return;
 	}
-	j->row = api_written(rows);
-	if (!json_is_true(json_object_get(j->row, "is_new")) || !call_has(j->asker, "code") ||
+	j->row = json_loads(pg_text(rows, 0, 0), 0, NULL);
+	if (!json_is_true(json_object_get(j->row, "is_new")) || j->code == NULL ||
 	    j->d->workers.is_stopped) {
 		end_job(j);
 		return;
@@ -264,28 +264,29 @@ static void add_refusal(const struct crmd *d, json_t *question)
 						       "reason", why));
 }
 
-void store_payments_ask(struct call *c, json_t *question, double wait_s, store_payment_reply *reply)
+void store_payments_ask(struct crmd *d, json_t *question, const char *code, double wait_s,
+			store_payment_reply *reply, void *ctx)
 {
 	char now[CRM_TIME_BYTES], confirm_s[24], *text;
 	struct job *j;
 
-	if (instance_get()->has_clock_jumped || c->d->workers.is_stopped) {
+	if (instance_get()->has_clock_jumped || d->workers.is_stopped) {
 		json_decref(question);
-		api_refuse(c->req, "crm_unavailable");
+		reply(ctx, ERR_IO, NULL, "the clock has jumped, or trib-crm is stopping");
 		return;
 	}
-	j = create_job(c->d, NULL);
-	j->asker = c;
+	j = create_job(d, NULL);
+	j->code = code;
+	j->asker = ctx;
 	j->reply = reply;
 	ev_timer_init(&j->timer, on_waited, wait_s, 0.);
 	j->timer.data = j;
-	if (call_has(c, "code"))
-		add_refusal(c->d, question);
-	(void)json_object_set_new(question, "is_merchant_guessed",
-				  json_boolean(!call_has(c, "code")));
+	if (code != NULL)
+		add_refusal(d, question);
+	(void)json_object_set_new(question, "is_merchant_guessed", json_boolean(code == NULL));
 	text = provider_dump(question);
-	db_query(c->d->stores, "SELECT crm.ask_store_payment($1, $2, $3)", 3,
-		 (const char *const[]){ text, setting_of(c->d, "confirm_seconds", confirm_s),
+	db_query(d->stores, "SELECT crm.ask_store_payment($1, $2, $3)", 3,
+		 (const char *const[]){ text, setting_of(d, "confirm_seconds", confirm_s),
 					crm_now(now) },
 		 on_asked, j);
 	free(text);
