@@ -15,6 +15,7 @@
 #include "store-agent/io/uplink/uplink_internal.h"
 
 #define OFFLINE_PAUSE_MS 1000
+#define SLOT_MS 50
 #define TILL_WAIT_MS 1000
 #define CODE_KEPT_MS 30000 /* later, the customer no longer expects a charge */
 
@@ -28,6 +29,7 @@ struct open_payment {
 	unsigned n_asked; /* in that state */
 	unsigned n_not_sent; /* answers that report a question as not sent to trib-crm */
 	uint64_t due_ms; /* monotonic: of the next question */
+	bool has_slot; /* due_ms needs no further delay */
 	bool is_new; /* this run has made it, so it knows of all questions */
 	char code[PAYMENT_CODE_MAX + 1]; /* "": trib-crm has the payment, or it is too late */
 	uint64_t scanned_ms; /* monotonic */
@@ -107,12 +109,24 @@ static void ask(struct open_payment *o, struct store_payment *p)
 	free(m.payment_ask.data);
 }
 
+/* HQ drops a host's questions while too many of them are under way. After a restart or an outage, all repeats are due
+ * at once, and HQ would drop the same ones each time. So those for which no cashier waits go one after the other. */
+static void reserve_slot(struct open_payment *o, uint64_t now_ms)
+{
+	uint64_t *last_ms = &o->store->api->payments.last_slot_ms;
+
+	*last_ms = *last_ms + SLOT_MS > now_ms ? *last_ms + SLOT_MS : now_ms;
+	o->due_ms = *last_ms;
+	o->has_slot = true;
+}
+
 /* Send the question that is due, and wait for the next one. Frees o if its payment needs none. */
 static void step(struct open_payment *o)
 {
 	const struct store *s = o->store;
 	struct store_payment p;
 	uint64_t now_ms;
+	bool can_ask;
 
 	read_and_answer(o, &p);
 	now_ms = clock_monotonic_ms();
@@ -126,9 +140,14 @@ static void step(struct open_payment *o)
 		o->state = p.state;
 		o->n_asked = 0;
 		o->due_ms = now_ms + payment_pause_ms(&p, 0);
+		o->has_slot = true;
 	}
-	if (now_ms >= o->due_ms && availability_reaches_hq(s) && !s->agent->is_fenced) {
+	can_ask = availability_reaches_hq(s) && !s->agent->is_fenced;
+	if (can_ask && now_ms >= o->due_ms && p.state != PAYMENT_PENDING && !o->has_slot)
+		reserve_slot(o, now_ms);
+	if (can_ask && now_ms >= o->due_ms) {
 		ask(o, &p);
+		o->has_slot = false;
 		o->due_ms = now_ms + payment_pause_ms(&p, ++o->n_asked);
 	}
 	wake_in(o, o->due_ms > now_ms ? o->due_ms - now_ms : OFFLINE_PAUSE_MS);

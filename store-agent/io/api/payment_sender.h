@@ -15,6 +15,7 @@ struct store_payment;
 struct payment_sender {
 	struct open_payment *open; /* owned list */
 	uint64_t first_want, n_wants; /* the ids of this run's questions */
+	uint64_t last_slot_ms; /* monotonic: the latest time that is reserved for a repeated question */
 };
 
 void payment_sender_start(struct store *s);
