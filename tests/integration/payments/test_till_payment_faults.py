@@ -30,6 +30,11 @@ BOOKED = """
     FROM trib.whole_journal j, unnest(j.kind, j.bytes) e(kind, bytes), trib.tenders_of(e.bytes, e.kind) t
     WHERE t.payment_ref LIKE 'SP%'
     GROUP BY 1"""
+STATES = """
+    SELECT p.gateway, p.state, p.step, p.reason, r.state, r.reason, count(*)
+    FROM crm.payment p
+    LEFT JOIN crm.refund r ON r.payment = p.number
+    GROUP BY 1, 2, 3, 4, 5, 6"""
 NOT_FOLLOWED = """
     SELECT 1
     FROM trib.incarnation i
@@ -215,7 +220,10 @@ class Faults(StorePaymentCase):
             self.chain.start(host)
         self.chain.wait_at_rest()
         wait_until(lambda: not self.chain.sql(NOT_FOLLOWED), BOUND_S, "trib-crm has read the books, which")
-        wait_until(is_settled, BOUND_S, "all voids and refunds have ended, which", 0.25)
+        try:
+            wait_until(is_settled, BOUND_S, "all voids and refunds have ended, which", 0.25)
+        except AssertionError as error:
+            self.fail(f"{error}: {len(self.served)} orders, such as {self.served[:3]}; {self.chain.sql(STATES)}")
 
     def assert_money_adds_up(self):
         booked = collections.Counter({ref: int(fen) for ref, fen in self.chain.sql(BOOKED)})
