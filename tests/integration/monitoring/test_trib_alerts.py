@@ -330,7 +330,7 @@ class Recipients(AlertsCase):
         self.add("dingtalk", "dingtalk", secret=SECRET)
         self.add("feishu", "feishu", secret=SECRET)
         self.add("mail", "mail", url=f"smtp://127.0.0.1:{providers.smtp_port}", mail_to="it@example.cn",
-                 mail_from="hq@example.cn", mail_user=KEY_ID, secret=providers.secret, language="zh")
+                 mail_from=providers.sender, mail_user=KEY_ID, secret=providers.secret, language="zh")
         self.assertEqual(self.doctor()["alerts_not_running"]["state"], "problem")
 
         for name in "wecom", "dingtalk", "feishu", "mail":
