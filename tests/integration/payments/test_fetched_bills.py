@@ -14,6 +14,8 @@ from store_payment_case import PIN, PRICE, WALLETS, StorePaymentCase, wait_walle
 
 WHY = ("--reason", "a test")
 TODAY = datetime.datetime.now(CHINA).date()
+NOT_FETCHED = "SELECT to_jsonb(b), now() FROM crm.bill_fetch b WHERE reason = 'not_fetched'"
+RUNNING = "SELECT query_start, wait_event, left(query, 200) FROM pg_stat_activity WHERE state <> 'idle'"
 
 
 def ago(days):
@@ -172,7 +174,10 @@ class FetchedBills(StorePaymentCase):
             for day in self.gateways.bill_days(gateway, merchant):
                 self.chain.tribctl("channel", "fetch", "--from", day)
                 wait_until(lambda: day in [bill["day"] for bill in self.listed("bills", merchant)])
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM crm.bill_fetch WHERE reason = 'not_fetched'"))
+        try:
+            wait_until(lambda: not self.chain.sql(NOT_FETCHED))
+        except AssertionError:
+            self.fail(f"not fetched: {self.chain.sql(NOT_FETCHED)}; running: {self.chain.sql(RUNNING)}")
         lines = [[" ".join(row) for row in self.chain.sql(
             f"SELECT result, amount FROM book.bill_line WHERE merchant_no = '{number}' ORDER BY amount DESC")]
             for number in numbers]
