@@ -190,8 +190,8 @@ CREATE OR REPLACE FUNCTION crm.end_refunded_payment(r crm.refund, at timestamptz
 	WHERE r.kind = 'void' AND number = r.payment AND state = 'refunding';
 $$;
 
--- Records the outcome of a step, as in gateway.h. `seen` is the row with which the step began, and `value` is a state
--- or an error's code. Returns whether the gateway has paid the refund now. Locks the refund, and then its payment.
+-- Records the outcome of a step, as in gateway.h. The step began at `at`, with the row `seen`. `value` is a state or an
+-- error's code. Returns whether the gateway has paid the refund now. Locks the refund, and then its payment.
 CREATE OR REPLACE FUNCTION crm.end_refund_step(seen jsonb, outcome text, value text, at timestamptz)
 RETURNS boolean
 LANGUAGE plpgsql AS $$
@@ -232,7 +232,8 @@ BEGIN
 		r.hold := CASE WHEN r.attempt % 3 = 0 THEN value END;
 		SELECT 'new', r.attempt + 1, value, NULL, 0 INTO r.state, r.attempt, r.reason, r.refusal, r.failures;
 	WHEN r.refusal IS NOT NULL THEN
-		r.due_at := at + least(greatest(at - r.created_at, '1 minute'), '1 hour');
+		r.due_at := coalesce(r.requested_at, at);
+		r.due_at := r.due_at + least(greatest(r.due_at - r.created_at, '1 minute'), '1 hour');
 		SELECT 'refused', 'request', r.refusal, 0 INTO r.state, r.step, r.reason, r.failures;
 		r.requested_at := NULL; -- It delays no other part.
 	WHEN (CASE r.hold WHEN 'quota' THEN crm.take_refund_quota(r.store, r.amount, r.id) ELSE r.hold IS NULL END) THEN

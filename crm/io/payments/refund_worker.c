@@ -19,6 +19,7 @@ struct job {
 	struct crmd *d;
 	json_t *row; /* owned; NULL: the job is free */
 	const struct gateway *gateway;
+	char began_at[CRM_TIME_BYTES]; /* the pause before the next step counts from here */
 };
 
 static void run(void *ctx);
@@ -48,7 +49,7 @@ static void on_committed(void *ctx, int err, const PGresult *rows, const char *m
 
 static void end_step(struct job *j, enum gateway_outcome outcome, const char *value)
 {
-	char now[CRM_TIME_BYTES], *seen = provider_dump(json_incref(j->row));
+	char *seen = provider_dump(json_incref(j->row));
 	struct log_value v;
 
 	if ((outcome == GATEWAY_FAILED || outcome == GATEWAY_REFUSED) &&
@@ -57,7 +58,7 @@ static void end_step(struct job *j, enum gateway_outcome outcome, const char *va
 			  provider_text(j->row, "payment"), provider_text(j->row, "step"),
 			  log_quote(&v, value));
 	db_query(j->d->db, "SELECT crm.end_refund_step($1, $2, $3, $4)", 4,
-		 (const char *const[]){ seen, gateway_outcome_name(outcome), value, crm_now(now) },
+		 (const char *const[]){ seen, gateway_outcome_name(outcome), value, j->began_at },
 		 on_committed, j);
 	free(seen);
 }
@@ -102,6 +103,7 @@ static void begin_step(struct job *j)
 {
 	struct gateway_order order = order_of(j);
 
+	(void)crm_now(j->began_at);
 	j->gateway = gateway_client_of(j->d, provider_text(j->row, "gateway"),
 				       json_string_value(json_object_get(j->row, "merchant")));
 	if (gateway_has(j->row, "step", "end"))
