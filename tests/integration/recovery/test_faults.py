@@ -156,7 +156,8 @@ class PowerCutAtStorePoints(PointCase):
 
     @staticmethod
     def make_chain(**shape):
-        return ChaosChain({"power"}, int(os.environ.get("TRIB_TEST_SEED", "1")), **shape)
+        # The till spends the whole balance, also before a restarted store reaches HQ. So HQ must hold no reserve.
+        return ChaosChain({"power"}, int(os.environ.get("TRIB_TEST_SEED", "1")), refills=False, **shape)
 
     def die_in(self, point, path, body):
         """Sell, and then make a call that dies at the point. Its repetition must succeed."""
