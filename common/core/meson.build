@@ -4,6 +4,7 @@ common_core_sources = files(
   'chain.c',
   'code.c',
   'guesses.c',
+  'member_code.c',
   'history_name.c',
   'ids.c',
   'ledger/account.c',

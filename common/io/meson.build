@@ -66,6 +66,7 @@ common_io_sources = files(
   'local_time.c',
   'log.c',
   'membership_json.c',
+  'member/code_tag.c',
   'member/member_phone.c',
   'member/member_post.c',
   'member/member_record.c',

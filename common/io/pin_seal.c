@@ -9,7 +9,7 @@
 _Static_assert(PIN_SEAL_BYTES == crypto_box_SEALBYTES + ACCOUNT_ID_BYTES,
 	       "a sealed message, with the account");
 
-/* The two kinds of contents differ in length, so none passes for another. */
+/* The three kinds of contents differ in length, so none passes for another. */
 static void seal(const uint8_t *hq_key, const uint8_t *account, const void *what, size_t len,
 		 uint8_t *ret)
 {
@@ -110,4 +110,34 @@ int pin_unseal_try(const struct node_keys *hq, const struct pin_try *of,
 		memcpy(ret_pin, text + TRY_NAME_BYTES, PIN_MAX + 1);
 	sodium_memzero(text, sizeof(text));
 	return is_open ? 0 : ERR_INVALID;
+}
+
+/* ---- member codes ---- */
+
+void pin_seal_code(const uint8_t *hq_key, const struct pin_try *of, const struct member_code *code,
+		   uint8_t ret[PIN_CODE_BYTES])
+{
+	uint8_t text[TRY_NAME_BYTES + MEMBER_CODE_DIGITS + 1];
+	struct member_code for_hq = *code;
+
+	for_hq.store_tag = 0;
+	name_try(of, text);
+	member_code_format(&for_hq, (char *)text + TRY_NAME_BYTES);
+	seal(hq_key, of->account, text, sizeof(text) - 1, ret);
+}
+
+int pin_unseal_code(const struct node_keys *hq, const struct pin_try *of,
+		    const uint8_t sealed[PIN_CODE_BYTES], struct member_code *ret)
+{
+	uint8_t text[TRY_NAME_BYTES + MEMBER_CODE_DIGITS + 1] = { 0 }, name[TRY_NAME_BYTES];
+	struct member_code code;
+
+	name_try(of, name);
+	if (!unseal(hq, of->account, sealed, text, sizeof(text) - 1) ||
+	    memcmp(text, name, sizeof(name)) != 0 ||
+	    member_code_parse((char *)text + TRY_NAME_BYTES, &code) < 0 ||
+	    memcmp(code.account, of->account, ACCOUNT_ID_BYTES) != 0)
+		return ERR_INVALID;
+	*ret = code;
+	return 0;
 }

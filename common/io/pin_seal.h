@@ -9,12 +9,14 @@
 #define TRIB_IO_PIN_SEAL_H
 
 #include "common/core/ids.h"
+#include "common/core/member_code.h"
 #include "common/io/keys.h"
 #include "common/io/pin.h"
 
 #define PIN_SEAL_BYTES (48 + ACCOUNT_ID_BYTES) /* that a seal adds */
 #define PIN_SEALED_BYTES (PIN_SEAL_BYTES + PIN_VERIFIER_BYTES)
 #define PIN_TRY_BYTES (PIN_SEAL_BYTES + 16 + PIN_MAX + 1)
+#define PIN_CODE_BYTES (PIN_SEAL_BYTES + 16 + MEMBER_CODE_DIGITS)
 
 /* The one want, or the one queued order, that a PIN was typed for. */
 struct pin_try {
@@ -40,5 +42,12 @@ int MUST_CHECK pin_unseal(const struct node_keys *hq, const uint8_t *account, co
 			  size_t len, char ret_verifier[PIN_VERIFIER_BYTES]);
 int MUST_CHECK pin_unseal_try(const struct node_keys *hq, const struct pin_try *of,
 			      const uint8_t sealed[PIN_TRY_BYTES], char ret_pin[PIN_MAX + 1]);
+
+/* The same for a member code of of->account, which a want has in place of a PIN. The store's tag is
+ * left out. */
+void pin_seal_code(const uint8_t *hq_key, const struct pin_try *of, const struct member_code *code,
+		   uint8_t ret[PIN_CODE_BYTES]);
+int MUST_CHECK pin_unseal_code(const struct node_keys *hq, const struct pin_try *of,
+			       const uint8_t sealed[PIN_CODE_BYTES], struct member_code *ret);
 
 #endif

@@ -134,6 +134,7 @@ struct agent_command {
 	union {
 		struct {
 			const char *account_type; /* or NULL */
+			const char *home; /* as in AccountOpened; or NULL */
 			bool has_member; /* io keeps who it is */
 			bool has_pin; /* io keeps the PIN's verifier */
 			const uint8_t *pin_sealed; /* the sealed verifier, for the entry; or NULL */

@@ -16,6 +16,7 @@
 #include "common/io/enroll/enroll.h"
 #include "common/io/link/envelope.h"
 #include "common/io/sign.h"
+#include "common/io/pin_seal.h"
 
 #define MAC_BYTES 32
 #define SMALL_SIGNED_MAX 4096 /* a signed payload's bytes, except a roster's */
@@ -294,6 +295,17 @@ static bool card_ask_is_sound(const Trib__V1__CardAsk *c)
 	       is_optional_text(c->other_card_no, CARD_NO_MAX);
 }
 
+static bool want_code_is_sound(const Trib__V1__Want *w)
+{
+	if (!has_len(w->code, PIN_CODE_BYTES) || w->has_pin || w->queued_order != NULL ||
+	    !money_is_amount(w->code_amount, 0))
+		return false;
+	if (w->card_ask != NULL)
+		return w->code_order == NULL;
+	return w->code_order != NULL && w->code_order[0] != '\0' &&
+	       is_text(w->code_order, ORDER_NO_MAX);
+}
+
 bool want_is_sound(const Trib__V1__Want *w)
 {
 	if (!has_len(w->chain, CHAIN_ID_BYTES) || !is_node(w->node, w->incarnation) ||
@@ -304,6 +316,8 @@ bool want_is_sound(const Trib__V1__Want *w)
 	if (w->history != NULL && !history_request_is_sound(w->history, w->incarnation))
 		return false;
 	if (!is_optional_text(w->item, LOT_ITEM_MAX) || (w->is_part && w->lot == 0))
+		return false;
+	if (w->has_code ? !want_code_is_sound(w) : w->code_order != NULL)
 		return false;
 	if (w->queued_order != NULL &&
 	    (w->queued_order[0] == '\0' || !is_text(w->queued_order, ORDER_NO_MAX) ||

@@ -294,6 +294,9 @@ void compile_account_types(struct compile *c, struct body_scope *list, size_t n)
 		t->has_offline_keep_away = body_has(&s, "offline_keep_away");
 		t->offline_keep_away = body_int(&s, "offline_keep_away", BODY_OPTIONAL, 0,
 						AMOUNT_MAX, t->offline_keep_away);
+		t->has_code_limit = body_has(&s, "code_limit");
+		t->code_limit =
+			body_int(&s, "code_limit", BODY_OPTIONAL, 0, AMOUNT_MAX, t->code_limit);
 		t->has_principal_days = body_has(&s, "principal_days");
 		t->principal_days =
 			(int32_t)body_int(&s, "principal_days", BODY_OPTIONAL, 1, RULE_DAYS_MAX, 0);

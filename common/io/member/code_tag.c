@@ -1,0 +1,50 @@
+#include "common/io/member/code_tag.h"
+
+#include <sodium.h>
+#include <string.h>
+
+#define TAG_LABEL "trib.code.tag.v1"
+
+static void derive(const char *label, const uint8_t *secret, size_t len, uint8_t *ret_key)
+{
+	crypto_generichash(ret_key, CODE_TAG_KEY_BYTES, (const uint8_t *)label, strlen(label),
+			   secret, len);
+}
+
+void code_tag_hq_key(const struct node_keys *hq, uint8_t ret_key[CODE_TAG_KEY_BYTES])
+{
+	derive("trib.code.hq.v1", hq->sign_secret, sizeof(hq->sign_secret), ret_key);
+}
+
+int code_tag_store_key(const struct node_keys *own, const uint8_t peer_key[SIGN_KEY_BYTES],
+		       uint8_t ret_key[CODE_TAG_KEY_BYTES])
+{
+	uint8_t secret[crypto_scalarmult_SCALARBYTES], peer[crypto_scalarmult_BYTES];
+	uint8_t shared[crypto_scalarmult_BYTES];
+	bool is_sound = crypto_sign_ed25519_pk_to_curve25519(peer, peer_key) == 0 &&
+			crypto_sign_ed25519_sk_to_curve25519(secret, own->sign_secret) == 0 &&
+			crypto_scalarmult(shared, secret, peer) == 0;
+
+	if (is_sound)
+		derive("trib.code.store.v1", shared, sizeof(shared), ret_key);
+	sodium_memzero(secret, sizeof(secret));
+	sodium_memzero(shared, sizeof(shared));
+	return is_sound ? 0 : ERR_INVALID;
+}
+
+uint32_t code_tag(const uint8_t key[CODE_TAG_KEY_BYTES], const struct member_code *code,
+		  int64_t time_s)
+{
+	uint8_t text[sizeof(TAG_LABEL) - 1 + 1 + ACCOUNT_ID_BYTES + 8] = TAG_LABEL;
+	uint8_t *p = text + strlen(TAG_LABEL), hash[crypto_generichash_BYTES_MIN];
+	uint64_t n = 0;
+
+	*p++ = (uint8_t)code->prefix;
+	memcpy(p, code->account, ACCOUNT_ID_BYTES);
+	for (unsigned i = 0; i < 8; i++)
+		p[ACCOUNT_ID_BYTES + i] = (uint8_t)((uint64_t)time_s >> 8 * i);
+	crypto_generichash(hash, sizeof(hash), text, sizeof(text), key, CODE_TAG_KEY_BYTES);
+	for (unsigned i = 0; i < 8; i++)
+		n |= (uint64_t)hash[i] << 8 * i;
+	return (uint32_t)(n % (MEMBER_CODE_TAG_MODULUS - 1)) + 1;
+}
