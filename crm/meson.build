@@ -68,6 +68,7 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/page/cancellation.c',
   'io/page/codes.c',
   'io/page/form.c',
+  'io/page/frame.c',
   'io/page/html.c',
   'io/page/messages.c',
   'io/page/page.c',
@@ -150,5 +151,10 @@ crm_sql = sql_header.process(
 crm_routes = custom_target('crm_routes', output: ['routes.c', 'handlers.h'], depfile: 'routes.d',
   command: [make_routes, 'crm', '@OUTPUT@', '@DEPFILE@'], depend_files: routes_inputs)
 
-trib_crm = executable('trib-crm', crm_sources, crm_sql, crm_routes, schema_known,
+# The page's stylesheet as the bytes of an array, without indentation, comments and line breaks.
+crm_style = custom_target('crm_style', input: 'io/page/page.css', output: 'page.css.h', capture: true,
+  command: ['sh', '-c', 'sed -E "$2" "$1" | paste -sd " " | od -An -v -tu1 | sed -E "s/[0-9]+/&,/g"', 'sh', '@INPUT@',
+            's/^[[:space:]]+//; s/: /:/; s,/[*].*[*]/,,'])
+
+trib_crm = executable('trib-crm', crm_sources, crm_style, crm_sql, crm_routes, schema_known,
   dependencies: [crm_gateways_need, common_call, common_formats], link_with: crm_core_lib, install: true)

@@ -1,7 +1,6 @@
 #include "crm/io/page/html.h"
 
 #include <assert.h>
-#include <curl/curl.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,39 +8,32 @@
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/providers/provider.h"
 
-const char html_style[] =
-	"*{box-sizing:border-box}"
-	"body{margin:0 auto;max-width:30rem;padding:0 1rem 1rem;font:1rem/1.5 system-ui,sans-serif;"
-	"color:#1c2430;background:#f4f6f8;overflow-wrap:anywhere}"
-	"a{color:#0b5cad}time{white-space:nowrap}[aria-current=page]{font-weight:600;color:inherit}"
-	"header,li,dl div{display:flex;justify-content:space-between;gap:1rem}"
-	"header{align-items:center}header a{padding:.75rem 0;text-decoration:none}"
-	"header a:first-child{font-weight:600;color:inherit}header a:last-child{flex:none}"
-	"h1{font-size:1.4rem;margin:.25rem 0 .75rem}h2{font-size:1.05rem;margin:0 0 .5rem}"
-	"section,nav,[role=alert],[role=status]{background:#fff;border-radius:.5rem;padding:1rem;margin:0 0 .75rem}"
-	"[role=alert]{background:#fdecea;color:#8a1c12}[role=status]{background:#e6f4ea;color:#14532d}"
-	"nav{padding:0 1rem}nav a{display:block;padding:.75rem 0;text-decoration:none}"
-	"ul,dl,dd{margin:0;padding:0}li,dl div{padding:.4rem 0}li+li,nav a+a{border-top:1px solid #e3e7ec}"
-	"li>:last-child:not(:first-child),dd{flex:none;text-align:right}"
-	"p{margin:0 0 .75rem}p:last-child{margin:0}small{display:block;color:#566170}"
-	"strong{display:block;font-size:2rem;line-height:1.2}"
-	"label{display:block;margin:0 0 .75rem}"
-	"input,button,select,textarea{font:inherit;width:100%;min-height:2.75rem;"
-	"padding:.5rem .75rem;border-radius:.4rem}"
-	"fieldset{border:0;margin:0;padding:0}legend{padding:0 0 .5rem}"
-	"input,select,textarea{border:1px solid #7b8694;margin-top:.25rem;background:#fff}"
-	"label.choice{display:flex;gap:.6rem}label.choice input{flex:none;width:1.5rem;min-height:1.5rem;margin:0}"
-	"button{border:1px solid #0b5cad;background:#0b5cad;color:#fff}"
-	"a.button,.action a{display:block;padding:.6rem;border-radius:.4rem;background:#0b5cad;color:#fff;"
-	"text-align:center;text-decoration:none}"
-	"button.minor{background:#fff;color:#0b5cad}form+form{margin-top:.75rem}"
-	".buttons{display:grid;grid-template-columns:repeat(auto-fit,minmax(4.2rem,1fr));gap:.5rem}"
-	".buttons form,.buttons select{margin:0}.buttons button{padding:.5rem 0}"
-	".tabs{display:flex;justify-content:space-between}.tabs a+a{border:0}"
-	"table{width:100%;border-collapse:collapse;margin:0 0 .75rem;background:#fff;overflow-wrap:normal}"
-	"td,th{border:1px solid #7b8694;padding:.3rem;text-align:left}td:nth-child(2){overflow-wrap:anywhere}"
-	"@media print{body{max-width:none;background:none}header,nav,footer,.screen{display:none}}"
-	"footer{text-align:center;font-size:.85rem;color:#566170;margin-top:1.5rem}";
+/* SVG paths on a grid of 24 by 24. */
+static const char *const icon_paths[] = {
+	[ICON_BAG] = "M5 8h14l1 13H4zM9 11V6a3 3 0 0 1 6 0v5",
+	[ICON_BELL] = "M4 17h16l-2-3V9A6 6 0 0 0 6 9v5zM10 21h4",
+	[ICON_BOLT] = "M13 3 5 14h6l-1 7 9-11h-6z",
+	[ICON_CAKE] = "M4 11h16v9H4zM4 15q2 2 4 0t4 0 4 0 4 0M12 11V7M12 4v.1",
+	[ICON_CALENDAR] = "M4 5h16v15H4zM4 10h16M8 3v4M16 3v4M9 15l2 2 4-4",
+	[ICON_CARD] =
+		"M5 5h14a2 2 0 0 1 2 2v10a2 2 0 0 1-2 2H5a2 2 0 0 1-2-2V7a2 2 0 0 1 2-2zM3 10h18M7 15h4",
+	[ICON_CHAT] = "M4 5h16v11H11l-5 4v-4H4z",
+	[ICON_CHECK] = "M6 12l4 4 8-8",
+	[ICON_COUPON] = "M3 6h18v4a2 2 0 0 0 0 4v4H3v-4a2 2 0 0 0 0-4zM10 10h4M10 14h4",
+	[ICON_CROWN] = "M3 8l5 4 4-7 4 7 5-4-2 11H5z",
+	[ICON_LABEL] = "M3 3h9l9 9-9 9-9-9zM8 8h.1",
+	[ICON_LOCK] = "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4M12 15v2",
+	[ICON_PERSON] = "M8 8a4 4 0 1 0 8 0 4 4 0 1 0-8 0M4 21c0-8 16-8 16 0z",
+	[ICON_PHONE] = "M4 4h5l1 5-2 1q2 4 6 6l1-2 5 1v5C11 20 4 13 4 4z",
+	[ICON_PLACE] =
+		"M12 21c-4-4-7-7-7-11a7 7 0 0 1 14 0c0 4-3 7-7 11zM9.5 10a2.5 2.5 0 1 0 5 0 2.5 2.5 0 1 0-5 0",
+	[ICON_PRESENT] = "M5 12h14v9H5zM3 8h18v4H3zM12 8v13M12 8C5 8 7 0 12 8c5-8 7 0 0 0",
+	[ICON_RECEIPT] = "M5 3h14v18l-3.5-2-3.5 2-3.5-2L5 21zM9 8h6M9 12h6",
+	[ICON_STAR] = "M12 3l2.8 5.8 6.2.9-4.5 4.4 1 6.3-5.5-3-5.5 3 1-6.3L3 9.7l6.2-.9z",
+	[ICON_WALLET] =
+		"M4 7h15a1 1 0 0 1 1 1v11a1 1 0 0 1-1 1H5a1 1 0 0 1-1-1zM4 7l12-4v4M12 11v6M9 14h6",
+	[ICON_WARNING] = "M12 4l9 16H3zM12 10v4M12 17v.1",
+};
 
 static void add_escaped(struct sqltext *t, const char *text)
 {
@@ -70,71 +62,49 @@ void html(struct page_request *r, const char *format, ...)
 	va_end(args);
 }
 
-static void add_footer(struct page_request *r)
+void html_icon(struct page_request *r, enum html_icon icon)
 {
-	const char *privacy = config_string(r->d->config, "crm", "privacy_url"),
-		   *text = config_string(r->d->config, "crm", "page_footer");
-
-	if (privacy == NULL && text == NULL)
-		return;
-	html(r, "<footer>");
-	if (privacy != NULL)
-		html(r, "<p><a href=\"%s\">%s</a>", privacy, tr(r, "隐私政策", "Privacy policy"));
-	if (text != NULL)
-		html(r, "<p>%s", text);
-	html(r, "</footer>");
+	html(r, "<svg class=icon viewBox=\"0 0 24 24\" aria-hidden=true><path d=\"%s\"/></svg>",
+	     icon_paths[icon]);
 }
 
-/* Repeat the arguments that choose what a page shows. Others, such as WeChat's code, work only once. */
-static void add_query(struct page_request *r)
+void html_disc(struct page_request *r, enum html_icon icon, const char *class)
 {
-	static const char *const names[] = { "id",  "member", "store",  "service", "resource",
-					     "day", "skip",   "cursor", "number",  "kind" };
-
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-		const char *value = http_query(r->req, names[i]);
-		char *escaped = value != NULL && strlen(value) < 100 ?
-					curl_easy_escape(NULL, value, 0) :
-					NULL;
-
-		if (escaped != NULL)
-			html(r, "&amp;%s=%s", names[i], escaped);
-		curl_free(escaped);
-	}
+	html(r, "<span class=\"disc %s\">", class);
+	html_icon(r, icon);
+	html(r, "</span>");
 }
 
-void html_add_frame(struct page_request *r, const char *title)
+void html_link_row(struct page_request *r, const char *path, enum html_icon icon, const char *text,
+		   const char *note)
 {
-	const char *other = tr(r, "en", "zh");
-	const char *home = strncmp(http_path(r->req), "/reception", 10) == 0 ? "/reception" : "/";
-	bool is_get = strcmp(http_method(r->req), "GET") == 0;
-	struct sqltext content = r->html;
+	html(r, "<a class=\"row more\" href=\"%s\">", path);
+	html_icon(r, icon);
+	html(r, "<span class=grow>%s</span><small>%s</small></a>", text, note != NULL ? note : "");
+}
 
-	r->html = (struct sqltext){ 0 };
-	html(r,
-	     "<!doctype html><html lang=%s><meta charset=utf-8>"
-	     "<meta name=viewport content=\"width=device-width,initial-scale=1\">"
-	     "<title>%s · %s</title><link rel=stylesheet href=/style.css><link rel=icon href=data:,>",
-	     tr(r, "zh-CN", "en"), title, r->d->chain_name);
-	html(r, "<header><a href=%s>%s</a><a href=\"%s?lang=%s", home, r->d->chain_name,
-	     is_get ? http_path(r->req) : home, other);
-	if (is_get)
-		add_query(r);
-	html(r, "\" lang=%s>%s</a></header><main><h1>%s</h1>", other, tr(r, "English", "中文"),
-	     title);
-	if (r->error != NULL)
-		html(r, "<p role=alert>%s</p>", r->error);
-	else if (http_has_query(r->req, "saved"))
-		html(r, "<p role=status>%s</p>", tr(r, "已保存。", "Saved."));
-	else if (http_has_query(r->req, "booked"))
-		html(r, "<p role=status>%s</p>",
-		     tr(r, "预约成功。", "Your appointment is booked."));
-	else if (http_has_query(r->req, "sent"))
-		html(r, "<p role=status>%s</p>", tr(r, "已提交。", "Sent."));
-	sqltext_add(&r->html, content.data != NULL ? content.data : "");
-	html(r, "</main>");
-	add_footer(r);
-	sqltext_finish(&content);
+void html_empty(struct page_request *r, enum html_icon icon, const char *text)
+{
+	html(r, "<section class=empty>");
+	html_disc(r, icon, "");
+	html(r, "<p>%s</p></section>", text);
+}
+
+void html_figure(struct page_request *r, const char *text)
+{
+	if (strncmp(text, "¥", strlen("¥")) == 0)
+		html(r, "<i>¥</i>%s", text + strlen("¥"));
+	else
+		html(r, "%s", text);
+}
+
+void html_hero(struct page_request *r)
+{
+	r->frame.is_tinted = r->frame.has_brand = true;
+	html(r, "<p class=hero><strong>%s</strong>%s</p>",
+	     tr(r, "手机就是会员卡", "Your phone is your card"),
+	     tr(r, "结账出示会员码 · 余额明细随时查",
+		"Show your code to pay, and see your balance"));
 }
 
 void html_begin_form(struct page_request *r, const char *path)
@@ -146,6 +116,12 @@ void html_begin_form(struct page_request *r, const char *path)
 void html_end_form(struct page_request *r, const char *button)
 {
 	html(r, "<button>%s</button></form>", button);
+}
+
+void html_end_form_in_bar(struct page_request *r, const char *button)
+{
+	r->frame.has_button_bar = true;
+	html(r, "<div class=bar><button>%s</button></div></form>", button);
 }
 
 void html_button(struct page_request *r, const char *path, const char *name, const char *value,
@@ -165,7 +141,7 @@ void html_row(struct page_request *r, const char *term, const char *value)
 void html_field(struct page_request *r, const char *name, const char *label, const char *value,
 		const char *attributes)
 {
-	html(r, "<label>%s<input name=\"%s\" value=\"%s\" ", label, name, value);
+	html(r, "<label><span>%s</span><input name=\"%s\" value=\"%s\" ", label, name, value);
 	sqltext_addf(&r->html, "%s></label>", attributes);
 }
 

@@ -4,18 +4,57 @@
 
 #include "crm/io/page/request.h"
 
-extern const char html_style[];
+enum html_icon {
+	ICON_BAG,
+	ICON_BELL,
+	ICON_BOLT,
+	ICON_CAKE,
+	ICON_CALENDAR,
+	ICON_CARD,
+	ICON_CHAT,
+	ICON_CHECK,
+	ICON_COUPON,
+	ICON_CROWN,
+	ICON_LABEL,
+	ICON_LOCK,
+	ICON_PERSON,
+	ICON_PHONE,
+	ICON_PLACE,
+	ICON_PRESENT,
+	ICON_RECEIPT,
+	ICON_STAR,
+	ICON_WALLET,
+	ICON_WARNING,
+};
 
 /* The format is markup, and may have only the conversion %s. Each argument is escaped, so it is safe as text and in an
  * attribute with double quotes. */
 void html(struct page_request *r, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-/* Put the page's head, heading, error and footer around what was written. */
-void html_add_frame(struct page_request *r, const char *title);
+void html_icon(struct page_request *r, enum html_icon icon);
+
+/* An icon on a coloured ground. `class` is "", "hot" or "used". */
+void html_disc(struct page_request *r, enum html_icon icon, const char *class);
+
+/* A link inside <section class=list>. The note stands at its right end, and may be NULL. */
+void html_link_row(struct page_request *r, const char *path, enum html_icon icon, const char *text,
+		   const char *note);
+
+/* A section that stands in for an empty list. */
+void html_empty(struct page_request *r, enum html_icon icon, const char *text);
+
+/* A number for a large font. A leading ¥ is smaller. */
+void html_figure(struct page_request *r, const char *text);
+
+/* The headline of sign-in and registration. The page gets the chain's colour, logo and name. */
+void html_hero(struct page_request *r);
 
 /* Begin a form that is posted to this path, with its CSRF token. */
 void html_begin_form(struct page_request *r, const char *path);
 void html_end_form(struct page_request *r, const char *button);
+
+/* End a form with a button that stays at the bottom of the screen, in place of the tabs. */
+void html_end_form_in_bar(struct page_request *r, const char *button);
 
 /* A form with a minor button, and with one hidden field unless `name` is NULL. */
 void html_button(struct page_request *r, const char *path, const char *name, const char *value,

@@ -8,6 +8,7 @@
 #include "crm/io/instance.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/page/admission.h"
+#include "crm/io/page/frame.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
 
@@ -146,13 +147,6 @@ static void begin(struct page_request *r)
 		admission_enter(r, run);
 }
 
-static void send_style(struct http_request *req)
-{
-	http_reply_header(req, "Content-Type", "text/css");
-	http_reply_header(req, "Cache-Control", "max-age=3600");
-	http_reply(req, 200, html_style, strlen(html_style));
-}
-
 bool page_serve(struct crmd *d, struct http_request *req)
 {
 	const struct page_route *route = routes;
@@ -161,7 +155,7 @@ bool page_serve(struct crmd *d, struct http_request *req)
 	if (!is_on(d->config))
 		return false;
 	if (strcmp(http_path(req), "/style.css") == 0) {
-		send_style(req);
+		frame_send_style(req);
 		return true;
 	}
 	while (route->method != NULL && (strcmp(route->method, http_method(req)) != 0 ||

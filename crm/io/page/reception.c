@@ -188,7 +188,7 @@ void reception_reply(struct page_request *r, const char *title)
 	char heading[256];
 
 	r->html = (struct sqltext){ 0 };
-	html(r, "<nav class=tabs>");
+	html(r, "<nav class=chips>");
 	add_tab(r, "/reception", tr(r, "预约", "Day"));
 	add_tab(r, "/reception/book", tr(r, "代客预约", "Book"));
 	add_tab(r, "/reception/follow-ups", tr(r, "回访", "Follow-ups"));

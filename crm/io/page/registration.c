@@ -27,21 +27,22 @@ void page_show_registration(struct page_request *r)
 		page_redirect(r, "/");
 		return;
 	}
-	html(r, "<section>");
+	html_hero(r);
 	html_begin_form(r, "/register");
+	html(r, "<section class=\"list fields\">");
 	profile_add_fields(r, r->kept);
-	html_field(r, "pin",
-		   tr(r, "设置支付密码（4 至 12 位数字）", "Choose a PIN of 4 to 12 digits"), "",
-		   PIN_FIELD);
-	html_field(r, "pin_again", tr(r, "再次输入支付密码", "The PIN again"), "", PIN_FIELD);
-	html(r, "<p><small>%s</small></p>",
-	     tr(r,
-		"我们保存您的姓名、手机号和生日，用于管理会员账户。在门店报手机号并输入支付密码即可使用。",
-		"We keep your name, number and birthday to run your account. In a store, give your number and "
-		"this PIN."));
-	html_consent_checkbox(r, false);
-	html_end_form(r, tr(r, "注册", "Become a member"));
+	html_field(r, "pin", tr(r, "支付密码", "Choose a PIN"), "",
+		   tr(r, PIN_FIELD " placeholder='4 至 12 位数字'",
+		      PIN_FIELD " placeholder='4 to 12 digits'"));
+	html_field(r, "pin_again", tr(r, "确认密码", "The PIN again"), "",
+		   tr(r, PIN_FIELD " placeholder=再输入一次",
+		      PIN_FIELD " placeholder='The same digits'"));
 	html(r, "</section>");
+	html_consent_checkbox(r, false);
+	html(r, "<small class=terms>%s</small>",
+	     tr(r, "我们保存您的姓名、手机号和生日，用于管理会员账户。",
+		"We keep your name, number and birthday to run your account."));
+	html_end_form_in_bar(r, tr(r, "注册", "Become a member"));
 	page_reply(r, tr(r, "注册会员", "Registration"));
 }
 

@@ -10,6 +10,7 @@
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/admission.h"
 #include "crm/io/page/form.h"
+#include "crm/io/page/frame.h"
 #include "crm/io/page/html.h"
 
 #define POLICY                                                                      \
@@ -206,7 +207,7 @@ void page_send(struct page_request *r, int status, const char *type, const char 
 
 void page_reply(struct page_request *r, const char *title)
 {
-	html_add_frame(r, title);
+	frame_add(r, title);
 	page_send(r, r->error != NULL ? r->status : 200, "text/html; charset=utf-8", r->html.data);
 }
 

@@ -26,6 +26,14 @@ enum page_access {
 	ACCESS_RECEPTION, /* only of a route: it is for a store's paired device, and no session counts */
 };
 
+/* What a handler may choose of its page's frame. */
+struct page_frame {
+	bool is_tinted; /* the top has the chain's colour */
+	bool has_brand; /* the heading is the chain's logo and name, instead of the title */
+	bool has_button_bar; /* instead of the tabs */
+	const char *link, *link_text; /* borrowed: the header's link; NULL for the other language */
+};
+
 struct page_request;
 
 typedef void page_handler(struct page_request *r);
@@ -49,6 +57,7 @@ struct page_request {
 	char account[ACCOUNT_TEXT_BYTES], account_hex[2 * ACCOUNT_ID_BYTES + 1];
 
 	struct sqltext html; /* what is below the heading */
+	struct page_frame frame;
 	const char *error; /* static: what the member has to correct; or NULL */
 	int status; /* of the response, if there is an error */
 	bool has_script; /* the page loads a script of ours */

@@ -1,0 +1,12 @@
+/* What surrounds the content of every page: the stylesheet, the header, notices, the footer and the tabs. */
+#ifndef TRIB_CRM_FRAME_H
+#define TRIB_CRM_FRAME_H
+
+#include "crm/io/page/request.h"
+
+/* Put the frame around the request's `html`, as its `frame` says. */
+void frame_add(struct page_request *r, const char *title);
+
+void frame_send_style(struct http_request *req);
+
+#endif
