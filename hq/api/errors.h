@@ -409,6 +409,12 @@ struct http_request;
 	X(HQ_ERROR_UNKNOWN_COUPON_RULE, 409, "unknown_rule", \
 	  "当前生效的规则中没有这种计数发放的优惠券（issue），可用 tribctl coupon list 查看。", \
 	  "The rules in force have no such coupon with `issue`; tribctl coupon list names them.") \
+	X(HQ_ERROR_COUPON_NEEDS_THRESHOLD, 409, "coupon_needs_threshold", \
+	  "开卡礼和老带新的优惠券须有使用门槛，且门槛高于面额，如满 30 减 5。", \
+	  "The coupon of a welcome or a referral needs a minimum spend above its value, such as ¥5 off ¥30.") \
+	X(HQ_ERROR_COUPON_TOO_LIMITED, 409, "coupon_too_limited", \
+	  "这种优惠券的发券上限或每人限领低于活动承诺的数量，请先修改优惠券。", \
+	  "The coupon's rule allows fewer coupons, in all or for a member, than the campaign promises.") \
 	X(HQ_ERROR_CAMPAIGN_NOT_RUNNING, 409, "campaign_not_running", \
 	  "该营销活动已暂停、已结束或刚被修改，可用 tribctl crm campaigns 查看状态。", \
 	  "The campaign is paused, has ended, or was just changed; tribctl crm campaigns shows its state.") \

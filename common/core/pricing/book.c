@@ -305,6 +305,9 @@ static void add_rule(struct rule_book *b, const struct rule_def *d, uint32_t num
 	if (d->issue != NULL) {
 		b->issues[b->n_issues] = *d->issue;
 		b->issues[b->n_issues].rule = number;
+		b->issues[b->n_issues].has_threshold =
+			d->n_steps > 0 &&
+			d->steps[0].min > (d->type == RULE_FIXED ? d->steps[0].value : 0);
 		b->issues[b->n_issues++].ends_s = d->ends_s;
 	}
 	b->ids[number] = b->texts + add_text(b, d->id);

@@ -139,8 +139,9 @@ struct rule_issue {
 	enum budget_every every; /* how often `per_member` begins anew */
 	int64_t limit, per_member; /* 0: no limit */
 	char code[RULE_CODE_MAX + 1]; /* as coupon_code_normalize() leaves it; "": none */
-	uint32_t rule; /* only in a book: the rule's number, and its end */
+	uint32_t rule; /* only in a book: the rule's number, its end, and the following */
 	int64_t ends_s;
+	bool has_threshold; /* it needs a purchase of more than it takes off */
 };
 
 /* One rule as its author wrote it. Zero is a field's default if nothing else is said. */
