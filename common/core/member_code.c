@@ -101,6 +101,22 @@ int member_code_parse(const char *text, struct member_code *ret)
 	return 0;
 }
 
+bool member_code_is_within(const char *text)
+{
+	char part[MEMBER_CODE_DIGITS + 1] = "";
+	struct member_code code;
+
+	for (size_t n_digits = 0; *text != '\0'; text++) {
+		n_digits = is_digit(*text) ? n_digits + 1 : 0;
+		if (n_digits < MEMBER_CODE_DIGITS)
+			continue;
+		memcpy(part, text + 1 - MEMBER_CODE_DIGITS, MEMBER_CODE_DIGITS);
+		if (member_code_parse(part, &code) == 0)
+			return true;
+	}
+	return false;
+}
+
 bool member_code_is_fresh(const struct member_code *code, int64_t now_s, int64_t *ret_time_s)
 {
 	int64_t earliest_s = now_s - MEMBER_CODE_FRESH_S;

@@ -39,6 +39,9 @@ void member_code_format(const struct member_code *code, char ret_text[MEMBER_COD
 /* The reverse of member_code_format(). ERR_INVALID: the text is no member code. */
 int MUST_CHECK member_code_parse(const char *text, struct member_code *ret);
 
+/* Whether some part of the text is a member code. */
+bool member_code_is_within(const char *text);
+
 /* Whether the code's time is within MEMBER_CODE_FRESH_S of now_s. Then *ret_time_s is its full time.
  * A code looks fresh again every 116 days, but its tags are then wrong. */
 bool member_code_is_fresh(const struct member_code *code, int64_t now_s, int64_t *ret_time_s);

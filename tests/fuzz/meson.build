@@ -46,6 +46,7 @@ foreach name, parts : {
   'ingest': [['messages.c'], [hq_core, common_io], [], []],
   'rules': [[], common_io, [], []],
   'form': [files('../../crm/io/page/form.c'), common_io, [], []],
+  'member_code': [[], common_io, [], []],
   'validator': [[hq_schemas], common_call, [], []],
   'export': [[], common_import, [], []],
   'bill': [[], common_formats, [], []],

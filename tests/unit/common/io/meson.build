@@ -24,6 +24,7 @@ foreach name : [
   'link',
   'link_flow',
   'payload',
+  'member_code',
   'metrics',
   'rules_json',
   'service',
