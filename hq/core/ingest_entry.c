@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "common/core/ledger/tier_status.h"
+#include "common/core/member_code.h"
 #include "common/core/money.h"
 #include "hq/core/ingest_private.h"
 
@@ -30,6 +31,8 @@ static const char *opened_fault(const struct ingest *g, const Trib__V1__Entry *e
 	text[card->len] = '\0';
 	if (!text_is_valid(text, CARD_NO_MAX) || strlen(text) != card->len)
 		return "the card number is not valid text";
+	if (card_no_has_too_many_digits(text))
+		return "the card number has too many digits";
 	account_id(g->account_key, card->data, card->len, id);
 	if (memcmp(id, e->account.data, sizeof(id)) != 0)
 		return "the account id does not match the card";

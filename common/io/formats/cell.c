@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "common/core/ids.h"
+#include "common/core/member_code.h"
 #include "common/core/money.h"
 #include "common/io/formats/text.h"
 #include "common/io/member/member_record.h"
@@ -201,6 +202,8 @@ const char *cell_card(const struct cell *c)
 	if (strpbrk(c->text, DIGITS) == NULL)
 		return T("this is no card number. Delete rows with sums or headings",
 			 "不是卡号，请删除合计行和多余的表头");
+	if (card_no_has_too_many_digits(c->text))
+		return T("a card number has at most 40 digits", "卡号最多 40 位数字");
 	for (n = 0; c->text[n] != '\0'; n++) {
 		if (n == CARD_NO_MAX || c->text[n] <= ' ' || c->text[n] > '~' || c->text[n] == '*')
 			return T(

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/core/member_code.h"
 #include "common/io/http/api_error.h"
 #include "common/io/nearest.h"
 #include "common/io/utf8.h"
@@ -469,4 +470,8 @@ void body_check_card(struct body_scope *s, const char *name, const char *card_no
 {
 	if (card_no != NULL && card_is_mistyped(card_no))
 		body_refuse(s, name, CODE_BAD_VALUE, "校验位不符，卡号输入有误", CARD_MISTYPED);
+	if (card_no != NULL && card_no_has_too_many_digits(card_no))
+		body_refuse(
+			s, name, CODE_BAD_VALUE, "卡号最多 40 位数字；会员码或其一部分不能用作卡号",
+			"a card number has at most 40 digits: a member code, or a part of one, is no card");
 }

@@ -292,7 +292,8 @@ static bool card_ask_is_sound(const Trib__V1__CardAsk *c)
 	       is_text(c->order_no, ORDER_NO_MAX) && has_len(c->fingerprint, 16) &&
 	       is_optional_text(c->operator_, OPERATOR_MAX) &&
 	       is_optional_text(c->card_no, CARD_NO_MAX) && is_optional_text(c->card_last4, 4) &&
-	       is_optional_text(c->other_card_no, CARD_NO_MAX);
+	       is_optional_text(c->other_card_no, CARD_NO_MAX) &&
+	       (c->other_card_no == NULL || !card_no_has_too_many_digits(c->other_card_no));
 }
 
 static bool want_code_is_sound(const Trib__V1__Want *w)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/member_code.h"
 #include "common/core/till/rules.h"
 #include "common/core/ledger/tier_status.h"
 #include "common/io/card_number.h"
@@ -267,7 +268,9 @@ static const char *fault_of(const struct import *m, const Trib__V1__RuleSet *rul
 	if (type != NULL && strcmp(type, "default") != 0 &&
 	    strcmp(rules_account_type(rules, type)->name, type) != 0)
 		return "unknown_account_type";
-	return card_is_mistyped(r->card_no) ? "mistyped" : NULL;
+	return card_is_mistyped(r->card_no) || card_no_has_too_many_digits(r->card_no) ?
+		       "mistyped" :
+		       NULL;
 }
 
 static struct takeover_case case_of(const struct import_page *p, const PGresult *rows, int i)
