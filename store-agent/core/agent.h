@@ -302,6 +302,8 @@ struct agent_append {
 	const struct store_payment *payments; /* of the entry's order, in their new states (SP2) */
 	bool sets_pin;
 	struct agent_pin pin; /* its new state */
+	bool is_by_code; /* the command's member code has replaced the PIN (MC3) */
+	int64_t code_amount;
 	bool is_reversing; /* cancel: the entry undoes something */
 	bool has_surplus; /* the store now holds more value than the keep rules let stay */
 	const struct price_note *notes; /* as in struct till_facts */
@@ -358,6 +360,7 @@ struct agent_answer {
 	uint64_t cancel_seq; /* ORDER_CANCELLED: of the entry that reversed the order, or 0 */
 	uint64_t met_seq; /* ORDER_CONFLICT, KEY_REUSED: of the entry that is in the way, or 0 */
 	uint64_t seal_seq; /* DAY_CLOSED: of the day's seal */
+	bool is_wrong_tag; /* of the command's member code (MC4) */
 	uint32_t pin_tries_left; /* PIN_WRONG */
 	int64_t pin_locked_until_ms; /* PIN_LOCKED, and PIN_WRONG that locked it; else 0 */
 	const Trib__V1__Sale *quote; /* QUOTED; `code` says why not. Valid until the next LOADED */

@@ -89,6 +89,16 @@ static void block(struct agent *a, const struct agent_command *c, struct agent_l
 		write_block(a, c, l, &t, out);
 }
 
+/* w is NULL if HQ could not be asked. */
+static void answer_by_hq(const struct agent_command *c, const struct agent_want *w,
+			 struct agent_effects *out)
+{
+	struct agent_answer *x = answer(c, w != NULL ? w->card_outcome : CARD_UNDECIDED, out);
+
+	x->coupon = w != NULL && w->coupon.lot != 0 ? &w->coupon : NULL;
+	x->is_wrong_tag = w != NULL && w->pin.found == PIN_WRONG;
+}
+
 void agent_change_card(struct agent *a, const struct agent_command *c, struct agent_loaded *l,
 		       struct agent_effects *out)
 {
@@ -99,9 +109,8 @@ void agent_change_card(struct agent *a, const struct agent_command *c, struct ag
 		agent_refuse(out, c, code);
 	else if (c->card.action == TRIB__V1__CARD_ACTION__CARD_BLOCK)
 		block(a, c, l, out);
-	else if (w != NULL && w->pin.found > PIN_RIGHT)
+	else if (w != NULL && !w->has_code && w->pin.found > PIN_RIGHT)
 		(void)agent_refuse_pin(a, c, &w->pin, out);
 	else if (!agent_want_once(a, c, c->card_no != NULL ? l->card.id : c->account, true, out))
-		answer(c, w != NULL ? w->card_outcome : CARD_UNDECIDED, out)->coupon =
-			w != NULL && w->coupon.lot != 0 ? &w->coupon : NULL;
+		answer_by_hq(c, w, out);
 }

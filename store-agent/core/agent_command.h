@@ -54,6 +54,21 @@ enum agent_pin_word {
 	AGENT_PIN_SEALED, /* that of a queued order: only HQ can check it */
 };
 
+enum agent_tag {
+	AGENT_TAG_NONE, /* it is zeros, or the code is not fresh */
+	AGENT_TAG_RIGHT,
+	AGENT_TAG_WRONG,
+};
+
+/* The member code that a sale or a new PIN offers in place of the PIN. io keeps the tags. */
+struct agent_code {
+	bool has_tags; /* false: there is no such code, and all else is zero */
+	bool has_hq_tag;
+	bool is_fresh; /* by this host's clock */
+	enum agent_tag store_tag; /* by this host's key */
+	uint32_t time; /* as in the code; with the account, it identifies the code */
+};
+
 struct day_sum;
 struct store_payment;
 
@@ -127,6 +142,7 @@ struct agent_command {
 	const char *card_no;
 	const uint8_t *account; /* in place of a card, and in RETURN and EXPIRE; else NULL */
 	enum agent_pin_word pin; /* SALE, REDEMPTION, REFUND */
+	struct agent_code code; /* it has named `account` */
 	const char *key; /* Idempotency-Key, or NULL */
 	const uint8_t *trace_id; /* 16 bytes, or NULL */
 	uint8_t fingerprint[AGENT_FINGERPRINT_BYTES]; /* of verb and body, without the operator */
@@ -206,6 +222,15 @@ struct agent_pin {
 #define AGENT_PIN_TRIES 5 /* wrong PINs until the first lock; later ones lock at once */
 #define AGENT_PIN_LOCK_MS (INT64_C(30) * 60 * 1000)
 
+/* What the account's member codes have paid in this store (MC3). */
+struct agent_code_use {
+	bool is_used; /* the command's code, by another order */
+	int64_t paid_today;
+	/* The core sets these if the sale depends on the code. */
+	bool is_proof;
+	int64_t amount; /* the most that the sale takes */
+};
+
 /* Names a receipt by its entry's number, or by the order of its sale or top-up. */
 struct agent_receipt_name {
 	const char *store; /* where the sale or top-up was */
@@ -238,6 +263,7 @@ struct agent_loaded {
 	/* io's storage, never NULL; filled if has_account. The core folds the entry into it. */
 	struct account *account;
 	struct agent_pin pin; /* if has_account */
+	struct agent_code_use code; /* SALE, if its code has tags */
 	/* The entry that a refund's `of`, or HQ's recall of a receipt, names; NULL: there is none.
 	 * If an order number names a sale and a top-up, the sale's. CANCEL: the order's entry. After a
 	 * merge, `account` and this entry's account are the remaining one, if it is known here. */

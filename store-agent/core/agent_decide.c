@@ -375,6 +375,8 @@ static enum code append(struct agent *a, const struct agent_command *c, struct a
 	x->n_payments = l->n_payments;
 	x->payments = l->payments;
 	append_pin(c, l, x);
+	x->is_by_code = l->code.is_proof;
+	x->code_amount = x->is_by_code ? agent_code_amount(e->sale) : 0;
 	x->notes = facts->notes;
 	x->book = facts->book;
 	return CODE_OK;
@@ -551,6 +553,7 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 	struct till_context t;
 	struct agent_answer *x;
 	enum code code = CODE_UNKNOWN_CARD;
+	bool needs_pin;
 
 	arena_reset(&a->arena);
 	agent_context(a, c, &t);
@@ -574,6 +577,9 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 	if ((code == CODE_INSUFFICIENT_HERE || code == CODE_POINTS_SHORT) &&
 	    agent_want_totals(a, c, l, out))
 		return;
+	needs_pin =
+		body != NULL && agent_is_pin_needed(c, l) &&
+		!agent_may_code_pay(&(struct agent_case){ a, c, l, &t, NULL, &facts, out }, code);
 	/* The sale itself will ask HQ for what is elsewhere. */
 	if (code == CODE_INSUFFICIENT_HERE && a->link == AGENT_LINK_OPEN &&
 	    facts.total - (facts.package.other != NULL ? facts.package.other->out_of_reach : 0) >=
@@ -597,17 +603,16 @@ void agent_quote(struct agent *a, const struct agent_command *c, struct agent_lo
 		code = agent_judge_card(c, l);
 	if (code == CODE_OK)
 		code = agent_gate(a, c, l);
-	if (code == CODE_OK && agent_is_pin_needed(c, l) && agent_is_pin_locked(c, l))
+	if (code == CODE_OK && needs_pin && agent_is_pin_locked(c, l))
 		code = CODE_PIN_LOCKED;
-	if (code == CODE_OK && agent_is_pin_needed(c, l) && l->pin.is_elsewhere &&
-	    a->link != AGENT_LINK_OPEN)
+	if (code == CODE_OK && needs_pin && l->pin.is_elsewhere && a->link != AGENT_LINK_OPEN)
 		code = CODE_PIN_UNAVAILABLE;
 	x = agent_answer_add(out, c, AGENT_OUTCOME_QUOTED);
 	x->code = code;
 	x->facts = facts;
 	x->quote = body;
 	x->quote_rules_version = t.rules != NULL ? t.rules->version : 0;
-	x->is_pin_required = agent_is_pin_needed(c, l);
+	x->is_pin_required = needs_pin;
 }
 
 void agent_look_up(struct agent *a, const struct agent_command *c, struct agent_loaded *l,

@@ -234,6 +234,20 @@ enum code agent_refuse_pin(struct agent *a, const struct agent_command *c,
 bool agent_is_pin_needed(const struct agent_command *c, const struct agent_loaded *l);
 bool agent_is_pin_locked(const struct agent_command *c, const struct agent_loaded *l);
 
+/* agent_code.c: whether the sale needs a PIN, and offers a member code instead. */
+bool agent_has_code_for_pin(const struct agent_command *c, const struct agent_loaded *l);
+
+/* Judge that code, after the sale was decided with this result. Returns `decision`, or
+ * CODE_PIN_REQUIRED with the refusal or a want in x->out. */
+enum code agent_judge_code(const struct agent_case *x, enum code decision);
+
+/* Whether a quote's code would pay if its tags are right. A quote must not reveal whether they are,
+ * since it counts no miss. */
+bool agent_may_code_pay(const struct agent_case *x, enum code decision);
+
+/* What counts of a sale against `code_limit`, in fen. */
+int64_t agent_code_amount(const Trib__V1__Sale *sale);
+
 /* agent_link.c: the link to the relay. */
 void agent_watch_booking(struct agent *a, uint64_t now_ms, int64_t wall_ms,
 			 struct agent_effects *out);

@@ -38,6 +38,8 @@ static enum code sale_with_pin(const struct agent_case *x)
 	struct till_facts unseen = { 0 };
 	enum code code;
 
+	if (agent_has_code_for_pin(x->c, x->l))
+		return agent_judge_code(x, sell(x, x->facts));
 	code = agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
 	if (code == CODE_OK)
 		return sell(x, x->facts);

@@ -205,7 +205,10 @@ static bool ask(struct agent *a, const struct agent_command *c, struct agent_wan
 		return false; /* N2, N4, N5 */
 	want.state = AGENT_WANT_ASKED;
 	want.command = c;
-	want.pin = w->pin;
+	if (want.code_amount <= w->code_amount) { /* else HQ's verdict was for less */
+		want.pin = w->pin;
+		want.code_amount = w->code_amount;
+	}
 	want.crossed_id = w->is_crossed ? w->id : w->crossed_id;
 	want.id = ++a->wants.last_id; /* N1 */
 	want.asked_ms = a->now_ms;
@@ -215,6 +218,17 @@ static bool ask(struct agent *a, const struct agent_command *c, struct agent_wan
 	*w = want;
 	agent_effect_add(out, AGENT_DO_ASK)->want = w;
 	return true;
+}
+
+/* Send the sale's member code wherever its PIN would be sent. */
+static void add_code(const struct agent_command *c, const struct agent_loaded *l,
+		     struct agent_want *w)
+{
+	w->has_code = w->has_pin ||
+		      (w->need.unit == TRIB__V1__UNIT__UNIT_VALUE && w->need.amount > 0);
+	w->has_pin = false;
+	w->code_amount = w->has_code ? l->code.amount : 0;
+	w->is_pin_open = w->has_code && c->code.store_tag != AGENT_TAG_RIGHT;
 }
 
 bool agent_want_more(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
@@ -232,6 +246,8 @@ bool agent_want_more(struct agent *a, const struct agent_command *c, const struc
 	want.has_card = l->card.n == 1;
 	memcpy(want.card, l->card.id, ACCOUNT_ID_BYTES);
 	want.is_pin_open |= want.has_pin && c->pin != AGENT_PIN_RIGHT;
+	if (l->code.is_proof)
+		add_code(c, l, &want);
 	return ask(a, c, want, out);
 }
 
@@ -239,7 +255,8 @@ bool agent_want_once(struct agent *a, const struct agent_command *c, const uint8
 		     bool is_card_ask, struct agent_effects *out)
 {
 	struct agent_want want = { .is_card_ask = is_card_ask,
-				   .has_pin = is_card_ask && c->card.has_pin };
+				   .has_pin = is_card_ask && c->card.has_pin,
+				   .has_code = is_card_ask && c->code.has_hq_tag };
 
 	memcpy(want.account, account, ACCOUNT_ID_BYTES);
 	return agent_want_find(a, c) == NULL && ask(a, c, want, out);
@@ -384,7 +401,7 @@ void agent_on_granted(struct agent *a, const uint64_t *ids, size_t n, struct age
 
 		if (w == NULL) /* the grant came too late: the keep rules return it */
 			continue;
-		if (w->has_pin) /* or the account has none */
+		if (w->has_pin || w->has_code) /* or the account has none */
 			w->pin.found = PIN_RIGHT;
 		judge(a, w, AGENT_WANT_MET);
 	}

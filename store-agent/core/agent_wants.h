@@ -84,7 +84,9 @@ struct agent_want {
 	uint32_t card_outcome; /* of that change, as HQ reported it */
 	struct slice coupon; /* that it has claimed; lot 0: none */
 	bool has_pin; /* io sends the order's PIN along */
-	struct pin_verdict pin; /* by this want, or an earlier one of the order */
+	bool has_code; /* or its member code */
+	int64_t code_amount; /* the most that the order has asked HQ to accept that code for */
+	struct pin_verdict pin; /* of either, by this want or an earlier one of the order */
 	int32_t today;
 	uint32_t ttl_ms;
 	uint64_t asked_ms; /* monotonic */

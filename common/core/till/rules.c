@@ -171,6 +171,7 @@ const Trib__V1__AccountType *rules_account_type(const Trib__V1__RuleSet *r, cons
 		.clawback = TRIB__V1__CLAWBACK__CLAWBACK_DEBT,
 		.offline_keep = 100000,
 		.idle_days = 180,
+		.code_limit = 20000,
 	};
 	const Trib__V1__AccountType *found = find_type(r, type);
 

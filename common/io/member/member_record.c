@@ -175,6 +175,8 @@ void member_read_search(struct json_body *b, struct member_search *ret)
 	ret->card_no = body_text(&b->top, "card_no", BODY_OPTIONAL, &card_no);
 	member_read_phone(&b->top, ret->phone);
 	ret->last4 = body_text(&b->top, "phone_last4", BODY_OPTIONAL, &last4);
-	body_check_card(&b->top, "card_no", ret->card_no);
+	ret->is_code = ret->card_no != NULL && member_code_parse(ret->card_no, &ret->code) == 0;
+	if (!ret->is_code)
+		body_check_card(&b->top, "card_no", ret->card_no);
 	check_one(b, ret);
 }

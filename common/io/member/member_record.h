@@ -11,6 +11,7 @@
 #define TRIB_IO_MEMBER_RECORD_H
 
 #include "common/core/err.h"
+#include "common/core/member_code.h"
 #include "common/io/http/json_body.h"
 
 #define MEMBER_NAME_MAX 64 /* bytes of UTF-8 */
@@ -44,6 +45,8 @@ json_t *member_masked(const json_t *record);
 struct member_search { /* exactly one is given; the pointers are the body's */
 	const char *card_no, *last4;
 	char phone[MEMBER_PHONE_MAX + 1];
+	bool is_code; /* card_no is this member code */
+	struct member_code code;
 };
 
 /* Read what POST /v1/cards/search looks for. */

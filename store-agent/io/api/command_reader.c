@@ -179,8 +179,17 @@ void command_destroy(struct command_reader *r)
 	free(r->stock);
 	sodium_memzero(r->pin, sizeof(r->pin));
 	sodium_memzero(r->other_pin, sizeof(r->other_pin));
+	sodium_memzero(&r->code, sizeof(r->code));
 	json_decref(r->member);
 	free(r);
+}
+
+/* MC1 A scanner types into whichever field has the focus. */
+static void refuse_member_code(struct body_scope *s, const char *name, const char *text)
+{
+	if (text != NULL && member_code_is_within(text))
+		body_refuse(s, name, CODE_BAD_VALUE, "这是顾客的会员码，不能填在这里",
+			    "is a customer's member code, which does not belong here");
 }
 
 const char *command_text(struct command_reader *r, struct body_scope *s, const char *name,
@@ -188,6 +197,7 @@ const char *command_text(struct command_reader *r, struct body_scope *s, const c
 {
 	const char *text = body_text(s, name, need, bounds);
 
+	refuse_member_code(s, name, text);
 	fingerprint_text(&r->print, s->name, name, text, NULL);
 	return text;
 }
@@ -239,6 +249,7 @@ const char *command_payment_ref(struct body_scope *s, const char *tender, struct
 	const char *ref = body_text(s, "payment_ref", BODY_OPTIONAL, &bounds);
 	const char *wallet = store_payment_tender_of_code(ref);
 
+	refuse_member_code(s, "payment_ref", ref);
 	fingerprint_text(print, NULL, "payment_ref", ref, NULL);
 	if (wallet != NULL && tender != NULL && strcmp(wallet, tender) == 0 &&
 	    !begins_with_date(ref))
@@ -257,13 +268,19 @@ static void read_card(struct command_reader *r, enum body_need need)
 
 	r->command.card_no =
 		body_text(top, "card_no", account != NULL ? BODY_OPTIONAL : need, &bounds);
+	if (r->command.is_for_online && r->command.card_no != NULL) /* CR1: it could try numbers */
+		body_refuse(top, "card_no", CODE_BAD_VALUE, "线上收银台须改用 account",
+			    "a lane for online names the account");
+	if (account == NULL && r->command.card_no != NULL &&
+	    member_code_parse(r->command.card_no, &r->code) == 0) {
+		account_format(r->code.account, r->code_account);
+		account = r->code_account;
+		r->command.card_no = NULL;
+	}
 	if (need == BODY_REQUIRED) {
 		fingerprint_text(&r->print, NULL, "account", account, NULL);
 		fingerprint_text(&r->print, NULL, "card_no", r->command.card_no, NULL);
 	}
-	if (r->command.is_for_online && r->command.card_no != NULL) /* CR1: it could try numbers */
-		body_refuse(top, "card_no", CODE_BAD_VALUE, "线上收银台须改用 account",
-			    "a lane for online names the account");
 	if (account == NULL)
 		return;
 	r->command.account = r->account;
@@ -367,6 +384,7 @@ static void take(struct command_reader *r)
 
 	fingerprint_final(&r->print, r->command.fingerprint);
 	order_names_give(r);
+	command_offer_code(r);
 	if (r->command.verb != AGENT_VERB_OPEN_CARD || r->pin[0] == '\0') {
 		requests_take(s, r->call.http, &r->command);
 		return;

@@ -49,10 +49,12 @@ static void start(struct call *call, const uint8_t *account, const char *card_no
 	struct agent_command *c = &r->command;
 
 	c->wants_totals = is_known;
-	if (card_no != NULL) {
+	r->is_search = card_no != NULL;
+	if (card_no != NULL && member_code_parse(card_no, &r->code) == 0) {
+		c->account = r->code.account;
+	} else if (card_no != NULL) {
 		snprintf(r->card_no, sizeof(r->card_no), "%s", card_no);
 		c->card_no = r->card_no;
-		r->is_search = true;
 	} else {
 		memcpy(r->account, account, sizeof(r->account));
 		c->account = r->account;

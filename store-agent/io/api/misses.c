@@ -116,6 +116,14 @@ bool misses_refuse(struct store *s, struct http_request *http, uint32_t lane)
 	return refuse(s, http, lane, &of_cards);
 }
 
+bool misses_admit_tag(struct store *s, uint32_t lane)
+{
+	if (wait_ms_of(s, lane) == 0)
+		return true;
+	report(s, lane);
+	return false;
+}
+
 static bool is_unknown(struct store *s, const char *card_no)
 {
 	return card_no != NULL && journal_read_named(s->journal, card_no, NULL) == NULL;
@@ -186,7 +194,7 @@ void misses_count_answer(struct store *s, const struct agent_answer *x)
 		return;
 	}
 	if (x->code == CODE_UNKNOWN_CARD || is_unanswered || x->payout == AGENT_PAYOUT_OTHER_CARD ||
-	    x->code == CODE_COUPON_UNKNOWN || is_new_card_refused(x) ||
+	    x->code == CODE_COUPON_UNKNOWN || is_new_card_refused(x) || x->is_wrong_tag ||
 	    (c->is_for_online && x->code == CODE_PIN_WRONG))
 		misses_count(s, c->lane);
 }

@@ -1,6 +1,7 @@
 /* Limits how many card numbers and phone digits a lane may try in vain: the quota `misses`.
  *
  * A miss is an unknown card number or coupon code, or a search by last four digits that finds nobody.
+ * So is a member code with a wrong tag.
  * Only the answer shows whether a request is a miss. So the agent checks the lane's bucket before
  * the request, and takes the token afterwards:
  *
@@ -27,6 +28,9 @@ bool misses_refuse(struct store *s, struct http_request *http, uint32_t lane);
  * know, or opens a card or has a PIN on a lane for `online`. */
 bool misses_refuse_command(struct store *s, struct http_request *http,
 			   const struct agent_command *c);
+
+/* MC4 Whether the tags of the lane's member codes are still checked. If not, report the lane. */
+bool misses_admit_tag(struct store *s, uint32_t lane);
 
 /* Count a miss of the lane. */
 void misses_count(struct store *s, uint32_t lane);

@@ -72,9 +72,9 @@ void requests_ask(struct store *s, const struct agent_want *w)
 		r->pin_no = l->account->cards.pin_no;
 	r->was_pin_sent |= w->has_pin;
 	if (w->is_card_ask)
-		uplink_card_ask(s, w, r->pin, r->other_pin);
+		uplink_card_ask(s, w, r->pin, &r->code, r->other_pin);
 	else
-		uplink_want(s, w, r->pin, &l->queued);
+		uplink_want(s, w, r->pin, &r->code, &l->queued);
 }
 
 void requests_take(struct store *s, struct http_request *http, struct agent_command *c)
@@ -175,6 +175,14 @@ static void load_budgets(struct store *s, const struct agent_command *c)
 				     agent_entry_day(a, wall_ms, c->utc_offset_min));
 }
 
+static void load_code_use(struct store *s, const struct agent_command *c)
+{
+	int64_t wall_ms = agent_time_ms(s->agent, c->wall_ms, s->agent->now_ms);
+
+	journal_load_code_use(s->journal, c->code.time,
+			      agent_calendar_day(wall_ms, c->utc_offset_min));
+}
+
 void requests_load(struct store *s, const struct agent_command *c)
 {
 	struct journal_loaded *l = journal_load(s->journal, c);
@@ -190,6 +198,8 @@ void requests_load(struct store *s, const struct agent_command *c)
 		members_load_birthday(s, l->core.account);
 	if (c->verb == AGENT_VERB_SALE)
 		load_budgets(s, c);
+	if (c->verb == AGENT_VERB_SALE && c->code.has_tags && l->core.has_account)
+		load_code_use(s, c);
 	s->api->requests.loaded = l;
 	(void)store_step(s, &ev);
 	s->api->requests.loaded = NULL;

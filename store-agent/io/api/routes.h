@@ -59,6 +59,8 @@ struct command_reader {
 	uint8_t pin_sealed[PIN_SEALED_BYTES];
 	uint8_t pin_account[ACCOUNT_ID_BYTES]; /* whose verifier is being learned */
 	uint8_t account[ACCOUNT_ID_BYTES]; /* if the request names no card */
+	struct member_code code; /* that has named `account`; or zeroes */
+	char code_account[ACCOUNT_TEXT_BYTES]; /* for the fingerprint */
 	char card_no[CARD_NO_MAX + 1];
 	bool is_search; /* a look-up that is answered as a search */
 	bool discards_draft; /* a cancel, with whose entry the order's draft is deleted */
@@ -97,7 +99,7 @@ struct command_reader *command_reader_of(const struct agent_command *c);
 void command_destroy(struct command_reader *r);
 
 /* Ask HQ for an account that this store does not know, and answer the request afterwards. The
- * account is named by card_no or, if that is NULL, by its id. False: HQ cannot be asked now, and
+ * account is named by card_no, which may be a member code, or else by its id. False: HQ cannot be asked now, and
  * nothing was done. */
 bool look_up_start(struct call *call, const uint8_t *account, const char *card_no);
 
@@ -141,8 +143,11 @@ const char *command_payment_ref(struct body_scope *s, const char *tender,
 /* A sale's tenders, for body_word(). The first is stored value. */
 extern const char *const sale_tender_words[];
 
-/* Read "card_no", or "account" instead. */
+/* Read "card_no", or "account" instead. A member code in "card_no" counts as its account (MC1). */
 void command_card(struct command_reader *r);
+
+/* Set the command's `code`, if the request's member code can replace its PIN. */
+void command_offer_code(struct command_reader *r);
 
 /* Read the card or account, and the PIN, by which a customer authorises a refund. All are optional.
  * None goes into the fingerprint, so a retry is recognised with or without them. */

@@ -101,6 +101,9 @@ struct journal_loaded *journal_load(struct journal *j, const struct agent_comman
  * sums. */
 void journal_load_budgets(struct journal *j, unsigned int everys, int32_t day);
 
+/* Add `code` to what journal_load() has returned, which must have an account. */
+void journal_load_code_use(struct journal *j, uint32_t code_time, int32_t today);
+
 /* Write an entry and its answer, and what the entry changes: account, receipt and records.
  * ERR_FULL: the disk is full. */
 int MUST_CHECK journal_append(struct journal *j, const struct agent_append *x, const char *answer,

@@ -109,6 +109,11 @@
 	X(ACCOUNT_PIN_REPORTED, "UPDATE account SET pin_failures = ?2, pin_locked_until_ms = "     \
 				"iif(?2 = 0, 0, max(pin_locked_until_ms, ?3)) "                    \
 				"WHERE account = ?1 AND pin_seq <= ?4")                            \
+	X(CODE_USE_SUM, "SELECT max(time = ?2), sum(iif(day = ?3, amount, 0)) FROM code_use "      \
+			"WHERE account = ?1")                                                      \
+	X(CODE_USE_PUT,                                                                            \
+	  "INSERT INTO code_use (account, time, day, amount) VALUES (?1, ?2, ?3, ?4)")             \
+	X(CODE_USE_FORGET, "DELETE FROM code_use WHERE day < ?1")                                  \
 	X(ACCOUNT_LAST, "SELECT max(seq) FROM account_entry WHERE account = ?1")                   \
 	X(ACCOUNT_ENTRY_PUT, "INSERT INTO account_entry (account, seq) VALUES (?1, ?2)")           \
 	X(RETURNED_PUT, "INSERT INTO returned (account, seq) VALUES (?1, ?2)")                     \
@@ -644,6 +649,9 @@ int MUST_CHECK journal_put_earlier_off_sale(struct journal *j, uint64_t ref,
 /* Take over what HQ reports about the PIN of the account that was just read. */
 int MUST_CHECK journal_put_pin_facts(struct journal *j, const Trib__V1__AccountFacts *f,
 				     bool was_usual);
+
+/* Count the member code that has paid this sale. */
+int MUST_CHECK journal_put_code_use(struct journal *j, const struct agent_append *x);
 
 /* The column is_counter of `lane` and `pairing`. */
 enum journal_lane_use {

@@ -27,6 +27,7 @@ static const struct table {
 	  "WHERE state <= 2" },
 	{ "branch", UNREAD(OTHER), "*", "" },
 	{ "refused_sale", UNREAD(OTHER), "*", "" },
+	{ "code_use", UNREAD(OTHER), "*", "" },
 	{ "uptime", UNREAD(OTHER), "*", "" },
 	{ "account", UNREAD(MEMBERS),
 	  "account, type, tier, paid_tiers, status, 0 AS points_owed, home_store, pin_verifier, "

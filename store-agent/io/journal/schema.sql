@@ -189,6 +189,17 @@ CREATE TABLE account_cards (
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX account_merged ON account_cards (merged_into) WHERE merged_into IS NOT NULL;
 
+-- code_use: the member codes that have paid here recently (MC3), without their tags. time: as in the code. day: the
+-- calendar day of the sale.
+CREATE TABLE code_use (
+  account BLOB NOT NULL CHECK (length(account) = 16),
+  time INTEGER NOT NULL,
+  day INTEGER NOT NULL,
+  amount INTEGER NOT NULL CHECK (amount >= 0),
+  PRIMARY KEY (account, time)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX code_use_day ON code_use (day);
+
 -- member: who an account belongs to, sealed by member.h; the indexes are keyed hashes.
 CREATE TABLE member (
   account BLOB PRIMARY KEY REFERENCES account (account),

@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "common/core/member_code.h"
 #include "common/io/link/envelope.h"
 #include "common/io/link/link.h"
 #include "store-agent/core/agent.h"
@@ -77,11 +78,11 @@ struct agent_claim uplink_kept(struct store *s, const char *name, uint8_t storag
 
 /* Effects of the core. */
 void uplink_want(struct store *s, const struct agent_want *w, const char *pin,
-		 const struct queued_order *queued);
+		 const struct member_code *code, const struct queued_order *queued);
 
 /* The same for a change of a card. A PIN that was not given is "". */
 void uplink_card_ask(struct store *s, const struct agent_want *w, const char *pin,
-		     const char *other_pin);
+		     const struct member_code *code, const char *other_pin);
 void uplink_hello(struct store *s);
 void uplink_heartbeat(struct store *s);
 void uplink_keep_booked(struct store *s);

@@ -39,25 +39,45 @@ void uplink_send_want(struct store *s, Trib__V1__Want *m)
 	uplink_send(s, &e);
 }
 
+static struct pin_try try_of(const struct store *s, const struct agent_want *w, uint64_t id)
+{
+	return (struct pin_try){ .account = w->account,
+				 .holder = holder_of(s->agent->id.node, s->agent->id.incarnation),
+				 .want = id };
+}
+
+static void add_code(const struct store *s, const struct agent_want *w,
+		     const struct member_code *code, uint8_t sealed[PIN_CODE_BYTES],
+		     Trib__V1__Want *m)
+{
+	const struct pin_try of = try_of(s, w, w->id);
+
+	pin_seal_code(s->identity.hq_key, &of, code, sealed);
+	m->has_code = 1;
+	m->code = uplink_bytes(sealed, PIN_CODE_BYTES);
+	if (w->is_card_ask)
+		return;
+	m->code_order = (char *)(uintptr_t)w->command->order_no;
+	m->has_code_amount = 1;
+	m->code_amount = w->code_amount;
+}
+
 static ProtobufCBinaryData seal_pin(const struct store *s, const struct agent_want *w, uint64_t id,
 				    const char *pin, uint8_t ret[PIN_TRY_BYTES])
 {
-	const struct pin_try of = { .account = w->account,
-				    .holder =
-					    holder_of(s->agent->id.node, s->agent->id.incarnation),
-				    .want = id };
+	const struct pin_try of = try_of(s, w, id);
 
 	pin_seal_try(s->identity.hq_key, &of, pin, ret);
 	return uplink_bytes(ret, PIN_TRY_BYTES);
 }
 
 void uplink_card_ask(struct store *s, const struct agent_want *w, const char *pin,
-		     const char *other_pin)
+		     const struct member_code *code, const char *other_pin)
 {
 	Trib__V1__CardAsk ask = TRIB__V1__CARD_ASK__INIT;
 	const struct agent_command *c = w->command;
 	Trib__V1__Want m = TRIB__V1__WANT__INIT;
-	uint8_t sealed[2][PIN_TRY_BYTES];
+	uint8_t sealed[2][PIN_TRY_BYTES], sealed_code[PIN_CODE_BYTES];
 
 	ask.action = c->card.action;
 	ask.order_no = (char *)(uintptr_t)c->card.order_no;
@@ -86,17 +106,19 @@ void uplink_card_ask(struct store *s, const struct agent_want *w, const char *pi
 	m.account = uplink_bytes(w->account, ACCOUNT_ID_BYTES);
 	m.has_pin = w->has_pin;
 	m.pin = seal_pin(s, w, w->id, pin, sealed[1]);
+	if (w->has_code)
+		add_code(s, w, code, sealed_code, &m);
 	m.card_ask = &ask;
 	uplink_send_want(s, &m);
 	free(ask.member_change.data);
 }
 
 void uplink_want(struct store *s, const struct agent_want *w, const char *pin,
-		 const struct queued_order *queued)
+		 const struct member_code *code, const struct queued_order *queued)
 {
 	Trib__V1__Want m = TRIB__V1__WANT__INIT;
 	Trib__V1__ReceiptName receipt;
-	uint8_t sealed[PIN_TRY_BYTES];
+	uint8_t sealed[PIN_TRY_BYTES], sealed_code[PIN_CODE_BYTES];
 
 	if (w->history.last != 0) {
 		backfill_ask(s, w->id, w->history);
@@ -137,6 +159,8 @@ void uplink_want(struct store *s, const struct agent_want *w, const char *pin,
 		m.queued_amount = queued->sale->payable;
 	} else if (w->has_pin) {
 		m.pin = seal_pin(s, w, w->id, pin, sealed);
+	} else if (w->has_code) {
+		add_code(s, w, code, sealed_code, &m);
 	}
 	uplink_send_want(s, &m);
 }

@@ -15,7 +15,7 @@ shared_module('quota', 'quota.c', name_prefix: '')
 
 store_fixture = static_library('store_fixture', 'store_fixture.c', 'days.c', 'grant_fixture.c',
   dependencies: [store_io, cmocka])
-foreach name : ['agent_cancel', 'agent_clock', 'agent_close', 'agent_day', 'agent_disk',
+foreach name : ['agent_cancel', 'agent_clock', 'agent_close', 'agent_code', 'agent_day', 'agent_disk',
     'agent_gate', 'agent_link', 'agent_return', 'agent_till', 'agent_wants', 'fingerprint',
     'journal', 'member', 'pin', 'history', 'rate', 'seal_verify', 'discovery',
     'store_health', 'holdings_run', 'queue', 'payment']

@@ -199,6 +199,9 @@ static void run_load(struct store_fixture *s, const struct agent_command *c)
 	struct agent_event ev = { .kind = AGENT_EV_LOADED,
 				  .loaded = { .command = c, .with = &l->core } };
 
+	if (c->code.has_tags && l->core.has_account)
+		journal_load_code_use(s->journal, c->code.time,
+				      agent_calendar_day(c->wall_ms, c->utc_offset_min));
 	s->loaded = l;
 	assert_int_equal(fixture_step(s, &ev), 0);
 }

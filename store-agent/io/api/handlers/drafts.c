@@ -195,9 +195,9 @@ static char *read_data(struct body_scope *top)
 	if (text == NULL || strlen(text) > DATA_MAX_BYTES)
 		body_refuse(top, "data", CODE_BAD_VALUE, "必须是不超过 48 KiB 的对象",
 			    "must be an object of at most 48 KiB");
-	else if (has_private_field(data))
-		body_refuse(top, "data", CODE_BAD_VALUE, "不能含有卡号、密码或手机号",
-			    "must hold no card number, PIN or phone number");
+	else if (has_private_field(data) || member_code_is_within(text))
+		body_refuse(top, "data", CODE_BAD_VALUE, "不能含有卡号、会员码、密码或手机号",
+			    "must hold no card number, member code, PIN or phone number");
 	return text;
 }
 

@@ -1,4 +1,4 @@
-/* POST /v1/cards/search: finds accounts by card or phone number; routes.c calls it. */
+/* POST /v1/cards/search: finds accounts by card, member code or phone number; routes.c calls it. */
 #include <sodium.h>
 #include <stdlib.h>
 
@@ -15,7 +15,8 @@ static size_t find(struct store *s, const struct member_search *x, uint8_t (*ret
 	uint8_t index[MEMBER_INDEX_BYTES];
 
 	if (x->card_no != NULL) {
-		const struct account *a = journal_read_named(s->journal, x->card_no, NULL);
+		const struct account *a = journal_read_named(
+			s->journal, x->is_code ? NULL : x->card_no, x->code.account);
 
 		if (a != NULL)
 			memcpy(ret[0], a->id, ACCOUNT_ID_BYTES);
@@ -161,13 +162,14 @@ static void search(struct call *call, struct member_search *x, const char *opera
 	}
 	/* Digits that find somebody are refused too. Otherwise a refusal would only mean "nobody",
 	 * and the lane could go on trying. */
-	if ((f.n == 0 || !f.is_by_card) && misses_refuse(call->store, call->http, call->who.lane))
+	if (!x->is_code && (f.n == 0 || !f.is_by_card) &&
+	    misses_refuse(call->store, call->http, call->who.lane))
 		return;
 	if (f.n == 0 && f.is_by_card && look_up_start(call, NULL, x->card_no))
 		return;
 	if (f.n > 0 && f.is_by_card && look_up_totals(call, NULL, x->card_no))
 		return;
-	if (f.n == 0)
+	if (f.n == 0 && !x->is_code) /* nobody can guess an account */
 		misses_count(call->store, call->who.lane);
 	answer_found(call->store, call->http, &f);
 }
