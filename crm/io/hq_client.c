@@ -8,8 +8,8 @@
 #define PROBE_TIMEOUT_MS 5000
 #define ANSWER_MAX_BYTES (4 << 20)
 
-static void call(struct crmd *d, const char *method, const char *path, json_t *body,
-		 long timeout_ms, http_done *done, void *ctx)
+void hq_client_call_within(struct crmd *d, const char *method, const char *path, json_t *body,
+			   long timeout_ms, http_done *done, void *ctx)
 {
 	char token[2 * CRM_SECRET_BYTES + 1], authorization[128], origin[96], url[512];
 	char *text = body != NULL ? json_dumps(body, JSON_COMPACT) : NULL;
@@ -38,12 +38,12 @@ static void call(struct crmd *d, const char *method, const char *path, json_t *b
 void hq_client_call(struct crmd *d, const char *method, const char *path, json_t *body,
 		    http_done *done, void *ctx)
 {
-	call(d, method, path, body, TIMEOUT_MS, done, ctx);
+	hq_client_call_within(d, method, path, body, TIMEOUT_MS, done, ctx);
 }
 
 void hq_client_probe(struct crmd *d, http_done *done, void *ctx)
 {
-	call(d, "GET", "/readyz", NULL, PROBE_TIMEOUT_MS, done, ctx);
+	hq_client_call_within(d, "GET", "/readyz", NULL, PROBE_TIMEOUT_MS, done, ctx);
 }
 
 const char *hq_client_why(const struct http_result *r, char *ret, size_t cap)

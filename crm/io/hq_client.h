@@ -11,6 +11,10 @@
 void hq_client_call(struct crmd *d, const char *method, const char *path, json_t *body,
 		    http_done *done, void *ctx);
 
+/* The same with another time limit. */
+void hq_client_call_within(struct crmd *d, const char *method, const char *path, json_t *body,
+			   long timeout_ms, http_done *done, void *ctx);
+
 /* Ask HQ's /readyz, with a short time limit. */
 void hq_client_probe(struct crmd *d, http_done *done, void *ctx);
 

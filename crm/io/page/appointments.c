@@ -43,8 +43,9 @@ static void on_list(struct page_request *r, const PGresult *rows)
 	if (http_has_query(r->req, "cancelled"))
 		html(r, "<p role=status>%s</p>",
 		     tr(r, "预约已取消。", "Your appointment is cancelled."));
-	html(r, "<nav><a href=/book>%s</a><a href=/>%s</a></nav>",
-	     tr(r, "立即预约", "Book an appointment"), tr(r, "我的账户", "My account"));
+	if (json_array_size(json_object_get(page, "items")) == 0)
+		html_empty(r, ICON_CALENDAR, tr(r, "您还没有预约。", "You have no appointment."));
+	html(r, "<a class=button href=/book>%s</a>", tr(r, "立即预约", "Book an appointment"));
 	json_array_foreach(json_object_get(page, "items"), i, item)
 	{
 		add_appointment(r, item, json_object_get(page, "store_names"));
@@ -69,8 +70,8 @@ static void add_stores(struct page_request *r, const json_t *offer)
 	size_t i;
 
 	if (json_array_size(stores) == 0) {
-		html(r, "<section><p>%s</section>",
-		     tr(r, "暂无门店开放在线预约。", "No store takes bookings online yet."));
+		html_empty(r, ICON_CALENDAR,
+			   tr(r, "暂无门店开放在线预约。", "No store takes bookings online yet."));
 		return;
 	}
 	html(r, "<section><form action=/book><label>%s<select name=store>", tr(r, "门店", "Store"));
@@ -95,7 +96,8 @@ static void on_offer(struct page_request *r, const PGresult *rows)
 	}
 	r->kept = json_loads(pg_text(rows, 0, 0), 0, NULL);
 	if (json_object_get(r->kept, "booked_for") != NULL)
-		html(r, tr(r, "<p>当前预约：%s</p>", "<p>Now booked for %s</p>"),
+		html(r,
+		     tr(r, "<p class=note>当前预约：%s</p>", "<p class=note>Now booked for %s</p>"),
 		     provider_text(r->kept, "booked_for"));
 	if (json_object_get(r->kept, "stores") != NULL) {
 		add_stores(r, r->kept);

@@ -43,48 +43,51 @@ static struct contact_hash offer_token(const struct page_request *r, const char 
 
 static void reply_with_links(struct page_request *r, const char *title)
 {
-	html(r, "<nav><a href=\"/tickets?kind=cancellation\">%s</a><a href=/>%s</a></nav>",
+	html(r, "<nav><a href=\"/tickets?kind=cancellation\">%s</a></nav>",
 	     tr(r, "因商家原因退款，或有其他问题？联系客服",
-		"Is it our fault, or do you need help? Write to our support"),
-	     tr(r, "我的账户", "My account"));
+		"Is it our fault, or do you need help? Write to our support"));
 	page_reply(r, title);
 }
 
 /* ---- the list ---- */
 
-static size_t add_items(struct page_request *r, json_t *items)
+/* Returns how many rows the list has now. The first row opens its section. */
+static size_t add_items(struct page_request *r, json_t *items, size_t n)
 {
-	size_t i, n = 0;
+	char path[16 + ID_BYTES], note[64];
 	json_t *item;
+	size_t i;
 
 	json_array_foreach(items, i, item)
 	{
 		if (!is_package(item) && json_integer_value(json_object_get(item, "refund")) == 0)
 			continue;
-		html(r, "<li><a href=\"/cancel?id=%s\">%s</a><span>", id_of(item),
-		     provider_text(item, "name"));
+		if (n++ == 0)
+			html(r, "<section class=list>");
 		if (is_package(item))
-			html(r, tr(r, "剩余 %s 次</span>", "%s left</span>"),
-			     html_count(item, "uses_left").text);
+			snprintf(note, sizeof(note), tr(r, "剩余 %s 次", "%s left"),
+				 html_count(item, "uses_left").text);
 		else
-			html(r, tr(r, "至 %s</span>", "until %s</span>"),
-			     provider_text(item, "last_day"));
-		n++;
+			snprintf(note, sizeof(note), tr(r, "至 %s", "until %s"),
+				 provider_text(item, "last_day"));
+		snprintf(path, sizeof(path), "/cancel?id=%s", id_of(item));
+		html_link_row(r, path, is_package(item) ? ICON_COUPON : ICON_CROWN,
+			      provider_text(item, "name"), note);
 	}
 	return n;
 }
 
 static void show_list(struct page_request *r, json_t *answer)
 {
-	html(r, "<section><ul>");
-	if (add_items(r, json_object_get(answer, "packages")) +
-		    add_items(r, json_object_get(answer, "memberships")) ==
-	    0)
-		html(r, "<li>%s",
-		     tr(r, "您没有可以退的次卡或付费会员。",
-			"You have no package or membership to cancel."));
-	html(r, "</ul></section>");
-	reply_with_links(r, tr(r, "退卡退款", "Cancel a package or paid period for a refund"));
+	size_t n = add_items(r, json_object_get(answer, "packages"), 0);
+
+	if (add_items(r, json_object_get(answer, "memberships"), n) > 0)
+		html(r, "</section>");
+	else
+		html_empty(r, ICON_WALLET,
+			   tr(r, "您没有可以退的次卡或付费会员。",
+			      "You have no package or membership to cancel."));
+	reply_with_links(r, tr(r, "退卡退款", "Cancellations and refunds"));
 }
 
 void page_list_cancellations(struct page_request *r)
@@ -134,7 +137,7 @@ static void show_offer(struct page_request *r, const json_t *quote, const char *
 	struct html_number amount = html_count(quote, field);
 
 	if (strcmp(amount.text, "0") == 0) {
-		html(r, "<p role=status>%s</p>",
+		html(r, "<p class=note>%s</p>",
 		     tr(r, "已没有可退的金额。", "Nothing is left to refund."));
 	} else {
 		html(r, "<section><p>%s</p>",
@@ -148,10 +151,7 @@ static void show_offer(struct page_request *r, const json_t *quote, const char *
 		     id_of(r->kept), amount.text);
 		html(r, "<input type=hidden name=offer value=\"%s\">",
 		     offer_token(r, id_of(r->kept), amount.text).hex);
-		html(r,
-		     "<label class=choice><input type=checkbox name=confirmed value=yes required>%s</label>",
-		     tr(r, "我已了解以上内容，确认后不能撤销。",
-			"I have read this, and know that it cannot be undone."));
+		html(r, "<p class=hot>%s</p>", tr(r, "确认后不能撤销。", "This cannot be undone."));
 		html_end_form(r, is_package(r->kept) ? tr(r, "确认退款", "Cancel and refund") :
 						       tr(r, "终止已付费的会员期并退款",
 							  "Cancel the paid period for a refund"));
@@ -258,11 +258,12 @@ static void on_cancelled(void *ctx, const struct http_result *result)
 	if (result->status != 200 && result->status != 201) {
 		refuse(r, result, answer);
 	} else {
-		html(r,
-		     tr(r, "<p role=status>%s 已退入您的会员卡余额。</p>",
-			"<p role=status>%s has gone onto your card.</p>"),
-		     html_yuan(answer, "amount").text);
-		html(r, "<nav><a href=/>%s</a></nav>", tr(r, "我的账户", "My account"));
+		char text[128];
+
+		snprintf(text, sizeof(text),
+			 tr(r, "%s 已退入您的会员卡余额。", "%s has gone onto your card."),
+			 html_yuan(answer, "amount").text);
+		html_result(r, text);
 		page_reply(r, tr(r, "退款完成", "Cancelled"));
 	}
 	json_decref(answer);
@@ -299,13 +300,8 @@ void page_cancel(struct page_request *r)
 	(void)page_field(r, "amount", amount, sizeof(amount));
 	(void)page_field(r, "offer", given.hex, sizeof(given.hex));
 	token = offer_token(r, id, amount);
-	if (sodium_memcmp(given.hex, token.hex, sizeof(token.hex)) != 0) {
+	if (sodium_memcmp(given.hex, token.hex, sizeof(token.hex)) != 0)
 		page_refuse_unknown(r);
-	} else if (!page_has(r, "confirmed", "yes")) {
-		page_set_error(r, 400, "请先勾选确认。本次未退款。",
-			       "Tick the checkbox first. We have cancelled nothing.");
-		page_list_cancellations(r);
-	} else {
+	else
 		cancel(r, id, strtoll(amount, NULL, 10), token.hex);
-	}
 }

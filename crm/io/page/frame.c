@@ -74,9 +74,18 @@ static void add_header(struct page_request *r, const char *title)
 	html(r, "</header>");
 }
 
+static void add_refusal(struct page_request *r)
+{
+	html(r, "<section class=empty>");
+	html_disc(r, ICON_WARNING, "hot");
+	html(r, "<p role=alert>%s</p></section>", r->error);
+}
+
 static void add_notice(struct page_request *r)
 {
-	if (r->error != NULL)
+	if (r->frame.is_refusal)
+		add_refusal(r);
+	else if (r->error != NULL)
 		html(r, "<p role=alert>%s</p>", r->error);
 	else if (http_has_query(r->req, "saved"))
 		html(r, "<p role=status>%s</p>", tr(r, "已保存。", "Saved."));

@@ -90,6 +90,19 @@ void html_empty(struct page_request *r, enum html_icon icon, const char *text)
 	html(r, "<p>%s</p></section>", text);
 }
 
+void html_result(struct page_request *r, const char *text)
+{
+	html(r, "<section class=empty>");
+	html_disc(r, ICON_CHECK, "");
+	html(r, "<p role=status>%s</p></section>", text);
+}
+
+void html_back(struct page_request *r)
+{
+	if (r->access != ACCESS_ACCOUNT)
+		html(r, "<a class=\"button minor\" href=/>%s</a>", tr(r, "返回", "Back"));
+}
+
 void html_figure(struct page_request *r, const char *text)
 {
 	if (strncmp(text, "¥", strlen("¥")) == 0)

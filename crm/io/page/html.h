@@ -43,6 +43,12 @@ void html_link_row(struct page_request *r, const char *path, enum html_icon icon
 /* A section that stands in for an empty list. */
 void html_empty(struct page_request *r, enum html_icon icon, const char *text);
 
+/* A section that reports a success. */
+void html_result(struct page_request *r, const char *text);
+
+/* A link to the first page, unless the page has tabs. */
+void html_back(struct page_request *r);
+
 /* A number for a large font. A leading ¥ is smaller. */
 void html_figure(struct page_request *r, const char *text);
 

@@ -13,7 +13,7 @@ static void add_class(struct page_request *r, const char *class, bool is_on)
 {
 	bool is_marketing = strcmp(class, "marketing") == 0;
 
-	html(r, "<section><h2>%s</h2><p>%s</p>",
+	html(r, "<section><h2>%s<small>%s</small></h2>",
 	     is_marketing ? tr(r, "优惠信息", "Offers") :
 			    tr(r, "交易通知和到期提醒", "Receipts and reminders"),
 	     is_on ? tr(r, "当前：接收", "On") : tr(r, "当前：不接收", "Off"));
@@ -49,10 +49,10 @@ static void on_opt_outs(struct page_request *r, const PGresult *rows)
 	add_class(r, "marketing",
 		  !pg_bool(rows, 0, OPT_OUTS_MARKETING) && (r->kept == NULL || has_consent(r)));
 	add_class(r, "service", !pg_bool(rows, 0, OPT_OUTS_SERVICE));
-	html(r, "<p><small>%s</small></p><nav><a href=/>%s</a></nav>",
+	html(r, "<p><small>%s</small></p>",
 	     tr(r, "补卡、修改密码和更换手机号的安全通知不能关闭。",
-		"Notices of a new card, PIN or phone number protect your account, and are always sent."),
-	     tr(r, "返回", "Back"));
+		"Notices of a new card, PIN or phone number protect your account, and are always sent."));
+	html_back(r);
 	page_reply(r, tr(r, "消息设置", "Messages"));
 }
 

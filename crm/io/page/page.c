@@ -80,7 +80,7 @@ static void on_block_read(struct page_request *r, const PGresult *rows)
 		r->route->handler(r);
 		return;
 	}
-	html(r, "<p><a href=/renewal>%s</a>", tr(r, "自动续费", "Automatic renewal"));
+	html(r, "<nav><a href=/renewal>%s</a></nav>", tr(r, "自动续费", "Automatic renewal"));
 	page_refuse(r, 409, "会员卡已挂失，请先到门店解挂或补卡。您仍可以取消自动续费。",
 		    "Your card is blocked. First have a store unblock or replace it. "
 		    "You can still cancel an automatic renewal.");
@@ -102,8 +102,10 @@ static void on_session(struct page_request *r, const PGresult *rows)
 {
 	uint8_t id[ACCOUNT_ID_BYTES];
 
-	if (PQntuples(rows) > 0)
+	if (PQntuples(rows) > 0) {
 		r->access = ACCESS_NUMBER;
+		r->has_renewals = pg_bool(rows, 0, 2);
+	}
 	if (PQntuples(rows) > 0 && !pg_null(rows, 0, 0) && pg_uuid(rows, 0, 0, id) == 0) {
 		r->access = ACCESS_ACCOUNT;
 		account_format(id, r->account);
@@ -127,7 +129,10 @@ static void run(struct page_request *r)
 	else if (!r->has_entered_code || (is_post(r) && r->route->access == ACCESS_NONE))
 		admit(r);
 	else
-		page_query(r, "SELECT account, may_post FROM crm.use_session($1, $2, $3)", 3,
+		page_query(r,
+			   "SELECT account, may_post, account IS NULL AND crm.has_subscriptions()"
+			   " FROM crm.use_session($1, $2, $3)",
+			   3,
 			   (const char *const[]){ page_session_hash(r).text, is_post(r) ? "t" : "f",
 						  r->now },
 			   on_session);

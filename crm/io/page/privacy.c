@@ -40,7 +40,6 @@ static void show(struct page_request *r, const PGresult *rows)
 	html_button(r, "/download", NULL, NULL, tr(r, "下载", "Download"));
 	html(r, "</section>");
 	add_erasure(r, pg_bool(rows, 0, 0));
-	html(r, "<nav><a href=/>%s</a></nav>", tr(r, "我的账户", "My account"));
 	page_reply(r, tr(r, "个人信息管理", "Your data"));
 }
 

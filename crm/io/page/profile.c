@@ -10,16 +10,19 @@
 #include "crm/io/messages/channels.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/page/codes.h"
+#include "crm/io/page/home.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
 
+#define NAME_FIELD "required maxlength=64 autocomplete=name"
 #define WECHAT_API "https://api.weixin.qq.com"
 #define WECHAT_CODE_MAX 128
 
 void profile_add_fields(struct page_request *r, const json_t *record)
 {
 	html_field(r, "name", tr(r, "姓名", "Name"), provider_text(record, "name"),
-		   "required maxlength=64 autocomplete=name");
+		   tr(r, NAME_FIELD " placeholder=怎么称呼您",
+		      NAME_FIELD " placeholder='Your name'"));
 	html_field(r, "birthday", tr(r, "生日（选填）", "Birthday (optional)"),
 		   provider_text(record, "birthday"), "type=date min=1900-01-01 autocomplete=bday");
 }
@@ -109,6 +112,7 @@ static void show(struct page_request *r, json_t *answer)
 	const json_t *record = json_object_get(answer, "member");
 	char phone[MEMBER_PHONE_MAX + 1];
 
+	home_keep_name(r, record);
 	member_phone_mask(r->phone, phone);
 	html(r, "<section>");
 	html_begin_form(r, "/profile");
@@ -124,7 +128,6 @@ static void show(struct page_request *r, json_t *answer)
 	if (channels_is_configured("mail"))
 		add_mail(r, provider_text(record, "email"));
 	add_wechat(r, json_object_get(record, "wechat") != NULL);
-	html(r, "<nav><a href=/>%s</a></nav>", tr(r, "我的账户", "My account"));
 	page_reply(r, tr(r, "个人资料", "Profile"));
 }
 

@@ -200,7 +200,7 @@ static bool add_subscription(struct page_request *r, const json_t *s)
 
 static void add_none(struct page_request *r, const json_t *last)
 {
-	html(r, "<p role=status>%s",
+	html(r, "<p class=note>%s",
 	     tr(r, "您当前没有开通自动续费。", "You have no automatic renewal."));
 	if (gateway_has(last, "state", "pending"))
 		html(r, " %s <a href=/renewal>%s</a>",
@@ -213,6 +213,19 @@ static void add_none(struct page_request *r, const json_t *last)
 		     tr(r, "因三次扣款失败，已自动停止。",
 			"It has ended because three charges have failed."));
 	html(r, "</p>");
+}
+
+static void add_links(struct page_request *r, bool has_membership)
+{
+	html(r, "<section class=list>");
+	if (json_is_true(json_object_get(r->kept, "is_set_up")) && till_client_is_configured(r->d))
+		html_link_row(r, "/memberships", ICON_CROWN,
+			      has_membership ? tr(r, "购买付费会员", "Buy a membership") :
+					       tr(r, "请先购买付费会员", "Buy a membership first"),
+			      NULL);
+	html_link_row(r, "/cancellations", ICON_WALLET,
+		      tr(r, "退卡退款", "Cancel the paid period for a refund"), NULL);
+	html(r, "</section>");
 }
 
 static void show(struct page_request *r)
@@ -238,13 +251,9 @@ static void show(struct page_request *r)
 		if (json_object_get(offer_of(r), "is_taken") == NULL && has_method(r))
 			add_offer(r);
 	}
-	html(r, "<nav>");
 	if (r->access == ACCESS_ACCOUNT)
-		html(r, "<a href=/memberships>%s</a><a href=/cancellations>%s</a>",
-		     has_any ? tr(r, "购买付费会员", "Buy a membership") :
-			       tr(r, "请先购买付费会员", "Buy a membership first"),
-		     tr(r, "退卡退款", "Cancel the paid period for a refund"));
-	html(r, "<a href=/>%s</a></nav>", tr(r, "返回", "Back"));
+		add_links(r, has_any);
+	html_back(r);
 	page_reply(r, tr(r, "自动续费", "Automatic renewal"));
 }
 
@@ -402,10 +411,9 @@ static void on_cancelled(void *ctx, int err, const PGresult *rows, const char *m
 	struct page_request *r = ctx;
 
 	(void)err, (void)rows, (void)message;
-	html(r, "<p role=status>%s</p><nav><a href=/>%s</a></nav>",
-	     tr(r, "我们不会再扣款。已付费的期限继续有效。",
-		"We will charge nothing more. You keep the period that you have paid."),
-	     tr(r, "返回", "Back"));
+	html_result(r, tr(r, "我们不会再扣款。已付费的期限继续有效。",
+			  "We will charge nothing more. You keep the period that you have paid."));
+	html_back(r);
 	page_reply(r, tr(r, "已取消自动续费", "The renewal is cancelled"));
 }
 

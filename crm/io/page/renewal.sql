@@ -5,6 +5,7 @@
 -- have replaced that number since (RN5).
 SELECT jsonb_build_object(
 	'today', crm.day_number(@now::timestamptz::date),
+	'is_set_up', crm.offers_renewals(),
 	'offers', CASE WHEN crm.missing_renewal_templates() = '{}'
 		THEN ARRAY(SELECT crm.renewal_offers(@account::uuid, @now::timestamptz::date))
 	END,

@@ -214,7 +214,8 @@ void page_reply(struct page_request *r, const char *title)
 void page_refuse(struct page_request *r, int status, const char *zh, const char *en)
 {
 	page_set_error(r, status, zh, en);
-	html(r, "<p><a href=/>%s</a>", tr(r, "返回首页", "Back to the first page"));
+	r->frame.is_refusal = true;
+	html(r, "<a class=button href=/>%s</a>", tr(r, "返回首页", "Back to the first page"));
 	page_reply(r, tr(r, "未能完成", "That did not work"));
 }
 

@@ -30,6 +30,7 @@ enum page_access {
 struct page_frame {
 	bool is_tinted; /* the top has the chain's colour */
 	bool has_brand; /* the heading is the chain's logo and name, instead of the title */
+	bool is_refusal; /* the error is all that the page has to say */
 	bool has_button_bar; /* instead of the tabs */
 	const char *link, *link_text; /* borrowed: the header's link; NULL for the other language */
 };
@@ -54,6 +55,8 @@ struct page_request {
 	char browser[PAGE_BROWSER_DIGITS + 1]; /* random; from the cookie */
 	bool has_entered_code; /* the cookie was made for a session, which may have ended */
 	enum page_access access;
+	bool has_renewals; /* with ACCESS_NUMBER: some member of the chain has subscribed */
+	char name[MEMBER_NAME_MAX + 1]; /* the member's, if home.c has found it */
 	char account[ACCOUNT_TEXT_BYTES], account_hex[2 * ACCOUNT_ID_BYTES + 1];
 
 	struct sqltext html; /* what is below the heading */
@@ -68,6 +71,7 @@ struct page_request {
 	const struct gateway *gateway; /* the chain may get another merchant between two steps */
 
 	/* The step that is under way. */
+	page_handler *on_name;
 	page_rows_handler *on_rows;
 	page_answer_handler *on_answer;
 };

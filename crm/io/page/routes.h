@@ -56,6 +56,7 @@ struct page_route {
 	X("POST", "/reception/lift", reception_lift_flag, ACCESS_RECEPTION) \
 	X("GET", "/register", page_show_registration, ACCESS_NUMBER) \
 	X("POST", "/register", page_register, ACCESS_NUMBER) \
+	X("GET", "/me", page_show_me, ACCESS_ACCOUNT) \
 	X("GET", "/profile", page_show_profile, ACCESS_ACCOUNT) \
 	X("POST", "/profile", page_edit_profile, ACCESS_ACCOUNT) \
 	X("POST", "/mail", page_send_mail_code, ACCESS_ACCOUNT) \

@@ -41,7 +41,10 @@ static struct masked masked(const struct page_request *r)
 
 static void show_number(struct page_request *r, const char *typed)
 {
-	html(r, "<section>");
+	html_hero(r);
+	html(r, "<section><h2>%s</h2>",
+	     till_client_is_configured(r->d) ? tr(r, "登录或注册", "Sign in or join") :
+					       tr(r, "会员登录", "Sign in"));
 	html_begin_form(r, "/sign-in");
 	html_field(r, "phone", tr(r, "手机号", "Mobile number"), typed,
 		   "type=tel required maxlength=20 autocomplete=tel-national");
@@ -106,6 +109,7 @@ void page_show_code(struct page_request *r)
 		"or ask in a store."));
 	html(r, "</section><nav><a href=/>%s</a></nav>",
 	     tr(r, "没有收到？重新获取", "No code? Ask for a new one"));
+	r->frame.is_tinted = true;
 	page_reply(r, tr(r, "输入验证码", "Enter the code"));
 }
 
@@ -194,8 +198,13 @@ void page_sign_in(struct page_request *r, const char *account, page_rows_handler
 
 static void add_links(struct page_request *r, const char *path, const char *text)
 {
-	html(r, "<nav><a href=\"%s\">%s</a><a href=/messages>%s</a><a href=/renewal>%s</a></nav>",
-	     path, text, tr(r, "消息设置", "Messages"), tr(r, "自动续费", "Automatic renewal"));
+	html(r, "<section class=list>");
+	html_link_row(r, path, ICON_CARD, text, NULL);
+	html_link_row(r, "/messages", ICON_BELL, tr(r, "消息设置", "Messages"), NULL);
+	if (r->has_renewals)
+		html_link_row(r, "/renewal", ICON_CROWN, tr(r, "自动续费", "Automatic renewal"),
+			      NULL);
+	html(r, "</section>");
 	html_button(r, "/sign-out", NULL, NULL, tr(r, "退出登录", "Sign out"));
 }
 
@@ -206,7 +215,7 @@ static void show_no_account(struct page_request *r)
 		"<section><p>The number %s has no account.</p>"),
 	     masked(r).text);
 	if (till_client_is_configured(r->d))
-		html(r, "<p><a href=/register>%s</a></p>",
+		html(r, "<a class=button href=/register>%s</a>",
 		     tr(r, "注册成为会员", "Become a member"));
 	else
 		html(r, "<p>%s</p>",
@@ -214,6 +223,7 @@ static void show_no_account(struct page_request *r)
 			"You can become a member in any of our stores."));
 	html(r, "</section>");
 	add_links(r, "/proof", tr(r, "我已有会员卡", "I do have a card"));
+	r->frame.is_tinted = r->frame.has_brand = true;
 	page_reply(r, tr(r, "欢迎", "Welcome"));
 }
 
@@ -255,6 +265,7 @@ void page_show_proof(struct page_request *r)
 	html_end_form(r, tr(r, "确认", "Continue"));
 	html(r, "</section>");
 	add_links(r, "/not-mine", tr(r, "这不是我的账户", "This is not my account"));
+	r->frame.is_tinted = true;
 	page_reply(r, tr(r, "确认身份", "Confirm that it is you"));
 }
 
@@ -352,7 +363,8 @@ void page_show_not_mine(struct page_request *r)
 		"You can then use the number for an account of your own."));
 	html_begin_form(r, "/not-mine");
 	html_end_form(r, tr(r, "确认不是我的账户", "It is not my account"));
-	html(r, "</section><nav><a href=/>%s</a></nav>", tr(r, "返回", "Back"));
+	html(r, "</section>");
+	html_back(r);
 	page_reply(r, tr(r, "这不是我的账户", "Not my account"));
 }
 

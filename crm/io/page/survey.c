@@ -39,7 +39,7 @@ static void on_survey(struct page_request *r, const PGresult *rows)
 	(void)page_field(r, "text", typed, sizeof(typed));
 	html_text_area(r, tr(r, "想对我们说的话（选填）", "Comment (optional)"), typed, false);
 	html_end_form(r, tr(r, "提交", "Send"));
-	html(r, "</section><nav><a href=/>%s</a></nav>", tr(r, "我的账户", "My account"));
+	html(r, "</section>");
 	page_reply(r, tr(r, "消费评价", "Rate your visit"));
 }
 

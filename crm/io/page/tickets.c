@@ -92,17 +92,18 @@ static void on_tickets(struct page_request *r, const PGresult *rows)
 	size_t i;
 
 	if (tickets != NULL)
-		html(r, "<section><h2>%s</h2><ul>", tr(r, "我的反馈", "Your messages"));
+		html(r, "<h2>%s</h2><section class=list>", tr(r, "我的反馈", "Your messages"));
 	json_array_foreach(tickets, i, ticket)
 	{
-		html(r, "<li><a href=\"/ticket?id=%s\">%s<small>%s</small></a><span>%s</span>",
+		html(r,
+		     "<a class=\"row more\" href=\"/ticket?id=%s\">"
+		     "<span class=grow>%s<small>%s</small></span><small>%s</small></a>",
 		     html_count(ticket, "id").text, word(r, ticket, "kind"),
 		     provider_text(ticket, "opened_on"), word(r, ticket, "state"));
 	}
 	if (tickets != NULL)
-		html(r, "</ul></section>");
+		html(r, "</section>");
 	add_form(r, stores);
-	html(r, "<nav><a href=/>%s</a></nav>", tr(r, "我的账户", "My account"));
 	json_decref(tickets);
 	json_decref(stores);
 	page_reply(r, tr(r, "意见与投诉", "Feedback and complaints"));
@@ -169,7 +170,7 @@ static void on_ticket(struct page_request *r, const PGresult *rows)
 	r->kept = json_loads(pg_text(rows, 0, 0), 0, NULL);
 	messages = json_object_get(r->kept, "messages");
 	note_decrypt_all(messages, "text");
-	html(r, "<section><h2>%s</h2><small>%s</small><ul>", word(r, r->kept, "state"),
+	html(r, "<section><h2>%s<small>%s</small></h2><ul>", word(r, r->kept, "state"),
 	     html_name(r, json_object_get(r->kept, "store_names"), ""));
 	json_array_foreach(messages, i, message)
 	{

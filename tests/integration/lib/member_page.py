@@ -28,7 +28,7 @@ class Page(collections.namedtuple("Page", "status path headers html")):
     @property
     def text(self):
         """What a member reads, with single blanks."""
-        return " ".join(html.unescape(re.sub("<[^>]*>", " ", self.html)).split())
+        return " ".join(html.unescape(re.sub("<[^>]*>", " ", re.sub("</?i>", "", self.html))).split())
 
     @property
     def error(self):
@@ -40,7 +40,8 @@ class Page(collections.namedtuple("Page", "status path headers html")):
         return [html.unescape(value) for value in re.findall(f'name="?{name}"? value="([^"]*)"', self.html)]
 
     def link(self, text):
-        return html.unescape(re.search(f'<a href="?([^">]*)"?>{re.escape(text)}', self.html)[1])
+        return html.unescape(re.search(f'<a [^>]*href="?([^"> ]*)[^>]*>(?:<(?!/a>)[^>]*>)*{re.escape(text)}',
+                                       self.html)[1])
 
 
 class Visitor:
@@ -66,6 +67,8 @@ class Visitor:
         finally:
             connection.close()
         for line in page.headers.get_all("Set-Cookie", []):
+            if re.match("(__Host-)?member=", line):
+                self.csrf = None  # it belongs to the earlier cookie
             self.cookies.update({name: morsel.value for name, morsel in http.cookies.SimpleCookie(line).items()})
         self.csrf = next(iter(page.values("csrf")), self.csrf)
         if "html" in page.headers.get("Content-Type", ""):
@@ -79,7 +82,7 @@ class Visitor:
 
     def post(self, path, /, follow=True, **fields):
         if self.csrf is None:
-            self.get("/")
+            self.get("/me")  # has a form, and so has the page to which it sends a visitor without an account
         return self.request("POST", path, urllib.parse.urlencode({"csrf": self.csrf, **fields}), follow)
 
 
@@ -158,4 +161,5 @@ class PageCase(MessageCase):
         """Returns a new visitor who is signed in to the member's account."""
         visitor = self.prove_number(member["phone"])
         self.assertIn("My account", visitor.post("/proof", card_last4=member["card_no"][-4:]).text)
+        visitor.get("/me")  # for the CSRF token
         return visitor

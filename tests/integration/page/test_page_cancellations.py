@@ -29,7 +29,7 @@ class Cancellations(PageCase):
     def confirm(self, offer, visitor=None, **fields):
         return (visitor or self.visitor).post(
             "/cancel",
-            **{"confirmed": "yes", **{name: offer.values(name)[0] for name in ("id", "amount", "offer")}, **fields})
+            **{**{name: offer.values(name)[0] for name in ("id", "amount", "offer")}, **fields})
 
     def account(self):
         self.chain.wait_booked()
@@ -55,11 +55,9 @@ class Cancellations(PageCase):
     def test_a_package_is_cancelled_once_for_the_amount_shown(self):
         offer = self.offer(PACKAGE)
 
-        unticked = self.confirm(offer, confirmed="")
         results = [self.confirm(offer).text for _ in range(2)]
 
         self.assertRegex(offer.text, "Refund ¥220.00 Uses that you lose 9 .* list price of ¥30.00.* onto your card")
-        self.assertEqual(unticked.status, 400)
         for text in results:
             self.assertIn("¥220.00 has gone onto your card", text)
         self.assertEqual(self.account()["packages"], [])

@@ -1,0 +1,66 @@
+-- What the first page and "Me" show besides the member's holdings. The first page is most of the traffic, so its
+-- functions are PL/pgSQL, which keeps its plans, and find their rows by keys. docs/internals/crm/page.md has the design.
+
+-- Returns the names of an account's home store as {"zh", "en"}; null if that is ONLINE or closed.
+CREATE OR REPLACE FUNCTION book.home_store_names(of uuid)
+RETURNS jsonb
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error
+SET enable_seqscan = off SET jit = off AS $$
+BEGIN
+	RETURN (
+		SELECT trib.name_of(s)::jsonb
+		FROM trib.account a
+		JOIN trib.store s ON s.store = a.home_store
+		WHERE a.account = of AND s.store <> 0 AND s.code <> 'ONLINE' AND s.state <> 'closed'
+			AND trib.sees_chain()
+	);
+END
+$$;
+
+-- Returns up to 20 of a member's packages that have uses left, each as {"lot", "name"}. Unit 1 is value.
+CREATE OR REPLACE FUNCTION book.packages_left(of uuid)
+RETURNS jsonb[]
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error
+SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+BEGIN
+	RETURN ARRAY(
+		SELECT jsonb_build_object('lot', lot::text, 'name', trib.display_name_of('rule', item))
+		FROM trib.item_slice
+		WHERE account = ANY (kin) AND unit = 1 AND principal + bonus > 0 AND (SELECT trib.sees_chain())
+		GROUP BY lot, item
+		ORDER BY max(last_day) DESC, lot
+		LIMIT 20
+	);
+END
+$$;
+
+-- Returns crm.member_page(), with `home_store` and `takes_bookings`.
+CREATE OR REPLACE FUNCTION crm.first_page(of_account uuid, at timestamptz) RETURNS jsonb LANGUAGE plpgsql AS $$
+BEGIN
+	RETURN crm.member_page(of_account, at) || jsonb_build_object(
+		'home_store', book.home_store_names(of_account),
+		'takes_bookings', EXISTS (
+			SELECT
+			FROM crm.calendar c
+			JOIN book.store_status s ON s.store = c.store
+			WHERE c.terms->'services' <> '[]' AND s.state <> 'closed'
+		)
+	);
+END
+$$;
+
+-- Returns whether any member has ever subscribed to a renewal.
+CREATE OR REPLACE FUNCTION crm.has_subscriptions() RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN EXISTS (SELECT FROM crm.subscription);
+END
+$$;
+
+-- Returns whether the chain has the templates of renewals, and a plan that can be renewed.
+CREATE OR REPLACE FUNCTION crm.offers_renewals() RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN crm.missing_renewal_templates() = '{}' AND EXISTS (SELECT FROM book.membership_plans() WHERE price > 0);
+END
+$$;
