@@ -39,7 +39,8 @@ CREATE TABLE trib.account (
 	-- As in struct usual. These are hints, which the books check does not prove (AV1).
 	usual_store integer,           -- null: none is named yet, and refills go to the home. 0: no store
 	last_seller integer NOT NULL DEFAULT 0,
-	last_granted integer NOT NULL DEFAULT 0
+	last_granted integer NOT NULL DEFAULT 0,
+	usual_moved_on date            -- the last day on which a store ceased to be the usual one (MC3)
 );
 CREATE INDEX ON trib.account (home_store);
 CREATE INDEX ON trib.account (merged_into) WHERE merged_into IS NOT NULL;

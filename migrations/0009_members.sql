@@ -119,6 +119,21 @@ CREATE TABLE trib.queued_pin (
 	PRIMARY KEY (store, order_no)
 );
 
+-- The member codes whose tags HQ has accepted lately, each with its one order (MC3). The amounts are in fen.
+CREATE TABLE trib.code_use (
+	account uuid NOT NULL,
+	made_s bigint NOT NULL,        -- the code's time, in Unix seconds
+	holder integer NOT NULL,
+	order_no text NOT NULL,
+	day date NOT NULL,
+	code_limit bigint NOT NULL,    -- at the last check
+	amount bigint NOT NULL,        -- of the order, as the store has reported it
+	granted bigint NOT NULL DEFAULT 0,
+	counted bigint NOT NULL,       -- against the day's limit
+	PRIMARY KEY (account, made_s)
+);
+CREATE INDEX ON trib.code_use (day);
+
 -- Accounts that had no PIN until a store opened them a second time.
 CREATE TABLE trib.pin_added (
 	store integer NOT NULL,

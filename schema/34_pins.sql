@@ -1,4 +1,5 @@
--- PINs. HQ checks the PINs that are typed where no verifier is, and counts the wrong PINs of all stores.
+-- PINs. HQ checks the PINs that are typed where no verifier is, and counts the wrong PINs of all stores. The tag of
+-- a member code is a one-time PIN; docs/internals/crm/member-codes.md has its design.
 --
 -- Invariants
 --   B50  An account has a PIN as soon as any entry that opens it has one, and the first PIN stays.
@@ -62,16 +63,10 @@ CREATE OR REPLACE FUNCTION trib.wrong_pins(node integer) RETURNS bigint LANGUAGE
 		AND t.at BETWEEN now() - interval '1 hour' AND now() + interval '1 hour'
 $$;
 
--- Records that trib-hq has compared the PIN of the want `asked`, and returns the answer for the store. `verdict` is an
--- enum pin_found: 1 right, 2 wrong, 3 locked, 4 refused. A repeated want is refused. So is a store that has used up
--- its quota `wrong_pins`, because one host could otherwise lock every card.
---
--- `is_checked` means that the store has checked the PIN itself. It reports a right PIN in its journal, in order
--- with its wrong ones, so the count is not reset here.
-CREATE OR REPLACE FUNCTION trib.try_pin(
-	of uuid, node integer, incarnation_no integer, asked bigint, is_right boolean, is_checked boolean,
-	OUT verdict integer, OUT in_a_row integer, OUT lock_ms bigint
-)
+-- Records that trib-hq has compared the PIN or tag of the want `asked`, and returns whether the store may learn the
+-- result. It may not for a repeated want, nor beyond its quota `wrong_pins`: one host could otherwise lock every card.
+CREATE OR REPLACE FUNCTION trib.note_try(node integer, incarnation_no integer, asked bigint, is_right boolean)
+RETURNS boolean
 LANGUAGE plpgsql AS $$
 DECLARE
 	most bigint := trib.store_quota('wrong_pins', node);
@@ -80,17 +75,46 @@ BEGIN
 	DELETE FROM trib.pin_try
 	WHERE store = node AND at NOT BETWEEN now() - interval '1 hour' AND now() + interval '1 hour';
 
+	IF n_wrong >= most THEN
+		RETURN false;
+	END IF;
+	INSERT INTO trib.pin_try VALUES (node, incarnation_no, asked, NOT is_right) ON CONFLICT DO NOTHING;
+	IF NOT FOUND THEN
+		RETURN false;
+	END IF;
+
+	INSERT INTO trib.exception (kind, store, evidence)
+	SELECT 'pins_guessed', node, jsonb_build_object('incarnation', incarnation_no)
+	WHERE n_wrong = most - 1
+		AND NOT is_right
+		AND NOT EXISTS (
+			SELECT FROM trib.exception WHERE kind = 'pins_guessed' AND store = node AND state = 'open'
+		);
+	RETURN true;
+END
+$$;
+
+-- Counts the PIN of the want `asked`, and returns the answer for the store. `verdict` is an enum pin_found: 1 right,
+-- 2 wrong, 3 locked, 4 refused by trib.note_try().
+--
+-- `is_checked` means that the store has checked the PIN itself. It reports a right PIN in its journal, in order
+-- with its wrong ones, so the count is not reset here.
+CREATE OR REPLACE FUNCTION trib.try_pin(
+	of uuid, node integer, incarnation_no integer, asked bigint, is_right boolean, is_checked boolean,
+	OUT verdict integer, OUT in_a_row integer, OUT lock_ms bigint
+)
+LANGUAGE plpgsql AS $$
+BEGIN
 	SELECT trib.pin_lock_ms(failures, failed_at)
 	INTO lock_ms
 	FROM trib.pin_count
 	WHERE account = of;
 
-	verdict := CASE WHEN lock_ms > 0 THEN 3 ELSE 4 END;
-	IF lock_ms > 0 OR n_wrong >= most THEN
+	IF lock_ms > 0 THEN
+		verdict := 3;
 		RETURN;
-	END IF;
-	INSERT INTO trib.pin_try VALUES (node, incarnation_no, asked, NOT is_right) ON CONFLICT DO NOTHING;
-	IF NOT FOUND THEN
+	ELSIF NOT trib.note_try(node, incarnation_no, asked, is_right) THEN
+		verdict := 4;
 		RETURN;
 	END IF;
 	PERFORM trib.count_pin(of, NOT is_right, now(), node, -1) WHERE NOT (is_right AND is_checked);
@@ -100,14 +124,6 @@ BEGIN
 	INTO in_a_row, lock_ms
 	FROM trib.pin_count
 	WHERE account = of;
-
-	INSERT INTO trib.exception (kind, store, evidence)
-	SELECT 'pins_guessed', node, jsonb_build_object('incarnation', incarnation_no)
-	WHERE n_wrong = most - 1
-		AND NOT is_right
-		AND NOT EXISTS (
-			SELECT FROM trib.exception WHERE kind = 'pins_guessed' AND store = node AND state = 'open'
-		);
 END
 $$;
 
@@ -217,4 +233,134 @@ LANGUAGE sql AS $$
 	SELECT trib.refuse('added_pins_used_up')
 	FROM trib.pin_added
 	WHERE store = node AND account = of AND trib.added_pins(node, at) > trib.store_quota('added_pins', node)
+$$;
+
+-- Returns an account's credential stamp: a hash of all that ends its passes (MC5). No part returns to an earlier value,
+-- except by a restore, and that raises `hq_epoch`. Returns null if the account is unknown, merged, closed, blocked or
+-- forgotten, and while a block is due. `no + 0` keeps the planner from reading the decisions of all accounts.
+CREATE OR REPLACE FUNCTION trib.credential_stamp(of uuid)
+RETURNS bytea
+LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+BEGIN
+	RETURN (
+		SELECT sha256(convert_to(format(
+			'%s %s %s %s %s %s %s', of, c.hq_epoch, encode(u.token_hash, 'hex'),
+			encode(a.pin_sealed, 'hex'), d.n, d.last, extract(epoch FROM o.last)
+		), 'UTF8'))
+		FROM trib.account a
+		CROSS JOIN trib.chain c
+		LEFT JOIN trib.hq_user u ON u.name = '(crm)'
+		CROSS JOIN (
+			SELECT count(*) AS n, max(no + 0) AS last
+			FROM trib.card_decision
+			WHERE account = ANY (kin) AND action IN ('block', 'replace', 'link', 'merge', 'pin')
+		) d
+		CROSS JOIN (
+			SELECT max(at) FILTER (WHERE kind IN ('erasure', 'phone')) AS last
+			FROM trib.member_opt_out
+			WHERE account = ANY (kin)
+		) o
+		WHERE a.account = of AND a.merged_into IS NULL AND a.status = 'active'
+			AND (
+				SELECT bool_or(k.state = 0) AND count(due.id) = 0 -- state 0 is `active`
+				FROM trib.cards_of(of) k
+				LEFT JOIN trib.card_due due ON due.account = k.card AND due.what = 'block'
+			)
+			AND CASE -- most accounts are spared the call
+				WHEN EXISTS (SELECT FROM trib.member_forgotten WHERE account = ANY (kin))
+					THEN NOT trib.is_forgotten(of)
+				ELSE true
+			END
+	);
+END
+$$;
+
+-- Returns what trib-hq needs to make or check a member code; all null for an unknown account. `tagged_holder` is the
+-- host that gets a tag. There is none on a day when another host may have counted the limit already (MC3).
+CREATE OR REPLACE FUNCTION trib.code_facts(of uuid, OUT stamp text, OUT account_type text, OUT tagged_holder integer)
+LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+	SELECT encode(trib.credential_stamp(of), 'hex'), a.account_type, (
+		SELECT trib.holder_of(store, i.incarnation)
+		FROM trib.incarnation i
+		JOIN trib.store s USING (store)
+		WHERE store = coalesce(a.usual_store, a.home_store) AND store > 0 AND s.code <> 'ONLINE'
+			AND i.state = 'active' AND i.fence_due IS NULL
+			AND (i.incarnation = 1 OR trib.chain_day(i.created_at) <> trib.chain_today())
+			AND (a.usual_moved_on IS NULL OR a.usual_moved_on <> trib.chain_today())
+	)
+	INTO stamp, account_type, tagged_holder
+	FROM trib.account a
+	WHERE a.account = of;
+END
+$$;
+
+-- Returns the fen that an account's codes of a day have counted, except the code that was made at `but_s`.
+CREATE OR REPLACE FUNCTION trib.counted_by_codes(of uuid, of_day date, but_s bigint)
+RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+BEGIN
+	RETURN (
+		SELECT coalesce(sum(counted) FILTER (WHERE day = of_day AND (account, made_s) <> (of, but_s)), 0)
+		FROM trib.code_use
+		WHERE account = ANY (kin)
+	);
+END
+$$;
+
+-- Binds a code with a right tag to its order (MC3). Returns false if the code has another order, or if the order with
+-- `shortfall` more fen of grants would exceed the day's limit `most`. With `needs_grant`, the store can sell only after
+-- a grant, so only that counts the order. It locks nothing, because only the writer of the books calls it.
+CREATE OR REPLACE FUNCTION trib.use_code(
+	of uuid, code_s bigint, asker integer, code_order text, order_amount bigint, shortfall bigint,
+	needs_grant boolean, most bigint
+)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
+DECLARE
+	today date := trib.chain_today();
+	used trib.code_use := (SELECT u FROM trib.code_use u WHERE account = of AND made_s = code_s);
+	room bigint := most - trib.counted_by_codes(of, coalesce(used.day, today), code_s);
+BEGIN
+	IF (used.holder, used.order_no) <> (asker, code_order)
+		OR most = 0 OR order_amount NOT BETWEEN 0 AND room OR shortfall > room - coalesce(used.granted, 0)
+	THEN
+		RETURN false;
+	END IF;
+
+	-- A call deletes more old rows than it adds, but few, because a till waits.
+	DELETE FROM trib.code_use
+	WHERE ctid = ANY (ARRAY(SELECT ctid FROM trib.code_use WHERE day < today - 1 ORDER BY day LIMIT 10));
+
+	INSERT INTO trib.code_use AS u (account, made_s, holder, order_no, day, code_limit, amount, counted)
+	VALUES (of, code_s, asker, code_order, today, most, order_amount, order_amount * (NOT needs_grant)::integer)
+	ON CONFLICT (account, made_s) DO UPDATE
+	SET code_limit = most, amount = order_amount, counted = greatest(u.counted, excluded.counted);
+	RETURN true;
+END
+$$;
+
+-- Counts grants against their codes. The arrays are the accounts, the codes' times and the fen. Raises TB002 if an
+-- account would exceed the day's limit, or if trib.use_code() has not accepted a code.
+CREATE OR REPLACE FUNCTION trib.count_code_grants(uuid[], bigint[], bigint[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	g record;
+	u trib.code_use;
+BEGIN
+	FOR g IN SELECT * FROM unnest($1, $2, $3) AS x(account, made_s, fen) LOOP
+		UPDATE trib.code_use
+		SET granted = granted + g.fen, counted = greatest(counted, amount, granted + g.fen)
+		WHERE account = g.account AND made_s = g.made_s
+		RETURNING *
+		INTO u;
+
+		IF NOT FOUND OR u.counted + trib.counted_by_codes(u.account, u.day, u.made_s) > u.code_limit THEN
+			PERFORM trib.refuse('code_limit_used_up');
+		END IF;
+	END LOOP;
+END
 $$;

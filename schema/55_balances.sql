@@ -154,6 +154,24 @@ BEGIN
 END
 $$;
 
+-- The trigger `usual_moved` on trib.account. Each usual store counts `code_limit` for itself, so the next one gets no
+-- tags on the day of a move (MC3). An account's first usual store is no move.
+CREATE OR REPLACE FUNCTION trib.note_usual_move() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+	IF EXISTS (
+		SELECT FROM trib.store
+		WHERE store = coalesce(OLD.usual_store, OLD.home_store) AND store > 0 AND code <> 'ONLINE'
+	) THEN
+		NEW.usual_moved_on := trib.chain_today();
+	END IF;
+	RETURN NEW;
+END
+$$;
+
+CREATE OR REPLACE TRIGGER usual_moved BEFORE UPDATE OF usual_store, home_store ON trib.account
+	FOR EACH ROW WHEN (coalesce(OLD.usual_store, OLD.home_store) <> coalesce(NEW.usual_store, NEW.home_store))
+	EXECUTE FUNCTION trib.note_usual_move();
+
 -- Makes the home the usual store again of each account that had this store, which is closed or whose host is revoked.
 -- It reads all accounts, because an index would cost more than these rare calls.
 CREATE OR REPLACE FUNCTION trib.forget_usual_store(node integer) RETURNS void LANGUAGE sql AS $$

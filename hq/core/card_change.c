@@ -41,7 +41,10 @@ static enum card_outcome judge_sense(const struct card_case *c)
 /* Judge a change that has neither the customer's proof nor an approval (IC8). */
 static enum card_outcome judge_small(const struct card_case *c)
 {
-	if (c->balance > c->replace_limit || c->own.is_in_old_system)
+	bool is_lifted = c->is_code_right && c->action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN &&
+			 c->balance <= c->small_changes; /* MC6 */
+
+	if ((c->balance > c->replace_limit && !is_lifted) || c->own.is_in_old_system)
 		return CARD_NEEDS_SUPPORT;
 	return c->is_counted ? CARD_DONE : CARD_NEEDS_QUOTA;
 }

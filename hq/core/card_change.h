@@ -9,7 +9,7 @@
  *   unblock     the card, and its PIN or else a small account    approval, or a small account
  *   replace     the PIN, or the old card, or a small account     the same
  *   a new PIN   the old PIN, or the card if there is no PIN,     the same
- *               or a small account
+ *               or a small account, or a member code (MC6)
  *   a new phone the PIN; if there is none, the card and a        (an edit of the member)
  *               small account. A new PIN needs one too
  *   link        the card, and its PIN if it has one              approval (IC9)
@@ -51,6 +51,8 @@ struct card_case {
 	bool is_card_shown;
 	bool has_settled_phone; /* the member has a number, which was not changed in 30 days */
 	bool is_pin_new; /* a store has set it, or has merged the account, in the last 7 days */
+	bool is_code_right; /* the request has a member code for a new PIN, with a right tag */
+	int64_t small_changes; /* the store's whole quota */
 	int64_t changes_left; /* for the store today */
 };
 

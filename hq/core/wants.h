@@ -51,7 +51,9 @@
  *       PIN. HQ needs no PIN for a lot that the asking store issued, or if that store alone has the
  *       PIN's verifier and has checked the PIN itself. The store that renews memberships needs none
  *       either (RN6), nor does the usual store for one lot: a cancel has no PIN, but needs the reserve.
- *       While io checks a PIN (CHECK_PIN), the core decides nothing else for that account. */
+ *       While io checks a PIN (CHECK_PIN), the core decides nothing else for that account.
+ *       The tag of a member code is such a PIN (MC2). HQ always checks it, because the store
+ *       takes a grant as the proof that it is right. */
 #ifndef TRIB_HQ_WANTS_H
 #define TRIB_HQ_WANTS_H
 
@@ -129,6 +131,14 @@ struct wants_receipt {
 	char order_no[65];
 };
 
+/* The member code that a want has in place of a PIN. Only io looks at its tag. */
+struct wants_code {
+	int64_t made_s; /* its full time */
+	uint32_t tag; /* HQ's; 0: the code proves nothing */
+	char order_no[ORDER_NO_MAX + 1];
+	int64_t amount; /* all that the order takes, as the store reports it */
+};
+
 struct wants_asked {
 	uint32_t stream;
 	int32_t store; /* the stream's node */
@@ -151,7 +161,9 @@ struct wants_asked {
 	bool is_renewal; /* it is from `renewal_store`, and names no lot */
 	bool is_pin_open; /* the store has not checked a PIN itself */
 	bool has_pin;
+	bool is_code; /* that PIN is `code`, and not `pin` */
 	uint8_t pin[WANTS_PIN_BYTES]; /* sealed */
+	struct wants_code code;
 	char queued_order[ORDER_NO_MAX + 1]; /* for which the PIN is sealed (SF3); or "" */
 	int64_t queued_amount;
 };

@@ -417,7 +417,7 @@ static void judge_facts(struct wants *t, struct subject *s, const struct wants_a
 
 static bool is_guarded(const struct wants_asked *asked, const struct wants_account *a)
 {
-	return a->has_pin && (asked->is_pin_open || !a->has_only_verifier);
+	return asked->is_code || (a->has_pin && (asked->is_pin_open || !a->has_only_verifier));
 }
 
 static bool lacks_pin(const struct want *w, const struct wants_account *a)
@@ -499,6 +499,9 @@ void wants_account_on_failed(struct wants *t, uint32_t i, struct wants_effects *
 	if (s->first != i || s->state == SUBJECT_WAITING)
 		return; /* it is about a recall; we look again when the want's time ends */
 	t->streams[t->wants[i].asked.stream].n_checks -= s->state == SUBJECT_CHECKING;
+	/* Another order may have used up the limit since the check (MC3). Then no retry could succeed. */
+	if (s->state == SUBJECT_WRITING && t->wants[i].asked.is_code)
+		t->wants[i].pin.found = PIN_REFUSED;
 	if (t->now_ms > t->wants[i].deadline_ms + GIVE_UP_MS) {
 		end_front(t, s, WANTS_BUSY, out);
 		return;

@@ -11,19 +11,83 @@ CREATE OR REPLACE FUNCTION trib.last_digits(c trib.card_state) RETURNS text LANG
 		AND k.card_no NOT LIKE '%NONE'
 $$;
 
+-- Counts a guess at an account against `page_guesses`, before anything is compared. An account takes 10 wrong guesses a
+-- day, whatever trib-crm does (CR1). They do not lock the PIN at the tills, because a number's new owner could
+-- otherwise keep the member from paying. `refusal` names the quota if it is used up. `pin_sealed` is the verifier, if
+-- the guess is counted and the PIN is not locked.
+CREATE OR REPLACE FUNCTION trib.count_page_guess(
+	who text, a trib.account, OUT is_counted boolean, OUT refusal text, OUT pin_sealed bytea
+)
+LANGUAGE plpgsql AS $$
+DECLARE
+	guesses bigint := trib.quota_taken('page_guesses', 'user', who, a.account::text);
+BEGIN
+	is_counted := false;
+	IF guesses >= 10 THEN
+		RETURN;
+	END IF;
+	is_counted := trib.quota_take('page_guesses', 'user', who, guesses + 1, a.account::text);
+	IF NOT is_counted THEN
+		refusal := 'page_guesses';
+	ELSIF NOT EXISTS (
+		SELECT FROM trib.pin_count p
+		WHERE p.account = a.account AND trib.pin_lock_ms(p.failures, p.failed_at) > 0
+	) THEN
+		pin_sealed := a.pin_sealed;
+	END IF;
+END
+$$;
+
+-- Takes back the count of a guess that was right.
+CREATE OR REPLACE FUNCTION trib.uncount_page_guess(who text, of uuid) RETURNS void LANGUAGE sql AS $$
+	DELETE FROM trib.quota_use
+	WHERE ctid = (
+		SELECT ctid
+		FROM trib.quota_use
+		WHERE quota = 'page_guesses' AND scope = 'user' AND subject = who AND item = of::text
+		ORDER BY at DESC
+		LIMIT 1
+	)
+$$;
+
+-- Counts a PIN that was typed for a pass. Returns the verifier and the stamp of one moment, so that an old PIN gets no
+-- pass with a new stamp. If there is nothing to compare, `result` says why.
+CREATE OR REPLACE FUNCTION trib.guess_for_pass(
+	who text, of uuid, OUT result text, OUT refusal text, OUT pin_sealed bytea, OUT stamp text
+)
+LANGUAGE plpgsql AS $$
+DECLARE
+	x record;
+BEGIN
+	SELECT a, trib.credential_stamp(of) AS stamp
+	INTO x
+	FROM trib.account a
+	WHERE a.account = of;
+
+	stamp := encode(x.stamp, 'hex');
+	IF stamp IS NULL THEN
+		result := 'card_blocked';
+	ELSIF coalesce((x.a).pin_sealed, '') = '' THEN
+		result := 'pin_not_set';
+	ELSE
+		SELECT CASE WHEN g.pin_sealed IS NULL THEN 'pin_locked' END, g.refusal, g.pin_sealed
+		INTO result, refusal, pin_sealed
+		FROM trib.count_page_guess(who, x.a) g;
+	END IF;
+END
+$$;
+
 -- Returns the newest 20 remaining accounts whose member has a phone number, and counts them against the quota
 -- `page_members`. A row with a `refusal` names the quota that is used up.
 --
--- With `last4` or `has_pin`, the call is a guess at each of these accounts, and counts against `page_guesses` before
--- anything is compared. An account takes 10 wrong guesses a day, whatever trib-crm does (CR1). They do not lock the
--- PIN at the tills, because a number's new owner could otherwise keep the member from paying. `pin_sealed` is the
--- verifier that HQ may compare.
+-- With `last4` or `has_pin`, the call is a guess at each of these accounts. `pin_sealed` is the verifier that HQ may
+-- compare.
 CREATE OR REPLACE FUNCTION trib.search_for_page(who text, phone_hash bytea, last4 text, has_pin boolean)
 RETURNS TABLE (account uuid, is_proved boolean, pin_sealed bytea, refusal text)
 LANGUAGE plpgsql AS $$
 DECLARE
 	a trib.account;
-	guesses bigint;
+	guess record;
 BEGIN
 	FOR a IN
 		SELECT r.*
@@ -37,18 +101,11 @@ BEGIN
 		IF NOT trib.quota_take('page_members', 'user', who, 1, a.account::text) THEN
 			refusal := 'page_members';
 		ELSIF last4 IS NOT NULL OR has_pin THEN
-			guesses := trib.quota_taken('page_guesses', 'user', who, a.account::text);
-			IF guesses >= 10 THEN
-				NULL;
-			ELSIF NOT trib.quota_take('page_guesses', 'user', who, guesses + 1, a.account::text) THEN
-				refusal := 'page_guesses';
+			SELECT * INTO guess FROM trib.count_page_guess(who, a);
+			IF NOT guess.is_counted THEN
+				refusal := coalesce(guess.refusal, refusal);
 			ELSIF has_pin THEN
-				SELECT a.pin_sealed
-				INTO pin_sealed
-				WHERE NOT EXISTS (
-					SELECT FROM trib.pin_count p
-					WHERE p.account = a.account AND trib.pin_lock_ms(p.failures, p.failed_at) > 0
-				);
+				pin_sealed := guess.pin_sealed;
 			ELSE
 				is_proved := EXISTS ( -- state 0 is `active`: a thief can read a blocked card
 					SELECT
@@ -67,6 +124,13 @@ BEGIN
 		RETURN NEXT;
 	END LOOP;
 END
+$$;
+
+-- Returns trib.credential_stamp(). What was stored with a stamp holds only while this returns the same (MC5).
+CREATE OR REPLACE FUNCTION book.credential_stamp(of uuid)
+RETURNS bytea
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	SELECT trib.credential_stamp(of) WHERE trib.sees_chain()
 $$;
 
 -- Returns the number of HQ's last decision about any card, or 0.

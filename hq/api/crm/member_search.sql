@@ -9,12 +9,4 @@ SELECT json_build_object(
 )
 
 -- name: uncount_guess(caller, account)
--- A guess that was right does not count.
-DELETE FROM trib.quota_use
-WHERE ctid = (
-	SELECT ctid
-	FROM trib.quota_use
-	WHERE quota = 'page_guesses' AND scope = 'user' AND subject = @caller AND item = @account
-	ORDER BY at DESC
-	LIMIT 1
-)
+SELECT trib.uncount_page_guess(@caller, @account)

@@ -26,7 +26,7 @@ struct hqd;
 struct book;
 
 #define ARCHIVED_SQLSTATE "TB012" /* see trib.read_archive() */
-#define BOOK_OP_STATEMENTS 10
+#define BOOK_OP_STATEMENTS 12
 #define BOOK_OP_PARAMS 24
 
 struct book_statement {

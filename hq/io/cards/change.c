@@ -2,6 +2,7 @@
  *
  *   hash the new PIN ──> job ──┬──> note a new phone number ──> done
  *                         ^    ├──> check the PIN ──right───┐
+ *                         │    ├──> check the code ─right───┤
  *                         │    ├──> count the balance ─fits─┤
  *                         │    └──> a store's block is due ─┤
  *                         └─────────────────────────────────┘ */
@@ -31,6 +32,7 @@ struct change {
 	struct card_job job;
 	unsigned rounds;
 	bool is_tried[2]; /* the PINs of both rows; a wrong one ends the request */
+	bool is_code_tried; /* the same for its member code */
 	bool is_counted; /* against `small_changes` */
 	char order[ORDER_NO_MAX + 16], verifier[PIN_VERIFIER_BYTES];
 	char phone_hash[MEMBER_HASH_TEXT_BYTES]; /* of the new number; or "" */
@@ -58,6 +60,12 @@ static const uint8_t *pin_of(const struct change *x, int row)
 	return pin != NULL && pin->len == PIN_TRY_BYTES ? pin->data : NULL;
 }
 
+/* Whether the PIN is still that of the last read. A proof holds only so long. */
+static bool is_same_pin(const struct change *x, const PGresult *r, int row)
+{
+	return strcmp(pg_text(r, row, READ_PIN), pg_text(x->rows, row, READ_PIN)) == 0;
+}
+
 static struct card_side side_of(const struct change *x, const PGresult *r, int row)
 {
 	return (struct card_side){
@@ -69,8 +77,7 @@ static struct card_side side_of(const struct change *x, const PGresult *r, int r
 		.has_pin = pg_bool(r, row, READ_HAS_PIN),
 		.needs_pin = !pg_bool(r, row, READ_HAS_PIN) && !pg_null(r, row, READ_PIN),
 		.is_pin_given = pin_of(x, row) != NULL,
-		.is_pin_right = x->is_tried[row] && strcmp(pg_text(r, row, READ_PIN),
-							   pg_text(x->rows, row, READ_PIN)) == 0,
+		.is_pin_right = x->is_tried[row] && is_same_pin(x, r, row),
 	};
 }
 
@@ -107,6 +114,10 @@ static enum card_outcome judge(const struct change *x, const PGresult *r)
 		.balance = balance_of(x, r),
 		.is_counted = x->is_counted,
 		.replace_limit = config_int(x->h->config, "hq", "replace_limit"),
+		.is_code_right = x->is_code_tried && is_same_pin(x, r, OWN),
+		.small_changes = pg_null(r, OWN, READ_SMALL_CHANGES) ?
+					 INT64_MAX :
+					 pg_int(r, OWN, READ_SMALL_CHANGES),
 		.changes_left = pg_int(r, OWN, READ_CHANGES_LEFT),
 	};
 
@@ -321,12 +332,42 @@ static void try_pin(struct change *x, int row)
 	hq_wants_try_pin(&q, on_pin_tried, x);
 }
 
+static void on_code_tried(void *ctx, const struct pin_verdict *v)
+{
+	struct change *x = ctx;
+
+	if (v != NULL && v->found == PIN_WRONG) /* the store counts it too (MC4) */
+		x->result.pin = *v;
+	if (v == NULL)
+		end(x, ERR_AGAIN, "the member code cannot be checked now");
+	else if (v->found == PIN_RIGHT)
+		submit(0, x);
+	else
+		end(x, 0, NULL);
+}
+
+/* MC6 The tag must be that of the account which gets the PIN. The new PIN changes the account's
+ * credential stamp, so the code serves only once. */
+static void try_code(struct change *x)
+{
+	const Trib__V1__Want *w = x->r.want;
+	const struct hq_stream *s = streams_find(x->h, w->node, w->incarnation);
+	struct wants_asked asked = { .stream = s->index,
+				     .id = w->id,
+				     .code = hq_wants_open_code(s, w) };
+
+	memcpy(asked.account, x->found[OWN], ACCOUNT_ID_BYTES);
+	x->is_code_tried = true;
+	hq_wants_try_code(&asked, MEMBER_CODE_NEW_PIN, on_code_tried, x);
+}
+
 static void on_counted(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct change *x = ctx;
 
 	x->is_counted = err == 0 && pg_bool(rows, 0, 0);
-	x->result.outcome = x->r.want != NULL ? CARD_TOO_OFTEN : CARD_NEEDS_SUPPORT;
+	x->result.outcome = x->r.want != NULL && !x->is_code_tried ? CARD_TOO_OFTEN :
+								     CARD_NEEDS_SUPPORT;
 	if (x->is_counted)
 		submit(0, x);
 	else
@@ -379,6 +420,9 @@ static void on_done(void *ctx, int err, const char *message)
 		end(x, ERR_AGAIN, "a store's block of the card is not carried out yet");
 	else if (x->result.outcome == CARD_NEEDS_QUOTA)
 		count_balance(x);
+	else if (x->result.outcome == CARD_NEEDS_SUPPORT && x->r.want != NULL &&
+		 x->r.want->has_code && !x->is_code_tried)
+		try_code(x);
 	else if ((row == OTHER || x->result.outcome == CARD_NEEDS_PIN) && pin_of(x, row) != NULL &&
 		 !x->is_tried[row])
 		try_pin(x, row);

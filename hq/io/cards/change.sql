@@ -1,6 +1,6 @@
 -- name: read(sides)
 -- columns: account, is_known, card, state, n_fitting, n_cards, is_due, is_in_old_system, pin, has_pin, home_store,
---   value, points, changes_left, is_same_order, is_closed, has_settled_phone, is_pin_new
+--   value, points, changes_left, is_same_order, is_closed, has_settled_phone, is_pin_new, small_changes
 -- What card_change_decide() must know: one row for the request's own card or account (n = 1), and one for the other
 -- (n = 2). Where a side names an account, it means the card that fits `last4` and `card_id`; if `last4` is null, it
 -- means no card. `is_due` says that a block of one of the account's cards is due. `value` includes what the
@@ -32,7 +32,8 @@ SELECT a.account,
 		SELECT FROM trib.card_decision d
 		WHERE d.account = ANY (trib.kin(a.account)) AND d.action IN ('pin', 'merge') AND d.store IS NOT NULL
 			AND d.at > now() - interval '7 days'
-	)
+	),
+	trib.store_quota('small_changes', q.store) -- null: no limit
 FROM jsonb_to_recordset(@sides::jsonb)
 	AS q(n int4, id uuid, is_card bool, last4 text, card_id text, other uuid, store int4, request text,
 		fingerprint bytea, phone bytea, no_phone bytea)

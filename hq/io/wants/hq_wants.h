@@ -39,6 +39,9 @@ void hq_wants_look_again(void);
 /* The thread that compares PINs, borrowed until hq_wants_destroy(). */
 struct pin_worker *hq_wants_pin_worker(void);
 
+/* The fen that member codes may pay in a day for an account of this type (MC3). */
+int64_t hq_wants_code_limit(const char *account_type);
+
 /* See hq_up.is_grant_likely. */
 bool hq_wants_are_about(void);
 

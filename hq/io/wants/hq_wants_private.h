@@ -31,6 +31,7 @@ struct wants_write {
 	Trib__V1__DownMessage *message; /* owned */
 	bool is_for_sale; /* GRANT: see usual_is_grant_for_sale() */
 	char queued_order[ORDER_NO_MAX + 1]; /* GRANT: as in struct wants_asked */
+	int64_t code_made_s; /* GRANT: the time of the member code that allows it; or 0 */
 	int32_t receipt_node; /* GRANT_RECEIPT: the store that sold */
 	uint8_t account[ACCOUNT_ID_BYTES]; /* of all but RECALL_RECEIPT */
 	int64_t asked_ms; /* GRANT, GRANT_RECEIPT: when the want came, by hq_mono_ms() */
@@ -109,6 +110,17 @@ struct pin_question {
  * NULL if the attempt was not committed. */
 void hq_wants_try_pin(const struct pin_question *q,
 		      void (*done)(void *ctx, const struct pin_verdict *v), void *ctx);
+
+/* ---- wants_code.c ---- */
+
+/* Decrypt the member code of a want, which must have one and an account. The result has no tag if
+ * the code is stale, or cannot serve this want (MC2). */
+struct wants_code hq_wants_open_code(const struct hq_stream *s, const Trib__V1__Want *w);
+
+/* As hq_wants_try_pin(), for asked->code. A code to pay is also bound to its order (MC3). For
+ * another one, only `stream`, `id`, `account` and `code` need be set. */
+void hq_wants_try_code(const struct wants_asked *asked, enum member_code_prefix prefix,
+		       void (*done)(void *ctx, const struct pin_verdict *v), void *ctx);
 
 /* ---- wants_read.c ---- */
 

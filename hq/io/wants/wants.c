@@ -125,6 +125,10 @@ static void ask(const struct hq_stream *s, const Trib__V1__Want *w)
 		memcpy(a->card, w->card.data, ACCOUNT_ID_BYTES);
 	if (a->has_pin)
 		memcpy(a->pin, w->pin.data, WANTS_PIN_BYTES);
+	if (w->has_code && w->receipt == NULL) {
+		a->has_pin = a->is_code = true;
+		a->code = hq_wants_open_code(s, w);
+	}
 	if (w->receipt != NULL)
 		copy_receipt(w->receipt, &a->receipt);
 	else

@@ -157,6 +157,7 @@ static void do_grant(const struct wants_effect *e, const struct account_view *vi
 	account_view_facts(view, to, e->moves, e->n_moves, &facts);
 	memcpy(w.account, e->asked->account, ACCOUNT_ID_BYTES);
 	memcpy(w.queued_order, e->asked->queued_order, sizeof(w.queued_order));
+	w.code_made_s = e->asked->code.made_s;
 	g.want = e->asked->id;
 	g.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, w.account };
 	g.facts = &facts.m;

@@ -151,5 +151,9 @@ void hq_wants_check_pin(const struct wants_effect *e, const struct account_view 
 		.is_pin_open = e->asked->is_pin_open,
 	};
 
-	hq_wants_try_pin(&q, notify_core, (void *)(uintptr_t)e->want);
+	if (e->asked->is_code)
+		hq_wants_try_code(e->asked, MEMBER_CODE_PAY, notify_core,
+				  (void *)(uintptr_t)e->want);
+	else
+		hq_wants_try_pin(&q, notify_core, (void *)(uintptr_t)e->want);
 }

@@ -152,6 +152,29 @@ static void count_queued(const struct wants_write *x, struct down_op *op)
 	add_call(op, "SELECT trib.count_queued_grants($1, $2, $3)", columns, 3);
 }
 
+/* MC3 The same for the grants that member codes allow. */
+static void count_codes(const struct wants_write *x, struct down_op *op)
+{
+	struct sqltext columns[3] = { 0 };
+
+	for (; x != NULL; x = x->next) {
+		int64_t fen = 0;
+
+		if (x->err != 0 || x->code_made_s == 0)
+			continue;
+		for (size_t i = 0; i < n_slices(x); i++) {
+			const Trib__V1__SliceEffect *f = x->message->grant->slices[i];
+
+			if (f->unit == TRIB__V1__UNIT__UNIT_VALUE)
+				fen += f->principal + f->bonus;
+		}
+		sqltext_item_uuid(&columns[0], x->account);
+		sqltext_item_int(&columns[1], x->code_made_s);
+		sqltext_item_int(&columns[2], fen);
+	}
+	add_call(op, "SELECT trib.count_code_grants($1, $2, $3)", columns, 3);
+}
+
 /* Runs when the op's turn has come, so the transaction has all that was queued until then. */
 static int fill(void *ctx, struct down_op *op)
 {
@@ -181,6 +204,7 @@ static int fill(void *ctx, struct down_op *op)
 	wants_rows_finish(&t);
 	count_away(w->writing, op);
 	count_queued(w->writing, op);
+	count_codes(w->writing, op);
 	return 0;
 }
 

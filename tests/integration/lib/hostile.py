@@ -175,8 +175,12 @@ class HostileCase(unittest.TestCase):
     n_stores = 1
 
     @classmethod
+    def new_chain(cls):
+        return Chain(stores=cls.n_stores, regions=1)
+
+    @classmethod
     def setUpClass(cls):
-        cls.chain = Chain(stores=cls.n_stores, regions=1)
+        cls.chain = cls.new_chain()
         cls.chain.__enter__()
         cls.addClassCleanup(cls.chain.__exit__, None, None, None)
         cls.prepare()

@@ -186,6 +186,15 @@ def seal_for(sign_key, text):
     return sealed.raw
 
 
+def shared_secret(sign_key, peer):
+    """The X25519 secret of a SignKey and another public signing key."""
+    public, secret, shared = (ctypes.create_string_buffer(32) for _ in range(3))
+    assert _sodium.crypto_sign_ed25519_pk_to_curve25519(public, peer) == 0
+    _sodium.crypto_sign_ed25519_sk_to_curve25519(secret, sign_key.secret)
+    assert _sodium.crypto_scalarmult(shared, secret, public) == 0
+    return shared.raw
+
+
 def verifier_of(pin):
     """As a host makes it: 128 bytes."""
     text = ctypes.create_string_buffer(128)
