@@ -114,9 +114,10 @@ CREATE TABLE trib.package_back (
 CREATE TABLE trib.refill_due (
 	store integer NOT NULL,
 	account uuid NOT NULL,
-	-- The lot of a package that is to be granted as a whole; 0: a part of the balance.
+	-- The lot of a package or coupon that is to be granted as a whole; 0: a part of the balance.
 	lot bigint NOT NULL DEFAULT 0,
-	is_import boolean NOT NULL DEFAULT false,
+	unit smallint NOT NULL DEFAULT 1, -- 1 value, 3 uses
+	is_import boolean NOT NULL DEFAULT false, -- or a new member's coupon: it counts against no quota (AV7)
 	turn integer NOT NULL DEFAULT 0, -- as in trib.facts_due
 	PRIMARY KEY (store, account, lot)
 );

@@ -180,6 +180,7 @@ CREATE TABLE crm.campaign (
 	has_ended boolean NOT NULL,
 	started_at timestamptz NOT NULL,
 	rewards bigint NOT NULL,       -- that HQ has given
+	lacks_coupon boolean NOT NULL DEFAULT false, -- the rules in force do not allow the coupon that it promises
 	-- The rest is trib-crm's own.
 	searched_on date,              -- when this version last searched for candidates
 	events_after bigint NOT NULL DEFAULT 0, -- the last event that was searched for candidates
@@ -219,6 +220,31 @@ CREATE TABLE crm.enrolment (
 -- choice.
 CREATE INDEX ON crm.enrolment (account);
 CREATE INDEX ON crm.enrolment (campaign, state, substr(hash, 5));
+
+-- Each phone number that has signed in to a new account (MC10, MC11). A merge changes both accounts, and an erasure
+-- clears them.
+CREATE TABLE crm.joiner (
+	recipient bytea PRIMARY KEY,   -- the keyed hash of the number
+	account uuid,
+	joined_at timestamptz NOT NULL,
+	has_counted boolean NOT NULL,  -- for a campaign, so the row outlasts an erasure
+	welcome_due text,              -- the campaign that has yet to enrol the joiner
+	referrer uuid,
+	referral_due text,             -- the campaign that has yet to reward the referrer,
+	referral_key text              -- and the key of each call that asks HQ for that reward
+);
+CREATE INDEX ON crm.joiner (account);
+CREATE INDEX ON crm.joiner (referrer) WHERE referrer IS NOT NULL;
+CREATE INDEX ON crm.joiner (welcome_due, joined_at) WHERE welcome_due IS NOT NULL;
+CREATE INDEX ON crm.joiner (referral_due) WHERE referral_due IS NOT NULL;
+
+-- The referral code of each member who has looked at theirs. After a merge, both codes work.
+CREATE TABLE crm.referral_code (
+	code text PRIMARY KEY,
+	account uuid NOT NULL,
+	recipient bytea NOT NULL       -- the keyed hash of the member's number at that time
+);
+CREATE INDEX ON crm.referral_code (account);
 
 -- The stores whose members wait (CR11).
 CREATE TABLE crm.late_store (

@@ -32,6 +32,7 @@ CREATE TABLE crm.session (
 	opened_at timestamptz NOT NULL DEFAULT now(),
 	last_decision bigint NOT NULL, -- book.last_card_decision() at its code, or before its last proof
 	ends_at timestamptz NOT NULL,
+	referrer uuid,                 -- whose code its registration form has had
 	posts_on date,
 	posts integer NOT NULL DEFAULT 0 -- forms that were sent on that day
 );

@@ -45,6 +45,20 @@ BEGIN
 END
 $$;
 
+-- Returns whether all of a member's accounts were opened in the 30 days before `at` or later, and none by an import
+-- (MC10). Returns null if the books do not have the account.
+CREATE OR REPLACE FUNCTION trib.is_new_account(of uuid, at timestamptz) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+BEGIN
+	RETURN (
+		SELECT bool_and(NOT is_taken_over AND opened_at >= at - interval '30 days')
+		FROM trib.account
+		WHERE account = ANY (kin)
+	);
+END
+$$;
+
 -- Records rewards, and books those of bonus or points into the pool; trib.issue_coupons() books the coupons. An item's
 -- `expires` is the reward's last day. Unit 1 is value and 2 is points, and `hq_bears` counts hundredths of a fen.
 CREATE OR REPLACE FUNCTION trib.give_rewards(items trib.card_item[])
@@ -86,6 +100,16 @@ BEGIN
 	GROUP BY account, lot
 	ON CONFLICT (account, lot, node, unit) DO UPDATE
 	SET principal = h.principal + excluded.principal;
+
+	-- A new member's coupon goes to their store at once, so it works there offline. Unit 3 is uses.
+	INSERT INTO trib.refill_due (store, account, lot, unit, is_import)
+	SELECT s.store, i.account, i.lot, 3, true
+	FROM unnest(items) i
+	CROSS JOIN LATERAL (SELECT * FROM trib.account WHERE account = i.account OFFSET 0) a -- a lookup by index
+	JOIN trib.store s ON s.store = coalesce(a.usual_store, a.home_store)
+	WHERE i.what = 'coupon' AND s.store > 0 AND s.state = 'enrolled' AND s.code <> 'ONLINE'
+		AND trib.is_new_account(i.account, to_timestamp(i.at_ms / 1000.0))
+	ON CONFLICT DO NOTHING;
 
 	PERFORM trib.count_rewards(items);
 	PERFORM trib.notify_receivers(ARRAY(SELECT x FROM unnest(items) x WHERE what = 'reward'));

@@ -38,6 +38,7 @@ DECLARE
 BEGIN
 	FOR m IN SELECT * FROM book.merges(remaining) LOOP
 		PERFORM crm.merge_enrolments(m.account, m.merged_into);
+		PERFORM crm.merge_joiners(m.account, m.merged_into);
 
 		WITH moved AS (DELETE FROM crm.birthday_change WHERE account = m.account RETURNING *)
 		INSERT INTO crm.birthday_change (account, at, birthday)
@@ -339,6 +340,7 @@ CREATE OR REPLACE FUNCTION crm.member_json(m crm.member) RETURNS json LANGUAGE s
 		'account', trib.format_account(m.account), 'stage', m.stage, 'risk', m.risk,
 		'is_big', m.is_big, 'is_dormant', m.is_dormant, 'tags', m.tags, 'visit_count', m.visits,
 		'first_visit', m.first_visit, 'last_visit', m.last_visit, 'last_store', m.last_store, 'spend', m.spend,
+		'referral_count', (SELECT count(*) FROM crm.joiner WHERE referrer = m.account),
 		'no_show_count', (
 			SELECT count(*)
 			FROM crm.appointment

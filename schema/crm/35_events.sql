@@ -42,6 +42,7 @@ BEGIN
 	DELETE FROM crm.appointment WHERE account = ANY (accounts);
 	DELETE FROM crm.enrolment WHERE account = ANY (accounts);
 	DELETE FROM crm.follow_up WHERE account = ANY (accounts);
+	PERFORM crm.forget_joiners(accounts);
 	PERFORM crm.forget_subscriptions(accounts);
 	DELETE FROM crm.outbox WHERE account = ANY (accounts);
 	DELETE FROM crm.ticket WHERE account = ANY (accounts);

@@ -147,3 +147,34 @@ RETURNS text
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 	SELECT trib.name_of(s)->>'zh' FROM trib.store s WHERE s.code = $1 AND trib.sees_chain()
 $$;
+
+-- Returns trib.is_new_account().
+CREATE OR REPLACE FUNCTION book.is_new_account(of uuid, at timestamptz)
+RETURNS boolean
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	SELECT trib.is_new_account(of, at) WHERE trib.sees_chain()
+$$;
+
+-- Returns whether an account has a member's record, and is neither blocked nor closed.
+CREATE OR REPLACE FUNCTION book.is_active_member(of uuid)
+RETURNS boolean
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	SELECT trib.status_of(root) = 'active' AND EXISTS (SELECT FROM book.members_among(ARRAY[root]))
+	FROM trib.root(of) root
+	WHERE trib.sees_chain()
+$$;
+
+-- Returns the rewards that a campaign has given to a member, across merged accounts.
+CREATE OR REPLACE FUNCTION book.rewards_of(of uuid, of_campaign text)
+RETURNS TABLE (given_on date, key text)
+LANGUAGE plpgsql STABLE ROWS 5
+SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET enable_seqscan = off AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+BEGIN
+	RETURN QUERY
+	SELECT w.given_on, w.key
+	FROM trib.reward w
+	WHERE w.account = ANY (kin) AND w.campaign = of_campaign AND (SELECT trib.sees_chain());
+END
+$$;

@@ -42,6 +42,10 @@ CREATE OR REPLACE FUNCTION crm.day_parameters(day date) RETURNS jsonb LANGUAGE s
 CREATE OR REPLACE FUNCTION crm.is_on_orders(terms jsonb) RETURNS boolean LANGUAGE sql IMMUTABLE
 	RETURN terms->>'trigger' IN ('sale', 'top_up', 'package_use');
 
+-- Returns whether the member's page promises the reward. 77_joiners.sql enrols the members of such a campaign.
+CREATE OR REPLACE FUNCTION crm.is_promised(terms jsonb) RETURNS boolean LANGUAGE sql IMMUTABLE
+	RETURN terms->>'trigger' IN ('joined', 'referred');
+
 -- Returns how long the reward and the marketing message of an order wait for its cancellation. A till may cancel its
 -- own top-up for ten minutes.
 CREATE OR REPLACE FUNCTION crm.cancel_wait(terms jsonb) RETURNS interval LANGUAGE sql IMMUTABLE
@@ -91,6 +95,11 @@ CREATE OR REPLACE FUNCTION crm.has_approved_text(c crm.campaign) RETURNS boolean
 	RETURN crm.template_wording(c.template) IS NOT DISTINCT FROM (
 		SELECT crm.template_wording(definition) FROM crm.template WHERE id = c.terms->>'template'
 	);
+
+-- Returns whether a campaign may act now.
+CREATE OR REPLACE FUNCTION crm.is_running(c crm.campaign, at timestamptz) RETURNS boolean LANGUAGE sql STABLE
+	RETURN NOT (c.is_paused OR c.has_ended OR c.lacks_coupon OR crm.is_scheduled(c, at))
+		AND crm.has_approved_text(c);
 
 -- Returns for how many days an enrolment rules out the next one (CR11). 100,000 stands for ever.
 CREATE OR REPLACE FUNCTION crm.repeat_days(terms jsonb) RETURNS integer LANGUAGE sql IMMUTABLE
@@ -202,6 +211,8 @@ BEGIN
 			FROM book.endings(crm.texts_of(c.terms->'expiring'), today,
 				today + (c.terms->>'days_before')::integer)
 		);
+	WHEN 'referred' THEN
+		PERFORM crm.enrol_referrers(c, today);
 	ELSE
 		NULL;
 	END CASE;
@@ -345,6 +356,7 @@ BEGIN
 		SET state = 'candidate'
 		WHERE campaign = ANY (ARRAY(SELECT id FROM crm.campaign))
 			AND state = 'waiting' AND store = ANY (stores);
+		UPDATE crm.campaign SET searched_on = NULL WHERE terms->>'trigger' = 'referred';
 	END IF;
 END
 $$;
@@ -538,12 +550,14 @@ BEGIN
 	) x(id, why, key, given_on, last_day, bonus, points)
 	WHERE e.id = x.id AND e.id = ANY (ids) AND e.state = 'due';
 
-	-- `treated` has these members twice: in HQ's count of rewards, and as new enrolments.
+	-- `treated` has these members twice: in HQ's count of rewards, and as new enrolments. A promise lasts until
+	-- `limit` rewards are given, so none of its refusals counts.
 	UPDATE crm.campaign
 	SET treated = treated - (
 		SELECT count(*)
 		FROM crm.enrolment
-		WHERE id = ANY (ids) AND state = 'due' AND reason IN ('rewarded_before', 'same_phone')
+		WHERE id = ANY (ids) AND state = 'due'
+			AND (reason IN ('rewarded_before', 'same_phone') OR reason <> '' AND crm.is_promised(c.terms))
 	)
 	WHERE id = of_campaign;
 
@@ -573,13 +587,15 @@ BEGIN
 	FOR x IN
 		SELECT i.campaign->>'id' AS id, i.proposal, i.campaign AS terms, i.template,
 			i.paused_by IS NOT NULL AS is_paused,
-			i.state = 'ended' AS has_ended, i.started_at, i.reward_count AS rewards
+			i.state = 'ended' AS has_ended, i.started_at, i.reward_count AS rewards,
+			i.lacks_coupon IS TRUE AS lacks_coupon
 		FROM jsonb_to_recordset(items) i(
 			campaign jsonb, proposal bigint, template jsonb, state text, paused_by text,
-			started_at timestamptz, reward_count bigint
+			started_at timestamptz, reward_count bigint, lacks_coupon boolean
 		)
 		EXCEPT
-		SELECT id, proposal, terms, template, is_paused, has_ended, started_at, rewards FROM crm.campaign
+		SELECT id, proposal, terms, template, is_paused, has_ended, started_at, rewards, lacks_coupon
+		FROM crm.campaign
 	LOOP
 		SELECT * INTO was FROM crm.campaign WHERE id = x.id;
 
@@ -589,6 +605,8 @@ BEGIN
 		SET proposal = x.proposal, terms = x.terms, template = x.template, is_paused = x.is_paused,
 			has_ended = x.has_ended, started_at = x.started_at, rewards = x.rewards,
 			searched_on = CASE WHEN c.terms = x.terms THEN c.searched_on END;
+
+		UPDATE crm.campaign SET lacks_coupon = x.lacks_coupon WHERE id = x.id;
 
 		-- Entries from before the start never count, so the search need not page through them.
 		UPDATE crm.campaign
@@ -632,6 +650,8 @@ DECLARE
 	today date := book.day_of(at);
 	ids bigint[];
 BEGIN
+	PERFORM crm.enrol_joiners(c, today) WHERE c.terms->>'trigger' = 'joined';
+	PERFORM crm.end_recovered_referrals(c, today) WHERE c.terms->>'trigger' = 'referred';
 	ids := crm.next_enrolments(c.id, 'due', 250);
 	IF cardinality(ids) > 0 THEN
 		detail := (SELECT key FROM crm.enrolment WHERE id = ids[1]);
@@ -701,7 +721,8 @@ $$;
 --   rewards     asks for the rows' rewards                the call's key
 --   more        calls again at once
 --
--- Nothing is enrolled or given while a clock may be wrong, or while the members' figures are not up to date.
+-- Nothing is enrolled or given while a clock may be wrong, or while the members' figures are not up to date. A
+-- welcome coupon does not depend on these figures.
 CREATE OR REPLACE FUNCTION crm.next_campaign_work(approved jsonb, at timestamptz)
 RETURNS TABLE (step text, campaign text, detail text, enrolment bigint, member uuid)
 LANGUAGE plpgsql AS $$
@@ -734,8 +755,8 @@ BEGIN
 	FOR c IN
 		SELECT *
 		FROM crm.campaign x
-		WHERE held IS NULL AND NOT x.is_paused AND NOT x.has_ended AND NOT crm.is_scheduled(x, at)
-			AND crm.has_approved_text(x)
+		WHERE (held IS NULL OR held = 'statistics_behind' AND x.terms->>'trigger' = 'joined')
+			AND crm.is_running(x, at)
 			AND (x.obstacle IS NULL OR x.failed_at NOT BETWEEN at - interval '5 seconds' AND at)
 		ORDER BY x.served_at, x.id
 	LOOP

@@ -156,6 +156,7 @@ BEGIN
 	INSERT INTO crm.sign_in (at, account, recipient, last_decision)
 	SELECT began, to_account, number, decision
 	WHERE number IS NOT NULL;
+	PERFORM crm.note_joiner(cookie, at);
 END
 $$;
 

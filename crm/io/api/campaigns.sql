@@ -21,6 +21,7 @@ SELECT jsonb_build_object(
 	'reason', CASE
 		WHEN c.has_ended OR c.is_paused THEN NULL
 		WHEN NOT crm.has_approved_text(c) THEN 'template_changed'
+		WHEN c.lacks_coupon THEN 'lacks_coupon'
 		WHEN crm.room_of(c) <= 0 AND e.due = 0 THEN 'limit_reached'
 		ELSE coalesce((SELECT obstacle FROM crm.campaigner), c.obstacle)
 	END,
@@ -28,6 +29,11 @@ SELECT jsonb_build_object(
 	'candidate_count', e.candidates, 'waiting_count', e.waiting, 'unreachable_count', e.unreachable,
 	'control_count', e.control, 'treated_count', e.due + e.done, 'due_count', e.due, 'reward_count', c.rewards,
 	'undone_count', e.undone,
+	'open_referral_count', (
+		SELECT count(*)
+		FROM crm.joiner
+		WHERE referral_due = c.id AND referral_key NOT IN (SELECT key FROM book.rewards_of(referrer, c.id))
+	),
 	'refusals', (
 		SELECT coalesce(jsonb_agg(r ORDER BY reason), '[]')
 		FROM (

@@ -15,7 +15,7 @@ SELECT jsonb_build_object(
 		JOIN trib.taken_package p ON p.card = x.card
 		WHERE x.store = s.store AND a.is_sent_back IS NOT TRUE
 	),
-	'to_prefund', (SELECT count(*) FROM trib.refill_due p WHERE p.store = s.store AND p.is_import),
+	'to_prefund', (SELECT count(*) FROM trib.refill_due p WHERE p.store = s.store AND p.is_import AND p.unit = 1),
 	'small_changes', (trib.quota_in_force('small_changes', 'store', s.code, 'infinity')).most,
 	'card_changes', (trib.quota_in_force('card_changes', 'store', s.code, 'infinity')).most,
 	'pending', (

@@ -151,6 +151,7 @@ SELECT {MEMBER_COLUMNS},
 		'profile', trib.profile_of(@account),
 		'online_payments', trib.online_payments_of(@account),
 		'subscriptions', trib.subscriptions_of(@account),
+		'referrals', trib.referrals_of(@account),
 		'sign_ins', trib.sign_ins_of(@account),
 		'messages', (
 			SELECT coalesce(json_agg(json_build_object(

@@ -5,7 +5,10 @@
 #include "common/io/date.h"
 #include "common/io/http/body_member.h"
 #include "common/io/http/segment.h"
+#include "hq/io/cards/coupons.h"
 #include "hq/io/clock.h"
+
+#define REFERRALS_PER_MEMBER 10
 
 static bool has(const struct body_scope *s, const char *name)
 {
@@ -20,6 +23,45 @@ static bool has_trigger(const struct body_scope *s, const char *trigger)
 static bool has_amount(const struct body_scope *s)
 {
 	return has_trigger(s, "sale") || has_trigger(s, "top_up");
+}
+
+bool campaign_is_promised(const json_t *campaign)
+{
+	const char *trigger = json_string_value(json_object_get(campaign, "trigger"));
+
+	return trigger != NULL &&
+	       (strcmp(trigger, "joined") == 0 || strcmp(trigger, "referred") == 0);
+}
+
+static bool is_below(int64_t limit, const json_t *campaign, const char *name)
+{
+	return limit > 0 && limit < json_integer_value(json_object_get(campaign, name));
+}
+
+enum hq_error campaign_check_coupon(const struct hqd *h, const json_t *campaign)
+{
+	const char *id =
+		json_string_value(json_object_get(json_object_get(campaign, "reward"), "coupon"));
+	const struct rule_issue *issue = id != NULL ? coupon_rule(coupons_book(h), id) : NULL;
+
+	if (issue == NULL)
+		return id != NULL ? HQ_ERROR_UNKNOWN_COUPON_RULE : HQ_ERROR_NONE;
+	if (!campaign_is_promised(campaign))
+		return HQ_ERROR_NONE;
+	if (issue->ends_s <= coupons_now_s())
+		return HQ_ERROR_UNKNOWN_COUPON_RULE;
+	if (!issue->has_threshold)
+		return HQ_ERROR_COUPON_NEEDS_THRESHOLD;
+	if (is_below(issue->limit, campaign, "limit") ||
+	    is_below(issue->per_member, campaign, "per_member"))
+		return HQ_ERROR_COUPON_TOO_LIMITED;
+	return HQ_ERROR_NONE;
+}
+
+bool campaign_lacks_coupon(const struct hqd *h, const json_t *campaign)
+{
+	return campaign_is_promised(campaign) &&
+	       campaign_check_coupon(h, campaign) != HQ_ERROR_NONE;
 }
 
 static void remove_nulls(json_t *object)
@@ -48,7 +90,7 @@ static void check_reward(const struct body_scope *s)
 	if (!has(s, "limit"))
 		body_refuse(s, "limit", CODE_MISSING_FIELD, "有奖励时须填写人数上限",
 			    "a reward needs a limit: the most members who get it");
-	if (!has_trigger(s, "once") && !has(s, "repeat_days"))
+	if (!has_trigger(s, "once") && !has_trigger(s, "joined") && !has(s, "repeat_days"))
 		body_refuse(s, "repeat_days", CODE_MISSING_FIELD, "有奖励且不止运行一次时必须填写",
 			    "a reward on a recurring trigger needs repeat_days");
 }
@@ -107,6 +149,36 @@ static void check_times(const struct body_scope *s)
 			    "must not be before the first day");
 }
 
+static void check_promise(const struct body_scope *s)
+{
+	static const char *const selecting[] = { "segment", "control_percent", "follow_up", "at" };
+
+	if (json_object_get(json_object_get(s->value, "reward"), "coupon") == NULL)
+		body_refuse(s, "reward", CODE_BAD_VALUE, "开卡礼和老带新只能送有使用门槛的优惠券",
+			    "this trigger gives only a coupon with a minimum spend");
+	for (size_t i = 0; i < sizeof(selecting) / sizeof(selecting[0]); i++) {
+		if (has(s, selecting[i]))
+			body_refuse(
+				s, selecting[i], CODE_UNKNOWN_FIELD,
+				"会员页向所有人承诺这项奖励，不能设置此项",
+				"is not for a reward that the member's page promises to everybody");
+	}
+	if (has_trigger(s, "joined") && has(s, "repeat_days"))
+		body_refuse(s, "repeat_days", CODE_UNKNOWN_FIELD, "开卡礼每人只送一次",
+			    "a member gets only one welcome coupon");
+}
+
+/* The defaults become a part of the terms, so the approver sees them. */
+static void check_referral(const struct body_scope *s)
+{
+	if (!has(s, "min_amount"))
+		body_refuse(s, "min_amount", CODE_MISSING_FIELD, "须填写朋友要消费的金额",
+			    "a referral needs the amount that the friend must spend");
+	(void)json_object_update_missing_new(s->value,
+					     json_pack("{s:i, s:i}", "per_member",
+						       REFERRALS_PER_MEMBER, "repeat_days", 1));
+}
+
 void campaign_check(struct body_scope *body)
 {
 	struct body_scope s = body_member(body, "campaign"), segment = body_member(&s, "segment");
@@ -118,10 +190,18 @@ void campaign_check(struct body_scope *body)
 	check_expiry_field(&s, "expiring");
 	check_distinct(&s, "expiring");
 	check_times(&s);
-	if (has(&s, "min_amount") && !has_amount(&s))
+	if (campaign_is_promised(s.value))
+		check_promise(&s);
+	if (has_trigger(&s, "referred"))
+		check_referral(&s);
+	else if (has(&s, "per_member"))
+		body_refuse(&s, "per_member", CODE_UNKNOWN_FIELD,
+			    "只有老带新（referred）可以设置此项",
+			    "only the trigger referred has this");
+	else if (has(&s, "min_amount") && !has_amount(&s))
 		body_refuse(&s, "min_amount", CODE_UNKNOWN_FIELD,
-			    "只有消费（sale）和充值（top_up）可以设置最低金额",
-			    "only the triggers sale and top_up have an amount");
+			    "只有消费（sale）、充值（top_up）和老带新（referred）可以设置最低金额",
+			    "only the triggers sale, top_up and referred have an amount");
 	if (has(&s, "reward"))
 		check_reward(&s);
 	else if (!has(&s, "template") && !json_is_true(json_object_get(s.value, "follow_up")))

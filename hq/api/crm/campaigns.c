@@ -10,7 +10,6 @@
 #include "hq/api/gate.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/approvals/campaigns.h"
-#include "hq/io/cards/coupons.h"
 #include "hq/io/clock.h"
 #include "hq/io/streams.h"
 
@@ -29,32 +28,34 @@ static json_int_t number_of(const json_t *object, const char *name)
 
 /* ---- lists ---- */
 
-static json_t *campaign_json(const json_t *kept)
+static json_t *campaign_json(const struct hqd *h, const json_t *kept)
 {
 	static const char *const states[] = { [CAMPAIGN_SCHEDULED] = "scheduled",
 					      [CAMPAIGN_RUNNING] = "running",
 					      [CAMPAIGN_PAUSED] = "paused",
 					      [CAMPAIGN_ENDED] = "ended" };
+	bool lacks_coupon = campaign_lacks_coupon(h, json_object_get(kept, "campaign"));
 	const char *paused_by = text_of(kept, "paused_by");
 
-	return json_pack("{s:O, s:O, s:s, s:I, s:O, s:o, s:I, s:s?, s:o?}", "campaign",
+	return json_pack("{s:O, s:O, s:s, s:I, s:O, s:o, s:I, s:s?, s:o?, s:o*}", "campaign",
 			 json_object_get(kept, "campaign"), "template",
 			 json_object_get(kept, "template"), "state", states[campaigns_state(kept)],
 			 "proposal", (json_int_t)atoll(text_of(kept, "proposal")), "by",
 			 json_object_get(kept, "by"), "started_at",
 			 api_time(number_of(kept, "started_ms")), "reward_count",
 			 number_of(kept, "rewards"), "paused_by", paused_by, "paused_at",
-			 paused_by != NULL ? api_time(number_of(kept, "paused_ms")) : NULL);
+			 paused_by != NULL ? api_time(number_of(kept, "paused_ms")) : NULL,
+			 "lacks_coupon", lacks_coupon ? json_true() : NULL);
 }
 
-static json_t *all_json(void)
+static json_t *all_json(const struct hqd *h)
 {
 	json_t *items = json_array(), *kept;
 	const char *id;
 
 	json_object_foreach(campaigns_all(), id, kept)
 	{
-		if (json_array_append_new(items, campaign_json(kept)) < 0) {
+		if (json_array_append_new(items, campaign_json(h, kept)) < 0) {
 			json_decref(items);
 			return NULL;
 		}
@@ -64,13 +65,13 @@ static json_t *all_json(void)
 
 void call_list_campaigns(struct call *c)
 {
-	call_reply(c,
-		   json_pack("{s:o, s:o}", "items", all_json(), "as_of", api_time(hq_wall_ms())));
+	call_reply(c, json_pack("{s:o, s:o}", "items", all_json(c->h), "as_of",
+				api_time(hq_wall_ms())));
 }
 
 void call_list_approved_campaigns(struct call *c)
 {
-	call_reply(c, json_pack("{s:o, s:o, s:b, s:b}", "items", all_json(), "now",
+	call_reply(c, json_pack("{s:o, s:o, s:b, s:b}", "items", all_json(c->h), "now",
 				api_time(hq_wall_ms()), "is_clock_agreed",
 				streams_is_clock_agreed(c->h), "are_books_verified",
 				streams_may_decide(c->h) && !recovery_is_restored(c->h->recovery)));
@@ -97,7 +98,7 @@ void call_pause_campaign(struct call *c)
 	}
 	campaigns_pause(kept, call_text(c, "caller"));
 	if (check_saved(c->req))
-		call_reply(c, campaign_json(kept));
+		call_reply(c, campaign_json(c->h, kept));
 }
 
 void call_pause_all_campaigns(struct call *c)
@@ -186,15 +187,18 @@ static void on_preview(void *ctx, const struct http_result *r)
 }
 
 /* Continue with the argument `campaign`, which has been checked. */
-static void preview(struct call *c)
+static void preview(struct call *c, bool awaits_coupon)
 {
 	const json_t *campaign = call_json(c, "campaign");
-	const char *coupon = text_of(json_object_get(campaign, "reward"), "coupon");
+	enum hq_error refusal = campaign_check_coupon(c->h, campaign);
 
+	if (refusal == HQ_ERROR_UNKNOWN_COUPON_RULE && awaits_coupon &&
+	    campaign_is_promised(campaign))
+		refusal = HQ_ERROR_NONE;
 	if (!call_bool(c, "dry_run") && !call_has(c, "reason"))
 		call_refuse(c, CODE_MISSING_FIELD, "reason", "必须填写", "is required");
-	else if (coupon != NULL && coupon_rule(coupons_book(c->h), coupon) == NULL)
-		api_refuse(c->req, HQ_ERROR_UNKNOWN_COUPON_RULE);
+	else if (refusal != HQ_ERROR_NONE)
+		api_refuse(c->req, refusal);
 	else if (!crm_is_enrolled())
 		api_refuse(c->req, HQ_ERROR_CRM_NOT_ENROLLED);
 	else
@@ -206,7 +210,7 @@ static void preview(struct call *c)
 void call_propose_campaign(struct call *c)
 {
 	if (call_check_with(c, campaign_check))
-		preview(c);
+		preview(c, call_bool(c, "awaits_coupon"));
 }
 
 void call_resume_campaign(struct call *c)
@@ -219,5 +223,5 @@ void call_resume_campaign(struct call *c)
 	else if (campaigns_state(kept) == CAMPAIGN_ENDED)
 		api_refuse(c->req, HQ_ERROR_CAMPAIGN_NOT_RUNNING);
 	else
-		preview(c);
+		preview(c, false);
 }

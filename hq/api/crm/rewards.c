@@ -3,6 +3,7 @@
 
 #include "common/io/date.h"
 #include "common/io/fault.h"
+#include "hq/api/crm/campaign_terms.h"
 #include "hq/api/gate.h"
 #include "hq/io/approvals/campaigns.h"
 #include "hq/io/cards/rewards.h"
@@ -18,10 +19,14 @@ struct reward_call {
 
 static enum hq_error refusal_of(const struct hqd *h, const json_t *kept)
 {
-	if (json_object_get(json_object_get(kept, "campaign"), "reward") == NULL)
+	const json_t *campaign = json_object_get(kept, "campaign");
+
+	if (json_object_get(campaign, "reward") == NULL)
 		return HQ_ERROR_CAMPAIGN_WITHOUT_REWARD;
 	if (campaigns_state(kept) != CAMPAIGN_RUNNING)
 		return HQ_ERROR_CAMPAIGN_NOT_RUNNING;
+	if (campaign_lacks_coupon(h, campaign))
+		return campaign_check_coupon(h, campaign);
 	/* A clock that is ahead would end each member's `repeat_days`. */
 	return streams_is_clock_agreed(h) ? HQ_ERROR_NONE : HQ_ERROR_CLOCK_NOT_AGREED;
 }

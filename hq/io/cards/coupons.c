@@ -22,6 +22,13 @@ const struct rule_book *coupons_book(const struct hqd *h)
 	return p != NULL ? p->compiled.book : NULL;
 }
 
+int64_t coupons_now_s(void)
+{
+	int64_t now_ms = hq_wall_ms();
+
+	return now_ms / 1000 + (int64_t)time_zone_offset_min(now_ms) * 60;
+}
+
 /* ---- issuing ---- */
 
 enum { /* the columns of trib.coupon_cases() */
@@ -169,13 +176,12 @@ static void on_done(void *ctx, int err, const char *message)
 json_t *coupons_prepare(const struct hqd *h, struct coupon_page *p)
 {
 	const struct rule_issue *issue = coupon_rule(coupons_book(h), p->rule);
-	int64_t now_ms = hq_wall_ms();
 	json_t *items = json_array(), *page;
 	char no_phone[MEMBER_HASH_TEXT_BYTES];
 
 	p->has_issue = issue != NULL;
 	p->issue = issue != NULL ? *issue : (struct rule_issue){ 0 };
-	p->now_s = now_ms / 1000 + (int64_t)time_zone_offset_min(now_ms) * 60;
+	p->now_s = coupons_now_s();
 	for (size_t i = 0; i < p->n; i++)
 		sqljson_append(items, json_pack("{s:o, s:s}", "id", sqljson_uuid(p->items[i].id),
 						"key", p->items[i].key));

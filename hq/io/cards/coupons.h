@@ -56,6 +56,9 @@ struct coupon_page {
 /* The rule book by which HQ issues coupons now, or NULL. It is valid until the event loop goes on. */
 const struct rule_book *coupons_book(const struct hqd *h);
 
+/* The time by the chain's time zone, as the times of rules are. */
+int64_t coupons_now_s(void);
+
 /* Issue a page of coupons in one transaction. The page must stay valid until its done(). While
  * recovery_is_restored(), the caller must wait, because a region may know of a key that the books lack. */
 void coupons_issue(struct hqd *h, struct coupon_page *p);

@@ -1,5 +1,6 @@
 /* The worker that refills usual stores: it grants them value without a want, so that cards pay there
  * offline. hq/core/refill.h decides. An imported package is granted as a whole, by a grant of its own.
+ * So is a new member's coupon.
  *
  *   trib.refill_due of one store ──> the accounts ──one op──> grants, and a recall of nothing
  *
@@ -86,7 +87,7 @@ static struct refill_decision decide(const struct account_view *v, int i, struct
 		.quota_left = pg_bool(refills.due, i, DUE_IS_IMPORT) ? HELD_MAX : left });
 }
 
-/* The same for a package, also of a blocked card, as if the store had sold it: the facts have the block. */
+/* The same for a package or coupon, also of a blocked card, as if the store had sold it: the facts have the block. */
 static struct refill_decision decide_package(const struct account_view *v, const uint8_t *id)
 {
 	if (!may_get_grants(v->h, refills.stream) || meets_want(v, id))
@@ -99,7 +100,7 @@ static struct refill_decision decide_package(const struct account_view *v, const
 static size_t choose(const struct account_view *v, int i, struct holdings_move *ret)
 {
 	static struct account pool;
-	struct holdings_need need = { .unit = TRIB__V1__UNIT__UNIT_VALUE,
+	struct holdings_need need = { .unit = (int32_t)pg_int(refills.due, i, DUE_UNIT),
 				      .lot = pg_int(refills.due, i, DUE_LOT),
 				      .is_part = true,
 				      .today = v->today };
@@ -289,7 +290,7 @@ static void on_due(void *ctx, int err, const PGresult *rows, const char *message
 	for (int i = 0; i < PQntuples(rows); i++) {
 		(void)!pg_uuid(rows, i, DUE_ACCOUNT, refills.ids[i]); /* the column has that type */
 		readers[i] = (struct account_reader){ .store = refills.stream->node,
-						      .unit = TRIB__V1__UNIT__UNIT_VALUE,
+						      .unit = (int32_t)pg_int(rows, i, DUE_UNIT),
 						      .lot = pg_int(rows, i, DUE_LOT),
 						      .today = account_view_day(refills.h, 0) };
 	}

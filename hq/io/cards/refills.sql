@@ -1,5 +1,5 @@
 -- name: due(stores)
--- columns: store, account, lot, turn, is_import, quota_left
+-- columns: store, account, lot, unit, turn, is_import, quota_left
 -- Up to 100 rows that are ready for the first of these stores that has any. Each account comes once, because the facts
 -- of its second grant would not know of the first. Decisions that a restore has lost come first: one may be a block.
 -- OFFSET 0 keeps each EXISTS a lookup by index.
@@ -16,7 +16,7 @@ WITH chosen AS MATERIALIZED (
 			OR EXISTS (SELECT FROM trib.refill_due WHERE store = s.store AND is_import OFFSET 0))
 	LIMIT 1
 )
-SELECT DISTINCT ON (account) store, account, lot, turn, is_import, (SELECT quota_left FROM chosen)
+SELECT DISTINCT ON (account) store, account, lot, unit, turn, is_import, (SELECT quota_left FROM chosen)
 FROM (
 	SELECT *
 	FROM trib.refill_due

@@ -256,7 +256,8 @@ class Approval(HqCase):
                 self.assertEqual((code, answer["error"].get("param")), expected)
 
     def test_each_example_is_valid(self):
-        paths = sorted(EXAMPLES.glob("campaigns/*.json"))
+        """test_joiners.py runs those that need a coupon's rule."""
+        paths = sorted(path for path in EXAMPLES.glob("campaigns/*.json") if path.stem not in ("welcome", "referral"))
 
         previews = [self.tribctl("author", "crm", "preview", path) for path in paths]
 
