@@ -12,7 +12,7 @@ import { Page } from '../parts/page.js'
 import { notifyProposed, whenDone } from '../parts/proposal.js'
 import { ProposalFacts } from '../parts/proposal-facts.js'
 import { go } from '../route.js'
-import { campaignName } from './campaign-words.js'
+import { PROMISED, campaignName } from './campaign-words.js'
 import { Conditions, conditionFields, draftOf, readDraft, useCount } from './conditions.js'
 import { readExample, section } from './parts.js'
 import { addTemplate, exampleFor } from './templates.js'
@@ -32,7 +32,9 @@ const rewardField = (name, label, more) =>
 
 const WHEN = [
   field('name', () => t('活动名称', 'Name'), { isVerbatim: true }),
-  field('trigger', () => t('触发条件', 'Trigger'), { options: wordOptions('trigger') }),
+  field('trigger', () => t('触发条件', 'Trigger'), {
+    options: wordOptions('trigger').filter(([name]) => !PROMISED.includes(name)),
+  }),
   field('min_amount', () => t('最低金额（元，选填）', 'Minimum amount (yuan, optional)'), { isShown: hasAmount }),
   field('days_before', () => t('提前天数', 'Days ahead'), { isShown: isExpiry }),
   field('expiring', () => t('到期的权益', 'What expires'), {
@@ -179,7 +181,7 @@ const MissingTemplate = ({ id, reload }) => html`<p class="note warning">
 </p>`
 
 /* Lists and approvers tell campaigns apart by their names. */
-async function checkUnused({ id, name }) {
+export async function checkUnused({ id, name }) {
   if ((await get('/campaigns')).items.some(({ campaign }) => campaign.id !== id && campaignName(campaign) === name))
     throw mistake(`已有名为“${name}”的营销活动，请换一个名称。`, `The campaign “${name}” exists. Choose another name.`)
 }

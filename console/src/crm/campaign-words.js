@@ -10,6 +10,10 @@ const joined = parts => parts.filter(Boolean).join(t('，', ', '))
 
 export const campaignName = terms => terms.name ?? terms.id
 
+/* The member's page promises the reward of these triggers to everybody. Users edit them under Offers. */
+export const PROMISED = ['joined', 'referred']
+export const isPromised = terms => PROMISED.includes(terms.trigger)
+
 function valueInWords({ bonus, points, coupon, coupon_count: coupons }, couponName) {
   if (bonus) return t(`赠送金 ${money(bonus)}`, `${money(bonus)} of bonus`)
   if (points) return t(`${count(points)} 积分`, `${count(points)} points`)
@@ -24,10 +28,12 @@ export const rewardInWords = (reward = {}, couponName = undefined) =>
     reward.days && t(`${reward.days} 天内有效`, `valid for ${reward.days} days`),
   ])
 
+export const friendInWords = least => t(`朋友入会后消费满 ${money(least)}`, `a friend joins and spends ${money(least)}`)
+
 const triggerInWords = ({ trigger, min_amount: least, days_before: days, expiring, at }) =>
   joined([
     word('trigger', trigger),
-    least && t(`单笔满 ${money(least)}`, `at least ${money(least)}`),
+    least && (trigger === 'referred' ? friendInWords(least) : t(`单笔满 ${money(least)}`, `at least ${money(least)}`)),
     days && t(`提前 ${days} 天`, `${days} days ahead`),
     expiring && listInWords(expiring.map(code => word('benefit', code))),
     at && t(`${at} 起`, `from ${at}`),
@@ -35,7 +41,9 @@ const triggerInWords = ({ trigger, min_amount: least, days_before: days, expirin
 
 function repeatInWords({ repeat_days: days, trigger }) {
   if (days) return t(`每 ${days} 天最多一次`, `at most once in ${days} days`)
-  return ['once', 'daily'].includes(trigger) ? t('仅一次', 'only once') : t('每次触发时', 'at each occurrence')
+  return ['once', 'daily', 'joined'].includes(trigger)
+    ? t('仅一次', 'only once')
+    : t('每次触发时', 'at each occurrence')
 }
 
 /* Each of the terms, as [name, value]. `template` is the definition of the campaign's template, if it has one. */
@@ -43,7 +51,8 @@ export const termFacts = (terms, template, couponName) => [
   [t('触发条件', 'Trigger'), triggerInWords(terms)],
   [t('筛选条件', 'Conditions'), conditionsInWords(terms.segment)],
   [t('每位会员参加', 'A member takes part'), repeatInWords(terms)],
-  [t('奖励', 'Reward'), rewardInWords(terms.reward, couponName)],
+  [t('每位推荐人最多得券', 'Most coupons for a referrer'), terms.per_member],
+  [t('奖励', 'Reward'), rewardInWords(terms.reward, couponNameOf(terms, couponName))],
   [t('人数上限', 'Limit of members'), terms.limit ? count(terms.limit) : t('不限', 'No limit')],
   [t('对照组', 'Control group'), terms.control_percent ? terms.control_percent + '%' : t('无', 'None')],
   [t('回访', 'Follow-up'), terms.follow_up && t('为最近到店的门店生成', 'opened for the store of the last visit')],
@@ -87,13 +96,22 @@ function orUnreadable(inWords, preview) {
   }
 }
 
+/* HQ knows no name for a coupon whose rule awaits approval, and returns its id. */
+function couponNameOf(campaign, name) {
+  if (!isPromised(campaign) || (name && name.zh !== campaign.reward.coupon)) return name
+  return { zh: campaignName(campaign), en: campaignName(campaign) }
+}
+
 /* For a proposal or a preview; empty for a proposal of another kind. */
 export const campaignFacts = ({ campaign, preview, max_cost: cost, rule_name: couponName }) =>
   cost
     ? [
-        [t('目标人群', 'Audience'), orUnreadable(audience, preview)],
+        [t('目标人群', 'Audience'), !isPromised(campaign) && orUnreadable(audience, preview)],
         [t('最高奖励成本', 'Maximum cost'), html`<b>${valueInWords(cost, couponName)}</b>`],
-        [t('可检出的最小效果', 'Smallest detectable effect'), orUnreadable(detectable, preview)],
+        [
+          t('可检出的最小效果', 'Smallest detectable effect'),
+          !isPromised(campaign) && orUnreadable(detectable, preview),
+        ],
         ...termFacts(campaign, preview.template, couponName),
       ]
     : []

@@ -16,7 +16,7 @@ import { CampaignCost } from '../reports/rewards.js'
 import { go, route } from '../route.js'
 import { may } from '../session.js'
 import { CampaignEditor, findCampaign, preview } from './campaign-editor.js'
-import { campaignName, rewardInWords, termFacts } from './campaign-words.js'
+import { campaignName, isPromised, rewardInWords, termFacts } from './campaign-words.js'
 import { stateColumn } from './messages.js'
 import { MINOR, change, column, mayPlan, section } from './parts.js'
 
@@ -60,6 +60,11 @@ const pause = ({ campaign }, reload) =>
 
 const resume = ({ campaign, couponName }, reload) =>
   preview(`/campaigns/${campaign.id}/resume`, {}, couponName, reload).catch(notifyError)
+
+const edit = ({ campaign, state }) =>
+  isPromised(campaign)
+    ? go('/offers', { tab: state === 'paused' ? 'ended' : state })
+    : go('/campaigns', { edit: campaign.id })
 
 const firstDay = row => [row.campaign.starts ?? '', local(row.started_at).slice(0, 10)].sort()[1]
 
@@ -179,6 +184,18 @@ const Members = ({ of: p }) => html`<dl class="card metrics">
   ${p.undone_count > 0 && html`<${Undone} n=${p.undone_count} />`}
 </dl>`
 
+const Promised = ({ of: p, terms }) => html`<dl class="card metrics">
+  <${Metric} title=${t('已发券', 'Coupons given')} value=${`${count(p.reward_count)} / ${count(terms.limit)}`} />
+  ${
+    terms.trigger === 'referred' &&
+    html`<${Metric}
+      title=${t('待奖励的推荐', 'Open referrals')}
+      value=${count(p.open_referral_count)}
+      hint=${t('朋友已入会，推荐人尚未得券', 'the friend has joined, and the referrer has no coupon yet')}
+    />`
+  }
+</dl>`
+
 const refusalColumn = () =>
   column(t('未发奖励的原因', 'Reward refused'), 'text', row => word('message_reason', row.reason))
 const countColumn = () => column(t('数量', 'Count'), 'count', row => row.count)
@@ -222,9 +239,16 @@ const Progress = ({ of: progress, kept }) => [
     html`<p class="note warning">
       ${t('活动目前没有进展：', 'The campaign is held up. ') + word('message_reason', progress.reason)}
     </p>`,
-  html`<${Members} of=${progress} />`,
+  isPromised(kept.campaign)
+    ? html`<${Promised} of=${progress} terms=${kept.campaign} />`
+    : html`<${Members} of=${progress} />`,
   (may('stores') || may('rules')) && html`<${CampaignCost} id=${progress.id} effect=${progress.effect} />`,
-  section(t('效果', 'Effect'), [], Effect({ effect: progress.effect, hasControl: kept.campaign.control_percent > 0 })),
+  !isPromised(kept.campaign) &&
+    section(
+      t('效果', 'Effect'),
+      [],
+      Effect({ effect: progress.effect, hasControl: kept.campaign.control_percent > 0 }),
+    ),
   html`<div class="columns">
     <${Terms} of=${kept} />
     <${Outcomes} of=${progress} />
@@ -258,7 +282,7 @@ const One = {
         ${{
           actions: ({ kept }) => [
             html`<a href="#/campaigns">${t('全部活动', 'All campaigns')}</a>`,
-            mayPlan() && button(t('修改', 'Edit'), () => go('/campaigns', { edit: id })),
+            mayPlan() && button(t('修改', 'Edit'), () => edit(kept)),
             mayPlan() &&
               ['scheduled', 'running'].includes(kept.state) &&
               button(t('暂停', 'Pause'), () => pause(kept, reload)),

@@ -68,6 +68,7 @@ function Facts(member) {
     [t('阶段', 'Stage'), [word('stage', member.stage), ...flags].filter(Boolean).join(' · ')],
     [t('流失风险', 'Churn risk'), member.risk !== null && percent(member.risk)],
     [t('180 天内爽约', 'No-shows (180 days)'), [count(member.no_show_count), stopped].filter(Boolean).join(' · ')],
+    [t('已推荐', 'Friends referred'), count(member.referral_count) + t(' 人', '')],
     [t('标签', 'Tags'), member.tags.length > 0 && member.tags.map(tag => html`<span class="tag">${tag}</span>`)],
   ]
   return html`<dl class="facts">

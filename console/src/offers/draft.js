@@ -33,13 +33,17 @@ export function writeText() {
 
 /* `before` is the source of the newest version. If that version has a future start time, the draft gets the same time.
  * Otherwise publishing a small change would start all of that version's rules at once. */
-export function beginDraft(versions, before, source = before ?? NO_RULES) {
+export function newDraft(versions, before, source = before ?? NO_RULES) {
   const at = versions[0]?.state === 'waiting' ? versions[0].starts_at.replace('T', ' ') : ''
-  draft.value = { lists: {}, at, source, versions, newest: versions[0]?.version ?? 0, before }
-  setText(fitted(source.text))
-  if (draft.value.file?.name !== 'base') return
-  draft.value.file.name = t('营销规则', 'Offers')
-  writeText()
+  const file = parse(source.text)
+  const isBase = file?.name === 'base'
+  if (isBase) file.name = t('营销规则', 'Offers')
+  const text = isBase ? write(file) : fitted(source.text)
+  return { text, file, lists: {}, at, source, versions, newest: versions[0]?.version ?? 0, before }
+}
+
+export function beginDraft(versions, before, source) {
+  draft.value = newDraft(versions, before, source)
 }
 
 /* Continues the draft, or else begins one with what readNewest() has returned. */

@@ -99,18 +99,21 @@ const REFUSALS = {
   },
 }
 
-/* The new version must directly follow the version that the author began with. Otherwise the author could undo a
- * colleague's change without noticing. */
-async function propose(check, reason) {
-  const { file, newest, at } = draft.value
+/* Proposes a draft; `body` is what HQ has tried, and `check` its answer. The new version must directly follow the
+ * version that the author began with. Otherwise the author could undo a colleague's change without noticing. */
+export async function postRules({ file, newest, at }, body, check, reason) {
   const hasLists = catalogName(file) || rulesOf(file, { key: 'prices' }).some(rule => 'list' in rule)
-  const rules = hasLists ? await post('/rule-drafts', bodyOf(draft.value)) : { rules: toRaw(file) }
-  const answer = await post('/rules', {
+  const rules = hasLists ? await post('/rule-drafts', body) : { rules: toRaw(file) }
+  return post('/rules', {
     ...rules,
     reason,
     version: check.newest_version === newest ? check.next_version : newest + 1,
     at: at.replace(' ', 'T') || undefined,
   })
+}
+
+async function propose(check, reason) {
+  const answer = await postRules(draft.value, bodyOf(draft.value), check, reason)
   notify(
     answer.id
       ? t('申请已提交，等待审批。', 'Submitted for approval.')

@@ -1,8 +1,9 @@
 // The first page of Offers: each offer with its terms and its use, and the ways to add, edit or end one.
 import { ElButton, html } from '../libraries.js'
-import { t } from '../language.js'
+import { t, word } from '../language.js'
 import { get, load } from '../api.js'
-import { count, money } from '../format.js'
+import { PROMISED, campaignName } from '../crm/campaign-words.js'
+import { count, local, money } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { showResult } from '../parts/form.js'
 import { Icon } from '../parts/icons.js'
@@ -10,10 +11,11 @@ import { regionName, storeName, withNames } from '../parts/names.js'
 import { Page } from '../parts/page.js'
 import { actionsColumn } from '../parts/row-actions.js'
 import { go, route } from '../route.js'
-import { may } from '../session.js'
+import { may, user } from '../session.js'
 import { Budgets } from './budgets.js'
 import { CouponCounts } from './coupon-counts.js'
 import { addRule, draft, endRule, ensureDraft, findRule, writeText } from './draft.js'
+import { addPromise, couponOf, editPromise, endPromise, promiseInWords, readPromises } from './promises.js'
 import { idOf, inWords, kindOf, labelOf, rulesOf, sections, statusOf, storeNow } from './sentences.js'
 import { sourceReader } from './source.js'
 import { openProposals, readNewest, unlessLost } from './versions.js'
@@ -31,7 +33,7 @@ const tabs = () => ({
   types: t('等级与卡种', 'Tiers and card types'),
 })
 
-/* The icon and the colour of each section. */
+/* The icon and the colour of each section, and of each promise's trigger. */
 const LOOKS = {
   top_ups: ['finance', 'warm'],
   prices: ['tier', 'gold'],
@@ -43,7 +45,12 @@ const LOOKS = {
   packages: ['members', 'cool'],
   account_types: ['members', 'cool'],
   promotions: ['offers', 'cool'],
+  joined: ['welcome', 'warm'],
+  referred: ['user', 'warm'],
 }
+
+const lookOf = ({ promise, section }) => LOOKS[promise?.campaign.trigger ?? section.key]
+const nameOf = ({ promise, section, rule }) => (promise ? campaignName(promise.campaign) : labelOf(section, rule))
 
 const offersOf = (source, from) =>
   sections().flatMap(section =>
@@ -55,7 +62,7 @@ const offersOf = (source, from) =>
   )
 
 /* The offers in force, and those that a scheduled version adds or changes. */
-function allOffers({ versions, newest, inForce }) {
+function ruleOffers({ versions, newest, inForce }) {
   const present = offersOf(inForce)
   if (newest === inForce) return present
   const known = new Set(present.map(offer => JSON.stringify(offer.rule)))
@@ -63,6 +70,20 @@ function allOffers({ versions, newest, inForce }) {
     ...present,
     ...offersOf(newest, versions[0].starts_at).filter(offer => !known.has(JSON.stringify(offer.rule))),
   ]
+}
+
+/* A welcome coupon or referral is listed in place of its coupon, with the campaign's days. */
+function allOffers({ promises = [], ...data }) {
+  const section = sections().find(({ key }) => key === 'promotions')
+  const promised = promises.map(promise => {
+    const { campaign, state } = promise
+    const ends = state === 'paused' ? local(promise.paused_at).slice(0, 10) : campaign.ends
+    const rule = { ...couponOf(data.inForce?.file, campaign), starts_at: campaign.starts, ends_at: ends }
+    const tab = state === 'paused' ? 'ended' : state
+    return { key: campaign.id, id: campaign.reward.coupon, section, rule, source: data.inForce, tab, promise }
+  })
+  const isReplaced = offer => offer.section.key === section.key && promised.some(({ id }) => id === offer.id)
+  return [...ruleOffers(data).filter(offer => !isReplaced(offer)), ...promised]
 }
 
 function storesInWords({ stores, regions }) {
@@ -88,9 +109,11 @@ function Time({ offer }) {
   ]
 }
 
-function Title({ offer: { section, rule, source } }) {
-  const [icon, colour] = LOOKS[section.key]
-  const [name, terms] = [labelOf(section, rule), inWords(section, rule, source, NOT_IN_TERMS)]
+function Title({ offer }) {
+  const { section, rule, source, promise } = offer
+  const [icon, colour] = lookOf(offer)
+  const words = () => inWords(section, rule, source, NOT_IN_TERMS)
+  const [name, terms] = [nameOf(offer), promise ? promiseInWords(promise, rule.id && words()) : words()]
   return html`<span class="offer-title">
     <span class=${'offer-icon ' + colour}><${Icon} of=${icon} /></span>
     <span><b>${name}</b>${terms !== name && html`<small>${terms}</small>`}</span>
@@ -108,6 +131,11 @@ function withDraft(data, change) {
   if (draft.value.file) change(draft.value.file)
   else go('/offers', { edit: 1 })
 }
+
+const promiseActions = (data, { promise: { campaign }, tab }) => [
+  [t('修改', 'Edit'), () => editPromise(data, campaign, data.reload)],
+  tab !== 'ended' && [t('结束', 'End'), () => endPromise(campaign, data.reload)],
+]
 
 function actionsOf(data, { id, section, tab }) {
   const edit = () => withDraft(data, () => editRule(section, id))
@@ -130,8 +158,8 @@ function columnsOf(data, tab, uses) {
     show: offer => (uses.has(offer.id) ? show(uses.get(offer.id)[field]) : '—'),
   })
   const text = (title, value, show) => ({ title, kind: 'text', minor: true, value, show })
-  const name = offer => labelOf(offer.section, offer.rule)
-  const kind = offer => kindOf(offer.section, offer.rule)
+  const kind = ({ promise, section, rule }) =>
+    promise ? word('trigger', promise.campaign.trigger) : kindOf(section, rule)
   const terms = [
     text(t('门店', 'Stores'), offer => storesInWords(offer.rule)),
     text(t('时间', 'Time'), timeInWords, offer => html`<${Time} offer=${offer} />`),
@@ -139,14 +167,12 @@ function columnsOf(data, tab, uses) {
     used(t('近 30 天让利', 'Cost, 30 days'), 'money', 'cost', money),
   ]
   return [
-    { title: t('名称', 'Name'), kind: 'text', value: name, show: offer => html`<${Title} offer=${offer} />` },
-    text(
-      t('类型', 'Kind'),
-      kind,
-      offer => html`<span class=${'tag ' + LOOKS[offer.section.key][1]}>${kind(offer)}</span>`,
-    ),
+    { title: t('名称', 'Name'), kind: 'text', value: nameOf, show: offer => html`<${Title} offer=${offer} />` },
+    text(t('类型', 'Kind'), kind, offer => html`<span class=${'tag ' + lookOf(offer)[1]}>${kind(offer)}</span>`),
     ...(tab === 'types' ? [] : terms),
-    ...(may('propose') ? [actionsColumn(name, offer => actionsOf(data, offer))] : []),
+    ...(may('propose')
+      ? [actionsColumn(nameOf, offer => (offer.promise ? promiseActions : actionsOf)(data, offer))]
+      : []),
   ]
 }
 
@@ -161,12 +187,30 @@ function chooseKind(data) {
     </p>
   </div>`
   const ordered = () => sections().sort((a, b) => (b.key === 'top_ups') - (a.key === 'top_ups'))
-  showResult({ title: () => t('新建优惠', 'New offer'), content: () => ordered().map(kinds), isChoice: true })
+  const promise = trigger =>
+    html`<${ElButton} key=${trigger} onClick=${() => addPromise(data, trigger, data.reload)}>
+      ${word('trigger', trigger)}
+    <//>`
+  const promises = () => html`<div key="promises">
+    <h3>${t('拉新', 'New members')}</h3>
+    <p class="offer-kinds">${PROMISED.map(promise)}</p>
+  </div>`
+  const content = () => {
+    const [first, ...others] = ordered().map(kinds)
+    return [first, user.value.has_crm && promises(), ...others]
+  }
+  showResult({ title: () => t('新建优惠', 'New offer'), content, isChoice: true })
 }
 
-const Notice = ({ title, text, query, link = t('查看', 'View') }) => html`<p class="note warning decision">
+const Notice = ({
+  title,
+  text,
+  query,
+  path = '/offers',
+  link = t('查看', 'View'),
+}) => html`<p class="note warning decision">
   <span><b>${title}</b>${text}</span>
-  <a href=${'#/offers?' + new URLSearchParams(query)}>${link}</a>
+  <a href=${`#${path}?${new URLSearchParams(query)}`}>${link}</a>
 </p>`
 
 /* What is not in force yet: the user's own draft, proposals, and scheduled versions. */
@@ -183,6 +227,10 @@ export const Pending = ({ of: data }) => [
       const title = t('待审批：', 'Awaiting approval: ')
       return html`<${Notice} key=${id} title=${title} text=${reason} query=${{ proposal: id }} />`
     }),
+  ...(data.promiseProposals ?? []).map(({ id, campaign }) => {
+    const title = t('活动待审批：', 'Campaign awaiting approval: ')
+    return html`<${Notice} key=${id} title=${title} text=${campaignName(campaign)} path="/campaigns" />`
+  }),
   ...data.versions
     .filter(({ state }) => state === 'waiting')
     .map(({ version, reason, starts_at: at }) => {
@@ -220,14 +268,15 @@ export const OfferList = {
   setup() {
     const sources = sourceReader()
     const state = load(async options => {
-      const [rules, budgets, coupons] = await Promise.all([
+      const [rules, budgets, coupons, promises] = await Promise.all([
         readNewest(sources, options),
         get('/budgets?sort=use', options),
         get('/coupons', options),
+        readPromises(options),
       ])
       const current = rules.versions.find(version => version.state !== 'waiting')
       const inForce = current && (await unlessLost(sources.version(current.version, options)))
-      return { ...rules, current, inForce, budgets, coupons: coupons.items }
+      return { ...rules, ...promises, current, inForce, budgets, coupons: coupons.items, reload: () => state.reload() }
     })
     // The list works without this report, which may take long.
     const report = load('/reports/promotions', { isCostly: true })

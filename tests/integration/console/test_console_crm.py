@@ -3,6 +3,7 @@ those of test_console_roles.py for a chain with trib-crm, which sends to the tes
 
 import json
 import pathlib
+import re
 
 import pytest
 
@@ -151,6 +152,34 @@ class CrmActions(RolesCase):
         self.assertIn("Paid out ¥20.00", row[5])
         self.assertLess(right, 1050)
         wait_until(lambda: self.page.text("tbody").count(number) == 2)
+
+    def test_one_form_of_offers_makes_and_changes_a_referral_with_its_coupon(self):
+        def approve_and_see(words):
+            for proposal in self.call("GET proposals?state=waiting")["items"]:
+                if proposal["reason"] == "Referral":
+                    self.call(f"POST proposals/{proposal['id']}/approve", {})
+            wait_until(lambda: self.page.go("/offers") or re.search(words, self.page.text(".offers")))
+
+        self.enter_in_english()
+        self.page.move("/offers")
+        self.click("New offer")
+        self.click("Referral")
+        self.send(min="10")
+        self.page.see("must be above the value")
+        self.page.keep("referral-form.png")
+        self.save(min="60")
+        self.page.see("Campaign awaiting approval: Bring a friend")
+        approve_and_see("spends ¥50.*¥60.*0 / 500 given")
+
+        self.page.click("Edit", row="Bring a friend")
+        self.save(value="12", limit="80")
+        approve_and_see("¥12.*0 / 80 given")
+        self.page.look("referral", phone=True)
+        self.page.click("End", row="Bring a friend")
+        self.save()
+
+        self.page.see("Ended 1")
+        self.assertEqual([coupon["in_force"] for coupon in self.call("GET coupons")["items"]], [True])
 
     def test_the_merchant_check_leads_to_the_providers_if_there_is_no_merchant(self):
         self.run_script("""const { checkMerchant } = await import('/src/crm/merchant-check.js')

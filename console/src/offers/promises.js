@@ -1,0 +1,217 @@
+// Welcome coupons and referrals as offers. Each is a campaign together with its coupon's rule, and one form proposes
+// both.
+import { t, word } from '../language.js'
+import { get, getAll, post } from '../api.js'
+import { checkUnused } from '../crm/campaign-editor.js'
+import { campaignName, friendInWords, isPromised } from '../crm/campaign-words.js'
+import { change } from '../crm/parts.js'
+import { count } from '../format.js'
+import { readAmount } from '../parts/amounts.js'
+import { mistake, openForm } from '../parts/form.js'
+import { newId } from '../parts/new-id.js'
+import { notifyProposed, whenDone } from '../parts/proposal.js'
+import { user } from '../session.js'
+import { draft, newDraft } from './draft.js'
+import { postRules } from './editor.js'
+import { rulesOf } from './sentences.js'
+import { sourceReader, write } from './source.js'
+import { openProposals, readNewest } from './versions.js'
+
+const PROMOTIONS = { key: 'promotions' }
+
+/* What the form of a new offer begins with, and what it explains. */
+const kinds = () => ({
+  joined: {
+    terms: { name: t('新客见面礼', 'Welcome coupon'), limit: 2000 },
+    step: { min: 3000, value: 500 },
+    effect: t(
+      '新会员首次用短信验证码登录会员页时得一张券，每个手机号限一次。',
+      'A new member gets a coupon at their first sign-in to the member’s page, once for each phone number.',
+    ),
+  },
+  referred: {
+    terms: { name: t('带朋友来', 'Bring a friend'), limit: 500, min_amount: 5000, per_member: 10 },
+    step: { min: 5000, value: 1000 },
+    effect: t(
+      '朋友入会时填写会员的推荐码，消费达标 7 天后，推荐人得一张券。',
+      'A friend joins with a member’s referral code. A week after they have spent enough, the member gets a coupon.',
+    ),
+  },
+})
+
+export const couponOf = (file, campaign) => rulesOf(file, PROMOTIONS).find(rule => rule.id === campaign.reward.coupon)
+
+/* `promises` are items of `GET /v1/campaigns`, and `promiseProposals` await approval. */
+export async function readPromises(options) {
+  if (!user.value.has_crm) return { promises: [], promiseProposals: [] }
+  const [all, waiting] = await Promise.all([get('/campaigns', options), getAll('/proposals?state=waiting', options)])
+  return {
+    promises: all.items.filter(item => isPromised(item.campaign)),
+    promiseProposals: waiting.items.filter(p => p.subject.kind === 'campaign' && isPromised(p.campaign)),
+  }
+}
+
+/* `coupon` is the coupon in words. */
+export function promiseInWords({ campaign, reward_count: given, lacks_coupon: lacksCoupon }, coupon) {
+  const counts = `${count(given)} / ${count(campaign.limit)}`
+  return [
+    campaign.trigger === 'joined'
+      ? t('入会即送', 'On joining')
+      : t(`${friendInWords(campaign.min_amount)}，推荐人得券`, `When ${friendInWords(campaign.min_amount)}`),
+    lacksCoupon ? word('message_reason', 'lacks_coupon') : coupon,
+    t(`已发 ${counts}`, `${counts} given`),
+  ]
+    .filter(Boolean)
+    .join(' · ')
+}
+
+/* The form has fields only for such a coupon. The editor of rules changes any other. */
+const isPlain = rule => rule.type === 'fixed' && rule.steps?.length === 1 && rule.issue?.days > 0
+
+function fieldsOf(terms, rule, isIssued) {
+  const field = (name, label, value, more) => ({
+    name,
+    param: 'campaign.' + name,
+    label,
+    value: String(value ?? ''),
+    isRequired: true,
+    ...more,
+  })
+  const hint = () =>
+    t('修改面额和门槛，也会改变已发出的券。', 'A new value or minimum also changes the coupons that members have.')
+  const coupon = () => [
+    field(
+      'value',
+      () => t('券面额（元）', 'Value of the coupon (yuan)'),
+      rule.steps[0].value / 100,
+      isIssued && { hint },
+    ),
+    field('min', () => t('满多少元可用', 'Minimum spend (yuan)'), rule.steps[0].min / 100),
+    field('days', () => t('领券后有效天数', 'Days of validity'), rule.issue.days),
+  ]
+  const referral = () => [
+    field('min_amount', () => t('朋友须消费满（元）', 'The friend must spend (yuan)'), terms.min_amount / 100),
+    field('per_member', () => t('每位推荐人最多得券（张）', 'Most coupons for a referrer'), terms.per_member),
+  ]
+  const date = { type: 'date', isRequired: false }
+  return [
+    field('name', () => t('名称', 'Name'), campaignName(terms), { isVerbatim: true, maxLength: 60 }),
+    ...(isPlain(rule) ? coupon() : []),
+    ...(terms.trigger === 'referred' ? referral() : []),
+    field('limit', () => t('总共最多发券（张）', 'Most coupons in all'), terms.limit),
+    field('starts', () => t('开始日期（选填）', 'First day (optional)'), terms.starts, date),
+    field('ends', () => t('截止日期（选填）', 'Last day (optional)'), terms.ends, date),
+  ]
+}
+
+const readTerms = (terms, values) => ({
+  ...terms,
+  name: values.name,
+  limit: readAmount(values.limit),
+  min_amount: values.min_amount && readAmount(values.min_amount, 'fen'),
+  per_member: values.per_member && readAmount(values.per_member),
+  starts: values.starts || undefined,
+  ends: values.ends || undefined,
+})
+
+/* Members see the coupon's name, so a coupon that has the offer's name is renamed with it. */
+function readCoupon(rule, terms, values) {
+  if (!isPlain(rule)) return rule
+  const [value, min, days] = [readAmount(values.value, 'fen'), readAmount(values.min, 'fen'), readAmount(values.days)]
+  if (value === 0 || days === 0) throw mistake('面额和有效天数须大于 0。', 'The value and the days must be above 0.')
+  if (min <= value)
+    throw mistake(
+      '使用门槛须高于券面额，如满 30 减 5。',
+      'The minimum spend must be above the value, such as ¥5 off ¥30.',
+    )
+  return {
+    ...rule,
+    name: rule.name === terms.name ? values.name : rule.name,
+    steps: [{ ...rule.steps[0], min, value }],
+    issue: { ...rule.issue, days },
+  }
+}
+
+/* Proposes the newest rules with this coupon. Of two changes that begin with the same version, one would be lost. */
+async function proposeCoupon(rule, reason) {
+  const data = await readNewest(sourceReader())
+  if (draft.value || openProposals(data).some(({ state }) => ['proposed', 'on_its_way'].includes(state)))
+    throw mistake(
+      '还有优惠的修改尚未提交或正待审批，请先处理完毕。',
+      'Another change of the offers is not yet submitted or approved. Finish that first.',
+    )
+  if (!data.newest && data.versions.length > 1)
+    throw mistake(
+      '总部没有当前规则的文件，请先重新发布规则。',
+      'HQ lacks the file of the present rules. Publish them again first.',
+    )
+  const mine = newDraft(data.versions, data.newest)
+  const all = rulesOf(mine.file, PROMOTIONS)
+  const at = all.findIndex(other => other.id === rule.id)
+  all[at < 0 ? all.length : at] = rule
+  mine.file.promotions = all
+  const body = { file: write(mine.file), lists: {}, ...mine.source.from }
+  const check = await post('/rule-trials', body)
+  if (check.mistake) throw mistake(check.mistake.zh, check.mistake.en)
+  await postRules(mine, body, check, reason)
+}
+
+function laterInWords([newest]) {
+  if (newest?.state !== 'waiting') return ''
+  const at = newest.starts_at.replace('T', ' ')
+  return t(
+    `券的改动随已排期的规则于 ${at} 生效。`,
+    ` A change of the coupon starts with the scheduled rules, on ${at}.`,
+  )
+}
+
+/* `data` is that of the list of offers. HQ checks the campaign first, so bad input changes no rules. */
+export function editPromise(data, terms, reload) {
+  const { step } = kinds()[terms.trigger]
+  let proposed = couponOf(data.newest?.file, terms)
+  const rule = proposed ?? {
+    id: terms.reward.coupon,
+    name: terms.name,
+    group: 'coupon',
+    type: 'fixed',
+    steps: [step],
+    issue: { days: 30 },
+  }
+  openForm({
+    title: () => word('trigger', terms.trigger),
+    effect: () => kinds()[terms.trigger].effect + whenDone() + laterInWords(data.versions),
+    fields: fieldsOf(terms, rule, Boolean(proposed)),
+    reason: word('trigger', terms.trigger),
+    async submit({ reason, ...values }) {
+      const [campaign, coupon] = [readTerms(terms, values), readCoupon(rule, terms, values)]
+      await checkUnused(campaign)
+      await post('/campaigns', { campaign, awaits_coupon: true, dry_run: true })
+      if (JSON.stringify(coupon) !== JSON.stringify(proposed)) await proposeCoupon(coupon, reason)
+      proposed = coupon
+      notifyProposed(await post('/campaigns', { campaign, awaits_coupon: true, reason }))
+      await reload()
+    },
+  })
+}
+
+/* The member's page promises only one offer of each kind. So if one is running, this edits it. */
+export function addPromise(data, trigger, reload) {
+  const running = data.promises.find(
+    ({ campaign, state }) => campaign.trigger === trigger && state === 'running' && !campaign.ends,
+  )
+  const terms = { id: newId(trigger), trigger, reward: { coupon: newId('coupon') }, ...kinds()[trigger].terms }
+  editPromise(data, running?.campaign ?? terms, reload)
+}
+
+/* It pauses the campaign. The coupon's rule stays, or the members' coupons would be void. */
+export const endPromise = (terms, reload) =>
+  openForm({
+    title: () => t(`结束“${campaignName(terms)}”`, `End “${campaignName(terms)}”`),
+    effect: () =>
+      t(
+        '立即停止发券，尚在等待的奖励也不再发放；已发出的券仍可使用。修改并提交即可重新开始。',
+        'No more coupons are given, even to members who wait. Given coupons stay valid. To start again, edit it.',
+      ),
+    isReasonOptional: true,
+    submit: ({ reason }) => change(`/campaigns/${terms.id}/pause`, { reason: reason || undefined }, reload),
+  })
