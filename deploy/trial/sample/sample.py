@@ -133,6 +133,7 @@ class SampleChain(FakeTimeChain):
         # Not with the entities' own merchants: the sample makes up their bills, which fetched ones would replace.
         collect_in_stores(self, inbox.KeptGateways(self))
         events.marketing.subscribe(events.subscribers)
+        events.marketing.welcome_joiners()
 
     def _stop_all(self):
         super()._stop_all()

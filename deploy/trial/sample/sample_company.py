@@ -71,6 +71,9 @@ PRIZE, PRIZE_POINTS = "100722", 600
 SILVER, GOLD = "tier-4k7q", "tier-m2xd"
 COUPON = "promotion-h3vn"
 COUNTED_COUPON, COUPON_CODE = "promotion-w8ce", "HELLO5"
+# By example campaign: its coupon's rule, its names, and what the coupon takes off.
+PROMISES = {"welcome": ("promotion-j5rb", ("Welcome coupon", "新客见面礼"), {"min": 3000, "value": 500}),
+            "referral": ("promotion-f7ux", ("Bring a friend", "带朋友来"), {"min": 5000, "value": 1000})}
 LATTES, LATTES_NAME, LATTES_USES, LATTES_PRICE = "package-t5ra", ("Ten lattes", "拿铁 10 杯卡"), 10, 19900
 GOLD_MONTH, GOLD_YEAR = "gold-month", "gold-year"
 WINBACK_BONUS = 2000
@@ -165,8 +168,10 @@ def first_rules(first_day, days):
                   categories=[BREAD], stacks=True, walk_ins=True, when={"hours": ["19:00", "22:00"]}),
             named(COUPON, "Flyer: ¥8 off ¥50", "传单券满 50 减 8", group="coupon", type="fixed",
                   steps=[{"min": 5000, "value": 800}], bearer={"hq": 50}),
-            named(COUNTED_COUPON, "Welcome: ¥5 off", "新客 5 元券", group="coupon", type="fixed", value=500,
-                  bearer={"hq": 100}, issue={"days": 30, "limit": 500, "per_member": 2, "code": COUPON_CODE})],
+            named(COUNTED_COUPON, "Voucher: ¥5 off", "5 元代金券", group="coupon", type="fixed", value=500,
+                  bearer={"hq": 100}, issue={"days": 30, "limit": 500, "per_member": 2, "code": COUPON_CODE}),
+            *(named(rule, *names, group="coupon", type="fixed", steps=[step], bearer={"hq": 100}, issue={"days": 30})
+              for rule, names, step in PROMISES.values())],
         "points": [named("point-n3ws", "A point for each yuan", "消费 1 元积 1 分", points=1, per=100),
                    named("point-d8hv", "Double points on member day", "会员日双倍积分", multiplier="2",
                          when={"month_days": [8, 18, 28]})],

@@ -196,6 +196,12 @@ class Marketing:
         wait_for(lambda: "/renewal/cancel" in signer.open("/renewal"), "the agreement is not confirmed", "签约仍未确认")
         leaver.post("/renewal/cancel", id=leaver.value("id"))
 
+    def welcome_joiners(self):
+        """Whoever registers from now on gets a coupon, and can earn one for their referrer."""
+        for name, (rule, names, _) in company.PROMISES.items():
+            self._start({**example("campaigns", name), "name": tr(*names), "reward": {"coupon": rule}},
+                        ("Win new members", "发展新会员"))
+
     def leave_for_today(self, regular):
         """On the true clock: the campaigns that keep running, a saved segment, and a tag for the regular customer."""
         self._set_up()

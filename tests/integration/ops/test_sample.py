@@ -128,6 +128,10 @@ class Sample(unittest.TestCase):
         with urllib.request.urlopen(self.chain.state["providers"]["url"]) as page:
             return page.read().decode()
 
+    def test_a_welcome_coupon_and_a_referral_are_promised(self):
+        wait_until(lambda: self.chain.sql("SELECT crm.promise('joined', now())->>'id',"
+                                          " crm.promise('referred', now())->>'id'") == [["welcome", "referral"]])
+
     def test_the_win_back_campaign_has_ended_and_its_messages_are_in_the_inbox(self):
         winback = self.chain.tribctl("crm", "campaign", "winback")
         treated = winback["treated_count"]
