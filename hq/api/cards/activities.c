@@ -9,7 +9,9 @@
 #include "hq/core/reports/transaction.h"
 #include "hq/api/cards/accounts.h"
 #include "hq/api/entry_change.h"
+#include "hq/api/gate.h"
 #include "hq/api/names.h"
+#include "hq/api/reports/transaction_json.h"
 #include "hq/api/routes.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"
@@ -67,8 +69,15 @@ static void set_contents(json_t *item, const Trib__V1__Entry *e)
 			    json_pack("{s:o*}", "coupon", json_string(e->effects[0]->terms->item)));
 }
 
+static json_t *cursor_json(const struct page_start *at)
+{
+	return json_sprintf("%lld_%lld_%lld_%lld", at->n, at->balance[0], at->balance[1],
+			    at->balance[2]);
+}
+
 /* Moves the balance of `at` to before the entry. */
-static json_t *activity_json(const PGresult *r, int row, struct arena *a, struct page_start *at)
+static json_t *activity_json(const PGresult *r, int row, bool is_for_member, struct arena *a,
+			     struct page_start *at)
 {
 	json_t *item = json_loads(pg_text(r, row, ACTIVITIES_ITEM), 0, NULL), *balance;
 	const Trib__V1__Entry *e = entry_of(r, row, a);
@@ -88,6 +97,9 @@ static json_t *activity_json(const PGresult *r, int row, struct arena *a, struct
 		api_entry_set_package(item, e);
 		set_contents(item, e);
 	}
+	at->n = pg_int(r, row, ACTIVITIES_N) + 1;
+	if (is_for_member)
+		sqljson_set(item, json_pack("{s:o}", "cursor", cursor_json(at)));
 	balance = json_object();
 	for (size_t i = 0; i < N_UNITS; i++) {
 		(void)json_object_set_new(balance, units[i], json_integer(at->balance[i]));
@@ -95,6 +107,8 @@ static json_t *activity_json(const PGresult *r, int row, struct arena *a, struct
 			at->balance[i] -= json_integer_value(json_object_get(change, units[i]));
 	}
 	is_order = !json_is_null(change) && transaction_read(e, &t);
+	if (is_for_member && is_order && is_booked)
+		sqljson_set(item, json_pack("{s:o}", "receipt", transaction_member_json(&t)));
 	sqljson_set(item,
 		    json_pack("{s:s, s:o, s:o, s:s?}", "txn", txn, "change", change, "balance",
 			      balance, "cancelled_kind",
@@ -105,13 +119,13 @@ static json_t *activity_json(const PGresult *r, int row, struct arena *a, struct
 static void reply(struct call *c, const PGresult *rows)
 {
 	int n = pg_null(rows, 0, ACTIVITIES_N) ? 0 : PQntuples(rows);
+	bool is_for_member = (api_caller(c->req)->rights & RIGHT_CRM) != 0;
 	void *memory = xmalloc(ARENA_BYTES);
 	json_t *items = json_array();
 	struct page_start at = { .balance = { pg_int(rows, 0, ACTIVITIES_PRINCIPAL),
 					      pg_int(rows, 0, ACTIVITIES_BONUS),
 					      pg_int(rows, 0, ACTIVITIES_POINTS) } };
 	struct arena a;
-	char next[96];
 
 	/* The cursor "0" leaves the present balance. The contract bounds the numbers of any other, so
 	 * that no page makes them overflow. */
@@ -119,17 +133,17 @@ static void reply(struct call *c, const PGresult *rows)
 		     &at.balance[1], &at.balance[2]);
 	arena_init(&a, memory, ARENA_BYTES);
 	for (int row = 0; row < n; row++) {
-		if (json_array_append_new(items, activity_json(rows, row, &a, &at)) < 0) {
+		if (json_array_append_new(items, activity_json(rows, row, is_for_member, &a, &at)) <
+		    0) {
 			json_decref(items);
 			items = NULL; /* fails the request */
 		}
 	}
 	free(memory);
 	at.n = n > 0 ? pg_int(rows, n - 1, ACTIVITIES_N) : 0;
-	snprintf(next, sizeof(next), "%lld_%lld_%lld_%lld", at.n, at.balance[0], at.balance[1],
-		 at.balance[2]);
-	api_reply_named(c, json_pack("{s:o, s:s?, s:o}", "items", items, "next",
-				     at.n > 1 ? next : NULL, "as_of", api_time(hq_wall_ms())));
+	api_reply_named(c, json_pack("{s:o, s:o?, s:o}", "items", items, "next",
+				     at.n > 1 ? cursor_json(&at) : NULL, "as_of",
+				     api_time(hq_wall_ms())));
 }
 
 static void on_listed(struct call *c, const PGresult *rows)

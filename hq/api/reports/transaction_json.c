@@ -13,6 +13,7 @@
 #include "hq/api/reports/transactions.sql.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
+#define MEMBER_LINES_MAX 100
 
 struct transaction_reader *transaction_reader_create(const struct call *c)
 {
@@ -150,6 +151,33 @@ static void add_sale(json_t *receipt, const Trib__V1__Sale *b)
 	add_discount(receipt, "points_pay", b->paid_by_points);
 	add_membership(receipt, b->membership);
 	sqljson_set(receipt, json_pack("{s:s*}", "staff", shown(b->staff)));
+}
+
+json_t *transaction_member_json(const struct transaction *t)
+{
+	const Trib__V1__Sale *b = t->e->body_case == TRIB__V1__ENTRY__BODY_SALE ? t->e->sale : NULL;
+	json_t *receipt = json_pack("{s:[], s:[], s:[]}", "lines", "discounts", "tenders");
+	struct transaction_tender paid;
+
+	for (size_t i = 0; transaction_tender(t, i, &paid); i++)
+		sqljson_append(json_object_get(receipt, "tenders"),
+			       json_pack("{s:s, s:I}", "tender", paid.type, "amount",
+					 (json_int_t)paid.amount));
+	if (b == NULL)
+		return receipt;
+	for (size_t i = 0; i < b->n_lines && i < MEMBER_LINES_MAX; i++) {
+		const Trib__V1__SaleLine *l = b->lines[i];
+
+		sqljson_append(json_object_get(receipt, "lines"),
+			       json_pack("{s:o*, s:o*, s:I, s:s*, s:I}", "sku", json_string(l->sku),
+					 "sku_name", api_entry_name(l->name), "qty",
+					 (json_int_t)l->qty_milli, "qty_unit",
+					 sold_unit(l->unit_grams), "shelf", (json_int_t)l->amount));
+	}
+	for (size_t i = 0; i < b->n_discounts; i++)
+		add_discount(receipt, b->discounts[i]->rule, b->discounts[i]->amount);
+	add_discount(receipt, "points_pay", b->paid_by_points);
+	return receipt;
 }
 
 /* Only the sale, which may be NULL, has the names of the articles that come back. */

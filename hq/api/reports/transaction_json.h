@@ -38,4 +38,7 @@ json_t *transaction_json(const struct transaction_row *x);
  * is no transaction. */
 json_t *transaction_receipt_json(const struct call *c, const PGresult *rows);
 
+/* What a member sees of a receipt, as a new reference: its tenders, and a sale's discounts and first 100 lines. */
+json_t *transaction_member_json(const struct transaction *t);
+
 #endif
