@@ -22,7 +22,9 @@ crm_gateways = files(
 )
 crm_gateways_need = [common_client, dependency('expat')]
 
-crm_sources = crm_providers + crm_gateways + files(
+crm_offers = files('io/offers/offer_rules.c', 'io/offers/offer_words.c')
+
+crm_sources = crm_offers + crm_providers + crm_gateways + files(
   'io/api/api.c',
   'io/api/appointments.c',
   'io/api/bills.c',
@@ -58,20 +60,24 @@ crm_sources = crm_providers + crm_gateways + files(
   'io/messages/smtp.c',
   'io/messages/template.c',
   'io/note_key.c',
+  'io/offers/rule_cache.c',
   'io/online/day_closer.c',
   'io/online/membership_order.c',
   'io/online/till_client.c',
-  'io/page/account.c',
   'io/page/admission.c',
   'io/page/appointments.c',
+  'io/page/benefits.c',
   'io/page/booking.c',
   'io/page/cancellation.c',
   'io/page/codes.c',
+  'io/page/coupons.c',
   'io/page/form.c',
   'io/page/frame.c',
   'io/page/home.c',
+  'io/page/history.c',
   'io/page/html.c',
   'io/page/messages.c',
+  'io/page/offers.c',
   'io/page/page.c',
   'io/page/privacy.c',
   'io/page/profile.c',
@@ -130,9 +136,10 @@ crm_sql = sql_header.process(
   'io/instance.sql',
   'io/messages/delivery_reports.sql',
   'io/messages/sender.sql',
-  'io/page/account.sql',
   'io/page/appointments.sql',
   'io/page/home.sql',
+  'io/page/benefits.sql',
+  'io/page/history.sql',
   'io/page/messages.sql',
   'io/page/privacy.sql',
   'io/page/reception.sql',

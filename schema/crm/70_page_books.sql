@@ -266,7 +266,7 @@ BEGIN
 						trib.display_name_of('rule', m.plan),
 						trib.display_name_of('tier', m.tier)
 					),
-					'first_day', m.first_day, 'last_day', m.last_day
+					'tier', m.tier, 'first_day', m.first_day, 'last_day', m.last_day
 				)
 				FROM unnest(kin) k
 				CROSS JOIN LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m

@@ -195,7 +195,11 @@ struct html_number html_count(const json_t *object, const char *field)
 
 struct html_number html_yuan(const json_t *object, const char *field)
 {
-	json_int_t fen = json_integer_value(json_object_get(object, field));
+	return html_fen(page_int(object, field));
+}
+
+struct html_number html_fen(json_int_t fen)
+{
 	struct html_number n;
 
 	snprintf(n.text, sizeof(n.text), "%s¥%lld.%02lld", fen < 0 ? "-" : "", llabs(fen / 100),

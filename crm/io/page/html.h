@@ -90,6 +90,9 @@ struct html_number {
 struct html_number html_count(const json_t *object, const char *field);
 struct html_number html_yuan(const json_t *object, const char *field);
 
+/* So many fen as yuan. */
+struct html_number html_fen(json_int_t fen);
+
 /* The member's language's text of {"zh", "en"}, else the other one, else `fallback`. Borrowed. */
 const char *html_name(const struct page_request *r, const json_t *name, const char *fallback);
 

@@ -13,11 +13,12 @@
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/online/membership_order.h"
 #include "crm/io/page/html.h"
+#include "crm/io/page/offers.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/page/top_up.h"
 #include "crm/io/payments/gateway_client.h"
 
-#define PLANS_MAX 50
+#define BENEFITS_MAX 16
 
 /* What the member reads for ONLINE's refusals. All others are our own trouble. */
 static const struct {
@@ -87,7 +88,7 @@ static void on_store_answer(void *ctx, const struct http_result *result)
 
 static void reply(struct page_request *r, const char *title)
 {
-	html(r, "</section><nav><a href=/>%s</a></nav>", tr(r, "我的账户", "My account"));
+	html(r, "</section>");
 	page_reply(r, title);
 }
 
@@ -158,34 +159,27 @@ static void on_catalog(struct page_request *r, json_t *catalog)
 {
 	const json_t *plans = json_object_get(catalog, "memberships");
 
-	html(r, "<section><p>%s</p>",
-	     json_array_size(plans) > 0 ?
-		     tr(r, "单次购买，不会自动续费。",
-			"You pay once. This purchase does not renew by itself.") :
-		     tr(r, "目前没有在售的付费会员。", "No membership is on sale now."));
-	for (size_t i = 0; i < json_array_size(plans) && i < PLANS_MAX; i++) {
-		const json_t *p = json_array_get(plans, i);
-		struct html_number months = html_count(p, "months");
-
-		html_begin_form(r, "/membership");
-		html(r,
-		     "<input type=hidden name=plan value=\"%s\"><input type=hidden name=name value=\"%s\">",
-		     provider_text(p, "id"), provider_text(p, "name"));
-		html(r,
-		     tr(r, "<button class=minor>%s：%s %s，%s</button></form>",
-			"<button class=minor>%s: %s %s for %s</button></form>"),
-		     provider_text(p, "name"), months.text,
-		     tr(r, "个月", strcmp(months.text, "1") == 0 ? "month" : "months"),
-		     html_yuan(p, "price").text);
-	}
-	reply(r, tr(r, "购买付费会员", "Buy a membership"));
+	offers_add_plans(r, plans);
+	if (json_array_size(plans) == 0)
+		html_empty(r, ICON_CROWN,
+			   tr(r, "目前没有在售的付费会员。", "No membership is on sale now."));
+	else
+		html(r, "<nav><a href=/tiers>%s</a></nav>",
+		     tr(r, "各等级的权益和其他升级方式",
+			"What each tier gives, and other ways to reach it"));
+	page_reply(r, tr(r, "购买付费会员", "Buy a membership"));
 }
 
-void page_show_plans(struct page_request *r)
+static void read_plans(struct page_request *r)
 {
 	r->on_answer = on_catalog;
 	if (!top_up_asks_for_payer(r, "/memberships") && may_call_store(r))
 		till_client_call(r->d, "GET", "/v1/catalog", NULL, NULL, on_store_answer, r);
+}
+
+void page_show_plans(struct page_request *r)
+{
+	offers_load(r, read_plans);
 }
 
 /* False: the form has no plan, and the request has ended. */
@@ -247,21 +241,25 @@ static void begin_order(struct page_request *r, const char *path, const json_t *
 static void on_quote(struct page_request *r, json_t *answer)
 {
 	const char *code = membership_order_code(answer);
-	char name[256];
+	struct offer_reader m = offers_reader(r);
 
 	if (code[0] != '\0' && strcmp(code, "store_limit_reached") != 0) {
 		refuse(r, code);
 		return;
 	}
-	if (page_field(r, "name", name, sizeof(name)) && name[0] != '\0')
-		html(r, "<h2>%s</h2>", name);
+	html(r, "<section class=\"face gold\"><h2>%s</h2>",
+	     offer_name(&m, "rule", provider_text(r->kept, "plan")));
+	offers_add_tier_benefits(r, provider_text(json_object_get(answer, "membership"), "tier"),
+				 BENEFITS_MAX);
+	html(r, "</section>");
 	if (json_is_true(json_object_get(answer, "is_tier_earned")))
 		html(r, "<p role=alert>%s</p>",
 		     tr(r,
-			"您已凭消费或充值获得此等级或更高等级，有效期见“我的账户”。到期之前，购买可能没有额外优惠。",
-			"You have already earned this tier or a higher one; My account shows when it ends. Until then, "
+			"您已凭消费或充值获得此等级或更高等级，有效期见“权益”。到期之前，购买可能没有额外优惠。",
+			"You have already earned this tier or a higher one; Benefits shows when it ends. Until then, "
 			"paying may add nothing."));
 	add_period(r, answer);
+	offers_add_terms_link(r, false);
 	for (int is_alipay = 0; is_alipay < 2 && code[0] == '\0'; is_alipay++) {
 		const char *gateway = is_alipay ? "alipay" : "wechat";
 
@@ -284,9 +282,14 @@ static void on_quote(struct page_request *r, json_t *answer)
 }
 
 /* A plan's price does not depend on the tender. */
-void page_quote_membership(struct page_request *r)
+static void quote_first(struct page_request *r)
 {
 	quote(r, "wechat", on_quote);
+}
+
+void page_quote_membership(struct page_request *r)
+{
+	offers_load(r, quote_first);
 }
 
 /* ---- through a gateway ---- */

@@ -92,6 +92,11 @@ bool page_read_text(struct page_request *r, bool is_required, struct page_text *
 	return true;
 }
 
+json_int_t page_int(const json_t *object, const char *field)
+{
+	return json_integer_value(json_object_get(object, field));
+}
+
 bool page_is_digits(const char *text, size_t least, size_t most)
 {
 	size_t len = strlen(text);
@@ -201,6 +206,7 @@ void page_send(struct page_request *r, int status, const char *type, const char 
 	admission_leave(r);
 	sqltext_finish(&r->html);
 	json_decref(r->kept);
+	json_decref(r->offer_reader);
 	sodium_memzero(r, sizeof(*r));
 	free(r);
 }

@@ -70,6 +70,10 @@ struct page_request {
 	char text[32];
 	const struct gateway *gateway; /* the chain may get another merchant between two steps */
 
+	/* Of offers.c. */
+	json_t *offer_reader; /* owned, or NULL */
+	page_handler *on_offers;
+
 	/* The step that is under way. */
 	page_handler *on_name;
 	page_rows_handler *on_rows;
@@ -108,6 +112,9 @@ struct page_text {
 
 /* False: the text is not valid, or is empty and required, and the request has its error. */
 bool page_read_text(struct page_request *r, bool is_required, struct page_text *ret);
+
+/* An object's integer field, or 0. */
+json_int_t page_int(const json_t *object, const char *field);
 
 /* Whether a text is so many decimal digits. */
 bool page_is_digits(const char *text, size_t least, size_t most);

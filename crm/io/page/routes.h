@@ -25,6 +25,9 @@ struct page_route {
 	X("POST", "/sign-out", page_sign_out, ACCESS_NONE) \
 	X("GET", "/messages", page_show_messages, ACCESS_NUMBER) \
 	X("POST", "/messages", page_switch_messages, ACCESS_NUMBER) \
+	X("GET", "/benefits", page_show_benefits, ACCESS_ACCOUNT) \
+	X("GET", "/tiers", page_show_tiers, ACCESS_ACCOUNT) \
+	X("GET", "/coupons", page_show_coupons, ACCESS_ACCOUNT) \
 	X("GET", "/history", page_show_history, ACCESS_ACCOUNT) \
 	X("GET", "/appointments", page_show_appointments, ACCESS_ACCOUNT) \
 	X("POST", "/appointments/cancel", page_cancel_appointment, ACCESS_ACCOUNT) \

@@ -13,6 +13,7 @@
 #include "common/io/fault.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/page/html.h"
+#include "crm/io/page/offers.h"
 #include "crm/io/page/profile.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/payments/callbacks.h"
@@ -25,7 +26,6 @@
 #define OPENID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-"
 #define USE_PHONE_ZH "如需使用微信支付，请在手机上打开本页面。"
 #define USE_PHONE_EN "To use WeChat Pay, open this page on your phone."
-#define PACKAGES_MAX 50
 #define RESULT_WAIT_S 1. /* for the query and the credit */
 
 static bool is_openid(const char *text)
@@ -157,12 +157,22 @@ json_t *top_up_read_terms(const struct page_request *r)
 	return page_field(r, "terms", text, sizeof(text)) ? json_loads(text, 0, NULL) : NULL;
 }
 
+/* A typed amount counts instead of a chosen one. Below 0: it is not valid. */
+static int64_t read_amount(const struct page_request *r)
+{
+	char amount[16];
+
+	if (!page_field(r, "other_amount", amount, sizeof(amount)) ||
+	    (amount[0] == '\0' && !page_field(r, "amount", amount, sizeof(amount))))
+		return -1;
+	return gateway_read_yuan(amount);
+}
+
 /* Quote the order of a form. */
 static void quote_form(struct page_request *r, const char *gateway, page_answer_handler *next)
 {
-	char amount[16], package[RULE_ID_MAX + 1];
-	int64_t paid = page_field(r, "amount", amount, sizeof(amount)) ? gateway_read_yuan(amount) :
-									 -1;
+	char package[RULE_ID_MAX + 1];
+	int64_t paid = read_amount(r);
 
 	if (paid > 0 && page_field(r, "package", package, sizeof(package))) {
 		quote(r,
@@ -179,16 +189,6 @@ static void quote_form(struct page_request *r, const char *gateway, page_answer_
 
 /* ---- offers and quotes ---- */
 
-/* Begin a form with the order whose amount is this field. */
-static void begin_order(struct page_request *r, const char *path, const json_t *offer,
-			const char *field, const char *package)
-{
-	html_begin_form(r, path);
-	html(r,
-	     "<input type=hidden name=amount value=%s><input type=hidden name=package value=\"%s\">",
-	     html_yuan(offer, field).text + strlen("¥"), package);
-}
-
 static void add_bonus(struct page_request *r, const json_t *offer)
 {
 	const json_t *gives = json_object_get(offer, "gives");
@@ -202,51 +202,40 @@ static void add_bonus(struct page_request *r, const json_t *offer)
 
 static void on_catalog(struct page_request *r, json_t *catalog)
 {
-	json_t *packages = json_object_get(catalog, "packages");
-
-	if (json_array_size(packages) > 0)
-		html(r, "<section><h2>%s</h2>", tr(r, "购买次卡", "Buy a package"));
-	for (size_t i = 0; i < json_array_size(packages) && i < PACKAGES_MAX; i++) {
-		const json_t *p = json_array_get(packages, i);
-
-		begin_order(r, "/top-up", p, "price", provider_text(p, "id"));
-		html(r, "<input type=hidden name=name value=\"%s\">", provider_text(p, "name"));
-		html(r,
-		     tr(r, "<button class=minor>%s：%s 次，%s",
-			"<button class=minor>%s: %s uses for %s"),
-		     provider_text(p, "name"), html_count(p, "uses").text,
-		     html_yuan(p, "price").text);
-		if (json_object_get(p, "valid_days") != NULL)
-			html(r, tr(r, "，%s 天内有效", ", valid for %s days"),
-			     html_count(p, "valid_days").text);
-		html(r, "</button></form>");
-	}
-	if (json_array_size(packages) > 0)
-		html(r, "</section>");
-	html(r, "<nav><a href=/payment>%s</a><a href=/>%s</a></nav>",
-	     tr(r, "支付记录", "My payments"), tr(r, "我的账户", "My account"));
+	offers_add_balance(r, json_object_get(r->kept, "balance"));
+	html_begin_form(r, "/top-up");
+	html(r, "<section>");
+	offers_add_amounts(r, json_object_get(r->kept, "steps"));
+	html(r, "</section>");
+	html_end_form_in_bar(r, tr(r, "下一步", "Continue"));
+	offers_add_packages(r, json_object_get(catalog, "packages"));
+	offers_add_plans(r, json_object_get(catalog, "memberships"));
+	html(r, "<section class=list>");
+	html_link_row(r, "/payment", ICON_RECEIPT, tr(r, "支付记录", "My payments"), NULL);
+	html(r, "</section>");
+	offers_add_terms_link(r, true);
+	r->frame.link = "/";
+	r->frame.link_text = tr(r, "会员卡", "Card");
 	page_reply(r, tr(r, "在线充值", "Top up"));
+}
+
+/* The balance is that of the first page. ONLINE's may be older. */
+static void on_balance(struct page_request *r, const PGresult *rows)
+{
+	(void)json_object_set_new(r->kept, "balance", json_loads(pg_text(rows, 0, 0), 0, NULL));
+	call_store(r, "/v1/catalog", NULL, on_catalog);
 }
 
 static void on_steps(struct page_request *r, json_t *answer)
 {
-	json_t *step;
-	size_t i;
+	(void)json_object_set(r->kept, "steps", json_object_get(answer, "steps"));
+	page_query(r, "SELECT book.member_page($1, $2::timestamptz::date)", 2,
+		   (const char *const[]){ r->account_hex, r->now }, on_balance);
+}
 
-	html(r, "<section>");
-	html_begin_form(r, "/top-up");
-	html_field(r, "amount", tr(r, "充值金额（元）", "Amount in yuan"), "",
-		   "inputmode=decimal required maxlength=12");
-	html_end_form(r, tr(r, "下一步", "Continue"));
-	json_array_foreach(json_object_get(answer, "steps"), i, step)
-	{
-		begin_order(r, "/top-up", step, "paid", "");
-		html(r, "<button class=minor>%s", html_yuan(step, "paid").text);
-		add_bonus(r, step);
-		html(r, "</button></form>");
-	}
-	html(r, "</section>");
-	call_store(r, "/v1/catalog", NULL, on_catalog);
+static void quote_steps(struct page_request *r)
+{
+	quote(r, json_object(), NULL, on_steps);
 }
 
 /* The cookie only says who pays, so it needs no protection. */
@@ -286,20 +275,21 @@ bool top_up_asks_for_payer(struct page_request *r, const char *path)
 void page_show_offers(struct page_request *r)
 {
 	if (!top_up_asks_for_payer(r, "/top-up"))
-		quote(r, json_object(), NULL, on_steps);
+		offers_load(r, quote_steps);
 }
 
 static void on_quote(struct page_request *r, json_t *answer)
 {
 	const char *package = provider_text(r->kept, "package"),
-		   *last_day = provider_text(answer, "bonus_expires");
+		   *last_day = provider_text(answer, "bonus_expires"),
+		   *tier = provider_text(json_object_get(answer, "gives"), "tier");
+	struct offer_reader m = offers_reader(r);
 
 	html(r, "<section><strong>%s</strong><p>", html_yuan(answer, "paid").text);
 	if (package[0] != '\0') {
-		char name[256];
-
-		if (page_field(r, "name", name, sizeof(name)))
-			html(r, "%s<p>", name);
+		html(r, "<b>%s</b>", offer_name(&m, "rule", package));
+		offers_add_package_terms(r, package);
+		html(r, "<p>");
 		html(r, tr(r, "购买次卡 %s 次", "A package of %s uses"),
 		     html_count(json_object_get(answer, "gives"), "uses").text);
 	} else {
@@ -308,15 +298,23 @@ static void on_quote(struct page_request *r, json_t *answer)
 	}
 	if (package[0] == '\0' && last_day[0] != '\0')
 		html(r, tr(r, "<p>赠送金有效期至 %s", "<p>The bonus is valid until %s"), last_day);
+	if (tier[0] != '\0') {
+		html(r, tr(r, "<p>享%s等级", "<p>With the tier %s"), offer_name(&m, "tier", tier));
+		offers_add_tier_benefits(r, tier, 3);
+	}
 	html(r, "<p><small>%s</small></p>",
 	     tr(r, "如无法按以上金额和数量到账，款项将原路退回。",
 		"We refund the payment if we cannot credit these amounts."));
+	offers_add_terms_link(r, package[0] == '\0');
 	for (int is_alipay = 0; is_alipay < 2; is_alipay++) {
 		const struct gateway *g = find_gateway(r, is_alipay ? "alipay" : "wechat");
 
 		if (g == NULL)
 			continue;
-		begin_order(r, "/pay", answer, "paid", package);
+		html_begin_form(r, "/pay");
+		html(r,
+		     "<input type=hidden name=amount value=%s><input type=hidden name=package value=\"%s\">",
+		     offer_number(page_int(answer, "paid"), 100).text, package);
 		top_up_add_terms(r, answer);
 		html(r, "<input type=hidden name=gateway value=\"%s\">", g->name);
 		html_end_form(r, is_alipay ? tr(r, "支付宝", "Alipay") :
@@ -327,9 +325,14 @@ static void on_quote(struct page_request *r, json_t *answer)
 	page_reply(r, tr(r, "确认支付", "Confirm and pay"));
 }
 
-void page_quote_top_up(struct page_request *r)
+static void quote_first(struct page_request *r)
 {
 	quote_form(r, NULL, on_quote);
+}
+
+void page_quote_top_up(struct page_request *r)
+{
+	offers_load(r, quote_first);
 }
 
 /* ---- the payment ---- */
@@ -489,9 +492,14 @@ static void on_last_quote(struct page_request *r, json_t *answer)
 	on_quote(r, answer);
 }
 
-void page_pay(struct page_request *r)
+static void quote_last(struct page_request *r)
 {
 	quote_form(r, page_has(r, "gateway", "alipay") ? "alipay" : "wechat", on_last_quote);
+}
+
+void page_pay(struct page_request *r)
+{
+	offers_load(r, quote_last);
 }
 
 /* ---- results ---- */
@@ -515,38 +523,61 @@ static const char *state_word(const struct page_request *r, const json_t *paymen
 	return tr(r, "未支付，已关闭", "Not paid, and closed");
 }
 
+static void add_payment(struct page_request *r, const json_t *p)
+{
+	html(r,
+	     "<div class=row><span class=grow><b>%s</b><small>%s</small><small>%s</small></span>",
+	     state_word(r, p), provider_text(p, "at"), provider_text(p, "number"));
+	html(r, "<b class=sum>%s", html_yuan(p, "amount").text);
+	if (json_is_integer(json_object_get(p, "paid_out")))
+		html(r, tr(r, "<small>退回 %s</small>", "<small>%s back</small>"),
+		     html_yuan(p, "paid_out").text);
+	html(r, "</b></div>");
+}
+
+/* Each reload asks the gateway, so a page that was left open slows down, and then stops. */
+static void add_reload(struct page_request *r, const json_t *p)
+{
+	if ((!gateway_has(p, "state", "created") && !gateway_has(p, "state", "paid")) ||
+	    page_int(p, "age_s") > 2 * PAYMENT_OPEN_S)
+		return;
+	http_reply_header(r->req, "Refresh", page_int(p, "age_s") < 120 ? "3" : "10");
+	html(r, "<small>%s</small>",
+	     tr(r, "本页会自动刷新，请勿重复支付。",
+		"This page reloads by itself. Do not pay again."));
+}
+
 static void on_payments(struct page_request *r, const PGresult *rows)
 {
-	if (PQntuples(rows) == 0 && http_query(r->req, "number") != NULL) {
+	bool is_result = http_query(r->req, "number") != NULL;
+
+	if (PQntuples(rows) == 0 && is_result) {
 		page_refuse(r, 404, "没有找到这笔支付。", "There is no such payment.");
 		return;
 	}
-	html(r, PQntuples(rows) > 0 ? "<section><ul>" :
-				      tr(r, "<section><ul><li>暂无支付记录。",
-					 "<section><ul><li>No payments yet."));
+	html(r, "<section class=list>");
+	if (PQntuples(rows) == 0)
+		html(r, "<p>%s</p>", tr(r, "暂无支付记录。", "No payments yet."));
 	for (int i = 0; i < PQntuples(rows); i++) {
 		json_t *p = json_loads(pg_text(rows, i, 0), 0, NULL);
 
-		html(r, "<li><span>%s<small>%s</small><small>%s</small></span><span>%s",
-		     state_word(r, p), provider_text(p, "at"), provider_text(p, "number"),
-		     html_yuan(p, "amount").text);
-		if (json_is_integer(json_object_get(p, "paid_out")))
-			html(r, tr(r, "<small>退回 %s</small>", "<small>%s back</small>"),
-			     html_yuan(p, "paid_out").text);
-		html(r, "</span>");
+		add_payment(r, p);
+		if (i == 0)
+			add_reload(r, p);
 		json_decref(p);
 	}
-	html(r, "</ul></section><nav><a href=/payment>%s</a><a href=/>%s</a></nav>",
-	     tr(r, "刷新", "Reload"), tr(r, "我的账户", "My account"));
-	page_reply(r, tr(r, "支付记录", "My payments"));
+	html(r, "</section>");
+	if (is_result)
+		html(r, "<a class=button href=/>%s</a>", tr(r, "返回会员卡", "Back to my card"));
+	page_reply(r, is_result ? tr(r, "支付结果", "Your payment") :
+				  tr(r, "支付记录", "My payments"));
 }
 
-static void query_payments(struct page_request *r, const char *sql, int n_values,
-			   page_rows_handler *next)
+static void query_payments(struct page_request *r, const char *sql, page_rows_handler *next)
 {
 	const char *number = http_query(r->req, "number");
 
-	page_query(r, sql, n_values,
+	page_query(r, sql, 3,
 		   (const char *const[]){ r->account_hex,
 					  number == NULL || payment_is_number(number) ? number : "",
 					  r->now },
@@ -556,7 +587,7 @@ static void query_payments(struct page_request *r, const char *sql, int n_values
 static void on_waited(int revents, void *r)
 {
 	(void)revents;
-	query_payments(r, list_own_payments_sql, 2, on_payments);
+	query_payments(r, list_own_payments_sql, on_payments);
 }
 
 static void on_asked(struct page_request *r, const PGresult *rows)
@@ -572,5 +603,5 @@ static void on_asked(struct page_request *r, const PGresult *rows)
 /* The callback may be lost or rejected, so the member's return causes a query too. */
 void page_show_payments(struct page_request *r)
 {
-	query_payments(r, ask_for_payments_sql, 3, on_asked);
+	query_payments(r, ask_for_payments_sql, on_asked);
 }

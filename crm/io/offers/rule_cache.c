@@ -1,0 +1,174 @@
+#include "crm/io/offers/rule_cache.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/io/background.h"
+#include "common/io/log.h"
+#include "common/io/xalloc.h"
+
+#define REFRESH_US UINT64_C(30000000) /* of the stores, and of rules that could not be read */
+
+struct waiter {
+	struct waiter *next;
+	int64_t version;
+	void (*done)(void *ctx);
+	void *ctx;
+};
+
+struct compilation {
+	struct crmd *d;
+	uint8_t *source; /* owned */
+	size_t len;
+	struct offer_rules *rules; /* owned */
+	char err[RULES_ERROR_BYTES];
+};
+
+static struct {
+	struct offer_rules *rules; /* of `version`, or NULL */
+	json_t *stores;
+	int64_t version, wanted; /* they differ only while another version is loaded */
+	bool is_loading;
+	uint64_t refresh_at_us;
+	struct waiter *waiters;
+} cache = { .version = -1 };
+
+static void end_loading(struct crmd *d)
+{
+	struct waiter *w = cache.waiters, *next;
+
+	cache.version = cache.wanted;
+	cache.is_loading = false;
+	cache.refresh_at_us = metrics_now_us() + REFRESH_US;
+	for (cache.waiters = NULL; w != NULL; w = next) {
+		next = w->next;
+		rule_cache_require(d, w->version, w->done, w->ctx);
+		free(w);
+	}
+}
+
+/* Takes rules, which may be NULL. The earlier rules go in any case, because their offers may have ended. */
+static void replace_rules(struct crmd *d, struct offer_rules *rules, const char *why_not)
+{
+	struct log_value v;
+
+	if (rules == NULL)
+		log_event(LOG_LEVEL_WARNING, "page_rules_unread", "version=%lld why=%s",
+			  (long long)cache.wanted, log_quote(&v, why_not));
+	offer_rules_destroy(cache.rules);
+	cache.rules = rules;
+	end_loading(d);
+}
+
+static void compile(void *job)
+{
+	struct compilation *c = job;
+
+	if (c->source != NULL)
+		c->rules = offer_rules_create(c->source, c->len, c->err);
+	else
+		c->rules = offer_rules_create((const uint8_t *)rules_base_json,
+					      strlen(rules_base_json), c->err);
+}
+
+static void destroy_compilation(void *job)
+{
+	struct compilation *c = job;
+
+	offer_rules_destroy(c->rules);
+	free(c->source);
+	free(c);
+}
+
+static void on_compiled(void *job)
+{
+	struct compilation *c = job;
+
+	replace_rules(c->d, c->rules, c->err);
+	c->rules = NULL;
+	destroy_compilation(c);
+}
+
+/* Large price lists take seconds, in which the loop must serve payments. Version 0 is built in. */
+static void start_compilation(struct crmd *d, const PGresult *rows)
+{
+	static const struct background_job job = { compile, on_compiled, destroy_compilation };
+	struct compilation *c = xmalloc(sizeof(*c));
+
+	*c = (struct compilation){ .d = d };
+	if (cache.wanted != 0 &&
+	    (pg_null(rows, 0, 1) || pg_bytes_dup(rows, 0, 1, &c->source, &c->len) < 0)) {
+		free(c);
+		replace_rules(d, NULL, "the database lacks their source");
+	} else if (background_start(d->loop, &job, c) == NULL) {
+		replace_rules(d, NULL, "no thread can be started");
+	}
+}
+
+static bool needs_source(void)
+{
+	return cache.rules == NULL || cache.version != cache.wanted;
+}
+
+static void on_rows(void *d, int err, const PGresult *rows, const char *message)
+{
+	if (err == 0) {
+		json_decref(cache.stores);
+		cache.stores = json_loads(pg_text(rows, 0, 0), 0, NULL);
+	}
+	if (!needs_source())
+		end_loading(d);
+	else if (err != 0)
+		replace_rules(d, NULL, message);
+	else
+		start_compilation(d, rows);
+}
+
+void rule_cache_require(struct crmd *d, int64_t version, void (*done)(void *ctx), void *ctx)
+{
+	bool is_cached = version == cache.version;
+	char text[24];
+
+	if (is_cached || d->workers.is_stopped) {
+		done(ctx);
+	} else {
+		struct waiter *w = xmalloc(sizeof(*w));
+
+		*w = (struct waiter){ cache.waiters, version, done, ctx };
+		cache.waiters = w;
+	}
+	if (cache.is_loading || d->workers.is_stopped ||
+	    (is_cached && metrics_now_us() < cache.refresh_at_us))
+		return;
+	cache.is_loading = true;
+	cache.wanted = version;
+	snprintf(text, sizeof(text), "%lld", (long long)version);
+	db_query(d->reader, "SELECT book.offer_stores(), crm.rule_source($1)", 1,
+		 (const char *const[]){ needs_source() ? text : NULL }, on_rows, d);
+}
+
+const struct offer_rules *rule_cache_rules(void)
+{
+	static const char source[] =
+		"{\"name\": \"none\", \"account_types\": [{\"name\": \"default\"}]}";
+	static struct offer_rules *none;
+	char err[RULES_ERROR_BYTES];
+
+	if (cache.rules != NULL)
+		return cache.rules;
+	if (none == NULL)
+		none = offer_rules_create((const uint8_t *)source, strlen(source), err);
+	assert(none != NULL);
+	return none;
+}
+
+json_t *rule_cache_stores(void)
+{
+	return cache.stores;
+}
+
+bool rule_cache_has_rules(void)
+{
+	return cache.rules != NULL;
+}

@@ -1,0 +1,18 @@
+/* Keeps the rules in force compiled, and the list of open stores, for the member's page. */
+#ifndef TRIB_CRM_RULE_CACHE_H
+#define TRIB_CRM_RULE_CACHE_H
+
+#include "crm/io/crmd.h"
+#include "crm/io/offers/offer_rules.h"
+
+/* Call `done` once the cache has this version of the rules, or cannot get it. That may be at once. */
+void rule_cache_require(struct crmd *d, int64_t version, void (*done)(void *ctx), void *ctx);
+
+/* Both results are valid until the loop's next turn. Rules that could not be read have no offers. */
+const struct offer_rules *rule_cache_rules(void);
+json_t *rule_cache_stores(void);
+
+/* False: the rules in force could not be read. */
+bool rule_cache_has_rules(void);
+
+#endif

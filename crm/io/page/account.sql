@@ -1,9 +1,0 @@
--- name: history(answer)
--- Returns the items of HQ's answer, each with its store's name and its time in the chain's time zone. An entry in
--- quarantine has not changed the account.
-SELECT jsonb_agg(item || jsonb_build_object(
-	'store_name', book.store_names(item->>'store'),
-	'local_time', to_char((item->>'at')::timestamptz, 'YYYY-MM-DD HH24:MI')
-) ORDER BY no)
-FROM jsonb_array_elements(@answer::jsonb->'items') WITH ORDINALITY i(item, no)
-WHERE item->>'quarantined' IS NULL
