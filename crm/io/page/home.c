@@ -6,7 +6,9 @@
 
 #include "crm/io/hq_client.h"
 #include "crm/io/online/till_client.h"
+#include "crm/io/page/coupons.h"
 #include "crm/io/page/html.h"
+#include "crm/io/page/offers.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/providers/provider.h"
@@ -175,7 +177,8 @@ static void add_actions(struct page_request *r)
 		const char *path, *text;
 	} actions[] = {
 		{ gateway_client_is_on(r->d), ICON_WALLET, "/top-up", tr(r, "充值", "Top up") },
-		{ false, ICON_PRESENT, "/benefits#points", tr(r, "积分好礼", "Redeem") },
+		{ offers_has_redemptions(r), ICON_PRESENT, "/benefits#points",
+		  tr(r, "积分好礼", "Redeem") },
 		{ has(r->kept, "takes_bookings"), ICON_CALENDAR, "/appointments",
 		  tr(r, "预约", "Book") },
 		{ true, ICON_PLACE, "/stores", tr(r, "门店", "Stores") },
@@ -255,6 +258,8 @@ static void add_account(struct page_request *r)
 	add_card(r);
 	add_actions(r);
 	add_offline_stores(r, json_object_get(r->kept, "offline"));
+	offers_add_top_up_banner(r, r->kept);
+	coupons_add_reminder(r, r->kept);
 	if (has(r->kept, "has_reply"))
 		add_reminder(r, "/tickets", ICON_CHAT,
 			     tr(r, "客服已回复您的反馈", "Our support has replied"));
@@ -282,10 +287,15 @@ static void on_account(struct page_request *r, const PGresult *rows)
 	show_with_name(r, rows, show_account);
 }
 
-void page_show_account(struct page_request *r)
+static void read_account(struct page_request *r)
 {
 	page_query(r, "SELECT crm.first_page($1, $2)", 2,
 		   (const char *const[]){ r->account_hex, r->now }, on_account);
+}
+
+void page_show_account(struct page_request *r)
+{
+	offers_load(r, read_account);
 }
 
 /* ---- Me ---- */

@@ -150,20 +150,20 @@ def page(s, m):
     if not m.session:
         return {}
     first = m.session.visitor.get("/")
-    expect(f"signed in, at '{first.text[:200]}'", "Paid in" in first.text, True)
-    sections = collections.defaultdict(str, re.findall("<section><h2>(.*?)</h2>(.*?)</section>", first.html))
+    expect(f"signed in, at '{first.text[:200]}'", "Balance ¥" in first.text, True)
+    history, items = (m.session.visitor.get(path).text for path in ("/history", "/coupons"))
+    tier = re.search("href=/benefits>(?:<svg.*?</svg>)?(.*?)</a>", first.html)[1]
 
-    def figure(label):
-        found = re.search(label + r" ¥?([\d,.]+)", first.text)
-        return int(re.sub(r"\D", "", found[1])) if found else 0
+    def figure(label, text):
+        return int(re.sub(r"\D", "", re.search(label + r" ¥?([\d,.]+)", text)[1]))
 
     return {
         "status": "blocked" if "Your card is blocked" in first.text else "active",
-        "principal": figure("Paid in"), "bonus": figure("Bonus"), "points": figure("Points"),
-        "tier": next(iter(re.findall(r"Tier (\w+)", first.text)), ""),
-        "uses": {day: int(n) for day, n in re.findall(r"<time>(.*?)<.*?(\d+) left", sections["Packages"])},
-        "coupons": sum(map(int, re.findall(r"× (\d+)", sections["Coupons"]))),
-        "periods": sorted(re.findall("<time>(.*?)</time> to <time>(.*?)</time>", sections["Memberships"])),
+        "principal": figure("Paid in", history), "bonus": figure("Bonus", history),
+        "points": figure("Points", first.text), "coupons": figure("Coupons", first.text),
+        "tier": "" if tier == "Member" else tier,
+        "uses": {day: int(n) for n, day in re.findall(r"(\d+) left \D*([\d-]{10})", items)},
+        "periods": sorted(re.findall(r"([\d-]{10}) to ([\d-]{10})", items)),
     }
 
 
@@ -196,7 +196,7 @@ def compare(s, m, views):
 def check_access(s, m):
     """Ended sessions show nothing, only the member's present number finds the account, and an erasure is complete."""
     for session in m.ended_sessions:
-        expect(f"{m.label}, an ended session shows the account", "Paid in" in session.visitor.get("/").text, False)
+        expect(f"{m.label}, an ended session shows the account", "Balance ¥" in session.visitor.get("/").text, False)
     phones = [*m.former_phones, *filter(None, [m.phone])]
     if s.searched.get(m) != (m.phone, phones):
         had, known = s.searched.get(m, (None, []))
@@ -216,7 +216,7 @@ def sign_in(s, m):
     visitor = s.case.prove_number(m.phone)
     expect(f"{m.label}, subscriptions by the code alone", set(visitor.get("/renewal").values("id")),
            {x.id for x in m.active_subscriptions()})
-    if "Paid in" in visitor.get("/").text:
+    if "Balance ¥" in visitor.get("/").text:
         expect(f"{m.label}, the code alone is enough", True, not m.needs_proof)
     elif m.card_number() and not (m.pin and m.regained_at):
         visitor.post("/proof", card_last4=m.card_number()[-4:])

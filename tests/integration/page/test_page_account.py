@@ -42,11 +42,13 @@ class Account(PageCase):
                                           "items": [{"account": member["account"], "key": member["phone"]}]})
         self.chain.wait_booked()
 
-        text, day = self.sign_in(member).get("/").text, r"\d{4}-\d\d-\d\d"
+        visitor, day = self.sign_in(member), r"\d{4}-\d\d-\d\d"
+        text = " ".join(visitor.get(path).text for path in ("/history", "/benefits", "/coupons"))
 
-        for expected in ("Balance ¥110.00 Paid in ¥100.00 Bonus ¥10.00 Points", "Tier gold",
-                         f"that expire Valid until {day} ¥10.00", f"Coupons ten Valid until {day} × 1",
-                         f"Packages 洗车10次 Valid until {day} 9 left", f"Memberships 金卡年卡 {day} to {day}"):
+        for expected in ("balance ¥110.00 Paid in ¥100.00 · Bonus ¥10.00", "gold Your tier",
+                         f"that expire Valid until {day} ¥10.00",
+                         f"¥10 from ¥50 Coupon All articles · All stores Valid until {day}",
+                         f"Packages 洗车10次 9 left Valid until {day}", f"Memberships 金卡年卡 {day} to {day}"):
             self.assertRegex(text, expected)
 
     def test_a_package_after_its_last_day_is_still_listed(self):
@@ -57,7 +59,7 @@ class Account(PageCase):
         self.chain.sql(age.format(-4000))
         self.addCleanup(self.chain.sql, age.format(4000))
 
-        self.assertRegex(self.sign_in(member).get("/").text, "洗车10次 Past its last day.* 9 left")
+        self.assertRegex(self.sign_in(member).get("/coupons").text, "洗车10次 9 left Past its last day")
 
     def test_the_account_names_an_offline_store_that_holds_value(self):
         member = self.card(5000)
@@ -84,7 +86,7 @@ class Account(PageCase):
         first = visitor.get("/history")
         second = visitor.get(first.link("Earlier"))
 
-        opened = self.chain.sql("SELECT to_char(opened_at AT TIME ZONE 'Asia/Shanghai', 'YYYY-MM-DD HH24:MI')"
+        opened = self.chain.sql("SELECT to_char(opened_at AT TIME ZONE 'Asia/Shanghai', 'MM-DD HH24:MI')"
                                 f" FROM trib.account WHERE account = trib.parse_account('{member['account']}')")[0][0]
         self.assertEqual(re.findall(r"Balance ¥(\d+)", first.text + second.text), [str(n) for n in range(20, 51)])
         self.assertIn(f"Account opened {opened}", second.text)

@@ -49,7 +49,7 @@ class Cancellations(PageCase):
             self.assertIn("Your card is blocked", self.confirm(offer, thief).error)
 
         self.chain.wait_booked()
-        self.assertRegex(thief.get("/").text, f"Balance ¥0.00.*{PACKAGE}.*{MEMBERSHIP}")
+        self.assertRegex(thief.get("/").text + thief.get("/coupons").text, f"Balance ¥0.00.*{PACKAGE}.*{MEMBERSHIP}")
 
     @pytest.mark.quick
     def test_a_package_is_cancelled_once_for_the_amount_shown(self):
@@ -142,7 +142,7 @@ class Cancellations(PageCase):
 
         self.call("POST", path, {"tier": "vip", "until": "2090-01-01", "reason": "a test"})
 
-        self.assertRegex(self.visitor.get("/").text, "Tier vip .* Also gold")
+        self.assertRegex(self.visitor.get("/benefits").text, "vip Your tier .* Also gold")
         wait_until(lambda: self.chain.sql("SELECT other_tiers FROM crm.member WHERE tier = 'vip'") == [["{gold}"]])
 
     def test_a_period_that_has_not_begun_costs_no_tier(self):

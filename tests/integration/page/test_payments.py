@@ -52,7 +52,7 @@ class Payments(PaymentCase):
         with self.chain.frozen(self.online):
             sale = self.spend(member, 110100)
 
-        self.assertIn("¥500.00, with a bonus of ¥50.00", offers.text)
+        self.assertIn("¥500 ¥50 extra You get ¥550", offers.text)
         self.assertIn("¥500.50 A top-up of your card, with a bonus of ¥50.00", quote.text)
         self.assertEqual((quote.values("gateway"), sale["balance"]["principal"]), (list(GATEWAYS), 0))
         self.assertIn("Credited", visitor.get(f"/payment?number={numbers[0]}").text)
@@ -61,12 +61,13 @@ class Payments(PaymentCase):
 
     def test_a_package_is_sold_only_at_its_price_and_can_be_refunded(self):
         member, visitor = self.visit()
-        self.assertIn("洗车卡: 10 uses for ¥1200.00, valid for 365 days", visitor.get("/top-up").text)
+        self.assertIn("洗车卡 10 uses · ¥300 below the list price · valid for 365 days ¥1,200",
+                      visitor.get("/top-up").text)
         self.assertEqual(visitor.post("/pay", amount="1100", package="wash", gateway="alipay").link("Back to the top"),
                          "/top-up")
         self.assertEqual(visitor.post("/pay", amount="1100", package="wash", gateway="alipay").status, 400)
-        quote = visitor.post("/top-up", amount="1200", package="wash", name=visitor.get("/top-up").values("name")[0])
-        self.assertIn("洗车卡 A package of 10 uses We refund", quote.text)
+        quote = visitor.post("/top-up", amount="1200", package="wash")
+        self.assertRegex(quote.text, "洗车卡 .* valid for 365 days A package of 10 uses We refund")
 
         number = self.credited(visitor, "1200", "alipay", package="wash")
         self.till("/v1/sales", {"card_no": member["card_no"], "package": "wash", "uses": 1, "pin": PIN})

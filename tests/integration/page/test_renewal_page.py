@@ -89,7 +89,7 @@ class BadInput(RenewalCase):
 
         self.till("/v1/refunds", {"of": {"txn": member["txn"]}})
 
-        wait_until(lambda: "金卡月卡 2027-03-01 to 2027-03-01" in member["visitor"].get("/").text)
+        wait_until(lambda: "金卡月卡 2027-03-01 to 2027-03-01" in member["visitor"].get("/coupons").text)
         self.assertEqual(member["visitor"].get("/renewal").values("offer"), [])
 
     def test_a_second_subscription_is_refused(self):
