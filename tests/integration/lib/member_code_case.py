@@ -80,7 +80,7 @@ class MemberCodeCase(MemberCodes, CardsCase):
 
     @staticmethod
     def new_chain():
-        return Chain(stores=3, online_wait_ms=20000)
+        return Chain(stores=3, online_wait_ms=10000)
 
     @classmethod
     def setUpClass(cls):
