@@ -4,6 +4,7 @@ import { call, mistake } from '../api.js'
 import { withApproval } from '../parts/approval.js'
 import { Field, Keypad } from '../parts/controls.js'
 import { PinPad, ask } from '../parts/dialog.js'
+import { takeOwnCode } from '../sell/search.js'
 import { isOffline } from '../session.js'
 import { html, t } from '../shared.js'
 import {
@@ -18,6 +19,7 @@ import {
   takeCardPin,
   takeNewCardPin,
 } from './forms.js'
+import { codeForNewPin, forgetCode } from './member-code.js'
 import { activeCards, isGenerated, lastDigits, readAccount, shown, takeOwnCard } from './member.js'
 import { readPhone } from './new-member.js'
 
@@ -178,7 +180,18 @@ export async function replace() {
   return isDone
 }
 
+const OldPinOrCode = ({ form }) => html`<div class="stack">
+  <${OldPin} form=${form} />
+  <p class="hint">${t('也可以扫顾客手机上“忘记支付密码”的重设码。', 'Or scan the code from “Forgot my PIN” on their phone.')}</p>
+</div>`
+
+const NOT_FOR_NEW_PIN = mistake(
+  '这是结账用的会员码。请顾客在手机上打开“我的 → 忘记支付密码”。',
+  'This code is for paying. The customer opens “Forgot my PIN” under “Me” on their phone.',
+)
+
 export function setPin() {
+  const { account } = shown.member
   const submit = createChange('pin')
   const firstStep = shown.member.has_pin ? 'old' : 'new'
   const label = form =>
@@ -186,9 +199,14 @@ export function setPin() {
   return change({
     title: () => t('设置新密码', 'New PIN'),
     action: () => t('继续', 'Continue'),
-    fields: { step: firstStep, pin: '', firstPin: '', oldPin: undefined },
+    fields: { step: codeForNewPin(account) ? 'new' : firstStep, pin: '', firstPin: '', oldPin: undefined },
     body: form =>
-      form.step === 'old' ? html`<${OldPin} form=${form} />` : html`<${PinPad} form=${form} label=${label(form)} />`,
+      form.step === 'old' ? html`<${OldPinOrCode} form=${form} />` : html`<${PinPad} form=${form} label=${label(form)} />`,
+    async scan(form, text) {
+      await takeOwnCode(account, text)
+      if (!codeForNewPin(account)) throw NOT_FOR_NEW_PIN
+      goToStep(Object.assign(form, { pin: '', firstPin: '', oldPin: undefined }), 'new')
+    },
     async submit(form) {
       if (form.step === 'old') {
         form.oldPin = optionalPin(form)
@@ -196,12 +214,14 @@ export function setPin() {
       }
       const pin = takeNewCardPin(form)
       if (!pin) return undefined
-      return submit({ ...named(likely(activeCards(shown.member)) ?? ''), pin: form.oldPin, new_pin: pin }).catch(
-        error => {
-          goToStep(form, firstStep)
-          throw error
-        },
-      )
+      const code = codeForNewPin(account)
+      const card = code ? { card_no: code } : named(likely(activeCards(shown.member)) ?? '')
+      const answer = await submit({ ...card, pin: form.oldPin, new_pin: pin }).catch(error => {
+        goToStep(form, firstStep)
+        throw error
+      })
+      forgetCode()
+      return answer
     },
   })
 }

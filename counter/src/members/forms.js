@@ -7,6 +7,7 @@ import { Icon } from '../parts/icons.js'
 import { PAYMENT_CODE, isPaymentCode } from '../payments/wallets.js'
 import { TENDERS } from '../sell/payment.js'
 import { html, nextTick, t, word } from '../shared.js'
+import { mayBeMemberCode } from './member-code.js'
 
 export const CARD_IN_USE = mistake(
   '这个卡号已有账户，不能发给顾客。请换一张新卡，把这张留存并告知店长。',
@@ -28,6 +29,7 @@ export function createIds() {
 export function readCardNo(typed) {
   const text = typed.normalize('NFKC').replace(/\s/g, '')
   if (isPaymentCode(text)) throw PAYMENT_CODE
+  if (mayBeMemberCode(text)) throw mistake('这是会员码，不是卡号。', 'This is a member code, not a card number.')
   if (articleOfCode(text)) throw mistake('这是商品条码，不是卡号。', "This is an article's barcode, not a card number.")
   if (!/^[!-~]{0,64}$/.test(text))
     throw mistake('卡号最多 64 位，只能是字母、数字和符号。', 'A card number has at most 64 letters, digits and signs.')

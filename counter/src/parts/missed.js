@@ -2,6 +2,7 @@
 // scan stays in the draft's `missed` until the cashier dismisses it.
 import { articleName, articleOfCode, articleOfSku } from '../catalog.js'
 import { beep } from '../keys.js'
+import { mayBeMemberCode } from '../members/member-code.js'
 import { html, t } from '../shared.js'
 import { Button } from './controls.js'
 
@@ -13,11 +14,12 @@ function setMissed(slot, missed) {
   if (slot.order.phase === 'open') slot.save()
 }
 
-/* An unknown code may be a card's number, so only its end is kept (CT5). */
+/* An unknown code may be a card's number, so only its end is kept (CT5). A member code's end is secret. */
 export function noteMissed(slot, text) {
   const sku = articleOfCode(text)?.sku
+  const unknown = mayBeMemberCode(text) ? {} : { end: text.slice(-4) }
   beep()
-  setMissed(slot, [...slot.order.data.missed, sku ? { sku } : { end: text.slice(-4) }].slice(-MAX_MISSED))
+  setMissed(slot, [...slot.order.data.missed, sku ? { sku } : unknown].slice(-MAX_MISSED))
 }
 
 /* For a scan that a dialog has refused. A short text that is no article may be a PIN that was typed very fast. */
@@ -25,8 +27,13 @@ export const noteUnlessPin = (slot, text) => (articleOfCode(text) || text.length
 
 export const missedKeys = slot => slot.order.data.missed.length > 0 && { F10: () => setMissed(slot, []) }
 
+function missedName({ sku, end }) {
+  if (sku) return articleName(articleOfSku(sku))
+  return end ? `…${end}` : t('会员码', 'Member code')
+}
+
 export function Missed({ of: slot }) {
-  const names = slot.order.data.missed.map(({ sku, end }) => (sku ? articleName(articleOfSku(sku)) : `…${end}`))
+  const names = slot.order.data.missed.map(missedName)
   if (names.length === 0) return null
   const counted = [...new Set(names)].map(name => `${name} × ${names.filter(one => one === name).length}`)
   const shortcut = slot.order.phase === 'open' && 'F10'

@@ -3,6 +3,7 @@ import { call, clock, isHostDown, mistake, randomId, refusal } from '../api.js'
 import { normalCode } from '../article-search.js'
 import { articleName, articleOfCode, articleOfSku, catalog, nameOf } from '../catalog.js'
 import { readDrafts } from '../drafts.js'
+import { MEMBER_CODE, codeForSale, forgetCode, mayBeMemberCode } from '../members/member-code.js'
 import { readYuan, tendersInWords, writeYuan } from '../parts/controls.js'
 import { PinPad, ask, askNumber, takePin } from '../parts/dialog.js'
 import { mayBeLabel, readLabel } from '../parts/weight.js'
@@ -28,7 +29,7 @@ import {
   spendable,
   sum,
 } from './sale.js'
-import { findMember, isCardNumber } from './search.js'
+import { findMember, isCardNumber, takeOwnCode } from './search.js'
 
 const SAME_AMOUNT_MS = 120_000
 const MAX_RECEIVED = 14
@@ -119,6 +120,7 @@ export function readReference(typed) {
   const text = withoutSpaces(typed)
   if (articleOfCode(text) || text === sale.cardNo) throw NO_REFERENCE
   if (mayBePaymentCode(text)) throw PAYMENT_CODE
+  if (mayBeMemberCode(text)) throw MEMBER_CODE
   if (!isRecorded({ payment_ref: text }))
     throw mistake(
       '这是扫码付款的商户单号，只能用于它原来的那一单。',
@@ -188,9 +190,10 @@ function isMeantAfterCode(tenders, { stored }) {
   return stored === 0 || isCardMeant(stored)
 }
 
-/* At Payment, a scan can be a payment's reference, or the card if that is still missing. */
+/* At Payment, a scan can be a payment's reference, a member code, or the card if that is still missing. */
 export async function takePaymentScan(text) {
   entry.error = null
+  if (mayBeMemberCode(text)) return isWalkIn() ? findMember(text) : takeOwnCode(draft().account, text)
   if (mayBeLabel(text) && (await readLabel(text).catch(() => null))) throw LABEL
   const isLikeCard = !sale.cardNo && sale.member?.cards.some(masked => masked.slice(-4) === text.slice(-4))
   if ((sale.member || isWalkIn()) && sale.tender && sale.tender !== 'cash' && !isLikeCard) await takeReference(text)
@@ -318,7 +321,7 @@ export async function areMeantAgain(orders) {
   return true
 }
 
-export const askPin = error =>
+export const askPin = (error, scan) =>
   ask({
     title: () => t('请顾客输入卡密码', "The customer enters the card's PIN"),
     action: () => t('确定', 'OK'),
@@ -326,7 +329,20 @@ export const askPin = error =>
     error,
     body: form => html`<${PinPad} form=${form} label=${t('卡密码', "Card's PIN")} />`,
     submit: form => takePin(form, 4, 12),
+    scan,
   })
+
+const CODE_REFUSED = mistake(
+  '此会员码不能免密：已过期、已用过，或超出免密额度。请顾客输入密码，或刷新会员码后再扫。',
+  'This member code is old, used or over its limit. The customer enters the PIN, or reloads the code for a new scan.',
+)
+const NEW_CODE = Symbol('a member code was scanned in place of the PIN')
+
+async function scanForPin(_, text) {
+  await takeOwnCode(draft().account, text)
+  if (codeForSale(draft().account)) return NEW_CODE
+  throw mistake('此会员码未开启免密支付，请顾客输入密码。', 'This member code does not pay without the PIN.')
+}
 
 /* The fields that say how the order is paid. */
 function payment({ kind, quote, stored, received }) {
@@ -359,10 +375,10 @@ export function changesInWords({ name, lines = [], received, quote, body }) {
 }
 
 export const needsPinFor = ({ kind, quote, stored }) =>
-  sale.member?.has_pin && (stored > 0 || quote.points_used > 0 || kind === 'use')
+  sale.member?.has_pin && !codeForSale(draft().account) && (stored > 0 || quote.points_used > 0 || kind === 'use')
 
 /* Submits the draft's own order, with as many tries at the PIN as the host allows. `proof.pin` is the PIN that the
- * customer has entered for the visit. */
+ * customer has entered for the visit. A member code is tried first. */
 async function submit(head, proof) {
   const { order } = slot
   const body = { ...head.body, ...payment(head) }
@@ -370,17 +386,21 @@ async function submit(head, proof) {
   let needsPin = needsPinFor(head)
   let wrong
   for (;;) {
-    if (needsPin) proof.pin ??= await askPin(wrong)
+    if (needsPin) proof.pin ??= await askPin(wrong, scanForPin)
+    if (proof.pin === NEW_CODE) [proof.pin, needsPin] = [undefined, false]
     const pin = needsPin ? proof.pin : undefined
+    const code = !pin && sale.member?.has_pin && codeForSale(data.account)
+    const shown = code ? { account: undefined, card_no: code } : { pin }
     if ((needsPin && !pin) || slot.order !== order || order.phase !== 'open' || order.data !== data) return
     data.payable = head.quote.payable
     try {
-      return await slot.submit({ ...body, pin }, () => changesInWords(head))
+      return await slot.submit({ ...body, ...shown }, () => changesInWords(head))
     } catch (error) {
       proof.pin = undefined
       needsPin = error.code === 'pin_required' || (error.code === 'pin_wrong' && !error.locked_until)
       if (!needsPin) throw error
-      wrong = error
+      wrong = code ? CODE_REFUSED : error
+      forgetCode()
     }
   }
 }

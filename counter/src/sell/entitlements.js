@@ -1,6 +1,7 @@
 // The member's packages, memberships and coupons: lists them, and puts a use, a coupon or a new one into the order.
 import { call, mistake, randomId } from '../api.js'
 import { catalog, nameOf } from '../catalog.js'
+import { MEMBER_CODE, mayBeMemberCode } from '../members/member-code.js'
 import { Button, Field, once, readYuan, writeYuan } from '../parts/controls.js'
 import { ask, askNumber } from '../parts/dialog.js'
 import { warning } from '../parts/notice.js'
@@ -97,6 +98,7 @@ async function claimCoupon() {
   function claim(typed) {
     const code = typed.normalize('NFKC').trim()
     if (isPaymentCode(code)) throw PAYMENT_CODE
+    if (mayBeMemberCode(code)) throw MEMBER_CODE
     if (!code) throw mistake('请输入券码，或扫码。', "Type or scan the coupon's code.")
     if (!numbers.has(code)) numbers.set(code, randomId())
     return call('POST', '/coupons/claim', { order_no: numbers.get(code), account, code })

@@ -1,6 +1,7 @@
 // The sale in progress: its draft and its member. plan.js asks the host for its price.
 import { call, isHostDown, mistake, refusal } from '../api.js'
 import { createSlot } from '../drafts.js'
+import { forgetCode } from '../members/member-code.js'
 import { warn } from '../parts/notice.js'
 import { isUnused, pendingOf } from '../payments/wallets.js'
 import { isOffline } from '../session.js'
@@ -204,6 +205,7 @@ export function setMember(member, cardNo = null) {
   const account = member?.account ?? null
   if (account !== draft().account && draft().earlier.length > 0) return warn(OTHER_MEMBER)
   if (account !== draft().account && draft().received.some(({ key }) => key)) return warn(HAS_RECEIVED)
+  if (!member) forgetCode()
   edit(data => {
     if (account !== data.account) Object.assign(data, { account, stored: null, points: 0, extras: [], coupons: [] })
     Object.assign(sale, { unknownCodes: [], wasOutOfReach: false })
@@ -255,6 +257,7 @@ watch(
   ({ data }, { result }) => {
     const isNext = result?.txn && data.earlier.at(-1)?.txn === result.txn
     const { member, cardNo, isBooking } = sale
+    if (!isNext) forgetCode()
     Object.assign(sale, unsaved(), isNext && { member, cardNo, isBooking, isPaying: true })
   },
   { flush: 'sync' },

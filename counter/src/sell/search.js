@@ -1,7 +1,8 @@
 // Decides what a scan, or the text in the search field, means: an article, a receipt or a member.
 import { call, mistake } from '../api.js'
 import { articleName, articleOfCode, articlesNamed } from '../catalog.js'
-import { readYuan } from '../parts/controls.js'
+import { isMemberCode, mayBeMemberCode, noteCode } from '../members/member-code.js'
+import { SCAN_REFUSED, readYuan } from '../parts/controls.js'
 import { ask, askNumber } from '../parts/dialog.js'
 import { isTxn } from '../parts/search-field.js'
 import { askWeight, mayBeLabel, readLabel, readNewWeight } from '../parts/weight.js'
@@ -61,6 +62,19 @@ function takeLabel(code) {
   const adding = addLabel(code).finally(() => labelsInProgress.delete(adding))
   labelsInProgress.add(adding)
   return adding
+}
+
+function codeNotFound(text) {
+  if (!isMemberCode(text)) return mistake('会员码没有扫全，请重新扫码。', 'A part of the member code is missing. Scan it again.')
+  if (isOffline())
+    return mistake(
+      '本店没有该会员的资料。离线时查不到其他门店的会员。',
+      "This store does not know this member. While offline, other stores' members cannot be found.",
+    )
+  return mistake(
+    '没有找到这个会员码的会员。刚注册的会员请稍后再扫。',
+    'No member has this code. If they have just registered, scan it again in a moment.',
+  )
 }
 
 function notFound(text) {
@@ -159,6 +173,7 @@ export async function lookUpMember(text, { isTyped = false, article, isWanted = 
   else if (isTyped && isPhone(digits)) found = await search({ phone: digits })
   const isCard = found.accounts.length === 0 && !article
   if (isCard) found = await search({ card_no: cardNo })
+  if (found.accounts.length === 0 && mayBeMemberCode(cardNo)) throw codeNotFound(cardNo)
   const mayBeCard =
     isOffline() && /^(?=.*\d)[!-~]{5,}$/.test(cardNo) && !isPaymentCode(cardNo) && !(isTyped && isPhone(digits))
   if (found.accounts.length === 0 && !article) throw { ...notFound(text), unknownCode: mayBeCard ? cardNo : null }
@@ -169,7 +184,16 @@ export async function lookUpMember(text, { isTyped = false, article, isWanted = 
   if (!chosen || chosen === article) return chosen && { article }
   // Only this search does not ask HQ, so it may lack what other stores have added to the balance.
   const member = isLast4 && !isCard ? await call('GET', `/accounts/${chosen.account}`) : chosen
-  return { member, cardNo: isCard ? cardNo : null }
+  noteCode(member.account, cardNo)
+  return { member, cardNo: isCard && !isMemberCode(cardNo) ? cardNo : null }
+}
+
+/* Takes a scan in a dialog as a new member code of this account. */
+export async function takeOwnCode(account, text) {
+  if (!isMemberCode(text)) throw SCAN_REFUSED
+  const { accounts } = await search({ card_no: text })
+  if (accounts[0]?.account !== account) throw mistake('这不是该会员的会员码。', "This is not this member's code.")
+  noteCode(account, text)
 }
 
 /* An answer is dropped if a later search has found a member, or if the sale is over. */
