@@ -329,6 +329,7 @@ hq_sql = sql_header.process(
   'api/cards/accounts.sql',
   'api/cards/activities.sql',
   'api/cards/adjust.sql',
+  'api/cards/cards.sql',
   'api/cards/coupons.sql',
   'api/cards/imports.sql',
   'api/cards/member_list.sql',

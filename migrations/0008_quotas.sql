@@ -54,6 +54,7 @@ INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, posit
 	('page_guesses', 'user', 'count', 'day', 'refused', 5000, 227),
 	('revealed_phones', 'store', 'count', 'day', 'refused', 50, 228),
 	('online_refunds', 'user', 'count', 'day', 'refused', 20, 229),
+	('page_blocks', 'user', 'count', 'day', 'refused', 200, 231),
 	('page_packages', 'user', 'fen', 'day', 'refused', 10000000, 230); -- cancelled uses, at their list price
 
 -- The limits that users have set. A subject has at most one permanent limit and one temporary limit for each quota.

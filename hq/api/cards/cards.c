@@ -8,6 +8,7 @@
 #include "hq/io/approvals/card_proposals.h"
 #include "hq/io/cards/cards.h"
 #include "hq/io/streams.h"
+#include "hq/api/cards/cards.sql.h"
 
 static void reply_stored(struct call *c, const char *account)
 {
@@ -42,6 +43,8 @@ static void on_changed(void *call, const struct card_result *r)
 		api_reply_error(c->req, CODE_UNKNOWN_ACCOUNT, "into", NULL);
 	else if (no.code != CODE_OK)
 		call_refuse(c, no.code, no.param, no.detail_zh, no.detail);
+	else if (call_bool(c, "is_for_page"))
+		call_reply(c, json_pack("{s:s}", "account", account));
 	else if (r->request->is_stored)
 		reply_stored(c, r->account != NULL ? account : NULL);
 	else
@@ -92,6 +95,20 @@ void call_change_card(struct call *c)
 			    "give either account or card_no");
 	else
 		call_refuse(c, CODE_MISSING_FIELD, "card_no", "必须填写", "is required");
+}
+
+static void on_block_counted(struct call *c, const PGresult *rows)
+{
+	if (pg_bool(rows, 0, 0))
+		submit(c, TRIB__V1__CARD_ACTION__CARD_BLOCK);
+	else
+		api_refuse_with(c->req, HQ_ERROR_QUOTA_USED_UP, "page_blocks");
+}
+
+void call_block_for_page(struct call *c)
+{
+	call_set(c, "is_for_page", json_true());
+	call_query(c, via_actions, STATEMENT(count_block), on_block_counted);
 }
 
 void call_merge_account(struct call *c)

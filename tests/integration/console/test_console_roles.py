@@ -196,6 +196,7 @@ ACTIONS = {
 NOT_SENT = ["POST accounts/search", "POST imports/*/back", "POST stores/*/limit",
             "POST books/resume", "POST crm/token", "POST crm/revoke",
             "POST crm/bills", "POST crm/bills/*/lines", "POST crm/bills/*/match",
+            "POST crm/members/*/block",
             "POST crm/members/*", "POST crm/members/*/export", "POST crm/members/*/packages/*/cancel"]
 FIRST_RULES = {"name": "first", "tiers": [{"name": "gold"}],
                "packages": [{"id": "wash", "uses": 10, "list": 3000, "price": 25000}],
