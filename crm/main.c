@@ -42,6 +42,8 @@ static const struct config_key keys[] = {
 	  "the SMS provider's template with the parameter 'code'; switches the member's page on" },
 	{ "crm", "codes_per_day", CONFIG_INT, "20000", false, 5, 10000000,
 	  "the most SMS with sign-in codes on a day; non-members get a fifth" },
+	{ "crm", "member_code_wait_ms", CONFIG_INT, "500", false, 10, 60000,
+	  "how long the first page waits for HQ before it shows a code that needs the PIN" },
 	{ "crm", "privacy_url", CONFIG_STRING, NULL, false, 0, 0,
 	  "the chain's privacy policy, to which each page links" },
 	{ "crm", "page_footer", CONFIG_STRING, NULL, false, 0, 0,

@@ -69,16 +69,20 @@ crm_sources = crm_offers + crm_providers + crm_gateways + files(
   'io/page/benefits.c',
   'io/page/booking.c',
   'io/page/cancellation.c',
+  'io/page/code_block.c',
   'io/page/codes.c',
   'io/page/coupons.c',
+  'io/page/forgotten_pin.c',
   'io/page/form.c',
   'io/page/frame.c',
   'io/page/home.c',
   'io/page/history.c',
   'io/page/html.c',
+  'io/page/lost_card.c',
   'io/page/messages.c',
   'io/page/offers.c',
   'io/page/page.c',
+  'io/page/pass.c',
   'io/page/privacy.c',
   'io/page/profile.c',
   'io/page/purchase.c',
@@ -92,6 +96,7 @@ crm_sources = crm_offers + crm_providers + crm_gateways + files(
   'io/page/survey.c',
   'io/page/tickets.c',
   'io/page/top_up.c',
+  'io/page/wechat.c',
   'io/payments/bill_calls.c',
   'io/payments/bill_fetcher.c',
   'io/payments/callbacks.c',
@@ -150,6 +155,7 @@ crm_sql = sql_header.process(
   'io/page/survey.sql',
   'io/page/tickets.sql',
   'io/page/top_up.sql',
+  'io/page/wechat.sql',
   'io/payments/payment_worker.sql',
   'io/payments/renewal_monitor.sql',
   'io/payments/store_payments.sql',
@@ -166,4 +172,5 @@ crm_style = custom_target('crm_style', input: 'io/page/page.css', output: 'page.
             's/^[[:space:]]+//; s/: /:/; s,/[*].*[*]/,,'])
 
 trib_crm = executable('trib-crm', crm_sources, crm_style, crm_sql, crm_routes, schema_known,
-  dependencies: [crm_gateways_need, common_call, common_formats], link_with: crm_core_lib, install: true)
+  dependencies: [crm_gateways_need, common_call, common_formats, dependency('libqrencode')],
+  link_with: crm_core_lib, install: true)

@@ -31,6 +31,7 @@ CREATE TABLE crm.session (
 	account uuid,                  -- null: the session may only use what belongs to the number
 	opened_at timestamptz NOT NULL DEFAULT now(),
 	last_decision bigint NOT NULL, -- book.last_card_decision() at its code, or before its last proof
+	is_by_wechat boolean NOT NULL DEFAULT false, -- a link has opened it, and no code (MC9)
 	ends_at timestamptz NOT NULL,
 	referrer uuid,                 -- whose code its registration form has had
 	posts_on date,
@@ -39,17 +40,20 @@ CREATE TABLE crm.session (
 CREATE INDEX ON crm.session (account);
 CREATE INDEX ON crm.session (ends_at);
 
--- The full sign-ins of the last 90 days, and the attempts at one that have failed or are under way (CR17).
+-- The full sign-ins of the last 90 days, and the attempts at one that have failed or are under way (CR17). A row with
+-- a `stamp` is a link to WeChat instead: `recipient` is the openid's keyed hash, and `at` its last use (MC9).
 CREATE TABLE crm.sign_in (
 	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
 	at timestamptz NOT NULL,
 	account uuid,                  -- null: it has not succeeded
 	last_decision bigint NOT NULL, -- as in crm.session
+	stamp bytea,                   -- book.credential_stamp() when WeChat was linked
 	recipient bytea NOT NULL
 );
 CREATE INDEX ON crm.sign_in (recipient);
 CREATE INDEX ON crm.sign_in (account);
 CREATE INDEX ON crm.sign_in (at);
+CREATE UNIQUE INDEX ON crm.sign_in (account) WHERE stamp IS NOT NULL;
 
 -- The last birthday that each member has entered on the page.
 CREATE TABLE crm.birthday_change (

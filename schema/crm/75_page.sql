@@ -102,7 +102,7 @@ $$;
 -- Returns a cookie's session, if it is valid: its account or null, and whether it may send one more form today. Counts
 -- that form if `is_post`. A merge into another account ends a session, because that account may have another number.
 CREATE OR REPLACE FUNCTION crm.use_session(cookie bytea, is_post boolean, at timestamptz)
-RETURNS TABLE (account uuid, may_post boolean)
+RETURNS TABLE (account uuid, may_post boolean, is_by_wechat boolean)
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
 	s crm.session;
@@ -122,6 +122,7 @@ BEGIN
 		WHERE token = cookie;
 	END IF;
 	account := s.account;
+	is_by_wechat := s.is_by_wechat;
 	RETURN NEXT;
 END
 $$;
@@ -157,6 +158,44 @@ BEGIN
 	SELECT began, to_account, number, decision
 	WHERE number IS NOT NULL;
 	PERFORM crm.note_joiner(cookie, at);
+END
+$$;
+
+-- Lets an openid sign in to a session's account (MC9), and returns whether it does. Ends the earlier links of both, and
+-- the other sessions that those have opened. With a null openid, it only ends the account's link. It checks the session
+-- after it has read the stamp, so a block that comes meanwhile ends the one or the other.
+CREATE OR REPLACE FUNCTION crm.link_wechat(cookie bytea, openid bytea, at timestamptz)
+RETURNS boolean
+LANGUAGE plpgsql SET enable_seqscan = off AS $$
+#variable_conflict use_variable
+DECLARE
+	its_stamp bytea := (SELECT book.credential_stamp(s.account) FROM crm.session s WHERE s.token = cookie);
+	own uuid := (SELECT u.account FROM crm.use_session(cookie, false, at) u);
+BEGIN
+	IF own IS NULL THEN
+		RETURN false;
+	END IF;
+
+	WITH ended AS (
+		DELETE FROM crm.sign_in i
+		WHERE i.stamp IS NOT NULL AND (i.account = own OR i.recipient = openid)
+		RETURNING i.account
+	)
+	DELETE FROM crm.session s
+	WHERE s.account = ANY (own || ARRAY(SELECT e.account FROM ended e)) AND s.is_by_wechat AND s.token <> cookie;
+
+	INSERT INTO crm.sign_in (at, account, last_decision, stamp, recipient)
+	SELECT at, own, 0, its_stamp, openid
+	WHERE openid IS NOT NULL AND its_stamp IS NOT NULL;
+	RETURN FOUND;
+END
+$$;
+
+-- Ends a session, and its account's link to WeChat, which would open the next one at once.
+CREATE OR REPLACE FUNCTION crm.sign_out(cookie bytea, at timestamptz) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	PERFORM crm.link_wechat(cookie, NULL, at);
+	DELETE FROM crm.session WHERE token = cookie;
 END
 $$;
 
@@ -227,8 +266,12 @@ CREATE OR REPLACE FUNCTION crm.prune_page() RETURNS boolean LANGUAGE sql AS $$
 		RETURNING 1
 	), sign_ins AS (
 		DELETE FROM crm.sign_in
-		WHERE id = ANY (ARRAY(SELECT id FROM crm.sign_in WHERE at < now() - interval '90 days' LIMIT 10000))
-			AND NOT crm.has_clock_jumped()
+		WHERE id = ANY (ARRAY(
+			SELECT id
+			FROM crm.sign_in
+			WHERE at < now() - interval '90 days' AND (stamp IS NULL OR at < now() - interval '180 days')
+			LIMIT 10000
+		)) AND NOT crm.has_clock_jumped()
 		RETURNING 1
 	), surveys AS (
 		DELETE FROM crm.survey

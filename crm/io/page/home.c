@@ -75,7 +75,7 @@ static void on_record(void *ctx, const struct http_result *result)
 	if (r->d->workers.is_stopped)
 		page_fail(r, "trib-crm is stopping");
 	else
-		r->on_name(r);
+		r->after_steps(r);
 }
 
 /* Keep the statement's result, and find the name. The page does without the name if HQ does not answer at once. */
@@ -88,7 +88,7 @@ static void show_with_name(struct page_request *r, const PGresult *rows, page_ha
 		show(r);
 		return;
 	}
-	r->on_name = show;
+	r->after_steps = show;
 	snprintf(path, sizeof(path), "/v1/crm/members/%s", r->account);
 	hq_client_call_within(r->d, "GET", path, NULL, NAME_TIMEOUT_MS, on_record, r);
 }

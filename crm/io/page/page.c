@@ -11,6 +11,7 @@
 #include "crm/io/page/frame.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
+#include "crm/io/page/wechat.h"
 
 #define PRUNE_S 3600.
 
@@ -88,12 +89,18 @@ static void on_block_read(struct page_request *r, const PGresult *rows)
 
 static void admit(struct page_request *r)
 {
+	bool needs_sms = r->route->access == ACCESS_NUMBER_BY_SMS;
+
 	http_set_known(r->req, r->access != ACCESS_NONE);
 	if (r->access == ACCESS_ACCOUNT && r->route->access == ACCESS_ACCOUNT_UNBLOCKED)
 		page_query(r, "SELECT book.member_page($1, current_date)->>'is_blocked' = 'true'",
 			   1, (const char *const[]){ r->account_hex }, on_block_read);
-	else if (r->access < r->route->access)
-		page_redirect(r, "/");
+	else if (r->access < (needs_sms ? ACCESS_NUMBER : r->route->access))
+		wechat_redirect_home(r);
+	else if (needs_sms && r->is_by_wechat)
+		page_refuse(
+			r, 403, "您是通过微信登录的。请先退出，再用短信验证码登录。",
+			"You have signed in by WeChat. For this, sign out, and sign in by SMS.");
 	else
 		r->route->handler(r);
 }
@@ -108,6 +115,7 @@ static void on_session(struct page_request *r, const PGresult *rows)
 	}
 	if (PQntuples(rows) > 0 && !pg_null(rows, 0, 0) && pg_uuid(rows, 0, 0, id) == 0) {
 		r->access = ACCESS_ACCOUNT;
+		r->is_by_wechat = pg_bool(rows, 0, 3);
 		account_format(id, r->account);
 		sodium_bin2hex(r->account_hex, sizeof(r->account_hex), id, sizeof(id));
 	}
@@ -130,8 +138,8 @@ static void run(struct page_request *r)
 		admit(r);
 	else
 		page_query(r,
-			   "SELECT account, may_post, account IS NULL AND crm.has_subscriptions()"
-			   " FROM crm.use_session($1, $2, $3)",
+			   "SELECT account, may_post, account IS NULL AND crm.has_subscriptions(),"
+			   " is_by_wechat FROM crm.use_session($1, $2, $3)",
 			   3,
 			   (const char *const[]){ page_session_hash(r).text, is_post(r) ? "t" : "f",
 						  r->now },

@@ -13,6 +13,7 @@
 #include "crm/io/page/home.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
+#include "crm/io/page/wechat.h"
 
 #define NAME_FIELD "required maxlength=64 autocomplete=name"
 #define WECHAT_API "https://api.weixin.qq.com"
@@ -97,8 +98,10 @@ static void add_wechat(struct page_request *r, bool is_linked)
 	     is_linked ?
 		     tr(r, "已绑定。关注公众号后，可通过微信接收通知。",
 			"It is linked. Follow our official account to get notices in WeChat.") :
-		     tr(r, "绑定后可通过微信接收通知。请在微信中打开本页操作。",
-			"Link it to get notices in WeChat. For that, open this page inside WeChat."));
+		     tr(r,
+			"绑定后可通过微信接收通知，并在微信中免验证码登录。请在微信中打开本页操作。",
+			"Link it to get notices, and to sign in without an SMS. For that, "
+			"open this page inside WeChat."));
 	if (is_linked)
 		html_button(r, "/remove", "contact", "wechat", tr(r, "解除绑定", "Unlink WeChat"));
 	else
@@ -186,10 +189,20 @@ void page_edit_profile(struct page_request *r)
 	page_call_member(r, "GET", "", NULL, on_earlier_profile);
 }
 
+static void save_kept(struct page_request *r)
+{
+	save(r, json_copy(r->kept));
+}
+
 void page_remove_contact(struct page_request *r)
 {
-	save(r,
-	     json_pack("{s:[s]}", "clear", page_has(r, "contact", "wechat") ? "wechat" : "email"));
+	bool is_wechat = page_has(r, "contact", "wechat");
+
+	r->kept = json_pack("{s:[s]}", "clear", is_wechat ? "wechat" : "email");
+	if (is_wechat)
+		wechat_link(r, "", save_kept);
+	else
+		save_kept(r);
 }
 
 /* ---- the mail address ---- */
@@ -261,12 +274,16 @@ void page_confirm_mail(struct page_request *r)
 
 /* ---- WeChat ---- */
 
+/* In WeChat's preview of a page, the openid is that of a virtual user. Without WeChat, a member can sign in by SMS. */
 static void on_openid(void *ctx, const struct http_result *result)
 {
 	json_t *answer = json_loadb(result->body, result->len, 0, NULL);
 	struct page_request *r = ctx;
 
-	if (result->outcome != HTTP_ANSWERED || r->d->workers.is_stopped)
+	if (json_integer_value(json_object_get(answer, "is_snapshotuser")) != 0)
+		(void)json_object_del(answer, "openid");
+	if ((result->outcome != HTTP_ANSWERED && r->access != ACCESS_NONE) ||
+	    r->d->workers.is_stopped)
 		page_fail(r, "WeChat has not answered");
 	else
 		r->on_answer(r, answer);
@@ -306,7 +323,8 @@ void profile_read_openid(struct page_request *r, page_answer_handler *next)
 static void link_wechat(struct page_request *r, json_t *answer)
 {
 	if (provider_text(answer, "openid")[0] != '\0') {
-		save(r, json_pack("{s:s}", "wechat", provider_text(answer, "openid")));
+		r->kept = json_pack("{s:s}", "wechat", provider_text(answer, "openid"));
+		wechat_link(r, provider_text(answer, "openid"), save_kept);
 		return;
 	}
 	page_set_error(r, 400, "未能绑定微信，请在微信中打开本页后重试。",

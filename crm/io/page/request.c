@@ -207,6 +207,7 @@ void page_send(struct page_request *r, int status, const char *type, const char 
 	sqltext_finish(&r->html);
 	json_decref(r->kept);
 	json_decref(r->offer_reader);
+	json_decref(r->member_code);
 	sodium_memzero(r, sizeof(*r));
 	free(r);
 }
@@ -319,7 +320,7 @@ void page_call_member(struct page_request *r, const char *method, const char *re
 
 	snprintf(path, sizeof(path), "/v1/crm/members/%s%s", r->account, rest);
 	if (body != NULL)
-		(void)json_object_set_new(body, "reason", json_string("会员自助 By the member"));
+		(void)json_object_set_new(body, "reason", json_string(PAGE_REASON));
 	page_call_hq(r, method, path, body, next);
 }
 

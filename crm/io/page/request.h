@@ -17,12 +17,14 @@
 #define PAGE_COOKIE_BYTES 160
 #define PAGE_CODE_BYTES 7
 #define PAGE_BROWSER_DIGITS 16
+#define PAGE_REASON "会员自助 By the member" /* of the changes at HQ */
 
 enum page_access {
 	ACCESS_NONE,
 	ACCESS_NUMBER, /* the browser has entered the right code for `phone` */
 	ACCESS_ACCOUNT, /* and is signed in to `account` */
 	ACCESS_ACCOUNT_UNBLOCKED, /* only of a route: and one of the account's cards is not blocked */
+	ACCESS_NUMBER_BY_SMS, /* only of a route: ACCESS_NUMBER, and not by WeChat (MC9) */
 	ACCESS_RECEPTION, /* only of a route: it is for a store's paired device, and no session counts */
 };
 
@@ -57,6 +59,7 @@ struct page_request {
 	enum page_access access;
 	bool has_renewals; /* with ACCESS_NUMBER: some member of the chain has subscribed */
 	char name[MEMBER_NAME_MAX + 1]; /* the member's, if home.c has found it */
+	bool is_by_wechat; /* the session has not shown that it has `phone` (MC9) */
 	char account[ACCOUNT_TEXT_BYTES], account_hex[2 * ACCOUNT_ID_BYTES + 1];
 
 	struct sqltext html; /* what is below the heading */
@@ -67,6 +70,7 @@ struct page_request {
 
 	/* The handlers' own. */
 	json_t *kept; /* owned, or NULL */
+	json_t *member_code; /* HQ's answer to code_block_fetch(); owned, or NULL */
 	char text[32];
 	const struct gateway *gateway; /* the chain may get another merchant between two steps */
 
@@ -75,7 +79,7 @@ struct page_request {
 	page_handler *on_offers;
 
 	/* The step that is under way. */
-	page_handler *on_name;
+	page_handler *after_steps; /* of a module that needs several */
 	page_rows_handler *on_rows;
 	page_answer_handler *on_answer;
 };

@@ -18,11 +18,19 @@ struct page_route {
 	X("POST", "/sign-in", page_send_code, ACCESS_NONE) \
 	X("GET", "/code", page_show_code, ACCESS_NONE) \
 	X("POST", "/code", page_check_code, ACCESS_NONE) \
-	X("GET", "/proof", page_show_proof, ACCESS_NUMBER) \
-	X("POST", "/proof", page_check_proof, ACCESS_NUMBER) \
-	X("GET", "/not-mine", page_show_not_mine, ACCESS_NUMBER) \
-	X("POST", "/not-mine", page_disown, ACCESS_NUMBER) \
+	X("GET", "/proof", page_show_proof, ACCESS_NUMBER_BY_SMS) \
+	X("POST", "/proof", page_check_proof, ACCESS_NUMBER_BY_SMS) \
+	X("GET", "/not-mine", page_show_not_mine, ACCESS_NUMBER_BY_SMS) \
+	X("POST", "/not-mine", page_disown, ACCESS_NUMBER_BY_SMS) \
 	X("POST", "/sign-out", page_sign_out, ACCESS_NONE) \
+	X("GET", "/pass", page_show_pass, ACCESS_ACCOUNT_UNBLOCKED) \
+	X("POST", "/pass", page_get_pass, ACCESS_ACCOUNT_UNBLOCKED) \
+	X("POST", "/pass/off", page_drop_pass, ACCESS_ACCOUNT) \
+	X("GET", "/forgot-pin", page_show_forgotten_pin, ACCESS_ACCOUNT) \
+	X("POST", "/forgot-pin", page_send_pin_sms, ACCESS_ACCOUNT) \
+	X("POST", "/forgot-pin/code", page_check_pin_sms, ACCESS_ACCOUNT) \
+	X("GET", "/block", page_show_block, ACCESS_ACCOUNT) \
+	X("POST", "/block", page_block_card, ACCESS_ACCOUNT) \
 	X("GET", "/messages", page_show_messages, ACCESS_NUMBER) \
 	X("POST", "/messages", page_switch_messages, ACCESS_NUMBER) \
 	X("GET", "/benefits", page_show_benefits, ACCESS_ACCOUNT) \

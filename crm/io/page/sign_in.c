@@ -12,9 +12,12 @@
 #include "crm/io/messages/recipient.h"
 #include "crm/io/messages/send_records.h"
 #include "crm/io/online/till_client.h"
+#include "crm/io/page/code_block.h"
 #include "crm/io/page/codes.h"
 #include "crm/io/page/html.h"
+#include "crm/io/page/pass.h"
 #include "crm/io/page/routes.h"
+#include "crm/io/page/wechat.h"
 #include "crm/io/page/sign_in.sql.h"
 
 #define SEARCH_PATH "/v1/crm/member-searches"
@@ -134,14 +137,16 @@ void page_check_code(struct page_request *r)
 
 static void on_signed_out(struct page_request *r, const PGresult *rows)
 {
+	(void)rows;
 	page_set_cookie(r, "");
-	go_home(r, rows);
+	pass_drop(r);
+	wechat_redirect_home(r);
 }
 
 void page_sign_out(struct page_request *r)
 {
-	page_query(r, "DELETE FROM crm.session WHERE token = $1", 1,
-		   (const char *const[]){ page_session_hash(r).text }, on_signed_out);
+	page_query(r, "SELECT crm.sign_out($1, $2)", 2,
+		   (const char *const[]){ page_session_hash(r).text, r->now }, on_signed_out);
 }
 
 /* ---- the number's accounts ---- */
@@ -237,14 +242,19 @@ static void on_accounts(struct page_request *r, const PGresult *rows)
 		show_no_account(r);
 }
 
+static void ask_for_number(struct page_request *r)
+{
+	show_number(r, "");
+}
+
 void page_show_first(struct page_request *r)
 {
 	if (r->access == ACCESS_ACCOUNT)
-		page_show_account(r);
+		code_block_fetch(r, page_show_account);
 	else if (r->access == ACCESS_NUMBER)
 		page_find_accounts(r, on_accounts);
 	else
-		show_number(r, "");
+		wechat_sign_in(r, ask_for_number);
 }
 
 /* ---- the PIN or the digits ---- */

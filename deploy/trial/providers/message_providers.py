@@ -97,14 +97,15 @@ class _Http(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         providers, url = self.server.providers, urllib.parse.urlsplit(self.path)
         query = dict(urllib.parse.parse_qsl(url.query))
-        if url.path == "/connect/oauth2/authorize":  # each visit is another WeChat user's
+        if url.path == "/connect/oauth2/authorize":  # without `user`, each visit is another WeChat user's
             code = secrets.token_hex(8)
-            providers.openids[code] = f"o-{code}"
+            providers.openids[code] = query.get("user", f"o-{code}")
             self.redirect(f"{query['redirect_uri']}?code={code}&state={query['state']}")
         elif url.path == "/sns/oauth2/access_token":
             is_ours = (query["appid"], query["secret"]) == (KEY_ID, providers.secret)
             openid = providers.openids.pop(query["code"], None) if is_ours else None
-            self.respond(json.dumps({"openid": openid} if openid else {"errcode": 40029}).encode())
+            user = {"openid": openid, **({"is_snapshotuser": 1} if openid in providers.snapshot_users else {})}
+            self.respond(json.dumps(user if openid else {"errcode": 40029}).encode())
         else:
             self.respond(providers.page().encode(), "text/html; charset=utf-8")
 
@@ -245,6 +246,7 @@ class Providers:
         self.sender = SENDER  # the only one that the mail server accepts
         self.allows_address = True  # whether the official account's IP白名单 has this machine
         self.openids = {}  # by the OAuth codes that were not used yet
+        self.snapshot_users = set()  # openids that WeChat reports as virtual
         self.identity = identity or [secrets.token_hex(16), secrets.token_hex(16), free_port(), free_port()]
         self.secret, self.token, self.http_port, self.smtp_port = self.identity
         self.url = f"http://127.0.0.1:{self.http_port}"

@@ -1,0 +1,167 @@
+/*   GET / ──> WeChat ──> GET /?code&state ──> the openid's link ──> HQ's record ──> a session
+ *
+ * The cookie `wechat` is `tried` or `linked`. It only saves redirects and hints, and proves nothing. */
+#include "crm/io/page/wechat.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "crm/io/messages/channels.h"
+#include "crm/io/page/html.h"
+#include "crm/io/page/profile.h"
+#include "crm/io/page/wechat.sql.h"
+
+#define OPENID_MAX 128
+
+static bool has_cookie(const struct page_request *r, const char *value)
+{
+	const char *cookie = http_cookie(r->req, "wechat");
+
+	return cookie != NULL && strcmp(cookie, value) == 0;
+}
+
+static void set_cookie(struct page_request *r, bool is_linked)
+{
+	http_reply_header(r->req, "Set-Cookie",
+			  is_linked ?
+				  "wechat=linked; Path=/; Max-Age=2592000; HttpOnly; SameSite=Lax" :
+				  "wechat=tried; Path=/; Max-Age=300; HttpOnly; SameSite=Lax");
+}
+
+/* Case counts in an openid, but not in page_hash(). */
+static struct page_hash hash_of(const char *openid)
+{
+	char hex[2 * OPENID_MAX + 1];
+
+	return page_hash("openid", sodium_bin2hex(hex, sizeof(hex), (const uint8_t *)openid,
+						  strnlen(openid, OPENID_MAX)));
+}
+
+/* ---- signing in; `kept` is the openid ---- */
+
+static void give_up(struct page_request *r)
+{
+	json_decref(r->kept);
+	r->kept = NULL;
+	r->account[0] = '\0';
+	r->after_steps(r);
+}
+
+static void on_session_opened(struct page_request *r, const PGresult *rows)
+{
+	set_cookie(r, PQntuples(rows) > 0);
+	page_redirect(r, "/");
+}
+
+/* The database has no phone number (CR6). The record also shows whether support has removed the openid. */
+static void on_member(struct page_request *r, json_t *answer)
+{
+	const json_t *record = json_object_get(answer, "member");
+
+	if (!json_equal(json_object_get(record, "wechat"), r->kept) ||
+	    member_phone_parse(provider_text(record, "phone"), r->phone) < 0) {
+		give_up(r);
+		return;
+	}
+	page_set_session_cookie(r);
+	page_query(r, open_linked_session_sql, 4,
+		   (const char *const[]){ r->text, page_session_hash(r).text,
+					  page_number_hash(r).text, r->now },
+		   on_session_opened);
+}
+
+static void on_link_found(struct page_request *r, const PGresult *rows)
+{
+	uint8_t id[ACCOUNT_ID_BYTES];
+
+	if (PQntuples(rows) == 0 || pg_uuid(rows, 0, FIND_LINK_ACCOUNT, id) < 0) {
+		give_up(r);
+		return;
+	}
+	account_format(id, r->account);
+	snprintf(r->text, sizeof(r->text), "%s", pg_text(rows, 0, FIND_LINK_ID));
+	page_call_member(r, "GET", "", NULL, on_member);
+}
+
+static void on_openid(struct page_request *r, json_t *answer)
+{
+	const char *openid = provider_text(answer, "openid");
+
+	if (openid[0] == '\0') {
+		give_up(r);
+		return;
+	}
+	r->kept = json_string(openid);
+	page_query(r, find_link_sql, 2, (const char *const[]){ hash_of(openid).text, r->now },
+		   on_link_found);
+}
+
+/* If the official account lacks the page's domain, WeChat shows an error and does not return. A first link shows that
+ * it has the domain. */
+static void on_any_link(struct page_request *r, const PGresult *rows)
+{
+	char *url = PQntuples(rows) > 0 ? profile_wechat_url(r, "") : NULL;
+
+	if (url == NULL) {
+		give_up(r);
+		return;
+	}
+	set_cookie(r, false);
+	page_redirect(r, url);
+	free(url);
+}
+
+void wechat_sign_in(struct page_request *r, page_handler *by_sms)
+{
+	r->after_steps = by_sms;
+	if (http_has_query(r->req, "state"))
+		profile_read_openid(r, on_openid);
+	else if (!page_is_in_wechat(r) || http_has_query(r->req, "sms") || has_cookie(r, "tried"))
+		by_sms(r);
+	else
+		page_query(
+			r,
+			"SELECT FROM crm.sign_in WHERE stamp IS NOT NULL ORDER BY account LIMIT 1",
+			0, NULL, on_any_link);
+}
+
+void wechat_redirect_home(struct page_request *r)
+{
+	bool is_form = strcmp(http_method(r->req), "POST") == 0;
+
+	page_redirect(r, is_form && page_is_in_wechat(r) ? "/?sms" : "/");
+}
+
+/* ---- linking ---- */
+
+static void on_linked(struct page_request *r, const PGresult *rows)
+{
+	set_cookie(r, pg_bool(rows, 0, 0));
+	r->after_steps(r);
+}
+
+void wechat_link(struct page_request *r, const char *openid, page_handler *next)
+{
+	r->after_steps = next;
+	page_query(r, "SELECT crm.link_wechat($1, $2, $3)", 3,
+		   (const char *const[]){ page_session_hash(r).text,
+					  openid[0] != '\0' ? hash_of(openid).text : NULL, r->now },
+		   on_linked);
+}
+
+void wechat_add_offer(struct page_request *r)
+{
+	char *url = page_is_in_wechat(r) && !has_cookie(r, "linked") ?
+			    profile_wechat_url(r, "wechat") :
+			    NULL;
+
+	if (url == NULL)
+		return;
+	html(r, "<section class=list>");
+	html_link_row(
+		r, url, ICON_CHAT,
+		tr(r, "绑定微信，以后免验证码登录", "Link WeChat, and sign in without an SMS"), "");
+	html(r, "</section>");
+	free(url);
+}
