@@ -389,7 +389,7 @@ async function submit(head, proof) {
     if (needsPin) proof.pin ??= await askPin(wrong, scanForPin)
     if (proof.pin === NEW_CODE) [proof.pin, needsPin] = [undefined, false]
     const pin = needsPin ? proof.pin : undefined
-    const code = !pin && sale.member?.has_pin && codeForSale(data.account)
+    const code = !pin && codeForSale(data.account)
     const shown = code ? { account: undefined, card_no: code } : { pin }
     if ((needsPin && !pin) || slot.order !== order || order.phase !== 'open' || order.data !== data) return
     data.payable = head.quote.payable

@@ -1,7 +1,7 @@
 // The sale in progress: its draft and its member. plan.js asks the host for its price.
 import { call, isHostDown, mistake, refusal } from '../api.js'
 import { createSlot } from '../drafts.js'
-import { forgetCode } from '../members/member-code.js'
+import { codeForSale, forgetCode } from '../members/member-code.js'
 import { warn } from '../parts/notice.js'
 import { isUnused, pendingOf } from '../payments/wallets.js'
 import { isOffline } from '../session.js'
@@ -245,7 +245,8 @@ const goods = lines => ({
 
 function customer() {
   if (isWalkIn()) return { walk_in: true }
-  return sale.cardNo ? { card_no: sale.cardNo } : { account: draft().account }
+  const shown = codeForSale(draft().account) ?? sale.cardNo
+  return shown ? { card_no: shown } : { account: draft().account }
 }
 
 /* What an order of the visit and its quote have in common. */
