@@ -222,6 +222,7 @@ BEGIN
 		)
 		SELECT jsonb_build_object(
 			'is_blocked', trib.status_of(a.account) = 'blocked',
+			'has_pin', coalesce(a.pin_sealed <> '', false),
 			'cards', ARRAY(
 				SELECT right(masked, 4) FROM trib.cards_of(a.account) WHERE state = 0 ORDER BY since
 			),

@@ -9,6 +9,7 @@
 #include "common/io/xalloc.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/page/html.h"
+#include "crm/io/page/offers.h"
 #include "crm/io/page/pass.h"
 #include "crm/io/providers/provider.h"
 
@@ -91,13 +92,11 @@ static void add_validity(struct page_request *r)
 
 	strftime(until, sizeof(until), "%H:%M", localtime_r(&until_s, &(struct tm){ 0 }));
 	html(r, tr(r, "%s 前免密，单日限 %s", "No PIN until %s, up to %s a day"), until,
-	     html_yuan(r->member_code, "code_limit").text);
+	     offer_yuan(page_int(r->member_code, "code_limit")).text);
 }
 
-static void add_hint(struct page_request *r, const struct member_code *code, const json_t *terms)
+static void add_hint(struct page_request *r, const struct member_code *code, const json_t *page)
 {
-	const json_t *limit = json_object_get(terms, "code_limit");
-
 	if (code->hq_tag != 0) {
 		add_validity(r);
 		add_reload(r);
@@ -105,19 +104,19 @@ static void add_hint(struct page_request *r, const struct member_code *code, con
 		html(r, "%s",
 		     tr(r, "暂时无法免密，付款需输入密码", "For now, paying needs your PIN"));
 		add_reload(r);
-	} else if (json_is_false(json_object_get(terms, "has_pin"))) {
+	} else if (json_is_false(json_object_get(page, "has_pin"))) {
 		html(r, "%s",
 		     tr(r, "凭此码付款，请先到门店设置支付密码",
 			"To pay by this code, first set a PIN in a store"));
 	} else {
 		html(r, "%s", tr(r, "付款需输入密码", "Paying needs your PIN"));
-		if (limit == NULL || json_integer_value(limit) > 0)
+		if (pass_limit_minor(r) > 0)
 			html(r, " · <a href=/pass>%s</a>",
 			     tr(r, "开启小额免密", "Pay without PIN"));
 	}
 }
 
-void code_block_add(struct page_request *r, const json_t *terms)
+void code_block_add(struct page_request *r, const json_t *page)
 {
 	char text[MEMBER_CODE_DIGITS + 1];
 	uint8_t id[ACCOUNT_ID_BYTES];
@@ -132,6 +131,6 @@ void code_block_add(struct page_request *r, const json_t *terms)
 	code_block_add_qr(r, text, tr(r, "会员码", "Member code"));
 	html(r, "<b>%s</b><small>",
 	     tr(r, "结账时出示，可积分、用券、付款", "Show this code when you pay"));
-	add_hint(r, &code, terms);
+	add_hint(r, &code, page);
 	html(r, "</small></div>");
 }

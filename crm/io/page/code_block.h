@@ -8,8 +8,8 @@
 void code_block_fetch(struct page_request *r, page_handler *next);
 
 /* Write that code, or else one without tags, and say what it can do. Let the page reload itself if that may give a new
- * one. `terms` is the result of book.code_terms(), or NULL. */
-void code_block_add(struct page_request *r, const json_t *terms);
+ * one. Needs offers_load(). `page` is the result of book.member_page(). */
+void code_block_add(struct page_request *r, const json_t *page);
 
 /* Write a member code as a QR code with this label. */
 void code_block_add_qr(struct page_request *r, const char *code, const char *label);

@@ -6,10 +6,13 @@
 
 #include "crm/io/hq_client.h"
 #include "crm/io/online/till_client.h"
+#include "crm/io/page/code_block.h"
 #include "crm/io/page/coupons.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/offers.h"
+#include "crm/io/page/pass.h"
 #include "crm/io/page/routes.h"
+#include "crm/io/page/wechat.h"
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/providers/provider.h"
 #include "crm/io/page/home.sql.h"
@@ -158,6 +161,8 @@ static void add_card(struct page_request *r)
 		html(r, "<p role=alert>%s</p>",
 		     tr(r, "会员卡已挂失，暂时不能消费。请到门店解挂或补卡。",
 			"Your card is blocked, so you cannot pay with it. A store can unblock or replace it."));
+	else
+		code_block_add(r, r->kept);
 	html(r, "<div class=figures>");
 	add_figure(r, "/history", tr(r, "余额", "Balance"), html_yuan(r->kept, "balance"), "");
 	add_figure(r, "/benefits", tr(r, "积分", "Points"), html_count(r->kept, "points"), "");
@@ -257,6 +262,7 @@ static void add_account(struct page_request *r)
 {
 	add_card(r);
 	add_actions(r);
+	wechat_add_offer(r);
 	add_offline_stores(r, json_object_get(r->kept, "offline"));
 	offers_add_top_up_banner(r, r->kept);
 	coupons_add_reminder(r, r->kept);
@@ -314,7 +320,10 @@ static void add_security(struct page_request *r)
 				     json_string_value(card));
 	}
 	html(r, "<section class=list>");
-	html_link_row(r, "/pass", ICON_BOLT, tr(r, "免密支付", "Pay without PIN"), NULL);
+	if (pass_limit_minor(r) > 0 || pass_is_in_cookie(r))
+		html_link_row(r, "/pass", ICON_BOLT, tr(r, "免密支付", "Pay without PIN"),
+			      pass_is_in_cookie(r) ? tr(r, "本机已开启", "On for this phone") :
+						     NULL);
 	html_link_row(r, "/forgot-pin", ICON_LOCK, tr(r, "忘记支付密码", "Forgot my PIN"), NULL);
 	html_link_row(r, "/block", ICON_WARNING, tr(r, "挂失", "Block my card"),
 		      has(r->kept, "is_blocked") ? tr(r, "已挂失", "Blocked") : cards.data);
@@ -383,7 +392,12 @@ static void on_me(struct page_request *r, const PGresult *rows)
 	show_with_name(r, rows, show_me);
 }
 
-void page_show_me(struct page_request *r)
+static void read_me(struct page_request *r)
 {
 	page_query(r, me_sql, 2, (const char *const[]){ r->account_hex, r->now }, on_me);
+}
+
+void page_show_me(struct page_request *r)
+{
+	offers_load(r, read_me);
 }

@@ -3,10 +3,12 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "common/core/till/rules.h"
 #include "common/io/pin.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/page/html.h"
+#include "crm/io/page/offers.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/providers/provider.h"
 
@@ -76,14 +78,21 @@ bool pass_drop_if_ended(struct page_request *r, const json_t *answer)
 
 /* ---- the page ---- */
 
-static void add_terms(struct page_request *r, const json_t *terms)
+int64_t pass_limit_minor(const struct page_request *r)
+{
+	struct offer_reader m = offers_reader(r);
+
+	return rules_account_type(m.rules->file->set, m.account_type)->code_limit;
+}
+
+static void add_terms(struct page_request *r)
 {
 	html(r,
 	     tr(r,
 		"<p>结账时出示会员码即可付款，无需输入密码。常去的门店每天最多 %s，其他门店每天合计最多 %s；超出时仍需密码。</p>",
 		"<p>Your member code pays without the PIN: up to %s a day in your usual store, and %s a day in all "
 		"others together. Beyond that, you enter the PIN.</p>"),
-	     html_yuan(terms, "code_limit").text, html_yuan(terms, "code_limit").text);
+	     offer_yuan(pass_limit_minor(r)).text, offer_yuan(pass_limit_minor(r)).text);
 	html(r, "<p><small>%s</small></p>",
 	     tr(r, "仅对本机有效，为期 180 天。请为手机设置锁屏，不要把会员码截图发给别人。",
 		"This holds for this phone, for 180 days. Lock your phone, and send nobody a picture of the code."));
@@ -98,17 +107,17 @@ static void add_form(struct page_request *r)
 	html_end_form(r, tr(r, "开启免密支付", "Turn it on"));
 }
 
-static void on_terms(struct page_request *r, const PGresult *rows)
+static void show(struct page_request *r, const PGresult *rows)
 {
-	json_t *terms = json_loads(pg_text(rows, 0, 0), 0, NULL);
-	bool is_offered = json_integer_value(json_object_get(terms, "code_limit")) > 0;
+	json_t *page = json_loads(pg_text(rows, 0, 0), 0, NULL);
+	bool is_offered = page != NULL && pass_limit_minor(r) > 0;
 
 	if (is_offered && pass_is_in_cookie(r))
 		html(r, "<p role=status>%s</p>", tr(r, "本机已开启。", "It is on for this phone."));
 	html(r, "<section>");
 	if (is_offered)
-		add_terms(r, terms);
-	else if (terms == NULL)
+		add_terms(r);
+	else if (page == NULL)
 		html(r, "<p>%s</p>",
 		     tr(r, "账户正在开通，请稍后再试。",
 			"Your account is being opened. Try again in a moment."));
@@ -117,7 +126,7 @@ static void on_terms(struct page_request *r, const PGresult *rows)
 		     tr(r, "您的会员卡不支持免密支付。", "Your card does not offer this."));
 	if (pass_is_in_cookie(r))
 		html_button(r, "/pass/off", NULL, NULL, tr(r, "关闭免密支付", "Turn it off"));
-	else if (is_offered && json_is_true(json_object_get(terms, "has_pin")))
+	else if (is_offered && json_is_true(json_object_get(page, "has_pin")))
 		add_form(r);
 	else if (is_offered)
 		html(r, "<p class=note>%s</p>",
@@ -130,14 +139,19 @@ static void on_terms(struct page_request *r, const PGresult *rows)
 	html_link_row(r, "/block", ICON_WARNING,
 		      tr(r, "手机或卡丢了", "I have lost a phone or a card"), "");
 	html(r, "</section>");
-	json_decref(terms);
+	json_decref(page);
 	page_reply(r, tr(r, "免密支付", "Pay without PIN"));
+}
+
+static void read_account(struct page_request *r)
+{
+	page_query(r, "SELECT book.member_page($1, current_date)", 1,
+		   (const char *const[]){ r->account_hex }, show);
 }
 
 void page_show_pass(struct page_request *r)
 {
-	page_query(r, "SELECT book.code_terms($1)", 1, (const char *const[]){ r->account_hex },
-		   on_terms);
+	offers_load(r, read_account);
 }
 
 /* ---- turning it on; r->text is the attempt's row in crm.sign_in (CR17) ---- */

@@ -6,6 +6,9 @@
 
 #define PASS_CODES_PATH "/v1/crm/member-codes"
 
+/* The `code_limit` of the member's account type; 0 if codes do not pay. Needs offers_load(). */
+int64_t pass_limit_minor(const struct page_request *r);
+
 /* Whether the browser has a pass of the session's account. Only HQ knows whether the pass has ended (MC5). */
 bool pass_is_in_cookie(const struct page_request *r);
 
