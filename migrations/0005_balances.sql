@@ -36,6 +36,7 @@ CREATE TABLE trib.account (
 	is_taken_over boolean NOT NULL DEFAULT false,
 	old_system integer,            -- the store in whose old system its money is
 	is_sent_back boolean NOT NULL DEFAULT false,
+	is_home_chosen boolean NOT NULL DEFAULT false, -- ONLINE has opened it, for the store that the member chose
 	-- As in struct usual. These are hints, which the books check does not prove (AV1).
 	usual_store integer,           -- null: none is named yet, and refills go to the home. 0: no store
 	last_seller integer NOT NULL DEFAULT 0,

@@ -121,7 +121,7 @@ BEGIN
 
 	-- If the home itself has named the first member, that record may still be on its way from there.
 	INSERT INTO trib.second_opening (account, store, had_member)
-	SELECT of, node, has_member IS TRUE AND (home_store <> node OR is_taken_over)
+	SELECT of, node, has_member IS TRUE AND (home_store <> node OR is_taken_over OR is_home_chosen)
 	FROM trib.account
 	WHERE account = of AND with_member
 	ON CONFLICT DO NOTHING;
@@ -157,6 +157,7 @@ BEGIN
 	FOR c IN
 		SELECT x.*, trib.root(x.account) AS remaining,
 			(SELECT home_store FROM trib.account a WHERE a.account = x.account) AS home,
+			(SELECT is_home_chosen FROM trib.account a WHERE a.account = x.account) AS is_home_chosen,
 			(SELECT nullif(s.account, s.card) FROM trib.card_state s WHERE s.card = x.account) AS linked_to
 		FROM jsonb_to_recordset(changes) AS x(
 			account uuid, at_ms bigint, sealed bytea, phone bytea, last4 bytea, birthday bytea
@@ -168,8 +169,8 @@ BEGIN
 		INTO latest, lowest, is_known
 		FROM trib.member_change
 		WHERE account = c.remaining AND NOT is_replaced;
-		-- The home too must have opened the card, if the account has a record from somebody else.
-		IF sender > 0 AND (sender <> c.home OR NOT is_known) THEN
+		-- The home too must have opened the card, if the account has or awaits a record from somebody else.
+		IF sender > 0 AND (sender <> c.home OR NOT is_known OR c.is_home_chosen) THEN
 			CONTINUE WHEN NOT EXISTS (
 				SELECT FROM trib.account_entry e
 				WHERE e.of = c.account

@@ -40,7 +40,7 @@ BEGIN
 	CROSS JOIN LATERAL (SELECT * FROM trib.account WHERE account = i.account OFFSET 0) a
 	JOIN trib.store s ON s.store = a.home_store
 	WHERE a.opened_at > now() - interval '30 days' AND NOT a.is_taken_over AND s.store > 0 AND s.code <> 'ONLINE'
-		AND to_timestamp(i.at_ms / 1000.0) > now() - interval '1 day'
+		AND NOT a.is_home_chosen AND to_timestamp(i.at_ms / 1000.0) > now() - interval '1 day'
 	GROUP BY s.code;
 END
 $$;

@@ -119,7 +119,8 @@ int region_read_entry(struct region_view *v, int32_t node, uint32_t incarnation,
 	c.wall_ms = e->wall_ms;
 	if (e->has_account)
 		set_account(&c, &e->account);
-	c.is_opening = e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED;
+	c.is_opening = e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED &&
+		       e->account_opened->home == NULL; /* else only HQ knows the home (MC7) */
 	if (e->body_case == TRIB__V1__ENTRY__BODY_DAY_SEALED) {
 		c.seal = e->day_sealed->is_mismatch ? REGION_SEAL_DIFFERS : REGION_SEAL_AGREES;
 		c.sealed_day = e->day_sealed->day;

@@ -59,6 +59,7 @@ enum code agent_open_card(struct agent *a, const struct agent_command *c,
 	body->has_pin = c->open.has_pin;
 	body->has_has_member = 1;
 	body->has_member = c->open.has_member;
+	body->home = (char *)(uintptr_t)c->open.home;
 	if (c->open.pin_sealed != NULL)
 		agent_bytes_set(&body->has_pin_sealed, &body->pin_sealed, c->open.pin_sealed,
 				c->open.pin_sealed_len);

@@ -18,6 +18,7 @@ void refold_init(struct refold *r, const struct grower *grower)
 	growing_init(&r->balances, grower, sizeof(struct refold_balance),
 		     sizeof(struct refold_balance_key));
 	growing_init(&r->accounts, grower, sizeof(struct refold_account), ACCOUNT_ID_BYTES);
+	growing_init(&r->stores, grower, sizeof(struct refold_store), STORE_CODE_MAX);
 	growing_init(&r->cards, grower, sizeof(struct refold_card), CARD_NO_MAX);
 	growing_init(&r->quarantine, grower, sizeof(struct refold_quarantine),
 		     sizeof(struct refold_position));
@@ -49,7 +50,7 @@ void refold_finish(struct refold *r)
 				  &r->accounts,    &r->cards,    &r->quarantine, &r->receipts,
 				  &r->liabilities, &r->lots,     &r->pool,       &r->grants,
 				  &r->streams,     &r->released, &r->verdicts,   &r->debts,
-				  &r->redated,     &r->decided,  &r->inherited,  &r->texts };
+				  &r->redated,     &r->decided,  &r->inherited,  &r->texts, &r->stores };
 
 	for (size_t i = 0; i < growing_n(&r->verdicts); i++)
 		r->grower->release(((struct refold_verdict *)growing_row(&r->verdicts, i))->bytes);

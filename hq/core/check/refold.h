@@ -239,12 +239,17 @@ struct refold_lot { /* value or uses */
 	int64_t excess; /* so much more may be held, because of losses: see late_excess() */
 };
 
+struct refold_store {
+	char code[STORE_CODE_MAX];
+	int32_t store;
+};
+
 struct refold {
 	const struct grower *grower;
 	struct growing holdings, postings, totals, balances; /* of the store at hand */
 	struct growing accounts, cards, quarantine, receipts, liabilities, lots; /* of the chain */
 	struct growing pool, grants, streams, released, verdicts, redated; /* of HQ */
-	struct growing debts;
+	struct growing debts, stores;
 	struct growing texts; /* accounts name them by row + 1, so their order must stay */
 	struct growing decided, inherited; /* the second has keys of holdings */
 	struct fold fold;
@@ -260,6 +265,9 @@ void refold_quarantined(struct refold *r, int32_t store, uint32_t incarnation, u
 
 /* True if the entry is in quarantine. Also notes that the journal has this entry. */
 bool refold_is_quarantined(struct refold *r, int32_t store, uint32_t incarnation, uint64_t seq);
+
+/* Add a store that has had a host, so that an opening can name it (MC7). */
+void refold_found_store(struct refold *r, const char *code, int32_t store);
 
 /* Add rows of trib.account and trib.card. This must be done before the first entry. If the fold
  * goes on from a proven one, only the rows that have changed since are needed. */

@@ -167,6 +167,31 @@ void refold_set_pin(struct refold *r, const uint8_t *account, uint64_t no,
 	a->is_pin_right = is_pin_of(a, &as);
 }
 
+static struct refold_store store_key(const char *code)
+{
+	struct refold_store key = { 0 };
+
+	memcpy(key.code, code, strnlen(code, sizeof(key.code)));
+	return key;
+}
+
+void refold_found_store(struct refold *r, const char *code, int32_t store)
+{
+	((struct refold_store *)growing_at(&r->stores, store_key(code).code))->store = store;
+}
+
+/* The store that an opening by `store` asks for as the home (MC7). */
+static int32_t chosen_home(struct refold *r, const Trib__V1__AccountOpened *opened, int32_t store)
+{
+	const struct refold_store *online, *chosen;
+
+	if (opened->home == NULL)
+		return store;
+	online = growing_find(&r->stores, store_key("ONLINE").code);
+	chosen = growing_find(&r->stores, store_key(opened->home).code);
+	return online != NULL && online->store == store && chosen != NULL ? chosen->store : store;
+}
+
 void refold_open_account(struct refold *r, const Trib__V1__Entry *e,
 			 const Trib__V1__AccountOpened *opened, int32_t store,
 			 const struct refold_booking *b)
@@ -177,6 +202,7 @@ void refold_open_account(struct refold *r, const Trib__V1__Entry *e,
 	size_t len = card_no->len < CARD_NO_MAX ? card_no->len : CARD_NO_MAX;
 	uint32_t type_no, mask_no;
 	bool is_new, is_home_right;
+	int32_t home;
 
 	a->has_member |= opened->has_member != 0;
 	refold_name_card(r, card_no, &e->account, b);
@@ -193,17 +219,19 @@ void refold_open_account(struct refold *r, const Trib__V1__Entry *e,
 	card_mask(card, mask);
 	type_no = number_of(r, opened->account_type);
 	mask_no = number_of(r, mask);
+	home = refold_home(r, chosen_home(r, opened, store));
 	if (is_new) {
 		a->first = *b;
 		a->is_opened = true;
-		a->home = refold_home(r, store);
+		a->home = home;
 		a->is_home_right = a->is_type_right = a->is_mask_right = false;
 		a->type = type_no;
 		a->mask = mask_no;
 	}
 	/* HQ's own journal may yet close the store, so then the home is compared at the end. */
 	a->is_opened_by_hq = e->node == 0;
-	is_home_right = a->is_opened_by_hq || a->found_home == refold_home(r, store);
+	/* No journal says whether the chosen store had enrolled by then, so ONLINE itself is right too. */
+	is_home_right = a->is_opened_by_hq || a->found_home == home || a->found_home == refold_home(r, store);
 	a->is_home_right |= is_home_right;
 	a->is_type_right |= is_home_right && a->found_type == type_no;
 	a->is_mask_right |= is_home_right && a->found_mask == mask_no;

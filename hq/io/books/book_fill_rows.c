@@ -138,6 +138,16 @@ bool book_fill_accounts(const struct ingest_group *g, struct pg_params *p)
 		else
 			pg_field_null(b);
 	}
+	b = pg_array(p, PG_TEXT, n);
+	EACH_OPENED(o)
+	{
+		const char *home = o->entry->account_opened->home;
+
+		if (home != NULL && store_code_is_valid(home))
+			field_text(b, home);
+		else
+			pg_field_null(b);
+	}
 	return n > 0;
 }
 

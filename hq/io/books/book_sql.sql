@@ -60,33 +60,44 @@ FROM unnest(@stores::int4[], @incarnations::int4[], @seqs::int8[], @signed_heads
 
 -- Accounts and cards
 
--- name: account(accounts, types, stores, masked_cards, opened_at, has_pin, sealed_pins, has_member)
+-- name: account(accounts, types, stores, masked_cards, opened_at, has_pin, sealed_pins, has_member, homes)
 -- Opens accounts. The first opening, in the order of trib.booking, gives an account its home store, or that store's
--- successor. Facts become due for every other store that opens the account. Returns rows if facts may be due.
+-- successor. ONLINE may name the store that the member has chosen (MC7). Facts become due for that store, and for every
+-- store that opens the account and is not its home. Returns rows if facts may be due.
 WITH d AS (
 	SELECT *
 	FROM unnest(@accounts::uuid[], @types::text[], @stores::int4[], @masked_cards::text[],
-		@opened_at::timestamptz[], @has_pin::bool[], @sealed_pins::bytea[], @has_member::bool[])
-		WITH ORDINALITY AS d(account, type, store, masked, at, has_pin, sealed, member, n)
+		@opened_at::timestamptz[], @has_pin::bool[], @sealed_pins::bytea[], @has_member::bool[], @homes::text[])
+		WITH ORDINALITY AS d(account, type, store, masked, at, has_pin, sealed, member, home, n)
 ), i AS (
 	INSERT INTO trib.account (account, account_type, home_store, card_no_masked, opened_at,
-		has_pin, pin_sealed, has_member)
-	SELECT account, type, coalesce((SELECT s.successor_store FROM trib.store s WHERE s.store = d.store), store),
-		masked, at, has_pin, sealed, member
+		has_pin, pin_sealed, has_member, is_home_chosen)
+	SELECT account, type,
+		coalesce(chosen.node, (SELECT s.successor_store FROM trib.store s WHERE s.store = d.store), store),
+		masked, at, has_pin, sealed, member, chosen.node IS NOT NULL
 	FROM d
+	LEFT JOIN LATERAL (
+		SELECT coalesce(s.successor_store, s.store)
+		FROM trib.store s
+		WHERE d.store = (SELECT o.store FROM trib.store o WHERE o.code = 'ONLINE')
+			AND s.code = d.home AND s.store > 0 AND s.state <> 'new'
+		OFFSET 0 -- so that other stores' openings cost no lookup
+	) chosen(node) ON true
 	ORDER BY store, n
 	ON CONFLICT (account) DO NOTHING
-	RETURNING account, home_store
+	RETURNING account, home_store, is_home_chosen
 ), f AS (
 	INSERT INTO trib.facts_due
 	SELECT store, account
 	FROM d
 	WHERE CASE
-		WHEN (account, store) IN (TABLE i) THEN false
+		WHEN (account, store) IN (SELECT account, home_store FROM i) THEN false
 		ELSE NOT EXISTS (
 			SELECT FROM trib.account a WHERE a.account = d.account AND a.home_store = d.store OFFSET 0
 		)
 	END
+	UNION ALL
+	SELECT home_store, account FROM i WHERE is_home_chosen
 	ON CONFLICT DO NOTHING
 	RETURNING 1
 )

@@ -144,6 +144,8 @@ static void load_stores(struct check_run *c)
 		s->has_joined = pgc_int(&rows, STORES_HAS_JOINED) != 0;
 		s->has_stock_rows = pgc_int(&rows, STORES_HAS_STOCK_ROWS) != 0;
 		s->has_shift_rows = pgc_int(&rows, STORES_HAS_SHIFT_ROWS) != 0;
+		if (s->store > 0 && s->has_joined)
+			refold_found_store(&c->refold, s->code, s->store);
 	}
 	pgcursor_close(&rows);
 }

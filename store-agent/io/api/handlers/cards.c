@@ -64,6 +64,22 @@ static void check_online(struct command_reader *r)
 	command_require_key(r);
 }
 
+/* MC7. Only HQ knows the chain's stores, so it decides whether this one counts. */
+static void read_home(struct command_reader *r)
+{
+	static const struct body_text code = { 1, STORE_CODE_MAX - 1, BODY_NAME };
+	struct body_scope *top = &r->body.top;
+	const char *home = command_text(r, top, "home_store", BODY_OPTIONAL, &code);
+
+	if (home != NULL && !r->call.who.is_for_online)
+		body_refuse(top, "home_store", CODE_BAD_VALUE, "只有线上收银台可以指定此项",
+			    "only a lane for online may choose it");
+	else if (home != NULL && !store_code_is_valid(home))
+		body_refuse(top, "home_store", CODE_BAD_VALUE, "必须是门店编号",
+			    "must be a store's code");
+	r->command.open.home = home;
+}
+
 /* The fingerprint goes into the entry, and from any hash there a forgotten phone number could be found
  * again. So it says only whether this is another member than the card has, which no true repeat is. */
 static void print_member(struct command_reader *r)
@@ -103,6 +119,7 @@ void handle_cards(struct call *call)
 	fingerprint_text(&r->print, NULL, "account_type", r->command.open.account_type, "default");
 	if (call->who.is_for_online)
 		check_online(r);
+	read_home(r);
 	read_member(r);
 	command_pin(r);
 	if (r->command.card_no == NULL)
