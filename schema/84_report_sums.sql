@@ -178,6 +178,16 @@ BEGIN
 END
 $$;
 
+-- Returns ONLINE's rows `online_top_up` as rows of their accounts' homes (MC8). OFFSET 0 keeps a lookup by index.
+CREATE OR REPLACE FUNCTION trib.online_top_ups(added trib.report_row[])
+RETURNS trib.report_row[]
+LANGUAGE sql STABLE AS $$
+	SELECT array_agg((x.topic, a.home_store, x.day, '', NULL, NULL, 0, x.n2, 0, 0, 0)::trib.report_row)
+	FROM unnest(added) x
+	CROSS JOIN LATERAL (SELECT home_store FROM trib.account WHERE account = x.account OFFSET 0) a
+	WHERE x.topic = 'online_top_up' AND x.store = (SELECT store FROM trib.store WHERE code = 'ONLINE')
+$$;
+
 -- Adds the rows `bought` to their accounts, and moves what the accounts of the rows `merge` have to their roots.
 CREATE OR REPLACE FUNCTION trib.add_categories(added trib.report_row[]) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
@@ -420,10 +430,16 @@ BEGIN
 	PERFORM trib.save_charges(positions);
 
 	-- One statement finds all roots, so that they agree even if a merge commits meanwhile. A merge concerns all
-	-- accounts that have the same root.
+	-- accounts that have the same root. A member who has chosen a home is a new member of that store.
 	of_accounts := ARRAY(
 		SELECT (
-			topic, store, day, item, account,
+			topic,
+			coalesce((
+				SELECT a.home_store
+				FROM trib.account a
+				WHERE x.topic = 'opening' AND a.account = x.account AND a.is_home_chosen
+			), store),
+			day, item, account,
 			coalesce((SELECT a.merged_into FROM trib.account a WHERE a.account = x.account), account),
 			n1, n2, n3, n4, n5
 		)::trib.report_row
@@ -438,7 +454,7 @@ BEGIN
 	PERFORM trib.add_visits(of_accounts);
 	PERFORM trib.add_categories(of_accounts);
 	PERFORM trib.add_shifts(added);
-	PERFORM trib.add_sums(added || trib.add_openings(of_accounts));
+	PERFORM trib.add_sums(added || trib.add_openings(of_accounts) || trib.online_top_ups(added));
 
 	INSERT INTO trib.order_key (key, day, store)
 	SELECT trib.key_of(item), day, store

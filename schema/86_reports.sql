@@ -255,14 +255,23 @@ LANGUAGE sql STABLE AS $$
 	) x(orders, sales, refunds)
 $$;
 
+-- `online` is what the members of the group's stores have topped up at ONLINE (MC8). It is not summed by time or by
+-- tender, and a chain without online top-ups lacks it.
 CREATE OR REPLACE FUNCTION trib.top_ups_report(r trib.report_request)
 RETURNS TABLE (key integer, item text, rank numeric, figures jsonb)
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
+	WITH online AS (
+		SELECT key, item, jsonb_build_object('online', n2) AS figures
+		FROM trib.report_groups(r, 'online_top_up', false)
+		WHERE r.grouped_by <> 'tender' AND (NOT r.is_previous OR r.until_minute IS NULL)
+			AND EXISTS (SELECT FROM trib.report_sum WHERE topic = 'online_top_up')
+	)
 	SELECT key, item, amount,
 		jsonb_build_object(
 			'orders', orders, 'amount', amount, 'bonus', bonus, 'refunds', refunds, 'net', amount - refunds
-		)
+		) || coalesce(o.figures, '{}')
 	FROM trib.report_groups(r, 'top_up', r.grouped_by = 'tender') g(key, item, orders, amount, bonus, refunds)
+	LEFT JOIN online o USING (key, item)
 $$;
 
 CREATE OR REPLACE FUNCTION trib.staff_report(r trib.report_request)

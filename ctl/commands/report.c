@@ -246,7 +246,7 @@ static int report_top_ups(struct ctl *ctl, const struct args *args)
 		.prefix = "top_up",
 		.compared = "amount",
 		.totals = "groups:top_up.orders groups:top_up.amount groups:top_up.bonus "
-			  "groups:top_up.refunds groups:top_up.net"
+			  "groups:top_up.refunds groups:top_up.net groups:top_up.online"
 	};
 
 	return show(ctl, args, &r);

@@ -593,6 +593,7 @@ static const struct {
 	{ "sales.previous", "PREVIOUS PERIOD", "上期销售额", 4, MONEY },
 	{ "sales.change_percent", "CHANGE %", "增减（%）", 1, OTHER },
 	{ "value.opening", "OPENING", "期初", 0, MONEY },
+	{ "top_up.online", "MEMBERS ONLINE", "本店会员线上充值", 1, MONEY },
 	{ "value.top_ups", "TOP-UPS", "充值", 1, MONEY },
 	{ "value.spent", "SPENT", "消费", 1, MONEY },
 	{ "value.refunds", "REFUNDS", "退款回卡", 3, MONEY },

@@ -147,8 +147,10 @@ function topUpColumns(report) {
     column(t('赠送金', 'Bonus'), 'money', 'bonus', { total: sum.total, minor: true }),
     column(topUpsRefunded(), 'money', 'refunds', { total: sum.total, minor: true }),
     column(t('净充值', 'Net'), 'money', 'net', { ...sum, minor: true }),
+    report.groups.some(row => row.online) &&
+      column(t('本店会员线上充值', 'Own members online'), 'money', 'online', { total: sum.total }),
     ...comparedColumns(report, 'money', 'amount', t('上期充值金额', 'Previous period')),
-  ]
+  ].filter(Boolean)
 }
 
 export const TopUps = reportScreen({

@@ -53,6 +53,18 @@ static void carry(struct adding *a, const char *sku, int64_t qty_milli)
 	row_on(a, topic, a->store, sku, a->x->posting_day)->numbers[4] += qty_milli;
 }
 
+/* MC8. HQ refunds top-ups for ONLINE and for closed stores, and SQL keeps only the former. A refund
+ * counts for the account of its top-up, which may have been merged since. */
+static void add_online_top_up(struct adding *a, int64_t net)
+{
+	static const char topic[] = "online_top_up";
+	const Trib__V1__Entry *of = adding_receipt(a->x, TRIB__V1__ENTRY__BODY_TOP_UP);
+	struct report_key key = { .topic = topic, .store = a->store, .day = a->x->day, .has_account = true };
+
+	memcpy(key.account, (of != NULL ? of : a->e)->account.data, ACCOUNT_ID_BYTES);
+	((struct report_row *)growing_at(a->rows, &key))->numbers[1] += net;
+}
+
 void adding_add(struct adding *a, const char *topic, const char *item, const int64_t *numbers)
 {
 	const struct report_ref own = { a->e->node, a->e->incarnation, a->e->seq };
@@ -68,6 +80,8 @@ void adding_add(struct adding *a, const char *topic, const char *item, const int
 		adding_digits(slot, SLOT_DIGITS, (uint64_t)(a->e->wall_ms / SLOT_MS));
 		adding_add(a, topic == topic_sales ? topic_time : topic_top_up_time, slot, numbers);
 	}
+	if (topic == topic_top_up && (a->x->is_online || a->e->node == 0))
+		add_online_top_up(a, numbers[1] - numbers[3]);
 	if (topic == topic_sku && a->x->posting_day > a->x->day)
 		carry(a, item, numbers[4]);
 	row = adding_row(a, topic, a->store, item);

@@ -45,6 +45,7 @@
  *   visit          rule or - orders, net amount
  *   bought         category  0, and the quantity less returns
  *   opening        how       the time in milliseconds; `how` is "opened" or "imported"
+ *   online_top_up  -         0, and the amount less refunds; SQL adds it to the account's home
  *   merge          -         none: the account may have been merged
  *
  * Invariants
