@@ -73,8 +73,9 @@ CREATE TABLE trib.store (
 	-- The signing key to which HQ has promised the next incarnation (B35). It stays while that incarnation only
 	-- carries the entries of a forked journal.
 	successor bytea,
-	-- The number under which HQ's staff call a store. Null: none was entered.
+	-- The member's page and the store's poster show these two. Null: none was entered.
 	phone text,
+	address text,
 	allows_top_ups boolean NOT NULL DEFAULT true -- false after `tribctl store set --top-ups no`
 );
 

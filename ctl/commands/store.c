@@ -35,6 +35,7 @@ static int print_store(const struct ctl *ctl, const char *method, const char *pa
 	json_t *answer = NULL;
 	int r = client_ask(ctl, TARGET_HQ, method, path, body, &answer);
 
+	answer_retitle(ctl, answer, "address", "store_address");
 	return answer_finish(ctl, r, answer);
 }
 
@@ -57,6 +58,7 @@ static void tidy_listed(const struct ctl *ctl, json_t *store)
 					       "commit_ms",
 					       "health_at",
 					       "phone",
+					       "address",
 					       "allows_top_ups",
 					       "refused_for_value",
 					       "refused_for_pin",
@@ -190,12 +192,13 @@ static int store_set(struct ctl *ctl, const struct args *args)
 		return r;
 	if (cutoff == NULL && top_ups == NULL && !args_has(args, "time-zone") &&
 	    !args_has(args, "entity") && !args_has(args, "name") && !args_has(args, "name-en") &&
-	    !args_has(args, "phone"))
+	    !args_has(args, "phone") && !args_has(args, "address"))
 		return say_usage(
 			args->name,
-			T("say what to change: --name, --phone, --cutoff, --time-zone or --top-ups",
-			  "请指定要修改的内容：--name、--phone、--cutoff、--time-zone 或 --top-ups"));
-	body = json_pack("{s:o*, s:o*, s:s*, s:s*, s:s}", "cutoff_min", cutoff, "allows_top_ups",
+			T("say what to change: --name, --phone, --address, --cutoff, --time-zone or --top-ups",
+			  "请指定要修改的内容：--name、--phone、--address、--cutoff、--time-zone 或 --top-ups"));
+	body = json_pack("{s:s*, s:o*, s:o*, s:s*, s:s*, s:s}", "address",
+			 args_value(args, "address"), "cutoff_min", cutoff, "allows_top_ups",
 			 top_ups != NULL ? json_boolean(strcmp(top_ups, "yes") == 0) : NULL,
 			 "entity", args_value(args, "entity"), "time_zone",
 			 args_value(args, "time-zone"), "reason", args_value(args, "reason"));
@@ -640,6 +643,8 @@ const struct command store_commands[] = {
 		       NAME,
 		       NAME_EN,
 		       PHONE,
+		       { "address", "TEXT", false, "its address, for members",
+			 "门店地址，向会员显示" },
 		       { "top-ups", "yes|no", false, "whether it takes top-ups and sells packages",
 			 "是否允许充值和销售次卡" },
 		       { "entity", "NAME", false,

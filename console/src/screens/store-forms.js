@@ -44,10 +44,21 @@ function settingsOf(store) {
     name: zh,
     name_en: en === zh ? '' : en,
     phone: store?.phone ?? '',
+    address: store?.address ?? '',
     time_zone: store?.time_zone ?? user.value.time_zone,
     cutoff_min: String(store?.cutoff_min ?? 0),
     allows_top_ups: String(store?.allows_top_ups ?? true),
   }
+}
+
+const publicHint = () => t('会员中心和海报会显示此项。', 'The member’s page and the poster show it.')
+
+const ADDRESS = {
+  name: 'address',
+  label: () => t('门店地址（选填）', 'Address (optional)'),
+  hint: publicHint,
+  isVerbatim: true,
+  maxLength: 100,
 }
 
 function settingFields(store) {
@@ -56,7 +67,8 @@ function settingFields(store) {
   return [
     { name: 'name', label: () => t('店名', 'Name'), isRequired: true, isVerbatim: true },
     { name: 'name_en', label: () => t('英文店名（选填）', 'Name in English (optional)'), isVerbatim: true },
-    { name: 'phone', label: () => t('门店电话（选填）', 'Store phone (optional)') },
+    { name: 'phone', label: () => t('门店电话（选填）', 'Store phone (optional)'), hint: publicHint },
+    ...(store ? [ADDRESS] : []),
     {
       name: 'time_zone',
       label: () => t('时区', 'Time zone'),

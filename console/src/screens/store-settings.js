@@ -84,6 +84,8 @@ const Details = ({ store, chain }) => html`<div class="details">
     <dd>${entityName(store.entity)}</dd>
     <dt>${t('电话', 'Phone')}</dt>
     <dd>${store.phone ?? '—'}</dd>
+    <dt>${t('地址', 'Address')}</dt>
+    <dd>${store.address ?? '—'}</dd>
     <dt>${t('时区', 'Time zone')}</dt>
     <dd>${store.time_zone}</dd>
     <dt>${t('营业日开始时间', 'Business day begins at')}</dt>

@@ -55,8 +55,8 @@ void call_set_store(struct call *c)
 	else if (json_object_size(c->body) == 1) /* only the reason */
 		call_refuse(
 			c, CODE_MISSING_FIELD, "cutoff_min",
-			"请指定要修改的内容：name、phone、cutoff_min、time_zone 或 allows_top_ups",
-			"say what to change: name, phone, cutoff_min, time_zone or allows_top_ups");
+			"请指定要修改的内容：name、phone、address、cutoff_min、time_zone 或 allows_top_ups",
+			"say what to change: name, phone, address, cutoff_min, time_zone or allows_top_ups");
 	else if (api_add_statement(op, STATEMENT(check_zone), -1) &&
 		 api_add_statement(op, STATEMENT(set_settings), 1) &&
 		 api_add_statement(op, STATEMENT(make_settings_due), -1) &&

@@ -4,11 +4,12 @@
 -- Fails if the time zone is unknown.
 {SETTINGS_CHECK_ZONE};
 
--- name: set_settings(store, time_zone, cutoff_min, allows_top_ups)
--- Changes when a store's business day ends, and whether it takes top-ups. A setting that is null stays as it is.
+-- name: set_settings(store, time_zone, cutoff_min, allows_top_ups, address)
+-- Changes when a store's business day ends, whether it takes top-ups, and its address. A null changes nothing.
 UPDATE trib.store
 SET time_zone = coalesce(@time_zone, time_zone), cutoff_min = coalesce(@cutoff_min::int, cutoff_min),
-	allows_top_ups = coalesce(@allows_top_ups::bool, allows_top_ups)
+	allows_top_ups = coalesce(@allows_top_ups::bool, allows_top_ups),
+	address = nullif(coalesce(@address, address), '')
 WHERE code = @store AND store > 0;
 
 -- name: make_settings_due(store)

@@ -50,7 +50,8 @@ void refold_finish(struct refold *r)
 				  &r->accounts,    &r->cards,    &r->quarantine, &r->receipts,
 				  &r->liabilities, &r->lots,     &r->pool,       &r->grants,
 				  &r->streams,     &r->released, &r->verdicts,   &r->debts,
-				  &r->redated,     &r->decided,  &r->inherited,  &r->texts, &r->stores };
+				  &r->redated,     &r->decided,  &r->inherited,  &r->texts,
+				  &r->stores };
 
 	for (size_t i = 0; i < growing_n(&r->verdicts); i++)
 		r->grower->release(((struct refold_verdict *)growing_row(&r->verdicts, i))->bytes);

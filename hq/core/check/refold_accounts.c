@@ -231,7 +231,8 @@ void refold_open_account(struct refold *r, const Trib__V1__Entry *e,
 	/* HQ's own journal may yet close the store, so then the home is compared at the end. */
 	a->is_opened_by_hq = e->node == 0;
 	/* No journal says whether the chosen store had enrolled by then, so ONLINE itself is right too. */
-	is_home_right = a->is_opened_by_hq || a->found_home == home || a->found_home == refold_home(r, store);
+	is_home_right = a->is_opened_by_hq || a->found_home == home ||
+			a->found_home == refold_home(r, store);
 	a->is_home_right |= is_home_right;
 	a->is_type_right |= is_home_right && a->found_type == type_no;
 	a->is_mask_right |= is_home_right && a->found_mask == mask_no;

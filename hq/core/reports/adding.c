@@ -59,7 +59,9 @@ static void add_online_top_up(struct adding *a, int64_t net)
 {
 	static const char topic[] = "online_top_up";
 	const Trib__V1__Entry *of = adding_receipt(a->x, TRIB__V1__ENTRY__BODY_TOP_UP);
-	struct report_key key = { .topic = topic, .store = a->store, .day = a->x->day, .has_account = true };
+	struct report_key key = {
+		.topic = topic, .store = a->store, .day = a->x->day, .has_account = true
+	};
 
 	memcpy(key.account, (of != NULL ? of : a->e)->account.data, ACCOUNT_ID_BYTES);
 	((struct report_row *)growing_at(a->rows, &key))->numbers[1] += net;
