@@ -12,7 +12,7 @@
 
 /* NOUN.c defines the table NOUN_commands. */
 extern const struct command account_commands[], alert_commands[], appointment_commands[],
-	archive_commands[], books_commands[], card_commands[], channel_commands[],
+	archive_commands[], books_commands[], brand_commands[], card_commands[], channel_commands[],
 	coupon_commands[], crm_commands[], custody_commands[], day_commands[], db_commands[],
 	doctor_commands[], exception_commands[], expense_commands[], fleet_commands[],
 	import_commands[], journal_commands[], lane_commands[], liability_commands[],
@@ -56,6 +56,8 @@ static const struct noun nouns[] = {
 	  "会员的阶段、标签和分群" },
 	{ "crm", crm_commands, GROUP_MEMBERS, "trib-crm, its campaigns and its messages",
 	  "客户关系服务、营销活动和消息" },
+	{ "brand", brand_commands, GROUP_MEMBERS, "Colour, logo, terms and posters",
+	  "品牌色、标志、会员卡章程和门店海报" },
 	{ "ticket", ticket_commands, GROUP_MEMBERS, "Members' feedback and complaints",
 	  "会员的意见和投诉工单" },
 	{ "appointment", appointment_commands, GROUP_MEMBERS, "Calendars and appointments",

@@ -120,6 +120,21 @@
 	X("campaign_lacks_parameter", 400, \
 	  "该活动无法提供模板的这个参数，参数说明见 " DOCS "guides/campaigns.zh-CN.md。", \
 	  "The campaign cannot supply this parameter of the template. See " DOCS "guides/campaigns.md.") \
+	X("logo_too_large", 400, \
+	  "标志不能超过 16 KB。在管理后台上传，图片会自动缩小。", \
+	  "A logo has at most 16 KB. Choose the picture in the console, which makes it smaller.") \
+	X("logo_not_image", 400, \
+	  "这个文件不是图片，或已损坏。请使用 PNG、JPEG、WebP 或 SVG 图片。", \
+	  "This file is no image, or is damaged. Use a PNG, JPEG, WebP or SVG.") \
+	X("logo_has_script", 400, \
+	  "这个 SVG 含有脚本、链接或其他不安全的内容。请导出为 PNG 后再上传。", \
+	  "This SVG has a script, a link or other unsafe content. Export it as a PNG.") \
+	X("poster_store_closed", 409, \
+	  "该门店已闭店，不能再打印海报。", \
+	  "This store is closed, so it has no poster.") \
+	X("poster_store_not_open", 409, \
+	  "只有主机已入网的实体门店才有海报。", \
+	  "Only a store with premises has a poster, once its host has enrolled.") \
 	X("settings_changed", 409, \
 	  "申请提交后设置已有变动，请重新申请。", \
 	  "The settings have changed since this proposal. Propose it again.") \

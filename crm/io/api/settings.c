@@ -136,19 +136,14 @@ static json_t *read_values(struct call *c, bool is_test)
 	return NULL;
 }
 
-/* With the time in it, a version is also above those that another machine has saved and lost. */
 static void seal(struct call *c, const PGresult *unused)
 {
 	const char *name = call_text(c, "name");
 	const struct settings_form *f = form_find(name);
 	json_t *values = c->state, *present = call_own_json(c, settings_present(c->d, name)),
-	       *record;
-	json_int_t old = settings_version(name), now_ms = crm_wall_ms();
+	       *record = call_own_json(c, settings_new_record(name, values));
 
 	(void)unused;
-	record = call_own_json(c, xcheck(json_pack("{s:I, s:I, s:O}", "version",
-						   old < now_ms ? now_ms : old + 1, "replaces", old,
-						   "values", values)));
 	call_reply(c, json_pack("{s:o, s:o, s:s*, s:s*, s:s*}", "sealed",
 				sealed_settings_seal(SEAL_PROPOSAL, name, record), "changes",
 				form_changes(f, present, call_json(c, "values"), values), "gateway",

@@ -3,6 +3,7 @@
 #include <curl/curl.h>
 #include <string.h>
 
+#include "crm/io/brand/brand.h"
 #include "crm/io/page/html.h"
 
 /* page.css without its indentation and line breaks. */
@@ -13,9 +14,14 @@ static const char style[] = {
 
 void frame_send_style(struct http_request *req)
 {
+	struct sqltext css = { 0 };
+
+	sqltext_add(&css, style);
+	sqltext_add(&css, brand_style().text);
 	http_reply_header(req, "Content-Type", "text/css");
 	http_reply_header(req, "Cache-Control", "max-age=3600");
-	http_reply(req, 200, style, strlen(style));
+	http_reply(req, 200, css.data, css.len);
+	sqltext_finish(&css);
 }
 
 static void add_footer(struct page_request *r)
@@ -36,8 +42,9 @@ static void add_footer(struct page_request *r)
 /* Repeat the arguments that choose what a page shows. Others, such as WeChat's code, work only once. */
 static void add_query(struct page_request *r)
 {
-	static const char *const names[] = { "id",  "member", "store",  "service", "resource",
-					     "day", "skip",   "cursor", "number",  "kind" };
+	static const char *const names[] = { "id",       "member", "store", "service",
+					     "resource", "day",    "skip",  "cursor",
+					     "number",   "kind",   "search" };
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
 		const char *value = http_query(r->req, names[i]);
@@ -66,6 +73,8 @@ static void add_language_link(struct page_request *r)
 static void add_header(struct page_request *r, const char *title)
 {
 	html(r, "<header>");
+	if (r->frame.has_brand && brand_value("logo")[0] != '\0')
+		html(r, "<img alt=\"\" src=\"/logo?v=%s\">", brand_version().text);
 	html(r, "<h1>%s</h1>", r->frame.has_brand ? r->d->chain_name : title);
 	if (r->frame.link != NULL)
 		html(r, "<a class=more href=\"%s\">%s</a>", r->frame.link, r->frame.link_text);
@@ -123,8 +132,13 @@ void frame_add(struct page_request *r, const char *title)
 	html(r,
 	     "<!doctype html><html lang=%s><meta charset=utf-8>"
 	     "<meta name=viewport content=\"width=device-width,initial-scale=1,viewport-fit=cover\">"
-	     "<title>%s · %s</title><link rel=stylesheet href=/style.css><link rel=icon href=data:,>",
-	     tr(r, "zh-CN", "en"), title, r->d->chain_name);
+	     "<title>%s · %s</title><link rel=stylesheet href=\"/style.css?v=%s\">",
+	     tr(r, "zh-CN", "en"), title, r->d->chain_name, brand_version().text);
+	if (brand_value("logo")[0] != '\0')
+		html(r, "<link rel=\"icon apple-touch-icon\" href=\"/logo?v=%s\">",
+		     brand_version().text);
+	else
+		html(r, "<link rel=icon href=data:,>");
 	html(r, "<body%s>", r->frame.is_tinted ? " class=tinted" : "");
 	add_header(r, title);
 	html(r, "<main>");

@@ -5,12 +5,14 @@
 
 #include "common/io/http/http_proxies.h"
 #include "common/io/xalloc.h"
+#include "crm/io/brand/brand.h"
 #include "crm/io/instance.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/page/admission.h"
 #include "crm/io/page/frame.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
+#include "crm/io/page/stores.h"
 #include "crm/io/page/wechat.h"
 
 #define PRUNE_S 3600.
@@ -151,6 +153,7 @@ static void begin(struct page_request *r)
 	bool has_cookie;
 
 	read_language(r);
+	stores_remember_poster(r);
 	has_cookie = page_read_cookie(r);
 	if (is_post(r) && (!has_cookie || !has_csrf_token(r)))
 		page_refuse(
@@ -169,6 +172,10 @@ bool page_serve(struct crmd *d, struct http_request *req)
 		return false;
 	if (strcmp(http_path(req), "/style.css") == 0) {
 		frame_send_style(req);
+		return true;
+	}
+	if (strcmp(http_path(req), "/logo") == 0) {
+		brand_send_logo(req);
 		return true;
 	}
 	while (route->method != NULL && (strcmp(route->method, http_method(req)) != 0 ||

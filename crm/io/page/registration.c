@@ -10,6 +10,7 @@
 #include "crm/io/page/html.h"
 #include "crm/io/page/profile.h"
 #include "crm/io/page/routes.h"
+#include "crm/io/page/stores.h"
 #include "crm/io/providers/provider.h"
 #include "crm/io/page/sign_in.sql.h"
 
@@ -21,15 +22,13 @@ static bool may_register(const struct page_request *r)
 	return r->access == ACCESS_NUMBER && till_client_is_configured(r->d);
 }
 
-void page_show_registration(struct page_request *r)
+static void show_form(struct page_request *r, const PGresult *stores)
 {
-	if (!may_register(r)) {
-		page_redirect(r, "/");
-		return;
-	}
+	(void)stores_check_choice(r, stores);
 	html_hero(r);
 	html_begin_form(r, "/register");
 	html(r, "<section class=\"list fields\">");
+	stores_add_field(r, stores);
 	profile_add_fields(r, r->kept);
 	html_field(r, "pin", tr(r, "支付密码", "Choose a PIN"), "",
 		   tr(r, PIN_FIELD " placeholder='4 至 12 位数字'",
@@ -42,8 +41,18 @@ void page_show_registration(struct page_request *r)
 	html(r, "<small class=terms>%s</small>",
 	     tr(r, "我们保存您的姓名、手机号和生日，用于管理会员账户。",
 		"We keep your name, number and birthday to run your account."));
+	html(r, "<small class=terms><a href=/terms>%s</a></small>",
+	     tr(r, "《会员卡章程》", "Terms of the card"));
 	html_end_form_in_bar(r, tr(r, "注册", "Become a member"));
 	page_reply(r, tr(r, "注册会员", "Registration"));
+}
+
+void page_show_registration(struct page_request *r)
+{
+	if (may_register(r))
+		stores_read_choices(r, show_form);
+	else
+		page_redirect(r, "/");
 }
 
 /* An earlier owner of the number may have opted out. The member's own consent ends that (CR7). */
@@ -80,23 +89,34 @@ static void on_opened(void *ctx, const struct http_result *result)
  * any browser, and a second attempt gets the account of the first. */
 static void open_account(struct page_request *r)
 {
-	char pin[PIN_MAX + 1], attempt[64];
+	char pin[PIN_MAX + 1], attempt[64], store[STORE_CODE_MAX];
 	json_t *member = json_copy(r->kept);
 
 	(void)page_field(r, "pin", pin, sizeof(pin)); /* page_register() has checked it */
+	(void)page_field(r, "store", store, sizeof(store));
 	(void)json_object_set_new(member, "phone", json_string(r->phone));
 	if (page_has(r, "consent", "yes"))
 		(void)json_object_set_new(member, "consent", html_consent(r));
 	snprintf(attempt, sizeof(attempt), "%s %.10s", r->phone, r->now);
 	page_call_store(r, "/v1/cards", contact_key_hash("registration", attempt).hex,
-			json_pack("{s:o, s:s}", "member", member, "pin", pin), on_opened);
+			json_pack("{s:o, s:s, s:s*}", "member", member, "pin", pin, "home_store",
+				  store[0] != '\0' ? store : NULL),
+			on_opened);
 	sodium_memzero(pin, sizeof(pin));
+}
+
+static void on_stores(struct page_request *r, const PGresult *stores)
+{
+	if (stores_check_choice(r, stores))
+		open_account(r);
+	else
+		page_show_registration(r);
 }
 
 static void on_accounts(struct page_request *r, const PGresult *rows)
 {
 	if (pg_null(rows, 0, ACCOUNTS_KNOWN) && pg_null(rows, 0, ACCOUNTS_UNPROVED))
-		open_account(r);
+		stores_read_choices(r, on_stores);
 	else
 		page_redirect(r, "/");
 }

@@ -13,8 +13,8 @@
 #include "crm/io/page/frame.h"
 #include "crm/io/page/html.h"
 
-#define POLICY                                                                      \
-	"default-src 'none'; style-src 'self'; img-src data:; form-action 'self'; " \
+#define POLICY                                                                             \
+	"default-src 'none'; style-src 'self'; img-src 'self' data:; form-action 'self'; " \
 	"base-uri 'none'; frame-ancestors 'none'"
 #define COOKIE_PREFIX "page "
 #define COOKIE_BROWSER_AT sizeof(COOKIE_PREFIX)

@@ -4,6 +4,7 @@
 
 #include "common/io/log.h"
 #include "common/io/xalloc.h"
+#include "crm/io/brand/brand.h"
 #include "crm/io/data_keys.h"
 #include "crm/io/saved_settings.h"
 #include "crm/io/settings/settings.h"
@@ -90,13 +91,19 @@ static void on_copied(void *ctx, int err, const PGresult *rows, const char *mess
 	worker_done(&worker, err == 0 ? POLL_S : RETRY_S);
 }
 
+static int save_copy(struct crmd *d, const char *name, json_t *record)
+{
+	if (strcmp(name, BRAND_RECORD) == 0)
+		return saved_settings_put(d->data_dir, name, json_incref(record));
+	return form_find(name) != NULL ? settings_save(d, name, record) : ERR_INVALID;
+}
+
 static void take_copy(struct crmd *d, const char *name, const char *sealed)
 {
 	json_t *record = sealed_settings_open(SEAL_COPY, name, sealed);
 	json_int_t version = json_integer_value(json_object_get(record, "version"));
 
-	if (record == NULL || form_find(name) == NULL ||
-	    (version > settings_version(name) && settings_save(d, name, record) < 0))
+	if (record == NULL || (version > settings_version(name) && save_copy(d, name, record) < 0))
 		log_event(LOG_LEVEL_WARNING, "settings_copy_not_used", "file=%s",
 			  log_quote(&(struct log_value){ 0 }, name));
 	(void)json_object_set_new(copied, name, json_integer(version));

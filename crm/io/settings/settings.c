@@ -6,6 +6,7 @@
 #include "common/io/keys.h"
 #include "common/io/log.h"
 #include "common/io/xalloc.h"
+#include "crm/io/clock.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/page/page.h"
 #include "crm/io/payments/gateway_client.h"
@@ -114,6 +115,15 @@ json_int_t settings_version(const char *name)
 {
 	return json_integer_value(
 		json_object_get(json_object_get(saved_settings_all(), name), "version"));
+}
+
+/* With the time in it, a version is also above those that another machine has saved and lost. */
+json_t *settings_new_record(const char *name, json_t *values)
+{
+	json_int_t old = settings_version(name), now_ms = crm_wall_ms();
+
+	return xcheck(json_pack("{s:I, s:I, s:O}", "version", old < now_ms ? now_ms : old + 1,
+				"replaces", old, "values", values));
 }
 
 /* ---- checks ---- */

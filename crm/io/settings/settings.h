@@ -23,6 +23,9 @@ json_t *settings_present(const struct crmd *d, const char *name);
 /* The version of a saved record, or 0. */
 json_int_t settings_version(const char *name);
 
+/* Return a new record that follows the saved one. It shares `values`. */
+json_t *settings_new_record(const char *name, json_t *values);
+
 /* Whether this is the name of a further merchant whose number is now the chain's. */
 bool settings_is_chains_merchant(const struct crmd *d, const char *name);
 

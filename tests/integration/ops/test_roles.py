@@ -527,6 +527,21 @@ def _(case):
             (f"POST crm/accounts/{account}/lift-flag", {})]
 
 
+@action("Read the brand and the card's terms", "查看品牌与章程")
+def _(_case):
+    return ["GET crm/brand"]
+
+
+@action("Change the brand or the card's terms", "修改品牌与章程")
+def _(_case):
+    return [("POST crm/brand", {"color": "#1f6b4f"})]
+
+
+@action("Print the stores' posters", "打印门店海报")
+def _(_case):
+    return [("GET crm/posters", None, "page_not_served")]
+
+
 @action("List the receptions' devices", "查看前台设备")
 def _(_case):
     return ["GET crm/receptions"]

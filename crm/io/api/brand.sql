@@ -1,0 +1,23 @@
+-- name: list_posters(store, cursor, limit, url)
+-- A page of the open stores. @store and @cursor may be null.
+WITH page AS (
+	SELECT *
+	FROM book.premises(@store)
+	WHERE is_open AND code > coalesce(@cursor::text, '')
+	ORDER BY code
+	LIMIT @limit::int4
+)
+SELECT json_build_object(
+		'items', coalesce(json_agg(json_build_object(
+			'store', code, 'name', names, 'address', address, 'phone', phone,
+			'url', rtrim(@url, '/') || '/?store=' || code
+		) ORDER BY code), '[]'),
+		'next', CASE WHEN count(*) = @limit THEN max(code) END
+	),
+	CASE
+		WHEN @store IS NULL THEN NULL
+		WHEN book.store_names(@store) IS NULL THEN 'no_such_store ' || @store
+		WHEN NOT EXISTS (SELECT FROM book.premises(@store)) THEN 'poster_store_not_open'
+		WHEN NOT (SELECT is_open FROM book.premises(@store)) THEN 'poster_store_closed'
+	END AS error
+FROM page

@@ -1,0 +1,111 @@
+#include "crm/io/brand/brand.h"
+
+#include <math.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "crm/io/brand/logo.h"
+#include "crm/io/saved_settings.h"
+
+#define BLACK 0
+#define WHITE 255
+#define CONTRAST_MIN 4.5 /* WCAG 2, success criterion 1.4.3 */
+
+const char *brand_value(const char *name)
+{
+	const char *value =
+		json_string_value(json_object_get(saved_settings_values(BRAND_RECORD), name));
+
+	return value != NULL ? value : "";
+}
+
+struct brand_text brand_version(void)
+{
+	const json_t *record = json_object_get(saved_settings_all(), BRAND_RECORD);
+	struct brand_text t;
+
+	snprintf(t.text, sizeof(t.text), "%lld",
+		 json_integer_value(json_object_get(record, "version")));
+	return t;
+}
+
+/* ---- the colour ---- */
+
+const char *brand_color(void)
+{
+	return brand_value("color")[0] != '\0' ? brand_value("color") : "#1f6b4f";
+}
+
+/* The colour with so many per cent of BLACK or WHITE, as 0xrrggbb. */
+static unsigned mix(const char *color, unsigned other, unsigned percent)
+{
+	unsigned rgb = (unsigned)strtoul(color + 1, NULL, 16), mixed = 0;
+
+	for (unsigned shift = 0; shift < 24; shift += 8)
+		mixed |= ((rgb >> shift & 255) * (100 - percent) + other * percent + 50) / 100
+			 << shift;
+	return mixed;
+}
+
+static double linear(unsigned channel)
+{
+	double c = (channel & 255) / 255.;
+
+	return c <= 0.04045 ? c / 12.92 : pow((c + 0.055) / 1.055, 2.4);
+}
+
+/* By WCAG's definitions of relative luminance and of the contrast ratio. */
+static double contrast_with_white(unsigned rgb)
+{
+	return 1.05 / (0.2126 * linear(rgb >> 16) + 0.7152 * linear(rgb >> 8) +
+		       0.0722 * linear(rgb) + 0.05);
+}
+
+struct brand_text brand_readable_color(const char *color)
+{
+	unsigned percent = 0;
+	struct brand_text t;
+
+	while (contrast_with_white(mix(color, BLACK, percent)) < CONTRAST_MIN)
+		percent++;
+	snprintf(t.text, sizeof(t.text), "#%06x", mix(color, BLACK, percent));
+	return t;
+}
+
+struct brand_text brand_style(void)
+{
+	const char *color = brand_color();
+	struct brand_text t;
+
+	snprintf(t.text, sizeof(t.text), ":root{--brand:#%06x;--deep:#%06x;--pale:#%06x}",
+		 mix(color, BLACK, 0), mix(color, BLACK, 45), mix(color, WHITE, 92));
+	return t;
+}
+
+/* ---- the logo ---- */
+
+/* A browser that opens an SVG by its address would run its scripts in the page's origin. The policy prevents that,
+ * even if logo_check() has missed one. */
+void brand_send_logo(struct http_request *req)
+{
+	static const char *decoded; /* a record's texts never change, and are never freed */
+	static uint8_t bytes[LOGO_MAX_BYTES];
+	static size_t len;
+	const char *text = brand_value("logo");
+
+	if (text != decoded && sodium_base642bin(bytes, sizeof(bytes), text, strlen(text), NULL,
+						 &len, NULL, sodium_base64_VARIANT_ORIGINAL) != 0)
+		len = 0;
+	decoded = text;
+	if (len == 0) {
+		http_reply(req, 404, "", 0);
+		return;
+	}
+	http_reply_header(req, "Content-Type", brand_value("logo_type"));
+	http_reply_header(req, "X-Content-Type-Options", "nosniff");
+	http_reply_header(req, "Content-Security-Policy",
+			  "default-src 'none'; style-src 'unsafe-inline'; img-src data:; sandbox");
+	http_reply_header(req, "Cache-Control", "max-age=86400");
+	http_reply(req, 200, (const char *)bytes, len);
+}
