@@ -1,5 +1,6 @@
 // Starts the console. It shows the sign-in form, or the menu and the screens that the user has the rights for.
 import { isLocked } from './api.js'
+import { Logo } from './crm/brand.js'
 import { ElConfigProvider, createApp, html, ref, watch, zhCn } from './libraries.js'
 import { language, said, speak, t } from './language.js'
 import { notifyError } from './parts/notify.js'
@@ -39,7 +40,7 @@ const UserMenu = () => html`<details class="me">
 </details>`
 
 const Header = ({ path }) => html`<header class="top">
-  <a class="brand" href="#/"><img src="icon.svg" alt="" width="28" height="28" /><b>${user.value.chain}</b></a>
+  <a class="brand" href="#/"><${Logo} /><b>${user.value.chain}</b></a>
   ${maySearch() && html`<${Search} />`}
   <${Guide} path=${path} />
   <${UserMenu} />

@@ -13,7 +13,7 @@ const GUIDES = {
   campaigns: '/campaigns /follow-ups',
   messages: '/messages',
   events: '/integrations',
-  'page/member-page': '/member-page',
+  'page/posters': '/brand /posters',
   'page/tickets': '/tickets',
   'page/appointments': '/appointments',
   'page/online-payments': '/payments',

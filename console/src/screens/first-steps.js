@@ -112,7 +112,7 @@ export const FirstSteps = {
         ${
           user.value.has_crm &&
           html`<p><a href="#/providers">${t('接入微信支付、支付宝和短信', 'Set up WeChat Pay, Alipay and SMS')}</a></p>
-            <p><a href="#/member-page">${t('打印会员中心的二维码', 'Print the QR code of the member’s page')}</a></p>`
+            <p><a href="#/posters">${t('打印门店的入会海报', 'Print the stores’ posters')}</a></p>`
         }
       </section>`
     }

@@ -6,7 +6,8 @@ import { Campaigns } from '../crm/campaigns.js'
 import { FollowUps } from '../crm/follow-ups.js'
 import { Payments } from '../crm/payments.js'
 import { Integrations } from '../crm/integrations.js'
-import { MemberPage } from '../crm/member-page.js'
+import { Brand } from '../crm/brand.js'
+import { Posters } from '../crm/posters.js'
 import { Messages } from '../crm/messages.js'
 import { needingCrm } from '../crm/parts.js'
 import { Providers, providersTitle } from '../crm/providers.js'
@@ -147,7 +148,8 @@ const MENU = [
       crmPage('/appointments', ['cards', 'rules'], () => t('预约', 'Appointments'), Appointments),
       crmPage('/payments', ['cards'], () => t('支付记录', 'Payments'), Payments),
       crmPage('/renewals', ['cards'], () => t('自动续费', 'Renewals'), Renewals),
-      crmPage('/member-page', ['rules'], () => t('会员中心二维码', 'QR code for members'), MemberPage),
+      crmPage('/brand', ['rules'], () => t('品牌与章程', 'Brand and terms'), Brand),
+      crmPage('/posters', ['rules'], () => t('门店海报', 'Posters'), Posters),
       crmPage('/integrations', ['books'], () => t('系统对接', 'Integrations'), Integrations),
     ],
   },

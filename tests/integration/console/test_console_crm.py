@@ -46,6 +46,7 @@ ACTIONS = {
     "fetch_bills": Action("finance operations", "POST crm/bill-fetches"),
     "check_merchant": Action("finance operations", "POST crm/merchant-checks"),
     "show_address_for_replies": Action("operations"),
+    "set_brand": Action(RULES, "POST crm/brand"),
 }
 CONSENT = {"text": "Offers", "given_on": "2020-01-01"}
 
@@ -303,6 +304,13 @@ class CrmActions(RolesCase):
         self.save()
 
         self.assertFalse(self.call(f"GET crm/accounts/{account}")["has_no_show_flag"])
+
+    def set_brand(self):
+        self.offer("/brand", "Save", ".brand-form span")
+        self.type("Terms of the card", f"By {self.role}")
+        self.click("Save")
+
+        wait_until(lambda: self.call("GET crm/brand")["terms"] == f"By {self.role}")
 
     def pair_reception(self):
         self.begin("/appointments?store=0101", "Pair a device")

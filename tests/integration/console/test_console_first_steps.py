@@ -6,7 +6,7 @@ import subprocess
 import pytest
 
 from console_case import ConsoleCase, OneDayChain
-from harness import http, wait_until
+from harness import TOP, http, wait_until
 from hq_case import WHY, totp_code
 from message_providers import Providers
 from ports import free_port
@@ -64,22 +64,41 @@ class FirstSteps(NewChainCase):
         self.assertEqual(before, [False] * 3)
         wait_until(lambda: all(done()))
 
-    def test_the_printed_qr_code_opens_the_member_s_page(self):
+    def test_an_owner_s_large_picture_and_colour_are_on_a_poster_that_names_its_store(self):
         page, providers = self.page, Providers(self.chain.dir)
         providers.start()
         self.addCleanup(providers.stop)
         self.chain.add_crm(**providers.settings(), public_listen=f"127.0.0.1:{free_port()}",
                            public_url="https://m.example.com", sign_in_template="SMS_CODE", trusted_proxies="127.0.0.1")
+        self.chain.tribctl("store", "set", "0102", "--address", "杭州市滨江区示范路 2 号", "--reason", "new")
+        large = pathlib.Path(TOP, "docs/pictures/today.zh.png")
+        self.assertGreater(large.stat().st_size, 16384)
 
         page.sign_in("author1")
-        page.move("/member-page")
+        page.move("/brand")
+        page.upload("Logo", pathlib.Path(TOP, "README.md"))
+        page.see("This file is no image", "[role=alert]")
+        page.upload("Logo", large)
+        page.see("The picture was made smaller")
+        page.type("Colour", "#ffcc00")
+        page.click("Save")
+        page.see("text cannot be read on this colour", "[role=alert]")
+        page.type("Colour", "#8a2b3d")
+        page.click("Save")
+        wait_until(lambda: page.js("return document.querySelector('.brand img').src.startsWith('data:')"))
+        page.look("brand", phone=True)
+        page.move("/posters?store=0909")
+        page.see("0909", ".nothing")
+        page.move("/posters?store=0102")
         wait_until(lambda: page.js("return document.querySelector('.qr-code')?.complete"), what="the code")
-        page.look("member-sign", phone=True)
-        page.look_printed("member-sign")
+        page.look("poster")
 
-        scanned = subprocess.run(["zbarimg", "-q", "--nodbus", "--raw", page.pictures / "member-sign.print.png"],
+        self.assertIn("示范路 2 号", page.look_printed("poster"))
+        self.assertEqual(page.js("return document.querySelector('.poster').style.backgroundColor"), "rgb(138, 43, 61)")
+        self.assertGreater(page.js("return document.querySelector('.poster .chain-name img').naturalWidth"), 90)
+        scanned = subprocess.run(["zbarimg", "-q", "--nodbus", "--raw", page.pictures / "poster.print.png"],
                                  capture_output=True, text=True, check=False).stdout
-        self.assertEqual(scanned.strip(), "https://m.example.com")
+        self.assertEqual(scanned.strip(), "https://m.example.com/?store=0102")
 
     def test_an_owner_adds_a_colleague(self):
         page, url = self.page, f"{self.chain.hq()['url']}/v1/users/boss"

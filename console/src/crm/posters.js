@@ -1,0 +1,90 @@
+// Each store's poster. Whoever joins by its QR code becomes a member of that store.
+import { ElButton, html, watch } from '../libraries.js'
+import { said, t } from '../language.js'
+import { get, getPages, load } from '../api.js'
+import { withNames } from '../parts/names.js'
+import { More, Page } from '../parts/page.js'
+import { QrCode } from '../parts/qr-code.js'
+import { StorePicker } from '../parts/store-picker.js'
+import { go, route } from '../route.js'
+import { ChainName } from './brand.js'
+
+const REFUSALS = ['no_such_store', 'poster_store_closed', 'poster_store_not_open']
+
+const Poster = ({ poster, brand }) => html`<article class="poster" style=${{ background: brand.color }}>
+  <${ChainName} brand=${brand} />
+  <strong>${t('扫码入会', 'Scan to join')}</strong>
+  <p>${t('手机就是会员卡，余额、积分随时查', 'Your phone is your member’s card')}</p>
+  <${QrCode} text=${poster.url} />
+  <h2>${said(poster.name)}</h2>
+  <small>${[poster.address, poster.phone].filter(Boolean).join(' · ')}</small>
+  <small>${poster.url}</small>
+</article>`
+
+const notServed = () =>
+  t(
+    '会员中心尚未开通。它需要一个域名和发送验证码的短信服务，请运维人员按本页的使用指南开通。',
+    'The member’s page is not set up. It needs a domain, and an SMS provider for its codes. ' +
+      'This page’s guide has the steps for your system administrator.',
+  )
+
+const noStores = () => t('还没有已入网的门店。', 'No store has enrolled yet.')
+
+/* `whyNone()` explains an empty list. */
+async function readPosters(pages, options) {
+  if (!(await get('/crm/channels', options)).page_url) return { items: [], whyNone: notServed }
+  const { store } = route.query
+  const path = '/crm/posters?' + new URLSearchParams({ limit: 50, ...(store && { store }) })
+  try {
+    const [list, brand] = await Promise.all([getPages(path, pages, options), get('/crm/brand', options)])
+    return { ...list, brand, whyNone: noStores }
+  } catch (error) {
+    if (!REFUSALS.includes(error.code)) throw error
+    return { items: [], whyNone: () => said(error.message) }
+  }
+}
+
+const List = ({ items, brand, next, more }) => html`<p class="note">
+    ${t(
+      '顾客扫哪家店的海报入会，就是哪家店的会员。每张海报打印一页，请摆在该店的收银台旁。',
+      'Whoever joins by a poster becomes a member of its store. Each poster prints on one page, for that store’s till.',
+    )}
+  </p>
+  <div class="posters">
+    ${items.map(poster => html`<${Poster} key=${poster.store} poster=${poster} brand=${brand} />`)}
+  </div>
+  ${next && html`<${More} show=${more} />`}`
+
+export const Posters = {
+  setup() {
+    let pages = 1
+    const state = load(options => withNames(readPosters(pages, options), options))
+    watch(
+      () => route.query.store,
+      () => route.path === '/posters' && state.reload(),
+    )
+    function more() {
+      pages++
+      state.reload()
+    }
+    const actions = ({ items }) => html`<${StorePicker}
+        label=${t('门店', 'Store')}
+        value=${route.query.store ?? ''}
+        others=${[['', t('全部门店', 'All stores')]]}
+        except="ONLINE"
+        choose=${store => go('/posters', store ? { store } : {})}
+      />
+      ${items.length > 0 && html`<${ElButton} type="primary" onClick=${() => print()}>${t('打印', 'Print')}<//>`}`
+
+    return () =>
+      html`<${Page} title=${t('门店海报', 'Posters')} of=${state}>
+        ${{
+          actions,
+          default: data =>
+            data.items.length > 0
+              ? html`<${List} ...${data} more=${more} />`
+              : html`<p class="card nothing">${data.whyNone()}</p>`,
+        }}
+      <//>`
+  },
+}
