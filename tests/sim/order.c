@@ -99,6 +99,7 @@ void order_command(const struct order *o, struct agent_command *ret)
 	case AGENT_VERB_OPEN_CARD:
 		c.order_no = NULL;
 		c.open.has_member = o->number % 2 != 0;
+		c.open.home = o->home;
 		break;
 	case AGENT_VERB_TOP_UP:
 		c.top_up = (struct top_up_command){ .paid = o->amount,

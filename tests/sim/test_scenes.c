@@ -479,6 +479,31 @@ static void the_usual_store_is_refilled_below_half_of_its_target(void **state)
 	assert_held(18000, 0, 9000);
 }
 
+/* MC7. The store C is ONLINE. */
+static void a_chosen_home_gets_an_online_top_up_and_sells_offline(void **state)
+{
+	const struct world_options how = { .seed = 1,
+					   .n_stores = 3,
+					   .n_steps = 200,
+					   .is_scene = true,
+					   .offline_keep = 50000,
+					   .has_online = true };
+	struct order *opening;
+
+	(void)state;
+	SCENE_WATCH();
+	world_begin(&scene, &how);
+	scene_settle();
+	opening = order_create(&scene, scene.stores[STORE_C], AGENT_VERB_OPEN_CARD, 0, 0);
+	opening->home = scene.stores[STORE_A]->id.store;
+	scene_again(opening);
+	scene_settle();
+	trade(STORE_C, AGENT_VERB_TOP_UP, 60000);
+	assert_held(40000, 0, 20000);
+	scene_cut(STORE_A);
+	assert_int_equal(scene_order(STORE_A, AGENT_VERB_SALE, 3000)->answer.code, CODE_OK);
+}
+
 static void two_sales_in_a_row_move_the_target_to_another_store(void **state)
 {
 	(void)state;
@@ -582,6 +607,7 @@ int main(void)
 		cmocka_unit_test(
 			a_late_refund_does_not_keep_the_receipts_holder_from_returning_the_coupon),
 		cmocka_unit_test(the_usual_store_is_refilled_below_half_of_its_target),
+		cmocka_unit_test(a_chosen_home_gets_an_online_top_up_and_sells_offline),
 		cmocka_unit_test(two_sales_in_a_row_move_the_target_to_another_store),
 		cmocka_unit_test(a_refill_waits_in_the_pool_while_its_store_is_offline),
 		cmocka_unit_test(a_refill_beyond_the_quota_is_completed_on_the_next_day),

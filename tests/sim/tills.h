@@ -33,6 +33,7 @@ struct order {
 	struct package_command package;
 	size_t n_coupons;
 	const char *const *coupons; /* the rules that a sale names */
+	const char *home; /* that an opening names; or NULL */
 	bool allow_partial;
 	bool is_walk_in; /* a sale without the member, or its refund */
 	int64_t cash; /* part of a sale's amount */

@@ -60,6 +60,7 @@ struct world_options {
 	bool is_verbose;
 	bool is_scene; /* a test sends the orders and causes the faults */
 	int64_t offline_keep; /* used by scenes only */
+	bool has_online; /* likewise: the last store is ONLINE */
 };
 
 struct member { /* an account and its one card */

@@ -50,6 +50,21 @@ static void put_entries(struct hq *h, const struct ingest_group *g)
 
 /* ---- accounts ---- */
 
+/* The store that an opening asks for as the home (MC7). */
+static size_t chosen_home(const struct world *w, const struct opened_row *o)
+{
+	const char *home = o->entry->account_opened->home;
+	size_t own = setup_store_of(o->store);
+
+	if (home == NULL || strcmp(w->stores[own]->id.store, AGENT_ONLINE_STORE) != 0)
+		return own;
+	for (size_t i = 0; i < w->n_stores; i++) {
+		if (strcmp(w->stores[i]->id.store, home) == 0)
+			return i;
+	}
+	return own;
+}
+
 static void open_accounts(struct hq *h, const struct ingest_group *g)
 {
 	for (size_t i = 0; i < g->n_opened; i++) {
@@ -58,8 +73,14 @@ static void open_accounts(struct hq *h, const struct ingest_group *g)
 		struct hq_account *a = &h->t->accounts[member];
 
 		if (!a->is_known) {
-			DISK_SET(&h->disk, a->home,
-				 h->t->successor_store_of[setup_store_of(o->store)]);
+			size_t home = chosen_home(h->w, o);
+
+			DISK_SET(&h->disk, a->home, h->t->successor_store_of[home]);
+			if (home != setup_store_of(o->store)) {
+				DISK_SET(&h->disk, a->are_facts_due[a->home], true);
+				DISK_SET(&h->disk, a->are_facts_due[setup_store_of(o->store)],
+					 true);
+			}
 			DISK_SET(&h->disk, a->is_known, true);
 			strncpy(a->type, o->entry->account_opened->account_type,
 				sizeof(a->type) - 1);

@@ -189,6 +189,8 @@ struct host *host_create(struct world *w, size_t store, uint32_t incarnation)
 	b->id.node = setup_node(store);
 	b->id.incarnation = incarnation;
 	setup_store_code(store, b->id.store);
+	if (w->how.has_online && store + 1 == w->how.n_stores)
+		strcpy(b->id.store, AGENT_ONLINE_STORE);
 	memcpy(b->id.account_key, setup_account_key, ACCOUNT_KEY_BYTES);
 	b->agent = agents[i];
 	b->t = host_tables_create(w, b->id.node, incarnation);
