@@ -9,6 +9,20 @@ import datetime
 from text import tr
 
 NAME = ("Qinghe Bakery", "青禾烘焙")
+LOGO = """<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32">
+<path fill="#fcf0d4" d="M0 0h32v32H0z"/>
+<path fill="#1f6b4f" d="M16 4q4 5 0 9-4-4 0-9M9 11q7 1 7 8-7-1-7-8M23 11q-7 1-7 8 7-1 7-8
+  M9 18q7 1 7 8-7-1-7-8M23 18q-7 1-7 8 7-1 7-8M15.4 12h1.2v17h-1.2z"/>
+</svg>"""
+TERMS = ("""1. The card is valid in all stores of Qinghe Bakery.
+2. What you have paid in does not expire. Bonus and points expire on the days that your page shows.
+3. You can have what is left of a top-up refunded. Bonus is not paid out.
+4. If you lose your card or phone, block the card on this page or in any store.
+These terms are only a sample.""", """一、本卡在青禾烘焙所有门店通用。
+二、充值本金长期有效；赠送金和积分的有效期以会员中心显示为准。
+三、未用完的充值可申请退款，赠送金不予退还。
+四、会员卡或手机遗失的，请在会员中心或任一门店挂失。
+本章程仅为示例。""")
 ZONE = datetime.timezone(datetime.timedelta(hours=8))  # of HQ and all stores
 
 Entity = collections.namedtuple("Entity", "name wechat alipay")  # with its merchant numbers

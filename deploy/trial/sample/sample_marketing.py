@@ -118,10 +118,21 @@ class Marketing:
         with ThreadPoolExecutor(4) as pool:
             list(pool.map(record, [member for member in self.trade.members if member["joins"] < 0]))
 
+    def _set_brand(self):
+        """What the member's page and the posters show."""
+        for option, text in zip(("--logo", "--terms-en", "--terms"), (company.LOGO, *company.TERMS)):
+            self.staff.run(AUTHOR, "brand", "set", option, "FILE", file=text.encode())
+        for store in company.STORES:
+            city, number = tr(*company.REGIONS[store.region]), int(store.code)
+            self.staff.run(APPROVER, "store", "set", store.code, "--address",
+                           tr(f"{number} Sample Road, {city}", f"{city}市示范路 {number} 号"),
+                           reason=("For the posters", "用于门店海报"))
+
     def _set_up(self):
         """Start trib-crm and add the templates, unless that was done."""
         if "crm" not in self.chain.state:
             inbox.add_crm(self.chain, with_online=False)  # that store comes after the history
+            self._set_brand()
             for number, name in enumerate(TEMPLATES, 100001):
                 self.staff.run(AUTHOR, "crm", "add-template", "FILE",
                                file=json.dumps(template(name, f"SMS_{number}")).encode())
