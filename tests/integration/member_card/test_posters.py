@@ -41,7 +41,7 @@ class Posters(PaymentCase, MemberCodes):
         return self.call("POST", f"/v1/crm/{path}", body, self.crm_token())[1]
 
     def scan(self, store):
-        """A stranger opens a poster's address, and signs in by SMS. Returns (visitor, phone number, form)."""
+        """A customer opens a poster's address, and signs in by SMS. Returns (visitor, phone number, form)."""
         visitor, phone = Visitor(self.public), self.new_phone()
         visitor.get(f"/?store={store}")
         visitor.post("/code", code=self.ask_code(visitor, phone))
@@ -136,7 +136,8 @@ class Posters(PaymentCase, MemberCodes):
     def test_the_poster_of_a_closed_or_unknown_store_asks_for_another_store(self):
         too_early = self.open_online("0109")
         self.chain.wait_booked()
-        closed = self.chain.add_store("0109", 1)
+        self.chain.add_store("0109", 1)
+        closed = self.chain.store("0109")
         in_time = self.open_online("0109")
         self.chain.wait_at_rest()
         self.chain.kill(closed)
