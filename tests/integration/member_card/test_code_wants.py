@@ -9,8 +9,9 @@ import pytest
 
 import wire
 from clock_chain import ClockChain
+from harness import wait_until
 from member_code_case import HQ_TAG, PIN, STORE_TAG, ZEROS, MemberCodes, avoid_midnight, forge_code, format_code
-from wants_case import SHORT, WantsCase
+from wants_case import LIMIT, SHORT, Store, WantsCase
 
 RIGHT, WRONG, REFUSED, USED_UP = 1, 2, 4, 5
 GRANTED = "granted"
@@ -27,11 +28,12 @@ class StolenHosts(MemberCodes, WantsCase):
 
     @classmethod
     def new_chain(cls):
-        return HqClockChain(stores=3, regions=1, refills=False)
+        return HqClockChain(stores=4, regions=1, refills=True)
 
     @classmethod
     def prepare(cls):
         cls.enroll_crm()
+        cls.chain.set_quota("refilled", 0)
         cls.verifier = wire.verifier_of(PIN)
 
     def setUp(self):
@@ -96,6 +98,22 @@ class StolenHosts(MemberCodes, WantsCase):
         self.assertEqual(self.ask(self.c, self.code_of(self.account), 1, amount=0), USED_UP)
         self.assertEqual(self.under_way(self.card), 20000)
 
+    def test_a_real_code_makes_a_stolen_host_the_usual_store_within_its_quotas(self):
+        thief = Store(self.chain, self.relay, "0104")
+        type(self).stores += (thief,)
+        for quota in "refilled", "fetched":
+            self.chain.set_quota(quota, 30000, "0104")
+        self.assertEqual(self.ask(thief, self.code_of(self.account), 2), GRANTED)
+        thief.apply()
+
+        for _ in range(2):
+            thief.sale(self.card, 1, self.lot)
+        thief.sync()
+        wait_until(lambda: self.report_health() or self.under_way(self.card), every=0.3)
+        reserve = thief.verdict(thief.want(self.card, 1, 60000, lot=self.lot))
+
+        self.assertEqual((self.under_way(self.card), reserve.code), (30000, LIMIT))
+
     def test_two_orders_that_wait_for_value_cannot_both_use_the_limit(self):
         self.open(100)
         codes = [self.code_of(self.account) for _ in range(2)]
@@ -145,6 +163,18 @@ class StolenHosts(MemberCodes, WantsCase):
 
         self.assertEqual(self.ask(self.b, code, 100), REFUSED)
         self.assertEqual(self.ask(self.b, self.code_of(self.account), 100), GRANTED)
+
+    def test_a_pass_ends_after_180_days(self):
+        self.addCleanup(self.chain.set_clock, "hq", 0)
+        results = []
+
+        for age_s in 180 * 86400 - 600, 180 * 86400:
+            self.chain.set_clock("hq", -age_s)
+            self.pass_of(self.account)
+            self.chain.set_clock("hq", 0)
+            results.append(self.ask_for_code(self.account)["result"])
+
+        self.assertEqual(results, ["ok", "pass_ended"])
 
     def test_only_fresh_wrong_tags_count_and_they_lock_no_pin(self):
         self.chain.set_quota("wrong_pins", 6, "0103")

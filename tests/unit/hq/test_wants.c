@@ -421,6 +421,22 @@ static void a_pin_that_the_store_does_not_know_of_is_reported_first(void **state
 	only(d, WANTS_DO_GRANT);
 }
 
+static void a_code_is_checked_even_if_the_account_has_no_pin(void **state)
+{
+	struct wants_fixture *d = *state;
+	struct wants_asked a = value(1, 7, 100);
+
+	a.has_pin = a.is_code = true;
+	fill_pool(d, 100);
+	ask(d, a);
+	read_it(d);
+	step(d, (struct wants_event){ .kind = WANTS_PIN_CHECKED,
+				      .want = only(d, WANTS_DO_CHECK_PIN)->want,
+				      .pin.found = PIN_WRONG });
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_VERDICT)->pin.found, PIN_WRONG);
+}
+
 int main(void)
 {
 #define TEST(name) \
@@ -430,6 +446,7 @@ int main(void)
 		TEST(something_booked_while_the_account_is_read_is_seen),
 		TEST(wants_of_an_account_are_served_in_their_order),
 		TEST(a_want_that_cannot_be_met_holds_up_nobody),
+		TEST(a_code_is_checked_even_if_the_account_has_no_pin),
 		TEST(bookings_without_end_starve_no_want),
 		TEST(the_rest_is_recalled_from_holders_in_reach),
 		TEST(nothing_is_recalled_that_a_quota_would_refuse),
