@@ -88,6 +88,7 @@ crm_sources = crm_offers + crm_providers + crm_gateways + files(
   'io/page/pass.c',
   'io/page/privacy.c',
   'io/page/profile.c',
+  'io/page/promises.c',
   'io/page/purchase.c',
   'io/page/reception.c',
   'io/page/reception_lists.c',

@@ -36,11 +36,12 @@ BEGIN
 END
 $$;
 
--- Returns crm.member_page(), with `home_store` and `takes_bookings`.
+-- Returns crm.member_page(), with `home_store`, `is_welcome_coming` and `takes_bookings`.
 CREATE OR REPLACE FUNCTION crm.first_page(of_account uuid, at timestamptz) RETURNS jsonb LANGUAGE plpgsql AS $$
 BEGIN
 	RETURN crm.member_page(of_account, at) || jsonb_build_object(
 		'home_store', book.home_store_names(of_account),
+		'is_welcome_coming', crm.is_welcome_coming(of_account),
 		'takes_bookings', EXISTS (
 			SELECT
 			FROM crm.calendar c

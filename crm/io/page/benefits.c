@@ -5,6 +5,7 @@
 #include "common/core/ledger/tier_status.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/offers.h"
+#include "crm/io/page/promises.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/providers/provider.h"
 #include "crm/io/page/benefits.sql.h"
@@ -312,6 +313,7 @@ static void on_benefits(struct page_request *r, const PGresult *rows)
 	has_benefits = add_benefits(r, &m);
 	add_plans_link(r);
 	add_points(r, &m, page);
+	promises_add_referral(r);
 	if (r->html.len == 0)
 		html_empty(r, ICON_CROWN, tr(r, "目前没有会员活动。", "There are no offers now."));
 	if (has_benefits)
@@ -339,5 +341,5 @@ static void read_benefits(struct page_request *r)
 
 void page_show_benefits(struct page_request *r)
 {
-	offers_load(r, read_benefits);
+	promises_load(r, read_benefits);
 }

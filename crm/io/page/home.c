@@ -265,6 +265,9 @@ static void add_account(struct page_request *r)
 	wechat_add_offer(r);
 	add_offline_stores(r, json_object_get(r->kept, "offline"));
 	offers_add_top_up_banner(r, r->kept);
+	if (has(r->kept, "is_welcome_coming"))
+		add_reminder(r, "/coupons", ICON_PRESENT,
+			     tr(r, "开卡礼即将到账", "Your welcome coupon is on its way"));
 	coupons_add_reminder(r, r->kept);
 	if (has(r->kept, "has_reply"))
 		add_reminder(r, "/tickets", ICON_CHAT,

@@ -9,6 +9,7 @@
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/profile.h"
+#include "crm/io/page/promises.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/page/stores.h"
 #include "crm/io/providers/provider.h"
@@ -25,7 +26,7 @@ static bool may_register(const struct page_request *r)
 static void show_form(struct page_request *r, const PGresult *stores)
 {
 	(void)stores_check_choice(r, stores);
-	html_hero(r);
+	promises_add_welcome(r);
 	html_begin_form(r, "/register");
 	html(r, "<section class=\"list fields\">");
 	stores_add_field(r, stores);
@@ -36,6 +37,7 @@ static void show_form(struct page_request *r, const PGresult *stores)
 	html_field(r, "pin_again", tr(r, "确认密码", "The PIN again"), "",
 		   tr(r, PIN_FIELD " placeholder=再输入一次",
 		      PIN_FIELD " placeholder='The same digits'"));
+	promises_add_field(r);
 	html(r, "</section>");
 	html_consent_checkbox(r, false);
 	html(r, "<small class=terms>%s</small>",
@@ -47,10 +49,15 @@ static void show_form(struct page_request *r, const PGresult *stores)
 	page_reply(r, tr(r, "注册会员", "Registration"));
 }
 
+static void read_stores(struct page_request *r)
+{
+	stores_read_choices(r, show_form);
+}
+
 void page_show_registration(struct page_request *r)
 {
 	if (may_register(r))
-		stores_read_choices(r, show_form);
+		promises_load(r, read_stores);
 	else
 		page_redirect(r, "/");
 }
@@ -121,6 +128,14 @@ static void on_accounts(struct page_request *r, const PGresult *rows)
 		page_redirect(r, "/");
 }
 
+static void on_referral_code(struct page_request *r)
+{
+	if (r->error != NULL)
+		page_show_registration(r);
+	else
+		page_find_accounts(r, on_accounts);
+}
+
 void page_register(struct page_request *r)
 {
 	char pin[PIN_MAX + 1];
@@ -135,5 +150,5 @@ void page_register(struct page_request *r)
 	if (r->error != NULL || !may_register(r))
 		page_show_registration(r);
 	else
-		page_find_accounts(r, on_accounts);
+		promises_read_field(r, on_referral_code);
 }

@@ -208,6 +208,7 @@ void page_send(struct page_request *r, int status, const char *type, const char 
 	json_decref(r->kept);
 	json_decref(r->offer_reader);
 	json_decref(r->member_code);
+	json_decref(r->promises);
 	sodium_memzero(r, sizeof(*r));
 	free(r);
 }

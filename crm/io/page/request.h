@@ -78,6 +78,10 @@ struct page_request {
 	json_t *offer_reader; /* owned, or NULL */
 	page_handler *on_offers;
 
+	/* Of promises.c. */
+	json_t *promises; /* owned, or NULL */
+	page_handler *on_promises;
+
 	/* The step that is under way. */
 	page_handler *after_steps; /* of a module that needs several */
 	page_rows_handler *on_rows;

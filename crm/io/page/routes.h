@@ -35,6 +35,7 @@ struct page_route {
 	X("GET", "/terms", page_show_terms, ACCESS_NONE) \
 	X("GET", "/messages", page_show_messages, ACCESS_NUMBER) \
 	X("POST", "/messages", page_switch_messages, ACCESS_NUMBER) \
+	X("GET", "/referral", page_show_referral, ACCESS_ACCOUNT) \
 	X("GET", "/benefits", page_show_benefits, ACCESS_ACCOUNT) \
 	X("GET", "/tiers", page_show_tiers, ACCESS_ACCOUNT) \
 	X("GET", "/coupons", page_show_coupons, ACCESS_ACCOUNT) \

@@ -16,6 +16,7 @@
 #include "crm/io/page/codes.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/pass.h"
+#include "crm/io/page/promises.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/page/wechat.h"
 #include "crm/io/page/sign_in.sql.h"
@@ -44,7 +45,7 @@ static struct masked masked(const struct page_request *r)
 
 static void show_number(struct page_request *r, const char *typed)
 {
-	html_hero(r);
+	promises_add_welcome(r);
 	html(r, "<section><h2>%s</h2>",
 	     till_client_is_configured(r->d) ? tr(r, "登录或注册", "Sign in or join") :
 					       tr(r, "会员登录", "Sign in"));
@@ -54,6 +55,11 @@ static void show_number(struct page_request *r, const char *typed)
 	html_end_form(r, tr(r, "获取验证码", "Send me a code"));
 	html(r, "</section>");
 	page_reply(r, tr(r, "会员登录", "Sign in"));
+}
+
+static void show_empty_number(struct page_request *r)
+{
+	show_number(r, "");
 }
 
 /* A member who has pressed the button twice gets an error too, and must be able to enter the first code. */
@@ -244,7 +250,7 @@ static void on_accounts(struct page_request *r, const PGresult *rows)
 
 static void ask_for_number(struct page_request *r)
 {
-	show_number(r, "");
+	promises_load(r, show_empty_number);
 }
 
 void page_show_first(struct page_request *r)

@@ -167,7 +167,6 @@ class CrmActions(RolesCase):
         self.click("Referral")
         self.send(min="10")
         self.page.see("must be above the value")
-        self.page.keep("referral-form.png")
         self.save(min="60")
         self.page.see("Campaign awaiting approval: Bring a friend")
         approve_and_see("spends ¥50.*¥60.*0 / 500 given")
