@@ -13,6 +13,7 @@ STORES = ("0101", "0102", "0103")
 WHY = {"reason": "a test"}
 TIERS = ("silver", "swim", "gold", "platinum")  # each gives a tenth off the article of its name
 COUPON = 1000
+CAMPAIGNS = {"welcome": {"trigger": "joined"}, "referral": {"trigger": "referred", "min_amount": 1}}
 RULES = {
     "name": "features", "account_types": [{"name": "default", "idle_days": 2000}],
     "points": [{"id": "points", "points": 1, "per": 100}],
@@ -24,14 +25,18 @@ RULES = {
     "memberships": [{"id": "gold-month", "tier": "gold", "months": 1, "price": 2500},
                     {"id": "gold-year", "tier": "gold", "months": 12, "price": 26000},
                     {"id": "swim-month", "tier": "swim", "months": 1, "price": 4000}],
-    "promotions": [{"id": "ten", "group": "coupon", "type": "fixed", "value": COUPON, "issue": {"days": 365}}]}
+    "promotions": [{"id": "ten", "group": "coupon", "type": "fixed", "value": COUPON, "issue": {"days": 365}},
+                   {"id": "promised", "group": "coupon", "type": "fixed", "steps": [{"min": 3000, "value": 500}],
+                    "issue": {"days": 365}}]}
 CALENDAR = {"services": [{"name": "cut", "minutes": 15}], "resources": [f"chair {n}" for n in range(50)],
             "hours": dict.fromkeys("mon tue wed thu fri sat sun".split(), ["00:00-23:00"])}
 IS_CRM_IDLE = f"""
     SELECT 1 FROM crm.follower
     WHERE state = 'following' AND ({WORK}) = 0 AND NOT EXISTS (
         SELECT * FROM book.journal_heads() WHERE seq > 0
-        EXCEPT SELECT node, incarnation, seq FROM crm.cursor WHERE reader = 'events')"""
+        EXCEPT SELECT node, incarnation, seq FROM crm.cursor WHERE reader = 'events')
+        AND NOT EXISTS (SELECT FROM crm.campaign WHERE searched_on IS DISTINCT FROM book.day_of(now()))
+        AND NOT EXISTS (SELECT FROM crm.enrolment WHERE state = 'due') AND NOT EXISTS (TABLE crm.late_store)"""
 IS_REVIEWED = """
     SELECT 1 FROM trib.tier_review
     WHERE booking >= (SELECT coalesce(max(no), 0) FROM trib.booking WHERE store > 0) AND swept IS NULL
@@ -101,6 +106,7 @@ class TableCase(RenewalCase):
         self.chain.tribctl("crm", "add-template", f"{TOP}/deploy/examples/crm/templates/appointment-reminder.json")
         for store in STORES:
             self.hq(f"crm/calendars/{store}", **CALENDAR)
+        self.run_campaigns()
 
     # Calls
 
@@ -112,6 +118,12 @@ class TableCase(RenewalCase):
         store = self.chain.store(code)
         return accepted(path, http(f"{store['url']}/v1/{path}", "POST" if body else "GET", store["token"],
                                    body or None, {"Cache-Control": "no-cache"}, 60)[2])
+
+    def as_crm(self, path, body):
+        return accepted(path, self.call("POST", f"/v1/crm/{path}", body, self.crm_token())[1])
+
+    def ask_for_code(self, account, its_pass):
+        return self.as_crm("member-codes", {"account": account, "pass": its_pass})
 
     def online_txn(self, order_no):
         """Of an order that trib-crm has made."""
@@ -145,6 +157,14 @@ class TableCase(RenewalCase):
     def publish(self, rules):
         self.rules = rules
         publish(self.chain, rules)
+
+    def run_campaigns(self):
+        """Start them, or resume them after a restore."""
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM crm.campaigner WHERE NOT must_pause"))
+        for its_id, terms in CAMPAIGNS.items():
+            last = self.hq("campaigns", **WHY, campaign={"id": its_id, "reward": {"coupon": "promised"},
+                                                        "limit": 100000, **terms})["id"]
+        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM crm.campaign WHERE proposal = {last} AND NOT is_paused"))
 
     def close_store(self, code):
         self.stores.remove(code)

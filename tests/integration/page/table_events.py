@@ -205,6 +205,8 @@ def merge(s, gone, m):
 
     m.merges += [*gone.merges, (s.today, list(m.periods)), (s.today, list(gone.periods))]
     gone.end_session()
+    m.end_pass()
+    m.opened_on, m.paid_by_code_on = min(m.opened_on, gone.opened_on), max(m.paid_by_code_on, gone.paid_by_code_on)
     if m.session and m.session.step < gone.regained_at:
         m.ended_sessions.append(m.session)
     if gone.regained_at:  # a later session ends too if it rests on an earlier proof
@@ -215,7 +217,7 @@ def merge(s, gone, m):
     else:
         m.name, m.phone, m.needs_proof = gone.name, gone.phone, False
     for name in ("kin", "cards", "former_phones", "points", "coupons", "sales", "periods", "subscriptions", "payments",
-                 "appointments", "tickets", "ended_sessions"):
+                 "appointments", "tickets", "ended_sessions", "ended_passes", "joiners", "promised"):
         setattr(m, name, getattr(m, name) + getattr(gone, name))
     m.lots.update(gone.lots)
     m.keep_refunds()
@@ -245,6 +247,9 @@ def erase(s, m, _):
             payment.state = "deleted"
     m.end_subscriptions()
     m.name, m.appointments, m.tickets, m.refusals, m.agreed_at = None, [], [], {}, 0
+    m.joiners = []
+    for joiner in [x for friend in s.members for x in friend.joiners if x.referrer in m.kin]:
+        joiner.referrer = None
 
 
 @action(1, lambda s, m: not m.is_closed or has_value(s, m), "closing the account")
@@ -260,6 +265,7 @@ def close_account(s, m, _):
         if period.sale is None:
             period.days_kept = period.days_begun(s.today)
     m.is_closed, m.points, m.coupons = True, min(m.points, 0), 0
+    m.promised.clear()
     m.end_session(s.case.step)
     m.end_subscriptions()
     for appointment in m.coming_appointments(s.today):
@@ -271,6 +277,8 @@ def close_account(s, m, _):
 def close_store(case):
     def follow(s):
         for m in s.members:
+            if m.home == STORES[2]:
+                m.home = STORES[0]
             for appointment in m.coming_appointments(s.today):
                 if appointment.store == STORES[2]:
                     appointment.state = "cancelled"
@@ -291,6 +299,10 @@ def change_rules(changes):
 
 def restore(case):
     """Each seed takes a step after the dump, of a kind that a restore must not lose."""
+    def follow(s):
+        for m in s.members:
+            m.end_pass()
+
     dump, epoch = case.chain.dump(), case.chain.state_of_books()[1]
     kept = [a for a in ACTIONS if a.run.__name__ in ("top_up", "buy_package", "buy_membership", "start_payment")]
     case.each(lambda s: s.act(s.members, kept))
@@ -302,7 +314,8 @@ def restore(case):
     case.start_crm()
     case.wait_trusted()
     case.wait_online()
-    return lambda s: None
+    case.run_campaigns()
+    return follow
 
 
 # {week: (column, event)}. The first renewals are due in week 5.

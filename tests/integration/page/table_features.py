@@ -6,8 +6,8 @@ from harness import wait_until
 from member_page import PIN
 from message_case import CONSENT, as_uuid
 from table_chain import CALENDAR, COUPON, TIERS, WHY, refusal
-from table_model import (DAY, ONLINE, Appointment, Card, Lot, Member, Payment, Period, Sale, Session, Subscription,
-                         expect)
+from table_model import (DAY, ONLINE, Appointment, Card, Joiner, Lot, Member, Payment, Period, Sale, Session,
+                         Subscription, expect)
 from table_money import stored_part
 from table_seed import action
 
@@ -40,11 +40,13 @@ def submit(m, path, **fields):
 # Members
 
 def join(s):
-    """A new member: of a store, from an old system with paid days, or of the page without a card."""
+    """A new member: of a store, from an old system with paid days, or from a poster without a card. Another member
+    refers the last kind."""
     how = s.random.choice(["store"] * 4 + ["import", "page"])
     record, card, store = {"name": s.unique("Wang"), "phone": s.unique("137")}, Card(s.unique("6555")), s.any_store()
     pin = PIN if how == "page" or how == "store" and s.random.random() < 0.3 else None
     m = Member(f"m{s.counts['join']}", None, card, **record, pin=pin)
+    m.home, referrer = store, None
     s.begin("join", m)
     if how == "store":
         answer = s.case.at(store, "cards", **proof_of(m), member={**record, "consent": {"text": CONSENT["text"]}})
@@ -56,13 +58,43 @@ def join(s):
     else:
         card.number, m.needs_proof = None, False
         m.session = Session(s.case.prove_number(m.phone), s.today, s.case.step)
-        submit(m, "/register", name=m.name, pin=PIN, pin_again=PIN, consent="yes")
-        m.agreed_at = s.case.step
+        referrer = next((x for x in s.members if is_on_page(s, x)), None)
+        code = re.search(r"\b\d{8}\b", referrer.session.visitor.get("/referral").text)[0] if referrer else ""
+        submit(m, "/register", name=m.name, pin=PIN, pin_again=PIN, consent="yes", store=store, referral_code=code)
+        m.agreed_at, m.is_from_poster = s.case.step, True
         (answer,) = wait_until(lambda: s.case.hq("cards/search", phone=m.phone)["items"])
         card.id = s.case.hq(f"accounts/{answer['account']}")["cards"][0]["card_id"]
     m.kin = [answer["account"]]
     s.members.append(m)
     s.note(f"{how} {store} {m.account} {m.phone}")
+    if how != "import":
+        m.opened_on = s.today
+    if m.session:
+        follow_sign_in(s, m, referrer and referrer.account)
+
+
+def follow_sign_in(s, m, referrer=None):
+    """The first one brings the welcome coupon. A member with a PIN then turns on paying by the code."""
+    if not m.joiners and m.opened_on == s.today:
+        m.joiners.append(Joiner(s.case.step, s.today, referrer))
+        m.promised["welcome"] += 1
+        wait_until(lambda: s.case.chain.sql(f"SELECT 1 FROM trib.reward WHERE account = '{as_uuid(m.account)}'"),
+                   what="the welcome coupon is given, which")
+    if m.pin and m.status == "active":
+        m.code_pass = m.account, s.case.as_crm("passes", {"account": m.account, "pin": m.pin})["pass"]
+
+
+def follow_referrals(s):
+    """All earlier sales are at least a week old. Of merged joiners, only the first counts."""
+    firsts = {min(m.joiners, key=lambda x: x.step): m for m in s.members if m.joiners}
+    for m in s.members:
+        earned = [x for x, friend in firsts.items()
+                  if x.referrer in m.kin and friend is not m and friend.opened_on >= x.day - 30 * DAY
+                  and any(sale.rest for sale in friend.sales) and not any(y.is_rewarded for y in friend.joiners)]
+        if earned and m.status == "active":
+            s.begin("referral", m)
+            min(earned, key=lambda x: x.step).is_rewarded = True
+            m.promised["referral"] += 1
 
 
 # Balance, points, packages and coupons
@@ -90,7 +122,11 @@ def add_sale(s, m, kind, order, paid, stored, tender, **more):
 def sell(s, m, store, kind, price, body, **more):
     stored, tender = s.random.choice([0, min(m.balance(), price)]), s.random.choice(TENDERS)
     tenders = [{"type": t, "amount": x} for t, x in (("stored_value", stored), (tender, price - stored)) if x]
-    order = s.order(store, "sales", **proof_of(m), **body, tenders=tenders)
+    proof = proof_of(m)
+    if m.code_pass and kind == "goods" and m.paid_by_code_on < s.today:  # one such sale is within the day's limit
+        proof, m.paid_by_code_on = {"card_no": s.case.ask_for_code(*m.code_pass)["code"]}, s.today
+        s.counts["pay_by_code"] += bool(stored)
+    order = s.order(store, "sales", **proof, **body, tenders=tenders)
     return add_sale(s, m, kind, order, price, stored, tender, **more)
 
 
@@ -127,7 +163,7 @@ def use_package(s, m, _):
     add_sale(s, m, "use", order, price, price, None)
 
 
-@action(3, lambda s, m: can_pay(s, m) and s.case.rules["promotions"])
+@action(3, lambda s, m: can_pay(s, m) and [rule for rule in s.case.rules["promotions"] if rule["id"] == "ten"])
 def get_coupon(s, m, rule):
     answer = s.case.hq("coupons", rule=rule["id"], items=[{"account": m.account, "key": s.unique("K")}], **WHY)
     expect("the coupon", answer["items"][0]["result"], "issued")
@@ -300,6 +336,7 @@ def switch_offers(s, m, _):
 
 def follow_morning(s):
     s.begin("morning")
+    follow_referrals(s)
     for m in s.members:
         for payment in m.open_payments():
             payment.state = "closed"

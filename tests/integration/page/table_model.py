@@ -25,6 +25,10 @@ FEATURES = {
     "open payment": lambda m, day: m.open_payments(),
     "page session": lambda m, day: m.session,
     "consent": lambda m, day: m.phone and m.refuses_offers,
+    "pass": lambda m, day: m.code_pass,
+    "poster's home": lambda m, day: m.is_from_poster,
+    "welcome coupon": lambda m, day: m.promised["welcome"],
+    "referral": lambda m, day: any(joiner.referrer and not joiner.is_rewarded for joiner in m.joiners),
 }
 
 
@@ -183,6 +187,14 @@ class Appointment:
     state: str = "booked"
 
 
+@entity
+class Joiner:
+    step: int
+    day: datetime.date
+    referrer: str = None  # an account
+    is_rewarded: bool = False
+
+
 Session = collections.namedtuple("Session", "visitor began_on step")
 
 
@@ -203,6 +215,11 @@ class Member:
         self.regained_at = 0  # the last step that has ended the sessions of all kin
         self.refusals, self.agreed_at = {}, 0  # the steps at which each number has refused offers, and any has agreed
         self.is_closed = False
+        self.home, self.is_from_poster = None, False
+        self.opened_on = datetime.date.min  # of its oldest account; an import has none
+        self.joiners, self.promised = [], collections.Counter()  # the latter counts coupons by campaign
+        self.code_pass, self.ended_passes = None, []  # each is (account, pass)
+        self.paid_by_code_on = datetime.date.min
 
     @property
     def account(self):
@@ -288,7 +305,12 @@ class Member:
 
     # What several events do
 
+    def end_pass(self):
+        self.ended_passes += filter(None, [self.code_pass])
+        self.code_pass = None
+
     def end_session(self, step=0):
+        self.end_pass()
         self.regained_at = max(self.regained_at, step)
         self.ended_sessions += filter(None, [self.session])
         self.session, self.needs_proof = None, True

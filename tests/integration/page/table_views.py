@@ -7,6 +7,7 @@ import re
 
 from message_case import as_uuid
 from table_chain import TIERS
+from table_features import follow_sign_in
 from table_model import HQ, ONLINE, Session, expect
 
 # The tables of trib-crm that may name an erased account. They have what follows from the books, and money's way back.
@@ -17,7 +18,7 @@ BOOK = """
     SELECT * FROM (
         SELECT account, 'account', json_build_object('status', status, 'principal', principal, 'bonus', bonus,
                                                      'points', points, 'points owed', points_owed,
-                                                     'tier', coalesce(tier, ''))
+                                                     'tier', coalesce(tier, ''), 'home', home_store)
         FROM book.account_balance
         UNION ALL
         SELECT account, 'lots', json_build_array(lot, sum(principal), sum(bonus))
@@ -61,7 +62,8 @@ def expected(s, m):
         "packages": sorted([str(lot.last_day), lot.value // lot.per_use] for lot in m.packages()),
         "uses": collections.Counter(str(lot.last_day) for lot in m.packages() for _ in range(lot.value // lot.per_use)),
         "refunds of packages": {lot.id: [lot.due(False), lot.due(True)] for lot in m.packages()},
-        "coupons": m.coupons if s.case.rule("promotions", "ten") else 0, "coupons, also void ones": m.coupons,
+        "coupons": m.promised.total() + m.coupons * bool(s.case.rule("promotions", "ten")),
+        "coupons, also void ones": m.promised.total() + m.coupons, "home": m.home,
         "tier": max(m.tiers(day), key=TIERS.index, default=""), "tiers": m.tiers(day),
         "periods": sorted((str(p.first_day), str(p.last_day)) for p in periods),
         "paid until": {p.tier: str(m.paid_until(p.tier)) for p in periods},
@@ -194,7 +196,10 @@ def compare(s, m, views):
 
 
 def check_access(s, m):
-    """Ended sessions show nothing, only the member's present number finds the account, and an erasure is complete."""
+    """Ended sessions and passes give nothing, only the present number finds the account, and an erasure is complete."""
+    for its_pass in filter(None, [*m.ended_passes, m.code_pass]):
+        expect(f"{m.label}, a pass", s.case.ask_for_code(*its_pass)["result"],
+               "ok" if its_pass is m.code_pass else "pass_ended")
     for session in m.ended_sessions:
         expect(f"{m.label}, an ended session shows the account", "Balance ¥" in session.visitor.get("/").text, False)
     phones = [*m.former_phones, *filter(None, [m.phone])]
@@ -206,7 +211,7 @@ def check_access(s, m):
                 expect(f"{m.label}, {store} finds by {phone}", found, [m.account] * (phone == m.phone))
         if not m.phone:
             check_erased(s, m)
-    m.ended_sessions, s.searched[m] = [], (m.phone, phones)
+    m.ended_sessions, m.ended_passes, s.searched[m] = [], [], (m.phone, phones)
 
 
 def sign_in(s, m):
@@ -225,6 +230,7 @@ def sign_in(s, m):
     else:
         return
     m.session, m.needs_proof = Session(visitor, s.today, s.case.step), False
+    follow_sign_in(s, m)
     compare(s, m, [page])
 
 

@@ -225,6 +225,6 @@ class RandomMembers(TableCase):
                          for name in ("counts", "cells"))
         columns = read_table()[0]
         print(f"\n{len(SEEDS)} seeds of {STEPS} steps, {len(self.failures)} failures: {dict(counts.most_common())}")
-        print(f"{len(cells)} of {len(FEATURES) * len(columns)} cells reached\n{'':12}", *columns, sep="  ")
+        print(f"{len(cells)} of {len(FEATURES) * len(columns)} cells reached\n{'':14}", *columns, sep="  ")
         for row in FEATURES:
-            print(f"{row:12}", *(f"{cells[row, column]:{len(column)}}" for column in columns), sep="  ")
+            print(f"{row:14}", *(f"{cells[row, column]:{len(column)}}" for column in columns), sep="  ")
