@@ -161,8 +161,11 @@ class Good(RelayCase):
         for store in many:
             self.hq.expect_present(store)
             self.hq.resume(store, 0)
+        for store in many:  # all at once, because the relay drops a peer that is silent for 20 seconds
+            store.connect(self.relay)
+            store.hello()
         for store in many:
-            store.go_online(self.relay)
+            store.link.expect("welcome", 15)
         unheard = {store.node for store in many}
         for store in many:
             self.say_health(store, 5)
