@@ -182,7 +182,9 @@ export async function replace() {
 
 const OldPinOrCode = ({ form }) => html`<div class="stack">
   <${OldPin} form=${form} />
-  <p class="hint">${t('也可以扫顾客手机上“忘记支付密码”的重设码。', 'Or scan the code from “Forgot my PIN” on their phone.')}</p>
+  <p class="hint">
+    ${t('也可以扫顾客手机上“忘记支付密码”的重设码。', 'Or scan the code from “Forgot my PIN” on their phone.')}
+  </p>
 </div>`
 
 const NOT_FOR_NEW_PIN = mistake(
@@ -201,7 +203,9 @@ export function setPin() {
     action: () => t('继续', 'Continue'),
     fields: { step: codeForNewPin(account) ? 'new' : firstStep, pin: '', firstPin: '', oldPin: undefined },
     body: form =>
-      form.step === 'old' ? html`<${OldPinOrCode} form=${form} />` : html`<${PinPad} form=${form} label=${label(form)} />`,
+      form.step === 'old'
+        ? html`<${OldPinOrCode} form=${form} />`
+        : html`<${PinPad} form=${form} label=${label(form)} />`,
     async scan(form, text) {
       await takeOwnCode(account, text)
       if (!codeForNewPin(account)) throw NOT_FOR_NEW_PIN

@@ -65,7 +65,8 @@ function takeLabel(code) {
 }
 
 function codeNotFound(text) {
-  if (!isMemberCode(text)) return mistake('会员码没有扫全，请重新扫码。', 'A part of the member code is missing. Scan it again.')
+  if (!isMemberCode(text))
+    return mistake('会员码没有扫全，请重新扫码。', 'A part of the member code is missing. Scan it again.')
   if (isOffline())
     return mistake(
       '本店没有该会员的资料。离线时查不到其他门店的会员。',
@@ -188,9 +189,9 @@ export async function lookUpMember(text, { isTyped = false, article, isWanted = 
   return { member, cardNo: isCard && !isMemberCode(cardNo) ? cardNo : null }
 }
 
-/* Takes a scan in a dialog as a new member code of this account. */
+/* Takes a scan as a new member code of this account. */
 export async function takeOwnCode(account, text) {
-  if (!isMemberCode(text)) throw SCAN_REFUSED
+  if (!isMemberCode(text)) throw mayBeMemberCode(text) ? codeNotFound(text) : SCAN_REFUSED
   const { accounts } = await search({ card_no: text })
   if (accounts[0]?.account !== account) throw mistake('这不是该会员的会员码。', "This is not this member's code.")
   noteCode(account, text)
