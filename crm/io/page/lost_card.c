@@ -17,15 +17,18 @@ static void read_cards(struct page_request *r, page_rows_handler *next)
 
 static void reply(struct page_request *r)
 {
-	html(r, "<section><h2>%s</h2><p>%s</p><p>%s</p></section><section class=list>",
+	html(r, "<section><h2>%s</h2><p>%s</p><p>%s</p></section>",
 	     tr(r, "挂失后如何恢复使用", "After a block"),
 	     tr(r, "到任一门店报手机号并输入支付密码，即可领取新卡，或为找回的卡解挂。",
 		"Give your number and PIN in any store. You get a new card, or have a found one unblocked."),
 	     tr(r, "不需要实体卡的，可凭支付密码重新登录，在“意见与投诉”中请客服解挂。",
 		"If you want no card, sign in again with your PIN, and ask our support to end the block."));
-	html_link_row(r, "/stores", ICON_PLACE, tr(r, "门店与电话", "Stores and phone numbers"),
-		      "");
-	html(r, "</section>");
+	if (r->access == ACCESS_ACCOUNT) {
+		html(r, "<section class=list>");
+		html_link_row(r, "/stores", ICON_PLACE,
+			      tr(r, "门店与电话", "Stores and phone numbers"), "");
+		html(r, "</section>");
+	}
 	page_reply(r, tr(r, "挂失", "Block my card"));
 }
 
@@ -56,7 +59,7 @@ static void show_form(struct page_request *r, const PGresult *rows)
 		html(r, "<section><p>%s</p>",
 		     tr(r,
 			"卡或手机丢了，请立即挂失。挂失的卡不能消费，余额不变；所有手机都会退出登录，免密支付随之关闭。",
-			"Block your card if you have lost it, or your phone. It then pays no more, and your balance stays. "
+			"Block your card if it or your phone is lost. It then pays no more, and your balance stays. "
 			"All phones are signed out, and no longer pay without the PIN."));
 		html_begin_form(r, "/block");
 		if (json_array_size(cards) > 1)
@@ -95,6 +98,7 @@ static void on_blocked(void *ctx, const struct http_result *result)
 		block_next(r);
 	} else {
 		pass_drop(r);
+		r->access = ACCESS_NONE;
 		html(r, "<p role=status>%s</p>",
 		     tr(r, "已挂失。暂时断网的门店，恢复联网后生效。",
 			"Your card is blocked. A store that is offline refuses it once it is online again."));

@@ -132,7 +132,7 @@ static void show(struct page_request *r, const PGresult *rows)
 		html(r, "<p class=note>%s</p>",
 		     tr(r,
 			"您还没有支付密码。请先到任一门店请店长设置（有实体卡的请带上），再回来开启。",
-			"You have no PIN yet. First ask the manager of any store to set one, and bring your card if you "
+			"You have no PIN yet. First ask any store's manager to set one, and bring your card if you "
 			"have one."));
 	html(r, "</section><section class=list>");
 	html_link_row(r, "/forgot-pin", ICON_LOCK, tr(r, "忘记支付密码", "Forgot my PIN"), "");
