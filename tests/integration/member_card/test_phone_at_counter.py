@@ -1,0 +1,204 @@
+"""A member's phone at the counter. One Chromium is the phone, 360 px wide, and another is a lane of store 0101.
+zbarimg reads each code from the phone's screen."""
+
+import json
+import re
+import shutil
+import subprocess
+import unittest
+import urllib.request
+
+import pytest
+
+import counter_case
+from console_case import OneDayChain, lacking, open_browser
+from counter_page import DESKTOP, CounterPage
+from counter_page_case import CATALOG, TEA
+from harness import wait_until
+from member_page import PIN
+from message_case import MessageChain
+from page_browser import Phone
+from payment_case import RULES, PaymentCase
+
+WELCOME = {"id": "five", "name": "新客见面礼", "group": "coupon", "type": "fixed",
+           "steps": [{"min": 3000, "value": 500}], "issue": {"days": 30}}
+CAMPAIGN = {"id": "welcome", "trigger": "joined", "reward": {"coupon": "five"}, "limit": 100}
+KEPT = """return import('/src/api.js').then(api => api.call('GET', '/drafts'))
+  .then(drafts => [drafts, { ...localStorage }, { ...sessionStorage }, location.href, document.body.innerText])"""
+
+
+class PhoneChain(counter_case.CounterChain, OneDayChain, MessageChain):
+    pass
+
+
+@pytest.mark.slow(seconds=40)
+@unittest.skipIf(lacking(), lacking())
+@unittest.skipUnless(shutil.which("zbarimg"), "needs zbar-tools")
+class PhoneAtCounter(PaymentCase):
+    @staticmethod
+    def new_chain():
+        return PhoneChain(stores=1, refills=True, online_wait_ms=10000)
+
+    @classmethod
+    def prepare_crm(cls):
+        return {**super().prepare_crm(), "member_code_wait_ms": 60000}
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.chain.publish_catalog(CATALOG, {**RULES, "counter": {"catalog": "catalog.csv"}, "promotions": [WELCOME]})
+        wait_until(lambda: cls.chain.sql("SELECT 1 FROM crm.follower WHERE state = 'following'"))
+        status, answer = cls.call("POST", "/v1/campaigns", {"campaign": CAMPAIGN, "reason": "a test"})
+        assert status < 300, answer
+        cls.chain.staff("add", "0101", "1", "--name", "周敏", "--rights", "all")
+        cls.phone, cls.counter = (open_browser(cls.chain, cls.addClassCleanup, kind, has_users=False)
+                                  for kind in (Phone, CounterPage))
+        cls.counter.resize(DESKTOP)
+        cls.counter.open(cls.chain.store("0101")["url"])
+        cls.counter.speak("en")
+        cls.counter.pair(cls.chain.staff("code", "0101", "1")["code"], counter_case.PIN)
+
+    def setUp(self):
+        """Campaigns work only while the daemon has the true time."""
+        self.phone.begin(self.public, "zh")
+
+    def tearDown(self):
+        self.assertEqual(self.counter.faults(), [])
+
+    def enter_sms(self, action, number, nth=0):
+        self.phone.submit(action, code=wait_until(lambda: self.codes(number)[nth:])[0])
+
+    def visit(self, path):
+        self.phone.driver.get(self.public + path)
+        return self.phone.text
+
+    def turn_on(self):
+        self.phone.follow("/pass")
+        self.phone.submit("/pass", pin=PIN)
+
+    def member_with_pass(self, paid):
+        member = self.card(paid)
+        self.phone.submit("/sign-in", phone=member["phone"])
+        self.enter_sms("/code", member["phone"])
+        self.phone.submit("/proof", pin=PIN)
+        self.turn_on()
+        return member
+
+    def read_screen(self):
+        """The page may just be reloading itself."""
+        picture = f"{self.chain.dir}/screen.png"
+        reader = ["zbarimg", "-q", "--nodbus", "--raw", "-Sdisable", "-Sqrcode.enable", picture]
+        return wait_until(lambda: self.phone.driver.save_screenshot(picture) and subprocess.run(
+            reader, capture_output=True, text=True, check=False).stdout.strip(), what="a readable code")
+
+    def step(self, *keys):
+        self.counter.settle()
+        self.counter.press(*keys)
+
+    def to_payment(self, code, name, teas=1, **how):
+        for _ in range(teas):
+            self.counter.scan(TEA)
+        self.counter.scan(code, **how)
+        self.counter.see(name, ".member")
+        self.step(" ")
+        self.counter.wait_for(".shares")
+
+    def next_sale(self):
+        self.counter.wait_for(".paid")
+        self.step(" ")
+        self.counter.wait_for(".tiles")
+
+    def held_by_store(self, card_no):
+        (found,) = self.chain.till("0101", "POST", "/v1/cards/search", {"card_no": card_no})[2]["accounts"]
+        return found["available_here"]["principal"] + found["available_here"]["bonus"]
+
+    @pytest.mark.quick
+    def test_a_customer_joins_by_a_poster_tops_up_and_pays_in_the_offline_store(self):
+        phone, number = self.phone, self.new_phone()
+        wait_until(lambda: "入会即送" in self.visit("/?store=0101"), every=0.5)
+        phone.submit("/sign-in", phone=number)
+        self.enter_sms("/code", number)
+        phone.follow("/register")
+        phone.submit("/register", name="林悦", pin=PIN, pin_again=PIN)
+        wait_until(lambda: "新客见面礼" in self.visit("/coupons"), every=0.5)
+        self.assertIn("付款需输入密码", self.visit("/"))
+        self.turn_on()
+        phone.follow("/top-up")
+        phone.submit("/top-up", other_amount="600")
+        phone.submit("/pay")
+        urllib.request.urlopen(phone.find("a.button").get_attribute("href")).close()
+        payment = re.search(r"number=(OL\w+)", phone.driver.page_source)[1]
+        self.pay(payment)
+        self.wait_payment(payment, state="credited")
+        self.chain.wait_booked()
+        self.assertIn("650.00", self.visit("/"))
+        phone.look("member-code")
+        code = self.read_screen()
+        wait_until(lambda: self.held_by_store(code) >= 2000)
+        self.chain.wait_at_rest()
+
+        with self.chain.offline(self.chain.store("0101")):
+            self.visit("/")
+            self.to_payment(self.read_screen(), "林悦")
+            self.step("Enter")
+            self.next_sale()
+        self.chain.wait_at_rest()
+
+        self.assertIn("630.00", self.visit("/"))
+        self.chain.tribctl("books", "check")
+
+    def test_case_15_a_scanner_that_pauses_after_46_digits_makes_one_scan_which_is_stored_nowhere(self):
+        member = self.member_with_pass(10000)
+        code = self.read_screen()
+
+        self.to_payment(code, "王小明", pause_before=47)
+        self.counter.scan(code[:20] + code[21:])  # a missed scan is noted in the draft
+        self.counter.see("Member code × 1", ".missed")
+        self.counter.settle()
+        kept = self.counter.js(KEPT)
+        self.step("F10")
+        self.step("Enter")
+        self.next_sale()
+
+        self.assertEqual(self.principal(member), 8000)
+        self.assertNotIn(code[-16:], json.dumps([kept, self.counter.js(KEPT)]))
+
+    def test_a_used_code_opens_the_pin_pad_which_takes_the_pin_or_a_new_code(self):
+        member = self.member_with_pass(20000)
+        used = self.read_screen()
+        self.till("/v1/sales", {"card_no": used, "amount": 100})
+
+        def scan_new_code():
+            wait_until(lambda: self.visit("/") and used[:48] not in self.phone.driver.page_source)
+            self.counter.scan(self.read_screen())
+        for teas, prove in enumerate((lambda: self.step(PIN, "Enter"), scan_new_code), 1):
+            self.to_payment(used, "王小明", teas)
+            self.step("Enter")
+            self.counter.see("old, used or over its limit", "dialog")
+            prove()
+            self.next_sale()
+
+        self.assertEqual(self.principal(member), 13900)
+
+    def test_a_manager_scans_the_code_of_a_forgotten_pin(self):
+        phone, counter, member = self.phone, self.counter, self.member_with_pass(150000)
+        self.chain.sql("UPDATE crm.code SET at = at - interval '1 minute'")
+        counter.click("Members")
+        self.addCleanup(counter.wait_for, ".tiles")
+        self.addCleanup(counter.click, "Sell", "nav a")
+        counter.wait_for(".members")
+        counter.scan(self.read_screen())
+        self.visit("/forgot-pin")
+        phone.submit("/forgot-pin")
+        self.enter_sms("/forgot-pin/code", member["phone"], 1)
+        phone.look("new-pin-code")
+
+        counter.click("New PIN")
+        counter.see("present PIN", "dialog")
+        counter.scan(self.read_screen())
+        for label in ("chooses a new PIN", "again"):
+            counter.see(label, "dialog")
+            self.step("9153", "Enter")
+
+        counter.see("The new PIN is set.")
+        self.till("/v1/sales", {"account": member["account"], "amount": 100, "pin": "9153"})
