@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/date.h"
+#include "common/io/words.h"
 
 #define LIST_BYTES 160 /* a list of names ends with the one that passes this */
 #define STEPS_MAX 6
@@ -97,21 +98,6 @@ const char *offer_store_name(const struct offer_reader *m, const char *code)
 	return json_is_string(name) ? json_string_value(name) : "";
 }
 
-const char *offer_tender_name(bool is_english, const char *tender)
-{
-	static const char *const names[][3] = {
-		{ "stored_value", "余额", "Card balance" }, { "cash", "现金", "Cash" },
-		{ "wechat", "微信", "WeChat Pay" },         { "alipay", "支付宝", "Alipay" },
-		{ "bank_card", "银行卡", "Bank card" },     { "unionpay", "云闪付", "UnionPay" },
-	};
-
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-		if (strcmp(names[i][0], tender) == 0)
-			return names[i][1 + is_english];
-	}
-	return is_english ? "Another method" : "其他方式";
-}
-
 /* NULL: it is an article that the catalog lacks. */
 static const char *name_in_list(const struct offer_reader *m, enum rule_names what, const char *id)
 {
@@ -120,7 +106,7 @@ static const char *name_in_list(const struct offer_reader *m, enum rule_names wh
 	if (what == NAMES_STORES)
 		return offer_store_name(m, id);
 	if (what == NAMES_TENDERS)
-		return offer_tender_name(m->is_english, id);
+		return word("tender", id, !m->is_english);
 	if (what == NAMES_TIERS)
 		return offer_name(m, "tier", id);
 	if (what == NAMES_ACCOUNT_TYPES)

@@ -39,6 +39,5 @@ struct offer_text offer_number(int64_t num, int64_t den);
 const char *offer_name(const struct offer_reader *m, const char *kind, const char *id);
 const char *offer_article_name(const struct offer_reader *m, const struct article *a);
 const char *offer_store_name(const struct offer_reader *m, const char *code);
-const char *offer_tender_name(bool is_english, const char *tender);
 
 #endif

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/words.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/offers.h"
 #include "crm/io/page/routes.h"
@@ -142,7 +143,7 @@ static void add_receipt(struct page_request *r, const json_t *item, const json_t
 		html(r, "<p><b>%s%s</b> <b>%s</b>",
 		     page_int(tender, "amount") < 0 ? tr(r, "退回：", "Back to: ") :
 						      tr(r, "支付：", "Paid by: "),
-		     is_use ? tr(r, "次卡", "Package") : offer_tender_name(r->is_english, type),
+		     is_use ? tr(r, "次卡", "Package") : word("tender", type, !r->is_english),
 		     html_fen(llabs(page_int(tender, "amount"))).text);
 	}
 	if (bonus != 0 && passes(item, FILTER_TOP_UPS))
@@ -186,18 +187,18 @@ static const char *kind_word(const struct page_request *r, const char *kind)
 static void add_title(struct page_request *r, const json_t *item)
 {
 	static const char *const named[] = { "package", "membership", "sku", "redeemed", "tier" };
-	const char *kind = provider_text(item, "kind"), *word = kind_word(r, kind),
+	const char *kind = provider_text(item, "kind"), *what = kind_word(r, kind),
 		   *name = rule_name_of(r, item, "coupon", "");
 
 	if (page_int(item, "uses") != 0 && strcmp(kind, "top_up") == 0)
-		word = tr(r, "购买次卡", "Package bought");
+		what = tr(r, "购买次卡", "Package bought");
 	else if (page_int(item, "uses") != 0 && strcmp(kind, "refund_top_up") == 0)
-		word = tr(r, "退次卡", "Package cancelled");
+		what = tr(r, "退次卡", "Package cancelled");
 	for (size_t i = 0; i < sizeof(named) / sizeof(named[0]) && name[0] == '\0'; i++)
 		name = name_of(r, item, named[i]);
 	if (name[0] == '\0' && strcmp(kind, "tier_changed") == 0)
 		name = tr(r, "普通会员", "Member");
-	html(r, "<b>%s%s%s", word, name[0] != '\0' ? " · " : "", name);
+	html(r, "<b>%s%s%s", what, name[0] != '\0' ? " · " : "", name);
 	if (page_int(item, "line_count") > 1)
 		html(r, tr(r, "等", " and more"));
 	html(r, "</b>");
