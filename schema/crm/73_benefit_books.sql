@@ -102,7 +102,7 @@ SET jit = off AS $$
 		GROUP BY lot, 1
 	)
 	SELECT jsonb_build_object(
-		'past_coupons', ARRAY(
+		'ended_coupons', ARRAY(
 			SELECT jsonb_build_object(
 				'id', rule, 'name', trib.display_name_of('rule', rule), 'used_on', used_on,
 				'expired_on', CASE WHEN last_day < today THEN last_day END

@@ -95,6 +95,8 @@ const char *offer_store_name(const struct offer_reader *m, const char *code)
 	const json_t *name =
 		json_object_get(json_object_get(m->stores, code), m->is_english ? "en" : "zh");
 
+	if (strcmp(code, "ONLINE") == 0)
+		return m->is_english ? "the online store" : "线上";
 	return json_is_string(name) ? json_string_value(name) : "";
 }
 

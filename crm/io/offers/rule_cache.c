@@ -8,7 +8,8 @@
 #include "common/io/log.h"
 #include "common/io/xalloc.h"
 
-#define REFRESH_US UINT64_C(30000000) /* of the stores, and of rules that could not be read */
+#define REFRESH_US UINT64_C(30000000) /* of the stores, and of rules that could not be compiled */
+#define RETRY_US UINT64_C(1000000) /* after an error of the database */
 
 struct waiter {
 	struct waiter *next;
@@ -30,7 +31,7 @@ static struct {
 	json_t *stores;
 	int64_t version, wanted; /* they differ only while another version is loaded */
 	bool is_loading;
-	uint64_t refresh_at_us;
+	uint64_t loaded_us, lasts_us;
 	struct waiter *waiters;
 } cache = { .version = -1 };
 
@@ -40,7 +41,7 @@ static void end_loading(struct crmd *d)
 
 	cache.version = cache.wanted;
 	cache.is_loading = false;
-	cache.refresh_at_us = metrics_now_us() + REFRESH_US;
+	cache.loaded_us = metrics_now_us();
 	for (cache.waiters = NULL; w != NULL; w = next) {
 		next = w->next;
 		rule_cache_require(d, w->version, w->done, w->ctx);
@@ -113,6 +114,7 @@ static bool needs_source(void)
 
 static void on_rows(void *d, int err, const PGresult *rows, const char *message)
 {
+	cache.lasts_us = err == 0 ? REFRESH_US : RETRY_US;
 	if (err == 0) {
 		json_decref(cache.stores);
 		cache.stores = json_loads(pg_text(rows, 0, 0), 0, NULL);
@@ -127,24 +129,23 @@ static void on_rows(void *d, int err, const PGresult *rows, const char *message)
 
 void rule_cache_require(struct crmd *d, int64_t version, void (*done)(void *ctx), void *ctx)
 {
-	bool is_cached = version == cache.version;
+	struct waiter *w;
 	char text[24];
 
-	if (is_cached || d->workers.is_stopped) {
+	if (d->workers.is_stopped ||
+	    (version == cache.version && metrics_now_us() - cache.loaded_us < cache.lasts_us)) {
 		done(ctx);
-	} else {
-		struct waiter *w = xmalloc(sizeof(*w));
-
-		*w = (struct waiter){ cache.waiters, version, done, ctx };
-		cache.waiters = w;
+		return;
 	}
-	if (cache.is_loading || d->workers.is_stopped ||
-	    (is_cached && metrics_now_us() < cache.refresh_at_us))
+	w = xmalloc(sizeof(*w));
+	*w = (struct waiter){ cache.waiters, version, done, ctx };
+	cache.waiters = w;
+	if (cache.is_loading)
 		return;
 	cache.is_loading = true;
 	cache.wanted = version;
 	snprintf(text, sizeof(text), "%lld", (long long)version);
-	db_query(d->reader, "SELECT book.offer_stores(), crm.rule_source($1)", 1,
+	db_query(d->page, "SELECT book.offer_stores(), crm.rule_source($1)", 1,
 		 (const char *const[]){ needs_source() ? text : NULL }, on_rows, d);
 }
 

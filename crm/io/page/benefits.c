@@ -62,7 +62,7 @@ static void add_next_tier(struct page_request *r, const struct offer_reader *m,
 	} else {
 		html(r, tr(r, "%s 升级%s", "%s to reach %s"), offer_bound(m, t->reach).text, name);
 	}
-	offers_add_tier_benefits(r, t->name, 1);
+	offers_add_tier_benefits(r, t->name, tr(r, "升级后享：", "Then: "), 1);
 	html(r, "</div>");
 }
 
@@ -117,7 +117,7 @@ static void add_tier(struct page_request *r, const struct offer_reader *m, const
 	html(r, "<section class=tier><h2>%s<small>%s</small></h2>", offer_name(m, "tier", t->name),
 	     m->n_tiers > 0 && strcmp(m->tiers[0], t->name) == 0 ? tr(r, "当前等级", "Your tier") :
 								   "");
-	offers_add_tier_benefits(r, t->name, BENEFITS_MAX);
+	offers_add_tier_benefits(r, t->name, "", BENEFITS_MAX);
 	html(r, "<dl>");
 	if (has_way)
 		html_row(r, tr(r, "升级条件", "To reach it"), offer_bound(m, t->reach).text);

@@ -29,6 +29,13 @@ static const struct rule_def *rule_of(const struct offer_reader *m, const json_t
 	return is_kind(item, "coupons") ? offer_find_coupon(m, provider_text(item, "id")) : NULL;
 }
 
+bool coupons_has_ended(const struct page_request *r, const json_t *item)
+{
+	struct offer_reader m = offers_reader(r);
+
+	return is_kind(item, "coupons") && rule_cache_has_rules() && rule_of(&m, item) == NULL;
+}
+
 /* The rule's end may have been moved before the coupon's own. */
 static void add_expiry(struct page_request *r, const struct offer_reader *m,
 		       const struct rule_def *d, const json_t *item)
@@ -119,7 +126,7 @@ static void add_coupons(struct page_request *r, const struct offer_reader *m, js
 		     offer_number(n_left_out, 1).text);
 }
 
-static void add_past_coupon(struct page_request *r, const json_t *c)
+static void add_ended_coupon(struct page_request *r, const json_t *c)
 {
 	const char *name = html_name(r, json_object_get(c, "name"), ""),
 		   *used_on = provider_text(c, "used_on"),
@@ -136,20 +143,20 @@ static void add_past_coupon(struct page_request *r, const json_t *c)
 	html(r, "</small></section>");
 }
 
-static void add_past_coupons(struct page_request *r, const struct offer_reader *m, json_t *page)
+static void add_ended_coupons(struct page_request *r, json_t *page)
 {
 	json_t *item;
 	size_t i;
 
 	json_array_foreach(json_object_get(page, "items"), i, item)
 	{
-		if (is_kind(item, "coupons") && rule_of(m, item) == NULL && offers_has_room(r))
-			add_past_coupon(r, item);
+		if (coupons_has_ended(r, item) && offers_has_room(r))
+			add_ended_coupon(r, item);
 	}
-	json_array_foreach(json_object_get(page, "past_coupons"), i, item)
+	json_array_foreach(json_object_get(page, "ended_coupons"), i, item)
 	{
 		if (offers_has_room(r))
-			add_past_coupon(r, item);
+			add_ended_coupon(r, item);
 	}
 }
 
@@ -194,7 +201,7 @@ static void add_membership(struct page_request *r, const json_t *page, const jso
 	     html_name(r, json_object_get(item, "name"), ""));
 	html(r, tr(r, "<small>%s 至 %s</small>", "<small>%s to %s</small>"),
 	     provider_text(item, "first_day"), provider_text(item, "last_day"));
-	offers_add_tier_benefits(r, provider_text(item, "tier"), 3);
+	offers_add_tier_benefits(r, provider_text(item, "tier"), "", 3);
 	html(r, "</section>");
 }
 
@@ -237,29 +244,30 @@ static void add_links(struct page_request *r, const struct offer_reader *m, bool
 
 /* ---- the page ---- */
 
-static void add_chips(struct page_request *r, bool is_past)
+static void add_chips(struct page_request *r, bool shows_ended)
 {
 	html(r,
 	     "<nav class=chips aria-label=\"%s\"><a href=/coupons%s>%s</a>"
-	     "<a href=\"/coupons?kind=past\"%s>%s</a></nav>",
-	     tr(r, "筛选", "Filter"), is_past ? "" : " aria-current=page", tr(r, "可使用", "Valid"),
-	     is_past ? " aria-current=page" : "", tr(r, "已失效", "Used or expired"));
+	     "<a href=\"/coupons?kind=ended\"%s>%s</a></nav>",
+	     tr(r, "筛选", "Filter"), shows_ended ? "" : " aria-current=page",
+	     tr(r, "可使用", "Valid"), shows_ended ? " aria-current=page" : "",
+	     tr(r, "已失效", "Used or expired"));
 }
 
 static void on_items(struct page_request *r, const PGresult *rows)
 {
 	json_t *page = json_loads(pg_text(rows, 0, 0), 0, NULL);
-	bool is_past = http_has_query(r->req, "kind"), can_cancel = false;
+	bool shows_ended = http_has_query(r->req, "kind"), can_cancel = false;
 	struct offer_reader m = offers_reader(r);
 	const struct rule_issue *issues;
 	bool has_coupon_rules = rule_book_issues(m.rules->book, &issues) > 0;
 	size_t len;
 
-	if (has_coupon_rules || json_array_size(json_object_get(page, "past_coupons")) > 0)
-		add_chips(r, is_past);
+	if (has_coupon_rules || json_array_size(json_object_get(page, "ended_coupons")) > 0)
+		add_chips(r, shows_ended);
 	len = r->html.len;
-	if (is_past) {
-		add_past_coupons(r, &m, page);
+	if (shows_ended) {
+		add_ended_coupons(r, page);
 	} else {
 		add_coupons(r, &m, json_object_get(page, "items"));
 		can_cancel = add_items(r, page, "packages", tr(r, "次卡", "Packages"), add_package);

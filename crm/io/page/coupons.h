@@ -8,4 +8,7 @@
  * Needs offers_load(). */
 void coupons_add_reminder(struct page_request *r, const json_t *page);
 
+/* Whether one of that result's `items` is a coupon whose offer is over. Needs offers_load(). */
+bool coupons_has_ended(const struct page_request *r, const json_t *item);
+
 #endif

@@ -136,7 +136,7 @@ static struct html_number count_uses(const struct page_request *r, const char *k
 
 	json_array_foreach(json_object_get(r->kept, "items"), i, item)
 	{
-		if (strcmp(provider_text(item, "kind"), kind) == 0)
+		if (strcmp(provider_text(item, "kind"), kind) == 0 && !coupons_has_ended(r, item))
 			uses += json_integer_value(json_object_get(item, "uses"));
 	}
 	snprintf(n.text, sizeof(n.text), "%lld", uses);

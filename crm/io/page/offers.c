@@ -97,7 +97,8 @@ bool offers_has_plans(const struct page_request *r)
 	return false;
 }
 
-void offers_add_tier_benefits(struct page_request *r, const char *tier, size_t most)
+void offers_add_tier_benefits(struct page_request *r, const char *tier, const char *prefix,
+			      size_t most)
 {
 	struct offer_reader m = offers_reader(r);
 	const struct rule_def *d = NULL;
@@ -109,8 +110,8 @@ void offers_add_tier_benefits(struct page_request *r, const char *tier, size_t m
 		if (d->names[NAMES_TIERS].n == 0)
 			continue;
 		offer_describe(&m, d, &w);
-		html(r, "<small>%s%s%s</small>", w.phrase, w.terms[0] != '\0' ? " · " : "",
-		     w.terms);
+		html(r, "<small>%s%s%s%s</small>", prefix, w.phrase,
+		     w.terms[0] != '\0' ? " · " : "", w.terms);
 		most--;
 	}
 }
@@ -150,8 +151,7 @@ void offers_add_top_up_banner(struct page_request *r, const json_t *page)
 static void add_amount(struct page_request *r, const json_t *step, bool is_chosen)
 {
 	const json_t *gives = json_object_get(step, "gives");
-	const char *tier = provider_text(gives, "tier"),
-		   *last_day = provider_text(step, "bonus_expires");
+	const char *tier = provider_text(gives, "tier");
 	json_int_t paid = page_int(step, "paid"), bonus = page_int(gives, "bonus");
 	struct offer_reader m = offers_reader(r);
 
@@ -170,12 +170,23 @@ static void add_amount(struct page_request *r, const json_t *step, bool is_chose
 	if (tier[0] != '\0')
 		html(r, tr(r, "<small>享%s等级</small>", "<small>With the tier %s</small>"),
 		     offer_name(&m, "tier", tier));
-	if (last_day[0] != '\0')
-		html(r,
-		     tr(r, "<small>赠送金至 <time>%s</time></small>",
-			"<small>Bonus until <time>%s</time></small>"),
-		     last_day);
 	html(r, "</span></label>");
+}
+
+/* The page that confirms an amount has its own last day. */
+static void add_earliest_expiry(struct page_request *r, const json_t *steps)
+{
+	const char *earliest = NULL;
+
+	for (size_t i = 0; i < json_array_size(steps); i++) {
+		const char *day = provider_text(json_array_get(steps, i), "bonus_expires");
+
+		if (day[0] != '\0' && (earliest == NULL || strcmp(day, earliest) < 0))
+			earliest = day;
+	}
+	if (earliest != NULL)
+		html(r, tr(r, "<small>赠送金可用至 %s</small>", "<small>Bonus until %s</small>"),
+		     earliest);
 }
 
 void offers_add_amounts(struct page_request *r, json_t *steps)
@@ -188,8 +199,9 @@ void offers_add_amounts(struct page_request *r, json_t *steps)
 			   "inputmode=decimal required maxlength=12");
 		return;
 	}
-	html(r, "<h2 id=amounts>%s</h2><div class=amounts role=radiogroup aria-labelledby=amounts>",
-	     tr(r, "选择金额", "Choose an amount"));
+	html(r, "<h2 id=amounts>%s", tr(r, "选择金额", "Amount"));
+	add_earliest_expiry(r, steps);
+	html(r, "</h2><div class=amounts role=radiogroup aria-labelledby=amounts>");
 	for (size_t i = 0; i < n; i++)
 		add_amount(r, json_array_get(steps, i), i == n / 2);
 	html(r,
@@ -292,7 +304,7 @@ void offers_add_plans(struct page_request *r, const json_t *plans)
 			"<small>%s for %s %s · does not renew by itself</small>"),
 		     offer_name(&m, "tier", provider_text(p, "tier")), html_count(p, "months").text,
 		     tr(r, "个月", page_int(p, "months") == 1 ? "month" : "months"));
-		offers_add_tier_benefits(r, provider_text(p, "tier"), 3);
+		offers_add_tier_benefits(r, provider_text(p, "tier"), "", 3);
 		end_item(r, p);
 	}
 	html(r, "</section>");

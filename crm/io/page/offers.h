@@ -28,7 +28,8 @@ bool offers_has_redemptions(const struct page_request *r);
 bool offers_has_plans(const struct page_request *r);
 
 /* A <small> for each of the first benefits whose rule names this tier. */
-void offers_add_tier_benefits(struct page_request *r, const char *tier, size_t most);
+void offers_add_tier_benefits(struct page_request *r, const char *tier, const char *prefix,
+			      size_t most);
 
 /* The `.face` with the `principal` and `bonus` of an object. */
 void offers_add_balance(struct page_request *r, const json_t *balance);

@@ -23,7 +23,7 @@ BAG,帆布袋,Tote bag,c3,周边,goods,30,6000,
 CAKE = {"id": "p1", "name": "蛋糕券", "name_en": "Cake coupon", "group": "coupon", "type": "fixed", "stores": ["0101"],
         "categories": ["c1"], "steps": [{"min": 12800, "value": 2000}], "issue": {"days": 60}}
 COFFEE = {"id": "p2", "name": "下午茶饮券", "name_en": "Afternoon coffee", "group": "coupon", "type": "percentage",
-          "value": 30, "sku": ["LATTE"], "max_value": 1000, "issue": {"days": 5}}
+          "value": 30, "sku": ["LATTE"], "max_value": 1000, "issue": {"days": 90}}
 RULES = {
     "name": "bakery", "account_types": [{"name": "default"}, {"name": "staff"}], "counter": {"catalog": "catalog.csv"},
     "tiers": [{"id": "t1", "name": "金卡", "name_en": "Gold", "reach": {"top_up": 100000}, "days": 365},
@@ -80,7 +80,7 @@ class Benefits(PaymentCase):
         self.sell(member, amount=1)
         after = self.wait_for(visitor, "/benefits", "Diamond Your tier")
 
-        self.assertIn("Top up ¥1,000 at once to reach Gold 12% off · All articles", before)
+        self.assertIn("Top up ¥1,000 at once to reach Gold Then: 12% off · All articles", before)
         self.assertEqual(re.findall(r"\d+% off|to reach", after), ["15% off"])
 
     def test_points_show_what_they_pay_and_what_the_member_s_store_gives_for_them(self):
@@ -107,10 +107,26 @@ class Benefits(PaymentCase):
 
         self.assertRegex(first, "¥20 from ¥128 Cake coupon Only cakes · Only at .* Valid until")
         self.assertIn("Cake coupon · ¥37 off from ¥88", changed)
-        self.assertIn("Cake coupon The offer has ended", visitor.get("/coupons?kind=past").text)
+        self.assertIn("Cake coupon The offer has ended", visitor.get("/coupons?kind=ended").text)
         self.assertIn("There are no offers now", visitor.get("/benefits").text)
         for path in ("/", "/benefits", "/coupons"):
             self.assertNotRegex(visitor.get(path).html, 'Cake|extra|#points|#packages|/tiers|/memberships|/coupon"')
+
+    def test_a_coupon_ends_with_its_rule_if_that_end_is_moved_before_its_own(self):
+        member = self.card()
+        self.give(member, CAKE)
+        visitor = self.sign_in(member)
+        self.addCleanup(publish, self.chain, RULES)
+        self.set_time(12)
+        publish(self.chain, {**RULES, "promotions": [{**CAKE, "ends_at": f"{self.now:%F}T15:00"}]})
+
+        before = visitor.get("/").text
+        self.set_time(16)
+
+        self.assertRegex(before, "Coupons 1 .* Cake coupon .* 15:00 Last day today")
+        self.assertIn("Coupons 0", visitor.get("/").text)
+        self.assertNotIn("Cake", visitor.get("/coupons").text)
+        self.assertIn("Cake coupon The offer has ended", visitor.get("/coupons?kind=ended").text)
 
     def test_the_history_names_things_and_has_only_one_s_own_receipts(self):
         member = self.card(100000)
@@ -124,7 +140,7 @@ class Benefits(PaymentCase):
         self.assertIn("Egg tart × 40 ¥260.00 Gold price -¥31.20 Cake coupon -¥20.00 Paid by: Stored value ¥208.80"
                       f" Receipt {sale['txn']}", text)
         self.assertEqual(re.findall(r"Paid by: \w+", visitor.get("/history?kind=top_ups").text), ["Paid by: Cash"])
-        self.assertIn("Cake coupon Used on", visitor.get("/coupons?kind=past").text)
+        self.assertIn("Cake coupon Used on", visitor.get("/coupons?kind=ended").text)
         self.assertNotIn("Receipt", other.get("/history?cursor=999_0_0_0").text)
 
     def test_long_receipts_make_more_pages_and_none_is_lost(self):

@@ -103,7 +103,8 @@ static void each_condition_and_limit_is_named(void **state)
 		  "¥5 off|All articles · Only on day 8, 31 of a month · On your birthday" },
 		{ FIVE ", 'on': 'shelf', 'budget': {'amount': 41000, 'every': 'day'}",
 		  "减 ¥5|按原价计，不与其他优惠同享 · 名额有限，先到先得 · 全部商品",
-		  "¥5 off|On shelf prices, instead of other offers · Limited: first come, first served · All articles" },
+		  "¥5 off|On shelf prices, instead of other offers · "
+		  "Limited: first come, first served · All articles" },
 	};
 
 	(void)state;
