@@ -9,7 +9,7 @@ import { StorePicker } from '../parts/store-picker.js'
 import { go, route } from '../route.js'
 import { ChainName } from './brand.js'
 
-const REFUSALS = ['no_such_store', 'poster_store_closed', 'poster_store_not_open']
+const REFUSALS = ['poster_store_closed', 'poster_store_not_open']
 
 const Poster = ({ poster, brand }) => html`<article class="poster" style=${{ background: brand.color }}>
   <${ChainName} brand=${brand} />
@@ -39,6 +39,8 @@ async function readPosters(pages, options) {
     const [list, brand] = await Promise.all([getPages(path, pages, options), get('/crm/brand', options)])
     return { ...list, brand, whyNone: noStores }
   } catch (error) {
+    if (error.code === 'not_found')
+      return { items: [], whyNone: () => t(`没有门店 ${store}。`, `There is no store ${store}.`) }
     if (!REFUSALS.includes(error.code)) throw error
     return { items: [], whyNone: () => said(error.message) }
   }

@@ -16,7 +16,6 @@ SELECT json_build_object(
 	),
 	CASE
 		WHEN @store IS NULL THEN NULL
-		WHEN book.store_names(@store) IS NULL THEN 'no_such_store ' || @store
 		WHEN NOT EXISTS (SELECT FROM book.premises(@store)) THEN 'poster_store_not_open'
 		WHEN NOT (SELECT is_open FROM book.premises(@store)) THEN 'poster_store_closed'
 	END AS error

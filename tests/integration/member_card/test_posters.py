@@ -145,7 +145,7 @@ class Posters(PaymentCase, MemberCodes):
         self.chain.tribctl("store", "close", "0109", "--yes", "--home", B, *WHY)
 
         for store, words, error in (("0109", "has closed", "poster_store_closed"),
-                                    ("0999", "cannot find", "no_such_store"), ("%22%0d%ff", "cannot find", "bad_value"),
+                                    ("0999", "cannot find", "not_found"), ("%22%0d%ff", "cannot find", "bad_value"),
                                     ("ONLINE", "cannot find", "poster_store_not_open")):
             visitor, phone, form = self.scan(store)
             self.assertIn(words, form.error)
@@ -155,7 +155,7 @@ class Posters(PaymentCase, MemberCodes):
         self.assertIsNone(self.register(visitor, B).error)
 
         wait_until(lambda: self.found_in(B, phone))
-        self.assertEqual([poster["url"] for poster in self.chain.tribctl("brand", "posters")["items"]],
+        self.assertEqual([poster["url"] for poster in self.chain.tribctl("brand", "posters")],
                          [f"{self.public}/?store={code}" for code in (A, B)])
         accounts = (too_early, in_time, self.open_online("0109"), self.open_online("HQ"))
         self.assertEqual([self.home_of(account) for account in accounts], ["ONLINE", B, B, "ONLINE"])

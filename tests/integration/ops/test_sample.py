@@ -132,6 +132,13 @@ class Sample(unittest.TestCase):
         wait_until(lambda: self.chain.sql("SELECT crm.promise('joined', now())->>'id',"
                                           " crm.promise('referred', now())->>'id'") == [["welcome", "referral"]])
 
+    def test_the_page_has_a_logo_and_terms_and_each_store_a_poster(self):
+        brand, posters = self.chain.tribctl("brand", "show"), self.chain.tribctl("brand", "posters")
+
+        self.assertEqual(brand["logo_type"], "image/svg+xml")
+        self.assertIn("青禾烘焙", brand["terms"])
+        self.assertEqual([bool(poster["address"] and poster["phone"]) for poster in posters], [True] * 6)
+
     def test_the_win_back_campaign_has_ended_and_its_messages_are_in_the_inbox(self):
         winback = self.chain.tribctl("crm", "campaign", "winback")
         treated = winback["treated_count"]

@@ -233,6 +233,15 @@ class HostileWants(WantsCase):
         self.a.sync()
         self.b.granted(want)
 
+    def test_a_store_cannot_name_another_home_for_its_account(self):
+        for card, home in (("61100011", self.b.code), ("61100012", "门" * 500)):
+            self.a.write(card, account_opened=entries().AccountOpened(
+                account_type="default", card_no=card.encode(), home=home))
+        self.a.sync()
+
+        self.assertEqual(self.chain.sql("SELECT trib.party_name(home_store) FROM trib.account JOIN trib.card"
+                                        " USING (account) WHERE card_no LIKE '6110001_'"), [[self.a.code]] * 2)
+
     def test_facts_that_no_message_has_room_for_hold_up_no_others(self):
         cards = ["61100001", "61100002", "61100003"]
         for card in cards:
