@@ -1,6 +1,8 @@
 """A new chain is set up in Chromium, without a shell or JSON. Its owner follows the first steps on Today."""
 
+import base64
 import pathlib
+import re
 import subprocess
 
 import pytest
@@ -86,19 +88,23 @@ class FirstSteps(NewChainCase):
         page.type("Colour", "#8a2b3d")
         page.click("Save")
         wait_until(lambda: page.js("return document.querySelector('.brand img').src.startsWith('data:')"))
-        page.look("brand", phone=True)
+        page.look("brand")
         page.move("/posters?store=0909")
         page.see("0909", ".nothing")
         page.move("/posters?store=0102")
         wait_until(lambda: page.js("return document.querySelector('.qr-code')?.complete"), what="the code")
         page.look("poster")
 
-        self.assertIn("示范路 2 号", page.look_printed("poster"))
+        self.assertRegex(page.look_printed("poster"), r"(?s)^demo\s+Scan to join.*示范路 2 号.*store=0102$")
         self.assertEqual(page.js("return document.querySelector('.poster').style.backgroundColor"), "rgb(138, 43, 61)")
         self.assertGreater(page.js("return document.querySelector('.poster .chain-name img').naturalWidth"), 90)
         scanned = subprocess.run(["zbarimg", "-q", "--nodbus", "--raw", page.pictures / "poster.print.png"],
                                  capture_output=True, text=True, check=False).stdout
         self.assertEqual(scanned.strip(), "https://m.example.com/?store=0102")
+        page.choose("Store", "All stores")
+        wait_until(lambda: page.js("return document.querySelectorAll('.qr-code').length") == 2, what="both posters")
+        pdf = base64.b64decode(page.driver.execute_cdp_cmd("Page.printToPDF", {})["data"])
+        self.assertEqual(len(re.findall(rb"/Type /Page\b", pdf)), 2)
 
     def test_an_owner_adds_a_colleague(self):
         page, url = self.page, f"{self.chain.hq()['url']}/v1/users/boss"
