@@ -137,8 +137,7 @@ void help_show(FILE *f, const struct command *commands, size_t n, const char *no
 			noun);
 		return;
 	}
-	fprintf(f,
-		"%s\n\n  tribctl [--hq URL|--relay URL|--store URL] [-o FORMAT] NOUN VERB ...\n\n",
+	fprintf(f, "%s\n  tribctl [--hq URL|--relay URL|--store URL] [-o FORMAT] NOUN VERB ...\n\n",
 		T("Look after a Tributary chain. 'tribctl NOUN --help' lists a noun's verbs.",
 		  "管理 Tributary 连锁。“tribctl 命令 --help”列出该命令的子命令。"));
 	list_nouns(f, commands, n);

@@ -11,9 +11,9 @@ import { ChainName } from './brand.js'
 
 const REFUSALS = ['poster_store_closed', 'poster_store_not_open']
 
-const Poster = ({ poster, brand }) => html`<article class="poster" style=${{ background: brand.color }}>
+const Poster = ({ poster, brand, canRegister }) => html`<article class="poster" style=${{ background: brand.color }}>
   <${ChainName} brand=${brand} />
-  <strong>${t('扫码入会', 'Scan to join')}</strong>
+  <strong>${canRegister ? t('扫码入会', 'Scan to join') : t('会员请扫码', 'For members')}</strong>
   <p>${t('手机就是会员卡，余额、积分随时查', 'Your phone is your member’s card')}</p>
   <${QrCode} text=${poster.url} />
   <h2>${said(poster.name)}</h2>
@@ -46,14 +46,25 @@ async function readPosters(pages, options) {
   }
 }
 
-const List = ({ items, brand, next, more }) => html`<p class="note">
-    ${t(
-      '顾客扫哪家店的海报入会，就是哪家店的会员。每张海报打印一页，请摆在该店的收银台旁。',
-      'Whoever joins by a poster becomes a member of its store. Each poster prints on one page, for that store’s till.',
-    )}
-  </p>
+function advice(canRegister) {
+  if (!canRegister)
+    return t(
+      '顾客暂时不能扫码入会，海报只供已有会员登录。如需在线入会，请运维人员添加线上门店 ONLINE。',
+      'Only existing members can use these posters. For joining, your system administrator must add the store ONLINE.',
+    )
+  return t(
+    '顾客扫哪家店的海报入会，就是哪家店的会员。每张海报打印一页，请摆在该店的收银台旁。',
+    'Whoever joins by a poster becomes a member of its store. Each poster prints on one page, for that store’s till.',
+  )
+}
+
+const printLabel = ({ items, next }) =>
+  next ? t(`打印前 ${items.length} 张`, `Print the first ${items.length}`) : t('打印', 'Print')
+
+const List = ({ items, brand, can_register: canRegister, next, more }) => html`
+  <p class="note">${advice(canRegister)}</p>
   <div class="posters">
-    ${items.map(poster => html`<${Poster} key=${poster.store} poster=${poster} brand=${brand} />`)}
+    ${items.map(poster => html`<${Poster} key=${poster.store} ...${{ poster, brand, canRegister }} />`)}
   </div>
   ${next && html`<${More} show=${more} />`}`
 
@@ -69,14 +80,14 @@ export const Posters = {
       pages++
       state.reload()
     }
-    const actions = ({ items }) => html`<${StorePicker}
+    const actions = list => html`<${StorePicker}
         label=${t('门店', 'Store')}
         value=${route.query.store ?? ''}
         others=${[['', t('全部门店', 'All stores')]]}
         except="ONLINE"
         choose=${store => go('/posters', store ? { store } : {})}
       />
-      ${items.length > 0 && html`<${ElButton} type="primary" onClick=${() => print()}>${t('打印', 'Print')}<//>`}`
+      ${list.items.length > 0 && html`<${ElButton} type="primary" onClick=${() => print()}>${printLabel(list)}<//>`}`
 
     return () =>
       html`<${Page} title=${t('门店海报', 'Posters')} of=${state}>

@@ -7,6 +7,7 @@
 #include "common/io/xalloc.h"
 #include "crm/io/api/routes.h"
 #include "crm/io/brand/logo.h"
+#include "crm/io/online/till_client.h"
 #include "crm/io/saved_settings.h"
 #include "crm/io/settings/sealed_settings.h"
 #include "crm/io/settings/settings.h"
@@ -83,6 +84,7 @@ void call_set_brand(struct call *c)
 
 void call_list_posters(struct call *c)
 {
+	call_set(c, "can_register", json_boolean(till_client_is_configured(c->d)));
 	call_set_text(c, "url", config_string(c->d->config, "crm", "public_url"));
 	if (config_has(c->d->config, "crm", "sign_in_template"))
 		call_query_row(c, via_reader, STATEMENT(list_posters), call_reply_row);

@@ -1,4 +1,4 @@
--- name: list_posters(store, cursor, limit, url)
+-- name: list_posters(store, cursor, limit, url, can_register)
 -- A page of the open stores. @store and @cursor may be null.
 WITH page AS (
 	SELECT *
@@ -12,6 +12,7 @@ SELECT json_build_object(
 			'store', code, 'name', names, 'address', address, 'phone', phone,
 			'url', rtrim(@url, '/') || '/?store=' || code
 		) ORDER BY code), '[]'),
+		'can_register', @can_register::bool,
 		'next', CASE WHEN count(*) = @limit THEN max(code) END
 	),
 	CASE

@@ -55,31 +55,41 @@ static double linear(unsigned channel)
 	return c <= 0.04045 ? c / 12.92 : pow((c + 0.055) / 1.055, 2.4);
 }
 
-/* By WCAG's definitions of relative luminance and of the contrast ratio. */
-static double contrast_with_white(unsigned rgb)
+/* As WCAG defines the relative luminance. */
+static double luminance(unsigned rgb)
 {
-	return 1.05 / (0.2126 * linear(rgb >> 16) + 0.7152 * linear(rgb >> 8) +
-		       0.0722 * linear(rgb) + 0.05);
+	return 0.2126 * linear(rgb >> 16) + 0.7152 * linear(rgb >> 8) + 0.0722 * linear(rgb);
+}
+
+/* The colour's lightest shade that has enough contrast with a light background. */
+static unsigned readable_on(const char *color, unsigned background)
+{
+	unsigned percent = 0;
+
+	while (luminance(background) + 0.05 <
+	       CONTRAST_MIN * (luminance(mix(color, BLACK, percent)) + 0.05))
+		percent++;
+	return mix(color, BLACK, percent);
 }
 
 struct brand_text brand_readable_color(const char *color)
 {
-	unsigned percent = 0;
 	struct brand_text t;
 
-	while (contrast_with_white(mix(color, BLACK, percent)) < CONTRAST_MIN)
-		percent++;
-	snprintf(t.text, sizeof(t.text), "#%06x", mix(color, BLACK, percent));
+	snprintf(t.text, sizeof(t.text), "#%06x", readable_on(color, 0xffffff));
 	return t;
 }
 
+/* Text has --accent, because it also stands on --pale. */
 struct brand_text brand_style(void)
 {
 	const char *color = brand_color();
+	unsigned pale = mix(color, WHITE, 92);
 	struct brand_text t;
 
-	snprintf(t.text, sizeof(t.text), ":root{--brand:#%06x;--deep:#%06x;--pale:#%06x}",
-		 mix(color, BLACK, 0), mix(color, BLACK, 45), mix(color, WHITE, 92));
+	snprintf(t.text, sizeof(t.text),
+		 ":root{--brand:#%06x;--accent:#%06x;--deep:#%06x;--pale:#%06x}",
+		 mix(color, BLACK, 0), readable_on(color, pale), mix(color, BLACK, 45), pale);
 	return t;
 }
 

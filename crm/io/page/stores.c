@@ -9,6 +9,7 @@
 #include "crm/io/page/stores.sql.h"
 
 #define PAGE_STORES 20
+#define CHOICES_MAX 200 /* as in the statement `choices` */
 #define SEARCH_MAX_BYTES 99
 #define NO_SUCH_STORE "-" /* stands for a text that is no store's code */
 
@@ -175,5 +176,8 @@ void stores_add_field(struct page_request *r, const PGresult *choices)
 			     pg_text(choices, i,
 				     r->is_english ? CHOICES_NAME_EN : CHOICES_NAME_ZH));
 	}
+	if (PQntuples(choices) == CHOICES_MAX)
+		html(r, "<option disabled>%s</option>",
+		     tr(r, "其他门店请扫该店的海报", "For another store, scan its poster"));
 	html(r, "</select></label>");
 }

@@ -95,7 +95,7 @@ class FirstSteps(NewChainCase):
         wait_until(lambda: page.js("return document.querySelector('.qr-code')?.complete"), what="the code")
         page.look("poster")
 
-        self.assertRegex(page.look_printed("poster"), r"(?s)^demo\s+Scan to join.*示范路 2 号.*store=0102$")
+        self.assertRegex(page.look_printed("poster"), r"(?s)^demo\s+For members.*示范路 2 号.*store=0102$")
         self.assertEqual(page.js("return document.querySelector('.poster').style.backgroundColor"), "rgb(138, 43, 61)")
         self.assertGreater(page.js("return document.querySelector('.poster .chain-name img').naturalWidth"), 90)
         scanned = subprocess.run(["zbarimg", "-q", "--nodbus", "--raw", page.pictures / "poster.print.png"],

@@ -157,6 +157,7 @@ class Posters(PaymentCase, MemberCodes):
         wait_until(lambda: self.found_in(B, phone))
         self.assertEqual([poster["url"] for poster in self.chain.tribctl("brand", "posters")],
                          [f"{self.public}/?store={code}" for code in (A, B)])
+        self.assertTrue(self.call("GET", "/v1/crm/posters")[1]["can_register"])
         accounts = (too_early, in_time, self.open_online("0109"), self.open_online("HQ"))
         self.assertEqual([self.home_of(account) for account in accounts], ["ONLINE", B, B, "ONLINE"])
         self.assertEqual(self.check_books(), [])
@@ -207,7 +208,7 @@ class Posters(PaymentCase, MemberCodes):
 
         style, icon = linked("stylesheet"), linked("icon")
         self.assertNotEqual(style.path, old_style.path)
-        self.assertTrue(style.html.endswith(":root{--brand:#8a2b3d;--deep:#4c1822;--pale:#f6eeef}"))
+        self.assertTrue(style.html.endswith(":root{--brand:#8a2b3d;--accent:#8a2b3d;--deep:#4c1822;--pale:#f6eeef}"))
         self.assertEqual((icon.html, icon.headers["Content-Type"], icon.headers["X-Content-Type-Options"]),
                          (LOGO, "image/svg+xml", "nosniff"))
         self.assertRegex(icon.headers["Content-Security-Policy"], "^default-src 'none';.* sandbox$")
@@ -231,6 +232,7 @@ class Posters(PaymentCase, MemberCodes):
             self.assertRegex(str(self.call("POST", "/v1/crm/brand", {"terms": "changed", **body})), rf"^\(400.*{words}")
 
         self.assertEqual(self.chain.tribctl("brand", "show"), before)
+        self.assertIn("--brand:#767676;--accent:#6f6f6f;", Visitor(self.public).get("/style.css").html)
 
     def test_a_data_folder_without_the_brand_gets_it_from_the_database(self):
         crm = self.chain.crm()
