@@ -137,10 +137,15 @@ CREATE OR REPLACE TRIGGER names AFTER INSERT ON trib.rule_set FOR EACH ROW EXECU
 
 -- Returns what users call a thing of trib.display_name, as {"zh", "en"}. A thing without a name is called by its id.
 -- Returns null for a null or empty id.
-CREATE OR REPLACE FUNCTION trib.display_name_of(of_kind text, of_id text) RETURNS jsonb LANGUAGE sql STABLE AS $$
-	SELECT jsonb_build_object('zh', coalesce(n.zh, of_id), 'en', coalesce(n.en, of_id))
-	FROM (SELECT WHERE of_id <> '') one
-	LEFT JOIN trib.display_name n ON n.kind = of_kind AND n.id = of_id
+-- Each member's page calls it, so it is in PL/pgSQL, which keeps its plan.
+CREATE OR REPLACE FUNCTION trib.display_name_of(of_kind text, of_id text) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN (
+		SELECT jsonb_build_object('zh', coalesce(n.zh, of_id), 'en', coalesce(n.en, of_id))
+		FROM (SELECT WHERE of_id <> '') one
+		LEFT JOIN trib.display_name n ON n.kind = of_kind AND n.id = of_id
+	);
+END
 $$;
 
 -- Returns whether the coupons of a rule are void, because the rule set in force lacks it. coupon_rule() says the same

@@ -57,16 +57,22 @@ $$;
 
 -- Returns the status that users see, in the API and in the views. An account is `blocked` while all its cards are, and
 -- `merged` once it is part of another. It is SECURITY DEFINER because report logins call it through a view.
+-- Each member's page calls it, so it is in PL/pgSQL, which keeps its plan.
 CREATE OR REPLACE FUNCTION trib.status_of(of uuid)
 RETURNS text
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
-	SELECT CASE
-		WHEN merged_into IS NOT NULL THEN 'merged'
-		WHEN status = 'closed' OR EXISTS (SELECT FROM trib.cards_of(of) WHERE state = 0) THEN status
-		ELSE 'blocked'
-	END
-	FROM trib.account
-	WHERE account = of
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error
+SET enable_seqscan = off SET jit = off AS $$
+BEGIN
+	RETURN (
+		SELECT CASE
+			WHEN merged_into IS NOT NULL THEN 'merged'
+			WHEN status = 'closed' OR EXISTS (SELECT FROM trib.cards_of(of) WHERE state = 0) THEN status
+			ELSE 'blocked'
+		END
+		FROM trib.account
+		WHERE account = of
+	);
+END
 $$;
 
 -- Returns an account's cards for its facts, one line each: hash, state, number of the last decision, masked card

@@ -85,10 +85,15 @@ CREATE OR REPLACE VIEW trib.liability_by_month AS
 
 -- Returns a store's name in both languages, as JSON. A store with one name has it in both, and a store without a name
 -- has its code.
-CREATE OR REPLACE FUNCTION trib.name_of(s trib.store) RETURNS jsonb LANGUAGE sql STABLE AS $$
-	SELECT jsonb_build_object('zh', coalesce(n.zh, n.en, s.code), 'en', coalesce(n.en, n.zh, s.code))
-	FROM (SELECT) one
-	LEFT JOIN trib.store_name n ON n.store = s.store
+-- Each member's page calls it, so it is in PL/pgSQL, which keeps its plan.
+CREATE OR REPLACE FUNCTION trib.name_of(s trib.store) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN (
+		SELECT jsonb_build_object('zh', coalesce(n.zh, n.en, s.code), 'en', coalesce(n.en, n.zh, s.code))
+		FROM (SELECT) one
+		LEFT JOIN trib.store_name n ON n.store = s.store
+	);
+END
 $$;
 
 -- Returns the regions whose relay is offline, each also as JSON. A linked relay sends a message every 5 seconds, and HQ

@@ -184,7 +184,30 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp S
 SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET jit = off AS $$
 DECLARE
 	kin uuid[] := trib.kin(of);
+	memberships jsonb[];
 BEGIN
+	-- Most members have none, and are spared the start of a large plan.
+	IF EXISTS (SELECT FROM trib.membership WHERE account = ANY (kin))
+		OR EXISTS (SELECT FROM trib.membership_imported WHERE account = ANY (kin))
+	THEN
+		memberships := ARRAY(
+			SELECT jsonb_build_object(
+				'kind', 'memberships', 'id', coalesce(nullif(m.plan, ''), m.tier),
+				'name', coalesce(
+					trib.display_name_of('rule', m.plan),
+					trib.display_name_of('tier', m.tier)
+				),
+				'tier', m.tier, 'first_day', m.first_day, 'last_day', m.last_day
+			)
+			FROM unnest(kin) k
+			CROSS JOIN LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
+			WHERE m.last_day >= greatest(today, m.first_day)
+				OR trib.unearned(m.paid, m.refunded, m.first_day, m.days, m.pause, today) > 0
+			ORDER BY m.first_day
+			LIMIT 24
+		);
+	END IF;
+
 	RETURN (
 		WITH located AS (
 			SELECT trib.store_of(node) AS store, lot, unit, principal, bonus, expires
@@ -228,11 +251,6 @@ BEGIN
 			),
 			'tier', nullif(a.tier, ''),
 			'tier_name', trib.display_name_of('tier', a.tier),
-			'other_tier_names', ARRAY(
-				SELECT trib.display_name_of('tier', o.tier)
-				FROM trib.other_tier o
-				WHERE o.account = a.account
-			),
 			'tier_until', (SELECT tier_until FROM trib.tier_status WHERE account = a.account),
 			'balance', (SELECT coalesce(sum(principal + bonus), 0) FROM slice),
 			'principal', (SELECT coalesce(sum(principal), 0) FROM slice),
@@ -260,22 +278,7 @@ BEGIN
 				GROUP BY unit, item, last_day
 				ORDER BY unit, last_day, item
 				LIMIT 100
-			) || ARRAY(
-				SELECT jsonb_build_object(
-					'kind', 'memberships', 'id', coalesce(nullif(m.plan, ''), m.tier),
-					'name', coalesce(
-						trib.display_name_of('rule', m.plan),
-						trib.display_name_of('tier', m.tier)
-					),
-					'tier', m.tier, 'first_day', m.first_day, 'last_day', m.last_day
-				)
-				FROM unnest(kin) k
-				CROSS JOIN LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
-				WHERE m.last_day >= greatest(today, m.first_day)
-					OR trib.unearned(m.paid, m.refunded, m.first_day, m.days, m.pause, today) > 0
-				ORDER BY m.first_day
-				LIMIT 24
-			),
+			) || memberships,
 			'offline', ARRAY(
 				SELECT jsonb_build_object(
 					'name', trib.name_of(s), 'amount', h.amount, 'points', h.points, 'uses', h.uses

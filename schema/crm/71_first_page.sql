@@ -1,5 +1,6 @@
 -- What the first page and "Me" show besides the member's holdings. The first page is most of the traffic, so its
--- functions are PL/pgSQL, which keeps its plans, and find their rows by keys. docs/internals/crm/page.md has the design.
+-- functions are PL/pgSQL, which keeps its plans, and find their rows by keys.
+-- docs/internals/crm/page.md has the design.
 
 -- Returns the names of an account's home store as {"zh", "en"}; null if that is ONLINE or closed.
 CREATE OR REPLACE FUNCTION book.home_store_names(of uuid)
