@@ -14,16 +14,20 @@
 
 static public_handler *serve_others;
 
+/* The page has both languages. It has the look of the member's page, if that is on. */
 static void reply_page(struct http_request *req, int status, const char *content)
 {
-	char *page =
-		provider_format("<!doctype html><meta name=viewport content=\"width=device-width\">"
-				"<title>退订 Unsubscribe</title>%s\n",
-				content);
+	const char *title = status == 200 ? "退订 Unsubscribe" : "未能完成 That did not work";
+	char *page = provider_format(
+		"<!doctype html><html lang=zh-CN><meta name=viewport content=\"width=device-width\">"
+		"<title>%s</title><link rel=stylesheet href=/style.css><link rel=icon href=data:,>"
+		"<header><h1>%s</h1></header><main><section class=empty>%s</section></main>\n",
+		title, title, content);
 
 	http_reply_header(req, "Content-Type", "text/html; charset=utf-8");
-	http_reply_header(req, "Content-Security-Policy",
-			  "default-src 'none'; frame-ancestors 'none'");
+	http_reply_header(
+		req, "Content-Security-Policy",
+		"default-src 'none'; style-src 'self'; img-src data:; frame-ancestors 'none'");
 	http_reply_take(req, status, page, strlen(page));
 }
 

@@ -153,8 +153,8 @@ void booking_end_form(struct page_request *r, const json_t *offer)
 	     provider_text(offer, "day"));
 	json_array_foreach(json_object_get(offer, "times"), i, time)
 	{
-		html(r, "<button name=time value=\"%s\">%s</button>", json_string_value(time),
-		     json_string_value(time));
+		html(r, "<button class=minor name=time value=\"%s\">%s</button>",
+		     json_string_value(time), json_string_value(time));
 	}
 	html(r, "</div></form>");
 }

@@ -58,13 +58,18 @@ static void add_query(struct page_request *r)
 	}
 }
 
+const char *frame_first_path(const struct page_request *r)
+{
+	return strncmp(http_path(r->req), "/reception", 10) == 0 ? "/reception" : "/";
+}
+
 static void add_language_link(struct page_request *r)
 {
 	const char *other = tr(r, "en", "zh");
-	const char *home = strncmp(http_path(r->req), "/reception", 10) == 0 ? "/reception" : "/";
 	bool is_get = strcmp(http_method(r->req), "GET") == 0;
 
-	html(r, "<a class=more href=\"%s?lang=%s", is_get ? http_path(r->req) : home, other);
+	html(r, "<a class=more href=\"%s?lang=%s", is_get ? http_path(r->req) : frame_first_path(r),
+	     other);
 	if (is_get)
 		add_query(r);
 	html(r, "\" lang=%s>%s</a>", other, tr(r, "English", "中文"));
@@ -120,7 +125,7 @@ static void add_tabs(struct page_request *r)
 	add_tab(r, "/benefits", ICON_CROWN, tr(r, "权益", "Benefits"));
 	add_tab(r, "/coupons", ICON_COUPON, tr(r, "卡券", "Coupons"));
 	add_tab(r, "/history", ICON_RECEIPT, tr(r, "明细", "History"));
-	add_tab(r, "/me", ICON_PERSON, tr(r, "我的", "Me"));
+	add_tab(r, "/me", ICON_USER, tr(r, "我的", "Me"));
 	html(r, "</nav>");
 }
 

@@ -7,6 +7,9 @@
 /* Put the frame around the request's `html`, as its `frame` says. */
 void frame_add(struct page_request *r, const char *title);
 
+/* The first page of the members or of the reception, whichever the request is for. */
+const char *frame_first_path(const struct page_request *r);
+
 void frame_send_style(struct http_request *req);
 
 #endif

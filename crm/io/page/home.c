@@ -17,8 +17,6 @@
 #include "crm/io/providers/provider.h"
 #include "crm/io/page/home.sql.h"
 
-#define NAME_TIMEOUT_MS 500
-
 static bool has(const json_t *object, const char *field)
 {
 	const json_t *value = json_object_get(object, field);
@@ -93,7 +91,9 @@ static void show_with_name(struct page_request *r, const PGresult *rows, page_ha
 	}
 	r->after_steps = show;
 	snprintf(path, sizeof(path), "/v1/crm/members/%s", r->account);
-	hq_client_call_within(r->d, "GET", path, NULL, NAME_TIMEOUT_MS, on_record, r);
+	hq_client_call_within(r->d, "GET", path, NULL,
+			      (long)config_int(r->d->config, "crm", "member_code_wait_ms"),
+			      on_record, r);
 }
 
 static void add_member(struct page_request *r, const char *store)
@@ -186,9 +186,9 @@ static void add_actions(struct page_request *r)
 		  tr(r, "积分好礼", "Redeem") },
 		{ has(r->kept, "takes_bookings"), ICON_CALENDAR, "/appointments",
 		  tr(r, "预约", "Book") },
-		{ true, ICON_PLACE, "/stores", tr(r, "门店", "Stores") },
+		{ true, ICON_LOCATION, "/stores", tr(r, "门店", "Stores") },
 		{ true, ICON_CHAT, "/tickets", tr(r, "联系客服", "Support") },
-		{ true, ICON_PERSON, "/profile", tr(r, "个人资料", "Profile") },
+		{ true, ICON_USER, "/profile", tr(r, "个人资料", "Profile") },
 		{ true, ICON_BELL, "/messages", tr(r, "消息设置", "Messages") },
 	};
 
@@ -366,7 +366,7 @@ static void add_services(struct page_request *r)
 	add_cancellations(r);
 	html_link_row(r, "/tickets", ICON_CHAT, tr(r, "意见与投诉", "Feedback and complaints"),
 		      NULL);
-	html_link_row(r, "/stores", ICON_PLACE, tr(r, "门店与电话", "Stores and phone numbers"),
+	html_link_row(r, "/stores", ICON_LOCATION, tr(r, "门店与电话", "Stores and phone numbers"),
 		      NULL);
 	html(r, "</section>");
 }
@@ -374,16 +374,16 @@ static void add_services(struct page_request *r)
 static void show_me(struct page_request *r)
 {
 	html(r, "<section><a class=\"row more\" href=/profile>");
-	html_disc(r, ICON_PERSON, "");
+	html_disc(r, ICON_USER, "");
 	add_member(r, home_store(r));
 	html(r, "<small>%s</small></a></section>", tr(r, "个人资料", "Profile"));
 	add_security(r);
 	add_services(r);
 	html(r, "<section class=list>");
 	html_link_row(r, "/messages", ICON_BELL, tr(r, "消息设置", "Messages"), NULL);
-	html_link_row(r, "/terms", ICON_RECEIPT, tr(r, "储值卡章程", "Terms of the card"), NULL);
+	html_link_row(r, "/terms", ICON_RECEIPT, tr(r, "会员卡章程", "Terms of the card"), NULL);
 	html_link_row(r, "/privacy", ICON_LOCK, tr(r, "个人信息管理", "Your data"), NULL);
-	html_link_row(r, "/proof", ICON_PERSON,
+	html_link_row(r, "/proof", ICON_USER,
 		      tr(r, "切换到此手机号的其他账户", "Another account of this number"), NULL);
 	html(r, "</section>");
 	html_button(r, "/sign-out", NULL, NULL, tr(r, "退出登录", "Sign out"));

@@ -25,7 +25,7 @@ static void reply(struct page_request *r)
 		"If you want no card, sign in again with your PIN, and ask our support to end the block."));
 	if (r->access == ACCESS_ACCOUNT) {
 		html(r, "<section class=list>");
-		html_link_row(r, "/stores", ICON_PLACE,
+		html_link_row(r, "/stores", ICON_LOCATION,
 			      tr(r, "门店与电话", "Stores and phone numbers"), "");
 		html(r, "</section>");
 	}

@@ -45,7 +45,10 @@ static void show_form(struct page_request *r, const PGresult *stores)
 		"We keep your name, number and birthday to run your account."));
 	html(r, "<small class=terms><a href=/terms>%s</a></small>",
 	     tr(r, "《会员卡章程》", "Terms of the card"));
-	html_end_form_in_bar(r, tr(r, "注册", "Become a member"));
+	html_end_form_in_bar(r,
+			     config_has(r->d->config, "crm", "privacy_url") ?
+				     tr(r, "同意隐私政策并入会", "Accept privacy policy and join") :
+				     tr(r, "立即入会", "Become a member"));
 	page_reply(r, tr(r, "注册会员", "Registration"));
 }
 

@@ -223,7 +223,8 @@ void page_refuse(struct page_request *r, int status, const char *zh, const char 
 {
 	page_set_error(r, status, zh, en);
 	r->frame.is_refusal = true;
-	html(r, "<a class=button href=/>%s</a>", tr(r, "返回首页", "Back to the first page"));
+	html(r, "<a class=button href=%s>%s</a>", frame_first_path(r),
+	     tr(r, "返回首页", "Back to the first page"));
 	page_reply(r, tr(r, "未能完成", "That did not work"));
 }
 

@@ -66,7 +66,7 @@ static void on_stores(struct page_request *r, const PGresult *rows)
 		html(r, "</section>");
 	}
 	if (PQntuples(rows) == 0) {
-		html_empty(r, ICON_PLACE, tr(r, "没有找到门店。", "No store was found."));
+		html_empty(r, ICON_LOCATION, tr(r, "没有找到门店。", "No store was found."));
 	} else {
 		html(r, "<section class=list>");
 		for (int i = 0; i < PQntuples(rows) && i < PAGE_STORES; i++)

@@ -23,7 +23,7 @@ void page_show_terms(struct page_request *r)
 	html(r, "</section>");
 	if (r->access != ACCESS_NONE) {
 		html(r, "<section class=list>");
-		html_link_row(r, "/stores", ICON_PLACE,
+		html_link_row(r, "/stores", ICON_LOCATION,
 			      tr(r, "门店地址和电话", "Stores and their phone numbers"), "");
 		html(r, "</section>");
 	}
