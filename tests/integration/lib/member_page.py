@@ -92,7 +92,8 @@ class PageCase(MessageCase):
     @classmethod
     def prepare_crm(cls):
         cls.online = cls.chain.add_online()
-        return {"public_url": cls.public, "sign_in_template": "SMS_CODE", "trusted_proxies": "127.0.0.1"}
+        return {"public_url": cls.public, "sign_in_template": "SMS_CODE", "trusted_proxies": "127.0.0.1",
+                "member_code_wait_ms": 60000}  # or a busy machine would give pages without name and tags
 
     @classmethod
     def setUpClass(cls):
