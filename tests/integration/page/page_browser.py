@@ -1,19 +1,25 @@
 """Debian's Chromium as a phone before the pages of trib-crm. Skipped without Chromium, its driver or npm.
 
-Each page that a test looks at must fit the screen, and have no finding of axe-core and no violation of its content
-security policy. Its picture is kept in build/pictures."""
+Each page that a test looks at must fit screens of 320 and 390 px, have at most 50 KB with all that it loads, and
+have no finding of axe-core and no violation of its content security policy. With TRIB_TEST_ALL_VIEWS=1, its
+pictures are kept in build/pictures."""
 
-import base64
+import os
 import pathlib
 
 from console_case import start_chromium
 from harness import wait_until
+from member_page import PAGE_BYTES_MAX
 
 SCREEN = {"width": 360, "height": 740, "deviceScaleFactor": 1, "mobile": True}
 AGENT = {"userAgent": "Mozilla/5.0 (Linux; Android 14) Chrome/130.0 Mobile Safari/537.36"}
 AXE = """const done = arguments[0]
 axe.run({ resultTypes: ['violations'] }).then(all => done(all.violations.map(v =>
   `${v.id}: ${v.nodes[0].html.slice(0, 200)} ${v.nodes[0].failureSummary}`)))"""
+# The page, its stylesheet and its pictures. The logo may be loaded twice, as the icon too.
+BYTES = """const sizes = new Map(performance.getEntries().filter(e => e.decodedBodySize)
+  .map(e => [e.name, e.decodedBodySize]))
+return [...sizes.values()].reduce((sum, size) => sum + size)"""
 FILL = """const [form, name, value] = arguments, fields = [...form.elements].filter(e => e.name === name)
 if (['checkbox', 'radio'].includes(fields[0].type)) fields.find(e => e.value === value).click()
 else fields[0].value = value"""
@@ -29,8 +35,11 @@ class Phone:
         self.language = "en"
         self.driver = start_chromium(folder)
         self.driver.set_script_timeout(120)
-        self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", SCREEN)
+        self.resize()
         self.driver.execute_cdp_cmd("Emulation.setUserAgentOverride", AGENT)
+
+    def resize(self, **size):
+        self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {**SCREEN, **size})
 
     def begin(self, url, language):
         """Open a page without cookies."""
@@ -47,14 +56,15 @@ class Phone:
 
     def click(self, element):
         """Click, and wait for the next page."""
-        self.driver.execute_script("window.isOld = true")
+        self.driver.execute_script("window.isOld = true; arguments[0].scrollIntoView({ block: 'center' })", element)
         element.click()
         wait_until(lambda: self.driver.execute_script("return !window.isOld && document.readyState === 'complete'"),
                    what="the next page")
 
     def follow(self, href):
-        """Follow the first link that begins so."""
-        self.click(self.find(f'a[href^="{href}"]'))
+        """Follow the link to this address, or else the first one that begins so."""
+        exact = self.driver.find_elements("css selector", f'a[href="{href}"]')
+        self.click(exact[0] if exact else self.find(f'a[href^="{href}"]'))
 
     def submit(self, action, /, **fields):
         """Fill in the first form with this action, and press its button."""
@@ -63,16 +73,27 @@ class Phone:
             self.driver.execute_script(FILL, form, name, str(value))
         self.click(form.find_element("css selector", "button"))
 
-    def look(self, name):
-        """Judge the page, and keep the picture page-NAME.LANGUAGE.png. Returns its text."""
-        self.driver.execute_script(self.axe)
-        width, height, language = self.driver.execute_script(
-            "const e = document.documentElement; return [e.scrollWidth, e.scrollHeight, e.lang]")
-        picture = self.driver.execute_cdp_cmd("Page.captureScreenshot", {
-            "captureBeyondViewport": True, "clip": {"x": 0, "y": 0, "width": width, "height": height, "scale": 1}})
+    def photograph(self, file, width):
+        """The screen gets the page's height, so that the tabs are at the picture's bottom."""
+        self.resize(width=width, height=self.driver.execute_script("return document.documentElement.scrollHeight"))
         self.pictures.mkdir(exist_ok=True)
-        (self.pictures / f"page-{name}.{self.language}.png").write_bytes(base64.b64decode(picture["data"]))
-        wrong = self.driver.execute_async_script(AXE) + [
+        (self.pictures / file).write_bytes(self.driver.get_screenshot_as_png())
+
+    def look(self, name):
+        """Judge the page, whose pictures are page-NAME.LANGUAGE.WIDTH.png. Returns its text."""
+        wrong = []
+        for width in (390, 320):
+            self.resize(width=width)
+            if self.driver.execute_script("return document.body.scrollWidth") > width:
+                wrong.append(f"wider than {width} px")
+            if os.environ.get("TRIB_TEST_ALL_VIEWS"):
+                self.photograph(f"page-{name}.{self.language}.{width}.png", width)
+        self.driver.execute_script(self.axe)
+        wrong += self.driver.execute_async_script(AXE) + [
             line["message"] for line in self.driver.get_log("browser") if line["source"] != "network"]
-        assert (wrong, width, language[:2]) == ([], SCREEN["width"], self.language), (name, wrong, width, language)
+        self.resize()
+        if (size := self.driver.execute_script(BYTES)) > PAGE_BYTES_MAX:
+            wrong.append(f"{size} bytes")
+        language = self.driver.execute_script("return document.documentElement.lang")
+        assert (wrong, language[:2]) == ([], self.language), (name, wrong, language)
         return self.text

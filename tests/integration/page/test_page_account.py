@@ -61,6 +61,26 @@ class Account(PageCase):
 
         self.assertRegex(self.sign_in(member).get("/coupons").text, "洗车10次 9 left Past its last day")
 
+    def test_what_is_not_set_up_is_hidden(self):
+        visitor = self.sign_in(self.buy(self.card()))
+
+        pages = [visitor.get("/"), visitor.get("/me"), self.prove_number(self.new_phone()).get("/")]
+
+        for page in pages:
+            self.assertNotRegex(page.html, "/renewal|/appointments|/top-up")
+        self.assertNotRegex(visitor.get("/renewal").html, "Buy a membership|role=status")
+
+    def test_the_card_has_the_member_s_own_present_name(self):
+        visitor, other = self.sign_in(self.card()), self.sign_in(self.card(name="赵敏"))
+        before = visitor.get("/").text
+
+        visitor.post("/profile", name="王大明")
+        other.cookies["name"] = visitor.cookies["name"]
+
+        self.assertIn("王小明", before)
+        self.assertIn("王大明", visitor.get("/").text)
+        self.assertIn("赵敏", other.get("/").text)
+
     def test_the_account_names_an_offline_store_that_holds_value(self):
         member = self.card(5000)
         visitor, store = self.sign_in(member), self.chain.store("0101")

@@ -273,7 +273,7 @@ class Month(RenewalCase):
 
 @pytest.mark.slow(seconds=15)
 class InChromium(RenewalCase):
-    def test_a_member_subscribes_and_cancels_in_no_more_steps(self):
+    def test_a_member_subscribes_and_cancels_with_three_taps_from_the_first_page(self):
         phone = open_browser(self.chain, self.addCleanup, Phone)
         for language, method in (("zh", "wechat"), ("en", "stored_value")):
             member = self.card()
@@ -284,6 +284,7 @@ class InChromium(RenewalCase):
             phone.submit("/code", code=wait_until(lambda: self.codes(member["phone"]))[-1])
             phone.submit("/proof", pin=PIN)
 
+            phone.follow("/me")
             phone.follow("/renewal")
             phone.look("renewal-offer")
             phone.submit("/renewal", method=method, agree="yes")
@@ -293,6 +294,7 @@ class InChromium(RenewalCase):
                 phone.click(phone.find("button"))
                 self.settle()
             phone.driver.get(self.public)
+            phone.follow("/me")
             phone.follow("/renewal")
             self.assertIn("¥25.00", phone.look("renewal"))
             phone.submit("/renewal/cancel")
