@@ -83,6 +83,14 @@ static bool ask_hq(const struct agent_case *x)
 	       agent_want_more(x->a, x->c, x->l, x->t, CODE_PIN_UNAVAILABLE, &wanted, x->out);
 }
 
+/* HQ counts a want of a fixed amount only with its grant. Without one, the sale must not use value that
+ * has come meanwhile in another way. */
+static bool is_uncounted(const struct agent_want *w)
+{
+	return w->state == AGENT_WANT_OVER && w->has_code && w->need.amount > 0 &&
+	       w->need.lot == 0 && !w->need.takes_less;
+}
+
 enum code agent_judge_code(const struct agent_case *x, enum code decision)
 {
 	const struct agent_want *w = agent_want_find(x->a, x->c);
@@ -100,7 +108,8 @@ enum code agent_judge_code(const struct agent_case *x, enum code decision)
 			x, false,
 			DETAIL("会员码已用过，或超出今日免密额度",
 			       "the member code was used already, or the sale is over today's limit"));
-	if (by_hq == PIN_RIGHT && use->amount <= w->code_amount)
+	if (by_hq == PIN_RIGHT && use->amount <= w->code_amount &&
+	    (decision != CODE_OK || !is_uncounted(w)))
 		return decision;
 	if (by_hq <= PIN_RIGHT) {
 		if (own_tag(x) == AGENT_TAG_RIGHT &&

@@ -3,18 +3,8 @@
 #include <sodium.h>
 #include <string.h>
 
+#define KEY_LABEL "trib.code.store.v1"
 #define TAG_LABEL "trib.code.tag.v1"
-
-static void derive(const char *label, const uint8_t *secret, size_t len, uint8_t *ret_key)
-{
-	crypto_generichash(ret_key, CODE_TAG_KEY_BYTES, (const uint8_t *)label, strlen(label),
-			   secret, len);
-}
-
-void code_tag_hq_key(const struct node_keys *hq, uint8_t ret_key[CODE_TAG_KEY_BYTES])
-{
-	derive("trib.code.hq.v1", hq->sign_secret, sizeof(hq->sign_secret), ret_key);
-}
 
 int code_tag_store_key(const struct node_keys *own, const uint8_t peer_key[SIGN_KEY_BYTES],
 		       uint8_t ret_key[CODE_TAG_KEY_BYTES])
@@ -26,7 +16,8 @@ int code_tag_store_key(const struct node_keys *own, const uint8_t peer_key[SIGN_
 			crypto_scalarmult(shared, secret, peer) == 0;
 
 	if (is_sound)
-		derive("trib.code.store.v1", shared, sizeof(shared), ret_key);
+		crypto_generichash(ret_key, CODE_TAG_KEY_BYTES, (const uint8_t *)KEY_LABEL,
+				   strlen(KEY_LABEL), shared, sizeof(shared));
 	sodium_memzero(secret, sizeof(secret));
 	sodium_memzero(shared, sizeof(shared));
 	return is_sound ? 0 : ERR_INVALID;

@@ -1,4 +1,4 @@
-/* Computes the tags of member codes (common/core/member_code.h), and their keys. */
+/* Computes the tags of member codes (common/core/member_code.h), and a store's key. */
 #ifndef TRIB_IO_CODE_TAG_H
 #define TRIB_IO_CODE_TAG_H
 
@@ -6,9 +6,6 @@
 #include "common/io/keys.h"
 
 #define CODE_TAG_KEY_BYTES 32
-
-/* Derive the key of HQ's tags, which only HQ has. */
-void code_tag_hq_key(const struct node_keys *hq, uint8_t ret_key[CODE_TAG_KEY_BYTES]);
 
 /* Derive the key of a store's tags. HQ passes its own keys and the host's public signing key, and
  * the host its own and HQ's. Both get the same key. ERR_INVALID: peer_key is no sound key. */

@@ -154,6 +154,24 @@ static void a_want_of_value_has_the_code_and_all_that_a_partial_sale_may_take(vo
 	assert_int_equal(grant_fixture_held(s), 0);
 }
 
+static void a_right_tag_without_a_grant_pays_nothing_of_a_later_top_up(void **state)
+{
+	struct store_fixture *s = store_with(state, 1000);
+	struct agent_command c = sale(s, "o1", 3000, 1, AGENT_TAG_NONE);
+	struct agent_command top_up = fixture_top_up(s, "t2", CARD, 5000);
+	struct agent_event ev = { .kind = AGENT_EV_WANT_ENDED,
+				  .ended = { .verdict = AGENT_VERDICT_SHORT,
+					     .pin.found = PIN_RIGHT } };
+	struct fixture_answer *a;
+
+	fixture_go_online(s);
+	a = fixture_take(s, &c);
+	ev.ended.id = s->want.id;
+	assert_true(fixture_do(s, &top_up)->is_append);
+	assert_int_equal(fixture_step(s, &ev), 0);
+	assert_int_equal(a->code, CODE_PIN_REQUIRED);
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup, fixture_teardown)
 
 int main(void)
@@ -166,6 +184,7 @@ int main(void)
 		TEST(an_order_that_waits_for_hq_loses_its_code_to_a_faster_one),
 		TEST(hq_is_asked_again_if_the_price_has_risen),
 		TEST(a_want_of_value_has_the_code_and_all_that_a_partial_sale_may_take),
+		TEST(a_right_tag_without_a_grant_pays_nothing_of_a_later_top_up),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
