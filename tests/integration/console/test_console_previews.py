@@ -54,7 +54,7 @@ class PreviewPages(ConsoleCase):
         off = {"type": "fixed", "stacks": True, "steps": [{"min": 10000, "value": 2000}]}
         file = {"name": "dated", "tiers": [{"name": "金卡"}],
                 "account_types": [{"name": "default", "clawback": "refuse", "offline_keep": 70000, "idle_days": 9,
-                                   "offline_keep_away": 100, "principal_days": 1095}],
+                                   "offline_keep_away": 100, "principal_days": 1095, "code_limit": 5000}],
                 "top_ups": [{"id": "bonus", "steps": [{"paid": 500, "bonus": 50}], "bearer": {"issuer": 30}}],
                 "promotions": [{"id": "over", **off, "ends_at": "2020-01-31"},
                                {"id": "coming", **off, "starts_at": "2099-01-01T09:00"},
@@ -68,6 +68,7 @@ class PreviewPages(ConsoleCase):
         self.assertEqual([text[1:] for text in page.texts(".changes .state")][:3], ["Ended", "Scheduled", "Running"])
         page.speak("zh")
         page.see("退款时积分不足：不予退款", ".changes")
+        page.see("每日免密额度", ".changes")
         self.assertNotRegex(page.text(".changes") + page.text(".quote"), "[a-z]")
         page.look("offers-version")
 

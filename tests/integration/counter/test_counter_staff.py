@@ -183,7 +183,8 @@ class Counter(CounterCase):
 
         self.assertEqual(self.manager.expect("draft_changed", f"PUT {path}", {**draft, "rev": 1})["draft"], resumed)
         self.manager.expect("draft_changed", f"DELETE {path}?rev=1")
-        for wrong in ({"verb": "refund"}, {"data": {"a": [{"card_no": "1"}]}}, {"data": []}):
+        for wrong in ({"verb": "refund"}, {"data": {"a": [{"card_no": "1"}]}}, {"data": []},
+                      {"data": {"note": "a member code: 99" + "1" * 62}}):
             other.expect("bad_value", f"PUT {path}", {**draft, "rev": 2, **wrong})
         self.assertIn(resumed, self.manager.expect(200, "GET drafts")["drafts"])
         other.expect(200, f"DELETE {path}?rev=2")
