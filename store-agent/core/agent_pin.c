@@ -140,6 +140,8 @@ enum code agent_judge_pin(struct agent *a, const struct agent_command *c, struct
 		return CODE_OK;
 	if (!l->pin.is_set)
 		return CODE_PIN_NOT_SET;
+	if (c->code.has_tags) /* of a merged account: HQ's verdict on it says nothing of a PIN */
+		return CODE_PIN_REQUIRED;
 	if (w != NULL && w->pin.found == PIN_USED_UP) /* it is right, but fetches no more */
 		return CODE_OK;
 	if (w != NULL && w->pin.found > PIN_RIGHT)

@@ -1,10 +1,43 @@
-/* Prepares the tags of a request's member code for the core; called by command_reader.c. */
+/* Checks a request's member code before the core judges it; called by command_reader.c. */
 #include <sodium.h>
+#include <string.h>
 
 #include "common/io/member/code_tag.h"
 #include "store-agent/io/api/misses.h"
 #include "store-agent/io/api/routes.h"
 #include "store-agent/io/turn/store.h"
+
+/* The body's depth is bounded. */
+static bool has_code(json_t *value)
+{
+	if (json_is_string(value))
+		return member_code_is_within(json_string_value(value));
+	for (size_t i = 0; i < json_array_size(value); i++) {
+		if (has_code(json_array_get(value, i)))
+			return true;
+	}
+	for (void *at = json_object_iter(value); at != NULL;
+	     at = json_object_iter_next(value, at)) {
+		if (has_code(json_object_iter_value(at)))
+			return true;
+	}
+	return false;
+}
+
+void command_refuse_stray_codes(struct command_reader *r)
+{
+	json_t *body = r->body.top.value;
+
+	if (body_result(&r->body) != CODE_OK)
+		return;
+	for (void *at = json_object_iter(body); at != NULL; at = json_object_iter_next(body, at)) {
+		const char *name = json_object_iter_key(at);
+
+		if (strcmp(name, "card_no") != 0 && has_code(json_object_iter_value(at)))
+			body_refuse(&r->body.top, name, CODE_BAD_VALUE, "顾客的会员码不能填在这里",
+				    "must not have a customer's member code");
+	}
+}
 
 /* MC2, MC6 */
 static bool is_for_command(const struct member_code *code, const struct agent_command *c)

@@ -184,20 +184,11 @@ void command_destroy(struct command_reader *r)
 	free(r);
 }
 
-/* MC1 A scanner types into whichever field has the focus. */
-static void refuse_member_code(struct body_scope *s, const char *name, const char *text)
-{
-	if (text != NULL && member_code_is_within(text))
-		body_refuse(s, name, CODE_BAD_VALUE, "这是顾客的会员码，不能填在这里",
-			    "is a customer's member code, which does not belong here");
-}
-
 const char *command_text(struct command_reader *r, struct body_scope *s, const char *name,
 			 enum body_need need, const struct body_text *bounds)
 {
 	const char *text = body_text(s, name, need, bounds);
 
-	refuse_member_code(s, name, text);
 	fingerprint_text(&r->print, s->name, name, text, NULL);
 	return text;
 }
@@ -249,7 +240,6 @@ const char *command_payment_ref(struct body_scope *s, const char *tender, struct
 	const char *ref = body_text(s, "payment_ref", BODY_OPTIONAL, &bounds);
 	const char *wallet = store_payment_tender_of_code(ref);
 
-	refuse_member_code(s, "payment_ref", ref);
 	fingerprint_text(print, NULL, "payment_ref", ref, NULL);
 	if (wallet != NULL && tender != NULL && strcmp(wallet, tender) == 0 &&
 	    !begins_with_date(ref))
@@ -400,6 +390,7 @@ static void take(struct command_reader *r)
 void command_finish(struct command_reader *r)
 {
 	body_check_card(&r->body.top, "card_no", r->command.card_no);
+	command_refuse_stray_codes(r);
 	if (!call_body_failed(&r->call, &r->body))
 		take(r);
 	if (!r->is_held)

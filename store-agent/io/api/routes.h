@@ -146,6 +146,10 @@ extern const char *const sale_tender_words[];
 /* Read "card_no", or "account" instead. A member code in "card_no" counts as its account (MC1). */
 void command_card(struct command_reader *r);
 
+/* MC1 Fail the body if a field other than "card_no" has a member code. A scanner types into whichever
+ * field has the focus, and most fields go into the entry. */
+void command_refuse_stray_codes(struct command_reader *r);
+
 /* Set the command's `code`, if the request's member code can replace its PIN. */
 void command_offer_code(struct command_reader *r);
 

@@ -156,7 +156,7 @@ class DailyProof(IncarnationsCase):
         self.finds()
 
     def test_both_proofs_find_a_character_behind_the_longest_masked_number(self):
-        card = f"6{next(self.numbers):063d}"
+        card = "x" * 40 + f"{next(self.numbers):024d}"
         self.call(self.host, "cards", card_no=card)
         self.finds()
         change = f"UPDATE trib.account SET card_no_masked = {{}} WHERE {self.of_account(card)}"

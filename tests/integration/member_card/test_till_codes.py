@@ -210,6 +210,16 @@ class TillCodes(MemberCodeCase):
             self.order(self.b, "sales", "pin_required", card_no=invented, **order)
             self.order(self.b, "sales", card_no=self.code_of(account), **order)
 
+    def test_a_store_that_learns_of_a_merge_by_the_codes_want_asks_for_the_pin(self):
+        (gone, _), (stays, _) = self.member(10000), self.member(10000)
+        code = self.code_of(gone)
+        self.seen(self.b, code)
+
+        self.hq(f"accounts/{gone}/merge", into=stays)
+        self.wait_balance(stays, 20000)
+
+        self.sell(self.b, code, 100, "pin_required")
+
     def test_a_limit_of_0_turns_even_right_tags_off(self):
         account, _ = self.member(account_type="off")
 
@@ -246,6 +256,8 @@ class TillCodes(MemberCodeCase):
         answers = [self.seen(self.b, code), self.sell(self.b, code, 100), self.top_up(self.b, code, 100),
                    self.sell(self.b, code, 100, "pin_required", headers={"Idempotency-Key": "kept"}),
                    self.sell(self.b, code, 100, "bad_value", order_no=code),
+                   self.sell(self.b, code, 100, "bad_value", coupons=[code]),
+                   self.sell(self.b, code, 100, "bad_value", lines=[{"sku": code, "qty": 1000, "amount": 100}]),
                    self.sell(self.b, code, 100, "bad_value",
                              tenders=[{"type": "wechat", "amount": 100, "payment_ref": code}])]
         self.wait_for(self.b)

@@ -1,5 +1,8 @@
 /* Tests when the core lets a member code replace the PIN, and what it asks HQ. */
+#include <string.h>
+
 #include "store-agent/core/agent_internal.h"
+#include "store-agent/io/journal/journal_internal.h"
 #include "tests/unit/store/grant_fixture.h"
 
 #define DAY_MS INT64_C(86400000)
@@ -172,6 +175,27 @@ static void a_right_tag_without_a_grant_pays_nothing_of_a_later_top_up(void **st
 	assert_int_equal(a->code, CODE_PIN_REQUIRED);
 }
 
+static void a_verdict_on_a_code_is_none_on_the_pin_of_the_remaining_account(void **state)
+{
+	struct store_fixture *s = store_with(state, 60000);
+	struct account_cards *cards = &s->journal->account.cards;
+	struct agent_command c = sale(s, "o1", 3000, 1, AGENT_TAG_NONE);
+	uint8_t remaining[ACCOUNT_ID_BYTES];
+	struct fixture_answer *a;
+
+	fixture_fill(s, "4002", 60000);
+	account_id(s->id.account_key, "4002", 4, remaining);
+	fixture_go_online(s);
+	a = fixture_take(s, &c);
+	assert_int_equal(journal_set_pin(s->journal, remaining, ""), 0);
+	assert_non_null(journal_read_account(s->journal, account));
+	cards->is_merged = true;
+	memcpy(cards->merged_into, remaining, sizeof(remaining));
+	assert_int_equal(journal_put_account_cards(s->journal), 0);
+	answer_want(s, PIN_USED_UP);
+	assert_int_equal(a->code, CODE_PIN_REQUIRED);
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup, fixture_teardown)
 
 int main(void)
@@ -185,6 +209,7 @@ int main(void)
 		TEST(hq_is_asked_again_if_the_price_has_risen),
 		TEST(a_want_of_value_has_the_code_and_all_that_a_partial_sale_may_take),
 		TEST(a_right_tag_without_a_grant_pays_nothing_of_a_later_top_up),
+		TEST(a_verdict_on_a_code_is_none_on_the_pin_of_the_remaining_account),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
