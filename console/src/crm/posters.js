@@ -62,7 +62,13 @@ const printLabel = ({ items, next }) =>
   next ? t(`打印前 ${items.length} 张`, `Print the first ${items.length}`) : t('打印', 'Print')
 
 const List = ({ items, brand, can_register: canRegister, next, more }) => html`
-  <p class="note">${advice(canRegister)}</p>
+  <p class="note">
+    ${advice(canRegister)}${' '}
+    ${t(
+      '店名、地址和电话在“设置 › 门店与区域”中修改。',
+      'Names, addresses and phone numbers are set under Settings › Stores and regions.',
+    )}
+  </p>
   <div class="posters">
     ${items.map(poster => html`<${Poster} key=${poster.store} ...${{ poster, brand, canRegister }} />`)}
   </div>

@@ -61,15 +61,29 @@ static double luminance(unsigned rgb)
 	return 0.2126 * linear(rgb >> 16) + 0.7152 * linear(rgb >> 8) + 0.0722 * linear(rgb);
 }
 
+/* Lower the HSL lightness by so many per cent. Mixing with black would turn a pale colour grey. */
+static unsigned darken(const char *color, unsigned percent)
+{
+	unsigned rgb = mix(color, BLACK, 0), darker = 0;
+	double c[] = { rgb >> 16, rgb >> 8 & 255, rgb & 255 };
+	double from = (fmax(fmax(c[0], c[1]), c[2]) + fmin(fmin(c[0], c[1]), c[2])) / 2;
+	double to = from * (100 - percent) / 100;
+	double chroma = fmin(to, WHITE - to) / fmax(fmin(from, WHITE - from), 0.5);
+
+	for (size_t i = 0; i < 3; i++)
+		darker = darker << 8 | (unsigned)lround(to + (c[i] - from) * chroma);
+	return darker;
+}
+
 /* The colour's lightest shade that has enough contrast with a light background. */
 static unsigned readable_on(const char *color, unsigned background)
 {
 	unsigned percent = 0;
 
 	while (luminance(background) + 0.05 <
-	       CONTRAST_MIN * (luminance(mix(color, BLACK, percent)) + 0.05))
+	       CONTRAST_MIN * (luminance(darken(color, percent)) + 0.05))
 		percent++;
-	return mix(color, BLACK, percent);
+	return darken(color, percent);
 }
 
 struct brand_text brand_readable_color(const char *color)

@@ -12,12 +12,27 @@
 /* More than trib-crm takes, which so refuses a longer file with its own message. */
 #define FILE_MAX_BYTES 65536
 
+/* A table's cell has one line. */
+static void join_lines(json_t *answer, const char *field)
+{
+	char *text = xstrdup(answer_text(answer, field));
+
+	for (char *p = text; (p = strpbrk(p, "\r\n")) != NULL;)
+		*p = ' ';
+	(void)json_object_set_new(answer, field, json_string(text));
+	free(text);
+}
+
 /* Takes body. */
 static int print_brand(struct ctl *ctl, const char *method, json_t *body)
 {
 	json_t *answer = NULL;
 	int r = client_ask(ctl, TARGET_HQ, method, "/v1/crm/brand", body, &answer);
 
+	if (ctl->format == FORMAT_TABLE) {
+		join_lines(answer, "terms");
+		join_lines(answer, "terms_en");
+	}
 	answer_retitle(ctl, answer, "logo", NULL);
 	answer_retitle(ctl, answer, "terms", "brand.terms");
 	answer_retitle(ctl, answer, "terms_en", "brand.terms_en");

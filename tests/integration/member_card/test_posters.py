@@ -225,6 +225,7 @@ class Posters(PaymentCase, MemberCodes):
         no_images = ("a text", "<html/>", LOGO[:-3], "\x89PNG\r\n\x1a\n\0\0\0\rIHDR" + "\0" * 40)
 
         for body, words in (({"color": "#777777"}, "cannot be read on this colour.*#767676"),
+                            ({"color": "#ffd0dc"}, "such as #e.003."), ({"color": "#ffffff"}, "such as #757575"),
                             ({"color": "red;}"}, "write a colour as"), (logo(LOGO.ljust(16385)), "logo_too_large"),
                             ({"logo": "!"}, "logo_not_image"), *((logo(text), "logo_not_image") for text in no_images),
                             (logo('<!DOCTYPE svg [<!ENTITY a "b">]>' + LOGO), "logo_has_script"),
@@ -232,7 +233,7 @@ class Posters(PaymentCase, MemberCodes):
             self.assertRegex(str(self.call("POST", "/v1/crm/brand", {"terms": "changed", **body})), rf"^\(400.*{words}")
 
         self.assertEqual(self.chain.tribctl("brand", "show"), before)
-        self.assertIn("--brand:#767676;--accent:#6f6f6f;", Visitor(self.public).get("/style.css").html)
+        self.assertIn("--brand:#767676;--accent:#707070;", Visitor(self.public).get("/style.css").html)
 
     def test_a_data_folder_without_the_brand_gets_it_from_the_database(self):
         crm = self.chain.crm()
