@@ -80,6 +80,7 @@ class Browser:
         wait_for(find_code, "no sign-in code has arrived", "仍未收到登录验证码")
         self.post("/code", code=find_code()[1])
         self.post("/proof", card_last4=member["card_no"][-4:])
+        self.open("/me")  # the first page has no form, and so no CSRF token
 
     def open(self, address, form=None):
         body = None if form is None else urllib.parse.urlencode(form).encode()
