@@ -2,18 +2,24 @@
 -- functions are PL/pgSQL, which keeps its plans, and find their rows by keys.
 -- docs/internals/crm/page.md has the design.
 
--- Returns the names of an account's home store as {"zh", "en"}; null if that is ONLINE or closed.
-CREATE OR REPLACE FUNCTION book.home_store_names(of uuid)
+-- Returns `home_store`, the names of an account's home as {"zh", "en"} unless that is ONLINE or closed, and
+-- `record_version`, which changes with the member's record. `no + 0` keeps the planner from reading all later changes.
+CREATE OR REPLACE FUNCTION book.card_face(of uuid)
 RETURNS jsonb
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error
-SET enable_seqscan = off SET jit = off AS $$
+SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET jit = off AS $$
 BEGIN
 	RETURN (
-		SELECT trib.name_of(s)::jsonb
-		FROM trib.account a
-		JOIN trib.store s ON s.store = a.home_store
-		WHERE a.account = of AND s.store <> 0 AND s.code <> 'ONLINE' AND s.state <> 'closed'
-			AND trib.sees_chain()
+		SELECT jsonb_build_object(
+			'home_store', (
+				SELECT trib.name_of(s)
+				FROM trib.account a
+				JOIN trib.store s ON s.store = a.home_store
+				WHERE a.account = of AND s.store <> 0 AND s.code <> 'ONLINE' AND s.state <> 'closed'
+			),
+			'record_version', (SELECT max(no + 0) FROM trib.member_change WHERE account = of)
+		)
+		WHERE trib.sees_chain()
 	);
 END
 $$;
@@ -37,11 +43,10 @@ BEGIN
 END
 $$;
 
--- Returns crm.member_page(), with `home_store`, `is_welcome_coming` and `takes_bookings`.
+-- Returns crm.member_page() and book.card_face(), with `is_welcome_coming` and `takes_bookings`.
 CREATE OR REPLACE FUNCTION crm.first_page(of_account uuid, at timestamptz) RETURNS jsonb LANGUAGE plpgsql AS $$
 BEGIN
-	RETURN crm.member_page(of_account, at) || jsonb_build_object(
-		'home_store', book.home_store_names(of_account),
+	RETURN crm.member_page(of_account, at) || book.card_face(of_account) || jsonb_build_object(
 		'is_welcome_coming', crm.is_welcome_coming(of_account),
 		'takes_bookings', EXISTS (
 			SELECT

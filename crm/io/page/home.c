@@ -1,7 +1,5 @@
 /* The first page, which is the member's card, and "Me", which leads to all that is rarely needed. Both leave out what
  * the chain has not set up. `kept` is the result of their statement. */
-#include "crm/io/page/home.h"
-
 #include <string.h>
 
 #include "crm/io/hq_client.h"
@@ -24,18 +22,19 @@ static bool has(const json_t *object, const char *field)
 	return json_is_true(value) || json_integer_value(value) != 0;
 }
 
-/* ---- the name ---- */
+/* ---- the name: only HQ can decrypt it, so a session keeps it in a cookie ---- */
 
-/* The cookie's text begins with this hash, so that it is of no use to another session or account. */
+/* The cookie's text begins with this hash, so that it holds for one session and one version of the record. */
 static struct page_hash name_prefix(const struct page_request *r)
 {
-	char text[sizeof(r->cookie) + sizeof(r->account)];
+	char text[sizeof(r->cookie) + sizeof(r->account) + sizeof(struct html_number)];
 
-	snprintf(text, sizeof(text), "%s%s", r->cookie, r->account);
+	snprintf(text, sizeof(text), "%s%s%s", r->cookie, r->account,
+		 html_count(r->kept, "record_version").text);
 	return page_hash("name", text);
 }
 
-void home_keep_name(struct page_request *r, const json_t *record)
+static void keep_name(struct page_request *r, const json_t *record)
 {
 	char plain[sizeof(struct page_hash) + sizeof(r->name)], hex[NOTE_HEX_BYTES],
 		header[NOTE_HEX_BYTES + 80];
@@ -71,7 +70,7 @@ static void on_record(void *ctx, const struct http_result *result)
 	json_t *answer = json_loadb(result->body, result->len, 0, NULL);
 	struct page_request *r = ctx;
 
-	home_keep_name(r, json_object_get(answer, "member"));
+	keep_name(r, json_object_get(answer, "member"));
 	json_decref(answer);
 	if (r->d->workers.is_stopped)
 		page_fail(r, "trib-crm is stopping");
@@ -136,7 +135,8 @@ static struct html_number count_uses(const struct page_request *r, const char *k
 
 	json_array_foreach(json_object_get(r->kept, "items"), i, item)
 	{
-		if (strcmp(provider_text(item, "kind"), kind) == 0 && !coupons_has_ended(r, item))
+		if (strcmp(provider_text(item, "kind"), kind) == 0 && !has(item, "is_over") &&
+		    !coupons_has_ended(r, item))
 			uses += json_integer_value(json_object_get(item, "uses"));
 	}
 	snprintf(n.text, sizeof(n.text), "%lld", uses);

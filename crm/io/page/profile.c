@@ -10,7 +10,6 @@
 #include "crm/io/messages/channels.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/page/codes.h"
-#include "crm/io/page/home.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/page/wechat.h"
@@ -115,7 +114,6 @@ static void show(struct page_request *r, json_t *answer)
 	const json_t *record = json_object_get(answer, "member");
 	char phone[MEMBER_PHONE_MAX + 1];
 
-	home_keep_name(r, record);
 	member_phone_mask(r->phone, phone);
 	html(r, "<section>");
 	html_begin_form(r, "/profile");

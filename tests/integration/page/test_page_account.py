@@ -59,7 +59,10 @@ class Account(PageCase):
         self.chain.sql(age.format(-4000))
         self.addCleanup(self.chain.sql, age.format(4000))
 
-        self.assertRegex(self.sign_in(member).get("/coupons").text, "洗车10次 9 left Past its last day")
+        visitor = self.sign_in(member)
+
+        self.assertRegex(visitor.get("/coupons").text, "洗车10次 9 left Past its last day")
+        self.assertNotIn("Uses left", visitor.get("/").text)
 
     def test_what_is_not_set_up_is_hidden(self):
         visitor = self.sign_in(self.buy(self.card()))
@@ -74,7 +77,7 @@ class Account(PageCase):
         visitor, other = self.sign_in(self.card()), self.sign_in(self.card(name="赵敏"))
         before = visitor.get("/").text
 
-        visitor.post("/profile", name="王大明")
+        visitor.post("/profile", name="王大明", follow=False)
         other.cookies["name"] = visitor.cookies["name"]
 
         self.assertIn("王小明", before)
