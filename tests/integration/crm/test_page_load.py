@@ -86,7 +86,7 @@ class Cookies:
         """Returns the session's token, and the headers of its requests."""
         account = base64.b32encode(uuid.UUID(account).bytes).decode().rstrip("=")
         member, made = self.encrypt(f"page 1{n:016x}139{n:08d}"), f"{int(time.time()):016x}"
-        name = self.encrypt(f"\\x{self.hash('name', member + account)}王小明")
+        name = self.encrypt(f"\\x{self.hash('name', member + account + '0')}王小明")
         mac = wire.blake2b(b"".join(len(t).to_bytes(8, "big") + t.encode() for t in (stamp, made)), 32, self.pass_key)
         return self.hash("session", member), (
             f"X-Forwarded-For: 10.{n >> 8 & 255}.{n & 255}.1\r\n"
@@ -108,11 +108,13 @@ class Load(PageCase):
         return [line.split("|") for line in done.stdout.splitlines()]
 
     def add_members(self):
-        """Each has a session, which nobody uses."""
+        """Each has a session, which nobody uses. The workers have read their history, as in a running chain."""
         self.psql("BEGIN;" + made_up_books.statements(MEMBERS, datetime.date.today()) + """;
             INSERT INTO crm.cursor (reader, node, incarnation, seq)
             SELECT reader, store, 1, booked_seq FROM trib.incarnation, unnest('{events, visits}'::text[]) reader
             WHERE store > 5000;
+            INSERT INTO trib.quota_cursor SELECT * FROM trib.report_cursor WHERE store > 5000;
+            INSERT INTO trib.slot_cursor SELECT * FROM trib.report_cursor WHERE store > 5000;
             INSERT INTO crm.session (token, recipient, account, last_decision, ends_at)
             SELECT uuid_send(account), uuid_send(account), account, 0, 'infinity' FROM buyer;
             COMMIT""")
