@@ -100,6 +100,8 @@ static json_t *activity_json(const PGresult *r, int row, bool is_for_member, str
 	at->n = pg_int(r, row, ACTIVITIES_N) + 1;
 	if (is_for_member)
 		sqljson_set(item, json_pack("{s:o}", "cursor", cursor_json(at)));
+	else
+		(void)json_object_del(item, "of");
 	balance = json_object();
 	for (size_t i = 0; i < N_UNITS; i++) {
 		(void)json_object_set_new(balance, units[i], json_integer(at->balance[i]));

@@ -22,6 +22,11 @@ LEFT JOIN LATERAL (
 		'order_no', split_part(e.order_no, ' ', 1),
 		'operator', e.operator,
 		'amount', e.amount,
+		-- refund, refund_top_up, reversal. The bytes of an entry in quarantine may be malformed.
+		'of', CASE WHEN e.kind IN (37, 38, 51) AND q.reason IS NULL THEN (
+			SELECT trib.party_name(o[1]::integer) || '-' || o[2] || '-' || o[3]
+			FROM trib.origin_of(ARRAY[store, incarnation, seq], e.kind, e.bytes) o
+		) END,
 		'quarantined', q.reason
 	)
 	FROM (
