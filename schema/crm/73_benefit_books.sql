@@ -10,7 +10,8 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET c
 	WHERE version = of_version AND (SELECT trib.sees_chain())
 $$;
 
--- Returns the open stores, as `stores` of struct offer_reader.
+-- Returns the stores that have not closed, as `stores` of struct offer_reader.
+-- A coupon may be for a store that has yet to enrol.
 CREATE OR REPLACE FUNCTION book.offer_stores()
 RETURNS jsonb
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
@@ -19,7 +20,7 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET c
 		trib.name_of(s) || jsonb_build_object('region', s.region::text, 'allows_top_ups', s.allows_top_ups)
 	)
 	FROM trib.store s
-	WHERE s.store <> 0 AND s.state IN ('enrolled', 'fenced') AND (SELECT trib.sees_chain())
+	WHERE s.store <> 0 AND s.state <> 'closed' AND (SELECT trib.sees_chain())
 $$;
 
 -- Returns the version of the rules in force, the local time, and what rules can ask of an account. A null or unknown

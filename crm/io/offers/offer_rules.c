@@ -11,6 +11,7 @@
 #include "common/io/xalloc.h"
 
 #define ONLINE "ONLINE"
+#define N_RANKS 8
 #define BONUS_STEPS_MAX 8
 
 static int compare_points(const void *x, const void *y)
@@ -232,17 +233,34 @@ static bool is_benefit(const struct offer_reader *m, const struct rule_def *d)
 	return false;
 }
 
-const struct rule_def *offer_next_benefit(const struct offer_reader *m,
-					  const struct rule_def *after)
+/* The lowest comes first. */
+static int rank_of(const struct offer_reader *m, const struct rule_def *d)
+{
+	bool is_here = allows(d, NAMES_STORES, m->store) &&
+		       (d->names[NAMES_REGIONS].n == 0 || is_in_regions(m, d, m->store));
+
+	return 4 * !is_here + 2 * (d->names[NAMES_TIERS].n == 0) +
+	       (d->kind != RULE_PRICE && d->kind != RULE_PROMOTION);
+}
+
+size_t offer_benefits(const struct offer_reader *m, const struct offer_reader *except,
+		      const struct rule_def *ret[OFFER_BENEFITS_MAX])
 {
 	const struct rule_file *f = m->rules->file;
+	size_t n = 0;
 
-	for (const struct rule_def *d = after != NULL ? after + 1 : f->defs;
-	     d < f->top_up_defs + f->set->n_top_ups; d++) {
-		if (offer_is_available(m, d) && is_benefit(m, d))
-			return d;
+	for (int rank = 0; rank < N_RANKS; rank++) {
+		for (const struct rule_def *d = f->defs; d < f->top_up_defs + f->set->n_top_ups;
+		     d++) {
+			if ((except != NULL && offer_is_for_tier(except, d)) ||
+			    rank_of(m, d) != rank || !offer_is_available(m, d) || !is_benefit(m, d))
+				continue;
+			if (n < OFFER_BENEFITS_MAX)
+				ret[n] = d;
+			n++;
+		}
 	}
-	return NULL;
+	return n;
 }
 
 /* ---- ONLINE ---- */
@@ -295,8 +313,7 @@ static int64_t least_bonus(const struct till_context *t, Trib__V1__TopUp body)
 	return least;
 }
 
-bool offer_find_online_bonus(const struct offer_reader *m, int64_t principal, int64_t *ret_paid,
-			     int64_t *ret_bonus)
+bool offer_find_online_bonus(const struct offer_reader *m, int64_t *ret_paid, int64_t *ret_bonus)
 {
 	int64_t paid[BONUS_STEPS_MAX], bonus[BONUS_STEPS_MAX];
 	Trib__V1__TopUp body = TRIB__V1__TOP_UP__INIT;
@@ -311,7 +328,7 @@ bool offer_find_online_bonus(const struct offer_reader *m, int64_t principal, in
 	body.n_paid_tiers = m->n_tiers;
 	for (int step = 0; step < BONUS_STEPS_MAX; step++) {
 		paid[n] = body.paid = bonuses_next_step(&t, &body);
-		if (body.paid == 0 || body.paid > offer_top_up_max(m, principal))
+		if (body.paid == 0 || body.paid > offer_top_up_max(m, 0))
 			break;
 		bonus[n] = least_bonus(&t, body);
 		if (bonus[n] > (n > 0 ? bonus[n - 1] : 0))

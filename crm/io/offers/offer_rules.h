@@ -5,6 +5,7 @@
 #include "common/core/till/catalog.h"
 #include "common/io/rules/rule_file.h"
 
+#define OFFER_BENEFITS_MAX 16
 #define OFFER_STORES_MAX 6
 
 struct offer_rules { /* owns all */
@@ -40,10 +41,11 @@ bool offer_is_for_type(const struct offer_reader *m, const struct rule_def *d);
 /* Whether the rule has begun and not ended, and is for the reader. Its other conditions depend on the purchase. */
 bool offer_is_available(const struct offer_reader *m, const struct rule_def *d);
 
-/* The next available price, promotion, points rule or top-up bonus that only members get. `after` is NULL at first, and
- * so is the result at the end. */
-const struct rule_def *offer_next_benefit(const struct offer_reader *m,
-					  const struct rule_def *after);
+/* List the available prices, promotions, points rules and top-up bonuses that only members get. Those that apply in the
+ * reader's store come first; then those that name a tier; then discounts. Unless `except` is NULL, leave out the rules
+ * that are for its tiers too. Returns how many there are, which may be more than `ret` has. */
+size_t offer_benefits(const struct offer_reader *m, const struct offer_reader *except,
+		      const struct rule_def *ret[OFFER_BENEFITS_MAX]);
 
 /* Whether another rule makes some purchases earn less than this rate of points. */
 bool offer_has_lower_rate(const struct offer_reader *m, const struct rule_def *rate);
@@ -60,8 +62,7 @@ const Trib__V1__TopUpRule *offer_ladder(const struct offer_reader *m, const stru
 int64_t offer_top_up_max(const struct offer_reader *m, int64_t principal);
 
 /* Find the middle one of the amounts for which ONLINE gives a bonus now. False: there is none. */
-bool offer_find_online_bonus(const struct offer_reader *m, int64_t principal, int64_t *ret_paid,
-			     int64_t *ret_bonus);
+bool offer_find_online_bonus(const struct offer_reader *m, int64_t *ret_paid, int64_t *ret_bonus);
 
 /* Whether ONLINE now sells the rule set's i-th membership, or any package. */
 bool offer_is_plan_online(const struct offer_reader *m, size_t i);

@@ -9,6 +9,7 @@
 #include "common/io/xalloc.h"
 
 #define REFRESH_US UINT64_C(30000000) /* of the stores, and of rules that could not be compiled */
+#define LARGE_SOURCE_BYTES (2u << 20)
 #define RETRY_US UINT64_C(1000000) /* after an error of the database */
 
 struct waiter {
@@ -29,24 +30,32 @@ struct compilation {
 static struct {
 	struct offer_rules *rules; /* of `version`, or NULL */
 	json_t *stores;
+	json_t *bonuses; /* {"MINUTE TYPE TIER…": [paid, bonus]}, since the last load */
 	int64_t version, wanted; /* they differ only while another version is loaded */
 	bool is_loading;
 	uint64_t loaded_us, lasts_us;
 	struct waiter *waiters;
 } cache = { .version = -1 };
 
-static void end_loading(struct crmd *d)
+static void release_waiters(struct crmd *d)
 {
 	struct waiter *w = cache.waiters, *next;
 
 	cache.version = cache.wanted;
-	cache.is_loading = false;
+	json_decref(cache.bonuses);
+	cache.bonuses = json_object();
 	cache.loaded_us = metrics_now_us();
 	for (cache.waiters = NULL; w != NULL; w = next) {
 		next = w->next;
 		rule_cache_require(d, w->version, w->done, w->ctx);
 		free(w);
 	}
+}
+
+static void end_loading(struct crmd *d)
+{
+	cache.is_loading = false;
+	release_waiters(d);
 }
 
 /* Takes rules, which may be NULL. The earlier rules go in any case, because their offers may have ended. */
@@ -91,7 +100,7 @@ static void on_compiled(void *job)
 	destroy_compilation(c);
 }
 
-/* Large price lists take seconds, in which the loop must serve payments. Version 0 is built in. */
+/* Large price lists take seconds, in which members must get their codes and pay. Version 0 is built in. */
 static void start_compilation(struct crmd *d, const PGresult *rows)
 {
 	static const struct background_job job = { compile, on_compiled, destroy_compilation };
@@ -104,6 +113,10 @@ static void start_compilation(struct crmd *d, const PGresult *rows)
 		replace_rules(d, NULL, "the database lacks their source");
 	} else if (background_start(d->loop, &job, c) == NULL) {
 		replace_rules(d, NULL, "no thread can be started");
+	} else if (c->len > LARGE_SOURCE_BYTES) {
+		offer_rules_destroy(cache.rules);
+		cache.rules = NULL;
+		release_waiters(d);
 	}
 }
 
@@ -172,4 +185,29 @@ json_t *rule_cache_stores(void)
 bool rule_cache_has_rules(void)
 {
 	return cache.rules != NULL;
+}
+
+bool rule_cache_find_online_bonus(const struct offer_reader *m, int64_t *ret_paid,
+				  int64_t *ret_bonus)
+{
+	struct sqltext key = { 0 };
+	int64_t paid = 0, bonus = 0;
+	const json_t *known;
+
+	sqltext_addf(&key, "%lld\n%s", (long long)(m->now_s / 60), m->account_type);
+	for (size_t i = 0; i < m->n_tiers; i++)
+		sqltext_addf(&key, "\n%s", m->tiers[i]);
+	known = json_object_get(cache.bonuses, key.data);
+	if (known != NULL) {
+		paid = json_integer_value(json_array_get(known, 0));
+		bonus = json_integer_value(json_array_get(known, 1));
+	} else {
+		(void)offer_find_online_bonus(m, &paid, &bonus);
+		(void)json_object_set_new(cache.bonuses, key.data,
+					  json_pack("[I, I]", (json_int_t)paid, (json_int_t)bonus));
+	}
+	sqltext_finish(&key);
+	*ret_paid = paid;
+	*ret_bonus = bonus;
+	return bonus > 0;
 }

@@ -10,7 +10,6 @@
 #include "crm/io/providers/provider.h"
 #include "crm/io/page/benefits.sql.h"
 
-#define BENEFITS_MAX 16
 #define TILES_MAX 4
 #define TILE_BYTES 48 /* of its two texts */
 
@@ -62,7 +61,7 @@ static void add_next_tier(struct page_request *r, const struct offer_reader *m,
 	} else {
 		html(r, tr(r, "%s 升级%s", "%s to reach %s"), offer_bound(m, t->reach).text, name);
 	}
-	offers_add_tier_benefits(r, t->name, tr(r, "升级后享：", "Then: "), 1);
+	offers_add_tier_gain(r, t->name);
 	html(r, "</div>");
 }
 
@@ -117,7 +116,7 @@ static void add_tier(struct page_request *r, const struct offer_reader *m, const
 	html(r, "<section class=tier><h2>%s<small>%s</small></h2>", offer_name(m, "tier", t->name),
 	     m->n_tiers > 0 && strcmp(m->tiers[0], t->name) == 0 ? tr(r, "当前等级", "Your tier") :
 								   "");
-	offers_add_tier_benefits(r, t->name, "", BENEFITS_MAX);
+	offers_add_tier_benefits(r, t->name, OFFER_BENEFITS_MAX);
 	html(r, "<dl>");
 	if (has_way)
 		html_row(r, tr(r, "升级条件", "To reach it"), offer_bound(m, t->reach).text);
@@ -184,27 +183,12 @@ static void add_benefit(struct page_request *r, const struct rule_def *d,
 	html(r, "<div class=grow><b>%s</b><small>%s</small></div></div>", w->phrase, w->terms);
 }
 
-/* Those of the member's tiers come first. Returns their number. */
-static size_t find_benefits(const struct offer_reader *m, const struct rule_def *ret[BENEFITS_MAX])
-{
-	size_t n = 0;
-
-	for (int is_for_all = 0; is_for_all < 2; is_for_all++) {
-		const struct rule_def *d = NULL;
-
-		while (n < BENEFITS_MAX && (d = offer_next_benefit(m, d)) != NULL) {
-			if ((d->names[NAMES_TIERS].n == 0) == is_for_all)
-				ret[n++] = d;
-		}
-	}
-	return n;
-}
-
 /* Terms are never cut, so a benefit with long ones gets a row instead of a tile. Returns whether there is any. */
 static bool add_benefits(struct page_request *r, const struct offer_reader *m)
 {
-	const struct rule_def *found[BENEFITS_MAX];
-	size_t n = find_benefits(m, found), n_tiles = 0;
+	const struct rule_def *found[OFFER_BENEFITS_MAX];
+	size_t total = offer_benefits(m, NULL, found), n_tiles = 0;
+	size_t n = total < OFFER_BENEFITS_MAX ? total : OFFER_BENEFITS_MAX;
 	struct offer_words w;
 
 	if (n == 0)
@@ -226,6 +210,9 @@ static bool add_benefits(struct page_request *r, const struct offer_reader *m)
 		offer_describe(m, found[i], &w);
 		add_benefit(r, found[i], &w, true);
 	}
+	if (total > n)
+		html(r, "<small>%s</small>",
+		     tr(r, "更多优惠请咨询门店。", "Ask in a store for further offers."));
 	html(r, "</section>");
 	return true;
 }

@@ -13,8 +13,8 @@
 
 #define SOON_DAYS 7
 #define STAMPS_MAX 20
-#define STAMPS_BEFORE_BYTES 14000 /* later packages have none, so that more of them fit */
-#define COUPONS_BYTES 20000 /* the rest is for packages and memberships */
+#define STAMPS_BEFORE_BYTES 9000 /* later packages have none, so that more of them fit */
+#define COUPONS_BYTES 13000 /* the rest is for packages and memberships */
 
 static bool is_kind(const json_t *item, const char *kind)
 {
@@ -201,7 +201,7 @@ static void add_membership(struct page_request *r, const json_t *page, const jso
 	     html_name(r, json_object_get(item, "name"), ""));
 	html(r, tr(r, "<small>%s 至 %s</small>", "<small>%s to %s</small>"),
 	     provider_text(item, "first_day"), provider_text(item, "last_day"));
-	offers_add_tier_benefits(r, provider_text(item, "tier"), "", 3);
+	offers_add_tier_benefits(r, provider_text(item, "tier"), 3);
 	html(r, "</section>");
 }
 

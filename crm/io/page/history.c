@@ -10,7 +10,7 @@
 #include "crm/io/page/history.sql.h"
 
 #define CURSOR_MAX 90
-#define LINES_BEFORE_BYTES 34000 /* of the page; a longer receipt is shortened */
+#define LINES_BEFORE_BYTES 19000 /* of the page; a longer receipt is shortened */
 #define RECEIPT_LINE_BYTES 90 /* about */
 
 enum filter {
@@ -148,6 +148,9 @@ static void add_receipt(struct page_request *r, const json_t *item, const json_t
 	}
 	if (bonus != 0 && passes(item, FILTER_TOP_UPS))
 		add_line(r, tr(r, "赠送金", "Bonus"), bonus, true);
+	if (provider_text(item, "of")[0] != '\0')
+		html(r, "<p><span>%s</span> <span>%s</span>",
+		     tr(r, "原单小票号", "Original receipt"), provider_text(item, "of"));
 	html(r, "<hr><p><small>%s %s</small><a class=more href=/tickets>%s</a></div>",
 	     tr(r, "小票号", "Receipt"), provider_text(item, "txn"),
 	     tr(r, "对此单有疑问", "Ask about it"));

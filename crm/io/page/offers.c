@@ -9,7 +9,7 @@
 #include "crm/io/payments/gateway_client.h"
 #include "crm/io/providers/provider.h"
 
-#define ROWS_BYTES 28000
+#define ROWS_BYTES 17000
 #define LARGE_STUB_BYTES 5 /* "¥100" fits in the largest font */
 
 static void on_cached(void *ctx)
@@ -97,23 +97,34 @@ bool offers_has_plans(const struct page_request *r)
 	return false;
 }
 
-void offers_add_tier_benefits(struct page_request *r, const char *tier, const char *prefix,
-			      size_t most)
+static void add_tier_benefits(struct page_request *r, const char *tier,
+			      const struct offer_reader *except, const char *prefix, size_t most)
 {
+	const struct rule_def *found[OFFER_BENEFITS_MAX];
 	struct offer_reader m = offers_reader(r);
-	const struct rule_def *d = NULL;
 	struct offer_words w;
+	size_t n;
 
 	m.tiers[0] = tier;
 	m.n_tiers = 1;
-	while (most > 0 && offers_has_room(r) && (d = offer_next_benefit(&m, d)) != NULL) {
-		if (d->names[NAMES_TIERS].n == 0)
-			continue;
-		offer_describe(&m, d, &w);
+	n = offer_benefits(&m, except, found);
+	for (size_t i = 0; i < n && i < most && i < OFFER_BENEFITS_MAX && offers_has_room(r); i++) {
+		offer_describe(&m, found[i], &w);
 		html(r, "<small>%s%s%s%s</small>", prefix, w.phrase,
 		     w.terms[0] != '\0' ? " · " : "", w.terms);
-		most--;
 	}
+}
+
+void offers_add_tier_benefits(struct page_request *r, const char *tier, size_t most)
+{
+	add_tier_benefits(r, tier, &(struct offer_reader){ .n_tiers = 0 }, "", most);
+}
+
+void offers_add_tier_gain(struct page_request *r, const char *tier)
+{
+	struct offer_reader m = offers_reader(r);
+
+	add_tier_benefits(r, tier, &m, tr(r, "升级后享：", "Then: "), 1);
 }
 
 /* ---- top-ups ---- */
@@ -136,7 +147,8 @@ void offers_add_top_up_banner(struct page_request *r, const json_t *page)
 	int64_t paid, bonus;
 
 	if (!gateway_client_is_on(r->d) || json_is_true(json_object_get(page, "is_blocked")) ||
-	    !offer_find_online_bonus(&m, page_int(page, "principal"), &paid, &bonus))
+	    !rule_cache_find_online_bonus(&m, &paid, &bonus) ||
+	    paid > offer_top_up_max(&m, page_int(page, "principal")))
 		return;
 	html(r, "<section class=\"banner row\"><div class=grow><b>");
 	html(r,
@@ -304,7 +316,7 @@ void offers_add_plans(struct page_request *r, const json_t *plans)
 			"<small>%s for %s %s · does not renew by itself</small>"),
 		     offer_name(&m, "tier", provider_text(p, "tier")), html_count(p, "months").text,
 		     tr(r, "个月", page_int(p, "months") == 1 ? "month" : "months"));
-		offers_add_tier_benefits(r, provider_text(p, "tier"), "", 3);
+		offers_add_tier_benefits(r, provider_text(p, "tier"), 3);
 		end_item(r, p);
 	}
 	html(r, "</section>");

@@ -11,7 +11,7 @@ void offers_load(struct page_request *r, page_handler *next);
 /* The request's member, or a new one. Valid until the handler returns. */
 struct offer_reader offers_reader(const struct page_request *r);
 
-/* Whether a list may get another row. The rest of a page's 50 KB is for that row, the frame and the style. */
+/* Whether a list may get another row. The rest of a page's 50 KB is for that row, the frame, style and logo. */
 bool offers_has_room(const struct page_request *r);
 
 /* False: the coupon's rule is gone, over or not for this member, so the page must not promise it. */
@@ -28,8 +28,10 @@ bool offers_has_redemptions(const struct page_request *r);
 bool offers_has_plans(const struct page_request *r);
 
 /* A <small> for each of the first benefits whose rule names this tier. */
-void offers_add_tier_benefits(struct page_request *r, const char *tier, const char *prefix,
-			      size_t most);
+void offers_add_tier_benefits(struct page_request *r, const char *tier, size_t most);
+
+/* A <small> for the first of these that the member does not have yet. */
+void offers_add_tier_gain(struct page_request *r, const char *tier);
 
 /* The `.face` with the `principal` and `bonus` of an object. */
 void offers_add_balance(struct page_request *r, const json_t *balance);

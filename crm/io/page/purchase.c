@@ -18,8 +18,6 @@
 #include "crm/io/page/top_up.h"
 #include "crm/io/payments/gateway_client.h"
 
-#define BENEFITS_MAX 16
-
 /* What the member reads for ONLINE's refusals. All others are our own trouble. */
 static const struct {
 	const char *code, *zh, *en;
@@ -250,7 +248,7 @@ static void on_quote(struct page_request *r, json_t *answer)
 	html(r, "<section class=\"face gold\"><h2>%s</h2>",
 	     offer_name(&m, "rule", provider_text(r->kept, "plan")));
 	offers_add_tier_benefits(r, provider_text(json_object_get(answer, "membership"), "tier"),
-				 "", BENEFITS_MAX);
+				 OFFER_BENEFITS_MAX);
 	html(r, "</section>");
 	if (json_is_true(json_object_get(answer, "is_tier_earned")))
 		html(r, "<p role=alert>%s</p>",

@@ -300,7 +300,7 @@ static void on_quote(struct page_request *r, json_t *answer)
 		html(r, tr(r, "<p>赠送金有效期至 %s", "<p>The bonus is valid until %s"), last_day);
 	if (tier[0] != '\0') {
 		html(r, tr(r, "<p>享%s等级", "<p>With the tier %s"), offer_name(&m, "tier", tier));
-		offers_add_tier_benefits(r, tier, "", 3);
+		offers_add_tier_benefits(r, tier, 3);
 	}
 	html(r, "<p><small>%s</small></p>",
 	     tr(r, "如无法按以上金额和数量到账，款项将原路退回。",

@@ -167,7 +167,7 @@ class Sample(unittest.TestCase):
         visitor.post("/code", code=re.search(rf"{phone}<td>SMS_SIGN_IN<td>\D*(\d+)", self.read_inbox())[1])
         page = visitor.post("/proof", card_last4=digits)
 
-        self.assertRegex(page.text, "Balance .* Packages .* Memberships")
+        self.assertRegex(page.text + visitor.get("/coupons").text, "Balance .* Packages .* Memberships")
         self.assertEqual([(t["kind"], t["state"]) for t in self.chain.tribctl("ticket", "list")],
                          [("complaint", "open")])
 

@@ -2,6 +2,7 @@
 
 tests/unit/crm/test_offer_words.c has the words of each kind of rule and condition."""
 
+import json
 import pathlib
 import re
 
@@ -82,6 +83,7 @@ class Benefits(PaymentCase):
 
         self.assertIn("Top up ¥1,000 at once to reach Gold Then: 12% off · All articles", before)
         self.assertEqual(re.findall(r"\d+% off|to reach", after), ["15% off"])
+        self.assertIn(f"Back to: Stored value ¥10.25 Original receipt {sale['txn']}", visitor.get("/history").text)
 
     def test_points_show_what_they_pay_and_what_the_member_s_store_gives_for_them(self):
         member = self.card(19000)
@@ -93,6 +95,19 @@ class Benefits(PaymentCase):
         self.assertIn("You have 150 100 points pay ¥1 At most 30% of a purchase Egg tart 150 points · worth ¥6.50"
                       " In store Tote bag 6000 points · 5850 to go", text)
         self.assertIn("/benefits#points", visitor.get("/").html)
+        self.sell(member, lines=[{**TARTS, "qty": 1000, "amount": 650}], use_points=100)
+        self.assertIn("Paid with points -¥1.00", visitor.get("/history").text)
+
+    def test_large_rules_show_a_coupon_of_a_store_that_has_yet_to_open(self):
+        member, file = self.card(), pathlib.Path(self.chain.dir, "large.json")
+        self.give(member, CAKE)
+        self.chain.tribctl("store", "enroll", "0177", "--region", "1", "--reason", "a test")
+        self.addCleanup(publish, self.chain, RULES)
+        file.write_text(json.dumps({**RULES, "promotions": [{**CAKE, "stores": ["0177"]}]}) + " " * 2200000, "ascii")
+
+        self.chain.publish_rules(file)
+
+        self.wait_for(self.sign_in(member), "/coupons", "Only at 0177")
 
     def test_a_coupon_has_the_terms_of_the_rules_in_force_and_what_is_not_set_up_is_hidden(self):
         member = self.card()
@@ -171,6 +186,7 @@ class Benefits(PaymentCase):
         self.assertRegex(offers, "You get ¥1,150 With the tier Gold .* A year of Gold Gold for 12 months .* 12% off")
         self.assertEqual(["Refresh" in page.headers for page in (waiting, visitor.get(waiting.path))], [True, False])
         self.wait_for(visitor, "/history", "Paid in ¥500.00 · Bonus ¥60.00")
+        self.assertNotIn("extra", self.sign_in(self.card(450001)).get("/").text)  # above `balance_max`
 
     def test_a_typed_amount_counts_instead_of_the_chosen_one(self):
         visitor = self.sign_in(self.card())

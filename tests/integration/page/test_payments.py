@@ -605,11 +605,13 @@ class Payments(PaymentCase):
         return driver
 
     def press(self, driver, text):
-        """Wait for a link or button with this text, check our page for accessibility and width, and click."""
+        """Wait for a link or button with this text, check our page for accessibility and width, and click. A page
+        that reloads by itself must have come to its result."""
         def find():
             with contextlib.suppress(console_case.WebDriverException):  # the page is changing
                 return driver.execute_script(
-                    "return document.readyState === 'complete' && [...document.querySelectorAll('a, button')]"
+                    "return document.readyState === 'complete' && !/自动刷新|reloads/.test(document.body.innerText)"
+                    " && [...document.querySelectorAll('a, button')]"
                     ".find(e => e.innerText.startsWith(arguments[0]))", text)
             return None
 
@@ -626,8 +628,8 @@ class Payments(PaymentCase):
         member, visitor = self.visit()
         driver = self.open_browser(visitor)
 
-        for language, steps in (("zh", ("在线充值", "¥500.00", "微信支付", "去支付", "支付 Pay", "我的账户")),
-                                ("en", ("Top up", "¥500.00", "Alipay", "Pay now", "支付 Pay", "My account"))):
+        for language, steps in (("zh", ("充值", "下一步", "微信支付", "去支付", "支付 Pay", "返回会员卡")),
+                                ("en", ("Top up", "Continue", "Alipay", "Pay now", "支付 Pay", "Back to my card"))):
             driver.get(f"{self.public}/?lang={language}")
             for text in steps:
                 self.press(driver, text)

@@ -57,14 +57,14 @@ static void load(const char *before, const char *middle, const char *after)
 static const char *benefits(bool is_english)
 {
 	static char text[16384];
-	const struct rule_def *d = NULL;
+	const struct rule_def *found[OFFER_BENEFITS_MAX];
 	struct offer_words w;
-	size_t len = 0;
+	size_t len = 0, n = offer_benefits(&member, NULL, found);
 
 	member.is_english = is_english;
 	text[0] = '\0';
-	while ((d = offer_next_benefit(&member, d)) != NULL) {
-		offer_describe(&member, d, &w);
+	for (size_t i = 0; i < n; i++) {
+		offer_describe(&member, found[i], &w);
 		len += (size_t)snprintf(text + len, sizeof(text) - len, "%s|%s", w.phrase, w.terms);
 	}
 	return text;
@@ -136,6 +136,23 @@ static void an_offer_that_the_member_cannot_get_is_not_shown(void **state)
 	}
 }
 
+static void the_own_store_comes_first_and_a_gain_is_what_the_member_lacks(void **state)
+{
+	const struct rule_def *found[OFFER_BENEFITS_MAX];
+	struct offer_reader vip;
+
+	(void)state;
+	load("'prices': [{'id': 'far', " FIVE ", 'tiers': ['gold'], 'stores': ['0201']}, ",
+	     "{'id': 'both', " FIVE ", 'tiers': ['gold', 'vip']}, ",
+	     "{'id': 'new', " FIVE ", 'tiers': ['vip']}], 'top_ups': [{'id': 't', " LADDER "}]");
+	vip = member;
+	vip.tiers[0] = "vip";
+	assert_int_equal(offer_benefits(&member, NULL, found), 3);
+	assert_string_equal(found[2]->id, "far");
+	assert_int_equal(offer_benefits(&vip, &member, found), 1);
+	assert_string_equal(found[0]->id, "new");
+}
+
 static void a_coupon_names_what_its_owner_still_lacks(void **state)
 {
 	struct offer_words w;
@@ -177,11 +194,10 @@ static void the_banner_has_only_a_bonus_that_each_online_top_up_gets(void **stat
 	(void)state;
 	for (size_t i = 0; i < sizeof(conditions) / sizeof(conditions[0]); i++) {
 		load("'top_ups': [{'id': 't', " LADDER ", ", conditions[i], "}]");
-		assert_false(offer_find_online_bonus(&member, 0, &paid, &bonus));
+		assert_false(offer_find_online_bonus(&member, &paid, &bonus));
 	}
 	load("'top_ups': [{'id': 't', " LADDER, ", 'tiers': ['gold']", "}]");
-	assert_false(offer_find_online_bonus(&member, 450001, &paid, &bonus));
-	assert_true(offer_find_online_bonus(&member, 450000, &paid, &bonus));
+	assert_true(offer_find_online_bonus(&member, &paid, &bonus));
 	assert_int_equal(paid, 50000);
 	assert_int_equal(bonus, 6000);
 }
@@ -191,6 +207,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_condition_and_limit_is_named),
 		cmocka_unit_test(an_offer_that_the_member_cannot_get_is_not_shown),
+		cmocka_unit_test(the_own_store_comes_first_and_a_gain_is_what_the_member_lacks),
 		cmocka_unit_test(a_coupon_names_what_its_owner_still_lacks),
 		cmocka_unit_test(an_earlier_rate_of_points_hides_or_limits_a_later_one),
 		cmocka_unit_test(the_banner_has_only_a_bonus_that_each_online_top_up_gets),
