@@ -163,6 +163,7 @@ class Passes(MemberCodeCase):
     def test_case_11_a_code_from_before_a_merge_names_the_remaining_account_and_needs_the_pin(self):
         (gone, _), (stays, _) = self.member(), self.member()
         code, its_own = self.code_of(gone), self.code_of(stays)
+        self.seen(self.b, code)  # HQ does not notify this store of the merge
 
         self.hq(f"accounts/{gone}/merge", into=stays)
         self.chain.wait_at_rest()
