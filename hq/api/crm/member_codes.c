@@ -32,7 +32,7 @@ static void on_uncounted(struct call *c, const PGresult *rows)
 	(void)rows;
 	member_pass_make(&c->h->keys, call_text(c, "stamp"), hq_wall_ms() / 1000, pass);
 	call_reply(c, json_pack("{s:s, s:s, s:i}", "result", "ok", "pass", pass, "max_age_s",
-				MEMBER_PASS_LIFE_S));
+				MEMBER_PASS_MAX_AGE_S));
 }
 
 static void on_compared(void *call, const struct pin_result *result)

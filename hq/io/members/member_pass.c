@@ -35,7 +35,7 @@ bool member_pass_is_valid(const struct node_keys *hq, const char *stamp, int64_t
 	made_s = strtoll(made, NULL, 16);
 	member_pass_make(hq, stamp, made_s, expected);
 	return sodium_memcmp(pass, expected, MEMBER_PASS_DIGITS) == 0 &&
-	       made_s > now_s - MEMBER_PASS_LIFE_S && made_s <= now_s + AHEAD_S;
+	       made_s > now_s - MEMBER_PASS_MAX_AGE_S && made_s <= now_s + AHEAD_S;
 }
 
 uint32_t member_pass_tag(const struct node_keys *hq, const char *stamp,

@@ -8,7 +8,7 @@
 #include "common/core/member_code.h"
 #include "common/io/keys.h"
 
-#define MEMBER_PASS_LIFE_S (180 * 86400)
+#define MEMBER_PASS_MAX_AGE_S (180 * 86400)
 #define MEMBER_PASS_DIGITS 80 /* hex: 16 of the time when it was made, and 64 of the MAC */
 
 void member_pass_make(const struct node_keys *hq, const char *stamp, int64_t now_s,
