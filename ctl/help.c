@@ -137,20 +137,19 @@ void help_show(FILE *f, const struct command *commands, size_t n, const char *no
 			noun);
 		return;
 	}
-	fprintf(f, "%s\n  tribctl [--hq URL|--relay URL|--store URL] [-o FORMAT] NOUN VERB ...\n\n",
+	fprintf(f,
+		"%s\n\n  tribctl [--hq URL|--relay URL|--store URL] [-o FORMAT] NOUN VERB ...\n\n",
 		T("Look after a Tributary chain. 'tribctl NOUN --help' lists a noun's verbs.",
 		  "管理 Tributary 连锁。“tribctl 命令 --help”列出该命令的子命令。"));
 	list_nouns(f, commands, n);
 	print_globals(f);
 	fprintf(f, "%s\n",
-		T("URLs are also taken from TRIB_HQ, TRIB_RELAY and TRIB_STORE, then from [default] in\n"
-		  "the profiles; tokens from TRIB_TOKEN, then from the profiles' token_file. A profile's\n"
-		  "pin is the tls_pin of an https:// service that has its own certificate. Profiles:\n"
-		  "$XDG_CONFIG_HOME/tributary/profiles.ini, then /etc/tributary/profiles.ini.\n"
+		T("URLs also come from TRIB_HQ, TRIB_RELAY and TRIB_STORE, then the profile [default]; tokens from\n"
+		  "TRIB_TOKEN, then a profile's token_file. Its pin is the tls_pin of a service's own certificate.\n"
+		  "Profiles: $XDG_CONFIG_HOME/tributary/profiles.ini, then /etc/tributary/profiles.ini.\n"
 		  "Exit codes: 0 done, 1 failed, 2 usage, 3 unreachable, 4 denied, 5 differences, 6 partly done.",
 		  "网址也可来自环境变量 TRIB_HQ、TRIB_RELAY、TRIB_STORE，其次来自配置档的 [default]；\n"
-		  "令牌来自环境变量 TRIB_TOKEN，其次来自配置档的 token_file。https:// 服务若使用自己的证书，\n"
-		  "请将配置档的 pin 设为该服务的 tls_pin。配置档依次为：\n"
-		  "$XDG_CONFIG_HOME/tributary/profiles.ini、/etc/tributary/profiles.ini。\n"
+		  "令牌来自 TRIB_TOKEN，其次来自配置档的 token_file。服务自带证书的，配置档的 pin 填其 tls_pin。\n"
+		  "配置档依次为：$XDG_CONFIG_HOME/tributary/profiles.ini、/etc/tributary/profiles.ini。\n"
 		  "退出码：0 成功，1 失败，2 用法错误，3 无法连接，4 无权限，5 发现差异，6 部分完成。"));
 }
