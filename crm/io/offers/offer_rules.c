@@ -215,12 +215,35 @@ bool offer_has_lower_rate(const struct offer_reader *m, const struct rule_def *r
 	return false;
 }
 
+static bool is_plain_percentage(const struct rule_def *d)
+{
+	return d->type == RULE_PERCENTAGE && covers_every_purchase(d) && !d->stacks &&
+	       !d->on_shelf && d->n_steps == 0 && d->min_qty == 0 && d->buy == 0 &&
+	       d->max_value == 0 && !rule_budget_is_set(&d->budget);
+}
+
+/* Whether a higher percentage always applies instead of this price or promotion. */
+static bool is_beaten(const struct offer_reader *m, const struct rule_def *d)
+{
+	const struct rule_file *f = m->rules->file;
+
+	if (!is_plain_percentage(d))
+		return false;
+	for (const struct rule_def *other = f->defs; other < f->defs + f->n_defs; other++) {
+		if (other->kind == d->kind && other->group == d->group && other->value > d->value &&
+		    is_plain_percentage(other) && offer_is_available(m, other))
+			return true;
+	}
+	return false;
+}
+
 static bool is_benefit(const struct offer_reader *m, const struct rule_def *d)
 {
 	switch (d->kind) {
 	case RULE_PRICE:
 	case RULE_PROMOTION:
-		return d->group != GROUP_COUPON && (!d->walk_ins || rule_needs_member(d));
+		return d->group != GROUP_COUPON && (!d->walk_ins || rule_needs_member(d)) &&
+		       !is_beaten(m, d);
 	case RULE_RATE:
 		return can_earn(m, d);
 	case RULE_MULTIPLIER:

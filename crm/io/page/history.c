@@ -238,6 +238,9 @@ static void add_sum(struct page_request *r, const json_t *item)
 		     html_fen(value_of(json_object_get(item, "balance"))).text);
 	else if (uses == 0 && passes(item, FILTER_SALES))
 		html(r, "%s", html_fen(llabs(page_int(item, "amount"))).text);
+	if (page_int(change, "bonus") > 0 && is_kind(item, "top_up"))
+		html(r, tr(r, "<small>含赠送 %s</small>", "<small>With bonus %s</small>"),
+		     offer_yuan(page_int(change, "bonus")).text);
 	if (uses != 0)
 		html(r, tr(r, "%s%s 次", llabs(uses) == 1 ? "%s%s use" : "%s%s uses"), plus(uses),
 		     html_count(item, "uses").text);

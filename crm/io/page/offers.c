@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/core/till/package.h"
+#include "common/core/till/top_up_limits.h"
 #include "crm/io/offers/rule_cache.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/html.h"
@@ -221,6 +222,19 @@ void offers_add_amounts(struct page_request *r, json_t *steps)
 	     other, other);
 }
 
+void offers_add_limits(struct page_request *r)
+{
+	struct offer_reader m = offers_reader(r);
+	struct top_up_limits limits =
+		limits_of(rules_account_type(m.rules->file->set, m.account_type), true);
+
+	if (rule_cache_has_rules())
+		html(r,
+		     tr(r, "<p class=note>单笔最多充值 %s，卡内本金最多 %s。</p>",
+			"<p class=note>A top-up can be up to %s. Your card holds up to %s, bonus aside.</p>"),
+		     offer_yuan(limits.top_up_max).text, offer_yuan(limits.balance_max).text);
+}
+
 void offers_add_terms_link(struct page_request *r, bool is_top_up)
 {
 	struct offer_reader m = offers_reader(r);
@@ -234,7 +248,7 @@ void offers_add_terms_link(struct page_request *r, bool is_top_up)
 		html(r, tr(r, "本金长期有效。", "What you pay in does not expire. "));
 	if (is_top_up)
 		html(r, tr(r, "赠送金不可提现。", "A bonus is never paid out. "));
-	html(r, tr(r, "付款即表示同意<a href=/terms>《储值卡章程》</a>，请先阅读。</small>",
+	html(r, tr(r, "付款即表示同意<a href=/terms>《会员卡章程》</a>，请先阅读。</small>",
 		   "By paying, you accept the <a href=/terms>card's terms</a>.</small>"));
 }
 

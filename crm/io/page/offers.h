@@ -49,6 +49,9 @@ void offers_add_plans(struct page_request *r, const json_t *plans);
 /* What a package pays for, saves, and how long it lasts. */
 void offers_add_package_terms(struct page_request *r, const char *id);
 
+/* The limits of one top-up and of the balance. */
+void offers_add_limits(struct page_request *r);
+
 /* The link to the chain's terms; with `is_top_up`, also how long the paid money lasts. */
 void offers_add_terms_link(struct page_request *r, bool is_top_up);
 

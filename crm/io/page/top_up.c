@@ -86,6 +86,8 @@ static void refuse_browser(struct page_request *r)
 
 static void refuse_order(struct page_request *r, const json_t *error)
 {
+	if (gateway_has(error, "code", "limit_exceeded"))
+		offers_add_limits(r);
 	if (json_object_get(r->kept, "paid") != NULL)
 		html(r, "<p><a href=/top-up>%s</a>", tr(r, "返回在线充值", "Back to the top-up"));
 	if (gateway_has(error, "code", "limit_exceeded"))
@@ -526,9 +528,14 @@ static const char *state_word(const struct page_request *r, const json_t *paymen
 static void add_payment(struct page_request *r, const json_t *p)
 {
 	html(r,
-	     "<div class=row><span class=grow><b>%s</b><small>%s</small><small>%s</small></span>",
-	     state_word(r, p), provider_text(p, "at"), provider_text(p, "number"));
+	     "<div class=row><span class=grow><b>%s</b><small>%s</small><small>%s %s</small></span>",
+	     state_word(r, p), provider_text(p, "at"), tr(r, "单号", "No."),
+	     provider_text(p, "number"));
 	html(r, "<b class=sum>%s", html_yuan(p, "amount").text);
+	if (gateway_has(p, "state", "credited") && page_int(p, "bonus") > 0)
+		html(r,
+		     tr(r, "<small class=hot>另赠 %s</small>", "<small class=hot>Bonus %s</small>"),
+		     html_yuan(p, "bonus").text);
 	if (json_is_integer(json_object_get(p, "paid_out")))
 		html(r, tr(r, "<small>退回 %s</small>", "<small>%s back</small>"),
 		     html_yuan(p, "paid_out").text);

@@ -2,7 +2,8 @@
 -- A member's newest payments, or the one with this number unless that is null. A renewal shows once it is paid.
 SELECT json_build_object(
 	'number', number, 'at', to_char(created_at, 'YYYY-MM-DD HH24:MI'), 'amount', amount, 'state', state,
-	'paid_out', paid_out, 'age_s', extract(epoch FROM @now::timestamptz - created_at)::bigint
+	'paid_out', paid_out, 'bonus', expected_terms->'bonus',
+	'age_s', extract(epoch FROM @now::timestamptz - created_at)::bigint
 )
 FROM crm.payment
 WHERE account = ANY ((SELECT book.kin(@account::uuid))::uuid[]) AND number = coalesce(@number, number)

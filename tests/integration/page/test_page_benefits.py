@@ -32,6 +32,7 @@ RULES = {
     "prices": [{"id": "r1", "name": "金卡 8.8 折", "name_en": "Gold price", "type": "percentage", "value": 12,
                 "tiers": ["t1"]},
                {"id": "r2", "type": "percentage", "value": 15, "tiers": ["t2"]},
+               {"id": "r0", "type": "percentage", "value": 5, "tiers": ["t2"]},
                {"id": "r3", "type": "percentage", "value": 40, "account_types": ["staff"]}],
     "promotions": [CAKE, COFFEE],
     "points": [{"id": "points", "points": 1, "per": 100}, {"id": "x2", "multiplier": "2", "when": {"birthday": True}}],
@@ -185,6 +186,7 @@ class Benefits(PaymentCase):
         self.assertIn("Top up ¥500, get ¥60 extra", first)
         self.assertRegex(offers, "You get ¥1,150 With the tier Gold .* A year of Gold Gold for 12 months .* 12% off")
         self.assertEqual(["Refresh" in page.headers for page in (waiting, visitor.get(waiting.path))], [True, False])
+        self.assertRegex(visitor.get(waiting.path).text, "Credited .* ¥500.00 Bonus ¥60.00")
         self.wait_for(visitor, "/history", "Paid in ¥500.00 · Bonus ¥60.00")
         self.assertNotIn("extra", self.sign_in(self.card(450001)).get("/").text)  # above `balance_max`
 
@@ -195,6 +197,7 @@ class Benefits(PaymentCase):
 
         self.assertIn("¥12.50 A top-up", typed.text)
         self.assertIn("Enter an amount", wrong.error)
+        self.assertIn("can be up to ¥5,000", visitor.post("/top-up", other_amount="99999").text)
 
     def test_the_pages_fit_a_phone_and_a_row_opens_its_receipt(self):
         member, phone = self.card(100000), open_browser(self.chain, self.addCleanup, Phone)
