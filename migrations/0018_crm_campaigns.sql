@@ -85,6 +85,7 @@ CREATE TABLE crm.visit (
 	day date NOT NULL,
 	orders integer NOT NULL,       -- sales that are not cancelled; 0 in the store ONLINE
 	spend bigint NOT NULL,         -- sales less refunds
+	taken_back bigint NOT NULL DEFAULT 0, -- the refunds and cancellations in `spend` (MC11)
 	store text COLLATE "C" NOT NULL,
 	PRIMARY KEY (account, day, store)
 );

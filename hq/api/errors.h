@@ -413,8 +413,8 @@ struct http_request;
 	  "开卡礼和老带新的优惠券须有使用门槛，且门槛高于面额，如满 30 减 5。", \
 	  "The coupon of a welcome or a referral needs a minimum spend above its value, such as ¥5 off ¥30.") \
 	X(HQ_ERROR_COUPON_TOO_LIMITED, 409, "coupon_too_limited", \
-	  "这种优惠券的发券上限或每人限领低于活动承诺的数量，请先修改优惠券。", \
-	  "The coupon's rule allows fewer coupons, in all or for a member, than the campaign promises.") \
+	  "张数由活动控制，请先去掉这种优惠券自己的发券上限和每人限领。", \
+	  "The campaign limits these coupons. Remove the limits of the coupon's own rule first.") \
 	X(HQ_ERROR_CAMPAIGN_NOT_RUNNING, 409, "campaign_not_running", \
 	  "该营销活动已暂停、已结束或刚被修改，可用 tribctl crm campaigns 查看状态。", \
 	  "The campaign is paused, has ended, or was just changed; tribctl crm campaigns shows its state.") \

@@ -47,11 +47,12 @@ BEGIN
 		ON CONFLICT (account) DO NOTHING;
 
 		WITH moved AS (DELETE FROM crm.visit WHERE account = m.account RETURNING *)
-		INSERT INTO crm.visit AS v (account, day, store, orders, spend)
-		SELECT m.merged_into, day, store, orders, spend
+		INSERT INTO crm.visit AS v (account, day, store, orders, spend, taken_back)
+		SELECT m.merged_into, day, store, orders, spend, taken_back
 		FROM moved
 		ON CONFLICT (account, day, store) DO UPDATE
-		SET orders = v.orders + excluded.orders, spend = v.spend + excluded.spend;
+		SET orders = v.orders + excluded.orders, spend = v.spend + excluded.spend,
+			taken_back = v.taken_back + excluded.taken_back;
 
 		WITH moved AS (DELETE FROM crm.member WHERE account = m.account RETURNING *)
 		INSERT INTO crm.member AS stays (account, opened_on, home_store, tags)

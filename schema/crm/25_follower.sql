@@ -100,14 +100,15 @@ DECLARE
 	changed uuid[] := ARRAY(SELECT DISTINCT account FROM unnest(entries) WHERE kind = 'card_changed');
 	events crm.new_event[];
 BEGIN
-	INSERT INTO crm.visit AS v (account, day, store, orders, spend)
-	SELECT account, day, store, sum(orders), sum(spend)
+	INSERT INTO crm.visit AS v (account, day, store, orders, spend, taken_back)
+	SELECT account, day, store, sum(orders), sum(spend), -sum(least(spend, 0))
 	FROM unnest(entries)
 	WHERE day IS NOT NULL
 	GROUP BY account, day, store
 	ORDER BY account, day, store
 	ON CONFLICT (account, day, store) DO UPDATE
-	SET orders = v.orders + excluded.orders, spend = v.spend + excluded.spend;
+	SET orders = v.orders + excluded.orders, spend = v.spend + excluded.spend,
+		taken_back = v.taken_back + excluded.taken_back;
 
 	IF EXISTS (SELECT FROM book.merges(changed)) THEN
 		events := crm.follow_erasures();

@@ -550,6 +550,13 @@ BEGIN
 	) x(id, why, key, given_on, last_day, bonus, points)
 	WHERE e.id = x.id AND e.id = ANY (ids) AND e.state = 'due';
 
+	-- A joiner who was blocked after their enrolment waits again.
+	UPDATE crm.joiner
+	SET welcome_due = of_campaign
+	WHERE c.terms->>'trigger' = 'joined' AND account = ANY (ARRAY(
+		SELECT account FROM crm.enrolment WHERE id = ANY (ids) AND state = 'due' AND reason = 'blocked'
+	));
+
 	-- `treated` has these members twice: in HQ's count of rewards, and as new enrolments. A promise lasts until
 	-- `limit` rewards are given, so none of its refusals counts.
 	UPDATE crm.campaign

@@ -176,9 +176,11 @@ $$;
 CREATE OR REPLACE FUNCTION crm.has_earned_referral(n crm.joiner, min_amount bigint, today date)
 RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	last_day date := today - crm.referral_days();
 BEGIN
 	RETURN (
-			SELECT sum(spend) FILTER (WHERE day <= today - crm.referral_days() OR spend < 0) >= min_amount
+			SELECT sum(CASE WHEN day <= last_day THEN spend ELSE -taken_back END) >= min_amount
 				AND NOT bool_or(store IN (SELECT l.store FROM crm.late_store l))
 			FROM crm.visit
 			WHERE account = n.account

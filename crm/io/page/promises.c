@@ -216,8 +216,10 @@ static void add_rules(struct page_request *r, const json_t *terms)
 	else
 		html(r, "%s", tr(r, "每天到账一张", "one a day"));
 	if (last_day[0] != '\0')
-		html(r, tr(r, "<li>朋友最晚须在 %s 消费", "<li>The friend must buy by %s"),
-		     last_day);
+		html(r,
+		     tr(r, "<li>朋友最晚须在 %s 消费；%s 之后不再发券",
+			"<li>The friend must buy by %s. No coupon arrives after %s"),
+		     last_day, provider_text(terms, "ends"));
 	html(r, "</ul></section>");
 }
 

@@ -115,10 +115,18 @@ static void open_account(struct page_request *r)
 	sodium_memzero(pin, sizeof(pin));
 }
 
+static void on_referral_code(struct page_request *r)
+{
+	if (r->error == NULL)
+		open_account(r);
+	else
+		page_show_registration(r);
+}
+
 static void on_stores(struct page_request *r, const PGresult *stores)
 {
 	if (stores_check_choice(r, stores))
-		open_account(r);
+		promises_read_field(r, on_referral_code);
 	else
 		page_show_registration(r);
 }
@@ -129,14 +137,6 @@ static void on_accounts(struct page_request *r, const PGresult *rows)
 		stores_read_choices(r, on_stores);
 	else
 		page_redirect(r, "/");
-}
-
-static void on_referral_code(struct page_request *r)
-{
-	if (r->error != NULL)
-		page_show_registration(r);
-	else
-		page_find_accounts(r, on_accounts);
 }
 
 void page_register(struct page_request *r)
@@ -153,5 +153,5 @@ void page_register(struct page_request *r)
 	if (r->error != NULL || !may_register(r))
 		page_show_registration(r);
 	else
-		promises_read_field(r, on_referral_code);
+		page_find_accounts(r, on_accounts);
 }

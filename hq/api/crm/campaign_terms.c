@@ -33,11 +33,6 @@ bool campaign_is_promised(const json_t *campaign)
 	       (strcmp(trigger, "joined") == 0 || strcmp(trigger, "referred") == 0);
 }
 
-static bool is_below(int64_t limit, const json_t *campaign, const char *name)
-{
-	return limit > 0 && limit < json_integer_value(json_object_get(campaign, name));
-}
-
 enum hq_error campaign_check_coupon(const struct hqd *h, const json_t *campaign)
 {
 	const char *id =
@@ -52,8 +47,10 @@ enum hq_error campaign_check_coupon(const struct hqd *h, const json_t *campaign)
 		return HQ_ERROR_UNKNOWN_COUPON_RULE;
 	if (!issue->has_threshold)
 		return HQ_ERROR_COUPON_NEEDS_THRESHOLD;
-	if (is_below(issue->limit, campaign, "limit") ||
-	    is_below(issue->per_member, campaign, "per_member"))
+	/* Others could use up a limit of the rule, while the page still promised the coupon. */
+	if (issue->limit > 0 ||
+	    (issue->per_member > 0 &&
+	     issue->per_member < json_integer_value(json_object_get(campaign, "per_member"))))
 		return HQ_ERROR_COUPON_TOO_LIMITED;
 	return HQ_ERROR_NONE;
 }

@@ -31,7 +31,7 @@ NOT_MONEY = re.compile("|".join("""
     PointsChange.* uses_left uses_cancelled Package.available_here CouponRule.* CouponCodes.from Proposal.first
     uses_returned coupons_returned SalesReport.hour
     account_coupons into_coupons walk_in_orders queued sending decile failed attempts refused_for_value refused_for_pin
-    proposal Campaign.limit control_percent ring hosts upgraded stopped_rings relays stores_received
+    proposal Campaign.limit Campaign.per_member control_percent ring hosts upgraded stopped_rings relays stores_received
 """.split()))
 
 

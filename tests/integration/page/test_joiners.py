@@ -27,7 +27,7 @@ def coupon(rule, least, value, **issue):
 def rules(welcome_from=3000):
     return {"name": "joiners", "account_types": [{"name": "default"}], "promotions": [
         coupon("welcome", welcome_from, 500), coupon("referral", 5000, 1000), coupon("bare", 0, 500),
-        coupon("free", 500, 500), coupon("single", 3000, 500, per_member=1)]}
+        coupon("free", 500, 500), coupon("single", 3000, 500, per_member=1), coupon("few", 3000, 500, limit=9000)]}
 
 
 def example(name, **changes):
@@ -163,6 +163,7 @@ class Joiners(RenewalCase):
 
         self.assertEqual(rewards_after(6), [0] * 6)
         self.till("/v1/refunds", {"of": {"txn": sales[0]["txn"]}})
+        self.sell(friends[0], 5000)  # it must not hide the refund
         self.hq(f"accounts/{friends[1]['account']}/merge", into=merged["account"], **WHY)
         self.hq(f"accounts/{friends[3]['account']}/merge", into=friends[4]["account"], **WHY)
         self.hq("cards/block", **card)
@@ -194,6 +195,15 @@ class Joiners(RenewalCase):
         self.assertEqual((same.get("/register").path, other.get("/register").values("referral_code")),
                          ("/register", [""]))
 
+    def test_who_has_a_card_already_is_not_referred(self):
+        referrer, member = self.join(), self.card()
+        visitor = self.prove_number(member["phone"])
+
+        self.register(visitor, referral_code=self.code_of(referrer))
+        self.assertIn("My account", visitor.post("/proof", pin=PIN).text)
+
+        self.assertIn("Friends referred 0", referrer["visitor"].get("/referral").text)
+
     def test_the_promise_ends_with_the_limit(self):
         self.wait_welcomed()
         self.addCleanup(self.propose, "welcome")
@@ -222,6 +232,7 @@ class Joiners(RenewalCase):
                 ("welcome", {"reward": {"coupon": "bare"}}, "coupon_needs_threshold"),
                 ("referral", {"reward": {"coupon": "free"}}, "coupon_needs_threshold"),
                 ("referral", {"reward": {"coupon": "single"}}, "coupon_too_limited"),
+                ("welcome", {"reward": {"coupon": "few"}}, "coupon_too_limited"),
                 ("welcome", {"reward": {"coupon": "none"}}, "unknown_rule"),
                 ("welcome", {"reward": {"bonus": 500}}, "campaign.reward"),
                 ("welcome", {"control_percent": 10}, "campaign.control_percent"),
