@@ -31,7 +31,7 @@ int journal_put_granted_lots(struct journal *j, const Trib__V1__Grant *g)
 	for (size_t i = 0; i < g->n_slices && r == 0; i++) {
 		const Trib__V1__LotTerms *t = g->slices[i]->terms;
 
-		if (t != NULL)
+		if (t != NULL && g->slices[i]->unit == TRIB__V1__UNIT__UNIT_VALUE)
 			r = put_issued(j, g->account.data, g->slices[i]->lot,
 				       (struct lot_issue){ t->principal, t->bonus, t->issued_ms });
 	}
