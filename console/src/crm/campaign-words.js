@@ -40,6 +40,7 @@ const triggerInWords = ({ trigger, min_amount: least, days_before: days, expirin
   ])
 
 function repeatInWords({ repeat_days: days, trigger }) {
+  if (days === 1) return t('每天最多一次', 'at most once a day')
   if (days) return t(`每 ${days} 天最多一次`, `at most once in ${days} days`)
   return ['once', 'daily', 'joined'].includes(trigger)
     ? t('仅一次', 'only once')
@@ -49,12 +50,18 @@ function repeatInWords({ repeat_days: days, trigger }) {
 /* Each of the terms, as [name, value]. `template` is the definition of the campaign's template, if it has one. */
 export const termFacts = (terms, template, couponName) => [
   [t('触发条件', 'Trigger'), triggerInWords(terms)],
-  [t('筛选条件', 'Conditions'), conditionsInWords(terms.segment)],
+  [t('筛选条件', 'Conditions'), !isPromised(terms) && conditionsInWords(terms.segment)],
   [t('每位会员参加', 'A member takes part'), repeatInWords(terms)],
   [t('每位推荐人最多得券', 'Most coupons for a referrer'), terms.per_member],
   [t('奖励', 'Reward'), rewardInWords(terms.reward, couponNameOf(terms, couponName))],
-  [t('人数上限', 'Limit of members'), terms.limit ? count(terms.limit) : t('不限', 'No limit')],
-  [t('对照组', 'Control group'), terms.control_percent ? terms.control_percent + '%' : t('无', 'None')],
+  [
+    isPromised(terms) ? t('总共最多发券', 'Most coupons in all') : t('人数上限', 'Limit of members'),
+    terms.limit ? count(terms.limit) : t('不限', 'No limit'),
+  ],
+  [
+    t('对照组', 'Control group'),
+    !isPromised(terms) && (terms.control_percent ? terms.control_percent + '%' : t('无', 'None')),
+  ],
   [t('回访', 'Follow-up'), terms.follow_up && t('为最近到店的门店生成', 'opened for the store of the last visit')],
   [
     t('满意度调查', 'Survey'),

@@ -73,7 +73,7 @@ function ruleOffers({ versions, newest, inForce }) {
 }
 
 /* A welcome coupon or referral is listed in place of its coupon, with the campaign's days. */
-function allOffers({ promises = [], ...data }) {
+function allOffers({ promises = [], promiseProposals = [], ...data }) {
   const section = sections().find(({ key }) => key === 'promotions')
   const promised = promises.map(promise => {
     const { campaign, state } = promise
@@ -82,7 +82,8 @@ function allOffers({ promises = [], ...data }) {
     const tab = state === 'paused' ? 'ended' : state
     return { key: campaign.id, id: campaign.reward.coupon, section, rule, source: data.inForce, tab, promise }
   })
-  const isReplaced = offer => offer.section.key === section.key && promised.some(({ id }) => id === offer.id)
+  const coupons = [...promises, ...promiseProposals].map(({ campaign }) => campaign.reward.coupon)
+  const isReplaced = offer => offer.section.key === section.key && coupons.includes(offer.id)
   return [...ruleOffers(data).filter(offer => !isReplaced(offer)), ...promised]
 }
 

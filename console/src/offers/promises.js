@@ -5,7 +5,7 @@ import { get, getAll, post } from '../api.js'
 import { checkUnused } from '../crm/campaign-editor.js'
 import { campaignName, friendInWords, isPromised } from '../crm/campaign-words.js'
 import { change } from '../crm/parts.js'
-import { count } from '../format.js'
+import { count, money } from '../format.js'
 import { readAmount } from '../parts/amounts.js'
 import { mistake, openForm } from '../parts/form.js'
 import { newId } from '../parts/new-id.js'
@@ -17,6 +17,7 @@ import { rulesOf } from './sentences.js'
 import { sourceReader, write } from './source.js'
 import { openProposals, readNewest } from './versions.js'
 
+const REASON_ROOM = 150 // characters; a longer reason leaves no room for the coupon
 const PROMOTIONS = { key: 'promotions' }
 
 /* What the form of a new offer begins with, and what it explains. */
@@ -25,7 +26,7 @@ const kinds = () => ({
     terms: { name: t('新客见面礼', 'Welcome coupon'), limit: 2000 },
     step: { min: 3000, value: 500 },
     effect: t(
-      '新会员首次用短信验证码登录会员页时得一张券，每个手机号限一次。',
+      '新会员首次用短信验证码登录会员中心时得一张券，每个手机号限一次。',
       'A new member gets a coupon at their first sign-in to the member’s page, once for each phone number.',
     ),
   },
@@ -80,6 +81,10 @@ function fieldsOf(terms, rule, isIssued) {
   const hint = () =>
     t('修改面额和门槛，也会改变已发出的券。', 'A new value or minimum also changes the coupons that members have.')
   const coupon = () => [
+    field('name_en', () => t('券的英文名称（选填）', 'English name of the coupon (optional)'), rule.name_en, {
+      isRequired: false,
+      maxLength: 60,
+    }),
     field(
       'value',
       () => t('券面额（元）', 'Value of the coupon (yuan)'),
@@ -127,6 +132,7 @@ function readCoupon(rule, terms, values) {
   return {
     ...rule,
     name: rule.name === terms.name ? values.name : rule.name,
+    name_en: values.name_en || undefined,
     steps: [{ ...rule.steps[0], min, value }],
     issue: { ...rule.issue, days },
   }
@@ -154,6 +160,13 @@ async function proposeCoupon(rule, reason) {
   const check = await post('/rule-trials', body)
   if (check.mistake) throw mistake(check.mistake.zh, check.mistake.en)
   await postRules(mine, body, check, reason)
+}
+
+/* HQ's preview only counts coupons, so the reason tells the approver what one is worth. */
+function withCoupon(reason, rule) {
+  if (!isPlain(rule) || reason.length > REASON_ROOM) return reason
+  const [min, value] = [money(rule.steps[0].min), money(rule.steps[0].value)]
+  return reason + t(`（满 ${min} 减 ${value}）`, ` (${value} off ${min})`)
 }
 
 function laterInWords([newest]) {
@@ -188,7 +201,7 @@ export function editPromise(data, terms, reload) {
       await post('/campaigns', { campaign, awaits_coupon: true, dry_run: true })
       if (JSON.stringify(coupon) !== JSON.stringify(proposed)) await proposeCoupon(coupon, reason)
       proposed = coupon
-      notifyProposed(await post('/campaigns', { campaign, awaits_coupon: true, reason }))
+      notifyProposed(await post('/campaigns', { campaign, awaits_coupon: true, reason: withCoupon(reason, coupon) }))
       await reload()
     },
   })

@@ -43,8 +43,11 @@ static struct masked masked(const struct page_request *r)
 
 /* ---- the number ---- */
 
-static void show_number(struct page_request *r, const char *typed)
+static void show_number(struct page_request *r)
 {
+	char typed[MEMBER_PHONE_TYPED_MAX + 1];
+
+	(void)page_field(r, "phone", typed, sizeof(typed));
 	promises_add_welcome(r);
 	html(r, "<section><h2>%s</h2>",
 	     till_client_is_configured(r->d) ? tr(r, "登录或注册", "Sign in or join") :
@@ -55,11 +58,6 @@ static void show_number(struct page_request *r, const char *typed)
 	html_end_form(r, tr(r, "获取验证码", "Send me a code"));
 	html(r, "</section>");
 	page_reply(r, tr(r, "会员登录", "Sign in"));
-}
-
-static void show_empty_number(struct page_request *r)
-{
-	show_number(r, "");
 }
 
 /* A member who has pressed the button twice gets an error too, and must be able to enter the first code. */
@@ -89,7 +87,7 @@ void page_send_code(struct page_request *r)
 	    member_phone_parse(typed, r->phone) < 0 || !recipient_is_mainland_mobile(r->phone)) {
 		page_set_error(r, 400, "请输入 11 位的中国大陆手机号。",
 			       "Enter a mobile number of mainland China, with 11 digits.");
-		show_number(r, typed);
+		promises_load(r, show_number);
 	} else if (channels_provider("sms") == NULL) {
 		page_fail(r, "the channel sms is paused");
 	} else {
@@ -250,7 +248,7 @@ static void on_accounts(struct page_request *r, const PGresult *rows)
 
 static void ask_for_number(struct page_request *r)
 {
-	promises_load(r, show_empty_number);
+	promises_load(r, show_number);
 }
 
 void page_show_first(struct page_request *r)

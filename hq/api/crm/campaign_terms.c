@@ -157,7 +157,7 @@ static void check_promise(const struct body_scope *s)
 		if (has(s, selecting[i]))
 			body_refuse(
 				s, selecting[i], CODE_UNKNOWN_FIELD,
-				"会员页向所有人承诺这项奖励，不能设置此项",
+				"会员中心向所有人承诺这项奖励，不能设置此项",
 				"is not for a reward that the member's page promises to everybody");
 	}
 	if (has_trigger(s, "joined") && has(s, "repeat_days"))

@@ -157,7 +157,7 @@ class CrmActions(RolesCase):
     def test_one_form_of_offers_makes_and_changes_a_referral_with_its_coupon(self):
         def approve_and_see(words):
             for proposal in self.call("GET proposals?state=waiting")["items"]:
-                if proposal["reason"] == "Referral":
+                if proposal["reason"].startswith("Referral"):
                     self.call(f"POST proposals/{proposal['id']}/approve", {})
             wait_until(lambda: self.page.go("/offers") or re.search(words, self.page.text(".offers")))
 

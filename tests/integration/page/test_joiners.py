@@ -115,6 +115,8 @@ class Joiners(RenewalCase):
         self.sell(member, 3000, 2500, coupons=["welcome"])
 
         self.assertFalse(self.chain.till("0101", "GET", f"/v1/accounts/{member['account']}")[2].get("coupons"))
+        history = self.chain.till("0101", "GET", f"/v1/accounts/{member['account']}/activities")[2]["activities"]
+        self.assertEqual([activity["kind"] for activity in history], ["sale"])  # the coupon is no money
 
     def test_a_store_s_card_gets_it_at_a_sign_in_within_30_days_and_an_import_never(self):
         new, absent, old = self.card(), self.card(), self.card()
@@ -203,6 +205,11 @@ class Joiners(RenewalCase):
         self.assertIn("My account", visitor.post("/proof", pin=PIN).text)
 
         self.assertIn("Friends referred 0", referrer["visitor"].get("/referral").text)
+
+    def test_the_promise_stays_after_a_mistyped_number(self):
+        page = Visitor(self.public).post("/sign-in", phone="1381234")
+
+        self.assertEqual((page.status, page.values("phone"), PROMISE in page.text), (400, ["1381234"], True))
 
     def test_the_promise_ends_with_the_limit(self):
         self.wait_welcomed()
