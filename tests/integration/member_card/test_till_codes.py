@@ -226,7 +226,7 @@ class TillCodes(MemberCodeCase):
         self.sell(self.a, forge_code(self.chain, self.a, account), 1, "pin_required")
 
     def test_only_fresh_wrong_tags_are_misses_and_beyond_them_the_pin_pays(self):
-        stranger, _ = self.member()
+        visitor, _ = self.member()
         self.chain.set_quota("misses", 1)
         self.addCleanup(self.chain.set_quota, "misses", "none")
         self.open_own_store("0104")
@@ -236,9 +236,9 @@ class TillCodes(MemberCodeCase):
         wrong, without_tags, old = (format_code(account, *x) for x in ((now - 9, 1, 1), (now - 9,), (now - 900, 1, 1)))
 
         self.sell(self.a, self.code_of(account)[:HQ_TAG.stop] + "00000001", 100)
-        self.seen(self.a, self.code_of(stranger))
+        self.seen(self.a, self.code_of(visitor))
         with self.chain.offline(self.a):
-            for code in (without_tags, old, self.code_of(stranger)):
+            for code in (without_tags, old, self.code_of(visitor)):
                 self.sell(self.a, code, 100, "pin_required")
             self.assertFalse(self.needs_pin(self.a, wrong, 100))
             self.sell(self.a, self.code_of(account), 100)
