@@ -33,7 +33,9 @@ static void reply_page(struct http_request *req, int status, const char *content
 
 static void reply_unknown(struct http_request *req)
 {
-	reply_page(req, 404, "<p>链接无效。This link is not valid.");
+	reply_page(
+		req, 404,
+		"<p>链接无效。This link is not valid.<p><a href=/>返回首页 Back to the first page</a>");
 }
 
 static void reply_later(struct http_request *req)

@@ -87,6 +87,9 @@ static void show_list(struct page_request *r, json_t *answer)
 		html_empty(r, ICON_WALLET,
 			   tr(r, "您没有可以退的次卡或付费会员。",
 			      "You have no package or membership to cancel."));
+	html(r, "<p class=note>%s</p>",
+	     tr(r, "如需退回卡内余额，请到门店办理，或联系客服。",
+		"To get your balance back, ask a store, or write to our support."));
 	reply_with_links(r, tr(r, "退卡退款", "Cancellations and refunds"));
 }
 

@@ -67,9 +67,11 @@ static void add_language_link(struct page_request *r)
 {
 	const char *other = tr(r, "en", "zh");
 	bool is_get = strcmp(http_method(r->req), "GET") == 0;
+	bool is_joining = strcmp(http_path(r->req), "/code") == 0 ||
+			  strcmp(http_path(r->req), "/register") == 0;
 
-	html(r, "<a class=more href=\"%s?lang=%s", is_get ? http_path(r->req) : frame_first_path(r),
-	     other);
+	html(r, "<a class=more href=\"%s?lang=%s",
+	     is_get || is_joining ? http_path(r->req) : frame_first_path(r), other);
 	if (is_get)
 		add_query(r);
 	html(r, "\" lang=%s>%s</a>", other, tr(r, "English", "中文"));
@@ -139,7 +141,8 @@ void frame_add(struct page_request *r, const char *title)
 	     "<meta name=viewport content=\"width=device-width,initial-scale=1,viewport-fit=cover\">"
 	     "<title>%s · %s</title><link rel=stylesheet href=\"/style.css?v=%s\">",
 	     tr(r, "zh-CN", "en"), title, r->d->chain_name, brand_version().text);
-	if (brand_value("logo")[0] != '\0')
+	/* Other pages may have long lists, and no room for the logo in their 50 KB. */
+	if (r->frame.has_brand && brand_value("logo")[0] != '\0')
 		html(r, "<link rel=\"icon apple-touch-icon\" href=\"/logo?v=%s\">",
 		     brand_version().text);
 	else

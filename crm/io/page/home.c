@@ -187,7 +187,7 @@ static void add_actions(struct page_request *r)
 		{ has(r->kept, "takes_bookings"), ICON_CALENDAR, "/appointments",
 		  tr(r, "预约", "Book") },
 		{ true, ICON_LOCATION, "/stores", tr(r, "门店", "Stores") },
-		{ true, ICON_CHAT, "/tickets", tr(r, "联系客服", "Support") },
+		{ true, ICON_CHAT, "/tickets", tr(r, "意见与投诉", "Feedback") },
 		{ true, ICON_USER, "/profile", tr(r, "个人资料", "Profile") },
 		{ true, ICON_BELL, "/messages", tr(r, "消息设置", "Messages") },
 	};

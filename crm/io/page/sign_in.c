@@ -219,6 +219,7 @@ static void add_links(struct page_request *r, const char *path, const char *text
 
 static void show_no_account(struct page_request *r)
 {
+	promises_add_welcome(r);
 	html(r,
 	     tr(r, "<section><p>手机号 %s 还没有会员账户。</p>",
 		"<section><p>The number %s has no account.</p>"),
@@ -232,7 +233,6 @@ static void show_no_account(struct page_request *r)
 			"You can become a member in any of our stores."));
 	html(r, "</section>");
 	add_links(r, "/proof", tr(r, "我已有会员卡", "I do have a card"));
-	r->frame.is_tinted = r->frame.has_brand = true;
 	page_reply(r, tr(r, "欢迎", "Welcome"));
 }
 
@@ -243,7 +243,7 @@ static void on_accounts(struct page_request *r, const PGresult *rows)
 	else if (!pg_null(rows, 0, ACCOUNTS_UNPROVED))
 		page_show_proof(r);
 	else
-		show_no_account(r);
+		promises_load(r, show_no_account);
 }
 
 static void ask_for_number(struct page_request *r)

@@ -148,6 +148,7 @@ class Account(PageCase):
 
             self.assertEqual((page.status, page.values("name")), (400, ["李静"]), wrong)
             self.assertNotIn("checked", page.html)
+            self.assertEqual(page.link("中文"), "/register?lang=zh")
         self.assertIn("in the future", visitor.post("/register", name="李静", birthday="2099-01-01").error)
         self.assertIn("value=yes checked", visitor.post("/register", name="李静", pin=PIN, consent="yes").html)
         for name in ("", "字" * 22, "a\x1bb"):
