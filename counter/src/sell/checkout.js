@@ -374,8 +374,20 @@ export function changesInWords({ name, lines = [], received, quote, body }) {
   ].join(' · ')
 }
 
-export const needsPinFor = ({ kind, quote, stored }) =>
-  sale.member?.has_pin && !codeForSale(draft().account) && (stored > 0 || quote.points_used > 0 || kind === 'use')
+const needsProof = ({ kind, quote, stored }) =>
+  sale.member?.has_pin && (stored > 0 || quote.points_used > 0 || kind === 'use')
+
+/* Whether the customer will have to enter the PIN for these orders. A member code pays for one order, up to a limit.
+ * The plan's quote does not show that, because it names no real amounts. */
+export async function needPin(orders) {
+  const [order, second] = orders.filter(needsProof)
+  if (!order || second || !codeForSale(draft().account)) return Boolean(order)
+  const { kind, body, after, due } = order
+  const tenders = kind !== 'use' && payment(order).tenders.filter(({ amount }) => amount > 0)
+  const paid = tenders && { after, tenders: [...tenders, ...(due > 0 ? [{ type: sale.tender }] : [])] }
+  const quote = await call('POST', '/quotes', { ...body, ...paid }).catch(refusal)
+  return quote.pin_required !== false
+}
 
 /* Submits the draft's own order, with as many tries at the PIN as the host allows. `proof.pin` is the PIN that the
  * customer has entered for the visit. A member code is tried first. */
@@ -383,7 +395,7 @@ async function submit(head, proof) {
   const { order } = slot
   const body = { ...head.body, ...payment(head) }
   const { data } = order
-  let needsPin = needsPinFor(head)
+  let needsPin = needsProof(head) && Boolean(proof.pin || !codeForSale(data.account))
   let wrong
   for (;;) {
     if (needsPin) proof.pin ??= await askPin(wrong, scanForPin)

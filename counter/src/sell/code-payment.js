@@ -23,7 +23,7 @@ import {
   check,
   clearEntry,
   entry,
-  needsPinFor,
+  needPin,
   setTender,
   tenderFor,
   withTenders,
@@ -101,7 +101,7 @@ async function begin(code, proof) {
   const firstUnpaid = amount < next.due ? next : later
   const toBook = firstUnpaid ? orders.slice(0, orders.indexOf(firstUnpaid)) : orders
   if (!(await areMeantAgain(toBook))) return undefined
-  if (toBook.some(needsPinFor)) {
+  if (await needPin(toBook)) {
     proof.pin = await askPin()
     if (!proof.pin) return undefined
   }

@@ -13,12 +13,14 @@ import pytest
 import counter_case
 from console_case import OneDayChain, lacking, open_browser
 from counter_page import DESKTOP, CounterPage
-from counter_page_case import CATALOG, TEA
+from counter_page_case import CATALOG, CUP, TEA
 from harness import wait_until
 from member_page import PIN
+from merchants import collect_in_stores
 from message_case import MessageChain
 from page_browser import Phone
 from payment_case import RULES, PaymentCase
+from store_payment_case import wait_wallets
 
 WELCOME = {"id": "five", "name": "新客见面礼", "group": "coupon", "type": "fixed",
            "steps": [{"min": 3000, "value": 500}], "issue": {"days": 30}}
@@ -40,16 +42,14 @@ class PhoneAtCounter(PaymentCase):
         return PhoneChain(stores=1, refills=True, online_wait_ms=10000)
 
     @classmethod
-    def prepare_crm(cls):
-        return {**super().prepare_crm(), "member_code_wait_ms": 60000}
-
-    @classmethod
     def setUpClass(cls):
         super().setUpClass()
         cls.chain.publish_catalog(CATALOG, {**RULES, "counter": {"catalog": "catalog.csv"}, "promotions": [WELCOME]})
         wait_until(lambda: cls.chain.sql("SELECT 1 FROM crm.follower WHERE state = 'following'"))
         status, answer = cls.call("POST", "/v1/campaigns", {"campaign": CAMPAIGN, "reason": "a test"})
         assert status < 300, answer
+        collect_in_stores(cls.chain, cls.gateways)
+        wait_wallets(cls.chain, [cls.chain.store("0101")])
         cls.chain.staff("add", "0101", "1", "--name", "周敏", "--rights", "all")
         cls.phone, cls.counter = (open_browser(cls.chain, cls.addClassCleanup, kind, has_users=False)
                                   for kind in (Phone, CounterPage))
@@ -179,6 +179,24 @@ class PhoneAtCounter(PaymentCase):
             self.next_sale()
 
         self.assertEqual(self.principal(member), 13900)
+
+    def test_over_the_codes_limit_the_pin_comes_before_a_wallet_pays_the_rest(self):
+        for paid, needs_pin in ((20000, False), (20100, True)):
+            self.phone.begin(self.public, "zh")
+            member, charges = self.member_with_pass(paid), len(self.gateways.scans)
+            for _ in range(2):
+                self.counter.scan(CUP)
+            self.to_payment(self.read_screen(), "王小明", teas=0)
+            self.counter.settle()
+
+            self.counter.scan(self.gateways.payment_code("wechat", "instant"))
+            if needs_pin:
+                self.counter.see("Card's PIN", "dialog")
+                self.assertEqual(len(self.gateways.scans), charges)
+                self.step(PIN, "Enter")
+            self.next_sale()
+
+            self.assertEqual(self.principal(member), 0)
 
     def test_a_manager_scans_the_code_of_a_forgotten_pin(self):
         phone, counter, member = self.phone, self.counter, self.member_with_pass(150000)
