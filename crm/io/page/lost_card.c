@@ -80,22 +80,15 @@ void page_show_block(struct page_request *r)
 	read_cards(r, show_form);
 }
 
-/* ---- blocking; `kept` has the cards that are left ---- */
-
-static void block_next(struct page_request *r);
-
 static void on_blocked(void *ctx, const struct http_result *result)
 {
 	struct page_request *r = ctx;
 
-	(void)json_array_remove(r->kept, 0);
 	if (result->status != 200 || r->d->workers.is_stopped) {
 		page_set_error(
 			r, 503, "挂失未能完成。请立即致电或前往任一门店挂失。",
 			"The block was not completed. Call or visit any store now, which can block your card.");
 		reply(r);
-	} else if (json_array_size(r->kept) > 0) {
-		block_next(r);
 	} else {
 		pass_drop(r);
 		r->access = ACCESS_NONE;
@@ -106,31 +99,22 @@ static void on_blocked(void *ctx, const struct http_result *result)
 	}
 }
 
-static void block_next(struct page_request *r)
-{
-	char path[96];
-
-	snprintf(path, sizeof(path), "/v1/crm/members/%s/block", r->account);
-	hq_client_call(r->d, "POST", path,
-		       json_pack("{s:O, s:s}", "card_last4", json_array_get(r->kept, 0), "reason",
-				 PAGE_REASON),
-		       on_blocked, r);
-}
-
 static void on_cards_to_block(struct page_request *r, const PGresult *rows)
 {
-	json_t *cards = json_loads(pg_text(rows, 0, 0), 0, NULL), *card;
-	size_t i;
+	json_t *cards = json_loads(pg_text(rows, 0, 0), 0, NULL);
+	char end[5], path[96];
+	bool is_valid = page_field(r, "card", end, sizeof(end)), is_active = false;
 
-	r->kept = json_array();
-	json_array_foreach(cards, i, card)
-	{
-		if (page_has(r, "card", "") || page_has(r, "card", json_string_value(card)))
-			(void)json_array_append(r->kept, card);
-	}
+	for (size_t i = 0; i < json_array_size(cards); i++)
+		is_active |= end[0] == '\0' ||
+			     strcmp(end, json_string_value(json_array_get(cards, i))) == 0;
 	json_decref(cards);
-	if (json_array_size(r->kept) > 0 && page_has(r, "sure", "yes")) {
-		block_next(r);
+	if (is_valid && is_active && page_has(r, "sure", "yes")) {
+		snprintf(path, sizeof(path), "/v1/crm/members/%s/block", r->account);
+		hq_client_call(r->d, "POST", path,
+			       json_pack("{s:s*, s:s}", "card_last4", end[0] != '\0' ? end : NULL,
+					 "reason", PAGE_REASON),
+			       on_blocked, r);
 		return;
 	}
 	page_set_error(r, 400, "尚未挂失。请选择会员卡，并勾选确认。",

@@ -44,7 +44,7 @@ static void on_changed(void *call, const struct card_result *r)
 	else if (no.code != CODE_OK)
 		call_refuse(c, no.code, no.param, no.detail_zh, no.detail);
 	else if (call_bool(c, "is_for_page"))
-		call_reply(c, json_pack("{s:s}", "account", account));
+		call_block_for_page(c);
 	else if (r->request->is_stored)
 		reply_stored(c, r->account != NULL ? account : NULL);
 	else
@@ -97,18 +97,23 @@ void call_change_card(struct call *c)
 		call_refuse(c, CODE_MISSING_FIELD, "card_no", "必须填写", "is required");
 }
 
-static void on_block_counted(struct call *c, const PGresult *rows)
+static void on_next_block(struct call *c, const PGresult *rows)
 {
-	if (pg_bool(rows, 0, 0))
+	if (PQntuples(rows) == 0) {
+		call_reply(c, json_pack("{s:s}", "account", accounts_name(c, "account")));
+	} else if (pg_bool(rows, 0, NEXT_BLOCK_FITS)) {
+		call_set_text(c, "card_id", pg_text(rows, 0, NEXT_BLOCK_CARD_ID));
 		submit(c, TRIB__V1__CARD_ACTION__CARD_BLOCK);
-	else
+	} else {
 		api_refuse_with(c->req, HQ_ERROR_QUOTA_USED_UP, "page_blocks");
+	}
 }
 
+/* Runs again after each card. A block that is only stored counts as one in trib.cards_of(). */
 void call_block_for_page(struct call *c)
 {
 	call_set(c, "is_for_page", json_true());
-	call_query(c, via_actions, STATEMENT(count_block), on_block_counted);
+	call_query(c, via_actions, STATEMENT(next_block), on_next_block);
 }
 
 void call_merge_account(struct call *c)
