@@ -101,8 +101,9 @@ $$;
 
 -- Returns a cookie's session, if it is valid: its account or null, and whether it may send one more form today. Counts
 -- that form if `is_post`. A merge into another account ends a session, because that account may have another number.
+-- `has_link` says that WeChat signs in to the account. A session that it has opened ends with that link (MC9).
 CREATE OR REPLACE FUNCTION crm.use_session(cookie bytea, is_post boolean, at timestamptz)
-RETURNS TABLE (account uuid, may_post boolean, is_by_wechat boolean)
+RETURNS TABLE (account uuid, may_post boolean, is_by_wechat boolean, has_link boolean)
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
 	s crm.session;
@@ -112,6 +113,14 @@ BEGIN
 		book.remaining_account(s.account) <> s.account
 		OR NOT book.is_same_member(s.account, s.opened_at, s.last_decision)
 	) THEN
+		RETURN;
+	END IF;
+
+	has_link := EXISTS (
+		SELECT FROM crm.sign_in i WHERE i.account = s.account AND i.stamp IS NOT NULL
+			AND i.stamp = book.credential_stamp(i.account)
+	);
+	IF s.is_by_wechat AND NOT has_link THEN
 		RETURN;
 	END IF;
 
@@ -161,11 +170,11 @@ BEGIN
 END
 $$;
 
--- Lets an openid sign in to a session's account (MC9), and returns whether it does. Ends the earlier links of both, and
--- the other sessions that those have opened. With a null openid, it only ends the account's link. It checks the session
+-- Lets an openid sign in to a session's account (MC9). Ends the earlier links of both, and
+-- the sessions that those have opened. With a null openid, it only ends the account's link. It checks the session
 -- after it has read the stamp, so a block that comes meanwhile ends the one or the other.
 CREATE OR REPLACE FUNCTION crm.link_wechat(cookie bytea, openid bytea, at timestamptz)
-RETURNS boolean
+RETURNS void
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
 #variable_conflict use_variable
 DECLARE
@@ -173,7 +182,7 @@ DECLARE
 	own uuid := (SELECT u.account FROM crm.use_session(cookie, false, at) u);
 BEGIN
 	IF own IS NULL THEN
-		RETURN false;
+		RETURN;
 	END IF;
 
 	WITH ended AS (
@@ -182,12 +191,11 @@ BEGIN
 		RETURNING i.account
 	)
 	DELETE FROM crm.session s
-	WHERE s.account = ANY (own || ARRAY(SELECT e.account FROM ended e)) AND s.is_by_wechat AND s.token <> cookie;
+	WHERE s.account = ANY (own || ARRAY(SELECT e.account FROM ended e)) AND s.is_by_wechat;
 
 	INSERT INTO crm.sign_in (at, account, last_decision, stamp, recipient)
 	SELECT at, own, 0, its_stamp, openid
 	WHERE openid IS NOT NULL AND its_stamp IS NOT NULL;
-	RETURN FOUND;
 END
 $$;
 

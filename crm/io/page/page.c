@@ -100,9 +100,7 @@ static void admit(struct page_request *r)
 	else if (r->access < (needs_sms ? ACCESS_NUMBER : r->route->access))
 		wechat_redirect_home(r);
 	else if (needs_sms && r->is_by_wechat)
-		page_refuse(
-			r, 403, "您是通过微信登录的。请先退出，再用短信验证码登录。",
-			"You have signed in by WeChat. For this, sign out, and sign in by SMS.");
+		wechat_refuse_session(r);
 	else
 		r->route->handler(r);
 }
@@ -118,6 +116,7 @@ static void on_session(struct page_request *r, const PGresult *rows)
 	if (PQntuples(rows) > 0 && !pg_null(rows, 0, 0) && pg_uuid(rows, 0, 0, id) == 0) {
 		r->access = ACCESS_ACCOUNT;
 		r->is_by_wechat = pg_bool(rows, 0, 3);
+		r->has_wechat_link = pg_bool(rows, 0, 4);
 		account_format(id, r->account);
 		sodium_bin2hex(r->account_hex, sizeof(r->account_hex), id, sizeof(id));
 	}
@@ -141,7 +140,7 @@ static void run(struct page_request *r)
 	else
 		page_query(r,
 			   "SELECT account, may_post, account IS NULL AND crm.has_subscriptions(),"
-			   " is_by_wechat FROM crm.use_session($1, $2, $3)",
+			   " is_by_wechat, has_link FROM crm.use_session($1, $2, $3)",
 			   3,
 			   (const char *const[]){ page_session_hash(r).text, is_post(r) ? "t" : "f",
 						  r->now },

@@ -89,7 +89,7 @@ static void add_terms(struct page_request *r)
 {
 	html(r,
 	     tr(r,
-		"<p>结账时出示会员码即可付款，无需输入密码。常去的门店每天最多 %s，其他门店每天合计最多 %s；超出时仍需密码。</p>",
+		"<p>结账时出示会员码即可付款，无需输入密码。常用门店每天最多 %s，其他门店每天合计最多 %s；超出时仍需密码。</p>",
 		"<p>Your member code pays without the PIN: up to %s a day in your usual store, and %s a day in all "
 		"others together. Beyond that, you enter the PIN.</p>"),
 	     offer_yuan(pass_limit_minor(r)).text, offer_yuan(pass_limit_minor(r)).text);

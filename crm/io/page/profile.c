@@ -83,7 +83,8 @@ static void add_wechat_link(struct page_request *r)
 {
 	char *url = profile_wechat_url(r, "wechat");
 
-	html(r, "<p><a href=\"%s\">%s</a></p>", url, tr(r, "绑定微信", "Link WeChat"));
+	if (url != NULL)
+		html(r, "<p><a href=\"%s\">%s</a></p>", url, tr(r, "绑定微信", "Link WeChat"));
 	free(url);
 }
 
@@ -103,7 +104,7 @@ static void add_wechat(struct page_request *r, bool is_linked)
 			"open this page inside WeChat."));
 	if (is_linked)
 		html_button(r, "/remove", "contact", "wechat", tr(r, "解除绑定", "Unlink WeChat"));
-	else
+	if (!is_linked || !r->has_wechat_link)
 		add_wechat_link(r);
 	html(r, "</section>");
 }
@@ -330,7 +331,11 @@ static void link_wechat(struct page_request *r, json_t *answer)
 	page_show_profile(r);
 }
 
+/* A session that a link has opened must not bring back an openid that support has removed. */
 void page_link_wechat(struct page_request *r)
 {
-	profile_read_openid(r, link_wechat);
+	if (r->is_by_wechat)
+		wechat_refuse_session(r);
+	else
+		profile_read_openid(r, link_wechat);
 }

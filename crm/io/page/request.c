@@ -21,6 +21,8 @@
 #define COOKIE_PHONE_AT (COOKIE_BROWSER_AT + PAGE_BROWSER_DIGITS)
 #define STORE_CALLS_PER_S 50 /* half of a lane's usual rate; one number gets 1 */
 #define STORE_CALLS_BURST 60
+#define WECHAT_CALLS_PER_S 100 /* one network gets 2 */
+#define WECHAT_CALLS_BURST 60
 #define FAILURE_LOG_US UINT64_C(10000000)
 
 struct page_hash page_hash(const char *purpose, const char *text)
@@ -348,6 +350,17 @@ bool page_admit_store_call(struct page_request *r)
 		return true;
 	page_fail(r, "too many calls to ONLINE");
 	return false;
+}
+
+bool page_admit_wechat_call(const struct page_request *r)
+{
+	static uint64_t all, by_network[1 << 16];
+	char digits[5], range[HTTP_ADDRESS_BYTES];
+
+	snprintf(digits, sizeof(digits), "%.4s",
+		 contact_key_hash("calls", page_client_range(r, HTTP_RANGE_NETWORK, range)).hex);
+	return take_call(&by_network[strtoul(digits, NULL, 16)], 500000, WECHAT_CALLS_BURST) &&
+	       take_call(&all, 1000000 / WECHAT_CALLS_PER_S, WECHAT_CALLS_BURST);
 }
 
 void page_call_store(struct page_request *r, const char *path, const char *idempotency_key,

@@ -59,6 +59,7 @@ struct page_request {
 	enum page_access access;
 	bool has_renewals; /* with ACCESS_NUMBER: some member of the chain has subscribed */
 	char name[MEMBER_NAME_MAX + 1]; /* the member's, if home.c has found it */
+	bool has_wechat_link; /* WeChat signs in to `account` */
 	bool is_by_wechat; /* the session has not shown that it has `phone` (MC9) */
 	char account[ACCOUNT_TEXT_BYTES], account_hex[2 * ACCOUNT_ID_BYTES + 1];
 
@@ -171,6 +172,10 @@ void page_call_member(struct page_request *r, const char *method, const char *re
 /* Count a call to ONLINE that is about to be made. Pages share the lane with the worker that credits payments, so their
  * calls are limited, in all and for each phone number. False: the request has ended. */
 bool page_admit_store_call(struct page_request *r);
+
+/* Count a call to WeChat for a browser without a session. WeChat limits the chain's calls, and payments need them too.
+ * False: there were too many, in all or from this network. */
+bool page_admit_wechat_call(const struct page_request *r);
 
 /* Count a call, and make it as till_client_call() does, with the request as the context. */
 void page_call_store(struct page_request *r, const char *path, const char *idempotency_key,

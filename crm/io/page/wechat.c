@@ -1,6 +1,6 @@
 /*   GET / ──> WeChat ──> GET /?code&state ──> the openid's link ──> HQ's record ──> a session
  *
- * The cookie `wechat` is `tried` or `linked`. It only saves redirects and hints, and proves nothing. */
+ * The cookie `wechat` says that the browser has just been sent to WeChat. */
 #include "crm/io/page/wechat.h"
 
 #include <sodium.h>
@@ -13,21 +13,6 @@
 #include "crm/io/page/wechat.sql.h"
 
 #define OPENID_MAX 128
-
-static bool has_cookie(const struct page_request *r, const char *value)
-{
-	const char *cookie = http_cookie(r->req, "wechat");
-
-	return cookie != NULL && strcmp(cookie, value) == 0;
-}
-
-static void set_cookie(struct page_request *r, bool is_linked)
-{
-	http_reply_header(r->req, "Set-Cookie",
-			  is_linked ?
-				  "wechat=linked; Path=/; Max-Age=2592000; HttpOnly; SameSite=Lax" :
-				  "wechat=tried; Path=/; Max-Age=300; HttpOnly; SameSite=Lax");
-}
 
 /* Case counts in an openid, but not in page_hash(). */
 static struct page_hash hash_of(const char *openid)
@@ -50,7 +35,7 @@ static void give_up(struct page_request *r)
 
 static void on_session_opened(struct page_request *r, const PGresult *rows)
 {
-	set_cookie(r, PQntuples(rows) > 0);
+	(void)rows;
 	page_redirect(r, "/");
 }
 
@@ -107,17 +92,21 @@ static void on_any_link(struct page_request *r, const PGresult *rows)
 		give_up(r);
 		return;
 	}
-	set_cookie(r, false);
+	http_reply_header(r->req, "Set-Cookie",
+			  "wechat=tried; Path=/; Max-Age=300; HttpOnly; SameSite=Lax");
 	page_redirect(r, url);
 	free(url);
 }
 
 void wechat_sign_in(struct page_request *r, page_handler *by_sms)
 {
+	bool is_back = http_has_query(r->req, "state");
+
 	r->after_steps = by_sms;
-	if (http_has_query(r->req, "state"))
+	if (is_back && page_admit_wechat_call(r))
 		profile_read_openid(r, on_openid);
-	else if (!page_is_in_wechat(r) || http_has_query(r->req, "sms") || has_cookie(r, "tried"))
+	else if (is_back || !page_is_in_wechat(r) || http_has_query(r->req, "sms") ||
+		 http_cookie(r->req, "wechat") != NULL)
 		by_sms(r);
 	else
 		page_query(
@@ -133,11 +122,17 @@ void wechat_redirect_home(struct page_request *r)
 	page_redirect(r, is_form && page_is_in_wechat(r) ? "/?sms" : "/");
 }
 
+void wechat_refuse_session(struct page_request *r)
+{
+	page_refuse(r, 403, "您是通过微信登录的。请先退出，再用短信验证码登录。",
+		    "You have signed in by WeChat. For this, sign out, and sign in by SMS.");
+}
+
 /* ---- linking ---- */
 
 static void on_linked(struct page_request *r, const PGresult *rows)
 {
-	set_cookie(r, pg_bool(rows, 0, 0));
+	(void)rows;
 	r->after_steps(r);
 }
 
@@ -152,9 +147,8 @@ void wechat_link(struct page_request *r, const char *openid, page_handler *next)
 
 void wechat_add_offer(struct page_request *r)
 {
-	char *url = page_is_in_wechat(r) && !has_cookie(r, "linked") ?
-			    profile_wechat_url(r, "wechat") :
-			    NULL;
+	char *url = page_is_in_wechat(r) && !r->has_wechat_link ? profile_wechat_url(r, "wechat") :
+								  NULL;
 
 	if (url == NULL)
 		return;

@@ -12,10 +12,13 @@ void wechat_sign_in(struct page_request *r, page_handler *by_sms);
  * no form lead to WeChat. */
 void wechat_redirect_home(struct page_request *r);
 
+/* Respond that a session which WeChat has opened cannot do this. */
+void wechat_refuse_session(struct page_request *r);
+
 /* Let this openid sign in to the session's account, and end the earlier links of both. "" only ends the account's. */
 void wechat_link(struct page_request *r, const char *openid, page_handler *next);
 
-/* Write a row that offers the link, if this browser is WeChat's and has none. */
+/* Write a row that offers the link, if this browser is WeChat's and the account has none. */
 void wechat_add_offer(struct page_request *r);
 
 #endif

@@ -5,7 +5,7 @@ FROM crm.sign_in
 WHERE recipient = @openid AND stamp = book.credential_stamp(account) AND at > @at::timestamptz - interval '180 days'
 
 -- name: open_linked_session(link, cookie, number, at)
--- Returns no row if the link has ended meanwhile.
+-- Does nothing if the link has ended meanwhile.
 WITH used AS (
 	UPDATE crm.sign_in
 	SET at = @at::timestamptz
@@ -15,4 +15,3 @@ WITH used AS (
 INSERT INTO crm.session (token, recipient, account, ends_at, last_decision, is_by_wechat)
 SELECT @cookie::bytea, @number::bytea, account, @at::timestamptz + interval '30 days', book.last_card_decision(), true
 FROM used
-RETURNING account

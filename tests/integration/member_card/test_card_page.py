@@ -23,7 +23,7 @@ class CardPage(PageCase):
     @classmethod
     def prepare_crm(cls):
         cls.chain.restart_with(cls.chain.store("0101"), "online_wait_ms = 10000")
-        return {**super().prepare_crm(), "member_code_wait_ms": 60000}
+        return super().prepare_crm()
 
     def with_pass(self, member):
         visitor = self.sign_in(member)
@@ -42,6 +42,13 @@ class CardPage(PageCase):
     def set_pin(self, member):
         status, answer = self.call("POST", "/v1/cards/pin", {"account": member["account"], "new_pin": "9153", **WHY})
         self.assertEqual(status, 200, answer)
+
+    def add_card(self, member, end="7001"):
+        card_no = f"6333{next(self.numbers):04d}{end}"
+        status, answer = self.call("POST", "/v1/cards/link",
+                                   {"account": member["account"], "new_card_no": card_no, **WHY})
+        self.assertEqual(status, 200, answer)
+        return card_no
 
     # The code and the pass
 
@@ -141,7 +148,7 @@ class CardPage(PageCase):
     def test_a_block_stops_all_cards_and_phones_until_a_store_gives_a_new_card(self):
         member = self.card(paid=90000)
         account = {"account": member["account"]}
-        self.assertEqual(self.call("POST", "/v1/cards/link", {**account, "new_card_no": "62228887001", **WHY})[0], 200)
+        cards = [member["card_no"], self.add_card(member, "7001"), self.add_card(member, member["card_no"][-4:])]
         lost = self.with_pass(member)
         self.set_time(13)
         visitor = self.prove_number(member["phone"])
@@ -151,7 +158,7 @@ class CardPage(PageCase):
         self.chain.wait_at_rest()
 
         self.assertIn("Your card is blocked", page.text)
-        self.assertEqual({self.sell(card, pin=PIN) for card in (member["card_no"], "62228887001")}, {"card_blocked"})
+        self.assertEqual({self.sell(card, pin=PIN) for card in cards}, {"card_blocked"})
         self.assertIsNone(code_on(lost.get("/")))
         self.till("/v1/cards/replace", {**account, "card_last4": "7001", "new_card_no": "62228887002", "pin": PIN})
         self.assertEqual(self.sell("62228887002", pin=PIN), "sold")
@@ -171,6 +178,15 @@ class CardPage(PageCase):
 
         self.assertEqual(("Your card is blocked" in blocked.text, code_on(blocked)), (True, None))
         self.assertIn("No PIN until", visitor.post("/pass", pin=PIN).text)
+
+    def test_a_block_of_one_card_leaves_the_other(self):
+        member = self.card(paid=1000)
+        lost = self.add_card(member)
+
+        self.sign_in(member).post("/block", card=lost[-4:], sure="yes")
+        self.chain.wait_at_rest()
+
+        self.assertEqual([self.sell(card, pin=PIN) for card in (lost, member["card_no"])], ["card_blocked", "sold"])
 
     def test_trib_crm_blocks_no_card_beyond_its_quota(self):
         member = self.card()
@@ -231,9 +247,9 @@ class CardPage(PageCase):
         self.providers.snapshot_users.add(openid)
         self.assertFalse(self.signs_in(openid))
 
-    def test_mc9_signing_out_unlinking_and_a_new_pin_end_the_link_and_its_sessions(self):
+    def test_mc9_signing_out_unlinking_and_a_new_pin_or_card_end_the_link_and_its_sessions(self):
         self.linked()  # so that the chain still has a link
-        for end in (lambda member: member["visitor"].post("/sign-out"), self.set_pin,
+        for end in (lambda member: member["visitor"].post("/sign-out"), self.set_pin, self.add_card,
                     lambda member: member["visitor"].post("/remove", contact="wechat")):
             member = self.linked()
             visitor, before = self.open_in_wechat(member["openid"])
@@ -242,6 +258,30 @@ class CardPage(PageCase):
 
             self.assertEqual([bool(code_on(page)) for page in (before, visitor.get("/"))], [True, False])
             self.assertFalse(self.signs_in(member["openid"]))
+
+    def test_mc9_only_a_session_by_sms_links_wechat_again(self):
+        member = self.linked()
+        visitor, _ = self.open_in_wechat(member["openid"])
+
+        refused = visitor.get("/wechat")
+        visitor.post("/sign-out")
+
+        self.assertIn("signed in by WeChat", refused.error)
+        for path in ("/", "/profile"):
+            self.assertIn("Link WeChat", member["visitor"].get(path).text)
+
+    def test_a_network_causes_only_so_many_calls_to_wechat(self):
+        self.linked()
+        visitor = Visitor(self.public, **WECHAT)
+        state = re.search(r"state=\w+", visitor.get("/").headers["Location"])[0]
+
+        def leaves_code_unused():
+            self.providers.openids["again"] = "o-nobody"
+            self.assertIn("Mobile number", visitor.get(f"/?code=again&{state}").text)
+            return "again" in self.providers.openids
+
+        self.assertFalse(leaves_code_unused())
+        self.assertTrue(any(leaves_code_unused() for _ in range(500)))
 
     def test_mc9_a_link_lasts_180_days_from_its_last_use(self):
         member, results = self.linked(), []
