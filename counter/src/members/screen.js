@@ -15,7 +15,7 @@ import { typeName } from './forms.js'
 import { History } from './history.js'
 import { listPanel } from './list-panel.js'
 import { mayPayLists, openList } from './list.js'
-import { activeCards, findAndShow, forgetMember, readAccount, showMember, shown } from './member.js'
+import { findAndShow, forgetMember, isGenerated, readAccount, showMember, shown } from './member.js'
 import { addMember } from './new-member.js'
 import { beginRedemption, redemptionPanel } from './redemption.js'
 import { topUpPanel } from './top-up-panel.js'
@@ -142,9 +142,9 @@ function Cards() {
     </ul>
     <div class="tasks">
       ${canBlock() && button(t('挂失', 'Block card'), block, '已挂失。', 'The card is blocked.')}
-      ${blocked.length > 0 && button(t('解挂', 'Unblock'), unblock, '已解挂。', 'The card pays again.')}
+      ${!blocked.every(isGenerated) && button(t('解挂', 'Unblock'), unblock, '已解挂。', 'The card pays again.')}
       ${button(replaceTitle(), replace, '新卡已生效。', 'The new card is ready.')}
-      ${activeCards(shown.member).length > 0 && button(t('设置新密码', 'New PIN'), setPin, '新密码已生效。', 'The new PIN is set.')}
+      ${isActive() && button(t('设置新密码', 'New PIN'), setPin, '新密码已生效。', 'The new PIN is set.')}
       ${isActive() && button(t('更换手机号', 'New phone'), setPhone, '手机号已更换。', 'The number is changed.')}
     </div>
   </div>`

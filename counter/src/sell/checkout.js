@@ -3,7 +3,7 @@ import { call, clock, isHostDown, mistake, randomId, refusal } from '../api.js'
 import { normalCode } from '../article-search.js'
 import { articleName, articleOfCode, articleOfSku, catalog, nameOf } from '../catalog.js'
 import { readDrafts } from '../drafts.js'
-import { MEMBER_CODE, codeForSale, forgetCode, mayBeMemberCode } from '../members/member-code.js'
+import { MEMBER_CODE, codeForNewPin, codeForSale, forgetCode, mayBeMemberCode } from '../members/member-code.js'
 import { readYuan, tendersInWords, writeYuan } from '../parts/controls.js'
 import { PinPad, ask, askNumber, takePin } from '../parts/dialog.js'
 import { mayBeLabel, readLabel } from '../parts/weight.js'
@@ -341,6 +341,8 @@ const NEW_CODE = Symbol('a member code was scanned in place of the PIN')
 async function scanForPin(_, text) {
   await takeOwnCode(draft().account, text)
   if (codeForSale(draft().account)) return NEW_CODE
+  if (codeForNewPin(draft().account))
+    throw mistake('这是重设码，请店长到“会员”页设置新密码。', 'This code is for a new PIN. Set that under Members.')
   throw mistake('此会员码未开启免密支付，请顾客输入密码。', 'This member code does not pay without the PIN.')
 }
 
@@ -385,8 +387,8 @@ export async function needPin(orders) {
   const { kind, body, after, due } = order
   const tenders = kind !== 'use' && payment(order).tenders.filter(({ amount }) => amount > 0)
   const paid = tenders && { after, tenders: [...tenders, ...(due > 0 ? [{ type: sale.tender }] : [])] }
-  const quote = await call('POST', '/quotes', { ...body, ...paid }).catch(refusal)
-  return quote.pin_required !== false
+  const quote = await call('POST', '/quotes', { ...body, ...paid })
+  return Boolean(quote.pin_required)
 }
 
 /* Submits the draft's own order, with as many tries at the PIN as the host allows. `proof.pin` is the PIN that the

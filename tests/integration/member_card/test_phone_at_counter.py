@@ -72,6 +72,12 @@ class PhoneAtCounter(PaymentCase):
         self.phone.driver.get(self.public + path)
         return self.phone.text
 
+    def register(self, number):
+        self.phone.submit("/sign-in", phone=number)
+        self.enter_sms("/code", number)
+        self.phone.follow("/register")
+        self.phone.submit("/register", name="林悦", pin=PIN, pin_again=PIN)
+
     def turn_on(self):
         self.phone.follow("/pass")
         self.phone.submit("/pass", pin=PIN)
@@ -116,10 +122,7 @@ class PhoneAtCounter(PaymentCase):
     def test_a_customer_joins_by_a_poster_tops_up_and_pays_in_the_offline_store(self):
         phone, number = self.phone, self.new_phone()
         wait_until(lambda: "入会即送" in self.visit("/?store=0101"), every=0.5)
-        phone.submit("/sign-in", phone=number)
-        self.enter_sms("/code", number)
-        phone.follow("/register")
-        phone.submit("/register", name="林悦", pin=PIN, pin_again=PIN)
+        self.register(number)
         wait_until(lambda: "新客见面礼" in self.visit("/coupons"), every=0.5)
         self.assertIn("付款需输入密码", self.visit("/"))
         self.turn_on()
@@ -199,16 +202,25 @@ class PhoneAtCounter(PaymentCase):
             self.assertEqual(self.principal(member), 0)
 
     def test_a_manager_scans_the_code_of_a_forgotten_pin(self):
-        phone, counter, member = self.phone, self.counter, self.member_with_pass(150000)
+        """The member has joined by the poster, and has no card."""
+        phone, counter, number = self.phone, self.counter, self.new_phone()
+        self.visit("/?store=0101")
+        self.register(number)
+        wait_until(lambda: "付款需输入密码" in self.visit("/"), every=0.5)
+        self.turn_on()
+        code = self.read_screen()
+        self.chain.wait_at_rest()
+        self.till("/v1/top-ups", {"card_no": code, "paid": 150000, "tender": "cash"})
+        self.chain.wait_booked()
         self.chain.sql("UPDATE crm.code SET at = at - interval '1 minute'")
         counter.click("Members")
         self.addCleanup(counter.wait_for, ".tiles")
         self.addCleanup(counter.click, "Sell", "nav a")
         counter.wait_for(".members")
-        counter.scan(self.read_screen())
+        counter.scan(code)
         self.visit("/forgot-pin")
         phone.submit("/forgot-pin")
-        self.enter_sms("/forgot-pin/code", member["phone"], 1)
+        self.enter_sms("/forgot-pin/code", number, 1)
         phone.look("new-pin-code")
 
         counter.click("New PIN")
@@ -219,4 +231,4 @@ class PhoneAtCounter(PaymentCase):
             self.step("9153", "Enter")
 
         counter.see("The new PIN is set.")
-        self.till("/v1/sales", {"account": member["account"], "amount": 100, "pin": "9153"})
+        self.till("/v1/sales", {"card_no": code, "amount": 100, "pin": "9153"})
