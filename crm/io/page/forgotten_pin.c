@@ -28,8 +28,8 @@ static void reply(struct page_request *r)
 static void show_without_pass(struct page_request *r)
 {
 	html(r, "<section><p>%s</p><p><small>%s</small></p></section>",
-	     tr(r, "请到任一门店，请店长为您设置新密码。",
-		"Ask the manager of any store to set a new PIN."),
+	     tr(r, "余额较少（通常为 500 元以内）的，可到任一门店请店长重设。",
+		"For a small balance, usually up to ¥500, any store's manager can set a new PIN."),
 	     tr(r, "如果您在别的手机或浏览器上开启过免密支付，请在那里打开本页，获取重设码。",
 		"If another phone or browser of yours pays without the PIN, open this page there to get a code."));
 	reply(r);

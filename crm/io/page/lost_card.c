@@ -28,6 +28,8 @@ static void reply(struct page_request *r)
 		html_link_row(r, "/stores", ICON_LOCATION,
 			      tr(r, "门店与电话", "Stores and phone numbers"), "");
 		html(r, "</section>");
+	} else {
+		html(r, "<a class=button href=/>%s</a>", tr(r, "重新登录", "Sign in again"));
 	}
 	page_reply(r, tr(r, "挂失", "Block my card"));
 }
