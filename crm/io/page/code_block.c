@@ -19,14 +19,15 @@
 #define CALLS_MAX 64 /* a third of the requests that may run (CR23) */
 
 static int n_calls;
-static bool is_hq_silent; /* the last call got no answer; then only one page at a time waits for HQ */
+static bool
+	is_hq_offline; /* the last call got no answer; then only one page at a time waits for HQ */
 
 static void on_code(void *ctx, const struct http_result *result)
 {
 	struct page_request *r = ctx;
 
 	n_calls--;
-	is_hq_silent = result->outcome != HTTP_ANSWERED;
+	is_hq_offline = result->outcome != HTTP_ANSWERED;
 	if (result->status == 200)
 		r->member_code = json_loadb(result->body, result->len, 0, NULL);
 	(void)pass_drop_if_ended(r, r->member_code);
@@ -38,7 +39,7 @@ static void on_code(void *ctx, const struct http_result *result)
 
 void code_block_fetch(struct page_request *r, page_handler *next)
 {
-	if (!pass_is_in_cookie(r) || n_calls >= (is_hq_silent ? 1 : CALLS_MAX)) {
+	if (!pass_is_in_cookie(r) || n_calls >= (is_hq_offline ? 1 : CALLS_MAX)) {
 		next(r);
 		return;
 	}

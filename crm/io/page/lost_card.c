@@ -67,7 +67,7 @@ static void show_form(struct page_request *r, const PGresult *rows)
 		if (json_array_size(cards) > 1)
 			add_choices(r, cards);
 		html(r,
-		     "<label class=choice><input type=checkbox name=sure value=yes required>%s</label>",
+		     "<label class=choice><input type=checkbox name=agreed value=yes required>%s</label>",
 		     tr(r, "我知道只有门店或客服才能解挂",
 			"I know that only a store or support can undo this"));
 		html_end_form(r, tr(r, "确认挂失", "Block it"));
@@ -111,7 +111,7 @@ static void on_cards_to_block(struct page_request *r, const PGresult *rows)
 		is_active |= end[0] == '\0' ||
 			     strcmp(end, json_string_value(json_array_get(cards, i))) == 0;
 	json_decref(cards);
-	if (is_valid && is_active && page_has(r, "sure", "yes")) {
+	if (is_valid && is_active && page_has(r, "agreed", "yes")) {
 		snprintf(path, sizeof(path), "/v1/crm/members/%s/block", r->account);
 		hq_client_call(r->d, "POST", path,
 			       json_pack("{s:s*, s:s}", "card_last4", end[0] != '\0' ? end : NULL,

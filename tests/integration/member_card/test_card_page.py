@@ -154,7 +154,7 @@ class CardPage(PageCase):
         visitor = self.prove_number(member["phone"])
         self.assertEqual((visitor.post("/block").status, self.status(member)), (400, "active"))
 
-        page = visitor.post("/block", sure="yes")
+        page = visitor.post("/block", agreed="yes")
         self.chain.wait_at_rest()
 
         self.assertIn("Your card is blocked", page.text)
@@ -170,7 +170,7 @@ class CardPage(PageCase):
         (member,) = wait_until(
             lambda: self.call("POST", "/v1/crm/member-searches", {"phone": phone}, self.crm_token())[1]["items"])
 
-        visitor.post("/block", sure="yes")
+        visitor.post("/block", agreed="yes")
         self.set_time(13)
         visitor = self.prove_number(phone)
         blocked = visitor.post("/proof", pin=PIN)
@@ -183,7 +183,7 @@ class CardPage(PageCase):
         member = self.card(paid=1000)
         lost = self.add_card(member)
 
-        self.sign_in(member).post("/block", card=lost[-4:], sure="yes")
+        self.sign_in(member).post("/block", card=lost[-4:], agreed="yes")
         self.chain.wait_at_rest()
 
         self.assertEqual([self.sell(card, pin=PIN) for card in (lost, member["card_no"])], ["card_blocked", "sold"])
@@ -193,7 +193,7 @@ class CardPage(PageCase):
         self.chain.set_quota("page_blocks", 0)
         self.addCleanup(self.chain.set_quota, "page_blocks", "default")
 
-        page = self.sign_in(member).post("/block", sure="yes")
+        page = self.sign_in(member).post("/block", agreed="yes")
 
         self.assertIn("Call or visit any store", page.error)
         self.assertEqual(self.status(member), "active")
@@ -308,7 +308,7 @@ class CardPage(PageCase):
     def test_a_posters_store_survives_the_way_through_wechat(self):
         self.linked()
 
-        visitor, _ = self.open_in_wechat("o-newcomer", "/?store=0101")
+        visitor, _ = self.open_in_wechat("o-unlinked", "/?store=0101")
         visitor.post("/code", code=self.ask_code(visitor, self.new_phone()))
 
         self.assertRegex(visitor.get("/register").html, 'value="0101" selected')
