@@ -151,8 +151,8 @@ static void add_receipt(struct page_request *r, const json_t *item, const json_t
 	if (provider_text(item, "of")[0] != '\0')
 		html(r, "<p><span>%s</span> <span>%s</span>",
 		     tr(r, "原单小票号", "Original receipt"), provider_text(item, "of"));
-	html(r, "<hr><p><small>%s %s</small><a class=more href=/tickets>%s</a></div>",
-	     tr(r, "小票号", "Receipt"), provider_text(item, "txn"),
+	html(r, "<hr><p><small>%s %s</small><a class=more href=\"/tickets?txn=%s\">%s</a></div>",
+	     tr(r, "小票号", "Receipt"), provider_text(item, "txn"), provider_text(item, "txn"),
 	     tr(r, "对此单有疑问", "Ask about it"));
 }
 

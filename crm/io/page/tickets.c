@@ -37,12 +37,27 @@ void page_open_requests(struct page_request *r, const char *accounts, const char
 	page_query(r, open_requests_sql, 3, (const char *const[]){ accounts, kind, r->now }, next);
 }
 
-/* After an error, the field shows what the member has typed. */
+static bool is_txn(const char *text)
+{
+	char store[STORE_CODE_MAX];
+	uint32_t incarnation;
+	uint64_t seq;
+
+	return text != NULL && txn_parse_at_hq(text, store, &incarnation, &seq) == 0;
+}
+
+/* After an error, the field shows what the member has typed. A link can preset only a receipt's number, so that a
+ * forged link cannot write the member's message. */
 static void add_text_area(struct page_request *r, const char *label)
 {
+	const char *txn = http_query(r->req, "txn");
 	char typed[NOTE_MAX_BYTES + 1];
 
-	(void)page_field(r, "text", typed, sizeof(typed));
+	if (is_txn(txn))
+		snprintf(typed, sizeof(typed), "%s %s%s", tr(r, "小票号", "Receipt"), txn,
+			 tr(r, "：", ": "));
+	else
+		(void)page_field(r, "text", typed, sizeof(typed));
 	html_text_area(r, label, typed, true);
 }
 
