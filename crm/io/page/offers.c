@@ -11,6 +11,7 @@
 #include "crm/io/providers/provider.h"
 
 #define ROWS_BYTES 17000
+#define AMOUNTS_MIN 4
 #define LARGE_STUB_BYTES 5 /* "¥100" fits in the largest font */
 
 static void on_cached(void *ctx)
@@ -202,11 +203,31 @@ static void add_earliest_expiry(struct page_request *r, const json_t *steps)
 		     earliest);
 }
 
-void offers_add_amounts(struct page_request *r, json_t *steps)
+/* Only amounts below the first step are added. A larger one may get a bonus, which ONLINE has not quoted. */
+static void prepend_usual_amounts(const struct page_request *r, json_t *steps, int64_t principal)
+{
+	static const json_int_t usual_minor[] = { 50000, 20000, 10000, 5000 };
+	struct offer_reader m = offers_reader(r);
+	int64_t most = rule_cache_has_rules() ? offer_top_up_max(&m, principal) : 0;
+
+	for (size_t i = 0; i < sizeof(usual_minor) / sizeof(usual_minor[0]); i++) {
+		const json_t *first = json_array_get(steps, 0);
+		json_int_t paid = usual_minor[i];
+
+		if (json_array_size(steps) < AMOUNTS_MIN && paid <= most &&
+		    (first == NULL || paid < page_int(first, "paid")))
+			(void)json_array_insert_new(steps, 0, json_pack("{s:I}", "paid", paid));
+	}
+}
+
+void offers_add_amounts(struct page_request *r, json_t *steps, const json_t *balance)
 {
 	const char *other = tr(r, "其他金额（元）", "Another amount in yuan");
-	size_t n = json_array_size(steps);
+	size_t n_rewarded = json_array_size(steps), n, chosen;
 
+	prepend_usual_amounts(r, steps, page_int(balance, "principal"));
+	n = json_array_size(steps);
+	chosen = n_rewarded > 0 ? n - n_rewarded + n_rewarded / 2 : 0;
 	if (n == 0) {
 		html_field(r, "other_amount", tr(r, "充值金额（元）", "Amount in yuan"), "",
 			   "inputmode=decimal required maxlength=12");
@@ -216,7 +237,7 @@ void offers_add_amounts(struct page_request *r, json_t *steps)
 	add_earliest_expiry(r, steps);
 	html(r, "</h2><div class=amounts role=radiogroup aria-labelledby=amounts>");
 	for (size_t i = 0; i < n; i++)
-		add_amount(r, json_array_get(steps, i), i == n / 2);
+		add_amount(r, json_array_get(steps, i), i == chosen);
 	html(r,
 	     "</div><input name=other_amount inputmode=decimal maxlength=12 aria-label=\"%s\" placeholder=\"%s\">",
 	     other, other);
@@ -247,7 +268,9 @@ void offers_add_terms_link(struct page_request *r, bool is_top_up)
 	else if (is_top_up && rule_cache_has_rules())
 		html(r, tr(r, "本金长期有效。", "What you pay in does not expire. "));
 	if (is_top_up)
-		html(r, tr(r, "赠送金不可提现。", "A bonus is never paid out. "));
+		html(r, tr(r, "未消费的本金可申请退款，赠送金不可提现。",
+			   "You can ask for a refund of what you have paid in and not spent. "
+			   "A bonus is never paid out. "));
 	html(r, tr(r, "付款即表示同意<a href=/terms>《会员卡章程》</a>，请先阅读。</small>",
 		   "By paying, you accept the <a href=/terms>card's terms</a>.</small>"));
 }

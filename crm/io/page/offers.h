@@ -39,8 +39,9 @@ void offers_add_balance(struct page_request *r, const json_t *balance);
 /* The first page's banner, if an online top-up gets a bonus. `page` is the result of book.member_page(). */
 void offers_add_top_up_banner(struct page_request *r, const json_t *page);
 
-/* The fields `amount` and `other_amount`, for the `steps` of ONLINE's quote. */
-void offers_add_amounts(struct page_request *r, json_t *steps);
+/* The fields `amount` and `other_amount`, for the `steps` of ONLINE's quote. If these are few, it adds usual amounts
+ * to `steps`, within the limits for the `principal` of `balance`. */
+void offers_add_amounts(struct page_request *r, json_t *steps, const json_t *balance);
 
 /* A `.list` with a form for each of the `packages` or `memberships` of ONLINE's catalog. */
 void offers_add_packages(struct page_request *r, const json_t *packages);

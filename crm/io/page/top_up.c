@@ -207,7 +207,8 @@ static void on_catalog(struct page_request *r, json_t *catalog)
 	offers_add_balance(r, json_object_get(r->kept, "balance"));
 	html_begin_form(r, "/top-up");
 	html(r, "<section>");
-	offers_add_amounts(r, json_object_get(r->kept, "steps"));
+	offers_add_amounts(r, json_object_get(r->kept, "steps"),
+			   json_object_get(r->kept, "balance"));
 	html(r, "</section>");
 	html_end_form_in_bar(r, tr(r, "下一步", "Continue"));
 	offers_add_packages(r, json_object_get(catalog, "packages"));

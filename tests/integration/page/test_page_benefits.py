@@ -159,6 +159,16 @@ class Benefits(PaymentCase):
         self.assertIn("Cake coupon Used on", visitor.get("/coupons?kind=ended").text)
         self.assertNotIn("Receipt", other.get("/history?cursor=999_0_0_0").text)
 
+    def test_a_question_about_a_receipt_begins_with_its_number(self):
+        member = self.card(100000)
+        sale = self.sell(member, lines=[TARTS])
+        visitor = self.sign_in(member)
+
+        form = visitor.get(visitor.get("/history?kind=sales").link("Ask about it"))
+
+        self.assertIn(f">Receipt {sale['txn']}: </textarea>", form.html)
+        self.assertIn("></textarea>", visitor.get("/tickets?txn=Close+my+account").html)
+
     def test_long_receipts_make_more_pages_and_none_is_lost(self):
         member = self.card(10000)
         lines = [{"sku": f"<b>{n:040}", "qty": 1000, "amount": 1} for n in range(101)]
@@ -189,6 +199,15 @@ class Benefits(PaymentCase):
         self.assertRegex(visitor.get(waiting.path).text, "Credited .* ¥500.00 Bonus ¥60.00")
         self.wait_for(visitor, "/history", "Paid in ¥500.00 · Bonus ¥60.00")
         self.assertNotIn("extra", self.sign_in(self.card(450001)).get("/").text)  # above `balance_max`
+
+    def test_usual_amounts_within_the_limits_join_fewer_than_four_rewarded_ones(self):
+        """A card holds up to ¥5,000."""
+        pages = [self.sign_in(self.card(yuan * 100)).get("/top-up") for yuan in (1, 4500, 4800, 4901, 4951)]
+
+        self.assertEqual([page.values("amount") for page in pages], [
+            ["200", "300", "500", "1000"], ["100", "200", "300", "500"], ["50", "100", "200"], ["50"], []])
+        self.assertIn('value="200" checked', pages[2].html)
+        self.assertIn("refund of what you have paid in and not spent", pages[0].text)
 
     def test_a_typed_amount_counts_instead_of_the_chosen_one(self):
         visitor = self.sign_in(self.card())
