@@ -138,6 +138,19 @@ static void an_account_under_a_foreign_id_is_quarantined(void **state)
 	book(f);
 }
 
+static void a_card_number_of_41_digits_is_quarantined(void **state)
+{
+	const char *digits_41 = "61234567890123456789012345678901234567890";
+	struct fixture *f = *state;
+	struct builder w = batch_of(f, 0);
+
+	add_opening(f, &w, digits_41 + 1);
+	add_opening(f, &w, digits_41);
+	ingest_push(f->g, w.b);
+	assert_int_equal(ingest_build(f->g, NOW_MS)->n_quarantined, 1);
+	book(f);
+}
+
 /* The PIN's verifier is bounded, since HQ sends it to stores in one message with the account's
  * facts. */
 static void an_opening_with_a_huge_verifier_is_quarantined(void **state)
@@ -502,6 +515,7 @@ int main(void)
 		TEST(bytes_that_are_no_entry_are_quarantined_alone),
 		TEST(a_lying_top_up_blocks_its_account_only),
 		TEST(an_account_under_a_foreign_id_is_quarantined),
+		TEST(a_card_number_of_41_digits_is_quarantined),
 		TEST(an_opening_with_a_huge_verifier_is_quarantined),
 		TEST(a_sale_that_names_its_own_lot_is_quarantined),
 		TEST(a_refused_entry_is_found_by_halving),

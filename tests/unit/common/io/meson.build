@@ -7,6 +7,7 @@ fixtures = {
   'envelope': ['envelope_samples.c'],
   'payload': ['envelope_samples.c'],
 }
+libraries = {'member_code': common_formats, 'validator': common_call}
 foreach name : [
   'config',
   'doctor',
@@ -39,6 +40,6 @@ foreach name : [
   fixture = fixtures.get(name.split('_')[0], [])
   test(name,
     executable('test_' + name, 'test_@0@.c'.format(name), fixture,
-      dependencies: [name == 'validator' ? common_call : common_io, cmocka]),
+      dependencies: [libraries.get(name, common_io), cmocka]),
     suite: ['unit', 'io'], protocol: 'tap', env: unit_io_env, timeout: 60)
 endforeach
