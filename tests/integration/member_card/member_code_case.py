@@ -24,11 +24,11 @@ def format_code(account, time_s, hq_tag=0, store_tag=0, prefix=99):
     return f"{prefix}{number:039d}{time_s % 10 ** 7:07d}{hq_tag:08d}{store_tag:08d}"
 
 
-def forge_code(chain, host, account, age_s=0):
+def forge_code(chain, host, account, age_s=0, now_s=None):
     """A code that has this host's tag in both places, as its thief can make one."""
     own, hq = (wire.read_node_keys(f"{node['data']}/node.keys")[0] for node in (host, chain.hq()))
     key = wire.blake2b(b"trib.code.store.v1", 32, wire.shared_secret(own, hq.public))
-    time_s = int(time.time()) - age_s
+    time_s = (now_s or int(time.time())) - age_s
     digest = wire.blake2b(b"trib.code.tag.v1" + struct.pack("<B16sQ", 99, account_bytes(account), time_s), 16, key)
     tag = int.from_bytes(digest[:8], "little") % (10 ** 8 - 1) + 1
     return format_code(account, time_s, tag, tag)

@@ -7,7 +7,7 @@ import time
 import pytest
 
 from harness import wait_until
-from member_code_case import HQ_TAG, PIN, STORE_TAG, ZEROS, MemberCodeCase, forge_code, format_code
+from member_code_case import HQ_TAG, PIN, STORE_TAG, TIME, ZEROS, MemberCodeCase, forge_code, format_code
 from restore_case import BackedUpChain
 
 NEW_PIN = "730519"
@@ -109,6 +109,26 @@ class Passes(MemberCodeCase):
 
         self.assert_ended(account)
         self.assertEqual(self.guess(account, PIN), "card_blocked")
+
+    def test_a_new_host_gets_tags_from_its_second_day_and_the_old_host_none(self):
+        def has_tag_of(host, code):
+            now_s = int(time.time())
+            made_s = now_s - (now_s - int(code[TIME])) % 10 ** 7
+            return code[STORE_TAG] == forge_code(self.chain, host, account, now_s=made_s)[STORE_TAG]
+
+        old = self.chain.add_store("0104", 1)
+        account = self.account(self.booked_card(old, 10000, pin=PIN))
+        self.assertTrue(has_tag_of(old, self.code_of(account)))
+
+        self.chain.replace("0104")
+        new = self.chain.store("0104")
+        self.wait_for(new)
+        first_day = self.code_of(account)
+        self.chain.sql("UPDATE trib.incarnation SET created_at = created_at - interval '1 day' WHERE incarnation = 2")
+        second_day = self.code_of(account)
+
+        self.assertEqual(first_day[STORE_TAG], ZEROS)
+        self.assertEqual([has_tag_of(host, second_day) for host in (old, new)], [False, True])
 
     def test_a_restore_revives_neither_a_pass_nor_a_used_code(self):
         account, _ = self.member()
