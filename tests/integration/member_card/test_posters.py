@@ -3,11 +3,14 @@ the stores A and B their tills."""
 
 import base64
 import html
+import json
 import pathlib
 import re
+import subprocess
 
 import pytest
 
+import sheets
 from harness import http, wait_until
 from member_code_case import MemberCodes
 from member_page import PIN, Visitor
@@ -132,6 +135,45 @@ class Posters(PaymentCase, MemberCodes):
         self.wait_payment(number, state="refunded")
 
         self.assertEqual(self.growth(before), {A: [-60000, 0, 0], B: [0, 0, 0], "ONLINE": [0, -60000, 0]})
+
+    def test_the_spreadsheet_of_top_ups_has_the_home_s_column(self):
+        self.join_and_top_up()
+        fen, hq = self.figures()[A][0], self.chain.hq()
+
+        data = subprocess.run(
+            [self.chain.program("tribctl"), "--hq", hq["url"], "-o", "xlsx", "report", "top-ups", "--by", "store"],
+            env={"TRIB_TOKEN": hq["token"], "LC_ALL": "C"}, capture_output=True, check=True).stdout
+
+        heading, *rows = sheets.values(data)["GROUPS"]
+        column = heading.index("OWN MEMBERS ONLINE (YUAN)")
+        self.assertGreaterEqual(fen, 60000)
+        self.assertEqual([row[column] for row in rows if A in row], [fen / 100])
+
+    def test_an_erasure_reaches_the_chosen_home(self):
+        visitor, phone, _ = self.scan(A)
+        self.register(visitor, A)
+        account, = wait_until(lambda: self.found_in(A, phone), what="the member in A")
+
+        self.chain.tribctl("member", "forget", account, *WHY)
+        self.chain.wait_at_rest()
+
+        wait_until(lambda: not self.found_in(A, phone), every=0.5, what="the erasure in A")
+        with self.chain.offline(self.chain.store(A)):
+            self.assertEqual(self.found_in(A, phone), [])
+
+    def test_hq_takes_the_first_record_from_online_and_not_from_the_chosen_home(self):
+        """Only a modified host sends such a record, so the test calls the function by which HQ stores records."""
+        def count_after_record_from(store):
+            self.chain.sql(f"SELECT trib.keep_members(store, '{changes}') FROM trib.store WHERE code = '{store}'")
+            return len(self.chain.sql(f"SELECT 1 {records}"))
+
+        records = f"FROM trib.member_change WHERE account = trib.parse_account('{self.open_online(A)}')"
+        (account, sealed), = wait_until(lambda: self.chain.sql(f"SELECT account, sealed {records}"))
+        changes = json.dumps([{"account": account, "at_ms": 1, "sealed": sealed}])
+        self.chain.wait_at_rest()
+        self.chain.sql(f"DELETE {records}")  # as if the record were still on its way
+
+        self.assertEqual([count_after_record_from(store) for store in (A, "ONLINE")], [0, 1])
 
     def test_the_poster_of_a_closed_or_unknown_store_asks_for_another_store(self):
         too_early = self.open_online("0109")
