@@ -94,10 +94,24 @@ const OldPin = ({ form }) => html`<div class="stack">
 
 const realCards = () => activeCards(shown.member).filter(card => !isGenerated(card))
 
-export const canBlock = () => realCards().length > 0
+/* A member without a card may have lost their phone. A store may not know their generated number. */
+const blockWithoutCard = () =>
+  change({
+    title: () => t('挂失该会员的卡？', "Block this member's card?"),
+    action: () => t('确认挂失', 'Yes, block it'),
+    isRisky: true,
+    body: () => html`<p>
+      ${t(
+        '挂失后会员码和手机号都不能用于消费，余额不变。发一张实体卡，或请总部客服解挂，即可恢复。',
+        'Their code and phone number then pay no more, and the balance stays. A new card or support ends that.',
+      )}
+    </p>`,
+    submit: () => send('block', named(activeCards(shown.member)[0] ?? '')),
+  })
 
 export function block() {
   const cards = realCards()
+  if (cards.length === 0) return blockWithoutCard()
   return change({
     title: () => t('挂失这张卡？', 'Block this card?'),
     action: () => t('确认挂失', 'Yes, block it'),

@@ -10,7 +10,7 @@ import { stateInWords } from '../sell/held.js'
 import { hasItems, readMember, sale, setMember, slot as saleSlot } from '../sell/sale.js'
 import { may } from '../session.js'
 import { go, html, nextTick, onMounted, onUnmounted, reactive, ref, t, watch } from '../shared.js'
-import { block, canBlock, cardName, replace, replaceTitle, setPhone, setPin, unblock } from './card-changes.js'
+import { block, cardName, replace, replaceTitle, setPhone, setPin, unblock } from './card-changes.js'
 import { typeName } from './forms.js'
 import { History } from './history.js'
 import { listPanel } from './list-panel.js'
@@ -141,7 +141,7 @@ function Cards() {
       <li>${hasPin ? t('已设密码', 'Has a PIN') : t('未设密码', 'No PIN')}</li>
     </ul>
     <div class="tasks">
-      ${canBlock() && button(t('挂失', 'Block card'), block, '已挂失。', 'The card is blocked.')}
+      ${isActive() && button(t('挂失', 'Block card'), block, '已挂失。', 'The card is blocked.')}
       ${!blocked.every(isGenerated) && button(t('解挂', 'Unblock'), unblock, '已解挂。', 'The card pays again.')}
       ${button(replaceTitle(), replace, '新卡已生效。', 'The new card is ready.')}
       ${isActive() && button(t('设置新密码', 'New PIN'), setPin, '新密码已生效。', 'The new PIN is set.')}

@@ -201,6 +201,29 @@ class PhoneAtCounter(PaymentCase):
 
             self.assertEqual(self.principal(member), 0)
 
+    def test_a_manager_blocks_a_member_who_has_no_card(self):
+        counter, number = self.counter, self.new_phone()
+        self.visit("/?store=0101")
+        self.register(number)
+        wait_until(lambda: "付款需输入密码" in self.visit("/"), every=0.5)
+        self.turn_on()
+        code = self.read_screen()
+        self.chain.wait_at_rest()
+        self.till("/v1/top-ups", {"card_no": code, "paid": 10000, "tender": "cash"})
+        counter.click("Members")
+        self.addCleanup(counter.wait_for, ".tiles")
+        self.addCleanup(counter.click, "Sell", "nav a")
+        counter.wait_for(".members")
+        counter.scan(code)
+
+        counter.click("Block card")
+        counter.click("Yes, block it")
+
+        counter.see("The card is blocked.")
+        refused = self.chain.till("0101", "POST", "/v1/sales", {"order_no": "thief", "card_no": code, "amount": 100})[2]
+        self.assertEqual(refused["error"]["code"], "card_blocked")
+        wait_until(lambda: "验证码" in self.visit("/history"), every=0.5, what="the end of the phone's session")
+
     def test_a_manager_scans_the_code_of_a_forgotten_pin(self):
         """The member has joined by the poster, and has no card."""
         phone, counter, number = self.phone, self.counter, self.new_phone()
