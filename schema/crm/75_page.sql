@@ -116,10 +116,10 @@ BEGIN
 		RETURN;
 	END IF;
 
-	has_link := EXISTS (
-		SELECT FROM crm.sign_in i WHERE i.account = s.account AND i.stamp IS NOT NULL
-			AND i.stamp = book.credential_stamp(i.account)
-	);
+	-- Only a member with a link pays for computing the stamp.
+	SELECT coalesce(bool_or(i.stamp = book.credential_stamp(i.account)), false) INTO has_link
+	FROM crm.sign_in i
+	WHERE i.account = s.account AND i.stamp IS NOT NULL;
 	IF s.is_by_wechat AND NOT has_link THEN
 		RETURN;
 	END IF;
