@@ -98,12 +98,17 @@ static struct db *redirect_callback(const PGresult *refusal)
 
 static int create_public_connections(const char *postgres)
 {
+	static const char quick[] = "-c lock_timeout=20ms -c statement_timeout=2s";
+
 	if (db_create_with(crm.loop, postgres, "trib-crm page", SESSION, &crm.page) < 0 ||
+	    db_create_with(crm.loop, postgres, "trib-crm first page", SESSION, &crm.first_page) <
+		    0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm slow page", SESSION, &crm.slow_page) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm codes", SESSION, &crm.codes) < 0 ||
 	    db_create_with(crm.loop, postgres, "trib-crm callbacks", SESSION, &crm.callbacks) < 0)
 		return ERR_FULL;
-	db_redirect(crm.page, "-c lock_timeout=20ms -c statement_timeout=2s", redirect_page);
+	db_redirect(crm.page, quick, redirect_page);
+	db_redirect(crm.first_page, quick, redirect_page);
 	db_redirect(crm.slow_page, "-c lock_timeout=500ms", redirect_page);
 	db_redirect(crm.callbacks, "-c lock_timeout=100ms", redirect_callback);
 	return 0;
@@ -278,6 +283,7 @@ int crmd_run(const struct config *c)
 	record_exchange_stop();
 	db_destroy(crm.codes);
 	db_destroy(crm.page);
+	db_destroy(crm.first_page);
 	db_destroy(crm.slow_page);
 	db_destroy(crm.callbacks);
 	db_destroy(crm.stores);

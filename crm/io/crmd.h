@@ -35,6 +35,7 @@ struct crmd {
 	struct db *reader; /* for users' calls */
 	struct db *feed; /* for the feed, which anybody can call */
 	struct db *page; /* for the member's page */
+	struct db *first_page; /* for its most frequent large statement, which only reads */
 	struct db *slow_page; /* for its statements that wait for a lock or take long (CR24) */
 	struct db *stores; /* for store payments, since a cashier waits for them */
 	struct db *callbacks; /* for the gateways' callbacks */

@@ -298,8 +298,8 @@ static void on_account(struct page_request *r, const PGresult *rows)
 
 static void read_account(struct page_request *r)
 {
-	page_query(r, "SELECT crm.first_page($1, $2)", 2,
-		   (const char *const[]){ r->account_hex, r->now }, on_account);
+	page_query_on(r->d->first_page, r, "SELECT crm.first_page($1, $2)", 2,
+		      (const char *const[]){ r->account_hex, r->now }, on_account);
 }
 
 void page_show_account(struct page_request *r)

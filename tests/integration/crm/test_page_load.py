@@ -155,6 +155,10 @@ class Load(PageCase):
     async def ask_all(self, visitors):
         """Returns the first pages' times, and the store's `seq` of each second."""
         self.at_once = asyncio.Semaphore(40)  # the time in this queue counts too
+        first = await Connection(self.public).open()
+        for path in ("/", *OTHER_PATHS):  # a running daemon has its database connections and their plans
+            await self.ask(first, path, visitors[-1], 0)
+        first.writer.close()
         connections = [await Connection(self.public).open() for _ in range(CONNECTIONS)]
         sales, began, firsts, others, seqs = self.start_sales(), time.monotonic(), [], [], []
 
