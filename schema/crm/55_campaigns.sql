@@ -96,9 +96,10 @@ CREATE OR REPLACE FUNCTION crm.has_approved_text(c crm.campaign) RETURNS boolean
 		SELECT crm.template_wording(definition) FROM crm.template WHERE id = c.terms->>'template'
 	);
 
--- Returns whether a campaign may act now.
+-- Returns whether a campaign may act now. What the page has promised is also given after the last day.
 CREATE OR REPLACE FUNCTION crm.is_running(c crm.campaign, at timestamptz) RETURNS boolean LANGUAGE sql STABLE
-	RETURN NOT (c.is_paused OR c.has_ended OR c.lacks_coupon OR crm.is_scheduled(c, at))
+	RETURN NOT (c.is_paused OR c.lacks_coupon OR crm.is_scheduled(c, at))
+		AND (NOT c.has_ended OR crm.is_promised(c.terms))
 		AND crm.has_approved_text(c);
 
 -- Returns for how many days an enrolment rules out the next one (CR11). 100,000 stands for ever.

@@ -14,10 +14,6 @@
 CREATE OR REPLACE FUNCTION crm.referral_days() RETURNS integer LANGUAGE sql IMMUTABLE
 	RETURN 7;
 
--- Returns the last day on which a friend's sale can earn a reward, or null.
-CREATE OR REPLACE FUNCTION crm.last_sale_day(terms jsonb) RETURNS date LANGUAGE sql STABLE
-	RETURN CASE terms->>'trigger' WHEN 'referred' THEN (terms->>'ends')::date - crm.referral_days() END;
-
 -- Returns the terms of the campaign with this trigger that the page promises now, or null. Of several, the one that
 -- has started last counts.
 CREATE OR REPLACE FUNCTION crm.promise(its_trigger text, at timestamptz) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
@@ -27,7 +23,7 @@ BEGIN
 		FROM crm.campaign c
 		WHERE c.terms->>'trigger' = its_trigger AND crm.is_running(c, at)
 			AND crm.room_of(c) > (SELECT count(*) FROM crm.joiner WHERE welcome_due = c.id)
-			AND coalesce(crm.last_sale_day(c.terms) >= at::date, true)
+			AND coalesce((c.terms->>'ends')::date >= at::date, true)
 		ORDER BY crm.start_of(c) DESC, c.id
 		LIMIT 1
 	);
@@ -54,7 +50,7 @@ DECLARE
 	terms jsonb := crm.promise('referred', at);
 BEGIN
 	RETURN terms || jsonb_build_object(
-		'wait_days', crm.referral_days(), 'last_sale_day', crm.last_sale_day(terms),
+		'wait_days', crm.referral_days(),
 		'referral_count', (SELECT count(*) FROM crm.joiner WHERE referrer = member),
 		'reward_count', (SELECT count(*) FROM book.rewards_of(member, terms->>'id'))
 	);
@@ -72,7 +68,7 @@ BEGIN
 			SELECT campaign FROM crm.enrolments_of(member) WHERE state = 'due' AND occurrence = 'joined'
 		) due(campaign)
 		JOIN crm.campaign c ON c.id = due.campaign
-		WHERE NOT c.is_paused AND NOT c.has_ended AND NOT EXISTS (SELECT FROM book.rewards_of(member, c.id))
+		WHERE NOT c.is_paused AND NOT EXISTS (SELECT FROM book.rewards_of(member, c.id))
 	);
 END
 $$;
@@ -173,14 +169,17 @@ $$;
 
 -- Returns whether a joiner has earned their referrer a reward (MC11). Of the last days, only refunds count, and a
 -- late store may have one that HQ lacks. Merged joiners share their sales, so only one of them counts.
-CREATE OR REPLACE FUNCTION crm.has_earned_referral(n crm.joiner, min_amount bigint, today date)
+CREATE OR REPLACE FUNCTION crm.has_earned_referral(n crm.joiner, terms jsonb, today date)
 RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
 	last_day date := today - crm.referral_days();
+	ends date := coalesce(terms->>'ends', 'infinity');
+	min_amount bigint := terms->>'min_amount';
 BEGIN
 	RETURN (
 			SELECT sum(CASE WHEN day <= last_day THEN spend ELSE -taken_back END) >= min_amount
+				AND sum(spend) FILTER (WHERE day <= ends) >= min_amount
 				AND NOT bool_or(store IN (SELECT l.store FROM crm.late_store l))
 			FROM crm.visit
 			WHERE account = n.account
@@ -212,7 +211,7 @@ BEGIN
 	WITH earned AS MATERIALIZED (
 		SELECT DISTINCT ON (referrer) referrer, referral_key, joined_at
 		FROM crm.joiner n
-		WHERE referral_due = c.id AND crm.has_earned_referral(n, (c.terms->>'min_amount')::bigint, today)
+		WHERE referral_due = c.id AND crm.has_earned_referral(n, c.terms, today)
 		ORDER BY referrer, joined_at
 	)
 	INSERT INTO crm.enrolment (campaign, account, occurrence, parameters, day, hash, state, key)

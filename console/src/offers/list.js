@@ -133,9 +133,12 @@ function withDraft(data, change) {
   else go('/offers', { edit: 1 })
 }
 
-const promiseActions = (data, { promise: { campaign }, tab }) => [
+const promiseActions = (data, { promise: { campaign, paused_by: pausedBy }, tab }) => [
   [t('修改', 'Edit'), () => editPromise(data, campaign, data.reload)],
-  tab !== 'ended' && [t('结束', 'End'), () => endPromise(campaign, data.reload)],
+  !pausedBy && [
+    tab === 'ended' ? t('停止补发', 'Stop late coupons') : t('结束', 'End'),
+    () => endPromise(campaign, data.reload),
+  ],
 ]
 
 function actionsOf(data, { id, section, tab }) {

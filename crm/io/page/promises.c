@@ -201,7 +201,7 @@ void promises_add_referral(struct page_request *r)
 
 static void add_rules(struct page_request *r, const json_t *terms)
 {
-	const char *last_day = provider_text(terms, "last_sale_day");
+	const char *last_day = provider_text(terms, "ends");
 
 	html(r, "<section><h2>%s</h2><ul><li>", tr(r, "活动规则", "How you get the coupon"));
 	add_condition(r, terms);
@@ -217,9 +217,9 @@ static void add_rules(struct page_request *r, const json_t *terms)
 		html(r, "%s", tr(r, "每天到账一张", "one a day"));
 	if (last_day[0] != '\0')
 		html(r,
-		     tr(r, "<li>朋友最晚须在 %s 消费；%s 之后不再发券",
-			"<li>The friend must buy by %s. No coupon arrives after %s"),
-		     last_day, provider_text(terms, "ends"));
+		     tr(r, "<li>朋友最晚须在 %s 消费，券在活动结束后照常到账",
+			"<li>The friend must buy by %s. Your coupon still arrives after that day"),
+		     last_day);
 	html(r, "</ul></section>");
 }
 

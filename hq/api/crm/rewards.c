@@ -17,13 +17,23 @@ struct reward_call {
 	enum hq_error refusal; /* found just before HQ decided */
 };
 
+/* What the member's page has promised is also given after the last day. */
+static bool is_giving(const json_t *kept)
+{
+	enum campaign_state state = campaigns_state(kept);
+
+	if (state == CAMPAIGN_ENDED && campaign_is_promised(json_object_get(kept, "campaign")))
+		return json_object_get(kept, "paused_by") == NULL;
+	return state == CAMPAIGN_RUNNING;
+}
+
 static enum hq_error refusal_of(const struct hqd *h, const json_t *kept)
 {
 	const json_t *campaign = json_object_get(kept, "campaign");
 
 	if (json_object_get(campaign, "reward") == NULL)
 		return HQ_ERROR_CAMPAIGN_WITHOUT_REWARD;
-	if (campaigns_state(kept) != CAMPAIGN_RUNNING)
+	if (!is_giving(kept))
 		return HQ_ERROR_CAMPAIGN_NOT_RUNNING;
 	if (campaign_lacks_coupon(h, campaign))
 		return campaign_check_coupon(h, campaign);

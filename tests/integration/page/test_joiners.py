@@ -184,6 +184,28 @@ class Joiners(RenewalCase):
                          [False, True])
         self.assertEqual([self.hq(f"crm/accounts/{m['account']}")["referral_count"] for m in (popular, merged)], [3, 0])
 
+    def test_referrals_of_the_last_day_are_rewarded_after_it_until_a_pause(self):
+        self.addCleanup(self.propose, "referral")
+        self.propose("referral", ends=str(self.now.date()))
+        popular, late = self.join(), self.join()
+        friends = [self.join(store="0101", referral_code=self.code_of(m)) for m in (popular, popular, late)]
+        self.assertIn(f"must buy by {self.now.date()}", late["visitor"].get("/referral").text)
+        self.wait_welcomed()
+        self.chain.wait_at_rest()
+
+        for friend, amount in zip(friends, (5000, 5000, 4999)):
+            self.sell(friend, amount)
+        self.pass_days(1)
+        self.sell(friends[2], 5000)
+
+        self.assertIn("no reward for referrals", late["visitor"].get("/referral").text)
+        for days, expected in ((6, [1, 0]), (1, [2, 0])):
+            self.pass_days(days)
+            self.assertEqual([self.rewards(m, "referral") for m in (popular, late)], expected)
+        self.hq("campaigns/referral/pause", **WHY)
+        answer = self.call("POST", "/v1/campaigns/referral/rewards", {"accounts": [late["account"]]}, self.crm_token())
+        self.assertEqual(answer[1]["error"]["code"], "campaign_not_running")
+
     def test_an_own_or_unknown_referral_code_opens_no_account(self):
         member = self.join()
         own = self.code_of(member)
