@@ -17,7 +17,7 @@ import { rulesOf } from './sentences.js'
 import { sourceReader, write } from './source.js'
 import { openProposals, readNewest } from './versions.js'
 
-const REASON_ROOM = 150 // characters; a longer reason leaves no room for the coupon
+const REASON_ROOM = 120 // characters; a longer reason leaves no room for the coupon
 const PROMOTIONS = { key: 'promotions' }
 
 /* What the form of a new offer begins with, and what it explains. */
@@ -162,11 +162,12 @@ async function proposeCoupon(rule, reason) {
   await postRules(mine, body, check, reason)
 }
 
-/* HQ's preview only counts coupons, so the reason tells the approver what one is worth. */
-function withCoupon(reason, rule) {
+/* HQ's preview only counts coupons, so the reason tells the approver what they cost. */
+function withCost(reason, rule, { limit }) {
   if (!isPlain(rule) || reason.length > REASON_ROOM) return reason
   const [min, value] = [money(rule.steps[0].min), money(rule.steps[0].value)]
-  return reason + t(`（满 ${min} 减 ${value}）`, ` (${value} off ${min})`)
+  const most = money(rule.steps[0].value * limit)
+  return reason + t(`（满 ${min} 减 ${value}，总共最多让利 ${most}）`, ` (${value} off ${min}; at most ${most} in all)`)
 }
 
 function laterInWords([newest]) {
@@ -201,7 +202,8 @@ export function editPromise(data, terms, reload) {
       await post('/campaigns', { campaign, awaits_coupon: true, dry_run: true })
       if (JSON.stringify(coupon) !== JSON.stringify(proposed)) await proposeCoupon(coupon, reason)
       proposed = coupon
-      notifyProposed(await post('/campaigns', { campaign, awaits_coupon: true, reason: withCoupon(reason, coupon) }))
+      const body = { campaign, awaits_coupon: true, reason: withCost(reason, coupon, campaign) }
+      notifyProposed(await post('/campaigns', body))
       await reload()
     },
   })

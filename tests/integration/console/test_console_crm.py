@@ -169,6 +169,7 @@ class CrmActions(RolesCase):
         self.page.see("must be above the value")
         self.save(min="60")
         self.page.see("Campaign awaiting approval: Bring a friend")
+        self.assertIn("at most ¥5,000.00 in all", str(self.call("GET proposals?state=waiting")))
         approve_and_see("spends ¥50.*¥60.*0 / 500 given")
 
         self.page.click("Edit", row="Bring a friend")
