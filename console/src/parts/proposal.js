@@ -175,7 +175,7 @@ const KINDS = {
     card(id),
   ],
   link: (p, id) => [t(`绑定副卡 ${p.card_no_masked}`, `Link second card ${p.card_no_masked}`) + ofAccount(p), card(id)],
-  pin: (p, id) => [t('重设卡密码', 'Reset PIN') + ofAccount(p), card(id)],
+  pin: (p, id) => [t('重设支付密码', 'Reset PIN') + ofAccount(p), card(id)],
   package: (p, id) => [packageCancellation(p) + ofAccount(p), card(id)],
   closing: (p, id) => [closing(p), card(id)],
   refund: p => [

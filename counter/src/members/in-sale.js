@@ -7,7 +7,10 @@ import { html, t } from '../shared.js'
 import { addMember } from './new-member.js'
 import { allowsTopUps, beginTopUp } from './top-up.js'
 
-const NO_MEMBER = mistake('请先扫会员卡，或输入手机号。', "First scan the member's card, or type a phone number.")
+const NO_MEMBER = mistake(
+  '请先扫会员码或卡，或输入手机号。',
+  'First scan a member code or card, or type a phone number.',
+)
 
 export async function addMemberToSale() {
   const { order } = slot

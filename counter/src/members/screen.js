@@ -106,8 +106,8 @@ function Start() {
     <${Others} />
     <p class="empty">
       ${t(
-        '请扫会员卡，或输入手机号、手机尾号四位、卡号。',
-        "Scan the member's card, or type a phone number, its last four digits or a card number.",
+        '请扫会员码或会员卡，或输入手机号、手机尾号四位、卡号。',
+        'Scan a member code or card, or type a phone number, its last four digits or a card number.',
       )}
     </p>
   </section>`
@@ -210,7 +210,7 @@ export const Members = {
 
     return () => {
       const panel = openPanel()
-      const hint = t('扫会员卡，或输入手机号、卡号', 'Scan a card, or type a phone or card number')
+      const hint = t('扫会员码或卡，或输入手机号、卡号', 'Scan a code or card, or type a phone or card')
       const start = html`<${SearchField} search=${search} submit=${submit} hint=${hint} disabled=${Boolean(panel)} />`
       return html`<main class=${['screen members', { busy: panel }]}>
         <${TopBar} start=${start} />

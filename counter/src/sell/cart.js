@@ -34,7 +34,7 @@ function Member({ isEditable }) {
   if (!member)
     return html`<div class="member nobody">
       <${Icon} of="scan" />
-      <p>${t('散客。会员请扫卡，或输入手机号', 'Walk-in. For a member, scan the card or type a phone number')}</p>
+      <p>${t('散客。会员请扫会员码或卡，或输入手机号', 'Walk-in. Scan a member code or card, or type a phone number')}</p>
       ${isEditable && html`<${NewMemberButton} />`}
     </div>`
   const editing = isEditable && { action: html`<${TopUpButton} />`, remove: () => setMember(null) }

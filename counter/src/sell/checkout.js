@@ -49,7 +49,7 @@ const changeFirst = fen =>
     `Nothing is booked yet. Give the change of ${money(fen)} now. Then tell the customer, and confirm the new total.`,
   )
 const NO_PIN_CHECK = mistake(
-  '尚未扣款。暂时无法验证卡密码，此卡目前不能在本店支付，请选择其他支付方式。',
+  '尚未扣款。暂时无法验证支付密码，此卡目前不能在本店支付，请选择其他支付方式。',
   'Nothing was charged. The PIN cannot be checked now, so the card cannot pay here. Choose another tender.',
 )
 const NO_REFERENCE = mistake(
@@ -323,11 +323,11 @@ export async function areMeantAgain(orders) {
 
 export const askPin = (error, scan) =>
   ask({
-    title: () => t('请顾客输入卡密码', "The customer enters the card's PIN"),
+    title: () => t('请顾客输入支付密码', "The customer enters the card's PIN"),
     action: () => t('确定', 'OK'),
     fields: { pin: '' },
     error,
-    body: form => html`<${PinPad} form=${form} label=${t('卡密码', "Card's PIN")} />`,
+    body: form => html`<${PinPad} form=${form} label=${t('支付密码', "Card's PIN")} />`,
     submit: form => takePin(form, 4, 12),
     scan,
   })

@@ -16,7 +16,10 @@ import { listedExtras, marksOf } from './visit.js'
 const MAX_EXTRAS = 20
 const MAX_COUPONS = 32
 
-const NO_MEMBER = mistake('请先扫会员卡，或输入手机号。', "Scan the member's card, or type a phone number, first.")
+const NO_MEMBER = mistake(
+  '请先扫会员码或卡，或输入手机号。',
+  'First scan a member code or card, or type a phone number.',
+)
 
 /* Another extra could change what the collected money has paid for. */
 function editExtras(change) {

@@ -236,7 +236,7 @@ function Contents() {
     return html`<p class="empty" aria-busy="true">${t('正在查找会员…', 'Looking for the member…')}</p>`
   if (!sale.member && !isWalkIn())
     return html`<p class="empty">
-      ${t('请扫会员卡。也可以返回，输入手机号查找会员。', "Scan the member's card, or go back and type a phone number.")}
+      ${t('请扫会员码或卡，或返回输入手机号。', 'Scan a member code or card, or go back and type a phone number.')}
     </p>`
   if (sale.error && draft().received.length > 0) return html`<div class="contents"><${Shares} /></div>`
   if (!sale.plan)
@@ -281,8 +281,8 @@ const TierEarned = () => html`<p class="banner limited" role="status">
 
 const NoMember = () => html`<p class="banner limited" role="alert">
   ${t(
-    '刚才的扫码或搜索没有关联上会员。顾客是会员请重新扫卡，否则请选择支付方式。',
-    'A scan or search has failed, so this sale has no member. Scan the card again, or choose how the customer pays.',
+    '刚才的扫码或搜索没有关联上会员。顾客是会员请重扫会员码或卡，否则请选择支付方式。',
+    'A scan or search has failed, so this sale has no member. Scan again, or choose how the customer pays.',
   )}
 </p>`
 
