@@ -70,7 +70,9 @@ CREATE TABLE crm.ticket (
 	waits_since timestamptz,       -- the member's first message that has no reply
 	score smallint,                -- of a survey
 	kind text NOT NULL
-		CHECK (kind IN ('feedback', 'complaint', 'cancellation', 'survey', 'not_my_account', 'erasure')),
+		CHECK (kind IN (
+			'feedback', 'complaint', 'cancellation', 'access', 'survey', 'not_my_account', 'erasure'
+		)),
 	state text NOT NULL CHECK (state IN ('open', 'answered', 'closed')),
 	store text,                    -- null: it is about no store
 	owner text,                    -- a user

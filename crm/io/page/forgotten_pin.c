@@ -17,7 +17,7 @@ static void reply(struct page_request *r)
 		"A store cannot do this for a large balance. Our support then checks who you are."));
 	html_begin_form(r, "/tickets");
 	html(r,
-	     "<input type=hidden name=kind value=\"feedback\"><input type=hidden name=text value=\"%s\">",
+	     "<input type=hidden name=kind value=\"access\"><input type=hidden name=text value=\"%s\">",
 	     tr(r, "我忘记了支付密码，请帮我重设。",
 		"I have forgotten my PIN, and need a new one."));
 	html(r, "<button class=minor>%s</button></form></section>",

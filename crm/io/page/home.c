@@ -158,9 +158,11 @@ static void add_card(struct page_request *r)
 	html(r, "<section class=card>");
 	add_face(r);
 	if (has(r->kept, "is_blocked"))
-		html(r, "<p role=alert>%s</p>",
-		     tr(r, "会员卡已挂失，暂时不能消费。请到门店解挂或补卡。",
-			"Your card is blocked, so you cannot pay with it. A store can unblock or replace it."));
+		html(r, "<p role=alert>%s</p><nav><a href=/block>%s</a></nav>",
+		     tr(r, "会员卡已挂失，余额不变。请到门店领取新卡，或请客服解挂。",
+			"Your card is blocked, and your balance stays. "
+			"Get a new card in a store, or ask our support to end the block."),
+		     tr(r, "如何恢复使用", "How to pay again"));
 	else
 		code_block_add(r, r->kept);
 	html(r, "<div class=figures>");

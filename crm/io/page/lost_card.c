@@ -25,6 +25,8 @@ static void reply(struct page_request *r)
 		"If you want no card, sign in again with your PIN, and ask our support to end the block."));
 	if (r->access == ACCESS_ACCOUNT) {
 		html(r, "<section class=list>");
+		html_link_row(r, "/tickets?kind=access", ICON_CHAT,
+			      tr(r, "请客服解挂", "Ask our support"), "");
 		html_link_row(r, "/stores", ICON_LOCATION,
 			      tr(r, "门店与电话", "Stores and phone numbers"), "");
 		html(r, "</section>");

@@ -83,10 +83,14 @@ static void on_block_read(struct page_request *r, const PGresult *rows)
 		r->route->handler(r);
 		return;
 	}
-	html(r, "<nav><a href=/renewal>%s</a></nav>", tr(r, "自动续费", "Automatic renewal"));
-	page_refuse(r, 409, "会员卡已挂失，请先到门店解挂或补卡。您仍可以取消自动续费。",
-		    "Your card is blocked. First have a store unblock or replace it. "
-		    "You can still cancel an automatic renewal.");
+	html(r, "<nav><a href=/block>%s</a>", tr(r, "如何恢复使用", "How to pay again"));
+	if (pg_bool(rows, 0, 1))
+		html(r, "<a href=/renewal>%s</a>",
+		     tr(r, "取消自动续费", "Cancel an automatic renewal"));
+	html(r, "</nav>");
+	page_refuse(
+		r, 409, "会员卡已挂失，请到门店领取新卡，或请客服解挂。",
+		"Your card is blocked. Get a new card in a store, or ask our support to end the block.");
 }
 
 static void admit(struct page_request *r)
@@ -95,7 +99,9 @@ static void admit(struct page_request *r)
 
 	http_set_known(r->req, r->access != ACCESS_NONE);
 	if (r->access == ACCESS_ACCOUNT && r->route->access == ACCESS_ACCOUNT_UNBLOCKED)
-		page_query(r, "SELECT book.member_page($1, current_date)->>'is_blocked' = 'true'",
+		page_query(r,
+			   "SELECT book.member_page($1, current_date)->>'is_blocked' = 'true', "
+			   "crm.has_subscriptions()",
 			   1, (const char *const[]){ r->account_hex }, on_block_read);
 	else if (r->access < (needs_sms ? ACCESS_NUMBER : r->route->access))
 		wechat_redirect_home(r);

@@ -7,7 +7,7 @@
 #include "crm/io/page/tickets.sql.h"
 
 #define ID_DIGITS 18
-#define N_OWN_KINDS 3 /* a member chooses among the first words */
+#define N_OWN_KINDS 4 /* a member chooses among the first words */
 
 static const struct {
 	const char *code, *zh, *en;
@@ -15,6 +15,7 @@ static const struct {
 	{ "feedback", "意见建议", "Feedback" },
 	{ "complaint", "投诉", "Complaint" },
 	{ "cancellation", "退卡退款", "Cancellation or refund" },
+	{ "access", "重设密码或解挂", "Forgotten PIN or blocked card" },
 	{ "survey", "消费评价", "Rating of a visit" },
 	{ "erasure", "删除个人信息", "Deletion of your data" },
 	{ "open", "等待回复", "Awaiting our reply" },

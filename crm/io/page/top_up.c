@@ -95,9 +95,9 @@ static void refuse_order(struct page_request *r, const json_t *error)
 			r, 400, "超出了单笔充值限额或卡内余额上限，请减少金额。本次未扣款。",
 			"This exceeds the limit of one top-up or of your balance. Choose less. You have paid nothing.");
 	else if (gateway_has(error, "code", "card_blocked"))
-		page_refuse(
-			r, 400, "会员卡已挂失，不能充值。请到门店解挂或补卡。",
-			"Your card is blocked, so you cannot top up. A store can unblock or replace it.");
+		page_refuse(r, 400, "会员卡已挂失，不能充值。请到门店领取新卡，或请客服解挂。",
+			    "Your card is blocked, so you cannot top up. "
+			    "Get a new card in a store, or ask our support to end the block.");
 	else
 		page_refuse(
 			r, 400, "暂时无法在线办理，或商品的价格、内容已调整。本次未扣款。",

@@ -141,7 +141,7 @@ class CardPage(PageCase):
         visitor.post("/tickets", kind=page.values("kind")[0], text=page.values("text")[0])
 
         self.assertNotIn("/forgot-pin/code", page.html)
-        self.assertEqual(self.requests(member), ["feedback"])
+        self.assertEqual(self.requests(member), ["access"])
 
     # A lost card
 
@@ -163,21 +163,42 @@ class CardPage(PageCase):
         self.till("/v1/cards/replace", {**account, "card_last4": "7001", "new_card_no": "62228887002", "pin": PIN})
         self.assertEqual(self.sell("62228887002", pin=PIN), "sold")
 
-    def test_a_member_without_a_card_blocks_a_lost_phone_and_support_ends_the_block(self):
+    def blocked_without_a_card(self):
+        """A poster's member with ¥1,500 blocks on the page, and signs in again. Returns the member and the visitor."""
         phone = self.new_phone()
         visitor = self.prove_number(phone)
-        visitor.post("/register", name="林悦", pin=PIN, pin_again=PIN)
-        (member,) = wait_until(
-            lambda: self.call("POST", "/v1/crm/member-searches", {"phone": phone}, self.crm_token())[1]["items"])
-
+        visitor.post("/register", name="林悦", pin=PIN, pin_again=PIN, store="0101")
+        (found,) = wait_until(lambda: self.call("POST", "/v1/cards/search", {"phone": phone})[1]["items"])
+        member = {"account": found["account"]}
+        self.chain.wait_at_rest()
+        self.till("/v1/top-ups", {**member, "paid": 150000, "tender": "cash"})
         visitor.post("/block", agreed="yes")
+        self.chain.wait_at_rest()
         self.set_time(13)
         visitor = self.prove_number(phone)
-        blocked = visitor.post("/proof", pin=PIN)
-        self.call("POST", "/v1/cards/unblock", {"account": member["account"], **WHY})
+        for page in (visitor.post("/proof", pin=PIN), visitor.get("/pass")):
+            self.assertIn("Get a new card in a store, or ask our support", page.text)
+            self.assertEqual((code_on(page), "renewal" in page.text), (None, False))
+        return member, visitor
 
-        self.assertEqual(("Your card is blocked" in blocked.text, code_on(blocked)), (True, None))
-        self.assertIn("No PIN until", visitor.post("/pass", pin=PIN).text)
+    def test_a_blocked_member_without_a_card_pays_again_once_support_ends_the_block(self):
+        member, visitor = self.blocked_without_a_card()
+
+        self.assertIn("/tickets?kind=access", visitor.get("/block").html)
+        self.assertIn("blocked card", visitor.post("/tickets", kind="access", text="I have my phone again.").text)
+        self.call("POST", "/v1/cards/unblock", {**member, **WHY})
+        self.chain.wait_at_rest()
+
+        page = visitor.post("/pass", pin=PIN)
+        self.assertIn("No PIN until", page.text)
+        self.assertEqual(self.sell(code_on(page), amount=150000, pin=PIN), "sold")
+
+    def test_a_blocked_member_without_a_card_pays_again_with_a_new_card_from_a_store(self):
+        member, _ = self.blocked_without_a_card()
+
+        self.till("/v1/cards/replace", {**member, "card_last4": "NONE", "new_card_no": "62228887003", "pin": PIN})
+
+        self.assertEqual(self.sell("62228887003", amount=150000, pin=PIN), "sold")
 
     def test_a_block_of_one_card_leaves_the_other(self):
         member = self.card(paid=1000)
