@@ -403,7 +403,7 @@ class Import(IncarnationsCase):
 
     def test_back_names_what_an_offline_store_holds_and_that_follows(self):
         host, offline = self.chain.add_store("0107", 1), self.chain.add_store("0108", 1)
-        self.call(offline, "cards", card_no=self.prefix + "1")  # a home keeps its top-ups
+        self.call(offline, "cards", card_no=self.prefix + "1")
         self.chain.wait_booked()
         text = "card,shop,principal,gift,points\n#2,0108,1,0,0\n13900135678,0107,5,0,0\n"
         path, out = self.path(text + "#1,0107,300,50,120\n"), self.path()
@@ -411,9 +411,12 @@ class Import(IncarnationsCase):
         self.assertEqual(self.held(), {"1": (30000, 5000, 120), "2": (0, 0, 0)})
         wait_until(lambda: self.ask(host, "POST", "sales",
                                     {"order_no": "S1", "card_no": self.prefix + "1", "amount": 7000})[0] == 201)
-        self.top_up(offline, self.prefix + "1", 1000)
-        self.chain.wait_booked()
-        self.chain.kill(offline)
+        self.chain.wait_at_rest(host, offline)
+        with self.chain.frozen(self.chain.hq()):  # 0107 is the usual store, so 0108 returns a top-up once it is booked
+            self.top_up(offline, self.prefix + "1", 1000)
+            self.wait_for(offline, "relayed")
+            self.chain.kill(offline)
+        wait_until(lambda: self.held()["1"] == (25000, 4000, 190))
         self.assertIn("in this file: 1", self.do("back", "0107", self.path(text), "--out", out, status=1)["said"])
         self.do("back", "0107", path, "--out", out, "--wait", "0", status=6)
         self.assertIn("0108=10.00", old_system.read_csv(out)[1]["still_here"])
