@@ -8,6 +8,9 @@
 #include "common/io/config/daemon_paths.h"
 #include "common/io/config/data_dir.h"
 #include "common/io/pg/connect.h"
+#include "common/io/sandbox/sandbox.h"
+#include "crm/io/brand/logo.h"
+#include "crm/io/payments/bill_reader.h"
 #include "crm/io/settings/settings.h"
 #include "crm/run.h"
 
@@ -44,8 +47,6 @@ static const struct config_key keys[] = {
 	  "the most SMS with sign-in codes on a day; non-members get a fifth" },
 	{ "crm", "member_code_wait_ms", CONFIG_INT, "500", false, 10, 60000,
 	  "how long the first page waits for HQ before it shows a code that needs the PIN" },
-	{ "crm", "privacy_url", CONFIG_STRING, NULL, false, 0, 0,
-	  "the chain's privacy policy, to which each page links" },
 	{ "crm", "page_footer", CONFIG_STRING, NULL, false, 0, 0,
 	  "a line below each page, such as the ICP number" },
 	{ "crm", "sms_provider", CONFIG_STRING, NULL, false, 0, 0,
@@ -208,8 +209,15 @@ int main(int argc, char **argv)
 	struct daemon_args a = { 0 };
 	char why[CONFIG_ERROR_BYTES];
 	struct config *c;
-	int status = daemon_begin(argc, argv, &cli, &a);
+	int status;
 
+	if (argc == 3 && strcmp(argv[1], SANDBOX_COMMAND) == 0) {
+		if (strcmp(argv[2], BILL_READER_TASK) == 0)
+			bill_reader_main();
+		if (strcmp(argv[2], LOGO_TASK) == 0)
+			logo_main();
+	}
+	status = daemon_begin(argc, argv, &cli, &a);
 	if (status >= 0)
 		return status;
 	if (daemon_args_are(&a, "enroll", NULL) != (a.code != NULL))

@@ -83,6 +83,7 @@ crm_sources = crm_offers + crm_providers + crm_gateways + files(
   'io/page/html.c',
   'io/page/lost_card.c',
   'io/page/messages.c',
+  'io/page/notice.c',
   'io/page/offers.c',
   'io/page/page.c',
   'io/page/pass.c',
@@ -91,6 +92,8 @@ crm_sources = crm_offers + crm_providers + crm_gateways + files(
   'io/page/promises.c',
   'io/page/purchase.c',
   'io/page/reception.c',
+  'io/page/reception_booking.c',
+  'io/page/reception_day.c',
   'io/page/reception_lists.c',
   'io/page/reception_members.c',
   'io/page/registration.c',
@@ -105,6 +108,7 @@ crm_sources = crm_offers + crm_providers + crm_gateways + files(
   'io/page/wechat.c',
   'io/payments/bill_calls.c',
   'io/payments/bill_fetcher.c',
+  'io/payments/bill_reader.c',
   'io/payments/callbacks.c',
   'io/payments/gateway_client.c',
   'io/payments/gateway_probe.c',
@@ -155,6 +159,8 @@ crm_sql = sql_header.process(
   'io/page/messages.sql',
   'io/page/privacy.sql',
   'io/page/reception.sql',
+  'io/page/reception_booking.sql',
+  'io/page/reception_day.sql',
   'io/page/reception_lists.sql',
   'io/page/reception_members.sql',
   'io/page/renewal.sql',
@@ -174,11 +180,14 @@ crm_sql = sql_header.process(
 crm_routes = custom_target('crm_routes', output: ['routes.c', 'handlers.h'], depfile: 'routes.d',
   command: [make_routes, 'crm', '@OUTPUT@', '@DEPFILE@'], depend_files: routes_inputs)
 
-# The page's stylesheet as the bytes of an array, without indentation, comments and line breaks.
-crm_style = custom_target('crm_style', input: 'io/page/page.css', output: 'page.css.h', capture: true,
-  command: ['sh', '-c', 'sed -E "$2" "$1" | paste -sd " " | od -An -v -tu1 | sed -E "s/[0-9]+/&,/g"', 'sh', '@INPUT@',
-            's/^[[:space:]]+//; s/: /:/; s,/[*].*[*]/,,'])
+# Each stylesheet as the bytes of an array, without indentation, comments and line breaks.
+crm_style = []
+foreach name : ['page.css', 'reception.css']
+  crm_style += custom_target(name, input: 'io/page' / name, output: name + '.h', capture: true,
+    command: ['sh', '-c', 'sed -E "$2" "$1" | paste -sd " " | od -An -v -tu1 | sed -E "s/[0-9]+/&,/g"', 'sh', '@INPUT@',
+              's/^[[:space:]]+//; s/: /:/; s,/[*].*[*]/,,'])
+endforeach
 
 trib_crm = executable('trib-crm', crm_sources, crm_style, crm_sql, crm_routes, schema_known,
-  dependencies: [crm_gateways_need, common_call, common_formats, dependency('libqrencode')],
+  dependencies: [crm_gateways_need, common_call, common_formats, common_sandbox, dependency('libqrencode')],
   link_with: crm_core_lib, install: true)

@@ -488,6 +488,19 @@ int client_download(const struct ctl *ctl, enum target t, const char *path)
 	return r;
 }
 
+int client_post_for_file(const struct ctl *ctl, const char *path, json_t *body, json_t **ret)
+{
+	char whole[PATH_BYTES];
+	struct service s;
+	int r = service_find(ctl, TARGET_HQ, &s);
+
+	snprintf(whole, sizeof(whole), "%s?lang=%s", path, T("en", "zh"));
+	if (r == EXIT_OK)
+		r = call_with(&s, "POST", whole, body, NULL, stdout, ret);
+	json_decref(body);
+	return r;
+}
+
 int client_ask(const struct ctl *ctl, enum target t, const char *method, const char *path,
 	       json_t *body, json_t **ret)
 {

@@ -107,7 +107,8 @@ def on_config(config):
     config["nav"] = [
         {"English": [{"Tributary": "README.md"}, {"All pages": "docs/README.md"}, *sections_of("docs/README.md"),
                      {"Glossary": "docs/glossary.md"}, {"Security": "SECURITY.md"}, {"Changelog": "CHANGELOG.md"},
-                     {"The code": ["ARCHITECTURE.md", "HACKING.md", "proto/PROTOCOL.md", "schema/README.md"]}]},
+                     {"The code": ["CONTRIBUTING.md", "ARCHITECTURE.md", "HACKING.md", "proto/PROTOCOL.md",
+                                   "schema/README.md"]}]},
         {"中文": [{"百川归海": "README.zh-CN.md"}, {"文档目录": "docs/README.zh-CN.md"},
                 *sections_of("docs/README.zh-CN.md"), {"安全说明": "SECURITY.zh-CN.md"},
                 "docs/internals/benchmarks.zh-CN.md"]}]

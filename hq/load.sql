@@ -92,7 +92,7 @@ SELECT i.store, i.incarnation, s.code, coalesce(s.region, 0), i.state,
 	i.is_forked, coalesce(i.announced_kinds::text, ''), coalesce(q.n, 0),
 	i.rules_sent, i.rules_format, i.rules_newest, i.rules_lowest, i.moved_to,
 	(SELECT health FROM trib.claim c WHERE (c.store, c.incarnation) = (i.store, i.incarnation))
-FROM trib.incarnation i
+FROM trib.incarnation_status i
 JOIN trib.store s USING (store)
 LEFT JOIN (SELECT store, incarnation, count(*) AS n FROM trib.unbooked GROUP BY 1, 2) q USING (store, incarnation)
 ORDER BY 1, 2

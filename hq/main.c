@@ -19,6 +19,7 @@
 #include "common/io/http/tls_listener.h"
 #include "common/io/log.h"
 #include "common/io/pg/connect.h"
+#include "common/io/sandbox/sandbox.h"
 #include "common/io/service.h"
 #include "common/io/time_zone.h"
 #include "common/io/xalloc.h"
@@ -93,8 +94,12 @@ static const struct config_key keys[] = {
 	  "so often, in seconds, we look for such days, and for tills' lists and bills to compare again" },
 	{ "hq", "quota_check_s", CONFIG_INT, "15", false, 1, 45,
 	  "so often, in seconds, HQ compares the stores' totals with their quotas" },
-	{ "hq", "refill_delay_s", CONFIG_INT, "2", false, 0, 86400,
+	{ "hq", "tier_review_s", CONFIG_INT, "4", false, 0, 3600,
+	  "at most so often, in seconds, HQ looks for the tiers that new sales and top-ups have earned" },
+	{ "hq", "refill_delay_s", CONFIG_INT, "5", false, 0, 86400,
 	  "HQ gathers new entries for so many seconds before it chooses usual stores and refills them" },
+	{ "hq", "report_sums_s", CONFIG_INT, "30", false, 1, 30,
+	  "HQ gathers new entries for at most so many seconds before it sums them, unless a user asks for a report" },
 	{ "hq", "chain_name", CONFIG_STRING, "tributary", false, 0, 0,
 	  "the chain's name, shown to users" },
 	{ "hq", "time_zone", CONFIG_STRING, NULL, false, 0, 0,
@@ -103,6 +108,8 @@ static const struct config_key keys[] = {
 	  "folder of the console's pages, which http_listen and tls_listen serve" },
 	{ "hq", "console_idle_s", CONFIG_INT, "1800", false, 1, 43200,
 	  "seconds without a click, after which a user must sign in to the console again" },
+	{ "hq", "totp_for_all", CONFIG_BOOL, "no", false, 0, 0,
+	  "yes: users of all roles need TOTP to sign in, and not only approvers" },
 	{ "hq", "recent_sign_in_s", CONFIG_INT, "600", false, 1, 3600,
 	  "for so many seconds after a sign-in, an owner may manage users" },
 	{ "hq", "console_time_zone", CONFIG_STRING, NULL, false, 0, 0,
@@ -116,6 +123,8 @@ static const struct config_key keys[] = {
 	  "default of the quota phone_searches: the same for a day" },
 	{ "hq", "keep_buyers_years", CONFIG_INT, "0", false, 0, 30,
 	  "how long a forgotten member's record is kept locked, where the law asks for that" },
+	{ "hq", "retention_wait_s", CONFIG_INT, "604800", false, 0, 31536000,
+	  "how long HQ waits with erasing idle members, after the period was set or the books were restored" },
 	{ "hq", "replace_limit", CONFIG_INT, "50000", false, 0, 1000000000000,
 	  "the balance, in fen, up to which a card is replaced or unblocked, or a PIN set, without proof or approval" },
 	{ "hq", "card_changes_per_day", CONFIG_INT, "200", false, 0, 1000000,
@@ -242,8 +251,8 @@ int main(int argc, char **argv)
 	/* jansson reports a lack of memory as a mistake in the text. A sound rule set would then
 	 * count as lost, and its entries would be booked unchecked. */
 	json_set_alloc_funcs(xmalloc, free);
-	if (argc == 3 && strcmp(argv[1], CONVERSION_COMMAND) == 0)
-		return conversion_main(api_routes, argv[2]);
+	if (argc == 3 && strcmp(argv[1], SANDBOX_COMMAND) == 0)
+		conversion_main(api_routes, argv[2]);
 	if (argc >= 2 && strcmp(argv[1], "setup") == 0)
 		return setup_main(argc, argv);
 	status = daemon_begin(argc, argv, &cli, &a);

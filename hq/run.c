@@ -46,6 +46,7 @@
 #include "hq/io/approvals/approval_copy.h"
 #include "hq/io/approvals/approval_file.h"
 #include "hq/io/approvals/proposals.h"
+#include "hq/io/approvals/retention.h"
 #include "hq/io/approvals/provider_settings.h"
 #include "hq/io/relays/fleet.h"
 #include "hq/io/relays/relays.h"
@@ -260,6 +261,7 @@ static void on_books_opened(struct hqd *h)
 	approval_copy_start(h);
 	action_writer_start(h);
 	member_opt_outs_start(h);
+	retention_start(h);
 	user_store_start(h, on_user_changed);
 	user_recovery_start(h);
 	expiry_start(h);
@@ -444,6 +446,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	    db_create_planned(hq.loop, hq.postgres, &hq.live) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.members) < 0 ||
 	    db_create_planned(hq.loop, hq.postgres, &hq.tier_reviews) < 0 ||
+	    db_create_planned(hq.loop, hq.postgres, &hq.views) < 0 ||
 	    db_create(hq.loop, hq.postgres, &hq.patient) < 0 || archive_create(&hq) < 0 ||
 	    book_create(&hq, &hq.book) < 0)
 		return 1;
@@ -473,6 +476,7 @@ int hqd_run(const struct config *c, const struct hqd_http *http, const char *pat
 	quota_watch_destroy();
 	db_destroy(hq.members);
 	db_destroy(hq.live);
+	db_destroy(hq.views);
 	db_destroy(hq.patient);
 	db_destroy(hq.tier_reviews);
 	db_destroy(hq.db);

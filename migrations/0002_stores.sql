@@ -119,7 +119,7 @@ CREATE TABLE trib.enroll_code (
 	grant_sealed bytea
 );
 
--- Each incarnation of a store: how far its journal is booked, where its down log ends, and what it last reported.
+-- Each incarnation of a store: how far its journal is booked, and where its down log ends.
 CREATE TABLE trib.incarnation (
 	store integer NOT NULL REFERENCES trib.store,
 	incarnation integer NOT NULL CHECK (incarnation BETWEEN 1 AND 1023),
@@ -131,17 +131,11 @@ CREATE TABLE trib.incarnation (
 	booked_head bytea NOT NULL CHECK (length(booked_head) = 32),
 	down_seq bigint NOT NULL DEFAULT 0,
 	down_head bytea NOT NULL CHECK (length(down_head) = 32),
-	down_applied bigint NOT NULL DEFAULT 0, -- as reported: display only
-	stored_seq bigint NOT NULL DEFAULT 0, -- as reported
-	relayed_seq bigint NOT NULL DEFAULT 0, -- as reported
-	rules_version bigint,
 	software text,
-	last_seen timestamptz,
 	is_forked boolean NOT NULL DEFAULT false, -- two histories were signed: nothing more is booked
 	created_at timestamptz NOT NULL DEFAULT now(),
 	announced_kinds integer[],     -- the entry kinds in its last settings; null: HQ must send the settings
 	rules_sent bigint NOT NULL DEFAULT 0, -- the newest version in its down log
-	rules_format integer,          -- the format that its program reads; null: not reported yet
 	rules_newest bigint NOT NULL DEFAULT 0, -- these two as in struct rules_used
 	rules_lowest bigint NOT NULL DEFAULT 0,
 	-- Its entries may be priced by the rules of its certificate's region, or of one of these.
@@ -161,14 +155,41 @@ CREATE TABLE trib.incarnation (
 	announced_misses bigint DEFAULT 100,
 	announced_queue bigint[] NOT NULL DEFAULT '{0, 0}', -- see trib.queue_limits()
 	announced_wallets integer DEFAULT 0, -- see trib.store_wallets(); null: not known after a restore
-	-- The unpaid queued orders that the host has reported last, and how many of them wait for a manager.
-	queued_count bigint NOT NULL DEFAULT 0,
-	queued_amount bigint NOT NULL DEFAULT 0,
-	queued_refused bigint NOT NULL DEFAULT 0,
 	announced_upgrade bigint,      -- the target in its last settings
 	PRIMARY KEY (store, incarnation)
-);
+) WITH (autovacuum_analyze_scale_factor = 10);
+-- docs/internals/schema.md explains this, and the rare ANALYZE.
+ALTER TABLE trib.incarnation
+	ALTER certificate SET STATISTICS 0, ALTER sign_key SET STATISTICS 0, ALTER curve_key SET STATISTICS 0,
+	ALTER booked_head SET STATISTICS 0, ALTER down_head SET STATISTICS 0;
 CREATE UNIQUE INDEX ON trib.incarnation (store) WHERE state = 'active' AND fence_due IS NULL;
+
+-- What each incarnation has last reported. Read it through the view trib.incarnation_status. It has no foreign key,
+-- because checking one could wait for ingest.
+CREATE TABLE trib.reported_status (
+	store integer NOT NULL,
+	incarnation integer NOT NULL,
+	stored_seq bigint,
+	relayed_seq bigint,
+	down_applied bigint,
+	rules_version bigint,
+	last_seen timestamptz,         -- as of the row's last change
+	-- The host's unpaid queued orders, and how many of them wait for a manager.
+	queued_count bigint,
+	queued_amount bigint,
+	queued_refused bigint,
+	rules_format integer,          -- the format that its program reads; null: not reported yet
+	is_reporting boolean NOT NULL DEFAULT false, -- it was also seen at or after the time in trib.status_time
+	PRIMARY KEY (store, incarnation)
+) WITH (fillfactor = 70, autovacuum_analyze_scale_factor = 10);
+
+-- One row: the time that all reporting incarnations share, so that a heartbeat need not write their own rows.
+CREATE TABLE trib.status_time (
+	one boolean PRIMARY KEY DEFAULT true CHECK (one),
+	seen_at timestamptz NOT NULL,
+	session text NOT NULL          -- that writes trib.reported_status: see trib.write_status()
+);
+INSERT INTO trib.status_time (seen_at, session) VALUES ('epoch', '');
 
 -- A Signed Health with the incarnation's newest run. It is not a column of trib.incarnation, because ingest locks those
 -- rows.

@@ -74,6 +74,7 @@ CREATE TABLE trib.exception (
 );
 CREATE INDEX ON trib.exception (store) WHERE kind IN ('rules_unknown', 'rules_outdated');
 CREATE INDEX ON trib.exception (closed_by) WHERE closed_by IS NOT NULL;
+CREATE INDEX ON trib.exception (account) WHERE account IS NOT NULL AND closed_at IS NULL;
 CREATE INDEX ON trib.exception (store, ((evidence->>'seq')::bigint)) WHERE kind = 'quarantined';
 CREATE INDEX ON trib.exception (store, (evidence->>'day')) WHERE kind = 'day_not_closed';
 CREATE INDEX ON trib.exception ((evidence->>'quota'), store) WHERE kind = 'quota_exceeded';

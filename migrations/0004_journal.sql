@@ -120,6 +120,9 @@ CREATE TABLE trib.journal (
 	PRIMARY KEY (store, incarnation, first_seq),
 	CHECK (last_seq - first_seq BETWEEN 0 AND 511 AND cardinality(bytes) = last_seq - first_seq + 1)
 );
+ALTER TABLE trib.journal
+	ALTER head SET STATISTICS 0, ALTER bytes SET STATISTICS 0, ALTER at SET STATISTICS 0,
+	ALTER amount SET STATISTICS 0, ALTER prices SET STATISTICS 0;
 -- With fastupdate, writers would wait in turn while PostgreSQL empties the index's pending list.
 CREATE INDEX journal_account ON trib.journal USING gin (account) WITH (fastupdate = off);
 CREATE INDEX journal_loose ON trib.journal (business_day, store, incarnation, first_seq) WHERE is_loose;
@@ -134,6 +137,7 @@ CREATE TABLE trib.signed_head (
 	signed bytea NOT NULL,         -- Signed SignedHead, as received
 	PRIMARY KEY (store, incarnation, seq)
 );
+ALTER TABLE trib.signed_head ALTER signed SET STATISTICS 0;
 
 -- The order in which HQ has booked the entries of all journals.
 CREATE TABLE trib.booking (
@@ -159,6 +163,8 @@ CREATE TABLE trib.down_log (
 	is_time_verified boolean NOT NULL DEFAULT true, -- as in the message
 	PRIMARY KEY (store, incarnation, seq)
 );
+ALTER TABLE trib.down_log
+	ALTER bytes SET STATISTICS 0, ALTER head SET STATISTICS 0, ALTER signed SET STATISTICS 0;
 CREATE INDEX ON trib.down_log (store, incarnation, part) WHERE part IS NOT NULL;
 CREATE INDEX ON trib.down_log (store, incarnation, seq) WHERE is_time_verified;
 

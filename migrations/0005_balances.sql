@@ -49,17 +49,18 @@ CREATE INDEX ON trib.account (merged_into) WHERE merged_into IS NOT NULL;
 -- a changed row has to move to another page.
 CREATE INDEX ON trib.account (opened_at, account);
 
--- The full card numbers.
+-- Each card. The database has no key for its number: see common/core/card_seal.h.
 CREATE TABLE trib.card (
-	card_no text PRIMARY KEY,
-	account uuid NOT NULL,
-	hash uuid                      -- the card in trib.card_state; null if that equals `account`
+	card uuid PRIMARY KEY,         -- the keyed hash of its number, as in trib.card_state
+	account uuid NOT NULL,         -- after all merges
+	sealed bytea NOT NULL,         -- its number, encrypted
+	masked text NOT NULL
 );
 CREATE INDEX ON trib.card (account);
-CREATE INDEX ON trib.card (right(card_no, 4)); -- the digits that a masked number shows
+CREATE INDEX ON trib.card (right(masked, 4));
 
--- What each holder has of each lot. The primary key serves all queries for an account; only the books check and
--- regional logins read by holder. Sales change no indexed column, so with free space on the page they touch no index.
+-- What each holder has of each lot. Only the books check and regional logins read by holder. A sale changes no indexed
+-- column unless it empties a row, so with free space on the page it touches no index.
 CREATE TABLE trib.holding (
 	node integer NOT NULL,
 	account uuid NOT NULL,
@@ -82,10 +83,14 @@ CREATE TABLE trib.holding (
 	issuer_bears bigint,
 	-- What was spent twice can also be refunded twice. So each loss lets its lot hold that much more.
 	excess bigint,
+	is_empty boolean GENERATED ALWAYS AS (principal = 0 AND bonus = 0) STORED,
 	PRIMARY KEY (account, lot, node, unit),
 	CHECK (unit = 2 OR (principal <= issued_principal + coalesce(excess, 0)
 		AND bonus <= issued_bonus + coalesce(excess, 0))) -- points lots gather
 ) WITH (fillfactor = 60);
+-- An empty row stays, because a refund needs its terms. What runs for each sale skips such rows with this index. If its
+-- condition named the amounts, each sale would write to all indexes.
+CREATE INDEX holding_not_empty ON trib.holding (account) WHERE NOT is_empty;
 -- Reminders and reports ask what expires soon. Few lots have a last day.
 CREATE INDEX ON trib.holding (expires) WHERE expires IS NOT NULL;
 CREATE INDEX ON trib.holding (principal_expires) WHERE principal_expires IS NOT NULL;

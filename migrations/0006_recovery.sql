@@ -63,7 +63,8 @@ CREATE TABLE trib.card_redo (
 	lots bigint[] NOT NULL,
 	bytes bytea NOT NULL,
 	old_key uuid,
-	receipt bigint[]               -- that it refunds, as trib.is_receipt_at_hq() takes it
+	receipt bigint[],              -- that it refunds, as trib.is_receipt_at_hq() takes it
+	refilled_lots bigint[]         -- that a refund puts value into; `lots` are those that it takes
 );
 CREATE INDEX ON trib.card_redo (account, no);
 

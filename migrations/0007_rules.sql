@@ -128,6 +128,7 @@ CREATE TABLE trib.tier_history (
 	recent bytea NOT NULL,         -- the latest receipts; a sale rewrites only these
 	older bytea NOT NULL           -- the others; each has 8 bytes: see trib.tier_receipt()
 ) WITH (fillfactor = 85);
+ALTER TABLE trib.tier_history ALTER recent SET STATISTICS 0, ALTER older SET STATISTICS 0;
 ALTER TABLE trib.tier_history ALTER older SET STORAGE EXTERNAL, ALTER recent SET STORAGE MAIN;
 
 -- Changes of receipts that the histories do not have yet.

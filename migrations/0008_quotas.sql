@@ -30,12 +30,15 @@ INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, posit
 	('rewards', 'store', 'count', 'day', 'alert', 50, 95), -- for the accounts that it has opened lately
 	('small_changes', 'store', 'fen', 'day', 'refused', 200000, 100),
 	('card_changes', 'store', 'count', 'day', 'refused', 200, 110),
+	('awards', 'store', 'count', 'day', 'refused', 5, 115), -- extensions
 	('blocks', 'store', 'count', 'day', 'refused', 200, 120),
 	('added_pins', 'store', 'count', 'day', 'refused', 10, 125), -- by opening existing cards again
 	('wrong_pins', 'store', 'count', 'hour', 'refused', 20, 130),
 	('phone_searches', 'store', 'count', 'day', 'refused', 1000, 140),
 	('phone_searches_hour', 'store', 'count', 'hour', 'refused', 200, 150),
 	('misses', 'store', 'count', 'ten_minutes', 'refused', 100, 160), -- for each lane of the store
+	('staff_events', 'store', 'count', 'day', 'refused', 20000, 163), -- beyond it, they wait on the host
+	('reception_uses', 'store', 'count', 'day', 'alert', 50, 166), -- for each device; beyond it, none is logged
 	('loss_refunds', 'store', 'count', 'day', 'report', 5, 170),
 	('loss_refund_percent', 'store', 'percent', 'day', 'report', 20, 172),
 	('loss_cancel_minutes', 'store', 'minutes', 'order', 'report', 10, 174),
@@ -43,7 +46,7 @@ INSERT INTO trib.quota (quota, scope, unit, period, beyond, default_limit, posit
 	('small_changes', 'user', 'fen', 'day', 'refused', 1000000, 200),
 	('revived', 'user', 'fen', 'day', 'refused', 200000, 203), -- expired principal
 	('cancelled_packages', 'user', 'fen', 'day', 'refused', 1000000, 204), -- at HQ, without approval
-	('awards', 'user', 'count', 'day', 'refused', 20, 206), -- tiers given by hand
+	('awards', 'user', 'count', 'day', 'refused', 20, 206), -- tiers given by hand, and extensions
 	('coupons', 'user', 'count', 'day', 'refused', 200, 207),
 	('member_records', 'user', 'count', 'day', 'refused', 50, 210),
 	('member_lookups', 'user', 'count', 'day', 'refused', 1000, 215), -- searches by phone, and records viewed
@@ -99,7 +102,7 @@ CREATE TABLE trib.quota_cursor (
 	seq bigint NOT NULL,
 	day date,
 	PRIMARY KEY (store, incarnation)
-);
+) WITH (autovacuum_analyze_scale_factor = 10);
 
 CREATE TABLE trib.quota_day (
 	day date NOT NULL,

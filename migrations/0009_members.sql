@@ -18,6 +18,14 @@ CREATE TABLE trib.member_change (
 CREATE INDEX ON trib.member_change (account);
 CREATE INDEX ON trib.member_change (phone, at) WHERE phone IS NOT NULL;
 
+-- The chain's own versions of the privacy notice. None ever changes. Version 1 is part of the programs.
+CREATE TABLE trib.privacy_notice (
+	version integer PRIMARY KEY CHECK (version > 1),
+	published_at timestamptz NOT NULL DEFAULT now(),
+	zh text NOT NULL,
+	en text NOT NULL
+);
+
 -- Each account of the members whose records were erased.
 CREATE TABLE trib.member_forgotten (
 	account uuid PRIMARY KEY,

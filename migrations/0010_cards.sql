@@ -64,12 +64,12 @@ CREATE INDEX ON trib.card_due ((what <> 'block'), id); -- blocks go first
 CREATE TYPE trib.card_item AS (
 	what text, no bigint, at_ms bigint, account uuid, card uuid,
 	asker integer, request text, fingerprint bytea, by text, reason text,
-	new_card uuid, card_no text, masked text, into_account uuid, pin bytea, holder integer, slices bigint[],
+	new_card uuid, sealed bytea, masked text, into_account uuid, pin bytea, holder integer, slices bigint[],
 	store integer, account_type text, has_member boolean, is_waiting boolean, old_key uuid,
 	lot bigint, principal bigint, bonus bigint, points bigint, expires integer, tier text, tier_until integer,
 	paid_tier text, paid_from integer, paid_until integer, is_prefunded boolean, is_again boolean,
 	receipt bigint[], amount bigint, seq bigint, business_day integer, days_used integer,
-	put_back bigint[], returned bytea,
+	put_back bigint[], returned bytea, pause jsonb, transfer jsonb,
 	lane bigint, rule text, issued_on integer, campaign text, call_key text
 );
 

@@ -2,7 +2,7 @@
 -- 53_rewards.sql.
 
 -- The terms of lots that pay only for one item, such as packages: see common/core/ledger/items.h. The other terms are
--- in trib.holding. `account` is the one to which the lot was issued; a merge does not change it.
+-- in trib.holding. `account` is the one to which the lot was issued; no merge or transfer changes it.
 CREATE TABLE trib.lot_terms (
 	lot bigint PRIMARY KEY,
 	account uuid NOT NULL,
@@ -63,6 +63,22 @@ CREATE TABLE trib.membership_imported (
 	ended_on date                  -- HQ has ended it: it keeps only its days before this one
 );
 CREATE INDEX ON trib.membership_imported (account);
+CREATE INDEX ON trib.membership_imported (no);
+
+-- Each decision about a pause, with the fields of the message PauseChange. No row ever changes.
+CREATE TABLE trib.pause_change (
+	no bigint PRIMARY KEY,
+	account uuid NOT NULL,
+	action text NOT NULL CHECK (action IN ('pause', 'resume', 'extend')),
+	first_day date NOT NULL,
+	last_day date NOT NULL,
+	periods bigint[] NOT NULL,
+	lots bigint[] NOT NULL,
+	ended bigint[] NOT NULL
+);
+CREATE INDEX ON trib.pause_change (account);
+CREATE INDEX ON trib.pause_change USING gin (lots) WITH (fastupdate = off);
+CREATE INDEX ON trib.pause_change USING gin (ended) WITH (fastupdate = off);
 
 -- The result of the queue (EN4), which the tier review writes. The key of an imported period is (0, 0, no).
 CREATE TABLE trib.membership_period (
@@ -73,8 +89,9 @@ CREATE TABLE trib.membership_period (
 	last_day date NOT NULL,        -- before first_day: it has no days
 	is_last boolean NOT NULL,      -- a renewal of its tier would repeat this sale
 	paid_until date,               -- of its tier, if is_last; null if the tier has no days
-	pause daterange NOT NULL,      -- the days on which it waits after a merge; usually empty
-	PRIMARY KEY (store, incarnation, seq)
+	transfer_no bigint,            -- by which this holder has received it; 0: the buyer
+	paid_days datemultirange NOT NULL, -- on which this holder uses it up, as if nothing was refunded
+	PRIMARY KEY (store, incarnation, seq, transfer_no)
 );
 
 -- The days that a period had in the queue when a month was closed, if these were not the days on its receipt.
@@ -83,10 +100,30 @@ CREATE TABLE trib.membership_closed (
 	incarnation integer,
 	seq bigint,
 	month date,
-	first_day date NOT NULL,
-	pause daterange NOT NULL,
+	paid_days datemultirange NOT NULL, -- of all its holders
 	PRIMARY KEY (store, incarnation, seq, month)
 );
+
+-- Each transfer of a package or a membership, as in the message Transfer. A merge changes neither account here.
+CREATE TABLE trib.transfer (
+	no bigint PRIMARY KEY,         -- of its decision; the highest one names the owner
+	giver uuid NOT NULL,
+	receiver uuid NOT NULL,
+	day date NOT NULL,
+	item text NOT NULL,
+	quantity bigint NOT NULL,
+	amount bigint NOT NULL,
+	lot bigint,                    -- of a package; the rest is of a membership
+	store integer,                 -- these three as in trib.membership_period
+	incarnation integer,
+	seq bigint,
+	days_used integer,
+	CHECK ((lot IS NULL) <> (seq IS NULL))
+);
+CREATE INDEX ON trib.transfer (giver);
+CREATE INDEX ON trib.transfer (receiver);
+CREATE INDEX ON trib.transfer (lot);
+CREATE INDEX ON trib.transfer (store, incarnation, seq, no);
 
 -- Each coupon that HQ has issued. `account` is the one to which it was issued; a merge does not change it. A key is
 -- there twice only if operators gave up on a relay after a restore, and its note came back later.

@@ -20,7 +20,7 @@ CREATE TABLE trib.slot_cursor (
 	incarnation integer NOT NULL,
 	seq bigint NOT NULL,
 	PRIMARY KEY (store, incarnation)
-);
+) WITH (autovacuum_analyze_scale_factor = 10);
 
 -- Entries that were in quarantine when the cursor passed them. They get their amounts only if they are repaired.
 CREATE TABLE trib.slot_skipped (
@@ -42,7 +42,7 @@ CREATE TABLE trib.report_cursor (
 	incarnation integer NOT NULL,
 	seq bigint NOT NULL,
 	PRIMARY KEY (store, incarnation)
-);
+) WITH (autovacuum_analyze_scale_factor = 10);
 
 -- The entries that were in quarantine when the cursor passed them, until they are repaired and summed.
 CREATE TABLE trib.report_skipped (
@@ -68,32 +68,39 @@ CREATE TABLE trib.report_sum (
 	PRIMARY KEY (topic, period, store, day, item)
 ) WITH (fillfactor = 90);
 
+-- How far each store's days are added to its months, for the topics of trib.deferred_topics() (B171).
+CREATE TABLE trib.report_month (
+	store integer PRIMARY KEY,
+	days_from date NOT NULL,       -- this month and the later ones have only days; without a row, all months
+	latest date NOT NULL           -- the latest month for which trib.sum_months() has looked at the store
+);
+
 -- The days on which an account has traded in a store. `orders` and `spend` are running totals: each begins with 0, and
--- has one more element for each of `days`. So two binary searches give the sums of any range.
+-- has one more element for each of `days`. So two binary searches give the sums of any range. A long history
+-- has several rows, so that a sale need not copy all of it. A day belongs to the first row whose `until` it has not
+-- passed.
 CREATE TABLE trib.account_sum (
 	account uuid NOT NULL,
 	store integer NOT NULL,
+	until date NOT NULL,           -- 'infinity' until the row is full
 	first_day date NOT NULL,       -- this and the next five repeat the ends of the arrays, to save most searches
 	last_day date NOT NULL,
 	all_orders integer NOT NULL,
 	all_spend bigint NOT NULL,
 	first_order date,
 	last_order date,
-	is_alone boolean NOT NULL,     -- the account has no row of this rule in another store
+	is_alone boolean NOT NULL,     -- the account has no other row of this rule
+	is_alone_in_store boolean NOT NULL,
 	rule text COLLATE "C" NOT NULL, -- the orders that a rule has applied to; '': all sales
 	days date[] NOT NULL,
 	orders integer[] NOT NULL,     -- less cancellations
 	spend bigint[] NOT NULL,       -- less cancellations and refunds; of a rule, 0
 	order_days date[] NOT NULL,    -- those days that have more orders than cancellations
-	PRIMARY KEY (account, rule, store)
+	PRIMARY KEY (account, rule, until, store)
 ) PARTITION BY LIST (rule);
-CREATE TABLE trib.account_sum_of_sales PARTITION OF trib.account_sum FOR VALUES IN ('');
+CREATE TABLE trib.account_sum_of_sales PARTITION OF trib.account_sum FOR VALUES IN ('') WITH (fillfactor = 90);
 CREATE TABLE trib.account_sum_of_rules PARTITION OF trib.account_sum DEFAULT;
 CREATE INDEX ON trib.account_sum (last_day) WHERE NOT is_alone;
--- Each sale writes its row's arrays, which lz4 compresses faster.
-ALTER TABLE trib.account_sum_of_sales
-	ALTER days SET COMPRESSION lz4, ALTER orders SET COMPRESSION lz4, ALTER spend SET COMPRESSION lz4,
-	ALTER order_days SET COMPRESSION lz4;
 
 -- How much of each category a member has bought and not returned, in thousandths. A merge moves the rows.
 CREATE TABLE trib.account_category (
@@ -101,6 +108,19 @@ CREATE TABLE trib.account_category (
 	quantity bigint NOT NULL,
 	category text COLLATE "C" NOT NULL,
 	PRIMARY KEY (account, category)
+) WITH (fillfactor = 90);
+CREATE INDEX ON trib.account_category (category);
+
+-- A copy of what the list of members filters and sorts by, for each remaining account: see schema/87_member_list.sql.
+-- The figures have no index, so a sale writes only the row.
+CREATE TABLE trib.saved_member (
+	account uuid PRIMARY KEY,
+	opened_at timestamptz NOT NULL,
+	balance bigint NOT NULL,
+	last_sale date NOT NULL,       -- '-infinity': none
+	home_store integer NOT NULL,   -- may have been closed since
+	status text NOT NULL,
+	tier text NOT NULL
 ) WITH (fillfactor = 90);
 
 -- The days on which an account has two or more sales in the whole chain, with a row for each store.
@@ -140,7 +160,7 @@ CREATE TYPE trib.report_row AS (
 
 -- One day of a row of trib.account_sum.
 CREATE TYPE trib.visit AS (
-	account uuid, root uuid, rule text, store integer, day date, orders bigint, spend bigint
+	account uuid, root uuid, rule text, store integer, until date, day date, orders bigint, spend bigint
 );
 
 -- What a report is asked for.

@@ -103,3 +103,25 @@ CREATE TABLE trib.stock_level (
 	sku text,
 	PRIMARY KEY (store, sku)
 ) WITH (fillfactor = 80);
+
+-- The staff log: sign-ins and sensitive acts at counters and reception pages. See StaffEvent in member.proto.
+CREATE TABLE trib.staff_event (
+	no bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	id bigint NOT NULL,            -- chosen by the sender
+	at timestamptz NOT NULL,
+	received_at timestamptz NOT NULL DEFAULT now(),
+	times bigint NOT NULL,
+	lane bigint,
+	store integer NOT NULL,
+	business_day date NOT NULL,
+	kind text NOT NULL,
+	staff text,
+	approved_by text,
+	colleague text,
+	detail text,
+	address text,
+	UNIQUE (store, id)
+);
+CREATE INDEX ON trib.staff_event (store, received_at);
+CREATE INDEX ON trib.staff_event (store, at, no);
+CREATE INDEX ON trib.staff_event (at, no);

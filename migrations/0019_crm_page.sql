@@ -55,6 +55,17 @@ CREATE INDEX ON crm.sign_in (account);
 CREATE INDEX ON crm.sign_in (at);
 CREATE UNIQUE INDEX ON crm.sign_in (account) WHERE stamp IS NOT NULL;
 
+-- Each sign-in of the last six months. crm.sign_in has only what decides about the next one.
+CREATE TABLE crm.sign_in_log (
+	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	at timestamptz NOT NULL,
+	account uuid NOT NULL,
+	method text NOT NULL,          -- a `sign_in_method` of api/words.json
+	address text NOT NULL
+);
+CREATE INDEX ON crm.sign_in_log (account, at);
+CREATE INDEX ON crm.sign_in_log (at);
+
 -- The last birthday that each member has entered on the page.
 CREATE TABLE crm.birthday_change (
 	account uuid PRIMARY KEY,
@@ -111,23 +122,27 @@ CREATE TABLE crm.calendar (
 	terms jsonb NOT NULL
 );
 
--- Each employee or room that a calendar has ever named.
+-- Each employee or room that a calendar has ever named. One with several seats has a row for each.
 CREATE TABLE crm.resource (
 	id integer GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
 	store text NOT NULL,
 	name text NOT NULL,
-	UNIQUE (store, name)
+	seat integer NOT NULL DEFAULT 1,
+	UNIQUE (store, name, seat)
 );
 
+-- A walk-in's appointment has no account. Time off has no service either.
 CREATE TABLE crm.appointment (
 	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-	account uuid NOT NULL,         -- the remaining account; a merge changes it
+	account uuid,                  -- the remaining account; a merge changes it
 	starts_at timestamptz NOT NULL,
 	ends_at timestamptz NOT NULL CHECK (ends_at > starts_at),
 	resource integer NOT NULL REFERENCES crm.resource,
 	version integer NOT NULL DEFAULT 1, -- each move and each mark adds 1
 	store text NOT NULL,
-	service text NOT NULL,
+	service text CHECK (service IS NOT NULL OR account IS NULL),
+	note bytea,                    -- encrypted: who the walk-in is, or the reason for time off
+	digest bytea,                  -- the keyed hash of a walk-in's note, which shows a repeated form
 	state text NOT NULL DEFAULT 'booked' CHECK (state IN ('booked', 'arrived', 'cancelled', 'no_show')),
 	flag text CHECK (flag IS NULL OR flag IN ('set', 'lifted') AND state = 'no_show'), -- that it has led to
 	follow_up bigint,              -- which that flag has opened
@@ -138,6 +153,8 @@ CREATE TABLE crm.appointment (
 );
 CREATE INDEX ON crm.appointment (account);
 CREATE INDEX ON crm.appointment (store, starts_at);
+CREATE INDEX ON crm.appointment (store, ends_at) WHERE service IS NULL;
+CREATE INDEX ON crm.appointment (ends_at) WHERE note IS NOT NULL;
 CREATE INDEX ON crm.appointment (account, starts_at) WHERE state = 'no_show';
 
 -- A browser that may use a store's reception page, or the code with which it will be paired.
@@ -149,8 +166,16 @@ CREATE TABLE crm.reception (
 	code bytea UNIQUE,             -- its keyed hash; null once it is used
 	code_ends_at timestamptz NOT NULL,
 	token bytea UNIQUE,            -- the keyed hash of the cookie
+	counter text,                  -- the address at which this device opens the store's counter
+	address text,                  -- the IP address of its last request
 	used_on date,
 	posts integer NOT NULL DEFAULT 0, -- forms that were sent on that day
 	CHECK ((code IS NULL) <> (token IS NULL)),
 	UNIQUE (store, name)
+);
+
+-- What counts of a slice on a day, for book.member_page(). Store 0 is the pool.
+CREATE TYPE trib.shown_slice AS (
+	store integer, unit smallint, item text, last_day date,
+	principal bigint, bonus bigint, points bigint, uses bigint
 );

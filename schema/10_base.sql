@@ -103,14 +103,34 @@ CREATE OR REPLACE FUNCTION trib.rfc3339(at timestamptz) RETURNS text LANGUAGE sq
 CREATE OR REPLACE FUNCTION trib.as_of() RETURNS timestamptz LANGUAGE sql STABLE PARALLEL SAFE
 	RETURN coalesce(nullif(current_setting('trib.as_of', true), '')::timestamptz, now());
 
+-- Each incarnation with what it has last reported. A row's own time counts if it is the newer one, unless a wrong clock
+-- has put it ahead.
+CREATE OR REPLACE VIEW trib.incarnation_status AS
+	SELECT coalesce(r.stored_seq, 0) AS stored_seq, coalesce(r.relayed_seq, 0) AS relayed_seq,
+		coalesce(r.down_applied, 0) AS down_applied, r.rules_version, r.rules_format,
+		coalesce(r.queued_count, 0) AS queued_count, coalesce(r.queued_amount, 0) AS queued_amount,
+		coalesce(r.queued_refused, 0) AS queued_refused,
+		CASE
+			WHEN r.is_reporting THEN greatest(
+				(SELECT seen_at FROM trib.status_time WHERE one),
+				CASE WHEN r.last_seen <= now() THEN r.last_seen END
+			)
+			ELSE r.last_seen
+		END AS last_seen,
+		i.*
+	FROM trib.incarnation i
+	LEFT JOIN trib.reported_status r ON r.store = i.store AND r.incarnation = i.incarnation;
+
 -- Returns the chain's time zone, which trib-hq copies from its configuration into its own row of trib.store. It is
 -- SECURITY DEFINER, because report logins may not read that table. So the planner cannot inline it: over many rows,
 -- write `(SELECT trib.chain_zone())`, which runs once. The same holds for the next two functions.
 CREATE OR REPLACE FUNCTION trib.chain_zone()
 RETURNS text
-LANGUAGE sql STABLE PARALLEL SAFE SECURITY DEFINER
+LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER
 SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
-	SELECT coalesce((SELECT time_zone FROM trib.store WHERE store = 0), 'Asia/Shanghai')
+BEGIN
+	RETURN coalesce((SELECT time_zone FROM trib.store WHERE store = 0), 'Asia/Shanghai');
+END
 $$;
 
 -- Returns the day of a time in the chain's time zone. Do not use it for an entry, which has its own business day.
@@ -121,9 +141,17 @@ CREATE OR REPLACE FUNCTION trib.chain_day(at timestamptz) RETURNS date LANGUAGE 
 CREATE OR REPLACE FUNCTION trib.chain_today() RETURNS date LANGUAGE sql STABLE PARALLEL SAFE
 	RETURN trib.chain_day(now());
 
--- Returns the number of days in a range; 0 for null.
+-- Returns the number of days in a range, or in several; 0 for null.
 CREATE OR REPLACE FUNCTION trib.count_days(days daterange) RETURNS integer LANGUAGE sql IMMUTABLE
 	RETURN coalesce(upper(days) - lower(days), 0);
+CREATE OR REPLACE FUNCTION trib.count_all_days(days datemultirange) RETURNS integer LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+	IF days @> range_merge(days) THEN -- Most have no gap, and are spared the query.
+		RETURN coalesce(upper(days) - lower(days), 0);
+	END IF;
+	RETURN (SELECT coalesce(sum(upper(r) - lower(r)), 0) FROM unnest(days) r);
+END
+$$;
 
 -- The names that reports show for stored numbers.
 --

@@ -55,8 +55,15 @@ END
 $$;
 
 -- Returns the value of a varint.
-CREATE OR REPLACE FUNCTION trib.number_of(field bytea) RETURNS bigint LANGUAGE sql IMMUTABLE STRICT AS $$
-	SELECT sum((get_byte(field, i) & 127)::bigint << (7 * i))::bigint FROM generate_series(0, length(field) - 1) i
+CREATE OR REPLACE FUNCTION trib.number_of(field bytea) RETURNS bigint LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+DECLARE
+	number bigint;
+BEGIN
+	FOR i IN 0 .. length(field) - 1 LOOP
+		number := coalesce(number, 0) | ((get_byte(field, i) & 127)::bigint << (7 * i));
+	END LOOP;
+	RETURN number;
+END
 $$;
 
 -- Returns a row for each field, in order. A varint has its value in `number`, and any other field has its contents in
@@ -118,6 +125,10 @@ CREATE OR REPLACE FUNCTION trib.int_of(message bytea, wanted integer) RETURNS bi
 	RETURN coalesce(trib.number_of(trib.field_of(message, wanted)), 0);
 
 -- Returns the value of a sint64 field, which is in zigzag form, or 0 if the field is absent.
-CREATE OR REPLACE FUNCTION trib.sint_of(message bytea, wanted integer) RETURNS bigint LANGUAGE sql IMMUTABLE AS $$
-	SELECT ((n >> 1) & 9223372036854775807) # -(n & 1) FROM trib.int_of(message, wanted) n
+CREATE OR REPLACE FUNCTION trib.sint_of(message bytea, wanted integer) RETURNS bigint LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+	n bigint := trib.int_of(message, wanted);
+BEGIN
+	RETURN ((n >> 1) & 9223372036854775807) # -(n & 1);
+END
 $$;

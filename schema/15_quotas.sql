@@ -326,10 +326,18 @@ BEGIN
 		RETURN (trib.phone_searches(node)).in_day;
 	WHEN 'phone_searches_hour' THEN
 		RETURN (trib.phone_searches(node)).in_hour;
+	WHEN 'staff_events' THEN
+		RETURN (
+			SELECT count(*)
+			FROM trib.staff_event
+			WHERE store = node AND received_at BETWEEN now() - interval '1 day' AND now()
+		);
+	WHEN 'reception_uses' THEN
+		RETURN NULL; -- It is about single devices.
 	WHEN 'queued' THEN
 		RETURN (
 			SELECT coalesce(sum(queued_amount), 0)
-			FROM trib.incarnation
+			FROM trib.incarnation_status
 			WHERE store = node AND state = 'active'
 		) + (
 			SELECT least(coalesce(sum(n3), 0), 9e15)

@@ -72,15 +72,15 @@ CREATE OR REPLACE FUNCTION trib.sees_chain()
 RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 BEGIN
-	RETURN CASE
-		WHEN trib.is_for_user() THEN trib.user_scope() IS NOT DISTINCT FROM 'all'
-		ELSE session_user NOT IN (SELECT role FROM trib.region_role)
-			AND (
-				has_table_privilege(session_user, 'trib.journal', 'SELECT')
-				OR pg_has_role(session_user, to_regrole('tributary_finance'), 'MEMBER') IS TRUE
-				OR pg_has_role(session_user, to_regrole('tributary_crm'), 'MEMBER') IS TRUE
-			)
-	END;
+	IF trib.is_for_user() THEN
+		RETURN trib.user_scope() IS NOT DISTINCT FROM 'all';
+	END IF;
+	PERFORM FROM trib.region_role WHERE role = session_user;
+	RETURN NOT FOUND AND (
+		pg_has_role(session_user, to_regrole('tributary_crm'), 'MEMBER') IS TRUE
+		OR has_table_privilege(session_user, 'trib.journal', 'SELECT')
+		OR pg_has_role(session_user, to_regrole('tributary_finance'), 'MEMBER') IS TRUE
+	);
 END
 $$;
 

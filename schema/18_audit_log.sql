@@ -55,10 +55,10 @@ BEGIN
 	ELSE
 		store_code := named->>'store';
 	END IF;
-	IF store_code !~ '^[0-9A-Za-z_]{1,15}$'
-		OR store_code ~ '([0-9].*){9}' AND NOT EXISTS (SELECT FROM trib.store WHERE code = store_code)
-	THEN
+	IF store_code !~ '^[0-9A-Za-z_]{1,15}$' THEN
 		store_code := NULL;
+	ELSIF store_code ~ '([0-9].*){9}' THEN
+		store_code := (SELECT code FROM trib.store WHERE code = store_code);
 	END IF;
 
 	IF named ? 'txn_seq' THEN
@@ -82,7 +82,12 @@ BEGIN
 		FROM unnest(
 			ARRAY[its_subject, named->>'account', named->>'into'] || string_to_array(named->>'found', ' ')
 		) name
+		WHERE length(name) = 26 -- most calls are spared the planning of that function
 	);
+	IF cardinality(accounts) = 0 THEN
+		accounts := NULL;
+		RETURN;
+	END IF;
 	accounts := (SELECT array_agg(account ORDER BY account) FROM trib.account WHERE account = ANY (accounts));
 END
 $$;

@@ -453,7 +453,7 @@ BEGIN
 	WHILE work < 500 LOOP
 		SELECT store, incarnation, down_applied
 		INTO i
-		FROM trib.incarnation
+		FROM trib.incarnation_status
 		WHERE (store, incarnation) >= (p.store, p.incarnation)
 		ORDER BY store, incarnation
 		LIMIT 1;

@@ -139,25 +139,29 @@ CREATE OR REPLACE TRIGGER names AFTER INSERT ON trib.rule_set FOR EACH ROW EXECU
 -- Returns null for a null or empty id.
 -- Each member's page calls it, so it is in PL/pgSQL, which keeps its plan.
 CREATE OR REPLACE FUNCTION trib.display_name_of(of_kind text, of_id text) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	n record;
 BEGIN
-	RETURN (
-		SELECT jsonb_build_object('zh', coalesce(n.zh, of_id), 'en', coalesce(n.en, of_id))
-		FROM (SELECT WHERE of_id <> '') one
-		LEFT JOIN trib.display_name n ON n.kind = of_kind AND n.id = of_id
-	);
+	IF (of_id <> '') IS NOT TRUE THEN
+		RETURN NULL;
+	END IF;
+	SELECT zh, en INTO n FROM trib.display_name WHERE kind = of_kind AND id = of_id;
+	RETURN jsonb_build_object('zh', coalesce(n.zh, of_id), 'en', coalesce(n.en, of_id));
 END
 $$;
 
 -- Returns whether the coupons of a rule are void, because the rule set in force lacks it. coupon_rule() says the same
 -- in C.
-CREATE OR REPLACE FUNCTION trib.is_void_coupon(rule text) RETURNS boolean LANGUAGE sql STABLE AS $$
-	SELECT (
+CREATE OR REPLACE FUNCTION trib.is_void_coupon(rule text) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN (
 		SELECT rule <> ALL (coupon_rules)
 		FROM trib.rule_set
 		WHERE coalesce(effective_at <= now(), true)
 		ORDER BY version DESC
 		LIMIT 1
-	) IS TRUE
+	) IS TRUE;
+END
 $$;
 
 -- Opens an exception because an entry names a rule set that HQ does not have (`is_lost`), or that is outdated. A rule
@@ -293,6 +297,7 @@ DECLARE
 	newest_top_up bigint;
 	last_taken bigint;
 	n_corrections bigint;
+	buyers uuid[];
 	outdated uuid[];
 	is_complete boolean;
 BEGIN
@@ -403,10 +408,15 @@ BEGIN
 	)
 	INTO last_taken, n_corrections, outdated;
 
-	-- A payout names the remaining account, but its package may be in the history of a merged one.
+	-- A payout names the remaining account, but its package may be in the history of a merged one, or of a giver.
 	IF outdated <> '{}' THEN
+		buyers := ARRAY(SELECT trib.buyers_for(o) FROM unnest(outdated) o);
 		DELETE FROM trib.tier_history
-		WHERE account = ANY (ARRAY(SELECT unnest(trib.kin(o)) FROM unnest(outdated) o));
+		WHERE account = ANY (ARRAY(SELECT unnest(trib.kin(o)) FROM unnest(outdated || buyers) o));
+
+		INSERT INTO trib.tier_review_due (account)
+		SELECT trib.root(buyer) FROM unnest(buyers) buyer
+		ON CONFLICT (account) DO NOTHING;
 	END IF;
 
 	r.booking := coalesce(last_taken, r.booking);
@@ -444,7 +454,11 @@ BEGIN
 			),
 			payouts AS MATERIALIZED (
 				SELECT p.of_store, p.of_incarnation, p.of_seq, sum(j.amount)::bigint AS paid
-				FROM entries j, trib.paid_by_hq(j.incarnation, j.seq) p
+				FROM (
+					SELECT store, incarnation, seq, kind, amount FROM entries
+					UNION
+					SELECT * FROM trib.receivers_payouts(kin)
+				) j, trib.paid_by_hq(j.incarnation, j.seq) p
 				WHERE j.store = 0 AND j.kind = 38
 				GROUP BY 1, 2, 3
 			),
@@ -604,16 +618,16 @@ BEGIN
 END
 $$;
 
--- Updates the histories, and adds a bounded number of accounts to trib.tier_review_due (B18). Returns true if there is
--- something to review, or more to gather. `asks` is a hash of what the rules need to know of an account; it is empty if
+-- Updates the histories, and adds a bounded number of accounts to trib.tier_review_due (B18). `has_work` says that
+-- there is something to review or to gather. `has_more` says that a review of `at_once` accounts may leave some work.
+-- `asks` is a hash of what the rules need to know of an account; it is empty if
 -- they need nothing. `at` is the time, or null while the clock is unverified. The four arrays record which store has
 -- been sent which tier status of which account; a `purchases` element of -1 means unknown. Locks trib.tier_review, and
 -- also trib.tier_correction when the rules begin to use tier status, or begin or cease to count points.
 CREATE OR REPLACE FUNCTION trib.gather_tier_reviews(
 	asks bytea, at timestamptz, at_once integer, accounts uuid[], stores integer[], tier_nos bigint[],
-	purchases integer[], asks_points boolean
+	purchases integer[], asks_points boolean, OUT has_work boolean, OUT has_more boolean
 )
-RETURNS boolean
 LANGUAGE plpgsql AS $$
 DECLARE
 	r trib.tier_review;
@@ -654,7 +668,8 @@ BEGIN
 
 	-- Ingest may be waiting for that lock. The review of all accounts includes those of `due`.
 	IF is_outdated THEN
-		RETURN true;
+		SELECT true, true INTO has_work, has_more;
+		RETURN;
 	END IF;
 
 	is_complete := trib.update_tier_histories();
@@ -679,7 +694,8 @@ BEGIN
 	END IF;
 	INSERT INTO trib.tier_review_due (account) SELECT unnest(due) ON CONFLICT (account) DO NOTHING;
 
-	RETURN EXISTS (SELECT FROM trib.tier_review_due) OR NOT is_complete;
+	has_more := NOT is_complete OR EXISTS (SELECT FROM trib.tier_review_due OFFSET at_once - 1);
+	has_work := has_more OR EXISTS (SELECT FROM trib.tier_review_due);
 END
 $$;
 
@@ -736,7 +752,12 @@ CREATE OR REPLACE VIEW book.receipt_line AS
 				SELECT code FROM trib.store WHERE store = (e.prices -> 'of' ->> 0)::integer
 			)
 			ELSE e.store
-		END AS sold_in
+		END AS sold_in,
+		CASE
+			WHEN NOT e.prices ? 'of' OR trib.sees_store((e.prices -> 'of' ->> 0)::integer)
+				THEN sold.x ->> 10
+		END AS second_staff,
+		(sold.x ->> 11)::integer AS second_percent
 	FROM trib.priced_entry e
 	CROSS JOIN LATERAL (
 		SELECT CASE

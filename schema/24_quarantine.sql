@@ -91,3 +91,48 @@ BEGIN
 	RETURN true;
 END
 $$;
+
+-- Returns what an exception is about, for its proposal. The amount of a quarantined entry is only in its bytes.
+-- This function and the next are in PL/pgSQL, so that other proposals are spared their planning.
+CREATE OR REPLACE FUNCTION trib.exception_subject(of_exception bigint)
+RETURNS jsonb
+LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+	RETURN (
+		SELECT jsonb_build_object(
+			'kind', x.kind,
+			'reason', CASE x.kind WHEN 'quota_exceeded' THEN x.evidence->>'quota' END,
+			'store', trib.party_name(x.store),
+			'order_no', split_part(coalesce(stuck.order_no, x.evidence->>'order_no'), ' ', 1),
+			'amount', coalesce(
+				CASE jsonb_typeof(x.evidence->'amount') WHEN 'number' THEN x.evidence->'amount' END,
+				CASE jsonb_typeof(x.evidence->'paid') WHEN 'number' THEN x.evidence->'paid' END
+			)
+		)
+		FROM trib.exception x
+		LEFT JOIN LATERAL (
+			SELECT entry.order_no
+			FROM trib.first_unbooked(x) q, trib.entry_at(q.store, q.incarnation, q.seq) entry
+			WHERE q.exception = x.id
+		) stuck ON true
+		WHERE x.id = of_exception
+	);
+END
+$$;
+
+-- Returns the quarantined entry of an exception, as repair_preview() reads it.
+CREATE OR REPLACE FUNCTION trib.unbooked_entry(of_exception bigint)
+RETURNS jsonb
+LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+	RETURN (
+		SELECT jsonb_build_object(
+			'store', q.store, 'incarnation', q.incarnation, 'seq', q.seq,
+			'bytes', encode(entry.bytes, 'hex'),
+			'held', trib.held_of(q.store, q.incarnation, q.account)
+		)
+		FROM trib.exception x, trib.first_unbooked(x) q, trib.entry_at(q.store, q.incarnation, q.seq) entry
+		WHERE x.id = of_exception AND q.exception = x.id
+	);
+END
+$$;

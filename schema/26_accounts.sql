@@ -25,8 +25,10 @@ $$;
 -- Returns all accounts that were merged together with `of`, including `of`. The surviving account comes first.
 CREATE OR REPLACE FUNCTION trib.kin(of uuid) RETURNS uuid[] LANGUAGE plpgsql STABLE AS $$
 DECLARE
-	root uuid := trib.root(of);
+	root uuid;
 BEGIN
+	SELECT merged_into INTO root FROM trib.account WHERE account = of;
+	root := coalesce(root, of);
 	RETURN root || ARRAY(SELECT account FROM trib.account WHERE merged_into = root);
 END
 $$;
@@ -40,5 +42,16 @@ CREATE OR REPLACE FUNCTION trib.are_kin(one uuid, other uuid) RETURNS boolean LA
 CREATE OR REPLACE FUNCTION trib.account_of(hash uuid) RETURNS uuid LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	RETURN trib.root(coalesce((SELECT account FROM trib.card_state WHERE card = hash), hash));
+END
+$$;
+
+-- Returns for each of two flags whether one of these accounts has it.
+CREATE OR REPLACE FUNCTION trib.flags_of_any(accounts uuid[], OUT is_taken_over boolean, OUT has_member boolean)
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	SELECT bool_or(a.is_taken_over) IS TRUE, bool_or(a.has_member) IS TRUE
+	INTO is_taken_over, has_member
+	FROM trib.account a
+	WHERE a.account = ANY (accounts);
 END
 $$;

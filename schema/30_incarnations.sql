@@ -51,6 +51,27 @@ CREATE OR REPLACE FUNCTION trib.raise_lot(of uuid, raised bigint, fen bigint) RE
 	WHERE account = ANY (trib.kin(of)) AND lot IN (raised & ~(1::bigint << 62), raised | (1::bigint << 62))
 $$;
 
+-- Raises the `excess` of a lot until it covers what all holders have of it, with what is in transit.
+CREATE OR REPLACE FUNCTION trib.raise_overfull_lot(of uuid, of_lot bigint) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+	fen bigint;
+BEGIN
+	SELECT greatest(sum(principal) - max(issued_principal), sum(bonus) - max(issued_bonus)) - max(excess)
+	INTO fen
+	FROM (
+		SELECT principal, bonus, issued_principal, issued_bonus, coalesce(excess, 0) AS excess
+		FROM trib.holding
+		WHERE account = ANY (kin) AND lot = of_lot
+		UNION ALL
+		SELECT principal, bonus, 0, 0, 0
+		FROM trib.transit
+		WHERE account = ANY (kin) AND lot = of_lot
+	) s;
+	PERFORM trib.raise_lot(of, of_lot, fen) WHERE fen > 0;
+END
+$$;
+
 -- Adds to a holder's slice. If the holder has no row for the lot yet, the new row copies the terms from the row of
 -- `like_holder`.
 CREATE OR REPLACE FUNCTION trib.add_slice(
@@ -671,5 +692,55 @@ BEGIN
 		SELECT FROM trib.incarnation_request
 		WHERE (store, incarnation, sign_key) = (node, incarnation_no, key) AND NOT has_clone
 	);
+END
+$$;
+
+-- Records the changed status of some incarnations; a null time or count keeps the old one. Unless `all_seen_at` is
+-- null, it becomes the shared time of the `n_reporting` incarnations that report. Returns false if the database may
+-- lack earlier changes, so that trib-hq must write all rows again. Locks trib.status_time against other writers.
+CREATE OR REPLACE FUNCTION trib.write_status(
+	changed trib.reported_status[], all_seen_at timestamptz, n_reporting bigint
+)
+RETURNS boolean
+LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+	own_session text := pg_backend_pid() || ' ' || extract(epoch FROM pg_postmaster_start_time());
+	is_continued boolean;
+BEGIN
+	LOCK TABLE trib.status_time IN SHARE ROW EXCLUSIVE MODE;
+	is_continued := EXISTS (SELECT FROM trib.status_time WHERE session = own_session);
+
+	-- After a restart, a crash or a failover, any of the marked incarnations may have gone offline.
+	IF NOT is_continued THEN
+		UPDATE trib.reported_status r
+		SET is_reporting = false, last_seen = (
+			SELECT i.last_seen
+			FROM trib.incarnation_status i
+			WHERE i.store = r.store AND i.incarnation = r.incarnation
+		)
+		WHERE r.is_reporting;
+
+		UPDATE trib.status_time SET session = own_session;
+	END IF;
+
+	INSERT INTO trib.reported_status AS r
+	SELECT * FROM unnest(changed)
+	ON CONFLICT (store, incarnation) DO UPDATE
+	SET stored_seq = excluded.stored_seq, relayed_seq = excluded.relayed_seq, down_applied = excluded.down_applied,
+		rules_version = excluded.rules_version, rules_format = excluded.rules_format,
+		is_reporting = excluded.is_reporting, last_seen = coalesce(excluded.last_seen, r.last_seen),
+		queued_count = coalesce(excluded.queued_count, r.queued_count),
+		queued_amount = coalesce(excluded.queued_amount, r.queued_amount),
+		queued_refused = coalesce(excluded.queued_refused, r.queued_refused);
+
+	IF all_seen_at IS NULL THEN
+		RETURN is_continued;
+	END IF;
+	IF is_continued AND n_reporting <> (SELECT count(*) FROM trib.reported_status WHERE is_reporting) THEN
+		UPDATE trib.status_time SET session = ''; -- somebody else has changed the rows
+		RETURN false;
+	END IF;
+	UPDATE trib.status_time SET seen_at = all_seen_at;
+	RETURN is_continued;
 END
 $$;

@@ -21,7 +21,7 @@ CREATE OR REPLACE VIEW trib.fleet AS
 		UNION ALL
 		SELECT s.store, s.code, i.last_seen
 		FROM trib.store s
-		LEFT JOIN trib.incarnation i ON i.store = s.store AND i.state = 'active'
+		LEFT JOIN trib.incarnation_status i ON i.store = s.store AND i.state = 'active'
 		WHERE s.store > 0 AND s.state <> 'closed'
 	)
 	SELECT hosts.host, hosts.name, hosts.last_seen, coalesce(h.ring, 1) AS ring, h.version,

@@ -243,37 +243,46 @@ RETURNS bytea
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
 	kin uuid[] := trib.kin(of);
+	pin bytea;
+	k record;
+	has_active_card boolean := false;
+	n_decisions bigint := 0;
+	last_decision bigint;
+	last_opt_out timestamptz;
+	hq_epoch bigint;
+	token bytea;
 BEGIN
-	RETURN (
-		SELECT sha256(convert_to(format(
-			'%s %s %s %s %s %s %s', of, c.hq_epoch, encode(u.token_hash, 'hex'),
-			encode(a.pin_sealed, 'hex'), d.n, d.last, extract(epoch FROM o.last)
-		), 'UTF8'))
-		FROM trib.account a
-		CROSS JOIN trib.chain c
-		LEFT JOIN trib.hq_user u ON u.name = '(crm)'
-		CROSS JOIN (
-			SELECT count(*) AS n, max(no + 0) AS last
-			FROM trib.card_decision
-			WHERE account = ANY (kin) AND action IN ('block', 'replace', 'link', 'merge', 'pin')
-		) d
-		CROSS JOIN (
-			SELECT max(at) FILTER (WHERE kind IN ('erasure', 'phone')) AS last
-			FROM trib.member_opt_out
-			WHERE account = ANY (kin)
-		) o
-		WHERE a.account = of AND a.merged_into IS NULL AND a.status = 'active'
-			AND (
-				SELECT bool_or(k.state = 0) AND count(due.id) = 0 -- state 0 is `active`
-				FROM trib.cards_of(of) k
-				LEFT JOIN trib.card_due due ON due.account = k.card AND due.what = 'block'
-			)
-			AND CASE -- most accounts are spared the call
-				WHEN EXISTS (SELECT FROM trib.member_forgotten WHERE account = ANY (kin))
-					THEN NOT trib.is_forgotten(of)
-				ELSE true
-			END
-	);
+	SELECT pin_sealed INTO pin FROM trib.account WHERE account = of AND merged_into IS NULL AND status = 'active';
+	IF NOT FOUND THEN
+		RETURN NULL;
+	END IF;
+
+	FOR k IN SELECT card, state FROM trib.cards_of(of, kin) LOOP
+		IF k.state = 0 THEN -- `active`, so no block is due
+			has_active_card := true;
+		ELSIF EXISTS (SELECT FROM trib.card_due WHERE account = k.card AND what = 'block') THEN
+			RETURN NULL;
+		END IF;
+	END LOOP;
+	PERFORM FROM trib.member_forgotten WHERE account = ANY (kin);
+	IF NOT has_active_card OR (CASE WHEN FOUND THEN trib.is_forgotten(of) IS NOT FALSE END) THEN
+		RETURN NULL;
+	END IF;
+
+	SELECT count(*), max(no + 0)
+	INTO n_decisions, last_decision
+	FROM trib.card_decision
+	WHERE account = ANY (kin) AND action IN ('block', 'replace', 'link', 'merge', 'pin');
+	SELECT max(at) FILTER (WHERE kind IN ('erasure', 'phone'))
+	INTO last_opt_out
+	FROM trib.member_opt_out
+	WHERE account = ANY (kin);
+	SELECT c.hq_epoch INTO hq_epoch FROM trib.chain c;
+	SELECT token_hash INTO token FROM trib.hq_user WHERE name = '(crm)';
+	RETURN sha256(convert_to(format(
+		'%s %s %s %s %s %s %s', of, hq_epoch, encode(token, 'hex'), encode(pin, 'hex'), n_decisions,
+		last_decision, extract(epoch FROM last_opt_out)
+	), 'UTF8'));
 END
 $$;
 

@@ -408,7 +408,7 @@ CREATE OR REPLACE FUNCTION trib.news_sent(numbers bigint[]) RETURNS void LANGUAG
 $$;
 
 -- The trigger `recovered` on trib.chain. When recovery from a restore ends, it asks the stores to send their members
--- again.
+-- and their staff logs again.
 CREATE OR REPLACE FUNCTION trib.ask_for_members() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
 	INSERT INTO trib.member_due (store)
@@ -416,7 +416,10 @@ BEGIN
 	FROM trib.store
 	WHERE store > 0
 		AND state <> 'closed'
-		AND (EXISTS (SELECT FROM trib.account WHERE has_member) OR EXISTS (SELECT FROM trib.member_change))
+		AND (
+			EXISTS (SELECT FROM trib.account WHERE has_member) OR EXISTS (SELECT FROM trib.member_change)
+			OR store IN (SELECT e.store FROM trib.staff e)
+		)
 	ON CONFLICT DO NOTHING;
 
 	RETURN NULL;

@@ -126,3 +126,55 @@ CREATE OR REPLACE FUNCTION trib.take_staff(node integer, host integer, sent json
 	ON CONFLICT (store) DO UPDATE
 	SET zh = excluded.zh, en = excluded.en
 $$;
+
+-- Adds events to a store's staff log. Of one that it has, only `times` can grow. A time that cannot be right becomes
+-- the present. If the store has used up its quota `staff_events` and the sender can retry, it only opens the alert,
+-- and returns false.
+--
+-- Each event also deletes up to two of the chain's that are a year old. So a clock that jumps ahead deletes few.
+CREATE OR REPLACE FUNCTION trib.keep_staff_events(node integer, events jsonb, can_retry boolean DEFAULT true)
+RETURNS boolean
+LANGUAGE plpgsql AS $$
+DECLARE
+	its_code text := (SELECT code FROM trib.store WHERE store = node);
+	used bigint := trib.quota_used('staff_events', 'store', its_code, node);
+BEGIN
+	IF can_retry AND used >= trib.store_quota('staff_events', node) THEN
+		PERFORM trib.quota_alert('staff_events', 'store', its_code, used + jsonb_array_length(events));
+		RETURN false;
+	END IF;
+
+	DELETE FROM trib.staff_event
+	WHERE no = ANY (ARRAY(
+		SELECT no
+		FROM trib.staff_event
+		WHERE at < now() - interval '1 year'
+		ORDER BY at
+		LIMIT 2 * jsonb_array_length(events)
+		FOR UPDATE SKIP LOCKED
+	));
+
+	INSERT INTO trib.staff_event AS kept (
+		id, at, times, lane, store, business_day, kind, staff, approved_by, colleague, detail, address
+	)
+	SELECT DISTINCT ON (e.id) e.id, t.at, greatest(e.times, 1), nullif(e.lane, 0), node, trib.day_at(s, t.at),
+		left(coalesce(e.kind, '?'), 24), left(e.staff, 12), left(e.approved_by, 12), left(e.colleague, 12),
+		left(e.about, 64), left(btrim(e.address, '[]'), 64)
+	FROM jsonb_to_recordset(events) e(
+		id bigint, at_ms numeric, times bigint, lane bigint, kind text, staff text, approved_by text,
+		colleague text, about text, address text
+	)
+	JOIN trib.store s ON s.store = node
+	CROSS JOIN LATERAL (
+		SELECT CASE
+			WHEN (extract(epoch FROM now()) - e.at_ms / 1000) / 86400 BETWEEN -1 AND 180 -- days of age
+			THEN to_timestamp(e.at_ms / 1000)
+			ELSE now()
+		END AS at
+	) t
+	ON CONFLICT (store, id) DO UPDATE
+	SET times = excluded.times
+	WHERE kept.times < excluded.times;
+	RETURN true;
+END
+$$;

@@ -21,12 +21,23 @@
 
 -- Returns the cards of an account and of the accounts merged with it. A block counts as soon as it is due: a store
 -- forgets its block once that is booked, and a user's stored block must precede the next grant.
-CREATE OR REPLACE FUNCTION trib.cards_of(of uuid)
+-- A caller that already has trib.kin(of) may give it.
+CREATE OR REPLACE FUNCTION trib.cards_of(of uuid, kin uuid[] DEFAULT NULL)
 RETURNS SETOF trib.card_state
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET plan_cache_mode = force_generic_plan AS $$
-DECLARE
-	kin uuid[] := trib.kin(of);
 BEGIN
+	kin := coalesce(kin, trib.kin(of));
+	PERFORM FROM trib.card_state WHERE account = ANY (kin);
+	IF NOT FOUND THEN
+		RETURN QUERY
+		SELECT of, of,
+			EXISTS (SELECT FROM trib.card_due WHERE account = of AND what = 'block')::integer::smallint,
+			0::bigint, opened_at, card_no_masked
+		FROM trib.account
+		WHERE account = of;
+		RETURN;
+	END IF;
+
 	RETURN QUERY
 	SELECT c.card, c.account,
 		greatest(
@@ -43,21 +54,11 @@ BEGIN
 	FROM trib.card_state c
 	LEFT JOIN trib.account a ON a.account = c.card
 	WHERE c.account = ANY (kin);
-
-	IF NOT FOUND THEN
-		RETURN QUERY
-		SELECT of, of,
-			EXISTS (SELECT FROM trib.card_due WHERE account = of AND what = 'block')::integer::smallint,
-			0::bigint, opened_at, card_no_masked
-		FROM trib.account
-		WHERE account = of;
-	END IF;
 END
 $$;
 
 -- Returns the status that users see, in the API and in the views. An account is `blocked` while all its cards are, and
 -- `merged` once it is part of another. It is SECURITY DEFINER because report logins call it through a view.
--- Each member's page calls it, so it is in PL/pgSQL, which keeps its plan.
 CREATE OR REPLACE FUNCTION trib.status_of(of uuid)
 RETURNS text
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error
@@ -98,7 +99,7 @@ LANGUAGE sql STABLE AS $$
 	FROM (
 		SELECT trib.store_of(node) AS store, lot, unit, principal, bonus
 		FROM trib.holding
-		WHERE account = ANY ($1)
+		WHERE account = ANY ($1) AND NOT is_empty
 		UNION ALL
 		SELECT store, lot, unit, principal, bonus
 		FROM trib.transit
@@ -186,13 +187,18 @@ END
 $$;
 
 -- The trigger `sweep` on trib.facts_due. Whenever HQ itself puts value into the pool, it notifies the account's home
--- store. So this is where a merged, sent-back or closed account gets its next sweep (B82, B84).
+-- store. So this is where a merged, sent-back or closed account gets its next sweep (B82, B84), and so does the
+-- giver of a package.
 CREATE OR REPLACE FUNCTION trib.sweep_if_leaving() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
 	INSERT INTO trib.card_due (what, account)
 	SELECT 'sweep', account
 	FROM trib.account
-	WHERE account = NEW.account AND (merged_into IS NOT NULL OR is_sent_back OR status = 'closed');
+	WHERE account = NEW.account AND CASE
+		WHEN merged_into IS NOT NULL OR is_sent_back OR status = 'closed' THEN true
+		WHEN EXISTS (SELECT FROM trib.card_state WHERE card = NEW.account) -- B81
+			THEN EXISTS (SELECT FROM trib.given_slices(NEW.account))
+	END;
 
 	RETURN NULL;
 END
@@ -208,7 +214,7 @@ LANGUAGE sql STABLE AS $$
 	SELECT count(*)
 	FROM trib.card_decision
 	WHERE store = node
-		AND action <> 'debt'
+		AND action NOT IN ('debt', 'receive')
 		AND (action = 'block') = are_blocks
 		AND at BETWEEN now() - interval '1 day' AND now() + interval '1 day'
 $$;
@@ -310,6 +316,16 @@ BEGIN
 	FROM trib.account
 	WHERE account = first.card
 		AND (merged_into IS NOT NULL OR is_sent_back OR status = 'closed' OR first.account <> first.card);
+	is_new := is_new OR FOUND;
+
+	-- The entry may have put a use back into a package that the account has given away, or paid too much.
+	INSERT INTO trib.card_due (what, account, holder)
+	SELECT 'sweep', first.card, entry_holder
+	WHERE EXISTS (
+		SELECT
+		FROM (SELECT first.card UNION ALL SELECT account FROM trib.account WHERE merged_into = first.card) k(id)
+		JOIN trib.transfer t ON t.giver = k.id
+	);
 
 	RETURN is_new OR FOUND;
 END
@@ -317,7 +333,7 @@ $$;
 
 -- Returns whether an account can be sent back to the old system. It must consist of just this one card from that
 -- system, and the card must be active: a lost card would pay there again. It must not have a refundable membership,
--- which the old system would not get.
+-- which the old system would not get, or be a side of a transfer.
 CREATE OR REPLACE FUNCTION trib.can_go_back(of uuid) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
 BEGIN
 	RETURN EXISTS (
@@ -329,6 +345,7 @@ BEGIN
 		AND cardinality(trib.kin(of)) = 1
 		AND NOT EXISTS (SELECT FROM trib.cards_of(of) WHERE card = of AND state <> 0)
 		AND NOT EXISTS (SELECT FROM trib.taken WHERE account = of AND account <> card)
+		AND NOT EXISTS (SELECT FROM trib.transfer WHERE of IN (giver, receiver))
 		AND trib.refundable_memberships(of) = 0;
 END
 $$;
@@ -362,11 +379,21 @@ CREATE OR REPLACE VIEW trib.card_redo_ready AS
 	WHERE r.no = (SELECT min(o.no) FROM trib.card_redo o WHERE o.account = r.account)
 		AND cardinality(r.accounts) = (SELECT count(*) FROM trib.account a WHERE a.account = ANY (r.accounts))
 		AND (r.receipt IS NULL OR trib.is_receipt_at_hq(r.receipt))
-		-- The refund of a merged account's sale waits for that merge.
+		-- The refund of a merged account's sale waits for that merge, or for the transfer of its membership.
 		AND NOT EXISTS (
 			SELECT
 			FROM trib.entry_at(r.receipt[1]::integer, r.receipt[2]::integer, r.receipt[3]) e
-			WHERE NOT trib.are_kin(e.account, r.account)
+			WHERE NOT trib.are_kin(
+				coalesce(trib.membership_receiver(e.store, e.incarnation, e.seq), e.account), r.account
+			)
+		)
+		-- A purchase that was written off is booked even if the lots that paid are not.
+		AND NOT EXISTS (
+			SELECT FROM unnest(r.refilled_lots) l
+			WHERE NOT EXISTS (
+				SELECT FROM unnest(trib.kin(r.account)) k
+				JOIN trib.holding h ON h.account = k AND h.lot = l
+			)
 		)
 		AND NOT EXISTS (
 			SELECT FROM unnest(r.lots) l
@@ -392,6 +419,7 @@ $$;
 -- Returns up to `most` rows of trib.card_due, with what trib-hq needs to decide them. Blocks are taken first. `what`
 -- is null if nothing is left to do for a row. A sweep gets at most 64 slices of at most 10^12 fen each. A package goes
 -- back to the old system by an entry of its own, and the last five columns are then its terms.
+-- The sweep of a giver moves one slice to the receiver, `root`, or is the `recall` of the lot `points` from `holder`.
 CREATE OR REPLACE FUNCTION trib.next_card_dues(most integer)
 RETURNS TABLE (
 	id bigint, what text, account uuid, root uuid, holder integer, points bigint, request text, by text,
@@ -401,6 +429,8 @@ RETURNS TABLE (
 LANGUAGE sql STABLE AS $$
 	SELECT d.id,
 		CASE
+			WHEN g.holder <> 0 THEN 'recall'
+			WHEN g.holder = 0 THEN 'sweep'
 			WHEN d.n = 1
 				AND CASE d.what
 					WHEN 'merge' THEN a.merged_into IS NULL AND r.account <> d.account
@@ -410,13 +440,13 @@ LANGUAGE sql STABLE AS $$
 				END
 				THEN d.what
 		END,
-		d.account, coalesce(r.account, d.account),
+		d.account, coalesce(g.receiver, r.account, d.account),
 		CASE d.what
-			WHEN 'sweep' THEN a.old_system
+			WHEN 'sweep' THEN coalesce(g.holder, a.old_system)
 			WHEN 'debt' THEN trib.collector(trib.store_of(d.holder))
 			ELSE d.holder
 		END,
-		d.points, d.request, d.by, d.reason,
+		CASE WHEN g.holder <> 0 THEN g.lot ELSE d.points END, d.request, d.by, d.reason,
 		CASE
 			-- A merge passes the PIN on only if the card is active. A finder could have set it otherwise.
 			WHEN a.has_pin
@@ -436,6 +466,7 @@ LANGUAGE sql STABLE AS $$
 					AND node = 0
 					AND (principal | bonus) > 0
 					AND CASE
+						WHEN g.lot IS NOT NULL THEN h.lot = g.lot
 						WHEN p.lot IS NOT NULL THEN h.lot = p.lot
 						ELSE NOT a.is_sent_back
 							OR NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot)
@@ -445,7 +476,7 @@ LANGUAGE sql STABLE AS $$
 		),
 		p.item, p.per_use, p.last_day - date '1970-01-01', p.issued_principal, p.issued_bonus
 	FROM (
-		SELECT *, row_number() OVER (PARTITION BY what, account, request) AS n
+		SELECT *, row_number() OVER (PARTITION BY what, account, request ORDER BY holder) AS n
 		FROM (SELECT * FROM trib.card_due ORDER BY what <> 'block', id LIMIT most) x
 	) d
 	LEFT JOIN trib.account a USING (account)
@@ -458,6 +489,13 @@ LANGUAGE sql STABLE AS $$
 			AND h.node = 0 AND h.unit = 1 AND (h.principal | h.bonus) > 0 -- unit 1 value
 		LIMIT 1
 	) p ON true
+	LEFT JOIN LATERAL (
+		SELECT *
+		FROM trib.given_slices(d.account) s
+		WHERE d.what = 'sweep' AND d.n = 1 AND a.merged_into IS NULL
+		ORDER BY s.holder <> 0, s.holder <> d.holder
+		LIMIT 1
+	) g ON true
 	ORDER BY d.id
 $$;
 
@@ -548,11 +586,11 @@ $$;
 -- the card, or the one that the row's `code` names. The last four columns are null unless the package was imported.
 CREATE OR REPLACE FUNCTION trib.find_taken_packages(rows jsonb)
 RETURNS TABLE (
-	store integer, code text, card uuid, account uuid, is_waiting boolean, is_sent_back boolean, is_phone boolean,
+	store integer, code text, card uuid, account uuid, is_waiting boolean, is_sent_back boolean,
 	item text, uses bigint, principal bigint, last_day integer
 )
 LANGUAGE sql STABLE AS $$
-	SELECT s.store, s.code, t.card, a.account, t.is_waiting, a.is_sent_back, t.old_key IS NOT NULL,
+	SELECT s.store, s.code, t.card, a.account, t.is_waiting, a.is_sent_back,
 		p.item, p.uses, p.principal, p.last_day
 	FROM (
 		SELECT r.n, r.ref, r.code,
@@ -618,7 +656,9 @@ $$;
 CREATE OR REPLACE FUNCTION trib.link_card(i trib.card_item) RETURNS void LANGUAGE sql AS $$
 	SELECT trib.set_card(i, i.new_card, 0);
 	UPDATE trib.card_state SET account = i.account, masked = i.masked WHERE card = i.new_card;
-	INSERT INTO trib.card VALUES (i.card_no, trib.root(i.account), i.new_card) ON CONFLICT DO NOTHING;
+	INSERT INTO trib.card (card, account, sealed, masked)
+	VALUES (i.new_card, trib.root(i.account), i.sealed, i.masked)
+	ON CONFLICT DO NOTHING;
 
 	INSERT INTO trib.card_due (what, account)
 	SELECT 'merge', account
@@ -631,7 +671,7 @@ $$;
 CREATE OR REPLACE FUNCTION trib.merge_accounts(gone uuid, stays uuid, day date) RETURNS void LANGUAGE sql AS $$
 	INSERT INTO trib.account_merge (gone, stays, merged_on) VALUES (gone, stays, day) ON CONFLICT DO NOTHING;
 	UPDATE trib.account SET merged_into = stays WHERE account = ANY (trib.kin(gone));
-	UPDATE trib.card SET account = stays, hash = coalesce(hash, gone) WHERE account = gone;
+	UPDATE trib.card SET account = stays WHERE account = gone;
 	INSERT INTO trib.card_state VALUES (stays, stays) ON CONFLICT DO NOTHING;
 	INSERT INTO trib.card_due (what, account) VALUES ('sweep', gone);
 
@@ -663,7 +703,7 @@ CREATE OR REPLACE FUNCTION trib.note_linked_opening(hash uuid, node integer) RET
 $$;
 
 -- Applies a decision about a card: block, unblock, replace, link, merge, a new PIN, sending it back to the old
--- system, or closing its account.
+-- system, closing its account, or a pause.
 CREATE OR REPLACE FUNCTION trib.change_card(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	stays uuid := coalesce(i.into_account, i.account);
@@ -700,6 +740,7 @@ BEGIN
 		INSERT INTO trib.card_due (what, account) VALUES ('sweep', i.account);
 	END IF;
 	PERFORM trib.close_account(i) WHERE i.what = 'close';
+	PERFORM trib.change_pause(i) WHERE i.pause IS NOT NULL;
 	IF i.asker IS NOT NULL THEN
 		INSERT INTO trib.card_notified
 		SELECT i.account, h
@@ -708,6 +749,21 @@ BEGIN
 		ON CONFLICT DO NOTHING;
 	END IF;
 	PERFORM trib.notify_holders(trib.root(stays));
+END
+$$;
+
+-- Gives an account an empty row with the holder and the terms of `t`, unless it has that row.
+CREATE OR REPLACE FUNCTION trib.add_terms(of uuid, t trib.holding) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	INSERT INTO trib.holding (
+		node, account, lot, unit, principal, bonus, issuer, expires, issued_at, issued_principal, issued_bonus,
+		principal_expires, hq_bears, issuer_bears, excess
+	)
+	VALUES (
+		t.node, of, t.lot, t.unit, 0, 0, t.issuer, t.expires, t.issued_at, t.issued_principal, t.issued_bonus,
+		t.principal_expires, t.hq_bears, t.issuer_bears, t.excess
+	)
+	ON CONFLICT DO NOTHING;
 END
 $$;
 
@@ -727,8 +783,7 @@ BEGIN
 	LIMIT 1;
 
 	IF FOUND THEN
-		SELECT of, 0, 0, 0 INTO t.account, t.principal, t.bonus, t.moved;
-		INSERT INTO trib.holding SELECT t.* ON CONFLICT DO NOTHING;
+		PERFORM trib.add_terms(of, t);
 	END IF;
 END
 $$;
@@ -748,8 +803,7 @@ DECLARE
 			AND node = trib.lot_holder(of_lot)
 	);
 BEGIN
-	SELECT of, 0, 0, 0 INTO t.account, t.principal, t.bonus, t.moved;
-	INSERT INTO trib.holding SELECT t.* WHERE of_lot > 0 ON CONFLICT DO NOTHING;
+	PERFORM trib.add_terms(of, t) WHERE of_lot > 0;
 	IF t.lot <> of_lot THEN
 		SELECT t.issued_principal + t.issued_bonus, 0, NULL, NULL
 		INTO t.issued_principal, t.issued_bonus, t.expires, t.principal_expires;
@@ -857,7 +911,7 @@ BEGIN
 		SET is_taken_over = true, is_sent_back = false, tier = coalesce(k.tier, tier),
 			old_system = CASE WHEN k.is_waiting THEN k.store END,
 			has_member = has_member OR k.has_member,
-			account_type = coalesce(CASE WHEN k.card_no IS NULL THEN k.account_type END, account_type)
+			account_type = coalesce(CASE WHEN k.sealed IS NULL THEN k.account_type END, account_type)
 		WHERE account = k.account;
 		IF NOT k.is_waiting AND k.card = k.account THEN
 			UPDATE trib.member_change
@@ -893,13 +947,13 @@ BEGIN
 		CASE WHEN i.is_waiting THEN i.store END
 	FROM unnest(items) i
 	LEFT JOIN trib.store s USING (store)
-	WHERE i.card_no IS NOT NULL
+	WHERE i.sealed IS NOT NULL
 	ON CONFLICT DO NOTHING;
 
-	INSERT INTO trib.card
-	SELECT card_no, account
+	INSERT INTO trib.card (card, account, sealed, masked)
+	SELECT account, account, sealed, masked
 	FROM unnest(items)
-	WHERE card_no IS NOT NULL
+	WHERE sealed IS NOT NULL
 	ON CONFLICT DO NOTHING;
 
 	INSERT INTO trib.tier_had
@@ -1062,10 +1116,22 @@ BEGIN
 	FOR i IN SELECT * FROM unnest(items) WHERE what NOT IN ('issued', 'taken_package', 'coupon', 'reward') LOOP
 		CASE i.what
 		WHEN 'done' THEN
+			-- A payout queues a sweep for each of its entries. Only the last one checks the account.
+			DELETE FROM trib.card_due d
+			WHERE d.id = i.no AND EXISTS (
+				SELECT
+				FROM unnest(items) x
+				JOIN trib.card_due later ON later.id = x.no
+				WHERE x.what = 'done' AND x.no <> d.id
+					AND later.account = d.account AND later.what = 'sweep'
+			);
+			CONTINUE WHEN FOUND;
+
 			PERFORM trib.sweep_closed(a)
 			FROM trib.card_due d
 			JOIN trib.account a ON a.account = trib.root(d.account)
 			WHERE d.id = i.no AND a.status = 'closed';
+			PERFORM trib.sweep_giver(account) FROM trib.card_due WHERE id = i.no AND what = 'sweep';
 			DELETE FROM trib.card_due WHERE id = i.no;
 		WHEN 'pay_out' THEN
 			PERFORM trib.adjust(i) WHERE cardinality(i.slices) > 0;
@@ -1081,6 +1147,7 @@ BEGIN
 			);
 			PERFORM CASE i.what
 				WHEN 'debt' THEN trib.move_debt(i)
+				WHEN 'transfer' THEN trib.apply_transfer(i)
 				WHEN 'adjust' THEN trib.adjust(i)
 				WHEN 'cancel_package' THEN trib.adjust(i)
 				WHEN 'refund' THEN trib.refund_sale(i)
@@ -1153,24 +1220,41 @@ LANGUAGE sql STABLE AS $$
 	ORDER BY h.issued_at DESC, h.lot
 $$;
 
+-- Records what HQ puts back into the lots that paid for a purchase: lot, fen and principal of each. These rows bound
+-- what a store's later refund may put back (B42).
+CREATE OR REPLACE FUNCTION trib.note_put_back(store bigint, incarnation bigint, seq bigint, slices bigint[])
+RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.put_back AS b (store, incarnation, seq, lot, holder, fen, principal)
+	SELECT $1, $2, $3, slices[n][1], 0, sum(slices[n][2]), sum(slices[n][3])
+	FROM generate_subscripts(slices, 1) n
+	GROUP BY 4
+	ON CONFLICT (store, incarnation, seq, lot, holder) DO UPDATE
+	SET fen = b.fen + excluded.fen, principal = b.principal + excluded.principal
+$$;
+
 -- Applies the slices of an adjustment, a payout, a refund, or the cancellation of a package. They are what leaves the
 -- pool, so they are negative where the pool gets something. An adjustment makes a new lot of that, and a refund makes
--- the one that `lot` names.
+-- the one that `lot` names, whose issuer bears its bonus.
 -- Raises TB002 if the pool has less than was read.
 CREATE OR REPLACE FUNCTION trib.adjust(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	s bigint[];
 BEGIN
+	-- A package returns value to the balance. Its slice is the first, and has the position of its top-up.
+	IF i.put_back IS NOT NULL AND i.receipt IS NULL THEN
+		PERFORM trib.note_put_back(trib.lot_issuer(lot), (lot >> 32) & 1023, lot & 4294967295, i.put_back)
+		FROM (SELECT i.slices[1][1] & ~(1::bigint << 62)) package(lot);
+	END IF;
 	FOREACH s SLICE 1 IN ARRAY i.slices LOOP
-		PERFORM trib.copy_terms(i.account, s[1]) WHERE i.receipt IS NOT NULL;
+		PERFORM trib.copy_terms(i.account, s[1]) WHERE i.put_back IS NOT NULL;
 		IF s[1] = i.lot OR i.what = 'adjust' AND s[1] > 0 AND s[2] + s[3] < 0 THEN
 			INSERT INTO trib.holding (
 				node, account, lot, unit, principal, bonus, issuer, issued_at, issued_principal,
-				issued_bonus
+				issued_bonus, issuer_bears
 			)
 			VALUES (
 				0, i.account, s[1], 1, -s[2], -s[3], s[1] >> 42, to_timestamp(i.at_ms / 1000.0),
-				-s[2], -s[3]
+				-s[2], -s[3], CASE s[1] WHEN i.lot THEN nullif(-100 * s[3], 0) END
 			);
 		ELSIF NOT trib.add_to_pool(i.account, i.account, s[1], -s[2], -s[3])
 			AND s[2] >= 0
@@ -1178,28 +1262,146 @@ BEGIN
 		THEN
 			PERFORM trib.refuse('the pool has less than was read');
 		END IF;
+		-- A purchase that was written off has not taken all that its refund puts back.
+		IF i.put_back IS NOT NULL AND s[1] > 0 AND s[2] + s[3] < 0 THEN
+			PERFORM trib.raise_overfull_lot(i.account, s[1]);
+		END IF;
 	END LOOP;
 	PERFORM trib.notify_holders(i.account);
 END
+$$;
+
+-- Returns the package that a txn names as JSON for hq/io/cards/transfers.c, or null unless the account has had it. Its
+-- `lot` is the position of its top-up. HQ-0-N names the lot that HQ has issued by its decision N.
+CREATE OR REPLACE FUNCTION trib.package_to_transfer(of uuid, node integer, incarnation_no bigint, entry bigint)
+RETURNS jsonb
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+BEGIN
+	RETURN (
+		SELECT jsonb_build_object(
+			'lot', t.lot, 'item', t.item, 'per_use', t.per_use,
+			'receiver', trib.format_account(trib.lot_receiver(t.lot)),
+			'is_paused', trib.is_package_paused(t.lot),
+			'held', (
+				SELECT jsonb_agg(jsonb_build_object(
+					'account', trib.format_account(s.account), 'holder', s.holder,
+					'principal', s.principal, 'bonus', s.bonus
+				))
+				FROM trib.item_slice s
+				WHERE s.account = ANY (kin) AND s.lot = t.lot AND s.unit = 1 -- unit 1 value
+			),
+			'entries', (
+				SELECT jsonb_agg(encode(e.bytes, 'hex'))
+				FROM unnest(kin) k, LATERAL (
+					SELECT bytes
+					FROM trib.account_entry j
+					WHERE j.of = k AND j.kind IN (38, 51) -- refund_top_up, reversal
+						AND trib.is_booked(j.store, j.incarnation, j.seq)
+					OFFSET 0 -- keeps the lookups by index, for one account at a time
+				) e
+			)
+		)
+		FROM trib.item_lot had
+		JOIN trib.lot_terms t USING (lot)
+		WHERE had.account = ANY (kin)
+			AND (t.lot >> 32 & 1023, t.lot & 4294967295) = (incarnation_no, entry)
+			AND node = CASE incarnation_no WHEN 0 THEN 0 ELSE trib.lot_issuer(t.lot) END
+		LIMIT 1
+	);
+END
+$$;
+
+-- The same for a membership. `held` names the active host that has its receipt, if there is one.
+CREATE OR REPLACE FUNCTION trib.membership_to_transfer(of uuid, node integer, incarnation_no bigint, entry bigint)
+RETURNS jsonb
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+BEGIN
+	RETURN (
+		SELECT jsonb_build_object(
+			'node', node, 'rest', m.paid - coalesce(r.refunded, 0),
+			'memberships', trib.memberships_of(of)::text,
+			'receiver', trib.format_account(trib.membership_receiver(store, incarnation, seq)),
+			'held', CASE WHEN node <> 0 AND trib.is_active(h.holder) THEN jsonb_build_array(
+				jsonb_build_object('account', trib.format_account(of), 'holder', h.holder)
+			) END
+		)
+		FROM trib.membership_held m
+		LEFT JOIN trib.receipt r USING (store, incarnation, seq)
+		CROSS JOIN LATERAL (SELECT coalesce(r.holder, trib.holder_of(store, incarnation))) h(holder)
+		WHERE m.account = ANY (kin) AND (store, incarnation, seq) = (node, incarnation_no, entry)
+		LIMIT 1
+	);
+END
+$$;
+
+-- Applies the giver's entry of a transfer. The store that has asked gets the package, as if it had sold it, or else the
+-- receiver's usual store does. Raises TB002 if a membership's receipt is not as it was read.
+CREATE OR REPLACE FUNCTION trib.apply_transfer(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	t trib.transfer := jsonb_populate_record(NULL::trib.transfer, i.transfer);
+BEGIN
+	IF i.receipt IS NOT NULL AND NOT trib.is_receipt_at_hq(i.receipt) THEN
+		PERFORM trib.refuse('the receipt has changed since it was read');
+	END IF;
+	SELECT i.no, i.account INTO t.no, t.giver;
+	INSERT INTO trib.transfer SELECT t.*;
+	PERFORM trib.queue_again(t.giver), trib.queue_again(t.receiver) WHERE t.lot IS NULL;
+
+	INSERT INTO trib.refill_due AS d (store, account, lot)
+	SELECT coalesce(i.asker, usual_store, home_store), account, t.lot
+	FROM trib.account
+	WHERE account = t.receiver AND t.lot IS NOT NULL AND i.is_again IS NOT TRUE
+		AND trib.party_name(coalesce(i.asker, usual_store, home_store)) NOT IN ('HQ', 'ONLINE')
+	ON CONFLICT (store, account, lot) DO UPDATE
+	SET turn = d.turn + 1;
+
+	PERFORM trib.change_card(i);
+END
+$$;
+
+-- Each transfer, with both sides.
+CREATE OR REPLACE VIEW book.transfer AS
+	SELECT trib.party_name(coalesce(d.store, 0)) AS store, d.at, t.giver, t.receiver,
+		CASE WHEN t.lot IS NULL THEN 'membership' ELSE 'package' END AS kind,
+		t.item, t.quantity, t.amount, no AS decision
+	FROM trib.transfer t
+	JOIN trib.card_decision d USING (no)
+	WHERE trib.sees_store(coalesce(d.store, 0));
+SELECT trib.publish_view('transfer', 'tributary_report');
+
+-- Returns what a decision has transferred, and the other side's card, as the API shows them; else an empty object. The
+-- receiver's decision is the one after the giver's.
+CREATE OR REPLACE FUNCTION trib.transfer_json(decision bigint, action text) RETURNS jsonb LANGUAGE sql STABLE AS $$
+	SELECT coalesce((
+		SELECT jsonb_build_object(
+			'item_name', trib.display_name_of(CASE t.store WHEN 0 THEN 'tier' ELSE 'rule' END, t.item),
+			CASE WHEN t.lot IS NULL THEN 'days' ELSE 'uses' END, t.quantity,
+			'other_card', (
+				SELECT masked
+				FROM trib.cards_of(CASE action WHEN 'receive' THEN t.giver ELSE t.receiver END)
+				ORDER BY state, since DESC
+				LIMIT 1
+			)
+		)
+		FROM trib.transfer t
+		WHERE t.no = CASE action WHEN 'transfer' THEN decision WHEN 'receive' THEN decision - 1 END
+	), '{}')
 $$;
 
 -- Applies the closing of an account. No refund ends an imported membership, so it ends here, with that day.
 CREATE OR REPLACE FUNCTION trib.close_account(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	day date := to_timestamp(i.at_ms / 1000.0) AT TIME ZONE trib.chain_zone();
-	kin uuid[] := trib.kin(i.account);
 BEGIN
 	UPDATE trib.account SET status = 'closed' WHERE account = i.account;
 	INSERT INTO trib.card_due (what, account) VALUES ('sweep', i.account);
 
-	UPDATE trib.membership_imported
-	SET ended_on = day + 1
-	WHERE account = ANY (kin) AND ended_on IS NULL;
-	IF FOUND THEN
-		INSERT INTO trib.tier_top_up (account, store)
-		SELECT account, home_store
-		FROM trib.account
-		WHERE account = i.account;
+	IF trib.end_imported_memberships(i.account, day + 1) THEN
+		PERFORM trib.queue_again(i.account);
 	END IF;
 END
 $$;
@@ -1233,14 +1435,7 @@ BEGIN
 	SET refunded = r.refunded + i.amount, holder = 0, order_no = m.order_no, returned = i.returned,
 		points_returned = r.points_returned + i.points;
 
-	-- These rows bound what a store's later refund of the sale may put back (B42).
-	INSERT INTO trib.put_back AS b (store, incarnation, seq, lot, holder, fen, principal)
-	SELECT m.store, m.incarnation, m.seq, i.put_back[n][1], 0, sum(i.put_back[n][2]), sum(i.put_back[n][3])
-	FROM generate_subscripts(i.put_back, 1) n
-	GROUP BY 4
-	ON CONFLICT (store, incarnation, seq, lot, holder) DO UPDATE
-	SET fen = b.fen + excluded.fen, principal = b.principal + excluded.principal;
-
+	PERFORM trib.note_put_back(m.store, m.incarnation, m.seq, i.put_back);
 	PERFORM trib.note_coupon_uses(ARRAY[m.store, m.incarnation, m.seq, lot, 37, 0, i.business_day]) -- 37 refund
 	FROM trib.coupon
 	WHERE lot IN (SELECT unnest(i.slices[:][1:1]));

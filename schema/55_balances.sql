@@ -40,9 +40,9 @@ CREATE OR REPLACE VIEW book.account_balance AS
 	WHERE trib.sees_store(a.home_store);
 SELECT trib.publish_view('account_balance', 'tributary_report');
 
--- The full number of each card. Only the finance role may read it.
+-- The cards of each account. Only the finance role may read it.
 CREATE OR REPLACE VIEW book.card AS
-	SELECT c.account, c.card_no
+	SELECT c.account, c.card, c.masked AS card_no_masked
 	FROM trib.card c
 	WHERE trib.sees_store((SELECT a.home_store FROM trib.account a WHERE a.account = c.account));
 SELECT trib.publish_view('card', 'tributary_finance');
@@ -72,7 +72,7 @@ CREATE OR REPLACE VIEW book.store_status AS
 		greatest(i.relayed_seq, i.booked_seq) AS relayed_seq,
 		i.booked_seq, i.last_seen, i.rules_version
 	FROM trib.store s
-	LEFT JOIN trib.incarnation i ON i.store = s.store AND i.state = 'active'
+	LEFT JOIN trib.incarnation_status i ON i.store = s.store AND i.state = 'active'
 	WHERE s.store <> 0 AND trib.sees_store(s.store);
 SELECT trib.publish_view('store_status', 'tributary_report');
 
@@ -116,41 +116,39 @@ SELECT trib.publish_view('exception', 'tributary_report');
 CREATE OR REPLACE FUNCTION trib.save_usual_stores(last_booking bigint, changes jsonb)
 RETURNS void
 LANGUAGE plpgsql SET enable_seqscan = off AS $$
-DECLARE
-	c record;
-	home integer;
 BEGIN
 	UPDATE trib.refill_cursor SET booking = last_booking;
 
-	FOR c IN
-		SELECT *
-		FROM jsonb_to_recordset(changes) AS x(
+	-- One statement for all accounts, because entries and grants wait for the writer meanwhile.
+	WITH saved AS (
+		UPDATE trib.account a
+		SET usual_store = CASE c.store WHEN c.old_store THEN a.usual_store ELSE c.store END,
+			last_seller = c.last_seller, last_granted = c.last_granted
+		FROM jsonb_to_recordset(changes) AS c(
 			account uuid, old_store integer, store integer, last_seller integer, last_granted integer,
 			is_due boolean
 		)
-	LOOP
-		UPDATE trib.account
-		SET usual_store = CASE c.store WHEN c.old_store THEN usual_store ELSE c.store END,
-			last_seller = c.last_seller, last_granted = c.last_granted
-		WHERE account = c.account AND coalesce(usual_store, 0) = c.old_store
+		-- ANY keeps the lookup by index: only a nested loop can join by it.
+		WHERE a.account = ANY (ARRAY[c.account]) AND coalesce(a.usual_store, 0) = c.old_store
 			AND (
-				c.store IN (c.old_store, home_store)
+				c.store IN (c.old_store, a.home_store)
 				OR (SELECT state FROM trib.store WHERE store = c.store) = 'enrolled'
 			)
-		RETURNING home_store
-		INTO home;
-		CONTINUE WHEN NOT FOUND;
-
-		PERFORM trib.notify_store(node, c.account)
-		FROM (SELECT c.store UNION SELECT coalesce(nullif(c.old_store, 0), home)) s(node)
-		WHERE c.store <> c.old_store AND node <> 0;
-
-		INSERT INTO trib.refill_due AS d (store, account)
-		SELECT c.store, c.account
-		WHERE c.is_due
-		ON CONFLICT (store, account, lot) DO UPDATE
-		SET turn = d.turn + 1;
-	END LOOP;
+		RETURNING c.*, a.home_store
+	), notified AS (
+		INSERT INTO trib.facts_due AS f (store, account)
+		SELECT DISTINCT node, account
+		FROM saved, LATERAL (VALUES (store), (coalesce(nullif(old_store, 0), home_store))) s(node)
+		WHERE store <> old_store AND node <> 0
+		ON CONFLICT (store, account) DO UPDATE
+		SET turn = f.turn + 1
+	)
+	INSERT INTO trib.refill_due AS d (store, account)
+	SELECT store, account
+	FROM saved
+	WHERE is_due
+	ON CONFLICT (store, account, lot) DO UPDATE
+	SET turn = d.turn + 1;
 END
 $$;
 
@@ -234,5 +232,18 @@ BEGIN
 	WHERE (SELECT true FROM trib.card_state WHERE card = id)
 		OR (SELECT failures > 0 FROM trib.pin_count WHERE account = id)
 		OR (SELECT usual_store <> node FROM trib.account WHERE account = id);
+END
+$$;
+
+-- Returns what a holder has of a lot, or nulls.
+CREATE OR REPLACE FUNCTION trib.slice_at(
+	holder integer, of uuid, of_lot bigint, of_unit smallint, OUT principal bigint, OUT bonus bigint
+)
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	SELECT h.principal, h.bonus
+	INTO principal, bonus
+	FROM trib.holding h
+	WHERE (h.account, h.lot, h.node, h.unit) = (of, of_lot, holder, of_unit);
 END
 $$;

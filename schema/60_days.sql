@@ -113,6 +113,17 @@ BEGIN
 END
 $$;
 
+-- Returns entry_by_balance() of a top-up (35), its refund (38) or a reversal (51), and 0 for other kinds.
+CREATE OR REPLACE FUNCTION trib.by_balance(entry bytea, kind integer) RETURNS bigint LANGUAGE sql IMMUTABLE
+	RETURN coalesce(CASE kind
+		-- Few top-ups contain the key of field 18, and the others need not be parsed.
+		WHEN 35 THEN CASE WHEN position('\x9001' IN entry) > 0
+			THEN trib.int_of(trib.field_of(entry, 35), 18)
+		END
+		WHEN 38 THEN trib.int_of(trib.field_of(entry, 38), 16)
+		WHEN 51 THEN trib.int_of(trib.field_of(trib.field_of(entry, 51), 4), 16)
+	END, 0);
+
 -- Returns the fields of the DaySealed (kind 47) in an entry. The callers use pos_count (5), listed (7),
 -- differences (9) and unanswered (10).
 CREATE OR REPLACE FUNCTION trib.seal_fields(store integer, incarnation integer, seq bigint)
@@ -170,7 +181,7 @@ CREATE OR REPLACE FUNCTION trib.compare_day(node integer, day date) RETURNS void
 	FROM jsonb_to_recordset((SELECT orders FROM trib.day_list WHERE store = node AND business_day = day))
 		AS t(verb smallint, name text, amount bigint)
 	FULL JOIN (
-		SELECT verb, name, sum(amount) AS amount
+		SELECT verb, name, sum(amount + trib.by_balance(bytes, kind)) AS amount
 		FROM trib.order_entries(node, day)
 		GROUP BY verb, name
 		HAVING NOT bool_or(is_cancel)
@@ -286,7 +297,7 @@ LANGUAGE sql STABLE AS $$
 				FILTER (
 					WHERE i.state IN ('ending', 'revoked') AND i.fenced_at IS NOT NULL
 				) AS lost_incarnations
-		FROM trib.incarnation i
+		FROM trib.incarnation_status i
 		LEFT JOIN LATERAL trib.entry_at(i.store, i.incarnation, i.booked_seq) j ON true
 		WHERE i.store = s.store
 		HAVING count(*) > 0
@@ -607,17 +618,25 @@ $$;
 -- Opens the exception `day_not_closed` for days that are still late at this `hour` of the next morning, and closes it
 -- when its day is no longer late. A store has one such exception at a time. Days before the store was created at HQ do
 -- not count.
-CREATE OR REPLACE FUNCTION trib.report_late_days(hour integer) RETURNS void LANGUAGE sql AS $$
-	UPDATE trib.exception e
-	SET state = 'closed', closed_at = now()
-	WHERE e.kind = 'day_not_closed'
-		AND e.state = 'open'
-		AND NOT EXISTS (
-			SELECT FROM trib.day_states((e.evidence->>'day')::date, (e.evidence->>'day')::date) d
-			WHERE d.store = e.store AND d.state = 'late'
-			OFFSET 0
-		);
+CREATE OR REPLACE FUNCTION trib.report_late_days(hour integer) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	-- trib.day_states() takes long to plan, so each statement runs only if it can find something.
+	IF EXISTS (SELECT FROM trib.exception WHERE kind = 'day_not_closed' AND state = 'open') THEN
+		UPDATE trib.exception e
+		SET state = 'closed', closed_at = now()
+		WHERE e.kind = 'day_not_closed'
+			AND e.state = 'open'
+			AND NOT EXISTS (
+				SELECT
+				FROM trib.day_states((e.evidence->>'day')::date, (e.evidence->>'day')::date) d
+				WHERE d.store = e.store AND d.state = 'late'
+				OFFSET 0
+			);
+	END IF;
 
+	IF NOT EXISTS (SELECT FROM trib.store s WHERE trib.day_at(s, s.created_at) < trib.day_at(s, now())) THEN
+		RETURN;
+	END IF;
 	INSERT INTO trib.exception (kind, store, evidence)
 	SELECT DISTINCT ON (d.store) 'day_not_closed', d.store,
 		jsonb_strip_nulls(jsonb_build_object('day', d.business_day, 'offline_since', d.offline_since))
@@ -634,6 +653,7 @@ CREATE OR REPLACE FUNCTION trib.report_late_days(hour integer) RETURNS void LANG
 				AND (e.state = 'open' OR e.evidence->>'day' >= to_char(d.business_day, 'YYYY-MM-DD'))
 		)
 	ORDER BY d.store, d.business_day DESC;
+END
 $$;
 
 -- Compares one list again whose day has got more entries, among the lists of the last 100 days. Returns false if there

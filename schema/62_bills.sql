@@ -972,8 +972,12 @@ $$;
 
 -- Keeps the open items of all bills in trib.open_bill_cache, unless the cache is current. Finding them reads every
 -- payment, which is too slow for a page that is loaded each minute.
-CREATE OR REPLACE FUNCTION trib.cache_open_bills() RETURNS void LANGUAGE sql AS $$
+CREATE OR REPLACE FUNCTION trib.cache_open_bills() RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
 	DELETE FROM trib.open_bill_cache WHERE basis <> (SELECT trib.bill_findings_basis());
+	IF NOT EXISTS (SELECT FROM trib.bill) OR EXISTS (SELECT FROM trib.open_bill_cache) THEN
+		RETURN;
+	END IF;
 
 	INSERT INTO trib.open_bill_cache (basis, items)
 	SELECT trib.bill_findings_basis(),
@@ -981,7 +985,8 @@ CREATE OR REPLACE FUNCTION trib.cache_open_bills() RETURNS void LANGUAGE sql AS 
 			SELECT coalesce(jsonb_agg(jsonb_build_object('item', item, 'day', day, 'result', result)), '[]')
 			FROM trib.open_bill_lines('1970-01-01', '9999-12-31')
 		)
-	WHERE EXISTS (SELECT FROM trib.bill) AND NOT EXISTS (SELECT FROM trib.open_bill_cache);
+	WHERE NOT EXISTS (SELECT FROM trib.open_bill_cache);
+END
 $$;
 
 -- Returns the day of each open item of all bills: from the cache while that is current, or else from the bills.

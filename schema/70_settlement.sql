@@ -38,20 +38,24 @@ LANGUAGE sql STABLE AS $$
 	SELECT NOT EXISTS (SELECT FROM trib.quarantine q WHERE (q.store, q.incarnation, q.seq) = ($1, $2, $3))
 $$;
 
--- Returns how much of a lot's bonus each party has borne, by the sales, refunds and reversals that post before a day.
--- Goods that are returned after the lot was closed are refunded as principal, and do not count.
+-- Returns how much of a lot's bonus each party has borne, by the purchases, refunds and reversals that post before a
+-- day. Goods that are returned after the lot was closed are refunded as principal, and do not count.
 CREATE OR REPLACE FUNCTION trib.bonus_borne(account uuid, lot bigint, before date)
 RETURNS TABLE (party integer, fen numeric)
 LANGUAGE sql STABLE AS $$
 	WITH e AS MATERIALIZED (
 		SELECT e.store, e.kind, e.bytes
-		FROM unnest(trib.kin($1)) k(account), trib.entries_of_account(k.account) e
-		WHERE e.kind IN (36, 37, 51) -- 36 sale, 37 refund, 51 reversal
+		FROM unnest(ARRAY(
+			SELECT unnest(trib.kin($1))
+			UNION
+			SELECT unnest(trib.kin(t.giver)) FROM trib.transfer t WHERE t.lot = $2 -- they have used it too
+		)) k(account), trib.entries_of_account(k.account) e
+		WHERE e.kind IN (35, 36, 37, 38, 51) -- 35 top_up, 36 sale, 37 refund, 38 refund_top_up, 51 reversal
 			AND trib.posting_day(e.store, e.incarnation, e.seq, e.business_day) < $3
 			AND trib.is_booked(e.store, e.incarnation, e.seq)
 	),
 	used(store, bonus, by_hq, by_issuer) AS (
-		-- Sales. Field 15 has the SliceEffects: lot (1), bonus (4), terms (5). LotTerms has bonus (3), and
+		-- Purchases. Field 15 has the SliceEffects: lot (1), bonus (4), terms (5). LotTerms has bonus (3), and
 		-- hq_bears (7) and issuer_bears (8) in hundredths of a fen. OFFSET 0 parses each effect once.
 		SELECT e.store, bonus,
 			coalesce(div(bonus * trib.int_of(terms, 7), whole), 0),
@@ -63,27 +67,34 @@ LANGUAGE sql STABLE AS $$
 				OFFSET 0
 			) s,
 			nullif(100 * trib.int_of(terms, 3), 0) whole
-		WHERE e.kind = 36
-		-- Refunds, and reversals of refunds (3). Field 5 has the SliceBacks: lot (1), bonus (3),
-		-- expired_bonus (5), of_closed (7), by_hq (8), by_issuer (9). With is_service (31), the store is
-		-- of_node (3).
+		WHERE e.kind IN (35, 36) AND bonus >= 0
+		-- Refunds, and their reversals (3, 4). The SliceBacks are field 5, or 17 for a package: lot (1),
+		-- bonus (3), expired_bonus (5), of_closed (7), by_hq (8), by_issuer (9). With is_service (31), the
+		-- store is of_node (3). If HQ refunds a package, it is of_node (40).
 		UNION ALL
 		SELECT coalesce(
-				CASE WHEN trib.int_of(body, 31) <> 0 THEN nullif(trib.int_of(body, 3), 0)::integer END,
+				CASE
+					WHEN slices = 5 AND trib.int_of(body, 31) <> 0
+						THEN nullif(trib.int_of(body, 3), 0)
+					WHEN slices = 17 AND e.store = 0 THEN trib.int_of(body, 40)
+				END::integer,
 				e.store
 			),
 			sign * (trib.int_of(x, 3) + trib.int_of(x, 5)),
 			sign * trib.int_of(x, 8), sign * trib.int_of(x, 9)
 		FROM e,
+			(VALUES (37, 3, 5), (38, 4, 17)) k(kind, undone, slices),
 			LATERAL (
-				SELECT -1, trib.field_of(e.bytes, 37)
-				WHERE e.kind = 37
+				SELECT -1, trib.field_of(e.bytes, k.kind)
+				WHERE e.kind = k.kind
 				UNION ALL
-				SELECT 1, trib.field_of(trib.field_of(e.bytes, 51), 3)
+				SELECT 1, trib.field_of(trib.field_of(e.bytes, 51), undone)
 				WHERE e.kind = 51
 			) r(sign, body),
-			trib.fields_of(body, 5) x
+			trib.fields_of(body, slices) x
 		WHERE trib.sint_of(x, 1) & ~(1::bigint << 62) = $2 AND trib.int_of(x, 7) = 0
+			-- The refund to a transfer's receiver has issued the lot, by its decision (27).
+			AND (e.store <> 0 OR trib.int_of(trib.field_of(e.bytes, 27), 1) <> $2 & ((1::bigint << 42) - 1))
 	)
 	SELECT party, sum(fen)
 	FROM used,
@@ -97,7 +108,7 @@ $$;
 
 -- Returns how the charge in the refund of a top-up is shared: in proportion to what each party has borne, and never
 -- more than that. The charge is the principal that the refund takes (its effects, field 15), less what it pays out
--- (field 3 of its body). The body's fields of_node (40), of_incarnation (1) and of_seq (2) give the lot.
+-- (fields 3 and 16 of its body). The body's fields of_node (40), of_incarnation (1) and of_seq (2) give the lot.
 -- `payer` has received the charge, as top_up_payer() says by the type (1) of the body's tender (5).
 CREATE OR REPLACE FUNCTION trib.bonus_shares(store integer, incarnation integer, seq bigint)
 RETURNS TABLE (party integer, fen bigint, payer integer)
@@ -110,7 +121,7 @@ LANGUAGE sql STABLE AS $$
 				SELECT -sum(trib.sint_of(x, 3))
 				FROM trib.fields_of(e.bytes, 15) x
 				WHERE trib.int_of(x, 2) = 1 AND trib.sint_of(x, 3) < 0
-			) - trib.int_of(body, 3) AS charge,
+			) - trib.int_of(body, 3) - trib.int_of(body, 16) AS charge,
 			CASE trib.field_of(trib.field_of(body, 5), 1)
 				WHEN 'stored_value' THEN issuer
 				ELSE $1

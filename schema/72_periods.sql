@@ -220,19 +220,24 @@ BEGIN
 END
 $$;
 
+-- The days on which each queued membership is used up, by any of its holders.
+CREATE OR REPLACE VIEW trib.membership_days AS
+	SELECT store, incarnation, seq, nullif(range_agg(paid_days), '{}') AS paid_days
+	FROM trib.membership_period
+	GROUP BY store, incarnation, seq;
+
 -- Saves where the queue has moved memberships to, for a closing month and the months without postings before it.
 CREATE OR REPLACE FUNCTION trib.save_membership_days(closing date) RETURNS void LANGUAGE sql AS $$
-	INSERT INTO trib.membership_closed (store, incarnation, seq, month, first_day, pause)
-	SELECT store, incarnation, seq, t.month, p.first_day, p.pause
+	INSERT INTO trib.membership_closed (store, incarnation, seq, month, paid_days)
+	SELECT store, incarnation, seq, t.month, p.paid_days
 	FROM trib.membership m
-	JOIN trib.membership_period p USING (store, incarnation, seq)
+	JOIN trib.membership_days p USING (store, incarnation, seq)
 	CROSS JOIN (SELECT trib.month_after(max(month)) FROM trib.period WHERE month < closing) open(month)
-	CROSS JOIN LATERAL (SELECT m.last_day + (p.first_day - m.first_day) + trib.count_days(p.pause)) moved(last_day)
 	CROSS JOIN generate_series(
 		greatest(trib.month_of(m.posting_day), open.month)::timestamp,
-		least(closing, greatest(m.posting_day, m.last_day, moved.last_day)), '1 month'
+		least(closing, greatest(m.posting_day, m.last_day, upper(p.paid_days) - 1)), '1 month'
 	) t(month)
-	WHERE p.first_day <> m.first_day OR NOT isempty(p.pause)
+	WHERE p.paid_days <> multirange(daterange(m.first_day, m.last_day, '[]'))
 	ON CONFLICT DO NOTHING
 $$;
 

@@ -38,18 +38,21 @@ CREATE OR REPLACE VIEW book.liability AS
 	WHERE trib.sees_store(h.issuer);
 SELECT trib.publish_view('liability', 'tributary_report');
 
--- One row for each package that was sold, under the account that remains after merges. `holder` has most of its uses.
+-- One row for each package that was sold, under its account after transfers and merges. `holder` has most of its uses.
 CREATE OR REPLACE VIEW book.package AS
 	SELECT r.account, r.card_no_masked, t.item AS package, t.lot, s.code AS issuer, s.entity, s.region,
 		(i.issued_at AT TIME ZONE s.time_zone)::date AS issued_on,
 		i.issued_principal AS paid, t.per_use AS list,
 		(i.issued_principal + i.issued_bonus) / t.per_use AS uses_sold,
 		(h.principal + h.bonus) / t.per_use AS uses_left,
-		h.principal, h.bonus, t.last_day, trib.party_name(h.holder & 1048575) AS holder
+		h.principal, h.bonus, (SELECT last_day FROM trib.lot_last_day WHERE lot = t.lot) AS last_day,
+		trib.party_name(h.holder & 1048575) AS holder
 	FROM trib.lot_terms t
 	JOIN trib.holding i ON (i.account, i.lot, i.node, i.unit) = (t.account, t.lot, trib.lot_holder(t.lot), 1)
 	JOIN trib.store s ON s.store = i.issuer
-	JOIN trib.account a ON a.account = t.account
+	JOIN trib.account a ON a.account = coalesce(
+		(SELECT receiver FROM trib.transfer WHERE lot = t.lot ORDER BY no DESC LIMIT 1), t.account
+	)
 	JOIN trib.account r ON r.account = coalesce(a.merged_into, a.account)
 	CROSS JOIN LATERAL (
 		SELECT coalesce(sum(x.principal), 0)::bigint AS principal, coalesce(sum(x.bonus), 0)::bigint AS bonus,
@@ -87,12 +90,11 @@ CREATE OR REPLACE VIEW trib.liability_by_month AS
 -- has its code.
 -- Each member's page calls it, so it is in PL/pgSQL, which keeps its plan.
 CREATE OR REPLACE FUNCTION trib.name_of(s trib.store) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	n record;
 BEGIN
-	RETURN (
-		SELECT jsonb_build_object('zh', coalesce(n.zh, n.en, s.code), 'en', coalesce(n.en, n.zh, s.code))
-		FROM (SELECT) one
-		LEFT JOIN trib.store_name n ON n.store = s.store
-	);
+	SELECT zh, en INTO n FROM trib.store_name WHERE store = s.store;
+	RETURN jsonb_build_object('zh', coalesce(n.zh, n.en, s.code), 'en', coalesce(n.en, n.zh, s.code));
 END
 $$;
 
@@ -151,7 +153,7 @@ CREATE OR REPLACE FUNCTION trib.liability_movement(since date) RETURNS jsonb LAN
 			VALUES ('top_ups', 'top_up'), ('spent', 'sale'), ('refunds', 'refund'),
 				('top_up_refunds', 'refund_top_up'), ('expired', 'expired'), ('imports', 'issued'),
 				('adjustments', 'adjusted'), ('rewards', 'rewarded'), ('kept', 'kept'),
-				('package_cancels', 'package_cancel')
+				('package_cancels', 'package_cancel'), ('converted', 'converted')
 		) k(item, step) USING (item)
 		WHERE s.topic = 'value' AND s.period = 'month' AND s.store = -1 AND s.day >= since
 		GROUP BY k.step
@@ -190,11 +192,12 @@ CREATE OR REPLACE FUNCTION trib.liability_movement(since date) RETURNS jsonb LAN
 			(9, 'rewarded', '活动奖励', 'Campaign rewards'),
 			(10, 'issued', '旧系统转入', 'From the old system'),
 			(11, 'adjusted', '人工调整及恢复余额', 'Adjusted or revived'),
-			(12, 'other', '跨期补记及其他', 'Late entries and other'),
-			(13, 'closing', '当前余额', 'Balance now')
+			(12, 'converted', '余额购次卡', 'Balance into packages'),
+			(13, 'other', '跨期补记及其他', 'Late entries and other'),
+			(14, 'closing', '当前余额', 'Balance now')
 	) w(n, step, zh, en)
 	LEFT JOIN line USING (step)
-	WHERE n IN (1, 2, 3, 4, 8, 13) OR principal <> 0 OR bonus <> 0
+	WHERE n IN (1, 2, 3, 4, 8, 14) OR principal <> 0 OR bonus <> 0
 $$;
 
 -- Returns the first day of the current month in the chain's time zone.

@@ -1,21 +1,49 @@
 -- Paid memberships: what trib-hq needs to queue them, and what is not earned of them yet. The queue itself is in
 -- common/core/ledger/membership.c. SQL only reads its result (EN4).
 --
---   trib.membership, _imported, _refund ──trib.memberships_of()──> tier review ──> trib.membership_period
---   all four ──> trib.membership_now ──> renewals, the member's page, limits
---           └──> trib.membership_month ──> book.membership, trib.deferrals()
+--   trib.membership, _imported, _refund, _transfer, trib.pause
+--      │      └──trib.memberships_of()──> tier review ──> trib.membership_period
+--      ├──────────────────────────────────────────────────────────┘
+--      ├──> trib.membership_held ──> trib.membership_now ──> renewals, the member's page, limits
+--      └──> trib.membership_month ──> book.membership, trib.deferrals()
 
 -- Returns the price of a period's days after `day`, rounded up, less its refunds. A refund on that day pays as much.
 CREATE OR REPLACE FUNCTION trib.unearned(
-	paid bigint, refunded bigint, first_day date, days integer, pause daterange, day date
+	paid bigint, refunded bigint, days integer, paid_days datemultirange, day date
 ) RETURNS bigint
 LANGUAGE sql IMMUTABLE
 	RETURN greatest(
-		paid - refunded - paid * least(
-			greatest(day - first_day + 1 - trib.count_days(pause * daterange(NULL, day, '[]')), 0), days
+		paid - refunded - paid * greatest(
+			days - trib.count_all_days(paid_days * multirange(daterange(day + 1, NULL))), 0
 		) / days,
 		0
 	);
+
+-- Makes the tier review of an account due, and notifies the stores of its new days.
+CREATE OR REPLACE FUNCTION trib.queue_again(of uuid) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.tier_top_up (account, store)
+	SELECT account, home_store
+	FROM trib.account
+	WHERE account = trib.root(of);
+
+	SELECT trib.notify_holders(trib.root(of))
+$$;
+
+-- Applies a pause, its early end, or an extension. The store that has asked must learn of the tiers that follow.
+CREATE OR REPLACE FUNCTION trib.change_pause(i trib.card_item) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.pause_change (no, account, action, first_day, last_day, periods, lots, ended)
+	SELECT i.no, i.account, i.what, date '1970-01-01' + first_day, date '1970-01-01' + last_day,
+		periods, lots, ended
+	FROM jsonb_to_record(i.pause)
+		AS x(first_day integer, last_day integer, periods bigint[], lots bigint[], ended bigint[]);
+
+	INSERT INTO trib.account_known (account, store, tier_no)
+	SELECT i.account, i.asker, 0
+	WHERE i.asker IS NOT NULL
+	ON CONFLICT DO NOTHING;
+
+	SELECT trib.queue_again(i.account)
+$$;
 
 -- Replaces the imported periods of cards that are taken over, and makes their tier reviews due. A period of the same
 -- tier keeps its first day, and thus its place in the queue. After a restore, `items` may have several exports.
@@ -59,29 +87,53 @@ CREATE OR REPLACE VIEW trib.membership_end AS
 			AND u.amount < 0
 	WHERE r.amount > 0;
 
--- Each sold or imported period, with its days in the queue and the refunds that stand now. A lost host may have
--- refunded it a second time. Until the tier review has seen a sale, it has the days that the store's queue gave it.
--- An imported period that HQ has ended counts as refunded in full; the queue lowers its `days_used` (EN5).
-CREATE OR REPLACE VIEW trib.membership_now AS
-	SELECT m.account, m.plan, m.tier, store, incarnation, seq, m.business_day, m.ordinal, m.not_before,
-		m.gives_tier, m.paid, m.rate_num, m.rate_den, m.first_day AS receipt_first_day,
-		m.last_day - m.first_day + 1 AS days, p.pause,
-		coalesce(p.first_day, m.first_day) AS first_day, coalesce(p.last_day, m.last_day) AS last_day,
-		coalesce(p.is_last, store <> 0 AND e.ended_on IS NULL) AS is_last,
-		CASE WHEN p.is_last IS NULL THEN m.last_day ELSE p.paid_until END AS paid_until,
+-- Each sold or imported period, as it began.
+CREATE OR REPLACE VIEW trib.membership_origin AS
+	SELECT account, plan, tier, store, incarnation, seq, business_day, ordinal, not_before, first_day,
+		last_day, gives_tier, paid, rate_num, rate_den, NULL::date AS ended_on
+	FROM trib.membership
+	UNION ALL
+	SELECT account, '', tier, 0, 0, no, first_day, 0, NULL, first_day,
+		last_day, true, 0::bigint, 0::bigint, 1::bigint, ended_on
+	FROM trib.membership_imported;
+
+-- Each period once for each of its holders, with its days in that queue and the refunds that stand now. A lost host may
+-- have refunded it a second time. Until the tier review has seen a sale, it has the days on its receipt.
+-- An imported period that HQ has ended counts as refunded in full; the queue lowers its `days_used` (EN5). A received
+-- period is queued as the first sale of the day after its transfer.
+CREATE OR REPLACE VIEW trib.membership_held AS
+	SELECT m.holder AS account, m.plan, m.tier, store, incarnation, seq,
+		coalesce(m.received_on + 1, m.business_day) AS business_day,
+		CASE transfer_no WHEN 0 THEN m.ordinal ELSE -1 END AS ordinal,
+		CASE transfer_no WHEN 0 THEN m.not_before END AS not_before,
+		m.gives_tier AND transfer_no = 0 AS gives_tier,
+		m.paid, m.rate_num, m.rate_den, m.first_day AS receipt_first_day, m.last_day - m.first_day + 1 AS days,
+		coalesce(p.paid_days, multirange(daterange(m.begins, greatest(m.begins, m.ends + 1)))) AS paid_days,
+		coalesce(p.first_day, m.begins) AS first_day, coalesce(p.last_day, m.ends) AS last_day,
+		coalesce(p.is_last, store <> 0 AND transfer_no = 0 AND e.ended_on IS NULL) AS is_last,
+		CASE WHEN p.is_last IS NULL THEN m.ends ELSE p.paid_until END AS paid_until,
 		least(coalesce(e.refunded, 0), m.paid)::bigint AS refunded,
 		coalesce(m.ended_on, e.ended_on) AS ended_on,
-		CASE WHEN m.ended_on IS NULL THEN e.days_used ELSE m.last_day - m.first_day + 1 END AS days_used
+		CASE WHEN m.ended_on IS NULL THEN e.days_used ELSE m.last_day - m.first_day + 1 END AS days_used,
+		transfer_no, m.days_when_received, given.day AS given_on, given.days_used AS days_when_given
 	FROM (
-		SELECT account, plan, tier, store, incarnation, seq, business_day, ordinal, not_before, first_day,
-			last_day, gives_tier, paid, rate_num, rate_den, NULL::date AS ended_on
-		FROM trib.membership
+		SELECT o.*, o.account AS holder, 0::bigint AS transfer_no, NULL::date AS received_on,
+			0 AS days_when_received, o.first_day AS begins, o.last_day AS ends
+		FROM trib.membership_origin o
 		UNION ALL
-		SELECT account, '', tier, 0, 0, no, first_day, 0, NULL, first_day,
-			last_day, true, 0::bigint, 0::bigint, 1::bigint, ended_on
-		FROM trib.membership_imported
+		SELECT o.*, t.receiver, t.no, t.day,
+			t.days_used, t.day + 1, t.day + (o.last_day - o.first_day + 1) - t.days_used
+		FROM trib.membership_transfer t
+		JOIN trib.membership_origin o USING (store, incarnation, seq)
 	) m
-	LEFT JOIN trib.membership_period p USING (store, incarnation, seq)
+	LEFT JOIN trib.membership_period p USING (store, incarnation, seq, transfer_no)
+	LEFT JOIN LATERAL (
+		SELECT t.day, t.days_used
+		FROM trib.membership_transfer t
+		WHERE (t.store, t.incarnation, t.seq) = (m.store, m.incarnation, m.seq) AND t.no > m.transfer_no
+		ORDER BY t.no
+		LIMIT 1
+	) given ON true
 	CROSS JOIN LATERAL (
 		SELECT sum(amount) AS refunded, min(days_used) AS days_used, coalesce(
 			min(business_day) FILTER (WHERE days_used IS NOT NULL),
@@ -91,10 +143,96 @@ CREATE OR REPLACE VIEW trib.membership_now AS
 		WHERE (of_store, of_incarnation, of_seq) = (m.store, m.incarnation, m.seq) AND undone_on = 'infinity'
 	) e;
 
--- Returns the newest 1024 memberships, the awards and the merges of an account and of those merged with it, as JSON for
--- hq/io/down/membership_rows.c. Days count from 1970-01-01, and an account is its position among the kin. Returns null
--- if there is neither a membership nor an award.
-CREATE OR REPLACE FUNCTION trib.memberships_of(of uuid) RETURNS json LANGUAGE plpgsql STABLE AS $$
+-- Each period under the account that has it now.
+CREATE OR REPLACE VIEW trib.membership_now AS
+	SELECT * FROM trib.membership_held WHERE given_on IS NULL;
+
+-- Ends the imported periods that an account and those merged with it have now: they keep their days before `day`.
+-- Returns whether there were any.
+CREATE OR REPLACE FUNCTION trib.end_imported_memberships(of uuid, day date) RETURNS boolean LANGUAGE plpgsql AS $$
+BEGIN
+	UPDATE trib.membership_imported
+	SET ended_on = day
+	WHERE ended_on IS NULL AND no = ANY (ARRAY(
+		SELECT m.seq
+		FROM unnest(trib.kin(of)) k, LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
+		WHERE m.store = 0
+	));
+	RETURN FOUND;
+END
+$$;
+
+-- Opens the exception `used_days_refunded`, once, if a period's refund has paid back days that were over, but that its
+-- store did not count as used. Closes it if that is no longer so: the refund was cancelled, or a pause has come back
+-- after a restore. The period's queue must be up to date.
+CREATE OR REPLACE FUNCTION trib.compare_membership_refund(sale trib.membership) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	sale_txn text := concat_ws('-', trib.party_name(sale.store), sale.incarnation, sale.seq);
+	x record;
+BEGIN
+	SELECT m.account, r.store, concat_ws('-', trib.party_name(r.store), r.incarnation, r.seq) AS txn, m.refunded,
+		for_days_left - trib.unearned(m.paid, 0, m.days, m.paid_days, m.ended_on) AS overpaid
+	INTO x
+	FROM trib.membership_now m
+	JOIN trib.membership_refund r
+		ON (r.of_store, r.of_incarnation, r.of_seq, r.days_used) = (m.store, m.incarnation, m.seq, m.days_used)
+	CROSS JOIN least(m.refunded, m.paid - m.paid * least(m.days_used, m.days) / m.days) for_days_left
+	WHERE (m.store, m.incarnation, m.seq) = (sale.store, sale.incarnation, sale.seq) AND r.amount > 0
+		AND for_days_left > trib.unearned(m.paid, 0, m.days, m.paid_days, m.ended_on - 1)
+	ORDER BY r.business_day DESC, r.seq DESC, r.store
+	LIMIT 1;
+
+	PERFORM trib.close_exception(id, NULL, 0)
+	FROM trib.exception
+	WHERE kind = 'used_days_refunded' AND closed_at IS NULL AND evidence->>'sale' = sale_txn
+		AND evidence->>'txn' IS DISTINCT FROM x.txn;
+
+	INSERT INTO trib.exception (kind, store, account, evidence)
+	SELECT 'used_days_refunded', x.store, x.account,
+		jsonb_build_object('txn', x.txn, 'sale', sale_txn, 'refunded', x.refunded, 'overpaid', x.overpaid)
+	WHERE x.txn IS NOT NULL AND NOT EXISTS (
+		SELECT
+		FROM trib.exception
+		WHERE kind = 'used_days_refunded' AND evidence->>'txn' = x.txn
+			AND (closed_at IS NULL OR closed_by IS NOT NULL)
+	);
+END
+$$;
+
+-- Returns `packages` and `pauses` for trib.memberships_of(). A transferred package keeps the giver's pauses.
+CREATE OR REPLACE FUNCTION trib.pauses_of(kin uuid[], with_all_packages boolean, OUT packages json, OUT pauses json)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	epoch date := '1970-01-01';
+	held bigint[];
+BEGIN
+	SELECT array_agg(lot), json_agg(json_build_array(lot, last_day - epoch))
+	INTO held, packages
+	FROM (
+		SELECT DISTINCT s.lot, trib.package_last_day(s.lot, s.last_day) AS last_day
+		FROM unnest(kin) k, LATERAL (SELECT * FROM trib.item_slice WHERE account = k AND unit = 1 OFFSET 0) s
+		WHERE s.last_day IS NOT NULL
+			AND (with_all_packages OR EXISTS (SELECT FROM trib.pause_change WHERE lots @> ARRAY[s.lot]))
+		ORDER BY 2 DESC, 1
+		LIMIT 64
+	) x;
+
+	SELECT json_agg(
+		json_build_array(no, first_day - epoch, last_day - epoch, is_free, periods, lots) ORDER BY first_day, no
+	)
+	INTO pauses
+	FROM trib.pause
+	WHERE account = ANY (kin) OR lots && held;
+END
+$$;
+
+-- Returns the newest 1024 memberships, the awards, merges, pauses and paused packages of an account and of those merged
+-- with it, as JSON for hq/io/down/membership_rows.c. Days count from 1970-01-01, and an account is its position among
+-- the kin. Returns null if there is no membership, award or package. `with_all_packages` adds those that could be
+-- paused.
+CREATE OR REPLACE FUNCTION trib.memberships_of(of uuid, with_all_packages boolean DEFAULT false)
+RETURNS json
+LANGUAGE plpgsql STABLE SET plan_cache_mode = force_generic_plan SET jit = off AS $$
 DECLARE
 	kin uuid[] := trib.kin(of);
 	epoch date := '1970-01-01';
@@ -106,12 +244,13 @@ DECLARE
 				coalesce(ended_on - epoch, 0), business_day - epoch, coalesce(days_used, -1),
 				coalesce(not_before - epoch, 0), ordinal,
 				(SELECT NOT s.allows_top_ups FROM trib.store s WHERE s.store = m.store),
-				array_position(kin, account)
+				array_position(kin, account), transfer_no, days_when_received,
+				coalesce(given_on - epoch, 0), coalesce(days_when_given, 0)
 			) ORDER BY business_day, ordinal
 		)
 		FROM (
 			SELECT m.*
-			FROM unnest(kin) k, LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
+			FROM unnest(kin) k, LATERAL (SELECT * FROM trib.membership_held WHERE account = k OFFSET 0) m
 			ORDER BY business_day DESC, ordinal DESC, store, incarnation, seq
 			LIMIT 1024
 		) m
@@ -122,8 +261,15 @@ DECLARE
 		WHERE g.given IS NOT NULL
 	);
 	merges json;
+	packages json;
+	pauses json;
 BEGIN
-	IF coalesce(sold, awards) IS NULL THEN
+	IF with_all_packages OR EXISTS (
+		SELECT FROM trib.card_decision WHERE account = ANY (kin) AND action IN ('pause', 'extend', 'receive')
+	) THEN
+		SELECT * INTO packages, pauses FROM trib.pauses_of(kin, with_all_packages);
+	END IF;
+	IF coalesce(sold, awards, packages) IS NULL THEN
 		RETURN NULL;
 	END IF;
 	IF cardinality(kin) > 1 THEN
@@ -135,21 +281,103 @@ BEGIN
 		FROM trib.account_merge
 		WHERE gone = ANY (kin);
 	END IF;
-	RETURN json_build_object('sold', sold, 'awards', awards, 'merges', merges);
+	RETURN json_build_object(
+		'sold', sold, 'awards', awards, 'merges', merges, 'packages', packages, 'pauses', pauses
+	);
+END
+$$;
+
+-- Returns whether trib.memberships_of() may find something for a remaining account that has no sold membership and
+-- no award of its own. It is much quicker than that function.
+CREATE OR REPLACE FUNCTION trib.may_have_periods(of uuid) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN EXISTS (SELECT FROM trib.account WHERE merged_into = of)
+		OR EXISTS (
+			SELECT FROM trib.card_decision WHERE account = of AND action IN ('pause', 'extend', 'receive')
+		)
+		OR EXISTS (SELECT FROM trib.membership_imported WHERE account = of);
+END
+$$;
+
+-- Returns what pause_change_decide() must know. `today` is the business day of the store `node`, or else the chain's
+-- day. A call at HQ has no order number: it is repeated if its user has given the same `request` and `reason` in the
+-- last hour, and that is still the account's last change of a pause. `entries` are in hex, with spaces between them.
+CREATE OR REPLACE FUNCTION trib.pause_case(
+	of uuid, node integer, asked jsonb, OUT facts json, OUT today integer, OUT n_in_year bigint,
+	OUT is_repeated boolean, OUT entries text
+)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+	asked_at timestamptz := to_timestamp((asked->>'at_ms')::bigint / 1000.0);
+BEGIN
+	facts := trib.memberships_of(of, true);
+	today := coalesce(
+		(SELECT trib.day_at(s, asked_at) FROM trib.store s WHERE store = node), trib.chain_day(asked_at)
+	) - date '1970-01-01';
+
+	SELECT string_agg(encode(e.bytes, 'hex'), ' ' ORDER BY e.incarnation DESC, e.seq DESC)
+	INTO entries
+	FROM unnest(kin) k, LATERAL (
+		SELECT j.incarnation, j.seq, j.bytes
+		FROM trib.account_entry j
+		WHERE j.of = k AND j.business_day - date '1970-01-01' = today -- so written, it uses the account's index
+			AND j.kind IN (36, 37, 51) -- sale, refund, reversal
+			AND trib.is_booked(j.store, j.incarnation, j.seq)
+		LIMIT 256
+	) e;
+
+	SELECT count(*)
+	INTO n_in_year
+	FROM trib.pause p
+	JOIN trib.card_decision d USING (no)
+	WHERE p.account = ANY (kin) AND d.at > asked_at - interval '365 days';
+
+	SELECT node IS NULL AND d.at > asked_at - interval '1 hour'
+		AND (d.request, d.by, d.reason) = (asked->>'request', asked->>'by', asked->>'reason')
+	INTO is_repeated
+	FROM trib.card_decision d
+	WHERE d.no = (SELECT max(no + 0) FROM trib.pause_change WHERE account = ANY (kin)); -- + 0: by account's index
 END
 $$;
 
 -- Returns what refunds of the memberships of an account, and of those merged with it, would pay today.
-CREATE OR REPLACE FUNCTION trib.refundable_memberships(of uuid) RETURNS numeric LANGUAGE sql STABLE AS $$
-	SELECT coalesce(sum(trib.unearned(paid, refunded, first_day, days, pause, trib.chain_today())), 0)
-	FROM unnest(trib.kin(of)) k, LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
+CREATE OR REPLACE FUNCTION trib.refundable_memberships(of uuid)
+RETURNS numeric
+LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+	RETURN (
+		SELECT coalesce(sum(trib.unearned(paid, refunded, days, paid_days, trib.chain_today())), 0)
+		FROM unnest(trib.kin(of)) k, LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
+	);
+END
 $$;
 
 -- Returns what is not earned yet of all memberships, at the end of today.
 CREATE OR REPLACE FUNCTION trib.unearned_now() RETURNS numeric LANGUAGE sql STABLE AS $$
-	SELECT coalesce(sum(trib.unearned(paid, refunded, first_day, days, pause, today)), 0)
+	SELECT coalesce(sum(trib.unearned(paid, refunded, days, paid_days, today)), 0)
 	FROM trib.chain_today() today
 	JOIN trib.membership_now ON last_day > today
+$$;
+
+-- Returns the plans of the newest rules that are not among the ids `kept`, although they have members. Left out are
+-- those that include the same as the first kept plan of their tier, since nothing changes for their members.
+CREATE OR REPLACE FUNCTION trib.needed_plans(kept jsonb) RETURNS TABLE (plan text, members bigint)
+LANGUAGE sql STABLE AS $$
+	WITH offered AS MATERIALIZED (
+		SELECT p->>'id' AS id, p->>'tier' AS tier, coalesce(nullif(p->'includes', 'null'), '[]') AS includes, n
+		FROM (SELECT parts FROM trib.rule_set ORDER BY version DESC LIMIT 1) newest
+		CROSS JOIN jsonb_path_query(trib.rule_file(parts), '$.memberships[*]') WITH ORDINALITY x(p, n)
+	)
+	SELECT m.plan, count(DISTINCT m.account)
+	FROM offered o
+	JOIN trib.membership_now m ON m.plan = o.id
+	WHERE NOT kept ? o.id AND m.last_day >= greatest(m.first_day, (SELECT trib.chain_today()))
+		AND o.includes <> coalesce(
+			(SELECT k.includes FROM offered k WHERE k.tier = o.tier AND kept ? k.id ORDER BY n LIMIT 1),
+			'[]'
+		)
+	GROUP BY m.plan
 $$;
 
 -- Returns each tier with the number of accounts that have paid for it for today or later.
@@ -166,21 +394,19 @@ $$;
 -- membership has a last day after `latest_day`; a condition on that column skips old memberships early.
 CREATE OR REPLACE VIEW trib.membership_month AS
 	SELECT m.account, m.plan, m.tier, m.store, m.incarnation, m.seq, m.business_day, m.posting_day, m.paid,
-		s.code, s.entity, t.month::date AS month, x.first_day, z.last_day,
+		s.code, s.entity, t.month::date AS month, lower(x.paid_days) AS first_day, z.last_day,
 		n.latest_day, e.refunded, e.ended_on,
-		trib.unearned(m.paid, e.refunded, x.first_day, n.days, x.pause, x.day) AS unearned
+		trib.unearned(m.paid, e.refunded, n.days, x.paid_days, x.day) AS unearned
 	FROM trib.membership m
-	LEFT JOIN trib.membership_period p USING (store, incarnation, seq)
+	LEFT JOIN trib.membership_days p USING (store, incarnation, seq)
 	LEFT JOIN (
-		SELECT store, incarnation, seq, max(first_day + trib.count_days(pause)) AS first_day
+		SELECT store, incarnation, seq, max(upper(paid_days)) - 1 AS last_day
 		FROM trib.membership_closed
 		GROUP BY 1, 2, 3
 	) latest USING (store, incarnation, seq)
 	JOIN trib.store s USING (store)
 	CROSS JOIN LATERAL (
-		SELECT m.last_day - m.first_day + 1,
-			greatest(m.first_day, p.first_day + trib.count_days(p.pause), latest.first_day)
-				+ (m.last_day - m.first_day)
+		SELECT m.last_day - m.first_day + 1, greatest(m.last_day, upper(p.paid_days) - 1, latest.last_day)
 	) n(days, latest_day)
 	CROSS JOIN generate_series(
 		date_trunc('month', m.posting_day::timestamp),
@@ -191,10 +417,12 @@ CREATE OR REPLACE VIEW trib.membership_month AS
 	CROSS JOIN (SELECT max(month) FROM trib.period WHERE hash IS NOT NULL) closed(month)
 	CROSS JOIN LATERAL (
 		SELECT (t.month + interval '1 month')::date - 1,
-			coalesce(CASE WHEN t.month <= closed.month THEN c.first_day ELSE p.first_day END, m.first_day),
-			CASE WHEN t.month <= closed.month THEN c.pause ELSE p.pause END
-	) x(day, first_day, pause)
-	CROSS JOIN LATERAL (SELECT x.first_day + n.days - 1 + trib.count_days(x.pause)) z(last_day)
+			coalesce(
+				CASE WHEN t.month <= closed.month THEN c.paid_days ELSE p.paid_days END,
+				multirange(daterange(m.first_day, m.last_day, '[]'))
+			)
+	) x(day, paid_days)
+	CROSS JOIN LATERAL (SELECT upper(x.paid_days) - 1) z(last_day)
 	CROSS JOIN LATERAL (
 		SELECT least(coalesce(sum(amount), 0), m.paid)::bigint AS refunded, coalesce(
 			min(business_day) FILTER (WHERE days_used IS NOT NULL),

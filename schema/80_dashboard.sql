@@ -313,7 +313,7 @@ CREATE OR REPLACE FUNCTION trib.tasks(who text, rights text[]) RETURNS jsonb LAN
 		UNION ALL
 		SELECT 3, 'queued_refused', sum(i.queued_refused)::bigint, NULL, 'warning',
 			'/stores?store=' || min(s.code), (array_agg(trib.name_of(s) ORDER BY s.code))[1]
-		FROM trib.incarnation i
+		FROM trib.incarnation_status i
 		JOIN trib.store s USING (store)
 		WHERE i.state = 'active' AND i.queued_refused > 0
 		UNION ALL

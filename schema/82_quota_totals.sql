@@ -113,7 +113,9 @@ CREATE OR REPLACE VIEW trib.unwatched AS
 -- Counts what at most 100,000 new entries have added to the totals, and moves the cursors. Returns the changed rows of
 -- trib.quota_day. Short ranges come first, so that one host's flood delays no other store's alert. Each OFFSET 0 makes
 -- the planner look up one store's rows by index.
-CREATE OR REPLACE FUNCTION trib.count_totals() RETURNS SETOF trib.quota_day LANGUAGE sql SET jit = off AS $$
+CREATE OR REPLACE FUNCTION trib.count_totals() RETURNS SETOF trib.quota_day LANGUAGE plpgsql SET jit = off AS $$
+BEGIN
+	RETURN QUERY
 	WITH next AS MATERIALIZED (
 		SELECT *
 		FROM (
@@ -183,7 +185,8 @@ CREATE OR REPLACE FUNCTION trib.count_totals() RETURNS SETOF trib.quota_day LANG
 	GROUP BY day, store, quota
 	ON CONFLICT (day, store, quota) DO UPDATE
 	SET seen = d.seen + excluded.seen, used = d.used + excluded.used
-	RETURNING d.*
+	RETURNING d.*;
+END
 $$;
 
 -- Counts new entries, and opens an alert for each total that has grown beyond its limit. Forgets days after 90 days.
@@ -202,7 +205,7 @@ BEGIN
 		-- A row may come twice: as it was, and as it has grown.
 		SELECT DISTINCT ON (d.quota, d.day, d.store) d.*, s.code, d.used > f.most AS is_beyond
 		FROM (
-			SELECT * FROM trib.count_totals()
+			SELECT * FROM trib.count_totals() WHERE EXISTS (SELECT FROM trib.unwatched) -- slow to plan
 			UNION ALL
 			SELECT * FROM trib.quota_day WHERE is_unreported
 		) d

@@ -4,6 +4,10 @@
 -- branch may be summed before the opening that they name.
 CREATE OR REPLACE FUNCTION trib.add_shifts(added trib.report_row[]) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
+	IF NOT EXISTS (SELECT FROM unnest(added) WHERE topic IN ('shift', 'shift_cash')) THEN
+		RETURN;
+	END IF;
+
 	-- In Entry, field 28 is approved_by, 29 in_shift and 48 the body. proto/entry.proto has their own fields.
 	INSERT INTO trib.shift_entry (
 		store, incarnation, seq, shift_incarnation, shift_seq, action, lane, business_day, at,

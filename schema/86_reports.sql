@@ -107,24 +107,28 @@ CREATE OR REPLACE FUNCTION trib.report_sums(r trib.report_request, of_topic text
 RETURNS TABLE (key integer, item text, n1 bigint, n2 bigint, n3 bigint, n4 bigint, n5 bigint, store integer)
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
 	SELECT trib.report_key(r, s.store, s.day), s.item, s.n1, s.n2, s.n3, s.n4, s.n5, s.store
-	FROM (
-		-- The whole months are those from `months` to the day before `rest`.
-		SELECT CASE
-			WHEN r.grouped_by IN ('day', 'week') AND to_day >= r.from_day THEN to_day + 1
-			ELSE trib.period_end('month', from_day - 1) + 1
-		END,
-			trib.period_start('month', to_day + 1)
-	) m(months, rest),
+	FROM unnest(CASE
+		WHEN r.is_chain AND r.grouped_by NOT IN ('store', 'region', 'cashier', 'staff')
+			AND (of_topic <> 'sku' OR NOT trib.has_store_costs()) THEN '{-1}'
+		ELSE r.stores
+	END) o(store)
+	LEFT JOIN trib.report_month d ON d.store = o.store,
+		LATERAL (
+			-- The whole months are those from `months` to the day before `rest`.
+			SELECT CASE
+				WHEN r.grouped_by IN ('day', 'week') AND to_day >= r.from_day THEN to_day + 1
+				ELSE trib.period_end('month', from_day - 1) + 1
+			END,
+				least(
+					trib.period_start('month', to_day + 1),
+					trib.months_end(of_topic, o.store, d.days_from)
+				)
+		) m(months, rest),
 		LATERAL (
 			VALUES ('day', from_day, least(m.months - 1, to_day)),
 				('month', m.months, m.rest - 1),
 				('day', greatest(m.months, m.rest), to_day)
 		) p(period, first_day, last_day),
-		unnest(CASE
-			WHEN r.is_chain AND r.grouped_by NOT IN ('store', 'region', 'cashier', 'staff')
-				AND (of_topic <> 'sku' OR NOT trib.has_store_costs()) THEN '{-1}'
-			ELSE r.stores
-		END) o(store),
 		-- OFFSET 0 keeps this one range of the index for each store and part.
 		LATERAL (
 			SELECT *
@@ -237,8 +241,8 @@ LANGUAGE sql STABLE AS $$
 	SELECT key, item, CASE r.grouped_by WHEN 'hour' THEN -item::integer ELSE x.sales - x.refunds END,
 		jsonb_build_object(
 			'orders', x.orders, 'sales', x.sales, 'refunds', x.refunds, 'net', x.sales - x.refunds,
-			'average_order', CASE WHEN x.orders > 0 THEN round(x.sales / x.orders) END
-		) || CASE r.grouped_by
+			'average_order', round(x.sales / nullif(greatest(x.orders - x.check_ins, 0), 0))
+		) || jsonb_strip_nulls(jsonb_build_object('check_ins', nullif(x.check_ins, 0))) || CASE r.grouped_by
 			WHEN 'tender' THEN '{}'
 			ELSE jsonb_build_object('gross', gross, 'discounts', discounts)
 		END || CASE WHEN r.grouped_by IN ('category', 'sku') THEN jsonb_build_object('qty', qty) ELSE '{}' END
@@ -251,8 +255,10 @@ LANGUAGE sql STABLE AS $$
 	LEFT JOIN walk_ins w USING (key, item)
 	LEFT JOIN margins m USING (key, item)
 	CROSS JOIN LATERAL (
-		SELECT coalesce(s.orders, 0), coalesce(s.gross - s.discounts, 0), coalesce(s.refunds, 0)
-	) x(orders, sales, refunds)
+		SELECT coalesce(s.orders, 0), coalesce(s.gross - s.discounts, 0), coalesce(s.refunds, 0),
+			-- The fifth number counts check-ins only in the topics `sales` and `time`.
+			CASE WHEN r.grouped_by IN ('cashier', 'category', 'sku') THEN 0 ELSE coalesce(s.qty, 0) END
+	) x(orders, sales, refunds, check_ins)
 $$;
 
 -- `online` is what the members of the group's stores have topped up at ONLINE (MC8). It is not summed by time or by
@@ -279,11 +285,12 @@ RETURNS TABLE (key integer, item text, rank numeric, figures jsonb)
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
 	SELECT key, item, sales + uses,
 		jsonb_build_object(
-			'sales', sales, 'uses', uses, 'memberships', memberships, 'top_ups', top_ups,
-			'packages', packages
+			'sales', sales, 'uses', uses, 'uses_paid', coalesce(paid.n2, 0), 'memberships', memberships,
+			'top_ups', top_ups, 'packages', packages, 'from_balance', coalesce(paid.n5, 0)
 		)
 	FROM trib.report_groups(r, 'staff', r.grouped_by = 'staff')
 		g(key, item, sales, uses, memberships, top_ups, packages)
+	LEFT JOIN trib.report_groups(r, 'staff_paid', r.grouped_by = 'staff') paid USING (key, item)
 $$;
 
 -- Returns a topic's balance at the end of each group: what its stores had before the range, and all changes up to the
@@ -330,7 +337,10 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 				'top_ups', 0, 'spent', 0, 'refunds', 0, 'top_up_refunds', 0, 'expired', 0,
 				'adjustments', 0, 'imports', 0, 'rewards', 0, 'package_cancels', 0
 			)
-			|| CASE u.unit WHEN 'points' THEN '{"earned": 0, "debt": 0}'::jsonb ELSE '{"kept": 0}' END
+			|| CASE u.unit
+				WHEN 'points' THEN '{"earned": 0, "debt": 0}'::jsonb
+				ELSE '{"kept": 0, "converted": 0}'
+			END
 			|| jsonb_object_agg(
 				step,
 				CASE
@@ -344,7 +354,7 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 			VALUES (false, 'principal', n1), (false, 'bonus', n2), (false, 'points', n3),
 				(true, 'package_principal', n1), (true, 'package_bonus', n2)
 		) u(is_package, unit, n) USING (is_package)
-		WHERE CASE u.unit WHEN 'points' THEN step <> 'kept' ELSE step NOT IN ('earned', 'debt') END
+		WHERE step <> ALL (CASE u.unit WHEN 'points' THEN '{kept, converted}'::text[] ELSE '{earned, debt}' END)
 		GROUP BY key, u.unit
 	)
 	SELECT key, '', 0, jsonb_object_agg(unit, figures)
@@ -386,7 +396,7 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 	FROM trib.account_sum
 	WHERE CASE WHEN of_rules THEN rule <> '' ELSE rule = '' END
 		AND first_day <= to_day AND last_day >= from_day
-		AND (r.grouped_by = 'store' OR is_alone) = alone
+		AND CASE r.grouped_by WHEN 'store' THEN is_alone_in_store ELSE is_alone END = alone
 		AND (r.is_chain OR store = ANY (r.stores))
 		AND trib.has_orders(of_rules, from_day, to_day)
 $$;
@@ -1027,8 +1037,11 @@ SELECT trib.publish_view('top_up_day', 'tributary_report');
 
 CREATE OR REPLACE VIEW book.staff_day AS
 	SELECT s.code AS store, x.day AS business_day, x.item AS staff, e.name,
-		x.n1 AS sales, x.n2 AS uses, x.n3 AS memberships, x.n4 AS top_ups, x.n5 AS packages
+		x.n1 AS sales, x.n2 AS uses, x.n3 AS memberships, x.n4 AS top_ups, x.n5 AS packages,
+		coalesce(paid.n2, 0) AS uses_paid, coalesce(paid.n5, 0) AS from_balance
 	FROM trib.report_sum x
+	LEFT JOIN trib.report_sum paid ON paid.topic = 'staff_paid' AND paid.period = 'day'
+		AND (paid.store, paid.day, paid.item) = (x.store, x.day, x.item)
 	JOIN trib.store s ON s.store = x.store
 	LEFT JOIN trib.staff e ON e.store = x.store AND e.staff = x.item
 	WHERE x.topic = 'staff' AND x.period = 'day' AND trib.sees_store(x.store);

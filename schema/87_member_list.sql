@@ -1,9 +1,9 @@
--- The list of members. It reads the books and the reports' sums, and has no table of its own that ingest would have to
--- keep. docs/internals/members.md has the design.
+-- The list of members. Its usual order reads the books. To sort or filter by the balance or the last sale, it reads
+-- trib.saved_member, which the worker of the reports' sums keeps. docs/internals/members.md has the design.
 --
 -- A member is an account that is not merged into another one, together with the accounts that are merged into it.
 -- PostgreSQL inlines the SQL functions of this file. The others force custom plans, so the planner drops the conditions
--- that a filter does not have, and the joins that only those conditions need.
+-- that a filter does not have, and the table that it does not need.
 
 -- Returns the filter for those of a segment's conditions that the books answer. `accounts` meet the others.
 CREATE OR REPLACE FUNCTION trib.member_filter_of(c jsonb, accounts uuid[])
@@ -22,67 +22,11 @@ CREATE OR REPLACE FUNCTION trib.crm_conditions(c jsonb) RETURNS jsonb LANGUAGE s
 		jsonb_strip_nulls(c) - '{home_store, tier, status, category, balance, opened, last_sale}'::text[], '{}'
 	);
 
--- Returns the members that meet the filter, except for the balance and the last sale. trib.status_of() is slow,
--- so it is called only for the accounts that have a blocked card (state 1), or a block that is due.
-CREATE OR REPLACE FUNCTION trib.members_by_account(f trib.member_filter)
-RETURNS TABLE (account uuid, opened_at timestamptz)
-LANGUAGE sql STABLE AS $$
-	SELECT a.account, a.opened_at
-	FROM trib.account a
-	WHERE a.merged_into IS NULL
-		AND (f.accounts IS NULL OR a.account = ANY (f.accounts))
-		AND (
-			f.stores IS NULL
-			OR a.home_store = ANY (ARRAY(SELECT s.store FROM trib.store s WHERE s.code = ANY (f.stores)))
-		)
-		AND (f.categories IS NULL OR EXISTS (
-			SELECT FROM trib.account_category c
-			WHERE c.account = a.account AND c.category = ANY (f.categories) AND c.quantity > 0
-		))
-		AND (
-			f.tiers IS NULL OR a.tier = ANY (f.tiers)
-			-- With IN, a list that is too long for a hash table would be read once for each account.
-			OR EXISTS (SELECT FROM trib.other_tier o WHERE o.account = a.account AND o.tier = ANY (f.tiers))
-		)
-		AND (
-			f.opened_from IS NULL
-			OR a.opened_at >= f.opened_from::timestamp AT TIME ZONE (SELECT trib.chain_zone())
-		)
-		AND (
-			f.opened_to IS NULL
-			OR a.opened_at < (f.opened_to + 1)::timestamp AT TIME ZONE (SELECT trib.chain_zone())
-		)
-		AND (f.statuses IS NULL OR CASE
-			WHEN a.account IN (
-				SELECT coalesce(m.merged_into, b.account)
-				FROM (
-					SELECT c.account FROM trib.card_state c WHERE c.state = 1
-					UNION ALL
-					SELECT coalesce(c.account, d.account)
-					FROM trib.card_due d
-					LEFT JOIN trib.card_state c ON c.card = d.account
-					WHERE d.what = 'block'
-				) b
-				LEFT JOIN trib.account m ON m.account = b.account AND m.merged_into IS NOT NULL
-			) THEN trib.status_of(a.account)
-			ELSE a.status
-		END = ANY (f.statuses))
-$$;
-
--- Returns whether these figures meet the filter's conditions on the balance and the last sale.
-CREATE OR REPLACE FUNCTION trib.figures_match(f trib.member_filter, balance bigint, last_sale date)
-RETURNS boolean
-LANGUAGE sql IMMUTABLE PARALLEL SAFE
-	RETURN (f.min_balance IS NULL OR balance >= f.min_balance)
-		AND (f.max_balance IS NULL OR balance <= f.max_balance)
-		AND (f.last_sale_from IS NULL OR last_sale >= f.last_sale_from)
-		AND (f.last_sale_to IS NULL OR coalesce(last_sale, '-infinity') <= f.last_sale_to);
-
 -- Each slice that is held or in transit, except those of packages. Unit 1 is value, and unit 2 is points.
 CREATE OR REPLACE VIEW trib.any_slice AS
 	SELECT account, unit, principal, bonus
 	FROM trib.holding h
-	WHERE NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot)
+	WHERE NOT is_empty AND NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot)
 	UNION ALL
 	SELECT account, unit, principal, bonus
 	FROM trib.transit t
@@ -93,120 +37,208 @@ CREATE OR REPLACE VIEW trib.any_slice AS
 CREATE OR REPLACE FUNCTION trib.member_figures(root uuid)
 RETURNS TABLE (principal bigint, bonus bigint, points bigint, last_sale date)
 LANGUAGE sql STABLE AS $$
-	SELECT coalesce(sum(x.principal) FILTER (WHERE x.unit = 1), 0)::bigint,
-		coalesce(sum(x.bonus) FILTER (WHERE x.unit = 1), 0)::bigint,
-		coalesce(sum(x.principal) FILTER (WHERE x.unit = 2), 0)::bigint,
-		(SELECT max(s.last_order) FROM trib.account_sum s WHERE s.account = root AND s.rule = '')
+	-- The bound is that of trib.bounded(), for the same reason.
+	SELECT least(coalesce(sum(x.principal) FILTER (WHERE x.unit = 1), 0), 4e18)::bigint,
+		least(coalesce(sum(x.bonus) FILTER (WHERE x.unit = 1), 0), 4e18)::bigint,
+		least(coalesce(sum(x.principal) FILTER (WHERE x.unit = 2), 0), 4e18)::bigint,
+		(
+			-- Only rows that end after some sale can have a later one.
+			SELECT max(s.last_order)
+			FROM trib.account_sum s
+			WHERE s.account = root AND s.rule = '' AND s.until >= (
+				SELECT n.last_order
+				FROM trib.account_sum n
+				WHERE n.account = root AND n.rule = '' AND n.last_order IS NOT NULL
+				ORDER BY n.until DESC
+				LIMIT 1
+			)
+		)
 	FROM (SELECT root UNION ALL SELECT m.account FROM trib.account m WHERE m.merged_into = root) k(account),
 		LATERAL (SELECT * FROM trib.any_slice s WHERE s.account = k.account OFFSET 0) x
 $$;
 
--- Returns all members that meet the filter. It sums whole tables, which is quicker than a lookup for each member.
-CREATE OR REPLACE FUNCTION trib.all_members(f trib.member_filter)
+-- The remaining accounts whose cards are all out of use, or due to be blocked. State 0 is in use. For a million
+-- members, trib.status_of() would need many seconds to find them.
+CREATE OR REPLACE VIEW trib.blocked_member AS
+	SELECT coalesce(m.merged_into, c.account, d.account) AS account
+	FROM trib.card_state c
+	FULL JOIN (SELECT account FROM trib.card_due WHERE what = 'block') d ON d.account = c.card
+	LEFT JOIN trib.account m ON m.account = c.account AND m.merged_into IS NOT NULL
+	GROUP BY 1
+	HAVING bool_and(d.account IS NOT NULL OR c.state <> 0);
+
+-- Returns the members that meet the filter. Their figures may be null, unless `with_figures`. With `is_exact`, the
+-- figures are looked up in the books, which is slow, but complete even while the worker has a backlog.
+CREATE OR REPLACE FUNCTION trib.members_meeting(f trib.member_filter, with_figures boolean, is_exact boolean)
 RETURNS TABLE (account uuid, opened_at timestamptz, balance bigint, last_sale date)
 LANGUAGE sql STABLE AS $$
-	SELECT a.account, a.opened_at, coalesce(b.balance, 0), s.last_sale
-	FROM trib.members_by_account(f) a
-	LEFT JOIN (
-		SELECT coalesce(m.merged_into, x.account) AS account, sum(x.principal + x.bonus)::bigint AS balance
-		FROM trib.any_slice x
-		LEFT JOIN trib.account m ON m.account = x.account AND m.merged_into IS NOT NULL
-		WHERE x.unit = 1 AND x.principal + x.bonus <> 0
-		GROUP BY 1
-	) b ON b.account = a.account
-	LEFT JOIN (
-		SELECT s.account, max(s.last_order) AS last_sale
-		FROM trib.account_sum s
-		WHERE s.rule = ''
-		GROUP BY 1
-	) s ON s.account = a.account
-	WHERE trib.figures_match(f, coalesce(b.balance, 0), s.last_sale)
+	SELECT a.account, a.opened_at, a.balance, a.last_sale
+	FROM (
+		SELECT text 'copy' AS source, account, opened_at, balance, last_sale, home_store, status, tier,
+			NULL::uuid AS merged_into
+		FROM trib.saved_member
+		UNION ALL
+		SELECT text 'accounts', account, opened_at, NULL::bigint, NULL::date, home_store, status, tier,
+			merged_into
+		FROM trib.account
+		UNION ALL
+		SELECT text 'books', b.account, b.opened_at, x.principal + x.bonus, coalesce(x.last_sale, '-infinity'),
+			b.home_store, b.status, b.tier, b.merged_into
+		FROM trib.account b, trib.member_figures(b.account) x
+	) a
+	WHERE a.source = CASE
+			WHEN NOT with_figures
+				AND num_nonnulls(f.min_balance, f.max_balance, f.last_sale_from, f.last_sale_to) = 0
+				THEN 'accounts'
+			WHEN is_exact THEN 'books'
+			ELSE 'copy'
+		END
+		AND a.merged_into IS NULL
+		AND (f.min_balance IS NULL OR a.balance >= f.min_balance)
+		AND (f.max_balance IS NULL OR a.balance <= f.max_balance)
+		AND (f.last_sale_from IS NULL OR a.last_sale >= f.last_sale_from)
+		AND (f.last_sale_to IS NULL OR a.last_sale <= f.last_sale_to)
+		AND (f.accounts IS NULL OR CASE
+			WHEN cardinality(f.accounts) <= 10000 THEN a.account = ANY (f.accounts)
+			-- The planner would estimate each element. The inner SELECT makes it hash them unseen.
+			ELSE a.account IN (SELECT unnest((SELECT f.accounts)))
+		END)
+		AND (f.stores IS NULL OR a.home_store IN (
+			SELECT s.store
+			FROM trib.store s
+			JOIN trib.store home ON home.store = coalesce(s.successor_store, s.store)
+			WHERE home.code = ANY (f.stores)
+		))
+		AND (f.categories IS NULL OR EXISTS (
+			SELECT FROM trib.account_category c
+			WHERE c.account = a.account AND c.category = ANY (f.categories) AND c.quantity > 0
+		))
+		AND (
+			f.tiers IS NULL OR a.tier = ANY (f.tiers)
+			-- With IN, a list that is too long for a hash table would be read once for each account.
+			OR EXISTS (
+				SELECT FROM trib.tier_status s
+				WHERE s.account = a.account AND s.paid_tiers <> '{}'
+					AND trib.tiers_beside('', s.paid_tiers, s.earned_tier) && f.tiers
+			)
+		)
+		AND (
+			f.opened_from IS NULL
+			OR a.opened_at >= (SELECT f.opened_from::timestamp AT TIME ZONE trib.chain_zone())
+		)
+		AND (
+			f.opened_to IS NULL
+			OR a.opened_at < (SELECT (f.opened_to + 1)::timestamp AT TIME ZONE trib.chain_zone())
+		)
+		AND (f.statuses IS NULL OR CASE
+			WHEN a.account IN (TABLE trib.blocked_member) AND a.status <> 'closed' THEN 'blocked'
+			ELSE a.status
+		END = ANY (f.statuses))
+$$;
+
+-- Copies the members of these accounts from the books into trib.saved_member. Each OFFSET 0 keeps a lookup by index.
+CREATE OR REPLACE FUNCTION trib.save_members(accounts uuid[]) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	WITH roots AS (
+		SELECT DISTINCT coalesce(a.merged_into, a.account) AS root
+		FROM unnest(accounts) id, LATERAL (SELECT * FROM trib.account WHERE account = id OFFSET 0) a
+	),
+	merged AS (
+		DELETE FROM trib.saved_member
+		WHERE account = ANY (ARRAY(
+			SELECT m.account
+			FROM roots, LATERAL (SELECT account FROM trib.account WHERE merged_into = root OFFSET 0) m
+		))
+	)
+	INSERT INTO trib.saved_member AS m (account, opened_at, balance, last_sale, home_store, status, tier)
+	SELECT root, a.opened_at, x.principal + x.bonus, coalesce(x.last_sale, '-infinity'), a.home_store, a.status,
+		a.tier
+	FROM roots, LATERAL (SELECT * FROM trib.account WHERE account = root OFFSET 0) a, trib.member_figures(root) x
+	ON CONFLICT (account) DO UPDATE
+	SET (opened_at, balance, last_sale, home_store, status, tier) = (
+		excluded.opened_at, excluded.balance, excluded.last_sale, excluded.home_store, excluded.status,
+		excluded.tier
+	)
+	WHERE m IS DISTINCT FROM excluded;
+END
+$$;
+
+-- Returns the accounts of the entries at these positions, which are as for trib.pass_entries(). Each change of what
+-- trib.saved_member has comes with such an entry, except that a store is closed.
+CREATE OR REPLACE FUNCTION trib.accounts_at(positions jsonb) RETURNS uuid[] LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN ARRAY(
+		SELECT DISTINCT e.account
+		FROM trib.ranges_of(positions) r, LATERAL (
+			SELECT account
+			FROM trib.entries_of(r.store, r.incarnation, r.from_seq, r.to_seq)
+			WHERE seq >= r.from_seq
+			OFFSET 0
+		) e
+	);
+END
 $$;
 
 -- Returns how many members meet the filter. It uses one process, so that ingest keeps the other cores.
 CREATE OR REPLACE FUNCTION trib.count_members(f trib.member_filter)
 RETURNS bigint
-LANGUAGE plpgsql STABLE
+LANGUAGE plpgsql STABLE SET jit = off
 SET plan_cache_mode = force_custom_plan SET work_mem = '128MB' SET max_parallel_workers_per_gather = 0 AS $$
 BEGIN
-	RETURN (SELECT count(*) FROM trib.all_members(f));
+	RETURN (SELECT count(*) FROM trib.members_meeting(f, false, false));
 END
 $$;
 
--- Returns the number by which a member is sorted: microseconds since 1970, fen, or days since 1970 with -1 for no sale.
-CREATE OR REPLACE FUNCTION trib.member_key(sort text, opened_at timestamptz, balance bigint, last_sale date)
-RETURNS bigint
-LANGUAGE sql STABLE PARALLEL SAFE
-	RETURN CASE sort
-		WHEN 'opened' THEN (extract(epoch FROM opened_at) * 1000000)::bigint
-		WHEN 'balance' THEN balance
-		WHEN 'last_sale' THEN coalesce(last_sale - date '1970-01-01', -1)
-	END;
-
 -- Returns the next `most` members in falling order of (key, account), after the given pair, or from the start if that
--- is null. If `most` is null, it returns all. Its rows come in any order.
+-- is null. If `most` is null, it returns all, by the books. The key is microseconds since 1970, fen, or days since 1970
+-- with -1 for no sale.
 CREATE OR REPLACE FUNCTION trib.next_members(
 	f trib.member_filter, sort text, after_key bigint, after_account uuid, most integer
 )
 RETURNS TABLE (key bigint, account uuid)
-LANGUAGE plpgsql STABLE
+LANGUAGE plpgsql STABLE SET jit = off
 SET plan_cache_mode = force_custom_plan SET work_mem = '128MB' SET max_parallel_workers_per_gather = 0 AS $$
 DECLARE
-	after_time timestamptz := timestamptz 'epoch' + after_key * interval '1 microsecond'; -- if sorted by opening
-	has_figures boolean := num_nonnulls(f.min_balance, f.max_balance, f.last_sale_from, f.last_sale_to) > 0;
-	-- So many members are looked up one by one, before whole tables are summed instead.
-	probed integer := CASE WHEN has_figures OR sort <> 'opened' THEN greatest(20 * most, 5000) ELSE most END;
-	candidates uuid[];
-	times timestamptz[];
-	has_all boolean;
-	keys bigint[];
-	accounts uuid[];
+	wider trib.member_filter := f;
+	probe trib.member_filter := f;
 BEGIN
-	SELECT array_agg(c.account), array_agg(c.opened_at)
-	INTO candidates, times
-	FROM (
-		SELECT *
-		FROM trib.members_by_account(f) a
-		WHERE sort <> 'opened' OR after_key IS NULL OR (a.opened_at, a.account) < (after_time, after_account)
-		ORDER BY a.opened_at DESC, a.account DESC
-		LIMIT CASE WHEN most IS NULL THEN 0 ELSE probed END
-	) c;
-	has_all := coalesce(cardinality(candidates), 0) < probed;
-
-	-- In the order of opening, the first candidates may fill the page. Other orders need all of them.
-	IF most IS NOT NULL AND (sort = 'opened' OR has_all) THEN
-		SELECT array_agg(p.key), array_agg(p.account)
-		INTO keys, accounts
-		FROM (
-			SELECT k.key, c.account
-			FROM unnest(candidates, times) WITH ORDINALITY c(account, opened_at, n),
-				trib.member_figures(c.account) x,
-				LATERAL (
-					SELECT trib.member_key(sort, c.opened_at, x.principal + x.bonus, x.last_sale)
-				) k(key)
-			WHERE trib.figures_match(f, x.principal + x.bonus, x.last_sale)
-				AND (after_key IS NULL OR (k.key, c.account) < (after_key, after_account))
-			-- The candidates come in the order of opening. Without a sort, the lookups end with the page.
-			ORDER BY CASE WHEN sort = 'opened' THEN c.n END,
-				CASE WHEN sort <> 'opened' THEN k.key END DESC,
-				CASE WHEN sort <> 'opened' THEN c.account END DESC
-			LIMIT most
-		) p;
-
-		IF cardinality(accounts) = most OR has_all THEN
-			RETURN QUERY SELECT * FROM unnest(keys, accounts);
-			RETURN;
+	-- Half of the members may have bought a category. The next few then fill the page, and the others are not read.
+	IF f.categories IS NOT NULL AND f.accounts IS NULL AND most IS NOT NULL THEN
+		wider.categories := NULL;
+		probe.accounts := ARRAY(
+			SELECT n.account FROM trib.next_members(wider, sort, after_key, after_account, 9 * most) n
+		);
+		IF trib.count_members(probe) >= most THEN
+			f := probe;
 		END IF;
 	END IF;
 
+	IF sort = 'opened' THEN
+		RETURN QUERY
+		SELECT (extract(epoch FROM m.opened_at) * 1000000)::bigint, m.account
+		FROM (
+			SELECT m.opened_at, m.account
+			FROM trib.members_meeting(f, false, most IS NULL) m
+			WHERE after_key IS NULL OR (m.opened_at, m.account) < (
+				(timestamp 'epoch' + after_key * interval '1 microsecond') AT TIME ZONE 'UTC',
+				after_account
+			)
+			ORDER BY m.opened_at DESC, m.account DESC
+			LIMIT most
+		) m;
+		RETURN;
+	END IF;
+
 	RETURN QUERY
-	SELECT *
-	FROM (
-		SELECT trib.member_key(sort, m.opened_at, m.balance, m.last_sale), m.account
-		FROM trib.all_members(f) m
-	) m(key, account)
-	WHERE after_key IS NULL OR (m.key, m.account) < (after_key, after_account)
-	ORDER BY m.key DESC, m.account DESC
+	SELECT k.key, m.account
+	FROM trib.members_meeting(f, true, most IS NULL) m, LATERAL (
+		SELECT CASE sort
+			WHEN 'balance' THEN m.balance
+			ELSE greatest(m.last_sale, '1969-12-31') - date '1970-01-01'
+		END
+	) k(key)
+	WHERE after_key IS NULL OR (k.key, m.account) < (after_key, after_account)
+	ORDER BY k.key DESC, m.account DESC
 	LIMIT most;
 END
 $$;

@@ -14,7 +14,7 @@ CREATE OR REPLACE VIEW trib.budget_use AS
 CREATE OR REPLACE VIEW trib.current_budget AS
 	SELECT s.store, b.rule, b.every, trib.period_start(b.every, trib.day_at(s, now())) AS first_day, b.version
 	FROM trib.store s
-	JOIN trib.incarnation i ON i.store = s.store AND i.state = 'active'
+	JOIN trib.incarnation_status i ON i.store = s.store AND i.state = 'active'
 	JOIN trib.rule_budget b ON b.version = greatest(i.rules_version, i.rules_newest)
 	WHERE s.store > 0
 		AND (b.stores IS NULL OR b.stores ? s.code)

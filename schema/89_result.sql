@@ -25,10 +25,15 @@ LANGUAGE sql STABLE AS $$
 		SELECT j.first_seq + x.n - 1 AS seq, j.business_day, x.kind, x.account
 		FROM trib.whole_journal j, unnest(j.kind, j.account) WITH ORDINALITY x(kind, account, n)
 		WHERE j.store = $1 AND j.incarnation = $2
-			AND j.first_seq BETWEEN $3 - 511 AND $4 AND j.last_seq >= $3
+			AND j.first_seq <= $4 AND j.last_seq >= $3
+			AND j.first_seq >= (
+				SELECT coalesce(max(f.first_seq), 0)
+				FROM trib.journal f
+				WHERE f.store = $1 AND f.incarnation = $2 AND f.first_seq <= $3
+			)
 			AND j.first_seq + x.n - 1 BETWEEN $3 AND $4
-			-- 36 sale, 37 refund, 38 refund_top_up, 51 reversal, 120 card_changed
-			AND x.kind IN (36, 37, 38, 51, 120) AND x.account IS NOT NULL
+			-- 35 top_up, 36 sale, 37 refund, 38 refund_top_up, 51 reversal, 120 card_changed
+			AND x.kind IN (35, 36, 37, 38, 51, 120) AND x.account IS NOT NULL
 	)
 	SELECT $1, $2, e.seq, trib.posting_day($1, $2, e.seq, e.business_day), e.account, e.kind = 51,
 		NULL::integer, NULL::integer[], NULL::bigint[]
@@ -42,7 +47,16 @@ LANGUAGE sql STABLE AS $$
 			OFFSET 0
 		) r(root),
 		LATERAL (SELECT root UNION ALL SELECT account FROM trib.account WHERE merged_into = root) k(account),
-		LATERAL (SELECT * FROM trib.saved_charge c WHERE c.account = k.account OFFSET 0) c
+		LATERAL (
+			SELECT k.account
+			UNION ALL
+			-- A giver's use can be refunded after the receiver's package.
+			SELECT unnest(trib.kin(later.receiver))
+			FROM trib.transfer t
+			JOIN trib.transfer later USING (lot)
+			WHERE e.kind IN (37, 51) AND t.giver = k.account
+		) holder(account),
+		LATERAL (SELECT * FROM trib.saved_charge c WHERE c.account = holder.account OFFSET 0) c
 	WHERE EXISTS (SELECT FROM trib.saved_charge) -- otherwise no account is looked up
 		AND (
 			e.kind = 120 OR c.is_reversal
@@ -100,11 +114,7 @@ DECLARE
 BEGIN
 	INSERT INTO trib.saved_charge (store, incarnation, seq, posting_day, account, is_reversal)
 	SELECT DISTINCT c.store, c.incarnation, c.seq, c.posting_day, c.account, c.is_reversal
-	FROM (
-		SELECT store, incarnation, CASE state WHEN 'repaired' THEN seq ELSE after + 1 END, max(seq)
-		FROM jsonb_to_recordset(positions) p(store int, incarnation int, seq bigint, after bigint, state text)
-		GROUP BY 1, 2, 3
-	) r(store, incarnation, from_seq, to_seq),
+	FROM trib.ranges_of(positions) r,
 		trib.charges_changed_by(r.store, r.incarnation, r.from_seq, r.to_seq) c
 	ON CONFLICT (store, incarnation, seq) DO UPDATE
 	SET debtor = NULL, creditors = NULL, fen = NULL;

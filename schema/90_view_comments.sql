@@ -90,15 +90,17 @@ COMMENT ON COLUMN book.budget.budget_count IS 'The most receipts, or null. 预�
 COMMENT ON COLUMN book.budget.used_count IS 'The booked receipts with this discount. 已入账的优惠单数。';
 COMMENT ON COLUMN book.budget.is_exceeded IS 'Whether more was used than the budget allows. 用量是否超出预算。';
 
-COMMENT ON VIEW book.card IS 'The number of each card. Only finance may read it. 完整卡号，仅财务可读。';
-COMMENT ON COLUMN book.card.card_no IS 'The whole number of the card. 完整卡号。';
+COMMENT ON VIEW book.card IS 'The cards of each account. Only finance may read it. 各账户的卡，仅财务可读。';
+COMMENT ON COLUMN book.card.card IS 'The id of the card, which does not reveal its number. 卡的标识，无法据此得知卡号。';
+COMMENT ON COLUMN book.card.card_no_masked IS 'Its masked number. 脱敏卡号。';
 
 COMMENT ON VIEW book.card_change IS
 	'Each change of a card, at a till or at HQ. 卡片的每次变更，包括在收银台和在总部办理的。';
 COMMENT ON COLUMN book.card_change.at IS 'When HQ carried it out. 总部执行的时间。';
 COMMENT ON COLUMN book.card_change.action IS
-	'block, unblock, replace, link, merge, pin, phone, send_back or close. '
-	'挂失、解除挂失、补卡、绑卡、合并会员、重置密码、更换手机号、转回旧系统或销户。';
+	'block, unblock, replace, link, merge, transfer, receive, '
+	'pin, phone, pause, resume, extend, send_back or close. '
+	'挂失、解除挂失、补卡、绑卡、合并会员、转出、转入、重置密码、更换手机号、转回旧系统或销户。';
 COMMENT ON COLUMN book.card_change.card_no_masked IS
 	'The last digits of the card; of the old one in a replacement. 卡号（已脱敏），补卡时为旧卡。';
 COMMENT ON COLUMN book.card_change.lane IS
@@ -109,6 +111,17 @@ COMMENT ON COLUMN book.card_change.users IS
 COMMENT ON COLUMN book.card_change.reason IS 'The reason that was given at HQ. 在总部办理时填写的原因。';
 COMMENT ON COLUMN book.card_change.decision IS
 	'The number of HQ''s decision; a later one has a higher number. 总部处理的序号，越晚越大。';
+
+COMMENT ON VIEW book.transfer IS 'Each transfer of a package or a membership. 次卡和付费会员的每次转卡。';
+COMMENT ON COLUMN book.transfer.at IS 'When HQ carried it out. 总部执行的时间。';
+COMMENT ON COLUMN book.transfer.giver IS 'The account that gave it. 转出方的账户。';
+COMMENT ON COLUMN book.transfer.receiver IS 'The account that got it. 转入方的账户。';
+COMMENT ON COLUMN book.transfer.kind IS 'package or membership. 次卡或付费会员。';
+COMMENT ON COLUMN book.transfer.item IS
+	'The id of the package or the plan; of an imported membership, its tier. 次卡或会员方案的编号；导入的付费会员为其等级。';
+COMMENT ON COLUMN book.transfer.quantity IS 'The uses or days that were left. 转出的次数或天数。';
+COMMENT ON COLUMN book.transfer.amount IS 'What was paid for these, in fen. 对应的实付金额（分）。';
+COMMENT ON COLUMN book.transfer.decision IS 'As in book.card_change, which says who asked. 同 book.card_change，可查经办人。';
 
 COMMENT ON VIEW book.channel_day IS 'The sums of each bill, by store and result. 每份渠道账单按门店和核对结果的合计。';
 COMMENT ON COLUMN book.channel_day.channel IS 'The payment channel. 支付渠道。';
@@ -312,6 +325,9 @@ COMMENT ON COLUMN book.receipt_line.approved_by IS
 COMMENT ON COLUMN book.receipt_line.staff IS
 	'The employee of the store sold_in who is credited with it; null if the login may not see that store. '
 	'业绩所属员工的工号，该员工属于 sold_in 门店；无权查看该门店时为空。';
+COMMENT ON COLUMN book.receipt_line.second_staff IS
+	'The employee who shares the line with staff, or null. 与 staff 分业绩的员工的工号，可为空。';
+COMMENT ON COLUMN book.receipt_line.second_percent IS 'The share of second_staff. second_staff 所占的百分比。';
 COMMENT ON COLUMN book.receipt_line.sold_in IS
 	'The store that sold it. A refund may be in another one. 售出门店，退款可能发生在其他门店。';
 COMMENT ON COLUMN book.receipt_line.net IS
@@ -534,9 +550,13 @@ COMMENT ON COLUMN book.staff_day.name IS
 	'Their present name; null if the store has no such number. 员工现在的姓名，本店没有该工号时为空。';
 COMMENT ON COLUMN book.staff_day.sales IS 'Goods and services, after discounts, in fen. 商品和服务的实付金额（分）。';
 COMMENT ON COLUMN book.staff_day.uses IS 'Uses of packages, at their list price, in fen. 扣次，按单次原价计（分）。';
+COMMENT ON COLUMN book.staff_day.uses_paid IS
+	'The same uses, at their share of what the package cost, in fen. 扣次实耗，按次卡售价分摊（分）。';
 COMMENT ON COLUMN book.staff_day.memberships IS 'Memberships that were sold, in fen. 售出的付费会员（分）。';
 COMMENT ON COLUMN book.staff_day.top_ups IS 'Top-ups without their bonus, in fen. 充值，不含赠送金（分）。';
 COMMENT ON COLUMN book.staff_day.packages IS 'Packages that were sold, in fen. 售出的次卡（分）。';
+COMMENT ON COLUMN book.staff_day.from_balance IS
+	'The part of packages that the balance has paid, with its bonus. 其中用余额（含赠送金）支付的部分（分）。';
 
 COMMENT ON VIEW book.top_up_day IS
 	'The top-ups of each store''s business day, by tender. 各门店每个营业日按支付方式汇总的充值。';

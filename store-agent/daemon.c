@@ -24,7 +24,9 @@
 static void arm_tick(struct daemon *d)
 {
 	const struct store *s = &d->store;
-	uint64_t now = clock_monotonic_ms(), at = agent_deadline_ms(s->agent);
+	uint64_t now = clock_monotonic_ms();
+	uint64_t core_at = agent_deadline_ms(s->agent), batch_at = uplink_deadline_ms(s, now);
+	uint64_t at = batch_at < core_at ? batch_at : core_at;
 	double after = at == AGENT_NEVER ? 60. : at > now ? (double)(at - now) / 1000. : 0.;
 
 	if (after > KEEP_S && acks_has_to_write(s))
@@ -175,6 +177,8 @@ static void on_prepare(struct ev_loop *loop, ev_prepare *w, int revents)
 	turn_end(s);
 	if (s->acks.is_proof_new) /* if the disk is full, on_tick() tries again */
 		keep_acks(s);
+	if (d->is_stopping)
+		uplink_expedite(s);
 	has_more |= uplink_pump(s);
 	availability_measure(s);
 	if (has_more || s->agent->n_pending > 0) { /* more to do: do not sleep */

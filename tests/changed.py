@@ -46,6 +46,7 @@ class Programs:
 
     def __init__(self, build):
         self.build = build
+        self.tests = json.loads("\n".join(run("meson", "introspect", build, "--tests")))
         self.headers = {}  # of each object
         of = None
         for line in run("ninja", "-C", build, "-t", "deps"):
@@ -72,7 +73,7 @@ def meson_tests(programs, change):
     """[(name, suites, whether the change can break it)]"""
     found = []
     built = os.path.relpath(programs.build, TOP)
-    for test in json.loads("\n".join(run("meson", "introspect", programs.build, "--tests"))):
+    for test in programs.tests:
         files = set()
         for word in test["cmd"]:
             path = os.path.relpath(os.path.join(programs.build, word), TOP)
@@ -93,34 +94,46 @@ def read(path):
         return f.read()
 
 
+@functools.cache
+def mentions(path, word):
+    return word in read(path)
+
+
+@functools.cache
+def direct_imports(path):
+    folders = (os.path.dirname(path), os.path.join(TESTS, "lib"), *(os.path.join(TOP, f) for f in MODULES))
+    return [other for name in re.findall(r"^\s*(?:from|import) (\w+)", read(path), re.M) for folder in folders
+            if os.path.exists(other := os.path.join(folder, name + ".py"))]
+
+
 def imports(path, seen):
     """The file and all of the tests' own modules that it imports."""
     if path not in seen:
         seen.add(path)
-        for name in re.findall(r"^\s*(?:from|import) (\w+)", read(path), re.M):
-            for folder in (os.path.dirname(path), os.path.join(TESTS, "lib"), *(os.path.join(TOP, f) for f in MODULES)):
-                if os.path.exists(other := os.path.join(folder, name + ".py")):
-                    imports(other, seen)
+        for other in direct_imports(path):
+            imports(other, seen)
     return seen
 
 
 def integration_tests(programs, change):
     """[(file's name, whether the change can break it)]"""
     broken = {name for name, target in PROGRAMS.items() if programs.sources(target) & change}
-    is_chain_changed = bool(broken) or any(f.startswith(("deploy/", "migrations/", "schema/")) for f in change)
+    words = broken | set(map(os.path.basename, change))  # a test that has one of them can break
+    if broken or any(f.startswith(("deploy/", "migrations/", "schema/")) for f in change):
+        words |= {"Chain(", "Machine(", "deploy/", "install"}
+    if any(f.endswith(".md") for f in change):
+        words.add("docs/")
+    if any(f.startswith(("console/", "counter/")) for f in change):
+        words.add("counter_page")
+    changed_paths = {os.path.join(TOP, f) for f in change}
     found = []
     for path in sorted(glob.glob(os.path.join(TESTS, "*/test_*.py"))):
         files = imports(path, set())
         # Every test imports harness.py, which can start all there is; what counts is who does.
-        text = "".join(read(f) for f in files if not f.startswith(os.path.join(TOP, "deploy/"))
-                       and os.path.basename(f) not in ("harness.py", "machine.py"))
-        is_hit = ({os.path.relpath(f, TOP) for f in files} & change
-                  or any(name in text for name in broken)
-                  or (is_chain_changed and re.search(r"Chain\(|Machine\(|deploy/|install", text))
-                  or any(os.path.basename(f) in text for f in change)
-                  or ("docs/" in text and any(f.endswith(".md") for f in change))
-                  or ("console" in os.path.relpath(path, TESTS) and any(f.startswith("console/") for f in change))
-                  or ("counter_page" in text and any(f.startswith(("console/", "counter/")) for f in change)))
+        own = [f for f in files if not f.startswith(os.path.join(TOP, "deploy/"))
+               and os.path.basename(f) not in ("harness.py", "machine.py")]
+        is_hit = (files & changed_paths or any(mentions(f, word) for f in own for word in words)
+                  or ("console" in os.path.relpath(path, TESTS) and any(f.startswith("console/") for f in change)))
         found.append((os.path.basename(path)[:-3], bool(is_hit)))
     return found
 

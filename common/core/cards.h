@@ -53,6 +53,23 @@ enum card_outcome { /* the numbers are sent: add new ones at the end */
 	CARD_ACCOUNT_CLOSED,
 	CARD_NO_MEMBER,
 	CARD_NOT_SHOWN,
+	CARD_PAUSE_OVERLAPS,
+	CARD_PAUSE_BACKDATED,
+	CARD_PAUSE_NO_END,
+	CARD_PAUSE_LENGTH,
+	CARD_PAUSE_TOO_OFTEN,
+	CARD_NOTHING_TO_PAUSE,
+	CARD_NOT_PAUSED,
+	CARD_EXTENDS_TOO_OFTEN,
+	CARD_RECEIVER_IS_GIVER,
+	CARD_RECEIVER_BLOCKED,
+	CARD_RECEIVER_CLOSED,
+	CARD_NOTHING_TO_TRANSFER,
+	CARD_PACKAGE_PAUSED,
+	CARD_HOLDER_OFFLINE,
+	CARD_HOLDER_FENCED,
+	CARD_HQ_RECOVERING,
+	CARD_WAS_TRANSFERRED, /* answers the want of a receipt or a lot: only HQ refunds it */
 };
 
 struct card_refusal {
@@ -66,6 +83,12 @@ struct card_refusal card_refusal_of(uint32_t outcome);
 
 /* "block" and so on; static. */
 const char *card_action_name(Trib__V1__CardAction action);
+
+static inline bool card_action_is_pause(Trib__V1__CardAction action)
+{
+	return action >= TRIB__V1__CARD_ACTION__CARD_PAUSE &&
+	       action <= TRIB__V1__CARD_ACTION__CARD_EXTEND;
+}
 
 /* The Luhn check digit for these n digits. */
 char card_check_digit(const char *digits, size_t n);

@@ -39,6 +39,7 @@
 	X(PAYMENT_PENDING, "payment_pending", 409)           \
 	X(PAYMENT_VOIDED, "payment_voided", 409)             \
 	X(PAYMENT_USED, "payment_used", 409)                 \
+	X(PAUSE_OVERLAPS, "pause_overlaps", 409)             \
 	X(TOO_LARGE, "too_large", 413)                       \
 	X(CARD_BLOCKED, "card_blocked", 422)                 \
 	X(IN_OLD_SYSTEM, "in_old_system", 422)               \
@@ -55,11 +56,17 @@
 	X(POINTS_SHORT, "points_short", 422)                 \
 	X(USES_SHORT, "uses_short", 422)                     \
 	X(PACKAGE_EXPIRED, "package_expired", 422)           \
+	X(CHECK_IN_REFUSED, "check_in_refused", 422)         \
 	X(COUPON_UNAVAILABLE, "coupon_unavailable", 422)     \
 	X(COUPON_UNKNOWN, "coupon_unknown", 422)             \
 	X(COUPON_CLAIMED, "coupon_claimed", 422)             \
 	X(COUPON_LIMIT_REACHED, "coupon_limit_reached", 422) \
+	X(TRANSFER_REFUSED, "transfer_refused", 422)         \
 	X(NOT_QUEUED, "not_queued", 422)                     \
+	X(PAUSED, "paused", 422)                             \
+	X(PAUSE_BACKDATED, "pause_backdated", 422)           \
+	X(NOTHING_TO_PAUSE, "nothing_to_pause", 422)         \
+	X(NOT_PAUSED, "not_paused", 422)                     \
 	X(STORE_LIMIT_REACHED, "store_limit_reached", 422)   \
 	X(PIN_REQUIRED, "pin_required", 422)                 \
 	X(PIN_WRONG, "pin_wrong", 422)                       \

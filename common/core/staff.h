@@ -17,6 +17,13 @@ enum staff_right { /* HQ sends these bits: never reuse one */
 
 #define STAFF_N_RIGHTS 6
 
+/* Who is credited with an order or a line. */
+struct staff_credit {
+	const char *staff; /* or NULL */
+	const char *second_staff; /* who shares it; or NULL */
+	unsigned second_percent; /* 1 to 99; 0 without a second employee */
+};
+
 /* The name of the right with the bit 1 << i; static. */
 static inline const char *staff_right_name(unsigned i)
 {

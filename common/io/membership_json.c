@@ -1,5 +1,6 @@
 #include "common/io/membership_json.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -40,16 +41,21 @@ static json_t *sold_json(const Trib__V1__MembershipFact *m, const Trib__V1__Rule
 	int64_t refund = membership_refund(m, today);
 	const char *tier_name = name_of_tier(rules, m->membership->tier);
 	bool is_imported = m->node == 0;
+	int32_t back = pauses_next_served(pauses_of_period(m), today);
+	bool is_paused = back > today && m->begins <= today && today <= m->ends;
 	char txn[TXN_TEXT_BYTES];
 
 	txn_format(m->store, m->incarnation, m->seq, txn);
-	return json_pack("{s:s, s:s, s:s, s:s, s:s*, s:o, s:o, s:I, s:I}", "membership",
+	return json_pack("{s:s, s:s, s:s, s:s, s:s, s:o, s:o, s:I, s:I, s:o*, s:o*}", "membership",
 			 m->membership->plan, "name",
 			 is_imported ? tier_name : name_of(rules, m->membership->plan), "tier",
-			 m->membership->tier, "tier_name", tier_name, "txn",
-			 is_imported ? NULL : txn, "first_day", day_json(m->begins), "last_day",
-			 day_json(m->ends), "refund", (json_int_t)refund, "points_clawed_back",
-			 (json_int_t)membership_points_back(m, refund));
+			 m->membership->tier, "tier_name", tier_name,
+			 is_imported ? "import_txn" : "txn", txn, "first_day",
+			 day_json(membership_first_day(m)), "last_day", day_json(m->ends), "refund",
+			 (json_int_t)refund, "points_clawed_back",
+			 (json_int_t)membership_points_back(m, refund), "paused_until",
+			 is_paused ? day_json(back - 1) : NULL, "transferred",
+			 m->transfer_no != 0 ? json_true() : NULL);
 }
 
 static void add_tier(json_t *paid_until, const Trib__V1__MembershipFacts *f, const char *tier,
@@ -59,6 +65,82 @@ static void add_tier(json_t *paid_until, const Trib__V1__MembershipFacts *f, con
 	    json_object_set_new(paid_until, tier,
 				day_json(memberships_paid_until(f, tier, today))) != 0)
 		abort();
+}
+
+static const char *first_day_of(const json_t *pause)
+{
+	return json_string_value(json_object_get(pause, "first_day"));
+}
+
+static bool has_same(const json_t *x, const json_t *y, const char *field)
+{
+	return json_equal(json_object_get(x, field), json_object_get(y, field)) != 0;
+}
+
+/* The list's item for this pause, which is added if necessary. The list is in order. */
+static json_t *list_pause(json_t *list, const Trib__V1__Pause *x)
+{
+	json_t *o = xcheck(json_pack("{s:o, s:o, s:i, s:b, s:[], s:[]}", "first_day",
+				     day_json(x->first_day), "last_day", day_json(x->last_day),
+				     "days", x->last_day - x->first_day + 1, "free", x->is_free,
+				     "tiers", "lots"));
+	size_t at = 0;
+
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		json_t *other = json_array_get(list, i);
+
+		if (has_same(o, other, "first_day") && has_same(o, other, "days") &&
+		    has_same(o, other, "free")) {
+			json_decref(o);
+			return other;
+		}
+		at += strcmp(first_day_of(other), first_day_of(o)) <= 0;
+	}
+	if (json_array_insert_new(list, at, o) != 0)
+		abort();
+	return o;
+}
+
+static void add_once(json_t *texts, const char *text)
+{
+	for (size_t i = 0; i < json_array_size(texts); i++) {
+		if (strcmp(json_string_value(json_array_get(texts, i)), text) == 0)
+			return;
+	}
+	if (json_array_append_new(texts, json_string(text)) != 0)
+		abort();
+}
+
+/* List the pauses that have a day from `first` to `last`, with `id` in their `field`. */
+static void add_pauses(json_t *list, struct pauses p, int32_t first, int32_t last,
+		       const char *field, const char *id)
+{
+	for (size_t i = 0; i < p.n && first <= last; i++) {
+		if (p.list[i]->last_day >= first && p.list[i]->first_day <= last)
+			add_once(json_object_get(list_pause(list, p.list[i]), field), id);
+	}
+}
+
+static void set_pauses(json_t *all, const Trib__V1__MembershipFacts *f, int32_t today)
+{
+	json_t *list = xcheck(json_array());
+
+	for (size_t i = 0; i < f->n_sold; i++) {
+		if (membership_has_days(f->sold[i]) && !f->sold[i]->has_given_on &&
+		    !(f->sold[i]->has_days_used && f->sold[i]->ends <= today))
+			add_pauses(list, pauses_of_period(f->sold[i]), today, f->sold[i]->ends,
+				   "tiers", f->sold[i]->membership->tier);
+	}
+	for (size_t i = 0; i < f->n_packages; i++) {
+		char lot[24];
+
+		snprintf(lot, sizeof(lot), "%lld", (long long)f->packages[i]->lot);
+		add_pauses(list, pauses_of_package(f, f->packages[i]->lot), today,
+			   f->packages[i]->last_day, "lots", lot);
+	}
+	if (json_array_size(list) > 0 && json_object_set(all, "pauses", list) != 0)
+		abort();
+	json_decref(list);
 }
 
 json_t *memberships_json(const Trib__V1__MembershipFacts *f, const Trib__V1__RuleSet *rules,
@@ -78,5 +160,6 @@ json_t *memberships_json(const Trib__V1__MembershipFacts *f, const Trib__V1__Rul
 	}
 	for (size_t i = 0; i < f->n_awards; i++)
 		add_tier(paid_until, f, f->awards[i]->tier, today);
+	set_pauses(all, f, today);
 	return all;
 }

@@ -67,9 +67,12 @@ common_io_sources = files(
   'log.c',
   'membership_json.c',
   'member/code_tag.c',
+  'member/member_age.c',
   'member/member_phone.c',
   'member/member_post.c',
   'member/member_record.c',
+  'member/privacy_notice.c',
+  'member/package_ref.c',
   'metrics.c',
   'metrics_process.c',
   'nearest.c',
@@ -120,3 +123,4 @@ subdir('formats')
 subdir('import')
 subdir('pg')
 subdir('call')
+subdir('sandbox')

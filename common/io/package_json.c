@@ -44,17 +44,21 @@ static json_t *package_json(const struct item_sum *x, const struct package_reade
 	const struct slice *s = x->terms;
 	const struct lot_record *r = lot_records_find(by->records, by->n_records, s->lot);
 	const Trib__V1__Package *p = package_find(by->rules, s->item.id);
+	int32_t back = pauses_next_served(pauses_of_package(by->paused, s->lot), by->today);
 	int64_t paid = s->issued_principal, bonus = s->issued_bonus, per_use = s->item.per_use;
-	json_t *o = xcheck(json_pack(
-		"{s:s, s:s, s:o, s:o, s:I, s:I, s:I, s:I, s:o, s:{s:I, s:I}}", "package",
-		s->item.id, "name", p != NULL ? p->name : s->item.id, "lot",
-		json_sprintf("%lld", (long long)s->lot), "txn", txn_json(x, by), "uses",
-		(json_int_t)((paid + bonus) / per_use), "uses_left",
-		(json_int_t)(x->left / per_use), "available_here", (json_int_t)(x->here / per_use),
-		"list", (json_int_t)per_use, "last_day", day_json(s->item.last_day), "refund",
-		"customer", (json_int_t)lot_due_now(r, paid, bonus, x->left, false), "merchant",
-		(json_int_t)lot_due_now(r, paid, bonus, x->left, true)));
+	json_t *o = xcheck(
+		json_pack("{s:s, s:s, s:o, s:o, s:I, s:I, s:I, s:I, s:o, s:{s:I, s:I}}", "package",
+			  s->item.id, "name", p != NULL ? p->name : s->item.id, "lot",
+			  json_sprintf("%lld", (long long)s->lot), "txn", txn_json(x, by), "uses",
+			  (json_int_t)((paid + bonus) / per_use), "uses_left",
+			  (json_int_t)(x->left / per_use), "available_here",
+			  (json_int_t)(x->here / per_use), "list", (json_int_t)per_use, "last_day",
+			  day_json(pauses_package_last_day(by->paused, s)), "refund", "customer",
+			  (json_int_t)lot_due_now(r, paid, bonus, x->left, false), "merchant",
+			  (json_int_t)lot_due_now(r, paid, bonus, x->left, true)));
 
+	if (back > by->today)
+		(void)json_object_set_new(o, "paused_until", day_json(back - 1));
 	if (p != NULL && p->sku != NULL)
 		(void)json_object_set_new(o, "sku", json_string(p->sku));
 	if (x->other != NULL && x->left > x->here)

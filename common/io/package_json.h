@@ -6,6 +6,7 @@
 
 #include "common/core/ledger/items.h"
 #include "common/core/ledger/lot_records.h"
+#include "common/core/ledger/pause.h"
 #include "common/core/pricing/pricing.h"
 
 struct package_reader {
@@ -14,6 +15,8 @@ struct package_reader {
 	const Trib__V1__RuleSet *rules; /* for the names; or NULL */
 	size_t n_records; /* what became of the account's lots */
 	const struct lot_record *records;
+	const Trib__V1__MembershipFacts *paused; /* has the packages' pauses; or NULL */
+	int32_t today;
 };
 
 /* A new array of the packages that have uses left, in the order in which they are used. It has at most

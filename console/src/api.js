@@ -54,7 +54,8 @@ async function call(method, path, body, { isRefresh = false, isFile = false } = 
     headers['Idempotency-Key'] = unanswered.get(path + text)
   }
   const response = await fetch('/v1' + path, { method, headers, body: text }).catch(() => null)
-  const answer = response && (await (isFile && response.ok ? response.blob() : readJson(response)).catch(() => null))
+  const hasFile = isFile && response?.status === 200 // 202 has a proposal
+  const answer = response && (await (hasFile ? response.blob() : readJson(response)).catch(() => null))
   const isUnknown = answer?.error?.code === 'outcome_unknown'
   // If the answer is not settled, this attempt or an earlier one may have been applied, so the key must be kept.
   const isSettled = answer && !isUnknown && response.status !== 401 && response.status < 500
@@ -71,7 +72,7 @@ async function call(method, path, body, { isRefresh = false, isFile = false } = 
 }
 
 export const get = (path, options) => call('GET', path, undefined, options)
-export const post = (path, body) => call('POST', path, body)
+export const post = (path, body, options) => call('POST', path, body, options)
 export const remove = path => call('DELETE', path)
 
 /* A list with its first `n` pages. `path` has a question mark. */

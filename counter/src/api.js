@@ -76,6 +76,7 @@ export function errorInWords(error) {
       `Too many wrong PINs. It is locked until ${clock(until)}. A manager can set a new one.`,
     )
   if (tries) return t(`密码错误，还可以试 ${tries} 次。`, `Wrong PIN. Tries left: ${tries}.`)
+  if (code === 'transfer_refused') return t(`无法转卡：${error.detail_zh}。`, `No transfer: ${error.detail}.`)
   if (param && error.detail && FIELD_CODES.includes(code))
     return said(message) + t(`（${param}：${error.detail_zh}）`, ` (${param}: ${error.detail})`)
   return said(message)

@@ -31,6 +31,24 @@
 	X("already_booked", 409, \
 	  "该账户在这个时间已有预约。", \
 	  "This account has an appointment at that time already.") \
+	X("walk_in_booked", 409, \
+	  "这位散客在这个时间已有预约。如为同行的另一位，请换一个称呼。", \
+	  "This walk-in has an appointment at that time already. For a companion, give another name.") \
+	X("no_such_resource", 400, \
+	  "该门店没有这个员工或房间。", \
+	  "The store has no such employee or room.") \
+	X("ends_before_start", 400, \
+	  "结束时间须晚于开始时间。", \
+	  "The end must be after the start.") \
+	X("time_off_overlaps", 409, \
+	  "这些安排与休假冲突。休假未保存，预约均未取消，请先改期、换人或取消。", \
+	  "These overlap the time off. Nothing was saved or cancelled. Move or cancel them first.") \
+	X("is_time_off", 409, \
+	  "这是休假，只能取消。", \
+	  "This is time off, which can only be cancelled.") \
+	X("appointment_marked", 409, \
+	  "已登记或已取消的预约不能改期。请先撤回登记，或重新预约。", \
+	  "A marked or cancelled appointment cannot be moved. Undo the mark, or book a new one.") \
 	X("too_many_appointments", 409, \
 	  "最多只能同时有 3 个预约。请先取消一个，或联系门店。", \
 	  "You can have at most 3 open appointments. Cancel one, or call the store.") \

@@ -116,8 +116,9 @@ static void take_turn(struct crmd *d, const char *agreed)
 	char migrations[12];
 
 	snprintf(migrations, sizeof(migrations), "%d", HQ_SCHEMA_KNOWN);
-	db_query(db, take_turn_sql, 3,
-		 (const char *const[]){ migrations, agreed, data_keys_claim() }, on_turn, d);
+	db_query_prepared(db, take_turn_sql, 3,
+			  (const char *const[]){ migrations, agreed, data_keys_claim() }, on_turn,
+			  d);
 }
 
 static void on_agreed_time(void *ctx, const struct http_result *r)

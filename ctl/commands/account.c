@@ -34,12 +34,7 @@ static int print_found(const struct ctl *ctl, const json_t *answer)
 	answer_retitle_all(ctl, json_object_get(one, "cards"), "card_id", NULL);
 	answer_retitle_all(ctl, json_object_get(one, "changes"), "by", "operator");
 	answer_retitle_all(ctl, json_object_get(one, "changes"), "action", "change.action");
-	answer_retitle_all(ctl, json_object_get(one, "packages"), "last_day", "package.last_day");
-	answer_retitle_all(ctl, json_object_get(one, "packages"), "list", "package.list");
-	answer_retitle_all(ctl, json_object_get(one, "coupons"), "last_day", "package.last_day");
-	answer_retitle_all(ctl, json_object_get(one, "memberships"), "last_day",
-			   "membership.last_day");
-	answer_retitle_all(ctl, json_object_get(one, "memberships"), "refund", "membership.refund");
+	retitle_entitlements(ctl, one);
 	return answer_finish(ctl, EXIT_OK, one);
 }
 

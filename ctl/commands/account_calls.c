@@ -215,3 +215,20 @@ int gather_history(const struct ctl *ctl, const struct args *args, const char *l
 	add_filter(path, "user", args_value(args, "user"));
 	return answer_gather(ctl, path, all);
 }
+
+void retitle_entitlements(const struct ctl *ctl, const json_t *account)
+{
+	answer_retitle_all(ctl, json_object_get(account, "packages"), "last_day",
+			   "package.last_day");
+	answer_retitle_all(ctl, json_object_get(account, "packages"), "list", "package.list");
+	answer_retitle_all(ctl, json_object_get(account, "coupons"), "last_day",
+			   "package.last_day");
+	answer_retitle_all(ctl, json_object_get(account, "memberships"), "last_day",
+			   "membership.last_day");
+	answer_retitle_all(ctl, json_object_get(account, "memberships"), "refund",
+			   "membership.refund");
+	answer_retitle_all(ctl, json_object_get(account, "pauses"), "last_day", "pause.last_day");
+	answer_retitle_all(ctl, json_object_get(account, "pauses"), "days", "pause.days");
+	answer_retitle_all(ctl, json_object_get(account, "pauses"), "tiers", NULL);
+	answer_retitle_all(ctl, json_object_get(account, "pauses"), "lots", NULL);
+}

@@ -61,4 +61,7 @@ void add_filter(char path[PATH_BYTES], const char *name, const char *value);
  * exit_code. */
 int gather_history(const struct ctl *ctl, const struct args *args, const char *list, json_t *all);
 
+/* Give the columns of an account's packages, coupons, memberships and pauses their titles. */
+void retitle_entitlements(const struct ctl *ctl, const json_t *account);
+
 #endif

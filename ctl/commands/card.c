@@ -2,6 +2,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "common/core/ledger/pause.h"
 #include "common/io/card_number.h"
 #include "ctl/client.h"
 #include "ctl/commands/account_calls.h"
@@ -95,6 +96,78 @@ static int card_merge(struct ctl *ctl, const struct args *args)
 			      args_value(args, "reason")));
 }
 
+/* The part of an account that a pause changes. */
+static json_t *days_of(const struct ctl *ctl, const json_t *account)
+{
+	json_t *part = json_pack("{s:O*, s:O*, s:O*}", "pauses", json_object_get(account, "pauses"),
+				 "memberships", json_object_get(account, "memberships"), "packages",
+				 json_object_get(account, "packages"));
+
+	retitle_entitlements(ctl, part);
+	answer_retitle_all(ctl, json_object_get(part, "packages"), "available_here", NULL);
+	return part;
+}
+
+/* Pause, resume or extend. Takes the body, and adds account and reason to it. */
+static int change_days(const struct ctl *ctl, const struct args *args, json_t *body)
+{
+	char text[ACCOUNT_TEXT_BYTES], path[PATH_BYTES];
+	json_t *answer = NULL;
+	int r;
+
+	(void)json_object_update_new(body,
+				     json_pack("{s:s, s:s}", "account", given_account(args, text),
+					       "reason", args_value(args, "reason")));
+	snprintf(path, sizeof(path), "/v1/cards/%s", args->command->verb.name);
+	r = client_ask(ctl, TARGET_HQ, "POST", path, body, &answer);
+	r = answer_finish(ctl, r, days_of(ctl, answer));
+	json_decref(answer);
+	return r;
+}
+
+static int card_pause(struct ctl *ctl, const struct args *args)
+{
+	return change_days(ctl, args,
+			   json_pack("{s:s*, s:s*, s:s*, s:s*}", "first_day",
+				     args_value(args, "from"), "last_day",
+				     args_value(args, "until"), "tier", args_value(args, "tier"),
+				     "lot", args_value(args, "lot")));
+}
+
+static int card_resume(struct ctl *ctl, const struct args *args)
+{
+	int64_t days = 0;
+
+	if (args_option_int(args, "days", 1, PAUSE_MAX_DAYS, &days) != EXIT_OK)
+		return EXIT_USAGE;
+	return change_days(ctl, args,
+			   json_pack("{s:s*, s:s*, s:o*}", "first_day", args_value(args, "from"),
+				     "last_day", args_value(args, "until"), "days",
+				     days != 0 ? json_integer(days) : NULL));
+}
+
+static int card_extend(struct ctl *ctl, const struct args *args)
+{
+	int64_t days = 0;
+
+	if (args_option_int(args, "days", 1, PAUSE_MAX_DAYS, &days) != EXIT_OK)
+		return EXIT_USAGE;
+	return change_days(ctl, args,
+			   json_pack("{s:I, s:s*, s:s*}", "days", (json_int_t)days, "tier",
+				     args_value(args, "tier"), "lot", args_value(args, "lot")));
+}
+
+static int card_transfer(struct ctl *ctl, const struct args *args)
+{
+	const struct args other = { .positions = { args_value(args, "into") } };
+	char text[2][ACCOUNT_TEXT_BYTES], path[PATH_BYTES];
+
+	client_path("/v1/accounts", given_account(args, text[0]), "/transfer", path);
+	return post(ctl, path,
+		    json_pack("{s:s, s:s, s:s}", "into", given_account(&other, text[1]), "of_txn",
+			      args->positions[1], "reason", args_value(args, "reason")));
+}
+
 static int card_changes(struct ctl *ctl, const struct args *args)
 {
 	json_t *all = json_array();
@@ -102,6 +175,20 @@ static int card_changes(struct ctl *ctl, const struct args *args)
 
 	answer_retitle_all(ctl, all, "users", "user");
 	return answer_finish(ctl, r, all);
+}
+
+static int card_export(struct ctl *ctl, const struct args *args)
+{
+	json_t *proposal = NULL;
+	int r;
+
+	if (ctl->format != FORMAT_XLSX)
+		return say_usage(args->name,
+				 T("add  -o xlsx > FILE.xlsx", "请加上 -o xlsx > 文件名.xlsx"));
+	r = client_post_for_file(ctl, "/v1/card-numbers/export",
+				 json_pack("{s:s}", "reason", args_value(args, "reason")),
+				 &proposal);
+	return proposal != NULL ? answer_finish_change(ctl, r, proposal) : r;
 }
 
 static int card_make(struct ctl *ctl, const struct args *args)
@@ -143,6 +230,9 @@ static int card_make(struct ctl *ctl, const struct args *args)
 #define LAST4                                                                 \
 	{ "last4", "DIGITS", false, "which card, if the account has several", \
 	  "账户有多张卡时，指定卡号后四位" }
+#define ONLY_TIER \
+	{ "tier", "TIER", false, "only the memberships of this tier", "仅限该等级的付费会员" }
+#define ONLY_LOT { "lot", "LOT", false, "only this package", "仅限该批次的次卡" }
 
 const struct command card_commands[] = {
 	{ .verb = { "block", card_block },
@@ -171,6 +261,13 @@ const struct command card_commands[] = {
 		       REASON },
 	  .en = "Merge an account into another one; this cannot be undone",
 	  .zh = "把一个账户并入另一个账户，不可撤销" },
+	{ .verb = { "transfer", card_transfer },
+	  .positions = { { "ACCOUNT", true }, { "TXN", true } },
+	  .options = { { "into", "ACCOUNT", true, "the receiver", "转入方的账户" }, REASON },
+	  .en = "Give what is left of a package or membership to another member",
+	  .zh = "转卡：把次卡或付费会员的剩余部分转给另一位会员",
+	  .more_en = "`tribctl account show` lists the TXN of each package and membership.",
+	  .more_zh = "TXN 是次卡或付费会员的交易号，见 tribctl account show。" },
 	{ .verb = { "pin", card_pin },
 	  .positions = { { "ACCOUNT", false } },
 	  .options = { CARD_FILE,
@@ -179,12 +276,45 @@ const struct command card_commands[] = {
 		       REASON },
 	  .en = "Give the account a new PIN",
 	  .zh = "重置账户的支付密码" },
+	{ .verb = { "pause", card_pause },
+	  .positions = { { "ACCOUNT", true } },
+	  .options = { { "from", "DAY", false, "its first day (default: today)",
+			 "开始日期（默认今天）" },
+		       { "until", "DAY", true, "its last day", "最后一天" },
+		       ONLY_TIER,
+		       ONLY_LOT,
+		       REASON },
+	  .en = "Pause memberships and packages, or let them start later",
+	  .zh = "暂停付费会员和次卡（请假），或延后开卡" },
+	{ .verb = { "resume", card_resume },
+	  .positions = { { "ACCOUNT", true } },
+	  .options = { { "from", "DAY", false, "which pause: its first day", "指定暂停的开始日期" },
+		       { "until", "DAY", false, "which pause: its last day", "指定暂停的最后一天" },
+		       { "days", "N", false, "take back an extension of so many days",
+			 "撤回这个天数的延期" },
+		       REASON },
+	  .en = "End the running pause, or withdraw the next one",
+	  .zh = "提前结束暂停（销假），或撤销尚未开始的暂停" },
+	{ .verb = { "extend", card_extend },
+	  .positions = { { "ACCOUNT", true } },
+	  .options = { { "days", "N", true, "how many days are free", "赠送的天数" },
+		       ONLY_TIER,
+		       ONLY_LOT,
+		       REASON },
+	  .en = "Extend memberships and packages by free days",
+	  .zh = "为付费会员和次卡免费延期" },
 	{ .verb = { "changes", card_changes },
 	  .options = { HISTORY_FILTERS },
 	  .en = "List who has changed cards, at tills and at HQ",
 	  .zh = "查看在收银台和总部办理的卡片变更及经办人",
 	  .more_en = "--user also takes the name of a till's operator, and --store also takes HQ.",
 	  .more_zh = "--user 也可以是收银台的操作员，--store 也可以是 HQ（总部）。" },
+	{ .verb = { "export", card_export },
+	  .options = { REASON },
+	  .en = "Export all card numbers with their balances",
+	  .zh = "导出全部完整卡号及余额",
+	  .more_en = "It needs -o xlsx, and approval. Guard the file: a number is enough to pay.",
+	  .more_zh = "须加 -o xlsx，并经审批。凭卡号即可付款，请妥善保管文件。" },
 	{ .verb = { "make", card_make },
 	  .options = { { "count", "N", true, "how many", "数量" } },
 	  .en = "Print numbers for new cards, which nobody can guess",

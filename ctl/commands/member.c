@@ -14,6 +14,8 @@
 #include "ctl/text.h"
 
 #define PAGE_MAX 1000
+#define NOTICE_MAX_BYTES 60000
+#define YEARS_MAX 30
 
 /* Nothing is set for NULL. False: an error was printed. */
 static bool set_text(json_t *body, const char *field, const char *text)
@@ -189,7 +191,7 @@ static int member_show(struct ctl *ctl, const struct args *args)
 	return call(ctl, args, "", NULL);
 }
 
-static int member_edit(struct ctl *ctl, const struct args *args)
+static int edit_record(struct ctl *ctl, const struct args *args, int64_t notice)
 {
 	json_t *body = json_object(), *consent = json_object();
 	const char *clear = args_value(args, "clear");
@@ -199,10 +201,13 @@ static int member_edit(struct ctl *ctl, const struct args *args)
 		       set_line(body, "wechat", args_value(args, "wechat-file")) &&
 		       set_line(body, "address", args_value(args, "address-file")) &&
 		       set_text(body, "birthday", args_value(args, "birthday")) &&
+		       set_text(body, "guardian", args_value(args, "guardian")) &&
 		       set_text(consent, "text", args_value(args, "consent")) &&
 		       set_text(consent, "given_on", args_value(args, "consent-on")) &&
 		       set_text(consent, "until", args_value(args, "consent-until"));
 
+	if (notice > 0)
+		json_object_set_new(body, "notice_version", json_integer(notice));
 	if (json_object_size(consent) > 0)
 		json_object_set(body, "consent", consent);
 	json_decref(consent);
@@ -213,6 +218,19 @@ static int member_edit(struct ctl *ctl, const struct args *args)
 	json_decref(body);
 	return is_read ? say_usage(args->name, T("say what is to change", "请指明要修改的内容")) :
 			 EXIT_FAILED;
+}
+
+static int member_sign_ins(struct ctl *ctl, const struct args *args)
+{
+	return call(ctl, args, "/sign-ins", NULL);
+}
+
+static int member_edit(struct ctl *ctl, const struct args *args)
+{
+	int64_t notice = 0;
+	int r = args_option_int(args, "notice", 1, INT32_MAX, &notice);
+
+	return r == EXIT_OK ? edit_record(ctl, args, notice) : r;
 }
 
 static int member_export(struct ctl *ctl, const struct args *args)
@@ -236,6 +254,98 @@ static int member_phone(struct ctl *ctl, const struct args *args)
 	int r = find_account(ctl, args, account);
 
 	return r == EXIT_OK ? post_to_account_id(ctl, account, "member/phone", json_object()) : r;
+}
+
+/* ---- the privacy notice and the retention period ---- */
+
+static int member_notice(struct ctl *ctl, const struct args *args)
+{
+	char path[PATH_BYTES] = "/v1/privacy-notice";
+	json_t *answer = NULL;
+	int64_t version = 0;
+	int r = args_option_int(args, "number", 1, INT32_MAX, &version);
+
+	if (version > 0)
+		snprintf(path, sizeof(path), "/v1/privacy-notice?version=%d", (int)version);
+	if (r == EXIT_OK)
+		r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
+	if (r != EXIT_OK || ctl->format == FORMAT_JSON)
+		return answer_finish(ctl, r, answer);
+	say(T("version %d", "第 %d 版"),
+	    (int)json_integer_value(json_object_get(answer, "version")));
+	for (const char *c = answer_text(answer, T("en", "zh")); *c != '\0'; c++) {
+		if ((unsigned char)*c >= ' ' || *c == '\n') /* others could control the terminal */
+			putchar(*c);
+	}
+	putchar('\n');
+	json_decref(answer);
+	return EXIT_OK;
+}
+
+static bool set_file(json_t *body, const char *field, const char *path)
+{
+	size_t len;
+	char *text = input_read(path, NOTICE_MAX_BYTES, &len);
+	/* Notepad's byte order mark would turn the first heading into a paragraph. */
+	size_t mark_bytes = text != NULL && strncmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+	bool is_set = text != NULL && set_text(body, field, text + mark_bytes);
+
+	free(text);
+	return is_set;
+}
+
+/* Takes body, to which the reason is added. */
+static int post(const struct ctl *ctl, const struct args *args, const char *path, json_t *body)
+{
+	json_t *answer = NULL;
+	int r = EXIT_FAILED;
+
+	if (set_text(body, "reason", args_value(args, "reason")))
+		r = client_ask(ctl, TARGET_HQ, "POST", path, json_incref(body), &answer);
+	json_decref(body);
+	(void)json_object_del(answer, "zh"); /* a notice's texts fit into no table */
+	(void)json_object_del(answer, "en");
+	return answer_finish(ctl, r, answer);
+}
+
+static int member_set_notice(struct ctl *ctl, const struct args *args)
+{
+	json_t *body = json_object();
+
+	if (set_file(body, "zh", args_value(args, "zh-file")) &&
+	    set_file(body, "en", args_value(args, "en-file")))
+		return post(ctl, args, "/v1/privacy-notice", body);
+	json_decref(body);
+	return EXIT_FAILED;
+}
+
+static int member_retention(struct ctl *ctl, const struct args *args)
+{
+	bool is_off = args_has(args, "off"), is_set = args_has(args, "yes");
+	char path[PATH_BYTES] = "/v1/retention";
+	json_t *answer = NULL;
+	int64_t years = 0;
+	int r = args_option_int(args, "years", 1, YEARS_MAX, &years);
+
+	if (r != EXIT_OK)
+		return r;
+	if ((is_off && years > 0) || (is_set && years == 0) ||
+	    ((is_off || is_set) && !args_has(args, "reason")))
+		return say_usage(
+			args->name,
+			T("a change needs --reason, and either --off or --years with --yes",
+			  "修改时须填写 --reason，并选用 --off，或 --years 加 --yes"));
+	if (is_off)
+		return post(ctl, args, "/v1/retention/stop", json_object());
+	if (is_set)
+		return post(ctl, args, path, json_pack("{s:i}", "years", (int)years));
+	if (years > 0)
+		snprintf(path, sizeof(path), "/v1/retention/preview?years=%d", (int)years);
+	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
+	if (r == EXIT_OK && years > 0)
+		say(T("nothing has changed; to set this period, add --yes and --reason",
+		      "尚未做任何修改；如需设置此期限，请加上 --yes 和 --reason"));
+	return answer_finish(ctl, r, answer);
 }
 
 const struct command member_commands[] = {
@@ -295,6 +405,11 @@ const struct command member_commands[] = {
 		       { "address-file", "FILE", false, "read the postal address from FILE",
 			 "从文件读取通讯地址" },
 		       { "birthday", "DAY", false, "as 1990-02-28", "生日，如 1990-02-28" },
+		       { "guardian", "NAME", false, "who has consented for a member under 14",
+			 "为不满 14 周岁的会员表示同意的监护人" },
+		       { "notice", "N", false,
+			 "the privacy notice's version that the member has seen",
+			 "会员已阅读的隐私政策版本" },
 		       { "consent", "TEXT", false,
 			 "the words by which the member agrees to messages",
 			 "会员同意接收消息的原文" },
@@ -308,6 +423,10 @@ const struct command member_commands[] = {
 		       REASON },
 	  .en = "Change a member's record; what is not named stays",
 	  .zh = "修改会员资料，未指明的项目保持不变" },
+	{ .verb = { "sign-ins", member_sign_ins },
+	  .positions = { { "ACCOUNT", true } },
+	  .en = "List a member's sign-ins of the last six months",
+	  .zh = "列出会员近六个月的登录记录" },
 	{ .verb = { "export", member_export },
 	  .positions = { { "ACCOUNT", true } },
 	  .options = { REASON },
@@ -326,5 +445,24 @@ const struct command member_commands[] = {
 	  .options = { CARD_FILE },
 	  .en = "Show a member's whole phone number; this is logged and counted",
 	  .zh = "查看会员的完整手机号，会记入日志并计入限额" },
+	{ .verb = { "notice", member_notice },
+	  .options = { { "number", "N", false, "this version; default: the newest",
+			 "版本号，默认为最新版" } },
+	  .en = "Print the privacy notice, in the language of --lang",
+	  .zh = "输出隐私政策，语言由 --lang 决定" },
+	{ .verb = { "set-notice", member_set_notice },
+	  .options = { { "zh-file", "FILE", true, "the Chinese text", "中文文本" },
+		       { "en-file", "FILE", true, "the English text", "英文文本" },
+		       REASON },
+	  .en = "Publish a new version of the privacy notice",
+	  .zh = "发布新版隐私政策" },
+	{ .verb = { "retention", member_retention },
+	  .options = { { "years", "N", false, "count the members that this period would erase",
+			 "统计按此期限将删除多少位会员的资料" },
+		       { "yes", NULL, false, "set that period", "确认设置该期限" },
+		       { "off", NULL, false, "stop erasing", "停止自动删除" },
+		       ANY_REASON },
+	  .en = "Show or set after how many years idle members are erased",
+	  .zh = "查看或设置会员资料的保存期限" },
 	{ 0 },
 };

@@ -23,6 +23,10 @@ static void say_destination(const struct args *args, const char *store)
 	else
 		say(T("the money goes onto the card. No store can pay this package out, so with --to HQ can pay it",
 		      "退款转入卡内余额。这张次卡没有可领取退款的门店，因此也可以用 --to 改由总部支付"));
+	say(T("what the balance paid returns to it, as the principal and bonus that it was",
+	      "用余额支付的部分，按原来的本金和赠送金退回余额"));
+	say(T("after a transfer it returns as bonus first, up to the bonus of the buyer's top-up",
+	      "他人转来的次卡，这部分先退为赠送金，以购买人那笔充值的赠送金为限"));
 	say(T("the member keeps all points", "会员已获得的积分全部保留"));
 }
 

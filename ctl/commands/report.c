@@ -304,8 +304,9 @@ static int report_staff(struct ctl *ctl, const struct args *args)
 	static const struct report r = {
 		.path = "staff",
 		.prefix = "credit",
-		.totals = "groups:credit.sales groups:credit.uses groups:credit.memberships "
-			  "groups:credit.top_ups groups:credit.packages"
+		.totals = "groups:credit.sales groups:credit.uses groups:credit.uses_paid "
+			  "groups:credit.memberships groups:credit.top_ups groups:credit.packages "
+			  "groups:credit.from_balance"
 	};
 
 	return show(ctl, args, &r);

@@ -70,6 +70,33 @@ static int staff_list(struct ctl *ctl, const struct args *args)
 	return answer_print(ctl, TARGET_HQ, "GET", staff_path(args, NULL, path), NULL);
 }
 
+static int staff_log(struct ctl *ctl, const struct args *args)
+{
+	/* Other commands use these fields with other meanings. Tables leave out those without a title. */
+	static const char *const titles[][2] = {
+		{ "kind", "staff.kind" },
+		{ "detail", "staff.detail" },
+		{ "approved_by_name", "staff.approver" },
+		{ "approved_by", NULL },
+		{ "colleague", NULL },
+		{ "received_at", NULL },
+	};
+	char path[PATH_BYTES] = "/v1/staff-events?limit=1000";
+	json_t *rows;
+	int r;
+
+	options_add_filter(path, "store", args_value(args, "store"));
+	options_add_filter(path, "staff", args_value(args, "staff"));
+	options_add_filter(path, "kind", args_value(args, "kind"));
+	if (!options_add_range(args, path))
+		return EXIT_USAGE;
+	rows = json_array();
+	r = answer_gather(ctl, path, rows);
+	for (size_t i = 0; i < sizeof(titles) / sizeof(titles[0]); i++)
+		answer_retitle_all(ctl, rows, titles[i][0], titles[i][1]);
+	return answer_finish(ctl, r, rows);
+}
+
 /* Add the employee if verb is NULL, and otherwise call that verb of theirs. */
 static int send_change(struct ctl *ctl, const struct args *args, const char *verb)
 {
@@ -124,6 +151,16 @@ const struct command staff_commands[] = {
 	  .positions = { { "STORE", true } },
 	  .en = "List a store's employees, with their rights at the counter",
 	  .zh = "列出门店的员工及其在收银端的权限" },
+	{ .verb = { "log", staff_log },
+	  .options = { { "store", "CODE", false, "only this store", "只列出这家门店" },
+		       { "staff", "NUMBER", false, "only this employee", "只列出这名员工" },
+		       { "kind", "KIND", false, "only this kind, such as pin_wrong",
+			 "只列出这类操作，如 pin_wrong" },
+		       { "from", "DAY", false, "the first business day; default: two weeks ago",
+			 "起始营业日，默认两周前" },
+		       { "to", "DAY", false, "the last business day", "截止营业日" } },
+	  .en = "List sign-ins and sensitive acts at counters and reception pages",
+	  .zh = "列出收银端和门店前台的登录及敏感操作" },
 	{ .verb = { "add", staff_add },
 	  .positions = EMPLOYEE,
 	  .options = { NAME_OPTION(true), RIGHTS_OPTION(true), REASON },

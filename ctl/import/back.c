@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "common/io/csv.h"
+#include "common/io/member/package_ref.h"
 #include "ctl/output/answer.h"
 #include "ctl/text.h"
 
@@ -90,13 +91,15 @@ static void put_yuan(FILE *f, const char *before, long long fen)
 static void put_package(struct going *g, const struct old_card *c, const json_t *p)
 {
 	long long then = answer_number(p, "uses"), now = answer_number(p, "uses_left");
+	char *ref = package_ref_restore(answer_text(p, "ref"), old_card_text(c, FIELD_CARD_NO));
 	FILE *f = g->packages.f;
 
 	g->n_packages++;
 	g->uses += now;
 	csv_put(f, old_card_text(c, FIELD_CARD_NO));
 	fputc(',', f);
-	csv_put(f, answer_text(p, "ref"));
+	csv_put(f, ref);
+	free(ref);
 	fputc(',', f);
 	csv_put(f, mapping_theirs(&g->x.old.mapping, FIELD_PACKAGE, answer_text(p, "package")));
 	fprintf(f, ",%lld,%lld,%lld", then, now, now - then);

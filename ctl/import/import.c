@@ -243,10 +243,6 @@ static void refuse(struct old_export *old, const struct old_card *c, const char 
 		{ "unknown_card", FIELD_CARD_NO,
 		  T("this card was not imported. Add it to the export of cards, with a balance of 0 if it has none",
 		    "这张卡尚未导入。请把它加入会员卡的导出文件，没有余额则填 0") },
-		{ "ref_has_phone", FIELD_REF,
-		  T("the id contains the card's phone number, which the books must not keep. "
-		    "Name another column, or null, as ref in the mapping",
-		    "编号中含有用作卡号的手机号，不能记入账目。请在映射文件中为 ref 另选一列，或填 null") },
 		{ code, N_FIELDS, code },
 	};
 	size_t i = 0;

@@ -220,6 +220,7 @@ void answer_tidy_proposal(const struct ctl *ctl, json_t *p)
 	answer_retitle(ctl, p, "from", "address");
 	answer_retitle(ctl, p, "cards", "max_cards");
 	answer_retitle(ctl, p, "is_permit", NULL);
+	answer_retitle(ctl, p, "counted_ms", NULL);
 }
 
 static int judge_outcome(const json_t *outcome)

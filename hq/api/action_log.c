@@ -201,6 +201,7 @@ static const char *read_reason(const struct http_request *req, struct json_body 
 	const char *text = http_body(req, &len);
 
 	body_init(b, text, len);
+	action_subject_mask_reason(b->root);
 	return body_text(&b->top, "reason", BODY_OPTIONAL,
 			 &(struct body_text){ 1, DECISION_REASON_MAX, BODY_ANY });
 }

@@ -1,11 +1,15 @@
 #include "hq/api/action_subject.h"
 
+#include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "common/io/xalloc.h"
 #include "hq/io/db/sqljson.h"
 
 #define NAME_MAX_BYTES 64
+#define MASKED_MIN_BYTES 6 /* a shorter number may as well be an amount or a year */
 
 /* What the first argument of a path is. */
 static const struct {
@@ -26,6 +30,15 @@ static void set_text(json_t *named, const char *field, const char *text)
 		(void)json_object_set_new(named, field, json_string(text));
 }
 
+/* Somebody may have typed a card's number in place of an account. PostgreSQL could log it. */
+static void set_account(json_t *named, const char *field, const char *text)
+{
+	uint8_t id[ACCOUNT_ID_BYTES];
+
+	if (text != NULL && account_parse(text, id) == 0)
+		set_text(named, field, text);
+}
+
 static const char *text_of(const json_t *object, const char *field)
 {
 	return json_string_value(json_object_get(object, field));
@@ -44,8 +57,8 @@ static void read_body(const struct hqd *h, const json_t *body, json_t *named)
 	snprintf(number, sizeof(number), "%lld", (long long)json_integer_value(id));
 	set_text(named, "kind", text_of(subject, "kind"));
 	set_text(named, "subject", json_is_integer(id) ? number : json_string_value(id));
-	set_text(named, "account", text_of(body, "account"));
-	set_text(named, "into", text_of(body, "into"));
+	set_account(named, "account", text_of(body, "account"));
+	set_account(named, "into", text_of(body, "into"));
 	set_text(named, "store", text_of(body, "store"));
 	if (card_no != NULL) {
 		account_id(h->account_key, card_no, strlen(card_no), card);
@@ -72,8 +85,55 @@ char *action_subject_of(const struct hqd *h, const struct http_request *req,
 		    http_path_match(http_path(req), route->pattern, &m)) {
 			set_text(named, "kind", paths[i].kind);
 			(void)json_object_del(named, "subject");
-			set_text(named, "subject", m.arg[0]);
+			if (strcmp(paths[i].kind, "account") == 0)
+				set_account(named, "subject", m.arg[0]);
+			else
+				set_text(named, "subject", m.arg[0]);
 		}
 	}
 	return sqljson_finish(named);
+}
+
+/* Whether `text` begins with the whole number, which blanks may divide into groups. Only ASCII matches, so that
+ * masking cannot split a character. */
+static bool begins_with_number(const char *text, const char *card_no)
+{
+	for (size_t i = 0; card_no[i] != '\0'; i++, text++) {
+		text += i > 0 && *text == ' ';
+		if (*text != card_no[i] || *text <= ' ' || *text > '~')
+			return false;
+	}
+	return !isdigit((unsigned char)*text);
+}
+
+static void mask_number(char *text, const char *card_no)
+{
+	char masked[CARD_NO_MAX + 1];
+
+	if (card_no == NULL || strlen(card_no) < MASKED_MIN_BYTES || strlen(card_no) > CARD_NO_MAX)
+		return;
+	card_mask(card_no, masked);
+	for (char *p = text; *p != '\0'; p++) {
+		if ((p > text && isdigit((unsigned char)p[-1])) || !begins_with_number(p, card_no))
+			continue;
+		for (char *from = masked, *to = p; *from != '\0'; to++) {
+			if (*to != ' ')
+				*to = *from++;
+		}
+	}
+}
+
+void action_subject_mask_reason(json_t *fields)
+{
+	json_t *reason = json_object_get(fields, "reason");
+	char *text;
+
+	if (!json_is_string(reason))
+		return;
+	text = xcheck(strdup(json_string_value(reason)));
+	mask_number(text, text_of(fields, "card_no"));
+	mask_number(text, text_of(fields, "new_card_no"));
+	if (strcmp(text, json_string_value(reason)) != 0 && json_string_set(reason, text) < 0)
+		abort();
+	free(text);
 }

@@ -19,4 +19,8 @@
 char *action_subject_of(const struct hqd *h, const struct http_request *req,
 			const struct route *route);
 
+/* Mask the `card_no` and `new_card_no` of a request's fields wherever its `reason` repeats them, because reasons are
+ * kept for ever. `fields` need not be validated, and may be NULL. */
+void action_subject_mask_reason(json_t *fields);
+
 #endif

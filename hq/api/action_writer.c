@@ -283,12 +283,13 @@ static void insert_beginning(const struct action *a, const char *lost_seq, db_ca
 	c[ACTION_ACCOUNTS] = lost_seq == NULL ? end_column(LOG_END_ACCOUNTS) : NULL;
 	action_chain_mac(&writer.h->keys, c, writer.mac);
 	log_row(a->route);
-	db_query(writer.h->actions, add_beginning_sql, 14,
-		 (const char *const[]){ writer.mac, c[ACTION_MAC_BEFORE], c[ACTION_SEQ],
-					c[ACTION_ID], c[ACTION_AT_US], a->who, a->address, a->call,
-					a->reason, c[ACTION_STORE], c[ACTION_ACCOUNTS], a->key,
-					a->fingerprint, lost_seq },
-		 done, writer.first);
+	db_query_prepared(writer.h->actions, add_beginning_sql, 14,
+			  (const char *const[]){ writer.mac, c[ACTION_MAC_BEFORE], c[ACTION_SEQ],
+						 c[ACTION_ID], c[ACTION_AT_US], a->who, a->address,
+						 a->call, a->reason, c[ACTION_STORE],
+						 c[ACTION_ACCOUNTS], a->key, a->fingerprint,
+						 lost_seq },
+			  done, writer.first);
 }
 
 static void insert_end(const struct action *a)
@@ -302,10 +303,11 @@ static void insert_end(const struct action *a)
 	action_chain_mac(&writer.h->keys, c, writer.mac);
 	/* A path that has led to a success has only names that HQ knows. */
 	log_row(a->status[0] == '2' ? a->call : a->route);
-	db_query(writer.h->actions, add_end_sql, 8,
-		 (const char *const[]){ writer.mac, c[ACTION_MAC_BEFORE], c[ACTION_SEQ], a->id,
-					c[ACTION_ACCOUNTS], a->status, a->request, a->answer },
-		 on_inserted, writer.first);
+	db_query_prepared(writer.h->actions, add_end_sql, 8,
+			  (const char *const[]){ writer.mac, c[ACTION_MAC_BEFORE], c[ACTION_SEQ],
+						 a->id, c[ACTION_ACCOUNTS], a->status, a->request,
+						 a->answer },
+			  on_inserted, writer.first);
 }
 
 /* ---- a log that lacks the noted row (AL3) ---- */
@@ -415,10 +417,10 @@ static void read_end(void)
 	}
 	snprintf(seq, sizeof(seq), "%lld", (long long)writer.noted.seq);
 	snprintf(last_id, sizeof(last_id), "%lld", (long long)writer.last_id);
-	db_query(writer.h->actions, log_end_sql, 7,
-		 (const char *const[]){ seq, writer.noted.mac, last_id, j->a.named, j->a.who,
-					j->a.key, j->a.fingerprint },
-		 on_end, j);
+	db_query_prepared(writer.h->actions, log_end_sql, 7,
+			  (const char *const[]){ seq, writer.noted.mac, last_id, j->a.named,
+						 j->a.who, j->a.key, j->a.fingerprint },
+			  on_end, j);
 }
 
 /* ---- the comparison at a start ---- */

@@ -119,8 +119,8 @@ struct http_request;
 	  "动态码不正确或已用过。请等下一个动态码，或改用恢复码。", \
 	  "The code is wrong, or was used before. Wait for the next one, or use a recovery code.") \
 	X(HQ_ERROR_NEEDS_TOTP, 403, "totp_needed", \
-	  "审批人须先设置动态码：请在管理后台设置，或执行 tribctl user totp。", \
-	  "An approver must first set up TOTP: in the console, or with tribctl user totp.") \
+	  "您须先设置动态码：请在管理后台设置，或执行 tribctl user totp。", \
+	  "You must first set up TOTP: in the console, or with tribctl user totp.") \
 	X(HQ_ERROR_TOTP_NOT_BEGUN, 409, "totp_not_begun", \
 	  "本次登录尚未获取密钥，请重新开始设置动态码。", \
 	  "This session has no new secret. Begin the setup of TOTP again.") \
@@ -441,6 +441,14 @@ struct http_request;
 	X(HQ_ERROR_FILE_TOO_LARGE, 409, "file_too_large", \
 	  "文件过大或已损坏，总部无法处理。未做任何更改。请缩短日期范围，或改用 tribctl。", \
 	  "The file is too large for HQ, or is damaged. Nothing was changed. Take fewer days, or use tribctl.") \
+	X(HQ_ERROR_FILE_UNSAFE, 409, "file_unsafe", \
+	  "该文件可能含有恶意内容，总部已中止读取并记为异常。未做任何更改。请勿用其他程序打开，并告知运维人员。", \
+	  "The file may be malicious, so HQ has stopped reading it, and has opened an exception. Nothing was " \
+	  "changed. Do not open the file with another program, and notify your sysadmin.") \
+	X(HQ_ERROR_NO_SANDBOX, 409, "no_sandbox", \
+	  "总部主机无法启动读取文件所需的沙箱。未做任何更改。请运维人员查看日志中的 sandbox_failed。", \
+	  "HQ's host cannot start the sandbox in which it reads files. Nothing was changed. Ask your sysadmin " \
+	  "to look for sandbox_failed in the log.") \
 	X(HQ_ERROR_BILL_AHEAD, 409, "bill_ahead", \
 	  "账单日期尚未到来。", \
 	  "The bill's day has not begun.") \

@@ -16,6 +16,7 @@
 #include "common/io/http/http_proxies.h"
 #include "common/io/time_zone.h"
 #include "common/io/xalloc.h"
+#include "hq/api/action_subject.h"
 #include "hq/io/approvals/permits.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/exception.h"
@@ -96,8 +97,10 @@ bool api_may_see_credentials(const struct http_request *req)
 
 bool api_needs_totp(const struct hqd *h, const struct user *u)
 {
-	return api_has_dual_approval(h) && u != users_admin() &&
-	       (u->role->rights & RIGHT_APPROVE) && !users_has_totp(u);
+	if (u == users_admin() || users_has_totp(u))
+		return false;
+	return config_bool(h->config, "hq", "totp_for_all") ||
+	       (api_has_dual_approval(h) && (u->role->rights & RIGHT_APPROVE));
 }
 
 struct user *api_find_user(const struct http_request *req, struct user_token **ret)
@@ -257,7 +260,7 @@ bool api_check_rights(struct http_request *req, unsigned rights)
 	return false;
 }
 
-/* Whether this is an approver's session that must set up TOTP first. */
+/* Whether this is a session that must set up TOTP first. */
 static bool waits_for_totp(const struct caller *c)
 {
 	return c->kind == CALLER_USER && c->is_signed_in &&
@@ -416,6 +419,7 @@ static void start_call(struct caller *who, struct http_request *req)
 	c->h = who->h;
 	if (!call_check(c))
 		return;
+	action_subject_mask_reason(c->arguments);
 	if (r->store == NULL || call_text(c, r->store) == NULL || who->is_store_found) {
 		r->handler(c);
 		return;

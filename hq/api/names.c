@@ -15,7 +15,7 @@ static const struct {
 	{ "rule", "rule" },   { "package", "rule" },     { "membership", "rule" },
 	{ "coupon", "rule" }, { "tier", "tier" },        { "account_type", "account_type" },
 	{ "cashier", staff }, { "operator", staff },     { "approved_by", staff },
-	{ "staff", staff },
+	{ "staff", staff },   { "second_staff", staff },
 };
 
 /* A package or a membership has a `name`, as at a till. */

@@ -13,6 +13,24 @@ static enum card_outcome judge_merge(const struct card_case *c)
 	return c->own.n_cards + c->other.n_cards > CARDS_MAX ? CARD_TOO_MANY : CARD_DONE;
 }
 
+static enum card_outcome judge_transfer(const struct card_case *c)
+{
+	if (c->own.is_closed)
+		return CARD_ACCOUNT_CLOSED;
+	if (c->own.state != CARD_ACTIVE || c->own.is_blocked)
+		return CARD_IS_BLOCKED;
+	if (!c->other.is_known || c->other.n_cards == 0)
+		return CARD_INTO_UNKNOWN;
+	if (c->is_same_account)
+		return CARD_RECEIVER_IS_GIVER;
+	if (c->other.is_closed)
+		return CARD_RECEIVER_CLOSED;
+	if (c->other.state != CARD_ACTIVE || c->other.is_blocked)
+		return CARD_RECEIVER_BLOCKED;
+	return c->own.is_in_old_system || c->other.is_in_old_system ? CARD_IN_OLD_SYSTEM :
+								      CARD_DONE;
+}
+
 static enum card_outcome judge_sense(const struct card_case *c)
 {
 	bool is_link = c->action == TRIB__V1__CARD_ACTION__CARD_LINK;
@@ -20,6 +38,8 @@ static enum card_outcome judge_sense(const struct card_case *c)
 
 	if (!c->own.is_known)
 		return CARD_UNKNOWN;
+	if (c->action == TRIB__V1__CARD_ACTION__CARD_TRANSFER)
+		return judge_transfer(c);
 	if (c->own.is_closed || (c->other.is_closed && !adds_card))
 		return CARD_ACCOUNT_CLOSED;
 	if (adds_card &&
@@ -33,6 +53,8 @@ static enum card_outcome judge_sense(const struct card_case *c)
 		return c->n_fitting == 0 ? CARD_UNKNOWN : CARD_AMBIGUOUS;
 	if (c->own.state == CARD_REPLACED)
 		return CARD_IS_REPLACED;
+	if (card_action_is_pause(c->action) && c->own.is_in_old_system)
+		return CARD_IN_OLD_SYSTEM;
 	if (c->action == TRIB__V1__CARD_ACTION__CARD_MERGE)
 		return judge_merge(c);
 	return adds_card && c->own.n_cards >= CARDS_MAX ? CARD_TOO_MANY : CARD_DONE;
@@ -80,6 +102,16 @@ static enum card_outcome judge_new_phone(const struct card_case *c)
 	return c->is_card_shown ? judge_small(c) : CARD_NOT_SHOWN;
 }
 
+/* The receiver loses nothing, and so proves nothing. */
+static enum card_outcome judge_giver(const struct card_case *c)
+{
+	if (c->own.needs_pin)
+		return CARD_PIN_NOT_SET;
+	if (c->own.has_pin)
+		return c->own.is_pin_right ? CARD_DONE : CARD_NEEDS_PIN;
+	return c->is_card_shown ? CARD_DONE : CARD_NOT_SHOWN;
+}
+
 static enum card_outcome judge_proof(const struct card_case *c)
 {
 	bool has_card = c->is_card_shown && c->own.state == CARD_ACTIVE;
@@ -90,8 +122,12 @@ static enum card_outcome judge_proof(const struct card_case *c)
 		return c->own.is_pin_right || has_card ? CARD_DONE : judge_small(c);
 	if (c->action != TRIB__V1__CARD_ACTION__CARD_UNBLOCK && c->own.state != CARD_ACTIVE)
 		return CARD_IS_BLOCKED;
+	if (card_action_is_pause(c->action))
+		return CARD_DONE;
 	if (c->action == TRIB__V1__CARD_ACTION__CARD_NEW_PHONE)
 		return judge_new_phone(c);
+	if (c->action == TRIB__V1__CARD_ACTION__CARD_TRANSFER)
+		return judge_giver(c);
 	if (c->action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN)
 		return c->own.is_pin_right || (has_card && !c->own.has_pin && !c->own.needs_pin) ?
 			       CARD_DONE :
@@ -124,4 +160,33 @@ enum card_outcome card_change_decide(const struct card_case *c)
 int64_t card_change_amount(int64_t balance)
 {
 	return balance > CARD_CHANGE_MIN_MINOR ? balance : CARD_CHANGE_MIN_MINOR;
+}
+
+enum card_outcome transfer_decide(const struct transfer_case *c)
+{
+	if (c->is_repeat)
+		return CARD_DONE_BEFORE;
+	if (c->is_recovering) /* an offline region may have the note of another transfer */
+		return CARD_HQ_RECOVERING;
+	if (c->quantity <= 0)
+		return CARD_NOTHING_TO_TRANSFER;
+	if (c->is_paused)
+		return CARD_PACKAGE_PAUSED;
+	if (c->farthest == CANCEL_IN_FENCED_HOST)
+		return CARD_HOLDER_FENCED;
+	if (c->farthest == CANCEL_IN_OFFLINE_STORE)
+		return CARD_HOLDER_OFFLINE;
+	if (c->needs_approval)
+		return CARD_NEEDS_SUPPORT;
+	if (c->farthest == CANCEL_IN_POOL)
+		return CARD_DONE;
+	return c->is_overdue ? CARD_HOLDER_OFFLINE : CARD_UNDECIDED;
+}
+
+const Trib__V1__Transfer *transfer_of(const Trib__V1__Entry *e)
+{
+	bool is_given = e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED &&
+			e->card_changed->action == TRIB__V1__CARD_ACTION__CARD_TRANSFER;
+
+	return is_given ? e->card_changed->transfer : NULL;
 }

@@ -6,6 +6,7 @@
  *
  *               at a till                                        at HQ
  *   block       nothing                                          nothing
+ *   pause       nothing; pause_change.h decides the rest         the same
  *   unblock     the card, and its PIN or else a small account    approval, or a small account
  *   replace     the PIN, or the old card, or a small account     the same
  *   a new PIN   the old PIN, or the card if there is no PIN,     the same
@@ -13,6 +14,7 @@
  *   a new phone the PIN; if there is none, the card and a        (an edit of the member)
  *               small account. A new PIN needs one too
  *   link        the card, and its PIN if it has one              approval (IC9)
+ *   transfer    the giver's PIN; if there is none, the card      approval: see transfer_decide()
  *   merge       both cards, and their PINs                       approval, which the caller checks
  *
  * A blocked card was reported lost, so showing it proves nothing. For cards that come from an old
@@ -22,6 +24,7 @@
 #define TRIB_HQ_CARD_CHANGE_H
 
 #include "common/core/cards.h"
+#include "hq/core/package_cancel.h"
 
 #define CARD_CHANGE_MIN_MINOR 5000
 
@@ -30,7 +33,7 @@ struct card_side {
 	bool is_known;
 	enum card_state state; /* CARD_ACTIVE if only the account is meant */
 	bool is_in_old_system;
-	bool is_closed; /* its account */
+	bool is_closed, is_blocked; /* its account; all of that account's cards */
 	int64_t n_cards;
 	bool has_pin, needs_pin; /* one that can be checked; one must be set */
 	bool is_pin_given, is_pin_right;
@@ -65,5 +68,25 @@ enum card_outcome card_change_decide(const struct card_case *c);
 /* What an account with this balance counts against `small_changes`: at least CARD_CHANGE_MIN_MINOR.
  * Otherwise a thief could take any number of empty accounts, and wait for their owners' top-ups. */
 int64_t card_change_amount(int64_t balance);
+
+/* The transfer of a package or a membership, once card_change_decide() has accepted both accounts
+ * and the giver's proof.
+ *
+ * HQ transfers only what it has: all slices of the package, or the receipt of the membership. So a use is
+ * either served or transferred, and a membership is either refunded to the giver or transferred. */
+struct transfer_case {
+	int64_t quantity; /* the uses or days that the giver has left */
+	bool is_repeat; /* a user at HQ asks for a transfer that was made before */
+	bool is_recovering, is_paused;
+	bool needs_approval;
+	enum cancel_reach farthest;
+	bool is_overdue; /* the recall has had its time */
+};
+
+/* CARD_UNDECIDED: recall, and call again. CARD_NEEDS_SUPPORT: the user can only propose it. */
+enum card_outcome transfer_decide(const struct transfer_case *c);
+
+/* NULL unless this is the giver's entry of a transfer. */
+const Trib__V1__Transfer *transfer_of(const Trib__V1__Entry *e);
 
 #endif

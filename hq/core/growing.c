@@ -53,10 +53,23 @@ static void grow(struct growing *g)
 	g->grower->release(old.slots);
 }
 
+void growing_evict(struct growing *g)
+{
+	g->source->save(g->source);
+	g->source->has_evicted = true;
+	growing_clear(g);
+}
+
 static void *add(struct growing *g, const void *key)
 {
-	void *row = cells_at(&g->cells, key);
+	_Alignas(16) uint8_t copy[GROWING_ROW_MAX];
+	void *row;
 
+	if (g->source != NULL && g->source->max_rows > 0 && growing_n(g) >= g->source->max_rows) {
+		key = memcpy(copy, key, g->cells.key_bytes); /* it may be part of a row */
+		growing_evict(g);
+	}
+	row = cells_at(&g->cells, key);
 	if (row != NULL)
 		return row;
 	grow(g);
@@ -81,4 +94,18 @@ void *growing_find(struct growing *g, const void *key)
 	if (!g->source->load(g->source, key, loaded))
 		return NULL;
 	return memcpy(add(g, loaded), loaded, g->cells.row_bytes);
+}
+
+bool growing_next(struct growing *g, struct growing_scan *s)
+{
+	size_t i = s->n++;
+
+	if (g->source == NULL || !g->source->has_evicted) {
+		s->row = i < growing_n(g) ? growing_row(g, i) : NULL;
+		return s->row != NULL;
+	}
+	if (i == 0)
+		growing_evict(g);
+	s->row = s->copy;
+	return g->source->next(g->source, i == 0, s->copy);
 }

@@ -14,9 +14,16 @@ struct grower {
 
 #define GROWING_ROW_MAX 1024 /* bytes, in a table that has a source */
 
-/* Where the rows are that an earlier run has left. load fills in a whole row; false: there is none. */
+/* Where the rows are that are not in memory: those that an earlier run has left, or that were evicted. */
 struct growing_source {
+	/* Fill in a whole row; false: there is none. */
 	bool (*load)(struct growing_source *s, const void *key, void *ret_row);
+	size_t max_rows; /* in memory; 0: any number, and the fields below are not used */
+	bool has_evicted;
+	/* Save the rows that are in memory. */
+	void (*save)(struct growing_source *s);
+	/* Fill in the first or the next saved row; false after the last. */
+	bool (*next)(struct growing_source *s, bool is_first, void *ret_row);
 };
 
 struct growing {
@@ -40,6 +47,21 @@ void *growing_at(struct growing *g, const void *key);
 /* The row with this key, or NULL. It may move the other rows if the table has a source. */
 void *growing_find(struct growing *g, const void *key);
 
+/* Move all rows from memory to the source. */
+void growing_evict(struct growing *g);
+
+struct growing_scan { /* begins as zeroes */
+	const void *row;
+	size_t n; /* rows so far */
+	_Alignas(16) uint8_t copy[GROWING_ROW_MAX];
+};
+
+/* Go to the next row of those in memory and those that were evicted; false after the last. Meanwhile
+ * the caller may look up any row, and change the current one through growing_at(). It must add no
+ * row to a table that evicts, and begin no other scan. */
+bool growing_next(struct growing *g, struct growing_scan *s);
+
+/* The number of rows in memory. */
 static inline size_t growing_n(const struct growing *g)
 {
 	return g->cells.n;

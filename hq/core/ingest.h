@@ -360,7 +360,7 @@ struct ingest_group {
 	struct journal_row rows[INGEST_MAX_ENTRIES * 2]; /* HQ's own entries last */
 	size_t n_reversals; /* that are booked; the database compares them with what they undo */
 	const struct journal_row *reversals[INGEST_MAX_ENTRIES];
-	size_t n_refunds; /* of sales, and their reversals; the database compares them with the sale */
+	size_t n_refunds; /* of purchases, and their reversals; the database compares the two */
 	const Trib__V1__Entry *refunds[INGEST_MAX_ENTRIES];
 	size_t n_pins; /* entries that set a PIN, or report a wrong or a right one */
 	const Trib__V1__Entry *pins[INGEST_MAX_ENTRIES];

@@ -64,8 +64,7 @@ int32_t ingest_spending_day(const struct ingest *g, const Trib__V1__Entry *e)
 {
 	int32_t day = day_at(e, e->wall_ms);
 
-	if (e->body_case != TRIB__V1__ENTRY__BODY_SALE &&
-	    e->body_case != TRIB__V1__ENTRY__BODY_POINTS_REDEEMED)
+	if (!entry_is_purchase(e) && e->body_case != TRIB__V1__ENTRY__BODY_POINTS_REDEEMED)
 		return 0;
 	return is_ahead(g, e, day) ? day_at(e, g->clock_ms) : day;
 }

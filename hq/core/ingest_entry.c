@@ -1,8 +1,8 @@
 /* Judges entries and adds them to the group that is being built; called by ingest.c. */
 #include <string.h>
 
+#include "common/core/card_seal.h"
 #include "common/core/ledger/tier_status.h"
-#include "common/core/member_code.h"
 #include "common/core/money.h"
 #include "hq/core/ingest_private.h"
 
@@ -15,9 +15,8 @@ _Static_assert(INGEST_MAX_COVERED + 2 * ENTRY_MAX_EFFECTS <= HOLDING_CELLS,
 
 static const char *opened_fault(const struct ingest *g, const Trib__V1__Entry *e)
 {
-	const ProtobufCBinaryData *card = &e->account_opened->card_no;
-	uint8_t id[ACCOUNT_ID_BYTES];
-	char text[CARD_NO_MAX + 1];
+	const ProtobufCBinaryData *card = &e->account_opened->card_sealed;
+	char text[CARD_NO_MAX + 1], masked[CARD_NO_MAX + 1];
 
 	if (!e->has_account)
 		return "names no account";
@@ -25,17 +24,15 @@ static const char *opened_fault(const struct ingest *g, const Trib__V1__Entry *e
 		return "the account type is not valid text";
 	if (e->account_opened->pin_sealed.len > PIN_SEALED_MAX)
 		return "the PIN's verifier is too long";
-	if (card->len == 0 || card->len > CARD_NO_MAX)
-		return "card number has a wrong length";
-	memcpy(text, card->data, card->len);
-	text[card->len] = '\0';
-	if (!text_is_valid(text, CARD_NO_MAX) || strlen(text) != card->len)
-		return "the card number is not valid text";
-	if (card_no_has_too_many_digits(text))
-		return "the card number has too many digits";
-	account_id(g->account_key, card->data, card->len, id);
-	if (memcmp(id, e->account.data, sizeof(id)) != 0)
+	if (card_unseal(g->account_key, *card, text) < 0)
+		return "the encrypted card number is not valid";
+	if (memcmp(card->data, e->account.data, ACCOUNT_ID_BYTES) != 0)
 		return "the account id does not match the card";
+	card_mask(text, masked);
+	if (!text_is_valid(text, CARD_NO_MAX) || !text_is_valid(masked, CARD_NO_MAX))
+		return "the card number is not valid text";
+	if (strcmp(masked, e->account_opened->card_masked) != 0)
+		return "the masked number does not match the card";
 	return NULL;
 }
 

@@ -58,7 +58,7 @@ static void add_to_lot(struct ingest_group *out, const Trib__V1__Entry *e,
 	if (sum->bonus > sum->max_bonus)
 		sum->max_bonus = sum->bonus;
 	sum->is_raised |= !is_issue && (s->principal > 0 || s->bonus > 0);
-	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE && bearers_are_named(bearers_of(s->terms)))
+	if (entry_is_purchase(e) && !is_issue && bearers_are_named(bearers_of(s->terms)))
 		note_claim(sum, s->terms);
 }
 
@@ -282,8 +282,7 @@ static bool mentions_pin(const Trib__V1__Entry *e)
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
 		return e->account_opened->has_pin;
 	return e->body_case == TRIB__V1__ENTRY__BODY_PIN_EVENT ||
-	       ((e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
-		 e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED ||
+	       ((entry_is_purchase(e) || e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED ||
 		 e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP) &&
 		e->is_pin_right);
 }
@@ -295,7 +294,7 @@ void ingest_add_sums(struct ingest *g, struct journal_row *row, int32_t day)
 
 	row->amount = entry_amount(e);
 	add_moves(g, e, day);
-	if (entry_refund(e) != NULL)
+	if (entry_refund(e) != NULL || (entry_refund_top_up(e) != NULL && entry_by_balance(e) > 0))
 		out->refunds[out->n_refunds++] = e;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL)
 		out->reversals[out->n_reversals++] = row;

@@ -132,7 +132,8 @@ static int64_t difference(int64_t held, int64_t lost, int64_t change)
 Trib__V1__Entry *late_judge(const Trib__V1__Entry *e, const struct late_facts *facts,
 			    struct arena *a)
 {
-	bool makes_up = e->body_case == TRIB__V1__ENTRY__BODY_REFUND ||
+	bool makes_up = e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP ||
+			e->body_case == TRIB__V1__ENTRY__BODY_REFUND ||
 			e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL;
 	Trib__V1__Entry *v = late_pass(e, facts->open_day, a);
 	struct receipt_change c;
@@ -212,12 +213,25 @@ Trib__V1__Entry *late_net(const Trib__V1__Entry *e, const Trib__V1__Entry *verdi
 	return n_missing == verdict->n_effects ? net : NULL;
 }
 
+bool late_refunds_twice(const Trib__V1__Entry *e, const Trib__V1__Entry *verdict)
+{
+	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP && entry_by_balance(e) > 0) {
+		for (size_t i = 0; i < verdict->n_effects; i++) {
+			if (lot_uncredit(verdict->effects[i]->lot) ==
+			    top_up_lot(e, e->refund_top_up))
+				return true;
+		}
+	}
+	return verdict->booked_late->is_receipt_gone;
+}
+
 int64_t late_excess(const Trib__V1__Entry *e, const Trib__V1__Entry *verdict, size_t i)
 {
 	const Trib__V1__SliceEffect *s = e->effects[i], *missing = missing_of(verdict, s);
 	const Trib__V1__BookedLate *b = verdict->booked_late;
-	int64_t fen = b->is_receipt_gone && s->principal + s->bonus > 0 ? s->principal + s->bonus :
-									  0;
+	int64_t fen = late_refunds_twice(e, verdict) && s->principal + s->bonus > 0 ?
+			      s->principal + s->bonus :
+			      0;
 
 	if (s->unit == TRIB__V1__UNIT__UNIT_POINTS ||
 	    s->lot == lot_id(e->node, e->incarnation, e->seq))

@@ -84,4 +84,8 @@ Trib__V1__Entry *late_net(const Trib__V1__Entry *e, const Trib__V1__Entry *verdi
 /* By how many fen the bound of the lot of e's i-th effect rises; below 0: a loss is made up for. */
 int64_t late_excess(const Trib__V1__Entry *e, const Trib__V1__Entry *verdict, size_t i);
 
+/* True if another refund may have put back the same value as the late entry: its receipt is gone, or the package
+ * that it refunds to the balance. No receipt counts the latter (EN20). */
+bool late_refunds_twice(const Trib__V1__Entry *e, const Trib__V1__Entry *verdict);
+
 #endif

@@ -2,15 +2,15 @@
  *
  * The entry is the refund of the package's top-up, computed from the lot's terms. It takes all that is
  * left of the lot out of the pool, so stores must first return their slices. Its amount goes into the
- * lot's credit lot, unless HQ pays it out.
+ * lot's credit lot, unless HQ pays it out. What the balance paid returns to its lots (EN20).
  *
- * The caller fills in a case, adds the lot's slices and the account's entries, and then asks for the
- * verdict. */
+ * The caller fills in a case, begins it, adds the lot's slices and the account's entries, and then
+ * asks for the verdict. */
 #ifndef TRIB_HQ_PACKAGE_CANCEL_H
 #define TRIB_HQ_PACKAGE_CANCEL_H
 
 #include "common/core/ledger/fold.h"
-#include "common/core/till/till.h"
+#include "hq/core/payout.h"
 
 struct cancel_terms {
 	int64_t lot;
@@ -29,14 +29,20 @@ enum cancel_reach {
 
 struct cancel_case {
 	struct cancel_terms asked;
+	const struct buyer *buyer; /* borrowed */
 	bool has_payout_store;
 	bool needs_approval; /* the user is under dual approval, and has no approval yet */
 	bool is_counted; /* against the user's quota */
 	struct slice left; /* the lot's terms. Its amounts add up the slices */
+	int32_t today;
 
 	/* These begin as zero. */
 	enum cancel_reach farthest;
-	struct lot_record record;
+	const Trib__V1__Entry *top_up; /* if the balance paid for it */
+	struct lot_record
+		records[1 + SALE_MAX_LOTS]; /* the package's, then those of the lots that paid */
+	size_t n_records;
+	int64_t to_balance_before; /* by the cancellation of `taken_before` */
 	int64_t taken_before; /* by an earlier cancellation on the same terms, in fen; 0: there is none */
 };
 
@@ -56,13 +62,19 @@ enum cancel_verdict {
 	CANCEL_AMOUNT_DIFFERS,
 };
 
+/* Borrows the package's top-up, which is NULL if it was imported. */
+void package_cancel_begin(struct cancel_case *c, const Trib__V1__Entry *top_up);
+
 void package_cancel_add_slice(struct cancel_case *c, enum cancel_reach where, int64_t principal,
 			      int64_t bonus);
 
-/* Add a booked entry of the account. Only refunds and reversals matter. */
+/* Add a booked entry of the account. Only those that change a lot's record matter. */
 void package_cancel_add_entry(struct cancel_case *c, const Trib__V1__Entry *e);
 
 enum cancel_verdict package_cancel_judge(const struct cancel_case *c);
+
+/* The part of the expected amount that returns to the lots that paid. */
+int64_t package_cancel_to_balance(const struct cancel_case *c);
 
 /* Give *ret_entry, which has its account and decision, the body and effects of a case that is ready.
  * They are in arena memory. `pool` is scratch memory. ERR_FULL, or ERR_INVALID if the lot's terms and

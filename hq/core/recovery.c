@@ -121,6 +121,7 @@ void recovery_unverify(struct recovery *m, enum recovery_state to, uint64_t now_
 	m->state = to;
 	m->override = m->timed_override = RECOVERY_OVERRIDE_NONE;
 	m->news_ms = now_ms;
+	m->catch_up_until_ms = 0;
 	m->n_changes++;
 	for (uint32_t i = 0; i < ingest_n_streams(m->ingest); i++) {
 		m->incarnations[i].is_unreported = books_of(m, i)->state != INCARNATION_ENDED;
@@ -136,7 +137,8 @@ void recovery_hold_stream(struct recovery *m, uint32_t stream)
 	const struct recovery_incarnation *l = &m->incarnations[stream];
 	struct ingest_hold hold = { .seq = is_too_early(m, stream) ? 1 : fence_of(m, stream),
 				    .down_seq = l->redo_seq,
-				    .is_patient = m->state != RECOVERY_VERIFIED };
+				    .is_patient = m->state != RECOVERY_VERIFIED ||
+						  m->catch_up_until_ms != 0 };
 
 	if (l->is_revocation_stored && !recovery_is_restored(m))
 		hold.seq = 1;
@@ -307,17 +309,31 @@ enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned
  * only that host's down log stays closed. After a plain restart, the same goes for a whole region
  * (MD6). A relay that is linked must finish its report first. */
 static struct recovery_step end_asking(struct recovery *m, const struct survey *v,
-				       unsigned n_awaited)
+				       unsigned n_awaited, uint64_t now_ms)
 {
 	bool is_plain_restart = !v->is_lacking &&
 				recovery_find_obstacle(m, n_awaited) == RECOVERY_OBSTACLE_NONE;
 
 	if (n_awaited == 0 || m->override != RECOVERY_OVERRIDE_NONE ||
-	    (is_plain_restart && m->start.has_skipped))
+	    (is_plain_restart && m->start.has_skipped)) {
 		m->state = RECOVERY_VERIFIED;
-	else if (is_plain_restart)
+		m->moved_ms = now_ms;
+		m->catch_up_until_ms = now_ms + RECOVERY_PATIENCE_MS;
+	} else if (is_plain_restart) {
 		return step(RECOVERY_DO_SKIP_NUMBERS, 0);
+	}
 	return step(RECOVERY_WAIT, 0);
+}
+
+/* MD9 */
+static void catch_up(struct recovery *m, const struct survey *v, uint64_t now_ms)
+{
+	bool is_over = now_ms >= m->catch_up_until_ms || now_ms >= m->moved_ms + RECOVERY_GRACE_MS;
+
+	if (!is_over && v->oldest != NONE && is_worth_a_try(m, &m->woken_at))
+		ingest_try_again(m->ingest);
+	else if (is_over || !v->is_behind)
+		m->catch_up_until_ms = 0;
 }
 
 /* After a failover, the relays know all that HQ has sent. Only if a relay was restored too could an
@@ -342,7 +358,9 @@ struct recovery_step recovery_next(struct recovery *m, unsigned n_awaited, uint6
 	    now_ms < m->moved_ms + RECOVERY_GRACE_MS)
 		is_gathering = true;
 	if (m->state == RECOVERY_ASKING && !is_gathering)
-		next = end_asking(m, &v, n_awaited);
+		next = end_asking(m, &v, n_awaited, now_ms);
+	if (m->catch_up_until_ms != 0)
+		catch_up(m, &v, now_ms);
 	is_gathering &= !recovery_may_decide(m);
 	ingest_pause(m->ingest, is_gathering);
 	m->is_gathering = is_gathering;

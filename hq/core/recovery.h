@@ -47,7 +47,10 @@
  *   MD8 A store's host that was lost together with HQ's machine is fenced before anything is
  *       settled. Otherwise the value that it had returned would count as the chain's loss, and be
  *       released to the member once more. When all other nodes have reported, HQ gives up the
- *       grants of lots that only this host knew, without an operator's confirmation. */
+ *       grants of lots that only this host knew, without an operator's confirmation.
+ *   MD9 After ASKING, an entry that the database refuses waits while reported entries are still
+ *       being booked, but at most RECOVERY_PATIENCE_MS. If the relays were restored too, nothing
+ *       may prove the restore, and yet the entry may need one of another store. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -112,6 +115,7 @@ struct recovery {
 	enum recovery_override timed_override; /* the one that was given at override_ms */
 	uint64_t override_ms;
 	bool has_lost_hosts; /* MD8 */
+	uint64_t catch_up_until_ms; /* MD9; 0: HQ has caught up */
 	bool is_gathering; /* messages are coming back, so nothing is booked (MD3) */
 	bool was_restored; /* ever. Then a return in quarantine may keep the pool below zero until its repair */
 	uint64_t news_ms; /* when HQ last learned of a new node */

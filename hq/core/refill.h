@@ -20,7 +20,7 @@
  *        quota they wait, without an exception.
  *   AV10 HQ refills no blocked or merged account.
  *
- * AV8 is in the agent's journal_pin.c, and AV9 in its agent_decide.c. */
+ * AV8 is in the agent's journal_pin.c, and AV9 in its agent_refund.c. */
 #ifndef TRIB_HQ_REFILL_H
 #define TRIB_HQ_REFILL_H
 

@@ -29,7 +29,9 @@ enum code sale_refund_decide(const struct account *pool, const struct sale_refun
 	const struct refund_command command = { .has_amount = how->amount > 0,
 						.amount = how->amount,
 						.to_card = true,
-						.spares_payers = true };
+						.spares_payers = how->buyer == NULL };
+	const struct received received = { how->buyer,       false,        how->of.entry,
+					   how->decision_no, how->wall_ms, NULL };
 	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
 	struct till_facts facts;
 	enum code code = refund_decide(&seller, pool, &how->of, &command, a, &e, &facts);
@@ -53,17 +55,10 @@ enum code sale_refund_decide(const struct account *pool, const struct sale_refun
 	ret_sums->amount = e.refund->amount;
 	ret_sums->credited = refund_credited(e.refund);
 	ret_sums->to_payer = refund_to_payer_sum(&e);
+	if (received_redirect(&received, a, &e) < 0)
+		return CODE_INTERNAL;
 	for (size_t i = 0; i < e.n_effects; i++)
 		add_effect(e.effects[i], ret_sums);
 	*ret_entry = e;
 	return CODE_OK;
-}
-
-const Trib__V1__SliceEffect *sale_refund_credit(const Trib__V1__Entry *e)
-{
-	for (size_t i = 0; i < e->n_effects && e->body_case == TRIB__V1__ENTRY__BODY_REFUND; i++) {
-		if (e->effects[i]->lot == lot_id(e->refund->of_node, 0, e->decision->no))
-			return e->effects[i];
-	}
-	return NULL;
 }

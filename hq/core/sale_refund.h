@@ -10,10 +10,11 @@
 #ifndef TRIB_HQ_SALE_REFUND_H
 #define TRIB_HQ_SALE_REFUND_H
 
-#include "common/core/till/till.h"
+#include "hq/core/payout.h"
 
 struct sale_refund {
 	struct receipt of; /* its entry must name the account of the pool */
+	const struct buyer *buyer; /* if there is one, the entry must have no points */
 	int64_t amount; /* in fen. 0: what a till would refund without an amount */
 	int32_t day;
 	uint64_t decision_no; /* this and the time are those of the entry's decision */
@@ -39,8 +40,5 @@ struct sale_refund_sums {
 enum code sale_refund_decide(const struct account *pool, const struct sale_refund *how,
 			     struct arena *a, Trib__V1__Entry *ret_entry,
 			     struct sale_refund_sums *ret_sums);
-
-/* The effect by which a decision of HQ issues that new lot; NULL if it is no refund, or has no such effect. */
-const Trib__V1__SliceEffect *sale_refund_credit(const Trib__V1__Entry *e);
 
 #endif

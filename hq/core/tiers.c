@@ -164,6 +164,21 @@ struct tier_decision tiers_choose(const Trib__V1__RuleSet *r, struct tier_decisi
 	return (x_rank != y_rank ? x_rank > y_rank : x.until > y.until) ? x : y;
 }
 
+/* Narrow the days for which a decision holds to those on which no pause of m begins or ends. */
+static void bound_by_pauses(const Trib__V1__MembershipFact *m, int32_t today, int32_t *from,
+			    int32_t *to)
+{
+	for (size_t i = 0; i < 2 * m->n_pauses; i++) {
+		const Trib__V1__Pause *p = m->pauses[i / 2];
+		int32_t changes_on = i % 2 == 0 ? p->first_day : p->last_day + 1;
+
+		if (changes_on <= today)
+			*from = later(*from, changes_on);
+		else if (changes_on <= *to)
+			*to = changes_on - 1;
+	}
+}
+
 struct tier_decision tiers_add_paid(const Trib__V1__RuleSet *r, struct tier_decision d,
 				    const Trib__V1__MembershipFacts *paid, int32_t today)
 {
@@ -178,6 +193,7 @@ struct tier_decision tiers_add_paid(const Trib__V1__RuleSet *r, struct tier_deci
 
 		if (rank == 0 || !membership_has_days(m))
 			continue;
+		bound_by_pauses(m, today, &d.from, &to);
 		/* The store that gave the tier may be in tomorrow already, by its time zone. */
 		if (m->membership->gives_tier && begins == today + 1 &&
 		    begins == m->membership->first_day)
@@ -186,7 +202,7 @@ struct tier_decision tiers_add_paid(const Trib__V1__RuleSet *r, struct tier_deci
 			to = begins - 1 < to ? begins - 1 : to;
 		} else if (m->ends < today) {
 			d.from = later(d.from, m->ends + 1);
-		} else {
+		} else if (membership_holds_on(m, later(today, m->begins))) {
 			const char *tier = r->tiers[rank - 1]->name;
 			int32_t until = memberships_paid_until(paid, tier, later(today, m->begins));
 

@@ -199,6 +199,7 @@ struct wants_account {
 enum wants_location {
 	WANTS_AT_HQ,
 	WANTS_AT_STORE,
+	WANTS_TRANSFERRED, /* HQ keeps the receipt of a transferred membership */
 	WANTS_NOWHERE, /* no such store or receipt */
 };
 struct wants_located {
@@ -265,6 +266,7 @@ struct wants_effect {
 	enum wants_verdict verdict;
 	struct pin_verdict pin; /* VERDICT */
 	uint32_t holder; /* VERDICT with HELD: the stream of the store where the receipt is */
+	bool is_transferred; /* VERDICT with UNKNOWN: the receipt is WANTS_TRANSFERRED */
 	uint32_t waited_ms; /* how long the want has waited, if the effect names one */
 	size_t n_offline; /* VERDICT: number of stores that did not answer a recall for this want */
 	const uint32_t *offline; /* their streams; valid until the next step */

@@ -67,6 +67,8 @@ void wants_receipt_on_located(struct wants *t, uint32_t i, const struct wants_lo
 		rename_receipt(w, at->incarnation, at->seq);
 	if (at->location == WANTS_AT_HQ)
 		write_grant(t, i, out);
+	else if (at->location == WANTS_TRANSFERRED)
+		wants_verdict(t, i, WANTS_UNKNOWN, out)->is_transferred = true;
 	else if (at->location == WANTS_NOWHERE)
 		wants_verdict(t, i, WANTS_UNKNOWN, out);
 	else if (at->stream == w->asked.stream) /* the store has it already */

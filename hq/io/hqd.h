@@ -131,7 +131,11 @@ struct hq_stream {
 	uint64_t upgrade_checksum; /* of its last version and UpgradeReport; 0: none was taken */
 	int64_t last_seen_ms;
 	int64_t heard_ms; /* last_seen_ms by hq_mono_ms(); 0: not seen by this process */
-	int64_t seen_written_ms; /* when last_seen_ms was last written, by hq_mono_ms() */
+	enum { /* what this process has written into its row of trib.reported_status */
+		HQ_STATUS_UNWRITTEN,
+		HQ_STATUS_OWN_TIME,
+		HQ_STATUS_REPORTING
+	} written;
 	int64_t linked_ms; /* when its relay last said that it is linked, by hq_mono_ms() */
 	uint8_t health_hash[32]; /* of the newest Health that it signed */
 	struct health_report *queued_health; /* borrowed from relays_health.c, or NULL */
@@ -344,7 +348,8 @@ struct hqd {
 	struct book *book;
 	struct db *db;
 	struct db *live; /* reads that a till may wait for: wants, and down logs with grants */
-	struct db *patient; /* reads of accounts that may take long */
+	struct db *patient; /* reads that may take long */
+	struct db *views; /* reads of whole accounts, for facts and for crowded accounts */
 	struct db *members; /* pages of members for stores */
 	struct db *tier_reviews; /* reads of histories, for tiers */
 	struct db *decisions; /* proposals, whose commits wait for the disk and the standby */

@@ -11,9 +11,6 @@
 
 #define CLOCK_SETTLES_MS 60000 /* a store gets a heartbeat sooner, or connects anew */
 #define CLOCK_SLEWS_MS 2000 /* a larger difference means that the clock was set */
-/* If only the "last seen" time has changed, it is written with every second heartbeat, because
- * ingest updates the same rows. One write may fail before a store counts as offline. */
-#define SEEN_INTERVAL_MS 7000
 #define ONLINE_MS 30000
 #define RELAY_OVERDUE_MS 7000 /* a relay sends a heartbeat every 5 s */
 #define STORE_OVERDUE_MS 12000 /* a store's heartbeat, also every 5 s, comes with its relay's */
@@ -297,14 +294,12 @@ void streams_set_relay(struct hqd *h, struct hq_region *r, const uint8_t sign_ke
 void streams_heard(struct hq_stream *s, int64_t ago_ms)
 {
 	int64_t at_ms = hq_mono_ms() - ago_ms; /* negative if it was before this machine started */
-	bool is_first = s->heard_ms == 0 ||
-			at_ms - s->heard_ms > SEEN_INTERVAL_MS; /* after a silence */
 
 	if (s->heard_ms != 0 && at_ms < s->heard_ms)
 		return;
 	s->last_seen_ms = hq_wall_ms() - ago_ms;
 	s->heard_ms = at_ms;
-	if (is_first || s->heard_ms - s->seen_written_ms > SEEN_INTERVAL_MS)
+	if (s->written != HQ_STATUS_REPORTING)
 		s->is_status_dirty = true;
 }
 

@@ -104,6 +104,8 @@ static void on_resume(struct relay *r, struct relay_store *s, const struct relay
 	if (r->hq != RELAY_HQ_OPEN || s->is_rebasing)
 		return;
 	s->has_resume = true;
+	if (s->hq_down_seq < ev->booked.down_seq)
+		s->hq_down_seq = ev->booked.down_seq;
 	s->moved_ms = ev->now_ms;
 	if (at->seq < s->booked_seq || ev->booked.down_seq < s->down_in.durable.seq)
 		relay_effect_alarm(fx, s, RELAY_ALARM_HQ_BEHIND);

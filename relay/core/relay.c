@@ -54,6 +54,8 @@ static int on_known(struct relay *r, const struct relay_event *ev, struct relay_
 	if (s != NULL) { /* only the listing can have changed */
 		s->is_listed = k->is_listed;
 		if (!s->is_listed) {
+			/* The host may get messages from another relay before it moves back. */
+			s->was_greeted = false;
 			relay_store_go_offline(s);
 			relay_effect_calm(fx, s, RELAY_ALARM_STORE_OFFLINE);
 		}
@@ -181,9 +183,12 @@ int relay_ends(const struct relay *r, int32_t node, uint32_t incarnation, struct
 		if (ret->down_seq < s->down_want_seq)
 			ret->down_seq = s->down_want_seq;
 	}
-	ret->is_complete = s->is_listed && s->was_greeted && !s->awaits_host &&
-			   s->down_want_seq <= ret->down_seq &&
-			   (s->link == RELAY_STORE_ONLINE || s->hello_seq <= s->up_in.durable.seq);
+	/* While we were cut off, the store may have moved away and back, and got what we lack elsewhere. */
+	ret->is_complete =
+		s->is_listed && s->was_greeted && !s->awaits_host &&
+		s->down_want_seq <= ret->down_seq &&
+		(s->link == RELAY_STORE_ONLINE ||
+		 (s->hello_seq <= s->up_in.durable.seq && s->hq_down_seq <= ret->down_seq));
 	return 0;
 }
 

@@ -77,6 +77,7 @@ struct relay_store {
 	uint64_t applied_seq;
 	bool was_greeted; /* by its host, since our start; down_want_seq is then from its Hello */
 	uint64_t hello_seq; /* the end of its journal in that Hello */
+	uint64_t hq_down_seq; /* the highest end of its down log that HQ has named since then */
 	struct relay_seqs backed_up; /* R9: as HQ has reported on this connection */
 
 	struct credit credit;

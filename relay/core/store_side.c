@@ -74,6 +74,7 @@ static int on_hello(struct relay *r, struct relay_store *s, const struct relay_e
 	s->wants_down = true;
 	s->down_want_seq = ev->hello.down_seq;
 	s->hello_seq = ev->hello.journal_seq;
+	s->hq_down_seq = 0;
 	s->was_greeted = true;
 	s->pull = (struct question){ 0 };
 	if (s->awaits_host) /* HQ answers with a Resume, at which the spool can now start again */

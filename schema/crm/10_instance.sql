@@ -33,11 +33,14 @@ SET search_path = pg_catalog, pg_temp AS 'SELECT count(*) FROM trib.schema_migra
 -- Returns whether PostgreSQL's clock is more than 8 days from the last time that was plausible. The daemon usually has
 -- the same clock, so comparing these two would show nothing. Meanwhile no worker changes anything, because a wrong year
 -- would end all deadlines, and delete all events.
-CREATE OR REPLACE FUNCTION crm.has_clock_jumped() RETURNS boolean LANGUAGE sql STABLE
+CREATE OR REPLACE FUNCTION crm.has_clock_jumped() RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
 	RETURN EXISTS (
 		SELECT FROM crm.instance
 		WHERE now() NOT BETWEEN trusted_at - interval '8 days' AND trusted_at + interval '8 days'
 	);
+END
+$$;
 
 -- Notes the present time as plausible, about once an hour, and returns whether the clock has jumped. After a jump, or
 -- after trib-crm was down for long, the time is plausible only if it is `agreed`: that of HQ's clock, while most relays
@@ -95,6 +98,7 @@ BEGIN
 			WHEN 'webhook.key' THEN EXISTS (SELECT FROM crm.webhook)
 			ELSE EXISTS (SELECT FROM crm.follow_up WHERE note IS NOT NULL)
 				OR EXISTS (SELECT FROM crm.ticket_message)
+				OR EXISTS (SELECT FROM crm.appointment WHERE note IS NOT NULL)
 		END) THEN
 			RETURN k.file;
 		END IF;

@@ -7,8 +7,11 @@
 -- Returns how far each journal is booked.
 CREATE OR REPLACE FUNCTION book.journal_heads()
 RETURNS TABLE (node integer, incarnation integer, seq bigint)
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
-	SELECT store, incarnation, booked_seq FROM trib.incarnation WHERE (SELECT trib.sees_chain())
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+BEGIN
+	RETURN QUERY
+	SELECT i.store, i.incarnation, i.booked_seq FROM trib.incarnation i WHERE (SELECT trib.sees_chain());
+END
 $$;
 
 -- Returns whether an account, or the one that it was merged into, is closed.
@@ -25,8 +28,10 @@ $$;
 -- Returns the entries that wait in quarantine, or have been declared void.
 CREATE OR REPLACE FUNCTION book.quarantined_entries()
 RETURNS TABLE (node integer, incarnation integer, seq bigint)
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
-	SELECT store, incarnation, seq FROM trib.quarantine WHERE (SELECT trib.sees_chain())
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+BEGIN
+	RETURN QUERY SELECT q.store, q.incarnation, q.seq FROM trib.quarantine q WHERE (SELECT trib.sees_chain());
+END
 $$;
 
 -- Returns the store, the day and the account of the sale that an entry cancels, or no row. The entry is 37 refund, or
@@ -73,7 +78,7 @@ BEGIN
 	RETURN jsonb_build_object(
 		'action', (ARRAY[
 			'block', 'unblock', 'replace', 'link', 'merge', 'new_pin', 'send_back', NULL, 'close',
-			'new_phone'
+			'new_phone', 'transfer', 'pause', 'resume', 'extend', 'receive'
 		])
 			[trib.int_of(body, 1)],
 		'merged', CASE WHEN trib.int_of(body, 1) = 5 THEN trib.format_account(account) END
@@ -88,16 +93,16 @@ $$;
 -- ahead counts on its posting day. The kinds are 36 sale, 37 refund, 45 order_cancelled and 51 reversal, whose field 3
 -- is a refund. The verb 3 is a sale.
 --
--- An event's id is the hash of the entry's Decision (27), or else of the entry (CR4). The kinds 32 account_opened and
--- 33 card_linked have a card number, which one could guess from a hash, so their position and time stand for them. The
--- moves between holders have no event: 42 slices_returned, 43 receipt_handed_over, 44 recall_refused, 56 debt_returned,
--- 103 granted, 112 released and 121 moved.
+-- An event's id is the hash of the entry's Decision (27), or else of the entry (CR4).
+-- The moves between holders have no event: 42 slices_returned, 43 receipt_handed_over, 44 recall_refused,
+-- 56 debt_returned, 103 granted, 112 released and 121 moved.
 --
 -- OFFSET 0 makes the planner look up each range by index.
 CREATE OR REPLACE FUNCTION book.entries(ranges crm.range[], with_events boolean)
 RETURNS SETOF crm.entry
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET jit = off SET work_mem = '32MB' AS $$
+SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET jit = off SET work_mem = '32MB'
+SET plan_cache_mode = force_generic_plan SET enable_seqscan = off AS $$
 BEGIN
 	RETURN QUERY
 	WITH listed AS (
@@ -131,7 +136,11 @@ BEGIN
 			END AS sign,
 			with_events AND q.seq IS NULL AND e.kind NOT IN (42, 43, 44, 56, 103, 112, 121) AS has_event
 		FROM listed e
-		LEFT JOIN trib.quarantine q ON (q.store, q.incarnation, q.seq) = (e.node, e.incarnation, e.seq)
+		LEFT JOIN LATERAL (
+			SELECT x.seq FROM trib.quarantine x
+			WHERE (x.store, x.incarnation, x.seq) = (e.node, e.incarnation, e.seq)
+			OFFSET 0
+		) q ON true
 		OFFSET 0
 	),
 	located AS (
@@ -158,8 +167,6 @@ BEGIN
 		e.sign * e.amount,
 		CASE WHEN e.has_event THEN encode(substr(sha256(CASE
 			WHEN e.node = 0 THEN coalesce(trib.field_of(e.bytes, 27), e.bytes)
-			WHEN e.kind IN (32, 33) THEN
-				int4send(e.node) || int4send(e.incarnation) || int8send(e.seq) || timestamptz_send(e.at)
 			ELSE e.bytes
 		END), 1, 16), 'hex') END,
 		e.at,
@@ -199,15 +206,19 @@ $$;
 -- Returns the account into which `account` was merged, or else `account` itself.
 CREATE OR REPLACE FUNCTION book.remaining_account(account uuid)
 RETURNS uuid
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
-	SELECT trib.root(account) WHERE trib.sees_chain()
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+BEGIN
+	RETURN CASE WHEN trib.sees_chain() THEN trib.root(account) END;
+END
 $$;
 
 -- Returns `account` and all accounts that were merged together with it.
 CREATE OR REPLACE FUNCTION book.kin(account uuid)
 RETURNS uuid[]
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
-	SELECT trib.kin(account) WHERE trib.sees_chain()
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+BEGIN
+	RETURN CASE WHEN trib.sees_chain() THEN trib.kin(account) END;
+END
 $$;
 
 -- Returns the next `most` remaining accounts in their order: from the first one if `after` is null.
@@ -255,7 +266,7 @@ BEGIN
 			FROM (
 				SELECT h.lot, h.unit, h.principal, h.bonus
 				FROM trib.holding h
-				WHERE h.account = k.account
+				WHERE h.account = k.account AND NOT h.is_empty
 				UNION ALL
 				SELECT t.lot, t.unit, t.principal, t.bonus
 				FROM trib.transit t
@@ -320,8 +331,10 @@ $$;
 -- Returns the day of a time in the chain's time zone.
 CREATE OR REPLACE FUNCTION book.day_of(at timestamptz)
 RETURNS date
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
-	SELECT trib.chain_day(at)
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+BEGIN
+	RETURN trib.chain_day(at);
+END
 $$;
 
 -- Returns the codes of the stores in a user's scope, which HQ sends with each call.

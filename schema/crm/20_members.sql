@@ -66,29 +66,89 @@ $$;
 
 -- Writes the figures of these distinct accounts, from the books and crm.visit. It skips an account that was merged
 -- meanwhile, because the entry of that merge follows. Among several stores of the last day, the lowest code counts.
-CREATE OR REPLACE FUNCTION crm.count_members(accounts uuid[], today date) RETURNS void LANGUAGE plpgsql AS $$
+--
+-- `added` are the entries that crm.visit has got since the members' rows were written. The function then reads only
+-- their days, and those that have entered or left the last year. It reads all days if `added` is null, if a member has
+-- no row, and after an entry card_changed, which may be a merge. Each OFFSET 0 keeps one lookup by index.
+CREATE OR REPLACE FUNCTION crm.count_members(accounts uuid[], today date, added crm.entry[])
+RETURNS void
+LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET enable_bitmapscan = off AS $$
 BEGIN
+	WITH changes AS (
+		SELECT e.account, array_agg(e) AS entries, bool_or(e.kind = 'card_changed') AS may_be_merged
+		FROM unnest(added) e
+		GROUP BY e.account
+	),
+	members AS MATERIALIZED (
+		-- A full join is never a nested loop, whatever the planner assumes about the arrays.
+		SELECT f.*, c.entries, added IS NOT NULL AND c.may_be_merged IS NOT TRUE AS is_continued
+		FROM book.member_figures(accounts) f
+		FULL JOIN changes c ON c.account = f.account
+	)
 	INSERT INTO crm.member AS m (
 		account, home_store, tier, opened_on, balance, points, has_package, other_tiers,
 		visits, first_visit, last_visit, last_store, spend, spend_until
 	)
-	SELECT f.*, v.*
-	FROM book.member_figures(accounts) f
-	CROSS JOIN LATERAL (
-		SELECT count(*) FILTER (WHERE store IS NOT NULL),
-			min(day) FILTER (WHERE store IS NOT NULL),
-			max(day) FILTER (WHERE store IS NOT NULL),
-			(array_agg(store) FILTER (WHERE store IS NOT NULL))[1],
-			coalesce(sum(spend) FILTER (WHERE day > today - 365), 0),
-			min(day) FILTER (WHERE day > today - 365 AND spend <> 0) + 364
-		FROM (
-			SELECT day, min(store) FILTER (WHERE orders > 0) AS store, sum(spend) AS spend
+	SELECT f.account, f.home_store, f.tier, f.opened_on, f.balance, f.points, f.has_package, f.other_tiers,
+		n.visits, ends.first_visit, ends.last_visit,
+		(SELECT min(store) FROM crm.visit WHERE account = f.account AND day = ends.last_visit AND orders > 0),
+		n.spend + (
+			SELECT coalesce(sum(CASE WHEN day > today - 365 THEN spend ELSE -spend END), 0)
 			FROM crm.visit
-			WHERE account = f.account
+			WHERE account = f.account AND day >= least(n.spend_from, today - 364)
+				AND day < greatest(n.spend_from, today - 364)
+		),
+		(
+			SELECT day + 364
+			FROM crm.visit
+			WHERE account = f.account AND day > today - 365
 			GROUP BY day
-			ORDER BY day DESC
-		) days
-	) v
+			HAVING sum(spend) <> 0
+			ORDER BY day
+			LIMIT 1
+		)
+	FROM members f
+	LEFT JOIN LATERAL (
+		SELECT visits, spend, spend_until - 364 AS spend_from
+		FROM crm.member
+		WHERE account = f.account AND f.is_continued
+		OFFSET 0
+	) was ON true
+	CROSS JOIN LATERAL (
+		-- `spend` is the sum of the days from `spend_from` on.
+		SELECT coalesce(was.spend_from, 'infinity') AS spend_from,
+			coalesce(was.spend, 0) + coalesce(sum(d.spend) FILTER (WHERE d.day >= was.spend_from), 0)
+				AS spend,
+			coalesce(
+				was.visits + coalesce(sum(change.visits), 0),
+				(SELECT count(DISTINCT day) FROM crm.visit WHERE account = f.account AND orders > 0)
+			) AS visits
+		FROM (
+			SELECT day, sum(spend) AS spend, array_agg(store) AS stores, array_agg(orders) AS orders
+			FROM (
+				SELECT day, store, sum(orders) AS orders, sum(spend) AS spend
+				FROM unnest(f.entries)
+				WHERE day IS NOT NULL AND was.visits IS NOT NULL
+				GROUP BY day, store
+			) e
+			GROUP BY day
+		) d, LATERAL (
+			-- Whether the day is a visit now, less whether it was one before.
+			SELECT bool_or(v.orders > 0)::integer
+				- bool_or(v.orders > coalesce(d.orders[array_position(d.stores, v.store)], 0))::integer
+			FROM crm.visit v
+			WHERE v.account = f.account AND v.day = d.day
+		) change(visits)
+	) n
+	CROSS JOIN LATERAL (
+		WITH days AS NOT MATERIALIZED (
+			SELECT day FROM crm.visit WHERE account = f.account AND orders > 0 AND n.visits > 0
+		)
+		SELECT (TABLE days ORDER BY day LIMIT 1) AS first_visit,
+			(TABLE days ORDER BY day DESC LIMIT 1) AS last_visit
+		OFFSET 0
+	) ends
+	WHERE f.account IS NOT NULL
 	ON CONFLICT (account) DO UPDATE
 	SET home_store = excluded.home_store, tier = excluded.tier, opened_on = excluded.opened_on,
 		balance = excluded.balance, points = excluded.points, has_package = excluded.has_package,

@@ -29,7 +29,7 @@
 CREATE OR REPLACE FUNCTION crm.take_entries(
 	of_reader text, most integer, OUT entries crm.entry[], OUT has_more boolean, OUT ranges crm.range[]
 )
-LANGUAGE plpgsql AS $$
+LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
 	repaired crm.range[];
 BEGIN
@@ -40,16 +40,18 @@ BEGIN
 	FROM (
 		SELECT *, (sum(n) OVER (ORDER BY n, node, incarnation) - n)::bigint AS before
 		FROM (
-			SELECT h.node, h.incarnation, coalesce(c.seq, 0) AS after, h.seq - coalesce(c.seq, 0) AS n
+			-- Without a join, one plan suits any number of stores.
+			SELECT node, incarnation, max(taken) AS after, max(head) - max(taken) AS n
 			FROM (
-				SELECT node, incarnation, seq FROM book.journal_heads() WHERE of_reader = 'events'
+				SELECT node, incarnation, seq, 0 FROM book.journal_heads() WHERE of_reader = 'events'
 				UNION ALL
-				SELECT node, incarnation, seq FROM crm.cursor
+				SELECT node, incarnation, seq, 0 FROM crm.cursor
 				WHERE reader = 'events' AND of_reader <> 'events'
-			) h
-			LEFT JOIN crm.cursor c
-				ON c.reader = of_reader AND c.node = h.node AND c.incarnation = h.incarnation
-			WHERE h.seq > coalesce(c.seq, 0)
+				UNION ALL
+				SELECT node, incarnation, 0, seq FROM crm.cursor WHERE reader = of_reader
+			) h(node, incarnation, head, taken)
+			GROUP BY node, incarnation
+			HAVING max(head) > max(taken)
 		) backlog
 	) ordered;
 
@@ -97,7 +99,9 @@ $$;
 -- events.
 CREATE OR REPLACE FUNCTION crm.add_visits(entries crm.entry[]) RETURNS crm.new_event[] LANGUAGE plpgsql AS $$
 DECLARE
-	changed uuid[] := ARRAY(SELECT DISTINCT account FROM unnest(entries) WHERE kind = 'card_changed');
+	changed uuid[] := ARRAY(
+		SELECT DISTINCT account FROM unnest(entries) WHERE kind = 'card_changed' AND NOT is_quarantined
+	);
 	events crm.new_event[];
 BEGIN
 	INSERT INTO crm.visit AS v (account, day, store, orders, spend, taken_back)
@@ -179,7 +183,7 @@ DECLARE
 	accounts uuid[] := ARRAY(SELECT book.next_accounts(after, 5000));
 	last uuid := accounts[5000];
 BEGIN
-	PERFORM crm.count_members(accounts, today);
+	PERFORM crm.count_members(accounts, today, NULL);
 
 	-- An account that was merged a moment ago keeps its row and tags until the entry of the merge is taken.
 	DELETE FROM crm.member m
@@ -215,7 +219,7 @@ BEGIN
 		LIMIT 5000
 	) m;
 
-	PERFORM crm.count_members(aged, today);
+	PERFORM crm.count_members(aged, today, '{}');
 	events := crm.stage_members(accounts, today);
 
 	UPDATE crm.follower SET after = accounts[5000];
@@ -300,7 +304,10 @@ BEGIN
 		IF taken.entries IS NOT NULL THEN
 			accounts := ARRAY(SELECT DISTINCT account FROM unnest(taken.entries) WHERE NOT is_quarantined);
 			events := events || crm.add_visits(taken.entries);
-			PERFORM crm.count_members(accounts, today);
+			-- While `counting`, a member's row may still be from before the rebuild.
+			PERFORM crm.count_members(
+				accounts, today, CASE WHEN f.state <> 'counting' THEN taken.entries END
+			);
 			events := events || crm.stage_members(accounts, today);
 		END IF;
 	END IF;

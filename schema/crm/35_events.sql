@@ -56,6 +56,7 @@ BEGIN
 	DELETE FROM crm.refund WHERE payment = ANY (ARRAY(SELECT number FROM ended));
 	DELETE FROM crm.session WHERE account = ANY (accounts);
 	DELETE FROM crm.sign_in WHERE account = ANY (accounts);
+	DELETE FROM crm.sign_in_log WHERE account = ANY (accounts);
 	DELETE FROM crm.birthday_change WHERE account = ANY (accounts);
 	DELETE FROM crm.event WHERE account = ANY (accounts) AND type NOT LIKE 'entry.%' AND type <> 'member.forgotten';
 END

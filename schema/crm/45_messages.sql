@@ -310,6 +310,9 @@ LANGUAGE plpgsql STABLE SET enable_seqscan = off AS $$
 DECLARE
 	its_class text;
 BEGIN
+	IF NOT EXISTS (SELECT FROM crm.outbox o WHERE o.state = 'queued' AND o.account IS NOT NULL) THEN
+		RETURN;
+	END IF;
 	FOREACH its_class IN ARRAY classes LOOP
 		RETURN QUERY
 		SELECT m.id, m.account, m.class, m.to_previous

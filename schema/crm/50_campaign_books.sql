@@ -26,6 +26,7 @@ CREATE OR REPLACE VIEW trib.ending_slice AS
 			WHEN h.unit = 2
 				THEN (make_date(-h.lot::integer / 100, -h.lot::integer % 100, 1)
 					+ interval '1 month')::date - 1
+			WHEN t.lot IS NOT NULL AND h.unit = 1 THEN trib.package_last_day(t.lot, t.last_day)
 			WHEN t.lot IS NOT NULL THEN t.last_day
 			WHEN h.bonus > 0 THEN h.expires
 		END AS last_day
@@ -33,12 +34,30 @@ CREATE OR REPLACE VIEW trib.ending_slice AS
 	LEFT JOIN trib.lot_terms t ON t.lot = h.lot
 	WHERE h.principal + h.bonus > 0 AND h.lot <> -999912 AND NOT (h.unit = 3 AND trib.is_void_coupon(t.item));
 
+-- The same, and each paid tier's last period. A member whose period is refunded, transferred or renewed automatically
+-- needs no reminder.
+CREATE OR REPLACE VIEW trib.ending_benefit AS
+	SELECT account, thing, last_day
+	FROM trib.ending_slice
+	UNION ALL
+	SELECT m.account, 'membership', m.last_day
+	FROM trib.membership_now m
+	WHERE m.last_day >= m.first_day AND m.ended_on IS NULL AND NOT EXISTS (
+		SELECT
+		FROM unnest(trib.kin(m.account)) k
+		WHERE EXISTS (
+			SELECT
+			FROM trib.membership_now n
+			WHERE n.account = k AND n.tier = m.tier AND n.last_day >= greatest(n.first_day, m.last_day + 1)
+		) OR EXISTS (SELECT FROM crm.subscription s WHERE (s.account, s.tier, s.state) = (k, m.tier, 'active'))
+	);
+
 -- Returns each remaining account and day in a range on which one of these things ends. It reads all holdings.
 CREATE OR REPLACE FUNCTION book.endings(things text[], from_day date, to_day date)
 RETURNS TABLE (account uuid, last_day date)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
 	SELECT DISTINCT coalesce(a.merged_into, a.account), s.last_day
-	FROM trib.ending_slice s
+	FROM trib.ending_benefit s
 	JOIN trib.account a ON a.account = s.account
 	WHERE s.thing = ANY (things) AND s.last_day BETWEEN from_day AND to_day AND (SELECT trib.sees_chain())
 $$;
@@ -52,7 +71,7 @@ DECLARE
 	kin uuid[] := trib.kin(of);
 BEGIN
 	RETURN trib.sees_chain() AND EXISTS (
-		SELECT FROM trib.ending_slice s
+		SELECT FROM trib.ending_benefit s
 		WHERE s.account = ANY (kin) AND s.thing = ANY (things) AND s.last_day = on_day
 	);
 END
@@ -93,7 +112,7 @@ DECLARE
 	kin uuid[] := trib.kin(of);
 BEGIN
 	-- Most members never had a package, and reading an entry is slow.
-	IF NOT EXISTS (SELECT FROM trib.lot_terms WHERE account = ANY (kin)) OR NOT trib.sees_chain() THEN
+	IF NOT EXISTS (SELECT FROM trib.item_lot WHERE account = ANY (kin)) OR NOT trib.sees_chain() THEN
 		RETURN NULL;
 	END IF;
 	RETURN (
@@ -105,10 +124,25 @@ BEGIN
 		FROM trib.position_of_txn(txn) p
 		CROSS JOIN trib.entry_at(p.store, p.incarnation, p.seq) e
 		CROSS JOIN trib.fields_of(e.bytes, 15) effect
-		JOIN trib.lot_terms t ON t.lot = trib.sint_of(effect, 1) AND t.account = ANY (kin)
+		JOIN trib.lot_terms t ON t.lot = trib.sint_of(effect, 1) AND e.account = ANY (kin)
 		WHERE trib.int_of(effect, 2) = 1
 		LIMIT 1
 	);
+END
+$$;
+
+-- Returns the fen that the balance has paid for a member's package, and 0 for any other top-up.
+CREATE OR REPLACE FUNCTION book.paid_from_balance(of uuid, txn text)
+RETURNS bigint
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET enable_seqscan = off SET jit = off AS $$
+BEGIN
+	RETURN coalesce((
+		SELECT trib.by_balance(e.bytes, e.kind)
+		FROM trib.position_of_txn(txn) p
+		CROSS JOIN trib.entry_at(p.store, p.incarnation, p.seq) e
+		WHERE e.account = ANY (trib.kin(of)) AND trib.sees_chain()
+	), 0);
 END
 $$;
 
@@ -119,26 +153,31 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET c
 	SELECT s.code, coalesce(i.last_seen < now() - interval '1 day', i.store IS NULL), s.store, i.incarnation,
 		greatest(i.stored_seq, i.booked_seq)
 	FROM trib.store s
-	LEFT JOIN trib.incarnation i ON i.store = s.store AND i.state = 'active'
+	LEFT JOIN trib.incarnation_status i ON i.store = s.store AND i.state = 'active'
 	WHERE s.store <> 0 AND s.state NOT IN ('new', 'closed') AND (SELECT trib.sees_chain())
 $$;
 
 -- Returns each closed store, with the store that has taken its members.
 CREATE OR REPLACE FUNCTION book.closed_stores()
 RETURNS TABLE (store text, successor_store text)
-LANGUAGE sql STABLE ROWS 10
+LANGUAGE plpgsql STABLE ROWS 10
 SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET jit = off AS $$
+BEGIN
+	RETURN QUERY
 	SELECT s.code, successor.code
 	FROM trib.store s
 	LEFT JOIN trib.store successor ON successor.store = s.successor_store
-	WHERE s.state = 'closed' AND (SELECT trib.sees_chain())
+	WHERE s.state = 'closed' AND (SELECT trib.sees_chain());
+END
 $$;
 
 -- Returns the changes of phone numbers since a time, which is at most 30 days ago.
 CREATE OR REPLACE FUNCTION book.phone_changes(since timestamptz)
 RETURNS TABLE (account uuid, at timestamptz)
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
-	SELECT account, at FROM trib.phone_change WHERE at > since AND (SELECT trib.sees_chain())
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+BEGIN
+	RETURN QUERY SELECT p.account, p.at FROM trib.phone_change p WHERE p.at > since AND (SELECT trib.sees_chain());
+END
 $$;
 
 -- Returns a store's name for members: the Chinese one, if it has two.

@@ -58,10 +58,15 @@ CREATE OR REPLACE FUNCTION crm.enrols_late(terms jsonb) RETURNS boolean LANGUAGE
 	RETURN crm.is_on_orders(terms) AND (terms ? 'reward' OR (terms->>'follow_up')::boolean IS TRUE);
 
 -- Returns whether the order of an event no longer counts for a campaign with these terms. The books decide, because
--- the feed may not have the cancellation yet.
+-- the feed may not have the cancellation yet. A package's receipt in the books does not have the balance's part, so
+-- the message about that part is always sent.
 CREATE OR REPLACE FUNCTION crm.is_undone(its_id text, terms jsonb) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
 BEGIN
-	RETURN book.is_undone((SELECT data->>'txn' FROM crm.event WHERE id = its_id), (terms->>'min_amount')::bigint);
+	RETURN book.is_undone((
+		SELECT data->>'txn'
+		FROM crm.event
+		WHERE id = its_id AND (type, terms->>'trigger') <> ('entry.top_up', 'sale')
+	), (terms->>'min_amount')::bigint);
 END
 $$;
 
@@ -222,17 +227,20 @@ END
 $$;
 
 -- Returns the parameters of an event's message, or null if it does not trigger the campaign. The use of a package
--- is a sale, but takes no money, so it gets no sale's receipt.
+-- is a sale, but takes no money, so it gets no sale's receipt. A package that the balance pays for gets one.
 CREATE OR REPLACE FUNCTION crm.event_parameters(c crm.campaign, e crm.event) RETURNS jsonb LANGUAGE plpgsql AS $$
 DECLARE
 	its_trigger text := c.terms->>'trigger';
 	amount bigint := e.data->>'amount';
 	used jsonb;
 BEGIN
-	IF its_trigger = 'package_use' OR its_trigger = 'sale' AND crm.is_receipt(c) THEN
+	IF its_trigger = 'sale' AND e.type = 'entry.top_up' THEN
+		amount := book.paid_from_balance(e.account, e.data->>'txn');
+	ELSIF its_trigger = 'package_use' OR its_trigger = 'sale' AND crm.is_receipt(c) THEN
 		used := book.package_use(e.account, e.data->>'txn');
 	END IF;
 	IF (its_trigger = 'package_use') <> (used IS NOT NULL) OR amount < (c.terms->>'min_amount')::bigint
+		OR its_trigger IN ('sale', 'top_up') AND amount = 0 -- a check-in, or a package from the balance
 		OR its_trigger = 'no_show' AND e.data->>'state' <> 'no_show'
 	THEN
 		RETURN NULL;
@@ -255,6 +263,7 @@ DECLARE
 	its_type text := CASE c.terms->>'trigger'
 		WHEN 'no_show' THEN 'appointment.changed' WHEN 'top_up' THEN 'entry.top_up' ELSE 'entry.sale'
 	END;
+	reports_payments boolean := c.terms->>'trigger' = 'sale' AND crm.is_receipt(c) AND NOT c.terms ? 'reward';
 	offered crm.occurrence[];
 	e crm.event;
 	given jsonb;
@@ -262,7 +271,9 @@ DECLARE
 	n integer := 0;
 BEGIN
 	FOR e IN SELECT * FROM crm.event WHERE no > c.events_after ORDER BY no LIMIT 5000 LOOP
-		IF e.type = its_type AND e.at >= crm.start_of(c) AND e.at + lifetime > at THEN
+		IF (e.type = its_type OR reports_payments AND e.type = 'entry.top_up')
+			AND e.at >= crm.start_of(c) AND e.at + lifetime > at
+		THEN
 			-- The search stops at an order that is too new. `no` is when the event arrived. That and the
 			-- upper bound keep a wrong clock from stopping it for long.
 			EXIT WHEN crm.enrols_late(c.terms)

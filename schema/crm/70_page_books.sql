@@ -2,15 +2,6 @@
 -- the latter is SECURITY DEFINER, and returns nothing unless the login sees the whole chain (B12).
 -- docs/internals/crm/page.md has the design.
 
--- Returns the last four digits of a card's number, with zeros in front if it has fewer. Returns null if it has none, or
--- is the number of a member without a card. The masked number would not do: it shows less of a short number.
-CREATE OR REPLACE FUNCTION trib.last_digits(c trib.card_state) RETURNS text LANGUAGE sql STABLE AS $$
-	SELECT right('000' || nullif(regexp_replace(k.card_no, '[^0-9]', '', 'g'), ''), 4)
-	FROM trib.card k
-	WHERE k.account = ANY (trib.kin(c.account)) AND coalesce(k.hash, k.account) = c.card
-		AND k.card_no NOT LIKE '%NONE'
-$$;
-
 -- Counts a guess at an account against `page_guesses`, before anything is compared. An account takes 10 wrong guesses a
 -- day, whatever trib-crm does (CR1). They do not lock the PIN at the tills, because a number's new owner could
 -- otherwise keep the member from paying. `refusal` names the quota if it is used up. `pin_sealed` is the verifier, if
@@ -80,10 +71,10 @@ $$;
 -- Returns the newest 20 remaining accounts whose member has a phone number, and counts them against the quota
 -- `page_members`. A row with a `refusal` names the quota that is used up.
 --
--- With `last4` or `has_pin`, the call is a guess at each of these accounts. `pin_sealed` is the verifier that HQ may
--- compare.
-CREATE OR REPLACE FUNCTION trib.search_for_page(who text, phone_hash bytea, last4 text, has_pin boolean)
-RETURNS TABLE (account uuid, is_proved boolean, pin_sealed bytea, refusal text)
+-- With `has_last4` or `has_pin`, the call is a guess at each of these accounts. `pin_sealed` is the verifier that HQ
+-- may compare, and `cards` has the encrypted numbers whose digits it may compare, in hex.
+CREATE OR REPLACE FUNCTION trib.search_for_page(who text, phone_hash bytea, has_last4 boolean, has_pin boolean)
+RETURNS TABLE (account uuid, cards text, pin_sealed bytea, refusal text)
 LANGUAGE plpgsql AS $$
 DECLARE
 	a trib.account;
@@ -97,20 +88,21 @@ BEGIN
 		ORDER BY r.opened_at DESC, r.account
 		LIMIT 20
 	LOOP
-		SELECT a.account, false, NULL INTO account, is_proved, pin_sealed;
+		SELECT a.account, NULL, NULL INTO account, cards, pin_sealed;
 		IF NOT trib.quota_take('page_members', 'user', who, 1, a.account::text) THEN
 			refusal := 'page_members';
-		ELSIF last4 IS NOT NULL OR has_pin THEN
+		ELSIF has_last4 OR has_pin THEN
 			SELECT * INTO guess FROM trib.count_page_guess(who, a);
 			IF NOT guess.is_counted THEN
 				refusal := coalesce(guess.refusal, refusal);
 			ELSIF has_pin THEN
 				pin_sealed := guess.pin_sealed;
 			ELSE
-				is_proved := EXISTS ( -- state 0 is `active`: a thief can read a blocked card
-					SELECT
+				cards := ( -- state 0 is `active`: a thief can read a blocked card
+					SELECT string_agg(encode(k.sealed, 'hex'), ' ')
 					FROM trib.cards_of(a.account) c
-					WHERE c.state = 0 AND trib.last_digits(c) = last4 AND NOT EXISTS (
+					JOIN trib.card k ON k.card = c.card
+					WHERE c.state = 0 AND NOT EXISTS (
 						-- An earlier session has seen the digits of all cards. The PIN remains.
 						SELECT
 						FROM trib.card_decision d
@@ -129,8 +121,10 @@ $$;
 -- Returns trib.credential_stamp(). What was stored with a stamp holds only while this returns the same (MC5).
 CREATE OR REPLACE FUNCTION book.credential_stamp(of uuid)
 RETURNS bytea
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
-	SELECT trib.credential_stamp(of) WHERE trib.sees_chain()
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+BEGIN
+	RETURN CASE WHEN trib.sees_chain() THEN trib.credential_stamp(of) END;
+END
 $$;
 
 -- Returns the number of HQ's last decision about any card, or 0.
@@ -145,7 +139,8 @@ $$;
 -- account is closed. A block counts as soon as it is due. `no + 0` keeps the planner from reading all later decisions.
 CREATE OR REPLACE FUNCTION book.is_same_member(of uuid, since timestamptz, last_decision bigint)
 RETURNS boolean
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error
+SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET jit = off AS $$
 DECLARE
 	kin uuid[] := trib.kin(of);
 BEGIN
@@ -175,20 +170,148 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET c
 	SELECT trib.display_name_of(kind, id) WHERE (SELECT trib.sees_chain())
 $$;
 
--- Returns what a member owns on a day, as JSON; null if the books do not know the account. It includes what is in
--- transit, and leaves out what has expired, also if the books do not show that yet. Unit 1 is value, 2 points and 3
--- uses. A lot of points is its last month, as -yyyymm; -999912 never expires.
+-- Returns the slices of these accounts, also those in transit. It leaves out what has expired, also if the books do not
+-- show that yet. Principal never expires, and a package is owed after its last day too (EN3). Unit 1 is value, 2 points
+-- and 3 uses. A lot of points is its last month, as -yyyymm; -999912 never expires.
+CREATE OR REPLACE FUNCTION trib.shown_slices(kin uuid[], today date)
+RETURNS trib.shown_slice[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	p record;
+	s trib.shown_slice;
+	slices trib.shown_slice[] := '{}';
+BEGIN
+	FOR p IN
+		SELECT x.*, t.item, t.per_use, t.last_day
+		FROM (
+			SELECT trib.store_of(node) AS store, lot, unit, principal, bonus, expires
+			FROM trib.holding
+			WHERE account = ANY (kin)
+			UNION ALL
+			SELECT w.store, w.lot, w.unit, w.principal, w.bonus, h.expires
+			FROM trib.transit w
+			JOIN trib.holding h ON (h.node, h.account, h.lot, h.unit) = (0, w.account, w.lot, w.unit)
+			WHERE w.account = ANY (kin)
+		) x
+		LEFT JOIN LATERAL (
+			SELECT item, per_use, last_day FROM trib.lot_terms WHERE lot = x.lot OFFSET 0
+		) t ON true
+		WHERE x.principal + x.bonus > 0
+	LOOP
+		s := ROW(p.store, p.unit, p.item, p.last_day, 0, 0, 0, 0)::trib.shown_slice;
+		IF p.item IS NOT NULL THEN
+			CONTINUE WHEN p.principal < 0 OR p.bonus < 0
+				OR p.unit <> 1 AND (p.last_day < today OR trib.is_void_coupon(p.item));
+			s.uses := (p.principal + p.bonus) / p.per_use;
+			IF p.unit = 1 THEN
+				s.last_day := trib.package_last_day(p.lot, p.last_day);
+			END IF;
+		ELSIF p.unit = 1 THEN
+			s.last_day := p.expires;
+			s.principal := p.principal;
+			s.bonus := CASE WHEN p.expires < today THEN 0 ELSE p.bonus END;
+		ELSIF p.unit = 2 THEN
+			IF p.lot <> -999912 THEN
+				s.last_day := (
+					make_date(-p.lot::integer / 100, -p.lot::integer % 100, 1) + interval '1 month'
+				)::date - 1;
+			END IF;
+			s.points := CASE WHEN s.last_day < today THEN 0 ELSE p.principal END;
+		END IF;
+		slices := array_append(slices, s);
+	END LOOP;
+	RETURN slices;
+END
+$$;
+
+-- Returns what up to 20 of these stores hold of the slices, if they are offline.
+CREATE OR REPLACE FUNCTION trib.offline_holdings(stores integer[], slices trib.shown_slice[])
+RETURNS jsonb[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+	holder trib.store;
+	s trib.shown_slice;
+	amount numeric;
+	points numeric;
+	uses numeric;
+	holdings jsonb[] := '{}';
+BEGIN
+	FOR holder IN SELECT * FROM trib.store WHERE store = ANY (stores) ORDER BY code || '' LOOP -- not by its index
+		PERFORM FROM trib.incarnation_status
+		WHERE store = holder.store AND state = 'active' AND last_seen > now() - interval '30 seconds';
+		CONTINUE WHEN FOUND;
+
+		amount := 0;
+		points := 0;
+		uses := 0;
+		FOREACH s IN ARRAY slices LOOP
+			CONTINUE WHEN s.store <> holder.store;
+			amount := amount + s.principal + s.bonus;
+			points := points + s.points;
+			uses := uses + s.uses;
+		END LOOP;
+		CONTINUE WHEN amount + points + uses <= 0;
+		holdings := holdings || jsonb_build_object(
+			'name', trib.name_of(holder), 'amount', amount, 'points', points, 'uses', uses
+		);
+		EXIT WHEN cardinality(holdings) = 20;
+	END LOOP;
+	RETURN holdings;
+END
+$$;
+
+-- Returns the last day of the unbroken pauses that stop a period today, or null. `period` is its key, as in a pause.
+CREATE OR REPLACE FUNCTION trib.paused_until(kin uuid[], period bigint[], starts_on date, today date)
+RETURNS date
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+	RETURN (
+		SELECT upper(days) - 1
+		FROM unnest((
+			SELECT range_agg(daterange(p.first_day, p.last_day, '[]'))
+			FROM trib.pause p
+			JOIN generate_series(1, cardinality(p.periods), 4) i ON p.periods[i : i + 3] = period
+			WHERE p.account = ANY (kin) AND NOT p.is_free
+		)) days
+		WHERE days @> today AND starts_on <= upper(days)
+	);
+END
+$$;
+
+-- Returns what a member owns on a day, as JSON; null if the books do not know the account. Starting a plan costs more
+-- than a member's few rows do. So loops do the sums, and a list's statement runs only if it will find something.
 CREATE OR REPLACE FUNCTION book.member_page(of uuid, today date)
 RETURNS jsonb
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error
 SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET jit = off AS $$
 DECLARE
 	kin uuid[] := trib.kin(of);
+	a record;
+	slices trib.shown_slice[];
+	s trib.shown_slice;
+	all_principal numeric := 0;
+	all_bonus numeric := 0;
+	all_points numeric := 0;
+	stores integer[];
+	has_endings boolean;
+	has_items boolean;
+	cards text[];
+	endings jsonb[] := '{}';
+	items jsonb[] := '{}';
 	memberships jsonb[];
 BEGIN
+	SELECT status, pin_sealed, tier, points_owed, (SELECT tier_until FROM trib.tier_status WHERE account = kin[1])
+	INTO a
+	FROM trib.account
+	WHERE account = kin[1];
+	IF NOT FOUND OR NOT trib.sees_chain() THEN
+		RETURN NULL;
+	END IF;
+
 	-- Most members have none, and are spared the start of a large plan.
 	IF EXISTS (SELECT FROM trib.membership WHERE account = ANY (kin))
 		OR EXISTS (SELECT FROM trib.membership_imported WHERE account = ANY (kin))
+		OR EXISTS (SELECT FROM trib.membership_transfer WHERE receiver = ANY (kin))
 	THEN
 		memberships := ARRAY(
 			SELECT jsonb_build_object(
@@ -197,111 +320,73 @@ BEGIN
 					trib.display_name_of('rule', m.plan),
 					trib.display_name_of('tier', m.tier)
 				),
-				'tier', m.tier, 'first_day', m.first_day, 'last_day', m.last_day
+				'tier', m.tier, 'first_day', m.first_day, 'last_day', m.last_day,
+				'paused_until', CASE WHEN m.last_day > today AND NOT m.paid_days @> today THEN
+					trib.paused_until(
+						kin, ARRAY[m.store, m.incarnation, m.seq, m.transfer_no],
+						m.first_day, today
+					)
+				END
 			)
 			FROM unnest(kin) k
 			CROSS JOIN LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
 			WHERE m.last_day >= greatest(today, m.first_day)
-				OR trib.unearned(m.paid, m.refunded, m.first_day, m.days, m.pause, today) > 0
+				OR trib.unearned(m.paid, m.refunded, m.days, m.paid_days, today) > 0
 			ORDER BY m.first_day
 			LIMIT 24
 		);
 	END IF;
 
-	RETURN (
-		WITH located AS (
-			SELECT trib.store_of(node) AS store, lot, unit, principal, bonus, expires
-			FROM trib.holding
-			WHERE account = ANY (kin)
-			UNION ALL
-			SELECT t.store, t.lot, t.unit, t.principal, t.bonus, p.expires
-			FROM trib.transit t
-			JOIN trib.holding p ON (p.node, p.account, p.lot, p.unit) = (0, t.account, t.lot, t.unit)
-			WHERE t.account = ANY (kin)
-		), dated AS (
-			SELECT p.*,
-				CASE
-					WHEN p.unit = 1 THEN p.expires
-					WHEN p.lot <> -999912 THEN (
-						make_date(-p.lot::integer / 100, -p.lot::integer % 100, 1)
-							+ interval '1 month'
-					)::date - 1
-				END AS last_day
-			FROM located p
-			WHERE p.principal + p.bonus > 0
-				AND NOT EXISTS (SELECT FROM trib.lot_terms WHERE lot = p.lot OFFSET 0)
-		), slice AS (
-			-- Principal never expires, and a package is owed after its last day too (EN3).
-			SELECT store, unit, NULL AS item, last_day,
-				CASE WHEN unit = 1 THEN principal ELSE 0 END AS principal,
-				CASE WHEN unit = 1 AND is_valid THEN bonus ELSE 0 END AS bonus,
-				CASE WHEN unit = 2 AND is_valid THEN principal ELSE 0 END AS points, 0 AS uses
-			FROM dated, coalesce(last_day >= today, true) is_valid
-			UNION ALL
-			SELECT trib.store_of(holder), unit, item, last_day, 0, 0, 0, (principal + bonus) / per_use
-			FROM trib.item_slice
-			WHERE account = ANY (kin)
-				AND (unit = 1 OR coalesce(last_day >= today, true) AND NOT trib.is_void_coupon(item))
-		)
-		SELECT jsonb_build_object(
-			'is_blocked', trib.status_of(a.account) = 'blocked',
-			'has_pin', coalesce(a.pin_sealed <> '', false),
-			'cards', ARRAY(
-				SELECT right(masked, 4) FROM trib.cards_of(a.account) WHERE state = 0 ORDER BY since
-			),
-			'tier', nullif(a.tier, ''),
-			'tier_name', trib.display_name_of('tier', a.tier),
-			'tier_until', (SELECT tier_until FROM trib.tier_status WHERE account = a.account),
-			'balance', (SELECT coalesce(sum(principal + bonus), 0) FROM slice),
-			'principal', (SELECT coalesce(sum(principal), 0) FROM slice),
-			'bonus', (SELECT coalesce(sum(bonus), 0) FROM slice),
-			'points', (SELECT coalesce(sum(points), 0) FROM slice),
-			'points_owed', a.points_owed,
-			'endings', ARRAY(
-				SELECT jsonb_build_object(
-					'last_day', last_day, 'amount', sum(bonus), 'points', sum(points)
-				)
-				FROM slice
-				WHERE last_day IS NOT NULL AND bonus + points > 0
-				GROUP BY last_day, unit
-				ORDER BY last_day, unit
-				LIMIT 24
-			),
-			'items', ARRAY(
-				SELECT jsonb_build_object(
-					'kind', CASE unit WHEN 1 THEN 'packages' ELSE 'coupons' END,
-					'id', item, 'name', trib.display_name_of('rule', item), 'uses', sum(uses),
-					'last_day', last_day, 'is_over', last_day < today
-				)
-				FROM slice
-				WHERE uses > 0
-				GROUP BY unit, item, last_day
-				ORDER BY unit, last_day, item
-				LIMIT 100
-			) || memberships,
-			'offline', ARRAY(
-				SELECT jsonb_build_object(
-					'name', trib.name_of(s), 'amount', h.amount, 'points', h.points, 'uses', h.uses
-				)
-				FROM (
-					SELECT store, sum(principal + bonus) AS amount, sum(points) AS points,
-						sum(uses) AS uses
-					FROM slice
-					WHERE store <> 0
-					GROUP BY store
-				) h
-				JOIN trib.store s USING (store)
-				WHERE h.amount + h.points + h.uses > 0 AND NOT EXISTS (
-					SELECT FROM trib.incarnation i
-					WHERE i.store = s.store AND i.state = 'active'
-						AND i.last_seen > now() - interval '30 seconds'
-				)
-				ORDER BY s.code
-				LIMIT 20
+	slices := trib.shown_slices(kin, today);
+	FOREACH s IN ARRAY slices LOOP
+		all_principal := all_principal + s.principal;
+		all_bonus := all_bonus + s.bonus;
+		all_points := all_points + s.points;
+		stores := array_append(stores, nullif(s.store, 0));
+		has_endings := has_endings OR s.last_day IS NOT NULL AND s.item IS NULL;
+		has_items := has_items OR s.uses > 0;
+	END LOOP;
+	IF has_endings THEN
+		endings := ARRAY(
+			SELECT jsonb_build_object('last_day', last_day, 'amount', sum(bonus), 'points', sum(points))
+			FROM unnest(slices)
+			WHERE last_day IS NOT NULL AND bonus + points > 0
+			GROUP BY last_day, unit
+			ORDER BY last_day, unit
+			LIMIT 24
+		);
+	END IF;
+	IF has_items THEN
+		items := ARRAY(
+			SELECT jsonb_build_object(
+				'kind', CASE unit WHEN 1 THEN 'packages' ELSE 'coupons' END,
+				'id', item, 'name', trib.display_name_of('rule', item), 'uses', sum(uses),
+				'last_day', last_day, 'is_over', last_day < today
 			)
-		)
-		FROM trib.account a
-		WHERE a.account = kin[1] AND trib.sees_chain()
+			FROM unnest(slices)
+			WHERE uses > 0
+			GROUP BY unit, item, last_day
+			ORDER BY unit, last_day, item
+			LIMIT 100
+		);
+	END IF;
+
+	cards := ARRAY(SELECT right(masked, 4) FROM trib.cards_of(kin[1], kin) WHERE state = 0 ORDER BY since);
+	RETURN jsonb_build_object(
+		'is_blocked', (cards = '{}' OR a.status <> 'active') AND trib.status_of(kin[1]) = 'blocked',
+		'has_pin', coalesce(a.pin_sealed <> '', false),
+		'cards', cards,
+		'tier', nullif(a.tier, ''),
+		'tier_name', trib.display_name_of('tier', a.tier),
+		'tier_until', a.tier_until,
+		'balance', all_principal + all_bonus,
+		'principal', all_principal,
+		'bonus', all_bonus,
+		'points', all_points,
+		'points_owed', a.points_owed,
+		'endings', endings,
+		'items', items || memberships,
+		'offline', trib.offline_holdings(stores, slices)
 	);
 END
 $$;

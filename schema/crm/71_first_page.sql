@@ -8,18 +8,21 @@ CREATE OR REPLACE FUNCTION book.card_face(of uuid)
 RETURNS jsonb
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error
 SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+	home trib.store;
+	version bigint;
 BEGIN
-	RETURN (
-		SELECT jsonb_build_object(
-			'home_store', (
-				SELECT trib.name_of(s)
-				FROM trib.account a
-				JOIN trib.store s ON s.store = a.home_store
-				WHERE a.account = of AND s.store <> 0 AND s.code <> 'ONLINE' AND s.state <> 'closed'
-			),
-			'record_version', (SELECT max(no + 0) FROM trib.member_change WHERE account = of)
-		)
-		WHERE trib.sees_chain()
+	IF NOT trib.sees_chain() THEN
+		RETURN NULL;
+	END IF;
+	SELECT * INTO home FROM trib.store WHERE store = (SELECT home_store FROM trib.account WHERE account = of);
+	SELECT max(no + 0) INTO version FROM trib.member_change WHERE account = of;
+	RETURN jsonb_build_object(
+		'home_store', CASE
+			WHEN home.store <> 0 AND home.code <> 'ONLINE' AND home.state <> 'closed'
+				THEN trib.name_of(home)
+		END,
+		'record_version', version
 	);
 END
 $$;
@@ -43,16 +46,23 @@ BEGIN
 END
 $$;
 
--- Returns crm.member_page() and book.card_face(), with `is_welcome_coming` and `takes_bookings`.
+-- Returns book.member_page(), book.card_face() and crm.waiting_for_member(), with
+-- `is_welcome_coming` and `takes_bookings`.
 CREATE OR REPLACE FUNCTION crm.first_page(of_account uuid, at timestamptz) RETURNS jsonb LANGUAGE plpgsql AS $$
+DECLARE
+	takes_bookings boolean := false;
 BEGIN
-	RETURN crm.member_page(of_account, at) || book.card_face(of_account) || jsonb_build_object(
-		'is_welcome_coming', crm.is_welcome_coming(of_account),
-		'takes_bookings', EXISTS (
+	IF EXISTS (SELECT FROM crm.calendar) THEN
+		takes_bookings := EXISTS (
 			SELECT
 			FROM crm.calendar c
 			JOIN book.store_status s ON s.store = c.store
 			WHERE c.terms->'services' <> '[]' AND s.state <> 'closed'
+		);
+	END IF;
+	RETURN book.member_page(of_account, at::date) || (
+		book.card_face(of_account) || crm.waiting_for_member(of_account, at) || jsonb_build_object(
+			'is_welcome_coming', crm.is_welcome_coming(of_account), 'takes_bookings', takes_bookings
 		)
 	);
 END

@@ -50,3 +50,38 @@ SET jit = off AS $$
 	WHERE (SELECT trib.sees_chain())
 	ORDER BY a, m.tier, m.business_day DESC, m.ordinal DESC, m.paid_until DESC
 $$;
+
+-- Returns {"pauses": [...]} for the member's page: each pause and extension that is not over, once for each plan or
+-- package of the account that it moves.
+CREATE OR REPLACE FUNCTION book.pauses(of uuid, today date)
+RETURNS jsonb
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error
+SET plan_cache_mode = force_generic_plan SET jit = off AS $$
+DECLARE
+	kin uuid[] := trib.kin(of);
+BEGIN
+	IF NOT EXISTS (SELECT FROM trib.pause_change WHERE account = ANY (kin)) OR NOT trib.sees_chain() THEN
+		RETURN '{}';
+	END IF;
+	RETURN jsonb_build_object('pauses', ARRAY(
+		SELECT jsonb_build_object(
+			'id', moved.id, 'ends_on', moved.last_day, 'days', (p.last_day - p.first_day + 1)::text,
+			'first_day', p.first_day, 'last_day', p.last_day, 'is_free', p.is_free
+		)
+		FROM trib.pause p
+		CROSS JOIN LATERAL (
+			SELECT coalesce(nullif(m.plan, ''), m.tier), m.last_day
+			FROM unnest(kin) k
+			CROSS JOIN LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
+			JOIN generate_series(1, cardinality(p.periods), 4) i
+				ON p.periods[i : i + 3] = ARRAY[m.store, m.incarnation, m.seq, m.transfer_no]
+			WHERE p.is_free OR m.first_day <= p.last_day + 1
+			UNION
+			SELECT item, trib.package_last_day(lot, last_day) FROM trib.lot_terms WHERE lot = ANY (p.lots)
+		) moved(id, last_day)
+		WHERE p.account = ANY (kin) AND p.last_day >= today AND p.first_day <= moved.last_day
+		ORDER BY p.first_day
+		LIMIT 24
+	));
+END
+$$;

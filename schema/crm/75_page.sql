@@ -136,10 +136,25 @@ BEGIN
 END
 $$;
 
+-- Appends a sign-in or a failed one to the log. Only 100 a day of each method are kept, so failures hide no success.
+CREATE OR REPLACE FUNCTION crm.log_sign_in(of uuid, by_method text, from_address text, at_time timestamptz)
+RETURNS void
+LANGUAGE plpgsql SET enable_seqscan = off AS $$
+BEGIN
+	INSERT INTO crm.sign_in_log (at, account, method, address)
+	SELECT at_time, of, by_method, from_address
+	WHERE (
+		SELECT count(*)
+		FROM crm.sign_in_log
+		WHERE account = of AND method = by_method AND at BETWEEN at_time - interval '1 day' AND at_time
+	) < 100;
+END
+$$;
+
 -- Gives a session an account, for 30 days from its code. `attempt` is the row of crm.begin_proof(), or null. The
 -- sign-in has the time of the session's first one, because only then did the browser show that it has the number.
 -- Only a proof moves `last_decision` forward, so a repeated registration does not get past a block.
-CREATE OR REPLACE FUNCTION crm.sign_in(cookie bytea, to_account uuid, attempt bigint, at timestamptz)
+CREATE OR REPLACE FUNCTION crm.sign_in(cookie bytea, to_account uuid, attempt bigint, at timestamptz, address text)
 RETURNS void
 LANGUAGE plpgsql AS $$
 #variable_conflict use_variable
@@ -165,6 +180,8 @@ BEGIN
 	DELETE FROM crm.sign_in i WHERE i.id = attempt OR (i.recipient = number AND i.account = to_account);
 	INSERT INTO crm.sign_in (at, account, recipient, last_decision)
 	SELECT began, to_account, number, decision
+	WHERE number IS NOT NULL;
+	PERFORM crm.log_sign_in(to_account, CASE WHEN attempt IS NULL THEN 'code' ELSE 'proof' END, address, at)
 	WHERE number IS NOT NULL;
 	PERFORM crm.note_joiner(cookie, at);
 END
@@ -253,13 +270,6 @@ BEGIN
 END
 $$;
 
--- Returns book.member_page(), with `has_survey` and `has_reply`.
-CREATE OR REPLACE FUNCTION crm.member_page(of_account uuid, at timestamptz) RETURNS jsonb LANGUAGE plpgsql AS $$
-BEGIN
-	RETURN book.member_page(of_account, at::date) || crm.waiting_for_member(of_account, at);
-END
-$$;
-
 -- Deletes up to 10,000 rows of each table that have expired. Returns whether more may be left.
 CREATE OR REPLACE FUNCTION crm.prune_page() RETURNS boolean LANGUAGE sql AS $$
 	WITH codes AS (
@@ -281,6 +291,21 @@ CREATE OR REPLACE FUNCTION crm.prune_page() RETURNS boolean LANGUAGE sql AS $$
 			LIMIT 10000
 		)) AND NOT crm.has_clock_jumped()
 		RETURNING 1
+	), logged AS (
+		DELETE FROM crm.sign_in_log
+		WHERE id = ANY (ARRAY(
+			SELECT id FROM crm.sign_in_log WHERE at < now() - interval '6 months' LIMIT 10000
+		)) AND NOT crm.has_clock_jumped()
+		RETURNING 1
+	), notes AS ( -- a walk-in has no account that could be forgotten
+		UPDATE crm.appointment
+		SET note = NULL, digest = NULL
+		WHERE id = ANY (ARRAY(
+			SELECT id
+			FROM crm.appointment
+			WHERE note IS NOT NULL AND ends_at < now() - interval '30 days'
+			LIMIT 10000
+		)) AND NOT crm.has_clock_jumped()
 	), surveys AS (
 		DELETE FROM crm.survey
 		WHERE sale = ANY (ARRAY(
@@ -293,14 +318,17 @@ CREATE OR REPLACE FUNCTION crm.prune_page() RETURNS boolean LANGUAGE sql AS $$
 	)
 	SELECT 10000 IN (
 		(SELECT count(*) FROM codes), (SELECT count(*) FROM sessions), (SELECT count(*) FROM sign_ins),
-		(SELECT count(*) FROM surveys)
+		(SELECT count(*) FROM logged), (SELECT count(*) FROM surveys)
 	)
 $$;
 
--- Returns the times of a member's sign-ins, for their export. HQ reads for its users with a role that has no right on
--- `crm`.
+-- Returns a member's sign-ins, newest first. HQ reads for its users with a role that has no right on `crm`.
 CREATE OR REPLACE FUNCTION trib.sign_ins_of(of uuid)
-RETURNS text[]
+RETURNS json
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-	SELECT ARRAY(SELECT trib.rfc3339(at) FROM crm.sign_in WHERE account = ANY (trib.kin(of)) ORDER BY at)
+	SELECT coalesce(json_agg(
+		json_build_object('at', trib.rfc3339(at), 'method', method, 'address', address) ORDER BY id DESC
+	), '[]')
+	FROM crm.sign_in_log
+	WHERE account = ANY (trib.kin(of))
 $$;

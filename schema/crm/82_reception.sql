@@ -35,19 +35,54 @@ $$;
 
 -- Returns a cookie's device, and whether it may send one more form today. Counts that form if `is_post`. Each search
 -- by number counts against a quota of the whole chain, which one device must not use up.
-CREATE OR REPLACE FUNCTION crm.use_reception(cookie bytea, revoked uuid[], is_post boolean, at timestamptz)
+CREATE OR REPLACE FUNCTION crm.use_reception(cookie bytea, revoked uuid[], is_post boolean, at timestamptz, peer text)
 RETURNS TABLE (device jsonb, may_post boolean)
 LANGUAGE sql AS $$
 	UPDATE crm.reception
-	SET posts = CASE WHEN used_on = at::date THEN posts ELSE 0 END + is_post::integer, used_on = at::date
-	WHERE token = cookie AND (is_post OR used_on IS DISTINCT FROM at::date);
+	SET posts = CASE WHEN used_on = at::date THEN posts ELSE 0 END + is_post::integer, used_on = at::date,
+		address = peer
+	WHERE token = cookie AND (is_post OR (used_on, address) IS DISTINCT FROM (at::date, peer));
 
 	SELECT jsonb_build_object(
-		'store', store, 'who', concat('(', store, ' ', name, ')'), 'name', book.store_names(store)
+		'store', store, 'who', concat('(', store, ' ', name, ')'), 'name', book.store_names(store),
+		'id', id, 'counter', counter
 	), NOT is_post OR posts <= 1000
 	FROM crm.reception
 	WHERE token = cookie AND id <> ALL (revoked) AND crm.has_premises(store)
 $$;
+
+-- The trigger `logged` on crm.reception. It writes a device's pairing to the staff log, and its first request of each
+-- day from each address: the event's id follows from these. Beyond the quota `reception_uses`, it opens the alert
+-- instead.
+CREATE OR REPLACE FUNCTION trib.log_reception()
+RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+DECLARE
+	node integer := (SELECT store FROM trib.store WHERE code = NEW.store);
+	used bigint := (
+		SELECT count(*)
+		FROM trib.staff_event e
+		WHERE e.store = node AND e.received_at BETWEEN now() - interval '1 day' AND now()
+			AND e.kind = 'reception_used' AND e.detail = NEW.name
+	);
+BEGIN
+	IF NEW.used_on IS NOT NULL AND used >= trib.store_quota('reception_uses', node) THEN
+		PERFORM trib.quota_alert('reception_uses', 'store', NEW.store, used + 1);
+		RETURN NULL;
+	END IF;
+
+	PERFORM trib.keep_staff_events(node, jsonb_build_array(jsonb_build_object(
+		'id', hashtextextended(concat_ws(' ', NEW.id, NEW.used_on, NEW.address), 0),
+		'kind', CASE WHEN NEW.used_on IS NULL THEN 'reception_paired' ELSE 'reception_used' END,
+		'about', NEW.name, 'address', NEW.address
+	)), false);
+	RETURN NULL;
+END
+$$;
+
+CREATE OR REPLACE TRIGGER logged AFTER UPDATE ON crm.reception
+	FOR EACH ROW WHEN ((OLD.used_on, OLD.address) IS DISTINCT FROM (NEW.used_on, NEW.address))
+	EXECUTE FUNCTION trib.log_reception();
 
 -- Returns a store's open follow-ups.
 CREATE OR REPLACE FUNCTION crm.store_follow_ups(code text) RETURNS SETOF crm.follow_up LANGUAGE sql STABLE AS $$
@@ -86,6 +121,10 @@ CREATE OR REPLACE FUNCTION crm.member_view(of uuid) RETURNS jsonb LANGUAGE sql S
 	LEFT JOIN crm.member m ON m.account = of
 $$;
 
+-- Returns an appointment as the reception page shows it, with its member if it has one.
+CREATE OR REPLACE FUNCTION crm.reception_item(a crm.appointment, at timestamptz) RETURNS jsonb LANGUAGE sql STABLE
+	RETURN crm.appointment_view(a, at) || CASE WHEN a.account IS NULL THEN '{}' ELSE crm.member_view(a.account) END;
+
 -- Returns a follow-up as the reception page shows it. Its text is still encrypted. `bonus`, `points` and `coupon` are
 -- what its campaign gives. Amounts are in yuan.
 CREATE OR REPLACE FUNCTION crm.follow_up_view(f crm.follow_up) RETURNS jsonb LANGUAGE sql STABLE
@@ -104,12 +143,15 @@ CREATE OR REPLACE FUNCTION crm.follow_up_view(f crm.follow_up) RETURNS jsonb LAN
 	), '{}');
 
 -- Returns the `items` of one of a store's lists, from `skip` on, each with its member; and in `next` the `skip` of the
--- next page. The list `day` has the appointments of `day`. The lists of texts have 15 to a page, to stay within 50 KB.
-CREATE OR REPLACE FUNCTION crm.reception_list(code text, list text, day date, skip bigint, at timestamptz)
+-- next page. The list `day` has the appointments of `day`, or only `chosen` and those that share its resource and
+-- time. The lists of texts have 15 to a page, to stay within 50 KB.
+CREATE OR REPLACE FUNCTION crm.reception_list(
+	code text, list text, day date, chosen bigint, skip bigint, at timestamptz
+)
 RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-	most integer := CASE list WHEN 'print' THEN 200 WHEN 'day' THEN 40 ELSE 15 END;
+	most integer := CASE list WHEN 'print' THEN 200 WHEN 'day' THEN 25 ELSE 15 END;
 	items jsonb[];
 BEGIN
 	day := coalesce(day, at::date);
@@ -117,10 +159,14 @@ BEGIN
 	CASE list
 	WHEN 'day', 'print' THEN
 		items := ARRAY(
-			SELECT crm.appointment_view(a, at) || crm.member_view(a.account)
-			FROM crm.appointment a
-			WHERE a.store = code AND a.starts_at >= day AND a.starts_at < day + 1
-				AND (list = 'day' OR a.state <> 'cancelled')
+			SELECT crm.reception_item(a, at)
+			FROM crm.appointments_on(code, day) a
+			WHERE (list = 'day' OR a.state <> 'cancelled') AND (chosen IS NULL OR a.id = chosen OR a.id IN (
+				SELECT other.id
+				FROM crm.appointment o,
+					crm.appointments_during(o.resource, tstzrange(o.starts_at, o.ends_at)) other
+				WHERE o.id = chosen
+			))
 			ORDER BY a.starts_at, a.id
 			OFFSET skip
 			LIMIT most + 1
@@ -156,12 +202,7 @@ BEGIN
 	END CASE;
 	RETURN jsonb_build_object(
 		'items', items[:most], 'next', CASE WHEN cardinality(items) > most THEN (skip + most)::text END,
-		'day', day,
-		'conflict_days', (
-			SELECT left(string_agg(DISTINCT a.starts_at::date::text, ', '), 118) -- ten days
-			FROM crm.calendar c, crm.conflicts(c, at) a
-			WHERE c.store = code AND list = 'day'
-		)
+		'day', day, 'id', chosen::text
 	);
 END
 $$;

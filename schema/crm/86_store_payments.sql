@@ -26,7 +26,8 @@ RETURNS TABLE (
 	number text, node integer, incarnation integer, store text, txn text, order_no text, gateway text, amount bigint
 )
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET jit = off AS $$
+SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET jit = off
+SET plan_cache_mode = force_generic_plan SET enable_seqscan = off AS $$
 BEGIN
 	RETURN QUERY
 	SELECT t.payment_ref, r.node, r.incarnation, s.code, concat_ws('-', s.code, r.incarnation, e.seq), e.order_no,
@@ -81,7 +82,8 @@ $$;
 -- is being refunded, or has a new host. Of `trib`, it writes nothing else.
 CREATE OR REPLACE FUNCTION crm.report_left_payments()
 RETURNS void
-LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+BEGIN
 	WITH unused AS MATERIALIZED (
 		SELECT number, node, incarnation, gateway, amount
 		FROM crm.payment
@@ -102,7 +104,8 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_m
 		SELECT FROM trib.exception e
 		WHERE e.kind = 'payment_left' AND e.evidence->>'payment_ref' = u.number
 			AND e.evidence->>'incarnation' = u.incarnation::text
-	)
+	);
+END
 $$;
 
 -- Returns whether a store has 2,000 unpaid payments that still need queries, and then opens the exception

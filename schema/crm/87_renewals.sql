@@ -137,6 +137,7 @@ $$;
 
 -- Returns what an account could subscribe to, for each tier: `plan`, `tier`, `name`, `months`, `price`, `paid_until`,
 -- and that day's number `last_day`. A membership that is over for 45 days might be over for 60 by its first attempt.
+-- A plan by days does not renew: it may be shorter than the notice.
 CREATE OR REPLACE FUNCTION crm.renewal_offers(of uuid, today date) RETURNS SETOF jsonb LANGUAGE sql STABLE AS $$
 	SELECT jsonb_build_object(
 		'plan', p.id, 'name', p.name, 'months', p.months, 'price', p.price, 'paid_until', m.paid_until,
@@ -144,7 +145,7 @@ CREATE OR REPLACE FUNCTION crm.renewal_offers(of uuid, today date) RETURNS SETOF
 	)
 	FROM book.last_memberships(ARRAY[of]) m
 	JOIN book.membership_plans() p ON (p.id, p.tier) = (m.plan, m.tier)
-	WHERE NOT m.is_refunded AND m.paid_until >= today - 45 AND p.price > 0
+	WHERE NOT m.is_refunded AND m.paid_until >= today - 45 AND p.price > 0 AND p.months IS NOT NULL
 	ORDER BY m.tier
 $$;
 

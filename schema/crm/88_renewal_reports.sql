@@ -36,9 +36,9 @@ BEGIN
 	SELECT o.order_no, m.account, concat_ws('-', 'ONLINE', incarnation, seq), o.at, m.paid, m.ended_on IS NOT NULL,
 		coalesce(f.at >= o.at, false)
 	FROM ordered o
-	JOIN trib.membership_now m USING (incarnation, seq)
+	JOIN trib.membership_held m USING (incarnation, seq)
 	LEFT JOIN forgotten f ON f.account = m.account
-	WHERE m.store = online AND o.order_no ~ '^R[a-z2-7]{20}[0-9]{8,9}$';
+	WHERE m.store = online AND m.transfer_no = 0 AND o.order_no ~ '^R[a-z2-7]{20}[0-9]{8,9}$';
 END
 $$;
 

@@ -53,7 +53,8 @@ $$;
 CREATE OR REPLACE FUNCTION book.payouts_to_payers(ranges crm.range[])
 RETURNS TABLE (key text, store text, txn text, receipt text, payment text, gateway text, amount bigint, is_late boolean)
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET jit = off AS $$
+SET search_path = pg_catalog, pg_temp SET client_min_messages = error SET jit = off
+SET plan_cache_mode = force_generic_plan SET enable_seqscan = off AS $$
 BEGIN
 	RETURN QUERY
 	WITH refunds AS MATERIALIZED (

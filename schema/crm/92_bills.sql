@@ -108,3 +108,16 @@ LANGUAGE sql STABLE AS $$
 	)
 	FROM (SELECT day::timestamp AT TIME ZONE interval '8 hours') x(begins)
 $$;
+
+-- Opens the exception `parser_killed` about a fetched bill or a logo, unless one is open about such a file. Of
+-- `trib`, it writes nothing else (CR1).
+CREATE OR REPLACE FUNCTION crm.report_killed_parser(file text, who text, day date)
+RETURNS void
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+	INSERT INTO trib.exception (kind, store, evidence)
+	SELECT 'parser_killed', 0, jsonb_strip_nulls(jsonb_build_object('parsed_file', file, 'user', who, 'day', day))
+	WHERE file IN ('logo', 'fetched_bill') AND NOT EXISTS (
+		SELECT FROM trib.exception
+		WHERE kind = 'parser_killed' AND state = 'open' AND evidence->>'parsed_file' = file
+	)
+$$;

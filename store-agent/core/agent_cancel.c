@@ -45,11 +45,16 @@ static enum code end_order(struct agent *a, const struct agent_command *c,
 
 static bool is_all_refunded(const struct agent_loaded *l)
 {
+	const Trib__V1__Entry *e = l->receipt;
+	const struct lot_record *r =
+		lot_records_find(l->lots, l->n_lots, lot_id(e->node, e->incarnation, e->seq));
+	int64_t refunded = l->receipt_refunded + (r != NULL ? r->to_balance : 0);
+
 	if (l->receipt->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		return sold_is_all_back(&(struct receipt){ .entry = l->receipt,
 							   .refunded = l->receipt_refunded,
 							   .returned = l->receipt_returned });
-	return l->receipt_refunded > 0 && l->receipt_refunded == entry_amount(l->receipt);
+	return refunded > 0 && refunded == entry_order_amount(e);
 }
 
 /* Whether HQ finds the receipt nowhere. It was here once, so its order was cancelled since. */
@@ -92,6 +97,16 @@ static enum code reverse(const struct agent_case *x)
 		answer->detail = DETAIL(
 			"这笔退款之后，对应的充值又有退货入账或再次退款",
 			"since this refund, goods came back to its top-up, or more of it was refunded");
+		return CODE_ORDER_CONFLICT;
+	}
+	if (l->receipt->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP &&
+	    lot_records_is_refund_final(l->lots, l->n_lots, l->receipt)) {
+		answer = agent_refuse(x->out, c, CODE_ORDER_CONFLICT);
+		answer->param = "order_no";
+		answer->detail = DETAIL(
+			"用这笔充值购买的卡项已转卡并退款给转入方，本退款不能撤销，请重新充值",
+			"its top-up paid for a transferred purchase, whose receiver has been "
+			"refunded since: make a new top-up instead");
 		return CODE_ORDER_CONFLICT;
 	}
 	code = agent_judge_cancelled_value(x);

@@ -19,9 +19,7 @@ enum code agent_judge_card(const struct agent_command *c, const struct agent_loa
 	if (reported->is_sent_back ||
 	    (c->verb == AGENT_VERB_TOP_UP && reported->old_system[0] != '\0'))
 		return CODE_IN_OLD_SYSTEM;
-	return c->verb != AGENT_VERB_TOP_UP && reported->needs_pin && agent_is_pin_needed(c, l) ?
-		       CODE_PIN_NOT_SET :
-		       CODE_OK;
+	return reported->needs_pin && agent_is_pin_needed(c, l) ? CODE_PIN_NOT_SET : CODE_OK;
 }
 
 void agent_name_card(const struct agent_command *c, const struct agent_loaded *l,

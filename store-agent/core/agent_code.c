@@ -96,13 +96,14 @@ enum code agent_judge_code(const struct agent_case *x, enum code decision)
 	const struct agent_want *w = agent_want_find(x->a, x->c);
 	enum pin_found by_hq = w != NULL ? w->pin.found : PIN_UNCHECKED;
 	struct agent_code_use *use = &x->l->code;
+	bool is_top_up = x->c->verb == AGENT_VERB_TOP_UP;
 
 	if (!needs_proof(decision))
 		return decision;
-	if (x->facts->priced == NULL)
+	if (!is_top_up && x->facts->priced == NULL)
 		return require_pin(x, false, DETAIL(NULL, NULL));
 	use->is_proof = true;
-	use->amount = amount_wanted(decision, x->facts);
+	use->amount = is_top_up ? x->c->top_up.from_balance : amount_wanted(decision, x->facts);
 	if (use->is_used || by_hq == PIN_USED_UP || !is_within_limit(x, use->amount))
 		return require_pin(
 			x, false,

@@ -165,7 +165,9 @@ struct agent_command {
 			Trib__V1__CardAction action;
 			const char *order_no; /* only HQ keeps it; NULL: a block */
 			const char *last4, *other_card_no; /* as in CardAsk; or NULL */
+			const char *of_txn, *into_account; /* of a transfer; or NULL */
 			const char *coupon_code; /* of a claim */
+			Trib__V1__PauseRequest pause;
 			const char *phone; /* the new one; or NULL */
 			bool is_shown, has_pin;
 		} card;
@@ -340,5 +342,12 @@ int32_t agent_calendar_day(int64_t wall_ms, int32_t utc_offset_min);
 
 /* The business day, as days since 1970-01-01: it begins cutoff_min after local midnight. */
 int32_t agent_business_day(int64_t wall_ms, int32_t utc_offset_min, int32_t cutoff_min);
+
+/* True if the command is a sale, or pays for a package from the balance. */
+static inline bool agent_is_purchase(const struct agent_command *c)
+{
+	return c->verb == AGENT_VERB_SALE ||
+	       (c->verb == AGENT_VERB_TOP_UP && c->top_up.from_balance > 0 && !c->is_quote);
+}
 
 #endif

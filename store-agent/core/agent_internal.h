@@ -51,6 +51,8 @@ void agent_look_up(struct agent *a, const struct agent_command *c, struct agent_
 		   struct agent_effects *out);
 bool agent_is_kind_announced(const struct agent *a, int kind);
 void agent_context(struct agent *a, const struct agent_command *c, struct till_context *ret);
+
+/* agent_refund.c */
 enum code agent_refund(const struct agent_case *x);
 enum code agent_refund_receipt(const struct agent_case *x, const struct refund_command *how);
 
@@ -128,7 +130,7 @@ bool agent_want_totals(struct agent *a, const struct agent_command *c, const str
 		       struct agent_effects *out);
 
 /* The same for the account's facts, if the command sells or refunds a membership: its days depend on
- * what other stores have sold and refunded. */
+ * what other stores have sold and refunded. So does a check-in. */
 bool agent_want_memberships(struct agent *a, const struct agent_command *c,
 			    const struct agent_loaded *l, struct agent_effects *out);
 

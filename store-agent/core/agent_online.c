@@ -81,9 +81,9 @@ static bool has_mandate(const struct agent_case *x, const Trib__V1__MembershipPl
 	const Trib__V1__MembershipFact *last = memberships_last(f, plan->tier);
 	int32_t today = x->t->business_day, until = memberships_paid_until(f, plan->tier, today);
 
-	return last != NULL && !last->has_days_used && last->ends <= until &&
-	       strcmp(last->membership->plan, plan->id) == 0 && until <= today &&
-	       until >= today - RENEWAL_LATE_DAYS;
+	return plan->months > 0 && last != NULL && !last->has_days_used && !last->has_given_on &&
+	       last->ends <= until && strcmp(last->membership->plan, plan->id) == 0 &&
+	       until <= today && until >= today - RENEWAL_LATE_DAYS;
 }
 
 enum code agent_online_judge_sale(const struct agent_case *x)

@@ -1,6 +1,7 @@
 /* Decides the entry that opens a card's account; called by agent_verbs.c. */
 #include <string.h>
 
+#include "common/core/card_seal.h"
 #include "store-agent/core/agent_internal.h"
 
 static bool is_account_type(const Trib__V1__RuleSet *rules, const char *type)
@@ -24,6 +25,7 @@ enum code agent_open_card(struct agent *a, const struct agent_command *c,
 	struct account *acc = l->account;
 	uint8_t id[ACCOUNT_ID_BYTES];
 	Trib__V1__AccountOpened *body;
+	struct sealed_card *card;
 
 	/* The type comes first. Otherwise a wrong one would show whether the number is in use,
 	 * without a miss and without an entry. */
@@ -47,14 +49,14 @@ enum code agent_open_card(struct agent *a, const struct agent_command *c,
 	if (agent_want_opening(a, c, id, out))
 		return CODE_CARD_EXISTS; /* not the answer: the command is judged again */
 	body = arena_alloc(&a->arena, sizeof(*body));
-	if (body == NULL)
+	card = arena_alloc(&a->arena, sizeof(*card));
+	if (body == NULL || card == NULL)
 		return CODE_INTERNAL;
 	account_init(acc, id, type);
 	acc->member = c->open.has_member ? ACCOUNT_WITH_MEMBER : ACCOUNT_WITHOUT_MEMBER;
 	trib__v1__account_opened__init(body);
 	body->account_type = acc->type;
-	body->card_no.data = (uint8_t *)(uintptr_t)c->card_no;
-	body->card_no.len = card_len;
+	card_seal_opening(a->id.account_key, c->card_no, card, body);
 	body->has_has_pin = c->open.has_pin;
 	body->has_pin = c->open.has_pin;
 	body->has_has_member = 1;

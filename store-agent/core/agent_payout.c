@@ -1,5 +1,5 @@
-/* Judges who may pay money out, or take stored value back; called by agent_decide.c and
- * agent_cancel.c. docs/internals/store-agent.md has the reasons.
+/* Judges who may pay money out, or take stored value back; called by agent_refund.c, agent_decide.c
+ * and agent_cancel.c. docs/internals/store-agent.md has the reasons.
  *
  *   order                                              needs
  *   refund of a top-up, of store credit,
@@ -13,6 +13,7 @@
  *                                                      `manage`; otherwise the same as its refund
  *   cancel of store credit                       IC3   for ten minutes its own lane; otherwise the card
  *                                                      and its PIN
+ *   cancel of a package's refund to the balance  EN20  the card and its PIN, if it has one
  *   cancel that takes stored value               IC3   an account with a card that is not blocked
  *   cancel of an order that succeeded          CT6   on a counter's lane, also the right `refund`
  *   order that collects by the tender `other`    IC19  on a counter's lane, the right `manage`
@@ -211,6 +212,9 @@ enum code agent_judge_cancelled_value(const struct agent_case *x)
 	bool has_proof = x->c->card_no != NULL || x->c->account != NULL;
 	bool needs_proof = is_paid_in(l->receipt) && !x->c->is_for_online && !is_own_and_recent(x);
 
+	/* The balance pays for the package again, and HQ grants that only with the PIN. */
+	needs_proof |= entry_refund_top_up(l->receipt) != NULL &&
+		       entry_by_balance(l->receipt) > 0 && l->pin.is_set;
 	if (!needs_proof && !has_added_value(l->receipt))
 		return CODE_OK;
 	if (l->card.state != CARD_ACTIVE || l->account->status == ACCOUNT_BLOCKED) {

@@ -24,6 +24,8 @@ bool agent_is_pin_needed(const struct agent_command *c, const struct agent_loade
 
 	if (!l->has_account || (!l->pin.is_set && is_card_shown) || c->is_renewal)
 		return false;
+	if (c->verb == AGENT_VERB_TOP_UP)
+		return agent_is_purchase(c);
 	if (c->verb == AGENT_VERB_REDEMPTION)
 		return !is_card_shown;
 	if (c->verb == AGENT_VERB_REFUND || c->verb == AGENT_VERB_CANCEL) /* only payouts ask */

@@ -1,6 +1,7 @@
 /* Queues sales, and decides how queued orders end (queue.h). Called by agent_cancel.c, agent_decide.c,
  * agent_till.c and agent_verbs.c. */
 #include "common/core/ledger/fold.h"
+#include "common/core/ledger/sold.h"
 #include "common/core/till/sold_names.h"
 #include "store-agent/core/agent_internal.h"
 
@@ -117,6 +118,8 @@ enum code agent_queue_offer(const struct agent_case *x, enum code refusal)
 	if (!is_by_balance(&c->sale))
 		return refuse(x, CODE_NOT_QUEUED, QUEUE_NOT_BY_BALANCE, 0);
 	code = price_slip(x, &slip);
+	if (code == CODE_OK && sold_has_included(slip)) /* only an entry counts against `per_day` */
+		return refuse(x, CODE_NOT_QUEUED, QUEUE_NOT_BY_BALANCE, 0);
 	if (code == CODE_OK)
 		code = judge_amount(x, slip->payable);
 	if (code != CODE_OK)
@@ -197,7 +200,8 @@ enum code agent_queue_sell(const struct agent_case *x, struct till_facts *facts)
 	cmd.slip = o->sale;
 	cmd.amount = o->sale->list_amount;
 	cmd.prices_amount = o->sale->is_amount_priced;
-	cmd.staff = o->sale->staff;
+	cmd.credit = (struct staff_credit){ o->sale->staff, o->sale->second_staff,
+					    o->sale->second_percent };
 	cmd.may_change_price = true;
 	cmd.manual.kind = MANUAL_TOTAL;
 	cmd.manual.value = x->c->queue == QUEUE_ROLE_WRITE_OFF ? 0 : o->sale->payable;

@@ -58,7 +58,7 @@ static enum code quote_other_cause(const struct agent_case *x, int64_t *ret)
 	code = agent_refund_receipt(
 		&(struct agent_case){ x->a, &c, x->l, x->t, &e, &unseen, x->out }, &c.refund.how);
 	if (code == CODE_OK)
-		*ret = e.refund_top_up->amount;
+		*ret = entry_order_amount(&e);
 	return code;
 }
 

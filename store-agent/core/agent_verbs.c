@@ -1,27 +1,61 @@
 #include "store-agent/core/agent_verbs.h"
 
 #include "common/core/till/catalog.h"
-#include "common/core/till/package.h"
 #include "store-agent/core/agent_internal.h"
+
+/* Decide an order by `decide`, if it has the PIN or the member code that it needs. */
+static enum code with_pin(const struct agent_case *x,
+			  enum code (*decide)(const struct agent_case *, struct till_facts *))
+{
+	struct till_facts unseen = { 0 };
+	enum code code;
+
+	if (agent_has_code_for_pin(x->c, x->l))
+		return agent_judge_code(x, decide(x, x->facts));
+	code = agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
+	if (code == CODE_OK)
+		return decide(x, x->facts);
+	if (code ==
+	    CODE_PIN_UNAVAILABLE) { /* one want can bring HQ's check of the PIN, and the value */
+		(void)decide(x, &unseen);
+		if (unseen.need.unit == TRIB__V1__UNIT__UNIT_VALUE && unseen.need.amount > 0)
+			x->facts->need = unseen.need;
+	}
+	return code;
+}
 
 /* ---- top-up ---- */
 
+static enum code decide_top_up(const struct agent_case *x, struct till_facts *facts)
+{
+	return top_up_decide(x->t, x->l->account, &x->c->top_up, &x->a->arena, x->e, facts);
+}
+
 static enum code top_up(const struct agent_case *x)
 {
-	const struct top_up_command *cmd = &x->c->top_up;
+	bool takes_value = agent_is_purchase(x->c);
+	struct till_facts *facts = x->facts;
 	enum code code;
 
 	if (x->c->is_for_online)
 		return agent_online_top_up(x);
 	/* The answer has the balance, and HQ reports other stores' top-ups only to the home. */
-	if (x->l->account->home_store[0] != '\0' && agent_want_totals(x->a, x->c, x->l, x->out))
+	if (!takes_value && x->l->account->home_store[0] != '\0' &&
+	    agent_want_totals(x->a, x->c, x->l, x->out))
 		return CODE_ORDER_IN_PROGRESS;
-	code = top_up_decide(x->t, x->l->account, cmd, &x->a->arena, x->e, x->facts);
-	/* CT6 This comes last, so that nobody approves a price that is then refused. */
-	if (code == CODE_OK && cmd->package != NULL &&
-	    cmd->paid < package_find(x->t->rules, cmd->package)->price)
-		return agent_judge_right(x, STAFF_CHANGE_PRICE);
-	return code;
+	code = decide_top_up(x, facts);
+	if (code != CODE_OK && facts->need.amount == 0)
+		return code;
+	/* CT6 Nobody approves a price that is then refused, and no member code is used up before the approval. */
+	if (facts->bought_package != NULL && facts->payable < facts->bought_package->price &&
+	    agent_judge_right(x, STAFF_CHANGE_PRICE) != CODE_OK)
+		return CODE_APPROVAL_REQUIRED;
+	if (!takes_value)
+		return code;
+	*facts = (struct till_facts){ 0 };
+	agent_header_fill(x->a, x->c, x->t, x->e); /* a wrong PIN gets an entry of its own */
+	agent_name_card(x->c, x->l, x->e);
+	return with_pin(x, decide_top_up);
 }
 
 /* ---- sale ---- */
@@ -33,25 +67,6 @@ static enum code sell(const struct agent_case *x, struct till_facts *facts)
 	return sale_decide(x->t, x->l->account, &x->c->sale, &x->a->arena, x->e, facts);
 }
 
-static enum code sale_with_pin(const struct agent_case *x)
-{
-	struct till_facts unseen = { 0 };
-	enum code code;
-
-	if (agent_has_code_for_pin(x->c, x->l))
-		return agent_judge_code(x, sell(x, x->facts));
-	code = agent_judge_pin(x->a, x->c, x->l, x->t, x->e, x->out);
-	if (code == CODE_OK)
-		return sell(x, x->facts);
-	if (code ==
-	    CODE_PIN_UNAVAILABLE) { /* one want can bring HQ's check of the PIN, and the value */
-		(void)sell(x, &unseen);
-		if (unseen.need.unit == TRIB__V1__UNIT__UNIT_VALUE && unseen.need.amount > 0)
-			x->facts->need = unseen.need;
-	}
-	return code;
-}
-
 static enum code sale(const struct agent_case *x)
 {
 	enum code code;
@@ -59,9 +74,9 @@ static enum code sale(const struct agent_case *x)
 	if (agent_queue_is_behind(x) || agent_want_memberships(x->a, x->c, x->l, x->out))
 		return CODE_ORDER_IN_PROGRESS;
 	if (!x->c->is_for_online)
-		return sale_with_pin(x);
+		return with_pin(x, sell);
 	code = agent_online_judge_sale(x);
-	return code == CODE_OK ? agent_online_judge_shortage(x, sale_with_pin(x)) : code;
+	return code == CODE_OK ? agent_online_judge_shortage(x, with_pin(x, sell)) : code;
 }
 
 /* If the price depends on the account, we first ask only for that. The card may have enough for the

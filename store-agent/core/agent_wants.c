@@ -125,7 +125,7 @@ static bool want_of(const struct agent *a, const struct agent_command *c,
 		return facts->is_old_news &&
 		       agent_want_find((struct agent *)(uintptr_t)a, c) == NULL;
 	}
-	if (code == CODE_USES_SHORT || code == CODE_PACKAGE_EXPIRED ||
+	if (code == CODE_USES_SHORT || code == CODE_PACKAGE_EXPIRED || code == CODE_PAUSED ||
 	    (code == CODE_COUPON_UNAVAILABLE && facts->need.lot == 0)) { /* the same */
 		memcpy(ret->account, l->account->id, ACCOUNT_ID_BYTES);
 		ret->need = facts->need;
@@ -231,17 +231,30 @@ static void add_code(const struct agent_command *c, const struct agent_loaded *l
 	w->is_pin_open = w->has_code && c->code.store_tag != AGENT_TAG_RIGHT;
 }
 
+/* Only HQ knows whether a receiver's refund has made the refund of a top-up final. */
+static bool may_cancel_final_refund(const struct agent_command *c, const struct agent_loaded *l)
+{
+	const Trib__V1__Entry *e = l->receipt;
+
+	return c->verb == AGENT_VERB_CANCEL && l->has_account && e != NULL &&
+	       e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP && entry_package(e) == NULL &&
+	       e->refund_top_up->issued_bonus > 0 && e->refund_top_up->used > 0;
+}
+
 bool agent_want_more(struct agent *a, const struct agent_command *c, const struct agent_loaded *l,
 		     const struct till_context *t, enum code code, const struct till_facts *facts,
 		     struct agent_effects *out)
 {
 	struct agent_want want = { .today = t->today };
+	bool spends = agent_is_purchase(c) || (c->verb == AGENT_VERB_CANCEL && l->receipt != NULL &&
+					       entry_by_balance(l->receipt) > 0);
 
+	if (code == CODE_OK && may_cancel_final_refund(c, l))
+		return agent_want_lots(a, c, l->account->id, out);
 	if (!want_of(a, c, l, t, code, facts, &want)) /* any want brings the memberships */
 		return c->verb == AGENT_VERB_REFUND && agent_want_memberships(a, c, l, out);
 	/* Without a PIN, HQ grants a store only the lots of its own top-ups (W8). */
-	want.has_pin |= (c->verb == AGENT_VERB_SALE || lot_is_issued(want.need.lot)) &&
-			c->pin != AGENT_PIN_ABSENT &&
+	want.has_pin |= (spends || lot_is_issued(want.need.lot)) && c->pin != AGENT_PIN_ABSENT &&
 			want.need.unit == TRIB__V1__UNIT__UNIT_VALUE && want.need.amount > 0;
 	want.has_card = l->card.n == 1;
 	memcpy(want.card, l->card.id, ACCOUNT_ID_BYTES);
@@ -280,7 +293,7 @@ bool agent_want_memberships(struct agent *a, const struct agent_command *c,
 {
 	bool is_of_membership = c->verb == AGENT_VERB_REFUND ?
 					l->receipt != NULL && entry_membership(l->receipt) != NULL :
-					c->sale.membership != NULL;
+					c->sale.membership != NULL || c->sale.is_check_in;
 
 	return is_of_membership && l->has_account &&
 	       agent_want_once(a, c, l->account->id, false, out);

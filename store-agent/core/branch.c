@@ -1,3 +1,4 @@
+#include "common/core/ledger/entry.h"
 #include "store-agent/core/branch.h"
 
 static void compare(struct branch_search *b, const struct agent_claim *c)
@@ -85,8 +86,6 @@ static void move_refund(const struct branch *b, const Trib__V1__Entry *e, Trib__
 {
 	if (!r->has_of_node || r->of_node == e->node)
 		move_entry(b, e, &r->of_incarnation, &r->of_seq);
-	for (size_t i = 0; i < r->n_back; i++)
-		move_lot(b, e, &r->back[i]->lot);
 }
 
 static void move_reversal(const struct branch *b, const Trib__V1__Entry *e, Trib__V1__Reversal *r)
@@ -100,6 +99,9 @@ static void move_reversal(const struct branch *b, const Trib__V1__Entry *e, Trib
 
 void branch_rewrite(const struct branch *b, Trib__V1__Entry *e, Trib__V1__LateOf *late_of)
 {
+	Trib__V1__SliceBack **back;
+	size_t n_back = entry_slices_back(e, &back);
+
 	trib__v1__late_of__init(late_of);
 	late_of->incarnation = e->incarnation;
 	late_of->seq = e->seq;
@@ -111,6 +113,8 @@ void branch_rewrite(const struct branch *b, Trib__V1__Entry *e, Trib__V1__LateOf
 		move_entry(b, e, &e->in_shift->incarnation, &e->in_shift->seq);
 	for (size_t i = 0; i < e->n_effects; i++)
 		move_lot(b, e, &e->effects[i]->lot);
+	for (size_t i = 0; i < n_back; i++)
+		move_lot(b, e, &back[i]->lot);
 	switch ((int)e->body_case) {
 	case TRIB__V1__ENTRY__BODY_REFUND:
 		move_refund(b, e, e->refund);

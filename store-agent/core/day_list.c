@@ -25,7 +25,7 @@ bool day_order_of(const Trib__V1__Entry *e, struct day_order *ret)
 		return false;
 	*ret = (struct day_order){ .verb = (uint8_t)verb,
 				   .is_cancel = e->has_cancels,
-				   .amount = entry_amount(e) };
+				   .amount = entry_order_amount(e) };
 	memcpy(ret->name, e->order_no, strnlen(e->order_no, ORDER_NO_MAX));
 	return true;
 }

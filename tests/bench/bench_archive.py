@@ -31,7 +31,7 @@ STORES = 2
 LOGS = {"journal": ("journal",), "signed heads": ("signed_head", "packed_head"),
         "down logs": ("down_log", "packed_down_log"), "bookings": ("booking", "packed_booking"),
         "the archive's bookkeeping": ("archived_account", "archive_copy")}
-WORK_LEFT = """SELECT 1 FROM trib.incarnation WHERE down_applied < down_seq
+WORK_LEFT = """SELECT 1 FROM trib.incarnation_status WHERE down_applied < down_seq
     UNION ALL SELECT 1 FROM trib.report_backlog UNION ALL SELECT 1 FROM trib.tier_review_due
     UNION ALL SELECT 1 FROM trib.facts_due
     UNION ALL SELECT 1 FROM trib.tier_review WHERE booking < (SELECT max(no) FROM trib.booking)"""

@@ -20,7 +20,7 @@ def fill(hq, low, high, first, last):
             ("holding", "node", {"node": "t.node + 2000 * k", "account": ACCOUNT}),
             ("journal", "store", {"store": "t.store + 2000 * k", "account": ACCOUNTS})):
         columns = [row[0] for row in hq.sql(
-            "SELECT attname FROM pg_attribute WHERE attnum > 0 AND NOT attisdropped"
+            "SELECT attname FROM pg_attribute WHERE attnum > 0 AND NOT attisdropped AND attgenerated = ''"
             f" AND attrelid = 'trib.{table}'::regclass ORDER BY attnum")]
         hq.sql(FILL.format(table=table, columns=", ".join(columns), first=first, last=last,
                            values=", ".join(changed.get(c, f"t.{c}") for c in columns),

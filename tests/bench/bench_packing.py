@@ -20,7 +20,8 @@ PACK_LOGS = ("UPDATE trib.packing SET packed_until = NULL;"
 def sizes(chain, harness, statement):
     """Pack by this statement; returns {log: bytes}."""
     chain.wait_booked()
-    harness.wait_until(lambda: not chain.sql("SELECT 1 FROM trib.incarnation WHERE down_applied < down_seq"))
+    harness.wait_until(lambda: not chain.sql(
+        "SELECT 1 FROM trib.incarnation_status WHERE down_applied < down_seq"))
     chain.sql(statement)
     for tables in LOGS.values():
         for table in tables:

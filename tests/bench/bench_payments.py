@@ -35,7 +35,7 @@ def make_case():
     from harness import wait_until
     from merchants import MERCHANTS, collect_in_stores
     from message_case import CONSENT
-    from renewal_case import PRICE, RULES, SUBSCRIBE, RenewalCase
+    from renewal_case import PRICE, RULES, RenewalCase, subscribe_all
 
     class Case(RenewalCase):
         new_chain = staticmethod(lambda: type("Chain", (CounterChain, DatedChain), {})("2027-03-01"))
@@ -61,8 +61,7 @@ def make_case():
             for day in ("03-08", "03-15", "03-22"):
                 self.begin_day(day)
             merchants = " ".join(f"WHEN '{gateway}' THEN '{number}'" for gateway, number in MERCHANTS.items())
-            for code, method in self.chain.sql(SUBSCRIBE.format(merchants=merchants, price=PRICE,
-                                                                methods=[*WALLETS * 3])):
+            for code, method in subscribe_all(self.chain, merchants=merchants, price=PRICE, methods=[*WALLETS * 3]):
                 self.gateways.add_agreement(method, code, f"{self.public}/callbacks/{method}", PRICE, day="2027-04-01")
             self.chain.sql("ANALYZE")
             for day in ("03-24", "03-29"):

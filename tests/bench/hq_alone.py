@@ -20,7 +20,8 @@ GROUP = 8192  # rows that trib-hq commits at a time, if it has so many
 class HqAlone:
     """HQ in a folder of its own. PostgreSQL runs during the `with`."""
 
-    def __init__(self, programs, directory):
+    def __init__(self, programs, directory, settings=()):
+        self.settings = settings  # more of them for PostgreSQL
         self.programs = programs
         self.dir = directory
         self.data = os.path.join(directory, "data")
@@ -64,7 +65,7 @@ class HqAlone:
         return int(time.time() * 1000)
 
     def start_postgres(self):
-        self._cluster("start", *SETTINGS)
+        self._cluster("start", *SETTINGS, *self.settings)
 
     def restart_postgres(self):
         """Restart PostgreSQL like after a crash."""
@@ -110,11 +111,13 @@ class HqAlone:
             self.process.wait(timeout=60)
             self.process = None
 
-    def write_journals(self, stores, entries, batch, first=1001, last_ms=None, days=None):
+    def write_journals(self, stores, entries, batch, first=1001, last_ms=None, days=None, pool=None):
         """Make stores, from node `first` on, that did `entries` operations each. HQ knows
-        the stores, but has booked none of their entries. Returns the path of their journals."""
+        the stores, but has booked none of their entries. Returns the path of their journals.
+        `pool` is a file with the value for their cross-store sales: see programs/journals_grants.h."""
         path = os.path.join(self.dir, "journals")
-        rows = run_quietly(self.program("tests/bench/bench-journals"), self.data, str(first),
+        rows = run_quietly("env", *([f"TRIB_BENCH_POOL={pool}"] if pool else []),
+                           self.program("tests/bench/bench-journals"), self.data, str(first),
                            str(stores), str(entries), str(batch), path, *(str(n) for n in (last_ms, days) if n))
         with open(path + ".sql", "w", encoding="ascii") as f:
             f.write(rows)

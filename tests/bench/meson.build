@@ -3,7 +3,8 @@ executable('bench-load', 'programs/load.c', 'programs/http_answer.c', include_di
 executable('bench-start', 'programs/start.c', 'programs/http_answer.c', include_directories: root_inc)
 executable('bench-loop', 'programs/loop.c', dependencies: sqlite, include_directories: root_inc)
 executable('bench-last-row', 'programs/last_row.c', dependencies: sqlite)
-executable('bench-journals', 'programs/journals.c', 'programs/nodes.c', dependencies: [hq_core, common_io])
+executable('bench-journals', 'programs/journals.c', 'programs/journals_grants.c', 'programs/nodes.c',
+  hq_book_statements, hq_sql, dependencies: [hq_core, common_io, common_pg])
 executable('bench-scale', 'programs/scale.c', 'programs/scale_relays.c', 'programs/scale_stores.c', 'programs/nodes.c',
   dependencies: [hq_core, common_io])
 executable('bench-feed', 'programs/feed.c', 'programs/journals_file.c', dependencies: common_io)

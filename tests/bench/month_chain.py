@@ -6,6 +6,7 @@ import time
 
 import wire
 from bench import BenchError
+import card_seal
 from wire import BOOKED, DOWN, PROTOCOL, UP, blake2b, downs, entries, envelope, messages
 
 FIRST_NODE = 1001
@@ -69,6 +70,9 @@ class Relay:
 
     def account(self, card_no):
         return blake2b(card_no.encode(), 16, self.account_key)
+
+    def opening(self, card_no):
+        return entries().AccountOpened(account_type="default", **card_seal.fields(self.account_key, card_no))
 
     def send(self, **body):
         self.link.send(envelope(**body))

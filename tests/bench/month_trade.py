@@ -105,8 +105,7 @@ class Store:
     def open_card(self):
         card_no = f"8{self.host.node:06d}{len(self.accounts):08d}"
         self.accounts.append(self.trade.relay.account(card_no))
-        self.write(account=self.accounts[-1],
-                   account_opened=entries().AccountOpened(account_type="default", card_no=card_no.encode()))
+        self.write(account=self.accounts[-1], account_opened=self.trade.relay.opening(card_no))
 
     def top_up(self, channel):
         """Returns the new slice."""

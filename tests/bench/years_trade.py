@@ -48,8 +48,7 @@ class Trade:
         card_no = f"8{host.node:06}{len(self.cards[host.node]):08}"
         account = self.relay.account(card_no)
         self.cards[host.node].append(account)
-        self.write(host, account=account,
-                   account_opened=entries().AccountOpened(account_type="default", card_no=card_no.encode()))
+        self.write(host, account=account, account_opened=self.relay.opening(card_no))
         self.top_up(host, account)
 
     def top_up(self, host, account):

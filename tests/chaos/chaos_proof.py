@@ -131,13 +131,13 @@ class Proof:
         reported = collections.Counter()
         for till in self.tills:
             reported.update(till.value)
-        for card, *booked in self.chain.sql(
-                "SELECT c.card_no, sum(principal) FILTER (WHERE unit = 1), sum(bonus),"
+        for card, *booked in self.chain.sql_by_card(
+                "SELECT c.card, sum(principal) FILTER (WHERE unit = 1), sum(bonus),"
                 "  coalesce(sum(principal) FILTER (WHERE unit = 2), 0) - a.points_owed"
                 " FROM trib.card c JOIN trib.account a USING (account) LEFT JOIN ("
                 "  SELECT account, unit, principal, bonus FROM trib.holding UNION ALL"
                 "  SELECT account, unit, principal, bonus FROM trib.transit) h USING (account)"
-                " GROUP BY c.card_no, a.points_owed"):
+                " GROUP BY c.card, a.points_owed"):
             expected = [reported[card, name] for name in ("principal", "bonus", "points")]
             if [int(value or 0) for value in booked] != expected:
                 faults.append(f"card {card}: {booked} in the books, {expected} by the answers")

@@ -2,6 +2,7 @@
 It also checks each answer of HQ that a test has received against api/hq.json."""
 
 import faulthandler
+import gc
 import itertools
 import os
 import signal
@@ -49,6 +50,11 @@ def pytest_collection_modifyitems(items):
     """The longest classes start first, so that none of them runs alone at the end."""
     classes = [list(group) for _, group in itertools.groupby(items, key=lambda item: item.cls)]
     items[:] = itertools.chain(*sorted(classes, key=expected_seconds, reverse=True))
+
+
+def pytest_collection_finish():
+    """Tests and their modules last as long as the process, so the garbage collector need not visit them."""
+    gc.freeze()
 
 
 class InOrder(LoadScopeScheduling):

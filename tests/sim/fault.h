@@ -94,6 +94,10 @@ bool fault_ends_copy(struct host *b);
 /* fault_restore.c: perhaps a backup or a restore happens soon. */
 void fault_draw_restore(struct world *w);
 
+/* The same file: either happens now. */
+void fault_back_up(struct world *w);
+void fault_restore(struct world *w);
+
 /* The same file: perhaps HQ reports to the relays that a verified backup has all that the books have
  * now. A restore still goes back to the older backup, as if an operator had taken an old dump. */
 void fault_draw_backup_report(struct world *w);

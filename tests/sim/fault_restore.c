@@ -15,7 +15,7 @@
 #define ROUND_MS 30000 /* at most, between two looks at the doctor */
 #define STUCK_MS 30000
 
-static void back_up(struct world *w)
+void fault_back_up(struct world *w)
 {
 	world_say(w, "HQ and relays are backed up");
 	w->faults.has_backup = true;
@@ -137,7 +137,7 @@ static bool has_note_under_way(const struct world *w)
 	return false;
 }
 
-static void restore(struct world *w)
+void fault_restore(struct world *w)
 {
 	bool has_relays = prng_chance(&w->prng, 400), was_closed[WORLD_MAX_STORES];
 
@@ -167,9 +167,9 @@ static void strike(struct world *w, void *subject, uint64_t is_backup)
 	if (w->is_resting || w->faults.n_restored == MAX_TIMES)
 		return;
 	if (is_backup || !w->faults.has_backup)
-		back_up(w);
+		fault_back_up(w);
 	else
-		restore(w);
+		fault_restore(w);
 }
 
 void fault_draw_restore(struct world *w)

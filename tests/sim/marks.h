@@ -120,6 +120,8 @@
 	X(USE_REFUND_UNDONE, "the refund of a use was undone")                                     \
 	X(USE_PART_REFUSED, "a refund of a part of a use was refused")                             \
 	X(PACKAGE_GATHERED, "all that was left of a package was granted")                          \
+	X(PACKAGE_FROM_BALANCE, "the balance paid for a package")                                  \
+	X(PACKAGE_TO_BALANCE, "a package was refunded into the lots that paid")                    \
 	X(PACKAGE_CANCELLED, "a package was cancelled")                                            \
 	X(USED_PACKAGE_CANCELLED, "a package was cancelled after some uses")                       \
 	X(PACKAGE_CANCEL_UNDONE, "the cancellation of a package was undone")                       \

@@ -126,6 +126,20 @@ static void see_package(const struct host *b, const Trib__V1__Entry *e,
 	}
 }
 
+/* EN20. I4 bounds what is paid out, and conservation what the lots get back. */
+static void see_purchase(const struct host *b, const Trib__V1__Entry *e)
+{
+	const struct order *o = b->w->tills->orders[order_number(e->order_no)];
+	int64_t taken = 0;
+
+	for (size_t i = 1; i < e->n_effects; i++)
+		taken -= e->effects[i]->principal + e->effects[i]->bonus;
+	if (taken != o->from_balance || entry_amount(e) != o->amount - taken)
+		oracle_fail(b, e, "pays for a package otherwise than its order says");
+	if (taken > 0)
+		world_mark(b->w, MARK_PACKAGE_FROM_BALANCE);
+}
+
 /* True if HQ has asked for the lot by its number, or the store returns a grant that it refused. */
 static bool is_asked_for(const struct host *b, const Trib__V1__SlicesReturned *x, int64_t lot)
 {
@@ -151,6 +165,10 @@ void oracle_see_items(struct world *w, const struct host *b, const Trib__V1__Ent
 		see_package(b, e, f, item);
 		has_package = true;
 	}
+	if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP && has_package)
+		see_purchase(b, e);
+	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP && entry_by_balance(e) > 0)
+		world_mark(w, MARK_PACKAGE_TO_BALANCE);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE && !has_package &&
 	    w->tills->orders[order_number(e->order_no)]->package.id != NULL)
 		oracle_fail(b, e, "serves uses without a package");

@@ -8,6 +8,7 @@
 #include "common/core/till/package.h"
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
+#include "tests/sim/oracle_private.h"
 #include "tests/sim/tills.h"
 
 uint32_t order_number(const char *text)
@@ -102,8 +103,11 @@ void order_command(const struct order *o, struct agent_command *ret)
 		c.open.home = o->home;
 		break;
 	case AGENT_VERB_TOP_UP:
-		c.top_up = (struct top_up_command){ .paid = o->amount,
-						    .tender = "cash",
+		c.top_up = (struct top_up_command){ .paid = o->amount - o->from_balance,
+						    .from_balance = o->from_balance,
+						    .tender = o->from_balance < o->amount ?
+								      "cash" :
+								      TENDER_STORED_VALUE,
 						    .package = o->package.id };
 		break;
 	case AGENT_VERB_SALE:
@@ -154,12 +158,33 @@ static bool is_calm(const struct world *w)
 	return true;
 }
 
+/* A restore loses support's refund for good if its note has not reached a relay. The oracle counts
+ * that value, but no node has it. */
+static int64_t lost_value(struct world *w, size_t member)
+{
+	const struct truth *t = &w->oracle->truths[member];
+	int64_t sum = 0;
+
+	if (!w->faults.has_lost_note)
+		return 0;
+	memset(w->oracle->everywhere, 0, t->n * sizeof(w->oracle->everywhere[0]));
+	oracle_count_lost_refunds(w, member);
+	for (size_t i = 0; i < t->n; i++) {
+		if (t->lots[i] <= 0 || t->items[i] != NULL)
+			continue;
+		sum += w->oracle->everywhere[i].principal;
+		if (t->expires[i] >= world_today(w))
+			sum += w->oracle->everywhere[i].bonus;
+	}
+	return sum;
+}
+
 static void look_around(struct world *w, struct order *o)
 {
 	const struct tills *t = w->tills;
 
 	o->sent_ms = w->now_ms;
-	o->total = oracle_total(w, o->member);
+	o->total = oracle_total(w, o->member) - lost_value(w, o->member);
 	o->points = oracle_points(w, o->member);
 	o->uses = is_use(o) ? oracle_uses(w, o->member, &o->package) : 0;
 	o->has_coupons = o->n_coupons > 0;
@@ -227,6 +252,8 @@ static bool is_refused_wrongly(const struct order *o, enum code c)
 		       o->package.uses <= o->uses;
 	if (o->verb == AGENT_VERB_SALE)
 		return is_short && o->amount - o->cash <= o->total;
+	if (o->verb == AGENT_VERB_TOP_UP)
+		return is_short && o->from_balance <= o->total;
 	if (o->verb == AGENT_VERB_REDEMPTION)
 		return c == CODE_POINTS_SHORT && o->amount <= o->points;
 	return o->verb == AGENT_VERB_REFUND && o->of->verb == AGENT_VERB_SALE && o->of->is_done &&

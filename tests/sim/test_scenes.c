@@ -582,6 +582,37 @@ static void support_refunds_a_part_and_a_store_only_the_rest(void **state)
 	assert_int_equal(scene.hq->t->receipts[0].refunded, 900);
 }
 
+/* Before the restore, the lot had room for support's refund. Now the store's refund is booked first. */
+static void a_recovered_refund_overfills_a_lot_and_all_of_it_can_be_spent(void **state)
+{
+	const uint64_t repair_ms = 30000;
+	struct order *first, *second;
+	(void)state;
+
+	SCENE_WATCH();
+	scene_begin(2, 5000);
+	scene.refill_quota = 0;
+	trade(STORE_A, AGENT_VERB_TOP_UP, 1000);
+	first = scene_order(STORE_A, AGENT_VERB_SALE, 600);
+	fault_damage(&scene, scene.stores[STORE_A], 0);
+	second = scene_order(STORE_A, AGENT_VERB_SALE, 1000);
+	world_go_on(&scene, repair_ms);
+	fault_back_up(&scene);
+	hq_refund(scene.hq, second->host, second->seq, 1000);
+	scene_settle();
+	scene_cut(STORE_A);
+	assert_int_equal(refund_at(STORE_A, first)->answer.code, CODE_OK);
+	fault_restore(&scene);
+	scene_heal(STORE_A);
+	world_go_on(&scene, repair_ms);
+	assert_int_equal(scene.marks.count[MARK_SUPPORT_REFUND_AGAIN], 1);
+	assert_held(600, 0, 1000);
+	rest_for_days(&scene, 1);
+	assert_held(0, 0, 1600);
+	trade(STORE_B, AGENT_VERB_SALE, 1000);
+	trade(STORE_B, AGENT_VERB_SALE, 600);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -612,6 +643,7 @@ int main(void)
 		cmocka_unit_test(a_refill_waits_in_the_pool_while_its_store_is_offline),
 		cmocka_unit_test(a_refill_beyond_the_quota_is_completed_on_the_next_day),
 		cmocka_unit_test(support_refunds_a_part_and_a_store_only_the_rest),
+		cmocka_unit_test(a_recovered_refund_overfills_a_lot_and_all_of_it_can_be_spent),
 		cmocka_unit_test(an_idle_account_stays_in_the_pool),
 		cmocka_unit_test(a_sale_of_everything_succeeds_wherever_it_meets_a_refill),
 	};

@@ -62,6 +62,15 @@ static void a_seed_replays_exactly(void **state)
 	}
 }
 
+/* Where the search for a rare mutant begins: the seed that this test last printed for it. The search still tries
+ * every seed, so an outdated number only costs time. */
+static const uint64_t likely_seeds[N_MUTANTS] = {
+	[MUTANT_FENCE_TO_POOL] = 17,    [MUTANT_WHOLE_RETURN] = 50,    [MUTANT_HOME_CLOSED] = 93,
+	[MUTANT_BLOCK_FORGOTTEN] = 27,  [MUTANT_REPAIR_STRANDS] = 52,  [MUTANT_END_UNKNOWN] = 39,
+	[MUTANT_CERTIFICATE_WINS] = 18, [MUTANT_GRANT_UNAWAITED] = 15, [MUTANT_MEMBER_PAYS] = 126,
+	[MUTANT_UNCHALLENGED] = 14,     [MUTANT_RUN_EACH_START] = 107, [MUTANT_REFILL_OFFLINE] = 31,
+};
+
 /* For each bug we stop at the first seed that finds it. */
 static void every_mutant_is_found(void **state)
 {
@@ -69,12 +78,14 @@ static void every_mutant_is_found(void **state)
 	(void)state;
 
 	for (int p = MUTANT_NONE + 1; p < N_MUTANTS; p++) {
-		uint64_t seed = 0;
+		uint64_t seed = likely_seeds[p] > 0 ? likely_seeds[p] - 1 : 0;
 		bool is_found = false;
 
-		while (!is_found && seed < n_seeds) {
-			struct world_options how = chain_of(++seed);
+		for (uint64_t n_tried = 0; !is_found && n_tried < n_seeds; n_tried++) {
+			struct world_options how;
 
+			seed = seed % n_seeds + 1;
+			how = chain_of(seed);
 			how.mutant = (enum mutant)p;
 			is_found = !world_run(&w, &how);
 		}

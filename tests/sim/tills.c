@@ -100,6 +100,8 @@ static struct order *sell_package(struct world *w)
 	struct order *o = some_new(w, AGENT_VERB_TOP_UP, roll(w, p->min_price, p->price));
 
 	o->package.id = p->id;
+	if (chance(w, 500))
+		o->from_balance = chance(w, 400) ? o->amount : roll(w, 1, o->amount);
 	return o;
 }
 

@@ -31,6 +31,7 @@ struct order {
 	int64_t amount; /* 0: a refund of all that is left */
 	/* `id` is the package that a top-up sells, or whose uses a sale takes; NULL: none */
 	struct package_command package;
+	int64_t from_balance; /* the part of a new package's `amount` that the balance pays */
 	size_t n_coupons;
 	const char *const *coupons; /* the rules that a sale names */
 	const char *home; /* that an opening names; or NULL */

@@ -40,6 +40,7 @@
 #define HELD_MAX (INT64_C(1) << 51)
 
 struct Trib__V1__MembershipFacts;
+struct included_list;
 
 #define LOT_ITEM_MAX 64 /* bytes, without NUL */
 #define ACCOUNT_MAX_ITEM_LOTS 128
@@ -133,8 +134,10 @@ struct account {
 	uint64_t facts_down_seq; /* where the down log ended at that time */
 	struct balance elsewhere; /* what other nodes held then, and what went to HQ since */
 	struct account_cards cards;
-	/* Borrowed, and loaded only to sell or refund a membership: see membership.h. NULL: none. */
+	/* Borrowed, and loaded only for orders that need it: see membership.h. NULL: none. */
 	const struct Trib__V1__MembershipFacts *memberships;
+	/* Borrowed, and loaded only for a sale with lines: see included.h. NULL: nothing. */
+	const struct included_list *included;
 	uint32_t n_slices, n_item_lots;
 	struct slice slices[ACCOUNT_MAX_SLICES];
 	struct item_lot item_lots[ACCOUNT_MAX_ITEM_LOTS]; /* `elsewhere` does not include them */

@@ -6,6 +6,7 @@
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/fold.h"
 #include "common/core/ledger/items.h"
+#include "common/core/ledger/membership.h"
 #include "common/core/money.h"
 
 struct till_facts draft_facts(const struct account *acc, int32_t today)
@@ -44,17 +45,22 @@ bool draft_is_entry_of(const Trib__V1__Entry *e, const struct account *acc)
 	       memcmp(e->account.data, acc->id, ACCOUNT_ID_BYTES) == 0;
 }
 
-static int copy_paid_tiers(const struct tier_list *l, struct arena *a, struct draft_customer *c)
+/* HQ ends a paused tier too, but the store may be offline when the pause begins (EN10). */
+static int copy_paid_tiers(const struct account *acc, int32_t day, struct arena *a,
+			   struct draft_customer *c)
 {
+	const struct tier_list *l = &acc->paid_tiers;
+
 	c->paid_tiers = arena_alloc(a, l->n * sizeof(*c->paid_tiers));
 	if (c->paid_tiers == NULL)
 		return ERR_FULL;
 	for (size_t i = 0; i < l->n; i++) {
-		c->paid_tiers[i] = arena_strdup(a, l->names[i]);
-		if (c->paid_tiers[i] == NULL)
+		if (memberships_paused_until(acc->memberships, l->names[i], day) >= day)
+			continue;
+		c->paid_tiers[c->n_paid_tiers] = arena_strdup(a, l->names[i]);
+		if (c->paid_tiers[c->n_paid_tiers++] == NULL)
 			return ERR_FULL;
 	}
-	c->n_paid_tiers = l->n;
 	return 0;
 }
 
@@ -71,7 +77,7 @@ int draft_customer(const struct till_context *t, const struct account *acc, stru
 
 	if (c.account_type == NULL || (acc->tier[0] != '\0' && c.tier == NULL))
 		return ERR_FULL;
-	if (acc->paid_tiers.n > 0 && copy_paid_tiers(&acc->paid_tiers, a, &c) < 0)
+	if (acc->paid_tiers.n > 0 && copy_paid_tiers(acc, t->business_day, a, &c) < 0)
 		return ERR_FULL;
 	*ret = c;
 	return 0;
@@ -130,6 +136,77 @@ Trib__V1__LotTerms *draft_terms_copy(struct draft *d, const Trib__V1__LotTerms *
 		return t;
 	t->item = arena_strdup(d->arena, from->item);
 	return t->item != NULL ? t : NULL;
+}
+
+int draft_take(struct draft *d, const struct lot_taken *taken, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		Trib__V1__LotTerms *terms = draft_terms(d, taken[i].slice);
+		int r;
+
+		if (terms == NULL)
+			return ERR_FULL;
+		r = draft_add(d, TRIB__V1__UNIT__UNIT_VALUE, taken[i].slice->lot,
+			      -taken[i].principal, -taken[i].bonus, terms);
+		if (r < 0)
+			return r;
+	}
+	return 0;
+}
+
+static int add_back(const struct lot_back *b, struct draft *d, Trib__V1__SliceBack **ret)
+{
+	Trib__V1__SliceBack *s = arena_alloc(d->arena, sizeof(*s));
+	Trib__V1__LotTerms *terms = draft_terms_copy(d, b->taken->terms);
+
+	if (s == NULL || terms == NULL)
+		return ERR_FULL;
+	trib__v1__slice_back__init(s);
+	s->lot = b->lot;
+	s->principal = b->principal;
+	s->bonus = b->bonus;
+	s->has_bonus = b->bonus != 0;
+	s->expired_bonus = b->expired_bonus;
+	s->has_expired_bonus = b->expired_bonus != 0;
+	s->issuer = lot_issuer(s->lot);
+	s->of_closed = b->of_closed;
+	s->has_of_closed = b->of_closed != 0;
+	s->by_hq = b->borne.hq;
+	s->has_by_hq = s->by_hq != 0;
+	s->by_issuer = b->borne.issuer;
+	s->has_by_issuer = s->by_issuer != 0;
+	if (b->lot != b->taken->lot) { /* a credit lot has no bonus, last day or item */
+		terms->principal += terms->bonus;
+		terms->has_bonus = terms->has_expires = terms->has_principal_expires = 0;
+		terms->bonus = terms->expires = terms->principal_expires = 0;
+		bearers_put(terms, (struct bearers){ 0 });
+		item_remove(terms);
+	}
+	*ret = s;
+	if (b->principal == 0 && b->bonus == 0)
+		return 0;
+	return draft_add(d, TRIB__V1__UNIT__UNIT_VALUE, s->lot, s->principal, s->bonus, terms);
+}
+
+int draft_give_back(struct draft *d, const struct receipt *of, int32_t today, int64_t before,
+		    int64_t after, Trib__V1__SliceBack ***ret_list, size_t *ret_n)
+{
+	const struct lots_known known = { .today = today, .n = of->n_lots, .records = of->lots };
+	struct lot_back *back = arena_alloc(d->arena, of->entry->n_effects * sizeof(*back));
+	Trib__V1__SliceBack **list = arena_alloc(d->arena, of->entry->n_effects * sizeof(*list));
+	size_t n = 0;
+	int r;
+
+	if (back == NULL || list == NULL)
+		return ERR_FULL;
+	r = lots_give_back(of->entry, &known, before, after, back, &n);
+	for (size_t i = 0; i < n && r == 0; i++)
+		r = add_back(&back[i], d, &list[i]);
+	if (r < 0)
+		return r;
+	*ret_list = list;
+	*ret_n = n;
+	return 0;
 }
 
 static int64_t smaller(int64_t x, int64_t y)

@@ -6,6 +6,7 @@
 #ifndef TRIB_CORE_DRAFT_H
 #define TRIB_CORE_DRAFT_H
 
+#include "common/core/ledger/lots.h"
 #include "common/core/till/till.h"
 
 /* Facts of the account before the operation: available_here, total, points_held. */
@@ -55,6 +56,15 @@ Trib__V1__LotTerms *draft_terms(struct draft *d, const struct slice *s);
 
 /* A copy of an entry's terms in arena memory, or NULL when the arena is full. */
 Trib__V1__LotTerms *draft_terms_copy(struct draft *d, const Trib__V1__LotTerms *from);
+
+/* Add the effects that take these parts of slices. ERR_FULL. */
+int MUST_CHECK draft_take(struct draft *d, const struct lot_taken *taken, size_t n);
+
+/* Add the effects that put stored value back into the lots that paid the receipt, as lots_give_back() chooses, and
+ * list the slices for the refund's body. ERR_FULL, ERR_INVALID. */
+int MUST_CHECK draft_give_back(struct draft *d, const struct receipt *of, int32_t today,
+			       int64_t before, int64_t after, Trib__V1__SliceBack ***ret_list,
+			       size_t *ret_n);
 
 /* The lot for points that are earned now. They last until the end of the month in which the rules' `points_days`
  * after the business day are over. */

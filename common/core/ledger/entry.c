@@ -75,6 +75,39 @@ const Trib__V1__RefundTopUp *entry_refund_top_up(const Trib__V1__Entry *e)
 	return e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP ? e->refund_top_up : NULL;
 }
 
+int64_t entry_by_balance(const Trib__V1__Entry *e)
+{
+	if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
+		return e->top_up->from_balance;
+	return entry_refund_top_up(e) != NULL ? entry_refund_top_up(e)->to_balance : 0;
+}
+
+int64_t entry_order_amount(const Trib__V1__Entry *e)
+{
+	int64_t sum; /* an entry in quarantine may have any numbers */
+
+	return money_add(entry_amount(e), entry_by_balance(e), &sum) == 0 ? sum : 0;
+}
+
+bool entry_is_purchase(const Trib__V1__Entry *e)
+{
+	return e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
+	       (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP && e->top_up->from_balance > 0);
+}
+
+size_t entry_slices_back(const Trib__V1__Entry *e, Trib__V1__SliceBack ***ret_list)
+{
+	const Trib__V1__Refund *sale = entry_refund(e);
+	const Trib__V1__RefundTopUp *top_up = entry_refund_top_up(e);
+
+	if (sale != NULL) {
+		*ret_list = sale->back;
+		return sale->n_back;
+	}
+	*ret_list = top_up != NULL ? top_up->slices_back : NULL;
+	return top_up != NULL ? top_up->n_slices_back : 0;
+}
+
 const Trib__V1__Queued *entry_queued(const Trib__V1__Entry *e)
 {
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ORDER_CANCELLED)

@@ -57,6 +57,19 @@ int entry_record_verb(const Trib__V1__Entry *e);
  * undone. 0 if it moves no money. */
 int64_t entry_amount(const Trib__V1__Entry *e);
 
+/* What the balance pays for the package that the entry sells, or gets back by the refund of a package that the
+ * entry is or undoes. It is no part of entry_amount() (EN20). */
+int64_t entry_by_balance(const Trib__V1__Entry *e);
+
+/* The sum of these two: the amount on the customer's receipt. */
+int64_t entry_order_amount(const Trib__V1__Entry *e);
+
+/* True if the entry is a sale, or pays for a package from the balance. */
+bool entry_is_purchase(const Trib__V1__Entry *e);
+
+/* The slices that are put back by the refund, of either kind, that the entry is or undoes. Returns their number. */
+size_t entry_slices_back(const Trib__V1__Entry *e, Trib__V1__SliceBack ***ret_list);
+
 /* The membership that the entry sells; NULL if it sells none. */
 static inline const Trib__V1__Membership *entry_membership(const Trib__V1__Entry *e)
 {

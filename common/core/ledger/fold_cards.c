@@ -22,8 +22,11 @@ static const char *changed_fault(const Trib__V1__Entry *e)
 	const Trib__V1__CardChanged *b = e->card_changed;
 
 	if (e->card.len != ACCOUNT_ID_BYTES || (b->has_into && b->into.len != ACCOUNT_ID_BYTES) ||
-	    (b->new_card_no != NULL && b->new_card.len != ACCOUNT_ID_BYTES))
+	    (b->transfer != NULL && b->transfer->receiver.len != ACCOUNT_ID_BYTES) ||
+	    (b->new_card_masked != NULL && b->new_card.len != ACCOUNT_ID_BYTES))
 		return "a card or account is not 16 bytes";
+	if (b->pause != NULL && b->pause->n_periods % 4 != 0)
+		return "a paused period is not named by four numbers";
 	return decision_fault(e);
 }
 

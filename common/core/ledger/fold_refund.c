@@ -79,7 +79,7 @@ static int64_t own_lot(const struct folding *f)
 
 static int check_back(struct folding *f, const Trib__V1__SliceBack *s)
 {
-	if (s->lot == own_lot(f))
+	if (s->lot == own_lot(f) && f->e->node != 0) /* HQ does that for a transfer's receiver */
 		return fold_refuse(f, "value comes back to a lot that never had it");
 	if (s->lot <= 0 || s->issuer != lot_issuer(s->lot))
 		return fold_refuse(f, "the issuer is not the one in the lot's number");
@@ -151,19 +151,17 @@ static int match_effects(struct folding *f, const Trib__V1__Refund *b, int64_t c
 
 /* The second party of a promotion cost: the store that sold, negated, if another node refunds. It decides whose VAT
  * changes. */
-static int32_t other_seller(const struct folding *f)
+static int32_t other_seller(const struct folding *f, int32_t store)
 {
-	int32_t store = entry_revenue_store(f->e);
-
 	return store != f->e->node ? -store : 0;
 }
 
 /* Take back the cost of a slice's bonus. The others' parts are rounded each by itself, so together they
  * may get back a fen more than that, which the store bears then. */
-static int fold_borne(struct folding *f, const Trib__V1__SliceBack *s)
+static int fold_borne(struct folding *f, int32_t store, const Trib__V1__SliceBack *s)
 {
 	int64_t rest = s->bonus + s->expired_bonus - s->by_hq - s->by_issuer;
-	int32_t store = entry_revenue_store(f->e), seller = other_seller(f);
+	int32_t seller = other_seller(f, store);
 	int r = fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, 0, seller, s->by_hq);
 
 	if (r == 0)
@@ -178,7 +176,7 @@ static int fold_borne(struct folding *f, const Trib__V1__SliceBack *s)
 }
 
 /* Post one slice that comes back. Bonus that expired at once is posted in and out again. */
-static int fold_back(struct folding *f, const Trib__V1__SliceBack *s)
+static int fold_back(struct folding *f, int32_t store, const Trib__V1__SliceBack *s)
 {
 	int64_t bonus = s->bonus + s->expired_bonus;
 	int r = fold_credit(f, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, s->issuer, 0, s->principal);
@@ -192,7 +190,37 @@ static int fold_back(struct folding *f, const Trib__V1__SliceBack *s)
 	if (r == 0)
 		r = fold_credit(f, LEDGER_ISSUED, LEDGER_UNIT_BONUS, s->issuer, 0,
 				s->expired_bonus);
-	return r < 0 ? r : fold_borne(f, s);
+	return r < 0 ? r : fold_borne(f, store, s);
+}
+
+int fold_slices_back(struct folding *f, int32_t seller, int64_t *ret_principal, int64_t *ret_bonus)
+{
+	Trib__V1__SliceBack **back;
+	size_t n = entry_slices_back(f->e, &back);
+	int64_t principal = 0, bonus = 0;
+	int r = 0;
+
+	if (n > ENTRY_MAX_EFFECTS)
+		return fold_refuse(f, "too many returned slices");
+	for (size_t i = 0; i < n && r == 0; i++) {
+		const Trib__V1__SliceBack *s = back[i];
+
+		r = check_back(f, s);
+		if (r < 0)
+			return r;
+		for (size_t k = 0; k < i; k++) {
+			if (back[k]->lot == s->lot)
+				return fold_refuse(f, "a lot appears twice in the returned slices");
+		}
+		r = fold_back(f, seller, s);
+		principal += s->principal;
+		bonus += s->bonus + s->expired_bonus;
+	}
+	if (r < 0)
+		return r;
+	*ret_principal = principal;
+	*ret_bonus = bonus;
+	return 0;
 }
 
 /* Post all slices that come back, and their totals. *ret_stored is their sum. */
@@ -200,24 +228,8 @@ static int fold_stored(struct folding *f, const Trib__V1__Refund *b, int64_t cre
 		       int64_t *ret_stored)
 {
 	int64_t principal = 0, bonus = 0;
-	int r = 0;
+	int r = fold_slices_back(f, entry_revenue_store(f->e), &principal, &bonus);
 
-	if (b->n_back > ENTRY_MAX_EFFECTS)
-		return fold_refuse(f, "too many returned slices");
-	for (size_t i = 0; i < b->n_back && r == 0; i++) {
-		const Trib__V1__SliceBack *s = b->back[i];
-
-		r = check_back(f, s);
-		if (r < 0)
-			return r;
-		for (size_t k = 0; k < i; k++) {
-			if (b->back[k]->lot == s->lot)
-				return fold_refuse(f, "a lot appears twice in the returned slices");
-		}
-		r = fold_back(f, s);
-		principal += s->principal;
-		bonus += s->bonus + s->expired_bonus;
-	}
 	if (r == 0)
 		r = match_effects(f, b, credited);
 	if (r == 0 && b->n_back > 0)
@@ -290,7 +302,7 @@ static int fold_credited(struct folding *f, const Trib__V1__Refund *b, int64_t *
 static int fold_revenue(struct folding *f, const Trib__V1__Refund *b)
 {
 	int64_t off = b->paid_by_points, by_hq = 0;
-	int32_t store = entry_revenue_store(f->e), seller = other_seller(f);
+	int32_t store = entry_revenue_store(f->e), seller = other_seller(f, store);
 	int r;
 
 	for (size_t i = 0; i < b->n_discounts; i++) {

@@ -3,6 +3,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
+#include "common/core/ledger/items.h"
 #include "common/core/ledger/lot_records.h"
 #include "common/core/money.h"
 
@@ -18,6 +19,7 @@ static int check_body(struct folding *f, const Trib__V1__RefundTopUp *b)
 	if (!b->has_cause || b->cause == TRIB__V1__REFUND_CAUSE__REFUND_CAUSE_NONE)
 		return fold_refuse(f, "the refund has no cause");
 	if (!money_is_amount(b->amount, 0) || !money_is_amount(b->bonus, 0) ||
+	    !money_is_amount(b->to_balance, 0) || !money_is_amount(b->to_balance_before, 0) ||
 	    !money_is_amount(b->rest, 0) || b->amount + b->rest > AMOUNT_MAX)
 		return fold_refuse(f, "the refund's amount or rest is out of bounds");
 	if (!money_is_amount(b->points_clawed_back, 0))
@@ -44,9 +46,10 @@ static int find_taken(struct folding *f, const Trib__V1__RefundTopUp *b, struct 
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *x = e->effects[i];
 
-		if (x->unit != TRIB__V1__UNIT__UNIT_VALUE)
+		if (x->unit != TRIB__V1__UNIT__UNIT_VALUE || effect_pays_for_package(e, x))
 			continue;
-		if (x->lot == lot_credit(lot) && x->bonus == 0 && top_up_is_credited(e, b)) {
+		if (x->lot == lot_credit(lot) && x->principal > 0 && x->bonus == 0 &&
+		    top_up_is_credited(e, b)) {
 			ret->credited = x->principal;
 			continue;
 		}
@@ -93,9 +96,52 @@ static int check_amount(struct folding *f, const Trib__V1__RefundTopUp *b, const
 		due = lot_due(paid, b->issued_bonus, b->used, is_by_merchant);
 		pays += due > b->given ? due - b->given : 0;
 	}
-	if (pays != b->amount)
+	if (pays != b->amount + b->to_balance)
 		return fold_refuse(f, "the amount is not what the use of the lot leaves");
 	return 0;
+}
+
+static bool has_effect(const struct folding *f, const Trib__V1__SliceBack *s)
+{
+	int64_t sign = f->is_undo ? -1 : 1;
+
+	for (size_t i = 0; i < f->e->n_effects; i++) {
+		const Trib__V1__SliceEffect *x = f->e->effects[i];
+
+		if (x->lot == s->lot && effect_pays_for_package(f->e, x))
+			return x->principal == sign * s->principal && x->bonus == sign * s->bonus;
+	}
+	return false;
+}
+
+/* Check and post what returns to the lots that paid (EN20). The database compares it with what the top-up took
+ * (B42), so that must have an entry. A slice of which everything expired has no effect. */
+static int fold_to_balance(struct folding *f, const Trib__V1__RefundTopUp *b)
+{
+	int64_t principal = 0, bonus = 0;
+	size_t n_unmatched = 0;
+	int r = fold_slices_back(f, top_up_store(f->e, b), &principal, &bonus);
+
+	if (r < 0)
+		return r;
+	if (principal + bonus != b->to_balance)
+		return fold_refuse(
+			f,
+			"the returned slices and the tenders do not add up to the refund's amount");
+	for (size_t i = 0; i < f->e->n_effects; i++)
+		n_unmatched += effect_pays_for_package(f->e, f->e->effects[i]);
+	for (size_t i = 0; i < b->n_slices_back; i++) {
+		const Trib__V1__SliceBack *s = b->slices_back[i];
+
+		if (b->of_incarnation == 0 || lot_uncredit(s->lot) == top_up_lot(f->e, b))
+			return fold_refuse(f, "value comes back to a lot that never had it");
+		if (s->principal == 0 && s->bonus == 0)
+			continue;
+		if (!has_effect(f, s))
+			return fold_refuse(f, "the effects do not match the returned slices");
+		n_unmatched--;
+	}
+	return n_unmatched == 0 ? 0 : fold_refuse(f, "a value effect is not a returned slice");
 }
 
 /* Post what is paid out and what the lot loses. If the member gets less than the principal that was
@@ -106,18 +152,17 @@ static int fold_money(struct folding *f, const Trib__V1__RefundTopUp *b, int64_t
 	bool is_credited = top_up_is_credited(f->e, b);
 	/* party2 tells this cost from a write-off's, which is no part of the store's taxable sales. */
 	int32_t mark = is_credited ? TENDER_KIND_STORED_VALUE : TENDER_NONE;
+	int64_t kept = principal - b->amount - b->to_balance;
 	int r = fold_debit(f, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, issuer, 0, principal);
 
 	if (r == 0 && is_credited)
 		r = fold_credit(f, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, issuer, 0, b->amount);
 	else if (r == 0)
 		r = fold_tender_out(f, b->paid_out);
-	if (r == 0 && principal > b->amount)
-		r = fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, mark,
-				principal - b->amount);
+	if (r == 0 && kept > 0)
+		r = fold_credit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, mark, kept);
 	else if (r == 0)
-		r = fold_debit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, mark,
-			       b->amount - principal);
+		r = fold_debit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, store, mark, -kept);
 	if (r == 0)
 		r = fold_debit(f, LEDGER_BONUS, LEDGER_UNIT_BONUS, issuer, 0, b->bonus);
 	return r < 0 ? r : fold_credit(f, LEDGER_ISSUED, LEDGER_UNIT_BONUS, issuer, 0, b->bonus);
@@ -135,11 +180,12 @@ static int fold(struct folding *f)
 		r = find_taken(f, b, &t);
 	if (r == 0)
 		r = check_amount(f, b, &t);
+	if (r == 0)
+		r = fold_to_balance(f, b);
 	if (r < 0)
 		return r;
 	if (tender == TENDER_NONE || b->paid_out->amount != b->amount ||
-	    (tender == TENDER_KIND_STORED_VALUE &&
-	     (!top_up_is_credited(f->e, b) || t.credited != b->amount)))
+	    (tender == TENDER_KIND_STORED_VALUE && t.credited != b->amount))
 		return fold_refuse(f, "the tender does not match the refund's amount");
 	r = fold_money(f, b, t.principal);
 	if (r == 0)

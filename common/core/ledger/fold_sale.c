@@ -3,6 +3,7 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/bearers.h"
+#include "common/core/ledger/entry.h"
 #include "common/core/ledger/items.h"
 #include "common/core/ledger/membership.h"
 #include "common/core/ledger/sold.h"
@@ -13,6 +14,17 @@
 static bool is_rate(int64_t num, int64_t den)
 {
 	return num >= 0 && den >= 1;
+}
+
+/* EN30 */
+static bool is_included_sound(const Trib__V1__SaleLine *l)
+{
+	const Trib__V1__Included *x = l->included;
+	int64_t paid_qty = l->qty_milli - sold_included_qty(l);
+
+	return x->pieces > 0 && (paid_qty > 0 || (paid_qty == 0 && l->amount == 0)) &&
+	       text_is_valid(x->plan, RULE_ID_MAX) && money_is_amount(x->amount, 0) &&
+	       x->last_day >= 0 && x->last_day <= MEMBERSHIP_LAST_DAY;
 }
 
 /* Check the lines, and set `room` to what each was made cheaper by. */
@@ -29,6 +41,7 @@ static int check_lines(struct folding *f, const Trib__V1__Sale *b, int64_t *room
 		if (!money_is_amount(l->amount, 0) || l->qty_milli < 1 || sold_net(l) < 0 ||
 		    sold_net(l) > sold_selling(l) || sold_selling(l) > l->amount ||
 		    !money_is_amount(l->points, 0) || !money_is_amount(l->catalog_amount, 0) ||
+		    (l->included != NULL && !is_included_sound(l)) ||
 		    (l->has_rate_den && !is_rate(l->rate_num, l->rate_den)))
 			return fold_refuse(f, "a line is out of bounds");
 		room[i] = l->amount - sold_net(l);
@@ -68,6 +81,8 @@ static int check_amounts(struct folding *f, const Trib__V1__Sale *b)
 	if (!money_is_amount(b->list_amount, b->n_lines > 0 ? 0 : 1) ||
 	    !money_is_amount(b->paid_by_points, 0))
 		return fold_refuse(f, "the receipt's amount is out of bounds");
+	if (b->is_check_in && (b->n_lines != 1 || !sold_has_included(b) || b->list_amount != 0))
+		return fold_refuse(f, "a check-in has something that is not included");
 	if (b->n_lines > SALE_MAX_LINES || b->n_discounts > SALE_MAX_DISCOUNTS ||
 	    b->n_exhausted > SALE_MAX_EXHAUSTED)
 		return fold_refuse(f, "too many lines or discounts");
@@ -153,14 +168,13 @@ static int fold_tenders(struct folding *f, const Trib__V1__Sale *b, int64_t *ret
 	return 0;
 }
 
-/* Post the slices taken. The store that sells bears what nobody else does of their bonus. */
-static int fold_taken(struct folding *f)
+int fold_taken(struct folding *f, size_t first, int64_t *ret_bonus)
 {
 	const Trib__V1__Entry *e = f->e;
 	int64_t bonus = 0, by_others = 0;
 	int r = 0;
 
-	for (size_t i = 0; i < e->n_effects && r == 0; i++) {
+	for (size_t i = first; i < e->n_effects && r == 0; i++) {
 		const Trib__V1__SliceEffect *x = e->effects[i];
 		int32_t issuer = lot_issuer(x->lot);
 		struct borne by;
@@ -184,7 +198,9 @@ static int fold_taken(struct folding *f)
 	if (r == 0)
 		r = fold_debit(f, LEDGER_PROMOTION_COST, LEDGER_UNIT_MONEY, e->node, 0,
 			       bonus - by_others);
-	return r < 0 ? r : fold_total(f, TOTAL_SALE, TENDER_NONE, LEDGER_UNIT_BONUS, bonus);
+	if (r == 0)
+		*ret_bonus = bonus;
+	return r;
 }
 
 /* Revenue is the list price. What discounts and points took off is a cost of whoever bears it. */
@@ -223,13 +239,14 @@ static bool has_nothing_of_member(const Trib__V1__Entry *e)
 	return !e->has_account && !e->has_card && !e->is_pin_right && b->tier == NULL &&
 	       b->n_paid_tiers == 0 && b->account_type == NULL && !b->is_birthday &&
 	       !b->is_first_purchase && b->n_coupons == 0 && b->membership == NULL &&
-	       b->points_used == 0 && b->points_earned == 0 && b->payable == sold_due(b);
+	       !sold_has_included(b) && b->points_used == 0 && b->points_earned == 0 &&
+	       b->payable == sold_due(b);
 }
 
 static int fold(struct folding *f)
 {
 	const Trib__V1__Sale *b = f->e->sale;
-	int64_t stored = 0;
+	int64_t stored = 0, bonus = 0;
 	int r = check_amounts(f, b);
 
 	if (r == 0 && b->is_walk_in && !has_nothing_of_member(f->e))
@@ -248,7 +265,9 @@ static int fold(struct folding *f)
 		return fold_refuse(f, "the slices taken do not add up to the stored value tender");
 	if (entry_package(f->e) != NULL && !is_only_uses(f, b))
 		return fold_refuse(f, "a package pays for something other than its uses");
-	r = fold_taken(f);
+	r = fold_taken(f, 0, &bonus);
+	if (r == 0)
+		r = fold_total(f, TOTAL_SALE, TENDER_NONE, LEDGER_UNIT_BONUS, bonus);
 	if (r == 0)
 		r = fold_revenue(f, b);
 	if (r == 0)

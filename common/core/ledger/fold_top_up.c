@@ -5,9 +5,10 @@
 
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
+#include "common/core/ledger/items.h"
 #include "common/core/ledger/tier_status.h"
 #include "common/core/money.h"
-#include "common/core/till/rules.h"
+#include "common/core/till/till.h"
 
 /* Add up what the rules gave. */
 static int add_gives(struct folding *f, const Trib__V1__TopUp *b, int64_t *ret_bonus,
@@ -34,15 +35,15 @@ static int add_gives(struct folding *f, const Trib__V1__TopUp *b, int64_t *ret_b
 	return 0;
 }
 
-/* Check that there is one value effect, and that it issues all of this entry's own lot. */
+/* Check that the first value effect issues all of this entry's own lot. */
 static int check_lot(struct folding *f, int64_t paid, int64_t bonus)
 {
 	const Trib__V1__Entry *e = f->e;
 	const Trib__V1__SliceEffect *x = NULL;
 
-	if (f->n_value != 1)
+	if (f->n_value != 1 && e->top_up->from_balance == 0)
 		return fold_refuse(f, "a top-up must issue exactly one lot");
-	for (size_t i = 0; i < e->n_effects; i++) {
+	for (size_t i = 0; i < e->n_effects && x == NULL; i++) {
 		if (e->effects[i]->unit == TRIB__V1__UNIT__UNIT_VALUE)
 			x = e->effects[i];
 	}
@@ -61,6 +62,28 @@ static int check_lot(struct folding *f, int64_t paid, int64_t bonus)
 	return 0;
 }
 
+/* Check and post what the balance pays (EN20). No day total has it, because no money comes in. */
+static int fold_from_balance(struct folding *f, const Trib__V1__TopUp *b)
+{
+	const Trib__V1__Entry *e = f->e;
+	int64_t bonus;
+
+	if (b->package == NULL || entry_package(e) != e->effects[0])
+		return fold_refuse(f, "the balance pays for something other than a package");
+	if (f->value_out != b->from_balance || f->n_value > SALE_MAX_LOTS + 1 ||
+	    f->value_in != e->effects[0]->principal + e->effects[0]->bonus)
+		return fold_refuse(f, "the slices taken do not add up to the stored value tender");
+	for (size_t i = 1; i < e->n_effects; i++) {
+		const Trib__V1__LotTerms *t = e->effects[i]->terms;
+
+		if (t == NULL || t->principal + t->bonus < 1) /* no refund could put it back */
+			return fold_refuse(f, "a slice leaves without its lot's terms");
+		if (t->item != NULL)
+			return fold_refuse(f, "a package pays for something other than its uses");
+	}
+	return fold_taken(f, 1, &bonus);
+}
+
 static int fold(struct folding *f)
 {
 	const Trib__V1__TopUp *b = f->e->top_up;
@@ -72,18 +95,22 @@ static int fold(struct folding *f)
 
 	if (r < 0)
 		return r;
-	if (!money_is_amount(b->paid, 1))
+	if (!money_is_amount(b->paid, 0) || !money_is_amount(b->from_balance, 0) ||
+	    !money_is_amount(b->paid + b->from_balance, 1))
 		return fold_refuse(f, "paid is out of bounds");
-	if (tender == TENDER_NONE || tender == TENDER_KIND_STORED_VALUE)
+	if (tender == TENDER_NONE || (tender == TENDER_KIND_STORED_VALUE) != (b->paid == 0))
 		return fold_refuse(f, "this tender cannot pay for a top-up");
 	if (b->without_bonus && b->n_gives > 0)
 		return fold_refuse(f, "a top-up without a bonus has one");
-	r = check_lot(f, b->paid, bonus);
+	r = check_lot(f, b->paid + b->from_balance, bonus);
+	if (r == 0 && b->from_balance > 0)
+		r = fold_from_balance(f, b);
 	if (r == 0)
 		r = fold_debit(f, LEDGER_TENDER_CLEARING, LEDGER_UNIT_MONEY, store, (int32_t)tender,
 			       b->paid);
 	if (r == 0)
-		r = fold_credit(f, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, store, 0, b->paid);
+		r = fold_credit(f, LEDGER_PRINCIPAL, LEDGER_UNIT_MONEY, store, 0,
+				b->paid + b->from_balance);
 	if (r == 0)
 		r = fold_debit(f, LEDGER_ISSUED, LEDGER_UNIT_BONUS, store, 0, bonus);
 	if (r == 0)

@@ -48,6 +48,15 @@ int MUST_CHECK fold_credit(struct folding *f, enum ledger_account account, enum 
  * caller has checked the tender's type and amount. */
 int MUST_CHECK fold_tender_out(struct folding *f, const Trib__V1__Tender *paid_out);
 
+/* Post the slices that pay, which are the value effects from number `first` on. The entry's store bears what nobody
+ * else does of their bonus, whose sum is *ret_bonus. */
+int MUST_CHECK fold_taken(struct folding *f, size_t first, int64_t *ret_bonus);
+
+/* Check and post entry_slices_back(), of what the store `seller` has sold. The caller compares them with the
+ * effects. *ret_bonus includes what expires at once. */
+int MUST_CHECK fold_slices_back(struct folding *f, int32_t seller, int64_t *ret_principal,
+				int64_t *ret_bonus);
+
 /* Count the entry in a day total and add `amount`; 0 bonus or points are not counted. ERR_FULL. */
 int MUST_CHECK fold_total(struct folding *f, enum total_kind kind, enum tender_kind tender,
 			  enum ledger_unit unit, int64_t amount);

@@ -2,7 +2,9 @@
 
 #include <string.h>
 
+#include "common/core/ledger/entry.h"
 #include "common/core/ledger/holdings.h"
+#include "common/core/ledger/lot_records.h"
 #include "common/core/money.h"
 
 /* `to` must be zeroed. */
@@ -106,6 +108,28 @@ struct slice_live entry_package_change(const Trib__V1__Entry *e)
 			continue;
 		sum.principal += list[i]->principal;
 		sum.bonus += list[i]->bonus;
+	}
+	return sum;
+}
+
+bool effect_pays_for_package(const Trib__V1__Entry *e, const Trib__V1__SliceEffect *f)
+{
+	const Trib__V1__RefundTopUp *b = entry_refund_top_up(e);
+
+	if (f->unit != TRIB__V1__UNIT__UNIT_VALUE || entry_by_balance(e) == 0)
+		return false;
+	return b != NULL ? lot_uncredit(f->lot) != top_up_lot(e, b) : f != e->effects[0];
+}
+
+struct slice_live entry_balance_change(const Trib__V1__Entry *e)
+{
+	struct slice_live sum = { 0 };
+
+	for (size_t i = 0; i < e->n_effects; i++) {
+		if (!effect_pays_for_package(e, e->effects[i]))
+			continue;
+		sum.principal += e->effects[i]->principal;
+		sum.bonus += e->effects[i]->bonus;
 	}
 	return sum;
 }

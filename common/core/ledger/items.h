@@ -10,6 +10,8 @@
  *   EN2  The keep rules leave its slices where they are. Another store fetches only the uses that it
  *        serves.
  *   EN3  After `last_day` only a manager's lane may use it. Nothing of it expires.
+ *   EN20 What the balance pays for a package is no new top-up, and is never paid out. A refund goes to the
+ *        other tender first, and then back into the lots that paid.
  */
 #ifndef TRIB_CORE_ITEMS_H
 #define TRIB_CORE_ITEMS_H
@@ -46,6 +48,12 @@ int64_t effect_uses(const Trib__V1__SliceEffect *f);
 
 /* The part of the entry's postings to principal and bonus that belongs to packages. */
 struct slice_live entry_package_change(const Trib__V1__Entry *e);
+
+/* True if the effect is on a lot that pays, or has paid, for the package that e sells or refunds (EN20). */
+bool effect_pays_for_package(const Trib__V1__Entry *e, const Trib__V1__SliceEffect *f);
+
+/* The sum of these effects. It is below 0 for a purchase. */
+struct slice_live entry_balance_change(const Trib__V1__Entry *e);
 
 /* One lot with an item, as a node knows it. The pointers are into the account. */
 struct item_sum {

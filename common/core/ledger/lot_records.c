@@ -24,12 +24,13 @@ int64_t lot_due(int64_t paid, int64_t bonus, int64_t used, bool is_by_merchant)
 int64_t lot_due_after_removal(const struct lot_record *r, int64_t paid, int64_t bonus, int64_t used,
 			      bool is_by_merchant)
 {
-	int64_t principal = clamp(r->removed_principal, 0, paid);
+	int64_t principal = clamp(r->removed_principal, 0, paid), due;
 
 	if (principal == paid)
 		return 0;
-	return lot_due(paid - principal, bonus - clamp(r->removed_bonus, 0, bonus),
-		       used - principal, is_by_merchant);
+	due = lot_due(paid - principal, bonus - clamp(r->removed_bonus, 0, bonus), used - principal,
+		      is_by_merchant);
+	return is_by_merchant ? due - clamp(r->above_share, 0, due) : due;
 }
 
 /* A refund that closes the lot adds `value` less what it takes, and a later one only subtracts what it
@@ -95,12 +96,29 @@ int lot_records_merge(struct lot_record *list, size_t cap, size_t *n, const stru
 	to->removed_bonus += more->removed_bonus;
 	to->gone += more->gone;
 	to->given += more->given;
+	to->to_balance += more->to_balance;
+	to->above_share += more->above_share;
+	to->final_refunds += more->final_refunds;
 	return 0;
 }
 
 bool top_up_is_credited(const Trib__V1__Entry *e, const Trib__V1__RefundTopUp *b)
 {
 	return e->node == 0 && tender_parse(b->paid_out->type) == TENDER_KIND_STORED_VALUE;
+}
+
+const Trib__V1__SliceEffect *refund_new_lot(const Trib__V1__Entry *e)
+{
+	bool is_refund = entry_refund(e) != NULL || entry_refund_top_up(e) != NULL;
+
+	for (size_t i = 0; i < e->n_effects && is_refund && e->node == 0 && e->decision != NULL;
+	     i++) {
+		int64_t lot = e->effects[i]->lot;
+
+		if (lot_is_issued(lot) && lot == lot_id(lot_issuer(lot), 0, e->decision->no))
+			return e->effects[i];
+	}
+	return NULL;
 }
 
 /* ---- what entries change ---- */
@@ -125,16 +143,20 @@ static void add(struct adding *x, const struct lot_record *one)
 				     .removed_principal = one->removed_principal,
 				     .removed_bonus = one->removed_bonus,
 				     .gone = x->sign * one->gone,
-				     .given = x->sign * one->given };
+				     .given = x->sign * one->given,
+				     .to_balance = x->sign * one->to_balance };
 
 	if (lot_records_merge(x->list, x->cap, x->n, &change) < 0)
 		x->err = ERR_FULL;
 }
 
-static void add_refund(struct adding *x, const Trib__V1__Refund *b)
+static void add_slices_back(struct adding *x, const Trib__V1__Entry *e)
 {
-	for (size_t i = 0; i < b->n_back; i++) {
-		const Trib__V1__SliceBack *s = b->back[i];
+	Trib__V1__SliceBack **back;
+	size_t n = entry_slices_back(e, &back);
+
+	for (size_t i = 0; i < n; i++) {
+		const Trib__V1__SliceBack *s = back[i];
 		struct lot_record one = { .lot = lot_uncredit(s->lot) };
 
 		if (s->of_closed > 0) {
@@ -156,14 +178,15 @@ static void add_top_up_refund(struct adding *x, const Trib__V1__Entry *e,
 		.refunds = 1,
 		.by_merchant = b->cause == TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT,
 		.gone = b->is_again ? 0 : b->used + b->back + b->expired,
-		.given = b->amount,
+		.given = b->amount + b->to_balance,
+		.to_balance = b->to_balance,
 	};
 
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *f = e->effects[i];
 		int64_t taken = -x->sign * (f->principal + f->bonus);
 
-		if (f->unit != TRIB__V1__UNIT__UNIT_VALUE || taken < 0) /* HQ credits the amount */
+		if (f->unit != TRIB__V1__UNIT__UNIT_VALUE || taken < 0) /* it goes onto the card */
 			continue;
 		if (f->lot != one.lot)
 			one.given -= taken; /* the credit lot's: it had been given before */
@@ -205,15 +228,6 @@ static void add_issue(struct adding *x, const Trib__V1__SliceEffect *f)
 				     .issue = { f->principal, f->bonus, f->terms->issued_ms } });
 }
 
-/* What HQ's refund puts onto the card for other tenders is an issued lot, with the number of its decision. */
-static void add_store_credit(struct adding *x, const Trib__V1__Entry *e)
-{
-	for (size_t i = 0; i < e->n_effects && e->node == 0 && e->decision != NULL; i++) {
-		if (e->effects[i]->lot == lot_id(e->refund->of_node, 0, e->decision->no))
-			add_issue(x, e->effects[i]);
-	}
-}
-
 /* HQ issues lots, or removes value from them. Credit lots have no record. */
 static void add_decided(struct adding *x, const Trib__V1__Entry *e)
 {
@@ -247,18 +261,16 @@ int lot_records_add(struct lot_record *list, size_t cap, size_t *n, const Trib__
 		   e->body_case == TRIB__V1__ENTRY__BODY_ADJUSTED ||
 		   e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT) {
 		add_decided(&x, e);
-	} else if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND) {
-		add_refund(&x, e->refund);
-		add_store_credit(&x, e);
 	} else if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP) {
 		add_top_up_refund(&x, e, e->refund_top_up);
 	} else if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL) {
 		x.sign = -1;
-		if (e->reversal->what_case == TRIB__V1__REVERSAL__WHAT_REFUND)
-			add_refund(&x, e->reversal->refund);
-		else if (e->reversal->what_case == TRIB__V1__REVERSAL__WHAT_REFUND_TOP_UP)
+		if (e->reversal->what_case == TRIB__V1__REVERSAL__WHAT_REFUND_TOP_UP)
 			add_top_up_refund(&x, e, e->reversal->refund_top_up);
 	}
+	if (refund_new_lot(e) != NULL)
+		add_issue(&x, refund_new_lot(e));
+	add_slices_back(&x, e);
 	return x.err;
 }
 
@@ -271,6 +283,15 @@ bool lot_records_differ(const Trib__V1__Entry *e)
 	return n > 0;
 }
 
+bool lot_records_is_refund_final(const struct lot_record *list, size_t n,
+				 const Trib__V1__Entry *refund)
+{
+	const struct lot_record *r =
+		lot_records_find(list, n, top_up_lot(refund, refund->refund_top_up));
+
+	return r != NULL && r->final_refunds > 0 && r->refunds <= r->final_refunds;
+}
+
 bool lot_records_are_as_after(const struct lot_record *list, size_t n,
 			      const Trib__V1__Entry *refund)
 {
@@ -279,5 +300,6 @@ bool lot_records_are_as_after(const struct lot_record *list, size_t n,
 	const struct lot_record *r = lot_records_find(list, n, lot);
 
 	/* Goods that came back made `gone` smaller. */
-	return r == NULL || r->gone >= b->used + b->expired;
+	return r == NULL || (r->gone >= b->used + b->expired &&
+			     r->to_balance <= b->to_balance_before + b->to_balance);
 }

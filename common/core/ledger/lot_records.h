@@ -37,6 +37,11 @@ struct lot_record {
 	 * the bonus that expired or was removed, this is what was used. */
 	int64_t gone;
 	int64_t given; /* for a closed lot: paid out, or put onto the card since */
+	int64_t to_balance; /* the part of that which returned to the lots that paid (EN20) */
+	/* If the lot has paid for a purchase that HQ has refunded to a receiver. These are from the receivers'
+	 * entries, so lot_records_add() leaves them alone. */
+	int64_t above_share; /* money beyond the lot's share of principal; the merchant's cause deducts it */
+	int64_t final_refunds; /* so many of `refunds` cannot be cancelled any more */
 };
 
 /* The total, in fen, that refunds of a top-up pay out if `used` fen of the lot were spent. If the
@@ -46,7 +51,8 @@ struct lot_record {
 int64_t lot_due(int64_t paid, int64_t bonus, int64_t used, bool is_by_merchant);
 
 /* The same, as if what HQ removed from the lot had never been issued. `used` includes the removed
- * principal, but not the removed bonus. The result is at most that of lot_due(). */
+ * principal, but not the removed bonus. It also deducts `above_share`. The result is at most that of
+ * lot_due(). */
 int64_t lot_due_after_removal(const struct lot_record *r, int64_t paid, int64_t bonus, int64_t used,
 			      bool is_by_merchant);
 
@@ -81,6 +87,10 @@ bool lot_records_differ(const Trib__V1__Entry *e);
 bool lot_records_are_as_after(const struct lot_record *list, size_t n,
 			      const Trib__V1__Entry *refund);
 
+/* True if a receiver's refund has relied on this refund of a top-up, which therefore cannot be cancelled. */
+bool lot_records_is_refund_final(const struct lot_record *list, size_t n,
+				 const Trib__V1__Entry *refund);
+
 /* The record of the lot, or NULL. */
 const struct lot_record *lot_records_find(const struct lot_record *list, size_t n, int64_t lot);
 
@@ -96,6 +106,9 @@ static inline int64_t top_up_lot(const Trib__V1__Entry *e, const Trib__V1__Refun
 {
 	return lot_id(top_up_store(e, b), b->of_incarnation, b->of_seq);
 }
+
+/* The effect by which a refund of HQ issues a new lot, with the number of its decision; or NULL. */
+const Trib__V1__SliceEffect *refund_new_lot(const Trib__V1__Entry *e);
 
 /* True if HQ pays nothing out by e, but puts the amount into the lot's credit lot. */
 bool top_up_is_credited(const Trib__V1__Entry *e, const Trib__V1__RefundTopUp *b);

@@ -29,20 +29,89 @@ static int64_t days_sold(const Trib__V1__MembershipFact *m)
 	return most((int64_t)m->membership->last_day - m->membership->first_day + 1, 1);
 }
 
-int32_t membership_days_used(const Trib__V1__MembershipFact *m, int32_t day)
+/* The paid days that this holder has of the period, unless it is refunded. */
+static int64_t days_held(const Trib__V1__MembershipFact *m)
 {
-	int64_t begun = (int64_t)day - m->begins + 1;
+	int64_t days = m->has_given_on ? least(m->days_when_given, days_sold(m)) : days_sold(m);
+
+	return most(days - m->days_when_received, 0);
+}
+
+/* These, and the free days that follow them. */
+static int64_t days_extended(const Trib__V1__MembershipFact *m)
+{
+	return days_held(m) + (m->has_given_on ? 0 : pauses_free_days(pauses_of_period(m)));
+}
+
+/* How many of these have begun on `day`. */
+static int64_t days_begun(const Trib__V1__MembershipFact *m, int64_t day)
+{
+	int64_t begun = pauses_count_others(pauses_of_period(m), m->begins, day);
 
 	if (begun > m->days_before_merge)
 		begun = most(begun - m->days_paused, m->days_before_merge);
-	return (int32_t)least(most(begun, 0), days_sold(m));
+	return least(begun, days_extended(m));
+}
+
+/* The nth of these. For 0 it is the day before `begins`. */
+static int32_t nth_day(const Trib__V1__MembershipFact *m, int64_t n)
+{
+	if (n > m->days_before_merge)
+		n += m->days_paused;
+	return (int32_t)least(pauses_nth_other(pauses_of_period(m), m->begins, n),
+			      MEMBERSHIP_LAST_DAY);
+}
+
+/* A late entry can move a period, but not beyond its transfer. */
+static int32_t until_given(const Trib__V1__MembershipFact *m, int32_t day)
+{
+	return m->has_given_on && m->given_on < day ? m->given_on : day;
+}
+
+int32_t membership_days_used(const Trib__V1__MembershipFact *m, int32_t day)
+{
+	return (int32_t)least(m->days_when_received + days_begun(m, day), days_sold(m));
+}
+
+int32_t membership_days_left(const Trib__V1__MembershipFact *m, int32_t day)
+{
+	if (m->has_given_on || m->has_days_used || !membership_has_days(m))
+		return 0;
+	return (int32_t)most(days_held(m) - days_begun(m, day), 0);
+}
+
+bool membership_holds_on(const Trib__V1__MembershipFact *m, int32_t day)
+{
+	return day <= m->ends && days_begun(m, day) > days_begun(m, (int64_t)day - 1);
+}
+
+int32_t membership_first_day(const Trib__V1__MembershipFact *m)
+{
+	return pauses_next_served(pauses_of_period(m), m->begins);
+}
+
+bool membership_next_paid_days(const Trib__V1__MembershipFact *m, int32_t day,
+			       struct day_range *ret)
+{
+	int64_t begun = days_begun(m, day);
+	int64_t n = begun < m->days_before_merge ? least(m->days_before_merge, days_held(m)) :
+						   days_held(m);
+	int32_t first = nth_day(m, begun + 1), last = until_given(m, nth_day(m, n));
+	const Trib__V1__Pause *pause = pauses_find(pauses_of_period(m), first, last);
+
+	if (pause != NULL)
+		last = pause->first_day - 1;
+	if (first > last || first <= day)
+		return false;
+	*ret = (struct day_range){ first, last };
+	return true;
 }
 
 int64_t membership_refund(const Trib__V1__MembershipFact *m, int32_t day)
 {
 	int64_t earned = mul_div_down(m->paid, membership_days_used(m, day), days_sold(m));
 
-	return most(m->paid - earned - m->refunded, 0);
+	return m->has_given_on ? 0 : most(m->paid - earned - m->refunded, 0);
 }
 
 int64_t membership_points_back(const Trib__V1__MembershipFact *m, int64_t amount)
@@ -117,6 +186,19 @@ static int64_t days_kept(const Trib__V1__MembershipFact *m)
 		    days - mul_div_down(days, m->refunded, m->paid));
 }
 
+/* The last day that no later period of the tier can have because of m. If a refund or a transfer has
+ * ended m during a pause, the next period must not move back into that pause's past days. */
+static int32_t last_taken_day(const Trib__V1__MembershipFact *m)
+{
+	int64_t ended_on = m->has_given_on ? m->given_on : m->has_days_used ? m->ended_on : 0;
+	int64_t day =
+		least(pauses_nth_other(pauses_of_period(m), (int64_t)m->ends + 1, 1), ended_on) - 1;
+
+	if (day > m->ends)
+		return (int32_t)day;
+	return membership_has_days(m) ? m->ends : MEMBERSHIP_NO_DAY;
+}
+
 /* The first day that f->sold[i] can have in the queue. Those before it have their days. */
 static int32_t first_free_day(const Trib__V1__MembershipFacts *f, size_t i)
 {
@@ -126,8 +208,8 @@ static int32_t first_free_day(const Trib__V1__MembershipFacts *f, size_t i)
 	if (m->has_follows)
 		day = most(day, (int64_t)m->follows + 1);
 	while (i-- > 0) {
-		if (f->sold[i]->ends >= day && has_tier(f->sold[i], m->membership->tier))
-			day = (int64_t)f->sold[i]->ends + 1;
+		if (is_of_tier(f->sold[i], m->membership->tier))
+			day = most(day, (int64_t)last_taken_day(f->sold[i]) + 1);
 	}
 	return (int32_t)least(day, MEMBERSHIP_LAST_DAY);
 }
@@ -135,17 +217,19 @@ static int32_t first_free_day(const Trib__V1__MembershipFacts *f, size_t i)
 /* Give m its days, from `day` on. */
 static void enqueue(Trib__V1__MembershipFact *m, int32_t day)
 {
+	int64_t before = pauses_count_others(pauses_of_period(m), m->begins, (int64_t)day - 1);
 	int64_t days;
 
 	if (m->days_before_merge == 0)
 		m->begins = day;
 	else
-		m->days_paused = (int32_t)most((int64_t)day - m->begins - m->days_before_merge, 0);
+		m->days_paused = (int32_t)most(before - m->days_before_merge, 0);
 	m->has_days_paused = m->days_paused != 0;
-	days = days_kept(m);
-	if (days > m->days_before_merge)
-		days += m->days_paused;
-	m->ends = (int32_t)least(m->begins + days - 1, MEMBERSHIP_LAST_DAY);
+	days = m->has_given_on ? days_held(m) : most(days_kept(m) - m->days_when_received, 0);
+	if (days == days_held(m)) /* a refund leaves only the free days that are over */
+		days = m->has_days_used ? most(days, days_begun(m, (int64_t)m->ended_on - 1)) :
+					  days_extended(m);
+	m->ends = until_given(m, nth_day(m, days));
 }
 
 void memberships_queue(Trib__V1__MembershipFacts *f)
@@ -167,7 +251,8 @@ void memberships_queue(Trib__V1__MembershipFacts *f)
 /* Whether a merge on `day` finds no day left to move. A refund of that day may have come before it. */
 static bool has_ended_by(const Trib__V1__MembershipFact *m, int32_t day)
 {
-	return membership_days_used(m, day - 1) == days_sold(m) ||
+	return days_begun(m, day - 1) == days_extended(m) ||
+	       (m->has_given_on && m->given_on <= day) ||
 	       (m->has_days_used && m->ended_on <= day && m->ends <= day);
 }
 
@@ -184,8 +269,7 @@ void memberships_prepare_merge(Trib__V1__MembershipFacts *f, int32_t day)
 			continue;
 		}
 		/* After a restore, an earlier merge may be booked later. */
-		m->days_before_merge =
-			(int32_t)most(m->days_before_merge, membership_days_used(m, day - 1));
+		m->days_before_merge = (int32_t)most(m->days_before_merge, days_begun(m, day - 1));
 		m->has_days_before_merge = m->has_follows = 1;
 		m->follows = (int32_t)most(m->follows, day - 1);
 	}
@@ -209,16 +293,20 @@ static Trib__V1__MembershipFact fact_of_sale(const Trib__V1__Entry *e)
 	return m;
 }
 
+/* A period that was transferred and has come back is there twice. The present one is preferred. */
 static Trib__V1__MembershipFact *find(const Trib__V1__MembershipFacts *f, int32_t node,
 				      uint32_t incarnation, uint64_t seq)
 {
+	Trib__V1__MembershipFact *found = NULL;
+
 	for (size_t i = 0; f != NULL && i < f->n_sold; i++) {
 		Trib__V1__MembershipFact *m = f->sold[i];
 
-		if (m->node == node && m->incarnation == incarnation && m->seq == seq)
-			return m;
+		if (m->node == node && m->incarnation == incarnation && m->seq == seq &&
+		    (found == NULL || found->has_given_on))
+			found = m;
 	}
-	return NULL;
+	return found;
 }
 
 static int add_sale(Trib__V1__MembershipFacts *f, const Trib__V1__Entry *e, const char *store,
@@ -317,6 +405,24 @@ int32_t memberships_paid_until(const Trib__V1__MembershipFacts *f, const char *t
 	return until;
 }
 
+int32_t memberships_paused_until(const Trib__V1__MembershipFacts *f, const char *tier, int32_t day)
+{
+	int32_t until = MEMBERSHIP_NO_DAY;
+
+	for (size_t i = 0; f != NULL && i < f->n_sold; i++) {
+		const Trib__V1__MembershipFact *m = f->sold[i];
+		int32_t back = pauses_next_served(pauses_of_period(m), day);
+
+		if (!is_of_tier(m, tier) || day < m->begins || day > m->ends)
+			continue;
+		if (membership_holds_on(m, day))
+			return MEMBERSHIP_NO_DAY;
+		if (back > day && until == MEMBERSHIP_NO_DAY)
+			until = back - 1;
+	}
+	return until;
+}
+
 /* Whether m was refunded as a mistake, so that the earlier sale `last` stays the one to renew. */
 static bool is_mistake(const Trib__V1__MembershipFact *m, const Trib__V1__MembershipFact *last)
 {
@@ -341,8 +447,8 @@ const Trib__V1__MembershipFact *memberships_last(const Trib__V1__MembershipFacts
 	for (size_t i = 0; f != NULL && i < f->n_sold; i++) {
 		const Trib__V1__MembershipFact *m = f->sold[i];
 
-		if (m->node != 0 && is_of_tier(m, tier) && !is_cancelled(m) &&
-		    !is_mistake(m, last) && !is_outlasted(m, last))
+		if (m->node != 0 && m->transfer_no == 0 && is_of_tier(m, tier) &&
+		    !is_cancelled(m) && !is_mistake(m, last) && !is_outlasted(m, last))
 			last = m;
 	}
 	return last;
@@ -365,9 +471,8 @@ static bool is_needed(const Trib__V1__MembershipFacts *f, size_t i, int32_t toda
 {
 	const Trib__V1__MembershipFact *m = f->sold[i];
 
-	return m->begins + days_sold(m) + m->days_paused > today ||
-	       m->membership->last_day >= today || memberships_is_listed(f, i, today) ||
-	       m == memberships_last(f, m->membership->tier);
+	return nth_day(m, days_extended(m)) >= today || m->membership->last_day >= today ||
+	       memberships_is_listed(f, i, today) || m == memberships_last(f, m->membership->tier);
 }
 
 /* Remove f->sold[i], so that queuing the rest again gives the same days. */
@@ -378,9 +483,9 @@ static void leave_out(Trib__V1__MembershipFacts *f, size_t i)
 	for (f->n_sold--; i < f->n_sold; i++) {
 		Trib__V1__MembershipFact *m = f->sold[i] = f->sold[i + 1];
 
-		if (has_tier(gone, m->membership->tier)) {
+		if (is_of_tier(gone, m->membership->tier)) {
 			m->has_follows = 1;
-			m->follows = (int32_t)most(m->follows, gone->ends);
+			m->follows = (int32_t)most(m->follows, last_taken_day(gone));
 		}
 	}
 }

@@ -24,14 +24,16 @@
  *   A: ──────────────┼──────────
  *   B:        ───────┼ · paused ·────────────────
  *
+ * The queue also skips the days of a period's own pauses (pause.h). A transferred period keeps its sale,
+ * price and length. It has a fact in the queue of each account that has held it, with that holder's days.
+ *
  * Days count from 1970-01-01.
  */
 #ifndef TRIB_CORE_MEMBERSHIP_H
 #define TRIB_CORE_MEMBERSHIP_H
 
 #include "common/core/arena.h"
-#include "common/core/ledger/account.h"
-#include "down.pb-c.h"
+#include "common/core/ledger/pause.h"
 
 #define MEMBERSHIP_MAX_MONTHS 120
 #define MEMBERSHIP_MAX_DAYS 3660 /* of a period, and from a sale to its first day */
@@ -43,8 +45,26 @@
  * first_day must not be negative. */
 int32_t membership_last_day(int32_t first_day, int32_t months);
 
-/* How many days of the queued period have begun on `day`. */
+/* How many days of the queued period have begun on `day`, with those of earlier holders. */
 int32_t membership_days_used(const Trib__V1__MembershipFact *m, int32_t day);
+
+/* How many of its days a transfer at the end of `day` would move. None after a refund has ended it. */
+int32_t membership_days_left(const Trib__V1__MembershipFact *m, int32_t day);
+
+/* Whether the queued period gives its tier on `day`. */
+bool membership_holds_on(const Trib__V1__MembershipFact *m, int32_t day);
+
+/* The day on which the queued period starts: after the pause, if it begins with one. */
+int32_t membership_first_day(const Trib__V1__MembershipFact *m);
+
+struct day_range {
+	int32_t first, last;
+};
+
+/* The next unbroken range of days after `day` on which this holder uses the queued period up, as if
+ * nothing was refunded. False: there is none. */
+bool membership_next_paid_days(const Trib__V1__MembershipFact *m, int32_t day,
+			       struct day_range *ret);
 
 /* What a refund without an amount pays on `day`; never below 0. trib.unearned() is the same in SQL. */
 int64_t membership_refund(const Trib__V1__MembershipFact *m, int32_t day);
@@ -79,6 +99,10 @@ int MUST_CHECK memberships_fold(Trib__V1__MembershipFacts *f, const Trib__V1__En
  * `today`, or else of the latest. MEMBERSHIP_NO_DAY if there is none. f may be NULL. */
 int32_t memberships_paid_until(const Trib__V1__MembershipFacts *f, const char *tier, int32_t today);
 
+/* The last day of the pause because of which the paid tier does not hold on `day`, or else
+ * MEMBERSHIP_NO_DAY. f may be NULL. */
+int32_t memberships_paused_until(const Trib__V1__MembershipFacts *f, const char *tier, int32_t day);
+
 /* The period of this sale, of which `refunded` fen are paid back. If f lacks it or is NULL, it has the
  * days of its receipt. */
 Trib__V1__MembershipFact memberships_find(const Trib__V1__MembershipFacts *f,
@@ -90,8 +114,8 @@ void memberships_position(const Trib__V1__MembershipFacts *f, int32_t today,
 
 /* The sale that a renewal of this tier would repeat, or NULL: the last one, apart from mistakes. These are
  * a cancelled order, a sale of another plan that was refunded unused, and a refunded sale beside one of
- * the same day that stands. Nor does a merged account's period count that an earlier sale has outlasted.
- * f may be NULL. */
+ * the same day that stands. Nor does a merged account's period count that an earlier sale has outlasted,
+ * or one that the account has received by a transfer. f may be NULL. */
 const Trib__V1__MembershipFact *memberships_last(const Trib__V1__MembershipFacts *f,
 						 const char *tier);
 

@@ -61,6 +61,7 @@ void sold_init(struct sold *s, const Trib__V1__Sale *b)
 
 		s->lines[i] = (struct sold_line){
 			.qty = l->qty_milli,
+			.included_qty = sold_included_qty(l),
 			.net = sold_net(l),
 			.points = l->points,
 			.rate_num = l->has_rate_den ? l->rate_num : whole.rate_num,
@@ -91,7 +92,7 @@ void sold_resume(struct sold *s, const struct receipt *of)
 		} else if (is_whole) {
 			l->back_qty = l->qty;
 		}
-		l->back_points = mul_div_down(l->points, l->back_qty, l->qty);
+		l->back_points = pricing_part_back(l, l->points, l->back_qty);
 		rest -= l->back;
 	}
 	take_amount(s, rest);

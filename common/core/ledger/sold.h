@@ -42,6 +42,21 @@ static inline bool sold_has_lines(const Trib__V1__Sale *b)
 	return b->n_lines > 0 || b->is_amount_priced || b->points_used != 0 || b->n_discounts > 0;
 }
 
+/* The part of a line's quantity that a membership includes. */
+static inline int64_t sold_included_qty(const Trib__V1__SaleLine *l)
+{
+	return l->included != NULL ? (int64_t)l->included->pieces * SOLD_PIECE : 0;
+}
+
+static inline bool sold_has_included(const Trib__V1__Sale *b)
+{
+	for (size_t i = 0; i < b->n_lines; i++) {
+		if (b->lines[i]->included != NULL)
+			return true;
+	}
+	return false;
+}
+
 /* A line's price after the stage `prices`, and what money pays for it; in fen. */
 static inline int64_t sold_selling(const Trib__V1__SaleLine *l)
 {
@@ -51,12 +66,6 @@ static inline int64_t sold_selling(const Trib__V1__SaleLine *l)
 static inline int64_t sold_net(const Trib__V1__SaleLine *l)
 {
 	return l->has_net ? l->net : l->amount;
-}
-
-/* The employee who is credited with the i-th of the sale's sold_count() lines; or NULL. No fold checks that text. */
-static inline const char *sold_staff(const Trib__V1__Sale *b, size_t i)
-{
-	return i < b->n_lines && b->lines[i]->staff != NULL ? b->lines[i]->staff : b->staff;
 }
 
 /* What HQ bears of `amount` fen of a sale's discount. */

@@ -318,7 +318,11 @@ struct sold_line {
 	int64_t qty, net, points; /* as sold */
 	int64_t rate_num, rate_den;
 	int64_t back_qty, back, back_points; /* so far; back is fen */
+	int64_t included_qty; /* the part of qty that cost nothing, and comes back last */
 };
+
+/* The part of `whole` that lies on the first `qty` thousandths that come back of a line. */
+int64_t pricing_part_back(const struct sold_line *l, int64_t whole, int64_t qty);
 
 /* Take back qty thousandths of a line, and add them to its "so far". ERR_INVALID: so many are not
  * left. */

@@ -2,10 +2,17 @@
 #include "common/core/pricing/pricing.h"
 #include "common/core/pricing/share.h"
 
-/* The part of `whole` that belongs to the thousandths from `from` to `to` of qty. */
-static int64_t part_of(int64_t whole, int64_t from, int64_t to, int64_t qty)
+int64_t pricing_part_back(const struct sold_line *l, int64_t whole, int64_t qty)
 {
-	return mul_div_down(whole, to, qty) - mul_div_down(whole, from, qty);
+	int64_t paid_qty = most(l->qty - l->included_qty, 1);
+
+	return mul_div_down(whole, least(qty, paid_qty), paid_qty);
+}
+
+/* The part of `whole` that belongs to the thousandths from those that are back to `end`. */
+static int64_t part_of(const struct sold_line *l, int64_t whole, int64_t end)
+{
+	return pricing_part_back(l, whole, end) - pricing_part_back(l, whole, l->back_qty);
 }
 
 int pricing_return_pieces(struct sold_line *l, int64_t qty, int64_t *ret_amount,
@@ -16,8 +23,8 @@ int pricing_return_pieces(struct sold_line *l, int64_t qty, int64_t *ret_amount,
 	if (qty < 1 || qty > l->qty - l->back_qty)
 		return ERR_INVALID;
 	/* A refund of an amount may have taken some of the line's money already. */
-	*ret_amount = least(part_of(l->net, l->back_qty, end, l->qty), l->net - l->back);
-	*ret_points = part_of(l->points, l->back_qty, end, l->qty);
+	*ret_amount = least(part_of(l, l->net, end), l->net - l->back);
+	*ret_points = part_of(l, l->points, end);
 	l->back_qty = end;
 	l->back += *ret_amount;
 	l->back_points += *ret_points;

@@ -84,10 +84,11 @@ static int collect_package(const struct till_context *t, struct arena *a, Trib__
 {
 	const Trib__V1__Package *p = package_on_sale(t, body->package);
 	struct bonuses g = { .expires = LOT_NEVER, .principal_expires = LOT_NEVER };
+	int64_t price = body->paid + body->from_balance;
 
-	if (p == NULL || body->paid < p->min_price || body->paid > p->price || body->without_bonus)
+	if (p == NULL || price < p->min_price || price > p->price || body->without_bonus)
 		return ERR_INVALID;
-	g.bonus = p->uses * p->list - body->paid;
+	g.bonus = p->uses * p->list - price;
 	g.bearers = (struct bearers){ g.bonus * p->hq_percent, g.bonus * p->issuer_percent };
 	g.item.last_day = p->has_valid_days ? t->business_day + p->valid_days : LOT_NEVER;
 	g.item.per_use = p->list;

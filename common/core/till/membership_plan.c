@@ -6,6 +6,16 @@
 #include "common/core/ledger/tier_status.h"
 #include "common/core/till/sale_price.h"
 
+const Trib__V1__MembershipPlan *membership_plan_named(const Trib__V1__RuleSet *rules,
+						      const char *id)
+{
+	for (size_t i = 0; rules != NULL && i < rules->n_memberships; i++) {
+		if (strcmp(rules->memberships[i]->id, id) == 0)
+			return rules->memberships[i];
+	}
+	return NULL;
+}
+
 const Trib__V1__MembershipPlan *membership_plan_find(const struct till_context *t, const char *id)
 {
 	const Trib__V1__RuleSet *r = t->rules;
@@ -41,7 +51,8 @@ Trib__V1__Membership membership_of_plan(const struct till_context *t,
 	m.plan = plan->id;
 	m.tier = plan->tier;
 	m.first_day = first_day;
-	m.last_day = membership_last_day(first_day, plan->months);
+	m.last_day = plan->days > 0 ? first_day + plan->days - 1 :
+				      membership_last_day(first_day, plan->months);
 	m.has_gives_tier = m.gives_tier = first_day == t->business_day;
 	return m;
 }

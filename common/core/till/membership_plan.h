@@ -5,6 +5,15 @@
 
 #include "common/core/till/till.h"
 
+/* The plan with this id, also if it is not on sale; or NULL. `rules` may be NULL. */
+const Trib__V1__MembershipPlan *membership_plan_named(const Trib__V1__RuleSet *rules,
+						      const char *id);
+
+static inline bool membership_plan_allows_price(const Trib__V1__MembershipPlan *plan, int64_t price)
+{
+	return price >= plan->min_price && price <= plan->price;
+}
+
 /* The plan with this id, borrowed from t->rules. NULL if it is not on sale at t's time and store. */
 const Trib__V1__MembershipPlan *membership_plan_find(const struct till_context *t, const char *id);
 

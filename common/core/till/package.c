@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "common/core/ledger/pause.h"
 #include "common/core/till/sale_price.h"
 
 static size_t find_index(const Trib__V1__RuleSet *rules, const char *id)
@@ -43,6 +44,7 @@ const Trib__V1__Package *package_on_sale(const struct till_context *t, const cha
 enum fit {
 	FIT_SHORT,
 	FIT_EXPIRED,
+	FIT_PAUSED,
 	FIT_OUT_OF_REACH,
 	FIT_IN_REACH,
 };
@@ -52,12 +54,15 @@ static int64_t amount_of(const struct item_sum *x, const struct package_command 
 	return cmd->uses * x->terms->item.per_use;
 }
 
-static enum fit fit_of(const struct till_context *t, const struct item_sum *x,
-		       const struct package_command *cmd)
+static enum fit fit_of(const struct till_context *t, const struct account *acc,
+		       const struct item_sum *x, const struct package_command *cmd)
 {
 	if (x->left < amount_of(x, cmd))
 		return FIT_SHORT;
-	if (t->today > x->terms->item.last_day && !cmd->is_manager)
+	if (pauses_next_served(pauses_of_package(acc->memberships, x->terms->lot),
+			       t->business_day) > t->business_day)
+		return FIT_PAUSED;
+	if (t->today > pauses_package_last_day(acc->memberships, x->terms) && !cmd->is_manager)
 		return FIT_EXPIRED;
 	return x->other != NULL && x->left - x->other->out_of_reach < amount_of(x, cmd) ?
 		       FIT_OUT_OF_REACH :
@@ -65,18 +70,25 @@ static enum fit fit_of(const struct till_context *t, const struct item_sum *x,
 }
 
 /* Among lots that fit equally, a refusal names the one that has most uses. */
-static bool is_better(const struct item_sum *x, const struct item_sum *y, enum fit fit)
+static bool is_better(const struct account *acc, const struct item_sum *x, const struct item_sum *y,
+		      enum fit fit)
 {
+	int32_t x_day, y_day;
+
 	if (y->terms == NULL)
 		return true;
 	if (fit == FIT_SHORT)
 		return x->left / x->terms->item.per_use > y->left / y->terms->item.per_use;
-	return item_is_sooner(x->terms, y->terms);
+	x_day = pauses_package_last_day(acc->memberships, x->terms);
+	y_day = pauses_package_last_day(acc->memberships, y->terms);
+	return x_day != y_day ? x_day < y_day : item_is_sooner(x->terms, y->terms);
 }
 
-static void report(const struct item_sum *x, struct till_facts *facts)
+static void report(const struct account *acc, const struct item_sum *x, struct till_facts *facts)
 {
 	facts->package = *x;
+	if (x->terms != NULL)
+		facts->package_last_day = pauses_package_last_day(acc->memberships, x->terms);
 	facts->total = x->left;
 	facts->available_here = x->here;
 }
@@ -94,21 +106,23 @@ enum code package_choose(const struct till_context *t, const struct account *acc
 		    strcmp(x.terms->item.id, cmd->id) != 0 ||
 		    (cmd->lot != 0 && x.terms->lot != cmd->lot))
 			continue;
-		its = fit_of(t, &x, cmd);
+		its = fit_of(t, acc, &x, cmd);
 		fit = its > fit ? its : fit;
-		if (is_better(&x, &best[its], its))
+		if (is_better(acc, &x, &best[its], its))
 			best[its] = x;
 		if (its == FIT_IN_REACH && x.here >= amount_of(&x, cmd) &&
-		    is_better(&x, &held, its))
+		    is_better(acc, &x, &held, its))
 			held = x;
 	}
 	x = best[fit];
-	report(held.terms != NULL ? &held : &x, facts);
+	report(acc, held.terms != NULL ? &held : &x, facts);
 	facts->need = (struct till_need){ .unit = TRIB__V1__UNIT__UNIT_VALUE };
 	if (x.terms == NULL && cmd->lot != 0) {
 		facts->package_refusal = PACKAGE_OTHER_LOT;
 		facts->param = "lot";
 	}
+	if (fit == FIT_PAUSED)
+		return CODE_PAUSED;
 	if (fit <= FIT_EXPIRED) {
 		facts->need.item = fit == FIT_SHORT ? cmd->id : NULL;
 		return fit == FIT_EXPIRED ? CODE_PACKAGE_EXPIRED : CODE_USES_SHORT;

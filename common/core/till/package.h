@@ -20,6 +20,7 @@ bool package_is_on_sale(const struct till_context *t, size_t i);
  *
  * CODE_OK: this node holds enough of facts->package. If a lot that ends earlier is elsewhere, facts->need
  * asks for it. CODE_INSUFFICIENT_HERE: only other nodes hold enough, and facts->need says what lacks.
+ * CODE_PAUSED: only a paused lot has enough (EN10).
  * CODE_PACKAGE_EXPIRED: only a lot after its last day has enough (EN3). Else CODE_USES_SHORT. */
 enum code package_choose(const struct till_context *t, const struct account *acc,
 			 const struct package_command *cmd, struct till_facts *facts);

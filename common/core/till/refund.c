@@ -66,59 +66,14 @@ static int pay_out(const struct receipt *of, int32_t day, const struct progress 
 	return 0;
 }
 
-static int add_back(const struct lot_back *b, struct draft *d, Trib__V1__Refund *body)
-{
-	Trib__V1__SliceBack *s = arena_alloc(d->arena, sizeof(*s));
-	Trib__V1__LotTerms *terms = draft_terms_copy(d, b->taken->terms);
-
-	if (s == NULL || terms == NULL)
-		return ERR_FULL;
-	trib__v1__slice_back__init(s);
-	s->lot = b->lot;
-	s->principal = b->principal;
-	s->bonus = b->bonus;
-	s->has_bonus = b->bonus != 0;
-	s->expired_bonus = b->expired_bonus;
-	s->has_expired_bonus = b->expired_bonus != 0;
-	s->issuer = lot_issuer(s->lot);
-	s->of_closed = b->of_closed;
-	s->has_of_closed = b->of_closed != 0;
-	s->by_hq = b->borne.hq;
-	s->has_by_hq = s->by_hq != 0;
-	s->by_issuer = b->borne.issuer;
-	s->has_by_issuer = s->by_issuer != 0;
-	if (b->lot != b->taken->lot) { /* a credit lot has no bonus, last day or item */
-		terms->principal += terms->bonus;
-		terms->has_bonus = terms->has_expires = terms->has_principal_expires = 0;
-		terms->bonus = terms->expires = terms->principal_expires = 0;
-		bearers_put(terms, (struct bearers){ 0 });
-		item_remove(terms);
-	}
-	body->back[body->n_back++] = s;
-	if (b->principal == 0 && b->bonus == 0)
-		return 0;
-	return draft_add(d, TRIB__V1__UNIT__UNIT_VALUE, s->lot, s->principal, s->bonus, terms);
-}
-
 /* Put stored value back into its lots. It comes after the other tenders, which paid `others`. */
 static int put_back(const struct receipt *of, const struct progress *p, int64_t others,
 		    int32_t today, struct draft *d, Trib__V1__Refund *body)
 {
-	const struct lots_known known = { .today = today, .n = of->n_lots, .records = of->lots };
-	const Trib__V1__Entry *sale = of->entry;
 	int64_t before = p->before > others ? p->before - others : 0;
 	int64_t after = p->after > others ? p->after - others : 0;
-	struct lot_back *back = arena_alloc(d->arena, sale->n_effects * sizeof(*back));
-	size_t n;
-	int r;
 
-	body->back = arena_alloc(d->arena, sale->n_effects * sizeof(Trib__V1__SliceBack *));
-	if (back == NULL || body->back == NULL)
-		return ERR_FULL;
-	r = lots_give_back(sale, &known, before, after, back, &n);
-	for (size_t i = 0; i < n && r == 0; i++)
-		r = add_back(&back[i], d, body);
-	return r;
+	return draft_give_back(d, of, today, before, after, &body->back, &body->n_back);
 }
 
 static bool is_service(const Trib__V1__Entry *sale)

@@ -107,7 +107,7 @@ static int64_t discount_back(const Trib__V1__Discount *d, const struct sold *s)
 	for (size_t i = 0; i < d->n_lines; i++) {
 		const struct sold_line *l = &s->lines[d->lines[i]];
 
-		sum += mul_div_down(d->line_amounts[i], l->back_qty, l->qty);
+		sum += pricing_part_back(l, d->line_amounts[i], l->back_qty);
 	}
 	return sum;
 }

@@ -7,6 +7,7 @@
 #include "common/core/ledger/sold.h"
 #include "common/core/till/bonuses.h"
 #include "common/core/till/coupon.h"
+#include "common/core/till/included.h"
 #include "common/core/till/membership_plan.h"
 #include "common/core/till/sale_price.h"
 
@@ -105,7 +106,8 @@ static int copy_inputs(const Trib__V1__Sale *from, struct arena *a, Trib__V1__Sa
 						 .category = l->category,
 						 .qty_milli = l->qty_milli,
 						 .amount = l->amount,
-						 .min_price = l->min_price };
+						 .min_price = l->min_price,
+						 .included = l->included };
 		ret->lines[i] = &lines[i];
 	}
 	return 0;
@@ -219,6 +221,22 @@ static bool coupons_agree(const struct till_context *t, const Trib__V1__Entry *e
 	return false;
 }
 
+/* What the member had used before, and which periods held, depends on what the store knew. */
+static bool included_agrees(const struct till_context *t, const Trib__V1__Entry *e, char *why)
+{
+	size_t line = included_find_fault(t->rules, e->sale);
+	struct text text;
+
+	if (line == e->sale->n_lines)
+		return true;
+	text = side_of_store(why);
+	put_name(&text, " ", e->sale->lines[line]->included->plan);
+	put_number(&text, " includes pieces of line ", (int64_t)line + 1);
+	side_of_rules(&text, e);
+	put(&text, " it includes fewer on one day");
+	return false;
+}
+
 static void put_membership(struct text *t, const Trib__V1__Membership *m, int64_t price)
 {
 	put_name(t, " the membership ", m->plan);
@@ -238,8 +256,9 @@ static bool membership_agrees(const struct till_context *t, const Trib__V1__Entr
 
 	if (plan != NULL) {
 		ours = membership_of_plan(t, plan, m->first_day);
-		if (e->sale->list_amount == plan->price && strcmp(m->tier, ours.tier) == 0 &&
-		    m->last_day == ours.last_day && m->gives_tier == ours.gives_tier)
+		if (membership_plan_allows_price(plan, e->sale->list_amount) &&
+		    strcmp(m->tier, ours.tier) == 0 && m->last_day == ours.last_day &&
+		    m->gives_tier == ours.gives_tier)
 			return true;
 	}
 	text = side_of_store(why);
@@ -265,6 +284,8 @@ static struct bonuses bonuses_of_entry(const Trib__V1__Entry *e)
 	for (size_t i = 0; i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *x = e->effects[i];
 
+		if (effect_pays_for_package(e, x))
+			continue;
 		if (x->unit == TRIB__V1__UNIT__UNIT_VALUE && x->terms->has_expires)
 			g.expires = x->terms->expires;
 		if (x->unit == TRIB__V1__UNIT__UNIT_VALUE && x->terms->has_principal_expires)
@@ -307,7 +328,7 @@ static void put_top_up(struct text *t, const Trib__V1__Entry *e, const Trib__V1_
 		       struct bonuses g)
 {
 	if (b->package != NULL && g.item.per_use == 0) {
-		put_number(t, " the package was not on sale there for ", b->paid);
+		put_number(t, " the package was not on sale there for ", b->paid + b->from_balance);
 		return;
 	}
 	if (b->package != NULL) {
@@ -400,8 +421,8 @@ bool reprice_agrees(const struct reprice_by *by, const Trib__V1__Entry *e, struc
 	}
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		agrees = (e->sale->membership == NULL || membership_agrees(&t, e, ret_why)) &&
-			 sale_agrees(&t, e, scratch, ret_why) && coupons_agree(&t, e, ret_why) &&
-			 points_lot_agrees(&t, e, ret_why);
+			 included_agrees(&t, e, ret_why) && sale_agrees(&t, e, scratch, ret_why) &&
+			 coupons_agree(&t, e, ret_why) && points_lot_agrees(&t, e, ret_why);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
 		agrees = top_up_agrees(&t, e, scratch, ret_why) &&
 			 points_lot_agrees(&t, e, ret_why);

@@ -14,6 +14,7 @@
 #include "common/core/pricing/share.h"
 #include "common/core/till/catalog.h"
 #include "common/core/till/coupon.h"
+#include "common/core/till/included.h"
 #include "common/core/till/membership_plan.h"
 #include "common/core/till/package.h"
 #include "common/core/till/sale_price.h"
@@ -150,7 +151,10 @@ static int add_lines(const struct sale_command *cmd, struct arena *a, Trib__V1__
 		l->unit_grams = from->unit_grams;
 		l->has_is_option = l->is_option = from->is_option;
 		l->has_is_labelled = l->is_labelled = from->label != NULL;
-		l->staff = (char *)(uintptr_t)from->staff;
+		l->staff = (char *)(uintptr_t)from->credit.staff;
+		l->second_staff = (char *)(uintptr_t)from->credit.second_staff;
+		l->second_percent = from->credit.second_percent;
+		l->has_second_percent = l->second_staff != NULL;
 		body->lines[body->n_lines++] = l;
 	}
 	return 0;
@@ -188,14 +192,17 @@ static int apply_earlier_orders(const struct till_context *t, const struct accou
 	if (orders->n_plans == 0)
 		return 0;
 	paid = arena_alloc(a, sizeof(*paid));
-	c->paid_tiers = arena_alloc(a, TIER_LIST_MAX * sizeof(*c->paid_tiers));
-	if (paid == NULL || c->paid_tiers == NULL)
+	if (paid == NULL)
 		return ERR_FULL;
-	*paid = acc->paid_tiers;
+	tier_list_init(paid, c->paid_tiers, c->n_paid_tiers);
+	c->paid_tiers = arena_alloc(a, TIER_LIST_MAX * sizeof(*c->paid_tiers));
+	if (c->paid_tiers == NULL)
+		return ERR_FULL;
 	for (size_t i = 0; i < orders->n_plans; i++) {
 		const Trib__V1__MembershipPlan *plan = membership_plan_find(t, orders->plans[i]);
 
-		if (plan != NULL)
+		if (plan != NULL && memberships_paused_until(acc->memberships, plan->tier,
+							     t->business_day) == MEMBERSHIP_NO_DAY)
 			tier_list_add(paid, plan->tier);
 	}
 	c->n_paid_tiers = tier_list_borrow(paid, c->paid_tiers);
@@ -226,24 +233,14 @@ static Trib__V1__Sale *make_body(const struct till_context *t, const struct acco
 							      cmd->n_lines == 0;
 	body->n_coupons = cmd->n_coupons;
 	body->coupons = (char **)(uintptr_t)cmd->coupons;
-	body->staff = (char *)(uintptr_t)cmd->staff;
-	return add_lines(cmd, a, body) < 0 || copy_tenders(cmd, a, body) < 0 ? NULL : body;
-}
-
-static int add_taken(const struct lot_taken *taken, size_t n, struct draft *d)
-{
-	for (size_t i = 0; i < n; i++) {
-		Trib__V1__LotTerms *terms = draft_terms(d, taken[i].slice);
-		int r;
-
-		if (terms == NULL)
-			return ERR_FULL;
-		r = draft_add(d, TRIB__V1__UNIT__UNIT_VALUE, taken[i].slice->lot,
-			      -taken[i].principal, -taken[i].bonus, terms);
-		if (r < 0)
-			return r;
-	}
-	return 0;
+	body->staff = (char *)(uintptr_t)cmd->credit.staff;
+	body->second_staff = (char *)(uintptr_t)cmd->credit.second_staff;
+	body->second_percent = cmd->credit.second_percent;
+	body->has_second_percent = body->second_staff != NULL;
+	body->has_is_check_in = body->is_check_in = cmd->is_check_in;
+	if (add_lines(cmd, a, body) < 0 || copy_tenders(cmd, a, body) < 0)
+		return NULL;
+	return included_apply(t, acc, &cmd->after, a, body) < 0 ? NULL : body;
 }
 
 static enum code refuse(struct till_facts *facts, enum code code, const char *param,
@@ -456,7 +453,7 @@ static enum code pay(const struct till_context *t, const struct account *acc, bo
 	e.body_case = TRIB__V1__ENTRY__BODY_SALE;
 	e.sale = s->body;
 	if ((sum < wanted && make_partial(e.sale, wanted - sum) < 0) ||
-	    add_taken(taken, n, &d) < 0 || add_points(t, acc, e.sale, &d) < 0 ||
+	    draft_take(&d, taken, n) < 0 || add_points(t, acc, e.sale, &d) < 0 ||
 	    coupons_take(&s->coupons, &d) < 0 || draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
 	if (facts->need.amount == 0 && s->coupons.sooner.amount > 0)
@@ -467,8 +464,9 @@ static enum code pay(const struct till_context *t, const struct account *acc, bo
 
 static bool has_expected_terms(const Trib__V1__MembershipPlan *plan, const struct sale_command *cmd)
 {
-	return cmd->expected.tier == NULL || (strcmp(plan->tier, cmd->expected.tier) == 0 &&
-					      plan->months == cmd->expected.months);
+	return cmd->expected.tier == NULL ||
+	       (strcmp(plan->tier, cmd->expected.tier) == 0 &&
+		plan->months == cmd->expected.months && plan->days == cmd->expected.days);
 }
 
 /* Price the sale of a membership: an amount that no promotion changes. */
@@ -502,12 +500,19 @@ static enum code price_membership(const struct till_context *t, const struct acc
 		return CODE_NO_RULE;
 	}
 	*m = membership_of_plan(t, plan, until < t->business_day ? t->business_day : until + 1);
-	cmd.amount = plan->price;
+	cmd.amount = cmd.agreed_price != 0 ? cmd.agreed_price : plan->price;
+	if (!membership_plan_allows_price(plan, cmd.amount)) {
+		facts->membership = MEMBERSHIP_PRICE;
+		facts->param = "price";
+		return CODE_BAD_VALUE;
+	}
 	memberships_position(acc->memberships, t->business_day, m);
 	cmd.prices_amount = cmd.rounds_cash = false;
 	c = price(t, acc, &cmd, a, s, facts);
 	if (s->body != NULL)
 		s->body->membership = m;
+	if (c == CODE_OK && cmd.amount < plan->price && !cmd.may_change_price)
+		return CODE_APPROVAL_REQUIRED;
 	return c;
 }
 
@@ -521,7 +526,7 @@ static enum code pay_uses(const struct till_context *t, const struct account *ac
 
 	e.body_case = TRIB__V1__ENTRY__BODY_SALE;
 	e.sale = body;
-	if (draft_init(&d, a, 2) < 0 || add_taken(taken, 1, &d) < 0 ||
+	if (draft_init(&d, a, 2) < 0 || draft_take(&d, taken, 1) < 0 ||
 	    add_points(t, acc, body, &d) < 0 || draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
 	*ret_entry = e;
@@ -554,6 +559,26 @@ static enum code use_package(const struct till_context *t, const struct account 
 		return chosen != CODE_OK ? chosen : c;
 	taken = lots_take_uses(lot->held, cmd.package.uses);
 	return pay_uses(t, acc, &taken, s->body, a, ret_entry);
+}
+
+/* A check-in needs no price, so the catalog may lack its article. */
+static enum code check_in(const struct till_context *t, const struct account *acc,
+			  struct sale_command cmd, struct selling *s, struct arena *a,
+			  Trib__V1__Entry *ret_entry, struct till_facts *facts)
+{
+	struct sale_line line = cmd.lines[0];
+	const struct article *article = catalog_find(t->catalog, t->store, line.sku);
+	enum code c;
+
+	if (acc->status != ACCOUNT_ACTIVE)
+		return CODE_CARD_BLOCKED;
+	facts->check_in = included_find(acc->included, line.sku);
+	if (included_left(facts->check_in) == 0)
+		return CODE_CHECK_IN_REFUSED;
+	line.category = article != NULL ? article->category : NULL;
+	cmd.lines = &line;
+	c = price(t, acc, &cmd, a, s, facts);
+	return c != CODE_OK ? c : pay(t, acc, false, s, a, ret_entry, facts);
 }
 
 static enum walk_in_refusal judge_walk_in(const struct sale_command *cmd)
@@ -599,6 +624,8 @@ static enum code decide(const struct till_context *t, const struct account *acc,
 		return refuse_manual(ret_facts, MANUAL_NOT_FOR_GOODS);
 	if (cmd->package.id != NULL)
 		return use_package(t, acc, *cmd, s, a, ret_entry, ret_facts);
+	if (cmd->is_check_in)
+		return check_in(t, acc, *cmd, s, a, ret_entry, ret_facts);
 	if (needs_catalog(t, cmd)) {
 		c = catalog_fill_sale(t, cmd, a, &filled, ret_facts);
 		if (c != CODE_OK)

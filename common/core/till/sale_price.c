@@ -28,18 +28,24 @@ struct cart cart_of_context(const struct till_context *t, char region[REGION_TEX
 	return (struct cart){ .at_s = at_s > 0 ? at_s : 0, .store = t->store, .region = digit };
 }
 
+/* EN30 The engine needs a quantity, so a line without paid pieces has the least, and names no article. */
+static struct cart_line paid_part_of(const Trib__V1__SaleLine *l)
+{
+	int64_t qty = l->qty_milli - sold_included_qty(l);
+
+	if (l->included != NULL && qty == 0)
+		return (struct cart_line){ .sku = "", .qty = 1 };
+	return (struct cart_line){ l->sku, l->category, qty, l->amount, l->min_price };
+}
+
 static void sheet_init(struct sheet *s, const struct till_context *t, const Trib__V1__Sale *b,
 		       int64_t use_points)
 {
 	struct cart *c = &s->cart;
 
 	s->lines[0] = (struct cart_line){ .sku = "", .qty = SOLD_PIECE, .amount = b->list_amount };
-	for (size_t i = 0; i < b->n_lines; i++) {
-		const Trib__V1__SaleLine *l = b->lines[i];
-
-		s->lines[i] = (struct cart_line){ l->sku, l->category, l->qty_milli, l->amount,
-						  l->min_price };
-	}
+	for (size_t i = 0; i < b->n_lines; i++)
+		s->lines[i] = paid_part_of(b->lines[i]);
 	for (size_t i = 0; i < b->n_tenders; i++)
 		s->tenders[i] = b->tenders[i]->type;
 	*c = cart_of_context(t, s->region);

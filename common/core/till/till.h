@@ -28,6 +28,7 @@
 #include "common/core/ledger/items.h"
 #include "common/core/ledger/lot_records.h"
 #include "common/core/pricing/pricing.h"
+#include "common/core/staff.h"
 #include "common/core/till/budget.h"
 #include "common/core/till/rules.h"
 
@@ -46,6 +47,7 @@
 #define SALE_SUM_MAX INT64_C(9999999999)
 
 struct catalog;
+struct included_article;
 
 /* Where and when an operation happens, and by which rules. */
 struct till_context {
@@ -86,7 +88,7 @@ struct sale_line {
 	bool is_off_sale_here; /* the store has taken it off sale; only for catalog_fill_sale() */
 	bool has_catalog_amount; /* catalog_fill_sale() sets these two */
 	int64_t catalog_amount;
-	const char *staff; /* who is credited with it; NULL: the sale's */
+	struct staff_credit credit; /* without an employee: the sale's */
 	const char *label; /* a scale's, in place of the SKU, the quantity and the amount; or NULL */
 	const char *for_sku; /* of an option whose drink is in another order; or NULL */
 	uint32_t unit_grams; /* as in the entry; catalog_fill_sale() sets these two */
@@ -94,8 +96,10 @@ struct sale_line {
 };
 
 struct top_up_command {
-	int64_t paid;
-	const char *tender;
+	int64_t paid; /* by the tender */
+	int64_t from_balance; /* the rest of a package's price (EN20) */
+	bool takes_nothing; /* in a quote: the account need not hold `from_balance` */
+	const char *tender; /* stored value if `paid` is 0 */
 	const char *payment_ref; /* or NULL */
 	bool without_bonus; /* the rules give nothing */
 	const char *package; /* that is sold; or NULL */
@@ -103,7 +107,7 @@ struct top_up_command {
 		int64_t uses; /* 0: any terms */
 		int64_t list, valid_days; /* 0 days: for ever */
 	} expected;
-	const char *staff; /* who is credited with it; or NULL */
+	struct staff_credit credit;
 	const char *reason; /* or NULL */
 	int64_t min_bonus, min_points; /* that were promised to the customer */
 };
@@ -160,13 +164,15 @@ struct sale_command {
 	bool is_walk_in; /* the account must be that of account_init_none() */
 	bool has_expected_payable;
 	int64_t expected_payable;
-	const char *staff; /* who is credited with it; or NULL */
+	struct staff_credit credit;
 	/* The id of a plan, or NULL. With it the command has no amount, lines or points. No coupon
 	 * applies, and the sale is never partial. */
 	const char *membership;
+	int64_t agreed_price; /* of the membership; 0: the plan's price */
+	bool is_check_in; /* the only line is one piece, which a membership must include */
 	struct { /* the plan's terms to which the customer has agreed */
 		const char *tier; /* NULL: any terms */
-		int64_t months;
+		int64_t months, days;
 	} expected;
 	struct earlier_orders after; /* empty, except in a quote */
 };
@@ -232,6 +238,7 @@ struct top_up_limits {
 enum membership_refusal {
 	MEMBERSHIP_NOT_REFUSED,
 	MEMBERSHIP_NOT_ON_SALE, /* CODE_NO_RULE */
+	MEMBERSHIP_PRICE, /* CODE_BAD_VALUE */
 	MEMBERSHIP_QUEUE_FULL, /* CODE_NO_RULE */
 	MEMBERSHIP_GIVES_NOTHING, /* CODE_NO_RULE */
 	MEMBERSHIP_NO_DAY_LEFT, /* CODE_REFUND_EXCEEDS_SALE */
@@ -318,11 +325,13 @@ struct till_facts {
 	bool is_tier_earned; /* of that plan: see membership_plan_is_earned() */
 	const Trib__V1__Package *bought_package;
 	enum membership_refusal membership;
+	const struct included_article *check_in; /* why a check-in is refused; or NULL */
 	enum walk_in_refusal walk_in;
 	enum manual_refusal manual;
 	/* The lot of a package that a sale takes, or that came nearest to serving it; `terms` is NULL if
 	 * there is none. `total` and `available_here` are then of that lot. */
 	struct item_sum package;
+	int32_t package_last_day; /* after its pauses */
 	enum package_refusal package_refusal;
 	struct { /* CODE_COUPON_UNAVAILABLE */
 		const char *rule; /* borrowed from the command or the entry that is undone */
@@ -355,7 +364,8 @@ struct till_facts {
  * Top-up: every rule for the account's type gives, and the entry records what. The lot expires when
  * the last of the rules that gave says so; if none gave, never. Refused are top-ups of a closed
  * account, and those above its limits (CODE_LIMIT_EXCEEDED, top_up_limits.h). A package gets only its
- * own bonus; CODE_NO_RULE if it is not on sale, CODE_BAD_VALUE if `paid` is not within its prices.
+ * own bonus; CODE_NO_RULE if it is not on sale, CODE_BAD_VALUE if its price is out of bounds.
+ * `from_balance` is taken, or refused, as a sale's stored value is. It counts for no limit and no tier.
  * CODE_NO_RULE for any top-up or package if t->forbids_top_ups. */
 enum code top_up_decide(const struct till_context *t, const struct account *acc,
 			const struct top_up_command *cmd, struct arena *a,
@@ -381,7 +391,7 @@ bool sale_may_want_less(const struct till_context *t, const struct sale_command 
  * The rules say what is payable (sale_price.h). Points that pay must be held here, else
  * CODE_POINTS_SHORT; CODE_NO_RULE if the set lets no points pay. Only an active account may buy.
  * A quantity that seems to count pieces is CODE_BAD_VALUE (sale_find_qty_in_pieces()). A membership
- * costs its plan's price, and follows acc->memberships; CODE_NO_RULE if it is not on sale. Counted
+ * costs its plan's price or the agreed one, and follows acc->memberships; CODE_NO_RULE if it is not on sale. Counted
  * coupons are taken as coupon.h says, else CODE_COUPON_UNAVAILABLE. A walk-in sale may get an
  * enum walk_in_refusal. */
 enum code sale_decide(const struct till_context *t, const struct account *acc,
@@ -411,6 +421,7 @@ enum code sale_quote(const struct till_context *t, const struct account *acc,
  * What is paid out, to the top-up's tender, follows from
  * what was used of the lot: see lot_due(). It may be 0. Value that other nodes hold counts as used,
  * so the caller must rule that out (AV9).
+ * What exceeds the tender's payment returns to the lots that paid (EN20), and counts as paid out below.
  * All points that the top-up gave are taken back, by the account type's policy.
  *
  * A closed lot can be refunded again, if value of it has come here since, or if a refund of a sale

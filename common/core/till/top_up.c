@@ -42,6 +42,8 @@ static Trib__V1__TopUp *make_body(const struct top_up_command *cmd, struct arena
 		return NULL;
 	trib__v1__top_up__init(body);
 	body->paid = cmd->paid;
+	body->from_balance = cmd->from_balance;
+	body->has_from_balance = cmd->from_balance != 0;
 	body->tender = arena_strdup(a, cmd->tender);
 	if (cmd->payment_ref != NULL)
 		body->payment_ref = arena_strdup(a, cmd->payment_ref);
@@ -92,18 +94,54 @@ static enum code check_package(const struct till_context *t, const struct top_up
 		return CODE_NO_RULE;
 	}
 	facts->bought_package = p;
-	if (cmd->paid >= p->min_price && cmd->paid <= p->price)
+	if (facts->payable >= p->min_price && facts->payable <= p->price)
 		return CODE_OK;
 	facts->package_refusal = PACKAGE_PRICE;
-	facts->param = "paid";
+	facts->param = cmd->paid > 0 ? "paid" : "from_balance";
 	return CODE_BAD_VALUE;
+}
+
+static bool is_payment_valid(const struct top_up_command *cmd)
+{
+	enum tender_kind tender = tender_parse(cmd->tender);
+
+	return money_is_amount(cmd->paid, cmd->from_balance > 0 ? 0 : 1) &&
+	       money_is_amount(cmd->from_balance, 0) &&
+	       (cmd->from_balance == 0 || cmd->package != NULL) && tender != TENDER_NONE &&
+	       (tender == TENDER_KIND_STORED_VALUE) == (cmd->paid == 0);
+}
+
+static enum code take_from_balance(const struct till_context *t, const struct account *acc,
+				   int64_t wanted, struct draft *d, struct till_facts *facts)
+{
+	struct lot_taken *taken = arena_alloc(d->arena, acc->n_slices * sizeof(*taken));
+	int64_t sum;
+	size_t n;
+
+	if (acc->status != ACCOUNT_ACTIVE)
+		return CODE_CARD_BLOCKED;
+	if (taken == NULL)
+		return CODE_INTERNAL;
+	sum = lots_take(acc, t->today, rules_account_type(t->rules, acc->type)->consumption, wanted,
+			taken, &n);
+	facts->need =
+		(struct till_need){ .unit = TRIB__V1__UNIT__UNIT_VALUE, .amount = wanted - sum };
+	if (sum < wanted)
+		return facts->total >= wanted ? CODE_INSUFFICIENT_HERE : draft_shortage(t, acc);
+	if (n > SALE_MAX_LOTS) {
+		facts->param = "from_balance";
+		facts->detail = DETAIL("将用到超过 512 个批次，请减少余额支付的金额",
+				       "it would use more than 512 separate lots: take less");
+		return CODE_BAD_VALUE;
+	}
+	return draft_take(d, taken, n) < 0 ? CODE_INTERNAL : CODE_OK;
 }
 
 enum code top_up_decide(const struct till_context *t, const struct account *acc,
 			const struct top_up_command *cmd, struct arena *a,
 			Trib__V1__Entry *ret_entry, struct till_facts *ret_facts)
 {
-	enum tender_kind tender = tender_parse(cmd->tender);
+	size_t n_effects = 2 + (cmd->from_balance > 0 ? acc->n_slices : 0);
 	Trib__V1__Entry e = *ret_entry;
 	struct till_facts facts = draft_facts(acc, t->today);
 	struct draft d;
@@ -112,9 +150,9 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 
 	facts.payable = cmd->paid;
 	*ret_facts = facts;
-	if (cmd->paid < 1 || cmd->paid > AMOUNT_MAX || tender == TENDER_NONE ||
-	    tender == TENDER_KIND_STORED_VALUE)
+	if (!is_payment_valid(cmd))
 		return CODE_BAD_VALUE;
+	ret_facts->payable += cmd->from_balance;
 	ret_facts->are_top_ups_forbidden = t->forbids_top_ups;
 	if (t->forbids_top_ups)
 		return CODE_NO_RULE;
@@ -128,9 +166,14 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 	e.body_case = TRIB__V1__ENTRY__BODY_TOP_UP;
 	e.top_up = make_body(cmd, a);
 	if (e.top_up == NULL || put_customer(t, acc, a, e.top_up) < 0 ||
-	    bonuses_collect(t, a, e.top_up, &g) < 0 || draft_init(&d, a, 2) < 0 ||
-	    issue_lot(t, &g, cmd->paid, &d) < 0 || draft_gain_points(&d, t, acc, g.points, 0) < 0 ||
-	    draft_finish(&d, t, acc, &e) < 0)
+	    bonuses_collect(t, a, e.top_up, &g) < 0 || draft_init(&d, a, n_effects) < 0 ||
+	    issue_lot(t, &g, ret_facts->payable, &d) < 0)
+		return CODE_INTERNAL;
+	if (cmd->from_balance > 0 && !cmd->takes_nothing)
+		c = take_from_balance(t, acc, cmd->from_balance, &d, ret_facts);
+	if (c != CODE_OK)
+		return c;
+	if (draft_gain_points(&d, t, acc, g.points, 0) < 0 || draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
 	if (g.bonus < cmd->min_bonus || g.points < cmd->min_points) {
 		ret_facts->param = "expected_terms";
@@ -138,7 +181,10 @@ enum code top_up_decide(const struct till_context *t, const struct account *acc,
 					   "the rules now give less than this");
 		return CODE_NO_RULE;
 	}
-	e.top_up->staff = (char *)(uintptr_t)cmd->staff;
+	e.top_up->staff = (char *)(uintptr_t)cmd->credit.staff;
+	e.top_up->second_staff = (char *)(uintptr_t)cmd->credit.second_staff;
+	e.top_up->second_percent = cmd->credit.second_percent;
+	e.top_up->has_second_percent = e.top_up->second_staff != NULL;
 	*ret_entry = e;
 	return CODE_OK;
 }

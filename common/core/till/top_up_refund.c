@@ -5,12 +5,15 @@
 #include "common/core/ledger/draft.h"
 #include "common/core/ledger/fold.h"
 #include "common/core/money.h"
+#include "common/core/pricing/share.h"
 #include "common/core/till/refund_to_payer.h"
 
 /* A top-up's lot, and what its refund does now. */
 struct issue {
 	const Trib__V1__TopUp *top_up;
 	int64_t lot;
+	int64_t price; /* that the tender and the balance paid */
+	int64_t unrefunded; /* of that, before this refund */
 	int64_t bonus, points; /* that the rules gave for the top-up */
 	struct lot_record record;
 	const struct slice *held; /* of the lot, here; or NULL */
@@ -20,6 +23,7 @@ struct issue {
 	int64_t given; /* for the top-up before this refund */
 	int64_t pays; /* paid out now */
 	int64_t credited; /* the part of it that is taken from the credit lot */
+	int64_t to_balance; /* the part of it that returns to the lots that paid */
 };
 
 static bool is_receipt_of(const struct receipt *of, const struct till_context *t,
@@ -43,7 +47,7 @@ static struct issue issue_of(const struct account *acc, const struct receipt *of
 	const Trib__V1__Entry *e = of->entry;
 	struct issue x = { .top_up = e->top_up, .lot = lot_id(e->node, e->incarnation, e->seq) };
 	const struct lot_record *r = lot_records_find(of->lots, of->n_lots, x.lot);
-	int64_t value, gone, due, owed, most;
+	int64_t value, gone, due, owed, limit;
 
 	for (size_t i = 0; i < e->top_up->n_gives; i++) { /* top_up_decide() kept them in bounds */
 		x.bonus += e->top_up->gives[i]->bonus;
@@ -54,7 +58,11 @@ static struct issue issue_of(const struct account *acc, const struct receipt *of
 	x.held = account_find(acc, TRIB__V1__UNIT__UNIT_VALUE, x.lot);
 	x.credit = account_find(acc, TRIB__V1__UNIT__UNIT_VALUE, lot_credit(x.lot));
 	x.is_again = x.record.refunds > 0;
-	value = e->top_up->paid + x.bonus;
+	x.price = e->top_up->paid + e->top_up->from_balance;
+	x.unrefunded = e->top_up->paid - of->refunded;
+	if (x.record.to_balance < e->top_up->from_balance)
+		x.unrefunded += e->top_up->from_balance - x.record.to_balance;
+	value = x.price + x.bonus;
 	gone = lot_gone(&x.record, value, value_of(x.held)) - value_of(x.held);
 	if (!x.is_again) /* then the record has only what came back during a refund that was undone */
 		gone += value;
@@ -62,33 +70,42 @@ static struct issue issue_of(const struct account *acc, const struct receipt *of
 	if (x.used < 0)
 		x.used = 0;
 	x.given = x.record.given;
-	most = e->top_up->paid - of->refunded; /* T4 */
-	x.credited = value_of(x.credit) < most ? value_of(x.credit) : most;
+	limit = x.unrefunded; /* T4 */
+	x.credited = value_of(x.credit) < limit ? value_of(x.credit) : limit;
 	x.pays = x.credited;
 	if (x.held == NULL && (!x.is_again || x.credited == 0))
 		return x;
-	due = lot_due(e->top_up->paid, x.bonus, x.used, cmd->is_by_merchant);
-	owed = lot_due_after_removal(&x.record, e->top_up->paid, x.bonus, x.used,
-				     cmd->is_by_merchant);
+	due = lot_due(x.price, x.bonus, x.used, cmd->is_by_merchant);
+	owed = lot_due_after_removal(&x.record, x.price, x.bonus, x.used, cmd->is_by_merchant);
 	/* No receipt bounds the sum of an issued lot's refunds, so they pay no more than they take. */
 	if (lot_is_issued(x.lot) && owed > value - gone)
 		owed = value - gone;
-	most -= x.pays; /* other stores may have given more than we know of */
-	if (owed - x.given < most)
-		most = owed > x.given ? owed - x.given : 0;
+	limit -= x.pays; /* other stores may have given more than we know of */
+	if (owed - x.given < limit)
+		limit = owed > x.given ? owed - x.given : 0;
 	/* The entry's amount must be `due` less `given`, so a lower amount is written as given. */
-	if (due - x.given > most)
-		x.given = due - most;
+	if (due - x.given > limit)
+		x.given = due - limit;
 	if (due > x.given)
 		x.pays += due - x.given;
 	return x;
 }
 
+/* EN20. No receipt counts what HQ has paid. So all that was given, and is neither back in the lots that paid nor
+ * still in the credit lot, counts as the tender's. */
+static int64_t part_to_balance(const struct issue *x, const struct receipt *of)
+{
+	int64_t given = x->record.given - x->record.to_balance - value_of(x->credit);
+	int64_t to_tender = most(x->top_up->paid - most(of->refunded, given), 0);
+
+	return most(least(x->pays - to_tender, x->top_up->from_balance - x->record.to_balance), 0);
+}
+
 /* What other nodes may hold of the lot. All that is not here may be spent as well, but only HQ
  * knows. */
-static struct till_need missing(const struct issue *x, const struct receipt *of, bool is_cancel)
+static struct till_need missing(const struct issue *x, bool is_cancel)
 {
-	int64_t credit = x->is_again ? x->top_up->paid - of->refunded - value_of(x->credit) : 0;
+	int64_t credit = x->is_again ? x->unrefunded - value_of(x->credit) : 0;
 
 	return (struct till_need){ .unit = TRIB__V1__UNIT__UNIT_VALUE,
 				   .amount = x->used + credit,
@@ -121,12 +138,18 @@ static Trib__V1__RefundTopUp *make_body(const struct receipt *of, const struct i
 	body->of_seq = of->entry->seq;
 	body->has_of_node = of->entry->incarnation == 0;
 	body->of_node = body->has_of_node ? of->entry->node : 0;
-	body->amount = x->pays;
+	body->amount = x->pays - x->to_balance;
+	body->to_balance = x->to_balance;
+	body->has_to_balance = x->to_balance != 0;
+	body->to_balance_before = x->record.to_balance;
+	body->has_to_balance_before = x->record.to_balance != 0;
+	body->above_share = x->record.above_share;
+	body->has_above_share = x->record.above_share != 0;
 	body->bonus = x->held != NULL ? x->held->bonus : 0;
 	body->has_bonus = body->bonus != 0;
 	body->points_clawed_back = points;
 	body->has_points_clawed_back = points != 0;
-	body->rest = x->top_up->paid - of->refunded - x->pays;
+	body->rest = x->top_up->paid - of->refunded - body->amount;
 	body->has_cause = body->has_used = body->has_given = 1;
 	body->cause = cmd->is_by_merchant ? TRIB__V1__REFUND_CAUSE__REFUND_BY_MERCHANT :
 					    TRIB__V1__REFUND_CAUSE__REFUND_BY_CUSTOMER;
@@ -135,14 +158,13 @@ static Trib__V1__RefundTopUp *make_body(const struct receipt *of, const struct i
 	body->has_is_again = body->is_again = x->is_again;
 	if (!x->is_again) {
 		body->back = -x->record.gone;
-		body->expired =
-			x->top_up->paid + x->bonus - x->used - body->back - value_of(x->held);
+		body->expired = x->price + x->bonus - x->used - body->back - value_of(x->held);
 	}
 	body->has_expired = body->expired != 0;
 	body->has_back = body->back != 0;
 	body->has_issued_bonus = x->bonus != 0;
 	body->issued_bonus = x->bonus;
-	body->paid_out = draft_tender(a, x->top_up->tender, x->pays, x->top_up->payment_ref);
+	body->paid_out = draft_tender(a, x->top_up->tender, body->amount, x->top_up->payment_ref);
 	if (body->paid_out == NULL)
 		return NULL;
 	if (cmd->reason != NULL) {
@@ -165,6 +187,16 @@ static int take_slice(const struct slice *held, int64_t principal, struct draft 
 	return draft_add(d, TRIB__V1__UNIT__UNIT_VALUE, held->lot, -principal, -held->bonus, terms);
 }
 
+static int give_back(const struct receipt *of, int32_t today, struct draft *d,
+		     Trib__V1__RefundTopUp *b)
+{
+	if (b->to_balance == 0)
+		return 0;
+	return draft_give_back(d, of, today, b->to_balance_before,
+			       b->to_balance_before + b->to_balance, &b->slices_back,
+			       &b->n_slices_back);
+}
+
 enum code top_up_refund_decide(const struct till_context *t, const struct account *acc,
 			       const struct receipt *of, const struct refund_command *cmd,
 			       struct arena *a, Trib__V1__Entry *ret_entry,
@@ -182,10 +214,11 @@ enum code top_up_refund_decide(const struct till_context *t, const struct accoun
 	if (!is_receipt_of(of, t, acc))
 		return CODE_INTERNAL;
 	x = issue_of(acc, of, cmd);
+	x.to_balance = part_to_balance(&x, of);
 	facts = draft_facts(acc, t->today);
-	facts.payable = x.top_up->paid;
+	facts.payable = x.price;
 	facts.rest = x.pays;
-	facts.need = missing(&x, of, cmd->is_cancel);
+	facts.need = missing(&x, cmd->is_cancel);
 	c = check_amount(t, cmd, acc, &x);
 	if (c == CODE_BAD_VALUE) {
 		facts.param = "amount";
@@ -195,7 +228,8 @@ enum code top_up_refund_decide(const struct till_context *t, const struct accoun
 	if (c == CODE_OK && !x.is_again && !draft_have_points_expired(of->entry, t->today))
 		facts.points_wanted = x.points;
 	is_refusing = type->clawback == TRIB__V1__CLAWBACK__CLAWBACK_REFUSE;
-	if (c == CODE_OK && facts.need.amount == 0)
+	/* A package gives no points, but only HQ knows what became of the lots that paid for it. */
+	if (c == CODE_OK && facts.need.amount == 0 && x.to_balance == 0)
 		facts.need = draft_need_points(&facts, !is_refusing);
 	*ret_facts = facts;
 	if (c != CODE_OK)
@@ -205,11 +239,16 @@ enum code top_up_refund_decide(const struct till_context *t, const struct accoun
 
 	e.body_case = TRIB__V1__ENTRY__BODY_REFUND_TOP_UP;
 	e.refund_top_up = make_body(of, &x, facts.points_wanted, cmd, a);
-	if (e.refund_top_up == NULL || draft_init(&d, a, 2 + (size_t)acc->n_slices) < 0 ||
+	if (e.refund_top_up == NULL ||
+	    draft_init(&d, a, 2 + of->entry->n_effects + acc->n_slices) < 0 ||
 	    take_slice(x.held, x.held != NULL ? x.held->principal : 0, &d) < 0 ||
 	    take_slice(x.credit, x.credited, &d) < 0 ||
-	    draft_claw_points(&d, acc, t->today, of->entry, facts.points_wanted) < 0 ||
-	    draft_finish(&d, t, acc, &e) < 0)
+	    give_back(of, t->today, &d, e.refund_top_up) < 0 ||
+	    draft_claw_points(&d, acc, t->today, of->entry, facts.points_wanted) < 0)
+		return CODE_INTERNAL;
+	if (x.to_balance > 0 && draft_overfills(&d, acc, ret_facts))
+		return CODE_FORBIDDEN;
+	if (draft_finish(&d, t, acc, &e) < 0)
 		return CODE_INTERNAL;
 	draft_name_receiver(t, of, e.refund_top_up->paid_out);
 	refund_to_payer_mark(of, t->business_day, e.refund_top_up->paid_out);

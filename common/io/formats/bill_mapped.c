@@ -77,13 +77,12 @@ static void read_mapping(struct body_scope *top, struct reading *r, struct sheet
 	static const char *const units[] = { "yuan", "fen", NULL };
 	static const char *const signs[] = { "positive", "negative", NULL };
 	static const char *const times[] = { "HHMMSS", "HHMM", NULL };
-	static const char *const encodings[] = { "UTF-8", "GB18030", "UTF-16", "BIG5", NULL };
 	static const struct body_text words = { 1, SHEET_CELL_BYTES - 1, BODY_ANY };
-	int encoding = body_word(top, "encoding", BODY_OPTIONAL, encodings);
+	int encoding = body_word(top, "encoding", BODY_OPTIONAL, sheet_encodings);
 	struct body_scope columns;
 	enum body_need typed;
 
-	s->encoding = encoding >= 0 ? encodings[encoding] : NULL;
+	s->encoding = encoding >= 0 ? sheet_encodings[encoding] : NULL;
 	if (body_object(top, "columns", BODY_REQUIRED, &columns)) {
 		for (int i = 0; i < N_COLUMNS; i++)
 			r->headings[i] = body_text(&columns, names[i],

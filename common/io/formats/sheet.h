@@ -46,6 +46,12 @@ const char *sheet_letters(int column, char ret[3]);
  * encoding. */
 char *sheet_to_utf8(char *text, size_t *len);
 
+/* The encodings that CSV may have, as iconv names them; NULL ends the list. */
+extern const char *const sheet_encodings[];
+
+/* iconv loads a converter from a file at its first use. Load all of them now, until the process ends. */
+void sheet_load_encodings(void);
+
 struct zip;
 
 /* Whether the archive is a workbook, and not a packed file. */

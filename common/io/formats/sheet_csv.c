@@ -10,6 +10,7 @@
 #include "common/io/formats/text.h"
 
 #define MARK "\ufeff"
+#define CHECKED_AS "UTF-32LE"
 #define FIELD_MAX_BYTES 65536
 
 struct reading {
@@ -21,6 +22,16 @@ struct reading {
 	size_t n_columns; /* of the row before */
 	bool is_ticked; /* the first cell of this row begins with a backtick */
 };
+
+const char *const sheet_encodings[] = { "UTF-8", "GB18030", "UTF-16", "BIG5", NULL };
+
+void sheet_load_encodings(void)
+{
+	for (const char *const *name = sheet_encodings; *name != NULL; name++) {
+		(void)!iconv_open("UTF-8", *name);
+		(void)!iconv_open(CHECKED_AS, *name);
+	}
+}
 
 static size_t count(const char *text, size_t len, char c)
 {
@@ -106,7 +117,7 @@ static bool decode(FILE *f, const char *encoding, struct reading *x)
 {
 	static char in[SHEET_CHUNK_BYTES], out[4 * SHEET_CHUNK_BYTES + 1];
 	/* On its way to UTF-8, iconv would let pass numbers that are beyond Unicode. */
-	iconv_t code = iconv_open(x != NULL ? "UTF-8" : "UTF-32LE", encoding);
+	iconv_t code = iconv_open(x != NULL ? "UTF-8" : CHECKED_AS, encoding);
 	size_t left = 0, got;
 	bool is_text = true;
 

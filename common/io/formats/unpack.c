@@ -2,11 +2,54 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 #include <zip.h>
 #include <zlib.h>
 
 #include "common/io/formats/sheet.h"
 #include "common/io/formats/text.h"
+
+const char unpack_upload[] = "the upload";
+
+static int upload_fd = -1;
+static FILE *scratch; /* for the unpacked upload */
+
+bool unpack_prepare(void)
+{
+	sheet_load_encodings();
+	upload_fd = memfd_create("upload", MFD_CLOEXEC);
+	scratch = tmpfile();
+	return upload_fd >= 0 && scratch != NULL;
+}
+
+bool unpack_set_upload(const void *bytes, size_t len)
+{
+	return write(upload_fd, bytes, len) == (ssize_t)len;
+}
+
+/* Another descriptor of the file, at its beginning; or -1. */
+static int reopen(int fd)
+{
+	return lseek(fd, 0, SEEK_SET) == 0 ? dup(fd) : -1;
+}
+
+static FILE *open_scratch(void)
+{
+	if (scratch == NULL)
+		return tmpfile();
+	return ftruncate(fileno(scratch), 0) == 0 ? fdopen(reopen(fileno(scratch)), "w+b") : NULL;
+}
+
+static zip_t *open_zip(FILE *f)
+{
+	int fd = reopen(fileno(f));
+	zip_t *zip = zip_fdopen(fd, 0, NULL);
+
+	if (zip == NULL)
+		close(fd);
+	return zip;
+}
 
 static const char *damaged(void)
 {
@@ -24,9 +67,9 @@ static const char *put(FILE *to, const char *chunk, size_t n)
 		       NULL;
 }
 
-static const char *unpack_gzip(const char *path, FILE *to)
+static const char *unpack_gzip(FILE *from, FILE *to)
 {
-	gzFile in = gzopen(path, "rbe");
+	gzFile in = gzdopen(reopen(fileno(from)), "rb");
 	char chunk[SHEET_CHUNK_BYTES];
 	const char *why = NULL;
 	int n = -1;
@@ -76,7 +119,8 @@ static const char *unpack_zip(zip_t *zip, FILE *to)
 
 FILE *unpack_open(const char *path, const char **ret_why)
 {
-	FILE *f = fopen(path, "rbe");
+	FILE *f = path == unpack_upload ? fdopen(reopen(upload_fd), "rb") : fopen(path, "rbe");
+	FILE *unpacked;
 	char magic[4] = "";
 	zip_t *zip = NULL;
 	const char *why;
@@ -86,29 +130,29 @@ FILE *unpack_open(const char *path, const char **ret_why)
 		*ret_why = strerror(errno);
 		return NULL;
 	}
-	is_zip = fread(magic, 1, 4, f) == 4 && memcmp(magic, "PK\3\4", 4) == 0;
+	is_zip = pread(fileno(f), magic, 4, 0) == 4 && memcmp(magic, "PK\3\4", 4) == 0;
 	if (!is_zip && memcmp(magic, "\x1f\x8b", 2) != 0)
 		return f;
 	if (is_zip)
-		zip = zip_open(path, ZIP_RDONLY, NULL);
+		zip = open_zip(f);
 	if (zip != NULL && sheet_is_xlsx(zip)) {
 		zip_discard(zip);
 		return f;
 	}
-	fclose(f);
-	f = tmpfile();
-	if (f == NULL)
+	unpacked = open_scratch();
+	if (unpacked == NULL)
 		why = strerror(errno);
 	else if (!is_zip)
-		why = unpack_gzip(path, f);
+		why = unpack_gzip(f, unpacked);
 	else
-		why = zip != NULL ? unpack_zip(zip, f) : damaged();
+		why = zip != NULL ? unpack_zip(zip, unpacked) : damaged();
 	if (zip != NULL)
 		zip_discard(zip);
+	fclose(f);
 	if (why == NULL)
-		return f;
+		return unpacked;
 	*ret_why = why;
-	if (f != NULL)
-		fclose(f);
+	if (unpacked != NULL)
+		fclose(unpacked);
 	return NULL;
 }

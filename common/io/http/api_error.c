@@ -184,6 +184,10 @@ static struct text text_of(enum code c)
 	case CODE_IN_OLD_SYSTEM:
 		return (struct text){ REFUSED, "此卡的余额在旧系统中。",
 				      "This card's money is in the old system.", false };
+	case CODE_TRANSFER_REFUSED:
+		return (struct text){ REFUSED, "无法转卡，双方账户均未变动。",
+				      "It cannot be transferred. Neither account has changed.",
+				      false };
 	case CODE_SUPPORT_NEEDED:
 		return (struct text){ REFUSED, "此项业务须由总部客服办理。",
 				      "Support at HQ must do this.", false };
@@ -229,6 +233,13 @@ static struct text text_of(enum code c)
 	case CODE_POINTS_SHORT:
 		return (struct text){ REFUSED, "积分不足。", "There are not enough points.",
 				      false };
+	case CODE_CHECK_IN_REFUSED:
+		return (struct text){
+			REFUSED, "该会员没有包含此项目的付费会员，不能签到。请办卡，或按单次收费。",
+			"No membership of this member includes this article. Sell a membership, or "
+			"charge for the visit.",
+			false
+		};
 	case CODE_USES_SHORT:
 		return (struct text){
 			REFUSED, "次卡剩余次数不足。请减少次数、续购次卡，或改用其他方式付款。",
@@ -271,6 +282,41 @@ static struct text text_of(enum code c)
 			"The package's last day is over. Use it at the manager's till, or refund it.",
 			false
 		};
+	case CODE_PAUSED:
+		return (struct text){
+			REFUSED, "该付费会员或次卡正在暂停。如顾客提前回来，请店长先结束暂停。",
+			"The membership or package is paused. "
+			"If the member is back early, a manager ends the pause first.",
+			false
+		};
+	case CODE_PAUSE_OVERLAPS:
+		return (struct text){
+			REFUSED, "这些日期与已有的暂停重叠。请另选日期，或先结束原来的那一次。",
+			"These days overlap with another pause. "
+			"Choose other days, or end that one first.",
+			false
+		};
+	case CODE_PAUSE_BACKDATED:
+		return (struct text){
+			REFUSED,
+			"会员今天已签到的，请从明天起暂停。过去的日期不能补办暂停；如需补偿，请办理延期。",
+			"If the member has checked in today, let the pause begin tomorrow. "
+			"It cannot begin in the past: give an extension instead.",
+			false
+		};
+	case CODE_NOTHING_TO_PAUSE:
+		return (struct text){
+			REFUSED,
+			"该会员在开始当天没有有效的付费会员或有期限的次卡。请核对会员和日期。",
+			"On the first day, the member has no membership and no package with a last day. "
+			"Check member and day.",
+			false
+		};
+	case CODE_NOT_PAUSED:
+		return (struct text){ REFUSED, "没有可以结束的暂停。请重新查询该会员。",
+				      "There is no such pause to end. "
+				      "Look the member up again.",
+				      false };
 	case CODE_NOT_QUEUED:
 		return (struct text){ REFUSED, "这笔订单不能离线收单。请改用其他支付方式。",
 				      "This order cannot be queued. Take another tender.", false };

@@ -192,6 +192,17 @@ json_t *body_facts(const struct json_body *b)
 	return b->detail[0] != '\0' ? api_detail(b->detail_zh, b->detail) : NULL;
 }
 
+/* A reader may ask for a name several times, depending on what the body has. */
+static void add_known(struct body_scope *s, const char *name)
+{
+	for (size_t i = 0; i < s->n_known; i++) {
+		if (s->known[i][0] == name[0] && strcmp(s->known[i], name) == 0)
+			return;
+	}
+	assert(s->n_known < BODY_SCOPE_MAX_FIELDS);
+	s->known[s->n_known++] = name;
+}
+
 /* The field's value. NULL if it is absent, if it is null and optional, or after an error. */
 static json_t *field(struct body_scope *s, const char *name, enum body_need need)
 {
@@ -199,8 +210,7 @@ static json_t *field(struct body_scope *s, const char *name, enum body_need need
 
 	if (s->value == NULL)
 		return NULL;
-	assert(s->n_known < BODY_SCOPE_MAX_FIELDS);
-	s->known[s->n_known++] = name;
+	add_known(s, name);
 	if (s->body->code != CODE_OK)
 		return NULL;
 	v = json_object_get(s->value, name);

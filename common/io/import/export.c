@@ -8,6 +8,7 @@
 #include "common/core/till/package.h"
 #include "common/io/formats/cell.h"
 #include "common/io/formats/text.h"
+#include "common/io/member/member_age.h"
 #include "common/io/member/member_record.h"
 #include "common/io/time_zone.h"
 #include "common/io/xalloc.h"
@@ -127,6 +128,11 @@ static const char *read_birthday(struct old_export *x, char *ret)
 
 	if (strcmp(ret, "1900-01-01") == 0 || strcmp(ret, "2100") > 0)
 		return T("this date only stands for \"unknown\"", "这个日期只是表示“未知”的占位值");
+	if (why == NULL && member_is_child(ret, (int64_t)time(NULL) * 1000))
+		export_warn(
+			x, x->mapping.columns[FIELD_BIRTHDAY],
+			T("this member is under 14, and gets no offers. Record a guardian's consent after the import",
+			  "该会员不满 14 周岁，不会收到优惠信息。导入后请补录监护人的同意"));
 	return why;
 }
 

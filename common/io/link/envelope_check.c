@@ -3,6 +3,9 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "common/core/card_seal.h"
+#include "common/core/cards.h"
+#include "common/core/ledger/pause.h"
 #include "common/core/chain.h"
 #include "common/core/history_name.h"
 #include "common/core/ids.h"
@@ -284,16 +287,18 @@ static bool history_is_sound(const Trib__V1__Verdict *v)
 
 static bool card_ask_is_sound(const Trib__V1__CardAsk *c)
 {
+	if (card_action_is_pause(c->action) != (c->pause != NULL))
+		return false;
 	return (c->action == TRIB__V1__CARD_ACTION__CARD_CLAIM_COUPON ?
 			c->coupon_code != NULL && is_text(c->coupon_code, COUPON_TYPED_MAX) :
-			c->action == TRIB__V1__CARD_ACTION__CARD_NEW_PHONE ||
+			c->action == TRIB__V1__CARD_ACTION__CARD_NEW_PHONE || c->pause != NULL ||
+				c->action == TRIB__V1__CARD_ACTION__CARD_TRANSFER ||
 				(c->action >= TRIB__V1__CARD_ACTION__CARD_UNBLOCK &&
 				 c->action <= TRIB__V1__CARD_ACTION__CARD_NEW_PIN)) &&
 	       is_text(c->order_no, ORDER_NO_MAX) && has_len(c->fingerprint, 16) &&
 	       is_optional_text(c->operator_, OPERATOR_MAX) &&
-	       is_optional_text(c->card_no, CARD_NO_MAX) && is_optional_text(c->card_last4, 4) &&
-	       is_optional_text(c->other_card_no, CARD_NO_MAX) &&
-	       (c->other_card_no == NULL || !card_no_has_too_many_digits(c->other_card_no));
+	       c->card_sealed.len <= CARD_SEALED_MAX && is_optional_text(c->card_last4, 4) &&
+	       c->other_card_sealed.len <= CARD_SEALED_MAX;
 }
 
 static bool want_code_is_sound(const Trib__V1__Want *w)
@@ -365,8 +370,16 @@ bool entitlement_facts_are_sound(const Trib__V1__AccountFacts *f)
 
 		if (!is_text(m->store, STORE_CODE_MAX - 1) || !money_is_amount(m->paid, 0) ||
 		    !money_is_amount(m->refunded, 0) || m->days_before_merge < 0 ||
-		    m->days_paused < 0 || !text_is_valid(m->membership->plan, RULE_ID_MAX) ||
+		    m->days_paused < 0 || m->days_when_received < 0 ||
+		    !pauses_are_sound(pauses_of_period(m)) ||
+		    !text_is_valid(m->membership->plan, RULE_ID_MAX) ||
 		    !is_text(m->membership->tier, ACCOUNT_TYPE_MAX - 1))
+			return false;
+	}
+	for (size_t i = 0; all != NULL && i < all->n_packages; i++) {
+		const Trib__V1__PausedPackage *p = all->packages[i];
+
+		if (!pauses_are_sound((struct pauses){ p->pauses, p->n_pauses }))
 			return false;
 	}
 	for (size_t i = 0; all != NULL && i < all->n_awards; i++) {

@@ -143,12 +143,19 @@ json_t *member_read(struct body_scope *s)
 {
 	static const struct body_text bounds = { 1, MEMBER_NAME_MAX, BODY_ANY };
 	const char *birthday, *name = body_text(s, "name", BODY_OPTIONAL, &bounds);
+	const char *guardian = body_text(s, "guardian", BODY_OPTIONAL, &bounds);
+	int64_t notice = body_int(s, "notice_version", BODY_OPTIONAL, 1, INT32_MAX, 0);
 	char phone[MEMBER_PHONE_MAX + 1];
 
 	member_read_phone(s, phone);
 	birthday = read_day(s, "birthday");
-	return xcheck(json_pack("{s:s*, s:s*, s:s*, s:o*}", "name", name, "phone", or_null(phone),
-				"birthday", birthday, "consent", read_consent(s)));
+	if (guardian != NULL && guardian[strspn(guardian, " ")] == '\0')
+		body_refuse(s, "guardian", CODE_BAD_VALUE, "须为监护人的姓名",
+			    "must be the guardian's name");
+	return xcheck(json_pack("{s:s*, s:s*, s:s*, s:o*, s:s*, s:o*}", "name", name, "phone",
+				or_null(phone), "birthday", birthday, "consent", read_consent(s),
+				"guardian", guardian, "notice_version",
+				notice > 0 ? json_integer(notice) : NULL));
 }
 
 /* Check that the request has exactly one of the three fields. */

@@ -2,7 +2,7 @@
  *
  * A record, or a change of one, is a JSON object. Each field may be absent:
  *
- *   {"name": "王小明", "phone": "13800135678", "birthday": "1990-02-28",
+ *   {"name": "王小明", "phone": "13800135678", "birthday": "1990-02-28", "guardian": "王芳", "notice_version": 1,
  *    "consent": {"text": "what the member agreed to", "given_on": "2026-12-01", "until": "2027-11-30"}}
  *
  * Only HQ's record may also have the contacts "email", "wechat" (an openid) and "address".

@@ -11,6 +11,7 @@
 #include "common/io/metrics.h"
 #include "common/io/pg/connect.h"
 #include "common/io/pg/db.sql.h"
+#include "common/io/pg/db_private.h"
 #include "common/io/xalloc.h"
 
 #define PATIENCE_MS 5000 /* how long a query waits for a connection */
@@ -18,7 +19,7 @@
 #define BACKOFF_MIN_S 0.1
 #define BACKOFF_MAX_S 5.0
 #define QUEUE_MAX 4096
-#define PLANS_MAX 16
+#define RESULT_HAS_CHANGED "0A000" /* SQLSTATE; it has other causes too */
 #define HQ_NAME "trib-hq reads"
 /* Where a plan has no index to use, or a table has no statistics yet, PostgreSQL reckons with a huge cost,
  * which would start JIT compilation: so jit is off. */
@@ -27,62 +28,10 @@
 	SESSION " -c plan_cache_mode=force_generic_plan -c enable_seqscan=off" \
 		" -c enable_hashjoin=off -c enable_mergejoin=off"
 
-/* One query; freed after its callback. */
-struct query {
-	struct query *next;
-	db_callback cb;
-	void *ctx;
-	int64_t due_ms; /* by mono_ms(): it fails then if there is no connection */
-	int64_t created_ms; /* by mono_ms() */
-	int n_params;
-	const char **values; /* point into this allocation */
-	char *sql;
-	struct db_user user; /* all 0: none */
-};
-
-/*   CLOSED ──query──> CONNECTING ──> READY <──> BUSY
- *      ^                  │            │          │ lost: the query fails with ERR_IO
- *      └──── backoff ─────┴────────────┴──────────┘ */
-enum db_state {
-	DB_CLOSED,
-	DB_CONNECTING,
-	DB_READY,
-	DB_BUSY
-};
-
-struct db {
-	struct ev_loop *loop;
-	char *conninfo;
-	const char *name; /* static */
-	char *session; /* owned */
-	db_redirector *redirector; /* or NULL */
-	struct background *connecting; /* DB_CONNECTING; else NULL */
-	PGconn *conn; /* DB_READY, DB_BUSY; else NULL */
-	enum db_state state;
-	ev_io io;
-	ev_timer kick; /* runs pump() from the loop */
-	ev_timer retry;
-	ev_timer patience;
-	ev_tstamp backoff;
-	ev_tstamp tried_at; /* when the last attempt to connect began */
-	struct query *head, **tail; /* head is the one that runs, in DB_BUSY */
-	unsigned n_queued;
-	struct query *rejected, **rejected_tail; /* the queue was full */
-	PGresult *result; /* the last result of the query that runs */
-	bool is_planned; /* see db_create_planned() */
-	bool is_planning; /* the result will be that of preparing the query, not yet its own */
-	bool is_for_users;
-	bool is_naming; /* the result will be that of naming the query's regions */
-	struct db_user next_user;
-	size_t n_plans;
-	char *plans[PLANS_MAX]; /* the texts of prepared queries, owned; their names are numbers */
-	char last_error[256];
-};
-
 static void pump(struct db *d);
 static void enqueue(struct db *d, struct query *q);
 
-static int64_t mono_ms(void)
+int64_t db_mono_ms(void)
 {
 	return (int64_t)(metrics_now_us() / 1000);
 }
@@ -125,12 +74,12 @@ static void arm_patience(struct db *d)
 	ev_timer_stop(d->loop, &d->patience);
 	if (d->head == NULL || d->state == DB_READY || d->state == DB_BUSY)
 		return;
-	left_ms = d->head->due_ms - mono_ms();
+	left_ms = d->head->due_ms - db_mono_ms();
 	ev_timer_set(&d->patience, left_ms > 0 ? (double)left_ms / 1000 : 0, 0);
 	ev_timer_start(d->loop, &d->patience);
 }
 
-static void kick(struct db *d)
+void db_kick(struct db *d)
 {
 	if (!ev_is_active(&d->kick)) {
 		ev_timer_set(&d->kick, 0, 0);
@@ -138,29 +87,36 @@ static void kick(struct db *d)
 	}
 }
 
-static void forget_plans(struct db *d)
+void db_forget_plans(struct db *d)
 {
 	while (d->n_plans > 0)
-		free(d->plans[--d->n_plans]);
+		free(d->plans[--d->n_plans].sql);
 	d->is_planning = d->is_naming = false;
 }
 
-/* The connection is lost: fail the query that ran on it, and connect again later. */
+static bool is_in_pipeline(const struct db *d)
+{
+	return PQpipelineStatus(d->conn) != PQ_PIPELINE_OFF;
+}
+
+/* The connection is lost: fail the query that ran on it, and connect again later. A pipeline's queries run again. */
 static void disconnect(struct db *d, const char *why)
 {
-	struct query *running = d->state == DB_BUSY ? queue_take(d) : NULL;
+	struct query *running = d->state == DB_BUSY && !is_in_pipeline(d) ? queue_take(d) : NULL;
 	struct log_value v;
 
 	log_event(LOG_LEVEL_WARNING, "db_lost", "why=%s", log_quote(&v, why));
 	snprintf(d->last_error, sizeof(d->last_error), "%.*s", (int)strcspn(why, "\n"), why);
 	ev_io_stop(d->loop, &d->io);
+	for (struct query *q = d->head; q != NULL; q = q->next)
+		q->is_pipelined = false; /* one of them may be the cause */
 	if (running != NULL)
 		query_fail(running, ERR_IO, "the connection to the database was lost");
 	PQclear(d->result);
 	d->result = NULL;
 	PQfinish(d->conn);
 	d->conn = NULL;
-	forget_plans(d);
+	db_forget_plans(d);
 	d->state = DB_CLOSED;
 	if (connect_is_failover_expected(d->conninfo)) {
 		if (ev_now(d->loop) - d->tried_at > CONNECT_FAILOVER_RETRY_S)
@@ -189,7 +145,7 @@ static void on_connected(void *ctx, PGconn *conn)
 	d->backoff = BACKOFF_MIN_S;
 	ev_timer_stop(d->loop, &d->patience);
 	watch(d, EV_READ);
-	kick(d);
+	db_kick(d);
 }
 
 static void start_connect(struct db *d)
@@ -211,23 +167,28 @@ static void flush(struct db *d)
 		watch(d, r > 0 ? EV_READ | EV_WRITE : EV_READ);
 }
 
-/* Send the query, or first prepare it. False: the connection is lost. */
-static bool send_query(struct db *d, const struct query *q)
+size_t db_find_plan(const struct db *d, const struct query *q)
 {
-	char name[16];
 	size_t i = 0;
 
-	while (i < d->n_plans && strcmp(d->plans[i], q->sql) != 0)
+	while (i < d->n_plans && strcmp(d->plans[i].sql, q->sql) != 0)
 		i++;
-	snprintf(name, sizeof(name), "q%zu", i);
-	if (!d->is_planned || i == PLANS_MAX)
+	return i;
+}
+
+bool db_send_query(struct db *d, const struct query *q)
+{
+	size_t i = q->keeps_plan ? db_find_plan(d, q) : PLANS_MAX;
+
+	if (i == PLANS_MAX)
 		return PQsendQueryParams(d->conn, q->sql, q->n_params, NULL, q->values, NULL, NULL,
 					 0) == 1;
 	if (i < d->n_plans)
-		return PQsendQueryPrepared(d->conn, name, q->n_params, q->values, NULL, NULL, 0) ==
-		       1;
+		return PQsendQueryPrepared(d->conn, d->plans[i].name, q->n_params, q->values, NULL,
+					   NULL, 0) == 1;
 	d->is_planning = true;
-	return PQsendPrepare(d->conn, name, q->sql, 0, NULL) == 1;
+	snprintf(d->plans[i].name, sizeof(d->plans[i].name), "q%zu", d->n_names++);
+	return PQsendPrepare(d->conn, d->plans[i].name, q->sql, 0, NULL) == 1;
 }
 
 /* All is set anew before each query, so none inherits anything from the one before. */
@@ -241,36 +202,34 @@ static bool send_regions(struct db *d, const struct query *q)
 /* The first query is prepared: now run it. False: the connection is lost. */
 static bool run_planned(struct db *d)
 {
-	char *sql = xstrdup(d->head->sql);
-
-	d->plans[d->n_plans++] = sql;
+	d->plans[d->n_plans++].sql = xstrdup(d->head->sql);
+	d->head->has_new_plan = true;
 	PQclear(d->result);
 	d->result = NULL;
-	return send_query(d, d->head);
+	return db_send_query(d, d->head);
 }
 
-/* The query that runs has all its results. False: the connection is lost. */
-static bool deliver(struct db *d)
+/* PostgreSQL plans a prepared statement again after a migration, but refuses it if its columns have changed. */
+bool db_is_plan_outdated(const struct db *d)
 {
-	bool was_planning = d->is_planning, was_naming = d->is_naming;
-	ExecStatusType status = PQresultStatus(d->result);
-	struct db *other = NULL;
-	struct query *q;
-	PGresult *r;
+	const char *state = PQresultErrorField(d->result, PG_DIAG_SQLSTATE);
 
-	d->is_planning = d->is_naming = false;
-	if (was_naming && status == PGRES_TUPLES_OK)
-		return send_query(d, d->head);
-	if (was_planning && status == PGRES_COMMAND_OK)
-		return run_planned(d);
-	q = queue_take(d);
-	r = d->result;
+	return d->head->keeps_plan && !d->head->has_new_plan && state != NULL &&
+	       strcmp(state, RESULT_HAS_CHANGED) == 0;
+}
+
+void db_end_query(struct db *d)
+{
+	struct query *q = queue_take(d);
+	PGresult *r = d->result;
+	ExecStatusType status = PQresultStatus(r);
+	struct db *other = NULL;
+
 	d->result = NULL;
-	d->state = DB_READY;
-	kick(d);
+	q->is_pipelined = false;
 	if (status == PGRES_FATAL_ERROR && r != NULL && d->redirector != NULL)
 		other = d->redirector(r);
-	if (other != NULL && (other != d || mono_ms() - q->created_ms < REPEAT_MS)) {
+	if (other != NULL && (other != d || db_mono_ms() - q->created_ms < REPEAT_MS)) {
 		enqueue(other, q);
 	} else if (status == PGRES_TUPLES_OK || status == PGRES_COMMAND_OK) {
 		q->cb(q->ctx, 0, r, NULL);
@@ -280,6 +239,38 @@ static bool deliver(struct db *d)
 			   r != NULL ? PQresultErrorMessage(r) : "no answer");
 	}
 	PQclear(r);
+}
+
+/* The query that runs has all its results. False: the connection is lost. */
+static bool deliver(struct db *d)
+{
+	bool was_planning = d->is_planning, was_naming = d->is_naming;
+	ExecStatusType status = PQresultStatus(d->result);
+
+	d->is_planning = d->is_naming = false;
+	if (was_naming && status == PGRES_TUPLES_OK)
+		return db_send_query(d, d->head);
+	if (was_planning && status == PGRES_COMMAND_OK)
+		return run_planned(d);
+	if (!was_planning && db_is_plan_outdated(d)) {
+		db_forget_plans(d);
+		return db_send_query(d, d->head);
+	}
+	d->state = DB_READY;
+	db_kick(d);
+	db_end_query(d);
+	return true;
+}
+
+/* Takes r. False: the connection is lost. */
+static bool take_result(struct db *d, PGresult *r)
+{
+	if (is_in_pipeline(d))
+		return db_pipeline_take(d, r);
+	if (r == NULL)
+		return deliver(d);
+	PQclear(d->result);
+	d->result = r;
 	return true;
 }
 
@@ -293,17 +284,10 @@ static void on_io(struct ev_loop *loop, ev_io *w, int revents)
 		return;
 	}
 	while (d->state == DB_BUSY && !PQisBusy(d->conn)) {
-		PGresult *r = PQgetResult(d->conn);
-
-		if (r == NULL) {
-			if (!deliver(d)) {
-				disconnect(d, PQerrorMessage(d->conn));
-				return;
-			}
-			break;
+		if (!take_result(d, PQgetResult(d->conn))) {
+			disconnect(d, PQerrorMessage(d->conn));
+			return;
 		}
-		PQclear(d->result);
-		d->result = r;
 	}
 	if (PQstatus(d->conn) == CONNECTION_BAD)
 		disconnect(d, PQerrorMessage(d->conn));
@@ -330,10 +314,27 @@ static bool is_abandoned(const struct query *q)
 	return q != NULL && q->user.has_left != NULL && q->user.has_left(q->user.ctx);
 }
 
+static void send_or_gather(struct db *d)
+{
+	const struct query *q = d->head;
+	unsigned n = db_pipeline_count(d);
+	bool is_sent;
+
+	if (db_pipeline_gather(d, n))
+		return;
+	d->state = DB_BUSY;
+	if (n > 1)
+		is_sent = db_pipeline_send(d, n);
+	else
+		is_sent = d->is_for_users ? send_regions(d, q) : db_send_query(d, q);
+	if (is_sent)
+		flush(d);
+	else
+		disconnect(d, PQerrorMessage(d->conn));
+}
+
 static void pump(struct db *d)
 {
-	struct query *q;
-
 	fail_rejected(d, "too many queries wait for the database");
 	while (d->state == DB_READY && is_abandoned(d->head))
 		query_fail(queue_take(d), ERR_AGAIN,
@@ -342,14 +343,8 @@ static void pump(struct db *d)
 		return;
 	if (d->state == DB_CLOSED && !ev_is_active(&d->retry))
 		start_connect(d);
-	if (d->state == DB_READY) {
-		q = d->head;
-		d->state = DB_BUSY;
-		if (d->is_for_users ? send_regions(d, q) : send_query(d, q))
-			flush(d);
-		else
-			disconnect(d, PQerrorMessage(d->conn));
-	}
+	if (d->state == DB_READY)
+		send_or_gather(d);
 	arm_patience(d);
 }
 
@@ -368,7 +363,7 @@ static void on_patience(struct ev_loop *loop, ev_timer *w, int revents)
 
 	(void)loop;
 	(void)revents;
-	for (; d->head != NULL && d->state != DB_BUSY && d->head->due_ms <= mono_ms();
+	for (; d->head != NULL && d->state != DB_BUSY && d->head->due_ms <= db_mono_ms();
 	     is_late = true)
 		query_fail(queue_take(d), ERR_IO, "no connection to the database");
 	if (d->state == DB_CONNECTING && is_late)
@@ -401,7 +396,8 @@ int db_create_with(struct ev_loop *loop, const char *conninfo, const char *name,
 	ev_init(&d->kick, on_kick);
 	ev_init(&d->retry, on_kick);
 	ev_init(&d->patience, on_patience);
-	d->io.data = d->kick.data = d->retry.data = d->patience.data = d;
+	ev_init(&d->gather, on_kick);
+	d->io.data = d->gather.data = d->kick.data = d->retry.data = d->patience.data = d;
 	*ret = d;
 	return 0;
 }
@@ -451,6 +447,7 @@ void db_destroy(struct db *d)
 	ev_io_stop(d->loop, &d->io);
 	ev_timer_stop(d->loop, &d->retry);
 	ev_timer_stop(d->loop, &d->patience);
+	ev_timer_stop(d->loop, &d->gather);
 	while (d->head != NULL || d->rejected != NULL) { /* callbacks may queue more */
 		if (d->head != NULL)
 			query_fail(queue_take(d), ERR_IO, "shutting down");
@@ -461,7 +458,7 @@ void db_destroy(struct db *d)
 	background_abandon(d->connecting);
 	PQclear(d->result);
 	PQfinish(d->conn);
-	forget_plans(d);
+	db_forget_plans(d);
 	free(d->conninfo);
 	free(d->session);
 	free(d);
@@ -499,7 +496,7 @@ static struct query *query_create(const char *sql, int n_params, const char *con
 static void enqueue(struct db *d, struct query *q)
 {
 	q->next = NULL;
-	q->due_ms = mono_ms() + PATIENCE_MS;
+	q->due_ms = db_mono_ms() + PATIENCE_MS;
 	if (d->n_queued >= QUEUE_MAX) {
 		*d->rejected_tail = q;
 		d->rejected_tail = &q->next;
@@ -508,20 +505,34 @@ static void enqueue(struct db *d, struct query *q)
 		d->tail = &q->next;
 		d->n_queued++;
 	}
-	kick(d);
+	db_kick(d);
 }
 
-void db_query(struct db *d, const char *sql, int n_params, const char *const *values,
-	      db_callback cb, void *ctx)
+struct query *db_add_query(struct db *d, const char *sql, int n_params, const char *const *values,
+			   db_callback cb, void *ctx)
 {
 	struct query *q = query_create(sql, n_params, values);
 
-	q->created_ms = mono_ms();
+	q->created_ms = db_mono_ms();
 	q->cb = cb;
 	q->ctx = ctx;
 	q->user = d->next_user;
 	d->next_user = (struct db_user){ 0 };
 	enqueue(d, q);
+	return q;
+}
+
+void db_query(struct db *d, const char *sql, int n_params, const char *const *values,
+	      db_callback cb, void *ctx)
+{
+	db_add_query(d, sql, n_params, values, cb, ctx)->keeps_plan = d->is_planned;
+}
+
+void db_query_prepared(struct db *d, const char *sql, int n_params, const char *const *values,
+		       db_callback cb, void *ctx)
+{
+	assert(!d->is_for_users);
+	db_add_query(d, sql, n_params, values, cb, ctx)->keeps_plan = true;
 }
 
 static void ignore(void *ctx, int err, const PGresult *rows, const char *message)

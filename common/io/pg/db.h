@@ -70,7 +70,13 @@ const char *db_last_error(const struct db *d);
 void db_query(struct db *d, const char *sql, int n_params, const char *const *values,
 	      db_callback cb, void *ctx);
 
-/* The same for work that must be done however large the books are: it may take an hour, not a minute. */
+/* The same for a fixed text that runs often. It is parsed once for a connection, and PostgreSQL may keep its plan until
+ * the tables are next analysed. So it must not join large arrays, or tables that can grow by much within a minute.
+ * Not after db_for_user(), because a plan depends on what the user may see. */
+void db_query_prepared(struct db *d, const char *sql, int n_params, const char *const *values,
+		       db_callback cb, void *ctx);
+
+/* As db_query(), for work that must be done however large the books are: it may take an hour, not a minute. */
 void db_query_long(struct db *d, const char *sql, int n_params, const char *const *values,
 		   db_callback cb, void *ctx);
 

@@ -24,28 +24,32 @@ static char *reserve(struct sqltext *t, size_t more)
 	return t->data + t->len;
 }
 
+void sqltext_add_part(struct sqltext *t, const char *s, size_t len)
+{
+	memcpy(reserve(t, len), s, len);
+	t->len += len;
+	t->data[t->len] = '\0';
+}
+
 void sqltext_add(struct sqltext *t, const char *s)
 {
-	size_t n = strlen(s);
-
-	memcpy(reserve(t, n), s, n + 1);
-	t->len += n;
+	sqltext_add_part(t, s, strlen(s));
 }
 
 void sqltext_addf(struct sqltext *t, const char *fmt, ...)
 {
 	va_list ap;
-	int n;
+	int n = 0;
 
-	va_start(ap, fmt);
-	n = vsnprintf(NULL, 0, fmt, ap);
-	va_end(ap);
-	if (n < 0)
-		abort();
-	reserve(t, (size_t)n);
-	va_start(ap, fmt);
-	vsnprintf(t->data + t->len, (size_t)n + 1, fmt, ap);
-	va_end(ap);
+	do { /* mostly it fits the first time */
+		char *end = reserve(t, (size_t)n);
+
+		va_start(ap, fmt);
+		n = vsnprintf(end, t->cap - t->len, fmt, ap);
+		va_end(ap);
+		if (n < 0)
+			abort();
+	} while ((size_t)n >= t->cap - t->len);
 	t->len += (size_t)n;
 }
 
@@ -125,16 +129,30 @@ bool pg_null(const PGresult *r, int row, int col)
 	return PQgetisnull(r, row, col) != 0;
 }
 
+/* The value of a hex digit; any other character sets *is_bad. It has no branch and no table, since some
+ * values are secret. sodium_hex2bin() takes several times as long, which matters for thousands of entries. */
+static unsigned digit_value(char digit, bool *is_bad)
+{
+	unsigned c = (unsigned char)digit;
+
+	*is_bad |= (c - '0' > 9) & ((c | 0x20) - 'a' > 5);
+	return (c & 15) + 9 * (c >> 6);
+}
+
 int pg_bytes(const PGresult *r, int row, int col, void *ret, size_t len)
 {
 	const char *s = PQgetvalue(r, row, col);
-	size_t got;
+	uint8_t *bytes = ret;
+	bool is_bad = false;
 
 	if (strlen(s) != 2 + 2 * len || s[0] != '\\' || s[1] != 'x')
 		return ERR_INVALID;
-	if (sodium_hex2bin(ret, len, s + 2, 2 * len, NULL, &got, NULL) != 0 || got != len)
-		return ERR_INVALID;
-	return 0;
+	for (size_t i = 0; i < len; i++) {
+		unsigned high = digit_value(s[2 + 2 * i], &is_bad);
+
+		bytes[i] = (uint8_t)(high << 4 | digit_value(s[3 + 2 * i], &is_bad));
+	}
+	return is_bad ? ERR_INVALID : 0;
 }
 
 int pg_uuid(const PGresult *r, int row, int col, uint8_t ret[16])

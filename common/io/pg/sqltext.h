@@ -16,6 +16,7 @@ struct sqltext { /* zero is empty; data is NUL-terminated once anything was adde
 };
 
 void sqltext_add(struct sqltext *t, const char *s);
+void sqltext_add_part(struct sqltext *t, const char *s, size_t len);
 void sqltext_addf(struct sqltext *t, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3), nonnull(2)));
 

@@ -8,6 +8,7 @@
 #include "common/core/ledger/membership.h"
 #include "common/core/money.h"
 #include "common/core/till/coupon.h"
+#include "common/core/till/included.h"
 #include "common/core/till/package.h"
 #include "common/core/till/rules.h"
 #include "common/io/rules/catalog_file.h"
@@ -399,6 +400,45 @@ static void read_tiers(struct file_reader *f, struct body_scope *list, size_t n)
 	f->owned->file.n_tiers = n;
 }
 
+static void read_plan_terms(struct body_scope *s, Trib__V1__MembershipPlan *p)
+{
+	p->days = (int32_t)body_int(s, "days", BODY_OPTIONAL, 1, MEMBERSHIP_MAX_DAYS, 0);
+	p->months = (int32_t)body_int(s, "months", p->days > 0 ? BODY_OPTIONAL : BODY_REQUIRED, 1,
+				      MEMBERSHIP_MAX_MONTHS, 0);
+	if (p->days > 0 && p->months > 0)
+		compile_fail(s, "days", "stands in place of months");
+	p->price = body_int(s, "price", BODY_REQUIRED, 1, AMOUNT_MAX, 1);
+	p->min_price = body_int(s, "min_price", BODY_OPTIONAL, 1, AMOUNT_MAX, p->price);
+	if (p->min_price > p->price)
+		compile_fail(s, "min_price", "must be at most the price, %" PRId64, p->price);
+}
+
+static void read_includes(struct compile *c, struct body_scope *plan, Trib__V1__MembershipPlan *p)
+{
+	struct body_scope list, s;
+	size_t n = body_array(plan, "includes", BODY_OPTIONAL, 0, INCLUDED_PER_PLAN, &list);
+
+	p->includes = compile_take(c, n * sizeof(*p->includes));
+	for (size_t i = 0; i < n && !c->full && body_item(&list, i, &s); i++) {
+		Trib__V1__IncludedArticle *x = compile_take(c, sizeof(*x));
+
+		if (x == NULL)
+			return;
+		trib__v1__included_article__init(x);
+		x->sku = compile_text(c, body_text(&s, "sku", BODY_REQUIRED, &rule_id_text));
+		x->per_day = (uint32_t)body_int(&s, "per_day", BODY_REQUIRED, 1,
+						INCLUDED_MAX_PER_DAY, 1);
+		body_end(&s);
+		if (x->sku == NULL)
+			return;
+		for (size_t k = 0; k < p->n_includes; k++) {
+			if (strcmp(p->includes[k]->sku, x->sku) == 0)
+				compile_fail(&s, "sku", "the plan includes this article already");
+		}
+		p->includes[p->n_includes++] = x;
+	}
+}
+
 /* Read the plans of memberships. `asks` gets when and where each is on sale. */
 static void read_memberships(struct file_reader *f, struct body_scope *list, size_t n,
 			     struct rule_def *asks)
@@ -419,9 +459,8 @@ static void read_memberships(struct file_reader *f, struct body_scope *list, siz
 		p->tier = compile_text(c, body_text(&s, "tier", BODY_REQUIRED, &rule_type_text));
 		if (p->tier != NULL && json_object_get(f->r.tiers, p->tier) == NULL)
 			compile_fail(&s, "tier", "'%s' is not one of the set's tiers", p->tier);
-		p->months =
-			(int32_t)body_int(&s, "months", BODY_REQUIRED, 1, MEMBERSHIP_MAX_MONTHS, 1);
-		p->price = body_int(&s, "price", BODY_REQUIRED, 1, AMOUNT_MAX, 1);
+		read_plan_terms(&s, p);
+		read_includes(c, &s, p);
 		asks[i] = (struct rule_def){ .id = p->id, .kind = RULE_TOP_UP };
 		read_on_sale(&f->r, &s, &asks[i]);
 		body_end(&s);

@@ -34,6 +34,8 @@ static const struct {
 	/* of rules */
 	{ "is reserved for discounts that a cashier gives",
 	  "是整单优惠或抹零的保留编号，请换一个" },
+	{ "stands in place of months", "天数和月数只能填写一项" },
+	{ "the plan includes this article already", "该方案已包含此项目" },
 	{ "* has this id already", "$1 已使用此编号" },
 	{ "* has this name already", "$1 已使用此名称" },
 	{ "must be more than the step before, *", "必须大于上一档的 $1" },
@@ -129,8 +131,10 @@ static const struct {
 	{ "does not hold together with *, '*', whose bonus lasts longer",
 	  "与 $1“$2”叠加时不适用：全部赠送金都按对方较长的有效期计算" },
 	/* of HQ's rule_names.c */
-	{ "'*' has paid members (*); keep it until their memberships end, and remove only its plans",
-	  "等级“$1”还有 $2 位付费会员。请保留该等级直至他们到期，只删除它的会员方案" },
+	{ "'*' has paid members (*); keep it until their memberships end, and stop selling its plans",
+	  "等级“$1”还有 $2 位付费会员。请保留该等级直至他们到期，只停售它的会员方案" },
+	{ "'*' decides what its members (*) have included; give it an end date instead of removing it",
+	  "“$1”还有 $2 位会员，删除会改变他们的包含项目。如需停售，请设置结束时间" },
 	{ "the chain has no store '*'; remove it from the rule, or enrol it first",
 	  "没有门店“$1”。请从规则中删去，或先添加该门店" },
 	{ "the chain has no region '*'; remove it from the rule, or enrol it first",

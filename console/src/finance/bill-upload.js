@@ -97,6 +97,10 @@ export const BillUpload = {
       if (!isBuiltIn(channel) && !mapping) throw mistake('请选择映射文件。', 'Choose a mapping.')
       const only = { merchant: merchant || undefined, day: date || undefined }
       const { bills } = await post('/bill-files', { channel, mapping, ...only, file: await encodeUpload(file) })
+      // A hostile file may control its parser, and must not pass for another bill than the user has chosen.
+      for (const { bill } of bills) {
+        Object.assign(bill, { channel, merchant: merchant || bill.merchant, day: date || bill.day })
+      }
       outcome.value = await send(bills, done => {
         share.value = done
       }).finally(props.done)

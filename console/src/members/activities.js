@@ -13,6 +13,8 @@ const booked = (item, ...units) =>
 
 /* A package is no part of the balance. Without this mark, its orders would look like orders of ¥0.00. */
 function activityName(item) {
+  if (item.is_check_in) return word('order', 'check_in')
+  if (item.action) return word('card_change', item.action)
   const kind = item.cancelled_kind ? cancellationName(item.cancelled_kind) : word('entry', item.kind)
   return item.package ? kind + t('（次卡）', ' (package)') : kind
 }

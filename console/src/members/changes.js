@@ -40,7 +40,7 @@ export const waitsIfLarge = () =>
     ? t('余额较大时，须由另一位审批人批准后才生效。', ' If the balance is large, a second user must approve first.')
     : ''
 
-const alwaysWaits = () =>
+export const alwaysWaits = () =>
   needsApproval()
     ? t('须由另一位审批人批准后生效。', ' It takes effect after another user approves it.')
     : t('提交后立即生效。', ' It takes effect immediately.')
@@ -87,7 +87,7 @@ const link = (data, reload) =>
   })
 
 /* The account that this number leads to now, with its member's masked name. */
-async function accountOf(number) {
+export async function accountOf(number) {
   const hits = number === '' ? [] : await find(number)
   if (hits.length === 0)
     throw mistake('未找到这张卡或这位会员，请核对号码。', 'No such card or member. Check the number.')

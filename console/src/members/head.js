@@ -11,6 +11,7 @@ import { adjust } from './adjustment.js'
 import { accountChanges, cardOf, sumOf } from './changes.js'
 import { tierName } from './choices.js'
 import { couponAction } from './coupons.js'
+import { transferAction } from './transfer.js'
 import { CardState, cardName, isNoCard } from './marks.js'
 import { changeCard, wordsOf } from './plastic.js'
 import { recordActions } from './profile.js'
@@ -78,7 +79,7 @@ const closeMenu = ({ currentTarget }) => currentTarget.closest('details').remove
 
 /* An action is `{title, open(), isFrequent?, isMain?, look?}`. */
 function Actions({ data, reload }) {
-  const actions = [couponAction, adjustAction, accountChanges, blockAction, recordActions].flatMap(of =>
+  const actions = [couponAction, adjustAction, accountChanges, transferAction, blockAction, recordActions].flatMap(of =>
     of(data, reload),
   )
   const button = ({ title, open, isMain, look }) =>

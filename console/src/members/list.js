@@ -1,6 +1,6 @@
 // The list of members: its conditions, the saved segments, the rows and their export. The page's address has the
 // conditions as JSON, as the API takes them. A user who may plan offers but not see members gets only their number.
-import { html, onUnmounted, reactive, ref, watch } from '../libraries.js'
+import { ElButton, html, onUnmounted, reactive, ref, watch } from '../libraries.js'
 import { nameIn, t } from '../language.js'
 import { get, load } from '../api.js'
 import { Conditions, conditionFields, draftOf, readDraft, useCount } from '../crm/conditions.js'
@@ -8,17 +8,20 @@ import { Segments } from '../crm/segments.js'
 import { count, local } from '../format.js'
 import { DataTable } from '../parts/data-table.js'
 import { ExportButton } from '../parts/export-button.js'
+import { openForm } from '../parts/form.js'
 import { storeName, withNames } from '../parts/names.js'
 import { notifyError } from '../parts/notify.js'
 import { More, Page } from '../parts/page.js'
 import { Part } from '../parts/part.js'
+import { cardNumbersPath, submitChange, whenApproved } from '../parts/permits.js'
 import { errorInWords } from '../parts/reasons.js'
-import { go, route } from '../route.js'
+import { go, pushAddress, route } from '../route.js'
 import { may, user } from '../session.js'
 import { CardState, cardName, memberName } from './marks.js'
 
 const PAGE_ITEMS = 50
 const TYPING_MS = 400
+const NEEDS_SUMS = /balance|last_sale|category/ // in the order, or in a condition
 
 // ---- rows ----
 
@@ -58,6 +61,30 @@ const Sort = () => html`<select
     ['last_sale', t('最近消费', 'Latest sale')],
   ].map(([sort, text]) => html`<option value=${sort} selected=${sort === route.query.sort}>${text}</option>`)}
 </select>`
+
+const Unsummed = ({ entries }) => html`<p class="note warning">
+  ${t(
+    `还有 ${count(entries)} 条流水正在汇总，列表可能缺少部分会员。请稍后刷新。`,
+    `Members may be missing, because HQ is still summing entries: ${count(entries)}. Reload in a while.`,
+  )}
+</p>`
+
+const exportNumbers = () =>
+  openForm({
+    title: () => t('导出完整卡号', 'Export card numbers'),
+    effect: () =>
+      t(
+        '文件包含全连锁每张卡的完整卡号及余额，不受筛选条件影响，供更换系统时使用。凭卡号即可使用未设密码的卡，请妥善保管。',
+        'The file has the whole number and the balance of every card, whatever the conditions, for a move to another ' +
+          'system. Guard it: a number is enough to spend a card without a PIN.',
+      ) + whenApproved(),
+    submit: ({ reason }) => submitChange(cardNumbersPath(), { reason }),
+  })
+
+const ExportNumbers = () =>
+  may('books') &&
+  may('propose') &&
+  html`<${ElButton} onClick=${exportNumbers}>${t('导出完整卡号', 'Export card numbers')}<//>`
 
 /* HQ logs each page that is read, so the list does not refresh itself. */
 const Rows = {
@@ -102,7 +129,8 @@ const Rows = {
     return () =>
       html`<${Part} of=${state}>
         ${{
-          default: ({ items, next }) => html`
+          default: ({ items, next, unsummed_count: unsummed }) => html`
+            ${unsummed > 0 && NEEDS_SUMS.test(props.query) && html`<${Unsummed} entries=${unsummed} />`}
             ${
               items.length > 0 &&
               html`<div class="section-head">
@@ -110,6 +138,7 @@ const Rows = {
                 <span class="buttons">
                   <${Sort} />
                   <${ExportButton} path=${'/members/export?' + (props.query || 'sort=opened')} file="members" />
+                  <${ExportNumbers} />
                 </span>
               </div>`
             }
@@ -153,7 +182,8 @@ function useDraft() {
       const text = JSON.stringify(readDraft(state.draft))
       state.error = null
       written = text === '{}' ? undefined : text
-      if (written !== route.query.conditions) go('/cards', written ? { ...others, conditions: written } : others)
+      if (written !== route.query.conditions)
+        pushAddress('/cards', written ? { ...others, conditions: written } : others)
     } catch (error) {
       if (error instanceof Error) throw error // a mistake of ours, not of the user
       state.error = { ...error, fields: conditionFields('conditions') }

@@ -17,6 +17,11 @@ const columns = () => [
   { title: t('今日可退', 'Refund today'), kind: 'money', value: row => row.refund },
 ]
 
+const refundHint = memberships =>
+  memberships.some(one => one.transferred)
+    ? t('转入的付费会员只能由总部退款：点开该行的小票办理。', 'Only HQ refunds a transferred one: open its receipt.')
+    : t('任何门店都可以按剩余天数退款。', 'Any store can refund the days that are left.')
+
 export const Memberships = ({ data: { account, memberships, paid_until: paidUntil } }) =>
   html`<section class="card memberships">
     <h2>${t('付费会员', 'Paid memberships')}</h2>
@@ -32,8 +37,5 @@ export const Memberships = ({ data: { account, memberships, paid_until: paidUnti
       empty=${t('没有付费会员。', 'No paid membership.')}
       open=${row => go('/transactions', row.txn ? { account, txn: row.txn } : { account })}
     />
-    ${
-      memberships.length > 0 &&
-      html`<p class="hint">${t('任何门店都可以按剩余天数退款。', 'Any store can refund the days that are left.')}</p>`
-    }
+    ${memberships.length > 0 && html`<p class="hint">${refundHint(memberships)}</p>`}
   </section>`

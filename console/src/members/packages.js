@@ -24,6 +24,17 @@ function destination({ payout_store: store }) {
   )
 }
 
+const paidByBalance = () =>
+  t(
+    '用余额支付的部分，按原来的本金和赠送金退回余额；他人转来的次卡，先退为赠送金。',
+    'What the balance paid returns to it, as the principal and bonus that it was. After a transfer, bonus comes first.',
+  )
+
+function outcome({ to, amount, to_balance: back = 0 }) {
+  if (to === 'stored_value' || back === 0) return `${targetName(to)} ${money(amount)}`
+  return `${targetName(to)} ${money(amount - back)} · ${targetName('stored_value')} ${money(back)}`
+}
+
 const Facts = ({ of: row }) => html`<dl class="proposal-facts">
   <dt>${t('已用次数', 'Uses taken')}</dt>
   <dd>${row.uses - row.uses_left} / ${row.uses}</dd>
@@ -32,7 +43,7 @@ const Facts = ({ of: row }) => html`<dl class="proposal-facts">
   <dt>${t('商家原因可退', 'Our fault')}</dt>
   <dd>${money(row.refund.merchant)}${t('（已用次数按实付单价计）', ' (uses count at the price paid)')}</dd>
   <dt>${t('退款去向', 'The money goes')}</dt>
-  <dd>${destination(row)}</dd>
+  <dd>${destination(row)}${' '}${paidByBalance()}</dd>
   <dt>${t('积分', 'Points')}</dt>
   <dd>${t('已获得的积分全部保留。', 'The member keeps all points.')}</dd>
 </dl>`
@@ -71,7 +82,7 @@ function cancel(account, row, reload) {
       const body = { ...values, expected_amount: row.refund[values.cause] }
       const answer = await post(`/accounts/${account}/packages/${row.lot}/cancel`, body).finally(reload)
       if (answer.subject) notifyProposed(answer)
-      else notify(t('已退卡。', 'Cancelled. ') + targetName(answer.to) + ' ' + money(answer.amount))
+      else notify(t('已退卡。', 'Cancelled. ') + outcome(answer))
     },
   })
 }

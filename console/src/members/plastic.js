@@ -5,6 +5,7 @@ import { lasting, local, money } from '../format.js'
 import { openForm } from '../parts/form.js'
 import { State } from '../parts/marks.js'
 import { storeName, storeOf } from '../parts/names.js'
+import { transferredInWords } from '../parts/proposal.js'
 import { may } from '../session.js'
 import { NEW_NUMBER, newNumber, sendChange, waitsIfLarge } from './changes.js'
 import { CardState, cardName, isNoCard } from './marks.js'
@@ -130,6 +131,7 @@ export const CardList = ({
       step =>
         html`<li>
           <time>${local(step.at)}</time> ${word('card_change', step.action)} ·${' '}
+          ${step.other_card && `${transferredInWords(step)} · ${t('对方', 'with')} ${cardName(step.other_card)} · `}
           ${[changedBy(step), step.reason].filter(Boolean).join(t('：', ': '))}
         </li>`,
     )}

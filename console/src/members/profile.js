@@ -9,6 +9,8 @@ import { notify } from '../parts/notify.js'
 import { download } from '../parts/save.js'
 import { may, user } from '../session.js'
 import { unlessDone } from './changes.js'
+import { SignIns } from './sign-ins.js'
+import { showNotice, versionInWords } from './privacy.js'
 
 /* These fields are often mistyped, so the user gets advice in place of the server's bounds. */
 const MISTAKES = {
@@ -17,6 +19,7 @@ const MISTAKES = {
   email: ['邮箱格式不正确，请输入完整的地址。', 'This is no email address. Enter the whole address.'],
   address: ['地址太长，请缩短。', 'The address is too long.'],
   birthday: ['生日须为 1900 年以后的日期。', 'The birthday must be a day from 1900 on.'],
+  notice_version: ['请填写隐私政策已有的版本号，如 1。', 'Enter an existing version of the privacy notice, such as 1.'],
   'consent.until': ['截止日期不能早于同意日期。', 'The consent cannot end before it was given.'],
 }
 
@@ -28,7 +31,8 @@ function editOf(before, now) {
   const isChanged = name => now[name] !== before[name].replace(/\s+/g, ' ').trim()
   const body = {}
   const clear = []
-  for (const name of ['name', 'phone', 'birthday', 'email', 'address'].filter(name => name in now && isChanged(name))) {
+  const names = ['name', 'phone', 'birthday', 'guardian', 'email', 'address']
+  for (const name of names.filter(name => name in now && isChanged(name))) {
     if (now[name]) body[name] = now[name]
     else clear.push(name)
   }
@@ -37,6 +41,7 @@ function editOf(before, now) {
   else if (isChanged('consent')) clear.push('consent')
   else if (isChanged('given_on') || isChanged('until'))
     throw mistake('请填写会员同意的内容。', 'Enter what the member has agreed to.')
+  if (isChanged('notice_version')) body.notice_version = Number(now.notice_version) || 0
   if (clear.length > 0) body.clear = clear
   if (Object.keys(body).length === 0) throw mistake('没有任何修改。', 'Nothing was changed.')
   return body
@@ -50,6 +55,8 @@ function edit(account, member, reload) {
     name: member?.name ?? '',
     phone: member?.phone ?? '',
     birthday: member?.birthday ?? '',
+    guardian: member?.guardian ?? '',
+    notice_version: String(member?.notice_version ?? ''),
     email: member?.email ?? '',
     address: member?.address ?? '',
     consent: member?.consent?.text ?? '',
@@ -68,11 +75,13 @@ function edit(account, member, reload) {
       field('name', '姓名', 'Name', { isVerbatim: true }),
       field('phone', '手机号', 'Phone'),
       field('birthday', '生日', 'Birthday', { type: 'date' }),
+      field('guardian', '已同意的监护人（不满 14 周岁必填）', 'Consenting guardian (under 14)', { isVerbatim: true }),
       field('email', '邮箱', 'Email', { isShown: () => hasContacts(member) }),
       field('address', '地址', 'Address', { isVerbatim: true, isShown: () => hasContacts(member) }),
       field('consent', '同意接收的消息', 'Consent to messages', { isVerbatim: true }),
       field('given_on', '同意日期（默认今天）', 'Given on (default: today)', { type: 'date' }),
       field('until', '同意截止日期（可不填）', 'Last day (optional)', { type: 'date' }),
+      field('notice_version', '已阅读的隐私政策版本', 'Version of the privacy notice seen'),
     ],
     async submit({ reason, ...now }) {
       await post(`/accounts/${account}/member`, { ...editOf(before, now), reason })
@@ -124,16 +133,27 @@ function consentInWords(consent) {
   return t(`${text}（${from} 至 ${until}）`, `${text} (${from} to ${until})`)
 }
 
+const noticeSeen = version =>
+  version
+    ? html`<button type="button" class="link" onClick=${() => showNotice(version)}>${versionInWords(version)}</button>`
+    : t('无阅读记录', 'Not recorded')
+
 function factsOf(data) {
   const { member } = data
   return [
     member && [t('生日', 'Birthday'), member.birthday],
+    member?.guardian && [t('监护人', 'Guardian'), member.guardian],
+    data.profile.needs_guardian && [
+      t('监护人', 'Guardian'),
+      t('不满 14 周岁，尚缺监护人同意', 'Under 14: consent is missing'),
+    ],
     member && hasContacts(member) && [t('邮箱', 'Email'), member.email],
     member && hasContacts(member) && [t('地址', 'Address'), member.address],
     [t('开卡门店', 'Home store'), storeName(data.home_store)],
     data.usual_store && [t('常用门店', 'Usual store'), storeName(data.usual_store)],
     data.tier && data.tier_until && [t('等级有效期', 'Tier until'), data.tier_until],
     member && [t('营销消息', 'Consent'), consentInWords(member.consent)],
+    member && [t('隐私政策', 'Privacy notice'), noticeSeen(member.notice_version)],
   ].filter(Boolean)
 }
 
@@ -169,4 +189,5 @@ export const Profile = ({ data, reload }) => html`<section class="card profile">
   </div>
   ${!data.member && html`<p class="nothing">${whyEmpty(data.profile)}</p>`}
   <dl class="facts">${factsOf(data).map(([name, value]) => html`<dt>${name}</dt><dd>${value ?? '—'}</dd>`)}</dl>
+  ${data.member && user.value.has_crm && html`<${SignIns} key=${data.account} account=${data.account} />`}
 </section>`

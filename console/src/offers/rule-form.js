@@ -4,19 +4,27 @@ import { t } from '../language.js'
 import { RuleStatus } from './changes.js'
 import { addRule, draft, removeRule } from './draft.js'
 import { Add, Remove, Sentence, field, say } from './fields.js'
-import { describe, idOf, isObject, labelOf, positionOf, restOf, rulesOf, sections } from './sentences.js'
+import { describe, idOf, includesOf, isObject, labelOf, positionOf, restOf, rulesOf, sections } from './sentences.js'
 
 const SHOWN_MAX = 30 // rules of a section; the others are found by their names
 
 function addClause(rule, { path, first }) {
   const [outer, inner] = path.split('.')
-  rule[outer] = inner ? { ...rule[outer], [inner]: first } : first
+  const value = typeof first === 'function' ? first(rule) : first
+  rule[outer] = inner ? { ...rule[outer], [inner]: value } : value
 }
 
 function removeClause(rule, clause) {
   const [of, key] = positionOf(rule, clause)
   delete of[key]
   if (of !== rule && Object.keys(of).length === 0) delete rule[clause.path.split('.')[0]]
+}
+
+const addIncluded = plan => (plan.includes = [...includesOf(plan), { sku: '', per_day: 1 }])
+
+function RemoveIncluded({ plan }) {
+  const remove = () => (plan.includes.length > 1 ? plan.includes.pop() : delete plan.includes)
+  return html`<${Remove} what=${t('最后一个包含项目', 'the last included article')} remove=${remove} />`
 }
 
 /* Accounts refer to a tier or a card type by its id. So one whose name is its id keeps that id when it is renamed. The
@@ -50,6 +58,7 @@ export const Rule = ({ file, source, section, rule }) => {
   const steps = section.step && Array.isArray(rule.steps) && isObject(rule.steps.at(-1)) ? rule.steps : []
   const choices = [
     steps.length > 0 && { title: t('增加一档', 'Add a step'), add: () => steps.push(section.step(steps.at(-1))) },
+    section.key === 'memberships' && { title: t('包含项目', 'Included article'), add: () => addIncluded(rule) },
     ...section.clauses
       .filter(clause => !clauses.some(part => part.clause === clause))
       .map(clause => ({ title: clause.title, add: () => addClause(rule, clause) })),
@@ -68,6 +77,7 @@ export const Rule = ({ file, source, section, rule }) => {
     <p class="sentence">
       <${Sentence} of=${sentence} source=${source} />
       ${steps.length > 1 && html`<${Remove} what=${t('最后一档', 'the last step')} remove=${() => steps.pop()} />`}
+      ${includesOf(rule).length > 0 && html`<${RemoveIncluded} plan=${rule} />`}
     </p>
     <p class="clauses">
       <${RuleStatus} section=${section} rule=${rule} term=${{ from: draft.value?.at }} />

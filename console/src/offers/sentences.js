@@ -92,14 +92,29 @@ function packageOf(rule) {
   return t(say`付 ${price}，可用 ${uses} 次，单次原价 ${list}`, say`${price} buys ${uses} uses of ${list} each`)
 }
 
+function planLength(rule) {
+  const months = field(rule, 'months', 'whole', t('月数', 'Months'))
+  const days = field(rule, 'days', 'whole', t('天数', 'Days'))
+  if ('days' in rule) return t(say`${days} 天`, say`${days} ${rule.days === 1 ? 'day' : 'days'}`)
+  return t(say`${months} 个月`, say`${months} ${rule.months === 1 ? 'month' : 'months'}`)
+}
+
+export const includesOf = rule => (Array.isArray(rule.includes) && rule.includes.every(isObject) ? rule.includes : [])
+
+function includedArticle(of) {
+  const article = field(of, 'sku', 'article', t('包含项目', 'Included article'))
+  const perDay = field(of, 'per_day', 'whole', t('每天次数', 'Times a day'))
+  return t(say`含 ${article}，每天 ${perDay} 次`, say`includes ${article}, ${perDay} a day`)
+}
+
 function membership(rule) {
   const tier = field(rule, 'tier', 'tier', t('等级', 'Tier'))
-  const months = field(rule, 'months', 'whole', t('月数', 'Months')),
-    price = field(rule, 'price', 'money', t('售价', 'Price'))
-  return t(
-    say`付 ${price}，享 ${tier} ${months} 个月`,
-    say`${price} buys the tier ${tier} for ${months} ${rule.months === 1 ? 'month' : 'months'}`,
-  )
+  const price = field(rule, 'price', 'money', t('售价', 'Price'))
+  const length = planLength(rule)
+  return joined([
+    t(say`付 ${price}，享 ${tier} ${length}`, say`${price} buys the tier ${tier} for ${length}`),
+    ...includesOf(rule).map(includedArticle),
+  ])
 }
 
 function purchaseDays(of) {
@@ -174,6 +189,7 @@ function clauses() {
   )
   const days = (path, title, first = 365) =>
     clause(path, title, first, 'whole', value => t(say`${title} ${value} 天`, say`${title} ${value} days`))
+  const minPrice = clause('min_price', t('最低售价', 'Lowest price'), rule => rule.price, 'money')
   const walkIns = clause('walk_ins', t('散客也可享受', 'Also for walk-in customers'), true, yesNo)
   return {
     prices: [...covers, ...asks, walkIns, bearer],
@@ -227,13 +243,13 @@ function clauses() {
     tiers: [days('days', t('有效期', 'Valid for'))],
     packages: [
       days('valid_days', t('有效期', 'Valid for')),
-      clause('min_price', t('最低售价', 'Lowest price'), 100, 'money'),
+      minPrice,
       clause('sku', t('商品', 'Article'), '', 'article'),
       ...onSale,
       bearer,
       issuer,
     ],
-    memberships: onSale,
+    memberships: [minPrice, ...onSale],
     account_types: [
       clause('top_up_max', t('单笔充值上限', 'Maximum top-up'), 500000, 'money'),
       clause('balance_max', t('余额上限', 'Maximum balance'), 500000, 'money'),
@@ -355,6 +371,7 @@ export const sections = () => {
       kinds: [
         [t('月卡', 'Monthly plan'), { name: t('月卡', 'One month'), tier: '', months: 1, price: 2500 }],
         [t('年卡', 'Yearly plan'), { name: t('年卡', 'One year'), tier: '', months: 12, price: 25000 }],
+        [t('周卡（按天）', 'Plan by days'), { name: t('周卡', 'One week'), tier: '', days: 7, price: 900 }],
       ],
     },
     {

@@ -37,6 +37,7 @@ function initialValue(field) {
  *   isVerbatim        it is a name, whose full-width characters must stay
  *   hasLines          it is a longer text, which is sent as it was typed
  *   maxLength         in characters, instead of 200
+ *   rows              the height of a `textarea`
  *   isShown(values)   it depends on other fields; submit() does not get it while it is hidden
  *
  * details() gives markup to show below the effect. With `isReasonOptional`, the user may leave the reason empty.
@@ -134,7 +135,7 @@ function Choices({ form, field: { name, label, options } }) {
 
 const Field = ({
   form,
-  field: { name, label, options, type, hint, suggestions, maxLength },
+  field: { name, label, options, type, hint, suggestions, maxLength, rows },
 }) => html`<div class="form-field">
   <label for=${'field-' + name}>${label()}</label>
   ${
@@ -153,6 +154,7 @@ const Field = ({
       : html`<${ElInput}
           id=${'field-' + name}
           type=${type ?? 'text'}
+          rows=${rows}
           maxlength=${maxLength ?? REASON_MAX}
           autocomplete=${type === 'password' ? 'new-password' : 'off'}
           spellcheck=${form.test ? false : undefined}
@@ -253,8 +255,11 @@ export const Form = () => {
   const close = () => {
     if (!form.isBusy) current.value = null
   }
-  const focus = () =>
-    document.querySelector('.change-form :is(input, select, textarea), .change-result button')?.focus()
+  const focus = () => {
+    const first = document.querySelector('.change-form :is(input, select, textarea), .change-result button')
+    if (first?.matches('textarea:not(:focus)')) first.setSelectionRange(0, 0) // or a long text would open at its end
+    first?.focus()
+  }
   return (
     form &&
     html`<${ElDialog}

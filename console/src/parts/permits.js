@@ -1,7 +1,7 @@
 // Makes the calls that return a secret: an invitation or an enrolment code. With dual approval such a call first makes
 // a proposal. Its approval grants a permit, and the proposer repeats the call. The secret is shown once.
 import { ElButton, html } from '../libraries.js'
-import { said, t } from '../language.js'
+import { language, said, t } from '../language.js'
 import { get, getAll, post } from '../api.js'
 import { count, moment } from '../format.js'
 import { user } from '../session.js'
@@ -9,7 +9,7 @@ import { openForm, showResult } from './form.js'
 import { regionName, storeName } from './names.js'
 import { notify, notifyWarning } from './notify.js'
 import { QrCode } from './qr-code.js'
-import { saveCsv } from './save.js'
+import { download, saveCsv } from './save.js'
 import { InstallCommand, Secret } from './secret.js'
 import { showStoreTokens } from './store-tokens.js'
 
@@ -155,10 +155,13 @@ export const whenApproved = () =>
       )
     : ''
 
+export const cardNumbersPath = () => `/card-numbers/export?lang=${language.value}`
+
 /* Makes a change that may need a permit, and shows what it has returned. */
 export async function submitChange(path, body, reload) {
-  const answer = await post(path, body).finally(reload)
-  if (answer.invitation) showInvitation(answer)
+  const answer = await post(path, body, { isFile: path === cardNumbersPath() }).finally(reload)
+  if (answer instanceof Blob) download('card-numbers.xlsx', answer)
+  else if (answer.invitation) showInvitation(answer)
   else if (path === '/enrollments' && answer.items) showStoreTokens(answer)
   else if (answer.codes) showCouponCodes(answer)
   else if (answer.command) showCode(answer)
@@ -179,6 +182,7 @@ const CALLS = {
   'user add': (p, name) => ['/users', { name, ...pick(p, 'role', 'regions', 'store_codes', 'entity') }],
   'user role': (p, name) => [userPath(name, 'role'), pick(p, 'role', 'regions', 'store_codes', 'entity')],
   'user reset': (p, name) => [userPath(name, 'reset'), {}],
+  'card_numbers export_cards': () => [cardNumbersPath(), {}],
   'coupon_codes make_codes': (p, rule) => ['/coupons/codes', { rule, from: p.first, count: p.count }],
   'host enroll_store': (p, code) => [
     `/stores/${code}/enroll`,
@@ -206,10 +210,12 @@ export const finish = (p, what, reload) =>
     title: () => t('完成操作', 'Finish'),
     effect: () =>
       what() +
-      t(
-        '。提交后立即生效；邀请码或入网码只显示一次。',
-        '. It takes effect now. An invitation or code is shown only once.',
-      ),
+      (p.action === 'export_cards'
+        ? t('。文件只能下载一次。', '. You can download the file once.')
+        : t(
+            '。提交后立即生效；邀请码或入网码只显示一次。',
+            '. It takes effect now. An invitation or code is shown only once.',
+          )),
     reason: p.reason,
     submit({ reason }) {
       const [path, body] = callOf(p)

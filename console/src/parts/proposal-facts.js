@@ -38,6 +38,12 @@ function itemFact(p, kind, name, show) {
 
 function accountFacts(p) {
   if (p.account_balance === undefined) return []
+  if (p.action === 'transfer')
+    return [
+      [t('转出方', 'Giver'), holder(p.member, p.account_card)],
+      [t('转入方', 'Receiver'), holder(p.into_member, p.into_card)],
+      [t('对应的实付金额', 'Paid for it'), p.amount > 0 && money(p.amount)],
+    ]
   if (p.into_balance !== undefined)
     return [
       [t('被并账户', 'Merged account'), joined([holder(p.member, p.account_card), money(p.account_balance)])],

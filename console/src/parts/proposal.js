@@ -1,6 +1,6 @@
 // Shows a proposal that needs dual approval: its description, its outcome, and the buttons to decide it.
 import { ElButton, html } from '../libraries.js'
-import { t, word } from '../language.js'
+import { said, t, word } from '../language.js'
 import { get, post } from '../api.js'
 import { describeSettings } from '../crm/provider-words.js'
 import { count, moment, money, signed } from '../format.js'
@@ -128,16 +128,22 @@ function userChange(p, name) {
 
 function packageCancellation(p) {
   const cause = p.cause === 'merchant' ? t('商家原因', 'our fault') : t('顾客原因', 'the customer’s wish')
-  const [amount, tender] = [money(p.amount), word('tender', p.to)]
-  const target =
+  const [amount, tender] = [money(p.amount - (p.to_balance ?? 0)), word('tender', p.to)]
+  const rest =
     p.to === 'stored_value'
       ? t(`${amount} 退到卡内余额`, `${amount} onto the card`)
       : t(`总部以${tender}支付 ${amount}`, `HQ pays ${amount} (${tender})`)
+  const back = p.to_balance && t(`${money(p.to_balance)} 退回原余额`, `${money(p.to_balance)} back to the balance`)
+  const target = [p.to_balance !== p.amount && rest, back].filter(Boolean).join(t('，', ', '))
   return t(
     `退次卡 ${p.package}（剩余 ${p.uses_cancelled} 次，${cause}）：${target}`,
     `Cancel package ${p.package} (uses left: ${p.uses_cancelled}, ${cause}): ${target}`,
   )
 }
+
+/* Of a proposal, or of a card's change. */
+export const transferredInWords = ({ item_name: name, uses, days }) =>
+  said(name) + (uses ? t(`，剩余 ${uses} 次`, `, uses left: ${uses}`) : t(`，剩余 ${days} 天`, `, days left: ${days}`))
 
 function closing(p) {
   const [cause, amount, tender] = [word('refund_cause', p.cause), money(p.amount), word('tender', p.to)]
@@ -158,6 +164,16 @@ function recipientChange(p) {
   return t(`把${scope}的告警发往 ${to}`, `Send the alerts of ${scope} to ${to}`) + instead
 }
 
+export const yearsInWords = years => t(`${years} 年`, years === 1 ? '1 year' : `${years} years`)
+
+export function retentionInWords({ years, idle_since: since, members, idle_members: idle, is_estimate: isEstimate }) {
+  const about = isEstimate ? t('约', 'about ') : ''
+  return t(
+    `自动删除 ${years} 年未使用的会员的资料：目前 ${members} 位会员中${about}有 ${idle} 位（${since} 起未使用）`,
+    `Erase members who are idle for ${yearsInWords(years)}: now ${about}${idle} of ${members} (idle since ${since})`,
+  )
+}
+
 /* [what is proposed, the address at which its subject can be seen] */
 const KINDS = {
   exception: (p, id) => [
@@ -169,6 +185,7 @@ const KINDS = {
   ],
   account: (p, id) => [t('调整余额：', 'Adjust balance: ') + amounts(p) + borne(p) + ofAccount(p), card(id)],
   merge: (p, id) => [t('合并会员', 'Merge members') + ofAccount(p), card(id)],
+  transfer: (p, id) => [t('转卡：', 'Transfer: ') + transferredInWords(p) + ofAccount(p), card(id)],
   unblock: (p, id) => [t('解除挂失', 'Unblock card') + ofAccount(p), card(id)],
   replace: (p, id) => [
     t(`补发新卡 ${p.card_no_masked}`, `Replace card with ${p.card_no_masked}`) + ofAccount(p),
@@ -237,6 +254,12 @@ const KINDS = {
   coupons: ({ count: n, rule_name: name }) => [
     t(`超出限额发放 ${count(n)} 张“${name.zh}”券`, `Give coupons “${name.en}” beyond the quota: ${count(n)}`),
   ],
+  card_numbers: () => [
+    t(
+      '导出全部完整卡号及余额（凭卡号即可使用未设密码的卡）',
+      'Export all card numbers with their balances (a number is enough to spend a card without a PIN)',
+    ),
+  ],
   coupon_codes: p => [
     t(
       `生成 ${count(p.count)} 个“${p.rule_name.zh}”的一次性券码，序号从 ${p.first} 开始`,
@@ -254,6 +277,7 @@ const KINDS = {
   ],
   settings: (p, name) => [describeSettings(p, name), name === 'renewals' ? '/renewals' : '/providers'],
   recipient: p => [recipientChange(p), '/alerts'],
+  retention: p => [retentionInWords(p), '/privacy'],
   campaign: ({ campaign: { id, name = id } }) => [t(`运行营销活动“${name}”`, `Run campaign “${name}”`)],
   way_back: (p, id) => [
     t(`把${storeName(id)}的卡转回旧系统`, `Send the cards of ${storeName(id)} back to the old system`),

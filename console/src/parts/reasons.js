@@ -11,8 +11,9 @@ export const failureInWords = outcome => t(outcome.detail_zh, outcome.detail) ??
 const FIELD_CODES = ['bad_value', 'missing_field', 'unknown_field']
 
 /* The server names a wrong value by its path. A field's `param` is that path, if it is not its name. */
-const fieldOf = ({ param }, fields) =>
-  fields.find(field => `${param}.`.replace('[', '.').startsWith(`${field.param ?? field.name}.`))
+const fieldOf = ({ param }, fields) => fields.find(field => dotted(param).startsWith(dotted(field.param ?? field.name)))
+
+const dotted = path => `${path}.`.replaceAll('[', '.')
 
 const sentence = text =>
   text.replace(/^[a-z](?=[a-z]* )/, first => t(first, first.toUpperCase())).replace(/[^.。?？]$/, t('$&。', '$&.'))

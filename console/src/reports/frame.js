@@ -106,18 +106,28 @@ function difference({ by }, row, of) {
   return isPeriod(by) ? null : of(row)
 }
 
+const offlineDays = new WeakMap()
+
+/* Maps each offline store of a report's coverage to its first day that may lack orders, or to '' for all days. Each
+ * cell of a table asks for it, so it is computed once. */
+function offlineSince(coverage) {
+  if (!offlineDays.has(coverage)) {
+    const offline = coverage.behind.filter(late => late.state !== 'online')
+    const days = offline.map(({ store, since }) => [store, since ? local(since).slice(0, 10) : ''])
+    offlineDays.set(coverage, new Map(days))
+  }
+  return offlineDays.get(coverage)
+}
+
 /* Whether a row may lack the latest orders of a store that is offline. If very many are, `behind` names only some. */
 export function lacksOrders(report, row) {
   const { stores, complete, behind } = report.coverage
   const store = row.store ?? route.query.store
-  const hasUnnamed = stores - complete > behind.length && behind.every(late => late.state !== 'online')
-  if (hasUnnamed && !behind.some(late => late.store === store)) return true
-  return behind.some(
-    late =>
-      late.state !== 'online' &&
-      (!store || store === late.store) &&
-      (!late.since || local(late.since).slice(0, 10) <= (row.to ?? report.to)),
-  )
+  const lastDay = row.to ?? report.to
+  const since = offlineSince(report.coverage)
+  if (since.has(store)) return since.get(store) <= lastDay
+  if (stores - complete > behind.length && since.size === behind.length) return true
+  return !store && [...since.values()].some(day => day <= lastDay)
 }
 
 /* Of too many groups, those that have fallen and risen most; or the largest, if there is nothing to compare. */

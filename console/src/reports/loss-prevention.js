@@ -8,6 +8,7 @@ import { storeColumn } from '../parts/marks.js'
 import { TransactionsLink } from '../transactions/words.js'
 import { present } from './filters.js'
 import { Compared, GroupChart, Groups, column, reportScreen } from './frame.js'
+import { StaffLog } from './staff-log.js'
 
 const cashier = hit => hit.cashier_name ?? hit.cashier ?? t('未提供', 'not given')
 
@@ -142,6 +143,7 @@ export const LossPrevention = reportScreen({
     <${Groups} report=${report} name="loss-prevention" columns=${countColumns()}>
       ${() => html`<${GroupChart} report=${report} title=${allHits()} kind="count" of=${x => x.hit_count} />`}
     <//>
+    <${StaffLog} report=${report} />
   `,
 })
 

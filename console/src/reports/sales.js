@@ -47,6 +47,12 @@ function salesColumns(report) {
   const own = column(sales(), 'money', 'sales', sum)
   return [
     column(t('订单数', 'Orders'), 'count', 'orders', { total: sum.total && isAdditive, minor: true }),
+    has(report, 'check_ins') && {
+      title: t('其中签到', 'Check-ins'),
+      kind: 'count',
+      total: sum.total,
+      value: row => row.check_ins ?? 0,
+    },
     has(report, 'qty') && {
       title: t('数量', 'Quantity'),
       kind: 'count',

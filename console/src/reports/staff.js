@@ -5,10 +5,12 @@ import { Compared, Groups, USUAL_GROUPINGS, column, lacksOrders, reportScreen } 
 
 const SUMS = {
   sales: () => t('商品和服务', 'Goods and services'),
-  uses: () => t('扣次', 'Package uses'),
+  uses: () => t('扣次原价', 'Uses at list price'),
+  uses_paid: () => t('扣次实耗', 'Uses as paid'),
   memberships: () => t('付费会员', 'Memberships'),
   top_ups: () => t('充值（不含次卡）', 'Top-ups of value'),
   packages: () => t('售次卡', 'Packages sold'),
+  from_balance: () => t('其中卡扣', 'Of these, by balance'),
 }
 
 const columns = report =>

@@ -12,7 +12,7 @@ const kindOf = part => (part === 'points' ? 'count' : 'money')
 /* A chain that has never sold a package lacks their parts. */
 const partsOf = report => codesOf('balance_part').filter(part => part in report.total)
 
-/* Only points have the steps `earned` and `debt`, and only money has `kept`. */
+/* Only points have the steps `earned` and `debt`, and only money has `kept` and `converted`. */
 const STEPS = {
   opening: () => t('期初余额', 'Opening'),
   top_ups: () => t('＋ 充值', '+ Top-ups'),
@@ -23,6 +23,7 @@ const STEPS = {
   package_cancels: () => t('－ 退卡转余额', '− Packages cancelled onto cards'),
   kept: () => t('－ 退款时扣回', '− Kept at refunds'),
   expired: () => t('－ 过期', '− Expired'),
+  converted: () => t('± 余额购次卡', '± Balance into packages'),
   adjustments: () => t('± 调整', '± Adjustments'),
   imports: () => t('± 旧系统导入', '± Imports'),
   rewards: () => t('＋ 活动奖励', '+ Campaign rewards'),

@@ -9,6 +9,7 @@ import { Coupons } from '../members/coupons.js'
 import { Head } from '../members/head.js'
 import { Memberships } from '../members/memberships.js'
 import { Packages } from '../members/packages.js'
+import { Pauses } from '../members/pauses.js'
 import { CardList, Held } from '../members/plastic.js'
 import { Profile } from '../members/profile.js'
 import { hidesMembers } from '../members/search.js'
@@ -32,14 +33,15 @@ function tabsOf(data, reload, showMore) {
   const crm = relations(user.value.has_crm && (data.merged_into ?? data.account))
   const items = data.packages.length + data.coupons.length
   const held = (data.held ?? []).filter(part => part.amount > 0)
+  const pauses = html`<${Pauses} data=${data} reload=${reload} />`
   return [
     ['transactions', t('交易明细', 'Transactions'), [html`<${History} data=${data} showMore=${showMore} />`]],
     [
       'items',
       t('卡券', 'Packages and coupons') + (items > 0 ? ` ${items}` : ''),
-      [html`<${Packages} data=${data} reload=${reload} />`, html`<${Coupons} data=${data} />`],
+      [html`<${Packages} data=${data} reload=${reload} />`, pauses, html`<${Coupons} data=${data} />`],
     ],
-    ['tiers', t('等级与续费', 'Memberships'), [html`<${Memberships} data=${data} />`, ...crm.payments]],
+    ['tiers', t('等级与续费', 'Memberships'), [html`<${Memberships} data=${data} />`, pauses, ...crm.payments]],
     ['service', t('回访与工单', 'Service'), crm.service],
     ['messages', t('消息', 'Messages'), crm.messages],
     [
@@ -123,7 +125,7 @@ export const Card = {
 
     const waiting = options =>
       waitingFor(
-        ['account', 'merge', 'unblock', 'replace', 'link', 'pin', 'package', 'closing', 'refund'],
+        ['account', 'merge', 'transfer', 'unblock', 'replace', 'link', 'pin', 'package', 'closing', 'refund'],
         props.account,
         options,
       )

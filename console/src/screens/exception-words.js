@@ -26,6 +26,11 @@ const ADVICE = {
   ],
   spent_twice: LOSS,
   refunded_twice: LOSS,
+  used_days_refunded: [
+    '门店退款时少算了已用天数，例如断网期间会员已在别处提前结束暂停。请向门店核实，并决定是否向顾客追回多退的金额。',
+    'The store counted too few days as used, for example because it was offline when a pause ended early. ' +
+      'Ask the store, and decide whether to claim the excess from the customer.',
+  ],
   entries_lost: [
     '这些记录只存在于已丢失的主机上。请与收银机自己的记录核对，并告知财务。',
     'Only a host that is gone had them. Compare with the tills’ own records, and notify finance.',
@@ -79,6 +84,13 @@ const ADVICE = {
       'Otherwise disable the user or the lane, or revoke the host.',
   ],
   phones_searched: ['请致电门店核实。', 'Call the store, and ask why.'],
+  retention_delayed: ['“设置 › 个人信息保护”列出了在等待的门店。', 'Settings › Privacy names the awaited stores.'],
+  erased_with_value: ['请向充值门店核实顾客，重新登记资料。', 'Ask the store who has paid, and enter that member.'],
+  retention_set: [
+    '有人设置了保存期限，或数据库刚从备份恢复。等待期过后开始删除，不能撤销。如非本意，请在“设置 › 个人信息保护”中停止。',
+    'A user has set the retention period, or the database was restored. Erasure begins after a wait, and cannot be ' +
+      'undone. If you do not want it, stop it under Settings › Privacy.',
+  ],
   blocked_card_used: [
     '门店当时尚未收到挂失通知。请决定是否通过调整余额补偿顾客。',
     'The store had not received the block yet. Decide whether to compensate the customer by adjusting the balance.',
@@ -101,6 +113,11 @@ const ADVICE = {
   too_many_blocks: [
     '此后的挂失只在该店生效。请致电门店；确属丢失的请在总部挂失。',
     'Further blocks apply only in that store. Call the store, and block the cards here if they are lost.',
+  ],
+  transfer_overpaid: [
+    '转入方退款后，转出方又办理或撤销了退款，赠送金可能被兑现，最多为所示金额。请核对双方的明细，通过调整余额扣回，或联系转出方退还。',
+    'After the receiver’s refund, the giver got or cancelled a refund too. Up to this amount of bonus has become ' +
+      'money. Check both accounts, and deduct it with a balance adjustment, or ask the giver for it.',
   ],
   value_after_closing: [
     '请从账户的交易明细查明来源并联系顾客，再办理一次退卡销户。款项退清后，此异常自动关闭。',
@@ -165,6 +182,11 @@ const ADVICE = {
     '该机器上的门店已更换主机并释放余额，未经审批。这些门店在备份之后的交易已丢失，请对照小票和支付渠道账单补录。',
     'The stores on that machine got new hosts, and their value was released, without approval. What they did after ' +
       'the backup is lost: enter it again from receipts and the gateways’ bills.',
+  ],
+  parser_killed: [
+    '读取该文件的程序试图越权操作，已被终止，没有接触到密钥，也没有改动数据。请查明文件来源，不要用其他程序打开，并请运维人员安装系统安全更新。',
+    'The program that read this file tried something forbidden, and was ended. It got no key and changed nothing. ' +
+      'Find out where the file came from, open it with no other program, and have security updates installed.',
   ],
   user_recovered: [
     '这次重置未经审批。请向该用户核实，邀请码是否由本人申请并使用。',
@@ -234,6 +256,7 @@ const FORMATS = {
   unread,
   notice: id => (codesOf('example_template').includes(id) ? word('example_template', id) : id),
   sent_by: code => word('message_channel', code),
+  parsed_file: code => word('parsed_file', code),
   old_notice: notice,
   changed_notice: notice,
   reason: code => word('quarantine_reason', code),
@@ -248,6 +271,7 @@ const FORMATS = {
   refunded: fen,
   refunded_to_payer: fen,
   came_back: fen,
+  overpaid: fen,
   granted: fen,
   away_limit: fen,
   issuers,

@@ -25,6 +25,7 @@ import { Shifts } from '../finance/shifts.js'
 import { Vouchers } from '../finance/vouchers.js'
 import { Import } from '../import/screen.js'
 import { t } from '../language.js'
+import { Privacy } from '../members/privacy.js'
 import { mayExamine } from '../parts/findings.js'
 import { mayReadLog } from '../parts/log-words.js'
 import { LossPrevention } from '../reports/loss-prevention.js'
@@ -226,6 +227,7 @@ const MENU = [
         screen: Upgrades,
       },
       crmPage('/providers', ['books'], providersTitle, Providers),
+      { path: '/privacy', rights: ['books'], title: () => t('个人信息保护', 'Privacy'), screen: Privacy },
       { path: '/log', isShown: mayReadLog, title: () => t('操作日志', 'Audit log'), screen: AuditLog },
       { path: '/alerts', isShown: mayExamine, title: () => t('告警', 'Alerts'), screen: Alerts },
       { path: '/doctor', isShown: mayExamine, title: () => t('诊断', 'Diagnostics'), screen: Doctor },

@@ -1,4 +1,4 @@
-// The pages before the console: the sign-in of users and of the administrator, an invitation, and an approver's first
+// The pages before the console: the sign-in of users and of the administrator, an invitation, and a user's first
 // setup of TOTP. The sign-in form also appears when the session ends while a page is open.
 import { html, onMounted, ref, watch } from '../libraries.js'
 import { productName, speak, t } from '../language.js'
@@ -160,8 +160,8 @@ export const FirstTotp = ({ done }) => html`<main class="sign-in">
     <h1>${t('设置动态码', 'Set up two-step verification')}</h1>
     <p>
       ${t(
-        `${user.value.name}，您有审批权，因此登录时除密码外还需要手机上的动态码。`,
-        `${user.value.name}, as an approver you also need a code from your phone to sign in.`,
+        `${user.value.name}，您的账号登录时除密码外还需要手机上的动态码。`,
+        `${user.value.name}, you also need a code from your phone to sign in.`,
       )}
     </p>
     <${TotpSetup} isSignedInForIt=${true} done=${done} />

@@ -33,7 +33,7 @@ const facts = r => [
     [nameIn(r, 'cashier'), r.lane && t(`${r.lane} 号收银台`, `lane ${r.lane}`)].filter(Boolean).join(' · '),
   ],
   [t('授权人', 'Approved by'), nameIn(r, 'approved_by')],
-  [t('业绩员工', 'Credited to'), nameIn(r, 'staff')],
+  [t('业绩员工', 'Credited to'), credited(r)],
   [
     t('会员', 'Member'),
     r.account && html`<a class="inline" href=${'#/cards?account=' + r.account}>${cardName(r.card_no_masked)}</a>`,
@@ -48,6 +48,12 @@ const facts = r => [
   [t('原因', 'Reason'), r.reason],
 ]
 
+function credited(of) {
+  const { second_percent: percent } = of
+  if (!percent) return nameIn(of, 'staff')
+  return `${nameIn(of, 'staff')} ${100 - percent}% + ${nameIn(of, 'second_staff')} ${percent}%`
+}
+
 const isRepriced = line => (line.catalog_amount ?? line.shelf) !== line.shelf
 
 const lineColumns = lines =>
@@ -59,7 +65,8 @@ const lineColumns = lines =>
       value: line => line.qty / 1000,
       show: line => pieces(line.qty, line.qty_unit),
     },
-    lines.some(line => line.staff) && { title: t('员工', 'Staff'), kind: 'text', value: line => nameIn(line, 'staff') },
+    lines.some(line => line.staff) && { title: t('员工', 'Staff'), kind: 'text', value: credited },
+    lines.some(line => line.included) && column(t('会员已含', 'Included'), 'count', 'included'),
     lines.some(isRepriced) && column(t('目录金额', 'Catalog price'), 'money', 'catalog_amount'),
     lines[0].shelf != null && column(t('原价', 'Shelf price'), 'money', 'shelf'),
     column(t('实付', 'Net'), 'money', 'net'),

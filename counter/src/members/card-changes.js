@@ -46,13 +46,13 @@ async function post(action, body, tries = HQ_TRIES) {
 const send = (action, body) => withApproval(approval => post(action, { ...body, approval }))
 
 /* Returns a function that sends a change. A retry has the same order number. */
-function createChange(action) {
+export function createChange(action) {
   const idOf = createIds()
   return body => send(action, { ...body, order_no: idOf(body) })
 }
 
 /* Asks the question, and then shows the account as it is. Resolves to true if the change was made. */
-async function change(question) {
+export async function change(question) {
   const { account } = shown.member
   const isDone = Boolean(await ask(question))
   await readAccount(account)
@@ -249,20 +249,20 @@ const NewPhone = ({ form }) => html`<div class="pad">
   <${Keypad} form=${form} name="phone" />
 </div>`
 
-function PhoneProof({ form }) {
-  const proof = shown.member.has_pin
+export const Proof = ({ form }) =>
+  shown.member.has_pin
     ? html`<${PinPad} form=${form} label=${t('请顾客输入密码', 'The customer enters the PIN')} />`
     : html`<${TextField} form=${form} name="card" label=${t('会员卡（可扫卡）', "The member's card (scan it)")} />`
-  return html`<div class="stack">
-    <p>${t('请顾客核对新号码：', 'The customer checks the number: ')}<b>${form.newPhone}</b></p>
-    ${proof}
-  </div>`
-}
 
-async function takePhoneProof(form) {
+const PhoneProof = ({ form }) => html`<div class="stack">
+  <p>${t('请顾客核对新号码：', 'The customer checks the number: ')}<b>${form.newPhone}</b></p>
+  <${Proof} form=${form} />
+</div>`
+
+export async function takeProof(form) {
   if (shown.member.has_pin) return { account: shown.member.account, pin: takeCardPin(form) }
   const cardNo = takeCard(form)
-  await takeOwnCard(cardNo) // another card would change another member's number
+  await takeOwnCard(cardNo) // another card would change another member's account
   return { card_no: cardNo }
 }
 
@@ -277,7 +277,7 @@ export async function setPhone() {
     body: form => html`<${form.step === 'phone' ? NewPhone : PhoneProof} form=${form} />`,
     scan: scanCard,
     async submit(form) {
-      if (form.step === 'proof') return submit({ ...(await takePhoneProof(form)), phone })
+      if (form.step === 'proof') return submit({ ...(await takeProof(form)), phone })
       phone = readPhone(form)
       if (!phone) throw mistake('请输入新手机号。', 'Enter the new phone number.')
       form.newPhone = phone

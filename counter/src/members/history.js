@@ -6,6 +6,7 @@ import { warn } from '../parts/notice.js'
 import { codesOf, count, go, html, money, t, word } from '../shared.js'
 import { Entitlements } from './entitlements.js'
 import { readHistory, shown } from './member.js'
+import { Pauses } from './pauses.js'
 
 /* The kinds of entry that a cashier needs. Others only move value between stores. */
 const KINDS = [
@@ -20,7 +21,8 @@ const KINDS = [
   'expired',
 ]
 
-function kindName({ kind, cancels, package: id }) {
+function kindName({ kind, cancels, package: id, is_check_in: isCheckIn }) {
+  if (isCheckIn) return word('order', 'check_in')
   if (cancels || kind === 'reversal') return word('order_state', 'cancelled')
   if (kind === 'issued') return t('总部发放', 'Issued by HQ') // a store cannot distinguish an import from an adjustment
   return id && codesOf('package_entry').includes(kind) ? word('package_entry', kind) : word('entry', kind)
@@ -28,11 +30,11 @@ function kindName({ kind, cancels, package: id }) {
 
 const signed = (n, format) => (n > 0 ? '+' : '') + format(n)
 
-function changesInWords({ package: name, uses, principal, bonus, points }) {
-  const value = principal + bonus
+function changesInWords({ package: name, uses, principal, bonus, points, balance_change: paid = 0 }) {
+  const value = name ? paid : principal + bonus
   return [
     name && t(`次卡 ${signed(uses, count)} 次`, `Uses ${signed(uses, count)}`),
-    !name && value !== 0 && `${t('余额', 'Balance')} ${signed(value, money)}`,
+    value !== 0 && `${t('余额', 'Balance')} ${signed(value, money)}`,
     points !== 0 && `${t('积分', 'Points')} ${signed(points, count)}`,
   ]
     .filter(Boolean)
@@ -57,6 +59,7 @@ const readEarlier = () => readHistory(shown.cursor).catch(warn)
 
 export const History = () => html`<div class="history" tabindex="0" role="group" aria-label=${t('本店记录', 'History')}>
   <${Entitlements} />
+  <${Pauses} />
   <h2>${t('本店记录', 'History in this store')}</h2>
   <ul class="rows">
     ${shown.activities.filter(({ kind }) => KINDS.includes(kind)).map(one => html`<${Row} key=${one.txn} of=${one} />`)}

@@ -7,7 +7,7 @@ import { Field, Keypad } from '../parts/controls.js'
 import { PinPad, ask } from '../parts/dialog.js'
 import { MemberChoice, isPhone, search } from '../sell/search.js'
 import { hostTime } from '../session.js'
-import { html, t } from '../shared.js'
+import { html, ref, t } from '../shared.js'
 import {
   CARD_IN_USE,
   Check,
@@ -22,6 +22,9 @@ import {
 } from './forms.js'
 
 const NAME_BYTES = 64
+const CHILD_YEARS = 14
+
+const notice = ref(null)
 
 /* HQ keeps these words, in the language in which the customer has seen them. */
 const consentText = () =>
@@ -40,10 +43,10 @@ export function readPhone(form) {
   return phone || undefined
 }
 
-function readName(form) {
-  if (new TextEncoder().encode(form.name.trim()).length > NAME_BYTES)
+function readName(text) {
+  if (new TextEncoder().encode(text.trim()).length > NAME_BYTES)
     throw mistake('姓名最多 21 个汉字或 64 个字母。', 'A name has at most 64 letters, or 21 Chinese characters.')
-  return form.name.trim() || undefined
+  return text.trim() || undefined
 }
 
 function readBirthday(form) {
@@ -56,12 +59,34 @@ function readBirthday(form) {
   return day
 }
 
+/* The host decides. Around the 14th birthday its day may differ from the browser's, and it then asks by a refusal. */
+function isChild(form) {
+  try {
+    const birthday = readBirthday(form)
+    const day = new Date(`${birthday}T00:00`)
+    return day.setFullYear(day.getFullYear() + CHILD_YEARS) > hostTime() || form.birthday === form.refusedBirthday
+  } catch {
+    return false
+  }
+}
+
+function readGuardian(form) {
+  if (form.guardian.trim()) return readName(form.guardian)
+  document.querySelector('dialog [name=guardian]')?.focus()
+  throw mistake(
+    '不满 14 周岁须经监护人同意，请填写监护人姓名。',
+    'Under 14, a guardian must consent. Enter their name.',
+  )
+}
+
 function bodyOf(form) {
-  const member = { name: readName(form), phone: readPhone(form), birthday: readBirthday(form) }
+  const member = { name: readName(form.name), phone: readPhone(form), birthday: readBirthday(form) }
   const cardNo = readCardNo(form.card) || undefined
   if (!cardNo && !member.phone)
     throw mistake('没有手机号的会员必须有卡，请扫卡。', 'A member without a phone number needs a card. Scan one.')
-  if (form.hasConsent) member.consent = { text: consentText() }
+  if (isChild(form)) member.guardian = readGuardian(form)
+  else if (form.hasConsent) member.consent = { text: consentText() }
+  if (Object.values(member).some(Boolean)) member.notice_version = form.noticeVersion
   return { card_no: cardNo, account_type: form.type, member: Object.values(member).some(Boolean) ? member : undefined }
 }
 
@@ -87,6 +112,7 @@ async function takePhone(form) {
 }
 
 function takeDetails(form) {
+  form.noticeVersion = notice.value?.version
   bodyOf(form)
   goToStep(form, 'pin')
 }
@@ -105,6 +131,7 @@ async function open(form, idOf) {
   try {
     return { member: await withApproval(send, about), cardNo: body.card_no ?? null }
   } catch (error) {
+    if (error.param === 'member.guardian') goToStep(Object.assign(form, { refusedBirthday: form.birthday }), 'details')
     if (error.code !== 'card_exists' && error.param !== 'card_no') throw error
     form.card = ''
     goToStep(form, 'details')
@@ -135,14 +162,39 @@ function Types({ form }) {
   </div>`
 }
 
+async function showNotice(form) {
+  const paragraph = line => (line.startsWith('# ') ? html`<b>${line.slice(2)}</b>` : html`<p>${line}</p>`)
+  await ask({
+    title: () => t('隐私政策', 'Privacy notice'),
+    action: () => t('已阅读', 'Done'),
+    isNotice: true,
+    body: () => html`<div class="stack notice-text" tabindex="0">
+      ${t(notice.value.zh, notice.value.en).split('\n').map(paragraph)}
+    </div>`,
+    submit: () => true,
+  })
+  goToStep(form, 'details')
+}
+
+const Notice = ({ form }) => html`<button type="button" class="notice-link" onClick=${() => showNotice(form)}>
+  ${t('《隐私政策》：顾客阅读并同意后再继续', 'Privacy notice: continue once the customer accepts it')}
+</button>`
+
+const Guardian = ({ form }) => html`
+  <${TextField} form=${form} name="guardian" label=${t('监护人姓名', "Guardian's name")} />
+  <p class="hint">${t('不满 14 周岁，须由在场的监护人同意。', 'Under 14, a guardian must be present, and consent.')}</p>
+`
+
 const Details = ({ form }) => html`<div class="stack">
   ${form.isUnchecked && html`<p class="banner limited">${unchecked()}</p>`}
   <${TextField} form=${form} name="name" label=${t('姓名', 'Name')} />
   <${TextField} form=${form} name="birthday" label=${t('生日（可不填）', 'Birthday (optional)')} placeholder="19900228" />
+  ${isChild(form) && html`<${Guardian} form=${form} />`}
   <${TextField} form=${form} name="card" label=${t('卡号（可扫卡）', 'Card number (scan it)')} />
   <p class="hint">${t('不发卡则留空，顾客凭手机号和密码消费。', 'Without a card, the member pays by phone number and PIN.')}</p>
   ${catalog.value.account_types.length > 1 && html`<${Types} form=${form} />`}
-  ${form.phone !== '' && html`<${Check} form=${form} name="hasConsent" text=${consentText()} />`}
+  ${form.phone !== '' && !isChild(form) && html`<${Check} form=${form} name="hasConsent" text=${consentText()} />`}
+  ${notice.value && html`<${Notice} form=${form} />`}
 </div>`
 
 function Pin({ form }) {
@@ -157,10 +209,24 @@ const STEPS = { phone: [Phone, takePhone], details: [Details, takeDetails], pin:
 /* Resolves to `{member, cardNo}` of the new member, or of the one who has that phone number; or to undefined. */
 export function addMember() {
   const idOf = createIds()
+  call('GET', '/privacy-notice').then(
+    answer => (notice.value = answer),
+    () => {}, // the record then names the notice that was shown before, or none
+  )
   return ask({
     title: () => t('新会员', 'New member'),
     action: () => t('继续', 'Continue'),
-    fields: { step: 'phone', phone: '', name: '', birthday: '', card: '', type: 'default', pin: '', firstPin: '' },
+    fields: {
+      step: 'phone',
+      phone: '',
+      name: '',
+      birthday: '',
+      guardian: '',
+      card: '',
+      type: 'default',
+      pin: '',
+      firstPin: '',
+    },
     body: form => html`<${STEPS[form.step][0]} form=${form} />`,
     submit: form => STEPS[form.step][1](form, idOf),
     scan(form, text) {

@@ -20,6 +20,7 @@ import { addMember } from './new-member.js'
 import { beginRedemption, redemptionPanel } from './redemption.js'
 import { topUpPanel } from './top-up-panel.js'
 import { allowsTopUps, beginTopUp } from './top-up.js'
+import { transfer, transferable } from './transfer.js'
 
 /* Each has the `slot` of its order, its `view`, `keys()`, `scan(text)` and `field()`, and `name(data)` for a draft.
  * `isUnused()` says that nothing was confirmed yet. */
@@ -128,6 +129,7 @@ const Overview = () => html`<section class="panel stack overview">
 function Cards() {
   const { cards, blocked_cards: blocked = [], has_pin: hasPin, status, account_type: type } = shown.member
   const button = (text, ...change) => html`<${Button} text=${text} act=${changeCard(...change)} />`
+  const canTransfer = isActive() && transferable(shown.member).length > 0
   const card = masked => html`<li>
     ${cardName(masked)}
     ${blocked.includes(masked) && html`<b class="off">${t('已挂失', 'Blocked')}</b>`}
@@ -144,6 +146,7 @@ function Cards() {
       ${isActive() && button(t('挂失', 'Block card'), block, '已挂失。', 'The card is blocked.')}
       ${!blocked.every(isGenerated) && button(t('解挂', 'Unblock'), unblock, '已解挂。', 'The card pays again.')}
       ${button(replaceTitle(), replace, '新卡已生效。', 'The new card is ready.')}
+      ${canTransfer && button(t('转卡', 'Transfer'), transfer, '已转卡。', 'It is transferred.')}
       ${isActive() && button(t('设置新密码', 'New PIN'), setPin, '新密码已生效。', 'The new PIN is set.')}
       ${isActive() && button(t('更换手机号', 'New phone'), setPhone, '手机号已更换。', 'The number is changed.')}
     </div>

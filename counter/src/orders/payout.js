@@ -5,12 +5,12 @@ import { valueOf } from '../sell/sale.js'
 import { count, html, money, t, word } from '../shared.js'
 
 /* What a cancel of the whole order will do, in the shape of a cancel's answer. */
-export function undoing({ verb, tenders, points, package: sold, uses }) {
+export function undoing({ verb, tenders, points, package: sold, uses, by_balance }) {
   const others = tenders.filter(one => one.type !== 'stored_value').map(one => ({ ...one, tender: one.type }))
   const stored = tenders.find(one => one.type === 'stored_value')?.amount ?? 0
   const restored = { principal: verb === 'refund' ? -stored : stored, bonus: 0, points: points ?? 0 }
   const back = { paid_out: others.filter(isRecorded), refunded_to_payer: others.filter(isStorePayment) }
-  return { ...(verb === 'refund' ? { collect: others } : back), restored, package: sold, uses }
+  return { ...(verb === 'refund' ? { collect: others } : back), restored, package: sold, uses, by_balance }
 }
 
 /* Each row is `[name, value, class?]`, or false if it does not apply. */
@@ -32,16 +32,15 @@ function toPayerFigure({ tender, amount }) {
   return [[word('tender', tender), html`<small>${how}</small>`], money(amount), 'to-payer']
 }
 
-function cardFigures({ restored, taken, package: sold, uses, expired_bonus: expired }) {
+function cardFigures({ restored, taken, package: sold, uses, expired_bonus: expired, by_balance: byBalance }) {
   const value = valueOf(restored)
-  const bonus = [t('赠送金作废', 'Bonus that ends'), money(taken?.bonus)]
-  if (sold && taken) return [[t('剩余次数作废', 'Uses that end'), count(uses)]]
-  if (sold && value > 0) return [[t('退回次卡的次数', 'Uses back on the package'), count(uses)]]
+  if (sold && !taken && !byBalance && value > 0) return [[t('退回次卡的次数', 'Uses back on the package'), count(uses)]]
   return [
     value > 0 && [t('退回卡内', 'Back onto the card'), money(value)],
     value < 0 && [t('从卡内扣回', 'Taken from the card'), money(-value)],
-    taken && [t('从卡内扣回', 'Taken from the card'), money(valueOf(taken))],
-    taken?.bonus > 0 && bonus,
+    sold && taken && [t('剩余次数作废', 'Uses that end'), count(uses)],
+    !sold && taken && [t('从卡内扣回', 'Taken from the card'), money(valueOf(taken))],
+    !sold && taken?.bonus > 0 && [t('赠送金作废', 'Bonus that ends'), money(taken.bonus)],
     expired > 0 && [t('已过期的赠送金，不退', 'Expired bonus, not returned'), money(expired)],
   ]
 }

@@ -1,6 +1,7 @@
 // Prints a refund or a cancel when its result appears, and prints any receipt again.
 import { call } from '../api.js'
 import { warn } from '../parts/notice.js'
+import { creditOf } from '../parts/staff.js'
 import { pickupNoOf } from '../print/pickup.js'
 import { printOrder, printing } from '../print/print.js'
 import { watch } from '../shared.js'
@@ -44,10 +45,13 @@ async function answerOf(receipt) {
 export async function reprint() {
   const { receipt, member } = opened
   try {
-    const { operator, staff, item_name, of } = receipt
+    const { operator, item_name, of } = receipt
     const answer = await answerOf(receipt)
     const pickupNo = pickupNoOf(answer, receipt.lines ?? [], printing.pickup)
-    printOrder({ ...answer, operator, staff, item_name, of_txn: of }, { isReprint: true, member, pickupNo })
+    printOrder(
+      { ...answer, operator, ...creditOf(receipt), item_name, of_txn: of },
+      { isReprint: true, member, pickupNo },
+    )
   } catch (error) {
     warn(error)
   }

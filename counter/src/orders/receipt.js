@@ -3,6 +3,7 @@ import { clock, isHostDown } from '../api.js'
 import { lineName } from '../catalog.js'
 import { Button, Key, once } from '../parts/controls.js'
 import { Refusal, warn } from '../parts/notice.js'
+import { creditInWords } from '../parts/staff.js'
 import { qtyInWords } from '../parts/weight.js'
 import { health, staffName } from '../session.js'
 import { codesOf, count, html, money, pieces, t, word } from '../shared.js'
@@ -104,8 +105,9 @@ function Line({ line, at }) {
   const isChanged = line.catalog_amount !== undefined && line.catalog_amount !== line.amount
   const facts = [
     line.sku && t(`实付 ${money(line.net)}`, `Paid ${money(line.net)}`),
-    line.staff && staffName(line.staff),
+    line.staff && creditInWords(line),
     isChanged && t(`已改价，原价 ${money(line.catalog_amount)}`, `price changed from ${money(line.catalog_amount)}`),
+    line.included && t(`付费会员已含 ${line.included.pieces} 次`, `${line.included.pieces} included`),
     line.returned_qty > 0 && t(`已退 ${back}`, `${back} returned`),
   ]
   const button = (by, sign, text) =>
@@ -135,7 +137,7 @@ function Facts({ receipt }) {
     [name ?? kindName(receipt), amountInWords(receipt), 'handed'],
     ...receipt.tenders.map(one => [tenderWord(receipt, one.type) + wayOf(one), money(one.amount)]),
     taken >= 0 && [t('已用次数', 'Uses taken'), `${count(taken)} / ${count(uses ?? receipt.uses)}`],
-    receipt.staff && !receipt.lines?.length && [t('员工', 'Employee'), staffName(receipt.staff)],
+    receipt.staff && !receipt.lines?.length && [t('员工', 'Employee'), creditInWords(receipt)],
     receipt.restock === false && [t('商品', 'Goods'), t('未退回库存', 'Not restocked')],
     first && [t('有效期', 'Period'), `${first} – ${last}`],
     receipt.refunded > 0 && [t('已退款', 'Refunded so far'), money(receipt.refunded), 'off'],

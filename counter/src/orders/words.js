@@ -9,7 +9,7 @@ export function kindOf(order) {
   return order.membership ? 'membership' : order.verb
 }
 
-export const kindName = order => word('order', kindOf(order))
+export const kindName = order => word('order', order.is_check_in ? 'check_in' : kindOf(order))
 
 /* Whether the customer gets the amount. Undoing a refund brings money in again. */
 export const isMoneyOut = ({ verb, cancels }) => verb === 'refund' || (verb === 'cancel' && cancels !== 'refund')
@@ -24,7 +24,7 @@ export const customerName = ({ walk_in, name, card }) =>
 
 /* Uses of a package are stored value only in the books. */
 export const tenderWord = (order, type) =>
-  order.package && type === 'stored_value' ? t('次卡', 'Package') : word('tender', type)
+  order.package && !order.by_balance && type === 'stored_value' ? t('次卡', 'Package') : word('tender', type)
 
 export const paidBy = order => [...new Set(order.tenders.map(({ type }) => tenderWord(order, type)))].join(' + ')
 

@@ -27,10 +27,13 @@ const edit = () =>
     },
   })
 
+// The reception page opens an appointment in the window with this name (sell/appointment.js).
+window.name = 'counter'
+
 /* It opens a window of its own, so an order that is under way stays. */
 export const ReceptionLink = () =>
   address.value !== '' &&
-  html`<a href=${address.value} target="_blank" rel="noopener noreferrer">
+  html`<a href=${`${address.value}?counter=${encodeURIComponent(location.origin)}`} target="reception">
     <${Icon} of="reception" />
     ${t('前台', 'Reception')}
   </a>`

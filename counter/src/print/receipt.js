@@ -1,6 +1,7 @@
 // Says what a receipt or a slip shows, as rows for paper.js. The figures are those of the host's answers.
 import { clock } from '../api.js'
 import { catalog, lineName, nameOf } from '../catalog.js'
+import { creditedNames } from '../parts/staff.js'
 import { isQueued, queuedRows } from '../queued/words.js'
 import { employee, health, session, staffName } from '../session.js'
 import { count, money, pieces, said, t, word } from '../shared.js'
@@ -18,11 +19,12 @@ const heading = text => ({ centred: text, style: 'large' })
 /* Lists of rows may have `false` or `undefined` for a row that does not apply. */
 const present = rows => rows.filter(row => row === null || row)
 
-function lineRow({ sku, sku_name, line, qty, unit, option, staff, amount }, at) {
+function lineRow({ sku, sku_name, line, qty, unit, option, amount, included, ...credit }, at) {
   const name = sku ? lineName({ sku, sku_name }) : t(`第 ${line ?? at + 1} 项`, `Line ${line ?? at + 1}`)
   const quantity = unit ? pieces(qty, unit) : `×${pieces(qty)}`
   if (option) return [qty > 1000 ? `${name} ${quantity}` : name, amount > 0 ? plain(amount) : '', 'indented']
-  const words = [name, qty && quantity, staff && `(${staffName(staff)})`]
+  const free = included && t(`(会员已含 ${included.pieces})`, `(${included.pieces} included)`)
+  const words = [name, qty && quantity, free, credit.staff && `(${creditedNames(credit)})`]
   return [words.filter(Boolean).join(' '), plain(amount)]
 }
 
@@ -40,7 +42,7 @@ const tenderRows = (tenders = [], prefix = '') =>
 
 function saleRows(sale) {
   const { lines = [], discounts, membership, paid_by_points: byPoints, payable } = sale
-  const servedBy = sale.staff && [t('服务员工', 'Served by'), staffName(sale.staff), 'indented']
+  const servedBy = sale.staff && [t('服务员工', 'Served by'), creditedNames(sale), 'indented']
   const served = (sale.usedLines ?? []).map(line => [`${lineName(line)} ×${line.pieces}`, '', 'indented'])
   if (sale.package) return [heading(t('次卡核销', 'Package used')), ...packageRows(sale), ...served, servedBy]
   const listed = line => ({ ...line, amount: line.amount ?? line.net + sum(line.discounts) })
@@ -67,7 +69,7 @@ function topUpRows(topUp) {
     ...packageRows(topUp),
     !topUp.package && [t('充值金额', 'Paid in'), plain(principal)],
     !topUp.package && bonus > 0 && [t('赠送金额', 'Bonus'), plain(bonus)],
-    topUp.staff && [t('业绩', 'Sold by'), staffName(topUp.staff)],
+    topUp.staff && [t('业绩', 'Sold by'), creditedNames(topUp)],
     tier && [t('会员等级', 'Tier'), nameOf('tier', tier)],
     null,
     [t('合计', 'Total'), money(principal), 'large'],
@@ -92,7 +94,7 @@ function refundRows(refund) {
     null,
     amount !== undefined && [t('合计', 'Total'), money(amount), 'large'],
     restored && valueOf(restored) !== 0 && [t('卡内变动', 'Onto the card'), plain(valueOf(restored))],
-    taken && [t('卡内扣回', 'From the card'), plain(valueOf(taken))],
+    taken && !refund.package && [t('卡内扣回', 'From the card'), plain(valueOf(taken))],
     refund.expired_bonus > 0 && [t('赠送金已失效', 'Expired bonus'), plain(refund.expired_bonus)],
     ...tenderRows(paidOut),
     ...tenderRows(toPayer, t('原路退回：', 'Back to the payer: ')),

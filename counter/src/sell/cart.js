@@ -8,7 +8,9 @@ import { StaffChip, askStaff, hasColleagues } from '../parts/staff.js'
 import { qtyInWords } from '../parts/weight.js'
 import { isOffline } from '../session.js'
 import { count, html, money, nextTick, ref, t, watch } from '../shared.js'
+import { mayCheckIn } from './check-in.js'
 import { DiscountButton } from './discount-dialog.js'
+import { includedOff } from './discount.js'
 import { Entitlements, changeExtra, stepExtra } from './entitlements.js'
 import { extraOf, extrasTotal, isUse, kindInWords, moneyOf, usesInWords } from './extras.js'
 import { changeNote, discard, hasContents, holdOrResume } from './held.js'
@@ -78,10 +80,11 @@ export function MemberCard({ member, balances, action, remove }) {
 /* Asks who is credited with a line or an extra, or with all of them. */
 export async function changeStaff(item) {
   const { order } = slot
-  const choice = await askStaff({ what: item.name ?? articleName(articleOfSku(item.sku)), chosen: item.staff })
+  const choice = await askStaff({ what: item.name ?? articleName(articleOfSku(item.sku)), chosen: item })
   if (!choice || slot.order !== order) return
   edit(data => {
-    for (const one of choice.isForAll ? [data, ...data.lines, ...data.extras] : [item]) one.staff = choice.staff
+    for (const one of choice.isForAll ? [data, ...data.lines, ...data.extras] : [item])
+      Object.assign(one, choice.credit)
   })
 }
 
@@ -90,7 +93,7 @@ function Credited({ item, name, isEditable, words }) {
   const choose = isEditable && (item.staff || hasColleagues()) && (() => changeStaff(item))
   return html`<div class=${['described', { 'has-credit': choose || item.staff }]}>
     ${words}
-    <${StaffChip} staff=${item.staff} what=${name} choose=${choose} />
+    <${StaffChip} item=${item} what=${name} choose=${choose} />
   </div>`
 }
 
@@ -170,7 +173,7 @@ function Extra({ extra, at, isEditable }) {
     </li>`
   const change = () => changeExtra(extra).catch(warn)
   const what =
-    kind === 'package'
+    kind !== 'use'
       ? html`<button type="button" class="what" onClick=${change}>${words}</button>`
       : html`<p class="what">${words}</p>`
   return html`<li class=${{ selected: at === sale.selected }}>
@@ -215,12 +218,13 @@ function nearestMiss(quote) {
 /* `priced` is about the goods, and `others` is what the visit's other orders cost. */
 function Sums({ priced, others, isEditable }) {
   const hints = isEditable && priced ? [couponWarning(priced), nearestMiss(priced)].filter(Boolean) : []
-  const subtotal = (priced?.list_amount ?? shelfTotal(linesToPay(draft()))) + others
+  const subtotal = (priced?.list_amount ?? shelfTotal(linesToPay(draft()))) + includedOff(priced) + others
   const off = (name, fen) => html`<${Figure} kind="discount" name=${name} value=${plain(-fen)} />`
   const total = html`<${Figure} kind="total" name=${t('应收', 'Total')} value=${money(priced?.payable + others)} />`
   return html`<div class="sums">
     <dl class="figures">
       <${Figure} name=${t('小计', 'Subtotal')} value=${plain(subtotal)} />
+      ${includedOff(priced) > 0 && off(t('付费会员已含', 'Included in the membership'), includedOff(priced))}
       ${priced?.discounts.map(({ rule, amount }) => off(nameOf('rule', rule), amount))}
       ${priced?.paid_by_points > 0 && off(t('积分抵扣', 'Paid by points'), priced.paid_by_points)}
       ${!isEditable && priced && total}
@@ -245,10 +249,10 @@ function Actions({ payable, pay }) {
       <span>${hasContents() ? t('挂单', 'Hold') : t('取单', 'Resume')}</span>
       ${held > 0 ? html`<span class="badge">${held}</span>` : html`<${Key} name="F8" />`}
     </button>
-    <button type="button" class="button primary charge" disabled=${!hasItems()} onClick=${once(pay)}>
-      <span>${t('收款', 'Charge')}</span>
+    <button type="button" class="button primary charge" disabled=${!hasItems() && !mayCheckIn()} onClick=${once(pay)}>
+      <span>${mayCheckIn() ? t('签到', 'Check in') : t('收款', 'Charge')}</span>
       <${Key} name="Space" />
-      <b>${money(payable)}</b>
+      ${!mayCheckIn() && html`<b>${money(payable)}</b>`}
     </button>
   </div>`
 }

@@ -13,7 +13,7 @@ import { hostTime } from '../session.js'
 import { html, money, nextTick, reactive, t, watch, word } from '../shared.js'
 import { payByCode } from './code-payment.js'
 import { offBy } from './discount.js'
-import { callOf, usesInWords } from './extras.js'
+import { callOf, packagePayment, usesInWords } from './extras.js'
 import { priceChange } from './line.js'
 import { planOf, planned, replan } from './plan.js'
 import {
@@ -35,8 +35,8 @@ const SAME_AMOUNT_MS = 120_000
 const MAX_RECEIVED = 14
 
 const ONE_TENDER = mistake(
-  '次卡只能用一种方式付清。请先退还已收的钱。',
-  'A package is paid with one tender. Hand back what you have received first.',
+  '除余额外，次卡只能用一种方式付清。请先退还已收的钱。',
+  'A package is paid with one tender, besides the balance. Hand back what you have received first.',
 )
 export const LABEL = mistake('这是秤码。要加商品，请先返回。', 'This is a label. Go back to add it.')
 export const NEW_TOTAL = mistake(
@@ -102,6 +102,14 @@ export async function changeStored() {
 
 export function togglePoints() {
   if (!entry.isBusy) edit(data => (data.points = data.points > 0 ? 0 : (sale.plan?.points?.points_used ?? 0)))
+}
+
+export const mayPayPackages = () => spendable() > 0 && draft().extras.some(({ kind }) => kind === 'package')
+
+/* Most packages are bought with new money, so the card pays for one only on request. */
+export function togglePackages() {
+  if (entry.isBusy || !mayPayPackages()) return
+  edit(data => Object.assign(data, { paysPackages: !data.paysPackages, stored: data.stored || null }))
 }
 
 export function handBack(at) {
@@ -350,7 +358,7 @@ async function scanForPin(_, text) {
 function payment({ kind, quote, stored, received }) {
   const others = received.map(({ type, amount, payment_ref }) => ({ type, amount, payment_ref }))
   if (kind === 'use') return {}
-  if (kind === 'package') return { tender: others[0].type, payment_ref: others[0].payment_ref }
+  if (kind === 'package') return packagePayment(quote.payable, stored, others[0])
   const tenders = [...(stored > 0 ? [{ type: 'stored_value', amount: stored }] : []), ...others]
   if (tenders.length === 0) tenders.push({ type: quote.tenders[0]?.type ?? 'cash', amount: 0 })
   return { tenders, expected_payable: quote.payable }
@@ -380,10 +388,10 @@ const needsProof = ({ kind, quote, stored }) =>
   sale.member?.has_pin && (stored > 0 || quote.points_used > 0 || kind === 'use')
 
 /* Whether the customer will have to enter the PIN for these orders. A member code pays for one order, up to a limit.
- * The plan's quote does not show that, because it names no real amounts. */
+ * The plan's quote does not show that, because it names no real amounts. No quote shows it for a package. */
 export async function needPin(orders) {
   const [order, second] = orders.filter(needsProof)
-  if (!order || second || !codeForSale(draft().account)) return Boolean(order)
+  if (!order || second || order.kind === 'package' || !codeForSale(draft().account)) return Boolean(order)
   const { kind, body, after, due } = order
   const tenders = kind !== 'use' && payment(order).tenders.filter(({ amount }) => amount > 0)
   const paid = tenders && { after, tenders: [...tenders, ...(due > 0 ? [{ type: sale.tender }] : [])] }

@@ -34,3 +34,6 @@ export function discountOfExchange(receipt, refund) {
 
 /* What the rule with this id takes off a quote or a sale. */
 export const offBy = (priced, id) => priced.discounts.find(({ rule }) => rule === id)?.amount ?? 0
+
+/* The shelf price of the pieces that a membership includes, which a quote's or a sale's `list_amount` lacks. */
+export const includedOff = priced => (priced?.lines ?? []).reduce((fen, line) => fen + (line.included?.amount ?? 0), 0)

@@ -5,9 +5,11 @@ import { MEMBER_CODE, mayBeMemberCode } from '../members/member-code.js'
 import { Button, Field, once, readYuan, writeYuan } from '../parts/controls.js'
 import { ask, askNumber } from '../parts/dialog.js'
 import { warning } from '../parts/notice.js'
+import { creditOf } from '../parts/staff.js'
 import { PAYMENT_CODE, isPaymentCode } from '../payments/wallets.js'
 import { health, isOffline, session } from '../session.js'
 import { html, money, t } from '../shared.js'
+import { checkIns } from './check-in.js'
 import { inTurn, usesInWords } from './extras.js'
 import { HAS_RECEIVED, draft, edit, readMember, sale, slot } from './sale.js'
 import { shortMoney } from './tiles.js'
@@ -40,7 +42,7 @@ function addExtra(extra) {
       '一次最多办理 20 项，请先收款。',
       'An order has at most 20 packages and memberships. Charge these first.',
     )
-  Object.assign(extra, { key: randomId(), staff: draft().staff })
+  Object.assign(extra, { key: randomId(), ...creditOf(draft()) })
   editExtras(extras => [...extras, extra])
   select(extra)
 }
@@ -61,7 +63,8 @@ export function stepExtra(extra, by) {
   select(extra)
 }
 
-const offerOf = id => catalog.value.packages.find(offer => offer.id === id)
+const offerOf = ({ kind, id }) =>
+  catalog.value[kind === 'package' ? 'packages' : 'memberships'].find(offer => offer.id === id)
 
 const useOf = (id, lot) => draft().extras.find(one => one.kind === 'use' && one.id === id && one.lot === lot)
 
@@ -73,8 +76,9 @@ function addUse(use) {
 
 /* The host checks the right to a lower price at the payment. */
 export async function changeExtra(extra) {
-  const offer = extra.kind === 'package' && offerOf(extra.id)
+  const offer = extra.kind !== 'use' && offerOf(extra)
   if (!offer) return
+  if (!offer.min_price) throw mistake('这种付费会员不能改价。', "This membership's price cannot be changed.")
   const range = `${money(offer.min_price)} – ${money(offer.price)}`
   if (offer.min_price === offer.price) throw mistake('这种次卡不能改价。', "This package's price cannot be changed.")
   const price = await askNumber({
@@ -87,7 +91,7 @@ export async function changeExtra(extra) {
       return readYuan(text)
     },
   })
-  if (price !== undefined) edit(() => (extra.price = price))
+  if (price !== undefined) edit(() => Object.assign(extra, { price, isAgreed: true }))
 }
 
 function setCoupon(rule, isChosen) {
@@ -123,6 +127,8 @@ const isOver = day => Boolean(day) && day < health.value.business_day
 
 const until = day => (day ? t(`${day} 到期`, `until ${day}`) : '')
 
+const paused = ({ paused_until: day }) => day && t(`暂停至 ${day}`, `paused until ${day}`)
+
 const joined = (...parts) => parts.filter(Boolean).join(' · ')
 
 // Each of the following lists has `{name, hint, amount?, isChosen?, act?}`.
@@ -134,7 +140,7 @@ export function packages() {
     const local = isOffline() && here < left && t(`本店可用 ${here} 次`, `${here} available here`)
     return {
       name,
-      hint: joined(t(`剩 ${left} 次`, `${left} left`), local, isOver(last) ? expired : until(last)),
+      hint: joined(t(`剩 ${left} 次`, `${left} left`), local, paused(one) ?? (isOver(last) ? expired : until(last))),
       isChosen: Boolean(useOf(id, lot)),
       act: () => addUse({ id, name, sku, lot, most: left }),
     }
@@ -174,10 +180,15 @@ const claiming = () => ({
 const memberships = () =>
   (sale.member.memberships ?? [])
     .filter(one => !isOver(one.last_day))
-    .map(one => ({ name: one.name ?? one.membership, hint: until(one.last_day) }))
+    .map(one => ({ name: one.name ?? one.membership, hint: paused(one) ?? until(one.last_day) }))
 
 /* A package is a top-up, so a store without top-ups sells none. */
 const packagesOnSale = () => (session.value.allows_top_ups === false ? [] : catalog.value.packages)
+
+function lengthInWords(months, days) {
+  if (days) return t(`${days} 天`, days === 1 ? '1 day' : `${days} days`)
+  return t(`${months} 个月`, months === 1 ? '1 month' : `${months} months`)
+}
 
 export const offers = () => [
   ...packagesOnSale().map(({ id, name, uses, price, valid_days: days }) => ({
@@ -186,9 +197,9 @@ export const offers = () => [
     amount: shortMoney(price),
     act: () => addExtra({ kind: 'package', id, name, price }),
   })),
-  ...catalog.value.memberships.map(({ id, name, tier, months, price }) => ({
+  ...catalog.value.memberships.map(({ id, name, tier, months, days, price }) => ({
     name,
-    hint: joined(nameOf('tier', tier), t(`${months} 个月`, months === 1 ? '1 month' : `${months} months`)),
+    hint: joined(nameOf('tier', tier), lengthInWords(months, days)),
     amount: shortMoney(price),
     act: () => addExtra({ kind: 'membership', id, name, price }),
   })),
@@ -208,6 +219,7 @@ export async function chooseEntitlement() {
   const [{ order }, { account }] = [slot, draft()]
   const isSame = () => slot.order === order && sale.member?.account === account
   const groups = () => [
+    [t('签到', 'Check in'), checkIns()],
     [t('次卡扣次', 'Use a package'), packages()],
     [t('优惠券', 'Coupons'), [...coupons(), claiming()]],
     [t('购买次卡或付费会员', 'Sell a package or membership'), offers()],
@@ -223,7 +235,7 @@ export async function chooseEntitlement() {
 
 /* The part of the member panel that lists them. */
 export function Entitlements() {
-  const list = [...packages(), ...coupons(), ...memberships()]
+  const list = [...checkIns(), ...packages(), ...coupons(), ...memberships()]
   const text = list.length > 0 ? t('更多', 'More') : t('次卡 · 付费会员 · 优惠券', 'Packages · memberships · coupons')
   return html`<div class=${['entitlements choices', { unused: list.length + offers().length === 0 }]}>
     ${list.map(one => html`<${Choice} of=${one} choose=${act => warning(act)()} />`)}

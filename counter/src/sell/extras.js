@@ -1,10 +1,11 @@
 // Describes the extras: what a customer takes besides goods. Each is an order of its own.
 //
-//   {kind: 'membership', id, name, price}
+//   {kind: 'membership', id, name, price, isAgreed?}   without `isAgreed`, the host sets the price
 //   {kind: 'package', id, name, price}
 //   {kind: 'use', id, name, uses, most, sku?, lot?}   without `lot`, it is a use of a package that is being bought
 //
-// Each has a `key`, by which its tenders name it. It may also have `staff`, the employee who is credited with it.
+// Each has a `key`, by which its tenders name it. It may also have the fields of `creditOf()`.
+import { creditOf } from '../parts/staff.js'
 import { t } from '../shared.js'
 
 /* They are paid in this order, and the goods last. So a new membership's prices hold at once, and a new package can be
@@ -30,9 +31,17 @@ export const callOf = extra =>
   extra?.kind === 'package' ? { verb: 'top_up', path: '/top-ups' } : { verb: 'sale', path: '/sales' }
 
 /* The fields of that call which name the extra. */
-export function fieldsOf({ kind, id, price, uses, lot, staff }) {
-  if (kind === 'membership') return { membership: id, staff }
-  return kind === 'package' ? { package: id, paid: price, staff } : { package: id, uses, lot, staff }
+export function fieldsOf(extra) {
+  const { kind, id, price, uses, lot, isAgreed } = extra
+  const credit = creditOf(extra)
+  if (kind === 'membership') return { membership: id, price: isAgreed ? price : undefined, ...credit }
+  return kind === 'package' ? { package: id, paid: price, ...credit } : { package: id, uses, lot, ...credit }
+}
+
+/* The fields that say how a package is paid: `stored` fen by the card, and the rest by the tender. */
+export function packagePayment(price, stored, { type: tender, payment_ref } = {}) {
+  if (stored === price) return { from_balance: stored, paid: undefined }
+  return { from_balance: stored || undefined, paid: price - stored, tender, payment_ref }
 }
 
 /* The `kind` and `id` of the extra that an order's answer is about, or null if it is about goods. */
@@ -47,7 +56,9 @@ export const isAnswerTo = (answer, extra) => extra.kind === extraOf(answer)?.kin
 export function asSale(answer, received) {
   if (!answer.gives) return answer
   const { principal: amount, points } = answer.gives
-  const tenders = received.slice(0, 1).map(({ type, payment_ref }) => ({ type, amount, payment_ref }))
+  const stored = answer.paid_from ? answer.paid_from.principal + answer.paid_from.bonus : 0
+  const others = received.slice(0, 1).map(({ type, payment_ref }) => ({ type, amount: amount - stored, payment_ref }))
+  const tenders = [{ type: 'stored_value', amount: stored }, ...others].filter(tender => tender.amount > 0)
   return { list_amount: amount, payable: amount, discounts: [], points_earned: points, tenders, ...answer }
 }
 

@@ -3,6 +3,7 @@ import { call, clock, mistake, refusal } from '../api.js'
 import { readDrafts } from '../drafts.js'
 import { Field, tendersInWords } from '../parts/controls.js'
 import { ask } from '../parts/dialog.js'
+import { creditedStaff } from '../parts/staff.js'
 import { goesBackInWords } from '../payments/slip.js'
 import { asTender, isRecorded, isStorePayment, pendingOf } from '../payments/wallets.js'
 import { printOrder } from '../print/print.js'
@@ -79,7 +80,7 @@ function HeldOrder({ of, members, choose }) {
   const paid = (of.payments ?? []).filter(({ state }) => state === 'paid')
   const received = [...saved.filter(isRecorded), ...paid.map(asTender)]
   const member = account && (members[account] ? memberName(members[account]) : t('会员', 'Member'))
-  const staff = [...new Set([...lines, ...extras].map(one => one.staff))].filter(Boolean).map(staffName)
+  const staff = [...new Set([...lines, ...extras].flatMap(creditedStaff))].map(staffName)
   const label = [member, note].filter(Boolean).join(' · ')
   const facts = [
     clock(of.saved_at),

@@ -7,9 +7,11 @@
 //   label?    `{code, qty, amount, listed?}`: a scale's label, as the host has read it, and the catalog's amount
 //   options?  SKUs; each piece gets each of them
 //   note?     for the bar's slip; the host's entry never has it
+//   appointment?  the id of the appointment that has added it
 //   forSku?   the line is an option of this article, which a package pays
-//   staff?    the employee who is credited with it
+//   staff?    the employee who is credited with it, perhaps with the other fields of `creditOf()`
 import { articleOfSku } from '../catalog.js'
+import { creditKey, creditOf } from '../parts/staff.js'
 
 export const PIECE = 1000
 export const MAX_PIECES = 9999
@@ -34,16 +36,21 @@ export const isPlain = line => !isMeasured(line) && !line.options?.length && !li
 
 /* Whether two lines may become one. */
 export const canMerge = (one, other) =>
-  isPlain(one) && isPlain(other) && ['sku', 'price', 'staff'].every(key => one[key] === other[key])
+  isPlain(one) &&
+  isPlain(other) &&
+  one.sku === other.sku &&
+  one.appointment === other.appointment &&
+  one.price === other.price &&
+  creditKey(one) === creditKey(other)
 
-export const optionLines = ({ options = [], pieces, staff }) =>
-  options.map(sku => ({ sku, pieces, staff, option: true }))
+export const optionLines = ({ options = [], pieces, ...line }) =>
+  options.map(sku => ({ sku, pieces, ...creditOf(line), option: true }))
 
 /* What is left to sell of pieces that a package pays: the options that cost something, or that leave the stock. */
 export const optionsAlone = (line, pieces) =>
   (line.options ?? [])
     .filter(sku => articleOfSku(sku).price > 0 || articleOfSku(sku).stocked)
-    .map(sku => ({ sku, pieces, staff: line.staff, forSku: line.sku }))
+    .map(sku => ({ sku, pieces, ...creditOf(line), forSku: line.sku }))
 
 const withOptions = lines => lines.flatMap(line => [line, ...optionLines(line)])
 
@@ -52,9 +59,15 @@ export const shelfTotal = lines => withOptions(lines).reduce((total, line) => to
 /* The `lines` of a quote or a sale. Each option is a line there. */
 export const requestLines = lines =>
   withOptions(lines).map(line => {
-    const { sku, label, price, staff, forSku } = line
-    if (label) return { label: label.code, staff }
-    return { sku, for_sku: forSku, staff, qty: qtyOf(line), amount: price === undefined ? undefined : amountOf(line) }
+    const { sku, label, price, forSku } = line
+    if (label) return { label: label.code, ...creditOf(line) }
+    return {
+      sku,
+      for_sku: forSku,
+      ...creditOf(line),
+      qty: qtyOf(line),
+      amount: price === undefined ? undefined : amountOf(line),
+    }
   })
 
 /* The same lines as a receipt has them. */

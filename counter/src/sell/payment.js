@@ -3,9 +3,9 @@ import { isHostDown } from '../api.js'
 import { Button, Field, Key, Keypad, writeYuan } from '../parts/controls.js'
 import { Icon } from '../parts/icons.js'
 import { Refusal } from '../parts/notice.js'
+import { creditInWords } from '../parts/staff.js'
 import { LastPayment, ScanHint } from '../payments/state.js'
 import { wallets } from '../payments/wallets.js'
-import { staffName } from '../session.js'
 import { QueueOffer, queueSale } from '../queued/offer.js'
 import { count, html, money, t, word } from '../shared.js'
 import {
@@ -17,13 +17,15 @@ import {
   dueInCash,
   entry,
   handBack,
+  mayPayPackages,
   ordersToCollect,
   storedValueHint,
+  togglePackages,
   togglePoints,
 } from './checkout.js'
 import { isUse, kindInWords, moneyOf, usesInWords } from './extras.js'
 import { isCardLimited } from './plan.js'
-import { draft, edit, isWalkIn, sale, slot, spendable } from './sale.js'
+import { draft, edit, isWalkIn, maySpend, sale, slot, spendable } from './sale.js'
 import { shortMoney } from './tiles.js'
 
 export const TENDERS = [['cash', 'F1'], ['wechat', 'F2'], ['alipay', 'F3'], ['bank_card', 'F4'], ['other']]
@@ -37,7 +39,7 @@ function back() {
 
 export const paymentKeys = () => ({
   ...Object.fromEntries(TENDERS.filter(([, key]) => key).map(([type, key]) => [key, () => chooseTender(type)])),
-  F7: queueSale,
+  F7: () => (mayPayPackages() ? togglePackages() : queueSale()), // a visit with a package is never queued
   F8: acceptTotal,
   F9: togglePoints,
   Enter: confirm,
@@ -69,6 +71,19 @@ function PointsShare() {
   />`
 }
 
+function PackageShare() {
+  const available = t(`可用 ${money(spendable())}`, `${money(spendable())} available`)
+  const text = draft().paysPackages ? t('取消使用', "Don't use") : t('使用', 'Use')
+  return html`<${Share}
+    icon="stored_value"
+    name=${t('用余额购买次卡', 'Package from the balance')}
+    hint=${draft().paysPackages ? t('已选用，金额见下', 'Chosen; the amount is below') : available}
+    action=${html`<${Button} text=${text} kind="link" shortcut="F7" act=${togglePackages} />`}
+  />`
+}
+
+const mayCardPay = ({ kind, body }) => !body.package || (kind === 'package' && (draft().paysPackages || !maySpend()))
+
 const Link = ({ text, act }) => html`<${Button} text=${text} kind="link" disabled=${entry.isBusy} act=${act} />`
 
 const CardShare = () => html`<${Share}
@@ -89,9 +104,9 @@ function usesLeft({ key, most }) {
 }
 
 function Order({ of }) {
-  const { kind, key, staff, uses, quote } = of
+  const { kind, key, uses, quote } = of
   const period = quote.membership && `${quote.membership.first_day} – ${quote.membership.last_day}`
-  const hint = joined(of.name && kindInWords(kind), period, staff && staffName(staff), kind === 'use' && usesLeft(of))
+  const hint = joined(of.name && kindInWords(kind), period, creditInWords(of), kind === 'use' && usesLeft(of))
   const isCollected = sale.tender && ordersToCollect().some(order => order.key === key)
   return html`<li class=${{ selected: isCollected, refused: of.refusal }}>
     <p><b>${titleOf(of)}</b><small>${hint}</small></p>
@@ -130,7 +145,8 @@ function Received({ tender: { key, type, amount, change }, at }) {
 function Shares() {
   const { orders = [], quote, points } = sale.plan ?? {}
   return html`<ul class="shares">
-    ${!isWalkIn() && orders.some(({ body }) => !body.package) && html`<${CardShare} />`}
+    ${mayPayPackages() && html`<${PackageShare} />`}
+    ${!isWalkIn() && orders.some(mayCardPay) && html`<${CardShare} />`}
     ${quote && (points || draft().points > 0) && html`<${PointsShare} />`}
     ${draft().received.map((tender, at) => html`<${Received} tender=${tender} at=${at} />`)}
   </ul>`

@@ -4,6 +4,7 @@ import { catalog } from '../catalog.js'
 import { employee, isOffline } from '../session.js'
 import { watch } from '../shared.js'
 import { isEvenExchange } from './discount.js'
+import { packagePayment } from './extras.js'
 import { bodyOf, draft, hasItems, isWalkIn, maySpend, sale, slot, spendable, sum, valueOf } from './sale.js'
 import { ordersOf } from './visit.js'
 
@@ -15,7 +16,7 @@ const SHORTAGES = ['insufficient_here', 'insufficient_balance']
 /* What a quote must know of the orders that are booked before its own. */
 const after = orders => ({
   memberships: orders.filter(({ kind }) => kind === 'membership').map(({ id }) => id),
-  top_up: Math.max(0, ...orders.filter(({ kind }) => kind === 'package').map(({ price }) => price)),
+  top_up: Math.max(0, ...orders.filter(({ kind }) => kind === 'package').map(({ price, stored }) => price - stored)),
   sale: orders.some(({ kind }) => kind === 'use'),
 })
 
@@ -24,13 +25,13 @@ function question() {
   if (!employee.value || !(sale.member || isWalkIn()) || !hasItems()) return null
   const points = (isOffline() ? sale.member?.available_here : sale.member?.balance)?.points
   return {
-    orders: ordersOf(draft()).map((order, at, all) => ({
+    orders: ordersOf(draft()).map(order => ({
       ...order,
       body: bodyOf(order),
       mayRound: order.kind === 'goods' && !isEvenExchange(draft().discount, order.lines),
-      after: at > 0 ? after(all.slice(0, at)) : undefined,
     })),
     limit: Math.min(spendable(), draft().stored ?? Infinity),
+    paysPackages: draft().paysPackages,
     tender: sale.tender ?? 'cash',
     offered: sale.isPaying && maySpend() ? points : 0,
   }
@@ -40,16 +41,18 @@ const refusalOf = ({ why, message }, harmless) => (why && !harmless.includes(why
 
 const keepRefusal = error => (refusal(error).code === 'unreachable' ? Promise.reject(error) : error)
 
-/* No rule changes what a package or its use costs, and stored value pays for neither. */
-const atFixedPrice = (payable, received) => ({
+/* No rule changes what a package or its use costs. */
+const atFixedPrice = (payable, received, stored = 0) => ({
   quote: { list_amount: payable, payable, discounts: [] },
-  stored: 0,
-  due: payable - sum(received),
+  stored,
+  due: payable - stored - sum(received),
 })
 
-async function planPackage({ body, price, received }, { tender }) {
-  const quoting = call('POST', '/top-up-quotes', { ...body, tender: received[0]?.type ?? tender })
-  return { ...atFixedPrice(price, received), refusal: await quoting.then(() => undefined, keepRefusal) }
+async function planPackage({ body, price, received }, { limit, tender, paysPackages }) {
+  const stored = paysPackages ? Math.max(0, Math.min(limit, price - sum(received))) : 0
+  const paid = packagePayment(price, stored, received[0] ?? { type: tender })
+  const quoting = call('POST', '/top-up-quotes', { ...body, ...paid, payment_ref: undefined })
+  return { ...atFixedPrice(price, received, stored), refusal: await quoting.then(() => undefined, keepRefusal) }
 }
 
 /* The host cannot quote a package that is still to be bought. A manager may approve an expired one. */
@@ -133,7 +136,8 @@ export function planOf(orders) {
 
 async function makePlan(asked) {
   const orders = []
-  for (const order of asked.orders) {
+  for (const one of asked.orders) {
+    const order = { ...one, after: orders.length > 0 ? after(orders) : undefined }
     const limit = asked.limit - planOf(orders).stored
     orders.push({ ...order, ...(await PLANNERS[order.kind](order, { ...asked, limit })) })
   }

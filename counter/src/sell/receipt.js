@@ -18,7 +18,11 @@ export const pickupNo = () => (remainder() ? undefined : pickupNoOf(outcome(), b
 /* The answer has no articles and no change. They are the draft's, unless an earlier attempt has won (CT1). */
 export function printSale(options) {
   const [answer, { earlier, extras, lines }] = [outcome(), slot.order.data]
-  const last = extras.length > 0 || isOtherOrder() ? answer : { ...answer, lines: receiptLines(lines) }
+  const priced = (line, at) => {
+    const included = answer.lines?.[at]?.included
+    return included ? { ...line, included, amount: line.amount - included.amount } : line
+  }
+  const last = extras.length > 0 || isOtherOrder() ? answer : { ...answer, lines: receiptLines(lines).map(priced) }
   const orders = [...earlier, last]
   printOrder(orders, {
     member: sale.member,

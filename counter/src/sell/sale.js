@@ -3,11 +3,12 @@ import { call, isHostDown, mistake, refusal } from '../api.js'
 import { createSlot } from '../drafts.js'
 import { codeForSale, forgetCode } from '../members/member-code.js'
 import { warn } from '../parts/notice.js'
+import { creditOf } from '../parts/staff.js'
 import { isUnused, pendingOf } from '../payments/wallets.js'
 import { isOffline } from '../session.js'
 import { reactive, watch } from '../shared.js'
-import { discountFields } from './discount.js'
-import { asSale, callOf, extraOf, fieldsOf, isAnswerTo } from './extras.js'
+import { discountFields, includedOff } from './discount.js'
+import { asSale, callOf, extraOf, fieldsOf, isAnswerTo, isUse } from './extras.js'
 import { MAX_PIECES, canMerge, isMeasured, requestLines, shelfTotal } from './line.js'
 import { leftAfter, orderOf, ordersOf } from './visit.js'
 
@@ -26,12 +27,13 @@ export const HAS_RECEIVED = mistake(
 /* A sale's draft has all that the customer takes. Its own order is the first of the visit (visit.js).
  *
  *   lines      the goods (line.js)
+ *   paysPackages  stored value also pays for new packages
  *   extras     memberships, packages and uses, in the order in which they are paid (extras.js)
  *   coupons    the rules of the coupons that are chosen for the lines
  *   discount   the order discount on the lines (discount.js), or null
  *   earlier    the customer's orders that are paid already, each as `outcome()` has returned it
  *   account    the member's account, which is no secret
- *   staff      the employee whom new lines and extras credit, if one was chosen for the whole order
+ *   staff      the employee whom new lines and extras credit, if one was chosen for the whole order; see `creditOf()`
  *   stored     the most that stored value shall pay; null: all that it can
  *   points     the most points that shall pay
  *   received   `{id, key?, type, amount, payment_ref?, change?}` for each other tender that the cashier has collected;
@@ -127,18 +129,21 @@ export function isOtherOrder() {
   if (!result?.state) return false
   if (data.isAltered) return true
   if (data.extras.length > 0) return !isAnswerTo(result, data.extras[0])
-  return result.list_amount !== shelfTotal(data.lines) || result.lines?.length !== requestLines(data.lines).length
+  return (
+    result.list_amount + includedOff(result) !== shelfTotal(data.lines) ||
+    result.lines?.length !== requestLines(data.lines).length
+  )
 }
 
-/* The answer of the order that has succeeded, with the amounts of a sale, the `name` and `staff` of its extra, and the
+/* The answer of the order that has succeeded, with the amounts of a sale, the `name` and credit of its extra, and the
  * tenders that were `received` for no later order. `usedLines` are those that a use has paid. */
 export function outcome() {
   const { result, data } = slot.order
-  const { name = extraOf(result)?.id, staff, marks } = orderOf(data, result) ?? {}
+  const { name = extraOf(result)?.id, marks, ...order } = orderOf(data, result) ?? {}
   const later = leftAfter(data, result).received
   const received = data.received.filter(tender => !later.includes(tender))
   const usedLines = marks?.map(({ line, pieces }) => ({ ...line, pieces }))
-  return { staff, ...asSale(result, received), name, received, usedLines }
+  return { ...creditOf(order), ...asSale(result, received), name, received, usedLines }
 }
 
 /* The outcomes of the visit's orders that have succeeded. */
@@ -149,10 +154,10 @@ export function remainder() {
   const { result, data } = slot.order
   const left = leftAfter(data, result)
   if (left.extras.length === 0 && left.lines.length === 0) return null
-  const { account, staff, note, missed } = data
-  const spent = result.package ? 0 : sum(result.tenders.filter(({ type }) => type === 'stored_value'))
+  const { account, note, missed } = data
+  const spent = isUse(result) ? 0 : sum(outcome().tenders.filter(({ type }) => type === 'stored_value'))
   return {
-    ...(extraOf(result) ? data : { ...blank(), account, staff, note, missed }),
+    ...(extraOf(result) ? data : { ...blank(), account, ...creditOf(data), note, missed }),
     ...left,
     stored: data.stored && Math.max(0, data.stored - spent),
     earlier: outcomes(),
@@ -184,7 +189,7 @@ export function edit(change) {
 
 /* `more` has the line's other fields. */
 export function addLine(sku, more) {
-  const line = { sku, pieces: 1, staff: draft().staff, ...more }
+  const line = { sku, pieces: 1, ...creditOf(draft()), ...more }
   const at = draft().lines.findIndex(other => canMerge(line, other))
   if (at >= 0) return setPieces(at, draft().lines[at].pieces + 1)
   if (requestLines(draft().lines).length >= MAX_LINES)

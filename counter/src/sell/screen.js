@@ -11,7 +11,9 @@ import { ALREADY_PAID, IN_PROGRESS, isSpent } from '../payments/collect.js'
 import { Waiting, voidPending } from '../payments/state.js'
 import { isPaymentCode, mayBePaymentCode, pendingOf } from '../payments/wallets.js'
 import { html, money, nextTick, onMounted, reactive, ref, t, watch } from '../shared.js'
+import { useAppointments } from './appointment.js'
 import { Cart, changeStaff } from './cart.js'
+import { CheckedIn, checkInByKey, checkedIn, dismissCheckIn } from './check-in.js'
 import { amountField, entry, takePaymentScan, withoutSpaces } from './checkout.js'
 import { acceptPending, isCodeToCollect, mayAcceptPending, payByCode } from './code-payment.js'
 import { changeDiscount } from './discount-dialog.js'
@@ -55,7 +57,7 @@ function step() {
 
 function pay() {
   if (labelsInProgress.size > 0) return Promise.all(labelsInProgress).then(pay, () => {}) // the scan shows the refusal
-  if (!hasItems()) return
+  if (!hasItems()) return checkInByKey().catch(warn)
   clearNotice()
   sale.isPaying = true
   if (isWalkIn() && !sale.hasFailedSearch && draft().received.length === 0) sale.tender = 'cash'
@@ -87,6 +89,7 @@ async function takeCode(code) {
 }
 
 async function scan(text) {
+  dismissCheckIn()
   clearNotice()
   const isNextLabel = step() === 'done' && mayBeLabel(text) && !isSpent(text)
   if (isCodeToCollect(text) && !isNextLabel) return takeCode(text)
@@ -198,6 +201,7 @@ export const Sell = {
 
     let timer
     watch(typed, () => {
+      if (typed()) dismissCheckIn()
       clearTimeout(timer)
       timer = setTimeout(() => (search.filter = typed()), FILTER_MS)
     })
@@ -206,6 +210,8 @@ export const Sell = {
       focus()
     })
     onMounted(focus)
+    useAppointments()
+    dismissCheckIn()
     useKeys({
       keys: () => ({ ...missedKeys(slot), ...KEYS[step()]() }),
       scan,
@@ -213,6 +219,8 @@ export const Sell = {
       field,
     })
 
+    const atCart = () =>
+      checkedIn.value ? html`<${CheckedIn} />` : html`<${Tiles} text=${search.filter} add=${add} />`
     const start = () => [
       html`<${SearchField} search=${search} submit=${submit} hint=${searchHint()} disabled=${step() !== 'cart'} />`,
       html`<${LastSale} of=${lastSale.value} />`,
@@ -222,7 +230,7 @@ export const Sell = {
       <h1 class="unseen">${t('收银', 'Sell')}</h1>
       <${Missed} of=${slot} />
       <div class="work">
-        ${step() === 'cart' ? html`<${Tiles} text=${search.filter} add=${add} />` : html`<${VIEWS[step()]} />`}
+        ${step() === 'cart' ? atCart() : html`<${VIEWS[step()]} />`}
         <${Cart} isEditable=${step() === 'cart'} pay=${pay} />
       </div>
     </main>`

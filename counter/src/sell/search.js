@@ -18,20 +18,21 @@ const BLOCKED = mistake('这张卡已挂失或停用，不能消费。', 'This c
 
 export const memberName = ({ member, cards }) => member?.name || cards[0] || t('会员', 'Member')
 
-export async function addArticle(article) {
+/* `more` has further fields of the line. */
+export async function addArticle(article, more) {
   if (article.on_sale === false)
     throw mistake(`“${article.name}”已下架，不能销售。`, `“${article.name_en ?? article.name}” is off sale.`)
   if (article.option_for) return addOption(article)
   const { sku, weighed, unit } = article
   const weight = weighed && (await askWeight({ name: articleName(article), unit, read: readNewWeight }))
   if (weighed && !weight) return
-  if (article.price !== undefined) return addLine(sku, { weight })
+  if (article.price !== undefined) return addLine(sku, { weight, ...more })
   const price = await askNumber({
     title: () => articleName(article),
     label: () => (weighed ? t(`单价（元/${unit}）`, `Price (yuan/${unit})`) : t('金额（元）', 'Amount (yuan)')),
     read: readYuan,
   })
-  if (price !== undefined) addLine(sku, { weight, price })
+  if (price !== undefined) addLine(sku, { weight, price, ...more })
 }
 
 /* Payment waits for these promises, or it would open without their lines. */

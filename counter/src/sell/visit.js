@@ -1,10 +1,11 @@
 // Splits a sale's draft into the orders of the visit, and says which lines a package pays for.
 //
 // All of this follows from what the draft has, so the order of the cashier's steps plays no part.
+import { creditKey, creditOf } from '../parts/staff.js'
 import { extraOf, isAnswerTo } from './extras.js'
 import { isMeasured, optionsAlone, piecePrice } from './line.js'
 
-const byPreference = (a, b) => piecePrice(b) - piecePrice(a) || (a.staff ?? '').localeCompare(b.staff ?? '')
+const byPreference = (a, b) => piecePrice(b) - piecePrice(a) || creditKey(a).localeCompare(creditKey(b))
 
 const piecesOf = marks => marks.reduce((total, { pieces }) => total + pieces, 0)
 
@@ -39,13 +40,15 @@ export const linesToPay = data => unmarkedLines(data.lines, marksOf(data))
 export const listedExtras = data =>
   data.extras.filter(extra => extra.kind !== 'use' || unmarkedUses(extra, marksOf(data)) > 0)
 
-/* An order credits one employee, so each employee's uses are an order. */
+/* An order of uses has one credit, so the uses of each employee or pair are an order. */
 function ordersOfUse(use, allMarks) {
   const own = allMarks.filter(mark => mark.use === use)
-  return [...new Set([...own.map(({ line }) => line.staff), use.staff])]
-    .map(staff => {
-      const marks = own.filter(({ line }) => line.staff === staff)
-      return { ...use, staff, marks, uses: piecesOf(marks) + (staff === use.staff ? unmarkedUses(use, own) : 0) }
+  const credits = new Map([...own.map(({ line }) => line), use].map(one => [creditKey(one), creditOf(one)]))
+  return [...credits]
+    .map(([key, credit]) => {
+      const marks = own.filter(({ line }) => creditKey(line) === key)
+      const unmarked = key === creditKey(use) ? unmarkedUses(use, own) : 0
+      return { ...use, ...credit, marks, uses: piecesOf(marks) + unmarked }
     })
     .filter(({ uses }) => uses > 0)
 }

@@ -2,6 +2,7 @@
  *
  *   {"services": [{"name": "剪发", "name_en": "Haircut", "minutes": 60, "resources": ["小李"]}],
  *    "resources": ["小李", "小王"], "hours": {"mon": ["09:00-12:00", "13:00-18:00"]},
+ *    "resource_details": [{"name": "小王", "seats": 2, "hours": {"mon": ["19:00-20:00"]}}],
  *    "closed": ["2027-02-06"], "days_ahead": 30, "tier_days_ahead": {"gold": 60}} */
 #include <string.h>
 
@@ -9,6 +10,7 @@
 #include "crm/io/api/routes.h"
 #include "crm/io/appointment_errors.h"
 #include "crm/io/note_key.h"
+#include "crm/io/page/request.h"
 #include "crm/io/api/appointments.sql.h"
 
 #define DAYS_MAX 365
@@ -94,19 +96,46 @@ static void check_hours(const struct body_scope *hours, const char *weekday)
 	}
 }
 
+static void check_week(const struct body_scope *owner)
+{
+	struct body_scope hours = body_member(owner, "hours");
+	const char *weekday;
+	json_t *value;
+
+	json_object_foreach(hours.value, weekday, value)
+	{
+		check_hours(&hours, weekday);
+	}
+}
+
+static void check_details(const struct body_scope *top)
+{
+	const json_t *resources = json_object_get(top->value, "resources");
+	struct body_scope list = body_member(top, "resource_details"), s;
+
+	for (size_t i = 0; body_item(&list, i, &s); i++) {
+		const char *name = json_string_value(json_object_get(s.value, "name"));
+
+		if (index_of(list.value, name) != i)
+			body_refuse(&s, "name", CODE_BAD_VALUE, "名称不能重复",
+				    "must be a new name");
+		else if (index_of(resources, name) == json_array_size(resources))
+			body_refuse(&s, "name", CODE_BAD_VALUE, "须为 resources 中的员工或房间",
+				    "must be one of the calendar's resources");
+		check_week(&s);
+	}
+}
+
 static void check_calendar(struct body_scope *top)
 {
-	struct body_scope hours = body_member(top, "hours"),
-			  tiers = body_member(top, "tier_days_ahead");
+	struct body_scope tiers = body_member(top, "tier_days_ahead");
 	const char *name;
 	json_t *value;
 
 	check_services(top);
 	check_renamed(top);
-	json_object_foreach(hours.value, name, value)
-	{
-		check_hours(&hours, name);
-	}
+	check_week(top);
+	check_details(top);
 	json_object_foreach(tiers.value, name, value)
 	{
 		struct body_scope fresh = tiers; /* a scope remembers only a few names */
@@ -121,6 +150,14 @@ void call_save_calendar(struct call *c)
 		call_query_row(c, via_reader, STATEMENT(save_calendar), call_reply_row);
 }
 
+static void on_day(struct call *c, const PGresult *rows)
+{
+	json_t *answer = api_written(rows);
+
+	note_decrypt_all(json_object_get(answer, "items"), "note");
+	call_reply(c, answer);
+}
+
 void call_list_appointments(struct call *c)
 {
 	const char *other = call_has(c, "store") ? "store" : "day";
@@ -131,10 +168,35 @@ void call_list_appointments(struct call *c)
 	else if (call_has(c, "account"))
 		call_query_row(c, via_reader, STATEMENT(list_of_member), call_reply_row);
 	else if (call_has(c, "store"))
-		call_query_row(c, via_reader, STATEMENT(list_day), call_reply_row);
+		call_query_row(c, via_reader, STATEMENT(list_day), on_day);
 	else
 		call_refuse(c, CODE_MISSING_FIELD, "store", "须提供 store 或 account",
 			    "store or account is required");
+}
+
+/* The statement gets the body as `wish`, and the note only encrypted (CR6). */
+static void query_with_note(struct call *c, struct statement statement)
+{
+	const char *note = call_has(c, "note") ? call_text(c, "note") : "";
+	json_t *wish = json_copy(c->body);
+	char sealed[NOTE_HEX_BYTES];
+
+	note_encrypt(note, sealed);
+	(void)json_object_del(wish, "note");
+	call_set(c, "wish", wish);
+	call_set_text(c, "sealed", sealed);
+	call_set_text(c, "digest", page_hash("text", note).text);
+	call_query_row(c, via_reader, statement, call_reply_row);
+}
+
+void call_book_walk_in(struct call *c)
+{
+	query_with_note(c, STATEMENT(book_walk_in));
+}
+
+void call_add_time_off(struct call *c)
+{
+	query_with_note(c, STATEMENT(add_time_off));
 }
 
 void call_mark_appointment(struct call *c)

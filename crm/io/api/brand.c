@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include <strings.h>
 
+#include "common/io/sandbox/sandbox.h"
 #include "common/io/xalloc.h"
 #include "crm/io/api/routes.h"
 #include "crm/io/brand/logo.h"
@@ -37,25 +38,6 @@ static bool check_color(struct call *c, const char *color)
 	return false;
 }
 
-/* Put the logo's type into `values`. False: the request has been answered. */
-static bool check_logo(struct call *c, const char *base64, json_t *values)
-{
-	const char *type = "", *error = NULL;
-	size_t len = strlen(base64);
-	uint8_t *bytes = call_alloc(c, len + 1);
-
-	if (sodium_base642bin(bytes, len, base64, len, NULL, &len, NULL,
-			      sodium_base64_VARIANT_ORIGINAL) != 0)
-		error = "logo_not_image";
-	else if (len > 0)
-		error = logo_check(bytes, len, &type);
-	if (error != NULL)
-		api_refuse(c->req, error);
-	else
-		(void)json_object_set_new(values, "logo_type", json_string(type));
-	return error == NULL;
-}
-
 /* The change is in force. If its copy has failed, the next comparison writes it. */
 static void on_copied(void *call, int err, const PGresult *rows, const char *message)
 {
@@ -63,14 +45,13 @@ static void on_copied(void *call, int err, const PGresult *rows, const char *mes
 	call_show_brand(call);
 }
 
-void call_set_brand(struct call *c)
+static void save_brand(struct call *c, const char *logo_type)
 {
 	json_t *values = call_own_json(c, xcheck(json_copy(c->body)));
 	int r;
 
-	if ((call_has(c, "color") && !check_color(c, call_text(c, "color"))) ||
-	    (call_has(c, "logo") && !check_logo(c, call_text(c, "logo"), values)))
-		return;
+	if (call_has(c, "logo"))
+		(void)json_object_set_new(values, "logo_type", json_string(logo_type));
 	(void)json_object_update_missing(values, saved_settings_values(BRAND_RECORD));
 	r = saved_settings_put(c->d->data_dir, BRAND_RECORD,
 			       settings_new_record(BRAND_RECORD, values));
@@ -80,6 +61,59 @@ void call_set_brand(struct call *c)
 		api_reply_failed(c->req, r, "the data folder cannot be written");
 	else
 		sealed_settings_copy(c->d, on_copied, c);
+}
+
+static void on_reported(struct call *c, const PGresult *rows)
+{
+	(void)rows;
+	api_refuse(c->req, "logo_not_image");
+}
+
+static void on_logo_checked(void *call, enum sandbox_end end, char *output, size_t len)
+{
+	struct call *c = call;
+
+	(void)len;
+	if (end == SANDBOX_KILLED)
+		call_query(c, via_reader, STATEMENT(report_logo), on_reported);
+	else if (end == SANDBOX_FAILED)
+		api_refuse(c->req, "no_sandbox");
+	else if (logo_error(output) != NULL)
+		api_refuse(c->req, logo_error(output));
+	else
+		save_brand(c, output);
+	free(output);
+}
+
+static void check_logo(struct call *c, const char *base64)
+{
+	size_t len = strlen(base64);
+	struct sandbox_job job = {
+		.task = LOGO_TASK,
+		.input[0].iov_base = call_alloc(c, len),
+		.output_max_bytes = 64,
+		.done = on_logo_checked,
+		.ctx = c,
+	};
+	int r;
+
+	if (sodium_base642bin(job.input[0].iov_base, len, base64, len, NULL, &job.input[0].iov_len,
+			      NULL, sodium_base64_VARIANT_ORIGINAL) != 0)
+		api_refuse(c->req, "logo_not_image");
+	else if (job.input[0].iov_len > LOGO_MAX_BYTES)
+		api_refuse(c->req, "logo_too_large");
+	else if ((r = sandbox_start(c->d->loop, &job)) < 0)
+		api_refuse(c->req, r == ERR_AGAIN ? "sandbox_busy" : "no_sandbox");
+}
+
+void call_set_brand(struct call *c)
+{
+	if (call_has(c, "color") && !check_color(c, call_text(c, "color")))
+		return;
+	if (call_has(c, "logo") && call_text(c, "logo")[0] != '\0')
+		check_logo(c, call_text(c, "logo"));
+	else
+		save_brand(c, "");
 }
 
 void call_list_posters(struct call *c)

@@ -21,3 +21,6 @@ SELECT json_build_object(
 		WHEN NOT (SELECT is_open FROM book.premises(@store)) THEN 'poster_store_closed'
 	END AS error
 FROM page
+
+-- name: report_logo(caller)
+SELECT crm.report_killed_parser('logo', @caller, NULL);

@@ -123,6 +123,13 @@
 	X("logo_too_large", 400, \
 	  "标志不能超过 16 KB。在管理后台上传，图片会自动缩小。", \
 	  "A logo has at most 16 KB. Choose the picture in the console, which makes it smaller.") \
+	X("sandbox_busy", 429, \
+	  "正在读取其他文件，请稍后重试。", \
+	  "Other files are being read. Try again in a moment.") \
+	X("no_sandbox", 409, \
+	  "trib-crm 无法启动读取文件所需的沙箱。未做任何更改。请运维人员查看日志中的 sandbox_failed。", \
+	  "trib-crm cannot start the sandbox in which it reads files. Nothing was changed. Ask your sysadmin " \
+	  "to look for sandbox_failed in the log.") \
 	X("logo_not_image", 400, \
 	  "这个文件不是图片，或已损坏。请使用 PNG、JPEG、WebP 或 SVG 图片。", \
 	  "This file is no image, or is damaged. Use a PNG, JPEG, WebP or SVG.") \

@@ -110,7 +110,7 @@ struct brand_text brand_style(void)
 /* ---- the logo ---- */
 
 /* A browser that opens an SVG by its address would run its scripts in the page's origin. The policy prevents that,
- * even if logo_check() has missed one. */
+ * even if logo_main() has missed one. */
 void brand_send_logo(struct http_request *req)
 {
 	static const char *decoded; /* a record's texts never change, and are never freed */

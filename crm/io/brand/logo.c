@@ -2,9 +2,12 @@
 
 #include <expat.h>
 #include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
+#include "common/io/sandbox/confinement.h"
 #include "common/io/xalloc.h"
 
 /* ---- SVG ---- */
@@ -114,15 +117,29 @@ static const char *raster_type(const uint8_t *b, size_t len)
 	return NULL;
 }
 
-const char *logo_check(const uint8_t *bytes, size_t len, const char **ret_type)
+void logo_main(void)
 {
-	const char *type, *error;
+	static const struct confinement how = { .time_max_s = 20, .file_max_bytes = 64 << 20 };
+	size_t len;
+	const uint8_t *bytes = (const uint8_t *)confinement_begin(&how, &len);
+	const char *result;
 
-	if (len > LOGO_MAX_BYTES)
-		return "logo_too_large";
-	type = raster_type(bytes, len);
-	error = type == NULL ? check_svg(bytes, len) : NULL;
-	if (error == NULL)
-		*ret_type = type != NULL ? type : "image/svg+xml";
-	return error;
+	confinement_load_filter();
+	result = raster_type(bytes, len);
+	if (result == NULL)
+		result = check_svg(bytes, len);
+	fputs(result != NULL ? result : "image/svg+xml", stdout);
+	confinement_exit();
+}
+
+const char *logo_error(const char *output)
+{
+	static const char *const types[] = { "image/png", "image/jpeg", "image/webp",
+					     "image/svg+xml" };
+
+	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+		if (strcmp(output, types[i]) == 0)
+			return NULL;
+	}
+	return strcmp(output, "logo_has_script") == 0 ? "logo_has_script" : "logo_not_image";
 }

@@ -217,8 +217,8 @@ static void on_approved(void *ctx, const struct http_result *r)
 
 	(void)ctx;
 	if (check_answer(r, true))
-		db_query(campaigner.d->batch, next_work_sql, 2,
-			 (const char *const[]){ r->body, crm_now(now) }, on_work, NULL);
+		db_query_prepared(campaigner.d->batch, next_work_sql, 2,
+				  (const char *const[]){ r->body, crm_now(now) }, on_work, NULL);
 }
 
 static void on_notices(void *ctx, int err, const PGresult *rows, const char *message)
@@ -235,7 +235,8 @@ static void on_notices(void *ctx, int err, const PGresult *rows, const char *mes
 static void run(void *ctx)
 {
 	campaigner.d = ctx;
-	db_query(campaigner.d->batch, "SELECT crm.queue_notices()", 0, NULL, on_notices, NULL);
+	db_query_prepared(campaigner.d->batch, "SELECT crm.queue_notices()", 0, NULL, on_notices,
+			  NULL);
 }
 
 void campaigner_start(struct crmd *d)

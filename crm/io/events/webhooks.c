@@ -165,8 +165,9 @@ static void deliver(void *ctx)
 		sqltext_item_int(&ids, a->id);
 	sqltext_array_end(&ids);
 	n_reported = json_array_size(ended);
-	db_query(d->db, claim_deliveries_sql, 3,
-		 (const char *const[]){ outcomes, ids.data, revoked_ids() }, on_claimed, d);
+	db_query_prepared(d->db, claim_deliveries_sql, 3,
+			  (const char *const[]){ outcomes, ids.data, revoked_ids() }, on_claimed,
+			  d);
 	sqltext_finish(&ids);
 	free(outcomes);
 }

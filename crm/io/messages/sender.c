@@ -302,11 +302,12 @@ static void on_prepared(void *ctx, int err, const PGresult *rows, const char *me
 		return;
 	}
 	capacity = provider_dump(channels_capacity());
-	db_query(sender.d->db, due_sql, 4,
-		 (const char *const[]){ crm_now(now), sender_policy(sender.d), capacity,
-					is_marketing_held() ? "{code,required,service}" :
-							      "{code,required,service,marketing}" },
-		 on_due, NULL);
+	db_query_prepared(sender.d->db, due_sql, 4,
+			  (const char *const[]){ crm_now(now), sender_policy(sender.d), capacity,
+						 is_marketing_held() ?
+							 "{code,required,service}" :
+							 "{code,required,service,marketing}" },
+			  on_due, NULL);
 	free(capacity);
 }
 
@@ -335,10 +336,10 @@ static void run(void *ctx)
 		return;
 	}
 	sender.prepared_bytes = send_records_opt_out_bytes();
-	db_query(d->db, prepare_sql, 3,
-		 (const char *const[]){ crm_now(now), send_us.text,
-					sender.n_open == 0 ? "t" : "f" },
-		 on_prepared, NULL);
+	db_query_prepared(d->db, prepare_sql, 3,
+			  (const char *const[]){ crm_now(now), send_us.text,
+						 sender.n_open == 0 ? "t" : "f" },
+			  on_prepared, NULL);
 }
 
 void sender_wake(struct crmd *d)

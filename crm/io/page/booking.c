@@ -54,8 +54,15 @@ static const char *service_name(const struct page_request *r, const json_t *name
 		       name;
 }
 
+bool booking_is_time_off(const json_t *appointment)
+{
+	return json_is_null(json_object_get(appointment, "service"));
+}
+
 const char *booking_service(const struct page_request *r, const json_t *appointment)
 {
+	if (booking_is_time_off(appointment))
+		return tr(r, "休假", "Time off");
 	return service_name(r, appointment, provider_text(appointment, "service"));
 }
 
@@ -71,12 +78,12 @@ const char *booking_state(const struct page_request *r, const json_t *appointmen
 					       tr(r, "已取消", "Cancelled");
 }
 
-static void add_hidden(struct page_request *r, const json_t *offer, const char *name)
+void booking_add_hidden(struct page_request *r, const json_t *offer, const char *name)
 {
 	html(r, "<input type=hidden name=%s value=\"%s\">", name, provider_text(offer, name));
 }
 
-static void add_services(struct page_request *r, const json_t *offer)
+void booking_add_services(struct page_request *r, const json_t *offer)
 {
 	bool is_move = json_object_get(offer, "id") != NULL;
 	json_t *service;
@@ -98,11 +105,22 @@ static void add_services(struct page_request *r, const json_t *offer)
 	html(r, "</select></label>");
 }
 
+void booking_add_resources(struct page_request *r, const json_t *offer)
+{
+	json_t *resource;
+	size_t i;
+
+	json_array_foreach(json_object_get(offer, "resources"), i, resource)
+	{
+		html(r, "<option value=\"%s\" %s>%s", json_string_value(resource),
+		     json_equal(resource, json_object_get(offer, "resource")) ? "selected" : "",
+		     json_string_value(resource));
+	}
+}
+
 bool booking_add_choices(struct page_request *r, const json_t *offer, const char *path)
 {
 	const json_t *times = json_object_get(offer, "times");
-	json_t *resource;
-	size_t i;
 
 	html(r, "<section><h2>%s</h2><form action=\"%s\">",
 	     html_name(r,
@@ -110,17 +128,12 @@ bool booking_add_choices(struct page_request *r, const json_t *offer, const char
 				       provider_text(offer, "store")),
 		       provider_text(offer, "store")),
 	     path);
-	add_hidden(r, offer, "id");
-	add_hidden(r, offer, "store");
-	add_services(r, offer);
+	booking_add_hidden(r, offer, "id");
+	booking_add_hidden(r, offer, "store");
+	booking_add_services(r, offer);
 	html(r, "<label>%s<select name=resource><option value=\"\">%s",
 	     tr(r, "员工或房间", "Employee or room"), tr(r, "不指定", "Any"));
-	json_array_foreach(json_object_get(offer, "resources"), i, resource)
-	{
-		html(r, "<option value=\"%s\" %s>%s", json_string_value(resource),
-		     json_equal(resource, json_object_get(offer, "resource")) ? "selected" : "",
-		     json_string_value(resource));
-	}
+	booking_add_resources(r, offer);
 	html(r,
 	     "</select></label><label>%s<input type=date name=day value=\"%s\" min=\"%s\" max=\"%s\"></label>",
 	     tr(r, "日期", "Day"), json_is_array(times) ? provider_text(offer, "day") : "",
@@ -145,7 +158,7 @@ void booking_end_form(struct page_request *r, const json_t *offer)
 	size_t i;
 
 	for (const char *const *name = wish_fields; strcmp(*name, "time") != 0; name++)
-		add_hidden(r, offer, *name);
+		booking_add_hidden(r, offer, *name);
 	/* Enter in a field presses a form's first button, and does nothing if that is disabled. */
 	html(r,
 	     tr(r, "<button disabled hidden></button><p>点击时间即预约 %s：</p><div class=buttons>",
@@ -153,8 +166,13 @@ void booking_end_form(struct page_request *r, const json_t *offer)
 	     provider_text(offer, "day"));
 	json_array_foreach(json_object_get(offer, "times"), i, time)
 	{
-		html(r, "<button class=minor name=time value=\"%s\">%s</button>",
-		     json_string_value(time), json_string_value(time));
+		const char *clock = json_string_value(time),
+			   *left = provider_text(json_object_get(offer, "seats_left"), clock);
+
+		html(r, "<button class=minor name=time value=\"%s\">%s", clock, clock);
+		if (left[0] != '\0')
+			html(r, tr(r, "<small>余 %s 位</small>", "<small>%s left</small>"), left);
+		html(r, "</button>");
 	}
 	html(r, "</div></form>");
 }

@@ -88,8 +88,8 @@ static void show_list(struct page_request *r, json_t *answer)
 			   tr(r, "您没有可以退的次卡或付费会员。",
 			      "You have no package or membership to cancel."));
 	html(r, "<p class=note>%s</p>",
-	     tr(r, "如需退回卡内余额，请到门店办理，或联系客服。",
-		"To get your balance back, ask a store, or write to our support."));
+	     tr(r, "如需退回卡内余额，请到门店办理，或联系客服。转卡给他人也可到门店办理。",
+		"To get your balance back, or to transfer a card to somebody, ask a store, or write to our support."));
 	reply_with_links(r, tr(r, "退卡退款", "Cancellations and refunds"));
 }
 
@@ -148,6 +148,13 @@ static void show_offer(struct page_request *r, const json_t *quote, const char *
 			"退款将存入您的会员卡余额，长期有效。如需退回现金或原支付方式，请不要在此确认，改为联系售卡门店或客服。",
 			"The money goes onto your card, and never expires. If you want it paid out, do not confirm "
 			"here, but ask the store that sold it, or our support."));
+		html(r, "<p><small>%s</small></p>",
+		     tr(r,
+			"用余额支付的部分除外：它按原来的本金和赠送金退回，有效期不变，已过期的赠送金不退。"
+			"他人转来的次卡，这部分先退为赠送金，以购买人那笔充值的赠送金为限。",
+			"But what your balance paid returns as the principal and bonus that it was, with "
+			"their last days. Bonus that has expired does not return. If a package was "
+			"transferred to you, that part returns as bonus first, up to the bonus of its top-up."));
 		html_begin_form(r, "/cancel");
 		html(r,
 		     "<input type=hidden name=id value=\"%s\"><input type=hidden name=amount value=\"%s\">",
@@ -226,6 +233,17 @@ static json_t *find(const json_t *items, const char *id)
 	return NULL;
 }
 
+static void show_transferred(struct page_request *r)
+{
+	html(r, "<p class=note>%s</p>",
+	     tr(r,
+		"这张卡是转卡得来的，退款请联系客服，款项会退给您。"
+		"购买人用余额支付的部分先退为赠送金，以那笔充值的赠送金为限。",
+		"This was transferred to you. Write to our support, who refund it to you. What the "
+		"buyer's balance paid returns as bonus first, up to the bonus of its top-up."));
+	reply_with_links(r, provider_text(r->kept, "name"));
+}
+
 /* ONLINE's business day may differ from HQ's, so a membership's amount comes from ONLINE. */
 static void on_items(struct page_request *r, json_t *answer)
 {
@@ -238,6 +256,8 @@ static void on_items(struct page_request *r, json_t *answer)
 		page_refuse_unknown(r);
 	else if (is_package(r->kept))
 		show_package(r);
+	else if (json_is_true(json_object_get(r->kept, "transferred")))
+		show_transferred(r);
 	else if (!till_client_is_configured(r->d))
 		refuse(r, &(struct http_result){ .status = 409 }, NULL);
 	else

@@ -50,6 +50,19 @@ void code_block_fetch(struct page_request *r, page_handler *next)
 			      r);
 }
 
+/* A code has some 700 numbers, for which printf() is slow. */
+static void add_number(struct sqltext *t, const char *before, int n)
+{
+	char digits[12], *end = digits + sizeof(digits), *p = end;
+
+	do {
+		*--p = (char)('0' + n % 10);
+		n /= 10;
+	} while (n > 0);
+	sqltext_add(t, before);
+	sqltext_add_part(t, p, (size_t)(end - p));
+}
+
 /* Each run of dark modules in a row is one stroke. */
 void code_block_add_qr(struct page_request *r, const char *code, const char *label)
 {
@@ -64,9 +77,11 @@ void code_block_add_qr(struct page_request *r, const char *code, const char *lab
 
 			while (x < qr->width && (qr->data[y * qr->width + x] & 1) != 0)
 				x++;
-			if (x > from)
-				sqltext_addf(&r->html, "M%d %d.5h%d", from + QR_MARGIN,
-					     y + QR_MARGIN, x - from);
+			if (x == from)
+				continue;
+			add_number(&r->html, "M", from + QR_MARGIN);
+			add_number(&r->html, " ", y + QR_MARGIN);
+			add_number(&r->html, ".5h", x - from);
 		}
 	}
 	html(r, "\"/></svg>");

@@ -162,6 +162,28 @@ static void add_ended_coupons(struct page_request *r, json_t *page)
 
 /* ---- packages and memberships ---- */
 
+static void add_pauses(struct page_request *r, const json_t *page, const json_t *item)
+{
+	json_t *p;
+	size_t i;
+
+	json_array_foreach(json_object_get(page, "pauses"), i, p)
+	{
+		bool is_free = json_is_true(json_object_get(p, "is_free"));
+
+		if (strcmp(provider_text(p, "id"), provider_text(item, "id")) != 0 ||
+		    strcmp(provider_text(p, "ends_on"), provider_text(item, "last_day")) != 0)
+			continue;
+		html(r,
+		     is_free ? tr(r, "<small>%s 已延期 %s 天</small>",
+				  "<small>Extended on %s. Free days: %s</small>") :
+			       tr(r, "<small>%s 至 %s 暂停，有效期已顺延</small>",
+				  "<small>Paused from %s to %s. The last day has moved.</small>"),
+		     provider_text(p, "first_day"),
+		     provider_text(p, is_free ? "days" : "last_day"));
+	}
+}
+
 static void add_package(struct page_request *r, const json_t *page, const json_t *item)
 {
 	const char *last_day = provider_text(item, "last_day");
@@ -191,16 +213,19 @@ static void add_package(struct page_request *r, const json_t *page, const json_t
 		html(r, tr(r, "有效期至 %s · 全部门店", "Valid until %s · All stores"), last_day);
 	else
 		html(r, tr(r, "长期有效 · 全部门店", "No last day · All stores"));
-	html(r, "</small></section>");
+	html(r, "</small>");
+	add_pauses(r, page, item);
+	html(r, "</section>");
 }
 
 static void add_membership(struct page_request *r, const json_t *page, const json_t *item)
 {
-	(void)page;
 	html(r, "<section class=\"face gold\"><b>%s</b>",
 	     html_name(r, json_object_get(item, "name"), ""));
 	html(r, tr(r, "<small>%s 至 %s</small>", "<small>%s to %s</small>"),
 	     provider_text(item, "first_day"), provider_text(item, "last_day"));
+	add_pauses(r, page, item);
+	offers_add_included(r, provider_text(item, "id"), provider_text(item, "tier"));
 	offers_add_tier_benefits(r, provider_text(item, "tier"), 3);
 	html(r, "</section>");
 }
@@ -291,7 +316,7 @@ static void read_items(struct page_request *r)
 	if (rule_cache_has_rules())
 		page_query(r,
 			   "SELECT book.member_page($1, today) || book.used_items($1, today)"
-			   " FROM CAST($2::timestamptz AS date) today",
+			   " || book.pauses($1, today) FROM CAST($2::timestamptz AS date) today",
 			   2, (const char *const[]){ r->account_hex, r->now }, on_items);
 	else
 		page_fail(r, "the rules cannot be read");

@@ -1,6 +1,5 @@
 #include "crm/io/page/frame.h"
 
-#include <curl/curl.h>
 #include <string.h>
 
 #include "crm/io/brand/brand.h"
@@ -12,11 +11,19 @@ static const char style[] = {
 	0
 };
 
+/* What only the reception page needs, so that members do not load it. */
+static const char reception_style[] = {
+#include "reception.css.h"
+	0
+};
+
 void frame_send_style(struct http_request *req)
 {
 	struct sqltext css = { 0 };
 
 	sqltext_add(&css, style);
+	if (strcmp(http_path(req), "/reception.css") == 0)
+		sqltext_add(&css, reception_style);
 	sqltext_add(&css, brand_style().text);
 	http_reply_header(req, "Content-Type", "text/css");
 	http_reply_header(req, "Cache-Control", "max-age=3600");
@@ -26,14 +33,9 @@ void frame_send_style(struct http_request *req)
 
 static void add_footer(struct page_request *r)
 {
-	const char *privacy = config_string(r->d->config, "crm", "privacy_url"),
-		   *text = config_string(r->d->config, "crm", "page_footer");
+	const char *text = config_string(r->d->config, "crm", "page_footer");
 
-	if (privacy == NULL && text == NULL)
-		return;
-	html(r, "<footer>");
-	if (privacy != NULL)
-		html(r, "<p><a href=\"%s\">%s</a>", privacy, tr(r, "隐私政策", "Privacy policy"));
+	html(r, "<footer><p><a href=/privacy-notice>%s</a>", tr(r, "隐私政策", "Privacy notice"));
 	if (text != NULL)
 		html(r, "<p>%s", text);
 	html(r, "</footer>");
@@ -42,19 +44,15 @@ static void add_footer(struct page_request *r)
 /* Repeat the arguments that choose what a page shows. Others, such as WeChat's code, work only once. */
 static void add_query(struct page_request *r)
 {
-	static const char *const names[] = { "id",       "member", "store", "service",
-					     "resource", "day",    "skip",  "cursor",
-					     "number",   "kind",   "search" };
+	static const char *const names[] = { "id",       "member", "store",  "service",
+					     "resource", "day",    "skip",   "cursor",
+					     "number",   "kind",   "search", "time" };
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
 		const char *value = http_query(r->req, names[i]);
-		char *escaped = value != NULL && strlen(value) < 100 ?
-					curl_easy_escape(NULL, value, 0) :
-					NULL;
 
-		if (escaped != NULL)
-			html(r, "&amp;%s=%s", names[i], escaped);
-		curl_free(escaped);
+		if (value != NULL && strlen(value) < 100)
+			html_argument(r, names[i], value);
 	}
 }
 
@@ -139,8 +137,9 @@ void frame_add(struct page_request *r, const char *title)
 	html(r,
 	     "<!doctype html><html lang=%s><meta charset=utf-8>"
 	     "<meta name=viewport content=\"width=device-width,initial-scale=1,viewport-fit=cover\">"
-	     "<title>%s · %s</title><link rel=stylesheet href=\"/style.css?v=%s\">",
-	     tr(r, "zh-CN", "en"), title, r->d->chain_name, brand_version().text);
+	     "<title>%s · %s</title><link rel=stylesheet href=\"/%s.css?v=%s\">",
+	     tr(r, "zh-CN", "en"), title, r->d->chain_name,
+	     strcmp(frame_first_path(r), "/") == 0 ? "style" : "reception", brand_version().text);
 	/* Other pages may have long lists, and no room for the logo in their 50 KB. */
 	if (r->frame.has_brand && brand_value("logo")[0] != '\0')
 		html(r, "<link rel=\"icon apple-touch-icon\" href=\"/logo?v=%s\">",

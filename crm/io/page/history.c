@@ -146,7 +146,7 @@ static void add_receipt(struct page_request *r, const json_t *item, const json_t
 		     is_use ? tr(r, "次卡", "Package") : word("tender", type, !r->is_english),
 		     html_fen(llabs(page_int(tender, "amount"))).text);
 	}
-	if (bonus != 0 && passes(item, FILTER_TOP_UPS))
+	if (bonus != 0 && passes(item, FILTER_TOP_UPS) && page_int(item, "uses") == 0)
 		add_line(r, tr(r, "赠送金", "Bonus"), bonus, true);
 	if (provider_text(item, "of")[0] != '\0')
 		html(r, "<p><span>%s</span> <span>%s</span>",
@@ -197,6 +197,10 @@ static void add_title(struct page_request *r, const json_t *item)
 		what = tr(r, "购买次卡", "Package bought");
 	else if (page_int(item, "uses") != 0 && strcmp(kind, "refund_top_up") == 0)
 		what = tr(r, "退次卡", "Package cancelled");
+	else if (json_is_true(json_object_get(item, "is_check_in")))
+		what = word("order", "check_in", !r->is_english);
+	else if (provider_text(item, "action")[0] != '\0')
+		what = word("card_change", provider_text(item, "action"), !r->is_english);
 	for (size_t i = 0; i < sizeof(named) / sizeof(named[0]) && name[0] == '\0'; i++)
 		name = name_of(r, item, named[i]);
 	if (name[0] == '\0' && strcmp(kind, "tier_changed") == 0)
@@ -236,9 +240,10 @@ static void add_sum(struct page_request *r, const json_t *item)
 		html(r, tr(r, "%s%s<small>余额 %s</small>", "%s%s<small>Balance %s</small>"),
 		     plus(fen), html_fen(fen).text,
 		     html_fen(value_of(json_object_get(item, "balance"))).text);
-	else if (uses == 0 && passes(item, FILTER_SALES))
+	else if (uses == 0 && passes(item, FILTER_SALES) &&
+		 !json_is_true(json_object_get(item, "is_check_in")))
 		html(r, "%s", html_fen(llabs(page_int(item, "amount"))).text);
-	if (page_int(change, "bonus") > 0 && is_kind(item, "top_up"))
+	if (page_int(change, "bonus") > 0 && is_kind(item, "top_up") && uses == 0)
 		html(r, tr(r, "<small>含赠送 %s</small>", "<small>With bonus %s</small>"),
 		     offer_yuan(page_int(change, "bonus")).text);
 	if (uses != 0)

@@ -15,6 +15,8 @@
 #include "crm/io/providers/provider.h"
 #include "crm/io/page/home.sql.h"
 
+#define GATHER_MS 3 /* pages whose sessions were read together arrive within this time */
+
 static bool has(const json_t *object, const char *field)
 {
 	const json_t *value = json_object_get(object, field);
@@ -78,12 +80,11 @@ static void on_record(void *ctx, const struct http_result *result)
 		r->after_steps(r);
 }
 
-/* Keep the statement's result, and find the name. The page does without the name if HQ does not answer at once. */
-static void show_with_name(struct page_request *r, const PGresult *rows, page_handler *show)
+/* Find the name. The page does without it if HQ does not answer at once. */
+static void show_with_name(struct page_request *r, page_handler *show)
 {
 	char path[128];
 
-	r->kept = json_loads(pg_text(rows, 0, 0), 0, NULL);
 	if (r->kept == NULL || read_name(r)) {
 		show(r);
 		return;
@@ -112,9 +113,35 @@ static const char *home_store(const struct page_request *r)
 
 /* ---- the first page ---- */
 
+/* The first membership that is paused today, or NULL. */
+static const json_t *find_paused(const struct page_request *r)
+{
+	json_t *item;
+	size_t i;
+
+	json_array_foreach(json_object_get(r->kept, "items"), i, item)
+	{
+		if (json_is_string(json_object_get(item, "paused_until")))
+			return item;
+	}
+	return NULL;
+}
+
+static void add_pause(struct page_request *r, const json_t *item)
+{
+	html(r, "<section><a class=\"row more\" href=/coupons#memberships>");
+	html_icon(r, ICON_CROWN);
+	html(r, "<span class=grow><b>%s</b>", html_name(r, json_object_get(item, "name"), ""));
+	html(r, tr(r, "<small>暂停至 %s，有效期已顺延</small>", "<small>Paused until %s</small>"),
+	     provider_text(item, "paused_until"));
+	html(r, "</span></a></section>");
+}
+
 static void add_face(struct page_request *r)
 {
 	bool has_tier = provider_text(r->kept, "tier")[0] != '\0';
+	const char *no_tier = find_paused(r) != NULL ? tr(r, "暂停中", "Paused") :
+						       tr(r, "普通会员", "Member");
 
 	r->frame.is_tinted = has_tier;
 	html(r, "<div class=\"face row%s\">", has_tier ? " gold" : "");
@@ -122,8 +149,7 @@ static void add_face(struct page_request *r)
 	html(r, "<a class=\"badge more\" href=/benefits>");
 	if (has_tier)
 		html_icon(r, ICON_CROWN);
-	html(r, "%s</a></div>",
-	     html_name(r, json_object_get(r->kept, "tier_name"), tr(r, "普通会员", "Member")));
+	html(r, "%s</a></div>", html_name(r, json_object_get(r->kept, "tier_name"), no_tier));
 }
 
 static struct html_number count_uses(const struct page_request *r, const char *kind)
@@ -262,7 +288,11 @@ static void add_opening(struct page_request *r)
 
 static void add_account(struct page_request *r)
 {
+	const json_t *paused = find_paused(r);
+
 	add_card(r);
+	if (paused != NULL)
+		add_pause(r, paused);
 	add_actions(r);
 	wechat_add_offer(r);
 	add_offline_stores(r, json_object_get(r->kept, "offline"));
@@ -293,20 +323,22 @@ static void show_account(struct page_request *r)
 	page_reply(r, tr(r, "我的账户", "My account"));
 }
 
-static void on_account(struct page_request *r, const PGresult *rows)
+static void on_offers(struct page_request *r)
 {
-	show_with_name(r, rows, show_account);
+	show_with_name(r, show_account);
 }
 
-static void read_account(struct page_request *r)
+static void on_account(struct page_request *r, const PGresult *rows)
 {
-	page_query_on(r->d->first_page, r, "SELECT crm.first_page($1, $2)", 2,
-		      (const char *const[]){ r->account_hex, r->now }, on_account);
+	r->kept = json_loads(pg_text(rows, 0, 0), 0, NULL);
+	offers_load_from(r, pg_text(rows, 0, 1), on_offers);
 }
 
 void page_show_account(struct page_request *r)
 {
-	offers_load(r, read_account);
+	page_read_on(r->d->first_page, GATHER_MS, r,
+		     "SELECT crm.first_page($1, $2), book.offer_reader($1, $2)", 2,
+		     (const char *const[]){ r->account_hex, r->now }, on_account);
 }
 
 /* ---- Me ---- */
@@ -394,7 +426,8 @@ static void show_me(struct page_request *r)
 
 static void on_me(struct page_request *r, const PGresult *rows)
 {
-	show_with_name(r, rows, show_me);
+	r->kept = json_loads(pg_text(rows, 0, 0), 0, NULL);
+	show_with_name(r, show_me);
 }
 
 static void read_me(struct page_request *r)

@@ -1,6 +1,7 @@
 #include "crm/io/page/html.h"
 
 #include <assert.h>
+#include <curl/curl.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -38,9 +39,9 @@ static const char *const icon_paths[] = {
 static void add_escaped(struct sqltext *t, const char *text)
 {
 	while (*text != '\0') {
-		int len = (int)strcspn(text, "&<>\"'");
+		size_t len = strcspn(text, "&<>\"'");
 
-		sqltext_addf(t, "%.*s", len, text);
+		sqltext_add_part(t, text, len);
 		text += len;
 		if (*text != '\0')
 			sqltext_addf(t, "&#%d;", *text++);
@@ -55,11 +56,20 @@ void html(struct page_request *r, const char *format, ...)
 	va_start(args, format);
 	for (; (conversion = strchr(format, '%')) != NULL; format = conversion + 2) {
 		assert(conversion[1] == 's');
-		sqltext_addf(&r->html, "%.*s", (int)(conversion - format), format);
+		sqltext_add_part(&r->html, format, (size_t)(conversion - format));
 		add_escaped(&r->html, va_arg(args, const char *));
 	}
 	sqltext_add(&r->html, format);
 	va_end(args);
+}
+
+void html_argument(struct page_request *r, const char *name, const char *value)
+{
+	char *escaped = curl_easy_escape(NULL, value, 0);
+
+	if (escaped != NULL)
+		html(r, "&amp;%s=%s", name, escaped);
+	curl_free(escaped);
 }
 
 void html_icon(struct page_request *r, enum html_icon icon)

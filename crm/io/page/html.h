@@ -31,6 +31,9 @@ enum html_icon {
  * attribute with double quotes. */
 void html(struct page_request *r, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
+/* A further argument in a link's query. */
+void html_argument(struct page_request *r, const char *name, const char *value);
+
 void html_icon(struct page_request *r, enum html_icon icon);
 
 /* An icon on a coloured ground. `class` is "", "hot" or "used". */

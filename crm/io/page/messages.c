@@ -5,6 +5,7 @@
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/recipient.h"
 #include "crm/io/page/html.h"
+#include "crm/io/page/profile.h"
 #include "crm/io/page/routes.h"
 #include "crm/io/providers/provider.h"
 #include "crm/io/page/messages.sql.h"
@@ -102,6 +103,18 @@ static void lift(struct page_request *r, json_t *answer)
 		page_redirect_after_opt_outs(r, "/messages?saved");
 }
 
+static void give_consent(struct page_request *r, json_t *answer)
+{
+	if (!profile_is_child(json_object_get(answer, "member"))) {
+		page_call_member(r, "POST", "", json_pack("{s:o}", "consent", html_consent(r)),
+				 lift);
+		return;
+	}
+	page_set_error(r, 400, "我们不向不满 14 周岁的会员发送优惠信息。",
+		       "We send no offers to members under 14.");
+	page_show_messages(r);
+}
+
 void page_switch_messages(struct page_request *r)
 {
 	if (page_has(r, "off", "marketing") || page_has(r, "off", "service")) {
@@ -114,8 +127,7 @@ void page_switch_messages(struct page_request *r)
 	} else if (page_has(r, "on", "service")) {
 		page_call_member(r, "GET", "", NULL, lift);
 	} else if (page_has(r, "on", "marketing") && page_has(r, "consent", "yes")) {
-		page_call_member(r, "POST", "", json_pack("{s:o}", "consent", html_consent(r)),
-				 lift);
+		page_call_member(r, "GET", "", NULL, give_consent);
 	} else {
 		page_set_error(r, 400, "如需接收优惠信息，请先勾选同意。",
 			       "To get offers, tick the checkbox first.");

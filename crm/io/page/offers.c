@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "common/core/till/included.h"
 #include "common/core/till/package.h"
 #include "common/core/till/top_up_limits.h"
 #include "crm/io/offers/rule_cache.h"
@@ -24,11 +25,17 @@ static void on_cached(void *ctx)
 		r->on_offers(r);
 }
 
+void offers_load_from(struct page_request *r, const char *reader, page_handler *next)
+{
+	r->on_offers = next;
+	json_decref(r->offer_reader);
+	r->offer_reader = json_loads(reader, 0, NULL);
+	rule_cache_require(r->d, page_int(r->offer_reader, "version"), on_cached, r);
+}
+
 static void on_reader(struct page_request *r, const PGresult *rows)
 {
-	json_decref(r->offer_reader);
-	r->offer_reader = json_loads(pg_text(rows, 0, 0), 0, NULL);
-	rule_cache_require(r->d, page_int(r->offer_reader, "version"), on_cached, r);
+	offers_load_from(r, pg_text(rows, 0, 0), r->on_offers);
 }
 
 void offers_load(struct page_request *r, page_handler *next)
@@ -335,6 +342,31 @@ void offers_add_packages(struct page_request *r, const json_t *packages)
 	html(r, "</section>");
 }
 
+void offers_add_included(struct page_request *r, const char *id, const char *tier)
+{
+	struct offer_reader m = offers_reader(r);
+	const Trib__V1__MembershipPlan *p = included_plan(m.rules->file->set, id, tier);
+
+	for (size_t i = 0; p != NULL && i < p->n_includes && offers_has_room(r); i++) {
+		const struct article *a =
+			catalog_find(m.rules->file->catalog, m.store, p->includes[i]->sku);
+
+		html(r,
+		     tr(r, "<small>含%s，每天 %s 次</small>",
+			"<small>Includes %s, %s a day</small>"),
+		     a != NULL ? offer_article_name(&m, a) :
+				 tr(r, "指定项目", "a selected service"),
+		     offer_number(p->includes[i]->per_day, 1).text);
+	}
+}
+
+static const char *unit_of_plan(const struct page_request *r, const json_t *plan)
+{
+	if (page_int(plan, "days") > 0)
+		return tr(r, "天", page_int(plan, "days") == 1 ? "day" : "days");
+	return tr(r, "个月", page_int(plan, "months") == 1 ? "month" : "months");
+}
+
 void offers_add_plans(struct page_request *r, const json_t *plans)
 {
 	struct offer_reader m = offers_reader(r);
@@ -351,8 +383,10 @@ void offers_add_plans(struct page_request *r, const json_t *plans)
 		html(r,
 		     tr(r, "<small>%s %s %s · 不自动续费</small>",
 			"<small>%s for %s %s · does not renew by itself</small>"),
-		     offer_name(&m, "tier", provider_text(p, "tier")), html_count(p, "months").text,
-		     tr(r, "个月", page_int(p, "months") == 1 ? "month" : "months"));
+		     offer_name(&m, "tier", provider_text(p, "tier")),
+		     html_count(p, page_int(p, "days") > 0 ? "days" : "months").text,
+		     unit_of_plan(r, p));
+		offers_add_included(r, provider_text(p, "id"), provider_text(p, "tier"));
 		offers_add_tier_benefits(r, provider_text(p, "tier"), 3);
 		end_item(r, p);
 	}

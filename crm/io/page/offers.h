@@ -8,6 +8,9 @@
 /* A step that must come before all other functions here. It needs no session, and leaves `kept` and `text` alone. */
 void offers_load(struct page_request *r, page_handler *next);
 
+/* The same, for a page whose own statement has returned book.offer_reader(). */
+void offers_load_from(struct page_request *r, const char *reader, page_handler *next);
+
 /* The request's member, or a new one. Valid until the handler returns. */
 struct offer_reader offers_reader(const struct page_request *r);
 
@@ -55,5 +58,8 @@ void offers_add_limits(struct page_request *r);
 
 /* The link to the chain's terms; with `is_top_up`, also how long the paid money lasts. */
 void offers_add_terms_link(struct page_request *r, bool is_top_up);
+
+/* Add a line for each article that a period of this plan and tier includes. */
+void offers_add_included(struct page_request *r, const char *id, const char *tier);
 
 #endif

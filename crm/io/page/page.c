@@ -17,6 +17,8 @@
 
 #define PRUNE_S 3600.
 
+#define GATHER_MS 25 /* under load, pages go through their steps in groups */
+
 #define X(method, path, handler, access) { method, path, handler, access },
 static const struct page_route routes[] = { PAGE_ROUTES(X){ 0 } };
 #undef X
@@ -28,13 +30,10 @@ static bool is_on(const struct config *c)
 
 int page_check(const struct config *c, char *err)
 {
-	const char *url = config_string(c, "crm", "public_url"),
-		   *privacy = config_string(c, "crm", "privacy_url");
+	const char *url = config_string(c, "crm", "public_url");
 
 	if (!http_proxies_are_valid(config_string(c, "crm", "trusted_proxies")))
 		return config_refuse(c, "crm", "trusted_proxies", err, HTTP_PROXIES_WRONG);
-	if (privacy != NULL && strncmp(privacy, "https://", 8) != 0)
-		return config_refuse(c, "crm", "privacy_url", err, "must begin with https://");
 	if (!is_on(c))
 		return 0;
 	if (url == NULL || !config_has(c, "crm", "sms_provider"))
@@ -133,6 +132,20 @@ static void on_session(struct page_request *r, const PGresult *rows)
 		admit(r);
 }
 
+static void use_session(struct page_request *r)
+{
+	static const char sql[] =
+		"SELECT account, may_post, account IS NULL AND crm.has_subscriptions(),"
+		" is_by_wechat, has_link FROM crm.use_session($1, $2, $3)";
+	struct page_hash hash = page_session_hash(r);
+	const char *const values[] = { hash.text, is_post(r) ? "t" : "f", r->now };
+
+	if (is_post(r))
+		page_query(r, sql, 3, values, on_session);
+	else
+		page_read_on(r->d->page, GATHER_MS, r, sql, 3, values, on_session);
+}
+
 static void run(struct page_request *r)
 {
 	crm_now(r->now);
@@ -144,13 +157,7 @@ static void run(struct page_request *r)
 	else if (!r->has_entered_code || (is_post(r) && r->route->access == ACCESS_NONE))
 		admit(r);
 	else
-		page_query(r,
-			   "SELECT account, may_post, account IS NULL AND crm.has_subscriptions(),"
-			   " is_by_wechat, has_link FROM crm.use_session($1, $2, $3)",
-			   3,
-			   (const char *const[]){ page_session_hash(r).text, is_post(r) ? "t" : "f",
-						  r->now },
-			   on_session);
+		use_session(r);
 }
 
 static void begin(struct page_request *r)
@@ -175,7 +182,8 @@ bool page_serve(struct crmd *d, struct http_request *req)
 
 	if (!is_on(d->config))
 		return false;
-	if (strcmp(http_path(req), "/style.css") == 0) {
+	if (strcmp(http_path(req), "/style.css") == 0 ||
+	    strcmp(http_path(req), "/reception.css") == 0) {
 		frame_send_style(req);
 		return true;
 	}

@@ -6,7 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/member/member_age.h"
 #include "common/io/xalloc.h"
+#include "crm/io/clock.h"
 #include "crm/io/messages/channels.h"
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/page/codes.h"
@@ -42,6 +44,11 @@ json_t *profile_read_fields(struct page_request *r)
 			       "Enter your name, with at most 64 letters.");
 	return json_pack("{s:s, s:s*}", "name", name, "birthday",
 			 birthday[0] != '\0' ? birthday : NULL);
+}
+
+bool profile_is_child(const json_t *record)
+{
+	return member_is_child(provider_text(record, "birthday"), crm_wall_ms());
 }
 
 /* ---- the page ---- */
@@ -126,6 +133,11 @@ static void show(struct page_request *r, json_t *answer)
 		"our support.</small></p>"),
 	     phone);
 	html_end_form(r, tr(r, "保存", "Save"));
+	if (page_int(record, "notice_version") > 0)
+		html(r,
+		     tr(r, "<p><small>您已同意隐私政策第 %s 版。</small>",
+			"<p><small>You have accepted version %s of the privacy notice.</small>"),
+		     html_count(record, "notice_version").text);
 	html(r, "</section>");
 	if (channels_is_configured("mail"))
 		add_mail(r, provider_text(record, "email"));
@@ -168,13 +180,22 @@ static void on_earlier_profile(struct page_request *r, json_t *answer)
 	const char *before = provider_text(json_object_get(answer, "member"), "birthday"),
 		   *birthday = provider_text(r->kept, "birthday");
 
-	if (r->error != NULL)
+	if (r->error == NULL && strcmp(birthday, before) != 0 &&
+	    (profile_is_child(r->kept) || profile_is_child(json_object_get(answer, "member"))))
+		page_set_error(
+			r, 400, "不满 14 周岁会员的生日，须由监护人联系客服登记或更正。",
+			"For a member under 14, a guardian must ask our support to enter or change the birthday.");
+	/* The birthday is not stored, but who says that they are a child gets no more offers. */
+	if (r->error != NULL && profile_is_child(r->kept) && strcmp(birthday, r->now) <= 0 &&
+	    json_is_object(json_object_get(json_object_get(answer, "member"), "consent")))
+		page_call_member(r, "POST", "", json_pack("{s:[s]}", "clear", "consent"), show);
+	else if (r->error != NULL)
 		show(r, answer);
 	else if (birthday[0] == '\0')
 		save(r, json_pack("{s:O, s:[s]}", "name", json_object_get(r->kept, "name"), "clear",
 				  "birthday"));
 	else if (strcmp(birthday, before) == 0)
-		save(r, json_copy(r->kept));
+		save(r, json_pack("{s:O}", "name", json_object_get(r->kept, "name")));
 	else
 		page_query(r, "SELECT crm.change_birthday($1, $2, $3)", 3,
 			   (const char *const[]){ r->account_hex,

@@ -18,4 +18,7 @@ char *profile_wechat_url(const struct page_request *r, const char *page);
 /* Exchange that code. `next` gets an answer with `openid`, unless the code is not valid; the answer may be NULL. */
 void profile_read_openid(struct page_request *r, page_answer_handler *next);
 
+/* Whether the member of this record is under 14. */
+bool profile_is_child(const json_t *record);
+
 #endif

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "common/io/date.h"
 #include "common/io/words.h"
 #include "crm/io/events/revoked.h"
 #include "crm/io/hq_client.h"
@@ -14,6 +15,7 @@
 #include "crm/io/page/reception.sql.h"
 #include "crm/io/providers/provider.h"
 
+#define NAMES_MAX 500 /* of one call to HQ */
 #define TOKEN_BYTES 15 /* in hex, it fits a request's `text` */
 
 static const char *cookie_name(const struct page_request *r)
@@ -64,6 +66,7 @@ static void on_paired(struct page_request *r, const PGresult *rows)
 void page_pair_reception(struct page_request *r)
 {
 	char code[32], seed[PAGE_COOKIE_BYTES + sizeof(code)];
+	char address[HTTP_ADDRESS_BYTES];
 	size_t len = 0;
 
 	(void)page_field(r, "code", code, sizeof(code));
@@ -75,10 +78,10 @@ void page_pair_reception(struct page_request *r)
 	snprintf(seed, sizeof(seed), "%s%s", r->cookie, code);
 	snprintf(r->text, sizeof(r->text), "%.*s", 2 * TOKEN_BYTES,
 		 contact_key_hash("device", seed).hex);
-	page_query(r, pair_sql, 4,
+	page_query(r, pair_sql, 5,
 		   (const char *const[]){ page_hash("pairing", code).text,
 					  page_hash("reception", r->text).text, revoked_ids(),
-					  r->now },
+					  r->now, page_client_address(r, address) },
 		   on_paired);
 }
 
@@ -101,20 +104,41 @@ static void on_device(struct page_request *r, const PGresult *rows)
 void page_admit_reception(struct page_request *r)
 {
 	const char *token = http_cookie(r->req, cookie_name(r));
+	char address[HTTP_ADDRESS_BYTES];
 
 	if (token == NULL || strlen(token) != 2 * (size_t)TOKEN_BYTES)
 		show_pairing(r);
 	else
-		page_query(r, use_sql, 4,
+		page_query(r, use_sql, 5,
 			   (const char *const[]){ page_hash("reception", token).text, revoked_ids(),
 						  strcmp(r->route->method, "POST") == 0 ? "t" : "f",
-						  r->now },
+						  r->now, page_client_address(r, address) },
 			   on_device);
 }
 
 const char *reception_get(const struct page_request *r, const char *field)
 {
 	return provider_text(r->kept, field);
+}
+
+const char *reception_query_day(const struct page_request *r)
+{
+	const char *day = http_query(r->req, "day");
+	int32_t number;
+
+	return day != NULL && date_parse(day, &number) == 0 ? day : NULL;
+}
+
+const char *reception_query_number(const struct page_request *r, const char *name)
+{
+	const char *text = http_query(r->req, name);
+
+	return text != NULL && page_is_digits(text, 1, 15) ? text : NULL;
+}
+
+static bool has_account(const json_t *item)
+{
+	return json_is_string(json_object_get(item, "account"));
 }
 
 static void on_names(void *ctx, const struct http_result *result)
@@ -124,11 +148,13 @@ static void on_names(void *ctx, const struct http_result *result)
 	       *item;
 	struct page_request *r = ctx;
 	json_t *page = json_object_get(r->kept, "page");
-	size_t i;
+	size_t i, n_named = 0;
 
 	json_array_foreach(json_object_get(page, "items"), i, item)
 	{
-		(void)json_object_update(item, json_array_get(json_object_get(answer, "items"), i));
+		if (has_account(item))
+			(void)json_object_update(
+				item, json_array_get(json_object_get(answer, "items"), n_named++));
 	}
 	if (answer == NULL)
 		html(r, "<section><p>%s</section>",
@@ -145,7 +171,8 @@ void reception_add_names(struct page_request *r, const PGresult *rows, page_answ
 
 	json_array_foreach(json_object_get(page, "items"), i, item)
 	{
-		(void)json_array_append(accounts, json_object_get(item, "account"));
+		if (has_account(item) && json_array_size(accounts) < NAMES_MAX)
+			(void)json_array_append(accounts, json_object_get(item, "account"));
 		if (provider_text(item, "text")[0] != '\0')
 			(void)json_object_set_new(item, "text",
 						  note_decrypt(provider_text(item, "text")));
@@ -191,6 +218,7 @@ void reception_reply(struct page_request *r, const char *title)
 	html(r, "<nav class=chips>");
 	add_tab(r, "/reception", tr(r, "预约", "Day"));
 	add_tab(r, "/reception/book", tr(r, "代客预约", "Book"));
+	add_tab(r, "/reception/time-off", tr(r, "休假", "Time off"));
 	add_tab(r, "/reception/follow-ups", tr(r, "回访", "Follow-ups"));
 	add_tab(r, "/reception/tickets", tr(r, "工单", "Tickets"));
 	html(r, "</nav>");

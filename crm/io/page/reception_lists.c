@@ -1,7 +1,6 @@
 /* The reception page's lists: a day's appointments, the follow-ups and the tickets. */
 #include <string.h>
 
-#include "common/io/date.h"
 #include "crm/io/appointment_errors.h"
 #include "crm/io/note_key.h"
 #include "crm/io/page/booking.h"
@@ -12,14 +11,10 @@
 
 static void read_list(struct page_request *r, const char *list, page_rows_handler *next)
 {
-	const char *day = http_query(r->req, "day"), *skip = http_query(r->req, "skip");
-	int32_t number;
-
-	page_query(r, list_sql, 5,
-		   (const char *const[]){ reception_get(r, "store"), list,
-					  day != NULL && date_parse(day, &number) == 0 ? day : NULL,
-					  skip != NULL && page_is_digits(skip, 1, 9) ? skip : NULL,
-					  r->now },
+	page_query(r, list_sql, 6,
+		   (const char *const[]){ reception_get(r, "store"), list, reception_query_day(r),
+					  reception_query_number(r, "id"),
+					  reception_query_number(r, "skip"), r->now },
 		   next);
 }
 
@@ -29,9 +24,9 @@ static void end_list(struct page_request *r, const json_t *page, const char *pat
 	if (json_array_size(json_object_get(page, "items")) == 0)
 		html(r, "<section><p>%s</section>", tr(r, "暂无记录。", "There are none."));
 	if (provider_text(page, "next")[0] != '\0')
-		html(r, "<p><a href=\"%s?day=%s&amp;skip=%s\">%s</a></p>", path,
-		     provider_text(page, "day"), provider_text(page, "next"),
-		     tr(r, "下一页还有", "More on the next page"));
+		html(r, "<p><a href=\"%s?day=%s&amp;id=%s&amp;skip=%s\">%s</a></p>", path,
+		     provider_text(page, "day"), provider_text(page, "id"),
+		     provider_text(page, "next"), tr(r, "下一页还有", "More on the next page"));
 	reception_reply(r, title);
 }
 
@@ -45,49 +40,81 @@ static void add_mark(struct page_request *r, const json_t *item, const char *sta
 		html(r, "<option value=%s>%s", state, label);
 }
 
-/* A cancellation is final, so a mark takes a choice and a click. */
-static void add_appointment(struct page_request *r, const json_t *item)
+static void begin_mark(struct page_request *r, const char *back)
 {
-	html(r, "<section><h2>%s · %s</h2><p>%s · %s</p>", provider_text(item, "time"),
-	     booking_state(r, item), booking_service(r, item), provider_text(item, "resource"));
-	reception_add_member(r, item);
-	if (strcmp(provider_text(item, "state"), "cancelled") != 0) {
-		html_begin_form(r, "/reception/mark");
-		html(r,
-		     "<div class=buttons><select name=state required aria-label=\"%s\"><option value=\"\">…",
-		     tr(r, "状态", "State"));
-		add_mark(r, item, "arrived", "is_due", tr(r, "已到店", "Arrived"));
-		add_mark(r, item, "no_show", "has_begun", tr(r, "爽约", "No-show"));
-		add_mark(r, item, "booked", "", tr(r, "撤回登记", "Undo the mark"));
-		add_mark(r, item, "cancelled", "", tr(r, "取消预约", "Cancelled"));
-		html(r, "</select><button name=id value=\"%s\">%s</button></div></form>",
-		     provider_text(item, "id"), tr(r, "登记", "Mark"));
-	}
+	html_begin_form(r, "/reception/mark");
+	html(r, "<input type=hidden name=back value=\"%s\">", back);
+}
+
+static void add_time_off(struct page_request *r, const json_t *item)
+{
+	html(r, "<section><h2>%s · %s</h2><p>%s %s</p>", provider_text(item, "time"),
+	     booking_service(r, item), provider_text(item, "resource"),
+	     provider_text(item, "text"));
+	begin_mark(r, "table");
+	html(r,
+	     "<input type=hidden name=state value=cancelled>"
+	     "<button class=minor name=id value=\"%s\">%s</button></form></section>",
+	     provider_text(item, "id"), tr(r, "撤销休假", "Take the time off back"));
+}
+
+/* A cancellation is final, so each mark but an arrival takes a choice and a click. */
+static void add_actions(struct page_request *r, const json_t *item, const char *back)
+{
+	html(r, "<p class=buttons>");
+	reception_add_next_step(r, item);
+	if (strcmp(provider_text(item, "state"), "booked") == 0)
+		html(r, "<a class=\"button minor\" href=\"/reception/book?id=%s\">%s</a>",
+		     provider_text(item, "id"), tr(r, "改期或换人", "Move"));
+	html(r, "</p>");
+	begin_mark(r, back);
+	html(r,
+	     "<div class=buttons><select name=state required aria-label=\"%s\"><option value=\"\">%s",
+	     tr(r, "状态", "State"), tr(r, "其他…", "Other…"));
+	add_mark(r, item, "arrived", "is_due", tr(r, "已到店", "Arrived"));
+	add_mark(r, item, "no_show", "has_begun", tr(r, "爽约", "No-show"));
+	add_mark(r, item, "booked", "", tr(r, "撤回登记", "Undo the mark"));
+	add_mark(r, item, "cancelled", "", tr(r, "取消预约", "Cancelled"));
+	html(r, "</select><button class=minor name=id value=\"%s\">%s</button></div></form>",
+	     provider_text(item, "id"), tr(r, "登记", "Mark"));
+}
+
+static void add_appointment(struct page_request *r, const json_t *item, const json_t *page)
+{
+	html(r, "<section><h2>%s %s · %s</h2><p>%s · %s</p>",
+	     json_object_get(page, "day") == NULL ? provider_text(item, "day") : "",
+	     provider_text(item, "time"), booking_state(r, item), booking_service(r, item),
+	     provider_text(item, "resource"));
+	if (json_object_get(item, "member") != NULL)
+		reception_add_member(r, item);
+	else
+		html(r, "<p>%s · %s</p>", tr(r, "散客", "Walk-in"), provider_text(item, "text"));
+	if (strcmp(provider_text(item, "state"), "cancelled") != 0)
+		add_actions(r, item, provider_text(page, "id"));
 	html(r, "</section>");
 }
 
-static void show_day(struct page_request *r, json_t *page)
+void reception_add_appointments(struct page_request *r, const json_t *page)
 {
 	json_t *item;
 	size_t i;
 
-	html(r, "<section><form action=/reception>");
-	html_field(r, "day", tr(r, "日期", "Day"), provider_text(page, "day"), "type=date");
-	html(r,
-	     "<div class=buttons><button>%s</button>"
-	     "<button class=minor formaction=/reception/print>%s</button></div></form>",
-	     tr(r, "查看", "Show"), tr(r, "打印", "Print"));
-	if (provider_text(page, "conflict_days")[0] != '\0')
-		html(r,
-		     tr(r, "<p>以下日期有预约与现在的预约设置冲突，请联系会员：%s",
-			"<p>On these days, appointments no longer fit the calendar. Call the members: %s"),
-		     provider_text(page, "conflict_days"));
-	html(r, "</section>");
 	json_array_foreach(json_object_get(page, "items"), i, item)
 	{
-		add_appointment(r, item);
+		if (booking_is_time_off(item))
+			add_time_off(r, item);
+		else
+			add_appointment(r, item, page);
 	}
-	end_list(r, page, "/reception", tr(r, "预约", "Appointments"));
+	reception_add_arrival_form(r, provider_text(page, "id"));
+}
+
+static void show_day(struct page_request *r, json_t *page)
+{
+	html(r, "<p class=chips><a class=back href=\"/reception?day=%s&amp;id=%s\">‹ %s</a></p>",
+	     provider_text(page, "day"), provider_text(page, "id"), provider_text(page, "day"));
+	reception_add_appointments(r, page);
+	end_list(r, page, "/reception/list", tr(r, "预约", "Appointments"));
 }
 
 static void on_day(struct page_request *r, const PGresult *rows)
@@ -95,7 +122,7 @@ static void on_day(struct page_request *r, const PGresult *rows)
 	reception_add_names(r, rows, show_day);
 }
 
-void reception_show_day(struct page_request *r)
+void reception_list_day(struct page_request *r)
 {
 	read_list(r, "day", on_day);
 }
@@ -108,13 +135,14 @@ static void print_day(struct page_request *r, json_t *page)
 	html(r, "<p class=screen>%s</p><table><tr><th>%s<th>%s<th>%s<th>%s",
 	     tr(r, "请用浏览器打印本页。断网时先在纸上登记，恢复后再补录。",
 		"Print this with your browser. During an outage, mark on paper, and enter the marks later."),
-	     tr(r, "时间", "Time"), tr(r, "项目", "Service"), tr(r, "会员", "Member"),
+	     tr(r, "时间", "Time"), tr(r, "项目", "Service"), tr(r, "顾客", "Customer"),
 	     tr(r, "登记", "Mark"));
 	json_array_foreach(json_object_get(page, "items"), i, item)
 	{
-		html(r, "<tr><td>%s<td>%s · %s<td>%s<td>%s", provider_text(item, "time"),
-		     booking_service(r, item), provider_text(item, "resource"),
-		     provider_text(item, "name"),
+		html(r, "<tr><td>%s<td>%s · %s<td>", provider_text(item, "time"),
+		     booking_service(r, item), provider_text(item, "resource"));
+		reception_add_short_name(r, item);
+		html(r, "<td>%s",
 		     strcmp(provider_text(item, "state"), "booked") == 0 ? "" :
 									   booking_state(r, item));
 	}
@@ -143,14 +171,15 @@ static void on_changed(struct page_request *r, const PGresult *rows)
 /* page_field() makes a malformed field empty, and that names nothing. */
 void reception_mark(struct page_request *r)
 {
-	char id[24], state[16], note[NOTE_HEX_BYTES];
+	char id[24], back[24], state[16], note[NOTE_HEX_BYTES];
 
 	(void)page_field(r, "id", id, sizeof(id));
 	(void)page_field(r, "state", state, sizeof(state));
+	(void)page_field(r, "back", back, sizeof(back));
 	note_encrypt(NO_SHOWS_NOTE, note);
-	page_query(r, mark_sql, 6,
+	page_query(r, mark_sql, 7,
 		   (const char *const[]){ id, state, reception_get(r, "store"), note,
-					  reception_get(r, "who"), r->now },
+					  reception_get(r, "who"), r->now, back },
 		   on_changed);
 }
 

@@ -1,9 +1,12 @@
--- name: list(store, list, day, skip, at)
-SELECT crm.reception_list(@store, @list, @day::date, crm.id_of(@skip), @at::timestamptz)
+-- name: list(store, list, day, id, skip, at)
+SELECT crm.reception_list(@store, @list, @day::date, crm.id_of(@id), crm.id_of(@skip), @at::timestamptz)
 
--- name: mark(id, state, store, note, who, at)
+-- name: mark(id, state, store, note, who, at, back)
 -- The first column is the page that shows the appointment.
-SELECT '/reception?saved&day=' || (answer->>'starts_at')::timestamptz::date, error
+SELECT CASE @back::text
+	WHEN 'table' THEN '/reception?id=' || (answer->>'id')
+	ELSE concat('/reception/list?saved&id=', crm.id_of(@back::text))
+END || '&day=' || (answer->>'starts_at')::timestamptz::date, error
 FROM crm.mark(@id, @state, NULL, @store, decode(@note, 'hex'), @who, @at::timestamptz)
 
 -- name: close_follow_up(id, store, who)

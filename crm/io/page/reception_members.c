@@ -1,12 +1,10 @@
-/* What staff do for one member on the reception page: book, reveal the number, write a note, and lift the flag. */
-#include <stdlib.h>
+/* What staff do for one member on the reception page: reveal the number, write a note, and lift the flag. */
 #include <string.h>
 
 #include "common/io/date.h"
 #include "common/io/time_zone.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/note_key.h"
-#include "crm/io/page/booking.h"
 #include "crm/io/page/html.h"
 #include "crm/io/page/reception.h"
 #include "crm/io/providers/provider.h"
@@ -164,110 +162,4 @@ void reception_add_note(struct page_request *r)
 void reception_lift_flag(struct page_request *r)
 {
 	query_member(r, lift_flag_sql, 1, NULL, NULL, on_saved);
-}
-
-/* ---- booking ---- */
-
-/* The request's wish as a new text. It is for the device's store, and moves no appointment (CR22). */
-static char *own_wish(const struct page_request *r)
-{
-	json_t *wish = booking_read_wish(r);
-
-	(void)json_object_del(wish, "id");
-	(void)json_object_set(wish, "store", json_object_get(r->kept, "store"));
-	return provider_dump(wish);
-}
-
-static void on_offer(struct page_request *r, const PGresult *rows)
-{
-	json_t *offer = json_loads(pg_text(rows, 0, 0), 0, NULL);
-	char typed[MEMBER_PHONE_TYPED_MAX + 1];
-
-	(void)page_field(r, "phone", typed, sizeof(typed));
-	if (json_array_size(json_object_get(offer, "services")) == 0) {
-		html(r, "<section><p>%s</section>",
-		     tr(r, "本店还没有预约项目，请联系总部设置。",
-			"This store has no services yet. Ask HQ to add them."));
-	} else if (booking_add_choices(r, offer, "/reception/book")) {
-		html(r, "<section>");
-		html_begin_form(r, "/reception/book");
-		html_field(r, "phone", tr(r, "会员手机号", "The member's phone number"), typed,
-			   "type=tel required maxlength=20 autocomplete=off");
-		html_field(r, "card_last4",
-			   tr(r, "卡号后四位（一号多卡时填写）",
-			      "The card's last four digits (if asked for)"),
-			   "", "inputmode=numeric maxlength=4 autocomplete=off");
-		booking_end_form(r, offer);
-		html(r, "</section>");
-	}
-	json_decref(offer);
-	reception_reply(r, tr(r, "代客预约", "Book"));
-}
-
-void reception_show_offer(struct page_request *r)
-{
-	char *wish = own_wish(r);
-
-	page_query(r, offer_sql, 3, (const char *const[]){ wish, reception_get(r, "who"), r->now },
-		   on_offer);
-	free(wish);
-}
-
-static void on_booked(struct page_request *r, const PGresult *rows)
-{
-	if (booking_check(r, rows))
-		page_redirect(r, pg_text(rows, 0, 0));
-	else
-		reception_show_offer(r);
-}
-
-/* With digits, the account is the one whose card has them. Without, it is the number's only one. */
-static void on_found(struct page_request *r, json_t *answer)
-{
-	json_t *items = json_object_get(answer, "items"), *item, *chosen = NULL;
-	uint8_t id[ACCOUNT_ID_BYTES];
-	char *wish;
-	size_t i;
-
-	json_array_foreach(items, i, item)
-	{
-		if (json_is_true(json_object_get(item, "is_proved")) ||
-		    (r->text[0] == '\0' && json_array_size(items) == 1))
-			chosen = item;
-	}
-	if (account_parse(provider_text(chosen, "account"), id) < 0) {
-		if (json_array_size(items) == 0)
-			page_set_error(r, 404, "没有使用这个手机号的会员。",
-				       "No member has this number.");
-		else
-			page_set_error(
-				r, 400, "请填写正确的卡号后四位，以确定是哪个账户。",
-				"Enter the right last four digits of the card, to choose the account.");
-		reception_show_offer(r);
-		return;
-	}
-	sodium_bin2hex(r->account_hex, sizeof(r->account_hex), id, sizeof(id));
-	wish = own_wish(r);
-	page_query(r, book_sql, 4,
-		   (const char *const[]){ r->account_hex, wish, reception_get(r, "who"), r->now },
-		   on_booked);
-	free(wish);
-}
-
-void reception_book(struct page_request *r)
-{
-	char typed[MEMBER_PHONE_TYPED_MAX + 1], phone[MEMBER_PHONE_MAX + 1];
-
-	if (!page_field(r, "phone", typed, sizeof(typed)) || member_phone_parse(typed, phone) < 0 ||
-	    !page_field(r, "card_last4", r->text, sizeof(r->text)) ||
-	    (r->text[0] != '\0' && !page_is_digits(r->text, 4, 4))) {
-		page_set_error(r, 400, "请检查手机号和卡号后四位。",
-			       "Check the number, and the card's four digits.");
-		reception_show_offer(r);
-		return;
-	}
-	page_call_hq(r, "POST", "/v1/crm/member-searches",
-		     json_pack("{s:s, s:s*}", "phone", phone, "card_last4",
-			       r->text[0] != '\0' ? r->text : NULL),
-		     on_found);
 }

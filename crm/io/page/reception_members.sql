@@ -42,11 +42,3 @@ SELECT EXISTS (SELECT FROM added) OR EXISTS (SELECT FROM repeated) FROM known
 SELECT true, crm.lift_flag(member, @who)
 FROM crm.store_member(@store, @member, @at::timestamptz) member
 WHERE member IS NOT NULL
-
--- name: offer(wish, who, at)
-SELECT answer FROM crm.offer(NULL, @wish::jsonb, @who, @at::timestamptz)
-
--- name: book(account, wish, who, at)
--- The first column is the page that shows the appointment.
-SELECT '/reception?saved&day=' || (@wish::jsonb->>'day'), error
-FROM crm.book(@account::uuid, @wish::jsonb, @who, @at::timestamptz)

@@ -8,6 +8,7 @@
 #include "crm/io/messages/contact_key.h"
 #include "crm/io/online/till_client.h"
 #include "crm/io/page/html.h"
+#include "crm/io/page/notice.h"
 #include "crm/io/page/profile.h"
 #include "crm/io/page/promises.h"
 #include "crm/io/page/routes.h"
@@ -43,12 +44,10 @@ static void show_form(struct page_request *r, const PGresult *stores)
 	html(r, "<small class=terms>%s</small>",
 	     tr(r, "我们保存您的姓名、手机号和生日，用于管理会员账户。",
 		"We keep your name, number and birthday to run your account."));
-	html(r, "<small class=terms><a href=/terms>%s</a></small>",
-	     tr(r, "《会员卡章程》", "Terms of the card"));
-	html_end_form_in_bar(r,
-			     config_has(r->d->config, "crm", "privacy_url") ?
-				     tr(r, "同意隐私政策并入会", "Accept privacy policy and join") :
-				     tr(r, "立即入会", "Become a member"));
+	html(r, "<small class=terms><a href=/privacy-notice>%s</a> · <a href=/terms>%s</a></small>",
+	     tr(r, "《隐私政策》", "Privacy notice"), tr(r, "《会员卡章程》", "Terms of the card"));
+	notice_add_field(r);
+	html_end_form_in_bar(r, tr(r, "同意隐私政策并入会", "Accept privacy notice and join"));
 	page_reply(r, tr(r, "注册会员", "Registration"));
 }
 
@@ -57,10 +56,15 @@ static void read_stores(struct page_request *r)
 	stores_read_choices(r, show_form);
 }
 
+static void read_promises(struct page_request *r)
+{
+	promises_load(r, read_stores);
+}
+
 void page_show_registration(struct page_request *r)
 {
 	if (may_register(r))
-		promises_load(r, read_stores);
+		notice_load(r, read_promises);
 	else
 		page_redirect(r, "/");
 }
@@ -105,6 +109,7 @@ static void open_account(struct page_request *r)
 	(void)page_field(r, "pin", pin, sizeof(pin)); /* page_register() has checked it */
 	(void)page_field(r, "store", store, sizeof(store));
 	(void)json_object_set_new(member, "phone", json_string(r->phone));
+	(void)json_object_set_new(member, "notice_version", json_integer(r->notice_version));
 	if (page_has(r, "consent", "yes"))
 		(void)json_object_set_new(member, "consent", html_consent(r));
 	snprintf(attempt, sizeof(attempt), "%s %.10s", r->phone, r->now);
@@ -115,12 +120,17 @@ static void open_account(struct page_request *r)
 	sodium_memzero(pin, sizeof(pin));
 }
 
-static void on_referral_code(struct page_request *r)
+static void on_notice(struct page_request *r)
 {
 	if (r->error == NULL)
 		open_account(r);
 	else
 		page_show_registration(r);
+}
+
+static void on_referral_code(struct page_request *r)
+{
+	notice_load(r, on_notice);
 }
 
 static void on_stores(struct page_request *r, const PGresult *stores)
@@ -150,6 +160,10 @@ void page_register(struct page_request *r)
 		page_set_error(r, 400, "两次输入的支付密码不一致。", "The two PINs differ.");
 	sodium_memzero(pin, sizeof(pin));
 	r->kept = profile_read_fields(r);
+	if (r->error == NULL && profile_is_child(r->kept))
+		page_set_error(
+			r, 400, "不满 14 周岁须经监护人同意，请由父母或其他监护人到门店办理。",
+			"Under 14, you need a guardian's consent. Please join in a store, with a parent or guardian.");
 	if (r->error != NULL || !may_register(r))
 		page_show_registration(r);
 	else

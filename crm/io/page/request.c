@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/pg/db_pipeline.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/send_records.h"
 #include "crm/io/online/till_client.h"
@@ -287,7 +288,14 @@ void page_query_on(struct db *db, struct page_request *r, const char *sql, int n
 		   const char *const *values, page_rows_handler *next)
 {
 	r->on_rows = next;
-	db_query(db, sql, n_params, values, on_rows, r);
+	db_query_prepared(db, sql, n_params, values, on_rows, r);
+}
+
+void page_read_on(struct db *db, int gather_ms, struct page_request *r, const char *sql,
+		  int n_params, const char *const *values, page_rows_handler *next)
+{
+	r->on_rows = next;
+	db_query_pipelined(db, gather_ms, sql, n_params, values, on_rows, r);
 }
 
 void page_query(struct page_request *r, const char *sql, int n_params, const char *const *values,

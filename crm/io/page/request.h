@@ -81,6 +81,8 @@ struct page_request {
 
 	/* Of promises.c. */
 	json_t *promises; /* owned, or NULL */
+	uint32_t notice_version; /* after notice_load() */
+	page_handler *after_notice;
 	page_handler *on_promises;
 
 	/* The step that is under way. */
@@ -160,6 +162,10 @@ void page_query(struct page_request *r, const char *sql, int n_params, const cha
 /* The same on another connection. */
 void page_query_on(struct db *db, struct page_request *r, const char *sql, int n_params,
 		   const char *const *values, page_rows_handler *next);
+
+/* The same by db_query_pipelined(), for a frequent statement that writes nothing. */
+void page_read_on(struct db *db, int gather_ms, struct page_request *r, const char *sql,
+		  int n_params, const char *const *values, page_rows_handler *next);
 
 /* Call HQ, and go on if it answers 200. Takes body, which may be NULL. */
 void page_call_hq(struct page_request *r, const char *method, const char *path, json_t *body,

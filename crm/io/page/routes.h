@@ -57,6 +57,10 @@ struct page_route {
 	X("POST", "/coupon", page_claim_coupon, ACCESS_ACCOUNT) \
 	X("POST", "/reception/pair", page_pair_reception, ACCESS_NONE) \
 	X("GET", "/reception", reception_show_day, ACCESS_RECEPTION) \
+	X("POST", "/reception/counter", reception_set_counter, ACCESS_RECEPTION) \
+	X("GET", "/reception/list", reception_list_day, ACCESS_RECEPTION) \
+	X("GET", "/reception/time-off", reception_show_time_off, ACCESS_RECEPTION) \
+	X("POST", "/reception/time-off", reception_add_time_off, ACCESS_RECEPTION) \
 	X("GET", "/reception/print", reception_print_day, ACCESS_RECEPTION) \
 	X("POST", "/reception/mark", reception_mark, ACCESS_RECEPTION) \
 	X("GET", "/reception/book", reception_show_offer, ACCESS_RECEPTION) \
@@ -90,6 +94,8 @@ struct page_route {
 	X("GET", "/survey", page_show_survey, ACCESS_ACCOUNT) \
 	X("POST", "/survey", page_answer_survey, ACCESS_ACCOUNT) \
 	X("GET", "/privacy", page_show_privacy, ACCESS_ACCOUNT) \
+	X("GET", "/privacy-notice", page_show_notice, ACCESS_NONE) \
+	X("POST", "/privacy-notice", page_accept_notice, ACCESS_ACCOUNT) \
 	X("POST", "/download", page_download, ACCESS_ACCOUNT) \
 	X("POST", "/forget", page_ask_to_forget, ACCESS_ACCOUNT)
 /* clang-format on */

@@ -6,6 +6,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "common/io/log.h"
 #include "common/io/pin.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/messages/channels.h"
@@ -120,9 +121,31 @@ void page_show_code(struct page_request *r)
 	page_reply(r, tr(r, "输入验证码", "Enter the code"));
 }
 
+static void on_wrong_code_logged(void *ctx, int err, const PGresult *rows, const char *message)
+{
+	(void)ctx;
+	(void)rows;
+	(void)message;
+	if (err != 0)
+		log_event(LOG_LEVEL_WARNING, "sign_in_not_logged", "err=%d", err);
+}
+
+/* The response does not wait for this, or its delay would show that the number has an account (CR16). */
+static void log_wrong_code(const struct page_request *r)
+{
+	char address[HTTP_ADDRESS_BYTES];
+
+	db_query(r->d->codes, log_wrong_code_sql, 3,
+		 (const char *const[]){ page_number_hash(r).text, page_client_address(r, address),
+					r->now },
+		 on_wrong_code_logged, NULL);
+}
+
 /* The session gets a new cookie, because somebody else may know the earlier one. */
 static void on_code_tried(struct page_request *r, const PGresult *rows)
 {
+	if (strcmp(pg_text(rows, 0, 0), "wrong") == 0)
+		log_wrong_code(r);
 	if (!code_check_tried(r, rows)) {
 		page_show_code(r);
 		return;
@@ -195,8 +218,11 @@ void page_find_accounts(struct page_request *r, page_rows_handler *next)
 static void sign_in(struct page_request *r, const char *account, const char *attempt,
 		    page_rows_handler *next)
 {
-	page_query(r, "SELECT crm.sign_in($1, $2, $3, $4)", 4,
-		   (const char *const[]){ page_session_hash(r).text, account, attempt, r->now },
+	char address[HTTP_ADDRESS_BYTES];
+
+	page_query(r, "SELECT crm.sign_in($1, $2, $3, $4, $5)", 5,
+		   (const char *const[]){ page_session_hash(r).text, account, attempt, r->now,
+					  page_client_address(r, address) },
 		   next);
 }
 
@@ -300,6 +326,35 @@ static const json_t *proved_item(const json_t *answer)
 	return NULL;
 }
 
+static void on_wrong_proof_logged(struct page_request *r, const PGresult *rows)
+{
+	(void)rows;
+	page_set_error(
+		r, 400,
+		"卡号后四位或支付密码不正确。输错 5 次将锁定一天。卡已挂失的，请输入支付密码。",
+		"These digits or this PIN fit no account of this number. Five mistakes lock it for a day. "
+		"If your card is blocked, enter your PIN.");
+	page_show_proof(r);
+}
+
+/* The guess was compared with each of the number's accounts. */
+static void log_wrong_proof(struct page_request *r, const json_t *items)
+{
+	char hex[2 * ACCOUNT_ID_BYTES + 1], address[HTTP_ADDRESS_BYTES], *text;
+	json_t *accounts = json_array(), *item;
+	size_t i;
+
+	json_array_foreach(items, i, item)
+	{
+		(void)json_array_append_new(accounts, json_string(account_hex(item, hex)));
+	}
+	text = provider_dump(accounts);
+	page_query(r, log_wrong_proof_sql, 3,
+		   (const char *const[]){ text, page_client_address(r, address), r->now },
+		   on_wrong_proof_logged);
+	free(text);
+}
+
 /* A proof also ends a "not my account" that the member has sent by mistake. */
 static void on_compared(void *ctx, const struct http_result *result)
 {
@@ -313,12 +368,7 @@ static void on_compared(void *ctx, const struct http_result *result)
 		page_query(r, "DELETE FROM crm.sign_in WHERE id = $1", 1,
 			   (const char *const[]){ r->text }, on_not_compared);
 	} else if (item == NULL) {
-		page_set_error(
-			r, 400,
-			"卡号后四位或支付密码不正确。输错 5 次将锁定一天。卡已挂失的，请输入支付密码。",
-			"These digits or this PIN fit no account of this number. Five mistakes lock it for a day. "
-			"If your card is blocked, enter your PIN.");
-		page_show_proof(r);
+		log_wrong_proof(r, json_object_get(answer, "items"));
 	} else if (send_records_note_opt_out(contact_pair_hash(r->phone,
 							       provider_text(item, "account")),
 					     "account", "lift") < 0) {

@@ -23,3 +23,17 @@ SELECT coalesce(
 	array_agg(account) FILTER (WHERE signed_in_at IS NULL AND NOT is_disowned),
 	string_agg(encode(pair, 'hex'), '') FILTER (WHERE signed_in_at IS NULL AND NOT is_disowned)
 FROM crm.accounts_of(@number, @found, @at)
+
+-- name: log_wrong_code(number, address, at)
+-- The page asks HQ for accounts only after the right code. So this logs for those to which the number has signed in.
+SELECT crm.log_sign_in(known.account, 'wrong_code', @address::text, @at::timestamptz)
+FROM (
+	SELECT DISTINCT book.remaining_account(i.account)
+	FROM crm.sign_in i
+	WHERE i.recipient = @number AND i.account IS NOT NULL
+) known(account)
+
+-- name: log_wrong_proof(accounts, address, at)
+-- `accounts` is a JSON array.
+SELECT crm.log_sign_in(account::uuid, 'wrong_proof', @address::text, @at::timestamptz)
+FROM jsonb_array_elements_text(@accounts::jsonb) account

@@ -42,6 +42,7 @@ static void on_session_opened(struct page_request *r, const PGresult *rows)
 /* The database has no phone number (CR6). The record also shows whether support has removed the openid. */
 static void on_member(struct page_request *r, json_t *answer)
 {
+	char address[HTTP_ADDRESS_BYTES];
 	const json_t *record = json_object_get(answer, "member");
 
 	if (!json_equal(json_object_get(record, "wechat"), r->kept) ||
@@ -50,9 +51,10 @@ static void on_member(struct page_request *r, json_t *answer)
 		return;
 	}
 	page_set_session_cookie(r);
-	page_query(r, open_linked_session_sql, 4,
+	page_query(r, open_linked_session_sql, 5,
 		   (const char *const[]){ r->text, page_session_hash(r).text,
-					  page_number_hash(r).text, r->now },
+					  page_number_hash(r).text, r->now,
+					  page_client_address(r, address) },
 		   on_session_opened);
 }
 

@@ -4,7 +4,7 @@ SELECT id, account
 FROM crm.sign_in
 WHERE recipient = @openid AND stamp = book.credential_stamp(account) AND at > @at::timestamptz - interval '180 days'
 
--- name: open_linked_session(link, cookie, number, at)
+-- name: open_linked_session(link, cookie, number, at, address)
 -- Does nothing if the link has ended meanwhile.
 WITH used AS (
 	UPDATE crm.sign_in
@@ -15,3 +15,4 @@ WITH used AS (
 INSERT INTO crm.session (token, recipient, account, ends_at, last_decision, is_by_wechat)
 SELECT @cookie::bytea, @number::bytea, account, @at::timestamptz + interval '30 days', book.last_card_decision(), true
 FROM used
+RETURNING crm.log_sign_in(account, 'wechat', @address::text, @at::timestamptz)

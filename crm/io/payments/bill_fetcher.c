@@ -1,20 +1,14 @@
 #include "crm/io/payments/bill_fetcher.h"
 
-#include <errno.h>
-#include <gnutls/crypto.h>
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <unistd.h>
 
-#include "common/io/background.h"
-#include "common/io/formats/bill.h"
-#include "common/io/formats/unpack.h"
 #include "common/io/log.h"
+#include "common/io/sandbox/sandbox.h"
 #include "crm/io/hq_client.h"
 #include "crm/io/instance.h"
 #include "crm/io/payments/bill_calls.h"
+#include "crm/io/payments/bill_reader.h"
 #include "crm/io/payments/gateway_client.h"
 
 #define POLL_S 60.
@@ -22,30 +16,30 @@
 #define PAUSE_S 0.4 /* between bills, because the gateways limit these calls */
 #define DOWNLOAD_MS 600000
 #define PACKED_MAX_BYTES (128 << 20)
-#define SHA1_BYTES 20
+#define ANNOUNCEMENT_MAX_BYTES 16384
+#define PAGE_MAX_BYTES (1 << 20)
 
 static void run(void *ctx);
 
 static struct worker worker = { .run = run };
 static char unknown[256];
 
-/* The bill at hand (WK1). While the thread reads its file, the loop does not touch it. */
+/* The bill at hand (WK1). */
 static struct fetch {
 	struct crmd *d;
 	const struct gateway *gateway;
 	struct gateway_result answer;
 	struct bill_link link;
-	int fd; /* of the download, in memory; only while it is read */
-	char path[32];
-	struct bill_file file;
-	struct bill bill; /* its text is borrowed from `file` */
+	struct bill bill; /* only its merchant and day */
+	char *output; /* of bill_reader_main(); owned */
+	size_t len, sent_bytes; /* of `output` */
 	json_int_t id; /* at HQ */
-	size_t sent_bytes;
 } fetch;
 
 static void finish(void)
 {
-	bill_file_finish(&fetch.file);
+	free(fetch.output);
+	fetch.output = NULL;
 	worker_done(&worker, PAUSE_S);
 }
 
@@ -104,17 +98,17 @@ static void on_matched(void *ctx, const struct http_result *r)
 static void on_sent(void *ctx, const struct http_result *r)
 {
 	size_t at = fetch.sent_bytes,
-	       n = at < fetch.bill.len ? bill_page_bytes(&fetch.bill, at) : 0;
+	       n = at < fetch.len ? strnlen(fetch.output + at, PAGE_MAX_BYTES) : 0;
 	char path[64];
 
 	if (!has_hq_accepted(r))
 		return;
-	fetch.sent_bytes += n;
+	fetch.sent_bytes += n + 1;
 	snprintf(path, sizeof(path), "/v1/crm/bills/%lld/%s", (long long)fetch.id,
 		 n > 0 ? "lines" : "match");
 	if (n > 0)
 		hq_client_call(fetch.d, "POST", path,
-			       json_pack("{s:s%}", "lines", fetch.bill.text + at, n), on_sent, ctx);
+			       json_pack("{s:s%}", "lines", fetch.output + at, n), on_sent, ctx);
 	else
 		hq_client_call(fetch.d, "POST", path, json_object(), on_matched, ctx);
 }
@@ -131,87 +125,69 @@ static void on_begun(void *ctx, const struct http_result *r)
 	json_decref(answer);
 }
 
-static void begin(void)
+/* Takes the announcement. We name the bill ourselves, so a hostile file cannot pass for another one. */
+static void begin(json_t *announcement)
 {
-	hq_client_call(fetch.d, "POST", "/v1/crm/bills",
-		       bill_announcement(&fetch.file, &fetch.bill, fetch.gateway->name), on_begun,
-		       NULL);
+	(void)json_object_update_new(
+		announcement, json_pack("{s:s, s:s, s:s}", "channel", fetch.gateway->name,
+					"merchant", fetch.bill.merchant, "day", fetch.bill.day));
+	hq_client_call(fetch.d, "POST", "/v1/crm/bills", announcement, on_begun, NULL);
 }
 
 /* ---- the file ---- */
 
-static bool has_hash(const char *path, const char *sha1)
+static void on_reported(void *ctx, int err, const PGresult *rows, const char *message)
 {
-	char chunk[SHEET_CHUNK_BYTES], hex[2 * SHA1_BYTES + 1];
-	const char *why;
-	FILE *f = unpack_open(path, &why);
-	uint8_t digest[SHA1_BYTES];
-	gnutls_hash_hd_t hash;
+	(void)ctx, (void)err, (void)rows, (void)message;
+	if (!has_stopped())
+		fail("file_damaged", "", "");
+}
 
-	if (f == NULL)
-		return false;
-	if (gnutls_hash_init(&hash, GNUTLS_DIG_SHA1) < 0)
-		abort();
-	rewind(f);
-	for (size_t n; (n = fread(chunk, 1, sizeof(chunk), f)) > 0;)
-		(void)gnutls_hash(hash, chunk, n);
-	gnutls_hash_deinit(hash, digest);
-	fclose(f);
-	return strcasecmp(sodium_bin2hex(hex, sizeof(hex), digest, sizeof(digest)), sha1) == 0;
+static void on_read(void *ctx, enum sandbox_end end, char *output, size_t len)
+{
+	size_t n = strnlen(output, ANNOUNCEMENT_MAX_BYTES);
+	const char *why;
+	json_t *first;
+
+	fetch.output = output;
+	fetch.len = len;
+	fetch.sent_bytes = n + 1;
+	if (has_stopped())
+		return;
+	first = json_loadb(output, n, 0, NULL);
+	why = json_string_value(json_object_get(first, "why"));
+	if (end == SANDBOX_KILLED)
+		db_query(fetch.d->db, "SELECT crm.report_killed_parser('fetched_bill', NULL, $1)",
+			 1, (const char *const[]){ fetch.bill.day }, on_reported, ctx);
+	else if (end == SANDBOX_FAILED)
+		fail("not_fetched", "sandbox_failed", "");
+	else if (!json_is_object(first) || why != NULL)
+		fail("file_damaged", "", why != NULL ? why : "");
+	else
+		begin(json_incref(first));
+	json_decref(first);
 }
 
 /* A service provider's bill at WeChat Pay also has its sub-merchants' lines, so that file may name any merchant. */
-static void read_file(void *job)
+static void start_reading(const struct http_result *download)
 {
-	struct fetch *f = job;
+	struct bill_request request = { .is_alipay = fetch.gateway->protocol == &alipay_protocol };
+	const struct sandbox_job job = {
+		.task = BILL_READER_TASK,
+		.input = { { &request, sizeof(request) },
+			   { (void *)(uintptr_t)download->body, download->len } },
+		.output_max_bytes = SHEET_MAX_BYTES,
+		.done = on_read,
+	};
+	int r;
 
-	f->file = (struct bill_file){ .path = f->path, .day = f->bill.day };
-	if (f->gateway->protocol == &alipay_protocol || f->gateway->partner != NULL)
-		f->file.merchant = f->bill.merchant;
-	if (f->gateway->protocol == &alipay_protocol) {
-		(void)bill_read_alipay(&f->file);
-	} else if (has_hash(f->path, f->link.sha1)) {
-		(void)bill_read_wechat(&f->file);
-	} else {
-		(void)figures_refuse(&f->file.refusal, 0,
-				     "its SHA-1 is not the one that WeChat Pay has signed");
-	}
-}
-
-static void on_read(void *job)
-{
-	(void)job;
-	close(fetch.fd);
-	if (has_stopped())
-		return;
-	if (fetch.file.refusal.why[0] != '\0') {
-		fail("file_damaged", "", fetch.file.refusal.why);
-		return;
-	}
-	for (size_t i = 0; i < fetch.file.n_bills; i++) {
-		if (strcmp(fetch.file.bills[i].merchant, fetch.bill.merchant) == 0)
-			fetch.bill = fetch.file.bills[i];
-	}
-	begin();
-}
-
-static void on_dropped(void *job)
-{
-	(void)job;
-}
-
-static void start_reading(const struct http_result *r)
-{
-	static const struct background_job how = { read_file, on_read, on_dropped };
-
-	fetch.fd = memfd_create("bill", MFD_CLOEXEC);
-	snprintf(fetch.path, sizeof(fetch.path), "/proc/self/fd/%d", fetch.fd);
-	if (fetch.fd >= 0 && write(fetch.fd, r->body, r->len) == (ssize_t)r->len &&
-	    background_start(fetch.d->loop, &how, &fetch) != NULL)
-		return;
-	fail("not_fetched", "", strerror(errno));
-	if (fetch.fd >= 0)
-		close(fetch.fd);
+	request.has_other_merchants = !request.is_alipay && fetch.gateway->partner == NULL;
+	snprintf(request.merchant, sizeof(request.merchant), "%s", fetch.bill.merchant);
+	snprintf(request.day, sizeof(request.day), "%s", fetch.bill.day);
+	snprintf(request.sha1, sizeof(request.sha1), "%s", fetch.link.sha1);
+	r = sandbox_start(fetch.d->loop, &job);
+	if (r < 0)
+		fail("not_fetched", r == ERR_AGAIN ? "" : "sandbox_failed", "");
 }
 
 /* ---- from the gateway ---- */
@@ -256,7 +232,7 @@ static void on_trade_known(void *ctx, int err, const PGresult *rows, const char 
 	if (has_stopped())
 		return;
 	if (err == 0 && PQntuples(rows) > 0)
-		begin();
+		begin(bill_announcement(&(struct bill_file){ 0 }, &fetch.bill, ""));
 	else
 		fail("not_ready", fetch.answer.text, fetch.answer.message);
 }

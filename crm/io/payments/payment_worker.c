@@ -414,8 +414,8 @@ static void read_due(struct crmd *d, const char *now)
 	snprintf(noted, sizeof(noted), "%lld", (long long)send_records_opt_out_bytes());
 	texts[0] = provider_dump(room);
 	texts[1] = provider_dump(busy);
-	db_query(d->db, "SELECT crm.due_calls($1, $2, $3, $4)", 4,
-		 (const char *const[]){ now, texts[0], texts[1], noted }, on_due, d);
+	db_query_prepared(d->db, "SELECT crm.due_calls($1, $2, $3, $4)", 4,
+			  (const char *const[]){ now, texts[0], texts[1], noted }, on_due, d);
 	free(texts[0]);
 	free(texts[1]);
 }
@@ -443,7 +443,7 @@ static void run(void *ctx)
 	}
 	if (metrics_now_us() >= count_at_us) {
 		count_at_us = metrics_now_us() + (uint64_t)(POLL_S * 1e6);
-		db_query(d->db, count_waiting_sql, 1, values, on_counted, NULL);
+		db_query_prepared(d->db, count_waiting_sql, 1, values, on_counted, NULL);
 		payment_records_copy();
 	}
 	if (till_client_is_configured(d))

@@ -154,8 +154,8 @@ static void read_due(struct crmd *d)
 	snprintf(room, sizeof(room), "{\"wechat\": %d, \"alipay\": %d}", room_of("wechat"),
 		 room_of("alipay"));
 	snprintf(noted, sizeof(noted), "%lld", (long long)payment_records_refund_bytes());
-	db_query(d->db, "SELECT crm.due_refunds($1, $2, $3, $4)", 4,
-		 (const char *const[]){ crm_now(now), room, busy, noted }, on_due, d);
+	db_query_prepared(d->db, "SELECT crm.due_refunds($1, $2, $3, $4)", 4,
+			  (const char *const[]){ crm_now(now), room, busy, noted }, on_due, d);
 	free(busy);
 }
 

@@ -79,8 +79,8 @@ static void run(void *ctx)
 	}
 	began_us = metrics_now_us();
 	snprintf(noted, sizeof(noted), "%lld", (long long)send_records_opt_out_bytes());
-	db_query(d->reader, count_renewals_sql, 2, (const char *const[]){ crm_now(now), noted },
-		 on_counted, NULL);
+	db_query_prepared(d->reader, count_renewals_sql, 2,
+			  (const char *const[]){ crm_now(now), noted }, on_counted, NULL);
 }
 
 void renewal_monitor_start(struct crmd *d)

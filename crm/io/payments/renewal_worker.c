@@ -107,8 +107,9 @@ static void run(void *ctx)
 		return;
 	}
 	snprintf(noted, sizeof(noted), "%lld", (long long)send_records_opt_out_bytes());
-	db_query(d->db, "SELECT s, crm.local_seconds($1) FROM crm.due_subscriptions($1, $2) s", 2,
-		 (const char *const[]){ crm_now(now), noted }, on_due, d);
+	db_query_prepared(d->db,
+			  "SELECT s, crm.local_seconds($1) FROM crm.due_subscriptions($1, $2) s", 2,
+			  (const char *const[]){ crm_now(now), noted }, on_due, d);
 }
 
 void renewal_worker_wake(struct crmd *d)

@@ -341,8 +341,8 @@ static void run(void *ctx)
 		(void)json_array_append(busy, json_object_get(j->row, "number"));
 	text = provider_dump(busy);
 	snprintf(most, sizeof(most), "%d", JOBS_PER_PEER);
-	db_query(d->stores, list_due_sql, 3, (const char *const[]){ crm_now(now), text, most },
-		 on_due, d);
+	db_query_prepared(d->stores, list_due_sql, 3,
+			  (const char *const[]){ crm_now(now), text, most }, on_due, d);
 	free(text);
 }
 

@@ -43,9 +43,6 @@ static const struct field_type sms_provider = {
 static const struct field_type origin = {
 	"text", "^(https://[][A-Za-z0-9.:-]+|http://127\\.0\\.0\\.1:[0-9]+)$", NULL,
 	"须为 https://主机名，不带路径", "must be https://HOST, without a path" };
-static const struct field_type web_page = {
-	"text", "^https://[!-~]+$", NULL,
-	"须以 https:// 开头", "must begin with https://" };
 static const struct field_type mail_server = {
 	"text", "^smtps?://[][A-Za-z0-9.:-]+$", NULL,
 	"须为 smtps://主机名 或 smtp://主机名:端口",
@@ -163,10 +160,7 @@ static const struct field wechat[] = {
 };
 
 static const struct field member_page[] = {
-	{ "privacy_url", &web_page, .flags = FIELD_REQUIRED | FIELD_CONFIG,
-	  "会员中心的每一页都会链接到它。",
-	  "Each page links to this address." },
-	{ "page_footer", &line, .flags = FIELD_CONFIG,
+	{ "page_footer", &line, .flags = FIELD_REQUIRED | FIELD_CONFIG,
 	  "如 ICP 备案号。",
 	  "Such as your ICP number." },
 	{ 0 },

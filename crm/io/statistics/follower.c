@@ -171,8 +171,8 @@ static void run(void *ctx)
 
 	(void)ctx;
 	follower.began_us = metrics_now_us();
-	db_query(follower.db, follow_sql, 2, (const char *const[]){ crm_now(now), with_chores },
-		 on_followed, NULL);
+	db_query_prepared(follower.db, follow_sql, 2,
+			  (const char *const[]){ crm_now(now), with_chores }, on_followed, NULL);
 }
 
 int follower_create(struct crmd *d)

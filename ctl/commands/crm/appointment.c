@@ -9,6 +9,14 @@
 
 #define CALENDAR_MAX_BYTES 60000
 
+/* Time off has no service, so a table shows that word there. */
+static void name_time_off(const struct ctl *ctl, json_t *item)
+{
+	if (ctl->format == FORMAT_TABLE && json_is_null(json_object_get(item, "service")))
+		(void)json_object_set_new(item, "service",
+					  json_string(T("(time off)", "（休假）")));
+}
+
 /* Print an appointment, or the list that the answer has under this name. Takes the answer. */
 static int finish(const struct ctl *ctl, int r, json_t *answer, const char *list)
 {
@@ -18,6 +26,9 @@ static int finish(const struct ctl *ctl, int r, json_t *answer, const char *list
 						 { "state", "appointment_state" } };
 	json_t *shown = json_incref(list != NULL ? json_object_get(answer, list) : answer);
 
+	name_time_off(ctl, shown);
+	for (size_t i = 0; i < json_array_size(shown); i++)
+		name_time_off(ctl, json_array_get(shown, i));
 	for (size_t i = 0; i < sizeof(titles) / sizeof(titles[0]); i++) {
 		if (list != NULL)
 			answer_retitle_all(ctl, shown, titles[i][0], titles[i][1]);
@@ -101,19 +112,41 @@ static int appointment_list(struct ctl *ctl, const struct args *args)
 
 static int appointment_book(struct ctl *ctl, const struct args *args)
 {
-	char account[ACCOUNT_TEXT_BYTES], path[PATH_BYTES];
+	char account[ACCOUNT_TEXT_BYTES], path[PATH_BYTES] = "/v1/crm/walk-in-bookings";
 	json_t *answer = NULL;
-	int r = find_account(ctl, args, account);
+	int r;
 
-	if (r != EXIT_OK)
-		return r;
-	r = client_ask(ctl, TARGET_HQ, "POST",
-		       client_path("/v1/crm/accounts", account, "/bookings", path),
-		       json_pack("{s:s, s:s, s:s, s:s, s:s*}", "store", args_value(args, "store"),
-				 "service", args_value(args, "service"), "day",
-				 args_value(args, "day"), "time", args_value(args, "time"),
-				 "resource", args_value(args, "resource")),
+	if (!args_has(args, "walk-in")) {
+		r = find_account(ctl, args, account);
+		if (r != EXIT_OK)
+			return r;
+		client_path("/v1/crm/accounts", account, "/bookings", path);
+	} else if (args->positions[0] != NULL || args_has(args, "card-file")) {
+		return say_usage(args->name, T("give a member or --walk-in, not both",
+					       "会员和 --walk-in 只能选用一个"));
+	}
+	r = client_ask(ctl, TARGET_HQ, "POST", path,
+		       json_pack("{s:s, s:s, s:s, s:s, s:s*, s:s*}", "store",
+				 args_value(args, "store"), "service", args_value(args, "service"),
+				 "day", args_value(args, "day"), "time", args_value(args, "time"),
+				 "resource", args_value(args, "resource"), "note",
+				 args_value(args, "walk-in")),
 		       &answer);
+	return finish(ctl, r, answer, NULL);
+}
+
+static int appointment_time_off(struct ctl *ctl, const struct args *args)
+{
+	json_t *answer = NULL;
+	int r = client_ask(ctl, TARGET_HQ, "POST", "/v1/crm/time-off",
+			   json_pack("{s:s, s:s, s:s, s:s*, s:s*, s:s*, s:s*}", "store",
+				     args_value(args, "store"), "resource",
+				     args_value(args, "resource"), "day", args_value(args, "day"),
+				     "time", args_value(args, "time"), "last_day",
+				     args_value(args, "last-day"), "until",
+				     args_value(args, "until"), "note", args_value(args, "note")),
+			   &answer);
+
 	return finish(ctl, r, answer, NULL);
 }
 
@@ -170,9 +203,29 @@ const struct command appointment_commands[] = {
 		       { "day", "DAY", true, "on this day", "预约的日期" },
 		       { "time", "HH:MM", true, "at this time", "开始时间" },
 		       { "resource", "NAME", false, "with this employee or room; default: any",
-			 "指定员工或房间，默认不指定" } },
-	  .en = "Book an appointment for a member",
-	  .zh = "为会员预约" },
+			 "指定员工或房间，默认不指定" },
+		       { "walk-in", "NAME", false, "for this customer, who is no member",
+			 "为这位散客预约" } },
+	  .en = "Book an appointment for a member or a walk-in",
+	  .zh = "为会员或散客预约" },
+	{ .verb = { "time-off", appointment_time_off },
+	  .options = { { "store", "CODE", true, "in this store", "所在门店" },
+		       { "resource", "NAME", true, "of this employee or room", "员工或房间" },
+		       { "day", "DAY", true, "from this day", "开始日期" },
+		       { "time", "HH:MM", false, "from this time; default: 00:00",
+			 "开始时间，默认 00:00" },
+		       { "last-day", "DAY", false, "to this day; default: the first",
+			 "结束日期，默认当天" },
+		       { "until", "HH:MM", false, "to this time; default: 24:00",
+			 "结束时间，默认 24:00" },
+		       { "note", "TEXT", false, "what the store's staff read",
+			 "给门店员工看的备注" } },
+	  .en = "Keep an employee or room from being booked",
+	  .zh = "登记休假，期间不接受预约",
+	  .more_en = "If appointments are in the way, it lists them and changes nothing.\n"
+		     "To take time off back, mark it as cancelled.",
+	  .more_zh =
+		  "与已有预约冲突时只列出预约，不做任何修改。\n撤销休假：将其登记为 cancelled。" },
 	{ .verb = { "mark", appointment_mark },
 	  .positions = { { "ID", true }, { "STATE", true } },
 	  .en = "Mark an appointment as arrived, no_show, cancelled or booked",

@@ -20,9 +20,11 @@ import shutil
 import signal
 import subprocess
 import sys
+import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 import archive
+import card_seal
 import database
 import failure
 import process
@@ -351,8 +353,16 @@ class Chain:
         return run_program([os.path.join(TOP, "deploy/postgres.sh"), verb, self.dir, *args],
                            timeout=300).strip()
 
+    def _template(self):
+        """The data folder of a stopped cluster, which a new chain copies in place of running initdb; or None."""
+        return os.environ.get("TRIB_PG_TEMPLATE")
+
     def _start_postgres(self):
         say("chain: starting PostgreSQL", "chain：启动 PostgreSQL")
+        data = os.path.join(self.dir, "pg", "data")
+        if not os.path.exists(data) and (template := self._template()):
+            os.makedirs(os.path.dirname(data), mode=0o700, exist_ok=True)
+            run_program(["cp", "-a", template, data])
         self._postgres("start")
         return self._postgres("conninfo")
 
@@ -478,7 +488,7 @@ class Chain:
         hq = self._new_node(name, "trib-hq", "hq")
         hq["postgres"] = postgres
         hq["settings"] = {"postgres": postgres, "chain_name": self._chain_name(), "dual_approval": "no",
-                          "renewal_store": ONLINE_STORE,
+                          "renewal_store": ONLINE_STORE, "report_sums_s": 5,
                           "console_dir": os.path.join(self.programs, "console"),
                           "listen": f"tcp://{self._listen()}",
                           "enroll_listen": f"tcp://{self._listen()}",
@@ -643,6 +653,30 @@ class Chain:
     def sql(self, query):
         """Rows of a query at HQ's database, as lists of texts."""
         return database.query(self.hq()["postgres"], query)
+
+    def account_key(self):
+        """The key with which HQ and the stores hash and encrypt card numbers."""
+        with open(os.path.join(self.hq()["data"], "account.key"), encoding="ascii") as f:
+            return bytes.fromhex(f.read().strip())
+
+    def card_id(self, number):
+        """What the column `card` has for this number. Unlike a search, this leaves no row in the audit log."""
+        return str(uuid.UUID(bytes=card_seal.hash_of(self.account_key(), number)))
+
+    def is_card(self, *numbers):
+        """A condition for trib.card or book.card: the card has one of these numbers."""
+        return f"card IN ({', '.join(repr(self.card_id(number)) for number in numbers)})"
+
+    def card_numbers(self):
+        """{id: number} of all cards in the books."""
+        key = self.account_key()
+        return {card: card_seal.unseal(key, bytes.fromhex(sealed))
+                for card, sealed in self.sql("SELECT card, encode(sealed, 'hex') FROM trib.card")}
+
+    def sql_by_card(self, query):
+        """Rows of a query whose first column is a card's id, with the card's number in its place."""
+        rows, numbers = self.sql(query), self.card_numbers()
+        return [[numbers[card], *rest] for card, *rest in rows]
 
     def lift_quotas(self):
         """Lift the chain's limits, for a program that does in a minute what real stores do in weeks. This uses SQL, so

@@ -9,28 +9,31 @@ import contextlib
 
 from text import ChainError
 
-_idle = collections.defaultdict(list)  # connection string: its connections that no thread is using
+_idle = collections.defaultdict(list)  # (connection string, is_prepared): the connections that no thread is using
 
 
-def query(conninfo, statements):
+def query(conninfo, statements, is_prepared=False):
     """Run the statements as on a new connection. Returns the rows of all results, as lists of texts; a null is "".
 
     Several statements are one transaction, and a transaction that they leave open is rolled back. They are never sent
-    twice. Raises ChainError if one fails, or if there is no connection. Several threads may call this at once."""
+    twice. Raises ChainError if one fails, or if there is no connection. Several threads may call this at once.
+
+    `is_prepared` is for one SELECT that is polled and leaves its session unchanged: it is planned only once."""
     import psycopg  # not earlier: on a new machine, the running command installs it
 
     try:
-        connection = _reuse(conninfo, psycopg.Error) or psycopg.connect(
-            conninfo, autocommit=True, prepare_threshold=None, client_encoding="UTF8")
+        connection = _reuse(_idle[conninfo, is_prepared], psycopg.Error) or psycopg.connect(
+            conninfo, autocommit=True, prepare_threshold=0 if is_prepared else None, client_encoding="UTF8")
         with contextlib.ExitStack() as closing:
             closing.callback(connection.close)
             rows = list(_rows(connection.execute(statements)))
             # Among several servers, only a new connection finds the present primary.
             if "target_session_attrs" not in conninfo:
                 with contextlib.suppress(psycopg.Error):  # it fails in a transaction
-                    connection.execute("DISCARD ALL")
+                    if not is_prepared:
+                        connection.execute("DISCARD ALL")
                     closing.pop_all()
-                    _idle[conninfo].append(connection)
+                    _idle[conninfo, is_prepared].append(connection)
             return rows
     except psycopg.Error as error:
         raise ChainError(f"PostgreSQL: {error}") from None
@@ -38,20 +41,20 @@ def query(conninfo, statements):
 
 def disconnect(directory):
     """Close the idle connections to the servers whose sockets are below the folder."""
-    for conninfo in [known for known in list(_idle) if f"{directory}/" in known]:
-        for connection in _idle.pop(conninfo):
+    for key in [known for known in list(_idle) if f"{directory}/" in known[0]]:
+        for connection in _idle.pop(key):
             connection.close()
 
 
-def _reuse(conninfo, failure):
+def _reuse(idle, failure):
     """An idle connection that still works, or None. The server may have restarted since its last use."""
     while True:
         try:
-            connection = _idle[conninfo].pop()
+            connection = idle.pop()
         except IndexError:
             return None
         try:
-            connection.execute("")
+            connection.execute("", prepare=False)
             return connection
         except failure:
             connection.close()

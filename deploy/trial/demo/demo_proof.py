@@ -42,8 +42,8 @@ def _check_books(chain):
 
 def _difference(chain, reported):
     """How far the books are from the answers that the tills got, over all cards and units."""
-    booked = {card: tuple(map(int, units)) for card, *units in chain.sql(
-        "select c.card_no, b.principal, b.bonus, b.points "
+    booked = {card: tuple(map(int, units)) for card, *units in chain.sql_by_card(
+        "select c.card, b.principal, b.bonus, b.points "
         "from book.card c, trib.member_figures(c.account) b")}  # which includes refills in transit
     return sum(abs(a - b) for card in booked.keys() | reported.keys()
                for a, b in zip(booked.get(card, (0, 0, 0)), reported.get(card, (0, 0, 0))))

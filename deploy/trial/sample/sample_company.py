@@ -80,6 +80,7 @@ CATALOGUE = (
     Article(COOKIE_TIN, ("Cookie tin", "曲奇礼盒"), RETAIL, 6800, 1),
 )
 LESS_ICE, OAT_MILK, LOOSE_COOKIES = "100801", "100811", "100451"
+HOUSE_COFFEE = "100240"  # a monthly membership includes it
 COOKIES_LABEL = "261000103360003508"  # 350 g of the loose cookies, whose number in the scale is 10001
 PRIZE, PRIZE_POINTS = "100722", 600
 SILVER, GOLD = "tier-4k7q", "tier-m2xd"
@@ -132,6 +133,7 @@ def catalog_file():
     return "\n".join(("sku,name,name_en,category,category_name,category_name_en,price_yuan,barcodes,stocked,points,"
                       "cost_yuan,stores,min_stock,unit,option_for", *rows,
                       row(PRIZE, ("Canvas bag", "帆布袋"), RETAIL, 2900, barcode(len(rows) + 1), PRIZE_POINTS),
+                      row(HOUSE_COFFEE, ("House coffee", "每日咖啡"), COFFEE, 300),
                       row("100590", ("Cake to order", "定制蛋糕"), CAKE, None),
                       row(LOOSE_COOKIES, ("Loose cookies", "散装曲奇"), BREAD, 9600, "10001", unit="kg"),
                       row(LESS_ICE, ("Less ice", "少冰"), OPTIONS, 0, option_for=f"{COFFEE};{TEA}"),
@@ -171,8 +173,10 @@ def first_rules(first_day, days):
                     "footer": tr("See you again", "欢迎再次光临")},
         "packages": [named_for_tills(LATTES, *LATTES_NAME, uses=LATTES_USES, list=2400, price=LATTES_PRICE,
                                      valid_days=730, sku=LATTE)],
-        "memberships": [named_for_tills(GOLD_MONTH, "Gold for a month", "金卡月卡", tier=GOLD, months=1, price=1500),
-                        named_for_tills(GOLD_YEAR, "Gold for a year", "金卡年卡", tier=GOLD, months=12, price=12800)],
+        "memberships": [named_for_tills(GOLD_MONTH, "Gold for a month", "金卡月卡", tier=GOLD, months=1, price=1500,
+                                        includes=[{"sku": HOUSE_COFFEE, "per_day": 1}]),
+                        named_for_tills(GOLD_YEAR, "Gold for a year", "金卡年卡", tier=GOLD, months=12, price=12800,
+                                        min_price=9800)],
         "prices": [named("price-b7ns", "Silver: 5% off", "银卡 9.5 折", tiers=[SILVER], type="percentage", value=5),
                    named("price-g4tz", "Gold: 12% off", "金卡 8.8 折", tiers=[GOLD], type="percentage", value=12)],
         "promotions": [

@@ -65,7 +65,10 @@ class Events:
               for n in range(12)),
             (ago(2, "12:25"), self.lose_payment),
             (ago(2, "11:05"), self.refund_membership),
+            (ago(2, "11:15"), self.plan_pause),
+            (ago(2, "11:20"), self.check_in),
             (ago(2, "11:40"), self.cancel_package),
+            (ago(2, "11:45"), self.transfer_package),
             (ago(2, "11:50"), self.refund_by_support),
             (ago(2, "19:40"), self.change_prices),
             (ago(1, "13:35"), functools.partial(self.lose_order, "0201", self.overcharged)),
@@ -110,10 +113,22 @@ class Events:
             self.tills["0101"].sell_membership(member, company.GOLD_MONTH)
 
     def sell_package(self):
-        """The regular customer buys ten lattes, and has one in each of two stores."""
-        self.tills["0101"].top_up(self.regular, company.LATTES_PRICE, "cash", package=company.LATTES)
+        """The regular customer buys ten lattes, partly from the balance, and has one in each of two stores."""
+        till = self.tills["0101"]
+        till.top_up(self.regular, 5000, "cash")
+        till.top_up(self.regular, company.LATTES_PRICE - 5000, "cash", package=company.LATTES, from_balance=5000)
         for code in ("0101", "0102"):
             self.tills[code].use_package(self.regular, company.LATTES)
+
+    def transfer_package(self):
+        """The member who moves away buys ten lattes as a farewell present."""
+        giver, receiver, till = self.traveller, self.doubled, self.tills["0102"]
+        till.top_up(giver, company.LATTES_PRICE, "cash", package=company.LATTES)
+        package = till.post("cards/search", card_no=giver["card_no"])["accounts"][0]["packages"][-1]
+        till.post("cards/transfer", order_no=till.number("ZK"), card_no=giver["card_no"], of_txn=package["txn"],
+                  into_card_no=receiver["card_no"], operator=till.staff)
+        giver["uses"] -= package["uses_left"]
+        receiver["uses"] = receiver.get("uses", 0) + package["uses_left"]
 
     def cancel_package(self):
         """A member who moves away has had one of ten lattes. Support puts the rest onto the card."""
@@ -161,6 +176,16 @@ class Events:
                 counted[company.COFFEE_BEANS] -= 3
             till.record_stock("count", {sku: max(0, pieces) for sku, pieces in counted.items()})
 
+    def plan_pause(self):
+        """The regular customer will be away for two weeks."""
+        till = self.tills["0101"]
+        first_day = datetime.date.fromisoformat(self.orders["year"]["business_day"]) + datetime.timedelta(days=20)
+        till.post("cards/pause", order_no=till.number("QJ"), card_no=self.regular["card_no"],
+                  first_day=str(first_day), days=14, operator=till.staff)
+
+    def check_in(self):
+        self.tills["0101"].check_in(self.regular, company.HOUSE_COFFEE)
+
     def refund_membership(self):
         self.tills["0102"].refund(self.traveller, self.orders["year"], reason=tr("Moves away", "会员迁居外地"))
 
@@ -183,7 +208,7 @@ class Events:
         counter.sell(self.traveller, [tin], "wechat")
         counter.call(f"staff/{cashier}/pin", {"pin": counter.pin}, "PUT")
         counter.post("session", staff=cashier, pin=counter.pin)
-        counter.sell(self.regular, [{**cake, "staff": cashier}], "alipay",
+        counter.sell(self.regular, [{**cake, "staff": cashier, "second_staff": MANAGER}], "alipay",
                      approval={"staff": MANAGER, "pin": counter.pin})
         counter.sign_in()
         counter.unpair()

@@ -99,18 +99,22 @@ class Marketing:
     def __init__(self, chain, trade, staff):
         self.chain, self.trade, self.staff = chain, trade, staff
 
-    def _accounts(self):
-        """{card number: account}."""
-        return dict(self.chain.sql("SELECT card_no, trib.format_account(account) FROM book.card"))
+    def _account(self, member):
+        """The account of the member's card, or None before they join. An imported one is searched at HQ."""
+        if member["joins"] < 0 and "account" not in member:
+            status, _, answer = call(f"{self.chain.hq()['url']}/v1/accounts/search", "POST", self.staff.tokens[SUPPORT],
+                                     {"card_no": member["card_no"]}, timeout=60)
+            if status != 200:
+                raise ChainError(f"search: {answer}")
+            member["account"] = answer["items"][0]["account"]
+        return member.get("account")
 
     def record_consents(self):
         """Support enters the forms that the imported members have signed, because an import has no consents."""
-        accounts = self._accounts()
-
         def record(member):
             fields = {"email": member["email"], "consent": company.consent_of(member)}
             if fields := {name: value for name, value in fields.items() if value}:
-                status, _, answer = call(f"{self.chain.hq()['url']}/v1/accounts/{accounts[member['card_no']]}/member",
+                status, _, answer = call(f"{self.chain.hq()['url']}/v1/accounts/{self._account(member)}/member",
                                          "POST", self.staff.tokens[SUPPORT],
                                          {**fields, "reason": tr("Signed form", "会员签署的登记表")}, timeout=60)
                 if status != 200:
@@ -170,25 +174,30 @@ class Marketing:
                          "control_percent": 30, "template": "we-miss-you", "channels": ["sms"],
                          "ends": str(today + datetime.timedelta(7))}, ("Win back those who stay away", "召回久未到店的会员"))
             wait_for(is_done, "the win-back campaign has not sent its messages", "召回活动仍未发完消息")
-        rewarded = {row[0] for row in self.chain.sql("SELECT card_no FROM book.reward JOIN book.card USING (account)")}
+        rewarded = {account for account, in self.chain.sql("SELECT trib.format_account(account) FROM book.reward")}
         for member in self.trade.members:
             prng = self.trade.prng("win back", member["card_no"])
-            if member["card_no"] in rewarded and prng.random() < WON_SHARE:
+            if prng.random() < WON_SHARE and self._account(member) in rewarded:
                 member["returns"] = (today - self.trade.first_day).days + int(prng.triangular(1, 25, 1))
 
     def _take_appointments(self, regular):
-        """The first store offers two services. The regular customer and five others have booked the next days."""
-        store, accounts = company.STORES[0], self._accounts()
+        """The first store offers two services. The regular customer, five others and a walk-in have booked."""
+        store = company.STORES[0]
         barista, room = tr(*store.cashiers[1]), tr("Tasting room", "品鉴室")
         services = [{"name": tr("Pour-over class", "手冲咖啡课"), "minutes": 60, "resources": [barista]},
                     {"name": tr("Coffee tasting", "咖啡品鉴"), "minutes": 90, "resources": [room]}]
         hours = dict.fromkeys("mon tue wed thu fri sat sun".split(), ["10:00-12:00", "14:00-18:00"])
-        self.staff.run(APPROVER, "appointment", "save-calendar", store.code, "FILE",
-                       file=json.dumps({"services": services, "resources": [barista, room], "hours": hours}).encode())
+        tasting = {"name": room, "seats": 8, "hours": dict.fromkeys(hours, ["15:00-16:30"])}
+        calendar = {"services": services, "resources": [barista, room], "hours": hours, "resource_details": [tasting]}
+        self.staff.run(APPROVER, "appointment", "save-calendar", store.code, "FILE", file=json.dumps(calendar).encode())
+        tomorrow = ("--store", store.code, "--day", str(self.chain.today() + datetime.timedelta(1)))
+        self.staff.run(SUPPORT, "appointment", "time-off", *tomorrow, "--resource", barista, "--time", "16:00")
+        self.staff.run(SUPPORT, "appointment", "book", *tomorrow, "--service", services[1]["name"], "--time", "15:00",
+                       "--walk-in", tr("Ms Zhang", "张女士"))
         others = self.chain.sql("SELECT trib.format_account(account)"
                                 " FROM crm.member, book.members_among(ARRAY[account])"
                                 f" WHERE last_store = '{store.code}' ORDER BY visits DESC, account LIMIT 6")
-        for n, account in enumerate(list(dict.fromkeys([accounts[regular["card_no"]], *(a for a, in others)]))[:6]):
+        for n, account in enumerate(list(dict.fromkeys([self._account(regular), *(a for a, in others)]))[:6]):
             self.staff.run(SUPPORT, "appointment", "book", account, "--store", store.code,
                            "--service", services[n % 2]["name"], "--time", ("10:00", "15:00")[n % 2],
                            "--day", str(self.chain.today() + datetime.timedelta(1 + n // 2)))
@@ -220,7 +229,7 @@ class Marketing:
         worth_a_call = {"stage": ["at_risk"], "spend": {"min": 30000}}
         self.staff.run(AUTHOR, "segment", "save", tr("Good customers at risk", "有流失风险的优质会员"),
                        json.dumps(worth_a_call))
-        self.staff.run(SUPPORT, "segment", "tag", self._accounts()[regular["card_no"]], "--add",
+        self.staff.run(SUPPORT, "segment", "tag", self._account(regular), "--add",
                        tr("coffee-lover", "咖啡爱好者"))
         self._take_appointments(regular)
         for name in ("sale-receipts", "top-up-receipts", "package-receipts"):

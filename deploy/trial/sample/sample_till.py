@@ -12,6 +12,7 @@ from web import call
 CHANNELS = ("wechat", "alipay")
 # The agent may give these answers when a busy HQ is late, so the till tries again.
 PASSING = ("insufficient_here", "unknown_card", "hq_unreachable", "order_in_progress", "rate_limited",
+           "transfer_refused",
            "coupon_unavailable")
 ATTEMPTS = 4
 
@@ -106,6 +107,7 @@ class Till:
 
     def open_card(self, member):
         record = {name: member[name] for name in ("name", "phone", "birthday")}
+        record["notice_version"] = 1
         if consent := consent_of(member):
             record["consent"] = consent
         member["account"] = self.post("cards", card_no=member["card_no"], member=record)["account"]
@@ -117,9 +119,10 @@ class Till:
                            operator=self.staff, staff=self.staff, **self.payment_ref(tender, order_no), **what)
         if "package" in answer:
             member["uses"] = member.get("uses", 0) + answer["uses"]
+            member["balance"] -= what.get("from_balance", 0)
         else:
             member["balance"] += answer["gives"]["principal"] + answer["gives"]["bonus"]
-        self._note_order("top_up", answer, paid)
+        self._note_order("top_up", answer, answer["gives"]["principal"])
         self.note_payment(tender, order_no, paid)
         return order_no
 
@@ -156,6 +159,11 @@ class Till:
         member["uses"] -= 1
         member["points"] += answer["points_earned"]
         self._note_order("sale", answer, answer["payable"], answer["payable"])
+
+    def check_in(self, member, sku):
+        answer = self.post("sales", order_no=self.number("XS"), operator=self.staff, card_no=member["card_no"],
+                           check_in=sku, staff=self.staff)
+        self._note_order("sale", answer, 0)
 
     def sell_membership(self, member, plan):
         """The member pays by their usual tender. Returns the receipt."""

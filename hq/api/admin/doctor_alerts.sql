@@ -10,7 +10,7 @@ WITH offline AS MATERIALIZED (
 	SELECT s.store, s.code, s.region, s.time_zone, s.created_at, trib.name_of(s) AS name, i.last_seen,
 		trib.day_at(s, i.last_seen) AS first_day, trib.day_at(s, now()) AS today
 	FROM trib.store s
-	JOIN trib.incarnation i ON i.store = s.store AND i.state = 'active'
+	JOIN trib.incarnation_status i ON i.store = s.store AND i.state = 'active'
 	WHERE s.store > 0 AND s.state = 'enrolled' AND i.last_seen < now() - interval '5 minutes'
 		AND s.region NOT IN (SELECT region FROM trib.offline_relays())
 ), traded AS MATERIALIZED (

@@ -83,12 +83,15 @@ WHERE e.id = @id::int8;
 -- name: claim_refund(store, incarnation, seq, cause, reason)
 -- Opens an exception for the refund of a top-up or store credit whose store pays nothing out, and returns its id. A
 -- repeated request gets the exception that it has opened. It is an error if the entry is neither, or is not booked.
+-- No store pays out a transferred package either; that claim is its receiver's.
 WITH t AS (
-	SELECT j.*, p.paid,
-		CASE s.code WHEN 'ONLINE' THEN 'bank_card' ELSE p.tender END AS tender, -- as pay_back.c chooses
-		CASE WHEN s.code <> 'ONLINE' THEN p.payment_ref END AS payment_ref,
+	SELECT j.*, p.paid, receiver,
+		CASE WHEN is_by_bank THEN 'bank_card' ELSE p.tender END AS tender, -- as pay_back.c chooses
+		CASE WHEN NOT is_by_bank THEN p.payment_ref END AS payment_ref,
 		coalesce(@cause::text, CASE s.state WHEN 'closed' THEN 'merchant' ELSE 'customer' END) AS cause
 	FROM trib.store s, trib.entry_at(s.store, @incarnation::int4, @seq::int8) j,
+		trib.package_receiver(j.store, j.incarnation, j.seq) receiver,
+		LATERAL (SELECT s.code = 'ONLINE' OR receiver IS NOT NULL) b(is_by_bank),
 		LATERAL (
 			-- As in refund_as_top_up(), store credit of several tenders is paid back in cash.
 			SELECT sum(x.amount) AS paid,
@@ -105,7 +108,7 @@ WITH t AS (
 				FROM trib.fields_of(trib.field_of(j.bytes, 37), 10) c
 			) x
 		) p
-	WHERE s.code = @store AND NOT trib.pays_out(s)
+	WHERE s.code = @store AND (NOT trib.pays_out(s) OR receiver IS NOT NULL)
 		AND p.paid > 0
 		AND NOT EXISTS (
 			SELECT
@@ -120,7 +123,7 @@ WITH t AS (
 		AND e.evidence @> jsonb_build_object('incarnation', @incarnation, 'seq', @seq)
 ), i AS (
 	INSERT INTO trib.exception (kind, store, account, evidence)
-	SELECT 'refund_claimed', store, account,
+	SELECT 'refund_claimed', store, coalesce(receiver, account),
 		jsonb_strip_nulls(jsonb_build_object(
 			'incarnation', @incarnation, 'seq', @seq, 'paid', paid, 'tender', tender,
 			'payment_ref', payment_ref, 'cause', cause, 'reason', @reason::text

@@ -196,7 +196,8 @@ static void add_accounts(struct hqd *h, json_t *proposal, const json_t *first, c
 		return;
 	add_member(h, proposal, "into_member", second);
 	(void)json_object_set(proposal, "into_card", json_object_get(second, "card"));
-	add_merge(h, proposal, first, second);
+	if (strcmp(text_of(proposal, "action"), "merge") == 0)
+		add_merge(h, proposal, first, second);
 }
 
 /* Add the amount of the quarantined entry, and what a write-off would post. */

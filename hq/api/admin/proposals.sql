@@ -15,9 +15,9 @@ CASE WHEN p.state = 'waiting' AND p.kind <> 'user' AND trib.parse_account(p.subj
 ) END
 
 -- fragment: ITS_EXCEPTION
--- Whether `x` is the exception that the proposal `p` is about. A forged subject must raise no error before HQ has
+-- The id of the exception that the proposal `p` is about. A forged subject must raise no error before HQ has
 -- verified the row, so each cast of a subject here has a guard.
-x.id = CASE WHEN p.kind = 'exception' AND p.subject ~ '^[0-9]{1,18}$' THEN p.subject::int8 END
+CASE WHEN p.kind = 'exception' AND p.subject ~ '^[0-9]{1,18}$' THEN p.subject::int8 END
 
 -- fragment: ACCOUNTS
 -- The accounts that the proposal `p` is about, as they are now. Of a merge, the remaining account is the second.
@@ -49,7 +49,8 @@ x.id = CASE WHEN p.kind = 'exception' AND p.subject ~ '^[0-9]{1,18}$' THEN p.sub
 		) END
 	) ORDER BY named.n)
 	FROM unnest(CASE
-		WHEN p.kind = 'exception' THEN ARRAY(SELECT x.account FROM trib.exception x WHERE {ITS_EXCEPTION})
+		WHEN p.kind = 'exception'
+			THEN ARRAY(SELECT x.account FROM trib.exception x WHERE x.id = {ITS_EXCEPTION})
 		WHEN p.kind <> 'user' THEN ARRAY[trib.parse_account(p.subject), trib.parse_account(p.terms->>'into')]
 	END) WITH ORDINALITY named(account, n)
 	JOIN trib.account a ON a.account = trib.root(named.account)
@@ -57,40 +58,6 @@ x.id = CASE WHEN p.kind = 'exception' AND p.subject ~ '^[0-9]{1,18}$' THEN p.sub
 		SELECT coalesce(sum(h.principal + h.bonus), 0) AS balance, coalesce(sum(h.points), 0) AS points
 		FROM trib.held_by(trib.kin(a.account)) h
 	) held
-)
-
--- fragment: EXCEPTION_SUBJECT
--- What the exception of the proposal `p` is about. The amount of a quarantined entry is only in its bytes.
-(
-	SELECT jsonb_build_object(
-		'kind', x.kind,
-		'reason', CASE x.kind WHEN 'quota_exceeded' THEN x.evidence->>'quota' END,
-		'store', trib.party_name(x.store),
-		'order_no', split_part(coalesce(stuck.order_no, x.evidence->>'order_no'), ' ', 1),
-		'amount', coalesce(
-			CASE jsonb_typeof(x.evidence->'amount') WHEN 'number' THEN x.evidence->'amount' END,
-			CASE jsonb_typeof(x.evidence->'paid') WHEN 'number' THEN x.evidence->'paid' END
-		)
-	)
-	FROM trib.exception x
-	LEFT JOIN LATERAL (
-		SELECT entry.order_no
-		FROM trib.first_unbooked(x) q, trib.entry_at(q.store, q.incarnation, q.seq) entry
-		WHERE q.exception = x.id
-	) stuck ON true
-	WHERE {ITS_EXCEPTION}
-)
-
--- fragment: UNBOOKED
--- The quarantined entry of the exception that the proposal `p` is about, as repair_preview() reads it.
-(
-	SELECT jsonb_build_object(
-		'store', q.store, 'incarnation', q.incarnation, 'seq', q.seq,
-		'bytes', encode(entry.bytes, 'hex'),
-		'held', trib.held_of(q.store, q.incarnation, q.account)
-	)
-	FROM trib.exception x, trib.first_unbooked(x) q, trib.entry_at(q.store, q.incarnation, q.seq) entry
-	WHERE {ITS_EXCEPTION} AND q.exception = x.id
 )
 
 -- fragment: OPEN_ITEMS
@@ -114,6 +81,9 @@ p.terms - 'source' - 'sealed' - 'accounts' || jsonb_strip_nulls(jsonb_build_obje
 	'rule_name', trib.display_name_of(
 		'rule', CASE WHEN p.kind LIKE 'coupon%' THEN p.subject ELSE p.terms#>>'{campaign,reward,coupon}' END
 	),
+	'item_name', CASE p.kind WHEN 'transfer' THEN
+		coalesce(trib.display_name_of('rule', p.terms->>'rule'), trib.display_name_of('tier', p.terms->>'tier'))
+	END,
 	'reason', p.reason, 'by', p.proposed_by, 'at', trib.rfc3339(p.proposed_at),
 	'state', p.state,
 	'decided_by', p.decided_by, 'decided_at', trib.rfc3339(p.decided_at),
@@ -124,12 +94,14 @@ p.terms - 'source' - 'sealed' - 'accounts' || jsonb_strip_nulls(jsonb_build_obje
 	'accounts', CASE p.state WHEN 'waiting' THEN {ACCOUNTS} END,
 	-- Pages name an account by its card, also after the decision.
 	'account_card', CASE WHEN p.state <> 'waiting'
-		AND p.kind IN ('account', 'closing', 'link', 'merge', 'package', 'pin', 'replace', 'unblock')
+		AND p.kind IN (
+			'account', 'closing', 'link', 'merge', 'package', 'pin', 'replace', 'transfer', 'unblock'
+		)
 	THEN (
 		SELECT masked FROM trib.cards_of(trib.parse_account(p.subject)) ORDER BY state, since DESC LIMIT 1
 	) END,
-	'about', CASE p.state WHEN 'waiting' THEN {EXCEPTION_SUBJECT} END,
-	'unbooked', CASE p.state WHEN 'waiting' THEN {UNBOOKED} END,
+	'about', CASE p.state WHEN 'waiting' THEN trib.exception_subject({ITS_EXCEPTION}) END,
+	'unbooked', CASE p.state WHEN 'waiting' THEN trib.unbooked_entry({ITS_EXCEPTION}) END,
 	'open_items', CASE p.state WHEN 'waiting' THEN {OPEN_ITEMS} END,
 	'member_changes', {MEMBER_CHANGES}
 ))

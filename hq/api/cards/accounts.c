@@ -4,6 +4,7 @@
 #include "common/io/membership_json.h"
 #include "common/io/package_json.h"
 #include "hq/api/admin/proposal_preview.h"
+#include "hq/api/cards/card_numbers.h"
 #include "hq/api/gate.h"
 #include "hq/api/names.h"
 #include "hq/io/clock.h"
@@ -83,6 +84,8 @@ static json_t *items_of(const struct account_view *v)
 		.rules = rule_sets_in_force(&v->h->rule_sets, hq_wall_ms()),
 		.n_records = account_view_lots(v, records, VIEW_MAX_LOTS),
 		.records = records,
+		.paused = membership_rows_read(pg_text(v->rows, v->first, VIEW_MEMBERSHIPS)),
+		.today = v->today,
 	};
 
 	account_view_items(v, NULL, NULL, 0, &f, &items);
@@ -147,5 +150,6 @@ static void on_found(struct call *c, const PGresult *rows)
 
 void call_search_accounts(struct call *c)
 {
+	card_numbers_set_hash(c);
 	call_query(c, via_quick_reader, STATEMENT(by_card), on_found);
 }

@@ -55,10 +55,10 @@ SELECT
 	)),
 	a.account_type, {MAY_HAVE_MEMBER},
 	(SELECT trib.memberships_of(@account::uuid)) AS memberships,
-	(SELECT EXISTS (SELECT FROM trib.lot_terms WHERE account = ANY (trib.kin(@account::uuid)))),
+	(SELECT EXISTS (SELECT FROM trib.item_lot WHERE account = ANY (trib.kin(@account::uuid)))),
 	(
 		SELECT jsonb_object_agg(lot, trib.payout_store(lot))
-		FROM trib.lot_terms
+		FROM trib.item_lot
 		WHERE account = ANY (trib.kin(@account::uuid))
 	),
 	(SELECT jsonb_strip_nulls(jsonb_build_object(
@@ -88,7 +88,7 @@ SELECT
 				'store', trib.party_name(store),
 				'lane', coalesce(lane, trib.lane_of(request)),
 				'by', by, 'reason', reason
-			) ORDER BY no)
+			) || trib.transfer_json(no, action) ORDER BY no)
 			FROM (
 				SELECT *
 				FROM trib.card_decision
@@ -104,7 +104,7 @@ CROSS JOIN held
 CROSS JOIN listed
 WHERE a.account = @account::uuid;
 
--- name: by_card(card_no)
+-- name: by_card(card)
 -- columns: account, item
 -- The account of a card, with its balance. A join instead of the subquery would make the view sum up every account.
 SELECT v.account, json_build_object(
@@ -114,4 +114,4 @@ SELECT v.account, json_build_object(
 	'in_transit', v.in_transit
 )
 FROM book.account_balance v
-WHERE v.account = (SELECT account FROM trib.card WHERE card_no = @card_no);
+WHERE v.account = (SELECT account FROM trib.card WHERE card = @card::uuid);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "common/core/cards.h"
 #include "common/io/xalloc.h"
 #include "hq/core/reports/transaction.h"
 #include "hq/api/cards/accounts.h"
@@ -45,11 +46,27 @@ static const Trib__V1__Entry *entry_of(const PGresult *r, int row, struct arena 
 	return e;
 }
 
+static void set_transfer(json_t *item, const Trib__V1__CardChanged *c)
+{
+	const Trib__V1__Transfer *t = c->transfer;
+	json_int_t sign = c->action == TRIB__V1__CARD_ACTION__CARD_RECEIVE ? 1 : -1;
+
+	sqljson_set(item, json_pack("{s:s}", "action", card_action_name(c->action)));
+	if (t->has_lot)
+		sqljson_set(item, json_pack("{s:s, s:I}", "package", t->item, "uses",
+					    sign * t->quantity));
+	else
+		sqljson_set(item,
+			    json_pack("{s:s}", t->of_node != 0 ? "membership" : "tier", t->item));
+}
+
 /* What the entry has sold, redeemed or issued. A host may have written any bytes, and those are left out. */
 static void set_contents(json_t *item, const Trib__V1__Entry *e)
 {
 	const Trib__V1__Sale *sale = e->body_case == TRIB__V1__ENTRY__BODY_SALE ? e->sale : NULL;
 
+	if (sale != NULL && sale->is_check_in)
+		sqljson_set(item, json_pack("{s:b}", "is_check_in", true));
 	if (sale != NULL && sale->n_lines > 0)
 		sqljson_set(item,
 			    json_pack("{s:o*, s:o*, s:I}", "sku", json_string(sale->lines[0]->sku),
@@ -62,6 +79,9 @@ static void set_contents(json_t *item, const Trib__V1__Entry *e)
 		sqljson_set(item, json_pack("{s:o*, s:o*}", "redeemed",
 					    json_string(e->points_redeemed->item), "redeemed_name",
 					    api_entry_name(e->item_name)));
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED &&
+		 e->card_changed->transfer != NULL)
+		set_transfer(item, e->card_changed);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_TIER_CHANGED)
 		sqljson_set(item, json_pack("{s:o*}", "tier", json_string(e->tier_changed->tier)));
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_COUPON_ISSUED && e->node == 0)
@@ -109,6 +129,8 @@ static json_t *activity_json(const PGresult *r, int row, bool is_for_member, str
 			at->balance[i] -= json_integer_value(json_object_get(change, units[i]));
 	}
 	is_order = !json_is_null(change) && transaction_read(e, &t);
+	if (is_order && is_booked && entry_by_balance(e) > 0)
+		sqljson_set(item, json_pack("{s:I}", "amount", (json_int_t)entry_order_amount(e)));
 	if (is_for_member && is_order && is_booked)
 		sqljson_set(item, json_pack("{s:o}", "receipt", transaction_member_json(&t)));
 	sqljson_set(item,

@@ -35,11 +35,15 @@ LEFT JOIN LATERAL (
 			SELECT row_number() OVER (ORDER BY at, store, incarnation, seq) AS n, j.*
 			FROM unnest(trib.kin(a.account)) kin, LATERAL (
 				SELECT at, store, incarnation, seq
-				FROM trib.entries_of_account(kin)
+				FROM trib.entries_of_account(kin) x
 				-- These kinds only move value between holders, or concern a card or its PIN:
 				-- card_linked, card_blocked, slices_returned, receipt_handed_over, recall_refused,
 				-- pin_event, debt_returned, quarantined, granted, redated, card_changed, moved.
 				WHERE kind NOT IN (33, 34, 42, 43, 44, 50, 56, 101, 103, 115, 120, 121)
+					OR CASE WHEN kind = 120 AND store = 0 THEN ( -- its field 70 is a transfer
+						SELECT trib.field_of(trib.field_of(bytes, 120), 70) IS NOT NULL
+						FROM trib.entry_at(x.store, x.incarnation, x.seq)
+					) END
 				OFFSET 0 -- keeps the subquery apart, so that it is run for one account at a time
 			) j
 		) j

@@ -5,6 +5,7 @@
 
 #include "common/core/ledger/tier_status.h"
 #include "common/io/date.h"
+#include "common/io/member/package_ref.h"
 #include "common/io/xalloc.h"
 #include "hq/api/finance/files.h"
 #include "hq/api/gate.h"
@@ -87,6 +88,7 @@ static void read_package(struct call *c, struct body_scope *row, struct import_p
 	r->card_no = text_of(row, "card_no");
 	r->package = text_of(row, "package");
 	r->ref = text_of(row, "ref") != NULL ? text_of(row, "ref") : r->package;
+	r->ref = call_own(c, package_ref_hide(r->ref, r->card_no), free);
 	r->uses = int_of(row, "uses");
 	r->uses_left = int_of(row, "uses_left");
 	r->paid = int_of(row, "paid");

@@ -26,6 +26,7 @@ static void on_obstacles(struct call *c, const PGresult *rows)
 	bool needs_crm = pg_bool(rows, 0, OBSTACLES_NEEDS_CRM);
 	call_handler **go_on = c->state;
 
+	call_set(c, "unsummed_count", api_int(rows, 0, OBSTACLES_UNSUMMED_COUNT));
 	if (pg_bool(rows, 0, OBSTACLES_HAS_UNKNOWN_STORE))
 		call_refuse(c, CODE_NOT_FOUND, "home_store", NULL, NULL);
 	else if (needs_crm && !crm_is_enrolled())
@@ -127,8 +128,9 @@ static void on_listed(struct call *c, const PGresult *rows)
 	for (int row = 0; row < n; row++)
 		sqljson_append(items, member_json(c->h, rows, row));
 	api_caller(c->req)->details = logged;
-	api_reply_named(c, json_pack("{s:o, s:o?, s:o}", "items", items, "next",
-				     found > n ? cursor_after(rows, n - 1) : NULL, "as_of",
+	api_reply_named(c, json_pack("{s:o, s:o?, s:I, s:o}", "items", items, "next",
+				     found > n ? cursor_after(rows, n - 1) : NULL, "unsummed_count",
+				     (json_int_t)call_int(c, "unsummed_count"), "as_of",
 				     api_time(hq_wall_ms())));
 }
 

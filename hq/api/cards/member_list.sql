@@ -2,9 +2,10 @@
 trib.member_filter_of(@conditions::jsonb, trib.segment_accounts(trib.crm_conditions(@conditions::jsonb)))
 
 -- name: obstacles(conditions)
--- columns: needs_crm, is_loading, has_unknown_store
+-- columns: needs_crm, is_loading, has_unknown_store, unsummed_count
 SELECT trib.crm_conditions(@conditions::jsonb) IS NOT NULL, trib.is_crm_loading(),
-	NOT (trib.member_filter_of(@conditions::jsonb, NULL)).stores <@ ARRAY(SELECT code FROM trib.store);
+	NOT (trib.member_filter_of(@conditions::jsonb, NULL)).stores <@ ARRAY(SELECT code FROM trib.store),
+	(SELECT coalesce(sum(to_seq - from_seq + 1), 0) FROM trib.report_backlog);
 
 -- name: list_members(conditions, sort, cursor, limit, lang, has_figures)
 -- columns: key, account, changes, card_no_masked, home_store, tier, status, principal, bonus, points,

@@ -5,9 +5,12 @@
 #include <string.h>
 
 #include "common/io/config/config.h"
+#include "common/io/member/member_age.h"
 #include "hq/api/cards/accounts.h"
+#include "hq/api/cards/card_numbers.h"
 #include "hq/api/crm_client.h"
 #include "hq/api/gate.h"
+#include "hq/io/clock.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/io/members/member_news.h"
 #include "hq/io/members/member_opt_outs.h"
@@ -95,9 +98,30 @@ static void find_by_hash(struct call *c)
 		   on_found);
 }
 
+static void on_cards_like(struct call *c, const PGresult *rows)
+{
+	const char *last4 = call_text(c, "card_last4");
+	struct sqltext cards = { 0 };
+	char card_no[CARD_NO_MAX + 1];
+
+	for (int row = 0; row < PQntuples(rows); row++) {
+		(void)card_numbers_next(c->h->account_key, pg_text(rows, row, CARDS_LIKE_SEALED),
+					card_no);
+		if (strlen(card_no) >= 4 && strcmp(card_no + strlen(card_no) - 4, last4) == 0)
+			sqltext_addf(&cards, "%s%s", cards.len > 0 ? "," : "",
+				     pg_text(rows, row, CARDS_LIKE_CARD));
+	}
+	call_set_text(c, "card", cards.data);
+	sqltext_finish(&cards);
+	if (c->h->is_stopping)
+		api_refuse(c->req, HQ_ERROR_DATABASE_UNAVAILABLE);
+	else
+		call_query(c, via_reader, STATEMENT(by_cards), on_found);
+}
+
 static void find_by_card_last4(struct call *c)
 {
-	call_query(c, via_reader, STATEMENT(by_card_last4), on_found);
+	call_query(c, via_reader, STATEMENT(cards_like), on_cards_like);
 }
 
 /* Four digits find other members' cards too, so this counts as a search by phone does. */
@@ -128,7 +152,8 @@ void call_search_members(struct call *c)
 	if (b.code != CODE_OK) {
 		call_refuse(c, b.code, b.param, b.detail_zh, b.detail);
 	} else if (x.card_no != NULL) {
-		call_query(c, via_reader, STATEMENT(by_card_no), on_found);
+		card_numbers_set_hash(c);
+		call_query(c, via_reader, STATEMENT(by_cards), on_found);
 	} else if (may_read(c)) {
 		member_vault_hash(c->h, x.last4 != NULL ? x.last4 : x.phone, hash);
 		call_set_text(c, "hash", hash);
@@ -184,6 +209,8 @@ static json_t *member_json(struct call *c, const PGresult *r)
 	answer = json_pack("{s:o, s:o?, s:b, s:o}", "account", api_account(r, 0, MEMBER_ACCOUNT),
 			   "member", record, "forgotten", pg_bool(r, 0, MEMBER_IS_FORGOTTEN),
 			   "locked_until", api_text(r, 0, MEMBER_LOCKED_UNTIL));
+	if (member_needs_guardian(record, hq_wall_ms()))
+		json_object_set_new(answer, "needs_guardian", json_true());
 	if (is_export)
 		add_export(c, r, answer);
 	else if (api_is_for_crm(c->req))
@@ -207,6 +234,23 @@ void call_show_member(struct call *c)
 {
 	if (may_read(c))
 		count(c, "member_lookups", show);
+}
+
+static void on_sign_ins(struct call *c, const PGresult *rows)
+{
+	if (accounts_check_found(c, rows))
+		call_reply(c, json_loads(pg_text(rows, 0, 0), 0, NULL));
+}
+
+static void list_sign_ins(struct call *c)
+{
+	call_query(c, via_reader, STATEMENT(sign_ins), on_sign_ins);
+}
+
+void call_list_member_sign_ins(struct call *c)
+{
+	if (may_read(c))
+		count(c, "member_lookups", list_sign_ins);
 }
 
 static void on_phone(struct call *c, const PGresult *rows)
@@ -343,7 +387,7 @@ static struct change *begin_change(struct call *c, const json_t *record)
 	return x;
 }
 
-static void edit(struct call *c)
+static void write_edit(struct call *c)
 {
 	json_t *record = call_json(c, "record");
 	struct change *x = begin_change(c, record);
@@ -351,6 +395,40 @@ static void edit(struct call *c)
 	member_rows_add(&x->rows, c->h, call_account(c, "account"), record, 0);
 	x->op.statements[x->op.n_statements++] = member_rows_statement(&x->rows, MEMBER_EDITED);
 	book_submit(c->h->book, &x->op);
+}
+
+/* Without its birthday, a child could consent. So the member's page cannot change it. */
+static void check_age(struct call *c, json_t *record, struct body_scope *s)
+{
+	json_t *change = call_json(c, "record"), *birthday = json_object_get(change, "birthday");
+	bool was_child = member_is_child(member_text(record, "birthday"), hq_wall_ms());
+
+	if (api_is_for_crm(c->req) && was_child && birthday != NULL)
+		body_refuse(s, "birthday", CODE_BAD_VALUE, "儿童的生日只能由客服更正",
+			    "only support can change a child's birthday");
+	json_object_update(record, change);
+	member_check_age(s, record != NULL ? record : change, change, hq_wall_ms());
+}
+
+static void on_record_to_edit(struct call *c, const PGresult *rows)
+{
+	struct json_body b;
+
+	body_init_value(&b, c->body);
+	check_age(c, call_own_json(c, record_at(c->h, rows, 0)), &b.top);
+	if (!pg_bool(rows, 0, BEFORE_EDIT_IS_NOTICE_KNOWN))
+		body_refuse(&b.top, "notice_version", CODE_BAD_VALUE, "隐私政策没有这个版本",
+			    "the privacy notice has no such version");
+	if (b.code != CODE_OK)
+		call_refuse(c, b.code, b.param, b.detail_zh, b.detail);
+	else
+		write_edit(c);
+	body_finish(&b);
+}
+
+static void edit(struct call *c)
+{
+	call_query(c, via_members, STATEMENT(before_edit), on_record_to_edit);
 }
 
 /* The fields that an edit sets, as a new object. Those that `clear` names are null. */
@@ -374,10 +452,8 @@ static json_t *read_edit(const struct call *c, struct json_body *b)
 		sqljson_set(record, json_pack("{s:n}", name));
 	}
 	if (json_object_size(record) == 0)
-		body_refuse(
-			&b->top, "name", CODE_MISSING_FIELD, "请至少修改或清除一项会员资料",
-			"one of name, phone, birthday, consent, email, wechat, address and clear "
-			"is required");
+		body_refuse(&b->top, "name", CODE_MISSING_FIELD, "请至少修改或清除一项会员资料",
+			    "a field of the record, or clear, is required");
 	return record;
 }
 

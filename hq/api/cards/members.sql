@@ -21,17 +21,17 @@ WHERE a.account IN (SELECT account FROM trib.member_change WHERE last4 = trib.me
 ORDER BY a.opened_at DESC
 LIMIT 200;
 
--- name: by_card_no(card_no)
--- The same columns, by a card's number.
-{SEARCH}
-WHERE a.account IN (SELECT account FROM trib.card WHERE card_no = @card_no)
-ORDER BY a.opened_at DESC
-LIMIT 200;
+-- name: cards_like(card_last4)
+-- columns: card, sealed
+-- The cards whose numbers may end in these digits. The mask of a short number shows only one or two of them.
+SELECT card, encode(sealed, 'hex')
+FROM trib.card
+WHERE right(masked, 4) IN (@card_last4::text, '**' || right(@card_last4, 2), '***' || right(@card_last4, 1));
 
--- name: by_card_last4(card_last4)
--- The same columns, by the last four digits of a card's number.
+-- name: by_cards(card)
+-- The columns of by_phone, by the hash of a card's number, or by several with commas between them.
 {SEARCH}
-WHERE a.account IN (SELECT account FROM trib.card WHERE right(card_no, 4) = @card_last4)
+WHERE a.account IN (SELECT account FROM trib.card WHERE card = ANY (string_to_array(@card, ',')::uuid[]))
 ORDER BY a.opened_at DESC
 LIMIT 200;
 
@@ -59,6 +59,17 @@ SELECT {MEMBER_COLUMNS}
 FROM trib.account a
 WHERE a.account = @account;
 
+-- name: sign_ins(account)
+-- The member's sign-ins to the page. Unlike the others, it has only the answer.
+SELECT json_build_object('items', trib.sign_ins_of(account))
+FROM trib.account
+WHERE account = @account;
+
+-- name: before_edit(account, notice_version)
+-- columns: account, changes, is_notice_known
+SELECT @account::uuid, trib.member_of(@account::uuid),
+	coalesce(@notice_version::int4, 1) IN (SELECT 1 UNION ALL SELECT version FROM trib.privacy_notice);
+
 -- name: export(account)
 -- columns: account, changes, is_forgotten, locked_until, history, balance, activities, items
 -- All that HQ keeps about a member: the columns of `member`, then as JSON each change, the balance, the activities, and
@@ -66,16 +77,16 @@ WHERE a.account = @account;
 -- An entry has effects (field 15) with a unit (2) and terms (5), which may name an item (9). Unit 1 is value, and 3 is
 -- uses. Quarantined entries may be malformed, so they are not parsed. Each OFFSET 0 keeps a lookup by index.
 WITH lots AS (
-	SELECT ARRAY(SELECT lot FROM trib.lot_terms WHERE account = ANY (trib.kin(@account::uuid))) AS lots
+	SELECT ARRAY(SELECT lot FROM trib.item_lot WHERE account = ANY (trib.kin(@account::uuid))) AS lots
 ), periods AS (
 	SELECT m.*
 	FROM unnest(trib.kin(@account::uuid)) k,
-		LATERAL (SELECT * FROM trib.membership_now WHERE account = k OFFSET 0) m
+		LATERAL (SELECT * FROM trib.membership_held WHERE account = k OFFSET 0) m
 ), of_plan AS (
 	SELECT store, incarnation, seq, plan
 	FROM periods
 	WHERE store <> 0 -- not imported
-	UNION ALL
+	UNION
 	SELECT r.store, r.incarnation, r.seq, m.plan
 	FROM periods m
 	JOIN trib.membership_refund r ON (r.of_store, r.of_incarnation, r.of_seq) = (m.store, m.incarnation, m.seq)

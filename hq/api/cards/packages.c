@@ -13,7 +13,8 @@ static void reply_done(struct http_request *req, const struct cancel_result *r, 
 	json_t *answer = json_pack("{s:s}", "account", account);
 
 	sqljson_set(answer, package_proposal_terms(r));
-	if (t->to == TENDER_KIND_STORED_VALUE && r->payout_store[0] != '\0')
+	if (t->to == TENDER_KIND_STORED_VALUE && r->payout_store[0] != '\0' &&
+	    (r->to_balance == 0 || r->to_balance < t->amount))
 		sqljson_set(answer, json_pack("{s:s, s:o}", "payout_store", r->payout_store,
 					      "payout_txn", package_txn(t->lot, r->payout_store)));
 	api_reply(req, 200, answer);

@@ -6,8 +6,10 @@
  * Both wait until HQ may decide, because restored books may lack what has ended a pass. */
 #include <sodium.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/io/member/code_tag.h"
+#include "common/io/pg/db_pipeline.h"
 #include "common/io/pin_seal.h"
 #include "hq/api/gate.h"
 #include "hq/io/clock.h"
@@ -17,6 +19,8 @@
 #include "hq/api/crm/member_codes.sql.h"
 
 #define QUEUED_MAX 256 /* the stores' questions about members wait behind these */
+#define GATHER_MS 2 /* under load, trib-crm asks for several codes at once */
+#define STORE_KEYS_MAX 4096u
 
 static void reply_result(struct call *c, const char *result)
 {
@@ -86,19 +90,30 @@ void call_make_pass(struct call *c)
 
 /* ---- codes ---- */
 
+/* The key that HQ shares with a host, or NULL. Computing it costs more than all the rest of a code, so it is kept. */
+static const uint8_t *store_key(const struct hqd *h, const struct hq_stream *s)
+{
+	static struct store_key {
+		bool is_set;
+		uint8_t sign_key[SIGN_KEY_BYTES], key[CODE_TAG_KEY_BYTES];
+	} keys[STORE_KEYS_MAX];
+	struct store_key *k = &keys[(uint32_t)s->node % STORE_KEYS_MAX];
+
+	if (!k->is_set || memcmp(k->sign_key, s->sign_key, SIGN_KEY_BYTES) != 0) {
+		memcpy(k->sign_key, s->sign_key, SIGN_KEY_BYTES);
+		k->is_set = code_tag_store_key(&h->keys, s->sign_key, k->key) == 0;
+	}
+	return k->is_set ? k->key : NULL;
+}
+
 /* Returns 0 if there is no such host. */
 static uint32_t store_tag(const struct hqd *h, int32_t holder, const struct member_code *code,
 			  int64_t time_s)
 {
 	const struct hq_stream *s = holder != 0 ? streams_of_holder(h, holder) : NULL;
-	uint8_t key[CODE_TAG_KEY_BYTES];
-	uint32_t tag;
+	const uint8_t *key = s != NULL ? store_key(h, s) : NULL;
 
-	if (s == NULL || code_tag_store_key(&h->keys, s->sign_key, key) < 0)
-		return 0;
-	tag = code_tag(key, code, time_s);
-	sodium_memzero(key, sizeof(key));
-	return tag;
+	return key != NULL ? code_tag(key, code, time_s) : 0;
 }
 
 static void on_facts(struct call *c, const PGresult *rows)
@@ -126,6 +141,11 @@ static void on_facts(struct call *c, const PGresult *rows)
 				(json_int_t)limit));
 }
 
+static void via_pipeline(struct call *c, const struct bound_statement *s, db_callback done)
+{
+	db_query_pipelined(c->h->members, GATHER_MS, s->sql, s->n_values, s->values, done, c);
+}
+
 void call_make_member_code(struct call *c)
 {
 	if (!streams_may_decide(c->h))
@@ -133,5 +153,5 @@ void call_make_member_code(struct call *c)
 	else if (db_queued(c->h->members) >= QUEUED_MAX)
 		api_reply_failed(c->req, ERR_AGAIN, "too many member codes are waiting");
 	else
-		call_query_row(c, via_members, STATEMENT(code_facts), on_facts);
+		call_query_row(c, via_pipeline, STATEMENT(code_facts), on_facts);
 }

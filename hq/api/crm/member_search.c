@@ -1,10 +1,12 @@
 /* Admin API: trib-crm finds the accounts of a phone number, and asks which of them has a PIN or a card's last digits.
  *
- *   trib.search_for_page() counts and compares the digits ──> a thread compares the PIN, account by account */
+ *   trib.search_for_page() counts ──> account by account, the loop compares the digits, or a thread the PIN */
 #include <sodium.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/io/pin_seal.h"
+#include "hq/api/cards/card_numbers.h"
 #include "hq/api/gate.h"
 #include "hq/io/members/member_vault.h"
 #include "hq/io/streams.h"
@@ -65,6 +67,35 @@ static bool read_verifier(const struct hqd *h, const struct search *x, char ret[
 	return is_read;
 }
 
+/* Letters do not count, and a number with fewer than four digits gets zeros in front. */
+static bool ends_in(const char *card_no, const char *last4)
+{
+	char digits[3 + CARD_NO_MAX + 1] = "000";
+	size_t n = 3;
+
+	for (const char *p = card_no; *p != '\0'; p++) {
+		if (*p >= '0' && *p <= '9')
+			digits[n++] = *p;
+	}
+	return n > 3 && strcmp(digits + n - 4, last4) == 0;
+}
+
+/* The masked number would not do: it shows less of a short number. */
+static bool has_digits(struct call *c)
+{
+	const struct search *x = c->state;
+	const char *cards = pg_text(x->rows, x->row, SEARCH_CARDS),
+		   *last4 = call_text(c, "card_last4");
+	char card_no[CARD_NO_MAX + 1];
+
+	while (last4 != NULL && *cards != '\0') {
+		cards = card_numbers_next(c->h->account_key, cards, card_no);
+		if (card_numbers_is_on_card(card_no) && ends_in(card_no, last4))
+			return true;
+	}
+	return false;
+}
+
 static void compare_next(struct call *c);
 
 static void on_compared(void *call, const struct pin_result *result)
@@ -88,8 +119,7 @@ static void compare_next(struct call *c)
 	char verifier[PIN_VERIFIER_BYTES];
 	struct search *x = c->state;
 
-	for (; x->row < PQntuples(x->rows) && !pg_bool(x->rows, x->row, SEARCH_IS_PROVED);
-	     x->row++) {
+	for (; x->row < PQntuples(x->rows) && !has_digits(c); x->row++) {
 		if (pin == NULL || !read_verifier(c->h, x, verifier))
 			continue;
 		if (pin_check(hq_wants_pin_worker(), pin, verifier, on_compared, c) < 0)
@@ -130,6 +160,7 @@ void call_search_for_page(struct call *c)
 	} else {
 		member_vault_hash(c->h, phone, hash);
 		call_set_text(c, "phone_hash", hash);
+		call_set(c, "has_last4", json_boolean(call_has(c, "card_last4")));
 		call_set(c, "has_pin", json_boolean(call_has(c, "pin")));
 		if (call_bool(c, "without_accounts"))
 			call_query_row(c, via_actions, STATEMENT(is_member), call_reply_row);

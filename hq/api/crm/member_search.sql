@@ -1,6 +1,6 @@
--- name: search(caller, phone_hash, card_last4, has_pin)
--- columns: account, is_proved, pin_sealed, refusal
-SELECT account, is_proved, pin_sealed, refusal FROM trib.search_for_page(@caller, @phone_hash, @card_last4, @has_pin)
+-- name: search(caller, phone_hash, has_last4, has_pin)
+-- columns: account, cards, pin_sealed, refusal
+SELECT account, cards, pin_sealed, refusal FROM trib.search_for_page(@caller, @phone_hash, @has_last4, @has_pin)
 
 -- name: is_member(phone_hash)
 -- Anybody can cause this search, so it must not use up a quota that members need.

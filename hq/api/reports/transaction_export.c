@@ -110,7 +110,7 @@ static bool fill(struct export_row *ret, const PGresult *rows, int row, void *re
 		export_put_money(ret, SALES, x.t.amount);
 	else if (x.t.kind != TRIB__V1__ENTRY__BODY_POINTS_REDEEMED &&
 		 !entry_is_cancel_onto_card(x.t.e))
-		export_put_money(ret, TOP_UPS, x.t.amount);
+		export_put_money(ret, TOP_UPS, x.t.sign * entry_amount(x.t.e));
 	if (x.t.discount != 0)
 		export_put_money(ret, DISCOUNTS, x.t.discount);
 	put_tenders(ret, &x.t);

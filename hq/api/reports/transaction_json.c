@@ -5,6 +5,7 @@
 
 #include "common/core/ledger/fold.h"
 #include "common/core/ledger/sold.h"
+#include "common/core/ledger/staff_credit.h"
 #include "common/io/date.h"
 #include "common/io/xalloc.h"
 #include "hq/api/entry_change.h"
@@ -99,20 +100,24 @@ json_t *transaction_json(const struct transaction_row *x)
 
 /* ---- the receipt ---- */
 
-/* A host may have written any bytes for an employee. */
-static const char *shown(const char *staff)
+static void add_credit(json_t *to, struct staff_credit c)
 {
-	return staff != NULL && text_is_valid(staff, OPERATOR_MAX) ? staff : NULL;
+	sqljson_set(to, json_pack("{s:s*}", "staff", c.staff));
+	if (c.second_staff != NULL)
+		sqljson_set(to, json_pack("{s:s, s:i}", "second_staff", c.second_staff,
+					  "second_percent", (int)c.second_percent));
 }
 
-static json_t *line_json(const Trib__V1__Sale *sale, size_t i, int64_t qty_milli, int64_t net)
+static json_t *line_json(const Trib__V1__Entry *sale, size_t i, int64_t qty_milli, int64_t net)
 {
-	return json_pack("{s:I, s:s, s:s?, s:I, s:I, s:s*, s:o*, s:s*}", "line", (json_int_t)i + 1,
-			 "sku", sale->lines[i]->sku, "category", sale->lines[i]->category, "qty",
-			 (json_int_t)qty_milli, "net", (json_int_t)net, "staff",
-			 shown(sold_staff(sale, i)), "sku_name",
-			 api_entry_name(sale->lines[i]->name), "qty_unit",
-			 sold_unit(sale->lines[i]->unit_grams));
+	const Trib__V1__SaleLine *l = sale->sale->lines[i];
+	json_t *line = json_pack("{s:I, s:s, s:s?, s:I, s:I, s:o*, s:s*}", "line",
+				 (json_int_t)i + 1, "sku", l->sku, "category", l->category, "qty",
+				 (json_int_t)qty_milli, "net", (json_int_t)net, "sku_name",
+				 api_entry_name(l->name), "qty_unit", sold_unit(l->unit_grams));
+
+	add_credit(line, staff_credit_of(sale, i));
+	return line;
 }
 
 static void add_discount(json_t *receipt, const char *rule, int64_t amount)
@@ -135,12 +140,17 @@ static void add_membership(json_t *receipt, const Trib__V1__Membership *m)
 			      "tier", m->tier, "first_day", first, "last_day", last));
 }
 
-static void add_sale(json_t *receipt, const Trib__V1__Sale *b)
+static void add_sale(json_t *receipt, const Trib__V1__Entry *e)
 {
+	const Trib__V1__Sale *b = e->sale;
+
 	for (size_t i = 0; i < b->n_lines; i++) {
-		json_t *line = line_json(b, i, b->lines[i]->qty_milli, sold_net(b->lines[i]));
+		json_t *line = line_json(e, i, b->lines[i]->qty_milli, sold_net(b->lines[i]));
 
 		sqljson_set(line, json_pack("{s:I}", "shelf", (json_int_t)b->lines[i]->amount));
+		if (b->lines[i]->included != NULL)
+			sqljson_set(line, json_pack("{s:I}", "included",
+						    (json_int_t)b->lines[i]->included->pieces));
 		if (b->lines[i]->has_catalog_amount)
 			sqljson_set(line, json_pack("{s:I}", "catalog_amount",
 						    (json_int_t)b->lines[i]->catalog_amount));
@@ -150,7 +160,6 @@ static void add_sale(json_t *receipt, const Trib__V1__Sale *b)
 		add_discount(receipt, b->discounts[i]->rule, b->discounts[i]->amount);
 	add_discount(receipt, "points_pay", b->paid_by_points);
 	add_membership(receipt, b->membership);
-	sqljson_set(receipt, json_pack("{s:s*}", "staff", shown(b->staff)));
 }
 
 json_t *transaction_member_json(const struct transaction *t)
@@ -182,8 +191,9 @@ json_t *transaction_member_json(const struct transaction *t)
 
 /* Only the sale, which may be NULL, has the names of the articles that come back. */
 static void add_refund(json_t *receipt, const Trib__V1__Refund *b, int64_t sign,
-		       const Trib__V1__Sale *sale)
+		       const Trib__V1__Entry *of)
 {
+	const Trib__V1__Sale *sale = of != NULL ? of->sale : NULL;
 	bool has_lines = sale != NULL && b->returned != NULL &&
 			 b->returned->n_amounts == sale->n_lines;
 
@@ -192,8 +202,7 @@ static void add_refund(json_t *receipt, const Trib__V1__Refund *b, int64_t sign,
 
 		if (back.amount != 0 || back.qty_milli != 0)
 			sqljson_append(json_object_get(receipt, "lines"),
-				       line_json(sale, i, sign * back.qty_milli,
-						 sign * back.amount));
+				       line_json(of, i, sign * back.qty_milli, sign * back.amount));
 	}
 	for (size_t i = 0; i < b->n_discounts; i++)
 		add_discount(receipt, b->discounts[i]->rule, sign * b->discounts[i]->amount);
@@ -214,7 +223,6 @@ static void add_top_up(json_t *receipt, const Trib__V1__TopUp *b)
 						 (json_int_t)g->bonus, "points",
 						 (json_int_t)g->points));
 	}
-	sqljson_set(receipt, json_pack("{s:s*}", "staff", shown(b->staff)));
 }
 
 /* A reason is free text, which may name the member. */
@@ -243,8 +251,9 @@ static json_t *receipt_of(const struct transaction_row *x)
 				       "discounts", "gives", "related", "change",
 				       api_entry_change(e), "reason", reason_of(x), "redeemed",
 				       is_redemption ? KIND_BODY(e, points_redeemed)->item : NULL));
+	add_credit(receipt, staff_credit_of(e, STAFF_WHOLE_ORDER));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
-		add_sale(receipt, e->sale);
+		add_sale(receipt, e);
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
 		add_top_up(receipt, e->top_up);
 	else if (is_redemption)
@@ -265,7 +274,7 @@ static void add_related(json_t *receipt, const struct transaction *own, const PG
 		if (!transaction_row_read(r, rows, row, &x))
 			continue;
 		if (refund != NULL && x.t.e->body_case == TRIB__V1__ENTRY__BODY_SALE) {
-			add_refund(receipt, refund, own->sign, x.t.e->sale);
+			add_refund(receipt, refund, own->sign, x.t.e);
 			refund = NULL;
 		}
 		if (pg_null(rows, row, RECEIPT_CODE))

@@ -62,8 +62,16 @@ FROM (
 			AND e.kind IN (35, 36, 37, 38, 39, 51)
 			AND (@accounts IS NULL OR e.account = ANY (@accounts))
 			AND (@cashier IS NULL OR j.operator && s.cashiers AND e.operator = ANY (s.cashiers))
-			AND (@min_amount::int8 IS NULL OR @min_amount <= ANY (j.amount) AND e.amount >= @min_amount)
-			AND (@max_amount::int8 IS NULL OR @max_amount >= ANY (j.amount) AND e.amount <= @max_amount)
+			AND (
+				@min_amount::int8 IS NULL
+				OR (@min_amount <= ANY (j.amount) OR j.kind && '{35, 38, 51}')
+					AND trib.by_balance(e.bytes, e.kind) >= @min_amount - e.amount
+			)
+			AND (
+				@max_amount::int8 IS NULL
+				OR @max_amount >= ANY (j.amount)
+					AND trib.by_balance(e.bytes, e.kind) <= @max_amount - e.amount
+			)
 			AND (
 				@kinds::int4[] IS NULL
 				OR trib.order_kind(e.kind, e.cancels, e.bytes) = ANY (@kinds)
@@ -73,7 +81,8 @@ FROM (
 			AND (
 				@tender::text IS NULL
 				OR position(convert_to(@tender, 'UTF8') IN e.bytes) > 0
-				OR @tender = 'stored_value' AND e.kind IN (37, 51)
+				OR @tender = 'stored_value'
+					AND (e.kind IN (37, 51) OR trib.by_balance(e.bytes, e.kind) > 0)
 			)
 			AND CASE
 				WHEN @number IS NULL OR split_part(e.order_no, ' ', 1) = @number THEN true

@@ -22,7 +22,7 @@ SELECT s.store, s.state, i.incarnation, i.state, trib.rfc3339(i.fenced_at), h.va
 	i.queued_count, i.queued_amount,
 	CASE WHEN i.incarnation IS NULL THEN 'no_host' END AS error
 FROM trib.store s
-LEFT JOIN trib.incarnation i USING (store)
+LEFT JOIN trib.incarnation_status i USING (store)
 LEFT JOIN held h ON h.node = trib.holder_of(i.store, i.incarnation)
 WHERE s.code = @store AND s.store > 0
 ORDER BY i.incarnation;

@@ -2,7 +2,9 @@
 -- columns: state, wrong_field
 -- For each store of the list, in its order: its state, and for a new store the field that forbids the change, if any.
 SELECT coalesce(s.state, 'new') AS state, CASE
-	WHEN l.time_zone NOT IN (SELECT name FROM pg_timezone_names) THEN 'time_zone'
+	-- pg_timezone_names reads a thousand files, so the default zone is not looked up.
+	WHEN (l.time_zone <> 'Asia/Shanghai') IS TRUE
+		AND l.time_zone NOT IN (SELECT name FROM pg_timezone_names) THEN 'time_zone'
 	WHEN l.entity <> s.entity AND s.state = 'new'
 		AND EXISTS (SELECT FROM trib.posting p WHERE p.store = 0 AND p.party1 = s.store) THEN 'entity'
 	WHEN e.is_disabled OR 'manage' <> ALL (e.rights) THEN 'manager_staff'

@@ -23,7 +23,9 @@ found AS MATERIALIZED (
 		AND (
 			@troubled::int[] IS NULL OR s.store = ANY (@troubled)
 			OR s.code IN (SELECT store FROM book.store_status WHERE state IN ('offline', 'fenced'))
-			OR s.store IN (SELECT store FROM trib.incarnation WHERE state = 'active' AND queued_refused > 0)
+			OR s.store IN (
+				SELECT store FROM trib.incarnation_status WHERE state = 'active' AND queued_refused > 0
+			)
 			OR s.store IN (
 				SELECT store
 				FROM trib.open_days(0)
@@ -41,7 +43,7 @@ found AS MATERIALIZED (
 -- One store. `seen` is the number of milliseconds since it was last seen. `more` is JSON with further fields.
 SELECT {STORE_COLUMNS}, {STORE_NAME}, NULL
 FROM trib.store s
-LEFT JOIN trib.incarnation i ON i.store = s.store AND i.state = 'active'
+LEFT JOIN trib.incarnation_status i ON i.store = s.store AND i.state = 'active'
 WHERE s.store > 0 AND s.code = @store::text;
 
 -- name: list_stores(cursor, limit, search, region, store, troubled)
@@ -56,7 +58,7 @@ SELECT {STORE_COLUMNS}, {STORE_NAME},
 FROM (SELECT) one
 LEFT JOIN page p ON true
 LEFT JOIN trib.store s ON s.store = p.store
-LEFT JOIN trib.incarnation i ON i.store = s.store AND i.state = 'active'
+LEFT JOIN trib.incarnation_status i ON i.store = s.store AND i.state = 'active'
 ORDER BY s.code;
 
 -- name: list_stores_today(cursor, limit, search, region, store, troubled)
@@ -90,5 +92,5 @@ SELECT {STORE_COLUMNS}, t.more,
 FROM (SELECT) one
 LEFT JOIN figures t ON true
 LEFT JOIN trib.store s ON s.store = t.store
-LEFT JOIN trib.incarnation i ON i.store = s.store AND i.state = 'active'
+LEFT JOIN trib.incarnation_status i ON i.store = s.store AND i.state = 'active'
 ORDER BY s.code;

@@ -19,7 +19,7 @@ void refold_init(struct refold *r, const struct grower *grower)
 		     sizeof(struct refold_balance_key));
 	growing_init(&r->accounts, grower, sizeof(struct refold_account), ACCOUNT_ID_BYTES);
 	growing_init(&r->stores, grower, sizeof(struct refold_store), STORE_CODE_MAX);
-	growing_init(&r->cards, grower, sizeof(struct refold_card), CARD_NO_MAX);
+	growing_init(&r->cards, grower, sizeof(struct refold_card), HEAD_BYTES);
 	growing_init(&r->quarantine, grower, sizeof(struct refold_quarantine),
 		     sizeof(struct refold_position));
 	growing_init(&r->receipts, grower, sizeof(struct refold_receipt),
@@ -212,6 +212,22 @@ int32_t refold_posting_day(struct refold *r, const Trib__V1__Entry *e)
 	return x != NULL ? x->posting_day : e->business_day;
 }
 
+/* The row that has the excess of the effect's lot and of its credit lot. */
+static struct refold_lot *issued_lot_at(struct refold *r, const Trib__V1__SliceEffect *s)
+{
+	return growing_at(&r->lots, &(struct refold_lot_key){ lot_uncredit(s->lot), s->unit });
+}
+
+static void count_refund_by_hq(struct refold *r, const Trib__V1__Entry *e)
+{
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *s = e->effects[i];
+
+		if (s->lot > 0 && s->principal + s->bonus > 0)
+			issued_lot_at(r, s)->refunded_by_hq += s->principal + s->bonus;
+	}
+}
+
 /* Add the entry whose postings are in r->fold. */
 static int add_entry(struct refold *r, const Trib__V1__Entry *e,
 		     const struct refold_booking *booking, bool has_receipt, const char **ret_why)
@@ -242,6 +258,8 @@ static int add_entry(struct refold *r, const Trib__V1__Entry *e,
 	}
 	if (e->node == 0)
 		refold_pool_changed(r, e);
+	if (e->node == 0 && (entry_refund(e) != NULL || entry_refund_top_up(e) != NULL))
+		count_refund_by_hq(r, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
 		refold_returned(r, e);
 	if (has_receipt && (late == NULL || !late->is_receipt_gone) &&
@@ -258,8 +276,6 @@ static int add_entry(struct refold *r, const Trib__V1__Entry *e,
 	}
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
 		refold_open_account(r, e, e->account_opened, e->node, booking);
-	else if (e->body_case == TRIB__V1__ENTRY__BODY_CARD_LINKED && e->has_account)
-		refold_name_card(r, &e->card_linked->card_no, &e->account, booking);
 	return 0;
 }
 
@@ -276,6 +292,12 @@ int refold_written_off(struct refold *r, Trib__V1__Entry *e, const Trib__V1__Wri
 {
 	if (fold_entry(e, &r->fold, ret_why) < 0)
 		return ERR_INVALID;
+	for (size_t i = 0; i < w->n_lacks && !w->is_move; i++) {
+		const Trib__V1__SliceEffect *s = w->lacks[i];
+
+		if (s->lot > 0 && s->principal + s->bonus > 0)
+			issued_lot_at(r, s)->written_off += s->principal + s->bonus;
+	}
 	write_off_apply(w, e);
 	return add_entry(r, e, booking, !w->has_refunded, ret_why);
 }
@@ -315,6 +337,8 @@ static struct refold_lot *lot_at(struct refold *r, const struct holding_key *key
 void refold_add_held(struct refold *r, const struct holding_key *key, int64_t principal,
 		     int64_t bonus)
 {
+	if (principal == 0 && bonus == 0) /* saves loading the lot's row */
+		return;
 	if (key->unit != TRIB__V1__UNIT__UNIT_POINTS) {
 		struct refold_lot *lot = lot_at(r, key);
 

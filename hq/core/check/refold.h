@@ -26,7 +26,8 @@
  *       uses the same rule (G8); otherwise the two would compute different holdings.
  *   X5  For each lot, the stores, the pool and the grants in transit together hold at most what
  *       was issued, plus what was booked as a loss (`late_excess()`). More would mean that value
- *       was created. */
+ *       was created. A loss that was written off counts only as far as HQ has refunded into the
+ *       lot, because a store's refunds are capped. */
 #ifndef TRIB_HQ_REFOLD_H
 #define TRIB_HQ_REFOLD_H
 
@@ -105,8 +106,15 @@ struct refold_text {
 	 * than any right one. */
 	char text[CARD_NO_MAX + 2];
 };
+/* How an entry or a row names a card. The check has no key, and only compares these bytes. */
+struct refold_card_name {
+	const uint8_t *hash;
+	ProtobufCBinaryData sealed;
+	const char *masked;
+};
 struct refold_card {
-	char card_no[CARD_NO_MAX]; /* zero-padded */
+	uint8_t digest[HEAD_BYTES]; /* of its whole name */
+	uint32_t mask; /* for refold_text() */
 	uint8_t found_account[ACCOUNT_ID_BYTES];
 	uint8_t account[ACCOUNT_ID_BYTES]; /* of the first entry that names the card */
 	bool is_found, is_named, is_right;
@@ -237,6 +245,7 @@ struct refold_lot { /* value or uses */
 	int64_t principal, bonus; /* held by all nodes, or in transit */
 	int64_t issued_principal, issued_bonus;
 	int64_t excess; /* so much more may be held, because of losses: see late_excess() */
+	int64_t written_off, refunded_by_hq; /* the smaller one adds to `excess` (X5) */
 };
 
 struct refold_store {
@@ -278,7 +287,7 @@ void refold_found_pin(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES],
 void refold_found_tier(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES], const char *tier);
 void refold_found_member(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES],
 			 bool has_member);
-struct refold_card *refold_found_card(struct refold *r, const char *card_no, size_t len,
+struct refold_card *refold_found_card(struct refold *r, struct refold_card_name name,
 				      const uint8_t account[ACCOUNT_ID_BYTES]);
 
 /* The text that an account names by this number; "" for 0. Valid until the fold goes on. */
@@ -328,6 +337,11 @@ void refold_end_chain(struct refold *r);
 /* Add a grant that was in transit when the proven fold ended. The grants of one incarnation must
  * come in their order, after its row of `streams`, which must name no grants. */
 void refold_resume_grant(struct refold *r, const struct refold_grant *g);
+
+/* Take all grants out of the fold, and put one back. Those of a store must be back, in their order,
+ * before its logs are folded, and those in transit before refold_end_chain(). */
+void refold_clear_grants(struct refold *r);
+void refold_put_grant(struct refold *r, const struct refold_grant *g);
 
 /* Check a message of a store's down log. False: it grants something else than HQ's journal says. */
 bool refold_sent(struct refold *r, const Trib__V1__DownMessage *m);

@@ -80,11 +80,12 @@ void refold_found_pin(struct refold *r, const uint8_t account[ACCOUNT_ID_BYTES],
 	uint8_t hash[HEAD_BYTES];
 
 	hash_pin(sealed, len, hash);
-	if (a->is_opened && a->found_has_pin == has_pin &&
+	if ((a->is_opened || a->is_pin_decided) && a->found_has_pin == has_pin &&
 	    memcmp(a->found_pin, hash, HEAD_BYTES) == 0)
 		return; /* as it was proven */
 	a->found_has_pin = has_pin;
-	a->is_pin_right = !has_pin && !a->is_opened; /* until an opening or a decision has one */
+	/* This holds until an opening or a decision has a PIN. */
+	a->is_pin_right = !has_pin && !a->is_opened && !a->is_pin_decided;
 	memcpy(a->found_pin, hash, HEAD_BYTES);
 }
 
@@ -105,19 +106,27 @@ static bool is_pin_of(const struct refold_account *a, const Trib__V1__AccountOpe
 	       memcmp(a->found_pin, hash, sizeof(hash)) == 0;
 }
 
-static struct refold_card *card_at(struct refold *r, const void *card_no, size_t len)
+static struct refold_card *card_at(struct refold *r, struct refold_card_name name)
 {
-	char key[CARD_NO_MAX];
+	uint32_t mask = number_of(r, name.masked);
+	crypto_generichash_state state;
+	uint8_t digest[HEAD_BYTES];
+	struct refold_card *c;
 
-	memset(key, 0, sizeof(key));
-	memcpy(key, card_no, len < sizeof(key) ? len : sizeof(key));
-	return growing_at(&r->cards, key);
+	crypto_generichash_init(&state, NULL, 0, sizeof(digest));
+	crypto_generichash_update(&state, name.hash, ACCOUNT_ID_BYTES);
+	crypto_generichash_update(&state, (const uint8_t *)name.masked, strlen(name.masked) + 1);
+	crypto_generichash_update(&state, name.sealed.data, name.sealed.len);
+	crypto_generichash_final(&state, digest, sizeof(digest));
+	c = growing_at(&r->cards, digest);
+	c->mask = mask;
+	return c;
 }
 
-struct refold_card *refold_found_card(struct refold *r, const char *card_no, size_t len,
+struct refold_card *refold_found_card(struct refold *r, struct refold_card_name name,
 				      const uint8_t account[ACCOUNT_ID_BYTES])
 {
-	struct refold_card *c = card_at(r, card_no, len);
+	struct refold_card *c = card_at(r, name);
 
 	c->is_right &= memcmp(c->found_account, account, ACCOUNT_ID_BYTES) ==
 		       0; /* if it was proven */
@@ -134,10 +143,10 @@ static bool may_be_first(bool is_known, const struct refold_booking *first,
 	return *ret_is_new || b->at == first->at;
 }
 
-void refold_name_card(struct refold *r, const ProtobufCBinaryData *card_no,
+void refold_name_card(struct refold *r, struct refold_card_name name,
 		      const ProtobufCBinaryData *account, const struct refold_booking *b)
 {
-	struct refold_card *c = card_at(r, card_no->data, card_no->len);
+	struct refold_card *c = card_at(r, name);
 	bool is_new;
 
 	if (!may_be_first(c->is_named, &c->first, b, &is_new))
@@ -197,15 +206,14 @@ void refold_open_account(struct refold *r, const Trib__V1__Entry *e,
 			 const struct refold_booking *b)
 {
 	struct refold_account *a = growing_at(&r->accounts, e->account.data);
-	const ProtobufCBinaryData *card_no = &opened->card_no;
-	char card[CARD_NO_MAX + 1], mask[CARD_NO_MAX + 1];
-	size_t len = card_no->len < CARD_NO_MAX ? card_no->len : CARD_NO_MAX;
+	const struct refold_card_name card = { e->account.data, opened->card_sealed,
+					       opened->card_masked };
 	uint32_t type_no, mask_no;
 	bool is_new, is_home_right;
 	int32_t home;
 
 	a->has_member |= opened->has_member != 0;
-	refold_name_card(r, card_no, &e->account, b);
+	refold_name_card(r, card, &e->account, b);
 	if (opened->has_pin && !a->is_pin_decided &&
 	    may_be_first(a->has_pin, &a->first_pin, b, &is_new)) {
 		a->has_pin = true;
@@ -214,11 +222,8 @@ void refold_open_account(struct refold *r, const Trib__V1__Entry *e,
 	}
 	if (!may_be_first(a->is_opened, &a->first, b, &is_new))
 		return;
-	memcpy(card, card_no->data, len);
-	card[len] = '\0';
-	card_mask(card, mask);
 	type_no = number_of(r, opened->account_type);
-	mask_no = number_of(r, mask);
+	mask_no = number_of(r, card.masked);
 	home = refold_home(r, chosen_home(r, opened, store));
 	if (is_new) {
 		a->first = *b;

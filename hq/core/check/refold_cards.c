@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "common/core/ledger/items.h"
+#include "common/core/ledger/lot_records.h"
 #include "hq/core/check/refold_private.h"
-#include "hq/core/sale_refund.h"
 
 static struct refold_decided *decided_at(struct refold *r, const uint8_t *id)
 {
@@ -61,13 +61,13 @@ static void take_change(struct refold *r, const Trib__V1__Entry *e, const struct
 		decided_at(r, e->account.data)->is_sent_back = true;
 	else if (c->action == TRIB__V1__CARD_ACTION__CARD_CLOSE)
 		decided_at(r, e->account.data)->is_closed = true;
-	if (c->new_card_no != NULL) {
-		const ProtobufCBinaryData number = { strlen(c->new_card_no),
-						     (uint8_t *)c->new_card_no };
+	if (c->new_card_masked != NULL) {
+		const struct refold_card_name card = { c->new_card.data, c->new_card_sealed,
+						       c->new_card_masked };
 
 		set_state(r, e, c->new_card.data, CARD_ACTIVE);
 		memcpy(decided_at(r, c->new_card.data)->account, e->account.data, ACCOUNT_ID_BYTES);
-		refold_name_card(r, &number, &e->account, b);
+		refold_name_card(r, card, &e->account, b);
 	}
 	if (c->has_into)
 		merge(r, e->account.data, c->into.data);
@@ -180,8 +180,8 @@ void refold_cards(struct refold *r, const Trib__V1__Entry *e, const struct refol
 		 e->body_case == TRIB__V1__ENTRY__BODY_REWARDED ||
 		 e->body_case == TRIB__V1__ENTRY__BODY_COUPON_ISSUED)
 		issue_lots(r, e);
-	else if (sale_refund_credit(e) != NULL)
-		issue_lot(r, e, sale_refund_credit(e));
+	else if (refund_new_lot(e) != NULL)
+		issue_lot(r, e, refund_new_lot(e));
 	else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT && entry_package(e) == NULL)
 		add_amounts(e, -1, decided_at(r, e->account.data)->returned);
 }

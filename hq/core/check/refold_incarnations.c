@@ -201,11 +201,12 @@ void refold_end_incarnations(struct refold *r, int32_t store)
 		refold_cover(r, &all, &(struct refold_booking){ 0 }); /* as the fence did */
 	for (uint32_t i = all.incarnation > 1 ? refold_stream_at(r, store, 1)->last_released : 0;
 	     i != 0;) {
-		const struct refold_released *x = growing_row(&r->released, i - 1);
+		struct refold_released *x = growing_row(&r->released, i - 1);
 		struct refold_holding *h = growing_at(&r->holdings, &x->key);
 
 		i = x->before;
 		h->principal -= x->principal;
 		h->bonus -= x->bonus;
+		x->principal = x->bonus = 0; /* the store's later entries may be folded, too */
 	}
 }

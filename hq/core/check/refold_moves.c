@@ -74,14 +74,40 @@ static void append_grant(struct refold *r, const struct refold_grant_key *key)
 	stream->last = at;
 }
 
+void refold_put_grant(struct refold *r, const struct refold_grant *g)
+{
+	size_t n = growing_n(&r->grants);
+	struct refold_grant *row = growing_at(&r->grants, &g->key);
+
+	/* A message grants a slice only once, so the comparison will report this sum. */
+	if (growing_n(&r->grants) == n) {
+		row->principal += g->principal;
+		row->bonus += g->bonus;
+		return;
+	}
+	memcpy(row, g, sizeof(*row));
+	row->next = 0;
+	if (!g->is_covered)
+		append_grant(r, &g->key);
+}
+
+void refold_clear_grants(struct refold *r)
+{
+	for (size_t i = 0; i < growing_n(&r->grants); i++) {
+		const struct refold_grant *g = growing_row(&r->grants, i);
+		struct refold_stream *stream =
+			refold_stream_at(r, g->key.store, g->key.incarnation);
+
+		stream->covering = stream->last = 0;
+	}
+	growing_clear(&r->grants);
+}
+
 void refold_resume_grant(struct refold *r, const struct refold_grant *g)
 {
-	struct refold_grant *row = growing_at(&r->grants, &g->key);
 	struct holding_key key = { .lot = g->key.lot, .unit = g->key.unit };
 
-	*row = *g;
-	row->next = 0;
-	append_grant(r, &g->key);
+	refold_put_grant(r, g);
 	refold_add_held(r, &key, -g->principal,
 			-g->bonus); /* it counts again at the end, wherever it is then */
 }
@@ -92,16 +118,12 @@ static void add_grant(struct refold *r, const Trib__V1__Entry *e, const Trib__V1
 	const Trib__V1__Granted *b = e->granted;
 	struct refold_grant_key key =
 		grant_key(b->node, b->incarnation, b->down_seq, &e->account, s);
-	size_t n = growing_n(&r->grants);
-	struct refold_grant *g = growing_at(&r->grants, &key);
+	struct refold_grant g = {
+		.principal = -s->principal, .bonus = -s->bonus, .want = b->want, .no = booking->no
+	};
 
-	g->principal -= s->principal;
-	g->bonus -= s->bonus;
-	if (growing_n(&r->grants) == n)
-		return; /* a message grants a slice only once: the comparison will find the error */
-	g->want = b->want;
-	g->no = booking->no;
-	append_grant(r, &key);
+	memcpy(&g.key, &key, sizeof(key)); /* with its padding */
+	refold_put_grant(r, &g);
 }
 
 void refold_granted(struct refold *r, const Trib__V1__Entry *e,
@@ -167,14 +189,17 @@ void refold_receipt_moved(struct refold_receipt *receipt, int32_t holder,
 
 void refold_end_chain(struct refold *r)
 {
-	for (size_t i = 0; i < growing_n(&r->accounts); i++) {
-		struct refold_account *a = growing_row(&r->accounts, i);
+	for (struct growing_scan scan = { 0 }; growing_next(&r->accounts, &scan);) {
+		const struct refold_account *a = scan.row;
+		bool is_right = a->is_opened_by_hq ? a->found_home == refold_home(r, a->home) :
+						     a->is_home_right;
 
-		if (a->is_opened_by_hq)
-			a->is_home_right = a->found_home == refold_home(r, a->home);
+		if (is_right != a->is_home_right)
+			((struct refold_account *)growing_at(&r->accounts, a->account))
+				->is_home_right = is_right;
 	}
-	for (size_t i = 0; i < growing_n(&r->pool); i++) {
-		const struct refold_holding *h = growing_row(&r->pool, i);
+	for (struct growing_scan scan = { 0 }; growing_next(&r->pool, &scan);) {
+		const struct refold_holding *h = scan.row;
 
 		refold_add_held(r, &h->key, h->principal - h->proven_principal,
 				h->bonus - h->proven_bonus);

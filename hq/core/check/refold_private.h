@@ -20,7 +20,7 @@ void refold_set_terms(struct refold_holding *h, const Trib__V1__LotTerms *t);
 void refold_open_account(struct refold *r, const Trib__V1__Entry *e,
 			 const Trib__V1__AccountOpened *opened, int32_t store,
 			 const struct refold_booking *b);
-void refold_name_card(struct refold *r, const ProtobufCBinaryData *card_no,
+void refold_name_card(struct refold *r, struct refold_card_name name,
 		      const ProtobufCBinaryData *account, const struct refold_booking *b);
 
 void refold_set_tier(struct refold *r, const uint8_t *account, const char *tier);

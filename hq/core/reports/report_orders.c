@@ -7,7 +7,9 @@
 #include "common/core/ledger/items.h"
 #include "common/core/ledger/lot_records.h"
 #include "common/core/ledger/sold.h"
+#include "common/core/ledger/staff_credit.h"
 #include "common/core/pricing/share.h"
+#include "common/core/till/membership_plan.h"
 #include "common/core/till/package.h"
 
 #define POINTS_PAY "points_pay" /* the rule under which payments with points count */
@@ -105,7 +107,7 @@ static void add_bonuses(struct adding *a, const Trib__V1__Entry *of, int64_t ord
 		int64_t part;
 
 		if (g->bonus != 0 || g->points != 0)
-			add_use(a, g->rule, orders, entry_amount(a->e));
+			add_use(a, g->rule, orders, entry_order_amount(a->e));
 		if (g->bonus == 0)
 			continue;
 		given += g->bonus;
@@ -137,17 +139,32 @@ static enum staff_sum staff_sum_of(const Trib__V1__Entry *of)
 	return entry_package(of) != NULL ? STAFF_USES : STAFF_SALES;
 }
 
-/* Add fen to the employee whom the i-th line of the sale `of` credits, or the top-up `of` (RR5). */
-static void add_credit(struct adding *a, const Trib__V1__Entry *of, size_t i, int64_t amount)
-{
-	const char *who = of->body_case == TRIB__V1__ENTRY__BODY_TOP_UP ? of->top_up->staff :
-									  sold_staff(of->sale, i);
+struct crediting {
+	struct adding *a;
+	const Trib__V1__Entry *of;
+};
 
-	if (who != NULL && amount != 0)
-		adding_row(a, topic_staff, of->node, who)->numbers[staff_sum_of(of)] += amount;
+static void add_share(void *ctx, const struct staff_share *share)
+{
+	static const char topic_paid[] = "staff_paid";
+	const struct crediting *c = ctx;
+	enum staff_sum sum = staff_sum_of(c->of);
+	int32_t store = c->of->node;
+
+	if (share->amount == 0 && share->paid == 0)
+		return;
+	adding_row(c->a, topic_staff, store, share->staff)->numbers[sum] += share->amount;
+	if (share->paid != 0)
+		adding_row(c->a, topic_paid, store, share->staff)->numbers[sum] += share->paid;
 }
 
-/* `line` counts from 1, and `package` is "" then. For a package of the rules, `line` is 0. */
+/* Add the entry to the employees whom the sale or top-up `of` credits (RR5). */
+static void add_credit(struct adding *a, const Trib__V1__Entry *of)
+{
+	staff_credit_visit(a->e, of, add_share, &(struct crediting){ a, of });
+}
+
+/* `line` counts from 1, and `package` is "" then. For a package or a plan, `line` is 0. */
 static void add_price_change(struct adding *a, int64_t line, const char *package,
 			     int64_t catalog_amount, int64_t amount)
 {
@@ -216,6 +233,15 @@ static int64_t pieces_of(const Trib__V1__Entry *of, int64_t amount, int64_t othe
 	return f != NULL ? amount / f->terms->per_use * SOLD_PIECE : otherwise;
 }
 
+static void add_agreed_price(struct adding *a, const Trib__V1__Sale *b)
+{
+	const Trib__V1__MembershipPlan *plan =
+		membership_plan_named(a->x->rules, b->membership->plan);
+
+	if (plan != NULL && b->list_amount != plan->price)
+		add_price_change(a, 0, plan->id, plan->price, b->list_amount);
+}
+
 static void add_sale(struct adding *a)
 {
 	const Trib__V1__Sale *b = a->e->sale;
@@ -224,7 +250,7 @@ static void add_sale(struct adding *a)
 	struct sold sold;
 
 	/* Of a partial sale, only the part that was paid counts, as in the revenue. */
-	adding_add(a, topic_sales, NULL, NUMBERS(1, b->payable + off, off));
+	adding_add(a, topic_sales, NULL, NUMBERS(1, b->payable + off, off, 0, b->is_check_in));
 	adding_add(a, topic_cashier, a->e->operator_,
 		   NUMBERS(1, b->payable + off, off, 0, b->payable));
 	adding_add(a, topic_visit, NULL, NUMBERS(1, b->payable));
@@ -239,10 +265,12 @@ static void add_sale(struct adding *a)
 		add_line(a, l,
 			 NUMBERS(1, sold.lines[i].net + its_off, its_off, 0,
 				 quantity(l, pieces_of(a->e, b->payable, sold.lines[i].qty))));
-		add_credit(a, a->e, i, sold.lines[i].net);
 		if (l != NULL && l->has_catalog_amount && l->amount != l->catalog_amount)
 			add_price_change(a, (int64_t)i + 1, "", l->catalog_amount, l->amount);
 	}
+	add_credit(a, a->e);
+	if (b->membership != NULL)
+		add_agreed_price(a, b);
 	add_manual_off(a, b);
 	add_sale_uses(a, b, 1, b->payable);
 	for (size_t i = 0; i < b->n_discounts; i++) {
@@ -278,8 +306,6 @@ static void add_returned_lines(struct adding *a, const Trib__V1__Refund *b,
 		int64_t pieces = pieces_of(of, b->amount, b->rest == 0 ? SOLD_PIECE : 0);
 
 		add_line(a, l, taken_back(a, b->amount, off, quantity(l, pieces), n));
-		if (of != NULL)
-			add_credit(a, of, sale->n_lines, -a->sign * b->amount);
 		return;
 	}
 	for (size_t i = 0; i < sale->n_lines; i++) {
@@ -296,7 +322,6 @@ static void add_returned_lines(struct adding *a, const Trib__V1__Refund *b,
 			add_line(a, l,
 				 taken_back(a, back.amount, its_off,
 					    is_lost ? 0 : quantity(l, pieces), n));
-		add_credit(a, of, i, -a->sign * back.amount);
 	}
 }
 
@@ -333,11 +358,15 @@ static void add_refund(struct adding *a, const Trib__V1__Refund *b)
 	add_discount(a, POINTS_PAY, -a->sign * b->paid_by_points, 0);
 	if (a->is_cancel && sale != NULL)
 		add_sale_uses(a, sale, -1, b->amount);
+	if (a->is_cancel && sale != NULL && sale->is_check_in)
+		adding_add(a, topic_sales, NULL, NUMBERS(0, 0, 0, 0, -1));
 	adding_add(a, topic_sales, NULL, taken_back(a, b->amount, off, 0, n));
 	adding_add(a, topic_cashier, cashier_in_store(a, cashier_of(a)), n);
 	adding_add(a, topic_visit, NULL, NUMBERS(n[0], -a->sign * b->amount));
 	add_returned_tenders(a, sale);
 	add_returned_lines(a, b, of, off);
+	if (of != NULL)
+		add_credit(a, of);
 }
 
 /* ---- top-ups ---- */
@@ -347,13 +376,13 @@ static void add_top_up(struct adding *a)
 	const Trib__V1__TopUp *b = a->e->top_up;
 	const Trib__V1__Package *package =
 		b->package != NULL ? package_find(a->x->rules, b->package) : NULL;
-	int64_t bonus = lot_terms(a->e)->bonus;
+	int64_t bonus = lot_terms(a->e)->bonus, price = entry_order_amount(a->e);
 
 	adding_add(a, topic_top_up, b->tender, NUMBERS(1, b->paid, bonus));
 	add_bonuses(a, a->e, 1, 1, bonus);
-	add_credit(a, a->e, 0, b->paid);
-	if (package != NULL && b->paid != package->price)
-		add_price_change(a, 0, package->id, package->price, b->paid);
+	add_credit(a, a->e);
+	if (package != NULL && price != package->price)
+		add_price_change(a, 0, package->id, package->price, price);
 }
 
 static void add_top_up_refund(struct adding *a, const Trib__V1__RefundTopUp *b)
@@ -368,8 +397,7 @@ static void add_top_up_refund(struct adding *a, const Trib__V1__RefundTopUp *b)
 	if (of == NULL)
 		return;
 	add_bonuses(a, of, a->is_cancel ? -1 : 0, -a->sign, b->bonus);
-	if (!top_up_is_credited(e, b))
-		add_credit(a, of, 0, -a->sign * b->amount);
+	add_credit(a, of);
 	if (!a->is_cancel)
 		return;
 	txn_format("0", e->incarnation, e->seq, position);
@@ -384,7 +412,7 @@ static void add_undone(struct adding *a)
 	const char *who = a->is_cancel && a->e->operator_ != NULL ? a->e->operator_ : cashier_of(a);
 
 	adding_add(a, topic_undone, cashier_in_store(a, who),
-		   NUMBERS(a->sign, a->sign * entry_amount(a->e)));
+		   NUMBERS(a->sign, a->sign * entry_order_amount(a->e)));
 }
 
 /* A queued order was cancelled or written off. A manager who does that needs no other approver. */

@@ -62,6 +62,7 @@ static void move_kept(struct adding *a, const char *topic, int32_t issuer)
 		if (p->account == LEDGER_PRINCIPAL)
 			change += p->credit - p->debit;
 	}
+	change += a->sign * b->to_balance - entry_balance_change(a->e).principal;
 	if (change == 0)
 		return;
 	adding_row(a, topic, issuer, step_of(a))->numbers[0] -= change;
@@ -78,6 +79,38 @@ static void split_top_up_refund(struct adding *a, const Trib__V1__RefundTopUp *b
 		return;
 	adding_row(a, topic_value, issuer, step_of(a))->numbers[0] -= a->sign * b->amount;
 	adding_row(a, topic_value, issuer, "refunds")->numbers[0] += a->sign * b->amount;
+}
+
+static void move_to_converted(struct adding *a, const char *topic, int32_t issuer,
+			      int64_t principal, int64_t bonus)
+{
+	struct report_row *row = adding_row(a, topic, issuer, step_of(a));
+
+	row->numbers[0] -= principal;
+	row->numbers[1] -= bonus;
+	row = adding_row(a, topic, issuer, "converted");
+	row->numbers[0] += principal;
+	row->numbers[1] += bonus;
+}
+
+/* What passes between the balance and a package is neither a top-up nor its refund (EN20). */
+static void split_converted(struct adding *a)
+{
+	const Trib__V1__Entry *e = a->e;
+	int64_t gained = (entry_refund_top_up(e) != NULL ? -a->sign : 1) * entry_by_balance(e);
+
+	if (gained == 0)
+		return;
+	move_to_converted(a, topic_value, a->store, gained, 0);
+	if (entry_package(e) != NULL)
+		move_to_converted(a, topic_packages, a->store, gained, 0);
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *f = e->effects[i];
+
+		if (effect_pays_for_package(e, f))
+			move_to_converted(a, topic_value, lot_issuer(f->lot), f->principal,
+					  f->bonus);
+	}
 }
 
 /* Points have no issuer, so they count in the entry's store. Their postings are net of what the
@@ -130,7 +163,8 @@ static void add_packages(struct adding *a)
 /* A lot of HQ's own is a reward or an adjustment. SQL knows which, by the number of its decision. */
 static void add_rewards_spent(struct adding *a)
 {
-	if (a->e->body_case != TRIB__V1__ENTRY__BODY_SALE && entry_refund(a->e) == NULL)
+	if (a->e->body_case != TRIB__V1__ENTRY__BODY_SALE && entry_refund(a->e) == NULL &&
+	    entry_by_balance(a->e) == 0)
 		return;
 	for (size_t i = 0; i < a->e->n_effects; i++) {
 		const Trib__V1__SliceEffect *f = a->e->effects[i];
@@ -290,6 +324,8 @@ uint64_t report_rules_version(const struct report_entry *x)
 					    x->e :
 					    adding_receipt(x, TRIB__V1__ENTRY__BODY_TOP_UP);
 
+	if (entry_membership(x->e) != NULL)
+		return x->e->rules_version;
 	return of != NULL && (of->top_up->n_gives > 1 ||
 			      (of == x->e && of->top_up->package != NULL)) ?
 		       of->rules_version :
@@ -316,6 +352,7 @@ void report_rows_add(struct growing *rows, const struct report_entry *x)
 		return;
 	add_value(&a);
 	add_packages(&a);
+	split_converted(&a);
 	add_rewards_spent(&a);
 	add_numbers(&a);
 	if (e->in_shift != NULL)

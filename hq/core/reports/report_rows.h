@@ -4,7 +4,7 @@
  * numbers, whose meaning depends on the topic. schema/84_report_sums.sql saves the rows.
  *
  *   topic          item      numbers
- *   sales          -         orders, gross, discounts, refunds
+ *   sales          -         orders, gross, discounts, refunds, and the orders that are check-ins
  *   walk_ins       -         the part of these that belongs to walk-in sales
  *   cashier        operator  as `sales`, and the amount of the sales before cancellations
  *   tender         tender    orders, amount, 0, refunds
@@ -24,7 +24,8 @@
  *   queued_unpaid  entry     incarnation, seq, amount, 1 if written off, characters of the cashier;
  *                            in the item, cashier and approver follow the entry's 24 digits
  *   staff          employee  sales, uses, memberships, top-ups, packages; each in fen, less what went back
- *   price_change   see below incarnation, seq, line or 0 for a package, catalog amount, amount
+ *   staff_paid     employee  0, what was paid for those uses, 0, 0, what the balance paid for those packages
+ *   price_change   see below incarnation, seq, line or 0 for a package or plan, catalog amount, amount
  *   shift          entry     incarnation and seq: it is an entry of the kind `shift`
  *   shift_cash     opening   the cash of sales, of top-ups and of refunds (CT9)
  *   number         number    none: a transaction has this order number or payment reference
@@ -117,7 +118,7 @@ void report_refs(const Trib__V1__Entry *e, struct report_ref ret[REPORT_RELATION
 
 /* The version of the rules that report_rows_add() needs for x, whose `related` must be set; 0: none.
  * A top-up's lot names the bearers only for its whole bonus, to which several rules may add.
- * A package's entry does not have its usual price. */
+ * The entry of a package or a membership does not have its usual price. */
 uint64_t report_rules_version(const struct report_entry *x);
 
 /* Set up a table of struct report_row. growing_finish() ends it. */

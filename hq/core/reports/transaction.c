@@ -40,7 +40,7 @@ bool transaction_read(const Trib__V1__Entry *e, struct transaction *ret)
 				     .kind = kind,
 				     .is_cancellation = is_reversal || e->has_cancels,
 				     .sign = sign,
-				     .amount = sign * entry_amount(e),
+				     .amount = sign * entry_order_amount(e),
 				     .discount = sign * discount_of(e) };
 	return true;
 }
@@ -59,6 +59,14 @@ bool transaction_tender(const struct transaction *t, size_t i, struct transactio
 	const Trib__V1__Tender *own = NULL;
 	int64_t to_card;
 
+	if (entry_by_balance(e) != 0) {
+		bool is_only = entry_amount(e) == 0 || entry_is_cancel_onto_card(e);
+
+		if (is_only || i > 0)
+			return i == (is_only ? 0 : 1) &&
+			       put(t, tender_name(TENDER_KIND_STORED_VALUE), NULL,
+				   is_only ? entry_order_amount(e) : entry_by_balance(e), ret);
+	}
 	if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP && i == 0)
 		return put(t, e->top_up->tender, e->top_up->payment_ref, e->top_up->paid, ret);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE && i < e->sale->n_tenders)

@@ -30,11 +30,14 @@ static int unpack(json_t *all, struct approval_file *ret)
 {
 	struct approval_file f = { 0 };
 	int is_complete = 0, renews = 0;
-	int r = json_unpack(all, "{s:b, s:I, s:O, s:O, s:O, s:O, s:O, s:I, s:b}", "is_complete",
-			    &is_complete, "last_proposal", &f.last_proposal, "approved",
-			    &f.approved, "permits", &f.permits, "campaigns", &f.campaigns,
-			    "recipients", &f.recipients, "merchants", &f.merchants, "version",
-			    &f.version, "renews_from_balance", &renews);
+	int r = json_unpack(all,
+			    "{s:b, s:I, s:O, s:O, s:O, s:O, s:O, s:I, s:b, s:{s:I, s:I, s:I, s:I}}",
+			    "is_complete", &is_complete, "last_proposal", &f.last_proposal,
+			    "approved", &f.approved, "permits", &f.permits, "campaigns",
+			    &f.campaigns, "recipients", &f.recipients, "merchants", &f.merchants,
+			    "version", &f.version, "renews_from_balance", &renews, "retention",
+			    "years", &f.retention.years, "set_ms", &f.retention.set_ms, "run_ms",
+			    &f.retention.run_ms, "epoch", &f.retention.epoch);
 
 	json_decref(all);
 	if (r != 0 || !json_is_object(f.approved) || !json_is_object(f.permits) ||
@@ -80,12 +83,15 @@ struct approval_file *approval_file(void)
 
 char *approval_file_dump(void)
 {
-	json_t *all = json_pack("{s:b, s:I, s:O, s:O, s:O, s:O, s:O, s:I, s:b}", "is_complete",
-				contents.is_complete, "last_proposal", contents.last_proposal,
-				"approved", contents.approved, "permits", contents.permits,
-				"campaigns", contents.campaigns, "recipients", contents.recipients,
-				"merchants", contents.merchants, "version", contents.version,
-				"renews_from_balance", contents.renews_from_balance);
+	json_t *all = json_pack(
+		"{s:b, s:I, s:O, s:O, s:O, s:O, s:O, s:I, s:b, s:{s:I, s:I, s:I, s:I}}",
+		"is_complete", contents.is_complete, "last_proposal", contents.last_proposal,
+		"approved", contents.approved, "permits", contents.permits, "campaigns",
+		contents.campaigns, "recipients", contents.recipients, "merchants",
+		contents.merchants, "version", contents.version, "renews_from_balance",
+		contents.renews_from_balance, "retention", "years", contents.retention.years,
+		"set_ms", contents.retention.set_ms, "run_ms", contents.retention.run_ms, "epoch",
+		contents.retention.epoch);
 	char *text = xcheck(json_dumps(all, JSON_INDENT(1)));
 
 	json_decref(all);

@@ -11,6 +11,13 @@
 
 #include "common/core/err.h"
 
+struct retention { /* see retention.h */
+	json_int_t years; /* 0: nobody is erased */
+	json_int_t set_ms; /* the wall time at which the period was set, or the books were restored */
+	json_int_t run_ms; /* how long HQ has run since, by the monotonic clock */
+	json_int_t epoch; /* in which the period was announced; 0: not yet */
+};
+
 struct approval_file {
 	bool is_complete; /* false in a new file, until proposal_mac_recover_approvals() has run */
 	json_int_t last_proposal; /* the highest id so far; HQ never gives an id twice */
@@ -23,6 +30,7 @@ struct approval_file {
 	json_t *recipients; /* see recipients.h; trib-alerts reads them from the file */
 	json_t *merchants; /* see provider_settings.h */
 	bool renews_from_balance; /* ONLINE gets value without the member's PIN */
+	struct retention retention;
 
 	json_int_t version; /* each save raises it; 0: there is no file */
 	void (*on_saved)(void); /* runs after each save; or NULL */

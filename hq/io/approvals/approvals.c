@@ -183,7 +183,7 @@ const struct proposal_kind balance_proposals = {
 	.carry_out = carry_out_adjustment,
 };
 
-/* ---- the old system ---- */
+/* ---- the old system, and the next one ---- */
 
 const struct proposal_kind import_proposals = {
 	.name = "import",
@@ -196,6 +196,13 @@ const struct proposal_kind way_back_proposals = {
 	.name = "way_back",
 	.rights = RIGHT_BOOKS | RIGHT_CARDS,
 	.actions = (const char *const[]){ "send_back", NULL },
+	.carry_out = permits_grant,
+};
+
+const struct proposal_kind card_number_proposals = {
+	.name = "card_numbers",
+	.rights = RIGHT_BOOKS | RIGHT_CARDS,
+	.actions = (const char *const[]){ "export_cards", NULL },
 	.carry_out = permits_grant,
 };
 

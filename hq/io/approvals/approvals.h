@@ -32,6 +32,9 @@ extern const struct proposal_kind import_proposals, way_back_proposals;
  * quota. Of the second: `count` single-use codes, with the serial numbers from `first` on. */
 extern const struct proposal_kind coupon_proposals, coupon_code_proposals;
 
+/* Permits one export of all card numbers. The subject is "all", and there are no terms. */
+extern const struct proposal_kind card_number_proposals;
+
 /* IC12 These grant a permit to admit a host or a relay. The subject is a store's code, or a region's number. Terms of
  * "enroll_store" and "enroll_relay": the request's fields. Of "replace_host": the `incarnation` that ends. Of
  * "accept_host": that too, and the next host's name and `sign_key`. "enroll_crm" has the subject "crm", and no terms.

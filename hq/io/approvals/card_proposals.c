@@ -17,6 +17,12 @@ static const char *failure_of(enum card_outcome outcome)
 {
 	if (outcome == CARD_ACCOUNT_CLOSED)
 		return "account_closed";
+	if (outcome == CARD_HOLDER_OFFLINE)
+		return "holder_offline";
+	if (outcome == CARD_HOLDER_FENCED)
+		return "uses_stranded";
+	if (outcome == CARD_HQ_RECOVERING)
+		return "hq_recovering";
 	if (outcome == CARD_IS_REPLACED)
 		return "card_replaced";
 	return outcome == CARD_TOO_MANY ? "too_many_cards" :
@@ -62,6 +68,35 @@ const struct proposal_kind merge_proposals = {
 	.rights = RIGHT_CARDS,
 	.actions = (const char *const[]){ "merge", NULL },
 	.carry_out = merge,
+};
+
+json_t *transfer_proposal_terms(const struct card_result *r)
+{
+	const Trib__V1__Transfer *t = r->transfer;
+	bool is_imported = !t->has_lot && t->of_node == 0;
+	char into[ACCOUNT_TEXT_BYTES];
+
+	account_format(t->receiver.data, into);
+	return json_pack("{s:s, s:s, s:s, s:I, s:I}", "into", into, "txn", r->request->of_txn,
+			 is_imported ? "tier" : "rule", t->item, t->has_lot ? "uses" : "days",
+			 (json_int_t)t->quantity, "amount", (json_int_t)t->amount);
+}
+
+static void transfer(const struct proposal *p)
+{
+	struct card_request r = { .action = TRIB__V1__CARD_ACTION__CARD_TRANSFER };
+	const char *into, *txn = "";
+	bool is_read = json_unpack(p->terms, "{s:s, s:s}", "into", &into, "txn", &txn) == 0;
+
+	snprintf(r.of_txn, sizeof(r.of_txn), "%s", txn);
+	submit(p, &r, is_read && account_parse(into, r.into) == 0);
+}
+
+const struct proposal_kind transfer_proposals = {
+	.name = "transfer",
+	.rights = RIGHT_CARDS,
+	.actions = (const char *const[]){ "transfer", NULL },
+	.carry_out = transfer,
 };
 
 static json_t *seal(const struct hqd *h, const char *secret)
@@ -178,10 +213,11 @@ json_t *package_proposal_terms(const struct cancel_result *r)
 {
 	const struct cancel_terms *t = &r->request->terms;
 
-	return json_pack("{s:s, s:o, s:I, s:s, s:I, s:s}", "package", r->package, "lot",
+	return json_pack("{s:s, s:o, s:I, s:s, s:I, s:s, s:o*}", "package", r->package, "lot",
 			 json_sprintf("%lld", (long long)t->lot), "uses_cancelled",
 			 (json_int_t)r->uses, "cause", t->is_by_merchant ? "merchant" : "customer",
-			 "amount", (json_int_t)t->amount, "to", tender_name(t->to));
+			 "amount", (json_int_t)t->amount, "to", tender_name(t->to), "to_balance",
+			 r->to_balance > 0 ? json_integer(r->to_balance) : NULL);
 }
 
 static void on_cancelled(void *ctx, const struct cancel_result *r)
@@ -197,9 +233,10 @@ static void on_cancelled(void *ctx, const struct cancel_result *r)
 	}
 	if (r->err == 0 && (r->verdict == CANCEL_READY || r->verdict == CANCEL_REPEATED)) {
 		account_format(r->account, account);
-		proposals_end(json_pack(
-			"{s:s, s:o*}", "account", account, "amount",
-			t->to != TENDER_KIND_STORED_VALUE ? json_integer(t->amount) : NULL));
+		proposals_end(json_pack("{s:s, s:o*}", "account", account, "amount",
+					t->to != TENDER_KIND_STORED_VALUE ?
+						json_integer(t->amount - r->to_balance) :
+						NULL));
 		return;
 	}
 	if (r->is_recovering)

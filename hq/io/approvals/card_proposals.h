@@ -14,6 +14,12 @@
 /* The subject is the account that ends. Terms: `into`. */
 extern const struct proposal_kind merge_proposals;
 
+/* The subject is the giver. The approval transfers what is left by then. */
+extern const struct proposal_kind transfer_proposals;
+
+/* The new terms for a transfer that needs approval. */
+json_t *transfer_proposal_terms(const struct card_result *r);
+
 /* The subject is the account. Each kind has the name that card_action_name() gives its action. */
 extern const struct proposal_kind unblock_proposals, replace_proposals, link_proposals,
 	pin_proposals;

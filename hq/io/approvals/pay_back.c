@@ -1,5 +1,5 @@
-/* Refunds a top-up or store credit of a closed store or of ONLINE, as that store would have done. Called by
- * exceptions.c.
+/* Refunds a top-up or store credit of a closed store or of ONLINE, as that store would have done, or a transferred
+ * package. Called by exceptions.c.
  *
  *   the exception ──> its top-up: lot and tender ──cards_pay_out()──> the proposal's outcome */
 #include <stdio.h>
@@ -35,15 +35,16 @@ static void on_paid(void *ctx, const struct payout_result *r)
 	free(x);
 }
 
-/* The money goes back through its payment, except for ONLINE's: what a gateway can refund needs no claim. */
-static Trib__V1__Tender tender_of(const struct receipt *of, bool is_online)
+/* The money goes back through its payment, except for ONLINE's: what a gateway can refund needs no claim. Nor does
+ * a transferred package's, whose payment was the giver's. */
+static Trib__V1__Tender tender_of(const struct receipt *of, bool is_by_bank)
 {
 	static const struct till_context hq;
 	static char bank_card[] = "bank_card";
 	Trib__V1__Tender t = TRIB__V1__TENDER__INIT;
 
-	t.type = is_online ? bank_card : of->entry->top_up->tender;
-	if (!is_online) {
+	t.type = is_by_bank ? bank_card : of->entry->top_up->tender;
+	if (!is_by_bank) {
 		t.payment_ref = of->entry->top_up->payment_ref;
 		t.amount = of->entry->top_up->paid; /* at most */
 		draft_name_receiver(&hq, of, &t);
@@ -78,7 +79,7 @@ static void on_top_up(void *ctx, int err, const PGresult *rows, const char *mess
 	}
 	r.lot = lot_id(of.entry->node, of.entry->incarnation, of.entry->seq);
 	r.is_by_merchant = pg_bool(rows, 0, TOP_UP_IS_BY_MERCHANT);
-	r.tender = tender_of(&of, pg_bool(rows, 0, TOP_UP_IS_ONLINE));
+	r.tender = tender_of(&of, pg_bool(rows, 0, TOP_UP_IS_BY_BANK));
 	snprintf(r.by, sizeof(r.by), "%s, %s", p->proposed_by, p->approved_by);
 	cards_pay_out(p->h, &r);
 }

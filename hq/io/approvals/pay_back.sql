@@ -1,7 +1,8 @@
 -- name: top_up(exception)
--- columns: bytes, account, is_by_merchant, is_online
--- The top-up that an open exception `refund_claimed` names.
-SELECT j.bytes, j.account, e.evidence->>'cause' = 'merchant', trib.party_name(e.store) = 'ONLINE'
+-- columns: bytes, account, is_by_merchant, is_by_bank
+-- The top-up that an open exception `refund_claimed` names. Only the claim's account is paid, whoever has the lot now.
+SELECT j.bytes, e.account, e.evidence->>'cause' = 'merchant',
+	trib.party_name(e.store) = 'ONLINE' OR trib.package_receiver(j.store, j.incarnation, j.seq) IS NOT NULL
 FROM trib.exception e
 CROSS JOIN trib.entry_at(e.store, (e.evidence->>'incarnation')::int4, (e.evidence->>'seq')::int8) j
 WHERE e.id = @exception::int8 AND e.state = 'open'

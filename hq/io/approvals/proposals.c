@@ -18,6 +18,7 @@
 #include "hq/io/approvals/proposal_mac.h"
 #include "hq/io/approvals/provider_settings.h"
 #include "hq/io/approvals/recipients.h"
+#include "hq/io/approvals/retention.h"
 #include "hq/io/streams.h"
 #include "hq/io/users/users.h"
 #include "hq/io/archive/archive.h"
@@ -27,13 +28,14 @@
 #define POLL_S 60.0 /* to find rows that HQ has not written */
 
 static const struct proposal_kind *const kinds[] = {
-	&exception_proposals, &merge_proposals,   &rules_proposals,     &quota_proposals,
-	&release_proposals,   &balance_proposals, &import_proposals,    &way_back_proposals,
-	&link_proposals,      &pin_proposals,     &period_proposals,    &host_proposals,
-	&relay_proposals,     &user_proposals,    &unblock_proposals,   &replace_proposals,
-	&staff_proposals,     &package_proposals, &coupon_proposals,    &coupon_code_proposals,
-	&campaign_proposals,  &upgrade_proposals, &ring_proposals,      &integration_proposals,
-	&closing_proposals,   &refund_proposals,  &recipient_proposals, &settings_proposals,
+	&exception_proposals, &merge_proposals,       &rules_proposals,     &quota_proposals,
+	&release_proposals,   &balance_proposals,     &import_proposals,    &way_back_proposals,
+	&link_proposals,      &pin_proposals,         &period_proposals,    &host_proposals,
+	&relay_proposals,     &user_proposals,        &unblock_proposals,   &replace_proposals,
+	&staff_proposals,     &package_proposals,     &coupon_proposals,    &coupon_code_proposals,
+	&campaign_proposals,  &upgrade_proposals,     &ring_proposals,      &integration_proposals,
+	&closing_proposals,   &refund_proposals,      &recipient_proposals, &settings_proposals,
+	&transfer_proposals,  &card_number_proposals, &retention_proposals,
 };
 
 struct waiter {
@@ -192,9 +194,9 @@ static void on_read(void *ctx, int err, const PGresult *rows, const char *messag
 
 static void read_next(void)
 {
-	db_query(run.now.h->decisions, approved_sql, 1,
-		 (const char *const[]){ run.skipped.data != NULL ? run.skipped.data : "" }, on_read,
-		 NULL);
+	db_query_prepared(run.now.h->decisions, approved_sql, 1,
+			  (const char *const[]){ run.skipped.data != NULL ? run.skipped.data : "" },
+			  on_read, NULL);
 }
 
 static void on_withdrawn(void *ctx, int err, const PGresult *rows, const char *message)

@@ -178,7 +178,7 @@ static void run(void *ctx)
 	    (double)(hq_mono_ms() - archive.probed_ms) < LOOK_S * 1000)
 		ask(step_sql, on_stepped);
 	else
-		db_query(h->db, look_sql, 0, NULL, on_looked, NULL);
+		db_query_prepared(h->db, look_sql, 0, NULL, on_looked, NULL);
 }
 
 int archive_create(struct hqd *h)
@@ -190,6 +190,7 @@ int archive_create(struct hqd *h)
 	archive.h = h;
 	ev_init(&archive.watchdog, on_no_answer);
 	db_redirect(h->live, "-c trib.archive=never", redirect);
+	db_redirect(h->views, "-c trib.archive=never", redirect);
 	db_redirect(h->patient, "-c trib.archive=never", redirect);
 	db_redirect(h->db, "-c trib.archive=never", redirect);
 	return 0;

@@ -10,6 +10,7 @@
  *     │                      └─ refused ──┴──> ROLLING BACK ──> failed(data | retry)
  *     └── RELOADING <── CONNECTING <── connection lost (commit outcome unknown: read the cursors)
  *
+ * A group of one entry skips COPYING: its pipeline inserts the row, and is the whole transaction.
  * Under a backlog, a second connection copies the next group's rows at the same time (see
  * `struct book_prefetch` in book_private.h). Transactions still commit one after the other. */
 #ifndef TRIB_HQ_BOOK_H
@@ -59,6 +60,8 @@ struct book_op {
 	int n_statements;
 	struct book_statement statements[BOOK_OP_STATEMENTS];
 	const struct ingest_group *sums; /* are booked after the statements; or NULL */
+	/* Its statements find all rows by keys, so one plan serves all values. Otherwise PostgreSQL chooses. */
+	bool keeps_plans;
 };
 
 /* True if an op is running or waiting. The writer books no group during that time. */

@@ -10,6 +10,7 @@
 #include "common/io/pg/sqltext.h"
 #include "common/io/utf8.h"
 #include "hq/io/books/book_private.h"
+#include "hq/io/db/journal.h"
 #include "hq/io/term.h"
 #include "hq/io/books/book_connect.sql.h"
 
@@ -21,7 +22,7 @@ static const unsigned next_states[] = {
 	[BOOK_CONNECTING] = TO(PREPARING),
 	[BOOK_PREPARING] = TO(LOADING),
 	[BOOK_LOADING] = TO(IDLE),
-	/* PIPELINE: an op, or a group that was copied ahead; COPYING: its copy was refused. */
+	/* PIPELINE: an op, a single entry, or a group that was copied ahead; COPYING: its copy was refused. */
 	[BOOK_IDLE] = TO(BEGINNING) | TO(PIPELINE) | TO(COPYING) | TO(LOADING),
 	[BOOK_BEGINNING] = TO(COPYING) | TO(ROLLING_BACK),
 	[BOOK_COPYING] = TO(PIPELINE) | TO(ROLLING_BACK),
@@ -167,7 +168,7 @@ void book_start_connect(struct book *b)
 
 bool book_send_prepares(PGconn *conn)
 {
-	int ok = 1;
+	int ok = PQsendPrepare(conn, "journal", journal_insert_sql(), 0, NULL);
 
 	for (size_t i = 0; ok && i < book_n_sqls; i++)
 		ok = PQsendPrepare(conn, book_sqls[i].name, book_sqls[i].sql, 0, NULL);

@@ -6,6 +6,10 @@ SET enable_hashjoin = off;
 SET enable_mergejoin = off;
 SET enable_seqscan = off;
 SET jit = off;
+-- Left to itself, the server would plan a small group's statements anew each time, which takes longer than they do.
+SET plan_cache_mode = force_generic_plan;
+-- Each statement must see what the other connection has only just committed.
+SET default_transaction_isolation = 'read committed';
 SET synchronous_commit = on;
 SET trib.archive = 'fetch'; -- B214
 -- The server must notice a lost connection as soon as HQ does, because its locks keep HQ's next connection out.

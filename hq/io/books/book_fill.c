@@ -204,6 +204,39 @@ bool book_fill_rules_notes(const struct ingest_group *g, struct pg_params *p)
 		for (const struct posting_sum *s = cells_sorted(&g->postings, i_); s != NULL; \
 		     s = NULL)
 
+#define EACH_TOTAL(s)                               \
+	for (size_t i_ = 0; i_ < g->totals.n; i_++) \
+		for (const struct total_sum *s = cells_sorted(&g->totals, i_); s != NULL; s = NULL)
+
+static bool put_totals(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *b;
+	size_t n = g->totals.n;
+
+	b = pg_array(p, PG_INT4, n);
+	EACH_TOTAL(s)
+	pg_field_i32(b, s->key.store);
+	b = pg_array(p, PG_DATE, n);
+	EACH_TOTAL(s)
+	pg_field_i32(b, pg_date(s->key.business_day));
+	b = pg_array(p, PG_INT2, n);
+	EACH_TOTAL(s)
+	pg_field_i16(b, s->key.kind);
+	b = pg_array(p, PG_INT2, n);
+	EACH_TOTAL(s)
+	pg_field_i16(b, s->key.tender);
+	b = pg_array(p, PG_INT2, n);
+	EACH_TOTAL(s)
+	pg_field_i16(b, s->key.unit);
+	b = pg_array(p, PG_INT8, n);
+	EACH_TOTAL(s)
+	pg_field_i64(b, s->count);
+	b = pg_array(p, PG_INT8, n);
+	EACH_TOTAL(s)
+	pg_field_i64(b, s->amount);
+	return n > 0;
+}
+
 bool book_fill_postings(const struct ingest_group *g, struct pg_params *p)
 {
 	struct pg_buffer *b;
@@ -233,38 +266,5 @@ bool book_fill_postings(const struct ingest_group *g, struct pg_params *p)
 	b = pg_array(p, PG_INT8, n);
 	EACH_POSTING(s)
 	pg_field_i64(b, s->credit);
-	return n > 0;
-}
-
-#define EACH_TOTAL(s)                               \
-	for (size_t i_ = 0; i_ < g->totals.n; i_++) \
-		for (const struct total_sum *s = cells_sorted(&g->totals, i_); s != NULL; s = NULL)
-
-bool book_fill_totals(const struct ingest_group *g, struct pg_params *p)
-{
-	struct pg_buffer *b;
-	size_t n = g->totals.n;
-
-	b = pg_array(p, PG_INT4, n);
-	EACH_TOTAL(s)
-	pg_field_i32(b, s->key.store);
-	b = pg_array(p, PG_DATE, n);
-	EACH_TOTAL(s)
-	pg_field_i32(b, pg_date(s->key.business_day));
-	b = pg_array(p, PG_INT2, n);
-	EACH_TOTAL(s)
-	pg_field_i16(b, s->key.kind);
-	b = pg_array(p, PG_INT2, n);
-	EACH_TOTAL(s)
-	pg_field_i16(b, s->key.tender);
-	b = pg_array(p, PG_INT2, n);
-	EACH_TOTAL(s)
-	pg_field_i16(b, s->key.unit);
-	b = pg_array(p, PG_INT8, n);
-	EACH_TOTAL(s)
-	pg_field_i64(b, s->count);
-	b = pg_array(p, PG_INT8, n);
-	EACH_TOTAL(s)
-	pg_field_i64(b, s->amount);
-	return n > 0;
+	return put_totals(g, p) || n > 0;
 }

@@ -14,7 +14,6 @@ bool book_fill_undone(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_receipts(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_tiers(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_postings(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_totals(const struct ingest_group *g, struct pg_params *p);
 
 /* ---- book_fill_holdings.c ---- */
 
@@ -51,7 +50,6 @@ bool book_fill_redated(const struct ingest_group *g, struct pg_params *p);
 /* ---- book_fill_rows.c ---- */
 
 bool book_fill_cursors(const struct ingest_group *g, struct pg_params *p);
-bool book_fill_signed(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_accounts(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_members(const struct ingest_group *g, struct pg_params *p);
 bool book_fill_pins(const struct ingest_group *g, struct pg_params *p);

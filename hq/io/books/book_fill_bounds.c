@@ -44,21 +44,22 @@ static void put_numbers(struct pg_buffer **columns, size_t n_columns, const int6
 
 bool book_fill_put_back(const struct ingest_group *g, struct pg_params *p)
 {
-	bool is_apart = g->late != NULL && g->verdict->booked_late->is_receipt_gone;
+	bool is_apart = g->late != NULL && late_refunds_twice(g->late, g->verdict);
+	Trib__V1__SliceBack **back;
 	struct pg_buffer *columns[6];
 	size_t n = 0;
 
 	for (size_t i = 0; i < g->n_refunds; i++)
-		n += entry_refund(g->refunds[i])->n_back;
+		n += entry_slices_back(g->refunds[i], &back);
 	begin_numbers(p, columns, 6, n);
 	for (size_t i = 0; i < g->n_refunds; i++) {
-		const Trib__V1__Refund *b = entry_refund(g->refunds[i]);
-		int64_t sign = g->refunds[i]->body_case == TRIB__V1__ENTRY__BODY_REFUND ? 1 : -1;
+		size_t n_back = entry_slices_back(g->refunds[i], &back);
+		int64_t sign = g->refunds[i]->body_case == TRIB__V1__ENTRY__BODY_REVERSAL ? -1 : 1;
 		struct receipt_change c;
 
 		(void)receipt_change_of(g->refunds[i], &c);
-		for (size_t k = 0; k < b->n_back; k++) {
-			const Trib__V1__SliceBack *s = b->back[k];
+		for (size_t k = 0; k < n_back; k++) {
+			const Trib__V1__SliceBack *s = back[k];
 			int64_t lot = lot_uncredit(s->lot);
 			int64_t fen = sign * (s->principal + s->bonus + s->expired_bonus);
 			int64_t principal = s->lot == lot ? sign * s->principal : 0;

@@ -24,6 +24,26 @@ static bool moved(const struct cursor_row *c)
 	for (const struct cursor_row *c = g->cursors; c < g->cursors + g->n_cursors; c++) \
 		if (moved(c))
 
+static bool put_signed_heads(const struct ingest_group *g, struct pg_params *p)
+{
+	struct pg_buffer *b;
+
+	b = pg_array(p, PG_INT4, g->n_signed);
+	for (size_t i = 0; i < g->n_signed; i++)
+		pg_field_i32(b, g->signed_heads[i].store);
+	b = pg_array(p, PG_INT4, g->n_signed);
+	for (size_t i = 0; i < g->n_signed; i++)
+		pg_field_i32(b, (int32_t)g->signed_heads[i].incarnation);
+	b = pg_array(p, PG_INT8, g->n_signed);
+	for (size_t i = 0; i < g->n_signed; i++)
+		pg_field_i64(b, (int64_t)g->signed_heads[i].seq);
+	b = pg_array(p, PG_BYTEA, g->n_signed);
+	for (size_t i = 0; i < g->n_signed; i++)
+		pg_field(b, g->signed_heads[i].signed_head.data,
+			 g->signed_heads[i].signed_head.len);
+	return g->n_signed > 0;
+}
+
 bool book_fill_cursors(const struct ingest_group *g, struct pg_params *p)
 {
 	struct pg_buffer *b;
@@ -56,34 +76,14 @@ bool book_fill_cursors(const struct ingest_group *g, struct pg_params *p)
 	b = pg_array(p, PG_INT8, n);
 	EACH_CURSOR(c)
 	pg_field_i64(b, (int64_t)c->down_seq);
-	return n > 0;
-}
-
-bool book_fill_signed(const struct ingest_group *g, struct pg_params *p)
-{
-	struct pg_buffer *b;
-
-	b = pg_array(p, PG_INT4, g->n_signed);
-	for (size_t i = 0; i < g->n_signed; i++)
-		pg_field_i32(b, g->signed_heads[i].store);
-	b = pg_array(p, PG_INT4, g->n_signed);
-	for (size_t i = 0; i < g->n_signed; i++)
-		pg_field_i32(b, (int32_t)g->signed_heads[i].incarnation);
-	b = pg_array(p, PG_INT8, g->n_signed);
-	for (size_t i = 0; i < g->n_signed; i++)
-		pg_field_i64(b, (int64_t)g->signed_heads[i].seq);
-	b = pg_array(p, PG_BYTEA, g->n_signed);
-	for (size_t i = 0; i < g->n_signed; i++)
-		pg_field(b, g->signed_heads[i].signed_head.data,
-			 g->signed_heads[i].signed_head.len);
-	return g->n_signed > 0;
+	return put_signed_heads(g, p) || n > 0;
 }
 
 /* ---- accounts and cards ---- */
 
 static const ProtobufCBinaryData *card_of(const struct opened_row *o)
 {
-	return &o->entry->account_opened->card_no;
+	return &o->entry->account_opened->card_sealed;
 }
 
 #define EACH_OPENED(o) \
@@ -91,7 +91,6 @@ static const ProtobufCBinaryData *card_of(const struct opened_row *o)
 
 bool book_fill_accounts(const struct ingest_group *g, struct pg_params *p)
 {
-	char card[CARD_NO_MAX + 1], masked[CARD_NO_MAX + 1];
 	struct pg_buffer *b;
 	size_t n = 0;
 
@@ -108,12 +107,7 @@ bool book_fill_accounts(const struct ingest_group *g, struct pg_params *p)
 	pg_field_i32(b, o->store);
 	b = pg_array(p, PG_TEXT, n);
 	EACH_OPENED(o)
-	{
-		memcpy(card, card_of(o)->data, card_of(o)->len);
-		card[card_of(o)->len] = '\0';
-		card_mask(card, masked);
-		field_text(b, masked);
-	}
+	field_text(b, o->entry->account_opened->card_masked);
 	b = pg_array(p, PG_TIMESTAMPTZ, n);
 	EACH_OPENED(o)
 	pg_field_i64(b, pg_timestamp(o->entry->wall_ms));
@@ -202,6 +196,9 @@ bool book_fill_cards(const struct ingest_group *g, struct pg_params *p)
 
 	b = pg_array(p, PG_TEXT, g->n_opened);
 	for (size_t i = 0; i < g->n_opened; i++)
+		field_text(b, g->opened[i].entry->account_opened->card_masked);
+	b = pg_array(p, PG_BYTEA, g->n_opened);
+	for (size_t i = 0; i < g->n_opened; i++)
 		pg_field(b, card_of(&g->opened[i])->data, card_of(&g->opened[i])->len);
 	b = pg_array(p, PG_UUID, g->n_opened);
 	for (size_t i = 0; i < g->n_opened; i++)
@@ -214,7 +211,7 @@ static const uint8_t *paid_with(const Trib__V1__Entry *e)
 {
 	static const uint8_t zeroes[ACCOUNT_ID_BYTES], unknown[ACCOUNT_ID_BYTES] = { 1 };
 	bool is_named = e->card.len > 0 && memcmp(e->card.data, zeroes, sizeof(zeroes)) != 0;
-	bool is_order = e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
+	bool is_order = entry_is_purchase(e) ||
 			e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED;
 
 	/* A payout always names the card that was shown. A lane's cancel of its own recent
@@ -473,15 +470,20 @@ bool book_fill_coupon_uses(const struct ingest_group *g, struct pg_params *p)
 bool book_fill_membership_refunds(const struct ingest_group *g, struct pg_params *p)
 {
 	struct pg_buffer *b;
+	size_t n_of_sales = 0;
 
-	if (g->n_refunds == 0)
+	for (size_t i = 0; i < g->n_refunds; i++)
+		n_of_sales += entry_refund(g->refunds[i]) != NULL;
+	if (n_of_sales == 0)
 		return false;
-	b = pg_array(p, PG_INT8, 11 * g->n_refunds);
+	b = pg_array(p, PG_INT8, 11 * n_of_sales);
 	for (size_t i = 0; i < g->n_refunds; i++) {
 		const Trib__V1__Entry *e = g->refunds[i];
 		const Trib__V1__Refund *r = entry_refund(e);
 		bool is_undo = e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL;
 
+		if (r == NULL)
+			continue;
 		put_numbers(b,
 			    (const int64_t[]){
 				    e->node, e->incarnation, (int64_t)e->seq, e->business_day,

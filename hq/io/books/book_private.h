@@ -36,7 +36,7 @@ enum book_work {
 #define GROUP_SHORT_US 5000 /* how long a group may take while a grant is likely to wait for it */
 #define GROUP_SHORT_MIN 128u /* entries; still smaller groups only add cost */
 
-#define BOOK_PREPARED_MAX 32u
+#define BOOK_PREPARED_MAX 128u
 
 struct book_prepared { /* the ops' statements that are prepared on a connection */
 	const char *sqls[BOOK_PREPARED_MAX];
@@ -103,6 +103,7 @@ struct book {
 	bool is_reload_due;
 	bool is_preparing_op; /* its prepare() is running */
 	bool was_held; /* the next group has waited long enough */
+	bool has_caught_up; /* the last group was small, and took all entries that waited */
 	uint64_t refused_us; /* since when the database refuses every group; 0: it takes them */
 	const struct ingest_group *group; /* WORK_GROUP */
 	uint64_t began_us; /* when it was built */
@@ -111,12 +112,13 @@ struct book {
 	struct book_op *op; /* WORK_OP */
 	struct book_op *ops, **ops_tail;
 	struct book_prepared prepared;
-	uint64_t preparing; /* bit n: result n of this pipeline only ends a PREPARE */
+	uint64_t preparing; /* bit n: result n of this pipeline only ends a PREPARE or a SET */
 	struct pg_buffer copy;
 	struct pg_params params;
 	/* of the pipeline under way */
 	bool runs[48]; /* which of book_sqls the group runs */
 	size_t result_no; /* results seen */
+	bool is_single; /* a group of one entry, without BEGIN and COMMIT */
 	bool has_failed;
 	bool is_data_failure;
 	bool is_stale; /* the cursors in the books are not where we think */

@@ -12,7 +12,6 @@ const struct book_sql book_sqls[] = {
 	{ "old", old_sql, book_fill_old },
 	{ "cursor", cursor_sql, book_fill_cursors },
 	{ "transit", transit_sql, book_fill_covered },
-	{ "signed_head", signed_head_sql, book_fill_signed },
 	{ "account", account_sql, book_fill_accounts },
 	{ "lot_terms", lot_terms_sql, book_fill_items },
 	{ "pins", "SELECT trib.note_pins($1, $2, $3, $4, $5)", book_fill_pins },
@@ -45,7 +44,6 @@ const struct book_sql book_sqls[] = {
 	{ "membership_refund", membership_refund_sql, book_fill_membership_refunds },
 	{ "typed", typed_sql, book_fill_typed },
 	{ "posting", posting_sql, book_fill_postings },
-	{ "day_total", day_total_sql, book_fill_totals },
 	{ "quarantine", quarantine_sql, book_fill_quarantine },
 	{ "late", late_sql, book_fill_late },
 	{ "lacked", lacked_sql, book_fill_lacked },
@@ -58,4 +56,4 @@ const struct book_sql book_sqls[] = {
 	{ "day_seal", day_seal_sql, book_fill_seals },
 };
 const size_t book_n_sqls = sizeof(book_sqls) / sizeof(book_sqls[0]);
-const size_t book_facts_sql = 4, book_cards_sql = 8, book_transit_sql = 2, book_issue_sql = 12;
+const size_t book_facts_sql = 3, book_cards_sql = 7, book_transit_sql = 2, book_issue_sql = 11;

@@ -14,8 +14,10 @@ SELECT trib.check_date(store, incarnation_no, covered, ms)
 FROM unnest(@stores::int8[], @incarnations::int8[], @covered_seqs::int8[], @earliest_ms::int8[])
 	AS d(store, incarnation_no, covered, ms)
 
--- name: cursor(stores, incarnations, from_seqs, to_seqs, heads, expected, newest_rules, lowest_rules, covered_seqs)
--- Advances each journal's booked position, and records the booking. TB001: a position is not what ingest assumed.
+-- name: cursor(stores, incarnations, from_seqs, to_seqs, heads, expected, newest_rules, lowest_rules, covered_seqs,
+--   signed_stores, signed_incarnations, signed_seqs, signed_heads)
+-- Advances each journal's booked position, and records the booking and the stores' signatures.
+-- TB001: a position is not what ingest assumed.
 WITH u AS (
 	UPDATE trib.incarnation i
 	SET booked_seq = d.to_seq, booked_head = d.head, rules_newest = d.newest, rules_lowest = d.lowest,
@@ -30,6 +32,10 @@ WITH u AS (
 	SELECT store, incarnation, from_seq + 1, to_seq
 	FROM u
 	ORDER BY store
+), s AS (
+	INSERT INTO trib.signed_head
+	SELECT *
+	FROM unnest(@signed_stores::int4[], @signed_incarnations::int4[], @signed_seqs::int8[], @signed_heads::bytea[])
 )
 SELECT trib.expect('TB001', count(*), @expected::int8)
 FROM u
@@ -52,11 +58,6 @@ WITH t AS (
 )
 SELECT trib.expect('TB006', count(*), @expected::int8)
 FROM t
-
--- name: signed_head(stores, incarnations, seqs, signed_heads)
-INSERT INTO trib.signed_head
-SELECT *
-FROM unnest(@stores::int4[], @incarnations::int4[], @seqs::int8[], @signed_heads::bytea[])
 
 -- Accounts and cards
 
@@ -129,11 +130,11 @@ SET has_member = true
 FROM unnest(@accounts::uuid[]) AS d(account)
 WHERE a.account = d.account AND a.has_member IS DISTINCT FROM true
 
--- name: card(card_numbers, accounts)
-INSERT INTO trib.card
-SELECT *
-FROM unnest(@card_numbers::text[], @accounts::uuid[])
-ON CONFLICT (card_no) DO NOTHING
+-- name: card(masked_cards, sealed_cards, accounts)
+INSERT INTO trib.card (card, account, sealed, masked)
+SELECT account, account, sealed, masked
+FROM unnest(@masked_cards::text[], @sealed_cards::bytea[], @accounts::uuid[]) AS d(masked, sealed, account)
+ON CONFLICT (card) DO NOTHING
 
 -- Holdings
 --
@@ -672,18 +673,20 @@ WHERE CASE
 	)
 END
 
--- name: posting(stores, business_days, ledger_accounts, parties1, parties2, units, debits, credits)
-INSERT INTO trib.posting AS p
-SELECT *
-FROM unnest(@stores::int4[], @business_days::date[], @ledger_accounts::int2[], @parties1::int4[], @parties2::int4[],
-	@units::int2[], @debits::int8[], @credits::int8[])
-ON CONFLICT (store, business_day, ledger_account, party1, party2, unit)
-DO UPDATE SET debit = p.debit + excluded.debit, credit = p.credit + excluded.credit
-
--- name: day_total(stores, business_days, kinds, tenders, units, counts, amounts)
+-- name: posting(stores, business_days, ledger_accounts, parties1, parties2, units, debits, credits,
+--   total_stores, total_days, kinds, tenders, total_units, counts, amounts)
+-- Adds to the postings, and to the days' totals.
+WITH postings AS (
+	INSERT INTO trib.posting AS p
+	SELECT *
+	FROM unnest(@stores::int4[], @business_days::date[], @ledger_accounts::int2[], @parties1::int4[],
+		@parties2::int4[], @units::int2[], @debits::int8[], @credits::int8[])
+	ON CONFLICT (store, business_day, ledger_account, party1, party2, unit)
+	DO UPDATE SET debit = p.debit + excluded.debit, credit = p.credit + excluded.credit
+)
 INSERT INTO trib.day_total AS t
 SELECT *
-FROM unnest(@stores::int4[], @business_days::date[], @kinds::int2[], @tenders::int2[], @units::int2[],
+FROM unnest(@total_stores::int4[], @total_days::date[], @kinds::int2[], @tenders::int2[], @total_units::int2[],
 	@counts::int8[], @amounts::int8[])
 ON CONFLICT (store, business_day, kind, tender, unit)
 DO UPDATE SET count = t.count + excluded.count, amount = t.amount + excluded.amount

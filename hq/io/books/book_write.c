@@ -150,6 +150,12 @@ static void commit_op(struct book *b)
 	book_flush(b);
 }
 
+static bool is_writing_journal(const struct book *b)
+{
+	return b->state == BOOK_COPYING || b->state == BOOK_BEGINNING ||
+	       (b->state == BOOK_PIPELINE && b->is_single && b->result_no == 0);
+}
+
 void book_note_failure(struct book *b, const PGresult *r)
 {
 	const char *state = PQresultErrorField(r, PG_DIAG_SQLSTATE);
@@ -166,8 +172,7 @@ void book_note_failure(struct book *b, const PGresult *r)
 	 * somebody else has written, so we must read the state again. */
 	b->is_stale = state != NULL &&
 		      (strcmp(state, "TB001") == 0 || strcmp(state, "TB006") == 0 ||
-		       (strcmp(state, "23505") == 0 &&
-			(b->state == BOOK_COPYING || b->state == BOOK_BEGINNING)));
+		       (strcmp(state, "23505") == 0 && is_writing_journal(b)));
 	b->is_passing = state != NULL &&
 			(strncmp(state, "40", 2) == 0 || strncmp(state, "53", 2) == 0 ||
 			 strncmp(state, "55", 2) == 0 || strncmp(state, "57", 2) == 0);
@@ -178,6 +183,19 @@ void book_note_failure(struct book *b, const PGresult *r)
 		snprintf(b->archived, sizeof(b->archived), "%s", detail);
 		b->is_passing = true;
 	}
+}
+
+static int send_single_row(struct book *b)
+{
+	const char *values[JOURNAL_FIELDS_MAX];
+	int lengths[JOURNAL_FIELDS_MAX], formats[JOURNAL_FIELDS_MAX], n;
+
+	b->copy.len = 0;
+	journal_put_row(b->group->rows, 1, &b->copy);
+	n = journal_params(&b->copy, values, lengths);
+	for (int i = 0; i < n; i++)
+		formats[i] = 1;
+	return PQsendQueryPrepared(b->conn, "journal", n, values, lengths, formats, 0);
 }
 
 static int send_group_statements(struct book *b, const struct ingest_group *g)
@@ -231,6 +249,11 @@ static int send_op_statements(struct book *b)
 	unsigned n = 1;
 
 	b->preparing = 0;
+	if (ok && !b->op->keeps_plans) {
+		b->preparing |= UINT64_C(1) << n++;
+		ok = PQsendQueryParams(b->conn, "SET LOCAL plan_cache_mode = auto", 0, NULL, NULL,
+				       NULL, NULL, 0);
+	}
 	for (int i = 0; ok && i < b->op->n_statements; i++, n++)
 		ok = send_op_statement(b, &b->op->statements[i], &n);
 	return ok && (b->op->sums == NULL || send_group_statements(b, b->op->sums));
@@ -246,13 +269,15 @@ void book_start_pipeline(struct book *b)
 {
 	int ok = PQenterPipelineMode(b->conn);
 
+	if (ok && b->is_single)
+		ok = send_single_row(b);
 	if (ok && b->work == WORK_GROUP)
 		ok = send_group_statements(b, b->group);
 	else if (ok)
 		ok = send_op_statements(b);
 	if (b->work == WORK_GROUP)
 		FAULT_POINT("hq.before_commit");
-	if (ok && b->work == WORK_GROUP)
+	if (ok && b->work == WORK_GROUP && !b->is_single)
 		ok = PQsendQueryParams(b->conn, "COMMIT", 0, NULL, NULL, NULL, NULL, 0);
 	if (!ok || !PQpipelineSync(b->conn)) {
 		book_connection_lost(b, "pipeline");
@@ -279,6 +304,8 @@ static void check_rows(struct book *b, const PGresult *r)
 	size_t i = b->result_no;
 	int want, got;
 
+	if (b->is_single && i-- == 0)
+		return; /* the journal's row */
 	if (b->work == WORK_GROUP) {
 		size_t sql = sql_of_result(b, i);
 
@@ -306,9 +333,12 @@ static void check_rows(struct book *b, const PGresult *r)
 
 static void on_pipeline_end(struct book *b)
 {
+	/* Without BEGIN, the server commits or rolls back before it confirms the pipeline's end. */
+	if (b->is_single)
+		b->is_committed = !b->has_failed;
 	if (!PQexitPipelineMode(b->conn))
 		book_connection_lost(b, "pipeline");
-	else if (b->is_committed)
+	else if (b->is_committed || b->is_single)
 		book_finish_work(b);
 	else if (b->work == WORK_OP && !b->has_failed)
 		commit_op(b);
@@ -363,7 +393,7 @@ void book_begin_group(struct book *b, const struct ingest_group *g, uint64_t beg
 	b->work = WORK_GROUP;
 	b->group = g;
 	b->began_us = began_us;
-	b->was_ahead = false;
+	b->was_ahead = b->is_single = false;
 	b->has_failed = b->is_data_failure = b->is_stale = b->is_passing = false;
 	b->is_committed = b->are_facts_due = false;
 	b->archived[0] = '\0';
@@ -371,8 +401,13 @@ void book_begin_group(struct book *b, const struct ingest_group *g, uint64_t beg
 
 static void start_group(struct book *b)
 {
-	journal_copy_data(b->group->rows, b->group->n_rows, &b->copy);
 	FAULT_POINT("hq.before_copy");
+	if (b->group->n_rows == 1) {
+		b->is_single = true;
+		book_start_pipeline(b);
+		return;
+	}
+	journal_copy_data(b->group->rows, b->group->n_rows, &b->copy);
 	if (!PQsendQuery(b->conn, journal_copy_sql)) {
 		book_connection_lost(b, "begin");
 		return;
@@ -399,6 +434,7 @@ static void start_op(struct book *b)
 	}
 	b->work = WORK_OP;
 	b->op = op;
+	b->is_single = false;
 	b->has_failed = b->is_data_failure = b->is_stale = b->is_passing = b->is_committed = false;
 	b->archived[0] = '\0';
 	book_start_pipeline(b);
@@ -407,11 +443,15 @@ static void start_op(struct book *b)
 /* A till waits for a grant, but nobody waits for a group. So if a grant is just being decided, the
  * group lets it go first. While grants are likely and no want is open, a small group also waits for more
  * entries: most of its cost is the same for any size, so the next grant more often finds the writer free.
+ * So it does if entries trickle in so fast that each would get a group of its own.
  * Each group waits for at most HOLD_S, however many grants follow. */
 static bool must_hold(struct book *b)
 {
 	const struct hq_up *up = b->h->up;
-	bool can_gather = up->is_grant_likely() && !up->is_want_open() &&
+	bool is_trickle =
+		b->has_caught_up &&
+		(ev_is_active(&b->hold) || (double)(metrics_now_us() - b->began_us) < HOLD_S * 1e6);
+	bool can_gather = (is_trickle || up->is_grant_likely()) && !up->is_want_open() &&
 			  ingest_backlog(b->h->ingest) < GROUP_SHORT_MIN;
 	bool must = !b->was_held && (up->is_grant_due() || can_gather);
 
@@ -431,6 +471,7 @@ void book_set_clock(struct book *b)
 void book_start_next_group(struct book *b)
 {
 	uint64_t began_us = metrics_now_us();
+	size_t backlog = ingest_backlog(b->h->ingest);
 	const struct ingest_group *g;
 
 	book_set_clock(b);
@@ -441,6 +482,7 @@ void book_start_next_group(struct book *b)
 		book_late_read_lacking(b);
 		return;
 	}
+	b->has_caught_up = g->n_rows >= backlog && backlog < GROUP_SHORT_MIN;
 	book_begin_group(b, g, began_us);
 	start_group(b);
 }

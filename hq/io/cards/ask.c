@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/card_seal.h"
 #include "common/io/member/member_post.h"
 #include "common/io/xalloc.h"
 #include "hq/io/cards/coupons.h"
@@ -165,6 +166,15 @@ static bool copy_number(const char *text, char *ret, size_t cap)
 	return true;
 }
 
+/* The same for a sealed number, which may be absent. */
+static bool read_card(const struct ask *x, ProtobufCBinaryData sealed, char ret[CARD_NO_MAX + 1])
+{
+	char text[CARD_NO_MAX + 1] = "";
+
+	return (sealed.len == 0 || card_unseal(x->h->account_key, sealed, text) == 0) &&
+	       copy_number(text, ret, sizeof(text));
+}
+
 static bool read_phone(const struct ask *x, struct card_request *r)
 {
 	struct member_post_keys keys;
@@ -197,10 +207,20 @@ static bool read_request(const struct ask *x, struct card_request *r)
 	r->action = a->action;
 	memcpy(r->account, w->account.data, ACCOUNT_ID_BYTES);
 	snprintf(r->by, sizeof(r->by), "%s", a->operator_ != NULL ? a->operator_ : "");
-	if (!copy_number(a->card_no, r->card_no, sizeof(r->card_no)) ||
+	if (!read_card(x, a->card_sealed, r->card_no) ||
+	    !copy_number(a->of_txn, r->of_txn, sizeof(r->of_txn)) ||
 	    !copy_number(a->card_last4, r->last4, sizeof(r->last4)) ||
-	    !copy_number(a->other_card_no, r->other_card_no, sizeof(r->other_card_no)))
+	    !read_card(x, a->other_card_sealed, r->other_card_no))
 		return false;
+	if (card_action_is_pause(a->action)) {
+		r->pause = *a->pause;
+		return true;
+	}
+	if (a->action == TRIB__V1__CARD_ACTION__CARD_TRANSFER &&
+	    a->receiver.len == ACCOUNT_ID_BYTES) {
+		memcpy(r->into, a->receiver.data, ACCOUNT_ID_BYTES);
+		return true;
+	}
 	if (a->action == TRIB__V1__CARD_ACTION__CARD_NEW_PHONE)
 		return read_phone(x, r);
 	if (a->action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN)

@@ -7,6 +7,9 @@
 #include "common/core/ledger/entry.h"
 #include "common/io/xalloc.h"
 #include "hq/io/cards/cards_private.h"
+#include "hq/io/cards/payouts.h"
+#include "hq/io/clock.h"
+#include "hq/io/down/account_view.h"
 #include "hq/io/streams.h"
 #include "hq/io/cards/cancel.sql.h"
 
@@ -89,19 +92,29 @@ static void add_slice(struct cancelling *x, const PGresult *r, int row, struct c
 				 pg_int(r, row, PACKAGE_BONUS));
 }
 
-static void add_booked(const PGresult *r, int row, struct cancel_case *c)
+/* The caller frees it. NULL: the column has none. */
+static Trib__V1__Entry *entry_in(const PGresult *r, int row, int column)
 {
 	Trib__V1__Entry *e;
 	uint8_t *bytes;
 	size_t len;
 
-	if (pg_bytes_dup(r, row, PACKAGE_BYTES, &bytes, &len) < 0)
+	if (pg_null(r, row, column))
+		return NULL;
+	if (pg_bytes_dup(r, row, column, &bytes, &len) < 0)
 		abort(); /* the column has that type */
 	e = trib__v1__entry__unpack(NULL, len, bytes);
+	free(bytes);
+	return e;
+}
+
+static void add_booked(const PGresult *r, int row, struct cancel_case *c)
+{
+	Trib__V1__Entry *e = entry_in(r, row, PACKAGE_BYTES);
+
 	if (e != NULL)
 		package_cancel_add_entry(c, e);
 	trib__v1__entry__free_unpacked(e, NULL);
-	free(bytes);
 }
 
 static void recall(const struct cancelling *x, const PGresult *r, struct card_batch *b)
@@ -116,11 +129,14 @@ static void recall(const struct cancelling *x, const PGresult *r, struct card_ba
 	}
 }
 
-static void add_entry(struct cancelling *x, const struct cancel_case *c, struct card_batch *b)
+static void add_entry(struct cancelling *x, const PGresult *rows, struct cancel_case *c,
+		      struct card_batch *b)
 {
 	static struct account pool; /* too large for the stack */
-	_Alignas(16) uint8_t memory[8192];
+	static _Alignas(16)
+		uint8_t memory[8192 + SALE_MAX_LOTS * (1280 + sizeof(struct paying_lot))];
 	char order_no[ORDER_NO_MAX + 1]; /* bills are matched only with entries that have one */
+	json_t *buyer = json_loads(pg_text(rows, 0, PACKAGE_BUYER), 0, NULL);
 	Trib__V1__Decision d;
 	Trib__V1__Entry e;
 	struct arena a;
@@ -132,7 +148,10 @@ static void add_entry(struct cancelling *x, const struct cancel_case *c, struct 
 	snprintf(order_no, sizeof(order_no), "package-%llu", (unsigned long long)d.no);
 	e.order_no = order_no;
 	b->store = c->left.issuer;
-	b->err = package_cancel_write(c, &pool, &a, &e);
+	b->err = cards_read_buyer(buyer, &a, &c->buyer);
+	json_decref(buyer);
+	if (b->err == 0)
+		b->err = package_cancel_write(c, &pool, &a, &e);
 	if (b->err == 0)
 		(void)cards_add_entry(b, &e);
 }
@@ -143,7 +162,9 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 	struct cancel_result *out = &x->result;
 	struct cancel_case c = { .asked = x->r.terms,
 				 .needs_approval = x->r.needs_approval,
-				 .is_counted = x->is_counted };
+				 .is_counted = x->is_counted,
+				 .today = hq_today() };
+	Trib__V1__Entry *top_up;
 
 	out->verdict = CANCEL_UNKNOWN;
 	if (PQntuples(rows) == 0 || pg_uuid(rows, 0, PACKAGE_ACCOUNT, out->account) < 0)
@@ -156,6 +177,10 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 		return;
 	}
 	c.left = terms_of(x->r.terms.lot, rows);
+	top_up = entry_in(rows, 0, PACKAGE_TOP_UP);
+	package_cancel_begin(&c, top_up);
+	account_view_add_receivers(pg_text(rows, 0, PACKAGE_RECEIVERS), c.records, c.n_records,
+				   &c.n_records);
 	c.has_payout_store = !pg_null(rows, 0, PACKAGE_PAYOUT_STORE);
 	for (int row = 0; row < PQntuples(rows); row++) {
 		if (!pg_null(rows, row, PACKAGE_HOLDER))
@@ -165,15 +190,17 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 	}
 	x->left = c.left.principal + c.left.bonus;
 	out->verdict = package_cancel_judge(&c);
+	out->to_balance = package_cancel_to_balance(&c);
 	out->uses =
 		(out->verdict == CANCEL_REPEATED ? c.taken_before : x->left) / c.left.item.per_use;
 	memcpy(out->package, c.left.item.id, sizeof(out->package));
 	snprintf(out->payout_store, sizeof(out->payout_store), "%s",
 		 pg_text(rows, 0, PACKAGE_PAYOUT_STORE));
 	if (out->verdict == CANCEL_READY)
-		add_entry(x, &c, b);
+		add_entry(x, rows, &c, b);
 	else if (out->verdict == CANCEL_RECALL && x->round % ROUNDS_OF_A_RECALL == 0)
 		recall(x, rows, b);
+	trib__v1__entry__free_unpacked(top_up, NULL);
 }
 
 /* ---- the steps ---- */

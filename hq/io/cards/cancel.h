@@ -23,6 +23,7 @@ struct cancel_result {
 	uint8_t account[ACCOUNT_ID_BYTES]; /* that remains after merges */
 	char package[LOT_ITEM_MAX + 1];
 	int64_t uses; /* that are cancelled */
+	int64_t to_balance; /* the part of the amount that returns to the lots that paid */
 	char payout_store[STORE_CODE_MAX]; /* "": there is none */
 	char holder[STORE_CODE_MAX]; /* the store that is offline, or whose host is fenced */
 	bool is_recovering; /* with ERR_AGAIN: decisions from before a restore are still missing */

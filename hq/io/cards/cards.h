@@ -30,6 +30,8 @@ struct card_result {
 	const char *message;
 	enum card_outcome outcome;
 	struct pin_verdict pin;
+	const Trib__V1__Transfer *transfer; /* what a transfer that needs approval would move */
+	const char *holder; /* with CARD_HOLDER_OFFLINE: the code of that store, or "" */
 	const uint8_t *account; /* that the card names now; or NULL */
 	const uint8_t *card; /* the hash of the card that the request means; NULL without account */
 };
@@ -42,8 +44,10 @@ struct card_request {
 	char last4[5];
 	char card_id[2 * ACCOUNT_ID_BYTES + 1]; /* in hex: like last4, but no two cards share it */
 	char other_card_no[CARD_NO_MAX + 1]; /* as in CardAsk */
-	uint8_t into[ACCOUNT_ID_BYTES]; /* of a merge without other_card_no */
+	uint8_t into[ACCOUNT_ID_BYTES]; /* of a merge or transfer without other_card_no */
+	char of_txn[TXN_TEXT_BYTES]; /* what is transferred */
 	char new_pin[PIN_MAX + 1], new_phone[MEMBER_PHONE_MAX + 1];
+	Trib__V1__PauseRequest pause; /* its tier is borrowed until done() */
 	char by[256], reason[DECISION_REASON_MAX + 1];
 	bool needs_approval; /* as in struct card_case */
 	bool is_stored; /* a block that is only stored in trib.card_due, because HQ may not decide */

@@ -3,7 +3,7 @@
 #ifndef TRIB_HQ_CARDS_PRIVATE_H
 #define TRIB_HQ_CARDS_PRIVATE_H
 
-#include "hq/core/package_cancel.h"
+#include "hq/core/card_change.h"
 #include "hq/io/cards/cards.h"
 #include "hq/io/db/sqljson.h"
 #include "hq/io/down/own_entries.h"
@@ -75,7 +75,7 @@ static inline void cards_set_id(protobuf_c_boolean *has, ProtobufCBinaryData *to
 
 json_t *cards_item_of(const Trib__V1__Entry *e);
 
-/* The sale that the entry refunds, as trib.is_receipt_at_hq() takes it; or JSON's null. */
+/* The sale that the entry refunds or transfers, as trib.is_receipt_at_hq() takes it; or JSON's null. */
 json_t *cards_receipt_of(const Trib__V1__Entry *e);
 
 /* ---- notes.c ---- */

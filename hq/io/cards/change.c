@@ -4,6 +4,7 @@
  *                         ^    ├──> check the PIN ──right───┐
  *                         │    ├──> check the code ─right───┤
  *                         │    ├──> count the balance ─fits─┤
+ *                         │    ├──> recall for a transfer ──┤
  *                         │    └──> a store's block is due ─┤
  *                         └─────────────────────────────────┘ */
 #include <sodium.h>
@@ -11,12 +12,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/card_seal.h"
 #include "common/core/pricing/points.h"
 #include "common/io/config/config.h"
 #include "common/io/xalloc.h"
 #include "hq/core/card_change.h"
+#include "hq/core/pause_change.h"
 #include "hq/io/cards/cards_private.h"
+#include "hq/io/cards/transfers.h"
 #include "hq/io/clock.h"
+#include "hq/io/down/membership_rows.h"
+#include "hq/io/down/tier_review.h"
 #include "hq/io/members/member_news.h"
 #include "hq/io/members/member_opt_outs.h"
 #include "hq/io/streams.h"
@@ -24,7 +30,7 @@
 #include "hq/io/cards/change.sql.h"
 
 #define AGAIN_S 0.05
-#define ROUNDS_MAX 100
+#define ROUNDS_MAX 200 /* longer than a transfer waits for its recall */
 
 struct change {
 	struct hqd *h;
@@ -33,12 +39,14 @@ struct change {
 	unsigned rounds;
 	bool is_tried[2]; /* the PINs of both rows; a wrong one ends the request */
 	bool is_code_tried; /* the same for its member code */
-	bool is_counted; /* against `small_changes` */
-	char order[ORDER_NO_MAX + 16], verifier[PIN_VERIFIER_BYTES];
+	bool is_counted; /* against `small_changes`, or an extension against `awards` */
+	char order[ORDER_NO_MAX + ACCOUNT_TYPE_MAX + 64], verifier[PIN_VERIFIER_BYTES];
 	char phone_hash[MEMBER_HASH_TEXT_BYTES]; /* of the new number; or "" */
 	uint8_t found[2][ACCOUNT_ID_BYTES]; /* the accounts of both rows */
 	uint8_t card[ACCOUNT_ID_BYTES]; /* that the request means */
+	struct transfer transfer;
 	PGresult *rows; /* owned: the last that were read */
+	struct pause_change pause;
 	struct card_result result;
 };
 
@@ -48,6 +56,11 @@ enum {
 };
 
 /* ---- deciding ---- */
+
+static bool is_transfer(const struct change *x)
+{
+	return x->r.action == TRIB__V1__CARD_ACTION__CARD_TRANSFER;
+}
 
 /* The sealed PIN that the store has sent for that row's account; or NULL. */
 static const uint8_t *pin_of(const struct change *x, int row)
@@ -73,6 +86,7 @@ static struct card_side side_of(const struct change *x, const PGresult *r, int r
 		.state = (enum card_state)pg_int(r, row, READ_STATE),
 		.is_in_old_system = pg_bool(r, row, READ_IS_IN_OLD_SYSTEM),
 		.is_closed = pg_bool(r, row, READ_IS_CLOSED),
+		.is_blocked = pg_bool(r, row, READ_IS_BLOCKED),
 		.n_cards = pg_int(r, row, READ_N_CARDS),
 		.has_pin = pg_bool(r, row, READ_HAS_PIN),
 		.needs_pin = !pg_bool(r, row, READ_HAS_PIN) && !pg_null(r, row, READ_PIN),
@@ -123,6 +137,53 @@ static enum card_outcome judge(const struct change *x, const PGresult *r)
 
 	return pg_bool(r, OWN, READ_IS_DUE) && !x->r.is_stored ? CARD_UNDECIDED :
 								 card_change_decide(&c);
+}
+
+/* Unpack booked entries, which are in hex with spaces between them. The caller frees each, and the list. */
+static Trib__V1__Entry **unpack_entries(const char *hex, size_t *ret_n)
+{
+	Trib__V1__Entry **list = NULL;
+
+	for (*ret_n = 0; *hex != '\0'; hex += *hex == ' ') {
+		size_t digits = strcspn(hex, " "), len = 0;
+		uint8_t *bytes = xmalloc(digits / 2 + 1);
+		Trib__V1__Entry *e = NULL;
+
+		if (sodium_hex2bin(bytes, digits / 2, hex, digits, NULL, &len, NULL) == 0)
+			e = trib__v1__entry__unpack(NULL, len, bytes);
+		free(bytes);
+		hex += digits;
+		if (e == NULL)
+			continue;
+		list = xreallocarray(list, *ret_n + 1, sizeof(*list));
+		list[(*ret_n)++] = e;
+	}
+	return list;
+}
+
+static enum card_outcome judge_pause(struct change *x, const PGresult *r)
+{
+	size_t n;
+	Trib__V1__Entry **entries = unpack_entries(pg_text(r, OWN, READ_ENTRIES_TODAY), &n);
+	const struct pause_case c = {
+		.action = x->r.action,
+		.request = &x->r.pause,
+		.today = (int32_t)pg_int(r, OWN, READ_TODAY),
+		.facts = membership_rows_read(pg_text(r, OWN, READ_PAUSE_FACTS)),
+		.rules = tier_review_rules(x->h),
+		.entries = entries,
+		.n_entries = n,
+		.n_in_year = pg_int(r, OWN, READ_PAUSES_IN_YEAR),
+		.is_counted = x->is_counted,
+	};
+	enum card_outcome outcome = pg_bool(r, OWN, READ_IS_PAUSE_REPEATED) ?
+					    CARD_DONE_BEFORE :
+					    pause_change_decide(&c, &x->pause);
+
+	for (size_t i = 0; i < n; i++)
+		trib__v1__entry__free_unpacked(entries[i], NULL);
+	free(entries);
+	return outcome;
 }
 
 void cards_pass_pin(const struct hqd *h, const uint8_t *from, const PGresult *rows, int row,
@@ -179,7 +240,8 @@ static void keep_phone(struct change *x, struct card_batch *b)
 
 static void add_entry(struct change *x, struct card_batch *b)
 {
-	uint8_t other[ACCOUNT_ID_BYTES], sealed[PIN_SEALED_BYTES];
+	uint8_t sealed[PIN_SEALED_BYTES];
+	struct sealed_card other;
 	Trib__V1__CardChanged c = TRIB__V1__CARD_CHANGED__INIT;
 	Trib__V1__Decision d;
 	Trib__V1__Entry e;
@@ -193,22 +255,30 @@ static void add_entry(struct change *x, struct card_batch *b)
 		cards_set_id(&c.has_into, &c.into, x->found[OTHER]);
 		if (pg_null(x->rows, OTHER, READ_PIN))
 			cards_pass_pin(x->h, x->found[OWN], x->rows, OWN, READ_PIN, &c, sealed);
+	} else if (is_transfer(x)) {
+		c.transfer = &x->transfer.terms;
 	} else if (c.action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN) {
 		pin_seal(x->h->keys.sign_pub, x->found[OWN], x->verifier, sealed);
 		c.has_pin_sealed = 1;
 		c.pin_sealed = (ProtobufCBinaryData){ sizeof(sealed), sealed };
 	} else if (c.action == TRIB__V1__CARD_ACTION__CARD_REPLACE ||
 		   c.action == TRIB__V1__CARD_ACTION__CARD_LINK) {
-		c.new_card_no = x->r.other_card_no;
-		account_id(x->h->account_key, c.new_card_no, strlen(c.new_card_no), other);
-		cards_set_id(&c.has_new_card, &c.new_card, other);
+		c.has_new_card_sealed = 1;
+		c.new_card_sealed = card_seal(x->h->account_key, x->r.other_card_no, &other);
+		c.new_card_masked = other.masked;
+		cards_set_id(&c.has_new_card, &c.new_card, other.bytes);
 	} else if (c.action == TRIB__V1__CARD_ACTION__CARD_NEW_PHONE) {
 		keep_phone(x, b);
+	} else if (card_action_is_pause(c.action)) {
+		c.pause = &x->pause.m;
+		d.request = x->order;
 	}
 	e.body_case = TRIB__V1__ENTRY__BODY_CARD_CHANGED;
 	e.card_changed = &c;
 	b->store = (int32_t)pg_int(x->rows, OWN, READ_HOME_STORE);
 	(void)cards_add_entry(b, &e);
+	if (is_transfer(x))
+		transfers_add_rest(&x->transfer, &e, b);
 }
 
 /* Queue the block as a store's block is queued. A restore may have lost the card, or its unblocking.
@@ -237,6 +307,8 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 	struct change *x = ctx;
 
 	x->result.outcome = judge(x, rows);
+	if (x->result.outcome == CARD_DONE && card_action_is_pause(x->r.action))
+		x->result.outcome = judge_pause(x, rows);
 	if (x->result.outcome == CARD_UNDECIDED)
 		return;
 	PQclear(x->rows);
@@ -244,7 +316,13 @@ static void decide(void *ctx, const PGresult *rows, struct card_batch *b)
 	x->result.account = pg_uuid(rows, OWN, READ_ACCOUNT, x->found[OWN]) == 0 ? x->found[OWN] :
 										   NULL;
 	x->result.card = pg_uuid(rows, OWN, READ_CARD, x->card) == 0 ? x->card : NULL;
-	(void)!pg_uuid(rows, OTHER, READ_ACCOUNT, x->found[OTHER]); /* only a merge needs it */
+	(void)!pg_uuid(rows, OTHER, READ_ACCOUNT, x->found[OTHER]); /* of a merge or transfer */
+	if (is_transfer(x) && x->result.outcome == CARD_DONE) {
+		x->result.transfer = &x->transfer.terms;
+		x->result.holder = x->transfer.holder;
+		x->result.outcome = transfers_judge(&x->transfer, pg_text(rows, OWN, READ_TRANSFER),
+						    x->found[OWN], x->found[OTHER], b);
+	}
 	if (x->r.is_stored)
 		store_block(x, b);
 	else if (x->result.outcome == CARD_DONE)
@@ -292,12 +370,18 @@ static void submit(int revents, void *ctx)
 					   "fingerprint",
 					   sqljson_bytea(w->card_ask->fingerprint.data,
 							 w->card_ask->fingerprint.len)));
+	if (is_transfer(x))
+		sqljson_set(own, transfers_param(&x->transfer));
 	if (x->phone_hash[0] != '\0') {
 		char none[MEMBER_HASH_TEXT_BYTES]; /* what a cleared number has */
 
 		member_vault_hash(x->h, "", none);
 		sqljson_set(own, json_pack("{s:s, s:s}", "phone", x->phone_hash, "no_phone", none));
 	}
+	if (card_action_is_pause(x->r.action))
+		sqljson_set(own, json_pack("{s:{s:I, s:s, s:s, s:s}}", "pause", "at_ms",
+					   (json_int_t)hq_wall_ms(), "request", x->order, "by",
+					   x->r.by, "reason", x->r.reason));
 	x->job.param = json_pack("[o, o]", own, other);
 	cards_submit(x->h, &x->job);
 }
@@ -368,6 +452,8 @@ static void on_counted(void *ctx, int err, const PGresult *rows, const char *mes
 	x->is_counted = err == 0 && pg_bool(rows, 0, 0);
 	x->result.outcome = x->r.want != NULL && !x->is_code_tried ? CARD_TOO_OFTEN :
 								     CARD_NEEDS_SUPPORT;
+	if (x->r.action == TRIB__V1__CARD_ACTION__CARD_EXTEND)
+		x->result.outcome = CARD_EXTENDS_TOO_OFTEN;
 	if (x->is_counted)
 		submit(0, x);
 	else
@@ -375,8 +461,8 @@ static void on_counted(void *ctx, int err, const PGresult *rows, const char *mes
 }
 
 /* The count is committed before the change. If HQ dies between them, the retry is not counted
- * again, because each account counts once a day. */
-static void count_balance(struct change *x)
+ * again, because each account counts once a day. Only extensions count each time. */
+static void count_quota(struct change *x)
 {
 	const Trib__V1__Want *w = x->r.want;
 	const char *scope = w != NULL ? "store" : "user";
@@ -384,6 +470,11 @@ static void count_balance(struct change *x)
 					  x->r.by;
 	char balance[24];
 
+	if (x->r.action == TRIB__V1__CARD_ACTION__CARD_EXTEND) {
+		db_query(x->h->actions, "SELECT trib.quota_take('awards', $1, $2, 1)", 2,
+			 (const char *const[]){ scope, subject }, on_counted, x);
+		return;
+	}
 	snprintf(balance, sizeof(balance), "%lld",
 		 (long long)card_change_amount(balance_of(x, x->rows)));
 	db_query(x->h->actions, "SELECT trib.quota_take('small_changes', $1, $2, $3, $4)", 4,
@@ -412,14 +503,17 @@ static void on_done(void *ctx, int err, const char *message)
 	struct change *x = ctx;
 	int row = x->result.outcome == CARD_NEEDS_INTO_PIN ? OTHER : OWN;
 
-	if (err != 0)
+	/* A grant may have taken a use or the receipt from HQ since it was read. */
+	if (err == ERR_INVALID && is_transfer(x) && ++x->rounds < ROUNDS_MAX)
+		ev_once(x->h->loop, -1, 0, AGAIN_S, submit, x);
+	else if (err != 0)
 		end(x, err, message);
 	else if (x->result.outcome == CARD_UNDECIDED && ++x->rounds < ROUNDS_MAX)
 		ev_once(x->h->loop, -1, 0, AGAIN_S, submit, x);
 	else if (x->result.outcome == CARD_UNDECIDED)
 		end(x, ERR_AGAIN, "a store's block of the card is not carried out yet");
 	else if (x->result.outcome == CARD_NEEDS_QUOTA)
-		count_balance(x);
+		count_quota(x);
 	else if (x->result.outcome == CARD_NEEDS_SUPPORT && x->r.want != NULL &&
 		 x->r.want->has_code && !x->is_code_tried)
 		try_code(x);
@@ -452,9 +546,16 @@ void cards_change(struct hqd *h, const struct card_request *r)
 	x->r = *r;
 	x->job = (struct card_job){ .sql = read_sql, .decide = decide, .done = on_done, .ctx = x };
 	x->job.decides_nothing = r->is_stored;
+	if (is_transfer(x))
+		transfers_init(&x->transfer, &x->r);
 	if (r->want != NULL)
 		snprintf(x->order, sizeof(x->order), "%s %s", card_action_name(r->action),
 			 r->want->card_ask->order_no);
+	else if (card_action_is_pause(r->action))
+		snprintf(x->order, sizeof(x->order), "%s %d %d %d %lld %s",
+			 card_action_name(r->action), r->pause.first_day, r->pause.last_day,
+			 r->pause.days, (long long)r->pause.lot,
+			 r->pause.tier != NULL ? r->pause.tier : "");
 	if (r->action == TRIB__V1__CARD_ACTION__CARD_NEW_PHONE)
 		member_vault_hash(h, r->new_phone, x->phone_hash);
 	if (r->action != TRIB__V1__CARD_ACTION__CARD_NEW_PIN)

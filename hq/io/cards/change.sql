@@ -1,11 +1,24 @@
 -- name: read(sides)
--- columns: account, is_known, card, state, n_fitting, n_cards, is_due, is_in_old_system, pin, has_pin, home_store,
---   value, points, changes_left, is_same_order, is_closed, has_settled_phone, is_pin_new, small_changes
+-- columns: account, is_blocked, transfer,
+--   is_known, card, state, n_fitting, n_cards, is_due, is_in_old_system, pin, has_pin, home_store,
+--   value, points, changes_left, is_same_order, is_closed, has_settled_phone, is_pin_new, small_changes,
+--   pause_facts, today, pauses_in_year, is_pause_repeated, entries_today
 -- What card_change_decide() must know: one row for the request's own card or account (n = 1), and one for the other
 -- (n = 2). Where a side names an account, it means the card that fits `last4` and `card_id`; if `last4` is null, it
 -- means no card. `is_due` says that a block of one of the account's cards is due. `value` includes what the
 -- account's memberships would pay back, because whoever gets the card can have them refunded (IC8).
 SELECT a.account,
+	trib.status_of(a.account) = 'blocked',
+	(
+		SELECT coalesce(
+			trib.package_to_transfer(a.account, s.store, q.of_incarnation, q.of_seq),
+			trib.membership_to_transfer(a.account, s.store, q.of_incarnation, q.of_seq)
+		) || jsonb_build_object(
+			'is_recovering', EXISTS (SELECT FROM trib.card_redo WHERE account = ANY (trib.kin(a.account)))
+		)
+		FROM trib.store s
+		WHERE s.code = q.of_store OR s.store = 0 AND q.of_store = 'HQ'
+	),
 	a.account IS NOT NULL OR q.n = 2 AND EXISTS (SELECT FROM trib.card_state WHERE card = q.id),
 	coalesce(c.card, a.account), c.state, c.n_fitting, c.n, c.is_due, a.old_system IS NOT NULL,
 	CASE WHEN a.has_pin THEN coalesce(a.pin_sealed, '') END,
@@ -33,10 +46,13 @@ SELECT a.account,
 		WHERE d.account = ANY (trib.kin(a.account)) AND d.action IN ('pin', 'merge') AND d.store IS NOT NULL
 			AND d.at > now() - interval '7 days'
 	),
-	trib.store_quota('small_changes', q.store) -- null: no limit
+	trib.store_quota('small_changes', q.store), -- null: no limit
+	pause.facts, pause.today, pause.n_in_year AS pauses_in_year, pause.is_repeated AS is_pause_repeated,
+	pause.entries AS entries_today
 FROM jsonb_to_recordset(@sides::jsonb)
 	AS q(n int4, id uuid, is_card bool, last4 text, card_id text, other uuid, store int4, request text,
-		fingerprint bytea, phone bytea, no_phone bytea)
+		of_store text, of_incarnation int8, of_seq int8,
+		fingerprint bytea, phone bytea, no_phone bytea, pause jsonb)
 LEFT JOIN trib.account a ON a.account = trib.account_of(q.id),
 LATERAL (SELECT sum(principal + bonus) AS value, sum(points) AS points FROM trib.held_by(trib.kin(a.account))) held,
 LATERAL (
@@ -56,6 +72,9 @@ LATERAL (
 		FROM trib.cards_of(a.account)
 	) x
 ) c
+LEFT JOIN LATERAL (
+	SELECT * FROM trib.pause_case(a.account, q.store, q.pause) WHERE q.pause IS NOT NULL OFFSET 0
+) pause ON true
 ORDER BY q.n
 
 -- name: keep_phone(source, changes, account)

@@ -187,7 +187,7 @@ json_t *coupons_prepare(const struct hqd *h, struct coupon_page *p)
 						"key", p->items[i].key));
 	page = json_pack("{s:s, s:o, s:b, s:b, s:s*}", "rule", p->rule, "items", items, "is_claim",
 			 p->claim != NULL, "is_card",
-			 p->claim != NULL && p->claim->card_ask->card_no != NULL, "quota_of",
+			 p->claim != NULL && p->claim->card_ask->has_card_sealed, "quota_of",
 			 p->may_exceed != NULL ? p->by : NULL);
 	member_vault_hash(h, "", no_phone);
 	sqljson_set(page, json_pack("{s:s}", "no_phone", no_phone));

@@ -12,6 +12,7 @@
 
 #define GATHER_S 0.05
 #define RETRY_S 1.0
+#define RECALL_TTL_MS 60000
 #define DUES_AT_ONCE 64
 #define REDOS_AT_ONCE 250
 #define SLICES_AT_ONCE 64 /* as in trib.next_card_dues() */
@@ -152,6 +153,19 @@ static void add_leaving(const struct row *r, struct card_batch *b)
 		(void)cards_add_entry(b, &e);
 }
 
+/* A store has put a use back into a package that the account has given away. Its answer is an entry of that
+ * account, which makes the next sweep due. */
+static void recall_given(const struct row *r, struct card_batch *b)
+{
+	int32_t holder = (int32_t)pg_int(r->rows, r->at, HOLDER);
+	struct hq_stream *s = streams_find(b->h, holder_node(holder), holder_incarnation(holder));
+
+	if (s != NULL && s->is_active && streams_is_log_open(b->h, s) &&
+	    !ingest_is_blocked(b->h->ingest, s->node, s->incarnation, r->account))
+		cards_recall(b, s, r->account, TRIB__V1__UNIT__UNIT_VALUE,
+			     pg_int(r->rows, r->at, POINTS), RECALL_TTL_MS);
+}
+
 static void add_dues(void *ctx, const PGresult *rows, struct card_batch *b)
 {
 	(void)ctx;
@@ -169,6 +183,8 @@ static void add_dues(void *ctx, const PGresult *rows, struct card_batch *b)
 			add_change(&r, TRIB__V1__CARD_ACTION__CARD_MERGE, b);
 		else if (strcmp(what, "send_back") == 0)
 			add_change(&r, TRIB__V1__CARD_ACTION__CARD_SEND_BACK, b);
+		else if (strcmp(what, "recall") == 0)
+			recall_given(&r, b);
 		else if (what[0] != '\0')
 			add_leaving(&r, b);
 	}
@@ -251,7 +267,8 @@ static void run(void *ctx)
 	if (!book_is_connected(due.h->book))
 		worker_done(&worker, WORKER_UNTIL_WOKEN);
 	else
-		db_query(due.h->db, "SELECT * FROM trib.card_work()", 0, NULL, on_looked, NULL);
+		db_query_prepared(due.h->db, "SELECT * FROM trib.card_work()", 0, NULL, on_looked,
+				  NULL);
 }
 
 void cards_do_due(struct hqd *h)

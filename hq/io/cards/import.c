@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/card_seal.h"
 #include "common/core/member_code.h"
 #include "common/core/till/rules.h"
 #include "common/core/ledger/tier_status.h"
@@ -70,6 +71,7 @@ struct issue { /* it points into itself */
 	Trib__V1__Decision decision;
 	Trib__V1__Issued body;
 	Trib__V1__AccountOpened opened;
+	struct sealed_card card;
 	Trib__V1__SliceEffect effects[2], *list[2];
 	Trib__V1__LotTerms terms;
 };
@@ -124,7 +126,7 @@ static void open_account(const struct hqd *h, struct card *c, struct issue *x)
 	x->body.opened = &x->opened;
 	trib__v1__account_opened__init(&x->opened);
 	x->opened.account_type = account_type_of(c->row);
-	x->opened.card_no = (ProtobufCBinaryData){ strlen(c->card_no), (uint8_t *)c->card_no };
+	card_seal_opening(h->account_key, c->card_no, &x->card, &x->opened);
 	x->opened.has_has_member = x->opened.has_member = c->row->member != NULL;
 }
 

@@ -27,7 +27,6 @@ enum { /* the columns of trib.find_taken_packages() */
 	ACCOUNT,
 	IS_WAITING,
 	IS_SENT_BACK,
-	IS_PHONE,
 	TAKEN_ITEM,
 	TAKEN_USES,
 	TAKEN_PRINCIPAL,
@@ -103,10 +102,6 @@ static const char *fault_of(const struct import *m, const struct row *r,
 		return step->why; /* the rules may have changed since it was taken over */
 	if (r->rule == NULL)
 		return "unknown_package";
-	/* A phone number must stand in no journal. */
-	if ((pg_bool(r->rows, r->at, IS_PHONE) || takeover_is_phone(r->of->card_no, "")) &&
-	    strstr(r->of->ref, r->of->card_no) != NULL)
-		return "ref_has_phone";
 	return NULL;
 }
 

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "common/core/ledger/items.h"
-#include "hq/core/sale_refund.h"
+#include "common/io/date.h"
 #include "hq/io/cards/cards_private.h"
 
 static json_t *id_of(ProtobufCBinaryData id)
@@ -11,12 +11,28 @@ static json_t *id_of(ProtobufCBinaryData id)
 	return id.len > 0 ? sqljson_uuid(id.data) : NULL;
 }
 
-static void set_number(json_t *item, const char *card_no)
+static void set_number(json_t *item, ProtobufCBinaryData sealed, const char *masked)
 {
-	char masked[CARD_NO_MAX + 1];
+	sqljson_set(item, json_pack("{s:o, s:s}", "sealed", sqljson_bytea(sealed.data, sealed.len),
+				    "masked", masked));
+}
 
-	card_mask(card_no, masked);
-	sqljson_set(item, json_pack("{s:s, s:s}", "card_no", card_no, "masked", masked));
+static json_t *numbers_of(const int64_t *list, size_t n)
+{
+	json_t *numbers = json_array();
+
+	for (size_t i = 0; i < n; i++)
+		sqljson_append(numbers, json_integer(list[i]));
+	return numbers;
+}
+
+static void set_pause(json_t *item, const Trib__V1__PauseChange *p)
+{
+	sqljson_set(item, json_pack("{s:{s:i, s:i, s:o, s:o, s:o}}", "pause", "first_day",
+				    p->first_day, "last_day", p->last_day, "periods",
+				    numbers_of(p->periods, p->n_periods), "lots",
+				    numbers_of(p->lots, p->n_lots), "ended",
+				    numbers_of(p->ended, p->n_ended)));
 }
 
 static void set_changed(json_t *item, const Trib__V1__CardChanged *c)
@@ -27,14 +43,39 @@ static void set_changed(json_t *item, const Trib__V1__CardChanged *c)
 			      c->has_pin_sealed ?
 				      sqljson_bytea(c->pin_sealed.data, c->pin_sealed.len) :
 				      NULL));
-	if (c->new_card_no != NULL)
-		set_number(item, c->new_card_no);
+	if (c->pause != NULL)
+		set_pause(item, c->pause);
+	if (c->new_card_masked != NULL)
+		set_number(item, c->new_card_sealed, c->new_card_masked);
+}
+
+static void set_transfer(json_t *item, const Trib__V1__Entry *e)
+{
+	const Trib__V1__Transfer *t = transfer_of(e);
+	char day[DATE_TEXT_BYTES];
+	json_t *row;
+
+	date_format(t->day, day);
+	row = json_pack("{s:o, s:s, s:s, s:I, s:I}", "receiver", id_of(t->receiver), "day", day,
+			"item", t->item, "quantity", (json_int_t)t->quantity, "amount",
+			(json_int_t)t->amount);
+	if (t->has_lot)
+		sqljson_set(row, json_pack("{s:I}", "lot", (json_int_t)t->lot));
+	else
+		sqljson_set(row, json_pack("{s:i, s:I, s:I, s:i}", "store", t->of_node,
+					   "incarnation", (json_int_t)t->of_incarnation, "seq",
+					   (json_int_t)t->of_seq, "days_used", t->days_used));
+	sqljson_set(item, json_pack("{s:o, s:o}", "transfer", row, "receipt", cards_receipt_of(e)));
 }
 
 json_t *cards_receipt_of(const Trib__V1__Entry *e)
 {
 	const Trib__V1__Refund *b = entry_refund(e);
+	const Trib__V1__Transfer *t = transfer_of(e);
 
+	if (t != NULL && t->of_node != 0)
+		return json_pack("[i, I, I, I]", t->of_node, (json_int_t)t->of_incarnation,
+				 (json_int_t)t->of_seq, (json_int_t)t->rest);
 	if (b == NULL)
 		return json_null();
 	return json_pack("[i, I, I, I]", b->of_node, (json_int_t)b->of_incarnation,
@@ -42,12 +83,14 @@ json_t *cards_receipt_of(const Trib__V1__Entry *e)
 }
 
 /* The rows for trib.put_back, as book_fill_put_back() computes them. */
-static json_t *put_back_of(const Trib__V1__Refund *b)
+static json_t *put_back_of(const Trib__V1__Entry *e)
 {
+	Trib__V1__SliceBack **back;
+	size_t n = entry_slices_back(e, &back);
 	json_t *rows = json_array();
 
-	for (size_t i = 0; i < b->n_back; i++) {
-		const Trib__V1__SliceBack *s = b->back[i];
+	for (size_t i = 0; i < n; i++) {
+		const Trib__V1__SliceBack *s = back[i];
 		int64_t lot = lot_uncredit(s->lot);
 
 		sqljson_append(rows,
@@ -69,7 +112,6 @@ static json_t *returned_of(const Trib__V1__Refund *b)
 
 static void set_refund(json_t *item, const Trib__V1__Entry *e)
 {
-	const Trib__V1__SliceEffect *credit = sale_refund_credit(e);
 	const Trib__V1__Refund *b = e->refund;
 
 	sqljson_set(item,
@@ -77,10 +119,8 @@ static void set_refund(json_t *item, const Trib__V1__Entry *e)
 			      cards_receipt_of(e), "amount", (json_int_t)b->amount, "seq",
 			      (json_int_t)e->seq, "business_day", e->business_day, "days_used",
 			      b->has_days_used ? json_integer(b->days_used) : NULL));
-	sqljson_set(item,
-		    json_pack("{s:o, s:o*, s:I, s:o*}", "put_back", put_back_of(b), "returned",
-			      returned_of(b), "points", (json_int_t)b->points_returned, "lot",
-			      credit != NULL ? json_integer(credit->lot) : NULL));
+	sqljson_set(item, json_pack("{s:o, s:o*, s:I}", "put_back", put_back_of(e), "returned",
+				    returned_of(b), "points", (json_int_t)b->points_returned));
 }
 
 static void set_leaving(json_t *item, const Trib__V1__Entry *e)
@@ -101,6 +141,10 @@ static void set_leaving(json_t *item, const Trib__V1__Entry *e)
 		sqljson_set(item,
 			    json_pack("{s:s}", "what",
 				      e->decision->request != NULL ? "pay_out" : "cancel_package"));
+	if (refund_new_lot(e) != NULL)
+		sqljson_set(item, json_pack("{s:I}", "lot", (json_int_t)refund_new_lot(e)->lot));
+	if (entry_by_balance(e) > 0)
+		sqljson_set(item, json_pack("{s:o}", "put_back", put_back_of(e)));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
 		set_refund(item, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_MOVED)
@@ -122,7 +166,6 @@ static json_t *lot_of(const Trib__V1__SliceEffect *s)
 static void set_issued(json_t *item, const Trib__V1__Entry *e)
 {
 	const Trib__V1__Issued *x = e->issued;
-	char card_no[CARD_NO_MAX + 1];
 
 	sqljson_set(item, json_pack("{s:s, s:i, s:b, s:b, s:b, s:s*, s:s*, s:i}", "what", "issued",
 				    "store", x->store, "is_waiting", x->is_waiting, "is_prefunded",
@@ -140,9 +183,7 @@ static void set_issued(json_t *item, const Trib__V1__Entry *e)
 		sqljson_set(item, json_pack("{s:s*}", "account_type", x->account_type));
 		return;
 	}
-	snprintf(card_no, sizeof(card_no), "%.*s", (int)x->opened->card_no.len,
-		 (const char *)x->opened->card_no.data);
-	set_number(item, card_no);
+	set_number(item, x->opened->card_sealed, x->opened->card_masked);
 	sqljson_set(item, json_pack("{s:s}", "account_type", x->opened->account_type));
 }
 
@@ -196,6 +237,8 @@ json_t *cards_item_of(const Trib__V1__Entry *e)
 		sqljson_set(item,
 			    json_pack("{s:s, s:i, s:s*}", "campaign", d->reward->campaign,
 				      "issued_on", d->reward->day, "call_key", d->reward->key));
+	if (transfer_of(e) != NULL)
+		set_transfer(item, e);
 	if (e->has_lane)
 		sqljson_set(item, json_pack("{s:I}", "lane", (json_int_t)e->lane));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED)

@@ -36,7 +36,8 @@ static struct {
 	bool has_entries; /* the job's transaction adds entries to HQ's journal */
 	bool has_merge; /* one of them merges accounts */
 	bool has_refund; /* one of them is a refund or a closing, which may end a tier */
-	bool has_tier; /* one of them imports a tier into an account that exists */
+	bool has_tier; /* one of them imports or transfers a tier to an account that exists */
+	bool has_refill; /* one of them transfers a package, which goes on to a store */
 } jobs; /* a process has one HQ */
 
 static uint64_t number_after(const struct hqd *h, uint64_t seq)
@@ -76,6 +77,10 @@ json_t *cards_add_entry(struct card_batch *b, Trib__V1__Entry *e)
 	jobs.has_tier |= e->body_case == TRIB__V1__ENTRY__BODY_ISSUED &&
 			 e->issued->opened == NULL &&
 			 (e->issued->tier != NULL || e->issued->membership != NULL);
+	jobs.has_tier |= e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED &&
+			 e->card_changed->pause != NULL;
+	jobs.has_tier |= transfer_of(e) != NULL && !transfer_of(e)->has_lot;
+	jobs.has_refill |= transfer_of(e) != NULL && transfer_of(e)->has_lot;
 	jobs.has_merge |= e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED &&
 			  e->card_changed->has_into;
 	jobs.has_refund |= entry_refund_top_up(e) != NULL || entry_refund(e) != NULL ||
@@ -134,12 +139,14 @@ static void on_written(void *ctx, int err, const char *message)
 		usual_stores_wake(h);
 		h->up->pool_grew();
 	}
-	/* Both also after an error: only the commit's answer may be lost. */
+	/* These also after an error: only the commit's answer may be lost. */
 	if (jobs.has_merge || jobs.has_refund || jobs.has_tier)
 		tier_review_start(h);
 	if (jobs.has_merge)
 		member_news_send(h);
-	jobs.has_merge = jobs.has_refund = jobs.has_tier = false;
+	if (jobs.has_refill)
+		refills_wake(h);
+	jobs.has_merge = jobs.has_refund = jobs.has_tier = jobs.has_refill = false;
 	PQclear(jobs.rows);
 	jobs.rows = NULL;
 	free(jobs.param);

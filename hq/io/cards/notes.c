@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/ledger/lot_records.h"
 #include "common/io/xalloc.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/sealing.h"
@@ -97,9 +98,26 @@ static json_t *accounts_of(const Trib__V1__Entry *e)
 	if ((c != NULL && c->action == TRIB__V1__CARD_ACTION__CARD_BLOCK) ||
 	    (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED && e->issued->opened != NULL))
 		return json_array();
+	if (c != NULL && c->transfer != NULL)
+		into = c->transfer->receiver.data;
 	if (into == NULL || memcmp(into, e->account.data, ACCOUNT_ID_BYTES) == 0)
 		return json_pack("[o]", sqljson_uuid(e->account.data));
 	return json_pack("[o, o]", sqljson_uuid(e->account.data), sqljson_uuid(into));
+}
+
+/* The older lots that a refund puts value into. */
+static json_t *refilled_lots_of(const Trib__V1__Entry *e)
+{
+	bool is_refund = entry_refund(e) != NULL || entry_refund_top_up(e) != NULL;
+	json_t *lots = json_array();
+
+	for (size_t i = 0; is_refund && i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *f = e->effects[i];
+
+		if (f->lot > 0 && f->principal + f->bonus > 0 && f != refund_new_lot(e))
+			sqljson_append(lots, json_integer(lot_uncredit(f->lot)));
+	}
+	return lots;
 }
 
 static void add_redo(ProtobufCBinaryData bytes, ProtobufCBinaryData old_key, json_t *redo)
@@ -107,15 +125,18 @@ static void add_redo(ProtobufCBinaryData bytes, ProtobufCBinaryData old_key, jso
 	Trib__V1__Entry *e = xcheck(trib__v1__entry__unpack(NULL, bytes.len, bytes.data));
 	json_t *lots = json_array();
 
+	if (transfer_of(e) != NULL && transfer_of(e)->has_lot)
+		sqljson_append(lots, json_integer(transfer_of(e)->lot));
 	for (size_t i = 0; i < e->n_effects; i++) {
 		if (e->effects[i]->lot > 0 && e->effects[i]->principal + e->effects[i]->bonus < 0)
 			sqljson_append(lots, json_integer(e->effects[i]->lot));
 	}
-	sqljson_append(redo, json_pack("{s:o, s:I, s:o, s:o, s:o, s:o, s:o}", "old_key",
+	sqljson_append(redo, json_pack("{s:o, s:I, s:o, s:o, s:o, s:o, s:o, s:o}", "old_key",
 				       sqljson_uuid(old_key.len > 0 ? old_key.data : NULL), "no",
 				       (json_int_t)e->decision->no, "account",
 				       sqljson_uuid(e->account.data), "accounts", accounts_of(e),
-				       "lots", lots, "receipt", cards_receipt_of(e), "bytes",
+				       "lots", lots, "refilled_lots", refilled_lots_of(e),
+				       "receipt", cards_receipt_of(e), "bytes",
 				       sqljson_bytea(bytes.data, bytes.len)));
 	trib__v1__entry__free_unpacked(e, NULL);
 }

@@ -8,6 +8,7 @@
 #include "common/io/xalloc.h"
 #include "hq/io/cards/cards_private.h"
 #include "hq/io/clock.h"
+#include "hq/io/down/account_view.h"
 #include "hq/io/down/membership_rows.h"
 #include "hq/io/streams.h"
 #include "hq/io/cards/payouts.sql.h"
@@ -64,6 +65,46 @@ static Trib__V1__Entry *unpack(const char *hex, ProtobufCAllocator *allocator)
 	return trib__v1__entry__unpack(allocator, b.len, b.data);
 }
 
+int cards_read_buyer(const json_t *row, struct arena *a, const struct buyer **ret)
+{
+	const json_t *lots = json_object_get(row, "lots"),
+		     *entries = json_object_get(row, "entries");
+	struct buyer *b;
+
+	*ret = NULL;
+	if (!json_is_object(row))
+		return 0;
+	b = arena_alloc(a, sizeof(*b) + json_array_size(lots) * sizeof(b->lots[0]));
+	if (b == NULL)
+		return ERR_FULL;
+	b->has_doubtful_credit = json_is_true(json_object_get(row, "has_doubtful_credit"));
+	b->n_lots = json_array_size(lots);
+	for (size_t i = 0; i < b->n_lots; i++) {
+		const json_t *lot = json_array_get(lots, i);
+
+		b->lots[i] = (struct paying_lot){
+			.record.lot = number_of(lot, "lot"),
+			.is_held = json_is_true(json_object_get(lot, "is_held")),
+		};
+	}
+	for (size_t i = 0; i < json_array_size(entries); i++) {
+		Trib__V1__Entry *e = unpack(json_string_value(json_array_get(entries, i)), NULL);
+
+		if (e == NULL)
+			return ERR_INVALID;
+		for (size_t k = 0, n = 1; k < b->n_lots; k++) /* other lots are left out */
+			(void)!lot_records_add(&b->lots[k].record, 1, &n, e);
+		trib__v1__entry__free_unpacked(e, NULL);
+	}
+	*ret = b;
+	return 0;
+}
+
+static int read_buyer(struct paying *x, const json_t *row, const struct buyer **ret)
+{
+	return cards_read_buyer(json_object_get(row, "buyer"), &x->payout.arena, ret);
+}
+
 static int read_lot(struct paying *x, json_t *row)
 {
 	struct payout *p = &x->payout;
@@ -87,6 +128,19 @@ static int read_entry(struct paying *x, json_t *hex)
 	(void)!lot_records_add(p->records, p->n_records, &p->n_records, e); /* it has each lot */
 	trib__v1__entry__free_unpacked(e, NULL);
 	return 0;
+}
+
+static int read_top_up(struct paying *x, json_t *row)
+{
+	struct payout *p = &x->payout;
+	const Trib__V1__Entry *e = unpack(text_of(row, "top_up"), &p->arena.allocator);
+
+	if (e == NULL || p->n_top_ups == PAYOUT_MAX_ENTRIES)
+		return ERR_FULL;
+	if (entry_by_balance(e) == 0)
+		return 0;
+	p->top_ups[p->n_top_ups] = e;
+	return read_buyer(x, row, &p->buyers[p->n_top_ups++]);
 }
 
 /* The row of a credit lot has the terms of the lot that it belongs to. */
@@ -167,11 +221,12 @@ static int read_receipt(struct paying *x, json_t *row)
 {
 	Trib__V1__Entry *sale = unpack(text_of(row, "sale"), &x->payout.arena.allocator);
 	const struct hq_stream *s = holder_in(x, row);
+	const struct buyer *buyer;
 	int r;
 
-	if (sale == NULL || entry_membership(sale) == NULL)
+	if (sale == NULL || entry_membership(sale) == NULL || read_buyer(x, row, &buyer) < 0)
 		return ERR_INVALID;
-	r = payout_add_membership(&x->payout, sale, number_of(row, "refunded"));
+	r = payout_add_membership(&x->payout, sale, buyer, number_of(row, "refunded"));
 	if (r == 0 && s != NULL && s->is_active)
 		return read_holder(x, row);
 	return r == ERR_NOT_FOUND ? 0 : r;
@@ -197,14 +252,17 @@ static int read_pool(struct paying *x, const PGresult *rows)
 
 	(void)json_array_clear(x->recalls);
 	x->farthest = CANCEL_IN_POOL;
-	p->n_records = p->n_entries = 0;
+	p->n_records = p->n_top_ups = p->n_entries = 0;
 	p->sums = (struct payout_sums){ 0 };
+	p->received = NULL;
 	arena_init(&p->arena, x->memory, sizeof(x->memory));
 	account_init(&p->pool, x->result.account, "default");
 	p->pool.memberships = membership_rows_read(pg_text(rows, 0, HOLDINGS_MEMBERSHIPS));
 	r = read_list(x, rows, HOLDINGS_LOTS, read_lot);
 	if (r == 0)
 		r = read_list(x, rows, HOLDINGS_ENTRIES, read_entry);
+	account_view_add_receivers(pg_text(rows, 0, HOLDINGS_RECEIVERS), p->records, p->n_records,
+				   &p->n_records);
 	return r < 0 ? r : read_list(x, rows, HOLDINGS_SLICES, read_slice);
 }
 
@@ -214,10 +272,16 @@ static int build(struct paying *x, const PGresult *rows)
 	struct payout *p = &x->payout;
 	int r = read_pool(x, rows);
 
+	p->records = xreallocarray(p->records, p->n_records + PAYOUT_MAX_ENTRIES + 1,
+				   sizeof(p->records[0]));
+	p->decision_no = cards_next_decision_no(x->h) + (x->r.lot == 0); /* after add_closing() */
+	p->wall_ms = x->wall_ms;
 	if (r == 0)
 		r = read_list(x, rows, HOLDINGS_HOLDERS, read_holder);
 	if (r == 0)
 		r = read_list(x, rows, HOLDINGS_RECEIPTS, read_receipt);
+	if (r == 0)
+		r = read_list(x, rows, HOLDINGS_TOP_UPS, read_top_up);
 	if (r == 0)
 		r = payout_add_lots(p);
 	return r == 0 && x->r.lot == 0 ? payout_void_rest(p) : r;
@@ -262,9 +326,13 @@ static enum code build_refund(struct paying *x, const json_t *row)
 		if (how.of.returned == NULL)
 			return CODE_INTERNAL;
 	}
-	if (sale == NULL)
+	if (sale == NULL || read_buyer(x, row, &how.buyer) < 0)
 		return CODE_INTERNAL;
 	sale->account.data = p->pool.id; /* its own account may have been merged */
+	if (how.buyer != NULL) { /* the buyer keeps the points */
+		sale->sale->points_rate = NULL;
+		sale->sale->points_earned = 0;
+	}
 	p->n_entries = 1;
 	return sale_refund_decide(&p->pool, &how, &p->arena, &p->entries[0], &x->result.refund);
 }
@@ -288,7 +356,9 @@ static enum payout_verdict judge_sale(struct paying *x, const PGresult *rows, js
 		return PAYOUT_NOTHING_LEFT;
 	if (!is_preview && sums->to_payer != x->r.sale.to_payer)
 		return PAYOUT_AMOUNT_DIFFERS;
-	if (sums->credited > 0 && !json_is_true(json_object_get(row, "allows_top_ups")))
+	/* No store could refund a transferred membership to its tenders instead. */
+	if (sums->credited > 0 && json_is_null(json_object_get(row, "buyer")) &&
+	    !json_is_true(json_object_get(row, "allows_top_ups")))
 		return PAYOUT_NO_TOP_UPS;
 	r = read_list(x, rows, HOLDINGS_POINTS, read_points);
 	if (r == 0 && s != NULL && s->is_active)
@@ -509,7 +579,8 @@ void cards_pay_out(struct hqd *h, const struct payout_request *r)
 	x->r = *r;
 	x->recalls = json_array();
 	x->wall_ms = hq_wall_ms();
-	x->payout.day = r->day;
+	x->payout.day = r->lot != 0 ? hq_today() : r->day;
+	x->payout.only_lot = r->lot;
 	x->payout.is_by_merchant = r->is_by_merchant;
 	x->payout.tender = r->tender;
 	if (r->proposal != NULL) {

@@ -82,4 +82,7 @@ void cards_pay_out(struct hqd *h, const struct payout_request *r);
 /* The `why` of a proposal's outcome, as static text. NULL: the verdict is no failure. */
 const char *cards_payout_failure(enum payout_verdict verdict);
 
+/* Read what trib.other_buyer() returns into arena memory. ERR_FULL, ERR_INVALID. */
+int MUST_CHECK cards_read_buyer(const json_t *row, struct arena *a, const struct buyer **ret);
+
 #endif

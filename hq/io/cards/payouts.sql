@@ -1,6 +1,6 @@
 -- name: holdings(request)
 -- columns: account, home_store, is_closed, is_in_old_system, is_recovering, is_done, lots, slices, holders, entries,
---   memberships, receipts, request, sale, points
+--   memberships, receipts, request, sale, points, top_ups, receivers
 -- What a payout must know of an account and of those merged with it. There is no row if the account is unknown. Days
 -- count from 1970-01-01, and 2147483647 is LOT_NEVER. The units are 1 value, 2 points and 3 uses, and bit 62 marks a
 -- credit lot. OFFSET 0 keeps the lookups by index, for one account at a time.
@@ -30,6 +30,7 @@ held AS MATERIALIZED (
 	LEFT JOIN LATERAL (SELECT * FROM trib.lot_terms WHERE lot = s.lot OFFSET 0) i ON true
 	WHERE (s.principal | s.bonus) <> 0
 		AND asked.lot IN (0, s.lot & ~(1::int8 << 62))
+		AND (i.lot IS NULL OR coalesce(trib.lot_receiver(s.lot) = asked.root, true)) -- else it must move on
 		AND (s.unit <> 3 OR coalesce(i.last_day >= asked.day, true))
 ),
 issued AS MATERIALIZED (
@@ -83,6 +84,8 @@ SELECT a.account, a.home_store, a.status = 'closed', a.old_system IS NOT NULL,
 			-- refund, refund_top_up, expired, reversal, revived, booked_late, adjusted, booked_out
 			WHERE of = k AND kind IN (37, 38, 41, 51, 110, 113, 116, 123)
 				AND trib.is_booked(store, incarnation, seq)
+			UNION ALL
+			SELECT g.bytes FROM trib.givers_refunds(k) g
 			OFFSET 0
 		) e
 	),
@@ -92,6 +95,7 @@ SELECT a.account, a.home_store, a.status = 'closed', a.old_system IS NOT NULL,
 			'sale', encode(e.bytes, 'hex'), 'account', trib.format_account(a.account),
 			'store', trib.party_name(m.store), 'incarnation', m.incarnation, 'seq', m.seq,
 			'refunded', r.refunded,
+			'buyer', trib.other_buyer(e.account, e.bytes, asked.kin),
 			'holder', coalesce(r.holder, trib.holder_of(m.store, m.incarnation))
 		) ORDER BY m.first_day DESC, m.store, m.incarnation, m.seq)
 		FROM unnest(asked.kin) k
@@ -110,12 +114,15 @@ SELECT a.account, a.home_store, a.status = 'closed', a.old_system IS NOT NULL,
 			'sale', encode(e.bytes, 'hex'), 'account', trib.format_account(e.account),
 			'store', s.code, 'incarnation', e.incarnation, 'seq', e.seq, 'allows_top_ups', s.allows_top_ups,
 			'refunded', r.refunded, 'returned', encode(r.returned, 'hex'),
+			'buyer', trib.other_buyer(e.account, e.bytes, asked.kin),
 			'holder', coalesce(r.holder, trib.holder_of(e.store, e.incarnation))
 		)
 		FROM trib.store s
 		CROSS JOIN trib.entry_at(s.store, asked.incarnation, asked.seq) e
 		LEFT JOIN trib.receipt r ON (r.store, r.incarnation, r.seq) = (e.store, e.incarnation, e.seq)
-		WHERE s.code = asked.store AND e.kind = 36 AND e.account = ANY (asked.kin) -- 36 sale
+		WHERE s.code = asked.store AND e.kind = 36 -- 36 sale
+			AND coalesce(trib.membership_receiver(e.store, e.incarnation, e.seq), e.account)
+				= ANY (asked.kin)
 			AND trib.is_booked(e.store, e.incarnation, e.seq)
 	),
 	(
@@ -128,7 +135,15 @@ SELECT a.account, a.home_store, a.status = 'closed', a.old_system IS NOT NULL,
 				AND (holder <> 0 OR account <> a.account)
 			GROUP BY 1, 2, 3
 		) p
-	)
+	),
+	(
+		SELECT json_agg(json_build_object(
+			'top_up', encode(e.bytes, 'hex'), 'buyer', trib.other_buyer(e.account, e.bytes, asked.kin)
+		) ORDER BY t.lot)
+		FROM issued t, trib.package_top_up(t.lot) e
+		WHERE asked.seq = 0
+	),
+	trib.receivers_records(asked.kin)
 FROM asked
 JOIN trib.account a ON a.account = asked.root
 

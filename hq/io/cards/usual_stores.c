@@ -94,6 +94,7 @@ static int fill(void *ctx, struct down_op *op)
 	char *changes = sqljson_finish(json_incref(job.changes));
 
 	(void)ctx;
+	down_op_keep_plans(op);
 	down_op_statement(op, &(struct book_statement){
 				      .sql = "SELECT trib.save_usual_stores($1::int8, $2::jsonb)",
 				      .n_params = 2,

@@ -29,8 +29,14 @@ WITH bookings AS MATERIALIZED (
 		LATERAL (
 			SELECT first_seq, kind, account, bytes
 			FROM trib.journal
-			WHERE store = b.store AND incarnation = b.incarnation AND last_seq >= b.from_seq
-				AND first_seq BETWEEN b.from_seq - 511 AND b.to_seq
+			WHERE store = b.store AND incarnation = b.incarnation AND first_seq <= b.to_seq
+				-- Recent rows are small, so going back by 511 entries would read hundreds of them.
+				AND first_seq >= (
+					SELECT max(first_seq)
+					FROM trib.journal
+					WHERE store = b.store AND incarnation = b.incarnation
+						AND first_seq <= b.from_seq
+				)
 			OFFSET 0
 		) j,
 		unnest(j.kind, j.account, j.bytes) WITH ORDINALITY e(kind, account, bytes, n),
@@ -63,7 +69,8 @@ WITH bookings AS MATERIALIZED (
 					AS held,
 				bool_or(node = 0) AS has_pooled
 			FROM trib.holding h
-			WHERE account = e.account AND unit = 1 AND principal + bonus > 0 -- unit 1 value
+			WHERE account = e.account AND NOT is_empty
+				AND unit = 1 AND principal + bonus > 0 -- unit 1 value
 				AND NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot OFFSET 0)
 		) v
 )

@@ -24,6 +24,7 @@
 #include "hq/io/check/check.sql.h"
 
 #define ARENA_BYTES (8u << 20) /* one entry of 64 KiB unpacks to at most 72 times that */
+#define STEP_ENTRIES (1u << 18)
 #define EXIT_DIFFERENT 5
 #define BEGIN_SQL "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
 
@@ -281,13 +282,27 @@ static int print_result(struct check_run *c, json_t *result)
 	return c->n_differences > 0 ? EXIT_DIFFERENT : 0;
 }
 
+static void compare_store(struct check_run *c, const struct check_store *s)
+{
+	check_steps_begin_store(c, s->store);
+	check_grants_load(c, s);
+	check_stock_begin_store(c, s);
+	check_journal(c, s);
+	check_store_tables(c, s);
+	check_budgets_of_store(c, s);
+	check_shifts_of_store(c, s);
+	check_stock_of_store(c, s);
+	check_down(c, s);
+	check_daily_end_store(c);
+}
+
 /* It stops as soon as a full proof is needed, because everything is done again then. */
 static void compare_all(struct check_run *c)
 {
 	if (!c->goes_on && !check_archive(c))
 		return;
 	for (size_t i = 0; i < c->n_incarnations; i++)
-		c->n_to_fold +=
+		c->n_to_read +=
 			c->incarnations[i].booked.seq - c->incarnations[i].proven.journal.seq;
 	check_load_accounts(c);
 	check_memberships_load(c);
@@ -298,24 +313,20 @@ static void compare_all(struct check_run *c)
 	check_bookings_open(c);
 	check_holdings_open(c);
 	for (size_t i = 0; i < c->n_stores; i++) { /* HQ's own journal, store 0, is the first */
-		check_daily_begin_store(c, c->stores[i].store);
-		check_stock_begin_store(c, &c->stores[i]);
-		check_journal(c, &c->stores[i]);
-		check_store_tables(c, &c->stores[i]);
-		check_budgets_of_store(c, &c->stores[i]);
-		check_shifts_of_store(c, &c->stores[i]);
-		check_stock_of_store(c, &c->stores[i]);
-		check_down(c, &c->stores[i]);
-		check_daily_end_store(c);
+		compare_store(c, &c->stores[i]);
+		if (i == 0) /* it needs only HQ's entries, and a step does not save its rows */
+			check_imports_end(c);
 		if (c->full_proof_reason != NULL)
 			return;
+		check_steps_end_store(c, i + 1);
 	}
+	check_signatures_wait(c);
+	check_grants_load(c, NULL);
 	check_bookings_end(c);
 	check_moves(c);
 	check_holdings_end(c);
 	check_memberships_end(c);
 	check_budgets_end(c);
-	check_imports_end(c);
 	check_items_end(c);
 	check_chain_tables(c);
 	check_cards(c);
@@ -376,6 +387,7 @@ static int check_one_journal(struct check_run *c, const char *code)
 	c->n_entries = 0;
 	check_journal(c, found);
 	check_down(c, found);
+	check_signatures_wait(c);
 	return print_result(c, json_pack("{s:s, s:I, s:b}", "store", code, "entries",
 					 (json_int_t)c->n_entries, "ok", c->n_differences == 0));
 }
@@ -410,7 +422,10 @@ static const char *choose_source(const struct config *config)
 
 static int begin(struct check_run *c, const char *postgres, const char *data_dir)
 {
+	const char *step = getenv(CHECK_STEP);
+
 	memset(c, 0, sizeof(*c));
+	c->step_entries = step != NULL && atoi(step) > 0 ? (unsigned)atoi(step) : STEP_ENTRIES;
 	strcpy(c->changed, "true");
 	c->first_posted_day = INT32_MAX;
 	c->differences = json_array();
@@ -418,6 +433,7 @@ static int begin(struct check_run *c, const char *postgres, const char *data_dir
 	arena_init(&c->arena, c->memory, ARENA_BYTES);
 	refold_init(&c->refold, &grower);
 	growing_init(&c->periods, &grower, sizeof(struct check_period), sizeof(int32_t));
+	growing_init(&c->rule_versions, &grower, sizeof(uint64_t), sizeof(uint64_t));
 	check_repairs_init(c);
 	if (load_hq_key(c, data_dir) < 0)
 		return ERR_IO;
@@ -445,10 +461,13 @@ static void finish(struct check_run *c)
 	check_budgets_finish(c);
 	check_shifts_finish(c);
 	check_imports_finish(c);
-	if (c->has_items)
+	if (c->has_items) {
 		growing_finish(&c->items);
+		growing_finish(&c->transfers);
+	}
 	c->has_items = false;
 	growing_finish(&c->periods);
+	growing_finish(&c->rule_versions);
 	refold_finish(&c->refold);
 	rule_sets_finish(&c->rule_sets);
 	json_decref(c->differences);
@@ -459,13 +478,14 @@ static void finish(struct check_run *c)
 	free(c->memory);
 }
 
-/* A proof for the running trib-hq. */
-static void prove(struct check_run *c, const char *postgres, const char *data_dir, bool wants_last)
+static void prove(struct check_run *c, const char *postgres, const char *data_dir,
+		  enum proof_kind kind)
 {
-	c->reports_progress = true;
-	check_daily_begin(c, data_dir, postgres, wants_last);
+	c->reports_progress = kind != PROOF_TEMPORARY;
+	check_daily_begin(c, data_dir, postgres, kind);
 	if (c->full_proof_reason == NULL)
 		compare_all(c);
+	check_signatures_wait(c);
 	check_daily_end(c);
 }
 
@@ -475,6 +495,7 @@ int check_main(const struct config *config)
 	const char *postgres = choose_source(config);
 	const char *data_dir = config_string(config, "hq", "data_dir");
 	const char *task = getenv(CHECK_TASK), *why_full = "asked";
+	enum proof_kind kind = PROOF_TEMPORARY;
 	double started = now_s();
 	json_t *result;
 	int r;
@@ -488,16 +509,20 @@ int check_main(const struct config *config)
 		finish(&c);
 		return r;
 	}
-	if (task == NULL)
-		compare_all(&c);
-	else
-		prove(&c, postgres, data_dir, strcmp(task, "daily") == 0);
-	if (c.full_proof_reason != NULL) {
+	if (task != NULL)
+		kind = strcmp(task, "daily") == 0 ? PROOF_LAST : PROOF_STEPS;
+	prove(&c, postgres, data_dir, kind);
+	if (kind == PROOF_LAST)
 		why_full = c.full_proof_reason;
+	while (c.full_proof_reason != NULL && kind != PROOF_NEW) {
+		if (kind == PROOF_STEPS)
+			fprintf(stderr, "trib-hq: books-check: the full proof begins again: %s\n",
+				c.full_proof_reason);
+		kind = kind == PROOF_LAST ? PROOF_STEPS : PROOF_NEW;
 		finish(&c);
 		if (begin(&c, postgres, data_dir) < 0)
 			return 1;
-		prove(&c, postgres, data_dir, false);
+		prove(&c, postgres, data_dir, kind);
 	}
 	result = books_result(&c, c.goes_on ? NULL : why_full, started);
 	if (task != NULL)

@@ -9,6 +9,7 @@
 
 #define CHECK_TASK "TRIB_CHECK" /* in the environment */
 #define CHECK_REPLICA "TRIB_CHECK_REPLICA" /* likewise */
+#define CHECK_STEP "TRIB_CHECK_STEP" /* likewise, for tests: the entries of a full proof's step */
 #define CHECK_LAST_FILE "last-check.json" /* in the data folder */
 
 /* Recompute the books in one snapshot, and print the result as one JSON object:
@@ -17,10 +18,10 @@
  *    "entries_read", "full_because", "as_of", "server", "differences": [first 100]}
  *
  * HQ's public key is taken from data_dir, not from the database. Without CHECK_TASK the proof
- * begins at the first entry, and writes nothing. A running trib-hq sets it to one of these:
+ * begins at the first entry, and keeps nothing. A running trib-hq sets it to one of these:
  *
  *   daily       go on from the last proof if that can be done, and keep this one (check_daily.c)
- *   full        begin at the first entry, and keep this proof
+ *   full        begin at the first entry or at the last step (check_steps.c), and keep this proof
  *   store CODE  check only that store's journal: {"store", "entries", "ok", "differences"}
  *   custody DAY see trace.h
  *

@@ -115,7 +115,9 @@ void check_budgets_of_store(struct check_run *c, const struct check_store *s)
 	struct growing *uses = &c->budgets.uses;
 	struct pgcursor rows;
 
-	if (!c->budgets.is_checked)
+	if (c->is_continued && c->skips_proven && growing_n(uses) > 0) /* DP7 */
+		c->full_proof_reason = "rows_changed";
+	if (c->skips_proven)
 		return;
 	pgcursor_open(&rows, c->conn, "uses", uses_sql, s->store);
 	while (pgcursor_next(&rows)) {

@@ -109,9 +109,9 @@ void check_cards(struct check_run *c)
 	while (pgcursor_next(&rows))
 		compare_row(c, &rows);
 	pgcursor_close(&rows);
-	for (size_t i = 0; i < n; i++) {
-		const struct refold_decided d =
-			*(struct refold_decided *)growing_row(&c->refold.decided, i);
+	for (struct growing_scan scan = { 0 };
+	     (!c->goes_on || scan.n < n) && growing_next(&c->refold.decided, &scan);) {
+		const struct refold_decided d = *(const struct refold_decided *)scan.row;
 
 		if (!d.is_seen)
 			compare(c, d.id, &(struct refold_decided){ 0 }, d.id);

@@ -30,11 +30,15 @@ LEFT JOIN trib.account a(id) USING (id)
 
 -- name: inherited
 -- columns: lot
--- The lots whose copies of their terms differ between merged accounts (B83). Bit 62 marks a credit lot.
+-- The lots whose copies of their terms differ between accounts (B83). Bit 62 marks a credit lot.
 SELECT lot
 FROM trib.holding
 WHERE lot >> 62 = 0 AND node = trib.lot_holder(lot)
-	AND account IN (SELECT unnest(ARRAY[account, merged_into]) FROM trib.account WHERE merged_into IS NOT NULL)
+	AND account IN (
+		SELECT unnest(ARRAY[account, merged_into]) FROM trib.account WHERE merged_into IS NOT NULL
+		UNION ALL
+		SELECT unnest(ARRAY[giver, receiver]) FROM trib.transfer
+	)
 GROUP BY lot
 HAVING count(DISTINCT (
 	issuer, expires, principal_expires, issued_at, issued_principal, issued_bonus, hq_bears, issuer_bears

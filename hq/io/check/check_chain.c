@@ -36,10 +36,13 @@ void check_load_accounts(struct check_run *c)
 	pgcursor_close(&rows);
 	pgcursor_open(&rows, c->conn, "cards", cards_sql, c->changed);
 	while (pgcursor_next(&rows)) {
-		const char *card = pgc_text(&rows, CARDS_CARD_NO);
-		struct refold_card *k = refold_found_card(&c->refold, card, strlen(card),
-							  pgc_bytes(&rows, CARDS_ACCOUNT, &len));
+		const void *sealed = pgc_bytes(&rows, CARDS_SEALED, &len);
+		struct refold_card_name name = { .sealed = { len, (uint8_t *)(uintptr_t)sealed },
+						 .masked = pgc_text(&rows, CARDS_MASKED) };
+		struct refold_card *k;
 
+		name.hash = pgc_bytes(&rows, CARDS_CARD, &len);
+		k = refold_found_card(&c->refold, name, pgc_bytes(&rows, CARDS_ACCOUNT, &len));
 		check_note_row(c, TABLE_CARD, &k->row_hash, &rows, CARDS_HASH);
 	}
 	pgcursor_close(&rows);
@@ -86,7 +89,7 @@ static void check_account(struct check_run *c, const struct refold_account *a)
 		differ_text(c, a, "account_type", a->type, a->found_type);
 	if (!a->is_mask_right)
 		differ_text(c, a, "card_no_masked", a->mask, a->found_mask);
-	if (!a->is_pin_right && c->goes_on)
+	if (!a->is_pin_right && !check_folds_all(c))
 		c->full_proof_reason =
 			"pin_changed"; /* HQ seals old verifiers anew, and writes no entry for that */
 	if (!a->is_pin_right)
@@ -99,7 +102,6 @@ static void check_account(struct check_run *c, const struct refold_account *a)
 static void check_card(struct check_run *c, const struct refold_card *k)
 {
 	uint8_t root[ACCOUNT_ID_BYTES];
-	char card[CARD_NO_MAX + 1], mask[CARD_NO_MAX + 1];
 	char expected[ACCOUNT_TEXT_BYTES], found[ACCOUNT_TEXT_BYTES];
 
 	(void)refold_root(&c->refold, k->account, root);
@@ -107,12 +109,9 @@ static void check_card(struct check_run *c, const struct refold_card *k)
 	    (memcmp(root, k->found_account, ACCOUNT_ID_BYTES) == 0 ||
 	     (memcmp(root, k->account, ACCOUNT_ID_BYTES) == 0 && k->is_right)))
 		return;
-	memcpy(card, k->card_no, CARD_NO_MAX);
-	card[CARD_NO_MAX] = '\0';
-	card_mask(card, mask);
 	check_differ(c, "card", k->is_named ? check_account_text(root, expected) : "nothing",
 		     k->is_found ? check_account_text(k->found_account, found) : "nothing",
-		     "card %s", mask);
+		     "card %s", refold_text(&c->refold, k->mask));
 }
 
 /* ---- quarantine ---- */
@@ -217,8 +216,8 @@ static void check_receipts(struct check_run *c)
 		compare_holder(c, r, &key, &rows);
 	}
 	pgcursor_close(&rows);
-	for (size_t i = 0; i < growing_n(&c->refold.receipts); i++) {
-		const struct refold_receipt *r = growing_row(&c->refold.receipts, i);
+	for (struct growing_scan scan = { 0 }; growing_next(&c->refold.receipts, &scan);) {
+		const struct refold_receipt *r = scan.row;
 
 		if (!r->is_seen && r->refunded != r->proven_refunded)
 			differ_receipt(c, &r->key, "refunded", r->refunded, r->proven_refunded);
@@ -228,12 +227,18 @@ static void check_receipts(struct check_run *c)
 	}
 }
 
+static int64_t excess_of(const struct refold_lot *l)
+{
+	return l->excess +
+	       (l->written_off < l->refunded_by_hq ? l->written_off : l->refunded_by_hq);
+}
+
 /* All nodes together must hold at most what was issued of a lot. The bounds of each single node do
  * not ensure that. */
 static void check_lot(struct check_run *c, const struct refold_lot *l)
 {
-	int64_t issued_principal = l->issued_principal + l->excess,
-		issued_bonus = l->issued_bonus + l->excess;
+	int64_t issued_principal = l->issued_principal + excess_of(l),
+		issued_bonus = l->issued_bonus + excess_of(l);
 	char expected[64], found[64];
 
 	if (l->key.lot != lot_uncredit(l->key.lot)) { /* bounded by all that was issued */
@@ -241,7 +246,7 @@ static void check_lot(struct check_run *c, const struct refold_lot *l)
 		const struct refold_lot *of = growing_find(&c->refold.lots, &key);
 
 		issued_principal =
-			of != NULL ? of->issued_principal + of->issued_bonus + of->excess : 0;
+			of != NULL ? of->issued_principal + of->issued_bonus + excess_of(of) : 0;
 		issued_bonus = 0;
 	}
 	if (l->principal <= issued_principal && l->bonus <= issued_bonus)
@@ -255,15 +260,15 @@ static void check_lot(struct check_run *c, const struct refold_lot *l)
 
 void check_chain_tables(struct check_run *c)
 {
-	for (size_t i = 0; i < growing_n(&c->refold.lots); i++) {
-		const struct refold_lot lot = *(struct refold_lot *)growing_row(&c->refold.lots, i);
+	for (struct growing_scan scan = { 0 }; growing_next(&c->refold.lots, &scan);) {
+		const struct refold_lot lot = *(const struct refold_lot *)scan.row;
 
 		check_lot(c, &lot); /* a copy, since it looks up another one */
 	}
-	for (size_t i = 0; i < growing_n(&c->refold.accounts); i++)
-		check_account(c, growing_row(&c->refold.accounts, i));
-	for (size_t i = 0; i < growing_n(&c->refold.cards); i++)
-		check_card(c, growing_row(&c->refold.cards, i));
+	for (struct growing_scan scan = { 0 }; growing_next(&c->refold.accounts, &scan);)
+		check_account(c, scan.row);
+	for (struct growing_scan scan = { 0 }; growing_next(&c->refold.cards, &scan);)
+		check_card(c, scan.row);
 	for (size_t i = 0; i < growing_n(&c->refold.liabilities); i++) {
 		const struct refold_liability *l = growing_row(&c->refold.liabilities, i);
 		char expected[24], found[24];

@@ -9,8 +9,8 @@ FROM trib.account a
 WHERE @changed
 
 -- name: cards(changed %s)
--- columns: card_no, account, hash
-SELECT card_no, account, {ROW_HASH(k)}
+-- columns: card, sealed, masked, account, hash
+SELECT card, sealed, masked, account, {ROW_HASH(k)}
 FROM trib.card k
 WHERE @changed
 

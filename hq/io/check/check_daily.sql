@@ -14,9 +14,9 @@ SELECT {DIGEST(holding)},
 	{DIGEST(day_total)},
 	{DIGEST(posting_run)},
 	{DIGEST(day_seal)},
-	{DIGEST(membership)} # {DIGEST(membership_refund)},
+	{DIGEST(membership)} # {DIGEST(membership_refund)} # {DIGEST(pause_change)},
 	{DIGEST(taken_package)} # {DIGEST(package_back)} # {DIGEST(membership_imported)},
-	{DIGEST(lot_terms)}
+	{DIGEST(lot_terms)} # {DIGEST(transfer)}
 
 -- name: books(proven_booking_no %lld)
 -- columns: hq_epoch, booking_no, booking_at, xid, is_recovered, proven_booking_at, snapshot

@@ -37,12 +37,14 @@ static void check_row(struct check_run *c, struct check_walk *w, const struct ch
 	const void *signed_head = pgc_bytes(rows, MESSAGES_SIGNED, &signed_len);
 	bool ends_row = pgc_int(rows, MESSAGES_ENDS_ROW) != 0;
 
-	if (c->goes_on && seq <= i->proven.down.seq)
+	if (c->skips_proven && seq <= i->proven.down.seq)
 		return; /* its packed row has newer messages, too */
 	check_walk_item(c, w, "down_log", i, seq, bytes, len, ends_row ? head : NULL, head_len);
 	if (ends_row)
 		check_walk_signed(c, w, "down_log", i, TRIB__V1__DIRECTION__DOWN, c->hq_key,
 				  signed_head, signed_len);
+	if (check_walk_is_proven(c, w, &i->proven.down))
+		return;
 	if (pgc_int(rows, MESSAGES_IS_UNBOOKED) == 0) /* B60 */
 		check_message(c, i, seq, bytes, len);
 }
@@ -62,7 +64,7 @@ void check_down(struct check_run *c, const struct check_store *s)
 		const struct check_incarnation *i = &c->incarnations[k];
 		struct check_walk w;
 
-		check_walk_begin(&w, &i->proven.down);
+		check_walk_begin(c, &w, i->down_seed, &i->proven.down);
 		for (; has_row && pgc_int(&rows, MESSAGES_INCARNATION) == i->incarnation;
 		     has_row = pgcursor_next(&rows))
 			check_row(c, &w, i, &rows);

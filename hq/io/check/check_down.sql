@@ -32,7 +32,11 @@ CROSS JOIN LATERAL (
 	OFFSET 0
 ) a
 CROSS JOIN LATERAL (
-	SELECT bytes, cardinality(coalesce((a.whole).messages, l.messages)) - n AS n_later
+	SELECT cardinality(coalesce((a.whole).messages, l.messages)) AS n_messages
+	OFFSET 0 -- or else the array is decompressed again for each message
+) k
+CROSS JOIN LATERAL (
+	SELECT bytes, k.n_messages - n AS n_later
 	FROM unnest(coalesce((a.whole).messages, l.messages)) WITH ORDINALITY AS u(bytes, n)
 ) m
 ORDER BY l.incarnation, l.last_seq, m.n_later DESC

@@ -113,7 +113,7 @@ void check_imports_load(struct check_run *c)
 		row->hash = (uint64_t)pgc_int(&rows, TAKEN_HASH);
 	}
 	pgcursor_close(&rows);
-	if (c->goes_on)
+	if (!check_folds_all(c))
 		return;
 	load_periods(c);
 	pgcursor_open(&rows, c->conn, "package_back", back_sql);
@@ -172,7 +172,7 @@ static void take_period(struct check_run *c, const Trib__V1__Entry *e)
 			row->expected = (struct imported_period){ 0 };
 		return;
 	}
-	if (c->goes_on) {
+	if (!check_folds_all(c)) {
 		c->full_proof_reason = "rows_changed";
 		return;
 	}
@@ -219,7 +219,7 @@ void check_imports(struct check_run *c, const Trib__V1__Entry *e)
 		take_card(&c->imports, e);
 		take_period(c, e);
 	} else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT && entry_package(e) != NULL) {
-		if (c->goes_on)
+		if (!check_folds_all(c))
 			c->full_proof_reason = "rows_changed";
 		else
 			send_back(&c->imports, e);
@@ -275,7 +275,7 @@ void check_imports_end(struct check_run *c)
 			check_differ(c, "taken_package", "a row with its card and ref", "nothing",
 				     "lot %" PRId64, card->missing_lot);
 	}
-	for (size_t i = 0; !c->goes_on && i < growing_n(&x->taken); i++) {
+	for (size_t i = 0; check_folds_all(c) && i < growing_n(&x->taken); i++) {
 		const struct taken_row *row = growing_row(&x->taken, i);
 
 		if (!row->is_issued)

@@ -27,6 +27,7 @@ void check_items_load(struct check_run *c)
 	size_t len;
 
 	growing_init(&c->items, c->refold.grower, sizeof(struct terms_row), sizeof(int64_t));
+	check_daily_limit(c, &c->items);
 	c->has_items = true;
 	pgcursor_open(&rows, c->conn, "lot_terms", terms_sql);
 	while (pgcursor_next(&rows)) {
@@ -42,6 +43,7 @@ void check_items_load(struct check_run *c)
 		x->hash = (uint64_t)pgc_int(&rows, TERMS_HASH);
 	}
 	pgcursor_close(&rows);
+	check_transfers_load(c);
 }
 
 static const char *item_text(const struct lot_item *item, char ret[ITEM_TEXT_BYTES])
@@ -75,6 +77,8 @@ void check_items(struct check_run *c, const Trib__V1__Entry *e)
 {
 	static const struct lot_item none;
 
+	if (c->has_items)
+		check_transfer(c, e);
 	for (size_t i = 0; c->has_items && i < e->n_effects; i++) {
 		const Trib__V1__SliceEffect *f = e->effects[i];
 		struct terms_row *x = f->lot > 0 ? growing_find(&c->items, &f->lot) : NULL;
@@ -99,8 +103,10 @@ void check_items_end(struct check_run *c)
 {
 	static const struct lot_item none;
 
-	for (size_t i = 0; !c->goes_on && i < growing_n(&c->items); i++) {
-		const struct terms_row *x = growing_row(&c->items, i);
+	check_transfers_end(c);
+	for (struct growing_scan scan = { 0 };
+	     check_folds_all(c) && growing_next(&c->items, &scan);) {
+		const struct terms_row *x = scan.row;
 
 		if (!x->is_issued)
 			differ(c, x->lot, &none, &x->item);

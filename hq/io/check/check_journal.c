@@ -218,7 +218,8 @@ static void check_seal(struct journal *j, const Trib__V1__Entry *e)
 			 pgc_int(r, SEALS_POS_STORED_VALUE),
 			 pgc_null(r, SEALS_POS_COUNT) ? "no " : "", pgc_int(r, SEALS_POS_COUNT),
 			 pgc_int(r, SEALS_IS_MISMATCH) != 0);
-		check_note_row(j->c, TABLE_SEAL, &(uint64_t){ 0 }, r, SEALS_HASH);
+		if (j->entries.seq > j->i->proven.journal.seq)
+			check_note_row(j->c, TABLE_SEAL, &(uint64_t){ 0 }, r, SEALS_HASH);
 		j->has_seal = pgcursor_next(&j->seals);
 	}
 	if (strcmp(expected, found) != 0)
@@ -279,7 +280,7 @@ static void check_entry(struct journal *j, const struct journal_value *bytes)
 	if (e != NULL && e->body_case == TRIB__V1__ENTRY__BODY_PERIOD_CLOSED && j->i->store == 0)
 		check_period_note(c, e->period_closed);
 	/* It changes the home of accounts that no entry names. */
-	if (e != NULL && e->body_case == TRIB__V1__ENTRY__BODY_STORE_CLOSED && c->goes_on)
+	if (e != NULL && e->body_case == TRIB__V1__ENTRY__BODY_STORE_CLOSED && !check_folds_all(c))
 		c->full_proof_reason = "store_closed";
 	if (e == NULL || refold_entry(&c->refold, e, &booking, &why) < 0) {
 		differ(j, "bytes", "a valid entry", why);
@@ -294,14 +295,48 @@ static void check_entry(struct journal *j, const struct journal_value *bytes)
 	check_items(c, e);
 }
 
+/* DP6 An earlier step has folded the entry. Compare it with the rows that no digest covers. */
+static void check_entry_again(struct journal *j, const struct journal_value *bytes)
+{
+	struct check_run *c = j->c;
+	const struct refold_position key = { j->i->store, j->i->incarnation, j->entries.seq };
+	const struct refold_quarantine *q = growing_find(&c->refold.quarantine, &key);
+	struct journal_row want = { .amount = 0 };
+	Trib__V1__Entry *e = NULL;
+	const char *why;
+	bool is_booked;
+
+	arena_reset(&c->arena);
+	if (entry_unpack(bytes->data, bytes->len, key.store, key.incarnation, key.seq, &c->arena,
+			 &e, &why) < 0)
+		e = NULL;
+	is_booked = e != NULL && (q == NULL || q->is_booked);
+	want.entry = e;
+	want.amount = is_booked ? entry_amount(e) : 0;
+	journal_compare(&j->entries, &want, differ, j);
+	if (e != NULL && e->body_case == TRIB__V1__ENTRY__BODY_DAY_SEALED)
+		check_seal(j, e);
+	/* A new repair makes the calls below itself. They need an entry that folds. */
+	if (!is_booked || growing_find(&c->repairs.all, &key) != NULL ||
+	    fold_entry(e, &c->refold.fold, &why) < 0)
+		return;
+	check_budgets(c, e);
+	check_shifts(c, e);
+	check_stock(c, e);
+}
+
 static void begin_incarnation(struct journal *j, struct check_incarnation *i)
 {
 	i->is_walked = true;
 	j->i = i;
-	j->booked_to = i->proven.journal.seq;
+	j->booked_to = j->c->goes_on ? i->proven.journal.seq : 0;
 	j->is_unbooked = false;
-	check_walk_begin(&j->walk, &i->proven.journal);
-	j->walk.signed_seq = i->proven.signed_seq;
+	check_walk_begin(j->c, &j->walk, i->up_seed, &i->proven.journal);
+	j->walk.signed_seq = j->c->skips_proven ? i->proven.signed_seq : 0;
+	if (!j->c->skips_proven)
+		j->c->n_to_read += i->proven.journal.seq;
+	if (j->c->is_continued && i->proven.journal.seq > 0) /* checks the bookings up to there */
+		book(j, i->proven.journal.seq, &(struct refold_booking){ 0 });
 	if (i->proven.journal.seq > 0)
 		check_repairs_fold(j->c, i, i->proven.journal.seq);
 }
@@ -316,6 +351,22 @@ static void end_incarnation(struct journal *j)
 	if (j->i->store != 0) /* HQ's own journal has no signed heads: nobody else gets it */
 		j->c->n_unsigned += j->walk.at.seq - j->walk.signed_seq;
 	j->i = NULL;
+}
+
+/* Check the store's incarnations before this one, of which no entry was read. */
+static void walk_unread(struct journal *j, uint64_t before)
+{
+	struct check_run *c = j->c;
+
+	for (size_t k = check_first_incarnation(c, j->store->store);
+	     k < c->n_incarnations && c->incarnations[k].store == j->store->store; k++) {
+		struct check_incarnation *i = &c->incarnations[k];
+
+		if (!i->is_walked && i->incarnation < before) {
+			begin_incarnation(j, i);
+			end_incarnation(j);
+		}
+	}
 }
 
 /* Report an entry that a row has which was in an earlier row already, once for each such row. */
@@ -347,9 +398,11 @@ static void check_next(struct journal *j)
 			return;
 		}
 		end_incarnation(j);
+		if (j->c->is_continued) /* their old bookings come first */
+			walk_unread(j, i->incarnation);
 		begin_incarnation(j, i);
 	}
-	if (j->c->goes_on && r->seq <= j->i->proven.journal.seq)
+	if (j->c->skips_proven && r->seq <= j->i->proven.journal.seq)
 		return; /* its row has newer entries, too */
 	if (r->seq <= j->walk.at.seq) {
 		entry_is_twice(j);
@@ -361,8 +414,16 @@ static void check_next(struct journal *j)
 	check_walk_item(j->c, &j->walk, "journal", j->i, r->seq, bytes.data, bytes.len, r->head,
 			r->head_len);
 	check_signed(j);
+	if (check_walk_is_proven(j->c, &j->walk, &j->i->proven.journal)) {
+		check_entry_again(j, &bytes);
+		check_count_entry(j->c);
+		return;
+	}
 	check_entry(j, &bytes);
+	if (j->i->store == 0)
+		check_grants_limit(j->c);
 	check_repairs_fold(j->c, j->i, r->seq);
+	j->c->n_entries++;
 	check_count_entry(j->c);
 }
 
@@ -399,15 +460,7 @@ void check_journal(struct check_run *c, const struct check_store *s)
 	if (check_beyond(c, s->store, false, "seq", 0, &beyond))
 		read_journal(&j, beyond.data);
 	sqltext_finish(&beyond);
-	for (size_t k = check_first_incarnation(c, s->store);
-	     k < c->n_incarnations && c->incarnations[k].store == s->store; k++) {
-		struct check_incarnation *i = &c->incarnations[k];
-
-		if (!i->is_walked) {
-			begin_incarnation(&j, i);
-			end_incarnation(&j);
-		}
-	}
+	walk_unread(&j, UINT64_MAX);
 	refold_end_incarnations(&c->refold, s->store);
 	refold_end(&c->refold);
 }

@@ -1,5 +1,5 @@
-/* Compares trib.membership and trib.membership_refund with the entries. Called by check.c, and for
- * each entry by check_journal.c and check_repairs.c.
+/* Compares trib.membership, trib.membership_refund and trib.pause_change with the entries. Called by
+ * check.c, and for each entry by check_journal.c and check_repairs.c.
  *
  * A refund does not prove that its sale was a membership, and that sale may be in a journal that is
  * read later, or not at all. So each proof reads the keys of all rows first. Each of these rows is
@@ -7,21 +7,31 @@
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "common/core/ledger/entry.h"
+#include "common/core/cards.h"
 #include "hq/io/check/check_memberships.sql.h"
 #include "hq/io/check/check_run.h"
 
 #define TEXT_BYTES 480
 
 struct membership_row {
-	struct refold_position key; /* of its entry */
-	char *text; /* owned; NULL: the last proof has seen the row */
+	struct refold_position key; /* of its entry; a pause has (0, 0, its decision) */
 	uint64_t hash;
 	bool is_sale, is_seen;
 };
+
+struct membership_text { /* of a row that the last proof has not seen */
+	struct refold_position key;
+	char text[TEXT_BYTES + 1]; /* a text that was cut is still longer than any right one */
+};
+
+static const char *text_of(struct check_run *c, const struct refold_position *k)
+{
+	const struct membership_text *t = growing_find(&c->membership_texts, k);
+
+	return t != NULL ? t->text : "";
+}
 
 static void differ(struct check_run *c, const struct refold_position *k, const char *expected,
 		   const char *found)
@@ -35,6 +45,7 @@ static void keep_row(struct check_run *c, const struct pgcursor *row)
 	const struct refold_position key = { (int32_t)pgc_int(row, MEMBERSHIPS_STORE),
 					     (uint32_t)pgc_int(row, MEMBERSHIPS_INCARNATION),
 					     (uint64_t)pgc_int(row, MEMBERSHIPS_SEQ) };
+	struct membership_text *t;
 	struct membership_row *x;
 
 	if (growing_find(&c->memberships, &key) != NULL) {
@@ -46,9 +57,8 @@ static void keep_row(struct check_run *c, const struct pgcursor *row)
 	x->hash = (uint64_t)pgc_int(row, MEMBERSHIPS_HASH);
 	if (pgc_null(row, MEMBERSHIPS_TEXT))
 		return;
-	x->text = strdup(pgc_text(row, MEMBERSHIPS_TEXT));
-	if (x->text == NULL)
-		pg_die(NULL, "memory");
+	t = growing_at(&c->membership_texts, &key);
+	snprintf(t->text, sizeof(t->text), "%s", pgc_text(row, MEMBERSHIPS_TEXT));
 }
 
 void check_memberships_load(struct check_run *c)
@@ -57,8 +67,13 @@ void check_memberships_load(struct check_run *c)
 
 	growing_init(&c->memberships, c->refold.grower, sizeof(struct membership_row),
 		     sizeof(struct refold_position));
+	growing_init(&c->membership_texts, c->refold.grower, sizeof(struct membership_text),
+		     sizeof(struct refold_position));
+	check_daily_limit(c, &c->memberships);
+	check_daily_limit(c, &c->membership_texts);
 	c->has_memberships = true;
-	pgcursor_open(&rows, c->conn, "memberships", memberships_sql, c->changed, c->changed);
+	pgcursor_open(&rows, c->conn, "memberships", memberships_sql, c->changed, c->changed,
+		      c->changed);
 	while (pgcursor_next(&rows))
 		keep_row(c, &rows);
 	pgcursor_close(&rows);
@@ -107,9 +122,42 @@ static bool describe_refund(struct check_run *c, const Trib__V1__Entry *e, char 
 	return true;
 }
 
+/* Hash the numbers as PostgreSQL prints their array. */
+static void hash_numbers(crypto_hash_sha256_state *h, const int64_t *list, size_t n)
+{
+	char text[24];
+
+	crypto_hash_sha256_update(h, (const uint8_t *)"{", 1);
+	for (size_t i = 0; i < n; i++) {
+		snprintf(text, sizeof(text), "%s%" PRId64, i > 0 ? "," : "", list[i]);
+		crypto_hash_sha256_update(h, (const uint8_t *)text, strlen(text));
+	}
+	crypto_hash_sha256_update(h, (const uint8_t *)"}", 1);
+}
+
+static struct refold_position describe_pause(const Trib__V1__Entry *e, char ret[TEXT_BYTES])
+{
+	const Trib__V1__PauseChange *p = e->card_changed->pause;
+	char days[2][16], account[2 * ACCOUNT_ID_BYTES + 1], hex[2 * crypto_hash_sha256_BYTES + 1];
+	uint8_t hash[crypto_hash_sha256_BYTES];
+	crypto_hash_sha256_state h;
+
+	crypto_hash_sha256_init(&h);
+	hash_numbers(&h, p->periods, p->n_periods);
+	hash_numbers(&h, p->lots, p->n_lots);
+	hash_numbers(&h, p->ended, p->n_ended);
+	crypto_hash_sha256_final(&h, hash);
+	snprintf(ret, TEXT_BYTES, "%s from %s to %s, account %s, of %s",
+		 card_action_name(e->card_changed->action), check_day_text(p->first_day, days[0]),
+		 check_day_text(p->last_day, days[1]),
+		 sodium_bin2hex(account, sizeof(account), e->account.data, ACCOUNT_ID_BYTES),
+		 sodium_bin2hex(hex, sizeof(hex), hash, sizeof(hash)));
+	return (struct refold_position){ 0, 0, e->decision->no };
+}
+
 void check_memberships(struct check_run *c, const Trib__V1__Entry *e)
 {
-	const struct refold_position key = { e->node, e->incarnation, e->seq };
+	struct refold_position key = { e->node, e->incarnation, e->seq };
 	char expected[TEXT_BYTES];
 	struct membership_row *x;
 
@@ -117,6 +165,9 @@ void check_memberships(struct check_run *c, const Trib__V1__Entry *e)
 		return;
 	if (entry_membership(e) != NULL)
 		describe_sale(c, e, expected);
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED &&
+		 e->card_changed->pause != NULL)
+		key = describe_pause(e, expected);
 	else if (!describe_refund(c, e, expected))
 		return;
 	x = growing_find(&c->memberships, &key);
@@ -126,19 +177,20 @@ void check_memberships(struct check_run *c, const Trib__V1__Entry *e)
 	}
 	x->is_seen = true;
 	c->proof.digests[TABLE_MEMBERSHIP] ^= x->hash;
-	if (x->text == NULL)
+	if (c->goes_on && text_of(c, &key)[0] == '\0')
 		c->full_proof_reason = "rows_changed";
-	else if (strcmp(expected, x->text) != 0)
-		differ(c, &key, expected, x->text);
+	else if (strcmp(expected, text_of(c, &key)) != 0)
+		differ(c, &key, expected, text_of(c, &key));
 }
 
 void check_memberships_end(struct check_run *c)
 {
-	for (size_t i = 0; !c->goes_on && i < growing_n(&c->memberships); i++) {
-		const struct membership_row *x = growing_row(&c->memberships, i);
+	for (struct growing_scan scan = { 0 };
+	     check_folds_all(c) && growing_next(&c->memberships, &scan);) {
+		const struct membership_row *x = scan.row;
 
 		if (!x->is_seen)
-			differ(c, &x->key, "nothing", x->text);
+			differ(c, &x->key, "nothing", text_of(c, &x->key));
 	}
 }
 
@@ -146,7 +198,6 @@ void check_memberships_finish(struct check_run *c)
 {
 	if (!c->has_memberships)
 		return;
-	for (size_t i = 0; i < growing_n(&c->memberships); i++)
-		free(((struct membership_row *)growing_row(&c->memberships, i))->text);
+	growing_finish(&c->membership_texts);
 	growing_finish(&c->memberships);
 }

@@ -3,9 +3,9 @@
 -- fragment: DAYS
 'on ' || to_char(business_day, 'YYYY-MM-DD') || ', posted ' || to_char(posting_day, 'YYYY-MM-DD')
 
--- name: memberships(sale_changed %s, refund_changed %s)
+-- name: memberships(sale_changed %s, refund_changed %s, pause_changed %s)
 -- columns: store, incarnation, seq, is_sale, text, hash
--- The rows of both tables, by the entries that they stand for. `text` is as in describe_sale() and describe_refund().
+-- The rows of all three tables, by the entries that they stand for. `text` is as in describe_sale() and its like.
 -- It is null if the last proof has seen the row.
 SELECT store, incarnation, seq, true,
 	CASE WHEN @sale_changed THEN concat(
@@ -24,3 +24,12 @@ SELECT store, incarnation, seq, false,
 	) END,
 	{ROW_HASH(r)}
 FROM trib.membership_refund r
+UNION ALL
+SELECT 0, 0, no, false,
+	CASE WHEN @pause_changed THEN concat(
+		action, ' from ', to_char(first_day, 'YYYY-MM-DD'), ' to ', to_char(last_day, 'YYYY-MM-DD'),
+		', account ', encode(uuid_send(account), 'hex'),
+		', of ', encode(sha256(convert_to(concat(periods, lots, ended), 'UTF8')), 'hex')
+	) END,
+	{ROW_HASH(p)}
+FROM trib.pause_change p

@@ -57,6 +57,7 @@ static const struct rule_version *find(struct check_run *c, uint64_t version)
 		char err[RULES_ERROR_BYTES] = "nothing";
 		struct rule_version v;
 
+		(void)growing_at(&c->rule_versions, &version);
 		if (version == 0)
 			rule_version_init_base(&v);
 		else
@@ -68,6 +69,12 @@ static const struct rule_version *find(struct check_run *c, uint64_t version)
 				     "version %" PRIu64, version);
 	}
 	return p->is_lost ? NULL : &p->compiled;
+}
+
+void check_rule_versions(struct check_run *c)
+{
+	for (size_t i = 0; i < growing_n(&c->rule_versions); i++)
+		(void)find(c, *(const uint64_t *)growing_row(&c->rule_versions, i));
 }
 
 static const struct check_incarnation *

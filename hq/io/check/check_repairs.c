@@ -5,6 +5,7 @@
  * Repaired.after_seq. */
 #include <inttypes.h>
 #include <sodium.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "hq/io/check/check_run.h"
@@ -16,6 +17,7 @@ struct repair {
 	uint8_t *bytes; /* the repaired entry; owned */
 	size_t len;
 	size_t next; /* of the same moment: row + 1 */
+	bool is_folded;
 };
 
 struct moment {
@@ -70,21 +72,23 @@ static bool end_quarantine(struct check_run *c, const Trib__V1__Repaired *b)
 	return q->is_booked;
 }
 
-void check_repairs_note(struct check_run *c, const uint8_t *bytes, size_t len,
-			const struct refold_booking *booking)
+static Trib__V1__Entry *unpack(const uint8_t *bytes, size_t len)
 {
 	Trib__V1__Entry *own = trib__v1__entry__unpack(NULL, len, bytes);
-	const Trib__V1__Repaired *b;
-	struct repair *x;
-	struct moment *m;
 
 	if (own == NULL)
 		pg_die(NULL, "memory");
-	b = own->repaired;
-	if (!end_quarantine(c, b)) {
-		trib__v1__entry__free_unpacked(own, NULL);
-		return;
-	}
+	return own;
+}
+
+/* Takes `own`. */
+static void add_repair(struct check_run *c, Trib__V1__Entry *own,
+		       const struct refold_booking *booking)
+{
+	const Trib__V1__Repaired *b = own->repaired;
+	struct repair *x;
+	struct moment *m;
+
 	x = growing_at(&c->repairs.all,
 		       &(struct refold_position){ b->node, b->incarnation, b->seq });
 	x->own = own;
@@ -96,6 +100,49 @@ void check_repairs_note(struct check_run *c, const uint8_t *bytes, size_t len,
 	else
 		m->first = growing_n(&c->repairs.all);
 	m->last = growing_n(&c->repairs.all);
+}
+
+void check_repairs_note(struct check_run *c, const uint8_t *bytes, size_t len,
+			const struct refold_booking *booking)
+{
+	Trib__V1__Entry *own = unpack(bytes, len);
+
+	if (end_quarantine(c, own->repaired))
+		add_repair(c, own, booking);
+	else
+		trib__v1__entry__free_unpacked(own, NULL);
+}
+
+void check_repairs_write(struct check_run *c, struct proof_file *f, uint8_t table)
+{
+	struct proof_key key = { table, 0, "", 0 };
+
+	proof_file_clear(f, table);
+	for (size_t i = 0; i < growing_n(&c->repairs.all); i++) {
+		const struct repair *x = growing_row(&c->repairs.all, i);
+		uint8_t *bytes;
+
+		if (x->is_folded)
+			continue;
+		bytes = c->refold.grower->alloc(trib__v1__entry__get_packed_size(x->own));
+		proof_file_put_bytes(f, &key, &x->booking, sizeof(x->booking), bytes,
+				     trib__v1__entry__pack(x->own, bytes));
+		free(bytes);
+		key.part++;
+	}
+}
+
+void check_repairs_read(struct check_run *c, struct proof_file *f, uint8_t table)
+{
+	struct proof_key key = { table, 0, "", 0 };
+	struct refold_booking booking;
+	uint8_t *bytes;
+	size_t len;
+
+	for (; proof_file_get_bytes(f, &key, &booking, sizeof(booking), &bytes, &len); key.part++) {
+		add_repair(c, unpack(bytes, len), &booking);
+		free(bytes);
+	}
 }
 
 bool check_repairs_keep(struct check_run *c, const struct check_incarnation *i, uint64_t seq,
@@ -171,6 +218,8 @@ void check_repairs_fold(struct check_run *c, const struct check_incarnation *i, 
 
 	if (m == NULL)
 		return;
-	for (const struct repair *x = repair_at(c, m->first); x != NULL; x = repair_at(c, x->next))
+	for (struct repair *x = repair_at(c, m->first); x != NULL; x = repair_at(c, x->next)) {
 		fold(c, i, x);
+		x->is_folded = true;
+	}
 }

@@ -32,11 +32,11 @@ void check_note_row(struct check_run *c, enum check_table table, uint64_t *hash,
 
 void check_count_entry(struct check_run *c)
 {
-	bool is_due = c->n_entries++ % PROGRESS_EVERY == 0 || c->n_entries == c->n_to_fold;
+	bool is_due = c->n_read++ % PROGRESS_EVERY == 0 || c->n_read == c->n_to_read;
 
 	if (!is_due || !c->reports_progress)
 		return;
-	printf("%llu %llu\n", (unsigned long long)c->n_entries, (unsigned long long)c->n_to_fold);
+	printf("%llu %llu\n", (unsigned long long)c->n_read, (unsigned long long)c->n_to_read);
 	(void)fflush(stdout); /* a reader that has gone is noticed with the result */
 }
 
@@ -46,7 +46,8 @@ void check_differ(struct check_run *c, const char *check, const char *expected, 
 	char text[512];
 	va_list ap;
 
-	c->n_differences++;
+	if (c->n_differences++ == 0)
+		check_daily_forget(c);
 	if (c->goes_on && is_of_logs(check))
 		c->full_proof_reason = "logs_differ";
 	if (json_array_size(c->differences) >= CHECK_MAX_LISTED)

@@ -103,7 +103,7 @@ struct check_proof { /* what is known of a proof as a whole */
 	uint8_t program[32]; /* names the program that made it, and the chain */
 	int64_t epoch, booking_no, booking_us; /* its last booking */
 	int64_t xid; /* no older transaction was running */
-	uint64_t n_entries, n_accounts;
+	uint64_t n_entries, n_accounts, n_evicted_grants;
 	uint8_t texts[32]; /* hash of the accounts' texts, in their order */
 	uint64_t digests[CHECK_TABLES]; /* the hashes of all rows that were proven, by XOR */
 };
@@ -116,11 +116,17 @@ struct check_period { /* a closed month, as HQ's journal has it */
 };
 
 struct check_daily;
+struct check_signatures;
 
 struct check_run {
 	PGconn *conn;
-	struct check_daily *daily; /* owned; NULL: nothing is kept for the next proof */
+	struct check_daily *daily; /* owned; NULL: only one journal is checked */
 	bool goes_on; /* from the last proof; else from the first entry */
+	bool is_continued; /* a full proof, from the last step of one that was interrupted */
+	bool skips_proven; /* the logs of the store at hand are read only after their proven ends */
+	uint64_t step_entries; /* at least, in a step of a full proof */
+	struct check_signatures *signatures; /* owned; NULL: none waits to be verified */
+	uint64_t n_signatures;
 	const char *full_proof_reason; /* why a full proof is needed; static */
 	char changed[96]; /* SQL: true for each row that may have changed since the last proof */
 	int64_t proven_booking_no;
@@ -128,7 +134,7 @@ struct check_run {
 	struct growing periods;
 	int32_t first_posted_day; /* of all sums that this proof has looked at */
 	bool reports_progress;
-	uint64_t n_to_fold;
+	uint64_t n_read, n_to_read; /* entries, including those that are only verified again */
 	uint8_t chain[16], hq_key[32];
 	struct check_store *stores; /* ascending; owned */
 	size_t n_stores;
@@ -146,19 +152,32 @@ struct check_run {
 	struct check_budgets budgets;
 	struct check_stock stock;
 	struct check_imports imports;
-	struct growing memberships; /* the rows of TABLE_MEMBERSHIP */
+	struct growing memberships, membership_texts; /* the rows of TABLE_MEMBERSHIP */
 	bool has_memberships; /* false: they were not read, and are not checked */
 	struct growing shifts; /* the rows of the shifts' tables, of the store at hand */
 	bool has_shifts; /* false: they are not checked */
-	struct growing items; /* the rows of trib.lot_terms */
+	struct growing items, transfers; /* the rows of trib.lot_terms and trib.transfer */
 	bool has_items; /* false: they were not read, and are not checked */
 	struct rule_sets rule_sets; /* those that entries have named so far */
+	struct growing rule_versions; /* their numbers, also those of earlier steps */
 	struct arena arena;
 	void *memory; /* of the arena; owned */
 	uint64_t n_entries, n_unsigned; /* unsigned: after the last signed head of each journal */
 	uint64_t n_differences;
 	json_t *differences; /* the first CHECK_MAX_LISTED */
 };
+
+/* Whether this process folds every entry. If not, the tables' digests verify the older entries' rows. */
+static inline bool check_folds_all(const struct check_run *c)
+{
+	return !c->goes_on && !c->is_continued;
+}
+
+/* How many rows of each of the chain's large tables a full proof keeps in memory. */
+static inline size_t check_max_rows(const struct check_run *c)
+{
+	return (c->step_entries + 7) / 8;
+}
 
 /* ---- check_report.c ---- */
 
@@ -172,7 +191,7 @@ void check_differ(struct check_run *c, const char *check, const char *expected, 
 void check_note_row(struct check_run *c, enum check_table table, uint64_t *hash,
 		    const struct pgcursor *row, int col);
 
-/* Count an entry that was folded, and report the progress now and then if that is wanted. */
+/* Count an entry that was read, and report the progress now and then if that is wanted. */
 void check_count_entry(struct check_run *c);
 
 const char *check_code(const struct check_run *c, int32_t store);
@@ -193,7 +212,13 @@ struct check_walk {
 	uint64_t signed_seq; /* of the last signed head */
 };
 
-void check_walk_begin(struct check_walk *w, const struct position *at);
+void check_walk_begin(const struct check_run *c, struct check_walk *w,
+		      const uint8_t seed[HEAD_BYTES], const struct position *proven);
+
+/* Whether an earlier step has folded the item that was just checked. Sets full_proof_reason if that
+ * step has read another chain. */
+bool check_walk_is_proven(struct check_run *c, const struct check_walk *w,
+			  const struct position *proven);
 
 /* Write a condition for the store's rows whose `column` is beyond what was proven of its journals,
  * or of its down logs, less `margin`. False: no incarnation has got further, so there is nothing to
@@ -215,6 +240,27 @@ void check_walk_signed(struct check_run *c, struct check_walk *w, const char *wh
 /* Compare the end of the chain with the database's cursor. */
 void check_walk_end(struct check_run *c, const struct check_walk *w, const char *what,
 		    const struct check_incarnation *i, const struct position *cursor);
+
+#define CHECK_INVALID_SIGNATURE "an invalid signature"
+
+struct check_signature { /* names a signed head */
+	const struct check_incarnation *i;
+	int direction;
+	uint64_t seq;
+	const uint8_t *key; /* borrowed from the incarnation or the run */
+};
+
+void check_differ_signature(struct check_run *c, const struct check_signature *of,
+			    const char *fault);
+
+/* ---- check_signatures.c ---- */
+
+/* Verify a copy of s later, and report it if it is invalid. False: the caller must verify s. */
+bool check_signatures_add(struct check_run *c, const struct check_signature *of,
+			  const Trib__V1__Signed *s);
+
+/* Complete all that were added. */
+void check_signatures_wait(struct check_run *c);
 
 /* ---- the parts ---- */
 
@@ -247,8 +293,20 @@ bool check_repairs_keep(struct check_run *c, const struct check_incarnation *i, 
 /* Fold the entries that were repaired while the incarnation was booked up to seq. */
 void check_repairs_fold(struct check_run *c, const struct check_incarnation *i, uint64_t seq);
 
+/* Save the repairs that are not folded yet in a table of the file, and read them again. */
+void check_repairs_write(struct check_run *c, struct proof_file *f, uint8_t table);
+void check_repairs_read(struct check_run *c, struct proof_file *f, uint8_t table);
+
 /* check_prices.c: price a booked entry again, after it was folded. */
 void check_price(struct check_run *c, const struct check_incarnation *i, const Trib__V1__Entry *e);
+
+/* Verify the rule sets that earlier steps have used. */
+void check_rule_versions(struct check_run *c);
+
+/* check_transfers.c: as the three below, for trib.transfer. */
+void check_transfers_load(struct check_run *c);
+void check_transfer(struct check_run *c, const Trib__V1__Entry *e);
+void check_transfers_end(struct check_run *c);
 
 /* check_items.c: load trib.lot_terms before the first entry, compare each booked entry with it, and report
  * the rows that no entry has issued. */
@@ -339,17 +397,38 @@ void check_periods(struct check_run *c);
 
 /* ---- check_daily.c ---- */
 
-/* Prepare to save this proof for the next one. If `wants_last`, try to continue from the last
- * proof: that sets goes_on, or else full_proof_reason. Call it before the first row is compared. */
+/* Open the proof's file, before the first row is compared. PROOF_LAST sets goes_on, and PROOF_STEPS
+ * may set is_continued. Both set full_proof_reason if the file's rows cannot be used. */
 void check_daily_begin(struct check_run *c, const char *data_dir, const char *postgres,
-		       bool wants_last);
+		       enum proof_kind kind);
 
-/* Call these around the folding and comparing of each store. */
-void check_daily_begin_store(struct check_run *c, int32_t store);
+/* In a full proof, let this empty table of `c` evict its rows to the file. */
+void check_daily_limit(struct check_run *c, struct growing *table);
+
+/* Call this after a store is folded and compared. */
 void check_daily_end_store(struct check_run *c);
+
+/* A difference was found. A full proof deletes the last proof's file (DP3). */
+void check_daily_forget(struct check_run *c);
 
 /* Call this when everything is compared. It checks the rows that were not read, which may set
  * full_proof_reason, and saves the proof if it found no difference. */
 void check_daily_end(struct check_run *c);
+
+/* ---- check_steps.c ---- */
+
+/* Call this before a store's logs are read. It sets skips_proven. */
+void check_steps_begin_store(struct check_run *c, int32_t store);
+
+/* The first n_stores are done. Save a step, if it is long enough. */
+void check_steps_end_store(struct check_run *c, size_t n_stores);
+
+/* ---- check_grants.c ---- */
+
+/* Between two of HQ's entries: evict the grants, if they are too many. */
+void check_grants_limit(struct check_run *c);
+
+/* Make sure that the fold has the store's grants. NULL: all that no store has settled. */
+void check_grants_load(struct check_run *c, const struct check_store *s);
 
 #endif

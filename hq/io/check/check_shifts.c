@@ -112,7 +112,9 @@ static void compare_rows(struct check_run *c, const struct check_store *s)
 
 void check_shifts_of_store(struct check_run *c, const struct check_store *s)
 {
-	if (!c->has_shifts)
+	if (c->is_continued && c->skips_proven && growing_n(&c->shifts) > 0) /* DP7 */
+		c->full_proof_reason = "rows_changed";
+	if (c->skips_proven)
 		return;
 	if (s->has_shift_rows)
 		compare_rows(c, s);

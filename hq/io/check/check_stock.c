@@ -51,6 +51,10 @@ void check_stock_begin_store(struct check_run *c, const struct check_store *s)
 	crypto_shorthash_keygen(c->stock.hash_key);
 	if (!s->has_stock_rows)
 		return;
+	if (c->skips_proven) {
+		add(c, NOTES, "", 0, 0); /* for read_sale() */
+		return;
+	}
 	pgcursor_open(&rows, c->conn, "stock", stock_rows_sql, s->store);
 	while (pgcursor_next(&rows))
 		add(c, pgc_text(&rows, STOCK_ROWS_SKU), pgc_text(&rows, STOCK_ROWS_TEXT),
@@ -127,7 +131,9 @@ void check_stock_of_store(struct check_run *c, const struct check_store *s)
 	for (size_t i = 0; i < growing_n(articles); i++) {
 		const struct article *x = growing_row(articles, i);
 
-		if (x->sum != 0 && strcmp(x->key.sku, NOTES) == 0)
+		if (x->sum != 0 && c->skips_proven) /* DP7 */
+			c->full_proof_reason = "rows_changed";
+		else if (x->sum != 0 && strcmp(x->key.sku, NOTES) == 0)
 			check_differ(c, "stock_note", "the entries' texts", "others", "store %s",
 				     s->code);
 		else if (x->sum != 0)

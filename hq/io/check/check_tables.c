@@ -162,8 +162,8 @@ void check_holdings(struct check_run *c, int32_t node, struct growing *cells)
 		compare_holding(c, of, holder_node(of) == node ? cells : NULL, &c->holdings);
 		c->has_holding = pgcursor_next(&c->holdings);
 	}
-	for (size_t i = 0; i < growing_n(cells); i++) {
-		const struct refold_holding *h = growing_row(cells, i);
+	for (struct growing_scan scan = { 0 }; growing_next(cells, &scan);) {
+		const struct refold_holding *h = scan.row;
 		char expected[64], found[64];
 
 		if (!h->is_seen &&

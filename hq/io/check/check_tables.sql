@@ -38,7 +38,8 @@ SELECT account, lot, unit, principal, bonus, issuer, expires, issued_at, issued_
 	{ROW_HASH(h)}
 FROM trib.holding h
 WHERE @changed
-ORDER BY trib.store_of(node) = 0, trib.store_of(node)
+ORDER BY trib.store_of(node) = 0, trib.store_of(node),
+	CASE WHEN node = 0 THEN lot >> 32 END -- as in the proof's file
 
 -- name: postings(store %d, changed %s)
 -- columns: business_day, ledger_account, party1, party2, unit, debit, credit, hash

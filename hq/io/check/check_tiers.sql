@@ -18,7 +18,7 @@ waiting AS (
 	FROM (
 		SELECT account FROM trib.tier_correction
 		UNION
-		SELECT e.account
+		SELECT unnest(e.account || ARRAY(SELECT trib.buyers_for(e.account) WHERE b.store = 0 AND e.kind = 38))
 		FROM progress r
 		JOIN trib.booking b ON b.no > r.booking,
 			trib.entries_of(b.store, b.incarnation, b.from_seq, b.to_seq) e

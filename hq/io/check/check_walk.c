@@ -7,9 +7,25 @@
 #include "common/io/sign.h"
 #include "hq/io/check/check_run.h"
 
-void check_walk_begin(struct check_walk *w, const struct position *at)
+void check_walk_begin(const struct check_run *c, struct check_walk *w,
+		      const uint8_t seed[HEAD_BYTES], const struct position *proven)
 {
-	*w = (struct check_walk){ .at = *at };
+	*w = (struct check_walk){ .at = *proven };
+	if (c->skips_proven)
+		return;
+	w->at.seq = 0;
+	memcpy(w->at.head, seed, HEAD_BYTES);
+}
+
+bool check_walk_is_proven(struct check_run *c, const struct check_walk *w,
+			  const struct position *proven)
+{
+	if (!c->is_continued || w->at.seq > proven->seq)
+		return false;
+	if (w->at.seq == proven->seq && memcmp(w->at.head, proven->head, HEAD_BYTES) != 0 &&
+	    c->n_differences == 0)
+		c->full_proof_reason = "logs_differ";
+	return true;
 }
 
 bool check_beyond(const struct check_run *c, int32_t store, bool is_down, const char *column,
@@ -19,10 +35,15 @@ bool check_beyond(const struct check_run *c, int32_t store, bool is_down, const 
 
 	sqltext_add(ret, c->goes_on ? "(false" : "(true");
 	for (size_t k = check_first_incarnation(c, store);
-	     c->goes_on && k < c->n_incarnations && c->incarnations[k].store == store; k++) {
+	     c->skips_proven && k < c->n_incarnations && c->incarnations[k].store == store; k++) {
 		const struct check_incarnation *i = &c->incarnations[k];
 		uint64_t from = is_down ? i->proven.down.seq : i->proven.journal.seq;
 
+		if (c->is_continued) { /* a full proof also reads rows that should not exist */
+			sqltext_addf(ret, " AND NOT (incarnation = %u AND %s <= %" PRIu64 ")",
+				     i->incarnation, margin > 0 ? "last_seq" : column, from);
+			continue;
+		}
 		if ((is_down ? i->down.seq : i->booked.seq) <= from)
 			continue;
 		has_more = true;
@@ -84,36 +105,55 @@ void check_walk_item(struct check_run *c, struct check_walk *w, const char *what
 		     check_code(c, i->store), i->incarnation, (unsigned long long)seq);
 }
 
-/* What is wrong with a signed head, or NULL: then *ret is the head that was signed. */
+void check_differ_signature(struct check_run *c, const struct check_signature *of,
+			    const char *fault)
+{
+	check_differ(c, "signature", "the signed head", fault, POSITION ", %s %" PRIu64,
+		     check_code(c, of->i->store), of->i->incarnation,
+		     of->direction == TRIB__V1__DIRECTION__UP ? "entry" : "down message", of->seq);
+}
+
+static const char *payload_fault(struct check_run *c, const struct check_signature *of,
+				 const Trib__V1__Signed *s, const uint8_t **ret)
+{
+	const Trib__V1__SignedHead *h;
+
+	if (payload_unpack_head(&c->arena, s->payload.data, s->payload.len, &h) < 0)
+		return "a payload that is not a head";
+	if (memcmp(h->chain.data, c->chain, sizeof(c->chain)) != 0 ||
+	    (int)h->stream->direction != of->direction || h->stream->node != of->i->store ||
+	    h->stream->incarnation != of->i->incarnation || h->seq != of->seq)
+		return "the head of another entry";
+	*ret = h->head.data;
+	return NULL;
+}
+
+/* What is wrong with a signed head, or NULL: then *ret is the head that was signed. If that is the
+ * head that we have computed, the walk does not depend on the signature, which may be verified later. */
 static const char *signed_fault(struct check_run *c, const struct check_walk *w,
-				const struct check_incarnation *i, int direction,
-				const uint8_t key[32], const void *bytes, size_t len,
+				const struct check_signature *of, const void *bytes, size_t len,
 				const uint8_t **ret)
 {
 	const Trib__V1__Signed *s;
-	const Trib__V1__SignedHead *h;
+	const char *fault;
 
 	arena_reset(&c->arena);
 	if (payload_unpack_signed(&c->arena, bytes, len, &s) < 0)
 		return "no signed head";
-	if (verify_signed(s, SIGN_DOMAIN_HEAD, key) < 0)
-		return "an invalid signature";
-	if (payload_unpack_head(&c->arena, s->payload.data, s->payload.len, &h) < 0)
-		return "a payload that is not a head";
-	if (memcmp(h->chain.data, c->chain, sizeof(c->chain)) != 0 ||
-	    (int)h->stream->direction != direction || h->stream->node != i->store ||
-	    h->stream->incarnation != i->incarnation || h->seq != w->at.seq)
-		return "the head of another entry";
-	*ret = h->head.data;
-	return NULL;
+	fault = payload_fault(c, of, s, ret);
+	if (fault == NULL && !w->is_lost && memcmp(*ret, w->at.head, HEAD_BYTES) == 0 &&
+	    check_signatures_add(c, of, s))
+		return NULL;
+	return verify_signed(s, SIGN_DOMAIN_HEAD, of->key) < 0 ? CHECK_INVALID_SIGNATURE : fault;
 }
 
 void check_walk_signed(struct check_run *c, struct check_walk *w, const char *what,
 		       const struct check_incarnation *i, int direction, const uint8_t key[32],
 		       const void *bytes, size_t len)
 {
-	const uint8_t *head;
-	const char *fault = signed_fault(c, w, i, direction, key, bytes, len, &head);
+	const struct check_signature of = { i, direction, w->at.seq, key };
+	const uint8_t *head = NULL;
+	const char *fault = signed_fault(c, w, &of, bytes, len, &head);
 	char expected[24], found[24];
 
 	w->signed_seq = w->at.seq;
@@ -129,10 +169,7 @@ void check_walk_signed(struct check_run *c, struct check_walk *w, const char *wh
 		w->has_alternative = true;
 	}
 	if (fault != NULL)
-		check_differ(c, "signature", "the signed head", fault, POSITION ", %s %llu",
-			     check_code(c, i->store), i->incarnation,
-			     strcmp(what, "journal") == 0 ? "entry" : "down message",
-			     (unsigned long long)w->at.seq);
+		check_differ_signature(c, &of, fault);
 }
 
 void check_walk_end(struct check_run *c, const struct check_walk *w, const char *what,

@@ -1,6 +1,7 @@
 #include "hq/io/check/proof_file.h"
 
 #include <assert.h>
+#include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -9,25 +10,33 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #define NEW_FILE PROOF_FILE ".new"
+#define STEPS_EXPIRE_S (3 * 86400)
 #define PLAIN_MAX 1024
 #define PACKED_MAX (5 + 2 * PLAIN_MAX)
 
 struct proof_file {
-	int dir; /* is locked */
-	bool is_new;
+	int dir; /* is locked; -1: the file is temporary */
+	bool is_new, has_journal;
 	sqlite3 *db;
-	sqlite3_stmt *get, *put;
+	sqlite3_stmt *get, *put, *scan, *delete;
+	uint8_t scanned[PACKED_MAX]; /* the last key of `scan` */
+	size_t scanned_len;
 	char failure[200];
 };
 
-/* A new file is worth nothing until it gets its name, so it needs no rollback journal. Its rows
- * come in long ascending runs and are not read again, so a small cache is enough. */
+/* A new file is worth nothing before its first step, so it needs no rollback journal until then. Most
+ * of a full proof's memory is this cache. */
+#define FULL_CACHE "PRAGMA cache_size = -49152;"
 static const char new_sql[] =
-	"PRAGMA page_size = 16384; PRAGMA journal_mode = OFF; PRAGMA cache_size = -4096; BEGIN;"
+	"PRAGMA page_size = 4096; PRAGMA journal_mode = OFF;" FULL_CACHE "BEGIN;"
 	"CREATE TABLE kept (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID";
+static const char steps_sql[] = FULL_CACHE "BEGIN IMMEDIATE";
 static const char old_sql[] = "PRAGMA cache_size = -131072; BEGIN IMMEDIATE";
 
 static bool has_failed(struct proof_file *f, bool fails, const char *why)
@@ -51,37 +60,66 @@ static void prepare(struct proof_file *f, const char *sql, sqlite3_stmt **ret)
 				 NULL);
 }
 
+static void delete_new(const struct proof_file *f)
+{
+	(void)unlinkat(f->dir, NEW_FILE, 0);
+	(void)unlinkat(f->dir, NEW_FILE "-journal", 0);
+}
+
+/* Next month's full proof must read all entries again, because a disk may have damaged them. */
+static void expire_steps(const struct proof_file *f)
+{
+	struct stat file;
+
+	if (fstatat(f->dir, NEW_FILE, &file, 0) == 0 && time(NULL) - file.st_mtime > STEPS_EXPIRE_S)
+		delete_new(f);
+}
+
 /* It has card numbers, so only its owner may read it. */
 static bool make_new(const struct proof_file *f)
 {
 	int fd;
 
-	(void)unlinkat(f->dir, NEW_FILE, 0);
+	delete_new(f);
 	fd = openat(f->dir, NEW_FILE, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	return fd >= 0 && close(fd) == 0;
 }
 
-int proof_file_open(const char *data_dir, bool is_new, struct proof_file **ret)
+int proof_file_open(const char *data_dir, enum proof_kind kind, struct proof_file **ret)
 {
 	struct proof_file *f = calloc(1, sizeof(*f));
-	char path[PATH_MAX];
+	char path[PATH_MAX] = "";
 
 	if (f == NULL)
 		return ERR_IO;
-	f->dir = open(data_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (f->dir < 0 || flock(f->dir, LOCK_EX | LOCK_NB) < 0) {
-		proof_file_close(f);
-		return ERR_EXISTS;
+	f->dir = -1;
+	if (kind != PROOF_TEMPORARY) {
+		f->dir = open(data_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+		if (f->dir < 0 || flock(f->dir, LOCK_EX | LOCK_NB) < 0) {
+			proof_file_close(f);
+			return ERR_EXISTS;
+		}
+		expire_steps(f);
+		f->is_new = kind != PROOF_LAST;
+		snprintf(path, sizeof(path), "%s/%s", data_dir, f->is_new ? NEW_FILE : PROOF_FILE);
 	}
-	f->is_new = is_new;
-	snprintf(path, sizeof(path), "%s/%s", data_dir, is_new ? NEW_FILE : PROOF_FILE);
-	if (!has_failed(f, is_new && !make_new(f), "it cannot be made"))
-		(void)has_failed(
-			f, sqlite3_open_v2(path, &f->db, SQLITE_OPEN_READWRITE, NULL) != SQLITE_OK,
-			NULL);
-	run(f, is_new ? new_sql : old_sql);
+	f->has_journal = kind == PROOF_LAST || kind == PROOF_STEPS;
+	if (!has_failed(f, kind == PROOF_NEW && !make_new(f), "it cannot be made"))
+		(void)has_failed(f,
+				 sqlite3_open_v2(path, &f->db,
+						 SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX,
+						 NULL) != SQLITE_OK,
+				 NULL);
+	if (f->has_journal)
+		run(f, f->is_new ? steps_sql : old_sql);
+	else
+		run(f, new_sql);
+	/* Debian's SQLite would overwrite all deleted rows. */
+	run(f, "PRAGMA secure_delete = FAST");
 	prepare(f, "SELECT value FROM kept WHERE key = ?", &f->get);
 	prepare(f, "REPLACE INTO kept VALUES (?, ?)", &f->put);
+	prepare(f, "SELECT key, value FROM kept WHERE key >= ? AND key < ? ORDER BY key", &f->scan);
+	prepare(f, "DELETE FROM kept WHERE key >= ? AND key < ?", &f->delete);
 	if (f->failure[0] != '\0') {
 		proof_file_close(f);
 		return ERR_IO;
@@ -96,9 +134,11 @@ void proof_file_close(struct proof_file *f)
 		return;
 	sqlite3_finalize(f->get);
 	sqlite3_finalize(f->put);
+	sqlite3_finalize(f->scan);
+	sqlite3_finalize(f->delete);
 	sqlite3_close(f->db);
 	if (f->is_new)
-		(void)unlinkat(f->dir, NEW_FILE, 0);
+		delete_new(f);
 	if (f->dir >= 0)
 		close(f->dir);
 	free(f);
@@ -182,13 +222,107 @@ void proof_file_put(struct proof_file *f, const struct proof_key *k, const void 
 	sqlite3_reset(f->put);
 }
 
+/* The length and the pieces of the bytes are rows of their own, with their offsets as keys. */
+#define PIECE(k, at) (&(struct proof_key){ (k)->table, (k)->part, &(size_t){ at }, sizeof(size_t) })
+
+void proof_file_put_bytes(struct proof_file *f, const struct proof_key *k, const void *value,
+			  size_t len, const uint8_t *bytes, size_t n)
+{
+	proof_file_put(f, k, value, len);
+	proof_file_put(f, PIECE(k, SIZE_MAX), &n, sizeof(n));
+	for (size_t at = 0; at < n; at += PLAIN_MAX)
+		proof_file_put(f, PIECE(k, at), bytes + at, MIN(n - at, PLAIN_MAX));
+}
+
+bool proof_file_get_bytes(struct proof_file *f, const struct proof_key *k, void *ret_value,
+			  size_t len, uint8_t **ret_bytes, size_t *ret_n)
+{
+	uint8_t *bytes;
+	size_t n = 0, at = 0;
+
+	if (!proof_file_get(f, k, ret_value, len))
+		return false;
+	bytes = proof_file_get(f, PIECE(k, SIZE_MAX), &n, sizeof(n)) ? malloc(n) : NULL;
+	while (bytes != NULL && at < n &&
+	       proof_file_get(f, PIECE(k, at), bytes + at, MIN(n - at, PLAIN_MAX)))
+		at += PLAIN_MAX;
+	if (has_failed(f, bytes == NULL || at < n, "a row is damaged")) {
+		free(bytes);
+		return false;
+	}
+	*ret_bytes = bytes;
+	*ret_n = n;
+	return true;
+}
+
+/* ---- ranges ---- */
+
+static void bind_range(sqlite3_stmt *s, struct proof_range range)
+{
+	uint64_t table = (uint64_t)range.table << 32;
+	uint64_t first = htobe64((table + range.first_part) << 24),
+		 end = htobe64((table + range.last_part + 1) << 24);
+
+	sqlite3_reset(s);
+	sqlite3_bind_blob(s, 1, &first, 5, SQLITE_TRANSIENT);
+	sqlite3_bind_blob(s, 2, &end, 5, SQLITE_TRANSIENT);
+}
+
+void proof_file_scan(struct proof_file *f, struct proof_range range)
+{
+	bind_range(f->scan, range);
+	f->scanned_len = 0;
+}
+
+/* SQLite may return a row again that was written during the scan. */
+static bool is_scanned(struct proof_file *f)
+{
+	const void *key = sqlite3_column_blob(f->scan, 0);
+	size_t len = (size_t)sqlite3_column_bytes(f->scan, 0);
+	int order;
+
+	if (has_failed(f, len < 5 || len > PACKED_MAX, "a row is damaged"))
+		return false;
+	order = memcmp(key, f->scanned, MIN(len, f->scanned_len));
+	if (order < 0 || (order == 0 && len <= f->scanned_len))
+		return true;
+	memcpy(f->scanned, key, len);
+	f->scanned_len = len;
+	return false;
+}
+
+bool proof_file_next(struct proof_file *f, void *ret_row, size_t key_bytes, size_t row_bytes)
+{
+	const uint8_t *value;
+	bool is_intact;
+	int r;
+
+	if (f->failure[0] != '\0')
+		return false;
+	do
+		r = sqlite3_step(f->scan);
+	while (r == SQLITE_ROW && is_scanned(f));
+	if (has_failed(f, r != SQLITE_ROW && r != SQLITE_DONE, NULL) || r == SQLITE_DONE)
+		return false;
+	value = sqlite3_column_blob(f->scan, 1);
+	is_intact = (key_bytes == 0 ||
+		     unpack(f->scanned + 5, (int)f->scanned_len - 5, ret_row, key_bytes)) &&
+		    unpack(value, sqlite3_column_bytes(f->scan, 1), (uint8_t *)ret_row + key_bytes,
+			   row_bytes - key_bytes);
+	return !has_failed(f, !is_intact, "a row is damaged");
+}
+
+void proof_file_delete(struct proof_file *f, struct proof_range range)
+{
+	if (f->failure[0] != '\0')
+		return;
+	bind_range(f->delete, range);
+	(void)has_failed(f, sqlite3_step(f->delete) != SQLITE_DONE, NULL);
+}
+
 void proof_file_clear(struct proof_file *f, uint8_t table)
 {
-	char sql[80];
-
-	snprintf(sql, sizeof(sql), "DELETE FROM kept WHERE key >= x'%02x' AND key < x'%02x'", table,
-		 table + 1u);
-	run(f, sql);
+	proof_file_delete(f, (struct proof_range){ table, 0, UINT32_MAX });
 }
 
 /* ---- the whole file ---- */
@@ -196,8 +330,20 @@ void proof_file_clear(struct proof_file *f, uint8_t table)
 /* A rollback journal that a crash has left must not meet another file. */
 void proof_file_forget(struct proof_file *f)
 {
+	if (f->dir < 0)
+		return;
 	(void)unlinkat(f->dir, PROOF_FILE, 0);
 	(void)unlinkat(f->dir, PROOF_FILE "-journal", 0);
+}
+
+void proof_file_commit_step(struct proof_file *f, const struct proof_key *k, const void *value,
+			    size_t len)
+{
+	if (!f->has_journal)
+		run(f, "COMMIT; PRAGMA journal_mode = DELETE; BEGIN");
+	f->has_journal = true;
+	proof_file_put(f, k, value, len);
+	run(f, "COMMIT; BEGIN");
 }
 
 void proof_file_commit(struct proof_file *f)

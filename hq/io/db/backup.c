@@ -81,7 +81,7 @@ static void on_look(void *ctx, int err, const PGresult *rows, const char *messag
 static void run(void *ctx)
 {
 	(void)ctx;
-	db_query(backup.db, look_sql, 0, NULL, on_look, NULL);
+	db_query_prepared(backup.db, look_sql, 0, NULL, on_look, NULL);
 }
 
 void backup_start(struct hqd *h)

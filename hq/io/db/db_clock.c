@@ -35,8 +35,9 @@ static void run(void *ctx)
 {
 	(void)ctx;
 	clock_of.asked_ms = hq_mono_ms();
-	db_query(clock_of.h->db, "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::int8", 0,
-		 NULL, on_row, NULL);
+	db_query_prepared(clock_of.h->db,
+			  "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::int8", 0, NULL,
+			  on_row, NULL);
 }
 
 void db_clock_start(struct hqd *h)

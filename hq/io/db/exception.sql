@@ -5,3 +5,10 @@ INSERT INTO trib.exception (kind, store, evidence)
 SELECT @kind, @store::int4, @evidence::jsonb
 FROM set_config('synchronous_commit', 'local', true)
 WHERE NOT EXISTS (SELECT 1 FROM trib.exception WHERE kind = @kind AND store = @store::int4 AND state = 'open')
+
+-- name: report_killed_parser(who, file)
+-- Opens the exception `parser_killed`, unless one is open for this user and this kind of file.
+INSERT INTO trib.exception (kind, store, evidence)
+SELECT 'parser_killed', 0, facts
+FROM jsonb_build_object('user', @who::text, 'parsed_file', @file::text) facts
+WHERE NOT EXISTS (SELECT FROM trib.exception WHERE kind = 'parser_killed' AND state = 'open' AND evidence = facts)

@@ -34,3 +34,14 @@ EXISTS (
 (@search::text IS NULL OR strpos(lower(s.code), lower(@search)) > 0 OR s.store IN (
 	SELECT store FROM trib.store_name WHERE strpos(lower(concat_ws(' ', zh, en)), lower(@search)) > 0
 ))
+
+-- fragment: MEMBERSHIPS(account, status, state)
+-- trib.memberships_of() for a row of trib.account, with its rows of trib.tier_status and trib.card_state, which may be
+-- null. Most accounts have none, and are spared the call. Without a card state, nothing was merged or decided (B81).
+CASE
+	WHEN {account}.merged_into IS NULL AND (
+		{status}.given IS NOT NULL
+		OR EXISTS (SELECT FROM trib.membership m WHERE m.account = {account}.account OFFSET 0)
+		OR ({state}.card IS NOT NULL OR {account}.is_taken_over) AND trib.may_have_periods({account}.account)
+	) THEN trib.memberships_of({account}.account)
+END

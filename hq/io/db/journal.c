@@ -110,12 +110,8 @@ _Static_assert(N_FIELDS <= JOURNAL_FIELDS_MAX, "each field has its place");
 
 /* ---- writing ---- */
 
-/* READ COMMITTED, since each statement must see what the group before has only just committed. Left to
- * itself, the server would plan a small group's statements anew each time, which takes longer than they do.
- * This statement is not in journal.sql, because its list of columns comes from COLUMNS above. */
-const char journal_copy_sql[] = "BEGIN ISOLATION LEVEL READ COMMITTED;"
-				" SET LOCAL plan_cache_mode = force_generic_plan;"
-				" COPY trib.journal (" FIELDS ") FROM STDIN (FORMAT binary)";
+/* This statement is not in journal.sql, because its list of columns comes from COLUMNS above. */
+const char journal_copy_sql[] = "BEGIN; COPY trib.journal (" FIELDS ") FROM STDIN (FORMAT binary)";
 
 static void put_bytes(struct pg_buffer *b, const struct journal_row *x)
 {

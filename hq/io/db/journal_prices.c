@@ -5,6 +5,7 @@
 
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/sold.h"
+#include "common/core/ledger/staff_credit.h"
 
 #define NAME_MAX_BYTES 256
 #define STAFF_KEY ",\"staff\""
@@ -84,8 +85,9 @@ static void begin_line(struct pg_buffer *b, size_t i, int64_t qty, int64_t net, 
 	put_number(b, ',', net, is_back);
 }
 
-static void put_sale(struct pg_buffer *b, const Trib__V1__Sale *s)
+static void put_sale(struct pg_buffer *b, const Trib__V1__Entry *e)
 {
+	const Trib__V1__Sale *s = e->sale;
 	const Trib__V1__SaleLine whole = { .amount = s->list_amount };
 	int64_t off[SALE_MAX_LINES];
 	struct sold sold;
@@ -103,6 +105,8 @@ static void put_sale(struct pg_buffer *b, const Trib__V1__Sale *s)
 	put(b, "],\"lines\":[");
 	for (size_t i = 0; i < sold.n; i++) {
 		const Trib__V1__SaleLine *l = s->n_lines > 0 ? s->lines[i] : &whole;
+		struct staff_credit credit = staff_credit_of(e, i);
+		bool has_staff = l->staff != NULL || credit.second_staff != NULL;
 
 		begin_line(b, i, sold.lines[i].qty, sold.lines[i].net, false);
 		put_name(b, ',', l->sku);
@@ -115,10 +119,14 @@ static void put_sale(struct pg_buffer *b, const Trib__V1__Sale *s)
 		put_number(b, ',', off[i], false);
 		if (l->has_catalog_amount)
 			put_number(b, ',', l->catalog_amount, false);
-		else if (l->staff != NULL)
+		else if (has_staff)
 			put(b, ",null");
-		if (l->staff != NULL)
+		if (has_staff)
 			put_name(b, ',', l->staff);
+		if (credit.second_staff != NULL) {
+			put_name(b, ',', credit.second_staff);
+			put_number(b, ',', credit.second_percent, false);
+		}
 		put(b, "]");
 	}
 	put(b, "]}");
@@ -168,7 +176,7 @@ void journal_prices_put(struct pg_buffer *b, const Trib__V1__Entry *e)
 	pg_field_null(b); /* becomes the length */
 	if (e != NULL && e->body_case == TRIB__V1__ENTRY__BODY_SALE && sold_has_lines(e->sale) &&
 	    sold_is_sound(e))
-		put_sale(b, e->sale);
+		put_sale(b, e);
 	else if (r != NULL && r->returned != NULL && returned_fault(r->returned) == NULL &&
 		 returned_fault(r->returned_before) == NULL)
 		put_refund(b, e, r);

@@ -7,7 +7,8 @@
  *    "discounts": [[rule, amount, what HQ bears], ...],
  *    "lines": [[line, qty, net, sku, category, list amount, selling, discount], ...]}
  *
- * A sale's line may continue with its catalog amount and its staff, and the sale may have "staff".
+ * A sale's line may continue with its catalog amount, its staff, its second staff and that one's percent.
+ * The sale may have "staff".
  * A refund's numbers are negative. Its lines end after the net, and "of" names its sale as [node,
  * incarnation, seq]. An entry that was approved at a counter also has "approved_by". */
 #ifndef TRIB_HQ_JOURNAL_PRICES_H

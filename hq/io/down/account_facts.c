@@ -174,6 +174,12 @@ static void put_lots(const struct account_view *v, struct account_facts *ret)
 		x->removed_principal = r->removed_principal;
 		x->has_removed_bonus = r->removed_bonus != 0;
 		x->removed_bonus = r->removed_bonus;
+		x->has_to_balance = r->to_balance != 0;
+		x->to_balance = r->to_balance;
+		x->has_above_share = r->above_share != 0;
+		x->above_share = r->above_share;
+		x->has_final_refunds = r->final_refunds != 0;
+		x->final_refunds = r->final_refunds;
 		x->has_issued_principal = x->has_issued_bonus = x->has_issued_ms =
 			lot_is_issued(r->lot);
 		x->issued_principal = r->issue.principal;

@@ -60,7 +60,7 @@ void account_views_read(struct hqd *h, const uint8_t (*ids)[ACCOUNT_ID_BYTES],
 		values[i] = columns[i].data;
 	}
 	values[6] = is_patient ? "true" : "false";
-	db_query(is_patient ? h->patient : h->live,
+	db_query(is_patient ? h->views : h->live,
 		 choose_variant(tier_review_wants_purchases(h), needs_lots), 7, values, cb, ctx);
 	for (int i = 0; i < 6; i++)
 		sqltext_finish(&columns[i]);
@@ -161,6 +161,27 @@ static const char *add_entry(const char *p, struct lot_record *ret, size_t cap, 
 	return *p == ',' ? p + 1 : p;
 }
 
+void account_view_add_receivers(const char *text, struct lot_record *list, size_t cap, size_t *n)
+{
+	struct lot_record x = { 0 };
+	char *end;
+
+	for (; (x.lot = strtoll(text, &end, 10)) != 0; text = end) {
+		x.above_share = strtoll(end, &end, 10);
+		x.final_refunds = strtoll(end, &end, 10);
+		(void)!lot_records_merge(list, cap, n, &x);
+	}
+}
+
+bool account_view_has_transferred(const struct account_view *v)
+{
+	for (int row = v->first; row < v->end; row++) {
+		if (pg_bool(v->rows, row, VIEW_IS_TRANSFERRED))
+			return true;
+	}
+	return false;
+}
+
 size_t account_view_lots(const struct account_view *v, struct lot_record *ret, size_t cap)
 {
 	size_t n = 0;
@@ -170,6 +191,10 @@ size_t account_view_lots(const struct account_view *v, struct lot_record *ret, s
 					"" :
 					pg_text(v->rows, row, VIEW_ENTRIES);
 
+		if (!pg_null(v->rows, row, VIEW_UNIT)) {
+			account_view_add_receivers(p, ret, cap, &n);
+			continue;
+		}
 		while (*p != '\0')
 			p = add_entry(p, ret, cap, &n);
 	}

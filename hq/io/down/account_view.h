@@ -81,6 +81,12 @@ bool account_view_next(const struct account_view *v, int *row, struct account_pa
  * of at most cap records. Returns how many there are; 0 if they were not asked for. */
 size_t account_view_lots(const struct account_view *v, struct lot_record *ret, size_t cap);
 
+/* Add the result of trib.receivers_records() to a list. If that is full, other lots are left out. */
+void account_view_add_receivers(const char *text, struct lot_record *list, size_t cap, size_t *n);
+
+/* True if it lists a package that was transferred. */
+bool account_view_has_transferred(const struct account_view *v);
+
 /* Fill *ret with what the core must know for the reader's want. Also fills pool, which *ret then
  * borrows. */
 void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_ID_BYTES],

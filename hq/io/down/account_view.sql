@@ -2,6 +2,7 @@
 --
 -- Its plan is tuned: run `tests/bench/run foreign` before and after a change. `OFFSET 0` keeps the planner from merging
 -- a subquery into the query around it, so that it is computed once for each account, with lookups by index.
+-- PostgreSQL plans and starts every subquery, even one that never runs. So what few accounts need is in functions.
 --
 -- `v` is what the caller asks, `a` the account, `reader` the active incarnation of the store that asks, and `w` what
 -- that store wants. `kin.accounts` are `a` and the accounts merged with it. `r` is a slice. Unit 1 is value and unit 2
@@ -51,7 +52,7 @@ SELECT r.node, NULL::int8 AS lot, r.unit,
 FROM (
 	SELECT h.node, h.unit, h.lot, h.principal, h.bonus, h.expires, h.principal_expires
 	FROM trib.holding h
-	WHERE h.account = a.account AND {HAS_SOME(h)}
+	WHERE h.account = a.account AND NOT h.is_empty AND {HAS_SOME(h)}
 	UNION ALL
 	SELECT trib.holder_of(t.store, t.incarnation), t.unit, t.lot, t.principal, t.bonus,
 		p.expires, p.principal_expires
@@ -79,12 +80,9 @@ GROUP BY r.node, r.unit
 -- only what fits beside what it has.
 CASE
 	WHEN r.excess IS NULL THEN r.{part}
-	ELSE least(r.{part}, greatest(0, r.{issued_part} - coalesce((
-		SELECT o.{part}
-		FROM trib.holding o
-		WHERE o.account = r.account AND o.lot = r.lot AND o.unit = r.unit
-			AND o.node = trib.holder_of(reader.store, reader.incarnation)
-	), 0)))
+	ELSE least(r.{part}, greatest(0, r.{issued_part} - coalesce(
+		(trib.slice_at(trib.holder_of(reader.store, reader.incarnation), r.account, r.lot, r.unit)).{part}, 0
+	)))
 END
 
 -- fragment: POOL
@@ -93,7 +91,7 @@ END
 SELECT 0, r.lot, r.unit, {FITTING(principal, issued_principal)}, {FITTING(bonus, issued_bonus)},
 	r.expires, r.issuer, r.issued_at, r.issued_principal, r.issued_bonus, r.moved, NULL, r.principal_expires, NULL
 FROM trib.holding r
-WHERE size.is_read AND r.node = 0 AND r.account = a.account AND r.unit = w.unit AND {HAS_SOME(r)}
+WHERE size.is_read AND r.node = 0 AND r.account = a.account AND r.unit = w.unit AND NOT r.is_empty AND {HAS_SOME(r)}
 	AND CASE
 		WHEN w.lot <> 0 THEN {IS_OF_LOT}
 		ELSE ({IS_LIVE} OR r.bonus > 0 AND {IS_BONUS_LIVE}) AND NOT {HAS_ITEM}
@@ -111,14 +109,10 @@ SELECT -2, r.lot, r.unit, r.principal, r.bonus, r.expires, r.issuer, r.issued_at
 	CASE WHEN r.account <> a.account AND r.holder = trib.holder_of(reader.store, reader.incarnation) THEN 0
 		ELSE r.holder END,
 	NULL, NULL, NULL
-FROM (
-	SELECT s.*, dense_rank() OVER (PARTITION BY s.unit ORDER BY s.last_day, s.issued_at, s.lot) AS ordinal
-	FROM unnest(CASE WHEN a.merged_into IS NULL THEN kin.accounts ELSE ARRAY[a.account] END) k(account),
-		LATERAL (SELECT * FROM trib.item_slice WHERE account = k.account OFFSET 0) s
-	-- Unit 3 are coupons. They are listed for one more day, because the reader's time zone may be behind.
-	WHERE (s.unit = 3 AND s.last_day < w.today - 1) IS NOT TRUE
+FROM trib.first_item_slices(
+	CASE WHEN a.merged_into IS NULL THEN kin.accounts ELSE ARRAY[a.account] END, w.today, {ITEMS_LISTED}
 ) r
-WHERE w.has_items AND r.ordinal <= {ITEMS_LISTED}
+WHERE w.has_items
 
 -- fragment: UNION_LOT_ENTRIES
 -- If the reader asks for lots, a row of node -1 lists the entries that lot_records.h needs. The list is null if they
@@ -135,6 +129,8 @@ SELECT -1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, (
 			FROM trib.account_entry
 			-- refund, refund_top_up, expired, reversal, revived, booked_late, adjusted, issued, booked_out
 			WHERE of = k.account AND kind IN (37, 38, 41, 51, 110, 113, 116, 122, 123)
+			UNION ALL
+			SELECT * FROM trib.givers_refunds(k.account) WHERE w.has_items
 			OFFSET 0
 		) j
 		WHERE (j.store, j.incarnation) IS DISTINCT FROM (reader.store, reader.incarnation)
@@ -147,6 +143,10 @@ SELECT -1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, (
 	) e
 ), NULL, NULL
 WHERE w.needs_lots
+UNION ALL
+-- Another one, with a unit, has what receivers' refunds add to the records. A giver is in trib.card_state (B81).
+SELECT -1, NULL, 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, trib.receivers_records(kin.accounts), NULL, NULL
+WHERE w.needs_lots AND card.card IS NOT NULL
 
 -- fragment: OR_HAS_MANY_ENTRIES
 OR v.needs_lots AND (
@@ -173,11 +173,7 @@ ELSE EXISTS (
 
 -- fragment: KIN_HAS(flag)
 -- The account, or one that was merged with it, has this flag.
-(a.{flag} OR cardinality(kin.accounts) > 1 AND EXISTS (
-	SELECT
-	FROM unnest(kin.accounts) k(account)
-	WHERE (SELECT o.{flag} FROM trib.account o WHERE o.account = k.account)
-))
+(a.{flag} OR cardinality(kin.accounts) > 1 AND (trib.flags_of_any(kin.accounts)).{flag})
 
 -- fragment: VIEW(else_has_sale, or_has_many_entries, union_lot_entries)
 -- The arguments are the parts that read the journal. A variant without them does not wait for a lock on the journal.
@@ -224,7 +220,7 @@ SELECT w.n, a.account_type, trib.earned_tier(a.tier, st.paid_tiers, st.earned_ti
 	CASE WHEN a.merged_into IS NULL AND cardinality(kin.accounts) > 1 THEN EXISTS (
 		SELECT
 		FROM unnest(kin.accounts[2:]) k(account), LATERAL (
-			SELECT unit, lot, principal, bonus FROM trib.holding WHERE account = k.account
+			SELECT unit, lot, principal, bonus FROM trib.holding WHERE account = k.account AND NOT is_empty
 			UNION ALL
 			SELECT unit, lot, principal, bonus FROM trib.transit WHERE account = k.account
 			OFFSET 0
@@ -232,7 +228,9 @@ SELECT w.n, a.account_type, trib.earned_tier(a.tier, st.paid_tiers, st.earned_ti
 		WHERE r.unit = w.unit AND {HAS_SOME(r)}
 			AND CASE WHEN w.lot = 0 THEN NOT {HAS_ITEM} ELSE {IS_OF_LOT} END
 	) END,
-	paid.memberships, item.item, item.per_use, item.last_day - date '1970-01-01'
+	CASE WHEN w.has_items AND w.lot <> 0 THEN trib.lot_receiver(w.lot) IS NOT NULL END,
+	paid.memberships, item.item, item.per_use, item.last_day - date '1970-01-01',
+	CASE WHEN x.node = -2 AND x.unit = 1 AND card.card IS NOT NULL THEN trib.lot_receiver(x.lot) IS NOT NULL END
 FROM unnest(@accounts::uuid[], @readers::int[], @needs_lots::bool[], @units::int[], @lots::int8[], @days::int[])
 	WITH ORDINALITY AS v(account, reader, needs_lots, unit, lot, today, n)
 LEFT JOIN trib.card_state card ON card.card = v.account
@@ -251,23 +249,14 @@ CROSS JOIN LATERAL (
 	OFFSET 0
 ) kin
 CROSS JOIN LATERAL (
-	-- Most accounts have none, and are spared the call.
-	SELECT CASE
-		WHEN a.merged_into IS NULL AND (
-			st.given IS NOT NULL OR cardinality(kin.accounts) > 1
-			OR EXISTS (SELECT FROM trib.membership m WHERE m.account = a.account OFFSET 0)
-			OR a.is_taken_over
-				AND EXISTS (SELECT FROM trib.membership_imported m WHERE m.account = a.account OFFSET 0)
-		) THEN trib.memberships_of(a.account)
-	END AS memberships
+	SELECT {MEMBERSHIPS(a, st, card)} AS memberships
 	OFFSET 0
 ) paid
 CROSS JOIN LATERAL trib.away_left(v.reader, CASE WHEN v.unit IN (1, 2) THEN v.unit END) away
 CROSS JOIN LATERAL (
-	-- An account with more rows than these is crowded, and only a patient caller gets its slices. Few members
-	-- top up so often in ten years.
+	-- An account with more slices than these is crowded, and only a patient caller gets them.
 	SELECT @is_patient::bool OR NOT (
-		(SELECT count(*) FROM (SELECT FROM trib.holding c WHERE c.account = a.account LIMIT 513) c) > 512
+		EXISTS (SELECT FROM trib.holding c WHERE c.account = a.account AND NOT c.is_empty OFFSET 512)
 		{or_has_many_entries}
 	) AS is_read
 	OFFSET 0
@@ -275,11 +264,8 @@ CROSS JOIN LATERAL (
 CROSS JOIN LATERAL (
 	SELECT v.n, v.needs_lots AND size.is_read AS needs_lots, v.unit, v.lot, d.today,
 		(extract(year FROM d.today) * 100 + extract(month FROM d.today))::int8 AS month,
-		EXISTS (
-			SELECT
-			FROM unnest(kin.accounts) k(account),
-				LATERAL (SELECT FROM trib.lot_terms WHERE account = k.account OFFSET 0) i
-		) AS has_items
+		EXISTS (SELECT FROM trib.lot_terms WHERE account = a.account OFFSET 0)
+			OR card.card IS NOT NULL AND trib.has_any_item(kin.accounts) AS has_items -- B81
 	FROM (SELECT date '1970-01-01' + v.today AS today) d
 	OFFSET 0
 ) w
@@ -307,7 +293,7 @@ ORDER BY w.n, x.node
 --   pin_no, needs_pin, old_system_code, is_sent_back, booked_seq, down_seq,
 --   node, lot, unit, principal, bonus, expires, issuer, issued_ms, issued_principal, issued_bonus, moved, entries,
 --   principal_expires, is_crowded, hq_bears, issuer_bears, own, fetched_left, fetched_own_left, fetched_points_left,
---   is_sweep_awaited, memberships, item, per_use, last_day
+--   is_sweep_awaited, is_lot_given, memberships, item, per_use, last_day, is_transferred
 -- The other variants have the same columns.
 {VIEW(-, -, -)}
 

@@ -11,6 +11,7 @@
 #include "common/io/sign.h"
 #include "common/io/xalloc.h"
 #include "hq/io/clock.h"
+#include "hq/io/down/tier_review.h"
 #include "hq/io/streams.h"
 #include "hq/io/down/down.sql.h"
 
@@ -344,6 +345,11 @@ void down_op_set_hq_end(struct down_op *op, const struct position *end)
 	op->hq_end = *end;
 }
 
+void down_op_keep_plans(struct down_op *op)
+{
+	op->op.keeps_plans = true;
+}
+
 void down_op_sums(struct down_op *op, const struct ingest_group *g)
 {
 	op->op.sums = g;
@@ -423,8 +429,10 @@ static void on_done(struct book_op *base, int err, const char *message)
 		ingest_set_down(op->h->ingest, m->stream->index, m->to.seq);
 	}
 	/* This precedes done(), which may start an op or a group that continues the journal. */
-	if (err == 0 && op->hq_end.seq > 0)
+	if (err == 0 && op->hq_end.seq > 0) {
 		ingest_set_hq_journal(op->h->ingest, &op->hq_end);
+		tier_review_on_own_entries();
+	}
 	if (err != 0)
 		log_event(LOG_LEVEL_WARNING, "down_append_failed", "err=%d why=%s", err,
 			  log_quote(&v, message));

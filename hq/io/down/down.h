@@ -84,6 +84,9 @@ void down_op_statement(struct down_op *op, const struct book_statement *s);
  * from the database instead. Only own_entries_state() calls this. */
 void down_op_set_hq_end(struct down_op *op, const struct position *end);
 
+/* Set book_op.keeps_plans. For ops that run often. */
+void down_op_keep_plans(struct down_op *op);
+
 /* Book the sums of g after all statements; its rows are not written. Borrows g. */
 void down_op_sums(struct down_op *op, const struct ingest_group *g);
 

@@ -18,6 +18,9 @@
 
 #define RETRY_S 2.0
 #define GATHER_S 0.2 /* the delay lets one run send the facts of many accounts */
+#define PAUSE_S 0.02 /* between runs while facts are left */
+/* Entries and grants wait while the loop signs a run's messages, and the writer saves them. */
+#define RUN_MAX 48
 
 struct facts {
 	struct hqd *h;
@@ -89,6 +92,7 @@ static int fill(void *ctx, struct down_op *op)
 	drop.values[0] = stores.data;
 	drop.values[1] = accounts.data;
 	drop.values[2] = turns.data;
+	down_op_keep_plans(op);
 	down_op_statement(op, &drop);
 	sqltext_finish(&stores);
 	sqltext_finish(&accounts);
@@ -109,10 +113,13 @@ static void end_run(struct facts *f, bool is_failed)
 
 static void on_appended(void *ctx, int err, const char *message)
 {
+	struct facts *f = ctx;
+	bool has_more = PQntuples(f->due) == RUN_MAX;
+
 	(void)message;
-	end_run(ctx, err != 0);
-	if (err == 0)
-		facts_send_due(facts.h); /* more may be due than one run handles */
+	if (err == 0 && has_more)
+		worker_wake(&worker, &f->h->workers, PAUSE_S);
+	end_run(f, err != 0);
 }
 
 /* Keep a copy of a query's rows. False if it failed or found nothing: the run has ended then. */
@@ -142,8 +149,8 @@ static void on_views(void *ctx, int err, const PGresult *rows, const char *messa
 static void on_due(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct facts *f = ctx;
-	uint8_t ids[VIEW_MAX_ACCOUNTS][ACCOUNT_ID_BYTES] = { 0 };
-	struct account_reader readers[VIEW_MAX_ACCOUNTS];
+	uint8_t ids[RUN_MAX][ACCOUNT_ID_BYTES] = { 0 };
+	struct account_reader readers[RUN_MAX];
 
 	if (!keep(f, err, rows, message, &f->due))
 		return;
@@ -168,9 +175,10 @@ static void run(void *ctx)
 		worker_done(&worker, WORKER_UNTIL_WOKEN);
 		return;
 	}
-	sqltext_addf(&limit, "%d", VIEW_MAX_ACCOUNTS);
+	sqltext_addf(&limit, "%d", RUN_MAX);
 	down_list_closed(f->h, &closed);
-	db_query(f->h->db, due_sql, 2, (const char *const[]){ limit.data, closed.data }, on_due, f);
+	db_query(f->h->views, due_sql, 2, (const char *const[]){ limit.data, closed.data }, on_due,
+		 f);
 	sqltext_finish(&closed);
 	sqltext_finish(&limit);
 }

@@ -10,7 +10,7 @@
  * thread may call this. */
 Trib__V1__MembershipFacts *membership_rows_read(const char *text);
 
-/* Append the columns of trib.membership_period to an array, for each of the queued periods. */
+/* Append the columns of trib.membership_period to an array, for each range of a period's paid days. */
 void membership_rows_write(const Trib__V1__MembershipFacts *f, int32_t today,
 			   struct sqltext *numbers);
 

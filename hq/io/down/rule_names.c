@@ -245,8 +245,17 @@ bool rule_names_find_mistake(const PGresult *rows, char *why)
 		snprintf(
 			why, RULES_ERROR_BYTES,
 			"tiers: '%s' has paid members (%s); keep it until their memberships end, and "
-			"remove only its plans",
+			"stop selling its plans",
 			pg_text(rows, row, UNKNOWN_NAMES_FIRST),
+			pg_text(rows, row, UNKNOWN_NAMES_COUNT));
+		return true;
+	}
+	if (strcmp(key, "includes") == 0) {
+		snprintf(
+			why, RULES_ERROR_BYTES,
+			"memberships: '%s' decides what its members (%s) have included; give it an "
+			"end date instead of removing it",
+			pg_text(rows, row, UNKNOWN_NAMES_NAME_ZH),
 			pg_text(rows, row, UNKNOWN_NAMES_COUNT));
 		return true;
 	}

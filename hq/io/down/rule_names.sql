@@ -3,6 +3,7 @@
 -- The keys of rules that name something unknown, with the first such name and their number. Unknown stores and regions
 -- are mistakes, and come first. A store counts from its enrolment code on, and also after it has closed. A tier
 -- that the file lacks is a mistake too while members have paid for it; `count` is their number.
+-- So is a plan that decides what its members have included.
 --
 -- @counted lists the rules in force that count coupons. If the file lacks one, a row with the key `issue` counts its
 -- coupons that could still be used. A row with the key `id` counts the subscriptions of a plan that would wait.
@@ -24,6 +25,10 @@ FROM ((SELECT true, 'tiers' AS position, NULL AS rule, 'tiers' AS key, tier AS f
 FROM trib.paid_tiers()
 WHERE tier NOT IN (SELECT name FROM named WHERE key = 'tiers')
 ORDER BY tier)
+UNION ALL
+(SELECT true, 'memberships', plan, 'includes', plan, members
+FROM trib.needed_plans(jsonb_path_query_array(@names::jsonb, '$[*].plans[*].id'))
+ORDER BY plan)
 UNION ALL
 (SELECT false, 'promotions', c.rule, 'issue', c.rule, count(*)
 FROM jsonb_array_elements_text(@counted::jsonb) gone(rule)

@@ -1,10 +1,11 @@
 -- fragment: SETTINGS_CHECK_ZONE
 -- Fails (ERR_INVALID) unless @time_zone is the name of a time zone, or null. PostgreSQL itself also accepts "CST" and
 -- "asia/shanghai", but a store's host needs the exact name.
-SELECT now() AT TIME ZONE coalesce(
-	(SELECT name FROM pg_timezone_names WHERE name = @time_zone),
-	CASE WHEN @time_zone IS NULL THEN 'UTC' ELSE 'no such zone' END
-)
+SELECT now() AT TIME ZONE CASE
+	-- pg_timezone_names reads a thousand files, so the default zone is not looked up.
+	WHEN @time_zone::text IS NULL OR @time_zone = 'Asia/Shanghai' THEN 'Asia/Shanghai'
+	ELSE coalesce((SELECT name FROM pg_timezone_names WHERE name = @time_zone), 'no such zone')
+END
 
 -- fragment: SETTINGS_SET_CONTACT
 -- Changes the names and the phone number of the store with the code @store. A parameter that is null changes nothing.

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/ledger/entry.h"
+#include "common/core/ledger/tier_status.h"
 #include "common/io/fault.h"
 #include "common/io/log.h"
 #include "hq/io/clock.h"
@@ -14,12 +16,13 @@
 #include "hq/io/down/tier_review_run.h"
 #include "hq/io/streams.h"
 
-#define SOON_S 0.05 /* a member who has reached a tier may still stand at the till */
+#define SOON_S 0.05 /* a member who has paid for a tier may still stand at the till */
 #define TICK_S 0.5 /* so often we look at the rules, which needs no database */
 #define RETRY_S 2.0
 #define LOOK_MS 60000 /* for tiers whose time is up */
 #define BUSY_ENTRIES 2048u /* if so many wait for ingest, it goes first, */
 #define BUSY_MS 10000 /* but only so long */
+#define URGENT_MS 2000
 #define REPORTED_MAX 8192u
 #define ASKED_BYTES 16
 #define TIER_PACKED_BYTES 256
@@ -44,9 +47,12 @@ struct asked { /* a hash of what the rules ask for, as a bytea; of nothing, an e
 static struct {
 	struct hqd *h;
 	bool is_wanted; /* something may be due */
+	bool is_pausing; /* after a review, until the next run */
+	bool has_trade; /* something may be due that can wait for tier_review_s */
 	struct asked asked; /* at the last gathering */
 	int64_t looked_ms; /* when that last included the time, by our wall clock */
 	int64_t began_ms; /* of the last run, by hq_mono_ms() */
+	int64_t urgent_ms; /* when a change last came that could not wait */
 	struct tier_review_run current_run;
 	struct award *awards; /* owned; the oldest first */
 	struct reported reported[REPORTED_MAX];
@@ -132,9 +138,30 @@ static void wake_unless_running(double delay_s)
 
 static void want_soon(void)
 {
-	if (!tier_review.is_wanted)
+	if (!tier_review.is_wanted && !tier_review.is_pausing)
 		wake_unless_running(SOON_S);
 	tier_review.is_wanted = true;
+}
+
+static void want_urgently(void)
+{
+	tier_review.urgent_ms = hq_mono_ms();
+	want_soon();
+}
+
+static bool is_trade_due(void)
+{
+	return hq_mono_ms() - tier_review.began_ms >=
+	       1000 * config_int(tier_review.h->config, "hq", "tier_review_s");
+}
+
+/* The records of sent facts wait like trade. But shortly after an urgent change, the facts may have been read
+ * before it, and their store must get that change soon too. */
+static bool are_reported_due(void)
+{
+	return tier_review.n_reported > 0 &&
+	       (is_trade_due() || tier_review.n_reported >= REPORTED_MAX / 8 ||
+		tier_review.began_ms - tier_review.urgent_ms < URGENT_MS);
 }
 
 static void end_round(int err, const char *message)
@@ -159,6 +186,7 @@ static void on_reviewed(int err, const char *message)
 	/* Building very long histories may have taken more time than a query has. */
 	tier_review.current_run.at_once = err == 0 ? TIER_REVIEW_AT_ONCE :
 						     (tier_review.current_run.at_once + 3) / 4;
+	tier_review.is_pausing = true;
 	end_round(err, message);
 }
 
@@ -170,6 +198,7 @@ static void on_given(int err, const char *message)
 	g->award.done(g->award.ctx, err, message, tier_review.current_run.tier,
 		      tier_review.current_run.until);
 	free(g);
+	tier_review.urgent_ms = hq_mono_ms();
 	worker_done(&worker, 0.);
 }
 
@@ -193,22 +222,23 @@ static void on_gathered(void *ctx, int err, const PGresult *rows, const char *me
 		return;
 	}
 	FAULT_POINT("hq.tier_reviews_gathered");
-	tier_review.is_wanted = true; /* more may be due than one run handles */
+	tier_review.is_wanted |= pg_bool(rows, 0, 1) ||
+				 tier_review.current_run.at_once < TIER_REVIEW_AT_ONCE;
+	tier_review.has_trade = true; /* the run may leave some accounts, or make others due */
 	start_run(NULL);
 }
 
 static void gather(void)
 {
-	static const char sql[] =
-		"SELECT trib.gather_tier_reviews($1, to_timestamp($2::int8 / 1000), $3,"
-		" $4, $5, $6, $7, $8)";
+	static const char sql[] = "SELECT has_work, has_more FROM trib.gather_tier_reviews("
+				  "$1, to_timestamp($2::int8 / 1000), $3, $4, $5, $6, $7, $8)";
 	struct hqd *h = tier_review.h;
 	struct sqltext reported[4] = { 0 };
 	char now[24], at_once[16];
 	const char *values[8] = { tier_review.asked.text, NULL,
 				  at_once, [7] = counts_points(h) ? "true" : "false" };
 
-	tier_review.is_wanted = false;
+	tier_review.is_wanted = tier_review.has_trade = false;
 	tier_review.began_ms = hq_mono_ms();
 	tier_review.asked = asked_now();
 	if (streams_is_clock_agreed(h)) {
@@ -249,7 +279,8 @@ static bool is_time_to_gather(void)
 	    hq_mono_ms() - tier_review.began_ms < BUSY_MS &&
 	    tier_review.n_reported < REPORTED_MAX / 2)
 		return false;
-	if (tier_review.is_wanted || tier_review.n_reported > 0 ||
+	if (tier_review.is_wanted || are_reported_due() ||
+	    (tier_review.has_trade && is_trade_due()) ||
 	    strcmp(asked.text, tier_review.asked.text) != 0)
 		return true;
 	return asked.text[0] != '\0' && llabs(hq_wall_ms() - tier_review.looked_ms) >= LOOK_MS &&
@@ -259,6 +290,7 @@ static bool is_time_to_gather(void)
 static void run(void *ctx)
 {
 	(void)ctx;
+	tier_review.is_pausing = false;
 	if (tier_review.awards != NULL)
 		start_run(&tier_review.awards->award);
 	else if (is_time_to_gather())
@@ -276,13 +308,47 @@ void tier_review_start(struct hqd *h)
 		tier_review.current_run =
 			(struct tier_review_run){ .h = h, .at_once = TIER_REVIEW_AT_ONCE };
 	}
-	want_soon();
+	want_urgently();
+}
+
+/* True if the entry can at most earn a tier. */
+static bool is_trade(const Trib__V1__Entry *e)
+{
+	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE ||
+	    e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
+		return entry_membership(e) == NULL && entry_tier_given(e) == NULL;
+	return e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED ||
+	       e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED;
+}
+
+/* A first purchase must not wait either, or the member could get its offer again in another store. */
+static bool can_wait(const struct ingest_group *g)
+{
+	for (size_t i = 0; i < g->n_of_accounts; i++) {
+		const Trib__V1__Entry *e = g->of_accounts[i];
+
+		if (!is_trade(e) ||
+		    (e->body_case == TRIB__V1__ENTRY__BODY_SALE && e->sale->is_first_purchase))
+			return false;
+	}
+	return g->late == NULL;
 }
 
 void tier_review_booked(const struct ingest_group *g)
 {
-	if (tier_review.asked.text[0] != '\0' || g->n_tiers > 0)
+	if (tier_review.asked.text[0] == '\0' && g->n_tiers == 0)
+		return;
+	if (!can_wait(g))
+		want_urgently();
+	else if (is_trade_due())
 		want_soon();
+	else
+		tier_review.has_trade = true;
+}
+
+void tier_review_on_own_entries(void)
+{
+	tier_review.has_trade |= tier_review.asked.text[0] != '\0';
 }
 
 void tier_review_on_facts_sent(const struct hq_stream *to, const Trib__V1__AccountFacts *f)
@@ -296,6 +362,9 @@ void tier_review_on_facts_sent(const struct hq_stream *to, const Trib__V1__Accou
 	t->store = to->node;
 	t->tier_no = (int64_t)f->tier_no;
 	t->has_bought = f->has_has_bought ? f->has_bought : -1;
+	/* If a restart lost this record, the store could give a first purchase's offer again, or a refunded tier. */
+	if (t->has_bought == 0 || f->n_paid_tiers > 0)
+		tier_review.urgent_ms = hq_mono_ms();
 }
 
 void tier_review_give(const struct tier_award *award)

@@ -6,6 +6,7 @@
  * The worker finds newly booked entries through trib.booking, and adds them to the accounts' tier
  * histories, on a connection of its own. A review reads these histories, and not the journal.
  * After a run it pauses for about as long as the run took, to leave the database to others.
+ * Plain sales and top-ups begin a run at most once in tier_review_s.
  *
  * Only one run is under way at a time. A tier that a user awards by hand is a run too, so each tier
  * status has a single writer. What is due is recorded in the database; see
@@ -23,8 +24,11 @@ void tier_review_start(struct hqd *h);
 /* Group g is in the books. */
 void tier_review_booked(const struct ingest_group *g);
 
+/* An op has added entries to HQ's own journal. */
+void tier_review_on_own_entries(void);
+
 /* Record that the store is being sent these facts, so that it gets later changes too. The record is
- * in memory for a moment. If the process dies in that time, the store gets changes only after its
+ * in memory for up to tier_review_s. If the process dies in that time, the store gets changes only after its
  * first sale or top-up of the account. */
 void tier_review_on_facts_sent(const struct hq_stream *to, const Trib__V1__AccountFacts *f);
 

@@ -54,7 +54,7 @@ static void end_imported(Trib__V1__MembershipFacts *f, int32_t today)
 	for (size_t i = 0; i < f->n_sold; i++) {
 		Trib__V1__MembershipFact *m = f->sold[i];
 
-		if (m->node != 0 || m->has_days_used)
+		if (m->node != 0 || m->has_days_used || m->has_given_on)
 			continue;
 		m->has_days_used = 1;
 		m->days_used = membership_days_used(m, today);
@@ -98,10 +98,31 @@ static int by_value(const void *x, const void *y)
 	return (a > b) - (a < b);
 }
 
+/* A history is nearly in order, so an insertion sort is quickest. If it is not, as after a merge,
+ * qsort() takes over. */
+static void sort_receipts(int64_t *receipts, size_t n)
+{
+	size_t n_moves = 0;
+
+	for (size_t i = 1; i < n; i++) {
+		int64_t receipt = receipts[i];
+		size_t at = i;
+
+		for (; at > 0 && receipts[at - 1] > receipt; at--)
+			receipts[at] = receipts[at - 1];
+		receipts[at] = receipt;
+		n_moves += i - at;
+		if (n_moves > 64 * n) {
+			qsort(receipts, n, sizeof(*receipts), by_value);
+			return;
+		}
+	}
+}
+
 /* Return the row's receipts in rising order. The caller frees them. */
 static int64_t *read_receipts(const PGresult *rows, int row, size_t *ret_n)
 {
-	size_t len = 0, n, n_sorted = 0;
+	size_t len = 0, n;
 	uint8_t *bytes =
 		xcheck(PQunescapeBytea((const uint8_t *)pg_text(rows, row, READ_RECEIPTS), &len));
 	int64_t *receipts = xmalloc(len + 1);
@@ -109,12 +130,9 @@ static int64_t *read_receipts(const PGresult *rows, int row, size_t *ret_n)
 	n = len / sizeof(*receipts);
 	memcpy(receipts, bytes, len);
 	PQfreemem(bytes);
-	for (size_t i = 0; i < n; i++) {
+	for (size_t i = 0; i < n; i++)
 		receipts[i] = (int64_t)be64toh((uint64_t)receipts[i]);
-		n_sorted += i == 0 || receipts[i - 1] <= receipts[i];
-	}
-	if (n_sorted < n)
-		qsort(receipts, n, sizeof(*receipts), by_value);
+	sort_receipts(receipts, n);
 	*ret_n = n;
 	return receipts;
 }
@@ -262,10 +280,16 @@ static void state_end_of_imported(const PGresult *rows, struct down_op *op)
 static void state_periods(struct sqltext *periods, struct down_op *op)
 {
 	struct book_statement put = { .sql = put_periods_sql, .n_params = 1, .want_rows = -1 };
+	struct book_statement compare = { .sql = compare_refunds_sql,
+					  .n_params = 1,
+					  .want_rows = -1 };
 
+	if (periods->len == 0)
+		return;
 	sqltext_array_end(periods);
-	put.values[0] = periods->data;
+	put.values[0] = compare.values[0] = periods->data;
 	down_op_statement(op, &put);
+	down_op_statement(op, &compare);
 }
 
 static int fill(void *ctx, struct down_op *op)
@@ -293,6 +317,8 @@ static int fill(void *ctx, struct down_op *op)
 	}
 	notify.values[0] = columns[PUT_ACCOUNT].data;
 	notify.values[1] = tier_review_wants_purchases(x->h) ? "true" : "false";
+	if (x->award == NULL)
+		down_op_keep_plans(op);
 	own_entries_state(&own, op);
 	down_op_statement(op, &put);
 	state_periods(&periods, op);

@@ -1,5 +1,7 @@
 -- Days are counted from 1970.
 
+-- include: hq/io/db/fragments.sql
+
 -- name: update_histories
 SELECT trib.update_tier_histories()
 
@@ -10,7 +12,7 @@ SELECT trib.update_tier_histories()
 -- account. `today` is the day at its home store. The receipts, memberships and awards are those of all merged accounts.
 -- They count only for the remaining account, which also stands for a merged one in @accounts.
 SELECT d.account, a.tier, s.tier_no,
-	CASE WHEN a.merged_into IS NULL THEN trib.memberships_of(d.account) END,
+	{MEMBERSHIPS(a, s, card)},
 	(to_timestamp(@now_ms::int8 / 1000) AT TIME ZONE home.time_zone)::date - date '1970-01-01',
 	d.top_up_no,
 	CASE WHEN a.merged_into IS NULL THEN d.receipts END,
@@ -19,6 +21,7 @@ SELECT d.account, a.tier, s.tier_no,
 FROM trib.read_tier_histories(@limit::int4, @accounts::uuid[]) d
 LEFT JOIN trib.account a ON a.account = d.account
 LEFT JOIN trib.tier_status s ON s.account = d.account
+LEFT JOIN LATERAL (SELECT c.card FROM trib.card_state c WHERE c.card = d.account OFFSET 0) card ON true
 LEFT JOIN trib.store home ON home.store = a.home_store
 
 -- fragment: NEW_STATUS
@@ -70,6 +73,7 @@ WITH d AS (
 	DELETE FROM trib.tier_top_up t
 	USING d
 	WHERE t.account = d.account AND t.no <= d.top_up_no
+		AND t.account = ANY (@accounts::uuid[]) -- so that no plan reads the whole queue
 ), k AS (
 	INSERT INTO trib.account_known AS k
 	SELECT n.account, n.store, 0, CASE WHEN n.sold OR n.store = a.home_store THEN n.sold END
@@ -96,19 +100,33 @@ FROM d
 WHERE d.was_no = coalesce((SELECT o.tier_no FROM trib.tier_status o WHERE o.account = d.account), 0)
 
 -- name: put_periods(numbers)
--- Writes the queues of memberships. @numbers has nine numbers for each period: the table's first seven columns, the
--- days before the pause, and its length.
-INSERT INTO trib.membership_period AS p (store, incarnation, seq, first_day, last_day, is_last, paid_until, pause)
-SELECT n[1], n[2], n[3], first_day, date '1970-01-01' + n[5]::int4, n[6] = 1,
-	date '1970-01-01' + nullif(n[7], -2147483648)::int4,
-	daterange(first_day + n[8]::int4, first_day + (n[8] + n[9])::int4)
-FROM generate_series(1, cardinality(@numbers::int8[]), 9) i,
-	LATERAL (SELECT (@numbers::int8[])[i : i + 8]) x(n),
-	LATERAL (SELECT date '1970-01-01' + n[4]::int4) d(first_day)
-ON CONFLICT (store, incarnation, seq) DO UPDATE
-SET (first_day, last_day, is_last, paid_until, pause)
-	= (excluded.first_day, excluded.last_day, excluded.is_last, excluded.paid_until, excluded.pause)
+-- Writes the queues of memberships. @numbers has ten numbers for each range of a period's paid days: the table's first
+-- eight columns, and the range's first and last day.
+INSERT INTO trib.membership_period AS p (
+	store, incarnation, seq, first_day, last_day, is_last, paid_until, transfer_no, paid_days
+)
+SELECT n[1], n[2], n[3], epoch + n[4]::int4, epoch + n[5]::int4, n[6] = 1, epoch + nullif(n[7], -2147483648)::int4,
+	n[8], range_agg(daterange(epoch + n[9]::int4, epoch + n[10]::int4 + 1))
+FROM generate_series(1, cardinality(@numbers::int8[]), 10) i,
+	LATERAL (SELECT (@numbers::int8[])[i : i + 9], date '1970-01-01') x(n, epoch)
+GROUP BY 1, 2, 3, 4, 5, 6, 7, 8
+ON CONFLICT (store, incarnation, seq, transfer_no) DO UPDATE
+SET (first_day, last_day, is_last, paid_until, paid_days)
+	= (excluded.first_day, excluded.last_day, excluded.is_last, excluded.paid_until, excluded.paid_days)
 WHERE p IS DISTINCT FROM excluded
+
+-- name: compare_refunds(numbers)
+-- Compares the refunds of the periods that `put_periods` has written with their days.
+SELECT trib.compare_membership_refund(m)
+FROM generate_series(1, cardinality(@numbers::int8[]), 10) i,
+	LATERAL (SELECT (@numbers::int8[])[i : i + 2]) x(n),
+	LATERAL (
+		SELECT m
+		FROM trib.membership_refund r
+		JOIN trib.membership m ON (m.store, m.incarnation, m.seq) = (r.of_store, r.of_incarnation, r.of_seq)
+		WHERE (r.of_store, r.of_incarnation, r.of_seq) = (n[1], n[2], n[3])
+		LIMIT 1
+	) refunded
 
 -- name: notify(accounts, with_purchases)
 -- Facts become due for the stores that do not have an account's present tier status (B19). With @with_purchases, they
@@ -142,6 +160,4 @@ WHERE account = ANY (@accounts::uuid[])
 
 -- name: end_imported(account, today)
 -- Ends the imported memberships of an account, and of those merged into it.
-UPDATE trib.membership_imported
-SET ended_on = date '1970-01-01' + @today::int4
-WHERE account = ANY (trib.kin(@account::uuid)) AND ended_on IS NULL
+SELECT trib.end_imported_memberships(@account::uuid, date '1970-01-01' + @today::int4)

@@ -1,12 +1,8 @@
 #include "hq/io/finance/conversion.h"
 
-#include <locale.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/resource.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "common/io/call/call.h"
@@ -18,27 +14,15 @@
 #include "common/io/formats/unpack.h"
 #include "common/io/formats/voucher_file.h"
 #include "common/io/import/export.h"
+#include "common/io/sandbox/confinement.h"
 
-#define MEMORY_MAX_BYTES ((rlim_t)1 << 30)
-#define UNPACKED_MAX_BYTES ((rlim_t)256 << 20)
-#define TIME_MAX_S 60
-#define PATH_BYTES 32
 #define BASE64 sodium_base64_VARIANT_ORIGINAL
-
-/* The address sanitizer reserves terabytes. */
-#if defined(__SANITIZE_ADDRESS__)
-#define IS_SANITIZED 1
-#elif defined(__has_feature)
-#define IS_SANITIZED __has_feature(address_sanitizer)
-#else
-#define IS_SANITIZED 0
-#endif
 
 struct conversion {
 	struct json_body request;
 	const char *more; /* what follows the request's NUL */
 	size_t more_len;
-	char path[PATH_BYTES]; /* of the uploaded file; "": it is not decoded yet */
+	bool is_decoded; /* the uploaded file is stored as unpack_upload */
 	struct file_refusal refusal;
 	bool is_mapping_wrong;
 };
@@ -65,21 +49,19 @@ static bool read_file(struct conversion *c)
 	const char *text = text_of(c, "file");
 	size_t len, text_len;
 	uint8_t *bytes;
-	int fd;
 
-	if (c->request.code != CODE_OK || c->path[0] != '\0')
+	if (c->request.code != CODE_OK || c->is_decoded)
 		return c->request.code == CODE_OK;
 	text_len = strlen(text);
 	bytes = malloc(text_len + 1);
-	fd = memfd_create("upload", 0);
-	must(bytes != NULL && fd >= 0);
+	must(bytes != NULL);
 	if (sodium_base642bin(bytes, text_len + 1, text, text_len, NULL, &len, NULL, BASE64) == 0)
-		must(write(fd, bytes, len) == (ssize_t)len);
+		must(unpack_set_upload(bytes, len));
 	else
 		body_refuse(&c->request.top, "file", CODE_BAD_VALUE, "须为 Base64 编码",
 			    "must be Base64");
 	free(bytes);
-	snprintf(c->path, sizeof(c->path), "/proc/self/fd/%d", fd);
+	c->is_decoded = true;
 	return c->request.code == CODE_OK;
 }
 
@@ -107,7 +89,7 @@ static json_t *convert_bills(struct conversion *c)
 {
 	const char *channel = text_of(c, "channel"), *mapping = text_of(c, "mapping");
 	bool is_wechat = strcmp(channel, "wechat") == 0;
-	struct bill_file f = { .path = c->path,
+	struct bill_file f = { .path = unpack_upload,
 			       .merchant = text_of(c, "merchant"),
 			       .day = text_of(c, "day") };
 	json_t *answer = NULL;
@@ -137,22 +119,23 @@ static json_t *convert_bills(struct conversion *c)
 
 static json_t *convert_orders(struct conversion *c)
 {
-	json_t *orders = read_file(c) ? till_list_read(c->path, &c->refusal) : NULL;
+	json_t *orders = read_file(c) ? till_list_read(unpack_upload, &c->refusal) : NULL;
 
 	return orders != NULL ? json_pack("{s:o}", "orders", orders) : NULL;
 }
 
 static json_t *convert_expenses(struct conversion *c)
 {
-	json_t *rows = read_file(c) ? expense_list_read(c->path, &c->refusal) : NULL;
+	json_t *rows = read_file(c) ? expense_list_read(unpack_upload, &c->refusal) : NULL;
 
 	return rows != NULL ? json_pack("{s:o}", "rows", rows) : NULL;
 }
 
 static json_t *convert_catalog(struct conversion *c)
 {
-	return read_file(c) ? catalog_sheet_read(c->path, T("The file", "文件"), &c->refusal) :
-			      NULL;
+	return read_file(c) ?
+		       catalog_sheet_read(unpack_upload, T("The file", "文件"), &c->refusal) :
+		       NULL;
 }
 
 static json_t *vouchers_json(const struct voucher_map *map, int64_t first, const json_t *lines)
@@ -224,7 +207,7 @@ static json_t *read_export(struct conversion *c, struct old_export *x)
 	c->is_mapping_wrong = fault != NULL;
 	if (fault != NULL)
 		figures_refuse(&c->refusal, 0, "%s", json_string_value(fault));
-	else if ((f = unpack_open(c->path, &why)) == NULL)
+	else if ((f = unpack_open(unpack_upload, &why)) == NULL)
 		figures_refuse(&c->refusal, 0, "%s", why);
 	else if (!export_read(x, f))
 		figures_refuse(&c->refusal, x->sheet.line, "%s", x->sheet.why);
@@ -287,25 +270,6 @@ static json_t *explain(struct conversion *c, converter *convert)
 			 refusal_json(c));
 }
 
-static void set_limit(int resource, rlim_t most)
-{
-	struct rlimit limit;
-
-	must(getrlimit((unsigned)resource, &limit) == 0);
-	limit.rlim_cur = limit.rlim_max = limit.rlim_cur < most ? limit.rlim_cur : most;
-	must(setrlimit((unsigned)resource, &limit) == 0);
-}
-
-static void confine(void)
-{
-	closefrom(STDERR_FILENO + 1);
-	alarm(TIME_MAX_S);
-	set_limit(RLIMIT_CORE, 0);
-	set_limit(RLIMIT_FSIZE, UNPACKED_MAX_BYTES);
-	if (!IS_SANITIZED)
-		set_limit(RLIMIT_AS, MEMORY_MAX_BYTES);
-}
-
 static const struct schema *body_schema(const struct route *r, const char *pattern)
 {
 	while (r->method != NULL &&
@@ -315,46 +279,57 @@ static const struct schema *body_schema(const struct route *r, const char *patte
 	return r->body;
 }
 
-static converter *converter_of(const char *pattern)
+static const struct task {
+	const char *pattern;
+	const char *file; /* a code of `parsed_file` */
+	converter *convert;
+} tasks[] = {
+	{ "/v1/bill-files", "bill", convert_bills },
+	{ "/v1/till-lists", "till_list", convert_orders },
+	{ "/v1/expense-files", "expenses", convert_expenses },
+	{ "/v1/catalog-files", "catalog", convert_catalog },
+	{ "/v1/import-files", "import", convert_cards },
+	{ "/v1/periods/{}/voucher-file", NULL, convert_vouchers },
+};
+
+static const struct task *task_of(const char *pattern)
 {
-	if (strcmp(pattern, "/v1/bill-files") == 0)
-		return convert_bills;
-	if (strcmp(pattern, "/v1/till-lists") == 0)
-		return convert_orders;
-	if (strcmp(pattern, "/v1/expense-files") == 0)
-		return convert_expenses;
-	if (strcmp(pattern, "/v1/catalog-files") == 0)
-		return convert_catalog;
-	return strcmp(pattern, "/v1/import-files") == 0 ? convert_cards : convert_vouchers;
+	for (size_t i = 0; i < sizeof(tasks) / sizeof(tasks[0]); i++) {
+		if (strcmp(tasks[i].pattern, pattern) == 0)
+			return &tasks[i];
+	}
+	abort();
 }
 
-int conversion_main(const struct route *routes, const char *pattern)
+const char *conversion_file(const char *pattern)
 {
-	converter *convert = converter_of(pattern);
-	static struct conversion c;
-	const char *input;
-	json_t *answer, *output;
-	struct stat st;
-	size_t len;
+	return task_of(pattern)->file;
+}
 
-	confine();
-	must(sodium_init() >= 0 && fstat(STDIN_FILENO, &st) == 0);
-	input = mmap(NULL, (size_t)st.st_size, PROT_READ, MAP_PRIVATE, STDIN_FILENO, 0);
-	must(input != MAP_FAILED);
-	len = (size_t)st.st_size;
+void conversion_main(const struct route *routes, const char *pattern)
+{
+	static const struct confinement how = { .time_max_s = 60,
+						.file_max_bytes = 256 << 20,
+						.prepare = unpack_prepare };
+	converter *convert = task_of(pattern)->convert;
+	static struct conversion c;
+	json_t *answer, *output;
+	size_t len;
+	const char *input = confinement_begin(&how, &len);
+
+	/* Vouchers are written from the books, and libxlsxwriter opens files for that. Their request is only JSON. */
+	if (convert != convert_vouchers)
+		confinement_load_filter();
 	c.more = memrchr(input, '\0', len);
 	must(c.more != NULL);
 	body_init(&c.request, input, (size_t)(c.more - input));
 	c.more_len = len - (size_t)(++c.more - input);
 	(void)validator_check(&c.request, body_schema(routes, pattern));
-	(void)setlocale(LC_CTYPE, "C.UTF-8");
 	if (text_of(&c, "language") != NULL && strcmp(text_of(&c, "language"), "zh") == 0)
 		text_set_lang(LANG_ZH);
 	answer = c.request.code == CODE_OK ? convert(&c) : NULL;
 	output = answer != NULL ? answer : explain(&c, convert);
 	must(json_dumpf(output, stdout, JSON_COMPACT) == 0);
 	putchar(answer != NULL ? CONVERSION_DONE : CONVERSION_REFUSED);
-	json_decref(output);
-	body_finish(&c.request);
-	return fflush(stdout) == 0 ? 0 : 1;
+	confinement_exit();
 }

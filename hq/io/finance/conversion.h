@@ -1,11 +1,9 @@
 /* Converts between other programs' files and the JSON of HQ's API, in a child process of HQ.
  *
- * An uploaded file may be hostile. The child has limits of memory, disk and time, and the kernel ends
- * it if it exceeds them. So neither a ZIP bomb nor a crash in a library can stop the booking. */
+ * An uploaded file may be hostile, so the child runs in the sandbox (common/io/sandbox). Neither a ZIP
+ * bomb nor a flaw in a library can stop the booking, or expose HQ's keys. */
 #ifndef TRIB_HQ_CONVERSION_H
 #define TRIB_HQ_CONVERSION_H
-
-#define CONVERSION_COMMAND "convert" /* trib-hq convert PATTERN */
 
 /* The last byte of the child's output says what the JSON before it is. Without one of these, the
  * child did not finish. */
@@ -23,9 +21,10 @@ struct route;
  *   /v1/expense-files
  *   /v1/catalog-files
  *   /v1/import-files              the stores as JSON follow the NUL
- *   /v1/periods/{}/voucher-file   the vouchers as JSON follow the NUL
- *
- * Returns the exit status. */
-int conversion_main(const struct route *routes, const char *pattern);
+ *   /v1/periods/{}/voucher-file   the vouchers as JSON follow the NUL */
+_Noreturn void conversion_main(const struct route *routes, const char *pattern);
+
+/* Which file that route parses, as a code of `parsed_file` in api/words.json; NULL: none. */
+const char *conversion_file(const char *pattern);
 
 #endif

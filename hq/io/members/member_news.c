@@ -81,7 +81,8 @@ static void run(void *ctx)
 
 	news.h = ctx;
 	down_list_closed(news.h, &closed);
-	db_query(news.h->db, due_sql, 1, (const char *const[]){ closed.data }, on_due, NULL);
+	db_query_prepared(news.h->db, due_sql, 1, (const char *const[]){ closed.data }, on_due,
+			  NULL);
 	sqltext_finish(&closed);
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/io/log.h"
+#include "common/io/member/member_age.h"
 #include "common/io/xalloc.h"
 
 #define NONCE_BYTES crypto_aead_xchacha20poly1305_ietf_NPUBBYTES
@@ -116,6 +117,11 @@ json_t *member_vault_open(const struct node_keys *keys, const char *changes)
 			json_decref(record);
 			return NULL;
 		}
+		/* An import, a merge or a later birthday can bring a consent and a child
+ * together. That consent stays void, also if the birthday changes again. */
+		if (member_is_child_on(member_text(record, "birthday"),
+				       member_text(json_object_get(record, "consent"), "given_on")))
+			json_object_del(record, "consent");
 	}
 	return record;
 }

@@ -49,7 +49,7 @@ static void on_outdated(void *ctx, int err, const PGresult *rows, const char *me
 		return;
 	for (int i = 0; i < PQntuples(rows); i++)
 		settings_changed(watch.h, pg_text(rows, i, OUTDATE_SETTINGS_CODE));
-	db_query(watch.db, "SELECT trib.watch_totals()", 0, NULL, on_watched, NULL);
+	db_query_prepared(watch.db, "SELECT trib.watch_totals()", 0, NULL, on_watched, NULL);
 }
 
 static void on_defaults_set(void *ctx, int err, const PGresult *rows, const char *message)

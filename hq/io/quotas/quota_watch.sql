@@ -13,13 +13,26 @@ WHERE q.quota = c.quota AND q.default_limit <> c.most
 -- columns: code
 -- Marks the settings of each store as due whose quotas or wallets are not those that it was sent, and returns these
 -- stores. Waiting for a row that ingest has locked could cause a deadlock, so such a store waits for the next run.
-WITH outdated AS (
-	SELECT store, incarnation
-	FROM trib.incarnation
-	WHERE state = 'active' AND store > 0 AND announced_kinds = @kinds::int[]
-		AND (announced_misses, announced_queue, announced_wallets) IS DISTINCT FROM
-			(trib.store_quota('misses', store), trib.queue_limits(store), trib.store_wallets(store))
-	FOR NO KEY UPDATE SKIP LOCKED
+WITH alike AS MATERIALIZED (
+	-- The functions are slow, so one store stands for all with the same business day and merchants, unless it has
+	-- quotas of its own.
+	SELECT array_agg(store) AS stores, trib.store_quota('misses', min(store)) AS misses,
+		trib.queue_limits(min(store)) AS queue, trib.store_wallets(min(store)) AS wallets
+	FROM trib.store
+	WHERE store > 0
+	GROUP BY time_zone, cutoff_min,
+		CASE WHEN entity IN (SELECT unnest(collects_for) FROM trib.merchant) THEN entity END,
+		CASE WHEN code IN (SELECT subject FROM trib.quota_setting WHERE scope = 'store') THEN code END
+), wanted AS MATERIALIZED (
+	SELECT unnest(stores) AS store, misses, queue, wallets FROM alike
+), outdated AS (
+	SELECT i.store, i.incarnation
+	FROM wanted w
+	JOIN trib.incarnation i ON i.store = w.store
+	WHERE i.state = 'active' AND i.announced_kinds = @kinds::int[]
+		AND (i.announced_misses, i.announced_queue, i.announced_wallets)
+			IS DISTINCT FROM (w.misses, w.queue, w.wallets)
+	FOR NO KEY UPDATE OF i SKIP LOCKED
 )
 UPDATE trib.incarnation i
 SET announced_kinds = NULL

@@ -368,7 +368,8 @@ static bool is_at_rest(const struct hqd *h)
 		    h->recovery->incarnations[i].is_lacking)
 			return false;
 	}
-	return h->recovery->state == RECOVERY_VERIFIED && hq_mono_ms() >= recovery_job.retry_ms;
+	return h->recovery->state == RECOVERY_VERIFIED && h->recovery->catch_up_until_ms == 0 &&
+	       hq_mono_ms() >= recovery_job.retry_ms;
 }
 
 static void run(void *ctx);

@@ -188,8 +188,8 @@ static void run(void *ctx)
 	fleet.arrived = NULL;
 	reports = xcheck(json_dumps(fleet.writing, JSON_COMPACT));
 	snprintf(epoch, sizeof(epoch), "%u", h->hq_epoch);
-	db_query(h->decisions, take_reports_sql, 2, (const char *const[]){ reports, epoch },
-		 on_recorded, h);
+	db_query_prepared(h->decisions, take_reports_sql, 2,
+			  (const char *const[]){ reports, epoch }, on_recorded, h);
 	free(reports);
 }
 

@@ -188,8 +188,10 @@ static void on_present(struct hqd *h, struct hq_region *r, const Trib__V1__Prese
 	relays_ask_presented(s, r, m);
 	if (streams_is_served_by(s, r))
 		s->spooled_seq = m->spooled->seq;
-	if (streams_is_served_by(s, r) && m->spooled->seq > s->relayed_seq)
+	if (streams_is_served_by(s, r) && m->spooled->seq > s->relayed_seq) {
 		s->relayed_seq = m->spooled->seq;
+		s->is_status_dirty = true;
+	}
 	relays_flush();
 	relays_send_down(s);
 }

@@ -201,7 +201,7 @@ static void run(void *ctx)
 		return;
 	}
 	relays.is_directory_stale = false;
-	db_query(h->db, directory_sql, 0, NULL, on_rows, h);
+	db_query_prepared(h->db, directory_sql, 0, NULL, on_rows, h);
 }
 
 void relays_directory_changed(struct hqd *h)

@@ -77,7 +77,8 @@ static bool changes_status(const struct hq_stream *s, const Trib__V1__Health *p)
 	return s->stored_seq != p->stored_seq || s->relayed_seq != p->relayed_seq ||
 	       s->rules_version != p->rules_version || !s->rules.has_format ||
 	       s->rules.format != p->rules_format || s->health.queued_count != p->queued_count ||
-	       s->health.queued_refused != p->queued_refused;
+	       s->health.queued_amount != p->queued_amount ||
+	       s->health.queued_refused != p->queued_refused || s->health.said_ms == 0;
 }
 
 static void apply(struct hqd *h, const struct health_report *x)

@@ -27,7 +27,6 @@ struct relays {
 	uint32_t next_swept; /* index of the stream that the next tick examines first */
 	bool is_read_due; /* a stream could not be read, since too many reads were under way */
 	bool is_directory_stale; /* something has changed since the last read began */
-	unsigned n_status_writes; /* under way */
 	struct ev_timer flush_timer, tick_timer;
 };
 extern struct relays relays;
@@ -120,6 +119,9 @@ void relays_hear(struct hqd *h, struct hq_region *r);
 
 /* Write what stores and relays have reported of themselves since the last time. */
 void relays_write_status(struct hqd *h);
+
+/* The database may have lost the stores' status, so the next call of that function writes it again. */
+void relays_rewrite_status(void);
 
 /* relays_damage.c: open an exception for the damage that this message reports. */
 void relays_take_spool_damage(struct hqd *h, struct hq_region *r, const Trib__V1__Heartbeat *m);

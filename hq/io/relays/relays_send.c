@@ -320,6 +320,7 @@ void relays_repaired(struct hq_stream *s)
 
 void relays_reset(struct hqd *h)
 {
+	relays_rewrite_status();
 	/* The state that was read may have an enrolment whose outcome was unknown: send rosters. */
 	for (size_t i = 0; i < HQ_MAX_REGIONS; i++)
 		h->regions[i].is_roster_due |= h->regions[i].is_up;

@@ -13,6 +13,10 @@
 #define ROWS_MAX 32768
 #define ARENA_BYTES (16u << 20) /* for three entries; one unpacks to at most 72 times 64 KiB */
 
+/* What one call of report_step_sum() does; each takes about a millisecond. */
+#define BURST_ENTRIES 128
+#define BURST_ROWS 1024
+
 enum { /* the parameters of add_to_reports_sql */
 	POSITIONS,
 	TOPICS,
@@ -58,11 +62,10 @@ static struct fold fold; /* too large for the stack */
 void report_step_init(struct report_step *s, const PGresult *entries)
 {
 	struct arena arena;
-	int n_refs = 0;
 
 	*s = (struct report_step){ .entries = pg_copy(entries) };
 	arena_create(&arena);
-	for (; s->n_entries < PQntuples(entries) && n_refs < REFS_MAX; s->n_entries++) {
+	for (; s->n_entries < PQntuples(entries) && s->n_refs < REFS_MAX; s->n_entries++) {
 		struct report_ref refs[REPORT_RELATIONS];
 		const Trib__V1__Entry *e;
 
@@ -73,7 +76,7 @@ void report_step_init(struct report_step *s, const PGresult *entries)
 		if (e == NULL)
 			continue;
 		report_refs(e, refs);
-		for (size_t i = 0; i < REPORT_RELATIONS && refs[i].seq != 0; i++, n_refs++) {
+		for (size_t i = 0; i < REPORT_RELATIONS && refs[i].seq != 0; i++, s->n_refs++) {
 			sqltext_item_int(&s->refs[0], refs[i].node);
 			sqltext_item_int(&s->refs[1], refs[i].incarnation);
 			sqltext_item_int(&s->refs[2], (int64_t)(refs[i].seq & INT64_MAX));
@@ -86,11 +89,13 @@ void report_step_init(struct report_step *s, const PGresult *entries)
 
 struct summing {
 	struct report_step *step;
-	const PGresult *related; /* a row for each reference, in their order */
+	PGresult *related; /* owned; a row for each reference, in their order */
 	int n_related; /* that were used */
 	struct rule_sets *rules;
 	struct arena arena;
 	struct growing rows;
+	int n_summed; /* entries that are in `rows` */
+	size_t n_put; /* rows that are in the step's `sums` */
 };
 
 /* Add the entry in this row of the step. False: its rules must be loaded first. */
@@ -168,10 +173,10 @@ static void put_word(struct sqltext *t, const char *word)
 	sqltext_add(t, word);
 }
 
-static void put_rows(struct report_step *s, const struct growing *rows)
+static void put_rows(struct report_step *s, struct summing *m)
 {
-	for (size_t i = 0; i < growing_n(rows); i++) {
-		const struct report_row *row = growing_row(rows, i);
+	for (size_t i = 0; i < BURST_ROWS && m->n_put < growing_n(&m->rows); i++) {
+		const struct report_row *row = growing_row(&m->rows, m->n_put++);
 
 		put_word(&s->sums[TOPICS], row->key.topic);
 		sqltext_item_int(&s->sums[STORES], row->key.store);
@@ -188,30 +193,52 @@ static void put_rows(struct report_step *s, const struct growing *rows)
 				sqltext_item_int(&s->sums[NUMBERS + k], row->numbers[k]);
 		}
 	}
-	for (size_t i = TOPICS; i < REPORT_SUM_PARAMS; i++)
-		sqltext_array_end(&s->sums[i]);
 }
 
-void report_step_sum(struct report_step *s, const PGresult *related, struct rule_sets *rules)
+void report_step_begin_sum(struct report_step *s, const PGresult *related, struct rule_sets *rules)
 {
 	static const struct grower grower = { alloc_zeroed, free };
-	struct summing m = { .step = s, .related = related, .rules = rules };
-	int n = 0;
+	struct summing *m = xmalloc(sizeof(*m));
 
-	arena_create(&m.arena);
-	report_rows_init(&m.rows, &grower);
-	while (n < s->n_entries && growing_n(&m.rows) < ROWS_MAX &&
-	       (pg_null(s->entries, n, NEXT_ENTRIES_BYTES) || add_entry(&m, n)))
-		n++;
-	s->n_entries = n;
+	*m = (struct summing){ .step = s,
+			       .related = related != NULL ? pg_copy(related) : NULL,
+			       .rules = rules };
+	arena_create(&m->arena);
+	report_rows_init(&m->rows, &grower);
+	s->summing = m;
+}
+
+bool report_step_sum(struct report_step *s)
+{
+	struct summing *m = s->summing;
+
+	for (int i = 0; i < BURST_ENTRIES && m->n_summed < s->n_entries; i++) {
+		if (growing_n(&m->rows) < ROWS_MAX &&
+		    (pg_null(s->entries, m->n_summed, NEXT_ENTRIES_BYTES) ||
+		     add_entry(m, m->n_summed)))
+			m->n_summed++;
+		else
+			s->n_entries = m->n_summed;
+	}
+	if (m->n_summed < s->n_entries)
+		return false;
+	put_rows(s, m);
+	if (m->n_put < growing_n(&m->rows))
+		return false;
+	for (size_t i = TOPICS; i < REPORT_SUM_PARAMS; i++)
+		sqltext_array_end(&s->sums[i]);
 	put_positions(s);
-	put_rows(s, &m.rows);
-	growing_finish(&m.rows);
-	free(m.arena.base);
+	return true;
 }
 
 void report_step_finish(struct report_step *s)
 {
+	if (s->summing != NULL) {
+		growing_finish(&s->summing->rows);
+		free(s->summing->arena.base);
+		PQclear(s->summing->related);
+		free(s->summing);
+	}
 	PQclear(s->entries);
 	for (size_t i = 0; i < REPORT_REF_PARAMS; i++)
 		sqltext_finish(&s->refs[i]);

@@ -11,7 +11,9 @@
 #include "hq/io/reports/report_step.h"
 #include "hq/io/reports/report_sums.sql.h"
 
-#define GATHER_S 5.0
+/* Entries wait for report_sums_s. So many wait less, so that a request finds only a short step. */
+#define MANY_ENTRIES 512
+#define SOON_S 5.0
 #define LOOK_S 30.0 /* HQ's own entries cause no wake-up */
 #define PAUSE_S 0.02 /* between steps while entries are left */
 #define RETRY_S 5.0
@@ -29,6 +31,8 @@ static struct {
 	struct hqd *h;
 	struct db *db;
 	struct report_step step;
+	uint64_t n_gathered; /* entries booked since the last step began */
+	ev_timer burst; /* continues the step's summing in the loop's next turn */
 	bool is_behind; /* the last step has failed, or has left entries */
 	int64_t backlog_ms, step_ms; /* by hq_mono_ms(): the last large group, and the last step */
 	/* A number that grows with each booking, and with new rules: when the present step began, and when the last one
@@ -165,13 +169,25 @@ static void on_added(void *ctx, int err, const PGresult *rows, const char *messa
 	db_query(sums.db, rule_rows_one_sql, 1, (const char *const[]){ version }, on_rules, NULL);
 }
 
+/* Summing a whole step at once would keep entries and wants waiting for tens of milliseconds. */
+static void on_burst(struct ev_loop *loop, ev_timer *w, int revents)
+{
+	(void)revents;
+	if (report_step_sum(&sums.step)) {
+		query(add_to_reports_sql, sums.step.sums, REPORT_SUM_PARAMS, on_added);
+		return;
+	}
+	ev_timer_set(w, 0., 0.);
+	ev_timer_start(loop, w);
+}
+
 static void on_related(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	(void)ctx;
 	if (!check(err, message))
 		return;
-	report_step_sum(&sums.step, rows, &sums.h->rule_sets);
-	query(add_to_reports_sql, sums.step.sums, REPORT_SUM_PARAMS, on_added);
+	report_step_begin_sum(&sums.step, rows, &sums.h->rule_sets);
+	on_burst(sums.h->loop, &sums.burst, 0);
 }
 
 static void on_entries(void *ctx, int err, const PGresult *rows, const char *message)
@@ -184,7 +200,10 @@ static void on_entries(void *ctx, int err, const PGresult *rows, const char *mes
 		return;
 	}
 	report_step_init(&sums.step, rows);
-	query(related_entries_sql, sums.step.refs, REPORT_REF_PARAMS, on_related);
+	if (sums.step.n_refs > 0)
+		query(related_entries_sql, sums.step.refs, REPORT_REF_PARAMS, on_related);
+	else
+		on_related(NULL, 0, NULL, NULL);
 }
 
 static void on_articles(void *ctx, int err, const PGresult *rows, const char *message)
@@ -221,6 +240,7 @@ static void run(void *ctx)
 		return;
 	}
 	sums.step_mark = mark();
+	sums.n_gathered = 0;
 	snprintf(version, sizeof(version), "%llu", (unsigned long long)due_rules());
 	db_query(sums.db, changed_rules_sql, 1, (const char *const[]){ version }, on_changed_rules,
 		 NULL);
@@ -231,19 +251,27 @@ int report_sums_create(struct hqd *h)
 	sums.h = h;
 	sums.step_ms = hq_mono_ms();
 	ev_init(&sums.patience, on_impatient);
+	ev_init(&sums.burst, on_burst);
 	return db_create_planned(h->loop, h->postgres, &sums.db);
 }
 
 void report_sums_wake(const struct ingest_group *g)
 {
+	double delay_s = (double)config_int(sums.h->config, "hq", "report_sums_s");
+
 	sums.n_groups++;
+	sums.n_gathered += g != NULL ? g->n_rows : 0;
+	if (delay_s > SOON_S && (g == NULL || sums.n_gathered >= MANY_ENTRIES))
+		delay_s = SOON_S;
 	if (g != NULL && g->n_rows >= BACKLOG_ENTRIES)
 		sums.backlog_ms = hq_mono_ms();
-	worker_wake(&worker, &sums.h->workers, GATHER_S);
+	worker_wake(&worker, &sums.h->workers, delay_s);
 }
 
 void report_sums_destroy(void)
 {
 	db_destroy(sums.db);
+	ev_timer_stop(sums.h->loop, &sums.burst);
+	report_step_finish(&sums.step);
 	resume_up_to(UINT64_MAX);
 }

@@ -20,6 +20,7 @@ struct wants_read {
 	uint64_t booked_seq; /* of the asking stream, when the read became due */
 	uint8_t account[ACCOUNT_ID_BYTES], card[ACCOUNT_ID_BYTES];
 	bool may_be_refund; /* it wants its own lot, or points, and names no card */
+	bool has_transferred; /* the first read has found such a package */
 };
 
 /* A down message that waits to be written, alone or with others. */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/cards.h"
 #include "common/core/history_name.h"
 #include "common/io/config/config.h"
 #include "common/io/log.h"
@@ -106,6 +107,9 @@ static void do_verdict(const struct wants_effect *e, const struct account_view *
 	v.pin = (Trib__V1__PinCheck)e->pin.found;
 	v.pin_failures = e->pin.failures;
 	v.pin_lock_ms = e->pin.lock_ms;
+	v.has_card_outcome = e->is_transferred ||
+			     (view != NULL && pg_bool(view->rows, view->first, VIEW_IS_LOT_GIVEN));
+	v.card_outcome = CARD_WAS_TRANSFERRED;
 	if (e->verdict == WANTS_LIMIT)
 		v.contact = (char *)(uintptr_t)config_string(hq_wants.h->config, "hq", "contact");
 	if (e->verdict == WANTS_HELD && e->asked->is_receipt) {

@@ -11,6 +11,7 @@
 #include "hq/io/db/journal.h"
 #include "common/io/pg/sqltext.h"
 #include "common/io/xalloc.h"
+#include "hq/io/reports/report_sums.h"
 #include "hq/io/streams.h"
 #include "hq/io/wants/hq_wants_private.h"
 #include "hq/io/wants/wants_history.sql.h"
@@ -119,6 +120,8 @@ static void on_budgets(void *ctx, int err, const PGresult *rows, const char *mes
 	if (err == ERR_INVALID) /* other code reports an unreachable database */
 		log_event(LOG_LEVEL_WARNING, "budgets_unread", "store=%s why=%s", x->to->code,
 			  log_quote(&v, message));
+	if (err == 0 && PQntuples(rows) == 0) /* the earlier hosts' entries are not all summed */
+		report_sums_wake(NULL);
 	if (err == 0 && PQntuples(rows) > 0)
 		send_budgets(x, rows);
 	else if (hq_wants.table != NULL)

@@ -24,6 +24,7 @@ struct question {
 	Trib__V1__MemberAsk *ask; /* owned */
 	struct book_op op;
 	struct member_rows changes;
+	char *staff_events; /* owned; JSON */
 	char numbers[5][24], hashes[2][MEMBER_HASH_TEXT_BYTES]; /* parameters */
 	PGresult *rows; /* owned */
 	size_t n;
@@ -56,6 +57,7 @@ static void end(struct question *q, bool has_answer)
 	q->from->n_member_asks--;
 	trib__v1__member_ask__free_unpacked(q->ask, NULL);
 	member_rows_finish(&q->changes);
+	free(q->staff_events);
 	PQclear(q->rows);
 	free(q);
 }
@@ -89,6 +91,8 @@ static bool describe(const struct question *q, size_t i, const struct account_vi
 	json_object_del(record, "email");
 	json_object_del(record, "wechat");
 	json_object_del(record, "address");
+	json_object_del(record, "guardian");
+	json_object_del(record, "notice_version");
 	if (json_object_size(record) == 0) {
 		json_decref(record);
 		return false;
@@ -206,6 +210,55 @@ static void keep_changes(struct question *q, const struct member_post_keys *keys
 	book_submit(hq_wants.h->book, &q->op);
 }
 
+/* ---- the staff log ---- */
+
+/* A host may send any bytes. NULL: the text is empty. */
+static const char *printable(char *text)
+{
+	for (char *c = text; c != NULL && *c != '\0'; c++) {
+		if (*c < ' ' || *c > '~')
+			*c = '?';
+	}
+	return text != NULL && text[0] != '\0' ? text : NULL;
+}
+
+static void on_staff_events_kept(struct book_op *op, int err, const char *message)
+{
+	struct question *q = op->ctx;
+
+	(void)message;
+	end(q, err == 0 && PQntuples(q->rows) > 0);
+}
+
+static void keep_staff_events(struct question *q)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < q->ask->n_staff_events; i++) {
+		Trib__V1__StaffEvent *e = q->ask->staff_events[i];
+
+		(void)json_array_append_new(
+			list,
+			xcheck(json_pack("{s:I, s:I, s:I, s:I, s:s?, s:s?, s:s?, s:s?, s:s?, s:s?}",
+					 "id", (json_int_t)e->id, "at_ms", (json_int_t)e->at_ms,
+					 "lane", (json_int_t)e->lane, "times", (json_int_t)e->times,
+					 "kind", printable(e->kind), "staff", printable(e->staff),
+					 "approved_by", printable(e->approved_by), "colleague",
+					 printable(e->colleague), "about", printable(e->detail),
+					 "address", printable(e->address))));
+	}
+	q->staff_events = xcheck(json_dumps(list, JSON_COMPACT));
+	json_decref(list);
+	q->op.statements[0] = (struct book_statement){
+		.sql = "SELECT '' WHERE trib.keep_staff_events($1, $2)",
+		.n_params = 2,
+		.values = { number(q, 0, q->from->node), q->staff_events },
+		.want_rows = -1,
+	};
+	q->op.done = on_staff_events_kept;
+	book_submit(hq_wants.h->book, &q->op);
+}
+
 /* ---- a search, which is counted before it is answered ---- */
 
 static void on_searched(struct book_op *op, int err, const char *message)
@@ -256,6 +309,8 @@ static void on_page(void *ctx, int err, const PGresult *rows, const char *messag
 	keep_rows(&q->op, rows);
 	q->answer.last_no = pg_int(rows, 0, RECORDS_LAST_NO);
 	q->answer.has_more = pg_bool(rows, 0, RECORDS_HAS_MORE);
+	if (!q->ask->has_birthdays_on && !pg_null(rows, 0, RECORDS_NOTICE))
+		q->answer.privacy_notice = PQgetvalue(q->rows, 0, RECORDS_NOTICE);
 	for (size_t i = 0; i < q->n && q->ask->has_birthdays_on; i++)
 		member_post_birthday(q->accounts[i], q->ask->birthdays_on, q->accounts[i]);
 	if (q->ask->has_birthdays_on)
@@ -266,9 +321,9 @@ static void on_page(void *ctx, int err, const PGresult *rows, const char *messag
 
 static void list_records(struct question *q)
 {
-	db_query(hq_wants.h->members, records_sql, 2,
-		 (const char *const[]){ number(q, 0, q->ask->after_no),
-					number(q, 1, q->from->node) },
+	db_query(hq_wants.h->members, records_sql, 3,
+		 (const char *const[]){ number(q, 0, q->ask->after_no), number(q, 1, q->from->node),
+					number(q, 2, q->ask->notice_version) },
 		 on_page, q);
 }
 
@@ -316,6 +371,8 @@ void hq_wants_send_members(struct hq_stream *s, const Trib__V1__Want *w)
 		end(q, false);
 	else if (q->ask->n_changes > 0)
 		keep_changes(q, &keys);
+	else if (q->ask->n_staff_events > 0)
+		keep_staff_events(q);
 	else if (q->ask->phone != NULL)
 		search(q);
 	else if (q->ask->has_birthdays_on)

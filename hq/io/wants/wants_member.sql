@@ -31,10 +31,14 @@ SELECT h.account FROM (SELECT * FROM trib.member_homes(c.account) OFFSET 0) h WH
 -- fragment: WITH_BIRTHDAY
 SELECT c.account WHERE c.no = ANY (ARRAY(SELECT trib.born_on(@day_hash, @leap_day_hash))) AND c.birthday IS NOT NULL
 
--- name: records(after_no, store)
--- columns: account, changes, last_no, has_more
+-- name: records(after_no, store, notice_version)
+-- columns: account, changes, last_no, has_more, notice
 -- The members whose home is this store. The other statements of wants_member.c begin with the same columns.
-{PAGE(AT_HOME)}
+-- The first row has the privacy notice, if the store's is older.
+SELECT page.*, CASE WHEN row_number() OVER () = 1 THEN
+	(SELECT trib.notice_json(max(version)) FROM trib.privacy_notice WHERE version > @notice_version::int8)
+END
+FROM ({PAGE(AT_HOME)}) page
 
 -- name: birthdays(after_no, day_hash, leap_day_hash)
 -- The members who were born on a day. @leap_day_hash is null except on the last day of February.

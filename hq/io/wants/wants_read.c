@@ -52,7 +52,7 @@ static struct account_reader reader_of(const struct wants_read *x)
 {
 	return (struct account_reader){ .store = x->store,
 					.needs_lots = (x->lot != 0 && !x->is_part) ||
-						      x->may_be_refund,
+						      x->may_be_refund || x->has_transferred,
 					.unit = x->unit,
 					.lot = x->lot,
 					.today = x->today };
@@ -114,6 +114,15 @@ static void start_alone(void)
 
 static void start(void);
 
+/* A giver's use can follow a package that HQ has refunded. Only its record then tells a till what is due. */
+static bool must_read_again(struct wants_read *x, const struct account_view *view)
+{
+	bool has_lots = reader_of(x).needs_lots;
+
+	x->has_transferred = account_view_has_transferred(view);
+	return x->has_transferred && !has_lots;
+}
+
 static void on_views(void *ctx, int err, const PGresult *rows, const char *message)
 {
 	struct hq_wants *w = ctx;
@@ -124,12 +133,14 @@ static void on_views(void *ctx, int err, const PGresult *rows, const char *messa
 	if (err < 0)
 		log_event(LOG_LEVEL_WARNING, "wants_unread", "why=%s", log_quote(&v, message));
 	for (size_t i = 0; i < w->n_reading; i++) {
-		const struct wants_read *x = &w->reading[i];
+		struct wants_read *x = &w->reading[i];
 
 		if (err < 0)
 			hq_wants_failed(x->want);
 		else if (!account_view_at(w->h, rows, i, x->today, &at, &view))
 			report_unknown(x->want);
+		else if (must_read_again(x, &view))
+			w->reads[w->n_reads++] = *x;
 		else if (view.is_crowded)
 			w->alone_due[w->n_alone_due++] = *x;
 		else
@@ -217,6 +228,8 @@ static void on_located(void *ctx, int err, const PGresult *rows, const char *mes
 			ev.located.stream = s->index;
 			ev.located.is_reachable = streams_is_reachable(h, s);
 		}
+		if (!pg_null(rows, 0, BY_NUMBER_RECEIVER))
+			ev.located.location = WANTS_TRANSFERRED;
 	}
 	hq_wants_step(&ev, NULL);
 }

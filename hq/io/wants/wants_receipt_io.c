@@ -66,14 +66,15 @@ static int trim_sale(const PGresult *row, const struct hq_stream *to, struct are
 		return ERR_VERSION;
 	e->sale->n_coupons = 0;
 	e->sale->n_exhausted = 0;
-	e->sale->staff = NULL; /* in another store, the number is somebody else's */
+	/* In another store, a staff number is somebody else's. */
+	e->sale->staff = e->sale->second_staff = NULL;
 	e->sale->queued = NULL; /* it has such numbers too */
 	for (size_t i = 0; i < e->sale->n_lines; i++) {
 		Trib__V1__SaleLine *l = e->sale->lines[i];
 
 		l->sku[0] = '\0';
 		l->name = NULL;
-		l->category = l->staff = NULL;
+		l->category = l->staff = l->second_staff = NULL;
 		l->has_min_price = l->has_selling = l->has_catalog_amount = 0;
 	}
 	return entry_pack(e, ret->entry.data, len, &ret->entry.len);

@@ -25,7 +25,7 @@ FROM {SLICES} d
 -- name: grant_receipts(holders, stores, incarnations, seqs, refunded)
 -- Gives receipts to new holders. If a receipt is taken from an incarnation, and not from HQ (holder 0), its state is
 -- kept in trib.receipt_left. A receipt of a fenced incarnation may have no row yet. A late refund may have changed a
--- receipt since HQ read it: then its row is skipped, and the operation fails.
+-- receipt since HQ read it: then its row is skipped, and the operation fails. The same holds after a transfer.
 WITH d AS (
 	SELECT *
 	FROM unnest(@holders::int4[], @stores::int4[], @incarnations::int4[], @seqs::int8[], @refunded::int8[])
@@ -43,6 +43,7 @@ INSERT INTO trib.receipt AS r (store, incarnation, seq, amount, refunded, holder
 SELECT d.store, d.incarnation_no, d.seq, j.amount, d.refunded,
 	nullif(d.holder, trib.holder_of(d.store, d.incarnation_no)), j.order_no
 FROM d, trib.entry_at(d.store, d.incarnation_no, d.seq) j
+WHERE trib.membership_receiver(d.store, d.incarnation_no, d.seq) IS NULL
 ON CONFLICT (store, incarnation, seq) DO UPDATE
 SET holder = excluded.holder, order_no = excluded.order_no
 WHERE r.refunded = excluded.refunded AND NOT trib.is_active(coalesce(r.holder, trib.holder_of(r.store, r.incarnation)))

@@ -21,9 +21,6 @@ _Static_assert(WANTS_MAX_UNCOVERED <= INGEST_MAX_COVERED, "one entry may cover t
 #define PATIENCE_MS 5000 /* no till waits that long */
 #define AGAIN_S 0.05
 
-/* Left to itself, the server would plan these statements anew each time, while a till waits. */
-static const char same_plans_sql[] = "SET LOCAL plan_cache_mode = force_generic_plan";
-
 static void start_in(double seconds)
 {
 	struct hq_wants *w = &hq_wants;
@@ -183,7 +180,7 @@ static int fill(void *ctx, struct down_op *op)
 	size_t max = w->n_alone > 0 ? 1 : WRITES_AT_ONCE;
 	struct wants_rows t;
 
-	down_op_numbers(op, same_plans_sql, 0, NULL);
+	down_op_keep_plans(op);
 	wants_rows_init(&t, w->h);
 	for (size_t n = 0; w->writes != NULL && n < max; n++) {
 		struct wants_write *x = take(w, &tail);

@@ -313,10 +313,12 @@ static json_t *facts_json(struct store *s, const struct agent_answer *x, const s
 		break;
 	case CODE_APPROVAL_REQUIRED:
 		json_object_update_new(
-			o, counter_right_facts(f->article.why == ARTICLE_PRICE_CHANGED ||
-							       f->manual == MANUAL_NEEDS_RIGHT ?
-						       STAFF_CHANGE_PRICE :
-						       x->right));
+			o, counter_right_facts(
+				   f->article.why == ARTICLE_PRICE_CHANGED ||
+						   f->manual == MANUAL_NEEDS_RIGHT ||
+						   (f->bought_plan != NULL && x->right == 0) ?
+					   STAFF_CHANGE_PRICE :
+					   x->right));
 		break;
 	case CODE_ORDER_CONFLICT:
 	case CODE_KEY_REUSED:
@@ -396,6 +398,8 @@ void answer_of_refusal(struct store *s, const struct agent_answer *x, const stru
 		answer_explain_overfull(json_object_get(error, "error"));
 	else if (x->facts.membership != MEMBERSHIP_NOT_REFUSED)
 		answer_explain_membership(x->facts.membership, json_object_get(error, "error"));
+	else if (x->code == CODE_CHECK_IN_REFUSED)
+		answer_explain_check_in(x->facts.check_in, json_object_get(error, "error"));
 	else if (x->facts.is_qty_in_pieces)
 		answer_explain_qty(x, json_object_get(error, "error"));
 	else if (x->payout != AGENT_PAYOUT_NONE || x->code == CODE_CARD_BLOCKED)

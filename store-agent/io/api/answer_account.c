@@ -199,6 +199,7 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	char id[ACCOUNT_TEXT_BYTES];
 	static struct lot_record lots[ACCOUNT_MAX_SLICES];
 	struct balance here, total;
+	const Trib__V1__MembershipFacts *paid;
 	size_t n_lots;
 	bool has_card;
 
@@ -222,12 +223,14 @@ static void put_account(struct store *s, const struct account *a, const char *ne
 	writer_raw(w, "]");
 	put_lots(w, a);
 	n_lots = journal_read_lots(s->journal, a->id, lots, ACCOUNT_MAX_SLICES);
-	answer_put_packages(s, a, lots, n_lots, w);
+	paid = new_card == NULL ? journal_read_memberships(s->journal, a->id) : NULL;
+	answer_put_packages(s, a, lots, n_lots, paid, agent_entry_day(s->agent, wall_ms, offset),
+			    w);
 	answer_put_coupons(a, agent_book_at(s->agent, wall_ms), agent_calendar_day(wall_ms, offset),
 			   w);
 	put_expired(lots, n_lots, w);
-	put_memberships(s, new_card == NULL ? journal_read_memberships(s->journal, a->id) : NULL,
-			agent_entry_day(s->agent, wall_ms, offset), w);
+	put_memberships(s, paid, agent_entry_day(s->agent, wall_ms, offset), w);
+	answer_put_included(s, a->id, paid, agent_entry_day(s->agent, wall_ms, offset), w);
 	writer_key_time(w, "as_of", a->facts_as_of_ms != 0 ? a->facts_as_of_ms : wall_ms, offset);
 }
 

@@ -1,4 +1,5 @@
 /* Writes what the answers to several verbs share; called by answer_sale.c and the handlers. */
+#include "common/core/ledger/items.h"
 #include "common/core/ledger/sold.h"
 #include "common/core/till/sold_names.h"
 #include "common/io/order_name.h"
@@ -165,14 +166,17 @@ void answer_put_cause(const Trib__V1__RefundTopUp *b, struct json_writer *w)
 void answer_put_top_up_refund(const struct agent_append *x, struct json_writer *w)
 {
 	Trib__V1__RefundTopUp *b = x->entry->refund_top_up;
+	struct slice_live back = entry_balance_change(x->entry);
 	int64_t principal, bonus;
 
 	answer_sum_effects(x->entry, TRIB__V1__UNIT__UNIT_VALUE, &principal, &bonus);
-	writer_key_int(w, "amount", b->amount);
+	writer_key_int(w, "amount", entry_order_amount(x->entry));
 	answer_put_cause(b, w);
 	writer_key_int(w, "used", b->used);
-	answer_put_moved(w, "restored", 0, 0, 0);
-	answer_put_moved(w, "taken", -principal, -bonus, 0);
+	answer_put_moved(w, "restored", back.principal, back.bonus, 0);
+	if (b->to_balance > back.principal + back.bonus)
+		writer_key_int(w, "expired_bonus", b->to_balance - back.principal - back.bonus);
+	answer_put_moved(w, "taken", back.principal - principal, back.bonus - bonus, 0);
 	put_payouts(w, &b->paid_out, b->amount > 0);
 	writer_key_int(w, "points_clawed_back", b->points_clawed_back);
 	/* The entry's rest is what was not paid back. None of it can be refunded now. */

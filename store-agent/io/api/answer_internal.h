@@ -77,13 +77,15 @@ void answer_explain_coupon(const struct agent_answer *x, json_t *error);
 
 /* Append "packages": those of the account that have uses left. */
 void answer_put_packages(struct store *s, const struct account *a, const struct lot_record *records,
-			 size_t n_records, struct json_writer *w);
+			 size_t n_records, const Trib__V1__MembershipFacts *paused, int32_t today,
+			 struct json_writer *w);
 
 /* A new message for a bad field in the use of a package. NULL for any other field; both arguments may be NULL. */
 json_t *answer_package_mistake(const char *param, const char *detail);
 
 /* Append "package", "lot", "uses", "uses_left" and "last_day". `left` is in fen. */
-void answer_put_uses(struct json_writer *w, const struct slice *lot, int64_t uses, int64_t left);
+void answer_put_uses(struct json_writer *w, const struct slice *lot, int32_t last_day, int64_t uses,
+		     int64_t left);
 
 /* The same for the package that the entry sells, uses or refunds; nothing if there is none. */
 void answer_put_package(const struct agent_append *x, struct json_writer *w);
@@ -150,5 +152,16 @@ void answer_explain_queue(const struct agent_answer *x, json_t *error);
 
 /* Set the order's "payments" in a refusal's facts. */
 void answer_set_payments(struct store *s, const char *order_no, json_t *facts);
+
+/* answer_packages.c: append an account's `included`, if any plan includes an article. */
+void answer_put_included(struct store *s, const uint8_t account[ACCOUNT_ID_BYTES],
+			 const Trib__V1__MembershipFacts *f, int32_t day, struct json_writer *w);
+
+/* Append a line's `included`, or the `check_in` whose line this is. */
+void answer_put_included_pieces(const Trib__V1__Included *x, struct json_writer *w);
+void answer_put_check_in(struct store *s, const Trib__V1__SaleLine *l, struct json_writer *w);
+
+/* Say why a check-in is refused. x is NULL if no plan of the member has the article. */
+void answer_explain_check_in(const struct included_article *x, json_t *error);
 
 #endif

@@ -107,6 +107,8 @@ void answer_explain_membership(enum membership_refusal why, json_t *error)
 	} texts[] = {
 		[MEMBERSHIP_NOT_ON_SALE] = { "本店目前不销售该会员方案，请选择其他方案。",
 					     "This membership is not on sale here now. Choose another." },
+		[MEMBERSHIP_PRICE] = { "成交价须在该会员方案的最低售价与售价之间。",
+				       "The agreed price must be from the plan's lowest price to its price." },
 		[MEMBERSHIP_QUEUE_FULL] = { "该等级已付费至十年以后，暂时不能再购买。",
 					    "This tier is paid for ten more years. Buy it later." },
 		[MEMBERSHIP_GIVES_NOTHING] = { "该会员已长期享有此等级，无须购买。",

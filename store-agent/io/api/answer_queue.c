@@ -15,9 +15,9 @@ static const struct {
 	[QUEUE_NO_CARD] = { "no_card", "离线收单须出示会员卡。请扫卡，或改用其他支付方式。",
 			    "An order is queued only with its card. Scan the card, or take another tender." },
 	[QUEUE_NOT_BY_BALANCE] = { "not_by_balance",
-				   "离线收单须全部用余额支付，不能含其他支付方式、积分、优惠券、次卡或付费会员。",
+				   "离线收单须全部用余额支付，不能含其他支付方式、积分、优惠券、次卡、付费会员或其包含的项目。",
 				   "The balance must pay all of a queued order. Remove other tenders, points, "
-				   "coupons, packages and memberships." },
+				   "coupons, packages, memberships and included articles." },
 	[QUEUE_TOO_LITTLE] = { "too_little",
 			       "该卡最近的余额扣除待扣款订单后不足以支付，不能离线收单。请充值，或改用其他支付方式。",
 			       "The card's last known balance, less its queued orders, is too low. "

@@ -35,6 +35,8 @@ void answer_put_line_kind(struct json_writer *w, const Trib__V1__SaleLine *l)
 		writer_key_string(w, "unit", sold_unit(l->unit_grams));
 	if (l->is_option)
 		writer_key_bool(w, "option", true);
+	if (l->included != NULL)
+		answer_put_included_pieces(l->included, w);
 }
 
 static void put_lines(struct json_writer *w, const Trib__V1__Sale *b)
@@ -166,6 +168,8 @@ void answer_put_priced(struct store *s, const Trib__V1__Sale *b, int64_t rules_v
 		put_lines(w, b);
 	if (b->membership != NULL)
 		put_membership(w, b->membership);
+	if (b->is_check_in && b->n_lines == 1 && sold_has_included(b))
+		answer_put_check_in(s, b->lines[0], w);
 	tier_list_init(&paid, b->paid_tiers, b->n_paid_tiers);
 	if (b->tier != NULL || paid.n > 0)
 		answer_put_tiers(s, b->tier, &paid, w);
@@ -296,7 +300,8 @@ void answer_of_quote(struct store *s, const struct agent_answer *x, struct json_
 	if (x->facts.is_tier_earned)
 		writer_key_bool(w, "is_tier_earned", true);
 	if (x->facts.package.terms != NULL)
-		answer_put_uses(w, x->facts.package.terms, x->command->sale.package.uses,
+		answer_put_uses(w, x->facts.package.terms, x->facts.package_last_day,
+				x->command->sale.package.uses,
 				x->facts.package.left -
 					(x->code == CODE_OK ? x->quote->payable : 0));
 	if (sold_has_lines(x->quote))

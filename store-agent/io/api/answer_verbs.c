@@ -23,7 +23,7 @@ static void put_gives(const Trib__V1__Entry *e, struct json_writer *w)
 	}
 	writer_key(w, "gives");
 	writer_raw(w, "{");
-	writer_key_int(w, "principal", b->paid);
+	writer_key_int(w, "principal", entry_order_amount(e));
 	writer_key_int(w, "bonus", bonus);
 	writer_key_int(w, "points", points);
 	writer_key_int(w, "uses", uses);
@@ -34,9 +34,13 @@ static void put_gives(const Trib__V1__Entry *e, struct json_writer *w)
 
 void answer_of_top_up(struct store *s, const struct agent_append *x, struct json_writer *w)
 {
+	struct slice_live change = entry_balance_change(x->entry);
+
 	writer_raw(w, "{");
 	answer_put_txn(s, x, w);
 	put_gives(x->entry, w);
+	if (entry_by_balance(x->entry) > 0)
+		answer_put_moved(w, "paid_from", -change.principal, -change.bonus, 0);
 	answer_put_balances(x, w);
 	writer_raw(w, "}");
 }
@@ -123,7 +127,7 @@ void answer_of_refund(struct store *s, const struct agent_append *x, struct json
 static void put_causes(const struct agent_answer *x, struct json_writer *w)
 {
 	bool is_by_merchant = x->command->refund.how.is_by_merchant;
-	int64_t amount = x->refund->refund_top_up->amount;
+	int64_t amount = entry_order_amount(x->refund);
 
 	writer_key(w, "by_cause");
 	writer_raw(w, "{");
@@ -202,8 +206,10 @@ static void put_collect(const Trib__V1__Reversal *r, struct json_writer *w)
 				   r->refund->n_paid_out);
 		break;
 	case TRIB__V1__REVERSAL__WHAT_REFUND_TOP_UP:
-		writer_key_int(w, "amount", r->refund_top_up->amount);
-		answer_put_tenders(w, "collect", "tender", &r->refund_top_up->paid_out, 1);
+		writer_key_int(w, "amount",
+			       r->refund_top_up->amount + r->refund_top_up->to_balance);
+		answer_put_tenders(w, "collect", "tender", &r->refund_top_up->paid_out,
+				   r->refund_top_up->amount > 0);
 		break;
 	}
 }
@@ -217,6 +223,10 @@ static void put_reversal(const struct agent_append *x, struct json_writer *w)
 	put_collect(e->reversal, w);
 	answer_sum_effects(e, TRIB__V1__UNIT__UNIT_VALUE, &principal, &bonus);
 	answer_sum_effects(e, TRIB__V1__UNIT__UNIT_POINTS, &points, &unused);
+	if (entry_by_balance(e) > 0 && entry_package(e) != NULL) { /* `uses` shows the package */
+		principal -= entry_package(e)->principal;
+		bonus -= entry_package(e)->bonus;
+	}
 	answer_put_moved(w, "restored", principal, bonus, points - e->points_owed);
 }
 

@@ -43,7 +43,7 @@ void command_refuse_stray_codes(struct command_reader *r)
 static bool is_for_command(const struct member_code *code, const struct agent_command *c)
 {
 	if (code->prefix == MEMBER_CODE_PAY)
-		return c->verb == AGENT_VERB_SALE;
+		return agent_is_purchase(c);
 	return c->verb == AGENT_VERB_CHANGE_CARD &&
 	       c->card.action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN;
 }

@@ -210,18 +210,39 @@ bool command_bool(struct command_reader *r, struct body_scope *s, const char *na
 	return v;
 }
 
-const char *command_staff(struct command_reader *r, struct body_scope *s, struct fingerprint *print)
+static const char *read_staff(struct command_reader *r, struct body_scope *s, const char *name,
+			      enum body_need need, struct fingerprint *print)
 {
 	static const struct body_text bounds = { 1, OPERATOR_MAX, BODY_ANY };
-	const char *staff = body_text(s, "staff", BODY_OPTIONAL, &bounds);
+	const char *staff = body_text(s, name, need, &bounds);
 
-	fingerprint_text(print, NULL, "staff", staff, NULL);
+	fingerprint_text(print, NULL, name, staff, NULL);
 	if (staff == NULL || !r->call.who.is_counter || r->command.unlisted_staff != NULL ||
 	    counter_employee(r->call.store, staff) != NULL)
 		return staff;
-	snprintf(r->unlisted_staff, sizeof(r->unlisted_staff), "lines[%zu].staff", s->index);
-	r->command.unlisted_staff = s->parent != NULL ? r->unlisted_staff : "staff";
+	snprintf(r->unlisted_staff, sizeof(r->unlisted_staff), "lines[%zu].%s", s->index, name);
+	r->command.unlisted_staff = s->parent != NULL ? r->unlisted_staff : name;
 	return staff;
+}
+
+struct staff_credit command_credit(struct command_reader *r, struct body_scope *s,
+				   struct fingerprint *print)
+{
+	int64_t percent = body_int(s, "second_percent", BODY_OPTIONAL, 1, 99, 0);
+	struct staff_credit c = { 0 };
+
+	c.second_staff = read_staff(r, s, "second_staff",
+				    percent != 0 ? BODY_REQUIRED : BODY_OPTIONAL, print);
+	c.staff = read_staff(r, s, "staff", c.second_staff != NULL ? BODY_REQUIRED : BODY_OPTIONAL,
+			     print);
+	if (c.staff == NULL || c.second_staff == NULL)
+		return c;
+	if (strcmp(c.staff, c.second_staff) == 0)
+		body_refuse(s, "second_staff", CODE_BAD_VALUE, "须是另一位员工",
+			    "must be another employee");
+	c.second_percent = percent != 0 ? (unsigned)percent : 50;
+	fingerprint_int(print, NULL, "second_percent", c.second_percent, 0);
+	return c;
 }
 
 /* Many tills begin their own numbers with the date as YYMMDD. From 2025 to 2030, these look like Alipay's codes. */
@@ -280,6 +301,19 @@ static void read_card(struct command_reader *r, enum body_need need)
 	else if (account_parse(account, r->account) < 0)
 		body_refuse(top, "account", CODE_BAD_VALUE, "必须是查询结果中的账户",
 			    "must be an account as a search gave it");
+}
+
+/* A lot's number is a string, because numbers above 2^53 lose digits in some tills. */
+int64_t command_lot(struct command_reader *r, struct body_scope *top)
+{
+	static const struct body_text digits = { 1, 19, BODY_PRINTABLE };
+	const char *text = command_text(r, top, "lot", BODY_OPTIONAL, &digits);
+	int64_t lot = text != NULL ? strtoll(text, NULL, 10) : 0;
+
+	if (text != NULL && (lot < 1 || text[strspn(text, "0123456789")] != '\0'))
+		body_refuse(top, "lot", CODE_BAD_VALUE, "必须是该账户某张次卡的批次",
+			    "must be the lot of one of the account's packages");
+	return lot;
 }
 
 void command_card(struct command_reader *r)
@@ -373,6 +407,7 @@ static void take(struct command_reader *r)
 	struct store *s = r->call.store;
 
 	fingerprint_final(&r->print, r->command.fingerprint);
+	fingerprint_hide(s->agent->id.account_key, r->command.fingerprint);
 	order_names_give(r);
 	command_offer_code(r);
 	if (r->command.verb != AGENT_VERB_OPEN_CARD || r->pin[0] == '\0') {

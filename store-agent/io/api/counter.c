@@ -5,9 +5,11 @@
 #include <string.h>
 
 #include "common/io/console/console.h"
+#include "common/io/http/http_proxies.h"
 #include "common/io/log.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/clock.h"
+#include "store-agent/io/members/members.h"
 #include "store-agent/io/turn/store.h"
 
 _Static_assert(CONSOLE_TOKEN_BYTES == 2 * LANE_KEY_DIGITS + 1, "the cookie has a token and a key");
@@ -114,6 +116,9 @@ void counter_sign_in(struct call *call, uint32_t lane, const char *token,
 	l->session.pin_no = e->pin_no;
 	log_event(LOG_LEVEL_INFO, "staff_signed_in", "lane=%u staff=%s", (unsigned)lane,
 		  l->session.staff);
+	counter_commit_act(call, &(struct counter_act){ .kind = "signed_in",
+							.whose = l->session.staff,
+							.lane = lane });
 }
 
 void counter_sign_out(struct store *s, uint32_t lane)
@@ -178,17 +183,16 @@ static void on_approved(struct counter_job *job, const Trib__V1__Employee *appro
 		log_event(LOG_LEVEL_INFO, "staff_approved",
 			  "lane=%u staff=%s approver=%s trace_id=%s", (unsigned)call->who.lane,
 			  call->who.staff, job->staff, http_trace_id(call->http));
+		counter_commit_approval(call);
 	}
 	enter(call, job->right, job->handle);
 }
 
 void counter_admit(struct call *call, unsigned right, void (*handle)(struct call *call))
 {
-	const struct counter_job job = { .call = *call,
-					 .param = "approval",
-					 .done = on_approved,
-					 .handle = handle,
-					 .right = right };
+	struct counter_job job = {
+		.param = "approval", .done = on_approved, .handle = handle, .right = right
+	};
 	const char *text, *staff = NULL, *pin = NULL;
 	struct body_scope approval;
 	struct json_body b;
@@ -196,6 +200,7 @@ void counter_admit(struct call *call, unsigned right, void (*handle)(struct call
 
 	if (!take_employee(call))
 		return;
+	job.call = *call; /* with the employee, whom the staff log names if the PIN is wrong */
 	text = http_body(call->http, &len);
 	body_init(&b, text, len);
 	if (body_object(&b.top, "approval", BODY_OPTIONAL, &approval)) {
@@ -211,4 +216,57 @@ void counter_admit(struct call *call, unsigned right, void (*handle)(struct call
 	else
 		enter(call, right, handle);
 	body_finish(&b);
+}
+
+/* ---- the staff log ---- */
+
+/* False: the store has no staff, and so no staff log. */
+static bool make_event(const struct call *call, const struct counter_act *act,
+		       struct staff_event *ret)
+{
+	const char *whose = act->whose != NULL ? act->whose : "";
+
+	if (counter_staff(call->store)->n_employees == 0)
+		return false;
+	*ret = (struct staff_event){ .at_ms = store_time_ms(call->store),
+				     .times = 1,
+				     .lane = act->lane != 0 ? act->lane : call->who.lane };
+	randombytes_buf(&ret->id, sizeof(ret->id));
+	snprintf(ret->kind, sizeof(ret->kind), "%s", act->kind);
+	snprintf(ret->staff, sizeof(ret->staff), "%s",
+		 call->who.staff[0] != '\0' ? call->who.staff : whose);
+	memcpy(ret->approved_by, call->who.approver, sizeof(ret->approved_by));
+	if (strcmp(whose, ret->staff) != 0)
+		snprintf(ret->colleague, sizeof(ret->colleague), "%s", whose);
+	snprintf(ret->detail, sizeof(ret->detail), "%s", act->detail != NULL ? act->detail : "");
+	http_client_address(call->http, NULL, ret->address);
+	return true;
+}
+
+int counter_write_act(const struct call *call, const struct counter_act *act)
+{
+	struct staff_event e;
+
+	return make_event(call, act, &e) ? journal_put_staff_event(call->store->journal, &e) : 0;
+}
+
+void counter_commit_act(const struct call *call, const struct counter_act *act)
+{
+	struct staff_event e;
+
+	if (make_event(call, act, &e))
+		staff_log_commit(call->store, &e);
+}
+
+/* The detail is an `approved_for` of api/words.json: the path up to where it could name an account. */
+void counter_commit_approval(const struct call *call)
+{
+	char name[32];
+
+	snprintf(name, sizeof(name), "%s", http_path(call->http) + strlen("/v1/"));
+	if (strncmp(name, "cards/", strlen("cards/")) != 0)
+		name[strcspn(name, "/")] = '\0';
+	for (char *c = name; (c = strpbrk(c, "/-")) != NULL;)
+		*c = '_';
+	counter_commit_act(call, &(struct counter_act){ .kind = "approved", .detail = name });
 }

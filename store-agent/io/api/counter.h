@@ -69,6 +69,26 @@ bool counter_check_right(struct call *call, unsigned right);
 /* The facts of the refusal `approval_required`; a new reference. */
 json_t *counter_right_facts(unsigned right);
 
+/* ---- the staff log ---- */
+
+/* What a call has done, for the staff log. Only `kind` is required. */
+struct counter_act {
+	const char *kind; /* a `staff_event` of api/words.json */
+	const char *
+		whose; /* PIN or draft it is; they count as the actor if the call has no employee */
+	const char *detail;
+	uint32_t lane; /* if it is not the caller's */
+};
+
+/* Write the act in the transaction of its change, which the caller commits. ERR_FULL. */
+int MUST_CHECK counter_write_act(const struct call *call, const struct counter_act *act);
+
+/* End the turn, and commit an act that a full disk must not prevent. Call it before the answer. */
+void counter_commit_act(const struct call *call, const struct counter_act *act);
+
+/* The same for the approval that the call carries. */
+void counter_commit_approval(const struct call *call);
+
 /* ---- counter_pins.c ---- */
 
 /* Read a required employee's number, or a PIN. NULL: it is absent or wrong. */
@@ -102,7 +122,7 @@ void counter_check_pin(const struct counter_job *job, const char *staff, const c
 void counter_hash_pin(const struct counter_job *job, const Trib__V1__Employee *e, const char *pin);
 
 /* Write the job's verifier as the employee's PIN, which ends a lock, and sign them out at all lanes but
- * the caller's. The caller commits. ERR_FULL. */
+ * the caller's. Also write it to the staff log. The caller commits. ERR_FULL. */
 int MUST_CHECK counter_set_pin(const struct counter_job *job, bool uses_code);
 
 #endif

@@ -77,6 +77,20 @@ static json_t *lock_facts(const struct journal_staff_pin *pin)
 	return facts;
 }
 
+/* The log names only a number that HQ has listed. Otherwise random numbers would avoid its limit on floods. */
+static void refuse_attempt(const struct counter_job *job, enum code code, json_t *facts)
+{
+	const Trib__V1__StoreStaff *list = counter_staff(job->call.store);
+	struct counter_act act = { .kind = "pin_refused" };
+
+	for (size_t i = 0; i < list->n_employees; i++) {
+		if (strcmp(list->employees[i]->staff, job->staff) == 0)
+			act.whose = job->staff;
+	}
+	counter_commit_act(&job->call, &act);
+	refuse(job, code, facts);
+}
+
 /* The job's employee, if their PIN may be tried now. NULL: the request is answered. */
 static const Trib__V1__Employee *find_pin(const struct counter_job *job,
 					  struct journal_staff_pin *ret)
@@ -85,11 +99,11 @@ static const Trib__V1__Employee *find_pin(const struct counter_job *job,
 	const Trib__V1__Employee *e = counter_employee(s, job->staff);
 
 	if (e == NULL)
-		refuse(job, CODE_STAFF_DISABLED, NULL);
+		refuse_attempt(job, CODE_STAFF_DISABLED, NULL);
 	else if (!counter_has_pin(s, e, ret))
-		refuse(job, CODE_STAFF_PIN_NOT_SET, NULL);
+		refuse_attempt(job, CODE_STAFF_PIN_NOT_SET, NULL);
 	else if (is_locked(s, ret))
-		refuse(job, CODE_STAFF_PIN_LOCKED, lock_facts(ret));
+		refuse_attempt(job, CODE_STAFF_PIN_LOCKED, lock_facts(ret));
 	else if (clock_monotonic_ms() < s->api->counter.refuse_pins_until_ms)
 		refuse(job, CODE_DISK_LOW, NULL);
 	else
@@ -110,6 +124,7 @@ static bool save(struct store *s, const char *staff, const struct journal_staff_
 static void count_wrong(const struct counter_job *job, struct journal_staff_pin *pin)
 {
 	struct store *s = job->call.store;
+	const char *kind = pin->failures < AGENT_PIN_TRIES - 1 ? "pin_wrong" : "pin_locked";
 
 	pin->failures += pin->failures < UINT32_MAX;
 	pin->locked_until_ms =
@@ -118,6 +133,7 @@ static void count_wrong(const struct counter_job *job, struct journal_staff_pin 
 		s->api->counter.refuse_pins_until_ms = clock_monotonic_ms() + UNCOUNTED_WAIT_MS;
 	log_event(LOG_LEVEL_WARNING, "staff_pin_wrong", "lane=%u staff=%s failures=%u",
 		  (unsigned)job->call.who.lane, job->staff, (unsigned)pin->failures);
+	counter_commit_act(&job->call, &(struct counter_act){ .kind = kind, .whose = job->staff });
 	refuse(job, CODE_STAFF_PIN_WRONG, lock_facts(pin));
 }
 
@@ -226,6 +242,8 @@ int counter_set_pin(const struct counter_job *job, bool uses_code)
 {
 	struct store *s = job->call.store;
 	struct lanes *lanes = &s->api->lanes;
+	const struct counter_act act = { .kind = uses_code ? "code_used" : "pin_set",
+					 .whose = job->staff };
 	struct journal_staff_pin pin;
 
 	journal_staff_pin(s->journal, job->staff, &pin);
@@ -239,5 +257,7 @@ int counter_set_pin(const struct counter_job *job, bool uses_code)
 		if (l->number != job->call.who.lane && strcmp(l->session.staff, job->staff) == 0)
 			counter_sign_out(s, l->number);
 	}
-	return journal_put_staff_pin(s->journal, job->staff, &pin);
+	if (journal_put_staff_pin(s->journal, job->staff, &pin) < 0)
+		return ERR_FULL;
+	return counter_write_act(&job->call, &act);
 }

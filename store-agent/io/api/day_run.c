@@ -122,7 +122,7 @@ static void put_row(struct day_run *r, const Trib__V1__Entry *e, int64_t stored_
 	writer_key_string(w, "verb", verb);
 	writer_key_string(w, "kind", entry_kind_name(entry_kind(e)));
 	writer_key_string(w, "txn", txn);
-	writer_key_int(w, "amount", entry_amount(e));
+	writer_key_int(w, "amount", entry_order_amount(e));
 	writer_key_int(w, "stored_value", stored_value);
 	if (e->operator_ != NULL)
 		writer_key_string(w, "operator", e->operator_);

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/core/ledger/day_sum.h"
-#include "common/core/ledger/sold.h"
+#include "common/core/ledger/staff_credit.h"
 #include "common/io/xalloc.h"
 #include "store-agent/io/api/answer_internal.h"
 #include "store-agent/io/api/shift_answer.h"
@@ -42,13 +42,10 @@ struct day_totals *day_totals_create(struct store *s, int32_t day, bool is_compl
 	return t;
 }
 
-/* `staff` may be NULL. */
 static void credit(struct day_totals *t, const char *staff, int64_t sales, int64_t top_ups)
 {
 	size_t i = 0;
 
-	if (staff == NULL || !text_is_valid(staff, OPERATOR_MAX))
-		return;
 	while (i < t->n_staff && strcmp(t->staff[i].staff, staff) != 0)
 		i++;
 	if (i == STAFF_LISTED_MAX)
@@ -59,48 +56,32 @@ static void credit(struct day_totals *t, const char *staff, int64_t sales, int64
 	t->staff[i].top_ups += top_ups;
 }
 
-static void credit_sale(struct day_totals *t, const Trib__V1__Sale *b)
+static void credit_sale(void *totals, const struct staff_share *share)
 {
-	struct sold sold;
-
-	sold_init(&sold, b);
-	for (size_t i = 0; i < sold.n; i++)
-		credit(t, sold_staff(b, i), sold.lines[i].net, 0);
+	credit(totals, share->staff, share->amount, 0);
 }
 
-/* A refund names no employee, so we read its receipt. `sign` is -1 for a refund that is undone. */
-static void credit_refund(struct day_totals *t, const Trib__V1__Refund *b, int64_t sign)
+static void credit_top_up(void *totals, const struct staff_share *share)
 {
-	const Trib__V1__Entry *of = journal_own_entry(t->journal, b->of_incarnation, b->of_seq);
-
-	if (of == NULL || of->body_case != TRIB__V1__ENTRY__BODY_SALE)
-		return;
-	if (b->returned == NULL || b->returned->n_amounts != of->sale->n_lines) {
-		credit(t, of->sale->staff, -sign * b->amount, 0);
-		return;
-	}
-	for (size_t i = 0; i < of->sale->n_lines; i++)
-		credit(t, sold_staff(of->sale, i), -sign * returned_by(b, i).amount, 0);
+	credit(totals, share->staff, 0, share->amount);
 }
 
-/* As in book.staff_day, another store's receipt counts for that store's staff. */
-static void credit_entry(struct day_totals *t, const Trib__V1__Entry *e, int64_t sign)
+/* A refund names no employee, so we read its receipt. As in book.staff_day, another store's receipt counts for that
+ * store's staff. */
+static void credit_entry(struct day_totals *t, const Trib__V1__Entry *e)
 {
 	const Trib__V1__Refund *refund = entry_refund(e);
 	const Trib__V1__RefundTopUp *back = entry_refund_top_up(e);
-	const Trib__V1__Entry *of;
+	const Trib__V1__Entry *of = e;
 
-	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE) {
-		credit_sale(t, e->sale);
-	} else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP) {
-		credit(t, e->top_up->staff, 0, e->top_up->paid);
-	} else if (refund != NULL && (!refund->has_of_node || refund->of_node == e->node)) {
-		credit_refund(t, refund, sign);
-	} else if (back != NULL && back->of_incarnation != 0) {
+	if (refund != NULL && (!refund->has_of_node || refund->of_node == e->node))
+		of = journal_own_entry(t->journal, refund->of_incarnation, refund->of_seq);
+	else if (back != NULL && back->of_incarnation != 0)
 		of = journal_own_entry(t->journal, back->of_incarnation, back->of_seq);
-		if (of != NULL && of->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
-			credit(t, of->top_up->staff, 0, -sign * back->amount);
-	}
+	if (of != NULL && of->body_case == TRIB__V1__ENTRY__BODY_SALE)
+		staff_credit_visit(e, of, credit_sale, t);
+	else if (of != NULL && of->body_case == TRIB__V1__ENTRY__BODY_TOP_UP)
+		staff_credit_visit(e, of, credit_top_up, t);
 }
 
 void day_totals_add(void *totals, const Trib__V1__Entry *e)
@@ -113,7 +94,7 @@ void day_totals_add(void *totals, const Trib__V1__Entry *e)
 	t->counts[PAYMENT_TOP_UP] += e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP;
 	if (entry_refund(e) != NULL || entry_refund_top_up(e) != NULL)
 		t->counts[PAYMENT_REFUND] += sign;
-	credit_entry(t, e, sign);
+	credit_entry(t, e);
 }
 
 static void put_sums(const struct day_totals *t, struct json_writer *w)

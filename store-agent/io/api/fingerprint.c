@@ -113,3 +113,13 @@ void fingerprint_final(struct fingerprint *f, uint8_t ret[AGENT_FINGERPRINT_BYTE
 	}
 	crypto_generichash_final(&st, ret, AGENT_FINGERPRINT_BYTES);
 }
+
+void fingerprint_hide(const uint8_t account_key[ACCOUNT_KEY_BYTES],
+		      uint8_t print[AGENT_FINGERPRINT_BYTES])
+{
+	uint8_t key[crypto_generichash_KEYBYTES], plain[AGENT_FINGERPRINT_BYTES];
+
+	memcpy(plain, print, sizeof(plain));
+	crypto_kdf_derive_from_key(key, sizeof(key), 1, "tribfing", account_key);
+	crypto_generichash(print, sizeof(plain), plain, sizeof(plain), key, sizeof(key));
+}

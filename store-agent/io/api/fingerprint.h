@@ -59,4 +59,9 @@ void fingerprint_array_final(struct fingerprint_array *a, struct fingerprint *in
 
 void fingerprint_final(struct fingerprint *f, uint8_t ret[AGENT_FINGERPRINT_BYTES]);
 
+/* Replace a request's fingerprint by its keyed hash. It goes into the entry, which shows nearly all other fields. So
+ * without a key, whoever reads the entry could try card numbers until the fingerprint fits. */
+void fingerprint_hide(const uint8_t account_key[ACCOUNT_KEY_BYTES],
+		      uint8_t print[AGENT_FINGERPRINT_BYTES]);
+
 #endif

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/till/included.h"
 #include "common/io/fault.h"
 #include "common/io/http/api_error.h"
 #include "common/io/http/http_server.h"
@@ -175,6 +176,22 @@ static void load_budgets(struct store *s, const struct agent_command *c)
 				     agent_entry_day(a, wall_ms, c->utc_offset_min));
 }
 
+static void load_included(struct store *s, const struct agent_command *c, struct account *account)
+{
+	static struct included_list list;
+	int64_t wall_ms = agent_time_ms(s->agent, c->wall_ms, s->agent->now_ms);
+	const Trib__V1__RuleSet *rules = agent_rules_at(s->agent, wall_ms);
+	int32_t day;
+
+	if (!included_is_in_rules(rules))
+		return;
+	day = agent_entry_day(s->agent, wall_ms, c->utc_offset_min);
+	account->memberships = journal_read_memberships(s->journal, account->id);
+	included_list_init(&list, rules, account->memberships, day);
+	journal_count_included(s->journal, account->id, day, &list);
+	account->included = &list;
+}
+
 static void load_code_use(struct store *s, const struct agent_command *c)
 {
 	int64_t wall_ms = agent_time_ms(s->agent, c->wall_ms, s->agent->now_ms);
@@ -198,7 +215,9 @@ void requests_load(struct store *s, const struct agent_command *c)
 		members_load_birthday(s, l->core.account);
 	if (c->verb == AGENT_VERB_SALE)
 		load_budgets(s, c);
-	if (c->verb == AGENT_VERB_SALE && c->code.has_tags && l->core.has_account)
+	if (c->verb == AGENT_VERB_SALE && c->sale.n_lines > 0 && l->core.has_account)
+		load_included(s, c, l->core.account);
+	if (agent_is_purchase(c) && c->code.has_tags && l->core.has_account)
 		load_code_use(s, c);
 	s->api->requests.loaded = l;
 	(void)store_step(s, &ev);

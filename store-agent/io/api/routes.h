@@ -75,7 +75,7 @@ struct command_reader {
 	struct stock_request *stock; /* owned */
 	const char *coupons[SALE_MAX_COUPONS];
 	struct tender tenders[SALE_MAX_TENDERS];
-	char unlisted_staff[48]; /* see the command's */
+	char unlisted_staff[64]; /* see the command's */
 	char of_store[STORE_CODE_MAX], of_name[ORDER_NAME_BYTES];
 	const char *number; /* of the order, as the till sent it; NULL: there is none */
 	bool is_day_assumed; /* its till starts numbers anew each day, and did not say of which */
@@ -130,10 +130,10 @@ int64_t command_int(struct command_reader *r, struct body_scope *s, const char *
 		    enum body_need need, int64_t min, int64_t max, int64_t fallback);
 bool command_bool(struct command_reader *r, struct body_scope *s, const char *name);
 
-/* Read "staff" of the request or of one of its lines, and add it to `print`. On a counter's lane it must be the
+/* Read whom the request or one of its lines credits, and add that to `print`. On a counter's lane each must be the
  * number of one of the store's employees; a till may send any text. */
-const char *command_staff(struct command_reader *r, struct body_scope *s,
-			  struct fingerprint *print);
+struct staff_credit command_credit(struct command_reader *r, struct body_scope *s,
+				   struct fingerprint *print);
 
 /* Read "payment_ref" of the request or of one of its tenders. It must not be a payment code of the
  * wallet `tender`, which may be NULL. */
@@ -142,6 +142,9 @@ const char *command_payment_ref(struct body_scope *s, const char *tender,
 
 /* A sale's tenders, for body_word(). The first is stored value. */
 extern const char *const sale_tender_words[];
+
+/* Read the optional "lot" of a package; 0 if there is none. */
+int64_t command_lot(struct command_reader *r, struct body_scope *top);
 
 /* Read "card_no", or "account" instead. A member code in "card_no" counts as its account (MC1). */
 void command_card(struct command_reader *r);
@@ -229,10 +232,15 @@ enum who {
 	X("POST", "/v1/payments/{}/void", WHO_PAYMENT, handle_payment_void)    \
 	X("POST", "/v1/cards", WHO_SELL, handle_cards)                         \
 	X("POST", "/v1/cards/search", WHO_READER, handle_search)               \
+	X("GET", "/v1/privacy-notice", WHO_READER, handle_privacy_notice)      \
 	X("POST", "/v1/cards/block", WHO_MANAGER, handle_card_block)           \
 	X("POST", "/v1/cards/unblock", WHO_MANAGER, handle_card_unblock)       \
 	X("POST", "/v1/cards/replace", WHO_MANAGER, handle_card_replace)       \
 	X("POST", "/v1/cards/link", WHO_MANAGER, handle_card_link)             \
+	X("POST", "/v1/cards/pause", WHO_MANAGER, handle_card_pause)           \
+	X("POST", "/v1/cards/resume", WHO_MANAGER, handle_card_resume)         \
+	X("POST", "/v1/cards/extend", WHO_MANAGER, handle_card_extend)         \
+	X("POST", "/v1/cards/transfer", WHO_MANAGER, handle_card_transfer)     \
 	X("POST", "/v1/cards/merge", WHO_MANAGER, handle_card_merge)           \
 	X("POST", "/v1/cards/phone", WHO_MANAGER, handle_card_phone)           \
 	X("POST", "/v1/cards/pin", WHO_MANAGER, handle_card_pin)               \

@@ -171,6 +171,13 @@ void journal_each_holder(struct journal *j, const uint8_t id[ACCOUNT_ID_BYTES],
 size_t journal_read_lots(struct journal *j, const uint8_t account[ACCOUNT_ID_BYTES],
 			 struct lot_record *ret, size_t cap);
 
+/* What refunds of the package that e sold have returned to the lots that paid (EN20); 0 for other entries. */
+int64_t journal_returned_to_balance(struct journal *j, const Trib__V1__Entry *e);
+
+/* Count what the account has used of the listed articles here on this business day. */
+void journal_count_included(struct journal *j, const uint8_t account[ACCOUNT_ID_BYTES], int32_t day,
+			    struct included_list *list);
+
 /* The account's memberships and awards, queued, as far as this store knows them. NULL: it has none.
  * The result is valid until the next call. */
 const Trib__V1__MembershipFacts *journal_read_memberships(struct journal *j,

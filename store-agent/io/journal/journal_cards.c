@@ -1,5 +1,5 @@
-/* Keeps which account a card names, and whether it is blocked. Called by api/, journal_command.c and
- * journal_holdings.c.
+/* Keeps which account a card names, and whether it is blocked. Called by journal_append.c, api/,
+ * journal_command.c and journal_holdings.c.
  *
  * A card of which nothing is known is active, and its hash is the id of its account. */
 #include <stdio.h>

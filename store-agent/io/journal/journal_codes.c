@@ -1,4 +1,4 @@
-/* Counts what member codes have paid in this store (MC3); called by journal_command.c and
+/* Counts what member codes have paid in this store (MC3); called by journal_append.c and
  * api/requests.c. */
 #include "store-agent/io/journal/journal_internal.h"
 

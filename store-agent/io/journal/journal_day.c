@@ -1,4 +1,5 @@
-/* Finds the entries of a business day, and keeps seals; called by api/ and journal_command.c. */
+/* Finds the entries of a business day, and keeps seals; called by journal_append.c, api/ and
+ * journal_command.c. */
 #include <string.h>
 
 #include "store-agent/io/journal/journal_internal.h"

@@ -1,5 +1,5 @@
 /* Keeps HQ's facts of accounts, its grants and its recalls, and notes what must go back to HQ;
- * called by uplink/, turn/ and journal_command.c. */
+ * called by uplink/, turn/ and journal_append.c. */
 #include <string.h>
 
 #include "common/core/ledger/holdings.h"

@@ -21,6 +21,11 @@
 	"order_no, fingerprint, lane, at_ms, operator, approved_by, card, masked, pin_sealed, " \
 	"sale, rules_version"
 
+#define JOURNAL_EVENT_FIELDS \
+	"id, at_ms, times, kind, staff, approved_by, colleague, lane, detail, address"
+#define JOURNAL_EVENTS_ALIKE \
+	"FROM staff_event WHERE (kind, staff, approved_by, colleague) = (?4, ?5, ?6, ?7)"
+
 #define JOURNAL_PAYMENT_FIELDS "ref, verb, order_no, tender, amount, lane, operator, at_ms, reason"
 #define JOURNAL_PAYMENT_COLUMNS JOURNAL_PAYMENT_FIELDS ", state, voided_lane, voided_by, voided_seq"
 
@@ -221,11 +226,12 @@
 	X(LOT_ELSEWHERE_PUT,                                                                       \
 	  "INSERT OR REPLACE INTO lot_elsewhere (account, lot, expired, "                          \
 	  "refunds, by_merchant, gone, given, expired_on, expired_bonus, "                         \
-	  "removed_principal, removed_bonus) "                                                     \
+	  "removed_principal, removed_bonus, to_balance, above_share, final_refunds) "             \
 	  "VALUES (coalesce((SELECT account FROM account WHERE account = ?10), ?1), "              \
-	  "?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?11, ?12)")                                             \
+	  "?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?11, ?12, ?13, ?14, ?15)")                              \
 	X(LOT_ELSEWHERE_ALL, "SELECT lot, expired, refunds, by_merchant, gone, given, "            \
 			     "expired_on, expired_bonus, removed_principal, removed_bonus, "       \
+			     "to_balance, above_share, final_refunds, "                            \
 			     "max(account = ?1) FROM lot_elsewhere "                               \
 			     "WHERE account IN " JOURNAL_KIN " GROUP BY lot")                      \
 	X(RECEIPT_GET, "SELECT refunded, location, returned FROM receipt WHERE seq = ?1")          \
@@ -421,6 +427,19 @@
 			 "FROM staff_pin WHERE staff = ?1")                                        \
 	X(STAFF_PIN_PUT, "INSERT OR REPLACE INTO staff_pin (staff, pin_no, verifier, failures, "   \
 			 "locked_until_ms, used_code) VALUES (?1, ?2, ?3, ?4, ?5, ?6)")            \
+	X(EVENT_PUT, "INSERT OR IGNORE INTO staff_event (" JOURNAL_EVENT_FIELDS ") "               \
+		     "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)")                           \
+	X(EVENT_REPEAT, "UPDATE staff_event SET times = times + ?3, is_sent = 0 WHERE rowid = "    \
+			"(SELECT rowid " JOURNAL_EVENTS_ALIKE " ORDER BY at_ms DESC LIMIT 1) "     \
+			"AND ((SELECT count(*) " JOURNAL_EVENTS_ALIKE                              \
+			" AND at_ms BETWEEN ?2 - 3600000 AND ?2) >= ?8 "                           \
+			"OR (SELECT count(*) FROM staff_event) >= ?9)")                            \
+	X(EVENT_UNSENT,                                                                            \
+	  "SELECT " JOURNAL_EVENT_FIELDS " FROM staff_event WHERE is_sent = 0 ORDER BY rowid")     \
+	X(EVENT_SENT, "UPDATE staff_event SET is_sent = 1 WHERE id = ?1 AND times = ?2")           \
+	X(EVENT_AGAIN, "UPDATE staff_event SET is_sent = 0")                                       \
+	X(EVENT_FORGET, "DELETE FROM staff_event WHERE is_sent = 1 "                               \
+			"AND rowid <= (SELECT max(rowid) FROM staff_event) - ?1")                  \
 	X(DRAFT_GET, "SELECT order_no, rev, verb, lane, staff, is_sent, is_held, saved_ms, data "  \
 		     "FROM draft WHERE ?1 IS NULL OR order_no = ?1 ORDER BY rowid")                \
 	X(DRAFT_COUNT, "SELECT count(*) FROM draft")                                               \
@@ -510,6 +529,11 @@ void journal_record_read(struct journal *j, sqlite3_stmt *st, struct agent_recor
 
 /* Fill j->account; false: not known. */
 bool journal_account_read(struct journal *j, const void *id);
+
+/* Copy a column's text into the arena; NULL: the column is null. */
+const char *journal_text_keep(struct journal *j, sqlite3_stmt *st, int column, size_t *ret_len);
+
+/* journal_append.c */
 int MUST_CHECK journal_put_slice(struct journal *j, const struct account *a, const struct slice *s);
 
 /* Replace the rows of what other nodes hold of the account's lots with an item. */
@@ -524,9 +548,6 @@ enum journal_location { /* of an own receipt: never left, is at another node, ca
 /* Write the slices that these effects changed, as they are in `a` now. */
 int MUST_CHECK journal_put_slices(struct journal *j, const struct account *a,
 				  Trib__V1__SliceEffect *const *effects, size_t n);
-
-/* Copy a column's text into the arena; NULL: the column is null. */
-const char *journal_text_keep(struct journal *j, sqlite3_stmt *st, int column, size_t *ret_len);
 
 /* journal_budgets.c: count the sale's discounts against their rules' budgets. */
 int MUST_CHECK journal_count_budgets(struct journal *j, const Trib__V1__Entry *e);

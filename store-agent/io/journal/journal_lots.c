@@ -1,4 +1,4 @@
-/* Keeps what became of lots apart from sales (lot_records.h); called by journal_command.c,
+/* Keeps what became of lots apart from sales (lot_records.h); called by journal_append.c,
  * journal_holdings.c and journal_receipt.c, and by answer_account.c. */
 #include <string.h>
 
@@ -114,6 +114,9 @@ int journal_put_lot_facts(struct journal *j, const Trib__V1__AccountFacts *f)
 		journal_bind_blob(st, 10, remaining, ACCOUNT_ID_BYTES);
 		journal_bind_int(st, 11, x->removed_principal);
 		journal_bind_int(st, 12, x->removed_bonus);
+		journal_bind_int(st, 13, x->to_balance);
+		journal_bind_int(st, 14, x->above_share);
+		journal_bind_int(st, 15, x->final_refunds);
 		r = journal_write(j, st);
 		if (r == 0)
 			r = put_issued(j, f->account.data, x->lot,
@@ -178,7 +181,10 @@ static void add_elsewhere(struct journal *j, const void *account, struct adding 
 					      .expired_on = sqlite3_column_int(st, 6),
 					      .expired_bonus = sqlite3_column_int64(st, 7),
 					      .removed_principal = sqlite3_column_int64(st, 8),
-					      .removed_bonus = sqlite3_column_int64(st, 9) };
+					      .removed_bonus = sqlite3_column_int64(st, 9),
+					      .to_balance = sqlite3_column_int64(st, 10),
+					      .above_share = sqlite3_column_int64(st, 11),
+					      .final_refunds = sqlite3_column_int64(st, 12) };
 
 		(void)!lot_records_merge(to->list, to->cap, &to->n, &x);
 	}
@@ -208,4 +214,19 @@ size_t journal_read_lots(struct journal *j, const uint8_t account[ACCOUNT_ID_BYT
 	add_own(j, account, &to);
 	add_elsewhere(j, account, &to);
 	return to.n;
+}
+
+int64_t journal_returned_to_balance(struct journal *j, const Trib__V1__Entry *e)
+{
+	struct lot_record record = { .lot = lot_id(e->node, e->incarnation, e->seq) };
+	struct adding to = { .list = &record, .n = 1, .cap = 1 };
+	uint8_t remaining[ACCOUNT_ID_BYTES];
+
+	if (e->body_case != TRIB__V1__ENTRY__BODY_TOP_UP || entry_by_balance(e) == 0 ||
+	    !e->has_account)
+		return 0;
+	journal_remaining(j, e->account.data, remaining);
+	add_own(j, remaining, &to);
+	add_elsewhere(j, remaining, &to);
+	return record.to_balance;
 }

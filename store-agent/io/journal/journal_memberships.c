@@ -1,5 +1,5 @@
-/* Keeps what HQ has reported of an account's memberships, and adds this store's later entries to it;
- * called by journal_command.c, journal_holdings.c and api/answer_account.c. */
+/* Keeps what HQ has reported of an account's memberships, and adds this store's later entries to
+ * it; called by journal_append.c, journal_command.c, journal_holdings.c and api/answer_account.c. */
 #include <stdlib.h>
 
 #include "common/core/ledger/membership.h"
@@ -87,5 +87,5 @@ const Trib__V1__MembershipFacts *journal_read_memberships(struct journal *j,
 			(void)!memberships_fold(&all, e, j->store, &a);
 	}
 	memberships_queue(&all);
-	return all.n_sold > 0 || all.n_awards > 0 ? &all : NULL;
+	return all.n_sold > 0 || all.n_awards > 0 || all.n_packages > 0 ? &all : NULL;
 }

@@ -26,6 +26,7 @@ static const struct table {
 	{ "payment", UNREAD(DRAFTS), JOURNAL_PAYMENT_FIELDS ", iif(state = 1, 0, state) AS state",
 	  "WHERE state <= 2" },
 	{ "branch", UNREAD(OTHER), "*", "" },
+	{ "staff_event", UNREAD(OTHER), "*", "" },
 	{ "refused_sale", UNREAD(OTHER), "*", "" },
 	{ "code_use", UNREAD(OTHER), "*", "" },
 	{ "uptime", UNREAD(OTHER), "*", "" },

@@ -1,4 +1,5 @@
-/* Loads and writes receipts; called by journal_command.c, journal_holdings.c and uplink/. */
+/* Loads and writes receipts; called by journal_append.c, journal_command.c, journal_holdings.c and
+ * uplink/. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -326,6 +326,9 @@ CREATE TABLE lot_elsewhere (
   expired_bonus INTEGER NOT NULL,
   removed_principal INTEGER NOT NULL DEFAULT 0, -- removed_*: by an adjustment, or sent back to the old system
   removed_bonus INTEGER NOT NULL DEFAULT 0,
+  to_balance INTEGER NOT NULL DEFAULT 0,
+  above_share INTEGER NOT NULL DEFAULT 0,
+  final_refunds INTEGER NOT NULL DEFAULT 0,
   PRIMARY KEY (account, lot)
 ) STRICT, WITHOUT ROWID;
 
@@ -407,6 +410,23 @@ CREATE TABLE staff_pin (
   locked_until_ms INTEGER NOT NULL,
   used_code BLOB NOT NULL
 ) STRICT, WITHOUT ROWID;
+
+-- staff_event: as in struct staff_event. The newest rows stay after they were sent, in case HQ is restored.
+CREATE TABLE staff_event (
+  id INTEGER NOT NULL UNIQUE,
+  at_ms INTEGER NOT NULL,
+  times INTEGER NOT NULL,
+  kind TEXT NOT NULL,
+  staff TEXT NOT NULL,
+  approved_by TEXT NOT NULL,
+  colleague TEXT NOT NULL,
+  lane INTEGER NOT NULL,
+  detail TEXT NOT NULL,
+  address TEXT NOT NULL,
+  is_sent INTEGER NOT NULL DEFAULT 0
+) STRICT;
+CREATE INDEX staff_event_alike ON staff_event (kind, staff, approved_by, colleague, at_ms);
+CREATE INDEX staff_event_sent ON staff_event (is_sent);
 
 -- draft: as in struct journal_draft.
 CREATE TABLE draft (

@@ -14,7 +14,7 @@
 #define IDLE_MS 1000u
 #define PAUSE_MAX_MS 10000u
 #define PATIENCE_MS 20000u
-#define CHANGES_MAX_BYTES 3400u /* relays take wants of 4096 bytes; the longest change has 2352 */
+#define CHANGES_MAX_BYTES 3400u /* relays take wants of 4096 bytes; the longest change has 2608 */
 #define BIRTHDAYS_EVERY_MS 60000u
 #define BIRTHDAYS_MAX 16384u /* enough for five million members */
 
@@ -66,10 +66,17 @@ static int on_kept(struct store *s, const Trib__V1__MemberAnswer *a)
 
 static bool ask_for_records(struct store *s, Trib__V1__MemberAsk *ask)
 {
-	ask->has_after_no = 1;
+	json_t *notice;
+
+	if (!s->members->sync.has_other_key &&
+	    !journal_get_int(s->journal, IS_BEHIND, s->identity.agent.incarnation > 1))
+		return false;
+	notice = members_read_notice(s);
+	ask->has_after_no = ask->has_notice_version = 1;
 	ask->after_no = journal_get_int(s->journal, FETCHED, 0);
-	return s->members->sync.has_other_key ||
-	       journal_get_int(s->journal, IS_BEHIND, s->identity.agent.incarnation > 1);
+	ask->notice_version = (uint32_t)json_integer_value(json_object_get(notice, "version"));
+	json_decref(notice);
+	return true;
 }
 
 /* HQ answers, so what we cannot read any more will come from there. */
@@ -93,6 +100,8 @@ static int on_records(struct store *s, const Trib__V1__MemberAnswer *a)
 		r = member_keys_need(&s->members->keys, s->data_dir);
 	for (size_t i = 0; i < a->n_found && r == 0; i++)
 		r = members_take_back(s, a->found[i]);
+	if (r == 0 && a->privacy_notice != NULL)
+		r = members_keep_notice(s, a->privacy_notice);
 	if (r == 0)
 		r = journal_put_int(s->journal, FETCHED, a->last_no);
 	return r == 0 ? journal_put_int(s->journal, IS_BEHIND, a->has_more) : r;
@@ -144,6 +153,7 @@ static const struct {
 	[MEMBER_SEND] = { ask_to_keep, on_kept },
 	[MEMBER_FETCH] = { ask_for_records, on_records },
 	[MEMBER_BIRTHDAYS] = { ask_for_birthdays, on_birthdays },
+	[MEMBER_STAFF_LOG] = { staff_log_ask, staff_log_on_kept },
 };
 
 static void wait_ms(struct member_errand *e, uint32_t ms)
@@ -168,7 +178,8 @@ static int begin_epoch(struct store *s, uint32_t epoch)
 	for (size_t i = 0; i < MEMBER_ERRANDS; i++)
 		s->members->sync.errands[i].is_overtaken = true;
 	drop_birthdays(&s->members->sync.birthdays, 0);
-	if (journal_send_changes_again(s->journal) < 0 || fetch_anew(s) < 0 ||
+	if (journal_send_changes_again(s->journal) < 0 ||
+	    journal_send_staff_events_again(s->journal) < 0 || fetch_anew(s) < 0 ||
 	    found_members_forget(s, NULL) < 0)
 		return ERR_FULL;
 	return journal_put_int(s->journal, EPOCH, epoch);

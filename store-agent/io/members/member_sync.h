@@ -1,10 +1,11 @@
 /* Synchronises the members on this host with those at HQ.
  *
- * Three background tasks (errands) do this. Each repeats its question until HQ has answered:
+ * Four background tasks (errands) do this. Each repeats its question until HQ has answered:
  *
  *   SEND       sends the changes that our tills made to HQ
  *   FETCH      gets our own accounts' records: after MemberNews, on a new host, with a new key
  *   BIRTHDAYS  gets who in the chain has a birthday today, if a rule needs it; only kept in memory
+ *   STAFF_LOG  sends the staff's sign-ins and sensitive acts, which are personal data too
  *
  * Invariants
  *   M4  The journal records what is left to send and to fetch, so a restart loses nothing.
@@ -20,6 +21,7 @@ enum member_errand_kind {
 	MEMBER_SEND,
 	MEMBER_FETCH,
 	MEMBER_BIRTHDAYS,
+	MEMBER_STAFF_LOG,
 	MEMBER_ERRANDS
 };
 

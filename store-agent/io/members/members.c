@@ -7,8 +7,11 @@
 #include <time.h>
 
 #include "common/io/log.h"
+#include "common/io/member/privacy_notice.h"
 #include "common/io/xalloc.h"
 #include "store-agent/io/turn/store.h"
+
+#define NOTICE "privacy_notice" /* in the journal's meta */
 
 int members_keep(struct store *s, const uint8_t id[ACCOUNT_ID_BYTES], const struct member *m)
 {
@@ -93,6 +96,23 @@ int members_take_back(struct store *s, const Trib__V1__MemberFound *found)
 		r = keep_record(s, id, record);
 	json_decref(record);
 	return r;
+}
+
+int members_keep_notice(struct store *s, const char *notice)
+{
+	return journal_put(s->journal, NOTICE, notice, strlen(notice));
+}
+
+json_t *members_read_notice(struct store *s)
+{
+	char *text = xcalloc(1, PRIVACY_NOTICE_MAX_BYTES + 1);
+	json_t *notice;
+	size_t len;
+
+	(void)journal_get(s->journal, NOTICE, text, PRIVACY_NOTICE_MAX_BYTES, &len);
+	notice = privacy_notice_load(text);
+	free(text);
+	return notice;
 }
 
 /* ---- birthdays ---- */

@@ -10,6 +10,7 @@
 #include "store-agent/io/member.h"
 #include "store-agent/io/members/found_members.h"
 #include "store-agent/io/members/member_sync.h"
+#include "store-agent/io/members/staff_log.h"
 
 struct members {
 	struct member_keys keys;
@@ -17,6 +18,7 @@ struct members {
 	size_t n_calls;
 	struct member_sync sync;
 	struct found_members found;
+	struct staff_log staff_log;
 };
 
 /* Store the member of an account. The members' key must be ready. ERR_FULL: the disk is full. */
@@ -41,5 +43,11 @@ bool members_has_other(struct store *s, const uint8_t *id, const json_t *record)
 
 /* Fill in the birthday of the account's member, if this store has the record or if it is today. */
 void members_load_birthday(struct store *s, struct account *a);
+
+/* Store a privacy notice that HQ has sent (privacy_notice.h). ERR_FULL. */
+int MUST_CHECK members_keep_notice(struct store *s, const char *notice);
+
+/* The newest privacy notice that this host has, as a new object. */
+json_t *members_read_notice(struct store *s);
 
 #endif

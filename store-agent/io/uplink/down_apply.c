@@ -94,14 +94,15 @@ static bool is_amount(int64_t x)
 /* Sums of other nodes may be below 0: one refunds a top-up, another one gets goods back. */
 static bool is_lot_fact_sound(const Trib__V1__LotFact *x)
 {
-	const int64_t sums[] = { x->expired,     x->expired_bonus, x->refunds,
-				 x->by_merchant, x->gone,          x->given };
+	const int64_t sums[] = { x->expired, x->expired_bonus, x->refunds,   x->by_merchant,
+				 x->gone,    x->given,         x->to_balance };
 
 	for (size_t i = 0; i < sizeof(sums) / sizeof(sums[0]); i++) {
 		if (sums[i] < -HELD_MAX || sums[i] > HELD_MAX)
 			return false;
 	}
-	return x->lot > 0 && is_amount(x->removed_principal) && is_amount(x->removed_bonus);
+	return x->lot > 0 && is_amount(x->removed_principal) && is_amount(x->removed_bonus) &&
+	       is_amount(x->above_share) && is_amount(x->final_refunds);
 }
 
 static bool are_facts_sound(const Trib__V1__AccountFacts *f)
@@ -249,10 +250,12 @@ int down_apply(struct store *s, uint64_t seq, const void *bytes, size_t len, str
 	case TRIB__V1__DOWN_MESSAGE__BODY_GRANT:
 		return apply_grant(s, seq, m->grant);
 	case TRIB__V1__DOWN_MESSAGE__BODY_RECALL:
+		uplink_expedite(s);
 		if (m->recall->account.len != ACCOUNT_ID_BYTES)
 			return keep_unread(seq, "recall_unsound");
 		return apply_question(s, seq);
 	case TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_RECALL:
+		uplink_expedite(s);
 		return apply_question(s, seq);
 	case TRIB__V1__DOWN_MESSAGE__BODY_RECEIPT_GRANT:
 		return apply_receipt(s, seq, m->receipt_grant);

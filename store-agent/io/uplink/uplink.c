@@ -17,6 +17,10 @@
 #define ARENA_BYTES (256u * 1024)
 #define BATCHES_PER_TURN 8
 
+/* A batch costs a signature, two verifications and a commit at the relay, however small it is. So beyond this rate,
+ * entries wait for up to 20 ms, and share a batch. A backlog's full batches do not count. */
+static const struct rate BATCH_RATE = { .n = 50, .period_ms = 1000 };
+
 void uplink_send(struct store *s, Trib__V1__Envelope *e)
 {
 	struct uplink *u = s->uplink;
@@ -257,12 +261,27 @@ static int send_batch(struct store *s, uint64_t first_seq, uint64_t end_seq)
 	return link_client_send(u->client, u->buffer.data, u->buffer.len);
 }
 
+uint64_t uplink_deadline_ms(const struct store *s, uint64_t now_ms)
+{
+	const struct uplink *u = s->uplink;
+
+	return u->has_send ? now_ms + rate_wait_ms(&u->batches, BATCH_RATE, now_ms) : AGENT_NEVER;
+}
+
+void uplink_expedite(struct store *s)
+{
+	s->uplink->batches = (struct rate_bucket){ 0 };
+}
+
 bool uplink_pump(struct store *s)
 {
 	struct uplink *u = s->uplink;
+	uint64_t now_ms = clock_monotonic_ms();
 
 	if (s->agent->link != AGENT_LINK_OPEN) /* the link closed or halted since */
 		u->has_send = false;
+	if (uplink_deadline_ms(s, now_ms) > now_ms)
+		return false;
 	for (int i = 0; i < BATCHES_PER_TURN && u->has_send; i++) {
 		struct agent_event ev = { .kind = AGENT_EV_BATCH_SENT };
 		int r;
@@ -272,6 +291,8 @@ bool uplink_pump(struct store *s)
 		if (r == 0) {
 			ev.sent.last_seq = u->last.seq;
 			ev.sent.bytes = u->items_len;
+			if (u->last.seq == u->send_end)
+				(void)rate_take(&u->batches, BATCH_RATE, now_ms);
 		} else {
 			ev.kind = AGENT_EV_BLOCKED;
 		}

@@ -13,6 +13,7 @@
 #include "common/io/link/envelope.h"
 #include "common/io/link/link.h"
 #include "store-agent/core/agent.h"
+#include "store-agent/io/rate.h"
 #include "store-agent/io/uplink/availability.h"
 #include "store-agent/io/uplink/backfill.h"
 #include "store-agent/io/uplink/next_incarnation.h"
@@ -47,6 +48,7 @@ struct uplink {
 	bool has_send; /* the core wants a batch sent: see uplink_pump */
 	uint64_t send_first, send_end;
 	size_t send_max_bytes;
+	struct rate_bucket batches; /* those that reached the journal's end */
 
 	const Trib__V1__Batch *down; /* the batch being judged; NULL: none */
 	size_t n_granted; /* wants that it grants */
@@ -71,6 +73,12 @@ void uplink_close(struct store *s);
 
 /* Send batches that the core asked for, a bounded number per call. True: there are more. */
 bool uplink_pump(struct store *s);
+
+/* When uplink_pump() will send the entries that it holds back, or AGENT_NEVER. */
+uint64_t uplink_deadline_ms(const struct store *s, uint64_t now_ms);
+
+/* Let the next batches leave at once, because somebody may be waiting for their entries. */
+void uplink_expedite(struct store *s);
 
 /* Read HQ's ack of our journal that is kept under a name of acks.h. The result is not `present` if
  * there is none that HQ signed for this incarnation. Its own_head lies in storage. */

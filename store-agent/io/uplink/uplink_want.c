@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/core/card_seal.h"
 #include "common/io/log.h"
 #include "common/io/member/member_post.h"
 #include "common/io/pin_seal.h"
@@ -37,6 +38,7 @@ void uplink_send_want(struct store *s, Trib__V1__Want *m)
 	e.body_case = TRIB__V1__ENVELOPE__BODY_WANT;
 	e.want = uplink_sign(s, SIGN_DOMAIN_WANT, &m->base);
 	uplink_send(s, &e);
+	uplink_expedite(s);
 }
 
 static struct pin_try try_of(const struct store *s, const struct agent_want *w, uint64_t id)
@@ -77,7 +79,9 @@ void uplink_card_ask(struct store *s, const struct agent_want *w, const char *pi
 	Trib__V1__CardAsk ask = TRIB__V1__CARD_ASK__INIT;
 	const struct agent_command *c = w->command;
 	Trib__V1__Want m = TRIB__V1__WANT__INIT;
-	uint8_t sealed[2][PIN_TRY_BYTES], sealed_code[PIN_CODE_BYTES];
+	uint8_t sealed[2][PIN_TRY_BYTES], sealed_code[PIN_CODE_BYTES], receiver[ACCOUNT_ID_BYTES];
+	const uint8_t *key = s->agent->id.account_key;
+	struct sealed_card card, other_card;
 
 	ask.action = c->card.action;
 	ask.order_no = (char *)(uintptr_t)c->card.order_no;
@@ -85,11 +89,21 @@ void uplink_card_ask(struct store *s, const struct agent_want *w, const char *pi
 	ask.after_seq = s->agent->durable.seq;
 	ask.lane = c->lane;
 	ask.operator_ = (char *)(uintptr_t)c->operator_name;
-	ask.card_no = (char *)(uintptr_t)c->card_no;
+	ask.has_card_sealed = c->card_no != NULL;
+	if (ask.has_card_sealed)
+		ask.card_sealed = card_seal(key, c->card_no, &card);
 	ask.card_last4 = (char *)(uintptr_t)c->card.last4;
 	ask.has_is_card_shown = ask.is_card_shown = c->card.is_shown;
-	ask.other_card_no = (char *)(uintptr_t)c->card.other_card_no;
+	ask.of_txn = (char *)(uintptr_t)c->card.of_txn;
+	ask.has_receiver = c->card.into_account != NULL &&
+			   account_parse(c->card.into_account, receiver) == 0;
+	ask.receiver = (ProtobufCBinaryData){ sizeof(receiver), receiver };
+	ask.has_other_card_sealed = c->card.other_card_no != NULL;
+	if (ask.has_other_card_sealed)
+		ask.other_card_sealed = card_seal(key, c->card.other_card_no, &other_card);
 	ask.coupon_code = (char *)(uintptr_t)c->card.coupon_code;
+	if (card_action_is_pause(c->card.action))
+		ask.pause = (Trib__V1__PauseRequest *)(uintptr_t)&c->card.pause;
 	ask.has_other_pin = other_pin[0] != '\0';
 	ask.other_pin = seal_pin(s, w, ~w->id, other_pin, sealed[0]);
 	if (c->card.phone != NULL) {

@@ -118,7 +118,8 @@ static bool present(const struct journal *j)
 	m.certificate = (Trib__V1__Signed *)(uintptr_t)certificate;
 	spooled.seq = j->head.n_entries;
 	spooled.head = bytes(j->head.end, HEAD_BYTES);
-	down.head = bytes(j->head.down_seed, HEAD_BYTES);
+	down.seq = j->head.down.seq;
+	down.head = bytes(j->head.down.head, HEAD_BYTES);
 	m.spooled = &spooled;
 	m.down = &down;
 	envelope_init(&e);

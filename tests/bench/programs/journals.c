@@ -7,7 +7,10 @@
  * The agent's own core decides each entry from the state of its account. A tenth of the entries
  * open a card. Most others are sales from stored value; cards are topped up when they run low, and
  * one sale in fifty is refunded. The program prints SQL with the rows of the relay and the stores
- * for HQ's database. It signs their certificates with HQ's key, which it reads from HQ_DATA. */
+ * for HQ's database. It signs their certificates with HQ's key, which it reads from HQ_DATA.
+ *
+ * If TRIB_BENCH_POOL names a file (journals_grants.h), 30 % of the sales spend value of other stores
+ * from HQ's pool. As many entries return value to the pool, for the stores of later runs. */
 #include "tests/bench/programs/journals.h"
 
 #include <sodium.h>
@@ -16,13 +19,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/card_seal.h"
 #include "common/core/ids.h"
 #include "common/core/ledger/entry.h"
+#include "common/core/ledger/holdings.h"
 #include "common/core/sync.h"
 #include "common/core/till/till.h"
 #include "common/io/keys.h"
 #include "common/io/link/envelope.h"
 #include "common/io/sign.h"
+#include "tests/bench/programs/journals_grants.h"
 #include "tests/bench/programs/nodes.h"
 
 #define FIRST_MS INT64_C(1606780800000) /* 2020-12-01T00:00:00Z */
@@ -31,6 +37,7 @@
 #define ARTICLES 2000 /* with DAYS */
 #define CASHIERS 4
 #define TOP_UP 20000
+#define CROSS_STORE_PERCENT 30
 #define ARENA_BYTES (1u << 20)
 #define MAX_BATCH 1000
 
@@ -41,11 +48,13 @@ struct store {
 	struct account *cards; /* an empty type: not opened yet */
 	struct position at;
 	struct till_context till;
+	uint32_t n_sales, n_returns;
 };
 
 static int64_t first_ms = FIRST_MS; /* of the operations */
 static int64_t pause_ms = DAY_MS / A_DAY; /* between two of them */
 static bool is_varied;
+static const char *pool; /* or NULL */
 static struct bench_chain chain;
 static struct arena arena;
 static FILE *out;
@@ -64,7 +73,7 @@ static void enrol(struct store *s)
 	nodes_make_store(&chain, JOURNALS_REGION, s->head.node, &s->self);
 	s->head.certificate_len = s->self.certificate_len;
 	memcpy(s->head.seed, s->self.seed, HEAD_BYTES);
-	memcpy(s->head.down_seed, s->self.down_seed, HEAD_BYTES);
+	memcpy(s->head.down.head, s->self.down_seed, HEAD_BYTES);
 	s->at = (struct position){ 0 };
 	memcpy(s->at.head, s->head.seed, HEAD_BYTES);
 }
@@ -87,6 +96,7 @@ static void write_relay(uint32_t n_stores)
 static void open_card(struct store *s, struct account *card, Trib__V1__Entry *e)
 {
 	static Trib__V1__AccountOpened body;
+	static struct sealed_card sealed;
 	static char type[] = "default", number[CARD_NO_MAX];
 	uint8_t id[ACCOUNT_ID_BYTES];
 
@@ -95,7 +105,7 @@ static void open_card(struct store *s, struct account *card, Trib__V1__Entry *e)
 	account_init(card, id, type);
 	trib__v1__account_opened__init(&body);
 	body.account_type = type;
-	body.card_no = bytes(number, strlen(number));
+	card_seal_opening(chain.account_key, number, &sealed, &body);
 	e->has_account = 1;
 	e->account = bytes(card->id, sizeof(card->id));
 	e->body_case = TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED;
@@ -132,6 +142,66 @@ static void sell_or_top_up(const struct store *s, const struct account *card, Tr
 		      "neither a sale nor a top-up");
 }
 
+static bool is_due(const struct store *s, uint64_t n_done)
+{
+	return pool != NULL && n_done * 100 < (uint64_t)s->n_sales * CROSS_STORE_PERCENT;
+}
+
+/* Returns the account that has paid, or NULL if no cross-store sale is made now. */
+static struct account *sell_granted(struct store *s, Trib__V1__Entry *e)
+{
+	static struct sale_line line = { .sku = "6901234567892",
+					 .qty_milli = 1000,
+					 .amount = GRANT_MINOR };
+	const struct sale_command sale = { .amount = GRANT_MINOR, .n_lines = 1, .lines = &line };
+	struct account *card = is_due(s, s->head.down.seq) ? grants_next(&s->till, &s->head.down) :
+							     NULL;
+	struct till_facts facts;
+
+	check(card == NULL || sale_decide(&s->till, card, &sale, &arena, e, &facts) == CODE_OK,
+	      "a cross-store sale");
+	return card;
+}
+
+/* It returns more than one sale takes, so that the next run can have more stores. */
+static bool return_value(struct store *s, const struct account *card, Trib__V1__Entry *e)
+{
+	static Trib__V1__SlicesReturned body = TRIB__V1__SLICES_RETURNED__INIT;
+	const struct holdings_need need = { .unit = TRIB__V1__UNIT__UNIT_VALUE,
+					    .amount = 3 * GRANT_MINOR,
+					    .today = s->till.today };
+	struct holdings_move moves[HOLDINGS_MAX_MOVES];
+	struct draft d;
+	size_t n = 0;
+
+	if (is_due(s, s->n_returns))
+		(void)holdings_choose(card, &need, moves, &n);
+	if (n == 0)
+		return false;
+	e->body_case = TRIB__V1__ENTRY__BODY_SLICES_RETURNED;
+	e->slices_returned = &body;
+	check(draft_init(&d, &arena, n) == 0 && holdings_effects(&d, moves, n) == 0 &&
+		      draft_finish(&d, &s->till, card, e) == 0,
+	      "a return");
+	s->n_returns++;
+	return true;
+}
+
+/* Decide an operation other than a refund. Returns its account. */
+static struct account *serve(struct store *s, Trib__V1__Entry *e)
+{
+	struct account *card = sell_granted(s, e);
+
+	if (card != NULL)
+		return card;
+	card = &s->cards[prng((uint32_t)s->n_cards)];
+	if (card->type[0] == '\0')
+		open_card(s, card, e);
+	else if (!return_value(s, card, e))
+		sell_or_top_up(s, card, e);
+	return card;
+}
+
 static void fill_header(const struct store *s, Trib__V1__Entry *e)
 {
 	static char order[32], cashier[] = "0107";
@@ -144,14 +214,18 @@ static void fill_header(const struct store *s, Trib__V1__Entry *e)
 	e->seq = s->till.seq;
 	e->wall_ms = s->till.wall_ms;
 	e->business_day = s->till.business_day;
-	e->has_utc_offset_min = e->has_lane = e->has_fingerprint = e->has_down_head = 1;
+	e->has_utc_offset_min = e->has_down_head = 1;
+	e->down_seq = s->head.down.seq;
+	e->down_head = bytes(s->head.down.head, HEAD_BYTES);
+	if (e->body_case == TRIB__V1__ENTRY__BODY_SLICES_RETURNED)
+		return;
+	e->has_lane = e->has_fingerprint = 1;
 	e->lane = 1;
 	if (is_varied)
 		cashier[3] = (char)('0' + prng(CASHIERS));
 	e->operator_ = cashier;
 	e->order_no = order;
 	e->fingerprint = bytes(fingerprint, sizeof(fingerprint));
-	e->down_head = bytes(s->head.down_seed, HEAD_BYTES);
 }
 
 /* Do the store's next operation, and pack its entry into buf. Returns its length. */
@@ -169,11 +243,8 @@ static size_t operate(struct store *s, uint8_t *buf, size_t cap)
 		last.body_case = TRIB__V1__ENTRY__BODY__NOT_SET;
 	} else {
 		arena_reset(&arena);
-		card = &s->cards[prng((uint32_t)s->n_cards)];
-		if (card->type[0] == '\0')
-			open_card(s, card, &e);
-		else
-			sell_or_top_up(s, card, &e);
+		card = serve(s, &e);
+		s->n_sales += e.body_case == TRIB__V1__ENTRY__BODY_SALE;
 	}
 	fill_header(s, &e);
 	check(entry_pack(&e, buf, cap, &len) == 0, "entry_pack");
@@ -243,6 +314,7 @@ static void write_store(struct store *s, int32_t node, uint32_t n_entries, uint3
 					 .n_batches = (n_entries + batch - 1) / batch };
 	for (size_t i = 0; i < s->n_cards; i++)
 		s->cards[i].type[0] = '\0';
+	s->n_sales = s->n_returns = 0;
 	s->till.node = s->head.node;
 	arena_reset(&arena);
 	enrol(s);
@@ -250,6 +322,8 @@ static void write_store(struct store *s, int32_t node, uint32_t n_entries, uint3
 	put(s->self.certificate, s->head.certificate_len);
 	for (uint32_t left = n_entries; left > 0; left -= left < batch ? left : batch)
 		send_batch(s, left < batch ? left : batch);
+	if (pool != NULL)
+		grants_end_store(node, &s->head.down);
 	memcpy(s->head.end, s->at.head, HEAD_BYTES);
 	check(fseek(out, start, SEEK_SET) == 0, "cannot seek");
 	put(&s->head, sizeof(s->head));
@@ -293,9 +367,14 @@ int main(int argc, char **argv)
 	s.n_cards = (entries + 9) / 10;
 	s.cards = calloc(s.n_cards, sizeof(*s.cards));
 	check(s.cards != NULL && arena.base != NULL, "memory");
+	pool = getenv("TRIB_BENCH_POOL");
+	if (pool != NULL)
+		grants_open(&chain, pool);
 	write_relay(stores);
 	for (uint32_t i = 0; i < stores; i++)
 		write_store(&s, first + (int32_t)i, entries, batch);
+	if (pool != NULL)
+		grants_close();
 	check(fclose(out) == 0, "cannot write");
 	return 0;
 }

@@ -32,7 +32,7 @@ struct journal_head {
 	uint32_t certificate_len; /* Signed */
 	uint32_t n_batches, n_entries;
 	uint8_t seed[HEAD_BYTES]; /* of its journal */
-	uint8_t down_seed[HEAD_BYTES];
+	struct position down; /* the end of its down log */
 	uint8_t end[HEAD_BYTES]; /* after the last entry */
 };
 

@@ -2,6 +2,7 @@
  * batch of its own. Only a card's home keeps value: another store spends all that it is granted. */
 #include <string.h>
 
+#include "common/core/card_seal.h"
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/holdings.h"
 #include "common/core/till/till.h"
@@ -122,6 +123,7 @@ void store_open_card(struct card *c)
 {
 	const struct top_up_command top_up = { .paid = TOP_UP, .tender = "wechat" };
 	Trib__V1__AccountOpened body = TRIB__V1__ACCOUNT_OPENED__INIT;
+	struct sealed_card sealed;
 	char number[CARD_NO_MAX], type[] = "default";
 	struct till_facts facts;
 	struct till_context t;
@@ -133,7 +135,7 @@ void store_open_card(struct card *c)
 	account_init(&account, c->id, type);
 	t = begin(c->home, &e);
 	body.account_type = type;
-	body.card_no = bytes(number, strlen(number));
+	card_seal_opening(scale.chain.account_key, number, &sealed, &body);
 	e.has_account = 1;
 	e.account = bytes(c->id, sizeof(c->id));
 	e.body_case = TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED;

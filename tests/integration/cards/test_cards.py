@@ -100,7 +100,7 @@ class Blocks(CardsCase):
         self.hq("cards/block", card_no=card)
         self.order(self.other, "sales", "card_blocked", **sale)
         self.assertEqual(self.chain.sql("SELECT 1 FROM trib.entry JOIN trib.card USING (account)"
-                                        f" WHERE kind = 103 AND card_no = '{card}'"), [])
+                                        f" WHERE kind = 103 AND {self.chain.is_card(card)}"), [])
         self.order(self.host, "sales", **sale)
         self.heal(self.host)
         self.sell(self.replace("--release"), card, 1, "card_blocked", pin="1234")

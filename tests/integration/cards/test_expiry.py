@@ -218,7 +218,8 @@ class Expiry(unittest.TestCase):
             for kind in RULES["account_types"]]})
         wait_until(lambda: self.chain.sql(
             "SELECT sum(principal) FROM book.holding JOIN book.card USING (account)"
-            " WHERE card_no LIKE 'kept-%' AND node = 'HQ'") == [["100000"]], 30, "the pool has it all")
+            f" WHERE {self.chain.is_card(*(card.no for card in cards))} AND node = 'HQ'") == [["100000"]],
+            30, "the pool has it all")
         self.restart(above, self.days)
         for card in cards:
             card.lane = self.lane()
@@ -228,7 +229,7 @@ class Expiry(unittest.TestCase):
     def test_the_pool_s_bonuses_expire_when_the_day_is_over(self):
         cards = [self.card(f"pool-{n}", account_type="pool") for n in (10, 11)]
         held = ("SELECT sum(principal), sum(bonus) FROM book.holding JOIN book.card USING (account)"
-                " WHERE card_no LIKE 'pool-%' AND node = 'HQ'")
+                f" WHERE {self.chain.is_card(*(card.no for card in cards))} AND node = 'HQ'")
         wait_until(lambda: self.chain.sql(held) == [["100000", "10000"]], 60, "the pool has it all")
         self.assertEqual(self.expiring(29), {})
         self.assertEqual(self.expiring(30), {"10": (5000, 0, 30), "11": (5000, 0, 30)})

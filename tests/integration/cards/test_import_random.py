@@ -38,8 +38,9 @@ class RandomExports(unittest.TestCase):
     def cards(self):
         """{number: (store, principal, bonus, points, is blocked)} in the books."""
         balances = old_system.balances(self.chain)
-        return {number: (store, *balances[number], is_blocked == "t") for number, store, is_blocked in self.chain.sql(
-            "SELECT c.card_no, s.code, EXISTS (SELECT FROM trib.card_state b WHERE b.card = t.card AND b.state = 1)"
+        return {number: (store, *balances[number], is_blocked == "t")
+                for number, store, is_blocked in self.chain.sql_by_card(
+            "SELECT c.card, s.code, EXISTS (SELECT FROM trib.card_state b WHERE b.card = t.card AND b.state = 1)"
             " FROM trib.card c JOIN trib.taken t USING (account) JOIN trib.store s USING (store)")}
 
     def check_sums(self, export, plan):

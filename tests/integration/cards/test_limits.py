@@ -86,7 +86,7 @@ class Limits(unittest.TestCase):
     def test_the_books_prove_who_has_a_member(self):
         Card(self.lanes[HOME], "1004", member={"name": "Li"})
         self.chain.wait_booked()
-        account = ("where account = (select account from trib.card where card_no = '1004')")
+        account = (f"where account = (select account from trib.card where {self.chain.is_card('1004')})")
         self.assertEqual(self.chain.tribctl_status("books", "check")[0], 0)
         self.chain.sql(f"update trib.account set has_member = false {account}")
         status, output = self.chain.tribctl_status("-o", "json", "books", "check")

@@ -11,7 +11,7 @@ import pytest
 
 import sheets
 from clock_host import CHINA
-from harness import http, wait_until
+from harness import TOP, http, wait_until
 from hq_case import WHY, HqCase
 from tier_rules import publish
 
@@ -19,15 +19,16 @@ RULES = {"name": "list", "account_types": [{"name": "default"}], "tiers": [{"nam
          "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, "bonus": 5000}]}]}
 # name: (store, card, member, paid in, spent). `old` is merged into `kept`, and only `old` has a record and a sale.
 CARDS = {"wang": ("0101", "7100000001", {"name": "王小明", "phone": "13800135678"}, 50000, 1234),
-         "blank": ("0101", "7100000002", None, 0, 0),
+         "blank": ("0101", "71002345", None, 0, 0),
          "lost": ("0201", "7100000003", {"name": "Zoe"}, 700, 0),
          "replaced": ("0201", "7100000004", None, 900, 200),
          "kept": ("0101", "7100000005", None, 3000, 0),
          "old": ("0201", "7100000006", {"name": "李华", "phone": "13900001111"}, 2000, 500)}
-# Members of HQ itself, opened long ago and all at the same moment. They are more than the list looks up one by one.
-CROWD = 5200
+# Members of HQ itself, opened long ago and all at the same moment. They fill more than the largest page.
+CROWD = 1100
 CROWD_SQL = f"""INSERT INTO trib.account (account, account_type, home_store, card_no_masked, opened_at)
-    SELECT md5(n::text)::uuid, 'default', 0, '****', '2020-03-01 23:59:59.999+08' FROM generate_series(1, {CROWD}) n"""
+    SELECT md5(n::text)::uuid, 'default', 0, '****', '2020-03-01 23:59:59.999+08' FROM generate_series(1, {CROWD}) n;
+    SELECT trib.save_members(ARRAY(SELECT account FROM trib.account WHERE home_store = 0))"""
 LINES = {"wang": ("tea", "C01"), "replaced": ("bun", "C02"), "old": ("tea", "C01")}
 
 
@@ -96,7 +97,7 @@ class MemberList(HqCase):
             row["member"]["name"], row["member"]["phone"], row["card_no_masked"][-4:], row["home_store"], row["tier"],
             row["status"], row["account_balance"], row["last_sale"]) for row in items[:5]}, {
             "wang": ("王**", "138****5678", "0001", "0101", "gold", "active", 53766, self.sale_days["wang"]),
-            "blank": (None, None, "0002", "0101", "", "active", 0, None),
+            "blank": (None, None, "**45", "0101", "", "active", 0, None),
             "lost": ("Z**", None, "0003", "0201", "", "blocked", 700, None),
             "replaced": (None, None, "9999", "0201", "", "active", 700, self.sale_days["replaced"]),
             "kept": ("李**", "139****1111", "0005", "0101", "", "active", 4500, self.sale_days["old"])})
@@ -123,6 +124,8 @@ class MemberList(HqCase):
                 ({"category": ["C01"]}, "kept wang"), ({"category": ["C02", "C03"]}, "replaced")):
             with self.subTest(conditions):
                 self.assertEqual(self.listed(where(**conditions)), names.split())
+                # With a condition on the balance, the list reads the saved copies.
+                self.assertEqual(self.listed(where(**{"balance": {"min": 0}, **conditions})), names.split())
         self.assertEqual(self.expect(200, "an", f"GET members/count?{where(opened={'max': '2020-03-01'})}")["count"],
                          CROWD)
 
@@ -130,6 +133,49 @@ class MemberList(HqCase):
         hits = self.expect(200, "an", "POST cards/search", {"card_last4": "0001"})["items"]
 
         self.assertEqual([self.names[hit["account"]] for hit in hits], ["wang"])
+
+    def test_all_four_digits_count_although_a_short_number_shows_only_two(self):
+        found = [self.expect(200, "an", "POST cards/search", {"card_last4": end})["items"] for end in ("2345", "1345")]
+
+        self.assertEqual([[hit["card_no_masked"] for hit in hits] for hits in found], [["******45"], []])
+
+    def test_one_approval_gives_one_file_of_whole_numbers_with_each_balance_once(self):
+        self.addCleanup(self.chain.sql, "UPDATE trib.account SET old_system = NULL, is_sent_back = false"
+                                        " WHERE home_store > 0")
+        for name, change in (("blank", "old_system = home_store"), ("wang", "is_sent_back = true")):
+            self.chain.sql(f"UPDATE trib.account SET {change}"
+                           f" WHERE account = trib.parse_account('{self.accounts[name]}')")
+        self.ask_and_approve("lin", "POST card-numbers/export", WHY)
+
+        first, second = (subprocess.run(
+            [self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "-o", "xlsx", "card", "export", "--reason",
+             "leaving"], capture_output=True, env={**os.environ, "TRIB_TOKEN": self.tokens["lin"], "LC_ALL": "C"})
+            for _ in range(2))
+
+        _, *rows, total = sheets.values(first.stdout)["Card numbers"]
+        cards = {row[0]: (row[2], sum(filter(None, row[4:6]))) for row in rows}
+        self.assertCountEqual([cards.pop("7100000005"), cards.pop("7100000006")], [("Active", 45), ("Active", 0)])
+        self.assertEqual(cards["7100000001"][0], "Balance in the old system")
+        self.assertAlmostEqual(cards.pop("7100000001")[1], 537.66)
+        self.assertEqual(cards, {"71002345": ("Balance in the old system", 0), "7100000003": ("Blocked", 7),
+                                 "7100000004": ("Replaced", 0), "7100009999": ("Active", 7)})
+        self.assertAlmostEqual(sum(total[4:6]), 596.66)
+        self.assertIn(b"approv", second.stderr)
+        self.assertNotIn("Card numbers", sheets.values(second.stdout))
+
+    def test_a_card_whose_block_is_due_is_exported_as_blocked_and_without_the_balance(self):
+        with open(os.path.join(TOP, "hq/api/cards/card_numbers.sql"), encoding="utf-8") as f:
+            export = f.read().replace("@lang", "'en'")
+
+        for name in ("kept", "old"):
+            # HQ would decide a committed block at any moment.
+            rows = self.chain.sql(f"""BEGIN;
+                INSERT INTO trib.card_due (what, account) VALUES ('block', trib.parse_account('{self.accounts[name]}'));
+                SELECT status, is_first FROM ({export}) x(sealed, account, status, home_store, is_first)
+                WHERE account = trib.parse_account('{self.accounts["kept"]}');
+                ROLLBACK""")
+
+            self.assertCountEqual(rows, [["active", "t"], ["blocked", "f"]])
 
     def test_a_revealed_number_is_logged_and_counts_against_a_quota(self):
         wang, kept = (f"POST accounts/{self.accounts[name]}/member/phone" for name in ("wang", "kept"))
@@ -147,18 +193,26 @@ class MemberList(HqCase):
 
         for sort, key in keys.items():
             for query, limit, count in (("", 1000, CROWD + 5), ("&" + where(home_store=["0101"]), 1, 3),
-                                        ("&" + where(balance={"min": 700}), 1, 4)):
+                                        ("&" + where(balance={"min": 700}), 1, 4),
+                                        ("&" + where(category=["C01", "C02"]), 1, 3)):
                 with self.subTest(sort=sort, query=query):
                     items = self.pages(f"sort={sort}{query}", limit)
                     self.assertEqual((len(items), len({row["account"] for row in items})), (count, count))
                     self.assertEqual(list(map(key, items)), sorted(map(key, items), reverse=True))
 
-    def test_orders_and_filters_agree_when_all_accounts_are_summed(self):
+    def test_the_richest_and_the_latest_buyers_come_first(self):
         richest = self.tribctl("an", "member", "list", "--sort", "balance", "--limit", "4")
         latest = self.expect(200, "an", "GET members?sort=last_sale&limit=3")["items"]
 
         self.assertEqual([row["account_balance"] for row in richest], [53766, 4500, 700, 700])
         self.assertEqual({self.names[row["account"]] for row in latest}, {"wang", "replaced", "kept"})
+
+    def test_an_export_has_the_members_that_the_sums_still_lack(self):
+        exported = self.chain.sql("BEGIN; LOCK trib.saved_member; DELETE FROM trib.saved_member;"
+                                  " SELECT key FROM trib.next_members(trib.member_filter_of("
+                                  """'{"balance": {"min": 701}}', NULL), 'balance', NULL, NULL, NULL); ROLLBACK""")
+
+        self.assertEqual(exported, [["53766"], ["4500"]])
 
     def test_wrong_filters_are_refused_by_name(self):
         for query, code, param in (

@@ -1,5 +1,6 @@
 """A member's record is entered with a card, encrypted on the disk, found by a search, and shown masked."""
 
+import hashlib
 import json
 import os
 import signal
@@ -377,6 +378,17 @@ class AtRest(unittest.TestCase):
         first = entries().Entry.FromString(entry)
         self.assertEqual(len(first.fingerprint), 16)
         self.assertEqual(len(self.journal("SELECT * FROM member")), 1)
+
+    def test_an_entrys_fingerprint_needs_the_account_key_so_nobody_else_can_try_numbers(self):
+        without_key = bytes.fromhex("d44a0b4ab9236b7588b9d86f4721b9bb")  # of this request, from test_fingerprint.c
+        key = hashlib.blake2b(digest_size=32, key=bytes([9] * 32), salt=b"\1", person=b"tribfing").digest()
+
+        issue(self.store, "6001")
+        self.store.stop()
+
+        (entry,), = self.journal("SELECT bytes FROM entry")
+        self.assertEqual(entries().Entry.FromString(entry).fingerprint,
+                         hashlib.blake2b(without_key, digest_size=16, key=key).digest())
 
     def test_an_entrys_fingerprint_reveals_nothing_of_the_member(self):
         other = Store()

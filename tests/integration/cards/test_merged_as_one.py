@@ -78,7 +78,7 @@ class AsOne(MergedCase):
                             f"issued_at = issued_at - interval '1 day' {copy}")
 
     def uuid(self, card):
-        return self.chain.sql(f"SELECT account FROM book.card WHERE card_no = '{card}'")[0][0]
+        return self.chain.sql(f"SELECT account FROM book.card WHERE {self.chain.is_card(card)}")[0][0]
 
     def test_a_top_up_is_paid_back_by_the_card_and_pin_of_the_remaining_account(self):
         gone, stays = self.booked_card(self.host, 100, pin="1111"), self.booked_card(self.other, 100, pin="2222")

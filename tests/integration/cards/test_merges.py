@@ -53,6 +53,20 @@ class Merges(CardsCase):
         wait_until(lambda: [self.at_hq("GET", f"accounts/{x}")["points_owed"] for x in (a, b)] == [30, 0])
         self.prove()
 
+    def test_an_account_with_many_due_sweeps_is_checked_once(self):
+        a, b = (self.chain.card_id(self.booked_card(self.host, 100)) for _ in range(2))  # also the accounts' ids
+
+        # The transaction is rolled back, so HQ never sees these rows.
+        *_, left_and_checked = self.chain.sql(f"""BEGIN; SET LOCAL track_functions = 'pl';
+            INSERT INTO trib.card_due (what, account, reason)
+            SELECT 'sweep', unnest(ARRAY{[a, a, b, a]}::uuid[]), 'many';
+            SELECT trib.apply_cards(jsonb_agg(jsonb_build_object('what', 'done', 'no', id)))
+            FROM trib.card_due WHERE reason = 'many';
+            SELECT count(*), pg_stat_get_xact_function_calls('trib.sweep_giver'::regproc)
+            FROM trib.card_due WHERE reason = 'many'""")
+
+        self.assertEqual(left_and_checked, ["0", "2"])
+
     def test_G3_an_offline_store_takes_the_new_card_for_a_new_account(self):
         old, new = self.booked_card(self.other, 5000), self.number()
         self.cut(self.host)
@@ -147,7 +161,7 @@ class Hostile(HostileCase):
         store.header = {"card": bytes(16), "decision": e.Decision(no=9, at_ms=1)}
         lot = e.SliceEffect(lot=store.node << 42 | 9, unit=1, principal=5,
                             terms=e.LotTerms(issuer=store.node, principal=5))
-        forged = [store.write("1", card_linked=e.CardLinked(card_no=b"mine")),
+        forged = [store.write("1", card_linked=e.CardLinked()),
                   store.write("2", card_changed=e.CardChanged(action=e.CARD_MERGE, into=bytes(16))),
                   store.write("3", [lot], issued=e.Issued(store=store.node))]
         store.book(1)

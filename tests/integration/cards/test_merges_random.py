@@ -165,7 +165,8 @@ class Run:
         case.chain.wait_at_rest(*self.hosts)
         api, expected = case.at_hq("GET", f"accounts/{account}"), self.expected(card)
         view, = case.chain.sql("SELECT principal + in_transit, points, points_owed, status, '>' || tier"
-                               f" FROM book.account_balance JOIN book.card USING (account) WHERE card_no = '{card}'")
+                               " FROM book.account_balance JOIN book.card USING (account)"
+                               f" WHERE {case.chain.is_card(card)}")
         points = sum(x["points"] for x in api["held"])  # with those in transit
         case.assertEqual((api["principal"] + api["in_transit"], points - api["points_owed"], api["tier"]), expected)
         case.assertEqual(view, [str(x) for x in (expected[0], api["points"], api["points_owed"], "active",
@@ -192,7 +193,7 @@ class Run:
             host, "GET", f"accounts/{account}/activities?limit=200")[1].get("activities", [])), expected)
         case.assertEqual(orders_in({"txn": txn, "kind": kind} for txn, kind in case.chain.sql(
             "SELECT concat_ws('-', store, incarnation, seq), kind FROM book.account_history"
-            f" WHERE account = (SELECT account FROM book.card WHERE card_no = '{card}')")), expected)
+            f" WHERE account = (SELECT account FROM book.card WHERE {case.chain.is_card(card)})")), expected)
         exported = case.hq(f"accounts/{account}/member/export")["activities"]
         case.assertEqual(sum(x["kind"] in ORDER_KINDS for x in exported), len(expected))
 

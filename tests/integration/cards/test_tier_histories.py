@@ -45,7 +45,7 @@ class HistoryCase(Cards, IncarnationsCase):
         return card
 
     def uuid(self, card):
-        return self.chain.sql(f"SELECT account FROM book.card WHERE card_no = '{card}'")[0][0]
+        return self.chain.sql(f"SELECT account FROM book.card WHERE {self.chain.is_card(card)}")[0][0]
 
     def tier(self, card):
         self.chain.wait_at_rest()

@@ -78,7 +78,7 @@ class Stores(unittest.TestCase):
 
     def of_books(self, card, what):
         return self.chain.sql(what.format(
-            f"account = (select account from trib.card where card_no = '{card.no}')"))
+            f"account = (select account from trib.card where {self.chain.is_card(card.no)})"))
 
     def wait_tier(self, tier, *cards):
         """Wait until the books and each card's store have the tier."""
@@ -98,6 +98,35 @@ class Stores(unittest.TestCase):
         with mock.patch.dict("os.environ", environment):
             for node in nodes:
                 self.chain.start(node)
+
+    def set_tier_review_s(self, seconds):
+        self.chain.restart_with(self.chain.hq(), f"tier_review_s = {seconds}")
+
+    def test_paid_tiers_and_first_purchases_do_not_wait_for_tier_review_s_and_earned_tiers_come_after_it(self):
+        self.run_rules({**RULES, "promotions": [WELCOME],
+                        "memberships": [{"id": "gold-year", "tier": "gold", "months": 12, "price": 25000}]})
+        self.addCleanup(self.set_tier_review_s, 0)
+        self.set_tier_review_s(3600)
+        for _ in range(2):  # HQ's start may cause the first review
+            card = self.card()
+            card.top_up(50000)
+            self.wait_tier("vip", card)
+        card = self.card()
+        self.buy_tea(card, 9700)
+        wait_until(lambda: self.of_books(card, "select 1 from trib.tier_status where has_bought and {}"), 30)
+        there = self.visit(card, "0102")
+        card.lane.post("/v1/sales", {"order_no": card.no, "card_no": card.no, "membership": "gold-year",
+                                     "tenders": [{"type": "cash", "amount": 25000}]})
+        self.wait_tier("gold", card, there)
+
+        self.run_rules(RULES)
+        self.set_tier_review_s(2)
+        for _ in range(2):
+            card = self.card()
+            card.sell_for("cash", 100)
+            self.chain.wait_booked()
+            card.sell_for("cash", 100000)
+            self.wait_tier("gold", card)
 
     @pytest.mark.quick
     def test_R7_the_receipt_that_reaches_gold_is_priced_at_the_old_tier(self):
@@ -339,7 +368,7 @@ class Hostile(HostileCase):
         self.prove()
         wait_reviewed(self.chain)
         self.chain.sql("update trib.account set tier = 'gold'"
-                       " where account = (select account from trib.card where card_no = '60101009')")
+                       f" where account = (select account from trib.card where {self.chain.is_card('60101009')})")
         status, output = self.chain.tribctl_status("books", "check")
         self.chain.sql("update trib.account set tier = '' where tier = 'gold'")
         self.assertEqual(status, 5, output)

@@ -151,6 +151,9 @@ class Random(HostileCase):
             writers[0].store.open(card)
             for _ in range(prng.choice([1, 4, 8, 12, 40])):
                 visits[DAY - prng.randint(1, N_DAYS)] += [(prng.choice(writers), card)] * prng.choice([1, 1, 2, 3])
+        for card in (cards[0], to_merge[-2]):  # these fill several rows of trib.account_sum
+            for _ in range(350):
+                visits[DAY - prng.randint(1, N_DAYS)].append((prng.choice(writers[1:]), card))
         for n in range(N_ROUNDS):
             late_end = writers[2].store.log.end
             for day in range(DAY - N_DAYS + n * N_DAYS // N_ROUNDS, DAY - N_DAYS + (n + 1) * N_DAYS // N_ROUNDS):
@@ -192,15 +195,44 @@ class Random(HostileCase):
             {key: visit for key, visit in expected.items() if visit != [0, 0]})
         self.assertEqual(self.chain.sql("""
             SELECT account, store, first_day, last_day, all_orders, all_spend, first_order, last_order, order_days,
-                is_alone
+                is_alone, is_alone_in_store
             FROM trib.account_sum
             EXCEPT
             SELECT account, store, min(day), max(day), sum(orders), sum(spend), min(day) FILTER (WHERE orders > 0),
                 max(day) FILTER (WHERE orders > 0),
                 coalesce(array_agg(day ORDER BY day) FILTER (WHERE orders > 0), '{}'),
-                count(*) OVER (PARTITION BY account) = 1
-            FROM trib.account_visit
-            GROUP BY account, store"""), [])
+                count(*) OVER (PARTITION BY account) = 1, count(*) OVER (PARTITION BY account, store) = 1
+            FROM trib.account_visit v
+            GROUP BY account, store, (
+                SELECT min(until) FROM trib.account_sum WHERE (account, store) = (v.account, v.store) AND until >= day
+            )"""), [])
+        self.assertTrue(self.chain.sql("SELECT 1 FROM trib.account_sum WHERE NOT is_alone_in_store"))
+
+    def test_the_active_accounts_of_each_period_and_store_equal_those_of_the_visits(self):
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.report_backlog"), 600, every=0.2)
+
+        for by in ("day", "week", "month", "store"):
+            request = f"trib.read_report_request('{EPOCH + datetime.timedelta(DAY - 370)}'," \
+                f" '{EPOCH + datetime.timedelta(DAY - 10)}', '{by}', NULL, NULL) r"
+            expected = self.chain.sql(f"""
+                SELECT key, count(*), count(*) FILTER (WHERE n_days > 1)
+                FROM (SELECT trib.report_key(r, store, day) AS key, count(DISTINCT day) AS n_days
+                    FROM {request}, trib.account_visit
+                    WHERE orders > 0 AND day BETWEEN r.from_day AND r.to_day GROUP BY 1, account) a
+                GROUP BY 1 ORDER BY 1""")
+            self.assertTrue(expected)
+            self.assertEqual(self.chain.sql(f"""
+                SELECT key, sum(active), sum(repeating) FROM {request}, trib.active_counts(r, false)
+                GROUP BY 1 ORDER BY 1"""), expected, by)
+
+    def test_each_store_has_the_sums_of_its_months_except_the_latest(self):
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.report_backlog"), 600, every=0.2)
+        sums = """SELECT store, trib.period_start('month', day), sum(n1), sum(n2), sum(n4) FROM trib.report_sum s
+            WHERE topic = 'sales' AND store > 0 AND {} GROUP BY 1, 2 ORDER BY 1, 2""".format
+
+        self.assertEqual(self.chain.sql(sums("period = 'month'")), self.chain.sql(sums("""period = 'day' AND day < (
+            SELECT trib.period_start('month', max(day)) FROM trib.report_sum
+            WHERE topic IN ('sales', 'value') AND period = 'day' AND store = s.store)""")))
 
     def test_the_tiers_equal_those_of_the_journal(self):
         journal, receipts = self.journal, receipts_of(self.journal, self.remaining)

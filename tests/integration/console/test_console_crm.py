@@ -26,6 +26,7 @@ ACTIONS = {
                                          "POST crm/accounts/*/tags, POST accounts/*/member, POST members/names"),
     "keep_calendar": Action(RULES, "POST crm/calendars/*"),
     "mark_and_lift": Action(CARDS, "POST crm/appointments/*/mark, POST crm/accounts/*/lift-flag"),
+    "fill_day": Action(CARDS, "POST crm/walk-in-bookings, POST crm/time-off"),
     "refund_payment": Action(CARDS, "POST crm/accounts/*/payments/*/refund"),
     "decide_refund": Action("finance operations", "POST crm/refunds/decide"),
     "cancel_renewal": Action(CARDS, "POST crm/accounts/*/renewals/*/cancel"),
@@ -285,6 +286,36 @@ class CrmActions(RolesCase):
                          ([{"name": "Cut", "minutes": 45}], ["Li Na", "Wang"], ["09:00-12:00", "13:00-18:00"],
                           ["2030-01-01"]))
 
+        self.click("Seats and hours")  # of the last row
+        self.send(week="own", mon="10")
+        self.page.see(self.words("Monday")[0], ".change-form [role=alert]")
+        self.save(mon="10:00-12:00")
+        self.click("Add a class")
+        self.save(name="Yoga", mon="19：00～20：15")
+
+        calendar = self.call("GET crm/calendars/0101")["calendar"]
+        self.assertEqual([(one["name"], one["seats"], one["hours"]["mon"]) for one in calendar["resource_details"]],
+                         [("Wang", 1, ["10:00-12:00"]), ("Yoga", 12, ["19:00-20:15"])])
+        self.assertEqual(calendar["services"][1], {"name": "Yoga", "minutes": 75, "resources": ["Yoga"]})
+
+    def fill_day(self):
+        self.chain.sql("DELETE FROM crm.appointment")
+        self.addCleanup(self.chain.sql, "DELETE FROM crm.appointment")
+        ((day, weekday),) = self.chain.sql("SELECT current_date + 3, to_char(current_date + 3, 'dy')")
+        self.call("POST crm/calendars/0101", {"services": [{"name": "Cut", "minutes": 60}], "resources": ["Li", "Wang"],
+                                              "hours": {weekday: ["09:00-18:00"]}})
+
+        self.begin(f"/appointments?store=0101&day={day}", "Book for a walk-in")
+        self.save(note="Ms Zhang")
+        self.click("Enter time off")
+        self.send()
+        self.page.see("10:00 Cut", ".change-form [role=alert]")
+        self.save(resource="Wang")
+
+        self.page.see("Ms Zhang", "table")
+        items = self.call(f"GET crm/appointments?store=0101&day={day}")["items"]
+        self.assertEqual([(item["resource"], item["service"]) for item in items], [("Wang", None), ("Li", "Cut")])
+
     def mark_and_lift(self):
         account, _ = self.member()
         self.chain.sql("DELETE FROM crm.appointment")
@@ -502,6 +533,7 @@ class CrmActions(RolesCase):
     def keep_segments(self):
         account, phone = self.member()
         self.call(f"POST crm/accounts/{account}/tags", {"add": [f"t{phone[-4:]}"]})
+        wait_until(lambda: not self.chain.sql("TABLE trib.report_backlog"))  # the filter by balance reads the sums
 
         self.offer(WITHOUT_VISIT, "Save the segment")
         balance = "余额" if self.language == "zh" else "Balance"  # other pages translate it differently
@@ -590,6 +622,9 @@ class CrmActions(RolesCase):
         self.page.move(f"/cards?account={account}&tab=messages")
 
         self.page.see(self.words("Opted out")[0], ".member-tabs")
+        self.chain.sql(f"SELECT crm.log_sign_in(trib.parse_account('{account}'), 'proof', '2001:db8::7', now())")
+        self.page.js("document.querySelector('.sign-ins button').click()")
+        self.page.see("2001:db8::7", ".sign-ins")
 
     def run_campaign(self):
         def approve():

@@ -19,7 +19,7 @@ CARD, OTHER, DORMANT, SECOND = "6217003810026885", "6217003810031234", "62170038
 PHONE, NEW_PHONE, PIN = "13800135678", "13711112222", "908172"
 CONSENT = "同意接收短信，可随时退订"
 FILLERS = 50  # so that the list has a second page
-OF_PROFILE = ["Export the data", "Erase the data", "Edit"]
+OF_PROFILE = ["Export the data", "Erase the data", "Edit", "Version 1"]
 
 
 @pytest.mark.slow(seconds=35)
@@ -44,8 +44,9 @@ class Members(ConsoleCase):
             cls.till(store, "top-ups", order_no=card[-4:], card_no=card, paid=paid, tender="cash")
         cls.till("0101", "sales", order_no="S", card_no=CARD, amount=1250)
         chain.sql("INSERT INTO trib.account (account, account_type, home_store, card_no_masked, opened_at) SELECT"
-                  f" md5(n::text)::uuid, 'default', 0, '****', '2020-03-01' FROM generate_series(1, {FILLERS}) n")
-        chain.wait_booked()
+                  f" md5(n::text)::uuid, 'default', 0, '****', '2020-03-01' FROM generate_series(1, {FILLERS}) n;"
+                  " SELECT trib.save_members(ARRAY(SELECT account FROM trib.account WHERE home_store = 0))")
+        chain.wait_at_rest(with_reports=True)
         wait_until(lambda: len(chain.sql("TABLE trib.member_change")) == 2)
         cls.require_approval()
 
@@ -77,6 +78,7 @@ class Members(ConsoleCase):
         page.choose("Sort by", "Highest balance")
         page.choose("Add a condition", "Balance")
         page.type("Balance min", "25")
+        wait_until(lambda: "2500" in page.js("return location.hash"))  # the first key alone also finds three
         wait_until(lambda: page.texts(".member-list h2") == ["3 members"])
 
         self.assertEqual([(row[1][-4:], row[0], row[-1]) for row in page.rows()], [
@@ -89,6 +91,15 @@ class Members(ConsoleCase):
         page.click(page.rows()[0][0])
         page.see("1990-02-28", ".profile")
 
+        with self.chain.locked("trib.report_month"):  # the sums stand still
+            self.till("0101", "cards", card_no="6217003810060000")
+            self.chain.wait_booked()
+            page.move("/cards?sort=balance")
+            page.see("Members may be missing", ".member-list")
+        self.chain.wait_at_rest(with_reports=True)
+        page.move("/cards?sort=balance")
+        self.assertNotIn("Members may be missing", page.text(".member-list"))
+
     def test_2_support_changes_a_member_and_their_account(self):
         page, account = self.page, self.accounts[CARD]
         self.visit("support1", f"/cards?account={account}")
@@ -98,9 +109,15 @@ class Members(ConsoleCase):
         page.submit(refused="Enter the whole number")
         page.type("Phone", NEW_PHONE)
         page.type("Consent to messages", CONSENT)
+        page.type("Version of the privacy notice seen", "1")
+        self.fill("#field-birthday", "2099-01-01")
+        page.submit(refused="a guardian who consents")
         self.fill("#field-birthday", "")
         page.submit()
         page.see(CONSENT, ".profile")
+        page.click("Version 1")
+        page.see("Children under 14", ".notice-text")
+        page.click(None, ".el-dialog__headerbtn")
         self.more("Export the data")
         page.submit()
         member = json.loads(page.downloaded("member-*.json"))["member"]

@@ -221,6 +221,7 @@ class Pages(ConsoleCase):
             self.assertEqual(page.js("return document.querySelector('#field-reason').value"), "For the spring")
             page.click("Cancel")
             page.type("Name of the version", "still kept")
+            page.settle()  # or the check of the last key could succeed later, and leave nothing to retry
             page.see("The server cannot be reached", ".findings")
         page.click("Retry", ".findings button")
         wait_until(lambda: "cannot be reached" not in page.text(".findings"))
@@ -302,7 +303,7 @@ class Pages(ConsoleCase):
         self.page.click("CUP", ".picker-choices label")
         self.page.see("Articles: CUP", ".changes")
         self.page.settle()
-        self.assertEqual(len(self.page.texts(".changes .added")), 28)
+        self.assertEqual(len(self.page.texts(".changes .added")), 29)
         self.assertEqual(self.page.texts(".findings .danger, .added code"), [])
 
     def test_only_some_roles_try_rules_and_a_mistake_has_both_languages(self):

@@ -43,6 +43,26 @@ class Packages(ConsoleCase):
         self.page.move(f"/transactions?txn={sale['txn']}")
         self.page.see("Twelve massages, change of uses: -1")
 
+    def test_a_plan_gets_a_lowest_price_and_an_included_article(self):
+        page, week = self.page, {"id": "week", "name": "周卡", "tier": "gold", "days": 7, "price": 900}
+        version = publish(self.chain, {**RULES, "memberships": [week]})
+        self.begin_draft()
+
+        for words in ("Lowest price", "Included article"):
+            page.driver.find_element("xpath", f"//*[@data-rule='week']//option[.='{words}']").click()
+        page.click("Choose", "[data-rule=week] button")
+        page.driver.find_element("css selector", "[data-rule=week] input[type=search]").send_keys("entry")
+        page.click("entry", "[data-rule=week] label")
+        page.see("for 7 days; includes entry, 1 a day", ".changes")
+        page.see("Lowest price: ¥9", ".changes")
+        page.look("plan-editor")
+        page.click("Submit…")
+        page.submit("For the gym")
+
+        wait_until(lambda: self.chain.health(self.chain.store("0101"))["rules_version"] > version)
+        self.assertEqual(self.chain.till("0101", "GET", "/v1/catalog")[2]["memberships"],
+                         [{**week, "includes": [{"sku": "entry", "per_day": 1}]}])
+
 
 @pytest.mark.slow(seconds=15)
 class AllThree(ConsoleCase):

@@ -51,6 +51,9 @@ ACTIONS = {
     "unblock_card": Action(CARDS, "POST cards/unblock"),
     "replace_card": Action(CARDS, "POST cards/replace"),
     "link_card": Action(CARDS, "POST cards/link"),
+    "add_pause": Action(CARDS, "POST cards/pause"),
+    "end_pause": Action(CARDS, "POST cards/resume"),
+    "extend_days": Action(VALUE, "POST cards/extend"),
     "set_pin": Action(CARDS, "POST cards/pin"),
     "merge_accounts": Action(CARDS, "POST accounts/*/merge"),
     "edit_member": Action(CARDS, "POST accounts/*/member"),
@@ -58,6 +61,7 @@ ACTIONS = {
     "export_member": Action(CARDS, "POST accounts/*/member/export", files={"member-": r'"phone": "138\d{8}"'}),
     "adjust_balance": Action(VALUE, "POST accounts/*/adjust"),
     "award_tier": Action(VALUE, "POST accounts/*/tier"),
+    "transfer": Action(CARDS, "POST accounts/*/transfer"),
     "cancel_package": Action(VALUE, "POST accounts/*/packages/*/cancel"),
     "close_account": Action(VALUE, "POST accounts/*/close"),
     "give_coupon": Action(VALUE, "POST coupons"),
@@ -80,7 +84,7 @@ ACTIONS = {
                                 files={"promotions": "one-off,2,", "campaign-rewards-": "welcome,2,"},
                                 own={"promotions": "one-off,1,", "campaign-rewards-": "welcome,1,"}),
     "export_loss_prevention": by_store(SEES_STORES, "/reports/loss-prevention?by=store", "loss-prevention",
-                                       "loss-prevention-hits-", "order-discounts-"),
+                                       "loss-prevention-hits-", "order-discounts-", "staff-log-"),
     "export_stored_value": Action(SEES_STORES, page="/reports/stored-value?by=store",
                                   files={"stored-value": r",\d{4}", "stored-value-principal": BOTH},
                                   own={"stored-value": ",658", "stored-value-principal": "0201"}),
@@ -126,6 +130,7 @@ ACTIONS = {
                               files={"balances-": "E0201,.*,658", "balance-totals-": "E0201"}),
     "export_liability": Action(SEES_BOOKS, page="/liability", files={
         "liability-movement": r",\d{4}", "liability-expiring": "30", "liability-by-age": r",\d{4}",
+        "liability-by-package": "wash",
         "liability-by-card-type": "anonymous", "liability-by-region": "2,658", "liability-by-entity": "E0201,658"}),
     "set_custody_rules": Action(BOOKS, "POST custody/*/settings"),
     "record_deposit": Action(BOOKS, "POST custody/*/settings"),
@@ -175,6 +180,9 @@ ACTIONS = {
     "upgrade_ring": Action(BOOKS, "POST fleet/upgrade"),
     "move_hosts": Action(BOOKS, "POST fleet/move"),
     "stop_upgrade": Action(BOOKS, "POST fleet/stop"),
+    "publish_notice": Action(APPROVES, "POST privacy-notice"),
+    "set_retention": Action(APPROVES, "POST retention"),
+    "stop_retention": Action(APPROVES, "POST retention/stop"),
     "set_recipient": Action(BOOKS, "POST alert-recipients"),
     "remove_recipient": Action(BOOKS, "POST alert-recipients/*/remove"),
     "try_recipient": Action(f"{BOOKS} admin", "POST alert-recipients/*/test"),
@@ -191,6 +199,7 @@ ACTIONS = {
         f"rule_author support {SEES_STORES}", "POST invitation, POST users/*/token, POST users/*/totp, "
         "POST users/*/totp/confirmation, POST users/*/password", files={"recovery-codes-": r"(.+\n){10}"}),
     "sign_out_and_in": Action(" ".join(USERS), "DELETE session, DELETE sessions, POST session"),
+    "take_card_numbers": Action(BOOKS, "POST card-numbers/export", files={"card-numbers.xlsx": BOTH}),
 }
 # No page sends these, although the last word of their path is in the console's source.
 NOT_SENT = ["POST accounts/search", "POST imports/*/back", "POST stores/*/limit",
@@ -199,7 +208,7 @@ NOT_SENT = ["POST accounts/search", "POST imports/*/back", "POST stores/*/limit"
             "POST crm/members/*/block",
             "POST crm/members/*", "POST crm/members/*/export", "POST crm/members/*/packages/*/cancel"]
 FIRST_RULES = {"name": "first", "tiers": [{"name": "gold"}],
-               "packages": [{"id": "wash", "uses": 10, "list": 3000, "price": 25000}],
+               "packages": [{"id": "wash", "uses": 10, "list": 3000, "price": 25000, "valid_days": 365}],
                "account_types": [{"name": "default"}, {"name": "anonymous", "principal_days": 1095}],
                "promotions": [{"id": "one-off", "type": "fixed", "steps": [{"min": 10000, "value": 100}],
                                "budget": {"amount": 100000}},
@@ -277,6 +286,8 @@ class Actions(RolesCase):
             cls.till("0301", "top-ups", order_no=f"D{n}", card_no=f"7{n:03}", paid=8800, tender="cash")
         cls.till("0101", "cards", card_no="6999")
         cls.till("0101", "top-ups", order_no="T0", card_no="6999", paid=500, tender="cash")
+        cls.till("0101", "cards", card_no="6998")
+        cls.till("0101", "top-ups", order_no="P0", card_no="6998", paid=25000, tender="cash", package="wash")
         chain.wait_booked()
         cls.till("0301", "sales", order_no="X", card_no="6999", amount=500)
         for store in ("0101", "0201"):
@@ -405,6 +416,33 @@ class Actions(RolesCase):
     def link_card(self):
         self.add_card("Second card", "active")
 
+    def open_package(self):
+        address = self.open_account()
+        self.till("0101", "top-ups", order_no=f"P{self.card}", card_no=self.card, paid=25000, tender="cash",
+                  package="wash")
+        wait_until(lambda: self.view()["packages"])
+        return address + "&tab=items"
+
+    def add_pause(self):
+        self.begin(self.open_package(), "Add a pause")
+        day = self.view()["packages"][0]["last_day"]
+        self.submit(first_day=day, last_day=day)
+        self.assertEqual(self.view()["pauses"], [{"first_day": day, "last_day": day, "days": 1, "free": False,
+                                                  "tiers": [], "lots": [self.view()["packages"][0]["lot"]]}])
+
+    def end_pause(self):
+        address = self.open_package()
+        wait_until(lambda: self.chain.till("0101", "POST", "/v1/cards/pause",
+                                           {"order_no": self.card, "card_no": self.card, "days": 9})[0] == 200)
+        self.begin(address, "End early")
+        self.submit()
+        self.assertNotIn("pauses", self.view())
+
+    def extend_days(self):
+        self.begin(self.open_package(), "Extend for free")
+        self.submit(days="7")
+        self.assertEqual([(x["days"], x["free"]) for x in self.view()["pauses"]], [(7, True)])
+
     def set_pin(self):
         self.begin(self.open_account(), "New PIN")
         self.submit(pin="908172", again="908172")
@@ -460,6 +498,20 @@ class Actions(RolesCase):
         self.submit(cause="merchant")
         self.assertEqual((self.balance(), self.view()["packages"]), (82500, []))
 
+    def transfer(self):
+        self.open_account()
+        receiver, address = (self.card, self.account), self.open_account()
+        self.till("0101", "top-ups", order_no=f"P{self.card}", card_no=self.card, paid=25000, tender="cash",
+                  package="wash")
+        wait_until(lambda: self.view()["packages"])
+        self.begin(address, "Transfer")
+        self.fill(into=receiver[0])
+        self.click("Next")
+        self.submit()
+        self.approve()
+        self.card, self.account = receiver
+        self.assertEqual([p["uses_left"] for p in self.view()["packages"]], [10])
+
     def close_account(self):
         self.begin(self.open_account(), "Close account")
         self.click("Next")
@@ -483,6 +535,15 @@ class Actions(RolesCase):
         self.click("Download the codes")
         self.expect_file()
         self.click("Done")
+
+    def take_card_numbers(self):
+        self.begin("/cards", "Export card numbers")
+        self.submit()
+        self.approve()
+        self.page.move("/approvals?state=decided")
+        self.click("Finish")
+        self.submit()
+        self.expect_file()
 
     def years_later_revive(self):
         """Its name makes it the last test, because the clocks stay ahead."""
@@ -675,6 +736,8 @@ class Actions(RolesCase):
         self.chain.sql("""INSERT INTO trib.report_sum (topic, period, store, day, item, n1, n2, n3, n4, n5)
             SELECT 'manual_off', 'day', store, trib.chain_today(), '7', 1, 50, 0, 0, 0
             FROM trib.store WHERE code IN ('0101', '0201') ON CONFLICT DO NOTHING""")
+        self.chain.sql("""SELECT trib.keep_staff_events(store, '[{"id": 1, "kind": "code_wrong"}]')
+            FROM trib.store WHERE code IN ('0101', '0201')""")
 
     def add_merchant(self):
         merchant = f"1900{next(self.numbers):06}"
@@ -1041,6 +1104,30 @@ class Actions(RolesCase):
         self.begin("/upgrades", "Stop the upgrade")
         self.submit()
         self.assertEqual(self.targets(), {None})
+
+    # Privacy
+
+    def publish_notice(self):
+        text = f"Notice {next(self.numbers)}"
+        self.begin("/privacy", "Edit the notice")
+        self.submit(zh=text, en=text)
+        self.assertEqual(self.get("privacy-notice")["en"], text)
+
+    def set_retention(self):
+        self.begin("/privacy", "Set the period")
+        self.click("Next")
+        self.page.see(self.words("Confirm the retention period")[0])
+        self.submit()
+        self.assertNotEqual(self.get("retention")["years"], 3)
+        self.approve()
+        self.assertEqual([self.get("retention")[name] for name in ("years", "retention_state")], [3, "announced"])
+        self.post("retention/stop")
+
+    def stop_retention(self):
+        self.approve(self.post("retention", years=5))
+        self.begin("/privacy", "Stop erasing")
+        self.submit()
+        self.assertEqual(self.get("retention")["years"], 0)
 
     # Alerts
 

@@ -12,10 +12,10 @@ from harness import TOP, http, wait_until
 from hq_case import PASSWORD, WHY
 
 CONFIRM = "Type the store’s code to confirm"
-TABS = {"approver1": ["Stores and regions", "Import members", "Users", "Quotas", "Upgrades", "Providers", "Audit log",
-                      "Alerts", "Diagnostics"],
-        "finance1": ["Stores and regions", "Quotas", "Upgrades", "Alerts", "Diagnostics"],
-        "auditor": ["Users", "Quotas", "Upgrades", "Providers", "Audit log", "Alerts", "Diagnostics"],
+TABS = {"approver1": ["Stores and regions", "Import members", "Users", "Quotas", "Upgrades", "Providers", "Privacy",
+                      "Audit log", "Alerts", "Diagnostics"],
+        "finance1": ["Stores and regions", "Quotas", "Upgrades", "Privacy", "Alerts", "Diagnostics"],
+        "auditor": ["Users", "Quotas", "Upgrades", "Providers", "Privacy", "Audit log", "Alerts", "Diagnostics"],
         "region1": ["Quotas"], "support1": [], "author1": []}
 # Signs in without loading the page again, which is slow, and returns the tabs of Settings.
 TABS_OF = """const [name, password, done] = arguments

@@ -343,7 +343,8 @@ class Work(ConsoleCase):
         """A card says which of its value lies in that store, whose host is off. Nobody waits until it counts as
         offline."""
         def is_said():
-            self.chain.sql(f"""UPDATE trib.incarnation SET last_seen = now() - interval '2 hours'
+            self.chain.sql(f"""UPDATE trib.reported_status
+                SET is_reporting = false, last_seen = now() - interval '2 hours'
                 WHERE store = (SELECT store FROM trib.store WHERE code = '{store}')""")
             self.visit("finance1", f"/cards?account={self.accounts[store]}&tab=cards")
             return "Offline 2 h" in self.page.text(".held")

@@ -102,6 +102,7 @@ class EmptyChain(ClockChain):
 
 
 @pytest.mark.slow(seconds=80)
+@pytest.mark.timeout(1200)  # beside five other classes it needs up to nine minutes; each of its waits has its own bound
 class FirstMonth(unittest.TestCase):
 
     def setUp(self):

@@ -78,7 +78,7 @@ class Subjects(HqCase):
         card, account, txn = self.card()
         (number,), = self.chain.sql("INSERT INTO trib.exception (kind, store, account, evidence)"
                                     " SELECT 'blocked_card_used', home_store, account, '{}' FROM trib.account"
-                                    f" JOIN trib.card USING (account) WHERE card_no = '{card}' RETURNING id")
+                                    f" JOIN trib.card USING (account) WHERE {self.chain.is_card(card)} RETURNING id")
 
         self.expect(201, "zhao", "POST proposals",
                     {"subject": {"kind": "exception", "id": int(number)}, "action": "close", **WHY})

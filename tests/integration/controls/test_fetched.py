@@ -39,7 +39,7 @@ class Fetched(IncarnationsCase):
         self.wait_for(host)
         wait_until(lambda: self.chain.sql(
             "SELECT coalesce(sum(principal), 0) FROM trib.holding JOIN trib.card USING (account)"
-            f" WHERE card_no = '{card}' AND node = 0 AND unit = 1") == [[str(max(paid - 100000, 0))]])
+            f" WHERE {self.chain.is_card(card)} AND node = 0 AND unit = 1") == [[str(max(paid - 100000, 0))]])
         return card
 
     def earn(self, host, points):

@@ -24,7 +24,7 @@ class Openings(CardsCase):
     def exceptions_of(self, card):
         """[(kind, store, evidence)] of the card's account."""
         rows = self.chain.sql("SELECT kind, store, evidence FROM book.exception WHERE account ="
-                              f" (SELECT account FROM book.card WHERE card_no = '{card}') ORDER BY id")
+                              f" (SELECT account FROM book.card WHERE {self.chain.is_card(card)}) ORDER BY id")
         return [(kind, store, json.loads(evidence)) for kind, store, evidence in rows]
 
     def member_of(self, card):
@@ -91,7 +91,7 @@ class Openings(CardsCase):
         card = self.booked_card(self.other, 1, member=OWNER)
         self.wait_sent(self.other)
         self.chain.sql("DELETE FROM trib.member_change WHERE account ="  # as after a restore
-                       f" (SELECT account FROM trib.card WHERE card_no = '{card}')")
+                       f" (SELECT account FROM trib.card WHERE {self.chain.is_card(card)})")
 
         with self.chain.offline(self.host):
             self.call(self.host, "cards", card_no=card, member=THIEF)

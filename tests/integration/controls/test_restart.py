@@ -293,8 +293,8 @@ class StoredCommands(Cards, RestoreCase):
             self.chain.sql("DROP FUNCTION refuse() CASCADE")
 
     def decisions(self, account_of):
-        return self.chain.sql("SELECT action, by, reason FROM trib.card_decision JOIN trib.card USING (account)"
-                              f" WHERE card_no = '{account_of}'")
+        return self.chain.sql("SELECT action, by, reason FROM trib.card_decision JOIN trib.card c USING (account)"
+                              f" WHERE c.{self.chain.is_card(account_of)}")
 
     def assert_proven(self):
         status, output = self.chain.tribctl_status("books", "check")

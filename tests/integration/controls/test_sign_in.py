@@ -223,6 +223,21 @@ class Credentials(SignInCase, Examining):
         self.expect(200, session, "GET stores")
         self.expect("unauthorized", other, "GET stores")
 
+    def test_a_chain_can_require_totp_of_all_roles(self):
+        def configure(value):
+            self.chain.restart_with(self.chain.hq(), f"totp_for_all = {value}")
+            wait_until(lambda: self.ask(name, "GET card-changes")[0] == 200)  # a script's token stays valid
+
+        name = self.new_user("support")
+        self.addCleanup(configure, "no")
+
+        configure("yes")
+        session = self.sign_in(201, name)["token"]
+
+        self.expect("totp_needed", session, "GET card-changes")
+        self.set_up_totp(name, session)
+        self.expect(200, session, "GET card-changes")
+
     def test_a_new_approver_keeps_no_token_that_was_made_without_totp(self):
         name = self.new_user()
         session = self.sign_in(201, name)["token"]

@@ -20,7 +20,7 @@ TYPES = [{"name": "default", "top_up_max": 200000}, {"name": "prepaid", "top_up_
 
 
 def open_card(store, card, account_type):
-    store.write(card, account_opened=entries().AccountOpened(account_type=account_type, card_no=card.encode()))
+    store.open(card, account_type)
 
 
 def top_up(store, card, paid, account_type="default", bonus=0):

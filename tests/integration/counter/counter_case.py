@@ -124,6 +124,15 @@ class CounterCase(Numbered, unittest.TestCase):
         self.manager.expect(201, "POST top-ups", {"order_no": card, "card_no": card, "paid": paid, "tender": "cash"})
         return card
 
+    def staff_log(self, staff, times):
+        """The events at HQ that name this employee, oldest first, once they add up to `times`."""
+        def read():
+            events = http(f"{hq['url']}/v1/staff-events?limit=1000&staff={staff}", "GET", hq["token"])[2]
+            return sum(e["times"] for e in events.get("items", [])) >= times and events["items"][::-1]
+
+        hq = self.chain.hq()
+        return wait_until(read, what="the staff log")
+
     def stored(self):
         """How many entries the store has."""
         return self.chain.health(self.host)["seq"]["stored"]

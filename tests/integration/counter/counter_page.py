@@ -167,7 +167,7 @@ class CounterPage(Browser):
             self.js(self.axe)
         for language in languages:
             self.speak(language)
-            self.keep(f"counter-{name}.{language}.png")
+            self.draw(f"counter-{name}.{language}.png")
             wrong = self.faults() + (self.driver.execute_async_script(AXE) if language == languages[-1] else [])
             assert not wrong, f"{name}.{language}: {wrong}"
         self.speak("en")

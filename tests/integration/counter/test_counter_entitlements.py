@@ -14,7 +14,7 @@ import pytest
 from clock_host import HAS_FAKETIME
 from counter_case import CounterCase, OneClockChain
 from counter_page import DESKTOP, HANDHELD
-from counter_page_case import CATALOG, CUP, PAYMENT_CODE, RULES, TEA, PageCase
+from counter_page_case import CATALOG, CUP, PAYMENT_CODE, RULES, TEA, PageCase, PageChain
 from harness import wait_until
 from tier_rules import publish
 
@@ -35,6 +35,10 @@ OFFERS = {**RULES, "tiers": [{"name": "gold"}],
 @pytest.mark.slow(seconds=70)
 class Visit(PageCase):
     rules = OFFERS
+
+    @classmethod
+    def make_chain(cls):
+        return PageChain(stores=1, online_wait_ms=5000)
 
     def account(self, card):
         return self.till("POST cards/search", {"card_no": card})["accounts"][0]
@@ -63,6 +67,69 @@ class Visit(PageCase):
         for _ in range(self.page.texts("dialog button span > b").index(name)):
             self.page.press("ArrowDown")
         self.page.press("Enter")
+
+    def test_a_manager_pauses_ends_the_pause_extends_and_lets_a_membership_start_later(self):
+        page, card = self.page, self.member_with_teas()
+        sale = self.till("POST sales", {"order_no": "M" + card, "card_no": card, "membership": "month",
+                                        "tenders": [{"type": "cash", "amount": 2500}]})
+        start = sale["membership"]["last_day"]
+        page.click("Members", "a")
+        page.wait_for(".members")
+        page.scan(card)
+
+        for words, place in (("Pause · 9 days", ".pauses"), ("overlap", "dialog")):
+            page.click("Pause")
+            page.see("First day", "dialog")
+            page.press("9", "Enter")
+            page.see(words, place)
+        page.resize(HANDHELD)
+        self.addCleanup(page.resize, DESKTOP)
+        page.look("pause", ["zh"])
+        page.press("Escape")
+        page.look("pauses", ["zh"])
+        page.click("End early")
+        page.see("Days count again", "dialog")
+        page.press("Enter")
+        page.click("Start later")
+        page.see("Starts on", "dialog")
+        page.js(f"const day = document.querySelector('dialog input'); day.value = '{start}';"
+                " day.dispatchEvent(new Event('input'))")
+        page.press("Enter")
+        page.see(start + " – ", ".owned")
+        page.click("Extend")
+        page.see("Free days", "dialog")
+        page.press("7")
+        page.click("Ten teas", "dialog button")
+        page.click("Confirm")
+        page.see("Extension · 7 days · Ten teas", ".pauses")
+
+        account = self.account(card)
+        self.assertEqual([(x["first_day"], x["free"]) for x in account["pauses"]],
+                         [(sale["business_day"], False), (sale["business_day"], True)])
+        self.assertEqual(account["memberships"][0]["first_day"], start)
+
+    def test_a_package_is_transferred_to_a_phone_number(self):
+        page, giver, receiver = self.page, self.member_with_teas(), self.member()
+        page.click("Members", "a")
+        page.wait_for(".members")
+        page.scan(giver)
+
+        page.click("Transfer")
+        page.see("10 left", "dialog")
+        page.look("transfer-choice", ["zh"])
+        page.press(giver, "Enter")
+        page.see("are the same account", "dialog")
+        page.js("document.querySelector('dialog input').select()")
+        self.step("138" + receiver[-8:], "Enter")
+        page.see("The giver confirms", "dialog")
+        page.resize(HANDHELD)
+        self.addCleanup(page.resize, DESKTOP)
+        page.look("transfer-proof", ["zh"])
+        page.press("Enter")
+
+        page.see("It is transferred.")
+        self.assertEqual(self.account(giver)["packages"], [])
+        wait_until(lambda: [one["uses_left"] for one in self.account(receiver)["packages"]] == [10])
 
     def test_a_membership_a_package_its_use_and_goods_with_a_coupon_by_keys(self):
         page, card = self.page, self.member(pin="4826")
@@ -109,6 +176,31 @@ class Visit(PageCase):
         self.assertEqual((self.account(card)["coupons"], self.drafts()), ([], []))
         for secret in (card[-8:], "陈思雨", '"4826"'):
             self.assertNotIn(secret, kept)
+
+    def test_the_balance_pays_for_a_package_alone_or_with_cash(self):
+        page = self.page
+        self.addCleanup(page.resize, DESKTOP)
+
+        for balance, keys, stored in ((50000, [], "¥150.05"), (10000, ["F1"], "¥100.00")):
+            card = self.member(balance, pin="4826")
+            page.scan(card)
+            page.wait_for(".entitlements")
+            self.choose("Ten teas")
+            self.step(" ", "F7", *keys)
+            page.see(stored, ".share .amount")
+            if keys:
+                page.resize(HANDHELD)
+                page.look("package-from-balance", ["zh"])
+                page.resize(DESKTOP)
+            page.press("Enter")
+            page.see("Card's PIN")
+            page.press("4826", "Enter")
+
+            page.see("10 left", ".paid")
+            self.assertIn(stored, page.texts(".paid .figures dd"))
+            self.next_sale()
+            self.assertEqual((self.orders(card), self.account(card)["balance"]["principal"]),
+                             ([("top_up", "teas", 15005)], max(0, balance - 15005)))
 
     def test_by_touch_each_order_succeeds_once_despite_faults(self):
         page, card = self.page, self.member_with_teas()

@@ -353,8 +353,8 @@ class Faults(PageCase):
         """For each order, by HQ's books: "paid" or "discarded" if they agree with what the cashier was told."""
         self.chain.wait_booked()
         booked = collections.defaultdict(list)
-        for card, kind, amount, txn in self.chain.sql("""
-                SELECT card_no, kind, amount, concat_ws('-', store, incarnation, seq)
+        for card, kind, amount, txn in self.chain.sql_by_card("""
+                SELECT card, kind, amount, concat_ws('-', store, incarnation, seq)
                 FROM book.journal_entry JOIN book.card USING (account)
                 WHERE order_no <> '' AND order_no NOT LIKE 'given-%'"""):
             booked[card].append((kind, int(amount), txn))

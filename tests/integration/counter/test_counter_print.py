@@ -89,6 +89,7 @@ class Printing(PrintCase):
         self.assertEqual((refused["right"], job.pulses, job.rows, job.is_cut), ("manage", 1, [], False))
         self.assertRegex(pathlib.Path(self.chain.log(self.host["name"])).read_text("utf-8"),
                          f"drawer_opened.* staff={staff} approver={MANAGER}")
+        self.assertIn(("drawer_opened", MANAGER), [(e["kind"], e["approved_by"]) for e in self.staff_log(staff, 4)])
 
     def test_the_drawer_opens_once_before_each_count(self):
         (staff, device), (_, other), body = self.employee("sell"), self.employee("refund"), {"drawer_to_count": True}

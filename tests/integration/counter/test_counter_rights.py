@@ -45,6 +45,8 @@ TABLE = [
     ("POST cards", "sell", {"card_no": CARD + "9"}),
     ("POST cards", "manage", {"card_no": CARD + "9", "account_type": "staff"}),
     ("POST cards/search", SERVING, {"card_no": CARD}),
+    ("GET privacy-notice", SERVING, None),
+    *((f"POST cards/{verb}", "manage", ORDER) for verb in "transfer pause resume extend".split()),
     *((f"POST cards/{verb}", "manage", ORDER) for verb in "block unblock replace link merge pin phone".split()),
     ("POST coupons/claim", "sell", {"card_no": CARD, "code": "SPRING"}),
     ("POST points/redemptions", "sell", {**ORDER, "item": "TEA"}),

@@ -1,6 +1,7 @@
 """Staff, pairing, sign-in, rights and drafts of the counter, through HTTP as a browser sends it."""
 
 import os
+import shutil
 import subprocess
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
@@ -11,6 +12,7 @@ from counter_case import MANAGER, MANAGER_PIN, PIN, WHY, WRONG, CounterCase, Cou
 from harness import BUILD, TOP, http, wait_until
 from hq_case import HqCase
 from restore_case import BackedUpChain
+from volume import Volume
 
 
 class Counter(CounterCase):
@@ -149,6 +151,52 @@ class Counter(CounterCase):
         self.assertIsNone(device.expect(200, "DELETE session")["employee"])
         device.sign_in(staff)
 
+    def test_hq_lists_sign_ins_and_sensitive_acts_by_name(self):
+        (staff, device), draft = self.employee("sell"), self.number("D")
+        self.manager.expect(201, f"PUT drafts/{draft}", {"rev": 0, "verb": "sale", "data": {}})
+
+        device.expect("staff_pin_wrong", "POST session", {"staff": staff, "pin": WRONG})
+        device.expect("staff_pin_wrong", "POST lanes/pair", {"approval": {"staff": MANAGER, "pin": WRONG}})
+        device.expect(201, "POST lanes/pair", self.approval)
+        device.expect(200, f"DELETE drafts/{draft}?rev=1")
+
+        events = self.staff_log(staff, 7)
+        self.assertCountEqual(
+            [(e["kind"], e["staff_name"], e["colleague_name"], e["approved_by_name"], e["detail"]) for e in events],
+            [("pin_set", "王芳", "李娜", None, None), ("signed_in", "李娜", None, None, None),
+             ("pin_wrong", "李娜", None, None, None), ("pin_wrong", "李娜", "王芳", None, None),
+             ("approved", "李娜", None, "王芳", "lanes"), ("pairing_begun", "李娜", None, "王芳", None),
+             ("draft_discarded", "李娜", "王芳", None, draft)])
+        self.assertIn(device.expect(200, "GET session")["lane"],
+                      [e["lane"] for e in self.chain.tribctl("staff", "log", "--kind", "lane_paired")])
+        self.assertRegex(self.chain.tribctl_status("--lang", "zh", "staff", "log", "--staff", staff)[1], "李娜 +放弃.*王芳")
+
+    @pytest.mark.slow(seconds=2)
+    def test_hq_lists_a_draft_that_was_taken_over_and_a_dismissed_employee_s_attempt(self):
+        (staff, device), path = self.employee("sell"), f"drafts/{self.number('D')}"
+        self.manager.expect(201, f"PUT {path}", {"rev": 0, "verb": "sale", "data": {}})
+
+        device.expect(200, f"PUT {path}", {"rev": 1, "verb": "sale", "data": {}})
+        device.expect(200, f"DELETE {path}?rev=2")
+        self.chain.staff("disable", "0101", staff)
+        device.expect("staff_disabled", "POST session", {"staff": staff, "pin": PIN})
+
+        self.assertCountEqual([e["kind"] for e in self.staff_log(staff, 4)],
+                              ["pin_set", "signed_in", "draft_taken", "pin_refused"])
+
+    @pytest.mark.slow(seconds=2)
+    def test_a_flood_is_counted_in_few_rows_and_hides_no_other_act(self):
+        staff, device = self.employee("sell")
+
+        for times in (2 + 65, 2 + 130):  # the second flood raises a row that HQ has
+            for _ in range(65):
+                self.manager.expect(201, "PUT drafts/flood", {"rev": 0, "verb": "sale", "data": {}})
+                device.expect(200, "DELETE drafts/flood?rev=1")
+            self.staff_log(staff, times)
+        device.sign_in(staff)
+
+        self.assertEqual(sorted(e["times"] for e in self.staff_log(staff, 133)), [1] * 62 + [71])
+
     def test_a_new_pin_is_no_run_and_no_repeat(self):
         staff, device = self.employee("sell")
 
@@ -277,6 +325,41 @@ class Failures(CounterCase):
         wait_until(lambda: self.manager.expect(200, "GET health").get("unreachable") == "relay")
         self.manager.sign_in(MANAGER, MANAGER_PIN)
 
+    def test_the_staff_log_outlasts_an_outage_a_crash_and_a_restore(self):
+        dump = self.chain.dump()
+        self.chain.staff("add", "0101", "2", "--name", "李娜", "--rights", "sell")
+        self.chain.kill(self.chain.hq())
+        self.manager.sign_in(MANAGER, MANAGER_PIN)
+        self.chain.kill(self.host)
+
+        self.chain.start(self.host)
+        self.chain.start(self.chain.hq())
+        before = [(e["kind"], e["at"]) for e in self.staff_log(MANAGER, 4)]
+        self.chain.restore(dump)
+        self.chain.wait_books()
+
+        self.assertCountEqual([kind for kind, _ in before], ["code_used", "lane_paired", "signed_in", "signed_in"])
+        self.assertCountEqual([(e["kind"], e["at"]) for e in self.staff_log(MANAGER, 4)], before)
+
+    def test_with_a_full_disk_staff_sign_in_and_hq_logs_it(self):
+        self.staff_log(MANAGER, 3)
+        volume = Volume(32)
+        self.addCleanup(volume.end)
+        self.chain.kill(self.host)
+        os.symlink(shutil.move(self.host["data"], volume.path), self.host["data"])
+        self.chain.start(self.host)
+        volume.leave(0)
+        wait_until(lambda: not os.path.exists(f"{self.host['data']}/ballast"))
+        drafts = ((f"PUT drafts/D{n}", {"rev": 0, "verb": "sale", "data": {"a": "x" * 40000}}) for n in range(200))
+        self.manager.sign_in(MANAGER, MANAGER_PIN)
+        while self.manager.ask(*next(drafts))[0] != "disk_low":  # they fill the space that the WAL has
+            volume.leave(0)
+
+        for _ in range(6):
+            self.manager.sign_in(MANAGER, MANAGER_PIN)
+
+        self.assertEqual([e["kind"] for e in self.staff_log(MANAGER, 10)].count("signed_in"), 8)
+
     def test_the_staff_outlasts_a_restore_and_a_new_host_needs_a_new_code(self):
         self.chain.staff("add", "0101", "2", "--name", "李娜", "--rights", "sell")
         dump = self.chain.dump()
@@ -322,6 +405,22 @@ class AtHq(HqCase):
         self.expect(202, *request)
         for call in ("GET log", "GET proposals?state=all", "GET stores/0201/staff"):
             self.assertNotIn(code, str(self.expect(200, "lin", call)))
+
+    def test_a_lying_host_can_neither_change_its_staff_log_nor_fill_the_database(self):
+        def keep(ids, kind):
+            return self.chain.sql(f"""SELECT trib.keep_staff_events(store, jsonb_agg(jsonb_build_object(
+                    'id', id / 2, 'kind', '{kind}', 'at_ms', -9e18)))
+                FROM trib.store, generate_series({ids}) id WHERE code = '0201' GROUP BY store""")[0][0]
+
+        kept = [keep("0, 1", "drawer_opened"), keep("0, 39999, 2", "signed_in"), keep("40000, 40000", "drawer_opened")]
+
+        self.assertEqual(kept, ["t", "t", "f"])
+        self.assertEqual([len(self.expect(200, user, "GET staff-events?kind=drawer_opened")["items"])
+                          for user in ("lin", "north")], [1, 0])
+        self.assertEqual(self.chain.sql("SELECT store, evidence->>'used' FROM book.exception"
+                                        " WHERE evidence->>'quota' = 'staff_events'"), [["0201", "20001"]])
+        self.chain.set_quota("staff_events", 30000, store="0201")
+        self.assertEqual(keep("40000, 40000", "drawer_opened"), "t")
 
     def test_bad_input_changes_nothing(self):
         self.add("2", ["sell"])

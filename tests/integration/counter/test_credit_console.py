@@ -65,7 +65,7 @@ class Credit(ConsoleCase):
         page.see("Catalog price", ".receipt")
         page.see("Approved by", ".receipt")
         page.see("Approved by", ".transactions")
-        self.assertEqual(sums, [[NAME, "2", "0101", "8000", "0", "0", "30000", "0"]])
+        self.assertEqual(sums, [[NAME, "2", "0101", "8000", "0", "0", "0", "30000", "0", "0"]])
         self.assertEqual([row[1:] for row in changes],
                          [["0101", "剪发", "1", "10000", "8000", "-2000", f"2 {NAME}", "1 王芳"]])
 

@@ -17,7 +17,7 @@ class CreditPage(PageCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        for staff, name in (("3", "阿杰"), ("4", LONG_NAME), ("5", "小雨"), ("6", "阿敏")):
+        for staff, name in (("3", "阿杰"), ("4", LONG_NAME), ("5", "小雨"), ("6", "阿敏"), ("7", "李娜"), ("8", "张小燕")):
             cls.chain.staff("add", "0101", staff, "--name", name, "--rights", "none")
 
     def assert_sums(self, staff, *sums):
@@ -68,6 +68,33 @@ class CreditPage(PageCase):
         self.next_sale()
 
         self.assert_sums("3", 3763, 0, 0)  # two teas, less their share of the discount
+
+    def test_two_employees_share_a_use_and_a_line(self):
+        page, card = self.page, self.member()
+        self.till("POST top-ups", {"order_no": "P" + card, "card_no": card, "paid": 15000, "tender": "cash",
+                                   "package": "tea"})
+        page.resize(HANDHELD)
+        self.addCleanup(page.resize, DESKTOP)
+
+        self.ring_up(card)
+        page.press("/")
+        for name in ("Shared by two", "For the whole order", "7:3", "李娜"):
+            self.choose(name)
+        page.look("handheld-staff-shared", ["zh"])
+        self.choose("张小燕")
+        page.scan(TEA)
+        page.click("Ten teas", ".entitlements b")
+        page.see("Ten teas · 1 use", ".lines .use")
+        page.click(None, ".fold")
+        page.look("handheld-lines-shared", ["zh"])
+        page.click(None, ".charge")
+        page.wait_for(".shares")
+        page.settle()
+        page.press("Enter")
+        self.next_sale()
+
+        self.assert_sums("7", 1400, 1400, 0)
+        self.assert_sums("8", 600, 600, 0)
 
     def test_the_whole_order_credits_one_employee_by_touch(self):
         page, card = self.page, self.member(1000)

@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import time
 import zipfile
 
 import openpyxl
@@ -118,6 +119,31 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
                             .get("member"), what="the member at HQ")
         self.assertIn("agrees to get this chain's offers", member["consent"]["text"])
         self.assertEqual(self.top_ups(card_no=card), [30000])
+
+    @pytest.mark.slow(seconds=3)
+    def test_a_guardian_reads_the_privacy_notice_and_consents_for_a_child(self):
+        page, phone = self.page, self.number("13600000")
+        self.to_members()
+        page.resize(HANDHELD)
+
+        page.press("F7")
+        self.enter(("Phone number", phone))
+        page.click("Privacy notice: continue once the customer accepts it")
+        page.see("Children under 14")
+        page.look("handheld-privacy-notice")
+        page.click("Done")
+        page.settle()
+        page.press("Tab", f"{time.gmtime().tm_year - 8}0101", "Enter")
+        page.see("a guardian must consent", "dialog")
+        page.look("handheld-guardian")
+        page.click(None, "[name=guardian]")
+        self.enter(("Guardian", "Wu"), ("chooses a PIN", CARD_PIN), ("again", CARD_PIN))
+        page.see("No card", ".cards")
+
+        hq, account = self.chain.hq(), self.account(phone=phone)["account"]
+        member = wait_until(lambda: http(f"{hq['url']}/v1/accounts/{account}/member", "GET", hq["token"])[2]
+                            .get("member"), what="the member at HQ")
+        self.assertEqual((member["guardian"], member["notice_version"]), ("Wu", 1))
 
     def test_a_member_without_a_card_gets_a_new_pin_and_a_card_in_a_store_without_top_ups(self):
         page, phone, card = self.page, self.number("13400000"), self.number("62009990")

@@ -96,6 +96,8 @@ class ShiftPage(PageCase):
         console.go(f"/reports/loss-prevention?from={day}&to={day}")
         console.see("周敏", ".order-discounts")
         console.see("0.05", ".order-discounts")
+        console.see("周敏", ".staff-log")
+        console.js("document.querySelector('.staff-log').scrollIntoView()")
         console.look("order-discounts", phone=True)
 
 

@@ -11,10 +11,12 @@ import sheets
 from counter_case import MANAGER, CounterCase, CounterChain
 from harness import http, wait_until
 
+CREDIT = "staff, second_staff, second_percent"
 CATALOG = "sku,name,category,price_yuan\nCUT,剪发,hair,100\nOIL,精油,care,50\n"
 RULES = {"name": "salon", "account_types": [{"name": "default"}], "counter": {"catalog": "catalog.csv"},
          "tiers": [{"name": "gold"}], "memberships": [{"id": "year", "tier": "gold", "months": 12, "price": 9900}],
-         "packages": [{"id": "洗发", "uses": 10, "list": 3000, "price": 25000, "min_price": 20000}],
+         "packages": [{"id": "洗发", "uses": 10, "list": 3000, "price": 25000, "min_price": 20000},
+                      {"id": "care-10", "uses": 10, "list": 3000, "price": 20010}],
          "promotions": [{"id": "care", "type": "percentage", "value": 10, "categories": ["care"]}]}
 
 
@@ -55,11 +57,11 @@ class Credit(CounterCase):
         self.chain.wait_booked()
         return wait_until(lambda: (answer := self.chain.tribctl("report", *args))["unsummed_count"] == 0 and answer)
 
-    def sums(self, staff):
-        """{store: the employee's sales, uses, memberships, top-ups and packages}, in which view and report agree."""
-        reported = {row["store"]: [row[name] for name in ("sales", "uses", "memberships", "top_ups", "packages")]
+    def sums(self, staff, names=("sales", "uses", "memberships", "top_ups", "packages")):
+        """{store: these sums of the employee}, in which view and report agree."""
+        reported = {row["store"]: [row[name] for name in names]
                     for row in self.report("staff")["groups"] if row["staff"] == staff}
-        rows = self.chain.sql("SELECT store, sum(sales), sum(uses), sum(memberships), sum(top_ups), sum(packages)"
+        rows = self.chain.sql(f"SELECT store, {', '.join(f'sum({name})' for name in names)}"
                               f" FROM book.staff_day WHERE staff = '{staff}' GROUP BY store")
         self.assertEqual({store: list(map(int, sums)) for store, *sums in rows}, reported)
         return reported
@@ -158,6 +160,76 @@ class Credit(CounterCase):
 
         self.assertEqual((sold, self.sums(staff)), ({"0101": [300, 6000, 9900, 700, 25000]}, {"0101": [0] * 5}))
 
+    def test_refunds_take_back_to_the_fen_what_two_employees_have_shared(self):
+        card, first, second = self.card(), self.stylist(), self.stylist()
+        order = self.order(card, staff=first, second_staff=second, lines=[
+            line("X", amount=1001), line("X", amount=10000, staff=second, second_staff=first, second_percent=30),
+            line("X", amount=500, staff=first)])
+
+        def sales():
+            return [self.sums(staff)["0101"][0] for staff in (first, second)]
+
+        txn = self.till("0101", "sales", order)["txn"]
+        sold = sales()
+        receipts = self.chain.tribctl("transaction", "show", txn), self.manager.expect(200, f"GET receipts/{txn}")
+        for amount in (37, 3333, 8131):
+            self.till("0201", "refunds", {"order_no": self.number("R"), "of": {"txn": txn}, "amount": amount})
+
+        self.assertEqual((sold, sales()), ([501 + 3000 + 500, 500 + 7000], [0, 0]))
+        shares, fields = [[first, second, "50"], [second, first, "30"], [first, "", ""]], CREDIT.split(", ")
+        for receipt in receipts:
+            self.assertEqual([[str(one.get(field, "")) for field in fields] for one in receipt["lines"]], shares)
+        self.assertEqual(self.chain.sql(f"SELECT {CREDIT} FROM book.receipt_line"
+                                        f" WHERE order_no = '{order['order_no']}' ORDER BY line"), shares)
+        self.assertNotIn("staff", str(self.chain.till("0201", "GET", f"/v1/receipts/{txn}")[2]))
+
+    def test_a_shared_use_counts_at_its_list_price_and_at_what_was_paid(self):
+        card, first, second = self.card(), self.stylist(), self.stylist()
+        both = {"package": "care-10", "staff": first, "second_staff": second, "second_percent": 30}
+        top_up = self.manager.expect(201, "POST top-ups", self.order(card, paid=20010, tender="cash", **both))
+        use = self.manager.expect(201, "POST sales", self.order(card, uses=2, **both))
+
+        def sums():
+            return [self.sums(staff, ("uses", "uses_paid", "packages"))["0101"] for staff in (first, second)]
+
+        def after_refund(of, **more):
+            self.manager.expect(201, "POST refunds", {"order_no": self.number("R"), "of": {"txn": of["txn"]}, **more})
+            return sums()
+
+        self.assertEqual(sums(), [[4200, 2802, 14007], [1800, 1200, 6003]])
+        self.assertEqual(after_refund(use, amount=3000), [[2100, 1401, 14007], [900, 600, 6003]])
+        self.assertEqual(after_refund(top_up, card_no=card, cause="customer"), [[2100, 1401, 2100], [900, 600, 900]])
+        self.assertEqual(after_refund(use), [[0, 0, 2100], [0, 0, 900]])
+
+    def test_a_package_shows_what_the_balance_has_paid(self):
+        card, staff, names = self.card(), self.stylist(), ("packages", "from_balance")
+        order = self.order(card, package="洗发", from_balance=5000, paid=20000, tender="cash", staff=staff)
+        txn = self.till("0101", "top-ups", order)["txn"]
+        sold = self.sums(staff, names)
+
+        self.till("0101", "sales", self.order(card, package="洗发", uses=1))
+        self.till("0101", "refunds", self.order(card, of={"txn": txn}))
+
+        self.assertEqual((sold, self.sums(staff, names)), ({"0101": [25000, 5000]}, {"0101": [3000, 3000]}))
+
+    def test_a_share_needs_two_employees_of_the_store_and_is_part_of_the_request(self):
+        card, staff = self.card(), self.stylist()
+        both = {"staff": staff, "second_staff": MANAGER}
+        order = self.order(card, amount=100, **both)
+        self.manager.expect(201, "POST sales", order)
+        before = self.stored()
+
+        for credit, code, param in (({"second_staff": staff}, "missing_field", "staff"),
+                                    ({"staff": staff, "second_percent": 30}, "missing_field", "second_staff"),
+                                    ({**both, "second_staff": staff}, "bad_value", "second_staff"),
+                                    ({**both, "second_staff": "9"}, "bad_value", "second_staff"),
+                                    ({**both, "second_percent": 100}, "bad_value", "second_percent")):
+            error = self.manager.expect(code, "POST sales", self.order(card, lines=[line("CUT", **credit)]))
+
+            self.assertEqual(error["param"], f"lines[0].{param}")
+        self.manager.expect("order_conflict", "POST sales", {**order, "second_percent": 30})
+        self.assertEqual(self.stored(), before)
+
     def test_a_till_credits_any_text_and_the_books_check_verifies_it(self):
         card = self.card()
         order = self.order(card, staff='小"王', lines=[line("X", amount=100), line("Y", amount=20, staff="D17")])
@@ -216,4 +288,4 @@ class Credit(CounterCase):
             env={"TRIB_TOKEN": self.chain.hq()["token"]}))
 
         row, = (row for rows in files.values() for row in rows if f"阿杰{staff}" in row)
-        self.assertEqual(list(row[-5:]), [45, 0, 0, 0, 0])
+        self.assertEqual(list(row[-7:]), [45, 0, 0, 0, 0, 0, 0])

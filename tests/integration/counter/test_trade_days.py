@@ -97,7 +97,7 @@ class Days(Steps, unittest.TestCase):
 
     def look(self, step):
         self.page.settle()
-        self.page.keep(f"counter-{step}-{self.hand.size[0]}.zh.png")
+        self.page.draw(f"counter-{step}-{self.hand.size[0]}.zh.png")
 
     def open_store(self, code):
         self.page.resize(self.hand.size)

@@ -28,6 +28,8 @@ from tier_rules import publish
 
 RULES = {"name": "campaigns", "account_types": [{"name": "default", "idle_days": 2000, "offline_keep": 100000}],
          "tiers": [{"name": "gold"}],
+         "memberships": [{"id": "week", "tier": "gold", "days": 7, "price": 700,
+                          "includes": [{"sku": "entry", "per_day": 1}]}],
          "packages": [{"id": "massage", "name": "按摩卡", "uses": 12, "list": 8000, "price": 79900}],
          "promotions": [{"id": name, "group": "coupon", "type": "fixed", "value": 1000, "issue": {"days": 30, **more}}
                         for name, more in (("ten", {}), ("scarce", {"limit": 1}), ("single", {"per_member": 1}))]}
@@ -384,6 +386,16 @@ class Campaigns(Cards, IncarnationsCase):
         self.assertCountEqual(self.sms(member), [
             {"package": "按摩卡", "uses": "2", "uses_left": "10", "store": "0101"}, {"amount": "20", "store": "0101"}])
 
+    def test_what_the_balance_pays_for_a_package_gets_a_sale_s_receipt(self):
+        (member,) = self.members()
+        campaign = self.start("sale-receipts")
+        self.pay_in(member, 100000)
+
+        self.order(self.a, "top-ups", card_no=member.card, package="massage", from_balance=79900)
+
+        self.settled(campaign, 1)
+        self.assertEqual(self.sms(member), [{"amount": "799", "store": "0101"}])
+
     def test_a_top_up_that_is_too_small_or_cancelled_after_its_receipt_gets_no_reward(self):
         cancels, small, pays = self.members(3)
         campaign, receipts = self.start(trigger="top_up", min_amount=10000), self.start("top-up-receipts")
@@ -516,6 +528,31 @@ class Campaigns(Cards, IncarnationsCase):
         last_day = self.today + datetime.timedelta(days=4)
         self.assertEqual(self.messages(self.settled(campaign)), {("sent", None): 1, ("skipped", "used_up"): 1})
         self.assertEqual(self.sms(keeps), [{"month_day": f"{last_day.month}月{last_day.day}日"}])
+
+    def test_only_a_membership_that_ends_gets_a_reminder_and_a_check_in_triggers_nothing(self):
+        def buy(member):
+            return self.order(self.a, "sales", card_no=member.card, membership="week",
+                              tenders=[{"type": "cash", "amount": 700}])
+        ends, renewed, late, refunded = self.members(4)
+        for member in (ends, renewed, renewed, late):
+            buy(member)
+        self.go_on(1, "06:00")
+        self.refund(self.a, buy(refunded))
+        self.wait_for(self.a)
+        reminder = self.start("expiry", expiring=["membership"])
+        self.settled(reminder, 2, open_states=())
+
+        buy(late)
+        self.wait_for(self.a)
+        self.go_on(0)
+        receipts = self.start("sale-receipts")
+        self.order(self.a, "sales", card_no=ends.card, check_in="entry")
+        self.buy(self.a, late)
+
+        last_day = self.today + datetime.timedelta(days=5)
+        self.assertEqual(self.settled(receipts, 1)["treated_count"], 1)
+        self.assertEqual(self.messages(self.settled(reminder)), {("sent", None): 1, ("skipped", "used_up"): 1})
+        self.assertEqual(self.sms(ends), [{"month_day": f"{last_day.month}月{last_day.day}日"}])
 
     def test_a_coupon_whose_rule_is_removed_is_not_listed_and_gets_no_reminder(self):
         def listed(member):

@@ -67,7 +67,7 @@ class Daemon(HqCase):
         self.expect("crm_unavailable", "boss", "GET crm/status")
         self.assertEqual(self.findings(), {"crm_unreachable": "problem"})
 
-    def test_the_doctor_warns_of_a_login_that_reads_card_numbers(self):
+    def test_the_doctor_warns_of_a_login_with_the_rights_of_finance(self):
         self.chain.sql("GRANT tributary_finance TO crm_login")
         wait_until(lambda: "crm_strong_login" in self.findings())
         self.chain.sql("REVOKE tributary_finance FROM crm_login")

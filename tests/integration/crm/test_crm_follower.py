@@ -133,6 +133,35 @@ class Members(Following, IncarnationsCase):
         member = self.member(account)
         self.assertEqual((member["visit_count"], member["spend"]), (0, 0))
 
+    def test_counting_only_the_changed_days_gives_the_figures_of_all_days(self):
+        """Random sales, cancellations and refunds arrive in any order, while the clock moves either way."""
+        _, account = self.new_member(self.host)
+
+        self.chain.sql(f"""BEGIN; LOCK crm.follower; DO $$
+            DECLARE
+                id uuid := trib.parse_account('{account}');
+                today date;
+                added crm.entry[];
+            BEGIN
+                PERFORM setseed(0);
+                FOR step IN 1..200 LOOP
+                    today := date '2021-12-30' + (random() * 12)::int;
+                    added := ARRAY(SELECT jsonb_populate_record(NULL::crm.entry, jsonb_build_object(
+                        'account', id, 'day', date '2021-01-01' + (random() * 8)::int, 'store', random()::int,
+                        'orders', (random() * 2)::int - 1, 'spend', (random() * 2)::int - 1
+                    )) FROM generate_series(1, step % 4));
+                    PERFORM crm.add_visits(added);
+                    PERFORM crm.count_members(ARRAY[id], today, added);
+                    ASSERT NOT EXISTS (
+                        SELECT count(*) FILTER (WHERE came), min(day) FILTER (WHERE came), max(day) FILTER (WHERE came),
+                            sum(spend * (day > today - 365)::int)
+                        FROM (SELECT day, max(orders) > 0 AS came, sum(spend) AS spend
+                              FROM crm.visit WHERE account = id GROUP BY day) d
+                        EXCEPT SELECT visits, first_visit, last_visit, spend FROM crm.member WHERE account = id
+                    ), step;
+                END LOOP;
+            END $$; ROLLBACK""")
+
     def test_a_sale_of_the_store_online_is_spend_but_no_visit(self):
         online = self.chain.add_store("ONLINE", 1)
         card, account = self.new_member(online)

@@ -181,6 +181,7 @@ class Notes(Numbered, unittest.TestCase):
     def test_a_segment_s_file_has_its_members_with_their_stages_and_tags(self):
         rich, _ = self.member(paid=123456), self.member()
         self.call(f"crm/accounts/{rich}/tags", {"add": ["茶"]})
+        wait_until(lambda: not self.chain.sql("TABLE trib.report_backlog"))  # the filter by balance reads the sums
         query = urllib.parse.urlencode({"conditions": '{"balance": {"min": 100000}}'})
 
         with urllib.request.urlopen(urllib.request.Request(

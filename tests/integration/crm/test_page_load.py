@@ -97,6 +97,7 @@ class Cookies:
 class Load(PageCase):
     @classmethod
     def prepare_crm(cls):
+        cls.chain.restart_with(cls.chain.hq(), "tier_review_s = 4")  # the default
         return {**super().prepare_crm(), "message_poll_ms": 1000}  # the default
 
     def setUp(self):

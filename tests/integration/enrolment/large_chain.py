@@ -9,7 +9,8 @@ import zmq
 
 import wire
 from harness import http
-from hostile import DAY, NOW_MS, account_key_of
+import card_seal
+from hostile import DAY, NOW_MS
 from hq_link_case import Relay
 from wire import BOOKED, DOWN, UP, blake2b, entries, envelope, messages
 
@@ -64,7 +65,7 @@ class LargeChain:
 
     def __init__(self, chain):
         self.chain = chain
-        self.account_key = account_key_of(chain)
+        self.account_key = chain.account_key()
         self.relays = {}  # by socket
         self.poller = zmq.Poller()
         self.next_beat = 0
@@ -143,7 +144,8 @@ class LargeChain:
         card, lot = f"{c.node:08}{c.incarnation:04}".encode(), c.node << 42 | c.incarnation << 32 | 2
         terms = entries().LotTerms(issuer=c.node, principal=5000, issued_ms=NOW_MS)
         bodies = (
-            {"account_opened": entries().AccountOpened(account_type="default", card_no=card)},
+            {"account_opened": entries().AccountOpened(
+                account_type="default", **card_seal.fields(self.account_key, card.decode()))},
             {"top_up": entries().TopUp(paid=5000, tender="cash"),
              "effects": [entries().SliceEffect(lot=lot, unit=1, principal=5000, terms=terms)]},
             {"sale": entries().Sale(list_amount=2000, payable=2000,

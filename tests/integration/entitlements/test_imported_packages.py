@@ -11,6 +11,7 @@ import time
 import pytest
 import xlsxwriter
 
+import card_leaks
 import old_system
 from dated_chain import DatedChain
 from harness import wait_until
@@ -43,7 +44,7 @@ class ImportCase(PackagesCase):
 
     def lots(self, card):
         return self.chain.sql("SELECT principal, bonus, list, holder FROM book.package"
-                              f" JOIN trib.card USING (account) WHERE card_no = '{card}' ORDER BY lot")
+                              f" JOIN trib.card USING (account) WHERE {self.chain.is_card(card)} ORDER BY lot")
 
 
 def sums(report, *fields):
@@ -83,7 +84,7 @@ class Imported(ImportCase):
         self.assertEqual((self.at_books(card)["packages"], self.of_card(card)), ([], 100))
 
     def test_each_bad_row_has_its_message_and_nothing_is_taken(self):
-        card, phone = self.number(), "13800130001"
+        card = self.number()
         bad = (((card, "2", "massage", 5, 6, 1, ""), "E", "more uses are left"),
                ((card, "3", "facial", 5, 1, 1, ""), "C", "no such package"),
                (("404", "4", "massage", 5, 1, 1, ""), "A", "was not imported"),
@@ -93,9 +94,8 @@ class Imported(ImportCase):
                ((card, "7", "massage", 5, 1, -1, ""), "F", "negative"),
                ((card, "8", "massage", 5, 1, 1, "365天"), "G", "no date"),
                ((card, "9", "", 5, 1, 1, ""), "C", "name is missing"),
-               ((card, "2.0261E+17", "massage", 5, 1, 1, ""), "B", "rounded"),
-               ((phone, phone + "-1", "massage", 5, 1, 1, ""), "B", "phone number"))
-        files = self.cards(card, phone), *self.packages((card, "1", "massage", 5, 1, 1, ""), *(b[0] for b in bad))
+               ((card, "2.0261E+17", "massage", 5, 1, 1, ""), "B", "rounded"))
+        files = self.cards(card), *self.packages((card, "1", "massage", 5, 1, 1, ""), *(b[0] for b in bad))
 
         problems = sorted(self.do("run", *files, status=1)["problems"], key=lambda p: p["line"])
 
@@ -168,7 +168,7 @@ class Imported(ImportCase):
 
         self.assertEqual([day for day, in self.chain.sql(
             "SELECT coalesce(t.last_day::text, 'none') FROM trib.lot_terms t JOIN trib.card USING (account)"
-            f" WHERE card_no = '{card}' ORDER BY lot")], [day or "none" for day in days.values()])
+            f" WHERE {self.chain.is_card(card)} ORDER BY lot")], [day or "none" for day in days.values()])
         self.assertEqual([w["line"] for w in done["warnings"] if "has passed" in w["warning"]], [5])
 
     def test_a_period_whose_end_cannot_be_read_is_refused(self):
@@ -239,7 +239,7 @@ class Changeover(ImportCase):
     def test_the_books_check_finds_a_package_that_could_be_imported_again(self):
         card, _ = self.imported()
         row, = self.chain.sql("SELECT format('%L, %L, %s', card, ref, lot), lot FROM trib.taken_package"
-                              f" WHERE card = (SELECT account FROM trib.card WHERE card_no = '{card}')")
+                              f" WHERE card = (SELECT account FROM trib.card WHERE {self.chain.is_card(card)})")
 
         self.assert_noticed("taken_package", f"DELETE FROM trib.taken_package WHERE lot = {row[1]}",
                             f"INSERT INTO trib.taken_package VALUES ({row[0]})")
@@ -277,6 +277,22 @@ class Changeover(ImportCase):
 
 @pytest.mark.slow(seconds=4)
 class PaidMember(ImportCase):
+    def test_a_number_within_a_package_s_id_is_stored_nowhere_and_comes_back(self):
+        card, phone, out = "6222731904468215", "13800130001", self.path("back")
+        store = self.b["store"]  # the other test sends back the first store
+        files = self.cards(card, phone, store=store), *self.packages(
+            *((n, f"K{n}-1", "massage", 12, 5, 799, "") for n in (card, phone)))
+        self.do("run", *files)
+        self.chain.wait_at_rest(self.b)
+
+        again = self.do("run", *self.packages(*((prefix + n, f"K{n}-1", "massage", 12, 5, 799, "")
+                                                for prefix, n in (("", card), ("86", phone)))))
+        self.do("back", store, files[0], "--out", out + ".csv")
+
+        self.assertEqual(sums(again, "new", "taken_before"), [(store, "massage", 0, 2)])
+        self.assertCountEqual([row["ref"] for row in read_csv(out + "-packages.csv")], [f"K{card}-1", f"K{phone}-1"])
+        self.assertEqual(card_leaks.find(self.chain, phone), {})
+
     def test_a_card_goes_back_only_when_its_membership_is_refunded(self):
         publish(self.chain, {**RULES, "tiers": [{"name": "gold"}],
                              "memberships": [{"id": "year", "tier": "gold", "months": 12, "price": 120000}]})

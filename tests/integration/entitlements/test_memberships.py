@@ -1,19 +1,15 @@
 """Paid memberships through the tills' and HQ's APIs. All clocks of a chain show the days of the worked cases."""
 
 import datetime
-import functools
 import json
-import unittest
 
 import pytest
 
 from approvers import Approvers
-from cards_case import Cards
-from clock_host import HAS_FAKETIME
-from dated_chain import DatedChain
+from dated_chain import DatedCase
 from harness import http, wait_until
 from hostile import DAY, HostileCase
-from incarnations_case import REASON, IncarnationsCase
+from incarnations_case import REASON
 from tier_rules import TEA, publish, wait_queued
 from wire import entries
 
@@ -42,39 +38,12 @@ def period(sale):
     return sale["membership"]["first_day"], sale["membership"]["last_day"]
 
 
-@unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
-class MembershipsCase(Cards, IncarnationsCase):
-    """Stores a and b. Each test ends with a books check."""
-
-    first_day = "2027-03-10"
-
-    @classmethod
-    def setUpClass(cls):
-        cls.chain = cls.enterClassContext(DatedChain(cls.first_day))
-        publish(cls.chain, RULES)
-
-    def setUp(self):
-        self.a, self.b = self.chain.store("0101"), self.chain.store("0102")
-
-    def tearDown(self):
-        self.chain.wait_booked()
-        self.assertEqual(self.chain.sql("SELECT reason, detail FROM trib.quarantine"), [])
-        status, output = self.chain.tribctl_status("books", "check")
-        self.assertEqual(status, 0, output)
-
-    def new_card(self, **more):
-        card = self.number()
-        self.call(self.a, "cards", card_no=card, **more)
-        self.wait_for(self.a)
-        return card
+class MembershipsCase(DatedCase):
+    first_day, rules = "2027-03-10", RULES
 
     def buy(self, host, card, plan="gold-month", **more):
         return self.order(host, "sales", card_no=card, membership=plan,
                           tenders=[{"type": "cash", "amount": PRICES[plan]}], **more)
-
-    def cashier(self, host):
-        code = self.chain.tribctl("lane", "pair", "--lane", "7", node=host)["code"]
-        return {**host, "token": http(f"{host['url']}/v1/pair", "POST", None, {"code": code})[2]["token"]}
 
     def at_books(self, card):
         return self.at_hq("GET", f"accounts/{self.account(card)}")
@@ -109,28 +78,6 @@ class MembershipsCase(Cards, IncarnationsCase):
         due = self.call(host, "quotes", 200, card_no=card, lines=lines)["payable"]
         sale = self.order(host, "sales", card_no=card, lines=lines, tenders=[{"type": "cash", "amount": due}])
         return [tier for tier in TIERS if {"rule": f"{tier}-free", "amount": 6000} in sale["discounts"]]
-
-    def revenue(self, *stores):
-        self.chain.wait_booked()
-        return [int(self.chain.sql("SELECT coalesce(sum(credit - debit), 0) FROM book.trial_balance"
-                                   f" WHERE ledger_account = 'revenue({store})'")[0][0]) for store in stores]
-
-    def turn_to(self, day, clock="12:00", business_day=None, offline=()):
-        """Daemons that start learn at once that all clocks agree. The cancel of an order that never arrived shows a
-        host's business day."""
-        for host in (self.a, self.b):
-            self.wait_for(host)
-        nodes = [self.chain.hq(), self.chain.relay(1), self.a, self.b, *offline]
-        for node in nodes:
-            self.chain.kill(node)
-        self.chain.set_time(day, clock)
-        for node in nodes:
-            self.chain.start(node)
-        wait_until(lambda: self.chain.is_online(self.a) and self.chain.is_online(self.b))
-        for host, expected in ((self.a, day), (self.b, business_day or day)):
-            cancel = functools.partial(self.ask, host, "POST", body={"verb": "sale"})
-            wait_until(lambda c=cancel, e=expected:
-                       c(f"orders/x{next(self.numbers)}/cancel")[1].get("business_day") == e)
 
     def entity_figures(self, month="2027-01"):
         """(result, {account: credit less debit in the vouchers}) of the entity of store a."""
@@ -855,12 +802,29 @@ class ClosedMonth(MembershipsCase):
 
 @pytest.mark.slow(seconds=3)
 class LyingHost(HostileCase):
-    n_stores = 3
+    n_stores = 4
 
     @classmethod
     def prepare(cls):
         cls.version = publish(cls.chain, {**RULES, "points": [], "memberships": RULES["memberships"][:4] + [
-            RULES["memberships"][-1]]})
+            RULES["memberships"][-1],
+            {"id": "gym", "tier": "gold", "days": 7, "price": 900, "includes": [{"sku": "entry", "per_day": 1}]}]})
+
+    def test_only_what_the_plan_includes_on_one_day_is_booked_as_included(self):
+        store, m = self.take("0104"), entries()
+        store.header = {"rules_version": self.version}
+
+        def line(sku="entry", plan="gym", pieces=1):
+            return m.SaleLine(sku=sku, qty_milli=1000, amount=0,
+                              included=m.Included(plan=plan, pieces=pieces, amount=6000, last_day=DAY))
+        for n, lines in enumerate([[line()], [line()] * 2, [line("tea")], [line(plan="gone")], [line(pieces=2)]]):
+            store.open(f"7300{n}")
+            store.write(f"7300{n}", sale=m.Sale(list_amount=0, payable=0, lines=lines,
+                                                tenders=[m.Tender(type="cash", amount=0)]))
+        store.book(1)
+
+        self.assertEqual(self.chain.sql(f"SELECT reason FROM trib.quarantine WHERE store = {store.node} ORDER BY seq"),
+                         [["mispriced"]] * 3 + [["inconsistent"]])
 
     def test_only_the_plans_price_tier_and_length_are_booked(self):
         store, m = self.take("0101"), entries()

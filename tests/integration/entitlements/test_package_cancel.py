@@ -7,7 +7,6 @@ import concurrent.futures
 import os
 import pathlib
 import random
-import time
 import unittest
 
 import pytest
@@ -16,7 +15,7 @@ import sheets
 from approvers import Approvers
 from clock_host import HAS_FAKETIME
 from dated_chain import DatedChain
-from harness import BUILD, http, wait_until
+from harness import BUILD, http, later, wait_until
 from hq_case import WHY, HqCase
 from incarnations_case import REASON
 from test_packages import RULES, PackagesCase
@@ -308,9 +307,6 @@ class Race(CancelCase):
     def race(self, tills, cancel, lead_s):
         """Who has won. The use begins so much earlier than the cancellation, or later if that is negative.
         The delay only varies the race: the checks hold for any order."""
-        def later(seconds, act, *args):
-            time.sleep(max(seconds, 0))
-            return act(*args)
         card, sold = self.bought()
         self.use(self.a, card, uses=11)
         self.wait_for(self.a)

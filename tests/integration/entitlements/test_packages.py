@@ -508,6 +508,38 @@ class OtherHosts(WantsCase):
         return store.write(card, [store.effect(lot, -principal, principal - amount)], sale=entries().Sale(
             list_amount=amount, payable=amount, tenders=[entries().Tender(type="stored_value", amount=amount)]))
 
+    def test_what_the_balance_paid_is_taken_and_returns_only_to_its_lot(self):
+        store, m = self.b, entries()
+        store.header = {"rules_version": self.version}
+
+        def buy(card, taken=100):
+            store.open(card)
+            paying, other = store.top_up(card, 100), store.top_up(card, 100)
+            lot = store.lot(store.sale(card, 100, other) + 1)
+            store.terms[lot] = m.LotTerms(issuer=store.node, principal=79900, bonus=16100, issued_ms=NOW_MS,
+                                          item="massage", per_use=8000, last_day=DAY + 365)
+            store.write(card, [store.effect(lot, 79900, 16100), store.effect(paying, -taken)],
+                        top_up=m.TopUp(paid=79800, from_balance=100, tender="cash", package="massage",
+                                       account_type="default", gives=[m.RuleGive(rule="massage", bonus=16100)]))
+            return lot, paying, other
+
+        def refund(card, cash=79800, is_to_other=False, extra=0):
+            lot, *lots = buy(card)
+            into, back = lots[is_to_other], 79900 - cash
+            return store.write(
+                card, [store.effect(lot, -79900, -16100), store.effect(into, back + extra)],
+                refund_top_up=m.RefundTopUp(
+                    of_incarnation=1, of_seq=lot & 0xffffffff, amount=cash, rest=0, bonus=16100, issued_bonus=16100,
+                    cause="REFUND_BY_CUSTOMER", paid_out=m.Tender(type="cash", amount=cash), to_balance=back,
+                    slices_back=[m.SliceBack(lot=into, principal=back, issuer=store.node)]))
+
+        refund("7400")
+        lies = [refund("7401", cash=79801), refund("7402", is_to_other=True), refund("7403", extra=-1)]
+        lies.append(buy("7404", taken=1)[0] & 0xffffffff)
+        store.sync()
+
+        self.assertEqual(self.quarantined(store), lies)
+
     def test_a_store_cannot_choose_how_principal_and_bonus_are_split(self):
         lots = {card: self.buy(card) for card in ("7301", "7302", "7303", "7304")}
 

@@ -5,7 +5,6 @@ TRIB_TEST_RACES=100 races a hundred times against a till."""
 import concurrent.futures
 import os
 import random
-import time
 import unittest
 
 import pytest
@@ -13,7 +12,7 @@ import pytest
 import test_package_cancel
 from approvers import Approvers
 from clock_host import HAS_FAKETIME
-from harness import http, wait_until
+from harness import http, later, wait_until
 from hq_case import WHY, HqCase
 from incarnations_case import REASON
 from test_package_cancel import CancelCase, TwoEntities
@@ -179,9 +178,6 @@ class Refunds(RefundCase):
 
     def test_a_race_with_a_till_never_exceeds_the_receipt(self):
         """Each asks for 60 of 100. The delay only varies the race: the checks hold for any order."""
-        def later(seconds, act, *args):
-            time.sleep(max(seconds, 0))
-            return act(*args)
         hq, prng = self.chain.hq(), random.Random(RACES)
 
         with concurrent.futures.ThreadPoolExecutor(3) as pool:

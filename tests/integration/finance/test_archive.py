@@ -6,6 +6,7 @@ import unittest
 
 import pytest
 
+import card_leaks
 from archive import POSTGRES, citus_is_installed
 from archive_case import LIVE_SALES, MONTH, OLD_DAY, TEA, ArchiveCase, wait_until
 from harness import ChainError, http
@@ -49,6 +50,9 @@ class Archived(ArchiveCase):
         found["one account"] = self.chain.sql(
             f"SELECT v::text FROM book.account_history v WHERE {card.where} ORDER BY 1")
         return found
+
+    def test_the_archive_has_no_card_number(self):
+        self.assertEqual(card_leaks.find(self.chain), {})
 
     def test_the_old_sales_are_gone_except_those_that_were_refunded(self):
         self.assertEqual(self.live_sales, 3)

@@ -194,7 +194,7 @@ class Books(unittest.TestCase):
             [["1000", "1000", "sale"], ["9000", "8000", "top_up"], ["9000", "9000", "top_up"]])
         self.assertEqual(self.chain.sql(
             "select sum(principal), sum(bonus) from trib.holding join trib.card using (account)"
-            f" where card_no = '{CARD}01023' and unit = 1"), [["1000", "0"]])
+            f" where {self.chain.is_card(CARD + '01023')} and unit = 1"), [["1000", "0"]])
 
     def test_a_cancel_that_no_entry_says_is_found(self):
         found = self.assert_tampered(SECOND, "t1", "cancels", "2::smallint")
@@ -252,7 +252,7 @@ class Books(unittest.TestCase):
         self.assertEqual(self.check()[0], 0)
 
     def test_an_account_s_history_has_its_entries_of_all_stores(self):
-        (account,), = self.chain.sql(f"select account from book.card where card_no = '{CARD}'")
+        (account,), = self.chain.sql(f"select account from book.card where {self.chain.is_card(CARD)}")
         self.assertEqual(self.chain.sql(
             f"select store, kind, order_no, amount from book.account_history where account = '{account}'"
             " and kind in ('top_up', 'sale', 'refund') order by store, seq"),

@@ -23,7 +23,7 @@ class DailyProof(IncarnationsCase):
 
     def of_account(self, card):
         """SQL for the rows of the card's account."""
-        return f"account = (SELECT account FROM trib.card WHERE card_no = '{card}')"
+        return f"account = (SELECT account FROM trib.card WHERE {self.chain.is_card(card)})"
 
     def check(self, *more):
         self.chain.wait_booked()
@@ -121,8 +121,9 @@ class DailyProof(IncarnationsCase):
 
     def test_it_finds_a_row_that_is_gone(self):
         for table, rows, check in (("holding", f"{self.account} AND principal > 9999", "holding"),
-                                   ("card", f"card_no = '{self.old}'", "card")):
+                                   ("card", self.chain.is_card(self.old), "card")):
             with self.seeded(f"CREATE TABLE trib.kept AS SELECT * FROM trib.{table} WHERE {rows};"
+                             " ALTER TABLE trib.kept DROP COLUMN IF EXISTS is_empty;"  # a generated one
                              f" DELETE FROM trib.{table} WHERE {rows}",
                              f"INSERT INTO trib.{table} SELECT * FROM trib.kept; DROP TABLE trib.kept"):
                 answer = self.check()

@@ -64,8 +64,8 @@ class Liability(MonthsCase):
 
     def start_transit(self):
         """c gets value for a sale that is never booked."""
-        card = self.chain.sql("SELECT card_no FROM book.card JOIN book.liability USING (account)"
-                              " WHERE location = 'pool' AND principal = 50000")[0][0]
+        card = self.chain.sql_by_card("SELECT card FROM book.card JOIN book.liability USING (account)"
+                                      " WHERE location = 'pool' AND principal = 50000")[0][0]
         self.chain.kill(self.c)
         with self.chain.fault("store.down_after_commit"):
             self.chain.start(self.c)
@@ -109,7 +109,7 @@ class Liability(MonthsCase):
 
     def test_an_offline_store_is_named(self):
         def is_named():
-            self.chain.sql("UPDATE trib.incarnation SET last_seen = now() - interval '1 hour'"
+            self.chain.sql("UPDATE trib.reported_status SET is_reporting = false, last_seen = now() - interval '1 hour'"
                            " WHERE store = (SELECT store FROM trib.store WHERE code = '0201')")
             return "0201" in [store["store"] for store in self.get("liability")["coverage"]["behind"]]
         wait_until(is_named)

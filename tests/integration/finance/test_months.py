@@ -217,7 +217,7 @@ class RestoredWithoutNotes(ClosingCase):
         self.chain.cut(self.chain.relay(2), "reset")
         self.chain.set_day("2026-01-03")
         self.close(DECEMBER)
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.incarnation JOIN trib.store USING (store)"
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.incarnation_status JOIN trib.store USING (store)"
                                               " WHERE region = 1 AND down_applied < down_seq"))
         closed = self.reports()["settlement"]
         self.chain.restore(night)

@@ -175,7 +175,7 @@ class Packed(Trading, unittest.TestCase):
 
         left = self.pack(
             f"""UPDATE trib.tier_review SET asked = 'x', booking = {booking};
-            UPDATE trib.incarnation SET down_applied = {seq - 1} WHERE store = {SECOND};
+            UPDATE trib.reported_status SET down_applied = {seq - 1} WHERE store = {SECOND};
             INSERT INTO trib.redo (store, incarnation, seq, at_ms, account)
             VALUES ({SECOND}, 1, {seq - 2}, 0, gen_random_uuid())""",
             f"""SELECT min(no) FROM trib.booking;
@@ -208,7 +208,7 @@ class Packed(Trading, unittest.TestCase):
         (n_different, n_results, n_loose), = self.pack(arrange, f"""
             SELECT (SELECT count(*) FROM (TABLE before EXCEPT TABLE judged) d),
                 (SELECT count(DISTINCT refused) FROM before),
-                (SELECT count(*) FROM trib.down_log JOIN trib.incarnation USING (store, incarnation)
+                (SELECT count(*) FROM trib.down_log JOIN trib.incarnation_status USING (store, incarnation)
                     WHERE store = {SECOND} AND part IS NULL AND seq <= down_applied);
             ROLLBACK; BEGIN""")
 
@@ -222,7 +222,7 @@ class Packed(Trading, unittest.TestCase):
             SELECT 0, 1, seq, repeat('a', CASE WHEN seq = 305 THEN 9000 WHEN seq > 300 THEN 3000 ELSE 10 END)::bytea,
                 '', ''
             FROM generate_series(1, 308) seq;
-            UPDATE trib.incarnation SET down_applied = 308 WHERE store = 0"""
+            INSERT INTO trib.reported_status (store, incarnation, down_applied) VALUES (0, 1, 308)"""
 
         rows = self.pack(fill, """
             SELECT array_agg(seq ORDER BY seq) FROM trib.packed_head WHERE store = 0;

@@ -11,6 +11,7 @@ import io
 import json
 import os
 import subprocess
+import time
 import unittest
 import uuid
 
@@ -354,7 +355,7 @@ class Incidents(ReportCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.chain = cls.enterClassContext(Chain(stores=5, regions=1, online_wait_ms=10000))
+        cls.chain = cls.enterClassContext(Chain(stores=6, regions=1, online_wait_ms=10000))
         cls.users = Approvers(cls.chain)
 
     def trade_in(self, store):
@@ -381,6 +382,21 @@ class Incidents(ReportCase):
 
         wait_until(lambda: agrees(self.ask("today")[1]))
         wait_until(lambda: agrees(http(relay["url"] + "/v1/today", "GET", relay["token"])[2]))
+
+    def test_a_rush_of_sales_shares_batches_and_is_summed_completely(self):
+        """A machine that is too busy for 70 sales a second checks only the sum."""
+        trade, own = self.trade_in("0106")
+
+        began = time.monotonic()
+        for _ in range(200):
+            trade.sell(own, "60106", "ann", amount=7)
+        seconds = time.monotonic() - began
+        self.chain.wait_booked()
+
+        (batches,), = self.chain.sql(
+            "SELECT count(*) FROM trib.signed_head JOIN trib.store USING (store) WHERE code = '0106'")
+        self.assertLess(int(batches), 60 + 50 * seconds)  # a burst of 50, and those before the first sale
+        self.assertEqual(self.report("sales", "store=0106")["total"]["net"], 1400)
 
     def test_an_entry_in_quarantine_counts_once_when_it_is_repaired(self):
         trade, own = self.trade_in("0102")

@@ -81,7 +81,7 @@ class Reports(unittest.TestCase):
     def test_finance_of_one_region_sees_its_cards(self):
         self.chain.sql("create role finance2 login in role tributary_finance")
         self.chain.sql("insert into trib.region_role values ('finance2', 2)")
-        self.assertEqual([card for _, card in self.rows("finance2", "card")], ["60201"])
+        self.assertEqual([masked for *_, masked in self.rows("finance2", "card")], ["****1"])
         self.chain.sql("insert into trib.region_role values ('finance2', 1)")
         self.assertEqual(len(self.rows("finance2", "card")), 2)
 

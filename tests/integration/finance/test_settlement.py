@@ -195,10 +195,10 @@ class Settlement(MonthsCase):
 
         saved, *charges = self.chain.sql(
             f"BEGIN; UPDATE trib.journal SET bytes = ARRAY(SELECT b || {padding} FROM unnest(bytes) b)"
-            f" WHERE account @> ARRAY(SELECT account FROM trib.card WHERE card_no = '{card}');"
+            f" WHERE account @> ARRAY(SELECT account FROM trib.card WHERE {self.chain.is_card(card)});"
             "UPDATE trib.saved_charge SET creditors = NULL; DO $$ BEGIN PERFORM trib.save_charges('[]'); END $$;"
             "SELECT debtor, creditors FROM trib.saved_charge JOIN trib.card USING (account)"
-            f" WHERE card_no = '{card}'; {CHARGES.format('saved')}; ROLLBACK")
+            f" WHERE {self.chain.is_card(card)}; {CHARGES.format('saved')}; ROLLBACK")
 
         self.assertEqual((saved, charges), (["-1", ""], self.chain.sql(CHARGES.format("bonus"))))
 

@@ -6,7 +6,7 @@ import types
 
 BANDS = (10000, 50000, 100000, 500000)
 STEPS = ("top_ups", "spent", "refunds", "top_up_refunds", "expired", "adjustments", "imports", "rewards",
-         "package_cancels", "kept")
+         "package_cancels", "kept", "converted")
 LEAVES = ("spent", "top_up_refunds", "expired")
 
 

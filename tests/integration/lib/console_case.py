@@ -10,6 +10,7 @@ import datetime
 import io
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import unittest
@@ -38,6 +39,8 @@ FLAGS = ("--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", 
          "PreloadTopChromeWebUI,SpareRendererForSitePerProcess,ProactivelySwapBrowsingInstance,RenderDocument",
          # These flags and the last three features save processes, and the messages between them.
          "--disable-site-isolation-trials", "--enable-features=NetworkServiceInProcess2", "--in-process-gpu",
+         # A test's page is open too briefly to gain from the optimising compilers.
+         "--js-flags=--no-turbofan --no-maglev --no-flush-bytecode --single-threaded-gc --min-semi-space-size=16",
          "--host-resolver-rules=MAP 127.1.* 127.0.0.1",  # more addresses of a chain, each with its own cookies
          "--ignore-certificate-errors", *(("--no-sandbox",) if os.geteuid() == 0 else ()))
 DESKTOP, PHONE = (1366, 800), (390, 800)
@@ -61,6 +64,13 @@ const name = e =>
 return [...root.querySelectorAll(selector)].filter(e => e.checkVisibility() &&
   (text === null || name(e).some(n => [text].flat().includes(n?.trim()))) &&
   (!row || e.closest('tr')?.textContent.includes(row))).at(-1)"""
+BEGIN_TEXT = f"""const field = (() => {{ {FIND} }})(), text = arguments[3]
+if (!text || !['text', 'password', 'textarea'].includes(field?.type)) return [field, false]
+field.focus()
+field.select()
+return [field, document.activeElement === field && document.execCommand('insertText', false, text)]"""
+TYPED_KEYS = 2
+NEXT_FRAME = "requestAnimationFrame(() => requestAnimationFrame(arguments[0]))"
 CLICKABLE = "button, a, label, [role=option]"
 # It runs before each page, so that the outcome of a test does not depend on the machine's speed.
 PROBE = pathlib.Path(__file__).with_name("console_probe.js")
@@ -195,10 +205,14 @@ class Browser:
         self.click(text, ".me a, .me button")
 
     def type(self, label, keys):
-        """Replace what the field has."""
+        """Replace what the field has. The page is drawn after each key, so the beginning of a long text is entered at
+        once, as by an input method."""
+        beginning = re.match("[ -\ud7ff]*", str(keys))[0][:-TYPED_KEYS]
+
         def fill():
-            field = self.js(FIND, "input, textarea", label)
-            return field and (field.send_keys(Keys.CONTROL, "a", Keys.NULL, keys) or True)
+            field, is_begun = self.js(BEGIN_TEXT, "input, textarea", label, None, beginning)
+            rest = [str(keys)[len(beginning):]] if is_begun else [Keys.CONTROL, "a", Keys.NULL, keys]
+            return field and (field.send_keys(*rest) or True)
         self._until_done(fill, f"the field {label}")
 
     def choose(self, label, text):
@@ -233,7 +247,7 @@ class Browser:
             return self.js("const chart = echarts.getInstanceByDom(document.querySelector('.plot'));"
                            " return chart.getZr().storage.getRoots().some(e => e.type === 'text' && !e.ignore)")
         self._until_done(is_open, "a tooltip")
-        self.driver.execute_async_script("requestAnimationFrame(() => requestAnimationFrame(arguments[0]))")
+        self.driver.execute_async_script(NEXT_FRAME)
         return texts()
 
     def press(self, *keys):
@@ -350,7 +364,7 @@ class Browser:
         for language in ("zh", "en"):
             self.speak(language)
             wait_until(lambda: self.js("return probe.calls === 0 && probe.isStill()"), what="a still page")
-            self.keep(f"{name}.{language}.png")
+            self.draw(f"{name}.{language}.png")
             wrong = self.driver.execute_async_script(AXE) + self.faults()
             assert not wrong, f"{name}.{language}: {wrong}"
         self.resize(DESKTOP)
@@ -364,6 +378,13 @@ class Browser:
         self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {"media": ""})
         self.resize(DESKTOP)
         return text
+
+    def draw(self, file):
+        """Wait until the page is drawn, and keep its picture. In continuous integration nobody would look at that."""
+        if os.environ.get("CI"):
+            self.driver.execute_async_script(NEXT_FRAME)
+        else:
+            self.keep(file)
 
     def keep(self, file):
         """Keep a picture of the page."""

@@ -185,14 +185,15 @@ class Contract:
 
     def _check_message(self, response, error, where):
         """The error's texts must be those of the response's example for its code, or a message that
-        its schema lists. There the store is always 0101."""
+        its schema lists. There the store is always 0101, and a day 2026-11-22."""
         examples = response["content"]["application/json"]["examples"]
         said = self.resolve(examples[error["code"]])["value"]["error"]
         others = [message for schema in self.doc["components"]["schemas"].values()
                   if "x-other-messages" in schema and
                   schema["properties"]["error"]["properties"]["code"]["const"] == error["code"]
                   for message in schema["x-other-messages"]]
-        message = {language: re.sub(r"(门店|store) \d{4}", r"\1 0101", text)
+        message = {language:
+                   re.sub(r"(门店|store) \d{4}", r"\1 0101", re.sub(r"\d{4}-\d\d-\d\d", "2026-11-22", text))
                    for language, text in error["message"].items()}
         for name in ("type", "message", "retryable"):
             if name == "message" and message in others:

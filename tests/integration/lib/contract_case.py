@@ -19,7 +19,9 @@ SEEN = Seen(CONTRACT)
 MISUSE = Misuse(CONTRACT)
 STORE = "0107"
 
-CARD_CHANGES = ("unblockCard", "replaceCard", "linkCard", "mergeCards", "setPin", "setPhone")
+PAUSE_CHANGES = ("pauseCard", "resumeCard", "extendCard")
+CARD_CHANGES = (*PAUSE_CHANGES,
+                "unblockCard", "replaceCard", "linkCard", "mergeCards", "transfer", "setPin", "setPhone")
 
 # Answers that no client can cause: a code, or (operation, code or status); and the test that causes it.
 ELSEWHERE = {
@@ -54,6 +56,11 @@ ELSEWHERE = {
                                "test_points_that_pay_must_be_there_and_need_the_pin"),
     ("openCard", "forbidden"): ("tests/integration/counter/test_counter_rights.py",
                                 "test_only_a_manager_opens_a_card_of_another_type"),
+    "check_in_refused": ("tests/integration/salon/test_check_in.py",
+                         "test_a_check_in_needs_no_pin_and_posts_nothing_also_offline"),
+    **{("transfer", answer): ("tests/integration/salon/test_transfers.py",
+                              "test_the_giver_proves_it_and_a_repeat_changes_nothing")
+       for answer in (200, "order_conflict")},
     "uses_short": ("tests/integration/entitlements/test_packages.py",
                    "test_k3_an_offline_store_serves_twelve_uses_pro_rata_and_no_more"),
     "package_expired": ("tests/integration/entitlements/test_packages.py",
@@ -62,6 +69,8 @@ ELSEWHERE = {
         ("coupon_unavailable", "test_q6_q7_the_last_refund_returns_the_coupon_and_its_cancel_needs_it"),
         ("coupon_claimed", "test_q2_two_members_claim_one_single_use_code"),
         ("coupon_limit_reached", "test_q8_a_public_code_gives_exactly_its_limit"))},
+    **{("topUp", code): ("tests/integration/salon/test_package_from_balance.py", "test_it_is_refused_as_a_sale_is")
+       for code in ("insufficient_balance", "insufficient_here", "pin_required", "pin_wrong", "pin_locked")},
     ("topUp", "no_rule"): ("tests/integration/entitlements/test_packages.py", "test_bad_input_changes_nothing"),
     "store_limit_reached": ("tests/integration/recovery/test_stolen_host.py",
                            "test_a_till_learns_the_limit_and_whom_to_call"),
@@ -74,6 +83,9 @@ ELSEWHERE = {
         ("payment_unused", "test_case_20_an_unnoticed_payment_refuses_a_new_code_and_cash"),
         ("payment_pending", "test_case_10_a_manager_sells_with_a_pending_payment_but_tops_up_nothing"),
         ("payment_voided", "test_case_07_a_refused_order_leaves_its_payment_to_use_or_to_void"))},
+    **{answer: ("tests/integration/salon/test_pauses.py", "test_bad_input_has_its_own_message_and_changes_nothing")
+       for answer in ("paused", "pause_overlaps",
+                      *((operation, answer) for operation in PAUSE_CHANGES for answer in (200, "order_conflict")))},
     "in_old_system": ("tests/integration/cards/test_takeover.py", "test_money_is_in_one_system_at_a_time"),
     "pin_not_set": ("tests/integration/cards/test_takeover.py", "test_a_card_that_had_a_password_needs_a_new_pin"),
     "support_needed": ("tests/integration/cards/test_cards.py", "test_a_store_changes_only_so_many_cards_a_day"),

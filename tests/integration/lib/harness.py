@@ -20,6 +20,8 @@ import shutil
 import signal
 import subprocess
 import tempfile
+import time
+import unittest.mock
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 runpy.run_path(os.path.join(TOP, "deploy/trial/launch.py"))  # sets the search path
@@ -33,6 +35,7 @@ from programs import pick_psql, run_program  # noqa: E402
 text.is_quiet = True
 ChainError = text.ChainError  # for the tests, which import it from here
 BUILD = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build"))
+POSTGRES = os.path.join(TOP, "deploy/postgres.sh")
 DATA = os.path.join(os.path.dirname(TOP), "shared/data")
 WORDS = json.loads(pathlib.Path(TOP, "api/words.json").read_text("utf-8"))  # {kind: {code: [Chinese, English]}}
 # A test does in seconds what a store does in days, and an alert may open long after its cause. So a test chain lifts
@@ -44,7 +47,8 @@ LIFTED_QUOTAS = ("fetched_own", "fetched_points", "issued", "paid_out", "points_
 # store without a host are not due, because they wait for its next host.
 PROGRESS = """
     WITH active AS (
-        SELECT code, i.* FROM trib.incarnation i JOIN trib.store USING (store) WHERE store > 0 AND i.state = 'active'
+        SELECT code, i.* FROM trib.incarnation_status i JOIN trib.store USING (store)
+        WHERE store > 0 AND i.state = 'active'
     ), due(job) AS (
         SELECT 'settings' FROM active WHERE announced_kinds IS NULL
         UNION SELECT 'facts' FROM trib.facts_due JOIN active USING (store)
@@ -85,6 +89,12 @@ def wait_until(condition, bound=60, what="the condition", every=0.02):
     return value
 
 
+def later(seconds, act, *args):
+    """Delays one side of a race, unless `seconds` is negative. The test's checks must hold for any order."""
+    time.sleep(max(seconds, 0))
+    return act(*args)
+
+
 def scratch_dir(on_disk=False):
     """A new folder with a path short enough for sockets. It is in the run's folder, which is usually in memory."""
     return tempfile.mkdtemp(prefix="trib.", dir="/tmp" if on_disk else os.environ.get("TRIB_TEST_RUN", "/tmp"))
@@ -112,26 +122,35 @@ def read_rows(path, limit=None):
         return [row for row, _ in zip(rows, range(limit))] if limit else list(rows)
 
 
-def copy_template(directory, create):
-    """Put a copy of the template where deploy/postgres.sh expects the cluster of `directory`, unless one is there.
+def template_cluster():
+    """The data folder of a migrated, stopped cluster, which chains copy. The first call of a run creates it.
 
-    `create(folder)` must leave a migrated, stopped cluster in that folder. It is called once for each run.
-
-    The template is a migrated cluster, because `initdb` and the migrations take five times as long as a copy. Each
-    chain still runs its own server: tests kill it, and roles belong to a whole cluster. run.py puts the path of an
-    empty folder into TRIB_TEST_RUN, and removes it after the run. Without that variable, nothing is copied."""
-    home, target = os.environ.get("TRIB_TEST_RUN"), os.path.join(directory, "pg")
-    if not home or os.path.exists(os.path.join(target, "data")):
-        return
+    `initdb` and the migrations take five times as long as a copy. Each chain still runs its own server: tests kill it,
+    and roles belong to a whole cluster. run.py puts the path of an empty folder into TRIB_TEST_RUN, and removes it
+    after the run. Without that variable, the result is "".
+    """
+    home = os.environ.get("TRIB_TEST_RUN")
+    if not home:
+        return ""
     template = os.path.join(home, "data")
     with open(os.path.join(home, "lock"), "w", encoding="ascii") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not os.path.exists(template):
             shutil.rmtree(os.path.join(home, "pg"), ignore_errors=True)  # what a failed attempt left
-            create(home)
+            run_program([POSTGRES, "start", home], timeout=300)
+            try:
+                conninfo = run_program([POSTGRES, "conninfo", home]).strip()
+                run_program([os.path.join(BUILD, "ctl/tribctl"), "db", "migrate", "--dir", f"{TOP}/migrations",
+                             "--postgres", conninfo])
+                # Otherwise autovacuum would do this in each copy. Our own tables stay as a new chain has them.
+                (catalogs,), = database.query(conninfo, "SELECT string_agg(tablename, ', ') FROM pg_tables"
+                                                        " WHERE schemaname = 'pg_catalog'")
+                database.query(conninfo, f"VACUUM (FREEZE, ANALYZE) {catalogs}")
+                database.disconnect(home)
+            finally:
+                run_program([POSTGRES, "stop", home], timeout=300)
             os.rename(os.path.join(home, "pg", "data"), template)
-    os.makedirs(target, mode=0o700, exist_ok=True)
-    run_program(["cp", "-a", template, target])
+    return template
 
 
 class Numbered:
@@ -165,22 +184,15 @@ class Chain(cluster.Chain):
 
     def _new_hq(self, name, postgres):
         hq = super()._new_hq(name, postgres)
+        if "TRIB_TEST_RUN" in os.environ:  # a benchmark keeps the default
+            hq["settings"]["tier_review_s"] = 0
+            hq["settings"]["refill_delay_s"] = 2
         if not self.has_refills:
             hq["settings"]["refill_delay_s"] = 86400
         return hq
 
-    def _start_postgres(self):
-        if not self.own_cluster:
-            copy_template(self.dir, self._create_template)
-        return super()._start_postgres()
-
-    def _create_template(self, directory):
-        postgres = os.path.join(TOP, "deploy/postgres.sh")
-        run_program([postgres, "start", directory], timeout=300)
-        try:
-            self._migrate(run_program([postgres, "conninfo", directory]).strip())
-        finally:
-            run_program([postgres, "stop", directory], timeout=300)
+    def _template(self):
+        return None if self.own_cluster else template_cluster()
 
     def _create_hq(self, postgres):
         if not self.default_quotas:
@@ -309,6 +321,16 @@ class Chain(cluster.Chain):
         self.kill(node)
         self.start(node)
 
+    @contextlib.contextmanager
+    def hostile_parser(self, node, library):
+        """Restart a daemon, and let its parsers load tests/chaos/hostile.c as this library until the block ends."""
+        with tempfile.TemporaryDirectory(dir=self.dir) as folder:
+            self.kill(node)
+            with unittest.mock.patch.dict(os.environ, LD_LIBRARY_PATH=folder):
+                self.start(node)
+            os.symlink(os.path.join(BUILD, "tests/chaos/hostile.so"), os.path.join(folder, library))
+            yield
+
     def tribctl_status(self, *args, timeout=600):
         """Run tribctl against HQ; returns (exit status, output and errors)."""
         hq = self.hq()
@@ -363,7 +385,7 @@ class Chain(cluster.Chain):
     def _pending(self, hosts, with_reports):
         """Yields what keeps the chain from being at rest. The hosts are asked after the database, so that an entry
         which a host writes in between is noticed."""
-        progress = json.loads(self.sql(PROGRESS)[0][0])
+        progress = json.loads(database.query(self.hq()["postgres"], PROGRESS, is_prepared=True)[0][0])
         hq = self.health(self.hq())
         if not hq or not hq["ready"] or hq["books"] == "asking":
             yield f"HQ reports {hq}"

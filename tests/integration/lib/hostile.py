@@ -1,7 +1,6 @@
 """A store, and the relay before it, that sign what the test wants; the test writes the journal."""
 
 import contextlib
-import os
 import time
 import unittest
 
@@ -9,16 +8,11 @@ import zmq.utils.z85
 
 import wire
 from harness import Chain, http
+import card_seal
 from wire import BOOKED, PROTOCOL, UP, blake2b, entries, envelope, messages
 
 NOW_MS = int(time.time()) * 1000
 DAY = NOW_MS // 86400000
-
-
-def account_key_of(chain):
-    """The key that makes an account's id from a card's number."""
-    with open(os.path.join(chain.hq()["data"], "account.key"), encoding="ascii") as f:
-        return bytes.fromhex(f.read().strip())
 
 
 class FakeRelay:
@@ -32,7 +26,7 @@ class FakeRelay:
             certificate = messages().Signed.FromString(f.read())
         with open(f"{data}/hq.curve", "rb") as f:
             hq_curve = f.read()
-        self.account_key = account_key_of(chain)
+        self.account_key = chain.account_key()
         self.chain_id = messages().Certificate.FromString(certificate.payload).chain
         self.hq = wire.Dealer(chain.hq()["endpoints"]["listen"],
                               zmq.utils.z85.encode(hq_curve), curve)
@@ -110,10 +104,10 @@ class HostileStore:
         self.log.append(entry.SerializeToString())
         return entry.seq
 
-    def open(self, card):
+    def open(self, card, account_type="default", **fields):
         """Open the card's account."""
         return self.write(card, account_opened=entries().AccountOpened(
-            account_type="default", card_no=card.encode()))
+            account_type=account_type, **{**card_seal.fields(self.relay.account_key, card), **fields}))
 
     def top_up(self, card, paid):
         """An honest top-up; returns its lot."""

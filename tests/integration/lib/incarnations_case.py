@@ -115,7 +115,7 @@ class IncarnationsCase(Numbered, unittest.TestCase):
 
     def of_card(self, card, what="principal + bonus + in_transit"):
         return int(self.chain.sql(f"SELECT {what} FROM book.account_balance JOIN book.card"
-                                  f" USING (account) WHERE card_no = '{card}'")[0][0])
+                                  f" USING (account) WHERE {self.chain.is_card(card)}")[0][0])
 
     def exceptions(self):
         """[(kind, evidence)] of this test's store."""

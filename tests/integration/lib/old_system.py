@@ -49,13 +49,13 @@ def run(chain, *args, status=0):
 
 def balances(chain, prefix=""):
     """{card number: (principal, bonus, points)} in the books, wherever the value is."""
-    return {card: tuple(map(int, amounts)) for card, *amounts in chain.sql(
-        "SELECT c.card_no, coalesce(h.principal, 0), coalesce(h.bonus, 0), coalesce(h.points, 0) - a.points_owed"
+    return {card: tuple(map(int, amounts)) for card, *amounts in chain.sql_by_card(
+        "SELECT c.card, coalesce(h.principal, 0), coalesce(h.bonus, 0), coalesce(h.points, 0) - a.points_owed"
         " FROM trib.card c JOIN trib.account a USING (account) LEFT JOIN (SELECT account, sum(bonus) AS bonus,"
         " sum(principal) FILTER (WHERE unit = 1) AS principal, sum(principal) FILTER (WHERE unit = 2) AS points"
         " FROM (SELECT account, unit, principal, bonus FROM trib.holding"
         " UNION ALL SELECT account, unit, principal, bonus FROM trib.transit) x GROUP BY account) h USING (account)"
-        f" WHERE c.card_no LIKE '{prefix}%'")}
+    ) if card.startswith(prefix)}
 
 
 def balances_in(path):
@@ -85,6 +85,8 @@ def remainders_in(path):
 
 def remainders(chain):
     """The same in the books. A package that came twice would have no ref, and fail this."""
-    return {(card, ref): (package, int(uses), int(principal)) for card, ref, package, uses, principal in chain.sql(
-        "SELECT c.card_no, k.ref, p.package, p.uses_left, p.principal FROM book.package p"
-        " JOIN trib.card c USING (account) LEFT JOIN trib.taken_package k USING (lot) WHERE c.card_no LIKE '6225%'")}
+    rows = chain.sql_by_card(
+        "SELECT c.card, k.ref, p.package, p.uses_left, p.principal FROM book.package p"
+        " JOIN trib.card c USING (account) LEFT JOIN trib.taken_package k USING (lot)")
+    return {(card, ref): (package, int(uses), int(principal))
+            for card, ref, package, uses, principal in rows if card.startswith("6225")}

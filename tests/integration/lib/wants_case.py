@@ -264,14 +264,14 @@ class WantsCase(HostileCase):
     def held(self, card):
         """{node: (principal, bonus)} of the card's account, without empty ones."""
         rows = self.chain.sql("SELECT node, sum(principal), sum(bonus) FROM book.holding JOIN"
-                              f" trib.card USING (account) WHERE card_no = '{card}' AND unit ="
+                              f" trib.card USING (account) WHERE {self.chain.is_card(card)} AND unit ="
                               " 'value' GROUP BY node HAVING sum(principal + bonus) > 0")
         return {node: (int(principal), int(bonus)) for node, principal, bonus in rows}
 
     def under_way(self, card):
         """The card's value that is under way, and so in no holding."""
         (value,), = self.chain.sql("SELECT in_transit FROM book.account_balance JOIN trib.card"
-                                   f" USING (account) WHERE card_no = '{card}'")
+                                   f" USING (account) WHERE {self.chain.is_card(card)}")
         return int(value)
 
 

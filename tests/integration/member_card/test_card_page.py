@@ -258,6 +258,7 @@ class CardPage(PageCase):
 
         self.assertEqual((code_on(page)[:41], code_on(page)[-16:]), (own[:41], NO_TAGS))
         self.assertNotIn("Link WeChat", page.text)
+        self.assertRegex(self.chain.tribctl_status("member", "sign-ins", member["account"])[1], "wechat.*\n.*proof")
 
     def test_mc9_only_wechats_answer_about_a_real_user_in_this_browser_counts(self):
         openid = self.linked()["openid"]

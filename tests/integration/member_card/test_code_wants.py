@@ -45,9 +45,7 @@ class StolenHosts(MemberCodes, WantsCase):
         self.card = f"card{self.a.log.end}"
         raw = self.a.account(self.card)
         self.account = base64.b32encode(raw).decode().rstrip("=").lower()
-        self.a.write(self.card, account_opened=wire.entries().AccountOpened(
-            account_type="default", card_no=self.card.encode(), has_pin=True,
-            pin_sealed=wire.seal_for(self.relay.hq_key.public, raw + self.verifier)))
+        self.a.open(self.card, has_pin=True, pin_sealed=wire.seal_for(self.relay.hq_key.public, raw + self.verifier))
         self.lot = self.a.top_up(self.card, paid)
         self.a.give_back(self.card, self.lot, paid)
         self.a.sync()

@@ -277,6 +277,16 @@ class Posters(PaymentCase, MemberCodes):
         self.assertEqual(self.chain.tribctl("brand", "show"), before)
         self.assertIn("--brand:#767676;--accent:#707070;", Visitor(self.public).get("/style.css").html)
 
+    @pytest.mark.slow(seconds=2)
+    def test_a_logo_whose_parser_opens_a_file_is_refused_and_reported(self):
+        with self.chain.hostile_parser(self.chain.crm(), "libexpat.so.1"):
+            answer = self.call("POST", "/v1/crm/brand", logo(LOGO))
+
+        self.assertEqual(answer[1]["error"]["code"], "logo_not_image")
+        self.assertEqual(
+            self.chain.sql("SELECT evidence->>'parsed_file' FROM book.exception WHERE kind = 'parser_killed'"),
+            [["logo"]])
+
     def test_a_data_folder_without_the_brand_gets_it_from_the_database(self):
         crm = self.chain.crm()
         saved = self.call("POST", "/v1/crm/brand", {"terms": "章" * 5000, **logo(LOGO.ljust(16384))})

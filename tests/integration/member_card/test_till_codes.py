@@ -58,6 +58,16 @@ class TillCodes(MemberCodeCase):
     def needs_pin(self, host, code, amount):
         return self.call(host, "quotes", 200, card_no=code, amount=amount).get("pin_required", False)
 
+    def test_a_code_pays_once_for_a_package_from_the_balance(self):
+        for host in (self.a, self.b):
+            account, _ = self.member()
+            code, before = self.code_of(account), self.balance(account)[0]
+
+            self.top_up(host, code, 22000, package="wash", from_balance=3000)
+            self.top_up(host, code, 22000, "pin_required", package="wash", from_balance=3000)
+
+            self.assert_balance(account, before - 3000)
+
     @pytest.mark.quick
     def test_case_1_a_code_pays_offline_and_its_order_is_replayed_after_an_hour(self):
         self.open_own_store("0201")

@@ -26,7 +26,8 @@ from booted_chain import CONFIG, SERVICES, BootedChain  # noqa: E402
 CARD, PHONE, PIN = "6222021234567891", "13912345678", "739184"
 MEMBER, MEMBER_ZH, USER, EMPLOYEE = "Zebulon Quackenbush", "欧阳锦绣", "wilhelmina", "Thaddeus"
 PASSWORD, OLD_PASSWORD, MAIL = "correcthorse", "batterystaple", "zebulon@example.cn"
-PRIVATE = [CARD, PHONE, PIN, *MEMBER.split(), MEMBER_ZH, USER, EMPLOYEE, PASSWORD, OLD_PASSWORD, MAIL]
+PRIVATE = [CARD, PHONE, PIN, *MEMBER.split(), MEMBER_ZH, USER, EMPLOYEE, PASSWORD, OLD_PASSWORD, MAIL,
+           CARD.encode().hex()]
 REASON = f"asked by {MEMBER} {MEMBER_ZH} and {USER}, {PHONE}, card {CARD}, {MAIL}"
 POSTGRES = "host=/srv/db/pg user=tributary dbname=tributary"
 HQ, STORE = "http://127.0.0.1:7403", "http://127.0.0.1:7311"

@@ -147,13 +147,14 @@ class Troubles(AlertsCase):
         """As if a node that is stopped had been so for longer. HQ may still write its last report, so a trigger holds
         the time until the node is started."""
         self.chain.sql(f"""CREATE OR REPLACE FUNCTION public.held() RETURNS trigger LANGUAGE plpgsql AS
-                'BEGIN NEW.last_seen = now() - TG_ARGV[0]::interval; RETURN NEW; END';
+                $$ BEGIN RETURN jsonb_populate_record(NEW, jsonb_build_object(
+                    'last_seen', now() - TG_ARGV[0]::interval, 'is_reporting', false)); END $$;
             CREATE OR REPLACE TRIGGER held BEFORE UPDATE ON trib.{table} FOR EACH ROW WHEN (NEW.{row})
                 EXECUTE FUNCTION public.held('{ago}');
             UPDATE trib.{table} SET last_seen = NULL WHERE {row}""")
 
     def store_last_seen(self, code, ago):
-        self.last_seen("incarnation", f"store = {self.chain.sql(NUMBER % code)[0][0]}", ago)
+        self.last_seen("reported_status", f"store = {self.chain.sql(NUMBER % code)[0][0]}", ago)
 
     def test_only_a_store_that_is_offline_in_its_usual_hours_is_a_message(self):
         self.begin(east=1, west=2)
@@ -201,15 +202,17 @@ class Troubles(AlertsCase):
     def test_six_offline_stores_of_a_region_are_one_finding(self):
         self.begin(east=1, west=2)
         self.addCleanup(self.chain.sql, "DELETE FROM trib.incarnation WHERE store > 900;"
-                        " DELETE FROM trib.store WHERE store > 900")
+                        " DELETE FROM trib.reported_status WHERE store > 900; DELETE FROM trib.store WHERE store > 900")
 
         self.chain.sql("""INSERT INTO trib.store (store, code, region, entity, time_zone, cutoff_min, state)
             SELECT n, n, 1, 'default', 'Asia/Shanghai', 0, 'enrolled' FROM generate_series(901, 906) n;
             INSERT INTO trib.incarnation
             SELECT copy.* FROM trib.incarnation i, generate_series(901, 906) n, jsonb_populate_record(i,
-                jsonb_build_object('store', n, 'last_seen', now() - interval '8 days',
+                jsonb_build_object('store', n,
                                    'sign_key', sha256(n::text::bytea), 'curve_key', sha256(n::text::bytea))) copy
-            WHERE i.store = 1""")
+            WHERE i.store = 1;
+            INSERT INTO trib.reported_status (store, incarnation, last_seen)
+            SELECT n, 1, now() - interval '8 days' FROM generate_series(901, 906) n""")
 
         self.assertEqual(self.news(3), {"it": [["region_stores_offline"]], "east": [["region_stores_offline"]]})
 

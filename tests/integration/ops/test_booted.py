@@ -72,11 +72,14 @@ class Booted(BootedChain):
         self.assertEqual(self.run_there("stat -c '%U %a' /var/lib/trib-hq/alerts.state"), "trib-hq 600\n")
 
     def check_conversions(self, month):
-        """HQ's child process works in HQ's sandbox: it sets its limits, unpacks, converts GBK and writes files."""
+        """HQ's child process works under HQ's unit: it confines itself, unpacks, converts GBK and writes files."""
         token, hq = self.run_there("cat /var/lib/trib-hq/admin.token").strip(), "http://127.0.0.1:7403"
         packed = gzip.compress("类型,订单号,金额（元）\n消费,S1,12.00\n".encode("gbk"))
         self.assertEqual(self.till(token, hq, "till-lists", file=base64.b64encode(packed).decode()),
                          {"orders": [{"verb": "sale", "order_no": "S1", "amount": 1200}]})
+        file = self.run_there("cd /srv && printf 'Name,Price\\nTea,5\\n' >a.csv && python3 -m zipfile -c a.zip a.csv"
+                              " && base64 -w0 a.zip")
+        self.assertIn("Tea", self.till(token, hq, "catalog-files", file=file)["catalog"])
         for name in ("kingdee-jdy", "yonyou-u8"):
             mapping = pathlib.Path(TOP, f"deploy/examples/vouchers/{name}.json").read_text("utf-8")
             self.assertIn("file", self.till(token, hq, f"periods/{month}/voucher-file?entity=default", mapping=mapping))

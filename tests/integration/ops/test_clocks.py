@@ -154,7 +154,7 @@ class Clocks(unittest.TestCase):
         self.addCleanup(wait_until, lambda: self.chain.is_online(store), 60, "0101 is online, which")
         self.addCleanup(self.chain.start, store)
         self.chain.kill(hq)
-        self.chain.sql("update trib.incarnation set last_seen = now() + interval '1 year'")
+        self.chain.sql("update trib.reported_status set is_reporting = false, last_seen = now() + interval '1 year'")
         self.chain.start(hq)
         row = next(row for row in self.chain.tribctl("store", "list") if row["store"] == "0101")
         self.assertEqual((row["state"], row["last_seen"]), ("offline", None))

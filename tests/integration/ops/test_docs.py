@@ -19,7 +19,7 @@ import pytest
 
 import console_case
 import pages
-from harness import BUILD, TOP, cluster, processes_of, scratch_dir, wait_until
+from harness import BUILD, TOP, cluster, processes_of, scratch_dir, template_cluster, wait_until
 from machine import Machine
 
 # Swagger UI renders only the visible part of a long list.
@@ -120,11 +120,14 @@ class Languages(unittest.TestCase):
             self.assertLessEqual(set(quoted), {message[language] for message in said})
 
     def test_engineers_commands_have_what_they_name(self):
+        @functools.cache
+        def output(*argv):
+            return subprocess.run(argv, cwd=TOP, capture_output=True, text=True, check=True).stdout
+
         for path in ENGINEERS:
             for command in pages.read(path):
                 program, *words = shlex.split(command.text)
-                reported = "".join(subprocess.run([program, option], cwd=TOP, capture_output=True,
-                                                  text=True, check=True).stdout
+                reported = "".join(output(program, option)
                                    for option in ("--help", "--list") if option in ("--help", *words) or
                                    program.startswith("tests/bench/"))
                 for word in words:
@@ -142,7 +145,7 @@ class Languages(unittest.TestCase):
     @pytest.mark.quick
     def test_links_lead_somewhere(self):
         for path in sorted({*all_pages(), *map(translation_of, all_pages()), *ENGINEERS, "ARCHITECTURE.md",
-                            "CHANGELOG.md", *find("SECURITY*.md"), *find("docs/**/*.md")}):
+                            "CHANGELOG.md", "CONTRIBUTING.md", *find("SECURITY*.md"), *find("docs/**/*.md")}):
             with open(os.path.join(TOP, path), encoding="utf-8") as f:
                 links = re.findall(r"\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)", f.read())
             self.assertTrue(links or path.startswith("docs/internals/"), path)
@@ -234,13 +237,16 @@ class Site(unittest.TestCase):
                                       ("README.zh-CN", "电子钱包", "README.zh-CN.html"),
                                       ("README.zh-CN", "pngquant", "docs/internals/site.html")):
             with self.subTest(page=page, words=words):
-                driver.get(f"{url}/{page}.html")
-                driver.find_element("name", "query").send_keys(words)
+                if driver.current_url != f"{url}/{page}.html":
+                    driver.get(f"{url}/{page}.html")
+                query = driver.find_element("name", "query")
+                driver.execute_script("arguments[0].value = ''", query)
+                query.send_keys(words)
 
                 wait_until(lambda: expected in driver.execute_script("""
                     document.querySelector('[name=query]').dispatchEvent(new Event('keyup'))
                     return [...document.querySelectorAll('.md-search-result__link')].map(a => a.href).join()"""),
-                           what=f"a result in {expected}")
+                           bound=180, what=f"a result in {expected}")  # each page first builds the whole index
 
 
 class Judgement(unittest.TestCase):
@@ -317,9 +323,11 @@ class Commands(unittest.TestCase):
                                          ("sftp:li@nas.lan:/backups/hq", "/srv/backups"),
                                          ("/usr/share/doc/tributary", "/usr/local/share/doc/tributary")],
                                 {"HOME": "/root"}, there.command())
+        has_sample = "--sample" in pathlib.Path(TOP, path).read_text("utf-8")
         rooms = [os.path.join(BUILD, room) for room in ("ctl", "hq", "crm", "relay", "store-agent")]
         return pages.Reader(lambda: positions_of(os.path.join(home, "chain")),
                             {"HOME": home, "TRIB_BUILD": BUILD, "LC_ALL": locale,
+                             "TRIB_PG_TEMPLATE": "" if has_sample else template_cluster(),
                              "PATH": ":".join([*rooms, os.environ["PATH"]])})
 
     def follow(self, path, locale="C.UTF-8"):

@@ -102,7 +102,7 @@ class Calls(HqCase):
             "POST (cards/search|.*/member$|crm/(members/|member-searches|opt-outs))": {"phone": "13800135678"},
             "POST accounts/.*/adjust": {"bonus": 1},
             "POST accounts/.*/tier": {"tier": "gold", "until": "2099-01-01"},
-            "POST accounts/.*/merge": {"into": cls.other_account},
+            "POST accounts/.*/(merge|transfer)": {"into": cls.other_account},
             "POST import-files": {"file": base64.b64encode(b"card,balance\n7001,5\n").decode()},
             "POST imports$": {"rows": [{"card_no": "7001", "store": "0101"}]},
             "POST proposals$": {"subject": {"kind": "period", "id": "2020-01"}, "action": "close"},

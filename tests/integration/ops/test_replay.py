@@ -265,8 +265,8 @@ class History(unittest.TestCase):
         self.assertEqual(summary["unanswered"], 0)
         self.assertEqual(sum(k["count"] for k in summary["by_kind"].values()), len(rows))
         chain.wait_booked()
-        booked = chain.sql("select c.card_no, b.principal, b.points from book.account_balance b "
-                           "join book.card c on c.account = b.account")
+        booked = chain.sql_by_card("select c.card, b.principal, b.points from book.account_balance b "
+                                   "join book.card c on c.account = b.account")
         self.assertEqual({card: (int(principal), int(points))
                           for card, principal, points in booked}, expected_accounts(rows))
         status, output = chain.tribctl_status("books", "check")
@@ -336,8 +336,8 @@ class Travels(unittest.TestCase):
     def check_books(self, chain, rows):
         """The books are proved, and hold on each card what the rows left."""
         chain.wait_booked()
-        booked = chain.sql("SELECT c.card_no, b.principal + b.in_transit, b.points - b.points_owed "
-                           "FROM book.account_balance b JOIN book.card c ON c.account = b.account")
+        booked = chain.sql_by_card("SELECT c.card, b.principal + b.in_transit, b.points - b.points_owed "
+                                   "FROM book.account_balance b JOIN book.card c ON c.account = b.account")
         expected = expected_accounts(rows)
         held = {card: (int(principal), int(points)) for card, principal, points in booked}
         self.assertEqual({card: held[card] for card in held if held[card] != expected.get(card, (0, 0))},

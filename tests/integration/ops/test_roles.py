@@ -184,6 +184,26 @@ def recipient():
     return {"name": "it", "via": "wecom", "url": "https://robot.example/send?key=1", **WHY}
 
 
+@action("See the privacy notice and the retention period", "查看隐私政策和保存期限")
+def _(_case):
+    return ["GET privacy-notice", "GET retention", "GET retention/preview?years=3"]
+
+
+@action("Publish the privacy notice", "发布隐私政策")
+def _(_case):
+    return [("POST privacy-notice", {"zh": "政策", "en": "Notice", **WHY})]
+
+
+@action("Set the retention period", "设置保存期限")
+def _(_case):
+    return [("POST retention", {"years": 3, **WHY})]
+
+
+@action("Stop erasing idle members", "停止自动删除会员资料")
+def _(_case):
+    return [("POST retention/stop", WHY)]
+
+
 @action("List the recipients of alerts", "查看告警接收方")
 def _(_case):
     return ["GET alert-recipients"]
@@ -271,7 +291,7 @@ def _(_case):
 
 @action("Look at the stores' days", "查看门店日结")
 def _(case):
-    return ["GET days", f"GET days/0101/{today(case)}", "GET shifts", "GET cash-movements"]
+    return ["GET days", f"GET days/0101/{today(case)}", "GET shifts", "GET cash-movements", "GET staff-events"]
 
 
 @action("Compare and explain a day", "核对营业日、说明差异")
@@ -397,15 +417,27 @@ def _(case):
         ("block", {}), ("unblock", {}), ("pin", {"new_pin": "2580"}), ("replace", {"new_card_no": f"{card}R"}))]
 
 
+@action("Pause, or end a pause", "请假暂停、结束暂停")
+def _(case):
+    card = {"card_no": case.card()[0], **WHY}
+    return [("POST cards/pause", {**card, "days": 1}, "nothing_to_pause"), ("POST cards/resume", card, "not_paused")]
+
+
+@action("Extend for free", "免费延期")
+def _(case):
+    return [("POST cards/extend", {"card_no": case.card()[0], "days": 1, **WHY}, "nothing_to_pause")]
+
+
 @action("Link a second card", "绑定副卡")
 def _(case):
     card = case.card()[0]
     return [("POST cards/link", {"card_no": card, "new_card_no": f"{card}L", **WHY})]
 
 
-@action("Merge two accounts", "合并账户")
+@action("Merge two accounts, transfer between them", "合并账户、转卡")
 def _(case):
-    return [(f"POST accounts/{case.card()[1]}/merge", {"into": case.account, **WHY})]
+    path, body = f"POST accounts/{case.card()[1]}", {"into": case.account, **WHY}
+    return [(f"{path}/transfer", {**body, "of_txn": "0101-1-1"}, "transfer_refused"), (f"{path}/merge", body)]
 
 
 @action("Take over from the old system, go back", "从旧系统导入、转回旧系统")
@@ -413,6 +445,11 @@ def _(_case):
     return [("POST import-files", {"file": encoded("card,balance\n7001,5\n")}),
             ("POST import-permits", {"amount": 0, "points": 0, "cards": 1, "largest": 0, **WHY}),
             ("POST imports", {"rows": [{"card_no": "7001", "store": "0201"}], **WHY}), ("POST imports/0201/back", WHY)]
+
+
+@action("Export whole card numbers", "导出完整卡号")
+def _(_case):
+    return [("POST card-numbers/export", WHY)]
 
 
 @action("Adjust a balance", "调整余额")
@@ -438,6 +475,7 @@ def _(case):
 def _(case):
     case.expect(200, "boss", f"POST accounts/{case.account}/member", {"name": "王小明", "phone": "13800135678", **WHY})
     return [("POST cards/search", {"phone": "13800135678"}), f"GET accounts/{case.account}/member",
+            f"GET accounts/{case.account}/member/sign-ins",
             "GET members", "GET members/count", "GET members/export",
             ("POST members/names", {"accounts": [case.account]})]
 
@@ -518,11 +556,13 @@ def _(_case):
     return ["GET crm/appointments?store=0101"]
 
 
-@action("Book or mark an appointment, lift a no-show flag", "代客预约、登记预约状态、解除爽约标记")
+@action("Book or mark an appointment, enter time off, lift a no-show flag", "代客预约、登记预约状态和休假、解除爽约标记")
 def _(case):
     account = followed_account(case, case.card()[1])
     wish = {"store": "0101", "service": "none", "day": "2030-01-01", "time": "10:00"}
     return [(f"POST crm/accounts/{account}/bookings", wish, "no_such_service"),
+            ("POST crm/walk-in-bookings", {**wish, "note": "a"}, "no_such_service"),
+            ("POST crm/time-off", {"store": "0101", "resource": "none", "day": "2030-01-01"}, "no_such_resource"),
             ("POST crm/appointments/999999/mark", {"state": "arrived"}, "not_found"),
             (f"POST crm/accounts/{account}/lift-flag", {})]
 
@@ -650,7 +690,7 @@ def _(_case):
 
 @action("Change these settings", "更改服务商和商户的设置")
 def _(_case):
-    return [("POST crm/settings/member_page", {"values": {"privacy_url": "https://a.example/"}, **WHY})]
+    return [("POST crm/settings/member_page", {"values": {"page_footer": "ICP 7"}, **WHY})]
 
 
 @action("Test them, or stop a merchant's store payments", "测试这些设置，或停止商户的门店收款")

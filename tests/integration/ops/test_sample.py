@@ -16,6 +16,7 @@ import urllib.request
 
 import pytest
 
+import card_leaks
 import sheets
 from balances_reference import assert_balances
 from clock_host import HAS_FAKETIME
@@ -156,7 +157,7 @@ class Sample(unittest.TestCase):
         self.assertLessEqual({"new", "returning", "loyal"}, stages)
         self.assertEqual(self.column("SELECT unnest(tags) FROM crm.member"), ["coffee-lover"])
         self.assertEqual(len(self.chain.tribctl("segment", "list")), 1)
-        self.assertEqual(self.column("SELECT store FROM crm.appointment WHERE state = 'booked'"), ["0101"] * 6)
+        self.assertEqual(self.column("SELECT store FROM crm.appointment WHERE state = 'booked'"), ["0101"] * 8)
 
     def test_a_member_has_complained_and_the_printed_one_can_sign_in(self):
         phone, digits = re.search(r"sign in as (\d+); that card ends in (\d+)", self.said).groups()
@@ -197,6 +198,9 @@ class Sample(unittest.TestCase):
                                 " (SELECT count(*) FROM book.membership), (SELECT count(*) FROM trib.coupon_use)")
 
         self.assertNotIn("0", counts[0])
+
+    def test_a_member_has_checked_in(self):
+        self.assertEqual(self.column("SELECT qty FROM book.receipt_line WHERE sku = '100240'"), ["1000"])
 
     def test_named_employees_are_credited_and_two_prices_were_changed(self):
         wait_until(lambda: self.chain.tribctl("report", "staff")["unsummed_count"] == 0, what="the reports' sums")
@@ -352,11 +356,14 @@ class Sample(unittest.TestCase):
         self.assertEqual(stores, [["6", "2"]])
         self.assertGreaterEqual(len(days), WEEKS + DAYS + 1)
 
+    def test_no_card_number_is_readable_outside_the_stores(self):
+        self.assertEqual(card_leaks.find(self.chain), {})
+
     def test_the_printed_card_has_money_and_the_printed_user_may_approve(self):
         printed = self.chain.state["sample"]
 
         balance = self.column("SELECT b.principal + b.bonus + b.in_transit FROM book.account_balance b JOIN book.card c"
-                              f" ON c.account = b.account WHERE c.card_no = '{printed['card_no']}'")
+                              f" ON c.account = b.account WHERE {self.chain.is_card(printed['card_no'])}")
 
         self.assertIn(f"{printed['user']} sees every page. Look up the card {printed['card_no']}", self.said)
         self.assertGreater(int(balance[0]), 0)

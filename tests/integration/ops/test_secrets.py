@@ -7,7 +7,8 @@ import re
 import stat
 import unittest
 
-from harness import Chain
+import card_leaks
+from harness import Chain, http
 
 CARD = "6222021234567890123"
 PHONE, NAME = "13800135678", "王小明"
@@ -62,7 +63,7 @@ class Secrets(unittest.TestCase):
         got = self.chain.till("0101", "POST", "/v1/cards/search", {"phone": PHONE})[2]
         self.assertEqual(got["accounts"][0]["member"], {"name": NAME, "phone": "138****5678"})
         (whole,), = self.chain.sql("SELECT string_agg(encode(bytes, 'hex'), ' ') FROM trib.entry")
-        self.assertIn(CARD.encode().hex(), whole)
+        self.assertIn(b"***0123".hex(), whole)
         for word in (PHONE, NAME):
             self.assertNotIn(word.encode().hex(), whole)
         for node in self.chain.nodes():
@@ -72,6 +73,40 @@ class Secrets(unittest.TestCase):
                         text = f.read()
                     for word in (PHONE, NAME):
                         self.assertNotIn(word.encode(), text, os.path.join(folder, name))
+
+    def test_no_card_number_leaves_its_store_or_reaches_the_database_by_a_search_or_a_change(self):
+        chain, (replacing, linked, unknown) = self.chain, (f"62220299887766554{n}" for n in range(3))
+        why = f"lost {linked}, new {replacing}; order 202603010000123456, 2026-03-01, 100.00"
+        chain.sql("ALTER SYSTEM SET log_statement = 'all'")  # with their parameters
+        chain.sql("SELECT pg_reload_conf()")
+
+        for path, body in (("accounts/search", {}), ("cards/search", {}), ("cards/search", {"card_no": unknown}),
+                           ("cards/link", {"new_card_no": linked, "reason": "副卡6222 0299 8877 6655 41"}),
+                           ("cards/replace", {"card_no": linked, "new_card_no": replacing, "reason": why})):
+            status, _, answer = http(f"{chain.hq()['url']}/v1/{path}", "POST", chain.hq()["token"],
+                                     {"card_no": CARD, **body})
+            self.assertEqual(status, 200, answer)
+        for path, mistaken in (("cards/block", {"account": unknown}), (f"accounts/{unknown}/adjust", {"bonus": 1})):
+            http(f"{chain.hq()['url']}/v1/{path}", "POST", chain.hq()["token"], {**mistaken, "reason": "a mistake"})
+        chain.wait_at_rest()
+
+        self.assertCountEqual(chain.card_numbers().values(), [CARD, linked, replacing])
+        self.assertEqual(card_leaks.find(chain, unknown), {})
+        logged = [reason for reason, in chain.sql("SELECT reason FROM trib.action WHERE reason LIKE '%*%' ORDER BY id")]
+        self.assertEqual(logged, ["副卡**** **** **** **55 41", why.replace("62220299887766", "*" * 14)])
+        masked_in = " ".join(card_leaks.find(chain, "*******0123"))  # the search does find what is there
+        for name in ("dump of", "spool.db"):
+            self.assertIn(name, masked_in)
+
+    def test_the_books_check_notices_an_altered_number(self):
+        flip = "UPDATE trib.card SET sealed = set_byte(sealed, 20, get_byte(sealed, 20) # 1)"
+        self.chain.sql(flip)
+        self.addCleanup(self.chain.sql, flip)
+
+        status, output = self.chain.tribctl_status("books", "check")
+
+        self.assertEqual(status, 5, output)
+        self.assertIn("***0123", output)
 
     def test_the_books_show_the_card_masked(self):
         (masked,), = self.chain.sql("SELECT card_no_masked FROM book.account_balance")

@@ -25,11 +25,12 @@ NOT_MONEY = re.compile("|".join("""
     accounts behind cards changed check closed complete down_applied entries entries_read exception holdings_left_out
     id incarnation lag lane last_incarnation node open order_lane overtaken percent recovery_codes_left region regions
     seq left_out quarantined status stopped_at stores stores_running through unsigned uses voucher voucher_line
-    blocked unblocked new_phones open_items Proof.difference score
+    blocked unblocked new_phones open_items Proof.difference score StaffEvent.times years members idle_members
     account_sales active articles cashier_refunds imported line minutes new orders qty repeating top_up_cancelled total
     voided_points voided_coupons voided_days queued_cancelled queued_written_off
     PointsChange.* uses_left uses_cancelled Package.available_here CouponRule.* CouponCodes.from Proposal.first
-    uses_returned coupons_returned SalesReport.hour
+    uses_returned coupons_returned SalesReport.hour check_ins second_percent Calendar.seats
+    TransactionReceipt.included IncludedArticle.per_day IncludedArticle.left
     account_coupons into_coupons walk_in_orders queued sending decile failed attempts refused_for_value refused_for_pin
     proposal Campaign.limit Campaign.per_member control_percent ring hosts upgraded stopped_rings relays stores_received
 """.split()))

@@ -89,7 +89,7 @@ class Upgrade(unittest.TestCase):
     def applied(self, store):
         """Whether the store applied its whole down log."""
         return self.chain.sql(
-            "select 1 from trib.incarnation join trib.store using (store)"
+            "select 1 from trib.incarnation_status join trib.store using (store)"
             f" where code = '{store}' and down_applied = down_seq") != []
 
     @pytest.mark.slow(seconds=39)

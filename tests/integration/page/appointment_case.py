@@ -3,7 +3,7 @@
 import datetime
 
 from harness import wait_until
-from member_page import PageCase
+from member_page import PageCase, Visitor
 from message_case import CONSENT, ZONE
 
 CUT, DYE = "剪发", "染发"
@@ -29,6 +29,17 @@ class AppointmentCase(PageCase):
 
     def save_calendar(self, store="0101", **changes):
         return self.done("POST", f"crm/calendars/{store}", {**CALENDAR, **changes})
+
+    def code(self, store="0101"):
+        """Returns the name of a new device, and its code."""
+        name = f"前台平板{next(self.numbers)}"
+        return name, self.chain.tribctl("reception", "pair", store, name, "--reason", "a test")["code"]
+
+    def pair(self, store="0101"):
+        desk = Visitor(self.public)
+        desk.name, code = self.code(store)
+        self.assertIn("Appointments", desk.post("/reception/pair", code=code.lower()).text)
+        return desk
 
     def date(self, ahead):
         return str(self.day + datetime.timedelta(ahead))

@@ -2,6 +2,7 @@
 
 import datetime
 import html
+import json
 import re
 import time
 import urllib.request
@@ -22,15 +23,21 @@ WORK = """SELECT (SELECT count(*) FROM crm.subscription WHERE due_at <= now())
     + (SELECT count(*) FROM crm.refund WHERE due_at <= now())
     + (SELECT count(*) FROM crm.outbox WHERE state = 'sending' OR state = 'queued' AND due_at <= now()
         AND deadline > now())"""
-# Gives each card 6333… a subscription, with one of five `methods`.
+# Gives each card 6333… a subscription, with one of five `methods`. `cards` is {id: number} as JSON.
 SUBSCRIBE = """
     INSERT INTO crm.subscription (id, account, plan, method, merchant, agreement_id, price, months, terms, agreed_at,
                                   state, paid_until, due_at, tier)
     SELECT md5(card_no), account, 'gold-month', method, CASE method {merchants} END, md5(md5(card_no)), {price}, 1, '',
         '2027-03-01 12:00+08', 'active', '2027-03-31', '2027-03-24 09:00+08', 'gold'
-    FROM book.card, LATERAL (SELECT (ARRAY{methods})[1 + card_no::bigint % 5]) m(method)
+    FROM json_each_text('{cards}') n(id, card_no)
+    JOIN book.card ON card = n.id::uuid
+    CROSS JOIN LATERAL (SELECT (ARRAY{methods})[1 + card_no::bigint % 5]) m(method)
     WHERE card_no LIKE '6333%'
     RETURNING id, method"""
+
+
+def subscribe_all(chain, **terms):
+    return chain.sql(SUBSCRIBE.format(cards=json.dumps(chain.card_numbers()), **terms))
 
 
 class RenewalCase(PaymentCase):

@@ -13,6 +13,7 @@ STORES = ("0101", "0102", "0103")
 WHY = {"reason": "a test"}
 TIERS = ("silver", "swim", "gold", "platinum")  # each gives a tenth off the article of its name
 COUPON = 1000
+ENTRY = {"sku": "entry", "per_day": 1}
 CAMPAIGNS = {"welcome": {"trigger": "joined"}, "referral": {"trigger": "referred", "min_amount": 1}}
 RULES = {
     "name": "features", "account_types": [{"name": "default", "idle_days": 2000}],
@@ -22,13 +23,17 @@ RULES = {
     "top_ups": [{"id": "bonus", "steps": [{"paid": 10000, "bonus": 1500}], "bearer": {"hq": 100}}],
     "packages": [{"id": "massage", "uses": 4, "list": 3000, "price": 9900, "valid_days": 30,
                   "bearer": {"issuer": 100}}],
-    "memberships": [{"id": "gold-month", "tier": "gold", "months": 1, "price": 2500},
-                    {"id": "gold-year", "tier": "gold", "months": 12, "price": 26000},
+    "memberships": [{"id": "gold-month", "tier": "gold", "months": 1, "price": 2500, "includes": [ENTRY]},
+                    {"id": "gold-year", "tier": "gold", "months": 12, "price": 26000, "min_price": 20000,
+                     "includes": [ENTRY]},
+                    {"id": "swim-week", "tier": "swim", "days": 7, "price": 1500},
                     {"id": "swim-month", "tier": "swim", "months": 1, "price": 4000}],
     "promotions": [{"id": "ten", "group": "coupon", "type": "fixed", "value": COUPON, "issue": {"days": 365}},
                    {"id": "promised", "group": "coupon", "type": "fixed", "steps": [{"min": 3000, "value": 500}],
                     "issue": {"days": 365}}]}
-CALENDAR = {"services": [{"name": "cut", "minutes": 15}], "resources": [f"chair {n}" for n in range(50)],
+CHAIRS = [f"chair {n}" for n in range(40)]
+CALENDAR = {"services": [{"name": "cut", "minutes": 15}, {"name": "yoga", "minutes": 15, "resources": ["studio"]}],
+            "resources": [*CHAIRS, "studio"], "resource_details": [{"name": "studio", "seats": len(CHAIRS)}],
             "hours": dict.fromkeys("mon tue wed thu fri sat sun".split(), ["00:00-23:00"])}
 IS_CRM_IDLE = f"""
     SELECT 1 FROM crm.follower
@@ -45,7 +50,7 @@ IS_REVIEWED = """
 TAKEN = """
     SELECT trib.sint_of(x, 1), -trib.sint_of(x, 3), -trib.sint_of(x, 4)
     FROM trib.entry_at({}, {}, {}) e, trib.fields_of(e.bytes, 15) x
-    WHERE trib.int_of(x, 2) = 1"""
+    WHERE trib.int_of(x, 2) = 1 AND trib.sint_of(x, 3) <= 0"""
 
 
 class Refused(Mismatch):
@@ -141,7 +146,7 @@ class TableCase(RenewalCase):
         return node << 42 | incarnation << 32 | seq
 
     def taken_by(self, txn):
-        """[(lot, principal, bonus)] of a sale that stored value has paid."""
+        """[(lot, principal, bonus)] of an order that stored value has paid."""
         rows = wait_until(lambda: self.chain.sql(TAKEN.format(*self.entry(txn))), what=f"{txn} takes value, which")
         return [tuple(map(int, row)) for row in rows]
 

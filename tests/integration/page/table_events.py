@@ -4,9 +4,10 @@ must stay as it is."""
 from harness import wait_until
 from message_case import as_uuid
 from table_chain import RULES, STORES, WHY, refusal
+from table_days import pause, transfer_package, transfer_period
 from table_features import GATEWAYS, can_pay, is_on_page, proof_of, submit
 from table_model import HQ, ONLINE, Card, Lot, expect
-from table_money import refundable_lots
+from table_money import next_to_pay_out, refundable_lots
 from table_seed import ACTIONS, action
 
 
@@ -16,15 +17,38 @@ def any_cause(s):
     return cause, cause == "merchant"
 
 
+def own_sales(m):
+    """Only HQ refunds a sale that was transferred."""
+    return [sale for sale in m.sales if not sale.is_transferred]
+
+
+def touch_holders(s, sale):
+    """A use returns to its package, whoever has that now."""
+    for m in s.members:
+        if any(lot.id in m.lots for lot, _, _ in sale.taken):
+            s.touch(m)
+
+
+def number_new_lot(s, m):
+    """A receiver's new lot is named after HQ's decision."""
+    for lot in [lot for lot in m.lots.values() if lot.is_for_receiver and lot.value and lot.id < 1 << 42]:
+        del m.lots[lot.id]
+        (number,), = wait_until(lambda: s.case.chain.sql(
+            f"SELECT DISTINCT lot FROM book.liability WHERE account = '{as_uuid(m.account)}'"
+            f" AND lot <> ALL (ARRAY{list(m.lots)}::bigint[])"), what="the receiver has a new lot, which")
+        lot.id, m.lots[int(number)] = int(number), lot
+
+
 # Cancel
 
 def cancel(s, store, order_no, verb, **proof):
     expect("reversed", s.case.at(store, f"orders/{order_no}/cancel", verb=verb, **proof)["reversed"], True)
 
 
-@action(4, lambda s, m: [x for x in m.sales if x.store in s.case.stores and not x.refunded], "cancel")
+@action(4, lambda s, m: [x for x in own_sales(m) if x.store in s.case.stores and not x.refunded], "cancel")
 def cancel_sale(s, m, sale):
     s.note(sale.txn)
+    touch_holders(s, sale)
     cancel(s, sale.store, sale.order_no, "sale")
     s.books.refund(m, sale, sale.paid, sale.store, s.today)
     if sale.period:
@@ -32,7 +56,8 @@ def cancel_sale(s, m, sale):
 
 
 def lots_of_open_stores(s, m):
-    return [lot for lot in refundable_lots(m) if lot.order and lot.issuer in s.case.stores and can_pay(s, m)]
+    return [lot for lot in refundable_lots(m)
+            if lot.order and not lot.is_transferred and lot.issuer in s.case.stores and can_pay(s, m)]
 
 
 @action(1, lambda s, m: [x for x in lots_of_open_stores(s, m) if x.value == x.paid + x.issued_bonus], "cancel")
@@ -46,7 +71,7 @@ def can_cancel_refund(s, m, sale):
     """The member must still have all that the refund has given. A cancel fetches no value that a PIN guards (W8)."""
     refund = sale.last_refund
     return (refund and refund.order_no and refund.store in s.case.stores and can_pay(s, m)
-            and not (m.pin and refund.lots) and not any(lot.is_closed for lot, _, _ in sale.taken)
+            and not (m.pin and refund.lots) and not any(lot.is_closed or lot.is_transferred for lot, _, _ in sale.taken)
             and not any(x.has_coupon and sale.has_coupon for x in m.sales if x is not sale)
             and all(lot.principal >= x and lot.bonus >= y for lot, (x, y) in refund.lots.items()))
 
@@ -66,6 +91,7 @@ def due(s, m, sale):
 
 
 def refund_at_till(s, m, sale, expected, **body):
+    touch_holders(s, sale)
     store = s.random.choice([store for store in s.case.stores if store != sale.store])
     to = {"to": "stored_value"} if can_pay(s, m) and s.random.random() < 0.3 else {}
     order = s.order(store, "refunds", of={"txn": sale.txn}, **to, **body)
@@ -74,27 +100,33 @@ def refund_at_till(s, m, sale, expected, **body):
     expect("paid out", sum(tender["amount"] for tender in order["paid_out"]), 0 if to else others)
 
 
-@action(4, lambda s, m: [x for x in m.sales if x.tender not in GATEWAYS and due(s, m, x)], "refund elsewhere")
+@action(4, lambda s, m: [x for x in own_sales(m) if x.tender not in GATEWAYS and due(s, m, x)], "refund elsewhere")
 def refund_sale(s, m, sale):
     refund_at_till(s, m, sale, due(s, m, sale))
 
 
-@action(1, lambda s, m: [x for x in m.sales if x.period and x.period.days_kept is None and x.tender not in GATEWAYS
-                         and due(s, m, x) > 500], "refund elsewhere")
+@action(1, lambda s, m: [x for x in own_sales(m) if x.period and x.period.days_kept is None
+                         and x.tender not in GATEWAYS and due(s, m, x) > 500], "refund elsewhere")
 def refund_as_gesture(s, m, sale):
     refund_at_till(s, m, sale, 500, amount=500)
 
 
-@action(2, lambda s, m: not m.is_closed and [x for x in m.sales if x.tender not in GATEWAYS and due(s, m, x)],
-        "refund elsewhere")
+def sales_for_support(s, m):
+    received = [p.sale for p in m.periods if p.days_of_others is not None and not p.given_on]
+    return [x for x in [*(x for x in own_sales(m) if x.tender not in GATEWAYS), *received * 3] if due(s, m, x)]
+
+
+@action(3, lambda s, m: not m.is_closed and sales_for_support(s, m), "refund elsewhere")
 def refund_by_support(s, m, sale):
     """The seller loses the revenue, and issues the new lot."""
     s.note(sale.txn)
+    touch_holders(s, sale)
     amount = due(s, m, sale)
     expect("the preview", s.case.hq(f"transactions/{sale.txn}/refund")["amount"], amount)
     proposal = s.case.hq(f"transactions/{sale.txn}/refund", amount=amount, **WHY)
     (number,), = s.case.chain.sql(f"SELECT no FROM trib.card_decision WHERE request LIKE 'proposal {proposal['id']} %'")
     s.books.refund(m, sale, amount, sale.store, s.today, new_lot=s.case.nodes[sale.store] << 42 | int(number))
+    number_new_lot(s, m)
 
 
 @action(1, lots_of_open_stores, "refund elsewhere")
@@ -105,7 +137,8 @@ def refund_top_up(s, m, lot):
     other = next(store for store in s.case.stores if store != lot.issuer)
     expect("another store's refund", refusal(s.order, other, "refunds", **body), "insufficient_here")
     order = s.order(lot.issuer, "refunds", **body)
-    expect("the refund", order["amount"], s.books.pay_out(m, lot, is_by_merchant, lot.issuer))
+    expect("paid out", sum(tender["amount"] for tender in order["paid_out"]),
+           s.books.pay_out(m, lot, is_by_merchant, lot.issuer))
 
 
 def cancel_on_page(s, m, its_id, amount):
@@ -117,7 +150,8 @@ def cancel_on_page(s, m, its_id, amount):
     return "MC" + page.values("offer")[0][:24]
 
 
-@action(2, lambda s, m: is_on_page(s, m) and [x for x in m.sales if x.period and due(s, m, x)], "refund elsewhere")
+@action(2, lambda s, m: is_on_page(s, m) and [x for x in own_sales(m) if x.period and due(s, m, x)],
+        "refund elsewhere")
 def refund_period_on_page(s, m, sale):
     txn = s.case.online_txn(cancel_on_page(s, m, sale.txn, due(s, m, sale)))
     s.books.refund(m, sale, due(s, m, sale), ONLINE, s.today, new_lot=s.case.lot_of(txn))
@@ -125,10 +159,12 @@ def refund_period_on_page(s, m, sale):
 
 @action(1, lambda s, m: is_on_page(s, m) and [lot for lot in m.packages() if lot.due(False)], "refund elsewhere")
 def refund_package_on_page(s, m, lot):
-    cancel_on_page(s, m, lot.id, s.books.close_lot(m, lot, False, lot.issuer))
+    cancel_on_page(s, m, lot.id, lot.due(False))
+    s.books.cancel_onto_card(m, lot, False)
+    number_new_lot(s, m)
 
 
-@action(1.5, lambda s, m: can_pay(s, m) and m.packages(), "refund elsewhere")
+@action(3, lambda s, m: can_pay(s, m) and m.packages(), "refund elsewhere")
 def refund_package_at_hq(s, m, lot):
     """HQ pays if no store can."""
     (cause, is_by_merchant), has_store = any_cause(s), lot.issuer in s.case.stores
@@ -136,13 +172,14 @@ def refund_package_at_hq(s, m, lot):
     s.case.hq(f"accounts/{m.account}/packages/{lot.id}/cancel", cause=cause, expected_amount=lot.due(is_by_merchant),
               to="stored_value" if has_store else "cash", **WHY)
     if has_store:
-        s.books.close_lot(m, lot, is_by_merchant, lot.issuer)
+        s.books.cancel_onto_card(m, lot, is_by_merchant)
     else:
         s.books.pay_out(m, lot, is_by_merchant, HQ)
+    number_new_lot(s, m)
 
 
 def refundable_payments(s, m):
-    return [p for p in m.payments if p.state == "credited" and m.status == "active"
+    return [p for p in m.payments if p.state == "credited" and m.status == "active" and not p.bought.is_transferred
             and (p.bought in refundable_lots(m) if isinstance(p.bought, Lot) else due(s, m, p.bought))]
 
 
@@ -217,7 +254,7 @@ def merge(s, gone, m):
     else:
         m.name, m.phone, m.needs_proof = gone.name, gone.phone, False
     for name in ("kin", "cards", "former_phones", "points", "coupons", "sales", "periods", "subscriptions", "payments",
-                 "appointments", "tickets", "ended_sessions", "ended_passes", "joiners", "promised"):
+                 "appointments", "tickets", "ended_sessions", "ended_passes", "joiners", "promised", "check_ins"):
         setattr(m, name, getattr(m, name) + getattr(gone, name))
     m.lots.update(gone.lots)
     m.keep_refunds()
@@ -255,15 +292,20 @@ def erase(s, m, _):
 @action(1, lambda s, m: not m.is_closed or has_value(s, m), "closing the account")
 def close_account(s, m, _):
     cause, is_by_merchant = any_cause(s)
-    refunds = [(period.sale, period.due(s.today)) for period in m.queue()]
-    amount = sum(s.books.refund(m, sale, fen, HQ, s.today) for sale, fen in reversed(refunds) if fen)
-    amount += sum(s.books.pay_out(m, lot, is_by_merchant, HQ) for lot in refundable_lots(m))
+    periods = sorted((p for p in m.queue() if p.sale), key=lambda p: (-p.first_day.toordinal(), p.sale.store))
+    refunds = [(period.sale, period.due(s.today)) for period in periods]
+    s.books.received = {}
+    amount = sum(s.books.refund(m, sale, fen, HQ, s.today, is_by_merchant=is_by_merchant)
+                 for sale, fen in refunds if fen)
+    while lots := refundable_lots(m):
+        amount += s.books.pay_out(m, next_to_pay_out(lots), is_by_merchant, HQ)
+    s.books.received = None
     expect("the preview", s.case.hq(f"accounts/{m.account}/closing?cause={cause}")["amount"], amount)
     s.case.hq(f"accounts/{m.account}/close", cause=cause, expected_amount=amount, to="cash", **WHY)
 
     for period in reversed(m.unfinished(s.today)):
         if period.sale is None:
-            period.days_kept = period.days_begun(s.today)
+            period.days_kept, period.ended_on = period.days_begun(s.today), s.today
     m.is_closed, m.points, m.coupons = True, min(m.points, 0), 0
     m.promised.clear()
     m.end_session(s.case.step)
@@ -305,6 +347,7 @@ def restore(case):
 
     dump, epoch = case.chain.dump(), case.chain.state_of_books()[1]
     kept = [a for a in ACTIONS if a.run.__name__ in ("top_up", "buy_package", "buy_membership", "start_payment")]
+    kept += [a for a in ACTIONS if a.run in (pause, transfer_package, transfer_period)]
     case.each(lambda s: s.act(s.members, kept))
     case.rest()
     case.chain.kill(case.chain.crm())

@@ -5,10 +5,9 @@ import re
 from harness import wait_until
 from member_page import PIN
 from message_case import CONSENT, as_uuid
-from table_chain import CALENDAR, COUPON, TIERS, WHY, refusal
+from table_chain import CHAIRS, COUPON, TIERS, WHY, refusal
 from table_model import (DAY, ONLINE, Appointment, Card, Joiner, Lot, Member, Payment, Period, Sale, Session,
                          Subscription, expect)
-from table_money import stored_part
 from table_seed import action
 
 TENDERS, GATEWAYS = ("cash", "bank_card"), ("wechat", "alipay")
@@ -101,21 +100,26 @@ def follow_referrals(s):
 
 def new_lot(s, txn, paid, rule, **more):
     """`rule` is that of a package, or of the top-ups' bonus."""
-    lot = Lot(s.case.lot_of(txn), txn.split("-")[0], paid, **more)
+    lot = Lot(s.case.lot_of(txn), txn.split("-")[0], paid, txn=txn, **more)
     if "uses" in rule:
         lot.issued_bonus, lot.per_use = rule["uses"] * rule["list"] - paid, rule["list"]
-        lot.last_day = s.today + DAY * rule["valid_days"]
+        lot.begins_on, lot.valid_days = s.today, rule["valid_days"]
     elif paid >= rule["steps"][0]["paid"]:
         lot.issued_bonus = rule["steps"][0]["bonus"]
     return lot
 
 
-def add_sale(s, m, kind, order, paid, stored, tender, **more):
+def taken_by(s, m, order, stored, is_use=False):
     """The model takes from the entry which lots have paid, because that depends on which store held them."""
     taken = [(m.lots[lot], *parts) for lot, *parts in s.case.taken_by(order["txn"])] if stored else []
+    expect("stored value taken", sum(principal + bonus for _, principal, bonus in taken), stored)
+    expect("packages taken", [bool(lot.per_use) for lot, _, _ in taken], [is_use] * len(taken))
+    return taken
+
+
+def add_sale(s, m, kind, order, paid, stored, tender, **more):
+    taken = taken_by(s, m, order, stored, kind == "use")
     sale = Sale(kind, order["txn"].split("-")[0], order["txn"], order.get("order_no"), paid, tender, taken, **more)
-    expect("stored value taken", stored_part(sale), stored)
-    expect("packages taken", [bool(lot.per_use) for lot, _, _ in taken], [kind == "use"] * len(taken))
     return s.books.sell(m, sale)
 
 
@@ -146,6 +150,14 @@ def buy_package(s, m, rule):
     pay_in(s, m, rule["price"], rule, package=rule["id"])
 
 
+@action(10, lambda s, m: can_pay(s, m) and m.balance() and s.case.rules["packages"])
+def buy_package_from_balance(s, m, rule):
+    stored = min(m.balance(), s.random.choice([4000, rule["price"]]))
+    rest = {"paid": rule["price"] - stored, "tender": s.random.choice(TENDERS)} if stored < rule["price"] else {}
+    order = s.order(s.any_store(), "top-ups", **proof_of(m), package=rule["id"], from_balance=stored, **rest)
+    s.books.top_up(m, new_lot(s, order["txn"], rule["price"], rule, order=order, taken=taken_by(s, m, order, stored)))
+
+
 @action(5, can_pay)
 def buy_goods(s, m, _):
     store, amount = s.any_store(), s.random.choice([1000, 2000])
@@ -156,11 +168,13 @@ def buy_goods(s, m, _):
     sell(s, m, store, "goods", len(TIERS) * amount - discount, body, discount=discount, has_coupon=has_coupon)
 
 
-@action(5, lambda s, m: can_pay(s, m) and [lot for lot in m.packages() if s.today <= lot.last_day])
+@action(5, lambda s, m: can_pay(s, m)
+        and any(s.today <= x.last_day and not x.is_paused(s.today) for x in m.packages()))
 def use_package(s, m, _):
     order = s.order(s.any_store(), "sales", **proof_of(m), package="massage", uses=1)
-    price = m.lots[int(order["lot"])].per_use
-    add_sale(s, m, "use", order, price, price, None)
+    lot = m.lots[int(order["lot"])]
+    expect("the package is paused", lot.is_paused(s.today), False)
+    add_sale(s, m, "use", order, lot.per_use, lot.per_use, None)
 
 
 @action(3, lambda s, m: can_pay(s, m) and [rule for rule in s.case.rules["promotions"] if rule["id"] == "ten"])
@@ -186,8 +200,9 @@ def wants_days(s, m):
 @action(9, wants_days)
 def buy_membership(s, m, _):
     plans = s.case.rules["memberships"]
-    (plan,) = s.random.choices(plans, [3 if plan["months"] == 1 else 1 for plan in plans])
-    sale = sell(s, m, s.any_store(), "membership", plan["price"], {"membership": plan["id"]})
+    (plan,) = s.random.choices(plans, [3 if plan.get("months") == 1 else 1 for plan in plans])
+    agreed = {"price": plan["min_price"]} if "min_price" in plan and s.random.random() < 0.5 else {}
+    sale = sell(s, m, s.any_store(), "membership", (agreed or plan)["price"], {"membership": plan["id"], **agreed})
     m.add_period(plan, sale, s.today, s.case.entry(sale.txn))
 
 
@@ -205,7 +220,7 @@ def get_award(s, m, _):
 
 def plans_to_renew(s, m):
     taken = [x.plan["tier"] for x in m.active_subscriptions()]
-    return [plan for plan in s.case.rules["memberships"] if plan["months"] == 1 and plan["tier"] not in taken
+    return [plan for plan in s.case.rules["memberships"] if plan.get("months") == 1 and plan["tier"] not in taken
             and m.renewable_plan(plan["tier"]) == plan["id"] and m.paid_until(plan["tier"]) >= s.today]
 
 
@@ -306,16 +321,17 @@ def finish_payment(s, m, payment):
 
 # Appointments, tickets and consent
 
-@action(3, lambda s, m: m.phone and not m.is_closed)
-def book_appointment(s, m, _):
-    """Any 400 seeds in a row have their own chairs and hours."""
+@action(3, lambda s, m: m.phone and not m.is_closed and [False, True])
+def book_appointment(s, m, is_in_class):
+    """Any 320 seeds in a row have their own chairs and hours, and find a seat in the studio's class."""
     store, day = s.any_store(), s.today + 15 * DAY
-    turn, chair = divmod(s.number % 400, len(CALENDAR["resources"]))
+    turn, chair = divmod(s.number % 320, len(CHAIRS))
     hour, quarter = divmod(turn * 11 + s.counts["book_appointment"] % 11, 4)
+    service, resource = ("yoga", "studio") if is_in_class else ("cut", CHAIRS[chair])
     s.note(store)
-    answer = s.case.hq(f"crm/accounts/{m.account}/bookings", store=store, service="cut", day=str(day),
-                       time=f"{hour:02}:{15 * quarter:02}", resource=CALENDAR["resources"][chair])
-    m.appointments.append(Appointment(answer["id"], store, day))
+    answer = s.case.hq(f"crm/accounts/{m.account}/bookings", store=store, service=service, day=str(day),
+                       time=f"{hour:02}:{15 * quarter:02}", resource=resource)
+    m.appointments.append(Appointment(answer["id"], store, day, is_in_class))
 
 
 @action(2, lambda s, m: m.session and len(m.tickets) < 2)

@@ -32,7 +32,7 @@ class Seed:
 
     def __init__(self, case, number):
         self.case, self.number, self.random = case, number, random.Random(number)
-        self.members, self.books, self.serials = [], Books(), itertools.count(1)
+        self.members, self.books, self.serials = [], Books(case), itertools.count(1)
         self.touched = []  # the members to compare after this step
         self.erased = []  # texts that nothing may have any more
         self.searched = {}  # by member: the numbers by which the tills have last searched

@@ -8,7 +8,7 @@ import re
 from message_case import as_uuid
 from table_chain import TIERS
 from table_features import follow_sign_in
-from table_model import HQ, ONLINE, Session, expect
+from table_model import DAY, HQ, ONLINE, Session, expect
 
 # The tables of trib-crm that may name an erased account. They have what follows from the books, and money's way back.
 KEPT_AFTER_ERASURE = ("erasure", "event", "member", "payment", "prediction", "visit")
@@ -30,6 +30,10 @@ BOOK = """
         UNION ALL
         SELECT account, 'unearned', json_build_array(txn, unearned)
         FROM book.membership WHERE period = '{day:%Y-%m}' AND unearned > 0
+        UNION ALL
+        SELECT account, 'paid days', to_json(trib.count_all_days(
+            paid_days * multirange(daterange('{day}', last_day, '(]'))))
+        FROM trib.membership_held WHERE last_day > '{day}'
     ) x
     WHERE account = ANY ({accounts})"""
 FIGURES = r"""
@@ -55,6 +59,7 @@ def expected(s, m):
     """All that some view shows. Each view returns the keys that it has."""
     day, periods = s.today, m.unfinished(s.today)
     month_end = day.replace(day=calendar.monthrange(day.year, day.month)[1])
+    bought = [p for holder in s.members for p in holder.unfinished(day) if p.sale in m.sales]
     return {
         "status": m.status, "principal": m.balance("principal"), "bonus": m.balance("bonus"),
         "points": max(m.points, 0), "points owed": max(-m.points, 0),
@@ -66,9 +71,13 @@ def expected(s, m):
         "coupons, also void ones": m.promised.total() + m.coupons, "home": m.home,
         "tier": max(m.tiers(day), key=TIERS.index, default=""), "tiers": m.tiers(day),
         "periods": sorted((str(p.first_day), str(p.last_day)) for p in periods),
+        "periods kept": sorted((str(p.first_day), str(p.last_day)) for p in periods if not p.given_on),
         "paid until": {p.tier: str(m.paid_until(p.tier)) for p in periods},
+        "paid days": len(set(m.paid_days(day + DAY))), "entries left": m.entries_left(store_in_turn(s), day),
+        "pauses": {(str(x.first_day), str(x.last_day), x.is_free) for thing in m.pausable(day)
+                   for x in thing.pauses if x.is_unfinished(day) and x.first_day <= thing.last_day},
         "refunds of periods": {p.sale.txn: p.due(day) for p in periods if p.due(day)},
-        "unearned": {p.sale.txn: p.due(month_end) for p in periods if p.due(month_end)},
+        "unearned": {p.sale.txn: p.due(month_end) for p in bought if p.due(month_end)},
         "name": m.name, "refuses offers": m.refuses_offers,
         "subscriptions": {x.id for x in m.active_subscriptions()},
         "agreements": {x.id for x in m.active_subscriptions() if x.method != "stored_value"},
@@ -94,6 +103,7 @@ def read_account(s, answer):
         "periods": sorted((p["first_day"], p["last_day"]) for p in periods),
         "paid until": {tier: day for tier, day in answer.get("paid_until", {}).items()
                        if day >= str(s.today) and tier != "platinum"},
+        "pauses": {(x["first_day"], x["last_day"], x["free"]) for x in answer.get("pauses", [])},
         "refunds of periods": {p["txn"]: p["refund"] for p in periods if p["refund"]},
     }
 
@@ -104,7 +114,8 @@ def store_in_turn(s):
 
 
 def till(s, m):
-    return read_account(s, s.case.at(store_in_turn(s), f"accounts/{m.account}"))
+    answer = s.case.at(store_in_turn(s), f"accounts/{m.account}")
+    return {**read_account(s, answer), "entries left": sum(x["left"] for x in answer.get("included", []))}
 
 
 def console(s, m):
@@ -139,7 +150,8 @@ def book(s, m):
 
     expect(f"{m.label}, accounts in the books", len(rows("account")), len(m.kin))
     return {**rows("account")[0], "lots": sorted(rows("lots")), "packages": sorted(rows("packages")),
-            "coupons, also void ones": sum(rows("coupons")), "unearned": dict(rows("unearned"))}
+            "coupons, also void ones": sum(rows("coupons")), "unearned": dict(rows("unearned")),
+            "paid days": sum(rows("paid days"))}
 
 
 def gateways(s, m):
@@ -163,9 +175,9 @@ def page(s, m):
         "status": "blocked" if "Your card is blocked" in first.text else "active",
         "principal": figure("Paid in", history), "bonus": figure("Bonus", history),
         "points": figure("Points", first.text), "coupons": figure("Coupons", first.text),
-        "tier": "" if tier == "Member" else tier,
+        "tier": "" if tier == ("Paused" if "Paused until" in first.text else "Member") else tier,
         "uses": {day: int(n) for n, day in re.findall(r"(\d+) left \D*([\d-]{10})", items)},
-        "periods": sorted(re.findall(r"([\d-]{10}) to ([\d-]{10})", items)),
+        "periods kept": sorted(re.findall(r"(?<!Paused from )([\d-]{10}) to ([\d-]{10})", items)),
     }
 
 

@@ -20,7 +20,7 @@ from message_case import CONSENT, as_uuid
 from payment_case import GATEWAYS
 from payment_gateways import MERCHANTS
 from ports import free_port
-from renewal_case import PRICE, SUBSCRIBE, RenewalCase
+from renewal_case import PRICE, RenewalCase, subscribe_all
 
 METHODS = ["wechat", "alipay", "wechat", "alipay", "stored_value"]
 SUBSCRIBERS = 60
@@ -146,7 +146,7 @@ class Day:
         for day in ("03-08", "03-15", "03-22"):
             self.begin_day(day)
         merchants = " ".join(f"WHEN '{gateway}' THEN '{number}'" for gateway, number in MERCHANTS.items())
-        for code, method in self.chain.sql(SUBSCRIBE.format(merchants=merchants, price=PRICE, methods=METHODS)):
+        for code, method in subscribe_all(self.chain, merchants=merchants, price=PRICE, methods=METHODS):
             if method in GATEWAYS:
                 self.gateways.add_agreement(method, code, f"{self.public}/callbacks/{method}", PRICE, day="2027-04-01")
         for day in ("03-24", "03-29"):
@@ -161,7 +161,8 @@ class Day:
     def start_work(self, name, half):
         """Start a campaign and the renewals for half of the members. Returns when both are under way."""
         charges, slow = len(self.gateways.charges), self.slow[half]
-        accounts = f"SELECT account FROM book.card WHERE card_no LIKE '6333%' AND right(card_no, 1)::int % 2 = {half}"
+        cards = [no for no in self.chain.card_numbers().values() if no.startswith("6333") and int(no) % 2 == half]
+        accounts = f"SELECT account FROM book.card WHERE {self.chain.is_card(*cards)}"
         terms = {"id": name, "trigger": "daily", "segment": {"tags": [name]}, "repeat_days": 180, "limit": 100,
                  "reward": {"bonus": 2000, "days": 30}, "template": "we-miss-you", "channels": ["sms"]}
         self.providers.faults[slow["phone"]] = "stall"

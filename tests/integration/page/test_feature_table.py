@@ -20,6 +20,7 @@ from table_chain import TableCase
 from table_events import COLUMNS, SCHEDULE, close_account, has_value
 from table_features import finish_payment, follow_morning, join
 from table_model import DAY, FEATURES, Mismatch, expect
+from table_money import check_payouts
 from table_seed import ACTIONS, Seed
 from table_views import (ALL_VIEWS, BOOK_VIEWS, STEP_VIEWS, EVENTS_AFTER_ERASURE, check_access, check_erased, compare,
                          money_differences, read_book, sign_in)
@@ -31,6 +32,9 @@ WEEKS = 10
 PATIENCE_S = int(os.environ.get("TRIB_TABLE_PATIENCE_S", 60))  # until a view that still differs counts as wrong
 ALL_VIEWS_EVERY = 6  # steps. The console's calls cost more than all the rest
 EVENTS = [action for action in ACTIONS if action.column]
+# Even seeds have only these actions. Otherwise few would get from a top-up to the refund of a transferred package.
+OF_VALUE = [action for action in ACTIONS if re.match(
+    "top_up|buy_|use_|cancel_|refund_|transfer_|pause|resume|extend|merge|close_account", action.run.__name__)]
 PAGE = pathlib.Path(TOP, "docs/internals/crm/features-and-events.md")
 
 
@@ -60,7 +64,8 @@ def take_step(s):
     living = [m for m in s.members if m.phone and not m.is_closed]
     if not living or len(living) < 2 and s.random.random() < 0.3:
         return join(s)
-    return s.act(s.members, [action for action in ACTIONS if s.case.step > 5 or not action.column])
+    actions = ACTIONS if s.number % 2 else OF_VALUE
+    return s.act(s.members, [action for action in actions if s.case.step > 5 or not action.column])
 
 
 def cancel_renewals(s):
@@ -144,6 +149,7 @@ class RandomMembers(TableCase):
     def advance(self, function, views=STEP_VIEWS):
         """All seeds act, the chain comes to rest, and each seed compares the members that it has touched."""
         def conclude(s):
+            check_payouts(s.books, s.members)
             for m in s.touched:
                 sign_in(s, m)
             s.touched = []
@@ -225,6 +231,6 @@ class RandomMembers(TableCase):
                          for name in ("counts", "cells"))
         columns = read_table()[0]
         print(f"\n{len(SEEDS)} seeds of {STEPS} steps, {len(self.failures)} failures: {dict(counts.most_common())}")
-        print(f"{len(cells)} of {len(FEATURES) * len(columns)} cells reached\n{'':14}", *columns, sep="  ")
+        print(f"{len(cells)} of {len(FEATURES) * len(columns)} cells reached\n{'':24}", *columns, sep="  ")
         for row in FEATURES:
-            print(f"{row:14}", *(f"{cells[row, column]:{len(column)}}" for column in columns), sep="  ")
+            print(f"{row:24}", *(f"{cells[row, column]:{len(column)}}" for column in columns), sep="  ")

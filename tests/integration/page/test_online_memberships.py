@@ -277,6 +277,27 @@ class Memberships(PaymentCase):
         self.assertEqual((list(map(self.refunded, numbers)), self.sales_of(member), self.principal(member)),
                          ([PRICE, 120000], 0, 4000))
 
+    def test_the_page_sells_a_plan_by_days_at_its_full_price_and_never_renews_it(self):
+        """The clock of trib-crm is a day further ahead in each test, so a week could be over."""
+        term = {"id": "term", "tier": "gold", "days": 90, "price": 700, "min_price": 500}
+        self.addCleanup(publish, self.chain, {**RULES, **PLANS})
+        self.addCleanup(publish, self.chain, {**RULES, **PLANS, "memberships": [term]})  # so that it can be removed
+        publish(self.chain, {**RULES, **PLANS, "memberships": [{**term, "includes": [{"sku": "entry", "per_day": 2}]}]})
+        member, visitor = self.visit(4000)
+        wait_until(lambda: "2 a day" in visitor.get("/memberships").text)
+        terms = html.unescape(visitor.post("/membership", plan="term").values("terms")[0])
+
+        cheaper = self.lane("/v1/sales", order_no="X", account=member["account"], membership="term", price=500, pin=PIN,
+                            tenders=[{"type": "stored_value", "amount": 500}])
+        visitor.post("/membership/buy", plan="term", price=700, pin=PIN, terms=terms)
+
+        self.assertEqual((cheaper, self.principal(member), self.last(member)[0][0]), ("bad_value", 3300, "term"))
+        self.assertIn("for 90 days", visitor.get("/memberships").text)
+        self.assertIn("2 a day", visitor.get("/coupons").text)
+        self.assertEqual(self.chain.sql(
+            f"SELECT crm.renewal_offers(trib.parse_account('{member['account']}'), current_date)"), [])
+        self.assertEqual(self.sell(self.age(member, 0), "term", 700), "pin_required")
+
     def test_the_page_does_not_sell_a_tier_that_the_member_has_for_ever(self):
         self.addCleanup(publish, self.chain, {**RULES, **PLANS})
         publish(self.chain, {**RULES, **PLANS,

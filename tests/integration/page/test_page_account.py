@@ -1,7 +1,9 @@
 """What a member sees and changes on the member's page: account, history, registration, profile and privacy."""
 
 import concurrent.futures
+import datetime
 import json
+import pathlib
 import re
 import urllib.request
 
@@ -9,8 +11,10 @@ import pytest
 
 from harness import wait_until
 from member_page import PIN, RULES, PageCase
-from message_case import NOTE, OFFER
+from message_case import NOTE, OFFER, as_uuid
 from tier_rules import publish
+
+CHILD = f"{datetime.date.today().year - 8}-01-01"
 
 
 @pytest.mark.slow(seconds=2)
@@ -34,6 +38,29 @@ class Account(PageCase):
     def accounts(self, phone):
         answer = self.call("POST", "/v1/crm/member-searches", {"phone": phone}, self.crm_token())[1]
         return [item["account"] for item in answer["items"]]
+
+    def test_pages_that_are_read_together_each_get_their_own_balance_or_error(self):
+        members = [self.card(100 * yuan) for yuan in (11, 12, 13, 14)]
+        visitors = [self.sign_in(member) for member in members]
+        self.chain.sql(f"""
+            ALTER FUNCTION crm.first_page RENAME TO true_first_page;
+            CREATE FUNCTION crm.first_page(a uuid, at timestamptz) RETURNS jsonb LANGUAGE plpgsql AS $$ BEGIN
+                PERFORM pg_sleep(0.01); -- so that the others queue up
+                IF a = '{as_uuid(members[1]["account"])}' THEN
+                    RAISE 'a test';
+                ELSIF a = '{as_uuid(members[2]["account"])}' AND current_setting('lock_timeout') = '20ms' THEN
+                    RAISE lock_not_available;
+                END IF;
+                RETURN crm.true_first_page(a, at);
+            END $$""")
+        self.addCleanup(self.chain.sql,
+                        "DROP FUNCTION crm.first_page; ALTER FUNCTION crm.true_first_page RENAME TO first_page")
+
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            pages = list(pool.map(lambda visitor: visitor.get("/"), visitors * 8))
+
+        self.assertEqual([(page.status, *re.findall(r"Balance ¥(\d+)", page.text)) for page in pages],
+                         [(200, "11"), (503,), (200, "13"), (200, "14")] * 8)
 
     @pytest.mark.quick
     def test_the_account_shows_all_that_the_member_owns(self):
@@ -93,7 +120,8 @@ class Account(PageCase):
         self.addCleanup(self.chain.start, store)
 
         def read():
-            self.chain.sql("UPDATE trib.incarnation SET last_seen = last_seen - interval '1 minute'")
+            self.chain.sql("UPDATE trib.reported_status"
+                           " SET is_reporting = false, last_seen = now() - interval '1 minute'")
             return visitor.get("/").text
 
         self.assertNotIn("offline", online)
@@ -138,6 +166,86 @@ class Account(PageCase):
         self.assertRegex(form.html, "<input type=checkbox name=consent value=yes >")
         self.assertNotIn("consent", self.record(without))
         self.assertIn(self.record(given)["consent"]["text"], form.text)
+
+    def edit(self, member, **fields):
+        """Returns the field that HQ refuses, or None."""
+        answer = self.call("POST", f"/v1/accounts/{member['account']}/member", {**fields, "reason": "a test"})[1]
+        return answer.get("error", {}).get("param")
+
+    @pytest.mark.quick
+    def test_a_child_joins_only_in_a_store_with_a_guardian_and_without_offers(self):
+        phone = self.new_phone()
+
+        def join(**more):
+            member = {"name": "小明", "phone": phone, "birthday": CHILD, **more}
+            return self.chain.till("0101", "POST", "/v1/cards", {"member": member, "pin": PIN})[2]
+
+        page = self.prove_number(phone).post("/register", name="小明", birthday=CHILD, pin=PIN, pin_again=PIN)
+        refused = [join(), join(guardian=" "), join(guardian="王芳", consent={"text": "Offers"})]
+        child = join(guardian="王芳")
+
+        self.assertEqual((page.status, "guardian" in page.error), (400, True))
+        self.assertEqual([answer["error"]["param"] for answer in refused],
+                         ["member.guardian", "member.guardian", "member.consent"])
+        self.assertEqual(wait_until(lambda: self.accounts(phone)), [child["account"]])
+        self.assertEqual(self.record(child)["guardian"], "王芳")
+
+    def test_no_later_edit_leaves_a_child_with_a_consent_or_without_a_guardian(self):
+        visitor, member = self.register(consent="yes")
+
+        self.assertIn("guardian", visitor.post("/profile", name="小明", birthday=CHILD).error)
+        self.assertIsNone(self.record(member)["consent"])
+        self.assertIsNone(self.edit(member, consent={"text": "Offers"}))
+        self.assertEqual([self.edit(member, birthday=CHILD), self.edit(member, birthday=CHILD, guardian="王芳"),
+                          self.edit(member, consent={"text": "Offers"}), self.edit(member, clear=["guardian"])],
+                         ["guardian", None, "consent", "guardian"])
+        self.assertIn("under 14", visitor.post("/messages", on="marketing", consent="yes").error)
+        self.assertIn("guardian must agree", visitor.post("/privacy-notice", notice="1").error)
+        self.assertEqual([visitor.post("/profile", name="小明", birthday=day).status
+                          for day in ("", "1990-01-01", CHILD)], [400, 400, 200])
+        self.assertIsNone(self.edit(member, clear=["birthday"]))
+        self.assertNotIn("consent", self.record(member))
+
+    def test_a_consent_counts_from_the_14th_birthday(self):
+        member = self.card()
+
+        refused = [self.edit(member, birthday="2000-02-29", consent={"text": "Offers", "given_on": day})
+                   for day in ("2014-02-28", "2014-03-01")]
+
+        self.assertEqual(refused, ["consent", None])
+
+    def test_an_imported_child_has_no_consent_and_lacks_a_guardian(self):
+        phone = self.new_phone()
+        member = {"phone": phone, "birthday": CHILD, "consent": {"text": "Offers"}}
+
+        status, answer = self.call("POST", "/v1/imports", {"reason": "a test", "rows": [
+            {"card_no": "77" + phone, "store": "0101", "principal": 100, "member": member}]})
+
+        self.assertEqual(status, 200, answer)
+        shown = self.chain.tribctl("member", "show", self.accounts(phone)[0])
+        self.assertEqual((shown["needs_guardian"], "consent" in shown["member"]), (True, False))
+
+    def test_a_new_privacy_notice_reaches_page_and_stores_and_records_name_the_version_seen(self):
+        visitor, early = self.register(notice="1")
+        late, shipped = self.prove_number(self.new_phone()), visitor.get("/privacy-notice")
+        file = pathlib.Path(self.chain.dir, "notice.txt")
+        file.write_text("# <b>Ours\n" + "字" * 7900, "utf-8")
+
+        for _ in range(2):
+            self.chain.tribctl("member", "set-notice", "--zh-file", file, "--en-file", file, "--reason", "a test")
+        stale = late.post("/register", name="李静", pin=PIN, pin_again=PIN, notice="1")
+
+        self.assertIn("Children under 14", shipped.text)
+        self.assertIn("Children under 14", self.chain.tribctl("member", "notice", "--number", "1")["en"])
+        self.assertIn("<b>Ours 字", late.get("/privacy-notice").text)
+        self.assertEqual((stale.status, stale.values("notice")), (409, ["2"]))
+        self.assertEqual([self.record(m)["notice_version"] for m in (early, self.register(notice="2")[1])], [1, 2])
+        self.assertIn("accepted version 2", visitor.post("/privacy-notice", notice="2").text)
+        self.assertEqual(self.edit(early, notice_version=3), "notice_version")
+        self.assertEqual(self.call("GET", "/v1/privacy-notice?version=3")[0], 404)
+        self.chain.add_store("0177", 1)
+        for store in ("0101", "0177"):
+            wait_until(lambda s=store: self.chain.till(s, "GET", "/v1/privacy-notice")[2]["version"] == 2)
 
     def test_a_mistake_in_the_registration_keeps_the_name_and_opens_nothing(self):
         phone = self.new_phone()

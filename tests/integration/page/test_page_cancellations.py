@@ -65,6 +65,24 @@ class Cancellations(PageCase):
         self.assertRegex(self.visitor.get("/history").text, "Package cancelled .* Package bought")
         self.check_books()
 
+    def test_both_sides_see_a_transfer_and_only_the_receiver_gets_a_refund(self):
+        receiver, offers, had = self.card(), [self.offer(PACKAGE), self.offer(MEMBERSHIP)], self.account()
+
+        for one in had["packages"] + had["memberships"]:
+            self.chain.tribctl("card", "transfer", had["account"], one["txn"], "--into", receiver["account"],
+                               "--reason", "a test")
+
+        for offer in offers:  # ONLINE may know already that no day is left
+            self.assertRegex(self.confirm(offer).error, "cannot be cancelled online|we have cancelled nothing")
+        self.assertEqual(self.account()["principal"], 0)
+        self.assertRegex(self.visitor.get("/history").text, f"Transferred · {MEMBERSHIP}.*Transferred · .*-9 uses")
+        self.visitor = self.sign_in(receiver)
+        self.assertRegex(self.visitor.get("/history").text, f"Received · {MEMBERSHIP}.*Received · .*[+]9 uses")
+        self.assertRegex(self.visitor.get("/coupons").text, f"{PACKAGE}.*{MEMBERSHIP}")
+        self.assertIn("This was transferred to you", self.offer(MEMBERSHIP).text)
+        self.assertIn("¥220.00 has gone onto your card", self.confirm(self.offer(PACKAGE)).text)
+        self.check_books()
+
     def test_a_membership_is_cancelled_once_for_the_amount_shown(self):
         before, offer = self.account(), self.offer(MEMBERSHIP)
         amount = int(offer.values("amount")[0])

@@ -88,6 +88,42 @@ class SignIn(PageCase):
         self.assertIn("My account", soon.text)
         self.assertIn("Confirm that it is you", late.text)
 
+    def test_each_sign_in_is_kept_with_its_address_for_six_months_or_until_erasure(self):
+        def listed():
+            return self.call("GET", f"/v1/accounts/{member['account']}/member/sign-ins")[1]["items"]
+
+        member = self.card()
+        self.sign_in(member)
+        self.later(minutes=2)
+        self.prove_number(member["phone"]).get("/")
+
+        table = self.chain.tribctl_status("member", "sign-ins", member["account"])[1]
+        self.chain.sql(f"""UPDATE crm.sign_in_log
+            SET at = now() - interval '1 day' * CASE method WHEN 'proof' THEN 186 ELSE 180 END
+            WHERE account = trib.parse_account('{member['account']}')""")
+        self.chain.sql("SELECT crm.prune_page()")
+        later = listed()
+        self.call("POST", f"/v1/accounts/{member['account']}/member/forget", {"reason": "a test"})
+
+        self.assertEqual(re.findall(r"(\w+) +\d+\.\d+\.\d+\.\d+", table), ["code", "proof"])
+        self.assertEqual([item["method"] for item in later], ["code"])
+        wait_until(lambda: not listed())
+
+    def test_failed_sign_ins_are_logged_until_the_tries_are_used_up(self):
+        member, thief = self.card(), Visitor(self.public)
+        visitor = self.prove_number(member["phone"])
+
+        visitor.post("/proof", pin="000000")
+        visitor.post("/proof", pin=PIN)
+        self.later(minutes=2)
+        code = self.ask_code(thief, member["phone"])
+        for _ in range(7):  # each try waits for the row of the one before
+            thief.post("/code", code=other_than(code))
+
+        items = self.call("GET", f"/v1/accounts/{member['account']}/member/sign-ins")[1]["items"]
+        self.assertEqual([item["method"] for item in items if item["address"]],
+                         ["wrong_code"] * 5 + ["proof", "wrong_proof"])
+
     def test_five_wrong_proofs_lock_the_number_for_a_day_but_not_the_pin_at_the_tills(self):
         member = self.card(5000)
         visitor = self.prove_number(member["phone"])

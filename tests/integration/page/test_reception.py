@@ -19,17 +19,6 @@ class Reception(AppointmentCase):
         super().setUpClass()
         cls.chain.tribctl("store", "enroll", "0102", "--region", "1", "--reason", "a test")
 
-    def code(self, store="0101"):
-        """Returns the name of a new device, and its code."""
-        name = f"前台平板{next(self.numbers)}"
-        return name, self.chain.tribctl("reception", "pair", store, name, "--reason", "a test")["code"]
-
-    def pair(self, store="0101"):
-        desk = Visitor(self.public)
-        desk.name, code = self.code(store)
-        self.assertIn("Appointments", desk.post("/reception/pair", code=code.lower()).text)
-        return desk
-
     def is_admitted(self, visitor):
         return "Pair this device" not in visitor.get("/reception").text
 
@@ -48,6 +37,28 @@ class Reception(AppointmentCase):
 
         self.assertEqual((statuses, self.is_admitted(first), self.is_admitted(second)), ([400] * 4, True, False))
         self.assertNotIn(used, json.dumps(self.done("GET", "log?limit=200")))
+
+    def test_the_staff_log_has_a_device_s_pairing_and_its_first_request_of_the_day(self):
+        desk = self.pair()
+
+        desk.get("/reception")
+        desk.get("/reception/tickets")
+
+        events = [e for e in self.done("GET", "staff-events?store=0101")["items"] if e["detail"] == desk.name]
+        self.assertEqual([(e["kind"], bool(e["address"])) for e in events],
+                         [("reception_used", True), ("reception_paired", True)])
+
+    def test_a_device_whose_use_is_no_longer_logged_opens_an_alert(self):
+        self.chain.set_quota("reception_uses", 0, store="0101")
+        self.addCleanup(self.chain.set_quota, "reception_uses", "default", store="0101")
+        desk = self.pair()
+
+        self.assertTrue(self.is_admitted(desk))
+
+        events = self.done("GET", "staff-events?store=0101")["items"]
+        self.assertEqual([e["kind"] for e in events if e["detail"] == desk.name], ["reception_paired"])
+        self.assertEqual(self.chain.sql("SELECT store, kind FROM book.exception"
+                                        " WHERE evidence->>'quota' = 'reception_uses'"), [["0101", "quota_exceeded"]])
 
     def test_a_device_that_has_lost_the_response_sends_its_code_again(self):
         (_, code), desk = self.code(), Visitor(self.public)
@@ -100,7 +111,8 @@ class Reception(AppointmentCase):
         printed = desk.get(f"/reception/print?day={self.date(40)}")
 
         self.assertEqual((offered.values("time")[0], set(offered.values("day"))), ("13:00", {self.date(0)}))
-        self.assertIn(f"10:00–11:00 · Booked Haircut · {LI} 王** · No visit · vip", day.text)
+        self.assertIn(f"10:00–11:00 · Booked Haircut · {LI} 王** · No visit · vip",
+                      desk.get(day.link("王**")).text)
         self.assertIn(f"10:00–11:00 Haircut · {LI} 王**", printed.text)
         self.assertEqual((day.html.count("aria-current"), "/reception aria-current" in day.html), (1, True))
         self.assertNotRegex(day.html + printed.html, f"小明|{member['phone']}")
@@ -172,10 +184,13 @@ class Reception(AppointmentCase):
                     other.get("/reception/member?member=%ff").status,
                     *(other.post(f"/reception/{verb}", member=self.key(member), text="a").status
                       for verb in ("reveal", "note", "lift"))]
-        booked = other.post("/reception/book", **self.wish(id=first), phone=member["phone"])
+        booked = other.post("/reception/book", **self.wish(), phone=member["phone"])
+        statuses += [other.post("/reception/book", **self.wish(id=first)).status,
+                     other.get(f"/reception/book?id={first}").status]
 
-        self.assertEqual((statuses, booked.status), ([404] * 7, 400))
-        for path in ("", "/print", "/follow-ups"):
+        self.assertEqual((statuses, booked.status), ([404] * 9, 400))
+        self.assertNotIn("王**", other.get("/reception").text)
+        for path in ("/list", f"/list?id={first}", "/print", "/follow-ups"):
             self.assertIn("There are none", other.get(f"/reception{path}").text)
         self.assertEqual((self.figures(member)["has_no_show_flag"], len(self.open_notes(member))), (True, 1))
 
@@ -215,10 +230,10 @@ class Reception(AppointmentCase):
             f" repeat('长', 20), '' FROM generate_series(0, 200) n, LATERAL (SELECT '{self.now}'::timestamptz"
             " + make_interval(mins => 5 * n - 600)) t(at)")
 
-        day, printed = desk.get("/reception"), desk.get("/reception/print")
+        day, printed = desk.get("/reception/list"), desk.get("/reception/print")
 
         self.assertEqual([page.html.count("长" * 20) for page in (day, printed, desk.get(printed.link("More on")))],
-                         [40, 200, 1])
+                         [25, 200, 1])
 
     def test_staff_mark_while_hq_is_down(self):
         (member,), desk = self.customers(), self.pair()

@@ -17,7 +17,7 @@ import pytest
 from harness import wait_until
 from payment_case import GATEWAYS, WHY
 from payment_gateways import MERCHANTS
-from renewal_case import PRICE, SUBSCRIBE, RenewalCase
+from renewal_case import PRICE, RenewalCase, subscribe_all
 from text import ChainError
 
 RENEWALS = int(os.environ.get("TRIB_RENEWALS", 100))
@@ -81,7 +81,7 @@ class Faults(RenewalCase):
 
     def subscribe_all(self):
         merchants = " ".join(f"WHEN '{gateway}' THEN '{number}'" for gateway, number in MERCHANTS.items())
-        for code, method in self.chain.sql(SUBSCRIBE.format(merchants=merchants, price=PRICE, methods=list(METHODS))):
+        for code, method in subscribe_all(self.chain, merchants=merchants, price=PRICE, methods=list(METHODS)):
             if method in GATEWAYS:
                 self.gateways.add_agreement(method, code, f"{self.public}/callbacks/{method}", PRICE, day="2027-04-01")
         self.chain.sql("ANALYZE")
@@ -142,12 +142,11 @@ class Faults(RenewalCase):
         for charge in self.gateways.charges:
             first_charges.setdefault(charge.code, f"{charge.at:%m-%d}")
             days[charge.code].add(charge.at.date())
-        for code, method, reason, sold, phone in self.chain.sql("""
-                SELECT s.id, method, reason, (SELECT count(*) - 1 FROM trib.membership WHERE account = s.account),
-                    '139' || right(card_no, 8)
+        for card, code, method, reason, sold in self.chain.sql_by_card("""
+                SELECT card, s.id, method, reason, (SELECT count(*) - 1 FROM trib.membership WHERE account = s.account)
                 FROM crm.subscription s JOIN book.card USING (account) WHERE terms = ''"""):
             charged = paid[code] if method in GATEWAYS else int(sold)
-            if phone not in notified or first_charges.get(code, "03-31") != "03-31":
+            if f"139{card[-8:]}" not in notified or first_charges.get(code, "03-31") != "03-31":
                 outcomes["without a notice, or on another day"] += 1
             elif (charged, sold, reason) == (1, "1", ""):
                 outcomes["renewed"] += 1

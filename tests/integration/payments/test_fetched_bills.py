@@ -93,6 +93,17 @@ class FetchedBills(StorePaymentCase):
         self.chain.tribctl("channel", "fetch")
         wait_until(lambda: not reasons() and not tasks())
 
+    def test_a_parser_that_opens_a_file_is_killed_and_reported(self):
+        with self.chain.hostile_parser(self.chain.crm(), "libcsv.so.3"):
+            merchant = self.merchant("alipay", [line(1, 2)])
+            wait_until(lambda: [i["because"] for i in self.listed("bill-items", merchant)] == ["file_damaged"])
+
+        self.assertEqual(
+            self.chain.sql("SELECT evidence->>'parsed_file' FROM book.exception WHERE kind = 'parser_killed'"),
+            [["fetched_bill"]])
+        self.chain.tribctl("channel", "fetch")
+        self.wait_bills(merchant)
+
     def test_no_such_bill_is_no_empty_bill_if_a_payment_of_that_day_is_known(self):
         merchant = self.merchant("alipay", [])
         (empty,) = self.wait_bills(merchant)

@@ -222,7 +222,7 @@ class ProviderSettings(PaymentCase):
     def test_an_approval_outlasts_a_crash_and_a_data_folder_that_lacks_it(self):
         """A standby that takes over has such a folder, and so has a machine from an older backup."""
         crm, file = self.chain.crm(), pathlib.Path(self.chain.dir, "values.json")
-        file.write_text('{"privacy_url": "https://a.example/", "page_footer": "ICP 7"}', "ascii")
+        file.write_text('{"page_footer": "ICP 7"}', "ascii")
         proposal = self.users.run("lin", "provider", "set", "member_page", "--file", file, *WHY)[1]
         self.chain.kill(crm)
         with self.chain.fault("crm.settings_after_save:1"):

@@ -113,7 +113,7 @@ class FaultCase(unittest.TestCase):
         """The store, the view and the proof of the books agree with the till's answers."""
         self.chain.wait_booked()
         rows = self.chain.sql("SELECT principal, points FROM book.account_balance WHERE account"
-                              " NOT IN (SELECT account FROM book.card WHERE card_no = 'guarded')")
+                              f" NOT IN (SELECT account FROM book.card WHERE {self.chain.is_card('guarded')})")
         self.assertEqual(rows, [[str(self.till.principal), str(self.till.points)]])
         status, output = self.chain.tribctl_status("books", "check")
         self.assertEqual(status, 0, output)

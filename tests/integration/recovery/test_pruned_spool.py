@@ -37,7 +37,7 @@ class PrunedCase(RestoreCase):
         """Have the relay delete all that it may."""
         self.chain.wait_at_rest()
         ends = {code: (int(seq), int(down_seq)) for code, seq, down_seq in self.chain.sql(
-            "SELECT code, booked_seq, down_applied FROM trib.incarnation JOIN trib.store USING (store)"
+            "SELECT code, booked_seq, down_applied FROM trib.incarnation_status JOIN trib.store USING (store)"
             " WHERE store > 0")}
         self.chain.sql("UPDATE trib.backup SET saved_at = now(), trial_at = now(),"
                        f" positions = ({POSITIONS_SQL})::jsonb")

@@ -3,13 +3,13 @@
 import pytest
 
 from approvers import Approvers
-from harness import TOP, ChainError, wait_until
+from harness import TOP, ChainError, http, wait_until
 from incarnations_case import REASON
 from restore_case import RestoreCase
 from tier_rules import RULES, publish
 
 
-@pytest.mark.slow(seconds=100)
+@pytest.mark.slow(seconds=160)
 class Gone(RestoreCase):
 
     def test_only_another_database_waits_for_a_region_that_is_offline(self):
@@ -90,3 +90,40 @@ class Gone(RestoreCase):
         (exception,), = chain.sql("SELECT id FROM trib.exception WHERE kind = 'quarantined'")
         Approvers(chain).write_off(exception)
         self.prove("books_restored", "grant_lost", loss=300)
+
+    def test_a_recovered_refund_of_a_sale_that_was_written_off_can_be_spent(self):
+        chain = self.chain
+        card = self.card(self.c, 100)
+        self.sell(self.c, card, 100)
+        dump = self.night()
+        self.top_up(self.c, card, 1000)
+        sale = self.spend(self.a, card, 300)
+        chain.wait_booked()
+        status, _, answer = http(f"{chain.hq()['url']}/v1/transactions/{sale['txn']}/refund", "POST",
+                                 chain.hq()["token"], {"amount": 300, "reason": "test"})
+        self.assertEqual((status, self.of_card(card)), (202, 1000), answer)
+        chain.wait_at_rest()
+        chain.kill(chain.relay(2))
+        chain.restore(dump)
+        self.finds("books_recovering")
+        chain.tribctl("books", "resume", *REASON)
+        self.finds("books_going_on", "store_waits")
+        chain.tribctl("books", "resume", "--give-up", *REASON)
+        chain.wait_books()
+        wait_until(lambda: [[str(chain.health(self.a)["seq"]["stored"])]] == chain.sql(
+            "SELECT booked_seq FROM trib.incarnation JOIN trib.store USING (store) WHERE code = '0101'"))
+        users = Approvers(chain)
+        while found := chain.sql("SELECT id FROM trib.exception WHERE kind = 'quarantined' AND state = 'open'"
+                                 " ORDER BY id"):
+            users.write_off(found[0][0])
+
+        chain.start(chain.relay(2))  # it has the top-up
+        wait_until(lambda: self.of_card(card) == 1300, 120, "the refund is booked again, which")
+        chain.wait_books()
+        chain.wait_in_books()
+
+        status, output = chain.tribctl_status("books", "check")
+        self.assertEqual(status, 0, output)
+        self.assertEqual(chain.sql("SELECT DISTINCT excess FROM trib.holding WHERE issued_principal = 1000"), [["300"]])
+        self.spend(self.b, card, 1000)
+        self.spend(self.b, card, 300)

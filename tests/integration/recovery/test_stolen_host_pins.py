@@ -7,7 +7,6 @@ import struct
 import pytest
 
 import wire
-from hostile import account_key_of
 from hq_link_case import enroll
 from incarnations_case import REASON, IncarnationsCase
 from outputs import files_of
@@ -111,9 +110,9 @@ class Stores(IncarnationsCase):
             self.call(self.host, "cards", card_no=card, pin=PIN)
         self.chain.heal(self.host)
         self.wait_for(self.host)
-        self.assertEqual(self.chain.sql("SELECT card_no FROM trib.card JOIN trib.account USING (account)"
-                                        f" WHERE has_pin AND card_no IN {tuple(cards)} ORDER BY 1"),
-                         [[card] for card in cards[:10]])
+        with_pin = self.chain.sql_by_card("SELECT card FROM trib.card JOIN trib.account USING (account)"
+                                          f" WHERE has_pin AND {self.chain.is_card(*cards)}")
+        self.assertEqual(sorted(with_pin), [[card] for card in cards[:10]])
         self.prove("quarantined", *["card_opened_twice"] * 10)
 
     def test_no_file_of_another_host_or_of_a_relay_opens_a_verifier(self):
@@ -121,13 +120,13 @@ class Stores(IncarnationsCase):
         self.pay(away)
         self.wait_for(away)
         sealed = bytes.fromhex(self.chain.sql("SELECT encode(pin_sealed, 'hex') FROM trib.account JOIN trib.card"
-                                              f" USING (account) WHERE card_no = '{self.no}'")[0][0])
+                                              f" USING (account) WHERE {self.chain.is_card(self.no)}")[0][0])
         self.assertEqual([wire.opens_with(sealed, wire.read_node_keys(f"{node['data']}/node.keys")[0])
                           for node in (self.chain.hq(), away, relay)], [True, False, False])
         self.assertEqual([b"$argon2" in files_of(node["data"]) for node in (self.host, away, relay)],
                          [True, False, False])
         self.assertFalse(sealed[:32] in files_of(away["data"]))
-        self.assertFalse(account_key_of(self.chain) in files_of(relay["data"]))
+        self.assertFalse(self.chain.account_key() in files_of(relay["data"]))
         self.prove()
 
 
@@ -140,8 +139,7 @@ class Guessers(WantsCase):
     def open(self, card, verifier=None):
         account, verifier = self.a.account(card), verifier or wire.verifier_of(PIN)
         sealed = wire.seal_for(self.relay.hq_key.public, account + verifier)
-        self.a.write(card, account_opened=wire.entries().AccountOpened(
-            account_type="default", card_no=card.encode(), has_pin=True, pin_sealed=sealed))
+        self.a.open(card, has_pin=True, pin_sealed=sealed)
         self.a.give_back(card, self.a.top_up(card, 1000), 1000)
         self.a.sync()
 

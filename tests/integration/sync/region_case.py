@@ -67,7 +67,7 @@ class Store:
     def open(self, account):
         """Write the opening of an account."""
         return self.write(account, account_opened=wire.entries().AccountOpened(
-            account_type="default", card_no=b"6001"))
+            account_type="default", card_sealed=b"6001"))
 
     def top_up(self, account, paid, bonus=0):
         """Write a top-up; returns its seq. Its lot is self.lot(seq)."""

@@ -9,7 +9,6 @@ import pytest
 
 import wire
 from harness import Chain, http, wait_until
-from hostile import account_key_of
 from tills import Card, Lane
 from wants_case import BUSY, SHORT, UNKNOWN, Region, Store, WantsCase, now_ms
 from wire import PROTOCOL, entries, envelope, messages
@@ -230,7 +229,7 @@ class OwnLink(Region):
         _, curve = wire.read_node_keys(f"{store['data']}/node.keys")
         self.hq = wire.Dealer(relay["listen"], relay["curve_key"].encode(), curve)
         self.stores, self.refusals = {}, []
-        self.account_key = account_key_of(chain)
+        self.account_key = chain.account_key()
         with open(f"{store['data']}/certificate.bin", "rb") as f:
             certificate = messages().Signed.FromString(f.read())
         self.chain_id = messages().Certificate.FromString(certificate.payload).chain

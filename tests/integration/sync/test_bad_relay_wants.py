@@ -79,7 +79,7 @@ class WantsCase(BadRelayCase):
         """{node: principal} of the card, as in HQ's books."""
         return {node: int(sum_) for node, sum_ in self.chain.sql(
             "SELECT node, sum(principal) FROM book.holding JOIN trib.card USING (account) WHERE"
-            f" unit = 'value' AND card_no = '{card.no}' GROUP BY node") if int(sum_)}
+            f" unit = 'value' AND {self.chain.is_card(card.no)} GROUP BY node") if int(sum_)}
 
     def expect_exception(self, kind, code):
         """Wait until HQ opens such an exception about the store; HQ's log must name the store."""

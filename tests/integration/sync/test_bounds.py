@@ -217,6 +217,10 @@ class Bounds(WantsCase):
         self.a.open(crowded)
         self.crumbs(crowded, 600)
         self.pool(usual, 1000)
+        for _ in range(520):  # lots that are used up do not count
+            self.a.sale(usual, 1, self.a.top_up(usual, 1))
+        self.send(self.a)
+        self.wait_booked(self.a)
         self.restart_hq()
         self.b.verdict(self.b.want(usual))  # the connection for all other cards is open now
         with NoNewConnections(self.chain):

@@ -70,7 +70,7 @@ class Holdings(unittest.TestCase):
         """{node: principal + bonus}, as in HQ's books."""
         return {node: int(sum_) for node, sum_ in self.chain.sql(
             "SELECT node, sum(principal + bonus) FROM book.holding JOIN book.card USING (account)"
-            f" WHERE unit = 'value' AND card_no = '{card.no}' GROUP BY node") if int(sum_)}
+            f" WHERE unit = 'value' AND {self.chain.is_card(card.no)} GROUP BY node") if int(sum_)}
 
     def wait_held(self, card, **want):
         """Wait until the books have these holdings; the nodes are named n0101 and so on, and hq."""
@@ -237,7 +237,7 @@ class Holdings(unittest.TestCase):
             self.lane("0204", fresh=True).post("/v1/sales", {
                 "order_no": "killed", "card_no": card.no, "amount": 3000})
         sums = self.chain.sql("SELECT sum(principal) FROM trib.transit JOIN book.card USING (account)"
-                              f" WHERE card_no = '{card.no}'")
+                              f" WHERE {self.chain.is_card(card.no)}")
         self.assertEqual(sums, [["3000"]])
         self.assertEqual(self.held(card), {HOME: 2000, "HQ": 5000})
         self.chain.start(store)

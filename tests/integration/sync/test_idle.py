@@ -42,10 +42,10 @@ class Idle(unittest.TestCase):
     def held(self):
         """{(card, node): (value, points)} in the books."""
         return {(card, node): (int(value), int(points)) for card, node, value, points in
-                self.chain.sql(
-                    "SELECT card_no, node, sum((principal + bonus) * (unit = 'value')::int), "
+                self.chain.sql_by_card(
+                    "SELECT card, node, sum((principal + bonus) * (unit = 'value')::int), "
                     "sum(principal * (unit = 'points')::int) FROM book.holding "
-                    "JOIN book.card USING (account) GROUP BY card_no, node "
+                    "JOIN book.card USING (account) GROUP BY card, node "
                     "HAVING sum(principal + bonus) > 0")}
 
     def test_what_lies_idle_goes_to_hq_and_is_spent_anywhere(self):

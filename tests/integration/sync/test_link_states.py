@@ -54,8 +54,9 @@ class LinkStates(unittest.TestCase):
 
         def shown():
             return next(x for x in self.chain.tribctl("store", "list") if x["store"] == "0102")
+        self.chain.wait_at_rest(store)  # its first report makes its row
         self.chain.kill(hq)
-        self.chain.sql("UPDATE trib.incarnation SET last_seen = '2020-06-01'")
+        self.chain.sql("UPDATE trib.reported_status SET is_reporting = false, last_seen = '2020-06-01'")
         self.chain.kill(store)
         before = health_at()
         self.chain.start(store)  # it sends its health at once

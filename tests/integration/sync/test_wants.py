@@ -98,8 +98,7 @@ class Value(WantsCase):
 
     def test_a_look_up_is_answered_at_once_and_an_unknown_account_at_the_end(self):
         card = "60060001"
-        self.a.write(card, account_opened=entries().AccountOpened(
-            account_type="default", card_no=card.encode(), has_pin=True, pin_sealed=b"sealed"))
+        self.a.open(card, has_pin=True, pin_sealed=b"sealed")
         lot = self.a.top_up(card, 100)
         self.a.give_back(card, lot, 100)
         self.a.sync()
@@ -161,7 +160,7 @@ class Value(WantsCase):
         wants = {m.grant.want for m in self.b.messages if m.HasField("grant")}
         self.assertEqual(self.chain.sql(
             "SELECT count(*), sum(principal) FROM trib.transit JOIN trib.card USING (account)"
-            " WHERE card_no LIKE '6009%'"), [["100", "70000"]])
+            f" WHERE {self.chain.is_card(*cards)}"), [["100", "70000"]])
         self.prove()
         self.b.apply()
 

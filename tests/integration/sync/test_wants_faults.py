@@ -91,7 +91,7 @@ class Faults(WantsCase):
         cards = [f"6003000{i}" for i in range(5)]
         lots = [self.pool(card, 1000) for card in cards]
         broken = ("update trib.holding set principal = principal {} 900 where node = 0 and account"
-                  f" = (select account from trib.card where card_no = '{cards[2]}')")
+                  f" = (select account from trib.card where {self.chain.is_card(cards[2])})")
         with Lock(self.chain, "transit", "exclusive") as lock:  # so that they wait together
             wants = [self.b.want(cards[0], 100, ttl=2000)]
             lock.wait_for("trib-hq")

@@ -11,6 +11,7 @@ import pytest
 from harness import http, wait_until
 from hq_link_case import Lock
 from wants_case import SHORT, ANSWERED, WantsCase
+import card_seal
 from wire import entries, envelope
 
 SLICES = 512  # the most that one grant has
@@ -138,8 +139,9 @@ class HostileWants(WantsCase):
             self.c.open("61045001")
             self.send(self.c)
             lock.wait_for("trib-hq")
+            self.b.open("61045002")
             while self.b.log.end - self.b.sent < n:
-                self.b.open("61045002")
+                self.b.sale("61045002", 1)  # so many openings would not fit into one batch
             self.send(self.b)
             self.b.verdict(self.b.want("61045003", ttl=500))  # earlier wants are over by then
         self.relay.pump(lambda: self.b.booked >= self.b.sent, "all are booked")
@@ -233,25 +235,31 @@ class HostileWants(WantsCase):
         self.a.sync()
         self.b.granted(want)
 
+    def test_an_opening_whose_encrypted_number_does_not_fit_its_account_is_quarantined(self):
+        seq = self.a.open("61100021", **card_seal.fields(self.relay.account_key, "71100021"))
+        self.a.sync()
+
+        self.assertEqual(self.quarantined(self.a)[-1:], [seq])
+        self.assertFalse({"61100021", "71100021"} & set(self.chain.card_numbers().values()))
+
     def test_a_store_cannot_name_another_home_for_its_account(self):
         for card, home in (("61100011", self.b.code), ("61100012", "门" * 500)):
-            self.a.write(card, account_opened=entries().AccountOpened(
-                account_type="default", card_no=card.encode(), home=home))
+            self.a.open(card, home=home)
         self.a.sync()
 
         self.assertEqual(self.chain.sql("SELECT trib.party_name(home_store) FROM trib.account JOIN trib.card"
-                                        " USING (account) WHERE card_no LIKE '6110001_'"), [[self.a.code]] * 2)
+                                        f" USING (account) WHERE {self.chain.is_card('61100011', '61100012')}"),
+                         [[self.a.code]] * 2)
 
     def test_facts_that_no_message_has_room_for_hold_up_no_others(self):
         cards = ["61100001", "61100002", "61100003"]
         for card in cards:
             self.a.open(card)
-        self.a.write("61100004", account_opened=entries().AccountOpened(
-            account_type="default", card_no=b"61100004", has_pin=True, pin_sealed=b"x" * 60000))
+        self.a.open("61100004", has_pin=True, pin_sealed=b"x" * 60000)
         self.a.sync()
         self.assertEqual(self.quarantined(self.a)[-1:], [self.a.sent])
         tier = ("update trib.account set tier = {} where account ="
-                f" (select account from trib.card where card_no = '{cards[0]}')")
+                f" (select account from trib.card where {self.chain.is_card(cards[0])})")
         self.chain.sql(tier.format("repeat('x', 66000)"))
         for card in cards:
             self.b.open(card)

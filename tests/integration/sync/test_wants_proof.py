@@ -30,8 +30,7 @@ class Proof(WantsCase):
         want = b.want(receipt={"store": "0101", "incarnation": 1, "seq": seq})
         m = a.next_message("receipt_recall")
         a.apply()
-        a.write(card, account_opened=entries().AccountOpened(
-            account_type="default", card_no=card.encode(), has_pin=True, pin_sealed=b"sealed"))
+        a.open(card, has_pin=True, pin_sealed=b"sealed")
         a.write(card, receipt_handed_over=entries().ReceiptHandedOver(
             of_incarnation=1, of_seq=seq, refunded=0, recall_seq=m.seq))
         a.sync()

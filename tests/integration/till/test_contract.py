@@ -46,6 +46,11 @@ class Calls(Case):
         self.misuse("getContract")
         self.complete("getContract")
 
+    def test_getPrivacyNotice(self):
+        self.assertEqual(self.expect(200, None, "GET", "/v1/privacy-notice")["version"], 1)
+        self.misuse("getPrivacyNotice")
+        self.complete("getPrivacyNotice")
+
     def test_getCatalog(self):
         for token in ("lane", "admin"):
             self.assertEqual(self.expect(200, None, "GET", "/v1/catalog", token=token)["memberships"], [])
@@ -117,6 +122,11 @@ class Calls(Case):
         if name == "blockCard":
             expect(None)
             self.refused(400, "missing_field", op.path, {})
+        elif name in ("pauseCard", "resumeCard", "extendCard"):
+            self.refused(503, "hq_unreachable", op.path, op.example())
+            expect("not_paused" if name == "resumeCard" else "nothing_to_pause")
+            if name == "pauseCard":
+                expect("pause_backdated", first_day="2020-01-01")
         else:
             self.refused(503, "hq_unreachable", op.path, op.example())
             if "into_card_no" in more:
@@ -129,8 +139,11 @@ class Calls(Case):
             self.chain.sql("UPDATE trib.pin_count SET failures = 5")
             expect("pin_locked", pin="1234")
             self.chain.sql("DELETE FROM trib.pin_count")
-            expect(None, pin="1234")
-            expect("order_conflict", card_no="another")
+            if name == "transfer":  # this chain sells no packages
+                expect("transfer_refused", pin="1234")
+            else:
+                expect(None, pin="1234")
+                expect("order_conflict", card_no="another")
         self.expect(403, "forbidden", "POST", op.path, op.example(), token=self.store.pair(77))
         self.misuse(name)
         self.complete(name)
@@ -149,6 +162,18 @@ class Calls(Case):
 
     def test_mergeCards(self):
         self.card_change("mergeCards", into_card_no=self.order("62225000"))
+
+    def test_pauseCard(self):
+        self.card_change("pauseCard", days=30)
+
+    def test_resumeCard(self):
+        self.card_change("resumeCard")
+
+    def test_extendCard(self):
+        self.card_change("extendCard", days=7)
+
+    def test_transfer(self):
+        self.card_change("transfer", into_card_no=self.order("62225000"), of_txn="0101-1-1")
 
     def test_setPin(self):
         self.card_change("setPin", new_pin="2580")

@@ -53,7 +53,7 @@ class Changes:
             }}
             \g<0> {{ {n}, {insert}, bind_sale }},""")
         self.replace(JOURNAL + "journal_internal.h", r"X\(BEGIN,", rf"X(SALE_PUT, {insert}) \g<0>")
-        self.replace(JOURNAL + "journal_command.c", r"\n\tFAULT_POINT\(\"store.mid_append\"\);", r"""
+        self.replace(JOURNAL + "journal_append.c", r"\n\tFAULT_POINT\(\"store.mid_append\"\);", r"""
             if (r == 0 && x->account != NULL && x->entry->body_case == TRIB__V1__ENTRY__BODY_SALE) {
                 st = journal_statement(j, JOURNAL_SALE_PUT);
                 journal_bind_blob(st, 1, x->account->id, ACCOUNT_ID_BYTES);

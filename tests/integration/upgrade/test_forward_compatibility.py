@@ -118,8 +118,9 @@ class InAChain(unittest.TestCase):
             return self.post(store, "refunds", order_no=order_no, amount=100, of={"store": "0102", "order_no": "s"})
 
         def wait_announced(rules_format):
-            wait_until(lambda: self.chain.sql("SELECT rules_format FROM trib.incarnation JOIN trib.store USING (store)"
-                                              " WHERE code = '0102'") == [[str(rules_format)]], 60, "HQ has the format")
+            wait_until(lambda: self.chain.sql("SELECT rules_format FROM trib.incarnation_status JOIN trib.store"
+                                              " USING (store) WHERE code = '0102'") == [[str(rules_format)]],
+                       60, "HQ has the format")
 
         self.chain.start(store)
         store = self.chain.store("0102")

@@ -277,6 +277,7 @@ bool hq_write_refund(struct hq *h, struct hq_op *op);
 /* The same file: whether the receipt is as the refund found it; book the refund. */
 bool hq_can_book_refund(struct hq *h, const Trib__V1__Entry *e);
 void hq_book_refund(struct hq *h, const Trib__V1__Entry *e);
+void hq_raise_overfull_lots(struct hq *h, const Trib__V1__Entry *e);
 
 /* The same file: record the coupons that the group's sales take and its refunds put back, or refuse. */
 void hq_note_coupon_uses(struct hq *h, const struct ingest_group *g);

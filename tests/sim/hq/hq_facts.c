@@ -142,7 +142,7 @@ static void send_lots(struct hq *h, const uint8_t *id, uint32_t reader, Trib__V1
 
 		trib__v1__lot_fact__init(x);
 		x->has_expired = x->has_refunds = x->has_by_merchant = 1;
-		x->has_gone = x->has_expired_bonus = x->has_given = 1;
+		x->has_gone = x->has_expired_bonus = x->has_given = x->has_to_balance = 1;
 		x->lot = list[i].lot;
 		x->expired = list[i].expired;
 		x->refunds = list[i].refunds;
@@ -150,6 +150,7 @@ static void send_lots(struct hq *h, const uint8_t *id, uint32_t reader, Trib__V1
 		x->gone = list[i].gone;
 		x->expired_bonus = list[i].expired_bonus;
 		x->given = list[i].given;
+		x->to_balance = list[i].to_balance;
 		f->lots[f->n_lots++] = x;
 	}
 }

@@ -80,6 +80,8 @@ bool hq_write_note_again(struct hq *h)
 	DISK_SET(&h->disk, row->is_note_due, false);
 	DISK_SET(&h->disk, h->t->n_notes_due, h->t->n_notes_due - 1);
 	book(h, e);
+	if (entry_refund(e) != NULL)
+		hq_raise_overfull_lots(h, e);
 	world_mark(h->w, entry_refund(e) != NULL ? MARK_SUPPORT_REFUND_AGAIN : MARK_COUPON_AGAIN);
 	return true;
 }

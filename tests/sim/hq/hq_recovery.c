@@ -192,7 +192,8 @@ static void look(struct world *w, void *subject, uint64_t n)
 	h->is_recovering = step.kind != RECOVERY_WAIT || has_news(h);
 	if (h->is_recovering)
 		hq_command(h, OP_RECOVERY, step.stream, step.kind);
-	if (h->recovery->state != RECOVERY_VERIFIED || hq_recovery_state(h).unreported != 0)
+	if (h->recovery->state != RECOVERY_VERIFIED || hq_recovery_state(h).unreported != 0 ||
+	    h->recovery->catch_up_until_ms != 0)
 		world_tick_at(w, w->now_ms + TICK_MS, &h->recovery_tick_ms, look, h);
 	hq_kick(h);
 }

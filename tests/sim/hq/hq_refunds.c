@@ -1,6 +1,7 @@
 /* Lets support refund a sale, like hq/io/cards/payouts.c and trib.refund_sale(). Approvals and the recall of points
  * are not modelled. Called by tills.c, scenes and HQ's other files. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "hq/core/sale_refund.h"
 #include "tests/sim/hq/hq.h"
@@ -48,6 +49,21 @@ static bool awaits_grant(const struct hq *h, const char *store, const Trib__V1__
 	return false;
 }
 
+/* A sale that was written off is booked even if its lots are not. */
+static bool has_lots(struct hq *h, const Trib__V1__Entry *e)
+{
+	struct hq_account *a = &h->t->accounts[world_member(h->w, e->account.data)];
+
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *f = e->effects[i];
+
+		if (f->lot > 0 && f != refund_new_lot(e) &&
+		    hq_find_lot(a, lot_uncredit(f->lot)) == NULL)
+			return false;
+	}
+	return true;
+}
+
 bool hq_can_book_refund(struct hq *h, const Trib__V1__Entry *e)
 {
 	const Trib__V1__Refund *b = e->refund;
@@ -62,7 +78,7 @@ bool hq_can_book_refund(struct hq *h, const Trib__V1__Entry *e)
 	memcpy(name.store, h->t->streams[stream].host->id.store, STORE_CODE_MAX);
 	sale = hq_find_sale(h, &name, &stream);
 	hq_locate(h, &name, &at);
-	return sale != NULL && at.location == WANTS_AT_HQ &&
+	return sale != NULL && has_lots(h, e) && at.location == WANTS_AT_HQ &&
 	       entry_amount(sale) - refunded == b->amount + b->rest &&
 	       !awaits_grant(h, name.store, b, refunded);
 }
@@ -72,7 +88,7 @@ static struct lot_row *row_of(struct hq *h, struct hq_account *a, const Trib__V1
 {
 	struct slice terms;
 
-	if (f == sale_refund_credit(e) && slice_from_effect(f, &terms) == 0)
+	if (f == refund_new_lot(e) && slice_from_effect(f, &terms) == 0)
 		return hq_add_lot(h, a, &terms);
 	return hq_lot_at(h, a, f->lot, (int32_t)f->unit);
 }
@@ -98,6 +114,27 @@ void hq_book_refund(struct hq *h, const Trib__V1__Entry *e)
 	hq_note_coupons_of(h, e);
 	hq_notify_holders(h, member, 0);
 	DISK_SET(&h->disk, h->t->refunds, heap_copy(&h->w->heap, &booked, sizeof(booked)));
+}
+
+/* Like trib.raise_overfull_lot(). */
+void hq_raise_overfull_lots(struct hq *h, const Trib__V1__Entry *e)
+{
+	size_t member = world_member(h->w, e->account.data);
+	struct hq_account *a = &h->t->accounts[member];
+
+	for (size_t i = 0; i < e->n_effects; i++) {
+		const Trib__V1__SliceEffect *f = e->effects[i];
+		const struct lot_row *row = hq_find_lot(a, f->lot);
+		struct hq_cell all = hq_all_of(h, row);
+		int64_t over = MAX(all.principal - row->terms.issued_principal,
+				   all.bonus - row->terms.issued_bonus);
+
+		if (f->lot < 0 || f->principal + f->bonus <= 0 || over <= row->excess)
+			continue;
+		if (!fault_is_unverified(h->w, member))
+			world_fail(h->w, "a recovered refund overfills a lot without a write-off");
+		hq_raise_lot(h, a, f->lot, over - row->excess);
+	}
 }
 
 /* ---- deciding ---- */

@@ -49,7 +49,8 @@ static void load_lots(struct host *b, const Trib__V1__Entry *receipt)
 					      .by_merchant = x->by_merchant,
 					      .gone = x->gone,
 					      .expired_bonus = x->expired_bonus,
-					      .given = x->given };
+					      .given = x->given,
+					      .to_balance = x->to_balance };
 
 		(void)!lot_records_merge(b->lots, n, &n, &r);
 	}

@@ -200,7 +200,8 @@ static Trib__V1__Entry begin(struct store *s)
 
 static enum code end(struct store *s, enum code c, Trib__V1__Entry *e)
 {
-	assert_memory_equal(&s->acc, &s->before, sizeof(s->acc)); /* T1 */
+	/* T1. An account is large, and assert_memory_equal() compares one byte at a time. */
+	assert_true(memcmp(&s->acc, &s->before, sizeof(s->acc)) == 0);
 	if (c == CODE_OK)
 		commit(s, e);
 	else

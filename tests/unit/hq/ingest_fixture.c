@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/card_seal.h"
+
 #define BATCH_ROOM 65536
 #define BATCH_ITEMS 512
 
@@ -81,6 +83,13 @@ void name_account(const char *card, uint8_t id[ACCOUNT_ID_BYTES])
 	account_id(account_key, card, strlen(card), id);
 }
 
+void name_card(const char *card, Trib__V1__AccountOpened *opened)
+{
+	static struct sealed_card sealed;
+
+	card_seal_opening(account_key, card, &sealed, opened);
+}
+
 void add_opening(struct fixture *f, struct builder *w, const char *card)
 {
 	Trib__V1__Entry e = TRIB__V1__ENTRY__INIT;
@@ -91,7 +100,7 @@ void add_opening(struct fixture *f, struct builder *w, const char *card)
 	e.has_account = 1;
 	e.account = (ProtobufCBinaryData){ sizeof(id), id };
 	body.account_type = (char *)(uintptr_t)"default";
-	body.card_no = (ProtobufCBinaryData){ strlen(card), (uint8_t *)(uintptr_t)card };
+	name_card(card, &body);
 	e.body_case = TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED;
 	e.account_opened = &body;
 	add_entry(f, w, &e);

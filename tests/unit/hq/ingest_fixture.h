@@ -44,6 +44,9 @@ void add_bytes(struct fixture *f, struct builder *w, const void *bytes, size_t l
 void add_entry(struct fixture *f, struct builder *w, Trib__V1__Entry *e);
 
 void name_account(const char *card, uint8_t id[ACCOUNT_ID_BYTES]);
+
+/* Set the encrypted and the masked number. They are valid until the next call. */
+void name_card(const char *card, Trib__V1__AccountOpened *opened);
 void add_opening(struct fixture *f, struct builder *w, const char *card);
 
 /* Add a cash top-up of `paid`, whose lot claims a principal of `claimed`. */

@@ -117,7 +117,7 @@ static void a_lying_top_up_blocks_its_account_only(void **state)
 	book(f);
 }
 
-static void an_account_under_a_foreign_id_is_quarantined(void **state)
+static void a_number_that_does_not_fit_its_account_is_quarantined(void **state)
 {
 	struct fixture *f = *state;
 	struct builder w = batch_of(f, 0);
@@ -129,12 +129,31 @@ static void an_account_under_a_foreign_id_is_quarantined(void **state)
 	e.has_account = 1;
 	e.account = (ProtobufCBinaryData){ sizeof(id), id };
 	body.account_type = (char *)(uintptr_t)"default";
-	body.card_no = (ProtobufCBinaryData){ 4, (uint8_t *)(uintptr_t)"6002" };
 	e.body_case = TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED;
 	e.account_opened = &body;
+	name_card("7001", &body); /* another card with the same mask */
+	add_entry(f, &w, &e);
+	name_account("6002", id); /* each case has its own account, because of G4 */
+	name_card("7002", &body);
+	memcpy(body.card_sealed.data, id, sizeof(id));
+	add_entry(f, &w, &e);
+	name_account("6003", id);
+	name_card("6003", &body);
+	body.card_sealed.data[body.card_sealed.len - 1] ^= 1;
+	add_entry(f, &w, &e);
+	name_account("6004", id);
+	name_card("6004", &body);
+	body.card_sealed = (ProtobufCBinaryData){ 4, (uint8_t *)(uintptr_t)"6004" };
+	add_entry(f, &w, &e);
+	name_account("6005", id);
+	name_card("6005", &body);
+	body.card_masked[3] = '2';
+	add_entry(f, &w, &e);
+	name_account("6006", id);
+	name_card("6006", &body); /* this one fits */
 	add_entry(f, &w, &e);
 	ingest_push(f->g, w.b);
-	assert_int_equal(ingest_build(f->g, NOW_MS)->n_quarantined, 1);
+	assert_int_equal(ingest_build(f->g, NOW_MS)->n_quarantined, 5);
 	book(f);
 }
 
@@ -165,7 +184,7 @@ static void an_opening_with_a_huge_verifier_is_quarantined(void **state)
 	e.has_account = 1;
 	e.account = (ProtobufCBinaryData){ sizeof(id), id };
 	body.account_type = (char *)(uintptr_t)"default";
-	body.card_no = (ProtobufCBinaryData){ 4, (uint8_t *)(uintptr_t)"6001" };
+	name_card("6001", &body);
 	body.has_pin = body.has_has_pin = body.has_pin_sealed = 1;
 	body.pin_sealed = (ProtobufCBinaryData){ sizeof(sealed) - 1, sealed };
 	e.body_case = TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED;
@@ -514,7 +533,7 @@ int main(void)
 		TEST(cursor_heads_follow_the_chain),
 		TEST(bytes_that_are_no_entry_are_quarantined_alone),
 		TEST(a_lying_top_up_blocks_its_account_only),
-		TEST(an_account_under_a_foreign_id_is_quarantined),
+		TEST(a_number_that_does_not_fit_its_account_is_quarantined),
 		TEST(a_card_number_of_41_digits_is_quarantined),
 		TEST(an_opening_with_a_huge_verifier_is_quarantined),
 		TEST(a_sale_that_names_its_own_lot_is_quarantined),

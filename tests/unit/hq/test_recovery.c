@@ -220,6 +220,16 @@ static void hq_waits_for_entries_that_a_restarted_relay_has_forgotten(void **sta
 	assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
 }
 
+static void a_refused_entry_waits_for_reported_ones_but_not_for_ever(void **state)
+{
+	start(*state, RECOVERY_ASKING, 1);
+
+	assert_int_equal(after_lies(RECOVERY_PATIENCE_MS), RECOVERY_VERIFIED);
+	assert_true(ingest_stream_at(recovery.ingest, 1)->hold.is_patient);
+	(void)after_lies(2 * RECOVERY_GRACE_MS);
+	assert_false(ingest_stream_at(recovery.ingest, 1)->hold.is_patient);
+}
+
 static void a_liar_cannot_outlast_an_override(void **state)
 {
 	start(*state, RECOVERY_RECOVERING, 1);
@@ -250,6 +260,7 @@ int main(void)
 		T(a_stored_revocation_stops_its_host_but_no_recovery),
 		T(a_former_relays_report_frees_only_a_revoked_hosts_entries),
 		T(hq_waits_for_entries_that_a_restarted_relay_has_forgotten),
+		T(a_refused_entry_waits_for_reported_ones_but_not_for_ever),
 		T(a_liar_cannot_outlast_an_override),
 	};
 

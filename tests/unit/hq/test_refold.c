@@ -1,4 +1,5 @@
 /* Tests refold.h: folding the entries that one store writes. */
+#include "common/core/card_seal.h"
 #include "tests/unit/hq/refold_fixture.h"
 
 #include <string.h>
@@ -12,6 +13,7 @@ struct fixture {
 	Trib__V1__RefundTopUp refund_top_up;
 	Trib__V1__Reversal reversal;
 	Trib__V1__AccountOpened opened;
+	struct sealed_card card;
 	Trib__V1__SliceEffect effect, *effects[1];
 	Trib__V1__LotTerms terms;
 	Trib__V1__Tender tender, *tenders[1];
@@ -73,7 +75,7 @@ static void make_opened(struct fixture *f, int32_t node, const char *card)
 	header(f, node, 1);
 	trib__v1__account_opened__init(&f->opened);
 	f->opened.account_type = (char *)(uintptr_t)"default";
-	f->opened.card_no = (ProtobufCBinaryData){ strlen(card), (uint8_t *)(uintptr_t)card };
+	card_seal_opening((const uint8_t[ACCOUNT_KEY_BYTES]){ 1 }, card, &f->card, &f->opened);
 	f->e.body_case = TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED;
 	f->e.account_opened = &f->opened;
 }

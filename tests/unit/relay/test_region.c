@@ -162,7 +162,7 @@ static void an_opening_makes_the_account_known_and_moves_nothing(void **state)
 
 	start_entry(f, &e);
 	opened.account_type = (char *)(uintptr_t)"default";
-	opened.card_no = (ProtobufCBinaryData){ 4, (uint8_t *)(uintptr_t)"6001" };
+	opened.card_sealed = (ProtobufCBinaryData){ 4, (uint8_t *)(uintptr_t)"6001" };
 	e.body_case = TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED;
 	e.account_opened = &opened;
 	assert_int_equal(read_entry(f, &e, &c), 0);

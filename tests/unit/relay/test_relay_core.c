@@ -34,6 +34,54 @@ static void unknown_store_is_refused(void **state)
 	assert_null(find(f, RELAY_DO_WELCOME, 0));
 }
 
+static bool is_complete(const struct fixture *f)
+{
+	struct relay_ends ends;
+
+	assert_int_equal(relay_ends(f->relay, 1, 1, &ends), 0);
+	return ends.is_complete;
+}
+
+static void store_that_moves_back_must_say_hello_again(void **state)
+{
+	struct fixture *f = *state;
+	struct relay_event hello = { .kind = RELAY_STORE_HELLO, .node = 1, .incarnation = 1 };
+
+	hello.hello.window_bytes = 4096;
+	know(f, 1);
+	step(f, hello);
+	assert_true(is_complete(f));
+	step(f, (struct relay_event){ .kind = RELAY_KNOWN, .node = 1, .incarnation = 1 });
+	know(f, 1);
+	assert_false(is_complete(f));
+	step(f, hello);
+	assert_true(is_complete(f));
+}
+
+static void hello_does_not_cover_messages_that_the_relay_has_missed(void **state)
+{
+	struct fixture *f = *state;
+	struct relay_event hello = { .kind = RELAY_STORE_HELLO, .node = 1, .incarnation = 1 };
+	struct relay_event resume = { .kind = RELAY_HQ_RESUME, .node = 1, .incarnation = 1 };
+
+	hello.hello.window_bytes = 4096;
+	resume.booked.down_seq = 3;
+	know(f, 1);
+	step(f, hello);
+	simple(f, RELAY_STORE_GONE, 1, 0);
+	assert_true(is_complete(f));
+
+	hq_open(f, 4096);
+	step(f, resume);
+	hq_open(f, 4096); /* it was restored before it had sent them */
+	hq_resume(f, 1, 0, 0);
+	assert_false(is_complete(f));
+
+	step(f, hello);
+	simple(f, RELAY_STORE_GONE, 1, 0);
+	assert_true(is_complete(f));
+}
+
 static void table_is_bounded(void **state)
 {
 	struct fixture *f = *state;
@@ -487,6 +535,8 @@ int main(void)
 #define T(name) cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		T(unknown_store_is_refused),
+		T(store_that_moves_back_must_say_hello_again),
+		T(hello_does_not_cover_messages_that_the_relay_has_missed),
 		T(table_is_bounded),
 		T(batch_before_hello_is_refused),
 		T(ack_comes_after_the_commit_only),

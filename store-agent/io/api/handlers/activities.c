@@ -35,6 +35,10 @@ static void put_activity(struct store *s, uint64_t seq, const Trib__V1__Entry *e
 {
 	int64_t principal, bonus, points, unused;
 	const Trib__V1__SliceEffect *package = entry_package(e);
+	struct slice_live paid = package != NULL ? entry_balance_change(e) :
+						   (struct slice_live){ 0 };
+	bool is_check_in = e->body_case == TRIB__V1__ENTRY__BODY_SALE && e->sale->is_check_in &&
+			   e->sale->n_lines == 1;
 	char txn[TXN_TEXT_BYTES];
 
 	answer_sum_effects(e, TRIB__V1__UNIT__UNIT_VALUE, &principal, &bonus);
@@ -47,15 +51,19 @@ static void put_activity(struct store *s, uint64_t seq, const Trib__V1__Entry *e
 	writer_key_time(w, "at", e->wall_ms, e->utc_offset_min);
 	writer_key_day(w, "business_day", e->business_day);
 	answer_put_entry_order(w, e->order_no);
-	writer_key_int(w, "amount", entry_amount(e));
-	writer_key_int(w, "principal", principal);
-	writer_key_int(w, "bonus", bonus);
+	writer_key_int(w, "amount", entry_order_amount(e));
+	writer_key_int(w, "principal", principal - paid.principal);
+	writer_key_int(w, "bonus", bonus - paid.bonus);
 	writer_key_int(w, "points", points);
 	if (package != NULL) {
 		writer_key_string(w, "package", package->terms->item);
 		writer_key_int(w, "uses", effect_uses(package));
 	}
-	answer_put_name(w, "item_name", e->item_name);
+	if (paid.principal + paid.bonus != 0)
+		writer_key_int(w, "balance_change", paid.principal + paid.bonus);
+	if (is_check_in)
+		writer_key_bool(w, "is_check_in", true);
+	answer_put_name(w, "item_name", is_check_in ? e->sale->lines[0]->name : e->item_name);
 	if (e->operator_ != NULL)
 		writer_key_string(w, "operator", e->operator_);
 	if (e->has_lane)

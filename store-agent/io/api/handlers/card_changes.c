@@ -1,4 +1,4 @@
-/* POST /v1/cards/block, unblock, replace, link, merge, pin and phone: a manager changes a card.
+/* POST /v1/cards/block, unblock, replace, link, merge, transfer, pin and phone: a manager changes a card.
  * POST /v1/coupons/claim asks HQ in the same way. routes.c calls them. */
 #include <stdio.h>
 
@@ -85,6 +85,25 @@ void handle_card_merge(struct call *call)
 
 	read_other_pin(r, "into_pin", BODY_OPTIONAL);
 	finish_with_card(r, "into_card_no");
+}
+
+void handle_card_transfer(struct call *call)
+{
+	static const struct body_text txn = { 1, TXN_TEXT_BYTES - 1, BODY_PRINTABLE };
+	struct command_reader *r = begin(call, TRIB__V1__CARD_ACTION__CARD_TRANSFER, true);
+	const char *into = command_text(r, &r->body.top, "into_account", BODY_OPTIONAL, &card_text);
+	uint8_t parsed[ACCOUNT_ID_BYTES];
+
+	r->command.card.is_shown = r->command.card_no != NULL;
+	r->command.card.into_account = into;
+	r->command.card.of_txn = command_text(r, &r->body.top, "of_txn", BODY_REQUIRED, &txn);
+	if (into != NULL && account_parse(into, parsed) < 0)
+		body_refuse(&r->body.top, "into_account", CODE_BAD_VALUE, "不是有效的账户编号",
+			    "is no account's id");
+	if (into != NULL)
+		command_finish(r);
+	else
+		finish_with_card(r, "into_card_no");
 }
 
 void handle_card_pin(struct call *call)

@@ -1,8 +1,10 @@
-/* POST /v1/cards: opens a card, with its member and PIN; routes.c calls it. */
+/* Opens a card with its member and PIN, and shows the privacy notice; routes.c calls both. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "common/io/member/member_age.h"
+#include "common/io/xalloc.h"
 #include "store-agent/io/api/api.h"
 #include "store-agent/io/api/answer.h"
 #include "store-agent/io/api/routes.h"
@@ -17,7 +19,13 @@ static void read_member(struct command_reader *r)
 	r->member = member_read(&s);
 	r->command.open.has_member = true;
 	body_end(&s);
-	if (json_object_size(r->member) == (json_object_get(r->member, "consent") != NULL))
+	if (r->call.who.is_for_online && json_object_get(r->member, "guardian") != NULL)
+		body_refuse(&s, "guardian", CODE_BAD_VALUE, "线上收银台不能指定此项",
+			    "a lane for online may not choose it");
+	member_check_age(&s, r->member, r->member, store_time_ms(r->call.store));
+	if (json_object_get(r->member, "name") == NULL &&
+	    json_object_get(r->member, "phone") == NULL &&
+	    json_object_get(r->member, "birthday") == NULL)
 		body_refuse(&r->body.top, "member", CODE_BAD_VALUE, "须有姓名、手机号或生日",
 			    "must have a name, a phone or a birthday");
 }
@@ -127,4 +135,14 @@ void handle_cards(struct call *call)
 	if (r->member != NULL && body_result(&r->body) == CODE_OK)
 		print_member(r);
 	command_finish(r);
+}
+
+void handle_privacy_notice(struct call *call)
+{
+	json_t *notice = members_read_notice(call->store);
+	char *text = xcheck(json_dumps(notice, JSON_COMPACT));
+
+	json_decref(notice);
+	answer_headers(call->store, call->http);
+	http_reply_take(call->http, 200, text, strlen(text));
 }

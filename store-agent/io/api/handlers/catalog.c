@@ -43,6 +43,20 @@ static void put_packages(const struct till_context *t, struct json_writer *w)
 	writer_raw(w, "]");
 }
 
+static void put_includes(const Trib__V1__MembershipPlan *p, struct json_writer *w)
+{
+	writer_key(w, "includes");
+	writer_raw(w, "[");
+	for (size_t i = 0; i < p->n_includes; i++) {
+		writer_comma(w);
+		writer_raw(w, "{");
+		writer_key_string(w, "sku", p->includes[i]->sku);
+		writer_key_int(w, "per_day", p->includes[i]->per_day);
+		writer_raw(w, "}");
+	}
+	writer_raw(w, "]");
+}
+
 static void put_memberships(const struct till_context *t, struct json_writer *w)
 {
 	writer_key(w, "memberships");
@@ -57,8 +71,15 @@ static void put_memberships(const struct till_context *t, struct json_writer *w)
 		writer_key_string(w, "id", p->id);
 		writer_key_string(w, "name", p->name);
 		writer_key_string(w, "tier", p->tier);
-		writer_key_int(w, "months", p->months);
+		if (p->days > 0)
+			writer_key_int(w, "days", p->days);
+		else
+			writer_key_int(w, "months", p->months);
 		writer_key_int(w, "price", p->price);
+		if (p->min_price < p->price)
+			writer_key_int(w, "min_price", p->min_price);
+		if (p->n_includes > 0)
+			put_includes(p, w);
 		writer_raw(w, "}");
 	}
 	writer_raw(w, "]");

@@ -216,9 +216,17 @@ static void save(struct call *call, struct journal_draft *d)
 	} else if (old.rev == 0 && journal_count_drafts(s->journal) >= DRAFTS_MAX) {
 		answer_error(s, call->http, CODE_TOO_MANY_DRAFTS, NULL, NULL);
 	} else {
+		const struct counter_act act = { .kind = "draft_taken",
+						 .whose = old.staff,
+						 .detail = d->order_no };
+		/* The draft becomes the caller's own, whose discard is not logged. */
+		int r = old.rev > 0 && strcmp(old.staff, d->staff) != 0 ?
+				counter_write_act(call, &act) :
+				0;
+
 		d->rev++;
 		d->is_sent |= old.is_sent;
-		if (call_commit_write(call, journal_put_draft(s->journal, d)))
+		if (call_commit_write(call, r < 0 ? r : journal_put_draft(s->journal, d)))
 			answer_text(s, call->http, old.rev == 0 ? 201 : 200, write_draft(call));
 	}
 }
@@ -270,17 +278,29 @@ static void delete_draft(struct call *call, const struct found_draft *d, bool ha
 {
 	struct store *s = call->store;
 	const char *order_no = call->match.arg[0];
+	const struct counter_act act = { .kind = "draft_discarded",
+					 .whose = d->staff,
+					 .detail = order_no };
+	/* The draft may be the only record of money that the colleague has collected. */
+	bool is_logged = !has_order && strcmp(d->staff, call->who.staff) != 0;
 	bool has_unused = false;
+	int r;
 
 	journal_each_payment(s->journal, order_no, note_unused, &has_unused);
-	/* The draft may be the only record of money that the colleague has collected. */
-	if (!has_order && strcmp(d->staff, call->who.staff) != 0)
+	if (is_logged)
 		log_event(LOG_LEVEL_INFO, "draft_discarded",
 			  "lane=%u staff=%s saved_by=%s order_no=%s", (unsigned)call->who.lane,
 			  call->who.staff, d->staff, order_no);
 	if (!has_order && (d->is_sent || has_unused)) {
+		if (is_logged)
+			counter_commit_act(call, &act);
 		bar_order(call, d->verb);
-	} else if (call_commit_write(call, journal_drop_draft(s->journal, order_no))) {
+		return;
+	}
+	r = journal_drop_draft(s->journal, order_no);
+	if (r == 0 && is_logged)
+		r = counter_write_act(call, &act);
+	if (call_commit_write(call, r)) {
 		answer_of_deleted_draft(order_no, &s->api->text);
 		answer_text(s, call->http, 200, &s->api->text);
 	}

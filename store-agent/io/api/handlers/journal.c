@@ -50,7 +50,7 @@ static bool put_entry(void *ctx, const struct position *at, const uint8_t *bytes
 	else
 		writer_key_string(w, "order_no", NULL);
 	writer_key_string(w, "account", account[0] != '\0' ? account : NULL);
-	writer_key_int(w, "amount", entry_amount(e));
+	writer_key_int(w, "amount", entry_order_amount(e));
 	writer_key_string(w, "operator", e->operator_);
 	if (e->approved_by != NULL)
 		writer_key_string(w, "approved_by", e->approved_by);

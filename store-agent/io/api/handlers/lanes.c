@@ -150,6 +150,9 @@ void handle_lanes_pair(struct call *call)
 	r = lane.number == 0 ? lanes_next_number(&s->api->lanes, s->journal, &lane.number) : 0;
 	if (r == 0)
 		r = lanes_create_code(&s->api->lanes, s->journal, &lane, now, code);
+	if (r == 0)
+		r = counter_write_act(call, &(struct counter_act){ .kind = "pairing_begun",
+								   .lane = lane.number });
 	if (r < 0) {
 		answer_failed(call, r);
 		return;
@@ -238,6 +241,9 @@ void handle_lanes_revoke(struct call *call)
 	}
 	turn_end(s); /* first its till gets the answers that it still waits for */
 	r = lane != 0 ? journal_drop_lane(s->journal, lane, store_time_ms(s)) : ERR_NOT_FOUND;
+	if (r == 0)
+		r = counter_write_act(call, &(struct counter_act){ .kind = "lane_revoked",
+								   .lane = lane });
 	if (r < 0) {
 		answer_failed(call, r);
 		return;

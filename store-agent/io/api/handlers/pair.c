@@ -17,6 +17,8 @@ static void answer_failed(struct call *call, int r)
 {
 	journal_rollback(call->store->journal);
 	if (r == ERR_NOT_FOUND)
+		counter_commit_act(call, &(struct counter_act){ .kind = "code_wrong" });
+	if (r == ERR_NOT_FOUND)
 		answer_error_detail(call->store, call->http, CODE_UNAUTHORIZED, "code",
 				    "配对码不存在、已使用或已过期",
 				    "the pairing code is unknown, used or expired");
@@ -36,18 +38,21 @@ static void finish(struct call *call, const struct journal_lane *lane, const cha
 {
 	struct store *s = call->store;
 	struct json_writer *w = &s->api->text;
+	const struct counter_act act = { .kind = "lane_paired",
+					 .whose = manager != NULL ? manager->staff : NULL,
+					 .lane = lane->number };
 
-	if (!call_commit(call))
+	if (!call_commit_write(call, counter_write_act(call, &act)))
 		return;
 	lanes_load(&s->api->lanes, s->journal);
 	log_event(LOG_LEVEL_NOTICE, "lane_paired", "lane=%u peer=%s", (unsigned)lane->number,
 		  http_peer(call->http));
+	if (lane->is_counter)
+		counter_sign_in(call, lane->number, token, manager); /* CS4 */
 	writer_clear(w);
 	writer_raw(w, "{");
 	writer_key_int(w, "lane", lane->number);
-	if (lane->is_counter)
-		counter_sign_in(call, lane->number, token, manager); /* CS4 */
-	else
+	if (!lane->is_counter)
 		writer_key_string(w, "token", token);
 	writer_raw(w, "}");
 	answer_text(s, call->http, 201, w);
@@ -143,13 +148,18 @@ static void pair_manager(struct call *call, const char *code, const char *pin, c
 	e = find_manager(s, code, job.code_hash);
 	if (e == NULL) {
 		guessers_count(guessers, http_peer(call->http), clock_monotonic_ms());
+		counter_commit_act(call, &(struct counter_act){ .kind = "code_wrong" });
 		answer_error_detail(
 			s, call->http, CODE_UNAUTHORIZED, "code",
 			"店长码有误、已被新码取代，或尚未从总部下发到本机",
 			"the code is wrong or replaced, or has not reached this host from HQ");
 	} else if (is_code_used(s, e, job.code_hash)) {
+		counter_commit_act(call, &(struct counter_act){ .kind = "code_wrong",
+								.whose = e->staff });
 		answer_error(s, call->http, CODE_CODE_USED, "code", NULL);
 	} else if (store_time_ms(s) > e->code_expires_ms) {
+		counter_commit_act(call, &(struct counter_act){ .kind = "code_wrong",
+								.whose = e->staff });
 		answer_error(s, call->http, CODE_CODE_EXPIRED, "code", NULL);
 	} else if (pin == NULL) {
 		answer_error_detail(s, call->http, CODE_MISSING_FIELD, "pin",

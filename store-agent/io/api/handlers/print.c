@@ -143,8 +143,12 @@ static void submit(struct call *call, struct escpos_receipt *receipt, bool is_dr
 	struct store *s = call->store;
 	const struct printer_client client = { on_printed,     s,          call->http,
 					       call->who.lane, drawer_seq, drawer_count };
+	const struct counter_act act = { .kind = drawer_count > 0 ? "drawer_counted" :
+								    "drawer_opened" };
 
 	receipt->opens_drawer = is_drawer_asked || drawer_seq > 0;
+	if (is_drawer_asked && s->api->printer.at.name[0] != '\0') /* before the drawer can open */
+		counter_commit_act(call, &act);
 	if (s->api->printer.at.name[0] == '\0')
 		answer_error(s, call->http, CODE_NO_PRINTER, NULL, NULL);
 	else if (printer_submit(&s->api->printer, receipt, &client) < 0)
@@ -209,6 +213,8 @@ static void set_printer(struct call *call, struct json_body *b, const char *addr
 		log_event(LOG_LEVEL_NOTICE, "printer_set", "lane=%u staff=%s address=%s",
 			  (unsigned)call->who.lane, call->who.staff,
 			  address[0] != '\0' ? address : "-");
+		counter_commit_act(call, &(struct counter_act){ .kind = "printer_set",
+								.detail = address });
 		handle_printer(call);
 	}
 }

@@ -7,6 +7,7 @@
 
 #include "common/core/ledger/shift.h"
 #include "common/core/ledger/sold.h"
+#include "common/core/ledger/staff_credit.h"
 #include "common/core/till/refund_to_card.h"
 #include "common/io/date.h"
 #include "common/io/time_zone.h"
@@ -62,6 +63,7 @@ static void put_tenders(const Trib__V1__Entry *e, struct json_writer *w)
 
 	writer_key(w, "tenders");
 	writer_raw(w, "[");
+	put_tender(w, TENDER_STORED_VALUE, entry_by_balance(e), NULL, false);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE) {
 		put_each_tender(w, e->sale->tenders, e->sale->n_tenders);
 	} else if (e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP) {
@@ -113,6 +115,8 @@ static void put_subject(const Trib__V1__Entry *e, struct json_writer *w)
 	}
 	if (entry_membership(e) != NULL)
 		writer_key_string(w, "membership", entry_membership(e)->plan);
+	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE && e->sale->is_check_in)
+		writer_key_bool(w, "is_check_in", true);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_POINTS_REDEEMED) {
 		writer_key_string(w, "item", e->points_redeemed->item);
 		writer_key_int(w, "points", e->points_redeemed->points);
@@ -161,9 +165,11 @@ static void put_summary(struct store *s, const char *txn, const Trib__V1__Entry 
 		writer_key_string(w, "approved_by", e->approved_by);
 	put_customer(s, e, w);
 	put_subject(e, w);
-	writer_key_int(w, "amount", entry_amount(e));
+	writer_key_int(w, "amount", entry_order_amount(e));
+	if (entry_by_balance(e) > 0)
+		writer_key_int(w, "by_balance", entry_by_balance(e));
 	put_tenders(e, w);
-	writer_key_int(w, "refunded", refunded);
+	writer_key_int(w, "refunded", refunded + journal_returned_to_balance(s->journal, e));
 	put_state(s, e, w);
 }
 
@@ -336,6 +342,16 @@ void handle_orders(struct call *call)
 
 /* ---- a receipt ---- */
 
+static void put_credit(struct staff_credit c, struct json_writer *w)
+{
+	if (c.staff != NULL)
+		writer_key_string(w, "staff", c.staff);
+	if (c.second_staff == NULL)
+		return;
+	writer_key_string(w, "second_staff", c.second_staff);
+	writer_key_int(w, "second_percent", c.second_percent);
+}
+
 static void put_lines(const struct receipt *of, struct json_writer *w)
 {
 	const Trib__V1__Sale *b = of->entry->sale;
@@ -354,8 +370,7 @@ static void put_lines(const struct receipt *of, struct json_writer *w)
 		if (l->sku[0] != '\0')
 			writer_key_string(w, "sku", l->sku);
 		answer_put_name(w, "sku_name", l->name);
-		if (sold_staff(b, i) != NULL)
-			writer_key_string(w, "staff", sold_staff(b, i));
+		put_credit(staff_credit_of(of->entry, i), w);
 		if (l->is_stocked)
 			writer_key_bool(w, "stocked", true);
 		writer_key_int(w, "qty", l->qty_milli);
@@ -369,13 +384,6 @@ static void put_lines(const struct receipt *of, struct json_writer *w)
 		writer_raw(w, "}");
 	}
 	writer_raw(w, "]");
-}
-
-static const char *staff_of(const Trib__V1__Entry *e)
-{
-	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
-		return e->sale->staff;
-	return e->body_case == TRIB__V1__ENTRY__BODY_TOP_UP ? e->top_up->staff : NULL;
 }
 
 static void write_receipt(struct store *s, const char *txn, const struct journal_receipt *r,
@@ -400,8 +408,7 @@ static void write_receipt(struct store *s, const char *txn, const struct journal
 		writer_key_int(w, "credited", refund_credited(e->refund));
 	if (entry_refund(e) != NULL && entry_refund(e)->is_not_restocked)
 		writer_key_bool(w, "restock", false);
-	if (staff_of(e) != NULL)
-		writer_key_string(w, "staff", staff_of(e));
+	put_credit(staff_credit_of(e, STAFF_WHOLE_ORDER), w);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_SALE)
 		put_lines(&r->receipt, w);
 	writer_raw(w, "}");

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/core/ledger/sold.h"
 #include "common/core/money.h"
 #include "common/core/till/catalog.h"
 #include "common/core/till/package.h"
@@ -53,7 +54,7 @@ static void read_line(struct command_reader *r, struct body_scope *s, struct fin
 	ret->amount = body_int(s, "amount", r->call.who.is_counter ? BODY_OPTIONAL : need, 0,
 			       AMOUNT_MAX, ARTICLE_NO_AMOUNT);
 	ret->min_price = body_int(s, "min_price", BODY_OPTIONAL, 0, AMOUNT_MAX, 0);
-	ret->staff = command_staff(r, s, print);
+	ret->credit = command_credit(r, s, print);
 	ret->is_off_sale_here = r->call.who.is_counter && is_off_sale_here(r->call.store, *ret);
 	fingerprint_int(print, NULL, "min_price", ret->min_price, 0);
 	fingerprint_text(print, NULL, "sku", ret->sku, NULL);
@@ -193,6 +194,10 @@ static void read_membership(struct command_reader *r, struct sale_command *c)
 	struct body_scope *top = &r->body.top;
 
 	c->membership = command_text(r, top, "membership", BODY_OPTIONAL, &id);
+	c->agreed_price = command_int(r, top, "price", BODY_OPTIONAL, 1, AMOUNT_MAX, 0);
+	if (c->agreed_price != 0 && (c->membership == NULL || r->command.is_for_online))
+		body_refuse(top, "price", CODE_BAD_VALUE, "只用于在门店出售付费会员",
+			    "is only for a membership that is sold in a store");
 	if (c->membership != NULL && (body_has(top, "amount") || body_has(top, "lines")))
 		body_refuse(top, "membership", CODE_BAD_VALUE,
 			    "不能与 amount、lines 同时填写，商品请另开一单",
@@ -211,21 +216,11 @@ static void read_expected_terms(struct body_scope *top, struct sale_command *c)
 	if (c->membership == NULL || !body_object(top, "expected_terms", BODY_OPTIONAL, &s))
 		return;
 	c->expected.tier = body_text(&s, "tier", BODY_REQUIRED, &tier);
-	c->expected.months = body_int(&s, "months", BODY_REQUIRED, 1, AMOUNT_MAX, 0);
+	c->expected.days = body_int(&s, "days", BODY_OPTIONAL, 1, AMOUNT_MAX, 0);
+	c->expected.months = body_int(&s, "months",
+				      c->expected.days > 0 ? BODY_OPTIONAL : BODY_REQUIRED, 1,
+				      AMOUNT_MAX, 0);
 	body_end(&s);
-}
-
-/* A lot's number is a string, because numbers above 2^53 lose digits in some tills. */
-static int64_t read_lot(struct command_reader *r, struct body_scope *top)
-{
-	static const struct body_text digits = { 1, 19, BODY_PRINTABLE };
-	const char *text = command_text(r, top, "lot", BODY_OPTIONAL, &digits);
-	int64_t lot = text != NULL ? strtoll(text, NULL, 10) : 0;
-
-	if (text != NULL && (lot < 1 || text[strspn(text, "0123456789")] != '\0'))
-		body_refuse(top, "lot", CODE_BAD_VALUE, "必须是该账户某张次卡的批次",
-			    "must be the lot of one of the account's packages");
-	return lot;
 }
 
 /* The lot's terms say what uses cost, and it pays all of that. So the fields that make or share out a price
@@ -243,7 +238,7 @@ static void read_package(struct command_reader *r, struct sale_command *c)
 	if (!is_meant && c->package.id == NULL)
 		return;
 	c->package.uses = command_int(r, top, "uses", BODY_OPTIONAL, 1, PACKAGE_MAX_USES, 1);
-	c->package.lot = read_lot(r, top);
+	c->package.lot = command_lot(r, top);
 	c->package.is_manager = r->command.is_manager;
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
 		if (body_has(top, others[i]))
@@ -251,6 +246,36 @@ static void read_package(struct command_reader *r, struct sale_command *c)
 				    "不能与 package 同时填写，请去掉此项，商品另开一单",
 				    ANSWER_NOT_WITH_PACKAGE);
 	}
+}
+
+/* A check-in is the sale of one piece for nothing. Every sale has a tender, and cash needs no PIN. */
+static void read_check_in(struct command_reader *r, struct sale_command *c)
+{
+	static const char *const others[] = { "amount",        "lines",      "tenders",
+					      "coupons",       "use_points", "allow_partial",
+					      "membership",    "package",    "walk_in",
+					      "queue",         "manual_off", "manual_total",
+					      "manual_percent" };
+	static const struct body_text text = { 1, 64, BODY_ANY };
+	static const struct tender nothing = { .type = "cash" };
+	struct body_scope *top = &r->body.top;
+	const char *sku = command_text(r, top, "check_in", BODY_OPTIONAL, &text);
+
+	if (sku == NULL)
+		return;
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
+		if (!body_has(top, others[i]))
+			continue;
+		body_refuse(top, others[i], CODE_BAD_VALUE, "不能与 check_in 同时填写",
+			    "does not go with check_in");
+		return;
+	}
+	r->lines = xcalloc(1, sizeof(*r->lines));
+	r->lines[0] = (struct sale_line){ .sku = sku, .qty_milli = SOLD_PIECE };
+	c->is_check_in = true;
+	c->n_lines = c->n_tenders = 1;
+	c->lines = r->lines;
+	c->tenders = &nothing;
 }
 
 static void read_customer(struct command_reader *r, struct sale_command *c)
@@ -274,7 +299,7 @@ static void check_online(struct command_reader *r)
 	struct body_scope *top = &r->body.top;
 
 	if (c->membership == NULL || c->is_walk_in || c->n_coupons > 0 || c->allow_partial ||
-	    c->staff != NULL)
+	    c->credit.staff != NULL)
 		body_refuse(
 			top, "membership", CODE_BAD_VALUE,
 			"线上收银台只能出售付费会员，且不能带 coupons、staff 或 allow_partial",
@@ -302,6 +327,7 @@ static void read_sale(struct command_reader *r)
 	/* An approval lasts for one request, so a quote, which changes nothing, needs none. */
 	c->may_change_price = r->command.is_quote ||
 			      (r->command.lacked_rights & STAFF_CHANGE_PRICE) == 0;
+	read_check_in(r, c);
 	read_package(r, c);
 	read_lines(r, c);
 	amount =
@@ -331,7 +357,7 @@ static void read_sale(struct command_reader *r)
 	c->expected_payable =
 		command_int(r, top, "expected_payable", BODY_OPTIONAL, 0, AMOUNT_MAX, -1);
 	c->has_expected_payable = c->expected_payable >= 0;
-	c->staff = command_staff(r, top, &r->print);
+	c->credit = command_credit(r, top, &r->print);
 	command_pin(r);
 	/* These are no part of the fingerprint, so a repeat finds its order with or without them. */
 	r->command.accepts_pending = body_bool(top, "accept_pending", BODY_OPTIONAL, false);

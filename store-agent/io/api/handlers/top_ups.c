@@ -26,6 +26,26 @@ static void read_expected_terms(struct body_scope *top, struct top_up_command *t
 	body_end(&s);
 }
 
+static void read_from_balance(struct command_reader *r)
+{
+	struct body_scope *top = &r->body.top;
+
+	r->command.top_up.from_balance =
+		command_int(r, top, "from_balance", BODY_OPTIONAL, 1, AMOUNT_MAX, 0);
+	if (r->command.top_up.from_balance == 0)
+		return;
+	if (!body_has(top, "package"))
+		body_refuse(top, "from_balance", CODE_BAD_VALUE,
+			    "余额只能用来购买次卡，不能用来充值",
+			    "the balance can pay for a package, but not for a top-up");
+	if (r->command.is_for_online)
+		body_refuse(top, "from_balance", CODE_BAD_VALUE,
+			    "线上收银台只接受 wechat 和 alipay",
+			    "a lane for online takes only wechat and alipay");
+	command_pin(r);
+	r->command.pin = r->pin[0] != '\0' ? AGENT_PIN_GIVEN : AGENT_PIN_ABSENT;
+}
+
 static void read_top_up(struct command_reader *r, enum body_need need)
 {
 	static const struct body_text reason = { 1, REASON_MAX, BODY_ANY };
@@ -38,14 +58,20 @@ static void read_top_up(struct command_reader *r, enum body_need need)
 
 	command_order_no(r, need);
 	command_card(r);
+	read_from_balance(r);
+	if (t->from_balance > 0 && !body_has(top, "paid") && !body_has(top, "tender") &&
+	    !body_has(top, "payment_ref"))
+		need = BODY_OPTIONAL;
 	t->paid = command_int(r, top, "paid", need, 1, AMOUNT_MAX, 0);
 	tender = body_word(top, "tender", need, tenders);
 	t->tender = tender >= 0 ? tenders[tender] : NULL;
+	if (t->paid == 0 && t->from_balance > 0)
+		t->tender = TENDER_STORED_VALUE;
 	fingerprint_text(&r->print, NULL, "tender", t->tender, NULL);
 	t->payment_ref = command_payment_ref(top, t->tender, &r->print);
 	t->without_bonus = !body_bool(top, "with_bonus", BODY_OPTIONAL, true);
 	fingerprint_int(&r->print, NULL, "with_bonus", !t->without_bonus, true);
-	t->staff = command_staff(r, top, &r->print);
+	t->credit = command_credit(r, top, &r->print);
 	t->package = command_text(r, top, "package", BODY_OPTIONAL, &package);
 	read_expected_terms(top, t);
 	if (t->package != NULL && t->without_bonus)
@@ -91,11 +117,13 @@ void handle_top_up_quotes(struct call *call)
 	r = command_begin(call, AGENT_VERB_TOP_UP, NULL);
 	c = &r->command;
 	read_top_up(r, BODY_OPTIONAL);
-	if (c->top_up.paid == 0)
+	if (c->top_up.paid + c->top_up.from_balance == 0)
 		c->top_up.paid = 1;
 	if (c->top_up.tender == NULL)
 		c->top_up.tender = "other";
 	c->is_quote = true;
+	c->pin = AGENT_PIN_ABSENT;
+	c->top_up.takes_nothing = true;
 	c->order_no = c->key = NULL;
 	c->lacked_rights = 0; /* an approval lasts for one request, so a quote needs none */
 	r->is_day_assumed = false;

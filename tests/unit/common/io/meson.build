@@ -7,7 +7,8 @@ fixtures = {
   'envelope': ['envelope_samples.c'],
   'payload': ['envelope_samples.c'],
 }
-libraries = {'member_code': common_formats, 'validator': common_call}
+libraries = {'member_code': common_formats, 'validator': common_call,
+  'sandbox': [common_sandbox, common_formats, dependency('libseccomp')]}
 foreach name : [
   'config',
   'doctor',
@@ -28,6 +29,7 @@ foreach name : [
   'member_code',
   'metrics',
   'rules_json',
+  'sandbox',
   'service',
   'time_zone',
   'tls_cert',

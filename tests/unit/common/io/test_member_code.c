@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "common/io/formats/cell.h"
-#include "common/io/link/envelope_check.h"
 #include "common/io/member/code_tag.h"
 #include "common/io/pin_seal.h"
 
@@ -77,28 +76,6 @@ static void a_cell_of_41_digits_is_no_card_number(void **state)
 	(void)state;
 	assert_null(cell_card(&(struct cell){ .text = "9" LAST_ACCOUNT }));
 	assert_non_null(cell_card(&(struct cell){ .text = "99" LAST_ACCOUNT }));
-}
-
-static void a_store_cannot_ask_for_a_new_card_of_41_digits(void **state)
-{
-	Trib__V1__CardAsk ask = TRIB__V1__CARD_ASK__INIT;
-	Trib__V1__Want want = TRIB__V1__WANT__INIT;
-	char digits_41[] = "99" LAST_ACCOUNT, order_no[] = "o1";
-	uint8_t id[16] = { 1 };
-
-	(void)state;
-	want.chain = want.account = ask.fingerprint = (ProtobufCBinaryData){ sizeof(id), id };
-	want.has_account = 1;
-	want.node = 1;
-	want.incarnation = 1;
-	want.clock_ms = NOW_S * 1000;
-	want.card_ask = &ask;
-	ask.action = TRIB__V1__CARD_ACTION__CARD_REPLACE;
-	ask.order_no = order_no;
-	ask.other_card_no = digits_41 + 1;
-	assert_true(want_is_sound(&want));
-	ask.other_card_no = digits_41;
-	assert_false(want_is_sound(&want));
 }
 
 /* The seven digits wrap around within this span. */
@@ -177,7 +154,6 @@ int main(void)
 		cmocka_unit_test(a_code_is_found_within_a_text),
 		cmocka_unit_test(a_card_number_has_at_most_40_digits),
 		cmocka_unit_test(a_cell_of_41_digits_is_no_card_number),
-		cmocka_unit_test(a_store_cannot_ask_for_a_new_card_of_41_digits),
 		cmocka_unit_test(case_05_a_code_is_fresh_for_300_seconds_but_not_301),
 		cmocka_unit_test(a_tag_depends_on_key_prefix_account_and_full_time),
 		cmocka_unit_test(only_hq_and_the_host_have_a_store_s_key),
