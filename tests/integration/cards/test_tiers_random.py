@@ -141,6 +141,11 @@ class Random(HostileCase):
         self.chain.publish_rules(path)
         wait_until(lambda: self.chain.sql("SELECT asked FROM trib.tier_review") != before)
 
+    def wait_summed(self):
+        hq = self.chain.hq()
+        http(f"{hq['url']}/v1/reports/sales", token=hq["token"], timeout=60)  # HQ then sums without its usual delay
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.report_backlog"), 600, every=0.2)
+
     def trade(self, prng):
         writers = [Writer(self.take(code), prng) for code in ("0101", "0102", "0103")]
         self.relay.hq.close()
@@ -165,6 +170,7 @@ class Random(HostileCase):
                 writer.store.book_rest(self.chain, late_end if writer is writers[2] else None)
             for card in to_merge[n::N_ROUNDS]:
                 self.merge(card, prng.choice(cards[:N_HISTORIES]))
+            self.wait_summed()  # one step for all rounds would neither extend a row of sums nor begin a second one
         writers[2].store.book_rest(self.chain)
 
     def setUp(self):
@@ -188,7 +194,7 @@ class Random(HostileCase):
             visit[0] += e.HasField("sale")
             visit[1] += e.sale.payable - e.refund.amount + e.reversal.refund.amount
 
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.report_backlog"), 600, every=0.2)
+        self.wait_summed()
 
         self.assertEqual({tuple(key): [int(orders), int(spend)] for *key, orders, spend in self.chain.sql(
             "SELECT account, store, day - date '1970-01-01', orders, spend FROM trib.account_visit WHERE rule = ''")},
@@ -209,7 +215,7 @@ class Random(HostileCase):
         self.assertTrue(self.chain.sql("SELECT 1 FROM trib.account_sum WHERE NOT is_alone_in_store"))
 
     def test_the_active_accounts_of_each_period_and_store_equal_those_of_the_visits(self):
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.report_backlog"), 600, every=0.2)
+        self.wait_summed()
 
         for by in ("day", "week", "month", "store"):
             request = f"trib.read_report_request('{EPOCH + datetime.timedelta(DAY - 370)}'," \
@@ -226,7 +232,7 @@ class Random(HostileCase):
                 GROUP BY 1 ORDER BY 1"""), expected, by)
 
     def test_each_store_has_the_sums_of_its_months_except_the_latest(self):
-        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.report_backlog"), 600, every=0.2)
+        self.wait_summed()
         sums = """SELECT store, trib.period_start('month', day), sum(n1), sum(n2), sum(n4) FROM trib.report_sum s
             WHERE topic = 'sales' AND store > 0 AND {} GROUP BY 1, 2 ORDER BY 1, 2""".format
 
