@@ -92,5 +92,6 @@ class WithStandby(WantsCase):
         card = "60020001"
         self.pool(card, 1000)
         self.b.granted(self.b.want(card, 300))
-        self.assertEqual(self.standby.ask("select count(*) from pg_stat_activity"
-                                          " where application_name like 'trib-hq%'"), "0")
+        # Each new session tries the first server, and leaves it. HQ's jobs open theirs at any time.
+        sessions = "SELECT count(*) FROM pg_stat_activity WHERE application_name LIKE 'trib-hq%'"
+        wait_until(lambda: self.standby.ask(sessions) == "0", 30, "no session stays on the standby, which")
