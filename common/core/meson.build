@@ -70,6 +70,7 @@ common_core_sources = files(
   'till/reversal.c',
   'till/rules.c',
   'till/sale.c',
+  'till/sale_body.c',
   'till/sale_price.c',
   'till/scale_label.c',
   'till/sold_names.c',
