@@ -81,6 +81,7 @@ common_io_sources = files(
   'pin.c',
   'pin_seal.c',
   'rules/catalog_file.c',
+  'rules/catalog_rows.c',
   'rules/json_position.c',
   'rules/price_list.c',
   'rules/pricer.c',
