@@ -86,6 +86,7 @@ common_io_sources = files(
   'rules/price_list.c',
   'rules/pricer.c',
   'rules/receipt.c',
+  'rules/rule_defs.c',
   'rules/rule_fields.c',
   'rules/rule_file.c',
   'rules/rule_findings.c',
