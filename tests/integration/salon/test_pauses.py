@@ -299,6 +299,7 @@ class OneDay(PauseCase):
     def test_each_extension_counts_against_the_quota_but_no_repeat_does(self):
         card, _ = self.holder()
         self.buy_year(self.a, card)  # only the last period gets the days
+        self.wait_for(self.a)  # HQ waits only for the entries of the store that asks
         self.chain.sql("SELECT trib.set_quota('awards', 'store', '0102', '2', NULL, 'a test')")
 
         for order_no, expect in (("x1", 200), ("x1", 200), ("x2", 200), ("x3", "support_needed")):
