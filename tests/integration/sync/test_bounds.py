@@ -1,8 +1,10 @@
 """What one store signs must not hold up the others: entries that only the database refuses, points
 beyond all bounds, and cards with very many tiny lots."""
 
+import contextlib
 import json
-import subprocess
+import os
+import signal
 
 import pytest
 
@@ -18,29 +20,14 @@ AMOUNT_MAX = 10 ** 12  # of one operation
 HELD_MAX = 2 ** 51  # points of one lot that a store may give a card
 
 
-class NoNewConnections:
-    """Inside the `with` nobody can open a connection to HQ's database; open ones go on."""
-
-    def __init__(self, chain):
-        self.psql = subprocess.Popen(
-            ["psql", "-XAtq", "-d", chain.hq()["postgres"] + " dbname=postgres"], text=True,
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        (self.name,), = chain.sql("select current_database()")
-
-    def _allow(self, is_allowed):
-        self.psql.stdin.write(f"alter database {self.name} allow_connections {is_allowed};"
-                              " select 'done';\n")
-        self.psql.stdin.flush()
-        if self.psql.stdout.readline().strip() != "done":
-            raise AssertionError("the setting was refused")
-
-    def __enter__(self):
-        self._allow("false")
-        return self
-
-    def __exit__(self, *_):
-        self._allow("true")
-        self.psql.communicate(timeout=10)
+@contextlib.contextmanager
+def frozen(pid):
+    """Inside the `with` this process stands still."""
+    os.kill(pid, signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        os.kill(pid, signal.SIGCONT)
 
 
 @pytest.mark.slow(seconds=11)
@@ -212,7 +199,7 @@ class Bounds(WantsCase):
         self.prove()
 
     def test_a_card_with_very_many_lots_holds_up_no_other(self):
-        """Such a card is read on a connection of its own, which cannot be opened here."""
+        """Such a card is read on the connection of the job that sends facts, and that connection hangs here."""
         crowded, usual = "62050001", "62050002"
         self.a.open(crowded)
         self.crumbs(crowded, 600)
@@ -221,9 +208,14 @@ class Bounds(WantsCase):
             self.a.sale(usual, 1, self.a.top_up(usual, 1))
         self.send(self.a)
         self.wait_booked(self.a)
-        self.restart_hq()
+        wait_until(lambda: not self.chain.sql("TABLE trib.facts_due"))
+        (before,), = self.chain.sql("SELECT now()")
+        self.restart_hq()  # the job finds nothing due, so that query stays the last one of its connection
+        (pid,), = wait_until(lambda: self.chain.sql(
+            "SELECT pid FROM pg_stat_activity WHERE application_name = 'trib-hq reads' AND state = 'idle'"
+            f" AND backend_start > '{before}' AND query LIKE '%FROM trib.facts_due d%'"))
         self.b.verdict(self.b.want(usual))  # the connection for all other cards is open now
-        with NoNewConnections(self.chain):
+        with frozen(int(pid)):
             want = self.b.want(crowded, ttl=20000)
             verdict = self.b.verdict(self.b.want(usual))
             self.assertEqual((verdict.code, verdict.facts.principal), (ANSWERED, 1000))
