@@ -2,11 +2,14 @@
 
 import signal
 import time
+import unittest
 
 import wire
+from clock_host import FAKETIME
 from region_case import RegionCase
 
 X, Y, Z = b"x" * 16, b"y" * 16, b"z" * 16
+CLOCK_SPEED = 0.1  # of the relay during a flood
 
 
 class Wants(RegionCase):
@@ -57,19 +60,32 @@ class Wants(RegionCase):
         passed = self.hq.router.expect("want")
         self.assertEqual(wire.messages().Want.FromString(passed.payload).id, 6)
 
+    def restart_with_slow_clock(self):
+        """The relay allows 200 more wants in each of its seconds, and a busy machine may deliver hardly more."""
+        self.relay.stop()
+        self.relay.start(around=lambda argv: [
+            "env", f"LD_PRELOAD={FAKETIME[0]}", f"FAKETIME=+0 x{CLOCK_SPEED}", "NO_FAKE_STAT=1", *argv])
+        self.addCleanup(self.relay.stop)  # libfaketime leaves files of a killed process
+        self.hq.welcome(timeout=60)
+        for store in (self.a, self.b):
+            self.hq.resume(store, 0)
+            store.go_online(self.relay, 60)
+
+    @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
     def test_a_flood_is_bounded_and_alarmed_once(self):
         flood = [wire.envelope(want=self.a.sign_key.sign("trib.want.v1", self.want(self.a, number)))
                  for number in range(1, 4001)]
+        self.restart_with_slow_clock()
         began = time.monotonic()
         for want in flood:
             self.a.link.send(want)
         self.a.link.send(b"\0")
-        self.a.expect_refuse("malformed", 30)  # so the relay has read all of them
-        seconds = time.monotonic() - began
+        self.a.expect_refuse("malformed", 90)  # so the relay has read all of them
+        seconds = (time.monotonic() - began) * CLOCK_SPEED
         self.send_want(self.b, self.want(self.b, 1))  # another store's passes at once
         passed = []
         while not passed or passed[-1].node != self.b.node:
-            passed.append(wire.messages().Want.FromString(self.hq.router.expect("want").payload))
+            passed.append(wire.messages().Want.FromString(self.hq.router.expect("want", 60).payload))
         self.assertEqual([want.id for want in passed[:2000]], list(range(1, 2001)))
         self.assertLessEqual(len(passed) - 1, 2001 + 200 * seconds)
         flood, = (a for a in self.relay.health()["alarms"] if a["kind"] == "wants_flood")
