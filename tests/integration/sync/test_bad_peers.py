@@ -259,13 +259,13 @@ class Peer(Store):
         self.relay.pump(lambda: self.is_open, "the relay's welcome")
 
 
-@pytest.mark.slow(seconds=9)
+@pytest.mark.slow(seconds=13)
 class Neighbours(Reported, unittest.TestCase):
     """Two stores at work behind a relay; the tests take over 0103 and 0104."""
 
     @classmethod
     def setUpClass(cls):
-        cls.chain = Chain(stores=4, regions=1)
+        cls.chain = Chain(stores=4, regions=1, online_wait_ms=5000)
         cls.chain.__enter__()
         cls.addClassCleanup(cls.chain.__exit__, None, None, None)
         cls.lanes = {}
@@ -292,24 +292,47 @@ class Neighbours(Reported, unittest.TestCase):
         _, _, health = http(f"{relay['url']}/v1/health", token=relay["token"])
         return [(a["kind"], a["node"], a["count"]) for a in health["alarms"]]
 
+    def flood_relay(self, bad):
+        """Repeat the store's last want until the relay raises an alarm, and wait until HQ has read what has passed.
+
+        The relay lets 200 more pass each second. On a busy machine, only copies are faster than that: they need no
+        new signature, and HQ does not answer them."""
+        link, last = bad.relay, bad.last_want
+        copy = envelope(want=bad.sign_key.sign("trib.want.v1", messages().Want(
+            chain=link.chain_id, node=bad.node, incarnation=1, id=last, clock_ms=now_ms(), ttl_ms=60000,
+            account=bad.account("nobody"))))
+        sent = last
+        while not self.relay_alarms():
+            self.assertLess(sent, 20 * PASSED, "the relay passes the flood on")
+            for _ in range(PASSED):
+                link.hq.send(copy)
+            sent += PASSED
+            link.refusals.clear()
+            link.hq.send(b"\0")
+            link.pump(lambda: "malformed" in link.refusals, "the relay has read all copies", 60)
+
+        def is_new_want_answered():
+            bad.want("nobody", 100, ttl=100)  # the relay may drop this one too
+            while (heard := link.hq.receive(0))[0] is not None:
+                link.hand_on(*heard)
+            return max(bad.ends) > last
+        wait_until(is_new_want_answered)
+
     def test_a_flood_of_wants_is_cut_at_the_relay_and_at_hq(self):
         card = Card(self.lanes["0101"], "60010001")
         card.top_up(5000)
         bad = self.take_over("0103")
-        sent = 0
-        while not self.relay_alarms():  # it lets 200 more pass each second, and we may be slow
-            self.assertLess(sent, 20 * PASSED, "the relay passes the flood on")
-            if sent - len(bad.ends) <= KEPT + 50:  # the relay cuts a store that takes no answers
-                for sent in range(sent + 1, sent + 101):
-                    bad.want(f"nobody-{sent}", 100, ttl=60000)
-            while (sent - len(bad.ends) > KEPT + 50
-                   and (heard := bad.relay.hq.receive(0.1))[0] is not None):
-                bad.relay.hand_on(*heard)
-        self.assertGreater(sent, PASSED)
+        for sent in range(1, PASSED + 1):
+            bad.want(f"nobody-{sent}", 100, ttl=60000)
+            # The relay cuts a store that takes no answers.
+            bad.relay.pump(lambda: bad.last_want - len(bad.ends) <= KEPT + 150, "HQ refuses the wants", 60)
+        bad.verdict(PASSED)
+        self.assertEqual(self.relay_alarms(), [])
         self.assertEqual({v.code for v in bad.ends.values()}, {BUSY})
         self.assertGreater(min(bad.ends), KEPT)
         self.assertTrue(self.is_logged("wants_flood", "0103"))
         wait_until(lambda: self.exceptions("wants_flood") == {"0103"}, 30, "HQ's alarm")
+        self.flood_relay(bad)
 
         self.assertEqual(self.sale(card.no, 3000, "S-1").status, 201)
 
