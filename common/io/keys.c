@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <sodium.h>
 #include <stdarg.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -208,6 +209,23 @@ void node_keys_generate(struct node_keys *ret)
 	sign_key_id(ret->sign_pub, ret->key_id);
 	/* CURVE's keys are those of crypto_box. */
 	crypto_box_curve25519xsalsa20poly1305_keypair(ret->curve_pub, ret->curve_secret);
+}
+
+int node_keys_derive_shared(const struct node_keys *own, const uint8_t peer_key[SIGN_KEY_BYTES],
+			    const char *label, uint8_t ret_key[SHARED_KEY_BYTES])
+{
+	uint8_t secret[crypto_scalarmult_SCALARBYTES], peer[crypto_scalarmult_BYTES];
+	uint8_t shared[crypto_scalarmult_BYTES];
+	bool is_sound = crypto_sign_ed25519_pk_to_curve25519(peer, peer_key) == 0 &&
+			crypto_sign_ed25519_sk_to_curve25519(secret, own->sign_secret) == 0 &&
+			crypto_scalarmult(shared, secret, peer) == 0;
+
+	if (is_sound)
+		crypto_generichash(ret_key, SHARED_KEY_BYTES, (const uint8_t *)label, strlen(label),
+				   shared, sizeof(shared));
+	sodium_memzero(secret, sizeof(secret));
+	sodium_memzero(shared, sizeof(shared));
+	return is_sound ? 0 : ERR_INVALID;
 }
 
 void node_keys_wipe(struct node_keys *k)

@@ -20,6 +20,7 @@
 #define KEYS_WHY_BYTES 512
 #define SECRET_MAX_BYTES 64
 #define CURVE_KEY_BYTES 32
+#define SHARED_KEY_BYTES 32
 
 /* Write text[0..len) to a new file. ERR_EXISTS, ERR_IO. */
 int MUST_CHECK key_file_write(const char *path, const char *text, size_t len, char *why);
@@ -49,6 +50,13 @@ int MUST_CHECK node_keys_load(const char *dir, struct node_keys *ret, char *why)
 
 /* Load the keys, or create them if there is no such file. Errors of both. */
 int MUST_CHECK node_keys_load_or_create(const char *dir, struct node_keys *ret, char *why);
+
+/* Derive a key that only two nodes know, by X25519 of their signing keys. Each passes its own keys
+ * and the other's public signing key. `label` is a fixed text for each use of such a key.
+ * ERR_INVALID: peer_key is no sound key. */
+int MUST_CHECK node_keys_derive_shared(const struct node_keys *own,
+				       const uint8_t peer_key[SIGN_KEY_BYTES], const char *label,
+				       uint8_t ret_key[SHARED_KEY_BYTES]);
 
 void node_keys_wipe(struct node_keys *k);
 

@@ -55,6 +55,7 @@ common_io_sources = files(
   'keys.c',
   'link/envelope.c',
   'link/envelope_check.c',
+  'link/health_mac.c',
   'link/link.c',
   'link/link_client.c',
   'link/link_name.c',

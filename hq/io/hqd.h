@@ -138,6 +138,11 @@ struct hq_stream {
 	} written;
 	int64_t linked_ms; /* when its relay last said that it is linked, by hq_mono_ms() */
 	uint8_t health_hash[32]; /* of the newest Health that it signed */
+	struct health_keys {
+		uint8_t sign_key[SIGN_KEY_BYTES]; /* the host's */
+		bool has_mac_key;
+		uint8_t mac_key[SHARED_KEY_BYTES]; /* derived from that */
+	} health_keys; /* with which its last Health was verified */
 	struct health_report *queued_health; /* borrowed from relays_health.c, or NULL */
 	bool is_health_unverified; /* a Health is in that queue, or in its thread */
 	struct store_health health; /* what that Health says */

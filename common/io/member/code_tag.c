@@ -9,18 +9,7 @@
 int code_tag_store_key(const struct node_keys *own, const uint8_t peer_key[SIGN_KEY_BYTES],
 		       uint8_t ret_key[CODE_TAG_KEY_BYTES])
 {
-	uint8_t secret[crypto_scalarmult_SCALARBYTES], peer[crypto_scalarmult_BYTES];
-	uint8_t shared[crypto_scalarmult_BYTES];
-	bool is_sound = crypto_sign_ed25519_pk_to_curve25519(peer, peer_key) == 0 &&
-			crypto_sign_ed25519_sk_to_curve25519(secret, own->sign_secret) == 0 &&
-			crypto_scalarmult(shared, secret, peer) == 0;
-
-	if (is_sound)
-		crypto_generichash(ret_key, CODE_TAG_KEY_BYTES, (const uint8_t *)KEY_LABEL,
-				   strlen(KEY_LABEL), shared, sizeof(shared));
-	sodium_memzero(secret, sizeof(secret));
-	sodium_memzero(shared, sizeof(shared));
-	return is_sound ? 0 : ERR_INVALID;
+	return node_keys_derive_shared(own, peer_key, KEY_LABEL, ret_key);
 }
 
 uint32_t code_tag(const uint8_t key[CODE_TAG_KEY_BYTES], const struct member_code *code,

@@ -5,7 +5,7 @@
 #include "common/core/member_code.h"
 #include "common/io/keys.h"
 
-#define CODE_TAG_KEY_BYTES 32
+#define CODE_TAG_KEY_BYTES SHARED_KEY_BYTES
 
 /* Derive the key of a store's tags. HQ passes its own keys and the host's public signing key, and
  * the host its own and HQ's. Both get the same key. ERR_INVALID: peer_key is no sound key. */

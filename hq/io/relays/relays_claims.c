@@ -36,6 +36,13 @@ static void keep(struct hqd *h, struct hq_stream *s, const Trib__V1__Signed *hea
 		sqltext_finish(&v[i]);
 }
 
+bool relays_is_claim_new(const struct hq_stream *s, const Trib__V1__Run *claimed)
+{
+	struct run run = run_read(claimed);
+
+	return run.counter != 0 && (run.counter != s->run.counter || s->is_claim_unwritten);
+}
+
 void relays_take_claim(struct hqd *h, struct hq_stream *s, const Trib__V1__Run *claimed,
 		       const Trib__V1__Signed *health)
 {
@@ -45,7 +52,7 @@ void relays_take_claim(struct hqd *h, struct hq_stream *s, const Trib__V1__Run *
 		return; /* our Resume has sent the relay the newer one */
 	if (s->is_active || s->n_fenced_claims++ < FENCED_CLAIMS_MAX)
 		s->claimed_ms = hq_mono_ms();
-	if (run.counter == s->run.counter && !s->is_claim_unwritten)
+	if (health == NULL || !relays_is_claim_new(s, claimed))
 		return;
 	s->run = run;
 	keep(h, s, health);

@@ -1,23 +1,27 @@
-/* Takes the stores' Health reports out of the relays' heartbeats. A thread verifies their signatures,
- * because a large chain sends thousands a second. Called by relays.c.
+/* Takes the stores' Health reports out of the relays' heartbeats. A thread verifies them, because
+ * a large chain sends thousands a second, and after a start each one needs a new key or a signature
+ * check. Called by relays.c.
  *
  *   heartbeat ──> queue ──> thread: one job at a time ──> loop: apply, answer the heartbeat
  *
  * Invariants
- *   HB1 A report changes nothing before its signature is verified. It is applied only if the relay
- *       that sent it still serves the store then.
+ *   HB1 A report changes nothing before its MAC or its signature is verified. It is applied only
+ *       if the relay that sent it still serves the store then.
  *   HB2 A store's reports are applied in the order of their arrival.
  *   HB3 The queue has at most one report for each incarnation. A newer one takes its place, as it
  *       does at the relay. Only the store's own relay can queue one, so a relay that floods HQ
  *       delays other regions no more than an honest one of its size.
  *   HB4 While a report is unverified, its host does not count as offline for a succession. So a
- *       long queue cannot let another host take over from one that is alive. */
+ *       long queue cannot let another host take over from one that is alive.
+ *   HB5 HQ keeps a report as a claim only if it has verified the signature, because relays get the
+ *       claim, and cannot verify its MAC. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/io/background.h"
+#include "common/io/link/health_mac.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "common/io/xalloc.h"
@@ -39,7 +43,9 @@ struct health_report {
 	uint32_t connection; /* on which it came */
 	bool ends_heartbeat; /* the relay gets its answer after this one */
 	int64_t sent_ms; /* by the store, as far as we know; by hq_mono_ms() */
-	uint8_t sign_key[SIGN_KEY_BYTES]; /* the store's; a copy for the thread */
+	struct health_keys
+		keys; /* a copy for the thread, which adds the MAC's key if it is missing */
+	bool needs_signature; /* otherwise its MAC is enough */
 	Trib__V1__Signed health; /* its fields point into `bytes` */
 	uint8_t *bytes; /* owned */
 	bool is_verified; /* the thread sets these two */
@@ -49,6 +55,7 @@ struct health_report {
 static struct {
 	struct health_report *first, *last; /* owned */
 	struct background *job; /* NULL: none is running */
+	struct node_keys hq_keys; /* a copy for the thread, which may outlive struct hqd */
 	bool is_dropped; /* HQ is ending */
 	struct relays_health_counts counts;
 } queue; /* a process has one HQ */
@@ -96,7 +103,7 @@ static void apply(struct hqd *h, const struct health_report *x)
 	memcpy(s->health_hash, x->hash, sizeof(x->hash));
 	streams_heard(s, hq_mono_ms() - x->sent_ms);
 	s->is_status_dirty |= changes_status(s, p);
-	relays_take_claim(h, s, p->run, &x->health);
+	relays_take_claim(h, s, p->run, x->needs_signature ? &x->health : NULL);
 	store_health_read(p, &s->health);
 	s->health_ms = x->sent_ms;
 	s->stored_seq = p->stored_seq;
@@ -129,6 +136,7 @@ static void finish_report(struct hqd *h, const struct health_report *x)
 	struct hq_region *r = x->relay;
 
 	x->stream->is_health_unverified = x->stream->queued_health != NULL;
+	x->stream->health_keys = x->keys;
 	if (h->is_stopping)
 		return;
 	if (!x->is_verified || !streams_is_served_by(x->stream, r) ||
@@ -142,10 +150,21 @@ static void finish_report(struct hqd *h, const struct health_report *x)
 
 /* ---- jobs: a job is a list of reports ---- */
 
+static bool is_authentic(struct health_report *x)
+{
+	struct health_keys *k = &x->keys;
+
+	if (x->needs_signature)
+		return verify_signed(&x->health, SIGN_DOMAIN_HEALTH, k->sign_key) == 0;
+	if (!k->has_mac_key)
+		k->has_mac_key = health_mac_key(&queue.hq_keys, k->sign_key, k->mac_key) == 0;
+	return k->has_mac_key && health_mac_verify(x->health.payload, k->mac_key) == 0;
+}
+
 static void verify(void *job)
 {
 	for (struct health_report *x = job; x != NULL; x = x->next) {
-		x->is_verified = verify_signed(&x->health, SIGN_DOMAIN_HEALTH, x->sign_key) == 0;
+		x->is_verified = is_authentic(x);
 		crypto_generichash(x->hash, sizeof(x->hash), x->health.payload.data,
 				   x->health.payload.len, NULL, 0);
 	}
@@ -156,17 +175,24 @@ static void free_reports(struct health_report *x)
 	while (x != NULL) {
 		struct health_report *next = x->next;
 
+		sodium_memzero(&x->keys, sizeof(x->keys));
 		free(x->bytes);
 		free(x);
 		x = next;
 	}
 }
 
+static void free_job(struct health_report *job)
+{
+	node_keys_wipe(&queue.hq_keys);
+	free_reports(job);
+}
+
 static void finish_job(struct health_report *job)
 {
 	for (const struct health_report *x = job; x != NULL; x = x->next)
 		finish_report(relays.h, x);
-	free_reports(job);
+	free_job(job);
 }
 
 static struct health_report *take_job(void)
@@ -196,7 +222,7 @@ static void on_verified(void *job)
 static void drop_job(void *job)
 {
 	if (queue.is_dropped)
-		free_reports(job);
+		free_job(job);
 }
 
 static void start_job(void)
@@ -206,6 +232,7 @@ static void start_job(void)
 	while (queue.job == NULL && queue.first != NULL) {
 		struct health_report *job = take_job();
 
+		queue.hq_keys = relays.h->keys;
 		queue.job = background_start(relays.h->loop, &how, job);
 		if (queue.job == NULL) { /* otherwise all stores would seem offline */
 			verify(job);
@@ -274,7 +301,10 @@ static struct health_report *add_report(struct hqd *h, struct hq_region *r,
 	memcpy(x->relay_key, r->sign_key, sizeof(x->relay_key));
 	x->connection = r->connection;
 	x->sent_ms = sent_ms;
-	memcpy(x->sign_key, s->sign_key, sizeof(x->sign_key));
+	x->keys = s->health_keys;
+	x->keys.has_mac_key &= memcmp(x->keys.sign_key, s->sign_key, SIGN_KEY_BYTES) == 0;
+	memcpy(x->keys.sign_key, s->sign_key, SIGN_KEY_BYTES);
+	x->needs_signature = !p->has_mac || relays_is_claim_new(s, p->run);
 	at = x->bytes = xrealloc(x->bytes, m->payload.len + m->key_id.len + m->signature.len);
 	trib__v1__signed__init(&x->health);
 	x->health.payload = copy_field(&at, m->payload);

@@ -133,7 +133,11 @@ void relays_take_misses(struct hqd *h, struct hq_stream *s, const Trib__V1__Heal
 /* relays_availability.c: record what the to-do list needs of a verified report. a may be NULL. */
 void relays_take_availability(struct hqd *h, struct hq_stream *s, const Trib__V1__Availability *a);
 
-/* relays_claims.c: this Health of the store has that run, which may be NULL. */
+/* relays_claims.c: whether the database lacks this run of a Health. `claimed` may be NULL. */
+bool relays_is_claim_new(const struct hq_stream *s, const Trib__V1__Run *claimed);
+
+/* Note that a verified Health of the store has this run, and keep the Health if the run is new.
+ * `health` is NULL if only its MAC was verified; the store's next one is then kept (HB5). */
 void relays_take_claim(struct hqd *h, struct hq_stream *s, const Trib__V1__Run *claimed,
 		       const Trib__V1__Signed *health);
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/link/health_mac.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "common/io/sqlite/damage.h"
@@ -45,6 +46,20 @@ Trib__V1__Signed *uplink_sign(struct store *s, const char *domain, const Protobu
 	protobuf_c_message_pack(m, payload);
 	if (sign_payload(a, domain, payload, len, s->identity.keys.sign_secret, &ret) < 0)
 		abort();
+	return ret;
+}
+
+static Trib__V1__Signed *sign_health(struct store *s, const Trib__V1__Health *health)
+{
+	const struct node_keys *keys = &s->identity.keys;
+	uint8_t key[SHARED_KEY_BYTES];
+	Trib__V1__Signed *ret;
+
+	if (health_mac_key(keys, s->identity.hq_key, key) < 0)
+		return uplink_sign(s, SIGN_DOMAIN_HEALTH, &health->base);
+	if (health_mac_sign(&s->uplink->arena, health, key, keys->sign_secret, &ret) < 0)
+		abort(); /* our own messages are small */
+	sodium_memzero(key, sizeof(key));
 	return ret;
 }
 
@@ -195,7 +210,7 @@ void uplink_heartbeat(struct store *s)
 	p.queued_count = (uint32_t)queued.count;
 	p.queued_amount = queued.amount;
 	p.queued_refused = (uint32_t)queued.refused;
-	health = uplink_sign(s, SIGN_DOMAIN_HEALTH, &p.base);
+	health = sign_health(s, &p);
 	b.clock_ms = p.clock_ms;
 	b.n_health = 1;
 	b.health = &health;

@@ -17,6 +17,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/io/link/health_mac.h"
 #include "common/io/rules/rule_file.h"
 
 #define CROSS_STORE_PERCENT 30
@@ -137,6 +138,8 @@ static void make_chain(void)
 		s->node = (int32_t)i + 1;
 		s->relay = r;
 		nodes_make_store(&scale.chain, r->region, s->node, &s->self);
+		check(health_mac_key(&s->self.keys, scale.chain.hq.sign_pub, s->health_key) == 0,
+		      "key");
 		memcpy(s->at.head, s->self.seed, HEAD_BYTES);
 		memcpy(s->down.head, s->self.down_seed, HEAD_BYTES);
 	}

@@ -27,6 +27,7 @@ struct relay {
 struct store {
 	int32_t node;
 	struct bench_node self;
+	uint8_t health_key[SHARED_KEY_BYTES];
 	struct relay *relay;
 	struct position at, down; /* the ends of its journal and its down log */
 	uint64_t booked_seq;

@@ -6,6 +6,7 @@
 #include "common/core/ledger/entry.h"
 #include "common/core/ledger/holdings.h"
 #include "common/core/till/till.h"
+#include "common/io/link/health_mac.h"
 #include "common/io/rules/rule_file.h"
 #include "common/io/sign.h"
 #include "tests/bench/programs/scale.h"
@@ -282,6 +283,7 @@ Trib__V1__Signed *store_report_health(const struct store *s)
 {
 	Trib__V1__UpgradeReport upgrade = TRIB__V1__UPGRADE_REPORT__INIT;
 	Trib__V1__Health m = TRIB__V1__HEALTH__INIT;
+	Trib__V1__Signed *report = NULL;
 	Trib__V1__Run run = TRIB__V1__RUN__INIT;
 	static char software[] = "trib-store " TRIB_VERSION, mode[] = "normal",
 		    name[] = "store-host";
@@ -305,5 +307,8 @@ Trib__V1__Signed *store_report_health(const struct store *s)
 	run.name = name; /* its counter is 0: HQ writes a run only once for each start of a host */
 	m.run = &run;
 	m.upgrade = &upgrade;
-	return node_sign(&s->self, SIGN_DOMAIN_HEALTH, &m.base);
+	check(health_mac_sign(&scale.arena, &m, s->health_key, s->self.keys.sign_secret, &report) ==
+		      0,
+	      "signature");
+	return report;
 }

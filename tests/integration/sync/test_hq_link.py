@@ -29,6 +29,8 @@ class Host:
         self.journal = wire.Log(UP, self.node, self.incarnation, self.certificate.payload,
                                 self.sign_key, relay.chain_id)
         self.down_seed = wire.seed(DOWN, self.certificate.payload)
+        hq_key, _ = wire.read_node_keys(f"{chain.hq()['data']}/node.keys")
+        self.mac_key = wire.blake2b(b"trib.health.mac.v1", key=wire.shared_secret(self.sign_key, hq_key.public))
 
     def present(self, down):
         """Report to HQ that the store is linked, and has its down log up to `down`."""
@@ -51,6 +53,14 @@ class Host:
         for name, value in changes.items():
             setattr(h, name, value)
         return self.sign_key.sign("trib.health.v1", h)
+
+    def health_with_mac(self, software, is_signed=False, key=None, run=None):
+        """A health report with a MAC. Its signature is wrong, unless it `is_signed`."""
+        h = messages().Health.FromString(self.health(now_ms(), software=software, mac=bytes(16)).payload)
+        if run:
+            h.run.CopyFrom(run)
+        h.mac = wire.blake2b(h.SerializeToString()[:-16], 16, key or self.mac_key)
+        return self.sign_key.sign("trib.health.v1" if is_signed else "another domain", h)
 
 
 def ask(relay, code):
@@ -283,6 +293,32 @@ class Link(Api, unittest.TestCase):
 
         self.assertEqual([self.store()[name] for name in ("software", "last_seen")], ["genuine", before["last_seen"]])
         self.assertNotEqual(self.store("0201")["software"], "foreign")
+
+    def test_a_report_needs_no_signature_if_it_has_its_own_hosts_mac(self):
+        altered, extended = self.host.health_with_mac("genuine"), self.host.health_with_mac("genuine")
+        altered.payload = altered.payload.replace(b"genuine", b"altered")
+        extended.payload += messages().Health(software="extended").SerializePartialToString()
+        other_keys = (Host(self.chain, self.relay, "0102").mac_key, bytes(32))
+
+        for report in (self.host.health_with_mac("with a MAC"), altered, extended,
+                       *(self.host.health_with_mac("another key", key=key) for key in other_keys)):
+            self.relay.heartbeat(report)
+
+            self.assertEqual(self.store()["software"], "with a MAC")
+
+    def test_only_the_first_report_of_a_run_needs_a_signature(self):
+        run = messages().Run(counter=1000, id=1, last_id=2, process=3, machine=4, name="host")
+        claim = self.host.health_with_mac("signed", is_signed=True, run=run)
+
+        self.relay.heartbeat(self.host.health_with_mac("not signed", run=run))
+        before = self.store()["software"]
+        self.relay.heartbeat(claim)
+        self.relay.heartbeat(self.host.health_with_mac("later", run=run))
+
+        self.assertNotEqual(before, "not signed")
+        self.assertEqual(self.store()["software"], "later")
+        kept = f"SELECT encode(health, 'hex') FROM trib.claim WHERE store = {self.host.node}"
+        wait_until(lambda: self.chain.sql(kept) == [[claim.SerializeToString().hex()]])
 
     # ---- windows ----
 
