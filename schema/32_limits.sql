@@ -205,8 +205,12 @@ BEGIN
 					- sum(l.fen) OVER (PARTITION BY account, lot, holder ORDER BY l.minute DESC)
 			) AS fen
 		FROM unnest(holders, accounts, lots, fens) AS d(holder, account, lot, fen)
-		JOIN trib.away_lot l USING (account, lot, holder)
-		WHERE l.fen > 0
+		CROSS JOIN LATERAL (
+			SELECT minute, fen
+			FROM trib.away_lot
+			WHERE (account, lot, holder) = (d.account, d.lot, d.holder) AND fen > 0
+			OFFSET 0 -- a join that was planned for the empty table would read all of it
+		) l
 	LOOP
 		CONTINUE WHEN b.fen <= 0;
 		UPDATE trib.away_lot

@@ -448,9 +448,16 @@ BEGIN
 	FROM wrong w
 	WHERE (s.account, s.rule, s.until, s.store) = (w.account, w.rule, w.until, w.store);
 
-	DELETE FROM trib.account_busy_day b
-	USING (SELECT account, min(day) AS day FROM unnest(before) WHERE rule = '' GROUP BY account) v
-	WHERE b.account = v.account AND b.day >= v.day;
+	DELETE FROM trib.account_busy_day
+	WHERE ctid = ANY (ARRAY(
+		SELECT b.ctid
+		FROM (SELECT account, min(day) AS day FROM unnest(before) WHERE rule = '' GROUP BY account) v, LATERAL (
+			SELECT ctid
+			FROM trib.account_busy_day
+			WHERE account = v.account AND day >= v.day
+			ORDER BY day, store -- otherwise a plan for the empty table reads all of the other index
+		) b
+	));
 
 	INSERT INTO trib.account_busy_day (account, day, store, orders, in_chain)
 	SELECT *
