@@ -100,7 +100,8 @@ void streams_init(struct hqd *h)
 /* Fill in what follows from its claim and its certificate. */
 static void read_signed(struct hqd *h, struct hq_stream *s)
 {
-	_Alignas(16) uint8_t memory[4096];
+	/* Decoding a Health of 4 KB takes many times that, if it consists of tiny fields. */
+	static _Alignas(16) uint8_t memory[512 * 1024];
 	const Trib__V1__Certificate *c;
 	const Trib__V1__Signed *m;
 	struct arena a;

@@ -320,6 +320,22 @@ class Link(Api, unittest.TestCase):
         kept = f"SELECT encode(health, 'hex') FROM trib.claim WHERE store = {self.host.node}"
         wait_until(lambda: self.chain.sql(kept) == [[claim.SerializeToString().hex()]])
 
+    def test_the_run_of_a_very_long_report_is_known_after_a_restart(self):
+        host = Host(self.chain, self.relay, "0102")
+        run = messages().Run(counter=1000, id=1, last_id=2, process=3, machine=4, name="host")
+        unknown_fields = b"\xf8\x06\x00" * 1200
+        self.relay.heartbeat(host.sign_key.sign(
+            "trib.health.v1", unknown_fields + host.health(now_ms()).payload
+            + messages().Health(run=run).SerializePartialToString()))
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.claim WHERE length(health) > 3600"))
+
+        self.chain.kill(self.chain.hq())
+        self.chain.start(self.chain.hq())
+        self.setUp()
+        self.relay.heartbeat(host.health_with_mac("a known run", run=run))
+
+        self.assertEqual(self.store("0102")["software"], "a known run")
+
     # ---- windows ----
 
     def test_what_hq_refuses_is_given_back_to_the_window(self):
