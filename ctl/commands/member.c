@@ -106,6 +106,13 @@ static int add_member_filters(const struct args *args, char path[PATH_BYTES])
 	return r;
 }
 
+/* Whether the list's order or one of its conditions reads the reports' sums. */
+static bool needs_sums(const char *path)
+{
+	return strstr(path, "balance") != NULL || strstr(path, "last_sale") != NULL ||
+	       strstr(path, "category") != NULL;
+}
+
 static int print_member_page(const struct ctl *ctl, const struct args *args, char path[PATH_BYTES])
 {
 	json_t *answer = NULL;
@@ -115,6 +122,8 @@ static int print_member_page(const struct ctl *ctl, const struct args *args, cha
 	r = client_ask(ctl, TARGET_HQ, "GET", path, NULL, &answer);
 	if (r == EXIT_OK)
 		r = output_print(ctl, answer);
+	if (r == EXIT_OK && needs_sums(path))
+		answer_warn_of_gaps(answer);
 	if (r == EXIT_OK && answer_text(answer, "next")[0] != '\0')
 		say(T("there are more; go on with --after %s, or export all with -o xlsx",
 		      "还有更多，请用 --after %s 继续，或用 -o xlsx 全部导出"),

@@ -159,11 +159,6 @@ static void warn_of_gaps(const json_t *answer)
 	long long n_groups = answer_number(answer, "group_count");
 
 	answer_warn_of_gaps(answer);
-	if (answer_number(answer, "unsummed_count") > 0)
-		say(T("booked entries that HQ has not summed yet, and that this report lacks: %lld; "
-		      "ask again later",
-		      "有 %lld 条已入账流水尚未汇总，未计入本报表，请稍后再查"),
-		    answer_number(answer, "unsummed_count"));
 	if (answer_number(answer, "quarantined_count") > 0)
 		say(T("entries in quarantine, which no report counts: %lld; see tribctl exception list",
 		      "有 %lld 条流水被隔离，未计入报表，请查看 tribctl exception list"),

@@ -54,10 +54,6 @@ static void fit_to_table(const struct ctl *ctl, json_t *row)
 static void warn_of_gaps(const json_t *answer)
 {
 	answer_warn_of_gaps(answer);
-	if (answer_number(answer, "unsummed_count") > 0)
-		say(T("HQ has yet to add %lld entries to these figures",
-		      "还有 %lld 条流水尚未计入这些数字"),
-		    answer_number(answer, "unsummed_count"));
 	if (answer_number(answer, "doubtful_count") > 0)
 		say(T("%lld levels may lack entries of a lost host, or quarantined ones; count these articles",
 		      "有 %lld 项库存可能缺少丢失主机的流水或被隔离的流水，请盘点这些商品"),

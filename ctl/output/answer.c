@@ -351,4 +351,9 @@ void answer_warn_of_gaps(const json_t *answer)
 		      "有 %lld 家门店离线或尚有流水未入账（如 %s），其最新流水未计入"),
 		    answer_number(coverage, "stores") - answer_number(coverage, "complete"),
 		    answer_text(json_array_get(behind, 0), "store"));
+	if (answer_number(answer, "unsummed_count") > 0)
+		say(T("booked entries that HQ has not summed yet, and that this result lacks: %lld; "
+		      "ask again later",
+		      "有 %lld 条已入账流水尚未汇总，未计入本次结果，请稍后再查"),
+		    answer_number(answer, "unsummed_count"));
 }

@@ -70,7 +70,8 @@ int answer_print_months(const struct ctl *ctl, const char *path);
 /* Print a list in which each row needs its legal entity, however narrow the table. Borrows the answer. */
 int answer_print_entities(const struct ctl *ctl, const json_t *answer);
 
-/* Warn if a total lacks the latest entries of stores that are offline or behind. */
+/* Warn if a result lacks the latest entries of stores that are offline or behind, or entries that
+ * HQ has not summed yet. */
 void answer_warn_of_gaps(const json_t *answer);
 
 #endif

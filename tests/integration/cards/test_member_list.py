@@ -207,6 +207,18 @@ class MemberList(HqCase):
         self.assertEqual([row["account_balance"] for row in richest], [53766, 4500, 700, 700])
         self.assertEqual({self.names[row["account"]] for row in latest}, {"wang", "replaced", "kept"})
 
+    def test_tribctl_warns_of_unsummed_entries_if_the_order_depends_on_them(self):
+        self.chain.sql("INSERT INTO trib.report_skipped VALUES (0, 1, 1000000)")  # HQ finds no such entry to sum
+        self.addCleanup(self.chain.sql, "DELETE FROM trib.report_skipped WHERE seq = 1000000")
+
+        warnings = [subprocess.run(
+            [self.chain.program("tribctl"), "--hq", self.chain.hq()["url"], "member", "list", "--sort", order],
+            capture_output=True, check=True, text=True,
+            env={**os.environ, "TRIB_TOKEN": self.tokens["an"], "LC_ALL": "C"}).stderr
+            for order in ("balance", "last_sale", "opened")]
+
+        self.assertEqual(["not summed yet" in text for text in warnings], [True, True, False])
+
     def test_an_export_has_the_members_that_the_sums_still_lack(self):
         exported = self.chain.sql("BEGIN; LOCK trib.saved_member; DELETE FROM trib.saved_member;"
                                   " SELECT key FROM trib.next_members(trib.member_filter_of("
