@@ -146,6 +146,7 @@ def run(programs, directory, quick):
     with HqAlone(programs, os.environ.get("TRIB_BENCH_BOOKS", directory)) as hq:
         proofs = Proofs(hq, result, {"TRIB_CHECK_STEP": "2000"} if quick else {})
         megabytes = [proofs.measure_size(stores, 1 if quick else 10) for stores in sizes]
+        hq.sql("CHECKPOINT")  # books that are kept would need minutes of recovery
     if len(sizes) > 1:
         result.target("memory of the largest full proof", megabytes[-1] / megabytes[0], " of the smallest", 1.5, 1.5)
     return [result]
