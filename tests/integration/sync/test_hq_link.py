@@ -306,6 +306,15 @@ class Link(Api, unittest.TestCase):
 
             self.assertEqual(self.store()["software"], "with a MAC")
 
+    def test_an_agent_adds_the_mac_to_its_reports(self):
+        host = Host(self.chain, self.relay, "0201")
+
+        (kept,), = wait_until(lambda: self.chain.sql(
+            f"SELECT encode(health, 'hex') FROM trib.claim WHERE store = {host.node}"))
+
+        payload = messages().Signed.FromString(bytes.fromhex(kept)).payload
+        self.assertEqual(payload[-16:], wire.blake2b(payload[:-16], 16, host.mac_key))
+
     def test_only_the_first_report_of_a_run_needs_a_signature(self):
         run = messages().Run(counter=1000, id=1, last_id=2, process=3, machine=4, name="host")
         claim = self.host.health_with_mac("signed", is_signed=True, run=run)
