@@ -9,7 +9,7 @@ from counter import MANAGER
 from sample_counter import Counter
 from sample_marketing import WINBACK_DAYS_AGO, Marketing
 from sample_staff import APPROVER, FINANCE, SUPPORT, wait_for
-from sample_trade import at, new_lines
+from sample_trade import EVENT_MEMBERS, at, new_lines
 from text import tr
 
 # A month is closed on this day of the next one. Events that leave something open are at most five days old, so they
@@ -29,7 +29,7 @@ class Events:
         # These members have cards of the old system, so they exist from the first day on.
         (self.regular, self.cashiers_friend, self.loser, self.doubled, self.overcharged, self.traveller,
          self.undecided) = trade.members[:7]
-        self.subscribers = trade.members[7:11]
+        self.subscribers = trade.members[7:EVENT_MEMBERS]
 
     def agenda(self):
         """[(time, function)]. All times are before today, so the hour at which the sample is made does not matter."""

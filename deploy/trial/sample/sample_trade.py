@@ -17,6 +17,7 @@ VISITS_A_DAY = 0.05  # for each member. Most of the time that `up` takes grows w
 EARLIER_VISITS, EARLIER_VISITS_MIN = 0.07, 25  # on the day of an earlier week: for each member, and at least
 EARLIER_HOURS = 19  # such a day ends before the evening's offer
 LEAVING_SHARE = 0.4  # of the members stop coming during the history
+EVENT_MEMBERS = 11  # the first members take part in the events of sample_events.py
 HOME_SHARE = 0.9  # of the visits; the others are in another store
 TOP_UPS, TOP_UP_WEIGHTS = (10000, 20000, 30000, 50000, 100000), (30, 36, 20, 11, 3)
 TENDERS, TENDER_WEIGHTS = ("wechat", "alipay", "cash", "bank_card"), (58, 28, 9, 5)
@@ -147,14 +148,22 @@ class Trade:
         if prng.random() < 0.1 and member["points"] >= company.PRIZE_POINTS:
             till.redeem(member, company.PRIZE, company.PRIZE_POINTS)
         member["receipt"] = self._sell(till, member, prng)
-        if prng.random() < 0.015:
-            till.sell_membership(member, company.GOLD_YEAR if prng.random() < 0.2 else company.GOLD_MONTH)
+        if plan := self.choose_plan(member, prng):
+            till.sell_membership(member, plan)
         if member.get("uses", 0) > 1 and prng.random() < 0.5:  # the last use stays, so that the card page shows it
             till.use_package(member, company.LATTES)
         elif "uses" not in member and prng.random() < 0.03:
             till.top_up(member, company.LATTES_PRICE, member["tender"], package=company.LATTES)
         if prng.random() < 0.1:  # the next customer has no card
             till.sell_to_walk_in(new_lines(prng), prng.choice(("wechat", "wechat", "alipay", "cash")))
+
+    def choose_plan(self, member, prng):
+        """The membership that a visitor buys, or None. The events sell memberships to their own members, and then use
+        or refund them. One that was bought earlier would postpone their first day."""
+        if prng.random() >= 0.015:
+            return None
+        plan = company.GOLD_YEAR if prng.random() < 0.2 else company.GOLD_MONTH
+        return None if member in self.members[:EVENT_MEMBERS] else plan
 
     @staticmethod
     def _spend_reward(till, member, prng):

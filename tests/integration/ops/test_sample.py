@@ -91,6 +91,14 @@ class Visits(unittest.TestCase):
         self.assertGreaterEqual(max(ago[0] for ago in days.values()), 180)
         self.assertGreaterEqual(sum(len(ago) >= 4 and ago[-1] >= 90 for ago in days.values()), 20)
 
+    def test_the_members_of_the_events_buy_no_membership_by_chance(self):
+        trade = sample_trade.Trade(None, sample_trade.new_state(4, datetime.date(2028, 2, 24), 14, 20))
+        prng = trade.prng("plans")
+
+        buyers = [m for m in trade.members if any(trade.choose_plan(m, prng) for _ in range(2000))]
+
+        self.assertEqual(buyers, trade.members[sample_trade.EVENT_MEMBERS:])
+
     def test_few_customers_come_to_a_sample_that_starts_at_night(self):
         def count_first_hour(clock):
             instant, running_s, count = sample_trade.at(datetime.date(2028, 2, 24), clock), 0, 0
