@@ -85,11 +85,11 @@ const Differences = ({ of: { difference, differences } }) => html`<section class
   />
 </section>`
 
-const asOf = time => t(`截至 ${moment(time)}`, `as of ${moment(time)}`)
+const checkedAt = ({ last }) => last?.result.as_of ?? last?.at
 
-const Result = ({ of: { at, result } }) => html`
+const Result = ({ of: { result } }) => html`
   <dl class="card metrics">
-    <${Metric} title=${t('差异', 'Differences')} value=${count(result.difference)} hint=${asOf(result.as_of ?? at)} />
+    <${Metric} title=${t('差异', 'Differences')} value=${count(result.difference)} />
     <${Metric}
       title=${t('流水', 'Entries')}
       value=${count(result.entries)}
@@ -145,7 +145,7 @@ export const BooksCheck = {
       state.data.running || action.run(() => post('/books/check', { full, wait_s: 0 }).finally(state.reload))
 
     return () =>
-      html`<${Page} title=${t('账目核对', 'Books check')} of=${state}>
+      html`<${Page} title=${t('账目核对', 'Books check')} of=${state} asOf=${checkedAt}>
         ${{
           actions: ({ running }) => html`
             <${ElButton} aria-disabled=${Boolean(running)} onClick=${start(true)}>${t('全量核对', 'Full check')}<//>

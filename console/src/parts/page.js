@@ -78,9 +78,10 @@ export const More = ({ words = t('加载更多', 'Load more'), show }) =>
   html`<p class="more"><button type="button" class="link save" onClick=${show}>${words}</button></p>`
 
 /* Slots: default(data), actions(data), and filters(data), which also shows without data. `of` is what load()
- * returned. A page that has its own heading gives `crumbs` in place of `title`. */
+ * returned. A page that has its own heading gives `crumbs` in place of `title`. `asOf(data)` gives the heading's
+ * time, if that is not the time of the response. */
 export const Page = {
-  props: ['title', 'crumbs', 'of'],
+  props: ['title', 'crumbs', 'of', 'asOf'],
   setup(props, { slots }) {
     // Figures that are older than the request keep their time in the name of a saved file.
     provide('fileName', name => {
@@ -90,15 +91,11 @@ export const Page = {
     return () => {
       const { data, error, reload } = props.of
       const isComputing = error?.code === 'report_computing'
+      const at = data && (props.asOf ? props.asOf(data) : data.as_of)
       return html`<section class="page">
         <header class="page-head">
           ${props.crumbs ? html`<p class="crumbs">${props.crumbs}</p>` : html`<h1>${props.title}</h1>`}
-          ${
-            data?.as_of &&
-            html`<p class="as-of">
-              ${t('截至', 'As of')} <time datetime=${data.as_of}>${day(data.as_of)} ${clock(data.as_of)}</time>
-            </p>`
-          }
+          ${at && html`<p class="as-of">${t('截至', 'As of')} <time datetime=${at}>${day(at)} ${clock(at)}</time></p>`}
           <div class="page-actions">${data && slots.actions?.(data)}</div>
         </header>
         ${slots.filters?.(data)}

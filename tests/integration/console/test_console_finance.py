@@ -121,12 +121,15 @@ class FinancePages(ConsoleCase):
         self.visit("finance1", "/books-check")
         page.click("Run check")
         page.see("No differences", ".verdict")
+        checked_at = page.js("return document.querySelector('.as-of time').dateTime")
         page.move("/today")
         page.see("No differences", ".last-check")
 
         self.chain.sql("UPDATE trib.posting SET debit = debit + 1 WHERE debit = 50000")
         self.addCleanup(self.chain.sql, "UPDATE trib.posting SET debit = debit - 1 WHERE debit = 50001")
         page.move("/books-check")
+        page.see("No differences", ".verdict")
+        self.assertEqual(page.js("return document.querySelector('.as-of time').dateTime"), checked_at)
         page.click("Full check")
 
         page.see("50001", ".differences")
