@@ -438,7 +438,7 @@ static int report_bare_integer(const struct args *args, const char *what, long l
 	return say_usage(
 		args->name,
 		T("%s needs a unit: write %lld.00 or %lldfen if you mean yuan, and %s or %lldfen if you mean fen",
-		  "%s 须写明单位：以元计请写 %lld.00 或 %lldfen，以分计请写 %s 或 %lldfen"),
+		  "%s 须写明单位：如果指元，请写 %lld.00 或 %lldfen；如果指分，请写 %s 或 %lldfen"),
 		what, n, 100 * n, text_yuan(n, yuan), n);
 }
 

@@ -245,7 +245,7 @@ const struct command account_commands[] = {
 		  "lists at most 100,000 rows or a little more; if there are others, it says how to go on, and\n"
 		  "its exit code is 6.",
 	  .more_zh = "每个账户每个到期日一行：expires 是该笔赠送金与本金可以使用的最后一天，\n"
-		     "“今天”以账户开户店的日期为准。一次最多列出约 100,000 行；若还有更多，会提示\n"
+		     "“今天”以开卡门店的日期为准。一次最多列出约 100,000 行；若还有更多，会提示\n"
 		     "如何继续，退出码为 6。" },
 	{ .verb = { "adjust", account_adjust },
 	  .positions = { { "ACCOUNT", false } },

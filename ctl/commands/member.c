@@ -365,8 +365,8 @@ const struct command member_commands[] = {
 			 "只列出买过该品类的" },
 		       { "where", "JSON", false, "further conditions, as in a segment",
 			 "更多条件，写法与分群相同" },
-		       { "tier", "TIER", false, "only with this tier; '' for no tier",
-			 "只列出该等级的，'' 为无等级" },
+		       { "tier", "ID", false, "only with the tier of this id; '' for no tier",
+			 "只列出该等级的，填写等级编号；'' 为无等级" },
 		       { "status", "STATUS", false, "only active, blocked or closed",
 			 "只列出正常（active）、已挂失（blocked）或已销户（closed）的" },
 		       { "min-balance", "AMOUNT", false, "with at least this balance", "余额下限" },
@@ -388,10 +388,11 @@ const struct command member_commands[] = {
 	  .zh = "列出或导出会员，姓名和号码均已脱敏",
 	  .more_en =
 		  "The newest, highest or latest come first. Merged accounts are one row. With -o xlsx, HQ\n"
-		  "exports all members that match. That is logged, and counts against no quota.",
+		  "exports all members that match. That is logged, and counts against no quota.\n"
+		  "The order last_sale compares business days, not times.",
 	  .more_zh =
 		  "按从新到旧或从高到低排列，合并过的账户只占一行。使用 -o xlsx 时，总部导出所有符合条件的会员；\n"
-		  "导出会记入操作日志，不占用限额。" },
+		  "导出会记入操作日志，不占用限额。按 last_sale 排序时只比较营业日，不比较具体时间。" },
 	{ .verb = { "search", member_search },
 	  .options = { PHONE_FILE,
 		       { "last4", "DIGITS", false, "the phone number's last four digits",

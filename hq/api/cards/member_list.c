@@ -28,7 +28,8 @@ static void on_obstacles(struct call *c, const PGresult *rows)
 
 	call_set(c, "unsummed_count", api_int(rows, 0, OBSTACLES_UNSUMMED_COUNT));
 	if (pg_bool(rows, 0, OBSTACLES_HAS_UNKNOWN_STORE))
-		call_refuse(c, CODE_NOT_FOUND, "home_store", NULL, NULL);
+		call_refuse(c, CODE_NOT_FOUND, "home_store", "请核对门店编号",
+			    "check the store's code");
 	else if (needs_crm && !crm_is_enrolled())
 		api_refuse(c->req, HQ_ERROR_CRM_NOT_ENROLLED);
 	else if (needs_crm && pg_bool(rows, 0, OBSTACLES_IS_LOADING))
