@@ -358,6 +358,9 @@ static void waiting_answers_do_not_spin_the_loop(void **state)
 	assert_int_equal(f->n_pending, 1);
 	f->n_pending = 0;
 	http_reply_take(f->pending[0], 200, large, len);
+	/* Each turn sends a record until the buffers are full, which takes seconds under QEMU. */
+	for (size_t i = 0; i < len / gnutls_record_get_max_size(lazy->session); i++)
+		turn(f, 0.);
 	turn(f, 0.3);
 	expect_calm(f, "an answer that nobody takes");
 	client_destroy(heap);
