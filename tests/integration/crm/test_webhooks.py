@@ -55,12 +55,15 @@ class Integrations(HqCase):
     def findings(self):
         return {f["code"]: f.get("names") for f in self.expect(200, "boss", "GET doctor")["findings"]}
 
-    def count_valid(self, secret, requests):
+    def install_library(self):
+        """Call this before the deliveries: npm may take five minutes, and the library refuses older signatures."""
         try:
-            folder = npm.prepare()
+            self.packages = npm.prepare()
         except npm.Unavailable as error:
             self.skipTest(str(error))
-        file = pathlib.Path(self.chain.dir, "deliveries.json")
+
+    def count_valid(self, secret, requests):
+        folder, file = self.packages, pathlib.Path(self.chain.dir, "deliveries.json")
         file.write_text(json.dumps(requests), "utf-8")
         status, output = npm.run(folder, os.path.join(npm.HOME, "verify_webhooks.cjs"), folder, secret, str(file))
         self.assertEqual(status, 0, output)
@@ -130,6 +133,7 @@ class Integrations(HqCase):
 
     @pytest.mark.quick
     def test_an_endpoint_gets_its_types_and_the_reference_library_verifies_each_delivery(self):
+        self.install_library()
         (_, top_ups, secret), (_, everything, _) = self.endpoint(), self.endpoint(types="entry.*")
 
         txns = self.top_ups(3)
@@ -143,6 +147,7 @@ class Integrations(HqCase):
         self.assertNotIn(secret[6:], str(self.chain.sql("SELECT w::text FROM crm.webhook w")))
 
     def test_after_a_rotation_both_secrets_verify_until_the_overlap_ends(self):
+        self.install_library()
         name, receiver, first = self.endpoint()
 
         second = self.tribctl("boss", "webhook", "rotate", name)["secret"]
