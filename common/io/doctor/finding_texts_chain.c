@@ -256,7 +256,7 @@ const struct finding_text finding_texts_chain[] = {
 	  "Run tribctl doctor on its host, as root.", "在其设备上以 root 运行 tribctl doctor。" },
 	{ "store_offline",
 	  "{store} has been offline since {since_at}; at least {unbooked} entries wait there",
-	  "{store} 自 {since_at} 起离线；已知待入账 {unbooked} 条",
+	  "{store} 自 {since_at} 起离线；已知未入账 {unbooked} 条",
 	  "The store is closed and its host is off, or its internet is down. It can keep selling meanwhile.",
 	  "门店打烊关机，或网络中断。期间可继续营业。",
 	  "Call the store. Run tribctl doctor on its host, as root.",

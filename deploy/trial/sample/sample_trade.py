@@ -158,8 +158,8 @@ class Trade:
             till.sell_to_walk_in(new_lines(prng), prng.choice(("wechat", "wechat", "alipay", "cash")))
 
     def choose_plan(self, member, prng):
-        """The membership that a visitor buys, or None. The events sell memberships to their own members, and then use
-        or refund them. One that was bought earlier would postpone their first day."""
+        """The membership that a visitor buys, or None. The events' members buy none: a membership that an event sells
+        must begin at once, and an earlier membership would postpone it."""
         if prng.random() >= 0.015:
             return None
         plan = company.GOLD_YEAR if prng.random() < 0.2 else company.GOLD_MONTH
