@@ -130,10 +130,15 @@ function Tables({ totals: { tenders, staff } }) {
   </div>`
 }
 
+/* The day's totals list these as open until the next poll. A row that vanished then would move the buttons. */
+const closedShifts = ref([])
+
 /* A manager counts the drawer of a lane whose device is broken or unpaired. */
 async function closeElsewhere(open) {
   const shift = await closeShift(open)
-  if (shift) await ask({ title: () => slipTitle(shift), body: () => html`<${Slip} shift=${shift} />` })
+  if (!shift) return
+  closedShifts.value.push(open.shift)
+  await ask({ title: () => slipTitle(shift), body: () => html`<${Slip} shift=${shift} />` })
 }
 
 function OtherShifts({ shifts }) {
@@ -145,7 +150,7 @@ function OtherShifts({ shifts }) {
     <${Button} text=${t('代为交班', 'Close it')} act=${() => closeElsewhere(shift)} />
   </li>`
   return html`<ul class="rows">
-    ${shifts.filter(shift => shift.lane !== session.value.lane).map(row)}
+    ${shifts.filter(shift => shift.lane !== session.value.lane && !closedShifts.value.includes(shift.shift)).map(row)}
   </ul>`
 }
 

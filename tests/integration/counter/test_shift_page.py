@@ -63,9 +63,13 @@ class ShiftPage(PageCase):
         for text in ("Open the next shift", "9", "Open", "Cash in", "Back"):
             page.tap(text)
         page.look("handheld-shift", ["zh"])
+        page.see("Lane 101", ".day-close .rows")
+        page.lose("GET /v1/days", "slow", times=100)
         for text in ("Close it", "0", "Close the shift"):
             page.tap(text)
         page.see("Shift slip · Lane 101", "dialog")
+        self.assertNotIn("Lane 101", page.text(".day-close .rows"))
+        page.js("network.fault = null; network.deliver()")
         page.tap("Back")
         self.manager.expect(201, "PUT drafts/D1", {"rev": 0, "verb": "sale", "held": True,
                                                    "data": {"order": {"lines": [{"sku": "TEA", "pieces": 1}]}}})
