@@ -68,10 +68,12 @@ class Machine:
     target = "basic.target"
 
     def __init__(self, case):
+        """The machine runs until the end of `case`, which is a test or a class of tests."""
+        add_cleanup = case.addClassCleanup if isinstance(case, type) else case.addCleanup
         if os.geteuid() != 0 or not os.path.exists(SYSTEMD):
             raise unittest.SkipTest("booting systemd takes root, and systemd")
         self.dir = scratch_dir(on_disk=True)
-        case.addClassCleanup(shutil.rmtree, self.dir, ignore_errors=True)
+        add_cleanup(shutil.rmtree, self.dir, ignore_errors=True)
         self.stage()
         self.cgroup = own_cgroup(os.path.basename(self.dir).replace(".", "-"))
         if self.cgroup is None:
@@ -80,10 +82,10 @@ class Machine:
             os.mkdir(self.cgroup)
         except OSError as error:
             raise unittest.SkipTest(f"no cgroup of our own here: {error}") from error
-        case.addClassCleanup(self.remove_cgroup)
+        add_cleanup(self.remove_cgroup)
         self.log = os.path.join(self.dir, "log")
         self.boot()
-        case.addClassCleanup(self.end)
+        add_cleanup(self.end)
         self.wait_up()
 
     def boot(self):

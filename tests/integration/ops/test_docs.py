@@ -315,7 +315,7 @@ class Commands(unittest.TestCase):
         if path in INSTALLING and not shutil.which("restic"):
             self.skipTest("restic is not installed")
         if path in INSTALLING:
-            there = Machine(type(self))
+            there = Machine(self)
             # A new machine has no PostgreSQL data, but this one may have some.
             there.run("rm -rf /etc/postgresql/* /var/lib/postgresql/*")
             return pages.Reader(lambda: [("deploy/build.sh", f"deploy/build.sh {BUILD}"),
