@@ -11,14 +11,18 @@ import ctypes
 import glob
 import os
 import signal
+import struct
 import subprocess
 import sys
+import sysconfig
 import tempfile
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 TOP = os.path.dirname(os.path.dirname(HERE))
 PYTEST = [sys.executable, "-m", "pytest"]
 PR_SET_CHILD_SUBREAPER = 36
+SYS_SCHED_SETATTR = {"x86_64-linux-gnu": 314, "aarch64-linux-gnu": 274}  # glibc wraps it only from 2.41 on
+TIME_SLICE_NS = 20_000_000
 SCRATCH_BYTES = 7 << 30  # for eight chains, with the free space that their doctors expect
 
 
@@ -93,6 +97,16 @@ def kill_children():
             return
 
 
+def schedule_as_batch():
+    """Give our future children long time slices, and let none of them preempt another when it wakes.
+
+    Linux before 6.12 ignores the slice. If the call fails, the tests only take longer. See sched_setattr(2)."""
+    sched_attr = struct.Struct("=IIQiIQQQ")  # size, policy, flags, nice, priority, runtime, deadline, period
+    if number := SYS_SCHED_SETATTR.get(sysconfig.get_config_var("MULTIARCH")):
+        attributes = sched_attr.pack(sched_attr.size, os.SCHED_BATCH, 0, os.nice(0), 0, TIME_SLICE_NS, 0, 0)
+        ctypes.CDLL(None).syscall(number, 0, attributes, 0)
+
+
 def run_pytest(arguments, env):
     """Run pytest, and afterwards kill every process that its tests left behind. Returns the exit status."""
     # Daemons detach from the test that starts them. As a subreaper, we become the parent of all such processes.
@@ -129,6 +143,7 @@ def main():
             return 1
     build = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build"))
     if args.jobs > 1:
+        schedule_as_batch()
         options += ["--numprocesses", str(args.jobs), "--dist", "loadscope", "--max-worker-restart", "0"]
     with tempfile.TemporaryDirectory(prefix="trib.", dir="/tmp" if args.on_disk else scratch_parent()) as folder:
         os.chmod(folder, 0o711)  # PostgreSQL may run as another user
