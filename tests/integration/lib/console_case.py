@@ -140,7 +140,6 @@ class Browser:
     def sign_in(self, name, url=None):
         """Begin anew as that user of the chain, at HQ or at another address."""
         self.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
-        self.driver.get("about:blank")
         self.driver.get(url or self.chain.state["console"]["url"])
         wait_until(lambda: self.js("return document.querySelector('#name')"), what="the form")
         self.speak("en")
@@ -186,13 +185,15 @@ class Browser:
 
     def click(self, text, selector=CLICKABLE, row=None):
         """With the mouse. The element may move between aiming and pressing: then nothing is clicked, and we aim
-        again."""
+        again. WebDriver's own click would take three times the CPU time."""
         def has_hit():
-            found = self.js(f"return probe.aim((() => {{ {FIND} }})())", selector, text, row)
-            if not found:
+            point = self.js(f"return probe.aim((() => {{ {FIND} }})())", selector, text, row)
+            if not point:
                 return False
             try:
-                found.click()
+                for kind in ("mousePressed", "mouseReleased"):
+                    self.driver.execute_cdp_cmd("Input.dispatchMouseEvent",
+                                                {"type": kind, "button": "left", "clickCount": 1, **point})
             finally:
                 is_missed = False
                 with contextlib.suppress(WebDriverException):  # the click has loaded another page

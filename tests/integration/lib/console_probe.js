@@ -69,6 +69,13 @@ window.probe = (() => {
     )
   }
 
+  /* The "in-view center point" of the WebDriver standard. */
+  function visibleCentre(element) {
+    const { left, right, top, bottom } = [...element.getClientRects()].find(rect => rect.width && rect.height)
+    const middle = (from, to, limit) => Math.floor((Math.max(from, 0) + Math.min(to, limit)) / 2)
+    return { x: middle(left, right, innerWidth), y: middle(top, bottom, innerHeight) }
+  }
+
   return {
     calls: 0,
     passMinute: () => minutes.forEach(act => act()),
@@ -78,13 +85,15 @@ window.probe = (() => {
       !document.querySelector('[class*=-enter-active], [class*=-leave-active]'),
     /* Until this element is clicked, the mouse does nothing elsewhere. It scrolls as for the keyboard's focus,
      * but avoids the screen's upper third, which notifications and the editor's findings may cover. Returns the
-     * element, or null while Chromium would drop a download. */
+     * point to click, or null while the element is covered or Chromium would drop a download. */
     aim(element) {
-      if (!mayDownload()) return null
-      element?.scrollIntoView({ block: 'nearest' })
-      if (element?.getBoundingClientRect().top < innerHeight / 3) element.scrollIntoView({ block: 'center' })
+      if (!element || !mayDownload()) return null
+      element.scrollIntoView({ block: 'nearest' })
+      if (element.getBoundingClientRect().top < innerHeight / 3) element.scrollIntoView({ block: 'center' })
+      const point = visibleCentre(element)
+      if (!element.contains(document.elementFromPoint(point.x, point.y))) return null
       target = element
-      return element
+      return point
     },
     /* Returns true if it was not clicked. */
     endAim() {
