@@ -14,6 +14,7 @@ import base64
 import concurrent.futures
 import contextlib
 import datetime
+import functools
 import html
 import http.client
 import http.server
@@ -48,6 +49,17 @@ def _private_pem(key):
                              serialization.NoEncryption()).decode()
 
 
+@functools.cache
+def _own_pems():
+    """The private keys of the gateways and of the merchant. Generating one takes most of a second."""
+    return [_private_pem(rsa.generate_private_key(65537, 2048)) for _ in range(2)]
+
+
+@functools.cache
+def _load_key(pem):
+    return serialization.load_pem_private_key(pem.encode(), None)
+
+
 class _Http(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     wbufsize = -1
@@ -79,12 +91,12 @@ class Gateways(Bills, PaymentCodes, Refunds, Agreements):
     """Both gateways. They run from start() to stop()."""
 
     def __init__(self, identity=None):
-        """With the `identity` of earlier gateways, these have their port and keys."""
+        """With the `identity` of earlier gateways, these have their port and keys. All other gateways of this process
+        share their RSA keys."""
         super().__init__()
-        self.identity = identity or [free_port(), secrets.token_hex(16),
-                                     *(_private_pem(rsa.generate_private_key(65537, 2048)) for _ in range(2))]
+        self.identity = identity or [free_port(), secrets.token_hex(16), *_own_pems()]
         self.port, self.api_key, *pems = self.identity
-        self.key, self.merchant_key = (serialization.load_pem_private_key(pem.encode(), None) for pem in pems)
+        self.key, self.merchant_key = map(_load_key, pems)
         self.url = f"http://127.0.0.1:{self.port}"
         self.orders, self.faults = {}, {}  # by the merchant's number
         self.refusals = {}  # by a part of WeChat Pay's path or of Alipay's method: (code, message) for each such call
