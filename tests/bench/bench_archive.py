@@ -39,13 +39,13 @@ VIEWS = "SELECT relname FROM pg_class WHERE relnamespace = 'book'::regnamespace 
 DIGEST = "SELECT count(*), md5(string_agg(row, '' ORDER BY row)) FROM (SELECT md5(v::text) AS row FROM book.{} v) v"
 
 
-def settle(*trades):
+def settle(*trades, every=0.02):
     """Wait until HQ's workers have read all entries, and the stores have all their messages."""
     def is_settled():
         for trade in trades:
             trade.relay.drain()
         return not any(trade.relay.hq.sql(WORK_LEFT) for trade in trades)
-    if not wait_until(is_settled, 300):
+    if not wait_until(is_settled, 300, every):
         raise BenchError("HQ does not come to rest")
 
 
@@ -73,7 +73,7 @@ def book_months(hq, months, days, n_sales):
         users["zhao"].run("proposal", "approve", proposal["id"])
         if month.month == 12:
             say(f"archive: {month.year} is closed")
-    settle(trade)
+    settle(trade, every=0.5)
     trade.relay.close()
     hq.stop()
     hq.sql(PACK_LOGS)

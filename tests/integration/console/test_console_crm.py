@@ -71,7 +71,7 @@ class CrmActions(RolesCase):
         cls.providers.start()
         cls.addClassCleanup(cls.providers.stop)
         crm = cls.chain.add_crm(**cls.providers.settings(), public_listen=f"127.0.0.1:{free_port()}",
-                                public_url="https://m.example.com", message_poll_ms=50, sign_in_template="SMS_CODE",
+                                public_url="https://m.example.com", message_poll_ms=200, sign_in_template="SMS_CODE",
                                 trusted_proxies="127.0.0.1")
         cls.providers.write_keys(crm["data"])
         cls.tokens = {"approver2": cls.chain.tribctl("user", "add", "approver2")["token"]}

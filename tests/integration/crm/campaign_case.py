@@ -26,6 +26,6 @@ def start_crm(case, add_crm):
     case.providers.start()
     case.addClassCleanup(case.providers.stop)
     crm = add_crm(**case.providers.settings(), public_listen=f"127.0.0.1:{free_port()}",
-                  public_url="https://m.example.com", message_poll_ms=50)
+                  public_url="https://m.example.com", message_poll_ms=200)
     case.providers.write_keys(crm["data"])
     wait_until(lambda: case.chain.sql("SELECT 1 FROM crm.follower WHERE state = 'following'"))

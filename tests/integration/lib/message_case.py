@@ -57,7 +57,7 @@ class MessageCase(Numbered, Examining):
         public = f"127.0.0.1:{free_port()}"
         cls.public = f"http://{public}"
         cls.chain.add_crm(**{**cls.providers.settings(cls.sms_provider), "public_listen": public,
-                             "public_url": PUBLIC_URL, "message_poll_ms": 50, "provider_timeout_ms": 120000,
+                             "public_url": PUBLIC_URL, "message_poll_ms": 200, "provider_timeout_ms": 120000,
                              **cls.prepare_crm()})
         cls.providers.write_keys(cls.chain.crm()["data"])
         cls.days = itertools.count(1)
