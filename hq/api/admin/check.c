@@ -218,6 +218,17 @@ static void reply_result(struct http_request *req, const char *result)
 				   "the check did not finish; HQ's log says why"));
 }
 
+/* The caller may have stopped waiting for the result, so the log reports differences too. */
+static void log_differences(const char *text)
+{
+	json_t *result = text != NULL ? json_loads(text, 0, NULL) : NULL;
+	size_t n = json_array_size(json_object_get(result, "differences"));
+
+	if (n > 0)
+		log_event(LOG_LEVEL_WARNING, "books_differ", "listed=%zu", n);
+	json_decref(result);
+}
+
 static void on_output(struct ev_loop *loop, ev_io *w, int revents)
 {
 	struct child *c = w->data;
@@ -251,6 +262,7 @@ static void on_output(struct ev_loop *loop, ev_io *w, int revents)
 	if (c->req != NULL)
 		reply_result(c->req, result);
 	if (c->is_books) {
+		log_differences(result);
 		free(books.result);
 		books.result = result;
 		books.is_running = false;
