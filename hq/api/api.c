@@ -9,6 +9,7 @@
 #include "hq/io/archive/archive.h"
 #include "hq/api/routes.h"
 #include "hq/io/clock.h"
+#include "hq/io/down/tier_review.h"
 #include "hq/io/streams.h"
 
 void api_reply_failed(struct http_request *req, int err, const char *message)
@@ -81,12 +82,13 @@ void call_show_health(struct call *c)
 	}
 	for (uint32_t i = 0; i < h->n_streams; i++)
 		stores += h->streams[i]->is_active;
-	call_reply(c, json_pack("{s:s, s:b, s:s, s:I, s:I, s:I, s:I, s:I, s:I, s:s}", "mode",
+	call_reply(c, json_pack("{s:s, s:b, s:s, s:I, s:I, s:I, s:I, s:I, s:b, s:I, s:s}", "mode",
 				h->is_ready ? "normal" : unready, "ready", (int)h->is_ready,
 				"books", books[h->recovery->state], "regions", regions,
 				"regions_up", regions_up, "stores", stores, "backlog",
 				(json_int_t)(h->is_ready ? ingest_backlog(h->ingest) : 0),
 				"rules_version",
 				(json_int_t)rule_sets_due_version(&h->rule_sets, hq_wall_ms()),
-				"hq_epoch", (json_int_t)h->hq_epoch, "version", TRIB_VERSION));
+				"tier_rules_pending", (int)tier_review_has_new_rules(), "hq_epoch",
+				(json_int_t)h->hq_epoch, "version", TRIB_VERSION));
 }

@@ -50,6 +50,7 @@ static struct {
 	bool is_pausing; /* after a review, until the next run */
 	bool has_trade; /* something may be due that can wait for tier_review_s */
 	struct asked asked; /* at the last gathering */
+	struct asked recorded; /* at the last one that has committed */
 	int64_t looked_ms; /* when that last included the time, by our wall clock */
 	int64_t began_ms; /* of the last run, by hq_mono_ms() */
 	int64_t urgent_ms; /* when a change last came that could not wait */
@@ -213,6 +214,7 @@ static void on_gathered(void *ctx, int err, const PGresult *rows, const char *me
 {
 	(void)ctx;
 	if (err == 0) {
+		tier_review.recorded = tier_review.asked;
 		tier_review.n_reported -= tier_review.n_reported_sent;
 		memmove(tier_review.reported, tier_review.reported + tier_review.n_reported_sent,
 			tier_review.n_reported * sizeof(*tier_review.reported));
@@ -309,6 +311,16 @@ void tier_review_start(struct hqd *h)
 			(struct tier_review_run){ .h = h, .at_once = TIER_REVIEW_AT_ONCE };
 	}
 	want_urgently();
+}
+
+bool tier_review_has_new_rules(void)
+{
+	struct asked asked;
+
+	if (tier_review.h == NULL || tier_review_rules(tier_review.h) == NULL)
+		return false;
+	asked = asked_now();
+	return strcmp(asked.text, tier_review.recorded.text) != 0;
 }
 
 /* True if the entry can at most earn a tier. */

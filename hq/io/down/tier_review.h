@@ -39,6 +39,10 @@ const Trib__V1__RuleSet *tier_review_rules(const struct hqd *h);
  * first. */
 bool tier_review_wants_purchases(const struct hqd *h);
 
+/* True from the moment when other tiers come into force, or HQ starts with tiers, until
+ * trib.tier_review shows the work that follows from them. */
+bool tier_review_has_new_rules(void);
+
 struct tier_award {
 	uint8_t account[ACCOUNT_ID_BYTES];
 	char tier[ACCOUNT_TYPE_MAX]; /* "": take back what was given */

@@ -54,9 +54,8 @@ class HistoryCase(Cards, IncarnationsCase):
     @classmethod
     def publish(cls, rules):
         """Publish the rules, and wait until the tier review uses them."""
-        before = cls.chain.sql("SELECT asked FROM trib.tier_review")
         publish(cls.chain, rules)
-        wait_until(lambda: cls.chain.sql("SELECT asked FROM trib.tier_review") != before)
+        wait_until(lambda: not cls.chain.health(cls.chain.hq())["tier_rules_pending"])
 
     @contextlib.contextmanager
     def journal_hidden(self):

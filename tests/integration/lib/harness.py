@@ -63,6 +63,9 @@ PROGRESS = """
         'due', ARRAY(TABLE due),
         'are_usual_stores_due', (SELECT booking < (SELECT max(no) FROM trib.booking WHERE store > 0)
                                  FROM trib.refill_cursor),
+        'is_followed', (SELECT state = 'following' AND crm.backlog() = 0 AND NOT EXISTS (
+            SELECT * FROM book.journal_heads() WHERE seq > 0
+            EXCEPT SELECT node, incarnation, seq FROM crm.cursor WHERE reader = 'events') FROM crm.follower),
         'refills', ARRAY(SELECT code FROM active WHERE EXISTS (
             SELECT FROM trib.refill_due d
             WHERE d.store = active.store AND (is_import OR (SELECT trib.refill_quota_left(active.store) > 0)))),
@@ -368,7 +371,8 @@ class Chain(cluster.Chain):
 
     def wait_at_rest(self, *hosts, with_reports=False, bound=180):
         """Wait until the chain is at rest: all links are up, all entries are booked, each host has applied its whole
-        down log and runs the newest rules, and no job is due at HQ. A failure names what was still missing.
+        down log and runs the newest rules, no job is due at HQ, and an active trib-crm has followed the books. A
+        failure names what was still missing.
 
         If the test has stopped or disconnected a host, name the hosts that count. HQ sums entries for its reports only
         after some seconds, or when a user asks for one; `with_reports` asks, and waits for that too."""
@@ -384,12 +388,14 @@ class Chain(cluster.Chain):
 
     def _pending(self, hosts, with_reports):
         """Yields what keeps the chain from being at rest. The hosts are asked after the database, so that an entry
-        which a host writes in between is noticed."""
-        progress = json.loads(database.query(self.hq()["postgres"], PROGRESS, is_prepared=True)[0][0])
+        which a host writes in between is noticed. HQ is asked before it, because new rules become a due job."""
         hq = self.health(self.hq())
         if not hq or not hq["ready"] or hq["books"] == "asking":
             yield f"HQ reports {hq}"
             return
+        if hq["tier_rules_pending"] and hq["books"] == "verified":
+            yield "HQ has not begun to apply the new tiers"
+        progress = json.loads(database.query(self.hq()["postgres"], PROGRESS, is_prepared=True)[0][0])
         yield from (f"HQ's job is due: {job}" for job in progress["due"])
         if self.has_refills and progress["are_usual_stores_due"]:
             yield "HQ's job is due: usual stores"
@@ -409,6 +415,8 @@ class Chain(cluster.Chain):
                 yield f"a refill of {name} is due"
             elif health["rules_version"] < hq["rules_version"]:
                 yield f"{name} runs version {health['rules_version']} of the rules"
+        if not progress["is_followed"] and any(map(self.is_ready, self.crms())):
+            yield "trib-crm has not followed the books"
         if with_reports and self.sql("SELECT 1 FROM trib.report_backlog"):
             http(f"{self.hq()['url']}/v1/reports/sales", token=self.hq()["token"], timeout=60)
             yield "HQ's job is due: sums of the reports"
