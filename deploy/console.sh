@@ -6,6 +6,8 @@
 # DIR is the build folder, `build` in the top-level folder unless given. npm installs exactly what
 # console/package-lock.json names, by hashes, and runs no script of a package. A cache in
 # $XDG_CACHE_HOME/tributary keeps that for the next time. Nothing else of Tributary needs the console.
+#
+# The exit status is 3 if the libraries cannot be downloaded, and 1 after any other failure.
 set -u
 
 case ${1:-} in
@@ -31,7 +33,7 @@ fetch()
 	command -v npm >/dev/null || {
 		say "npm is not installed (apt-get install npm); all else works without it" \
 			"未安装 npm（apt-get install npm）；其他功能不受影响"
-		exit 1
+		exit 3
 	}
 	say "fetching its libraries with npm" "用 npm 下载所需的库"
 	begin_log
@@ -40,7 +42,7 @@ fetch()
 	(cd "$scratch" &&
 		timeout 400 npm ci --no-progress --loglevel=error --fetch-retries=1 </dev/null 9>&-) &>"$log" ||
 		fail "npm could not fetch the libraries, but all else works without them" \
-			"npm 未能下载所需的库，其他功能不受影响"
+			"npm 未能下载所需的库，其他功能不受影响" 3
 	mv -T "$scratch" "$cache" 2>/dev/null || [[ -d $cache ]] || exit 1
 	rm -rf "$scratch" "$log"
 }

@@ -18,14 +18,15 @@ say() { printf '%s\n' "$(text "$@")" >&2; }
 # Set `log` to a new file. The script removes it when all has worked.
 begin_log() { log=$(mktemp --tmpdir "trib-$me.XXXXXX.log") || exit 1; }
 
-# fail ENGLISH CHINESE: end with one sentence and the log's path. In continuous integration nobody can open that file.
+# fail ENGLISH CHINESE [STATUS]: end with one sentence and the log's path. In continuous integration nobody can open
+# that file.
 fail()
 {
 	[[ -n $log ]] || begin_log
 	[[ -z ${CI:-} ]] || tail -n 30 "$log" >&2
 	say "$1; the log is $log" "$2；日志见 $log"
 	printf '%s\n' "$1" >>"$log"
-	exit 1
+	exit "${3:-1}"
 }
 
 # show_progress ENGLISH CHINESE: add the output of ninja or apt to the log, and show how far it is. A terminal gets one

@@ -141,6 +141,9 @@ def main():
         if subprocess.call("deploy/install.sh chain harness && deploy/build.sh", shell=True, cwd=TOP) != 0:
             print("0 passed, 1 failed")
             return 1
+    if subprocess.call([os.path.join(TOP, "tests/prepare.py")]) != 0:
+        print("0 passed, 1 failed")
+        return 1
     build = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build"))
     if args.jobs > 1:
         schedule_as_batch()

@@ -17,10 +17,7 @@ PATTERNS = ("{console,counter}/**/*.{js,css}", "crm/**/*.css", "tests/integratio
 class Format(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        try:
-            cls.folder = npm.prepare()
-        except npm.Unavailable as error:
-            raise unittest.SkipTest(str(error)) from None
+        cls.folder = npm.packages()
 
     def test_prettier_would_change_no_file(self):
         fix = shlex.join(["node", os.path.join(self.folder, npm.PRETTIER), "--write", *PATTERNS])

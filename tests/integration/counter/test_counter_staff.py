@@ -8,8 +8,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from console_case import require_libraries
 from counter_case import MANAGER, MANAGER_PIN, PIN, WHY, WRONG, CounterCase, CounterChain, Device
-from harness import BUILD, TOP, http, wait_until
+from harness import BUILD, http, wait_until
 from hq_case import HqCase
 from restore_case import BackedUpChain
 from volume import Volume
@@ -277,8 +278,7 @@ class Counter(CounterCase):
                 self.assertEqual(answer.headers.get_all("Cache-Control"), [expected])
 
     def test_the_store_serves_the_counter_and_the_shared_modules(self):
-        if subprocess.run([os.path.join(TOP, "deploy/console.sh"), BUILD], check=False).returncode != 0:
-            self.skipTest("the console's libraries cannot be fetched")
+        require_libraries(BUILD)
         library = next(name for name in os.listdir(os.path.join(BUILD, "console/vendor")) if name.endswith(".js"))
 
         for path in ("/", "/words.js", "/console/src/libraries.js", f"/vendor/{library}"):

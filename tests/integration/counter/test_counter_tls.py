@@ -17,7 +17,7 @@ import pytest
 import console_case
 from clock_host import HAS_FAKETIME, ClockHost
 from doctor_case import Examining
-from harness import BUILD, TOP, wait_until
+from harness import BUILD, wait_until
 from listeners import address_of, tls_context
 from store_case import STORE, Store
 
@@ -209,7 +209,7 @@ class Trust(HostCase):
 
     def test_chromium_trusts_the_ca_for_the_counter_and_for_no_public_name(self):
         self.start(LAN + COUNTER + SECOND_PORT + "lan_advertise = 192.168.1.5\n")
-        self.run_here(f"{TOP}/deploy/console.sh", BUILD)
+        console_case.require_libraries(BUILD)
         url = self.store.endpoints["counter"]
         self.store.endpoints["https"] = url.replace("192.168.1.5", "127.0.0.1")
         driver = self.start_chromium()

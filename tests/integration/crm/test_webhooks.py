@@ -57,10 +57,7 @@ class Integrations(HqCase):
 
     def install_library(self):
         """Call this before the deliveries: npm may take five minutes, and the library refuses older signatures."""
-        try:
-            self.packages = npm.prepare()
-        except npm.Unavailable as error:
-            self.skipTest(str(error))
+        self.packages = npm.packages()
 
     def count_valid(self, secret, requests):
         folder, file = self.packages, pathlib.Path(self.chain.dir, "deliveries.json")

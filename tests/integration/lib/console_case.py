@@ -406,14 +406,20 @@ def lacking():
     return None if shutil.which("npm") else "npm is not installed"
 
 
+def require_libraries(build):
+    """Skip the test if tests/prepare.py could not download the console's libraries. Outside the suite, as in a
+    benchmark, fetch them."""
+    if "TRIB_TEST_RUN" not in os.environ:
+        subprocess.run([os.path.join(TOP, "deploy/console.sh"), build], check=True)
+    if not os.path.exists(os.path.join(build, "console/vendor")):
+        raise unittest.SkipTest("the console's libraries are missing; tests/prepare.py says why")
+
+
 def open_browser(chain, add_cleanup, make=Browser, has_users=True):
-    """Build the console, give the chain its users unless it is to have none, and return a browser."""
+    """Give the chain its users unless it is to have none, and return a browser."""
     if lacking():
         raise unittest.SkipTest(lacking())
-    built = subprocess.run([os.path.join(TOP, "deploy/console.sh"), chain.programs], capture_output=True, text=True,
-                           check=False)
-    if built.returncode != 0:
-        raise unittest.SkipTest(built.stderr.strip().splitlines()[-1])
+    require_libraries(chain.programs)
     if has_users:
         console.open_to_users(chain)
     folder = scratch_dir()

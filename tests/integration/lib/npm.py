@@ -13,6 +13,7 @@ import os
 import shutil
 import subprocess
 import tempfile
+import unittest
 
 from harness import TOP
 
@@ -24,10 +25,6 @@ COMPILER = "node_modules/typescript/bin/tsc"
 PRETTIER = "node_modules/prettier/bin/prettier.cjs"
 ENV = {"REDOCLY_TELEMETRY": "off", "REDOCLY_SUPPRESS_UPDATE_NOTICE": "true", "NO_COLOR": "1",
        "NO_UPDATE_NOTIFIER": "1"}
-
-
-class Unavailable(Exception):
-    """The packages cannot be had on this machine; the text says why."""
 
 
 def _cache():
@@ -49,28 +46,29 @@ def _install(folder):
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
             timeout=400, check=False)
         if done.returncode != 0 or not os.path.exists(os.path.join(scratch, REDOCLY)):
-            raise Unavailable("npm could not install the packages: " +
-                              " ".join(done.stdout.split())[:300])
+            raise OSError("npm could not install the packages: " + " ".join(done.stdout.split())[:300])
         try:
             os.rename(scratch, folder)
         except OSError:  # another run was quicker
             if not os.path.exists(os.path.join(folder, REDOCLY)):
                 raise
     except subprocess.TimeoutExpired:
-        raise Unavailable("npm could not install the packages in 400 s") from None
+        raise OSError("npm could not install the packages in 400 s") from None
     finally:
         shutil.rmtree(scratch, ignore_errors=True)
 
 
-def prepare():
-    """Install the packages if necessary; returns their folder. Raises Unavailable with the reason."""
-    for program in ("node", "npm"):
-        if shutil.which(program) is None:
-            raise Unavailable(f"{program} is not installed")
-    folder = _cache()
-    if not os.path.exists(os.path.join(folder, REDOCLY)):
-        _install(folder)
-    return folder
+def download():
+    """Install the packages unless the cache has them. Raises OSError with the reason."""
+    if not os.path.exists(_cache()):
+        _install(_cache())
+
+
+def packages():
+    """The packages' folder. Skips the test if tests/prepare.py could not download them."""
+    if not os.path.exists(_cache()) or not shutil.which("node"):
+        raise unittest.SkipTest("Node.js or the packages of tests/contract are missing; tests/prepare.py says why")
+    return _cache()
 
 
 def run(folder, script, *args, cwd=HOME, env=None):

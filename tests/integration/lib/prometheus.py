@@ -11,14 +11,12 @@ import re
 import shutil
 import subprocess
 import tempfile
+import unittest
 import urllib.error
 import urllib.request
 
 PROGRAMS = ("promtool", "prometheus")
-
-
-class Unavailable(Exception):
-    """The program cannot be had on this machine; the text says why."""
+CACHE = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "tributary/prometheus")
 
 
 def _run(argv, folder):
@@ -26,7 +24,7 @@ def _run(argv, folder):
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=300,
                           check=False)
     if done.returncode != 0:
-        raise Unavailable(f"{argv[0]}: " + " ".join(done.stdout.split())[-300:])
+        raise OSError(f"{argv[0]}: " + " ".join(done.stdout.split())[-300:])
 
 
 def _fetch(folder):
@@ -51,21 +49,22 @@ def _fetch(folder):
             if not os.path.exists(os.path.join(folder, PROGRAMS[0])):
                 raise
     except (OSError, subprocess.TimeoutExpired) as error:
-        raise Unavailable(f"the package prometheus: {error}") from None
+        raise OSError(f"the package prometheus: {error}") from None
     finally:
         shutil.rmtree(scratch, ignore_errors=True)
 
 
+def download():
+    """Fetch the programs unless they are installed, or in the cache. Raises OSError with the reason."""
+    if not all(map(shutil.which, PROGRAMS)) and not os.path.exists(CACHE):
+        _fetch(CACHE)
+
+
 def program(name):
-    """Path of one of PROGRAMS, fetched if necessary. Raises Unavailable with the reason."""
-    installed = shutil.which(name)
-    if installed:
-        return installed
-    base = os.environ.get("XDG_CACHE_HOME") or os.path.join(os.path.expanduser("~"), ".cache")
-    folder = os.path.join(base, "tributary", "prometheus")
-    if not os.path.exists(os.path.join(folder, name)):
-        _fetch(folder)
-    return os.path.join(folder, name)
+    """Path of one of PROGRAMS. Skips the test if tests/prepare.py could not download it."""
+    if path := shutil.which(name) or shutil.which(name, path=CACHE):
+        return path
+    raise unittest.SkipTest(f"{name} is missing; tests/prepare.py says why")
 
 
 def promtool(*args, text=None, cwd=None):

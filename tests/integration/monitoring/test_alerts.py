@@ -121,10 +121,7 @@ class Alerts(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        try:
-            prometheus.program("promtool")
-        except prometheus.Unavailable as error:
-            raise unittest.SkipTest(str(error)) from None
+        prometheus.program("promtool")
 
     def judge(self, *scenes):
         with tempfile.NamedTemporaryFile("w", suffix=".yml") as f:

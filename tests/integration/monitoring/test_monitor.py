@@ -129,10 +129,7 @@ class Everywhere(unittest.TestCase):
         return [self.chain.hq(), self.chain.relay(1), self.chain.store("0101")]
 
     def test_promtool_finds_nothing_wrong_with_any_figure(self):
-        try:
-            prometheus.program("promtool")
-        except prometheus.Unavailable as error:
-            self.skipTest(str(error))
+        prometheus.program("promtool")
         for node in self.nodes():
             with self.subTest(node=node["name"]):
                 self.assertEqual(prometheus.promtool(

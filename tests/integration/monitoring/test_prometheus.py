@@ -39,10 +39,7 @@ class Live(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        try:
-            program = prometheus.program("prometheus")
-        except prometheus.Unavailable as error:
-            raise unittest.SkipTest(str(error)) from None
+        program = prometheus.program("prometheus")
         cls.chain = Chain(stores=1, lan_listen=f"127.0.0.1:{free_port()}")
         cls.chain.__enter__()
         cls.addClassCleanup(cls.chain.__exit__, None, None, None)

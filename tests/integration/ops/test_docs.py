@@ -169,8 +169,6 @@ class Site(unittest.TestCase):
         cls.site = cls.dir / "site"
         built = subprocess.run([os.path.join(TOP, "deploy/site"), "build", "-d", cls.site], capture_output=True,
                                text=True, stdin=subprocess.DEVNULL, check=False)
-        if "npm could not fetch" in built.stderr and not os.environ.get("CI"):
-            raise unittest.SkipTest("npm could not fetch the renderer of the reference pages")
         assert built.returncode == 0, built.stderr
         cls.html = {path: path.read_text("utf-8") for path in cls.site.rglob("*.html") if path.name != "404.html"}
 
@@ -301,11 +299,6 @@ class Judgement(unittest.TestCase):
 @pytest.mark.slow(seconds=400)
 class Commands(unittest.TestCase):
     """A test for each page; see the end of this file."""
-
-    @classmethod
-    def setUpClass(cls):
-        """A reader has a new home without npm's cache, and the first one would have to download the libraries."""
-        subprocess.run([os.path.join(TOP, "deploy/console.sh"), BUILD], stdin=subprocess.DEVNULL, check=False)
 
     def reader_of(self, path, home, locale):
         """The reader of a page. If the page installs things they get a machine of their own; else they work here, with

@@ -33,8 +33,11 @@ class Sample(unittest.TestCase):
 class Runner(unittest.TestCase):
 
     def setUp(self):
-        self.dir = scratch_dir()
-        self.addCleanup(shutil.rmtree, self.dir)
+        self.top = scratch_dir()
+        self.addCleanup(shutil.rmtree, self.top)
+        self.dir = os.path.join(self.top, "tests/integration")
+        os.makedirs(self.dir)
+        os.symlink(os.path.join(TOP, "tests/prepare.py"), os.path.join(self.top, "tests/prepare.py"))
         for name in ("run.py", "conftest.py", "pytest.ini"):
             shutil.copy(os.path.join(TOP, "tests/integration", name), self.dir)
 
@@ -42,7 +45,7 @@ class Runner(unittest.TestCase):
         """Start run.py on a class with these methods. `after` is the rest of the file."""
         with open(os.path.join(self.dir, "test_sample.py"), "w", encoding="utf-8") as f:
             f.write(SAMPLE + textwrap.indent(textwrap.dedent(methods), "    ") + after)
-        env = {**os.environ, "TRIB_BUILD": self.dir, "PYTHONPATH": os.pathsep.join(sys.path)}
+        env = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
         running = self.enterContext(subprocess.Popen([os.path.join(self.dir, "run.py"), *options], env=env, text=True,
                                                      stdout=subprocess.PIPE, stderr=subprocess.STDOUT))
         self.addCleanup(running.terminate)

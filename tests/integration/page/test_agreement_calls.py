@@ -200,10 +200,7 @@ class AgreementCalls(unittest.TestCase):
             self.assertEqual([subject for subject, _ in self.gateways.answers].count(self.number()), 2)
 
     def run_sdk(self, script, **content):
-        try:
-            packages = npm.prepare()
-        except npm.Unavailable as error:
-            self.skipTest(str(error))
+        packages = npm.packages()
         file = self.folder / "signed.json"
         file.write_text(json.dumps({**self.keys, **content}), "ascii")
         status, output = npm.run(packages, os.path.join(npm.HOME, script), packages, str(file))

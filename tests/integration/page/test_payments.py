@@ -9,7 +9,6 @@ import http.client
 import json
 import pathlib
 import re
-import subprocess
 import tempfile
 import unittest
 import unittest.mock
@@ -19,7 +18,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, PublicFormat
 
 import console_case
-from harness import TOP, http as call_http, wait_until
+from harness import http as call_http, wait_until
 from member_page import PIN, Visitor
 from page_attack import STATES, count_answered, holding, read_status
 from page_browser import AGENT
@@ -592,8 +591,7 @@ class Payments(PaymentCase):
 
     def open_browser(self, visitor):
         """Returns a Chromium of 360 px with the visitor's session."""
-        if subprocess.call([f"{TOP}/deploy/console.sh", self.chain.programs]) != 0:
-            self.skipTest("the console, which brings axe-core, cannot be built")
+        console_case.require_libraries(self.chain.programs)  # for axe-core
         driver = console_case.start_chromium(self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
         self.addCleanup(driver.quit)
         driver.set_script_timeout(120)

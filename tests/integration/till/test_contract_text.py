@@ -160,10 +160,7 @@ class Packages(Case):
 
     @classmethod
     def setUpClass(cls):
-        try:
-            cls.folder = npm.prepare()
-        except npm.Unavailable as error:
-            raise unittest.SkipTest(str(error)) from None
+        cls.folder = npm.packages()
         super().setUpClass()
 
 
