@@ -1,32 +1,19 @@
-"""What the working tree's change can break; tests/run --changed runs just that.
+"""Which C tests the working tree's change can break; tests/run --changed runs just those.
 
 usage: changed.py BUILD GROUP...   (after BUILD was built)
 
-Prints a line for each group with something to run, `GROUP NAME...`: meson tests, C files for format, or
-files of the integration tests. What was left out is told on stderr. A change counts from git's HEAD,
-files that git does not know yet included.
+Prints a line for each group with something to run, `GROUP NAME...`: meson tests, or C files for format. It reports on
+stderr what was left out. A change counts from git's HEAD, and includes files that git does not know yet.
 
-A C program can break by each file that it is built from: ninja knows them, headers too. An integration
-test can break by the Python that it imports, by the programs that it names, by all of them where it
-starts a chain, and by the pages and data that it names."""
+A C program can break by each file that it is built from: ninja knows them, headers too."""
 import functools
-import glob
 import json
 import os
-import re
-import runpy
 import subprocess
 import sys
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-TESTS = os.path.join(TOP, "tests/integration")
-PROGRAMS = {"trib-store": "store-agent/trib-store", "trib-relay": "relay/trib-relay",
-            "trib-hq": "hq/trib-hq", "trib-crm": "crm/trib-crm", "tribctl": "ctl/tribctl",
-            "trib-replay": "deploy/trib-replay", "trib-proxy": "deploy/trib-proxy"}
-# What tests import besides their own modules.
-MODULES = (*runpy.run_path(os.path.join(TOP, "deploy/trial/launch.py"))["FOLDERS"], "tests/chaos", "tests/bench")
-EVERYTHING = ("meson.build", "meson_options.txt", "tests/run", "deploy/packages",
-              "tests/integration/conftest.py", "tests/integration/pytest.ini")
+EVERYTHING = ("meson.build", "meson_options.txt", "tests/run", "deploy/packages")
 
 
 def run(*argv):
@@ -88,56 +75,6 @@ def meson_tests(programs, change):
     return found
 
 
-@functools.cache
-def read(path):
-    with open(path, encoding="utf-8") as f:
-        return f.read()
-
-
-@functools.cache
-def mentions(path, word):
-    return word in read(path)
-
-
-@functools.cache
-def direct_imports(path):
-    folders = (os.path.dirname(path), os.path.join(TESTS, "lib"), *(os.path.join(TOP, f) for f in MODULES))
-    return [other for name in re.findall(r"^\s*(?:from|import) (\w+)", read(path), re.M) for folder in folders
-            if os.path.exists(other := os.path.join(folder, name + ".py"))]
-
-
-def imports(path, seen):
-    """The file and all of the tests' own modules that it imports."""
-    if path not in seen:
-        seen.add(path)
-        for other in direct_imports(path):
-            imports(other, seen)
-    return seen
-
-
-def integration_tests(programs, change):
-    """[(file's name, whether the change can break it)]"""
-    broken = {name for name, target in PROGRAMS.items() if programs.sources(target) & change}
-    words = broken | set(map(os.path.basename, change))  # a test that has one of them can break
-    if broken or any(f.startswith(("deploy/", "migrations/", "schema/")) for f in change):
-        words |= {"Chain(", "Machine(", "deploy/", "install"}
-    if any(f.endswith(".md") for f in change):
-        words.add("docs/")
-    if any(f.startswith(("console/", "counter/")) for f in change):
-        words.add("counter_page")
-    changed_paths = {os.path.join(TOP, f) for f in change}
-    found = []
-    for path in sorted(glob.glob(os.path.join(TESTS, "*/test_*.py"))):
-        files = imports(path, set())
-        # Every test imports harness.py, which can start all there is; what counts is who does.
-        own = [f for f in files if not f.startswith(os.path.join(TOP, "deploy/"))
-               and os.path.basename(f) not in ("harness.py", "machine.py")]
-        is_hit = (files & changed_paths or any(mentions(f, word) for f in own for word in words)
-                  or ("console" in os.path.relpath(path, TESTS) and any(f.startswith("console/") for f in change)))
-        found.append((os.path.basename(path)[:-3], bool(is_hit)))
-    return found
-
-
 def say(group, chosen, n):
     left_out = f"; {n - len(chosen)} left out" if len(chosen) < n else ""
     print(f"== {group}: the change can break {len(chosen) or 'none'} of {n}{left_out}", file=sys.stderr)
@@ -157,9 +94,9 @@ def main():
                         "*.c", "*.h")
             names, n = [f for f in every if (f in change or ".clang-format" in change)
                         and os.path.exists(os.path.join(TOP, f))], len(every)
-        elif group == "integration":
-            found = integration_tests(programs, change)
-            names, n = [name for name, is_hit in found if is_hit or is_all], len(found)
+        elif group == "integration":  # nearly any change can break nearly all of them
+            print("== integration: left out; run your feature's part, as in 'tests/run till'", file=sys.stderr)
+            continue
         else:
             suites = {"unit", "cases", "sim", "fuzz"} if group == "asan" else {group}
             found = [(name, is_hit) for name, has, is_hit in tests if has & suites]
