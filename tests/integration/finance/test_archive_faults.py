@@ -319,7 +319,7 @@ class Steps(ArchiveCase):
         for n in range(1, 8):
             subprocess.run(run, env={"TRIB_FAULT": f"ctl.archive_step:{n}"}, stdout=subprocess.DEVNULL, check=False)
         self.archive.confirm_backup()
-        with self.chain.fault("hq.after_archive_step"):
+        with self.chain.fault("hq.after_archive_step:1"):
             self.chain.spawn(self.chain.hq())
         wait_until(lambda: self.chain.process("hq").pid is None)
         self.chain.start(self.chain.hq())

@@ -67,7 +67,7 @@ class Liability(MonthsCase):
         card = self.chain.sql_by_card("SELECT card FROM book.card JOIN book.liability USING (account)"
                                       " WHERE location = 'pool' AND principal = 50000")[0][0]
         self.chain.kill(self.c)
-        with self.chain.fault("store.down_after_commit"):
+        with self.chain.fault("store.down_after_commit:1"):
             self.chain.start(self.c)
         wait_until(lambda: self.chain.is_online(self.c))
         with self.assertRaises(OSError):
