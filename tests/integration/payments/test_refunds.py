@@ -3,6 +3,7 @@ payer has got. Each store is a legal entity of its own: 0102 has sub-merchants, 
 
 import collections
 import contextlib
+import json
 import pathlib
 from unittest import mock
 
@@ -103,6 +104,23 @@ class Refunds(RefundCase):
             owed.update({debtor: int(fen), creditor: -int(fen)})
         return owed
 
+    def obstacle(self, refund, payment, others=()):
+        """What crm.payout_obstacle() says of a refund of 400 from a credited payment of 1000; "" is no obstacle. The
+        arguments change their columns. `others` are more refunds, which exist only within the transaction."""
+        def row(table, columns):
+            return f"json_populate_record(NULL::crm.{table}, '{json.dumps(columns)}')"
+        usual = {"payment": "P1", "receipt": "T1", "gateway": "wechat", "amount": 400, "state": "refunded"}
+        paid = {} if payment is None else {"txn": "T1", "gateway": "wechat", "amount": 1000, "state": "credited",
+                                           **payment}
+        inserts = "".join(f"""
+            INSERT INTO crm.refund (id, kind, created_at, payment, receipt, gateway, amount, state, step, due_at)
+            SELECT 'RF{n}', 'payout', now(), payment, receipt, gateway, amount, state, step,
+                CASE WHEN step IS NOT NULL THEN now() END
+            FROM {row('refund', usual | other)};""" for n, other in enumerate(others))
+        return self.chain.sql(f"""BEGIN; {inserts}
+            SELECT crm.payout_obstacle({row('refund', usual | refund)}, {row('payment', paid)});
+            ROLLBACK""")[0][0]
+
     def billed(self, payment):
         """The results of the payment's lines on the bills of the chain's merchant."""
         wallet = payment["tender"]
@@ -174,6 +192,32 @@ class Refunds(RefundCase):
         self.chain.tribctl("refund", "release", void["id"], *WHY)
         self.wait_refunds(unused, "refunded")
         self.assertEqual((self.kept(beyond), self.kept(unused)), (1, 0))
+
+    def test_sp7_a_refund_needs_the_credited_payment_of_its_own_receipt(self):
+        for refund, payment, expected in (
+                ({}, {}, ""),
+                ({"receipt": None}, {}, "other_order"),
+                ({"receipt": "T2"}, {}, "other_order"),
+                ({"gateway": "alipay"}, {}, "other_order"),
+                ({}, {"state": "closed"}, "not_paid"),
+                ({}, {"state": "refunding"}, "exceeds_payment"),
+                ({}, {"state": "refunded"}, "exceeds_payment"),
+                ({}, {"state": "paid", "txn": None}, "unconfirmed"),
+                ({}, None, "unconfirmed")):  # a restore has lost the payment's row
+            with self.subTest(refund=refund, payment=payment):
+                self.assertEqual(self.obstacle(refund, payment), expected)
+
+    def test_sp7_the_refunds_that_may_be_paid_never_exceed_their_payment_together(self):
+        counted = [{"state": "new", "step": "query"}, *({"state": state} for state in (
+            "held", "requested", "refused", "accepted", "abnormal", "refunded", "paid_by_hand"))]
+        ignored = [{"state": "new", "step": "check"}, {"state": "invalid"}, {"state": "declined"}, {"payment": "P2"},
+                   {"receipt": "T2"}]
+
+        for others, rest in (([], 1000), ([{"amount": 300}, {"amount": 500}], 200),
+                             *(([other], 600) for other in counted), *(([other], 1000) for other in ignored)):
+            with self.subTest(others=others):
+                self.assertEqual([self.obstacle({"amount": fen}, {}, others) for fen in (rest, rest + 1)],
+                                 ["", "exceeds_payment"])
 
     def test_a_sub_merchant_refunds_each_kind_of_order_once_even_if_its_answers_are_lost(self):
         card, store = self.card(store="0102"), "0102"
