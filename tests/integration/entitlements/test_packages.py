@@ -263,6 +263,8 @@ class OfflineAndBooks(PackagesCase):
 
         self.wait_incarnations(("ended", 0), ("active", 0))
         self.prove("spent_twice", "spent_twice", loss=13318)
+        self.assertEqual(self.chain.sql("SELECT sum(principal) FROM book.settlement"
+                                        f" WHERE (debtor, creditor) = ('{self.code}', 'HQ')"), [["-13318"]])
 
     def test_k3_an_offline_store_serves_twelve_uses_pro_rata_and_no_more(self):
         card, _ = self.bought()

@@ -149,6 +149,19 @@ class Settlement(MonthsCase):
         self.call(self.a, "orders/undone/cancel", 200, verb="refund")
         self.owes(sold)
 
+    def test_a_store_gets_no_more_of_a_charge_than_it_has_borne(self):
+        """A charges for 3333 of bonus, as in X8. It cannot know that B has taken 1333 of them back."""
+        card, top_up = self.bonus_card(self.a, "seller")
+        sale = self.sell(self.b, card, 20000)
+        self.chain.wait_at_rest()
+
+        with self.chain.offline(self.b):
+            self.refund(self.b, sale, amount=8000)
+            refund = self.refund(self.a, top_up, card_no=card)
+
+        self.assertEqual(refund["amount"], 30000)
+        self.owes({(A, B): (10000, 2000)}, b_bears=2000)
+
     def test_the_result_reads_a_saved_charge_until_an_entry_of_its_account_may_change_it(self):
         """Saved shares that are 1 fen too high show whether the result reads them."""
         def cost():
