@@ -20,8 +20,10 @@ from harness import TOP, WORDS, wait_until
 
 # `calls` are what the page must send, such as "POST accounts/*/tier". `files` has a pattern for the contents of each
 # file that it saves, by the beginning of the file's name; `own` replaces patterns for the regional manager. A row
-# with a `page` needs no steps, and saves the tables in the part `host` of that page.
-Action = collections.namedtuple("Action", "roles calls page files own host", defaults=("", None, {}, {}, "main"))
+# with a `page` needs no steps, and saves the tables in the part `host` of that page. One of the `roles` performs the
+# action. If the steps differ between roles, `actors` names those that must perform it.
+Action = collections.namedtuple("Action", "roles calls page files own host actors",
+                                defaults=("", None, {}, {}, "main", ""))
 
 USERS = {"finance": "finance1", "operations": "approver1", "rule_author": "author1", "support": "support1",
          "auditor": "auditor1", "regional_manager": "region2", "at_relay": "region2", "admin": "admin"}
@@ -46,6 +48,18 @@ def calls_of(*actions):
     return [call for action in actions for call in action.calls.split(", ") if call]
 
 
+def actors_of(action, n):
+    """The roles that perform the action in row n. HQ's roles take turns, each for as many rows as there are views. A
+    regional manager gets other files, and so always acts."""
+    roles = action.roles.split()
+    if IS_FULL:
+        return roles
+    if action.actors:
+        return action.actors.split()
+    at_hq = [role for role in roles if role not in REGIONAL]
+    return [at_hq[n // len(VIEWS) % len(at_hq)], *(role for role in roles if role in REGIONAL)]
+
+
 def text_of(path):
     """A saved file as text. A table has a line for each row, with commas between its cells."""
     if path.suffix == ".xlsx":
@@ -59,8 +73,8 @@ def text_of(path):
 
 class RolesCase(ConsoleCase):
     """A subclass gets a test for each row of its `actions`. The steps of a row are the method with the row's name.
-    They run once for each role, which is `self.role`. They arrange what they need, call offer() or begin(), act, and
-    check the effect."""
+    They run once for each role that acts, which is `self.role`. They arrange what they need, call offer() or begin(),
+    act, and check the effect."""
 
     def __init_subclass__(cls):
         for n, name in enumerate(cls.actions):
@@ -76,8 +90,8 @@ class RolesCase(ConsoleCase):
     def run_row(self, n, name):
         """The view depends only on the places of the row and the role, so a row does the same when it runs alone."""
         self.action, failures = self.actions[name], []
-        for shift, (i, self.role) in itertools.product(range(len(VIEWS) if IS_FULL else 1),
-                                                       enumerate(self.action.roles.split())):
+        self.actors = actors_of(self.action, n)
+        for shift, (i, self.role) in itertools.product(range(len(VIEWS) if IS_FULL else 1), enumerate(self.actors)):
             self.language, self.size = VIEWS[(n + i + shift) % len(VIEWS)]
             self.user, self.is_first, self.is_offered = USERS[self.role], i == 0, False
             try:
@@ -185,11 +199,11 @@ class RolesCase(ConsoleCase):
         return bool(self.page.js(FIND, selector, self.words(text), row))
 
     def offer(self, address, text, selector=CLICKABLE, row=None):
-        """Open the page, which must have this control. The row's first role also looks for it as each role that may
-        not act."""
-        others = [role for role in USERS if role not in self.action.roles.split() and self.is_first]
-        self.assertEqual([role for role in [*others, self.role]
-                          if self.has_control(role, address, text, selector, row)], [self.role])
+        """Open the page, which must have this control. The row's first actor also looks for it as each role that does
+        not act: exactly the row's roles must be offered it."""
+        roles = [*(role for role in USERS if role not in self.actors and self.is_first), self.role]
+        self.assertEqual([role for role in roles if self.has_control(role, address, text, selector, row)],
+                         [role for role in roles if role in self.action.roles.split()])
         self.page.js("sessionStorage.sent = ''")
         self.is_offered = True
 

@@ -1,4 +1,4 @@
-"""Each role does its actions on the pages of trib-crm in Chromium, and no other role is offered them. The rows are
+"""Each action on the pages of trib-crm works in Chromium, and exactly its roles are offered it. The rows are
 those of test_console_roles.py for a chain with trib-crm, which sends to the test providers."""
 
 import json
@@ -33,7 +33,7 @@ ACTIONS = {
     "export_renewals": Action(f"{CARDS} finance auditor", page="/renewals?view=cancelled",
                               files={"renewals-": "old-plan"}),
     "pair_reception": Action("operations", "POST crm/receptions/*, POST crm/receptions/*/*/revoke"),
-    "keep_segments": Action(RULES, "POST crm/segments, POST crm/segments/*/remove"),
+    "keep_segments": Action(RULES, "POST crm/segments, POST crm/segments/*/remove", actors=RULES),
     "export_segment": Action(f"{CARDS} finance auditor", page=WITHOUT_VISIT, files={"members": "No visit|未消费"}),
     "add_and_test_template": Action(RULES, "POST crm/templates, POST crm/test-messages"),
     "keep_merchant": Action("finance operations", "POST crm/settings/*, POST crm/settings/*/test, "
@@ -42,10 +42,11 @@ ACTIONS = {
     "run_campaign": Action(RULES, "POST crm/segment-counts, POST campaigns, POST campaigns/*/pause, "
                                   "POST campaigns/*/resume"),
     "finish_enrolment": Action("operations", "POST crm/enroll"),
-    "answer_ticket": Action(CARDS, "POST crm/tickets/*/take, POST crm/tickets/*/replies, POST crm/tickets/*/close"),
+    "answer_ticket": Action(CARDS, "POST crm/tickets/*/take, POST crm/tickets/*/replies, POST crm/tickets/*/close",
+                            actors=CARDS),
     "void_payment": Action("finance operations", "POST crm/payments/*/void"),
     "fetch_bills": Action("finance operations", "POST crm/bill-fetches"),
-    "check_merchant": Action("finance operations", "POST crm/merchant-checks"),
+    "check_merchant": Action("finance operations", "POST crm/merchant-checks", actors="finance operations"),
     "show_address_for_replies": Action("operations"),
     "set_brand": Action(RULES, "POST crm/brand"),
 }

@@ -1,8 +1,8 @@
-"""Each role does each of its actions in Chromium, and no other role is offered them. ACTIONS lists all changes and
-exports of the console. The chain has dual approval; the regional manager has region 2, at HQ and at its relay.
+"""Each action works in Chromium, and exactly its roles are offered it. ACTIONS lists all changes and exports of the
+console. The chain has dual approval; the regional manager has region 2, at HQ and at its relay.
 
-Each pair of an action and a role runs in one of four views: Chinese or English, 1366 or 390 px wide. With
-TRIB_TEST_ALL_VIEWS=1 it runs in all four. ops/test_roles.py checks that the server refuses the other roles."""
+One role performs each action, in one of four views: Chinese or English, 1366 or 390 px wide. With TRIB_TEST_ALL_VIEWS=1
+each of its roles does, in all four. ops/test_roles.py checks that the server refuses the other roles."""
 
 import base64
 import datetime
@@ -41,6 +41,11 @@ ONLY_ONE = r"(?s)\A(?!.*,[2-9]\b).*,1\b"  # and no higher count
 def by_store(roles, page, *names, host="main"):
     """The row of a page whose files have rows of all regions, or for a regional manager only of region 2."""
     return Action(roles, page=page, files=dict.fromkeys(names, BOTH), own=dict.fromkeys(names, "0201"), host=host)
+
+
+def by_each(roles, calls):
+    """The row of an action on a user's own proposal or session. No other user sees that control, so each role acts."""
+    return Action(roles, calls, actors=roles)
 
 
 ACTIONS = {
@@ -99,7 +104,7 @@ ACTIONS = {
     "copy_and_discard_rules": Action(RULES, files={"rules.json": '"copied"'}),
     "download_catalog": Action(SEES_RULES, files={"catalog.xlsx": "SKU,Name,Category|编码,名称,类别"}),
     "import_catalog": Action(RULES, "POST catalog-files"),
-    "withdraw_rules": Action(RULES, "POST proposals/*/reject"),
+    "withdraw_rules": by_each(RULES, "POST proposals/*/reject"),
     "approve_rules": Action(APPROVES, "POST proposals/*/approve"),
     "reject_rules": Action(APPROVES, "POST proposals/*/reject"),
     "download_rules": Action(SEES_RULES, files={"rules-": '"gold"'}),
@@ -155,7 +160,7 @@ ACTIONS = {
     "close_exception": Action(BOOKS, "POST proposals"),
     "approve_proposal": Action(APPROVES, "POST proposals/*/approve"),
     "reject_proposal": Action(APPROVES, "POST proposals/*/reject"),
-    "withdraw_proposal": Action(f"{VALUE} rule_author admin", "POST proposals/*/reject"),
+    "withdraw_proposal": by_each(f"{VALUE} rule_author admin", "POST proposals/*/reject"),
 
     "add_store": Action(APPROVES, "POST stores/*/enroll"),
     "add_stores": Action(APPROVES, "POST enrollments", files={"store-tokens.html": "TRIB-STORE-"}),
@@ -197,8 +202,9 @@ ACTIONS = {
     "export_log": Action(f"{SEES_LOG} admin", page="/log?user=approver1", files={"log": "approver1"}),
     "set_own_credentials": Action(
         f"rule_author support {SEES_STORES}", "POST invitation, POST users/*/token, POST users/*/totp, "
-        "POST users/*/totp/confirmation, POST users/*/password", files={"recovery-codes-": r"(.+\n){10}"}),
-    "sign_out_and_in": Action(" ".join(USERS), "DELETE session, DELETE sessions, POST session"),
+        "POST users/*/totp/confirmation, POST users/*/password", files={"recovery-codes-": r"(.+\n){10}"},
+        actors="operations regional_manager"),
+    "sign_out_and_in": by_each(" ".join(USERS), "DELETE session, DELETE sessions, POST session"),
     "take_card_numbers": Action(BOOKS, "POST card-numbers/export", files={"card-numbers.xlsx": BOTH}),
 }
 # No page sends these, although the last word of their path is in the console's source.
