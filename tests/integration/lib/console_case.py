@@ -356,7 +356,8 @@ class Browser:
             ].filter(Boolean)""")
 
     def look(self, name, phone=False):
-        """Judge the page as it is in both languages, and keep the pictures NAME.zh.png and NAME.en.png."""
+        """Judge the page as it is in both languages, and keep the pictures NAME.zh.png and NAME.en.png. axe-core
+        takes most of the time, and both languages have the same markup, so it runs only in English."""
         self.resize(PHONE if phone else DESKTOP)
         self.js("ElementPlus.ElMessage.closeAll()")  # they would fade while the page is judged
         wait_until(lambda: not self.texts(".el-message"), what="a page without messages")
@@ -366,7 +367,7 @@ class Browser:
             self.speak(language)
             wait_until(lambda: self.js("return probe.calls === 0 && probe.isStill()"), what="a still page")
             self.draw(f"{name}.{language}.png")
-            wrong = self.driver.execute_async_script(AXE) + self.faults()
+            wrong = (self.driver.execute_async_script(AXE) if language == "en" else []) + self.faults()
             assert not wrong, f"{name}.{language}: {wrong}"
         self.resize(DESKTOP)
 

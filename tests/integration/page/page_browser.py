@@ -1,8 +1,8 @@
 """Debian's Chromium as a phone before the pages of trib-crm. Skipped without Chromium, its driver or npm.
 
 Each page that a test looks at must fit screens of 320 and 390 px, have at most 50 KB with all that it loads, and
-have no finding of axe-core and no violation of its content security policy. With TRIB_TEST_ALL_VIEWS=1, its
-pictures are kept in build/pictures."""
+have no violation of its content security policy. In Chinese it must also have no finding of axe-core. With
+TRIB_TEST_ALL_VIEWS=1, its pictures are kept in build/pictures."""
 
 import os
 import pathlib
@@ -88,9 +88,10 @@ class Phone:
                 wrong.append(f"wider than {width} px")
             if os.environ.get("TRIB_TEST_ALL_VIEWS"):
                 self.photograph(f"page-{name}.{self.language}.{width}.png", width)
-        self.driver.execute_script(self.axe)
-        wrong += self.driver.execute_async_script(AXE) + [
-            line["message"] for line in self.driver.get_log("browser") if line["source"] != "network"]
+        if self.language == "zh":  # axe-core is slow, and both languages have the same markup
+            self.driver.execute_script(self.axe)
+            wrong += self.driver.execute_async_script(AXE)
+        wrong += [line["message"] for line in self.driver.get_log("browser") if line["source"] != "network"]
         self.resize()
         if (size := self.driver.execute_script(BYTES)) > PAGE_BYTES_MAX:
             wrong.append(f"{size} bytes")
