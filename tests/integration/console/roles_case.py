@@ -12,7 +12,6 @@ import pathlib
 import re
 import shutil
 import traceback
-import urllib.parse
 
 import sheets
 from console_case import CLICKABLE, DESKTOP, FIND, PHONE, ConsoleCase, Keys
@@ -84,7 +83,7 @@ class RolesCase(ConsoleCase):
     def setUpClass(cls):
         super().setUpClass()
         cls.password = cls.chain.state["console"]["users"][0]["password"]
-        cls.windows, cls.menus, cls.turned_away = {}, {}, set()
+        cls.menus, cls.turned_away = {}, set()
         cls.numbers, cls.shown = itertools.count(1), None
 
     def run_row(self, n, name):
@@ -99,7 +98,7 @@ class RolesCase(ConsoleCase):
             except Exception:  # the other roles still run
                 failures.append(f"{self.role}, {self.language}, {self.size[0]} px: {traceback.format_exc()}")
                 self.page.keep(f"failed-{name}-{self.role}.png")
-                self.close_windows(self.shown)
+                self.page.close_windows(self.shown)
                 shutil.rmtree(self.page.downloads, ignore_errors=True)
             finally:
                 self.doCleanups()
@@ -123,17 +122,9 @@ class RolesCase(ConsoleCase):
 
     def enter(self, role):
         """Go to the role's window, in the present view. The window of "anonymous" is not signed in."""
-        page, is_new = self.page, role not in self.windows
-        type(self).shown = role
-        if is_new:
-            page.driver.switch_to.new_window("window")
-            self.windows[role] = page.driver.current_window_handle
-            page.probe_tab()
-            port = urllib.parse.urlsplit((self.chain.relay(2) if role == "at_relay" else self.chain.hq())["url"]).port
-            page.driver.get("http://127.1.{}.{}:{}/".format(*divmod(next(self.numbers), 256), port))  # without cookies
-            wait_until(lambda: page.texts("#name"), what="the form")
-        else:
-            page.driver.switch_to.window(self.windows[role])
+        page, type(self).shown = self.page, role
+        is_new = page.enter_window(role, self.chain.relay(2) if role == "at_relay" else None)
+        if not is_new:
             # A small page is quicker to draw in the new view.
             page.js("if (document.querySelector('.me a')) location.hash = '/security'")
         page.js("document.adoptedStyleSheets = [new CSSStyleSheet()];"  # on a phone, notifications cover buttons
@@ -144,12 +135,6 @@ class RolesCase(ConsoleCase):
             self.sign_in(USERS[role])
             self.menus[role] = page.driver.execute_async_script("""import('/src/screens/menu.js').then(menu =>
                 arguments[0](['/security', ...menu.visibleMenu().flatMap(item => item.pages.map(p => p.path))]))""")
-
-    def close_windows(self, *roles):
-        driver = self.page.driver
-        for role in set(roles) & set(self.windows):
-            driver.switch_to.window(self.windows.pop(role))
-            self.page.close_window(then=next(w for w in driver.window_handles if w != driver.current_window_handle))
 
     def sign_in(self, name):
         if name == "admin":

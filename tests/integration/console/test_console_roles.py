@@ -555,7 +555,7 @@ class Actions(RolesCase):
         """Its name makes it the last test, because the clocks stay ahead."""
         chain = self.chain
         if not self.is_ahead:
-            self.close_windows(*self.windows)
+            self.page.close_windows(*self.page.windows)
             nodes = [chain.hq(), *chain.state["relays"], chain.store("0301")]
             for node in [chain.store("0101"), chain.store("0201"), *reversed(nodes)]:
                 chain.kill(node)
@@ -1248,7 +1248,7 @@ class Actions(RolesCase):
 
         self.offer("/security", "Change password")
         invitation = self.invite(self.role)
-        self.addCleanup(self.close_windows, "anonymous")
+        self.addCleanup(self.page.close_windows, "anonymous")
         self.enter("anonymous")
         self.click("I have an invitation")
         self.type("Invitation code", invitation)
@@ -1274,7 +1274,7 @@ class Actions(RolesCase):
     def sign_out_and_in(self):
         if len(self.page.recovery_codes["approver1"]) < 6:
             self.renew_totp()
-            self.close_windows("operations")  # new TOTP ends that user's sessions
+            self.page.close_windows("operations")  # new TOTP ends that user's sessions
         self.enter(self.role)
         self.page.js("sessionStorage.sent = ''")
         self.is_offered = True

@@ -88,11 +88,7 @@ class Settings(ConsoleCase):
 
     def sign_in_as_admin(self):
         page = self.page
-        page.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
-        page.driver.get("about:blank")
-        page.driver.get(self.chain.state["console"]["url"])
-        wait_until(lambda: page.texts("#name"), what="the form")
-        page.speak("en")
+        page.begin_anew()
         page.click("Administrator sign-in")
         page.type("Administrator’s token", "0" * 64 + "\n")
         page.see("not the administrator's token")

@@ -231,7 +231,7 @@ class Today(ConsoleCase):
             self.page.see(words, ".change-form")
 
     def test_no_tab_goes_on_in_the_name_of_another_user(self):
-        self.visit("finance1", "/today")
+        self.page.sign_in("finance1")
         first = self.page.driver.current_window_handle
         self.page.driver.switch_to.new_window("tab")
         self.page.probe_tab()

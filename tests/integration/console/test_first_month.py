@@ -8,7 +8,6 @@ import pathlib
 import re
 import time
 import unittest
-import urllib.parse
 
 import pytest
 from selenium.webdriver.common.keys import Keys
@@ -118,24 +117,14 @@ class FirstMonth(unittest.TestCase):
         self.chain.restart_with(self.chain.hq(), "dual_approval = yes")
         self.page = open_browser(self.chain, self.addCleanup, Browser, has_users=False)
         self.counter = open_browser(self.chain, self.addCleanup, CounterPage, has_users=False)
-        self.windows, self.recovery_codes, self.faults = {}, {}, {}
+        self.recovery_codes, self.faults = {}, {}
         self.month = f"{self.chain.first_day:%Y-%m}"
 
     # What any user does
 
     def become(self, user):
-        """Each user has a window, and an address with cookies of its own."""
-        page = self.page
-        if user in self.windows:
-            page.driver.switch_to.window(self.windows[user])
-            return
-        page.driver.switch_to.new_window("window")
-        page.probe_tab()
-        page.resize((1366, 800))
-        self.windows[user] = page.driver.current_window_handle
-        page.driver.get(f"http://127.1.0.{len(self.windows)}:{urllib.parse.urlsplit(self.chain.hq()['url']).port}/")
-        wait_until(lambda: page.texts("#name"), what="the form")
-        page.speak("zh")
+        if self.page.enter_window(user):
+            self.page.speak("zh")
 
     def check(self, what, text):
         if foreign_words(text):

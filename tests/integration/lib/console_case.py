@@ -8,12 +8,14 @@ import contextlib
 import csv
 import datetime
 import io
+import itertools
 import os
 import pathlib
 import re
 import shutil
 import subprocess
 import unittest
+import urllib.parse
 import warnings
 import zoneinfo
 
@@ -69,6 +71,10 @@ if (!text || !['text', 'password', 'textarea'].includes(field?.type)) return [fi
 field.focus()
 field.select()
 return [field, document.activeElement === field && document.execCommand('insertText', false, text)]"""
+# The user whom the page shows, unless a dialog covers it or the server has ended the session.
+PRESENT_USER = """const done = arguments[0], name = document.querySelector('.me b')?.textContent
+if (!name || document.querySelector('.el-dialog, dialog')) done(null)
+else fetch('/v1/session', { headers: { 'Trib-Console': 'click' } }).then(r => done(r.ok && name), () => done(null))"""
 TYPED_KEYS = 2
 NEXT_FRAME = "requestAnimationFrame(() => requestAnimationFrame(arguments[0]))"
 CLICKABLE = "button, a, label, [role=option]"
@@ -102,7 +108,7 @@ def allow_downloads(driver, folder):
 
 
 class Browser:
-    """One user's Chromium. Texts are those that the user sees; the language is English unless a test changes it."""
+    """A Chromium. Texts are those that the user sees; the language is English unless a test changes it."""
 
     def __init__(self, chain, folder):
         self.chain = chain
@@ -112,6 +118,12 @@ class Browser:
         self.axe = pathlib.Path(chain.programs, "console/.axe.js").read_text("utf-8")
         self.driver = start_chromium(folder)
         self.driver.set_script_timeout(120)
+        self.first_window = self.driver.current_window_handle
+        self.windows = {}  # the handle and the URL of each user's window
+        self._addresses = itertools.count(1)
+        self._prepare_window()
+
+    def _prepare_window(self):
         self.driver.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "America/Lima"})
         self.probe_tab()
         self.resize(DESKTOP)
@@ -121,6 +133,25 @@ class Browser:
         self.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {
             "source": f"const JITTER_MS = {int(os.environ.get('TRIB_TEST_JITTER_MS', '0'))};\n"
                       f"{PROBE.read_text('utf-8')}"})
+
+    def enter_window(self, user, node=None):
+        """Go to that user's window. Returns whether it is new: then it shows the sign-in form of HQ, or of that node.
+        Each window has an address of its own, and so its own cookies."""
+        if user in self.windows:
+            self.driver.switch_to.window(self.windows[user][0])
+            return False
+        port = urllib.parse.urlsplit((node or self.chain.hq())["url"]).port
+        url = "http://127.1.{}.{}:{}/".format(*divmod(next(self._addresses), 256), port)
+        self.driver.switch_to.new_window("window")
+        self.windows[user] = self.driver.current_window_handle, url
+        self._prepare_window()
+        self._load_form(url)
+        return True
+
+    def close_windows(self, *users):
+        for user in set(users) & set(self.windows):
+            self.driver.switch_to.window(self.windows.pop(user)[0])
+            self.close_window(then=self.first_window)
 
     def close_window(self, then):
         """Close the present window, and go to the one with the handle `then`."""
@@ -137,12 +168,33 @@ class Browser:
 
     # What the user does
 
-    def sign_in(self, name, url=None):
-        """Begin anew as that user of the chain, at HQ or at another address."""
-        self.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
-        self.driver.get(url or self.chain.state["console"]["url"])
+    def _load_form(self, url):
+        self.driver.get(url)
         wait_until(lambda: self.js("return document.querySelector('#name')"), what="the form")
         self.speak("en")
+
+    def begin_anew(self, url=None):
+        """Drop all users' windows and cookies, and open the sign-in form at HQ or at another address."""
+        self.close_windows(*self.windows)
+        self.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
+        self._load_form(url or self.chain.state["console"]["url"])
+
+    def sign_in(self, name, url=None):
+        """Begin anew as that user of the chain."""
+        self.begin_anew(url)
+        self._send_credentials(name)
+
+    def become(self, name):
+        """Go to that user's window. Returns whether they had to sign in there."""
+        if not self.enter_window(name):
+            if self.driver.execute_async_script(PRESENT_USER) == name:
+                return False
+            self.driver.delete_all_cookies()  # only those of this address
+            self._load_form(self.windows[name][1])
+        self._send_credentials(name)
+        return True
+
+    def _send_credentials(self, name):
         self.type("User name", name)
         self.type("Password", self.chain.state["console"]["users"][0]["password"] + Keys.ENTER)
         if name in self.recovery_codes:
@@ -505,11 +557,8 @@ class ConsoleCase(unittest.TestCase):
             self.assertEqual(self.ask(name, call, body)[0], 403, f"{name}: {call}")
 
     def visit(self, name, address):
-        """Open a screen as that user. Signing in and loading the page cost time, so they are done only for a new
-        one."""
-        if self.page.js("return document.querySelector('.me b')?.textContent") != name or \
-                self.page.texts(".el-dialog, dialog"):
-            self.page.sign_in(name)
+        """Open a screen as that user. Signing in and loading the page cost time, so each user keeps a window."""
+        if self.page.become(name):
             self.assertEqual(self.page.texts(".menu a"), MENUS[name.rstrip("12")])
         self.page.move(address)
 
