@@ -9,8 +9,11 @@ from harness import wait_until
 from hq_case import WHY, HqCase
 
 
-@pytest.mark.slow(seconds=12)
-class Blocks(CardsCase):
+@pytest.mark.slow(seconds=27)
+class Changes(CardsCase):
+    """Each test has its own store and cards."""
+
+    # Blocks
 
     @pytest.mark.quick
     def test_holders_are_notified_and_all_others_ask(self):
@@ -119,9 +122,7 @@ class Blocks(CardsCase):
         self.sell(self.host, last, 1, "card_blocked")
         self.prove("too_many_blocks")
 
-
-@pytest.mark.slow(seconds=15)
-class NewCards(CardsCase):
+    # New cards and PINs
 
     @pytest.mark.quick
     def test_a_linked_card_pays_in_every_store_and_no_value_moves(self):

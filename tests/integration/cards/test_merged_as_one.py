@@ -27,7 +27,9 @@ def day(from_today):
     return str(datetime.datetime.now(CHINA).date() + datetime.timedelta(days=from_today))
 
 
-class MergedCase(CardsCase):
+@pytest.mark.slow(seconds=47)
+class AsOne(CardsCase):
+    """Each test has its own store and cards."""
 
     @classmethod
     def setUpClass(cls):
@@ -51,10 +53,6 @@ class MergedCase(CardsCase):
 
     def price(self, host, card, category):
         return self.call(host, "quotes", 200, card_no=card, lines=[{**TEA[0], "category": category}])["payable"]
-
-
-@pytest.mark.slow(seconds=22)
-class AsOne(MergedCase):
 
     def test_a_refund_takes_its_points_from_the_remaining_account(self):
         gone, stays = self.booked_card(self.host, 10000), self.booked_card(self.other, 3000)
@@ -153,10 +151,6 @@ class AsOne(MergedCase):
         for card, status in ((blocked, "blocked"), (gone, "active")):
             found, = self.at_hq("POST", "accounts/search", {"card_no": card})["items"]
             self.assertEqual((found["status"], self.seen(self.host, card)["status"]), (status, status))
-
-
-@pytest.mark.slow(seconds=25)
-class Afterwards(MergedCase):
 
     def test_goods_come_back_to_a_top_up_that_was_refunded_before_the_merge(self):
         gone, stays = self.number(), self.booked_card(self.other, 100)
