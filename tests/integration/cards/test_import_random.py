@@ -6,19 +6,17 @@ refused. TRIB_TEST_SEEDS=1..500 tries more files, and TRIB_TEST_SEED=N one."""
 
 import collections
 import json
-import os
 import pathlib
 import unittest
 
 import pytest
 
 import old_system
-from harness import Chain
+from harness import Chain, seeds
 from old_system import REASON
 from random_exports import Export
 
-ONLY = os.environ.get("TRIB_TEST_SEED")
-FIRST, LAST = map(int, (f"{ONLY}..{ONLY}" if ONLY else os.environ.get("TRIB_TEST_SEEDS", "1..40")).split(".."))
+SEEDS = seeds(40)
 RUN_EVERY = 5  # seeds
 
 
@@ -83,14 +81,14 @@ class RandomExports(unittest.TestCase):
         (self.check_sums if is_accepted else self.check_refusal)(export, plan)
         counts["accepted" if is_accepted else f"refused: {export.fault}"] += 1
         counts["cards"] += len(export.cards)
-        if seed % RUN_EVERY == 0 or ONLY:
+        if seed % RUN_EVERY == 0 or len(SEEDS) == 1:
             self.check_run(export, is_accepted, path, mapping)
             counts["imported"] += is_accepted
 
     def test_an_export_imports_its_own_balances_or_is_refused(self):
         counts = collections.Counter()
 
-        for seed in range(FIRST, LAST + 1):
+        for seed in SEEDS:
             with self.subTest(TRIB_TEST_SEED=seed):
                 self.try_seed(seed, counts)
 

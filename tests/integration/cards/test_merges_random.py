@@ -7,14 +7,13 @@ customer must have got back exactly what they paid.
 TRIB_TEST_SEED=7 runs that seed, and TRIB_TEST_SEEDS=1..50 a range."""
 
 import dataclasses
-import os
 import random
 import unittest
 
 import pytest
 
 from cards_case import Cards
-from harness import Chain, Numbered, wait_until
+from harness import Chain, Numbered, seeds, wait_until
 from incarnations_case import IncarnationsCase
 from tier_rules import publish
 
@@ -241,9 +240,7 @@ class Random(Cards, Numbered, unittest.TestCase):
         publish(cls.chain, RULES)
 
     def test_tills_api_and_views_show_the_sums_of_merged_accounts(self):
-        first, _, last = os.environ.get("TRIB_TEST_SEEDS", os.environ.get("TRIB_TEST_SEED", "1")).partition("..")
-
-        for seed in range(int(first), int(last or first) + 1):
+        for seed in seeds():
             run = Run(self, seed)
             try:
                 run.run()

@@ -18,7 +18,7 @@ import uuid
 import pytest
 
 from clock_host import CHINA
-from harness import http, wait_until
+from harness import http, seeds, wait_until
 from hostile import DAY, HostileCase
 from tier_rules import publish, wait_reviewed
 from wire import blake2b, entries
@@ -177,7 +177,7 @@ class Random(HostileCase):
         if Random.journal is not None:
             return
         super().setUp()
-        self.trade(random.Random(int(os.environ.get("TRIB_TEST_SEED", "1"))))
+        self.trade(random.Random(seeds()[0]))
         wait_reviewed(self.chain, 600)
         Random.remaining = dict(self.chain.sql(
             "SELECT account, merged_into FROM trib.account WHERE merged_into IS NOT NULL"))

@@ -18,10 +18,10 @@ import process
 from console_case import OneDayChain
 from counter_case import MANAGER, MANAGER_PIN, CounterChain, Device
 from counter_model import Line, Model, Order, Shift, cash_of
-from harness import http, wait_until
+from harness import http, seeds, wait_until
 
 OPERATIONS = int(os.environ.get("TRIB_COUNTER_OPERATIONS", 800))
-SEED = int(os.environ.get("TRIB_TEST_SEED", 1))
+SEED = seeds()[0]
 STORES, COUNTERS, STAFF = ("0101", "0102"), {"0101": 3, "0102": 2}, (MANAGER, "2")
 # RICE is sold in quarters. CUT is never stocked, and each new catalog changes whether FAN is.
 PRICES = {"TEA": 1257, "CUP": 4999, "PEN": 303, "BAG": 12800, "PIN": 7, "RICE": 1996, "FAN": 2345, "CUT": 6805}

@@ -92,6 +92,14 @@ def wait_until(condition, bound=60, what="the condition", every=0.02):
     return value
 
 
+def seeds(n=1, first=1):
+    """The seeds of a random test, which should be marked `seeded`: n from `first` on, unless the environment chooses
+    others. TRIB_TEST_SEED=7 is one seed, TRIB_TEST_SEEDS=7..50 a range, and TRIB_TEST_SEEDS=7.. n from 7 on."""
+    chosen = os.environ.get("TRIB_TEST_SEED") or os.environ.get("TRIB_TEST_SEEDS") or f"{first}.."
+    start, dots, end = chosen.partition("..")
+    return range(int(start), int(end) + 1 if end else int(start) + (n if dots else 1))
+
+
 def later(seconds, act, *args):
     """Delays one side of a race, unless `seconds` is negative. The test's checks must hold for any order."""
     time.sleep(max(seconds, 0))

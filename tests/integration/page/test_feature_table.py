@@ -14,7 +14,7 @@ import unittest
 
 import pytest
 
-from harness import TOP, web
+from harness import TOP, seeds, web
 from message_case import as_uuid
 from table_chain import TableCase
 from table_events import COLUMNS, SCHEDULE, close_account, has_value
@@ -25,8 +25,7 @@ from table_seed import ACTIONS, Seed
 from table_views import (ALL_VIEWS, BOOK_VIEWS, STEP_VIEWS, EVENTS_AFTER_ERASURE, check_access, check_erased, compare,
                          money_differences, read_book, sign_in)
 
-BOUNDS = [int(n) for n in os.environ.get("TRIB_TEST_SEEDS", "1..6").split("..")]
-SEEDS = range(BOUNDS[0], BOUNDS[-1] + 1)
+SEEDS = seeds(6)
 STEPS = int(os.environ.get("TRIB_TABLE_STEPS", 30))
 WEEKS = 10
 PATIENCE_S = int(os.environ.get("TRIB_TABLE_PATIENCE_S", 60))  # until a view that still differs counts as wrong

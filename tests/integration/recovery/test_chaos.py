@@ -16,9 +16,9 @@ sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "
 import chaos_power  # noqa: E402
 from chaos_proof import Lost  # noqa: E402
 from chaos_run import ChaosRun  # noqa: E402
-from harness import BUILD, scratch_dir  # noqa: E402
+from harness import BUILD, scratch_dir, seeds  # noqa: E402
 
-SEED = int(os.environ.get("TRIB_TEST_SEED", "1"))
+SEED = seeds()[0]
 COMMITS = """
 import os, sqlite3, sys
 db = sqlite3.connect(sys.argv[1], isolation_level=None)

@@ -9,6 +9,7 @@ import random
 import signal
 import unittest
 
+from harness import seeds
 from store_case import Store
 
 FLIPS = int(os.environ.get("TRIB_BIT_FLIPS", 16))
@@ -98,9 +99,9 @@ class Damage(unittest.TestCase):
             self.store.stop(signal.SIGKILL)
 
     def outcomes(self, change, times):
-        only, counts = os.environ.get("TRIB_TEST_SEED"), collections.Counter()
+        counts = collections.Counter()
         targets = [(self.stopped, "journal.db"), (self.crashed, "journal.db"), (self.crashed, "journal.db-wal")]
-        for seed in [int(only)] if only else range(times):
+        for seed in seeds(times, first=0):
             image, name = targets[seed % 3]
             try:
                 counts[self.play(image, name, change(image[name], random.Random(seed)))] += 1

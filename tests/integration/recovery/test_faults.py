@@ -16,7 +16,7 @@ import pytest
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "chaos"))
 
 from chaos_chain import ChaosChain  # noqa: E402
-from harness import Chain, cluster, wait_until  # noqa: E402
+from harness import Chain, cluster, seeds, wait_until  # noqa: E402
 
 CARD = "600100020003"
 PATIENCE = 60
@@ -157,7 +157,7 @@ class PowerCutAtStorePoints(PointCase):
     @staticmethod
     def make_chain(**shape):
         # The till spends the whole balance, also before a restarted store reaches HQ. So HQ must hold no reserve.
-        return ChaosChain({"power"}, int(os.environ.get("TRIB_TEST_SEED", "1")), refills=False, **shape)
+        return ChaosChain({"power"}, seeds()[0], refills=False, **shape)
 
     def die_in(self, point, path, body):
         """Sell, and then make a call that dies at the point. Its repetition must succeed."""

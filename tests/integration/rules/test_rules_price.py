@@ -15,11 +15,11 @@ sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "
 
 import price_carts
 import price_reference
-from harness import BUILD, DATA, scratch_dir
+from harness import BUILD, DATA, scratch_dir, seeds
 
 TRIBCTL = os.path.join(BUILD, "ctl", "tribctl")
 PUBLISHED = os.path.join(DATA, "promotion-vectors.json")
-SEEDS = range(1, 31)
+SEEDS = seeds(30)
 CARTS_OF_A_SEED = 20
 
 # Stories in the published file that need more than the price of one receipt.

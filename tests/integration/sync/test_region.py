@@ -16,7 +16,7 @@ import pytest
 
 import wire
 import outputs
-from harness import wait_until
+from harness import seeds, wait_until
 from region_case import TODAY, RegionCase, account_text
 from relay_case import REGION
 
@@ -145,7 +145,7 @@ class Sums(RegionCase):
         self.assertEqual((row["uncounted"], row["liability"]), (5, 9000 + (1 << 50)))
 
     def test_random_incarnations_are_summed_to_the_fen(self):
-        seed = int(os.environ.get("TRIB_TEST_SEED") or random.randrange(1 << 32))
+        seed = seeds()[0]
         rng = random.Random(seed)
         with self.subTest(seed=seed):
             for _ in range(4):

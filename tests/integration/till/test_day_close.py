@@ -17,7 +17,7 @@ import urllib.parse
 
 import pytest
 
-from harness import Chain, http as call, wait_until
+from harness import Chain, http as call, seeds, wait_until
 from store_case import Case, Store, replay_of
 from till_books import Till, seq_of
 
@@ -97,7 +97,7 @@ class Totals(DayCase):
     """The totals of a seal."""
 
     def test_a_random_day_s_totals_are_those_of_an_independent_sum(self):
-        seed = int(os.environ.get("TRIB_TEST_SEED") or random.randrange(2 ** 32))
+        seed = seeds()[0]
         till = Till(self, random.Random(seed))
         with self.subTest(seed=seed):
             till.some(400)

@@ -22,14 +22,14 @@ import pytest
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "lib"))  # when run as a program
 
-from harness import Chain
+from harness import Chain, seeds
 from till_chain import ChainRun
 from till_history import Call, Ledger, Unexplained, explain
 from till_model import VERBS, State, decide, request
 from till_run import POINTS, Run
 from tills import Answer, Lane
 
-SEEDS = range(1, 9)
+SEEDS = seeds(8)
 # What these seeds reach many times over. If they miss one, the generator is not worth its time.
 MARKS = ("replays", "lookups", "asked again", "unanswered", *(f"died at {p}" for p in POINTS),
          *(f"done: {v}" for v in ("card", "cancel", "close", *VERBS)),
@@ -41,20 +41,20 @@ MARKS = ("replays", "lookups", "asked again", "unanswered", *(f"died at {p}" for
                                      "card_exists", "day_closed", "unknown_card", "unknown_order")))
 
 
-def run_seeds(seeds):
+def run_seeds(chosen):
     """Run a random history for each seed; returns the counts of what happened."""
     counts = collections.Counter()
-    for seed in seeds:
+    for seed in chosen:
         with Run(seed) as run:
             run.live()
         counts += run.counts
     return counts
 
 
-def run_chains(seeds):
+def run_chains(chosen):
     """Run a random history for each seed, in a chain of its own; returns the counts of what happened."""
     counts = collections.Counter()
-    for seed in seeds:
+    for seed in chosen:
         with Chain(stores=1, regions=1) as chain, ChainRun(chain, "0101", seed) as run:
             run.live()
         counts += run.counts
