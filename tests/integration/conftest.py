@@ -41,7 +41,7 @@ def dotted(nodeid):
 
 def expected_seconds(items):
     """A rough estimate for the tests of one class."""
-    slow = {node.nodeid: mark.kwargs["seconds"] for item in items for node, mark in item.iter_markers_with_node("slow")}
+    slow = {node.nodeid: 10 for item in items for node, mark in item.iter_markers_with_node("slow")}
     return sum(slow.values()) + len(items)
 
 

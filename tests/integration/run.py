@@ -33,9 +33,9 @@ def parse_arguments():
                         "test_replay.History.test_quiet; default: all tests")
     parser.add_argument("--list", action="store_true", help="only print the tests' names")
     tier = parser.add_mutually_exclusive_group()
-    tier.add_argument("--quick", dest="marks", action="store_const", const="quick or not slow",
+    tier.add_argument("--quick", dest="marks", action="store_const", const="quick or not (slow or extended)",
                       help="leave out the tests that are marked slow, unless they are marked quick too")
-    tier.add_argument("--slow", dest="marks", action="store_const", const="slow and not quick",
+    tier.add_argument("--slow", dest="marks", action="store_const", const="(slow or extended) and not quick",
                       help="only those tests")
     parser.add_argument("--jobs", type=int, choices=range(1, 100), default=1, metavar="N",
                         help="run N classes at the same time")

@@ -31,7 +31,7 @@ class Adjust(RestoreCase):
         found = self.chain.tribctl("account", "show", self.account)
         return found["principal"], found["bonus"], found["points"]
 
-    @pytest.mark.slow(seconds=22)
+    @pytest.mark.slow
     def test_it_is_done_wholly_or_not_at_all(self):
         self.assertIn("all to add", self.propose("--principal", "1fen", "--points", -1))
         self.assertEqual("balance_too_low", self.approve(self.propose("--principal", "-1fen", "--bonus", "-1fen")))
@@ -72,7 +72,7 @@ class Adjust(RestoreCase):
         self.assertIn("another reason", self.approvers.run(*command)[1])
         self.assertEqual(self.balance(), (8500, 0, 20))
 
-    @pytest.mark.slow(seconds=24)
+    @pytest.mark.slow
     def test_books_that_are_restored_get_it_again_but_not_twice(self):
         proposal = self.propose("--principal", "500fen")
         night = self.night()

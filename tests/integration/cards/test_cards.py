@@ -9,7 +9,7 @@ from harness import wait_until
 from hq_case import WHY, HqCase
 
 
-@pytest.mark.slow(seconds=27)
+@pytest.mark.slow
 class Changes(CardsCase):
     """Each test has its own store and cards."""
 
@@ -200,7 +200,7 @@ class Changes(CardsCase):
         self.hq("cards/block", "bad_value", card_no=typed)
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class DualApproval(HqCase):
     staff = {"he": "support", "zhao": "operations"}
 

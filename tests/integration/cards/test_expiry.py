@@ -44,7 +44,7 @@ CLOG = """
 """
 
 
-@pytest.mark.slow(seconds=18)
+@pytest.mark.slow
 class Expiry(unittest.TestCase):
     """Two stores. Their machines are switched off, and on again days later."""
 

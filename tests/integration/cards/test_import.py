@@ -18,7 +18,7 @@ from old_system import REASON, balances
 from random_exports import repack
 
 
-@pytest.mark.slow(seconds=33)
+@pytest.mark.slow
 class Import(IncarnationsCase):
     def setUp(self):
         self.prefix = f"7{next(self.numbers):03d}"  # of this test's cards

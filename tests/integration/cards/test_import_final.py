@@ -11,7 +11,7 @@ RULES = {"name": "r", "account_types": [{"name": "default"}, {"name": "staff"}],
                    {"name": "gold", "reach": {"spent": 900000, "days": 365}, "days": 365}]}
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.slow
 class FinalExport(CardsCase):
     @classmethod
     def setUpClass(cls):

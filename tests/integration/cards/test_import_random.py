@@ -20,7 +20,8 @@ SEEDS = seeds(40)
 RUN_EVERY = 5  # seeds
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.slow
+@pytest.mark.seeded
 class RandomExports(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -15,7 +15,7 @@ from purchases import TRAVELS
 ROWS = int(os.environ.get("TRIB_TEST_ROWS", "3000"))
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 @pytest.mark.timeout(1800)
 @unittest.skipUnless(os.path.exists(TRAVELS), f"{TRAVELS} is not there")
 class Changeover(unittest.TestCase):

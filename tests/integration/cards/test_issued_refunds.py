@@ -10,7 +10,7 @@ from incarnations_case import REASON
 PIN = "730194"
 
 
-@pytest.mark.slow(seconds=14)
+@pytest.mark.slow
 class IssuedLots(CardsCase):
     def imported(self, principal=30000, bonus=5000, **more):
         """The number of a new card of this test's store, imported with so much."""
@@ -109,7 +109,6 @@ class IssuedLots(CardsCase):
                 self.assertEqual(refund["amount"], paid_out)
         self.prove()
 
-    @pytest.mark.slow(seconds=15)
     def test_money_that_went_back_to_the_old_system_is_not_paid_out_here(self):
         card = self.imported(10000, 10000)
         account, sale, lot = self.account(card), self.sell(self.host, card, 2000), self.issued(self.host, card)

@@ -36,7 +36,7 @@ def where(**conditions):
     return urllib.parse.urlencode({"conditions": json.dumps(conditions, separators=(",", ":"))})
 
 
-@pytest.mark.slow(seconds=13)
+@pytest.mark.slow
 class MemberList(HqCase):
     maxDiff = None
     staff = {"zhao": "operations", "an": "support", "lin": "finance", "qu": "regional_manager"}

@@ -74,7 +74,7 @@ class Joining:
         return self.chain.tribctl("member", *args, *REASON)
 
 
-@pytest.mark.slow(seconds=27)
+@pytest.mark.slow
 class InTheChain(Joining, IncarnationsCase):
 
     def test_another_store_finds_the_member_and_keeps_nothing_of_the_number(self):
@@ -252,7 +252,7 @@ class InTheChain(Joining, IncarnationsCase):
                    {"name": "is back", "phone": None})
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class WithSettings(Joining, IncarnationsCase):
 
     def restart_hq(self, setting):
@@ -293,7 +293,7 @@ class WithSettings(Joining, IncarnationsCase):
         wait_until(lambda: prices(self.other) == prices(self.host))
 
 
-@pytest.mark.slow(seconds=26)
+@pytest.mark.extended
 class Forgotten(Joining, RestoreCase):
 
     def test_while_their_store_is_offline_and_then_hq_is_restored(self):

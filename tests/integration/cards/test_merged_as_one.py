@@ -27,7 +27,7 @@ def day(from_today):
     return str(datetime.datetime.now(CHINA).date() + datetime.timedelta(days=from_today))
 
 
-@pytest.mark.slow(seconds=47)
+@pytest.mark.slow
 class AsOne(CardsCase):
     """Each test has its own store and cards."""
 
@@ -228,7 +228,7 @@ class AsOne(CardsCase):
         self.assertEqual(self.chain.tribctl("books", "check")["differences"], [])
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.slow
 class Revival(Cards, unittest.TestCase):
     """All daemons restart three years after the top-ups, when the principal has expired."""
 

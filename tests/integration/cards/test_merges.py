@@ -8,7 +8,7 @@ from hostile import HostileCase
 from wire import entries
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.slow
 class Merges(CardsCase):
     """self.host is store C of the cases."""
 
@@ -133,7 +133,8 @@ class Merges(CardsCase):
         self.prove()
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.extended
+@pytest.mark.race
 class Killed(CardsCase):
 
     def test_a_merge_goes_on_after_hq_died_in_it(self):
@@ -149,7 +150,7 @@ class Killed(CardsCase):
         self.prove()
 
 
-@pytest.mark.slow(seconds=3)
+@pytest.mark.slow
 class Hostile(HostileCase):
     n_stores = 2
     hq, at_hq, account, balance = Cards.hq, Cards.at_hq, Cards.account, Cards.balance

@@ -229,7 +229,8 @@ class Run:
         self.check()
 
 
-@pytest.mark.slow(seconds=18)
+@pytest.mark.slow
+@pytest.mark.seeded
 class Random(Cards, Numbered, unittest.TestCase):
     ask, call, cut, wait_for = (staticmethod(IncarnationsCase.ask), IncarnationsCase.call, IncarnationsCase.cut,
                                 IncarnationsCase.wait_for)

@@ -19,7 +19,7 @@ RULES = {
 }
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.slow
 class Retention(DatedCase):
     first_day, rules, year = "2027-03-10", RULES, 2027
 

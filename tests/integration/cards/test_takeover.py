@@ -6,7 +6,7 @@ from cards_case import TODAY, CardsCase
 from harness import wait_until
 
 
-@pytest.mark.slow(seconds=31)
+@pytest.mark.slow
 class Money(CardsCase):
     """self.host is store 0107 of the cases, and self.other is 0108."""
 
@@ -119,7 +119,7 @@ class Money(CardsCase):
         self.prove()
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.slow
 class Members(CardsCase):
 
     def test_a_card_that_had_a_password_needs_a_new_pin(self):

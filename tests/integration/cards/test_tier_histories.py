@@ -71,7 +71,7 @@ class HistoryCase(Cards, IncarnationsCase):
                            " DROP TABLE public.hidden")
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.slow
 class Changes(HistoryCase):
 
     def test_sales_refunds_and_new_rules_need_no_earlier_entries(self):
@@ -171,7 +171,7 @@ class Changes(HistoryCase):
             self.assertEqual(self.tier(card), "")
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class Incidents(HistoryCase):
 
     def test_an_entry_in_quarantine_counts_only_after_its_repair(self):

@@ -24,7 +24,7 @@ def day(from_today):
     return str(datetime.datetime.now(CHINA).date() + datetime.timedelta(days=from_today))
 
 
-@pytest.mark.slow(seconds=21)
+@pytest.mark.slow
 class Stores(unittest.TestCase):
     """Three stores. Cards are opened in the first one."""
 
@@ -301,7 +301,7 @@ class Stores(unittest.TestCase):
         self.assertEqual([c.tier for c in self.changes(kept)], ["vip"])
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class Hostile(HostileCase):
     """A host claims tiers and bearers."""
 

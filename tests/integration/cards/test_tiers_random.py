@@ -113,7 +113,8 @@ class Writer:
         self.rest[card][of_seq][1] -= amount
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.slow
+@pytest.mark.seeded
 @pytest.mark.timeout(max(600, N_HISTORIES // 5))
 class Random(HostileCase):
     n_stores = 3

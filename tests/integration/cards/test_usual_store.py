@@ -71,7 +71,7 @@ class UsualCase(Cards, IncarnationsCase):
         self.assertEqual(status, 0, output)
 
 
-@pytest.mark.slow(seconds=90)
+@pytest.mark.slow
 class UsualStore(UsualCase):
     def online(self, path, **body):
         if "ONLINE" not in (host["store"] for host in self.chain.stores()):
@@ -357,7 +357,7 @@ class UsualStore(UsualCase):
                 self.sell(self.other, card, 100, "pin_unavailable", pin=PIN)
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class Idle(UsualCase):
     def pass_days(self, days):
         """Restart all daemons with a clock that is so many days after today."""
@@ -380,7 +380,7 @@ class Idle(UsualCase):
         self.assertEqual(self.chain.sql("SELECT * FROM book.journal_entry WHERE kind = 'granted'"), [])
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class LostHq(UsualCase):
     def test_case_15_each_fen_has_one_holder_after_a_crash_and_a_restore(self):
         card, hq = self.opened(0), self.chain.hq()
@@ -403,7 +403,7 @@ class LostHq(UsualCase):
         self.assert_proved()
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.slow
 class Bonuses(UsualCase):
     def test_a_cancel_keeps_the_reserve_that_it_has_fetched_while_it_waits_for_points(self):
         self.chain.publish_rules(f"{TOP}/deploy/examples/rules/example.json")
@@ -417,7 +417,7 @@ class Bonuses(UsualCase):
         self.assert_held(card, "A")
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.slow
 class ClosedHome(UsualCase):
     def test_hq_refunds_a_closed_store_s_top_up_of_which_the_successor_was_refilled(self):
         approvers, card = Approvers(self.chain), self.opened(0)

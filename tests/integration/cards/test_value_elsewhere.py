@@ -9,7 +9,7 @@ import pytest
 from cards_case import CardsCase
 
 
-@pytest.mark.slow(seconds=70)
+@pytest.mark.slow
 class ValueElsewhere(CardsCase):
     def topped_up(self, host, paid):
         """A new card of this test's store, and its top-up at that host."""

@@ -14,7 +14,7 @@ from console_case import ConsoleCase, OneDayChain, lacking
 from harness import wait_until
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.extended
 @unittest.skipIf(lacking(), lacking())
 class Availability(ConsoleCase):
     @classmethod

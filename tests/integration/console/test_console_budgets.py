@@ -6,7 +6,7 @@ from console_case import ConsoleCase, OneDayChain
 from harness import wait_until
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class Budgets(ConsoleCase):
 
     @classmethod

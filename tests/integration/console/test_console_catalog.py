@@ -17,7 +17,7 @@ ROWS = "".join(f"A{i},商品名称第{i}号,c{i % 40},{1 + i % 900}.50,Article n
 CATALOG = "sku,name,category,price_yuan,name_en,barcodes\r\n" + ROWS
 
 
-@pytest.mark.slow(seconds=45)
+@pytest.mark.extended
 class Catalog(ConsoleCase):
 
     def articles(self):

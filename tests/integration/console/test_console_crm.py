@@ -57,7 +57,7 @@ def example(name):
     return json.loads(pathlib.Path(TOP, f"deploy/examples/crm/{name}.json").read_bytes())
 
 
-@pytest.mark.slow(seconds=70)
+@pytest.mark.extended
 class CrmActions(RolesCase):
     actions = ACTIONS
 

@@ -15,7 +15,7 @@ WHY = {"reason": "a test"}
 MAPPING = pathlib.Path(TOP, "deploy/examples/bills/acquirer.json")
 
 
-@pytest.mark.slow(seconds=7)
+@pytest.mark.extended
 class FinancePages(ConsoleCase):
     @classmethod
     def make_chain(cls):
@@ -44,7 +44,6 @@ class FinancePages(ConsoleCase):
         self.page.look(name)
         self.page.look(name + "-phone", phone=True)
 
-    @pytest.mark.slow(seconds=14)
     def test_bills_are_uploaded_explained_and_withdrawn(self):
         page = self.page
         lines = [Line("00:00:00", "0101", "4200001", "CZ1", 50000, 0, 300),
@@ -115,7 +114,6 @@ class FinancePages(ConsoleCase):
                          [["{unionpay,alipay}"]])
         self.ask("finance1", f"POST bills/{self.number('SELECT max(id) FROM trib.bill')}/withdrawal", WHY)
 
-    @pytest.mark.slow(seconds=10)
     def test_books_check_shows_its_result_on_today(self):
         page = self.page
         self.visit("finance1", "/books-check")
@@ -140,7 +138,6 @@ class FinancePages(ConsoleCase):
         self.visit("region1", "/today")
         self.assertEqual(page.texts(".last-check"), [])
 
-    @pytest.mark.slow(seconds=10)
     def test_custody_is_set_and_traced(self):
         page = self.page
         self.visit("finance1", f"/custody?quarter={self.quarter}")
@@ -163,7 +160,6 @@ class FinancePages(ConsoleCase):
                       page.saved(".custody-report"))
         self.look("custody")
 
-    @pytest.mark.slow(seconds=6)
     def test_day_is_compared_with_the_tills_list(self):
         self.visit("finance1", f"/days?store=0101&day={self.day}")
 
@@ -173,7 +169,6 @@ class FinancePages(ConsoleCase):
         self.page.see("The amounts differ", ".el-drawer")
         self.look("till-list")
 
-    @pytest.mark.slow(seconds=8)
     def test_vouchers_are_those_of_tribctl(self):
         page = self.page
         month = self.day[:7]

@@ -20,7 +20,7 @@ class NewChainCase(ConsoleCase):
         return OneDayChain(stores=2, regions=1)
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class FirstSteps(NewChainCase):
     def open_steps(self):
         return self.page.texts(".first-steps li:not(.done) a")
@@ -129,7 +129,7 @@ class FirstSteps(NewChainCase):
         self.assertIn("Sign-in and security", page.js("return document.querySelector('.me').textContent"))
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 class Import(NewChainCase):
     @classmethod
     def setUpClass(cls):
@@ -200,7 +200,7 @@ class Import(NewChainCase):
         self.assertEqual(self.page.texts(".import-plan"), [])
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class Codes(NewChainCase):
     def test_account_codes_are_kept_at_hq_for_everybody_s_vouchers(self):
         page = self.page

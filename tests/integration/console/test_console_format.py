@@ -13,7 +13,7 @@ from harness import TOP
 PATTERNS = ("{console,counter}/**/*.{js,css}", "crm/**/*.css", "tests/integration/**/*_probe.js")
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Format(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

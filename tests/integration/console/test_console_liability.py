@@ -16,7 +16,7 @@ SPLITS = {"by_entity": "entity", "by_card_type": "account_type", "by_region": "r
 
 @pytest.mark.timeout(1800)
 @unittest.skipUnless(os.path.exists(TRAVELS), f"{TRAVELS} is not there")
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class History(ConsoleCase):
     @classmethod
     def make_chain(cls):

@@ -22,7 +22,7 @@ FILLERS = 50  # so that the list has a second page
 OF_PROFILE = ["Export the data", "Erase the data", "Edit", "Version 1"]
 
 
-@pytest.mark.slow(seconds=35)
+@pytest.mark.extended
 class Members(ConsoleCase):
     """The tests are numbered because each changes what the earlier ones count."""
 

@@ -10,7 +10,7 @@ RULES = {"name": "bakery", "account_types": [{"name": "default"}],
          "top_ups": [{"id": "r1", "name": "充500送50", "steps": [{"paid": 50000, "bonus": 5000}], "expires_days": 365}]}
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 class Offers(ConsoleCase):
 
     @classmethod

@@ -19,7 +19,7 @@ NAMES = {"0101": ("人民广场店", "People’s Square"), "0102": ("静安寺�
 LINES = [{"sku": "CUP", "qty": 1000, "amount": 12000}]
 
 
-@pytest.mark.slow(seconds=29)
+@pytest.mark.extended
 class Pages(ConsoleCase):
     """Region 2's link is down from the start, since HQ reports its stores as offline only after 30 seconds. The test of
     that is the last but one, and the last kills HQ."""
@@ -75,7 +75,6 @@ class Pages(ConsoleCase):
         self.page.see("after another user approves them", ".change-form")
         self.page.submit(reason, refused)
 
-    @pytest.mark.slow(seconds=66)
     def test_rules_are_edited_tried_proposed_approved_and_rolled_out(self):
         before = self.newest()
         file, lists = self.source(f"rules/{before}")
@@ -160,7 +159,6 @@ class Pages(ConsoleCase):
             " GROUP BY 1 ORDER BY 1 DESC"))
         self.page.look("offers")
 
-    @pytest.mark.slow(seconds=16)
     def test_proposals_are_made_taken_back_and_rejected_by_the_keyboard(self):
         page, before = self.page, self.newest()
 
@@ -204,7 +202,6 @@ class Pages(ConsoleCase):
                           self.newest()),
                          ([["rejected", "approver1"]], before))
 
-    @pytest.mark.slow(seconds=12)
     def test_a_draft_outlives_a_visit_and_a_failure_until_it_is_discarded(self):
         page = self.page
         self.begin_draft()
@@ -248,7 +245,6 @@ class Pages(ConsoleCase):
         file["promotions"][0]["value"] = 1100
         self.assertEqual(json.loads(page.download("Download file")), file)
 
-    @pytest.mark.slow(seconds=10)
     def test_a_draft_does_not_undo_what_a_colleague_has_published_meanwhile(self):
         self.begin_draft()
         file, _ = self.source(f"rules/{self.newest()}")
@@ -345,7 +341,6 @@ class Pages(ConsoleCase):
     def sold_today(self, store):
         return self.number(f"SELECT sum(sales) FROM book.day WHERE store = '{store}'")
 
-    @pytest.mark.slow(seconds=15)
     def test_while_a_region_is_offline_it_sees_what_hq_cannot(self):
         before = self.sold_today("0201")
         self.till("0201", "sales", order_no="CUT", card_no="60201", amount=4321)
@@ -372,7 +367,6 @@ class Pages(ConsoleCase):
         self.assertNotIn("Call the store", self.page.text())
         self.page.look("relay-offline")
 
-    @pytest.mark.slow(seconds=15)
     def test_without_hq_a_manager_signs_in_at_their_relay(self):
         relay, sold = self.chain.relay(1), self.sold_today("0102")
         self.chain.kill(self.chain.hq())

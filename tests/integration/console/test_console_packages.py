@@ -14,7 +14,7 @@ RULES = {"name": "packages", "account_types": [{"name": "default"}],
                          "issue": {"days": 30, "limit": 70}}]}
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class Packages(ConsoleCase):
 
     @classmethod
@@ -64,7 +64,7 @@ class Packages(ConsoleCase):
                          [{**week, "includes": [{"sku": "entry", "per_day": 1}]}])
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class AllThree(ConsoleCase):
 
     @classmethod

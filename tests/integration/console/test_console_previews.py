@@ -11,7 +11,7 @@ from hq_case import WHY
 ESCAPE = "\ue00c"
 
 
-@pytest.mark.slow(seconds=35)
+@pytest.mark.extended
 class PreviewPages(ConsoleCase):
     @classmethod
     def make_chain(cls):

@@ -16,7 +16,7 @@ PAGES = ("sales", "stored-value", "top-ups", "members", "promotions", "staff", "
 CASHIER = "<b>wang</b>"
 
 
-@pytest.mark.slow(seconds=50)
+@pytest.mark.extended
 class Reports(ConsoleCase):
     """In store 0101, one cashier has refunded twelve cash sales to one card. Store 0201 has sold honestly."""
 
@@ -176,7 +176,7 @@ class Reports(ConsoleCase):
                          ("Promotions", ["Promotions", "Sales by article"]))
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class Questions(ConsoleCase):
     """Earlier days cannot be traded here, so the tests write their sums."""
 

@@ -254,7 +254,7 @@ class RolesChain(OneDayChain):
         return super()._issue_code(code, region, "--entity", f"E{code}", *options)
 
 
-@pytest.mark.slow(seconds=600)
+@pytest.mark.extended
 class Actions(RolesCase):
     """Each run of a row has its own cards, stores and users, in region 1. So the figures of region 2 stay the same:
     a top-up of 777 yuan, a sale of 119, and one of 1 in cash."""

@@ -23,7 +23,7 @@ import bench_console  # noqa: E402
 PAGE = {"Trib-Console": "click"}
 
 
-@pytest.mark.slow(seconds=9)
+@pytest.mark.slow
 class Server(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -273,7 +273,7 @@ class Server(unittest.TestCase):
         self.assertIn("deploy/console.sh", answer.text)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class NewChain(unittest.TestCase):
     """With dual approval and no users yet, the administrator has all rights."""
 
@@ -309,7 +309,7 @@ class Reasons(unittest.TestCase):
         self.assertEqual(set(kinds) - set(names), set())
 
 
-@pytest.mark.slow(seconds=17)
+@pytest.mark.extended
 class Sums(unittest.TestCase):
     def test_today_and_last_week_are_the_journal_s_sums(self):
         """This is the small form of `tests/bench/run console`, which fails if they are not."""

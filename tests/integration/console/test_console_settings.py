@@ -40,7 +40,7 @@ class Words(unittest.TestCase):
                 self.source('{"tender": {%s}}' % codes, {"paths": {}})
 
 
-@pytest.mark.slow(seconds=40)
+@pytest.mark.extended
 class Settings(ConsoleCase):
     @classmethod
     def make_chain(cls):
@@ -217,7 +217,6 @@ class Settings(ConsoleCase):
         http(f"{self.chain.hq()['url']}/v1/invitation", "POST", None,
              {"invitation": self.finish(), "password": self.chain.state["console"]["users"][0]["password"]})
 
-    @pytest.mark.slow(seconds=15)
     def test_a_store_manager_and_a_franchisee_are_added_and_have_their_pages(self):
         page = self.page
         self.sign_in_as_admin()

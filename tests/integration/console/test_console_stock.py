@@ -15,7 +15,7 @@ CUP,<script>青瓷茶杯,,ware,128,yes,
 RULES = {"name": "stock", "account_types": [{"name": "default"}], "counter": {"catalog": "catalog.csv"}}
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.extended
 class Stock(ConsoleCase):
 
     @classmethod

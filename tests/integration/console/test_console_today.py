@@ -15,7 +15,7 @@ HOSTILE = "<script>alert(1)</script><img src=x>"
 LONG = "杭州萧山国际机场四号航站楼国内出发层安检后中央商业区靠近十二号登机口的南溪茶铺店"
 
 
-@pytest.mark.slow(seconds=63)
+@pytest.mark.extended
 class Today(ConsoleCase):
     """A store counts as offline after 30 seconds. So the tests with "all_online" in their names come first; then the
     link of store 0202 is cut for good, and a late test checks its state. Only the restart of HQ follows, which would
@@ -119,7 +119,6 @@ class Today(ConsoleCase):
         self.page.see("Last day closed")
         self.assertEqual([row[0] for row in self.page.rows()], ["0201Wulinmen", "0202Binjiang"])
 
-    @pytest.mark.slow(seconds=13)
     def test_with_an_offline_store_nothing_is_shown_as_zero(self):
         def is_offline():
             """Today goes by the books, and Stores by what HQ has heard since it last wrote there."""
@@ -147,7 +146,6 @@ class Today(ConsoleCase):
         self.page.see("check the router", ".el-drawer")
         self.page.look("stores-detail")
 
-    @pytest.mark.slow(seconds=13)
     def test_all_online_stores_are_found_and_opened_by_the_keyboard(self):
         # The page says that all is well only after the store's first health report.
         wait_until(lambda: all(store["mode"] for store in self.ask("finance1", "GET stores")[1]["items"]))
@@ -180,7 +178,6 @@ class Today(ConsoleCase):
         self.assertEqual(self.page.js("return document.querySelectorAll('main script, main img').length"), 0)
         self.page.look("odd-names", phone=True)
 
-    @pytest.mark.slow(seconds=14)
     def test_without_hq_old_figures_stay(self):
         self.visit("finance1", "/stores")
         self.page.type("Store code or name", "020")
@@ -221,7 +218,6 @@ class Today(ConsoleCase):
         self.page.refresh()
         self.page.see("Your session has ended", "dialog")
 
-    @pytest.mark.slow(seconds=16)
     def test_users_without_an_approver_are_warned_before_they_submit(self):
         for name, words in (("finance1", "after another user approves"),
                             ("approver1", "takes effect immediately")):
@@ -239,7 +235,6 @@ class Today(ConsoleCase):
         self.page.close_window(then=first)
         self.page.see("approver1", ".top")
 
-    @pytest.mark.slow(seconds=11)
     def test_signing_out_leaves_nothing_and_a_wrong_password_is_said(self):
         self.visit("finance1", "/today")
         self.assertEqual(self.page.js("return document.cookie"), "")

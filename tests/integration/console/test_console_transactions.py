@@ -10,7 +10,7 @@ from harness import wait_until
 REFERENCE = "4200002026122612345678901234"
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.extended
 class TransactionPages(ConsoleCase):
     @classmethod
     def make_chain(cls):
@@ -48,7 +48,6 @@ class TransactionPages(ConsoleCase):
         for words in ("<b>li</b>", "tea", REFERENCE, "0001", "−¥25.00"):
             page.see(words, ".receipt")
 
-    @pytest.mark.slow(seconds=15)
     def test_the_list_and_the_receipt_are_sound_in_both_languages_and_on_a_phone(self):
         page = self.page
         self.visit("finance1", "/transactions")
@@ -61,7 +60,6 @@ class TransactionPages(ConsoleCase):
         page.look("receipt")
         page.look("receipt-phone", phone=True)
 
-    @pytest.mark.slow(seconds=8)
     def test_a_regional_manager_comes_from_a_report_and_a_day_and_sees_only_that_region(self):
         page = self.page
         self.visit("region1", "/reports/sales?by=cashier")
@@ -79,7 +77,6 @@ class TransactionPages(ConsoleCase):
         self.assertEqual([row[5] for row in rows[1:-1]], ["S", "T"])
         self.assertNotIn("Card", page.texts("th") + rows[0])
 
-    @pytest.mark.slow(seconds=8)
     def test_support_comes_from_a_card_with_its_running_balance(self):
         page = self.page
         self.visit("support1", "/transactions")
@@ -95,7 +92,7 @@ class TransactionPages(ConsoleCase):
         page.see(REFERENCE, ".receipt")
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.extended
 class RefundBySupport(ConsoleCase):
     @classmethod
     def make_chain(cls):

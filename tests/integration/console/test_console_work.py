@@ -24,7 +24,7 @@ WHY = {"reason": "a test"}
 ENTER, ESCAPE, RIGHT, DOWN = "\ue007", "\ue00c", "\ue014", "\ue015"
 
 
-@pytest.mark.slow(seconds=19)
+@pytest.mark.extended
 class Work(ConsoleCase):
     """Each test changes things of its own. Those that end a store, and then that with 300 stores, are the last."""
 
@@ -88,7 +88,6 @@ class Work(ConsoleCase):
         wait_until(lambda: self.page.js("return document.activeElement.closest('[role=search]')"), what="the search")
         self.page.type("Phone, card, receipt or store", text + ENTER)
 
-    @pytest.mark.slow(seconds=29)
     def test_a_card_is_found_blocked_replaced_and_adjusted(self):
         page = self.page
         self.visit("support1", "/approvals")
@@ -199,7 +198,6 @@ class Work(ConsoleCase):
         self.assertEqual(self.ask("support1", f"GET accounts/{'a' * 26}/activities")[1]["error"]["code"],
                          "unknown_account")
 
-    @pytest.mark.slow(seconds=13)
     def test_a_merged_account_leads_to_both_cards_and_to_earlier_activities(self):
         page, similar_cards = self.page, ("6217003810114321", "6217003810224321")
         gone, kept = (self.till("0101", "cards", card_no=card)["account"] for card in similar_cards)
@@ -258,7 +256,6 @@ class Work(ConsoleCase):
         page.submit()
         wait_until(lambda: not page.texts(".decision"))
 
-    @pytest.mark.slow(seconds=14)
     def test_an_auditor_only_looks_and_each_screen_says_when_it_is_stale(self):
         page, proposal = self.page, self.propose_adjustment("support1", "0102", 1)
         self.addCleanup(self.ask, "support1", f"POST proposals/{proposal}/reject", WHY)
@@ -288,7 +285,6 @@ class Work(ConsoleCase):
 
     # Day close
 
-    @pytest.mark.slow(seconds=26)
     def test_day_that_differs_is_explained(self):
         page = self.page
         self.till("0102", f"days/{self.day}/close", early=True, operator="wang", pos={"stored_value": 8400})
@@ -351,7 +347,6 @@ class Work(ConsoleCase):
         wait_until(is_said, what="an offline store")
         self.page.see("can be spent only there", ".held")
 
-    @pytest.mark.slow(seconds=18)
     def test_exception_is_written_off_by_two_users(self):
         page, host = self.page, self.chain.store("0201")
         self.visit("finance1", "/exceptions")
@@ -395,7 +390,6 @@ class Work(ConsoleCase):
             self.number("SELECT count(*) FROM trib.exception WHERE state = 'open' AND kind = 'quarantined'"), 0)
         self.expect_activities_to_add_up(account)
 
-    @pytest.mark.slow(seconds=14)
     def test_of_two_who_decide_at_once_the_second_is_notified(self):
         page = self.page
         before = self.balance(self.accounts["0101"])
@@ -464,7 +458,6 @@ class Work(ConsoleCase):
         return self.number(f"SELECT sum({column}) FROM book.settlement WHERE period = '{self.day[:7]}' AND {debtor}"
                            f" AND {creditor}")
 
-    @pytest.mark.slow(seconds=23)
     def test_settlement_has_the_figures_of_the_books(self):
         page = self.page
         self.visit("finance1", "/settlements")
@@ -597,7 +590,6 @@ class Work(ConsoleCase):
         self.assertEqual(
             self.chain.sql("SELECT id FROM book.exception WHERE kind = 'refund_claimed' AND state = 'open'"), [])
 
-    @pytest.mark.slow(seconds=14)
     def test_with_300_stores_each_day_of_a_month_is_in_the_grid(self):
         page = self.page
         earlier = (datetime.date.fromisoformat(self.day) - datetime.timedelta(days=n) for n in range(2, 66))

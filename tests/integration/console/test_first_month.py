@@ -100,7 +100,7 @@ class EmptyChain(ClockChain):
         self._wait_online_quietly()
 
 
-@pytest.mark.slow(seconds=80)
+@pytest.mark.slow
 @pytest.mark.timeout(1200)  # beside five other classes it needs up to nine minutes; each of its waits has its own bound
 class FirstMonth(unittest.TestCase):
 

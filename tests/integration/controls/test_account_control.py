@@ -17,7 +17,7 @@ from hq_case import WHY, HqCase
 PIN = "271828"
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Accounts(HqCase):
     staff = {"zhao": "operations", "qian": "operations", "lin": "finance",
              **{name: "support" for name in ("an", "bai", "cao", "deng", "fan", "gao")}}

@@ -6,7 +6,7 @@ from console_case import ConsoleCase, OneDayChain
 from hq_case import WHY
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class ApprovalPages(ConsoleCase):
     @classmethod
     def make_chain(cls):

@@ -36,7 +36,7 @@ class ApprovalsCase(HqCase):
         self.chain.start(self.chain.hq())
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class OnlyApprover(HqCase):
     staff = {"owner": "operations", "he": "support"}
 
@@ -79,6 +79,7 @@ class Codes(ApprovalsCase):
 
         self.withdraw({**proposal, "by": "admin"})
 
+    @pytest.mark.race
     def test_a_permit_gives_one_code_even_to_racing_requests_and_no_proposal_has_it(self):
         request = self.enrolment()
         self.approve(self.expect(202, "zhao", *request))
@@ -174,7 +175,7 @@ class Codes(ApprovalsCase):
         self.expect(200, "zhao", *request)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Forgeries(ApprovalsCase):
     def adjustment(self, fen=100):
         """zhao's waiting proposal for a new card."""
@@ -356,7 +357,7 @@ class Forgeries(ApprovalsCase):
         self.expect(201, "zhao", *request)
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.slow
 class UnverifiedBooks(ApprovalsCase):
     def test_only_proposals_about_users_are_approved_and_all_can_be_rejected(self):
         enrolment = self.expect(202, "zhao", *self.enrolment())
@@ -373,7 +374,7 @@ class UnverifiedBooks(ApprovalsCase):
         self.withdraw(enrolment)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class WhatApproversSee(ApprovalsCase):
     def permit_import(self, **bounds):
         self.permitted("zhao", "POST import-permits", {"amount": 100000, "points": 0, **bounds, **WHY})

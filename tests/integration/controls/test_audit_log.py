@@ -19,7 +19,7 @@ from restore_case import BackedUpChain
 TABLES = ("action", "action_end", "action_mac")
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Subjects(HqCase):
     staff = {"he": "support", "zhao": "operations", "qian": "operations", "wu": "auditor", "chen": "rule_author"}
 
@@ -178,7 +178,7 @@ class Subjects(HqCase):
         self.assertEqual(len(self.chain.sql(f"SET SESSION AUTHORIZATION analyst; {query}")), 3)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Tampering(unittest.TestCase):
     """Before each test, the books check has proven a log that ends with three calls."""
 
@@ -390,6 +390,7 @@ class Tampering(unittest.TestCase):
         self.assertLessEqual(set(map(tuple, rows)), set(lines))
         self.assertEqual((self.cuts(), self.differences(full=True)), ([], []))
 
+    @pytest.mark.race
     def test_calls_at_the_same_time_and_lost_connections_leave_one_chain(self):
         def call(n):
             if n % 20 == 10:

@@ -10,7 +10,7 @@ from wants_case import DAY, WantsCase
 DAY_MS = 86400000
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Backdating(WantsCase):
     def test_a_verified_message_limits_dates_however_many_others_follow_it(self):
         thief, lot = self.b, self.pool("card", 1000)

@@ -21,7 +21,7 @@ STORES = ("store-0101", "store-0102")
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class ClockSteps(unittest.TestCase):
     """Each test has a chain of its own, because the books keep the days that a clock has shown."""
 

@@ -16,7 +16,7 @@ RULES = {"name": "points pay", "account_types": [{"name": "default", "clawback":
 REFUSED = "store_limit_reached"
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Fetched(IncarnationsCase):
     @classmethod
     def setUpClass(cls):

@@ -14,7 +14,7 @@ RULES = {"name": "r", "account_types": [{"name": "default", "principal_days": 10
 PAID = {"large": 400000, "first": 150000, "second": 50000, "third": 1, "reason": 100}
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class GivenValue(HqCase):
     staff = {"zhao": "operations", "qian": "operations", "lin": "finance", "an": "support", "bai": "support"}
 

@@ -65,7 +65,7 @@ class Alone(Numbered, Case):
         self.assertEqual({self.post("cards/search", phone_last4="9876") for _ in range(120)}, {200})
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class InAChain(unittest.TestCase):
     """The stores have a limit of 2 from their enrolment on."""
 

@@ -14,7 +14,7 @@ OWNER = {"name": "王小明", "phone": "13800130001"}
 THIEF = {"name": "李某", "phone": "13900139999", "birthday": "1980-01-01"}
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Openings(CardsCase):
     """All tests share two stores of different regions, and each has its own cards."""
 

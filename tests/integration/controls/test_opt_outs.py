@@ -35,7 +35,7 @@ class OptOutCase(Cards, Numbered, unittest.TestCase):
         self.hq(f"accounts/{account}/member", expect, clear=["consent"])
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class OptOuts(OptOutCase):
     def dump_and_cut(self):
         """Return a dump, and cut the relay off. So only HQ's data folder learns what happens afterwards."""
@@ -81,7 +81,6 @@ class OptOuts(OptOutCase):
         wait_until(lambda: [len(self.chain.till("0101", "POST", "/v1/cards/search", {"phone": phone})[2]["accounts"])
                             for phone in (old, same)] == [0, 1], what="the store has lost the old number, which")
 
-    @pytest.mark.slow(seconds=10)
     def test_an_erasure_that_reached_no_relay_stays_and_a_member_who_joined_again_stays_too(self):
         erased, merged, again = self.join(), self.join(), self.join()
         self.hq(f"accounts/{again}/member/forget")
@@ -136,7 +135,7 @@ class OptOuts(OptOutCase):
         self.assertIsNone(self.member(account)["consent"])
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 class LostMember(OptOutCase):
     def test_a_store_cannot_bring_the_consent_back_with_a_member_whom_the_backup_lacks(self):
         dump = self.chain.dump()
@@ -150,7 +149,7 @@ class LostMember(OptOutCase):
         self.assertIsNone(self.member(account)["consent"])
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.extended
 class ChangedInStore(OptOutCase):
     def test_a_number_that_a_store_has_changed_does_not_come_back(self):
         card = self.number()

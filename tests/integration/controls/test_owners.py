@@ -41,7 +41,7 @@ class FirstUser(OwnerCase):
         self.expect("own_proposal", boss, f"POST proposals/{about_boss['id']}/approve", {})
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow
 class Limits(OwnerCase):
     staff = {"he": "support"}
 
@@ -74,7 +74,7 @@ class Limits(OwnerCase):
         self.expect(200, boss, "GET users")
 
 
-@pytest.mark.slow(seconds=3)
+@pytest.mark.slow
 class WithoutDualApproval(HqCase):
     def test_an_owner_needs_totp_and_gets_only_an_invitation(self):
         self.chain.restart_with(self.chain.hq(), "dual_approval = no")

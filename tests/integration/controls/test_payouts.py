@@ -251,7 +251,7 @@ class TenMinutes(unittest.TestCase):
         self.assertEqual((self.cancel("T1"), self.cancel("T2")), (403, 200))
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class InAChain(CardsCase):
     """`self.host` and `self.other` are managers' lanes of two stores."""
 

@@ -8,7 +8,7 @@ from harness import wait_until
 PIN, LARGE = "4826", 400000
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.slow
 class PhoneChanges(CardsCase):
     def join(self, paid, **more):
         """(card, account, phone, a new phone) of a member whom HQ knows."""

@@ -25,7 +25,7 @@ def rules(*promotions, **more):
     return {"name": "test", "account_types": [{"name": "default"}], "promotions": list(promotions), **more}
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Previews(HqCase):
     """zhao proposes, and qian approves."""
 

@@ -23,7 +23,7 @@ class QuotaCase(HqCase):
         return row["limit"], row["set_for"]
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Approval(QuotaCase):
     staff = {"zhao": "operations", "qian": "operations", "lin": "finance", "zhou": "regional_manager"}
 
@@ -97,7 +97,7 @@ class Approval(QuotaCase):
             self.assertTrue(all(f"`{quota}`" in guide for guide in guides), quota)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Owner(QuotaCase):
     """zhao is the only approver."""
 
@@ -215,7 +215,7 @@ class Limits(CardsCase):
         self.assertEqual([kind for kind, _ in self.exceptions()], ["pins_guessed"])
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 class Console(ConsoleCase):
     @classmethod
     def make_chain(cls):

@@ -74,7 +74,7 @@ class ThreeRegions(Cards, RestoreCase):
         self.assertEqual(self.chain.state_of_books(), ("asking", 1))
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class PlainRestart(ThreeRegions):
 
     def test_a_role_that_is_no_superuser_gets_the_database_id(self):
@@ -84,7 +84,6 @@ class PlainRestart(ThreeRegions):
         self.assertEqual(self.chain.sql("SET ROLE plain; SELECT trib.database_id()"),
                          self.chain.sql("SELECT database_id FROM trib.chain WHERE database_id IS NOT NULL"))
 
-    @pytest.mark.slow(seconds=50)
     def test_the_other_regions_go_on_without_a_command_and_the_offline_one_returns(self):
         chain = self.chain
         card, far = self.card(self.a, 1000), self.card(self.c, 1000)
@@ -126,7 +125,6 @@ class PlainRestart(ThreeRegions):
         self.assertEqual(chain.state_of_books(), ("verified", 1))
         self.prove()
 
-    @pytest.mark.slow(seconds=40)
     def test_hq_waits_until_half_of_the_relays_have_reported(self):
         card = self.card(self.a, 1000)
         self.cut_region(2)
@@ -139,10 +137,10 @@ class PlainRestart(ThreeRegions):
         self.spend(self.b, card, 300)
 
 
+@pytest.mark.extended
 class Restore(ThreeRegions):
     """Only region 3 has traded since the backup, so no relay that reports can show the loss."""
 
-    @pytest.mark.slow(seconds=50)
     def test_hq_waits_on_a_restored_dump_and_a_stored_block_outlasts_the_recovery(self):
         chain = self.chain
         card, second = self.pooled_card()
@@ -166,7 +164,6 @@ class Restore(ThreeRegions):
         wait_until(lambda: self.seen(self.c, card)["status"] == "blocked")
         self.prove("books_restored", "audit_log_cut")
 
-    @pytest.mark.slow(seconds=80)
     def test_a_copy_of_the_cluster_is_detected_and_one_of_the_whole_machine_when_the_region_returns(self):
         chain = self.chain
         card, second = self.pooled_card()
@@ -191,7 +188,6 @@ class Restore(ThreeRegions):
         self.prove("books_restored", "granted_twice", loss=600)
         self.assertEqual(self.of_card(card), 100000)
 
-    @pytest.mark.slow(seconds=13)
     def test_a_new_timeline_counts_as_another_database(self):
         self.cut_region(3)
 
@@ -200,7 +196,6 @@ class Restore(ThreeRegions):
 
         self.finds("books_asking", "books_other_database")
 
-    @pytest.mark.slow(seconds=30)
     def test_a_stored_revocation_reaches_a_host_that_the_restored_books_lack(self):
         chain = self.chain
         dump = self.night()
@@ -222,7 +217,6 @@ class Restore(ThreeRegions):
         chain.forget(stolen)
         self.prove("books_restored", "audit_log_cut", "revoked_too_late")
 
-    @pytest.mark.slow(seconds=40)
     def test_a_backup_with_stored_commands_does_not_repeat_them(self):
         chain = self.chain
         found, lost_again = self.booked_card(self.a, 1000), self.booked_card(self.a, 1000)
@@ -255,7 +249,7 @@ class Restore(ThreeRegions):
         self.prove("books_restored", "audit_log_cut")
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.slow
 class StoredCommands(Cards, RestoreCase):
     """The tests share a chain. HQ waits for the relay of region 2, which has no stores and is switched off."""
 
@@ -365,7 +359,6 @@ class StoredCommands(Cards, RestoreCase):
         self.assertIn("code", chain.tribctl("store", "replace", "0103", "--stolen", *REASON))
         self.assert_proven()
 
-    @pytest.mark.slow(seconds=6)
     def test_a_block_waits_while_hq_reads_its_state_again(self):
         """A stored revocation makes HQ read its state again, and the lock holds that up."""
         chain = self.chain
@@ -387,7 +380,6 @@ class StoredCommands(Cards, RestoreCase):
         wait_until(lambda: not chain.sql(STORED))
         self.assertEqual(self.decisions(card), [["block", "(admin)", "a test"]])
 
-    @pytest.mark.slow(seconds=16)
     def test_a_replacement_that_revokes_nothing_is_still_refused(self):
         with self.unverified():
             self.hq("stores/0102/replace", "books_unverified", yes=True)
@@ -395,7 +387,7 @@ class StoredCommands(Cards, RestoreCase):
         self.assertEqual([x["state"] for x in self.chain.tribctl("store", "incarnations", "0102")], ["active"])
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class InTheConsole(ConsoleCase):
 
     @classmethod

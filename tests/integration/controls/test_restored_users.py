@@ -8,7 +8,7 @@ from harness import http
 from restore_case import BackedUpChain
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class RestoredUsers(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -31,7 +31,7 @@ class SignInCase(HqCase):
                 self.chain.sql(f"SELECT evidence FROM trib.exception WHERE kind = '{kind}' ORDER BY id")]
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.slow
 class Credentials(SignInCase, Examining):
     staff = {"zhao": "operations", "qian": "operations", "wu": "auditor"}
 
@@ -132,6 +132,7 @@ class Credentials(SignInCase, Examining):
 
     # Invitations and passwords
 
+    @pytest.mark.race
     def test_an_invitation_works_once_also_in_a_race(self):
         name, invitation = self.invite()
 
@@ -296,7 +297,6 @@ class Credentials(SignInCase, Examining):
 
         self.sign_in(201, name, code=self.totp[name][1][0])
 
-    @pytest.mark.slow(seconds=20)
     def test_wrong_passwords_from_many_addresses_do_not_end_the_wait_after_wrong_codes(self):
         def guess(i):
             line = HTTPConnection(*address_of(self.chain.hq()["url"]), timeout=120,
@@ -342,7 +342,7 @@ class Credentials(SignInCase, Examining):
                               {"user": name, "password": PASSWORD}, {"Trib-Console": "click"})[0], 201)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class OnlyApprover(SignInCase):
     """A new chain, whose first users need no approval."""
 

@@ -9,7 +9,7 @@ from hq_case import PASSWORD, totp_code
 ENTER = "\ue007"
 
 
-@pytest.mark.slow(seconds=3)
+@pytest.mark.extended
 class SignInPages(ConsoleCase):
     @classmethod
     def make_chain(cls):
@@ -25,7 +25,6 @@ class SignInPages(ConsoleCase):
     def status_of(self, token):
         return http(f"{self.chain.hq()['url']}/v1/session", "GET", token)[0]
 
-    @pytest.mark.slow(seconds=15)
     def test_an_invited_approver_chooses_a_password_and_sets_up_totp(self):
         page = self.page
         page.driver.delete_all_cookies()

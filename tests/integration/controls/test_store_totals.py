@@ -50,7 +50,7 @@ def used(chain, code):
             for row in http(f"{hq['url']}/v1/quotas?store={code}", "GET", hq["token"])[2]["items"]}
 
 
-@pytest.mark.slow(seconds=9)
+@pytest.mark.slow
 class Trade(Cards, IncarnationsCase):
     @classmethod
     def setUpClass(cls):
@@ -144,7 +144,6 @@ class Trade(Cards, IncarnationsCase):
 
         self.assertEqual(self.alerts(), [("issued", 3007, 3000)])
 
-    @pytest.mark.slow(seconds=20)
     def test_one_stores_honest_day_has_no_refusal_and_no_alert(self):
         home = self.chain.add_store(f"8{self.code[1:]}", 2)
         visitors = [self.card(home, 50000) for _ in range(90)]
@@ -206,7 +205,7 @@ class Trade(Cards, IncarnationsCase):
         self.assertEqual(self.alerts(), [("paid_out", 1001, 1000)])
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Days(HostileCase):
     n_stores = 4
 

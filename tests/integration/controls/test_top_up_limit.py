@@ -107,6 +107,7 @@ class TopUpLimit(HostileCase):
         self.prove()
 
 
+@pytest.mark.slow
 class BookedBefore(IncarnationsCase):
     """A write-off books a top-up above the limit, and a restore must keep it."""
 
@@ -135,7 +136,6 @@ class BookedBefore(IncarnationsCase):
         status, output = self.chain.tribctl_status("books", "check", "--full")
         self.assertEqual(status, 0, output)
 
-    @pytest.mark.slow(seconds=10)
     def test_a_restore_books_what_was_booked_and_quarantines_what_was_quarantined(self):
         approvers = Approvers(self.chain)
         first, second = self.chain.stores()

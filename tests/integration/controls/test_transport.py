@@ -37,7 +37,7 @@ def send(node, call, *headers, body=None, scheme="http", source=OTHER):
     return answer
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Transport(Numbered, unittest.TestCase):
     @classmethod
     def setUpClass(cls):

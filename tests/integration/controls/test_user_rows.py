@@ -23,7 +23,7 @@ def insert(name):
     return f"INSERT INTO trib.hq_user (name, token_hash) VALUES ('{name}', {token_hash(name)})"
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class UserRows(HqCase):
     staff = {"zhao": "operations", "qian": "operations", "he": "support", "li": "finance", "wang": "finance",
              "zhou": "regional_manager"}

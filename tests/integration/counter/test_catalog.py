@@ -347,7 +347,7 @@ class Stores(unittest.TestCase):
         source = base64.b64decode(self.at_hq("GET", f"rules/{newer}/source")["source"])
         self.assertEqual(source.split(b"\0")[2], data.replace(b"12.5", b"13"))
 
-    @pytest.mark.slow(seconds=15)
+    @pytest.mark.slow
     def test_one_changed_price_of_20000_sends_under_64_kb(self):
         def sent():
             """To both stores."""

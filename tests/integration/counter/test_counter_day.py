@@ -304,8 +304,9 @@ class DayCase(Steps, unittest.TestCase):
         self.assertEqual(self.chain.tribctl("books", "check")["difference"], 0)
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class ByKeyboard(DayCase):
+    @pytest.mark.slow
     def test_a_day_online(self):
         self.run_day(Keyboard, is_online=True)
 
@@ -314,7 +315,7 @@ class ByKeyboard(DayCase):
         self.run_day(Keyboard, is_online=False)
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class ByTouch(DayCase):
     @unittest.skipUnless(IS_ALL, "TRIB_TEST_ALL_VIEWS is not set")
     def test_a_day_online(self):

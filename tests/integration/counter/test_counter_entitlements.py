@@ -32,7 +32,7 @@ OFFERS = {**RULES, "tiers": [{"name": "gold"}],
                           "steps": [{"min": 5000, "value": 500}], "issue": {"days": 30, "code": "SPRING27"}}]}
 
 
-@pytest.mark.slow(seconds=70)
+@pytest.mark.extended
 class Visit(PageCase):
     rules = OFFERS
 
@@ -537,7 +537,7 @@ class Visit(PageCase):
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
-@pytest.mark.slow(seconds=10)
+@pytest.mark.slow
 class LastDay(CounterCase):
 
     @classmethod

@@ -122,7 +122,8 @@ class FaultyPage(CounterPage):
         self.resize(HANDHELD)
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.extended
+@pytest.mark.race
 class Faults(PageCase):
     page_class = FaultyPage
     catalog = "sku,name,category,price_yuan\nTEA,乌龙茶,tea,20\n"

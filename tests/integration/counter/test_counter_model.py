@@ -60,7 +60,8 @@ def paid_out(tenders):
     return [{"tender": kind, "amount": amount} for kind, amount in tenders if kind != "stored_value" and amount]
 
 
-@pytest.mark.slow(seconds=40)
+@pytest.mark.slow
+@pytest.mark.seeded
 @pytest.mark.timeout(600 + OPERATIONS // 5)
 class RandomOperations(unittest.TestCase):
     def setUp(self):

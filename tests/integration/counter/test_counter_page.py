@@ -21,7 +21,7 @@ SCANS = int(os.environ.get("TRIB_COUNTER_SCANS", 1))
 SALES = "POST /v1/sales"
 
 
-@pytest.mark.slow(seconds=90)
+@pytest.mark.extended
 class Page(PageCase):
     def test_two_keys_complete_a_sale_and_three_with_a_second_tender(self):
         page, card = self.page, self.member(5000)

@@ -164,7 +164,7 @@ class Printing(PrintCase):
             self.assertIn("such as 192.168.1.20:9100, or a device file", done.stderr)
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.slow
 class Faults(PrintCase):
     def restart_with(self, setting):
         self.chain.restart_with(self.host, setting)

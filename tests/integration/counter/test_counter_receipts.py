@@ -25,7 +25,7 @@ pen.fillText = function (text, ...at) { drawn.push(text); this.realFillText(text
 
 
 @unittest.skipUnless(shutil.which("zbarimg") and shutil.which("pdftoppm"), "zbar-tools or poppler-utils is missing")
-@pytest.mark.slow(seconds=40)
+@pytest.mark.extended
 class Receipts(PageCase):
     rules = {**RULES, "counter": {**RULES["counter"], "footer": "退换请出示小票，欢迎再次光临"},
              "tiers": [{"name": "gold"}],

@@ -132,6 +132,7 @@ class Counter(CounterCase):
         device.expect("staff_pin_not_set", "POST session", {"staff": staff, "pin": PIN})
         self.manager.expect("missing_field", f"PUT staff/{staff}/pin", {"pin": PIN})
 
+    @pytest.mark.race
     def test_five_wrong_pins_lock_even_if_sent_at_once(self):
         staff, device = self.employee("sell")
 
@@ -172,7 +173,7 @@ class Counter(CounterCase):
                       [e["lane"] for e in self.chain.tribctl("staff", "log", "--kind", "lane_paired")])
         self.assertRegex(self.chain.tribctl_status("--lang", "zh", "staff", "log", "--staff", staff)[1], "李娜 +放弃.*王芳")
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.slow
     def test_hq_lists_a_draft_that_was_taken_over_and_a_dismissed_employee_s_attempt(self):
         (staff, device), path = self.employee("sell"), f"drafts/{self.number('D')}"
         self.manager.expect(201, f"PUT {path}", {"rev": 0, "verb": "sale", "data": {}})
@@ -185,7 +186,7 @@ class Counter(CounterCase):
         self.assertCountEqual([e["kind"] for e in self.staff_log(staff, 4)],
                               ["pin_set", "signed_in", "draft_taken", "pin_refused"])
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.slow
     def test_a_flood_is_counted_in_few_rows_and_hides_no_other_act(self):
         staff, device = self.employee("sell")
 
@@ -292,7 +293,7 @@ class RestoredChain(CounterChain, BackedUpChain):
     pass
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class Failures(CounterCase):
     """Each test has a chain of its own."""
 
@@ -385,7 +386,7 @@ class Failures(CounterCase):
         self.assertEqual((session["name"]["zh"], [e["staff"] for e in session["staff"]]), ("西湖店", ["1", "3"]))
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.slow
 class AtHq(HqCase):
     staff = {"lin": "operations", "zhao": "operations", "north": "regional_manager"}
 

@@ -176,7 +176,7 @@ class Authority(HostCase):
 
 @unittest.skipIf(console_case.lacking(), console_case.lacking())
 @unittest.skipUnless(shutil.which("certutil"), "libnss3-tools is not installed")
-@pytest.mark.slow(seconds=8)
+@pytest.mark.extended
 class Trust(HostCase):
     def run_here(self, *command):
         subprocess.run(command, cwd=self.store.dir, check=True, capture_output=True, timeout=600)

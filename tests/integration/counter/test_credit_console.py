@@ -19,7 +19,7 @@ class SalonChain(CounterChain, OneDayChain):
     pass
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class Credit(ConsoleCase):
     """Employee 2 has sold a haircut for 80 yuan instead of 100, with the manager's approval."""
 

@@ -8,7 +8,7 @@ from counter_page_case import CUP, LONG_NAME, RULES, TEA, PageCase
 from harness import wait_until
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class CreditPage(PageCase):
     rules = {**RULES, "packages": [{"id": "wash", "name": "Ten washes", "uses": 10, "list": 3000, "price": 25000},
                                    {"id": "tea", "name": "Ten teas", "uses": 10, "list": 2000, "price": 15000,

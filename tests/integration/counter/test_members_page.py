@@ -17,7 +17,7 @@ from receipt_printer import Printer
 TOP_UPS, CARD_PIN = "POST /v1/top-ups", "4826"
 
 
-@pytest.mark.slow(seconds=90)
+@pytest.mark.extended
 class MembersPage(PageCase):
     catalog = f"""sku,name,name_en,category,price_yuan,barcodes,points
 TEA,乌龙茶,Oolong tea,tea,20,{TEA},30
@@ -120,7 +120,6 @@ CUP,青瓷茶杯,Celadon cup,ware,128.55,{CUP},9000
         self.assertIn("agrees to get this chain's offers", member["consent"]["text"])
         self.assertEqual(self.top_ups(card_no=card), [30000])
 
-    @pytest.mark.slow(seconds=3)
     def test_a_guardian_reads_the_privacy_notice_and_consents_for_a_child(self):
         page, phone = self.page, self.number("13600000")
         self.to_members()

@@ -196,7 +196,7 @@ class Orders(OrdersCase):
         self.assertEqual(self.order("refunds", **of, cause="merchant", card_no=card, pin=PIN)["amount"], 28000)
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.slow
 class Elsewhere(OrdersCase):
     stores = 2
 
@@ -249,7 +249,7 @@ class Elsewhere(OrdersCase):
         self.assertEqual(self.manager.expect(200, QUOTE, {**of, "card_no": card, "pin": PIN})["amount"], 3000)
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class NewHost(OrdersCase):
 
     def test_it_lists_and_refunds_the_orders_of_the_earlier_host(self):

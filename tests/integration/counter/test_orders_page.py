@@ -13,7 +13,7 @@ from harness import http, wait_until
 REFUNDS = "POST /v1/refunds"
 
 
-@pytest.mark.slow(seconds=50)
+@pytest.mark.extended
 class OrdersPage(PageCase):
     rules = {**RULES, "tiers": [{"name": "gold"}],
              "promotions": [*RULES["promotions"],

@@ -11,7 +11,7 @@ from harness import ChainError, wait_until
 CARD_PIN = "246813"
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class OutOfReach(PageCase):
     @classmethod
     def make_chain(cls):
@@ -93,7 +93,7 @@ class OutOfReach(PageCase):
         self.assertEqual(self.sales(card), [[("cash", 2000)]])
 
 
-@pytest.mark.slow(seconds=45)
+@pytest.mark.extended
 class Queued(PageCase):
     """A manager settles the orders that are refused. HQ shows what is unpaid, and what was given up."""
 

@@ -11,7 +11,7 @@ from counter_page_case import CUP, TEA, PageCase
 from harness import wait_until
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class ShiftPage(PageCase):
     def count_by_keys(self, card):
         """A cash sale asks for a shift, and goes on. A manager pays a delivery, and the count is short."""
@@ -105,7 +105,7 @@ class ShiftPage(PageCase):
         console.look("order-discounts", phone=True)
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class WithOtherScreens(PageCase):
     def close_shift(self):
         """Returns the cash that was expected."""

@@ -98,7 +98,7 @@ class Shifts(ShiftsCase):
         self.assertEqual([one["reason"] for one in self.chain.tribctl("shift", "cash")[:2]], ["<script>送水", "零钱"])
         self.assertEqual(self.chain.tribctl("books", "check")["difference"], 0)
 
-    @pytest.mark.slow(seconds=3)
+    @pytest.mark.slow
     def test_walk_ins_are_rounded_but_memberships_and_packages_are_not(self):
         card, (staff, lane) = self.card(), self.employee("sell", "top_up", "refund")
         walk_in = {"walk_in": True, "amount": 1259, "round_cash": True, "tenders": [{"type": "cash", "amount": 1250}]}
@@ -126,7 +126,7 @@ class Shifts(ShiftsCase):
             f"SELECT sales + uses + memberships, top_ups + packages FROM book.staff_day WHERE staff = '{staff}'"))
         lane.expect("shift_required", "POST sales", {"order_no": self.number("S"), **walk_in})
 
-    @pytest.mark.slow(seconds=5)
+    @pytest.mark.slow
     def test_a_full_books_check_finds_an_edited_shift(self):
         lane = self.lane()
         lane.open_shift()
@@ -170,7 +170,7 @@ class Shifts(ShiftsCase):
         self.assertIn("4.01", self.chain.tribctl_status("-o", "table", "report", "loss-prevention", *days)[1])
         self.assertIn("Order discount", json.dumps(self.chain.tribctl("report", "promotions", *days)))
 
-    @pytest.mark.slow(seconds=1)
+    @pytest.mark.slow
     def test_a_bad_order_discount_has_its_own_message_and_changes_nothing(self):
         card = self.card()
         before = self.stored()
@@ -186,7 +186,7 @@ class Shifts(ShiftsCase):
 
         self.assertEqual(self.stored(), before)
 
-    @pytest.mark.slow(seconds=3)
+    @pytest.mark.slow
     def test_free_sales_are_booked_and_can_be_undone(self):
         free = {"walk_in": True, "tenders": [{"type": "cash", "amount": 0}]}
         nothing = {"lines": [{"sku": "item", "qty": 1000, "amount": 0}]}
@@ -253,7 +253,7 @@ class Shifts(ShiftsCase):
             [("stored_value", 0, 0, -100, 100), ("wechat", 0, 0, -1900, 1900)]])
         self.assertEqual(later["tenders"], first["tenders"])
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.slow
     def test_a_shift_opens_and_closes_once(self):
         lane = self.lane()
         lane.shift("shift_closed", "close", 0)
@@ -312,7 +312,7 @@ class Shifts(ShiftsCase):
         self.assertEqual(self.manager.expect(200, "GET session")["shift"]["lane"], 101)
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class Failures(ShiftsCase):
     """Each test has a chain of its own."""
 
@@ -411,7 +411,7 @@ class Failures(ShiftsCase):
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class Midnight(CounterCase):
     @classmethod
     def make_chain(cls):

@@ -24,7 +24,7 @@ def line(sku, pieces=1, **more):
     return {"sku": sku, "qty": 1000 * pieces, **more}
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.slow
 class Credit(CounterCase):
 
     @classmethod

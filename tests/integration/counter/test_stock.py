@@ -319,7 +319,7 @@ class Stock(StockCase):
         self.assert_level("SOON", -2)
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.slow
 class Hosts(StockCase):
     @classmethod
     def make_chain(cls):

@@ -11,7 +11,7 @@ from harness import wait_until
 HEAD, *ROWS = CATALOG.splitlines()
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class StockPage(PageCase):
     catalog = "\n".join(("stocked," + HEAD, *(("," if row.startswith("GIVE") else "yes,") + row for row in ROWS), ""))
 

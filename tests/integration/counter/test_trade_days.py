@@ -55,7 +55,7 @@ BOOKS = {
 
 
 @unittest.skipIf(lacking(), lacking())
-@pytest.mark.slow(seconds=60)
+@pytest.mark.extended
 class Days(Steps, unittest.TestCase):
     maxDiff = None
 

@@ -6,7 +6,7 @@ from counter_page import DESKTOP, HANDHELD
 from counter_page_case import CUP, TEA, PageCase
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 class WalkIn(PageCase):
     def pay(self, code):
         self.page.scan(code)

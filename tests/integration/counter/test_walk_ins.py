@@ -151,7 +151,7 @@ class AtTheCounter(CounterCase):
         self.manager.expect(201, "POST top-ups", {"order_no": self.number(), **top_up})
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.slow
 class InTheBooks(Selling, IncarnationsCase):
     def figures(self, path):
         return self.at_hq("GET", f"{path}{'&' if '?' in path else '?'}store={self.code}")
@@ -253,7 +253,7 @@ class InTheBooks(Selling, IncarnationsCase):
         self.check_books()
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class Restored(Selling, RestoreCase):
     def wait_for_queue_limits(self, store, limits):
         wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.incarnation i JOIN trib.store USING (store) WHERE"

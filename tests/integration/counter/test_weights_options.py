@@ -205,7 +205,7 @@ pen.realFillText ??= pen.fillText
 pen.fillText = function (text, ...at) { (this.canvas.texts ??= []).push(text); this.realFillText(text, ...at) }"""
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class Page(PageCase):
     catalog, rules = CATALOG, RULES
 

@@ -16,7 +16,7 @@ NOBODY = {"tags": ["nobody"]}
 REWARDS = int(os.environ.get("TRIB_CAMPAIGN_REWARDS", "600"))
 
 
-@pytest.mark.slow(seconds=23)
+@pytest.mark.slow
 class Approval(HqCase):
     staff = {"boss": "operations", "author": "rule_author"}
 
@@ -298,7 +298,6 @@ class Approval(HqCase):
 
     # Groups
 
-    @pytest.mark.slow(seconds=15)
     def test_cm4_the_limit_cuts_both_groups_alike(self):
         def counts(terms, treated):
             wait_until(lambda: (now := self.progress(terms))["reward_count"] + now["control_count"] >= treated and

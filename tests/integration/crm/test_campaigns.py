@@ -63,7 +63,7 @@ class CampaignChain(DatedChain):
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
-@pytest.mark.slow(seconds=37)
+@pytest.mark.slow
 class Campaigns(Cards, IncarnationsCase):
     """Stores a and b. The tests need far fewer days than there are until 2027-02-28."""
 
@@ -678,7 +678,6 @@ class Campaigns(Cards, IncarnationsCase):
         self.settled(campaign, 2)
         self.assertEqual((during, len(self.rewards(had)), self.rewards(new)), ((1, []), 1, [str(self.today)]))
 
-    @pytest.mark.slow(seconds=20)
     def test_cm14_after_a_restore_each_reward_exists_once_and_nothing_is_sent_again(self):
         members = self.members(3)
         bonus, points, coupon = (self.offer(reward) for reward in ({"bonus": 700}, {"points": 5}, {"coupon": "ten"}))
@@ -727,7 +726,6 @@ class Campaigns(Cards, IncarnationsCase):
         wait_until(lambda: self.chain.sql(f"SELECT 1 FROM crm.campaign WHERE id = '{terms['id']}'"))
         return members, self.settled(terms["id"], len(members))
 
-    @pytest.mark.slow(seconds=15)
     def test_no_crash_gives_a_second_reward_or_message(self):
         for name, point in FAULTS:
             members, progress = self.crash(name, point)

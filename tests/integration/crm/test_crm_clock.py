@@ -20,7 +20,7 @@ class OneMachine(ClockChain):
         return super()._clock("postgres" if name in ("hq", "crm") else name)
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.slow
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 class Jump(unittest.TestCase):
     def setUp(self):

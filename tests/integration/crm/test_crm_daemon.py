@@ -12,7 +12,7 @@ from hq_case import HQ, PASSWORD, WHY, HqCase
 from programs import pick_psql, run_program
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Daemon(HqCase):
     staff = {"boss": "operations", "second": "operations", "support": "support"}
 

@@ -49,7 +49,7 @@ class Following(Cards):
         wait_followed(self.chain)
 
 
-@pytest.mark.slow(seconds=9)
+@pytest.mark.slow
 class Members(Following, IncarnationsCase):
     """self.old has bought before trib-crm was set up."""
 
@@ -383,7 +383,7 @@ class Members(Following, IncarnationsCase):
         self.assertEqual(seen, [[["t"] * 4], [["f"] * 4]])
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Nights(Following, IncarnationsCase):
     @classmethod
     def setUpClass(cls):
@@ -411,6 +411,7 @@ class Nights(Following, IncarnationsCase):
         self.assertEqual([data["stage"] for _, data in self.events(account, "member.%")], ["new", "lost", "new"])
 
 
+@pytest.mark.extended
 @unittest.skipUnless(os.path.exists(f"{DATA}/cdnow-replay.csv.gz"), "shared/data is not beside the checkout")
 class Incidents(Following, RestoreCase):
     """TRIB_CRM_OPERATIONS sets how many operations of the CDNOW replay come before the incidents."""
@@ -443,7 +444,6 @@ class Incidents(Following, RestoreCase):
         self.assertNotIn(sale["txn"], [event[3] for event in self.feed])
         Approvers(self.chain).decide(exception, "judge_anew")
 
-    @pytest.mark.slow(seconds=30)
     def test_the_feed_has_each_entry_under_one_id_and_the_figures_equal_a_rebuild(self):
         self.feed = []
         add_crm_at_noon(self.chain)

@@ -29,7 +29,7 @@ def purchases(name, date_column):
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Risk(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -28,7 +28,7 @@ BY_JOURNAL = """
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Volume(unittest.TestCase):
     def timed(self, what, act):
         began = time.monotonic()

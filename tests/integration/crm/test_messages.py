@@ -34,7 +34,7 @@ def sms(text):
     return {"template": "SMS_1", "text": text}
 
 
-@pytest.mark.slow(seconds=21)
+@pytest.mark.slow
 class Sending(MessageCase):
     """With Aliyun."""
 
@@ -466,7 +466,8 @@ class Sending(MessageCase):
                 self.assertEqual([path for path, text in texts.items() if form in text], [], secret)
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
+@pytest.mark.race
 class Crashes(MessageCase):
     """Crashes, restores and broken surroundings, with Tencent Cloud."""
 

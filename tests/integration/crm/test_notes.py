@@ -18,7 +18,7 @@ from statistics_case import wait_followed
 TEXT = "对花生过敏 asks for Mr Quixote"
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Notes(Numbered, unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -17,7 +17,7 @@ TILLS = Contract(f"{TOP}/api/openapi.json")
 PIN = "482913"
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Online(Numbered, unittest.TestCase):
     @classmethod
     def setUpClass(cls):

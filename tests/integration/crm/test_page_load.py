@@ -93,7 +93,7 @@ class Cookies:
             f"Cookie: member={member}; name={name}; pass={self.hash('pass', account)}{made}{mac.hex()}")
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Load(PageCase):
     @classmethod
     def prepare_crm(cls):

@@ -14,7 +14,7 @@ from webhook_receiver import Receiver
 DAY_US = 86400 * 10**6
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Integrations(HqCase):
     staff = {"boss": "operations"}
 

@@ -11,7 +11,7 @@ from harness import wait_until
 from many_stores import COUNT, LAST, LAST_NAME, add_many_stores
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class ManyStores(ConsoleCase):
     @classmethod
     def make_chain(cls):

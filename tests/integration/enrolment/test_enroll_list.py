@@ -74,7 +74,7 @@ class ListCase(EnrolCase):
                     {"Trib-Console": "1", "Origin": url})[0] < 300
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Lists(ListCase):
     def test_300_stores_get_300_tokens_with_one_approval(self):
         stores, path = self.new_list(300)

@@ -192,7 +192,7 @@ class Page(EnrolCase):
 
 
 @unittest.skipIf(lacking(), lacking())
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class InBrowser(Numbered, unittest.TestCase):
     def test_a_pasted_command_leads_to_the_counter(self):
         self.chain = self.enterContext(Chain(stores=1))

@@ -11,7 +11,7 @@ from enrol_case import REASON, EnrolCase, Host
 from harness import wait_until
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Tokens(EnrolCase):
     def expect_refusal(self, host, token, words):
         status, output = host.run("enroll", token)

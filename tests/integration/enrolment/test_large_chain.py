@@ -18,7 +18,7 @@ PER_REGION = min(500, INCARNATIONS // 2)
 LIMIT_S = 300 + INCARNATIONS // 10
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class ManyIncarnations(unittest.TestCase):
 
     def cpu_seconds(self):

@@ -39,7 +39,7 @@ class RepositoryCase(Numbered, unittest.TestCase):
         return self.chain.tribctl("store", "enroll", f"8{next(self.numbers):03}", "--region", "1", *REASON)
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.extended
 class Repository(RepositoryCase):
     def install(self, command):
         """Run the command with an apt that has a root of its own. Returns (whether it has succeeded, that root)."""
@@ -87,7 +87,7 @@ class Repository(RepositoryCase):
         self.assertNotIn("install_command", self.issue())
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.extended
 @unittest.skipIf(lacking(), lacking())
 class InBrowser(RepositoryCase):
     def test_the_console_shows_the_command_beside_the_token(self):

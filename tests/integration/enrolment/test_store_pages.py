@@ -18,7 +18,7 @@ RULES = {"name": "budget", "account_types": [{"name": "default"}],
                          "budget": {"amount": 1000}}]}
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class StorePages(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -187,7 +187,7 @@ class OneHost(BudgetsCase):
         self.wait_used(("m100", 44000, 22, False))
         self.prove()
 
-    @pytest.mark.slow(seconds=3)
+    @pytest.mark.slow
     def test_the_last_discount_goes_to_one_order_only_even_after_a_crash(self):
         self.publish(m100({"count": 2}))
         first = self.buy(self.host, order_no="first")
@@ -203,7 +203,7 @@ class OneHost(BudgetsCase):
         self.wait_used(("m100", 4000, 2, False))
         self.prove()
 
-    @pytest.mark.slow(seconds=3)
+    @pytest.mark.slow
     def test_a_daily_budget_renews_with_the_business_day_and_the_others_do_not(self):
         self.publish(*({"id": every or "ever", "type": "fixed", "value": 100, "stacks": True,
                         "budget": {"count": 1, "every": every}} for every in ("day", "month", None)))
@@ -221,7 +221,7 @@ class OneHost(BudgetsCase):
             " ORDER BY 1") == [[str(today), "t", "1"], [str(today + datetime.timedelta(1)), "f", "1"]])
         self.prove()
 
-    @pytest.mark.slow(seconds=4)
+    @pytest.mark.slow
     def test_the_full_proof_finds_a_changed_budget_or_use(self):
         self.publish(*daily(41000))
         self.payables(self.host, 2)
@@ -242,7 +242,7 @@ class OneHost(BudgetsCase):
             self.wait_for(self.host)
             self.assertEqual(self.chain.tribctl("books", "check", "--full")["differences"], [])
 
-    @pytest.mark.slow(seconds=3)
+    @pytest.mark.slow
     def test_a_trial_ignores_budgets_and_says_so(self):
         self.publish(*daily(2000))
         day = self.buy(self.host)["business_day"]
@@ -258,7 +258,7 @@ class OneHost(BudgetsCase):
         self.assertIn("budgets are ignored", self.chain.tribctl_status(*trial)[1])
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class NextHost(BudgetsCase):
 
     def test_q13_a_new_host_gives_what_the_old_one_has_left(self):
@@ -278,7 +278,6 @@ class NextHost(BudgetsCase):
         self.wait_used(("m100", 40000, 20, False))
         self.prove()
 
-    @pytest.mark.slow(seconds=12)
     def test_late_entries_count_too_and_the_books_show_the_excess(self):
         """The new host needs several pages for the sums of so many rules."""
         many = [{"id": f"a{n}", "type": "fixed", "value": 1, "stacks": True, "budget": {"count": 1, "every": "month"}}
@@ -300,7 +299,7 @@ class NextHost(BudgetsCase):
         self.assertEqual(self.chain.tribctl_status("books", "check")[0], 0)
 
 
-@pytest.mark.slow(seconds=22)
+@pytest.mark.extended
 class RestoredDatabase(BudgetsCase):
 
     def test_budgets_and_their_use_come_back_with_the_rules_and_the_entries(self):
@@ -316,7 +315,7 @@ class RestoredDatabase(BudgetsCase):
         self.assertEqual(self.chain.tribctl("books", "check", "--full")["differences"], [])
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow
 class LyingHost(HostileCase):
     n_stores = 1
 

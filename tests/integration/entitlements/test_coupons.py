@@ -178,6 +178,7 @@ class Coupons(CouponsCase):
         self.assertTrue(status == 0 and "voids the coupons that members still have (2)" in output, output)
         self.assertEqual(self.give(card, name="brief")[0]["why"], "rule_ended")
 
+    @pytest.mark.race
     def test_q1_two_tills_name_one_coupon_at_once(self):
         card, _ = self.with_coupon()
 
@@ -244,7 +245,8 @@ class Coupons(CouponsCase):
         self.assertIn("twenty", self.chain.tribctl_status("account", "show", account, "-o", "table")[1])
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.slow
+@pytest.mark.race
 class Faults(CouponsCase):
     def test_a_merge_brings_coupons_along_and_a_refund_follows(self):
         card, used = self.with_coupon()
@@ -320,12 +322,13 @@ class Faults(CouponsCase):
         self.assertEqual((refusal["holder"], self.lots(card)), ("HQ", [lot]))
 
 
+@pytest.mark.slow
+@pytest.mark.race
 class Race(CouponsCase):
     @staticmethod
     def new_chain():
         return Chain(stores=RACING_STORES or 2, regions=1, online_wait_ms=8000)
 
-    @pytest.mark.slow(seconds=6)
     def test_q8_a_public_code_gives_exactly_its_limit(self):
         hosts = [self.chain.store(f"01{n + 1:02}") for n in range(RACING_STORES or 2)]
         members = [(hosts[n % len(hosts)], self.number()) for n in range(RACERS)]
@@ -342,7 +345,7 @@ class Race(CouponsCase):
         self.assertEqual(self.chain.sql("SELECT count(*) FROM book.coupon"), [[str(RACE_LIMIT)]])
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.slow
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 class Days(CouponsCase):
     @staticmethod
@@ -382,7 +385,7 @@ class Days(CouponsCase):
         self.assertEqual((june["last_day"], self.lots(stays)), ("2027-06-30", [june["lot"]]))
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.slow
 class Approval(HqCase):
     staff = {"zhao": "operations", "qian": "operations", "an": "support"}
 
@@ -420,7 +423,7 @@ class Approval(HqCase):
         self.assertEqual(self.chain.sql("SELECT count(*) FROM book.coupon"), [["202"]])
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class LyingHost(HostileCase):
     @classmethod
     def prepare(cls):
@@ -505,7 +508,7 @@ class HostsCase(WantsCase):
         return {int(seq): detail for seq, detail in rows}
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.slow
 class OtherHosts(HostsCase):
     @classmethod
     def setUpClass(cls):
@@ -586,7 +589,7 @@ class OtherHosts(HostsCase):
         self.b.granted(self.b.want("7431", 1, unit=USES, lot=lot, is_part=True))
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.slow
 class WrongBooks(HostsCase):
     def test_the_books_check_finds_a_coupon_that_was_taken_under_another_rule(self):
         """Somebody changes the coupon's rule in the database, so that ingest books the sale."""

@@ -51,7 +51,7 @@ def sums(report, *fields):
     return [tuple(row[f] for f in ("store", "package", *fields)) for row in report["by_package"]]
 
 
-@pytest.mark.slow(seconds=9)
+@pytest.mark.slow
 class Imported(ImportCase):
     def test_k14_only_the_remainder_is_issued_and_only_once(self):
         (card, files), (dear, _) = self.imported(), self.imported("1080")
@@ -202,7 +202,7 @@ class Imported(ImportCase):
         self.assertEqual(len(self.lots(card)), 1)
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class Incidents(ImportCase):
     @staticmethod
     def new_chain():
@@ -225,7 +225,7 @@ class Incidents(ImportCase):
         self.assertEqual(self.uses(self.a, card), [(4, 4)])
 
 
-@pytest.mark.slow(seconds=13)
+@pytest.mark.slow
 class Changeover(ImportCase):
     def assert_noticed(self, table, change, undo):
         """A books check that continues the last one finds the change."""
@@ -275,7 +275,7 @@ class Changeover(ImportCase):
         self.assertEqual((section["imports"], section["closing"]), (33292 - 26633 - 120000 + 19975, 19975))
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class PaidMember(ImportCase):
     def test_a_number_within_a_package_s_id_is_stored_nowhere_and_comes_back(self):
         card, phone, out = "6222731904468215", "13800130001", self.path("back")
@@ -312,7 +312,7 @@ class PaidMember(ImportCase):
         self.assertEqual([(x["staying"], x["now"]) for x in (running, refunded)], [(1, 0), (0, 100)])
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class Permits(HqCase):
     staff = {"zhao": "operations", "qian": "operations"}
 
@@ -343,7 +343,8 @@ class Permits(HqCase):
                          [200, "needs_approval", 200])
 
 
-@pytest.mark.slow(seconds=13)
+@pytest.mark.extended
+@pytest.mark.race
 class Kills(ImportCase):
     def run_with_kills(self, files, n):
         """tribctl and HQ are killed by turns."""

@@ -385,7 +385,7 @@ class OneDay(MembershipsCase):
         self.change(self.a, "replace", "support_needed", account=self.account(large), new_card_no=self.number())
 
 
-@pytest.mark.slow(seconds=38)
+@pytest.mark.extended
 class Failures(MembershipsCase):
     def differences(self):
         """The checks that the daily proof fails."""
@@ -487,7 +487,7 @@ class Failures(MembershipsCase):
         wait_until(lambda: self.seen(new, card)["paid_until"] == {"gold": "2027-06-08"})
 
 
-@pytest.mark.slow(seconds=26)
+@pytest.mark.slow
 class Calendar(MembershipsCase):
     """Time only moves ahead, so the first test plays all days, and each test asserts on what was seen then."""
 
@@ -638,7 +638,7 @@ class Calendar(MembershipsCase):
         self.assertEqual((group["category"], group["net"]), ("membership", -87124))
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.slow
 class LateMerges(MembershipsCase):
     def test_days_that_were_used_side_by_side_stay_used(self):
         stays, gone, third, expired, also_expired = (self.new_card() for _ in range(5))
@@ -689,7 +689,7 @@ class LateMerges(MembershipsCase):
         self.assertEqual(renewed, [["gold-year", "f"]])
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class RefundAndMerge(MembershipsCase):
     def test_a_period_that_was_paused_before_keeps_the_day_of_its_refund(self):
         first, second, third = (self.new_card() for _ in range(3))
@@ -707,7 +707,7 @@ class RefundAndMerge(MembershipsCase):
         self.assertEqual(self.agreed(third, self.a, tier="gold")["paid_until"], {"gold": "2027-04-19"})
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class UsedDays(MembershipsCase):
     def test_only_a_manager_pays_back_days_that_are_over(self):
         here, elsewhere, card = self.cashier(self.a), self.cashier(self.b), self.new_card()
@@ -724,7 +724,7 @@ class UsedDays(MembershipsCase):
         self.assertEqual(self.refund(self.a, year, amount=13114)["amount"], 13114)
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class WaitingClosings(MembershipsCase):
     def test_a_proposal_s_day_prices_a_membership_for_seven_days(self):
         def propose(card):
@@ -747,7 +747,7 @@ class WaitingClosings(MembershipsCase):
         self.assertEqual((paid["amount"], approve(late)), (119673, {"why": "amount_differs"}))
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.slow
 class ClosedMonth(MembershipsCase):
     def march(self):
         return (self.entity_figures("2027-03"), self.chain.tribctl("liability", "memberships", "2027-03"),
@@ -800,7 +800,7 @@ class ClosedMonth(MembershipsCase):
                          (2500 + 120000 + 7000 - 119673 - 417, 102951 + 3044 + 323 - 112787 - 667 - 2500))
 
 
-@pytest.mark.slow(seconds=3)
+@pytest.mark.slow
 class LyingHost(HostileCase):
     n_stores = 4
 

@@ -149,7 +149,7 @@ class AtTheSeller(CancelCase):
         self.assertEqual((self.state(card), self.uses(self.a, card)), ((0, [11]), [(11, 11)]))
 
 
-@pytest.mark.slow(seconds=24)
+@pytest.mark.slow
 class AtHq(CancelCase):
     def test_k9_a_package_is_not_refunded_while_an_offline_store_holds_a_use(self):
         card, sold, use = self.after_k2()
@@ -230,6 +230,7 @@ class AtHq(CancelCase):
         self.assertEqual((back, self.state(card)), ((71900, [1]), (79900, [])))
         self.assertEqual(self.refund(self.a, sold, card_no=card)["amount"], 79900)
 
+    @pytest.mark.race
     def test_calls_at_the_same_moment_cancel_once(self):
         card, sold, _ = self.after_k2()
 
@@ -291,7 +292,8 @@ class AtHq(CancelCase):
             self.assertRegex(shown, words)
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.slow
+@pytest.mark.race
 class Race(CancelCase):
     """Eleven uses are taken. The merchant's cause pays 6659 for the last one."""
 
@@ -340,7 +342,7 @@ class Race(CancelCase):
             self.assertEqual(len(won), 4, f"one side never won: {won}")
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class Controls(HqCase):
     staff = {"zhao": "operations", "qian": "operations", "an": "support", "bai": "support"}
 
@@ -433,7 +435,7 @@ class TwoEntities(DatedChain):
         return super()._issue_code(code, region, "--entity", f"E{code}", *options)
 
 
-@pytest.mark.slow(seconds=22)
+@pytest.mark.slow
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 class Books(CancelCase):
     @staticmethod

@@ -215,7 +215,7 @@ class Packages(PackagesCase):
         self.assertEqual(self.at_books(card)["packages"], [])
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.slow
 class OfflineAndBooks(PackagesCase):
     def test_a_changed_row_of_terms_is_noticed(self):
         _, sold = self.bought()
@@ -364,7 +364,7 @@ class OfflineAndBooks(PackagesCase):
         self.assertEqual([(h["store"], h["amount"]) for h in refusal["held_elsewhere"]], [("0101", 5000)])
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.slow
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 class Years(PackagesCase):
     @staticmethod
@@ -406,7 +406,7 @@ class Years(PackagesCase):
                           for (other, its), cause in zip(others, ("merchant", "customer"))], [73242, 71900])
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class RestoredLoss(PackagesCase):
     @staticmethod
     def new_chain():
@@ -437,7 +437,7 @@ class RestoredLoss(PackagesCase):
         self.assertEqual((total["package_principal"]["adjustments"], total["package_principal"]["closing"]), (6659, 0))
 
 
-@pytest.mark.slow(seconds=3)
+@pytest.mark.slow
 class LyingHost(HostileCase):
     @classmethod
     def prepare(cls):
@@ -481,7 +481,7 @@ class LyingHost(HostileCase):
         self.prove()
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class OtherHosts(WantsCase):
     """The test plays the stores, and so chooses their programs and their entries."""
 

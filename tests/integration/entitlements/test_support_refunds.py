@@ -56,7 +56,7 @@ class RefundCase(CancelCase):
         return account["principal"] + account["bonus"], account["points"]
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.slow
 class Refunds(RefundCase):
     @classmethod
     def setUpClass(cls):
@@ -176,6 +176,7 @@ class Refunds(RefundCase):
         self.assertEqual((status, unchanged, self.value(card)[0]), (1, 20000, 22550))
         self.assertRegex(shown, r"(?s)100\.00.*--amount and --reason")
 
+    @pytest.mark.race
     def test_a_race_with_a_till_never_exceeds_the_receipt(self):
         """Each asks for 60 of 100. The delay only varies the race: the checks hold for any order."""
         hq, prng = self.chain.hq(), random.Random(RACES)
@@ -194,7 +195,7 @@ class Refunds(RefundCase):
                                  (6000 * (at_till or at_hq), 24000 + 2000 * at_till + 6000 * at_hq))
 
 
-@pytest.mark.slow(seconds=28)
+@pytest.mark.slow
 class Approval(HqCase):
     staff = {"zhao": "operations", "an": "support", "bai": "support"}
 
@@ -261,7 +262,7 @@ class Approval(HqCase):
         self.assertIn("0101", refusal["error"]["message"]["zh"])
 
 
-@pytest.mark.slow(seconds=18)
+@pytest.mark.slow
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 class Books(RefundCase):
     turn_to, vouchers = test_package_cancel.Books.turn_to, test_package_cancel.Books.vouchers

@@ -17,7 +17,7 @@ OF_JOURNAL = ("journal_entry", "account_history", "discount", "receipt_line")
 FLIP = "set_byte({0}, length({0}) - 1, get_byte({0}, length({0}) - 1) # 1)".format
 
 
-@pytest.mark.slow(seconds=22)
+@pytest.mark.extended
 class Archived(ArchiveCase):
     has_citus = False
 
@@ -238,7 +238,7 @@ class Archived(ArchiveCase):
         self.assertNotIn("s3cret", log + str(self.chain.sql("SELECT umoptions FROM pg_user_mapping")))
 
 
-@pytest.mark.slow(seconds=90)
+@pytest.mark.extended
 @unittest.skipUnless(citus_is_installed(), "Citus is not installed")
 class OnCitus(Archived):
     has_citus = True

@@ -29,7 +29,7 @@ class WithArchive(ArchiveCase):
         return seq["booked"] == seq["stored"]
 
 
-@pytest.mark.slow(seconds=90)
+@pytest.mark.extended
 class Down(WithArchive):
     def test_only_the_store_that_refunds_an_archived_sale_waits(self):
         card, other = self.old_card(), self.old_card()
@@ -167,7 +167,7 @@ class Down(WithArchive):
         self.wait_found("archive_ok")
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.extended
 class NewMachines(WithArchive):
     n_cards = 2
 
@@ -211,7 +211,8 @@ class NewMachines(WithArchive):
         self.assertEqual(self.differences("--full"), [])
 
 
-@pytest.mark.slow(seconds=90)
+@pytest.mark.extended
+@pytest.mark.race
 class Steps(ArchiveCase):
     """Each test begins with March in HQ's database, and an empty archive that is not set up."""
 
@@ -416,7 +417,7 @@ class Steps(ArchiveCase):
         self.assert_proven()
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.extended
 class Restored(ArchiveCase):
     n_cards = 1
 
@@ -442,7 +443,7 @@ class Restored(ArchiveCase):
         self.assertEqual(self.differences("--full"), [])
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class Owned(ArchiveCase):
     n_cards = 1
 

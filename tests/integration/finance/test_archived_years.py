@@ -15,7 +15,7 @@ import bench  # noqa: E402
 import bench_archive  # noqa: E402
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class ArchivedYears(unittest.TestCase):
     def test_views_and_proof_are_the_same_after_archiving(self):
         with bench.scratch() as directory:

@@ -32,7 +32,7 @@ def xlsx(rows, is_1904=False):
     return out.getvalue()
 
 
-@pytest.mark.slow(seconds=27)
+@pytest.mark.slow
 class Files(BillCase):
     interval_s = 86400
 

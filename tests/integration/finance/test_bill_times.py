@@ -11,7 +11,7 @@ from bill_case import BillCase
 from finance_case import CHINA, WHY
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.slow
 class Times(BillCase):
     def time_of(self, order_no):
         self.chain.wait_booked()

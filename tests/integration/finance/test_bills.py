@@ -15,7 +15,7 @@ from harness import TOP, http, wait_until
 from tier_rules import publish
 
 
-@pytest.mark.slow(seconds=24)
+@pytest.mark.slow
 class Bills(BillCase):
     @pytest.mark.quick
     def test_each_line_of_wechat_pay_gets_its_result(self):

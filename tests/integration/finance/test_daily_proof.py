@@ -11,7 +11,7 @@ from harness import http, wait_until
 from incarnations_case import REASON, IncarnationsCase
 
 
-@pytest.mark.slow(seconds=19)
+@pytest.mark.slow
 class DailyProof(IncarnationsCase):
     def setUp(self):
         self.host, self.other = self.chain.store("0101"), self.chain.store("0201")

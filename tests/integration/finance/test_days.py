@@ -20,7 +20,7 @@ def listed(*orders):
     return [dict(zip(("verb", "order_no", "amount"), order)) for order in orders]
 
 
-@pytest.mark.slow(seconds=17)
+@pytest.mark.slow
 class Days(FinanceCase):
     def tearDown(self):
         """The to-do list examines only some of the older days. It must find each kind of day that the tests leave."""
@@ -296,7 +296,7 @@ class Days(FinanceCase):
         self.assertEqual([o["lane"] for o in self.show(store_code)["orders"]], [2])
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class HostileDays(HostileCase):
     def test_a_day_with_an_entry_in_quarantine_is_incomplete_whatever_its_seal_says(self):
         store = self.take("0101")

@@ -20,7 +20,7 @@ from wire import entries
 ORDERS = itertools.count(1)
 
 
-@pytest.mark.slow(seconds=11)
+@pytest.mark.slow
 class Store(unittest.TestCase):
     """Real stores, whose entries the books refuse."""
 
@@ -191,7 +191,6 @@ class Store(unittest.TestCase):
         self.assertEqual(call("zhao", f"proposals/{new}/approve"), (200, "approved"))
         self.assertEqual(call("zhao", f"proposals/{new}/approve"), (409, "already_decided"))
 
-    @pytest.mark.slow(seconds=10)
     def test_hq_is_not_ready_while_a_lock_stops_all_booking(self):
         hq = self.chain.hq()
         with subprocess.Popen([pick_psql(), "-XAtq", "-d", hq["postgres"]], text=True,
@@ -204,7 +203,7 @@ class Store(unittest.TestCase):
         self.assertEqual(get(hq["url"] + "/readyz")[0], 200)
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class OneUser(unittest.TestCase):
     post, card, wrong_constraint = Store.post, Store.card, Store.wrong_constraint
 
@@ -221,7 +220,7 @@ class OneUser(unittest.TestCase):
         self.assertEqual(approvers.run("lin", "books", "check")[1]["differences"], [])
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow
 class EarlierIncarnation(IncarnationsCase):
     def test_its_quarantine_stops_no_new_host_and_can_be_judged_anew(self):
         approvers, card = Approvers(self.chain), self.card(self.host, 10000)
@@ -243,7 +242,7 @@ class EarlierIncarnation(IncarnationsCase):
         self.assertEqual((approvers.open(), self.of_card(card)), ([], 0))
 
 
-@pytest.mark.slow(seconds=7)
+@pytest.mark.slow
 class Lies(HostileCase):
     """Whatever a host has counted can be booked, as long as it can be read."""
 

@@ -85,7 +85,7 @@ class Entering(unittest.TestCase):
                          [(2, "西湖店", f"/expenses?month={month}&most=utilities")])
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.slow
 class Closed(MonthsCase):
     def publish(self, cost):
         """Tea costs so many yuan, and twice as much in store d."""

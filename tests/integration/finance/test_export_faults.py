@@ -26,7 +26,7 @@ def nameless_files(pid):
     return [path for path in found if path.endswith(" (deleted)") and "/tmp." in path]
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.extended
 class ExportFaults(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -13,7 +13,7 @@ from hq_case import HqCase
 WAITING = "SELECT 1 FROM pg_stat_activity WHERE application_name = 'trib-hq liability' AND wait_event_type = 'Lock'"
 
 
-@pytest.mark.slow(seconds=16)
+@pytest.mark.extended
 class Background(HqCase):
     staff = {"lin": "finance", "zhou": "regional_manager"}
 

@@ -15,7 +15,8 @@ import bench  # noqa: E402
 import bench_month  # noqa: E402
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
+@pytest.mark.race
 class Month(unittest.TestCase):
     def test_twelve_kinds_of_faults_are_named(self):
         with bench.scratch() as directory:

@@ -65,7 +65,7 @@ class ClosingCase(MonthsCase):
         return exception
 
 
-@pytest.mark.slow(seconds=29)
+@pytest.mark.slow
 class Closing(ClosingCase):
     def test_x9_a_closed_month_never_changes(self):
         self.sell(self.b, self.bonus_card(self.a, "half")[0], 12000)
@@ -169,7 +169,7 @@ class Closing(ClosingCase):
         self.proven()
 
 
-@pytest.mark.slow(seconds=46)
+@pytest.mark.extended
 class Restored(ClosingCase):
     def test_a_restore_to_before_the_closing_brings_the_same_month_back(self):
         for_b = self.stock(self.b, self.a, 5000)
@@ -201,7 +201,7 @@ class Restored(ClosingCase):
         wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'period_changed'"), 120)
 
 
-@pytest.mark.slow(seconds=27)
+@pytest.mark.extended
 class RestoredWithoutNotes(ClosingCase):
     def test_a_region_that_never_heard_of_the_closing_keeps_its_entries_in_the_month(self):
         for_b = self.stock(self.b, self.a, 5000)

@@ -58,7 +58,7 @@ class Trading:
         self.assertEqual([row for row in before if after.count(row) != 1], [])
 
 
-@pytest.mark.slow(seconds=16)
+@pytest.mark.extended
 class Packed(Trading, unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -232,8 +232,8 @@ class Packed(Trading, unittest.TestCase):
         self.assertEqual(rows, [["{512,1024,1500}"], ["{200,302,304,305,307,308}"]])
 
 
+@pytest.mark.extended
 class Worker(Trading, unittest.TestCase):
-    @pytest.mark.slow(seconds=50)
     def test_hq_catches_up_by_itself_though_it_is_killed_in_each_step(self):
         """A trigger on each packed table waits for a lock, so each step stops between its writes and its commit."""
         self.chain = chain = self.enterContext(ClockChain(stores=2, regions=1, online_wait_ms=10000))

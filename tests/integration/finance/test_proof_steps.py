@@ -87,7 +87,7 @@ class ProofSteps(IncarnationsCase):
         self.chain.wait_booked()
         self.assertNotIn("full_because", self.finds(task="daily"))
 
-    @pytest.mark.slow(seconds=5)
+    @pytest.mark.extended
     def test_it_finds_errors_that_were_made_during_the_interruption(self):
         signature = flip("signed", "length(signed) - 9")
         for check, change in (
@@ -105,14 +105,14 @@ class ProofSteps(IncarnationsCase):
 
                 self.assertEqual(self.files(), [])
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.extended
     def test_it_begins_again_to_name_a_proven_row_that_is_gone(self):
         self.kill_after(2)
 
         with self.deleted("day_total", f"store = {self.done}"):
             self.finds("day_total", continues=False)
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.extended
     def test_it_continues_after_the_journal_was_packed(self):
         self.kill_after(2)
 
@@ -120,7 +120,7 @@ class ProofSteps(IncarnationsCase):
 
         self.finds()
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.extended
     def test_it_begins_again_after_days_without_its_last_booking_or_with_another_build(self):
         self.kill_after(1)
         os.utime(self.data / "proof.db.new", (0, 0))
@@ -134,7 +134,7 @@ class ProofSteps(IncarnationsCase):
         with tempfile.TemporaryDirectory(dir="/var/tmp") as folder:
             self.finds(continues=False, program=shutil.copy(self.chain.program("trib-hq"), folder))
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.extended
     def test_it_finds_that_all_new_rows_of_stock_are_gone(self):
         rules = Path(self.chain.dir, "rules.json")
         rules.write_text(json.dumps(RULES), "ascii")
@@ -148,7 +148,7 @@ class ProofSteps(IncarnationsCase):
         with self.deleted("stock_note"), self.deleted("stock_level"), self.deleted("stock_movement"):
             self.finds("stock_note", "stock_movement", continues=False)
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.extended
     def test_it_keeps_the_last_proof_when_it_begins_again_for_other_regions(self):
         self.finds(continues=False)
         self.kill_after(2)
@@ -159,7 +159,7 @@ class ProofSteps(IncarnationsCase):
         self.assertIn("begins again: rows_changed", done.stderr)
         self.assertIn("proof.db", self.files())
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.extended
     def test_a_second_proof_leaves_the_files_alone(self):
         self.kill_after(1)
 
@@ -171,7 +171,7 @@ class ProofSteps(IncarnationsCase):
 
         self.finds()
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.extended
     def test_a_full_disk_gives_no_result_and_keeps_the_last_proof(self):
         self.finds(continues=False)
 
@@ -180,7 +180,7 @@ class ProofSteps(IncarnationsCase):
         self.assertEqual((done.returncode, "{" in done.stdout, self.files()), (1, False, ["proof.db"]), done)
         self.assertIn("the full proof's file", done.stderr)
 
-    @pytest.mark.slow(seconds=4)
+    @pytest.mark.extended
     def test_what_hq_decided_about_a_lost_host_counts_once_whichever_step_is_the_last(self):
         super().setUp()
         card = self.card(self.host, 5000)

@@ -12,7 +12,7 @@ from finance_case import CHINA
 from incarnations_case import REASON, IncarnationsCase
 
 
-@pytest.mark.slow(seconds=7)
+@pytest.mark.slow
 class Elsewhere(IncarnationsCase):
     """self.host sells, and is a legal entity of its own with a WeChat merchant number. self.other refunds."""
 

@@ -10,7 +10,7 @@ from harness import wait_until
 from hq_case import WHY, HqCase
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class RegionDays(HqCase):
     staff = {"zhou": "regional_manager", "lin": "finance"}
 

@@ -91,7 +91,8 @@ class ReportCase(unittest.TestCase):
 
 
 @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
-@pytest.mark.slow(seconds=30)
+@pytest.mark.slow
+@pytest.mark.race
 class Figures(ReportCase):
     @classmethod
     def setUpClass(cls):
@@ -349,7 +350,7 @@ class Figures(ReportCase):
         self.assertEqual((lacking, sums()), ([["t"]], before))
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow
 class Incidents(ReportCase):
     """Each test has a store of its own, on the true clock. Its range has room for a midnight."""
 
@@ -467,7 +468,7 @@ class Incidents(ReportCase):
         self.assertEqual((top_ups["refunds"], sales["received"]), (38000, 12000))
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.extended
 class Restore(ReportCase):
     def test_the_entries_that_a_restore_has_lost_are_summed_again_once(self):
         type(self).chain = chain = self.enterContext(BackedUpChain(stores=1, regions=1))

@@ -55,7 +55,7 @@ class Reports(unittest.TestCase):
         """What the role sees of a view."""
         return self.chain.sql(f"set session authorization {role}; select * from book.{view}")
 
-    @pytest.mark.slow(seconds=12)
+    @pytest.mark.slow
     def test_finance_sees_every_view_whole(self):
         for view in self.views:
             with self.subTest(view=view):
@@ -137,7 +137,7 @@ class Reports(unittest.TestCase):
                                 for figures in (["0", "0", "", "f"], ["1200", "-7", "", "t"])])
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class Locks(unittest.TestCase):
     """Who can keep HQ from booking."""
 

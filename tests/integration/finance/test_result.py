@@ -64,7 +64,8 @@ class Example(unittest.TestCase):
                                  set(json.loads(path.read_bytes())["accounts"]))
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.slow
+@pytest.mark.race
 class Result(MonthsCase):
     maxDiff = None
 

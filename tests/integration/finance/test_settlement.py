@@ -18,7 +18,7 @@ HUPAN = ENTITIES[B]
 CHARGES = "SELECT * FROM trib.{}_charges('2025-12-01', '2026-01-01') ORDER BY 1, 2, 3, 6"
 
 
-@pytest.mark.slow(seconds=28)
+@pytest.mark.slow
 class Settlement(MonthsCase):
     """Each test looks at what it has added to the month."""
 
@@ -114,7 +114,7 @@ class Settlement(MonthsCase):
         self.refund(self.b, sale)  # the member gets all of it as principal, so B gives back all that it got
         self.assertEqual(self.new_payments(), {})
 
-    @pytest.mark.slow(seconds=21)
+    @pytest.mark.extended
     def test_year_s_last_month_is_closed_in_the_console_with_the_figures_that_it_shows(self):
         """It is the last test, since December takes nothing after it."""
         self.sell(self.b, self.bonus_card(self.a, "mixed")[0], 6000)

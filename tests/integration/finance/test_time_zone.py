@@ -51,7 +51,7 @@ class ZoneCase(Numbered, unittest.TestCase):
             self.assertEqual(self.chain.tribctl("books", "check", *more)["differences"], [])
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class Days(ZoneCase):
 
     @classmethod
@@ -155,7 +155,7 @@ class Days(ZoneCase):
         self.assertIn("2093-05-01 00:1", shown)
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow
 class PoolExpiry(ZoneCase):
     BONUSES = "SELECT bonus FROM book.holding WHERE node = 'HQ' AND bonus > 0 ORDER BY 1"
 

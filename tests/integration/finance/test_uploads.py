@@ -103,7 +103,7 @@ class Uploads(BillCase):
                         zipped(text, zipfile.ZIP_BZIP2), workbook(ORDERS), zipped(workbook(ORDERS))):
             self.assert_orders_read(content)
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.extended
     def test_each_kind_of_upload_is_read_in_the_sandbox(self):
         cards = "卡号,姓名,余额,生日\n" + "".join(f"{7000 + n},王𠀀,5,1990-01-02\n" for n in range(300))
         for path, text, part in (("import-files", cards, "王𠀀"), ("catalog-files", "Name,Price\n绿茶,5\n", "绿茶"),
@@ -112,7 +112,7 @@ class Uploads(BillCase):
             for content in (zipped(text.encode("gb18030")), workbook(text)):
                 self.assertRegex(str(self.ask(path, {"file": encoded(content)})), rf"^\(200.*{part}")
 
-    @pytest.mark.slow(seconds=1)
+    @pytest.mark.extended
     def test_a_damaged_file_is_no_attack(self):
         big5 = json.dumps({**json.loads(pathlib.Path(MAP[1]).read_text("utf-8")), "encoding": "BIG5"})
         with_password = bytearray(zipped(ORDERS))
@@ -140,7 +140,7 @@ class Uploads(BillCase):
         self.top_up(self.store(), "T1", 100)
         self.chain.wait_booked()
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.extended
     def test_a_parser_has_no_secret(self):
         hq, password = self.chain.hq(), os.urandom(16).hex()
         keys = re.findall("[0-9a-f]{64}", pathlib.Path(hq["data"], "node.keys").read_text("ascii"))
@@ -163,7 +163,7 @@ class Uploads(BillCase):
         for file in files:
             self.assertRegex(file, r"^/(memfd:input|memfd:upload|tmp/[#\w]+) \(deleted\)$")
 
-    @pytest.mark.slow(seconds=2)
+    @pytest.mark.extended
     def test_uploads_work_on_a_fake_clock_and_after_an_upgrade_has_replaced_the_program(self):
         hq = self.chain.hq()
         program = pathlib.Path(shutil.copy(self.chain.program("trib-hq"), self.chain.dir))
@@ -219,7 +219,7 @@ class Uploads(BillCase):
             self.assertEqual([answer["error"][name].isascii() for name in ("detail", "detail_zh")], [True, False])
         self.assertEqual(self.ask("till-lists", {"file": "?"})[1]["error"]["param"], "file")
 
-    @pytest.mark.slow(seconds=6)
+    @pytest.mark.extended
     def test_a_bomb_ends_only_the_child(self):
         packed = io.BytesIO()
         with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as z, z.open("a.csv", "w") as f:
@@ -232,7 +232,7 @@ class Uploads(BillCase):
         self.assertEqual(self.ask("till-lists", {"file": encoded(gzip.compress(b"verb,order_no,yuan\nsale,S1,1.5\n"))}),
                          (200, {"orders": [{"verb": "sale", "order_no": "S1", "amount": 150}]}))
 
-    @pytest.mark.slow(seconds=10)
+    @pytest.mark.extended
     def test_the_longest_order_list_is_compared(self):
         path = f"days/{self.store()}/{self.today}/comparison"
         self.chain.wait_booked()

@@ -26,7 +26,7 @@ class BackupCase(unittest.TestCase):
         cls.hq.run(f"{WIPE} && /usr/after-install")
 
 
-@pytest.mark.slow(seconds=110)
+@pytest.mark.extended
 class Lost(BackupCase, LostMachine):
     """The other stores' agents run on the same system, but outside of all that is lost."""
 
@@ -66,7 +66,7 @@ class Lost(BackupCase, LostMachine):
         self.run_scenario(self.json(f"{SETUP} --all-in-one --crm --backup {self.target}"), is_disturbed=True)
 
 
-@pytest.mark.slow(seconds=45)
+@pytest.mark.extended
 class Twice(BackupCase, InstalledChain):
     def test_a_backup_from_before_an_earlier_restore_reuses_no_epoch_and_no_incarnation(self):
         self.join_hq()
@@ -83,7 +83,7 @@ class Twice(BackupCase, InstalledChain):
         self.assertEqual(self.tribctl("books check --full")["difference"], 0)
 
 
-@pytest.mark.slow(seconds=70)
+@pytest.mark.extended
 class Kept(BackupCase, InstalledChain):
     @classmethod
     def setUpClass(cls):

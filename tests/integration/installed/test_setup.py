@@ -47,7 +47,7 @@ class MachineCase(unittest.TestCase):
             f"-H 'Idempotency-Key: test-{uuid.uuid4()}' --json {shlex.quote(json.dumps(body))} {url}v1/{path}"))
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Refusals(MachineCase):
     """No test of this class may change the machine."""
 
@@ -104,7 +104,7 @@ class Refusals(MachineCase):
         self.there("rm /etc/tributary/hq.conf")
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 class OnlyHq(MachineCase):
     def answer(self, command, lines):
         """Run the command on a terminal, and type these lines. Returns what it prints."""
@@ -167,7 +167,7 @@ class OnlyHq(MachineCase):
         self.assertEqual(self.there("cat /etc/tributary/*.*"), files)
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class AllInOne(MachineCase):
     COMMAND = f"{SETUP} --all-in-one --crm --entity 南溪商贸 -o json"
 

@@ -15,7 +15,7 @@ from pebble import check_domain
 SETUP = "trib-hq setup --name 南溪 --address 10.1.0.1 --time-zone Asia/Shanghai --all-in-one --entity 南溪商贸"
 
 
-@pytest.mark.slow(seconds=50)
+@pytest.mark.extended
 @unittest.skipUnless(shutil.which("restic"), "restic is not installed")
 class Live(unittest.TestCase, InstalledChain):
     @classmethod

@@ -18,7 +18,7 @@ def code_on(page):
     return found and found[1]
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.slow
 class CardPage(PageCase):
     @classmethod
     def prepare_crm(cls):

@@ -22,7 +22,7 @@ class HqClockChain(ClockChain):
         return name == "hq"
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.slow
 class StolenHosts(MemberCodes, WantsCase):
     """Each test has a card of `a` with a PIN, and ¥1,000 in the pool."""
 

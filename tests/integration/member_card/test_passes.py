@@ -14,7 +14,7 @@ NEW_PIN = "730519"
 RULES = {"name": "codes", "account_types": [{"name": "default"}, {"name": "strict", "code_limit": 0}]}
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.slow
 class Passes(MemberCodeCase):
     @staticmethod
     def new_chain():
@@ -146,6 +146,7 @@ class Passes(MemberCodeCase):
 
     # The design's cases
 
+    @pytest.mark.race
     def test_case_3_one_code_in_two_stores_at_once_pays_one_sale(self):
         account, _ = self.member()
         code = self.code_of(account)

@@ -33,7 +33,7 @@ class PhoneChain(counter_case.CounterChain, OneDayChain, MessageChain):
     pass
 
 
-@pytest.mark.slow(seconds=40)
+@pytest.mark.extended
 @unittest.skipIf(lacking(), lacking())
 @unittest.skipUnless(shutil.which("zbarimg"), "needs zbar-tools")
 class PhoneAtCounter(PaymentCase):

@@ -30,7 +30,7 @@ def preset(page):
     return re.findall(r'<option value="(\w+)" selected', page.html)
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.slow
 class Posters(PaymentCase, MemberCodes):
     @staticmethod
     def new_chain():
@@ -277,7 +277,6 @@ class Posters(PaymentCase, MemberCodes):
         self.assertEqual(self.chain.tribctl("brand", "show"), before)
         self.assertIn("--brand:#767676;--accent:#707070;", Visitor(self.public).get("/style.css").html)
 
-    @pytest.mark.slow(seconds=2)
     def test_a_logo_whose_parser_opens_a_file_is_refused_and_reported(self):
         with self.chain.hostile_parser(self.chain.crm(), "libexpat.so.1"):
             answer = self.call("POST", "/v1/crm/brand", logo(LOGO))

@@ -27,7 +27,7 @@ class CodeChain(ClockChain):
         return name.startswith("store-02")
 
 
-@pytest.mark.slow(seconds=40)
+@pytest.mark.slow
 class TillCodes(MemberCodeCase):
     @staticmethod
     def new_chain():

@@ -115,7 +115,7 @@ def scene(changes, checks):
                 for minute, alerts in checks]}
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.extended
 class Alerts(unittest.TestCase):
     """deploy/examples/prometheus, judged by promtool."""
 

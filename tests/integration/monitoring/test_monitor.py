@@ -111,7 +111,7 @@ class StoreAlone(unittest.TestCase):
                           m.sum("tributary_store_trouble", why="disk_low")), (1, 1))
 
 
-@pytest.mark.slow(seconds=13)
+@pytest.mark.extended
 class Everywhere(unittest.TestCase):
     """A whole chain."""
 
@@ -142,7 +142,6 @@ class Everywhere(unittest.TestCase):
                 self.assertEqual(get(node["url"] + "/readyz")[::2], (200, "ok\n"))
                 self.assertEqual(get(node["url"] + "/livez")[::2], (200, "ok\n"))
 
-    @pytest.mark.slow(seconds=16)
     def test_a_store_s_own_word_reaches_relay_and_hq(self):
         """A store's disk gets full: relay and HQ show that, and when the store said it."""
         store, hq, relay = self.chain.store("0102"), self.chain.hq(), self.chain.relay(1)

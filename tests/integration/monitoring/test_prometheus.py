@@ -33,7 +33,7 @@ def expressions():
     return [t["expr"] for p in panels() for t in p["targets"]] + rules
 
 
-@pytest.mark.slow(seconds=3)
+@pytest.mark.extended
 class Live(unittest.TestCase):
     """Prometheus reads relay and store as it would from another machine."""
 

@@ -49,7 +49,7 @@ def codes_of(files):
     return {(f["service"], f["code"]) for f in json.loads(files["doctor.json"])}
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class UsedChain(BootedChain):
     """HQ, a relay and a store on one machine."""
 

@@ -105,7 +105,7 @@ class AlertsCase(HqCase):
         return next(row for row in self.tribctl("lin", "alert", "list") if row["name"] == name)
 
 
-@pytest.mark.slow(seconds=70)
+@pytest.mark.extended
 class Troubles(AlertsCase):
     @pytest.mark.quick
     def test_a_stopped_hq_is_one_message_and_its_return_another(self):
@@ -320,7 +320,7 @@ class Troubles(AlertsCase):
         self.assertEqual(seen, [{}, {}, {"it": [["key_open"]]}, {}, {}])
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 class Recipients(AlertsCase):
     @pytest.mark.quick
     def test_each_kind_of_recipient_gets_a_test_message(self):
@@ -446,7 +446,7 @@ class Recipients(AlertsCase):
         self.assertNotIn("王小明", message["text"])
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class Disks(AlertsCase):
     @classmethod
     def setUpClass(cls):

@@ -11,7 +11,7 @@ from listeners import tls_context
 from ports import free_port
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.extended
 class Refusals(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

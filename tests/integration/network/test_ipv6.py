@@ -45,7 +45,7 @@ class SixChain(PlainChain):
 
 
 @unittest.skipUnless(has_ipv6(), "this machine has no IPv6")
-@pytest.mark.slow(seconds=4)
+@pytest.mark.extended
 class Addresses(unittest.TestCase):
     """Enrolment, links, tills, tribctl and the books' connection."""
 

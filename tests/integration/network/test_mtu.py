@@ -59,7 +59,7 @@ class FarChain(PlainChain):
         return [*there, *super().command(node)]
 
 
-@pytest.mark.slow(seconds=3)
+@pytest.mark.extended
 class Line(unittest.TestCase):
     """A store and its relay, with such a line between them."""
 

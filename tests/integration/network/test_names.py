@@ -33,7 +33,7 @@ class NamedChain(Chain):
         return self.names.command(argv) if self.names and node["section"] == "hq" else argv
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.extended
 class Books(unittest.TestCase):
     """HQ finds PostgreSQL by the second of two names, which are in a service file."""
 

@@ -24,7 +24,7 @@ http.server.HTTPServer(("127.0.0.1", 8099), Handler).serve_forever()
 """
 
 
-@pytest.mark.slow(seconds=35)
+@pytest.mark.extended
 class Booted(BootedChain):
     """One machine with all three services."""
 

@@ -22,6 +22,7 @@ def stopped_hq(chain):
     chain.start(chain.hq())
 
 
+@pytest.mark.extended
 class HqSeq(CardsCase):
     """HQ's own journal grows beyond 2^32 entries. Nobody can write so many in a test. So the journal skips them, and
     the saved proof is told that it has proved them."""
@@ -50,7 +51,6 @@ class HqSeq(CardsCase):
         self.hq(f"accounts/{account}/adjust", 202, principal=fen)
         self.wait_balance(account, balance)
 
-    @pytest.mark.slow(seconds=12)
     def test_adjustments_and_imports_beyond_it_are_spent_refunded_and_proved(self):
         home, away = self.host, self.other
         card = self.booked_card(home, 100)
@@ -88,7 +88,7 @@ class HqSeq(CardsCase):
                          "the skipped entries, and the booking that follows them")
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Limits(Examining):
 
     def post(self, path, **body):

@@ -42,7 +42,7 @@ def chain(*args, env=None, timeout=300):
     return running.returncode, output, errors
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Usage(unittest.TestCase):
     """Each mistake is reported in a sentence."""
 
@@ -147,7 +147,7 @@ class Usage(unittest.TestCase):
         self.assertIn("没有连锁环境", errors)
 
 
-@pytest.mark.slow(seconds=37)
+@pytest.mark.extended
 class Lifecycle(unittest.TestCase):
     """A small chain through the command line."""
 

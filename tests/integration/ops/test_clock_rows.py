@@ -9,7 +9,7 @@ from clock_rows import DAY, MINUTE, Row, Said, StoreClock, name_of
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Rows(unittest.TestCase):
     """One store's clock is wrong, and all others are right."""
 

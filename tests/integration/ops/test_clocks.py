@@ -19,7 +19,7 @@ RULES = {"name": "bonus", "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, 
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
-@pytest.mark.slow(seconds=8)
+@pytest.mark.extended
 class Clocks(unittest.TestCase):
     """Two regions with a store each. Each test sets the clocks right again."""
 
@@ -55,7 +55,6 @@ class Clocks(unittest.TestCase):
             self.set_clock("store-0101", seconds)
             self.assert_all_sell()
 
-    @pytest.mark.slow(seconds=26)
     def test_a_wrong_clock_above_the_stores_refuses_nothing_and_is_named(self):
         machines = (self.chain.store("0101"), self.chain.relay(1), self.chain.hq())
         for name, code, own in (("hq", "clock_hq_off", 2), ("relay-1", "clock_relay_off", 1)):
@@ -101,7 +100,6 @@ class Clocks(unittest.TestCase):
         self.assertLessEqual(abs((day - datetime.date.today()).days), 1)
         return day
 
-    @pytest.mark.slow(seconds=10)
     def test_a_host_with_an_empty_battery_sells_while_hq_clock_is_wrong(self):
         store = self.chain.store("0101")
         self.set_clock("store-0101", -3650 * DAY)

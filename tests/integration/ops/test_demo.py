@@ -36,7 +36,7 @@ class ForScripts(unittest.TestCase):
         self.assertIn("down", texts)
         self.assertIn("offline", texts)
 
-    @pytest.mark.slow(seconds=22)
+    @pytest.mark.extended
     def test_the_story_is_shown_and_the_last_line_is_json(self):
         directory = scratch_dir()
         self.addCleanup(shutil.rmtree, directory)
@@ -120,7 +120,7 @@ class Terminal:
         os.close(self.master)
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.extended
 class InATerminal(unittest.TestCase):
     """The demo's live screen."""
 
@@ -135,7 +135,6 @@ class InATerminal(unittest.TestCase):
                     return words[words.index("--dir") + 1]
         self.fail("no tills are at work")
 
-    @pytest.mark.slow(seconds=16)
     def test_it_shows_stores_and_story_follows_the_size_and_ends_by_ctrl_c(self):
         terminal = Terminal([DEMO, "--stores", "2", "--regions", "1", "--seconds", "600"], 80, 24)
         self.addCleanup(terminal.close)

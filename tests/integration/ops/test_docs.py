@@ -94,7 +94,7 @@ def positions_of(directory):
     return positions
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Languages(unittest.TestCase):
     """Both languages have the same commands, and what the pages name exists."""
 
@@ -157,7 +157,7 @@ class Languages(unittest.TestCase):
                     self.assertTrue(anchor == "" or anchor in anchors_of(there))
 
 
-@pytest.mark.slow(seconds=40)
+@pytest.mark.extended
 @unittest.skipUnless(os.path.exists("/var/lib/dpkg/info/mkdocs-material.list"), "mkdocs-material is not installed")
 class Site(unittest.TestCase):
     """deploy/site builds the site once, strictly."""
@@ -296,7 +296,7 @@ class Judgement(unittest.TestCase):
         self.expect("<!-- sh\nb=2\n-->\n```sh\ntest $b = 2\nexit\n```\n", "ended the shell")
 
 
-@pytest.mark.slow(seconds=400)
+@pytest.mark.extended
 class Commands(unittest.TestCase):
     """A test for each page; see the end of this file."""
 

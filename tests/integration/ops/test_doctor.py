@@ -218,7 +218,7 @@ class Clock(Examining):
         self.assertEqual((found["stops"], found["off_ms"] // 3600000), ("sales", 3))
 
 
-@pytest.mark.slow(seconds=31)
+@pytest.mark.extended
 class Whole(Examining):
     """A chain, which each test leaves as it was."""
 

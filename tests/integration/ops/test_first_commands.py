@@ -21,7 +21,7 @@ executable('unit', 'unit.c')
 LOCALES = ("C.UTF-8", "zh_CN.UTF-8")
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class FirstCommands(unittest.TestCase):
     def setUp(self):
         self.top = pathlib.Path(scratch_dir())
@@ -103,7 +103,6 @@ class FirstCommands(unittest.TestCase):
 
             self.assertRegex(self.log_of(done, sentence), "(?s)Traceback.*KeyError")
 
-    @pytest.mark.slow(seconds=5)
     def test_the_log_of_a_failed_demo_has_the_logs_of_its_removed_chain(self):
         done = self.run_command("TRIB_BUILD=empty deploy/demo")
 

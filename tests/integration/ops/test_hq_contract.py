@@ -47,7 +47,7 @@ def example(path):
     return pathlib.Path(TOP, "deploy/examples", path).read_text("utf-8")
 
 
-@pytest.mark.slow(seconds=45)
+@pytest.mark.slow
 class Calls(HqCase):
     staff = {"boss": "operations", "aaaa": "support", **{role: role for role in RIGHTS if role not in ("admin", "crm")}}
 

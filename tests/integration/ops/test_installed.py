@@ -49,7 +49,7 @@ def output(program, *args):
 
 
 @unittest.skipUnless(shutil.which("systemd-analyze"), "systemd-analyze is not installed")
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Units(unittest.TestCase):
     """systemd checks the units."""
 
@@ -69,7 +69,7 @@ class Units(unittest.TestCase):
                 print("  " + text.strip().rsplit("\n", 1)[-1])
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Pages(unittest.TestCase):
     """Manual pages and example configurations."""
 
@@ -122,7 +122,7 @@ class Pages(unittest.TestCase):
         self.assertEqual(run("mandoc", "-Tlint", *pages), (0, ""))
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class DebianPackages(unittest.TestCase):
     """What the folder debian/ repeats of the build. tests/debian builds and installs the packages."""
 
@@ -152,7 +152,7 @@ class DebianPackages(unittest.TestCase):
         self.assertEqual(set(libraries) - {"libc6-dev", "libclang-rt-dev"}, set(depends))
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Completion(unittest.TestCase):
     """What the shells offer at TAB."""
 

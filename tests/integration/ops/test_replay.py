@@ -254,7 +254,8 @@ class Client(unittest.TestCase):
                     self.assertIn(words, errors)
 
 
-@pytest.mark.slow(seconds=39)
+@pytest.mark.extended
+@pytest.mark.race
 @unittest.skipUnless(os.path.exists(HISTORY), f"{HISTORY} is not there")
 class History(unittest.TestCase):
     """The start of a real purchase history, on 12 stores in 3 regions."""
@@ -321,7 +322,8 @@ def paused(running):
         running.send_signal(signal.SIGCONT)
 
 
-@pytest.mark.slow(seconds=161)
+@pytest.mark.extended
+@pytest.mark.race
 @pytest.mark.timeout(900)
 @unittest.skipUnless(os.path.exists(TRAVELS), f"{TRAVELS} is not there")
 class Travels(unittest.TestCase):

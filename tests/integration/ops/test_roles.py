@@ -799,7 +799,7 @@ class Roles(HqCase):
             calls = calls if "–" in words else None
             yield words[-1]
 
-    @pytest.mark.slow(seconds=12)
+    @pytest.mark.slow
     def test_the_guide_s_table_is_what_each_role_can_do(self):
         self.prepare()
         rows = [(en, zh, list(self.row(prepare))) for en, zh, prepare in ACTIONS]

@@ -39,7 +39,7 @@ def run_chain(*args):
     return done.returncode, done.stderr
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Options(unittest.TestCase):
     def setUp(self):
         self.dir = scratch_dir()
@@ -110,7 +110,7 @@ class Visits(unittest.TestCase):
         self.assertGreater(count_first_hour("12:00"), 20)
 
 
-@pytest.mark.slow(seconds=45)
+@pytest.mark.extended
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 class Sample(unittest.TestCase):
     @classmethod

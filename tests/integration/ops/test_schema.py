@@ -62,7 +62,7 @@ class Files(unittest.TestCase):
         self.assertEqual({name for name in names if names.count(name) > 1 or name in GENERATED}, set())
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Migrated(unittest.TestCase):
     maxDiff = None
 
@@ -203,6 +203,7 @@ class Migrated(unittest.TestCase):
         self.assertIn(f"has migration {len(migrations(CHECKOUT)) + 1} (trial), which this version does not know", error)
         self.assertEqual(self.dump(database), before)
 
+    @pytest.mark.slow
     def test_every_function_and_view_is_in_schema_or_generated(self):
         views = re.findall(r"^CREATE OR REPLACE VIEW book\.(\w+)", schema_bytes(CHECKOUT).decode(), re.M)
         guards = {f"trib_report.{name}" for name in views}
@@ -213,10 +214,12 @@ class Migrated(unittest.TestCase):
         # A second function of one name is what a change of parameters leaves behind without a DROP.
         self.assertEqual({name for name in objects if objects.count(name) > 1}, guards)
 
+    @pytest.mark.slow
     def test_every_view_of_book_is_guarded(self):
         self.assertEqual(self.sql("new", "SELECT viewname FROM pg_views WHERE schemaname = 'book'"
                                          " AND strpos(definition, 'trib_report.' || viewname) = 0"), [])
 
+    @pytest.mark.slow
     def test_each_file_needs_only_the_files_before_it(self):
         database, top = self.copy_database("new"), self.copy_checkout()
         names = defined()

@@ -34,7 +34,7 @@ def text_of(answer):
         return " ".join(file.read(name).decode() for name in file.namelist())
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.slow
 class Scopes(HqCase):
     staff = {"boss": "operations", **{role: role for role in ROLES}}
 

@@ -12,7 +12,7 @@ import wire
 from harness import BUILD, Chain, scratch_dir
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Crashes(unittest.TestCase):
     """A new host enrols in a chain."""
 

@@ -8,7 +8,7 @@ import pytest
 from harness import Chain, http, wait_until
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class StoreSet(unittest.TestCase):
     """A chain of one store."""
 

@@ -19,7 +19,7 @@ from store_case import NEXT_STORE, Store  # noqa: E402
 NEXT = NEXT_STORE.format(1)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Upgrade(unittest.TestCase):
     """The upgrade from version 1 of the journal."""
 

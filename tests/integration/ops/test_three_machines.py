@@ -35,7 +35,7 @@ trib-upgrade() { :; }
 """
 
 
-@pytest.mark.slow(seconds=400)
+@pytest.mark.extended
 @pytest.mark.timeout(1800)
 @unittest.skipUnless(os.environ.get("TRIB_THREE_MACHINES"), "TRIB_THREE_MACHINES is not set")
 class ThreeMachines(unittest.TestCase):

@@ -172,7 +172,7 @@ def command_lines(hq):
             yield [values.get(word, "1") if word.isupper() else word for word in line.split()[1:]]
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Tables(unittest.TestCase):
     def table(self, path, answer, *args):
         """The words of each line that a command prints for this answer."""
@@ -237,7 +237,7 @@ class Tables(unittest.TestCase):
             self.assertEqual([" ".join(line[1:]) for line in lines[-len(shown):]], shown)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Totals(unittest.TestCase):
     def totals(self, *args):
         """{sheet: headings of the columns with a total}, for the sheets that have any."""

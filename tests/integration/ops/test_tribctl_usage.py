@@ -141,7 +141,7 @@ class Usage(Tribctl):
 
             self.assertCountEqual(re.findall(r"`([^`]+)`", "".join(cells)), all_commands(), guide)
 
-    @pytest.mark.slow(seconds=5)
+    @pytest.mark.extended
     def test_every_command_has_help(self):
         commands = all_commands()
         self.assertGreater(len(commands), 200)
@@ -658,7 +658,7 @@ class Days(Tribctl):
         self.assertEqual(self.days_sent("--relay", "day", "list", "--from", "yesterday"), [-1])
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Migrate(Tribctl):
     """db migrate on a scratch PostgreSQL."""
 
@@ -764,6 +764,7 @@ class Migrate(Tribctl):
         _, err = self.migrate(self.dir + "/m", status=FAILED)
         self.assertIn("ends its own transaction", err)
 
+    @pytest.mark.race
     def test_two_at_once_apply_each_file_once(self):
         self.write("m/0001_a.sql", "create table a (x int); select pg_sleep(0.5);")
         run = [TRIBCTL, "db", "migrate", "--postgres", self.mine, "--dir", self.dir + "/m", "-ojson"]

@@ -32,7 +32,7 @@ END $$;
 """
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Upgrade(unittest.TestCase):
     """A chain that has traded."""
 
@@ -92,7 +92,6 @@ class Upgrade(unittest.TestCase):
             "select 1 from trib.incarnation_status join trib.store using (store)"
             f" where code = '{store}' and down_applied = down_seq") != []
 
-    @pytest.mark.slow(seconds=39)
     def test_after_a_migration_the_stores_learn_the_new_format_and_kinds_once(self):
         hq = self.chain.hq()
         folder = self.next_release("INSERT INTO trib.upgrade_due VALUES ('entry_format')")
@@ -139,7 +138,6 @@ class Upgrade(unittest.TestCase):
         status, output = self.chain.tribctl_status("books", "check")
         self.assertEqual(status, 0, output)
 
-    @pytest.mark.slow(seconds=15)
     def test_a_large_table_is_moved_in_steps_that_can_be_stopped(self):
         """Killed after its second step, the migration goes on from there. Nobody can write until it ends."""
         folder = self.next_release(IN_STEPS, "")

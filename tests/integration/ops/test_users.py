@@ -17,7 +17,7 @@ from old_system import balances, write_csv
 REASON = ("--reason", "a test")
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Growing(HqCase):
     def test_one_user_is_enough_until_a_second_may_approve(self):
         limit = ("POST limits", {"away_limit": 5, **WHY})
@@ -49,7 +49,7 @@ class Growing(HqCase):
         self.expect(200, "admin", *limit)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class HqAlone(HqCase):
     staff = {"lin": "finance", "zhao": "operations", "qian": "operations", "chen": "rule_author",
              "he": "support", "zhou": "regional_manager", "wu": "auditor"}

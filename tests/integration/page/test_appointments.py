@@ -17,7 +17,7 @@ from message_case import as_uuid
 from page_attack import holding, read_status
 
 
-@pytest.mark.slow(seconds=17)
+@pytest.mark.slow
 class Appointments(AppointmentCase):
     @classmethod
     def setUpClass(cls):

@@ -19,7 +19,7 @@ A, B, YEAR = "0101", "0102", 366000
 CALENDAR = {"services": [{"name": "cut", "minutes": 60}], "resources": ["Li"], "hours": {"fri": ["09:00-18:00"]}}
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.slow
 class Closing(RenewalCase):
     @classmethod
     def setUpClass(cls):

@@ -39,7 +39,7 @@ def record(crm, name):
     return path.read_text("ascii") if path.exists() else ""
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class Waiting(PageCase):
     @classmethod
     def setUpClass(cls):
@@ -238,7 +238,8 @@ class Day:
         return self.chain.sql(f"SELECT state FROM crm.outbox WHERE account = '{as_uuid(member['account'])}'")[0]
 
 
-@pytest.mark.slow(seconds=45)
+@pytest.mark.extended
+@pytest.mark.race
 class OneDatabase(Day, RenewalCase):
     def add_pair(self):
         return [(self.chain.hq(), self.chain.crm()), add_standbys(self.chain)]
@@ -282,7 +283,8 @@ class DatedHaChain(DatedChain, ha_case.HaChain):
         return config
 
 
-@pytest.mark.slow(seconds=150)
+@pytest.mark.extended
+@pytest.mark.race
 @ha_case.needs_patroni
 @unittest.skipUnless(os.environ.get("TRIB_CRM_FAILOVER"), "TRIB_CRM_FAILOVER is not set")
 class UnderPatroni(Day, RenewalCase):

@@ -87,7 +87,8 @@ def close_accounts(s):
             close_account(s, m, None)
 
 
-@pytest.mark.slow(seconds=90)
+@pytest.mark.slow
+@pytest.mark.seeded
 @pytest.mark.timeout(900 + len(SEEDS) * STEPS // 2)
 class RandomMembers(TableCase):
     def test_all_views_agree_with_the_table(self):

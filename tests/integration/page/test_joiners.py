@@ -35,7 +35,7 @@ def example(name, **changes):
     return {field: value for field, value in terms.items() if value is not None}
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.slow
 class Joiners(RenewalCase):
     @classmethod
     def setUpClass(cls):

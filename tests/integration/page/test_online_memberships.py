@@ -26,7 +26,7 @@ PLANS = {"tiers": [{"name": "silver"}, {"name": "gold"}], "memberships": [
                     "issue": {"days": 60, "code": "SPRING26"}}]}
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.slow
 class Memberships(PaymentCase):
     @classmethod
     def setUpClass(cls):

@@ -17,7 +17,7 @@ from tier_rules import publish
 CHILD = f"{datetime.date.today().year - 8}-01-01"
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Account(PageCase):
     @classmethod
     def setUpClass(cls):

@@ -47,7 +47,7 @@ RULES = {
 TARTS = {"sku": "TART", "category": "c1", "qty": 40000, "amount": 26000}
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Benefits(PaymentCase):
     @classmethod
     def setUpClass(cls):
@@ -218,6 +218,7 @@ class Benefits(PaymentCase):
         self.assertIn("Enter an amount", wrong.error)
         self.assertIn("can be up to ¥5,000", visitor.post("/top-up", other_amount="99999").text)
 
+    @pytest.mark.extended
     def test_the_pages_fit_a_phone_and_a_row_opens_its_receipt(self):
         member, phone = self.card(100000), open_browser(self.chain, self.addCleanup, Phone)
         self.give(member, CAKE)

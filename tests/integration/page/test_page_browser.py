@@ -26,7 +26,7 @@ def example(name):
     return json.loads(pathlib.Path(TOP, f"deploy/examples/crm/{name}.json").read_bytes())
 
 
-@pytest.mark.slow(seconds=40)
+@pytest.mark.extended
 class InChromium(PaymentCase):
     @classmethod
     def setUpClass(cls):
@@ -133,6 +133,7 @@ class InChromium(PaymentCase):
 
         self.in_each_language(flow)
 
+    @pytest.mark.slow
     def test_a_member_cancels_a_package_with_three_taps_then_a_membership_and_buys_again(self):
         def cancel(phone, name):
             phone.follow("/cancel?")

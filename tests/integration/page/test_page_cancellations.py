@@ -11,7 +11,7 @@ from tier_rules import publish
 PACKAGE, MEMBERSHIP = "洗车10次", "金卡年卡"
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Cancellations(PageCase):
     @classmethod
     def setUpClass(cls):

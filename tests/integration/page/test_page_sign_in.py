@@ -25,7 +25,7 @@ def other_than(code):
     return f"{(int(code) + 1) % 1000000:06d}"
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class SignIn(PageCase):
     @classmethod
     def prepare_crm(cls):
@@ -430,7 +430,7 @@ class SignIn(PageCase):
         self.assertNotRegex(text, f"code.{{0,4}}{self.codes(member['phone'])[0]}")
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Encrypted(PageCase):
     @classmethod
     def prepare_crm(cls):

@@ -15,7 +15,7 @@ def example(name):
     return json.loads(pathlib.Path(TOP, f"deploy/examples/crm/{name}.json").read_bytes())
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Tickets(PageCase):
     @classmethod
     def prepare_crm(cls):

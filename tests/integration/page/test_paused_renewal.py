@@ -7,7 +7,7 @@ from renewal_case import RenewalCase
 from tier_rules import publish, wait_queued
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.slow
 class Paused(RenewalCase):
     year = 2028
 
@@ -28,7 +28,7 @@ class Paused(RenewalCase):
         self.assertEqual(self.chain.tribctl_status("books", "check")[0], 0)
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.slow
 class FirstPage(RenewalCase):
     year = 2028
 

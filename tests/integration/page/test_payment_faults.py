@@ -29,7 +29,8 @@ ROUNDS = len(POINTS) * (1 + PAYMENTS // 2500)
 MEMBERS = -(-PAYMENTS // (ROUNDS * EACH))  # of a round
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
+@pytest.mark.race
 @pytest.mark.timeout(600 + PAYMENTS)
 class Faults(PaymentCase):
     def setUp(self):
@@ -136,7 +137,7 @@ class Faults(PaymentCase):
         self.assertEqual(self.chain.tribctl("books", "check")["differences"], [])
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 @pytest.mark.skipif("TRIB_PAYMENT_TIMES" not in os.environ, reason="TRIB_PAYMENT_TIMES is not set")
 class Speed(PaymentCase):
     def test_the_time_from_a_callback_to_a_sale_in_a_store(self):

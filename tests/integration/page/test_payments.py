@@ -25,7 +25,7 @@ from page_browser import AGENT
 from payment_case import GATEWAYS, WHY, PaymentCase
 
 
-@pytest.mark.slow(seconds=45)
+@pytest.mark.slow
 class Payments(PaymentCase):
     def visit(self, paid=0):
         member = self.card(paid)
@@ -621,6 +621,7 @@ class Payments(PaymentCase):
             self.assertLessEqual(driver.execute_script("return document.documentElement.scrollWidth"), 360)
         element.click()
 
+    @pytest.mark.extended
     @unittest.skipIf(console_case.lacking(), console_case.lacking())
     def test_a_member_pays_in_chromium_in_both_languages(self):
         member, visitor = self.visit()

@@ -15,7 +15,7 @@ from payment_case import PaymentCase
 SENT = ("sent", None)
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class ProviderFaults(PaymentCase):
     def break_providers(self, name, value):
         self.addCleanup(setattr, self.providers, name, getattr(self.providers, name))

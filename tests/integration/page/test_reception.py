@@ -12,7 +12,7 @@ from member_page import Visitor
 from message_case import as_uuid
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Reception(AppointmentCase):
     @classmethod
     def setUpClass(cls):

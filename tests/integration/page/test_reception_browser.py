@@ -7,7 +7,7 @@ from console_case import open_browser
 from page_browser import Phone
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.extended
 class InChromium(AppointmentCase):
     @classmethod
     def setUpClass(cls):

@@ -16,7 +16,7 @@ from renewal_case import PLANS, PRICE, RenewalCase
 NOTICE = "03-24 renewal-notice"
 
 
-@pytest.mark.slow(seconds=40)
+@pytest.mark.slow
 class Spring(RenewalCase):
     members, events = None, None
 
@@ -280,7 +280,7 @@ class Outage(RenewalCase):
         self.chain.start(self.chain.crm())
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.slow
 class Downtime(Outage):
     def test_n11_after_a_long_outage_a_new_notice_comes_first(self):
         member = self.subscriber()
@@ -294,7 +294,7 @@ class Downtime(Outage):
                          (["04-25 0 SUCCESS"], ["04-25 05-24 2500"], [NOTICE, "04-20 renewal-notice"]))
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 class Restore(Outage):
     def test_n13_after_a_restore_the_same_number_is_found_paid_and_a_cancellation_stands(self):
         member, cancelled = self.subscriber(faults=["pending never"]), self.subscriber()
@@ -324,7 +324,7 @@ class Restore(Outage):
         self.assertEqual((self.periods(called), self.refunded(self.numbers_of(called)[0])), ([], PRICE))
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.slow
 class Limit(Outage):
     def test_n17_at_online_s_limit_the_attempt_waits_and_the_member_learns_of_no_failure(self):
         member = self.subscriber("stored_value", paid=3000)

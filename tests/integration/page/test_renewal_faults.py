@@ -30,7 +30,8 @@ DAYS = {"03-24": ["renewal_after_decision"], "03-25": [], "03-29": ["renewal_aft
                   "payment_after_credit", "payment_after_commit"], "04-01": [], "04-03": []}
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
+@pytest.mark.race
 @pytest.mark.timeout(600 + RENEWALS)
 class Faults(RenewalCase):
     settle_s = 120 + RENEWALS // 10

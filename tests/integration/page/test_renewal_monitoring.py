@@ -13,7 +13,7 @@ from renewal_case import PRICE, RenewalCase
 EXIT_DIFFERENCE = 5
 
 
-@pytest.mark.slow(seconds=45)
+@pytest.mark.extended
 class Monitoring(RenewalCase):
     """It is 04-01. `late` is paid until 04-07, and `mute` gets no message."""
 

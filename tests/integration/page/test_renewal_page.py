@@ -18,7 +18,7 @@ from programs import pick_psql
 from renewal_case import PLANS, PRICE, RenewalCase
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.slow
 class BadInput(RenewalCase):
     def states(self, member):
         return sorted(s["state"] for s in self.chain.tribctl("renewal", "list", "--account", member["account"]))
@@ -190,7 +190,7 @@ class BadInput(RenewalCase):
         self.assertEqual(answers, ["success", "other_merchant", "bad_signature", "bad_signature", "doctype"])
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.slow
 class Month(RenewalCase):
     @classmethod
     def prepare_crm(cls):
@@ -271,7 +271,7 @@ class Month(RenewalCase):
             self.assertEqual(self.paid_until(external), "04-30")
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class InChromium(RenewalCase):
     def test_a_member_subscribes_and_cancels_with_three_taps_from_the_first_page(self):
         phone = open_browser(self.chain, self.addCleanup, Phone)

@@ -18,7 +18,7 @@ class RestoredChain(MessageChain, BackedUpChain):
     pass
 
 
-@pytest.mark.slow(seconds=40)
+@pytest.mark.extended
 class DatabaseAlone(PaymentCase):
     @staticmethod
     def new_chain():
@@ -63,7 +63,7 @@ class DatabaseAlone(PaymentCase):
                          [["5000"]])
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class Renewals(RenewalCase):
     def test_a_renewal_that_was_charged_since_the_dump_can_be_refunded(self):
         member = self.subscriber()
@@ -87,7 +87,7 @@ class Renewals(RenewalCase):
         self.assertEqual(self.refunded(number), PRICE)
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.extended
 class WholeMachine(RenewalCase):
     """The machine has HQ, the relay, ONLINE and trib-crm. The backup has the dump, the relay's keys, and trib-crm's
     data folder of a moment later."""

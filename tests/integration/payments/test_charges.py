@@ -71,7 +71,7 @@ class ChargeCase(StorePaymentCase):
                                                 f" AND evidence->>'payment_ref' = '{payment['payment_ref']}'")]
 
 
-@pytest.mark.slow(seconds=40)
+@pytest.mark.slow
 class Charges(ChargeCase):
     def test_case_02_a_customer_who_confirms_in_time_buys(self):
         payments = self.confirming()
@@ -295,7 +295,7 @@ class Charges(ChargeCase):
         self.assertEqual(refusals, ["no_payment_code", "no_merchant_for_code"])
 
 
-@pytest.mark.slow(seconds=40)
+@pytest.mark.extended
 class Restores(ChargeCase):
     @classmethod
     def new_chain(cls):

@@ -15,7 +15,7 @@ from store_payment_case import add_collecting
 POT, CARD_PIN, PAYMENTS = "6900000000109", "4826", "POST /v1/payments"
 
 
-@pytest.mark.slow(seconds=50)
+@pytest.mark.extended
 class CounterPayments(PageCase):
     catalog = CATALOG + f"POT,紫砂壶,Teapot,ware,100,{POT},\n"
     rules = {**RULES, "tiers": [{"name": "gold"}],

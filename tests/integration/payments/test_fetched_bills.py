@@ -26,7 +26,7 @@ def line(n, days_ago, amount=100, number=None):
     return Line("09:00:00", "0101", f"42{n}", number or f"X{n}", amount, day=ago(days_ago))
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.slow
 class FetchedBills(StorePaymentCase):
     stores = 2
 

@@ -24,7 +24,7 @@ def bare(pem):
     return "".join(pem.splitlines()[1:-1])
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.slow
 class ProviderSettings(PaymentCase):
     """lin proposes, and zhao approves. The chain begins with the settings of crm.conf and its key files."""
 

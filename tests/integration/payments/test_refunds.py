@@ -84,7 +84,7 @@ class RefundCase(StorePaymentCase):
             {"tender": payment["tender"], "amount": amount, "payment_ref": payment["payment_ref"]}]))
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.slow
 class Refunds(RefundCase):
     stores = 3
     rules = {**RULES, "tiers": [{"name": "gold"}],
@@ -314,7 +314,7 @@ class Refunds(RefundCase):
         self.assertEqual((self.kept(payment), self.requests(payment)), (0, 4))
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.slow
 class Disasters(RefundCase):
     stores = 2
 

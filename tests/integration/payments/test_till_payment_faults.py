@@ -139,7 +139,8 @@ class Cashier:
             self.serve()
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.extended
+@pytest.mark.race
 @pytest.mark.timeout(600 + PAYMENTS // 5)
 class Faults(StorePaymentCase):
     stores, crm_settings = 2, {"confirm_seconds": 3}

@@ -36,7 +36,7 @@ class PaymentChain(CounterChain, MessageChain):
         return hq
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.slow
 class Payments(StorePaymentCase):
     crm_settings = {"confirm_seconds": 300}
     orders = set()  # of all tests

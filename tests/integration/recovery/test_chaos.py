@@ -39,7 +39,8 @@ except sqlite3.Error as error:
 """
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
+@pytest.mark.seeded
 class Killed(unittest.TestCase):
     """A short run; tests/chaos/run makes longer ones."""
 
@@ -79,6 +80,7 @@ class Killed(unittest.TestCase):
         rows[:] = true
 
 
+@pytest.mark.race
 class PowerCuts(unittest.TestCase):
     """The chaos tests' simulated disk, under a database that waits for it and one that does not."""
 

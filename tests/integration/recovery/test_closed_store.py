@@ -8,7 +8,7 @@ from incarnations_case import REASON, IncarnationsCase
 LINES = [{"sku": "tea", "qty": 3000, "amount": 900}, {"sku": "cup", "qty": 1000, "amount": 2000}]
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.slow
 class Closed(IncarnationsCase):
     def close(self, *options):
         return self.chain.tribctl("store", "close", self.code, "--yes", *options, *REASON)

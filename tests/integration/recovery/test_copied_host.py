@@ -7,7 +7,7 @@ from harness import wait_until
 from incarnations_case import REASON
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class Copied(ClonesCase):
 
     def test_the_copy_appends_nothing_and_an_exception_names_both(self):
@@ -53,7 +53,6 @@ class Copied(ClonesCase):
         self.wait_incarnations(("active", 700))
         self.prove()
 
-    @pytest.mark.slow(seconds=10)
     def test_relay_and_hq_restart_and_still_know_the_newest_run(self):
         first = self.wait_known()
         image = self.image()
@@ -98,7 +97,7 @@ class Copied(ClonesCase):
         self.prove("journal_copied")
 
 
-@pytest.mark.slow(seconds=42)
+@pytest.mark.slow
 class Quiet(ClonesCase):
     """HQ waits for only a second of silence."""
 

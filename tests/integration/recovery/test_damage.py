@@ -9,6 +9,8 @@ import random
 import signal
 import unittest
 
+import pytest
+
 from harness import seeds
 from store_case import Store
 
@@ -110,9 +112,11 @@ class Damage(unittest.TestCase):
         print(dict(counts))
         return counts
 
+    @pytest.mark.seeded
     def test_a_flipped_bit_is_harmless_or_reported(self):
         self.assertIn("corrected", self.outcomes(flipped, FLIPS))
 
+    @pytest.mark.seeded
     def test_greater_damage_is_harmless_or_reported(self):
         self.assertIn("journal_salvaged", self.outcomes(damaged, 2 * FLIPS))
 

@@ -15,7 +15,7 @@ from harness import BUILD, wait_until
 from incarnations_case import findings
 
 
-@pytest.mark.slow(seconds=50)
+@pytest.mark.extended
 class Damaged(ClonesCase):
     """A card has 1000, and that is booked."""
 

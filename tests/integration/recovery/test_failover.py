@@ -62,7 +62,8 @@ class FailoverCase(Numbered, Examining):
             "order_no": f"o{next(self.numbers)}", "card_no": card, "amount": 500})[0] == 201, 120)
 
 
-@pytest.mark.slow(seconds=19)
+@pytest.mark.extended
+@pytest.mark.race
 class Waiting(FailoverCase):
     """The first trib-hq is active at the beginning and at the end of each test."""
 
@@ -208,7 +209,8 @@ class Waiting(FailoverCase):
         self.chain.sql("SELECT pg_reload_conf()")
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.extended
+@pytest.mark.race
 class Records(FailoverCase):
     def test_the_standbys_records_outlast_the_active_process_and_a_restore(self):
         chain = self.chain = self.enterContext(BackedUpChain(stores=1))
@@ -244,6 +246,8 @@ class Records(FailoverCase):
         self.finds(standby, "books_other_database")
 
 
+@pytest.mark.extended
+@pytest.mark.race
 class Promotion(FailoverCase):
     """The primary and the active trib-hq are lost while region 2 is offline."""
 
@@ -265,7 +269,6 @@ class Promotion(FailoverCase):
         self.replica.ask("SELECT pg_promote()")
         wait_until(lambda: mode_of(self.standby) == "normal")
 
-    @pytest.mark.slow(seconds=25)
     def test_the_standby_continues_on_the_promoted_replica_without_an_operator(self):
         self.sell_elsewhere("0101", "0102")
 
@@ -275,7 +278,6 @@ class Promotion(FailoverCase):
         self.assertIn("event=books_continued unreported=1", self.log(self.standby))
         self.assertEqual(self.chain.sql("SELECT kind FROM trib.exception"), [])
 
-    @pytest.mark.slow(seconds=10)
     def test_the_standby_waits_for_the_offline_region_if_the_replica_is_behind(self):
         self.replica.set("synchronous_standby_names", "")
         self.replica.ask("ALTER SYSTEM SET primary_conninfo = ''")
@@ -289,7 +291,8 @@ class Promotion(FailoverCase):
 
 
 @needs_patroni
-@pytest.mark.slow(seconds=60)
+@pytest.mark.extended
+@pytest.mark.race
 class UnderPatroni(FailoverCase):
     def run_chain(self, *args):
         return run_program([os.path.join(TOP, "deploy/chain"), *args, "--dir", self.dir], {"TRIB_BUILD": BUILD}, 400)

@@ -145,11 +145,13 @@ class PointCase(FaultCase):
         self.assertEqual(status, 0, output)
 
 
-@pytest.mark.slow(seconds=21)
+@pytest.mark.extended
+@pytest.mark.race
 class KilledAtPersistPoints(PointCase):
     """kill -9 at each persist point of each daemon."""
 
 
+@pytest.mark.seeded
 class PowerCutAtStorePoints(PointCase):
     """At each point of a running store, a part of what it has not synced is lost too.
     test_store_upgrade.py has the point of its start."""
@@ -210,16 +212,10 @@ class TillThread:
             raise self.failure
 
 
-SLOW_POINTS = {("relay.before_commit", 5): 14, ("relay.before_forward", 1): 17, ("relay.before_forward", 5): 18,
-               ("hq.before_commit", 5): 10}  # seconds
-
-
 def add_point(point, passes, publishes=False, case=KilledAtPersistPoints):
     """A test of one fault point at its nth pass."""
     def test(self):
         self.die_at(f"{point}:{passes}", self.publish if publishes else lambda: None)
-    if (point, passes) in SLOW_POINTS:
-        test = pytest.mark.slow(seconds=SLOW_POINTS[point, passes])(test)
     setattr(case, f"test_{point.replace('.', '_')}_pass_{passes}", test)
 
 
@@ -237,7 +233,8 @@ for name in ("store.before_append", "store.mid_append", "store.after_append",
     add_point(name, 5, case=PowerCutAtStorePoints)
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.extended
+@pytest.mark.race
 class PostgresGoesAway(FaultCase):
     """HQ without its database, for a while or in mid-batch."""
 
@@ -312,7 +309,7 @@ class PostgresGoesAway(FaultCase):
         self.prove()
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class CalmStops(FaultCase):
     """SIGTERM finishes what was acknowledged and exits 0."""
 

@@ -13,7 +13,7 @@ from wants_case import Store, WantsCase
 from wire import entries
 
 
-@pytest.mark.slow(seconds=28)
+@pytest.mark.slow
 class Honest(IncarnationsCase):
     def come_back(self):
         self.chain.heal(self.host)
@@ -115,7 +115,7 @@ class Honest(IncarnationsCase):
         self.assertIn(("store_without_host", self.code), findings(self.chain.hq()))
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class Lying(WantsCase):
     n_stores = 4
 

@@ -87,7 +87,7 @@ class BackupCase(unittest.TestCase):
                          [[str(balance)]])
 
 
-@pytest.mark.slow(seconds=45)
+@pytest.mark.extended
 class Lost(BackupCase):
 
     def trade(self, code, is_over):
@@ -137,7 +137,7 @@ class Lost(BackupCase):
         self.backup("--dir", *glob.glob(f"{self.second}/before-*"), "restore", f"{self.second}/earlier")
 
 
-@pytest.mark.slow(seconds=88)
+@pytest.mark.extended
 class Watched(BackupCase):
 
     def test_a_receiver_that_hangs_is_left_out_until_it_has_caught_up(self):

@@ -8,7 +8,7 @@ from harness import http, wait_until
 from incarnations_case import REASON, IncarnationsCase
 
 
-@pytest.mark.slow(seconds=33)
+@pytest.mark.slow
 class Dead(IncarnationsCase):
     def test_the_command_asks_back_and_can_be_repeated(self):
         self.card(self.host, 1234)
@@ -96,7 +96,7 @@ class Dead(IncarnationsCase):
         self.prove()
 
 
-@pytest.mark.slow(seconds=11)
+@pytest.mark.slow
 class ComesBack(IncarnationsCase):
     def test_h8_late_sales_take_what_is_stranded(self):
         card = self.card(self.host, 2000)
@@ -159,12 +159,10 @@ class ComesBack(IncarnationsCase):
             self.sell(self.other, card, self.of_card(card))
         return balances
 
-    @pytest.mark.slow(seconds=16)
     def test_before_the_release(self):
         self.assertEqual(self.comes_back_through_a_relay_that_was_offline(False), (3500, 7000))
         self.prove("refunded_twice", loss=2000)
 
-    @pytest.mark.slow(seconds=10)
     def test_after_the_release(self):
         self.assertEqual(self.comes_back_through_a_relay_that_was_offline(True), (5000, 7000))
         self.prove("refunded_twice", "spent_twice", loss=3500)

@@ -9,7 +9,7 @@ from doctor_case import Examining
 from harness import Chain, ChainError, http, wait_until
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.extended
 class LostKeys(Examining):
     @classmethod
     def setUpClass(cls):

@@ -11,7 +11,7 @@ from harness import http, wait_until
 from ports import free_port
 
 
-@pytest.mark.slow(seconds=17)
+@pytest.mark.extended
 class LostRelay(AssignmentCase):
     """Stores 0101 and 0201, each with a relay."""
 
@@ -22,7 +22,6 @@ class LostRelay(AssignmentCase):
     def incarnations(self):
         return [(x["state"], x["held"]) for x in self.chain.tribctl("store", "incarnations", "0101")]
 
-    @pytest.mark.slow(seconds=10)
     def test_stores_find_a_new_relay_at_the_old_address_and_then_one_elsewhere(self):
         self.refused("no relay yet", "region", "replace", "3")
         self.refused("region replace", "region", "enroll", "1")

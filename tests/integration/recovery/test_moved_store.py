@@ -11,7 +11,7 @@ RULES = {"name": "by region", "account_types": [{"name": "default"}],
          "promotions": [{"id": "south", "type": "percentage", "value": 10, "regions": ["2"]}]}
 
 
-@pytest.mark.slow(seconds=7)
+@pytest.mark.extended
 class MovedStore(AssignmentCase):
     """Stores 0101 and 0201, each with a relay."""
 
@@ -28,7 +28,6 @@ class MovedStore(AssignmentCase):
         return self.order("0101", "sales", amount=1000,
                           lines=[{"sku": "tea", "qty": 1000, "amount": 1000}])["payable"]
 
-    @pytest.mark.slow(seconds=17)
     def test_a_store_leaves_a_relay_that_is_offline_with_a_full_spool(self):
         self.fill_spool("0101", 200)
         self.move(2)
@@ -55,7 +54,6 @@ class MovedStore(AssignmentCase):
         self.chain.wait_booked()
         self.prove(11500)
 
-    @pytest.mark.slow(seconds=10)
     def test_each_sale_is_priced_again_by_the_region_that_its_store_knew(self):
         path = os.path.join(self.chain.dir, "rules.json")
         with open(path, "w", encoding="ascii") as f:

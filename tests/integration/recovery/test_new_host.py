@@ -22,7 +22,7 @@ def wait_released(chain, code):
     wait_until(lambda: not any(x["held"] for x in chain.tribctl("store", "incarnations", code)))
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.slow
 class NewHost(IncarnationsCase):
     def next_host(self, history="complete"):
         """The store's host dies when all is booked. Returns the next one, when its history is so."""
@@ -196,7 +196,6 @@ class NewHost(IncarnationsCase):
         self.sell(new, "7001", 100, pin="1234")
         self.prove()
 
-    @pytest.mark.slow(seconds=10)
     def test_a_day_is_closed_over_all_incarnations_and_stays_closed(self):
         card = self.card(self.host, 9000)
         sales = [self.sell(self.host, card, 10) for _ in range(600)]  # more than a page
@@ -237,7 +236,7 @@ class NewHost(IncarnationsCase):
 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
-@pytest.mark.slow(seconds=3)
+@pytest.mark.slow
 class NextMorning(unittest.TestCase):
     def test_a_till_with_daily_numbers_repeats_yesterday_s_request(self):
         chain = self.enterContext(ClockChain(stores=1, regions=1, online_wait_ms=5000))

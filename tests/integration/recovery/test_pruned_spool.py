@@ -61,7 +61,7 @@ class PrunedCase(RestoreCase):
             self.spend(self.b, self.number, 1000)
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.extended
 class StoreRestored(PrunedCase):
 
     def put_back(self, host, image):
@@ -98,7 +98,6 @@ class StoreRestored(PrunedCase):
         self.spend(self.b, self.number, 1000)
         self.prove()
 
-    @pytest.mark.slow(seconds=15)
     def test_a_host_that_is_restored_gets_its_history_and_a_new_host_its_messages(self):
         chain, image = self.chain, f"{self.chain.dir}/image"
         chain.restart_with(chain.hq(), "clone_quiet_s = 1")
@@ -121,7 +120,7 @@ class StoreRestored(PrunedCase):
         self.assertEqual(chain.tribctl_status("books", "check")[0], 0)
 
 
-@pytest.mark.slow(seconds=40)
+@pytest.mark.extended
 class HqRestored(PrunedCase):
 
     def test_the_hosts_deliver_what_the_relay_has_pruned(self):

@@ -121,7 +121,7 @@ class ReplicaCase(HqCase):
         return Metrics(self.chain.hq()["url"])
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.extended
 class Reading(ReplicaCase):
     lag_s = 4
 
@@ -184,7 +184,7 @@ class Reading(ReplicaCase):
         self.assertEqual([row["principal"] for row in json.loads(run().stdout)], [4000, 4000])
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class Failing(ReplicaCase):
     def interrupt(self, fault):
         """Let the fault happen while all four kinds of work run on the replica. Returns their results."""
@@ -222,7 +222,7 @@ class Failing(ReplicaCase):
         self.from_replica(*WORK["report"])
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.extended
 class Foreign(ReplicaCase):
     def test_a_leftover_of_the_last_primary_is_not_read_and_neither_is_a_promoted_one(self):
         self.replica.ask("ALTER SYSTEM SET primary_conninfo = ''")

@@ -13,7 +13,7 @@ from programs import pick_psql, run_program
 POSTGRES = f"{TOP}/deploy/postgres.sh"
 
 
-@pytest.mark.slow(seconds=48)
+@pytest.mark.extended
 class Restored(Examining):
     """A chain, and a second server of PostgreSQL."""
 

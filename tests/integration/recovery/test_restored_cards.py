@@ -15,7 +15,7 @@ TABLES = ("SELECT card, trib.root(account), state, no FROM trib.card_state WHERE
           "SELECT account, sum(principal) FROM trib.holding WHERE principal <> 0 GROUP BY 1")
 
 
-@pytest.mark.slow(seconds=75)
+@pytest.mark.extended
 class Restored(Cards, RestoreCase):
 
     def manage(self, host, what, **body):

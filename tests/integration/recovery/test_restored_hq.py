@@ -21,7 +21,7 @@ STATE = (
 MESSAGES = "SELECT store, incarnation, seq, bytes, part, signed FROM trib.down_log"
 
 
-@pytest.mark.slow(seconds=162)
+@pytest.mark.slow
 class AfterABusyDay(RestoreCase):
     """The dump is older than a new relay, a new store, new rules, a replaced host and a revoked store."""
 
@@ -142,7 +142,7 @@ class AfterABusyDay(RestoreCase):
         self.assertEqual(self.of_card(card), 50)
 
 
-@pytest.mark.slow(seconds=44)
+@pytest.mark.extended
 class WithAnOfflineRegion(RestoreCase):
 
     def test_a_user_goes_on_and_what_is_granted_twice_is_the_chains_loss(self):

@@ -34,10 +34,9 @@ class RestoredCase(ClonesCase):
         self.restore(self.yesterday)
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.extended
 class Restored(RestoredCase):
 
-    @pytest.mark.slow(seconds=14)
     def test_H9_with_the_line_up_it_goes_on_holding_nothing(self):
         self.restore(self.yesterday)
         self.wait_incarnation(self.host, 2)
@@ -50,7 +49,6 @@ class Restored(RestoredCase):
         self.assertTrue(os.path.exists(os.path.join(self.host["data"], "journal.old-1.db")))
         self.prove("journal_copied")
 
-    @pytest.mark.slow(seconds=10)
     def test_it_goes_on_also_if_the_journal_has_the_columns_of_the_next_release(self):
         with contextlib.closing(outputs.database(os.path.join(self.yesterday, "journal.db"))) as db:
             (version,), = db.execute("PRAGMA user_version")
@@ -76,7 +74,6 @@ class Restored(RestoredCase):
         self.top_up(self.host, self.old, 100, headers={"Trib-Witness": witness})
         self.prove("journal_copied")
 
-    @pytest.mark.slow(seconds=12)
     def test_without_a_witness_all_of_the_wrong_branch_is_booked(self):
         self.restore_without_line()
         new, phone = f"7{self.code}", "13800138000"
@@ -128,7 +125,7 @@ class Restored(RestoredCase):
         self.prove("journal_copied")
 
 
-@pytest.mark.slow(seconds=14)
+@pytest.mark.extended
 class Entitlements(RestoredCase):
 
     def quote(self):
@@ -166,7 +163,8 @@ class Entitlements(RestoredCase):
         self.prove("journal_copied")
 
 
-@pytest.mark.slow(seconds=17)
+@pytest.mark.extended
+@pytest.mark.race
 class Killed(RestoredCase):
 
     def die_at(self, node, point):

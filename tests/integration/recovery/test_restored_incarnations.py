@@ -9,7 +9,7 @@ from restore_case import RestoreCase
 from tier_rules import RULES, publish
 
 
-@pytest.mark.slow(seconds=160)
+@pytest.mark.extended
 class Gone(RestoreCase):
 
     def test_only_another_database_waits_for_a_region_that_is_offline(self):

@@ -21,7 +21,7 @@ class Epochs(RelayCase):
         self.assertEqual(self.hq.router.expect("ack", where=lambda a: a.stage == RELAYED).stream.node, self.b.node)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Claims(WantsCase):
 
     def test_a_mere_claim_to_know_more_holds_up_no_other_store(self):

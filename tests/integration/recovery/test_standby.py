@@ -10,7 +10,7 @@ from standby import Standby
 from wants_case import WantsCase
 
 
-@pytest.mark.slow(seconds=35)
+@pytest.mark.extended
 class WithStandby(WantsCase):
     """Each test has a standby of its own, and cards with their value in the pool."""
 

@@ -12,7 +12,7 @@ from wire import entries
 DAY_MS = 86400000
 
 
-@pytest.mark.slow(seconds=13)
+@pytest.mark.slow
 class ShutOut(IncarnationsCase):
     @classmethod
     def setUpClass(cls):
@@ -120,7 +120,7 @@ class AtTheTill(IncarnationsCase):
         self.prove("quota_exceeded", "store_limit_half", "store_limit_reached")
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.slow
 class Table(WantsCase):
     """A host that signs well and lies: each test takes a new one. Store `a` is honest."""
 
@@ -165,6 +165,7 @@ class Table(WantsCase):
                        f" minute - interval '{hours} hours', incarnation, fen, receipts, own_fen, points"
                        " FROM d ORDER BY minute")
 
+    @pytest.mark.race
     def test_400_cards_at_once_and_a_restart(self):
         cards, got = [f"many{i}" for i in range(400)], 0
         self.fill_pool(cards, 11000)
@@ -186,7 +187,6 @@ class Table(WantsCase):
         self.assertEqual([self.takes("back more", fen) for fen in (701, 700)], [False, True])
         self.ends_with("store_limit_half", "store_limit_reached")
 
-    @pytest.mark.slow(seconds=15)
     def test_60_days_just_below_the_limit_do_not_raise_it(self):
         cards, thief = [f"daily{i}" for i in range(184)], self.thief
         self.fill_pool(cards, 400000)

@@ -16,7 +16,7 @@ PIN = "271828"
 RIGHT, WRONG, LOCKED, REFUSED, USED_UP = 1, 2, 3, 4, 5
 
 
-@pytest.mark.slow(seconds=21)
+@pytest.mark.slow
 class Stores(IncarnationsCase):
     def setUp(self):
         super().setUp()
@@ -130,7 +130,7 @@ class Stores(IncarnationsCase):
         self.prove()
 
 
-@pytest.mark.slow(seconds=18)
+@pytest.mark.slow
 class Guessers(WantsCase):
     """The test plays the relay, and hosts that sign well."""
 
@@ -154,6 +154,7 @@ class Guessers(WantsCase):
     def found(self, store, card, pin):
         return store.verdict(self.ask(store, card, pin)).pin
 
+    @pytest.mark.race
     def test_20_stores_at_once_have_five_tries(self):
         self.open("crowd")
         self.stores += tuple(Store(self.chain, self.relay, f"01{i:02d}") for i in range(4, 22))

@@ -10,7 +10,7 @@ import pytest
 from harness import Chain, wait_until
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow
 class Rollback(unittest.TestCase):
     """After HQ has booked more, the store's data are replaced by an older copy."""
 

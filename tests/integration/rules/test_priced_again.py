@@ -142,7 +142,7 @@ class PricedAgain(PricedCase):
         self.prove()
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow
 class WrongBooks(PricedCase):
     """The test leaves a wrong entry in the books, so it has a chain of its own."""
 

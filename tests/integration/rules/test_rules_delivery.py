@@ -27,7 +27,7 @@ def price_list(n, name, first=100):
         f"{name}{i * 7919:012},{100 + i * 31 % 9000}\n" for i in range(n))
 
 
-@pytest.mark.slow(seconds=14)
+@pytest.mark.slow
 class Delivery(unittest.TestCase):
     """Two stores that were enrolled after a set in parts was published. The last test keeps the relay."""
 

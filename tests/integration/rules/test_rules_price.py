@@ -11,6 +11,8 @@ import subprocess
 import sys
 import unittest
 
+import pytest
+
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "lib"))  # when run as a program
 
 import price_carts
@@ -69,6 +71,7 @@ class Scratch(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.dir)
 
 
+@pytest.mark.seeded
 class Random(Scratch):
     """Random receipts and rules."""
 

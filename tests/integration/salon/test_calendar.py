@@ -19,7 +19,7 @@ def with_class(seats=12, room=YOGA):
             "resource_details": [{"name": room, "seats": seats, "hours": {"mon": ["19:00-20:00"]}}]}
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class Calendar(AppointmentCase):
     def outcome(self, path, body):
         """The resource that was taken, or the error's code."""

@@ -43,7 +43,7 @@ class GymCase(SalonCase):
         return self.at_hq("GET", f"reports/{path}")
 
 
-@pytest.mark.slow(seconds=8)
+@pytest.mark.slow
 class OneDay(GymCase):
     @pytest.mark.quick
     def test_g17_three_entries_cost_two_and_one_more_costs_its_price(self):
@@ -142,7 +142,7 @@ class OneDay(GymCase):
         self.check_in(self.a, other, "towel", expect="card_blocked")
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow
 class AgreedPrice(GymCase):
     def test_g14_a_year_at_an_agreed_price_is_refunded_by_what_was_paid(self):
         card = self.new_card()
@@ -157,7 +157,7 @@ class AgreedPrice(GymCase):
         self.assertEqual((change["sku"], change["difference"]), ("gold-year", -66000))
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow
 class NextWeek(GymCase):
     def test_an_offline_store_knows_when_periods_and_pauses_begin_and_end(self):
         ends, renewed, away, back = self.new_card(), self.new_card(), self.member(), self.member()

@@ -15,7 +15,7 @@ GYM = {**RULES, "counter": {"catalog": "catalog.csv"}, "prices": [], "tiers": [{
        "memberships": [{**GOLD_YEAR, "min_price": 300000, "includes": [{"sku": "entry", "per_day": 1}]}]}
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 class GymDay(PageCase):
     catalog, rules = CATALOG, GYM
 

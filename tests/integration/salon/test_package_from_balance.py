@@ -11,7 +11,7 @@ PIN = "482913"
 WECHAT = {"paid": 49900, "tender": "wechat", "payment_ref": "W1"}
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.slow
 class PackageFromBalance(SalonCase):
     def setUp(self):
         super().setUp()

@@ -68,7 +68,7 @@ class PauseCase(SalonCase):
         return [int(rows[month]) for month in months]
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.slow
 class Summer(PauseCase):
     failures = None
 
@@ -240,7 +240,7 @@ class Summer(PauseCase):
         self.assertEqual(self.open_exceptions(), [])
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.slow
 class MissedReturn(PauseCase):
     def test_a_refund_of_used_days_is_an_exception_until_it_is_cancelled(self):
         card, sale = self.holder()
@@ -266,7 +266,7 @@ class MissedReturn(PauseCase):
         self.assertEqual(self.open_exceptions(), [])
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.slow
 class OneDay(PauseCase):
 
     @pytest.mark.quick

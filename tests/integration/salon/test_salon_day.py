@@ -25,7 +25,7 @@ class SalonChain(counter_case.CounterChain, OneDayChain, MessageChain):
     pass
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 @unittest.skipIf(lacking(), lacking())
 class SalonDay(AppointmentCase):
     @staticmethod

@@ -74,7 +74,7 @@ class TransferCase(SalonCase):
                           tenders=[{"type": "stored_value", "amount": 120000}, {"type": "cash", "amount": 246000}])
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.slow
 class Transfers(TransferCase):
 
     def postings(self):
@@ -378,6 +378,7 @@ class Transfers(TransferCase):
 
         self.assertEqual(status, 5, output)
 
+    @pytest.mark.race
     def test_a_use_that_races_with_a_transfer_is_served_or_transferred(self):
         """The delay only varies the race: the checks hold for any order."""
         prng, served = random.Random(RACES), 0
@@ -399,7 +400,7 @@ class Transfers(TransferCase):
             self.assertTrue(0 < served < RACES, "only one order has occurred")
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.slow
 class Later(TransferCase):
 
     def test_g16_the_days_left_of_a_year_card_go_to_the_receiver(self):
@@ -427,7 +428,7 @@ class Later(TransferCase):
                          [(0, 0, 3660), (181000, 0, 0)])
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.slow
 class Claimed(TransferCase):
 
     def test_a_package_that_was_cancelled_onto_the_card_is_paid_out_without_a_closing(self):
@@ -448,7 +449,7 @@ class Claimed(TransferCase):
         self.assertEqual((self.close(giver), self.overpaid(giver)), (70000, []))
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.slow
 class ExpiredBonus(TransferCase):
     rules = {**RULES, "top_ups": [{**RULES["top_ups"][0], "expires_days": 30}]}
 
@@ -482,7 +483,7 @@ class ExpiredBonus(TransferCase):
         self.assertEqual([self.overpaid(giver) for giver in (*givers, online, offline)], [[]] * 5 + [[13317]])
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 class Restored(TransferCase):
 
     def test_transfers_and_what_followed_them_survive_a_restore(self):

@@ -32,7 +32,7 @@ class Reported:
             f"SELECT store FROM book.exception WHERE kind = '{kind}' AND state = 'open'")}
 
 
-@pytest.mark.slow(seconds=3)
+@pytest.mark.extended
 class Greedy(Reported, WantsCase):
     """0103 is the thief; 0101 and 0102 are honest."""
 
@@ -137,7 +137,7 @@ class PatienceCase(Reported, WantsCase):
         self.b.verdict(self.b.want(card))
 
 
-@pytest.mark.slow(seconds=3)
+@pytest.mark.extended
 class PatienceAtTheStart(PatienceCase):
     """This test needs its own chain, in which no store has applied anything yet."""
 
@@ -155,7 +155,7 @@ class PatienceAtTheStart(PatienceCase):
                                                                                 store.code)], [])
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.extended
 class Patience(PatienceCase):
     def test_a_store_that_ignores_recalls_for_a_minute_is_named_and_asked_no_more(self):
         card = "60010001"
@@ -259,7 +259,7 @@ class Peer(Store):
         self.relay.pump(lambda: self.is_open, "the relay's welcome")
 
 
-@pytest.mark.slow(seconds=13)
+@pytest.mark.extended
 class Neighbours(Reported, unittest.TestCase):
     """Two stores at work behind a relay; the tests take over 0103 and 0104."""
 

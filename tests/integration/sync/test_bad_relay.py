@@ -67,7 +67,7 @@ class Up(BadRelayCase):
         self.chain.wait_booked(30)  # the store sent it again
         self.recovers()
 
-    @pytest.mark.slow(seconds=15)
+    @pytest.mark.slow
     def test_stores_swapped(self):
         def rename(batch):
             batch.stream.node = self.nodes["0102"]
@@ -79,7 +79,7 @@ class Up(BadRelayCase):
         self.assertEqual((self.booked("0101"), self.booked("0102")), (before, other))
         self.recovers()
 
-    @pytest.mark.slow(seconds=15)
+    @pytest.mark.slow
     def test_forged_signature(self):
         def forge(batch):
             batch.head.CopyFrom(self.relay.sign_key.sign("trib.head.v1", batch.head.payload))
@@ -106,7 +106,7 @@ class Up(BadRelayCase):
         self.recovers()
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow
 class Down(BadRelayCase):
     """The relay lies to the stores."""
 

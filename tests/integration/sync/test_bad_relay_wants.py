@@ -100,7 +100,7 @@ class WantsCase(BadRelayCase):
         self.assertEqual(status, 0, output)
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class Swaps(WantsCase):
     """The relay sends one store's messages to the other."""
 
@@ -154,7 +154,7 @@ class Swaps(WantsCase):
             self.assertEqual(sum(self.held(cards[code]).values()), paid)
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class Replays(WantsCase):
     """The relay sends old messages again."""
 
@@ -209,7 +209,7 @@ class Replays(WantsCase):
         self.prove()
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class Delays(WantsCase):
     """The relay keeps HQ's messages to one store back for a while."""
 

@@ -30,7 +30,7 @@ def frozen(pid):
         os.kill(pid, signal.SIGCONT)
 
 
-@pytest.mark.slow(seconds=11)
+@pytest.mark.slow
 class Bounds(WantsCase):
     """Each test has accounts of its own."""
 
@@ -133,7 +133,6 @@ class Bounds(WantsCase):
         self.assertEqual(self.b.verdict(self.b.want(card)).facts.points, HELD_MAX)
         self.prove()
 
-    @pytest.mark.slow(seconds=11)
     def test_a_store_whose_points_overflow_stops_alone(self):
         """Points on their way to a store must arrive with its next entry, even if that goes into
         quarantine. With nine million entries a store could have so many that they do not fit."""

@@ -175,7 +175,7 @@ class Holdings(unittest.TestCase):
         self.assertEqual((repeated.status, repeated.is_replay), (201, True))
         self.assertEqual(repeated.body["txn"], done.body["txn"])
 
-    @pytest.mark.slow(seconds=16)
+    @pytest.mark.slow
     def test_what_an_offline_home_took_in_may_be_there(self):
         card = self.card()
         self.chain.wait_booked()
@@ -269,6 +269,7 @@ class Holdings(unittest.TestCase):
             thread.join()
         return answers
 
+    @pytest.mark.race
     def test_two_stores_after_one_account_at_once_overdraw_nothing(self):
         for n in range(5):
             card = self.card(10000, name=n)
@@ -292,7 +293,7 @@ class Holdings(unittest.TestCase):
         self.assertEqual(answer.status, 201, answer)
         self.assertEqual(answer.body["balance"]["principal"], 0)
 
-    @pytest.mark.slow(seconds=14)
+    @pytest.mark.slow
     def test_a_storm_of_recalls(self):
         cards = [f"storm-{n}" for n in range(STORM_CARDS)]
 
@@ -401,6 +402,7 @@ class Holdings(unittest.TestCase):
         answer = self.refund(AWAY, self.card(), "01-01", "S1")
         self.assertEqual((answer.code, answer.error["param"]), ("bad_value", "of.store"))
 
+    @pytest.mark.race
     def test_racing_refunds_give_the_receipt_once(self):
         for n in range(5):
             card = self.card(5000, name=n)

@@ -15,7 +15,7 @@ def body_of(sale, amount):
                             paid_out=[entries().Tender(type="cash", amount=amount)])
 
 
-@pytest.mark.slow(seconds=7)
+@pytest.mark.slow
 class HostileRefunds(HostileCase):
     """Each test takes over one or two of the stores."""
 

@@ -11,7 +11,7 @@ from hostile import DAY, NOW_MS, FakeRelay, HostileCase
 from wire import entries, envelope
 
 
-@pytest.mark.slow(seconds=7)
+@pytest.mark.slow
 class Hostile(HostileCase):
     """Each test takes over one of the stores."""
 

@@ -79,7 +79,7 @@ class Api:
         return status, answer
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class RuleSize(Api, unittest.TestCase):
     """The largest rule set of one message, and one byte more."""
 
@@ -126,7 +126,7 @@ class RuleSize(Api, unittest.TestCase):
                 "rules_version"] == v, 30, "the store runs these rules, which")
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class OneBatch(Api, unittest.TestCase):
     """The test plays a relay that has pruned a down log of several batches."""
 
@@ -153,7 +153,7 @@ class OneBatch(Api, unittest.TestCase):
         self.assertEqual(relay.expect("batch").first_seq, end + 1)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class BackupReports(unittest.TestCase):
     """The test plays a relay that can prune its spool."""
 
@@ -410,7 +410,7 @@ class Link(Api, unittest.TestCase):
         self.assertEqual(ask(self.relay, unknown), "bad_code")
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.extended
 class FullRegion(Api, unittest.TestCase):
     """A region with as many stores as its roster can name."""
 

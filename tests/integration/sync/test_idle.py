@@ -12,7 +12,7 @@ from tills import Card, Lane
 IDLE_DAYS = 180  # unless the rules of an account type say otherwise
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class Idle(unittest.TestCase):
     """All machines are switched off, and on again days later."""
 

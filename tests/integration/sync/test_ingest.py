@@ -24,7 +24,8 @@ from hq_alone import HqAlone  # noqa: E402
 STORES, ENTRIES, BATCH = 20, 1000, 100
 
 
-@pytest.mark.slow(seconds=27)
+@pytest.mark.extended
+@pytest.mark.race
 class FullSpool(unittest.TestCase):
     """Twenty stores come back at once."""
 
@@ -134,7 +135,6 @@ class FullSpool(unittest.TestCase):
             wait_for_copy(3)
         self.finish(feed)
 
-    @pytest.mark.slow(seconds=16)
     def test_small_rows_are_joined_when_their_day_is_over(self):
         """Two stores send a few entries at a time, all of one day that is long ago."""
         self.hq.stop()
@@ -165,7 +165,6 @@ class FullSpool(unittest.TestCase):
                               " WHERE reason = 'refused' GROUP BY store")
         self.assertEqual([row[0] for row in refused], ["1005"])
 
-    @pytest.mark.slow(seconds=10)
     def test_the_database_is_lost(self):
         """PostgreSQL crashes, twice."""
         feed = self.start_feed()

@@ -13,7 +13,7 @@ LINES = 350  # of a receipt that is nearly as large as a till may send
 LOTS = 512  # that pay for it; with them its entry is nearly as large as any may be
 
 
-@pytest.mark.slow(seconds=66)
+@pytest.mark.extended
 class Lines(unittest.TestCase):
     """One chain; each test makes another of its lines bad."""
 

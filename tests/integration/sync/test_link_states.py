@@ -21,7 +21,7 @@ class AgingChain(ClockChain):
 
 
 @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class LinkStates(unittest.TestCase):
 
     @classmethod

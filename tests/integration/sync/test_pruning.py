@@ -231,6 +231,7 @@ class Limits(PruningCase):
         self.assertEqual(self.hq.expect_batch(self.a, where=lambda b: b.first_seq > 1), self.a.journal.batch(23))
 
 
+@pytest.mark.extended
 @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
 class Year(PruningCase):
     """Two stores trade for 360 days of the relay's clock, with one item a batch. 30 % of the sales are paid from
@@ -282,7 +283,6 @@ class Year(PruningCase):
         self.start_with_clock()
         return size
 
-    @pytest.mark.slow(seconds=20)
     def test_the_spool_stops_growing(self):
         self.random, accounts, ends, sizes, backup = random.Random(1), ([], []), {}, {}, []
         self.clock = os.path.join(self.relay.dir, "clock")

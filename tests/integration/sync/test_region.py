@@ -144,6 +144,7 @@ class Sums(RegionCase):
         row = self.region()["0101"]
         self.assertEqual((row["uncounted"], row["liability"]), (5, 9000 + (1 << 50)))
 
+    @pytest.mark.seeded
     def test_random_incarnations_are_summed_to_the_fen(self):
         seed = seeds()[0]
         rng = random.Random(seed)
@@ -155,7 +156,8 @@ class Sums(RegionCase):
                 self.assert_region_is_true()
 
 
-@pytest.mark.slow(seconds=21)
+@pytest.mark.extended
+@pytest.mark.race
 class Crashes(RegionCase):
     """Nothing is counted twice or left out, whenever the relay dies."""
 

@@ -147,7 +147,7 @@ class Good(RelayCase):
         store.link.send(envelope(heartbeat=messages().Heartbeat(clock_ms=5, health=[health])))
         return health
 
-    @pytest.mark.slow(seconds=10)
+    @pytest.mark.slow
     def test_health_after_a_clock_was_turned_back_counts(self):
         self.a.go_online(self.relay)
         for clock_ms in (9_000_000, 5):

@@ -14,8 +14,8 @@ import bench  # noqa: E402
 import bench_scale  # noqa: E402
 
 
+@pytest.mark.extended
 class Scale(unittest.TestCase):
-    @pytest.mark.slow(seconds=15)
     def test_all_sales_are_booked_and_all_stores_are_online(self):
         with bench.scratch() as directory:
             load = dict(bench_scale.run(BUILD, directory, True)[0].rows)

@@ -148,6 +148,7 @@ class Value(WantsCase):
         self.assertEqual((self.held(card), self.under_way(card)), ({"HQ": (400, 0)}, 0))
         self.prove()
 
+    @pytest.mark.race
     def test_many_wants_at_once_are_served_each_once(self):
         cards = [f"6009{i:04}" for i in range(100)]
         for card in cards:
@@ -165,7 +166,7 @@ class Value(WantsCase):
         self.b.apply()
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class Lies(WantsCase):
     """Stores and relays that ask for what they may not have."""
 

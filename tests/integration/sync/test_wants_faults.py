@@ -9,7 +9,8 @@ from hq_link_case import Lock
 from wants_case import WantsCase
 
 
-@pytest.mark.slow(seconds=7)
+@pytest.mark.slow
+@pytest.mark.race
 class Faults(WantsCase):
     """Each test has accounts of store 0101 with all their value in the pool."""
 

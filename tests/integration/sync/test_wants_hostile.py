@@ -51,7 +51,7 @@ class UnheardCommits:
             " and wait_event = 'SyncRep'")]
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.slow
 class HostileWants(WantsCase):
     """Each test has accounts of its own."""
 

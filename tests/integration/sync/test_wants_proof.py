@@ -9,7 +9,7 @@ from wants_case import WantsCase
 from wire import entries
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.slow
 class Proof(WantsCase):
     """One account has value at two stores, in the pool and under way; one receipt has moved."""
 

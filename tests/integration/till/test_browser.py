@@ -79,7 +79,7 @@ class Site(http.server.ThreadingHTTPServer):
 @unittest.skipUnless(os.path.isdir("/etc/chromium") and shutil.which("chromium"),
                      "Debian's Chromium is not installed")
 @unittest.skipIf(os.geteuid() != 0, "only root can give Chromium policies")
-@pytest.mark.slow(seconds=8)
+@pytest.mark.extended
 class Browser(unittest.TestCase):
     """A store that allows one page."""
 

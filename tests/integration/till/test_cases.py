@@ -186,7 +186,7 @@ class Cases(unittest.TestCase):
         self.assertEqual([lot["principal"] + lot["bonus"] for lot in card.now()["lots"]
                           if lot["unit"] == "value"], [60000])
 
-    @pytest.mark.slow(seconds=23)
+    @pytest.mark.slow
     def test_S6(self):
         card, sale = self.after_S1()
         lows, failures = [], []

@@ -23,7 +23,7 @@ def tearDownModule():
                      *SEEN.report(is_elsewhere)]), flush=True)
 
 
-@pytest.mark.slow(seconds=17)
+@pytest.mark.slow
 class Calls(Case):
     """One test for each operation, with the operation's name."""
 

@@ -164,7 +164,7 @@ class Packages(Case):
         super().setUpClass()
 
 
-@pytest.mark.slow(seconds=15)
+@pytest.mark.slow
 class Redocly(Packages):
     """Redocly's own judgement."""
 
@@ -186,7 +186,6 @@ class Redocly(Packages):
             status, output = self.lint(path)
         self.assertEqual(status, 1, output)
 
-    @pytest.mark.slow(seconds=40)
     def test_a_till_s_day_goes_as_the_workflow_says(self):
         self.card()
         journal = self.expect(200, None, "GET", "/v1/journal", token="admin")["items"]
@@ -198,7 +197,7 @@ class Redocly(Packages):
         self.assertRegex(output, r"Workflows: 1 passed, 1 total")
 
 
-@pytest.mark.slow(seconds=11)
+@pytest.mark.slow
 class GeneratedClient(Packages):
     """A client that openapi-typescript made of the contract, in TypeScript's strictest mode."""
 

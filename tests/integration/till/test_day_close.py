@@ -96,6 +96,7 @@ class DayCase(Case):
 class Totals(DayCase):
     """The totals of a seal."""
 
+    @pytest.mark.seeded
     def test_a_random_day_s_totals_are_those_of_an_independent_sum(self):
         seed = seeds()[0]
         till = Till(self, random.Random(seed))
@@ -270,7 +271,8 @@ class Asking(DayCase):
         self.assertEqual(store.verified(), seq_of(first[2]["txn"]))
 
 
-@pytest.mark.slow(seconds=21)
+@pytest.mark.extended
+@pytest.mark.race
 class Meanwhile(DayCase):
     """A long day is summed while the store serves others."""
 
@@ -426,6 +428,7 @@ class Meanwhile(DayCase):
         self.store.verified()
 
 
+@pytest.mark.race
 class Kills(DayCase):
     """kill -9 at each point of a write: the repeated call is replayed or done, never twice."""
 

@@ -177,7 +177,7 @@ class Disk(Trading, unittest.TestCase):
         self.volume.empty()
         self.expect_recovery()
 
-    @pytest.mark.slow(seconds=14)
+    @pytest.mark.slow
     def test_tills_at_work_while_the_disk_fills_and_empties_lose_nothing(self):
         done, is_over = [], threading.Event()
 

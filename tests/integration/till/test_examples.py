@@ -121,7 +121,7 @@ class Line:
         return head + b"\r\nConnection: close\r\n\r\n" + body
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.extended
 class Examples(unittest.TestCase):
     """One store for all tills."""
 
@@ -253,7 +253,7 @@ class Network(unittest.TestCase):
             capture_output=True, text=True, timeout=60, check=False)
         return done.returncode, done.stdout
 
-    @pytest.mark.slow(seconds=10)
+    @pytest.mark.extended
     def test_each_example_knows_the_agent_by_its_certificate_and_no_other(self):
         self.store.fill("6290003", 10000)
         own = os.path.join(self.store.data, "tls.crt")

@@ -67,7 +67,8 @@ def show(counts):
         print(f"    {name:32} {counts[name]:7}", flush=True)
 
 
-@pytest.mark.slow(seconds=19)
+@pytest.mark.extended
+@pytest.mark.seeded
 class Generated(unittest.TestCase):
     """Random histories of a store."""
 
@@ -78,7 +79,8 @@ class Generated(unittest.TestCase):
             self.assertGreater(counts[mark], 0, mark)
 
 
-@pytest.mark.slow(seconds=26)
+@pytest.mark.extended
+@pytest.mark.race
 class Booked(unittest.TestCase):
     """The same in a chain whose link breaks, too."""
 
@@ -200,7 +202,7 @@ class ForgetfulRun(Run):
         super().restart(fault)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Mutants(unittest.TestCase):
     """Stores that break the contract."""
 
@@ -336,7 +338,7 @@ def recheck(segments, states, first=0):
     return before
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class ForgedAnswers(unittest.TestCase):
     """A recorded history with one answer changed."""
 

@@ -12,7 +12,7 @@ from tills import Card, Lane
 WAIT_MS = 5000
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow
 class Shares(unittest.TestCase):
     """Three stores. Each has a card whose money another store wants; one of them is offline."""
 

@@ -11,7 +11,7 @@ RULES = {"name": "queue", "account_types": [{"name": "default"}],
          "counter": {"catalog": "catalog.csv", "cash_unit": 100}}
 
 
-@pytest.mark.slow(seconds=12)
+@pytest.mark.slow
 class Queued(CounterCase):
     @classmethod
     def make_chain(cls):

@@ -24,7 +24,8 @@ ORDERS = int(os.environ.get("TRIB_QUEUED_ORDERS", 3 * len(ROUNDS)))
 AMOUNT = 1000
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.extended
+@pytest.mark.race
 class Faults(QueueCase):
     def arm(self, point, passes):
         """Restart the point's daemon so that it dies there; returns it."""

@@ -12,7 +12,7 @@ from outputs import files_of
 from queue_case import PIN, QueueCase
 
 
-@pytest.mark.slow(seconds=60)
+@pytest.mark.slow
 class Queue(QueueCase):
     def refused(self, *amounts):
         """(a card with 1.00, its refused orders)"""
@@ -264,7 +264,7 @@ class Queue(QueueCase):
         self.assertEqual(self.queue(self.host, card, 100, "not_queued")["error"]["why"], "refused_before")
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.slow
 class Later(QueueCase):
     """The chain's clock only moves forward, so each test begins in a new year."""
 

@@ -324,7 +324,7 @@ class FirstStart(unittest.TestCase):
         self.assertIn("chmod 600", self.refused())
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class Slow(Endpoints):
     """Slow clients must not keep others waiting."""
 
@@ -389,7 +389,7 @@ class Slow(Endpoints):
         self.drip_until_cut()
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.slow
 class Crowd(Endpoints):
     """Ten thousand connections that send nothing."""
 

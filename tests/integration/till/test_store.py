@@ -13,6 +13,8 @@ import threading
 import unittest
 import urllib.parse
 
+import pytest
+
 import outputs
 from harness import http as call, wait_until
 from store_case import STORE, Case, Store, replay_of
@@ -287,6 +289,7 @@ class Verbs(Case):
                          (422, replay_of(refused[2])))
         self.assertEqual(store.till("POST", "/v1/sales", big, key="k4")[0], 201)
 
+    @pytest.mark.race
     def test_one_order_from_many_lanes_at_once_succeeds_once(self):
         store = self.store
         store.fill("62220004", 100000)
@@ -448,6 +451,7 @@ class Process(unittest.TestCase):
         self.assertIn("damaged", errors)
 
 
+@pytest.mark.race
 class Kills(unittest.TestCase):
     """kill -9 at each point of a write: the repeated call is replayed or done, never twice."""
 

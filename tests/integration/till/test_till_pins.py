@@ -118,6 +118,7 @@ class Counting(PinCase):
         other.top_up(500)
         other.sell(500)
 
+    @pytest.mark.race
     def test_many_lanes_at_once_have_five_tries_together(self):
         card = self.card()
         first = self.stored() + 1
@@ -139,7 +140,8 @@ class Counting(PinCase):
         self.assertEqual(card.held()[0], 1000 - 100 * len(sold))
 
 
-@pytest.mark.slow(seconds=3)
+@pytest.mark.slow
+@pytest.mark.race
 class Deaths(PinCase):
     """kill -9 around a wrong PIN."""
 
@@ -242,7 +244,7 @@ class Repeating(PinCase):
         self.assert_error(self.lane.post("/v1/sales", {**sale, "pin": WRONG}), 422, "pin_wrong")
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.slow
 class WhileOneIsChecked(PinCase):
     """A check takes time: its sale waits, and other calls do not."""
 
@@ -323,7 +325,7 @@ class WhileOneIsChecked(PinCase):
         self.assertEqual(came, [201, 200])
 
 
-@pytest.mark.slow(seconds=5)
+@pytest.mark.slow
 class ManyChecks(PinCase):
     """More PIN checks at a time than a store takes, and tills that do not wait."""
 

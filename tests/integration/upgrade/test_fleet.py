@@ -44,7 +44,7 @@ class FleetCase(HqCase):
         return {ring["ring"]: ring["target"] for ring in self.expect(200, "zhao", "GET fleet")["rings"]}
 
 
-@pytest.mark.slow(seconds=6)
+@pytest.mark.slow
 class Approval(FleetCase):
     def test_a_bad_upgrade_is_refused_before_it_is_proposed(self):
         own = self.fleet("status")["hq_version"]
@@ -121,7 +121,7 @@ class Approval(FleetCase):
                          ["relay-1", "relay-2", "0101", "0201"])
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Hosts(FleetCase):
     def run_as(self, node, version):
         with unittest.mock.patch.dict(os.environ, TRIB_FAKE_VERSION=version):
@@ -203,7 +203,6 @@ class Hosts(FleetCase):
         wait_until(lambda: self.targets()[1] is None)
         self.assertEqual(self.fleet("status")["stop"]["cause"], "restore")
 
-    @pytest.mark.slow(seconds=50)
     def test_a_failure_stops_all_rings_but_not_the_next_upgrade(self):
         first, second, relay = self.chain.store("0101"), self.chain.store("0201"), self.chain.relay(2)
         self.fleet("move", "--ring", 0, "--stores", "0101", *REASON)

@@ -50,7 +50,7 @@ def add_columns(path):
     return move_version(path, 1)
 
 
-@pytest.mark.slow(seconds=4)
+@pytest.mark.extended
 class InAChain(unittest.TestCase):
     """Each test has a store of its own."""
 
@@ -155,7 +155,7 @@ class Alone(unittest.TestCase):
         self.assertEqual(status, 201, answer)
 
 
-@pytest.mark.slow(seconds=2)
+@pytest.mark.extended
 class Versions(Alone):
 
     def test_a_journal_two_releases_ahead_is_refused(self):
@@ -197,7 +197,7 @@ class Versions(Alone):
         self.assertIn("X(NOTE, note)", changes.files["common/core/ledger/kinds.h"])
 
 
-@pytest.mark.slow(seconds=300)
+@pytest.mark.extended
 @unittest.skipUnless(os.environ.get("TRIB_NEXT_RELEASE"), "set TRIB_NEXT_RELEASE=1")
 class NextRelease(Alone):
     """The agent of this tree, and that of next_release.py."""

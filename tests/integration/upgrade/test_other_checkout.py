@@ -20,7 +20,7 @@ BEFORE_BASELINE = """
     INSERT INTO trib.schema_migration SELECT n, 'old', md5(n::text) FROM generate_series(1, %d) n"""
 
 
-@pytest.mark.slow(seconds=25)
+@pytest.mark.extended
 class OtherCheckout(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

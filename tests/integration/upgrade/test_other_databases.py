@@ -17,7 +17,7 @@ DEFAULTS = ("datestyle = 'SQL, DMY'", "intervalstyle = iso_8601", "bytea_output 
             "standard_conforming_strings = off", "default_transaction_isolation = serializable")
 
 
-@pytest.mark.slow(seconds=10)
+@pytest.mark.extended
 class OtherDatabases(Examining):
     @classmethod
     def setUpClass(cls):

@@ -83,7 +83,7 @@ class Till(threading.Thread):
         return True
 
 
-@pytest.mark.slow(seconds=20)
+@pytest.mark.extended
 class Restarts(unittest.TestCase):
     """One store with all four listeners. Each test starts it anew."""
 

@@ -75,7 +75,7 @@ trap cut DEBUG
 """
 
 
-@pytest.mark.slow(seconds=30)
+@pytest.mark.extended
 class Host(unittest.TestCase):
     """One booted machine. Each test begins with version 1.0.0, which runs and is connected."""
 
