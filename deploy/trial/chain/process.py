@@ -14,6 +14,8 @@ import tempfile
 import threading
 import time
 
+children = []  # the Popen of each daemon that we have started; the tests look for crashes among them
+
 
 @contextlib.contextmanager
 def uninterrupted():
@@ -75,7 +77,7 @@ class Process:
         with uninterrupted(), open(log, "ab") as output:  # else nobody would know of it
             child = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=output,
                                      stderr=output, cwd="/", start_new_session=True)
-            child.returncode = 0  # so Popen does not wait for it; reap() does
+            children.append(child)
             self.note(child.pid)
         return child.pid
 
@@ -108,10 +110,9 @@ class Process:
     def reap(self):
         """Collect the exit status if it was our child, so that no zombie stays."""
         record = read_json(self.record)
-        try:
-            os.waitpid(record["pid"], os.WNOHANG)
-        except (ChildProcessError, TypeError):
-            pass
+        for child in children:
+            if record and child.pid == record["pid"]:
+                child.poll()
 
 
 def find(programs, beginning):

@@ -6,6 +6,7 @@ import subprocess
 
 from harness import wait_until
 from hq_case import HqCase
+from process import children
 
 REASON = ("--reason", "a test")
 
@@ -38,6 +39,7 @@ class Host:
         with open(os.path.join(self.home, "log"), "a", encoding="utf-8") as log:
             self.process = subprocess.Popen([self.program, "--config", self.config], env={**os.environ, **env},
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        children.append(self.process)
         self.case.addCleanup(self.stop)
 
     def stop(self):

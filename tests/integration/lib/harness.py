@@ -111,6 +111,15 @@ def scratch_dir(on_disk=False):
     return tempfile.mkdtemp(prefix="trib.", dir="/tmp" if on_disk else os.environ.get("TRIB_TEST_RUN", "/tmp"))
 
 
+def keep_logs(directory):
+    """Copy the logs of a chain or a daemon whose folder is about to be removed. run.py keeps them if the class
+    fails."""
+    home, kept = pathlib.Path(directory), os.environ.get("TRIB_TEST_LOGS")
+    for log in [*home.glob("log/*.log"), home / "log", home / "pg/log"] if kept else ():
+        with contextlib.suppress(OSError):
+            shutil.copyfile(log, os.path.join(kept, f"{home.name}-{log.name}"))
+
+
 def processes_of(directory):
     """[(pid, command line)] of all processes that have the folder's path in their command line."""
     found = []
@@ -226,6 +235,7 @@ class Chain(cluster.Chain):
         """End the whole chain and remove its folder, without any output."""
         atexit.unregister(self.abandon)
         self.end()
+        keep_logs(self.dir)
         shutil.rmtree(self.dir, ignore_errors=True)
 
     def __exit__(self, kind, value, trace):
@@ -238,6 +248,7 @@ class Chain(cluster.Chain):
             if value is None and not web.wait_until(lambda: not processes_of(self.dir), 10):
                 raise AssertionError(f"still running: {processes_of(self.dir)}")
         finally:
+            keep_logs(self.dir)
             shutil.rmtree(self.dir, ignore_errors=True)
 
     def show_logs(self):

@@ -49,7 +49,7 @@ def _fetch(folder):
             if not os.path.exists(os.path.join(folder, PROGRAMS[0])):
                 raise
     except (OSError, subprocess.TimeoutExpired) as error:
-        raise OSError(f"the package prometheus: {error}") from None
+        raise OSError(f"the package prometheus: {error}; `apt-get update` may help") from None
     finally:
         shutil.rmtree(scratch, ignore_errors=True)
 

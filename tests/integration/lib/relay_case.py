@@ -9,7 +9,8 @@ import unittest
 import urllib.request
 
 import wire
-from harness import BUILD, scratch_dir, wait_until
+from harness import BUILD, keep_logs, scratch_dir, wait_until
+from process import children
 
 RELAY = os.path.join(BUILD, "relay/trib-relay")
 REGION = 3
@@ -54,6 +55,7 @@ class Relay:
         self.process = subprocess.Popen(around([RELAY, "--config", self.config]), env=env,
                                         stdin=subprocess.DEVNULL, stdout=self.log,
                                         stderr=self.log)
+        children.append(self.process)
         wait_until(lambda: os.path.exists(path) or self.process.poll() is not None, 10,
                    "the relay serves, which")
 
@@ -71,6 +73,7 @@ class Relay:
         """Kill the process and remove its folder."""
         self.stop(signal.SIGKILL)
         self.log.close()
+        keep_logs(self.dir)
         shutil.rmtree(self.dir, ignore_errors=True)
 
     def data(self, name):

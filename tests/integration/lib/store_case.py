@@ -9,7 +9,8 @@ import subprocess
 import unittest
 import urllib.parse
 
-from harness import BUILD, http as call, scratch_dir, wait_until
+from harness import BUILD, http as call, keep_logs, scratch_dir, wait_until
+from process import children
 
 STORE = os.path.join(BUILD, "store-agent/trib-store")
 ENROL = os.path.join(BUILD, "tests/unit/store/make-enrolment")
@@ -55,6 +56,7 @@ class Store:
             self.process = subprocess.Popen([*before, program, "--config", self.config],
                                             env=env, stdin=subprocess.DEVNULL, stdout=log,
                                             stderr=log)
+        children.append(self.process)
         wait_until(lambda: os.path.exists(endpoints) or self.process.poll() is not None, 20,
                    "the store's start")
         if self.process.poll() is not None:
@@ -74,6 +76,7 @@ class Store:
         if self.process.poll() is None:
             self.process.kill()
             self.process.wait()
+        keep_logs(self.dir)
         shutil.rmtree(self.dir, ignore_errors=True)
 
     def log(self):
