@@ -60,7 +60,9 @@ def main():
     import npm
     import prometheus
 
-    steps = [lambda: build_console(os.environ.get("TRIB_BUILD") or TOP / "build"), npm.download, prometheus.download]
+    steps = [lambda: build_console(os.environ.get("TRIB_BUILD") or TOP / "build"), npm.download]
+    if chosen != "quick":
+        steps.append(prometheus.download)
     if chosen in ("all", None):
         steps.append(download_renderer)
     for step in steps:

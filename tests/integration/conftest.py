@@ -1,11 +1,14 @@
-"""Adapts pytest to these tests: the order of classes, cleanups, interrupts, and the lines that a run prints.
-It also checks each answer of HQ that a test has received against api/hq.json."""
+"""Adapts pytest to these tests: their sets, order and costs, cleanups, interrupts, and the lines that a run prints.
+It also checks each answer of HQ that a test has received against api/hq.json.
+
+run.py names a folder in TRIB_TEST_RESULTS. That folder gets `tests.json`, and the logs of each class."""
 
 import faulthandler
 import gc
 import itertools
+import json
 import os
-import signal
+import pathlib
 import sys
 import textwrap
 import unittest
@@ -13,12 +16,16 @@ import unittest
 import pytest
 from xdist.scheduler import LoadScopeScheduling
 
+import costs
 import ports
+import process
+import subreaper
 import web
 
 CLEANUP_SECONDS = 120  # after a test's time limit; then its process prints all stacks and exits
 EARLY_LINES = 30  # of a failure, which are printed at once
 INTERRUPTED = "the run was interrupted"
+PROGRESS_LINES = 20
 
 # pytest 8 imports readline, which exports these. A program under test would then ignore the size of its own terminal.
 for variable in ("COLUMNS", "LINES"):
@@ -39,22 +46,41 @@ def dotted(nodeid):
     return ".".join([os.path.basename(path).removesuffix(".py"), *names])
 
 
-def expected_seconds(items):
-    """A rough estimate for the tests of one class."""
-    slow = {node.nodeid: 10 for item in items for node, mark in item.iter_markers_with_node("slow")}
-    return sum(slow.values()) + len(items)
+def describe(nodeid):
+    return {"nodeid": nodeid, "name": dotted(nodeid), "class": ".".join(dotted(nodeid).split(".")[:2])}
+
+
+def mark_of(item):
+    """Which of costs.MARKS the test has. Its own mark comes before that of its class. A class inherits none, because
+    the versions of pytest order inherited marks differently."""
+    marks = [*item.own_markers, *reversed(vars(item.cls).get("pytestmark", []))]
+    return next((mark.name for mark in marks if mark.name in costs.MARKS), "quick")
+
+
+def results_folder():
+    return pathlib.Path(os.environ["TRIB_TEST_RESULTS"])
+
+
+def pytest_addoption(parser):
+    parser.addoption("--test-set", choices=costs.SETS, default="all")
+    parser.addoption("--each-test", action="store_true", help="print a line for each test")
 
 
 @pytest.hookimpl(trylast=True)
-def pytest_collection_modifyitems(items):
-    """The longest classes start first, so that none of them runs alone at the end."""
-    classes = [list(group) for _, group in itertools.groupby(items, key=lambda item: item.cls)]
-    items[:] = itertools.chain(*sorted(classes, key=expected_seconds, reverse=True))
+def pytest_collection_modifyitems(config, items):
+    """Keeps the tests of the set. The costliest classes start first, so that none of them runs alone at the end."""
+    marks, recorded = costs.SETS[config.option.test_set], costs.read()
+    chosen = (item for item in items if mark_of(item) in marks)
+    classes = [list(group) for _, group in itertools.groupby(chosen, key=lambda item: item.cls)]
+    classes.sort(key=lambda tests: -costs.seconds_of(recorded[describe(tests[0].nodeid)["class"]], marks))
+    items[:] = itertools.chain(*classes)
 
 
-def pytest_collection_finish():
-    """Tests and their modules last as long as the process, so the garbage collector need not visit them."""
-    gc.freeze()
+def pytest_collection_finish(session):
+    if session.config.option.collectonly:
+        tests = [{**describe(item.nodeid), "mark": mark_of(item)} for item in session.items]
+        (results_folder() / "tests.json").write_text(json.dumps(tests), "ascii")
+    gc.freeze()  # tests and their modules last as long as the process, so the garbage collector need not visit them
 
 
 class InOrder(LoadScopeScheduling):
@@ -85,6 +111,15 @@ def check_hq_answers():
                                *(f"{fault} ({call})" for fault, call in sorted(faults.items()))]), pytrace=False)
 
 
+def check_crashes():
+    """Fail if a daemon of this class has crashed, even if no test has missed it. A fault point kills by SIGKILL."""
+    for child in process.children:
+        subreaper.note_exit(child.args, child.poll())
+    process.children[:] = [child for child in process.children if child.returncode is None]
+    if (crashes := subreaper.logs_folder() / "crashes").exists():
+        pytest.fail(crashes.read_text("utf-8"), pytrace=False)
+
+
 @pytest.fixture(autouse=True)
 def hq_answers():
     """The answers to a class's setup count for its first test."""
@@ -98,6 +133,7 @@ def class_cleanups(request):
     yield
     errors = vars(request.cls).get("tearDown_exceptions", [])
     request.cls.doClassCleanups()
+    check_crashes()
     for _, error, _ in errors + request.cls.tearDown_exceptions:
         raise error
     check_hq_answers()
@@ -119,8 +155,7 @@ class Interrupts:
     def __init__(self):
         self.is_interrupted = self.is_in_test = False
         self.stderr = os.dup(sys.__stderr__.fileno())  # pytest redirects the original during a test
-        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-            signal.signal(number, self.on_signal)
+        subreaper.handle_signals(self.on_signal)
 
     def on_signal(self, *_):
         was_interrupted, self.is_interrupted = self.is_interrupted, True
@@ -147,37 +182,83 @@ class Interrupts:
         faulthandler.cancel_dump_traceback_later()
 
 
-class Lines:
-    """Prints a line for each test, and the counts as the last line. A test counts once, even if it has subtests."""
+class Facts:
+    """Adds what only the worker knows to a test's last report: its marks, its CPU seconds, and those of its class's
+    setup and cleanups. At the end of a class, it hands the class's logs over."""
 
     def __init__(self):
+        self.cls = None
+        self.measured_s = self.class_cpu_s = 0
+
+    def lap(self):
+        """The CPU seconds since the last call. The sum can fall, because Linux forgets the time of a killed machine."""
+        before, self.measured_s = self.measured_s, subreaper.cpu_seconds(os.getppid())
+        return max(self.measured_s - before, 0)
+
+    @pytest.hookimpl(hookwrapper=True)
+    def pytest_runtest_setup(self, item):
+        is_first, self.cls = item.cls is not self.cls, item.cls
+        if is_first:
+            subreaper.logs_folder()
+            self.lap()
+        yield
+        self.class_cpu_s = self.lap() if is_first else 0
+
+    @pytest.hookimpl(hookwrapper=True)
+    def pytest_runtest_teardown(self, item, nextitem):
+        cpu_s = self.lap()
+        yield
+        if nextitem is None or nextitem.cls is not item.cls:
+            self.class_cpu_s += self.lap()
+            subreaper.logs_folder().rename(results_folder() / describe(item.nodeid)["class"])
+        is_race = any(map(item.get_closest_marker, ("race", "seeded")))
+        item.user_properties += {"mark": mark_of(item), "is_race": is_race, "cpu_s": cpu_s,
+                                 "class_cpu_s": self.class_cpu_s}.items()
+
+
+class Lines:
+    """Prints the progress and each failure, and writes the results. A test counts once, even if it has subtests."""
+
+    def __init__(self, is_verbose):
+        self.is_verbose = is_verbose
         self.reports = {}  # of each test that is running
-        self.counts = {"ok": 0, "FAILED": 0, "skipped": 0}
-        self.has_failed = False  # the run as a whole
+        self.results = []
+        self.n_tests = 0
+        self.has_broken_file = False
+
+    def pytest_collection_finish(self, session):
+        self.n_tests = len(session.items)
+
+    def pytest_xdist_node_collection_finished(self, ids):
+        self.n_tests = len(ids)
 
     def pytest_collectreport(self, report):
+        self.has_broken_file |= report.failed
         if report.skipped:
-            self.finish(dotted(report.nodeid), [report])
+            self.finish(report.nodeid, [report])
 
     def pytest_runtest_logreport(self, report):
         reports = self.reports.setdefault(report.nodeid, [])
         reports.append(report)
         if report.when not in ("setup", "call"):  # the teardown, or the worker has died
-            self.finish(dotted(report.nodeid), self.reports.pop(report.nodeid))
+            self.finish(report.nodeid, self.reports.pop(report.nodeid))
 
-    def finish(self, name, reports):
+    def finish(self, nodeid, reports):
         reasons = [r.longrepr[2].removeprefix("Skipped: ") for r in reports if isinstance(r.longrepr, tuple)]
-        outcome = "FAILED" if any(r.failed for r in reports) else "skipped" if reasons else "ok"
+        reasons += ["it is expected to fail" for r in reports if hasattr(r, "wasxfail")]
+        failures = [r.longreprtext for r in reports if r.failed]
+        outcome = "FAILED" if failures else "skipped" if reasons else "ok"
         if outcome == "skipped" and reasons == [INTERRUPTED]:
-            self.has_failed = True
             return
-        self.counts[outcome] += 1
-        reason = f": {reasons[0]}" if outcome == "skipped" else ""
-        seconds = sum(getattr(r, "duration", 0) for r in reports)
-        print(f"{outcome:7} {name} ({seconds:.1f} s){reason}", flush=True)
-        for report in reports:  # the full report comes only after the last test
-            if report.failed:
-                print(textwrap.indent("\n".join(report.longreprtext.splitlines()[:EARLY_LINES]), "    "), flush=True)
+        self.results.append({**describe(nodeid), "outcome": outcome, "reasons": failures or reasons, "mark": "quick",
+                             **dict(getattr(reports[-1], "user_properties", ()))})
+        if failures or self.is_verbose:
+            seconds = sum(getattr(r, "duration", 0) for r in reports)
+            print(f"{outcome:7} {dotted(nodeid)} ({seconds:.1f} s)", flush=True)
+        elif len(self.results) % max(self.n_tests // PROGRESS_LINES, 50) == 0:
+            print(f"{len(self.results):7} of {self.n_tests} tests", flush=True)
+        for failure in failures:  # the full report comes only after the last test
+            print(textwrap.indent("\n".join(failure.splitlines()[:EARLY_LINES]), "    "), flush=True)
 
     @pytest.hookimpl(hookwrapper=True)
     def pytest_report_teststatus(self):
@@ -187,13 +268,12 @@ class Lines:
         outcome.force_result((category, "", ""))
 
     def pytest_sessionfinish(self, session, exitstatus):
-        self.has_failed |= self.counts["FAILED"] > 0 or exitstatus not in (0, pytest.ExitCode.NO_TESTS_COLLECTED)
-        session.exitstatus = int(self.has_failed)
-
-    def pytest_unconfigure(self):
-        failed = self.counts["FAILED"] or int(self.has_failed)
-        skipped = f", {self.counts['skipped']} skipped" if self.counts["skipped"] else ""
-        print(f"{self.counts['ok']} passed, {failed} failed{skipped}", flush=True)
+        """The exit status says only whether the run is complete. run.py judges the results."""
+        (results_folder() / "tests.json").write_text(json.dumps(self.results), "ascii")
+        has_failure = any(test["outcome"] == "FAILED" for test in self.results)
+        usual = (0, pytest.ExitCode.NO_TESTS_COLLECTED, *[pytest.ExitCode.TESTS_FAILED] * has_failure)
+        n_finished = sum("cpu_s" in test for test in self.results)
+        session.exitstatus = int(exitstatus not in usual or n_finished < self.n_tests or self.has_broken_file)
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -214,8 +294,11 @@ def pytest_runtest_makereport(item, call):
 
 
 def pytest_configure(config):
+    if "TRIB_TEST_RESULTS" not in os.environ:
+        raise pytest.UsageError("start these tests with tests/integration/run.py")
     if config.option.collectonly:
         return
     config.pluginmanager.register(Interrupts())
+    config.pluginmanager.register(Facts())
     if not hasattr(config, "workerinput"):
-        config.pluginmanager.register(Lines())
+        config.pluginmanager.register(Lines(config.option.each_test))

@@ -6,10 +6,14 @@ a second Ctrl-C kills them. In both cases no process of the tests remains.
 """
 
 import argparse
+import collections
 import contextlib
 import ctypes
 import glob
+import json
 import os
+import pathlib
+import shutil
 import signal
 import struct
 import subprocess
@@ -17,10 +21,14 @@ import sys
 import sysconfig
 import tempfile
 
+import costs
+import subreaper
+import verdicts
+
 HERE = os.path.dirname(os.path.abspath(__file__))
 TOP = os.path.dirname(os.path.dirname(HERE))
-PYTEST = [sys.executable, "-m", "pytest"]
-PR_SET_CHILD_SUBREAPER = 36
+BUILD = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build"))
+WORKER = "./subreaper.py"
 SYS_SCHED_SETATTR = {"x86_64-linux-gnu": 314, "aarch64-linux-gnu": 274}  # glibc wraps it only from 2.41 on
 TIME_SLICE_NS = 20_000_000
 SCRATCH_BYTES = 7 << 30  # for eight chains, with the free space that their doctors expect
@@ -29,14 +37,20 @@ SCRATCH_BYTES = 7 << 30  # for eight chains, with the free space that their doct
 def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME",
-                        help="a part of a test's name between dots, or several: test_chain, History, "
+                        help="a folder, or a piece of a test's name between dots: till, test_chain, History, "
                         "test_replay.History.test_quiet; default: all tests")
     parser.add_argument("--list", action="store_true", help="only print the tests' names")
-    tier = parser.add_mutually_exclusive_group()
-    tier.add_argument("--quick", dest="marks", action="store_const", const="quick or not (slow or extended)",
-                      help="leave out the tests that are marked slow, unless they are marked quick too")
-    tier.add_argument("--slow", dest="marks", action="store_const", const="(slow or extended) and not quick",
-                      help="only those tests")
+    sets = parser.add_mutually_exclusive_group()
+    for name, text in (("quick", "only the tests that are neither slow nor extended"),
+                       ("ci", "only the tests that are not extended; a skip fails unless tests/skips lists it"),
+                       ("all", "all tests, as without a set, but skips fail as with --ci")):
+        sets.add_argument(f"--{name}", dest="set", action="store_const", const=name, help=text)
+    parser.add_argument("--seeded", action="store_true", help="only the tests that are marked seeded")
+    parser.add_argument("--record", action="store_true", help="write the tests' CPU time to tests/integration/costs")
+    parser.add_argument("--check-costs", action="store_true",
+                        help="run no test, but check that file against the tests and the budgets")
+    parser.add_argument("--no-repeat", action="store_true", help="do not repeat a class that has failed")
+    parser.add_argument("-v", "--verbose", action="store_true", help="print a line for each test")
     parser.add_argument("--jobs", type=int, choices=range(1, 100), default=1, metavar="N",
                         help="run N classes at the same time")
     parser.add_argument("--on-disk", action="store_true",
@@ -57,44 +71,37 @@ def stem(path):
     return os.path.basename(path).removesuffix(".py")
 
 
-def collect(arguments, options=()):
-    """{a test's dotted name: pytest's name for it}. Exits if pytest cannot import a file."""
-    done = subprocess.run([*PYTEST, "--collect-only", "-q", *options, *arguments], cwd=HERE,
-                          stdout=subprocess.PIPE, text=True, check=False)
-    if done.returncode not in (0, 5):  # 5: no tests
-        sys.exit(done.stdout)
-    tests = [line.split("::") for line in done.stdout.splitlines() if "::" in line]
-    return {".".join([stem(path), *names]): "::".join([path, *names]) for path, *names in tests}
+def collect(arguments=(), options=()):
+    """The tests, as conftest.py describes them. Exits if pytest cannot import a file."""
+    with tempfile.TemporaryDirectory(prefix="trib.") as folder:
+        done = subprocess.run([sys.executable, "-m", "pytest", "--collect-only", "-qqq", *options, *arguments],
+                              cwd=HERE, env={**os.environ, "TRIB_TEST_RESULTS": folder}, stdout=subprocess.PIPE,
+                              text=True, check=False)
+        if done.returncode not in (0, 5):  # 5: no tests
+            sys.exit(done.stdout)
+        return json.loads(pathlib.Path(folder, "tests.json").read_text("ascii"))
 
 
 def choose(names):
     """pytest's arguments for the tests that the names select. Exits with status 2 if a name selects none."""
-    paths = {stem(path): path for path in glob.glob("**/test_*.py", root_dir=HERE, recursive=True)}
+    paths = {}
+    for path in glob.glob("**/test_*.py", root_dir=HERE, recursive=True):
+        if paths.setdefault(stem(path), path) != path:
+            sys.exit(f"run.py: {path} and {paths[stem(path)]} have the same name; rename one")
+    names = [file for name in (stem(name.rstrip("/")) for name in names) for file in
+             sorted(file for file, path in paths.items() if os.path.dirname(path) == name) or [name]]
     if all(name in paths for name in names):
-        return [paths[name] for name in names]
+        return [paths[name] for name in dict.fromkeys(names)]
     files = [paths.get(name.split(".")[0]) for name in names]
     tests = collect(set(files) if all(files) else [])
-    chosen = {}
+    chosen = set()
     for name in names:
-        found = {test: nodeid for test, nodeid in tests.items() if f".{name}." in f".{test}."}
+        found = {test["nodeid"] for test in tests if f".{name}." in f".{test['name']}."}
         if not found:
             print(f"run.py: no test is called {name}", file=sys.stderr)
             sys.exit(2)
         chosen |= found
-    return [chosen[test] for test in sorted(chosen)]
-
-
-def kill_children():
-    """Kill and collect all our children. A child's own children then become ours, so we repeat until none is left."""
-    while True:
-        for path in glob.glob("/proc/[0-9]*/stat"):
-            with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as stat:
-                if int(stat.read().rpartition(")")[2].split()[1]) == os.getpid():
-                    os.kill(int(path.split("/")[2]), signal.SIGKILL)
-        try:
-            os.wait()
-        except ChildProcessError:
-            return
+    return sorted(chosen)
 
 
 def schedule_as_batch():
@@ -107,51 +114,131 @@ def schedule_as_batch():
         ctypes.CDLL(None).syscall(number, 0, attributes, 0)
 
 
-def run_pytest(arguments, env):
-    """Run pytest, and afterwards kill every process that its tests left behind. Returns the exit status."""
-    # Daemons detach from the test that starts them. As a subreaper, we become the parent of all such processes.
-    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, *map(ctypes.c_ulong, (1, 0, 0, 0)))
-    received = []
+class Run:
+    """Runs pytest, and again for the classes that have failed. `folder` has the tests' files."""
 
-    def on_signal(number, _):
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(child.pid, signal.SIGKILL if signal.SIGINT in received else signal.SIGINT)
-        received.append(number)
+    def __init__(self, folder):
+        self.folder = folder
+        self.signals = []  # that we have received
+        self.pid = None  # of pytest
+        subreaper.become_subreaper()  # of the daemons that outlive their worker
+        subreaper.handle_signals(self.on_signal)
 
-    child = subprocess.Popen([*PYTEST, *arguments], cwd=HERE, env=env, stdin=subprocess.DEVNULL, process_group=0)
-    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, on_signal)
-    pid = None
-    while pid != child.pid:
-        pid, status = os.wait()
-    child.returncode = os.waitstatus_to_exitcode(status)
-    kill_children()
-    return 130 if received else int(child.returncode != 0)
+    def on_signal(self, number, _):
+        if self.pid:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(self.pid, signal.SIGKILL if signal.SIGINT in self.signals else signal.SIGINT)
+        self.signals.append(number)
+
+    def pytest(self, arguments):
+        """Run pytest, and afterwards kill every process that its tests left behind.
+        Returns (the results, the folder with each class's logs, whether all tests have run)."""
+        output = pathlib.Path(tempfile.mkdtemp(prefix="results.", dir=self.folder))
+        env = {**os.environ, "TRIB_BUILD": BUILD, "TRIB_TEST_RUN": self.folder, "TRIB_TEST_RESULTS": str(output)}
+        child = subprocess.Popen([WORKER, "-m", "pytest", "-qq", "-rfE", "--tb=short", "--disable-warnings",
+                                  *arguments], cwd=HERE, env=env, stdin=subprocess.DEVNULL, process_group=0)
+        self.pid = child.pid
+        child.wait()
+        self.pid = None
+        subreaper.kill_children()
+        if not (output / "tests.json").exists():
+            return [], output, False
+        results = json.loads((output / "tests.json").read_text("ascii"))
+        return results, output, child.returncode == 0 and not self.signals
+
+    def passes_again(self, tests):
+        if self.signals:
+            return False
+        print(f"repeating {tests[0]['class']}")
+        repeated, _, is_complete = self.pytest([test["nodeid"] for test in tests])
+        return is_complete and verdicts.has_passed_again(tests, repeated)
+
+    def repeat(self, failed, logs):
+        for name, tests in failed.items():
+            if obstacle := verdicts.obstacle(tests, logs / name, len(failed)):
+                print(f"{name} is not repeated, because {obstacle}")
+            elif all(self.passes_again(tests) for _ in range(verdicts.REPEATS)):
+                verdicts.note_flaky(tests)
+
+
+def keep_logs(name, tests, logs):
+    """Keep the failures and the daemons' logs of a failed class, in place of those of its last failure."""
+    kept = pathlib.Path(BUILD, "failures", name)
+    shutil.rmtree(kept, ignore_errors=True)
+    (logs / name).mkdir(exist_ok=True)  # its worker may have died
+    shutil.copytree(logs / name, kept)
+    (kept / "failures").write_text("".join(f"{test['name']}\n{reason}\n\n" for test in tests for reason in
+                                           test["reasons"] if test["outcome"] == "FAILED"), "utf-8", "replace")
+    print(f"the logs of {name} are in {kept}")
+
+
+def conclude(results, is_complete):
+    """Print the last lines; returns the exit status."""
+    counts = collections.Counter(test["outcome"] for test in results)
+    if counts["flaky"]:
+        print("flaky, and counted as passed:", *(test["name"] for test in results if test["outcome"] == "flaky"))
+    failed = counts["FAILED"] or int(not is_complete)
+    skipped = f", {counts['skipped']} skipped" if counts["skipped"] else ""
+    print(f"{counts['ok'] + counts['flaky']} passed, {failed} failed{skipped}")
+    return int(failed > 0)
+
+
+def check_costs():
+    faults = list(costs.faults(collect()))
+    for fault in faults:
+        print(f"FAILED  {fault}")
+    print("CPU seconds of the sets:", ", ".join(f"{name} {total:,}" for name, total in costs.totals().items()))
+    return conclude([{"outcome": "FAILED" if faults else "ok"}], True)
+
+
+def prepare(which):
+    """Build and download what the tests of a set need. Returns whether that has worked."""
+    steps = [] if os.environ.get("TRIB_BUILD") else ["deploy/build.sh"]
+    return subprocess.call(" && ".join([*steps, f"tests/prepare.py {which or ''}"]), shell=True, cwd=TOP,
+                           env={**os.environ, "TRIB_BUILD": BUILD}) == 0
+
+
+def run_tests(args, arguments, folder):
+    run = Run(folder)
+    results, logs, is_complete = run.pytest(arguments)
+    if is_complete and not results:
+        print(f"none of these tests is {'seeded' if args.seeded else 'in this set; --all has every test'}")
+        is_complete = False
+    if args.record and is_complete:
+        costs.record(results, collect())
+    for overrun in costs.overruns(results):
+        print(overrun)
+    failed = verdicts.failed_classes(results)
+    for name, tests in failed.items():
+        keep_logs(name, tests, logs)
+    if is_complete and not args.no_repeat:
+        run.repeat(failed, logs)
+    verdicts.judge_skips(results, is_strict=args.set in ("ci", "all"))
+    status = conclude(results, is_complete)
+    return 130 if run.signals else status
 
 
 def main():
+    sys.stdout.reconfigure(line_buffering=True)
     args = parse_arguments()
-    options = ["-m", args.marks] if args.marks else []
+    if not os.environ.get("TRIB_BUILD") and subprocess.call([f"{TOP}/deploy/install.sh", "chain", "harness"]) != 0:
+        return conclude([], False)
+    if args.check_costs:
+        return check_costs()
+    options = [f"--test-set={args.set or 'all'}", *["-m", "seeded"] * args.seeded, *["--each-test"] * args.verbose]
     tests = choose(args.names)
     if args.list:
-        for name in sorted(collect(tests, options)):
+        for name in sorted(test["name"] for test in collect(tests, options)):
             print(name)
         return 0
-    if not os.environ.get("TRIB_BUILD"):
-        if subprocess.call("deploy/install.sh chain harness && deploy/build.sh", shell=True, cwd=TOP) != 0:
-            print("0 passed, 1 failed")
-            return 1
-    if subprocess.call([os.path.join(TOP, "tests/prepare.py")]) != 0:
-        print("0 passed, 1 failed")
-        return 1
-    build = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build"))
+    if not prepare(args.set):
+        return conclude([], False)
     if args.jobs > 1:
         schedule_as_batch()
-        options += ["--numprocesses", str(args.jobs), "--dist", "loadscope", "--max-worker-restart", "0"]
+        options += [f"--tx={args.jobs}*popen//python={WORKER}", "--dist=loadscope", "--max-worker-restart=0"]
     with tempfile.TemporaryDirectory(prefix="trib.", dir="/tmp" if args.on_disk else scratch_parent()) as folder:
         os.chmod(folder, 0o711)  # PostgreSQL may run as another user
-        return run_pytest(["-qq", "-rfE", "--tb=short", "--disable-warnings", *options, *tests],
-                          {**os.environ, "TRIB_BUILD": build, "TRIB_TEST_RUN": folder})
+        return run_tests(args, [*options, *tests], folder)
 
 
 if __name__ == "__main__":

@@ -6,6 +6,8 @@ import subprocess
 import sys
 import unittest
 
+import process
+import subreaper
 from harness import Chain
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -20,6 +22,7 @@ def alone(test):
     @functools.wraps(test)
     def run(self):
         if os.environ.get(INSIDE):
+            self.addCleanup(lambda: [subreaper.note_exit(child.args, child.poll()) for child in process.children])
             test(self)
             return
         tried = subprocess.run([*enter, "true"], capture_output=True, text=True, check=False)
@@ -31,7 +34,7 @@ def alone(test):
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         self.assertEqual(done.returncode, 0, done.stdout)
         if "skipped=1" in done.stdout:
-            raise unittest.SkipTest(done.stdout)
+            raise unittest.SkipTest(done.stdout.partition(" skipped ")[2].splitlines()[0].strip("'\""))
 
     return run
 

@@ -70,8 +70,10 @@ class Machine:
     def __init__(self, case):
         """The machine runs until the end of `case`, which is a test or a class of tests."""
         add_cleanup = case.addClassCleanup if isinstance(case, type) else case.addCleanup
-        if os.geteuid() != 0 or not os.path.exists(SYSTEMD):
-            raise unittest.SkipTest("booting systemd takes root, and systemd")
+        if os.geteuid() != 0:
+            raise unittest.SkipTest("booting systemd takes root")
+        if not os.path.exists(SYSTEMD):
+            raise unittest.SkipTest("systemd is not installed")
         self.dir = scratch_dir(on_disk=True)
         add_cleanup(shutil.rmtree, self.dir, ignore_errors=True)
         self.stage()

@@ -38,7 +38,7 @@ class Runner(unittest.TestCase):
         self.dir = os.path.join(self.top, "tests/integration")
         os.makedirs(self.dir)
         os.symlink(os.path.join(TOP, "tests/prepare.py"), os.path.join(self.top, "tests/prepare.py"))
-        for name in ("run.py", "conftest.py", "pytest.ini"):
+        for name in ("run.py", "conftest.py", "pytest.ini", "costs", "costs.py", "subreaper.py", "verdicts.py"):
             shutil.copy(os.path.join(TOP, "tests/integration", name), self.dir)
 
     def start(self, methods, *options, after=""):
@@ -46,7 +46,8 @@ class Runner(unittest.TestCase):
         with open(os.path.join(self.dir, "test_sample.py"), "w", encoding="utf-8") as f:
             f.write(SAMPLE + textwrap.indent(textwrap.dedent(methods), "    ") + after)
         env = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
-        running = self.enterContext(subprocess.Popen([os.path.join(self.dir, "run.py"), *options], env=env, text=True,
+        running = self.enterContext(subprocess.Popen([os.path.join(self.dir, "run.py"), "--no-repeat", *options],
+                                                     env=env, text=True,
                                                      stdout=subprocess.PIPE, stderr=subprocess.STDOUT))
         self.addCleanup(running.terminate)
         return running
