@@ -9,7 +9,7 @@
 #   harness    the libraries of the integration tests and the benchmarks
 #   fuzz       for tests/fuzz/run
 #   test       all that tests/run needs
-#   all        all that tests/run --all needs
+#   all        all that tests/run --ci and --all need
 #   --check    only print the names of what is missing; status 1 if there is any
 #
 # If nothing is missing, it ends quickly and prints nothing. Otherwise it needs root or sudo, which may ask for a

@@ -87,15 +87,15 @@ def main():
     is_all = bool(change & set(EVERYTHING))
     tests = meson_tests(programs, change) if set(groups) - {"format", "tidy", "integration"} else []
     for group in groups:
-        if group == "tidy":  # it always reads all files
-            names, n = ["tidy"] if change else [], 1
+        if group in ("tidy", "costs"):  # they always read all files
+            names, n = [group] if change else [], 1
         elif group == "format":
             every = run("git", "-c", f"safe.directory={TOP}", "ls-files", "-co", "--exclude-standard",
                         "*.c", "*.h")
             names, n = [f for f in every if (f in change or ".clang-format" in change)
                         and os.path.exists(os.path.join(TOP, f))], len(every)
-        elif group == "integration":  # nearly any change can break nearly all of them
-            print("== integration: left out; run your feature's part, as in 'tests/run till'", file=sys.stderr)
+        elif group in ("integration", "mutants"):  # nearly any change can break nearly all of them
+            print(f"== {group}: left out; run your feature's part, as in 'tests/run --all till'", file=sys.stderr)
             continue
         else:
             suites = {"unit", "cases", "sim", "fuzz"} if group == "asan" else {group}

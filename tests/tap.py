@@ -1,15 +1,20 @@
 #!/usr/bin/python3
 """Count the tests in a log of `meson test`: every TAP point, not just every program.
 
-usage: tap.py BUILD-DIR LOG
+usage: tap.py BUILD-DIR LOG SET
 
-Prints what failed on stderr and `PASSED FAILED SKIPPED` on stdout.
+Prints what failed on stderr and `PASSED FAILED SKIPPED` on stdout. Unless SET is `quick`, a skip that tests/skips
+does not list is a failure.
 """
 
 import json
+import os
 import re
 import subprocess
 import sys
+
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "integration"))
+from verdicts import is_listed_skip  # noqa: E402
 
 POINT = re.compile(r"(not )?ok\b\s*(\d+)?([^#]*)(?:#\s*(SKIP|TODO)?.*)?", re.IGNORECASE)
 PLAN = re.compile(r"1\.\.(\d+)\s*(#\s*skip\b.*)?", re.IGNORECASE)
@@ -52,7 +57,7 @@ def count_points(text):
 
 
 def main():
-    build, log = sys.argv[1:]
+    build, log, test_set = sys.argv[1:]
     tests = json.loads(subprocess.check_output(["meson", "introspect", build, "--tests"]))
     # The log names a test "suite / name", introspection "name".
     protocols = {test["name"]: test["protocol"] for test in tests}
@@ -74,6 +79,8 @@ def main():
                     counts[1] = 1
             else:
                 counts = [int(result == "OK"), int(result not in ("OK", "SKIP")), int(result == "SKIP")]
+            if counts[2] and test_set != "quick" and not is_listed_skip(f"C program {run['name'].split(' / ')[-1]}"):
+                counts, wrong = [counts[0], counts[1] + counts[2], 0], "tests/skips does not list this skip"
             total = [a + b for a, b in zip(total, counts)]
             if counts[1]:
                 print(f"--- {run['name']}: {wrong or result}", file=sys.stderr)
