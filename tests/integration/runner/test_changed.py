@@ -11,7 +11,7 @@ sys.path.insert(0, os.path.join(TOP, "tests"))
 import changed  # noqa: E402
 
 
-@pytest.mark.slow(seconds=21)
+@pytest.mark.extended
 class Chosen(unittest.TestCase):
     """The tests that a change of some files can break."""
 

@@ -1,80 +1,110 @@
 """run.py and conftest.py report every failure and leave no process. Each test runs a copy of them on a sample file."""
 
-import os
-import shutil
 import signal
-import subprocess
-import sys
 import textwrap
-import unittest
 
 import pytest
 
-from harness import TOP, scratch_dir, wait_until
-from process import identity
+from harness import TOP, wait_until
+from runner_case import RunnerCase
 
-SAMPLE = """
-import pathlib, signal, subprocess, threading, unittest
-import pytest
-
-def start_daemon():
-    daemon = subprocess.Popen(["sleep", "1000"], start_new_session=True)
-    pathlib.Path("pid.new").write_text(str(daemon.pid))
-    pathlib.Path("pid.new").rename("pid")
-
-def note(name):
-    pathlib.Path(name).touch()
-
-class Sample(unittest.TestCase):
-"""
+PASSES = "def test_passes(self): note('ran')"
 
 
-@pytest.mark.slow(seconds=15)
-class Runner(unittest.TestCase):
-
-    def setUp(self):
-        self.top = scratch_dir()
-        self.addCleanup(shutil.rmtree, self.top)
-        self.dir = os.path.join(self.top, "tests/integration")
-        os.makedirs(self.dir)
-        os.symlink(os.path.join(TOP, "tests/prepare.py"), os.path.join(self.top, "tests/prepare.py"))
-        for name in ("run.py", "conftest.py", "pytest.ini", "costs", "costs.py", "subreaper.py", "verdicts.py"):
-            shutil.copy(os.path.join(TOP, "tests/integration", name), self.dir)
+@pytest.mark.extended
+class Runner(RunnerCase):
 
     def start(self, methods, *options, after=""):
-        """Start run.py on a class with these methods. `after` is the rest of the file."""
-        with open(os.path.join(self.dir, "test_sample.py"), "w", encoding="utf-8") as f:
-            f.write(SAMPLE + textwrap.indent(textwrap.dedent(methods), "    ") + after)
-        env = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
-        running = self.enterContext(subprocess.Popen([os.path.join(self.dir, "run.py"), "--no-repeat", *options],
-                                                     env=env, text=True,
-                                                     stdout=subprocess.PIPE, stderr=subprocess.STDOUT))
-        self.addCleanup(running.terminate)
-        return running
+        return super().start(methods, "--no-repeat", *options, after=after)
 
-    def assert_ends(self, running, status, last_line):
-        output = running.communicate(timeout=120)[0]
-        self.assertEqual((running.returncode, output.splitlines()[-1]), (status, last_line), output)
-        return output
+    def test_a_test_s_own_mark_comes_before_that_of_its_class(self):
+        self.write_sample("def test_1(self): pass", after="""
+            @pytest.mark.extended
+            class Rare(unittest.TestCase):
+                @pytest.mark.quick
+                def test_2(self): pass
+                @pytest.mark.slow
+                def test_3(self): pass
+                def test_4(self): pass
+            """)
 
-    def has(self, name):
-        return os.path.exists(os.path.join(self.dir, name))
+        listed = [self.launch("tests/integration/run.py", "--list", name).stdout.read().split()
+                  for name in ("--quick", "--ci", "--all")]
 
-    def is_daemon_running(self):
-        with open(os.path.join(self.dir, "pid"), encoding="ascii") as f:
-            return identity(int(f.read())) is not None
+        self.assertEqual(["".join(sorted(name[-1] for name in names)) for names in listed], ["12", "123", "1234"])
 
-    def test_the_quick_tier_has_only_the_marked_tests_of_a_slow_class(self):
+    def test_only_a_verbose_run_names_the_tests_that_pass(self):
+        self.write_sample(PASSES)
+
+        outputs = [self.assert_ends(self.launch("tests/run", "--jobs=1", "sample", *more), 0, "1 passed, 0 failed")
+                   for more in ([], ["-v"])]
+
+        self.assertEqual(["test_passes" in output for output in outputs], [False, True])
+
+    def test_ci_fails_a_skip_unless_its_reason_is_listed(self):
         running = self.start("""
-            pytestmark = pytest.mark.slow(seconds=20)
-            @pytest.mark.quick
-            def test_main_path(self):
-                pass
-            def test_rare_case(self):
-                self.fail()
-            """, "--quick")
+            def test_listed(self):
+                self.skipTest("needs root")
+            def test_unlisted(self):
+                self.skipTest("Chromium is not installed")
+            """, "--ci")
 
-        self.assert_ends(running, 0, "1 passed, 0 failed")
+        output = self.assert_ends(running, 1, "0 passed, 1 failed, 1 skipped")
+        self.assertIn("FAILED  test_sample.Sample.test_unlisted", output)
+
+    def copy_console(self):
+        self.copy("tests/prepare.py", "deploy/console.sh", "deploy/report.sh")
+        (self.top / "console").symlink_to(f"{TOP}/console")
+        self.env["TMPDIR"] = str(self.notes)
+        self.write_sample(PASSES)
+
+    def test_a_broken_build_of_the_console_fails_before_the_first_test(self):
+        self.copy_console()
+        script = self.top / "deploy/console.sh"
+        script.write_text(script.read_text("utf-8").replace("vue.runtime", "vue.misspelt"), "utf-8")
+
+        for command in (["tests/run", "--ci"], ["tests/integration/run.py"]):
+            self.assertIn("vue has no dist/vue.misspelt",
+                          self.assert_ends(self.launch(*command), 1, "0 passed, 1 failed"))
+        self.assertFalse(self.has("ran"))
+
+    def test_a_failed_download_stops_ci_but_not_the_quick_tests(self):
+        self.copy_console()
+        self.env |= {"XDG_CACHE_HOME": str(self.notes), "npm_config_cache": str(self.notes / "npm"),
+                     "npm_config_offline": "true"}
+
+        self.assert_ends(self.launch("tests/run", "--jobs=1", "--ci", "sample"), 1, "0 passed, 1 failed")
+        self.assert_ends(self.launch("tests/run", "--jobs=1", "sample"), 0, "1 passed, 0 failed")
+
+    def test_a_test_that_cannot_fail_does_not_pass(self):
+        running = self.start("""
+            @unittest.expectedFailure
+            def test_expected_to_fail(self): self.fail()
+            def test_generator(self): yield
+            """, "--ci")
+
+        self.assert_ends(running, 1, "0 passed, 2 failed")
+
+    def test_a_run_without_tests_fails(self):
+        self.assert_ends(self.start(f"@pytest.mark.extended\n{PASSES}", "--ci"), 1, "0 passed, 1 failed")
+
+    def test_two_files_with_one_name_are_refused(self):
+        self.write("tests/integration/other/test_sample.py", "")
+
+        self.assertIn("have the same name", self.start(PASSES, "sample").stdout.read())
+
+    def test_killing_the_command_ends_its_tests(self):
+        self.write_sample("def test_hangs(self): start_daemon(); threading.Event().wait()")
+        running = self.launch("tests/run", "--jobs=1", "sample")
+        wait_until(lambda: self.has("pid"))
+
+        running.terminate()
+
+        running.communicate(timeout=120)  # until the last process has closed the output
+        self.assertFalse(self.is_daemon_running())
+
+    def test_a_worker_that_dies_fails_the_run(self):
+        self.assert_ends(self.start("def test_dies(self): os._exit(0)", "--jobs", "2"), 1, "0 passed, 1 failed")
 
     def test_an_answer_of_hq_that_does_not_fit_the_contract_fails_its_test_at_the_end(self):
         running = self.start("""
