@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <spawn.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -102,8 +103,13 @@ static int spawn(const char *task, int in, int out, pid_t *ret)
 	posix_spawnattr_t attributes;
 	sigset_t none, all;
 	size_t n = 0;
-	int r;
+	char path[32];
+	/* Under valgrind, /proc/self/exe is our own program for open(), but not for execve(). */
+	int program = open("/proc/self/exe", O_PATH | O_CLOEXEC), r;
 
+	if (program < 0)
+		return errno;
+	snprintf(path, sizeof(path), "/proc/self/fd/%d", program);
 	for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++) {
 		char **e = environ;
 
@@ -121,8 +127,8 @@ static int spawn(const char *task, int in, int out, pid_t *ret)
 	posix_spawnattr_setsigmask(&attributes, &none);
 	posix_spawnattr_setsigdefault(&attributes, &all);
 	posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-	r = posix_spawn(ret, "/proc/self/exe", &files, &attributes, (char *const *)(uintptr_t)argv,
-			env);
+	r = posix_spawn(ret, path, &files, &attributes, (char *const *)(uintptr_t)argv, env);
+	close(program);
 	posix_spawnattr_destroy(&attributes);
 	posix_spawn_file_actions_destroy(&files);
 	return r;

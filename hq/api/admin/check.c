@@ -79,7 +79,9 @@ static void run_child(int out, char *const *argv, char *const *env)
 	if (dup2(out, STDOUT_FILENO) >= 0) {
 		/* The temporary files of an export lack O_CLOEXEC, and would keep their space. */
 		closefrom(STDERR_FILENO + 1);
-		execve("/proc/self/exe", argv, env);
+		/* Under valgrind, /proc/self/exe is our own program for open(), but not for execve(). */
+		if (open("/proc/self/exe", O_PATH | O_CLOEXEC) == 3)
+			execve("/proc/self/fd/3", argv, env);
 	}
 	_exit(127);
 }
