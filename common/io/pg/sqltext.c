@@ -157,12 +157,11 @@ int pg_bytes(const PGresult *r, int row, int col, void *ret, size_t len)
 
 int pg_uuid(const PGresult *r, int row, int col, uint8_t ret[16])
 {
-	size_t len;
+	size_t text_len = (size_t)PQgetlength(r, row, col), len;
 
-	return sodium_hex2bin(ret, 16, PQgetvalue(r, row, col), 36, "-", &len, NULL) == 0 &&
-			       len == 16 ?
-		       0 :
-		       ERR_INVALID;
+	if (sodium_hex2bin(ret, 16, PQgetvalue(r, row, col), text_len, "-", &len, NULL) != 0)
+		return ERR_INVALID;
+	return len == 16 ? 0 : ERR_INVALID;
 }
 
 int pg_bytes_dup(const PGresult *r, int row, int col, uint8_t **ret, size_t *ret_len)
