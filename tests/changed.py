@@ -94,7 +94,7 @@ def main():
                         "*.c", "*.h")
             names, n = [f for f in every if (f in change or ".clang-format" in change)
                         and os.path.exists(os.path.join(TOP, f))], len(every)
-        elif group in ("integration", "mutants"):  # nearly any change can break nearly all of them
+        elif group in ("integration", "memcheck", "mutants"):  # nearly any change can break nearly all of them
             print(f"== {group}: left out; run your feature's part, as in 'tests/run --all till'", file=sys.stderr)
             continue
         else:

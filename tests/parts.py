@@ -24,7 +24,7 @@ HEADING = """\
 # Each part of the suite, the committer date of the newest commit at which all of it passed, and its counts.
 # `tests/run --all PART` and `tests/run --oldest MINUTES` write the lines.
 """
-GROUPS = ("asan", "mutants", "sim")
+GROUPS = ("asan", "memcheck", "mutants", "sim")
 WARN_COMMITS = 150
 PR_SET_PDEATHSIG = 1
 

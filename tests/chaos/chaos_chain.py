@@ -17,10 +17,9 @@ import subprocess
 import unittest
 
 import chaos_power
-from harness import BUILD, Chain, cluster
+from harness import BUILD, VALGRIND, Chain, cluster
 from volume import SmallDisk, private_mounts
 
-HERE = os.path.dirname(os.path.abspath(__file__))
 FAKETIME = "/usr/lib/*/faketime/libfaketimeMT.so.1"
 DISK_LIBRARY = os.path.join(BUILD, "tests/chaos/disk.so")
 END_SECONDS = 60
@@ -104,16 +103,13 @@ class ChaosChain(Chain):
             env["TRIB_POWER"] = self.switch(node, "power")
         if preloaded:
             env["LD_PRELOAD"] = ":".join(preloaded)
-        watched = ["valgrind", "--quiet", "--leak-check=full", "--show-leak-kinds=definite",
-                   "--errors-for-leak-kinds=definite", "--num-callers=30", "--trace-children=no",
-                   f"--suppressions={os.path.join(HERE, 'valgrind.supp')}",
-                   f"--log-file={self.log(node['name'])}.valgrind"]
+        watched = [*VALGRIND, "--trace-children=no", f"--log-file={self.log(node['name'])}.valgrind"]
         return ["env", *(f"{k}={v}" for k, v in env.items()),
                 *(watched if "valgrind" in self.faults else []), *super().command(node)]
 
     def end_watch(self):
         """End each daemon with SIGTERM, and start it again without valgrind. Returns what valgrind
-        said, by daemon. (It cannot follow HQ into the process that checks the books.)"""
+        said, by daemon."""
         said = {}
         self.faults.discard("valgrind")
         for node in reversed(self.nodes()):

@@ -20,6 +20,7 @@ import costs
 import ports
 import process
 import subreaper
+import verdicts
 import web
 
 CLEANUP_SECONDS = 120  # after a test's time limit; then its process prints all stacks and exits
@@ -112,12 +113,13 @@ def check_hq_answers():
 
 
 def check_crashes():
-    """Fail if a daemon of this class has crashed, even if no test has missed it. A fault point kills by SIGKILL."""
+    """Fail if a daemon of this class has crashed, even if no test has missed it, or if valgrind has reported anything.
+    A fault point kills by SIGKILL, and so is no crash."""
     for child in process.children:
         subreaper.note_exit(child.args, child.poll())
     process.children[:] = [child for child in process.children if child.returncode is None]
-    if (crashes := subreaper.logs_folder() / "crashes").exists():
-        pytest.fail(crashes.read_text("utf-8"), pytrace=False)
+    if reports := verdicts.crashes_in(subreaper.logs_folder()):
+        pytest.fail(reports, pytrace=False)
 
 
 @pytest.fixture(autouse=True)

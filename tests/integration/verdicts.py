@@ -36,14 +36,19 @@ def failed_classes(results):
     return {name: [test for test in results if test["class"] == name] for name in names}
 
 
+def crashes_in(logs):
+    """The text of all crashes and all reports of valgrind in a class's folder."""
+    return "".join(path.read_text("utf-8", "replace") for path in [*logs.glob("crashes"), *logs.glob("*.valgrind")])
+
+
 def obstacle(tests, logs, n_failed_classes):
     """Why a failed class must not be repeated, or None."""
     if n_failed_classes > MAX_REPEATED_CLASSES:
         return f"more than {MAX_REPEATED_CLASSES} classes have failed"
     if any(test["is_race"] for test in tests if test["outcome"] == "FAILED"):
         return "it is marked race or seeded"
-    if (logs / "crashes").exists():
-        return "a daemon has crashed"
+    if crashes_in(logs):
+        return "a daemon has crashed, or misused memory"
     # A test may have altered the books on purpose. We cannot know that, and so count each difference.
     if any(b"event=books_differ" in log.read_bytes() for log in logs.iterdir()):
         return "a books check has found a difference"

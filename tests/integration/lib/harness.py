@@ -38,6 +38,10 @@ BUILD = os.path.abspath(os.environ.get("TRIB_BUILD") or os.path.join(TOP, "build
 POSTGRES = os.path.join(TOP, "deploy/postgres.sh")
 DATA = os.path.join(os.path.dirname(TOP), "shared/data")
 WORDS = json.loads(pathlib.Path(TOP, "api/words.json").read_text("utf-8"))  # {kind: {code: [Chinese, English]}}
+# A parser's process is left out, because its filter of system calls would kill valgrind.
+VALGRIND = ("valgrind", "--quiet", "--vgdb=no", "--leak-check=full", "--show-leak-kinds=definite", "--num-callers=30",
+            "--trace-children=yes", "--trace-children-skip-by-arg=convert",
+            f"--suppressions={TOP}/tests/chaos/valgrind.supp")
 # A test does in seconds what a store does in days, and an alert may open long after its cause. So a test chain lifts
 # these quotas, unless it has `default_quotas`. The others stay in force.
 LIFTED_QUOTAS = ("fetched_own", "fetched_points", "issued", "paid_out", "points_earned", "points_debt", "subsidies",
@@ -210,6 +214,12 @@ class Chain(cluster.Chain):
         if not self.has_refills:
             hq["settings"]["refill_delay_s"] = 86400
         return hq
+
+    def command(self, node):
+        if os.environ.get("TRIB_TEST_MEMCHECK") and node["program"] in ("trib-hq", "trib-crm"):
+            log = os.path.join(os.environ["TRIB_TEST_LOGS"], f"{node['name']}.%p.valgrind")
+            return [*VALGRIND, f"--log-file={log}", *super().command(node)]
+        return super().command(node)
 
     def _template(self):
         return None if self.own_cluster else template_cluster()
