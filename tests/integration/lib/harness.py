@@ -124,6 +124,15 @@ def keep_logs(directory):
             shutil.copyfile(log, os.path.join(kept, f"{home.name}-{log.name}"))
 
 
+def end_daemon(child):
+    """End a Popen, and kill it if that takes long. Only a process that exits by itself writes gcov's counts."""
+    child.terminate()
+    with contextlib.suppress(subprocess.TimeoutExpired):
+        child.wait(5)
+    child.kill()
+    child.wait()
+
+
 def processes_of(directory):
     """[(pid, command line)] of all processes that have the folder's path in their command line."""
     found = []

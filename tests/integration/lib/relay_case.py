@@ -9,7 +9,7 @@ import unittest
 import urllib.request
 
 import wire
-from harness import BUILD, keep_logs, scratch_dir, wait_until
+from harness import BUILD, end_daemon, keep_logs, scratch_dir, wait_until
 from process import children
 
 RELAY = os.path.join(BUILD, "relay/trib-relay")
@@ -70,8 +70,9 @@ class Relay:
         return status
 
     def close(self):
-        """Kill the process and remove its folder."""
-        self.stop(signal.SIGKILL)
+        """End the process and remove its folder."""
+        if self.process:
+            end_daemon(self.process)
         self.log.close()
         keep_logs(self.dir)
         shutil.rmtree(self.dir, ignore_errors=True)

@@ -9,7 +9,7 @@ import subprocess
 import unittest
 import urllib.parse
 
-from harness import BUILD, http as call, keep_logs, scratch_dir, wait_until
+from harness import BUILD, end_daemon, http as call, keep_logs, scratch_dir, wait_until
 from process import children
 
 STORE = os.path.join(BUILD, "store-agent/trib-store")
@@ -73,9 +73,7 @@ class Store:
         return self.process.wait(timeout=20)
 
     def close(self):
-        if self.process.poll() is None:
-            self.process.kill()
-            self.process.wait()
+        end_daemon(self.process)
         keep_logs(self.dir)
         shutil.rmtree(self.dir, ignore_errors=True)
 
