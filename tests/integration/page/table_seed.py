@@ -43,7 +43,7 @@ class Seed:
         return self.case.today
 
     def unique(self, prefix):
-        return f"{prefix}{self.number:04d}{next(self.serials):04d}"
+        return f"{prefix}{self.number % 10000:04d}{next(self.serials):04d}"
 
     def any_store(self):
         return self.random.choice(self.case.stores)
