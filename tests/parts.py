@@ -76,6 +76,7 @@ def ages():
 
 def show_status():
     age_of = ages()
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # as after `| head`
     for part, (date, counts) in read().items():
         print(f"{part:12}", f"{age_of.get(part, '?'):>4} commits ago  {date}  {counts}" if date else "has not passed")
 
