@@ -62,9 +62,11 @@ struct book_op {
 	const struct ingest_group *sums; /* are booked after the statements; or NULL */
 	/* Its statements find all rows by keys, so one plan serves all values. Otherwise PostgreSQL chooses. */
 	bool keeps_plans;
+	/* No till waits for it. At most one such op runs between two groups, and other ops overtake the rest. */
+	bool is_background;
 };
 
-/* True if an op is running or waiting. The writer books no group during that time. */
+/* True if an op is running or waiting. */
 bool book_has_ops(const struct book *b);
 
 /* Queue an op. The struct must stay valid until its done(). */

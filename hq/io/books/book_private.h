@@ -103,6 +103,7 @@ struct book {
 	bool is_reload_due;
 	bool is_preparing_op; /* its prepare() is running */
 	bool was_held; /* the next group has waited long enough */
+	bool has_run_background; /* a background op has begun since it was last a group's turn */
 	bool has_caught_up; /* the last group was small, and took all entries that waited */
 	uint64_t refused_us; /* since when the database refuses every group; 0: it takes them */
 	const struct ingest_group *group; /* WORK_GROUP */

@@ -416,15 +416,26 @@ static void start_group(struct book *b)
 	book_flush(b);
 }
 
+/* The link to the op whose turn it is. That link is NULL if it is a group's turn. */
+static struct book_op **next_op(struct book *b)
+{
+	struct book_op **at = &b->ops;
+
+	while (*at != NULL && (*at)->is_background && b->has_run_background)
+		at = &(*at)->next;
+	return at;
+}
+
 static void start_op(struct book *b)
 {
-	struct book_op *op = b->ops;
+	struct book_op **at = next_op(b), *op = *at;
 	int r;
 
-	b->ops = op->next;
-	if (b->ops == NULL)
-		b->ops_tail = &b->ops;
+	*at = op->next;
+	if (*at == NULL)
+		b->ops_tail = at;
 	op->next = NULL;
+	b->has_run_background |= op->is_background;
 	b->is_preparing_op = true;
 	r = op->prepare != NULL ? op->prepare(op) : 0;
 	b->is_preparing_op = false;
@@ -495,17 +506,19 @@ void book_kick(struct book *b)
 		return;
 	if (b->is_reload_due)
 		book_start_load(b);
-	while (b->state == BOOK_IDLE && b->ops != NULL)
+	while (b->state == BOOK_IDLE && *next_op(b) != NULL)
 		start_op(b);
 	if (b->state != BOOK_IDLE || ev_is_active(&b->retry))
 		return; /* busy, or the database just refused */
 	if (ingest_backlog(b->h->ingest) > 0 && must_hold(b))
 		return;
 	ev_timer_stop(b->h->loop, &b->hold);
-	b->was_held = false;
+	b->was_held = b->has_run_background = false;
 	ingest_set_group_max(b->h->ingest,
 			     b->h->up->is_grant_likely() ? b->short_group : INGEST_MAX_ENTRIES);
 	book_start_next_group(b);
+	if (b->state == BOOK_IDLE && b->ops != NULL) /* there was no group to wait for */
+		book_kick(b);
 }
 
 bool book_is_idle(const struct book *b)

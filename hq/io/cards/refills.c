@@ -258,7 +258,7 @@ static void on_written(void *ctx, int err, const char *message)
 
 static void write_grants(void *ctx)
 {
-	down_append(refills.h, fill, on_written, ctx);
+	down_background(refills.h, fill, on_written, ctx);
 }
 
 static void on_views(void *ctx, int err, const PGresult *rows, const char *message)

@@ -13,7 +13,7 @@
 #include "hq/io/streams.h"
 #include "hq/io/cards/usual_stores.sql.h"
 
-#define PAUSE_S 0.25 /* between runs while entries are left: ingest may have a backlog too */
+#define PAUSE_S 0.05 /* between runs while entries are left: ingest may have a backlog too */
 #define RETRY_S 5.0
 
 static struct {
@@ -145,7 +145,7 @@ static void on_entries(void *ctx, int err, const PGresult *rows, const char *mes
 	sqltext_addf(&job.last_booking, "%s", pg_text(rows, 0, NEXT_ENTRIES_LAST_BOOKING));
 	for (int row = 0; row < PQntuples(rows) && !pg_null(rows, row, NEXT_ENTRIES_ACCOUNT);)
 		row = add_account(rows, row);
-	down_append(job.h, fill, on_saved, ctx);
+	down_background(job.h, fill, on_saved, ctx);
 }
 
 static void run(void *ctx)

@@ -1,9 +1,10 @@
 -- name: next_entries()
 -- columns: last_booking, has_more, account, bytes, is_folded, account_type, named_store, usual_store, last_seller,
 --   last_granted, balance, held, has_pooled
--- The entries of the next bookings, about 2,000, by their remaining account and in the order of booking. There is one
+-- The entries of the next bookings, about 500, by their remaining account and in the order of booking. There is one
 -- row without an account if none of them matters, and no row if there are no new bookings. `is_folded`: the entry is
 -- one for usual_fold(). `held` is the usual store's part of the balance. Each OFFSET 0 keeps a lookup by index.
+-- A run is small because it may change a row for each entry, and tills' wants wait for the writer meanwhile.
 WITH bookings AS MATERIALIZED (
 	SELECT *
 	FROM (
@@ -11,9 +12,9 @@ WITH bookings AS MATERIALIZED (
 		FROM trib.booking
 		WHERE no > (SELECT booking FROM trib.refill_cursor)
 		ORDER BY no
-		LIMIT 2000
+		LIMIT 500
 	) b
-	WHERE before < 2000
+	WHERE before < 500
 ), entries AS MATERIALIZED (
 	SELECT coalesce(a.merged_into, a.account) AS account, b.no, j.first_seq + e.n AS position, e.bytes,
 		-- The card and the PIN of a merged account say nothing about the remaining one. 120 is card_changed.
@@ -74,7 +75,7 @@ WITH bookings AS MATERIALIZED (
 				AND NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot OFFSET 0)
 		) v
 )
-SELECT b.last, b.n >= 2000, a.account, e.bytes, e.is_folded, a.account_type, a.usual_store AS named_store,
+SELECT b.last, b.n >= 500, a.account, e.bytes, e.is_folded, a.account_type, a.usual_store AS named_store,
 	a.store AS usual_store, a.last_seller, a.last_granted, a.balance, a.held, a.has_pooled
 FROM (SELECT max(no) AS last, sum(to_seq - from_seq + 1) AS n FROM bookings HAVING count(*) > 0) b
 LEFT JOIN accounts a ON true

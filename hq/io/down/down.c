@@ -445,13 +445,20 @@ static void on_done(struct book_op *base, int err, const char *message)
 	free(op);
 }
 
-static void submit(struct hqd *h, bool is_recovering, int (*fill)(void *ctx, struct down_op *op),
+enum op_kind {
+	OP_PLAIN,
+	OP_BACKGROUND,
+	OP_RECOVERY
+};
+
+static void submit(struct hqd *h, enum op_kind kind, int (*fill)(void *ctx, struct down_op *op),
 		   void (*done)(void *ctx, int err, const char *message), void *ctx)
 {
 	struct down_op *op = xcalloc(1, sizeof(*op));
 
 	op->h = h;
-	op->is_recovering = is_recovering;
+	op->is_recovering = kind == OP_RECOVERY;
+	op->op.is_background = kind == OP_BACKGROUND;
 	op->fill = fill;
 	op->done = done;
 	op->ctx = ctx;
@@ -464,11 +471,17 @@ static void submit(struct hqd *h, bool is_recovering, int (*fill)(void *ctx, str
 void down_append(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
 		 void (*done)(void *ctx, int err, const char *message), void *ctx)
 {
-	submit(h, false, fill, done, ctx);
+	submit(h, OP_PLAIN, fill, done, ctx);
+}
+
+void down_background(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
+		     void (*done)(void *ctx, int err, const char *message), void *ctx)
+{
+	submit(h, OP_BACKGROUND, fill, done, ctx);
 }
 
 void down_recovery(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
 		   void (*done)(void *ctx, int err, const char *message), void *ctx)
 {
-	submit(h, true, fill, done, ctx);
+	submit(h, OP_RECOVERY, fill, done, ctx);
 }

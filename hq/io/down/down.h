@@ -100,6 +100,10 @@ void down_op_numbers(struct down_op *op, const char *sql, int n, const int64_t *
 void down_append(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
 		 void (*done)(void *ctx, int err, const char *message), void *ctx);
 
+/* The same for a job that sales keep busy, and that must not delay them: see book_op.is_background. */
+void down_background(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
+		     void (*done)(void *ctx, int err, const char *message), void *ctx);
+
 /* The same for the steps of recovery, which also run while HQ may not decide. */
 void down_recovery(struct hqd *h, int (*fill)(void *ctx, struct down_op *op),
 		   void (*done)(void *ctx, int err, const char *message), void *ctx);

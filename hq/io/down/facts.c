@@ -143,7 +143,7 @@ static void on_views(void *ctx, int err, const PGresult *rows, const char *messa
 	struct facts *f = ctx;
 
 	if (keep(f, err, rows, message, &f->views))
-		down_append(f->h, fill, on_appended, f);
+		down_background(f->h, fill, on_appended, f);
 }
 
 static void on_due(void *ctx, int err, const PGresult *rows, const char *message)

@@ -4,8 +4,10 @@ is B. Each test asserts who holds the value when the chain is at rest, or what a
 import concurrent.futures
 import contextlib
 import pathlib
+import urllib.request
 from unittest import mock
 
+import psycopg
 import pytest
 
 from approvers import Approvers
@@ -355,6 +357,45 @@ class UsualStore(UsualCase):
             for card in (reset, left):
                 self.top_up(self.other, card, 100)
                 self.sell(self.other, card, 100, "pin_unavailable", pin=PIN)
+
+
+@pytest.mark.slow
+class BusyWriter(UsualCase):
+    """A row lock makes a background job's transaction last as long as the test likes."""
+
+    def lock(self, statements):
+        session = self.enterContext(contextlib.closing(psycopg.connect(self.chain.hq()["postgres"])))
+        session.execute(statements)
+        return session
+
+    def blocked_by(self, session):
+        """Wait until a backend waits for the session; returns its pid."""
+        return wait_until(lambda: self.chain.sql(
+            f"SELECT pid FROM pg_stat_activity WHERE {session.info.backend_pid} = ANY (pg_blocking_pids(pid))"))[0][0]
+
+    def is_all_at_hq(self):
+        """Whether HQ has received each stored entry that it has not booked."""
+        with urllib.request.urlopen(f"{self.chain.hq()['url']}/metrics") as answer:
+            metrics = answer.read().decode()
+        seqs = [self.chain.health(host)["seq"] for host in self.chain.stores()]
+        return f"\ntributary_hq_backlog_entries {sum(x['stored'] - x['booked'] for x in seqs)}\n" in metrics
+
+    def test_a_sale_is_booked_between_the_transactions_of_two_background_jobs(self):
+        card = self.opened()
+        self.chain.sql("INSERT INTO trib.facts_due (store, account) SELECT home_store, account FROM trib.account")
+        facts = self.lock("SELECT FROM trib.facts_due FOR KEY SHARE")  # it blocks only the job's DELETE
+        usual = self.lock("SELECT FROM trib.refill_cursor FOR UPDATE; SAVEPOINT readable; LOCK trib.refill_cursor")
+        self.top_up(self.other, card, 100)  # wakes both jobs
+        writer, reader = self.blocked_by(facts), self.blocked_by(usual)
+        usual.execute("ROLLBACK TO readable")
+        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM pg_stat_activity WHERE pid = {reader} AND state = 'idle'"))
+        self.sell(self.host, card, 3000)
+        wait_until(self.is_all_at_hq)
+
+        facts.rollback()
+
+        self.assertEqual(self.blocked_by(usual), writer)
+        self.assertEqual(self.chain.sql("SELECT count(*) FROM book.journal_entry WHERE kind = 'sale'"), [["1"]])
 
 
 @pytest.mark.slow
