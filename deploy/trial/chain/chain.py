@@ -22,6 +22,10 @@ COLUMNS = ("name", "pid", "state", "uplink", "mode", "link", "stored", "relayed"
 VARIABLES = ("STORE", "TOKEN", "TRIB_HQ", "TRIB_RELAY", "TRIB_STORE", "TRIB_TOKEN",
              "PGHOST", "PGPORT", "PGUSER", "PGDATABASE", "PGTARGETSESSIONATTRS")
 
+# A real HQ has processors of its own. In a replay all stores are busy, and at the same priority a dozen of them would
+# leave HQ's writer an eighth of a core. Sales that need HQ would then time out. This gives each a fifth of the weight.
+STORE_NICE = 7
+
 
 def default_dir():
     """The folder unless --dir is given. It is short, since paths of sockets may not be long."""
@@ -374,6 +378,8 @@ def run(args):
         chain.lift_quotas()
         say("chain: all quotas are lifted; to restore them: tribctl quota set --all default --reason TEXT",
             "chain：已取消所有限额；如需恢复，请执行 tribctl quota set --all default --reason TEXT")
+        for store in chain.stores():
+            chain.process(store["name"]).lower_priority(STORE_NICE)
         os.execv(argv[0], argv)
     elif args.verb == "add":
         check_up(chain)

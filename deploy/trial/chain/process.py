@@ -7,6 +7,7 @@ same pid, so that we never signal one that is not ours.
 import contextlib
 import json
 import os
+import pathlib
 import select
 import signal
 import subprocess
@@ -106,6 +107,19 @@ class Process:
             return fd
         os.close(fd)
         return None
+
+    def lower_priority(self, nice):
+        """Give all its threads at least this nice value, if it runs and the kernel allows that."""
+        with contextlib.suppress(OSError):
+            home = f"/proc/{self.pid}"
+            for thread in map(int, os.listdir(f"{home}/task")):
+                os.setpriority(os.PRIO_PROCESS, thread, max(nice, os.getpriority(os.PRIO_PROCESS, thread)))
+            # Between sessions only this value may count: see sched(7). Linux accepts ten such writes a second.
+            for _ in range(10):
+                with contextlib.suppress(BlockingIOError):
+                    pathlib.Path(home, "autogroup").write_text(str(nice), "ascii")
+                    return
+                time.sleep(0.1)
 
     def reap(self):
         """Collect the exit status if it was our child, so that no zombie stays."""

@@ -206,6 +206,18 @@ class Lifecycle(unittest.TestCase):
                 for port in re.findall(r"127\.0\.0\.1:(\d+)", f.read()):
                     keep_port(int(port))
 
+    def test_a_replay_puts_hq_before_the_stores(self):
+        rows = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "rows.csv")
+        rows.write_text("order_no,store,card_no,at,kind,amount,of_order\nO1,0101,C00001,2026-01-31,topup,100,\n")
+        self.run_chain("up", "--stores", "1", "--regions", "1")
+
+        summary = json.loads(self.run_chain("replay", "--input", str(rows)))
+
+        own, status = os.nice(0), self.status()
+        self.assertEqual((summary["operations"], summary["refused"]), (1, {}))
+        self.assertEqual([os.getpriority(os.PRIO_PROCESS, status[name]["pid"]) for name in ("hq", "store-0101")],
+                         [own, max(own, 7)])
+
     def test_up_cut_kill_down_and_up_again(self):
         self.run_chain("up", "--stores", "3", "--regions", "2")
         with open(os.path.join(self.dir, "chain.json"), encoding="utf-8") as f:
