@@ -127,16 +127,19 @@ static void read_anew(struct wants *t, struct subject *s, struct wants_effects *
 }
 
 /* A store that had nothing for one want may have what the next one needs. Recalls without an answer are
- * kept, because their value can serve the next want. */
-static void forget_answered_recalls(struct subject *s)
+ * kept, because their value can serve the next want. Returns whether a store had refused. */
+static bool forget_answered_recalls(struct subject *s)
 {
+	bool has_refusal = false;
 	size_t n = 0;
 
 	for (size_t i = 0; i < s->n_recalls; i++) {
+		has_refusal |= s->recalls[i].state == RECALL_REFUSED;
 		if (s->recalls[i].state == RECALL_OPEN)
 			s->recalls[n++] = s->recalls[i];
 	}
 	s->n_recalls = n;
+	return has_refusal;
 }
 
 /* Remove the front want, which was just freed (its `next` is still valid), and turn to the next
@@ -148,8 +151,8 @@ static void pop(struct wants *t, struct subject *s, struct wants_effects *out)
 		drop_subject(t, s);
 		return;
 	}
-	forget_answered_recalls(s);
-	if (s->is_dirty)
+	/* A store may have refused only because it kept the value for this want (N3). */
+	if (forget_answered_recalls(s) || s->is_dirty)
 		begin_round(t, s);
 	read_next(t, s, out);
 }
@@ -513,15 +516,21 @@ void wants_account_on_failed(struct wants *t, uint32_t i, struct wants_effects *
 	s->again_ms = t->now_ms + RETRY_MS;
 }
 
+static void on_changed(struct wants *t, struct subject *s, struct wants_effects *out)
+{
+	s->is_dirty = true;
+	if (s->state == SUBJECT_WAITING && s->again_ms == UINT64_MAX)
+		read_anew(t, s, out);
+}
+
 void wants_account_on_booked(struct wants *t, const uint8_t *account, struct wants_effects *out)
 {
 	struct subject *s = wants_find_subject(t, account);
 
 	if (s == NULL)
 		return;
-	s->is_dirty = true;
-	if (s->state == SUBJECT_WAITING && s->again_ms == UINT64_MAX)
-		read_anew(t, s, out);
+	forget_answered_recalls(s); /* the entry may be a top-up in a store that had nothing */
+	on_changed(t, s, out);
 }
 
 void wants_account_on_answer(struct wants *t, const struct wants_recall_answer *a,
@@ -532,7 +541,8 @@ void wants_account_on_answer(struct wants *t, const struct wants_recall_answer *
 
 	if (r != NULL)
 		r->state = a->outcome == WANTS_RECALL_GIVEN ? RECALL_GIVEN : RECALL_REFUSED;
-	wants_account_on_booked(t, a->account, out);
+	if (s != NULL)
+		on_changed(t, s, out);
 }
 
 void wants_account_on_recall_failed(struct wants *t, const struct wants_recall_answer *a)

@@ -238,6 +238,43 @@ static void a_store_that_had_nothing_for_a_waiting_want_is_asked_for_a_new_one(v
 	assert_int_equal(only(d, WANTS_DO_RECALL)->amount, 500);
 }
 
+static void a_store_that_had_nothing_is_asked_again_after_a_top_up(void **state)
+{
+	struct wants_fixture *d = *state;
+
+	add_holder(d, 3, 1000, true);
+	ask(d, value(1, 7, 1000));
+	read_it(d);
+	answer(d, 3, 1, WANTS_RECALL_REFUSED, 0);
+	read_it(d);
+	assert_int_equal(d->fx.n, 0);
+	book_it(d);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_RECALL)->amount, 1000);
+}
+
+static void a_store_that_refused_is_asked_again_when_its_own_want_ends(void **state)
+{
+	struct wants_fixture *d = *state;
+
+	add_holder(d, 3, 100, true);
+	ask(d, value(3, 7, 400));
+	read_it(d);
+	d->now_ms += TTL_MS / 2;
+	ask(d, value(1, 8, 50));
+	read_it(d);
+	answer(d, 3, 1, WANTS_RECALL_REFUSED, 0);
+	read_it(d);
+	read_it(d);
+	wait_for_it(d);
+	read_it(d);
+	assert_int_equal(d->fx.list[0].verdict, WANTS_SHORT);
+	assert_int_equal(d->fx.n, 2);
+	d->fx.list[0] = d->fx.list[--d->fx.n];
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_RECALL)->amount, 50);
+}
+
 static void a_want_ends_as_short_when_its_time_is_over(void **state)
 {
 	struct wants_fixture *d = *state;
@@ -453,6 +490,8 @@ int main(void)
 		TEST(a_refusal_raises_an_alarm_again_after_a_minute),
 		TEST(a_recall_that_fails_is_retried_after_the_other_holders),
 		TEST(a_store_that_had_nothing_for_a_waiting_want_is_asked_for_a_new_one),
+		TEST(a_store_that_had_nothing_is_asked_again_after_a_top_up),
+		TEST(a_store_that_refused_is_asked_again_when_its_own_want_ends),
 		TEST(a_want_ends_as_short_when_its_time_is_over),
 		TEST(nothing_is_recalled_for_a_want_that_cannot_be_met),
 		TEST(a_want_that_takes_less_gets_what_there_is_in_the_end),
