@@ -201,7 +201,8 @@ BEGIN
 	INSERT INTO trib.facts_due
 	SELECT home, account
 	FROM a
-	ON CONFLICT DO NOTHING;
+	ON CONFLICT (store, account) DO UPDATE
+	SET turn = facts_due.turn + 1;
 
 	PERFORM trib.forget_usual_store(node);
 END

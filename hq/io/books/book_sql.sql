@@ -97,9 +97,10 @@ WITH d AS (
 			SELECT FROM trib.account a WHERE a.account = d.account AND a.home_store = d.store OFFSET 0
 		)
 	END
-	UNION ALL
+	UNION
 	SELECT home_store, account FROM i WHERE is_home_chosen
-	ON CONFLICT DO NOTHING
+	ON CONFLICT (store, account) DO UPDATE
+	SET turn = facts_due.turn + 1
 	RETURNING 1
 )
 SELECT

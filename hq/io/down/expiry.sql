@@ -63,7 +63,8 @@ WITH d AS (
 	FROM d
 	JOIN trib.account a USING (account)
 	WHERE d.principal < d.had_p OR d.bonus < d.had_b
-	ON CONFLICT DO NOTHING
+	ON CONFLICT (store, account) DO UPDATE
+	SET turn = facts_due.turn + 1
 )
 SELECT 1
 FROM u
