@@ -211,7 +211,7 @@ static int reload_stream(struct hqd *h, struct hq_stream *s, const struct hq_str
 	s->up.is_forked = row->up.is_forked;
 	ingest_set_booked(h->ingest, s->index, booked);
 	s->down_end = row->down_end;
-	s->granted_seq = 0;
+	memset(s->granted_seqs, 0, sizeof(s->granted_seqs));
 	ingest_set_down(h->ingest, s->index, s->down_end.seq);
 	s->is_active = row->is_active;
 	s->has_kinds = row->has_kinds;

@@ -97,7 +97,8 @@ struct hq_stream {
 	struct sync_in up; /* durable = booked */
 	struct sync_out down; /* to the region's relay */
 	struct position down_end; /* the down log's end in the database */
-	uint64_t granted_seq; /* of the last grant since the books were loaded; or 0 */
+	/* By an account's first byte: the seq of the last grant since the books were loaded; or 0. */
+	uint64_t granted_seqs[UINT8_MAX + 1];
 	uint64_t down_skip_seq; /* after the next batch, sending continues behind this seq; or 0 */
 	bool has_missed_refills; /* it could get none then, so its next report starts another run */
 	bool is_presented; /* the relay has presented it on its present connection */

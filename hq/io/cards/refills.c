@@ -62,7 +62,7 @@ static bool may_get_grants(const struct hqd *h, const struct hq_stream *s)
 static bool meets_want(const struct account_view *v, const uint8_t *id)
 {
 	return wants_is_waiting(hq_wants.table, id) ||
-	       refills.stream->granted_seq > (uint64_t)pg_int(v->rows, v->first, VIEW_DOWN_SEQ);
+	       account_view_is_overtaken(v, refills.stream, id);
 }
 
 /* Decide the refill of the balance that row i is about. */

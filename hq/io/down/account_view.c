@@ -82,6 +82,12 @@ bool account_view_at(const struct hqd *h, const PGresult *rows, size_t i, int32_
 	return ret->first < ret->end;
 }
 
+bool account_view_is_overtaken(const struct account_view *v, const struct hq_stream *s,
+			       const uint8_t id[ACCOUNT_ID_BYTES])
+{
+	return s->granted_seqs[id[0]] > (uint64_t)pg_int(v->rows, v->first, VIEW_DOWN_SEQ);
+}
+
 /* ---- slices ---- */
 
 void account_view_slice(const struct account_view *v, int row, struct slice *ret)

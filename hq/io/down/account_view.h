@@ -84,6 +84,11 @@ size_t account_view_lots(const struct account_view *v, struct lot_record *ret, s
 /* Add the result of trib.receivers_records() to a list. If that is full, other lots are left out. */
 void account_view_add_receivers(const char *text, struct lot_record *list, size_t cap, size_t *n);
 
+/* True if s, for which the view was read, has been granted some of the account since. Rarely, a grant of
+ * another account makes it true too. */
+bool account_view_is_overtaken(const struct account_view *v, const struct hq_stream *s,
+			       const uint8_t id[ACCOUNT_ID_BYTES]);
+
 /* True if it lists a package that was transferred. */
 bool account_view_has_transferred(const struct account_view *v);
 

@@ -80,8 +80,14 @@ static int fill(void *ctx, struct down_op *op)
 		if (ret == 0 &&
 		    account_view_at(f->h, f->views, (size_t)i, account_view_day(f->h, 0), &at,
 				    &view) &&
-		    s != NULL && s->is_active)
+		    s != NULL && s->is_active) {
 			ret = notify(op, s, &view, id);
+			/* The store prefers the grant's facts, which may lack something. So the row stays due. */
+			if (account_view_is_overtaken(&view, s, id)) {
+				facts_send_due(f->h);
+				continue;
+			}
+		}
 		sqltext_item_int(&stores, pg_int(r, i, DUE_STORE));
 		sqltext_item_uuid(&accounts, id);
 		sqltext_item_int(&turns, pg_int(r, i, DUE_TURN));

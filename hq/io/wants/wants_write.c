@@ -243,7 +243,7 @@ void hq_wants_add_transits(const struct wants_write *x)
 		r = ingest_add_transit(hq_wants.h->ingest, x->stream->index, &t);
 		assert(r == 0); /* fill() has checked the capacity */
 		(void)r;
-		x->stream->granted_seq = x->message->seq;
+		x->stream->granted_seqs[x->account[0]] = x->message->seq;
 	}
 }
 

@@ -3,13 +3,16 @@ is B. Each test asserts who holds the value when the chain is at rest, or what a
 
 import concurrent.futures
 import contextlib
+import os
 import pathlib
+import signal
 import urllib.request
 from unittest import mock
 
 import psycopg
 import pytest
 
+import wire
 from approvers import Approvers
 from cards_case import TODAY, Cards
 from clock_host import ahead
@@ -373,6 +376,11 @@ class BusyWriter(UsualCase):
         return wait_until(lambda: self.chain.sql(
             f"SELECT pid FROM pg_stat_activity WHERE {session.info.backend_pid} = ANY (pg_blocking_pids(pid))"))[0][0]
 
+    def wait_read(self, pid, name, since="-infinity"):
+        """Wait until the backend has finished a query with this name in it. The job's transaction is then queued."""
+        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM pg_stat_activity WHERE pid = {pid} AND state = 'idle'"
+                                          f" AND query LIKE '%{name}%' AND query_start > '{since}'"))
+
     def is_all_at_hq(self):
         """Whether HQ has received each stored entry that it has not booked."""
         with urllib.request.urlopen(f"{self.chain.hq()['url']}/metrics") as answer:
@@ -388,14 +396,43 @@ class BusyWriter(UsualCase):
         self.top_up(self.other, card, 100)  # wakes both jobs
         writer, reader = self.blocked_by(facts), self.blocked_by(usual)
         usual.execute("ROLLBACK TO readable")
-        wait_until(lambda: self.chain.sql(f"SELECT 1 FROM pg_stat_activity WHERE pid = {reader} AND state = 'idle'"))
-        self.sell(self.host, card, 3000)
+        self.wait_read(reader, "trib.refill_cursor")
+        sale = self.sell(self.host, card, 3000)
         wait_until(self.is_all_at_hq)
 
         facts.rollback()
 
         self.assertEqual(self.blocked_by(usual), writer)
-        self.assertEqual(self.chain.sql("SELECT count(*) FROM book.journal_entry WHERE kind = 'sale'"), [["1"]])
+        self.assertIn([sale["order_no"]], self.chain.sql("SELECT order_no FROM book.journal_entry"))
+
+    def test_facts_that_a_grant_has_overtaken_are_sent_again(self):
+        card = self.opened()
+        (reader, since), = self.chain.sql(  # the job's connection has read last
+            "SELECT pid, now() FROM pg_stat_activity WHERE query ~ '^SELECT (w.n|d.store, d.account, s.incarnation),'"
+            " ORDER BY query_start DESC LIMIT 1")
+        self.addCleanup(os.kill, int(reader), signal.SIGCONT)
+        os.kill(int(reader), signal.SIGSTOP)
+        self.card(self.other, 100)  # wakes the job
+        wait_until(lambda: self.chain.sql("TABLE trib.facts_due"))
+        self.chain.sql("INSERT INTO trib.facts_due (store, account) SELECT home_store, account FROM trib.account"
+                       f" JOIN trib.card USING (account) WHERE {self.chain.is_card(card)}")
+        pool = self.lock("SELECT FROM trib.holding WHERE node = 0 FOR UPDATE")
+
+        with concurrent.futures.ThreadPoolExecutor() as threads:
+            sale = threads.submit(self.sell, self.host, card, 60000)
+            self.blocked_by(pool)
+            os.kill(int(reader), signal.SIGCONT)
+            self.wait_read(reader, "trib.earned_tier", since)
+            pool.rollback()
+        sale.result()
+
+        self.chain.wait_at_rest()
+        last, overtaken, grant = (wire.downs().DownMessage.FromString(bytes.fromhex(x)) for x, in self.chain.sql(
+            "SELECT encode(bytes, 'hex') FROM trib.down_log JOIN trib.store USING (store) WHERE code = '0101'"
+            " ORDER BY seq DESC LIMIT 3"))
+        self.assertEqual([m.WhichOneof("body") for m in (grant, overtaken, last)], ["grant", *["account_facts"] * 2])
+        self.assertLess(overtaken.account_facts.down_seq, grant.seq)
+        self.assertGreater(last.account_facts.down_seq, grant.seq)
 
 
 @pytest.mark.slow
