@@ -77,6 +77,14 @@ static bool is_overdue(const struct recovery *m, enum recovery_override override
 	       now_ms >= m->override_ms + RECOVERY_PATIENCE_MS;
 }
 
+bool recovery_is_log_given_up(const struct recovery *m, uint32_t stream, uint64_t pruned_seq)
+{
+	const struct ingest_stream *s = books_of(m, stream);
+
+	return pruned_seq > s->down_seq && s->state != INCARNATION_ACTIVE &&
+	       !recovery_is_restored(m);
+}
+
 void recovery_on_report(struct recovery *m, uint32_t stream, const struct recovery_report *t,
 			uint64_t now_ms)
 {
@@ -84,6 +92,8 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 	/* No message follows `Ended`, so HQ needs no report from a host that is gone. */
 	bool is_over = !is_active(m, stream) && !l->is_end_due &&
 		       now_ms >= m->news_ms + RECOVERY_GRACE_MS;
+	bool is_revoked = m->state == RECOVERY_VERIFIED &&
+			  books_of(m, stream)->state == INCARNATION_REVOKED;
 
 	/* Entries that were booked before they were reported have not counted as progress. */
 	m->n_changes +=
@@ -92,12 +102,16 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 	if (l->spooled_seq < t->spooled_seq)
 		l->spooled_seq = t->spooled_seq;
 	m->start.is_loss_reported |= t->down_seq > books_of(m, stream)->down_seq;
+	/* A revoked host cannot link, so it never sends pruned messages back. Entries that cover them
+	 * must go into quarantine, or they would wait for ever. */
+	if (is_revoked && recovery_is_log_given_up(m, stream, t->pruned_seq)) {
+		l->is_unreported = false;
+		return;
+	}
 	if (!t->is_home) {
 		/* No roster lists a revoked incarnation. So if its store has moved, the new relay never
 		 * reports it, and its last entries would wait for ever instead of being quarantined. */
-		if (m->state == RECOVERY_VERIFIED &&
-		    books_of(m, stream)->state == INCARNATION_REVOKED &&
-		    t->down_seq <= books_of(m, stream)->down_seq)
+		if (is_revoked && t->down_seq <= books_of(m, stream)->down_seq)
 			l->is_unreported = false;
 		return;
 	}

@@ -148,6 +148,7 @@ struct recovery_report { /* a relay's report about an incarnation */
 	bool is_home; /* the relay serves the incarnation */
 	bool is_complete; /* the host cannot have more than this */
 	uint64_t down_seq, spooled_seq, host_seq;
+	uint64_t pruned_seq; /* the relay has deleted the down log up to here */
 };
 
 /* Move to ASKING or RECOVERING. The relays must report the ends of all down logs again. */
@@ -155,6 +156,10 @@ void recovery_unverify(struct recovery *m, enum recovery_state to, uint64_t now_
 
 void recovery_on_report(struct recovery *m, uint32_t stream, const struct recovery_report *t,
 			uint64_t now_ms);
+
+/* True if the relay has pruned the next message that the books lack, and HQ no longer waits for
+ * the host, which alone may still have it. */
+bool recovery_is_log_given_up(const struct recovery *m, uint32_t stream, uint64_t pruned_seq);
 
 /* Set which entries ingest holds back (MD3). Call it after each change of m, before the next
  * group is built. */

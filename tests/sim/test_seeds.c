@@ -48,6 +48,21 @@ static void no_seed_breaks_an_invariant_and_all_faults_are_met(void **state)
 	assert_int_equal(n_missing, 0);
 }
 
+static void each_seed_that_has_found_a_bug_passes(void **state)
+{
+	static const uint64_t seeds[] = {
+		7006761, /* a revoked host's entry waited for pruned messages */
+	};
+	(void)state;
+
+	for (size_t i = 0; i < sizeof(seeds) / sizeof(seeds[0]); i++) {
+		const struct world_options how = chain_of(seeds[i]);
+
+		if (!world_run(&w, &how))
+			fail_msg("trib-sim --seeds %llu: %s", (unsigned long long)seeds[i], w.why);
+	}
+}
+
 static void a_seed_replays_exactly(void **state)
 {
 	(void)state;
@@ -103,6 +118,7 @@ int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(no_seed_breaks_an_invariant_and_all_faults_are_met),
+		cmocka_unit_test(each_seed_that_has_found_a_bug_passes),
 		cmocka_unit_test(a_seed_replays_exactly),
 		cmocka_unit_test(every_mutant_is_found),
 	};

@@ -86,7 +86,8 @@ static void on_ends(struct hq_stream *s, struct hq_region *r, struct hq_asking *
 						  .is_complete = m->is_complete,
 						  .down_seq = m->down_seq,
 						  .spooled_seq = m->spooled_seq,
-						  .host_seq = m->host_seq };
+						  .host_seq = m->host_seq,
+						  .pruned_seq = m->pruned_seq };
 
 	x->down_seq = m->down_seq;
 	x->pruned_seq = m->pruned_seq;
@@ -191,11 +192,10 @@ static bool ask_for_log(struct hq_stream *s, struct hq_region *r, struct hq_aski
 		return false;
 	if (x->epoch != h->hq_epoch)
 		*x = (struct hq_asking){ .epoch = h->hq_epoch, .down_seq = x->down_seq };
-	/* After the recovery, nothing waits for pruned messages of a host that was given up. */
-	if (x->pruned_seq > s->down_end.seq && !s->is_active && !recovery_is_restored(h->recovery))
-		return false;
 	is_lacking = x->down_seq > s->down_end.seq ||
 		     (!x->is_answered && h->recovery->state != RECOVERY_VERIFIED);
+	/* HQ still asks while the log is unreported, because the host may be found, or be revoked. */
+	is_lacking &= !recovery_is_log_given_up(h->recovery, s->index, x->pruned_seq);
 	if ((is_lacking || is_unreported) &&
 	    (x->from_seq != s->down_end.seq + 1 || hq_mono_ms() >= x->again_ms) &&
 	    send_question(r, s)) {

@@ -30,7 +30,7 @@ struct hq_link { /* what the process has in memory of a stream */
 };
 
 struct hq_asking { /* as in hqd.h */
-	uint64_t from_seq, again_ms, down_seq;
+	uint64_t from_seq, again_ms, down_seq, pruned_seq;
 	bool is_answered;
 };
 

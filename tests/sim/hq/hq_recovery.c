@@ -98,6 +98,7 @@ static bool ask(struct hq *h, struct sim_relay *s, uint32_t stream)
 
 	if ((r->presented >> stream & 1) == 0 || r->connection != s->line.connection)
 		return false;
+	is_lacking &= !recovery_is_log_given_up(h->recovery, stream, x->pruned_seq);
 	if ((is_lacking || h->recovery->incarnations[stream].is_unreported) &&
 	    (x->from_seq != m.own.seq || h->w->now_ms >= x->again_ms)) {
 		x->from_seq = m.own.seq;
@@ -123,12 +124,13 @@ void hq_on_back(struct hq *h, struct sim_relay *s, const struct message *m)
 {
 	struct hq_asking *x = &h->relays[s->no].asking[m->stream];
 	struct hq_link *l = &h->links[m->stream];
-	const struct recovery_report reported = { l->home == s, m->ends.is_complete,
+	const struct recovery_report reported = { l->home == s,     m->ends.is_complete,
 						  m->ends.down_seq, m->ends.spooled_seq,
-						  m->ends.host_seq };
+						  m->ends.host_seq, m->ends.pruned_seq };
 
 	x->is_answered = true;
 	x->down_seq = reported.down_seq;
+	x->pruned_seq = reported.pruned_seq;
 	recovery_on_report(h->recovery, m->stream, &reported, h->w->now_ms);
 	if (h->recovery->state == RECOVERY_ASKING && m->peer.seq > l->up.durable.seq)
 		notice(h);

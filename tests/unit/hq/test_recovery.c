@@ -202,6 +202,28 @@ static void a_former_relays_report_frees_only_a_revoked_hosts_entries(void **sta
 	assert_int_equal(ingest_stream_at(f->g, 1)->hold.down_seq, 1);
 }
 
+static void pruned_messages_hold_entries_back_only_while_their_host_may_link(void **state)
+{
+	const struct recovery_report kept = { .is_home = true, .down_seq = 8 };
+	const struct recovery_report pruned = { .is_home = true, .down_seq = 8, .pruned_seq = 1 };
+	const struct fixture *f = *state;
+
+	start(f, RECOVERY_ASKING, 3);
+	ingest_set_incarnation_state(f->g, 0, INCARNATION_REVOKED);
+	ingest_set_incarnation_state(f->g, 1, INCARNATION_ENDING);
+	assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
+	recovery_on_report(&recovery, 0, &kept, now_ms);
+	recovery_hold(&recovery);
+	assert_int_equal(ingest_stream_at(f->g, 0)->hold.down_seq, 1);
+
+	recovery_on_report(&recovery, 0, &pruned, now_ms);
+	recovery_on_report(&recovery, 1, &pruned, now_ms);
+	recovery_hold(&recovery);
+
+	assert_int_equal(ingest_stream_at(f->g, 0)->hold.down_seq, 0);
+	assert_int_equal(ingest_stream_at(f->g, 1)->hold.down_seq, 1);
+}
+
 static void hq_waits_for_entries_that_a_restarted_relay_has_forgotten(void **state)
 {
 	const struct recovery_report online = { .is_home = true,
@@ -259,6 +281,7 @@ int main(void)
 		T(a_restart_does_not_end_a_recovery),
 		T(a_stored_revocation_stops_its_host_but_no_recovery),
 		T(a_former_relays_report_frees_only_a_revoked_hosts_entries),
+		T(pruned_messages_hold_entries_back_only_while_their_host_may_link),
 		T(hq_waits_for_entries_that_a_restarted_relay_has_forgotten),
 		T(a_refused_entry_waits_for_reported_ones_but_not_for_ever),
 		T(a_liar_cannot_outlast_an_override),
