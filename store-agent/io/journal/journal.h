@@ -330,8 +330,8 @@ int MUST_CHECK journal_put_rule_set(struct journal *j, uint64_t version, int64_t
 int MUST_CHECK journal_put_facts(struct journal *j, const Trib__V1__AccountFacts *f,
 				 bool *ret_known);
 
-/* After a restore, HQ may find that it has passed on points debt that was paid. Give that up, unless our
- * own entries have changed the debt. Only for facts that are a down message of their own: HQ sends these
+/* After a restore, HQ may find that it has passed on points debt that was paid. Give that up, except for
+ * what we have collected already. Only for facts that are a down message of their own: HQ sends these
  * again if they were outdated. ERR_FULL. */
 int MUST_CHECK journal_lower_debt(struct journal *j, const Trib__V1__AccountFacts *f);
 

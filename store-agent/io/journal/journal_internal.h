@@ -162,9 +162,12 @@
 	X(ACCOUNT_PASSED, "UPDATE account SET points_owed = points_owed + ?2 - points_passed, "    \
 			  "points_passed = ?2 WHERE account = ?1 AND points_passed < ?2")          \
 	X(ACCOUNT_PASSED_LESS,                                                                     \
-	  "UPDATE account SET points_owed = ?2, points_passed = ?2 "                               \
-	  "WHERE account = ?1 AND points_passed > ?2 AND points_owed = points_passed")             \
-	X(ACCOUNT_OWED, "UPDATE account SET points_owed = ?2 WHERE account = ?1")                  \
+	  "UPDATE account SET points_passed = max(?2, points_collected), "                         \
+	  "points_owed = points_owed + max(?2, points_collected) - points_passed "                 \
+	  "WHERE account = ?1 AND points_passed > ?2")                                             \
+	X(ACCOUNT_OWED,                                                                            \
+	  "UPDATE account SET points_owed = ?2, "                                                  \
+	  "points_collected = max(points_collected, points_passed - ?2) WHERE account = ?1")       \
 	X(ACCOUNT_FACTS,                                                                           \
 	  "UPDATE account SET type = ?2, tier = ?3, status = ?4, home_store = ?5, "                \
 	  "facts_as_of_ms = ?6, elsewhere_principal = ?7, elsewhere_bonus = ?8, "                  \

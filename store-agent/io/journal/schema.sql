@@ -148,6 +148,7 @@ CREATE TABLE account (
   tier_seq INTEGER NOT NULL DEFAULT 0,
   has_bought INTEGER, -- null if we don't know
   points_passed INTEGER NOT NULL DEFAULT 0, -- the part of all that the member ever owed which came from earlier hosts
+  points_collected INTEGER NOT NULL DEFAULT 0, -- of points_passed: the most by which points_owed was ever below it
   pin_seq INTEGER NOT NULL DEFAULT 0, -- our last entry that changed the count of wrong PINs
   has_item_lots INTEGER NOT NULL DEFAULT 0 -- whether it has rows of item_lot, so that most sales need not look there
 ) STRICT, WITHOUT ROWID;

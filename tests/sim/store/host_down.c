@@ -1,6 +1,7 @@
 /* Applies a batch of HQ's messages, like uplink_down_persist() and down_apply(): the messages and
  * all that they bring are one transaction. Called by host_turn.c. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/core/ledger/holdings.h"
 #include "tests/sim/store/host.h"
@@ -84,12 +85,12 @@ void host_learn(struct host *b, const Trib__V1__AccountFacts *f)
 static void lower_debt(struct host *b, const Trib__V1__AccountFacts *f)
 {
 	struct account_row *row = &b->t->accounts[world_member(b->w, f->account.data)];
+	int64_t excess = row->points_passed - MAX(f->points_passed, row->points_collected);
 
-	if (row->points_passed <= f->points_passed ||
-	    row->account.points_owed != row->points_passed)
+	if (excess <= 0)
 		return;
-	DISK_SET(&b->disk, row->account.points_owed, f->points_passed);
-	DISK_SET(&b->disk, row->points_passed, f->points_passed);
+	DISK_SET(&b->disk, row->account.points_owed, row->account.points_owed - excess);
+	DISK_SET(&b->disk, row->points_passed, row->points_passed - excess);
 }
 
 /* A full card refuses a grant. Here no card gets full, so we refuse some grants at random. */

@@ -78,6 +78,7 @@ struct account_row {
 	bool is_known;
 	int32_t used_day; /* when a till last used it, or HQ refilled it */
 	int64_t points_passed; /* debt that it has taken over from other incarnations */
+	int64_t points_collected; /* of that debt */
 	struct surplus_row surplus;
 	/* HQ's last facts that include the records of the account's lots; or NULL */
 	const Trib__V1__AccountFacts *lots_reported;

@@ -23,6 +23,8 @@ void host_put_account(struct host *b, const struct account *a)
 		disk_touch(&b->disk, row->account.item_lots,
 			   row->account.n_item_lots * sizeof(struct item_lot));
 	account_copy(&row->account, a);
+	if (row->points_collected < row->points_passed - a->points_owed)
+		DISK_SET(&b->disk, row->points_collected, row->points_passed - a->points_owed);
 	if (!row->is_known)
 		DISK_SET(&b->disk, row->is_known, true);
 }

@@ -270,6 +270,33 @@ static void a_debt_that_hq_no_longer_passes_on_is_given_up(void **state)
 	assert_int_equal(journal_read_account(s->journal, id)->points_owed, 5);
 }
 
+static void a_debt_is_given_up_except_for_what_was_collected(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_command sale = fixture_sale(s, "S1", "4001", 800); /* earns 8 points */
+	uint8_t id[ACCOUNT_ID_BYTES];
+	Trib__V1__AccountFacts f = { .account = { sizeof(id), id },
+				     .home_store = s->id.store,
+				     .points_passed = 21 };
+	bool known;
+
+	fixture_fill(s, "4001", 1000);
+	memcpy(id, s->journal->account.id, sizeof(id));
+	assert_int_equal(journal_put_facts(s->journal, &f, &known), 0);
+	assert_int_equal(journal_commit(s->journal), 0);
+	assert_int_equal(fixture_do(s, &sale)->code, CODE_OK);
+
+	f.points_passed = 10;
+	assert_int_equal(journal_lower_debt(s->journal, &f), 0);
+	assert_int_equal(journal_commit(s->journal), 0);
+	assert_int_equal(journal_read_account(s->journal, id)->points_owed, 2);
+
+	f.points_passed = 5;
+	assert_int_equal(journal_lower_debt(s->journal, &f), 0);
+	assert_int_equal(journal_commit(s->journal), 0);
+	assert_int_equal(journal_read_account(s->journal, id)->points_owed, 0);
+}
+
 static void availability_covers_seven_days_and_names_a_holder_for_three(void **state)
 {
 	const int64_t day = 86400000, start = 20000 * day;
@@ -505,6 +532,7 @@ int main(void)
 		T(a_sound_journal_has_no_differences),
 		cmocka_unit_test(each_tampering_is_found),
 		T(a_debt_that_hq_no_longer_passes_on_is_given_up),
+		T(a_debt_is_given_up_except_for_what_was_collected),
 		T(facts_reach_only_known_accounts),
 		T(availability_covers_seven_days_and_names_a_holder_for_three),
 		T(a_pairing_code_works_once_and_for_its_time),
