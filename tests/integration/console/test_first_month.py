@@ -58,7 +58,7 @@ class EmptyChain(ClockChain):
     has_counter = True
 
     def __init__(self):
-        super().__init__(online_wait_ms=8000)
+        super().__init__(default_quotas=True, online_wait_ms=8000)
         now = datetime.datetime.now(CHINA)
         self.first_day = (now.replace(day=1) - datetime.timedelta(days=40)).replace(day=10, hour=12)
         self.offset = int(self.first_day.timestamp() - time.time())
@@ -439,7 +439,7 @@ class FirstMonth(unittest.TestCase):
         self.refund(receipt)
         self.run_campaign()
         self.chain.wait_booked()
-        balances = self.chain.sql("SELECT principal + bonus FROM book.account_balance ORDER BY 1")
+        balances = self.chain.sql("SELECT principal + bonus + in_transit FROM book.account_balance ORDER BY 1")
         self.close_month()
         self.open(OWNER, f"/vouchers?month={self.month}&entity={STORES['0102'][1]}")
         vouchers = self.download("下载凭证")
