@@ -195,7 +195,7 @@ def held_at(chain, store, card):
 def compare(programs, history, n_cards):
     """Play the first visits of some cards on a real chain, and each card's last sale while all stores are offline."""
     rules = os.path.join(TOP, "deploy/examples/rules/base.json")
-    with load_harness(programs).Chain(REAL_STORES, rules=rules, refills=True) as chain, contextlib.ExitStack() as cuts:
+    with load_harness(programs).Chain(REAL_STORES, rules=rules) as chain, contextlib.ExitStack() as cuts:
         chain.lift_quotas()
         trials = draw_trials(history, [host["store"] for host in chain.stores()], n_cards)
         cards = {str(800_000 + i): steps for i, steps in enumerate(trials)}

@@ -33,10 +33,10 @@ class ChaosChain(Chain):
 
     is_on_disk = True
 
-    def __init__(self, faults, seed, refills=True, **shape):
+    def __init__(self, faults, seed, **shape):
         if faults & {"slow", "power"} and not os.path.exists(DISK_LIBRARY):  # the loader would only warn
             raise FileNotFoundError(f"{DISK_LIBRARY} is missing; run deploy/build.sh")
-        super().__init__(refills=refills, **shape)
+        super().__init__(**shape)
         self.faults = faults
         self.rooms = {}  # by daemon's name, and "pg"
         self.end_mounts = None

@@ -98,6 +98,15 @@ def pytest_xdist_make_scheduler(config, log):
     return InOrder(config, log)
 
 
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item):
+    """Passes the mark `without_refills` to the chains that this test, or its class's setup, will start."""
+    mark = item.get_closest_marker("without_refills")
+    if mark and not any(mark.args):
+        pytest.fail("the mark without_refills needs a reason", pytrace=False)
+    os.environ["TRIB_TEST_WITHOUT_REFILLS"] = "1" if mark else ""
+
+
 def check_hq_answers():
     """Fail if an answer since the last check does not fit the contract. A check at the time of the request would change
     the test's timing, and a thread or a polling loop could hide its failure."""

@@ -3,7 +3,7 @@
 import pytest
 
 from approvers import Approvers
-from harness import wait_until
+from harness import wait_until, with_transit
 from incarnations_case import REASON
 from restore_case import RestoreCase
 
@@ -28,7 +28,7 @@ class Adjust(RestoreCase):
 
     def balance(self):
         self.chain.wait_in_books()
-        found = self.chain.tribctl("account", "show", self.account)
+        found = with_transit(self.chain.tribctl("account", "show", self.account))
         return found["principal"], found["bonus"], found["points"]
 
     @pytest.mark.slow

@@ -96,6 +96,7 @@ class Changes(CardsCase):
         self.prove()
 
     def test_an_account_without_an_active_card_gets_nothing_by_its_id(self):
+        self.chain.set_quota("refilled", 0, store=self.code)  # so the pool keeps the second top-up
         card = self.booked_card(self.host, 5000, pin="1234")
         sale = {"account": self.seen(self.other, card)["account"], "amount": 100, "pin": "1234"}
         self.top_up(self.chain.store("0101"), card, 1000)

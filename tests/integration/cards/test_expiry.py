@@ -44,8 +44,7 @@ CLOG = """
 """
 
 
-@pytest.mark.slow
-class Expiry(unittest.TestCase):
+class ExpiryCase(unittest.TestCase):
     """Two stores. Their machines are switched off, and on again days later."""
 
     @classmethod
@@ -118,7 +117,25 @@ class Expiry(unittest.TestCase):
         return {row["card_no_masked"][-2:]: (row["bonus"], row["principal"], (
             datetime.date.fromisoformat(row["expires"]) - self.today()).days) for row in rows}
 
-    @pytest.mark.quick
+
+class Reserve(ExpiryCase):
+    def test_the_bonus_expires_in_the_store_and_in_the_reserve(self):
+        used, unused = self.card("expiry-used"), self.card("expiry-unused")
+        self.chain.wait_at_rest()
+
+        self.pass_days(30, used)
+        used.sell(55000)
+        self.pass_days(1, unused)
+        refused = unused.lane.post("/v1/sales", unused.sale_of(50001))
+
+        self.assertEqual((refused.status, refused.code), (422, "insufficient_balance"), refused)
+        self.assertEqual(unused.sell(50000)["paid_from"]["principal"], 50000)
+        self.expect_proved()
+
+
+@pytest.mark.slow
+@pytest.mark.without_refills("it arranges what the store and the pool hold, which expire at different times")
+class Expiry(ExpiryCase):
     def test_E1_the_bonus_expires_and_what_was_paid_stays(self):
         card = self.card("expiry-E1")
         self.pass_days(30, card)

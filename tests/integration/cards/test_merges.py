@@ -17,7 +17,7 @@ class Merges(CardsCase):
         card_a, card_b = self.number(), self.booked_card(self.host, 10000)
         a, b = self.call(home, "cards", card_no=card_a)["account"], self.account(card_b)
         self.top_up(self.other, card_a, 5000)
-        wait_until(lambda: [x["store"] for x in self.at_hq("GET", f"accounts/{a}")["held"]] == ["HQ"])
+        self.chain.wait_at_rest(home, self.other, self.host)
         self.cut(self.host)
         self.hq(f"accounts/{b}/merge", into=a)
         sale = self.sell(self.host, card_b, 4000)

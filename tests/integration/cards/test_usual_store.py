@@ -28,8 +28,7 @@ class UsualCase(Cards, IncarnationsCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.chain = cls.enterClassContext(BackedUpChain(stores=2, refills=True, online_wait_ms=8000))
-        cls.chain.restart_with(cls.chain.hq(), "refill_delay_s = 0")
+        cls.chain = cls.enterClassContext(BackedUpChain(stores=2, online_wait_ms=8000))
 
     def setUp(self):
         self.code, self.host, self.other = "0101", self.chain.store("0101"), self.chain.store("0102")

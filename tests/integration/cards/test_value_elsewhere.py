@@ -45,6 +45,7 @@ class ValueElsewhere(CardsCase):
         self.prove()
 
     def test_an_offline_holder_delays_only_the_refund_of_the_top_up_that_it_holds(self):
+        self.chain.set_quota("refilled", 0, store=self.code)  # so the pool keeps the rest
         card, held = self.topped_up(self.other, 5000)
         self.refund(self.host, self.sell(self.host, card, 1000))  # the home keeps that
         self.chain.wait_at_rest(self.host, self.other)

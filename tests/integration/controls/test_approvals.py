@@ -8,7 +8,7 @@ import pathlib
 
 import pytest
 
-from harness import TOP, wait_until
+from harness import TOP, wait_until, with_transit
 from hq_case import WHY, HqCase
 from old_system import write_csv
 
@@ -182,7 +182,7 @@ class Forgeries(ApprovalsCase):
         return self.expect(202, "zhao", f"POST accounts/{self.card()[1]}/adjust", {"principal": fen, **WHY})
 
     def principal(self, proposal):
-        return self.expect(200, "zhao", f"GET accounts/{proposal['subject']['id']}")["principal"]
+        return with_transit(self.expect(200, "zhao", f"GET accounts/{proposal['subject']['id']}"))["principal"]
 
     def run_worker(self):
         """An honest proposal is carried out, after all approved rows before it."""
@@ -207,7 +207,7 @@ class Forgeries(ApprovalsCase):
         self.run_worker()
 
         self.expect_exception(forged)
-        self.assertEqual(self.expect(200, "zhao", f"GET accounts/{account}")["principal"], 1000)
+        self.assertEqual(with_transit(self.expect(200, "zhao", f"GET accounts/{account}"))["principal"], 1000)
 
     def test_a_proposal_that_was_inserted_in_a_colleague_s_name_cannot_be_approved(self):
         forged = self.insert_adjustment(self.card()[1], "'waiting', NULL, NULL")

@@ -11,6 +11,7 @@ DAY_MS = 86400000
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Backdating(WantsCase):
     def test_a_verified_message_limits_dates_however_many_others_follow_it(self):
         thief, lot = self.b, self.pool("card", 1000)

@@ -17,6 +17,7 @@ REFUSED = "store_limit_reached"
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("it arranges how much a store must fetch")
 class Fetched(IncarnationsCase):
     @classmethod
     def setUpClass(cls):

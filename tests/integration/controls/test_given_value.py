@@ -49,7 +49,7 @@ class GivenValue(HqCase):
 
     @classmethod
     def held(cls):
-        return int(cls.chain.sql("SELECT coalesce(sum(principal), 0) FROM trib.holding WHERE unit = 1")[0][0])
+        return int(cls.chain.sql("SELECT coalesce(sum(principal + in_transit), 0) FROM book.account_balance")[0][0])
 
     def alerts(self, user):
         return self.chain.sql("SELECT evidence->>'quota', evidence->>'used' FROM trib.exception"

@@ -138,6 +138,7 @@ class PlainRestart(ThreeRegions):
 
 
 @pytest.mark.extended
+@pytest.mark.without_refills("it arranges what the pool has when the backup is made")
 class Restore(ThreeRegions):
     """Only region 3 has traded since the backup, so no relay that reports can show the loss."""
 

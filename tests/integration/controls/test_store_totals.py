@@ -58,7 +58,7 @@ class Trade(Cards, IncarnationsCase):
         with open(rules, "w", encoding="ascii") as f:
             json.dump(RULES, f)
         cls.chain = cls.enterClassContext(
-            OneDayChain(stores=2, regions=2, rules=rules, default_quotas=True, refills=True, online_wait_ms=8000))
+            OneDayChain(stores=2, regions=2, rules=rules, default_quotas=True, online_wait_ms=8000))
         cls.chain.restart_with(cls.chain.hq(), "quota_check_s = 1")
 
     def alerts(self):

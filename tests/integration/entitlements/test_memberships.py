@@ -7,7 +7,7 @@ import pytest
 
 from approvers import Approvers
 from dated_chain import DatedCase
-from harness import http, wait_until
+from harness import http, wait_until, with_transit
 from hostile import DAY, HostileCase
 from incarnations_case import REASON
 from tier_rules import TEA, publish, wait_queued
@@ -46,7 +46,7 @@ class MembershipsCase(DatedCase):
                           tenders=[{"type": "cash", "amount": PRICES[plan]}], **more)
 
     def at_books(self, card):
-        return self.at_hq("GET", f"accounts/{self.account(card)}")
+        return with_transit(self.at_hq("GET", f"accounts/{self.account(card)}"))
 
     def agreed(self, card, *hosts, tier):
         """The account at HQ, once HQ and these stores have this tier and the same memberships."""

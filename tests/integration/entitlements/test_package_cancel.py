@@ -15,7 +15,7 @@ import sheets
 from approvers import Approvers
 from clock_host import HAS_FAKETIME
 from dated_chain import DatedChain
-from harness import BUILD, http, later, wait_until
+from harness import BUILD, http, later, wait_until, with_transit
 from hq_case import WHY, HqCase
 from incarnations_case import REASON
 from test_packages import RULES, PackagesCase
@@ -362,7 +362,7 @@ class Controls(HqCase):
         return account, f"POST accounts/{account}/packages/{sold['lot']}/cancel"
 
     def shown(self, account):
-        return self.expect(200, "an", f"GET accounts/{account}")
+        return with_transit(self.expect(200, "an", f"GET accounts/{account}"))
 
     def approve(self, proposal):
         return self.expect(200, "zhao", f"POST proposals/{proposal['id']}/approve", {})["outcome"]

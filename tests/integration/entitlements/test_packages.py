@@ -10,7 +10,7 @@ from approvers import Approvers
 from cards_case import Cards
 from clock_host import HAS_FAKETIME
 from dated_chain import DatedChain
-from harness import Chain, http, wait_until
+from harness import Chain, http, wait_until, with_transit
 from hostile import DAY, NOW_MS, HostileCase
 from incarnations_case import IncarnationsCase
 from restore_case import BackedUpChain
@@ -66,7 +66,7 @@ class PackagesCase(Cards, IncarnationsCase):
 
     def at_books(self, card):
         self.chain.wait_booked()
-        return self.at_hq("GET", f"accounts/{self.account(card)}")
+        return with_transit(self.at_hq("GET", f"accounts/{self.account(card)}"))
 
     def uses(self, host, card):
         return [(p["uses_left"], p["available_here"]) for p in self.seen(host, card)["packages"]]
@@ -482,6 +482,7 @@ class LyingHost(HostileCase):
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class OtherHosts(WantsCase):
     """The test plays the stores, and so chooses their programs and their entries."""
 

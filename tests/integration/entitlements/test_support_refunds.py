@@ -12,7 +12,7 @@ import pytest
 import test_package_cancel
 from approvers import Approvers
 from clock_host import HAS_FAKETIME
-from harness import http, later, wait_until
+from harness import http, later, wait_until, with_transit
 from hq_case import WHY, HqCase
 from incarnations_case import REASON
 from test_package_cancel import CancelCase, TwoEntities
@@ -212,7 +212,7 @@ class Approval(HqCase):
 
     def balance(self, account):
         self.wait_booked("0101")
-        return self.expect(200, "an", f"GET accounts/{account}")["principal"]
+        return with_transit(self.expect(200, "an", f"GET accounts/{account}"))["principal"]
 
     def approve(self, proposal):
         return self.expect(200, "zhao", f"POST proposals/{proposal['id']}/approve", {})["outcome"]

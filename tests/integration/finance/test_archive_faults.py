@@ -30,6 +30,7 @@ class WithArchive(ArchiveCase):
 
 
 @pytest.mark.extended
+@pytest.mark.without_refills("it counts the entries in quarantine, where a reserve's return would follow")
 class Down(WithArchive):
     def test_only_the_store_that_refunds_an_archived_sale_waits(self):
         card, other = self.old_card(), self.old_card()

@@ -43,7 +43,7 @@ class Books(unittest.TestCase):
         cls.till("0101", "/v1/refunds", {"order_no": "r2",
                                          "of": {"store": "0101", "order_no": "s1-1"}})
         cls.undo()
-        cls.chain.wait_booked()
+        cls.chain.wait_at_rest()
 
     @classmethod
     def undo(cls):
@@ -146,13 +146,13 @@ class Books(unittest.TestCase):
         self.assertEqual(result["accounts"], 7)
 
     def test_a_fen_in_a_holding_is_found(self):
-        where = (f"where node = {FIRST} and unit = 1"
-                 " and principal = 50000 - 1200 - 1207 - 1214 + 200")
-        undo = where.replace("principal = 50000", "principal = 1 + 50000")
+        lot, held = map(int, self.chain.sql(
+            f"select lot, principal from trib.holding where node = {FIRST} and unit = 1 order by lot")[0])
+        where = f"where node = {FIRST} and unit = 1 and lot = {lot}"
         found = self.assert_found(f"update trib.holding set principal = principal + 1 {where}",
-                                  f"update trib.holding set principal = principal - 1 {undo}",
+                                  f"update trib.holding set principal = principal - 1 {where}",
                                   "holding", "store 0101", "account ", "lot ", "value")
-        self.assertEqual((found["expected"], found["found"]), ("P46579 B0", "P46580 B0"))
+        self.assertEqual((found["expected"], found["found"]), (f"P{held} B0", f"P{held + 1} B0"))
 
     def test_a_fen_in_a_posting_is_found(self):
         where = f"where store = {FIRST} and ledger_account = 7"
@@ -262,7 +262,8 @@ class Books(unittest.TestCase):
         self.assert_histories_are_the_journal()
 
     def assert_histories_are_the_journal(self):
-        rows = "select * from book.{} where account is not null order by store, incarnation, seq"
+        """The recall that follows a refill names an account of zeroes, which has no history."""
+        rows = f"select * from book.{{}} where account <> '{0:032}' order by store, incarnation, seq"
         self.assertEqual(self.chain.sql(rows.format("account_history")),
                          self.chain.sql(rows.format("journal_entry")))
 

@@ -26,7 +26,7 @@ class DailyProof(IncarnationsCase):
         return f"account = (SELECT account FROM trib.card WHERE {self.chain.is_card(card)})"
 
     def check(self, *more):
-        self.chain.wait_booked()
+        self.chain.wait_at_rest(self.host, self.other)
         status, _, answer = http(f"{self.chain.hq()['url']}/v1/books/check", "POST", self.chain.hq()["token"],
                                  {"full": bool(more)}, None, 120)
         self.assertEqual(status, 200, answer)

@@ -125,10 +125,10 @@ class Store(unittest.TestCase):
         self.post("sales", "0102", card_no="6001", amount=4800)
 
     def test_no_entry_overtakes_those_that_are_being_booked(self):
-        account = self.card("6002", 20000)
-        with self.wrong_constraint(20001):
-            self.post("top-ups", card_no="6002", paid=20001, tender="cash")
-        self.post("sales", card_no="6002", amount=40001)
+        account = self.card("6002", 2000)  # too little for a reserve
+        with self.wrong_constraint(2001):
+            self.post("top-ups", card_no="6002", paid=2001, tender="cash")
+        self.post("sales", card_no="6002", amount=4001)
         with concurrent.futures.ThreadPoolExecutor() as pool:
             for i in range(60):  # each sale needs the entry before it
                 self.post("top-ups", card_no="6002", paid=10, tender="cash")

@@ -47,7 +47,7 @@ class Liability(MonthsCase):
         self.top_up(self.a, "short", 7000)
         self.card(self.a, 150000)  # the pool gets a third
         blocked = self.card(self.a, 3000)
-        self.card(self.d, 20000)
+        self.card(self.d, 20000)  # all but its reserve will be stranded
         offline = self.card(self.b, 9000)
         for order_no in HOSTILE:
             self.sell(self.b, offline, 100, order_no=order_no)
@@ -56,7 +56,7 @@ class Liability(MonthsCase):
         self.chain.set_day("2026-01-02")
         wait_until(lambda: self.liability("account_type = 'short'") == 0, what="the expiry")
         self.sell(self.a, with_bonus, 6000)  # in January
-        self.chain.wait_booked()
+        self.chain.wait_at_rest()
         self.cut(self.d)
         self.chain.replace("0102")
         self.start_transit()
@@ -97,7 +97,7 @@ class Liability(MonthsCase):
         self.assertEqual(all_["principal"] + all_["bonus"],
                          self.number("SELECT sum(principal + bonus + in_transit) FROM book.account_balance"))
         self.assertEqual((all_["in_transit"], all_["stranded"], all_["breakage"], all_["cards"]),
-                         (4000, 20000, 7000, 5))
+                         (4000, 13334, 7000, 5))
         for name in ("by_card_type", "by_region", "by_entity", "by_age"):
             for part in ("principal", "bonus"):
                 self.assertEqual(sum(row[part] for row in all_[name]), all_[part], name)

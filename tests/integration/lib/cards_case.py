@@ -2,7 +2,7 @@
 
 import time
 
-from harness import Chain, http, wait_until
+from harness import Chain, http, wait_until, with_transit
 from hq_case import WHY
 from incarnations_case import IncarnationsCase
 
@@ -52,7 +52,7 @@ class Cards:
 
     def balance(self, account):
         """(principal, bonus, points) in the books."""
-        got = self.at_hq("GET", f"accounts/{account}")
+        got = with_transit(self.at_hq("GET", f"accounts/{account}"))
         return got["principal"], got["bonus"], got["points"]
 
     def wait_balance(self, account, *expected):

@@ -82,6 +82,13 @@ def http(url, method="GET", token=None, body=None, headers=None, timeout=10):
     return web.call(url, method, token, body, {"Cache-Control": "max-stale", **(headers or {})}, timeout)
 
 
+def with_transit(account):
+    """HQ's answer about an account, with what is in transit added to its `principal` and `bonus`. A refill may begin at
+    any moment, and the console adds it too."""
+    moving = [x for x in account["holdings"] if (x["state"], x["unit"]) == ("in_transit", "value")]
+    return account | {part: account[part] + sum(x[part] for x in moving) for part in ("principal", "bonus")}
+
+
 def program(name):
     """Path of a program that is built from deploy/."""
     return os.path.join(BUILD, "deploy", name)
@@ -201,27 +208,24 @@ class Chain(cluster.Chain):
     Its database is a copy of the run's template. With `own_cluster`, the chain runs `initdb` and the migrations.
     With `default_quotas`, it does not lift LIFTED_QUOTAS.
 
-    Most tests arrange who holds a card's value, and a job that moved it seconds later would make them depend on timing.
-    So HQ's job for usual stores waits a day, unless the chain has `refills`. That is the default outside the suite."""
+    In the suite, HQ's job for usual stores runs at once, so that short tests meet refills and the reserve too. It waits
+    a day if the test is marked `without_refills`. docs/internals/testing.md lists all that differs from an installed
+    chain."""
 
     is_on_disk = False  # for a test that needs the true duration of fsync
 
-    def __init__(self, stores=3, regions=1, rules=None, own_cluster=False, default_quotas=False, refills=None,
-                 **store_settings):
+    def __init__(self, stores=3, regions=1, rules=None, own_cluster=False, default_quotas=False, **store_settings):
         super().__init__(scratch_dir(self.is_on_disk))
         self.store_settings = store_settings
         self.shape = (stores, regions, rules)
         self.own_cluster = own_cluster
         self.default_quotas = default_quotas
-        self.has_refills = "TRIB_TEST_RUN" not in os.environ if refills is None else refills
+        self.has_refills = not os.environ.get("TRIB_TEST_WITHOUT_REFILLS")
 
     def _new_hq(self, name, postgres):
         hq = super()._new_hq(name, postgres)
         if "TRIB_TEST_RUN" in os.environ:  # a benchmark keeps the default
-            hq["settings"]["tier_review_s"] = 0
-            hq["settings"]["refill_delay_s"] = 2
-        if not self.has_refills:
-            hq["settings"]["refill_delay_s"] = 86400
+            hq["settings"].update(tier_review_s=0, refill_delay_s=0 if self.has_refills else 86400)
         return hq
 
     def command(self, node):

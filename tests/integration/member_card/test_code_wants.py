@@ -28,7 +28,7 @@ class StolenHosts(MemberCodes, WantsCase):
 
     @classmethod
     def new_chain(cls):
-        return HqClockChain(stores=4, regions=1, refills=True)
+        return HqClockChain(stores=4, regions=1)
 
     @classmethod
     def prepare(cls):

@@ -18,7 +18,7 @@ RULES = {"name": "codes", "account_types": [{"name": "default"}, {"name": "stric
 class Passes(MemberCodeCase):
     @staticmethod
     def new_chain():
-        return BackedUpChain(stores=3, refills=True, default_quotas=True, online_wait_ms=10000)
+        return BackedUpChain(stores=3, default_quotas=True, online_wait_ms=10000)
 
     def member(self, paid=60000, **more):
         """Only a card with a member may have more than ¥1,000."""

@@ -39,7 +39,7 @@ class PhoneChain(counter_case.CounterChain, OneDayChain, MessageChain):
 class PhoneAtCounter(PaymentCase):
     @staticmethod
     def new_chain():
-        return PhoneChain(stores=1, refills=True, online_wait_ms=10000)
+        return PhoneChain(stores=1, online_wait_ms=10000)
 
     @classmethod
     def setUpClass(cls):

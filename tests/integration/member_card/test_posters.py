@@ -34,7 +34,7 @@ def preset(page):
 class Posters(PaymentCase, MemberCodes):
     @staticmethod
     def new_chain():
-        return MessageChain(stores=2, refills=True)
+        return MessageChain(stores=2)
 
     def setUp(self):
         """The tests share one day, because HQ and the stores have the true clock."""

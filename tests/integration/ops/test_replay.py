@@ -266,7 +266,7 @@ class History(unittest.TestCase):
         self.assertEqual(summary["unanswered"], 0)
         self.assertEqual(sum(k["count"] for k in summary["by_kind"].values()), len(rows))
         chain.wait_booked()
-        booked = chain.sql_by_card("select c.card, b.principal, b.points from book.account_balance b "
+        booked = chain.sql_by_card("select c.card, b.principal + b.in_transit, b.points from book.account_balance b "
                                    "join book.card c on c.account = b.account")
         self.assertEqual({card: (int(principal), int(points))
                           for card, principal, points in booked}, expected_accounts(rows))
@@ -376,7 +376,7 @@ class Travels(unittest.TestCase):
 
     def test_every_store_serves_every_card(self):
         # The default online_wait_ms is for stores on machines of their own; here 12 share one.
-        with Chain(stores=12, regions=3, refills=True, online_wait_ms=10000) as chain:
+        with Chain(stores=12, regions=3, online_wait_ms=10000) as chain:
             chain.lift_limit()
             summary = chain.replay(TRAVELS, *self.options)
             self.report("all linked", summary)
@@ -384,7 +384,7 @@ class Travels(unittest.TestCase):
             self.check_books(chain, self.rows)
 
     def test_an_offline_region_refuses_what_it_cannot_cover_and_loses_nothing(self):
-        with Chain(stores=12, regions=3, refills=True) as chain:
+        with Chain(stores=12, regions=3) as chain:
             chain.lift_limit()
             running = chain.start_replay(TRAVELS, *self.options)
             victims = [chain.store(code) for code in ("0101", "0202", "0303")]

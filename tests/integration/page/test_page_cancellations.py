@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from harness import http, wait_until
+from harness import http, wait_until, with_transit
 from member_page import PIN, RULES, PageCase
 from tier_rules import publish
 
@@ -33,7 +33,7 @@ class Cancellations(PageCase):
 
     def account(self):
         self.chain.wait_booked()
-        return self.call("GET", f"/v1/accounts/{self.member['account']}")[1]
+        return with_transit(self.call("GET", f"/v1/accounts/{self.member['account']}")[1])
 
     def check_books(self):
         self.assertEqual(self.chain.tribctl_status("books", "check")[0], 0)

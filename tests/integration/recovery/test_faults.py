@@ -147,19 +147,20 @@ class PointCase(FaultCase):
 
 @pytest.mark.extended
 @pytest.mark.race
+@pytest.mark.without_refills("the till spends the whole balance, also while HQ cannot grant the reserve")
 class KilledAtPersistPoints(PointCase):
     """kill -9 at each persist point of each daemon."""
 
 
 @pytest.mark.seeded
+@pytest.mark.without_refills("the till spends the whole balance, also before a restarted store reaches HQ")
 class PowerCutAtStorePoints(PointCase):
     """At each point of a running store, a part of what it has not synced is lost too.
     test_store_upgrade.py has the point of its start."""
 
     @staticmethod
     def make_chain(**shape):
-        # The till spends the whole balance, also before a restarted store reaches HQ. So HQ must hold no reserve.
-        return ChaosChain({"power"}, seeds()[0], refills=False, **shape)
+        return ChaosChain({"power"}, seeds()[0], **shape)
 
     def die_in(self, point, path, body):
         """Sell, and then make a call that dies at the point. Its repetition must succeed."""
@@ -235,6 +236,7 @@ for name in ("store.before_append", "store.mid_append", "store.after_append",
 
 @pytest.mark.extended
 @pytest.mark.race
+@pytest.mark.without_refills("the till spends the whole balance, also while HQ cannot grant the reserve")
 class PostgresGoesAway(FaultCase):
     """HQ without its database, for a while or in mid-batch."""
 

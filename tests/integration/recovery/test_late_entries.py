@@ -14,6 +14,7 @@ from wire import entries
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("it asserts what the old and the new host hold")
 class Honest(IncarnationsCase):
     def come_back(self):
         self.chain.heal(self.host)
@@ -116,6 +117,7 @@ class Honest(IncarnationsCase):
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Lying(WantsCase):
     n_stores = 4
 

@@ -50,7 +50,7 @@ class Dead(IncarnationsCase):
         self.assertEqual(self.of_card(card), 1300)
         self.chain.heal(self.host)
         self.chain.start(self.host)  # somebody has fixed it
-        self.wait_incarnations(("ended", 0), ("active", 0))
+        self.wait_incarnations(("ended", 0), ("active", 1300))  # the sale has caused a refill
         self.prove("double_order", "spent_twice", loss=700)
         self.assertEqual(self.of_card(card), 1300)
 
@@ -97,6 +97,7 @@ class Dead(IncarnationsCase):
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("it asserts what the old and the new host hold")
 class ComesBack(IncarnationsCase):
     def test_h8_late_sales_take_what_is_stranded(self):
         card = self.card(self.host, 2000)

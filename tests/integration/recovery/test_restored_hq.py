@@ -143,6 +143,7 @@ class AfterABusyDay(RestoreCase):
 
 
 @pytest.mark.extended
+@pytest.mark.without_refills("it arranges what the pool has when the backup is made")
 class WithAnOfflineRegion(RestoreCase):
 
     def test_a_user_goes_on_and_what_is_granted_twice_is_the_chains_loss(self):

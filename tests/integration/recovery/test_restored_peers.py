@@ -22,6 +22,7 @@ class Epochs(RelayCase):
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Claims(WantsCase):
 
     def test_a_mere_claim_to_know_more_holds_up_no_other_store(self):

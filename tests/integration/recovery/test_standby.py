@@ -11,6 +11,7 @@ from wants_case import WantsCase
 
 
 @pytest.mark.extended
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class WithStandby(WantsCase):
     """Each test has a standby of its own, and cards with their value in the pool."""
 

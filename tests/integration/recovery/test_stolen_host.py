@@ -88,6 +88,7 @@ class ShutOut(IncarnationsCase):
         self.wait_incarnations(("revoked", 0), ("active", 0))
 
 
+@pytest.mark.without_refills("it arranges how much a store must fetch")
 class AtTheTill(IncarnationsCase):
     def limit(self, *words):
         return self.chain.tribctl("store", "limit", *words)
@@ -121,6 +122,7 @@ class AtTheTill(IncarnationsCase):
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Table(WantsCase):
     """A host that signs well and lies: each test takes a new one. Store `a` is honest."""
 

@@ -131,6 +131,7 @@ class Stores(IncarnationsCase):
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Guessers(WantsCase):
     """The test plays the relay, and hosts that sign well."""
 

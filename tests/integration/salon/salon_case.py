@@ -1,6 +1,7 @@
 """What the worked cases of salons and gyms share: a year card, twelve massages, and a top-up with a bonus."""
 
 from dated_chain import DatedCase
+from harness import with_transit
 
 GOLD_YEAR = {"id": "gold-year", "name": "金卡年卡", "tier": "gold", "months": 12, "price": 366000}  # 1000 a day
 MASSAGE = {"id": "massage", "name": "按摩 12 次卡", "uses": 12, "list": 8000, "price": 79900, "valid_days": 365}
@@ -32,4 +33,4 @@ class SalonCase(DatedCase):
     def at_books(self, card):
         """The card's account at HQ, once all entries are booked."""
         self.chain.wait_booked()
-        return self.at_hq("GET", f"accounts/{self.account(card)}")
+        return with_transit(self.at_hq("GET", f"accounts/{self.account(card)}"))

@@ -40,6 +40,7 @@ class SalonDay(AppointmentCase):
         for number, name in enumerate(STAFF, 1):
             self.chain.staff("add", "0101", str(number), "--name", name, "--rights", "all")
         self.customer, self.pairing_code = self.card(100000), self.code()[1]
+        self.chain.wait_at_rest()
         staff_code = self.chain.staff("code", "0101", "1")["code"]
         self.page = open_browser(self.chain, self.addCleanup, CounterPage, has_users=False)
         self.page.resize(DESKTOP)
@@ -163,5 +164,5 @@ class SalonDay(AppointmentCase):
         self.assertEqual((self.page.faults(), len(self.page.driver.window_handles)), ([], 2))
         self.assertEqual(self.read_report(), {LI: ["60.00"], WANG: ["56.00", "46.62"], "周敏": ["24.00", "19.97"]})
         balance = self.chain.till("0101", "GET", f"/v1/accounts/{self.customer['account']}")[2]["balance"]
-        self.assertEqual((balance["principal"], balance["bonus"]), (33416, 6684))
+        self.assertEqual((balance["principal"], balance["bonus"]), (33417, 6683))  # the reserve is rounded too
         self.assertEqual(self.chain.tribctl_status("books", "check")[0], 0)

@@ -73,15 +73,12 @@ class TransferCase(SalonCase):
         return self.order(self.a, "sales", card_no=card, membership="gold-year",
                           tenders=[{"type": "stored_value", "amount": 120000}, {"type": "cash", "amount": 246000}])
 
-
-@pytest.mark.slow
-class Transfers(TransferCase):
-
     def postings(self):
         self.chain.wait_booked()
         return sorted(self.chain.sql("SELECT * FROM book.trial_balance"))
 
-    @pytest.mark.quick
+
+class Package(TransferCase):
     def test_g15_a_package_moves_with_its_terms_and_posts_nothing(self):
         giver, receiver = self.new_card(), self.new_card()
         package = self.buy_massage(self.a, giver)
@@ -102,6 +99,10 @@ class Transfers(TransferCase):
         with self.chain.offline(self.b):
             self.use(self.b, receiver)
 
+
+@pytest.mark.slow
+@pytest.mark.without_refills("the reserve splits a lot in proportion, which changes what a sale takes of its bonus")
+class Transfers(TransferCase):
     def test_only_hq_refunds_a_package_and_only_to_the_receiver(self):
         giver, receiver = self.new_card(), self.new_card()
         package = self.buy_massage(self.a, giver)
@@ -450,6 +451,7 @@ class Claimed(TransferCase):
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("an offline store refunds a top-up, and so must hold all of it")
 class ExpiredBonus(TransferCase):
     rules = {**RULES, "top_ups": [{**RULES["top_ups"][0], "expires_days": 30}]}
 

@@ -33,6 +33,7 @@ class Reported:
 
 
 @pytest.mark.extended
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Greedy(Reported, WantsCase):
     """0103 is the thief; 0101 and 0102 are honest."""
 
@@ -128,6 +129,7 @@ class Clock:
 
 
 @unittest.skipUnless(glob.glob(FAKETIME), "libfaketime is not installed")
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class PatienceCase(Reported, WantsCase):
     """The tests move HQ's clock."""
 

@@ -31,6 +31,7 @@ def ms_of(text):
     return round(datetime.fromisoformat(text).timestamp() * 1000)
 
 
+@pytest.mark.without_refills("it asserts who holds the value after each want")
 class WantsCase(BadRelayCase):
     """Cards of either store that are spent at the other."""
 

@@ -31,6 +31,7 @@ def frozen(pid):
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Bounds(WantsCase):
     """Each test has accounts of its own."""
 

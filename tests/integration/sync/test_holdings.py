@@ -19,6 +19,7 @@ STORM_CARDS = 1000
 STORM_LANES = 16
 
 
+@pytest.mark.without_refills("it asserts who holds the value after each want")
 class Holdings(unittest.TestCase):
     """Wants, grants, recalls, returns and refund tokens."""
 

@@ -14,6 +14,7 @@ LOTS = 512  # that pay for it; with them its entry is nearly as large as any may
 
 
 @pytest.mark.extended
+@pytest.mark.without_refills("a store must spend a whole balance without asking HQ over its slow line")
 class Lines(unittest.TestCase):
     """One chain; each test makes another of its lines bad."""
 

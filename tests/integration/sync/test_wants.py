@@ -7,6 +7,7 @@ from wants_case import HELD, SHORT, ANSWERED, UNKNOWN, WantsCase, now_ms
 from wire import entries
 
 
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Value(WantsCase):
     """Grants, recalls and returns."""
 
@@ -167,6 +168,7 @@ class Value(WantsCase):
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Lies(WantsCase):
     """Stores and relays that ask for what they may not have."""
 
@@ -241,6 +243,7 @@ class Lies(WantsCase):
         self.prove()
 
 
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Receipts(WantsCase):
     """Only one node at a time has a receipt, and only there it can be refunded."""
 

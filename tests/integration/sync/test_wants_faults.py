@@ -11,6 +11,7 @@ from wants_case import WantsCase
 
 @pytest.mark.slow
 @pytest.mark.race
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Faults(WantsCase):
     """Each test has accounts of store 0101 with all their value in the pool."""
 

@@ -52,6 +52,7 @@ class UnheardCommits:
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class HostileWants(WantsCase):
     """Each test has accounts of its own."""
 

@@ -10,6 +10,7 @@ from wire import entries
 
 
 @pytest.mark.slow
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Proof(WantsCase):
     """One account has value at two stores, in the pool and under way; one receipt has moved."""
 

@@ -36,7 +36,7 @@ class Shares(unittest.TestCase):
 
     def test_two_busy_lanes_do_not_stop_a_third_s_sale_with_another_store_s_money(self):
         far, near = Card(self.lane("0102"), "60020001"), Card(self.lane("0103"), "60030001")
-        far.top_up(100000)
+        far.top_up(10000)  # too little for a reserve
         near.top_up(100000)
         self.chain.wait_booked()
         busy = [self.lane("0101", number).token for number in (2, 3)]

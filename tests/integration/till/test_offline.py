@@ -12,6 +12,8 @@ import signal
 import unittest
 from unittest import mock
 
+import pytest
+
 from clock_host import CHINA, ahead
 from harness import TOP, Chain, http as call, wait_until
 from store_case import Store
@@ -291,6 +293,7 @@ class Alone(Offline):
             self.done("/v1/sales", self.sale(card, 100))
 
 
+@pytest.mark.without_refills("a reserve's return, written while the clock is right, would make the next jump too long")
 class Behind(Offline):
     """A store that was linked to its chain until now. HQ's rules give a bonus of 1000 for a
     top-up of 20000, and another store holds money of a card that is known here."""

@@ -124,14 +124,14 @@ class Queue(QueueCase):
         self.assertEqual(self.listed(self.host)["orders"], [])
 
     def test_an_order_waits_for_its_holder(self):
-        card = self.known_card(60000, pin=PIN)
+        card = self.known_card(10000, pin=PIN)  # too little for a reserve
 
         with self.chain.offline(self.other):
             order = self.queue(self.host, card, 3000, pin=PIN)
             wait_until(lambda: self.state(order).get("why") == "insufficient_here", 300, every=0.1)
         self.wait_sent()
 
-        self.assertEqual((self.state(order)["state"], self.of_card(card)), ("done", 57000))
+        self.assertEqual((self.state(order)["state"], self.of_card(card)), ("done", 7000))
 
     def test_an_order_waits_for_a_quota(self):
         card = self.booked_card(60000)

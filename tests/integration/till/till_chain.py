@@ -128,7 +128,7 @@ class ChainRun(Run):
         expected = sorted((sum(held for _, held in state.get("lots", card)),
                            *state.get("points", card)) for card in cards)
         booked = sorted(tuple(map(int, row)) for row in self.chain.sql(
-            "SELECT principal, points, points_owed FROM book.account_balance"))
+            "SELECT principal + in_transit, points, points_owed FROM book.account_balance"))
         if booked != expected:
             raise Unexplained(f"booked {booked}, answered {expected}")
         self.counts["booked accounts"] += len(booked)
