@@ -168,3 +168,37 @@ class HqRestored(PrunedCase):
         self.spend(self.chain.store("0102"), self.number, 1000)
         self.assertNotIn("store_history_missing", self.finds())
         self.assertEqual(self.chain.tribctl_status("books", "check")[0], 0)
+
+
+@pytest.mark.slow
+class GivenUp(PrunedCase):
+    """Store b is given up after a restore. The relay has its last sale, but has pruned the messages before it."""
+
+    def setUp(self):
+        super().setUp()
+        chain, card = self.chain, self.card(self.b, 500)
+        chain.wait_at_rest()
+        dump = self.night()
+        for name in ("one", "two", "three"):
+            chain.tribctl("store", "set", "0102", "--name", name, *REASON)
+            chain.wait_at_rest()
+        self.prune()
+        self.sell(self.b, card, 100)
+        self.cut(self.b)
+        chain.restore(dump)
+        self.finds("store_history_missing")
+        chain.tribctl("books", "resume", "--give-up", *REASON)
+        chain.wait_books()
+
+    def test_the_sale_is_quarantined_once_the_host_is_revoked(self):
+        self.chain.tribctl("store", "revoke", "0102", "--yes", *REASON)
+
+        self.assertEqual(wait_until(lambda: self.chain.sql("SELECT reason FROM trib.quarantine")), [["revoked"]])
+
+    def test_the_sale_is_booked_if_the_replaced_host_is_found(self):
+        old = self.chain.replace("0102")
+
+        self.chain.heal(old)
+
+        self.wait_for(old)
+        self.assertEqual(self.chain.sql("SELECT reason FROM trib.quarantine"), [])
