@@ -53,7 +53,7 @@ bool book_fill_receipt_left(const struct ingest_group *g, struct pg_params *p)
 	pg_value_i64(p, c.key.store);
 	pg_value_i64(p, c.key.incarnation);
 	pg_value_i64(p, c.key.seq);
-	pg_value_i64(p, entry_holder(g->late));
+	pg_value_i64(p, holder_of(g->late->node, g->late->incarnation));
 	pg_value_i64(p, c.amount);
 	pg_value_i64(p, late_points_back(g->late));
 	pg_value_i64(p, g->late->body_case == TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER);

@@ -39,8 +39,10 @@ LEFT JOIN trib.entry_at(@receipt_store::int4, @receipt_incarnation::int4, @recei
 	ON trib.are_kin(j.account, (@account::uuid[])[1])
 	-- What a refund (37) put onto the card is refunded like a top-up (35).
 	AND (j.kind = @receipt_kind::int2 OR j.kind = 37 AND @receipt_kind::int2 = 35)
+-- Each branch of a journal has its own count (LE4).
 LEFT JOIN trib.receipt_left l ON (l.store, l.incarnation, l.seq, l.holder)
-	= (@receipt_store::int4, @receipt_incarnation::int4, @receipt_seq::int8, @holder::int4)
+	= (@receipt_store::int4, @receipt_incarnation::int4, @receipt_seq::int8,
+		trib.holder_of(trib.store_of(@holder::int4), @incarnation::int4))
 LEFT JOIN trib.receipt r ON (r.store, r.incarnation, r.seq)
 	= (@receipt_store::int4, @receipt_incarnation::int4, @receipt_seq::int8)
 ORDER BY x.n

@@ -100,6 +100,22 @@ class Restored(RestoredCase):
         self.prove("journal_copied", "spent_twice", loss=400)
         self.assertEqual(self.of_card(new), 0)
 
+    @pytest.mark.slow
+    def test_the_branchs_second_refund_is_booked_after_the_receipt_has_moved(self):
+        self.refund(self.host, self.common, amount=60)
+        with self.chain.fault("store.next_journal_written:1"):  # after the fence, before it sends the branch
+            self.restore_without_line()
+        self.refund(self.host, self.common)
+        self.chain.heal(self.host)
+        wait_until(lambda: self.chain.process(self.host["name"]).pid is None)
+        self.refund(self.other, self.common)
+        self.wait_for(self.other)
+
+        self.chain.start(self.host)
+
+        self.wait_incarnation(self.host, 3)
+        self.prove("journal_copied", "refunded_twice", loss=100)
+
     def test_a_write_off_on_the_branch_first_takes_what_the_old_incarnation_holds(self):
         with contextlib.closing(outputs.database(os.path.join(self.yesterday, "journal.db"))) as journal:
             journal.executescript("UPDATE slice SET principal = 5000, issued_principal = 5000 WHERE unit = 1")

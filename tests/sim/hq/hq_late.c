@@ -34,7 +34,7 @@ void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret
 
 	*ret = (struct late_facts){ .open_day = e->business_day };
 	if (receipt_change_of(e, &c))
-		read_receipt(h, &c.key, cell, ret);
+		read_receipt(h, &c.key, hq_cell_of(h, holder_of(e->node, e->incarnation)), ret);
 	if (world_customer(h->w, e) == WORLD_WALK_INS)
 		return;
 	a = &h->t->accounts[world_member(h->w, e->account.data)];
@@ -137,8 +137,8 @@ void hq_write_late(struct hq *h, const struct ingest_group *g)
 	row->points_forgiven = g->verdict->points_owed;
 	row->is_off_receipt = g->verdict->booked_late->is_receipt_gone;
 	if (row->is_off_receipt && receipt_change_of(e, &c)) {
-		int64_t *own =
-			&hq_receipt_at(h, &c.key)->own_refunded[hq_cell_of(h, entry_holder(e))];
+		size_t cell = hq_cell_of(h, holder_of(e->node, e->incarnation));
+		int64_t *own = &hq_receipt_at(h, &c.key)->own_refunded[cell];
 
 		DISK_SET(&h->disk, *own, *own + c.amount);
 	}
