@@ -50,8 +50,9 @@ struct card_refusal card_refusal_of(uint32_t outcome)
 		[CARD_RECEIVER_CLOSED] = { CODE_TRANSFER_REFUSED, NULL, "转入方已销户",
 					   "the receiver's account is closed" },
 		[CARD_NOTHING_TO_TRANSFER] = { CODE_TRANSFER_REFUSED, NULL,
-					       "该会员没有这张次卡或付费会员，或已没有剩余",
-					       "the member has no such package or membership, or nothing is left" },
+					       "该会员没有这张次卡或付费会员，或已没有剩余。如刚在别处购买，请稍后再试",
+					       "the member has no such package or membership, or nothing is left. "
+					       "If it was just bought elsewhere, try again later" },
 		[CARD_PACKAGE_PAUSED] = { CODE_TRANSFER_REFUSED, NULL,
 					  "这张次卡的暂停尚未结束，请先结束暂停",
 					  "the package has a pause: end that first" },

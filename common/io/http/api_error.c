@@ -307,9 +307,10 @@ static struct text text_of(enum code c)
 	case CODE_NOTHING_TO_PAUSE:
 		return (struct text){
 			REFUSED,
-			"该会员在开始当天没有有效的付费会员或有期限的次卡。请核对会员和日期。",
+			"该会员在开始当天没有有效的付费会员或有期限的次卡。请核对会员和日期。"
+			"如刚在别处购买，请稍后再试。",
 			"On the first day, the member has no membership and no package with a last day. "
-			"Check member and day.",
+			"Check member and day. If it was just bought elsewhere, try again later.",
 			false
 		};
 	case CODE_NOT_PAUSED:
