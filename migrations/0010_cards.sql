@@ -49,13 +49,15 @@ CREATE TABLE trib.account_merge (
 -- Entries that trib-hq has to write by itself.
 CREATE TABLE trib.card_due (
 	id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-	what text NOT NULL CHECK (what IN ('block', 'merge', 'debt', 'sweep', 'send_back')),
+	what text NOT NULL CHECK (what IN ('block', 'merge', 'debt', 'sweep', 'send_back', 'pause')),
 	account uuid NOT NULL,         -- of a block: the card
 	holder integer,
 	points bigint,
 	request text,
 	by text,
-	reason text
+	reason text,
+	pause_no bigint,               -- these two as trib.missed_pause() takes them
+	sold bigint[]
 );
 CREATE INDEX ON trib.card_due (account);
 CREATE INDEX ON trib.card_due ((what <> 'block'), id); -- blocks go first

@@ -74,7 +74,10 @@ CREATE TABLE trib.pause_change (
 	last_day date NOT NULL,
 	periods bigint[] NOT NULL,
 	lots bigint[] NOT NULL,
-	ended bigint[] NOT NULL
+	ended bigint[] NOT NULL,
+	tier text,
+	lot bigint,
+	adds_to bigint
 );
 CREATE INDEX ON trib.pause_change (account);
 CREATE INDEX ON trib.pause_change USING gin (lots) WITH (fastupdate = off);

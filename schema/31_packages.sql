@@ -51,11 +51,15 @@ END
 $$;
 
 -- Each pause and extension that has days, after its early end if it had one. See common/core/ledger/pause.h.
+-- Each sale that was added later has a further row with the same number.
 CREATE OR REPLACE VIEW trib.pause AS
-	SELECT p.no, p.account, p.first_day, e.last_day, p.action = 'extend' AS is_free, p.periods, p.lots
+	SELECT coalesce(p.adds_to, p.no) AS no, p.account, p.first_day, e.last_day, p.action = 'extend' AS is_free,
+		p.periods, p.lots
 	FROM trib.pause_change p
 	CROSS JOIN LATERAL (
-		SELECT least(p.last_day, min(r.last_day)) FROM trib.pause_change r WHERE r.ended @> ARRAY[p.no]
+		SELECT least(p.last_day, min(r.last_day))
+		FROM trib.pause_change r
+		WHERE r.ended @> ARRAY[coalesce(p.adds_to, p.no)]
 	) e(last_day)
 	WHERE p.action <> 'resume' AND e.last_day >= p.first_day;
 
@@ -90,6 +94,87 @@ BEGIN
 		RETURN by_terms;
 	END IF;
 	RETURN (SELECT last_day FROM trib.lot_last_day WHERE lot = of_lot);
+END
+$$;
+
+-- Returns the pauses and extensions that were decided for the buyer after this sale was made. They include those of
+-- the account into which the buyer's was merged by then. HQ waits for the entries of the host that asks, so a sale of
+-- that host is later than the decision, whatever its clock says. Booking queues each in trib.card_due (EN10).
+CREATE OR REPLACE FUNCTION trib.pauses_after(buyer uuid, of_store integer, of_incarnation integer, of_seq bigint)
+RETURNS SETOF bigint
+LANGUAGE plpgsql STABLE ROWS 1 AS $$
+DECLARE
+	kin uuid[] := trib.kin(trib.root(buyer));
+BEGIN
+	IF NOT EXISTS (SELECT FROM trib.pause_change WHERE account = ANY (kin)) THEN
+		RETURN;
+	END IF;
+	RETURN QUERY
+	WITH RECURSIVE owner(account, since_no) AS (
+		SELECT buyer, 0::bigint
+		UNION
+		SELECT m.stays, d.no
+		FROM owner o
+		JOIN trib.account_merge m ON m.gone = o.account
+		JOIN trib.card_decision d ON d.account = o.account AND d.action = 'merge'
+	)
+	SELECT p.no
+	FROM owner o
+	JOIN trib.pause_change p ON p.account = o.account AND p.no > o.since_no
+	JOIN trib.card_decision d ON d.no = p.no
+	WHERE p.action <> 'resume' AND p.adds_to IS NULL
+		AND d.at > (SELECT at FROM trib.entry_at(of_store, of_incarnation, of_seq))
+		AND (d.store = of_store AND trib.is_active(trib.holder_of(of_store, of_incarnation))) IS NOT TRUE
+	ORDER BY p.no;
+END
+$$;
+
+-- Returns what trib-hq needs to add `sold` to a pause or extension, as numbers with spaces between them: the pause's
+-- number, 1 if it is free, its first and last day, and `sold`. That is a lot, or the four numbers of a period. Returns
+-- null if the request did not mean it, if it has ended, or if it has the days already.
+CREATE OR REPLACE FUNCTION trib.missed_pause(pause_no bigint, sold bigint[])
+RETURNS text
+LANGUAGE plpgsql STABLE STRICT AS $$
+DECLARE
+	epoch date := '1970-01-01';
+	p trib.pause_change := (SELECT x FROM trib.pause_change x WHERE no = pause_no);
+	kin uuid[] := trib.kin(trib.root(p.account));
+	is_for_all boolean := p.tier IS NULL AND p.lot IS NULL;
+	is_free boolean := p.action = 'extend';
+BEGIN
+	IF cardinality(sold) = 1 THEN
+		PERFORM
+		FROM trib.lot_last_day l
+		WHERE l.lot = sold[1] AND (is_for_all OR l.lot = p.lot) AND trib.lot_receiver(l.lot) IS NULL
+			AND (l.last_day >= p.first_day OR NOT is_free)
+			AND NOT EXISTS (SELECT FROM trib.pause x WHERE x.lots @> sold AND x.no = p.no);
+	ELSE
+		PERFORM
+		FROM (
+			WITH period AS (
+				SELECT ARRAY[m.store, m.incarnation, m.seq, m.transfer_no] AS key, m.tier, m.last_day
+				FROM trib.membership_held m
+				WHERE m.account = ANY (kin) AND m.ended_on IS NULL AND m.given_on IS NULL
+					AND (m.refunded = 0 OR m.refunded < m.paid)
+			), named AS (
+				SELECT m.key, m.tier
+				FROM trib.pause x
+				CROSS JOIN generate_series(1, cardinality(x.periods), 4) i
+				JOIN period m ON m.key = x.periods[i : i + 3]
+				WHERE x.account = ANY (kin) AND x.no = p.no
+			)
+			SELECT
+			FROM period m
+			WHERE m.key = sold AND (is_for_all OR m.tier = p.tier)
+				AND (m.last_day >= p.first_day OR NOT is_free)
+				-- Each tier gets the free days only once.
+				AND NOT EXISTS (SELECT FROM named n WHERE n.key = m.key OR is_free AND n.tier = m.tier)
+		) missed;
+	END IF;
+	IF NOT FOUND OR NOT EXISTS (SELECT FROM trib.pause WHERE account = p.account AND no = p.no) THEN
+		RETURN NULL;
+	END IF;
+	RETURN array_to_string(ARRAY[p.no, is_free::integer, p.first_day - epoch, p.last_day - epoch] || sold, ' ');
 END
 $$;
 

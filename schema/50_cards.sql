@@ -420,11 +420,12 @@ $$;
 -- is null if nothing is left to do for a row. A sweep gets at most 64 slices of at most 10^12 fen each. A package goes
 -- back to the old system by an entry of its own, and the last five columns are then its terms.
 -- The sweep of a giver moves one slice to the receiver, `root`, or is the `recall` of the lot `points` from `holder`.
+-- Only one `pause` is returned, because its decision may make the next one needless.
 CREATE OR REPLACE FUNCTION trib.next_card_dues(most integer)
 RETURNS TABLE (
 	id bigint, what text, account uuid, root uuid, holder integer, points bigint, request text, by text,
-	reason text, pin bytea, slices text, item text, per_use bigint, last_day integer, issued_principal bigint,
-	issued_bonus bigint
+	reason text, pin bytea, slices text, pause text, item text, per_use bigint, last_day integer,
+	issued_principal bigint, issued_bonus bigint
 )
 LANGUAGE sql STABLE AS $$
 	SELECT d.id,
@@ -474,9 +475,11 @@ LANGUAGE sql STABLE AS $$
 				LIMIT 64
 			) s
 		),
+		trib.missed_pause(d.pause_no, d.sold),
 		p.item, p.per_use, p.last_day - date '1970-01-01', p.issued_principal, p.issued_bonus
 	FROM (
-		SELECT *, row_number() OVER (PARTITION BY what, account, request ORDER BY holder) AS n
+		SELECT *, row_number() OVER (PARTITION BY what, account, request ORDER BY holder, id) AS n,
+			id = min(id) OVER (PARTITION BY what) AS is_first
 		FROM (SELECT * FROM trib.card_due ORDER BY what <> 'block', id LIMIT most) x
 	) d
 	LEFT JOIN trib.account a USING (account)
@@ -496,6 +499,7 @@ LANGUAGE sql STABLE AS $$
 		ORDER BY s.holder <> 0, s.holder <> d.holder
 		LIMIT 1
 	) g ON true
+	WHERE d.what <> 'pause' OR d.is_first
 	ORDER BY d.id
 $$;
 

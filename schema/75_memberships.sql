@@ -31,11 +31,14 @@ $$;
 
 -- Applies a pause, its early end, or an extension. The store that has asked must learn of the tiers that follow.
 CREATE OR REPLACE FUNCTION trib.change_pause(i trib.card_item) RETURNS void LANGUAGE sql AS $$
-	INSERT INTO trib.pause_change (no, account, action, first_day, last_day, periods, lots, ended)
+	INSERT INTO trib.pause_change (
+		no, account, action, first_day, last_day, periods, lots, ended, tier, lot, adds_to
+	)
 	SELECT i.no, i.account, i.what, date '1970-01-01' + first_day, date '1970-01-01' + last_day,
-		periods, lots, ended
+		periods, lots, ended, tier, lot, adds_to
 	FROM jsonb_to_record(i.pause)
-		AS x(first_day integer, last_day integer, periods bigint[], lots bigint[], ended bigint[]);
+		AS x(first_day integer, last_day integer, periods bigint[], lots bigint[], ended bigint[],
+			tier text, lot bigint, adds_to bigint);
 
 	INSERT INTO trib.account_known (account, store, tier_no)
 	SELECT i.account, i.asker, 0
@@ -327,7 +330,7 @@ BEGIN
 		LIMIT 256
 	) e;
 
-	SELECT count(*)
+	SELECT count(DISTINCT no)
 	INTO n_in_year
 	FROM trib.pause p
 	JOIN trib.card_decision d USING (no)
@@ -337,7 +340,11 @@ BEGIN
 		AND (d.request, d.by, d.reason) = (asked->>'request', asked->>'by', asked->>'reason')
 	INTO is_repeated
 	FROM trib.card_decision d
-	WHERE d.no = (SELECT max(no + 0) FROM trib.pause_change WHERE account = ANY (kin)); -- + 0: by account's index
+	WHERE d.no = (
+		SELECT max(no + 0) -- + 0: by account's index
+		FROM trib.pause_change
+		WHERE account = ANY (kin) AND adds_to IS NULL
+	);
 END
 $$;
 

@@ -179,6 +179,9 @@ static enum card_outcome decide_pause(const struct pause_case *c, Trib__V1__Paus
 		return CARD_NEEDS_QUOTA;
 	m->first_day = (int32_t)first;
 	m->last_day = (int32_t)(first + days - 1);
+	m->tier = r->tier;
+	m->lot = r->lot;
+	m->has_lot = r->lot != 0;
 	name_targets(c, m);
 	return CARD_DONE;
 }

@@ -7,6 +7,7 @@
  *   EN10 A pause applies to the periods and packages that its decision names. Its days are not used up,
  *        so their last days move by as many. Meanwhile they serve nothing. Of a free pause, an
  *        extension, only the length counts: so many days follow the paid ones, unless these are refunded.
+ *        If HQ books an earlier sale only after the decision, a further decision adds it.
  *   EN11 The other pauses of a period or package are in the order of their days, and do not overlap.
  *        No decision changes a day that is over.
  *

@@ -57,3 +57,4 @@ const struct book_sql book_sqls[] = {
 };
 const size_t book_n_sqls = sizeof(book_sqls) / sizeof(book_sqls[0]);
 const size_t book_facts_sql = 3, book_cards_sql = 7, book_transit_sql = 2, book_issue_sql = 11;
+const size_t book_membership_sql = 30;

@@ -223,6 +223,12 @@ WITH d AS (
 	INSERT INTO trib.lot_terms (lot, account, item, per_use, last_day)
 	SELECT lot, account, item, per_use, last_day FROM d WHERE is_issue
 	RETURNING *
+), missed AS (
+	-- A lot's number ends with its entry's incarnation (10 bits) and seq (32 bits).
+	INSERT INTO trib.card_due (what, account, pause_no, sold)
+	SELECT 'pause', account, no, ARRAY[lot]
+	FROM i, trib.pauses_after(account, trib.lot_issuer(lot), ((lot >> 32) & 1023)::int4, lot & 4294967295) no
+	WHERE last_day IS NOT NULL
 )
 SELECT CASE
 	WHEN EXISTS (
@@ -624,11 +630,16 @@ WITH m AS (
 	FROM unnest(@accounts::uuid[], @plans::text[], @tiers::text[]) WITH ORDINALITY AS d(account, plan, tier, i),
 		LATERAL (SELECT (@numbers::int8[])[12 * i - 11 : 12 * i]) x(n),
 		LATERAL (SELECT date '1970-01-01' + n[4]::int4) y(day)
-	RETURNING account, store
+	RETURNING account, store, incarnation, seq
+), reviews AS (
+	INSERT INTO trib.tier_top_up (account, store)
+	SELECT DISTINCT trib.root(account), store
+	FROM m
 )
-INSERT INTO trib.tier_top_up (account, store)
-SELECT DISTINCT trib.root(account), store
-FROM m
+INSERT INTO trib.card_due (what, account, pause_no, sold)
+SELECT 'pause', account, no, ARRAY[store, incarnation, seq, 0]
+FROM m, trib.pauses_after(account, store, incarnation, seq) no
+ORDER BY no, seq DESC -- free days follow the last period
 
 -- name: membership_refund(numbers)
 -- Records those refunds and reversals whose sale is a membership. @numbers has 11 for each: the table's columns,

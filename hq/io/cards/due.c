@@ -39,6 +39,7 @@ enum {
 	REASON,
 	PIN,
 	SLICES,
+	PAUSE,
 	ITEM,
 	PER_USE,
 	LAST_DAY,
@@ -85,6 +86,39 @@ static void add_change(const struct row *r, Trib__V1__CardAction action, struct 
 	} else {
 		cards_set_id(&e.has_account, &e.account, r->root);
 	}
+	e.body_case = TRIB__V1__ENTRY__BODY_CARD_CHANGED;
+	e.card_changed = &c;
+	(void)cards_add_entry(b, &e);
+}
+
+/* Add a sale to a pause or extension that has overtaken it (EN10). */
+static void add_to_pause(const struct row *r, struct card_batch *b)
+{
+	Trib__V1__CardChanged c = TRIB__V1__CARD_CHANGED__INIT;
+	Trib__V1__PauseChange p = TRIB__V1__PAUSE_CHANGE__INIT;
+	char *text = text_of(r, PAUSE); /* of trib.missed_pause() */
+	int64_t sold[4];
+	size_t n = 0;
+	Trib__V1__Decision d;
+	Trib__V1__Entry e;
+
+	if (text == NULL)
+		return;
+	p.has_adds_to = 1;
+	p.adds_to = strtoll(text, &text, 10);
+	c.action = strtol(text, &text, 10) ? TRIB__V1__CARD_ACTION__CARD_EXTEND :
+					     TRIB__V1__CARD_ACTION__CARD_PAUSE;
+	p.first_day = (int32_t)strtol(text, &text, 10);
+	p.last_day = (int32_t)strtol(text, &text, 10);
+	while (*text != '\0' && n < 4)
+		sold[n++] = strtoll(text, &text, 10);
+	p.lots = p.periods = sold;
+	*(n == 1 ? &p.n_lots : &p.n_periods) = n;
+	c.pause = &p;
+
+	cards_begin_entry(b, r->root, &d, &e);
+	cards_set_id(&e.has_card, &e.card, r->root);
+	d.reason = (char *)(uintptr_t)"also for an earlier sale that was booked later";
 	e.body_case = TRIB__V1__ENTRY__BODY_CARD_CHANGED;
 	e.card_changed = &c;
 	(void)cards_add_entry(b, &e);
@@ -183,6 +217,8 @@ static void add_dues(void *ctx, const PGresult *rows, struct card_batch *b)
 			add_change(&r, TRIB__V1__CARD_ACTION__CARD_MERGE, b);
 		else if (strcmp(what, "send_back") == 0)
 			add_change(&r, TRIB__V1__CARD_ACTION__CARD_SEND_BACK, b);
+		else if (strcmp(what, "pause") == 0)
+			add_to_pause(&r, b);
 		else if (strcmp(what, "recall") == 0)
 			recall_given(&r, b);
 		else if (what[0] != '\0')

@@ -33,6 +33,10 @@ static void set_pause(json_t *item, const Trib__V1__PauseChange *p)
 				    numbers_of(p->periods, p->n_periods), "lots",
 				    numbers_of(p->lots, p->n_lots), "ended",
 				    numbers_of(p->ended, p->n_ended)));
+	sqljson_set(json_object_get(item, "pause"),
+		    json_pack("{s:s?, s:o?, s:o?}", "tier", p->tier, "lot",
+			      p->has_lot ? json_integer(p->lot) : NULL, "adds_to",
+			      p->has_adds_to ? json_integer(p->adds_to) : NULL));
 }
 
 static void set_changed(json_t *item, const Trib__V1__CardChanged *c)

@@ -147,11 +147,13 @@ static struct refold_position describe_pause(const Trib__V1__Entry *e, char ret[
 	hash_numbers(&h, p->lots, p->n_lots);
 	hash_numbers(&h, p->ended, p->n_ended);
 	crypto_hash_sha256_final(&h, hash);
-	snprintf(ret, TEXT_BYTES, "%s from %s to %s, account %s, of %s",
+	snprintf(ret, TEXT_BYTES,
+		 "%s from %s to %s, account %s, of %s, tier %s, lot %" PRId64 ", adds to %" PRId64,
 		 card_action_name(e->card_changed->action), check_day_text(p->first_day, days[0]),
 		 check_day_text(p->last_day, days[1]),
 		 sodium_bin2hex(account, sizeof(account), e->account.data, ACCOUNT_ID_BYTES),
-		 sodium_bin2hex(hex, sizeof(hex), hash, sizeof(hash)));
+		 sodium_bin2hex(hex, sizeof(hex), hash, sizeof(hash)),
+		 p->tier != NULL ? p->tier : "-", p->lot, p->adds_to);
 	return (struct refold_position){ 0, 0, e->decision->no };
 }
 

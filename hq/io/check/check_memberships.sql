@@ -29,7 +29,8 @@ SELECT 0, 0, no, false,
 	CASE WHEN @pause_changed THEN concat(
 		action, ' from ', to_char(first_day, 'YYYY-MM-DD'), ' to ', to_char(last_day, 'YYYY-MM-DD'),
 		', account ', encode(uuid_send(account), 'hex'),
-		', of ', encode(sha256(convert_to(concat(periods, lots, ended), 'UTF8')), 'hex')
+		', of ', encode(sha256(convert_to(concat(periods, lots, ended), 'UTF8')), 'hex'),
+		', tier ', coalesce(tier, '-'), ', lot ', coalesce(lot, 0), ', adds to ', coalesce(adds_to, 0)
 	) END,
 	{ROW_HASH(p)}
 FROM trib.pause_change p

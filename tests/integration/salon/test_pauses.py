@@ -39,6 +39,15 @@ class PauseCase(SalonCase):
     def pause(self, card, expect=200, **days):
         return self.change(self.a, "pause", expect, card_no=card, **days)
 
+    def extend_with_retries(self, host, **body):
+        """Acts as a cashier, who tries again only if the refusal says so."""
+        def is_extended():
+            status, answer = self.ask(host, "POST", "cards/extend", body)
+            if status != 200:
+                self.assertIn("try again", answer["error"]["message"]["en"])
+            return status == 200
+        wait_until(is_extended)
+
     def paid_until(self, card):
         """The store, HQ and the renewals must agree."""
         account = self.at_books(card)
@@ -267,6 +276,99 @@ class MissedReturn(PauseCase):
 
 
 @pytest.mark.slow
+class LateSale(PauseCase):
+    """Store a's sale is not booked yet when HQ decides. Without a pause, everything would end on 2028-02-29."""
+
+    def card_with_massage(self):
+        card = self.new_card()
+        self.buy_massage(self.b, card)
+        self.wait_for(self.b)
+        return card
+
+    def last_days(self, card):
+        """Of the tier gold, and of each package."""
+        self.chain.wait_at_rest()
+        return [self.paid_until(card), *(x["last_day"] for x in self.at_books(card).get("packages", []))]
+
+    def test_a_cashier_is_asked_to_try_again_if_hq_knows_no_sale(self):
+        card, receiver = self.new_card(), self.new_card()
+
+        with self.chain.offline(self.a):
+            sale = self.buy_year(self.a, card)
+            extension = self.change(self.b, "extend", "nothing_to_pause", order_no="early", card_no=card, days=7)
+            transfer = self.change(self.b, "transfer", "transfer_refused", card_no=card, into_card_no=receiver,
+                                   of_txn=sale["txn"])
+        self.extend_with_retries(self.b, order_no="early", card_no=card, days=7)
+
+        self.assertIn("try again", extension["error"]["message"]["en"])
+        self.assertIn("try again", transfer["error"]["detail"])
+        self.assertEqual(self.last_days(card), ["2028-03-07"])
+
+    def test_late_periods_get_an_extension_once(self):
+        card = self.card_with_massage()
+
+        with self.chain.offline(self.a):
+            self.buy_year(self.a, card)
+            self.buy_year(self.a, card)
+            self.change(self.b, "extend", card_no=card, days=7)
+
+        self.assertEqual(self.last_days(card), ["2029-03-07", "2028-03-07"])
+
+    def test_a_late_renewal_follows_the_free_days_and_a_late_package_gets_them(self):
+        card, _ = self.holder()
+        self.wait_for(self.a)
+
+        with self.chain.offline(self.a):
+            self.buy_year(self.a, card)
+            self.buy_massage(self.a, card)
+            self.chain.tribctl("card", "extend", self.account(card), "--days", "7", *WHY)
+
+        self.assertEqual(self.last_days(card), ["2029-03-07", "2028-03-07"])
+
+    def test_a_late_period_is_paused_and_resumed_with_the_rest_also_after_a_restore(self):
+        card = self.card_with_massage()
+        self.chain.wait_in_books()
+        dump = self.chain.dump()
+
+        with self.chain.offline(self.a):
+            self.buy_year(self.a, card)
+            self.change(self.b, "pause", card_no=card, **SUMMER)
+            self.change(self.b, "extend", card_no=card, days=1)
+        paused = self.last_days(card)
+        self.chain.restore(dump)
+        self.chain.wait_books()
+        restored = self.last_days(card)
+        self.change(self.b, "resume", card_no=card)
+
+        self.assertEqual(paused + restored, ["2028-04-30"] * 4)
+        self.assertEqual(self.last_days(card), ["2028-03-01"] * 2)
+
+    def test_a_later_sale_and_one_that_was_not_meant_get_nothing(self):
+        card = self.new_card()
+        lot = self.buy_massage(self.b, card)["lot"]
+
+        with self.chain.offline(self.a):
+            self.change(self.b, "extend", card_no=card, days=7)
+            self.buy_year(self.a, card)
+            self.buy_massage(self.a, card)
+            self.change(self.b, "extend", card_no=card, days=1, lot=lot)
+
+        self.assertEqual(self.last_days(card)[0], "2028-02-29")
+        self.assertCountEqual(self.last_days(card)[1:], ["2028-02-29", "2028-03-08"])
+
+    def test_a_merged_accounts_sale_gets_only_what_was_decided_after_the_merge(self):
+        card, other = self.card_with_massage(), self.new_card()
+
+        with self.chain.offline(self.a):
+            self.buy_year(self.a, other)
+            self.change(self.b, "extend", card_no=card, days=7)
+            self.change(self.b, "merge", card_no=other, into_card_no=card)
+            self.change(self.b, "extend", card_no=card, days=1)
+
+        self.assertEqual(self.last_days(card), ["2028-03-01", "2028-03-08"])
+
+
+@pytest.mark.slow
 class OneDay(PauseCase):
 
     @pytest.mark.quick
@@ -298,11 +400,11 @@ class OneDay(PauseCase):
 
     def test_each_extension_counts_against_the_quota_but_no_repeat_does(self):
         card, _ = self.holder()
-        self.buy_year(self.a, card)  # only the last period gets the days
-        self.wait_for(self.a)  # HQ waits only for the entries of the store that asks
+        self.buy_year(self.a, card)  # only one period gets the days
         self.chain.sql("SELECT trib.set_quota('awards', 'store', '0102', '2', NULL, 'a test')")
 
-        for order_no, expect in (("x1", 200), ("x1", 200), ("x2", 200), ("x3", "support_needed")):
+        self.extend_with_retries(self.b, order_no="x1", card_no=card, days=7)
+        for order_no, expect in (("x1", 200), ("x2", 200), ("x3", "support_needed")):
             self.change(self.b, "extend", expect, order_no=order_no, card_no=card, days=7)
         for _ in range(2):
             self.chain.tribctl("card", "extend", self.account(card), "--days", "1", *WHY)
