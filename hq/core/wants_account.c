@@ -244,6 +244,18 @@ static void note_recall(struct subject *s, uint32_t stream, int64_t amount)
 	*r = (struct recall){ .stream = stream, .amount = amount, .state = RECALL_OPEN };
 }
 
+/* How much to recall from a holder. After a loss, a lot may have more value than one host can hold,
+ * and more of it is then of no use to the want. So if the holder's last answer has not helped, ask for
+ * all that it has. Many small recalls would outlast the want. */
+static int64_t amount_to_recall(struct subject *s, const struct wants_holder *h, int64_t lacking)
+{
+	const struct recall *r = find_recall(s, h->stream);
+	bool was_useless = r != NULL && r->state == RECALL_GIVEN && r->amount == lacking &&
+			   !s->is_dirty;
+
+	return was_useless || h->amount < lacking ? h->amount : lacking;
+}
+
 /* Recall `lacking` in all from holders, less what earlier recalls may still bring. Returns how many
  * stores may still give something.
  *
@@ -263,7 +275,7 @@ static size_t recall(struct wants *t, struct subject *s, const struct wants_acco
 	}
 	for (size_t i = 0; i < 2 * a->n_holders && lacking > 0; i++) {
 		const struct wants_holder *h = &a->holders[i % a->n_holders];
-		int64_t amount = h->amount < lacking ? h->amount : lacking;
+		int64_t amount = amount_to_recall(s, h, lacking);
 		struct wants_effect *e;
 
 		if (h->stream == w->asked.stream || h->amount <= 0 ||
