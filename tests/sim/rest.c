@@ -81,10 +81,13 @@ static bool is_spooled(const struct world *w, uint32_t stream)
 	return false;
 }
 
-/* After a restore, entries may cover down messages that only their lost host still has (MD3). */
+/* After a restore, entries may cover down messages that only their lost host still has (MD3).
+ * A revoked host never links again, so its entries must not wait for it. */
 static bool is_awaited(const struct host *b)
 {
-	return is_lost(b) && b->w->hq->t->streams[b->stream].is_end_due &&
+	const struct stream_row *row = &b->w->hq->t->streams[b->stream];
+
+	return is_lost(b) && row->state != INCARNATION_REVOKED && row->is_end_due &&
 	       b->w->hq->recovery->incarnations[b->stream].is_unreported;
 }
 
