@@ -115,6 +115,16 @@ static void put_notes(struct hq *h, const struct hq_op *op)
 	}
 }
 
+/* True if a restore has lost entries that were booked, and no relay has reported them. */
+static bool has_lost_booked(const struct hq *h, uint32_t stream)
+{
+	const struct stream_row *row = &h->t->streams[stream];
+
+	return recovery_is_offline(h->recovery, stream) &&
+	       row->host->agent->booked_seq >
+		       row->t->n_entries + recovery_unbooked(h->recovery, stream);
+}
+
 void hq_write_fence(struct hq *h, struct hq_op *op)
 {
 	struct stream_row *row = &h->t->streams[op->stream];
@@ -123,6 +133,8 @@ void hq_write_fence(struct hq *h, struct hq_op *op)
 	if (row->state != INCARNATION_ACTIVE)
 		return;
 	world_mark(w, row->host->id.incarnation > 1 ? MARK_FENCED_AGAIN : MARK_FENCED);
+	for (size_t i = 0; i < w->n_members && has_lost_booked(h, op->stream); i++)
+		fault_unverify(w, i); /* others may have built on these entries (MD4) */
 	hq_end_incarnation(h, op->stream, op->kind == OP_FENCE && op->to == 1);
 	if (row->state == INCARNATION_ENDING)
 		hq_end_log(h, op);
