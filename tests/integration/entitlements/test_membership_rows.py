@@ -1,0 +1,58 @@
+"""What is unearned and refunded of a membership (schema/75_memberships.sql), on both sides of each limit. The tests
+make up the rows of case D7: 2500 for the 31 days from 2027-03-10. test_memberships.py has real stores."""
+
+import pytest
+
+from rows_case import ACCOUNT, RowsCase
+
+
+@pytest.mark.slow
+class Unearned(RowsCase):
+    def setUp(self):
+        super().setUp()
+        self.add_membership(first_day="2027-03-10", last_day="2027-04-09")
+
+    def test_the_days_that_have_not_begun_are_unearned_and_rounded_up(self):
+        for day, refunded, fen in (("03-09", 0, 2500), ("03-10", 0, 2420), ("03-20", 0, 1613), ("04-08", 0, 81),
+                                   ("04-09", 0, 0), ("03-20", 1612, 1), ("03-20", 1614, 0)):
+            self.assertEqual(self.call("trib.unearned", 2500, refunded, 31, "{[2027-03-10,2027-04-09]}", f"2027-{day}"),
+                             fen, (day, refunded))
+
+    def test_a_period_is_unearned_until_the_day_before_its_last(self):
+        self.refund_membership(1, self.day(0))
+        for days_left, fen in ((1, 80), (0, 0)):
+            self.rows("UPDATE trib.membership SET first_day = {}, last_day = {}", self.day(days_left - 30),
+                      self.day(days_left))
+
+            self.assertEqual((self.call("trib.unearned_now"), self.call("trib.refundable_memberships", ACCOUNT)),
+                             (fen, fen))
+
+    def test_a_month_has_the_refunds_that_stand_on_its_last_day(self):
+        for day, undone_on, refunded in (("2027-03-31", None, 100), ("2027-04-01", None, 0),
+                                         ("2027-03-31", "2027-03-31", 0), ("2027-03-31", "2027-04-01", 100)):
+            with self.case(day, undone_on):
+                self.refund_membership(100, day)
+                if undone_on:
+                    self.refund_membership(-100, undone_on, seq=3)
+
+                self.assert_row("book.membership WHERE period = '2027-03'", refunded=refunded, unearned=726 - refunded)
+                self.assert_row("trib.membership_now", refunded=0 if undone_on else 100)
+
+    def test_refunds_count_up_to_the_price_and_then_end_the_period(self):
+        self.refund_membership(2000, "2027-03-11")
+        for second, after in ((499, (2499, None)), (500, (2500, "2027-03-12")), (501, (2500, "2027-03-12"))):
+            with self.case(second):
+                self.refund_membership(second, "2027-03-12", seq=3)
+
+                for source in ("trib.membership_now", "book.membership WHERE period = '2027-03'"):
+                    self.assertEqual(self.rows(f"SELECT refunded, ended_on::text FROM {source}"), [after])
+
+    def test_a_refund_of_days_that_were_over_is_reported(self):
+        """Ten days are over on 03-20, and the others are worth 1694. A store may knowingly pay more."""
+        for amount, days_used, overpaid in ((1694, 9, []), (1695, 9, [(82,)]), (2500, 9, [(162,)]), (2500, 10, [])):
+            with self.case(amount, days_used):
+                self.refund_membership(amount, "2027-03-20", days_used=days_used)
+
+                self.rows("SELECT trib.compare_membership_refund(m) FROM trib.membership m")
+
+                self.assertEqual(self.rows("SELECT evidence->'overpaid' FROM trib.exception"), overpaid)
