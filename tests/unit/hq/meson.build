@@ -28,7 +28,7 @@ salon_fixture = declare_dependency(
   link_with: static_library('salon_fixture', 'salon_fixture.c', 'case_table.c', dependencies: [hq_core, till_fixture]),
   dependencies: [hq_core, till_fixture])
 
-foreach name : ['debts', 'package_cancel', 'payout', 'payout_received', 'write_off']
+foreach name : ['debts', 'package_cancel', 'payout', 'payout_received', 'services', 'write_off']
   test('cases_' + name,
     executable('test_cases_' + name, 'test_cases_@0@.c'.format(name), dependencies: salon_fixture),
     suite: 'cases', protocol: 'tap', env: test_env)
