@@ -230,6 +230,7 @@ static void refund_of_one_lot_leaves_the_others_principal(void **state)
 	(void)state;
 	salon_top_up(700);
 	salon_top_up(100000);
+	salon_top_up(1);
 	begin();
 	p.only_lot = p.records[0].lot;
 	assert_int_equal(payout_add_lots(&p), 0);
