@@ -195,6 +195,27 @@ static void nothing_is_recalled_that_a_quota_would_refuse(void **state)
 	only(d, WANTS_DO_RECALL);
 }
 
+/* The books do not count the first grant yet. Each want is for another account. */
+static void concurrent_wants_share_what_is_left_of_a_quota(void **state)
+{
+	static const int64_t amounts[] = { 60, 41, 40 };
+	struct wants_fixture *d = *state;
+
+	fill_pool(d, 1000);
+	limit(d, WANTS_FETCHED, 100);
+	for (uint8_t i = 0; i < 3; i++) {
+		struct wants_asked a = value(1, 7u + i, amounts[i]);
+
+		a.account[0] = i;
+		ask(d, a);
+		read_it(d);
+		if (amounts[i] == 41)
+			assert_int_equal(d->fx.n, 0);
+		else
+			assert_int_equal(granted(only(d, WANTS_DO_GRANT)), amounts[i]);
+	}
+}
+
 static void a_refusal_raises_an_alarm_again_after_a_minute(void **state)
 {
 	struct wants_fixture *d = *state;
@@ -503,6 +524,7 @@ int main(void)
 		TEST(bookings_without_end_starve_no_want),
 		TEST(the_rest_is_recalled_from_holders_in_reach),
 		TEST(nothing_is_recalled_that_a_quota_would_refuse),
+		TEST(concurrent_wants_share_what_is_left_of_a_quota),
 		TEST(a_refusal_raises_an_alarm_again_after_a_minute),
 		TEST(a_recall_that_fails_is_retried_after_the_other_holders),
 		TEST(a_store_that_had_nothing_for_a_waiting_want_is_asked_for_a_new_one),
