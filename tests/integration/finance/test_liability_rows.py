@@ -156,3 +156,20 @@ class Owed(RowsCase):
 
                 self.set_custody(named_cap=0, anonymous_cap=0)
                 self.assertFalse(self.value("SELECT bool_or(is_over_cap) FROM trib.custody_line"))
+
+    def test_each_sum_has_all_slices(self):
+        self.insert("trib.lot_terms", lot=LOT, account=ACCOUNT, item="massage", per_use=8000)
+        for node in (A, B):
+            self.hold(6659, 1341, node, expires=self.day(30), principal_expires=self.day(365))
+
+        report = self.liability()
+
+        self.assert_row("book.package", principal=13318, bonus=2682)
+        self.assertEqual(report["packages"], 16000)
+        for name in ("by_package", "by_entity", "expiring"):
+            self.assertEqual(pick(report[name][-1], "principal", "bonus"), (13318, 2682), name)
+
+    def test_bonus_expires_although_its_principal_stays_for_years(self):
+        self.hold(5, 1, expires=self.day(30), principal_expires=self.day(1095))
+
+        self.assertEqual(pick(self.liability()["expiring"][0], "principal", "bonus"), (0, 1))

@@ -191,3 +191,12 @@ class Shares(RowsCase):
                 self.post(B, MARCH[0], account, party, debit=10, credit=credit, unit=unit)
 
                 self.assertEqual(self.debts(), debts)
+
+    def test_a_statement_continues_after_its_position(self):
+        self.post(B, MARCH[0], PRINCIPAL, A, debit=1)
+        self.spend(B, 0, MARCH[0])
+        self.rows("UPDATE trib.journal SET last_seq = 2, bytes = bytes || bytes")
+
+        rest = self.rows("SELECT seq FROM trib.statement_entries({}, {}, {}, 1, 1)", MARCH[0], [A], B)
+
+        self.assertEqual(rest, [(2,)])

@@ -194,3 +194,10 @@ class ToPayers(RowsCase):
                 self.call("crm.add_refund", payment, "void", "A", NOON)
 
                 self.assert_row("crm.refund", state=state, step="end" if state in ENDED else None)
+
+    def test_finance_cannot_release_an_invalid_refund(self):
+        self.add("invalid", None)
+
+        errors = [self.call("crm.decide_refunds", ["RF1"], action, "li", "", NOON) for action in ("release", "decline")]
+
+        self.assertEqual(errors, ["refund_not_waiting", None])

@@ -217,3 +217,22 @@ class Renewals(RowsCase):
             self.call("crm.note_renewal_callback", gateway, "", ORDER + "0", amount, NOON)
 
             self.assertEqual(self.rows("SELECT order_no, amount, step FROM crm.payment"), rows)
+
+    def test_the_hand_over_of_an_earlier_subscription_counts_as_paid_for_three_days(self):
+        self.offer()
+        self.rows("UPDATE crm.subscription SET due_at = now()")
+        self.insert("crm.subscription", **SUBSCRIPTION | dict(id="2" * 32, state="ended", ended_at=NOON, due_at=None))
+        for days, is_paid in ((2, True), (3, False)):
+            with self.case(days):
+                self.insert("crm.renewal_attempt", subscription="2" * 32, paid_until="2027-03-31", at=self.day(-days),
+                            amount=2500, outcome="handed_over")
+
+                self.assertEqual(self.call("crm.due_subscriptions", self.now, 0)["is_paid"], is_paid)
+
+    def test_another_plan_counts_a_week_after_its_sale(self):
+        self.offer()
+        self.rows("UPDATE crm.subscription SET due_at = now()")
+        for plan, days, counts in (("year", 6, False), ("year", 7, True), ("month", 7, False)):
+            self.rows("UPDATE trib.membership SET plan = {}, business_day = {}", plan, self.day(-days))
+
+            self.assertEqual(self.call("crm.due_subscriptions", self.now, 0)["has_other_plan"], counts)
