@@ -115,14 +115,21 @@ static void put_notes(struct hq *h, const struct hq_op *op)
 	}
 }
 
-/* True if a restore has lost entries that were booked, and no relay has reported them. */
-static bool has_lost_booked(const struct hq *h, uint32_t stream)
+/* A restore may have lost booked entries that no relay has reported. Other entries of their accounts
+ * may have built on them (MD4). */
+static void unverify_lost(const struct hq *h, uint32_t stream)
 {
 	const struct stream_row *row = &h->t->streams[stream];
+	uint64_t seq = row->t->n_entries + recovery_unbooked(h->recovery, stream);
 
-	return recovery_is_offline(h->recovery, stream) &&
-	       row->host->agent->booked_seq >
-		       row->t->n_entries + recovery_unbooked(h->recovery, stream);
+	if (!recovery_is_offline(h->recovery, stream))
+		return;
+	while (++seq <= row->host->agent->booked_seq && seq <= row->host->t->n_entries) {
+		const Trib__V1__Entry *e = row->host->t->entries[seq].entry;
+
+		if (e->has_account && e->body_case != TRIB__V1__ENTRY__BODY_RECALL_REFUSED)
+			fault_unverify(h->w, world_customer(h->w, e));
+	}
 }
 
 void hq_write_fence(struct hq *h, struct hq_op *op)
@@ -133,8 +140,7 @@ void hq_write_fence(struct hq *h, struct hq_op *op)
 	if (row->state != INCARNATION_ACTIVE)
 		return;
 	world_mark(w, row->host->id.incarnation > 1 ? MARK_FENCED_AGAIN : MARK_FENCED);
-	for (size_t i = 0; i < w->n_members && has_lost_booked(h, op->stream); i++)
-		fault_unverify(w, i); /* others may have built on these entries (MD4) */
+	unverify_lost(h, op->stream);
 	hq_end_incarnation(h, op->stream, op->kind == OP_FENCE && op->to == 1);
 	if (row->state == INCARNATION_ENDING)
 		hq_end_log(h, op);
