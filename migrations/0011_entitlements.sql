@@ -80,6 +80,7 @@ CREATE TABLE trib.pause_change (
 	adds_to bigint
 );
 CREATE INDEX ON trib.pause_change (account);
+CREATE INDEX ON trib.pause_change (adds_to) WHERE adds_to IS NOT NULL;
 CREATE INDEX ON trib.pause_change USING gin (lots) WITH (fastupdate = off);
 CREATE INDEX ON trib.pause_change USING gin (ended) WITH (fastupdate = off);
 

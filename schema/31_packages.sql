@@ -51,7 +51,7 @@ END
 $$;
 
 -- Each pause and extension that has days, after its early end if it had one. See common/core/ledger/pause.h.
--- Each sale that was added later has a further row with the same number.
+-- Each sale that was added later has a further row with the same number. After a restore, HQ may have added it twice.
 CREATE OR REPLACE VIEW trib.pause AS
 	SELECT coalesce(p.adds_to, p.no) AS no, p.account, p.first_day, e.last_day, p.action = 'extend' AS is_free,
 		p.periods, p.lots
@@ -61,7 +61,11 @@ CREATE OR REPLACE VIEW trib.pause AS
 		FROM trib.pause_change r
 		WHERE r.ended @> ARRAY[coalesce(p.adds_to, p.no)]
 	) e(last_day)
-	WHERE p.action <> 'resume' AND e.last_day >= p.first_day;
+	WHERE p.action <> 'resume' AND e.last_day >= p.first_day
+		AND (p.adds_to IS NULL OR NOT EXISTS (
+			SELECT FROM trib.pause_change x
+			WHERE (x.adds_to, x.periods, x.lots) = (p.adds_to, p.periods, p.lots) AND x.no < p.no
+		));
 
 -- The last day of each lot with an item. A pause moves it, unless the pause begins after the day that the earlier
 -- pauses and the extensions have led to (EN10).
@@ -99,7 +103,8 @@ $$;
 
 -- Returns the pauses and extensions that were decided for the buyer after this sale was made. They include those of
 -- the account into which the buyer's was merged by then. HQ waits for the entries of the host that asks, so a sale of
--- that host is later than the decision, whatever its clock says. Booking queues each in trib.card_due (EN10).
+-- that host is later than the decision, whatever its clock says, unless it was in quarantine.
+-- Booking queues each in trib.card_due (EN10).
 CREATE OR REPLACE FUNCTION trib.pauses_after(buyer uuid, of_store integer, of_incarnation integer, of_seq bigint)
 RETURNS SETOF bigint
 LANGUAGE plpgsql STABLE ROWS 1 AS $$
@@ -124,14 +129,22 @@ BEGIN
 	JOIN trib.card_decision d ON d.no = p.no
 	WHERE p.action <> 'resume' AND p.adds_to IS NULL
 		AND d.at > (SELECT at FROM trib.entry_at(of_store, of_incarnation, of_seq))
-		AND (d.store = of_store AND trib.is_active(trib.holder_of(of_store, of_incarnation))) IS NOT TRUE
+		AND (
+			(d.store = of_store AND trib.is_active(trib.holder_of(of_store, of_incarnation))) IS NOT TRUE
+			OR EXISTS (
+				SELECT FROM trib.exception e
+				WHERE e.kind = 'quarantined' AND e.store = of_store
+					AND (e.evidence->>'seq')::bigint = of_seq
+					AND (e.evidence->>'incarnation')::integer = of_incarnation
+			)
+		)
 	ORDER BY p.no;
 END
 $$;
 
 -- Returns what trib-hq needs to add `sold` to a pause or extension, as numbers with spaces between them: the pause's
 -- number, 1 if it is free, its first and last day, and `sold`. That is a lot, or the four numbers of a period. Returns
--- null if the request did not mean it, if it has ended, or if it has the days already.
+-- null if the request did not mean it, if it had ended before an extension, or if it has the days already.
 CREATE OR REPLACE FUNCTION trib.missed_pause(pause_no bigint, sold bigint[])
 RETURNS text
 LANGUAGE plpgsql STABLE STRICT AS $$
@@ -152,7 +165,8 @@ BEGIN
 		PERFORM
 		FROM (
 			WITH period AS (
-				SELECT ARRAY[m.store, m.incarnation, m.seq, m.transfer_no] AS key, m.tier, m.last_day
+				SELECT ARRAY[m.store, m.incarnation, m.seq, m.transfer_no] AS key, m.tier, m.last_day,
+					daterange(m.receipt_first_day, m.receipt_first_day + m.days) AS as_sold
 				FROM trib.membership_held m
 				WHERE m.account = ANY (kin) AND m.ended_on IS NULL AND m.given_on IS NULL
 					AND (m.refunded = 0 OR m.refunded < m.paid)
@@ -166,7 +180,13 @@ BEGIN
 			SELECT
 			FROM period m
 			WHERE m.key = sold AND (is_for_all OR m.tier = p.tier)
-				AND (m.last_day >= p.first_day OR NOT is_free)
+				-- The tier review may not have moved `last_day` yet by a pause that was just added.
+				AND (m.last_day >= p.first_day OR NOT is_free OR p.first_day - upper(m.as_sold) < (
+					SELECT sum(x.last_day - greatest(x.first_day, lower(m.as_sold)) + 1)
+					FROM trib.pause x
+					WHERE x.account = ANY (kin) AND x.periods = sold
+						AND daterange(x.first_day, x.last_day, '[]') && m.as_sold
+				))
 				-- Each tier gets the free days only once.
 				AND NOT EXISTS (SELECT FROM named n WHERE n.key = m.key OR is_free AND n.tier = m.tier)
 		) missed;

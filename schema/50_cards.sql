@@ -480,7 +480,7 @@ LANGUAGE sql STABLE AS $$
 	FROM (
 		SELECT *, row_number() OVER (PARTITION BY what, account, request ORDER BY holder, id) AS n,
 			id = min(id) OVER (PARTITION BY what) AS is_first
-		FROM (SELECT * FROM trib.card_due ORDER BY what <> 'block', id LIMIT most) x
+		FROM (SELECT * FROM trib.card_due ORDER BY what <> 'block', what = 'pause', id LIMIT most) x
 	) d
 	LEFT JOIN trib.account a USING (account)
 	LEFT JOIN trib.account r ON r.account = trib.account_of(d.account)

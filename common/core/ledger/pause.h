@@ -9,7 +9,7 @@
  *        extension, only the length counts: so many days follow the paid ones, unless these are refunded.
  *        If HQ books an earlier sale only after the decision, a further decision adds it.
  *   EN11 The other pauses of a period or package are in the order of their days, and do not overlap.
- *        No decision changes a day that is over.
+ *        No decision changes a day that is over, except one that adds a late sale.
  *
  * Days count from 1970-01-01.
  */

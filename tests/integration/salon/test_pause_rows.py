@@ -1,0 +1,46 @@
+"""Which late sales a pause or extension is added to (EN10), in states that daemons reach only by a restore, a repair or
+a race. The tests make up the rows of a membership of March 2027. test_pauses.py has real stores."""
+
+import pytest
+
+from rows_case import A, ACCOUNT, B, NOON, RowsCase, at
+
+SOLD = f"{{{A},1,1,0}}"
+
+
+@pytest.mark.slow
+class Additions(RowsCase):
+    def decide(self, no, action, first_day, last_day, store=B, **columns):
+        self.insert("trib.card_decision", no=no, account=ACCOUNT, action=action, at=NOON, store=store)
+        self.insert("trib.pause_change", **dict(
+            no=no, account=ACCOUNT, action=action, first_day=f"2027-{first_day}", last_day=f"2027-{last_day}",
+            periods="{}", lots="{}", ended="{}") | columns)
+
+    def test_a_package_that_is_added_twice_gets_the_days_once(self):
+        self.decide(1, "extend", "03-01", "03-07")
+        for lot in (8, 9):
+            self.insert("trib.lot_terms", lot=lot, account=ACCOUNT, item="massage", per_use=1, last_day="2027-06-30")
+
+        for no, lots in ((2, "{8}"), (3, "{9}"), (4, "{8}")):
+            self.decide(no, "extend", "03-01", "03-07", adds_to=1, lots=lots)
+
+        self.assertEqual(self.rows("SELECT last_day::text FROM trib.lot_last_day"), [("2027-07-07",)] * 2)
+
+    def test_a_sale_of_the_asking_host_is_late_only_if_it_was_in_quarantine(self):
+        self.decide(1, "extend", "03-01", "03-07", store=A)
+        seqs = [self.add_entry(A, sale={}) for _ in range(2)]
+        self.rows("UPDATE trib.journal SET at = {}", [at(-1)])
+
+        self.insert("trib.exception", kind="quarantined", store=A, evidence={"incarnation": 1, "seq": seqs[0]})
+
+        self.assertEqual([self.call_rows("trib.pauses_after", ACCOUNT, A, 1, seq) for seq in seqs], [[(1,)], []])
+
+    def test_a_period_is_extended_until_the_last_day_that_an_added_pause_gives_it(self):
+        self.add_membership()
+        self.decide(1, "pause", "03-03", "03-12")
+        self.decide(3, "pause", "03-03", "03-12", adds_to=1, periods=SOLD)
+        for day, is_added in (("04-10", True), ("04-11", False)):
+            with self.case(day):
+                self.decide(2, "extend", day, day)
+
+                self.assertEqual(self.call("trib.missed_pause", 2, SOLD) is not None, is_added)
