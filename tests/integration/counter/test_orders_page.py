@@ -68,6 +68,7 @@ class OrdersPage(PageCase):
         self.chain.staff("add", "0101", "9", "--name", "小赵", "--rights", "refund")
         for staff in "89":
             self.manager.expect(200, f"PUT staff/{staff}/pin", {"pin": PIN})
+        self.chain.wait_at_rest()
         page.click("Lock")
         self.sign_in("小林")
 
@@ -109,6 +110,8 @@ class OrdersPage(PageCase):
 
         self.open(top_up)
         page.press("*")
+        page.see(f"Fetch {top_up} to calculate its refund.", "dialog")  # it has become the reserve
+        page.press(MANAGER_PIN, "Enter")
         self.confirm("¥100.05")
         page.see("shows the card", "dialog")
         page.scan(locked)
