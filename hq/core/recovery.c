@@ -85,6 +85,12 @@ bool recovery_is_log_given_up(const struct recovery *m, uint32_t stream, uint64_
 	       !recovery_is_restored(m);
 }
 
+bool recovery_is_branch_abandoned(bool is_home, const struct position *end, uint64_t first_seq,
+				  const uint8_t *prev_head)
+{
+	return !is_home && first_seq == end->seq + 1 && !head_equal(prev_head, end->head);
+}
+
 void recovery_on_report(struct recovery *m, uint32_t stream, const struct recovery_report *t,
 			uint64_t now_ms)
 {

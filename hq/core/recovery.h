@@ -50,7 +50,9 @@
  *       grants of lots that only this host knew, without an operator's confirmation.
  *   MD9 After ASKING, an entry that the database refuses waits while reported entries are still
  *       being booked, but at most RECOVERY_PATIENCE_MS. If the relays were restored too, nothing
- *       may prove the restore, and yet the entry may need one of another store. */
+ *       may prove the restore, and yet the entry may need one of another store.
+ *  MD10 HQ does not wait for a former relay's messages that continue another branch of the down
+ *       log. HQ can never append them, so the recovery would not end. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -160,6 +162,11 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 /* True if the relay has pruned the next message that the books lack, and HQ no longer waits for
  * the host, which alone may still have it. */
 bool recovery_is_log_given_up(const struct recovery *m, uint32_t stream, uint64_t pruned_seq);
+
+/* True if a former relay hands back a batch that follows another message than the one at `end`,
+ * where HQ's down log ends. That relay's report then counts only up to `end` (MD10). */
+bool recovery_is_branch_abandoned(bool is_home, const struct position *end, uint64_t first_seq,
+				  const uint8_t *prev_head);
 
 /* Set which entries ingest holds back (MD3). Call it after each change of m, before the next
  * group is built. */

@@ -32,8 +32,9 @@ const ADVICE = {
       'Ask the store, and decide whether to claim the excess from the customer.',
   ],
   entries_lost: [
-    '这些记录只存在于已丢失的主机上。请与收银机自己的记录核对，并告知财务。',
-    'Only a host that is gone had them. Compare with the tills’ own records, and notify finance.',
+    '这些记录只存在于已丢失的主机或原中继上。请与收银机自己的记录、总部的系统日志核对，并告知财务。',
+    'Only a host that is gone, or a former relay, had them. Compare with the tills’ own records and HQ’s system log, ' +
+      'and notify finance.',
   ],
   grant_lost: [
     '该余额来自一笔随主机丢失的充值。请凭小票补录充值；已用掉该余额的消费会被隔离，须另行核销。',

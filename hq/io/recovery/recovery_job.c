@@ -288,6 +288,19 @@ static void begin(const struct recovery_job_task *task)
 	sqltext_finish(&holders);
 }
 
+void recovery_job_report_lost(const struct hq_stream *s, const char *entries, const char *messages)
+{
+	char store[16], incarnation[16];
+	const char *values[4] = { store, incarnation, entries, messages };
+
+	log_event(LOG_LEVEL_CRITICAL, "history_lost",
+		  "store=%s incarnation=%u entries=%s messages=%s", s->code, s->incarnation,
+		  entries, messages);
+	snprintf(store, sizeof(store), "%d", s->node);
+	snprintf(incarnation, sizeof(incarnation), "%u", s->incarnation);
+	db_query(recovery_job.h->db, open_entries_lost_sql, 4, values, exception_on_written, NULL);
+}
+
 /* The recovery has ended. Open an exception for each incarnation of which something has not come
  * back. */
 static void report_missing(struct hqd *h)
@@ -295,17 +308,9 @@ static void report_missing(struct hqd *h)
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		const struct hq_stream *s = h->streams[i];
 		char entries[RELAYS_RANGE_BYTES], messages[RELAYS_RANGE_BYTES];
-		char store[16], incarnation[16];
-		const char *values[4] = { store, incarnation, entries, messages };
 
-		if (!relays_find_missing(h, s, entries, messages))
-			continue;
-		log_event(LOG_LEVEL_CRITICAL, "history_lost",
-			  "store=%s incarnation=%u entries=%s messages=%s", s->code, s->incarnation,
-			  entries, messages);
-		snprintf(store, sizeof(store), "%d", s->node);
-		snprintf(incarnation, sizeof(incarnation), "%u", s->incarnation);
-		db_query(h->db, open_entries_lost_sql, 4, values, exception_on_written, NULL);
+		if (relays_find_missing(h, s, entries, messages))
+			recovery_job_report_lost(s, entries, messages);
 	}
 }
 

@@ -1,5 +1,6 @@
 -- name: open_entries_lost(store, incarnation, entries, messages)
 -- Opens the exception unless the incarnation has an open one. A store can lose entries of several hosts in one restore.
+-- A former relay shows an abandoned branch each time that it links, so the same loss is not reported again.
 -- The commit waits for the server's disk, and for no standby.
 INSERT INTO trib.exception (kind, store, evidence)
 SELECT 'entries_lost', @store::int4,
@@ -7,6 +8,8 @@ SELECT 'entries_lost', @store::int4,
 FROM set_config('synchronous_commit', 'local', true)
 WHERE NOT EXISTS (
 	SELECT FROM trib.exception
-	WHERE kind = 'entries_lost' AND store = @store::int4 AND state = 'open'
+	WHERE kind = 'entries_lost' AND store = @store::int4
 		AND evidence->'incarnation' = to_jsonb(@incarnation::int4)
+		AND (state = 'open'
+			OR evidence->>'entries' = @entries::text AND evidence->>'messages' = @messages::text)
 )

@@ -39,6 +39,9 @@ extern struct recovery_job recovery_job;
  * which HQ signed it; 0: unknown. */
 void recovery_job_notice(uint32_t epoch, const char *what);
 
+/* Log that these ranges of seqs will not come back, and open the exception `entries_lost`. */
+void recovery_job_report_lost(const struct hq_stream *s, const char *entries, const char *messages);
+
 /* ---- recovery_take.c, recovery_redo.c, recovery_settle.c ---- */
 
 bool recovery_job_has_takings(void);

@@ -1,6 +1,8 @@
 /* Verifies what relays and hosts hand back, and writes it into the database. Only HQ's own
  * signature proves that the books were restored, so a relay's mere claim cannot stop other regions.
  * Called through hq_up, and by recovery_job.c. */
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,6 +13,7 @@
 #include "hq/io/db/exception.h"
 #include "hq/io/finance/periods.h"
 #include "hq/io/recovery/recovery_private.h"
+#include "hq/io/relays/relays.h"
 #include "hq/io/relays/roster.h"
 #include "hq/io/streams.h"
 #include "hq/io/cards/cards.h"
@@ -164,6 +167,23 @@ static void take_batch(struct hq_stream *s, const Trib__V1__Batch *b, struct are
 	notice(0, "message");
 }
 
+/* The abandoned messages may have the only note of a decision, so a user must learn of them (MD10).
+ * HQ does not know where the branch begins. */
+static void report_abandoned(const struct hq_stream *s, const Trib__V1__Back *m, struct arena *a)
+{
+	const Trib__V1__Signed *proof = m->batch->head;
+	const Trib__V1__SignedHead *head;
+	char messages[RELAYS_RANGE_BYTES];
+
+	if (!is_ours(proof, SIGN_DOMAIN_HEAD) ||
+	    payload_unpack_head(a, proof->payload.data, proof->payload.len, &head) < 0 ||
+	    head->stream->node != s->node || head->stream->incarnation != s->incarnation ||
+	    head->seq <= s->down_end.seq)
+		return;
+	snprintf(messages, sizeof(messages), "?-%" PRIu64, m->ends->down_seq);
+	recovery_job_report_lost(s, "-", messages);
+}
+
 void recovery_job_on_back(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,
 			  struct arena *a)
 {
@@ -172,7 +192,12 @@ void recovery_job_on_back(struct hq_region *r, struct hq_stream *s, const Trib__
 		return;
 	}
 	take_ack(s, m->ends->booked, a);
-	if (m->batch != NULL)
+	if (m->batch == NULL)
+		return;
+	if (recovery_is_branch_abandoned(streams_is_served_by(s, r), &s->down_end,
+					 m->batch->first_seq, m->batch->prev_head.data))
+		report_abandoned(s, m, a);
+	else
 		take_batch(s, m->batch, a);
 }
 

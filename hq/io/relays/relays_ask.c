@@ -79,17 +79,22 @@ void relays_ask_presented(struct hq_stream *s, struct hq_region *r, const Trib__
 }
 
 static void on_ends(struct hq_stream *s, struct hq_region *r, struct hq_asking *x,
-		    const Trib__V1__Ends *m)
+		    const Trib__V1__Ends *m, const Trib__V1__Batch *b)
 {
 	struct hqd *h = relays.h;
-	const struct recovery_report reported = { .is_home = streams_is_served_by(s, r),
+	bool is_home = streams_is_served_by(s, r);
+	bool is_abandoned = b != NULL &&
+			    recovery_is_branch_abandoned(is_home, &s->down_end, b->first_seq,
+							 b->prev_head.data);
+	uint64_t down_seq = is_abandoned ? s->down_end.seq : m->down_seq;
+	const struct recovery_report reported = { .is_home = is_home,
 						  .is_complete = m->is_complete,
-						  .down_seq = m->down_seq,
+						  .down_seq = down_seq,
 						  .spooled_seq = m->spooled_seq,
 						  .host_seq = m->host_seq,
 						  .pruned_seq = m->pruned_seq };
 
-	x->down_seq = m->down_seq;
+	x->down_seq = down_seq;
 	x->pruned_seq = m->pruned_seq;
 	x->again_ms = hq_mono_ms() + AGAIN_MS;
 	if (x->epoch != h->hq_epoch)
@@ -110,7 +115,7 @@ void relays_on_back(struct hqd *h, struct hq_region *r, const Trib__V1__Back *m)
 	struct hq_asking *x = s != NULL ? relays_asking(s, r) : NULL;
 
 	if (x != NULL && x->from_seq != 0)
-		on_ends(s, r, x, m->ends);
+		on_ends(s, r, x, m->ends, m->batch);
 	else if (of == NULL && r->report_state == HQ_ASKED)
 		on_reported(r);
 	else

@@ -1,5 +1,8 @@
 /* Asks relays for the data that HQ may have lost, and steps the recovery core, like relays_ask.c
  * and recovery_job.c. Called by HQ's other files. */
+#include <string.h>
+#include <sys/param.h>
+
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
 #include "tests/sim/relay/sim_relay.h"
@@ -120,12 +123,51 @@ static void notice(struct hq *h)
 	}
 }
 
+/* A note is the only copy of one of HQ's entries. */
+static void check_no_note_abandoned(struct world *w, const struct host_tables *t,
+				    const struct spool_log *log)
+{
+	for (uint64_t seq = log->base_seq + 1; seq <= log->end_seq; seq++) {
+		const struct spool_row *row = &log->rows[seq];
+		const Trib__V1__DownMessage *m;
+
+		if (seq <= t->n_down && head_equal(row->head, t->down[seq].head))
+			continue;
+		m = trib__v1__down_message__unpack(&world_arena(w)->allocator, row->item.len,
+						   row->item.data);
+		if (m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_CARD_NOTE)
+			world_fail(w, "a note is lost with an abandoned branch");
+	}
+}
+
+/* HQ may abandon only messages that the host has not applied. Otherwise both the host and the pool
+ * would have the value of a grant among them. */
+static bool is_branch_abandoned(struct hq *h, const struct sim_relay *s, const struct message *m)
+{
+	const struct stream_row *of = &h->t->streams[m->stream];
+	const struct hq_link *l = &h->links[m->stream];
+	struct position end = { .seq = l->down.end_seq };
+	uint64_t applied_seq = MIN(of->host->t->n_down, end.seq);
+
+	memcpy(end.head, of->t->down[end.seq].head, HEAD_BYTES);
+	if (!recovery_is_branch_abandoned(l->home == s, &end, m->batch.first_seq,
+					  m->batch.prev_head))
+		return false;
+	if (!head_equal(of->host->t->down[applied_seq].head, of->t->down[applied_seq].head))
+		world_fail(h->w, "%s has applied an abandoned message", of->host->line.name);
+	check_no_note_abandoned(h->w, of->t, &s->spool[m->stream].down);
+	world_say(h->w, "HQ abandons messages to %s at %s", of->host->line.name, s->line.name);
+	return true;
+}
+
 void hq_on_back(struct hq *h, struct sim_relay *s, const struct message *m)
 {
 	struct hq_asking *x = &h->relays[s->no].asking[m->stream];
 	struct hq_link *l = &h->links[m->stream];
+	bool is_abandoned = is_branch_abandoned(h, s, m);
+	uint64_t down_seq = is_abandoned ? l->down.end_seq : m->ends.down_seq;
 	const struct recovery_report reported = { l->home == s,     m->ends.is_complete,
-						  m->ends.down_seq, m->ends.spooled_seq,
+						  down_seq,         m->ends.spooled_seq,
 						  m->ends.host_seq, m->ends.pruned_seq };
 
 	x->is_answered = true;
@@ -134,7 +176,7 @@ void hq_on_back(struct hq *h, struct sim_relay *s, const struct message *m)
 	recovery_on_report(h->recovery, m->stream, &reported, h->w->now_ms);
 	if (h->recovery->state == RECOVERY_ASKING && m->peer.seq > l->up.durable.seq)
 		notice(h);
-	if (m->batch.first_seq == l->down.end_seq + 1) {
+	if (!is_abandoned && m->batch.first_seq == l->down.end_seq + 1) {
 		l->back = m->batch;
 		h->recovery->incarnations[m->stream].is_unreported = true;
 		notice(h);
