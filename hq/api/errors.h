@@ -324,6 +324,10 @@ struct http_request;
 	X(HQ_ERROR_TARGET_HAS_NO_RELAY, 409, "relay_not_enrolled", \
 	  "目标区域还没有连接过总部的中继：请先让中继入网并启动。", \
 	  "That region has no relay that has been connected: enrol and start one first.") \
+	X(HQ_ERROR_RELAY_UNREPORTED, 409, "books_unverified", \
+	  "该门店的中继可能还存有数据库缺少的消息：请先让它联网，或更换该中继。", \
+	  "This store's relay may have messages that the database lacks: bring it online or " \
+	  "replace it first.") \
 	X(HQ_ERROR_TARGET_REGION_FULL, 409, "region_full", \
 	  "目标区域的门店数已达上限。", \
 	  "That region has no room for another store.") \

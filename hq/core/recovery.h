@@ -52,7 +52,10 @@
  *       being booked, but at most RECOVERY_PATIENCE_MS. If the relays were restored too, nothing
  *       may prove the restore, and yet the entry may need one of another store.
  *  MD10 HQ does not wait for a former relay's messages that continue another branch of the down
- *       log. HQ can never append them, so the recovery would not end. */
+ *       log. HQ can never append them, so the recovery would not end.
+ *  MD11 After a confirmation, no store moves away from a relay that has not reported, unless the
+ *       operator has given up on it. That relay may have lost messages that it never delivered.
+ *       The new relay cannot report them, so HQ would break MD2. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -190,6 +193,12 @@ uint64_t recovery_next_fence(const struct recovery_incarnation *l, bool *ret_is_
 static inline bool recovery_may_decide(const struct recovery *m)
 {
 	return m->state == RECOVERY_VERIFIED || m->state == RECOVERY_GOING_ON;
+}
+
+/* MD11 */
+static inline bool recovery_may_move_store(const struct recovery *m, bool is_relay_awaited)
+{
+	return !is_relay_awaited || m->override != RECOVERY_OVERRIDE_GO_ON;
 }
 
 static inline bool recovery_is_restored(const struct recovery *m)

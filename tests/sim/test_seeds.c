@@ -57,6 +57,7 @@ static void each_seed_that_has_found_a_bug_passes(void **state)
 		7357666746, /* small recalls of an overfull lot outlasted their want */
 		7357667250, /* the chain seemed at rest before a revoked host's entries came */
 		2791066545, /* a replaced host had the only copy of an account's opening */
+		2791066650, /* a store left an unreported relay, and its down log forked */
 	};
 	(void)state;
 

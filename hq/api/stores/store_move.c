@@ -53,6 +53,10 @@ static enum hq_error conflict_of_move(const struct call *c)
 	if (to == NULL || to->listen_endpoint[0] == '\0')
 		return HQ_ERROR_TARGET_HAS_NO_RELAY;
 	for (const struct hq_stream *s = newest_incarnation(c); s != NULL; s = s->older) {
+		const struct hq_region *from = streams_find_region(c->h, s->region);
+
+		if (!recovery_may_move_store(c->h->recovery, from != NULL && from->is_awaited))
+			return HQ_ERROR_RELAY_UNREPORTED;
 		/* Any host can return to the relay that it enrolled with. */
 		if (s->is_active && region != s->first_region &&
 		    (s->is_immovable || s->down_applied == 0))

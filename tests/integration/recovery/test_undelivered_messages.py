@@ -46,3 +46,15 @@ class Undelivered(Cards, RestoreCase):
 
         self.spend(self.c, self.kept, 700)
         self.prove("books_restored", "audit_log_cut", "entries_lost")
+
+    def test_a_store_moves_only_after_its_relay_has_reported(self):
+        chain = self.chain
+        move = ("store", "move", "0201", "--region", "1")
+
+        self.refused("bring it online", *move)
+        chain.start(chain.relay(2))
+        chain.wait_books()
+        chain.tribctl(*move, *REASON)
+
+        self.assertEqual(chain.sql("SELECT count(*) FROM trib.card_state WHERE no > 0"), [[str(N_BLOCKS)]])
+        self.prove("books_restored", "audit_log_cut")

@@ -35,6 +35,9 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 			return false;
 		break;
 	case OP_MOVE:
+		if (!recovery_may_move_store(h->recovery,
+					     (h->awaited >> h->t->region_of[b->store] & 1) != 0))
+			return false;
 		world_say(w, "%s is moved to region %zu", b->id.store, op->to);
 		world_mark(w, MARK_MOVED);
 		DISK_SET(&h->disk, h->t->region_of[b->store], op->to);
