@@ -125,6 +125,10 @@ static inline bool hq_is_fenced(const struct hq *h, uint32_t stream)
 	return h->t->streams[stream].state != INCARNATION_ACTIVE;
 }
 
+/* hq_incarnations.c: HQ stops waiting for an offline host that alone has entries which a restore has
+ * lost. Expect a quarantine for their accounts, whose other entries may build on them (MD4, MD9). */
+void hq_unverify_lost(const struct hq *h, uint32_t stream);
+
 /* hq_incarnations.c: end an incarnation, close its store, and release what it held of an account. */
 void hq_write_fence(struct hq *h, struct hq_op *op);
 void hq_write_close(struct hq *h, size_t store, size_t successor_store);

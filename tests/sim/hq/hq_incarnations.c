@@ -115,9 +115,7 @@ static void put_notes(struct hq *h, const struct hq_op *op)
 	}
 }
 
-/* A restore may have lost booked entries that no relay has reported. Other entries of their accounts
- * may have built on them (MD4). */
-static void unverify_lost(const struct hq *h, uint32_t stream)
+void hq_unverify_lost(const struct hq *h, uint32_t stream)
 {
 	const struct stream_row *row = &h->t->streams[stream];
 	uint64_t seq = row->t->n_entries + recovery_unbooked(h->recovery, stream);
@@ -140,7 +138,7 @@ void hq_write_fence(struct hq *h, struct hq_op *op)
 	if (row->state != INCARNATION_ACTIVE)
 		return;
 	world_mark(w, row->host->id.incarnation > 1 ? MARK_FENCED_AGAIN : MARK_FENCED);
-	unverify_lost(h, op->stream);
+	hq_unverify_lost(h, op->stream);
 	hq_end_incarnation(h, op->stream, op->kind == OP_FENCE && op->to == 1);
 	if (row->state == INCARNATION_ENDING)
 		hq_end_log(h, op);

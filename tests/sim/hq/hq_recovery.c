@@ -216,6 +216,10 @@ static struct recovery_step next_step(struct hq *h)
 		h->w->faults.has_missed_restore |=
 			h->w->faults.has_restored_relays && recovery_is_offline(h->recovery, i) &&
 			h->t->streams[i].host->t->n_down > h->t->streams[i].t->n_down;
+	for (uint32_t i = 0; i < h->t->n_streams && was_asking; i++) {
+		if (h->recovery->state == RECOVERY_VERIFIED && h->w->faults.has_restored_relays)
+			hq_unverify_lost(h, i);
+	}
 	if (was_restored && h->recovery->state == RECOVERY_VERIFIED)
 		oracle_on_recovered(h->w);
 	return step;
