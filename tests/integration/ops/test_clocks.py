@@ -20,6 +20,7 @@ RULES = {"name": "bonus", "top_ups": [{"id": "bonus", "steps": [{"paid": 50000, 
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 @pytest.mark.extended
+@pytest.mark.without_refills("each card's value must stay in its home, however often the other store fetches some")
 class Clocks(unittest.TestCase):
     """Two regions with a store each. Each test sets the clocks right again."""
 
