@@ -51,9 +51,11 @@ static bool is_online(const struct hqd *h, const struct hq_stream *s)
 	return streams_is_online(s, 0) && !streams_is_overdue(h, s);
 }
 
+/* Until a recovery ends, the pool may show value that a lost grant has given to an offline store. An
+ * operator accepts that risk for a customer who waits, but nobody waits for a refill. */
 static bool may_get_grants(const struct hqd *h, const struct hq_stream *s)
 {
-	return is_online(h, s) && streams_is_log_open(h, s) &&
+	return !recovery_is_restored(h->recovery) && is_online(h, s) && streams_is_log_open(h, s) &&
 	       ingest_n_transits(h->ingest, s->index) < UNDER_WAY_MAX &&
 	       ingest_transit_room(h->ingest) > INGEST_MAX_TRANSITS / 2;
 }

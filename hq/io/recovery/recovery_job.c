@@ -342,6 +342,7 @@ static const struct recovery_job_task *next_task(struct hqd *h)
 		log_event(LOG_LEVEL_NOTICE, "books_recovered", "epoch=%u", h->hq_epoch);
 		report_missing(h);
 		relays_reset(h); /* so that they see that we are behind no more */
+		h->up->refills_due(h);
 	}
 	return step.kind == RECOVERY_WAIT && is_unsaved() ? &save : tasks[step.kind];
 }

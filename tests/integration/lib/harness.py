@@ -453,7 +453,7 @@ class Chain(cluster.Chain):
                 yield f"{name} reports {health['seq']}, and HQ has booked {booked} entries"
             elif not sent == applied == health["down_seq"]:
                 yield f"{name} has applied {health['down_seq']} of {sent} messages, and HQ has recorded {applied}"
-            elif host["store"] in progress["refills"]:
+            elif host["store"] in progress["refills"] and hq["books"] == "verified":
                 yield f"a refill of {name} is due"
             elif health["rules_version"] < hq["rules_version"]:
                 yield f"{name} runs version {health['rules_version']} of the rules"
