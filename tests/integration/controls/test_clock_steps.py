@@ -31,7 +31,7 @@ class ClockSteps(unittest.TestCase):
 
     def open_cards(self):
         self.chain.open_cards()
-        self.chain.wait_booked()
+        self.chain.wait_at_rest()
 
     def set_clocks(self, days, *names):
         for name in names:

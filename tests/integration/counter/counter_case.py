@@ -134,5 +134,9 @@ class CounterCase(Numbered, unittest.TestCase):
         return wait_until(read, what="the staff log")
 
     def stored(self):
-        """How many entries the store has."""
-        return self.chain.health(self.host)["seq"]["stored"]
+        """The seq of the store's last entry, apart from those that the reserve and refills cause at any moment."""
+        for seq in range(self.chain.health(self.host)["seq"]["stored"], 0, -1):
+            page = http(f"{self.host['url']}/v1/journal?from={seq}&limit=1", token=self.host["admin_token"])[2]
+            if page["items"][0]["kind"] not in ("slices_returned", "recall_refused"):
+                return seq
+        return 0

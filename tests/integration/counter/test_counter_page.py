@@ -500,7 +500,8 @@ class Page(PageCase):
         self.next_sale()
 
         self.assertEqual(self.sales(card), [[("stored_value", 2000)]])
-        page.see(f"Entries waiting: {self.stored() - self.chain.health(self.host)['seq']['booked']}.", ".banners")
+        seq = self.chain.health(self.host)["seq"]
+        page.see(f"Entries waiting: {seq['stored'] - seq['booked']}.", ".banners")
 
     def test_the_page_says_that_hq_is_unreachable(self):
         relay = self.chain.relay(1)

@@ -236,6 +236,8 @@ class Elsewhere(OrdersCase):
         self.assertEqual(self.order("refunds", **of, amount=300000, card_no=card)["amount"], 300000)
 
     def test_value_that_hq_has_issued_is_quoted_with_the_pin(self):
+        self.chain.set_quota("refilled", 0)  # so the value stays in the pool
+        self.addCleanup(self.chain.set_quota, "refilled", "default")
         card = self.number("62000")
         account = self.manager.expect(201, "POST cards", {"card_no": card, "pin": PIN})["account"]
         self.chain.wait_booked()

@@ -10,6 +10,7 @@ from clock_rows import DAY, MINUTE, Row, Said, StoreClock, name_of
 
 @unittest.skipUnless(HAS_FAKETIME, "libfaketime is not installed")
 @pytest.mark.extended
+@pytest.mark.without_refills("a neighbour's sale must depend on the store whose clock is wrong")
 class Rows(unittest.TestCase):
     """One store's clock is wrong, and all others are right."""
 
