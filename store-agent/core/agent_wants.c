@@ -143,8 +143,12 @@ static bool want_of(const struct agent *a, const struct agent_command *c,
 	if (was_refused(agent_want_find((struct agent *)(uintptr_t)a, c), &facts->need))
 		return false;
 	if (!l->has_account || facts->need.amount < 0 ||
-	    (facts->need.amount == 0 &&
-	     (facts->need.lot == 0 || agent_want_find((struct agent *)(uintptr_t)a, c) != NULL)))
+	    (facts->need.amount == 0 && facts->need.lot == 0))
+		return false;
+	ret->lacks_down_log = c->verb == AGENT_VERB_REFUND && code == CODE_INSUFFICIENT_HERE &&
+			      l->account->facts_down_seq > a->down.accepted.seq;
+	if (facts->need.amount == 0 && !ret->lacks_down_log &&
+	    agent_want_find((struct agent *)(uintptr_t)a, c) != NULL)
 		return false;
 	ret->need = facts->need;
 	memcpy(ret->account, l->account->id, ACCOUNT_ID_BYTES);
@@ -368,6 +372,23 @@ static void judge(struct agent *a, struct agent_want *w, enum agent_want_state s
 	a->wants.due[a->wants.n_due++] = w->command;
 }
 
+/* Whether the order may ask again after its want's verdict. If one lot of a package or coupon is short,
+ * the new facts may show another one. */
+static enum agent_want_state state_after_verdict(const struct agent_want *w)
+{
+	if (w->verdict == AGENT_VERDICT_ANSWERED ||
+	    (w->verdict == AGENT_VERDICT_SHORT && w->need.is_part))
+		return AGENT_WANT_MET;
+	return AGENT_WANT_OVER;
+}
+
+static bool needs_down_log(const struct agent_want *w) /* N7 */
+{
+	if (w->verdict == AGENT_VERDICT_ANSWERED)
+		return w->lacks_down_log;
+	return w->verdict == AGENT_VERDICT_SHORT && w->need.lot != 0 && !w->need.is_part;
+}
+
 static void report_due(struct agent *a, struct agent_effects *out)
 {
 	struct agent_effect *e;
@@ -425,7 +446,7 @@ void agent_on_granted(struct agent *a, const uint64_t *ids, size_t n, struct age
 			w->is_crossed |= ids[k] == w->crossed_id;
 		if (w->state == AGENT_WANT_ASKED && w->awaited_down_seq != 0 &&
 		    w->awaited_down_seq <= a->down.accepted.seq)
-			judge(a, w, AGENT_WANT_OVER);
+			judge(a, w, state_after_verdict(w));
 		else if (w->state == AGENT_WANT_ASKED && w->is_crossed)
 			judge(a, w, AGENT_WANT_MET);
 	}
@@ -452,15 +473,10 @@ void agent_on_want_ended(struct agent *a, const struct agent_event *ev, struct a
 		       strnlen(ev->ended.holder, sizeof(w->holder) - 1));
 	w->holder_amount = ev->ended.holder_amount;
 	w->holder_since_ms = ev->ended.holder_since_ms;
-	/* If one lot of a package or coupon is short, the new facts may show another one. */
-	if (w->verdict == AGENT_VERDICT_ANSWERED ||
-	    (w->verdict == AGENT_VERDICT_SHORT && w->need.is_part))
-		judge(a, w, AGENT_WANT_MET);
-	else if (w->verdict == AGENT_VERDICT_SHORT && w->need.lot != 0 &&
-		 ev->ended.down_seq > a->down.accepted.seq)
-		w->awaited_down_seq = ev->ended.down_seq; /* N7 */
+	if (needs_down_log(w) && ev->ended.down_seq > a->down.accepted.seq)
+		w->awaited_down_seq = ev->ended.down_seq;
 	else
-		judge(a, w, AGENT_WANT_OVER);
+		judge(a, w, state_after_verdict(w));
 	report_due(a, out);
 }
 

@@ -221,15 +221,26 @@ static void a_quote_counts_on_what_is_elsewhere_while_online(void **state)
 	assert_int_equal(a->code, CODE_OK);
 }
 
-/* Refund a top-up of which 1000 are not here. HQ says SHORT, but has written one more down message. */
-static struct fixture_answer *refund_ahead_of_the_log(struct store_fixture *s,
-						      struct agent_command *c)
+/* HQ ends the last want without a grant. It has written the down log up to `down_seq`. */
+static void end_want_at(struct store_fixture *s, uint64_t down_seq)
 {
 	struct agent_event ev = { .kind = AGENT_EV_WANT_ENDED,
-				  .ended = { .verdict = AGENT_VERDICT_SHORT, .down_seq = 1 } };
-	struct fixture_answer *a;
+				  .ended = { .id = s->want.id, .down_seq = down_seq } };
 	struct grant_fixture g;
 	bool is_known;
+
+	ev.ended.verdict = s->want.need.amount > 0 ? AGENT_VERDICT_SHORT : AGENT_VERDICT_ANSWERED;
+	grant_fixture_init(s, &g, 0, 0);
+	g.facts.down_seq = down_seq;
+	assert_int_equal(journal_put_facts(s->journal, &g.facts, &is_known), 0);
+	assert_int_equal(fixture_step(s, &ev), 0);
+}
+
+/* Refund a top-up of which 1000 are not here. HQ grants nothing, but has written one more down message. */
+static struct fixture_answer *refund_ahead_of_the_log(struct store_fixture *s,
+						      struct agent_command *c, bool is_quote)
+{
+	struct fixture_answer *a;
 
 	fixture_fill(s, CARD, 5000);
 	*c = fixture_sale(s, "o1", CARD, 1000);
@@ -238,12 +249,9 @@ static struct fixture_answer *refund_ahead_of_the_log(struct store_fixture *s,
 	*c = fixture_refund(s, "r1", s->id.store, "fill-" CARD, 0);
 	c->is_manager = true;
 	c->card_no = CARD;
+	c->is_quote = is_quote;
 	a = fixture_take(s, c);
-	grant_fixture_init(s, &g, 0, 0);
-	g.facts.down_seq = 1;
-	assert_int_equal(journal_put_facts(s->journal, &g.facts, &is_known), 0);
-	ev.ended.id = s->want.id;
-	assert_int_equal(fixture_step(s, &ev), 0);
+	end_want_at(s, 1);
 	assert_false(a->is_decided);
 	return a;
 }
@@ -253,11 +261,28 @@ static void a_refund_waits_for_the_down_log_that_its_verdict_has_overtaken(void 
 	struct store_fixture *s = *state;
 	struct agent_event written = { .kind = AGENT_EV_DOWN_WRITTEN };
 	struct agent_command c;
-	struct fixture_answer *a = refund_ahead_of_the_log(s, &c);
+	struct fixture_answer *a = refund_ahead_of_the_log(s, &c, false);
 
 	s->agent->down.accepted.seq = 1;
 	assert_int_equal(fixture_step(s, &written), 0);
 	assert_true(a->is_append);
+}
+
+static void a_quote_of_that_refund_waits_too(void **state)
+{
+	struct store_fixture *s = *state;
+	struct agent_event written = { .kind = AGENT_EV_DOWN_WRITTEN };
+	struct agent_command c;
+	struct fixture_answer *a = refund_ahead_of_the_log(s, &c, true);
+
+	end_want_at(s, 2);
+	assert_false(a->is_decided);
+	assert_int_equal(s->n_wants, 2);
+	assert_int_equal(s->want.need.amount, 0);
+	s->agent->down.accepted.seq = 2;
+	assert_int_equal(fixture_step(s, &written), 0);
+	fixture_commit(s);
+	assert_int_equal(a->outcome, AGENT_OUTCOME_REFUND_QUOTED);
 }
 
 static void a_refund_is_refused_if_that_down_log_does_not_come(void **state)
@@ -265,7 +290,7 @@ static void a_refund_is_refused_if_that_down_log_does_not_come(void **state)
 	struct store_fixture *s = *state;
 	struct agent_event lost = { .kind = AGENT_EV_LINK_LOST };
 	struct agent_command c;
-	struct fixture_answer *a = refund_ahead_of_the_log(s, &c);
+	struct fixture_answer *a = refund_ahead_of_the_log(s, &c, false);
 
 	assert_int_equal(fixture_step(s, &lost), 0);
 	fixture_commit(s);
@@ -484,6 +509,7 @@ int main(void)
 		TEST(openings_in_bulk_leave_the_relay_room_for_other_wants),
 		TEST(a_lost_link_ends_all_wants),
 		TEST(a_refund_waits_for_the_down_log_that_its_verdict_has_overtaken),
+		TEST(a_quote_of_that_refund_waits_too),
 		TEST(a_refund_is_refused_if_that_down_log_does_not_come),
 		TEST(a_down_batch_judges_nobody_whose_time_is_over),
 		TEST(after_a_late_verdict_wants_are_asked_still),
