@@ -71,6 +71,7 @@ class Till:
             assert answer["balance"]["points"] == self.points, answer
 
 
+@pytest.mark.without_refills("the till spends the whole balance, also while HQ cannot grant the reserve")
 class FaultCase(unittest.TestCase):
     """A chain of one store and one relay for the whole class."""
 
@@ -147,13 +148,11 @@ class PointCase(FaultCase):
 
 @pytest.mark.extended
 @pytest.mark.race
-@pytest.mark.without_refills("the till spends the whole balance, also while HQ cannot grant the reserve")
 class KilledAtPersistPoints(PointCase):
     """kill -9 at each persist point of each daemon."""
 
 
 @pytest.mark.seeded
-@pytest.mark.without_refills("the till spends the whole balance, also before a restarted store reaches HQ")
 class PowerCutAtStorePoints(PointCase):
     """At each point of a running store, a part of what it has not synced is lost too.
     test_store_upgrade.py has the point of its start."""
@@ -236,7 +235,6 @@ for name in ("store.before_append", "store.mid_append", "store.after_append",
 
 @pytest.mark.extended
 @pytest.mark.race
-@pytest.mark.without_refills("the till spends the whole balance, also while HQ cannot grant the reserve")
 class PostgresGoesAway(FaultCase):
     """HQ without its database, for a while or in mid-batch."""
 
