@@ -243,7 +243,7 @@ class Approval(HqCase):
 
         self.assertEqual(self.approve(self.expect(202, "an", call, {"amount": 600, **WHY}))["account"], account)
 
-        wait_until(lambda: self.expect(200, "an", f"GET accounts/{account}")["principal"] == 1000)
+        wait_until(lambda: self.balance(account) == 1000)
 
     def test_the_approval_fails_if_a_store_has_refunded_meanwhile_or_is_offline(self):
         (account, call, refund), (other, other_call, other_refund) = self.sale(), self.sale()

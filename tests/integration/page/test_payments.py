@@ -45,9 +45,10 @@ class Payments(PaymentCase):
         quote = visitor.post("/top-up", amount="500.5")
 
         numbers = [self.credited(visitor, "500.5", gateway) for gateway in GATEWAYS]
-        wait_until(lambda: self.chain.sql(
-            "SELECT sum(principal + bonus) FROM trib.holding WHERE node = 0 AND unit = 1"
-            f" AND account = trib.parse_account('{member['account']}')") == [["110100"]], what="the pool has it, which")
+        self.assertEqual(self.principal(member), 100100)
+        wait_until(lambda: not self.chain.sql(
+            "SELECT 1 FROM book.holding WHERE node = 'ONLINE' AND unit = 'value' AND principal + bonus > 0"
+            f" AND account = trib.parse_account('{member['account']}')"), what="ONLINE has returned it, which")
         with self.chain.frozen(self.online):
             sale = self.spend(member, 110100)
 

@@ -11,8 +11,7 @@ HOME, AWAY = "0101", "0201"
 RULES = {"name": "bonuses", "points": [{"id": "points", "points": 1, "per": 100}],
          "top_ups": [{"id": "bonus", "repeat": True, "expires_days": 30,
                       "steps": [{"paid": 100, "bonus": 10, "points": 1}]}],
-         # A store would return all above 100000 to HQ at once, before or after a test looks at the card's lots.
-         "account_types": [{"name": "default", "offline_keep": 120000}]}
+         "account_types": [{"name": "default"}]}
 REASON = "credit note 118"
 
 
@@ -67,9 +66,9 @@ class StoreCredit(unittest.TestCase):
         refund = self.to_card(HOME, card, sale)
         self.assertEqual((refund["restored"], refund["paid_out"], refund["points_clawed_back"]),
                          ({"principal": 120000, "bonus": 0, "points": 0}, [], 1200))
-        lots = [lot for lot in card.now()["lots"] if lot["unit"] == "value"]
-        self.assertEqual([(lot["principal"], lot["bonus"], lot["expires"]) for lot in lots],
-                         [(120000, 0, None)])
+        now = card.now()
+        lots = [(lot["bonus"], lot["expires"]) for lot in now["lots"] if lot["unit"] == "value"]
+        self.assertEqual((now["balance"]["principal"], lots), (120000, [(0, None)]))
         self.chain.wait_booked()
         self.assertEqual(self.post(AWAY, "/v1/sales", {"order_no": "S1", "card_no": card.no,
                                                        "amount": 120000})["paid_from"],
