@@ -219,10 +219,11 @@ class AtHq(CancelCase):
     def test_a_use_that_the_offline_seller_refunds_after_hqs_cancellation_is_cancelled_in_its_turn(self):
         card, sold = self.bought()
         use = self.use(self.a, card)
-        self.chain.wait_booked()
-        self.cancel(card, sold, 71900)
+        self.refund(self.b, self.use(self.b, card, uses=11))  # so HQ can cancel without the seller
+        self.chain.wait_at_rest()
 
         with self.chain.offline(self.a):
+            self.cancel(card, sold, 71900)
             self.refund(self.a, use)
         back = self.state(card)
         self.cancel(card, sold, 8000)
