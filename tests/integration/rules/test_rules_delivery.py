@@ -212,6 +212,7 @@ class Delivery(unittest.TestCase):
         self.wait_for(version, version)
         store = self.chain.store("0101")
         key, _ = wire.read_node_keys(f"{self.chain.hq()['data']}/node.keys")
+        self.chain.wait_at_rest()  # a later message of HQ would make ours a fork
         node, log = self.down_log(store, key)
         self.chain.kill(self.chain.relay(1))
         relay = BadRelay(self.chain, self.chain.relay(1))
