@@ -8,11 +8,12 @@ import os
 import subprocess
 import time
 import unittest
+import uuid
 
 from approvers import Approvers
 from clock_chain import ClockChain
 from clock_host import FAKETIME
-from harness import http
+from harness import http, wait_until
 from incarnations_case import REASON, IncarnationsCase
 from restore_case import BackedUpChain
 
@@ -25,6 +26,12 @@ RULES = {
     "top_ups": [{"id": name, "steps": [{"paid": 50000, "bonus": 10000}], "account_types": [name],
                  **({"bearer": bearer} if bearer else {})} for name, bearer in BEARERS.items()],
 }
+
+
+def day_of(host):
+    """The host's business day, as the cancel of an order that never arrived shows it."""
+    url = f"{host['url']}/v1/orders/{uuid.uuid4().hex}/cancel"
+    return http(url, "POST", host["token"], {"verb": "sale"}, timeout=30)[2]["business_day"]
 
 
 class MonthChain(ClockChain, BackedUpChain):
@@ -48,6 +55,12 @@ class MonthChain(ClockChain, BackedUpChain):
         """It is noon of that day in China."""
         self.offset = self._offset_of(day)
         self.set_clock("chain", 0)
+
+    def turn_to(self, day):
+        """Set the day, and wait until all stores have it. Each keeps its relay's old time until the next heartbeat."""
+        self.set_day(day)
+        wait_until(lambda: all(day_of(store) == day and self.health(store)["mode"] == "normal"
+                               for store in self.stores()), what=f"it is {day}, which")
 
     def _start_postgres(self):
         return BackedUpChain._start_postgres(self)

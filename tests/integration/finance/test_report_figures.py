@@ -13,7 +13,6 @@ import os
 import subprocess
 import time
 import unittest
-import uuid
 
 import pytest
 
@@ -22,7 +21,7 @@ from approvers import Approvers
 from clock_host import FAKETIME
 from harness import Chain, http, wait_until
 from incarnations_case import REASON
-from months_case import MonthChain
+from months_case import MonthChain, day_of
 from restore_case import BackedUpChain
 from trade_model import Trade, date, period
 
@@ -64,11 +63,6 @@ def till(host):
         assert status in (200, 201), answer
         return answer
     return host["store"], post
-
-
-def day_of(host):
-    """The host's business day, as the cancel of an order that never arrived shows it."""
-    return till(host)[1](f"orders/{uuid.uuid4().hex}/cancel", verb="sale")["business_day"]
 
 
 class ReportCase(unittest.TestCase):
@@ -114,9 +108,7 @@ class Figures(ReportCase):
     def turn_to(cls, day):
         cls.chain.wait_booked()
         cls.report("members")  # so that later entries meet sums that exist
-        cls.chain.set_day(day)
-        wait_until(lambda: all(day_of(store) == day and cls.chain.health(store)["mode"] == "normal"
-                               for store in cls.chain.stores()), what=f"it is {day}, which")
+        cls.chain.turn_to(day)
 
     @classmethod
     def play(cls, trade, a, b, c):
