@@ -19,7 +19,8 @@ def lasting(answer):
 
 
 def wait_released(chain, code):
-    wait_until(lambda: not any(x["held"] for x in chain.tribctl("store", "incarnations", code)))
+    """The earlier hosts hold nothing. The new one may have a refill already."""
+    wait_until(lambda: not any(x["held"] for x in chain.tribctl("store", "incarnations", code)[:-1]))
 
 
 @pytest.mark.slow
