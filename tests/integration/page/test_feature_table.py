@@ -14,7 +14,7 @@ import unittest
 
 import pytest
 
-from harness import TOP, seeds, web
+from harness import TOP, seeds, wait_until, web
 from message_case import as_uuid
 from table_chain import TableCase
 from table_events import COLUMNS, SCHEDULE, close_account, has_value
@@ -114,11 +114,21 @@ class RandomMembers(TableCase):
         status, output = self.chain.tribctl_status("books", "check", "--full")
         self.assertEqual(status, 0, output)
 
+    def wait_for_clocks(self):
+        """A morning moves the clocks by more than a store tolerates, so until the next heartbeat it keeps its relay's
+        old time. It would date a sale before an extension that HQ has just decided."""
+        def has_new_time(store):
+            health = self.chain.health(store)
+            return health["clock"]["by"] == "host" and health["clock_offset_ms"] in range(-240000, 240000)
+
+        wait_until(lambda: all(map(has_new_time, self.chain.stores())), what="each store has the new time, which")
+
     def live_week(self, week):
         """Its steps are all on one day. An event of the whole chain comes before the last one."""
         if week:
             self.go_to(f"{self.today + 7 * DAY:%m-%d}")
             self.advance(follow_morning, BOOK_VIEWS)
+            self.wait_for_clocks()
         last = STEPS * (week + 1) // WEEKS
         while self.step < last:
             if self.step == last - 1 and week in SCHEDULE:
