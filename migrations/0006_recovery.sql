@@ -68,6 +68,11 @@ CREATE TABLE trib.card_redo (
 );
 CREATE INDEX ON trib.card_redo (account, no);
 
+-- Each entry that has ever been in trib.card_redo. Its second note may come back much later.
+CREATE TABLE trib.card_recovered (
+	hash bytea PRIMARY KEY         -- SHA-256 of its bytes
+);
+
 -- Each `books resume` of an operator.
 CREATE TABLE trib.resumed (
 	at timestamptz NOT NULL DEFAULT now(),

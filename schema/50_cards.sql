@@ -3,7 +3,7 @@
 --
 --   a user, a lane ───────────────────────────────┐
 --   entries of stores ──note_cards()──> card_due ─┼──> trib-hq's entries ──apply_cards()──> the tables
---   notes recovered after a restore ──> card_redo ┘            └──> a sealed note in a down log
+--   notes recovered after a restore ──> card_redo ┘            └──> a sealed note in two down logs
 --
 -- A card's state is an enum card_state: 0 active, 1 blocked, 2 replaced. A sweep moves the pool's slices out of an
 -- account that was merged, or sent back to the old system. A row in trib.facts_due queues a notification: trib-hq then
@@ -369,6 +369,16 @@ BEGIN
 			)
 	);
 END
+$$;
+
+-- Queues recovered entries, a JSON array of rows of trib.card_redo. Each has two notes, and is queued only once.
+CREATE OR REPLACE FUNCTION trib.take_notes(entries jsonb) RETURNS void LANGUAGE sql AS $$
+	WITH entry AS (
+		SELECT DISTINCT * FROM jsonb_populate_recordset(NULL::trib.card_redo, entries)
+	), unseen AS (
+		INSERT INTO trib.card_recovered SELECT sha256(bytes) FROM entry ON CONFLICT DO NOTHING RETURNING hash
+	)
+	INSERT INTO trib.card_redo SELECT * FROM entry WHERE sha256(bytes) IN (TABLE unseen)
 $$;
 
 -- The recovered entries about cards that can be booked again now. The entries of one account keep their order, and

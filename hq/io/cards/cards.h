@@ -4,11 +4,11 @@
  *   a user ────────> change.c ──┐
  *   a lane ──> ask.c ──┘        │              ┌──> entries of HQ's journal
  *   trib.card_due ──> due.c ────┼──> jobs.c ───┼──> trib.apply_cards(), by items.c
- *   a page of rows ─> import.c ─┤              └──> a sealed copy in a down log, by notes.c
+ *   a page of rows ─> import.c ─┤              └──> a sealed copy in two down logs, by notes.c
  *   keys or a code ─> coupons.c ┘
  *
  * Each decision is an entry of HQ's journal. Only HQ has that journal, so a database restore could
- * lose the entry. HQ therefore puts an encrypted copy, a "note", into a down log, from where
+ * lose the entry. HQ therefore puts an encrypted copy, a "note", into two down logs, from where
  * recovery gets it back.
  *
  * schema/50_cards.sql has the SQL functions and the invariants, and migrations/0010_cards.sql the

@@ -1,6 +1,6 @@
-/* Keeps a copy (a "note") of each entry about cards in a down log, from where recovery gets it back
- * after a restore. The note is encrypted, because it may contain card numbers. Called by jobs.c and
- * hq/io/recovery. */
+/* Keeps a copy (a "note") of each entry about cards in two down logs, from where recovery gets it
+ * back after a restore. The note is encrypted, because it may contain card numbers. Called by jobs.c
+ * and hq/io/recovery. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -23,22 +23,45 @@ static bool can_keep(const struct hqd *h, const struct hq_stream *s)
 	return s != NULL && s->is_active && streams_is_log_open(h, s);
 }
 
-/* The store that it is about, or else the next one in turn. A note is safe only when a relay has it. */
-static struct hq_stream *keeper_of(struct card_batch *b)
+enum { /* why a down log is likely to return a note; a higher sum is better */
+	HOST_IS_REACHABLE = 1,
+	IS_IN_OTHER_REGION = 2,
+	RELAY_IS_UP = 4,
+	SAFEST = 7
+};
+
+/* A note is safe only when a relay has it. The second copy must outlast the first one's relay. */
+static int safety_of(struct hqd *h, const struct hq_stream *s, const struct hq_stream *first)
 {
-	struct hq_stream *s = b->h->by_node[b->store], *any = NULL;
+	const struct hq_region *r = can_keep(h, s) ? streams_find_region(h, s->region) : NULL;
 
-	for (uint32_t i = 0; i <= b->h->n_streams && b->h->n_streams > 0; i++) {
-		const struct hq_region *r =
-			can_keep(b->h, s) ? streams_find_region(b->h, s->region) : NULL;
+	if (r == NULL || s == first)
+		return -1;
+	if (first == NULL)
+		return r->is_up ? SAFEST : 0;
+	return RELAY_IS_UP * r->is_up + IS_IN_OTHER_REGION * (s->region != first->region) +
+	       HOST_IS_REACHABLE * streams_is_reachable(h, s);
+}
 
-		if (r != NULL && r->is_up)
-			return s;
-		any = r != NULL ? s : any;
-		s = b->h->streams[(b->own.at.head[0] * 256u + b->own.at.head[1] + i) %
-				  b->h->n_streams];
+/* The safest down log other than `first`, or NULL. Of equals, that of the store that the note is
+ * about, or else the next one in turn. */
+static struct hq_stream *keeper_of(const struct card_batch *b, const struct hq_stream *first)
+{
+	struct hqd *h = b->h;
+	struct hq_stream *keeper = h->by_node[b->store];
+	uint32_t turn = b->own.at.head[0] * 256u + b->own.at.head[1];
+	int best = safety_of(h, keeper, first);
+
+	for (uint32_t i = 0; i < h->n_streams && best < SAFEST; i++) {
+		struct hq_stream *s = h->streams[(turn + i) % h->n_streams];
+		int safety = safety_of(h, s, first);
+
+		if (safety > best) {
+			best = safety;
+			keeper = s;
+		}
 	}
-	return any;
+	return best >= 0 ? keeper : NULL;
 }
 
 static int add_note(struct card_batch *b, struct hq_stream *s, const Trib__V1__CardNote *note)
@@ -60,7 +83,7 @@ int cards_add_notes(struct card_batch *b)
 {
 	Trib__V1__CardNote note = TRIB__V1__CARD_NOTE__INIT;
 	ProtobufCBinaryData entries[JOURNAL_ROW_MAX], keys[JOURNAL_ROW_MAX];
-	struct hq_stream *s = keeper_of(b);
+	struct hq_stream *s = keeper_of(b, NULL), *second = keeper_of(b, s);
 	size_t bytes = 0;
 	int r = 0;
 
@@ -79,6 +102,8 @@ int cards_add_notes(struct card_batch *b)
 		if (bytes < NOTE_BYTES && i + 1 < b->own.n_entries)
 			continue;
 		r = add_note(b, s, &note);
+		if (r == 0 && second != NULL)
+			r = add_note(b, second, &note);
 		note.n_entries = note.n_old_keys = bytes = 0;
 	}
 	return r;
@@ -162,11 +187,9 @@ void cards_state_redo(json_t *redo, struct down_op *op)
 {
 	char *text = sqljson_finish(redo);
 
-	down_op_statement(op, &(struct book_statement){
-				      .sql = "INSERT INTO trib.card_redo SELECT * FROM "
-					     "jsonb_populate_recordset(NULL::trib.card_redo, $1)",
-				      .n_params = 1,
-				      .values = { text },
-				      .want_rows = -1 });
+	down_op_statement(op, &(struct book_statement){ .sql = "SELECT trib.take_notes($1::jsonb)",
+							.n_params = 1,
+							.values = { text },
+							.want_rows = 1 });
 	free(text);
 }

@@ -18,12 +18,12 @@ class Undelivered(Cards, RestoreCase):
         super().setUp()
         chain = self.chain
         self.kept = self.booked_card(self.c, 1000)
-        lost = [self.card(self.c, 100) for _ in range(N_BLOCKS)]
+        self.lost = [self.card(self.c, 100) for _ in range(N_BLOCKS)]
         dump = self.night()
         self.spend(self.a, self.kept, 300)
         chain.wait_at_rest()
         self.cut(self.c)
-        for card in lost:
+        for card in self.lost:
             self.hq("cards/block", card_no=card)
         self.spend(self.d, self.booked_card(self.a, 100), 100)  # its grant follows the blocks to relay 2
         chain.kill(chain.relay(2))
@@ -32,6 +32,17 @@ class Undelivered(Cards, RestoreCase):
         chain.tribctl("books", "resume", *REASON)
         chain.wait_books("going_on")
         chain.heal(self.c)
+
+    def count_blocks(self):
+        return int(self.chain.sql("SELECT count(*) FROM trib.card_decision WHERE action = 'block'")[0][0])
+
+    def test_no_block_is_lost_with_the_relay(self):
+        self.chain.replace_relay(2)
+        self.chain.wait_books()
+        self.chain.wait_at_rest()
+
+        self.assertEqual([self.seen(self.c, card)["status"] for card in self.lost], ["blocked"] * N_BLOCKS)
+        self.prove("books_restored", "audit_log_cut")
 
     def test_the_recovery_ends_though_a_replaced_relay_has_another_branch(self):
         chain = self.chain
@@ -56,5 +67,5 @@ class Undelivered(Cards, RestoreCase):
         chain.wait_books()
         chain.tribctl(*move, *REASON)
 
-        self.assertEqual(chain.sql("SELECT count(*) FROM trib.card_state WHERE no > 0"), [[str(N_BLOCKS)]])
+        self.assertEqual(self.count_blocks(), N_BLOCKS)
         self.prove("books_restored", "audit_log_cut")

@@ -1,5 +1,5 @@
 /* Writes HQ's decisions about cards with their notes, and books them again after a restore, like hq/io/cards. Here
- * a note is the bare entry. Called by hq_coupons.c, hq_refunds.c and hq_decide.c. */
+ * a note is the bare entry, and has no second copy. Called by hq_coupons.c, hq_refunds.c and hq_decide.c. */
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/store/host.h"
 
