@@ -328,6 +328,10 @@ struct http_request;
 	  "该门店的中继可能还存有数据库缺少的消息：请先让它联网，或更换该中继。", \
 	  "This store's relay may have messages that the database lacks: bring it online or " \
 	  "replace it first.") \
+	X(HQ_ERROR_TARGET_HAS_BRANCH, 409, "books_unverified", \
+	  "目标区域的中继可能还存有发给该门店的过时消息：请先让它联网；如果它已联网，请更换该中继。", \
+	  "That region's relay may have outdated messages for this store: bring it online, or " \
+	  "replace it if it is online already.") \
 	X(HQ_ERROR_TARGET_REGION_FULL, 409, "region_full", \
 	  "目标区域的门店数已达上限。", \
 	  "That region has no room for another store.") \

@@ -55,7 +55,9 @@
  *       log. HQ can never append them, so the recovery would not end.
  *  MD11 After a confirmation, no store moves away from a relay that has not reported, unless the
  *       operator has given up on it. That relay may have lost messages that it never delivered.
- *       The new relay cannot report them, so HQ would break MD2. */
+ *       The new relay cannot report them, so HQ would break MD2.
+ *  MD12 No store returns to a relay that may have an abandoned branch of its down log. That relay
+ *       would refuse HQ's messages, and could deliver grants that the books lack. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 

@@ -71,7 +71,14 @@ struct hq_former_relay {
 	struct hq_former_relay *next;
 	struct hq_region *relay;
 	uint32_t connection; /* on which it did so; with a later one, this record is void */
-	uint64_t spooled_seq, down_seq; /* where its spool ends, as far as we know */
+	uint64_t spooled_seq; /* where its spool ends, as far as we know */
+	struct position down; /* likewise; the head only if it has to be compared */
+	enum { /* whether its down log is a part of ours (MD12) */
+		HQ_BRANCH_OURS,
+		HQ_BRANCH_UNKNOWN,
+		HQ_BRANCH_ABANDONED
+	} branch;
+	int64_t compare_ms; /* a failed comparison is not repeated before then, by hq_mono_ms() */
 	struct hq_asking asking;
 	uint64_t reported_seq; /* of the last ack that became due */
 	unsigned due; /* these two as in struct hq_stream */
@@ -299,6 +306,9 @@ struct hq_up {
 	/* A relay has answered about s or, if that is NULL, with its roster. Nothing is verified yet. */
 	void (*handed_back)(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,
 			    struct arena *a);
+
+	/* A former relay's down log of s ends at last_seq, on another branch than ours. */
+	void (*branch_abandoned)(const struct hq_stream *s, uint64_t last_seq);
 
 	/* A relay has reported some of what it has, or an entry was repaired. */
 	void (*on_relay_report)(void);

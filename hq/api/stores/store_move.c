@@ -57,6 +57,10 @@ static enum hq_error conflict_of_move(const struct call *c)
 
 		if (!recovery_may_move_store(c->h->recovery, from != NULL && from->is_awaited))
 			return HQ_ERROR_RELAY_UNREPORTED;
+		if (s->is_active && relays_may_have_branch(s, to)) {
+			c->h->up->on_relay_report(); /* repeats a comparison that has failed */
+			return HQ_ERROR_TARGET_HAS_BRANCH;
+		}
 		/* Any host can return to the relay that it enrolled with. */
 		if (s->is_active && region != s->first_region &&
 		    (s->is_immovable || s->down_applied == 0))

@@ -21,9 +21,10 @@ void recovery_job_start(struct hqd *h);
 /* Wake the worker, because something has happened that may let the recovery continue. */
 void recovery_job_wake(void);
 
-/* These two as in struct hq_up. */
+/* These three as in struct hq_up. */
 bool recovery_job_on_certificate(const Trib__V1__Signed *certificate);
 void recovery_job_on_back(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,
 			  struct arena *a);
+void recovery_job_on_abandoned(const struct hq_stream *s, uint64_t last_seq);
 
 #endif

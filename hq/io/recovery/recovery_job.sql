@@ -1,6 +1,7 @@
 -- name: open_entries_lost(store, incarnation, entries, messages)
 -- Opens the exception unless the incarnation has an open one. A store can lose entries of several hosts in one restore.
 -- A former relay shows an abandoned branch each time that it links, so the same loss is not reported again.
+-- Its messages begin with '?'. It may be a mere claim, and so hides no other loss.
 -- The commit waits for the server's disk, and for no standby.
 INSERT INTO trib.exception (kind, store, evidence)
 SELECT 'entries_lost', @store::int4,
@@ -10,6 +11,6 @@ WHERE NOT EXISTS (
 	SELECT FROM trib.exception
 	WHERE kind = 'entries_lost' AND store = @store::int4
 		AND evidence->'incarnation' = to_jsonb(@incarnation::int4)
-		AND (state = 'open'
+		AND (state = 'open' AND (evidence->>'messages' LIKE '?%') = (@messages::text LIKE '?%')
 			OR evidence->>'entries' = @entries::text AND evidence->>'messages' = @messages::text)
 )

@@ -167,21 +167,27 @@ static void take_batch(struct hq_stream *s, const Trib__V1__Batch *b, struct are
 	notice(0, "message");
 }
 
-/* The abandoned messages may have the only note of a decision, so a user must learn of them (MD10).
- * HQ does not know where the branch begins. */
+/* In a chain of one region, the abandoned messages may have all notes of a decision, so a user must
+ * learn of them (MD10). HQ does not know where the branch begins. */
+void recovery_job_on_abandoned(const struct hq_stream *s, uint64_t last_seq)
+{
+	char messages[RELAYS_RANGE_BYTES];
+
+	snprintf(messages, sizeof(messages), "?-%" PRIu64, last_seq);
+	recovery_job_report_lost(s, "-", messages);
+}
+
 static void report_abandoned(const struct hq_stream *s, const Trib__V1__Back *m, struct arena *a)
 {
 	const Trib__V1__Signed *proof = m->batch->head;
 	const Trib__V1__SignedHead *head;
-	char messages[RELAYS_RANGE_BYTES];
 
 	if (!is_ours(proof, SIGN_DOMAIN_HEAD) ||
 	    payload_unpack_head(a, proof->payload.data, proof->payload.len, &head) < 0 ||
 	    head->stream->node != s->node || head->stream->incarnation != s->incarnation ||
 	    head->seq <= s->down_end.seq)
 		return;
-	snprintf(messages, sizeof(messages), "?-%" PRIu64, m->ends->down_seq);
-	recovery_job_report_lost(s, "-", messages);
+	recovery_job_on_abandoned(s, m->ends->down_seq);
 }
 
 void recovery_job_on_back(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,

@@ -184,7 +184,7 @@ static void on_present(struct hqd *h, struct hq_region *r, const Trib__V1__Prese
 	if (streams_is_served_by(s, r))
 		relays_open_stream(h, s, m->down->seq);
 	else
-		relays_former_presents(s, r, m->spooled->seq, m->down->seq);
+		relays_former_presents(s, r, m);
 	relays_ask_presented(s, r, m);
 	if (streams_is_served_by(s, r))
 		s->spooled_seq = m->spooled->seq;

@@ -47,6 +47,9 @@ void relays_roster_changed(struct hqd *h, int32_t region);
  * a new directory. */
 void relays_directory_changed(struct hqd *h);
 
+/* True unless HQ knows that r has no abandoned branch of the stream's down log (MD12). */
+bool relays_may_have_branch(const struct hq_stream *s, const struct hq_region *r);
+
 /* The database says that the stream's store is in this region. Sends nothing. */
 void relays_move_stream(struct hqd *h, struct hq_stream *s, int32_t region);
 

@@ -218,6 +218,7 @@ static void ask_for_stream(struct hqd *h, struct hq_stream *s)
 	for (struct hq_former_relay *g = s->former_relays; g != NULL; g = g->next)
 		is_lacking |= relays_former_is_linked(g) && ask_for_log(s, g->relay, &g->asking);
 	h->recovery->incarnations[s->index].is_lacking = is_lacking;
+	relays_former_compare(s);
 	if (s->is_presented && s->is_restored && s->presented_seq <= s->down_end.seq) {
 		relays_open_stream(h, s, s->presented_seq);
 		relays_send_down(s);

@@ -49,8 +49,10 @@ void relays_drop_health(void);
 /* ---- relays_former.c ---- */
 
 /* A relay that does not serve the stream has presented it: a Resume is due. */
-void relays_former_presents(struct hq_stream *s, struct hq_region *r, uint64_t spooled_seq,
-			    uint64_t down_seq);
+void relays_former_presents(struct hq_stream *s, struct hq_region *r, const Trib__V1__Present *m);
+
+/* Find out whether the former relays of s have an abandoned branch of its down log. */
+void relays_former_compare(const struct hq_stream *s);
 
 /* A batch came from r, which may be a former relay. */
 void relays_former_sent(struct hq_stream *s, const struct hq_region *r, uint64_t last_seq);
@@ -104,6 +106,14 @@ void relays_due(struct hq_stream *s, unsigned due);
 
 /* Let relays_flush() look at s, after `due` of s or of one of its former relays was set. */
 void relays_list_due(struct hq_stream *s);
+
+/* Query the next messages of a down log, as db_query() does. The rows are those of `messages` in
+ * relays_send.sql. */
+void relays_read_down(struct db *db, const struct hq_stream *s, uint64_t from_seq, db_callback cb,
+		      void *ctx);
+
+/* Compute the log's head at seq from such rows. Returns 0, or ERR_INVALID if they lack a message. */
+int relays_head_at(const PGresult *rows, uint64_t seq, uint8_t ret[HEAD_BYTES]);
 
 /* Send the next down messages of s, if the window and the link allow. If too many streams are being
  * read, this happens later. */

@@ -514,7 +514,24 @@ static void on_down_rows(void *ctx, int err, const PGresult *rows, const char *m
 	relays_send_down(s);
 }
 
-static void start_read(struct hq_stream *s, uint64_t from_seq)
+int relays_head_at(const PGresult *rows, uint64_t seq, uint8_t ret[HEAD_BYTES])
+{
+	if (pg_bytes(rows, 0, MESSAGES_HEAD, ret, HEAD_BYTES) < 0)
+		return ERR_INVALID;
+	for (int i = 1; (uint64_t)pg_int(rows, i - 1, MESSAGES_SEQ) < seq; i++) {
+		uint8_t *bytes;
+		size_t len;
+
+		if (i == PQntuples(rows) || pg_bytes_dup(rows, i, MESSAGES_BYTES, &bytes, &len) < 0)
+			return ERR_INVALID;
+		chain_next(ret, bytes, len, ret);
+		free(bytes);
+	}
+	return 0;
+}
+
+void relays_read_down(struct db *db, const struct hq_stream *s, uint64_t from_seq, db_callback cb,
+		      void *ctx)
 {
 	char store[16], incarnation[16], from[24], limit[16], seed[2 * HEAD_BYTES + 3];
 	const char *values[5] = { store, incarnation, from, limit, seed };
@@ -533,10 +550,15 @@ static void start_read(struct hq_stream *s, uint64_t from_seq)
 	snprintf(limit, sizeof(limit), "%d", RELAY_DOWN_BATCH);
 	memcpy(seed, "\\x", 2);
 	sodium_bin2hex(seed + 2, sizeof(seed) - 2, head, sizeof(head));
+	db_query(db, messages_sql, 5, values, cb, ctx);
+}
+
+static void start_read(struct hq_stream *s, uint64_t from_seq)
+{
 	s->is_reading = true;
 	s->read_from = from_seq;
 	relays.n_reads++;
-	db_query(relays.h->live, messages_sql, 5, values, on_down_rows, s);
+	relays_read_down(relays.h->live, s, from_seq, on_down_rows, s);
 }
 
 void relays_send_down(struct hq_stream *s)

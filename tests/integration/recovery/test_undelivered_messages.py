@@ -17,15 +17,15 @@ class Undelivered(Cards, RestoreCase):
     def setUp(self):
         super().setUp()
         chain = self.chain
-        self.kept = self.booked_card(self.c, 1000)
-        self.lost = [self.card(self.c, 100) for _ in range(N_BLOCKS)]
-        dump = self.night()
-        self.spend(self.a, self.kept, 300)
+        self.kept = self.booked_card(self.c, 700)
+        self.lost = [self.card(host, 100) for host in [self.c] * (N_BLOCKS - 1) + [self.d]]
         chain.wait_at_rest()
+        dump = self.night()
+        self.booked_card(self.a, 100)  # by its ack, region 1 shows HQ that it was restored
         self.cut(self.c)
         for card in self.lost:
             self.hq("cards/block", card_no=card)
-        self.spend(self.d, self.booked_card(self.a, 100), 100)  # its grant follows the blocks to relay 2
+        chain.wait_at_rest(self.a, self.b, self.d)  # the last block has followed the others to relay 2
         chain.kill(chain.relay(2))
         chain.restore(dump)
         chain.wait_books("recovering")
@@ -69,3 +69,26 @@ class Undelivered(Cards, RestoreCase):
 
         self.assertEqual(self.count_blocks(), N_BLOCKS)
         self.prove("books_restored", "audit_log_cut")
+
+    def test_only_a_store_whose_log_has_not_forked_returns_to_the_relay(self):
+        chain = self.chain
+        chain.tribctl("books", "resume", "--give-up", *REASON)
+        chain.wait_books()
+        for code in ("0201", "0202"):
+            chain.tribctl("store", "move", code, "--region", "1", *REASON)
+        chain.wait_books("recovering", 3)  # 0202 hands its block back
+        chain.tribctl("books", "resume", "--give-up", *REASON)
+        for _ in range(4 * N_BLOCKS):  # HQ's branch becomes the longer one
+            self.spend(self.c, self.booked_card(self.a, 100), 100)
+        self.refused("outdated messages", "store", "move", "0202", "--region", "2")
+
+        chain.start(chain.relay(2))
+        wait_until(lambda: chain.sql("SELECT 1 FROM book.exception WHERE kind = 'entries_lost' AND store = '0201'"))
+
+        self.refused("outdated messages", "store", "move", "0201", "--region", "2")
+        wait_until(lambda: chain.tribctl_status("store", "move", "0202", "--region", "2", *REASON)[0] == 0)
+        self.spend(self.d, self.kept, 300)
+        chain.replace_relay(2)
+        chain.tribctl("store", "move", "0201", "--region", "2", *REASON)
+        self.spend(self.c, self.kept, 400)
+        self.prove("books_restored", "audit_log_cut", "entries_lost")
