@@ -8,7 +8,8 @@ CREATE TABLE trib.lot_terms (
 	account uuid NOT NULL,
 	item text NOT NULL,
 	per_use bigint NOT NULL CHECK (per_use > 0),
-	last_day date
+	last_day date,
+	booked_at timestamptz          -- null: HQ has issued it
 );
 CREATE INDEX ON trib.lot_terms (account);
 
@@ -30,6 +31,7 @@ CREATE TABLE trib.membership (
 	rate_den bigint NOT NULL,
 	not_before date,               -- these two as in the message Membership
 	ordinal integer NOT NULL,
+	booked_at timestamptz NOT NULL DEFAULT now(),
 	PRIMARY KEY (store, incarnation, seq)
 );
 CREATE INDEX ON trib.membership (account);

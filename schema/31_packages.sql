@@ -142,6 +142,28 @@ BEGIN
 END
 $$;
 
+-- Queues what booking could not, because a restore had lost a pause, an extension or a merge of this account. `since`
+-- is the time of that decision, which has just been recovered. It has seen the sales that were booked before then.
+CREATE OR REPLACE FUNCTION trib.queue_missed_pauses(of uuid, since timestamptz) RETURNS void LANGUAGE sql AS $$
+	INSERT INTO trib.card_due (what, account, pause_no, sold)
+	SELECT 'pause', account, no, sold
+	FROM trib.kin(trib.root(of)) kin,
+		LATERAL (
+			SELECT account, store, incarnation, seq, ARRAY[store, incarnation, seq, 0] AS sold
+			FROM trib.membership
+			WHERE account = ANY (kin) AND booked_at > since
+			UNION ALL
+			SELECT account, trib.lot_issuer(lot), ((lot >> 32) & 1023)::int4, lot & 4294967295, ARRAY[lot]
+			FROM trib.lot_terms
+			WHERE account = ANY (kin) AND booked_at > since AND last_day IS NOT NULL
+		) sale,
+		trib.pauses_after(account, store, incarnation, seq) no
+	WHERE NOT EXISTS (
+		SELECT FROM trib.card_due d WHERE (d.account, d.pause_no, d.sold) = (sale.account, no, sale.sold)
+	)
+	ORDER BY no, seq DESC -- free days follow the last period
+$$;
+
 -- Returns what trib-hq needs to add `sold` to a pause or extension, as numbers with spaces between them: the pause's
 -- number, 1 if it is free, its first and last day, and `sold`. That is a lot, or the four numbers of a period. Returns
 -- null if the request did not mean it, if it had ended before an extension, or if it has the days already.

@@ -755,6 +755,8 @@ BEGIN
 	END IF;
 	PERFORM trib.close_account(i) WHERE i.what = 'close';
 	PERFORM trib.change_pause(i) WHERE i.pause IS NOT NULL;
+	PERFORM trib.queue_missed_pauses(i.account, to_timestamp(i.at_ms / 1000.0))
+	WHERE i.is_again AND i.what IN ('pause', 'extend', 'merge');
 	IF i.asker IS NOT NULL THEN
 		INSERT INTO trib.card_notified
 		SELECT i.account, h

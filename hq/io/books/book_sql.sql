@@ -220,8 +220,8 @@ WITH d AS (
 		AS d(holder, account, lot, item, per_use, last_day, is_issue, is_disputed, principal, bonus, skew,
 			skew_before)
 ), i AS (
-	INSERT INTO trib.lot_terms (lot, account, item, per_use, last_day)
-	SELECT lot, account, item, per_use, last_day FROM d WHERE is_issue
+	INSERT INTO trib.lot_terms (lot, account, item, per_use, last_day, booked_at)
+	SELECT lot, account, item, per_use, last_day, now() FROM d WHERE is_issue
 	RETURNING *
 ), missed AS (
 	-- A lot's number ends with its entry's incarnation (10 bits) and seq (32 bits).

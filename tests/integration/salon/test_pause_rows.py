@@ -1,6 +1,8 @@
 """Which late sales a pause or extension is added to (EN10), in states that daemons reach only by a restore, a repair or
 a race. The tests make up the rows of a membership of March 2027. test_pauses.py has real stores."""
 
+import json
+
 import pytest
 
 from rows_case import A, ACCOUNT, B, NOON, RowsCase, at
@@ -34,6 +36,23 @@ class Additions(RowsCase):
         self.insert("trib.exception", kind="quarantined", store=A, evidence={"incarnation": 1, "seq": seqs[0]})
 
         self.assertEqual([self.call_rows("trib.pauses_after", ACCOUNT, A, 1, seq) for seq in seqs], [[(1,)], []])
+
+    def test_a_recovered_extension_looks_for_the_sales_that_were_booked_after_it(self):
+        lots = []
+        for booked_at in (at(-1), at(1)):
+            seq = self.add_entry(A, sale={})
+            lots.append(A << 42 | 1 << 32 | seq)
+            self.add_membership(seq=seq, booked_at=booked_at)
+            self.insert("trib.lot_terms", lot=lots[-1], account=ACCOUNT, item="massage", per_use=1,
+                        last_day="2027-06-30", booked_at=booked_at)
+        self.rows("UPDATE trib.journal SET at = {}", [at(-2)])
+
+        self.call("trib.apply_cards", json.dumps([{
+            "what": "extend", "no": 1, "at_ms": int(NOON.timestamp()) * 1000, "account": str(ACCOUNT), "is_again": True,
+            "pause": {"first_day": 20900, "last_day": 20906, "periods": [], "lots": [], "ended": []}}]))
+
+        self.assertCountEqual(self.rows("SELECT pause_no, sold FROM trib.card_due"),
+                              [(1, [A, 1, 2, 0]), (1, lots[1:])])
 
     def test_a_period_is_extended_until_the_last_day_that_an_added_pause_gives_it(self):
         self.add_membership()

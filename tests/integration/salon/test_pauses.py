@@ -343,6 +343,30 @@ class LateSale(PauseCase):
         self.assertEqual(paused + restored, ["2028-04-30"] * 4)
         self.assertEqual(self.last_days(card), ["2028-03-01"] * 2)
 
+    @pytest.mark.extended
+    def test_a_late_sale_gets_the_days_though_it_is_booked_before_their_decision_is_recovered(self):
+        card = self.card_with_massage()
+        self.chain.wait_in_books()
+        # The recovered decision waits for an account, until the test drops that condition.
+        dump = self.chain.dump() + """
+            CREATE FUNCTION public.hold() RETURNS trigger LANGUAGE plpgsql AS
+                'BEGIN NEW.accounts := NEW.accounts || gen_random_uuid(); RETURN NEW; END';
+            CREATE TRIGGER hold BEFORE INSERT ON trib.card_redo FOR EACH ROW EXECUTE FUNCTION public.hold();"""
+
+        with self.chain.offline(self.a):
+            self.buy_year(self.a, card)
+            self.buy_massage(self.a, card)
+            self.change(self.b, "extend", card_no=card, days=7)
+            self.chain.wait_at_rest(self.b)
+            self.chain.restore(dump)
+        self.chain.wait_in_books()
+        self.chain.wait_books()
+        self.chain.kill(self.chain.hq())
+        self.chain.sql("DROP FUNCTION public.hold CASCADE; UPDATE trib.card_redo SET accounts = accounts[:1]")
+        self.chain.start(self.chain.hq())
+
+        self.assertEqual(self.last_days(card), ["2028-03-07"] * 3)
+
     def test_a_later_sale_and_one_that_was_not_meant_get_nothing(self):
         card = self.new_card()
         lot = self.buy_massage(self.b, card)["lot"]
