@@ -103,17 +103,29 @@ $$;
 
 -- Returns the pauses and extensions that were decided for the buyer after this sale was made. They include those of
 -- the account into which the buyer's was merged by then. HQ waits for the entries of the host that asks, so a sale of
--- that host is later than the decision, whatever its clock says, unless it was in quarantine.
--- Booking queues each in trib.card_due (EN10).
+-- that host is later than the decision, whatever its clock says, unless it was in quarantine. So is a sale that
+-- covers a down message which HQ wrote after the decision. Booking queues each in trib.card_due (EN10).
 CREATE OR REPLACE FUNCTION trib.pauses_after(buyer uuid, of_store integer, of_incarnation integer, of_seq bigint)
 RETURNS SETOF bigint
 LANGUAGE plpgsql STABLE ROWS 1 AS $$
 DECLARE
 	kin uuid[] := trib.kin(trib.root(buyer));
+	sold_at timestamptz;
 BEGIN
 	IF NOT EXISTS (SELECT FROM trib.pause_change WHERE account = ANY (kin)) THEN
 		RETURN;
 	END IF;
+	-- Field 12 is the entry's down_seq, and 4 the message's wall_ms. Unlike m.at, that survives a restore.
+	SELECT greatest(e.at, to_timestamp(trib.number_of(trib.field_of(m.bytes, 4)) / 1000.0)) INTO sold_at
+	FROM trib.entry_at(of_store, of_incarnation, of_seq) e
+	LEFT JOIN LATERAL (
+		SELECT bytes
+		FROM trib.down_log
+		WHERE store = of_store AND incarnation = of_incarnation AND is_time_verified AND part IS NULL
+			AND seq <= trib.number_of(trib.field_of(e.bytes, 12))
+		ORDER BY seq DESC
+		LIMIT 1
+	) m ON true;
 	RETURN QUERY
 	WITH RECURSIVE owner(account, since_no) AS (
 		SELECT buyer, 0::bigint
@@ -127,8 +139,7 @@ BEGIN
 	FROM owner o
 	JOIN trib.pause_change p ON p.account = o.account AND p.no > o.since_no
 	JOIN trib.card_decision d ON d.no = p.no
-	WHERE p.action <> 'resume' AND p.adds_to IS NULL
-		AND d.at > (SELECT at FROM trib.entry_at(of_store, of_incarnation, of_seq))
+	WHERE p.action <> 'resume' AND p.adds_to IS NULL AND d.at > sold_at
 		AND (
 			(d.store = of_store AND trib.is_active(trib.holder_of(of_store, of_incarnation))) IS NOT TRUE
 			OR EXISTS (

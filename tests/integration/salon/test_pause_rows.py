@@ -5,6 +5,7 @@ import json
 
 import pytest
 
+import wire
 from rows_case import A, ACCOUNT, B, NOON, RowsCase, at
 
 SOLD = f"{{{A},1,1,0}}"
@@ -36,6 +37,18 @@ class Additions(RowsCase):
         self.insert("trib.exception", kind="quarantined", store=A, evidence={"incarnation": 1, "seq": seqs[0]})
 
         self.assertEqual([self.call_rows("trib.pauses_after", ACCOUNT, A, 1, seq) for seq in seqs], [[(1,)], []])
+
+    def test_a_slow_clock_does_not_make_a_sale_earlier_than_a_verified_message_that_it_covers(self):
+        self.decide(1, "extend", "03-01", "03-07")
+        for seq, (seconds, is_verified) in enumerate(((-1, True), (1, False), (0, True)), 1):
+            message = wire.downs().DownMessage(wall_ms=int(at(seconds).timestamp()) * 1000)
+            self.insert("trib.down_log", store=A, incarnation=1, seq=seq, bytes=message.SerializePartialToString(),
+                        head=b"", signed=b"", is_time_verified=is_verified)
+            self.add_entry(A, sale={}, down_seq=seq)
+        self.rows("UPDATE trib.journal SET at = {}", [at(-60)])
+
+        self.assertEqual([self.call_rows("trib.pauses_after", ACCOUNT, A, 1, seq) for seq in (1, 2, 3)],
+                         [[(1,)], [(1,)], []])
 
     def test_a_recovered_extension_looks_for_the_sales_that_were_booked_after_it(self):
         lots = []
