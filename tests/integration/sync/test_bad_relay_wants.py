@@ -128,7 +128,9 @@ class Swaps(WantsCase):
         self.prove()
 
     def test_each_store_refuses_the_grant_for_the_other(self):
-        cards = {HOME: self.card(5000), AWAY: self.card(7000, AWAY)}
+        # Both grants come from the pool. A recall could follow the grant that the relay withholds, and never arrive.
+        cards = {HOME: self.card(105000), AWAY: self.card(107000, AWAY)}
+        wait_until(lambda: all("HQ" in self.held(card) for card in cards.values()))
         kept, granted = [], set()
 
         def cross(batch):
@@ -143,15 +145,14 @@ class Swaps(WantsCase):
 
         self.each(lambda code: self.look_up(code, cards[HOME if code == AWAY else AWAY]))
         self.relay.on_down = cross
-        answers = self.each(lambda code: self.sale(code, cards[HOME if code == AWAY else AWAY],
-                                                   1000))
-        self.assertEqual([a.code for a in answers.values()], ["insufficient_here"] * 2, answers)
+        answers = [self.sale(HOME, cards[AWAY], 1000), self.sale(AWAY, cards[HOME], 1000)]
+        self.assertEqual([a.code for a in answers], ["insufficient_here"] * 2, answers)
         for code in (HOME, AWAY):
             self.expect_store_notices(code, "down_batch_invalid")
             self.expect_exception("relay_misbehaves", code)
         self.relink()
         self.prove()
-        for code, paid in ((HOME, 5000), (AWAY, 7000)):
+        for code, paid in ((HOME, 105000), (AWAY, 107000)):
             self.assertEqual(sum(self.held(cards[code]).values()), paid)
 
 
