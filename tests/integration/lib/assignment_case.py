@@ -95,8 +95,9 @@ class AssignmentCase(Numbered, unittest.TestCase):
 
     def prove(self, balance):
         """Card 1 has so much, the books are right, and there is no exception."""
-        self.assertEqual(self.chain.sql("SELECT sum(principal) FROM book.holding WHERE unit = 'value'"),
-                         [[str(balance)]])
+        self.assertEqual(self.chain.sql(
+            "SELECT sum(principal) + (SELECT coalesce(sum(principal), 0) FROM trib.transit WHERE unit = 1)"
+            " FROM trib.holding WHERE unit = 1"), [[str(balance)]])
         status, text = self.chain.tribctl_status("books", "check")
         self.assertEqual(status, 0, text)
         self.assertEqual(self.chain.sql("SELECT kind, evidence FROM trib.exception"), [])

@@ -12,7 +12,8 @@ from tier_rules import publish
 TABLES = ("SELECT card, trib.root(account), state, no FROM trib.card_state WHERE no > 0",
           "SELECT account, merged_into, pin_no, pin_sealed, old_system, is_sent_back, points_owed FROM trib.account",
           "SELECT * FROM trib.card", "SELECT * FROM trib.taken", "SELECT * FROM trib.card_decision",
-          "SELECT account, sum(principal) FROM trib.holding WHERE principal <> 0 GROUP BY 1")
+          "SELECT account, sum(principal) FROM (SELECT account, principal FROM trib.holding"
+          " UNION ALL SELECT account, principal FROM trib.transit) x WHERE principal <> 0 GROUP BY 1")
 
 
 @pytest.mark.extended
