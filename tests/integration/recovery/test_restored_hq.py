@@ -105,6 +105,8 @@ class AfterABusyDay(RestoreCase):
         wait_until(lambda: chain.process("hq").pid is None)
         chain.start(chain.hq())
         self.check_recovered(before, messages, epoch + 1)
+        # A recovery does not wait for a revoked host. Its entries are held until its relay's next report.
+        wait_until(lambda: chain.sql("SELECT 1 FROM trib.quarantine"))
         self.prove("books_restored", "audit_log_cut", "quarantined")
         self.assertEqual(chain.sql("SELECT store FROM book.exception WHERE kind = 'quarantined'"), [["0202"]])
 
