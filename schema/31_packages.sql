@@ -303,7 +303,7 @@ BEGIN
 	FROM (SELECT DISTINCT t.lot FROM trib.transfer t WHERE t.giver = ANY (kin)) given,
 		LATERAL (SELECT * FROM trib.item_slice i WHERE i.account = of AND i.lot = given.lot OFFSET 0) s
 	WHERE trib.lot_receiver(s.lot) <> kin[1]
-		AND NOT EXISTS (SELECT FROM trib.card_redo r WHERE r.account = ANY (kin) OR s.lot = ANY (r.lots));
+		AND NOT EXISTS (SELECT FROM trib.card_redo_open WHERE account = ANY (kin) OR s.lot = ANY (lots));
 END
 $$;
 

@@ -64,6 +64,7 @@ BEGIN
 	UPDATE trib.chain
 	SET witness = trib.witness(), database_id = trib.database_id(), is_restored = restored, override = allowed,
 		unreported = holders, has_lost_hosts = has_lost_hosts AND restored;
+	PERFORM trib.report_lost_decisions();
 
 	IF epoch <= was THEN
 		RETURN;
@@ -551,6 +552,13 @@ BEGIN
 	WHERE store = t.store AND incarnation = t.incarnation;
 END
 $$;
+
+-- The recovered entries about cards that keep HQ from paying out or changing their accounts' value. A lost one may
+-- have paid already, so it counts until a user closes its exception.
+CREATE OR REPLACE VIEW trib.card_redo_open AS
+	SELECT r.account, r.lots
+	FROM trib.card_redo r
+	WHERE r.exception IS NULL OR (SELECT state = 'open' FROM trib.exception WHERE id = r.exception);
 
 -- Gives up the oldest recovered grant that blocks an incarnation's queue, and opens the exception `grant_lost`.
 CREATE OR REPLACE FUNCTION trib.void_oldest_grant() RETURNS void LANGUAGE sql AS $$

@@ -381,13 +381,11 @@ CREATE OR REPLACE FUNCTION trib.take_notes(entries jsonb) RETURNS void LANGUAGE 
 	INSERT INTO trib.card_redo SELECT * FROM entry WHERE sha256(bytes) IN (TABLE unseen)
 $$;
 
--- The recovered entries about cards that can be booked again now. The entries of one account keep their order, and
--- wait for the stores' entries that they build on.
-CREATE OR REPLACE VIEW trib.card_redo_ready AS
-	SELECT r.no, r.bytes, r.old_key
+-- The recovered entries about cards for which the books have all that they build on.
+CREATE OR REPLACE VIEW trib.card_redo_bookable AS
+	SELECT r.*
 	FROM trib.card_redo r
-	WHERE r.no = (SELECT min(o.no) FROM trib.card_redo o WHERE o.account = r.account)
-		AND cardinality(r.accounts) = (SELECT count(*) FROM trib.account a WHERE a.account = ANY (r.accounts))
+	WHERE cardinality(r.accounts) = (SELECT count(*) FROM trib.account a WHERE a.account = ANY (r.accounts))
 		AND (r.receipt IS NULL OR trib.is_receipt_at_hq(r.receipt))
 		-- The refund of a merged account's sale waits for that merge, or for the transfer of its membership.
 		AND NOT EXISTS (
@@ -412,6 +410,47 @@ CREATE OR REPLACE VIEW trib.card_redo_ready AS
 				WHERE h.account = r.account AND h.lot = l & ~(1::bigint << 62)
 			)
 		);
+
+-- Those that can be booked again now. The entries of one account keep their order. But an entry that still lacks
+-- something holds back no urgent one, and none at all once it is reported as lost.
+CREATE OR REPLACE VIEW trib.card_redo_ready AS
+	SELECT r.no, r.bytes, r.old_key
+	FROM trib.card_redo_bookable r
+	WHERE (
+		SELECT o.no = r.no OR r.is_urgent AND (SELECT no FROM trib.card_redo_bookable WHERE no = o.no) IS NULL
+		FROM trib.card_redo o
+		WHERE o.account = r.account
+			AND (o.exception IS NULL OR (SELECT true FROM trib.card_redo_bookable WHERE no = o.no))
+		ORDER BY o.no
+		LIMIT 1
+	);
+
+-- If a recovery has ended and nothing else can be booked, opens `decision_lost` for the entries that lack something:
+-- one for each account, and one for all unknown accounts. They are still booked if a lost machine returns.
+CREATE OR REPLACE FUNCTION trib.report_lost_decisions() RETURNS void LANGUAGE plpgsql SET jit = off AS $$
+BEGIN
+	IF (SELECT is_restored FROM trib.chain) OR (trib.card_work()).has_redo THEN
+		RETURN;
+	END IF;
+	WITH lost AS (
+		SELECT r.no, a.account
+		FROM trib.card_redo r
+		LEFT JOIN trib.account a USING (account)
+		WHERE r.exception IS NULL AND NOT EXISTS (SELECT FROM trib.card_redo_bookable b WHERE b.no = r.no)
+	), opened AS (
+		INSERT INTO trib.exception (kind, store, account, evidence)
+		SELECT 'decision_lost', 0, account, jsonb_build_object('count', count(*))
+		FROM lost
+		GROUP BY account
+		RETURNING id, account
+	)
+	UPDATE trib.card_redo r
+	SET exception = e.id
+	FROM lost
+	JOIN opened e ON ARRAY[e.account] = ARRAY[lost.account] -- in arrays, nulls are equal
+	WHERE r.no = lost.no;
+END
+$$;
 
 -- Returns which kinds of work on cards are waiting. trib-hq calls this often, and mostly there is none.
 CREATE OR REPLACE FUNCTION trib.card_work(OUT has_redo boolean, OUT has_due boolean, OUT has_import boolean)
@@ -1171,6 +1210,7 @@ BEGIN
 			END;
 		END CASE;
 	END LOOP;
+	PERFORM trib.report_lost_decisions() WHERE (items[1]).is_again;
 END
 $$;
 
@@ -1218,7 +1258,7 @@ LANGUAGE sql STABLE AS $$
 		CASE
 			WHEN a.account IS NULL THEN 'unknown_account'
 			WHEN a.is_sent_back THEN 'in_old_system'
-			WHEN EXISTS (SELECT FROM trib.card_redo r WHERE r.account = a.account)
+			WHEN EXISTS (SELECT FROM trib.card_redo_open r WHERE r.account = a.account)
 				THEN 'account_recovering'
 		END,
 		a.account, h.node, h.lot, h.principal, h.bonus
@@ -1485,7 +1525,7 @@ DECLARE
 	fen bigint := trib.value_left(a.account);
 	noted bigint;
 BEGIN
-	IF EXISTS (SELECT FROM trib.card_redo WHERE account = a.account)
+	IF EXISTS (SELECT FROM trib.card_redo_open WHERE account = a.account)
 		OR EXISTS (SELECT FROM trib.holding WHERE account = a.account AND (principal | bonus) < 0)
 	THEN
 		RETURN;

@@ -36,6 +36,11 @@ const ADVICE = {
     'Only a host that is gone, or a former relay, had them. Compare with the tills’ own records and HQ’s system log, ' +
       'and notify finance.',
   ],
+  decision_lost: [
+    '该变更（如退款、销户或调账）依赖随主机丢失的流水。请在总部的系统日志中核对是否已向顾客付款。关闭本异常后，总部才能再为该账户退款或调账。',
+    'The change, such as a refund, closing or adjustment, needs entries that were lost with a host. Look in HQ’s ' +
+      'system log whether the customer was paid. Until you close this, HQ neither pays out nor adjusts the account.',
+  ],
   grant_lost: [
     '该余额来自一笔随主机丢失的充值。请凭小票补录充值；已用掉该余额的消费会被隔离，须另行核销。',
     'It came from a top-up that was lost with a host. Enter that again from the receipt. A sale that has spent it is ' +

@@ -6,7 +6,7 @@
 -- its slices, or the `bytes` of an entry that may have changed a lot's record, or neither. Unit 1 is value.
 -- Only the first row has `buyer` and `receivers`.
 SELECT a.root,
-	EXISTS (SELECT FROM trib.card_redo r WHERE r.account = ANY (a.kin)),
+	EXISTS (SELECT FROM trib.card_redo_open r WHERE r.account = ANY (a.kin)),
 	t.item, t.per_use, t.last_day - date '1970-01-01',
 	(extract(epoch FROM i.issued_at) * 1000)::int8, i.issued_principal, i.issued_bonus, i.hq_bears, i.issuer_bears,
 	trib.payout_store(t.lot), x.held_under, x.holder, x.principal, x.bonus, x.bytes, p.bytes AS top_up,

@@ -14,7 +14,8 @@ SELECT a.account,
 			trib.package_to_transfer(a.account, s.store, q.of_incarnation, q.of_seq),
 			trib.membership_to_transfer(a.account, s.store, q.of_incarnation, q.of_seq)
 		) || jsonb_build_object(
-			'is_recovering', EXISTS (SELECT FROM trib.card_redo WHERE account = ANY (trib.kin(a.account)))
+			'is_recovering',
+			EXISTS (SELECT FROM trib.card_redo_open WHERE account = ANY (trib.kin(a.account)))
 		)
 		FROM trib.store s
 		WHERE s.code = q.of_store OR s.store = 0 AND q.of_store = 'HQ'

@@ -145,6 +145,19 @@ static json_t *refilled_lots_of(const Trib__V1__Entry *e)
 	return lots;
 }
 
+/* The highest number decides a card's state and a PIN, so these may be booked in any order. */
+static bool is_urgent(const Trib__V1__Entry *e)
+{
+	Trib__V1__CardAction action = e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED ?
+					      e->card_changed->action :
+					      TRIB__V1__CARD_ACTION__CARD_NONE;
+
+	return action == TRIB__V1__CARD_ACTION__CARD_BLOCK ||
+	       action == TRIB__V1__CARD_ACTION__CARD_UNBLOCK ||
+	       action == TRIB__V1__CARD_ACTION__CARD_REPLACE ||
+	       action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN;
+}
+
 static void add_redo(ProtobufCBinaryData bytes, ProtobufCBinaryData old_key, json_t *redo)
 {
 	Trib__V1__Entry *e = xcheck(trib__v1__entry__unpack(NULL, bytes.len, bytes.data));
@@ -156,13 +169,14 @@ static void add_redo(ProtobufCBinaryData bytes, ProtobufCBinaryData old_key, jso
 		if (e->effects[i]->lot > 0 && e->effects[i]->principal + e->effects[i]->bonus < 0)
 			sqljson_append(lots, json_integer(e->effects[i]->lot));
 	}
-	sqljson_append(redo, json_pack("{s:o, s:I, s:o, s:o, s:o, s:o, s:o, s:o}", "old_key",
-				       sqljson_uuid(old_key.len > 0 ? old_key.data : NULL), "no",
-				       (json_int_t)e->decision->no, "account",
-				       sqljson_uuid(e->account.data), "accounts", accounts_of(e),
-				       "lots", lots, "refilled_lots", refilled_lots_of(e),
-				       "receipt", cards_receipt_of(e), "bytes",
-				       sqljson_bytea(bytes.data, bytes.len)));
+	sqljson_append(redo,
+		       json_pack("{s:o, s:I, s:o, s:o, s:o, s:o, s:o, s:o, s:b}", "old_key",
+				 sqljson_uuid(old_key.len > 0 ? old_key.data : NULL), "no",
+				 (json_int_t)e->decision->no, "account",
+				 sqljson_uuid(e->account.data), "accounts", accounts_of(e), "lots",
+				 lots, "refilled_lots", refilled_lots_of(e), "receipt",
+				 cards_receipt_of(e), "bytes", sqljson_bytea(bytes.data, bytes.len),
+				 "is_urgent", is_urgent(e)));
 	trib__v1__entry__free_unpacked(e, NULL);
 }
 

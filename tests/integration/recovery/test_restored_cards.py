@@ -4,6 +4,7 @@ import os
 
 import pytest
 
+from approvers import Approvers
 from cards_case import TODAY, Cards
 from harness import wait_until
 from restore_case import RestoreCase
@@ -158,4 +159,36 @@ class Restored(Cards, RestoreCase):
 
         self.assertEqual(self.hq(call, cause="customer", expected_amount=25000), first)
         self.assertEqual(self.balance(account)[0], 25002)
+        self.prove("books_restored", "audit_log_cut")
+
+    def test_a_decision_that_needs_a_lost_region_holds_back_no_other_one(self):
+        chain = self.chain
+        publish(chain, {"name": "packages", "account_types": [{"name": "default"}],
+                        "packages": [{"id": "wash", "uses": 10, "list": 3000, "price": 25000}]})
+        chain.set_quota("refilled", 0)  # so no store's entries depend on the refund
+        card, linked = self.booked_card(self.a, 100), self.number()
+        account, dump = self.account(card), self.night()
+        lot = self.order(self.c, "top-ups", card_no=card, paid=25000, tender="cash", package="wash")["lot"]
+        chain.wait_at_rest()
+        self.hq(f"accounts/{account}/packages/{lot}/cancel", cause="customer", expected_amount=25000)
+        self.hq("cards/link", card_no=card, new_card_no=linked)
+        self.hq("cards/block", card_no=card)
+        before = self.books()
+        chain.kill(chain.relay(2))
+        decisions = "SELECT action FROM trib.card_decision ORDER BY no"
+
+        chain.restore(dump)
+        self.resume_without_region_2()
+        self.assertEqual(chain.sql(decisions), [["block"]])
+        chain.tribctl("books", "resume", "--give-up", "--reason", "region 2 has burnt down")
+        wait_until(lambda: chain.sql(decisions) == [["link"], ["block"]])
+        lost, = (x for x in chain.tribctl("exception", "list") if x["kind"] == "decision_lost")
+        self.assertEqual(lost["account"], account)
+        self.assertIn("books_unverified", chain.tribctl_status("account", "close", account)[1])
+        Approvers(chain).decide(lost["id"], "close")
+        wait_until(lambda: "1.00" in chain.tribctl_status("account", "close", account)[1])
+
+        chain.start(chain.relay(2))
+        chain.wait_books(epoch=3)
+        self.assertEqual(self.books(), before)
         self.prove("books_restored", "audit_log_cut")
