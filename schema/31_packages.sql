@@ -199,12 +199,13 @@ BEGIN
 		FROM (
 			WITH period AS (
 				SELECT ARRAY[m.store, m.incarnation, m.seq, m.transfer_no] AS key, m.tier, m.last_day,
-					daterange(m.receipt_first_day, m.receipt_first_day + m.days) AS as_sold
+					daterange(m.receipt_first_day, m.receipt_first_day + m.days) AS as_sold,
+					m.ended_on IS NULL AND m.given_on IS NULL
+						AND (m.refunded = 0 OR m.refunded < m.paid) AS is_held
 				FROM trib.membership_held m
-				WHERE m.account = ANY (kin) AND m.ended_on IS NULL AND m.given_on IS NULL
-					AND (m.refunded = 0 OR m.refunded < m.paid)
+				WHERE m.account = ANY (kin)
 			), named AS (
-				SELECT m.key, m.tier
+				SELECT m.*
 				FROM trib.pause x
 				CROSS JOIN generate_series(1, cardinality(x.periods), 4) i
 				JOIN period m ON m.key = x.periods[i : i + 3]
@@ -212,7 +213,7 @@ BEGIN
 			)
 			SELECT
 			FROM period m
-			WHERE m.key = sold AND (is_for_all OR m.tier = p.tier)
+			WHERE m.key = sold AND m.is_held AND (is_for_all OR m.tier = p.tier)
 				-- The tier review may not have moved `last_day` yet by a pause that was just added.
 				AND (m.last_day >= p.first_day OR NOT is_free OR p.first_day - upper(m.as_sold) < (
 					SELECT sum(x.last_day - greatest(x.first_day, lower(m.as_sold)) + 1)
@@ -220,8 +221,13 @@ BEGIN
 					WHERE x.account = ANY (kin) AND x.periods = sold
 						AND daterange(x.first_day, x.last_day, '[]') && m.as_sold
 				))
-				-- Each tier gets the free days only once.
-				AND NOT EXISTS (SELECT FROM named n WHERE n.key = m.key OR is_free AND n.tier = m.tier)
+				-- Each tier gets the free days only once. They end with a later period that had them.
+				AND NOT EXISTS (
+					SELECT
+					FROM named n
+					WHERE n.key = m.key OR is_free AND n.tier = m.tier
+						AND (n.is_held OR lower(n.as_sold) > lower(m.as_sold))
+				)
 		) missed;
 	END IF;
 	IF NOT FOUND OR NOT EXISTS (SELECT FROM trib.pause WHERE account = p.account AND no = p.no) THEN

@@ -452,6 +452,10 @@ BEGIN
 END
 $$;
 
+-- No sale is added to a pause during a recovery: the period that has the days already may not be booked again yet.
+CREATE OR REPLACE VIEW trib.card_due_ready AS
+	SELECT * FROM trib.card_due WHERE what <> 'pause' OR NOT (SELECT is_restored FROM trib.chain);
+
 -- Returns which kinds of work on cards are waiting. trib-hq calls this often, and mostly there is none.
 CREATE OR REPLACE FUNCTION trib.card_work(OUT has_redo boolean, OUT has_due boolean, OUT has_import boolean)
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off AS $$
@@ -460,7 +464,7 @@ BEGIN
 	IF has_redo THEN
 		has_redo := EXISTS (SELECT FROM trib.card_redo_ready);
 	END IF;
-	has_due := (SELECT min(id) FROM trib.card_due) IS NOT NULL;
+	has_due := (SELECT min(id) FROM trib.card_due_ready) IS NOT NULL;
 	has_import := (SELECT min(store) FROM trib.refill_due WHERE is_import) IS NOT NULL;
 END
 $$;
@@ -529,7 +533,7 @@ LANGUAGE sql STABLE AS $$
 	FROM (
 		SELECT *, row_number() OVER (PARTITION BY what, account, request ORDER BY holder, id) AS n,
 			id = min(id) OVER (PARTITION BY what) AS is_first
-		FROM (SELECT * FROM trib.card_due ORDER BY what <> 'block', what = 'pause', id LIMIT most) x
+		FROM (SELECT * FROM trib.card_due_ready ORDER BY what <> 'block', what = 'pause', id LIMIT most) x
 	) d
 	LEFT JOIN trib.account a USING (account)
 	LEFT JOIN trib.account r ON r.account = trib.account_of(d.account)

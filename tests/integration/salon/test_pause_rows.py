@@ -76,3 +76,21 @@ class Additions(RowsCase):
                 self.decide(2, "extend", day, day)
 
                 self.assertEqual(self.call("trib.missed_pause", 2, SOLD) is not None, is_added)
+
+    def test_the_free_days_of_a_refunded_period_go_to_no_earlier_one(self):
+        self.add_membership(first_day="2027-04-01", last_day="2027-04-30")
+        self.decide(1, "extend", "03-01", "03-07", periods=SOLD)
+        self.refund_membership(2500, "2027-03-02", days_used=0)
+        for month, is_added in (("03", False), ("05", True)):
+            with self.case(month):
+                self.add_membership(seq=3, first_day=f"2027-{month}-01", last_day=f"2027-{month}-31")
+
+                self.assertEqual(self.call("trib.missed_pause", 1, f"{{{A},1,3,0}}") is not None, is_added)
+
+    def test_no_sale_is_added_during_a_recovery(self):
+        self.insert("trib.card_due", what="pause", account=ACCOUNT, pause_no=1, sold=SOLD)
+        for is_restored in (True, False):
+            self.rows("UPDATE trib.chain SET is_restored = {}", is_restored)
+
+            self.assert_row("trib.card_work()", has_due=not is_restored)
+            self.assertEqual(not self.call_rows("trib.next_card_dues", 1), is_restored)
