@@ -188,7 +188,7 @@ struct survey {
 	uint32_t stuck_fence; /* one whose entries up to there wait */
 	uint32_t oldest; /* has the oldest entry that waits for other incarnations */
 	uint32_t end; /* one to which HQ can send `Ended` now */
-	uint64_t progress;
+	uint64_t progress, gathered;
 };
 
 static void survey_incarnation(const struct recovery *m, uint32_t i, struct survey *v)
@@ -202,6 +202,7 @@ static void survey_incarnation(const struct recovery *m, uint32_t i, struct surv
 	v->is_behind |= recovery_unbooked(m, i) > 0 && s->wait.why == WAIT_NONE;
 	v->has_grants |= l->redo_seq != 0;
 	v->progress += (uint64_t)(s->wait.why == WAIT_HELD) - 2 * recovery_unbooked(m, i);
+	v->gathered += s->down_seq + ((uint64_t)l->is_lacking << 32);
 	if (fence != 0 ? s->booked.seq + 1 >= fence : l->successor_store != 0)
 		v->fence = is_too_early(m, i) ? v->fence : i;
 	else if (fence != 0 && !is_too_early(m, i))
@@ -227,6 +228,9 @@ static struct survey survey(struct recovery *m, uint64_t now_ms)
 	if (v.progress != m->progress)
 		m->moved_ms = now_ms;
 	m->progress = v.progress;
+	if (v.gathered != m->gathered)
+		m->gathered_ms = now_ms;
+	m->gathered = v.gathered;
 	return v;
 }
 
@@ -374,8 +378,9 @@ struct recovery_step recovery_next(struct recovery *m, unsigned n_awaited, uint6
 	v = survey(m, now_ms);
 	v.is_offline = n_awaited > 0 || (v.is_offline && waits_for_hosts(m));
 	is_gathering = (v.is_offline || v.is_lacking) && now_ms < m->news_ms + RECOVERY_GRACE_MS;
+	/* Some messages may never come. Bookings alone must not start the wait for them again. */
 	if (m->state == RECOVERY_RECOVERING && v.is_lacking &&
-	    now_ms < m->moved_ms + RECOVERY_GRACE_MS)
+	    now_ms < m->moved_ms + RECOVERY_GRACE_MS && now_ms < m->gathered_ms + RECOVERY_GRACE_MS)
 		is_gathering = true;
 	if (m->state == RECOVERY_ASKING && !is_gathering)
 		next = end_asking(m, &v, n_awaited, now_ms);

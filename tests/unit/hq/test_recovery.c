@@ -160,6 +160,23 @@ static void a_linked_relay_must_finish_its_report(void **state)
 	assert_int_equal(after_an_hour(1), RECOVERY_VERIFIED);
 }
 
+static void only_arriving_messages_pause_the_bookings(void **state)
+{
+	const struct fixture *f = *state;
+
+	start(f, RECOVERY_RECOVERING, 3);
+	recovery.incarnations[0].is_lacking = true;
+	(void)after_an_hour(0);
+
+	recovery.n_changes++;
+	(void)recovery_next(&recovery, 0, now_ms);
+	assert_false(recovery.is_gathering);
+
+	ingest_set_down(f->g, 0, 1000);
+	(void)recovery_next(&recovery, 0, now_ms);
+	assert_true(recovery.is_gathering);
+}
+
 static void a_restart_does_not_end_a_recovery(void **state)
 {
 	start(*state, RECOVERY_RECOVERING, 3);
@@ -278,6 +295,7 @@ int main(void)
 		T(half_of_the_relays_must_report),
 		T(any_sign_of_a_restore_makes_hq_wait),
 		T(a_linked_relay_must_finish_its_report),
+		T(only_arriving_messages_pause_the_bookings),
 		T(a_restart_does_not_end_a_recovery),
 		T(a_stored_revocation_stops_its_host_but_no_recovery),
 		T(a_former_relays_report_frees_only_a_revoked_hosts_entries),
