@@ -236,3 +236,28 @@ class Renewals(RowsCase):
             self.rows("UPDATE trib.membership SET plan = {}, business_day = {}", plan, self.day(-days))
 
             self.assertEqual(self.call("crm.due_subscriptions", self.now, 0)["has_other_plan"], counts)
+
+    def test_a_pending_charge_of_an_earlier_subscription_delays_only_its_own_tier(self):
+        self.offer()
+        self.rows("UPDATE crm.subscription SET due_at = now()")
+        earlier = dict(id="2" * 32, state="ended", ended_at=NOON, due_at=None)
+        for tier, outcome, is_pending in (("gold", "pending", True), ("gold", "failed", False),
+                                          ("silver", "pending", False)):
+            with self.case(tier, outcome):
+                self.insert("crm.subscription", **SUBSCRIPTION | earlier | dict(tier=tier))
+                self.insert("crm.renewal_attempt", subscription=earlier["id"], paid_until="2027-03-31", at=NOON,
+                            amount=2500, outcome=outcome)
+
+                self.assertEqual(bool(self.call("crm.due_subscriptions", self.now, 0)["is_pending"]), is_pending)
+
+    def test_a_refunded_charge_uses_an_attempt_of_its_cycle(self):
+        """Otherwise trib-crm would charge and refund the member without end."""
+        self.offer()
+        self.rows("UPDATE crm.subscription SET due_at = now()")
+        for outcome, paid_until, n_failures in (("refunded", "2027-03-31", 1), ("failed", "2027-03-31", 1),
+                                                ("pending", "2027-03-31", 0), ("refunded", "2027-02-28", 0)):
+            with self.case(outcome, paid_until):
+                self.insert("crm.renewal_attempt", subscription=ID, paid_until=paid_until, at=NOON, amount=2500,
+                            outcome=outcome)
+
+                self.assertEqual(self.call("crm.due_subscriptions", self.now, 0)["n_failures"], n_failures)
