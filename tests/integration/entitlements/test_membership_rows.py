@@ -3,7 +3,7 @@ make up the rows of case D7: 2500 for the 31 days from 2027-03-10. test_membersh
 
 import pytest
 
-from rows_case import ACCOUNT, RowsCase
+from rows_case import A, ACCOUNT, OTHER_ACCOUNT, RowsCase
 
 
 @pytest.mark.slow
@@ -56,3 +56,12 @@ class Unearned(RowsCase):
                 self.rows("SELECT trib.compare_membership_refund(m) FROM trib.membership m")
 
                 self.assertEqual(self.rows("SELECT evidence->'overpaid' FROM trib.exception"), overpaid)
+
+    def test_a_receiver_has_only_the_days_left_even_before_the_tier_review(self):
+        self.rows("UPDATE trib.membership SET first_day = {}, last_day = {}", self.day(-10), self.day(20))
+
+        self.insert("trib.transfer", no=1, giver=ACCOUNT, receiver=OTHER_ACCOUNT, day=self.day(0), item="month",
+                    quantity=20, amount=1613, store=A, incarnation=1, seq=1, days_used=11)
+
+        self.assertEqual([self.call("trib.refundable_memberships", x) for x in (ACCOUNT, OTHER_ACCOUNT)], [0, 1613])
+        self.assert_row("trib.membership_now", first_day=self.day(1), last_day=self.day(20))
