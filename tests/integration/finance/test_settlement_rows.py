@@ -200,3 +200,25 @@ class Shares(RowsCase):
         rest = self.rows("SELECT seq FROM trib.statement_entries({}, {}, {}, 1, 1)", MARCH[0], [A], B)
 
         self.assertEqual(rest, [(2,)])
+
+    def test_bonus_that_two_stores_owe_each_other_is_netted(self):
+        self.post(B, MARCH[0], PRINCIPAL, A, debit=100)
+        self.post(B, MARCH[0], PROMOTION_COST, A, debit=20)
+        self.post(A, MARCH[0], PROMOTION_COST, B, debit=3)
+
+        netted = self.rows("SELECT debtor, creditor, amount, bonus FROM trib.netted_debts({}, false)", MARCH[0])
+        pooled = self.rows("SELECT party, amount, bonus FROM trib.pooled_debts({}, false)", MARCH[0])
+
+        self.assertEqual(netted, [("A", "B", 117, 17)])
+        self.assertCountEqual(pooled, [("A", 117, 17), ("B", -117, -17)])
+
+    def test_a_month_has_its_debts_once_after_each_step_of_its_close(self):
+        self.post(B, MARCH[0], PRINCIPAL, A, debit=100)
+        self.insert("trib.period", month=MARCH[0], closed_at=self.now, proposed_by="li", approved_by="wu", reason="")
+        for step, state in (("", "closing"), ("SELECT trib.sum_period(month) FROM trib.period", "closing"),
+                            ("SELECT trib.seal_period(month, trib.period_hash(month)) FROM trib.period", "closed")):
+            self.rows(step)
+
+            self.assertEqual(self.call("trib.period_state", MARCH[0]), state)
+            for source in (f"trib.settlement_in('{MARCH[0]}')", "book.settlement"):
+                self.assert_row(source, principal=100)
