@@ -166,6 +166,14 @@ class Closing(RenewalCase):
 
         self.assertEqual(self.left(stays), ("closed", 0))
 
+    def test_a_membership_is_paid_less_its_gesture(self):
+        member = self.card()
+        year = self.buy_year(member)
+        self.assertEqual(self.order(member, "refunds", of={"txn": year["txn"]}, amount=5000)["amount"], 5000)
+
+        with self.costing({A: 360000, "HQ": -360000}):
+            self.close(member, 360000)
+
     def test_the_merchants_cause_and_a_package_that_was_cancelled_onto_the_card(self):
         member = self.card(50000)
         self.order(member, "sales", amount=11000, pin=PIN)
@@ -297,3 +305,15 @@ class Closing(RenewalCase):
 
         self.assertEqual([outcome["amount"] for outcome in paid], [50000, 120000])
         self.assertEqual(([self.refunded(number) for number in numbers], self.left(member)), ([0, 0], ("active", 0)))
+
+    def test_a_claim_with_the_merchants_cause_is_not_charged_the_spent_bonus(self):
+        member = self.card()
+        number = self.credited(self.sign_in(member), "500")
+        (txn,), = self.chain.sql(f"SELECT txn FROM crm.payment WHERE number = '{number}'")
+        self.chain.wait_at_rest()
+        self.till("/v1/sales", {"card_no": member["card_no"], "pin": PIN, "amount": 11000})
+        self.chain.wait_at_rest()
+
+        claim = self.chain.tribctl("store", "refund", txn, "--cause", "merchant", *WHY)["exception"]
+
+        self.assertEqual(self.approvers.decide(claim, "refund")["amount"], 40000)  # the customer's cause pays 39000
