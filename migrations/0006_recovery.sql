@@ -65,7 +65,7 @@ CREATE TABLE trib.card_redo (
 	old_key uuid,
 	receipt bigint[],              -- that it refunds, as trib.is_receipt_at_hq() takes it
 	refilled_lots bigint[],        -- that a refund puts value into; `lots` are those that it takes
-	is_urgent boolean NOT NULL,    -- it says which card or PIN is valid, and may overtake other entries
+	is_urgent boolean NOT NULL,    -- it says which account, card or PIN is valid, and may overtake other entries
 	exception bigint               -- the `decision_lost` that reports it
 );
 CREATE INDEX ON trib.card_redo (account, no);

@@ -64,7 +64,7 @@ BEGIN
 	UPDATE trib.chain
 	SET witness = trib.witness(), database_id = trib.database_id(), is_restored = restored, override = allowed,
 		unreported = holders, has_lost_hosts = has_lost_hosts AND restored;
-	PERFORM trib.report_lost_decisions();
+	PERFORM trib.report_lost_decisions() WHERE NOT restored;
 
 	IF epoch <= was THEN
 		RETURN;
@@ -561,7 +561,12 @@ CREATE OR REPLACE VIEW trib.card_redo_open AS
 	WHERE r.exception IS NULL OR (SELECT state = 'open' FROM trib.exception WHERE id = r.exception);
 
 -- Gives up the oldest recovered grant that blocks an incarnation's queue, and opens the exception `grant_lost`.
-CREATE OR REPLACE FUNCTION trib.void_oldest_grant() RETURNS void LANGUAGE sql AS $$
+-- But it first only reports lost decisions about cards: one that waits behind them may issue the grant's lot.
+CREATE OR REPLACE FUNCTION trib.void_oldest_grant() RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	IF trib.report_lost_decisions() THEN
+		RETURN;
+	END IF;
 	WITH v AS (
 		UPDATE trib.redo
 		SET is_void = true
@@ -580,7 +585,8 @@ CREATE OR REPLACE FUNCTION trib.void_oldest_grant() RETURNS void LANGUAGE sql AS
 	)
 	INSERT INTO trib.exception (kind, store, account, evidence)
 	SELECT 'grant_lost', store, account, jsonb_build_object('incarnation', incarnation, 'message', seq)
-	FROM v
+	FROM v;
+END
 $$;
 
 -- The slices that the pool lacks after recovery, each with the holder to take it from. If a fenced incarnation holds

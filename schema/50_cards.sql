@@ -425,12 +425,12 @@ CREATE OR REPLACE VIEW trib.card_redo_ready AS
 		LIMIT 1
 	);
 
--- If a recovery has ended and nothing else can be booked, opens `decision_lost` for the entries that lack something:
--- one for each account, and one for all unknown accounts. They are still booked if a lost machine returns.
-CREATE OR REPLACE FUNCTION trib.report_lost_decisions() RETURNS void LANGUAGE plpgsql SET jit = off AS $$
+-- If nothing else can be booked, opens `decision_lost` for the entries that lack something: one for each account, and
+-- one for all unknown accounts. They are still booked if a lost machine returns. Returns whether it has opened any.
+CREATE OR REPLACE FUNCTION trib.report_lost_decisions() RETURNS boolean LANGUAGE plpgsql SET jit = off AS $$
 BEGIN
-	IF (SELECT is_restored FROM trib.chain) OR (trib.card_work()).has_redo THEN
-		RETURN;
+	IF (trib.card_work()).has_redo THEN
+		RETURN false;
 	END IF;
 	WITH lost AS (
 		SELECT r.no, a.account
@@ -449,7 +449,28 @@ BEGIN
 	FROM lost
 	JOIN opened e ON ARRAY[e.account] = ARRAY[lost.account] -- in arrays, nulls are equal
 	WHERE r.no = lost.no;
+	RETURN FOUND;
 END
+$$;
+
+-- Takes entries that are booked again off the list. The last one of a `decision_lost` closes it. If a user has closed
+-- it, it opens again, because the user may have repeated the decision.
+CREATE OR REPLACE FUNCTION trib.drop_redone(numbers bigint[]) RETURNS void LANGUAGE sql AS $$
+	WITH dropped AS (
+		DELETE FROM trib.card_redo WHERE no = ANY (numbers) RETURNING exception
+	), reopened AS (
+		INSERT INTO trib.exception (kind, store, account, evidence)
+		SELECT kind, store, account, evidence || '{"state": "booked"}'
+		FROM trib.exception e
+		WHERE id IN (TABLE dropped) AND state <> 'open' AND NOT EXISTS (
+			SELECT FROM trib.exception o
+			WHERE (o.kind, o.state, ARRAY[o.account]) = (e.kind, 'open', ARRAY[e.account])
+		)
+	)
+	UPDATE trib.exception e
+	SET state = 'closed', closed_at = now()
+	WHERE id IN (TABLE dropped) AND state = 'open'
+		AND NOT EXISTS (SELECT FROM trib.card_redo r WHERE r.exception = e.id AND r.no <> ALL (numbers))
 $$;
 
 -- No sale is added to a pause during a recovery: the period that has the days already may not be booked again yet.
@@ -1166,7 +1187,7 @@ DECLARE
 	rewards trib.card_item[] := ARRAY(SELECT x FROM unnest(items) x WHERE campaign IS NOT NULL);
 	i trib.card_item;
 BEGIN
-	DELETE FROM trib.card_redo WHERE no = ANY (ARRAY(SELECT x.no FROM unnest(items) x WHERE is_again));
+	PERFORM trib.drop_redone(ARRAY(SELECT x.no FROM unnest(items) x)) WHERE (items[1]).is_again;
 	PERFORM trib.issue(issued) WHERE cardinality(issued) > 0;
 	PERFORM trib.issue_packages(written) WHERE EXISTS (SELECT FROM unnest(items) WHERE what = 'taken_package');
 	PERFORM trib.issue_coupons(coupons) WHERE cardinality(coupons) > 0;
@@ -1214,7 +1235,7 @@ BEGIN
 			END;
 		END CASE;
 	END LOOP;
-	PERFORM trib.report_lost_decisions() WHERE (items[1]).is_again;
+	PERFORM trib.report_lost_decisions() FROM trib.chain WHERE (items[1]).is_again AND NOT is_restored;
 END
 $$;
 

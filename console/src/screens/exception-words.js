@@ -37,9 +37,11 @@ const ADVICE = {
       'and notify finance.',
   ],
   decision_lost: [
-    '该变更（如退款、销户或调账）依赖随主机丢失的流水。请在总部的系统日志中核对是否已向顾客付款。关闭本异常后，总部才能再为该账户退款或调账。',
+    '该变更（如退款、销户或调账）依赖随主机丢失的流水。请在总部的系统日志中核对是否已向顾客付款。关闭本异常后，总部才能再为该账户退款或调账。' +
+      '如果关闭后再次出现，说明该变更已补回，请核对是否重复办理。',
     'The change, such as a refund, closing or adjustment, needs entries that were lost with a host. Look in HQ’s ' +
-      'system log whether the customer was paid. Until you close this, HQ neither pays out nor adjusts the account.',
+      'system log whether the customer was paid. Until you close this, HQ neither pays out nor adjusts the account. ' +
+      'If it opens again, the change has come back: check that it was not made twice.',
   ],
   grant_lost: [
     '该余额来自一笔随主机丢失的充值。请凭小票补录充值；已用掉该余额的消费会被隔离，须另行核销。',

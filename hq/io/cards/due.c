@@ -288,7 +288,9 @@ static void on_looked(void *ctx, int err, const PGresult *rows, const char *mess
 		due.job = (struct card_job){ .sql = "SELECT * FROM trib.next_card_dues($1::int4)",
 					     .param = json_integer(DUES_AT_ONCE),
 					     .decide = add_dues,
-					     .done = on_done };
+					     .done = recovery_is_restored(due.h->recovery) ?
+							     on_redone :
+							     on_done };
 		cards_submit(due.h, &due.job);
 	} else {
 		if (pg_bool(rows, 0, 2))

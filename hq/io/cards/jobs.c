@@ -165,6 +165,8 @@ static void on_rows(struct book_op *op, const PGresult *rows)
 
 static void on_read(struct book_op *op, int err, const char *message)
 {
+	if (err == ERR_STATE) /* a store's entry may have made a lost decision bookable */
+		cards_do_due(jobs.h);
 	if (err != 0)
 		on_written(op->ctx, err == ERR_STATE ? ERR_AGAIN : err, message);
 	else

@@ -120,7 +120,8 @@ static json_t *accounts_of(const Trib__V1__Entry *e)
 			      e->body_case == TRIB__V1__ENTRY__BODY_MOVED ? e->moved->into.data :
 									    NULL;
 
-	if ((c != NULL && c->action == TRIB__V1__CARD_ACTION__CARD_BLOCK) ||
+	if ((c != NULL && (c->action == TRIB__V1__CARD_ACTION__CARD_BLOCK ||
+			   c->action == TRIB__V1__CARD_ACTION__CARD_UNBLOCK)) ||
 	    (e->body_case == TRIB__V1__ENTRY__BODY_ISSUED && e->issued->opened != NULL))
 		return json_array();
 	if (c != NULL && c->transfer != NULL)
@@ -145,7 +146,8 @@ static json_t *refilled_lots_of(const Trib__V1__Entry *e)
 	return lots;
 }
 
-/* The highest number decides a card's state and a PIN, so these may be booked in any order. */
+/* The highest number decides a card's state and a PIN, so these may be booked in any order. A closing
+ * cannot wait either, or the balance that it has paid out could be spent. */
 static bool is_urgent(const Trib__V1__Entry *e)
 {
 	Trib__V1__CardAction action = e->body_case == TRIB__V1__ENTRY__BODY_CARD_CHANGED ?
@@ -155,7 +157,8 @@ static bool is_urgent(const Trib__V1__Entry *e)
 	return action == TRIB__V1__CARD_ACTION__CARD_BLOCK ||
 	       action == TRIB__V1__CARD_ACTION__CARD_UNBLOCK ||
 	       action == TRIB__V1__CARD_ACTION__CARD_REPLACE ||
-	       action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN;
+	       action == TRIB__V1__CARD_ACTION__CARD_NEW_PIN ||
+	       action == TRIB__V1__CARD_ACTION__CARD_CLOSE;
 }
 
 static void add_redo(ProtobufCBinaryData bytes, ProtobufCBinaryData old_key, json_t *redo)

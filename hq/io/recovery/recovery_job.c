@@ -279,6 +279,7 @@ static void begin(const struct recovery_job_task *task)
 	struct sqltext holders = { 0 };
 
 	recovery_job.task = task;
+	recovery_job.n_changes = h->recovery->n_changes;
 	if (task->query == NULL) {
 		down_recovery(h, fill, on_written, h);
 		return;

@@ -26,6 +26,7 @@ struct recovery_job {
 
 	const struct recovery_job_task *task; /* under way; or NULL. The rest is of this task */
 	struct hq_stream *stream; /* that it is about */
+	uint64_t n_changes; /* the recovery's, when it began */
 	PGresult *rows; /* owned; of its query */
 	bool must_reload; /* the state is to be read again after it */
 	int64_t retry_ms; /* after a failure, none begins before this time of hq_mono_ms() */

@@ -99,14 +99,25 @@ const struct recovery_job_task recovery_job_redo = {
 	.committed = on_granted
 };
 
+/* The worker for cards may be about to book the lot that the grant needs, or just have done so. */
 static int fill_void(struct down_op *op)
 {
+	const struct hqd *h = recovery_job.h;
+	bool has_redo = pg_bool(recovery_job.rows, 0, 0),
+	     has_due = pg_bool(recovery_job.rows, 0, 1);
+
+	if (has_redo || (has_due && streams_may_decide(h)) ||
+	    h->recovery->n_changes != recovery_job.n_changes)
+		return ERR_AGAIN;
 	down_op_numbers(op, "SELECT trib.void_oldest_grant()", 0, NULL);
 	recovery_job.must_reload = true;
 	return 0;
 }
 
-const struct recovery_job_task recovery_job_void = { .fill = fill_void };
+const struct recovery_job_task recovery_job_void = {
+	.query = "SELECT has_redo, has_due FROM trib.card_work()",
+	.fill = fill_void
+};
 
 /* ---- fences ---- */
 

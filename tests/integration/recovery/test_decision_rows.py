@@ -47,3 +47,15 @@ class Notes(RowsCase):
         self.rows("UPDATE trib.exception SET state = 'closed'")
         self.call("trib.report_lost_decisions")
         self.assertEqual((self.exceptions(), self.rows("TABLE trib.card_redo_open")), ([], []))
+
+    def test_a_lost_decision_that_is_booked_ends_its_exception_unless_a_user_may_have_repeated_it(self):
+        self.take(1, 2, lots=[LOST_LOT])
+        self.call("trib.report_lost_decisions")
+        for state, expected in (("open", []), ("closed", ["decision_lost"])):
+            with self.case(state):
+                self.rows("UPDATE trib.exception SET state = {}", state)
+
+                self.call("trib.drop_redone", "{1}")
+                self.assertEqual(self.exceptions(), ["decision_lost"])
+                self.call("trib.drop_redone", "{2}")
+                self.assertEqual(self.exceptions(), expected)

@@ -191,4 +191,4 @@ class Restored(Cards, RestoreCase):
         chain.start(chain.relay(2))
         chain.wait_books(epoch=3)
         self.assertEqual(self.books(), before)
-        self.prove("books_restored", "audit_log_cut")
+        self.prove("books_restored", "audit_log_cut", "decision_lost")
