@@ -474,8 +474,16 @@ CREATE OR REPLACE FUNCTION trib.drop_redone(numbers bigint[]) RETURNS void LANGU
 $$;
 
 -- No sale is added to a pause during a recovery: the period that has the days already may not be booked again yet.
+-- No account is swept anew while a recovered entry, which may move the same slices, still waits.
 CREATE OR REPLACE VIEW trib.card_due_ready AS
-	SELECT * FROM trib.card_due WHERE what <> 'pause' OR NOT (SELECT is_restored FROM trib.chain);
+	SELECT *
+	FROM trib.card_due d
+	WHERE CASE what
+		WHEN 'pause' THEN NOT (SELECT is_restored FROM trib.chain)
+		WHEN 'sweep' THEN
+			NOT EXISTS (SELECT FROM trib.card_redo WHERE account = d.account AND exception IS NULL)
+		ELSE true
+	END;
 
 -- Returns which kinds of work on cards are waiting. trib-hq calls this often, and mostly there is none.
 CREATE OR REPLACE FUNCTION trib.card_work(OUT has_redo boolean, OUT has_due boolean, OUT has_import boolean)
@@ -923,6 +931,12 @@ BEGIN
 		IF NOT trib.add_to_pool(i.account, i.account, s[1], -s[2], -s[3]) AND i.is_again IS NOT TRUE THEN
 			PERFORM trib.refuse('the pool has less than was read');
 		END IF;
+		-- HQ has swept anew, after an operator gave this entry up. The recovery books the difference as a loss.
+		PERFORM trib.raise_lot(trib.root(h.account), h.lot, fen - coalesce(h.excess, 0))
+		FROM trib.holding h,
+			greatest(h.principal + s[2] - h.issued_principal, h.bonus + s[3] - h.issued_bonus) fen
+		WHERE i.is_again AND (h.account, h.lot, h.node) = (i.into_account, s[1], 0)
+			AND h.unit = 1 AND fen > coalesce(h.excess, 0); -- unit 1 value
 		PERFORM trib.add_to_pool(i.into_account, i.account, s[1], s[2], s[3]) WHERE i.into_account IS NOT NULL;
 		CONTINUE WHEN i.into_account IS NOT NULL;
 

@@ -59,3 +59,12 @@ class Notes(RowsCase):
                 self.assertEqual(self.exceptions(), ["decision_lost"])
                 self.call("trib.drop_redone", "{2}")
                 self.assertEqual(self.exceptions(), expected)
+
+    def test_an_account_is_swept_anew_only_when_its_waiting_decisions_are_given_up(self):
+        self.take(1, lots=[LOST_LOT])
+        self.insert("trib.card_due", what="sweep", account=ACCOUNT)
+        self.assert_row("trib.card_work()", has_due=False)
+
+        self.call("trib.void_oldest_grant")
+
+        self.assert_row("trib.card_work()", has_due=True)

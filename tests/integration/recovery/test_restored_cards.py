@@ -192,3 +192,66 @@ class Restored(Cards, RestoreCase):
         chain.wait_books(epoch=3)
         self.assertEqual(self.books(), before)
         self.prove("books_restored", "audit_log_cut", "decision_lost")
+
+    def test_a_grant_is_kept_if_its_lot_only_waits_behind_a_lost_decision(self):
+        chain = self.chain
+        chain.set_quota("refilled", 0)
+        card = self.booked_card(self.a, 100)
+        self.spend(self.a, card, 100)
+        account, dump = self.account(card), self.night()
+        self.top_up(self.c, card, 200)
+        for fen, balance in ((-200, 0), (500, 500)):
+            chain.wait_at_rest()
+            chain.tribctl("account", "adjust", account, f"--principal={fen}fen", "--reason", "a test")
+            self.wait_balance(account, balance)
+        self.spend(self.b, card, 400)
+        chain.wait_at_rest()
+        chain.kill(chain.relay(2))
+
+        chain.restore(dump)
+        chain.wait_books("recovering")
+        chain.tribctl("books", "resume", "--give-up", "--reason", "region 2 has burnt down")
+        chain.wait_books()
+
+        self.assertEqual(self.balance(account)[0], 100)
+        self.assertCountEqual([x["kind"] for x in chain.tribctl("exception", "list")],
+                              ["books_restored", "audit_log_cut", "decision_lost"])
+
+    def resume_without_half_of_a_sweep(self):
+        """One entry has moved 100 that the backup has, and 200 that only region 2 knows. Returns their new account."""
+        chain = self.chain
+        chain.set_quota("refilled", 0)
+        gone, stays = self.booked_card(self.a, 1), self.booked_card(self.a, 1)
+        self.spend(self.a, gone, 1)
+        self.top_up(self.b, gone, 100)
+        account, dump = self.account(stays), self.night()
+        self.top_up(self.c, gone, 200)
+        wait_until(lambda: chain.sql("SELECT sum(principal) FROM trib.holding WHERE node = 0") == [["300"]])
+        self.manage(self.a, "merge", card_no=gone, into_card_no=stays)
+        chain.wait_at_rest()
+        chain.kill(chain.relay(2))
+        chain.restore(dump)
+        self.resume_without_region_2()
+        wait_until(lambda: not chain.sql("SELECT 1 FROM trib.card_due_ready"))
+        return account
+
+    def test_a_merged_balance_is_moved_once(self):
+        account = self.resume_without_half_of_a_sweep()
+
+        self.chain.start(self.chain.relay(2))
+        self.chain.wait_books()
+
+        self.wait_balance(account, 301)
+        self.prove("books_restored")
+
+    def test_the_chain_bears_a_second_sweep_if_a_region_returns_after_it_was_given_up(self):
+        account = self.resume_without_half_of_a_sweep()
+        self.chain.tribctl("books", "resume", "--give-up", "--reason", "region 2 has burnt down")
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'decision_lost'"))
+        wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_due"))
+
+        self.chain.start(self.chain.relay(2))
+        self.chain.wait_books(epoch=3)
+
+        self.wait_balance(account, 401)
+        self.prove("books_restored", "granted_twice", loss=100)
