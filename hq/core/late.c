@@ -20,6 +20,9 @@ static bool is_receipt_gone(const Trib__V1__Entry *e, const struct late_facts *f
 		return true;
 	if (e->late_of == NULL)
 		return false;
+	/* The receipt has not counted this branch's refunds, so it must not count their reversal. */
+	if (ret->amount < 0 && f->receipt.own_refunded != 0)
+		return true;
 	refunded = f->receipt.refunded + ret->amount;
 	if (refunded < 0 || refunded > f->receipt.amount)
 		return true;

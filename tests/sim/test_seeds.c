@@ -60,6 +60,7 @@ static void each_seed_that_has_found_a_bug_passes(void **state)
 		2791066650, /* a store left an unreported relay, and its down log forked */
 		7454930175, /* nothing proved the restore, and an offline host had an opening */
 		8976385569, /* each booking renewed the wait for messages that nobody had */
+		9298240652, /* a branch's reversal reopened a receipt that the other had refunded */
 	};
 	(void)state;
 

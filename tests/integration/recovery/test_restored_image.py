@@ -116,6 +116,20 @@ class Restored(RestoredCase):
         self.wait_incarnation(self.host, 3)
         self.prove("journal_copied", "refunded_twice", loss=100)
 
+    def test_the_branchs_cancelled_second_refund_costs_nothing_and_leaves_nothing_to_refund(self):
+        self.refund(self.host, self.common)
+        self.wait_for(self.host)
+        self.restore_without_line()
+        self.refund(self.host, self.common, amount=30, order_no="undone")
+        self.call(self.host, "orders/undone/cancel", 200, verb="refund")
+
+        self.chain.heal(self.host)
+        self.wait_incarnation(self.host, 3)
+
+        self.prove("journal_copied", "refunded_twice", "refunded_twice", loss=0)  # the second reports the reversal
+        self.refund(self.other, self.common, "refund_exceeds_sale", amount=30)
+        self.assertEqual(self.of_card(self.old), 500)
+
     def test_a_write_off_on_the_branch_first_takes_what_the_old_incarnation_holds(self):
         with contextlib.closing(outputs.database(os.path.join(self.yesterday, "journal.db"))) as journal:
             journal.executescript("UPDATE slice SET principal = 5000, issued_principal = 5000 WHERE unit = 1")
