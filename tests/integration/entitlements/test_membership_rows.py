@@ -3,7 +3,7 @@ make up the rows of case D7: 2500 for the 31 days from 2027-03-10. test_membersh
 
 import pytest
 
-from rows_case import A, ACCOUNT, OTHER_ACCOUNT, RowsCase
+from rows_case import A, ACCOUNT, B, OTHER_ACCOUNT, RowsCase
 
 
 @pytest.mark.slow
@@ -65,3 +65,25 @@ class Unearned(RowsCase):
 
         self.assertEqual([self.call("trib.refundable_memberships", x) for x in (ACCOUNT, OTHER_ACCOUNT)], [0, 1613])
         self.assert_row("trib.membership_now", first_day=self.day(1), last_day=self.day(20))
+        self.assertEqual(self.call("trib.unearned_now"), 1613)
+
+    def test_a_reversal_undoes_only_its_own_refund(self):
+        self.refund_membership(100, "2027-03-11")
+        self.refund_membership(20, "2027-03-11", seq=3)
+        self.refund_membership(3, "2027-03-11", store=B)
+
+        self.refund_membership(-100, "2027-03-11", seq=4)
+
+        self.assert_row("trib.membership_now", refunded=23)
+
+    def test_a_closed_month_keeps_its_amount_when_the_period_moves_later(self):
+        unearned = "SELECT period, unearned FROM book.membership ORDER BY period"
+        expected = [("2027-03", 726), ("2027-04", 81), ("2027-05", 0)]
+        self.close_month("2027-03-01")
+
+        self.insert("trib.membership_period", store=A, incarnation=1, seq=1, transfer_no=0, is_last=True,
+                    first_day="2027-04-01", last_day="2027-05-01", paid_days="{[2027-04-01,2027-05-01]}")
+        self.assertEqual(self.rows(unearned), expected)
+
+        self.close_month("2027-04-01")
+        self.assertEqual(self.rows(unearned), expected)

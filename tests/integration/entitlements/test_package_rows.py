@@ -2,12 +2,14 @@
 make up the rows of a package that A has sold, and that the buyer's balance has paid. test_transfers.py and
 test_pauses.py have real stores."""
 
+import uuid
+
 import pytest
 
 import wire
 from rows_case import A, ACCOUNT, B, HQ, NOON, OTHER_ACCOUNT, RowsCase
 
-BUYER, RECEIVER = ACCOUNT, OTHER_ACCOUNT
+BUYER, RECEIVER, THIRD = ACCOUNT, OTHER_ACCOUNT, uuid.UUID(int=3)
 PAYING_LOT, PACKAGE = A << 42 | 1 << 32 | 900, A << 42 | 1 << 32 | 901
 
 
@@ -15,13 +17,21 @@ PAYING_LOT, PACKAGE = A << 42 | 1 << 32 | 900, A << 42 | 1 << 32 | 901
 class Sold(RowsCase):
     def setUp(self):
         super().setUp()
+        self.insert("trib.account", account=THIRD, account_type="default", home_store=A, card_no_masked="",
+                    opened_at=NOON)
         self.insert("trib.lot_terms", lot=PACKAGE, account=BUYER, item="massage", per_use=8000, last_day="2027-06-30")
         self.insert("trib.holding", node=HQ, account=BUYER, lot=PAYING_LOT, unit=1, principal=0, bonus=0, issuer=A,
                     issued_at=NOON, issued_principal=100000, issued_bonus=20000)
 
-    def transfer(self):
-        self.insert("trib.transfer", no=1, giver=BUYER, receiver=RECEIVER, day="2027-03-01", item="massage",
-                    quantity=12, amount=79900, lot=PACKAGE)
+    def transfer(self, *later_receivers, lot=PACKAGE):
+        owners = (BUYER, RECEIVER, *later_receivers)
+        for no, (giver, receiver) in enumerate(zip(owners, owners[1:]), 1):
+            self.insert("trib.transfer", no=no, giver=giver, receiver=receiver, day="2027-03-01", item="massage",
+                        quantity=12, amount=79900, lot=lot)
+
+    def refund(self, amount, account=BUYER, lot=PACKAGE, from_credit=0):
+        effects = [{"lot": lot, "principal": from_credit - amount}, {"lot": lot | 1 << 62, "principal": -from_credit}]
+        self.add_entry(A, account=account, effects=effects, refund_top_up={"amount": amount})
 
     def test_en10_a_pause_counts_if_it_begins_by_the_last_day_so_far(self):
         for pauses, last_day in (([("06-30", "07-02")], "07-03"), ([("07-01", "07-03")], "06-30"),
@@ -69,3 +79,41 @@ class Sold(RowsCase):
             self.add_entry(HQ, account=RECEIVER, refund_top_up={"slices_back": [{"paying_lots": [paying]}]})
 
         self.assertEqual(self.call("trib.receivers_records", [BUYER]), f"{PAYING_LOT} 340 2")
+
+    def test_what_a_later_receiver_has_got_counts_for_the_buyer_too(self):
+        self.transfer(THIRD)
+        paying = {"lot": PAYING_LOT, "above_share": 300, "final_refunds": 1}
+
+        self.add_entry(HQ, account=THIRD, refund_top_up={"slices_back": [{"paying_lots": [paying]}]})
+
+        self.assertEqual(self.call("trib.receivers_records", [BUYER]), f"{PAYING_LOT} 300 1")
+
+    def test_the_buyer_s_refund_counts_once_and_only_for_the_last_receiver(self):
+        """A buyer who gets the package back has that refund among their own entries."""
+        self.refund(8000)
+        for later_receivers, counts in (([THIRD], [0, 0, 1]), ([THIRD, RECEIVER], [0, 1, 0]), ([BUYER], [0, 0, 0])):
+            with self.case(later_receivers):
+                self.transfer(*later_receivers)
+
+                self.assertEqual([len(self.call_rows("trib.givers_refunds", x)) for x in (BUYER, RECEIVER, THIRD)],
+                                 counts)
+
+    def test_each_refund_of_the_package_counts_once_against_its_tender_without_the_credit_lot_s_part(self):
+        self.transfer(THIRD)
+        self.refund(1000)
+        self.refund(200, RECEIVER)
+        self.refund(34, THIRD, from_credit=4)
+        self.refund(5000, lot=PAYING_LOT)
+
+        self.assertEqual([self.call("trib.tender_overpaid", PACKAGE, paid) for paid in (1229, 1230, 1231)], [1, 0, 0])
+
+    def test_each_exception_has_only_what_was_overpaid_since_the_earlier_ones(self):
+        seq = self.add_entry(A, effects=[{"lot": PAYING_LOT, "unit": 1, "principal": -79900}], top_up={})
+        lot = A << 42 | 1 << 32 | seq
+        self.transfer(lot=lot)
+
+        for amount in (100, 20, 3):
+            self.refund(amount, lot=lot)
+            self.call("trib.sweep_giver", BUYER)
+
+        self.assertEqual(self.rows("SELECT evidence->'amount' FROM trib.exception ORDER BY id"), [(100,), (20,), (3,)])

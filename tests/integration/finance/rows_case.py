@@ -9,6 +9,7 @@ import datetime
 import json
 import os
 import shutil
+import sys
 import unittest
 import uuid
 
@@ -16,7 +17,10 @@ import psycopg
 from psycopg import sql
 
 import wire
-from harness import POSTGRES, run_program, scratch_dir, template_cluster
+from harness import POSTGRES, TOP, run_program, scratch_dir, template_cluster
+
+sys.path.insert(0, f"{TOP}/common")
+import sql_header  # noqa: E402
 
 HQ, A, B, C = range(4)
 ACCOUNT, OTHER_ACCOUNT = uuid.UUID(int=1), uuid.UUID(int=2)
@@ -95,6 +99,13 @@ class RowsCase(unittest.TestCase):
         (value,), = self.call_rows(function, *arguments)
         return value
 
+    def statement_rows(self, path, name, *values):
+        """The rows of a named statement in a .sql file: as dictionaries if it declares its columns, else as tuples."""
+        statement, = (x for x in sql_header.SqlFile(f"{TOP}/{path}").statements if x.name == name)
+        text = sql_header.replace_unquoted(
+            r"\$(?P<no>\d+)", lambda m: literal(values[int(m["no"]) - 1]).as_string(self.db), statement.text)
+        return [dict(zip(statement.columns, row)) if statement.columns else row for row in self.db.execute(text)]
+
     def insert(self, table, **columns):
         self.rows(f"INSERT INTO {table} ({', '.join(columns)}) OVERRIDING SYSTEM VALUE VALUES ({{}})",
                   sql.SQL(", ").join(map(literal, columns.values())))
@@ -128,6 +139,10 @@ class RowsCase(unittest.TestCase):
 
     def quarantine(self, store, seq):
         self.insert("trib.quarantine", store=store, incarnation=1, seq=seq, reason="invalid")
+
+    def close_month(self, month):
+        self.insert("trib.period", month=month, closed_at=self.now, proposed_by="li", approved_by="wu", reason="")
+        self.call("trib.seal_period", month, self.call("trib.sum_period", month))
 
     def add_membership(self, **columns):
         """A has sold the 31 days of March 2027 for 2500."""

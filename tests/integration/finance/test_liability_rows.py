@@ -173,3 +173,12 @@ class Owed(RowsCase):
         self.hold(5, 1, expires=self.day(30), principal_expires=self.day(1095))
 
         self.assertEqual(pick(self.liability()["expiring"][0], "principal", "bonus"), (0, 1))
+
+    def test_the_chain_s_custody_has_the_deposits_and_guarantees_of_all_entities(self):
+        for issuer, entity, guaranteed in ((A, "A", 30), (B, "B", 70)):
+            self.post(issuer, "2020-03-31", PRINCIPAL, issuer, credit=1000)
+            self.set_custody("2020-03-31", entity, percent=20, deposited=150, guaranteed=guaranteed)
+
+        (report,), = self.statement_rows("hq/api/finance/liability_report.sql", "liability", {})
+
+        self.assertEqual(pick(report["custody"], "basis", "required", "deposited", "short"), (2000, 400, 400, 20))

@@ -222,3 +222,21 @@ class Shares(RowsCase):
             self.assertEqual(self.call("trib.period_state", MARCH[0]), state)
             for source in (f"trib.settlement_in('{MARCH[0]}')", "book.settlement"):
                 self.assert_row(source, principal=100)
+
+    def test_each_closed_month_has_only_its_own_debts(self):
+        debts = {"2027-02-01": 100, "2027-03-01": 20}
+        for month, fen in debts.items():
+            self.post(B, month, PRINCIPAL, A, debit=fen)
+            self.close_month(month)
+
+        for month, fen in debts.items():
+            self.assert_row(f"trib.settlement_in('{month}')", principal=fen)
+
+    def test_debts_within_a_legal_entity_do_not_count_for_the_entity(self):
+        self.rows("UPDATE trib.store SET entity = 'A' WHERE store = {}", B)
+        self.post(B, MARCH[0], PRINCIPAL, A, debit=100)
+        self.post(C, MARCH[0], PRINCIPAL, A, debit=20)
+
+        pooled = self.rows("SELECT party, owes, is_owed FROM trib.pooled_debts({}, true)", MARCH[0])
+
+        self.assertCountEqual(pooled, [("A", 20, 0), ("C", 0, 20)])
