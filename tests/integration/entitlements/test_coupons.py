@@ -456,7 +456,6 @@ class LyingHost(HostileCase):
         self.prove()
 
 
-@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class HostsCase(WantsCase):
     """The test plays the stores, and so chooses their programs and their entries."""
 

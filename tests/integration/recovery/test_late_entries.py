@@ -117,7 +117,6 @@ class Honest(IncarnationsCase):
 
 
 @pytest.mark.slow
-@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Lying(WantsCase):
     n_stores = 4
 

@@ -138,7 +138,7 @@ class Lost(BackupCase):
 
 
 @pytest.mark.extended
-@pytest.mark.without_refills("it alters the card's only holding")
+@pytest.mark.without_refills("the trial must report an altered holding that had the card's whole balance")
 class Watched(BackupCase):
 
     def test_a_receiver_that_hangs_is_left_out_until_it_has_caught_up(self):

@@ -129,7 +129,6 @@ class Clock:
 
 
 @unittest.skipUnless(glob.glob(FAKETIME), "libfaketime is not installed")
-@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class PatienceCase(Reported, WantsCase):
     """The tests move HQ's clock."""
 
@@ -158,6 +157,7 @@ class PatienceAtTheStart(PatienceCase):
 
 
 @pytest.mark.extended
+@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Patience(PatienceCase):
     def test_a_store_that_ignores_recalls_for_a_minute_is_named_and_asked_no_more(self):
         card = "60010001"

@@ -243,7 +243,6 @@ class Lies(WantsCase):
         self.prove()
 
 
-@pytest.mark.without_refills("its scripted hosts put value into the pool by hand")
 class Receipts(WantsCase):
     """Only one node at a time has a receipt, and only there it can be refunded."""
 
