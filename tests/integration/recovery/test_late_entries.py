@@ -116,6 +116,33 @@ class Honest(IncarnationsCase):
         self.assertIn(("store_without_host", self.code), findings(self.chain.hq()))
 
 
+@pytest.mark.extended
+class WithReserve(IncarnationsCase):
+    def test_le1_a_late_sale_takes_nothing_from_the_reserve_or_from_the_new_host_s_refill(self):
+        card = self.card(self.host, 60000)
+        self.chain.wait_at_rest()
+        self.wait_incarnations(("active", 40000))  # the rest is the reserve
+        self.cut(self.host)
+        self.sell(self.host, card, 25000)
+        self.sell(self.other, card, 9000)
+        self.chain.wait_at_rest(self.other)
+        new = self.replace("--release")
+        self.wait_incarnations(("ending", 0), ("active", 0))
+        self.chain.wait_at_rest(new, self.other)
+        self.sell(new, card, 6000)
+        self.chain.wait_at_rest(new, self.other)
+
+        self.chain.heal(self.host)
+        self.wait_incarnations(("ended", 0), ("active", 30000))
+        self.chain.wait_at_rest(new, self.other)
+
+        self.assertEqual(self.of_card(card), 45000)
+        self.sell(new, card, 45000)
+        self.chain.wait_at_rest(new, self.other)
+        self.assertEqual(self.of_card(card), 0)
+        self.prove("spent_twice", loss=25000)
+
+
 @pytest.mark.slow
 class Lying(WantsCase):
     n_stores = 4
