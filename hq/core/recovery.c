@@ -141,7 +141,7 @@ void recovery_unverify(struct recovery *m, enum recovery_state to, uint64_t now_
 	m->state = to;
 	m->override = m->timed_override = RECOVERY_OVERRIDE_NONE;
 	m->news_ms = now_ms;
-	m->catch_up_until_ms = 0;
+	m->catch_up_until_ms = m->n_given_up = 0;
 	m->n_changes++;
 	for (uint32_t i = 0; i < ingest_n_streams(m->ingest); i++) {
 		m->incarnations[i].is_unreported = books_of(m, i)->state != INCARNATION_ENDED;
@@ -182,7 +182,8 @@ void recovery_hold(struct recovery *m)
 }
 
 struct survey {
-	bool is_offline, is_lacking, is_behind, has_grants; /* of any incarnation */
+	bool is_offline, is_lacking, has_grants; /* of any incarnation */
+	uint64_t n_behind; /* reported entries that wait only to arrive */
 	uint32_t fence; /* an incarnation that has reached its fence */
 	uint32_t short_fence; /* one whose entries up to there nobody has */
 	uint32_t stuck_fence; /* one whose entries up to there wait */
@@ -199,7 +200,9 @@ static void survey_incarnation(const struct recovery *m, uint32_t i, struct surv
 
 	v->is_offline |= recovery_is_offline(m, i);
 	v->is_lacking |= l->is_lacking;
-	v->is_behind |= recovery_unbooked(m, i) > 0 && s->wait.why == WAIT_NONE;
+	if (s->wait.why == WAIT_NONE) /* a false claim must not overflow the sum */
+		v->n_behind += recovery_unbooked(m, i) < UINT32_MAX ? recovery_unbooked(m, i) :
+								      UINT32_MAX;
 	v->has_grants |= l->redo_seq != 0;
 	v->progress += (uint64_t)(s->wait.why == WAIT_HELD) - 2 * recovery_unbooked(m, i);
 	v->gathered += s->down_seq + ((uint64_t)l->is_lacking << 32);
@@ -294,9 +297,12 @@ static struct recovery_step continue_recovery(struct recovery *m, const struct s
 		ingest_try_again(m->ingest);
 		return step(RECOVERY_WAIT, 0);
 	}
-	if (now_ms < m->news_ms + RECOVERY_GRACE_MS || (v->is_behind && !is_still))
+	if (is_still && m->override == RECOVERY_OVERRIDE_GIVE_UP)
+		m->n_given_up = v->n_behind; /* so the next step does not wait for them again */
+	if (now_ms < m->news_ms + RECOVERY_GRACE_MS ||
+	    (v->n_behind > 0 && v->n_behind != m->n_given_up && !is_still))
 		return step(RECOVERY_WAIT, 0);
-	if ((v->is_offline || v->is_behind || v->is_lacking) &&
+	if ((v->is_offline || v->n_behind > 0 || v->is_lacking) &&
 	    m->override != RECOVERY_OVERRIDE_GIVE_UP)
 		return wait_for_others(m);
 	return force(m, v);
@@ -356,7 +362,7 @@ static void catch_up(struct recovery *m, const struct survey *v, uint64_t now_ms
 
 	if (!is_over && v->oldest != NONE && is_worth_a_try(m, &m->woken_at))
 		ingest_try_again(m->ingest);
-	else if (is_over || !v->is_behind)
+	else if (is_over || v->n_behind == 0)
 		m->catch_up_until_ms = 0;
 }
 

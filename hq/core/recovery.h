@@ -130,6 +130,7 @@ struct recovery {
 	uint64_t progress,
 		moved_ms; /* a number that changes when anything moves, and when it did */
 	uint64_t gathered, gathered_ms; /* the same for down messages that are announced or back */
+	uint64_t n_given_up; /* reported entries for which HQ has waited in vain after GIVE_UP */
 	uint64_t redone_at, woken_at, passed_at,
 		settled_at; /* the progress at the last try of each */
 	struct recovery_incarnation *incarnations; /* borrowed; one for each stream of ingest */

@@ -61,6 +61,7 @@ static void each_seed_that_has_found_a_bug_passes(void **state)
 		7454930175, /* nothing proved the restore, and an offline host had an opening */
 		8976385569, /* each booking renewed the wait for messages that nobody had */
 		9298240652, /* a branch's reversal reopened a receipt that the other had refunded */
+		13089074754, /* after a give-up, each step waited anew for entries that were gone */
 	};
 	(void)state;
 
