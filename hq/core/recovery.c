@@ -213,7 +213,8 @@ static void survey_incarnation(const struct recovery *m, uint32_t i, struct surv
 	if (s->wait.why > WAIT_HELD &&
 	    (v->oldest == NONE || s->wait.wall_ms < books_of(m, v->oldest)->wait.wall_ms))
 		v->oldest = i;
-	if (l->is_end_due && s->state == INCARNATION_ENDING && recovery_is_log_open(m, i))
+	if (l->is_end_due && s->state == INCARNATION_ENDING && fence == 0 &&
+	    recovery_is_log_open(m, i))
 		v->end = i;
 }
 

@@ -62,6 +62,7 @@ static void each_seed_that_has_found_a_bug_passes(void **state)
 		8976385569, /* each booking renewed the wait for messages that nobody had */
 		9298240652, /* a branch's reversal reopened a receipt that the other had refunded */
 		13089074754, /* after a give-up, each step waited anew for entries that were gone */
+		13089094545, /* failed attempts to end a revoked host's log counted as progress */
 	};
 	(void)state;
 
