@@ -551,9 +551,24 @@ CREATE OR REPLACE FUNCTION trib.next_to_repair(subject bigint, through bigint) R
 	WHERE e.id = subject
 $$;
 
--- Returns what an incarnation holds of an account, as numbers separated by spaces. The first is the points debt. Seven
--- follow for each lot: the lot, the principal and bonus of this holder, those of all holders, and the most principal
--- and bonus that the lot may have. The sums of a lot include all merged accounts.
+-- Returns whether a fenced incarnation may still pass points debt of the account on to `collector`, an active one.
+CREATE OR REPLACE FUNCTION trib.may_inherit_debt(collector integer, of uuid) RETURNS boolean LANGUAGE sql STABLE AS $$
+	SELECT trib.is_active(collector) IS TRUE AND EXISTS (
+		SELECT
+		FROM (
+			SELECT node FROM trib.points_debt WHERE account = of AND owed > 0
+			UNION
+			SELECT trib.holder_of(store, incarnation) FROM trib.unbooked WHERE account = of
+		) x
+		JOIN trib.store s ON s.store = trib.store_of(x.node)
+		WHERE coalesce(s.successor_store, s.store) = trib.store_of(collector) AND x.node <> collector
+	)
+$$;
+
+-- Returns what an incarnation holds of an account, as numbers separated by spaces. The first is the points debt, and
+-- the second is 1 if it may inherit more. Seven follow for each lot: the lot, the principal and bonus of this holder,
+-- those of all holders, and the most principal and bonus that the lot may have. The sums of a lot include all merged
+-- accounts.
 CREATE OR REPLACE FUNCTION trib.held_of(store integer, incarnation_no integer, account uuid)
 RETURNS text
 LANGUAGE sql STABLE AS $$
@@ -579,6 +594,7 @@ LANGUAGE sql STABLE AS $$
 			),
 			0
 		),
+		trib.may_inherit_debt(trib.holder_of($1, $2), $3)::integer,
 		string_agg(numbers, ' ' ORDER BY lot)
 	)
 	FROM (

@@ -68,6 +68,13 @@ static void write_off(struct ingest *g, struct ingest_repair *x, Trib__V1__Entry
 	size_t n = 0;
 
 	assert(r == 0); /* the arena is made for a whole group */
+	/* The host has collected that debt. If it arrived after the write-off, it would stay for ever. */
+	if (x->write_off->has_points_owed && x->books.may_inherit_debt) {
+		x->reason = "inconsistent";
+		x->detail =
+			"first repair and release what the store's earlier host has of this account";
+		return;
+	}
 	write_off_apply(x->write_off, e);
 	if (x->late != NULL)
 		set_verdict(out, e, late_pass(e, x->late->open_day, &g->now->arena));

@@ -24,6 +24,7 @@ struct write_off_books {
 	const struct write_off_lot *lots;
 	size_t n_lots;
 	int64_t points_owed;
+	bool may_inherit_debt; /* an earlier incarnation may still pass points debt on to this one */
 	bool is_receipt_refused; /* the receipt that the entry names cannot bear it */
 };
 

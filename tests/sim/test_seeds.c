@@ -63,6 +63,7 @@ static void each_seed_that_has_found_a_bug_passes(void **state)
 		9298240652, /* a branch's reversal reopened a receipt that the other had refunded */
 		13089074754, /* after a give-up, each step waited anew for entries that were gone */
 		13089094545, /* failed attempts to end a revoked host's log counted as progress */
+		13089096360, /* a collected points debt was written off, and then inherited */
 	};
 	(void)state;
 

@@ -44,6 +44,7 @@ static void read_books(const char *text, struct write_off_books *ret)
 
 	ret->lots = lots;
 	ret->points_owed = strtoll(text, &numbers, 10);
+	ret->may_inherit_debt = strtol(numbers, &numbers, 10) != 0;
 	while (*numbers != '\0' && ret->n_lots < room) {
 		struct write_off_lot *l = &lots[ret->n_lots++];
 		int64_t *pairs[] = { l->here, l->all, l->issued };

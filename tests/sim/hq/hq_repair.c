@@ -104,6 +104,14 @@ static void read_books(struct hq *h, const struct hq_op *op, struct write_off_bo
 	ret->lots = lots;
 	ret->n_lots = a->n_lots;
 	ret->points_owed = hq_debt_of(a, entry_holder(e))->owed;
+	for (uint32_t i = 0; i < h->t->n_streams && !hq_is_fenced(h, op->stream); i++) {
+		const struct stream_row *of = &h->t->streams[i];
+		size_t collector = h->t->successor_store_of[of->host->store];
+
+		if (i != op->stream && collector == h->t->streams[op->stream].host->store)
+			ret->may_inherit_debt |= of->n_quarantined[op->member] > 0 ||
+						 hq_debt_of(a, host_holder(of->host))->owed > 0;
+	}
 }
 
 static void note_write_off(struct hq *h, const Trib__V1__WriteOff *x, struct entry_row *row)
