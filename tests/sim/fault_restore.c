@@ -147,7 +147,9 @@ void fault_restore(struct world *w)
 	if (w->faults.n_restored++ == 0)
 		world_after(w, FAULT_AGAIN_MS, look_at_doctor, NULL, 0);
 	hq_die(w);
-	w->faults.has_restored_relays = has_relays;
+	/* If HQ has not finished asking since the relays' restore, they may still lack as much. */
+	w->faults.has_restored_relays = has_relays || (w->faults.has_restored_relays &&
+						       w->hq->t->saved.state == RECOVERY_ASKING);
 	w->faults.has_lost_note |= has_note_under_way(w);
 	oracle_restore(w);
 	for (size_t i = 0; i < WORLD_MAX_STORES; i++)
