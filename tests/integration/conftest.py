@@ -67,6 +67,17 @@ def pytest_addoption(parser):
     parser.addoption("--each-test", action="store_true", help="print a line for each test")
 
 
+def pytest_pycollect_makeitem(collector, name, obj):
+    """Refuses a test outside a TestCase, which would never run. A class that others inherit from is a mixin."""
+    if isinstance(obj, type):
+        is_stray = (not issubclass(obj, unittest.TestCase) and not type.__subclasses__(obj) and
+                    any(method.startswith("test_") for method in vars(obj)))
+    else:
+        is_stray = name.startswith("test_") and callable(obj)
+    if is_stray:
+        raise collector.CollectError(f"{name} would never run: tests are methods of a unittest.TestCase")
+
+
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config, items):
     """Keeps the tests of the set. The costliest classes start first, so that none of them runs alone at the end."""
@@ -102,7 +113,7 @@ def pytest_xdist_make_scheduler(config, log):
 def pytest_runtest_setup(item):
     """Passes the mark `without_refills` to the chains that this test, or its class's setup, will start."""
     mark = item.get_closest_marker("without_refills")
-    if mark and not any(mark.args):
+    if mark and not any(mark.args) and not mark.kwargs.get("reason"):
         pytest.fail("the mark without_refills needs a reason", pytrace=False)
     os.environ["TRIB_TEST_WITHOUT_REFILLS"] = "1" if mark else ""
 

@@ -108,6 +108,8 @@ def seeds(n=1, first=1):
     others. TRIB_TEST_SEED=7 is one seed, TRIB_TEST_SEEDS=7..50 a range, and TRIB_TEST_SEEDS=7.. n from 7 on."""
     chosen = os.environ.get("TRIB_TEST_SEED") or os.environ.get("TRIB_TEST_SEEDS") or f"{first}.."
     start, dots, end = chosen.partition("..")
+    if end and int(end) < int(start):
+        raise ValueError(f"the range {chosen} has no seed: write FIRST..LAST")
     return range(int(start), int(end) + 1 if end else int(start) + (n if dots else 1))
 
 

@@ -356,7 +356,7 @@ class Commands(unittest.TestCase):
             shutil.rmtree(home, ignore_errors=True)
 
 
-def test_of(path):
+def make_test(path):
     """A test that follows a page."""
     def test(self):
         self.follow(path)
@@ -365,4 +365,4 @@ def test_of(path):
 
 for _path in sorted(set(all_pages()) - PACKAGED - {FAILOVER}):
     _name = re.sub(r"\W", "_", os.path.basename(_path)[:-3]).lower()
-    setattr(Commands, f"test_{_name}", test_of(_path))
+    setattr(Commands, f"test_{_name}", make_test(_path))

@@ -1,6 +1,7 @@
 """run.py and conftest.py report every failure and leave no process. Each test runs a copy of them on a sample file."""
 
 import signal
+import subprocess
 import textwrap
 
 import pytest
@@ -209,3 +210,13 @@ class Runner(RunnerCase):
         self.assert_ends(running, 130, "0 passed, 1 failed")
         self.assertEqual([self.has(name) for name in ("cleaned", "class-cleaned", "started")], [True, True, False])
         self.assertFalse(self.is_daemon_running())
+
+    def test_a_test_outside_a_test_case_fails_the_run(self):
+        for stray in ("def test_plain(): pass", "class Plain:\n    def test_a(self): pass"):
+            self.write_sample("def test_passes(self): pass\n", stray, folder="stray")
+
+            done = subprocess.run([self.top / "tests/integration/run.py"], env=self.env, capture_output=True,
+                                  text=True, check=False)
+
+            self.assertEqual(done.returncode, 1)
+            self.assertIn("would never run", done.stdout)
