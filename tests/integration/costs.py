@@ -71,6 +71,8 @@ def record(results, all_tests):
                 recorded[name][mark] = n, seconds + setups[name] * (mark == first)
             elif old_n + n == existing[name][mark][0]:
                 recorded[name][mark] = old_n + n, old_seconds + seconds
+            elif n:
+                print(f"{name} is not recorded: run all its {mark} tests")
     write({name: line for name, line in recorded.items() if name in existing})
 
 

@@ -88,6 +88,7 @@ def choose(names):
     for path in glob.glob("**/test_*.py", root_dir=HERE, recursive=True):
         if paths.setdefault(stem(path), path) != path:
             sys.exit(f"run.py: {path} and {paths[stem(path)]} have the same name; rename one")
+    names = [name.replace(".py::", ".").replace("::", ".") for name in names]  # as pytest's summary has them
     names = [file for name in (stem(name.rstrip("/")) for name in names) for file in
              sorted(file for file, path in paths.items() if os.path.dirname(path) == name) or [name]]
     if all(name in paths for name in names):
