@@ -402,11 +402,13 @@ class Link(Api, unittest.TestCase):
         self.addCleanup(unauthenticated.close)
         unknown = base64.b32encode(b"?" * 20).decode()
         requests = [envelope(enroll=enroll(unknown)) for _ in range(50)]
-        for _ in range(6):  # HQ accepts 50 at a time, but not 300 in a row
+
+        def is_limited():  # HQ accepts 50 at a time, but after the first 200 only 50 a second
             for request in requests:
                 unauthenticated.send(request)
-            refused = [unauthenticated.expect("enroll_reply").refused for _ in requests]
-        self.assertIn("unavailable", refused)
+            return "unavailable" in [unauthenticated.expect("enroll_reply").refused for _ in requests]
+
+        self.assertTrue(any(is_limited() for _ in range(60)))
         self.assertEqual(ask(self.relay, unknown), "bad_code")
 
 
