@@ -225,6 +225,9 @@ static void refuse_with(struct agent *a, const struct agent_command *c,
 	    l->account->cards.old_system[0] != '\0')
 		code = CODE_IN_OLD_SYSTEM;
 	x = agent_refuse(out, c, code);
+	/* A store that has never heard from HQ stands alone, and knows all its cards. */
+	x->is_unconfirmed = code == CODE_UNKNOWN_CARD && a->down.accepted.seq > 0 &&
+			    !agent_want_is_answered(a, c);
 	if (is_elsewhere && w->holder[0] != '\0') /* the relay knows who in the region has it */
 		report_holder(a, w->holder, w, x);
 	else if (code == CODE_INSUFFICIENT_HERE && l->is_receipt_away)

@@ -108,6 +108,9 @@ struct agent_append *agent_append_entry(struct agent *a, const struct agent_comm
 struct agent_want *agent_want_find(struct agent *a, const struct agent_command *c);
 void agent_want_forget(struct agent *a, const struct agent_command *c);
 
+/* Whether HQ has answered the command's last want. False if HQ was not asked. */
+bool agent_want_is_answered(struct agent *a, const struct agent_command *c);
+
 /* Ask HQ for what the command lacks, if HQ can help. `code` is the command's verdict without it;
  * even with CODE_OK it may lack something (till_facts.need). True: ASK was added, and the command
  * waits. */

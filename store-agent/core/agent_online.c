@@ -67,12 +67,7 @@ static bool is_membership_by_gateway(const Trib__V1__Entry *e)
 
 bool agent_online_lacks_answer(struct agent *a, const struct agent_command *c)
 {
-	const struct agent_want *w = agent_want_find(a, c);
-
-	return c->is_for_online && c->verb == AGENT_VERB_SALE &&
-	       (w == NULL ||
-		(w->verdict != AGENT_VERDICT_ANSWERED && w->verdict != AGENT_VERDICT_SHORT &&
-		 w->verdict != AGENT_VERDICT_LIMIT && w->verdict != AGENT_VERDICT_UNKNOWN));
+	return c->is_for_online && c->verb == AGENT_VERB_SALE && !agent_want_is_answered(a, c);
 }
 
 static bool has_mandate(const struct agent_case *x, const Trib__V1__MembershipPlan *plan)

@@ -29,6 +29,15 @@ void agent_want_forget(struct agent *a, const struct agent_command *c)
 	a->wants.n--;
 }
 
+bool agent_want_is_answered(struct agent *a, const struct agent_command *c)
+{
+	const struct agent_want *w = agent_want_find(a, c);
+
+	return w != NULL &&
+	       (w->verdict == AGENT_VERDICT_ANSWERED || w->verdict == AGENT_VERDICT_SHORT ||
+		w->verdict == AGENT_VERDICT_LIMIT || w->verdict == AGENT_VERDICT_UNKNOWN);
+}
+
 /* A sale keeps its coupons while it waits for value, or two sales could take them from each other. */
 static bool is_needed(const struct agent_want *w, int32_t unit)
 {

@@ -125,8 +125,8 @@ void answer_explain_membership(enum membership_refusal why, json_t *error);
 /* The same for a quantity that seems to count pieces: explain its unit. */
 void answer_explain_qty(const struct agent_answer *x, json_t *error);
 
-/* For an order that lacks money or a receipt here: say in the refusal's message what to do, if the
- * code's own message would mislead. */
+/* For an order that lacks money, a receipt or its card here: say in the refusal's message what to do,
+ * if the code's own message would mislead. */
 void answer_explain_missing(const struct agent_answer *x, json_t *error);
 
 /* Sums of the entry's effects of one unit, signed. */

@@ -1,4 +1,4 @@
-/* Says in words what an order lacks in this store: money, or a receipt. Called by answer.c. */
+/* Says in words what an order lacks in this store: money, a receipt, or its card. Called by answer.c. */
 #include <stdio.h>
 #include <string.h>
 
@@ -63,6 +63,9 @@ void answer_explain_missing(const struct agent_answer *x, json_t *error)
 			error, "新主机还在从总部取回本店以前的订单，请确认网络正常后重试。",
 			"The new host is still getting this store's earlier orders from HQ. Make "
 			"sure that it is online, and try again.");
+	else if (x->is_unconfirmed)
+		set_message(error, "本店没有这张卡的记录，暂时无法向总部核实。",
+			    "This store does not know the card; HQ cannot be asked now.");
 	else if (x->held_store != NULL && x->detail.en != NULL &&
 		 strcmp(x->held_store, HOLDINGS_HQ) == 0)
 		set_message(

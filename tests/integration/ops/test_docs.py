@@ -116,7 +116,7 @@ class Languages(unittest.TestCase):
         for path, language in (("docs/guides/store.md", "en"), ("docs/guides/store.zh-CN.md", "zh")):
             with open(os.path.join(TOP, path), encoding="utf-8") as f:
                 quoted = re.findall(r"^\| ([^|]+[.。]) \|", f.read(), re.M)
-            self.assertEqual(len(quoted), 21)
+            self.assertEqual(len(quoted), 22)
             self.assertLessEqual(set(quoted), {message[language] for message in said})
 
     def test_engineers_commands_have_what_they_name(self):

@@ -205,14 +205,20 @@ class Holdings(unittest.TestCase):
             answer = self.sale("0104", card, 3000)  # a store that never saw it
             return answer.code == "insufficient_here" and answer
 
+        def top_up(card_no):
+            error = self.lane("0104").post("/v1/top-ups", {
+                "order_no": card.order_no(), "card_no": card_no, "paid": 1, "tender": "cash"}).error
+            return error["code"], error["message"]["en"]
+
         answer = wait_until(refused, 60, "the relay misses HQ, which")
         self.assertEqual(answer.error["held_elsewhere"], [{"store": HOME, "amount": 5000}])
-        self.assertEqual(self.lane("0104").post("/v1/top-ups", {
-            "order_no": card.order_no(), "card_no": card.no, "paid": 1, "tender": "cash"}).code,
-            "unknown_card")
+        self.assertEqual(top_up(card.no),
+                         ("unknown_card", "This store does not know the card; HQ cannot be asked now."))
         self.chain.heal(relay)
         wait_until(lambda: self.sale("0104", card, 3000).status == 201, 60,
                    "HQ is there again, which")
+        wait_until(lambda: top_up("nobody") == ("unknown_card", "There is no such card."), 60,
+                   "HQ confirms in time that a card does not exist, which")
 
     def test_H5_cut_from_each_other_each_spends_what_it_holds(self):
         card = self.card(10000, "flow")
