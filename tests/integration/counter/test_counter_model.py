@@ -33,6 +33,7 @@ RULES = {"name": "model", "account_types": [{"name": "default", "top_up_max": 50
 OTHER_TENDERS = ("cash", "cash", "cash", "wechat", "alipay", "bank_card", "other")
 # The model does not know what a card has, or where. It changes nothing after one of these refusals.
 LACKS = ("insufficient_here", "insufficient_balance", "points_short", "uses_short", "limit_exceeded")
+UNCONFIRMED = "This store does not know the card; HQ cannot be asked now."
 WEIGHTS = {"member_sale": 16, "walk_in_sale": 12, "top_up": 5, "package": 3, "use": 2, "membership": 2, "redemption": 4,
            "refund": 22, "payout": 5, "cancel": 14, "repeat": 6, "shift": 12, "stock": 12, "switch": 3}
 # Each must succeed in 0.2 % of the operations.
@@ -102,9 +103,22 @@ class RandomOperations(unittest.TestCase):
         status, _, answer = self.chain.till(lane.store, *call.replace(" ", " /v1/").split(), body, key, 60)
         return answer["error"]["code"] if status >= 400 else status, answer
 
+    def ask_for_visitor(self, *request):
+        """Like ask(), for another store's card. HQ may have just restarted, or need longer than these tills wait. The
+        cashier then tries again, but must never be told that the card does not exist."""
+        def answered():
+            status, answer = self.ask(*request)
+            if status == "unknown_card" and answer.get("error", answer)["message"]["en"] == UNCONFIRMED:
+                self.refused[status] += 1
+                return None
+            return status, answer
+
+        return wait_until(answered, 60, "HQ answers for another store's card, which")
+
     def send(self, lane, call, body, must=None, may=(), key=None):
         """The answer, or None after a refusal. The agent must refuse as `must`, if given, and may as one of `may`."""
-        status, answer = self.ask(lane, call, body, key)
+        is_visitor = any(body.get("card_no") in cards for store, cards in self.cards.items() if store != lane.store)
+        status, answer = (self.ask_for_visitor if is_visitor else self.ask)(lane, call, body, key)
         if status in (200, 201) and not must:
             self.requests.append((lane, call, body, key, answer.get("txn")))
             self.done.update(at_a_till=int(not lane.device), offline=int(lane.store in self.cut),
@@ -379,6 +393,7 @@ class RandomOperations(unittest.TestCase):
             self.pay_in("top_up", till, card, 80000)
             self.sell("member_sale", till, "sales", Order("sale", store, [["wechat", 90000]], card=card, is_over=True),
                       amount=90000)
+        self.chain.wait_booked()  # or HQ could not tell the other store about these cards
 
     def start(self, store):
         self.chain.start(self.chain.store(store))
