@@ -147,12 +147,16 @@ class Restore(ThreeRegions):
         card, second = self.pooled_card()
         dump = self.night()
         self.spend(second, card, 600)
+        for region in (1, 2):  # they would get the second notes of these decisions
+            chain.kill(chain.relay(region))
         self.hq("cards/block", card_no=card)
         self.hq("cards/unblock", card_no=card)
-        self.chain.wait_at_rest(self.c, second)
-        self.cut_region(3)
+        chain.wait_at_rest(self.c, second)
+        chain.cut(chain.relay(3), "reset")
 
         chain.restore(dump)
+        for region in (1, 2):
+            chain.start(chain.relay(region))
         self.assert_waits("other_database")
 
         self.hq("cards/block", 202, card_no=card)
