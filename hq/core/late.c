@@ -28,8 +28,10 @@ static bool is_receipt_gone(const Trib__V1__Entry *e, const struct late_facts *f
 		return true;
 	if (e->body_case == TRIB__V1__ENTRY__BODY_RECEIPT_HANDED_OVER)
 		return e->receipt_handed_over->refunded != refunded;
-	return e->body_case == TRIB__V1__ENTRY__BODY_REFUND &&
-	       refunded + e->refund->rest != f->receipt.amount;
+	/* A reversal undoes the receipt's last refund, so the other branch must have made no later one. */
+	if (e->body_case == TRIB__V1__ENTRY__BODY_REVERSAL)
+		refunded = f->receipt.refunded;
+	return entry_refund(e) != NULL && refunded + entry_refund(e)->rest != f->receipt.amount;
 }
 
 /* ---- bounds ---- */

@@ -65,6 +65,7 @@ static void each_seed_that_has_found_a_bug_passes(void **state)
 		13089094545, /* failed attempts to end a revoked host's log counted as progress */
 		13089096360, /* a collected points debt was written off, and then inherited */
 		13089099702, /* HQ's second restore made the oracle forget that of the relays */
+		20091949607, /* a branch undid a refund that was no longer the receipt's last */
 	};
 	(void)state;
 
