@@ -65,6 +65,8 @@ CREATE TABLE trib.card_redo (
 	old_key uuid,
 	receipt bigint[],              -- that it refunds, as trib.is_receipt_at_hq() takes it
 	refilled_lots bigint[],        -- that a refund puts value into; `lots` are those that it takes
+	sent_back bigint[],            -- the slices {lot, principal, bonus} that it books out to the old system
+	debt text,                     -- its `request`, if it moves points debt
 	is_urgent boolean NOT NULL,    -- it says which account, card or PIN is valid, and may overtake other entries
 	exception bigint               -- the `decision_lost` that reports it
 );

@@ -591,21 +591,22 @@ $$;
 
 -- The slices that the pool lacks after recovery, each with the holder to take it from. If a fenced incarnation holds
 -- some of that lot, the value had been released, or returned by an entry that is lost. Holder 0 means that nobody
--- holds it, so it was spent twice. An account is left out while a return in quarantine may still bring the value. A
--- row has at most 10^12 fen.
+-- holds it. Then it was swept twice, if the pool has it under `kin`, and otherwise spent twice. An account is left out
+-- while a return in quarantine may still bring the value. A row has at most 10^12 fen.
 CREATE OR REPLACE VIEW trib.pool_short AS
 	SELECT coalesce(s.node, 0) AS holder, 0 AS collector, p.account, p.lot, p.unit,
 		least(greatest(-p.principal, 0), s.principal, 1000000000000) AS principal,
-		least(greatest(-p.bonus, 0), s.bonus, 1000000000000) AS bonus
+		least(greatest(-p.bonus, 0), s.bonus, 1000000000000) AS bonus,
+		nullif(s.account, p.account) AS kin
 	FROM trib.holding p
 	LEFT JOIN LATERAL (
-		SELECT * FROM trib.holding s
-		WHERE s.account = p.account
+		SELECT account, node, greatest(principal, 0) AS principal, greatest(bonus, 0) AS bonus
+		FROM trib.holding s
+		WHERE s.account = ANY (trib.kin(p.account))
 			AND s.lot = p.lot
-			AND s.node <> 0
 			AND (p.principal < 0 AND s.principal > 0 OR p.bonus < 0 AND s.bonus > 0)
-			AND NOT trib.is_active(s.node)
-		ORDER BY s.node
+			AND (s.node = 0 OR s.account = p.account AND NOT trib.is_active(s.node))
+		ORDER BY s.node = 0, s.node, s.account
 		LIMIT 1
 	) s ON true
 	WHERE p.node = 0
@@ -622,7 +623,7 @@ CREATE OR REPLACE VIEW trib.stranded_debt AS
 		trib.holder_of(n.store, n.incarnation) AS collector,
 		d.account, 0 AS lot, 0 AS unit,
 		least(d.owed, 1000000000000) AS principal,
-		0 AS bonus
+		0 AS bonus, NULL::uuid AS kin
 	FROM trib.points_debt d
 	JOIN trib.store s ON s.store = trib.store_of(d.node)
 	JOIN trib.incarnation n
@@ -635,15 +636,20 @@ CREATE OR REPLACE VIEW trib.stranded_debt AS
 	JOIN trib.incarnation o ON o.store = s.store AND o.incarnation = (d.node >> 20) + 1 AND o.state <> 'active'
 	WHERE d.owed > 0;
 
--- Settles a row of trib.pool_short or trib.stranded_debt by a release. For holder 0 it writes the value off instead,
--- and opens the exception `granted_twice`. Raises TB002 if the pool no longer lacks that much, or what trib.release()
--- raises.
+-- Settles a row of trib.pool_short or trib.stranded_debt by a release, or by a move from `kin`. Otherwise it writes
+-- the value off, and opens the exception `granted_twice`. Raises TB002 if the pool no longer lacks that much, or what
+-- trib.release() raises.
 CREATE OR REPLACE FUNCTION trib.settle(
-	holder integer, collector integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint
+	holder integer, collector integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint, kin uuid
 )
 RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
+	IF kin IS NOT NULL THEN
+		PERFORM trib.add_to_pool(kin, kin, of_lot, -p, -b), trib.add_to_pool(of, kin, of_lot, p, b);
+		PERFORM trib.notify_holders(kin), trib.notify_holders(of);
+		RETURN;
+	END IF;
 	IF holder <> 0 THEN
 		PERFORM trib.release(holder, collector, of, of_lot, of_unit, p, b);
 		RETURN;

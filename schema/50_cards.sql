@@ -372,6 +372,7 @@ END
 $$;
 
 -- Queues recovered entries, a JSON array of rows of trib.card_redo. Each has two notes, and is queued only once.
+-- A move of points debt that HQ has made anew is left out.
 CREATE OR REPLACE FUNCTION trib.take_notes(entries jsonb) RETURNS void LANGUAGE sql AS $$
 	WITH entry AS (
 		SELECT DISTINCT * FROM jsonb_populate_recordset(NULL::trib.card_redo, entries)
@@ -379,6 +380,7 @@ CREATE OR REPLACE FUNCTION trib.take_notes(entries jsonb) RETURNS void LANGUAGE 
 		INSERT INTO trib.card_recovered SELECT sha256(bytes) FROM entry ON CONFLICT DO NOTHING RETURNING hash
 	)
 	INSERT INTO trib.card_redo SELECT * FROM entry WHERE sha256(bytes) IN (TABLE unseen)
+		AND NOT EXISTS (SELECT FROM trib.card_decision WHERE request = entry.debt AND action = 'debt')
 $$;
 
 -- The recovered entries about cards for which the books have all that they build on.
@@ -394,6 +396,17 @@ CREATE OR REPLACE VIEW trib.card_redo_bookable AS
 			WHERE NOT trib.are_kin(
 				coalesce(trib.membership_receiver(e.store, e.incarnation, e.seq), e.account), r.account
 			)
+		)
+		-- What goes to the old system cannot be taken back, and HQ may have sent it anew.
+		AND NOT EXISTS (
+			SELECT FROM generate_subscripts(r.sent_back, 1) n, LATERAL (
+				SELECT sum(h.principal) AS principal, sum(h.bonus) AS bonus
+				FROM trib.account a
+				JOIN trib.holding h USING (account)
+				WHERE account = r.account AND a.is_sent_back AND h.lot = r.sent_back[n][1]
+					AND (h.node = 0 OR NOT trib.is_active(h.node))
+			) s
+			WHERE (s.principal >= r.sent_back[n][2] AND s.bonus >= r.sent_back[n][3]) IS NOT TRUE
 		)
 		-- A purchase that was written off is booked even if the lots that paid are not.
 		AND NOT EXISTS (
@@ -931,7 +944,7 @@ BEGIN
 		IF NOT trib.add_to_pool(i.account, i.account, s[1], -s[2], -s[3]) AND i.is_again IS NOT TRUE THEN
 			PERFORM trib.refuse('the pool has less than was read');
 		END IF;
-		-- HQ has swept anew, after an operator gave this entry up. The recovery books the difference as a loss.
+		-- HQ has swept anew, after an operator gave this entry up. trib.settle() moves the difference back.
 		PERFORM trib.raise_lot(trib.root(h.account), h.lot, fen - coalesce(h.excess, 0))
 		FROM trib.holding h,
 			greatest(h.principal + s[2] - h.issued_principal, h.bonus + s[3] - h.issued_bonus) fen
@@ -966,6 +979,7 @@ END
 $$;
 
 -- Adds points debt that a store has returned to the account `into_account`, and notifies the store that collects it.
+-- Drops recovered entries that would move the same debt.
 CREATE OR REPLACE FUNCTION trib.move_debt(i trib.card_item) RETURNS void LANGUAGE sql AS $$
 	UPDATE trib.account
 	SET points_owed = points_owed + i.points
@@ -975,6 +989,8 @@ CREATE OR REPLACE FUNCTION trib.move_debt(i trib.card_item) RETURNS void LANGUAG
 	VALUES (i.into_account, i.holder, i.points, i.points)
 	ON CONFLICT (account, node) DO UPDATE
 	SET owed = d.owed + i.points, passed = d.passed + i.points;
+
+	SELECT trib.drop_redone(ARRAY(SELECT no FROM trib.card_redo WHERE account = i.account AND debt = i.request));
 
 	SELECT trib.notify_store(trib.store_of(i.holder), i.into_account)
 $$;

@@ -75,6 +75,9 @@ static inline void cards_set_id(protobuf_c_boolean *has, ProtobufCBinaryData *to
 
 json_t *cards_item_of(const Trib__V1__Entry *e);
 
+/* What the entry takes from the pool, as a new array of [lot, principal, bonus]. */
+json_t *cards_slices_of(const Trib__V1__Entry *e);
+
 /* The sale that the entry refunds or transfers, as trib.is_receipt_at_hq() takes it; or JSON's null. */
 json_t *cards_receipt_of(const Trib__V1__Entry *e);
 

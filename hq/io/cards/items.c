@@ -127,7 +127,7 @@ static void set_refund(json_t *item, const Trib__V1__Entry *e)
 				    returned_of(b), "points", (json_int_t)b->points_returned));
 }
 
-static void set_leaving(json_t *item, const Trib__V1__Entry *e)
+json_t *cards_slices_of(const Trib__V1__Entry *e)
 {
 	json_t *slices = json_array();
 
@@ -137,8 +137,13 @@ static void set_leaving(json_t *item, const Trib__V1__Entry *e)
 		sqljson_append(slices, json_pack("[I, I, I]", (json_int_t)s->lot,
 						 (json_int_t)-s->principal, (json_int_t)-s->bonus));
 	}
+	return slices;
+}
+
+static void set_leaving(json_t *item, const Trib__V1__Entry *e)
+{
 	sqljson_set(item, json_pack("{s:s, s:o}", "what", e->n_effects > 0 ? "sweep" : "debt",
-				    "slices", slices));
+				    "slices", cards_slices_of(e)));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ADJUSTED)
 		sqljson_set(item, json_pack("{s:s}", "what", "adjust"));
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND_TOP_UP)

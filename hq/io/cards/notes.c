@@ -164,6 +164,9 @@ static bool is_urgent(const Trib__V1__Entry *e)
 static void add_redo(ProtobufCBinaryData bytes, ProtobufCBinaryData old_key, json_t *redo)
 {
 	Trib__V1__Entry *e = xcheck(trib__v1__entry__unpack(NULL, bytes.len, bytes.data));
+	bool is_debt = e->body_case == TRIB__V1__ENTRY__BODY_MOVED && e->n_effects == 0;
+	json_t *sent_back = e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT ? cards_slices_of(e) :
+									       NULL;
 	json_t *lots = json_array();
 
 	if (transfer_of(e) != NULL && transfer_of(e)->has_lot)
@@ -173,13 +176,14 @@ static void add_redo(ProtobufCBinaryData bytes, ProtobufCBinaryData old_key, jso
 			sqljson_append(lots, json_integer(e->effects[i]->lot));
 	}
 	sqljson_append(redo,
-		       json_pack("{s:o, s:I, s:o, s:o, s:o, s:o, s:o, s:o, s:b}", "old_key",
-				 sqljson_uuid(old_key.len > 0 ? old_key.data : NULL), "no",
-				 (json_int_t)e->decision->no, "account",
+		       json_pack("{s:o, s:I, s:o, s:o, s:o, s:o, s:o, s:o, s:b, s:o*, s:s*}",
+				 "old_key", sqljson_uuid(old_key.len > 0 ? old_key.data : NULL),
+				 "no", (json_int_t)e->decision->no, "account",
 				 sqljson_uuid(e->account.data), "accounts", accounts_of(e), "lots",
 				 lots, "refilled_lots", refilled_lots_of(e), "receipt",
 				 cards_receipt_of(e), "bytes", sqljson_bytea(bytes.data, bytes.len),
-				 "is_urgent", is_urgent(e)));
+				 "is_urgent", is_urgent(e), "sent_back", sent_back, "debt",
+				 is_debt ? e->decision->request : NULL));
 	trib__v1__entry__free_unpacked(e, NULL);
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "common/core/ledger/items.h"
+#include "hq/io/cards/cards.h"
 #include "hq/io/recovery/recovery_private.h"
 #include "hq/io/recovery/recovery_settle.sql.h"
 
@@ -15,6 +16,7 @@ enum {
 	UNIT,
 	PRINCIPAL,
 	BONUS,
+	KIN,
 	N_COLUMNS
 };
 
@@ -37,7 +39,27 @@ static Trib__V1__LotTerms *terms_of(const PGresult *r, int row, Trib__V1__LotTer
 	return ret;
 }
 
-static int add_entry(struct own_entries *own, const PGresult *r, int row, uint8_t *account)
+/* Let the entry take its slice from the pool of `kin`. It needs no note: another recovery finds the same. */
+static int add_moved(struct own_entries *own, Trib__V1__Entry e, uint8_t *kin)
+{
+	Trib__V1__Decision d = TRIB__V1__DECISION__INIT;
+	Trib__V1__Moved moved = TRIB__V1__MOVED__INIT;
+	const char *why;
+
+	d.no = cards_next_decision_no(recovery_job.h);
+	d.at_ms = own->wall_ms;
+	moved.into = e.account;
+	e.account.data = kin;
+	e.effects[0]->principal *= -1;
+	e.effects[0]->bonus *= -1;
+	e.decision = &d;
+	e.body_case = TRIB__V1__ENTRY__BODY_MOVED;
+	e.moved = &moved;
+	return own_entries_post(own, &e, &why);
+}
+
+static int add_entry(struct own_entries *own, const PGresult *r, int row, uint8_t *account,
+		     uint8_t *kin)
 {
 	Trib__V1__SliceEffect slice = TRIB__V1__SLICE_EFFECT__INIT, *list = &slice;
 	Trib__V1__MadeGood made_good = TRIB__V1__MADE_GOOD__INIT;
@@ -56,6 +78,8 @@ static int add_entry(struct own_entries *own, const PGresult *r, int row, uint8_
 	e.account = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, account };
 	e.n_effects = slice.lot != 0;
 	e.effects = &list;
+	if (!pg_null(r, row, KIN))
+		return add_moved(own, e, kin);
 	if (holder == 0) {
 		slice.terms = terms_of(r, row, &terms);
 		e.body_case = TRIB__V1__ENTRY__BODY_MADE_GOOD;
@@ -87,14 +111,16 @@ static int fill(struct down_op *op)
 
 	own_entries_init(&own, recovery_job.h);
 	for (int row = 0; row < PQntuples(recovery_job.rows) && r == 0; row++) {
-		uint8_t account[ACCOUNT_ID_BYTES];
+		int kin_column = pg_null(recovery_job.rows, row, KIN) ? ACCOUNT : KIN;
+		uint8_t account[ACCOUNT_ID_BYTES], kin[ACCOUNT_ID_BYTES];
 
-		if (pg_uuid(recovery_job.rows, row, ACCOUNT, account) < 0)
-			abort(); /* the column is a uuid */
-		r = add_entry(&own, recovery_job.rows, row, account);
+		if (pg_uuid(recovery_job.rows, row, ACCOUNT, account) < 0 ||
+		    pg_uuid(recovery_job.rows, row, kin_column, kin) < 0)
+			abort(); /* the columns are uuids */
+		r = add_entry(&own, recovery_job.rows, row, account, kin);
 		for (int i = 0; i < N_COLUMNS; i++) {
-			if (i == ACCOUNT)
-				sqltext_item_uuid(&columns[i], account);
+			if (i == ACCOUNT || i == KIN)
+				sqltext_item_uuid(&columns[i], i == KIN ? kin : account);
 			else
 				sqltext_item_int(&columns[i], pg_int(recovery_job.rows, row, i));
 		}

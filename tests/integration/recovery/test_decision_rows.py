@@ -4,17 +4,17 @@ import json
 
 import pytest
 
-from rows_case import ACCOUNT, RowsCase
+from rows_case import ACCOUNT, HQ, NOON, OTHER_ACCOUNT, A, B, RowsCase
 
-LOST_LOT = 8
+LOST_LOT, LOT = 8, 9
 
 
 @pytest.mark.slow
 class Notes(RowsCase):
-    def take(self, *numbers, lots=(), is_urgent=False):
+    def take(self, *numbers, lots=(), is_urgent=False, **more):
         self.call("trib.take_notes", json.dumps([
             {"no": no, "account": ACCOUNT, "accounts": [ACCOUNT], "lots": lots, "bytes": str(no),
-             "is_urgent": is_urgent} for no in numbers], default=str))
+             "is_urgent": is_urgent, **more} for no in numbers], default=str))
 
     def book_ready(self):
         return sorted(no for no, in self.rows(
@@ -68,3 +68,47 @@ class Notes(RowsCase):
         self.call("trib.void_oldest_grant")
 
         self.assert_row("trib.card_work()", has_due=True)
+
+    def hold(self, account, node, principal):
+        self.insert("trib.holding", node=node, account=account, lot=LOT, unit=1, principal=principal, bonus=0,
+                    issuer=A, issued_at=NOON, issued_principal=500, issued_bonus=0)
+
+    def test_nothing_goes_to_the_old_system_again_that_has_left_the_pool(self):
+        self.rows("UPDATE trib.account SET is_sent_back = true")
+        self.rows("UPDATE trib.incarnation SET state = 'ended' WHERE store = {}", B)
+        self.take(1, sent_back=[[LOT, 100, 0]])
+        for holder, fen, booked in ((HQ, 100, [1]), (HQ, 99, []), (A, 100, []), (B, 100, [1])):
+            with self.case(holder, fen):
+                self.hold(ACCOUNT, holder, fen)
+
+                self.assertEqual(self.book_ready(), booked)
+
+    def test_points_debt_is_moved_once_whenever_its_note_comes(self):
+        self.take(1, debt="entry 1 7")
+        self.call("trib.apply_cards", json.dumps([
+            {"what": "debt", "no": 9, "at_ms": 0, "account": ACCOUNT, "into_account": OTHER_ACCOUNT, "points": 5,
+             "holder": A, "request": "entry 1 7"}], default=str))
+        self.take(2, debt="entry 1 7")
+        self.take(3, debt="entry 1 8")
+
+        self.assertEqual(self.rows("SELECT no FROM trib.card_redo"), [(3,)])
+
+    def test_what_was_swept_twice_moves_back_and_only_the_spent_rest_is_a_loss(self):
+        self.hold(ACCOUNT, HQ, -100)
+        self.hold(OTHER_ACCOUNT, HQ, 70)
+        self.assert_row("trib.pool_short", principal=100, kin=None)
+        self.rows("UPDATE trib.account SET merged_into = {} WHERE account = {}", OTHER_ACCOUNT, ACCOUNT)
+        self.assert_row("trib.pool_short", principal=70, kin=OTHER_ACCOUNT)
+
+        self.call("trib.settle", HQ, HQ, ACCOUNT, LOT, "1", 70, 0, OTHER_ACCOUNT)
+
+        self.assert_row("trib.pool_short", account=ACCOUNT, principal=30, kin=None)
+        self.assertEqual(self.exceptions(), [])
+
+    def test_a_sweep_of_released_value_stays(self):
+        self.rows("UPDATE trib.account SET merged_into = {} WHERE account = {}", OTHER_ACCOUNT, ACCOUNT)
+        self.rows("UPDATE trib.incarnation SET state = 'ended' WHERE store = {}", B)
+        for account, node, fen in ((ACCOUNT, HQ, -100), (ACCOUNT, B, 100), (OTHER_ACCOUNT, HQ, 100)):
+            self.hold(account, node, fen)
+
+        self.assert_row("trib.pool_short", holder=B, principal=100, kin=None)

@@ -221,16 +221,16 @@ class Restored(Cards, RestoreCase):
         """One entry has moved 100 that the backup has, and 200 that only region 2 knows. Returns their new account."""
         chain = self.chain
         chain.set_quota("refilled", 0)
-        gone, stays = self.booked_card(self.a, 1), self.booked_card(self.a, 1)
+        gone, self.stays = self.booked_card(self.a, 1), self.booked_card(self.a, 1)
         self.spend(self.a, gone, 1)
         self.top_up(self.b, gone, 100)
-        account, dump = self.account(stays), self.night()
+        account, self.dump = self.account(self.stays), self.night()
         self.top_up(self.c, gone, 200)
         wait_until(lambda: chain.sql("SELECT sum(principal) FROM trib.holding WHERE node = 0") == [["300"]])
-        self.manage(self.a, "merge", card_no=gone, into_card_no=stays)
+        self.manage(self.a, "merge", card_no=gone, into_card_no=self.stays)
         chain.wait_at_rest()
         chain.kill(chain.relay(2))
-        chain.restore(dump)
+        chain.restore(self.dump)
         self.resume_without_region_2()
         wait_until(lambda: not chain.sql("SELECT 1 FROM trib.card_due_ready"))
         return account
@@ -244,7 +244,7 @@ class Restored(Cards, RestoreCase):
         self.wait_balance(account, 301)
         self.prove("books_restored")
 
-    def test_the_chain_bears_a_second_sweep_if_a_region_returns_after_it_was_given_up(self):
+    def test_a_merged_balance_is_moved_once_if_a_region_returns_after_it_was_given_up(self):
         account = self.resume_without_half_of_a_sweep()
         self.chain.tribctl("books", "resume", "--give-up", "--reason", "region 2 has burnt down")
         wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'decision_lost'"))
@@ -253,5 +253,14 @@ class Restored(Cards, RestoreCase):
         self.chain.start(self.chain.relay(2))
         self.chain.wait_books(epoch=3)
 
-        self.wait_balance(account, 401)
-        self.prove("books_restored", "granted_twice", loss=100)
+        self.chain.wait_at_rest()
+        self.assertEqual(self.balance(account)[0], 301)
+        self.spend(self.d, self.stays, 301)
+        self.prove("books_restored")
+
+        self.chain.restore(self.dump)  # now the notes of all sweeps come back
+        self.chain.wait_books(epoch=4)
+
+        self.chain.wait_at_rest()
+        self.assertEqual(self.balance(account)[0], 0)
+        self.prove("books_restored", "audit_log_cut")
