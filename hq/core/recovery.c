@@ -324,6 +324,13 @@ static void apply_override(struct recovery *m, uint64_t now_ms)
 		m->incarnations[i].spooled_seq = m->incarnations[i].host_seq = 0;
 }
 
+bool recovery_needs_hosts(const struct recovery *m)
+{
+	return m->state == RECOVERY_ASKING ?
+		       !m->start.is_same_database || !m->start.has_last_message :
+		       recovery_is_restored(m);
+}
+
 enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned n_awaited)
 {
 	if (!m->start.is_same_database)
@@ -336,16 +343,17 @@ enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned
 						   RECOVERY_OBSTACLE_NONE;
 }
 
-/* Some host is always offline. If no relay reports lost messages, the books count as verified, and
- * only that host's down log stays closed. After a plain restart, the same goes for a whole region
- * (MD6). A relay that is linked must finish its report first. */
+/* Some host is always offline. After a plain restart, the books count as verified without it, and
+ * only its down log stays closed (MD13). The same goes for a whole region (MD6). A relay that is
+ * linked must finish its report first. */
 static struct recovery_step end_asking(struct recovery *m, const struct survey *v,
 				       unsigned n_awaited, uint64_t now_ms)
 {
 	bool is_plain_restart = !v->is_lacking &&
 				recovery_find_obstacle(m, n_awaited) == RECOVERY_OBSTACLE_NONE;
+	bool has_all_reports = n_awaited == 0 && !(v->is_offline && recovery_needs_hosts(m));
 
-	if (n_awaited == 0 || m->override != RECOVERY_OVERRIDE_NONE ||
+	if (has_all_reports || m->override != RECOVERY_OVERRIDE_NONE ||
 	    (is_plain_restart && m->start.has_skipped)) {
 		m->state = RECOVERY_VERIFIED;
 		m->moved_ms = now_ms;

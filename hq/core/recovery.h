@@ -57,7 +57,15 @@
  *       operator has given up on it. That relay may have lost messages that it never delivered.
  *       The new relay cannot report them, so HQ would break MD2.
  *  MD12 No store returns to a relay that may have an abandoned branch of its down log. That relay
- *       would refuse HQ's messages, and could deliver grants that the books lack. */
+ *       would refuse HQ's messages, and could deliver grants that the books lack.
+ *  MD13 If the database may be an older one, HQ also waits for each active host for which its relay
+ *       cannot answer, until an operator confirms. The relays may have been restored too, and then
+ *       only that host knows what it was granted.
+ *  MD14 Of two branches of a down log, HQ recovers the host's. Without the host, it takes the one
+ *       that it has signed later, and so first waits for all relays or a confirmation. Otherwise a
+ *       second restore could revive an abandoned branch, and lose the grants of the other.
+ *  MD15 HQ also waits for the nodes that were enrolled after the backup. Its data folder has their
+ *       certificates. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -186,6 +194,9 @@ void recovery_hold_stream(struct recovery *m, uint32_t stream);
  * number of relays that have not reported yet. A step must have ended before the next call. If
  * it changed the books or failed, raise n_changes. */
 struct recovery_step recovery_next(struct recovery *m, unsigned n_awaited, uint64_t now_ms);
+
+/* True if the books cannot be verified while a host is offline (MD4, MD13). */
+bool recovery_needs_hosts(const struct recovery *m);
 
 /* What keeps HQ in ASKING while n_awaited relays have not reported. If several obstacles apply,
  * returns the first of them. */

@@ -29,7 +29,6 @@ struct faults {
 	/* the latter: an operator has overridden the wait for recovery */
 	bool has_backup, has_gone_on;
 	bool has_restored_relays; /* at the last restore of HQ */
-	bool has_missed_restore; /* then only offline hosts knew of it, and HQ has continued */
 	bool has_pruning; /* HQ reports verified backups */
 	bool has_lost_note; /* HQ was restored before a coupon's note had reached its host */
 	size_t n_incarnations_backed_up, n_restored;

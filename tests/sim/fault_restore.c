@@ -34,7 +34,7 @@ bool fault_may_lose(const struct world *w)
 		has_lost_host |= w->hosts[i]->is_given_up;
 	return w->faults.n_restored > 0 &&
 	       (has_lost_host || w->faults.has_lost_note || w->faults.has_gone_on ||
-		w->faults.has_unverified_starts || w->faults.has_missed_restore);
+		w->faults.has_unverified_starts);
 }
 
 /* ---- the operator ---- */

@@ -203,7 +203,8 @@ static void check_awaited(const struct hqd *h, json_t *f)
 	unsigned n_awaited = relays_count_awaited(h);
 	const char *obstacle = obstacles[recovery_find_obstacle(m, n_awaited)];
 
-	if (m->state == RECOVERY_ASKING && n_awaited > 0 && obstacle != NULL)
+	if (m->state == RECOVERY_ASKING && (n_awaited > 0 || recovery_needs_hosts(m)) &&
+	    obstacle != NULL)
 		doctor_add(f, DOCTOR_PROBLEM, "database", obstacle, "{s:i, s:i}", "unreported",
 			   (int)n_awaited, "regions", (int)m->start.n_relays);
 	for (const struct hq_region *r = h->relays; r != NULL; r = r->next) {
@@ -267,7 +268,7 @@ static void check_restored(const struct hqd *h, json_t *f)
 	check_awaited(h, f);
 	check_missing(h, f);
 	add_stores(f, true, "store_restored", &lacking);
-	add_stores(f, recovery_is_restored(m), "store_unreported", &unreported);
+	add_stores(f, recovery_needs_hosts(m), "store_unreported", &unreported);
 	add_stores(f, true, "store_waits", &waiting);
 }
 

@@ -200,7 +200,7 @@ static void on_skipped(void)
 
 static const struct recovery_job_task skip = { .fill = fill_skip, .committed = on_skipped };
 
-/* Log that HQ continues without some relays, or why it waits for them. */
+/* Log that HQ continues without some relays, or why it waits for relays or hosts. */
 static void log_asking(const struct recovery *m, unsigned n_awaited)
 {
 	static const char *const names[] = {
@@ -211,7 +211,8 @@ static void log_asking(const struct recovery *m, unsigned n_awaited)
 	};
 	enum recovery_obstacle obstacle = recovery_find_obstacle(m, n_awaited);
 
-	if (m->is_gathering || n_awaited == 0 || m->override != RECOVERY_OVERRIDE_NONE)
+	if (m->is_gathering || (n_awaited == 0 && m->state == RECOVERY_VERIFIED) ||
+	    m->override != RECOVERY_OVERRIDE_NONE)
 		return;
 	if (m->state == RECOVERY_VERIFIED)
 		log_event(LOG_LEVEL_NOTICE, "books_continued", "unreported=%u relays=%u", n_awaited,

@@ -211,11 +211,6 @@ static struct recovery_step next_step(struct hq *h)
 	}
 	step = recovery_next(h->recovery, h->awaited != 0, h->w->now_ms);
 	mutant_impatience(h);
-	for (uint32_t i = 0; i < h->t->n_streams && was_asking && recovery_may_decide(h->recovery);
-	     i++)
-		h->w->faults.has_missed_restore |=
-			h->w->faults.has_restored_relays && recovery_is_offline(h->recovery, i) &&
-			h->t->streams[i].host->t->n_down > h->t->streams[i].t->n_down;
 	for (uint32_t i = 0; i < h->t->n_streams && was_asking; i++) {
 		if (h->recovery->state == RECOVERY_VERIFIED && h->w->faults.has_restored_relays)
 			hq_unverify_lost(h, i);
