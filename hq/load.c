@@ -10,6 +10,7 @@
 #include "common/io/link/envelope.h"
 #include "common/io/log.h"
 #include "common/io/time_zone.h"
+#include "hq/io/certificate_file.h"
 #include "hq/io/approvals/approval_copy.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/rule_rows.h"
@@ -148,7 +149,8 @@ static int load_regions(struct hqd *h, const PGresult *r)
 		int32_t number = atoi(PQgetvalue(r, i, REGIONS_REGION));
 		struct hq_region *region = streams_find_region_slot(h, number);
 		const char *state = PQgetvalue(r, i, REGIONS_STATE);
-		uint8_t sign_key[32], curve_key[32];
+		uint8_t sign_key[32], curve_key[32], *certificate;
+		size_t len;
 		bool has_keys = get_bytes(r, i, REGIONS_SIGN_KEY, sign_key, 32) &&
 				get_bytes(r, i, REGIONS_CURVE_KEY, curve_key, 32);
 
@@ -166,6 +168,11 @@ static int load_regions(struct hqd *h, const PGresult *r)
 			return ERR_INVALID;
 		if (region->is_enrolled)
 			streams_set_relay(h, region, sign_key, curve_key);
+		if (region->is_enrolled &&
+		    pg_bytes_dup(r, i, REGIONS_CERTIFICATE, &certificate, &len) == 0) {
+			certificate_file_add(h, certificate, len);
+			free(certificate);
+		}
 		if (region->is_up)
 			continue; /* what the relay said itself is newer */
 		snprintf(region->listen_endpoint, sizeof(region->listen_endpoint), "%s",
@@ -272,6 +279,7 @@ static int load_stream(struct hqd *h, const PGresult *r, int i)
 	if (!get_bytes(r, i, STREAMS_CURVE_KEY, row.curve_key, 32) ||
 	    load_certificate(r, i, &row) < 0)
 		return ERR_INVALID;
+	certificate_file_add(h, row.certificate, row.certificate_len);
 	snprintf(row.code, sizeof(row.code), "%s", PQgetvalue(r, i, STREAMS_CODE));
 	snprintf(row.software, sizeof(row.software), "%s", PQgetvalue(r, i, STREAMS_SOFTWARE));
 	row.down_applied = get_u64(r, i, STREAMS_DOWN_APPLIED);

@@ -66,15 +66,15 @@ SELECT chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, firs
 FROM trib.chain
 
 -- name: regions
--- columns: region, state, sign_key, curve_key, listen_endpoint, enroll_endpoint, software
+-- columns: region, state, sign_key, curve_key, listen_endpoint, enroll_endpoint, software, certificate
 -- The regions, and the keys of their replaced relays. Those with a relay come first, in case there are too many.
 SELECT *
 FROM (
 	SELECT region, state, sign_key, curve_key, coalesce(listen_endpoint, '') AS listen_endpoint,
-		coalesce(enroll_endpoint, '') AS enroll_endpoint, coalesce(software, '') AS software
+		coalesce(enroll_endpoint, '') AS enroll_endpoint, coalesce(software, '') AS software, certificate
 	FROM trib.region
 	UNION ALL
-	SELECT region, 'replaced', sign_key, curve_key, '', '', ''
+	SELECT region, 'replaced', sign_key, curve_key, '', '', '', NULL
 	FROM trib.replaced_relay
 ) r
 ORDER BY sign_key IS NULL, region, state

@@ -285,6 +285,7 @@ hq_sources = hq_book_statements + hq_totp + files(
   'io/reports/report_step.c',
   'io/reports/report_sums.c',
   'io/rule_sets.c',
+  'io/certificate_file.c',
   'io/last_message.c',
   'io/sealing.c',
   'io/streams.c',

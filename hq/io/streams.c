@@ -281,7 +281,10 @@ void streams_set_relay(struct hqd *h, struct hq_region *r, const uint8_t sign_ke
 	const struct hq_region old = *r;
 
 	set_keys(h, r, sign_key, curve_key);
-	if (old.user_id[0] == '\0' || strcmp(old.user_id, r->user_id) == 0)
+	if (strcmp(old.user_id, r->user_id) == 0)
+		return;
+	r->is_awaited |= !streams_may_decide(h); /* its certificate has come back (MD15) */
+	if (old.user_id[0] == '\0')
 		return;
 	r->is_up = false; /* if the old one is linked, it is asked to say hello again */
 	r->connection = 0;

@@ -5,6 +5,7 @@
 
 #include "common/io/fault.h"
 #include "common/io/log.h"
+#include "hq/io/certificate_file.h"
 #include "hq/io/clock.h"
 #include "hq/io/db/exception.h"
 #include "hq/io/down/rules.h"
@@ -404,6 +405,9 @@ void recovery_job_wake(void)
 
 void recovery_job_start(struct hqd *h)
 {
+	/* Each call adds at most one incarnation to a store, and the books are then opened again. */
+	if (h->recovery->state != RECOVERY_VERIFIED)
+		certificate_file_find_lost(h, recovery_job_on_certificate);
 	recovery_job.n_open = 0;
 	look(h);
 	recovery_job_wake();

@@ -8,6 +8,7 @@
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "common/io/xalloc.h"
+#include "hq/io/certificate_file.h"
 #include "hq/io/clock.h"
 #include "hq/io/down/down.h"
 #include "hq/io/down/rules.h"
@@ -380,6 +381,8 @@ static void on_done(struct book_op *op, int err, const char *message)
 	struct enroll_op *e = op->ctx;
 	struct log_value v;
 
+	if (err == 0)
+		certificate_file_add(e->h, e->certificate, e->certificate_len);
 	if (err == 0 && e->subject->node > 0)
 		store_enrolled(e);
 	else if (err == 0)

@@ -14,8 +14,11 @@
 
 void relays_await(struct hqd *h)
 {
+	/* A relay without an endpoint has never linked, unless a restore has lost that. */
 	for (struct hq_region *r = h->relays; r != NULL; r = r->next)
-		r->is_awaited = !streams_may_decide(h) && r->listen_endpoint[0] != '\0';
+		r->is_awaited = !streams_may_decide(h) && (r->listen_endpoint[0] != '\0' ||
+							   (recovery_is_restored(h->recovery) &&
+							    r->is_enrolled && !r->is_replaced));
 	for (uint32_t i = 0; i < h->n_streams; i++) {
 		struct hq_region *r = streams_find_region(h, h->streams[i]->region);
 

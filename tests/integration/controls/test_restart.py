@@ -210,6 +210,7 @@ class Restore(ThreeRegions):
         self.cut_region(3)
         chain.kill(chain.relay(1))
         chain.kill(chain.relay(2))
+        pathlib.Path(chain.hq()["data"], "certificates").unlink()  # as in an older data folder
         chain.restore(dump)
 
         self.assertEqual(self.hq("stores/0301/revoke", 202, yes=True)["incarnation"], 1)

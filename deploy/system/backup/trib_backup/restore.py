@@ -220,6 +220,12 @@ def end_approvals(hq):
         hq.write("approvals", json.dumps({**json.loads(hq.read("approvals")), "permits": {}, "approved": {}}))
 
 
+def forget_hosts(hq, certificates):
+    """The books cannot fence a lost host that is newer than the dump, so HQ must not wait for it."""
+    if (hq.data_dir / "certificates").exists():
+        hq.write("certificates", "\n".join(c for c in hq.read("certificates").split() if c not in certificates))
+
+
 def restore_files(target, record):
     manifest = record["manifest"]
     say("restoring keys and settings", "正在恢复密钥和配置")
@@ -238,6 +244,7 @@ def restore_files(target, record):
     end_approvals(services.find_hq())
     record["certificates"] = {s.unit: s.certificate() for s in services.find_all()
                               if s.kind == "store" and s.is_enrolled()}
+    forget_hosts(services.find_hq(), record["certificates"].values())
     os.sync()
     systemctl("daemon-reload")
 

@@ -32,7 +32,7 @@ LEFT_OUT = ("journal.*", "spool.db*", "proof.db*", "ballast", "lock", "endpoints
             ".*.new")
 
 # A restore must not undo what these files of the data folders record, so each change of them is saved at once.
-URGENT = ("users", "opt-outs", "revoked", "approvals", "payments")
+URGENT = ("users", "opt-outs", "revoked", "approvals", "payments", "certificates")
 
 FACTS_SQL = """
 SELECT json_build_object('at', trib.rfc3339(now()), 'bytes', pg_database_size(current_database()),

@@ -1,0 +1,87 @@
+"""Shows that HQ waits after a restore if only an offline node knows what it has granted (MD13, MD15)."""
+
+import pathlib
+
+import pytest
+
+from harness import wait_until
+from incarnations_case import REASON
+from restore_case import RestoreCase
+
+
+@pytest.mark.slow
+class OfflineWitness(RestoreCase):
+    """When the backup is made, the pool has all 1000 of a card."""
+
+    def setUp(self):
+        super().setUp()
+        self.chain.set_quota("refilled", 0)
+        self.pooled = self.card(self.a, 1)
+        self.spend(self.a, self.pooled, 1)
+        self.chain.wait_at_rest()
+        self.top_up(self.b, self.pooled, 1000)
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.holding WHERE node = 0 AND principal = 1000"))
+        self.chain.wait_at_rest()
+        self.dump = self.night()
+
+    def assert_waits_for(self, code):
+        wait_until(lambda: self.finds("store_unreported")["store_unreported"]["names"] == code)
+        sale = {"order_no": "twice", "card_no": self.pooled, "amount": 1000}
+        self.assertNotEqual(self.ask(self.a, "POST", "sales", sale)[0], 201)
+
+    def check_spent_once(self, *exceptions):
+        self.chain.wait_books()
+        self.spend(self.a, self.pooled, 400)
+        self.prove("books_restored", *exceptions)
+        self.assertEqual(self.of_card(self.pooled), 0)
+
+    def restore_with_relays(self):
+        """Only store 0201 has heard from HQ since the backup. It has spent 600, and is off."""
+        chain, others = self.chain, (self.a, self.b, self.d)
+        for region in (1, 2):
+            chain.save_relay(region)
+        for host in others:
+            chain.kill(host)
+        self.spend(self.c, self.pooled, 600)
+        for node in (self.c, chain.hq()):
+            chain.kill(node)
+        for region in (1, 2):
+            chain.restore_relay(region)
+        chain.load(self.dump)
+        for node in (*others, chain.hq()):
+            chain.start(node)
+        wait_until(lambda: "why=other_database unreported=0" in pathlib.Path(chain.log("hq")).read_text("utf-8"))
+        self.assert_waits_for("0201")
+
+    def test_hq_waits_for_a_host_if_the_relays_were_restored_too(self):
+        self.restore_with_relays()
+
+        self.chain.start(self.c)
+
+        self.check_spent_once()
+
+    @pytest.mark.extended
+    def test_an_operator_can_continue_without_the_host(self):
+        self.restore_with_relays()
+
+        self.chain.tribctl("books", "resume", *REASON)
+
+        self.spend(self.a, self.pooled, 400)
+
+    def test_hq_waits_for_a_region_that_is_newer_than_the_backup(self):
+        chain = self.chain
+        with pathlib.Path(chain.hq()["data"], "certificates").open("a") as file:
+            file.write("\n0a7")  # as a crash leaves it
+        chain.add_region(3)
+        new = chain.add_store("0301", 3)
+        self.spend(new, self.pooled, 600)
+        for node in (new, chain.relay(3)):
+            chain.kill(node)
+
+        chain.restore(self.dump)
+        self.assert_waits_for("0301")
+        self.assertEqual(self.finds("region_awaited")["region_awaited"]["region"], 3)
+        for node in (chain.relay(3), new):
+            chain.start(node)
+
+        self.check_spent_once("audit_log_cut")
