@@ -210,7 +210,8 @@ static int on_welcome(struct agent *a, const struct agent_event *ev, struct agen
 	hear_steady(a, ev);
 	agent_clock_welcome(&a->clock, ev->welcome.clock_ms, ev->clock_check, ev->now_ms);
 	agent_clock_judge(&a->clock, ev->wall_ms, ev->now_ms);
-	a->is_degraded = a->down.is_forked; /* judged anew with each link */
+	/* Judged anew with each link: only the last relay may have had another branch of the down log. */
+	a->is_degraded = a->down.is_forked = false;
 	fits = judge_booked(a, &ev->welcome.booked, out);
 	if (!judge_relayed(a, &ev->welcome.relayed, out))
 		fits = false;

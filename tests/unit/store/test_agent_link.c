@@ -520,6 +520,10 @@ static void another_down_log_is_a_fork_and_stops_it(void **state)
 	ev = down_event(&d, &s->agent->down.durable, "two");
 	assert_int_equal(fixture_step(s, &ev), 0);
 	assert_null(fixture_effect(s, AGENT_DO_DOWN_PERSIST));
+
+	fixture_go_online(s); /* perhaps with another relay */
+	assert_int_equal(fixture_step(s, &ev), 0);
+	assert_non_null(fixture_effect(s, AGENT_DO_DOWN_PERSIST));
 }
 
 static void a_down_message_that_failed_is_taken_again(void **state)
