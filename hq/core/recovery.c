@@ -1,6 +1,7 @@
 #include "hq/core/recovery.h"
 
 #include <assert.h>
+#include <string.h>
 
 #define NONE UINT32_MAX
 #define SLICES_AHEAD 64u /* all stores share the capacity for slices in transit */
@@ -38,6 +39,11 @@ static bool is_too_early(const struct recovery *m, uint32_t stream)
 
 	return before != 0 && (books_of(m, before - 1)->state == INCARNATION_ACTIVE ||
 			       m->incarnations[before - 1].redo_seq != 0);
+}
+
+static bool has_offer(const struct recovery *m, uint32_t stream)
+{
+	return m->incarnations[stream].offer_seq == books_of(m, stream)->down_seq + 1;
 }
 
 bool recovery_is_log_open(const struct recovery *m, uint32_t stream)
@@ -127,10 +133,67 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 	    recovery_unbooked(m, stream) > 0)
 		l->is_unreported = true;
 	l->host_seq = t->host_seq;
-	if (t->down_seq > books_of(m, stream)->down_seq)
+	if (t->down_seq > books_of(m, stream)->down_seq || has_offer(m, stream))
 		l->is_unreported = true;
 	else if (t->is_complete || is_over)
 		l->is_unreported = false;
+}
+
+/* ---- lost messages (MD14) ---- */
+
+/* The wall_ms of a DownMessage that HQ has packed. It follows three other numbers, each with a tag. */
+static uint64_t time_of(ProtobufCBinaryData message)
+{
+	unsigned n_varints = 0, shift = 0;
+	uint64_t ms = 0;
+
+	for (size_t i = 0; i < message.len && n_varints < 8 && shift < 64; i++) {
+		if (n_varints == 7) {
+			ms |= (uint64_t)(message.data[i] & 0x7f) << shift;
+			shift += 7;
+		}
+		n_varints += message.data[i] < 0x80;
+	}
+	return ms;
+}
+
+/* If one begins with the other, the shorter one is better: the branches may part after its end. */
+static bool is_better(struct recovery_offer offer, struct recovery_offer kept)
+{
+	for (size_t i = 0; i < offer.n && i < kept.n; i++) {
+		ProtobufCBinaryData a = offer.items[i], b = kept.items[i];
+
+		if (a.len != b.len || memcmp(a.data, b.data, a.len) != 0)
+			return time_of(a) > time_of(b);
+	}
+	return offer.n < kept.n;
+}
+
+bool recovery_on_offer(struct recovery *m, uint32_t stream, struct recovery_offer kept,
+		       struct recovery_offer offer, bool is_of_host, uint64_t now_ms)
+{
+	struct recovery_incarnation *l = &m->incarnations[stream];
+
+	if (!has_offer(m, stream))
+		l->offer_ms = now_ms;
+	else if (l->is_offer_of_host || !(is_of_host || is_better(offer, kept)))
+		return false;
+	l->offer_seq = books_of(m, stream)->down_seq + 1;
+	l->is_offer_of_host = is_of_host;
+	l->is_unreported = true;
+	return true;
+}
+
+bool recovery_may_append(const struct recovery *m, uint32_t stream, bool is_answer_due,
+			 unsigned n_awaited, uint64_t now_ms)
+{
+	const struct recovery_incarnation *l = &m->incarnations[stream];
+
+	if (!has_offer(m, stream) || l->is_offer_of_host)
+		return has_offer(m, stream);
+	if (m->override != RECOVERY_OVERRIDE_NONE)
+		return !is_answer_due || now_ms >= l->offer_ms + RECOVERY_GRACE_MS;
+	return !is_answer_due && n_awaited == 0 && now_ms >= m->news_ms + RECOVERY_GRACE_MS;
 }
 
 /* ---- all incarnations ---- */
@@ -160,7 +223,7 @@ void recovery_hold_stream(struct recovery *m, uint32_t stream)
 				    .is_patient = m->state != RECOVERY_VERIFIED ||
 						  m->catch_up_until_ms != 0 };
 
-	if (l->is_revocation_stored && !recovery_is_restored(m))
+	if ((l->is_revocation_stored && !recovery_is_restored(m)) || has_offer(m, stream))
 		hold.seq = 1;
 	if (hold.down_seq == 0 && l->is_unreported)
 		hold.down_seq = books_of(m, stream)->down_seq + 1;
@@ -182,7 +245,7 @@ void recovery_hold(struct recovery *m)
 }
 
 struct survey {
-	bool is_offline, is_lacking, has_grants; /* of any incarnation */
+	bool is_offline, is_lacking, has_offer, has_grants; /* of any incarnation */
 	uint64_t n_behind; /* reported entries that wait only to arrive */
 	uint32_t fence; /* an incarnation that has reached its fence */
 	uint32_t short_fence; /* one whose entries up to there nobody has */
@@ -200,6 +263,7 @@ static void survey_incarnation(const struct recovery *m, uint32_t i, struct surv
 
 	v->is_offline |= recovery_is_offline(m, i);
 	v->is_lacking |= l->is_lacking;
+	v->has_offer |= has_offer(m, i);
 	if (s->wait.why == WAIT_NONE) /* a false claim must not overflow the sum */
 		v->n_behind += recovery_unbooked(m, i) < UINT32_MAX ? recovery_unbooked(m, i) :
 								      UINT32_MAX;
@@ -290,7 +354,8 @@ static struct recovery_step continue_recovery(struct recovery *m, const struct s
 {
 	bool is_still = now_ms >= m->moved_ms + RECOVERY_GRACE_MS;
 
-	if (v->fence != NONE)
+	/* A batch that waits may have the note that says where a revoked journal ends (MD3). */
+	if (v->fence != NONE && !(v->has_offer && m->incarnations[v->fence].revoked_seq != 0))
 		return step(RECOVERY_DO_FENCE, v->fence);
 	if (v->has_grants && is_worth_a_try(m, &m->redone_at))
 		return step(RECOVERY_DO_REDO, 0);
@@ -300,7 +365,7 @@ static struct recovery_step continue_recovery(struct recovery *m, const struct s
 	}
 	if (is_still && m->override == RECOVERY_OVERRIDE_GIVE_UP)
 		m->n_given_up = v->n_behind; /* so the next step does not wait for them again */
-	if (now_ms < m->news_ms + RECOVERY_GRACE_MS ||
+	if (now_ms < m->news_ms + RECOVERY_GRACE_MS || v->has_offer ||
 	    (v->n_behind > 0 && v->n_behind != m->n_given_up && !is_still))
 		return step(RECOVERY_WAIT, 0);
 	if ((v->is_offline || v->n_behind > 0 || v->is_lacking) &&

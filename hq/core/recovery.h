@@ -119,6 +119,11 @@ struct recovery_incarnation { /* by ingest's index of the stream; zero: all is v
 	uint64_t spooled_seq, host_seq; /* so far its journal can be had */
 	uint64_t accepted_seq; /* HQ's signed ack went so far, and had no entry in quarantine */
 
+	/* The batch of lost messages that HQ has chosen, but not appended yet (MD14). */
+	uint64_t offer_seq; /* its first message; there is no such batch unless the log ends just before */
+	uint64_t offer_ms; /* when the first one came */
+	bool is_offer_of_host;
+
 	uint32_t next_closed; /* in the list of recovery.first_closed; index + 1 */
 };
 
@@ -168,6 +173,11 @@ struct recovery_report { /* a relay's report about an incarnation */
 	uint64_t pruned_seq; /* the relay has deleted the down log up to here */
 };
 
+struct recovery_offer { /* a batch that HQ has signed, and that continues its down log */
+	const ProtobufCBinaryData *items; /* borrowed */
+	size_t n;
+};
+
 /* Move to ASKING or RECOVERING. The relays must report the ends of all down logs again. */
 void recovery_unverify(struct recovery *m, enum recovery_state to, uint64_t now_ms);
 
@@ -182,6 +192,16 @@ bool recovery_is_log_given_up(const struct recovery *m, uint32_t stream, uint64_
  * where HQ's down log ends. That relay's report then counts only up to `end` (MD10). */
 bool recovery_is_branch_abandoned(bool is_home, const struct position *end, uint64_t first_seq,
 				  const uint8_t *prev_head);
+
+/* Note that a relay has handed back `offer`. True if the caller must keep it in place of `kept`, the
+ * last one for which this returned true (MD14). is_of_host: as in wire.proto's Back. */
+bool recovery_on_offer(struct recovery *m, uint32_t stream, struct recovery_offer kept,
+		       struct recovery_offer offer, bool is_of_host, uint64_t now_ms);
+
+/* True if the caller has a batch for the stream, and may append it now (MD14). is_answer_due: another
+ * relay has reported more of this log too, and has not handed it back yet. */
+bool recovery_may_append(const struct recovery *m, uint32_t stream, bool is_answer_due,
+			 unsigned n_awaited, uint64_t now_ms);
 
 /* Set which entries ingest holds back (MD3). Call it after each change of m, before the next
  * group is built. */

@@ -55,6 +55,7 @@ struct hq_asking {
 	uint64_t from_seq; /* of the last question; 0: there was none */
 	int64_t again_ms; /* when it is repeated, by hq_mono_ms() */
 	bool is_answered;
+	uint64_t answered_seq; /* the from_seq to which the last answer belongs */
 	uint64_t down_seq; /* where the relay says that the log ends */
 	uint64_t pruned_seq; /* and up to where it has deleted the log */
 };

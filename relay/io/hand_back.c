@@ -26,6 +26,14 @@ static void send_roster(struct relayd *d)
 		send_back(d, &m);
 }
 
+static bool is_linked(const struct relayd *d, const struct peer *p)
+{
+	struct relay_store_view v;
+
+	return relay_find(d->core, p->node, p->incarnation, &v) == 0 &&
+	       v.link == RELAY_STORE_ONLINE;
+}
+
 static void send_incarnation(struct relayd *d, const struct peer *p, Trib__V1__Stream *stream,
 			     Trib__V1__Batch *batch)
 {
@@ -48,7 +56,18 @@ static void send_incarnation(struct relayd *d, const struct peer *p, Trib__V1__S
 		ends.booked = relayd_unpack_signed(d, booked.data, booked.len);
 	m.ends = &ends;
 	m.batch = batch;
+	m.has_is_of_host = m.is_of_host = is_linked(d, p);
 	send_back(d, &m);
+}
+
+/* Whether our down log continues the one of the host's hello. We prune only what it has applied. */
+static bool has_branch_of_host(struct relayd *d, const struct peer *p)
+{
+	uint8_t head[HEAD_BYTES];
+
+	return p->hello_down.seq < p->down.base.seq ||
+	       (spool_head(d->spool, &p->down, p->hello_down.seq, head) == 0 &&
+		head_equal(head, p->hello_down.head));
 }
 
 static void hand_back(struct relayd *d, const struct peer *p, const Trib__V1__Pull *ask)
@@ -71,6 +90,7 @@ static void hand_back(struct relayd *d, const struct peer *p, const Trib__V1__Pu
 void relayd_on_ask_back(struct relayd *d, const Trib__V1__Envelope *e)
 {
 	const Trib__V1__Pull *ask = e->ask_back->log;
+	bool may_be_abandoned;
 	struct relay_ends at;
 	struct peer *p;
 
@@ -83,12 +103,17 @@ void relayd_on_ask_back(struct relayd *d, const Trib__V1__Envelope *e)
 	p = peers_find(&d->peers, ask->stream->node, ask->stream->incarnation);
 	if (p == NULL || relay_ends(d->core, p->node, p->incarnation, &at) != 0)
 		return;
+	may_be_abandoned = is_linked(d, p) && !has_branch_of_host(d, p); /* MD14 */
 	if (p->hands_back && ask->from_seq <= at.down_seq &&
-	    (ask->from_seq > p->down.end.seq || ask->from_seq <= at.pruned_seq)) {
+	    (ask->from_seq > p->down.end.seq || ask->from_seq <= at.pruned_seq ||
+	     may_be_abandoned)) {
 		p->is_asked_back = true;
 		relayd_send_to_store(d, p, e);
 	}
-	hand_back(d, p, ask);
+	if (may_be_abandoned)
+		send_incarnation(d, p, ask->stream, NULL);
+	else
+		hand_back(d, p, ask);
 }
 
 void relayd_on_back(struct relayd *d, struct peer *p, const Trib__V1__Back *m)

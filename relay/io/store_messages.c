@@ -88,6 +88,8 @@ static void on_hello(struct relayd *d, struct peer *p, const Trib__V1__Hello *m)
 		return;
 	}
 	p->hands_back = h->hands_back;
+	p->hello_down.seq = h->down->seq;
+	memcpy(p->hello_down.head, h->down->head.data, HEAD_BYTES);
 	ev.hello = (struct relay_hello){ .window_bytes = m->window_bytes,
 					 .reports_received = m->reports_received,
 					 .journal_seq = h->journal->seq,

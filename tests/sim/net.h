@@ -75,6 +75,7 @@ struct message {
 	struct sync_batch batch; /* the data that it points to stays valid until the chain ends */
 	struct wants_asked want;
 	struct relay_ends ends;
+	bool is_of_host; /* as in a Back */
 	struct {
 		uint64_t id;
 		enum agent_verdict verdict;

@@ -149,21 +149,31 @@ static bool continues_log(const struct hq_stream *s, const Trib__V1__Batch *b, s
 	       head_equal(at.head, signed_head->head.data);
 }
 
-static void take_batch(struct hq_stream *s, const Trib__V1__Batch *b, struct arena *a)
+static struct recovery_offer offer_of(const Trib__V1__Batch *b)
+{
+	return b != NULL ? (struct recovery_offer){ b->items, b->n_items } :
+			   (struct recovery_offer){ 0 };
+}
+
+static void take_batch(struct hq_stream *s, const Trib__V1__Batch *b, bool is_of_host,
+		       struct arena *a)
 {
 	uint8_t *bytes;
 
-	if (s->back != NULL || b->first_seq != s->down_end.seq + 1)
+	if (b->first_seq != s->down_end.seq + 1)
 		return;
 	if (!continues_log(s, b, a)) {
 		log_event(LOG_LEVEL_ERROR, "handed_back_refused", "store=%s incarnation=%u",
 			  s->code, s->incarnation);
 		return;
 	}
+	if (!recovery_on_offer(recovery_job.h->recovery, s->index, offer_of(s->back), offer_of(b),
+			       is_of_host, (uint64_t)hq_mono_ms()))
+		return;
+	trib__v1__batch__free_unpacked(s->back, NULL);
 	bytes = xmalloc(trib__v1__batch__get_packed_size(b));
 	s->back = xcheck(trib__v1__batch__unpack(NULL, trib__v1__batch__pack(b, bytes), bytes));
 	free(bytes);
-	recovery_job.h->recovery->incarnations[s->index].is_unreported = true;
 	notice(0, "message");
 }
 
@@ -204,10 +214,17 @@ void recovery_job_on_back(struct hq_region *r, struct hq_stream *s, const Trib__
 					 m->batch->first_seq, m->batch->prev_head.data))
 		report_abandoned(s, m, a);
 	else
-		take_batch(s, m->batch, a);
+		take_batch(s, m->batch, m->is_of_host && !r->is_replaced, a);
 }
 
 /* ---- the transaction ---- */
+
+static bool may_append(const struct hqd *h, const struct hq_stream *s)
+{
+	return s->back != NULL && s->back->first_seq == s->down_end.seq + 1 &&
+	       recovery_may_append(h->recovery, s->index, relays_is_answer_due(s),
+				   relays_count_awaited(h), (uint64_t)hq_mono_ms());
+}
 
 bool recovery_job_has_takings(void)
 {
@@ -221,7 +238,7 @@ bool recovery_job_has_takings(void)
 			trib__v1__batch__free_unpacked(s->back, NULL);
 			s->back = NULL;
 		}
-		has_any |= s->back != NULL;
+		has_any |= may_append(h, s);
 	}
 	return has_any;
 }
@@ -270,7 +287,7 @@ static int fill(struct down_op *op)
 	for (uint32_t i = 0; i < h->n_streams && bytes < BYTES_AT_ONCE; i++) {
 		struct hq_stream *s = h->streams[i];
 
-		if (s->back != NULL && s->back->first_seq == s->down_end.seq + 1)
+		if (may_append(h, s))
 			bytes += add_batch(op, s, all, cards, periods);
 	}
 	take.values[0] = text = xcheck(json_dumps(all, JSON_COMPACT));

@@ -47,6 +47,9 @@ void relays_roster_changed(struct hqd *h, int32_t region);
  * a new directory. */
 void relays_directory_changed(struct hqd *h);
 
+/* True if a relay has reported more of the down log than HQ has, and has yet to hand back what comes next. */
+bool relays_is_answer_due(const struct hq_stream *s);
+
 /* True unless HQ knows that r has no abandoned branch of the stream's down log (MD12). */
 bool relays_may_have_branch(const struct hq_stream *s, const struct hq_region *r);
 

@@ -82,8 +82,10 @@ void relays_ask_presented(struct hq_stream *s, struct hq_region *r, const Trib__
 }
 
 static void on_ends(struct hq_stream *s, struct hq_region *r, struct hq_asking *x,
-		    const Trib__V1__Ends *m, const Trib__V1__Batch *b)
+		    const Trib__V1__Back *back)
 {
+	const Trib__V1__Ends *m = back->ends;
+	const Trib__V1__Batch *b = back->batch;
 	struct hqd *h = relays.h;
 	bool is_home = streams_is_served_by(s, r);
 	bool is_abandoned = b != NULL &&
@@ -99,7 +101,10 @@ static void on_ends(struct hq_stream *s, struct hq_region *r, struct hq_asking *
 
 	x->down_seq = down_seq;
 	x->pruned_seq = m->pruned_seq;
-	x->again_ms = hq_mono_ms() + AGAIN_MS;
+	if (b != NULL || !back->is_of_host) /* else the host's own batch follows */
+		x->answered_seq = b != NULL ? b->first_seq : x->from_seq;
+	/* While a batch waits (MD14), the same question would only bring it again. */
+	x->again_ms = hq_mono_ms() + (b != NULL && s->back != NULL ? UNANSWERED_MS : AGAIN_MS);
 	if (x->epoch != h->hq_epoch)
 		return; /* the relay has not followed our Resume then */
 	x->is_answered = true;
@@ -118,7 +123,7 @@ void relays_on_back(struct hqd *h, struct hq_region *r, const Trib__V1__Back *m)
 	struct hq_asking *x = s != NULL ? relays_asking(s, r) : NULL;
 
 	if (x != NULL && x->from_seq != 0)
-		on_ends(s, r, x, m->ends, m->batch);
+		on_ends(s, r, x, m);
 	else if (of == NULL && r->report_state == HQ_ASKED)
 		on_reported(r);
 	else
@@ -164,6 +169,24 @@ bool relays_find_missing(const struct hqd *h, const struct hq_stream *s,
 	/* The relay's later messages are of no use without the pruned ones. */
 	format_range(lacks_messages, s->down_end.seq, s->asking.down_seq, ret_messages);
 	return true;
+}
+
+static bool is_answer_due(const struct hq_stream *s, const struct hq_region *r,
+			  const struct hq_asking *x)
+{
+	return x->down_seq > s->down_end.seq && x->answered_seq != s->down_end.seq + 1 &&
+	       r != NULL &&
+	       (r->is_up ||
+		(!r->is_replaced && relays.h->recovery->override == RECOVERY_OVERRIDE_NONE));
+}
+
+bool relays_is_answer_due(const struct hq_stream *s)
+{
+	bool is_due = is_answer_due(s, streams_find_region(relays.h, s->region), &s->asking);
+
+	for (const struct hq_former_relay *g = s->former_relays; g != NULL; g = g->next)
+		is_due |= is_answer_due(s, g->relay, &g->asking);
+	return is_due;
 }
 
 /* ---- questions ---- */

@@ -156,8 +156,12 @@ void relays_move_stream(struct hqd *h, struct hq_stream *s, int32_t region)
 	s->moved_to[s->n_moves++] = region;
 	streams_set_region(h, s, region);
 	if (s->is_presented && from != NULL)
-		note_former(s, from, s->up.accepted.seq, s->down.acked_seq);
+		note_former(s, from, s->up.accepted.seq, s->down.acked_seq)->asking.down_seq =
+			s->asking.down_seq;
 	s->is_presented = false;
+	s->asking = (struct hq_asking){ .down_seq = g != NULL ? g->asking.down_seq : 0 };
+	if (g != NULL)
+		g->asking.down_seq = 0;
 	s->due = 0;
 	sync_out_close(&s->down);
 	if (!relays_former_is_linked(g))

@@ -20,14 +20,14 @@ class Undelivered(Cards, RestoreCase):
         self.kept = self.booked_card(self.c, 700)
         self.lost = [self.card(host, 100) for host in [self.c] * (N_BLOCKS - 1) + [self.d]]
         chain.wait_at_rest()
-        dump = self.night()
+        self.dump = self.night()
         self.booked_card(self.a, 100)  # by its ack, region 1 shows HQ that it was restored
         self.cut(self.c)
         for card in self.lost:
             self.hq("cards/block", card_no=card)
         chain.wait_at_rest(self.a, self.b, self.d)  # the last block has followed the others to relay 2
         chain.kill(chain.relay(2))
-        chain.restore(dump)
+        chain.restore(self.dump)
         chain.wait_books("recovering")
         chain.tribctl("books", "resume", *REASON)
         chain.wait_books("going_on")
@@ -57,6 +57,46 @@ class Undelivered(Cards, RestoreCase):
 
         self.spend(self.c, self.kept, 700)
         self.prove("books_restored", "audit_log_cut", "entries_lost")
+
+    def restore_again_with_only_the_old_relay(self):
+        """Returns a card of 500. Store 0201 has spent 200 of it on the new branch, and is off like its new relay."""
+        chain = self.chain
+        card = self.booked_card(self.a, 500)
+        chain.tribctl("books", "resume", "--give-up", *REASON)
+        chain.wait_books()
+        chain.tribctl("store", "move", "0201", "--region", "1", *REASON)
+        self.spend(self.c, card, 200)
+        for node in (self.c, chain.relay(1)):
+            chain.kill(node)
+        chain.restore(self.dump)
+        chain.start(chain.relay(2))
+        wait_until(lambda: self.finds("store_restored")["store_restored"]["names"] == "0201")
+        return card
+
+    def check_new_branch(self, card):
+        self.chain.wait_books(epoch=3)
+        self.spend(self.c, card, 300)
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM book.exception WHERE kind = 'entries_lost'"))
+        self.prove("books_restored", "audit_log_cut", "entries_lost")
+        self.assertEqual((self.of_card(card), self.count_blocks()), (0, N_BLOCKS))
+
+    def test_a_second_restore_takes_the_later_branch_while_the_host_is_off(self):
+        card = self.restore_again_with_only_the_old_relay()
+
+        self.chain.start(self.chain.relay(1))
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.store WHERE code = '0201' AND region = 1"))
+        self.chain.start(self.c)
+
+        self.check_new_branch(card)
+
+    def test_a_second_restore_takes_the_hosts_branch_even_through_the_old_relay(self):
+        card = self.restore_again_with_only_the_old_relay()
+
+        self.chain.start(self.c)
+        wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.store WHERE code = '0201' AND region = 1"))
+        self.chain.start(self.chain.relay(1))
+
+        self.check_new_branch(card)
 
     def test_a_store_moves_only_after_its_relay_has_reported(self):
         chain = self.chain

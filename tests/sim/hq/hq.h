@@ -26,11 +26,11 @@ struct hq_link { /* what the process has in memory of a stream */
 	struct sim_relay *home; /* the relay that serves it */
 	uint64_t heard_ms; /* when its last known heartbeat reached the relay */
 	uint64_t linked_ms; /* when the relay last reported what it has applied */
-	struct sync_batch back; /* the last one that was handed back */
+	struct sync_batch back; /* the last one that recovery_on_offer() has chosen */
 };
 
 struct hq_asking { /* as in hqd.h */
-	uint64_t from_seq, again_ms, down_seq, pruned_seq;
+	uint64_t from_seq, again_ms, answered_seq, down_seq, pruned_seq;
 	bool is_answered;
 };
 
@@ -146,6 +146,7 @@ void hq_pass_debt(struct hq *h, struct hq_account *a, const struct host *of);
 /* hq_recovery.c: recovery of books that may have been restored from a backup. */
 void hq_recovery_start(struct hq *h);
 void hq_recovery_load(struct hq *h);
+bool hq_may_append(const struct hq *h, uint32_t stream); /* the batch `back` of its link */
 void hq_recovery_wake(struct hq *h);
 struct saved_row hq_recovery_state(const struct hq *h);
 void hq_on_back(struct hq *h, struct sim_relay *s, const struct message *m);

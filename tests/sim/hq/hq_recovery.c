@@ -171,14 +171,19 @@ void hq_on_back(struct hq *h, struct sim_relay *s, const struct message *m)
 						  m->ends.host_seq, m->ends.pruned_seq };
 
 	x->is_answered = true;
+	if (m->batch.n > 0 || !m->is_of_host)
+		x->answered_seq = m->batch.n > 0 ? m->batch.first_seq : x->from_seq;
 	x->down_seq = reported.down_seq;
 	x->pruned_seq = reported.pruned_seq;
 	recovery_on_report(h->recovery, m->stream, &reported, h->w->now_ms);
 	if (h->recovery->state == RECOVERY_ASKING && m->peer.seq > l->up.durable.seq)
 		notice(h);
-	if (!is_abandoned && m->batch.first_seq == l->down.end_seq + 1) {
+	if (!is_abandoned && m->batch.first_seq == l->down.end_seq + 1 &&
+	    recovery_on_offer(h->recovery, m->stream,
+			      (struct recovery_offer){ l->back.items, l->back.n },
+			      (struct recovery_offer){ m->batch.items, m->batch.n }, m->is_of_host,
+			      h->w->now_ms)) {
 		l->back = m->batch;
-		h->recovery->incarnations[m->stream].is_unreported = true;
 		notice(h);
 	}
 	hq_recovery_wake(h);
@@ -186,12 +191,28 @@ void hq_on_back(struct hq *h, struct sim_relay *s, const struct message *m)
 
 /* ---- steps ---- */
 
+bool hq_may_append(const struct hq *h, uint32_t stream)
+{
+	uint64_t seq = h->links[stream].down.end_seq + 1;
+	bool is_answer_due = false;
+
+	for (size_t k = 0; k < h->w->n_relays; k++) {
+		const struct hq_asking *x = &h->relays[k].asking[stream];
+
+		is_answer_due |= x->down_seq >= seq && x->answered_seq != seq &&
+				 h->relays[k].connection != 0 &&
+				 h->relays[k].connection == h->w->relays[k]->line.connection;
+	}
+	return recovery_may_append(h->recovery, stream, is_answer_due, h->awaited != 0,
+				   h->w->now_ms);
+}
+
 static bool has_news(const struct hq *h)
 {
 	struct saved_row now = hq_recovery_state(h);
 
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		if (h->links[i].back.first_seq == h->links[i].down.end_seq + 1)
+		if (hq_may_append(h, i))
 			return true;
 	}
 	return now.state != h->t->saved.state || now.override != h->t->saved.override ||

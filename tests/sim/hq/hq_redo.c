@@ -44,7 +44,7 @@ static void take_batch(struct hq *h, uint32_t stream, const struct sync_batch *b
 {
 	struct stream_row *of = &h->t->streams[stream];
 
-	if (b->first_seq != of->t->n_down + 1)
+	if (b->first_seq != of->t->n_down + 1 || !hq_may_append(h, stream))
 		return;
 	world_say(h->w, "HQ has %zu messages to %s back", b->n, of->host->line.name);
 	for (size_t i = 0; i < b->n; i++) {

@@ -31,6 +31,7 @@ struct spooled { /* of one stream */
 struct sim_relay_peer { /* the newest connection that has spoken for a stream */
 	struct host *host;
 	uint32_t connection;
+	struct position hello_down;
 };
 
 struct sim_relay {

@@ -58,7 +58,7 @@ void sim_relay_on_host_message(struct sim_relay *s, struct host *b, const struct
 	case MESSAGE_HELLO:
 		if (m->run != NULL && !sim_relay_takes_duplicate(s, b, m))
 			return;
-		s->peers[m->stream] = (struct sim_relay_peer){ b, m->connection };
+		s->peers[m->stream] = (struct sim_relay_peer){ b, m->connection, m->peer };
 		ev.kind = RELAY_STORE_HELLO;
 		ev.hello = (struct relay_hello){ .window_bytes = NET_WINDOW_BYTES,
 						 .journal_seq = m->own.seq,

@@ -129,18 +129,30 @@ static void send_batch(struct sim_relay *s, const struct relay_effect *e, struct
 	sim_relay_step(s, &sent, NULL);
 }
 
+static bool has_branch_of_host(const struct sim_relay *s, uint32_t stream)
+{
+	const struct position *at = &s->peers[stream].hello_down;
+	const struct spool_log *log = &s->spool[stream].down;
+
+	return at->seq < log->base_seq ||
+	       (at->seq <= log->end_seq && head_equal(log->rows[at->seq].head, at->head));
+}
+
 void sim_relay_hand_back(struct sim_relay *s, const struct message *cause)
 {
 	const struct relay_event of = sim_relay_event(s, RELAY_TICK, cause->stream);
 	const struct spooled *x = &s->spool[cause->stream];
 	struct message m = *cause;
+	struct relay_store_view v;
 
-	if (relay_ends(s->core, of.node, of.incarnation, &m.ends) != 0)
+	if (relay_ends(s->core, of.node, of.incarnation, &m.ends) != 0 ||
+	    relay_find(s->core, of.node, of.incarnation, &v) != 0)
 		return;
+	m.is_of_host = v.link == RELAY_STORE_ONLINE;
 	if (cause->kind == MESSAGE_ASK_BACK && m.own.seq <= m.ends.pruned_seq)
 		world_mark(s->w, MARK_PRUNED_ASKED_BACK);
 	if (cause->kind == MESSAGE_ASK_BACK && m.own.seq > m.ends.pruned_seq &&
-	    m.own.seq <= x->down.end_seq)
+	    m.own.seq <= x->down.end_seq && (!m.is_of_host || has_branch_of_host(s, m.stream)))
 		m.batch = read_batch(&s->w->heap, &x->down, m.own.seq, x->down.end_seq);
 	else if (cause->kind == MESSAGE_ASK_BACK && m.own.seq <= m.ends.down_seq)
 		notify(s, RELAY_TO_STORE, MESSAGE_ASK_BACK, &m);

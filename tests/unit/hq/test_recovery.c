@@ -150,6 +150,109 @@ static void any_sign_of_a_restore_makes_hq_wait(void **state)
 	assert_waits(RECOVERY_OBSTACLE_LOSS_REPORTED);
 }
 
+static void an_older_database_waits_for_hosts_too(void **state)
+{
+	for (int sign = 0; sign < 2; sign++) {
+		start(*state, RECOVERY_ASKING, 3);
+		*(sign ? &recovery.start.is_same_database : &recovery.start.has_last_message) =
+			false;
+		for (uint32_t i = 1; i < ingest_n_streams(recovery.ingest); i++)
+			report(i, 0);
+		assert_int_equal(after_an_hour(0), RECOVERY_ASKING);
+
+		report(0, 0);
+		assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
+	}
+}
+
+static void a_mere_claim_stops_no_other_store(void **state)
+{
+	start(*state, RECOVERY_ASKING, 3);
+	report(0, 1);
+	assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
+}
+
+struct branch {
+	uint8_t bytes[2][32];
+	ProtobufCBinaryData items[2];
+};
+
+/* Two messages. All branches have the same first one. */
+static struct recovery_offer branch(struct branch *b, int64_t second_ms)
+{
+	for (size_t i = 0; i < 2; i++) {
+		Trib__V1__DownMessage m = TRIB__V1__DOWN_MESSAGE__INIT;
+
+		m.node = 2049;
+		m.seq = i + 1;
+		m.wall_ms = INT64_C(1) << 40 | (i == 1 ? second_ms : 0);
+		b->items[i] = (ProtobufCBinaryData){ trib__v1__down_message__pack(&m, b->bytes[i]),
+						     b->bytes[i] };
+	}
+	return (struct recovery_offer){ b->items, 2 };
+}
+
+static void the_hosts_branch_wins_and_else_the_later_one(void **state)
+{
+	struct branch a, b;
+	const struct recovery_offer older = branch(&a, 127), later = branch(&b, 128),
+				    shared = { a.items, 1 };
+	const struct {
+		struct recovery_offer winner, loser;
+		bool is_of_host;
+	} cases[] = { { later, older, false }, { shared, later, false }, { older, later, true } };
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct recovery_offer winner = cases[i].winner, loser = cases[i].loser;
+
+		start(*state, RECOVERY_RECOVERING, 3);
+		assert_true(recovery_on_offer(&recovery, 0, winner, loser, false, now_ms));
+		assert_true(recovery_on_offer(&recovery, 0, loser, winner, cases[i].is_of_host,
+					      now_ms));
+		assert_false(recovery_on_offer(&recovery, 0, winner, loser, false, now_ms));
+		assert_int_equal(recovery_may_append(&recovery, 0, true, 1, now_ms),
+				 cases[i].is_of_host);
+	}
+}
+
+static void without_the_host_a_batch_waits_for_the_other_relays(void **state)
+{
+	struct branch a;
+	const struct recovery_offer offer = branch(&a, 1);
+	uint64_t later_ms = now_ms + RECOVERY_GRACE_MS;
+
+	start(*state, RECOVERY_RECOVERING, 3);
+	assert_true(recovery_on_offer(&recovery, 0, offer, offer, false, now_ms));
+	report(0, 0); /* of a relay without these messages */
+	assert_false(recovery_is_log_open(&recovery, 0));
+
+	assert_false(recovery_may_append(&recovery, 0, false, 0, later_ms - 1));
+	assert_false(recovery_may_append(&recovery, 0, false, 1, later_ms));
+	assert_false(recovery_may_append(&recovery, 0, true, 0, later_ms));
+	assert_true(recovery_may_append(&recovery, 0, false, 0, later_ms));
+
+	recovery.override = RECOVERY_OVERRIDE_GO_ON;
+	assert_true(recovery_may_append(&recovery, 0, false, 1, now_ms));
+	assert_false(recovery_may_append(&recovery, 0, true, 1, later_ms - 1));
+	assert_true(recovery_may_append(&recovery, 0, true, 1, later_ms));
+}
+
+static void a_batch_that_waits_holds_back_revocations_and_the_end(void **state)
+{
+	struct branch a;
+	const struct recovery_offer offer = branch(&a, 1);
+
+	start(*state, RECOVERY_RECOVERING, 3);
+	assert_true(recovery_on_offer(&recovery, 0, offer, offer, false, now_ms));
+	recovery.override = RECOVERY_OVERRIDE_GIVE_UP;
+	assert_int_equal(after_an_hour(0), RECOVERY_GOING_ON);
+
+	recovery.incarnations[1].revoked_seq = 1;
+	assert_int_equal(recovery_next(&recovery, 0, now_ms).kind, RECOVERY_WAIT);
+	ingest_set_down(recovery.ingest, 0, 1000);
+	assert_int_equal(recovery_next(&recovery, 0, now_ms).kind, RECOVERY_DO_FENCE);
+}
+
 static void a_linked_relay_must_finish_its_report(void **state)
 {
 	start(*state, RECOVERY_ASKING, 3);
@@ -294,6 +397,11 @@ int main(void)
 		T(a_promotion_waits_for_relays_but_for_no_host),
 		T(half_of_the_relays_must_report),
 		T(any_sign_of_a_restore_makes_hq_wait),
+		T(an_older_database_waits_for_hosts_too),
+		T(a_mere_claim_stops_no_other_store),
+		T(the_hosts_branch_wins_and_else_the_later_one),
+		T(without_the_host_a_batch_waits_for_the_other_relays),
+		T(a_batch_that_waits_holds_back_revocations_and_the_end),
 		T(a_linked_relay_must_finish_its_report),
 		T(only_arriving_messages_pause_the_bookings),
 		T(a_restart_does_not_end_a_recovery),
