@@ -521,6 +521,7 @@ static void another_down_log_is_a_fork_and_stops_it(void **state)
 	assert_int_equal(fixture_step(s, &ev), 0);
 	assert_null(fixture_effect(s, AGENT_DO_DOWN_PERSIST));
 
+	assert_int_equal(fixture_step(s, &(struct agent_event){ .kind = AGENT_EV_LINK_LOST }), 0);
 	fixture_go_online(s); /* perhaps with another relay */
 	assert_int_equal(fixture_step(s, &ev), 0);
 	assert_non_null(fixture_effect(s, AGENT_DO_DOWN_PERSIST));
