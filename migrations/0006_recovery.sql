@@ -77,6 +77,14 @@ CREATE TABLE trib.card_recovered (
 	hash bytea PRIMARY KEY         -- SHA-256 of its bytes
 );
 
+-- The lots that sweeps have taken out of an account. A recovery moves back only what a second sweep may have taken.
+CREATE TABLE trib.swept (
+	account uuid,
+	lot bigint,
+	is_repeated boolean NOT NULL DEFAULT false,
+	PRIMARY KEY (account, lot)
+);
+
 -- Each `books resume` of an operator.
 CREATE TABLE trib.resumed (
 	at timestamptz NOT NULL DEFAULT now(),

@@ -591,7 +591,7 @@ $$;
 
 -- The slices that the pool lacks after recovery, each with the holder to take it from. If a fenced incarnation holds
 -- some of that lot, the value had been released, or returned by an entry that is lost. Holder 0 means that nobody
--- holds it. Then it was swept twice, if the pool has it under `kin`, and otherwise spent twice. An account is left out
+-- holds it. Then it was swept twice, and the pool has it under `kin`, or it was spent twice. An account is left out
 -- while a return in quarantine may still bring the value. A row has at most 10^12 fen.
 CREATE OR REPLACE VIEW trib.pool_short AS
 	SELECT coalesce(s.node, 0) AS holder, 0 AS collector, p.account, p.lot, p.unit,
@@ -605,7 +605,11 @@ CREATE OR REPLACE VIEW trib.pool_short AS
 		WHERE s.account = ANY (trib.kin(p.account))
 			AND s.lot = p.lot
 			AND (p.principal < 0 AND s.principal > 0 OR p.bonus < 0 AND s.bonus > 0)
-			AND (s.node = 0 OR s.account = p.account AND NOT trib.is_active(s.node))
+			AND CASE s.node
+				WHEN 0 THEN
+					(SELECT is_repeated FROM trib.swept WHERE account = p.account AND lot = p.lot)
+				ELSE s.account = p.account AND NOT trib.is_active(s.node)
+			END
 		ORDER BY s.node = 0, s.node, s.account
 		LIMIT 1
 	) s ON true

@@ -403,7 +403,8 @@ CREATE OR REPLACE VIEW trib.card_redo_bookable AS
 				SELECT sum(h.principal) AS principal, sum(h.bonus) AS bonus
 				FROM trib.account a
 				JOIN trib.holding h USING (account)
-				WHERE account = r.account AND a.is_sent_back AND h.lot = r.sent_back[n][1]
+				WHERE account = r.account AND h.lot = r.sent_back[n][1]
+					AND (a.is_sent_back OR h.lot > 0) -- a new import refills the lots of points
 					AND (h.node = 0 OR NOT trib.is_active(h.node))
 			) s
 			WHERE (s.principal >= r.sent_back[n][2] AND s.bonus >= r.sent_back[n][3]) IS NOT TRUE
@@ -949,7 +950,9 @@ BEGIN
 		FROM trib.holding h,
 			greatest(h.principal + s[2] - h.issued_principal, h.bonus + s[3] - h.issued_bonus) fen
 		WHERE i.is_again AND (h.account, h.lot, h.node) = (i.into_account, s[1], 0)
-			AND h.unit = 1 AND fen > coalesce(h.excess, 0); -- unit 1 value
+			AND h.unit <> 2 AND fen > coalesce(h.excess, 0); -- unit 2 points
+		INSERT INTO trib.swept VALUES (i.account, s[1])
+		ON CONFLICT (account, lot) DO UPDATE SET is_repeated = true;
 		PERFORM trib.add_to_pool(i.into_account, i.account, s[1], s[2], s[3]) WHERE i.into_account IS NOT NULL;
 		CONTINUE WHEN i.into_account IS NOT NULL;
 

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from rows_case import ACCOUNT, HQ, NOON, OTHER_ACCOUNT, A, B, RowsCase
+from rows_case import ACCOUNT, HQ, NOON, OTHER_ACCOUNT, A, B, RowsCase, record
 
 LOST_LOT, LOT = 8, 9
 
@@ -69,12 +69,17 @@ class Notes(RowsCase):
 
         self.assert_row("trib.card_work()", has_due=True)
 
-    def hold(self, account, node, principal):
-        self.insert("trib.holding", node=node, account=account, lot=LOT, unit=1, principal=principal, bonus=0,
-                    issuer=A, issued_at=NOON, issued_principal=500, issued_bonus=0)
+    def hold(self, account, node, principal, unit=1, issued=100):
+        self.insert("trib.holding", node=node, account=account, lot=LOT, unit=unit, principal=principal, bonus=0,
+                    issuer=HQ, issued_at=NOON, issued_principal=issued, issued_bonus=0)
+
+    def sweep_again(self, *amounts):
+        self.rows("UPDATE trib.account SET merged_into = {} WHERE account = {}", OTHER_ACCOUNT, ACCOUNT)
+        for amount in amounts:
+            self.call("trib.sweep", record("trib.card_item", account=ACCOUNT, into_account=OTHER_ACCOUNT,
+                                           slices=[[LOT, amount, 0]], is_again=True))
 
     def test_nothing_goes_to_the_old_system_again_that_has_left_the_pool(self):
-        self.rows("UPDATE trib.account SET is_sent_back = true")
         self.rows("UPDATE trib.incarnation SET state = 'ended' WHERE store = {}", B)
         self.take(1, sent_back=[[LOT, 100, 0]])
         for holder, fen, booked in ((HQ, 100, [1]), (HQ, 99, []), (A, 100, []), (B, 100, [1])):
@@ -94,10 +99,9 @@ class Notes(RowsCase):
         self.assertEqual(self.rows("SELECT no FROM trib.card_redo"), [(3,)])
 
     def test_what_was_swept_twice_moves_back_and_only_the_spent_rest_is_a_loss(self):
-        self.hold(ACCOUNT, HQ, -100)
-        self.hold(OTHER_ACCOUNT, HQ, 70)
-        self.assert_row("trib.pool_short", principal=100, kin=None)
-        self.rows("UPDATE trib.account SET merged_into = {} WHERE account = {}", OTHER_ACCOUNT, ACCOUNT)
+        self.hold(ACCOUNT, HQ, 100)
+        self.sweep_again(100, 100)
+        self.rows("UPDATE trib.holding SET principal = 70 WHERE principal = 200")
         self.assert_row("trib.pool_short", principal=70, kin=OTHER_ACCOUNT)
 
         self.call("trib.settle", HQ, HQ, ACCOUNT, LOT, "1", 70, 0, OTHER_ACCOUNT)
@@ -105,10 +109,22 @@ class Notes(RowsCase):
         self.assert_row("trib.pool_short", account=ACCOUNT, principal=30, kin=None)
         self.assertEqual(self.exceptions(), [])
 
-    def test_a_sweep_of_released_value_stays(self):
-        self.rows("UPDATE trib.account SET merged_into = {} WHERE account = {}", OTHER_ACCOUNT, ACCOUNT)
-        self.rows("UPDATE trib.incarnation SET state = 'ended' WHERE store = {}", B)
-        for account, node, fen in ((ACCOUNT, HQ, -100), (ACCOUNT, B, 100), (OTHER_ACCOUNT, HQ, 100)):
-            self.hold(account, node, fen)
+    def test_a_coupon_that_was_swept_twice_moves_back(self):
+        self.hold(ACCOUNT, HQ, 1, unit=3, issued=1)
+        self.sweep_again(1, 1)
 
-        self.assert_row("trib.pool_short", holder=B, principal=100, kin=None)
+        self.assert_row("trib.pool_short", principal=1, kin=OTHER_ACCOUNT)
+
+    def test_the_member_keeps_what_one_sweep_has_moved_though_its_source_is_lost(self):
+        self.hold(ACCOUNT, HQ, 0)
+        self.sweep_again(100)
+
+        self.assert_row("trib.pool_short", holder=HQ, principal=100, kin=None)
+
+    def test_the_member_keeps_swept_value_whose_release_is_lost(self):
+        self.rows("UPDATE trib.incarnation SET state = 'ended' WHERE store = {}", B)
+        self.hold(ACCOUNT, HQ, 40)
+        self.hold(ACCOUNT, B, 60)
+        self.sweep_again(40, 60)
+
+        self.assert_row("trib.pool_short", holder=B, principal=60, kin=None)
