@@ -477,7 +477,7 @@ $$;
 
 -- Returns the first grants of these holders that can be booked now: at most `most` in all, and 64 for each holder.
 -- `next_seq` is the holder's following grant, and `sold_by` is the store of a granted receipt.
-CREATE OR REPLACE FUNCTION trib.ready_grants(holders integer[], most integer)
+CREATE OR REPLACE FUNCTION trib.ready_grants(holders integer[], with_receipts boolean, most integer)
 RETURNS TABLE (bytes bytea, sold_by integer, next_seq bigint)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -491,7 +491,7 @@ BEGIN
 			ORDER BY seq
 			LIMIT least(most, 64)
 		LOOP
-			EXIT WHEN NOT trib.is_ready(r);
+			EXIT WHEN r.slices IS NULL AND NOT with_receipts OR NOT trib.is_ready(r);
 			most := most - 1;
 			RETURN QUERY
 			SELECT d.bytes,

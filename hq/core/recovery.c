@@ -353,7 +353,12 @@ static struct recovery_step continue_recovery(struct recovery *m, const struct s
 					      uint64_t now_ms)
 {
 	bool is_still = now_ms >= m->moved_ms + RECOVERY_GRACE_MS;
+	bool had_receipts = m->may_grant_receipts;
 
+	m->may_grant_receipts = !v->has_offer && (m->override != RECOVERY_OVERRIDE_NONE ||
+						  !(v->is_offline || v->is_lacking));
+	if (m->may_grant_receipts && !had_receipts)
+		m->redone_at = ~m->progress;
 	/* A batch that waits may have the note that says where a revoked journal ends (MD3). */
 	if (v->fence != NONE && !(v->has_offer && m->incarnations[v->fence].revoked_seq != 0))
 		return step(RECOVERY_DO_FENCE, v->fence);

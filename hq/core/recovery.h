@@ -137,6 +137,9 @@ struct recovery {
 	bool has_lost_hosts; /* MD8 */
 	uint64_t catch_up_until_ms; /* MD9; 0: HQ has caught up */
 	bool is_gathering; /* messages are coming back, so nothing is booked (MD3) */
+	/* A receipt's grants keep their order across down logs. So none is booked while an earlier one may
+	 * still come back, unless an operator has confirmed. */
+	bool may_grant_receipts;
 	bool was_restored; /* ever. Then a return in quarantine may keep the pool below zero until its repair */
 	uint64_t news_ms; /* when HQ last learned of a new node */
 	uint64_t n_changes; /* of the books, other than by entries */

@@ -66,6 +66,7 @@ static void each_seed_that_has_found_a_bug_passes(void **state)
 		13089096360, /* a collected points debt was written off, and then inherited */
 		13089099702, /* HQ's second restore made the oracle forget that of the relays */
 		20091949607, /* a branch undid a refund that was no longer the receipt's last */
+		30824933430, /* a receipt's grant overtook one in the log of an offline host */
 	};
 	(void)state;
 

@@ -287,8 +287,9 @@ static void begin(const struct recovery_job_task *task)
 		return;
 	}
 	down_list_holders(h, recovery_wants_grants, true, &holders);
-	db_query(h->patient, task->query, task == &recovery_job_redo,
-		 (const char *const[]){ holders.data }, on_rows, h);
+	db_query(h->patient, task->query, task == &recovery_job_redo ? 2 : 0,
+		 (const char *const[]){ holders.data, h->recovery->may_grant_receipts ? "t" : "f" },
+		 on_rows, h);
 	sqltext_finish(&holders);
 }
 

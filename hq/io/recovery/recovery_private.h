@@ -12,7 +12,7 @@
 
 /* A transaction. If it has a query, it is written only when that returns rows. */
 struct recovery_job_task {
-	const char *query; /* $1: the holders that want grants */
+	const char *query; /* $1: the holders that want grants; $2: may_grant_receipts */
 	int (*fill)(struct down_op *op);
 	void (*committed)(void); /* or NULL */
 };

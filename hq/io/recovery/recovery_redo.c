@@ -94,7 +94,7 @@ static void on_granted(void)
 
 _Static_assert(JOURNAL_ROW_MAX >= 512, "each row of the query gets an entry");
 const struct recovery_job_task recovery_job_redo = {
-	.query = "SELECT * FROM trib.ready_grants($1::int4[], 512)",
+	.query = "SELECT * FROM trib.ready_grants($1::int4[], $2::boolean, 512)",
 	.fill = fill_grants,
 	.committed = on_granted
 };

@@ -162,7 +162,7 @@ static bool grant_receipt(struct hq *h, uint32_t stream, const Trib__V1__DownMes
 
 	if (sale->seq >
 		    h->t->streams[hq_stream_of(h, sale->node, sale->incarnation)].t->n_entries ||
-	    has_earlier_grant(h, m))
+	    !h->recovery->may_grant_receipts || has_earlier_grant(h, m))
 		return false;
 	row = hq_receipt_at(h, &(struct receipt_key){ (int64_t)sale->seq, sale->node,
 						      sale->incarnation });
