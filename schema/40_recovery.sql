@@ -448,6 +448,21 @@ BEGIN
 END
 $$;
 
+-- Raises the lots that are in transit to a host whose entry goes into quarantine, so that they can still arrive. Only
+-- a recovered grant can need that: it may bring back what the entry in quarantine has given away.
+CREATE OR REPLACE FUNCTION trib.make_room(q trib.quarantine) RETURNS void LANGUAGE sql AS $$
+	SELECT trib.raise_lot(q.account, t.lot, fen - coalesce(h.excess, 0))
+	FROM (
+		SELECT lot, sum(principal)::bigint AS p, sum(bonus)::bigint AS b
+		FROM trib.transit
+		WHERE (account, store, incarnation) = (q.account, q.store, q.incarnation) AND lot > 0
+		GROUP BY lot
+	) t
+	JOIN trib.holding h ON (h.account, h.lot, h.node) = (q.account, t.lot, trib.holder_of(q.store, q.incarnation)),
+		greatest(h.principal + t.p - h.issued_principal, h.bonus + t.b - h.issued_bonus) fen
+	WHERE fen > coalesce(h.excess, 0)
+$$;
+
 -- Returns whether a recovered grant can be booked now. A receipt passes from holder to holder, so its grants keep
 -- their order.
 CREATE OR REPLACE FUNCTION trib.is_ready(r trib.redo) RETURNS boolean LANGUAGE plpgsql STABLE AS $$

@@ -710,7 +710,7 @@ WITH q AS (
 	SELECT *
 	FROM unnest(@stores::int4[], @incarnations::int4[], @seqs::int8[], @accounts::uuid[], @walk_ins::uuid[],
 		@reasons::text[], @details::text[])
-	RETURNING *
+	RETURNING *, trib.make_room(quarantine)
 )
 INSERT INTO trib.exception (kind, store, account, walk_in, evidence)
 SELECT 'quarantined', store, account, walk_in,

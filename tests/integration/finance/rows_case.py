@@ -104,7 +104,9 @@ class RowsCase(unittest.TestCase):
         statement, = (x for x in sql_header.SqlFile(f"{TOP}/{path}").statements if x.name == name)
         text = sql_header.replace_unquoted(
             r"\$(?P<no>\d+)", lambda m: literal(values[int(m["no"]) - 1]).as_string(self.db), statement.text)
-        return [dict(zip(statement.columns, row)) if statement.columns else row for row in self.db.execute(text)]
+        cursor = self.db.execute(text)
+        rows = cursor.fetchall() if cursor.description else []
+        return [dict(zip(statement.columns, row)) if statement.columns else row for row in rows]
 
     def insert(self, table, **columns):
         self.rows(f"INSERT INTO {table} ({', '.join(columns)}) OVERRIDING SYSTEM VALUE VALUES ({{}})",

@@ -128,3 +128,15 @@ class Notes(RowsCase):
         self.sweep_again(40, 60)
 
         self.assert_row("trib.pool_short", holder=B, principal=60, kin=None)
+
+    def test_a_recovered_grant_can_arrive_though_the_return_before_it_is_in_quarantine(self):
+        self.hold(ACCOUNT, A, 60)
+        for fen, excess in ((40, None), (60, 20)):
+            with self.case(fen):
+                self.insert("trib.transit", store=A, incarnation=1, seq=1, account=ACCOUNT, lot=LOT, unit=1,
+                            principal=fen, bonus=0)
+
+                self.statement_rows("hq/io/books/book_sql.sql", "quarantine", [A], [1], [1], [ACCOUNT], [None],
+                                    ["refused"], [""])
+
+                self.assert_row("trib.holding", excess=excess)

@@ -276,5 +276,9 @@ bool hq_write_group(struct hq *h, const struct ingest_group *g)
 	}
 	for (size_t i = 0; i < g->n_cursors; i++)
 		hq_drop_transits(h, &g->cursors[i]);
-	return hq_write_sums(h, g);
+	if (!hq_write_sums(h, g))
+		return false;
+	for (size_t i = 0; i < g->n_quarantined; i++)
+		hq_make_room(h, &g->quarantined[i]);
+	return true;
 }

@@ -4,6 +4,7 @@
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/store/host.h"
 #include <string.h>
+#include <sys/param.h>
 
 /* ---- the quarantine ---- */
 
@@ -27,6 +28,24 @@ void hq_quarantine(struct hq *h, const struct quarantine_row *q)
 	world_mark(h->w, of->n_quarantined[member] > 0 ? MARK_BLOCKED : MARK_QUARANTINED);
 	row->is_quarantined = row->was_quarantined = true;
 	DISK_SET(&h->disk, of->n_quarantined[member], of->n_quarantined[member] + 1);
+}
+
+void hq_make_room(struct hq *h, const struct quarantine_row *q)
+{
+	size_t cell = HQ_INCARNATION(hq_stream_of(h, q->store, q->incarnation));
+	struct hq_account *a;
+
+	if (!q->has_account || world_is_nobody(q->account))
+		return;
+	a = &h->t->accounts[world_member(h->w, q->account)];
+	for (const struct lot_row *row = a->rows; row < a->rows + a->n_lots; row++) {
+		struct hq_cell held = hq_held(h, row, cell);
+		int64_t over = MAX(held.principal - row->terms.issued_principal,
+				   held.bonus - row->terms.issued_bonus);
+
+		if (row->terms.lot > 0 && over > row->excess)
+			hq_raise_lot(h, a, row->terms.lot, over - row->excess);
+	}
 }
 
 static void find_blocked(const Trib__V1__Entry *e, uint8_t ret[ACCOUNT_ID_BYTES])
