@@ -4,6 +4,7 @@
  * The simulator does not send certificates and relay assignments as messages. So a restore keeps
  * them, as if HQ had recovered them. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/oracle.h"
@@ -80,7 +81,7 @@ static void look_at_doctor(struct world *w, void *subject, uint64_t n)
 	     (fault_may_lose(w) && w->now_ms > m->moved_ms + STUCK_MS)))
 		give_override(w, RECOVERY_OVERRIDE_GO_ON);
 	else if (w->is_resting && w->now_ms > m->moved_ms + STUCK_MS &&
-		 w->now_ms > n + ROUND_MS + 2 * STUCK_MS)
+		 w->now_ms > MAX(n, w->slept_ms) + ROUND_MS + 2 * STUCK_MS)
 		give_override(w, RECOVERY_OVERRIDE_GIVE_UP);
 }
 

@@ -68,6 +68,7 @@ static void each_seed_that_has_found_a_bug_passes(void **state)
 		20091949607, /* a branch undid a refund that was no longer the receipt's last */
 		30824933430, /* a receipt's grant overtook one in the log of an offline host */
 		30824935215, /* a recovered grant brought back what a return in quarantine had */
+		30824938542, /* the operator took a skipped day for a recovery that was stuck */
 	};
 	(void)state;
 
