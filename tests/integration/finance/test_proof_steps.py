@@ -190,7 +190,7 @@ class ProofSteps(IncarnationsCase):
         self.release()
         self.wait_incarnations(("ending", 0), ("active", 0))
         self.chain.heal(self.host)
-        self.wait_incarnations(("ended", 0), ("active", 0))
+        self.wait_incarnations(("ended", 0), ("active", 5000))  # the late sale makes HQ refill the card's store
 
         self.chain.wait_at_rest(self.chain.store(self.code), with_reports=True)
         for _ in range(4):
