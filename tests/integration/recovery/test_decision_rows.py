@@ -134,7 +134,7 @@ class Notes(RowsCase):
         for fen, excess in ((40, None), (60, 20)):
             with self.case(fen):
                 self.insert("trib.transit", store=A, incarnation=1, seq=1, account=ACCOUNT, lot=LOT, unit=1,
-                            principal=fen, bonus=0)
+                            principal=fen, bonus=0, want=0)
 
                 self.statement_rows("hq/io/books/book_sql.sql", "quarantine", [A], [1], [1], [ACCOUNT], [None],
                                     ["refused"], [""])
