@@ -6,7 +6,7 @@ import pytest
 
 from rows_case import ACCOUNT, HQ, NOON, OTHER_ACCOUNT, A, B, RowsCase, record
 
-LOST_LOT, LOT = 8, 9
+LOST_LOT, LOT, POINTS_LOT = 8, 9, -999912
 
 
 @pytest.mark.slow
@@ -81,12 +81,20 @@ class Notes(RowsCase):
 
     def test_nothing_goes_to_the_old_system_again_that_has_left_the_pool(self):
         self.rows("UPDATE trib.incarnation SET state = 'ended' WHERE store = {}", B)
-        self.take(1, sent_back=[[LOT, 100, 0]])
+        self.take(1, lots=[LOT], sent_back=[[LOT, 100, 0]])
         for holder, fen, booked in ((HQ, 100, [1]), (HQ, 99, []), (A, 100, []), (B, 100, [1])):
             with self.case(holder, fen):
                 self.hold(ACCOUNT, holder, fen)
 
                 self.assertEqual(self.book_ready(), booked)
+
+    def test_after_a_new_import_points_are_booked_out_again_only_with_value(self):
+        self.hold(ACCOUNT, HQ, 100)
+        self.call("trib.add_to_pool", ACCOUNT, ACCOUNT, POINTS_LOT, 5, 0)
+        self.take(1, lots=[LOT], sent_back=[[LOT, 100, 0], [POINTS_LOT, 5, 0]])
+        self.take(2, sent_back=[[POINTS_LOT, 5, 0]])
+
+        self.assertEqual([self.book_ready(), self.book_ready()], [[1], []])
 
     def test_points_debt_is_moved_once_whenever_its_note_comes(self):
         self.take(1, debt="entry 1 7")
