@@ -81,6 +81,8 @@ CREATE TABLE trib.card_recovered (
 CREATE TABLE trib.swept (
 	account uuid,
 	lot bigint,
+	no bigint NOT NULL,            -- of the sweep that was booked last
+	is_again boolean NOT NULL,     -- that one was recovered
 	is_repeated boolean NOT NULL DEFAULT false,
 	PRIMARY KEY (account, lot)
 );

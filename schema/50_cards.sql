@@ -952,8 +952,11 @@ BEGIN
 			greatest(h.principal + s[2] - h.issued_principal, h.bonus + s[3] - h.issued_bonus) fen
 		WHERE i.is_again AND (h.account, h.lot, h.node) = (i.into_account, s[1], 0)
 			AND h.unit <> 2 AND fen > coalesce(h.excess, 0); -- unit 2 points
-		INSERT INTO trib.swept VALUES (i.account, s[1])
-		ON CONFLICT (account, lot) DO UPDATE SET is_repeated = true;
+		-- HQ skips at least 2^16 numbers before it repeats a sweep. A second restore brings back both.
+		INSERT INTO trib.swept AS w VALUES (i.account, s[1], i.no, i.is_again IS TRUE)
+		ON CONFLICT (account, lot) DO UPDATE
+		SET no = i.no, is_again = excluded.is_again, is_repeated = w.is_repeated OR excluded.is_again
+			AND CASE WHEN w.is_again THEN abs(w.no - i.no) >= 1 << 15 ELSE w.no > i.no END;
 		PERFORM trib.add_to_pool(i.into_account, i.account, s[1], s[2], s[3]) WHERE i.into_account IS NOT NULL;
 		CONTINUE WHEN i.into_account IS NOT NULL;
 
