@@ -669,6 +669,12 @@ BEGIN
 		PERFORM trib.notify_holders(kin), trib.notify_holders(of);
 		RETURN;
 	END IF;
+	IF of_lot = 0 THEN -- unlike in a release, the collector need not be its store's newest host
+		PERFORM trib.note_lacked(of, of_lot, holder, -p, -b, 0);
+		PERFORM trib.pass_debt(holder, collector, of, p);
+		PERFORM trib.notify_store(home_store, of) FROM trib.account WHERE account = of;
+		RETURN;
+	END IF;
 	IF holder <> 0 THEN
 		PERFORM trib.release(holder, collector, of, of_lot, of_unit, p, b);
 		RETURN;

@@ -1,4 +1,4 @@
-"""When a write-off must wait for points debt that an earlier host may pass on. The simulator has the whole case."""
+"""How points debt passes from an earlier host to its successor. The simulator has the whole cases."""
 
 import pytest
 
@@ -19,3 +19,15 @@ class Inherited(RowsCase):
 
                 self.rows("UPDATE trib.store SET state = 'closed', successor_store = {} WHERE store = {}", B, A)
                 self.assertEqual(self.waiting_stores(), [B])
+
+    def test_a_recovery_passes_debt_to_a_host_that_was_replaced_later(self):
+        self.rows("UPDATE trib.incarnation SET state = 'ending' WHERE store = {}", A)
+        for no, fence_due in ((2, 5), (3, None)):
+            self.insert("trib.incarnation", store=A, incarnation=no, state="active", certificate=b"",
+                        sign_key=bytes(32), booked_head=bytes(32), down_head=bytes(32), fence_due=fence_due)
+        self.insert("trib.points_debt", account=ACCOUNT, node=A, owed=44)
+
+        self.rows("SELECT trib.settle(holder, collector, account, lot, unit::int2, principal, bonus, kin)"
+                  " FROM trib.stranded_debt")
+
+        self.assert_row("trib.points_debt WHERE owed > 0", node=self.call("trib.holder_of", A, 2), owed=44)
