@@ -245,15 +245,15 @@ static void note_recall(struct subject *s, uint32_t stream, int64_t amount)
 }
 
 /* How much to recall from a holder. After a loss, a lot may have more value than one host can hold,
- * and more of it is then of no use to the want. So if the holder's last answer has not helped, ask for
- * all that it has. Many small recalls would outlast the want. */
+ * and then more of its principal, its bonus or both is of no use to the want. So if the holder's last answer
+ * should have been enough, ask for all that it has. Many small recalls would outlast the want. */
 static int64_t amount_to_recall(struct subject *s, const struct wants_holder *h, int64_t lacking)
 {
 	const struct recall *r = find_recall(s, h->stream);
-	bool was_useless = r != NULL && r->state == RECALL_GIVEN && r->amount == lacking &&
-			   !s->is_dirty;
+	bool fell_short = r != NULL && r->state == RECALL_GIVEN && r->amount >= lacking &&
+			  !s->is_dirty;
 
-	return was_useless || h->amount < lacking ? h->amount : lacking;
+	return fell_short || h->amount < lacking ? h->amount : lacking;
 }
 
 /* Recall `lacking` in all from holders, less what earlier recalls may still bring. Returns how many

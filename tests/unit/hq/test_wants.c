@@ -165,6 +165,21 @@ static void a_store_whose_answer_has_not_helped_is_asked_for_all(void **state)
 	assert_int_equal(only(d, WANTS_DO_RECALL)->amount, 984);
 }
 
+static void a_store_whose_answer_has_helped_in_part_is_asked_for_all(void **state)
+{
+	struct wants_fixture *d = *state;
+
+	add_holder(d, 3, 1000, true);
+	ask(d, value(1, 7, 16));
+	read_it(d);
+
+	d->account.holders[0].amount = 984;
+	fill_pool(d, 2); /* only the bonus fits store 1 */
+	answer(d, 3, 1, WANTS_RECALL_GIVEN, 0);
+	read_it(d);
+	assert_int_equal(only(d, WANTS_DO_RECALL)->amount, 984);
+}
+
 static void limit(struct wants_fixture *d, enum wants_quota q, int64_t left)
 {
 	d->account.away.is_limited[q] = true;
@@ -520,6 +535,7 @@ int main(void)
 		TEST(wants_of_an_account_are_served_in_their_order),
 		TEST(a_want_that_cannot_be_met_holds_up_nobody),
 		TEST(a_store_whose_answer_has_not_helped_is_asked_for_all),
+		TEST(a_store_whose_answer_has_helped_in_part_is_asked_for_all),
 		TEST(a_code_is_checked_even_if_the_account_has_no_pin),
 		TEST(bookings_without_end_starve_no_want),
 		TEST(the_rest_is_recalled_from_holders_in_reach),
