@@ -87,6 +87,14 @@ CREATE TABLE trib.swept (
 	PRIMARY KEY (account, lot)
 );
 
+-- The most points debt that a recovered message has passed to a holder (MD16).
+CREATE TABLE trib.debt_sent (
+	account uuid,
+	node integer,
+	passed bigint NOT NULL,
+	PRIMARY KEY (account, node)
+);
+
 -- Each `books resume` of an operator.
 CREATE TABLE trib.resumed (
 	at timestamptz NOT NULL DEFAULT now(),
@@ -108,7 +116,7 @@ CREATE TABLE trib.stored_revocation (
 -- Something that a recovery has found, and that trib-hq has verified.
 CREATE TYPE trib.back AS (
 	what text, store integer, incarnation integer, seq bigint, head bytea, at_ms bigint, region integer, code text,
-	signed bytea, sign_key bytea, curve_key bytea, down_head bytea, successor_store integer,
+	signed bytea, sign_key bytea, curve_key bytea, down_head bytea, successor_store integer, points bigint,
 	entity text, time_zone text, cutoff_min integer,
 	account uuid, tier text, tier_no bigint, slices bigint[], of_incarnation integer, of_seq bigint,
 	refunded bigint, version bigint, name text, bytes bytea, parts bytea, starts_s bigint,

@@ -279,6 +279,9 @@ BEGIN
 		WHEN 'tier' THEN
 			PERFORM trib.take_tier(b);
 		WHEN 'debt' THEN -- the recovered books may pass on less
+			INSERT INTO trib.debt_sent AS d
+			VALUES (b.account, trib.holder_of(b.store, b.incarnation), b.points)
+			ON CONFLICT (account, node) DO UPDATE SET passed = greatest(d.passed, b.points);
 			PERFORM trib.notify_store(b.store, b.account);
 		WHEN 'forgotten' THEN
 			PERFORM trib.erase_record(b.account, b.years);
@@ -657,9 +660,10 @@ CREATE OR REPLACE VIEW trib.stranded_debt AS
 
 -- Settles a row of trib.pool_short or trib.stranded_debt by a release, or by a move from `kin`. Otherwise it writes
 -- the value off, and opens the exception `granted_twice`. Raises TB002 if the pool no longer lacks that much, or what
--- trib.release() raises.
+-- trib.release() raises. `collected` is the part of a debt that `holder` has already collected (MD16).
 CREATE OR REPLACE FUNCTION trib.settle(
-	holder integer, collector integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint, kin uuid
+	holder integer, collector integer, of uuid, of_lot bigint, of_unit smallint, p bigint, b bigint, kin uuid,
+	collected bigint DEFAULT 0
 )
 RETURNS void
 LANGUAGE plpgsql AS $$
@@ -669,8 +673,15 @@ BEGIN
 		PERFORM trib.notify_holders(kin), trib.notify_holders(of);
 		RETURN;
 	END IF;
+	IF collected > 0 THEN
+		UPDATE trib.account SET points_owed = points_owed + collected WHERE account = of;
+		UPDATE trib.points_debt SET owed = owed + collected WHERE account = of AND node = holder;
+
+		INSERT INTO trib.exception (kind, store, account, evidence)
+		VALUES ('collected_twice', trib.store_of(holder), of, jsonb_build_object('points', collected));
+	END IF;
 	IF of_lot = 0 THEN -- unlike in a release, the collector need not be its store's newest host
-		PERFORM trib.note_lacked(of, of_lot, holder, -p, -b, 0);
+		PERFORM trib.note_lacked(of, of_lot, holder, collected - p, -b, 0);
 		PERFORM trib.pass_debt(holder, collector, of, p);
 		PERFORM trib.notify_store(home_store, of) FROM trib.account WHERE account = of;
 		RETURN;

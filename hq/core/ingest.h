@@ -410,6 +410,8 @@ struct ingest_wait { /* of a stream's next entry */
 	enum ingest_why why;
 	uint64_t seq, down_seq;
 	int64_t wall_ms;
+	int64_t collected; /* the points debt that it collects */
+	uint8_t debtor[ACCOUNT_ID_BYTES]; /* its account, if it collects any */
 };
 
 /* A closed month that a restore has lost, and how far an incarnation was booked when the month

@@ -1,6 +1,9 @@
 /* During the recovery after a restore, holds back entries that need something that the books
  * still lack (G17); called by the rest of ingest, and by recovery.c. A stream whose next entry waits
  * is set apart, so that it delays no other stream. */
+#include <string.h>
+
+#include "common/core/money.h"
 #include "hq/core/ingest_private.h"
 
 uint32_t ingest_n_streams(const struct ingest *g)
@@ -53,7 +56,16 @@ static bool is_patient(const struct ingest_stream *s, const Trib__V1__Entry *e, 
 
 static struct ingest_wait wait_of(const Trib__V1__Entry *e, enum ingest_why why)
 {
-	return (struct ingest_wait){ why, e->seq, e->down_seq, e->wall_ms };
+	struct ingest_wait w = {
+		.why = why, .seq = e->seq, .down_seq = e->down_seq, .wall_ms = e->wall_ms
+	};
+
+	if (e->points_owed < 0 && e->points_owed >= -AMOUNT_MAX &&
+	    e->account.len == ACCOUNT_ID_BYTES) {
+		w.collected = -e->points_owed;
+		memcpy(w.debtor, e->account.data, ACCOUNT_ID_BYTES);
+	}
+	return w;
 }
 
 bool ingest_must_wait(struct ingest *g, uint32_t stream, const Trib__V1__Entry *e)

@@ -334,6 +334,12 @@ static struct recovery_step force(struct recovery *m, const struct survey *v)
 	if (is_worth_a_try(m, &m->passed_at))
 		return step(RECOVERY_DO_PASS_DEBTS, 0);
 	if (v->oldest != NONE) {
+		const struct ingest_stream *s = books_of(m, v->oldest);
+
+		if (s->state == INCARNATION_ACTIVE && s->wait.collected > 0 &&
+		    is_worth_a_try(m, &m->collected_at))
+			return step(RECOVERY_DO_PASS_COLLECTED, v->oldest);
+		m->collected_at = ~m->progress;
 		ingest_let_pass(m->ingest, v->oldest);
 		return step(RECOVERY_WAIT, 0);
 	}

@@ -65,7 +65,9 @@
  *       that it has signed later, and so first waits for all relays or a confirmation. Otherwise a
  *       second restore could revive an abandoned branch, and lose the grants of the other.
  *  MD15 HQ also waits for the nodes that were enrolled after the backup. Its data folder has their
- *       certificates. */
+ *       certificates.
+ *  MD16 A host's entry may collect the points debt that HQ had sent it, even if an earlier host's late
+ *       entries have collected that debt too. HQ passes on only what the entry lacks, and reports it. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -147,7 +149,7 @@ struct recovery {
 		moved_ms; /* a number that changes when anything moves, and when it did */
 	uint64_t gathered, gathered_ms; /* the same for down messages that are announced or back */
 	uint64_t n_given_up; /* reported entries for which HQ has waited in vain after GIVE_UP */
-	uint64_t redone_at, woken_at, passed_at,
+	uint64_t redone_at, woken_at, passed_at, collected_at,
 		settled_at; /* the progress at the last try of each */
 	struct recovery_incarnation *incarnations; /* borrowed; one for each stream of ingest */
 	uint32_t first_closed; /* the down logs that recovery_hold() found closed; index + 1 */
@@ -159,6 +161,7 @@ enum recovery_step_kind {
 	RECOVERY_DO_REDO, /* book the grants that can be booked now */
 	RECOVERY_DO_VOID, /* drop the oldest grant that is not booked */
 	RECOVERY_DO_PASS_DEBTS, /* pass on the points debt of fenced incarnations */
+	RECOVERY_DO_PASS_COLLECTED, /* pass on the debt that the stream's waiting entry lacks (MD16) */
 	RECOVERY_DO_SETTLE, /* fill the pool where it is below zero: with stranded value, or as a loss */
 	RECOVERY_DO_END_LOG, /* append `Ended` for the stream */
 	RECOVERY_DO_SKIP_NUMBERS, /* skip store numbers and rule versions, then set start.has_skipped */

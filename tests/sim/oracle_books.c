@@ -24,7 +24,7 @@ static void add_entry(struct world *w, const struct entry_row *booked, struct su
 	s->refunded[row - w->hq->t->receipts] += c.amount;
 }
 
-/* I16. Returns what the member owes in all. */
+/* I16. Returns what the member owes in all, less what a recovery has passed on once more. */
 static int64_t check_incarnations(struct world *w, size_t member)
 {
 	struct hq_account *a = &w->hq->t->accounts[member];
@@ -50,7 +50,7 @@ static int64_t check_incarnations(struct world *w, size_t member)
 			if (c->principal + c->bonus > 0)
 				world_fail(w, "something of %s stays stranded", b->line.name);
 		}
-		sum += owed;
+		sum += owed - hq_debt_of(a, host_holder(b))->twice;
 	}
 	return sum;
 }

@@ -69,6 +69,8 @@ static void each_seed_that_has_found_a_bug_passes(void **state)
 		30824933430, /* a receipt's grant overtook one in the log of an offline host */
 		30824935215, /* a recovered grant brought back what a return in quarantine had */
 		30824938542, /* the operator took a skipped day for a recovery that was stuck */
+		53211383552, /* only the bonus of each recall was of use, so the want timed out */
+		40201262007, /* late entries collected debt that a lost release had passed on */
 	};
 	(void)state;
 

@@ -41,7 +41,12 @@ static const char *released_fault(const Trib__V1__Entry *e)
 /* Value only changes its holder, so nothing is posted. */
 static int fold_released(struct folding *f)
 {
-	if (f->value_out != 0 || f->points_out != 0 || f->e->points_owed != 0)
+	const Trib__V1__Entry *e = f->e;
+	int64_t passed = e->body_case == TRIB__V1__ENTRY__BODY_RELEASED ? e->released->points_owed :
+									  0;
+
+	if (f->value_out != 0 || f->points_out != 0 || e->points_owed < 0 ||
+	    e->points_owed > passed)
 		return fold_refuse(f, "a release must only fill the pool");
 	return 0;
 }

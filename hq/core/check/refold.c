@@ -270,9 +270,13 @@ static int add_entry(struct refold *r, const Trib__V1__Entry *e,
 	if (e->node == 0 && e->decision != NULL)
 		refold_cards(r, e, booking);
 	if (e->points_owed != 0) {
+		int32_t holder = e->body_case == TRIB__V1__ENTRY__BODY_RELEASED ?
+					 holder_of(e->released->node, e->released->incarnation) :
+					 entry_holder(e);
+
 		a = growing_at(&r->accounts, e->account.data);
 		a->points_owed += e->points_owed;
-		refold_debt_at(r, entry_holder(e), e->account.data)->owed += e->points_owed;
+		refold_debt_at(r, holder, e->account.data)->owed += e->points_owed;
 	}
 	if (e->body_case == TRIB__V1__ENTRY__BODY_ACCOUNT_OPENED)
 		refold_open_account(r, e, e->account_opened, e->node, booking);

@@ -150,7 +150,8 @@ static void add_facts(json_t *items, const Trib__V1__DownMessage *m,
 {
 	if (f != NULL && f->points_passed > 0)
 		add(items, "debt", m->node, m->incarnation,
-		    json_pack("{s:o}", "account", uuid(f->account)));
+		    json_pack("{s:o, s:I}", "account", uuid(f->account), "points",
+			      (json_int_t)f->points_passed));
 	for (size_t i = 0; f != NULL && f->tier_no != 0 && i <= f->n_paid_tiers; i++)
 		add(items, "tier", m->node, m->incarnation,
 		    json_pack("{s:o, s:s?, s:I}", "account", uuid(f->account), "tier",

@@ -278,7 +278,9 @@ static void on_rows(void *ctx, int err, const PGresult *rows, const char *messag
 static void begin(const struct recovery_job_task *task)
 {
 	struct hqd *h = recovery_job.h;
-	struct sqltext holders = { 0 };
+	struct sqltext params[RECOVERY_JOB_MAX_PARAMS] = { 0 };
+	const char *values[RECOVERY_JOB_MAX_PARAMS] = { 0 };
+	int n;
 
 	recovery_job.task = task;
 	recovery_job.n_changes = h->recovery->n_changes;
@@ -286,11 +288,12 @@ static void begin(const struct recovery_job_task *task)
 		down_recovery(h, fill, on_written, h);
 		return;
 	}
-	down_list_holders(h, recovery_wants_grants, true, &holders);
-	db_query(h->patient, task->query, task == &recovery_job_redo ? 2 : 0,
-		 (const char *const[]){ holders.data, h->recovery->may_grant_receipts ? "t" : "f" },
-		 on_rows, h);
-	sqltext_finish(&holders);
+	n = task->bind != NULL ? task->bind(params) : 0;
+	for (int i = 0; i < n; i++)
+		values[i] = params[i].data;
+	db_query(h->patient, task->query, n, values, on_rows, h);
+	for (int i = 0; i < n; i++)
+		sqltext_finish(&params[i]);
 }
 
 void recovery_job_report_lost(const struct hq_stream *s, const char *entries, const char *messages)
@@ -327,6 +330,7 @@ static const struct recovery_job_task *next_task(struct hqd *h)
 		[RECOVERY_DO_REDO] = &recovery_job_redo,
 		[RECOVERY_DO_VOID] = &recovery_job_void,
 		[RECOVERY_DO_PASS_DEBTS] = &recovery_job_pass_debts,
+		[RECOVERY_DO_PASS_COLLECTED] = &recovery_job_pass_collected,
 		[RECOVERY_DO_SETTLE] = &recovery_job_settle,
 		[RECOVERY_DO_END_LOG] = &recovery_job_end_log,
 		[RECOVERY_DO_SKIP_NUMBERS] = &skip,

@@ -9,10 +9,13 @@
 #include "hq/io/recovery/recovery_job.h"
 
 #define RECOVERY_REASON "decided before the database was restored"
+#define RECOVERY_JOB_MAX_PARAMS 3
 
 /* A transaction. If it has a query, it is written only when that returns rows. */
 struct recovery_job_task {
-	const char *query; /* $1: the holders that want grants; $2: may_grant_receipts */
+	const char *query;
+	int (*bind)(
+		struct sqltext *ret); /* writes the query's parameters, and counts them; or NULL */
 	int (*fill)(struct down_op *op);
 	void (*committed)(void); /* or NULL */
 };
@@ -48,7 +51,8 @@ void recovery_job_report_lost(const struct hq_stream *s, const char *entries, co
 bool recovery_job_has_takings(void);
 
 extern const struct recovery_job_task recovery_job_take, recovery_job_redo, recovery_job_void,
-	recovery_job_fence, recovery_job_end_log, recovery_job_pass_debts, recovery_job_settle;
+	recovery_job_fence, recovery_job_end_log, recovery_job_pass_debts,
+	recovery_job_pass_collected, recovery_job_settle;
 
 /* ---- recovery_items.c: says what verified things mean, as items for trib.take_back() ---- */
 

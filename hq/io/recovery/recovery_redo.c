@@ -92,9 +92,17 @@ static void on_granted(void)
 	}
 }
 
+static int bind_grants(struct sqltext *ret)
+{
+	down_list_holders(recovery_job.h, recovery_wants_grants, true, &ret[0]);
+	sqltext_add(&ret[1], recovery_job.h->recovery->may_grant_receipts ? "t" : "f");
+	return 2;
+}
+
 _Static_assert(JOURNAL_ROW_MAX >= 512, "each row of the query gets an entry");
 const struct recovery_job_task recovery_job_redo = {
 	.query = "SELECT * FROM trib.ready_grants($1::int4[], $2::boolean, 512)",
+	.bind = bind_grants,
 	.fill = fill_grants,
 	.committed = on_granted
 };

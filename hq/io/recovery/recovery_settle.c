@@ -17,6 +17,7 @@ enum {
 	PRINCIPAL,
 	BONUS,
 	KIN,
+	COLLECTED,
 	N_COLUMNS
 };
 
@@ -92,6 +93,8 @@ static int add_entry(struct own_entries *own, const PGresult *r, int row, uint8_
 	released.has_points_owed = released.has_successor_store = slice.lot == 0;
 	released.points_owed = slice.principal;
 	released.successor_store = (int32_t)pg_int(r, row, SUCCESSOR_STORE);
+	e.points_owed = pg_int(r, row, COLLECTED);
+	e.has_points_owed = e.points_owed != 0;
 	e.body_case = TRIB__V1__ENTRY__BODY_RELEASED;
 	e.released = &released;
 	own_entries_add(own, &e);
@@ -137,9 +140,23 @@ static int fill(struct down_op *op)
 	return r;
 }
 
+static int bind_collected(struct sqltext *ret)
+{
+	const struct hq_stream *s = recovery_job.stream;
+	const struct ingest_wait *w = &ingest_stream_at(recovery_job.h->ingest, s->index)->wait;
+
+	sqltext_addf(&ret[0], "%d", holder_of(s->node, s->incarnation));
+	sqltext_add_hex(&ret[1], w->debtor, sizeof(w->debtor));
+	sqltext_addf(&ret[2], "%lld", (long long)w->collected);
+	return 3;
+}
+
 _Static_assert(JOURNAL_ROW_MAX >= 256, "each row of these queries gets an entry");
 const struct recovery_job_task recovery_job_pass_debts = {
-	.query = "SELECT * FROM trib.stranded_debt LIMIT 256",
+	.query = "SELECT *, 0 FROM trib.stranded_debt LIMIT 256",
 	.fill = fill
 };
+const struct recovery_job_task recovery_job_pass_collected = { .query = collected_sql,
+							       .bind = bind_collected,
+							       .fill = fill };
 const struct recovery_job_task recovery_job_settle = { .query = short_sql, .fill = fill };

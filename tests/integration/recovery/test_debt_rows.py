@@ -1,5 +1,7 @@
 """How points debt passes from an earlier host to its successor. The simulator has the whole cases."""
 
+import json
+
 import pytest
 
 from rows_case import A, ACCOUNT, B, RowsCase
@@ -31,3 +33,17 @@ class Inherited(RowsCase):
                   " FROM trib.stranded_debt")
 
         self.assert_row("trib.points_debt WHERE owed > 0", node=self.call("trib.holder_of", A, 2), owed=44)
+
+    def test_md16_an_entry_gets_only_the_debt_that_it_lacks_and_that_its_host_was_sent(self):
+        self.rows("UPDATE trib.incarnation SET state = 'ending' WHERE store = {}", A)
+        self.rows("UPDATE trib.store SET state = 'closed', successor_store = {} WHERE store = {}", B, A)
+        self.insert("trib.points_debt", account=ACCOUNT, node=B, owed=5, passed=20)
+        self.call("trib.take_back", json.dumps([
+            {"what": "debt", "store": B, "incarnation": 1, "account": str(ACCOUNT), "points": 50}]))
+        for stranded, collected, passing in ((0, 5, []), (0, 6, [1]), (0, 35, [30]), (0, 36, []), (1, 6, [])):
+            with self.case(stranded, collected):
+                self.insert("trib.points_debt", account=ACCOUNT, node=A, owed=stranded)
+
+                rows = self.statement_rows("hq/io/recovery/recovery_settle.sql", "collected", B, ACCOUNT, collected)
+
+                self.assertEqual([row[-1] for row in rows], passing)

@@ -67,6 +67,35 @@ class Gone(RestoreCase):
         self.assertEqual((self.of_card(once), self.of_card(twice)), balances)
         publish(chain, RULES)
 
+    def test_debt_that_two_hosts_have_collected_is_booked_again(self):
+        def earn(host, points):
+            return self.sell(host, card, 100 * points, tenders=[{"type": "cash", "amount": 100 * points}])
+        chain = self.chain
+        card = self.card(self.a, 100)
+        sale = earn(self.a, 50)
+        self.order(self.a, "points/redemptions", card_no=card, points=50, item="a cup")
+        self.refund(self.a, sale)
+        dump = self.night()
+        self.cut(self.a)
+        earn(self.a, 30)
+        chain.tribctl("store", "close", "0101", "--yes", "--release", "--home", "0102", *REASON)
+        chain.forget(self.a)
+        wait_until(lambda: self.ask(self.b, "GET", f"cards/{card}")[1].get("points_owed") == 50)
+        self.assertEqual(earn(self.b, 45)["points_owed"], 5)
+        chain.heal(self.a)
+        wait_until(lambda: chain.tribctl("store", "incarnations", "0101")[0]["state"] == "ended", 120)
+        chain.wait_at_rest()
+
+        chain.restore(dump)
+        chain.wait_books()
+
+        chain.wait_at_rest()
+        self.assertEqual(chain.sql("SELECT evidence->>'points' FROM trib.exception WHERE kind = 'collected_twice'"),
+                         [[str(30 + 45 - 50)]])
+        self.assertEqual(earn(self.b, 7)["balance"]["points"], 7)
+        self.prove("books_restored", "audit_log_cut", "collected_twice")
+        self.assertEqual((self.of_card(card, "points"), self.of_card(card, "points_owed")), (7, 0))
+
     def test_a_sale_waits_for_a_top_up_that_nobody_has_until_a_user_gives_up(self):
         chain = self.chain
         card = self.card(self.c, 100)

@@ -166,6 +166,7 @@ void hq_read_late(struct hq *h, const Trib__V1__Entry *e, struct late_facts *ret
 /* hq_repair.c: the quarantine. */
 void hq_quarantine(struct hq *h, const struct quarantine_row *q);
 void hq_make_room(struct hq *h, const struct quarantine_row *q); /* like trib.make_room() */
+bool hq_may_inherit_debt(const struct hq *h, uint32_t stream, size_t member);
 void hq_load_blocks(struct hq *h);
 bool hq_is_blocked(const struct hq *h, uint32_t stream, const uint8_t *account);
 struct entry_row *hq_first_quarantined(const struct hq *h, uint32_t stream, size_t member);

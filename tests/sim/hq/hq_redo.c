@@ -32,12 +32,14 @@ static void take_note(struct hq *h, const Trib__V1__FenceNote *n)
 		DISK_SET(&h->disk, h->t->streams[stream].successor_store_due, n->successor_store);
 }
 
-static void take_facts(struct hq *h, size_t store, const Trib__V1__AccountFacts *f)
+static void take_facts(struct hq *h, const struct host *b, const Trib__V1__AccountFacts *f)
 {
 	struct hq_account *a = &h->t->accounts[world_member(h->w, f->account.data)];
 
+	if (f->points_passed > hq_debt_of(a, host_holder(b))->sent)
+		DISK_SET(&h->disk, hq_debt_of(a, host_holder(b))->sent, f->points_passed);
 	if (a->is_known && f->points_passed > 0)
-		DISK_SET(&h->disk, a->are_facts_due[store], true);
+		DISK_SET(&h->disk, a->are_facts_due[b->store], true);
 }
 
 static void take_batch(struct hq *h, uint32_t stream, const struct sync_batch *b)
@@ -59,7 +61,7 @@ static void take_batch(struct hq *h, uint32_t stream, const struct sync_batch *b
 		if (m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_FENCE_NOTE)
 			take_note(h, m->fence_note);
 		if (m->body_case == TRIB__V1__DOWN_MESSAGE__BODY_ACCOUNT_FACTS)
-			take_facts(h, of->host->store, m->account_facts);
+			take_facts(h, of->host, m->account_facts);
 		if (m->body_case != TRIB__V1__DOWN_MESSAGE__BODY_ENDED)
 			continue;
 		hq_take_fence(h, stream, m->ended->seq);
@@ -300,6 +302,26 @@ static void pass_debts(struct hq *h, size_t member)
 	}
 }
 
+/* Like the statement `collected` and trib.settle(). */
+static void pass_collected(struct hq *h, uint32_t stream)
+{
+	const struct ingest_wait *w = &ingest_stream_at(h->ingest, stream)->wait;
+	const struct host *b = h->t->streams[stream].host;
+	size_t member = world_member(h->w, w->debtor);
+	struct hq_account *a = &h->t->accounts[member];
+	struct debt_row *d = hq_debt_of(a, host_holder(b));
+	int64_t points = w->collected - d->owed;
+
+	if (!a->is_known || points <= 0 || points > d->sent - d->passed ||
+	    hq_may_inherit_debt(h, stream, member))
+		return;
+	disk_touch(&h->disk, d, sizeof(*d));
+	d->owed += points;
+	d->passed += points;
+	d->twice += points;
+	DISK_SET(&h->disk, a->are_facts_due[b->store], true);
+}
+
 /* ---- all of them ---- */
 
 static void fence(struct hq *h, uint32_t stream)
@@ -339,6 +361,9 @@ bool hq_write_recovery(struct hq *h, struct hq_op *op)
 	case RECOVERY_DO_SETTLE:
 		for (size_t i = 0; i < h->w->n_members; i++)
 			(op->to == RECOVERY_DO_SETTLE ? settle : pass_debts)(h, i);
+		break;
+	case RECOVERY_DO_PASS_COLLECTED:
+		pass_collected(h, op->stream);
 		break;
 	case RECOVERY_DO_END_LOG:
 		hq_end_log(h, op);

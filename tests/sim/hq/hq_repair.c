@@ -96,6 +96,20 @@ struct entry_row *hq_first_quarantined(const struct hq *h, uint32_t stream, size
 
 /* ---- a repair ---- */
 
+bool hq_may_inherit_debt(const struct hq *h, uint32_t stream, size_t member)
+{
+	for (uint32_t i = 0; i < h->t->n_streams && !hq_is_fenced(h, stream); i++) {
+		const struct stream_row *of = &h->t->streams[i];
+		size_t collector = h->t->successor_store_of[of->host->store];
+
+		if (i != stream && collector == h->t->streams[stream].host->store &&
+		    (of->n_quarantined[member] > 0 ||
+		     hq_debt_of(&h->t->accounts[member], host_holder(of->host))->owed > 0))
+			return true;
+	}
+	return false;
+}
+
 /* Like trib.held_of(). */
 static void read_books(struct hq *h, const struct hq_op *op, struct write_off_books *ret)
 {
@@ -123,14 +137,7 @@ static void read_books(struct hq *h, const struct hq_op *op, struct write_off_bo
 	ret->lots = lots;
 	ret->n_lots = a->n_lots;
 	ret->points_owed = hq_debt_of(a, entry_holder(e))->owed;
-	for (uint32_t i = 0; i < h->t->n_streams && !hq_is_fenced(h, op->stream); i++) {
-		const struct stream_row *of = &h->t->streams[i];
-		size_t collector = h->t->successor_store_of[of->host->store];
-
-		if (i != op->stream && collector == h->t->streams[op->stream].host->store)
-			ret->may_inherit_debt |= of->n_quarantined[op->member] > 0 ||
-						 hq_debt_of(a, host_holder(of->host))->owed > 0;
-	}
+	ret->may_inherit_debt = hq_may_inherit_debt(h, op->stream, op->member);
 }
 
 static void note_write_off(struct hq *h, const Trib__V1__WriteOff *x, struct entry_row *row)

@@ -44,6 +44,8 @@ struct lot_row {
 
 struct debt_row {
 	int64_t owed, passed, released;
+	int64_t sent; /* as in trib.debt_sent */
+	int64_t twice; /* of `passed`: an earlier host had collected it (MD16) */
 };
 
 struct booking_row { /* an entry after trib.refill_cursor */
