@@ -77,14 +77,14 @@ CREATE TABLE trib.card_recovered (
 	hash bytea PRIMARY KEY         -- SHA-256 of its bytes
 );
 
--- The lots that sweeps have taken out of an account. A recovery moves back only what a second sweep may have taken.
+-- Each sweep or transfer of a lot to another account. A recovery moves back only what a repeated one may have taken.
 CREATE TABLE trib.swept (
 	account uuid,
 	lot bigint,
-	no bigint NOT NULL,            -- of the sweep that was booked last
-	is_again boolean NOT NULL,     -- that one was recovered
-	is_repeated boolean NOT NULL DEFAULT false,
-	PRIMARY KEY (account, lot)
+	no bigint,                     -- of its decision
+	follows bigint NOT NULL,       -- the last one that HQ knew then, or 0
+	receiver uuid NOT NULL,
+	PRIMARY KEY (account, lot, no)
 );
 
 -- The most points debt that a recovered message has passed to a holder (MD16).

@@ -607,6 +607,15 @@ BEGIN
 END
 $$;
 
+-- Returns the accounts that got the lot from `of` by a lost decision, which a later one has repeated unawares.
+CREATE OR REPLACE FUNCTION trib.surplus_holders(of uuid, of_lot bigint) RETURNS uuid[] LANGUAGE sql STABLE
+	RETURN ARRAY(
+		SELECT unnest(trib.kin(lost.receiver))
+		FROM trib.swept lost
+		JOIN trib.swept later USING (account, lot)
+		WHERE account = of AND lot = of_lot AND later.follows < lost.no AND lost.no < later.no
+	);
+
 -- The slices that the pool lacks after recovery, each with the holder to take it from. If a fenced incarnation holds
 -- some of that lot, the value had been released, or returned by an entry that is lost. Holder 0 means that nobody
 -- holds it. Then it was swept twice, and the pool has it under `kin`, or it was spent twice. An account is left out
@@ -620,14 +629,10 @@ CREATE OR REPLACE VIEW trib.pool_short AS
 	LEFT JOIN LATERAL (
 		SELECT account, node, greatest(principal, 0) AS principal, greatest(bonus, 0) AS bonus
 		FROM trib.holding s
-		WHERE s.account = ANY (trib.kin(p.account))
+		WHERE s.account = ANY (p.account || trib.surplus_holders(p.account, p.lot))
 			AND s.lot = p.lot
 			AND (p.principal < 0 AND s.principal > 0 OR p.bonus < 0 AND s.bonus > 0)
-			AND CASE s.node
-				WHEN 0 THEN
-					(SELECT is_repeated FROM trib.swept WHERE account = p.account AND lot = p.lot)
-				ELSE s.account = p.account AND NOT trib.is_active(s.node)
-			END
+			AND (s.node = 0 OR s.account = p.account AND NOT trib.is_active(s.node))
 		ORDER BY s.node = 0, s.node, s.account
 		LIMIT 1
 	) s ON true

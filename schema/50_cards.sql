@@ -513,6 +513,10 @@ BEGIN
 END
 $$;
 
+-- Returns the decision that last moved the lot out of the account, or 0.
+CREATE OR REPLACE FUNCTION trib.last_sweep(of uuid, of_lot bigint) RETURNS bigint LANGUAGE sql STABLE
+	RETURN (SELECT coalesce(max(no), 0) FROM trib.swept WHERE account = of AND lot = of_lot);
+
 -- Returns up to `most` rows of trib.card_due, with what trib-hq needs to decide them. Blocks are taken first. `what`
 -- is null if nothing is left to do for a row. A sweep gets at most 64 slices of at most 10^12 fen each. A package goes
 -- back to the old system by an entry of its own, and the last five columns are then its terms.
@@ -554,7 +558,10 @@ LANGUAGE sql STABLE AS $$
 		END,
 		(
 			SELECT string_agg(
-				concat_ws(' ', lot, unit, least(principal, 1000000000000), least(bonus, 1000000000000)),
+				concat_ws(
+					' ', lot, unit, least(principal, 1000000000000), least(bonus, 1000000000000),
+					trib.last_sweep(account, lot)
+				),
 				' '
 			)
 			FROM (
@@ -937,7 +944,7 @@ $$;
 
 -- Moves the slices {lot, principal, bonus} out of an account, to another account or to the old system. Raises TB002 if
 -- the pool has less than was read. An entry that is booked again after a restore may take the pool below zero, as a
--- grant may (B61).
+-- grant may (B61). A slice for another account has Moved.follows as its fourth number.
 CREATE OR REPLACE FUNCTION trib.sweep(i trib.card_item) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	s bigint[];
@@ -952,11 +959,7 @@ BEGIN
 			greatest(h.principal + s[2] - h.issued_principal, h.bonus + s[3] - h.issued_bonus) fen
 		WHERE i.is_again AND (h.account, h.lot, h.node) = (i.into_account, s[1], 0)
 			AND h.unit <> 2 AND fen > coalesce(h.excess, 0); -- unit 2 points
-		-- HQ skips at least 2^16 numbers before it repeats a sweep. A second restore brings back both.
-		INSERT INTO trib.swept AS w VALUES (i.account, s[1], i.no, i.is_again IS TRUE)
-		ON CONFLICT (account, lot) DO UPDATE
-		SET no = i.no, is_again = excluded.is_again, is_repeated = w.is_repeated OR excluded.is_again
-			AND CASE WHEN w.is_again THEN abs(w.no - i.no) >= 1 << 15 ELSE w.no > i.no END;
+		INSERT INTO trib.swept SELECT i.account, s[1], i.no, s[4], i.into_account WHERE s[4] IS NOT NULL;
 		PERFORM trib.add_to_pool(i.into_account, i.account, s[1], s[2], s[3]) WHERE i.into_account IS NOT NULL;
 		CONTINUE WHEN i.into_account IS NOT NULL;
 
@@ -1402,6 +1405,7 @@ BEGIN
 			'lot', t.lot, 'item', t.item, 'per_use', t.per_use,
 			'receiver', trib.format_account(trib.lot_receiver(t.lot)),
 			'is_paused', trib.is_package_paused(t.lot),
+			'follows', trib.last_sweep(kin[1], t.lot),
 			'held', (
 				SELECT jsonb_agg(jsonb_build_object(
 					'account', trib.format_account(s.account), 'holder', s.holder,

@@ -124,8 +124,8 @@ static void add_to_pause(const struct row *r, struct card_batch *b)
 	(void)cards_add_entry(b, &e);
 }
 
-/* Let the entry take the slices of a list of numbers, until the next call. */
-static void take_slices(char *text, Trib__V1__Entry *e)
+/* Let the entry take the slices of a list of numbers, until the next call. Writes Moved.follows of each. */
+static void take_slices(char *text, Trib__V1__Entry *e, uint64_t ret_follows[SLICES_AT_ONCE])
 {
 	static Trib__V1__SliceEffect effects[SLICES_AT_ONCE], *list[SLICES_AT_ONCE];
 
@@ -138,6 +138,7 @@ static void take_slices(char *text, Trib__V1__Entry *e)
 		s->principal = -strtoll(text, &text, 10);
 		s->bonus = -strtoll(text, &text, 10);
 		s->has_bonus = s->bonus != 0;
+		ret_follows[e->n_effects] = strtoull(text, &text, 10);
 	}
 }
 
@@ -164,12 +165,15 @@ static void add_leaving(const struct row *r, struct card_batch *b)
 {
 	Trib__V1__BookedOut out = TRIB__V1__BOOKED_OUT__INIT;
 	Trib__V1__Moved moved = TRIB__V1__MOVED__INIT;
+	uint64_t follows[SLICES_AT_ONCE];
 	Trib__V1__LotTerms terms;
 	Trib__V1__Decision d;
 	Trib__V1__Entry e;
 
 	begin(r, b, &d, &e);
-	take_slices(PQgetvalue(r->rows, r->at, SLICES), &e);
+	take_slices(PQgetvalue(r->rows, r->at, SLICES), &e, follows);
+	moved.n_follows = e.n_effects;
+	moved.follows = follows;
 	if (text_of(r, ITEM) != NULL)
 		name_package(r, e.effects[0], &terms);
 	moved.into = (ProtobufCBinaryData){ ACCOUNT_ID_BYTES, (uint8_t *)(uintptr_t)r->root };

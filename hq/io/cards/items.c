@@ -140,6 +140,16 @@ json_t *cards_slices_of(const Trib__V1__Entry *e)
 	return slices;
 }
 
+/* Each of the item's slices gets its `follows` as a fourth number. */
+static void set_moved(json_t *item, const Trib__V1__Moved *m)
+{
+	sqljson_set(item, json_pack("{s:o, s:I, s:i}", "into_account", id_of(m->into), "points",
+				    (json_int_t)m->points_owed, "holder", m->holder));
+	for (size_t i = 0; i < m->n_follows; i++)
+		sqljson_append(json_array_get(json_object_get(item, "slices"), i),
+			       json_integer((json_int_t)m->follows[i]));
+}
+
 static void set_leaving(json_t *item, const Trib__V1__Entry *e)
 {
 	sqljson_set(item, json_pack("{s:s, s:o}", "what", e->n_effects > 0 ? "sweep" : "debt",
@@ -157,10 +167,7 @@ static void set_leaving(json_t *item, const Trib__V1__Entry *e)
 	if (e->body_case == TRIB__V1__ENTRY__BODY_REFUND)
 		set_refund(item, e);
 	if (e->body_case == TRIB__V1__ENTRY__BODY_MOVED)
-		sqljson_set(item,
-			    json_pack("{s:o, s:I, s:i}", "into_account", id_of(e->moved->into),
-				      "points", (json_int_t)e->moved->points_owed, "holder",
-				      e->moved->holder));
+		set_moved(item, e->moved);
 }
 
 static json_t *lot_of(const Trib__V1__SliceEffect *s)

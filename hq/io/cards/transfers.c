@@ -78,6 +78,7 @@ static void read_package(struct transfer *t, const json_t *row)
 	t->terms.has_lot = 1;
 	t->terms.lot = number_of(row, "lot");
 	snprintf(t->item, sizeof(t->item), "%s", text_of(row, "item"));
+	t->follows = (uint64_t)number_of(row, "follows");
 	t->bonus = 0;
 	for (size_t i = 0; i < json_array_size(held); i++) {
 		t->terms.amount += number_of(json_array_get(held, i), "principal");
@@ -216,6 +217,8 @@ static void add_moved(const struct transfer *t, const uint8_t *giver, struct car
 	slice.has_bonus = t->bonus != 0;
 	slice.bonus = -t->bonus;
 	moved.into = t->terms.receiver;
+	moved.n_follows = 1;
+	moved.follows = &(uint64_t){ t->follows };
 	cards_begin_entry(b, giver, &d, &e);
 	e.n_effects = 1;
 	e.effects = &effects;

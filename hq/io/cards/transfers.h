@@ -19,6 +19,7 @@ struct transfer {
 	Trib__V1__Transfer terms;
 	char item[RULE_ID_MAX + 1];
 	int64_t bonus; /* of the package; its principal is terms.amount */
+	uint64_t follows; /* as in entry.proto's Moved */
 	char holder[STORE_CODE_MAX]; /* the store that is hardest to reach, or "" */
 };
 

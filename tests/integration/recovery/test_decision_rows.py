@@ -73,11 +73,12 @@ class Notes(RowsCase):
         self.insert("trib.holding", node=node, account=account, lot=LOT, unit=unit, principal=principal, bonus=0,
                     issuer=HQ, issued_at=NOON, issued_principal=issued, issued_bonus=0)
 
-    def sweep_again(self, *amounts, numbers_apart=1 << 16):
+    def sweep_again(self, *amounts, is_repeated=True):
         self.rows("UPDATE trib.account SET merged_into = {} WHERE account = {}", OTHER_ACCOUNT, ACCOUNT)
         for n, amount in enumerate(amounts):
             self.call("trib.sweep", record("trib.card_item", account=ACCOUNT, into_account=OTHER_ACCOUNT,
-                                           slices=[[LOT, amount, 0]], no=1 + n * numbers_apart, is_again=True))
+                                           slices=[[LOT, amount, 0, 0 if is_repeated else n << 20]],
+                                           no=n + 1 << 20, is_again=True))
 
     def test_nothing_goes_to_the_old_system_again_that_has_left_the_pool(self):
         self.rows("UPDATE trib.incarnation SET state = 'ended' WHERE store = {}", B)
@@ -125,7 +126,7 @@ class Notes(RowsCase):
 
     def test_the_member_keeps_what_ordinary_sweeps_have_moved_though_its_source_is_lost(self):
         self.hold(ACCOUNT, HQ, 40)
-        self.sweep_again(40, 60, numbers_apart=1)
+        self.sweep_again(40, 60, is_repeated=False)
 
         self.assert_row("trib.pool_short", holder=HQ, principal=60, kin=None)
 

@@ -516,3 +516,35 @@ class Restored(TransferCase):
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_redo UNION SELECT 1 FROM trib.card_due"))
 
         self.assertEqual(books(), before)
+
+
+@pytest.mark.extended
+class Repeated(TransferCase):
+
+    def test_a_lost_transfer_that_returns_after_it_was_repeated_does_not_double_the_package(self):
+        def give(card, to):
+            self.hq(f"accounts/{accounts[card]}/transfer", 200, of_txn=package["txn"], into=accounts[to])
+        chain = self.chain
+        chain.set_quota("refilled", 0)  # so the pool keeps the package
+        buyer, giver, first, second = cards = [self.new_card() for _ in range(4)]
+        accounts = {card: self.account(card) for card in cards}
+        package = self.buy_massage(self.a, buyer)
+        uses, = self.uses(buyer)
+        give(buyer, giver)
+        chain.wait_at_rest()
+        dump = chain.dump()
+        give(giver, first)
+        chain.wait_at_rest()
+        chain.kill(chain.relay(1))
+        chain.restore(dump)
+        chain.tribctl("books", "resume", "--give-up", "--reason", "the region has burnt down")
+        chain.wait_books(epoch=1)
+        give(giver, second)
+
+        chain.start(chain.relay(1))
+        chain.wait_books()
+
+        chain.wait_at_rest()
+        self.assertEqual(self.uses(*cards), [0, 0, 0, uses])
+        self.assertEqual(chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'granted_twice'"), [])
+        self.use(self.b, second, uses=uses)
