@@ -67,7 +67,7 @@
  *  MD15 HQ also waits for the nodes that were enrolled after the backup. Its data folder has their
  *       certificates.
  *  MD16 A host's entry may collect the points debt that HQ had sent it, even if an earlier host's late
- *       entries have collected that debt too. HQ passes on only what the entry lacks, and reports it. */
+ *       entries have collected that debt too. HQ passes it on as late as possible, and reports it. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 

@@ -146,7 +146,8 @@ static int bind_collected(struct sqltext *ret)
 	const struct ingest_wait *w = &ingest_stream_at(recovery_job.h->ingest, s->index)->wait;
 
 	sqltext_addf(&ret[0], "%d", holder_of(s->node, s->incarnation));
-	sqltext_add_hex(&ret[1], w->debtor, sizeof(w->debtor));
+	sqltext_item_uuid(&ret[1], w->debtor);
+	sqltext_array_end(&ret[1]);
 	sqltext_addf(&ret[2], "%lld", (long long)w->collected);
 	return 3;
 }

@@ -44,6 +44,6 @@ class Inherited(RowsCase):
             with self.case(stranded, collected):
                 self.insert("trib.points_debt", account=ACCOUNT, node=A, owed=stranded)
 
-                rows = self.statement_rows("hq/io/recovery/recovery_settle.sql", "collected", B, ACCOUNT, collected)
+                rows = self.statement_rows("hq/io/recovery/recovery_settle.sql", "collected", B, [ACCOUNT], collected)
 
                 self.assertEqual([row[-1] for row in rows], passing)

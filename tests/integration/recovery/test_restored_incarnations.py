@@ -80,7 +80,8 @@ class Gone(RestoreCase):
         earn(self.a, 30)
         chain.tribctl("store", "close", "0101", "--yes", "--release", "--home", "0102", *REASON)
         chain.forget(self.a)
-        wait_until(lambda: self.ask(self.b, "GET", f"cards/{card}")[1].get("points_owed") == 50)
+        wait_until(lambda: [x["points_owed"] for x in self.call(self.b, "cards/search", 200, card_no=card)["accounts"]]
+                   == [50])
         self.assertEqual(earn(self.b, 45)["points_owed"], 5)
         chain.heal(self.a)
         wait_until(lambda: chain.tribctl("store", "incarnations", "0101")[0]["state"] == "ended", 120)
@@ -90,11 +91,10 @@ class Gone(RestoreCase):
         chain.wait_books()
 
         chain.wait_at_rest()
-        self.assertEqual(chain.sql("SELECT evidence->>'points' FROM trib.exception WHERE kind = 'collected_twice'"),
-                         [[str(30 + 45 - 50)]])
-        self.assertEqual(earn(self.b, 7)["balance"]["points"], 7)
-        self.prove("books_restored", "audit_log_cut", "collected_twice")
-        self.assertEqual((self.of_card(card, "points"), self.of_card(card, "points_owed")), (7, 0))
+        self.assertEqual(chain.sql("SELECT sum((evidence->>'points')::int) FROM trib.exception"), [["30"]])
+        self.assertEqual(earn(self.b, 7)["balance"]["points"], 2)
+        self.prove("books_restored", "audit_log_cut", "collected_twice", "collected_twice")
+        self.assertEqual((self.of_card(card, "points"), self.of_card(card, "points_owed")), (2, 0))
 
     def test_a_sale_waits_for_a_top_up_that_nobody_has_until_a_user_gives_up(self):
         chain = self.chain

@@ -107,6 +107,7 @@ static void change_debts(struct hq *h, const struct ingest_group *g)
 		if (!a->is_known || debt->owed + d->min_points_owed < 0)
 			hq_refuse(h, "debt below nothing", d->key.account, 0, 0);
 		DISK_SET(&h->disk, debt->owed, debt->owed + d->points_owed);
+		DISK_SET(&h->disk, debt->has_entries, true);
 	}
 }
 

@@ -278,10 +278,47 @@ static void fill_pool(struct hq *h, size_t member, struct lot_row *row, size_t c
 	row->released[cell].bonus += x.bonus;
 }
 
+static struct debt_row *debt_at(const struct hq *h, uint32_t stream, size_t member)
+{
+	return hq_debt_of(&h->t->accounts[member], host_holder(h->t->streams[stream].host));
+}
+
+/* Like trib.debt_short. */
+static int64_t debt_short(const struct hq *h, uint32_t stream, size_t member)
+{
+	if (hq_is_fenced(h, stream) || hq_may_inherit_debt(h, stream, member))
+		return 0;
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		size_t collector = h->t->successor_store_of[h->t->streams[i].host->store];
+
+		if (hq_is_fenced(h, i) && collector == h->t->streams[stream].host->store &&
+		    debt_at(h, i, member)->has_entries)
+			return debt_at(h, stream, member)->sent -
+			       debt_at(h, stream, member)->passed;
+	}
+	return 0;
+}
+
+static void pass_again(struct hq *h, uint32_t stream, size_t member, int64_t points)
+{
+	struct debt_row *d = debt_at(h, stream, member);
+
+	if (points <= 0)
+		return;
+	disk_touch(&h->disk, d, sizeof(*d));
+	d->owed += points;
+	d->passed += points;
+	d->twice += points;
+	DISK_SET(&h->disk, h->t->accounts[member].are_facts_due[h->t->streams[stream].host->store],
+		 true);
+}
+
 static void settle(struct hq *h, size_t member)
 {
 	struct hq_account *a = &h->t->accounts[member];
 
+	for (uint32_t i = 0; i < h->t->n_streams; i++)
+		pass_again(h, i, member, debt_short(h, i, member));
 	if (awaits_return(h, member))
 		return;
 	for (size_t k = 0; k < a->n_lots; k++) {
@@ -302,24 +339,15 @@ static void pass_debts(struct hq *h, size_t member)
 	}
 }
 
-/* Like the statement `collected` and trib.settle(). */
+/* Like the statement `collected`. */
 static void pass_collected(struct hq *h, uint32_t stream)
 {
 	const struct ingest_wait *w = &ingest_stream_at(h->ingest, stream)->wait;
-	const struct host *b = h->t->streams[stream].host;
 	size_t member = world_member(h->w, w->debtor);
-	struct hq_account *a = &h->t->accounts[member];
-	struct debt_row *d = hq_debt_of(a, host_holder(b));
-	int64_t points = w->collected - d->owed;
+	int64_t lack = w->collected - debt_at(h, stream, member)->owed;
 
-	if (!a->is_known || points <= 0 || points > d->sent - d->passed ||
-	    hq_may_inherit_debt(h, stream, member))
-		return;
-	disk_touch(&h->disk, d, sizeof(*d));
-	d->owed += points;
-	d->passed += points;
-	d->twice += points;
-	DISK_SET(&h->disk, a->are_facts_due[b->store], true);
+	if (lack <= debt_short(h, stream, member))
+		pass_again(h, stream, member, lack);
 }
 
 /* ---- all of them ---- */

@@ -46,6 +46,7 @@ struct debt_row {
 	int64_t owed, passed, released;
 	int64_t sent; /* as in trib.debt_sent */
 	int64_t twice; /* of `passed`: an earlier host had collected it (MD16) */
+	bool has_entries; /* that have changed `owed` */
 };
 
 struct booking_row { /* an entry after trib.refill_cursor */
