@@ -404,8 +404,7 @@ CREATE OR REPLACE VIEW trib.card_redo_bookable AS
 				FROM trib.account a
 				JOIN trib.holding h USING (account)
 				WHERE account = r.account AND h.lot = r.sent_back[n][1]
-					-- A new import refills the lots of points, so they alone prove nothing.
-					AND (a.is_sent_back OR cardinality(r.lots) > 0)
+					AND (a.is_sent_back OR h.lot > 0) -- a new import refills the lots of points
 					AND (h.node = 0 OR NOT trib.is_active(h.node))
 			) s
 			WHERE (s.principal >= r.sent_back[n][2] AND s.bonus >= r.sent_back[n][3]) IS NOT TRUE
@@ -565,7 +564,7 @@ LANGUAGE sql STABLE AS $$
 				' '
 			)
 			FROM (
-				SELECT * FROM trib.holding h
+				SELECT *, max(lot) OVER () > 0 AS has_value FROM trib.holding h
 				WHERE d.what = 'sweep'
 					AND h.account = d.account
 					AND node = 0
@@ -576,8 +575,11 @@ LANGUAGE sql STABLE AS $$
 						ELSE NOT a.is_sent_back
 							OR NOT EXISTS (SELECT FROM trib.lot_terms i WHERE i.lot = h.lot)
 					END
+				ORDER BY lot DESC
 				LIMIT 64
 			) s
+			-- Points go to the old system apart from value, because a recovery may book only one again.
+			WHERE NOT (a.is_sent_back AND has_value AND lot < 0)
 		),
 		trib.missed_pause(d.pause_no, d.sold),
 		p.item, p.per_use, p.last_day - date '1970-01-01', p.issued_principal, p.issued_bonus

@@ -89,10 +89,20 @@ class Notes(RowsCase):
 
                 self.assertEqual(self.book_ready(), booked)
 
-    def test_after_a_new_import_points_are_booked_out_again_only_with_value(self):
+    def test_value_and_points_go_to_the_old_system_in_separate_entries(self):
+        self.rows("UPDATE trib.account SET is_sent_back = true, old_system = {}", A)
+        self.insert("trib.card_due", what="sweep", account=ACCOUNT)
+        self.call("trib.add_to_pool", ACCOUNT, ACCOUNT, POINTS_LOT, 5, 0)
+        self.assert_row("trib.next_card_dues(1)", slices=f"{POINTS_LOT} 2 5 0 0")
+
+        self.hold(ACCOUNT, HQ, 100)
+
+        self.assert_row("trib.next_card_dues(1)", slices=f"{LOT} 1 100 0 0")
+
+    def test_after_a_new_import_only_value_is_booked_out_again(self):
         self.hold(ACCOUNT, HQ, 100)
         self.call("trib.add_to_pool", ACCOUNT, ACCOUNT, POINTS_LOT, 5, 0)
-        self.take(1, lots=[LOT], sent_back=[[LOT, 100, 0], [POINTS_LOT, 5, 0]])
+        self.take(1, lots=[LOT], sent_back=[[LOT, 100, 0]])
         self.take(2, sent_back=[[POINTS_LOT, 5, 0]])
 
         self.assertEqual([self.book_ready(), self.book_ready()], [[1], []])
