@@ -141,7 +141,7 @@ void hq_note_release(struct hq *h, uint32_t stream);
 void hq_end_incarnation(struct hq *h, uint32_t stream, bool is_revoked);
 void hq_end_log(struct hq *h, struct hq_op *op);
 void hq_add_slice(struct hq *h, struct lot_row *row, size_t to, struct hq_cell more);
-void hq_pass_debt(struct hq *h, struct hq_account *a, const struct host *of);
+void hq_pass_debt(struct hq *h, struct hq_account *a, size_t store, uint32_t incarnation);
 
 /* hq_recovery.c: recovery of books that may have been restored from a backup. */
 void hq_recovery_start(struct hq *h);

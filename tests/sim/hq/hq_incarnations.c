@@ -152,6 +152,38 @@ void hq_write_fence(struct hq *h, struct hq_op *op)
 		hq_note_release(h, op->stream);
 }
 
+/* While fences are booked again, the store's first active incarnation is not its newest. */
+static const struct host *collector_of(const struct hq *h, size_t store)
+{
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		if (h->t->streams[i].host->store == store && !hq_is_fenced(h, i))
+			return h->t->streams[i].host;
+	}
+	return h->w->stores[store];
+}
+
+/* Points debt goes to the store's next incarnation, which may not be enrolled yet, or to the
+ * successor store. */
+void hq_pass_debt(struct hq *h, struct hq_account *a, size_t store, uint32_t incarnation)
+{
+	const struct host *successor_store = collector_of(h, h->t->successor_store_of[store]);
+	struct debt_row *from = &a->debts[store][incarnation];
+	struct debt_row *to =
+		hq_debt_of(a, holder_of(successor_store->id.node,
+					successor_store->id.incarnation +
+						hq_is_fenced(h, successor_store->stream)));
+
+	if (from->owed == 0)
+		return;
+	world_mark(h->w, MARK_DEBT_PASSED);
+	disk_touch(&h->disk, to, sizeof(*to));
+	to->owed += from->owed;
+	to->passed += from->owed;
+	DISK_SET(&h->disk, from->released, from->released + from->owed);
+	DISK_SET(&h->disk, from->owed, 0);
+	DISK_SET(&h->disk, a->are_facts_due[successor_store->store], true);
+}
+
 void hq_write_close(struct hq *h, size_t store, size_t successor_store)
 {
 	world_mark(h->w, MARK_CLOSED);
@@ -159,6 +191,8 @@ void hq_write_close(struct hq *h, size_t store, size_t successor_store)
 		if (h->t->successor_store_of[i] == store)
 			DISK_SET(&h->disk, h->t->successor_store_of[i], successor_store);
 	}
+	for (size_t i = 0; i < h->w->n_members; i++) /* it has waited for the store's next host */
+		hq_pass_debt(h, &h->t->accounts[i], store, h->w->stores[store]->id.incarnation + 1);
 	for (size_t i = 0; i < h->w->n_members && !world_has_mutant(h->w, MUTANT_HOME_CLOSED);
 	     i++) {
 		struct hq_account *a = &h->t->accounts[i];
@@ -179,38 +213,6 @@ void hq_note_release(struct hq *h, uint32_t stream)
 		DISK_SET(&h->disk, h->t->streams[stream].is_release_due[i], true);
 }
 
-/* While fences are booked again, the store's first active incarnation is not its newest. */
-static const struct host *collector_of(const struct hq *h, size_t store)
-{
-	for (uint32_t i = 0; i < h->t->n_streams; i++) {
-		if (h->t->streams[i].host->store == store && !hq_is_fenced(h, i))
-			return h->t->streams[i].host;
-	}
-	return h->w->stores[store];
-}
-
-/* Points debt goes to the store's next incarnation, which may not be enrolled yet, or to the
- * successor store. */
-void hq_pass_debt(struct hq *h, struct hq_account *a, const struct host *of)
-{
-	const struct host *successor_store = collector_of(h, h->t->successor_store_of[of->store]);
-	struct debt_row *from = hq_debt_of(a, host_holder(of));
-	struct debt_row *to =
-		hq_debt_of(a, holder_of(successor_store->id.node,
-					successor_store->id.incarnation +
-						hq_is_fenced(h, successor_store->stream)));
-
-	if (from->owed == 0)
-		return;
-	world_mark(h->w, MARK_DEBT_PASSED);
-	disk_touch(&h->disk, to, sizeof(*to));
-	to->owed += from->owed;
-	to->passed += from->owed;
-	DISK_SET(&h->disk, from->released, from->released + from->owed);
-	DISK_SET(&h->disk, from->owed, 0);
-	DISK_SET(&h->disk, a->are_facts_due[successor_store->store], true);
-}
-
 void hq_write_release(struct hq *h, uint32_t stream, size_t member)
 {
 	struct stream_row *row = &h->t->streams[stream];
@@ -221,7 +223,7 @@ void hq_write_release(struct hq *h, uint32_t stream, size_t member)
 		return; /* those entries may have spent what seems to be left */
 	DISK_SET(&h->disk, row->n_releases[member], row->n_releases[member] + 1);
 	world_say(h->w, "what %s held of member %zu is released", row->host->line.name, member);
-	hq_pass_debt(h, a, row->host);
+	hq_pass_debt(h, a, row->host->store, row->host->id.incarnation);
 	if (!move_all(h, a, HQ_INCARNATION(stream), HQ_POOL))
 		return;
 	world_mark(h->w, row->state == INCARNATION_ENDED ? MARK_RELEASED : MARK_RELEASED_EARLY);

@@ -334,8 +334,10 @@ static void settle(struct hq *h, size_t member)
 static void pass_debts(struct hq *h, size_t member)
 {
 	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		const struct host *of = h->t->streams[i].host;
+
 		if (hq_is_fenced(h, i))
-			hq_pass_debt(h, &h->t->accounts[member], h->t->streams[i].host);
+			hq_pass_debt(h, &h->t->accounts[member], of->store, of->id.incarnation);
 	}
 }
 
