@@ -84,6 +84,23 @@ class Twice(BackupCase, InstalledChain):
 
 
 @pytest.mark.extended
+class Newer(BackupCase, InstalledChain):
+    def test_hq_does_not_wait_for_its_own_store_that_is_newer_than_the_dump(self):
+        self.join_hq()
+        key = self.json(f"{SETUP} --all-in-one --backup /srv/backups")["recovery_key"]
+        self.there("systemctl stop trib-{backup,alerts}.timer")
+        self.json("trib-hq setup --crm -o json")  # enrols ONLINE
+        self.there("trib-backup tend")  # saves only the files, because no hourly backup is due
+        self.there("systemctl -q disable --now trib-{hq,relay,store,online,crm} trib-{backup,alerts}.timer && "
+                   f"systemctl stop 'postgresql@*' && {WIPE} && /usr/after-install")
+
+        self.there(f"RECOVERY_KEY={key} timeout 300 trib-backup restore /srv/backups")
+
+        self.wait_verified()
+        self.assertEqual(self.tribctl("books check --full")["difference"], 0)
+
+
+@pytest.mark.extended
 class Kept(BackupCase, InstalledChain):
     @classmethod
     def setUpClass(cls):
