@@ -246,6 +246,7 @@ void recovery_hold(struct recovery *m)
 
 struct survey {
 	bool is_offline, is_lacking, has_offer, has_grants; /* of any incarnation */
+	bool lacks_covered; /* an entry waits for down messages that only its host may have */
 	uint64_t n_behind; /* reported entries that wait only to arrive */
 	uint32_t fence; /* an incarnation that has reached its fence */
 	uint32_t short_fence; /* one whose entries up to there nobody has */
@@ -260,7 +261,9 @@ static void survey_incarnation(const struct recovery *m, uint32_t i, struct surv
 	const struct ingest_stream *s = books_of(m, i);
 	const struct recovery_incarnation *l = &m->incarnations[i];
 	uint64_t fence = fence_of(m, i);
+	bool lacks_covered = s->wait.why == WAIT_HELD && s->wait.down_seq > s->down_seq;
 
+	v->lacks_covered |= lacks_covered;
 	v->is_offline |= recovery_is_offline(m, i);
 	v->is_lacking |= l->is_lacking;
 	v->has_offer |= has_offer(m, i);
@@ -269,7 +272,8 @@ static void survey_incarnation(const struct recovery *m, uint32_t i, struct surv
 								      UINT32_MAX;
 	v->has_grants |= l->redo_seq != 0;
 	v->progress += (uint64_t)(s->wait.why == WAIT_HELD) - 2 * recovery_unbooked(m, i);
-	v->gathered += s->down_seq + ((uint64_t)l->is_lacking << 32);
+	v->gathered +=
+		s->down_seq + ((uint64_t)l->is_lacking << 32) + ((uint64_t)lacks_covered << 48);
 	if (fence != 0 ? s->booked.seq + 1 >= fence : l->successor_store != 0)
 		v->fence = is_too_early(m, i) ? v->fence : i;
 	else if (fence != 0 && !is_too_early(m, i))
@@ -382,6 +386,9 @@ static struct recovery_step continue_recovery(struct recovery *m, const struct s
 	if ((v->is_offline || v->n_behind > 0 || v->is_lacking) &&
 	    m->override != RECOVERY_OVERRIDE_GIVE_UP)
 		return wait_for_others(m);
+	/* HQ does not wait for a fenced host, but one that has just sent entries can send messages too. */
+	if (v->lacks_covered && now_ms < m->gathered_ms + RECOVERY_GRACE_MS)
+		return step(RECOVERY_WAIT, 0);
 	return force(m, v);
 }
 
