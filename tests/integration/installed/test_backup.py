@@ -16,6 +16,8 @@ from machine import Machine
 SETUP = "trib-hq setup --name 南溪 --address 127.0.0.1 --time-zone Asia/Shanghai -o json"
 WIPE = "rm -rf /etc/postgresql/* /var/lib/postgresql/* /etc/tributary /var/{lib,cache}/trib-* /run/trib-backup"
 RESTIC = "restic -q --no-cache -r /srv/backups -p /etc/tributary/backup/key"
+UNDUMPABLE = ("CREATE TABLE trib.zz (); ALTER TABLE trib.zz ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY,"
+              ' OWNER TO "trib-hq"')
 
 
 @unittest.skipUnless(shutil.which("restic"), "restic is not installed")
@@ -89,8 +91,9 @@ class Newer(BackupCase, InstalledChain):
         self.join_hq()
         key = self.json(f"{SETUP} --all-in-one --backup /srv/backups")["recovery_key"]
         self.there("systemctl stop trib-{backup,alerts}.timer")
+        self.sql(UNDUMPABLE)
         self.json("trib-hq setup --crm -o json")  # enrols ONLINE
-        self.there("trib-backup tend")  # saves only the files, because no hourly backup is due
+        self.expect(1, "pg_dump: error", "trib-backup tend")  # and so it saves only the files
         self.there("systemctl -q disable --now trib-{hq,relay,store,online,crm} trib-{backup,alerts}.timer && "
                    f"systemctl stop 'postgresql@*' && {WIPE} && /usr/after-install")
 
@@ -152,8 +155,7 @@ class Kept(BackupCase, InstalledChain):
 
     def test_a_dump_that_fails_halfway_makes_no_backup_and_is_removed(self):
         before = self.there("trib-backup list")
-        self.sql("CREATE TABLE trib.zz (); ALTER TABLE trib.zz ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY,"
-                 ' OWNER TO "trib-hq"')
+        self.sql(UNDUMPABLE)
 
         self.expect(1, "pg_dump: error", "trib-backup save")
 

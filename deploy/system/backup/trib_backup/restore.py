@@ -441,7 +441,11 @@ def start_others(record):
     for crm in services.find_all():
         if crm.kind == "crm" and crm.is_enrolled():
             start(crm.unit)
-            wait_for(crm.unit, lambda crm=crm: is_ready(crm))
+            if all(record["hosts"].values()):
+                wait_for(crm.unit, lambda crm=crm: is_ready(crm))
+            else:  # an unfinished restore would prevent all backups
+                say(f"warning: {crm.unit} may be newer than these books; see journalctl -u {crm.unit}",
+                    f"注意：{crm.unit} 可能是在这份账目之后才启用的，请查看 journalctl -u {crm.unit}")
     for unit in record["manifest"]["units"]:
         try:
             if unit == "caddy.service":
