@@ -87,7 +87,7 @@ CREATE TABLE trib.swept (
 	PRIMARY KEY (account, lot, no)
 );
 
--- The most points debt that a recovered message has passed to a holder (MD16).
+-- The most points debt that a recovered message has passed to a holder (MD16). Empty outside a recovery.
 CREATE TABLE trib.debt_sent (
 	account uuid,
 	node integer,

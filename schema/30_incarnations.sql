@@ -565,6 +565,28 @@ CREATE OR REPLACE FUNCTION trib.may_inherit_debt(collector integer, of uuid) RET
 	)
 $$;
 
+-- The `points` of debt that HQ had sent to an active host, and that the fenced `holder` has collected too (MD16).
+-- `owed` is what the books let that host collect. A debt that may still come from elsewhere is left out.
+CREATE OR REPLACE VIEW trib.debt_short AS
+	SELECT max(earlier.node) AS holder, sent.node AS collector, sent.account,
+		least(sent.passed - coalesce(d.passed, 0), 1000000000000) AS points, coalesce(d.owed, 0) AS owed
+	FROM trib.debt_sent sent
+	LEFT JOIN trib.points_debt d USING (account, node)
+	JOIN trib.points_debt earlier USING (account)
+	JOIN trib.store s ON s.store = trib.store_of(earlier.node)
+	JOIN trib.incarnation o ON o.store = s.store AND o.incarnation = (earlier.node >> 20) + 1
+	WHERE sent.passed > coalesce(d.passed, 0)
+		AND o.state <> 'active' AND trib.is_active(sent.node)
+		AND trib.store_of(sent.node) IN (s.store, s.successor_store)
+		AND NOT trib.may_inherit_debt(sent.node, sent.account)
+		AND NOT EXISTS (SELECT FROM trib.card_redo WHERE debt IS NOT NULL AND sent.account = ANY (accounts))
+		AND NOT EXISTS (
+			SELECT FROM trib.card_due x
+			WHERE x.what = 'debt' AND trib.root(x.account) = sent.account
+				AND NOT EXISTS (SELECT FROM trib.card_decision c WHERE c.request = x.request)
+		)
+	GROUP BY sent.account, sent.node, sent.passed, d.passed, d.owed;
+
 -- Returns what an incarnation holds of an account, as numbers separated by spaces. The first is the points debt, and
 -- the second is 1 if it may inherit more. Seven follow for each lot: the lot, the principal and bonus of this holder,
 -- those of all holders, and the most principal and bonus that the lot may have. The sums of a lot include all merged
@@ -594,7 +616,10 @@ LANGUAGE sql STABLE AS $$
 			),
 			0
 		),
-		trib.may_inherit_debt(trib.holder_of($1, $2), $3)::integer,
+		(
+			trib.may_inherit_debt(trib.holder_of($1, $2), $3)
+			OR (trib.holder_of($1, $2), $3) IN (SELECT s.collector, s.account FROM trib.debt_short s)
+		)::integer,
 		string_agg(numbers, ' ' ORDER BY lot)
 	)
 	FROM (

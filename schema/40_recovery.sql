@@ -65,6 +65,7 @@ BEGIN
 	SET witness = trib.witness(), database_id = trib.database_id(), is_restored = restored, override = allowed,
 		unreported = holders, has_lost_hosts = has_lost_hosts AND restored;
 	PERFORM trib.report_lost_decisions() WHERE NOT restored;
+	DELETE FROM trib.debt_sent WHERE NOT restored;
 
 	IF epoch <= was THEN
 		RETURN;
@@ -662,24 +663,6 @@ CREATE OR REPLACE VIEW trib.stranded_debt AS
 			)
 	JOIN trib.incarnation o ON o.store = s.store AND o.incarnation = (d.node >> 20) + 1 AND o.state <> 'active'
 	WHERE d.owed > 0;
-
--- The `points` of debt that HQ had sent to an active host, and that the fenced `holder` has collected too (MD16).
--- `owed` is what the books let that host collect. A debt that may still come from elsewhere is left out.
-CREATE OR REPLACE VIEW trib.debt_short AS
-	SELECT max(earlier.node) AS holder, sent.node AS collector, sent.account,
-		least(sent.passed - coalesce(d.passed, 0), 1000000000000) AS points, coalesce(d.owed, 0) AS owed
-	FROM trib.debt_sent sent
-	LEFT JOIN trib.points_debt d USING (account, node)
-	JOIN trib.points_debt earlier USING (account)
-	JOIN trib.store s ON s.store = trib.store_of(earlier.node)
-	JOIN trib.incarnation o ON o.store = s.store AND o.incarnation = (earlier.node >> 20) + 1
-	WHERE sent.passed > coalesce(d.passed, 0)
-		AND o.state <> 'active' AND trib.is_active(sent.node)
-		AND trib.store_of(sent.node) IN (s.store, s.successor_store)
-		AND NOT trib.may_inherit_debt(sent.node, sent.account)
-		AND NOT EXISTS (SELECT FROM trib.card_redo WHERE debt IS NOT NULL AND sent.account = ANY (accounts))
-		AND NOT EXISTS (SELECT FROM trib.card_due x WHERE what = 'debt' AND trib.root(x.account) = sent.account)
-	GROUP BY sent.account, sent.node, sent.passed, d.passed, d.owed;
 
 -- Settles a row of trib.pool_short or trib.stranded_debt by a release, or by a move from `kin`. Otherwise it writes
 -- the value off, and opens the exception `granted_twice`. Raises TB002 if the pool no longer lacks that much, or what

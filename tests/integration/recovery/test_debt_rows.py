@@ -34,12 +34,15 @@ class Inherited(RowsCase):
 
         self.assert_row("trib.points_debt WHERE owed > 0", node=self.call("trib.holder_of", A, 2), owed=44)
 
-    def test_md16_an_entry_gets_only_the_debt_that_it_lacks_and_that_its_host_was_sent(self):
+    def recover_sent_debt(self):
         self.rows("UPDATE trib.incarnation SET state = 'ending' WHERE store = {}", A)
         self.rows("UPDATE trib.store SET state = 'closed', successor_store = {} WHERE store = {}", B, A)
         self.insert("trib.points_debt", account=ACCOUNT, node=B, owed=5, passed=20)
         self.call("trib.take_back", json.dumps([
             {"what": "debt", "store": B, "incarnation": 1, "account": str(ACCOUNT), "points": 50}]))
+
+    def test_md16_an_entry_gets_only_the_debt_that_it_lacks_and_that_its_host_was_sent(self):
+        self.recover_sent_debt()
         for stranded, collected, passing in ((0, 5, []), (0, 6, [1]), (0, 35, [30]), (0, 36, []), (1, 6, [])):
             with self.case(stranded, collected):
                 self.insert("trib.points_debt", account=ACCOUNT, node=A, owed=stranded)
@@ -47,3 +50,18 @@ class Inherited(RowsCase):
                 rows = self.statement_rows("hq/io/recovery/recovery_settle.sql", "collected", B, [ACCOUNT], collected)
 
                 self.assertEqual([row[-1] for row in rows], passing)
+
+    def test_md16_a_merged_debt_counts_first_and_a_write_off_waits_until_the_recovery_ends(self):
+        self.recover_sent_debt()
+        self.insert("trib.points_debt", account=ACCOUNT, node=A, owed=0)
+        self.insert("trib.card_due", what="debt", account=ACCOUNT, request="entry 1 7")
+        self.assertEqual(self.rows("TABLE trib.debt_short"), [])
+
+        self.call("trib.apply_cards", json.dumps([
+            {"what": "debt", "no": 1, "at_ms": 0, "account": str(ACCOUNT), "into_account": str(ACCOUNT),
+             "holder": B, "points": 4, "request": "entry 1 7"}]))
+        self.assert_row("trib.debt_short", holder=A, points=26)
+        self.assertEqual(self.waiting_stores(), [B])
+
+        self.call("trib.save_recovery", 1, False, 0, [])
+        self.assertEqual(self.waiting_stores(), [])

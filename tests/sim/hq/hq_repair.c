@@ -137,7 +137,8 @@ static void read_books(struct hq *h, const struct hq_op *op, struct write_off_bo
 	ret->lots = lots;
 	ret->n_lots = a->n_lots;
 	ret->points_owed = hq_debt_of(a, entry_holder(e))->owed;
-	ret->may_inherit_debt = hq_may_inherit_debt(h, op->stream, op->member);
+	ret->may_inherit_debt = hq_may_inherit_debt(h, op->stream, op->member) ||
+				hq_debt_short(h, op->stream, op->member) > 0;
 }
 
 static void note_write_off(struct hq *h, const Trib__V1__WriteOff *x, struct entry_row *row)
