@@ -512,6 +512,10 @@ BEGIN
 END
 $$;
 
+-- Returns whether the account was imported again after this entry, which a recovery has brought back late.
+CREATE OR REPLACE FUNCTION trib.is_imported_since(i trib.card_item) RETURNS boolean LANGUAGE sql STABLE
+	RETURN EXISTS (SELECT FROM trib.taken t WHERE t.card = i.account AND t.no > i.no);
+
 -- Returns the decision that last moved the lot out of the account, or 0.
 CREATE OR REPLACE FUNCTION trib.last_sweep(of uuid, of_lot bigint) RETURNS bigint LANGUAGE sql STABLE
 	RETURN (SELECT coalesce(max(no), 0) FROM trib.swept WHERE account = of AND lot = of_lot);
@@ -843,7 +847,7 @@ BEGIN
 		WHERE account = stays AND coalesce(pin_no, 0) < i.no;
 		UPDATE trib.pin_count SET failures = 0 WHERE account = stays;
 	END IF;
-	IF i.what = 'send_back' THEN
+	IF i.what = 'send_back' AND NOT trib.is_imported_since(i) THEN
 		UPDATE trib.account
 		SET is_sent_back = true, old_system = (SELECT store FROM trib.taken WHERE card = i.card)
 		WHERE account = i.account;
@@ -963,7 +967,7 @@ BEGIN
 			AND h.unit <> 2 AND fen > coalesce(h.excess, 0); -- unit 2 points
 		INSERT INTO trib.swept SELECT i.account, s[1], i.no, s[4], i.into_account WHERE s[4] IS NOT NULL;
 		PERFORM trib.add_to_pool(i.into_account, i.account, s[1], s[2], s[3]) WHERE i.into_account IS NOT NULL;
-		CONTINUE WHEN i.into_account IS NOT NULL;
+		CONTINUE WHEN i.into_account IS NOT NULL OR trib.is_imported_since(i);
 
 		INSERT INTO trib.package_back AS b (account, lot, principal, bonus)
 		SELECT i.account, lot, s[2], s[3]

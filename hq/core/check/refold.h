@@ -127,7 +127,7 @@ struct refold_decided {
 	uint8_t id[ACCOUNT_ID_BYTES];
 	uint8_t account[ACCOUNT_ID_BYTES]; /* of the card, if `no` is not 0 */
 	uint8_t merged_into[ACCOUNT_ID_BYTES];
-	uint64_t no, pin_no;
+	uint64_t no, pin_no, taken_no;
 	enum card_state state;
 	int32_t store; /* that it was taken over from */
 	int64_t taken[3],

@@ -47,6 +47,12 @@ static void merge(struct refold *r, const uint8_t *account, const uint8_t *into)
 	memcpy(d->merged_into, stays, sizeof(stays));
 }
 
+/* As trib.is_imported_since(). */
+static bool is_imported_since(struct refold *r, const Trib__V1__Entry *e)
+{
+	return decided_at(r, e->account.data)->taken_no > e->decision->no;
+}
+
 static void take_change(struct refold *r, const Trib__V1__Entry *e, const struct refold_booking *b)
 {
 	const Trib__V1__CardChanged *c = e->card_changed;
@@ -57,7 +63,7 @@ static void take_change(struct refold *r, const Trib__V1__Entry *e, const struct
 		set_state(r, e, e->card.data, CARD_ACTIVE);
 	else if (c->action == TRIB__V1__CARD_ACTION__CARD_REPLACE)
 		set_state(r, e, e->card.data, CARD_REPLACED);
-	else if (c->action == TRIB__V1__CARD_ACTION__CARD_SEND_BACK)
+	else if (c->action == TRIB__V1__CARD_ACTION__CARD_SEND_BACK && !is_imported_since(r, e))
 		decided_at(r, e->account.data)->is_sent_back = true;
 	else if (c->action == TRIB__V1__CARD_ACTION__CARD_CLOSE)
 		decided_at(r, e->account.data)->is_closed = true;
@@ -150,6 +156,7 @@ static void take_issue(struct refold *r, const Trib__V1__Entry *e, const struct 
 	d->store = x->store;
 	d = decided_at(r, e->card.data);
 	d->is_card_taken = true;
+	d->taken_no = e->decision->no;
 	memset(d->taken, 0, sizeof(d->taken));
 	memset(d->returned, 0, sizeof(d->returned));
 	add_amounts(e, 1, d->taken);
@@ -182,6 +189,7 @@ void refold_cards(struct refold *r, const Trib__V1__Entry *e, const struct refol
 		issue_lots(r, e);
 	else if (refund_new_lot(e) != NULL)
 		issue_lot(r, e, refund_new_lot(e));
-	else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT && entry_package(e) == NULL)
+	else if (e->body_case == TRIB__V1__ENTRY__BODY_BOOKED_OUT && entry_package(e) == NULL &&
+		 !is_imported_since(r, e))
 		add_amounts(e, -1, decided_at(r, e->account.data)->returned);
 }

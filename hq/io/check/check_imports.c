@@ -51,6 +51,7 @@ struct period_row {
 struct owner {
 	uint8_t id[ACCOUNT_ID_BYTES];
 	uint64_t n_imports; /* since this row was made */
+	uint64_t taken_no; /* the decision of the card's last import */
 	uint64_t missing_no; /* the last decision whose package has no row; or 0 */
 	int64_t missing_lot;
 };
@@ -152,10 +153,11 @@ static void take_package(struct check_run *c, const Trib__V1__Entry *e, int64_t 
 
 static void take_card(struct check_imports *x, const Trib__V1__Entry *e)
 {
-	struct owner *card = growing_find(&x->owners, e->card.data);
+	struct owner *card = growing_at(&x->owners, e->card.data);
 	struct owner *account = growing_find(&x->owners, e->account.data);
 
-	if (card != NULL && card->missing_no < e->decision->no)
+	card->taken_no = e->decision->no;
+	if (card->missing_no < e->decision->no)
 		card->missing_no = 0;
 	if (account != NULL)
 		account->n_imports++;
@@ -200,6 +202,8 @@ static void catch_up(struct check_imports *x, struct back_row *row)
 
 static void send_back(struct check_imports *x, const Trib__V1__Entry *e)
 {
+	if (((struct owner *)growing_at(&x->owners, e->account.data))->taken_no > e->decision->no)
+		return; /* as trib.is_imported_since() */
 	for (size_t i = 0; i < e->n_effects; i++) {
 		struct back_row *row = back_at(x, e->account.data, e->effects[i]->lot);
 

@@ -107,6 +107,16 @@ class Notes(RowsCase):
 
         self.assertEqual([self.book_ready(), self.book_ready()], [[1], []])
 
+    def test_what_went_back_before_the_last_import_is_not_exported_again(self):
+        self.hold(ACCOUNT, HQ, 100)
+        self.insert("trib.taken", card=ACCOUNT, account=ACCOUNT, store=A, no=5, is_waiting=False, principal=100,
+                    bonus=0, points=0)
+        for no, exported in ((4, 0), (6, 100)):
+            with self.case(no):
+                self.call("trib.sweep", record("trib.card_item", account=ACCOUNT, slices=[[LOT, 100, 0]], no=no))
+
+                self.assert_row("trib.taken", back_principal=exported)
+
     def test_points_debt_is_moved_once_whenever_its_note_comes(self):
         self.take(1, debt="entry 1 7")
         self.call("trib.apply_cards", json.dumps([

@@ -72,6 +72,33 @@ class Restored(Cards, RestoreCase):
         wait_until(lambda: self.seen(self.a, found)["status"] == "blocked")
         self.prove("books_restored", "audit_log_cut")
 
+    def test_a_card_that_was_imported_again_stays_in_use_when_its_lost_return_comes_back(self):
+        def send_back():
+            self.hq("imports/0102/back")
+            wait_until(lambda: self.take(row, dry_run=True)[0].get("returned", {}).get("points") == 5)
+        chain, row = self.chain, {"card_no": self.number(), "store": "0102", "principal": 700, "points": 5}
+        account = self.take(row)[0]["account"]
+        chain.wait_at_rest()
+        dump = self.night()
+        send_back()
+        chain.wait_at_rest()
+        for region in (1, 2):
+            chain.kill(chain.relay(region))
+        chain.restore(dump)
+        chain.tribctl("books", "resume", "--give-up", "--reason", "both regions have burnt down")
+        chain.wait_books(epoch=1)
+        send_back()
+        self.take({**row, "principal": 600}, again=True)
+
+        for region in (1, 2):
+            chain.start(chain.relay(region))
+        chain.wait_books()
+
+        chain.wait_at_rest()
+        self.assertEqual(tuple(self.balance(account)), (600, 0, 5))
+        self.spend(self.a, row["card_no"], 600)
+        self.prove("books_restored", "audit_log_cut", "decision_lost")
+
     def test_no_card_is_taken_over_while_an_offline_region_may_know_of_it(self):
         card, row = self.booked_card(self.a, 1), {"card_no": self.number(), "store": "0201", "principal": 700}
         dump = self.night()
