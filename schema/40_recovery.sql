@@ -677,6 +677,10 @@ BEGIN
 	IF kin IS NOT NULL THEN
 		PERFORM trib.add_to_pool(kin, kin, of_lot, -p, -b), trib.add_to_pool(of, kin, of_lot, p, b);
 		PERFORM trib.notify_holders(kin), trib.notify_holders(of);
+
+		INSERT INTO trib.exception (kind, store, account, evidence)
+		SELECT 'transferred_twice', 0, kin, jsonb_build_object('lot', of_lot::text, 'value', p + b)
+		WHERE NOT trib.are_kin(kin, of) AND NOT trib.are_kin(kin, trib.lot_receiver(of_lot));
 		RETURN;
 	END IF;
 	IF collected > 0 THEN

@@ -965,7 +965,8 @@ BEGIN
 			greatest(h.principal + s[2] - h.issued_principal, h.bonus + s[3] - h.issued_bonus) fen
 		WHERE i.is_again AND (h.account, h.lot, h.node) = (i.into_account, s[1], 0)
 			AND h.unit <> 2 AND fen > coalesce(h.excess, 0); -- unit 2 points
-		INSERT INTO trib.swept SELECT i.account, s[1], i.no, s[4], i.into_account WHERE s[4] IS NOT NULL;
+		INSERT INTO trib.swept SELECT i.account, s[1], i.no, s[4], i.into_account WHERE s[4] IS NOT NULL
+		ON CONFLICT DO NOTHING; -- two restores of one backup can repeat a number
 		PERFORM trib.add_to_pool(i.into_account, i.account, s[1], s[2], s[3]) WHERE i.into_account IS NOT NULL;
 		CONTINUE WHEN i.into_account IS NOT NULL OR trib.is_imported_since(i);
 

@@ -138,6 +138,10 @@ const ADVICE = {
   ],
   taken_over_twice: TAKE_OFF,
   granted_twice: LOSS,
+  transferred_twice: [
+    '次卡归后一位接收人所有。请告知该会员，并向转出人核实。',
+    'The later receiver keeps the package. Tell this member, and ask the giver who should have it.',
+  ],
   pins_guessed: ['请致电门店核实，主机可能被盗。', 'Call the store: its host may be stolen.'],
   dated_ahead: [
     '流水已记在到达当天。请校准门店主机的时钟。',

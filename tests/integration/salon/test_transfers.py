@@ -546,5 +546,6 @@ class Repeated(TransferCase):
 
         chain.wait_at_rest()
         self.assertEqual(self.uses(*cards), [0, 0, 0, uses])
-        self.assertEqual(chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'granted_twice'"), [])
+        self.assertEqual([(x["kind"], x["account"]) for x in chain.tribctl("exception", "list")
+                          if x["kind"].endswith("twice")], [("transferred_twice", accounts[first])])
         self.use(self.b, second, uses=uses)
