@@ -52,6 +52,13 @@ bool recovery_is_log_open(const struct recovery *m, uint32_t stream)
 	       !m->incarnations[stream].is_revocation_stored && !is_too_early(m, stream);
 }
 
+bool recovery_is_stalled(const struct recovery *m, uint32_t stream)
+{
+	const struct ingest_stream *s = books_of(m, stream);
+
+	return recovery_is_restored(m) && s->wait.seq > s->booked.seq;
+}
+
 bool recovery_is_offline(const struct recovery *m, uint32_t stream)
 {
 	return m->incarnations[stream].is_unreported && is_active(m, stream);

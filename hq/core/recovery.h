@@ -249,6 +249,10 @@ static inline bool recovery_is_restored(const struct recovery *m)
 
 bool recovery_is_log_open(const struct recovery *m, uint32_t stream);
 
+/* True if the recovery holds back the stream's next entry. HQ then recalls nothing from that host: it could not book
+ * the answer, so no store could spend the value. */
+bool recovery_is_stalled(const struct recovery *m, uint32_t stream);
+
 /* True if HQ waits for a report from the stream's host. */
 bool recovery_is_offline(const struct recovery *m, uint32_t stream);
 

@@ -125,6 +125,12 @@ static inline bool streams_may_decide(const struct hqd *h)
 	return recovery_may_decide(h->recovery);
 }
 
+/* True if the host can answer a recall, and HQ can book that answer. */
+static inline bool streams_may_recall(const struct hqd *h, const struct hq_stream *s)
+{
+	return streams_is_reachable(h, s) && !recovery_is_stalled(h->recovery, s->index);
+}
+
 /* Whether we may decide, and append to this down log. */
 static inline bool streams_is_log_open(const struct hqd *h, const struct hq_stream *s)
 {

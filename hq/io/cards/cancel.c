@@ -70,7 +70,7 @@ enum cancel_reach cards_reach_of(const struct hqd *h, const struct hq_stream *s,
 {
 	if (!s->is_active)
 		return CANCEL_IN_FENCED_HOST;
-	if (!streams_is_reachable(h, s) || !streams_is_log_open(h, s) ||
+	if (!streams_may_recall(h, s) || !streams_is_log_open(h, s) ||
 	    ingest_is_blocked(h->ingest, s->node, s->incarnation, account))
 		return CANCEL_IN_OFFLINE_STORE;
 	return CANCEL_IN_REACH;

@@ -275,7 +275,7 @@ void account_view_wanted(const struct account_view *v, const uint8_t id[ACCOUNT_
 				    .stream = stream->index,
 				    .amount = part.wanted,
 				    .own = part.own,
-				    .is_reachable = streams_is_reachable(v->h, stream) &&
+				    .is_reachable = streams_may_recall(v->h, stream) &&
 						    !ingest_is_blocked(v->h->ingest, stream->node,
 								       stream->incarnation, id) });
 	}

@@ -226,7 +226,7 @@ static void on_located(void *ctx, int err, const PGresult *rows, const char *mes
 		if (s != NULL) {
 			ev.located.location = WANTS_AT_STORE;
 			ev.located.stream = s->index;
-			ev.located.is_reachable = streams_is_reachable(h, s);
+			ev.located.is_reachable = streams_may_recall(h, s);
 		}
 		if (!pg_null(rows, 0, BY_NUMBER_RECEIVER))
 			ev.located.location = WANTS_TRANSFERRED;

@@ -188,6 +188,7 @@ void hq_load(struct hq *h); /* read the state in memory again from the database 
 
 /* hq_send.c */
 bool hq_is_reachable(const struct hq *h, uint32_t stream);
+bool hq_may_recall(const struct hq *h, uint32_t stream);
 void hq_send_to(struct hq *h, struct sim_relay *s, const struct message *m);
 void hq_send(struct hq *h, uint32_t stream, struct message *m); /* to the stream's own relay */
 void hq_send_all(struct hq *h, uint32_t stream,

@@ -37,7 +37,7 @@ static void set_location(struct hq *h, int32_t holder, struct wants_located *ret
 {
 	ret->stream = hq_stream_of(h, holder_node(holder), holder_incarnation(holder));
 	ret->location = hq_is_fenced(h, ret->stream) ? WANTS_AT_HQ : WANTS_AT_STORE;
-	ret->is_reachable = hq_is_reachable(h, ret->stream);
+	ret->is_reachable = hq_may_recall(h, ret->stream);
 }
 
 void hq_locate(struct hq *h, const struct wants_receipt *r, struct wants_located *ret)

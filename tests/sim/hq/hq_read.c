@@ -174,7 +174,7 @@ static void read_account(struct hq *h, const struct wants_asked *asked, struct r
 		const struct host *b = h->w->stores[i];
 		const struct wants_holder x = { .stream = b->stream,
 						.amount = held_by(h, member, b, asked),
-						.is_reachable = hq_is_reachable(h, b->stream) &&
+						.is_reachable = hq_may_recall(h, b->stream) &&
 								!hq_is_blocked(h, b->stream,
 									       asked->account) };
 

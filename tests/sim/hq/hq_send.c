@@ -21,6 +21,11 @@ bool hq_is_reachable(const struct hq *h, uint32_t stream)
 	       h->w->now_ms < MAX(l->heard_ms, up_ms) + HQ_REACH_MS;
 }
 
+bool hq_may_recall(const struct hq *h, uint32_t stream)
+{
+	return hq_is_reachable(h, stream) && !recovery_is_stalled(h->recovery, stream);
+}
+
 void hq_send_to(struct hq *h, struct sim_relay *s, const struct message *m)
 {
 	oracle_on_hq_message(s, m);
