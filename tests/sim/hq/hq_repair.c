@@ -2,6 +2,7 @@
  * hq_decide.c and hq.c. */
 #include "hq/core/ingest_repair.h"
 #include "tests/sim/hq/hq.h"
+#include "tests/sim/setup.h"
 #include "tests/sim/store/host.h"
 #include <string.h>
 #include <sys/param.h>
@@ -158,10 +159,24 @@ static void note_write_off(struct hq *h, const Trib__V1__WriteOff *x, struct ent
 	}
 }
 
-static bool try_repair(struct hq *h, struct ingest_repair *x)
+/* If a card's opening is lost, a user opens it again. A refusal rolls that back, so each attempt repeats it. */
+static void open_again(struct hq *h, const Trib__V1__Entry *e)
+{
+	size_t member = world_customer(h->w, e);
+	struct hq_account *a = member != WORLD_WALK_INS ? &h->t->accounts[member] : NULL;
+
+	if (a == NULL || a->is_known || !fault_may_lose(h->w) || !h->w->is_resting)
+		return;
+	DISK_SET(&h->disk, a->is_known, true);
+	DISK_SET(&h->disk, a->home, h->t->successor_store_of[setup_store_of(e->node)]);
+	strcpy(a->type, "default");
+}
+
+static bool try_repair(struct hq *h, const Trib__V1__Entry *e, struct ingest_repair *x)
 {
 	static struct late_facts facts;
 
+	open_again(h, e);
 	if (x->write_off != NULL)
 		trib__v1__write_off__init(x->write_off);
 	ingest_repair(h->ingest, x);
@@ -186,7 +201,7 @@ static bool book(struct hq *h, const struct hq_op *op, struct entry_row *row)
 					    .bytes = row->bytes,
 					    .len = row->len } };
 
-	if (try_repair(h, &x)) {
+	if (try_repair(h, e, &x)) {
 		world_mark(h->w, MARK_JUDGED_ANEW);
 		return true;
 	}
@@ -195,9 +210,9 @@ static bool book(struct hq *h, const struct hq_op *op, struct entry_row *row)
 	x.write_off = &write_off;
 	if (e->has_account)
 		read_books(h, op, &x.books);
-	if (!try_repair(h, &x)) {
+	if (!try_repair(h, e, &x)) {
 		x.books.is_receipt_refused = true;
-		if (!try_repair(h, &x))
+		if (!try_repair(h, e, &x))
 			return false;
 	}
 	disk_touch(&h->disk, row, sizeof(*row));
@@ -211,12 +226,6 @@ bool hq_write_repair(struct hq *h, struct hq_op *op)
 	struct hq_account *a = op->member != WORLD_WALK_INS ? &h->t->accounts[op->member] : NULL;
 	struct stream_row *of = &h->t->streams[op->stream];
 
-	if (row != NULL && a != NULL && !a->is_known && fault_may_lose(h->w) && h->w->is_resting) {
-		/* Its opening is lost, so the card is opened again. */
-		DISK_SET(&h->disk, a->is_known, true);
-		DISK_SET(&h->disk, a->home, h->t->successor_store_of[of->host->store]);
-		strcpy(a->type, "default");
-	}
 	if (row == NULL || !book(h, op, row))
 		return false;
 	world_say(h->w, "entry %llu of %s is repaired", (unsigned long long)row->entry->seq,
