@@ -404,7 +404,10 @@ CREATE OR REPLACE VIEW trib.card_redo_bookable AS
 				FROM trib.account a
 				JOIN trib.holding h USING (account)
 				WHERE account = r.account AND h.lot = r.sent_back[n][1]
-					AND (a.is_sent_back OR h.lot > 0) -- a new import refills the lots of points
+					-- A new import refills the lots of points.
+					AND (h.lot > 0 OR a.is_sent_back AND NOT EXISTS (
+						SELECT FROM trib.taken t WHERE t.card = r.account AND t.no > r.no
+					))
 					AND (h.node = 0 OR NOT trib.is_active(h.node))
 			) s
 			WHERE (s.principal >= r.sent_back[n][2] AND s.bonus >= r.sent_back[n][3]) IS NOT TRUE

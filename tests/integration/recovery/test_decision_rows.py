@@ -102,6 +102,9 @@ class Notes(RowsCase):
     def test_after_a_new_import_only_value_is_booked_out_again(self):
         self.hold(ACCOUNT, HQ, 100)
         self.call("trib.add_to_pool", ACCOUNT, ACCOUNT, POINTS_LOT, 5, 0)
+        self.insert("trib.taken", card=ACCOUNT, account=ACCOUNT, store=A, no=5, is_waiting=False, principal=0,
+                    bonus=0, points=5)
+        self.rows("UPDATE trib.account SET is_sent_back = true, old_system = {}", A)  # once more
         self.take(1, lots=[LOT], sent_back=[[LOT, 100, 0]])
         self.take(2, sent_back=[[POINTS_LOT, 5, 0]])
 

@@ -96,7 +96,8 @@ class Restored(Cards, RestoreCase):
 
         chain.wait_at_rest()
         self.assertEqual(tuple(self.balance(account)), (600, 0, 5))
-        self.spend(self.a, row["card_no"], 600)
+        self.spend(self.a, row["card_no"], 50)  # too little for a point
+        send_back()
         self.prove("books_restored", "audit_log_cut", "decision_lost")
 
     def test_no_card_is_taken_over_while_an_offline_region_may_know_of_it(self):
