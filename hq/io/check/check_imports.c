@@ -51,7 +51,6 @@ struct period_row {
 struct owner {
 	uint8_t id[ACCOUNT_ID_BYTES];
 	uint64_t n_imports; /* since this row was made */
-	uint64_t taken_no; /* the decision of the card's last import */
 	uint64_t missing_no; /* the last decision whose package has no row; or 0 */
 	int64_t missing_lot;
 };
@@ -153,11 +152,10 @@ static void take_package(struct check_run *c, const Trib__V1__Entry *e, int64_t 
 
 static void take_card(struct check_imports *x, const Trib__V1__Entry *e)
 {
-	struct owner *card = growing_at(&x->owners, e->card.data);
+	struct owner *card = growing_find(&x->owners, e->card.data);
 	struct owner *account = growing_find(&x->owners, e->account.data);
 
-	card->taken_no = e->decision->no;
-	if (card->missing_no < e->decision->no)
+	if (card != NULL && card->missing_no < e->decision->no)
 		card->missing_no = 0;
 	if (account != NULL)
 		account->n_imports++;
@@ -200,9 +198,12 @@ static void catch_up(struct check_imports *x, struct back_row *row)
 	row->n_imports = account->n_imports;
 }
 
-static void send_back(struct check_imports *x, const Trib__V1__Entry *e)
+static void send_back(struct check_run *c, const Trib__V1__Entry *e)
 {
-	if (((struct owner *)growing_at(&x->owners, e->account.data))->taken_no > e->decision->no)
+	const struct refold_decided *card = growing_at(&c->refold.decided, e->account.data);
+	struct check_imports *x = &c->imports;
+
+	if (card->taken_no > e->decision->no)
 		return; /* as trib.is_imported_since() */
 	for (size_t i = 0; i < e->n_effects; i++) {
 		struct back_row *row = back_at(x, e->account.data, e->effects[i]->lot);
@@ -226,7 +227,7 @@ void check_imports(struct check_run *c, const Trib__V1__Entry *e)
 		if (!check_folds_all(c))
 			c->full_proof_reason = "rows_changed";
 		else
-			send_back(&c->imports, e);
+			send_back(c, e);
 	}
 }
 
