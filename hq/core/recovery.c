@@ -253,14 +253,13 @@ void recovery_hold(struct recovery *m)
 
 struct survey {
 	bool is_offline, is_lacking, has_offer, has_grants; /* of any incarnation */
-	bool lacks_covered; /* an entry waits for down messages that only its host may have */
 	uint64_t n_behind; /* reported entries that wait only to arrive */
 	uint32_t fence; /* an incarnation that has reached its fence */
 	uint32_t short_fence; /* one whose entries up to there nobody has */
 	uint32_t stuck_fence; /* one whose entries up to there wait */
 	uint32_t oldest; /* has the oldest entry that waits for other incarnations */
 	uint32_t end; /* one to which HQ can send `Ended` now */
-	uint64_t progress, gathered;
+	uint64_t progress, gathered, covered;
 };
 
 static void survey_incarnation(const struct recovery *m, uint32_t i, struct survey *v)
@@ -268,9 +267,9 @@ static void survey_incarnation(const struct recovery *m, uint32_t i, struct surv
 	const struct ingest_stream *s = books_of(m, i);
 	const struct recovery_incarnation *l = &m->incarnations[i];
 	uint64_t fence = fence_of(m, i);
-	bool lacks_covered = s->wait.why == WAIT_HELD && s->wait.down_seq > s->down_seq;
 
-	v->lacks_covered |= lacks_covered;
+	if (s->wait.why == WAIT_HELD && s->wait.down_seq > s->down_seq)
+		v->covered += s->down_seq + 1;
 	v->is_offline |= recovery_is_offline(m, i);
 	v->is_lacking |= l->is_lacking;
 	v->has_offer |= has_offer(m, i);
@@ -279,8 +278,7 @@ static void survey_incarnation(const struct recovery *m, uint32_t i, struct surv
 								      UINT32_MAX;
 	v->has_grants |= l->redo_seq != 0;
 	v->progress += (uint64_t)(s->wait.why == WAIT_HELD) - 2 * recovery_unbooked(m, i);
-	v->gathered +=
-		s->down_seq + ((uint64_t)l->is_lacking << 32) + ((uint64_t)lacks_covered << 48);
+	v->gathered += s->down_seq + ((uint64_t)l->is_lacking << 32);
 	if (fence != 0 ? s->booked.seq + 1 >= fence : l->successor_store != 0)
 		v->fence = is_too_early(m, i) ? v->fence : i;
 	else if (fence != 0 && !is_too_early(m, i))
@@ -307,6 +305,9 @@ static struct survey survey(struct recovery *m, uint64_t now_ms)
 	if (v.progress != m->progress)
 		m->moved_ms = now_ms;
 	m->progress = v.progress;
+	if (v.covered != m->covered)
+		m->covered_ms = now_ms;
+	m->covered = v.covered;
 	if (v.gathered != m->gathered)
 		m->gathered_ms = now_ms;
 	m->gathered = v.gathered;
@@ -394,7 +395,8 @@ static struct recovery_step continue_recovery(struct recovery *m, const struct s
 	    m->override != RECOVERY_OVERRIDE_GIVE_UP)
 		return wait_for_others(m);
 	/* HQ does not wait for a fenced host, but one that has just sent entries can send messages too. */
-	if (v->lacks_covered && now_ms < m->gathered_ms + RECOVERY_GRACE_MS)
+	if (v->covered != 0 && now_ms < m->covered_ms + RECOVERY_GRACE_MS &&
+	    !is_overdue(m, RECOVERY_OVERRIDE_GIVE_UP, now_ms))
 		return step(RECOVERY_WAIT, 0);
 	return force(m, v);
 }

@@ -372,6 +372,27 @@ static void a_refused_entry_waits_for_reported_ones_but_not_for_ever(void **stat
 	assert_false(ingest_stream_at(recovery.ingest, 1)->hold.is_patient);
 }
 
+static void covered_messages_are_awaited_briefly_while_other_logs_grow(void **state)
+{
+	const struct fixture *f = *state;
+	struct ingest_stream *gone = (void *)(uintptr_t)ingest_stream_at(f->g, 0);
+	struct ingest_stream *busy = (void *)(uintptr_t)ingest_stream_at(f->g, 1);
+
+	start(f, RECOVERY_RECOVERING, 1);
+	for (uint32_t i = 1; i < ingest_n_streams(f->g); i++)
+		report(i, 0);
+	now_ms += HOUR_MS;
+	gone->state = INCARNATION_ENDING;
+	gone->wait = (struct ingest_wait){ .why = WAIT_HELD, .seq = 1, .down_seq = 9 };
+
+	for (uint64_t end = now_ms + RECOVERY_GRACE_MS; now_ms < end; now_ms += 1000) {
+		assert_int_equal(recovery_next(&recovery, 0, now_ms).kind, RECOVERY_WAIT);
+		busy->down_seq++;
+	}
+
+	assert_int_equal(recovery_next(&recovery, 0, now_ms).kind, RECOVERY_DO_PASS_DEBTS);
+}
+
 static void a_liar_cannot_outlast_an_override(void **state)
 {
 	start(*state, RECOVERY_RECOVERING, 1);
@@ -410,6 +431,7 @@ int main(void)
 		T(pruned_messages_hold_entries_back_only_while_their_host_may_link),
 		T(hq_waits_for_entries_that_a_restarted_relay_has_forgotten),
 		T(a_refused_entry_waits_for_reported_ones_but_not_for_ever),
+		T(covered_messages_are_awaited_briefly_while_other_logs_grow),
 		T(a_liar_cannot_outlast_an_override),
 	};
 
