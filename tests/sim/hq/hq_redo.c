@@ -370,6 +370,8 @@ static void fence(struct hq *h, uint32_t stream)
 	bool is_revocation;
 	uint64_t seq = recovery_next_fence(l, &is_revocation);
 
+	if (seq == 0 && l->successor_store == 0)
+		return; /* a user's command came first */
 	if (seq == 0) {
 		hq_write_close(h, h->t->streams[stream].host->store,
 			       h->t->successor_store_of[setup_store_of(l->successor_store)]);
