@@ -850,6 +850,8 @@ class Actions(RolesCase):
     def quarantine(self, store="0101"):
         """Returns the exception of a sale that the database has refused."""
         self.open_account(store)
+        # The store's return of the reserve would otherwise follow the sale into quarantine.
+        wait_until(lambda: len(self.view()["held"]) == 2, what="the reserve at HQ")
         self.chain.sql("ALTER TABLE trib.day_total ADD CONSTRAINT injected CHECK (kind <> 3) NOT VALID")
         try:
             self.sell(store)
