@@ -60,7 +60,8 @@ CREATE TABLE trib.card_due (
 	sold bigint[]
 );
 CREATE INDEX ON trib.card_due (account);
-CREATE INDEX ON trib.card_due ((what <> 'block'), id); -- blocks go first
+-- The order of trib.next_card_dues(): blocks first, pauses last. `+ 0` keeps a lookup by id from scanning this index.
+CREATE INDEX ON trib.card_due ((what <> 'block'), (what = 'pause'), (id + 0));
 
 -- What an entry of HQ changes.
 CREATE TYPE trib.card_item AS (

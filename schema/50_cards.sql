@@ -52,7 +52,8 @@ BEGIN
 		c.no, coalesce(c.since, a.opened_at),
 		coalesce(c.masked, a.card_no_masked, '')
 	FROM trib.card_state c
-	LEFT JOIN trib.account a ON a.account = c.card
+	-- Without OFFSET 0, a plan that was made for a small table reads all cards, in the order of the join.
+	LEFT JOIN LATERAL (SELECT opened_at, card_no_masked FROM trib.account WHERE account = c.card OFFSET 0) a ON true
 	WHERE c.account = ANY (kin);
 END
 $$;
@@ -527,7 +528,7 @@ CREATE OR REPLACE FUNCTION trib.last_sweep(of uuid, of_lot bigint) RETURNS bigin
 -- is null if nothing is left to do for a row. A sweep gets at most 64 slices of at most 10^12 fen each. A package goes
 -- back to the old system by an entry of its own, and the last five columns are then its terms.
 -- The sweep of a giver moves one slice to the receiver, `root`, or is the `recall` of the lot `points` from `holder`.
--- Only one `pause` is returned, because its decision may make the next one needless.
+-- Only one `pause` is returned, because its decision may make the next one needless. `id + 0` is as in the index.
 CREATE OR REPLACE FUNCTION trib.next_card_dues(most integer)
 RETURNS TABLE (
 	id bigint, what text, account uuid, root uuid, holder integer, points bigint, request text, by text,
@@ -593,7 +594,7 @@ LANGUAGE sql STABLE AS $$
 	FROM (
 		SELECT *, row_number() OVER (PARTITION BY what, account, request ORDER BY holder, id) AS n,
 			id = min(id) OVER (PARTITION BY what) AS is_first
-		FROM (SELECT * FROM trib.card_due_ready ORDER BY what <> 'block', what = 'pause', id LIMIT most) x
+		FROM (SELECT * FROM trib.card_due_ready ORDER BY what <> 'block', what = 'pause', id + 0 LIMIT most) x
 	) d
 	LEFT JOIN trib.account a USING (account)
 	LEFT JOIN trib.account r ON r.account = trib.account_of(d.account)
@@ -1235,6 +1236,8 @@ DECLARE
 	issued trib.card_item[] := ARRAY(SELECT x FROM unnest(items) x WHERE what = 'issued');
 	coupons trib.card_item[] := ARRAY(SELECT x FROM unnest(items) x WHERE what = 'coupon');
 	rewards trib.card_item[] := ARRAY(SELECT x FROM unnest(items) x WHERE campaign IS NOT NULL);
+	done bigint[] := ARRAY(SELECT x.no FROM unnest(items) x WHERE what = 'done');
+	due trib.card_due;
 	i trib.card_item;
 BEGIN
 	PERFORM trib.drop_redone(ARRAY(SELECT x.no FROM unnest(items) x)) WHERE (items[1]).is_again;
@@ -1246,23 +1249,18 @@ BEGIN
 	FOR i IN SELECT * FROM unnest(items) WHERE what NOT IN ('issued', 'taken_package', 'coupon', 'reward') LOOP
 		CASE i.what
 		WHEN 'done' THEN
+			DELETE FROM trib.card_due WHERE id = i.no RETURNING * INTO due;
 			-- A payout queues a sweep for each of its entries. Only the last one checks the account.
-			DELETE FROM trib.card_due d
-			WHERE d.id = i.no AND EXISTS (
-				SELECT
-				FROM unnest(items) x
-				JOIN trib.card_due later ON later.id = x.no
-				WHERE x.what = 'done' AND x.no <> d.id
-					AND later.account = d.account AND later.what = 'sweep'
+			-- Statistics often say that the queue is empty. A join, or `= ANY`, may then read all of it.
+			CONTINUE WHEN NOT FOUND OR EXISTS (
+				SELECT FROM trib.card_due
+				WHERE account = due.account AND what = 'sweep' AND array_position(done, id) > 0
 			);
-			CONTINUE WHEN FOUND;
 
 			PERFORM trib.sweep_closed(a)
-			FROM trib.card_due d
-			JOIN trib.account a ON a.account = trib.root(d.account)
-			WHERE d.id = i.no AND a.status = 'closed';
-			PERFORM trib.sweep_giver(account) FROM trib.card_due WHERE id = i.no AND what = 'sweep';
-			DELETE FROM trib.card_due WHERE id = i.no;
+			FROM trib.account a
+			WHERE a.account = trib.root(due.account) AND a.status = 'closed';
+			PERFORM trib.sweep_giver(due.account) WHERE due.what = 'sweep';
 		WHEN 'pay_out' THEN
 			PERFORM trib.adjust(i) WHERE cardinality(i.slices) > 0;
 		WHEN 'sweep' THEN

@@ -21,8 +21,8 @@ SELECT jsonb_build_object(
 	'pending', (
 		SELECT count(*)
 		FROM trib.card_due d
-		JOIN trib.taken x ON x.card = d.account
-		WHERE x.store = s.store
+		-- With old statistics, a join would read all of the store's cards for each row.
+		WHERE (SELECT x.store FROM trib.taken x WHERE x.card = d.account) = s.store
 	)
 )
 FROM trib.store s, LATERAL (
