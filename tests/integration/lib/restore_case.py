@@ -114,6 +114,12 @@ class RestoreCase(IncarnationsCase, Examining):
 
         return wait_until(found, 90, f"{codes} are found, which")
 
+    def awaited_regions(self):
+        """The regions that HQ waits for, according to its doctor."""
+        hq = self.chain.hq()
+        found = http(f"{hq['url']}/v1/doctor", "GET", hq["token"])[2]["findings"]
+        return sorted(f["region"] for f in found if f["code"] == "region_awaited")
+
     def refused(self, said, *args):
         status, text = self.chain.tribctl_status(*args, *REASON)
         self.assertNotEqual(status, 0, text)

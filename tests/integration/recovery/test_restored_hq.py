@@ -162,8 +162,8 @@ class WithAnOfflineRegion(RestoreCase):
         chain.cut(chain.relay(2), "reset")
         chain.restore(dump)
         chain.heal(chain.relay(1))
-        found = self.finds("books_recovering", "region_awaited", "store_unreported")
-        self.assertEqual(found["region_awaited"]["region"], 2)
+        wait_until(lambda: self.awaited_regions() == [2])  # also region 1, until its relay has reconnected
+        self.finds("books_recovering", "region_awaited", "store_unreported")
         self.refused("decides nothing", "rules", "publish", f"{TOP}/deploy/examples/rules/base.json")
         self.assertNotEqual(self.ask(self.b, "POST", "sales", {"order_no": "x", "card_no": pooled, "amount": 1})[0],
                             201)
