@@ -20,10 +20,13 @@ class Money(CardsCase):
     def go_back(self, *still_held):
         self.hq(f"imports/{self.code}/back")
 
-        def is_over():
+        def progress():
             now = self.at_hq("GET", f"imports/{self.code}")
-            return now["pending"] == 0 and tuple(x["store"] for x in now["held_by"]) == still_held
-        wait_until(is_over)
+            return now["pending"], tuple(x["store"] for x in now["held_by"])
+        try:
+            wait_until(lambda: progress() == (0, still_held))
+        except AssertionError as e:
+            self.fail(f"{e}; the pending cards and the stores that hold value: {progress()}")
 
     def test_I1_spent_in_another_store_and_I3_back(self):
         row = self.row(principal=30000, bonus=5000, points=120)
