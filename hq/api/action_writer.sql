@@ -1,9 +1,5 @@
 -- include: hq/io/action_chain.sql
-
--- fragment: ON_DISK
--- Makes the commit wait for the server's disk (AL2). It waits for no standby, so users can work while that is down.
--- With failover it does wait, or a promotion could look like a cut. trib.join_process() sets `trib.failover`.
-set_config('synchronous_commit', coalesce(nullif(current_setting('trib.failover', true), ''), 'local'), true)
+-- include: hq/io/db/fragments.sql
 
 -- fragment: ADD_MAC(is_end)
 -- Adds the MAC of row @seq, if the log still ends with the MAC @mac_before. Otherwise it returns no row.

@@ -4,6 +4,11 @@
 -- Makes the transaction's commit wait for the disk. Connections of db.h commit asynchronously otherwise.
 set_config('synchronous_commit', 'on', true)
 
+-- fragment: ON_DISK
+-- Makes the commit wait for the server's disk (AL2). It waits for no standby, so users can work while that is down.
+-- With failover it does wait, or a promotion could look like a restore. trib.join_process() sets `trib.failover`.
+set_config('synchronous_commit', coalesce(nullif(current_setting('trib.failover', true), ''), 'local'), true)
+
 -- fragment: HELD_MAX
 -- The most that one slice may hold: HELD_MAX of common/core/ledger/account.h.
 2251799813685248
