@@ -63,6 +63,7 @@ common_io_sources = files(
   'link/link_pump.c',
   'link/link_server.c',
   'link/link_wire.c',
+  'link/watermark.c',
   'link/link_zap.c',
   'local_time.c',
   'log.c',

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/io/link/watermark.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "relay/io/relayd.h"
@@ -35,6 +36,7 @@ void relayd_send_hello(struct relayd *d, uint64_t window_bytes)
 	h.directory_version = d->directory.said != NULL ? d->directory.said->version : 0;
 	h.has_hands_back = h.hands_back = h.has_incarnations = 1;
 	h.incarnations = relay_n_stores(d->core);
+	h.watermark = watermark_if_any(&d->watermark);
 	h.listen_endpoint = d->listen_endpoint;
 	h.enroll_endpoint = d->enroll_endpoint;
 	len = trib__v1__hello_payload__get_packed_size(&h);
@@ -279,6 +281,7 @@ static void hear_clock(struct relayd *d, int64_t clock_ms, const Trib__V1__Clock
 	d->hq_clock_at_ms = relayd_now_ms();
 	d->hq_steady_ms = steady_ms;
 	d->database_ms = clocks != NULL ? clocks->database_ms : 0;
+	watermark_keep(&d->watermark, clocks != NULL ? clocks->watermark : NULL);
 	if (steady_ms != 0 && llabs((int64_t)(steady_ms - before.steady_ms)) > STEADY_APART_MS)
 		relayd_send_clocks(d);
 	if (relayd_is_clock_disputed(d) == was_disputed)
@@ -354,6 +357,10 @@ void relayd_on_hq_message(void *ctx, const uint8_t *data, size_t len)
 		break;
 	case TRIB__V1__ENVELOPE__BODY_REFUSE:
 		on_refuse(d, e->refuse);
+		break;
+	case TRIB__V1__ENVELOPE__BODY_WATERMARK:
+		watermark_keep(&d->watermark, e->watermark);
+		heard(d);
 		break;
 	case TRIB__V1__ENVELOPE__BODY_HEARTBEAT:
 		hear_clock(d, e->heartbeat->clock_ms, e->heartbeat->clocks);

@@ -66,6 +66,7 @@ struct relayd {
 	uint64_t hq_clock_at_ms; /* when that was, by relayd_now_ms() */
 	uint64_t hq_steady_ms; /* what HQ's steady clock showed then; 0: not reported */
 	int64_t database_ms; /* what PostgreSQL's clock showed then; 0: not reported */
+	Trib__V1__Watermark watermark; /* HQ's latest one; zero: none since our start */
 	uint64_t listened_ms; /* when we last checked on which links bytes arrive */
 	char hq_refused[32]; /* HQ's last Refuse that ended the link; "" after a Welcome */
 	struct http_server *http; /* for this machine */

@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "common/io/fault.h"
+#include "common/io/link/watermark.h"
 #include "common/io/log.h"
 #include "relay/io/relayd.h"
 
@@ -51,6 +52,7 @@ void relayd_clocks(const struct relayd *d, Trib__V1__Clocks *ret)
 	ret->hq_ms = ret->has_hq_ms ? d->hq_clock_ms + since_ms : 0;
 	ret->has_database_ms = d->database_ms != 0;
 	ret->database_ms = ret->has_database_ms ? d->database_ms + since_ms : 0;
+	ret->watermark = watermark_if_any(&d->watermark);
 }
 
 bool relayd_is_clock_disputed(const struct relayd *d)

@@ -114,6 +114,7 @@ static void read_payloads(const Trib__V1__Envelope *e)
 	case TRIB__V1__ENVELOPE__BODY_PULL:
 	case TRIB__V1__ENVELOPE__BODY_CREDIT:
 	case TRIB__V1__ENVELOPE__BODY_REFUSE:
+	case TRIB__V1__ENVELOPE__BODY_WATERMARK:
 		break;
 	case TRIB__V1__ENVELOPE__BODY__NOT_SET:
 	case _TRIB__V1__ENVELOPE__BODY__CASE_IS_INT_SIZE:

@@ -126,12 +126,17 @@ static bool run_is_sound(const Trib__V1__Run *r)
 			     (r->clone == NULL || run_is_name(r->clone)));
 }
 
+static bool watermark_is_sound(const Trib__V1__Watermark *w)
+{
+	return w == NULL || (is_seq(w->seq) && w->tick <= COUNTER_MAX);
+}
+
 bool hello_payload_is_sound(const Trib__V1__HelloPayload *h)
 {
 	if (!has_len(h->chain, CHAIN_ID_BYTES) || h->protocol_min < 1 ||
 	    h->protocol_min > h->protocol_max || !is_text(h->software, SOFTWARE_MAX) ||
 	    !is_time(h->clock_ms) || (h->has_roster_version && h->roster_version > COUNTER_MAX) ||
-	    h->directory_version > COUNTER_MAX)
+	    h->directory_version > COUNTER_MAX || !watermark_is_sound(h->watermark))
 		return false;
 	if (h->has_node)
 		return h->has_incarnation && is_node(h->node, h->incarnation) && !h->has_region &&
@@ -157,7 +162,7 @@ bool health_is_sound(const Trib__V1__Health *h)
 	if (h->n_whys > WHYS_MAX || !is_time(h->mode_since_ms) || !is_time(h->corrected_ms) ||
 	    h->disk_free_bytes > COUNTER_MAX || h->clock_offset_ms > TIME_MAX_MS ||
 	    h->clock_offset_ms < -TIME_MAX_MS || !run_is_sound(h->run) ||
-	    !availability_is_sound(h->availability))
+	    !availability_is_sound(h->availability) || !watermark_is_sound(h->watermark))
 		return false;
 	for (size_t i = 0; i < h->n_refused_lanes; i++) {
 		if (i == REFUSED_LANES_MAX || !is_time(h->refused_lanes[i]->at_ms))
@@ -441,8 +446,8 @@ static bool hello_is_sound(const Trib__V1__Hello *h)
 
 static bool clocks_are_sound(const Trib__V1__Clocks *c)
 {
-	return c == NULL ||
-	       (c->steady_ms <= COUNTER_MAX && is_time(c->hq_ms) && is_time(c->database_ms));
+	return c == NULL || (c->steady_ms <= COUNTER_MAX && is_time(c->hq_ms) &&
+			     is_time(c->database_ms) && watermark_is_sound(c->watermark));
 }
 
 static bool welcome_is_sound(const Trib__V1__Welcome *w)
@@ -590,6 +595,8 @@ bool envelope_is_sound(const Trib__V1__Envelope *e)
 		return signed_is_sound(e->directory);
 	case TRIB__V1__ENVELOPE__BODY_BACKUP_REPORT:
 		return signed_is_sound(e->backup_report);
+	case TRIB__V1__ENVELOPE__BODY_WATERMARK:
+		return watermark_is_sound(e->watermark);
 	case TRIB__V1__ENVELOPE__BODY_PRESENT:
 		return present_is_sound(e->present);
 	case TRIB__V1__ENVELOPE__BODY_CLONE:

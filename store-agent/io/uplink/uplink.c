@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/io/link/health_mac.h"
+#include "common/io/link/watermark.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "common/io/sqlite/damage.h"
@@ -206,6 +207,7 @@ void uplink_heartbeat(struct store *s)
 	put_refused_lanes(&s->misses, &refused, &p);
 	availability_report(s, &availability);
 	p.availability = &availability.message;
+	p.watermark = watermark_if_any(&s->uplink->watermark);
 	p.has_queued_count = p.has_queued_amount = p.has_queued_refused = queued.count > 0;
 	p.queued_count = (uint32_t)queued.count;
 	p.queued_amount = queued.amount;

@@ -61,6 +61,7 @@ struct uplink {
 	uint64_t quarantined; /* entries that HQ could not book, as its last ack says */
 	int64_t relay_ms, hq_ms, database_ms; /* what these clocks last showed; 0: not reported */
 	uint64_t clocks_at_ms; /* when that was, by our monotonic clock */
+	Trib__V1__Watermark watermark; /* HQ's latest one; zero: none since our start */
 	/* The state of the relay's link to HQ, as it last reported; static. NULL: it has not. */
 	const char *hq_state;
 	int64_t hq_offline_ms; /* when it first reported that link as down; 0: it is not */

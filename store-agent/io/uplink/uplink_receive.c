@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/io/fault.h"
+#include "common/io/link/watermark.h"
 #include "common/io/log.h"
 #include "common/io/sign.h"
 #include "store-agent/io/clock.h"
@@ -63,6 +64,7 @@ static enum agent_clock_check take_clocks(struct store *s, int64_t clock_ms, boo
 	u->hq_ms = above != NULL ? above->hq_ms : 0;
 	u->database_ms = above != NULL ? above->database_ms : 0;
 	u->clocks_at_ms = clock_monotonic_ms();
+	watermark_keep(&u->watermark, above != NULL ? above->watermark : NULL);
 	if (is_disputed)
 		return AGENT_CLOCK_DISPUTED;
 	return above != NULL && above->hq_ms == 0 ? AGENT_CLOCK_UNCHECKED : AGENT_CLOCK_AGREED;
