@@ -52,7 +52,7 @@ WHERE state = 'active' AND EXISTS (SELECT FROM due)
 -- name: books
 -- columns: chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, first_rules, first_open_day,
 --   is_unverified, is_same_database, n_skips, is_promoted, approvals, first_store, counted_decisions, has_lost_hosts,
---   keys_mac
+--   keys_mac, tick
 -- recovery_job_load() finds some of these columns by their names.
 SELECT chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, first_rules,
 	coalesce(trib.first_open_day() - date '1970-01-01', 0) AS first_open_day,
@@ -62,7 +62,8 @@ SELECT chain, hq_epoch, hq_sign_key, roster_version, is_restored, override, firs
 	trib.is_promoted_from(database_id) AS is_promoted,
 	(SELECT approvals FROM trib.failover) AS approvals,
 	first_store, counted_decisions, has_lost_hosts,
-	(SELECT encode(keys_mac, 'hex') FROM trib.failover) AS keys_mac
+	(SELECT encode(keys_mac, 'hex') FROM trib.failover) AS keys_mac,
+	(SELECT tick FROM trib.watermark) AS tick
 FROM trib.chain
 
 -- name: regions

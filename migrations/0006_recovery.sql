@@ -95,6 +95,13 @@ CREATE TABLE trib.debt_sent (
 	PRIMARY KEY (account, node)
 );
 
+-- One row: the tick of HQ's latest watermark (MD17).
+CREATE TABLE trib.watermark (
+	one boolean PRIMARY KEY DEFAULT true CHECK (one),
+	tick bigint NOT NULL DEFAULT 0
+);
+INSERT INTO trib.watermark DEFAULT VALUES;
+
 -- Each `books resume` of an operator.
 CREATE TABLE trib.resumed (
 	at timestamptz NOT NULL DEFAULT now(),

@@ -146,6 +146,27 @@ void recovery_on_report(struct recovery *m, uint32_t stream, const struct recove
 		l->is_unreported = false;
 }
 
+bool recovery_on_watermark(struct recovery *m, const struct recovery_watermark *w, uint32_t epoch)
+{
+	struct recovery_start *s = &m->start;
+	bool is_unknown = w->tick > m->tick;
+	bool has_decisions = w->epoch > epoch || w->seq > s->seq;
+
+	if (is_unknown)
+		m->tick = w->tick; /* or the node would refuse HQ's next watermarks */
+	if (w->epoch < epoch)
+		return false;
+	if (m->state != RECOVERY_ASKING)
+		return m->state == RECOVERY_VERIFIED && is_unknown && has_decisions;
+	if (w->tick + RECOVERY_WATERMARK_LAG < s->tick)
+		return false; /* the node had lost its link, so it knows nothing of what followed */
+	if (has_decisions || w->tick > s->tick)
+		s->evidence = RECOVERY_EVIDENCE_LATER;
+	else if (s->evidence == RECOVERY_EVIDENCE_NONE)
+		s->evidence = RECOVERY_EVIDENCE_CURRENT;
+	return false;
+}
+
 /* ---- lost messages (MD14) ---- */
 
 /* The wall_ms of a DownMessage that HQ has packed. It follows three other numbers, each with a tag. */
@@ -419,7 +440,8 @@ static void apply_override(struct recovery *m, uint64_t now_ms)
 bool recovery_needs_hosts(const struct recovery *m)
 {
 	return m->state == RECOVERY_ASKING ?
-		       !m->start.is_same_database || !m->start.has_last_message :
+		       !m->start.is_same_database || !m->start.has_last_message ||
+			       m->start.evidence != RECOVERY_EVIDENCE_CURRENT :
 		       recovery_is_restored(m);
 }
 
@@ -429,10 +451,14 @@ enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned
 		return RECOVERY_OBSTACLE_OTHER_DATABASE;
 	if (!m->start.has_last_message)
 		return RECOVERY_OBSTACLE_MESSAGE_MISSING;
+	if (m->start.evidence == RECOVERY_EVIDENCE_LATER)
+		return RECOVERY_OBSTACLE_LATER_WATERMARK;
 	if (m->start.is_loss_reported)
 		return RECOVERY_OBSTACLE_LOSS_REPORTED;
-	return 2 * n_awaited > m->start.n_relays ? RECOVERY_OBSTACLE_FEW_RELAYS :
-						   RECOVERY_OBSTACLE_NONE;
+	if (2 * n_awaited > m->start.n_relays)
+		return RECOVERY_OBSTACLE_FEW_RELAYS;
+	return m->start.evidence == RECOVERY_EVIDENCE_NONE ? RECOVERY_OBSTACLE_NO_WATERMARK :
+							     RECOVERY_OBSTACLE_NONE;
 }
 
 /* Some host is always offline. After a plain restart, the books count as verified without it, and

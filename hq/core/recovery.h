@@ -67,7 +67,10 @@
  *  MD15 HQ also waits for the nodes that were enrolled after the backup. Its data folder has their
  *       certificates.
  *  MD16 A host's entry may collect the points debt that HQ had sent it, even if an earlier host's late
- *       entries have collected that debt too. HQ passes it on as late as possible, and reports it. */
+ *       entries have collected that debt too. HQ passes it on as late as possible, and reports it.
+ *  MD17 HQ continues without a relay or a host, and without a confirmation, only if another node has kept
+ *       a watermark of the database's last ticks, and no node has a later one. A snapshot of
+ *       HQ's whole machine leaves no other trace, and HQ would grant the same value again. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -75,6 +78,8 @@
 
 #define RECOVERY_GRACE_MS 12000u /* whoever has lost a link tries again within 10 s */
 #define RECOVERY_PATIENCE_MS 600000u
+#define RECOVERY_WATERMARK_LAG \
+	3u /* ticks; a host gets its watermark with the relay's next heartbeat */
 
 enum recovery_state {
 	RECOVERY_VERIFIED,
@@ -89,18 +94,33 @@ enum recovery_override { /* what an operator has confirmed */
 	RECOVERY_OVERRIDE_GIVE_UP, /* also to end the recovery without their data */
 };
 
-enum recovery_obstacle { /* why HQ must wait for a relay that has not reported (MD6) */
+enum recovery_obstacle { /* why HQ must wait for a node that has not reported (MD6) */
 	RECOVERY_OBSTACLE_NONE,
 	RECOVERY_OBSTACLE_OTHER_DATABASE,
 	RECOVERY_OBSTACLE_MESSAGE_MISSING,
+	RECOVERY_OBSTACLE_LATER_WATERMARK,
 	RECOVERY_OBSTACLE_LOSS_REPORTED,
 	RECOVERY_OBSTACLE_FEW_RELAYS, /* fewer than half of them have reported */
+	RECOVERY_OBSTACLE_NO_WATERMARK,
+};
+
+enum recovery_evidence { /* what the nodes' watermarks show (MD17). A later value overrules an earlier one */
+	RECOVERY_EVIDENCE_NONE,
+	RECOVERY_EVIDENCE_CURRENT, /* HQ had stopped where the database ends */
+	RECOVERY_EVIDENCE_LATER, /* HQ had run beyond that */
+};
+
+struct recovery_watermark { /* as in wire.proto */
+	uint32_t epoch;
+	uint64_t tick, seq;
 };
 
 struct recovery_start { /* what HQ knows of its start; zero: it waits for all relays */
 	bool is_same_database; /* its database id is as before, or failover has promoted it */
 	bool is_promoted; /* failover has promoted it */
 	bool has_last_message; /* the database has the down message that HQ last noted as sent */
+	uint64_t tick, seq; /* as in a watermark; of the database as HQ found it */
+	enum recovery_evidence evidence;
 	unsigned n_relays; /* that HQ asks */
 	bool is_loss_reported; /* a relay has claimed more of a down log than the books have */
 	bool has_skipped; /* RECOVERY_DO_SKIP_NUMBERS is committed */
@@ -133,6 +153,7 @@ struct recovery {
 	struct ingest *ingest; /* borrowed */
 	enum recovery_state state;
 	struct recovery_start start;
+	uint64_t tick; /* the highest that HQ has used, or seen in a watermark */
 	enum recovery_override override;
 	enum recovery_override timed_override; /* the one that was given at override_ms */
 	uint64_t override_ms;
@@ -191,6 +212,11 @@ void recovery_unverify(struct recovery *m, enum recovery_state to, uint64_t now_
 void recovery_on_report(struct recovery *m, uint32_t stream, const struct recovery_report *t,
 			uint64_t now_ms);
 
+/* Note the verified watermark that a relay or a host has kept (MD17). `epoch` is that of the books. Returns true
+ * if the books count as verified, but lack decisions that the watermark shows. The caller must then begin a
+ * recovery. That happens if a node links late, or if a snapshot with the machine's memory was resumed. */
+bool recovery_on_watermark(struct recovery *m, const struct recovery_watermark *w, uint32_t epoch);
+
 /* True if the relay has pruned the next message that the books lack, and HQ no longer waits for
  * the host, which alone may still have it. */
 bool recovery_is_log_given_up(const struct recovery *m, uint32_t stream, uint64_t pruned_seq);
@@ -222,7 +248,7 @@ void recovery_hold_stream(struct recovery *m, uint32_t stream);
  * it changed the books or failed, raise n_changes. */
 struct recovery_step recovery_next(struct recovery *m, unsigned n_awaited, uint64_t now_ms);
 
-/* True if the books cannot be verified while a host is offline (MD4, MD13). */
+/* True if the books cannot be verified while a host is offline (MD4, MD13, MD17). */
 bool recovery_needs_hosts(const struct recovery *m);
 
 /* What keeps HQ in ASKING while n_awaited relays have not reported. If several obstacles apply,

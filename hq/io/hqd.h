@@ -216,6 +216,7 @@ struct hq_region {
 	uint64_t directory_version; /* the highest that it has reported, or was sent */
 	uint8_t directory_hash[32]; /* of the last one on this connection, without its version */
 	uint64_t upgrade_checksum; /* as in struct hq_stream */
+	Trib__V1__Watermark watermark; /* the last one that HQ has sent it; zero: none */
 	int64_t last_seen_ms;
 	int64_t heard_ms; /* last_seen_ms by hq_mono_ms() */
 	int64_t damage_checksum; /* as in struct hq_stream */
@@ -303,6 +304,9 @@ struct hq_up {
 	/* A peer has shown a certificate that HQ does not know. True: a restore has lost it, and
 	 * recovery will soon have it back. */
 	bool (*certificate_shown)(const Trib__V1__Signed *certificate);
+
+	/* A relay or host has shown the watermark that it has kept, or NULL. Its MAC is not verified yet. */
+	void (*watermark_shown)(const Trib__V1__Watermark *w);
 
 	/* A relay has answered about s or, if that is NULL, with its roster. Nothing is verified yet. */
 	void (*handed_back)(struct hq_region *r, struct hq_stream *s, const Trib__V1__Back *m,

@@ -196,8 +196,10 @@ static void check_awaited(const struct hqd *h, json_t *f)
 	static const char *const obstacles[] = {
 		[RECOVERY_OBSTACLE_OTHER_DATABASE] = "books_other_database",
 		[RECOVERY_OBSTACLE_MESSAGE_MISSING] = "books_message_missing",
+		[RECOVERY_OBSTACLE_LATER_WATERMARK] = "books_later_watermark",
 		[RECOVERY_OBSTACLE_LOSS_REPORTED] = "books_loss_reported",
 		[RECOVERY_OBSTACLE_FEW_RELAYS] = "books_few_relays",
+		[RECOVERY_OBSTACLE_NO_WATERMARK] = "books_no_watermark",
 	};
 	const struct recovery *m = h->recovery;
 	unsigned n_awaited = relays_count_awaited(h);

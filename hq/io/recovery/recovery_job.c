@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/io/fault.h"
+#include "common/io/link/watermark.h"
 #include "common/io/log.h"
 #include "hq/io/certificate_file.h"
 #include "hq/io/clock.h"
@@ -44,6 +45,17 @@ void recovery_job_notice(uint32_t epoch, const char *what)
 	log_event(LOG_LEVEL_CRITICAL, "books_restored", "proof=%s epoch=%u", what,
 		  recovery_job.epoch);
 	mark_unverified(RECOVERY_RECOVERING);
+}
+
+void recovery_job_on_watermark(const Trib__V1__Watermark *w)
+{
+	struct hqd *h = recovery_job.h;
+
+	if (watermark_is_authentic(&h->keys, w) &&
+	    recovery_on_watermark(h->recovery,
+				  &(struct recovery_watermark){ w->hq_epoch, w->tick, w->seq },
+				  h->hq_epoch))
+		recovery_job_notice(w->hq_epoch, "watermark");
 }
 
 /* The state as one array: the epoch, whether the books were restored, the override, and the holders
@@ -118,8 +130,11 @@ static void load_first(struct hqd *h, const PGresult *chain)
 				    pg_bool(chain, 0, PQfnumber(chain, "is_same_database")),
 		.is_promoted = is_promoted,
 		.has_last_message = !last_message_is_missing(h) && !h->is_report_lost,
+		.tick = (uint64_t)pg_int(chain, 0, PQfnumber(chain, "tick")),
+		.seq = ingest_hq_journal(h->ingest)->seq,
 		.n_relays = relays_count_awaited(h),
 	};
+	h->recovery->tick = h->recovery->start.tick;
 }
 
 void recovery_job_load(struct hqd *h, const PGresult *chain, const PGresult *incarnations)
@@ -207,8 +222,10 @@ static void log_asking(const struct recovery *m, unsigned n_awaited)
 	static const char *const names[] = {
 		[RECOVERY_OBSTACLE_OTHER_DATABASE] = "other_database",
 		[RECOVERY_OBSTACLE_MESSAGE_MISSING] = "message_missing",
+		[RECOVERY_OBSTACLE_LATER_WATERMARK] = "later_watermark",
 		[RECOVERY_OBSTACLE_LOSS_REPORTED] = "loss_reported",
 		[RECOVERY_OBSTACLE_FEW_RELAYS] = "few_relays",
+		[RECOVERY_OBSTACLE_NO_WATERMARK] = "no_watermark",
 	};
 	enum recovery_obstacle obstacle = recovery_find_obstacle(m, n_awaited);
 

@@ -59,10 +59,11 @@ static struct hq_region *region_of(struct hqd *h, const struct link_peer *peer)
 
 /* ---- clocks ---- */
 
-static Trib__V1__Clocks our_clocks(void)
+static Trib__V1__Clocks our_clocks(const struct hqd *h, struct hq_region *r)
 {
 	Trib__V1__Clocks c = TRIB__V1__CLOCKS__INIT;
 
+	c.watermark = relays_renew_watermark(h, r);
 	c.has_steady_ms = 1;
 	c.steady_ms = hq_steady_ms();
 	c.has_database_ms = db_clock_ms(&c.database_ms);
@@ -75,7 +76,7 @@ static void on_hello(struct hqd *h, struct hq_region *r, const Trib__V1__Hello *
 {
 	Trib__V1__Envelope e;
 	Trib__V1__Welcome w = TRIB__V1__WELCOME__INIT;
-	Trib__V1__Clocks clocks = our_clocks();
+	Trib__V1__Clocks clocks;
 	const Trib__V1__HelloPayload *p;
 
 	if (verify_signed(m->hello, SIGN_DOMAIN_HELLO, r->sign_key) < 0 ||
@@ -89,6 +90,7 @@ static void on_hello(struct hqd *h, struct hq_region *r, const Trib__V1__Hello *
 		relays_refuse(r, NULL, "identity", "the hello is of another chain or region");
 		return;
 	}
+	h->up->watermark_shown(p->watermark);
 	r->connection = ++relays.connections;
 	r->is_up = true;
 	r->last_seen_ms = now_ms();
@@ -119,6 +121,7 @@ static void on_hello(struct hqd *h, struct hq_region *r, const Trib__V1__Hello *
 	w.protocol = ENVELOPE_PROTOCOL;
 	w.window_bytes = RELAY_WINDOW_BYTES;
 	w.clock_ms = hq_wall_ms();
+	clocks = our_clocks(h, r);
 	w.clocks = &clocks;
 	w.has_reports_received = w.reports_received = 1;
 	w.software = (char *)(uintptr_t)TRIB_VERSION;
@@ -237,7 +240,7 @@ void relays_answer_heartbeat(struct hq_region *r)
 {
 	Trib__V1__Envelope e;
 	Trib__V1__Heartbeat reply = TRIB__V1__HEARTBEAT__INIT;
-	Trib__V1__Clocks clocks = our_clocks();
+	Trib__V1__Clocks clocks = our_clocks(relays.h, r);
 
 	envelope_init(&e);
 	reply.clock_ms = hq_wall_ms();
@@ -316,6 +319,7 @@ static void dispatch(struct hqd *h, struct hq_region *r, const Trib__V1__Envelop
 		return;
 	}
 	relays_hear(h, r);
+	relays_advance_watermark(h);
 	switch ((int)e->body_case) {
 	case TRIB__V1__ENVELOPE__BODY_PRESENT:
 		on_present(h, r, e->present);
@@ -491,6 +495,7 @@ static void on_tick(struct ev_loop *loop, struct ev_timer *w, int revents)
 		}
 	}
 	relays_send_all_down(); /* also what a failed read left unsent */
+	relays_send_watermarks(h);
 	sweep(h);
 	relays_write_status(h);
 }

@@ -102,6 +102,7 @@ static void apply(struct hqd *h, const struct health_report *x)
 		return;
 	memcpy(s->health_hash, x->hash, sizeof(x->hash));
 	streams_heard(s, hq_mono_ms() - x->sent_ms);
+	h->up->watermark_shown(p->watermark);
 	s->is_status_dirty |= changes_status(s, p);
 	relays_take_claim(h, s, p->run, x->needs_signature ? &x->health : NULL);
 	store_health_read(p, &s->health);

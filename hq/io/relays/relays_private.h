@@ -37,6 +37,17 @@ void relays_open_stream(struct hqd *h, struct hq_stream *s, uint64_t down_seq);
 /* Send the relay a heartbeat with HQ's clocks. */
 void relays_answer_heartbeat(struct hq_region *r);
 
+/* ---- relays_watermark.c ---- */
+
+/* Return the present watermark, which counts as sent to r, and which r owns. NULL while HQ may not decide. */
+Trib__V1__Watermark *relays_renew_watermark(const struct hqd *h, struct hq_region *r);
+
+/* Send it to each linked relay that has an earlier one. HQ may stop before the next heartbeat. */
+void relays_send_watermarks(const struct hqd *h);
+
+/* Note that a relay has sent a message. Commits the next tick if that is due. */
+void relays_advance_watermark(struct hqd *h);
+
 /* ---- relays_health.c ---- */
 
 /* Queue the stores' reports of a heartbeat. When they are verified and applied, the relay gets its

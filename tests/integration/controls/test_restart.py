@@ -40,6 +40,28 @@ class RestartedChain(BackedUpChain):
         with self.hq_machine_off():
             pass
 
+    def take_snapshot(self):
+        """Copy the cluster, and the one file of HQ's data folder that can show a restore."""
+        with self.hq_machine_off() as cluster:
+            subprocess.run(["cp", "-a", cluster, f"{cluster}.copy"], check=True)
+            self.last_message = pathlib.Path(self.hq()["data"], "last-message").read_bytes()
+
+    def put_back_snapshot(self, with_data_folder=True, with_regions=()):
+        with self.hq_machine_off() as cluster:
+            cluster.rename(f"{cluster}.lost")
+            pathlib.Path(f"{cluster}.copy").rename(cluster)
+            if with_data_folder:
+                pathlib.Path(self.hq()["data"], "last-message").write_bytes(self.last_message)
+            for region in with_regions:
+                self.restore_relay(region)
+
+    def renew_watermarks(self, *hosts):
+        """Return when these hosts and their relays have HQ's present watermark. A new link begins with it."""
+        self.kill(self.hq())
+        wait_until(lambda: all(self.health(host)["hq"] == "offline" for host in hosts))
+        self.start(self.hq())
+        wait_until(lambda: all(self.health(host)["hq"] == "online" for host in hosts))
+
     def wait_logged(self, text):
         wait_until(lambda: text in pathlib.Path(self.log("hq")).read_text("utf-8"), what=f"HQ logs {text}, which")
 
@@ -136,6 +158,23 @@ class PlainRestart(ThreeRegions):
         self.chain.heal(self.chain.relay(2))
         self.spend(self.b, card, 300)
 
+    @pytest.mark.extended
+    def test_hq_continues_without_a_host_only_if_some_node_has_kept_running(self):
+        chain, card = self.chain, self.card(self.a, 1000)
+        chain.wait_at_rest()
+        chain.renew_watermarks(self.b)
+        chain.kill(self.c)
+        chain.cut(self.b, "reset")
+
+        with chain.hq_machine_off():
+            for node in (*map(chain.relay, (1, 2, 3)), self.a):
+                chain.restart(node)
+        chain.wait_logged("books_waiting why=no_watermark unreported=0")
+        self.finds("books_asking", "books_no_watermark", "store_unreported")
+
+        chain.heal(self.b)
+        self.spend(self.b, card, 300)
+
 
 @pytest.mark.extended
 @pytest.mark.without_refills("it arranges what the pool has when the backup is made")
@@ -169,29 +208,15 @@ class Restore(ThreeRegions):
         wait_until(lambda: self.seen(self.c, card)["status"] == "blocked")
         self.prove("books_restored", "audit_log_cut")
 
-    def test_a_copy_of_the_cluster_is_detected_and_one_of_the_whole_machine_when_the_region_returns(self):
-        chain = self.chain
+    def test_a_copy_of_the_cluster_is_detected_by_the_data_folder(self):
         card, second = self.pooled_card()
-        note = pathlib.Path(chain.hq()["data"], "last-message")
-        with chain.hq_machine_off() as cluster:
-            subprocess.run(["cp", "-a", cluster, f"{cluster}.copy"], check=True)
-            old_note = note.read_bytes()
+        self.chain.take_snapshot()
         self.spend(second, card, 600)
         self.cut_region(3)
 
-        with chain.hq_machine_off() as cluster:
-            cluster.rename(f"{cluster}.lost")
-            pathlib.Path(f"{cluster}.copy").rename(cluster)
+        self.chain.put_back_snapshot(with_data_folder=False)
+
         self.assert_waits("message_missing")
-
-        with chain.hq_machine_off():
-            note.write_bytes(old_note)
-        self.spend(self.a, card, 1000)
-
-        chain.heal(chain.relay(3))
-        chain.wait_books()
-        self.prove("books_restored", "granted_twice", loss=600)
-        self.assertEqual(self.of_card(card), 100000)
 
     def test_a_new_timeline_counts_as_another_database(self):
         self.cut_region(3)
@@ -253,6 +278,75 @@ class Restore(ThreeRegions):
         hosts = [x["state"] for x in chain.tribctl("store", "incarnations", "0301")]
         self.assertEqual((cards, hosts), (["active", "blocked"], ["revoked", "active"]))
         self.prove("books_restored", "audit_log_cut")
+
+
+@pytest.mark.without_refills("it arranges what the pool has when the snapshot is taken")
+class Snapshot(ThreeRegions):
+    """HQ's whole machine is put back. Only region 3 has traded since, and has spent 600 of the pool's 1000 (MD17)."""
+
+    def trade_after_snapshot(self):
+        self.card_no, self.second = self.pooled_card()
+        self.chain.take_snapshot()
+        self.spend(self.second, self.card_no, 600)
+        self.chain.wait_at_rest()
+        self.chain.renew_watermarks(self.a, self.b)
+
+    def assert_refused(self):
+        sale = {"order_no": "twice", "card_no": self.card_no, "amount": 1000}
+        self.assertNotEqual(self.ask(self.a, "POST", "sales", sale)[0], 201)
+
+    def assert_spent_once(self):
+        self.chain.wait_books()
+        self.prove("books_restored")
+        self.assertEqual(self.of_card(self.card_no), 100400)
+
+    @pytest.mark.slow
+    def test_a_relay_that_has_not_traded_shows_the_loss(self):
+        self.trade_after_snapshot()
+        self.cut_region(3)
+        for host in (self.a, self.b):
+            self.chain.kill(host)
+
+        self.chain.put_back_snapshot()
+        for host in (self.a, self.b):
+            self.chain.start(host)
+        self.assert_waits("later_watermark")
+        self.assert_refused()
+
+        self.chain.heal(self.chain.relay(3))
+        self.assert_spent_once()
+
+    @pytest.mark.extended
+    def test_a_host_shows_the_loss_if_the_relays_were_on_that_machine(self):
+        for region in (1, 2, 3):
+            self.chain.save_relay(region)
+        self.trade_after_snapshot()
+        for host in (self.c, self.second):
+            self.chain.kill(host)
+
+        self.chain.put_back_snapshot(with_regions=(1, 2, 3))
+        self.finds("books_asking", "books_later_watermark", "store_unreported")
+        self.assert_refused()
+
+        for host in (self.c, self.second):
+            self.chain.start(host)
+        self.assert_spent_once()
+
+    @pytest.mark.extended
+    def test_a_relay_that_links_after_hq_has_continued_begins_the_recovery(self):
+        """That is also all that HQ can notice of a snapshot with its memory."""
+        chain = self.chain
+        self.trade_after_snapshot()
+        for region in (1, 2, 3):
+            chain.cut(chain.relay(region), "reset")
+        chain.put_back_snapshot()
+        chain.tribctl("books", "resume", *REASON)
+        chain.wait_books(epoch=1)
+
+        chain.heal(chain.relay(1))
+
+        chain.wait_logged("books_restored proof=watermark")
+        self.assert_refused()
 
 
 @pytest.mark.slow

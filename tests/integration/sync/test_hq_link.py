@@ -181,6 +181,38 @@ class BackupReports(unittest.TestCase):
                          [(5, b"\xaa" * 32, 7, b"\xbb" * 32)])  # and not the other region's store
 
 
+@pytest.mark.slow
+class Watermarks(Api, unittest.TestCase):
+    """The test plays region 1's relay, which sends no heartbeat (MD17)."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.chain = cls.enterClassContext(Chain(stores=2, regions=2))
+        cls.chain.kill(cls.chain.relay(1))
+
+    def setUp(self):
+        self.relay = Relay(self.chain, self.chain.relay(1))
+        self.addCleanup(self.relay.hq.close)
+
+    def test_a_relay_learns_of_a_decision_about_another_region(self):
+        self.chain.till("0201", "POST", "/v1/cards", {"card_no": "60001234"})
+        self.chain.wait_at_rest(self.chain.store("0201"))
+        before = self.relay.hello().clocks.watermark
+
+        self.assertEqual(self.api("POST", "/v1/cards/block", {"card_no": "60001234", "reason": "lost"})[0], 200)
+
+        self.relay.expect("watermark", 15, lambda w: w.seq > before.seq)
+
+    def test_a_relay_cannot_invent_a_restore(self):
+        forged = self.relay.hello().clocks.watermark
+        forged.tick += 1000
+        forged.seq += 1000
+
+        self.relay.hello(watermark=forged)
+
+        self.assertEqual(self.api("GET", "/v1/health")[1]["books"], "verified")
+
+
 class Link(Api, unittest.TestCase):
     """The test plays region 1's relay, and two stores behind it."""
 

@@ -6,6 +6,9 @@
 #include "tests/unit/hq/ingest_fixture.h"
 
 #define HOUR_MS 3600000u
+#define TICK 100
+#define SEQ 50
+#define EPOCH 2
 
 static struct recovery recovery;
 static uint64_t now_ms;
@@ -32,9 +35,12 @@ static void start(const struct fixture *f, enum recovery_state to, unsigned n_re
 	static struct recovery_incarnation incarnations[INGEST_FIRST_STREAMS];
 
 	memset(incarnations, 0, sizeof(incarnations));
-	recovery = (struct recovery){ .ingest = f->g, .incarnations = incarnations };
+	recovery = (struct recovery){ .ingest = f->g, .incarnations = incarnations, .tick = TICK };
 	recovery.start = (struct recovery_start){ .is_same_database = true,
 						  .has_last_message = true,
+						  .tick = TICK,
+						  .seq = SEQ,
+						  .evidence = RECOVERY_EVIDENCE_CURRENT,
 						  .n_relays = n_relays };
 	recovery_unverify(&recovery, to, now_ms);
 }
@@ -163,6 +169,83 @@ static void an_older_database_waits_for_hosts_too(void **state)
 		report(0, 0);
 		assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
 	}
+}
+
+/* Show a watermark that differs so much from the database. */
+static bool show(int epochs, int ticks, int entries)
+{
+	const struct recovery_watermark w = { (uint32_t)(EPOCH + epochs), (uint64_t)(TICK + ticks),
+					      (uint64_t)(SEQ + entries) };
+
+	return recovery_on_watermark(&recovery, &w, EPOCH);
+}
+
+static void only_a_watermark_of_the_books_end_lets_hq_continue_without_a_node(void **state)
+{
+	enum {
+		LAG = RECOVERY_WATERMARK_LAG
+	};
+	static const struct {
+		int epochs, ticks, entries;
+		enum recovery_obstacle why;
+	} cases[] = { { 0, 0, 0, RECOVERY_OBSTACLE_NONE },
+		      { 0, -LAG, -1, RECOVERY_OBSTACLE_NONE },
+		      { 0, -LAG - 1, 0, RECOVERY_OBSTACLE_NO_WATERMARK },
+		      { -1, 1, 1, RECOVERY_OBSTACLE_NO_WATERMARK },
+		      { 0, 1, 0, RECOVERY_OBSTACLE_LATER_WATERMARK },
+		      { 0, 0, 1, RECOVERY_OBSTACLE_LATER_WATERMARK },
+		      { 1, 0, 0, RECOVERY_OBSTACLE_LATER_WATERMARK } };
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		/* A whole region is offline, or one host. */
+		for (unsigned n_awaited = 0; n_awaited < 2; n_awaited++) {
+			start(*state, RECOVERY_ASKING, 3);
+			recovery.start.evidence = RECOVERY_EVIDENCE_NONE;
+			report(0, 0);
+
+			assert_false(show(cases[i].epochs, cases[i].ticks, cases[i].entries));
+
+			assert_int_equal(recovery_find_obstacle(&recovery, n_awaited),
+					 cases[i].why);
+			assert_int_equal(after_an_hour(n_awaited) == RECOVERY_VERIFIED,
+					 cases[i].why == RECOVERY_OBSTACLE_NONE);
+		}
+	}
+}
+
+static void a_later_watermark_overrules_a_current_one(void **state)
+{
+	start(*state, RECOVERY_ASKING, 3);
+
+	(void)show(0, 1, 0);
+	(void)show(0, 0, 0);
+
+	assert_waits(RECOVERY_OBSTACLE_LATER_WATERMARK);
+}
+
+static void no_watermark_is_needed_if_all_nodes_report(void **state)
+{
+	start(*state, RECOVERY_ASKING, 3);
+	recovery.start.evidence = RECOVERY_EVIDENCE_NONE;
+
+	for (uint32_t i = 0; i < ingest_n_streams(recovery.ingest); i++)
+		report(i, 0);
+
+	assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
+}
+
+static void a_watermark_with_unknown_decisions_begins_a_recovery(void **state)
+{
+	start(*state, RECOVERY_ASKING, 3);
+	(void)show(0, 5, 1);
+	recovery.override = RECOVERY_OVERRIDE_GO_ON;
+	assert_int_equal(after_an_hour(1), RECOVERY_VERIFIED);
+
+	assert_false(show(0, 5, 1)); /* the operator has confirmed in spite of it */
+	assert_false(show(0, 6, 0));
+	assert_false(show(-1, 7, 1));
+	assert_int_equal(recovery.tick, TICK + 7);
+	assert_true(show(0, 8, 1));
 }
 
 static void a_mere_claim_stops_no_other_store(void **state)
@@ -419,6 +502,10 @@ int main(void)
 		T(half_of_the_relays_must_report),
 		T(any_sign_of_a_restore_makes_hq_wait),
 		T(an_older_database_waits_for_hosts_too),
+		T(only_a_watermark_of_the_books_end_lets_hq_continue_without_a_node),
+		T(a_later_watermark_overrules_a_current_one),
+		T(no_watermark_is_needed_if_all_nodes_report),
+		T(a_watermark_with_unknown_decisions_begins_a_recovery),
 		T(a_mere_claim_stops_no_other_store),
 		T(the_hosts_branch_wins_and_else_the_later_one),
 		T(without_the_host_a_batch_waits_for_the_other_relays),
