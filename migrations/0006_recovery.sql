@@ -84,8 +84,10 @@ CREATE TABLE trib.swept (
 	no bigint,                     -- of its decision
 	follows bigint NOT NULL,       -- the last one that HQ knew then, or 0
 	receiver uuid NOT NULL,
+	is_repeated boolean NOT NULL DEFAULT false, -- a restore had lost it, and a later one did not know of it
 	PRIMARY KEY (account, lot, no)
 );
+CREATE INDEX ON trib.swept (lot) WHERE is_repeated;
 
 -- The most points debt that a recovered message has passed to a holder (MD16). Empty outside a recovery.
 CREATE TABLE trib.debt_sent (

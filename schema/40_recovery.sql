@@ -8,6 +8,7 @@
 -- Invariants
 --   B60  Each grant in trib.down_log has its entry in HQ's journal, or a row in trib.redo.
 --   B61  Only the pool is ever below zero, and only because a grant was booked again.
+--   B62  Nothing leaves a slice of trib.pool_surplus, except by moving back or by an entry that is booked again.
 
 -- Returns a text that stays the same while the same server process runs on the same tables. Every restore changes it.
 CREATE OR REPLACE FUNCTION trib.witness() RETURNS text LANGUAGE sql STABLE AS $$
@@ -608,37 +609,70 @@ BEGIN
 END
 $$;
 
--- Returns the accounts that got the lot from `of` by a lost decision, which a later one has repeated unawares.
-CREATE OR REPLACE FUNCTION trib.surplus_holders(of uuid, of_lot bigint) RETURNS uuid[] LANGUAGE sql STABLE
-	RETURN ARRAY(
-		SELECT unnest(trib.kin(lost.receiver))
-		FROM trib.swept lost
-		JOIN trib.swept later USING (account, lot)
-		WHERE account = of AND lot = of_lot AND later.follows < lost.no AND lost.no < later.no
-	);
+-- What the pool has twice, because HQ has repeated a lost sweep or transfer: `account` lacks it, and `kin` has it. It
+-- leaves out what the account has at a fenced incarnation, even if that fence is not booked again yet. A lost release
+-- may have put that value into the pool. A row has at most 10^12 fen.
+CREATE OR REPLACE VIEW trib.pool_surplus AS
+	SELECT p.account, p.lot, p.unit, s.account AS kin, moved.principal, moved.bonus
+	FROM trib.swept lost
+	JOIN trib.holding p ON (p.account, p.lot, p.node) = (lost.account, lost.lot, 0)
+	JOIN trib.holding s ON s.account = ANY (trib.kin(lost.receiver)) AND (s.lot, s.node) = (lost.lot, 0)
+	CROSS JOIN LATERAL (
+		SELECT coalesce(sum(h.principal), 0)::bigint AS principal, coalesce(sum(h.bonus), 0)::bigint AS bonus
+		FROM trib.holding h
+		JOIN trib.incarnation i ON (i.store, i.incarnation) = (trib.store_of(h.node), (h.node >> 20) + 1)
+		WHERE (h.account, h.lot) = (p.account, p.lot) AND h.node <> 0
+			AND (i.state <> 'active' OR i.fence_due IS NOT NULL OR i.revocation_due IS NOT NULL)
+	) stranded
+	CROSS JOIN LATERAL (
+		SELECT greatest(least(-p.principal - stranded.principal, s.principal, 1000000000000), 0) AS principal,
+			greatest(least(-p.bonus - stranded.bonus, s.bonus, 1000000000000), 0) AS bonus
+	) moved
+	WHERE lost.is_repeated AND moved.principal + moved.bonus > 0;
 
--- The slices that the pool lacks after recovery, each with the holder to take it from. If a fenced incarnation holds
--- some of that lot, the value had been released, or returned by an entry that is lost. Holder 0 means that nobody
--- holds it. Then it was swept twice, and the pool has it under `kin`, or it was spent twice. An account is left out
--- while a return in quarantine may still bring the value. A row has at most 10^12 fen.
+-- Returns whether a part of the account's slice in the pool must move back first (B62). Each grant calls it, and
+-- almost always no sweep is repeated.
+CREATE OR REPLACE FUNCTION trib.has_surplus(of uuid, of_lot bigint)
+RETURNS boolean
+LANGUAGE plpgsql STABLE SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+	IF NOT EXISTS (SELECT FROM trib.swept WHERE lot = of_lot AND is_repeated) THEN
+		RETURN false;
+	END IF;
+	RETURN EXISTS (SELECT FROM trib.pool_surplus WHERE kin = of AND lot = of_lot);
+END
+$$;
+
+-- The slices that the pool lacks after recovery, each with the place to take it from. The first is a surplus under
+-- `kin`. If a fenced incarnation holds some of that lot, the value had been released, or returned by an entry that is
+-- lost. Holder 0 without kin means that it was spent twice. These two wait while a return in quarantine may still
+-- bring the value. A row has at most 10^12 fen.
 CREATE OR REPLACE VIEW trib.pool_short AS
-	SELECT coalesce(s.node, 0) AS holder, 0 AS collector, p.account, p.lot, p.unit,
-		least(greatest(-p.principal, 0), s.principal, 1000000000000) AS principal,
-		least(greatest(-p.bonus, 0), s.bonus, 1000000000000) AS bonus,
-		nullif(s.account, p.account) AS kin
+	(
+		-- Each slice gives or gets in one row only, so that the rows can be settled together.
+		SELECT DISTINCT ON (kin, lot) 0 AS holder, 0 AS collector, account, lot, unit, principal, bonus, kin
+		FROM (SELECT DISTINCT ON (account, lot) * FROM trib.pool_surplus ORDER BY account, lot, kin) x
+		ORDER BY kin, lot, account
+	)
+	UNION ALL
+	SELECT coalesce(s.node, 0), 0, p.account, p.lot, p.unit,
+		least(greatest(-p.principal, 0), s.principal, 1000000000000),
+		least(greatest(-p.bonus, 0), s.bonus, 1000000000000),
+		NULL
 	FROM trib.holding p
 	LEFT JOIN LATERAL (
-		SELECT account, node, greatest(principal, 0) AS principal, greatest(bonus, 0) AS bonus
+		SELECT node, principal, bonus
 		FROM trib.holding s
-		WHERE s.account = ANY (p.account || trib.surplus_holders(p.account, p.lot))
-			AND s.lot = p.lot
+		WHERE (s.account, s.lot) = (p.account, p.lot)
 			AND (p.principal < 0 AND s.principal > 0 OR p.bonus < 0 AND s.bonus > 0)
-			AND (s.node = 0 OR s.account = p.account AND NOT trib.is_active(s.node))
-		ORDER BY s.node = 0, s.node, s.account
+			AND s.node <> 0
+			AND NOT trib.is_active(s.node)
+		ORDER BY s.node
 		LIMIT 1
 	) s ON true
 	WHERE p.node = 0
 		AND (p.principal < 0 OR p.bonus < 0)
+		AND NOT EXISTS (SELECT FROM trib.pool_surplus x WHERE (x.account, x.lot) = (p.account, p.lot))
 		AND NOT EXISTS (
 			SELECT FROM trib.unbooked q, trib.entry_at(q.store, q.incarnation, q.seq) e
 			WHERE q.account = p.account AND e.kind = 42 -- 42 slices_returned
@@ -675,6 +709,11 @@ RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
 	IF kin IS NOT NULL THEN
+		PERFORM
+		FROM trib.pool_surplus s
+		WHERE (s.account, s.lot, s.kin) = (of, of_lot, settle.kin) AND s.principal >= p AND s.bonus >= b;
+		PERFORM trib.expect('TB002', FOUND::integer, 1);
+
 		PERFORM trib.add_to_pool(kin, kin, of_lot, -p, -b), trib.add_to_pool(of, kin, of_lot, p, b);
 		PERFORM trib.notify_holders(kin), trib.notify_holders(of);
 

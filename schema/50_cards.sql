@@ -909,7 +909,8 @@ END
 $$;
 
 -- Adds `p` and `b` to an account's slice in the pool. The account gets the lot's terms from `like_account` (B83). A
--- credit lot has the terms of its lot, but no bonus and no expiry. Returns false if the slice is now below zero.
+-- credit lot has the terms of its lot, but no bonus and no expiry. Returns false if the slice is now below zero,
+-- or if the call has taken from a surplus (B62).
 CREATE OR REPLACE FUNCTION trib.add_to_pool(of uuid, like_account uuid, of_lot bigint, p bigint, b bigint)
 RETURNS boolean
 LANGUAGE plpgsql AS $$
@@ -922,6 +923,7 @@ DECLARE
 			AND lot = of_lot & ~(1::bigint << 62)
 			AND node = trib.lot_holder(of_lot)
 	);
+	takes_surplus boolean := p + b < 0 AND trib.has_surplus(of, of_lot);
 BEGIN
 	PERFORM trib.add_terms(of, t) WHERE of_lot > 0;
 	IF t.lot <> of_lot THEN
@@ -948,7 +950,7 @@ BEGIN
 	WHERE next IS NOT NULL
 	ON CONFLICT DO NOTHING;
 
-	RETURN (t.principal | t.bonus) >= 0;
+	RETURN (t.principal | t.bonus) >= 0 AND NOT takes_surplus;
 END
 $$;
 
@@ -971,6 +973,12 @@ BEGIN
 			AND h.unit <> 2 AND fen > coalesce(h.excess, 0); -- unit 2 points
 		INSERT INTO trib.swept SELECT i.account, s[1], i.no, s[4], i.into_account WHERE s[4] IS NOT NULL
 		ON CONFLICT DO NOTHING; -- two restores of one backup can repeat a number
+		UPDATE trib.swept lost
+		SET is_repeated = true
+		FROM trib.swept later
+		WHERE i.is_again AND (lost.account, lost.lot) = (i.account, s[1])
+			AND (later.account, later.lot) = (i.account, s[1])
+			AND later.follows < lost.no AND lost.no < later.no;
 		PERFORM trib.add_to_pool(i.into_account, i.account, s[1], s[2], s[3]) WHERE i.into_account IS NOT NULL;
 		CONTINUE WHEN i.into_account IS NOT NULL OR trib.is_imported_since(i);
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #define NONE UINT32_MAX
+#define MOVE_BACK_INTERVAL_MS 200u /* a till may be waiting */
 #define SLICES_AHEAD 64u /* all stores share the capacity for slices in transit */
 
 /* ---- one incarnation ---- */
@@ -529,6 +530,11 @@ struct recovery_step recovery_next(struct recovery *m, unsigned n_awaited, uint6
 	else if (m->state == RECOVERY_VERIFIED && m->was_restored &&
 		 is_worth_a_try(m, &m->settled_at))
 		next = step(RECOVERY_DO_SETTLE, 0);
+	if (next.kind == RECOVERY_WAIT && recovery_may_decide(m) && m->was_restored &&
+	    now_ms >= m->move_back_ms) {
+		m->move_back_ms = now_ms + MOVE_BACK_INTERVAL_MS;
+		next = step(RECOVERY_DO_MOVE_BACK, 0);
+	}
 	recovery_hold(m);
 	return next;
 }

@@ -70,7 +70,9 @@
  *       entries have collected that debt too. HQ passes it on as late as possible, and reports it.
  *  MD17 HQ continues without a relay or a host, and without a confirmation, only if another node has kept
  *       a watermark of the database's last ticks, and no node has a later one. A snapshot of
- *       HQ's whole machine leaves no other trace, and HQ would grant the same value again. */
+ *       HQ's whole machine leaves no other trace, and HQ would grant the same value again.
+ *  MD18 While HQ decides, it moves back what a repeated sweep has doubled, without waiting for the end of
+ *       the recovery. No grant may take from such a slice (B62), so the member's own part waits too. */
 #ifndef TRIB_HQ_RECOVERY_H
 #define TRIB_HQ_RECOVERY_H
 
@@ -170,6 +172,7 @@ struct recovery {
 		moved_ms; /* a number that changes when anything moves, and when it did */
 	uint64_t gathered, gathered_ms; /* the same for down messages that are announced or back */
 	uint64_t covered, covered_ms; /* and for missing ones that an entry covers; 0: none */
+	uint64_t move_back_ms; /* when RECOVERY_DO_MOVE_BACK is due again */
 	uint64_t n_given_up; /* reported entries for which HQ has waited in vain after GIVE_UP */
 	uint64_t redone_at, woken_at, passed_at, collected_at,
 		settled_at; /* the progress at the last try of each */
@@ -184,6 +187,7 @@ enum recovery_step_kind {
 	RECOVERY_DO_VOID, /* drop the oldest grant that is not booked */
 	RECOVERY_DO_PASS_DEBTS, /* pass on the points debt of fenced incarnations */
 	RECOVERY_DO_PASS_COLLECTED, /* pass on the debt that the stream's waiting entry lacks (MD16) */
+	RECOVERY_DO_MOVE_BACK, /* move back what the pool has twice after a repeated sweep (MD18) */
 	RECOVERY_DO_SETTLE, /* fill the pool where it is below zero: with stranded value, or as a loss */
 	RECOVERY_DO_END_LOG, /* append `Ended` for the stream */
 	RECOVERY_DO_SKIP_NUMBERS, /* skip store numbers and rule versions, then set start.has_skipped */

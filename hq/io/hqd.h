@@ -315,7 +315,7 @@ struct hq_up {
 	/* A former relay's down log of s ends at last_seq, on another branch than ours. */
 	void (*branch_abandoned)(const struct hq_stream *s, uint64_t last_seq);
 
-	/* A relay has reported some of what it has, or an entry was repaired. */
+	/* Wake the recovery: for example, a relay has reported some of what it has, or an entry was repaired. */
 	void (*on_relay_report)(void);
 
 	/* A relay passed on a store's want. The callee may use the arena to unpack it. */

@@ -436,6 +436,8 @@ static void on_done(struct book_op *base, int err, const char *message)
 	if (err != 0)
 		log_event(LOG_LEVEL_WARNING, "down_append_failed", "err=%d why=%s", err,
 			  log_quote(&v, message));
+	if (err == ERR_STATE && op->h->recovery->was_restored)
+		op->h->up->on_relay_report(); /* a surplus may have refused it (MD18) */
 	if (op->done != NULL)
 		op->done(op->ctx, err, message);
 	/* Send the messages only now: done() has passed on what they change in the books. */

@@ -47,7 +47,7 @@ WITH d AS (
 	SET principal = d.principal, bonus = d.bonus
 	FROM d
 	WHERE h.node = 0 AND h.account = d.account AND h.lot = d.lot AND h.unit = 1
-		AND h.principal = d.had_p AND h.bonus = d.had_b
+		AND h.principal = d.had_p AND h.bonus = d.had_b AND NOT trib.has_surplus(d.account, d.lot) -- B62
 	RETURNING h.account, h.lot,
 		least(CASE WHEN h.bonus > 0 THEN h.expires END,
 			CASE WHEN h.principal > 0 THEN h.principal_expires END) AS next

@@ -348,6 +348,7 @@ static const struct recovery_job_task *next_task(struct hqd *h)
 		[RECOVERY_DO_VOID] = &recovery_job_void,
 		[RECOVERY_DO_PASS_DEBTS] = &recovery_job_pass_debts,
 		[RECOVERY_DO_PASS_COLLECTED] = &recovery_job_pass_collected,
+		[RECOVERY_DO_MOVE_BACK] = &recovery_job_move_back,
 		[RECOVERY_DO_SETTLE] = &recovery_job_settle,
 		[RECOVERY_DO_END_LOG] = &recovery_job_end_log,
 		[RECOVERY_DO_SKIP_NUMBERS] = &skip,

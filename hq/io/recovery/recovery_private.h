@@ -52,7 +52,7 @@ bool recovery_job_has_takings(void);
 
 extern const struct recovery_job_task recovery_job_take, recovery_job_redo, recovery_job_void,
 	recovery_job_fence, recovery_job_end_log, recovery_job_pass_debts,
-	recovery_job_pass_collected, recovery_job_settle;
+	recovery_job_pass_collected, recovery_job_move_back, recovery_job_settle;
 
 /* ---- recovery_items.c: says what verified things mean, as items for trib.take_back() ---- */
 

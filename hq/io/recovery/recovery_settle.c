@@ -160,4 +160,5 @@ const struct recovery_job_task recovery_job_pass_debts = {
 const struct recovery_job_task recovery_job_pass_collected = { .query = collected_sql,
 							       .bind = bind_collected,
 							       .fill = fill };
+const struct recovery_job_task recovery_job_move_back = { .query = surplus_sql, .fill = fill };
 const struct recovery_job_task recovery_job_settle = { .query = short_sql, .fill = fill };

@@ -22,6 +22,13 @@ SELECT holder, collector, account, 0, 0, points, 0, NULL, points, NULL, NULL, NU
 FROM trib.debt_short
 LIMIT 256
 
+-- name: surplus
+-- Those rows of `short` that move a surplus back.
+SELECT holder, collector, account, lot, unit, principal, bonus, kin, 0
+FROM trib.pool_short
+WHERE kin IS NOT NULL AND NOT EXISTS (SELECT FROM trib.card_redo_ready)
+LIMIT 256
+
 -- name: collected(collector, accounts, points)
 -- A row for `settle` with the debt that the collector's waiting entry lacks, which collects @points (MD16).
 SELECT holder, collector, account, 0, 0, lack, 0, NULL, lack

@@ -3,14 +3,14 @@ unnest(@stores::int4[], @incarnations::int4[], @seqs::int8[], @accounts::uuid[],
 	@principals::int8[], @bonuses::int8[], @wants::int8[])
 
 -- name: grant_slices(stores, incarnations, seqs, accounts, lots, units, principals, bonuses, wants)
--- Moves granted slices from the pool (node 0) into transit. It skips a slice of which the pool has too little, and the
--- operation then fails.
+-- Moves granted slices from the pool (node 0) into transit. It skips a slice of which the pool has too little, or a
+-- surplus (B62), and the operation then fails.
 WITH u AS (
 	UPDATE trib.holding h
 	SET principal = h.principal - d.principal, bonus = h.bonus - d.bonus, moved = h.moved + d.principal + d.bonus
 	FROM {SLICES} AS d(store, incarnation, seq, account, lot, unit, principal, bonus, want)
 	WHERE h.node = 0 AND h.account = d.account AND h.lot = d.lot AND h.unit = d.unit
-		AND h.principal >= d.principal AND h.bonus >= d.bonus
+		AND h.principal >= d.principal AND h.bonus >= d.bonus AND NOT trib.has_surplus(d.account, d.lot)
 	RETURNING d.*
 )
 INSERT INTO trib.transit

@@ -1,7 +1,10 @@
 """In which order recovered decisions about cards are booked again. test_restored_cards.py has real restores."""
 
+import itertools
 import json
+import uuid
 
+import psycopg
 import pytest
 
 from rows_case import ACCOUNT, HQ, NOON, OTHER_ACCOUNT, A, B, RowsCase, record
@@ -140,6 +143,65 @@ class Notes(RowsCase):
 
         self.assert_row("trib.pool_short", account=ACCOUNT, principal=30, kin=None)
         self.assertEqual(self.exceptions(), [])
+
+    def test_nothing_leaves_a_surplus_before_it_has_moved_back(self):
+        def grant():
+            self.statement_rows("hq/io/wants/wants_rows.sql", "grant_slices", [A], [1], [1], [OTHER_ACCOUNT], [LOT],
+                                [1], [100], [0], [0])
+            return self.rows("SELECT principal FROM trib.transit")
+
+        self.hold(ACCOUNT, HQ, 100)
+        self.sweep_again(100, 100)
+        with self.case("a payout"):
+            self.assertFalse(self.call("trib.add_to_pool", OTHER_ACCOUNT, OTHER_ACCOUNT, LOT, -200, 0))
+        with self.case("an expiry"):
+            self.assertEqual(self.statement_rows("hq/io/down/expiry.sql", "take", [OTHER_ACCOUNT], [LOT], [200], [0],
+                                                 [0], [0]), [])
+        self.assertEqual(grant(), [])
+
+        self.call("trib.settle", HQ, HQ, ACCOUNT, LOT, "1", 100, 0, OTHER_ACCOUNT)
+
+        self.assertEqual(grant(), [(100,)])
+
+    def test_a_surplus_does_not_move_back_if_a_late_entry_has_brought_the_value(self):
+        self.hold(ACCOUNT, HQ, 100)
+        self.sweep_again(100, 100)
+
+        self.call("trib.add_to_pool", ACCOUNT, ACCOUNT, LOT, 1, 0)
+
+        with self.assertRaisesRegex(psycopg.Error, "value_not_held"):
+            self.call("trib.settle", HQ, HQ, ACCOUNT, LOT, "1", 100, 0, OTHER_ACCOUNT)
+
+    def test_two_merged_accounts_do_not_both_take_the_same_points_back(self):
+        third = uuid.UUID(int=3)
+        self.insert("trib.account", account=third, account_type="default", home_store=A, card_no_masked="",
+                    opened_at=NOON)
+        for account, no in itertools.product((ACCOUNT, third), (1, 2)):
+            self.call("trib.sweep", record("trib.card_item", account=account, into_account=OTHER_ACCOUNT,
+                                           slices=[[POINTS_LOT, 5, 0, 0]], no=no, is_again=True))
+        self.rows("UPDATE trib.holding SET principal = 7 WHERE account = {}", OTHER_ACCOUNT)
+
+        self.assert_row("trib.pool_short", principal=7, kin=OTHER_ACCOUNT)
+
+    def test_a_surplus_does_not_wait_for_a_return_in_quarantine(self):
+        self.hold(ACCOUNT, HQ, 100)
+        self.sweep_again(100, 100)
+
+        self.insert("trib.quarantine", store=A, incarnation=1, seq=self.add_entry(A, slices_returned={}),
+                    account=ACCOUNT, reason="invalid")
+
+        self.assert_row("trib.pool_short", principal=100, kin=OTHER_ACCOUNT)
+
+    def test_what_a_host_holds_is_no_surplus_once_its_fence_is_known(self):
+        self.hold(ACCOUNT, HQ, 40)
+        self.hold(ACCOUNT, B, 60)
+        self.sweep_again(100, 40)
+        for change, surplus in (("state = 'active'", 100), ("state = 'ended'", 40), ("fence_due = 9", 40),
+                                ("revocation_due = 9", 40)):
+            with self.case(change):
+                self.rows(f"UPDATE trib.incarnation SET {change} WHERE store = {{}}", B)
+
+                self.assert_row("trib.pool_surplus", principal=surplus)
 
     def test_a_coupon_that_was_swept_twice_moves_back(self):
         self.hold(ACCOUNT, HQ, 1, unit=3, issued=1)

@@ -272,11 +272,34 @@ class Restored(Cards, RestoreCase):
         self.wait_balance(account, 301)
         self.prove("books_restored")
 
-    def test_a_merged_balance_is_moved_once_if_a_region_returns_after_it_was_given_up(self):
+    def repeat_half_of_a_sweep(self):
         account = self.resume_without_half_of_a_sweep()
         self.chain.tribctl("books", "resume", "--give-up", "--reason", "region 2 has burnt down")
         wait_until(lambda: self.chain.sql("SELECT 1 FROM trib.exception WHERE kind = 'decision_lost'"))
         wait_until(lambda: not self.chain.sql("SELECT 1 FROM trib.card_due"))
+        return account
+
+    def test_a_balance_that_was_swept_twice_is_spent_once_though_the_recovery_cannot_end(self):
+        chain, account = self.chain, self.repeat_half_of_a_sweep()
+        chain.wait_books()
+        chain.kill(chain.relay(1))
+        chain.start(chain.relay(2))
+        chain.wait_books("recovering", epoch=3)
+        chain.tribctl("books", "resume", "--reason", "now region 1 is offline")
+        chain.wait_books("going_on", epoch=3)
+        wait_until(lambda: not chain.sql("SELECT 1 FROM trib.card_redo"))
+
+        self.spend(self.d, self.stays, 300)
+
+        self.assertNotEqual(self.ask(self.d, "POST", "sales", {"order_no": "twice", "card_no": self.stays,
+                                                               "amount": 100})[0], 201)
+        chain.start(chain.relay(1))
+        chain.wait_books(epoch=3)
+        self.wait_balance(account, 1)
+        self.prove("books_restored")
+
+    def test_a_merged_balance_is_moved_once_if_a_region_returns_after_it_was_given_up(self):
+        account = self.repeat_half_of_a_sweep()
 
         self.chain.start(self.chain.relay(2))
         self.chain.wait_books(epoch=3)

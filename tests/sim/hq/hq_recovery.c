@@ -231,6 +231,8 @@ static struct recovery_step next_step(struct hq *h)
 			h->recovery->incarnations[i].is_lacking |= ask(h, h->w->relays[k], i);
 	}
 	step = recovery_next(h->recovery, h->awaited != 0, h->w->now_ms);
+	if (step.kind == RECOVERY_DO_MOVE_BACK) /* the simulator merges no accounts */
+		step.kind = RECOVERY_WAIT;
 	mutant_impatience(h);
 	for (uint32_t i = 0; i < h->t->n_streams && was_asking; i++) {
 		if (h->recovery->state == RECOVERY_VERIFIED && h->w->faults.has_restored_relays)

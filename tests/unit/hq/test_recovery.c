@@ -363,6 +363,21 @@ static void only_arriving_messages_pause_the_bookings(void **state)
 	assert_true(recovery.is_gathering);
 }
 
+static void a_surplus_moves_back_whenever_hq_decides(void **state)
+{
+	start(*state, RECOVERY_RECOVERING, 3);
+	recovery.was_restored = true;
+	assert_int_equal(after_an_hour(1), RECOVERY_RECOVERING);
+	assert_int_equal(recovery_next(&recovery, 1, now_ms).kind, RECOVERY_WAIT);
+
+	recovery.override = RECOVERY_OVERRIDE_GO_ON;
+
+	for (int i = 0; i < 2; i++, now_ms += 1000) {
+		assert_int_equal(recovery_next(&recovery, 1, now_ms).kind, RECOVERY_DO_MOVE_BACK);
+		assert_int_equal(recovery_next(&recovery, 1, now_ms).kind, RECOVERY_WAIT);
+	}
+}
+
 static void a_restart_does_not_end_a_recovery(void **state)
 {
 	start(*state, RECOVERY_RECOVERING, 3);
@@ -512,6 +527,7 @@ int main(void)
 		T(a_batch_that_waits_holds_back_revocations_and_the_end),
 		T(a_linked_relay_must_finish_its_report),
 		T(only_arriving_messages_pause_the_bookings),
+		T(a_surplus_moves_back_whenever_hq_decides),
 		T(a_restart_does_not_end_a_recovery),
 		T(a_stored_revocation_stops_its_host_but_no_recovery),
 		T(a_former_relays_report_frees_only_a_revoked_hosts_entries),
