@@ -373,7 +373,8 @@ struct hqd {
 	struct db *views; /* reads of whole accounts, for facts and for crowded accounts */
 	struct db *members; /* pages of members for stores */
 	struct db *tier_reviews; /* reads of histories, for tiers */
-	struct db *decisions; /* proposals, whose commits wait for the disk and the standby */
+	struct db *
+		decisions; /* proposals and ticks, whose commits wait for the disk or the standby */
 	struct db *user_readers[HQ_READERS]; /* reads for a user: see api_reader() */
 	struct db *actions; /* writes the audit log */
 	struct db *finance; /* writes what is known of days and bills, one change at a time */

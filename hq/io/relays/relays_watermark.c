@@ -73,6 +73,5 @@ void relays_advance_watermark(struct hqd *h)
 	ticks.next_ms = hq_mono_ms() + TICK_MS;
 	ticks.writing = ++h->recovery->tick;
 	snprintf(tick, sizeof(tick), "%" PRIu64, ticks.writing);
-	/* The commit waits for the disk, and no want may wait behind it. */
-	db_query(h->patient, write_tick_sql, 1, (const char *const[]){ tick }, on_written, h);
+	db_query(h->decisions, write_tick_sql, 1, (const char *const[]){ tick }, on_written, h);
 }
