@@ -90,7 +90,8 @@ static void on_hello(struct hqd *h, struct hq_region *r, const Trib__V1__Hello *
 		relays_refuse(r, NULL, "identity", "the hello is of another chain or region");
 		return;
 	}
-	h->up->watermark_shown(p->watermark);
+	if (!r->is_replaced) /* a thief could replay an old one */
+		h->up->watermark_shown(p->watermark);
 	r->connection = ++relays.connections;
 	r->is_up = true;
 	r->last_seen_ms = now_ms();

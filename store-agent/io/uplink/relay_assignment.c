@@ -110,6 +110,8 @@ static void follow(struct store *s, struct whereabouts *w, const uint8_t *bytes,
 		}
 		log_event(LOG_LEVEL_NOTICE, "relay_changed", "endpoint=%s",
 			  log_quote(&v, to.endpoint));
+		/* A stolen relay may have sent one that is later than all of HQ's. */
+		s->uplink->watermark = (Trib__V1__Watermark){ 0 };
 		discovery_init(&p->discovery, clock_monotonic_ms());
 	}
 	if (p->is_unwritten || memcmp(w, &p->known, sizeof(*w)) != 0) {
