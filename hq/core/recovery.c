@@ -508,6 +508,8 @@ struct recovery_step recovery_next(struct recovery *m, unsigned n_awaited, uint6
 	struct recovery_step next = step(RECOVERY_WAIT, 0);
 	bool is_gathering;
 
+	if (m->move_back_ms == UINT64_MAX)
+		m->move_back_ms = now_ms + MOVE_BACK_INTERVAL_MS;
 	apply_override(m, now_ms);
 	v = survey(m, now_ms);
 	v.is_offline = n_awaited > 0 || (v.is_offline && waits_for_hosts(m));
@@ -532,7 +534,7 @@ struct recovery_step recovery_next(struct recovery *m, unsigned n_awaited, uint6
 		next = step(RECOVERY_DO_SETTLE, 0);
 	if (next.kind == RECOVERY_WAIT && recovery_may_decide(m) && m->was_restored &&
 	    now_ms >= m->move_back_ms) {
-		m->move_back_ms = now_ms + MOVE_BACK_INTERVAL_MS;
+		m->move_back_ms = UINT64_MAX;
 		next = step(RECOVERY_DO_MOVE_BACK, 0);
 	}
 	recovery_hold(m);

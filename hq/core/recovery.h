@@ -172,7 +172,7 @@ struct recovery {
 		moved_ms; /* a number that changes when anything moves, and when it did */
 	uint64_t gathered, gathered_ms; /* the same for down messages that are announced or back */
 	uint64_t covered, covered_ms; /* and for missing ones that an entry covers; 0: none */
-	uint64_t move_back_ms; /* when RECOVERY_DO_MOVE_BACK is due again */
+	uint64_t move_back_ms; /* when RECOVERY_DO_MOVE_BACK is due again; UINT64_MAX: it is under way */
 	uint64_t n_given_up; /* reported entries for which HQ has waited in vain after GIVE_UP */
 	uint64_t redone_at, woken_at, passed_at, collected_at,
 		settled_at; /* the progress at the last try of each */

@@ -374,6 +374,7 @@ static void a_surplus_moves_back_whenever_hq_decides(void **state)
 
 	for (int i = 0; i < 2; i++, now_ms += 1000) {
 		assert_int_equal(recovery_next(&recovery, 1, now_ms).kind, RECOVERY_DO_MOVE_BACK);
+		now_ms += 1000; /* a slow step */
 		assert_int_equal(recovery_next(&recovery, 1, now_ms).kind, RECOVERY_WAIT);
 	}
 }
