@@ -37,6 +37,7 @@ foreach name : [
   'upgrade_status',
   'validator',
   'wal_vfs',
+  'watermark',
   'worker',
 ]
   fixture = fixtures.get(name.split('_')[0], [])
