@@ -308,9 +308,10 @@ class Snapshot(ThreeRegions):
             self.chain.kill(host)
 
         self.chain.put_back_snapshot()
-        for host in (self.a, self.b):
-            self.chain.start(host)
         self.assert_waits("later_watermark")
+        for host in (self.a, self.b):  # not earlier: they would report their relays' watermarks too
+            self.chain.start(host)
+        wait_until(lambda: self.chain.health(self.a)["hq"] == "online")
         self.assert_refused()
 
         self.chain.heal(self.chain.relay(3))
