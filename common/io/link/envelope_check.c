@@ -128,7 +128,7 @@ static bool run_is_sound(const Trib__V1__Run *r)
 
 static bool watermark_is_sound(const Trib__V1__Watermark *w)
 {
-	return w == NULL || (is_seq(w->seq) && w->tick <= COUNTER_MAX);
+	return w == NULL || (w->tick <= COUNTER_MAX && w->seq <= COUNTER_MAX);
 }
 
 bool hello_payload_is_sound(const Trib__V1__HelloPayload *h)
