@@ -136,7 +136,7 @@ int64_t oracle_points(const struct world *w, size_t member);
 
 /* The most uses that one of the member's lots could serve for the command, whose `id` may also be a
  * coupon's rule. 0 also if stores cannot know that yet: an entry is not booked, or the member has more
- * lots than facts list. */
-int64_t oracle_uses(const struct world *w, size_t member, const struct package_command *cmd);
+ * lots than facts list. It leaves out what a refund had put back that a restore has lost for good. */
+int64_t oracle_uses(struct world *w, size_t member, const struct package_command *cmd);
 
 #endif

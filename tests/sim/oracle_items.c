@@ -28,7 +28,7 @@ static bool is_whole(const Trib__V1__SliceEffect *f, const Trib__V1__LotTerms *i
 	return (f->principal + f->bonus) % item->per_use == 0;
 }
 
-int64_t oracle_uses(const struct world *w, size_t member, const struct package_command *cmd)
+int64_t oracle_uses(struct world *w, size_t member, const struct package_command *cmd)
 {
 	const struct truth *t = &w->oracle->truths[member];
 	int64_t most = 0;
@@ -38,9 +38,13 @@ int64_t oracle_uses(const struct world *w, size_t member, const struct package_c
 		if (w->hosts[i]->t->n_entries != w->hq->t->streams[i].t->n_entries)
 			return 0;
 	}
+	memset(w->oracle->everywhere, 0, t->n * sizeof(w->oracle->everywhere[0]));
+	if (w->faults.has_lost_note)
+		oracle_count_lost_refunds(w, member);
 	for (size_t i = 0; i < t->n; i++) {
 		const Trib__V1__LotTerms *item = t->items[i];
-		int64_t left = t->left[i].principal + t->left[i].bonus;
+		int64_t lost = w->oracle->everywhere[i].principal + w->oracle->everywhere[i].bonus;
+		int64_t left = t->left[i].principal + t->left[i].bonus - lost;
 
 		if (item == NULL || left == 0 || (truth_is_coupon(t, i) && fault_may_lose(w)))
 			continue;
