@@ -121,6 +121,9 @@ static void on_home_message(struct hq *h, const struct message *m)
 
 	if (m->kind == MESSAGE_ACK && m->streams != 0)
 		l->linked_ms = h->w->now_ms;
+	/* A real down log begins with the store's settings, whose ack would have come before. */
+	if (m->kind == MESSAGE_WANT && l->down.end_seq == 0)
+		l->linked_ms = h->w->now_ms;
 	if (m->kind == MESSAGE_ACK)
 		(void)sync_out_ack(&l->down, m->own.seq);
 	if (m->kind == MESSAGE_PULL && sync_out_pull(&l->down, m->own.seq))
