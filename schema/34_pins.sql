@@ -354,7 +354,7 @@ END
 $$;
 
 -- Counts grants against their codes. The arrays are the accounts, the codes' times and the fen. Raises TB002 if an
--- account would exceed the day's limit, or if trib.use_code() has not accepted a code.
+-- account would exceed the day's limit, or if trib.use_code() has not accepted a code. trib-hq reads the message.
 CREATE OR REPLACE FUNCTION trib.count_code_grants(uuid[], bigint[], bigint[]) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
 	g record;

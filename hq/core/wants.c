@@ -278,6 +278,8 @@ static void on_result(struct wants *t, const struct wants_event *ev, struct want
 	if (i == NONE)
 		return;
 	is_receipt = t->wants[i].asked.is_receipt;
+	if (ev->is_code_used_up) /* no retry could succeed */
+		t->wants[i].pin.found = PIN_USED_UP;
 	if (ev->kind == WANTS_READ && !is_receipt)
 		wants_account_on_read(t, i, ev->account, out);
 	else if (ev->kind == WANTS_PIN_CHECKED && !is_receipt)

@@ -230,6 +230,7 @@ struct wants_event {
 	uint64_t now_ms; /* monotonic */
 	uint32_t want; /* READ, LOCATED, STORED, FAILED: copied from the effect that they answer */
 	struct wants_away away; /* LOCATED */
+	bool is_code_used_up; /* FAILED: since the check, another order has used the day's limit (MC3) */
 	union {
 		struct wants_asked asked;
 		const struct wants_account *account;

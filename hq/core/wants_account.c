@@ -514,9 +514,6 @@ void wants_account_on_failed(struct wants *t, uint32_t i, struct wants_effects *
 	if (s->first != i || s->state == SUBJECT_WAITING)
 		return; /* it is about a recall; we look again when the want's time ends */
 	t->streams[t->wants[i].asked.stream].n_checks -= s->state == SUBJECT_CHECKING;
-	/* Another order may have used up the limit since the check (MC3). Then no retry could succeed. */
-	if (s->state == SUBJECT_WRITING && t->wants[i].asked.is_code)
-		t->wants[i].pin.found = PIN_REFUSED;
 	if (t->now_ms > t->wants[i].deadline_ms + GIVE_UP_MS) {
 		end_front(t, s, WANTS_BUSY, out);
 		return;

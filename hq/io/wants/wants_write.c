@@ -207,7 +207,8 @@ static int fill(void *ctx, struct down_op *op)
 
 /* ---- what came of it ---- */
 
-static void notify(const struct wants_write *x)
+/* `why` is the error of the transaction, or NULL. */
+static void notify(const struct wants_write *x, const char *why)
 {
 	struct wants_event ev = { .kind = WANTS_STORED, .want = x->want };
 
@@ -224,6 +225,7 @@ static void notify(const struct wants_write *x)
 					  hq_mono_ms() - x->asked_ms);
 	} else {
 		ev.kind = WANTS_FAILED;
+		ev.is_code_used_up = why != NULL && strstr(why, "code_limit_used_up") != NULL;
 	}
 	hq_wants_step(&ev, NULL);
 }
@@ -274,7 +276,6 @@ static void on_done(void *ctx, int err, const char *message)
 	struct hq_wants *w = ctx;
 	struct wants_write *list = w->writing;
 
-	(void)message; /* logged by the op */
 	w->writing = NULL;
 	w->is_writing = false;
 	if (err == ERR_AGAIN && list != NULL) {
@@ -298,7 +299,7 @@ static void on_done(void *ctx, int err, const char *message)
 		struct wants_write *x = list;
 
 		list = x->next;
-		notify(x);
+		notify(x, message);
 		write_free(x);
 	}
 	start_in(err == ERR_AGAIN ? PATIENCE_MS / 1000. : 0.); /* then HQ may not decide */

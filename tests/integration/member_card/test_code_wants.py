@@ -122,8 +122,20 @@ class StolenHosts(MemberCodes, WantsCase):
         self.a.give_back(self.card, self.a.top_up(self.card, 50000), 50000)
         self.a.sync()
 
-        self.assertCountEqual([self.result(*want) for want in wants], [GRANTED, REFUSED])
+        self.assertCountEqual([self.result(*want) for want in wants], [GRANTED, USED_UP])
         self.assertEqual(self.under_way(self.card), 15000)
+
+    def test_a_grant_that_the_database_refuses_once_is_retried_and_counts_once(self):
+        self.chain.sql("CREATE SEQUENCE tries; CREATE FUNCTION refuse_once() RETURNS trigger LANGUAGE plpgsql AS $$"
+                       " BEGIN PERFORM trib.refuse('not now') WHERE nextval('public.tries') = 1; RETURN NEW; END $$;"
+                       " CREATE TRIGGER once BEFORE INSERT ON trib.transit FOR EACH ROW EXECUTE FUNCTION refuse_once()")
+        self.addCleanup(self.chain.sql, "DROP FUNCTION refuse_once() CASCADE")
+
+        results = [self.ask(self.b, self.code_of(self.account), fen, str(fen)) for fen in (15000, 5000, 1)]
+
+        self.assertEqual(results, [GRANTED, GRANTED, USED_UP])
+        self.assertEqual(self.under_way(self.card), 20000)
+        self.assertEqual(self.chain.sql("SELECT last_value FROM tries"), [["3"]])
 
     def test_an_order_that_gets_no_grant_uses_none_of_the_limit(self):
         self.open(10000)
