@@ -47,9 +47,9 @@ struct http_request;
 	  "The change is in effect, but HQ could not note it in its data folder, so a database restore would " \
 	  "undo it. Have HQ's disk checked, and then repeat the change.") \
 	X(HQ_ERROR_BOOKS_UNVERIFIED, 409, "books_unverified", \
-	  "总部尚未确认账目是最新的，暂不作任何决定。tribctl doctor 会说明在等什么。", \
-	  "HQ decides nothing until it knows that its books are up to date. tribctl doctor says " \
-	  "what it waits for.") \
+	  "总部尚未确认账目是最新的，暂不作任何决定。“设置 › 诊断”或 tribctl doctor 会说明在等什么。", \
+	  "HQ decides nothing until it knows that its books are up to date. Settings › Diagnostics " \
+	  "or tribctl doctor says what it waits for.") \
 	X(HQ_ERROR_ANSWER_NOT_KEPT, 409, "already_done", \
 	  "使用该 Idempotency-Key 的请求已执行过；其结果含有个人信息，未予保存。", \
 	  "A request with this Idempotency-Key has been done. Its answer was personal, and is not kept.") \
@@ -530,6 +530,10 @@ struct http_request;
 	  "没有 {} 这家门店或这个中继，未移动任何主机。", \
 	  "There is no store or relay {}. No host was moved.") \
 	/* Recovery */ \
+	X(HQ_ERROR_WAITS_FOR_OTHER_REASON, 409, "books_unverified", \
+	  "总部现在因其他原因等待，确认重启不能解除。请在“诊断”页重新检查。", \
+	  "HQ now waits for another reason, so confirming a restart does not help. Check " \
+	  "Diagnostics again.") \
 	X(HQ_ERROR_NOTHING_AWAITED, 409, "nothing_awaited", \
 	  "总部运行正常，没有在等待。", \
 	  "HQ works as usual, and waits for nobody.")

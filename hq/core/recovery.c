@@ -462,6 +462,17 @@ enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned
 							     RECOVERY_OBSTACLE_NONE;
 }
 
+bool recovery_confirm_restart(struct recovery *m, unsigned n_awaited)
+{
+	enum recovery_obstacle why = recovery_find_obstacle(m, n_awaited);
+
+	if (m->state != RECOVERY_ASKING ||
+	    (why != RECOVERY_OBSTACLE_NO_WATERMARK && why != RECOVERY_OBSTACLE_NONE))
+		return false;
+	m->start.evidence = RECOVERY_EVIDENCE_CURRENT;
+	return true;
+}
+
 /* Some host is always offline. After a plain restart, the books count as verified without it, and
  * only its down log stays closed (MD13). The same goes for a whole region (MD6). A relay that is
  * linked must finish its report first. */

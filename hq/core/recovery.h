@@ -70,7 +70,8 @@
  *       entries have collected that debt too. HQ passes it on as late as possible, and reports it.
  *  MD17 HQ continues without a relay or a host, and without a confirmation, only if another node has kept
  *       a watermark of the database's last ticks, and no node has a later one. A snapshot of
- *       HQ's whole machine leaves no other trace, and HQ would grant the same value again.
+ *       HQ's whole machine leaves no other trace, and HQ would grant the same value again. A user
+ *       who confirms the restart stands in for that node, and overrules no sign of a restore.
  *  MD18 While HQ decides, it moves back what a repeated sweep has doubled, without waiting for the end of
  *       the recovery. No grant may take from such a slice (B62), so the member's own part waits too. */
 #ifndef TRIB_HQ_RECOVERY_H
@@ -258,6 +259,10 @@ bool recovery_needs_hosts(const struct recovery *m);
 /* What keeps HQ in ASKING while n_awaited relays have not reported. If several obstacles apply,
  * returns the first of them. */
 enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned n_awaited);
+
+/* A user states that HQ's machine was only restarted, which counts as a current watermark (MD17). Returns false, and
+ * changes nothing, unless HQ is in ASKING and has no other obstacle. */
+bool recovery_confirm_restart(struct recovery *m, unsigned n_awaited);
 
 /* The first entry after the incarnation's next fence; 0: no fence is due. */
 uint64_t recovery_next_fence(const struct recovery_incarnation *l, bool *ret_is_revocation);

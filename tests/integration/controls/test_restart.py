@@ -17,7 +17,7 @@ from cards_case import Cards
 from console_case import ConsoleCase, OneDayChain
 from harness import TOP, wait_until
 from incarnations_case import REASON
-from restore_case import BackedUpChain, RestoreCase
+from restore_case import BackedUpChain, RestoreCase, restart_all_but
 
 NUMBERS = "SELECT first_store, first_rules FROM trib.chain"
 STORED = "SELECT 1 FROM trib.stored_revocation UNION ALL SELECT 1 FROM trib.card_due"
@@ -175,6 +175,24 @@ class PlainRestart(ThreeRegions):
         chain.heal(self.b)
         self.spend(self.b, card, 300)
 
+    def test_a_user_can_confirm_the_restart_but_a_replaced_relay_cannot(self):
+        chain, card = self.chain, self.card(self.a, 1000)
+        chain.replace_relay(2)  # the old one keeps running
+        enrol = chain.issue_code("0102", 1)
+        chain.wait_at_rest()
+
+        restart_all_but(chain, self.c)
+        chain.wait_logged("books_waiting why=no_watermark unreported=0")
+        self.hq("books/confirm-restart")
+
+        self.spend(self.b, card, 300)
+        self.spend(enrol(), card, 100)
+        self.hq("books/confirm-restart", "nothing_awaited")
+        chain.start(self.c)
+        self.spend(self.c, card, 500)
+        self.prove()
+        self.assertEqual(self.of_card(card), 100)
+
 
 @pytest.mark.extended
 @pytest.mark.without_refills("it arranges what the pool has when the backup is made")
@@ -309,6 +327,7 @@ class Snapshot(ThreeRegions):
 
         self.chain.put_back_snapshot()
         self.assert_waits("later_watermark")
+        self.hq("books/confirm-restart", "books_unverified")
         for host in (self.a, self.b):  # not earlier: they would report their relays' watermarks too
             self.chain.start(host)
         wait_until(lambda: self.chain.health(self.a)["hq"] == "online")

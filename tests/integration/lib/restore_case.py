@@ -11,6 +11,18 @@ from incarnations_case import REASON, IncarnationsCase
 from programs import pick_psql, run_program
 
 
+def restart_all_but(chain, host):
+    """PostgreSQL and all running daemons stop together, as in a power cut. All start again, except this host."""
+    nodes = [node for node in chain.nodes() if chain.process(node["name"]).pid]
+    for node in reversed(nodes):
+        chain.kill(node)
+    chain._postgres("stop", "immediate")
+    chain._postgres("start")
+    for node in nodes:
+        if node["name"] != host["name"]:
+            chain.start(node)
+
+
 class BackedUpChain(RelayChain):
     """A chain whose database and relays can be put back to an earlier state."""
 

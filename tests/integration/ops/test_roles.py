@@ -358,7 +358,7 @@ def _(_case):
 
 @action("`books resume`", "`books resume`")
 def _(_case):
-    return [("POST books/resume", WHY, "nothing_awaited")]
+    return [("POST books/resume", WHY, "nothing_awaited"), ("POST books/confirm-restart", WHY, "nothing_awaited")]
 
 
 @action("Look at exceptions", "查看异常")

@@ -223,6 +223,33 @@ static void a_later_watermark_overrules_a_current_one(void **state)
 	assert_waits(RECOVERY_OBSTACLE_LATER_WATERMARK);
 }
 
+static void a_user_can_confirm_a_restart_that_no_node_can(void **state)
+{
+	start(*state, RECOVERY_ASKING, 3);
+	recovery.start.evidence = RECOVERY_EVIDENCE_NONE;
+	assert_false(recovery_confirm_restart(&recovery, 2));
+	assert_waits(RECOVERY_OBSTACLE_NO_WATERMARK);
+
+	assert_true(recovery_confirm_restart(&recovery, 1));
+	assert_true(recovery_confirm_restart(&recovery, 1));
+
+	assert_int_equal(after_an_hour(1), RECOVERY_VERIFIED);
+	assert_false(recovery_confirm_restart(&recovery, 1));
+	assert_true(show(0, 1, 1));
+}
+
+static void a_later_watermark_overrules_a_confirmed_restart(void **state)
+{
+	start(*state, RECOVERY_ASKING, 3);
+	recovery.start.evidence = RECOVERY_EVIDENCE_NONE;
+	assert_true(recovery_confirm_restart(&recovery, 1));
+
+	(void)show(0, 1, 0);
+
+	assert_false(recovery_confirm_restart(&recovery, 1));
+	assert_waits(RECOVERY_OBSTACLE_LATER_WATERMARK);
+}
+
 static void no_watermark_is_needed_if_all_nodes_report(void **state)
 {
 	start(*state, RECOVERY_ASKING, 3);
@@ -520,6 +547,8 @@ int main(void)
 		T(an_older_database_waits_for_hosts_too),
 		T(only_a_watermark_of_the_books_end_lets_hq_continue_without_a_node),
 		T(a_later_watermark_overrules_a_current_one),
+		T(a_user_can_confirm_a_restart_that_no_node_can),
+		T(a_later_watermark_overrules_a_confirmed_restart),
 		T(no_watermark_is_needed_if_all_nodes_report),
 		T(a_watermark_with_unknown_decisions_begins_a_recovery),
 		T(a_mere_claim_stops_no_other_store),
