@@ -91,7 +91,7 @@ export const getAll = (path, options) => getPages(path, Infinity, options)
  *
  * `source` is a path, or a function that gets the options of get() and gives a promise of the data.
  * After a failure the old data stays, with its old time; the screen says so.
- * What `isCostly` for the database is asked for again only after a failure.
+ * What `isCostly` for the database is asked for again only after a failure, or while it is pending.
  * While `isPending(data)` holds, the server is about to know more, and is asked again within seconds. */
 export function load(source, { isCostly = false, isPending = () => false } = {}) {
   const state = reactive({ data: null, error: null, reload: () => read({}) })
@@ -123,7 +123,8 @@ export function load(source, { isCostly = false, isPending = () => false } = {})
   /* A refresh waits until the pending answer has arrived. Otherwise it would add to the load of a slow server. */
   function refresh() {
     isDue = isReading
-    if (!isReading && !document.hidden && !isLocked.value && (!isCostly || state.error)) read({ isRefresh: true })
+    const isFinal = isCostly && !state.error && !(state.data && isPending(state.data))
+    if (!isReading && !document.hidden && !isLocked.value && !isFinal) read({ isRefresh: true })
   }
 
   function refreshSoon() {

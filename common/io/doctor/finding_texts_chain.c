@@ -343,7 +343,8 @@ const struct finding_text finding_texts_chain[] = {
 	  "PostgreSQL was restarted, perhaps from an old copy. Until enough relays have answered, "
 	  "no value moves between stores, and most commands are refused.",
 	  "PostgreSQL 重新启动过，有可能用的是旧备份。在足够多的中继答复之前，余额不能跨店使用，大部分管理命令也会被拒绝。",
-	  "Wait half a minute.", "请等待半分钟。" },
+	  "Wait half a minute. If HQ still waits then, the other findings say why.",
+	  "请等待半分钟。如果之后仍在等待，请按其他提示处理。" },
 	{ "books_other_database", "HQ cannot confirm that this is the database that it used before",
 	  "总部无法确认当前数据库就是原来的那一个",
 	  "Its system identifier, timeline or table files differ, as after a restore, a standby's "
@@ -371,9 +372,9 @@ const struct finding_text finding_texts_chain[] = {
 	  "Those that have reported were restarted too, or were offline when HQ stopped. HQ cannot rule out that its "
 	  "machine was put back from a snapshot, so it waits for the others.",
 	  "已答复的中继和门店要么也重启过，要么在总部停机时不在线。总部无法排除服务器被回滚到快照的可能，因此等待其余的答复。",
-	  "Switch the offline stores on. If you cannot, and nobody has put back a snapshot, run "
-	  "tribctl books resume --reason TEXT.",
-	  "请让离线门店开机联网。如果做不到，且确认没有人回滚过快照，执行 tribctl books resume --reason 原因。" },
+	  "Switch the offline stores on. If you cannot, and nobody has put back a snapshot, an owner or "
+	  "a user in operations can confirm the restart in the console, under Settings › Diagnostics.",
+	  "请让离线门店开机联网。如果做不到，且没有人回滚过快照，可由负责人或运营人员在管理后台的“设置 › 诊断”中确认只是重启。" },
 	{ "books_loss_reported", "A relay reports messages that the database lacks",
 	  "有中继报告了数据库中没有的消息",
 	  "The database may be an older copy, though the relay has not proven that. So all relays must report.",
@@ -478,8 +479,10 @@ const struct finding_text finding_texts_chain[] = {
 	  "{stores} 家门店尚未告知已收到哪些消息：{names}",
 	  "HQ sends them nothing until they have reported.",
 	  "在此之前，总部不会向它们发送任何消息。",
-	  "Bring them online. If you cannot, and HQ waits for them, run tribctl books resume --reason TEXT.",
-	  "请让它们联网。如果无法联网，而总部正在等待它们，执行 tribctl books resume --reason 原因。" },
+	  "Bring them online. If you cannot, and HQ waits for them, see " DOCS
+	  "runbooks/restored-database.md.",
+	  "请让它们联网。如果无法联网，而总部正在等待它们，请参阅 " DOCS
+	  "runbooks/restored-database.zh-CN.md。" },
 	{ "store_waits", "Entries or grants of {stores} stores are not booked again yet: {names}",
 	  "{stores} 家门店的流水或调拨尚未重新入账：{names}",
 	  "They are on their way, or need entries of other stores that have not come back.",

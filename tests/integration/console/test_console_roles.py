@@ -20,6 +20,7 @@ from clock_host import ahead
 from console_case import Keys, OneDayChain
 from harness import http, wait_until
 from hq_case import HQ, WHY, totp_code
+from restore_case import restart_all_but
 from roles_case import SOURCE, USERS, Action, RolesCase, calls_of, is_among
 from test_console_crm import ACTIONS as CRM_ACTIONS
 from tier_rules import publish
@@ -206,6 +207,7 @@ ACTIONS = {
         actors="operations regional_manager"),
     "sign_out_and_in": by_each(" ".join(USERS), "DELETE session, DELETE sessions, POST session"),
     "take_card_numbers": Action(BOOKS, "POST card-numbers/export", files={"card-numbers.xlsx": BOTH}),
+    "wait_ends_by_confirming_the_restart": Action(APPROVES, "POST books/confirm-restart"),
 }
 # No page sends these, although the last word of their path is in the console's source.
 NOT_SENT = ["POST accounts/search", "POST imports/*/back", "POST stores/*/limit",
@@ -1112,6 +1114,19 @@ class Actions(RolesCase):
         self.begin("/upgrades", "Stop the upgrade")
         self.submit()
         self.assertEqual(self.targets(), {None})
+
+    def wait_ends_by_confirming_the_restart(self):
+        """Its name makes it a late test, because all roles must sign in again."""
+        closed = self.chain.store("0301")
+        self.page.close_windows(*self.page.windows)
+        self.renew_totp()
+        restart_all_but(self.chain, closed)
+        self.addCleanup(self.chain.start, closed)
+        wait_until(lambda: "books_no_watermark" in str(self.get("doctor")))
+        self.begin("/doctor", "Confirm the restart")
+        self.submit()
+        wait_until(lambda: not re.search("HQ asks the relays|总部正在向各中继核实", self.page.text()))
+        self.assertEqual(self.get("health")["books"], "verified")
 
     # Privacy
 
