@@ -43,6 +43,9 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 		DISK_SET(&h->disk, h->t->region_of[b->store], op->to);
 		break;
 	case OP_NEW_RELAY:
+		/* The operator has given up a machine whose successor has enrolled first. */
+		if (h->t->relay_of[w->relays[op->to]->region]->no > op->to)
+			return false;
 		world_say(w, "relay %zu has region %zu now", op->to, w->relays[op->to]->region);
 		world_mark(w, MARK_RELAY_REPLACED);
 		DISK_SET(&h->disk, h->t->relay_of[w->relays[op->to]->region], w->relays[op->to]);
