@@ -768,10 +768,13 @@ $$;
 -- Prepares HQ to continue without the reports of these regions after a plain restart (MD6). Like trib.resume(), it
 -- skips store numbers, and rule versions below `rules`, but enrollment codes stay valid. It skips only once for each
 -- outage of a region. Otherwise a machine that restarts again and again would use up the store numbers.
-CREATE OR REPLACE FUNCTION trib.skip_for_regions(regions integer[], rules bigint) RETURNS void LANGUAGE plpgsql AS $$
+-- It always skips if a snapshot `may_lack_stores` (MD17).
+CREATE OR REPLACE FUNCTION trib.skip_for_regions(regions integer[], rules bigint, may_lack_stores boolean)
+RETURNS void
+LANGUAGE plpgsql AS $$
 BEGIN
 	UPDATE trib.region SET is_skipped = true WHERE region = ANY (regions) AND NOT is_skipped;
-	IF FOUND THEN
+	IF FOUND OR may_lack_stores THEN
 		PERFORM trib.skip_store_numbers(1);
 		UPDATE trib.chain SET first_rules = greatest(first_rules, rules);
 	END IF;

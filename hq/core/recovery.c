@@ -163,7 +163,7 @@ bool recovery_on_watermark(struct recovery *m, const struct recovery_watermark *
 		return false; /* the node had lost its link, so it knows nothing of what followed */
 	if (has_decisions || w->tick > s->tick)
 		s->evidence = RECOVERY_EVIDENCE_LATER;
-	else if (s->evidence == RECOVERY_EVIDENCE_NONE)
+	else if (s->evidence < RECOVERY_EVIDENCE_CURRENT)
 		s->evidence = RECOVERY_EVIDENCE_CURRENT;
 	return false;
 }
@@ -440,10 +440,13 @@ static void apply_override(struct recovery *m, uint64_t now_ms)
 
 bool recovery_needs_hosts(const struct recovery *m)
 {
-	return m->state == RECOVERY_ASKING ?
-		       !m->start.is_same_database || !m->start.has_last_message ||
-			       m->start.evidence != RECOVERY_EVIDENCE_CURRENT :
-		       recovery_is_restored(m);
+	if (m->state != RECOVERY_ASKING)
+		return recovery_is_restored(m);
+	if (!m->start.is_same_database || !m->start.has_last_message)
+		return true;
+	if (m->start.evidence == RECOVERY_EVIDENCE_USER)
+		return m->start.is_loss_reported;
+	return m->start.evidence != RECOVERY_EVIDENCE_CURRENT;
 }
 
 enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned n_awaited)
@@ -469,7 +472,8 @@ bool recovery_confirm_restart(struct recovery *m, unsigned n_awaited)
 	if (m->state != RECOVERY_ASKING ||
 	    (why != RECOVERY_OBSTACLE_NO_WATERMARK && why != RECOVERY_OBSTACLE_NONE))
 		return false;
-	m->start.evidence = RECOVERY_EVIDENCE_CURRENT;
+	if (why == RECOVERY_OBSTACLE_NO_WATERMARK)
+		m->start.evidence = RECOVERY_EVIDENCE_USER;
 	return true;
 }
 
@@ -483,14 +487,15 @@ static struct recovery_step end_asking(struct recovery *m, const struct survey *
 				recovery_find_obstacle(m, n_awaited) == RECOVERY_OBSTACLE_NONE;
 	bool has_all_reports = n_awaited == 0 && !(v->is_offline && recovery_needs_hosts(m));
 
-	if (has_all_reports || m->override != RECOVERY_OVERRIDE_NONE ||
-	    (is_plain_restart && m->start.has_skipped)) {
-		m->state = RECOVERY_VERIFIED;
-		m->moved_ms = now_ms;
-		m->catch_up_until_ms = now_ms + RECOVERY_PATIENCE_MS;
-	} else if (is_plain_restart) {
-		return step(RECOVERY_DO_SKIP_NUMBERS, 0);
+	if (m->override == RECOVERY_OVERRIDE_NONE) {
+		if (!has_all_reports && !is_plain_restart)
+			return step(RECOVERY_WAIT, 0);
+		if (!m->start.has_skipped && (!has_all_reports || recovery_may_lack_stores(m)))
+			return step(RECOVERY_DO_SKIP_NUMBERS, 0);
 	}
+	m->state = RECOVERY_VERIFIED;
+	m->moved_ms = now_ms;
+	m->catch_up_until_ms = now_ms + RECOVERY_PATIENCE_MS;
 	return step(RECOVERY_WAIT, 0);
 }
 

@@ -71,7 +71,8 @@
  *  MD17 HQ continues without a relay or a host, and without a confirmation, only if another node has kept
  *       a watermark of the database's last ticks, and no node has a later one. A snapshot of
  *       HQ's whole machine leaves no other trace, and HQ would grant the same value again. A user
- *       who confirms the restart stands in for that node, and overrules no sign of a restore.
+ *       who confirms the restart stands in for that node, and overrules no sign of a restore. After that
+ *       confirmation, or a later watermark, HQ skips numbers even if all nodes that it knows have reported.
  *  MD18 While HQ decides, it moves back what a repeated sweep has doubled, without waiting for the end of
  *       the recovery. No grant may take from such a slice (B62), so the member's own part waits too. */
 #ifndef TRIB_HQ_RECOVERY_H
@@ -109,6 +110,7 @@ enum recovery_obstacle { /* why HQ must wait for a node that has not reported (M
 
 enum recovery_evidence { /* what the nodes' watermarks show (MD17). A later value overrules an earlier one */
 	RECOVERY_EVIDENCE_NONE,
+	RECOVERY_EVIDENCE_USER, /* there is none, but a user has confirmed the restart */
 	RECOVERY_EVIDENCE_CURRENT, /* HQ had stopped where the database ends */
 	RECOVERY_EVIDENCE_LATER, /* HQ had run beyond that */
 };
@@ -260,8 +262,8 @@ bool recovery_needs_hosts(const struct recovery *m);
  * returns the first of them. */
 enum recovery_obstacle recovery_find_obstacle(const struct recovery *m, unsigned n_awaited);
 
-/* A user states that HQ's machine was only restarted, which counts as a current watermark (MD17). Returns false, and
- * changes nothing, unless HQ is in ASKING and has no other obstacle. */
+/* A user states that HQ's machine was only restarted (MD17). Returns false, and changes nothing, unless HQ is in
+ * ASKING and lacks at most a watermark. */
 bool recovery_confirm_restart(struct recovery *m, unsigned n_awaited);
 
 /* The first entry after the incarnation's next fence; 0: no fence is due. */
@@ -270,6 +272,13 @@ uint64_t recovery_next_fence(const struct recovery_incarnation *l, bool *ret_is_
 static inline bool recovery_may_decide(const struct recovery *m)
 {
 	return m->state == RECOVERY_VERIFIED || m->state == RECOVERY_GOING_ON;
+}
+
+/* True if a snapshot may have lost a whole store, with its certificate in HQ's data folder (MD17). */
+static inline bool recovery_may_lack_stores(const struct recovery *m)
+{
+	return m->start.is_same_database && (m->start.evidence == RECOVERY_EVIDENCE_USER ||
+					     m->start.evidence == RECOVERY_EVIDENCE_LATER);
 }
 
 /* MD11 */

@@ -198,11 +198,13 @@ static int fill_skip(struct down_op *op)
 	sqltext_array_end(&regions);
 	sqltext_addf(&first_rules, "%llu",
 		     (unsigned long long)rules_next_version(h) + RECOVERY_SKIPPED_RULES);
-	down_op_statement(op, &(struct book_statement){
-				      .sql = "SELECT trib.skip_for_regions($1::int4[], $2::int8)",
-				      .n_params = 2,
-				      .values = { regions.data, first_rules.data },
-				      .want_rows = 1 });
+	down_op_statement(
+		op, &(struct book_statement){
+			    .sql = "SELECT trib.skip_for_regions($1::int4[], $2::int8, $3::bool)",
+			    .n_params = 3,
+			    .values = { regions.data, first_rules.data,
+					recovery_may_lack_stores(h->recovery) ? "t" : "f" },
+			    .want_rows = 1 });
 	sqltext_finish(&regions);
 	sqltext_finish(&first_rules);
 	recovery_job.must_reload = true;

@@ -187,6 +187,7 @@ class PlainRestart(ThreeRegions):
 
         self.spend(self.b, card, 300)
         self.spend(enrol(), card, 100)
+        self.assertEqual(chain.sql("SELECT first_store > 1024, first_rules > 100 FROM trib.chain"), [["t", "t"]])
         self.hq("books/confirm-restart", "nothing_awaited")
         chain.start(self.c)
         self.spend(self.c, card, 500)

@@ -250,6 +250,35 @@ static void a_later_watermark_overrules_a_confirmed_restart(void **state)
 	assert_waits(RECOVERY_OBSTACLE_LATER_WATERMARK);
 }
 
+static void a_reported_loss_overrules_a_confirmed_restart(void **state)
+{
+	start(*state, RECOVERY_ASKING, 3);
+	recovery.start.evidence = RECOVERY_EVIDENCE_NONE;
+	assert_true(recovery_confirm_restart(&recovery, 0));
+
+	report(0, 1);
+
+	assert_int_equal(after_an_hour(0), RECOVERY_ASKING);
+}
+
+static void numbers_are_skipped_for_the_stores_that_a_snapshot_may_lack(void **state)
+{
+	static const bool skips[] = {
+		[RECOVERY_EVIDENCE_USER] = true, [RECOVERY_EVIDENCE_LATER] = true
+	};
+
+	for (enum recovery_evidence e = 0; e <= RECOVERY_EVIDENCE_LATER; e++) {
+		start(*state, RECOVERY_ASKING, 3);
+		recovery.start.evidence = e;
+
+		for (uint32_t i = 0; i < ingest_n_streams(recovery.ingest); i++)
+			report(i, 0);
+
+		assert_int_equal(after_an_hour(0), RECOVERY_VERIFIED);
+		assert_int_equal(recovery.start.has_skipped, skips[e]);
+	}
+}
+
 static void no_watermark_is_needed_if_all_nodes_report(void **state)
 {
 	start(*state, RECOVERY_ASKING, 3);
@@ -549,6 +578,8 @@ int main(void)
 		T(a_later_watermark_overrules_a_current_one),
 		T(a_user_can_confirm_a_restart_that_no_node_can),
 		T(a_later_watermark_overrules_a_confirmed_restart),
+		T(a_reported_loss_overrules_a_confirmed_restart),
+		T(numbers_are_skipped_for_the_stores_that_a_snapshot_may_lack),
 		T(no_watermark_is_needed_if_all_nodes_report),
 		T(a_watermark_with_unknown_decisions_begins_a_recovery),
 		T(a_mere_claim_stops_no_other_store),
