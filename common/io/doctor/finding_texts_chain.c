@@ -479,10 +479,8 @@ const struct finding_text finding_texts_chain[] = {
 	  "{stores} 家门店尚未告知已收到哪些消息：{names}",
 	  "HQ sends them nothing until they have reported.",
 	  "在此之前，总部不会向它们发送任何消息。",
-	  "Bring them online. If you cannot, and HQ waits for them, see " DOCS
-	  "runbooks/restored-database.md.",
-	  "请让它们联网。如果无法联网，而总部正在等待它们，请参阅 " DOCS
-	  "runbooks/restored-database.zh-CN.md。" },
+	  "Bring them online. If you cannot, and HQ waits for them, follow the findings on the database.",
+	  "请让它们联网。如果无法联网，而总部正在等待它们，请按“数据库”各项的提示处理。" },
 	{ "store_waits", "Entries or grants of {stores} stores are not booked again yet: {names}",
 	  "{stores} 家门店的流水或调拨尚未重新入账：{names}",
 	  "They are on their way, or need entries of other stores that have not come back.",
