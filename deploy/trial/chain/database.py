@@ -4,6 +4,7 @@ A new backend must load the catalog before its first query, which costs many tim
 the sample chain poll the database, so they reuse their connections.
 """
 
+import atexit
 import collections
 import contextlib
 
@@ -43,6 +44,14 @@ def disconnect(directory):
     """Close the idle connections to the servers whose sockets are below the folder."""
     for key in [known for known in list(_idle) if f"{directory}/" in known[0]]:
         for connection in _idle.pop(key):
+            connection.close()
+
+
+@atexit.register
+def _disconnect_all():
+    """psycopg prints a traceback for a connection that is still open while Python unloads its modules."""
+    for idle in list(_idle.values()):
+        for connection in idle:
             connection.close()
 
 
