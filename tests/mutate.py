@@ -23,6 +23,7 @@ HOME = TOP / "build-mutants"
 COPY, BUILD, LOG = HOME / "source", HOME / "build", HOME / "log"
 RUN_PY = "tests/integration/run.py"
 CI_SUITES = {"unit", "io", "cases", "purity", "sim", "fuzz"}
+INTEGRATION_TARGETS = ("programs", "tests/unit/crm/call-gateway")
 MESON_CANNOT_BUILD = 125
 
 
@@ -73,7 +74,7 @@ def run_tests(tests):
             results[test] = "passes" if status == 0 else "fails" if re.search(r"(?m)^Fail: +1", output) else "hangs"
     names = sorted(test for test in tests if "." in test)
     # The programs have the hash of schema/. So a change of SQL costs one object file, and linking.
-    if names and run("ninja", "-C", BUILD, "programs")[0] == 0:
+    if names and run("ninja", "-C", BUILD, *INTEGRATION_TARGETS)[0] == 0:
         output = run(RUN_PY, "--ci", "--no-repeat", "--verbose", *names)[1]
         words = {test: word for word, test in re.findall(r"(?m)^(ok|FAILED) +([\w.]+) \(", output)}
         failure = "cannot migrate its database" if re.search(r"\bdb\W+migrate\b", output) else "fails"
