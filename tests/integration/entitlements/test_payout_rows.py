@@ -97,3 +97,28 @@ class Held(RowsCase):
         self.add_entry(A, order_no="o1", effects=[{"lot": PACKAGE}], refund_top_up={})
 
         self.assert_both_read(["o1"], OTHER_ACCOUNT)
+
+    def test_a_payout_includes_a_membership_with_one_day_left(self):
+        seq = self.add_entry(A, sale={})
+
+        for day, seqs in (("2027-03-30", []), ("2027-04-01", [seq])):
+            with self.case(day):
+                self.add_membership(seq=seq, last_day=day)
+
+                self.assertEqual([x["seq"] for x in self.for_payout()["receipts"] or []], seqs)
+
+    def test_a_payout_waits_while_the_pool_lacks_principal_or_bonus(self):
+        for principal, bonus, waits in ((1, 0, False), (0, 1, False), (-1, 5, True), (5, -1, True)):
+            with self.case(principal, bonus):
+                self.hold(OTHER_LOT, HQ, principal, bonus)
+
+                self.assertEqual(self.for_payout()["is_recovering"], waits)
+
+    def test_a_claim_is_paid_only_once(self):
+        self.insert("trib.exception", id=1, kind="refund_claimed", evidence={})
+
+        ended = [len(self.statement_rows("hq/io/cards/payouts.sql", "end_claim", 1, None, amount, None))
+                 for amount in (500, 700)]
+
+        self.assertEqual(ended, [1, 0])
+        self.assert_row("trib.exception", state="closed", evidence={"amount": 500})

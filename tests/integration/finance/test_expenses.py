@@ -127,6 +127,9 @@ class Closed(MonthsCase):
         self.assertEqual(self.figures(), {DECEMBER: december, JANUARY: (8000, 2400, 0, 5600)})
         self.assertIn(b"[period_closed", self.printed(*rent, "11.00", status=1))
         self.assertEqual(self.lin(*rent, "10.00")["changed_count"], 0)
+        for amount in ("11.00", "0.00"):  # the next month is still open
+            changed = self.lin("expense", "set", JANUARY, "0101", "rent", *REASON, "--amount", amount)
+            self.assertEqual(changed["changed_count"], 1)
 
         # The late sale is in the sums when HQ closes the month again.
         self.chain.restore(night)
