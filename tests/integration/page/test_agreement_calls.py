@@ -171,6 +171,17 @@ class AgreementCalls(unittest.TestCase):
         self.call("charge")
         self.assertIn(self.number().encode(), self.gateways.bill("wechat", self.gateways.bill_days("wechat")[-1]))
 
+    def test_a_refund_is_done_only_if_the_gateway_has_paid_its_amount(self):
+        for gateway in MERCHANTS:
+            self.due(gateway)
+            self.call("charge")
+            self.call("refund")
+
+            less, same, more = (self.send("query_refund", amount=amount) for amount in (2499, 2500, 2501))
+
+            self.assertEqual(same["outcome"], "done")
+            self.assertEqual([(x["outcome"], x["text"]) for x in (less, more)], [("failed", "other_amount")] * 2)
+
     def test_an_answer_that_is_lost_forged_or_for_another_amount_decides_nothing(self):
         for gateway in MERCHANTS:
             self.due(gateway)

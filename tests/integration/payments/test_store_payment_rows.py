@@ -191,3 +191,14 @@ class InStores(RowsCase):
 
                 self.use()
                 self.assertEqual(reported(), [])
+
+    def test_an_interrupted_query_or_reversal_is_resumed_when_it_is_due(self):
+        def due(now):
+            rows = self.statement_rows("crm/io/payments/store_payments.sql", "list_due", now, {}, 10)
+            return [payment["number"] for payment, in rows]
+
+        for step in ("query", "reverse"):
+            with self.case(step):
+                self.add("failed", step=step, **FAILED)
+
+                self.assertEqual([due(at(-1)), due(NOON)], [[], [NUMBER]])
