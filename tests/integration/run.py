@@ -207,8 +207,9 @@ def run_tests(args, arguments, folder):
         is_complete = False
     if args.record and is_complete:
         costs.record(results, collect())
-    for overrun in costs.overruns(results):
-        print(overrun)
+    if not os.environ.get("TRIB_TEST_MEMCHECK"):  # under valgrind, each class is slow
+        for overrun in costs.overruns(results):
+            print(overrun)
     failed = verdicts.failed_classes(results)
     for name, tests in failed.items():
         keep_logs(name, tests, logs)
