@@ -552,6 +552,7 @@ CREATE OR REPLACE FUNCTION trib.next_to_repair(subject bigint, through bigint) R
 $$;
 
 -- Returns whether a fenced incarnation may still pass points debt of the account on to `collector`, an active one.
+-- A closing that a recovery has yet to book may lead there too, also by way of further closings.
 CREATE OR REPLACE FUNCTION trib.may_inherit_debt(collector integer, of uuid) RETURNS boolean LANGUAGE sql STABLE AS $$
 	SELECT trib.is_active(collector) IS TRUE AND EXISTS (
 		SELECT
@@ -561,7 +562,11 @@ CREATE OR REPLACE FUNCTION trib.may_inherit_debt(collector integer, of uuid) RET
 			SELECT trib.holder_of(store, incarnation) FROM trib.unbooked WHERE account = of
 		) x
 		JOIN trib.store s ON s.store = trib.store_of(x.node)
-		WHERE coalesce(s.successor_store, s.store) = trib.store_of(collector) AND x.node <> collector
+		CROSS JOIN coalesce(s.successor_store, s.store) next_store
+		WHERE x.node <> collector AND (next_store = trib.store_of(collector) OR EXISTS (
+			SELECT FROM trib.incarnation i, trib.chain c
+			WHERE c.is_restored AND i.store = next_store AND i.successor_store_due IS NOT NULL
+		))
 	)
 $$;
 
@@ -618,7 +623,13 @@ LANGUAGE sql STABLE AS $$
 		),
 		(
 			trib.may_inherit_debt(trib.holder_of($1, $2), $3)
-			OR (trib.holder_of($1, $2), $3) IN (SELECT s.collector, s.account FROM trib.debt_short s)
+			OR EXISTS ( -- a recovery may still book the entry that brought a debt which the host was sent
+				SELECT
+				FROM trib.debt_sent s
+				LEFT JOIN trib.points_debt d USING (account, node)
+				WHERE (s.node, s.account) = (trib.holder_of($1, $2), $3)
+					AND trib.is_active(s.node) AND s.passed > coalesce(d.passed, 0)
+			)
 		)::integer,
 		string_agg(numbers, ' ' ORDER BY lot)
 	)

@@ -72,7 +72,8 @@ static void write_off(struct ingest *g, struct ingest_repair *x, Trib__V1__Entry
 	if (x->write_off->has_points_owed && x->books.may_inherit_debt) {
 		x->reason = "inconsistent";
 		x->detail =
-			"first repair and release what the store's earlier host has of this account";
+			"first repair and release what the store's earlier host has of this account, "
+			"and let a recovery end";
 		return;
 	}
 	write_off_apply(x->write_off, e);

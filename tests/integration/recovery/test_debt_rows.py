@@ -22,6 +22,23 @@ class Inherited(RowsCase):
                 self.rows("UPDATE trib.store SET state = 'closed', successor_store = {} WHERE store = {}", B, A)
                 self.assertEqual(self.waiting_stores(), [B])
 
+    def test_the_successor_waits_though_the_closing_is_not_booked_again_yet(self):
+        self.rows("UPDATE trib.incarnation SET successor_store_due = {} WHERE store = {}", B, A)
+        for is_restored, owed, waiting in ((True, 0, []), (True, 1, [B]), (False, 1, [])):
+            with self.case(is_restored, owed):
+                self.rows("UPDATE trib.chain SET is_restored = {}", is_restored)
+                self.insert("trib.points_debt", account=ACCOUNT, node=A, owed=owed)
+
+                self.assertEqual(self.waiting_stores(), waiting)
+
+    def test_a_host_waits_for_a_debt_that_it_was_sent_though_no_booked_entry_has_it(self):
+        self.insert("trib.debt_sent", account=ACCOUNT, node=B, passed=33)
+        for passed, waiting in ((32, [B]), (33, [])):
+            with self.case(passed):
+                self.insert("trib.points_debt", account=ACCOUNT, node=B, owed=0, passed=passed)
+
+                self.assertEqual(self.waiting_stores(), waiting)
+
     def test_a_recovery_passes_debt_to_a_host_that_was_replaced_later(self):
         self.rows("UPDATE trib.incarnation SET state = 'ending' WHERE store = {}", A)
         for no, fence_due in ((2, 5), (3, None)):

@@ -153,7 +153,6 @@ void hq_on_back(struct hq *h, struct sim_relay *s, const struct message *m);
 bool hq_is_log_open(const struct hq *h, uint32_t stream);
 
 /* hq_redo.c */
-int64_t hq_debt_short(const struct hq *h, uint32_t stream, size_t member);
 bool hq_write_recovery(struct hq *h, struct hq_op *op);
 void hq_take_fence(struct hq *h, uint32_t stream, uint64_t seq);
 uint64_t hq_next_redo(const struct hq *h, uint32_t stream); /* 0: there is none */

@@ -284,7 +284,7 @@ static struct debt_row *debt_at(const struct hq *h, uint32_t stream, size_t memb
 }
 
 /* Like trib.debt_short. */
-int64_t hq_debt_short(const struct hq *h, uint32_t stream, size_t member)
+static int64_t debt_short(const struct hq *h, uint32_t stream, size_t member)
 {
 	if (hq_is_fenced(h, stream) || hq_may_inherit_debt(h, stream, member))
 		return 0;
@@ -318,7 +318,7 @@ static void settle(struct hq *h, size_t member)
 	struct hq_account *a = &h->t->accounts[member];
 
 	for (uint32_t i = 0; i < h->t->n_streams; i++)
-		pass_again(h, i, member, hq_debt_short(h, i, member));
+		pass_again(h, i, member, debt_short(h, i, member));
 	if (awaits_return(h, member))
 		return;
 	for (size_t k = 0; k < a->n_lots; k++) {
@@ -358,7 +358,7 @@ static void pass_collected(struct hq *h, uint32_t stream)
 	size_t member = world_member(h->w, w->debtor);
 	int64_t lack = w->collected - debt_at(h, stream, member)->owed;
 
-	if (lack <= hq_debt_short(h, stream, member))
+	if (lack <= debt_short(h, stream, member))
 		pass_again(h, stream, member, lack);
 }
 

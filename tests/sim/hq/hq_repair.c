@@ -97,13 +97,25 @@ struct entry_row *hq_first_quarantined(const struct hq *h, uint32_t stream, size
 
 /* ---- a repair ---- */
 
+static bool is_closing_due(const struct hq *h, size_t store)
+{
+	for (uint32_t i = 0; i < h->t->n_streams && recovery_is_restored(h->recovery); i++) {
+		if (h->t->streams[i].host->store == store &&
+		    h->t->streams[i].successor_store_due != 0)
+			return true;
+	}
+	return false;
+}
+
 bool hq_may_inherit_debt(const struct hq *h, uint32_t stream, size_t member)
 {
 	for (uint32_t i = 0; i < h->t->n_streams && !hq_is_fenced(h, stream); i++) {
 		const struct stream_row *of = &h->t->streams[i];
 		size_t collector = h->t->successor_store_of[of->host->store];
 
-		if (i != stream && collector == h->t->streams[stream].host->store &&
+		if (i != stream &&
+		    (collector == h->t->streams[stream].host->store ||
+		     is_closing_due(h, collector)) &&
 		    (of->n_quarantined[member] > 0 ||
 		     hq_debt_of(&h->t->accounts[member], host_holder(of->host))->owed > 0))
 			return true;
@@ -117,6 +129,7 @@ static void read_books(struct hq *h, const struct hq_op *op, struct write_off_bo
 	struct hq_account *a = &h->t->accounts[op->member];
 	struct write_off_lot *lots = heap_alloc(&h->w->heap, a->n_lots * sizeof(*lots));
 	const Trib__V1__Entry *e = hq_first_quarantined(h, op->stream, op->member)->entry;
+	const struct debt_row *debt = hq_debt_of(a, host_holder(h->t->streams[op->stream].host));
 
 	for (size_t i = 0; i < a->n_lots; i++) {
 		const struct lot_row *row = &a->rows[i];
@@ -139,7 +152,7 @@ static void read_books(struct hq *h, const struct hq_op *op, struct write_off_bo
 	ret->n_lots = a->n_lots;
 	ret->points_owed = hq_debt_of(a, entry_holder(e))->owed;
 	ret->may_inherit_debt = hq_may_inherit_debt(h, op->stream, op->member) ||
-				hq_debt_short(h, op->stream, op->member) > 0;
+				(!hq_is_fenced(h, op->stream) && debt->sent > debt->passed);
 }
 
 static void note_write_off(struct hq *h, const Trib__V1__WriteOff *x, struct entry_row *row)
