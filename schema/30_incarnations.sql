@@ -554,20 +554,19 @@ $$;
 -- Returns whether a fenced incarnation may still pass points debt of the account on to `collector`, an active one.
 -- A closing that a recovery has yet to book may lead there too, also by way of further closings.
 CREATE OR REPLACE FUNCTION trib.may_inherit_debt(collector integer, of uuid) RETURNS boolean LANGUAGE sql STABLE AS $$
-	SELECT trib.is_active(collector) IS TRUE AND EXISTS (
-		SELECT
-		FROM (
-			SELECT node FROM trib.points_debt WHERE account = of AND owed > 0
-			UNION
-			SELECT trib.holder_of(store, incarnation) FROM trib.unbooked WHERE account = of
-		) x
-		JOIN trib.store s ON s.store = trib.store_of(x.node)
-		CROSS JOIN coalesce(s.successor_store, s.store) next_store
-		WHERE x.node <> collector AND (next_store = trib.store_of(collector) OR EXISTS (
-			SELECT FROM trib.incarnation i, trib.chain c
-			WHERE c.is_restored AND i.store = next_store AND i.successor_store_due IS NOT NULL
-		))
+	WITH RECURSIVE source(node) AS (
+		SELECT node FROM trib.points_debt WHERE account = of AND owed > 0
+		UNION
+		SELECT trib.holder_of(store, incarnation) FROM trib.unbooked WHERE account = of
+	), reached(store) AS (
+		SELECT trib.store_of(node) FROM source WHERE node <> collector
+		UNION
+		SELECT coalesce(s.successor_store, i.successor_store_due)
+		FROM reached r
+		JOIN trib.store s ON s.store = r.store
+		LEFT JOIN trib.incarnation i ON i.store = s.store AND (SELECT is_restored FROM trib.chain)
 	)
+	SELECT trib.is_active(collector) IS TRUE AND EXISTS (SELECT FROM reached WHERE store = trib.store_of(collector))
 $$;
 
 -- The `points` of debt that HQ had sent to an active host, and that the fenced `holder` has collected too (MD16).

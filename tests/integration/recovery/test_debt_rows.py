@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from rows_case import A, ACCOUNT, B, RowsCase
+from rows_case import A, ACCOUNT, B, HQ, RowsCase
 
 
 @pytest.mark.slow
@@ -23,9 +23,10 @@ class Inherited(RowsCase):
                 self.assertEqual(self.waiting_stores(), [B])
 
     def test_the_successor_waits_though_the_closing_is_not_booked_again_yet(self):
-        self.rows("UPDATE trib.incarnation SET successor_store_due = {} WHERE store = {}", B, A)
-        for is_restored, owed, waiting in ((True, 0, []), (True, 1, [B]), (False, 1, [])):
-            with self.case(is_restored, owed):
+        for is_restored, successor, owed, waiting in ((True, B, 1, [B]), (True, B, 0, []), (True, HQ, 1, []),
+                                                      (False, B, 1, [])):
+            with self.case(is_restored, successor, owed):
+                self.rows("UPDATE trib.incarnation SET successor_store_due = {} WHERE store = {}", successor, A)
                 self.rows("UPDATE trib.chain SET is_restored = {}", is_restored)
                 self.insert("trib.points_debt", account=ACCOUNT, node=A, owed=owed)
 

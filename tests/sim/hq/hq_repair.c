@@ -97,25 +97,34 @@ struct entry_row *hq_first_quarantined(const struct hq *h, uint32_t stream, size
 
 /* ---- a repair ---- */
 
-static bool is_closing_due(const struct hq *h, size_t store)
+/* The store that takes over from this one, also by a closing that a recovery has yet to book; or the same. */
+static size_t next_store(const struct hq *h, size_t store)
 {
-	for (uint32_t i = 0; i < h->t->n_streams && recovery_is_restored(h->recovery); i++) {
-		if (h->t->streams[i].host->store == store &&
-		    h->t->streams[i].successor_store_due != 0)
-			return true;
+	if (h->t->successor_store_of[store] != store || !recovery_is_restored(h->recovery))
+		return h->t->successor_store_of[store];
+	for (uint32_t i = 0; i < h->t->n_streams; i++) {
+		const struct stream_row *of = &h->t->streams[i];
+
+		if (of->host->store == store && of->successor_store_due != 0)
+			return setup_store_of(of->successor_store_due);
 	}
-	return false;
+	return store;
+}
+
+static bool is_reached(const struct hq *h, size_t from, size_t to)
+{
+	for (size_t n = 0; n < h->w->n_stores && from != to; n++)
+		from = next_store(h, from);
+	return from == to;
 }
 
 bool hq_may_inherit_debt(const struct hq *h, uint32_t stream, size_t member)
 {
 	for (uint32_t i = 0; i < h->t->n_streams && !hq_is_fenced(h, stream); i++) {
 		const struct stream_row *of = &h->t->streams[i];
-		size_t collector = h->t->successor_store_of[of->host->store];
 
 		if (i != stream &&
-		    (collector == h->t->streams[stream].host->store ||
-		     is_closing_due(h, collector)) &&
+		    is_reached(h, of->host->store, h->t->streams[stream].host->store) &&
 		    (of->n_quarantined[member] > 0 ||
 		     hq_debt_of(&h->t->accounts[member], host_holder(of->host))->owed > 0))
 			return true;
