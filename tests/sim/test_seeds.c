@@ -75,6 +75,7 @@ static void each_seed_that_has_found_a_bug_passes(void **state)
 		73169700095, /* the model took a new host with an empty down log for offline */
 		72038006988, /* the model enrolled a relay after its successor */
 		65430103488, /* a collected debt was written off before a closing was booked again */
+		53633329638, /* the model moved a store back to an abandoned branch (MD12) */
 		62727391494, /* the model's closing of a store left debt with its next host */
 		72726618609, /* a sale was quarantined while a fenced host was sending its opening */
 		85342166454, /* HQ recalled value from a store whose entries it held back */

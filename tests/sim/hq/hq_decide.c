@@ -3,6 +3,18 @@
 #include "tests/sim/hq/hq.h"
 #include "tests/sim/relay/sim_relay.h"
 
+/* Like relays_may_have_branch(), once HQ has compared the two down logs (MD12). */
+static bool has_other_branch(const struct hq *h, const struct sim_relay *s, uint32_t stream)
+{
+	const struct host_tables *t = h->t->streams[stream].t;
+	const struct spool_log *log = &s->spool[stream].down;
+
+	if (hq_is_fenced(h, stream) || log->end_seq == 0 || h->w->faults.n_restored == 0)
+		return false;
+	return log->end_seq > t->n_down ||
+	       !head_equal(log->rows[log->end_seq].head, t->down[log->end_seq].head);
+}
+
 void hq_command(struct hq *h, enum op_kind kind, uint32_t stream, size_t to)
 {
 	const struct hq_op op = { .kind = kind, .stream = stream, .to = to };
@@ -37,6 +49,8 @@ bool hq_write_decision(struct hq *h, struct hq_op *op)
 	case OP_MOVE:
 		if (!recovery_may_move_store(h->recovery,
 					     (h->awaited >> h->t->region_of[b->store] & 1) != 0))
+			return false;
+		if (has_other_branch(h, h->t->relay_of[op->to], w->stores[b->store]->stream))
 			return false;
 		world_say(w, "%s is moved to region %zu", b->id.store, op->to);
 		world_mark(w, MARK_MOVED);
