@@ -925,6 +925,7 @@ class Actions(RolesCase):
         def stop():
             self.chain.kill(self.chain.store(self.store))
             self.chain.stores().remove(self.chain.store(self.store))
+            self.chain._save()
         self.chain.permit = self.permit
         self.chain.add_store(self.new_code(), 1)
         self.addCleanup(stop)
