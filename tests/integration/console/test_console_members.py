@@ -52,6 +52,7 @@ class Members(ConsoleCase):
 
     def fill(self, selector, value):
         """For pickers, whose keys depend on the browser's locale."""
+        wait_until(lambda: self.page.texts(selector), what=f"the field {selector}")
         self.page.js("""const field = document.querySelector(arguments[0])
             field.value = arguments[1]
             for (const name of ['input', 'change']) field.dispatchEvent(new Event(name))""", selector, value)
