@@ -137,7 +137,7 @@ class AtTheSeller(CancelCase):
 
     def test_bad_input_at_hq_changes_nothing(self):
         (card, sold, _), (_, other) = self.after_k2(), self.bought()
-        self.chain.wait_booked()
+        self.chain.wait_at_rest()
 
         self.cancel(card, other, 79900, "unknown_package")
         self.cancel(card, sold, 73242, "amount_differs")
